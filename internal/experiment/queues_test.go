@@ -217,6 +217,7 @@ func TestBlockedConsumersThroughMigration(t *testing.T) {
 func TestConsumersOfSeveralQueues(t *testing.T) {
 	checkThresholds(t, `
 		duration = "1s"
+		node.costs = "redis-7.0.15"
 		[workload.push]
 		kind = "keys"
 		keys = "{q}:%d"

@@ -18,7 +18,7 @@ const (
 	// costs uncachedPercent more. Only the combined effect at 1,000 subscribers was
 	// measured; the threshold is an estimate.
 	cachedSubscribers = 128
-	uncachedPercent   = 70
+	uncachedPercent   = 62
 )
 
 // FanOut returns the cost of copying a message into the output buffers of the given
@@ -31,6 +31,9 @@ func (c *Model) FanOut(receivers, connections int) time.Duration {
 // node with the given number of subscriber connections.
 func (c *Model) SubscriberWrite(bytes int64, connections int) time.Duration {
 	saved := time.Duration(bytes*c.WriteByte/1000) * (100 - pushBytePercent) / 100
+	if connections > cachedSubscribers { // Only cached output buffers are cheaper to write.
+		saved = saved * cachedSubscribers / time.Duration(connections)
+	}
 	return withCacheMisses(c.SocketWrite(bytes)+c.Write*(pushPercent-100)/100-saved, connections)
 }
 
