@@ -35,7 +35,7 @@ func findMisses(r *Run) []result.Finding {
 // noticeably. Each connection costs the main thread an accept and a HELLO.
 func findConnectionStorm(r *Run) []result.Finding {
 	costs := &r.cl.Config.Costs
-	each := costs.Accept + costs.Read + costs.Commands[wire.HELLO].Base + costs.Write
+	each := costs.Accept + costs.Handshake + costs.Read + costs.Commands[wire.HELLO].Base + costs.Write
 	peak := r.clients.peakConnectRate()
 	if peak*each.Seconds() < highConnectLoad {
 		return nil
@@ -106,7 +106,7 @@ func findBacklogs(r *Run) []result.Finding {
 			"%s still unsent at the end of the run, and writes waited up to %s: "+
 				"queue_rate is below the offered load", pluralIs(n, "buffered write"), formatDuration(oldest)))
 	}
-	if finalLengthIfGrowing(r.cl, r.cl.ListElements, r.clients.all.Ops[wire.WriteOp]) > 0 {
+	if finalLengthIfGrowing(r.cl, r.cl.ListElements, r.clients.all.Ops[wire.WriteOp]) > 0 && r.queues.growingJobs(r.cl) == 0 {
 		longest, elements := r.cl.Nodes[0].DB().LongestList()
 		found = append(found, finding("growing-list", "lists", float64(elements),
 			"lists keep growing because producers outpace consumers: the longest, %s, ends the run with %d elements",

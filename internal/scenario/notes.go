@@ -40,10 +40,6 @@ func (s *Scenario) Notes() []string {
 	return append(texts, s.unusedSettingNotes()...)
 }
 
-// largeValue is the value size, in bytes, at which handling the bytes costs about as
-// much CPU as the command itself.
-const largeValue = 10_000
-
 // notes returns the notes for one strategy, each prefixed with a setting path.
 func (s *Settings) notes() (notes []string) {
 	run := s.Warmup + s.Duration
@@ -69,16 +65,11 @@ func (s *Settings) notes() (notes []string) {
 				"\"counter\" to use shards = 16 or have simulate advise try sharding", w.Name))
 		}
 		notes = append(notes, w.commandNotes()...)
-		if costs, err := s.Node.Costs.Resolve(); err == nil && w.ValueSize >= largeValue && costs.WriteByte == 0 &&
-			costs.Commands[wire.GET].Byte == 0 && s.Node.Costs.Command == nil && s.Node.Costs.CommandTime == nil {
-
-			notes = append(notes, fmt.Sprintf("workload.%s: values of %d bytes cost no more server CPU than small ones with "+
-				"node.costs = %q. Set node.costs.per_byte_ns = 0.5, or use another profile", w.Name, w.ValueSize, s.Node.Costs.Profile))
-		}
 		if w.FlushInterval >= run {
 			note("workload."+w.Name+".flush_interval", "the interval is longer than the run, so the timer never flushes the buffer")
 		}
 	}
+	notes = append(notes, s.queueNotes()...)
 	if n := &s.Node; s.Cluster.GridMembers() > 0 && (n.AppendOnly || n.Save != "" || n.IOThreads > 1) {
 		notes = append(notes, fmt.Sprintf("node: appendonly, save and io_threads are Redis settings that %s does not have. Each of "+
 			"its threads is simulated as a Redis server with these settings", s.Cluster.Kind))

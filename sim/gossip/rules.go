@@ -26,6 +26,9 @@ type Rules struct {
 	// AcceptsPerCycle is the maximum number of client connections accepted per event loop
 	// cycle (MAX_ACCEPTS_PER_CALL, or max-new-connections-per-cycle since 7.4).
 	AcceptsPerCycle int
+	// FillsQueryBuffer lets a read from a client use all the space that the allocator gave
+	// the query buffer. Otherwise it takes at most 16 KiB (readQueryFromClient).
+	FillsQueryBuffer bool
 
 	// Gossip sections (clusterSendPing, clusterProcessGossipSection).
 
@@ -248,6 +251,14 @@ type Rules struct {
 	// unblocks clients (Redis 5.0 and earlier). If an unblocked client's next command is WAIT,
 	// it then stalls until something else wakes the event loop.
 	GetAckBeforeUnblocking bool
+
+	// ReprocessesBlockedCommands checks every client that is blocked on a key when the key
+	// becomes ready, and runs its command again if the key exists (handleClientsBlockedOnKey).
+	ReprocessesBlockedCommands bool
+
+	// RedirectsBlockedClients makes a demoted primary answer clients that are blocked on keys with
+	// MOVED instead of UNBLOCKED (disconnectOrRedirectAllBlockedClients).
+	RedirectsBlockedClients bool
 
 	// LimitsReplicaWrites caps the writes to a replica at 64 KiB per cycle (writeToClient,
 	// Redis 3.2 and earlier). Otherwise the primary writes as much as the socket accepts.

@@ -91,6 +91,7 @@ func (db *database) writeScript(at sim.Time, m *wire.Message, script *wire.Scrip
 	}
 	switch {
 	case writes == 0:
+		m.Flags |= wire.FlagNil // Like an empty pop, it has changed nothing.
 		return false
 	case m.Command.IsLua() && db.proc.env.Rules.ReplicatesScripts:
 		bytes, work = m.RequestBytes(), m.ExecTime
@@ -100,8 +101,12 @@ func (db *database) writeScript(at sim.Time, m *wire.Message, script *wire.Scrip
 	work = min(work, m.ExecTime)
 	m.Offset = db.repl.Feed(bytes, work)
 	db.dirty += int64(writes)
+	for _, k := range db.proc.keysOf(m) {
+		db.proc.env.Observer.Wrote(at, db.proc.id, k.Key, m.Offset)
+	}
 	for _, call := range script.Calls {
 		sub, onKey := db.callMessage(m, call)
+		sub.Flags |= wire.FlagRefill // The script is acknowledged or lost as a whole, not call by call.
 		if onKey && call.Command.Writes() && !db.isEmptyPop(at, &sub) {
 			db.applyWrite(at, &sub)
 		}
