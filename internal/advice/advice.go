@@ -78,7 +78,7 @@ func Find(ctx context.Context, read reader, strategy string, simulate simulator)
 			r.Thresholds[i].IsLimit = true
 		}
 		diagnosis.Add(r)
-		return s, r, nil // strategies too large to simulate are left out
+		return s, r, nil // r omits any strategies that were too large to simulate
 	}
 	s, r, err := firstProblem(selected, run)
 	if r == nil {
@@ -124,8 +124,8 @@ func Find(ctx context.Context, read reader, strategy string, simulate simulator)
 }
 
 // firstProblem runs the strategies one at a time, baseline first, and returns the first
-// that has a problem. For the baseline, any bottleneck is enough. If there is none, it
-// returns the baseline's result and ErrNoProblem.
+// that has a problem. For the baseline, any bottleneck counts as a problem. If no
+// strategy has one, it returns the baseline's result and ErrNoProblem.
 func firstProblem(selected *scenario.Scenario, run runner) (*scenario.Scenario, *result.Result, error) {
 	baseline := selected.Strategies[selected.Baseline()].Name
 	s, r, err := run(optionsFor(baseline))
@@ -224,7 +224,7 @@ func validate(read reader, reference string, all []candidate) (ok []candidate, r
 		case err == nil:
 			ok = append(ok, c)
 		case errors.As(err, &invalid):
-			problem, _, _ := strings.Cut(invalid[0].Msg, ". ") // the rest tells the user what to write instead
+			problem, _, _ := strings.Cut(invalid[0].Msg, ". ") // drop the rest of the message, which only suggests a correction
 			rejected = append(rejected, result.RuledOut{Mitigations: []string{c.name}, Reason: "not valid in this scenario: " + problem})
 		default:
 			return nil, nil, err
@@ -305,10 +305,10 @@ func bestCandidate(r *result.Result, tried []candidate, from *result.Strategy) (
 	return best
 }
 
-// improvesOn reports whether s is a step forward from the strategy from. If from loses
-// writes, s must lose noticeably fewer. Otherwise s must lose none, have comparable
-// throughput, and do one of the following: move the bottleneck, halve the share of
-// affected operations, or meet more SLOs while still having errors or overload to fix.
+// improvesOn reports whether s is an improvement over from. If from loses writes, s
+// must lose noticeably fewer. Otherwise s must lose none, have comparable throughput,
+// and do one of the following: move the bottleneck, halve the share of affected
+// operations, or meet more SLOs while still having errors or overload to fix.
 func improvesOn(s, from *result.Strategy) bool {
 	if lost := from.Cost.LostWrites; lost > 0 {
 		return noticeable*s.Cost.LostWrites < lost

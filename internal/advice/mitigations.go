@@ -19,7 +19,7 @@ import (
 type mitigation struct {
 	name        string
 	bottlenecks []result.BottleneckKind
-	work        string // engineering work or caveat beyond changing a setting
+	work        string // any caveat, or engineering work needed beyond changing a setting
 	// settings returns the TOML lines that apply the mitigation, main setting first, or nil
 	// if it does not apply to p.
 	settings func(p *problem) []string
@@ -37,7 +37,7 @@ var (
 	database      = []result.BottleneckKind{result.ByDatabase}
 	outages       = []result.BottleneckKind{result.ByFault}
 	memory        = []result.BottleneckKind{result.ByMemory}
-	anyBottleneck []result.BottleneckKind // the mitigation checks for its own symptom
+	anyBottleneck []result.BottleneckKind // for mitigations that decide for themselves whether they apply
 )
 
 // weakensAtomicity lists the mitigations that split one command into several, or
@@ -230,7 +230,7 @@ var mitigations = []mitigation{
 		func(p *problem) (all []string) {
 			for _, w := range p.settings.Workloads {
 				if w.Elements >= 1000 {
-					parts := max(16, w.Elements/10_000) // keep each part from being a big key itself
+					parts := max(16, w.Elements/10_000) // use enough parts that none of them is still a big key
 					all = append(all, quote.TOMLf("workload.%s.elements = %d", w.Name, w.Elements/parts),
 						quote.TOMLf("workload.%s.stored_size = %d", w.Name, int64(w.StoredSize)/int64(parts)))
 				}
@@ -367,7 +367,7 @@ var mitigations = []mitigation{
 			return linesIf(cond && restartsEmpty(e) && 0 < e.For && e.For < failover, quote.TOMLf("for = %q", failover))
 		})
 	}},
-	{"three-primaries", outages, "", func(p *problem) []string { // with fewer, one failure leaves no majority
+	{"three-primaries", outages, "", func(p *problem) []string { // with fewer than three primaries, one failure leaves no majority
 		c := &p.settings.Cluster
 		return linesIf(c.Kind == scenario.KindCluster && c.Primaries < 3 && p.hasFinding("cluster-down"),
 			"cluster.primaries = 3", quote.TOMLf("cluster.replicas = %d", max(1, c.Replicas.Max())))
@@ -396,7 +396,8 @@ var mitigations = []mitigation{
 	}},
 	{"more-replicas", outages, "", func(p *problem) []string {
 		n := p.settings.Cluster.Replicas.Max() + 1
-		// A new replica would escape some faults only because they do not list it.
+		// A new replica could survive a fault merely because the event does not name
+		// it.
 		shared := slices.ContainsFunc(p.settings.Events, func(e fault.Event) bool {
 			return (e.Do == fault.DoPartition || targetsWholeShard(&e)) && !e.When.Never()
 		})

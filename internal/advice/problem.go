@@ -19,12 +19,12 @@ import (
 type problem struct {
 	settings *scenario.Settings
 	outcome  *result.Strategy
-	hot      *scenario.Workload // workload most responsible for the bottleneck; zero if there are none
+	hot      *scenario.Workload // workload most responsible for the bottleneck; the zero value if there are no workloads
 	suspects []result.BottleneckKind
 }
 
-// newProblem returns the problem of s. If the diagnosis found no bottleneck, it guesses:
-// a fault if operations fail, or the resources in use if they are slow.
+// newProblem returns the problem of s. If the diagnosis found no bottleneck, it suspects
+// a fault if operations fail, and the resources in use if operations are slow.
 func newProblem(settings *scenario.Settings, s *result.Strategy) *problem {
 	d := &s.Diagnosis
 	p := &problem{settings, s, hotWorkload(settings, &d.Bottleneck), []result.BottleneckKind{d.Bottleneck.Kind}}
@@ -165,8 +165,8 @@ func targetsWholeShard(e *fault.Event) bool {
 	})
 }
 
-// hotWorkload returns the workload most responsible for b: the one that b names or whose
-// key it names, or else the one with the highest rate. For a network bottleneck, the
+// hotWorkload returns the workload most responsible for b: the one that b identifies by
+// name or by key, or else the one with the highest rate. For a network bottleneck, the
 // rate is weighted by value size.
 func hotWorkload(s *scenario.Settings, b *result.Bottleneck) *scenario.Workload {
 	hot, maxLoad := &scenario.Workload{}, -1.0
@@ -241,7 +241,7 @@ func (p *problem) hotKey() string {
 	if p.hot.Count == 1 && p.hot.KeyPattern != "" && !placeholder.MatchString(p.hot.KeyPattern) {
 		return p.hot.KeyPattern
 	}
-	const large = 0.25 // share of a core; not the bottleneck on its own, but enough to be worth moving
+	const large = 0.25 // share of a core at which a key is worth moving, even if it is not the bottleneck
 	b := &p.outcome.Diagnosis.Bottleneck
 	for _, slot := range p.outcome.Slots.Hottest {
 		if b.Kind == result.ByNode && slot.Node == b.Node && slot.CPU >= large {

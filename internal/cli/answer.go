@@ -61,7 +61,7 @@ type destination struct {
 	format string   // format of standard output
 	out    string   // directory from --out, or "" for none
 	inputs []string // files and directories that the command reads
-	quiet  bool     // print neither the timing nor the files written
+	quiet  bool     // do not print the elapsed time or the list of files written
 	timing string   // how long the command took, printed after the answer
 }
 
@@ -77,7 +77,8 @@ func (k answerKind[T]) check(to destination) error {
 	return nil
 }
 
-// checkDistinct refuses to write to a directory that the command reads results from.
+// checkDistinct returns an error if the output directory is one that the command
+// reads results from.
 func (to destination) checkDistinct() error {
 	for _, input := range to.inputs {
 		if sameFile(input, to.out) || filepath.Base(input) == resultFile && sameFile(filepath.Dir(input), to.out) {

@@ -12,7 +12,7 @@ import (
 )
 
 // builtinNames returns the names of the built-in scenarios, such as "hot-counter"
-// and "lessons/counter". Those at the top level come first.
+// and "lessons/counter". Top-level scenarios come first.
 func builtinNames() []string {
 	top, _ := fs.Glob(scenarios.FS, "*"+scenarioExt) // the patterns are valid
 	nested, _ := fs.Glob(scenarios.FS, "*/*"+scenarioExt)

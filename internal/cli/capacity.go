@@ -107,7 +107,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 		return status
 	}
 	if q := &f.question; q.Vary != "" {
-		// An error here recurs in the search, which reports it.
+		// Ignore errors here. The search will hit the same error and report it.
 		if s, err := readScenario(file, scenario.Options{Strategies: f.Strategies, Set: []string{fmt.Sprintf("%s=%d", q.Vary, q.To)}}); err == nil {
 			m.warnOfOverrides(file, s)
 		}

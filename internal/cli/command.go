@@ -17,8 +17,8 @@ import (
 	"hotslot/reports/text"
 )
 
-// Main is the simulate command. Its fields are everything that the command needs
-// from the outside world, so that tests can replace them.
+// Main is the simulate command. Its fields hold the command's external
+// dependencies, so that tests can replace them.
 type Main struct {
 	Stdin            io.Reader
 	Stdout, Stderr   io.Writer
@@ -29,8 +29,8 @@ type Main struct {
 	// CatchInterrupt returns a context that the first interrupt cancels, so that a partial
 	// result can be reported. If CatchInterrupt is nil, an interrupt kills the process.
 	CatchInterrupt func(context.Context) context.Context
-	// Engine returns the simulator to include in HTML reports, writing a note if
-	// that takes a while. If Engine is nil, reports are static.
+	// Engine returns the simulator to include in HTML reports, and writes a message
+	// to notes if preparing it takes a while. If Engine is nil, reports are static.
 	Engine func(notes io.Writer) (*page.Engine, error)
 
 	// Run filters Stderr, because messages quote file names and other outside
@@ -58,7 +58,7 @@ func (m *Main) Run(ctx context.Context, args []string) int {
 	m = &filtered
 
 	cmd := m.rootCommand()
-	cmd.SetArgs(append([]string{}, args...)) // given nil, cobra would read os.Args
+	cmd.SetArgs(append([]string{}, args...)) // never pass nil, which makes cobra read os.Args
 	err := m.recoverPanic(commandLine(withoutPasswords(args)...), func() (err error) {
 		if len(args) > 0 && filepath.Ext(args[0]) == scenarioExt {
 			return fmt.Errorf("%s is not a command. To run it: %s", args[0], commandLine(append([]string{"run"}, args...)...))
@@ -139,7 +139,7 @@ func (m *Main) style() reports.Style {
 	return reports.Style{Color: m.Width > 0 && m.Env("NO_COLOR") == "" && m.Env("TERM") != "dumb", Width: m.Width}
 }
 
-// print writes text for people to standard output, after making it safe to print.
+// print sanitizes human-readable text and writes it to standard output.
 func (m *Main) print(s string) error { return m.printData(text.Defuse(s)) }
 
 // printData writes the content of a file to standard output, unchanged.

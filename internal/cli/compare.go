@@ -62,7 +62,7 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 		return m.fail(err)
 	}
 	both := make([]*result.Result, 2)
-	var seeds scenario.Options // a scenario runs with the seeds of the saved result
+	var seeds scenario.Options // if one argument is a scenario, run it with the saved result's seeds
 	for i, file := range files {
 		if !isScenarioArg(file) {
 			r, err := readResult(file)

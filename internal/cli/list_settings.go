@@ -9,8 +9,8 @@ import (
 	"hotslot/reports/text"
 )
 
-// settingsHint stands in for the settings in the list of all topics, where they
-// would double the length.
+// settingsHint is printed in place of the settings when all topics are listed,
+// because the settings would double the length of the output.
 func settingsHint() ([][]string, error) {
 	return [][]string{{"simulate list settings", "lists all settings with their defaults"},
 		{"simulate list settings client", "lists one table; keywords such as ttl or cluster-node-timeout also work"}}, nil

@@ -22,8 +22,8 @@ import (
 // scenarioExt is the file name extension of scenarios.
 const scenarioExt = ".toml"
 
-// An inputError is an error in the user's input. It results in exitUsage, but without the
-// pointer to --help.
+// An inputError is an error in the user's input. It results in exitUsage, but the message
+// does not suggest --help.
 type inputError string
 
 func (m inputError) Error() string { return string(m) }
@@ -40,8 +40,8 @@ func readScenario(arg string, opts scenario.Options) (*scenario.Scenario, error)
 	return s, nil
 }
 
-// load reads the named scenarios and prints all their errors. An invalid scenario is
-// nil in the result.
+// load reads the named scenarios and prints all their errors. The returned slice
+// holds nil for each invalid scenario.
 func (m *Main) load(files []string, opts scenario.Options) (loaded []*scenario.Scenario, status exitStatus) {
 	for _, file := range files {
 		if _, ok := builtinFor(file); ok {
@@ -60,7 +60,7 @@ func (m *Main) load(files []string, opts scenario.Options) (loaded []*scenario.S
 }
 
 // printScenarioErrors prints the errors in a scenario in the usual file:line format. If there are
-// several scenarios, an error in a flag also names the one it applies to.
+// several scenarios, an error in a flag also names the scenario it applies to.
 func (m *Main) printScenarioErrors(err error, file string, several bool) {
 	var all scenario.Errors
 	if !errors.As(err, &all) {
@@ -170,7 +170,8 @@ func (m *Main) warnIfIdle(file string, s *scenario.Scenario, r *result.Result) {
 }
 
 // checkOneStrategy returns an error if --strategy selected more than one strategy
-// for a command that runs only one. A single name does so if [vary] expands it.
+// for a command that runs only one. Even a single name can select several
+// strategies if [vary] expands it.
 func checkOneStrategy(s *scenario.Scenario, selected []string) error {
 	if len(selected) == 0 || len(s.Strategies) == 1 {
 		return nil

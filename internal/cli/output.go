@@ -36,7 +36,7 @@ type output struct {
 }
 
 // runOutputs returns the files that run writes for one scenario. The engine may be
-// nil, and so may r if only the names are needed.
+// nil. If only the file names are needed, r may be nil too.
 func runOutputs(r *result.Result, engine *page.Engine) []output {
 	return []output{
 		{"report.txt", func(w io.Writer) error { return reports.Text(w, r, reports.Style{Details: true}) }},
@@ -171,7 +171,7 @@ func (b *batch) checkEventsFile() error {
 	}
 	info, err := os.Stat(events)
 	if inOut && errors.Is(err, fs.ErrNotExist) {
-		return outdir.CheckWritable(filepath.Dir(events)) // --out may have yet to create it
+		return outdir.CheckWritable(filepath.Dir(events)) // the directory may not exist until --out creates it
 	}
 	if err := outdir.CheckFile(events, inputFiles(b.files, b.scenarios)...); err != nil {
 		return err
@@ -215,7 +215,7 @@ func (b *batch) checkOutputDirs() error {
 	if b.dirs == nil || b.flags.has("shard") {
 		return nil
 	}
-	// A report of the directory would mix this run with any results that it does not replace.
+	// Any old results left in the directory would be mixed with this run's in a later report.
 	saved, _ := outdir.Find(b.flags.out, resultFile) // the directory may not exist yet
 	for _, path := range saved {
 		replaced := func(dir outdir.Dir) bool { return sameFile(dir.String(), filepath.Dir(path)) }

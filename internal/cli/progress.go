@@ -96,10 +96,10 @@ func (p *progress) update(done, total int) {
 			progressbar.OptionSetRenderBlankState(true))
 	}
 	p.done = done
-	if total != p.bar.GetMax() { // --seeds auto added seeds
+	if total != p.bar.GetMax() { // the total grows when --seeds auto adds more seeds
 		p.bar.ChangeMax(total)
 	}
-	if done < total { // a finished bar could not be extended
+	if done < total { // never complete the bar, because it cannot be resumed if the total grows
 		p.bar.Set(done)
 	}
 }

@@ -13,8 +13,8 @@ import (
 // time is ten times its service time.
 const (
 	saturated        = 0.9
-	dominant         = 0.5     // share at which one cause dominates
-	significant      = 1.0 / 3 // share whose removal leaves a saturated CPU with headroom
+	dominant         = 0.5     // share of the total above which a single cause is considered dominant
+	significant      = 1.0 / 3 // removing this share of the work gives a saturated CPU enough headroom
 	disproportionate = 2       // ratio of CPU share to command share that marks commands as expensive
 	minPoolWaitShare = 0.1     // share of operations that wait for a pooled connection
 	minBlockingRatio = 0.25    // minimum ratio of a blocking command's duration to the mean queueing time
@@ -259,8 +259,8 @@ func shardOf(node string) string {
 	return primary
 }
 
-// otherPrimaries counts the primaries other than except: those that are saturated, and
-// all of them.
+// otherPrimaries returns the number of saturated primaries and the total number of
+// primaries, not counting except.
 func otherPrimaries(s *result.Strategy, except *result.Node, when span) (busy, all int) {
 	for _, n := range s.Nodes {
 		if n.Role != "primary" || n.ID == except.ID {

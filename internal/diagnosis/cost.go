@@ -26,7 +26,7 @@ func costs(s, ref *result.Strategy) []result.TradeOff {
 	all = append(all, extraCommands(s, ref)...)
 	lost := slices.ContainsFunc(ref.MisplacedKeys,
 		func(k result.MisplacedKeys) bool { return k.Kind == result.Missing })
-	if ref.Cost.StoredKeys > 0 && !lost && ref.Cost.Evicted == 0 { // keeping keys that ref loses is not a cost
+	if ref.Cost.StoredKeys > 0 && !lost && ref.Cost.Evicted == 0 { // storing more keys is not a cost if ref lost or evicted them
 		add(result.StoredKeys, ifHigher(s.Cost.StoredKeys/ref.Cost.StoredKeys, 1))
 	}
 	if was := primaryMemory(ref); was > 0 && !sameChanges(s, ref, "node.maxmemory", "") {

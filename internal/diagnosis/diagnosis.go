@@ -36,7 +36,7 @@ func Add(r *result.Result) {
 			s.Diagnosis.TradeOffs = costs(s, &r.Strategies[ref])
 		}
 	}
-	works := map[int][]*result.Strategy{} // by reference
+	works := map[int][]*result.Strategy{} // strategies that solve the problem, by the index of their reference
 	for i, ref := range references {
 		s := &r.Strategies[i]
 		if s.Seeds == 0 {
@@ -341,7 +341,7 @@ func compareHealthy(s, ref *result.Strategy) result.Outcome {
 // fewer evictions, atomicity, no remaining hot slot, fewer trade-offs, and fewer
 // commands per operation.
 func CompareCost(a, b *result.Strategy) int {
-	const samePrice = 1.01 // cross-zone transfer costs vary between runs
+	const samePrice = 1.01 // prices within 1% count as equal, because cross-zone transfer costs vary between runs
 	least := samePrice * min(a.Cost.PricePerMonth, b.Cost.PricePerMonth)
 	rank := func(s *result.Strategy) []float64 {
 		amount := map[result.TradeOffKind]float64{}

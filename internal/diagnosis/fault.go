@@ -44,7 +44,7 @@ func faultCause(s *result.Strategy, resource result.Bottleneck) (result.Bottlene
 			subjects[f.Subject] = true
 		}
 		others = len(subjects) - 1
-		if maxFindings := 3; others >= maxFindings && s.Control != nil { // findings are capped, so use the full count
+		if maxFindings := 3; others >= maxFindings && s.Control != nil { // the list of findings is truncated, so use the full count
 			counts := map[string]result.Mean{"cluster-down": s.Control.PrimariesDown, "failover": s.Control.Promotions}
 			others = max(others, int(counts[rule].Mean)-1)
 		}

@@ -12,8 +12,8 @@ import (
 type point struct {
 	at      float64
 	verdict result.Verdict
-	// guess estimates the position at which the verdict changes: the one where this
-	// trial's busiest resource would be saturated. It is 0 if unknown.
+	// guess is the estimated position at which the verdict changes, namely where
+	// this trial's busiest resource would saturate. It is 0 if unknown.
 	guess  float64
 	spread spread
 }
@@ -87,12 +87,12 @@ func (a *axis) next(known []point, stride int) (wanted []float64) {
 	return wanted
 }
 
-// overlooked returns the position of an untried value that may pass although bisection
-// skipped it, and false if there is none.
+// overlooked returns the position of a value that bisection skipped but that might
+// pass. It returns false if there is none.
 //
 // It walks down from the smallest passing value until a failure rules out all smaller
-// ones. If no value has passed, the largest may be too large, so it also doubles upward
-// from the smallest.
+// ones. If no value has passed, the largest value may have failed because it is too
+// large, so overlooked also tries successive doublings of the smallest.
 func (a *axis) overlooked(known []point) (at float64, ok bool) {
 	tried := func(at float64) int { return slices.IndexFunc(known, func(p point) bool { return p.at == at }) }
 	low, high := boundary(upToSmallestPass(known), holdTests[0])
@@ -125,15 +125,16 @@ func upToSmallestPass(known []point) []point {
 	})
 }
 
-// holdTests has the two ways to decide whether limits hold: the first counts an
-// inconclusive verdict as a failure, and the second as a pass.
+// holdTests lists two predicates that decide whether the limits hold. The first
+// counts an inconclusive verdict as a failure, and the second as a pass.
 var holdTests = [2]func(result.Verdict) bool{
 	func(v result.Verdict) bool { return v == result.Pass },
 	func(v result.Verdict) bool { return v != result.Fail },
 }
 
-// boundary returns as high the lowest point that does not hold, and as low the highest
-// point below it that does. Either is nil if there is no such point.
+// boundary returns the two points on either side of the boundary: high is the lowest
+// point at which the limits do not hold, and low is the highest point below it at
+// which they do. Either is nil if there is no such point.
 func boundary(known []point, holds func(result.Verdict) bool) (low, high *point) {
 	for i := range known {
 		if p := &known[i]; !holds(p.verdict) && (high == nil || p.at < high.at) {

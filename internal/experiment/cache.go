@@ -58,7 +58,7 @@ func hashValue(w io.Writer, v reflect.Value) {
 		fmt.Fprint(w, v.Type(), " ")
 		hashValue(w, v)
 	case reflect.Func:
-		// A function's address differs between processes.
+		// Skip functions, whose addresses differ between processes.
 	case reflect.Struct:
 		for i := range v.NumField() {
 			hashValue(w, v.Field(i))

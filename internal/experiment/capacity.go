@@ -36,17 +36,17 @@ type CapacityOptions struct {
 const (
 	precision         = 0.01      // relative precision of the search
 	shortTrialDivisor = 4         // short trials are this many times shorter than full ones
-	maxOperations     = 5e5       // operations that suffice to tell a sustainable load from one 1% higher
-	minOperations     = 1000      // runs at low load are lengthened toward this many operations
-	maxTrials         = 40        // per strategy, for short and full trials each
+	maxOperations     = 5e5       // enough operations to distinguish a sustainable load from one that is 1% higher
+	minOperations     = 1000      // low-load runs are extended to get closer to this many operations
+	maxTrials         = 40        // per strategy; short and full trials are counted separately
 	maxKeys           = 5_000_000 // larger key sets are sampled, because every run has to store them
 	// maxElectionTime bounds the duration of an election that succeeds on the first attempt,
 	// including the delay before it.
 	maxElectionTime = 2 * time.Second
 )
 
-// ErrUnlimited is returned for a closed-loop scenario without limits, which no load can
-// fail.
+// ErrUnlimited is returned for a closed-loop scenario that has no limits, because such
+// a scenario passes at any load.
 var ErrUnlimited = errors.New("the workload is closed loop, so it never overloads the cluster. " +
 	"Set an SLO, such as --slo 'p99 < 5ms'")
 
@@ -210,11 +210,12 @@ type search struct {
 	fullPoints  []point            // results of full trials
 	outcomes    []outcome          // parallel to fullPoints
 	curve       []result.LoadPoint // latency by load
-	withoutLoss *search            // for a search after a node loss, the search without the loss
+	withoutLoss *search            // if this search kills nodes, the earlier search on the healthy cluster
 }
 
 // check builds the trials at the start and at the end of the axis, and returns the
-// first. An invalid range or loss is thus reported before any time is spent.
+// first. This catches an invalid range or node selector before anything is
+// simulated.
 func (s *search) check() (trial, error) {
 	last := *s
 	if s.question.Kill != "" {
@@ -288,9 +289,9 @@ func (s *search) next(full bool) []float64 {
 	return ends
 }
 
-// nextValues is next for a varied setting. It bisects, and then checks values that
-// bisection may have wrongly skipped. A value that failed a short trial is not checked
-// again.
+// nextValues implements next for a search that varies a setting. It bisects, and then
+// checks values that bisection may have wrongly skipped. A value that failed a short
+// trial is not checked again.
 func (s *search) nextValues(known []point, stride int) []float64 {
 	relevant := upToSmallestPass(known)
 	if next := s.axis.next(relevant, stride+len(known)-len(relevant)); next != nil {
@@ -366,7 +367,8 @@ func adjustDuration(s *scenario.Settings, factor float64, full bool) {
 	s.Warmup = time.Duration(float64(s.Warmup) * share)
 }
 
-// idle reports whether the answer would rest on runs without operations.
+// idle reports whether the answer would be based on runs that had no
+// operations.
 func (s *search) idle() bool {
 	if low, _ := boundary(s.relevant(s.fullPoints), holdTests[0]); low != nil {
 		return s.outcomes[slices.Index(s.fullPoints, *low)].idle() && len(s.strategy.Settings.Workloads) > 0
@@ -376,7 +378,7 @@ func (s *search) idle() bool {
 
 // record records the outcome of a trial.
 func (s *search) record(at float64, o outcome, full bool) {
-	if o.idle() && at >= 1 { // too little load to judge, so look higher
+	if o.idle() && at >= 1 { // too few operations for a verdict, so try a higher load
 		o.verdict = result.Pass
 	}
 	p := point{at: at, verdict: o.verdict}
@@ -507,7 +509,7 @@ func maxUtilization(s *result.Strategy) float64 {
 
 // result summarizes the full trials.
 func (s *search) result() result.StrategyCapacity {
-	if b := s.withoutLoss; b != nil { // a load that fails without the loss also fails with it
+	if b := s.withoutLoss; b != nil { // a load that fails on the healthy cluster also fails after a node loss
 		if _, high := boundary(b.relevant(b.fullPoints), holdTests[1]); high != nil {
 			s.fullPoints, s.outcomes = append(s.fullPoints, *high), append(s.outcomes, b.outcomes[slices.Index(b.fullPoints, *high)])
 		}

@@ -11,8 +11,8 @@ import (
 type comparedMetric struct {
 	metric         string // name as used in thresholds
 	unit           string
-	higherIsBetter bool // higher is better
-	absolute       bool // the tolerance is in percentage points, so doubling an idle CPU's use is allowed
+	higherIsBetter bool // whether an increase is an improvement
+	absolute       bool // whether the tolerance is in percentage points rather than relative
 	get            func(*result.SeedMetrics) float64
 }
 
@@ -124,7 +124,7 @@ func followsLoad(old, cur *result.Strategy) bool {
 
 // servesAll reports whether throughput matches the open-loop offered load.
 func servesAll(s *result.Strategy) bool {
-	const unserved = 0.01 // allows for operations in flight when the run ends
+	const unserved = 0.01 // 1% tolerance for operations still in flight when the run ends
 	return !s.Overloaded && math.Abs(s.Throughput.Mean-s.Offered) <= unserved*s.Offered
 }
 

@@ -115,7 +115,7 @@ type experiment struct {
 	keyCache *workloads.Cache
 	plans    []*plan     // one per strategy
 	samples  [][]*sample // indexed by strategy and seed; nil for an unfinished run
-	shard    Shard       // the runs to simulate
+	shard    Shard       // selects the runs to simulate
 	overruns overruns
 	auto     *result.AutoSeeds // nil if the number of seeds is fixed
 }
@@ -170,8 +170,8 @@ func indexOf(all []measurement.Quantity, q measurement.Quantity) int {
 // seed returns the i-th seed.
 func (e *experiment) seed(i int) uint64 { return e.scenario.Seed + uint64(i) }
 
-// runAll simulates every strategy with the seeds from index from onward, on a pool of
-// workers. Runs are ordered by seed, so that an interrupted experiment still has
+// runAll simulates every strategy on a pool of workers, starting at the seed with
+// index from. Runs are ordered by seed, so that an interrupted experiment still has
 // complete seeds to compare.
 func (e *experiment) runAll(ctx context.Context, from int) error {
 	ctx, cancel := context.WithCancelCause(ctx)

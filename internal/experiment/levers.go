@@ -50,7 +50,8 @@ func levers(s *scenario.Settings) (all []result.Knob) {
 			`{entries = 10_000, ttl = "1s"}`, "{entries = 0}"))
 }
 
-// toggle returns an on/off lever. The argument do describes turning it on.
+// toggle returns an on/off lever. The do argument describes the effect of
+// turning it on.
 func toggle(path, name, do string, enabled bool, on, off string) result.Knob {
 	l := result.Knob{Path: path, Name: name, Instruction: do, High: 1, On: on, Off: off}
 	if enabled {

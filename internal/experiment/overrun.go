@@ -13,7 +13,7 @@ import (
 // can continue.
 type overruns struct {
 	mu         sync.Mutex
-	byStrategy map[int]*RunError // by strategy index; the error with the lowest seed
+	byStrategy map[int]*RunError // error from each strategy's lowest failing seed, by strategy index
 }
 
 // has reports whether a strategy has exceeded the limits.
@@ -23,7 +23,8 @@ func (o *overruns) has(strategy int) bool {
 	return o.byStrategy[strategy] != nil
 }
 
-// record records err and returns true if it says that the strategy exceeded the limits.
+// record reports whether err means that the strategy exceeded the limits, and if so
+// saves it.
 func (o *overruns) record(strategy int, err error) bool {
 	var run *RunError
 	if !errors.Is(err, cluster.ErrTooLarge) || !errors.As(err, &run) {

@@ -33,7 +33,7 @@ type sample struct {
 	fingerprint uint64
 	operations  uint64
 	events      uint64
-	lines       []result.RunEvent // set only if Options.Events is
+	lines       []result.RunEvent // nil unless Options.Events is set
 	dumps       []result.Dump
 }
 

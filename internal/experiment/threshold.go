@@ -10,8 +10,9 @@ import (
 	"hotslot/result"
 )
 
-// Sentinel metric values. The time of an event that never happened is never, and a
-// metric over a window that is relative to such an event is unknowable.
+// Sentinel metric values. The value never stands for the time of an event that did
+// not happen. The value unknowable stands for a metric whose window is relative to
+// such an event.
 var never, unknowable = math.Inf(1), math.Inf(-1)
 
 // judge evaluates a threshold from its per-seed values and those of its reference, if
@@ -93,7 +94,7 @@ func evaluate(mean estimator, t scenario.Threshold, values, reference []float64)
 	return value, verdict, why
 }
 
-// isNever reports whether v is never or unknowable.
+// isNever reports whether v is one of the sentinels never and unknowable.
 func isNever(v float64) bool { return math.IsInf(v, 0) }
 
 func count(values []float64, match func(float64) bool) (n int) {
@@ -114,7 +115,8 @@ func finiteMean(mean estimator, values []float64) result.Mean {
 	return mean(values)
 }
 
-// explainNever explains in how many seeds an event never happened.
+// explainNever returns a note giving the number of seeds in which an event
+// never happened.
 func explainNever(t scenario.Threshold, nevers, seeds int) string {
 	what := ""
 	for _, event := range []string{t.Quantity.Window.FromEvent, t.Quantity.Window.ToEvent} {
@@ -145,7 +147,8 @@ func differences(t scenario.Threshold, values, reference []float64) []float64 {
 	return d
 }
 
-// difference returns a-b, treating never as later than any finite time.
+// difference returns a-b, treating the sentinel never as later than any finite
+// time.
 func difference(a, b float64) float64 {
 	switch {
 	case a == unknowable || b == unknowable:

@@ -18,7 +18,7 @@ type trialRunner struct {
 	scenario *scenario.Scenario
 	options  Options
 	keyCache *workloads.Cache
-	runs     int // total so far
+	runs     int // number of runs so far
 }
 
 // A trial is a strategy at one load or value, with the limits that it must meet.
@@ -81,8 +81,8 @@ func outcomeOf(r *result.Result, name string) outcome {
 	return o
 }
 
-// idle reports whether the trial broke no limit and at least one of its seeds had
-// no operations in the measured time.
+// idle reports whether the trial violated no limit but at least one of its seeds
+// had no operations in the measurement window.
 func (o *outcome) idle() bool {
 	empty := func(run result.SeedMetrics) bool { return run.Throughput == 0 && run.Errors == 0 }
 	return o.verdict != result.Fail && (o.strategy.NoOperations() || slices.ContainsFunc(o.strategy.Runs, empty))
@@ -94,8 +94,8 @@ func (o *outcome) failsAtAnyLoad() bool {
 	return o.verdict == result.Fail && (o.failedLimit == memoryLimit.Expr || len(o.strategy.Uncovered) > 0)
 }
 
-// hopeless reports whether the trial failed so clearly, and for such a reason, that
-// neither a longer run nor a smaller cluster can pass.
+// hopeless reports whether the trial's failure is conclusive, meaning that neither
+// a longer run nor a smaller cluster could pass.
 func (o *outcome) hopeless() bool {
 	const minServed = 0.8 // share of the offered load that is served
 	return o.strategy != nil && o.verdict == result.Fail && o.spread() == indivisible &&

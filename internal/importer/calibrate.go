@@ -24,7 +24,7 @@ func (d *Draft) Calibrate(ctx context.Context,
 		}
 		s.Seeds = 1
 		if len(d.blockingReads()) > 0 {
-			s.Seeds = 6 // big-key reads are rare, so one run sees too few of them
+			s.Seeds = 6 // big-key reads are rare, so use several seeds to sample enough of them
 		}
 		r, err := simulate(ctx, s)
 		if err != nil {

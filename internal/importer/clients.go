@@ -24,7 +24,7 @@ func (d *Draft) writeClient(p *tomlWriter) {
 			socketUsec, oneWay = 2*oneWay, 0
 		}
 		p.setString("latency", fmt.Sprintf("lognormal(%s, %s)", formatMicros(wakeupUsec+oneWay), formatMicros(wakeupP99Usec+oneWay)),
-			"clients connect over loopback; typical values from other machines")
+			"clients connect over loopback; these are typical values, not measured on this cluster")
 	} else if trip := e.roundTrip(); trip > 0 {
 		oneWay := max(1, (trip-d.Costs.Request)/2)
 		p.setString("latency", fmt.Sprintf("lognormal(%s, %s)", formatMicros(oneWay*0.9), formatMicros(oneWay*2.5)),

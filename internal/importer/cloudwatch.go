@@ -63,7 +63,7 @@ func (r *reader) addCloudWatch(all []metricDataResult) {
 	seen := map[string][]string{} // query IDs by label; a long series spans several pages
 	for _, series := range all {
 		metric, node, g := series.parseLabel()
-		if metric == "" || g.statistic == "SampleCount" { // not a metric that we use
+		if metric == "" || g.statistic == "SampleCount" { // the importer does not use this metric
 			continue
 		}
 		if len(series.Values) == 0 {

@@ -58,7 +58,7 @@ func fitCosts(cpu, requests, weight []float64, constant, sigma float64) (idle, r
 func (e *Evidence) estimateCosts(work []Workload) (c Costs, ok bool) {
 	var cpu, requests, weight []float64
 	for _, n := range e.Primaries() {
-		const minCalls = 100 // calls; with fewer, the CPU time says nothing about the cost of a command
+		const minCalls = 100 // with fewer calls, the CPU time says nothing about the cost of a command
 		l := n.Load
 		if l == nil || l.CPU <= 0 || l.Rate()*l.Seconds < minCalls {
 			continue

@@ -173,7 +173,7 @@ func (d *Draft) writeCluster(p *tomlWriter) {
 	}
 	source := "from the cluster topology"
 	if !isID(primaries[0].ID) {
-		source = "a guess, as is the slot assignment"
+		source = "a guess; the slot assignment is also a guess"
 	}
 	p.set("primaries", strconv.Itoa(len(primaries)), source)
 	if replicas := e.replicaCounts(); slices.Max(replicas) > 0 {
@@ -330,7 +330,7 @@ func (d *Draft) writeWorkload(p *tomlWriter, w *Workload) {
 	} else {
 		p.setString("kind", "keys", "")
 	}
-	if len(w.Keys) > 1 || w.hasLiteralKeys() && strings.Contains(w.Keys[0], "%") { // in a pattern, % would start a verb
+	if len(w.Keys) > 1 || w.hasLiteralKeys() && strings.Contains(w.Keys[0], "%") { // in a key pattern, % would start a placeholder
 		p.set("keys", quote.TOML(w.Keys), w.Source)
 	} else {
 		p.setString("keys", w.Keys[0], w.Source)

@@ -35,7 +35,7 @@ type Evidence struct {
 	Histogram   map[string]Calls         // LATENCY HISTOGRAM totals of all nodes since startup, by command
 	Notes       []string                 // warnings about the sources, for the user
 
-	calls        map[string]Calls // per second across all nodes, by command
+	calls        map[string]Calls // calls per second across all nodes, by command
 	infos        []*infoReply
 	scrapes      map[scrapeKey]*infoReply
 	monitored    map[string]*Server          // servers in Prometheus query results, by instance label
@@ -44,7 +44,7 @@ type Evidence struct {
 	myself       map[string]string           // ID of the node flagged "myself", by file name or prompt address
 	slotTable    *migration.SlotUsage        // per-slot load from a table that the user wrote
 	slotTableErr error                       // parse error in that table, reported only if the table is used
-	openSlotEnds []OpenSlot                  // one per end of a migration: From is the node ID, To is "migrating" or "importing"
+	openSlotEnds []OpenSlot                  // one entry for each side of a migration; From holds the node ID and To holds "migrating" or "importing"
 	unrecognized []string                    // files with no recognized content
 	rejections   []string                    // reasons why sources could not be used
 }

@@ -108,7 +108,7 @@ func (r *reader) parseErrorLine(line []byte) error {
 	switch {
 	case code == "NOAUTH":
 		r.evidence.reject(r.position, "the server requires a password. Run redis-cli again with REDISCLI_AUTH set")
-	case code == "NOPERM", strings.HasPrefix(text, "An error occurred "), strings.HasPrefix(text, "Error from server "): // from aws and kubectl
+	case code == "NOPERM", strings.HasPrefix(text, "An error occurred "), strings.HasPrefix(text, "Error from server "): // the last two are printed by aws and kubectl
 		r.evidence.reject(r.position, text)
 	}
 	return nil

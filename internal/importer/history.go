@@ -12,7 +12,7 @@ import (
 type loadHistory struct {
 	From       time.Time
 	Step       time.Duration
-	Rates      []float64     // total ops/s on primaries in each step: the mean, or the peak rate for the step that contains the peak
+	Rates      []float64     // mean total ops/s on primaries in each step; the step containing the peak holds the peak rate instead
 	Peak       time.Time     // start of the busiest interval
 	PeakLength time.Duration // length of the busiest interval
 }
@@ -102,7 +102,7 @@ func (d *loadHistory) aroundPeak(h []*Sample) []*Sample {
 	if d == nil {
 		return h
 	}
-	const slack = 1 // seconds, to allow for rounding
+	const slack = 1 // tolerance for rounding, in seconds
 	from := float64(d.Peak.Unix())
 	first, last := 0, len(h)
 	for i, x := range h {

@@ -27,8 +27,8 @@ func (d *Draft) isLoadGuessed() bool { return d.Workloads[0].Source == sourceGue
 // not modeled individually.
 func (e *Evidence) catchAllWorkload() Workload {
 	w := Workload{Keys: []string{"other:%d"}, Count: 100_000, Calls: map[string]float64{}, Size: 1,
-		Source: "stands for all rare or unknown keys"}
-	const minKeys = 1000 // keys; with fewer, fixed overhead distorts the memory per key
+		Source: "represents all rare or unknown keys"}
+	const minKeys = 1000 // with fewer keys, fixed overhead distorts the estimated memory per key
 	switch count, bytes := e.keyspaceSize(); {
 	case len(e.Recordings) > 0: // the recorded workloads already cover most keys
 		w.Count = 10 * minKeys
@@ -194,7 +194,7 @@ func (e *Evidence) extractOpenSlot(remaining map[*Node]*Workload, baseline map[s
 		w.add(more, 1)
 		from.add(more, -1)
 	}
-	w.Keys, w.Count, w.Source = []string{"{" + keyInSlot(o.Slot) + "}:%d"}, 1000, "synthetic keys in the open slot, whose load comes from the ASKING count in INFO"
+	w.Keys, w.Count, w.Source = []string{"{" + keyInSlot(o.Slot) + "}:%d"}, 1000, "synthetic keys in the migrating slot; the rate is estimated from ASKING calls in INFO"
 	return []Workload{w}
 }
 

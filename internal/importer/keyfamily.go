@@ -183,7 +183,7 @@ func (f *keyFamily) keyPattern(batchField int) (keys []string, count, tags int) 
 			pattern += "0"
 		}
 	}
-	if batchField > len(f.first) { // the keys of a batch differ in words, so substitute numbered keys in one slot
+	if batchField > len(f.first) { // the batch's keys differ by words, not numbers, so model them as numbered keys in one slot
 		if _, tagged := slots.Tag(pattern); !tagged {
 			pattern = "{" + pattern + "}"
 		}
@@ -321,8 +321,9 @@ func (f *keyFamily) haveLowNumbers(top []string) bool {
 }
 
 // splitHotKeys moves up to five hot keys from w into workloads of their own, if w
-// has a scrambled distribution that would not put them in their real slots. A key is
-// hot if it gets at least 2% of all, the cluster's ops/s.
+// has a scrambled distribution that would not put them in their real slots. The all
+// argument is the cluster's total ops/s, and a key is hot if it gets at least 2% of
+// that.
 func (f *keyFamily) splitHotKeys(w Workload, all float64) []Workload {
 	if !strings.HasPrefix(w.Popularity, "scrambled") {
 		return []Workload{w}

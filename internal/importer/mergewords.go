@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// wordMark replaces a word in a shape that differs between keys, such as a user
-// name.
+// wordMark is the marker in a key shape for a word that differs between keys,
+// such as a user name.
 const wordMark = "\x01"
 
 // mergeByWord merges families whose shapes differ in a single word, if there are

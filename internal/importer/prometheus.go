@@ -34,7 +34,7 @@ const (
 
 // A textScrape tracks the current scrape in a file of Prometheus text.
 type textScrape struct {
-	line int                // where the scrape starts
+	line int                // line number at which the scrape starts
 	seen map[seriesKey]bool // series read so far
 }
 
@@ -63,7 +63,7 @@ func (r *reader) parseMetricLine(line []byte) error {
 	families, err := parser.TextToMetricFamilies(io.MultiReader(bytes.NewReader(line), strings.NewReader("\n")))
 	if err != nil {
 		if parseErr := (expfmt.ParseError{}); errors.As(err, &parseErr) {
-			err = errors.New(parseErr.Msg) // its line number is always 1
+			err = errors.New(parseErr.Msg) // drop the parser's line number, which is always 1
 		}
 		return fmt.Errorf("%v: invalid Prometheus text: %w. Save the exporter's /metrics page again", r.position, err)
 	}

@@ -22,7 +22,7 @@ type Recording struct {
 	first          time.Duration
 	last           time.Duration
 	commands       int                  // number of client commands that have a key
-	calls          map[string]int       // the same commands, by name
+	calls          map[string]int       // number of those commands, by command name
 	scripted       map[string]int       // commands called from scripts, by name
 	keys           map[string]*keyUsage // by key name
 	patterns       map[string]*pattern  // by pattern shape
@@ -155,7 +155,7 @@ func (t *Recording) add(line []byte, lineNumber int) {
 	if t.commands == 0 || l.At < t.first {
 		t.first = l.At
 	}
-	const pipelineGap = 20 * time.Microsecond // too soon for the client to have waited for a reply
+	const pipelineGap = 20 * time.Microsecond // commands this close together are pipelined, since no reply could arrive in between
 	pipelined := (l.At-t.lastTime).Abs() < pipelineGap && len(l.Client) > 0 && bytes.Equal(l.Client, t.lastClient)
 	if !pipelined {
 		t.lastClient = append(t.lastClient[:0], l.Client...)

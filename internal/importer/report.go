@@ -68,7 +68,7 @@ func (r *Report) findings(byCPU []nodeComparison) (rows [][]string) {
 		add("OPEN SLOT", "%d has an unfinished migration, so clients get ASK redirects. "+
 			"Finish it with redis-cli --cluster fix", o.Slot)
 	}
-	const flat = 1.05 // a daily peak below this multiple of the minimum is not worth reporting
+	const flat = 1.05 // do not report a daily peak that is within 5% of the minimum
 	if hist := d.Evidence.history(); hist != nil && slices.Max(hist.Rates) > flat*slices.Min(hist.Rates) {
 		add("DAILY LOAD", "%s to %s, with the peak at %s. See the strategy daily-load", text.Rate.Number(slices.Min(hist.Rates)),
 			text.Rate.Number(slices.Max(hist.Rates)), hist.Peak.Format("2006-01-02 15:04 UTC"))
@@ -190,7 +190,8 @@ func nodeRows(nodes []nodeComparison) [][]string {
 }
 
 // commandRows returns a table of measured and simulated commands, for the whole
-// cluster and for each node. Beyond the busiest nodes it lists only mismatches.
+// cluster and for each node. For all but the busiest nodes, it lists only
+// mismatches.
 func (r *Report) commandRows(byCPU []nodeComparison) [][]string {
 	const maxNodes = 6
 	rows := [][]string{{"NODE", "COMMAND", "SHARE", "SIMULATED", "RATE", "SIMULATED", "TIME", "SIMULATED", "MODELED AS"}}

@@ -12,7 +12,7 @@ import (
 // want to try.
 func (d *Draft) writeStrategies(p *tomlWriter) {
 	p.startTable("capacity")
-	p.set("slo", `["p99 < 5ms", "errors.rate == 0"]`, "a guess: the SLO that simulate capacity must meet")
+	p.set("slo", `["p99 < 5ms", "errors.rate == 0"]`, "example SLO for the capacity search; replace it with your own")
 	p.startTable("")
 	p.WriteString("\n[strategy.now]\n")
 	d.writeHistoryStrategy(p)
