@@ -68,7 +68,7 @@ func adviceStatus(a *result.Advice) (s section) {
 const maxRecommendations = 3
 
 // recommended returns the top-ranked mitigations that work. If none works, it falls back
-// to those that only improve things.
+// to those that only help.
 func recommended(a *result.Advice) (cures []result.Mitigation) {
 	for _, outcome := range []result.Outcome{result.Works, result.Better, result.Helps} {
 		for _, c := range a.Mitigations {

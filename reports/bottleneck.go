@@ -26,11 +26,11 @@ func describeBottleneck(s *result.Strategy) string {
 	if b.OtherNodes > 0 && b.Kind != result.ByAllNodes {
 		cpu += ", along with " + text.Plural(float64(b.OtherNodes), "other primary")
 	}
-	onKey := "" // names the key of a slow command
+	onKey := "" // clause that names the key of a slow command
 	if b.Key != "" {
 		onKey = " on " + b.Key
 	}
-	period := "" // during a burst, clarifies that the shares cover the whole run
+	period := "" // for a burst, a clause saying that the shares cover the whole run
 	if b.ToS > 0 {
 		period = " over the whole run"
 	}

@@ -71,7 +71,7 @@ func capacitySections(c *result.Capacity) []section {
 		s.lines = append(s.lines, line{"LOAD", fmt.Sprintf("%gx the current load", c.Load)}, line{"ANSWER", sizingAnswer(c)})
 	}
 	if none := failingAtAnyLoad(c); c.Vary == "" && none != nil {
-		s.lines = append(s.lines, line{"ANSWER", "The SLO is violated even at the lowest load by " + text.List(none) + "."})
+		s.lines = append(s.lines, line{"ANSWER", "Even at the lowest load, the SLO is violated by " + text.List(none) + "."})
 	}
 	if c.Sampled {
 		s.lines = append(s.lines, line{"KEYS", "Keys are sampled. Memory use and hot-key shares are extrapolated to the full keyspace."})

@@ -82,8 +82,8 @@ func (f *failoverBuilder) first(kind string) *result.Event {
 	return nil
 }
 
-// chooseActors selects the nodes to show: the failed node, those with a leading role in
-// the failover, and others up to maxActors.
+// chooseActors selects the nodes to show: the failed node, the main participants in the
+// failover, and others up to maxActors.
 func (f *failoverBuilder) chooseActors() {
 	f.actorIndex(f.failed)
 	for _, kind := range []string{"election-won", "fail", "pfail"} {

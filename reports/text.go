@@ -42,8 +42,8 @@ type printer struct {
 	style Style
 }
 
-// String returns the finished text. Every text report passes through here, which
-// makes it safe to print even where wrapping moved a name to the start of a line.
+// String returns the finished text. Every text report is sanitized here, after
+// wrapping, because wrapping can move untrusted text to the start of a line.
 func (p *printer) String() string {
 	if p.style.Color {
 		return text.DefuseColored(p.Builder.String())

@@ -7,12 +7,12 @@ const AdviceSchema = "hotslot.advice/2"
 type Advice struct {
 	Schema      string       `json:"schema"`
 	Partial     bool         `json:"partial"`     // interrupted before all mitigations were tried
-	Mitigations []Mitigation `json:"mitigations"` // those that work, cheapest first, followed by the others
+	Mitigations []Mitigation `json:"mitigations"` // working mitigations first, cheapest first, followed by the others
 	RuledOut    []RuledOut   `json:"ruled_out"`
 	Result      *Result      `json:"result"` // outcome of the original strategy and of every mitigation
 }
 
-// A Mitigation is a mitigation that was simulated.
+// A Mitigation is a proposed fix that was simulated as a strategy.
 type Mitigation struct {
 	Name     string  `json:"name"` // name of its strategy in Advice.Result
 	Outcome  Outcome `json:"outcome"`

@@ -41,7 +41,7 @@ func (s *StrategyChanges) Fails() bool {
 }
 
 // isHarmful reports whether a new finding is a regression regardless of the metrics. A
-// failover is not: the outage metric already judges it.
+// failover does not count, because the outage metric already covers it.
 func (s *StrategyChanges) isHarmful(f Finding) bool {
 	switch f.Rule {
 	case "failover", "manual-failover", "client-sampler", "long-cycle":

@@ -42,7 +42,7 @@ type Step struct {
 	Until   float64 `json:"until_s"`       // time of the last occurrence
 	Since   Number  `json:"since_fault_s"` // time since the latest fault; unknown before the first fault
 	Kind    string  `json:"kind"`
-	Node    string  `json:"node"`    // one node's name, or up to three for a fault; otherwise empty
+	Node    string  `json:"node"`    // node name if there is only one node, or up to three names for a fault; otherwise empty
 	Nodes   int     `json:"nodes"`   // number of distinct nodes
 	Times   int     `json:"count"`   // number of occurrences across all nodes
 	Omitted int     `json:"omitted"` // number of similar simultaneous steps that were omitted

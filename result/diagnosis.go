@@ -136,7 +136,7 @@ const (
 	Proxies              TradeOffKind = "proxies"                // additional proxies
 	IOThreads            TradeOffKind = "io-threads"             // additional I/O threads per node
 	ClientProcesses      TradeOffKind = "client-processes"       // additional client processes
-	CommandsPerOperation TradeOffKind = "commands-per-operation" // the new ratio, if it has risen; likewise the next two
+	CommandsPerOperation TradeOffKind = "commands-per-operation" // commands per operation, if higher than in the reference; likewise for the next two kinds
 	CommandsPerRead      TradeOffKind = "commands-per-read"
 	CommandsPerWrite     TradeOffKind = "commands-per-write"
 	StoredKeys           TradeOffKind = "stored-keys"     // multiple of the reference's key count

@@ -116,7 +116,8 @@ func decode(data []byte) (*Result, error) {
 		return nil, fmt.Errorf("damaged result, or one from another version of hotslot: %s",
 			strings.TrimPrefix(err.Error(), "json: "))
 	}
-	// Write never omits this list, and a result without it would pass.
+	// Write never omits this list, and a result without it would appear to pass all
+	// thresholds.
 	if r.Thresholds == nil {
 		return nil, errors.New("damaged result: thresholds is missing")
 	}

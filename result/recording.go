@@ -7,7 +7,7 @@ package result
 // Lists indexed by bucket use the buckets of [Series], and lists indexed by node follow
 // [Strategy.Nodes].
 type Recording struct {
-	P99         []Number    `json:"p99_us"`     // by bucket of the operations' start time; unknown if too many got no reply
+	P99         []Number    `json:"p99_us"`     // P99 of the operations that started in each bucket; unknown if too many got no reply
 	Throughput  []float64   `json:"throughput"` // by bucket; unlike Series, not averaged over seeds
 	Errors      []float64   `json:"errors"`     // failed operations per second, by bucket
 	CPU         [][]float64 `json:"cpu"`        // main thread utilization, by node and bucket
@@ -18,7 +18,7 @@ type Recording struct {
 	Owners      []Ownership `json:"owners"`     // slot ownership and its changes
 	Events      []Event     `json:"events"`     // the timeline, truncated if it is long
 	Operations  []Operation `json:"operations"`
-	Packets     []Packet    `json:"packets"` // cluster bus packets that carry news; routine heartbeats are omitted
+	Packets     []Packet    `json:"packets"` // cluster bus packets that carry new information; routine heartbeats are omitted
 	Knobs       []Knob      `json:"controls"`
 	KeyNotFound bool        `json:"key_not_found,omitempty"` // no workload uses the key that Operations was filtered by
 }
@@ -95,7 +95,7 @@ type Hop struct {
 // its reply.
 type OtherWork struct {
 	Commands    int     `json:"commands"`          // commands completed; approximate above 4096
-	Key         string  `json:"key"`               // their most frequent key
+	Key         string  `json:"key"`               // most frequent key among those commands
 	KeyShare    float64 `json:"key_share"`         // share of those commands that use Key
 	Cause       string  `json:"cause,omitempty"`   // the activity that took most of the time, such as "HGETALL of catalog"; may be empty
 	CauseMicros float64 `json:"cause_us,omitzero"` // time taken by Cause

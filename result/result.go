@@ -102,7 +102,7 @@ type Model struct {
 	Replicas      int     `json:"replicas"`                      // replicas per primary
 	Costs         string  `json:"cost_profile"`                  // name of the CPU cost profile
 	CostsChanged  bool    `json:"costs_changed"`                 // the scenario overrides part of the profile
-	Loopback      bool    `json:"costs_over_loopback,omitempty"` // the profile was measured over loopback, which about doubles throughput
+	Loopback      bool    `json:"costs_over_loopback,omitempty"` // the profile was measured over loopback, which roughly doubles throughput
 	GetsPerSecond float64 `json:"gets_per_s"`                    // maximum GET rate of one main thread; 0 if GET costs nothing
 }
 
@@ -192,7 +192,7 @@ type Breakdown struct {
 	Network   float64 `json:"network_us" metric:"latency.network"`      // in transit
 	Queue     float64 `json:"queue_us" metric:"latency.queue"`          // waiting for the main thread and for the end of its event loop iteration
 	Execution float64 `json:"execution_us" metric:"latency.execution"`  // executing the command
-	Redirect  float64 `json:"redirect_us" metric:"latency.redirect"`    // lost to redirections and retries
+	Redirect  float64 `json:"redirect_us" metric:"latency.redirect"`    // spent on redirects and retries
 	Proxy     float64 `json:"proxy_us,omitzero" metric:"latency.proxy"` // waiting for or being handled by the proxy
 }
 

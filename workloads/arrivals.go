@@ -33,9 +33,9 @@ type Arrivals struct {
 	burst      burst // if burst.size > 0, it determines the arrivals instead of the profile
 }
 
-// Increments are fixed-point numbers in which one represents 1. Gaps between operations are
-// in units of 2^-gapBits ns, which gives a 1 ns gap a precision of one part per million and
-// allows gaps of up to about five hours.
+// Increments are fixed-point numbers, scaled so that the constant one represents 1.0. Gaps
+// between operations are in units of 2^-gapBits ns, which gives a 1 ns gap a precision of
+// one part per million and allows gaps of up to about five hours.
 const (
 	one     = 1 << oneBits
 	oneBits = 32
@@ -169,7 +169,7 @@ var unitExponential = sync.OnceValues(func() (*sim.Quantiles, float64) {
 // tableMean returns the exact mean of a quantile table. The table is linear within each
 // cell, so a cell's mean is the value at its midpoint.
 func tableMean(table *sim.Quantiles) float64 {
-	const cells = 1024 // per level; the next level subdivides the last cell
+	const cells = 1024 // cells in each of the table's three levels; a level subdivides the last cell of the previous one
 	mean := 0.0
 	from, width := uint64(0), uint64(1<<54)
 	for level := 1; level <= 3; level++ {

@@ -24,7 +24,7 @@ type batch struct {
 
 // Values of Spec.Order.
 const (
-	orderRandom   = "random" // by popularity; the default
+	orderRandom   = "random" // keys are drawn by popularity; the default
 	orderGiven    = "given"
 	orderShuffled = "shuffled"
 )

@@ -6,7 +6,7 @@ import "math"
 // consecutive indexes.
 type copies struct {
 	perKey     int // copies per copied key; at least 1
-	copiedKeys int // only the first this many keys are copied
+	copiedKeys int // number of keys that are copied, starting with the first
 }
 
 func (s Spec) copies() copies {

@@ -79,7 +79,7 @@ func (s *keyspace) Ops(n uint64, ops []wire.Op) {
 	ranks, _ := s.sampler.(*zipf)
 	byNumber := s.writeNumbers == nil && s.sizes == nil && s.fields == 1 && s.copies.perKey == 1
 	if byNumber && popularity != nil {
-		for i := range ops { // prepare, specialized for keys whose number is their index
+		for i := range ops { // inlined version of prepare for keys whose number equals their index
 			op, n := &ops[i], n+uint64(i)
 			*op = s.templates[s.chooseCommand(n)]
 			op.ID, op.Key = op.ID|wire.OpID(n), wire.Key(popularity.number(s.draws.At(n)))

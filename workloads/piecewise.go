@@ -20,8 +20,8 @@ type piece struct {
 	shift int
 }
 
-// A point on a cumulative distribution says that share is the probability of a number below
-// end.
+// A point is a point on a cumulative distribution: share is the probability of drawing a
+// number below end.
 type point struct {
 	end   int
 	share float64

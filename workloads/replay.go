@@ -148,7 +148,7 @@ func (s Spec) checkRecorded() error {
 	case r == nil:
 		return errors.New("no recording was given")
 	case s.Speed < 0 || s.Speed > 1e6:
-		return fmt.Errorf("speed is %v: must be above 0, and at most a million", s.Speed)
+		return fmt.Errorf("speed is %v: must be above 0 and at most a million", s.Speed)
 	case s.fromOr(0) < 0 || s.fromOr(0) > r.Length:
 		return fmt.Errorf("from is %v: the recording is %v long", s.fromOr(0), r.Length)
 	case s.For < 0:

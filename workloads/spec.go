@@ -42,7 +42,7 @@ type Spec struct {
 	KeyPattern string     `toml:"keys" only:"keys, batch, burst" about:"key name template, such as \"product:%d\", where %d is a number, %t a tag and %f a field; or a list of key names"`
 	KeyList    []string   // set if the keys setting is a list
 	Count      int        `toml:"count" default:"1" range:"1 to 100000000000" only:"keys, batch, burst" about:"number of values for %d, which runs from 0 to count-1; above 50 million keys, only a sample is simulated"`
-	Sample     int        // simulate only this many key numbers as a sample; 0 simulates all
+	Sample     int        // size of the simulated sample of key numbers; 0 simulates all of them
 	Fields     []string   `toml:"fields" only:"keys, batch, burst" about:"values for %f, such as [\"name\", \"price\"]; every key number is combined with every field"`
 	Tags       Tags       `toml:"tags" only:"keys, batch, burst" about:"values for %t: a number of tags, or a table of the settings below"`
 	Popularity Popularity `toml:"popularity" only:"keys, batch" about:"key popularity distribution: \"uniform\" (the default), \"zipf(0.99)\", \"hot-key(0.6)\", or a name from simulate list curves"`
@@ -71,7 +71,7 @@ type Spec struct {
 	TTL        sim.Distribution `toml:"ttl" only:"keys, batch, burst, recorded" bare:"s" about:"TTL applied by SETEX, EXPIRE and scripts; by default, keys do not expire during the run; can be a distribution"`
 	Command    string           `toml:"command" default-batch:"mget" default-burst:"set" only:"batch, burst" about:"command that each operation runs, such as \"mset\" or \"del\"; a burst can also use \"publish\""`
 	Size       int              `toml:"size" range-batch:"1 to 4096" range-burst:"1 to 200000000" only:"batch, burst" about:"batch: keys per operation; burst: operations per burst"`
-	Order      string           `toml:"order" default-batch:"random" choices:"random, given, shuffled" only:"batch" about:"how a batch picks its keys: random by popularity, given for consecutive numbers, shuffled for consecutive numbers in random order"`
+	Order      string           `toml:"order" default-batch:"random" choices:"random, given, shuffled" only:"batch" about:"how a batch picks its keys: random draws them by popularity, given takes consecutive numbers, and shuffled takes consecutive numbers in random order"`
 
 	Every sim.Distribution `toml:"every" range:"above 0" only:"burst" about:"interval between bursts; can be a distribution"`
 	Over  sim.Distribution `toml:"over" only:"burst" about:"time over which each burst is spread; by default, its operations arrive all at once; can be a distribution"`

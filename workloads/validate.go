@@ -10,8 +10,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// The limits on keys per workload and per operation, set by the widths of wire.Key and
-// wire.Op.Keys.
+// Limits on the number of keys per workload and per operation, determined by the
+// widths of wire.Key and wire.Op.Keys.
 const (
 	maxKeys      = math.MaxUint32
 	maxKeysPerOp = math.MaxUint16

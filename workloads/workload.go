@@ -166,7 +166,7 @@ func (w *Workload) newLoad(o sourceBase, source Source) Load {
 }
 
 // counterReadLoad returns the load that reads a counter. It is always open loop with a
-// fixed rate, however the increments are generated.
+// fixed rate, regardless of how the increments are generated.
 func (w *Workload) counterReadLoad(o sourceBase) Load {
 	steady := Spec{Rate: w.spec.Reads, Arrivals: w.spec.Arrivals}
 	return Load{Name: w.spec.Name, Number: o.load, Source: &counterReads{o}, Arrivals: NewArrivals(steady, o.seed, o.load)}

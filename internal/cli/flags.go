@@ -33,16 +33,16 @@ type flagSet struct{ cmd *cobra.Command }
 // A flagValue is a pflag.Value that remembers its arguments as they were typed,
 // so that messages can repeat the command line.
 type flagValue struct {
-	set   func(string) error
-	typed []string
+	set     func(string) error
+	rawArgs []string
 }
 
 func (v *flagValue) Set(s string) error {
-	v.typed = append(v.typed, s)
+	v.rawArgs = append(v.rawArgs, s)
 	return v.set(s)
 }
 
-func (v *flagValue) String() string { return strings.Join(v.typed, ",") }
+func (v *flagValue) String() string { return strings.Join(v.rawArgs, ",") }
 func (v *flagValue) Type() string   { return "string" }
 
 // add defines a flag that calls set with each of its values.
@@ -98,7 +98,7 @@ func (f flagSet) given(names ...string) (args []string) {
 	for _, name := range names {
 		switch v := f.cmd.Flag(name).Value.(type) {
 		case *flagValue:
-			for _, s := range v.typed {
+			for _, s := range v.rawArgs {
 				args = append(args, "--"+name, s)
 			}
 		default:

@@ -67,7 +67,7 @@ func resolveExample(args, written []string) error {
 	}
 	values := func(name string) []string {
 		if f := cmd.Flag(name); f != nil {
-			return f.Value.(*flagValue).typed
+			return f.Value.(*flagValue).rawArgs
 		}
 		return nil
 	}

@@ -20,7 +20,7 @@ type planFlags struct {
 	flagSet
 	input            plan.Input
 	scenario         scenario.Options
-	nodes, slotStats string // sources
+	nodes, slotStats string // values of --nodes and --slot-stats
 	by, format, tool string
 }
 

@@ -341,8 +341,8 @@ func compareHealthy(s, ref *result.Strategy) result.Outcome {
 // fewer evictions, atomicity, no remaining hot slot, fewer trade-offs, and fewer
 // commands per operation.
 func CompareCost(a, b *result.Strategy) int {
-	const samePrice = 1.01 // prices within 1% count as equal, because cross-zone transfer costs vary between runs
-	least := samePrice * min(a.Cost.PricePerMonth, b.Cost.PricePerMonth)
+	const priceTolerance = 1.01 // prices within 1% count as equal, because cross-zone transfer costs vary between runs
+	least := priceTolerance * min(a.Cost.PricePerMonth, b.Cost.PricePerMonth)
 	rank := func(s *result.Strategy) []float64 {
 		amount := map[result.TradeOffKind]float64{}
 		for _, c := range s.Diagnosis.TradeOffs {

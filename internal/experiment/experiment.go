@@ -284,7 +284,7 @@ func (e *experiment) result(partial bool) *result.Result {
 		st := average(e.estimator(), paired[i])
 		sortInFileOrder(st.Workloads, &s.Strategies[i].Settings)
 		st.Name, st.Changes = p.strategy.Name, map[string]any{}
-		if rec := st.Recording; rec != nil { // overriding a swept setting is an error
+		if rec := st.Recording; rec != nil { // remove the knobs for swept settings, which cannot be overridden
 			rec.Knobs = slices.DeleteFunc(rec.Knobs, func(l result.Knob) bool { return s.Sweeps(l.Path) })
 		}
 		st.Cost.PricePerMonth, r.Currency = s.Prices.PerMonth(st.Cost.Machines, st.Cost.ZoneBytes)

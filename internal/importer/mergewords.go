@@ -22,15 +22,15 @@ func mergeByWord(families []*keyFamily) []*keyFamily {
 		groups := map[string][]*keyFamily{}
 		for _, f := range families {
 			if f.recordedRate < maxShare*total && !strings.Contains(f.shape, wordMark) {
-				for _, skeleton := range skeletons(f.shape) {
-					groups[skeleton] = append(groups[skeleton], f)
+				for _, wildcard := range wildcardShapes(f.shape) {
+					groups[wildcard] = append(groups[wildcard], f)
 				}
 			}
 		}
 		best := ""
-		for skeleton, group := range groups {
-			if c := cmp.Compare(len(group), len(groups[best])); c > 0 || c == 0 && skeleton < best {
-				best = skeleton
+		for wildcard, group := range groups {
+			if c := cmp.Compare(len(group), len(groups[best])); c > 0 || c == 0 && wildcard < best {
+				best = wildcard
 			}
 		}
 		group := groups[best]
@@ -47,9 +47,9 @@ func mergeByWord(families []*keyFamily) []*keyFamily {
 	}
 }
 
-// skeletons returns a copy of shape for each of its words, with that word replaced
+// wildcardShapes returns a copy of shape for each of its words, with that word replaced
 // by wordMark.
-func skeletons(shape string) (all []string) {
+func wildcardShapes(shape string) (all []string) {
 	letter := func(c byte) bool { return isAlphanumeric(c) || c >= 0x80 }
 	for i := 0; i < len(shape); {
 		end := i

@@ -48,8 +48,8 @@ func (w Workload) scaled(share float64) Workload {
 	return w
 }
 
-// slowReadUsec is the execution time in microseconds from which a read is assumed to
-// be of a large collection.
+// slowReadUsec is the execution time, in microseconds, at which a command is assumed
+// to be reading a large collection.
 const slowReadUsec = 100
 
 // modeledAs returns the simulator command to use for c, given its measured execution
@@ -154,7 +154,7 @@ func (e *Evidence) recordedWorkloads(rest *Workload) (all []Workload) {
 // rest. This keeps the scenario short, and keeps one-off keys such as session tokens
 // out of it.
 func keepLargest(all []Workload, rest *Workload) []Workload {
-	const maxWorkloads = 24 // a scenario allows 32
+	const maxWorkloads = 24 // leaves room below the limit of 32 workloads per scenario
 	total, weights := rest.Rate(), make([]float64, len(all))
 	for _, w := range all {
 		total += w.Rate()
@@ -305,9 +305,9 @@ func (e *Evidence) estimateValueSizes(all []Workload) {
 	}
 }
 
-// readsInFull reports whether the named command reads all of a large collection on
-// which it is called at the given rate. For range commands that depends on the
-// arguments, so the execution time decides.
+// readsInFull reports whether the named command, called on a large collection at
+// the given rate, reads the whole collection. For range commands this depends on
+// the arguments, so it is inferred from the execution time.
 func (e *Evidence) readsInFull(name string, calls float64) bool {
 	switch name {
 	case "hgetall", "hkeys", "hvals", "smembers":

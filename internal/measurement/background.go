@@ -48,9 +48,9 @@ func (r *Run) background() [][]result.BackgroundWork {
 }
 
 // harmlessWork returns, per bucket, the part of a node's utilization that was background work
-// and delayed no client. This is the case if the node was loading data while all slots
-// were served, or if it is a replica that neither serves reads nor holds up writes. No
-// work counts as unnoticed in a bucket in which operations failed.
+// and delayed no client. This is the case if the node was loading data while all slots were
+// served, or if it is a replica that neither serves reads nor holds up writes. If any
+// operations failed in a bucket, none of its work counts as harmless.
 func (r *Run) harmlessWork(node int, background []result.BackgroundWork) []float64 {
 	if len(background) == 0 {
 		return nil

@@ -14,7 +14,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Sentinel values for an event that never occurred, and for a window relative to one.
+// Sentinel values for an event that never occurred, and for a window that is relative
+// to such an event.
 var never, unknownWindow = math.Inf(1), math.Inf(-1)
 
 // eventTime returns the time of the named scenario event, or of the first timeline event

@@ -69,7 +69,7 @@ func findOversizedSlots(r *Run) []result.Finding {
 		switch {
 		case n > factor*median:
 			f.Rule, f.Value = "oversized-slot", ratio(float64(n), float64(median))
-			f.Text = fmt.Sprintf("slot %d holds %d keys, against a median of %d", slot, n, median) +
+			f.Text = fmt.Sprintf("slot %d holds %d keys, compared with a median of %d", slot, n, median) +
 				hashTagHint(r, slots.Slot(slot))
 		case used <= maxFindings:
 			f.Rule, f.Value = "keys-in-few-slots", ratio(float64(n), float64(r.keys.stored))

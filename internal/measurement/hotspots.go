@@ -38,7 +38,7 @@ func (hs *hotspots) slowestKey(i int, usage *meter.CallUsage) string {
 	case usage.Keys != 1:
 	case usage.Longest.Seconds()*calls > outlierFactor*usage.Work.Seconds(), float64(hs.keyCommands(usage.Key)) > calls/2:
 		return hs.cl.Config.Keys.Name(usage.Key)
-	case float64(hot.commands) > hs.nodes.commands(i)-float64(calls/2): // even if all other commands were for that key
+	case float64(hot.commands) > hs.nodes.commands(i)-float64(calls/2): // the key must account for most of the calls, even if it also got all the node's other commands
 		return hs.cl.Config.Keys.Name(hot.key)
 	}
 	return ""
@@ -106,8 +106,8 @@ func (hs *hotspots) maxKeyShare() (peak float64) {
 }
 
 // keyShareWhileOwned is like keyShare, but considers only the time during which the node
-// owned the key's slot. A migration or promotion therefore does not make a key look
-// cooler.
+// owned the key's slot. A migration or promotion therefore does not dilute a hot key's
+// share.
 func (hs *hotspots) keyShareWhileOwned(i int) float64 {
 	hot, share := &hs.onNode[i], hs.keyShare(i)
 	if hot.nodeCommands >= minCommands {
@@ -129,7 +129,7 @@ func (hs *hotspots) maxSlotShare(value func(*meter.SlotUsage) float64) float64 {
 type hotKey struct {
 	key          wire.Key
 	commands     uint64 // commands for the key; 0 if there is no hot key
-	nodeCommands uint64 // the node's commands while it owned the key's slot; 0 means all
+	nodeCommands uint64 // the node's commands while it owned the key's slot; 0 means all of the node's commands
 	// replicaShare is the hottest key's share of the reads that the node served as a replica,
 	// while its shard owned the key's slot.
 	replicaShare float64
@@ -140,7 +140,7 @@ func (hs *hotspots) keyCommands(k wire.Key) uint64 { return hs.cl.Meter.KeyComma
 
 // findHotKeys finds the hottest key of each slot and node. Ties go to the lowest key ID.
 func (hs *hotspots) findHotKeys(all []Workload) {
-	counts := make([]uint64, slotCount) // 1 + commands for each slot's hottest key
+	counts := make([]uint64, slotCount) // command count of each slot's hottest key, plus 1
 	for _, w := range all {
 		for slot, in := range w.Keys().InSlot {
 			if in.Count > 0 && counts[slot] == 0 {

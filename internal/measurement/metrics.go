@@ -18,7 +18,7 @@ import (
 type Metric struct {
 	Name             string
 	Unit             Unit
-	Selectors        []string // selectors that it accepts
+	Selectors        []string // selectors that the metric accepts
 	RequiredSelector string   // required selector, if any
 	Description      string   // one-line description
 
@@ -625,7 +625,8 @@ func quantileMetric(name string, p float64, description string) Metric {
 
 // latencyMetric returns a latency metric that is determined by the fastest fraction p of the
 // operations. Unanswered operations count with the time they have waited so far. If most
-// operations fail, the value is never, because the survivors are not representative.
+// operations fail, the value is the sentinel never, because the few successful operations
+// are not representative.
 func latencyMetric(name, description string, p float64, value func(*metrics.Histogram) float64,
 	inWindow func(*metrics.Window) time.Duration) Metric {
 

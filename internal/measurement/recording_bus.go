@@ -19,7 +19,8 @@ type busRecorder struct {
 	kept    [gossip.NumTypes]int
 }
 
-// A suspicion is one node's report to another that a third has failed.
+// A suspicion is a failure report that one node sends to another about a third
+// node.
 type suspicion struct {
 	from, to sim.ActorID
 	about    gossip.Entry

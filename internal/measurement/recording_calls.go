@@ -20,7 +20,7 @@ type callRecorder struct {
 	cl             *cluster.Cluster
 	key            wire.Key // key to focus on, or everyKey or noKey
 	at             sim.Time // time to focus on, or 0 for the whole run
-	next           sim.Time // start of the first command at or after that time, which also counts
+	next           sim.Time // start of the first command at or after the focus time; that command is included too
 	intervalLength sim.Time // length of an interval
 	interval       sim.Time // index of the current interval
 	slowest        [numIntervals]call
@@ -28,7 +28,7 @@ type callRecorder struct {
 	retried        []call
 	seen           statusSet // reply statuses that already have an example
 	refused        map[commandID]refusals
-	older          map[commandID]refusals // previous generation of refused; dropped when refused fills up
+	older          map[commandID]refusals // previous contents of the refused map; discarded when that map fills up again
 	threads        []threadLog            // one per node
 }
 
@@ -54,7 +54,7 @@ type call struct {
 	arrived, replied, received sim.Time
 	number                     int // commands that the node had executed by then
 	before                     *result.OtherWork
-	explained                  bool // before has been computed
+	explained                  bool // whether the before field has been computed
 	earlier                    []call
 }
 
@@ -125,7 +125,7 @@ func (w *callRecorder) reply(arrived, replied, received sim.Time, m *wire.Messag
 		w.explainWait(&w.typical)
 	}
 	if !s.explained && w.threads[s.m.From].executed()-s.number > samplesKept/4 {
-		w.explainWait(s) // before the log loses detail
+		w.explainWait(s) // do this now, before the thread log discards the details
 	}
 }
 

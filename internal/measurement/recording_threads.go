@@ -15,7 +15,7 @@ import (
 // 16, 256 and 4096, so it covers millions of commands.
 type threadLog struct {
 	levels  [4]ring[sample]
-	longest [4]meter.Activity    // slowest command since each level last fed the next
+	longest [4]meter.Activity    // slowest command at each level since its last sample was passed to the next level
 	blocks  ring[meter.Activity] // tasks other than commands
 }
 

@@ -76,7 +76,7 @@ func (f *replySeries) longCycles(bucket time.Duration) (all []cycle) {
 			continue
 		}
 		if first < 0 || !stayedOverloaded(f.windows[first], w) {
-			first, answers = i-1, f.replies[i] // the node starts to fall behind
+			first, answers = i-1, f.replies[i] // the node starts falling behind here
 		}
 		if first >= 0 && f.windows[first].Count() >= minBurst {
 			from := f.windows[first].Last()
@@ -98,8 +98,8 @@ func (f *replySeries) spread(c cycle, bucket time.Duration) {
 	}
 }
 
-// extrapolate extrapolates the last cycle if the run ends during the next one, whose replies
-// would arrive too late to be counted.
+// extrapolate extends the last complete cycle to the end of the run if the run ends in the
+// middle of a cycle, whose replies would arrive too late to be counted.
 func (f *replySeries) extrapolate(last cycle, end sim.Time, bucket time.Duration) {
 	if end.Sub(last.to) < last.to.Sub(last.from)*3/2 {
 		f.spread(cycle{last.last, len(f.replies) - 1, last.to, end, last.rate, last.latencyBucket}, bucket)

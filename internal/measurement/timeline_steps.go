@@ -19,7 +19,7 @@ type step struct {
 	last    sim.Time
 	fault   sim.Time // time of the latest preceding fault; negative if there was none
 	nodes   []slots.Owner
-	nodeSet map[slots.Owner]bool // set of the same nodes
+	nodeSet map[slots.Owner]bool // the step's nodes, as a set
 	times   int
 	merged  int
 	slots   []slots.Range // affected slots, for slot events
@@ -70,7 +70,7 @@ func (f *stepBuilder) collapseBursts() {
 	for _, s := range f.steps {
 		kind := s.first.Kind
 		if kind == wire.EventRefused {
-			continue // each one answers a different command
+			continue // keep these separate, because each is the reply to a different command
 		}
 		if all := bursts[kind]; len(all) > 0 && s.first.At.Sub(all[len(all)-1].first.At) > f.maxGap {
 			flush(kind)

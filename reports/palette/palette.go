@@ -40,7 +40,8 @@ var hues = [...][2]uint32{
 // the hues repeat in two further shades, and after thirty the colors repeat.
 func At(i int) Color {
 	hue, shade := hues[i%len(hues)], uint32(i/len(hues)%3)
-	// Shading away from the background can only increase the contrast.
+	// Darken the light-theme color and lighten the dark-theme color, so that the
+	// contrast with the background never decreases.
 	return Color{blend(hue[0], 0x00, 25*shade), blend(hue[1], 0xff, 30*shade)}
 }
 

@@ -89,7 +89,8 @@ func latencyAxis(micros []float64, maxTicks int) axis {
 	return a
 }
 
-// logTicks returns a tick at the given multiples of every stride'th power of ten.
+// logTicks returns ticks at the given multiples of powers of ten. The exponent
+// increases in steps of stride.
 func logTicks(a axis, stride int, multiples ...float64) []plot.Tick {
 	var ticks []plot.Tick
 	first := text.Exponent(a.min, 3)

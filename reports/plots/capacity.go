@@ -63,7 +63,7 @@ func (s search) limitsNote() string {
 	case len(s.Limits):
 		return " Limits: " + strings.Join(shared, ", ") + "."
 	}
-	return " Limits: " + strings.Join(shared, ", ") + ", and more for some strategies."
+	return " Limits: " + strings.Join(shared, ", ") + "; some strategies have additional limits."
 }
 
 // maxThroughput formats the highest load that meets a strategy's limits.
@@ -167,8 +167,8 @@ func (s search) curves() []curve {
 			if !positive(float64(p.P99)) {
 				continue
 			}
-			// Only the search's answer is authoritative. Points away from it come
-			// from a single short run, whose verdict may disagree.
+			// Only the search's answer is authoritative. The other points come from a
+			// single short run, whose verdict may disagree.
 			next := curvePoint{max(p.Offered, p.Rate), result.One(float64(p.P99)), p.Factor > float64(c.Factor[0])}
 			if s.Vary != "" {
 				next.x, next.failing = float64(p.Value), p.Verdict != result.Pass || c.RequiredValue == 0 || p.Value < c.RequiredValue
@@ -206,7 +206,7 @@ func (s search) curvesChart(curves []curve) *Chart {
 	var title string
 	switch {
 	case highest == 0:
-		title = "No point that was measured meets the limits"
+		title = "No measured point meets the limits"
 	case format(lowest) != format(highest):
 		title = fmt.Sprintf("%s ranges from %s (%s) to %s (%s)", answer, format(lowest), nameOf(lowest), format(highest), nameOf(highest))
 	case slices.Contains(answers, 0):

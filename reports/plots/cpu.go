@@ -80,7 +80,8 @@ func (r *run) cpuChart() *Chart {
 	return c.finish(r.source)
 }
 
-// cpuTitle marks the rows without a hot node, if others have one, and states the finding.
+// cpuTitle returns the chart's title. If only some rows have a hot node, it marks the
+// others as winners.
 func cpuTitle(rows []row, sets []nodeSet, peak float64) string {
 	var hot []string
 	for _, w := range rows {
@@ -100,7 +101,8 @@ func cpuTitle(rows []row, sets []nodeSet, peak float64) string {
 	return subject(hot, len(rows), "has", "have") + " a hot node, at up to " + percent(peak) + " CPU"
 }
 
-// drawNodes draws a column for each node, slot points apart.
+// drawNodes draws a column for each node. The slot argument is the distance
+// between columns, in points.
 func drawNodes(f *figure, set nodeSet, s strategy, area box, slot float64) {
 	top, bottom := area.top+5, area.bottom-5
 	labeled := slot >= 15 && bottom-top >= 40 && s.Members == 0
@@ -111,7 +113,7 @@ func drawNodes(f *figure, set nodeSet, s strategy, area box, slot float64) {
 	width := slot
 	if slot >= 3 {
 		width = 0.84 * slot
-	} else { // too narrow to tell apart, so draw one background for all
+	} else { // the columns are too narrow to tell apart, so they share one background
 		f.rect(shadeGray, box{area.left, top, area.left + slot*float64(len(set.nodes)), bottom})
 	}
 	var hot []box
@@ -147,7 +149,7 @@ func drawNodes(f *figure, set nodeSet, s strategy, area box, slot float64) {
 			}
 		}
 	}
-	for _, column := range hot { // last, because they may be wider than their slot
+	for _, column := range hot { // draw hot nodes last, because their columns may overlap their neighbors
 		f.rect(red, column)
 	}
 }

@@ -83,7 +83,7 @@ func (c curve) draw(f *figure, p panel) {
 	if c.limit > 0 {
 		y := p.at(0, c.limit).y
 		f.line(pen{red, 1.25, true}, point{p.left, y}, point{p.right, y})
-		// Label the end at which the curve is farther below the line.
+		// Put the label at whichever end of the line is farther above the curve.
 		at, align := point{p.left + 3, y - 8}, alignLeft
 		if len(points) > 0 && points[0].y < points[len(points)-1].y {
 			at.x, align = p.right, alignRight

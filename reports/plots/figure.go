@@ -153,7 +153,7 @@ type shape struct {
 // down, so the height is known only at the end; the figure is then replayed
 // onto a canvas for each output format.
 type figure struct {
-	height float64 // of the content so far
+	height float64 // height of the content so far
 	shapes []shape
 	labels []label
 }

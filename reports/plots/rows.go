@@ -129,7 +129,7 @@ func (c *rowChart) draw(f *figure) {
 		rowHeight = 22
 	}
 	if slices.ContainsFunc(c.rows, func(r row) bool { return positive(r.reference) }) {
-		f.height += 14 // for the label of the reference line
+		f.height += 14 // leave room for the label of the reference line
 	}
 	areas := drawRowText(f, c.rows, rowHeight)
 	for _, t := range c.axis.ticks {

@@ -38,7 +38,7 @@ func ForAdvice(a *result.Advice) []*Chart {
 // A run is a result prepared for plotting.
 type run struct {
 	*result.Result
-	strategies []strategy // those that finished at least one seed
+	strategies []strategy // strategies that finished at least one seed
 	baseline   string
 	source     string
 }
@@ -226,7 +226,8 @@ func (r *run) p99Chart() *Chart {
 }
 
 // p99Title marks the winning rows and states the finding. Failing fast and
-// running a lighter load both lower the P99, so neither can win.
+// running a lighter load both lower the P99, so strategies that do either
+// cannot win.
 func (r *run) p99Title(rows []row) string {
 	var baseline strategy
 	if i := slices.IndexFunc(r.strategies, func(s strategy) bool { return s.Name == r.baseline }); i >= 0 {
@@ -305,7 +306,7 @@ func (r *run) mitigationsChart() *Chart {
 			rows[i].note = fmt.Sprintf("works, #%d by cost", len(working))
 		}
 	}
-	title := "No mitigation that was tried solves the problem"
+	title := "None of the mitigations tried solves the problem"
 	if len(working) == 1 {
 		title = working[0] + " is the only mitigation that works"
 	} else if len(working) > 1 {

@@ -9,21 +9,22 @@ import (
 )
 
 const (
-	maxTimelines = 24  // strategies in the timeline chart
-	maxSteps     = 150 // points per line; more would only show noise
+	maxTimelines = 24  // maximum number of strategies in the timeline chart
+	maxSteps     = 150 // maximum number of points per line; more would only show noise
 )
 
 // A timeline is a strategy's time series, merged into steps.
 type timeline struct {
 	strategy
-	length    float64   // of the run, in seconds
+	length    float64   // length of the run, in seconds
 	times     []float64 // midpoint of each step, in seconds
 	served    []float64 // successful operations per second
 	attempted []float64 // successful and failed operations per second
 	p99       []float64 // highest P99 of the step's buckets, or 0 for none
 }
 
-// newTimeline merges the buckets from first on into at most steps steps.
+// newTimeline merges the buckets, starting at index first, into at most the
+// given number of steps.
 func newTimeline(s strategy, first, steps int) timeline {
 	series := &s.Series
 	n := len(series.Throughput)
@@ -55,7 +56,8 @@ func newTimeline(s strategy, first, steps int) timeline {
 		t.p99 = append(t.p99, p99)
 
 		// An overloaded node replies in bursts, one per event loop iteration. An
-		// iteration is shorter than the latency, so steps that long average them out.
+		// iteration is shorter than the latency, so steps as long as the latency smooth
+		// out the bursts.
 		if s.Diagnosis.Has(result.Overloaded) && s.outage() == 0 {
 			perStep = max(perStep, int(min(p99/1e6/series.Bucket, float64(n)/10)))
 		}
@@ -90,7 +92,8 @@ func (s strategy) fluctuates() bool {
 }
 
 // changesOverTime reports whether a time series would show more than the
-// averages do. An event in the warm-up of a few strategies only sets them up.
+// averages do. An event that occurs during the warm-up of only a few strategies
+// is treated as setup and ignored.
 func (r *run) changesOverTime() bool {
 	withEvents := 0
 	for _, s := range r.strategies {
@@ -140,7 +143,7 @@ func (r *run) timelineChart() *Chart {
 		typical, peak = max(typical, quantile(t.attempted, 0.95)), max(peak, quantile(t.attempted, 1))
 	}
 	about := "Throughput and P99 latency over time, on the same vertical scales for every strategy."
-	if typical > 0 && peak > 2*typical { // a backlog that drains at once would flatten everything else
+	if typical > 0 && peak > 2*typical { // clip the spike from a draining backlog, which would dwarf the rest of the chart
 		about += " Throughput spikes of up to " + rate(peak) + " are cut off."
 		peak = 1.5 * typical
 	}
@@ -151,7 +154,7 @@ func (r *run) timelineChart() *Chart {
 		about += " A black bar marks a slot migration."
 	}
 	if len(r.Seeds) > 1 && slices.ContainsFunc(r.strategies, func(s strategy) bool { return len(s.events()) > 0 }) {
-		about += " Lines average all seeds; events are from the first."
+		about += " Lines show the mean of all seeds. Events are from the first seed's run."
 	}
 	if len(timelines) < len(r.strategies) {
 		about += fmt.Sprintf(" Only the first %d of %d strategies are shown.", len(timelines), len(r.strategies))

@@ -1,6 +1,6 @@
-// Package text formats numbers, lists and tables for people to read, as in "370 µs",
-// "145k ops/s" and "88%". Tables can be written for a terminal or as Markdown. The
-// package also sanitizes untrusted text before it is printed.
+// Package text formats numbers, lists and tables in human-readable form, as in "370
+// µs", "145k ops/s" and "88%". Tables can be written for a terminal or as Markdown.
+// The package also sanitizes untrusted text before it is printed.
 package text
 
 import (

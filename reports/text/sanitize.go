@@ -9,7 +9,8 @@ import (
 )
 
 // Titles, keys, names and dumps come from files that other people wrote. The
-// functions in this file keep such text from acting on whatever displays it.
+// functions in this file prevent such text from being interpreted as commands
+// by a terminal, CI system or spreadsheet.
 
 // isUnsafe reports whether r can move a terminal's cursor, break a line, reverse
 // the direction of text, or make an XML document invalid.

@@ -26,7 +26,7 @@ type lineReader struct {
 	from         int // buf[from:to] holds the data not yet returned
 	to           int
 	offset       int64 // file offset of the next block
-	number       int   // number of the last line returned
+	number       int   // line number of the last line returned
 	unterminated bool  // the last line returned had no newline
 }
 
