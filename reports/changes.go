@@ -42,7 +42,16 @@ func changesDocument(c *result.Changes) document {
 func changesSubtitle(c *result.Changes) string {
 	what := "scenario changed"
 	if c.Before.Hash == c.After.Hash {
-		what = "scenario unchanged"
+		// A result does not record flags such as --set, so only the file is known to be the same.
+		what = "same scenario file"
+		if slices.ContainsFunc(c.Strategies, func(s result.StrategyChanges) bool {
+			return math.Abs(s.Offered[1]-s.Offered[0]) > loadTolerance*s.Offered[0]
+		}) {
+			what += ", different load"
+		}
+		if c.Duration[0] != c.Duration[1] {
+			what += ", different duration"
+		}
 	}
 	if c.Before.SimulatorVersion != c.After.SimulatorVersion {
 		what += fmt.Sprintf(" · hotslot version changed from %s to %s, which may affect the results", c.Before.SimulatorVersion, c.After.SimulatorVersion)

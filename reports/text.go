@@ -13,6 +13,7 @@ type Style struct {
 	Color   bool // use ANSI escape sequences
 	Width   int  // terminal width in columns; 0 means 120
 	Details bool // include the detail sections, not only the summary
+	Saved   bool // the reports are also being saved, so do not suggest --out
 }
 
 const (
@@ -27,7 +28,11 @@ func Text(w io.Writer, r *result.Result, style Style) error {
 	p := newPrinter(style)
 	p.report(r)
 	if names := detailNames(r); names != "" && !style.Details {
-		p.section(section{lines: []line{{"MORE", "Add --out DIR to save all reports, or --details to see: " + names + "."}}})
+		hint := "Add --out DIR to save all reports, or --details to see: "
+		if style.Saved {
+			hint = "Open the saved report.txt, or add --details, to see: "
+		}
+		p.section(section{lines: []line{{"MORE", hint + names + "."}}})
 	}
 	if dumpText := formatDumps(r); dumpText != "" {
 		p.WriteString("\n" + dumpText)

@@ -20,7 +20,7 @@ var outcomeLabels = []struct {
 	outcome result.Outcome
 	label   string
 }{
-	{result.LosesData, "LOSES DATA"}, {result.Helps, "HELPS"}, {result.Better, "BETTER"}, {result.Similar, "SIMILAR"},
+	{result.LosesData, "LOSES DATA"}, {result.Helps, "HELPS PARTLY"}, {result.Better, "BETTER"}, {result.Similar, "SIMILAR"},
 	{result.NoHelp, "NO HELP"}, {result.Worse, "WORSE"}, {result.NotComparable, "NOT COMPARABLE"},
 }
 
@@ -43,7 +43,7 @@ func verdict(r *result.Result) (lines []line) {
 		}
 		lines = append(lines, workingLines(g)...)
 		for _, o := range outcomeLabels {
-			for i, msg := range outcomeSentences(g, o.outcome) {
+			for i, msg := range outcomeSentences(withoutUntested(g), o.outcome) {
 				label := ""
 				if i == 0 {
 					label = o.label
@@ -115,6 +115,22 @@ const (
 	missedEvent = "missed-event"
 	longCycle   = "long-cycle"
 )
+
+// withoutUntested returns the group without the strategies that made no difference and
+// have an event of their own that never happened. Those are listed under NOT TESTED.
+func withoutUntested(group []*result.Strategy) []*result.Strategy {
+	missed := func(s *result.Strategy) (n int) {
+		for _, f := range s.Findings {
+			if f.Rule == missedEvent {
+				n++
+			}
+		}
+		return n
+	}
+	return slices.DeleteFunc(slices.Clone(group), func(s *result.Strategy) bool {
+		return s.Diagnosis.Outcome == result.NoHelp && missed(s) > missed(group[0])
+	})
+}
 
 // groupByReference groups the strategies that were run by their reference. The reference
 // is the first element of each group.

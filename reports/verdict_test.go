@@ -193,3 +193,12 @@ func TestWorseWithSharedSLOViolation(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestUntestedStrategyIsNotJudged(t *testing.T) {
+	ref, tested := &result.Strategy{}, &result.Strategy{}
+	untested := &result.Strategy{Findings: []result.Finding{{Rule: missedEvent}}}
+	tested.Diagnosis.Outcome, untested.Diagnosis.Outcome = result.NoHelp, result.NoHelp
+	if got := withoutUntested([]*result.Strategy{ref, untested, tested}); len(got) != 2 || got[1] != tested {
+		t.Errorf("kept %d strategies, want the reference and the tested one", len(got))
+	}
+}

@@ -110,6 +110,11 @@ func (r *Result) validate() error {
 		}
 		names[s.Name] = true
 	}
+	for i, t := range r.Thresholds {
+		if err == nil && !names[t.Strategy] {
+			err = fmt.Errorf("thresholds[%d] names the unknown strategy %q", i, t.Strategy)
+		}
+	}
 	return err
 }
 

@@ -71,7 +71,8 @@ func (k answerKind[T]) check(to destination) error {
 		return nil
 	}
 	dir := outdir.Dir{Path: to.out, Inputs: to.inputs}
-	if err := cmp.Or(to.checkDistinct(), dir.Check(outputNames(k.outputs(nil), k.chartNames)...)); err != nil {
+	if err := cmp.Or(to.checkDistinct(), checkSameCommand(dir, k.outputs(nil)),
+		dir.Check(outputNames(k.outputs(nil), k.chartNames)...)); err != nil {
 		return fmt.Errorf("--out: %w", err)
 	}
 	return nil

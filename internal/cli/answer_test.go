@@ -47,6 +47,7 @@ func TestOutWritesCharts(t *testing.T) {
 		{"compare saved a.toml", "comparison.json", "p99", "P99 latency is unchanged"},
 	} {
 		t.Run(test.line, func(t *testing.T) {
+			defer os.RemoveAll("out")
 			got := wantStatus(t, exitPassed, test.line+" --format json --out out")
 			if !json.Valid([]byte(got.out)) || got.out != fileContent(t, filepath.Join("out", test.jsonFile)) {
 				t.Errorf("standard output is not the JSON in %s:\n%.200s", test.jsonFile, got.out)

@@ -1,12 +1,10 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"runtime"
 	"strconv"
 	"time"
 
@@ -38,6 +36,7 @@ type batch struct {
 func (b *batch) run(ctx context.Context) error {
 	out := &printer{w: b.Stdout, format: b.flags.format, files: b.files,
 		dumps: b.flags.quiet && b.flags.dumps != nil, style: b.style()}
+	out.style.Saved = b.flags.out != ""
 	out.style.Details = b.flags.details
 	if b.writesHTML() && !b.flags.static && b.Engine != nil {
 		var err error
@@ -87,7 +86,7 @@ func (b *batch) notes() io.Writer {
 // jobs returns how many runs of the i-th scenario may be in progress at once. It
 // reports an error if not even one fits in --max-memory.
 func (b *batch) jobs(i int) (int, exitStatus) {
-	jobs, err := b.flags.budget.Jobs(cmp.Or(b.flags.jobs, runtime.GOMAXPROCS(0)), b.scenarios[i].EstimateMemory())
+	jobs, err := fitJobs(b.flags.budget, b.flags.jobs, b.scenarios[i])
 	if err != nil {
 		b.warn("%s: %v", b.files[i], err)
 		return 0, exitInternal

@@ -1,12 +1,15 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"runtime"
 
 	"github.com/spf13/cobra"
 
 	"hotslot/internal/limits"
+	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 )
 
@@ -23,6 +26,7 @@ func (m *Main) withBudget(cmd *cobra.Command) *cobra.Command {
 	budget, run := new(limits.Budget), cmd.RunE
 	flagSet{cmd}.addBudget(budget)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		m.budget = *budget
 		ctx, stop := budget.Enforce(cmd.Context())
 		defer stop()
 		cmd.SetContext(ctx)
@@ -33,6 +37,12 @@ func (m *Main) withBudget(cmd *cobra.Command) *cobra.Command {
 		return err
 	}
 	return cmd
+}
+
+// fitJobs reduces the value of --jobs, which is 0 by default, to the number of runs
+// of s that fit in the budget at once. It returns an error if not even one fits.
+func fitJobs(b limits.Budget, jobs int, s *scenario.Scenario) (int, error) {
+	return b.Jobs(cmp.Or(jobs, runtime.GOMAXPROCS(0)), s.EstimateMemory())
 }
 
 // reportStop returns the exit status for work that ctx cut short. If the cause was

@@ -47,7 +47,7 @@ primaries, that can handle the load.
 
 With --kill, nodes fail during each run and the SLOs must be met again after the
 failover. This takes longer, because every run includes a failover.`,
-		Example: `  simulate capacity hot-counter --out out
+		Example: `  simulate capacity hot-counter --out out-capacity
   simulate capacity hot-counter --strategy baseline --slo 'p99 < 5ms'
   simulate capacity hot-counter --load 3 --vary cluster.primaries=3..64
   simulate capacity hot-counter --strategy baseline --kill primary`,
@@ -106,19 +106,28 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	if status != exitPassed {
 		return status
 	}
-	if q := &f.question; q.Vary != "" {
+	q, largest := &f.question, loaded[0]
+	if q.Vary != "" {
 		// Ignore errors here. The search will hit the same error and report it.
 		if s, err := readScenario(file, scenario.Options{Strategies: f.Strategies, Set: []string{fmt.Sprintf("%s=%d", q.Vary, q.To)}}); err == nil {
 			m.warnOfOverrides(file, s)
+			largest = s
 		}
 	}
 	var err error
+	if q.Jobs, err = fitJobs(m.budget, q.Jobs, loaded[0]); err != nil {
+		return m.fail(fmt.Errorf("%s: %w", file, err))
+	}
+	q.Jobs, _ = fitJobs(m.budget, q.Jobs, largest)
+	q.Jobs = max(1, q.Jobs) // the search may succeed with a smaller value that does fit
 	if f.question.Cache, err = m.openCache(f.cache); err != nil {
 		return m.fail(err)
 	}
 	to := destination{format: f.format, out: f.out, inputs: inputFiles([]string{file}, loaded), quiet: f.quiet}
+	saved := savedPart{sourceVersion(), []string{file}, 0, f.Options, &experiment.Part{Hash: loaded[0].Hash, Shard: q.Shard,
+		Capacity: &result.Capacity{Load: q.Load, Vary: q.Vary, From: q.From, To: q.To, Killed: q.Kill}}}
 	if f.has("shard") {
-		if err := f.question.Shard.CheckOutput(outdir.Dir{Path: f.out}); err != nil {
+		if err := saved.checkOutput(outdir.Dir{Path: f.out}); err != nil {
 			return m.fail(fmt.Errorf("--out: %w", err))
 		}
 	} else if err := capacityAnswer.check(to); err != nil {
@@ -151,8 +160,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 		return exitInterrupted
 	}
 	fmt.Fprint(m.Stderr, to.timing)
-	saved := savedPart{sourceVersion(), []string{file}, 0, f.Options,
-		&experiment.Part{Hash: loaded[0].Hash, Shard: f.question.Shard, Capacity: found}}
+	saved.Capacity = found
 	if _, err := saved.Save(outdir.Dir{Path: f.out}, saved); err != nil {
 		return m.fail(err)
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"hotslot/internal/importer"
+	"hotslot/internal/limits"
 	"hotslot/internal/request"
 	"hotslot/reports"
 	"hotslot/reports/page"
@@ -37,6 +38,8 @@ type Main struct {
 	// text. Progress bars need control characters, so they write to terminal,
 	// which is the unfiltered Stderr.
 	terminal io.Writer
+
+	budget limits.Budget // set by the commands that use withBudget
 }
 
 // interruptible returns a context that the first interrupt signal cancels.

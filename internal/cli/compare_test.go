@@ -16,7 +16,7 @@ func TestCompareAndReport(t *testing.T) {
 	saved := filepath.Join(dir, "result.json")
 
 	got := call("compare", dir, file) // reads result.json in the directory
-	contains(t, "equal", got.out, "No differences", "scenario unchanged")
+	contains(t, "equal", got.out, "No differences", "same scenario file")
 	if got.status != 0 || strings.Contains(got.out, "STRATEGY") {
 		t.Errorf("equal inputs: exit status %d, printed %s", got.status, got.out)
 	}

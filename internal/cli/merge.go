@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"hotslot/internal/experiment"
+	"hotslot/internal/outdir"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
@@ -45,6 +46,24 @@ func (p *savedPart) invocationKey() string {
 	return string(text)
 }
 
+// checkOutput verifies that p can be saved in dir without replacing a part from a
+// different command line. A part may be run again, even after its scenario was edited.
+func (p *savedPart) checkOutput(dir outdir.Dir) error {
+	if err := p.Shard.CheckOutput(dir); err != nil {
+		return err
+	}
+	old, path := new(savedPart), p.Shard.Path(dir)
+	if experiment.LoadPart(path, old) == nil && old.Part != nil && old.invocationKey() != p.invocationKey() {
+		return inputError(path + " was written for another scenario or with other flags. Delete it, or choose another directory")
+	}
+	return nil
+}
+
+// newPart returns p, a part of the i-th scenario, in the form in which it is saved.
+func (b *batch) newPart(i int, p *experiment.Part) *savedPart {
+	return &savedPart{sourceVersion(), b.files, i, b.flags.Options, p}
+}
+
 // runPart runs this shard's share of each scenario and saves it for merge.
 func (b *batch) runPart(ctx context.Context) error {
 	for i, s := range b.scenarios {
@@ -62,7 +81,7 @@ func (b *batch) runPart(ctx context.Context) error {
 		if err != nil {
 			return b.fail(fmt.Errorf("%s: %w", b.files[i], err))
 		}
-		saved := savedPart{sourceVersion(), b.files, i, b.flags.Options, p}
+		saved := b.newPart(i, p)
 		path, err := saved.Save(b.dirs[i], saved)
 		if err != nil {
 			return b.fail(err)
@@ -170,6 +189,7 @@ func (m *Main) mergeRuns(files []string, loaded []*scenario.Scenario, parts [][]
 		}
 	}
 	out, status := &printer{w: m.Stdout, format: to.format, files: files, style: m.style()}, exitPassed
+	out.style.Saved = to.out != ""
 	for _, r := range results {
 		status = worseStatus(status, statusForResult(r))
 		err = cmp.Or(err, out.add(r, statusForResult(r)))

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 
+	"hotslot/internal/experiment"
 	"hotslot/internal/outdir"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
@@ -59,9 +61,26 @@ func outputNames(outputs []output, charts []string) (names []string) {
 	return names
 }
 
+// checkSameCommand returns an error if writing outputs to dir would remove the
+// results of a different command.
+func checkSameCommand(dir outdir.Dir, outputs []output) error {
+	for _, saved := range []struct{ file, command string }{
+		{resultFile, "run"}, {capacityAnswer.jsonFile, "capacity"}, {adviceAnswer.jsonFile, "advise"}, {changesAnswer.jsonFile, "compare"},
+	} {
+		if !slices.Contains(outputNames(outputs, nil), saved.file) && dir.Owns(saved.file) {
+			return inputError(fmt.Sprintf("%s holds the results of %q, which this command would delete. Choose another directory",
+				dir, commandLine(saved.command)))
+		}
+	}
+	return nil
+}
+
 // writeOutputs renders outputs and charts and writes them to dir in place of the
 // previous ones. It returns their paths.
 func writeOutputs(dir outdir.Dir, outputs []output, charts []*plots.Chart) ([]string, error) {
+	if err := checkSameCommand(dir, outputs); err != nil {
+		return nil, err
+	}
 	var figures []reports.Figure
 	for _, c := range charts {
 		figures = append(figures, reports.Figure{File: c.Name + ".png", Alt: c.Alt()})
@@ -201,12 +220,13 @@ func startsWithEvent(path string) bool {
 }
 
 func (b *batch) checkOutputDirs() error {
-	for _, dir := range b.dirs {
+	for i, dir := range b.dirs {
 		var err error
 		if b.flags.has("shard") {
-			err = b.flags.shard.CheckOutput(dir)
+			err = b.newPart(i, &experiment.Part{Hash: b.scenarios[i].Hash, Shard: b.flags.shard}).checkOutput(dir)
 		} else {
-			err = dir.Check(outputNames(runOutputs(nil, nil), plots.ResultNames)...)
+			outputs := runOutputs(nil, nil)
+			err = cmp.Or(checkSameCommand(dir, outputs), dir.Check(outputNames(outputs, plots.ResultNames)...))
 		}
 		if err != nil {
 			return err

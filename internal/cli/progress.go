@@ -43,6 +43,10 @@ func (m *Main) newProgress(title string, quiet bool) *progress {
 func (m *Main) simulateWithProgress(title string, quiet bool) request.Simulator {
 	p := m.newProgress(title, quiet)
 	return func(ctx context.Context, s *scenario.Scenario, opts experiment.Options) (*result.Result, error) {
+		var err error
+		if opts.Jobs, err = fitJobs(m.budget, opts.Jobs, s); err != nil {
+			return nil, err
+		}
 		defer p.clear()
 		p.update(0, len(s.Strategies)*s.Seeds)
 		opts.Progress = p.update

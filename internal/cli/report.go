@@ -39,6 +39,7 @@ status is the same as that of the original run.`,
 
 func (m *Main) report(args []string, to destination, details bool) error {
 	out := &printer{w: m.Stdout, format: to.format, style: m.style()}
+	out.style.Saved = to.out != ""
 	out.style.Details = details
 	var results []*result.Result // nil for a file that cannot be read
 	var ends []exitStatus

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -25,6 +26,9 @@ func (s Shard) Has(i int) bool { return s.Count == 0 || i%s.Count == s.Index-1 }
 const partKind = "hotslot.part/2"
 
 func (s Shard) fileName() string { return fmt.Sprintf("part-%d-of-%d.json", s.Index, s.Count) }
+
+// Path returns the path of the shard's part file in dir.
+func (s Shard) Path(dir outdir.Dir) string { return filepath.Join(dir.String(), s.fileName()) }
 
 // CheckOutput verifies that [Shard.Save] can write to dir, and changes nothing.
 func (s Shard) CheckOutput(dir outdir.Dir) error {

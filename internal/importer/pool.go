@@ -302,5 +302,8 @@ func isTimeout(err error) bool {
 
 // isClosed reports whether err means that the server closed the connection.
 func isClosed(err error) bool {
-	return errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
+	// Windows has its own codes for these errors. No other system uses the numbers.
+	const wsaeConnAborted, wsaeConnReset = syscall.Errno(10053), syscall.Errno(10054)
+	return errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) ||
+		errors.Is(err, wsaeConnAborted) || errors.Is(err, wsaeConnReset)
 }

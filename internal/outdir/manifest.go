@@ -90,3 +90,16 @@ func (d Dir) Modified(name string) bool {
 	entries := slices.DeleteFunc(m.Files, func(e entry) bool { return e.Name != name })
 	return len(entries) > 0 && !slices.ContainsFunc(entries, func(e entry) bool { return e.matches(root) })
 }
+
+// Owns reports whether hotslot wrote the named file in the directory and it is
+// unchanged, in which case the next [Dir.Write] may replace or remove it.
+func (d Dir) Owns(name string) bool {
+	root, err := d.open(false)
+	if err != nil {
+		return false
+	}
+	defer root.Close()
+	defer lock(root)()
+	m, _ := readManifest(root) // without a manifest, nothing is known
+	return slices.ContainsFunc(m.Files, func(e entry) bool { return e.Name == name && e.matches(root) })
+}

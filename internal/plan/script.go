@@ -101,6 +101,9 @@ func (p *Plan) writeRedisCLI(b *strings.Builder) {
 		write(p.clusterArgs)
 		return
 	}
+	if len(p.steps) > 1 {
+		b.WriteString("set -e\n") // each step assumes that the previous ones succeeded
+	}
 	for _, s := range p.steps {
 		write(p.topology.reshardArgs(p.topology.shellID(s.source), s.target, s.slots))
 	}

@@ -86,8 +86,8 @@ func (t *Table) fit(total int) []int {
 	shrink(last, 24)
 	for i := range last {
 		longest := 0 // longest word in the header
-		for _, word := range strings.FieldsFunc(t.Headers[i], func(r rune) bool { return r == ' ' || r == '-' }) {
-			longest = max(longest, Width(word)+1)
+		for _, word := range strings.Fields(t.Headers[i]) {
+			longest = max(longest, Width(word))
 		}
 		shrink(i, max(cells[i], longest))
 	}
