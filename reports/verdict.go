@@ -20,7 +20,7 @@ var outcomeLabels = []struct {
 	outcome result.Outcome
 	label   string
 }{
-	{result.LosesData, "LOSES DATA"}, {result.Helps, "HELPS PARTLY"}, {result.Better, "BETTER"}, {result.Similar, "SIMILAR"},
+	{result.LosesData, "LOSES DATA"}, {result.Helps, "PARTIAL FIX"}, {result.Better, "BETTER"}, {result.Similar, "SIMILAR"},
 	{result.NoHelp, "NO HELP"}, {result.Worse, "WORSE"}, {result.NotComparable, "NOT COMPARABLE"},
 }
 

@@ -149,3 +149,21 @@ func TestSetSlotScriptLeavesNoKeysBehind(t *testing.T) {
 		})
 	}
 }
+
+func TestRedisCLIScriptStopsAtFailedStep(t *testing.T) {
+	if _, err := exec.LookPath("bash"); err != nil {
+		t.Skip("needs bash")
+	}
+	p, err := threeNodes(t).Drain("a", "", RebalanceOptions{Planner: "fair"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	script, err := p.Script(ToolRedisCLI)
+	if err != nil {
+		t.Fatal(err)
+	}
+	out, err := exec.Command("bash", "-c", "redis-cli() { echo called; return 1; }\n"+script).CombinedOutput()
+	if len(p.steps) < 2 || err == nil || string(out) != "called\n" {
+		t.Errorf("a script of %d steps printed %q (%v), want it to stop at the first", len(p.steps), out, err)
+	}
+}
