@@ -72,7 +72,8 @@ type failingWriter struct{}
 
 func (failingWriter) Write([]byte) (int, error) { return 0, io.ErrClosedPipe }
 
-// The verdict contains key and strategy names, and CI systems print it.
+// The verdict must be sanitized because it contains key and strategy names, and CI
+// systems print it.
 func TestJUnitIsSanitized(t *testing.T) {
 	r := &result.Result{Strategies: []result.Strategy{{Name: "b\u202ec", Seeds: 1,
 		Diagnosis: result.Diagnosis{Outcome: result.NoProblem, Reference: "b\u202ec"}}}}

@@ -20,11 +20,12 @@ import (
 	"hotslot/result"
 )
 
-// hostileText tries to escape from every format at once. It is long enough to be wrapped.
+// hostileText contains an injection attempt for every output format. It is long enough to
+// be wrapped.
 var hostileText = "=1+1\x1b[2J\u009b\u202e\r::error::a\n::error::b ##[error]c <img src=x> ]]> [d](e) " +
 	strings.Repeat("::error::f ", 30)
 
-// injected matches any part of hostileText that is still able to act.
+// injected matches any part of hostileText that was left unescaped.
 var injected = regexp.MustCompile(`(?m)[\x00-\x08\x0b-\x1f\x7f-\x9f\x{202e}]|^\s*::error::|##\[error`)
 
 // renderEveryFormat renders r in every format and checks that each is well formed
@@ -102,7 +103,7 @@ func savedResults(t testing.TB) (all [][]byte) {
 
 // A jsonValue is a value in a decoded JSON document that can be replaced.
 type jsonValue struct {
-	key   string // of the nearest enclosing object
+	key   string // key in the nearest enclosing object
 	value any
 	set   func(any)
 }

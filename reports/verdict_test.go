@@ -66,7 +66,7 @@ func TestNoFailover(t *testing.T) {
 	}
 }
 
-// Latencies are hidden if no operation succeeds, and ratios if the baseline has a
+// Latencies are hidden if no operation succeeds, and ratios are hidden if the baseline has a
 // different load. The file name replaces a missing title.
 func TestEmptyCells(t *testing.T) {
 	against := &result.Comparison{Throughput: result.Mean{Mean: 7.97, Low: 7.97, High: 7.97, N: 1}}
@@ -86,7 +86,8 @@ func TestEmptyCells(t *testing.T) {
 	}
 }
 
-// If the reference is near saturation, a strategy that helps is shown with its P99.
+// If the reference strategy is near saturation, the key metric of a strategy that helps
+// is its P99.
 func TestKeyMetric(t *testing.T) {
 	ref := &result.Strategy{Diagnosis: result.Diagnosis{Problems: []result.Problem{result.NearLimit}}}
 	s := &result.Strategy{Diagnosis: result.Diagnosis{Outcome: result.Helps}}
@@ -96,7 +97,8 @@ func TestKeyMetric(t *testing.T) {
 	}
 }
 
-// The same burst is still the bottleneck, even if it is now attributed to a slot.
+// The report recognizes that the same burst is still the bottleneck, even if the
+// diagnosis now attributes it to a slot.
 func TestSameBurst(t *testing.T) {
 	ref, s := &result.Strategy{}, &result.Strategy{}
 	ref.Diagnosis.Bottleneck = result.Bottleneck{Kind: result.ByBurst, Workload: "nightly", Slot: -1}

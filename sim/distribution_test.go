@@ -38,8 +38,8 @@ func exactQuantile(d Distribution, p float64) float64 {
 	return a
 }
 
-// P99.9 needs a wider tolerance. It lies in the last cell before the table is subdivided,
-// where linear interpolation is least accurate.
+// P99.9 needs a wider tolerance. It falls just before the point where the table switches
+// to finer cells for the tail, which is where linear interpolation is least accurate.
 func TestQuantilesAgainstClosedForm(t *testing.T) {
 	for _, d := range sampleDistributions() {
 		q := d.Quantiles()

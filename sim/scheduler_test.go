@@ -97,7 +97,7 @@ type scriptedActor struct {
 	s         *Scheduler[int]
 	id        ActorID
 	batchSize int                    // messages to take per wake-up
-	actions   map[int]func(now Time) // by wake-up, counting from 1: an extra action to run
+	actions   map[int]func(now Time) // extra action to run on the nth wake-up, counting from 1
 	log       []string
 }
 

@@ -50,7 +50,7 @@ func TestStreamIsUniform(t *testing.T) {
 		for _, count := range seen {
 			chi2 += (count - n/cells) * (count - n/cells) / (n / cells)
 		}
-		// These bounds cut off name 0.1% of each tail for 99 degrees of freedom.
+		// These bounds cut off 0.1% of each tail for 99 degrees of freedom.
 		if chi2 < 59 || chi2 > 148.2 {
 			t.Errorf("seed %d: chi-square %.1f", seed, chi2)
 		}

@@ -24,7 +24,8 @@ import (
 //
 //   - ns/operation: the CPU time per simulated operation, in the fastest iteration. Unlike
 //     wall-clock time, this depends little on what else the machine is doing.
-//   - floors: the same as a multiple of the cost of testdata/floor.cpp, a minimal simulator
+//   - floors: that CPU time as a multiple of the cost of testdata/floor.cpp, a minimal
+// simulator
 //     in C++. It is reported if the environment variable FLOOR names the compiled program,
 //     which then runs before each iteration.
 //
@@ -39,7 +40,7 @@ func BenchmarkThreePrimaries(b *testing.B) { benchmark(b, "bench/three-primaries
 // BenchmarkHotCounter runs the README's scenario, in which one node is saturated.
 func BenchmarkHotCounter(b *testing.B) { benchmark(b, "hot-counter", 0) }
 
-// BenchmarkKinds runs common kinds of traffic for long enough that setup costs little.
+// BenchmarkKinds runs common kinds of traffic for long enough that setup time is negligible.
 func BenchmarkKinds(b *testing.B) { benchmark(b, "bench/kinds", 10*time.Second) }
 
 // BenchmarkFailover runs a lightly loaded cluster, in which timers and the cluster bus

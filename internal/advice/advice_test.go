@@ -134,8 +134,8 @@ rate = "120k/s"`, "sharded-counter-and-sharded-counter", "workload.b.shards = 16
 	}
 }
 
-// A mitigation can override a command-line setting. Its unmeasured trade-offs are
-// listed, and read mitigations are ruled out for a write-heavy counter.
+// For a write-heavy counter, the advice rules out read mitigations and lists the
+// trade-offs that it did not measure. A mitigation can override a command-line setting.
 func TestAdviceForCounter(t *testing.T) {
 	a, err := Find(t.Context(), func(o scenario.Options) (*scenario.Scenario, error) {
 		o.Set = []string{"duration=100ms", "workload.views.shards=1"}

@@ -22,8 +22,8 @@ type adviceCase struct {
 	slow               bool
 }
 
-// hotReads lists the acceptable mitigations for a read-heavy hot key, for scenarios that
-// only show what does not help.
+// hotReads lists the acceptable mitigations for a read-heavy hot key, for scenarios whose
+// own strategies do not solve the problem.
 const hotReads = "local-cache or request-coalescing or top-key-copies"
 
 var adviceCases = []adviceCase{

@@ -213,7 +213,7 @@ func TestInterruptedBeforeFirstSeed(t *testing.T) {
 	for _, format := range formats {
 		m, ctx := interrupted(0)
 		got := m.call(ctx, "run", file, "--jobs", "1", "--format", format)
-		if format == junitFormat { // so that CI shows the error
+		if format == junitFormat { // JUnit output is still written, so that CI shows the error
 			contains(t, format, got.out, `errors="1"`, "interrupted after 0 of")
 			got.out = ""
 		}
@@ -232,7 +232,7 @@ func TestInterruptedBetweenFiles(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	m := newMain()
 	m.Simulate = func(ctx context.Context, s *scenario.Scenario, o experiment.Options) (*result.Result, error) {
-		defer cancel() // after the last run
+		defer cancel() // interrupt just after the first file's last run
 		return experiment.Run(ctx, s, o)
 	}
 	got := m.call(ctx, "run", "a.toml", "b.toml")
@@ -243,7 +243,7 @@ func TestInterruptedBetweenFiles(t *testing.T) {
 		"b.toml    not run     -       -       -\n")
 }
 
-// Every long command exits with status 130 when it is interrupted.
+// Every long-running command exits with status 130 when it is interrupted.
 func TestInterruptedCommands(t *testing.T) {
 	file := write(t, t.TempDir(), "a.toml", tiny)
 	ctx, cancel := context.WithCancel(t.Context())

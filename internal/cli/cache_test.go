@@ -54,7 +54,7 @@ func TestCache(t *testing.T) {
 	}
 }
 
-// Concurrent invocations can share a cache named by the environment.
+// Concurrent invocations can share a cache directory set by an environment variable.
 func TestSharedCache(t *testing.T) {
 	dir := t.TempDir()
 	file, want := write(t, dir, "tiny.toml", tiny), ""

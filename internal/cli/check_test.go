@@ -4,7 +4,7 @@ import (
 	"testing"
 )
 
-// testscript cannot express a file without a final newline.
+// This is a Go test because testscript cannot create a file without a final newline.
 func TestCheckReportsTruncatedRecording(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, "monitor.txt", `1797487861.0 [0 127.0.0.1:39724] "get" "user:1"

@@ -22,7 +22,7 @@ func guides(t *testing.T) map[string]string {
 	texts := map[string]string{}
 	for _, path := range append(paths, "../../README.md", "../../CONTRIBUTING.md", "../../docs/README.md") {
 		if filepath.Base(path) == "cli.md" {
-			continue // generated
+			continue // skip generated pages
 		}
 		text, err := os.ReadFile(path)
 		if err != nil {

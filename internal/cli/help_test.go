@@ -47,8 +47,8 @@ func TestExamples(t *testing.T) {
 	}
 }
 
-// resolveExample checks that every argument of an example is a valid scenario or
-// is among the written outputs.
+// resolveExample checks that every argument of an example is a valid scenario or a file
+// written by an earlier example.
 func resolveExample(args, written []string) error {
 	cmd, rest, _ := newMain().rootCommand().Find(args)
 	if cmd.Name() == "init" {

@@ -125,7 +125,8 @@ primary 1  8192   8193   20.0%  55.0%
 `, "plan", "balance", "--primaries", "2", "--slot-stats", load, "--tolerance", "20")
 }
 
-// Slots that alternate between two targets make one step for each.
+// Moves are grouped into one step per target, even if consecutive slots alternate between
+// targets.
 func TestPlanStepsByPair(t *testing.T) {
 	var load strings.Builder
 	for slot := range 8 {

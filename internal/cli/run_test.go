@@ -84,7 +84,7 @@ func TestInvalidScenarioAmongSeveral(t *testing.T) {
 		"::error file="+worse+",line=1,title=invalid scenario::seed: -1")
 }
 
-// dying is a small cluster in which a primary is killed.
+// dying is a scenario with a small cluster in which a primary is killed.
 const dying = `
 title    = "A primary dies"
 seeds    = 2
@@ -147,7 +147,7 @@ func TestEvents(t *testing.T) {
 	}
 }
 
-// The values of --dump reach the simulation, and the replies are printed.
+// The --dump arguments are passed to the simulation, and the replies are printed.
 func TestDump(t *testing.T) {
 	file := write(t, t.TempDir(), "dying.toml", dying)
 	m := newMain()

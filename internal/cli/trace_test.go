@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// eventful migrates a busy slot and then kills the slot's new owner.
+// eventful is a scenario that migrates a busy slot and then kills the slot's new owner.
 const eventful = `
 duration = "7s"
 warmup   = "0s"

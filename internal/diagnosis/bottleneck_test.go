@@ -21,7 +21,7 @@ func strategy(name string, utilizations ...float64) result.Strategy {
 	return s
 }
 
-// one returns the mean of a single run.
+// one returns a Mean over a single run with value v.
 func one(v float64) result.Mean { return result.Mean{Mean: v, Low: v, High: v, N: 1} }
 
 func TestBottleneck(t *testing.T) {
@@ -111,7 +111,7 @@ func TestBottleneck(t *testing.T) {
 }
 
 // A key that dominates the whole run is not blamed for a burst that something else could
-// have caused. A workload whose latency matches the burst is.
+// have caused. The burst is attributed to a workload whose latency matches it.
 func TestCauseOfBurst(t *testing.T) {
 	for _, tt := range []struct {
 		name        string

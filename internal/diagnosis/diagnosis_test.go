@@ -96,7 +96,7 @@ func TestRank(t *testing.T) {
 	}
 }
 
-// A strategy with no operations in the measurement window has no problem.
+// No problem is reported for a strategy that has no operations in the measurement window.
 func TestNoOperationsIsNoProblem(t *testing.T) {
 	s := result.Strategy{Seeds: 1}
 	if p := diagnose(&s, nil).Problems; len(p) > 0 {

@@ -38,7 +38,7 @@ var changes = []struct {
 	{"invalid", `count`, `cuont`, 2, `sessions.toml:7`},
 }
 
-// The subset of action.yml that the tests interpret.
+// An action is the subset of action.yml that the tests interpret.
 type action struct {
 	Inputs map[string]struct{ Default string }
 	Runs   struct {
@@ -58,7 +58,7 @@ func TestAction(t *testing.T) {
 		t.Run(change.name, func(t *testing.T) {
 			dir, base := pullRequest(t, strings.Replace(sessions, change.old, change.new, 1))
 			inputs := map[string]string{"scenarios": "\ncapacity plans/*.toml\n", "base": base}
-			if i > 0 { // the first case has built it
+			if i > 0 { // reuse the binary that the first case built
 				inputs["binary"] = filepath.Join(runnerTemp, "simulate")
 			}
 			var expansions []string

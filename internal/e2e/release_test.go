@@ -22,8 +22,8 @@ import (
 // maxPageSize is the size limit of an HTML report with the engine embedded.
 const maxPageSize = 5_000_000
 
-// runRelease runs the release binary in dir with no environment other than an
-// empty PATH and env, so that it can use neither Go nor redis-cli.
+// runRelease runs the release binary in dir with only the variables in env and an empty
+// PATH, so that it can use neither Go nor redis-cli.
 func runRelease(t *testing.T, dir, args string, env ...string) string {
 	t.Helper()
 	binary := os.Getenv("HOTSLOT_RELEASE")

@@ -57,7 +57,7 @@ rate = "30k/s"
 baseline = "throughput > LIMIT"
 `
 
-// An automatic number of seeds depends only on the results, not on parallelism.
+// With seeds = "auto", the number of seeds depends only on the results, not on parallelism.
 func TestAutoSeeds(t *testing.T) {
 	run := func(limit string, jobs int) *result.Result {
 		r, err := Run(context.Background(), parse(t, strings.Replace(shop, "LIMIT", limit, 1)), Options{Jobs: jobs})

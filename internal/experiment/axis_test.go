@@ -8,9 +8,9 @@ import (
 	"hotslot/result"
 )
 
-// searchAxis searches an axis on which positions up to holds pass, those above fails fail,
-// and those in between are inconclusive. It returns the bounds that it found and the
-// number of trials.
+// searchAxis runs a search against a fake experiment. A trial passes if its position is
+// <= holds, fails if its position is > fails, and is inconclusive otherwise. It returns
+// the bounds that it found and the number of trials.
 func searchAxis(a axis, begin, holds, fails float64, guess func(at float64) float64) (low, high *point, trials int) {
 	var known []point
 	for next := []float64{begin}; next != nil && len(known) < 100; next = a.next(known, 2) {
@@ -36,7 +36,7 @@ func TestSearchFindsTheHighestLoad(t *testing.T) {
 			name  string
 			fails float64
 			guess func(float64) float64
-			most  int // trials
+			most  int // maximum number of trials
 		}{
 			{"blind", edge, blind, 16},
 			{"by use", edge, func(float64) float64 { return edge * 1.002 }, 8},

@@ -32,7 +32,7 @@ func TestCacheRejectsDamagedEntries(t *testing.T) {
 	}
 }
 
-// A roundedSize prints the same for different values.
+// A roundedSize formats every value as the same string.
 type roundedSize int
 
 func (roundedSize) String() string { return "1 kB" }

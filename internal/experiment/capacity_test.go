@@ -59,7 +59,8 @@ slo = "p99 < 450us"
 	if got := strings.Join(c.Limits, "; "); got != "p99 < 450us; node.utilization.max < 80%; errors.rate < 0.1%; overloaded == 0" {
 		t.Errorf("keeps %s", got)
 	}
-	// The limits break well before saturation, but the curve must still reach the knee.
+	// The SLO limits are exceeded well before saturation, but the curve must still reach the
+	// knee.
 	if b := c.Strategies[0]; b.P99Limit != 450 || len(b.Limits) != 4 || len(b.Curve) < 10 || b.Curve[len(b.Curve)-1].UtilizationMax < 0.95 {
 		t.Errorf("got a P99 limit of %v among %q, and the curve %+v", b.P99Limit, b.Limits, b.Curve)
 	}

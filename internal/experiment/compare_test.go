@@ -103,7 +103,8 @@ func TestCompareOtherLoads(t *testing.T) {
 	}
 }
 
-// If both seeds are much worse, that is a regression, however wide the interval is.
+// If the results of both seeds are much worse, that is a regression, no matter how wide
+// the confidence interval is.
 func TestFewSeedsThatAgree(t *testing.T) {
 	runs := func(a, b float64) *result.Strategy {
 		return &result.Strategy{Runs: []result.SeedMetrics{{Seed: 1, P99: a}, {Seed: 2, P99: b}}}

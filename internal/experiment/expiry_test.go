@@ -11,9 +11,9 @@ import (
 	"hotslot/workloads"
 )
 
-// If keys are rewritten at random, once per TTL on average, 1/e of them are expired at
-// any time. Reads of those keys miss, and few of them are still stored, with or without
-// gossip.
+// If keys are rewritten at random, once per TTL on average, a fraction 1/e of them are
+// expired at any time. Reads of those keys miss, and most of them have been deleted,
+// whether or not gossip is enabled.
 func TestKeysExpire(t *testing.T) {
 	const keys = 2000
 	for _, gossip := range []bool{true, false} {

@@ -31,7 +31,8 @@ kind = "keys"
 	}{
 		{"hot-node", "primary 1", quiet + even + "rate = \"20k/s\"\npopularity = \"hot-key(0.6)\""},
 		{"hot-node", "", quiet + even + "rate = \"20k/s\"\npopularity = \"zipf(0.9)\""},
-		// Reads from replicas do not make a promoted replica look busy, but writes to one key do.
+		// A promoted replica is not reported as hot under evenly spread reads, but it is if
+		// most writes go to one key.
 		{"hot-node", "", dies + even + "rate = \"2k/s\"\nmix = { get = 1 }"},
 		{"hot-node", "primary 1", dies + even + "rate = \"2k/s\"\npopularity = \"hot-key(0.9)\"\n" +
 			"mix = { set = 1 }\n[workload.v]\nkind = \"keys\"\nrate = \"4k/s\"\nmix = { get = 1 }\n" + even},

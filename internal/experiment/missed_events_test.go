@@ -7,8 +7,8 @@ import (
 	"hotslot/result"
 )
 
-// An event that was expected but never happened is reported with the reason. Events
-// that are disabled, or that follow an event that never happened, are not.
+// An event that was expected but never happened is reported with the reason. Events that
+// are disabled, or that wait for an event that never happened, are not reported.
 func TestMissedEvents(t *testing.T) {
 	r := run(t, parse(t, `
 duration = "3s"

@@ -78,8 +78,8 @@ rate = "110k/s"`)
 	}
 }
 
-// Requests that are lost with a node count as queued from their arrival. The recorded
-// P99 must not look healthy just because other requests are served.
+// Requests that are lost when a node dies count as queued from the time they arrived. The
+// recorded P99 must not look healthy just because other requests are served.
 func TestRecordedKill(t *testing.T) {
 	s := record(t, `
 duration = "2s"
@@ -116,7 +116,7 @@ node = "primary 0"`)
 	}
 }
 
-// The recording names what the slowest operation waited for, if there was a single
+// The recording identifies the cause of the slowest operation's delay, if there was a single
 // cause.
 func TestRecordedBlocks(t *testing.T) {
 	for _, test := range []struct {

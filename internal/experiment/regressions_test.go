@@ -111,7 +111,7 @@ rate = "10/s"
 	}
 }
 
-// If most operations time out, their bytes must not be charged to the few that succeed.
+// If most operations time out, their bytes must not be attributed to the few that succeed.
 func TestBytesOfOperationsThatFail(t *testing.T) {
 	r := run(t, parse(t, `
 title    = "x"

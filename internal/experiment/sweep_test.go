@@ -15,7 +15,7 @@ import (
 var sweeps = flag.Int("sweeps", 1, "number of random scenarios in which to compare the capacity search with a full sweep")
 
 // The capacity search finds the same limit as a sweep in steps of 1%, using at most 20%
-// as many runs. It may miss in one scenario out of twenty.
+// as many runs. The test allows a mismatch in one scenario out of twenty.
 func TestCapacityAgainstSweeps(t *testing.T) {
 	if testing.Short() {
 		t.Skip("hundreds of runs")

@@ -101,7 +101,8 @@ rate = "200k/s"
 `)
 }
 
-// A write queue that grows throughout the run is an overload. One that keeps up is not.
+// A write queue that grows throughout the run is reported as an overload. A queue that
+// drains as fast as it fills is not.
 func TestGrowingQueue(t *testing.T) {
 	r := checkThresholds(t, `
 duration = "2s"

@@ -9,7 +9,7 @@ import (
 	"hotslot/workloads"
 )
 
-// Windows split operations exactly at an event, even in a long run with wide buckets,
+// A window's boundary falls exactly at its event, even in a long run with wide buckets,
 // and whether or not the event's time is known in advance.
 func TestWindowsEndAtEvents(t *testing.T) {
 	for name, when := range map[string]string{
@@ -104,8 +104,8 @@ baseline = ["throughput %s > 0"]
 	}
 }
 
-// Windowed thresholds move bucket boundaries and can repeat the run, but do not change
-// the whole-run results.
+// Windowed thresholds move bucket boundaries and can cause a run to be repeated, but do
+// not change the whole-run results.
 func TestWindowsChangeNothing(t *testing.T) {
 	const scenario = `
 duration = "12s"

@@ -9,7 +9,7 @@ import (
 	"hotslot/sim/slots"
 )
 
-// parseNodesLine returns a CLUSTER NODES line for a node whose ID repeats the given
+// nodesLine returns a CLUSTER NODES line for a node whose ID repeats the given
 // digit.
 func nodesLine(digit, address, flags, rest string) string {
 	return fmt.Sprintf("%s %s %s - 0 0 1 %s\n", strings.Repeat(digit, 40), address, flags, rest)

@@ -69,8 +69,8 @@ func validScenario(t *testing.T, texts ...string) string {
 	return text
 }
 
-// If primaries have unequal numbers of replicas, the scale-out strategy gives each
-// the highest number.
+// If primaries have unequal numbers of replicas, the scale-out strategy gives every
+// primary the highest replica count.
 func TestUnequalReplicas(t *testing.T) {
 	text := validScenario(t, member("1", "", "0-8191")+member("2", "", "8192-16383")+member("3", "2", ""))
 	wantContains(t, text, "replicas = [0, 1]", "cluster.replicas = 1")
@@ -126,8 +126,8 @@ func TestNamesWithPercent(t *testing.T) {
 	}
 }
 
-// Keys in a batch that differ in words rather than numbers still share a slot in the
-// scenario.
+// Keys of a batch that share a slot still do so in the scenario, even if their names
+// differ in a word rather than a number.
 func TestBatchOfNames(t *testing.T) {
 	for pattern, command := range map[string]string{"{a}:name:%f": `"MGET" "{a}:name" "{a}:city"`, "{name}:%f": `"MGET" "name" "name"`,
 		"user:{%d}:name:%f": `"MGET" "user:{1}:name" "user:{1}:city"`} {
@@ -262,8 +262,8 @@ func TestLargeCollectionAmongSmallOnes(t *testing.T) {
 	}
 }
 
-// If a node reads ten commands at a time, each one bears a tenth of the cost of a
-// read.
+// If a node reads ten commands at a time, each command is charged 10% of the cost of the
+// read system call.
 func TestPipelining(t *testing.T) {
 	text := ""
 	for i := range 2 {
@@ -339,7 +339,7 @@ func TestHotSpotWithoutMonitor(t *testing.T) {
 		{nodes, even, "key\nb\ndb\n0\nqps\n400\n", "20% on key b (slot 3300)"},
 		{nodes, even, `[{"key":"b","db":0,"qps":400},{"key":"c","db":0,"qps":9}]`, "20% on key b (slot 3300)"},
 		{nodes, even, "1) 1# \"key\" => \"b\"\n   2# \"db\" => (integer) 0\n   3# \"qps\" => (integer) 400\n", "20% on key b (slot 3300)"},
-		{nodes, even, "7\nkey-count\n1\ncpu-usec\n11000\n", ""}, // could be a single preemption
+		{nodes, even, "7\nkey-count\n1\ncpu-usec\n11000\n", ""}, // so little CPU time could be due to a single preemption
 		{nodes, infoPair("1", 1e6) + infoPair("2", 1e6), "7\nkey-count\n1\ncpu-usec\n1001000\n", "25% in slot 7"},
 		{nodes, uneven, "tracking-active\n0\nall-commands-all-slots-us\n10\nby-cpu-time-us\nb\n9\n", "50% on key b (slot 3300)"},
 		{nodes, uneven, fmt.Sprintf(scan, 160), "50% on key b (slot 3300)"},
@@ -369,7 +369,7 @@ func TestRareSlowCommand(t *testing.T) {
 	}
 }
 
-// Recording only the busiest primary still gives the hot key its true share.
+// The hot key's share of the load is correct even if only the busiest primary was recorded.
 func TestOneRecording(t *testing.T) {
 	d := draftOf(t, readTestFile(t, "testdata/hot-key/cluster-nodes.txt"), readTestFile(t, "testdata/hot-key/monitor-7002.txt.gz"))
 	if !similar(d.HotSpot.String(), "40% on key views:home (slot 9702)") || !d.Evidence.hasLocalClients() {

@@ -301,8 +301,9 @@ func fakeServer(t *testing.T, config *tls.Config, reply func(command string) str
 	return l.Addr().String()
 }
 
-// cannedReplies answers a command that starts with a key of replies, and any
-// other with an empty array. PING fails, so that tests do not spend a second on it.
+// cannedReplies returns a handler that looks up each command in replies by prefix, and
+// answers with an empty array if there is no match. PING fails, which saves each test
+// about a second.
 func cannedReplies(replies map[string]string) func(string) string {
 	return func(command string) string {
 		for prefix, reply := range replies {
@@ -319,8 +320,8 @@ func cannedReplies(replies map[string]string) func(string) string {
 
 func bulk(s string) string { return fmt.Sprintf("$%d\r\n%s\r\n", len(s), s) }
 
-// The seed announces an unreachable address, so the import must keep using the
-// one in the URL. The other primary is down, which is only worth a note.
+// The seed node announces an unreachable address, so the import must keep using the
+// one in the URL. The other primary is down, which produces a note rather than an error.
 func TestReadLiveHotKeysAndUnreachableNodes(t *testing.T) {
 	dead := "127.0.0.1:" + freePort()
 	addr := fakeServer(t, nil, cannedReplies(map[string]string{
@@ -337,7 +338,8 @@ func TestReadLiveHotKeysAndUnreachableNodes(t *testing.T) {
 	wantContains(t, strings.Join(e.Notes, "\n"), dead+": cannot connect", "a machine that can reach")
 }
 
-// A dump that is imported along with a live cluster must not decide where the password goes.
+// A dump that is imported along with a live cluster must not affect which addresses the
+// password is sent to.
 func TestReadLiveIgnoresAddressesFromOtherSources(t *testing.T) {
 	stranger := fakeServer(t, nil, func(command string) string {
 		t.Errorf("a host from the dump received %q", command)
@@ -347,7 +349,7 @@ func TestReadLiveIgnoresAddressesFromOtherSources(t *testing.T) {
 		"CLUSTER NODES": bulk(nodesLine("1", "192.0.2.1:6379", "myself,master", "connected 0-8191") +
 			nodesLine("2", "127.0.0.1:"+freePort(), "master", "connected 8192-16383")),
 	}))
-	for _, id := range []string{"2", "3"} { // a node that the seed lists at another address, and one that it does not list
+	for _, id := range []string{"2", "3"} { // the seed node lists node 2 at another address and does not list node 3
 		e := NewEvidence()
 		if err := e.ReadFrom("dump", strings.NewReader(nodesLine(id, stranger, "master", "connected"))); err != nil {
 			t.Fatal(err)

@@ -57,8 +57,9 @@ func TestJSON(t *testing.T) {
 	}
 }
 
-// The importer rejects such names. This test bypasses it, and runs every kind
-// of script against a stub of redis-cli to check the quoting on its own.
+// The importer rejects names that are unsafe in a shell. This test bypasses the importer
+// and runs every kind of script against a redis-cli stub to check that quoting alone is
+// enough.
 func TestScriptsQuoteHostileNames(t *testing.T) {
 	if _, err := exec.LookPath("bash"); err != nil {
 		t.Skip("needs bash")
@@ -99,8 +100,8 @@ func TestScriptsQuoteHostileNames(t *testing.T) {
 	}
 }
 
-// A source deletes the keys of a slot that it loses, so the script must not hand
-// over a slot that may still have any.
+// A source deletes the keys of a slot that it loses, so the script must not reassign a
+// slot that may still contain keys.
 func TestSetSlotScriptLeavesNoKeysBehind(t *testing.T) {
 	if _, err := exec.LookPath("bash"); err != nil {
 		t.Skip("needs bash")

@@ -11,7 +11,7 @@ import (
 
 var hostile = []string{"", "plain", "a b", "it's", `"\`, "$(touch x)", "`x`", "a\nb = 1", "\a\v\x7f\u0085", "\xff", "=ls", "~", "a.b", "]\n"}
 
-// Any text survives as a key and as a value, and stays inside a comment.
+// Any text round-trips as a TOML key and as a value, and cannot break out of a comment.
 func FuzzTOML(f *testing.F) {
 	for _, text := range hostile {
 		f.Add(text)

@@ -27,7 +27,7 @@ func (l *loader) deprecate(v *value, r alias.Rename) {
 }
 
 // applyAliases replaces deprecated settings, values and actions in v, in place.
-// The keys lead from the top of the file to v.
+// keys is the path from the root of the file to v.
 //
 // It must run before tables are merged, so that a strategy or a flag can
 // override a setting that the file spells differently.
@@ -81,7 +81,7 @@ func (l *loader) applyTriggerAliases(events *value) {
 }
 
 // applyWindowAliases replaces deprecated timeline kinds in the window and the
-// event selector of q, unless they are among the names of events.
+// event selector of q, unless a scenario event has the same name.
 func (l *loader) applyWindowAliases(at *value, q *measurement.Quantity, events []string) {
 	resolve := func(name string) string {
 		r, ok := alias.Lookup(alias.TimelineKind, "", name)
@@ -132,7 +132,8 @@ func clientScope(scope string) string {
 	return scope
 }
 
-// lookupAlias returns the rename of name in the table or setting at keys.
+// lookupAlias returns the alias table's entry for name in the table or setting whose path
+// is keys.
 func lookupAlias(kind alias.Kind, keys []string, name string) (alias.Rename, bool) {
 	scope := aliasScope(keys)
 	if r, ok := alias.Lookup(kind, scope, name); ok {

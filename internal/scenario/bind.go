@@ -216,7 +216,7 @@ func parseText[T any](b *binder, v *value, target *T, parse func(string) (T, err
 }
 
 // nearestSetting returns a suggestion to append to the error about an unknown setting.
-// It looks for a common guess, a synonym, the same name in another table, and finally
+// It looks for a common wrong name, a synonym, the same name in another table, and finally
 // a misspelling.
 func nearestSetting(table, key string, settings []schema.Setting) string {
 	if path := settingHints[strings.ToLower(key)]; path != "" {
@@ -293,7 +293,7 @@ func (b *binder) client(v *value, c *client.Config) {
 	b.table(v, c, "client")
 }
 
-// refreshTriggers decodes refresh_on on top of the library's triggers.
+// refreshTriggers decodes refresh_on, overriding the library's default triggers.
 func (b *binder) refreshTriggers(v *value, triggers *client.RefreshTriggers) {
 	b.failIf(!isTable(v), v, `%s is not a table. For example: { MOVED = "0s" }`, schema.Describe(v.data))
 	*triggers = triggers.With("", client.RefreshTrigger{})
@@ -305,7 +305,7 @@ func (b *binder) refreshTriggers(v *value, triggers *client.RefreshTriggers) {
 	}
 }
 
-// retryDelays decodes the per-error retry delays on top of the library's.
+// retryDelays decodes the per-error retry delays, overriding the library's defaults.
 func (b *binder) retryDelays(v *value, delays *client.RetryDelays) {
 	b.failIf(!isTable(v), v, `%s is not a table. For example: { CLUSTERDOWN = "250ms" }`, schema.Describe(v.data))
 	*delays = delays.With("", sim.Distribution{})

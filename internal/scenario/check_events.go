@@ -14,8 +14,9 @@ import (
 
 const needsGossip = "requires the cluster bus. Set cluster.gossip = true"
 
-// Actions that work without the cluster bus, that require Redis Cluster (in addition
-// to migrations), that can target a Sentinel, and that make a node unreachable.
+// These lists hold, in order, the actions that work without the cluster bus, those other
+// than migrations that require Redis Cluster, those that can target a Sentinel, and those
+// that make a node unreachable.
 var (
 	actionsWithoutGossip = []fault.Do{fault.DoSlowCommand, fault.DoStall, fault.DoFork, fault.DoFreeze, fault.DoResume,
 		fault.DoPartition, fault.DoHeal, fault.DoDegradeLink, fault.DoKill, fault.DoCrashHost,
@@ -168,10 +169,11 @@ func triggerCycle(events []fault.Event, name string) []string {
 	for !slices.Contains(chain, name) {
 		i := eventIndex(events, name)
 		if i < 0 {
-			return nil // a timeline kind or an unknown name
+			return nil // name is a timeline kind or is unknown
 		}
 		chain = append(chain, name)
-		// If after names a timeline kind, the dependency is the event named by of.
+		// If the "after" setting names a timeline kind, the dependency is the event named by
+		// the "of" setting.
 		if name = events[i].When.After; eventIndex(events, name) < 0 {
 			name = events[i].When.AfterEvent
 		}
@@ -222,7 +224,7 @@ func comesBefore(events []fault.Event, e, other *fault.Event) bool {
 		a.Rule == b.Rule && max(a.At, a.Until)+delay <= b.At+wait
 }
 
-// rootTrigger follows e's after settings back to the first event in the chain. It
+// rootTrigger follows the "after" settings from e back to the first event in the chain. It
 // returns that event and the total delay from it to e.
 func rootTrigger(events []fault.Event, e *fault.Event) (first *fault.Event, delay sim.Time) {
 	for range events {

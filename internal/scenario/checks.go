@@ -92,8 +92,8 @@ var commandVersions = []struct{ redis, valkey, names string }{
 	{"redis-8", "valkey-9.1", "hgetdel"},
 }
 
-// minVersion returns the first version that supports command, for the same product
-// (Redis or Valkey) as the version like. It returns "" if every version does.
+// minVersion returns the first version that supports command, or "" if every version
+// does. The argument like is a version that selects the product (Redis or Valkey).
 func minVersion(command, like string) string {
 	for _, later := range commandVersions {
 		switch {
@@ -207,7 +207,7 @@ func (b *binder) checkPool(t *value, c *client.Config) {
 	for _, setting := range []struct {
 		path   string
 		used   bool
-		opened bool // applies only to a pool with a connect_timeout
+		opened bool // the setting requires pool.connect_timeout
 	}{
 		{"pool.connect_timeout", p.ConnectTimeout > 0, false},
 		{"pool.keep_open", p.Keep, true},

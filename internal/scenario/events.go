@@ -161,7 +161,7 @@ func (b *binder) when(v *value, t *eventTable) fault.When {
 	switch {
 	case t.At == "never": // overrides after and when, so that a strategy can disable any event
 		return fault.When{At: sim.Never}
-	case given == 0 && !v.has("at") && !t.Every.IsZero() && !v.has("delay") && !v.has("of"): // like a burst, it first fires after one interval
+	case given == 0 && !v.has("at") && !t.Every.IsZero() && !v.has("delay") && !v.has("of"): // a repeating event with no start time first fires after one interval
 		return fault.When{At: sim.Time(t.Every.Mean())}
 	case given == 0:
 		b.failIf(isTable(v) && !v.has("at") && !v.has("after") && !v.has("when"), v,

@@ -196,7 +196,7 @@ tolerance = 0.05
 	}
 }
 
-// The within and between latencies expand to a zone-to-zone matrix.
+// The "within" and "between" latencies expand to a zone-to-zone matrix.
 func TestZones(t *testing.T) {
 	n := parse(t, idleCluster+`
 gossip = true

@@ -77,7 +77,7 @@ func FuzzIndexLines(f *testing.F) {
 			}
 		}
 		root, err := parseValue("fuzz.toml", text)
-		if err != nil || strings.HasPrefix(text, "\ufeff") { // parseValue strips the mark before indexing
+		if err != nil || strings.HasPrefix(text, "\ufeff") { // parseValue strips the byte order mark before indexing
 			return
 		}
 		var tables map[string]any

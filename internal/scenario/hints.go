@@ -7,9 +7,9 @@ import (
 	"hotslot/internal/scenario/schema"
 )
 
-// The tables in this file map names that people commonly guess to what they
-// probably meant. A synonym of a single setting belongs in that setting's also
-// tag instead, and misspellings are found by edit distance.
+// The tables in this file map commonly used wrong names to the names that the user
+// probably meant. A synonym of a single setting belongs in that setting's also tag
+// instead, and misspellings are found by edit distance.
 
 var settingHints = expandHints(map[string]string{
 	"qps rps tps ops ops_per_sec throughput traffic": "workload.NAME.rate",
@@ -67,7 +67,7 @@ func expandHints(groups map[string]string) map[string]string {
 }
 
 // metricHint returns a sentence to append to the error about an unknown metric,
-// or "" if name is not a common guess.
+// or "" if there is no hint for name.
 func metricHint(name string) string {
 	if hint := metricHints[strings.ToLower(name)]; hint != "" {
 		return ". Did you mean " + hint + "?"

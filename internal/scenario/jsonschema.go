@@ -89,7 +89,7 @@ func property(s *schema.Setting, t reflect.Type) object {
 		if s.Key == "latency" {
 			return short("string", "object")
 		}
-		return object{"type": []string{"string", "integer"}, "maximum": 0} // 0 needs no unit
+		return object{"type": []string{"string", "integer"}, "maximum": 0} // only 0 may be written without a unit
 	case reflect.TypeFor[[]slots.Range]():
 		return text
 	case reflect.TypeFor[[]workloads.Share](), reflect.TypeFor[[]fault.PlacementOverride]():

@@ -50,7 +50,7 @@ var grids = map[Kind]struct {
 	threads int // minimum thread count; otherwise one per core (hazelcast.operation.thread.count, Ignite's striped pool)
 	syncs   bool
 }{
-	KindHazelcast: {slots.Hazelcast, 2, true}, // backup-count backups are synchronous
+	KindHazelcast: {slots.Hazelcast, 2, true}, // Hazelcast's default backups (backup-count) are synchronous
 	KindIgnite:    {slots.Ignite, 8, false},   // PRIMARY_SYNC
 }
 

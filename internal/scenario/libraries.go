@@ -20,7 +20,7 @@ var libraries = sync.OnceValue(func() *value {
 })
 
 // Libraries returns the valid values of client.library: each release that has a
-// profile, and each bare library name, which stands for its newest such release.
+// profile, and each bare library name, which selects the newest of that library's profiles.
 func Libraries() (names []string) {
 	for _, release := range libraries().table().keys {
 		if library, _, _ := strings.Cut(release, "@"); !slices.Contains(names, library) {

@@ -33,7 +33,7 @@ func (l *loader) limits(extra []string) {
 	c := l.checker()
 	for _, one := range exprs {
 		for i := range c.names {
-			if expr, ok := one.data.(string); ok { // header has already reported other types
+			if expr, ok := one.data.(string); ok { // l.header has already reported non-string values
 				before := len(c.parsed)
 				c.add(one, expr, i, true)
 				if len(c.parsed) == before {

@@ -10,7 +10,7 @@ import (
 	"hotslot/workloads"
 )
 
-// A holds the settings of a workload of kind "memtier". The names and defaults are
+// A memtier holds the settings of a workload of kind "memtier". The names and defaults are
 // those of memtier_benchmark 2 (see its --help), with "_" in place of "-".
 type memtier struct {
 	Ratio       string  `toml:"ratio" default:"1:10" only:"memtier" about:"ratio of SET to GET commands (--ratio)"`
@@ -119,9 +119,9 @@ func (b *binder) parsePair(v *value, text, between, what string) (first, second 
 }
 
 // popularity translates a memtier key pattern such as "R" to a popularity, or returns
-// "" if the pattern is unknown. With S every client iterates over all keys, so each
-// key is accessed once per client in a row. With P each client iterates over its own
-// range.
+// "" if the pattern is unknown. With "S", every client iterates over all keys, so each
+// key is accessed by all clients in succession. With "P", each client iterates over its
+// own range.
 func (m *memtier) popularity(pattern string, keys int) string {
 	switch pattern {
 	case "R":

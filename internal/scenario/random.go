@@ -19,7 +19,7 @@ type randomDurations struct {
 
 // A randomDuration is a duration setting given as a distribution.
 type randomDuration struct {
-	path string // has no strategy prefix, so all strategies draw the same value
+	path string // setting path without a strategy prefix, so all strategies draw the same value
 	sim.Distribution
 }
 
@@ -60,8 +60,8 @@ func (b *binder) resolveDuration(v *value) any {
 }
 
 // randomDurations returns the random durations found while decoding tree, or nil if
-// there are none or there are errors. It rejects any distribution whose extremes are
-// invalid for its setting.
+// there are none or there are errors. It rejects any distribution whose minimum or
+// maximum is invalid for its setting.
 func (b *binder) randomDurations(tree *value) *randomDurations {
 	if len(b.random) == 0 || len(b.errs) > 0 {
 		return nil
@@ -83,8 +83,8 @@ func (b *binder) randomDurations(tree *value) *randomDurations {
 		}
 		return s, again.errs
 	}
-	// Also try alternating extremes, because adjacent values such as the times of rate
-	// steps must stay in order.
+	// Also try alternating between minimum and maximum, because adjacent values such as the
+	// times of rate steps must stay in order.
 	for _, ends := range [][2]int{{0, 0}, {1, 1}, {0, 1}, {1, 0}} {
 		_, b.errs = r.read(func(i int, l randomDuration) time.Duration { return l.quantile(ends[i%2] * (quantiles - 1)) })
 		if len(b.errs) > 0 {
@@ -137,8 +137,8 @@ func (s Settings) withDurations(pick picker) (Settings, error) {
 	return s, errs.orNil()
 }
 
-// applyDiff updates in with the differences between from and to. It copies slices and
-// pointers before modifying them because runs share them.
+// applyDiff finds the values that differ between from and to, and copies their new values
+// into in. It copies slices and pointers before modifying them because runs share them.
 func applyDiff(in, from, to reflect.Value) {
 	switch {
 	case !in.CanSet() || reflect.DeepEqual(from.Interface(), to.Interface()):

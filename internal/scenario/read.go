@@ -98,8 +98,8 @@ type loader struct {
 	extra     *value // strategies from Options.ExtraStrategies
 	overrides *value // settings from the command line, or nil
 	selected  []string
-	variants  map[string][]string // variants that [vary] generates from each strategy
-	swept     map[string][]*value // each variant's value per sweep; nil where the strategy sets its own
+	variants  map[string][]string // names of the variants that [vary] generates from each strategy
+	swept     map[string][]*value // each variant's swept values; nil where the strategy overrides the sweep
 
 	reportedSweeps []string // swept settings already reported as overridden
 }

@@ -15,7 +15,7 @@ import (
 // recordings caches the traffic recordings that a scenario replays, so that strategies
 // share a single copy.
 type recordings struct {
-	dir           string // the scenario's directory, the base for relative paths
+	dir           string // the scenario's directory, against which relative paths are resolved
 	allowExternal bool   // allow files outside dir
 	fsys          fs.FS  // nil for the local file system
 	cache         map[recordingKey]*recordingFile
@@ -25,7 +25,7 @@ type recordings struct {
 type recordingKey struct {
 	path     string
 	format   recording.Format
-	commands string // substitutes for unknown commands
+	commands string // configured replacements for unknown commands
 }
 
 type recordingFile struct {

@@ -78,7 +78,7 @@ func TestActions(t *testing.T) {
 	}
 }
 
-// The reference page shows the schema. After a change of it run:
+// The reference page is generated from the schema. To regenerate it, run:
 //
 //	go test ./internal/scenario -run Page -rewrite
 func TestSettingsPage(t *testing.T) {

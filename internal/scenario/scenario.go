@@ -32,7 +32,7 @@ type Scenario struct {
 	Description string      `toml:"description" about:"longer explanation of what the scenario shows"`
 	Seed        uint64      `toml:"seed" default:"1" about:"random seed of the first run; later runs use consecutive seeds"`
 	Seeds       int         `toml:"seeds" default:"1" range:"1 to 10000" or:"auto" about:"runs per strategy, each with its own seed; two or more give confidence intervals; \"auto\" adds seeds until results are conclusive"`
-	AutoSeeds   bool        // seeds = "auto"; Seeds is then the upper limit
+	AutoSeeds   bool        // set by seeds = "auto", in which case Seeds is the maximum
 	Strategies  []Strategy  // in file order; never empty
 	Capacity    Capacity    `toml:"capacity"`
 	Prices      Prices      `toml:"prices"`
@@ -92,9 +92,9 @@ type Threshold struct {
 	Line     int    // line in the scenario file, or 0 if from the command line
 	Quantity measurement.Quantity
 	Op       string // "<", "<=", ">", ">=", "==", "!=", "in", "within"
-	// The right-hand side is Factor times Reference or, if Reference is nil, Low (and High
-	// for "in") in the metric's unit. For "within", Tolerance is the allowed relative
-	// deviation, from 0 to 1.
+	// If Reference is set, the right-hand side is Factor times Reference. Otherwise it is
+	// Low, or the range from Low to High for "in", in the metric's unit. For "within",
+	// Tolerance is the allowed relative deviation, from 0 to 1.
 	Low, High float64
 	Factor    float64
 	Reference *Reference

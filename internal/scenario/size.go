@@ -77,7 +77,7 @@ type memoryEstimate struct {
 	nodes  float64 // nodes, including each node's view of the others
 	conns  float64 // connections that are open from the start
 	keys   float64
-	queues float64 // backlog of operations and queued writes that builds up during the run
+	queues float64 // operations and writes that queue up during the run
 }
 
 func (m *memoryEstimate) sum() float64 { return m.nodes + m.conns + m.keys + m.queues }

@@ -270,7 +270,7 @@ func (p *thresholdParser) value(t *Threshold, in valueUnit) (err error) {
 	}
 	if !factors && !p.isReference(word) {
 		if word == "never" && t.Quantity.Window != (measurement.Window{}) {
-			t.Low = math.Inf(1) // the window's event never occurs
+			t.Low = math.Inf(1) // an event that never occurs counts as infinitely late
 			return nil
 		}
 		t.Low, err = in.parse(word)

@@ -264,8 +264,8 @@ func (c *thresholdChecker) checkCycle(at *value, t Threshold) {
 	c.references[from] = append(c.references[from], t.Reference.Strategy)
 }
 
-// findPath returns a chain of strategies that leads from one strategy to another
-// through comparisons of quantity, or nil if there is none.
+// findPath returns a chain of strategies in which each is compared with the next on
+// quantity. The chain starts at from and ends at to. It returns nil if there is none.
 func (c *thresholdChecker) findPath(from, to, quantity string, visited map[string]bool) []string {
 	if from == to {
 		return []string{to}
@@ -286,7 +286,7 @@ func (c *thresholdChecker) findPath(from, to, quantity string, visited map[strin
 // metric is negative and no percentage exceeds 100%.
 func (t *Threshold) checkTrivial() error {
 	if t.Reference != nil || math.IsInf(t.Low, 1) || t.EachSeed && t.SeedsHigh < 1 {
-		return nil // relative thresholds, "never" and bounded seed fractions are exempt
+		return nil // skip comparisons with a reference or "never", and those that must fail in some seeds
 	}
 	metric, _ := measurement.FindMetric(t.Quantity.Metric)
 	lowest, highest := 0.0, math.Inf(1)

@@ -58,7 +58,7 @@ func TestParseThreshold(t *testing.T) {
 	for _, test := range tests {
 		names := strategies
 		if test.expr == "p99 < 10ms" {
-			names = strategies[:3] // otherwise the word would name a strategy
+			names = strategies[:3] // otherwise "10ms" would be the name of a strategy
 		}
 		test.want.Strategy, test.want.Expr = "a", test.expr
 		got, err := parseThreshold(test.expr, "a", names)

@@ -93,8 +93,8 @@ func (v *value) find(path string) *value {
 // has reports whether there is a value at a path.
 func (v *value) has(path string) bool { return v.find(path) != nil }
 
-// at returns the best position for an error about path: the value itself if it exists,
-// and otherwise its closest existing ancestor.
+// at returns the value at which to report an error about path: the value at path if it
+// exists, and otherwise its closest existing ancestor.
 func (v *value) at(path string) *value {
 	for ; path != ""; path = path[:max(0, strings.LastIndexAny(path, ".["))] {
 		if found := v.find(path); found != nil {
@@ -172,8 +172,8 @@ type tomlReader struct {
 	index *lineIndex
 }
 
-// value converts the raw value at path. If the path is not in the index, the value
-// gets offset, the position of the enclosing table or list.
+// value converts the raw value at path. If the path is not in the index, the value's
+// position falls back to offset, which is that of the enclosing table or list.
 func (r *tomlReader) value(path string, offset int, raw any) *value {
 	if own, ok := r.index.offsets[path]; ok {
 		offset = own

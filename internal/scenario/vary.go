@@ -13,7 +13,7 @@ import (
 
 // A sweep is a setting in [vary] and the values to try for it.
 type sweep struct {
-	path   []string // keys leading to the setting
+	path   []string // path of the setting, split into keys
 	name   string   // last key as written, used in variant names
 	values []*value
 }

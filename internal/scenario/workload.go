@@ -145,7 +145,7 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 			b.checkOperation(t, w)
 		}
 		b.checkWrites(t, w, s)
-		if !b.hasErrors(t) && (w.Kind != "recorded" || w.Recording != nil) { // remaining checks belong to package workloads
+		if !b.hasErrors(t) && (w.Kind != "recorded" || w.Recording != nil) { // package workloads does the remaining checks
 			if err := w.Validate(); err != nil {
 				b.fail(t, "%s", strings.ReplaceAll(err.Error(), "\n", "; "))
 			}
@@ -338,7 +338,7 @@ func (w *Workload) commands() (names []string) {
 	return names
 }
 
-// checkCommand rejects a command that is unknown or does not satisfy fits.
+// checkCommand rejects a command that is unknown or for which fits returns false.
 func (b *binder) checkCommand(v *value, name string, valid func(wire.Command) bool) {
 	if c, known := wire.ParseCommand(name); known && valid(c) {
 		return

@@ -82,7 +82,7 @@ func (r *Report) Rejected() (n int) {
 // Options configures [Run].
 type Options struct {
 	Data   Data // measurements to compare with
-	Trials int  // minimum trials per sampled experiment; more make the test stricter
+	Trials int  // minimum number of trials per distribution; more trials make the test stricter
 	// Only restricts the run to the named experiment. If empty, all experiments run.
 	Only string
 	// Progress, if not nil, is called before each experiment with the number

@@ -108,7 +108,7 @@ func (t *table) numbers(row int, column string) (xs []float64) {
 	return xs
 }
 
-// number returns the first number in a cell, or none if the cell is empty.
+// number returns the first number in a cell, or the constant none if the cell is empty.
 func (t *table) number(row int, column string) float64 {
 	if xs := t.numbers(row, column); len(xs) > 0 {
 		return xs[0]
@@ -123,14 +123,14 @@ var phaseColumns = map[Phase]string{
 	Delay: "election_delay_ms",
 }
 
-// delayedAck is the time in milliseconds by which TCP delayed the news of an election on
-// the measurement machine. The winner's PONG is a small segment sent while its vote request
-// is still unacknowledged. Nagle's algorithm holds it until the ACK arrives, and the peer
-// delays that ACK by 40 ms (TCP_DELACK_MIN).
+// delayedAck is the time in milliseconds by which TCP delayed the announcement of an
+// election result on the measurement machine. The winner's PONG is a small segment sent
+// while its vote request is still unacknowledged. Nagle's algorithm holds it until the
+// ACK arrives, and the peer delays that ACK by 40 ms (TCP_DELACK_MIN).
 //
 // The delay is subtracted from the measured times at which the cluster state returns to ok.
-// No other phase is affected, because no other message closely follows one that gets no
-// reply.
+// No other phase is affected, because no other message is sent right after a message that
+// gets no reply.
 const delayedAck = 40
 
 // Measured returns the trials of design on real servers, grouped by session. A file without
@@ -172,7 +172,8 @@ func (t *table) trial(row, quorum int) (trial Trial) {
 	return trial
 }
 
-// nth returns the nth smallest value in xs, counting from 1, or none if there are too few.
+// nth returns the nth smallest value in xs, counting from 1, or the constant none if xs
+// has fewer than n values.
 func nth(xs []float64, n int) float64 {
 	if len(xs) < n {
 		return none

@@ -21,12 +21,12 @@ const librarySet = "client_libraries"
 type disruption struct {
 	scenario      string
 	from, to      time.Duration
-	requestsUntil time.Duration // end of the window for counting slot map requests; 0 means the same as to
-	runs          int           // number of seeds; the median is compared
+	requestsUntil time.Duration // when to stop counting slot map requests; 0 means the end of the disruption
+	runs          int           // number of seeds to simulate; their median is compared with the measurement
 	set           []string      // setting overrides
 }
 
-// disruptions lists the events during which real client libraries were measured.
+// disruptions lists the disruptions for which real client libraries were measured.
 var disruptions = map[string]disruption{
 	"killed":     {"libraries-killed", 10 * time.Second, 82 * time.Second, 70 * time.Second, 9, nil},
 	"frozen":     {"libraries-frozen", 10 * time.Second, 62 * time.Second, 50 * time.Second, 9, nil},
@@ -73,7 +73,7 @@ type impact [len(impactMetrics)]float64
 
 // Indexes into an impact.
 const (
-	outage   = iota // seconds' worth of operations that failed or were slow
+	outage   = iota // failed or slow operations, expressed in seconds of traffic
 	failed          // failed operations
 	lost            // lost writes
 	requests        // slot map requests
@@ -136,5 +136,6 @@ func (d disruption) runUntil(ctx context.Context, end time.Duration, library str
 	return e, nil
 }
 
-// slowLatency is a latency that no operation reaches without a disruption.
+// slowLatency is the latency above which an operation counts as slow. No operation takes
+// this long without a disruption.
 const slowLatency = 150 * time.Millisecond

@@ -20,7 +20,7 @@ type poller struct {
 	draws sim.Stream
 	next  int    // index of the next node to poll
 	round uint64 // completed rounds
-	sent  uint64 // requests sent so far, which is also the ID of the latest
+	sent  uint64 // number of requests sent, which is also the latest request's ID
 }
 
 // The poller's delay between a reply and the next request, its sleep between rounds, and

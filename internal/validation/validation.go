@@ -99,7 +99,8 @@ func (t *Trial) fillIntervals() {
 	}
 }
 
-// interval returns the time from phase a to phase b, or none if either did not occur.
+// interval returns the time from phase a to phase b, or the constant none if either did
+// not occur.
 func (t *Trial) interval(a, b Phase) float64 {
 	if t[a] < 0 || t[b] < 0 {
 		return none

@@ -28,11 +28,11 @@ type harness struct {
 
 	copies      map[uint32]bool // handles that have not been released
 	lastCopy    uint32
-	overwritten sim.Time // what Missed returns
+	overwritten sim.Time // value that Missed returns
 
 	ops uint64
 	log []string
-	ids []wire.OpID // of the background commands
+	ids []wire.OpID // IDs of the background commands
 }
 
 func newHarness(cfg Config, origin Origin) *harness {
@@ -197,9 +197,9 @@ func TestStampedeLock(t *testing.T) {
 	h.do(1*ms, wire.GET, 5)
 	h.do(1*ms, wire.GET, 5)
 	h.check(t, "1ms GET 5", "1ms GET 5", "2ms SET lock 5", "2ms SET lock 5",
-		"3ms GET 5", // the winner checks again and then queries the database
+		"3ms GET 5", // the lock holder checks again and then queries the database
 		"9ms SET 5", "9ms DEL lock 5", "9ms op0 OK",
-		"13ms GET 5", "14ms op1 OK") // the loser polls
+		"13ms GET 5", "14ms op1 OK") // the other operation polls
 	if h.OriginRecorder().Started != 1 || h.OriginBusy()[0] == 0 {
 		t.Errorf("%d database queries kept it busy for %v, want 1", h.OriginRecorder().Started, h.OriginBusy()[0])
 	}

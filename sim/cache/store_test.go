@@ -85,7 +85,7 @@ func TestHitRatioUnderZipf(t *testing.T) {
 			if math.Abs(lru-want) > 0.01*want {
 				t.Errorf("theta %v, %d entries: LRU hits %.4f, Che's approximation is %.4f", theta, entries, lru, want)
 			}
-			// Without knowing the future, no cache beats one that holds the hottest keys.
+			// No online eviction policy can beat a cache that always holds the hottest keys.
 			best, sum := 0.0, 0.0
 			for i := range keys {
 				p := math.Pow(float64(i+1), -theta)

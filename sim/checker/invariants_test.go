@@ -145,7 +145,7 @@ func TestCheckDetectsStuckOperation(t *testing.T) {
 		t.Fatal(err)
 	}
 	// The reply would arrive after the timeout, so the client has already discarded it.
-	// Without its alarm, nothing will ever end the operation.
+	// Canceling the client's timeout alarm leaves the operation stuck forever.
 	clientID := sim.ActorID(len(cl.Nodes))
 	cl.Sched.SetAlarm(clientID, sim.Never)
 	wantViolation(t, cl, cl.Run(t.Context()), "1 operations are stuck")

@@ -27,8 +27,8 @@ type modelWrite struct {
 	offset      uint64
 	acked, lost bool
 	shard       int
-	// copied marks an import or removal. The key then consists of exactly the writes in
-	// copies.
+	// copied is true for an import or removal, after which the key's value consists of
+	// exactly the writes in copies.
 	copied bool
 	copies []int
 }
@@ -36,7 +36,7 @@ type modelWrite struct {
 // A modelHistory lists all writes of a history, including inherited ones.
 type modelHistory struct {
 	writes  []int
-	root    int // negative for a shard's initial data; otherwise identifies an empty start
+	root    int // ID of the starting data set: negative for a shard's initial data, otherwise an empty one
 	ordinal int // sequence number of the promotion
 }
 
@@ -142,7 +142,7 @@ func (a *model) referenced(l *modelHistory) bool {
 	})
 }
 
-// countLost counts the acknowledged writes that no node can obtain any more.
+// countLost counts the acknowledged writes that can no longer be recovered from any node.
 func (a *model) countLost() {
 	for i := range a.shards {
 		if l := a.shards[i]; l != nil && !a.referenced(l) {

@@ -35,7 +35,7 @@ func (l *WriteHistory) runWrites(n, count uint64, keys int, replicas ...sim.Acto
 	}
 }
 
-// A disconnected replica costs one summary per key, however long it stays away.
+// A disconnected replica costs one summary per key, no matter how long it stays disconnected.
 func TestHistoryIsBounded(t *testing.T) {
 	const keys = 1000
 	l := newTestHistory(keys)

@@ -11,7 +11,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A batch fails with the error that reaches its process first, whatever the order of merging.
+// A batch fails with the error that reaches its process first, regardless of the order in
+// which the replies are merged.
 func TestFirstErrorWins(t *testing.T) {
 	var b batch
 	b.merge(&metrics.Outcome{At: 30, Verdict: wire.ConnectionError}, false)

@@ -9,7 +9,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Work runs on the first available core, and only its measured part counts toward utilization.
+// Work runs on the first available core, and only the part inside the measurement window
+// counts toward utilization.
 func TestProcessors(t *testing.T) {
 	p := newProcessors(&Config{Processes: 2, Cores: 2}, 1)
 	p.span = metrics.NewSpan(10, 20)

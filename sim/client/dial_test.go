@@ -2,7 +2,8 @@ package client
 
 import "testing"
 
-// A connection attempt gets the same ID, and thus the same random draws, whatever other pools have done.
+// A connection attempt gets the same ID, and thus the same random draws, regardless of
+// the activity of other pools.
 func TestAttemptIDsAreIndependent(t *testing.T) {
 	var quiet, busy dialer
 	busy.nextAttemptID(0, 1)

@@ -11,7 +11,8 @@ import (
 	"hotslot/sim"
 )
 
-// A pool hands out connections by idle time and then by ID, however they were returned.
+// A pool hands out connections by idle time and then by ID, regardless of the order in
+// which they were returned.
 func TestIdleConnOrder(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var p pool

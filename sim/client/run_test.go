@@ -78,7 +78,7 @@ func TestThenExpire(t *testing.T) {
 			commands, r.Measured.RoundTrips, r.Latency.Max())
 	}
 
-	// A crash between the two steps leaves the keys without a TTL.
+	// A crash between the MSETs and the EXPIREs leaves the keys without a TTL.
 	cl = newCluster(client.Config{}, workload())
 	cl.Sched.Run(sim.Time(1050 * time.Microsecond))
 	cl.Client.Crash(cl.Sched.Now(), 0)

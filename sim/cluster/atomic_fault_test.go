@@ -29,7 +29,7 @@ func atomicMigrationConfig(version string, bytes uint32) Config {
 	return c
 }
 
-// However an atomic migration is interrupted, every key must end up only on its slot's
+// No matter how an atomic migration is interrupted, every key must end up only on its slot's
 // owner, and no slot may be left open. Valkey does not retry. In Redis, the target drives
 // the migration and does retry.
 func TestAtomicMigrationFaults(t *testing.T) {

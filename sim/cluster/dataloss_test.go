@@ -66,7 +66,7 @@ func TestEmptyPrimary(t *testing.T) {
 		name    string
 		command wire.Command
 		share   uint64
-		least   uint64 // bounds on the number of misses
+		least   uint64 // minimum number of misses
 		most    uint64
 		missing bool
 	}{

@@ -63,9 +63,9 @@ func TestFix(t *testing.T) {
 	}
 }
 
-// runInterrupted starts migrating ten slots, lanes at a time, stops the tool partway
-// through, and injects m's events. If fix is set, it then runs redis-cli --cluster fix
-// three times.
+// runInterrupted starts migrating ten slots with the given number of parallel lanes,
+// stops the tool partway through, and injects m's events. If fix is set, it then runs
+// redis-cli --cluster fix three times.
 func runInterrupted(t *testing.T, version string, m interruption, lanes int, fix bool) *Cluster {
 	t.Helper()
 	tool := migration.RedisCLI()

@@ -98,7 +98,7 @@ func TestPublishedIOThreadSpeedup(t *testing.T) {
 
 // Prefetching hides the memory latency of all but one command in each batch.
 func TestPrefetch(t *testing.T) {
-	const memory = 500 * time.Nanosecond // out of at least 540ns per GET
+	const memory = 500 * time.Nanosecond // memory latency per GET, which takes at least 540ns in total
 	took := func(batch int) float64 {
 		rate, _ := saturate(t, "valkey-8.1", wire.GET, func(c *Config) {
 			c.Costs.MemoryAccess, c.Node.IOThreads, c.Node.PrefetchBatchMax = memory, 9, batch

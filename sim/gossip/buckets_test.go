@@ -7,9 +7,9 @@ import (
 	"hotslot/sim"
 )
 
-// TestChains checks that pick chooses uniformly among non-empty buckets and then within the
-// bucket. Averaged over many processes, bucket occupancy must match a real hash table and all
-// nodes must be equally likely.
+// TestChains checks that pick chooses uniformly among non-empty buckets and then
+// uniformly within the chosen bucket. Averaged over many processes, bucket occupancy must
+// match a real hash table and all nodes must be equally likely.
 func TestChains(t *testing.T) {
 	const processes, draws = 4000, 1000
 	for _, tt := range []struct{ nodes, buckets int }{{1, 4}, {3, 4}, {6, 8}, {8, 8}, {9, 16}, {12, 16}} {

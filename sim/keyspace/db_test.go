@@ -89,8 +89,8 @@ func TestRename(t *testing.T) {
 	}
 }
 
-// Loading a snapshot loses the keys that it lacks, and that cause overrides an earlier
-// migration.
+// Loading a snapshot loses the keys that are not in it. The loss is attributed to the
+// snapshot, even if a key was migrated earlier.
 func TestLoss(t *testing.T) {
 	k, first, _, replica := newTwoShards(10)
 	snapshot := replica.Snapshot()

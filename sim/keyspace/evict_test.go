@@ -17,7 +17,7 @@ import (
 // that misses.
 type cacheTrial struct {
 	keys, capacity, rate int
-	warm, measured       int // in seconds
+	warm, measured       int // warm-up and measurement durations in seconds
 }
 
 // hitRate returns the fraction of reads that hit after the warm-up.

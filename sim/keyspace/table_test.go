@@ -78,7 +78,7 @@ func TestTableShrinks(t *testing.T) {
 	}
 }
 
-// A slot's overhead is counted exactly while the slot has keys.
+// A slot's overhead is counted if and only if the slot has keys.
 func TestSlotOverhead(t *testing.T) {
 	k, _, _, _ := newTwoShards(4)
 	k.Slot, k.Memory.Maxmemory = 1000, 1<<20

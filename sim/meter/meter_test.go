@@ -36,8 +36,8 @@ func TestCommandsAtWindowEdges(t *testing.T) {
 	m := New(100, 200, 100, 1)
 	u, get := m.NewUsage(), &wire.Message{Command: wire.GET, Keys: 1, Slot: 7, ExecTime: 10}
 	u.RecordCommand(99, get)  // warm-up
-	u.RecordCommand(104, get) // straddles the start
-	u.RecordCommand(200, get) // too late
+	u.RecordCommand(104, get) // straddles the start of the measurement window
+	u.RecordCommand(200, get) // after the measurement window
 	if m.WarmUpSlots()[7] != (SlotUsage{1, 10}) || m.Slots()[7] != (SlotUsage{1, 4}) {
 		t.Errorf("warm-up usage = %v, measured usage = %v; want {1 10ns}, {1 4ns}", m.WarmUpSlots()[7], m.Slots()[7])
 	}

@@ -57,7 +57,8 @@ func TestHistogramAgainstSortedSlice(t *testing.T) {
 	})
 }
 
-// Above may miss only the latencies that share a cell with the limit.
+// The Above method may undercount, but only by the latencies in the same histogram cell
+// as the limit.
 func TestHistogramAbove(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		all := latencies(t)
@@ -131,7 +132,7 @@ func TestSlowest(t *testing.T) {
 		n    uint64
 		want Breakdown
 	}{
-		{1, 1, Breakdown{Execution: time.Second}}, // at least one
+		{1, 1, Breakdown{Execution: time.Second}}, // at least one operation is always included
 		{0.999, 1, Breakdown{Execution: time.Second}},
 		{0.99, 1, Breakdown{Execution: time.Second}},
 		{0.98, 2, Breakdown{Execution: time.Second, ServerWait: 900 * us, Redirect: 100 * us}},

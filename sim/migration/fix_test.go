@@ -22,8 +22,8 @@ func runFixer(open [3][]wire.OpenSlot) (f *Fixer, sent []AdminCommand) {
 	return f, sent
 }
 
-// Each open slot is counted on every primary, so no count carries over from the previous
-// slot.
+// The keys of each open slot are counted on every primary, so no count carries over from
+// the previous slot.
 func TestFixCountsAtEveryPrimary(t *testing.T) {
 	f, sent := runFixer([3][]wire.OpenSlot{2: {{Slot: 7, Peer: 0}, {Slot: 8, Peer: 0}}})
 	asked := map[slots.Slot][]slots.Owner{}

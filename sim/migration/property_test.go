@@ -163,8 +163,8 @@ func TestDrainLeavesNothing(t *testing.T) {
 	})
 }
 
-// Reshard moves the requested number of slots, less up to one per node for rounding, and
-// never more than the sources own.
+// Reshard moves the requested number of slots, or up to one fewer per node because of
+// rounding. It never moves more slots than the sources own.
 func TestReshardCount(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := drawLayout(t)

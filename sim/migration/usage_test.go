@@ -261,8 +261,8 @@ func TestIsolateDedicatesNode(t *testing.T) {
 	})
 }
 
-// checkIsolateOutcome verifies that p reports a bottleneck exactly when the isolated slot
-// is one.
+// checkIsolateOutcome verifies that p reports a bottleneck if and only if the isolated
+// slot is the bottleneck.
 func checkIsolateOutcome(t *rapid.T, c smallCluster, p *Plan, slot slots.Slot) {
 	n := int64(len(c.layout.Nodes))
 	switch bottleneck := n*c.load[slot] > sum(c.load[:]); {

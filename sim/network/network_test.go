@@ -22,7 +22,7 @@ type rig struct {
 	sched    *sim.Scheduler[wire.Message]
 	complete bool // the client completes replies when they are sent
 	log      []string
-	calls    []uint32 // message numbers, in the order of log
+	calls    []uint32 // message numbers, in the same order as log
 	last     sim.Time // time of the latest log entry
 }
 
@@ -49,7 +49,7 @@ func (r *rig) record(where string, at sim.Time, m *wire.Message) {
 	r.calls, r.last = append(r.calls, m.Handle), at
 }
 
-// An receiver is an actor that logs and frees the messages it receives.
+// A receiver is an actor that logs and frees the messages it receives.
 type receiver struct {
 	*rig
 	id sim.ActorID
@@ -68,7 +68,7 @@ func (r *rig) message(n, replyBytes int) (sim.Ref, *wire.Message) {
 	ref, m := r.sched.New()
 	*m = wire.Message{ID: wire.NewOpID(0, uint64(n)), Handle: uint32(n), Keys: 1, Command: wire.GET}
 	if replyBytes > 0 {
-		m.Size = int64(replyBytes - 7) // less the RESP framing
+		m.Size = int64(replyBytes - 7) // subtract the RESP framing
 	}
 	return ref, m
 }

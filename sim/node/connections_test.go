@@ -25,7 +25,7 @@ func TestPollSizeIsLimited(t *testing.T) {
 	}
 }
 
-// A replica's PSYNC does not queue behind clients that exceed the poll size.
+// A replica's PSYNC is not delayed when more clients are ready than one poll can return.
 func TestNodesBypassQueuedClients(t *testing.T) {
 	s := standalone("redis-7.0")
 	s.replicas, s.MaxConnsPerCycle, s.duration = 1, 5, 5*time.Second

@@ -10,7 +10,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// The timer is rearmed after its callback, and poll timeouts are rounded up and end late, so
+// The timer is rearmed after its callback, and poll timeouts are rounded up and expire late, so
 // the timer drifts. On lightly loaded servers, ten ticks were measured at 1005.8 ms.
 func TestCronDrift(t *testing.T) {
 	const seconds = 60

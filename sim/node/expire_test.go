@@ -49,7 +49,7 @@ func TestReplicaWaitsForDel(t *testing.T) {
 	h.checkKeys(keyCount, 0, 0, keyCount, 0, 0)
 }
 
-// Before Redis 7.0, a TTL starts over when the replica applies it.
+// Before Redis 7.0, a TTL restarts when the replica applies it.
 func TestTTLReplication(t *testing.T) {
 	const lag = 200 * time.Millisecond
 	for version, want := range map[string]time.Duration{"redis-6.2": lag, "redis-7.0": 0} {

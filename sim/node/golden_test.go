@@ -16,8 +16,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// TestGolden runs the files in testdata. They use two commands, described at serve and
-// simulate.
+// TestGolden runs the files in testdata. They use two commands, which are documented on
+// serve and simulate.
 func TestGolden(t *testing.T) {
 	golden.Run(t, func(t *testing.T) func(*golden.Case) string {
 		return func(c *golden.Case) string {

@@ -51,7 +51,7 @@ const (
 // bare returns a primary without timers on a network without latency.
 func bare(costs cost.Model) setup { return setup{costs: costs, duration: time.Second} }
 
-// standalone returns a primary with timers and default settings. All its work is free.
+// standalone returns a primary with timers and default settings. All its CPU costs are zero.
 func standalone(version string) setup {
 	return setup{Config: schema.Default[Config](), version: version, seed: 1, timers: true,
 		network: network.Config{OneWay: sim.Constant(oneWay)}, duration: time.Second}
@@ -112,7 +112,7 @@ type action struct {
 
 type reply struct {
 	wire.Message
-	at sim.Time // arrival at the client
+	at sim.Time // time of arrival at the client
 }
 
 type logLine struct {

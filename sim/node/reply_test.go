@@ -29,7 +29,7 @@ func TestHeld(t *testing.T) {
 	}
 }
 
-// A client that reads 10 MB/s asks for 32 MiB, with a second request behind it.
+// A client that reads 10 MB/s requests a 32 MiB value and pipelines a second request after it.
 func TestOutputBufferLimit(t *testing.T) {
 	const size = 32 << 20
 	for _, tt := range []struct {

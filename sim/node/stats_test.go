@@ -7,7 +7,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// SLOWLOG lists a MIGRATE once, including its wait, even if it was slow before the wait.
+// SLOWLOG has one entry for a MIGRATE, which includes the wait for the target, even if
+// the command was already slow before it started waiting.
 func TestSlowlogExtendCall(t *testing.T) {
 	const wait = 30 * time.Millisecond
 	for _, work := range []time.Duration{time.Millisecond, 20 * time.Millisecond} {

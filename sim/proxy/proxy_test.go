@@ -16,10 +16,10 @@ import (
 
 const ms = sim.Time(time.Millisecond)
 
-// A harness runs one pod between an application and two nodes. A worker delay 1 ms
-// for a request and 1 ms for its reply, and the network has no latency. Node 0
-// replies after 0.1 ms and node 1 after 10 ms. The log lists the requests that
-// reach a node and the replies that reach the application.
+// A harness runs one pod between an application and two nodes. A worker spends 1 ms on a
+// request and 1 ms on its reply, and the network has no latency. Node 0 replies after 0.1
+// ms and node 1 after 10 ms. The log lists the requests that reach a node and the replies
+// that reach the application.
 type harness struct {
 	*Proxy
 	inner *network.Network // between the pod and the nodes

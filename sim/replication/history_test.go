@@ -9,7 +9,7 @@ import (
 // A partial resync requires the current replication ID, or the previous one up to the
 // promotion, and an offset that the backlog still covers.
 func TestPartialResync(t *testing.T) {
-	var promoted history // a replica on stream 7 from offset 200, promoted at 1000
+	var promoted history // a replica that followed stream 7 from offset 200 and was promoted at offset 1000
 	promoted.adopt(7, 200)
 	promoted.shiftID(8, 1000)
 	for _, x := range []struct {

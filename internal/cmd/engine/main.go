@@ -75,7 +75,7 @@ func respond(in io.Reader, simulate request.Simulator) []byte {
 	}
 	data, err := json.Marshal(resp)
 	if err != nil {
-		data, _ = json.Marshal(response{Error: err.Error()}) // a string always encodes
+		data, _ = json.Marshal(response{Error: err.Error()}) // encoding a string cannot fail
 	}
 	return data
 }

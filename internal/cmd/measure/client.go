@@ -21,8 +21,8 @@ import (
 	"hotslot/sim/slots"
 )
 
-// A command is one Redis command to send, and how long it should block the server's main
-// thread.
+// A command holds a Redis command and the time for which it should block the server's
+// main thread.
 type command struct {
 	text string
 	key  string // the first key
@@ -203,7 +203,7 @@ func (p *process) exchange(server int, conn **connection, cmds []command, isRead
 		fmt.Fprintf(&b, frame, max(0, m.hold-p.overshoot).Seconds(), m.text)
 	}
 	_, err = io.WriteString(c, b.String())
-	for i := 0; i < 4*len(cmds) && err == nil; i++ { // the third of each four replies is the command's
+	for i := 0; i < 4*len(cmds) && err == nil; i++ { // each command gets four replies, and the third is its own
 		_, reply := readReply(c.replies)
 		if reply != nil && !errors.As(reply, new(errorReply)) {
 			err = reply

@@ -76,7 +76,7 @@ func parse(args []string) (o options, err error) {
 	o.setups = matchSetups(*config)
 	design, ok := validation.ParseDesign(*config)
 	if len(o.setups) > 0 {
-		design, ok = validation.Design{Primaries: 12, Replicas: 1}, true // the largest setup, for the port check
+		design, ok = validation.Design{Primaries: 12, Replicas: 1}, true // check the port range against the largest setup
 	}
 	last := o.port + design.Primaries*(1+design.Replicas) - 1
 	switch {

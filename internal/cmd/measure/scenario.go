@@ -171,7 +171,7 @@ func (s *setup) run(ctx context.Context, all *clients) error {
 func sleepUntil(until time.Time) {
 	if d := time.Until(until); d > 0 {
 		t := syscall.NsecToTimespec(int64(d))
-		_ = syscall.Nanosleep(&t, nil) // a signal only ends the sleep early
+		_ = syscall.Nanosleep(&t, nil) // being interrupted by a signal is harmless
 	}
 }
 

@@ -81,8 +81,8 @@ func nextSession(path string) (int, error) {
 }
 
 // readRows returns the rows of a measurement file, including the header. A missing
-// file has only the header. A file with another header is an error, so that measure
-// never changes a file that is not its own.
+// file has only the header. A file with another header is an error, so that measure never
+// modifies a file that it did not create.
 func readRows(path string, header []string) ([][]string, error) {
 	info, err := os.Lstat(path)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -196,7 +196,7 @@ func (s *Setting) read(field reflect.Value, data any) error {
 			return readText(s, field.Addr().Interface().(*float64), data, ParseShare, "%")
 		}
 	}
-	if bare := s.Tag("bare"); bare != "" && IsNumber(data) { // a string setting, such as at, that usually holds a duration
+	if bare := s.Tag("bare"); bare != "" && IsNumber(data) { // a string setting that usually holds a duration, such as an event's "at"
 		return missingUnit(data, bare)
 	}
 	return readScalar(field, data)

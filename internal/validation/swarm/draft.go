@@ -77,7 +77,7 @@ func (d draft) parse(dir string) (*scenario.Scenario, error) {
 	const name = "swarm.toml"
 	s, err := scenario.Parse(filepath.Join(dir, name), []byte(d.String()), scenario.Options{})
 	if err == nil {
-		s.File = name // keeps results independent of the directory
+		s.File = name // keep results independent of the directory
 	}
 	return s, err
 }
@@ -117,7 +117,7 @@ func (d draft) repair(dir string) (draft, *scenario.Scenario, bool) {
 			return s.table == thresholdsTable && rejected[nth]
 		})
 		idle := setting{"cluster", "gossip", "true"}
-		if len(d) == before && !slices.Contains(d, idle) { // a scenario with nothing else to simulate can still run gossip
+		if len(d) == before && !slices.Contains(d, idle) { // nothing could be removed, so try enabling gossip
 			d = d.set(idle)
 			continue
 		}

@@ -70,7 +70,7 @@ func randomDraft(seed uint64) draft {
 		all = all.set(massFailure(d)...)
 	case stormy:
 		all = all.set(storm(d)...)
-	case workloads == 0: // cheap enough to run until all nodes must converge
+	case workloads == 0: // an idle cluster is cheap, so run long enough to check convergence
 		all = all.set(setting{"", "duration", `"40s"`})
 	}
 	if d.oneIn(5) { // add a strategy that overrides some settings
@@ -301,7 +301,7 @@ func randomEvent(d *rng, table string) draft {
 	for _, s := range settingsWithPrefix("event.NAME.") {
 		key := strings.TrimPrefix(s.Path, "event.NAME.")
 		odds := 8
-		if key == "for" { // let most faults end
+		if key == "for" { // give most faults a finite duration
 			odds = 2
 		}
 		if slices.Contains(a.Keys, key) && key != needed && !slices.Contains([]string{"node", "nodes", "slots", "key"}, key) &&

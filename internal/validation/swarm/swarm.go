@@ -1,9 +1,9 @@
 // Package swarm fuzzes the simulator with random scenarios.
 //
 // Scenarios are generated from the same schema that users write, so they combine settings,
-// cluster kinds, events and strategies in ways that no person would. Each must run without
-// violating an invariant, and its result must be self-consistent: no fraction exceeds 100%,
-// totals add up, and the diagnosis agrees with the metrics.
+// cluster kinds, events and strategies in ways that a user would be unlikely to try. Each
+// must run without violating an invariant, and its result must be self-consistent: no
+// fraction exceeds 100%, totals add up, and the diagnosis agrees with the metrics.
 //
 // The search continues after a failure. At the end, the first failure of each kind is
 // shrunk to a small scenario file that fails in the same way.
@@ -34,7 +34,7 @@ import (
 type Options struct {
 	Seed     uint64        // first seed
 	Seeds    int           // number of seeds
-	Duration time.Duration // simulated time per run; 0 chooses it at random
+	Duration time.Duration // simulated time per run; 0 means a random duration
 	Twice    bool          // run each scenario twice and compare the results
 
 	dir string // directory that contains the recording
