@@ -48,7 +48,8 @@ type writeBuffer struct {
 	timerSet   bool
 }
 
-// addIncrement merges op with the earlier increments of its key and returns their number.
+// addIncrement merges op with the earlier increments of its key. It returns the number of
+// merged increments, including op.
 func (b *writeBuffer) addIncrement(now sim.Time, op *wire.Op) uint32 {
 	i := b.index.get(op.Key)
 	if i == 0 {
