@@ -14,11 +14,11 @@ import (
 func Advice(w io.Writer, a *result.Advice, style Style) error {
 	p := newPrinter(style)
 	p.report(result.Rounded(a.Result))
-	p.section(ruledOut(a))
+	p.section(ruledOutSection(a))
 	p.section(adviceStatus(a))
 	for _, c := range recommended(a) {
 		p.section(section{lines: mitigationLines(c)})
-		p.WriteString("\n" + indented(c.Settings))
+		p.WriteString("\n" + indentLines(c.Settings))
 	}
 	_, err := io.WriteString(w, p.String())
 	return err
@@ -30,7 +30,7 @@ func AdviceMarkdown(w io.Writer, a *result.Advice) error {
 		return err
 	}
 	var b strings.Builder
-	ruledOut(a).markdown(&b)
+	ruledOutSection(a).markdown(&b)
 	adviceStatus(a).markdown(&b)
 	for _, c := range recommended(a) {
 		section{lines: mitigationLines(c)}.markdown(&b)
@@ -40,8 +40,8 @@ func AdviceMarkdown(w io.Writer, a *result.Advice) error {
 	return err
 }
 
-// ruledOut lists the common mitigations that cannot help, with the reasons.
-func ruledOut(a *result.Advice) (s section) {
+// ruledOutSection lists the common mitigations that cannot help, with the reasons.
+func ruledOutSection(a *result.Advice) (s section) {
 	label := "RULED OUT"
 	for _, r := range a.RuledOut {
 		s.lines, label = append(s.lines, line{label, text.List(r.Mitigations) + ": " + r.Reason + "."}), ""
@@ -91,8 +91,8 @@ func mitigationLines(c result.Mitigation) []line {
 	return []line{{"TRY", msg}}
 }
 
-// indented indents lines to align with the text that follows a label.
-func indented(lines string) string {
+// indentLines indents lines to align with the text that follows a label.
+func indentLines(lines string) string {
 	indent := strings.Repeat(" ", labelWidth)
 	return indent + strings.ReplaceAll(strings.TrimRight(lines, "\n"), "\n", "\n"+indent) + "\n"
 }

@@ -83,13 +83,13 @@ func NewContent(r *result.Result) *Content {
 		Model:      model(r),
 		Partial:    partialWarning(r),
 		Headline:   headline(r),
-		Mechanism:  mechanism(baseline),
+		Mechanism:  explainMechanism(baseline),
 		Verdict:    exportLines(verdict(r)),
 		Comparison: exportTable("strategies", strategies(r, true)),
 	}
 	for i, color := range cssColors(palette.ForResult(r)) {
 		s := &r.Strategies[i]
-		descriptions, settings := actions(s, baseline)
+		descriptions, settings := describeChanges(s, baseline)
 		content := StrategyContent{Color: color, Changes: strings.Join(append(descriptions, settings...), "; ")}
 		if s.Recording != nil {
 			for j := range s.Recording.Operations {
@@ -113,7 +113,7 @@ func NewContent(r *result.Result) *Content {
 // NewAdviceContent returns the content of the HTML report for a.
 func NewAdviceContent(a *result.Advice) *Content {
 	c := NewContent(a.Result)
-	c.Verdict = append(c.Verdict, exportLines(ruledOut(a).lines)...)
+	c.Verdict = append(c.Verdict, exportLines(ruledOutSection(a).lines)...)
 	for _, cure := range recommended(a) {
 		c.Recommendations = append(c.Recommendations, Recommendation{mitigationLines(cure)[0].text, cure.Settings})
 	}

@@ -22,10 +22,10 @@ const failoverSettleTime = 1_000_000
 type failoverBuilder struct {
 	*result.Recording
 	Story
-	failed string
-	start  int64 // time of the fault, in microseconds since the start of the run
-	end    int64 // events from this time on belong to a different failure
-	last   int64 // time of the most recently added step
+	failedNode   string
+	start        int64 // time of the fault, in microseconds since the start of the run
+	end          int64 // events from this time on belong to a different failure
+	lastStepTime int64 // time of the most recently added step
 }
 
 // FailoverStory describes how the cluster handled a node failure. It returns a story
@@ -40,15 +40,15 @@ func FailoverStory(r *result.Recording) Story {
 			})
 		})
 		if i >= 0 {
-			f.failed = r.Events[i].Peer
+			f.failedNode = r.Events[i].Peer
 		}
 	}
-	if f.failed == "" {
+	if f.failedNode == "" {
 		return Story{}
 	}
-	f.Name = "Failure of " + f.failed
+	f.Name = "Failure of " + f.failedNode
 	if won := f.first("election-won"); won != nil {
-		f.Name, f.end = "Failover of "+f.failed, won.Micros+failoverSettleTime
+		f.Name, f.end = "Failover of "+f.failedNode, won.Micros+failoverSettleTime
 	}
 	if f.first("pfail") == nil { // the node was replaced before anyone suspected it
 		return Story{}
@@ -67,7 +67,7 @@ func FailoverStory(r *result.Recording) Story {
 func (f *failoverBuilder) eventsOfKind(kind string) (all []*result.Event) {
 	for i := range f.Events {
 		if e := &f.Events[i]; e.Kind == kind && e.Micros >= f.start && e.Micros < f.end &&
-			(e.Peer == f.failed || e.Peer == "") {
+			(e.Peer == f.failedNode || e.Peer == "") {
 			all = append(all, e)
 		}
 	}
@@ -85,7 +85,7 @@ func (f *failoverBuilder) first(kind string) *result.Event {
 // chooseActors selects the nodes to show: the failed node, the main participants in the
 // failover, and others up to maxActors.
 func (f *failoverBuilder) chooseActors() {
-	f.actorIndex(f.failed)
+	f.actorIndex(f.failedNode)
 	for _, kind := range []string{"election-won", "fail", "pfail"} {
 		if e := f.first(kind); e != nil {
 			f.actorIndex(e.Node)
@@ -110,7 +110,7 @@ func (f *failoverBuilder) addStep(at int64, title, meaning string, nodes ...stri
 			s.At = append(s.At, i)
 		}
 	}
-	f.last = at
+	f.lastStepTime = at
 	f.Steps = append(f.Steps, s)
 	return &f.Steps[len(f.Steps)-1]
 }
@@ -143,11 +143,11 @@ func (f *failoverBuilder) addFault() {
 		if e.Micros > suspected.Micros {
 			break
 		}
-		if done := faultLabels[e.Kind]; done != "" && (e.Node == f.failed || e.Node == "") {
+		if done := faultLabels[e.Kind]; done != "" && (e.Node == f.failedNode || e.Node == "") {
 			f.start = e.Micros
 			f.Steps = nil
-			step := f.addStep(e.Micros, fmt.Sprintf("%s: %s.", text.Capitalize(f.failed), done),
-				"The other nodes have not noticed yet. Clients get errors or no reply.", f.failed)
+			step := f.addStep(e.Micros, fmt.Sprintf("%s: %s.", text.Capitalize(f.failedNode), done),
+				"The other nodes have not noticed yet. Clients get errors or no reply.", f.failedNode)
 			step.Terminates = e.Kind == "kill" || e.Kind == "host-crash"
 		}
 	}
@@ -166,7 +166,7 @@ func (f *failoverBuilder) addDetection() {
 		if i == 0 {
 			meaning = "The node has not replied within the node timeout. PFAIL is only one node's view."
 		}
-		f.addStep(e.Micros, fmt.Sprintf("%s marks %s as PFAIL.", text.Capitalize(e.Node), f.failed), meaning, e.Node).Label = "PFAIL"
+		f.addStep(e.Micros, fmt.Sprintf("%s marks %s as PFAIL.", text.Capitalize(e.Node), f.failedNode), meaning, e.Node).Label = "PFAIL"
 	}
 	fails := f.eventsOfKind("fail")
 	if len(fails) == 0 {
@@ -175,7 +175,7 @@ func (f *failoverBuilder) addDetection() {
 	e := fails[0]
 	for i := len(f.Packets) - 1; i >= 0; i-- { // find the report that completed the quorum
 		p := &f.Packets[i]
-		if p.Subject == f.failed && p.Flag == "PFAIL" && p.To == e.Node && p.Arrived <= float64(e.Micros)+1 &&
+		if p.Subject == f.failedNode && p.Flag == "PFAIL" && p.To == e.Node && p.Arrived <= float64(e.Micros)+1 &&
 			!strings.HasPrefix(p.From, "replica ") {
 
 			from, to := slices.Index(f.Actors, p.From), slices.Index(f.Actors, p.To)
@@ -187,7 +187,7 @@ func (f *failoverBuilder) addDetection() {
 			break
 		}
 	}
-	step := f.addStep(e.Micros, fmt.Sprintf("%s marks %s as FAIL and broadcasts this to all nodes.", text.Capitalize(e.Node), f.failed),
+	step := f.addStep(e.Micros, fmt.Sprintf("%s marks %s as FAIL and broadcasts this to all nodes.", text.Capitalize(e.Node), f.failedNode),
 		"A majority of the primaries have reported it as failing.", e.Node)
 	f.addArrows(step, "FAIL", e.Node, "", e.Micros)
 	if down := f.eventsOfKind("state-fail"); len(down) > 0 {
@@ -217,10 +217,10 @@ func (f *failoverBuilder) addElection() {
 	}
 	e := won[0]
 	votes := StoryStep{Title: "Primaries vote for " + e.Node + ".", Text: "Each primary has one vote per epoch."}
-	if n := f.addArrows(&votes, "FAILOVER_AUTH_ACK", "", e.Node, f.last); n > 0 {
+	if n := f.addArrows(&votes, "FAILOVER_AUTH_ACK", "", e.Node, f.lastStepTime); n > 0 {
 		votes.Micros = float64(e.Micros - f.start)
 		for _, p := range f.Packets {
-			if p.Type == "FAILOVER_AUTH_ACK" && p.To == e.Node && p.Sent >= float64(f.last) {
+			if p.Type == "FAILOVER_AUTH_ACK" && p.To == e.Node && p.Sent >= float64(f.lastStepTime) {
 				votes.Micros = min(votes.Micros, max(0, p.Sent-float64(f.start)))
 			}
 		}
@@ -235,10 +235,10 @@ func (f *failoverBuilder) addElection() {
 func (f *failoverBuilder) addRecovery() {
 	won := f.eventsOfKind("election-won")
 	if len(won) == 0 {
-		if back := cmp.Or(f.first("fail-cleared"), f.first("pfail-cleared")); back != nil && back.Micros >= f.last {
-			f.addStep(back.Micros, fmt.Sprintf("%s hears from %s again.", text.Capitalize(back.Node), f.failed), "No replica was promoted.", back.Node)
+		if back := cmp.Or(f.first("fail-cleared"), f.first("pfail-cleared")); back != nil && back.Micros >= f.lastStepTime {
+			f.addStep(back.Micros, fmt.Sprintf("%s hears from %s again.", text.Capitalize(back.Node), f.failedNode), "No replica was promoted.", back.Node)
 		} else {
-			f.addStep(f.last, "No replica is promoted in its place before the run ends.", "")
+			f.addStep(f.lastStepTime, "No replica is promoted in its place before the run ends.", "")
 		}
 		return
 	}

@@ -24,7 +24,7 @@ func headline(r *result.Result) string {
 		}
 		tried++
 		if s.Diagnosis.Outcome == result.Works && s.Diagnosis.Rank == 1 {
-			return remedy(s, ref)
+			return describeRemedy(s, ref)
 		}
 	}
 	switch {
@@ -41,10 +41,10 @@ func headline(r *result.Result) string {
 	return "None of the strategies fixes the problem."
 }
 
-// remedy describes how to get from one strategy to another. It names the target
+// describeRemedy describes how to get from one strategy to another. It names the target
 // strategy if some of the changes have no plain-language description.
-func remedy(to, from *result.Strategy) string {
-	phrases, settings := actions(to, from)
+func describeRemedy(to, from *result.Strategy) string {
+	phrases, settings := describeChanges(to, from)
 	switch {
 	case phrases != nil && settings == nil:
 		return text.Capitalize(text.List(phrases)) + "."
@@ -56,15 +56,15 @@ func remedy(to, from *result.Strategy) string {
 	return "The " + to.Name + " strategy fixes the problem."
 }
 
-// actions lists the changes from one strategy to another. Those that a lever can
+// describeChanges lists the changes from one strategy to another. Those that a knob can
 // describe are returned as phrases, and the rest as "path = value" settings.
-func actions(to, from *result.Strategy) (phrases, settings []string) {
+func describeChanges(to, from *result.Strategy) (phrases, settings []string) {
 	for _, path := range slices.Sorted(maps.Keys(to.Changes)) {
 		value := to.Changes[path]
 		if reflect.DeepEqual(value, from.Changes[path]) {
 			continue
 		}
-		if l := leverOf(to, path); l.Instruction == "" || l.Value == 0 || l.Value == leverOf(from, path).Value {
+		if l := knobFor(to, path); l.Instruction == "" || l.Value == 0 || l.Value == knobFor(from, path).Value {
 			encoded, _ := json.Marshal(value) // of all TOML values, only nan and inf fail to encode
 			settings = append(settings, path+" = "+string(encoded))
 		} else {
@@ -75,9 +75,9 @@ func actions(to, from *result.Strategy) (phrases, settings []string) {
 	return phrases, settings
 }
 
-// leverOf returns the knob for a setting, or the zero Knob if there is none.
-// A cache's "entries" setting maps to the lever that enables the cache.
-func leverOf(s *result.Strategy, path string) result.Knob {
+// knobFor returns the knob for a setting, or the zero Knob if there is none.
+// A cache's "entries" setting maps to the knob that enables the cache.
+func knobFor(s *result.Strategy, path string) result.Knob {
 	if s.Recording != nil {
 		for _, l := range s.Recording.Knobs {
 			if l.Path == strings.TrimSuffix(path, ".entries") {
@@ -105,9 +105,9 @@ var mechanisms = map[result.BottleneckKind]string{
 	result.ByAllNodes: singleThreaded + ", and none of the primaries has spare CPU.",
 }
 
-// mechanism explains the principle behind a strategy's bottleneck. It returns ""
+// explainMechanism explains the principle behind a strategy's bottleneck. It returns ""
 // if the verdict needs no further explanation.
-func mechanism(s *result.Strategy) string {
+func explainMechanism(s *result.Strategy) string {
 	if s.Diagnosis.Bottleneck.Kind == result.ByFault && s.Diagnosis.Has(result.Unavailable) && !s.Slotless {
 		return "Each key is served by one primary. If that primary fails, its keys are unavailable " +
 			"until the other primaries agree that it is down and a replica is promoted."

@@ -119,7 +119,7 @@ func Find(ctx context.Context, read reader, strategy string, simulate simulator)
 		p = newProblem(&changed.Strategies[i].Settings, best)
 	}
 	rank(advice, all)
-	advice.RuledOut = append(first.ruledOut(all), advice.RuledOut...)
+	advice.RuledOut = append(first.ruledOutMitigations(all), advice.RuledOut...)
 	return advice, nil
 }
 

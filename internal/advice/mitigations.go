@@ -48,13 +48,13 @@ var weakensAtomicity = []string{"sharded-counter", "split-key", "narrow-hash-tag
 // mitigations lists all known mitigations, in the order in which they are tried.
 var mitigations = []mitigation{
 	{"sharded-counter", hotSpot, "increment one of 16 keys at random, and sum them on read", func(p *problem) []string {
-		return p.set(p.hot.Kind == "counter", "shards = %d", 16*max(1, p.hot.Shards))
+		return p.set(p.culprit.Kind == "counter", "shards = %d", 16*max(1, p.culprit.Shards))
 	}},
 	{"split-key", hotSpot, "split the key by content, for example into one leaderboard per league", func(p *problem) []string {
-		return p.set(p.hot.Kind == "keys" && p.hot.Count == 1 && placeholder.MatchString(p.hot.KeyPattern), "count = 16")
+		return p.set(p.culprit.Kind == "keys" && p.culprit.Count == 1 && placeholder.MatchString(p.culprit.KeyPattern), "count = 16")
 	}},
 	{"buffered-counter", hotSpot, "buffer increments in each client process for 10 ms; a crash loses the buffered increments", func(p *problem) []string {
-		return p.set(p.hot.Kind == "counter", `flush_interval = "10ms"`)
+		return p.set(p.culprit.Kind == "counter", `flush_interval = "10ms"`)
 	}},
 	{"narrow-hash-tag", hotSpot, "rename the keys; transactions can then only use keys with the same hash tag", func(p *problem) []string {
 		var all []string
@@ -63,14 +63,14 @@ var mitigations = []mitigation{
 				all = append(all, quote.TOMLf("workload.%s.keys = %q", w.Name, narrow))
 			}
 		}
-		return linesIf(wideTag.MatchString(p.hot.KeyPattern), all...)
+		return linesIf(wideTag.MatchString(p.culprit.KeyPattern), all...)
 	}},
 	{"key-copies", hotSpot, "write to every copy of a hot key, and read from a random one", func(p *problem) []string {
-		return p.setForSharedKeys(p.canCopyKeys(), "copies = %d", 8*max(1, p.hot.Copies))
+		return p.setForSharedKeys(p.canCopyKeys(), "copies = %d", 8*max(1, p.culprit.Copies))
 	}},
 	{"top-key-copies", hotSpot, "write to every copy of the ten hottest keys, and read from a random one", func(p *problem) []string {
-		return append(p.setForSharedKeys(p.canCopyKeys() && p.hot.Count > 10, "copies = %d", 4*max(1, p.hot.Copies)),
-			p.setForSharedKeys(p.canCopyKeys() && p.hot.Count > 10, "copied_keys = 10")...)
+		return append(p.setForSharedKeys(p.canCopyKeys() && p.culprit.Count > 10, "copies = %d", 4*max(1, p.culprit.Copies)),
+			p.setForSharedKeys(p.canCopyKeys() && p.culprit.Count > 10, "copied_keys = 10")...)
 	}},
 	{"move-hot-slot", append(slices.Clone(hotSpot), result.ByNode, result.ByBurst), "", func(p *problem) []string {
 		idle, key, b := p.idlestPrimary(), p.hotKey(), &p.outcome.Diagnosis.Bottleneck
@@ -117,16 +117,16 @@ var mitigations = []mitigation{
 		return linesIf(limit > 0, quote.TOMLf(`node.maxmemory = "%dMB"`, 1+int64(p.scaleFactor()*limit/1e6)))
 	}},
 	{"eviction", memory, "the application must tolerate the eviction of any key", func(p *problem) []string {
-		cached := p.settings.Origin.Enabled() || p.hot.TTL.Mean() > 0 // without an origin or a TTL, Redis may hold the only copy
+		cached := p.settings.Origin.Enabled() || p.culprit.TTL.Mean() > 0 // without an origin or a TTL, Redis may hold the only copy
 		return linesIf(cached && p.outcome.Errors.Kinds["OOM"] > 0, `node.maxmemory_policy = "allkeys-lfu"`)
 	}},
 	{"compact-values", []result.BottleneckKind{result.ByNetwork, result.ByClient}, "halve the value size with compression or a more compact encoding, if possible",
 		func(p *problem) []string {
 			decoding := p.settings.Client.CPUPerValue
-			if decoding == 0 && (p.hot.ValueSize < 1000 || p.hot.Count == 1) { // caching is a better fix for a single key
+			if decoding == 0 && (p.culprit.ValueSize < 1000 || p.culprit.Count == 1) { // caching is a better fix for a single key
 				return nil
 			}
-			return append(p.set(true, "value_size = %d", p.hot.ValueSize/2),
+			return append(p.set(true, "value_size = %d", p.culprit.ValueSize/2),
 				linesIf(decoding > 0, quote.TOMLf("client.cpu_per_value = %q", decoding/2))...)
 		}},
 	{"read-all-replicas", busyCPU, "", func(p *problem) []string {
@@ -147,7 +147,7 @@ var mitigations = []mitigation{
 		return linesIf(p.settings.Client.Cache.Entries > 0 && written && p.outcome.Client.HitRate < useful, "client.cache.entries = 0")
 	}},
 	{"no-key-copies", []result.BottleneckKind{result.ByNode, result.ByAllNodes, result.ByMemory}, "", func(p *problem) []string {
-		return p.setForSharedKeys(p.hot.Copies > 1, "copies = 1")
+		return p.setForSharedKeys(p.culprit.Copies > 1, "copies = 1")
 	}},
 	{"no-proxy", outages, "switch to a cluster client that connects to each node directly", func(p *problem) []string {
 		return linesIf(p.settings.Proxy.Pods > 0 && p.settings.Cluster.Kind == scenario.KindCluster, "proxy.pods = 0")
@@ -186,7 +186,7 @@ var mitigations = []mitigation{
 		return linesIf(p.violates("stale.") && p.settings.Client.ReadFrom != client.FromPrimary, `client.read_from = "primary"`)
 	}},
 	{"set-with-ttl", anyBottleneck, "write each key with SET EX", func(p *problem) []string {
-		return append(p.set(p.hot.ThenExpire, `command = "setex"`), p.set(p.hot.ThenExpire, "then_expire = false")...)
+		return append(p.set(p.culprit.ThenExpire, `command = "setex"`), p.set(p.culprit.ThenExpire, "then_expire = false")...)
 	}},
 	{"io-threads", append(slices.Clone(busyCPU), result.ByNetwork), "", func(p *problem) []string {
 		return linesIf(p.settings.Node.IOThreads <= 1, "node.io_threads = 4")
@@ -194,17 +194,19 @@ var mitigations = []mitigation{
 	{"deeper-pipelines", []result.BottleneckKind{result.ByNode, result.ByAllNodes}, "pipeline 16 commands at a time",
 		func(p *problem) []string {
 			quick := 16*p.outcome.Latency.P50 < diagnosis.MaxTolerableLatency/10 // each command waits for its whole pipeline
-			return p.set(quick && p.hot.Workers > 0 && p.hot.Think.Mean() == 0 && p.hot.Pipeline < 16, "pipeline = 16")
+			return p.set(quick && p.culprit.Workers > 0 && p.culprit.Think.Mean() == 0 && p.culprit.Pipeline < 16, "pipeline = 16")
 		}},
 	{"pipeline-per-node", append(slices.Clone(busyCPU), result.ByClient), "", func(p *problem) []string {
-		cond := p.hot.Kind == "batch" && p.hot.Size > 1 && cmp.Or(p.hot.Split, p.settings.Client.Split) != client.SplitNode
+		cond := p.culprit.Kind == "batch" && p.culprit.Size > 1 && cmp.Or(p.culprit.Split, p.settings.Client.Split) != client.SplitNode
 		return append(p.set(cond, "split = %q", client.SplitNode), p.set(cond, "chunk_size = 0")...)
 	}},
 	{"sharded-pubsub", busyCPU, "subscribe with SSUBSCRIBE", func(p *problem) []string {
-		return p.set(len(p.hot.Mix) == 1 && p.hot.Mix[0].Command == "publish", "mix = { spublish = 1.0 }")
+		return p.set(len(p.culprit.Mix) == 1 && p.culprit.Mix[0].Command == "publish", "mix = { spublish = 1.0 }")
 	}},
 	{"spread-burst", []result.BottleneckKind{result.ByBurst, result.ByKey, result.BySlot}, "spread the job over its interval",
-		func(p *problem) []string { return p.set(!p.hot.Every.IsZero(), "over = %q", p.hot.Every.Mean()*3/4) }},
+		func(p *problem) []string {
+			return p.set(!p.culprit.Every.IsZero(), "over = %q", p.culprit.Every.Mean()*3/4)
+		}},
 	{"smaller-batches", slowCommands, "", func(p *problem) []string {
 		return linesIf(p.settings.Client.Chunk == 0 || p.settings.Client.Chunk > 50, "client.chunk_size = 50")
 	}},
@@ -268,7 +270,7 @@ var mitigations = []mitigation{
 		return linesIf(p.hasOffloadableReads() && p.settings.Client.Cache.Coalesce == "off", `client.cache.coalesce = "wait"`)
 	}},
 	{"ttl-jitter", database, "add random jitter to each TTL", func(p *problem) []string {
-		return linesIf(p.settings.Origin.Jitter == 0 && p.hot.Count > 1, "origin.jitter = 0.25")
+		return linesIf(p.settings.Origin.Jitter == 0 && p.culprit.Count > 1, "origin.jitter = 0.25")
 	}},
 	{"serve-stale", database, "serve the stale value while a single request refreshes it", func(p *problem) []string {
 		return linesIf(p.settings.Client.Cache.Entries == 0, "client.cache.entries = 10000", `client.cache.ttl = "1s"`,

@@ -19,7 +19,7 @@ import (
 type problem struct {
 	settings *scenario.Settings
 	outcome  *result.Strategy
-	hot      *scenario.Workload // workload most responsible for the bottleneck; the zero value if there are no workloads
+	culprit  *scenario.Workload // workload most responsible for the bottleneck; the zero value if there are no workloads
 	suspects []result.BottleneckKind
 }
 
@@ -65,8 +65,8 @@ func (p *problem) violates(metric string) bool {
 		func(limit string) bool { return strings.HasPrefix(limit, metric) })
 }
 
-// ruledOut returns the obvious mitigations that were not tried because they cannot help.
-func (p *problem) ruledOut(tried []candidate) (all []result.RuledOut) {
+// ruledOutMitigations returns the obvious mitigations that were not tried because they cannot help.
+func (p *problem) ruledOutMitigations(tried []candidate) (all []result.RuledOut) {
 	add := func(cond bool, why string, names ...string) {
 		for _, c := range tried {
 			names = slices.DeleteFunc(names, func(name string) bool { return name == c.mitigations[len(c.mitigations)-1].name })
@@ -75,11 +75,11 @@ func (p *problem) ruledOut(tried []candidate) (all []result.RuledOut) {
 			all = append(all, result.RuledOut{Mitigations: names, Reason: why})
 		}
 	}
-	add(p.limitedBy(busyCPU...) && !p.outcome.Idle && !p.hasOffloadableReads(), "these only offload reads, and "+p.hot.Name+" is write-heavy",
+	add(p.limitedBy(busyCPU...) && !p.outcome.Idle && !p.hasOffloadableReads(), "these only offload reads, and "+p.culprit.Name+" is write-heavy",
 		"local-cache", "replica-reads", "key-copies", "request-coalescing")
 	add(p.limitedBy(hotSpot...) && p.hasOffloadableReads() && p.isCounter(), "the key is a counter, which cannot be copied", "key-copies")
 	add(p.limitedBy(hotSpot...) && p.slotSaturatesNode(), "the slot would saturate any node that it moved to", "move-hot-slot")
-	add(p.limitedBy(hotSpot...) && p.hot.Recording != nil, "recorded traffic is replayed unchanged. To try these, convert it to workloads "+
+	add(p.limitedBy(hotSpot...) && p.culprit.Recording != nil, "recorded traffic is replayed unchanged. To try these, convert it to workloads "+
 		"with simulate import", "sharded-counter", "split-key")
 	add(p.limitedBy(result.ByAllNodes), "there is no hot key or hot slot, and no primary has spare CPU", "split-key",
 		"move-hot-slot", "balance-slots")
@@ -238,8 +238,8 @@ func (p *problem) idlestPrimary() string {
 
 // hotKey returns the key behind the bottleneck, or "" if no single key stands out.
 func (p *problem) hotKey() string {
-	if p.hot.Count == 1 && p.hot.KeyPattern != "" && !placeholder.MatchString(p.hot.KeyPattern) {
-		return p.hot.KeyPattern
+	if p.culprit.Count == 1 && p.culprit.KeyPattern != "" && !placeholder.MatchString(p.culprit.KeyPattern) {
+		return p.culprit.KeyPattern
 	}
 	const large = 0.25 // share of a core at which a key is worth moving, even if it is not the bottleneck
 	b := &p.outcome.Diagnosis.Bottleneck
@@ -255,8 +255,8 @@ func (p *problem) hotKey() string {
 // for each process to read it ten times.
 func (p *problem) cacheTTL() time.Duration {
 	ttl := 100 * time.Millisecond
-	if keys := max(p.hot.Count, len(p.hot.KeyList)); keys == 1 && p.hot.Rate > 0 {
-		seconds := 10 * float64(p.settings.Client.Processes) / p.hot.Rate
+	if keys := max(p.culprit.Count, len(p.culprit.KeyList)); keys == 1 && p.culprit.Rate > 0 {
+		seconds := 10 * float64(p.settings.Client.Processes) / p.culprit.Rate
 		ttl = max(ttl, time.Duration(math.Ceil(seconds))*time.Second)
 	}
 	return ttl
@@ -277,7 +277,7 @@ func linesIf(cond bool, all ...string) []string {
 // set returns a line that changes a setting of the hot workload, or nil if cond is
 // false.
 func (p *problem) set(cond bool, format string, value ...any) []string {
-	return linesIf(cond, "workload."+p.hot.Name+"."+quote.TOMLf(format, value...))
+	return linesIf(cond, "workload."+p.culprit.Name+"."+quote.TOMLf(format, value...))
 }
 
 // setForSharedKeys is like set, but also changes every workload that shares keys with
@@ -285,7 +285,7 @@ func (p *problem) set(cond bool, format string, value ...any) []string {
 func (p *problem) setForSharedKeys(cond bool, format string, value ...any) []string {
 	all := p.set(cond, format, value...)
 	for i := range p.settings.Workloads {
-		if w := &p.settings.Workloads[i]; cond && w != p.hot && (sharesKeyWith(w, p.hot) || sharesKeyWith(p.hot, w)) {
+		if w := &p.settings.Workloads[i]; cond && w != p.culprit && (sharesKeyWith(w, p.culprit) || sharesKeyWith(p.culprit, w)) {
 			all = append(all, "workload."+w.Name+"."+quote.TOMLf(format, value...))
 		}
 	}
@@ -302,13 +302,13 @@ func sharesKeyWith(w, other *scenario.Workload) bool {
 // canCopyKeys reports whether copies of the hot workload's keys would take load off the
 // original. They do not help with bursts, counters or recorded traffic.
 func (p *problem) canCopyKeys() bool {
-	return p.outcome.Diagnosis.Bottleneck.ToS == 0 && p.hasOffloadableReads() && !p.isCounter() && p.hot.Kind != "recorded"
+	return p.outcome.Diagnosis.Bottleneck.ToS == 0 && p.hasOffloadableReads() && !p.isCounter() && p.culprit.Kind != "recorded"
 }
 
 // isCounter reports whether any key of the hot workload is used as a counter.
 func (p *problem) isCounter() bool {
-	return p.hot.Kind == "counter" || slices.ContainsFunc(p.settings.Workloads,
-		func(w scenario.Workload) bool { return w.Kind == "counter" && sharesKeyWith(&w, p.hot) })
+	return p.culprit.Kind == "counter" || slices.ContainsFunc(p.settings.Workloads,
+		func(w scenario.Workload) bool { return w.Kind == "counter" && sharesKeyWith(&w, p.culprit) })
 }
 
 // forEachEvent calls lines for each event and returns the results as settings of that
@@ -325,15 +325,15 @@ func (p *problem) forEachEvent(lines func(*fault.Event) []string) (all []string)
 // hasOffloadableReads reports whether the hot workload has reads that a cache, replica
 // or copy could serve.
 func (p *problem) hasOffloadableReads() bool {
-	switch p.hot.Kind {
+	switch p.culprit.Kind {
 	case "keys":
-		return slices.ContainsFunc(p.hot.Mix, func(s workloads.Share) bool { return isRead(s.Command) })
+		return slices.ContainsFunc(p.culprit.Mix, func(s workloads.Share) bool { return isRead(s.Command) })
 	case "batch", "burst":
-		return isRead(p.hot.Command)
+		return isRead(p.culprit.Command)
 	case "counter":
-		return p.hot.Workers == 0 && p.hot.Reads > p.hot.Rate
+		return p.culprit.Workers == 0 && p.culprit.Reads > p.culprit.Rate
 	}
-	return p.hot.Kind == "recorded"
+	return p.culprit.Kind == "recorded"
 }
 
 func isRead(name string) bool {

@@ -100,9 +100,9 @@ func (r *reader) parseMemoryStats(words []string) error {
 		case strings.HasPrefix(words[i], "db.") && isDigits(words[i][len("db."):]):
 			i-- // db.N is followed by nested fields, not by a value
 		case words[i] == "keys.count":
-			r.evidence.stored.keys += parseCount(words[i+1])
+			r.evidence.storedData.keys += parseCount(words[i+1])
 		case words[i] == "dataset.bytes":
-			r.evidence.stored.bytes += parseCount(words[i+1])
+			r.evidence.storedData.bytes += parseCount(words[i+1])
 		}
 	}
 	return nil
@@ -123,7 +123,7 @@ func (e *Evidence) keyspaceSize() (count, bytes int) {
 		}
 	}
 	if all.keys == 0 {
-		all = e.stored
+		all = e.storedData
 	}
 	return int(all.keys), int(all.bytes / max(all.keys, 1))
 }

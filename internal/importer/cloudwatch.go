@@ -196,8 +196,8 @@ func (e *Evidence) convertCloudWatch() {
 				length = times[i+1] - at // carry the last value across gaps
 			}
 			cpu += value("EngineCPUUtilization") / 100 * length
-			reads = reads.plus(Calls{1, value("GetTypeCmdsLatency")}.times(value("GetTypeCmds") * length / 60))
-			writes = writes.plus(Calls{1, value("SetTypeCmdsLatency")}.times(value("SetTypeCmds") * length / 60))
+			reads = reads.plus(Calls{1, value("GetTypeCmdsLatency")}.scaledBy(value("GetTypeCmds") * length / 60))
+			writes = writes.plus(Calls{1, value("SetTypeCmdsLatency")}.scaledBy(value("SetTypeCmds") * length / 60))
 			if primary := gauges["IsMaster"].perMinute(at); primary > 0.5 {
 				server.Fields["role"], primaries[shardOf(node)] = "master", node
 			} else if primary >= 0 {

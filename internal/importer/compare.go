@@ -76,7 +76,7 @@ func (d *Draft) compareClusterCommands(sim *result.Strategy) []commandComparison
 	measured := map[string]Calls{}
 	for _, w := range d.Workloads {
 		for name, rate := range w.Calls {
-			measured[name] = measured[name].plus(Calls{1, d.Evidence.meanUsec(name)}.times(rate))
+			measured[name] = measured[name].plus(Calls{1, d.Evidence.meanUsec(name)}.scaledBy(rate))
 		}
 	}
 	return d.compareCommands(measured, simulatedRates(sim.Nodes...))
@@ -105,7 +105,7 @@ func (d *Draft) compareCommands(measured map[string]Calls, simulated map[string]
 	for _, w := range d.Workloads {
 		for name, rate := range w.Calls {
 			u := use{name, d.modeledAs(&w, name).String()}
-			offered[u] = offered[u].plus(Calls{1, d.modeledUsec(&w, name)}.times(rate))
+			offered[u] = offered[u].plus(Calls{1, d.modeledUsec(&w, name)}.scaledBy(rate))
 			rates[name] += rate
 		}
 	}
@@ -124,7 +124,7 @@ func (d *Draft) compareCommands(measured map[string]Calls, simulated map[string]
 		m, s, runsAs := measured[name], Calls{}, []string(nil)
 		for _, modeled := range commands {
 			if p := part(name, modeled); p > 0 {
-				s = s.plus(Calls{1, offered[use{name, modeled}].Mean()}.times(simulated[modeled] * p / parts[modeled]))
+				s = s.plus(Calls{1, offered[use{name, modeled}].Mean()}.scaledBy(simulated[modeled] * p / parts[modeled]))
 				runsAs = append(runsAs, modeled)
 			}
 		}

@@ -35,25 +35,25 @@ type Evidence struct {
 	Histogram   map[string]Calls         // LATENCY HISTOGRAM totals of all nodes since startup, by command
 	Notes       []string                 // warnings about the sources, for the user
 
-	calls        map[string]Calls // calls per second across all nodes, by command
-	infos        []*infoReply
-	scrapes      map[scrapeKey]*infoReply
-	monitored    map[string]*Server          // servers in Prometheus query results, by instance label
-	stored       dataset                     // from MEMORY STATS
-	cloudWatch   map[string]map[string]gauge // by node and metric
-	myself       map[string]string           // ID of the node flagged "myself", by file name or prompt address
-	slotTable    *migration.SlotUsage        // per-slot load from a table that the user wrote
-	slotTableErr error                       // parse error in that table, reported only if the table is used
-	openSlotEnds []OpenSlot                  // one entry for each side of a migration; From holds the node ID and To holds "migrating" or "importing"
-	unrecognized []string                    // files with no recognized content
-	rejections   []string                    // reasons why sources could not be used
+	calls             map[string]Calls // calls per second across all nodes, by command
+	infos             []*infoReply
+	scrapes           map[scrapeKey]*infoReply
+	monitoredServers  map[string]*Server          // servers in Prometheus query results, by instance label
+	storedData        dataset                     // from MEMORY STATS
+	cloudWatch        map[string]map[string]gauge // by node and metric
+	myself            map[string]string           // ID of the node flagged "myself", by file name or prompt address
+	slotTable         *migration.SlotUsage        // per-slot load from a table that the user wrote
+	slotTableErr      error                       // parse error in that table, reported only if the table is used
+	openSlotEnds      []OpenSlot                  // one entry for each side of a migration; From holds the node ID and To holds "migrating" or "importing"
+	unrecognizedFiles []string                    // files with no recognized content
+	rejections        []string                    // reasons why sources could not be used
 }
 
 // NewEvidence returns empty evidence.
 func NewEvidence() *Evidence {
 	return &Evidence{SlotStats: map[int]map[string]float64{}, BigKeys: map[string]BigKey{}, SlowKeys: map[string]string{},
 		Config: map[string][]string{}, Benchmarks: map[wire.Command]float64{}, Histogram: map[string]Calls{},
-		Clients: map[string]int{}, Libraries: map[string]int{}, scrapes: map[scrapeKey]*infoReply{}, monitored: map[string]*Server{},
+		Clients: map[string]int{}, Libraries: map[string]int{}, scrapes: map[scrapeKey]*infoReply{}, monitoredServers: map[string]*Server{},
 		myself: map[string]string{}, cloudWatch: map[string]map[string]gauge{}}
 }
 
@@ -105,8 +105,8 @@ func (e *Evidence) Owners() *slots.Table {
 // load. Call it once, after reading all sources. It returns an error if the sources
 // describe no cluster or more than one, or if their counters are implausible.
 func (e *Evidence) Resolve() error {
-	if len(e.unrecognized) > 0 {
-		e.note("skipped %s: no recognized content", abbreviateList(e.unrecognized))
+	if len(e.unrecognizedFiles) > 0 {
+		e.note("skipped %s: no recognized content", abbreviateList(e.unrecognizedFiles))
 	}
 	if err := e.checkSingleCluster(); err != nil {
 		return err
@@ -149,8 +149,8 @@ func (e *Evidence) noClusterError() error {
 		return errors.New(e.rejections[0])
 	case len(e.Nodes) > 0:
 		why = e.Nodes[0].pos.file + ": no primary found"
-	case len(e.unrecognized) > 0:
-		why = "no cluster found in " + abbreviateList(e.unrecognized)
+	case len(e.unrecognizedFiles) > 0:
+		why = "no cluster found in " + abbreviateList(e.unrecognizedFiles)
 	}
 	return errors.New(why + ". Save the output of redis-cli cluster nodes, and two samples of redis-cli info all from each node")
 }

@@ -126,7 +126,7 @@ func TestEveryFormatHasAFuzzSeed(t *testing.T) {
 		}
 	}
 	for name, seed := range seeds {
-		if e := NewEvidence(); e.ReadFrom("a", strings.NewReader(seed)) != nil || len(e.unrecognized) > 0 {
+		if e := NewEvidence(); e.ReadFrom("a", strings.NewReader(seed)) != nil || len(e.unrecognizedFiles) > 0 {
 			t.Errorf("the seed for %s is not recognized", name)
 		}
 	}

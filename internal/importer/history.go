@@ -96,9 +96,9 @@ func (e *Evidence) rates(from, to float64, steps int) []float64 {
 	return rates
 }
 
-// aroundPeak returns the samples of h from the last one before the peak interval to
+// samplesAroundPeak returns the samples of h from the last one before the peak interval to
 // the first one after it. If d is nil, it returns all of h.
-func (d *loadHistory) aroundPeak(h []*Sample) []*Sample {
+func (d *loadHistory) samplesAroundPeak(h []*Sample) []*Sample {
 	if d == nil {
 		return h
 	}

@@ -22,7 +22,7 @@ type Calls struct{ Calls, Usec float64 }
 
 func (c Calls) plus(other Calls) Calls { return Calls{c.Calls + other.Calls, c.Usec + other.Usec} }
 
-func (c Calls) times(x float64) Calls { return Calls{c.Calls * x, c.Usec * x} }
+func (c Calls) scaledBy(x float64) Calls { return Calls{c.Calls * x, c.Usec * x} }
 
 // Mean returns the microseconds per call.
 func (c Calls) Mean() float64 { return c.Usec / max(c.Calls, 1e-9) }

@@ -39,7 +39,7 @@ func (e *Evidence) families() []*keyFamily {
 			found[k.shape].tally.add(k.count)
 		}
 		for shape, f := range found {
-			f.sumSquares = 2 * f.pairs * t.weight * t.weight
+			f.sumSquares = 2 * f.sameKeyPairs * t.weight * t.weight
 			if known := all[shape]; known != nil {
 				known.merge(f)
 			} else {
@@ -53,7 +53,7 @@ func (e *Evidence) families() []*keyFamily {
 
 // newFamily returns the family for p, without the per-key counts.
 func (t *Recording) newFamily(p *pattern) *keyFamily {
-	f := &keyFamily{pattern: p, tally: p.evicted, uses: map[string]commandUsage{}, keys: map[string]float64{}}
+	f := &keyFamily{pattern: p, tally: p.evictedKeys, uses: map[string]commandUsage{}, keys: map[string]float64{}}
 	for _, name := range slices.Sorted(maps.Keys(p.uses)) {
 		u := *p.uses[name]
 		seen := float64(u.calls) * t.weight
@@ -67,16 +67,16 @@ func (t *Recording) newFamily(p *pattern) *keyFamily {
 // merge adds the counts of other, which must have the same number of placeholders,
 // to f.
 func (f *keyFamily) merge(other *keyFamily) {
-	for i := range other.first {
-		f.varies[i] = f.varies[i] || other.varies[i] || other.first[i] != f.first[i]
-		f.largest[i] = max(f.largest[i], other.largest[i])
+	for i := range other.firstValues {
+		f.varies[i] = f.varies[i] || other.varies[i] || other.firstValues[i] != f.firstValues[i]
+		f.maxValues[i] = max(f.maxValues[i], other.maxValues[i])
 		if f.width[i] != other.width[i] {
 			f.width[i] = -1
 		}
 	}
 	for name, b := range other.uses {
 		a := f.uses[name]
-		f.uses[name] = commandUsage{calls: a.calls + b.calls, pipelined: a.pipelined + b.pipelined, keys: a.keys + b.keys, bytes: a.bytes + b.bytes,
+		f.uses[name] = commandUsage{calls: a.calls + b.calls, pipelinedCalls: a.pipelinedCalls + b.pipelinedCalls, keys: a.keys + b.keys, bytes: a.bytes + b.bytes,
 			ttlCalls: a.ttlCalls + b.ttlCalls, ttlSeconds: a.ttlSeconds + b.ttlSeconds, batchField: max(a.batchField, b.batchField), rate: a.rate + b.rate}
 	}
 	for key, rate := range other.keys {
@@ -84,10 +84,10 @@ func (f *keyFamily) merge(other *keyFamily) {
 	}
 	f.recordedRate += other.recordedRate
 	f.sumSquares += other.sumSquares
-	f.distinct += other.distinct
-	f.once += other.once
-	f.twice += other.twice
-	f.pairs += other.pairs
+	f.distinctKeys += other.distinctKeys
+	f.keysUsedOnce += other.keysUsedOnce
+	f.keysUsedTwice += other.keysUsedTwice
+	f.sameKeyPairs += other.sameKeyPairs
 }
 
 // spansManySlots reports whether the keys are in so many slots that unrecorded
@@ -118,7 +118,7 @@ func (f *keyFamily) workloads(total float64, primaries int) (all []Workload) {
 			bytes += u.bytes
 		}
 		size := min(int(math.Round(float64(u.keys)/float64(u.calls))), batchMax)
-		if together := float64(u.calls) / float64(u.calls-u.pipelined); size == 1 && together >= 1.5 && single.Count > 1 && name != "publish" {
+		if together := float64(u.calls) / float64(u.calls-u.pipelinedCalls); size == 1 && together >= 1.5 && single.Count > 1 && name != "publish" {
 			if f.spansManySlots() { // each primary sees only its part of a pipeline
 				together *= float64(primaries)
 			}
@@ -169,11 +169,11 @@ func (f *keyFamily) keyPattern(batchField int) (keys []string, count, tags int) 
 	for i, text := range parts {
 		pattern += strings.ReplaceAll(text, "%", "%%")
 		switch {
-		case i == len(f.first):
+		case i == len(f.firstValues):
 		case i == batchField-1:
 			pattern += "%f"
 		case !f.varies[i]:
-			pattern += f.first[i]
+			pattern += f.firstValues[i]
 		case i == numberIndex:
 			pattern += f.numberVerb(i)
 		case !strings.Contains(pattern, "%t"):
@@ -183,7 +183,7 @@ func (f *keyFamily) keyPattern(batchField int) (keys []string, count, tags int) 
 			pattern += "0"
 		}
 	}
-	if batchField > len(f.first) { // the batch's keys differ by words, not numbers, so model them as numbered keys in one slot
+	if batchField > len(f.firstValues) { // the batch's keys differ by words, not numbers, so model them as numbered keys in one slot
 		if _, tagged := slots.Tag(pattern); !tagged {
 			pattern = "{" + pattern + "}"
 		}
@@ -207,7 +207,7 @@ func (f *keyFamily) keyPattern(batchField int) (keys []string, count, tags int) 
 // numberVerb returns the verb for placeholder i: %d, or %0Nd if the numbers are
 // zero-padded.
 func (f *keyFamily) numberVerb(i int) string {
-	if f.width[i] > 1 && f.largest[i] < math.Pow10(f.width[i]-1)*9 && f.width[i] <= 20 && strings.HasPrefix(f.first[i], "0") {
+	if f.width[i] > 1 && f.maxValues[i] < math.Pow10(f.width[i]-1)*9 && f.width[i] <= 20 && strings.HasPrefix(f.firstValues[i], "0") {
 		return fmt.Sprintf("%%0%dd", f.width[i])
 	}
 	return "%d"
@@ -218,12 +218,12 @@ func (f *keyFamily) numberVerb(i int) string {
 // it uses the Chao1 estimator, which is based on how many keys were seen once and
 // twice.
 func (f *keyFamily) estimateCount(i, tags int, grouped bool) int {
-	seen := f.distinct
-	if f.once > 0 && !grouped {
-		seen += f.once * (f.once - 1) / 2 / (f.twice + 1)
+	seen := f.distinctKeys
+	if f.keysUsedOnce > 0 && !grouped {
+		seen += f.keysUsedOnce * (f.keysUsedOnce - 1) / 2 / (f.keysUsedTwice + 1)
 	}
 	seen /= f.coverage
-	n := (f.largest[i] + 1) * float64(tags)
+	n := (f.maxValues[i] + 1) * float64(tags)
 	if n > 3*seen+10 || grouped && n > 100*seen {
 		n = seen
 	}
@@ -252,7 +252,7 @@ func (f *keyFamily) popularity(count int) string {
 	for _, u := range f.uses {
 		calls += float64(u.calls)
 	}
-	if uniform := calls * calls / 2 / float64(count) / f.coverage; f.pairs < 1.1*uniform+3*math.Sqrt(uniform) {
+	if uniform := calls * calls / 2 / float64(count) / f.coverage; f.sameKeyPairs < 1.1*uniform+3*math.Sqrt(uniform) {
 		return "" // not distinguishable from uniform with this many samples
 	}
 	same := f.sumSquares / f.recordedRate / f.recordedRate * f.coverage // probability that two commands use the same key

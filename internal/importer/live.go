@@ -305,7 +305,7 @@ func (s *session) measureLatency(addr string) error {
 	if _, err := s.pool.do(s.ctx, addr, "PING"); err != nil { // also connects, which must not be timed
 		return err
 	}
-	s.pool.announce(addr, "PING (repeated for 1s)")
+	s.pool.logCommand(addr, "PING (repeated for 1s)")
 	var total time.Duration
 	count := 0.0
 	for end := time.Now().Add(time.Second); count == 0 || time.Now().Before(end) && s.ctx.Err() == nil; count++ {

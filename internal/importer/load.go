@@ -71,7 +71,7 @@ func (s *Server) load(peak *loadHistory) *Load {
 			return l
 		}
 	}
-	if l := loadBetween(peak.aroundPeak(s.history())); l != nil {
+	if l := loadBetween(peak.samplesAroundPeak(s.history())); l != nil {
 		return l
 	}
 	slices.Reverse(kept)
@@ -171,7 +171,7 @@ func loadFromDelta(from, to *Sample, seconds float64) *Load {
 		if calls <= 0 || !isApplicationCommand(name) {
 			continue
 		}
-		l.Calls[parentCommand(name)] = l.Calls[parentCommand(name)].plus(Calls{calls, usec}.times(1 / seconds)) // merge subcommands
+		l.Calls[parentCommand(name)] = l.Calls[parentCommand(name)].plus(Calls{calls, usec}.scaledBy(1 / seconds)) // merge subcommands
 	}
 	if l.Requests == 0 {
 		l.Requests = l.Rate()
@@ -246,7 +246,7 @@ func (e *Evidence) measureLoads() error {
 			fromScripts = guessScriptedShares(l)
 		}
 		for _, name := range slices.Sorted(maps.Keys(l.Calls)) {
-			if l.Calls[name] = l.Calls[name].times(1 - fromScripts[name]); l.Calls[name].Calls < 1e-9 {
+			if l.Calls[name] = l.Calls[name].scaledBy(1 - fromScripts[name]); l.Calls[name].Calls < 1e-9 {
 				delete(l.Calls, name)
 			}
 			e.calls[name] = e.calls[name].plus(l.Calls[name])
@@ -264,7 +264,7 @@ func (e *Evidence) measureLoads() error {
 func (e *Evidence) scriptedShares() map[string]float64 {
 	calls, shares := map[string]float64{}, map[string]float64{}
 	for _, t := range e.Recordings {
-		for name, n := range t.scripted {
+		for name, n := range t.scriptedCalls {
 			shares[name] += float64(n)
 		}
 		for name, n := range t.calls {

@@ -197,8 +197,8 @@ func (p *pool) close() {
 	}
 }
 
-// announce reports a command that is about to be sent.
-func (p *pool) announce(addr, command string) {
+// logCommand reports a command that is about to be sent.
+func (p *pool) logCommand(addr, command string) {
 	if p.onCommand != nil {
 		p.onCommand(addr + "> " + command)
 	}
@@ -213,10 +213,10 @@ func (p *pool) do(ctx context.Context, addr string, command ...string) (any, err
 	reused := p.conn(addr) != nil
 	if !reused {
 		if err := p.connect(ctx, addr); err != nil {
-			return nil, p.explain(addr, "", err)
+			return nil, p.nodeError(addr, "", err)
 		}
 	}
-	p.announce(addr, strings.Join(command, " "))
+	p.logCommand(addr, strings.Join(command, " "))
 	reply, err := redis.DoContext(p.conn(addr), ctx, command[0], redis.Args{}.AddFlat(command[1:])...)
 	if p.conn(addr).Err() != nil {
 		p.drop(addr)
@@ -225,7 +225,7 @@ func (p *pool) do(ctx context.Context, addr string, command ...string) (any, err
 		}
 	}
 	if err != nil {
-		return nil, p.explain(addr, strings.Join(command[:min(2, len(command))], " "), err)
+		return nil, p.nodeError(addr, strings.Join(command[:min(2, len(command))], " "), err)
 	}
 	return reply, nil
 }
@@ -249,7 +249,7 @@ func (p *pool) connect(ctx context.Context, addr string) error {
 		if p.user == "" {
 			credentials = credentials[1:]
 		}
-		p.announce(addr, "AUTH (credentials hidden)")
+		p.logCommand(addr, "AUTH (credentials hidden)")
 		// An ERR reply may echo the password, so it is never shown. It usually
 		// means that the server needs none; otherwise the next command fails.
 		if _, err := redis.DoContext(conn, ctx, "AUTH", credentials...); err != nil && errorCode(err) != "ERR" {
@@ -261,8 +261,8 @@ func (p *pool) connect(ctx context.Context, addr string) error {
 	return nil
 }
 
-// explain classifies err and adds a hint on how to fix it.
-func (p *pool) explain(addr, command string, err error) *NodeError {
+// nodeError classifies err and adds a hint on how to fix it.
+func (p *pool) nodeError(addr, command string, err error) *NodeError {
 	e := &NodeError{Addr: addr, Command: command, Err: err}
 	if isTimeout(err) {
 		e.Err = fmt.Errorf("%w after %v", ErrTimeout, p.timeout)

@@ -92,13 +92,13 @@ func (r *reader) addMetric(name string, labels map[string]string, at, value floa
 	}
 	i := r.evidence.scrapes[key]
 	if i == nil {
-		server := r.evidence.monitored[instance]
+		server := r.evidence.monitoredServers[instance]
 		if server == nil || at == 0 {
 			server = &Server{Fields: map[string]string{}, file: r.file, labels: labels,
 				hints: []string{r.address, instance, r.file}}
 		}
 		if at > 0 { // treat an instance as one server even across restarts
-			r.evidence.monitored[instance] = server
+			r.evidence.monitoredServers[instance] = server
 		}
 		i = &infoReply{server: server, sample: newSample()}
 		i.sample.At, i.sample.FromMonitoring, i.sample.source = at, at > 0, r.position.String()

@@ -139,7 +139,7 @@ func (e *Evidence) ReadFrom(file string, from io.Reader) error {
 		return err
 	}
 	if !r.recognized && !r.empty {
-		e.unrecognized = append(e.unrecognized, file)
+		e.unrecognizedFiles = append(e.unrecognizedFiles, file)
 	}
 	return nil
 }

@@ -19,11 +19,11 @@ import (
 type Recording struct {
 	pos            position
 	parser         *recording.Parser
-	first          time.Duration
-	last           time.Duration
+	startTime      time.Duration
+	endTime        time.Duration
 	commands       int                  // number of client commands that have a key
 	calls          map[string]int       // number of those commands, by command name
-	scripted       map[string]int       // commands called from scripts, by name
+	scriptedCalls  map[string]int       // commands called from scripts, by name
 	keys           map[string]*keyUsage // by key name
 	patterns       map[string]*pattern  // by pattern shape
 	slots          [slots.Count]int32   // commands per slot
@@ -31,7 +31,7 @@ type Recording struct {
 	lastClient     []byte               // client of the previous command
 	lastTime       time.Duration        // time of the previous command
 	lastUsage      *commandUsage        // usage entry of the previous command
-	malformed      int                  // number of lines that could not be parsed
+	malformedLines int                  // number of lines that could not be parsed
 	firstMalformed int                  // line number of the first of them
 
 	node   *Node              // recorded node; nil if the recording spans several
@@ -49,44 +49,44 @@ type keyUsage struct {
 // A pattern is a set of keys that differ only in embedded numbers and IDs. Its
 // slices have one element per placeholder.
 type pattern struct {
-	shape   string                   // a key with each number or ID replaced by placeholder
-	first   []string                 // value in the first key seen
-	varies  []bool                   // whether any key had a different value
-	largest []float64                // largest numeric value
-	width   []int                    // length of the values, or -1 if their lengths differ
-	uses    map[string]*commandUsage // by command name
-	evicted tally                    // keys dropped to save memory
+	shape       string                   // a key with each number or ID replaced by placeholder
+	firstValues []string                 // value in the first key seen
+	varies      []bool                   // whether any key had a different value
+	maxValues   []float64                // largest numeric value
+	width       []int                    // length of the values, or -1 if their lengths differ
+	uses        map[string]*commandUsage // by command name
+	evictedKeys tally                    // keys dropped to save memory
 }
 
 // A commandUsage describes how one command uses the keys of a pattern.
 type commandUsage struct {
-	calls      int
-	pipelined  int     // calls that directly followed another one in the same pipeline
-	keys       int     // total number of keys in all calls
-	bytes      int     // sum over all calls of the bytes written per key
-	ttlCalls   int     // calls that set a TTL
-	ttlSeconds float64 // sum of those TTLs
-	batchField int     // 1 + index of the placeholder that differs within a call; 0 for single-key calls
-	rate       float64 // ops/s, scaled to INFO if available
+	calls          int
+	pipelinedCalls int     // calls that directly followed another one in the same pipeline
+	keys           int     // total number of keys in all calls
+	bytes          int     // sum over all calls of the bytes written per key
+	ttlCalls       int     // calls that set a TTL
+	ttlSeconds     float64 // sum of those TTLs
+	batchField     int     // 1 + index of the placeholder that differs within a call; 0 for single-key calls
+	rate           float64 // ops/s, scaled to INFO if available
 }
 
 // A tally summarizes how often keys were used.
 type tally struct {
-	distinct float64
-	once     float64 // keys used exactly once
-	twice    float64 // keys used exactly twice
-	pairs    float64 // pairs of commands that used the same key
+	distinctKeys  float64
+	keysUsedOnce  float64 // keys used exactly once
+	keysUsedTwice float64 // keys used exactly twice
+	sameKeyPairs  float64 // pairs of commands that used the same key
 }
 
 // add counts one key that was used the given number of times.
 func (c *tally) add(uses int) {
-	c.distinct++
-	c.pairs += float64(uses) * float64(uses-1) / 2
+	c.distinctKeys++
+	c.sameKeyPairs += float64(uses) * float64(uses-1) / 2
 	switch uses {
 	case 1:
-		c.once++
+		c.keysUsedOnce++
 	case 2:
-		c.twice++
+		c.keysUsedTwice++
 	}
 }
 
@@ -124,7 +124,7 @@ func (r *reader) parseRecordedLine(line []byte) error {
 		t = r.recording
 	}
 	if t == nil {
-		t = &Recording{pos: r.position, calls: map[string]int{}, scripted: map[string]int{}, keys: map[string]*keyUsage{},
+		t = &Recording{pos: r.position, calls: map[string]int{}, scriptedCalls: map[string]int{}, keys: map[string]*keyUsage{},
 			patterns: map[string]*pattern{}}
 		r.state = t
 		r.evidence.Recordings = append(r.evidence.Recordings, t)
@@ -149,18 +149,18 @@ func (t *Recording) add(line []byte, lineNumber int) {
 	case !ok || !l.Script && len(l.Keys) == 0:
 		return
 	case l.Script:
-		t.scripted[l.Name]++
+		t.scriptedCalls[l.Name]++
 		return
 	}
-	if t.commands == 0 || l.At < t.first {
-		t.first = l.At
+	if t.commands == 0 || l.At < t.startTime {
+		t.startTime = l.At
 	}
 	const pipelineGap = 20 * time.Microsecond // commands this close together are pipelined, since no reply could arrive in between
 	pipelined := (l.At-t.lastTime).Abs() < pipelineGap && len(l.Client) > 0 && bytes.Equal(l.Client, t.lastClient)
 	if !pipelined {
 		t.lastClient = append(t.lastClient[:0], l.Client...)
 	}
-	t.last, t.lastTime = max(t.last, l.At), l.At
+	t.endTime, t.lastTime = max(t.endTime, l.At), l.At
 	t.commands++
 	t.calls[l.Name]++
 	slot := slots.Of(string(l.Keys[0]))
@@ -185,7 +185,7 @@ func (t *Recording) add(line []byte, lineNumber int) {
 		k.uses[strings.Clone(l.Name)] = u
 	}
 	if u.calls++; pipelined && t.lastUsage == u {
-		u.pipelined++
+		u.pipelinedCalls++
 	}
 	t.lastUsage = u
 	u.keys += len(l.Keys)
@@ -201,7 +201,7 @@ func (t *Recording) add(line []byte, lineNumber int) {
 
 // addMalformed counts lines that could not be parsed, starting at line number first.
 func (t *Recording) addMalformed(first, lines int) {
-	t.firstMalformed, t.malformed = cmp.Or(t.firstMalformed, first), t.malformed+lines
+	t.firstMalformed, t.malformedLines = cmp.Or(t.firstMalformed, first), t.malformedLines+lines
 }
 
 // evictKeys drops the least used keys until at most limit remain.
@@ -209,7 +209,7 @@ func (t *Recording) evictKeys(limit int) {
 	for uses := 1; len(t.keys) > limit; uses *= 2 {
 		for name, k := range t.keys {
 			if k.count <= uses {
-				k.evicted.add(k.count)
+				k.evictedKeys.add(k.count)
 				delete(t.keys, name)
 			}
 		}
@@ -239,7 +239,7 @@ func (t *Recording) dropWrites() {
 }
 
 // span returns the length of the recording in seconds, and at least a millisecond.
-func (t *Recording) span() float64 { return max((t.last - t.first).Seconds(), 1e-3) }
+func (t *Recording) span() float64 { return max((t.endTime - t.startTime).Seconds(), 1e-3) }
 
 // patternOf returns the pattern for key, and updates it with the key's numbers and
 // IDs.
@@ -252,7 +252,7 @@ func (t *Recording) patternOf(key string) *pattern {
 	}
 	p := t.patterns[shape]
 	if p == nil {
-		p = &pattern{shape: shape, first: values, varies: make([]bool, len(values)), largest: make([]float64, len(values)),
+		p = &pattern{shape: shape, firstValues: values, varies: make([]bool, len(values)), maxValues: make([]float64, len(values)),
 			width: make([]int, len(values)), uses: map[string]*commandUsage{}}
 		for i, v := range values {
 			p.width[i] = len(v)
@@ -260,12 +260,12 @@ func (t *Recording) patternOf(key string) *pattern {
 		t.patterns[shape] = p
 	}
 	for i, v := range values {
-		p.varies[i] = p.varies[i] || v != p.first[i]
+		p.varies[i] = p.varies[i] || v != p.firstValues[i]
 		n, err := strconv.ParseUint(v, 10, 53)
 		if err != nil {
 			n = 1 << 53
 		}
-		p.largest[i] = max(p.largest[i], float64(n))
+		p.maxValues[i] = max(p.maxValues[i], float64(n))
 		if p.width[i] != len(v) {
 			p.width[i] = -1
 		}

@@ -19,9 +19,9 @@ import (
 // because a short recording is less accurate.
 func (e *Evidence) weighRecordings() error {
 	e.Recordings = slices.DeleteFunc(e.Recordings, func(t *Recording) bool {
-		if t.malformed > 0 {
+		if t.malformedLines > 0 {
 			e.note("%s:%d: not a valid recorded command. Skipped %s", t.pos.file, t.firstMalformed,
-				english.Plural(t.malformed, "line", "such lines"))
+				english.Plural(t.malformedLines, "line", "such lines"))
 		}
 		t.node = e.recordedNode(t)
 		if t.node != nil && t.node.Replica {
@@ -35,7 +35,7 @@ func (e *Evidence) weighRecordings() error {
 	for _, t := range e.Recordings {
 		seconds, calls := 0.0, map[string]float64{}
 		if float64(t.commands) > maxNodeRate*t.span() {
-			return fmt.Errorf("%v: %d commands were recorded within %v. Check the unit of the timestamps", t.pos, t.commands, t.last-t.first)
+			return fmt.Errorf("%v: %d commands were recorded within %v. Check the unit of the timestamps", t.pos, t.commands, t.endTime-t.startTime)
 		}
 		for _, other := range e.Recordings {
 			if other.node == t.node {
@@ -71,9 +71,9 @@ func (t *Recording) meanWeight() (weight float64) {
 // Overlapping time counts once, so the rates of concurrent logs add up.
 func (e *Evidence) recordedTime() (seconds float64) {
 	until := math.Inf(-1)
-	byTime := func(a, b *Recording) int { return cmp.Compare(a.first, b.first) }
+	byTime := func(a, b *Recording) int { return cmp.Compare(a.startTime, b.startTime) }
 	for _, t := range slices.SortedFunc(slices.Values(e.Recordings), byTime) {
-		if from := t.first.Seconds(); t.node == nil {
+		if from := t.startTime.Seconds(); t.node == nil {
 			seconds += max(0, t.span()-max(0, until-from))
 			until = max(until, from+t.span())
 		}

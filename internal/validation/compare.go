@@ -107,7 +107,7 @@ func (d Data) experiments() (all []experiment) {
 		others = append(others, experiment{w.name, w.compare})
 	}
 	for _, e := range others {
-		if d.has(e.name) {
+		if d.hasExperiment(e.name) {
 			all = append(all, e)
 		}
 	}

@@ -44,8 +44,8 @@ func (d Data) Designs() (all []Design) {
 	return all
 }
 
-// has reports whether d has a file for the named experiment.
-func (d Data) has(set string) bool {
+// hasExperiment reports whether d has a file for the named experiment.
+func (d Data) hasExperiment(set string) bool {
 	_, err := fs.Stat(d, set+".csv")
 	return err == nil
 }

@@ -23,7 +23,7 @@ type disruption struct {
 	from, to      time.Duration
 	requestsUntil time.Duration // when to stop counting slot map requests; 0 means the end of the disruption
 	runs          int           // number of seeds to simulate; their median is compared with the measurement
-	set           []string      // setting overrides
+	overrides     []string      // setting overrides
 }
 
 // disruptions lists the disruptions for which real client libraries were measured.
@@ -106,7 +106,7 @@ func (d disruption) runUntil(ctx context.Context, end time.Duration, library str
 	}
 	text, _, _ = bytes.Cut(text, []byte("[thresholds]")) // thresholds apply only to the full run
 	s, err := scenario.Parse(d.scenario, text, scenario.Options{Duration: &length,
-		Set: append([]string{"client.library=" + library, "warmup=" + d.from.String()}, d.set...)})
+		Set: append([]string{"client.library=" + library, "warmup=" + d.from.String()}, d.overrides...)})
 	if err != nil {
 		return e, err
 	}

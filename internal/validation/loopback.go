@@ -14,10 +14,10 @@ import (
 	"hotslot/sim/node"
 )
 
-// loopback returns the configuration of the measured clusters: Redis 7.0.15 on one two-core
+// loopbackConfig returns the configuration of the measured clusters: Redis 7.0.15 on one two-core
 // machine, with no workload. All settings are Redis defaults except for the node timeout
 // and a repl-diskless-sync-delay of 0.
-func loopback(seed uint64, shape client.Topology, timeout, duration time.Duration) cluster.Config {
+func loopbackConfig(seed uint64, shape client.Topology, timeout, duration time.Duration) cluster.Config {
 	costs, _, _ := cost.Profile("redis-7.0.15")
 	control := schema.Default[gossip.Config]()
 	control.NodeTimeout = timeout

@@ -17,8 +17,8 @@ const migrationSet = "replica_migration"
 // A replicaMigration is the result of one trial, in which a primary's only replica is
 // killed and a spare replica migrates over from a primary that has two.
 type replicaMigration struct {
-	failed   float64 // ms from the kill until the replica is flagged FAIL
-	migrated float64 // ms from FAIL until the spare replica migrates
+	timeToFail    float64 // ms from the kill until the replica is flagged FAIL
+	timeToMigrate float64 // ms from FAIL until the spare replica migrates
 }
 
 // compareMigrations compares measured and simulated replica migration times.
@@ -40,8 +40,8 @@ func compareMigrations(ctx context.Context, data Data, trials int, r *Report) er
 		name  string
 		value func(replicaMigration) float64
 	}{
-		{"replica FAIL", func(m replicaMigration) float64 { return m.failed }},
-		{"FAIL to migration", func(m replicaMigration) float64 { return m.migrated }},
+		{"replica FAIL", func(m replicaMigration) float64 { return m.timeToFail }},
+		{"FAIL to migration", func(m replicaMigration) float64 { return m.timeToMigrate }},
 	} {
 		r.Comparisons = append(r.Comparisons,
 			compare(migrationSet, q.name, "ms", collect(observed, q.value), collect(simulated, q.value)))
@@ -64,7 +64,7 @@ func collect[T any](trials []T, value func(T) float64) []float64 {
 // runMigrationTrial simulates one replica migration.
 func runMigrationTrial(ctx context.Context, seed uint64) (replicaMigration, error) {
 	const timeout, joining = 2 * time.Second, 5 * time.Second
-	c := loopback(seed, client.Topology{Primaries: 3, Replicas: 1}, timeout, joining+SettleTime+20*time.Second)
+	c := loopbackConfig(seed, client.Topology{Primaries: 3, Replicas: 1}, timeout, joining+SettleTime+20*time.Second)
 	killed := sim.Time(joining + SettleTime)
 	c.Events = []fault.Event{
 		{Name: "second replica", Do: fault.DoAddNode, When: fault.When{At: sim.Time(time.Second)},
@@ -89,7 +89,7 @@ func runMigrationTrial(ctx context.Context, seed uint64) (replicaMigration, erro
 		at = e.At
 		return x
 	}
-	m.failed = since(wire.EventFAIL)
-	m.migrated = since(wire.EventReplicaMigrated)
+	m.timeToFail = since(wire.EventFAIL)
+	m.timeToMigrate = since(wire.EventReplicaMigrated)
 	return m, nil
 }

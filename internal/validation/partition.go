@@ -25,14 +25,14 @@ const (
 // A partition is the result of one partition trial. Times are in milliseconds since the
 // partition started, unless noted otherwise.
 type partition struct {
-	minorityDown float64 // the isolated primary's cluster state changes to fail
-	won          float64 // its replica wins the election
-	majorityDown float64 // a majority primary's cluster state changes to fail
-	majorityUp   float64 // a majority primary's cluster state returns to ok
-	acked        float64 // number of writes that the isolated primary acknowledged
-	lost         float64 // number of acknowledged writes that were lost
-	demoted      float64 // the old primary becomes a replica, in ms since the heal
-	rejoined     float64 // its cluster state returns to ok, in ms since the heal
+	minorityDownAt float64 // the isolated primary's cluster state changes to fail
+	electionWonAt  float64 // its replica wins the election
+	majorityDownAt float64 // a majority primary's cluster state changes to fail
+	majorityUpAt   float64 // a majority primary's cluster state returns to ok
+	ackedWrites    float64 // number of writes that the isolated primary acknowledged
+	lostWrites     float64 // number of acknowledged writes that were lost
+	timeToDemotion float64 // the old primary becomes a replica, in ms since the heal
+	timeToRejoin   float64 // its cluster state returns to ok, in ms since the heal
 }
 
 // partitionQuantities lists the compared quantities and their CSV columns.
@@ -40,13 +40,13 @@ var partitionQuantities = []struct {
 	name, column, unit string
 	value              func(partition) float64
 }{
-	{"minority refuses", "t_state_fail_minority_log_ms", "ms", func(p partition) float64 { return p.minorityDown }},
-	{"election won", "t_won_ms", "ms", func(p partition) float64 { return p.won }},
-	{"majority down", "t_other_primary_down_ms", "ms", func(p partition) float64 { return p.majorityDown }},
-	{"majority up again", "t_other_primary_ok_again_ms", "ms", func(p partition) float64 { return p.majorityUp }},
-	{"acknowledged and lost", "lost_after_cut", "", func(p partition) float64 { return p.lost }},
-	{"heal to replica", "heal_to_replica_ms", "ms", func(p partition) float64 { return p.demoted }},
-	{"heal to ok", "heal_to_minority_state_ok_log_ms", "ms", func(p partition) float64 { return p.rejoined }},
+	{"minority refuses", "t_state_fail_minority_log_ms", "ms", func(p partition) float64 { return p.minorityDownAt }},
+	{"election won", "t_won_ms", "ms", func(p partition) float64 { return p.electionWonAt }},
+	{"majority down", "t_other_primary_down_ms", "ms", func(p partition) float64 { return p.majorityDownAt }},
+	{"majority up again", "t_other_primary_ok_again_ms", "ms", func(p partition) float64 { return p.majorityUpAt }},
+	{"acknowledged and lost", "lost_after_cut", "", func(p partition) float64 { return p.lostWrites }},
+	{"heal to replica", "heal_to_replica_ms", "ms", func(p partition) float64 { return p.timeToDemotion }},
+	{"heal to ok", "heal_to_minority_state_ok_log_ms", "ms", func(p partition) float64 { return p.timeToRejoin }},
 }
 
 // comparePartitions compares measured and simulated partitions that isolate a primary.
@@ -85,7 +85,7 @@ func checkLosses(t *table, simulated []partition, r *Report) {
 	c := Check{Set: partitionSet, Quantity: "fraction of acked writes lost", Measured: lost / acked}
 	acked, lost = 0, 0
 	for _, p := range simulated {
-		acked, lost = acked+p.acked, lost+p.lost
+		acked, lost = acked+p.ackedWrites, lost+p.lostWrites
 	}
 	c.Simulated, c.Tolerance = lost/acked, 0.005 // a write may be in flight when the link is cut
 	r.Checks = append(r.Checks, c)
@@ -93,7 +93,7 @@ func checkLosses(t *table, simulated []partition, r *Report) {
 
 // runPartitionTrial simulates one partition.
 func runPartitionTrial(ctx context.Context, seed uint64) (partition, error) {
-	c := loopback(seed, client.Topology{Primaries: 3, Replicas: 1}, partitionTimeout,
+	c := loopbackConfig(seed, client.Topology{Primaries: 3, Replicas: 1}, partitionTimeout,
 		SettleTime+partitionTime+10*time.Second)
 	draws := sim.NewStream(seed, "validation/victim")
 	isolated := sim.Below(draws.At(0), c.Topology.Primaries)
@@ -122,7 +122,7 @@ func runPartitionTrial(ctx context.Context, seed uint64) (partition, error) {
 		return partition{}, err
 	}
 	p := observePartition(cl, slots.Owner(isolated))
-	p.acked = float64(done[1] - done[0])
+	p.ackedWrites = float64(done[1] - done[0])
 	return p, nil
 }
 
@@ -162,18 +162,18 @@ func observePartition(cl *cluster.Cluster, isolated slots.Owner) partition {
 		switch {
 		case e.At < cut:
 		case e.Kind == wire.EventElectionWon:
-			note(&p.won, e.At, cut)
+			note(&p.electionWonAt, e.At, cut)
 		case e.Kind == wire.EventStateFail && e.Node == isolated:
-			note(&p.minorityDown, e.At, cut)
+			note(&p.minorityDownAt, e.At, cut)
 		case e.Kind == wire.EventStateFail && int(e.Node) < cl.Shape.Primaries:
-			note(&p.majorityDown, e.At, cut)
+			note(&p.majorityDownAt, e.At, cut)
 		case e.Kind == wire.EventStateOK && int(e.Node) < cl.Shape.Primaries && e.At < heal && e.Node != isolated:
-			note(&p.majorityUp, e.At, cut)
+			note(&p.majorityUpAt, e.At, cut)
 		case e.At < heal:
 		case e.Kind == wire.EventBecameReplica && e.Node == isolated:
-			note(&p.demoted, e.At, heal)
+			note(&p.timeToDemotion, e.At, heal)
 		case e.Kind == wire.EventStateOK && e.Node == isolated:
-			note(&p.rejoined, e.At, heal)
+			note(&p.timeToRejoin, e.At, heal)
 		}
 	}
 	return p

@@ -49,7 +49,7 @@ const rateWindow = 120 * time.Second
 // runs.
 func pingRate(ctx context.Context, shape client.Topology, timeout time.Duration, runs int) (float64, error) {
 	counts, err := parallelMap(runs, func(i int) (pings uint64, err error) {
-		cl := cluster.New(loopback(uint64(i)+1, shape, timeout, SettleTime+rateWindow))
+		cl := cluster.New(loopbackConfig(uint64(i)+1, shape, timeout, SettleTime+rateWindow))
 		newPoller(cl)
 		if err := cl.RunUntil(sim.Time(SettleTime)); err != nil {
 			return 0, err

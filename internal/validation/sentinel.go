@@ -19,7 +19,7 @@ import (
 // which the primary is repeatedly killed and restarted, or paused.
 type sentinelDesign struct {
 	name      string // file name without the extension
-	do        fault.Do
+	action    fault.Do
 	downAfter time.Duration
 }
 
@@ -84,7 +84,7 @@ func (d sentinelDesign) compare(ctx context.Context, data Data, trials int, r *R
 		return err
 	}
 	for _, p := range sentinelPhases {
-		if p.afterReturn && d.do == fault.DoFreeze {
+		if p.afterReturn && d.action == fault.DoFreeze {
 			continue // in the measurements, paused victims were later killed and restarted
 		}
 		var measured, simulated []float64
@@ -109,13 +109,13 @@ func (d sentinelDesign) compare(ctx context.Context, data Data, trials int, r *R
 // config returns a run in which the primary fails once for each of the given downtimes,
 // which are in milliseconds.
 func (d sentinelDesign) config(seed uint64, downtimes []float64) cluster.Config {
-	c := loopback(seed, client.Topology{Primaries: 1, Replicas: 2, Distribution: slots.Modula, Sentinels: 3}, 0,
+	c := loopbackConfig(seed, client.Topology{Primaries: 1, Replicas: 2, Distribution: slots.Modula, Sentinels: 3}, 0,
 		SettleTime+time.Duration(len(downtimes))*sentinelTrialInterval)
 	c.Costs.SaveConfig = sim.Constant(sentinelSaveTime)
 	c.Sentinel = sentinel.Config{Quorum: 2, DownAfter: d.downAfter, FailoverTimeout: sentinelFailoverTimeout, ParallelSyncs: 1}
 	for i, ms := range downtimes {
 		at := sim.Time(SettleTime + time.Duration(i)*sentinelTrialInterval)
-		c.Events = append(c.Events, fault.Event{Name: fmt.Sprint("trial ", i), Do: d.do,
+		c.Events = append(c.Events, fault.Event{Name: fmt.Sprint("trial ", i), Do: d.action,
 			For: time.Duration(ms) * time.Millisecond, When: fault.When{At: at, Until: at.Add(sentinelTrialJitter)},
 			Nodes: []fault.Selector{{Kind: fault.AtPrimaryOfSlot}}})
 	}

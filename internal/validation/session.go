@@ -37,7 +37,7 @@ func (d Design) Downtime() time.Duration { return d.Timeout + d.Timeout/2 + 3200
 // config returns the cluster configuration and faults for the session.
 func (s *session) config(seed uint64) cluster.Config {
 	length := s.Downtime() + MaxPause
-	c := loopback(seed, client.Topology{Primaries: s.Primaries, Replicas: s.Replicas}, s.Timeout,
+	c := loopbackConfig(seed, client.Topology{Primaries: s.Primaries, Replicas: s.Replicas}, s.Timeout,
 		SettleTime+time.Duration(s.trials)*length)
 	draws := sim.NewStream(seed, "validation/victim")
 	at := sim.Time(SettleTime)
@@ -61,9 +61,9 @@ func (s *session) run(ctx context.Context, seed uint64) ([]Trial, error) {
 	if err := cl.Run(ctx); err != nil {
 		return nil, err
 	}
-	w := observer{Design: s.Design, primary: make([]bool, len(cl.Nodes))}
+	w := observer{Design: s.Design, isPrimary: make([]bool, len(cl.Nodes))}
 	for i := range s.Primaries {
-		w.primary[i] = true
+		w.isPrimary[i] = true
 	}
 	var trials []Trial
 	events := cl.Timeline.Events
@@ -83,17 +83,17 @@ type observer struct {
 	Design
 	Trial               // the current trial
 	start      sim.Time // start of the current trial
-	primary    []bool   // whether each node is a primary
+	isPrimary  []bool   // whether each node is a primary
 	victim     slots.Owner
 	winner     slots.Owner // replica that wins this trial's election
 	pfailCount int         // number of primaries that flag the victim PFAIL
-	down       int         // number of nodes whose cluster state is fail
+	downCount  int         // number of nodes whose cluster state is fail
 }
 
 // observe returns the trial that started at the given time. Earlier events are used only to
 // track the nodes' roles.
 func (w *observer) observe(at sim.Time, events []wire.Event) Trial {
-	w.start, w.winner, w.victim, w.pfailCount, w.down = at, slots.None, slots.None, 0, 0
+	w.start, w.winner, w.victim, w.pfailCount, w.downCount = at, slots.None, slots.None, 0, 0
 	for p := range w.Trial {
 		w.Trial[p] = none
 	}
@@ -107,7 +107,7 @@ func (w *observer) observe(at sim.Time, events []wire.Event) Trial {
 		e := &events[i]
 		switch e.Kind {
 		case wire.EventBecamePrimary, wire.EventBecameReplica:
-			w.primary[e.Node] = e.Kind == wire.EventBecamePrimary
+			w.isPrimary[e.Node] = e.Kind == wire.EventBecamePrimary
 		}
 		if e.At >= at {
 			w.handleEvent(e)
@@ -137,9 +137,9 @@ func (w *observer) handleEvent(e *wire.Event) {
 	case wire.EventElectionWon:
 		w.recordFirst(Won, e)
 	case wire.EventStateFail:
-		w.down++
+		w.downCount++
 	case wire.EventStateOK:
-		if w.down--; w.down == 0 && w.Trial[Won] >= 0 {
+		if w.downCount--; w.downCount == 0 && w.Trial[Won] >= 0 {
 			w.recordFirst(AllOK, e)
 		}
 	}
@@ -151,7 +151,7 @@ func (w *observer) handlePFAIL(e *wire.Event) {
 		return
 	}
 	w.recordFirst(FirstPFAIL, e)
-	if w.primary[e.Node] {
+	if w.isPrimary[e.Node] {
 		if w.pfailCount++; w.pfailCount == w.quorum() {
 			w.recordFirst(QuorumPFAIL, e)
 		}

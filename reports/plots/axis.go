@@ -28,7 +28,7 @@ func (a axis) position(v, start, end float64) float64 {
 // are 0 if there are none.
 func extent(values []float64) (lowest, highest float64) {
 	for _, v := range values {
-		if !positive(v) {
+		if !isPositive(v) {
 			continue
 		}
 		if lowest == 0 || v < lowest {
@@ -39,8 +39,8 @@ func extent(values []float64) (lowest, highest float64) {
 	return lowest, highest
 }
 
-// positive reports whether v is finite and greater than zero.
-func positive(v float64) bool { return v > 0 && !math.IsInf(v, 1) }
+// isPositive reports whether v is finite and greater than zero.
+func isPositive(v float64) bool { return v > 0 && !math.IsInf(v, 1) }
 
 // linearAxis returns an axis from 0 to just beyond the largest value, with at
 // most maxSteps intervals between its round ticks.
@@ -100,7 +100,7 @@ func logTicks(a axis, stride int, multiples ...float64) []plot.Tick {
 	for exponent := first; math.Pow10(exponent) <= a.max; exponent += stride {
 		for _, m := range multiples {
 			if v := m * math.Pow10(exponent); v >= a.min && v <= a.max {
-				ticks = append(ticks, plot.Tick{Value: v, Label: latency(v)})
+				ticks = append(ticks, plot.Tick{Value: v, Label: formatLatency(v)})
 			}
 		}
 	}

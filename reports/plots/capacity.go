@@ -41,8 +41,8 @@ type search struct {
 	source string
 }
 
-// noAnswer describes a strategy for which the search found no passing point.
-func (s search) noAnswer() string {
+// noAnswerText describes a strategy for which the search found no passing point.
+func (s search) noAnswerText() string {
 	switch {
 	case s.Partial:
 		return "not known yet"
@@ -69,37 +69,37 @@ func (s search) limitsNote() string {
 // maxThroughput formats the highest load that meets a strategy's limits.
 func maxThroughput(c *result.StrategyCapacity) string {
 	if !text.Finite(float64(c.Factor[1])) { // the search found no load that fails
-		return "over " + rate(float64(c.Rate[0]))
+		return "over " + formatRate(float64(c.Rate[0]))
 	}
-	return rate(float64(c.Rate[0]))
+	return formatRate(float64(c.Rate[0]))
 }
 
 func (s search) maxThroughputChart() *Chart {
 	rows := make([]row, len(s.Strategies))
 	for i := range rows {
 		c := &s.Strategies[i]
-		rows[i] = row{name: c.Name, color: s.colors[i].Light, note: s.noAnswer(), alert: !s.Partial}
+		rows[i] = row{name: c.Name, color: s.colors[i].Light, note: s.noAnswerText(), alert: !s.Partial}
 		if c.NoLoadPasses() {
 			continue
 		}
 		factor := float64(c.Factor[0])
 		rows[i].value, rows[i].valueText = result.One(float64(c.Rate[0])), maxThroughput(c)
-		rows[i].note, rows[i].alert = times(factor)+" the load", factor < 1
+		rows[i].note, rows[i].alert = formatRatio(factor)+" the load", factor < 1
 		if at := slices.IndexFunc(c.Curve, func(p result.LoadPoint) bool { return p.Factor == factor }); at >= 0 {
 			if p := c.Curve[at]; p.Offered >= 0.95*p.Rate { // open loop
 				rows[i].reference = p.Offered / factor
 			}
 		}
 		// Arrivals are random, so estimates of the same load differ slightly.
-		if i > 0 && within(rows[i].reference, rows[i-1].reference, 0.02) {
+		if i > 0 && withinFraction(rows[i].reference, rows[i-1].reference, 0.02) {
 			rows[i].reference = rows[i-1].reference
 		}
 	}
 	title := "No strategy meets its limits at any load"
 	if winners, best := markWinners(rows, false, nil); winners != nil {
-		title = bestTitle(winners, len(rows), "highest", "capacity", rate(best))
-		if base := rows[0]; !base.winner && positive(base.value.Mean) {
-			title += ", " + times(best/base.value.Mean) + " " + base.name
+		title = bestTitle(winners, len(rows), "highest", "capacity", formatRate(best))
+		if base := rows[0]; !base.winner && isPositive(base.value.Mean) {
+			title += ", " + formatRatio(best/base.value.Mean) + " " + base.name
 		}
 	} else if s.Partial {
 		title = "The search was interrupted before it found a capacity"
@@ -114,7 +114,7 @@ func (s search) maxThroughputChart() *Chart {
 func (s search) requiredChart() *Chart {
 	rows := make([]row, len(s.Strategies))
 	for i, c := range s.Strategies {
-		rows[i] = row{name: c.Name, color: s.colors[i].Light, note: s.noAnswer(), alert: !s.Partial}
+		rows[i] = row{name: c.Name, color: s.colors[i].Light, note: s.noAnswerText(), alert: !s.Partial}
 		if c.RequiredValue > 0 {
 			rows[i].value, rows[i].valueText = result.One(float64(c.RequiredValue)), fmt.Sprint(c.RequiredValue)
 			rows[i].note, rows[i].alert = text.Plural(float64(c.Cost.Machines), "node"), false
@@ -123,7 +123,7 @@ func (s search) requiredChart() *Chart {
 			}
 		}
 	}
-	load := times(s.Load) + " the load"
+	load := formatRatio(s.Load) + " the load"
 	title := fmt.Sprintf("No value of %s up to %d handles %s", s.Vary, s.To, load)
 	if winners, best := markWinners(rows, true, nil); winners != nil {
 		title = fmt.Sprintf("%s %s with %s = %.0f", subject(winners, len(rows), "handles", "handle"), load, s.Vary, best)
@@ -132,14 +132,14 @@ func (s search) requiredChart() *Chart {
 	}
 	c := newChart("required", title, "Smallest value of "+s.Vary+" at which each strategy meets its limits, with no headroom. Lower is better."+s.limitsNote())
 	bars := newBarChart(rows)
-	bars.axis = wholeNumberAxis(plotted(rows))
+	bars.axis = wholeNumberAxis(plottedValues(rows))
 	bars.draw(c.figure)
 	return c.finish(s.source)
 }
 
 // wholeNumberAxis returns a linear axis without fractional ticks.
 func wholeNumberAxis(values []float64) axis {
-	a := linearAxis(values, 5, compact)
+	a := linearAxis(values, 5, formatCompact)
 	whole := a.ticks[:0]
 	for _, t := range a.ticks {
 		if t.Value == math.Trunc(t.Value) {
@@ -155,16 +155,16 @@ func (s search) curves() []curve {
 	var curves []curve
 	for i := range s.Strategies {
 		c := &s.Strategies[i]
-		out := curve{name: c.Name, note: s.noAnswer(), color: s.colors[i].Light, limit: c.P99Limit}
+		out := curve{name: c.Name, note: s.noAnswerText(), color: s.colors[i].Light, thresholdY: c.P99Limit}
 		switch {
 		case c.RequiredValue > 0:
 			out.note, out.answer = fmt.Sprintf("needs %d", c.RequiredValue), float64(c.RequiredValue)
 		case !c.NoLoadPasses():
 			out.note, out.answer = "max "+maxThroughput(c), float64(c.Rate[0])
 		}
-		out.line = out.answer
+		out.markerX = out.answer
 		for _, p := range c.Curve {
-			if !positive(float64(p.P99)) {
+			if !isPositive(float64(p.P99)) {
 				continue
 			}
 			// Only the search's answer is authoritative. The other points come from a
@@ -175,7 +175,7 @@ func (s search) curves() []curve {
 			}
 			// The axis is the offered load, which near saturation exceeds the throughput.
 			if s.Vary == "" && out.answer > 0 && !next.failing {
-				out.line = max(out.line, next.x)
+				out.markerX = max(out.markerX, next.x)
 			}
 			out.points = append(out.points, next)
 		}
@@ -192,14 +192,14 @@ func (s search) curvesChart(curves []curve) *Chart {
 	for _, c := range curves {
 		answers = append(answers, c.answer)
 	}
-	name, xTitle, x := "p99-vs-load", "Offered load (ops/s)", linearAxis(xs, 4, compact)
+	name, xTitle, x := "p99-vs-load", "Offered load (ops/s)", linearAxis(xs, 4, formatCompact)
 	about := "P99 latency on a log scale as load increases. The vertical line marks the highest passing load; hollow points are beyond it."
-	answer, format := "Capacity", rate
+	answer, format := "Capacity", formatRate
 	if s.Vary != "" {
 		name, xTitle, x = "p99-vs-setting", s.Vary, wholeNumberAxis(xs)
 		about = fmt.Sprintf("P99 latency on a log scale at %s the scenario's load. The vertical line marks the "+
-			"smallest sufficient value; hollow points are not sufficient.", times(s.Load))
-		answer, format = "The smallest sufficient value", compact
+			"smallest sufficient value; hollow points are not sufficient.", formatRatio(s.Load))
+		answer, format = "The smallest sufficient value", formatCompact
 	}
 	lowest, highest := extent(answers)
 	nameOf := func(answer float64) string { return curves[slices.Index(answers, answer)].name }

@@ -15,18 +15,18 @@ type comparedMetric struct {
 	key, chart, name string
 	format           func(float64) string
 	isLatency        bool // plotted on a log scale
-	always           bool // plotted even if it is unchanged
+	alwaysPlot       bool // plotted even if it is unchanged
 }
 
 var comparedMetrics = []comparedMetric{
-	{"throughput", "throughput", "Throughput", rate, false, true},
-	{"p99", "p99", "P99 latency", latency, true, true},
-	{"p50", "p50", "Median latency", latency, true, false},
-	{"errors.rate", "errors", "The error rate", percent, false, false},
-	{"node.utilization.max", "cpu", "The busiest primary's CPU", percent, false, false},
-	{"outage.longest", "outage", "The longest outage", latency, false, false},
-	{"lost_writes", "lost-writes", "The number of lost writes", compact, false, false},
-	{"stale.rate", "stale-reads", "The stale read rate", percent, false, false},
+	{"throughput", "throughput", "Throughput", formatRate, false, true},
+	{"p99", "p99", "P99 latency", formatLatency, true, true},
+	{"p50", "p50", "Median latency", formatLatency, true, false},
+	{"errors.rate", "errors", "The error rate", formatPercent, false, false},
+	{"node.utilization.max", "cpu", "The busiest primary's CPU", formatPercent, false, false},
+	{"outage.longest", "outage", "The longest outage", formatLatency, false, false},
+	{"lost_writes", "lost-writes", "The number of lost writes", formatCompact, false, false},
+	{"stale.rate", "stale-reads", "The stale read rate", formatPercent, false, false},
 }
 
 // ForChanges returns before-and-after charts for a comparison: "throughput",
@@ -36,7 +36,7 @@ func ForChanges(c *result.Changes) []*Chart {
 	var charts []*Chart
 	for _, m := range comparedMetrics {
 		if chart := changeChart(c, m); chart != nil {
-			charts = append(charts, chart.finish(source(&c.After, false, compact(100*c.Tolerance)+"% worse is allowed")))
+			charts = append(charts, chart.finish(source(&c.After, false, formatCompact(100*c.Tolerance)+"% worse is allowed")))
 		}
 	}
 	return charts
@@ -59,7 +59,7 @@ func changeChart(c *result.Changes, m comparedMetric) *Chart {
 		values = append(values, mc.Before.Mean, mc.Before.High, mc.After.Mean, mc.After.High)
 		rows = append(rows, row{name: s.Name, color: colors[i].Light, valueText: m.formatChange(mc), note: changeNote(mc), alert: !mc.WithinTolerance})
 	}
-	if len(rows) == 0 || !m.always && byVerdict[result.IsWorse] == nil && byVerdict[result.IsBetter] == nil {
+	if len(rows) == 0 || !m.alwaysPlot && byVerdict[result.IsWorse] == nil && byVerdict[result.IsBetter] == nil {
 		return nil
 	}
 
@@ -74,13 +74,13 @@ func changeChart(c *result.Changes, m comparedMetric) *Chart {
 		about, plot.axis = "Log scale. The ring is before the change and the dot is after it.", latencyAxis(values, 5)
 		plot.mark = func(f *figure, i int, area box) {
 			before, after := changes[i].Before, changes[i].After
-			if positive(before.Mean) && positive(after.Mean) {
+			if isPositive(before.Mean) && isPositive(after.Mean) {
 				f.line(pen{color: tint(rows[i].color, 0.5), width: 3}, plot.at(before.Mean, area), plot.at(after.Mean, area))
 			}
-			if positive(before.Mean) {
+			if isPositive(before.Mean) {
 				f.ring(rows[i].color, plot.at(before.Mean, area), 6.5)
 			}
-			if positive(after.Mean) {
+			if isPositive(after.Mean) {
 				plot.drawInterval(f, after, area)
 				f.dot(rows[i].color, plot.at(after.Mean, area), 4.25)
 			}
@@ -102,7 +102,7 @@ func (m comparedMetric) formatChange(mc result.MetricChange) string {
 		return m.format(v)
 	}
 	if m.key == "throughput" {
-		return compact(mc.Before.Mean) + " → " + format(mc.After.Mean)
+		return formatCompact(mc.Before.Mean) + " → " + format(mc.After.Mean)
 	}
 	return format(mc.Before.Mean) + " → " + format(mc.After.Mean)
 }
@@ -118,11 +118,11 @@ func changeNote(mc result.MetricChange) string {
 	case !text.Finite(change):
 		amount = "new"
 	case change >= 1:
-		amount = times(1 + change)
+		amount = formatRatio(1 + change)
 	case change < 0:
-		amount = "−" + percent(-change)
+		amount = "−" + formatPercent(-change)
 	default:
-		amount = "+" + percent(change)
+		amount = "+" + formatPercent(change)
 	}
 	switch {
 	case mc.Verdict == result.IsUnclear:

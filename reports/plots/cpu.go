@@ -19,10 +19,10 @@ const (
 
 // A nodeSet is the nodes of one strategy, primaries first.
 type nodeSet struct {
-	nodes   []result.Node
-	busiest result.Node
-	peers   float64 // mean utilization of the other nodes with the busiest node's role
-	skewed  bool    // the busiest node is busy, and far busier than its peers
+	nodes           []result.Node
+	busiest         result.Node
+	peerUtilization float64 // mean utilization of the other nodes with the busiest node's role
+	isSkewed        bool    // the busiest node is busy, and far busier than its peers
 }
 
 func newNodeSet(nodes []result.Node) nodeSet {
@@ -39,14 +39,14 @@ func newNodeSet(nodes []result.Node) nodeSet {
 		}
 	}
 	if count > 0 {
-		set.peers = sum / count
-		set.skewed = set.busiest.Utilization >= max(busyCPU, 3*set.peers)
+		set.peerUtilization = sum / count
+		set.isSkewed = set.busiest.Utilization >= max(busyCPU, 3*set.peerUtilization)
 	}
 	return set
 }
 
 func (s nodeSet) isHot(n result.Node) bool {
-	return n.Utilization >= saturatedCPU || s.skewed && n.ID == s.busiest.ID
+	return n.Utilization >= saturatedCPU || s.isSkewed && n.ID == s.busiest.ID
 }
 
 // cpuChart draws a row of columns for each strategy, one column per node. It
@@ -57,7 +57,7 @@ func (r *run) cpuChart() *Chart {
 	for i, s := range r.strategies {
 		set := newNodeSet(s.Nodes)
 		sets[i], maxNodes, peak = set, max(maxNodes, len(s.Nodes)), max(peak, set.busiest.Utilization)
-		rows[i] = row{name: s.Name, valueText: percent(set.busiest.Utilization), note: set.busiest.ID, alert: set.isHot(set.busiest)}
+		rows[i] = row{name: s.Name, valueText: formatPercent(set.busiest.Utilization), note: set.busiest.ID, alert: set.isHot(set.busiest)}
 		if s.Members > 0 {
 			rows[i].note = "busiest thread" // a data grid's "primaries" are the threads of its members
 		}
@@ -90,15 +90,15 @@ func cpuTitle(rows []row, sets []nodeSet, peak float64) string {
 		}
 	}
 	if hot == nil {
-		return "No node is hot: the busiest averages " + percent(peak) + " CPU"
+		return "No node is hot: the busiest averages " + formatPercent(peak) + " CPU"
 	}
-	if set := sets[0]; len(rows) == 1 && set.skewed {
-		return fmt.Sprintf("%s runs at %s CPU while its peers average %s", text.Capitalize(rows[0].note), percent(peak), percent(set.peers))
+	if set := sets[0]; len(rows) == 1 && set.isSkewed {
+		return fmt.Sprintf("%s runs at %s CPU while its peers average %s", text.Capitalize(rows[0].note), formatPercent(peak), formatPercent(set.peerUtilization))
 	}
 	for i := range rows {
 		rows[i].winner = !rows[i].alert
 	}
-	return subject(hot, len(rows), "has", "have") + " a hot node, at up to " + percent(peak) + " CPU"
+	return subject(hot, len(rows), "has", "have") + " a hot node, at up to " + formatPercent(peak) + " CPU"
 }
 
 // drawNodes draws a column for each node. The slot argument is the distance
@@ -123,7 +123,7 @@ func drawNodes(f *figure, set nodeSet, s strategy, area box, slot float64) {
 		if slot >= 3 {
 			f.rect(shadeGray, column)
 		}
-		if positive(n.Utilization) {
+		if isPositive(n.Utilization) {
 			column.top = bottom - min(1, n.Utilization)*(bottom-top)
 			switch {
 			case set.isHot(n):

@@ -11,9 +11,9 @@ type curve struct {
 	name, note string
 	color      color.RGBA
 	points     []curvePoint // in order of x
-	limit      float64      // y of a threshold line, or 0 for none
+	thresholdY float64      // y of a threshold line, or 0 for none
 	answer     float64      // result of a capacity search, or 0 for none
-	line       float64      // x of a vertical line, or 0 for none
+	markerX    float64      // x of a vertical line, or 0 for none
 }
 
 type curvePoint struct {
@@ -25,7 +25,7 @@ type curvePoint struct {
 // curveValues returns every x and y that the axes must cover.
 func curveValues(curves []curve) (xs, ys []float64) {
 	for _, c := range curves {
-		ys = append(ys, c.limit)
+		ys = append(ys, c.thresholdY)
 		for _, p := range c.points {
 			xs, ys = append(xs, p.x), append(ys, p.y.Mean, p.y.High)
 		}
@@ -75,20 +75,20 @@ func (c curve) positions(p panel) []point {
 }
 
 func (c curve) draw(f *figure, p panel) {
-	if c.line > 0 {
-		x := p.at(c.line, 0).x
+	if c.markerX > 0 {
+		x := p.at(c.markerX, 0).x
 		f.line(pen{c.color, 1, true}, point{x, p.top}, point{x, p.bottom})
 	}
 	points := c.positions(p)
-	if c.limit > 0 {
-		y := p.at(0, c.limit).y
+	if c.thresholdY > 0 {
+		y := p.at(0, c.thresholdY).y
 		f.line(pen{red, 1.25, true}, point{p.left, y}, point{p.right, y})
 		// Put the label at whichever end of the line is farther above the curve.
 		at, align := point{p.left + 3, y - 8}, alignLeft
 		if len(points) > 0 && points[0].y < points[len(points)-1].y {
 			at.x, align = p.right, alignRight
 		}
-		f.tryText("threshold "+latency(c.limit), smallStyle.withColor(red), at, align)
+		f.tryText("threshold "+formatLatency(c.thresholdY), smallStyle.withColor(red), at, align)
 	}
 	f.line(pen{color: c.color, width: 2}, points...)
 	for i, cp := range c.points {

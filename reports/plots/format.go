@@ -9,8 +9,8 @@ import (
 	"hotslot/result"
 )
 
-// compact formats a number with three significant digits, as in "145k".
-func compact(v float64) string {
+// formatCompact formats a number with three significant digits, as in "145k".
+func formatCompact(v float64) string {
 	switch {
 	case !text.Finite(v):
 		return text.Unknown
@@ -22,18 +22,18 @@ func compact(v float64) string {
 	return text.Count.Short(v)
 }
 
-// rate formats a throughput, as in "145k ops/s".
-func rate(v float64) string { return compact(v) + " ops/s" }
+// formatRate formats a throughput, as in "145k ops/s".
+func formatRate(v float64) string { return formatCompact(v) + " ops/s" }
 
-// latency formats microseconds, as in "2.5 ms".
-func latency(micros float64) string { return text.Micros.Short(micros) }
+// formatLatency formats microseconds, as in "2.5 ms".
+func formatLatency(micros float64) string { return text.Micros.Short(micros) }
 
-// seconds formats a duration given in seconds.
-func seconds(s float64) string { return latency(s * 1e6) }
+// formatSeconds formats a duration given in seconds.
+func formatSeconds(s float64) string { return formatLatency(s * 1e6) }
 
-// percent formats a fraction, as in "88%". It never rounds up to 100% from
+// formatPercent formats a fraction, as in "88%". It never rounds up to 100% from
 // below 99.95%, which would hide a shortfall.
-func percent(fraction float64) string {
+func formatPercent(fraction float64) string {
 	switch {
 	case fraction == 0:
 		return "0%"
@@ -43,8 +43,8 @@ func percent(fraction float64) string {
 	return text.Percent(fraction)
 }
 
-// times formats a ratio, as in "1.5×".
-func times(ratio float64) string {
+// formatRatio formats a ratio, as in "1.5×".
+func formatRatio(ratio float64) string {
 	if ratio >= 0.1 && ratio < 0.99 {
 		ratio = math.Round(100*ratio) / 100
 	}

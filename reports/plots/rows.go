@@ -68,8 +68,8 @@ type rowChart struct {
 	referenceFormat func(float64) string
 }
 
-// plotted returns every number that the axis of a row chart must cover.
-func plotted(rows []row) []float64 {
+// plottedValues returns every number that the axis of a row chart must cover.
+func plottedValues(rows []row) []float64 {
 	var values []float64
 	for _, r := range rows {
 		values = append(values, r.value.Mean, r.value.High, r.reference)
@@ -79,7 +79,7 @@ func plotted(rows []row) []float64 {
 
 // newBarChart returns a row chart of throughputs.
 func newBarChart(rows []row) *rowChart {
-	c := &rowChart{rows: rows, axis: linearAxis(plotted(rows), 4, rate), referenceColor: ink, referenceFormat: rate}
+	c := &rowChart{rows: rows, axis: linearAxis(plottedValues(rows), 4, formatRate), referenceColor: ink, referenceFormat: formatRate}
 	c.mark = func(f *figure, i int, area box) {
 		area.top, area.bottom = area.top+0.17*(area.bottom-area.top), area.bottom-0.17*(area.bottom-area.top)
 		c.drawBar(f, rows[i].color, rows[i].value, area)
@@ -90,9 +90,9 @@ func newBarChart(rows []row) *rowChart {
 // newDotChart returns a row chart of latencies. It uses dots because the length
 // of a bar means nothing on a logarithmic axis.
 func newDotChart(rows []row) *rowChart {
-	c := &rowChart{rows: rows, axis: latencyAxis(plotted(rows), 7), referenceColor: red, referenceFormat: latency}
+	c := &rowChart{rows: rows, axis: latencyAxis(plottedValues(rows), 7), referenceColor: red, referenceFormat: formatLatency}
 	c.mark = func(f *figure, i int, area box) {
-		if r := rows[i]; positive(r.value.Mean) {
+		if r := rows[i]; isPositive(r.value.Mean) {
 			at := c.at(r.value.Mean, area)
 			f.line(pen{color: tint(r.color, 0.35), width: 2}, point{area.left, at.y}, at)
 			c.drawInterval(f, r.value, area)
@@ -108,7 +108,7 @@ func (c *rowChart) at(v float64, area box) point {
 }
 
 func (c *rowChart) drawBar(f *figure, fill color.RGBA, m result.Mean, area box) {
-	if positive(m.Mean) {
+	if isPositive(m.Mean) {
 		f.rect(fill, box{area.left, area.top, c.at(m.Mean, area).x, area.bottom})
 	}
 	c.drawInterval(f, m, area)
@@ -128,7 +128,7 @@ func (c *rowChart) draw(f *figure) {
 	if len(c.rows) > 12 {
 		rowHeight = 22
 	}
-	if slices.ContainsFunc(c.rows, func(r row) bool { return positive(r.reference) }) {
+	if slices.ContainsFunc(c.rows, func(r row) bool { return isPositive(r.reference) }) {
 		f.height += 14 // leave room for the label of the reference line
 	}
 	areas := drawRowText(f, c.rows, rowHeight)
@@ -150,10 +150,10 @@ func (c *rowChart) drawReferences(f *figure, areas []box) {
 	style := tickStyle.withColor(c.referenceColor)
 	for first, end := 0, 1; first < len(c.rows); first, end = end, end+1 {
 		r := c.rows[first]
-		for end < len(c.rows) && within(c.rows[end].reference, r.reference, 0.005) {
+		for end < len(c.rows) && withinFraction(c.rows[end].reference, r.reference, 0.005) {
 			end++
 		}
-		if !positive(r.reference) {
+		if !isPositive(r.reference) {
 			continue
 		}
 		at := c.at(r.reference, areas[first])
@@ -170,13 +170,13 @@ func (c *rowChart) drawReferences(f *figure, areas []box) {
 	}
 }
 
-// within reports whether a and b differ by at most the given fraction of the larger.
-func within(a, b, fraction float64) bool { return math.Abs(a-b) <= fraction*max(a, b) }
+// withinFraction reports whether a and b differ by at most the given fraction of the larger.
+func withinFraction(a, b, fraction float64) bool { return math.Abs(a-b) <= fraction*max(a, b) }
 
 // tie reports whether two means are within 2% of each other or have overlapping
 // confidence intervals.
 func tie(a, b result.Mean) bool {
-	return within(a.Mean, b.Mean, 0.02) || hasInterval(a) && hasInterval(b) && a.Low <= b.High && b.Low <= a.High
+	return withinFraction(a.Mean, b.Mean, 0.02) || hasInterval(a) && hasInterval(b) && a.Low <= b.High && b.Low <= a.High
 }
 
 // markWinners marks the eligible rows that tie for the best positive value and
@@ -186,7 +186,7 @@ func markWinners(rows []row, lowerIsBetter bool, eligible func(i int) bool) (nam
 	var leader result.Mean
 	for i := range rows {
 		v := rows[i].value
-		if !positive(v.Mean) || eligible != nil && !eligible(i) {
+		if !isPositive(v.Mean) || eligible != nil && !eligible(i) {
 			continue
 		}
 		if candidates == nil || v.Mean < leader.Mean == lowerIsBetter {

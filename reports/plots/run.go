@@ -64,7 +64,7 @@ func newRun(r *result.Result) *run {
 }
 
 func runDetails(r *result.Result) []string {
-	return []string{r.Model.Version, text.Plural(float64(len(r.Seeds)), "seed"), seconds(r.Duration) + " measured"}
+	return []string{r.Model.Version, text.Plural(float64(len(r.Seeds)), "seed"), formatSeconds(r.Duration) + " measured"}
 }
 
 // overallP99 matches an upper bound on the P99 of all operations, as opposed to
@@ -92,8 +92,8 @@ func (r *run) charts() []*Chart {
 	return slices.DeleteFunc(charts, func(c *Chart) bool { return c == nil })
 }
 
-// offered returns the offered load, or 0 if the load is mostly closed-loop.
-func (s strategy) offered() float64 {
+// offeredLoad returns the offered load, or 0 if the load is mostly closed-loop.
+func (s strategy) offeredLoad() float64 {
 	if s.IsClosedLoop() {
 		return 0
 	}
@@ -106,7 +106,7 @@ func (s strategy) failure() string {
 	case s.Diagnosis.Has(result.NothingSucceeds):
 		return "no operation succeeds"
 	case s.Diagnosis.Has(result.OperationsFail):
-		return percent(s.Errors.Rate) + " of operations fail"
+		return formatPercent(s.Errors.Rate) + " of operations fail"
 	case s.Diagnosis.Has(result.LostWrites):
 		return "loses writes"
 	}
@@ -115,7 +115,7 @@ func (s strategy) failure() string {
 
 // servesLoad reports whether the strategy keeps up with an open-loop load.
 func (s strategy) servesLoad() bool {
-	return s.offered() > 0 && s.Throughput.Mean >= 0.98*s.Offered &&
+	return s.offeredLoad() > 0 && s.Throughput.Mean >= 0.98*s.Offered &&
 		!s.Diagnosis.Has(result.Overloaded) && !s.Diagnosis.Has(result.OperationsFail)
 }
 
@@ -130,16 +130,16 @@ func (r *run) intervalNote() string {
 func (r *run) throughputRows() []row {
 	rows := make([]row, len(r.strategies))
 	for i, s := range r.strategies {
-		rows[i] = row{name: s.Name, color: s.color, value: s.Throughput, reference: s.offered(),
-			valueText: rate(s.Throughput.Mean), note: s.failure(), alert: true}
-		switch served := s.Throughput.Mean / s.offered(); {
+		rows[i] = row{name: s.Name, color: s.color, value: s.Throughput, reference: s.offeredLoad(),
+			valueText: formatRate(s.Throughput.Mean), note: s.failure(), alert: true}
+		switch served := s.Throughput.Mean / s.offeredLoad(); {
 		case s.Idle:
 			rows[i].note, rows[i].alert = "no workload", false
-		case rows[i].note != "" || s.offered() == 0:
+		case rows[i].note != "" || s.offeredLoad() == 0:
 		case s.servesLoad():
 			rows[i].note, rows[i].alert = "keeps up", false
 		case served < 0.995:
-			rows[i].note = percent(1-served) + " short"
+			rows[i].note = formatPercent(1-served) + " short"
 		default:
 			rows[i].note = "overloaded"
 		}
@@ -160,16 +160,16 @@ func (r *run) throughputChart() *Chart {
 // loop, throughput cannot exceed the offered load, so every strategy that keeps
 // up wins.
 func (r *run) throughputTitle(rows []row) string {
-	if !slices.ContainsFunc(rows, func(w row) bool { return positive(w.value.Mean) }) {
+	if !slices.ContainsFunc(rows, func(w row) bool { return isPositive(w.value.Mean) }) {
 		return "No operation succeeds"
 	}
 	if slices.ContainsFunc(rows, func(w row) bool { return w.reference == 0 }) {
 		winners, best := markWinners(rows, false, nil)
-		return bestTitle(winners, len(rows), "highest", "throughput", rate(best))
+		return bestTitle(winners, len(rows), "highest", "throughput", formatRate(best))
 	}
 	load := "the offered load"
-	if !slices.ContainsFunc(rows, func(w row) bool { return !within(w.reference, rows[0].reference, 0.005) }) {
-		load = "the offered " + rate(rows[0].reference)
+	if !slices.ContainsFunc(rows, func(w row) bool { return !withinFraction(w.reference, rows[0].reference, 0.005) }) {
+		load = "the offered " + formatRate(rows[0].reference)
 	}
 	var winners []string
 	closest := 0.0
@@ -185,9 +185,9 @@ func (r *run) throughputTitle(rows []row) string {
 	case len(winners) > 0:
 		return "Only " + subject(winners, len(rows), "keeps", "keep") + " up with " + load
 	case len(rows) == 1:
-		return fmt.Sprintf("%s serves %s of %s", rows[0].name, percent(closest), load)
+		return fmt.Sprintf("%s serves %s of %s", rows[0].name, formatPercent(closest), load)
 	}
-	return fmt.Sprintf("No strategy keeps up with %s; the best serves %s", load, percent(closest))
+	return fmt.Sprintf("No strategy keeps up with %s; the best serves %s", load, formatPercent(closest))
 }
 
 func (r *run) p99Rows() []row {
@@ -195,8 +195,8 @@ func (r *run) p99Rows() []row {
 	for i, s := range r.strategies {
 		p99 := s.Latency.P99
 		rows[i] = row{name: s.Name, color: s.color, value: p99, reference: s.p99Limit,
-			valueText: latency(p99.Mean), note: s.failure(), alert: true}
-		if !positive(p99.Mean) || s.Diagnosis.Has(result.NothingSucceeds) {
+			valueText: formatLatency(p99.Mean), note: s.failure(), alert: true}
+		if !isPositive(p99.Mean) || s.Diagnosis.Has(result.NothingSucceeds) {
 			rows[i].value, rows[i].valueText = result.Mean{}, "no data"
 			continue
 		}
@@ -206,11 +206,11 @@ func (r *run) p99Rows() []row {
 			rows[i].note = "overloaded"
 		case s.p99Limit == 0:
 		case p99.Mean > s.p99Limit:
-			rows[i].note = "over " + latency(s.p99Limit)
+			rows[i].note = "over " + formatLatency(s.p99Limit)
 		case hasInterval(p99) && p99.High > s.p99Limit:
-			rows[i].note = "may exceed " + latency(s.p99Limit)
+			rows[i].note = "may exceed " + formatLatency(s.p99Limit)
 		default:
-			rows[i].note, rows[i].alert = "under "+latency(s.p99Limit), false
+			rows[i].note, rows[i].alert = "under "+formatLatency(s.p99Limit), false
 		}
 	}
 	return rows
@@ -242,15 +242,15 @@ func (r *run) p99Title(rows []row) string {
 		switch {
 		case highest == 0:
 			return "There is no P99, because no operation succeeds"
-		case latency(lowest) == latency(highest):
-			return "P99 is " + latency(lowest) + ", but there are failures"
+		case formatLatency(lowest) == formatLatency(highest):
+			return "P99 is " + formatLatency(lowest) + ", but there are failures"
 		}
-		return fmt.Sprintf("P99 ranges from %s to %s, but there are failures", latency(lowest), latency(highest))
+		return fmt.Sprintf("P99 ranges from %s to %s, but there are failures", formatLatency(lowest), formatLatency(highest))
 	}
-	title := bestTitle(winners, len(rows), "lowest", "P99", latency(best))
+	title := bestTitle(winners, len(rows), "lowest", "P99", formatLatency(best))
 	var failsFaster, lighterLoad bool
 	for i, w := range rows {
-		if positive(w.value.Mean) && w.value.Mean < 0.98*best {
+		if isPositive(w.value.Mean) && w.value.Mean < 0.98*best {
 			failsFaster, lighterLoad = failsFaster || sameLoad(i), lighterLoad || !sameLoad(i)
 		}
 	}
@@ -259,8 +259,8 @@ func (r *run) p99Title(rows []row) string {
 		return title + ", among strategies without failures"
 	case lighterLoad:
 		return title + ", at the baseline's load"
-	case baseline.Strategy != nil && !slices.Contains(winners, r.baseline) && positive(baseline.Latency.P99.Mean):
-		return title + ", down from " + latency(baseline.Latency.P99.Mean)
+	case baseline.Strategy != nil && !slices.Contains(winners, r.baseline) && isPositive(baseline.Latency.P99.Mean):
+		return title + ", down from " + formatLatency(baseline.Latency.P99.Mean)
 	}
 	return title
 }
@@ -292,7 +292,7 @@ func (r *run) mitigationsChart() *Chart {
 	rows, metric := r.p99Rows(), "P99 latency on a log scale"
 	plot := newDotChart(rows)
 	plot.referenceName = "threshold"
-	if first := r.strategies[0]; first.offered() > 0 && !first.servesLoad() {
+	if first := r.strategies[0]; first.offeredLoad() > 0 && !first.servesLoad() {
 		rows, metric = r.throughputRows(), "Successful operations per second"
 		plot = newBarChart(rows)
 		plot.referenceName = "offered load"

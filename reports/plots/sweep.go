@@ -102,16 +102,16 @@ func (sw sweep) axis() axis {
 
 // A sweepMetric is a metric that is plotted against the swept setting.
 type sweepMetric struct {
-	chart, name, about string
-	isLatency          bool
-	format             func(float64) string
-	value              func(strategy) result.Mean
+	chart, name, description string
+	isLatency                bool
+	format                   func(float64) string
+	value                    func(strategy) result.Mean
 }
 
 var sweepMetrics = []sweepMetric{
-	{"sweep-throughput", "Throughput", "Successful operations per second", false, rate,
+	{"sweep-throughput", "Throughput", "Successful operations per second", false, formatRate,
 		func(s strategy) result.Mean { return s.Throughput }},
-	{"sweep-p99", "P99", "P99 latency on a log scale", true, latency,
+	{"sweep-p99", "P99", "P99 latency on a log scale", true, formatLatency,
 		func(s strategy) result.Mean { return s.Latency.P99 }},
 }
 
@@ -152,7 +152,7 @@ func (sw sweep) chart(m sweepMetric, intervalNote string) *Chart {
 		}
 		if limit := variants[0].p99Limit; m.isLatency &&
 			!slices.ContainsFunc(variants, func(v variant) bool { return v.p99Limit != limit }) {
-			c.limit = limit
+			c.thresholdY = limit
 		}
 		byValue := func(a, b variant) int { return cmp.Compare(m.value(a.strategy).Mean, m.value(b.strategy).Mean) }
 		worst, best := slices.MinFunc(variants, byValue), slices.MaxFunc(variants, byValue)
@@ -179,11 +179,11 @@ func (sw sweep) chart(m sweepMetric, intervalNote string) *Chart {
 		return nil
 	}
 	_, ys := curveValues(curves)
-	y := linearAxis(ys, 5, compact)
+	y := linearAxis(ys, 5, formatCompact)
 	if m.isLatency {
 		y = latencyAxis(ys, 6)
 	}
-	about := m.about + " for each value of " + sw.path + ". Hollow points are overloaded, have failures or miss a threshold."
+	about := m.description + " for each value of " + sw.path + ". Hollow points are overloaded, have failures or miss a threshold."
 	if len(curves) > 1 {
 		about += " Gray lines are the other strategies."
 	}

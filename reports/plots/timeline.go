@@ -16,11 +16,11 @@ const (
 // A timeline is a strategy's time series, merged into steps.
 type timeline struct {
 	strategy
-	length    float64   // length of the run, in seconds
-	times     []float64 // midpoint of each step, in seconds
-	served    []float64 // successful operations per second
-	attempted []float64 // successful and failed operations per second
-	p99       []float64 // highest P99 of the step's buckets, or 0 for none
+	duration    float64   // length of the run, in seconds
+	times       []float64 // midpoint of each step, in seconds
+	throughput  []float64 // successful operations per second
+	attemptRate []float64 // successful and failed operations per second
+	p99         []float64 // highest P99 of the step's buckets, or 0 for none
 }
 
 // newTimeline merges the buckets, starting at index first, into at most the
@@ -28,12 +28,12 @@ type timeline struct {
 func newTimeline(s strategy, first, steps int) timeline {
 	series := &s.Series
 	n := len(series.Throughput)
-	if !positive(series.Bucket) {
+	if !isPositive(series.Bucket) {
 		n = 0
 	}
-	t := timeline{strategy: s, length: float64(n) * series.Bucket}
+	t := timeline{strategy: s, duration: float64(n) * series.Bucket}
 	value := func(values []float64, i int) float64 {
-		if i < len(values) && positive(values[i]) {
+		if i < len(values) && isPositive(values[i]) {
 			return values[i]
 		}
 		return 0
@@ -51,8 +51,8 @@ func newTimeline(s strategy, first, steps int) timeline {
 			p99 = max(p99, value(series.P99, i))
 		}
 		t.times = append(t.times, float64(start+end)/2*series.Bucket)
-		t.served = append(t.served, served/float64(end-start))
-		t.attempted = append(t.attempted, (served+failed)/float64(end-start))
+		t.throughput = append(t.throughput, served/float64(end-start))
+		t.attemptRate = append(t.attemptRate, (served+failed)/float64(end-start))
 		t.p99 = append(t.p99, p99)
 
 		// An overloaded node replies in bursts, one per event loop iteration. An
@@ -88,7 +88,7 @@ func (s strategy) fluctuates() bool {
 		return len(t.p99) > 0 && slices.Max(t.p99) > 20*t.p99[0] // the overload starts later
 	}
 	t := newTimeline(s, s.Series.FirstMeasured, 10)
-	return quantile(t.served, 0) < 0.7*quantile(t.served, 1) || quantile(t.p99, 1) > 5*quantile(t.p99, 0.25)
+	return quantile(t.throughput, 0) < 0.7*quantile(t.throughput, 1) || quantile(t.p99, 1) > 5*quantile(t.p99, 0.25)
 }
 
 // changesOverTime reports whether a time series would show more than the
@@ -113,7 +113,7 @@ func (s strategy) warmup() float64 { return float64(s.Series.FirstMeasured) * s.
 
 // outage returns the longest outage in microseconds, or 0 if there was none.
 func (s strategy) outage() float64 {
-	if s.Control == nil || !positive(s.Control.Longest.Mean) {
+	if s.Control == nil || !isPositive(s.Control.Longest.Mean) {
 		return 0
 	}
 	return s.Control.Longest.Mean
@@ -122,9 +122,9 @@ func (s strategy) outage() float64 {
 // outageText formats the longest outage, which is a lower bound if the run ends first.
 func (s strategy) outageText() string {
 	if s.Control.Uncovered > 0 {
-		return "over " + latency(s.outage())
+		return "over " + formatLatency(s.outage())
 	}
-	return latency(s.outage())
+	return formatLatency(s.outage())
 }
 
 // timelineChart draws throughput and P99 over time. Each strategy has its own
@@ -140,11 +140,11 @@ func (r *run) timelineChart() *Chart {
 	for _, s := range r.strategies[:min(len(r.strategies), maxTimelines)] {
 		t := newTimeline(s, 0, maxSteps)
 		timelines, latencies = append(timelines, t), append(latencies, t.p99...)
-		typical, peak = max(typical, quantile(t.attempted, 0.95)), max(peak, quantile(t.attempted, 1))
+		typical, peak = max(typical, quantile(t.attemptRate, 0.95)), max(peak, quantile(t.attemptRate, 1))
 	}
 	about := "Throughput and P99 latency over time, on the same vertical scales for every strategy."
 	if typical > 0 && peak > 2*typical { // clip the spike from a draining backlog, which would dwarf the rest of the chart
-		about += " Throughput spikes of up to " + rate(peak) + " are cut off."
+		about += " Throughput spikes of up to " + formatRate(peak) + " are cut off."
 		peak = 1.5 * typical
 	}
 	if r.Warmup > 0 {
@@ -174,12 +174,12 @@ func (r *run) timelineChart() *Chart {
 	}
 	f.height += 16
 	height := max(50, min(150, 300/float64(len(timelines))))
-	rateAxis, p99Axis := linearAxis([]float64{peak}, int(height/20), compact), latencyAxis(latencies, int(height/16))
+	rateAxis, p99Axis := linearAxis([]float64{peak}, int(height/20), formatCompact), latencyAxis(latencies, int(height/16))
 	for _, t := range timelines {
 		top := f.height + 16
-		timeAxis := linearAxis([]float64{t.length}, 6, seconds)
-		if t.length > 0 {
-			timeAxis.max = t.length
+		timeAxis := linearAxis([]float64{t.duration}, 6, formatSeconds)
+		if t.duration > 0 {
+			timeAxis.max = t.duration
 		}
 		rates := panel{box{rateLeft, top, rateLeft + panelWidth, top + height}, timeAxis, rateAxis}
 		p99s := panel{box{p99Left, top, marginRight, top + height}, timeAxis, p99Axis}
@@ -210,7 +210,7 @@ func timelineTitle(timelines []timeline) string {
 				longest = t
 			}
 		}
-		if !within(shortest.outage(), longest.outage(), 0.05) {
+		if !withinFraction(shortest.outage(), longest.outage(), 0.05) {
 			return fmt.Sprintf("The outage lasts between %s and %s, depending on the strategy", shortest.outageText(), longest.outageText())
 		}
 		if len(outages) < len(timelines) {
@@ -226,11 +226,11 @@ func timelineTitle(timelines []timeline) string {
 	switch {
 	case highest == 0:
 		return "No operation succeeds after the warm-up"
-	case within(lowest, highest, 0.05):
-		return "P99 peaks at " + latency(highest)
+	case withinFraction(lowest, highest, 0.05):
+		return "P99 peaks at " + formatLatency(highest)
 	}
-	return fmt.Sprintf("Peak P99 ranges from %s (%s) to %s (%s)", latency(lowest),
-		timelines[slices.Index(peaks, lowest)].Name, latency(highest), timelines[slices.Index(peaks, highest)].Name)
+	return fmt.Sprintf("Peak P99 ranges from %s (%s) to %s (%s)", formatLatency(lowest),
+		timelines[slices.Index(peaks, lowest)].Name, formatLatency(highest), timelines[slices.Index(peaks, highest)].Name)
 }
 
 // drawName draws the strategy's name with its key numbers below it.
@@ -246,8 +246,8 @@ func (t timeline) drawName(f *figure, y, width float64) {
 	if len(t.Migrations) == 1 {
 		if m := t.Migrations[0]; m.SeedsCompleted < m.Seeds {
 			add("migration unfinished", tickStyle)
-		} else if positive(m.Duration.Mean) {
-			add("migration: "+latency(m.Duration.Mean), tickStyle)
+		} else if isPositive(m.Duration.Mean) {
+			add("migration: "+formatLatency(m.Duration.Mean), tickStyle)
 		}
 	}
 	add(t.failure(), tickStyle.withColor(red))
@@ -262,21 +262,21 @@ func (t timeline) points(p panel, values []float64) []point {
 	return points
 }
 
-func (t timeline) hasFailures() bool { return !slices.Equal(t.served, t.attempted) }
+func (t timeline) hasFailures() bool { return !slices.Equal(t.throughput, t.attemptRate) }
 
 // drawRates draws successful operations as an area, with failed ones stacked on top in red.
 func (t timeline) drawRates(f *figure, p panel) {
-	if len(t.served) == 0 {
+	if len(t.throughput) == 0 {
 		return
 	}
-	served, attempted := t.points(p, t.served), t.points(p, t.attempted)
+	served, attempted := t.points(p, t.throughput), t.points(p, t.attemptRate)
 	floor := []point{{served[len(served)-1].x, p.bottom}, {served[0].x, p.bottom}}
 	f.line(pen{color: tint(t.color, 0.18)}, slices.Concat(served, floor)...)
 	if t.hasFailures() {
 		slices.Reverse(served)
 		f.line(pen{color: tint(red, 0.75)}, slices.Concat(attempted, served)...)
 	}
-	t.drawLine(f, p, t.served, false)
+	t.drawLine(f, p, t.throughput, false)
 }
 
 // drawLine draws values as a line, which is interrupted at zeros if gaps is set.
@@ -299,7 +299,7 @@ func (t timeline) drawMigrations(f *figure, p panel) {
 	for _, m := range t.Migrations {
 		end := m.Start.Mean + m.Duration.Mean/1e6
 		if m.SeedsCompleted == 0 {
-			end = t.length
+			end = t.duration
 		}
 		f.rect(ink, box{p.at(m.Start.Mean, 0).x, p.bottom - 1.5, p.at(end, 0).x, p.bottom + 1.5})
 	}
