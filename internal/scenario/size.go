@@ -66,7 +66,7 @@ func (s *Settings) operations() (n float64) {
 		if w.Every.Mean() > 0 {
 			perSecond += float64(w.Size) / w.Every.Mean().Seconds()
 		}
-		n += perSecond*s.runTime().Seconds() + w.ReplayedCommands(s.runTime())
+		n += float64(perSecond*s.runTime().Seconds()) + w.ReplayedCommands(s.runTime())
 	}
 	return n
 }
@@ -90,31 +90,31 @@ func (s *Settings) estimateMemory() (m memoryEstimate) {
 		bytesPerQueuedWrite = 20
 	)
 	nodes := float64(s.Cluster.numNodes())
-	m.nodes = nodes * (32 << 10)
+	m.nodes = float64(nodes * (32 << 10))
 	if s.Cluster.Gossip && s.Cluster.HasSlots() {
-		m.nodes += nodes * nodes * 90
+		m.nodes += float64(nodes * nodes * 90)
 	}
 	if c := &s.Client; c.Pool.Keep || c.Pipelined {
 		ends := nodes
 		if s.Proxy.Pods > 0 {
 			ends = 1 // clients connect to a single proxy address
 		}
-		m.conns = float64(c.Processes) * float64(c.Connections) * ends * (90 + ends*70)
+		m.conns = float64(c.Processes) * float64(c.Connections) * ends * (90 + float64(ends*70))
 	}
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
-		m.keys += 40 * float64(w.StoredKeys())
+		m.keys += float64(40 * w.StoredKeys())
 		rate := w.Rate
 		if w.Workers > 0 && w.Think.Mean() > 0 {
 			rate = float64(w.Workers) / w.Think.Mean().Seconds()
 		}
 		if w.QueueRate > 0 {
-			m.queues += bytesPerQueuedWrite * max(0, rate-w.QueueRate) * s.runTime().Seconds()
+			m.queues += float64(bytesPerQueuedWrite * max(0, rate-w.QueueRate) * s.runTime().Seconds())
 		}
 	}
 	if costs, err := s.Node.Costs.Resolve(); err == nil {
-		served := nodes * costs.GetsPerSecond() * s.runTime().Seconds()
-		m.queues += bytesPerMessage * min(maxInFlight, max(0, s.operations()-served))
+		served := float64(nodes * costs.GetsPerSecond() * s.runTime().Seconds())
+		m.queues += float64(bytesPerMessage * min(maxInFlight, max(0, s.operations()-served)))
 	}
 	return m
 }

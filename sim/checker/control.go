@@ -170,7 +170,7 @@ func (c *Checker) checkAgreement() string {
 			continue
 		}
 		epoch := n.GossipState().ConfigEpoch()
-		if other, retracted := epochs[epoch]; retracted {
+		if other, taken := epochs[epoch]; taken {
 			return fmt.Sprintf("%s and %s are both primaries with configEpoch %d", c.NodeName(other), c.NodeName(id),
 				epoch)
 		}

@@ -7,7 +7,12 @@ export function sampleContent() {
     offered_load: 1000,
     throughput: { mean: 720 },
     errors: { rate: 0.2 },
-    series: { bucket_s: 1, first_measured_bucket: 1, throughput: [1000, 1000, 400, 760], errors: [0, 0, 600, 0] },
+    series: {
+      bucket_s: 1,
+      first_measured_bucket: 1,
+      throughput: [1000, 1000, 400, 760],
+      errors: [0, 0, 600, 0],
+    },
     nodes: [
       node("primary 0", [1, 1, 0, 0]),
       node("primary 1", [0.2, 0.2, 0.2, 1]),
