@@ -194,7 +194,7 @@ type Breakdown struct {
 	Network   float64 `json:"network_us" metric:"latency.network"`      // in transit
 	Queue     float64 `json:"queue_us" metric:"latency.queue"`          // waiting for the main thread and for the end of its event loop iteration
 	Execution float64 `json:"execution_us" metric:"latency.execution"`  // executing the command
-	Redirect  float64 `json:"redirect_us" metric:"latency.redirect"`    // lost to redirections and retries
+	Redirect  float64 `json:"redirect_us" metric:"latency.redirect"`    // spent on redirects and retries
 	Proxy     float64 `json:"proxy_us,omitzero" metric:"latency.proxy"` // waiting for or being handled by the proxy
 }
 

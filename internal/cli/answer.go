@@ -61,7 +61,7 @@ type destination struct {
 	format string   // format of standard output
 	out    string   // directory from --out, or "" for none
 	inputs []string // files and directories that the command reads
-	quiet  bool     // print neither the timing nor the files written
+	quiet  bool     // do not print the elapsed time or the list of files written
 	timing string   // how long the command took, printed after the answer
 }
 
@@ -71,13 +71,15 @@ func (k answerKind[T]) check(to destination) error {
 		return nil
 	}
 	dir := outdir.Dir{Path: to.out, Inputs: to.inputs}
-	if err := cmp.Or(to.checkDistinct(), dir.Check(outputNames(k.outputs(nil), k.chartNames)...)); err != nil {
+	if err := cmp.Or(to.checkDistinct(), checkSameCommand(dir, k.outputs(nil)),
+		dir.Check(outputNames(k.outputs(nil), k.chartNames)...)); err != nil {
 		return fmt.Errorf("--out: %w", err)
 	}
 	return nil
 }
 
-// checkDistinct refuses to write to a directory that the command reads results from.
+// checkDistinct returns an error if the output directory is one that the command
+// reads results from.
 func (to destination) checkDistinct() error {
 	for _, input := range to.inputs {
 		if sameFile(input, to.out) || filepath.Base(input) == resultFile && sameFile(filepath.Dir(input), to.out) {

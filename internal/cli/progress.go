@@ -43,6 +43,10 @@ func (m *Main) newProgress(title string, quiet bool) *progress {
 func (m *Main) simulateWithProgress(title string, quiet bool) request.Simulator {
 	p := m.newProgress(title, quiet)
 	return func(ctx context.Context, s *scenario.Scenario, opts experiment.Options) (*result.Result, error) {
+		var err error
+		if opts.Jobs, err = fitJobs(m.budget, opts.Jobs, s); err != nil {
+			return nil, err
+		}
 		defer p.clear()
 		p.update(0, len(s.Strategies)*s.Seeds)
 		opts.Progress = p.update
@@ -96,10 +100,10 @@ func (p *progress) update(done, total int) {
 			progressbar.OptionSetRenderBlankState(true))
 	}
 	p.done = done
-	if total != p.bar.GetMax() { // --seeds auto added seeds
+	if total != p.bar.GetMax() { // the total grows when --seeds auto adds more seeds
 		p.bar.ChangeMax(total)
 	}
-	if done < total { // a finished bar could not be extended
+	if done < total { // never complete the bar, because it cannot be resumed if the total grows
 		p.bar.Set(done)
 	}
 }

@@ -19,10 +19,10 @@ const (
 
 // A nodeSet is the nodes of one strategy, primaries first.
 type nodeSet struct {
-	nodes   []result.Node
-	busiest result.Node
-	peers   float64 // mean utilization of the other nodes with the busiest node's role
-	skewed  bool    // the busiest node is busy, and far busier than its peers
+	nodes           []result.Node
+	busiest         result.Node
+	peerUtilization float64 // mean utilization of the other nodes with the busiest node's role
+	isSkewed        bool    // the busiest node is busy, and far busier than its peers
 }
 
 func newNodeSet(nodes []result.Node) nodeSet {
@@ -39,14 +39,14 @@ func newNodeSet(nodes []result.Node) nodeSet {
 		}
 	}
 	if count > 0 {
-		set.peers = sum / count
-		set.skewed = set.busiest.Utilization >= max(busyCPU, 3*set.peers)
+		set.peerUtilization = sum / count
+		set.isSkewed = set.busiest.Utilization >= max(busyCPU, 3*set.peerUtilization)
 	}
 	return set
 }
 
 func (s nodeSet) isHot(n result.Node) bool {
-	return n.Utilization >= saturatedCPU || s.skewed && n.ID == s.busiest.ID
+	return n.Utilization >= saturatedCPU || s.isSkewed && n.ID == s.busiest.ID
 }
 
 // cpuChart draws a row of columns for each strategy, one column per node. It
@@ -57,7 +57,7 @@ func (r *run) cpuChart() *Chart {
 	for i, s := range r.strategies {
 		set := newNodeSet(s.Nodes)
 		sets[i], maxNodes, peak = set, max(maxNodes, len(s.Nodes)), max(peak, set.busiest.Utilization)
-		rows[i] = row{name: s.Name, valueText: percent(set.busiest.Utilization), note: set.busiest.ID, alert: set.isHot(set.busiest)}
+		rows[i] = row{name: s.Name, valueText: formatPercent(set.busiest.Utilization), note: set.busiest.ID, alert: set.isHot(set.busiest)}
 		if s.Members > 0 {
 			rows[i].note = "busiest thread" // a data grid's "primaries" are the threads of its members
 		}
@@ -80,7 +80,8 @@ func (r *run) cpuChart() *Chart {
 	return c.finish(r.source)
 }
 
-// cpuTitle marks the rows without a hot node, if others have one, and states the finding.
+// cpuTitle returns the chart's title. If only some rows have a hot node, it marks the
+// others as winners.
 func cpuTitle(rows []row, sets []nodeSet, peak float64) string {
 	var hot []string
 	for _, w := range rows {
@@ -89,18 +90,19 @@ func cpuTitle(rows []row, sets []nodeSet, peak float64) string {
 		}
 	}
 	if hot == nil {
-		return "No node is hot: the busiest averages " + percent(peak) + " CPU"
+		return "No node is hot: the busiest averages " + formatPercent(peak) + " CPU"
 	}
-	if set := sets[0]; len(rows) == 1 && set.skewed {
-		return fmt.Sprintf("%s runs at %s CPU while its peers average %s", text.Capitalize(rows[0].note), percent(peak), percent(set.peers))
+	if set := sets[0]; len(rows) == 1 && set.isSkewed {
+		return fmt.Sprintf("%s runs at %s CPU while its peers average %s", text.Capitalize(rows[0].note), formatPercent(peak), formatPercent(set.peerUtilization))
 	}
 	for i := range rows {
 		rows[i].winner = !rows[i].alert
 	}
-	return subject(hot, len(rows), "has", "have") + " a hot node, at up to " + percent(peak) + " CPU"
+	return subject(hot, len(rows), "has", "have") + " a hot node, at up to " + formatPercent(peak) + " CPU"
 }
 
-// drawNodes draws a column for each node, slot points apart.
+// drawNodes draws a column for each node. The slot argument is the distance
+// between columns, in points.
 func drawNodes(f *figure, set nodeSet, s strategy, area box, slot float64) {
 	top, bottom := area.top+5, area.bottom-5
 	labeled := slot >= 15 && bottom-top >= 40 && s.Members == 0
@@ -111,7 +113,7 @@ func drawNodes(f *figure, set nodeSet, s strategy, area box, slot float64) {
 	width := slot
 	if slot >= 3 {
 		width = 0.84 * slot
-	} else { // too narrow to tell apart, so draw one background for all
+	} else { // the columns are too narrow to tell apart, so they share one background
 		f.rect(shadeGray, box{area.left, top, area.left + slot*float64(len(set.nodes)), bottom})
 	}
 	var hot []box
@@ -121,7 +123,7 @@ func drawNodes(f *figure, set nodeSet, s strategy, area box, slot float64) {
 		if slot >= 3 {
 			f.rect(shadeGray, column)
 		}
-		if positive(n.Utilization) {
+		if isPositive(n.Utilization) {
 			column.top = bottom - min(1, n.Utilization)*(bottom-top)
 			switch {
 			case set.isHot(n):
@@ -147,7 +149,7 @@ func drawNodes(f *figure, set nodeSet, s strategy, area box, slot float64) {
 			}
 		}
 	}
-	for _, column := range hot { // last, because they may be wider than their slot
+	for _, column := range hot { // draw hot nodes last, because their columns may overlap their neighbors
 		f.rect(red, column)
 	}
 }
