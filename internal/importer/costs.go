@@ -266,7 +266,8 @@ func (e *Evidence) medianUsec(name string) float64 {
 }
 
 // commandOf returns the basic command that the named Redis command most resembles, which
-// is all that inferring a workload needs to know. It returns GET for an unknown name.
+// is all that inferring a workload needs to know. It returns GET for an unknown name,
+// which [Evidence.Draft] reports in a note.
 func commandOf(name string) wire.Command {
 	c, _ := wire.ParseCommand(name)
 	switch multi := c.IsMultiKey() && !c.Blocks(); {

@@ -43,10 +43,21 @@ func (e *Evidence) Draft(opts Options) *Draft {
 	d.Costs, d.CostsFitted = e.estimateCosts(d.Workloads)
 	d.HotSpot = d.findHotSpot()
 	d.chooseSettings()
+	e.noteUnknownCommands()
 	if opts.Anonymous {
 		d.anonymizeKeys()
 	}
 	return d
+}
+
+// noteUnknownCommands adds a note for each command that the command table lacks.
+func (e *Evidence) noteUnknownCommands() {
+	for _, name := range slices.Sorted(maps.Keys(e.calls)) {
+		if _, known := wire.ParseCommand(parentCommand(name)); !known {
+			e.note("%s is not modeled, so the scenario runs it as GET with its measured time. If it writes, "+
+				"declare it in node.costs.custom_writes and name it in the mix", strings.ToUpper(name))
+		}
+	}
 }
 
 // label returns the name of node i for comments and reports: its host name, its

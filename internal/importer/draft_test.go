@@ -86,6 +86,15 @@ func TestBusyPrimaryWithoutSlots(t *testing.T) {
 	}
 }
 
+// A module command must not silently become a GET.
+func TestUnknownCommandIsNoted(t *testing.T) {
+	e := new(Evidence)
+	e.calls = map[string]Calls{"get": {1, 1}, "json.set": {1, 1}}
+	if e.noteUnknownCommands(); len(e.Notes) != 1 || !strings.HasPrefix(e.Notes[0], "JSON.SET is not modeled") {
+		t.Errorf("got notes %q, want one about JSON.SET", e.Notes)
+	}
+}
+
 // Back-to-back commands from one client form a pipeline, of which each primary sees
 // only a part.
 func TestPipelines(t *testing.T) {

@@ -203,7 +203,9 @@ func parentCommand(name string) string {
 	return name
 }
 
-var nonApplicationCommands = recording.Skipped()
+// nonApplicationCommands includes PUBLISH, which any node accepts, so that its counters say
+// nothing about a slot.
+var nonApplicationCommands = append(recording.Skipped(), "publish")
 
 // isApplicationCommand reports whether the named command works on keys or channels,
 // as opposed to administration, replication or connection handling.

@@ -108,9 +108,12 @@ func findBacklogs(r *Run) []result.Finding {
 	}
 	if finalLengthIfGrowing(r.cl, r.cl.ListElements, r.clients.all.Ops[wire.WriteOp]) > 0 && r.queues.growingJobs(r.cl) == 0 {
 		longest, elements := r.cl.Nodes[0].DB().LongestList()
+		cause := "lists keep growing because producers outpace consumers"
+		if !r.cl.Nodes[0].DB().IsList(longest) {
+			cause = "collections keep growing because more is added than trimmed or removed"
+		}
 		found = append(found, finding("growing-list", "lists", float64(elements),
-			"lists keep growing because producers outpace consumers: the longest, %s, ends the run with %d elements",
-			r.cl.Config.Keys.Name(longest), elements))
+			"%s: the longest, %s, ends the run with %d elements", cause, r.cl.Config.Keys.Name(longest), elements))
 	}
 	return found
 }
