@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"hotslot/result"
+	"hotslot/sim/wire"
 )
 
 // runCommands runs a scenario, checks its thresholds and returns its first strategy.
@@ -40,6 +41,23 @@ value_size = "64B"
 workers = 1
 pipeline = `+depth+"\n"+workload)
 	return s.Nodes[0].Utilization / s.Throughput.Mean * 1e6
+}
+
+// executionCPU returns the time in µs to execute the only command of an open-loop workload
+// and to copy its reply.
+func executionCPU(t *testing.T, workload string) float64 {
+	t.Helper()
+	s := runCommands(t, `duration = "100ms"
+warmup = "0s"
+cluster = { kind = "standalone", primaries = 1 }
+[workload.w]
+kind = "keys"
+keys = "k"
+value_size = "64B"
+rate = "1k/s"
+`+workload)
+	call := s.Nodes[0].Calls[0]
+	return call.CPU / call.Rate * 1e6
 }
 
 // measuredWorkload returns the workload settings for a case in costs.csv.
@@ -78,7 +96,15 @@ func TestCommandCPU(t *testing.T) {
 			continue // A script without calls cannot be described.
 		}
 		want, _ := strconv.ParseFloat(row[6], 64)
-		got := pipelinedCPU(t, measuredWorkload(name, n), depth)
+		workload := measuredWorkload(name, n)
+		var got float64
+		if c, _ := wire.ParseCommand(strings.Fields(name)[0]); c.Blocks() {
+			// Workers cannot pipeline a blocking command, so add its difference from a GET.
+			const get = "mix = { get = 1 }"
+			got = pipelinedCPU(t, get, depth) + executionCPU(t, workload) - executionCPU(t, get)
+		} else {
+			got = pipelinedCPU(t, workload, depth)
+		}
 		t.Logf("%s, n = %s: %.2f µs, measured %.2f µs", name, n, got, want)
 		tolerance := 0.25
 		if strings.HasPrefix(name, "BZPOPMIN") && n == "100000" {
