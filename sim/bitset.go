@@ -7,8 +7,8 @@ type Bitset[T ~uint32] []uint64
 // Has reports whether n is in the set.
 func (b Bitset[T]) Has(n T) bool { return int(n/64) < len(b) && b[n/64]>>(n%64)&1 != 0 }
 
-// Put adds n to the set if in is true and removes it otherwise. It reports whether the
-// set changed.
+// Put adds or removes n, so that its membership in the set matches the boolean
+// argument. It reports whether the set changed.
 func (b *Bitset[T]) Put(n T, in bool) bool {
 	if b.Has(n) == in {
 		return false

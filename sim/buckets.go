@@ -19,7 +19,8 @@ type Buckets struct {
 // order and begin with 0.
 func NewBuckets(bounds []Time) Buckets { return Buckets{bounds: bounds} }
 
-// EvenBounds returns the multiples of width from 0 up to the first that is not before end.
+// EvenBounds returns the multiples of width, from 0 through the first one at or
+// after the end time.
 func EvenBounds(width time.Duration, end Time) []Time {
 	bounds := []Time{0}
 	for last := Time(0); last < end; {

@@ -10,7 +10,8 @@ import (
 // A Shape is a family of probability distributions.
 type Shape uint8
 
-// The shapes. Each comment gives the meaning of the parameters A and B of a Distribution.
+// Distribution shapes. Each comment gives the meaning of the parameters A and B of
+// a Distribution.
 const (
 	ShapeConstant    Shape = iota // always A
 	ShapeExponential              // mean A
@@ -141,7 +142,8 @@ func normalTail(q float64) float64 {
 	return horner(c[:], q) / horner(d[:], q)
 }
 
-// horner evaluates at x the polynomial with coefficients c, highest power first.
+// horner evaluates a polynomial at x. The coefficients in c are ordered from the
+// highest power to the lowest.
 func horner(c []float64, x float64) float64 {
 	sum := c[0]
 	for _, k := range c[1:] {
@@ -151,9 +153,9 @@ func horner(c []float64, x float64) float64 {
 }
 
 // LengthBiased returns a sampler for the length of an interval that is in progress at a
-// random moment, such as the TTL of a key that currently exists. Each length is weighted
-// by itself, because long intervals are more likely to be in progress (the inspection
-// paradox).
+// random moment, such as the TTL of a key that currently exists. The probability
+// of each length is weighted by that length, because long intervals are more
+// likely to be in progress (the inspection paradox).
 func (d Distribution) LengthBiased() func(draw uint64) time.Duration {
 	if d.Shape == ShapeConstant {
 		return func(uint64) time.Duration { return d.A }

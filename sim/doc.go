@@ -1,6 +1,6 @@
 // Package sim is the discrete-event kernel of hotslot, a deterministic simulator of Redis
 // and Valkey Cluster. It provides virtual time, message delivery and reproducible random
-// numbers. The packages below it build the model of Redis on these.
+// numbers. Its subpackages build the model of Redis on this foundation.
 //
 // # Actors and messages
 //

@@ -24,7 +24,7 @@ var never = event{Due: Never, order: 1<<64 - 1}
 // Ref returns the handle of the message.
 func (d Delivery) Ref() Ref { return Ref(d.order & refMask) }
 
-// Before reports whether d is delivered before other.
+// Before reports whether d is delivered before the other message.
 func (d Delivery) Before(other Delivery) bool { return before(d, other) == 1 }
 
 // Compare returns -1 if d is delivered before other, +1 if after, and 0 if they are
@@ -98,7 +98,7 @@ func (q eventHeap) firstChild(i int) int {
 		four := q[child : child+4 : child+4]
 		left := before(four[1], four[0])
 		right := 2 + before(four[3], four[2])
-		pick := -before(four[right&3], four[left&3]) // all ones if right is earlier
+		pick := -before(four[right&3], four[left&3]) // all bits set if the right child is earlier
 		return child + (left ^ (left^right)&pick)
 	}
 	if child >= len(q) {

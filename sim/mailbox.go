@@ -10,7 +10,7 @@ type mailbox struct {
 	overflow eventHeap
 }
 
-// maxShift is the most messages that push moves to make room for a new one.
+// maxShift is the maximum number of messages that push moves to make room for a new one.
 const maxShift = 16
 
 // push adds e, which must have a higher sequence number than all other events.

@@ -6,7 +6,8 @@ import "unsafe"
 // It is only a hint: it has no effect on results, p may be nil, and on architectures other
 // than amd64 and arm64 it does nothing.
 //
-// The state of a large or overloaded cluster does not fit in the cache, and a miss costs as
-// much as a quarter of a simulated operation. A call costs a few nanoseconds, so use it
-// only where a profile shows misses and the address is known well before it is needed.
+// The state of a large or overloaded cluster does not fit in the cache, and one
+// cache miss can cost a quarter as much CPU time as simulating an operation. A
+// call costs a few nanoseconds, so use it only where a profile shows misses and
+// the address is known well before it is needed.
 func Prefetch[T any](p *T) { prefetch(unsafe.Pointer(p), unsafe.Sizeof(*p)) }

@@ -9,10 +9,11 @@ import (
 // sampling. A larger random number never yields a shorter duration. Sampling uses only
 // integer arithmetic, so it gives the same result on every machine.
 //
-// The table has three levels. The first divides the probabilities into 1024 equal cells,
-// and each further level subdivides the last cell of the level before. This resolves the
-// tail finely: near P99.99 the cells are about 1e-6 wide, and the largest sample is the
-// quantile at 1 - 2^-31. Samples are interpolated linearly within a cell.
+// The table has three levels. The first divides the probability range into 1024
+// equal cells, and each further level subdivides the last cell of the level
+// before. This resolves the tail finely: near P99.99 the cells are about 1e-6
+// wide, and the largest sample is the quantile at 1 - 2^-31. Samples are
+// interpolated linearly within a cell.
 type Quantiles struct {
 	constant bool                         // all points are equal; shares a cache line with points[0]
 	points   [tableSize + 1]time.Duration // each level starts at the last cell of the previous one

@@ -11,13 +11,13 @@ type Ring[T any] struct {
 // Len returns the number of elements.
 func (r *Ring[T]) Len() int { return int(r.tail - r.head) }
 
-// Head returns the number of the oldest element.
+// Head returns the sequence number of the oldest element.
 func (r *Ring[T]) Head() uint64 { return r.head }
 
-// Tail returns the number that the next element pushed will have.
+// Tail returns the sequence number that the next element pushed will have.
 func (r *Ring[T]) Tail() uint64 { return r.tail }
 
-// At returns element n, which must be from Head to Tail-1.
+// At returns the element with sequence number n, which must be in the range [Head, Tail).
 func (r *Ring[T]) At(n uint64) *T { return &r.buf[n&uint64(len(r.buf)-1)] }
 
 // First returns the oldest element. The ring must not be empty.

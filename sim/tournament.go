@@ -44,7 +44,7 @@ func (t *tournament) set(id ActorID, e event) {
 	t.tree[i] = e
 	for i > 1 {
 		other := t.tree[i^1]
-		lost := -uint64(before(other, e)) // all ones if other is earlier
+		lost := -uint64(before(other, e)) // all bits set if the sibling's event is earlier
 		e.Due ^= (e.Due ^ other.Due) & Time(lost)
 		e.order ^= (e.order ^ other.order) & lost
 		i /= 2

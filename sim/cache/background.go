@@ -12,8 +12,8 @@ const BackgroundWorkload = 61
 const flushBit = 1 << (wire.WorkloadShift - 1)
 
 // backgroundID derives a command's ID from a number that identifies its cause.
-// IDs index random draws, so a counter would make the draws depend on unrelated
-// commands and differ between strategies.
+// Random numbers are looked up by ID, so sequential IDs would make them depend on
+// unrelated commands and differ between strategies.
 func backgroundID(cause uint64) wire.OpID {
 	return wire.NewOpID(BackgroundWorkload, sim.Mix(cause)&(flushBit-1))
 }

@@ -82,7 +82,7 @@ func (l *Layer) handleFillReply(now sim.Time, req *Request, status wire.Status, 
 		l.env.Copies.Forget(v.Copy)
 	}
 	if !ok {
-		return // the process has crashed since
+		return // the process has crashed in the meantime
 	}
 	f := &l.fills.slab.All[i]
 	f.awaiting = 0
@@ -122,7 +122,7 @@ func (l *Layer) resumeFillAt(at sim.Time, i uint32) {
 func (l *Layer) resumeFill(now sim.Time, i, serial uint32) {
 	f := &l.fills.slab.All[i]
 	if f.serial != serial {
-		return // the process has crashed since
+		return // the process has crashed in the meantime
 	}
 	if f.polling {
 		l.sendForFill(now, i, wire.GET)

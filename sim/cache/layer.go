@@ -12,7 +12,7 @@ import (
 type Request struct {
 	wire.Op
 	Process  uint16
-	Recorder *metrics.Recorder // of the operation's workload
+	Recorder *metrics.Recorder // recorder for the operation's workload
 	Token    sim.Ref           // reserved for the Backend
 
 	// Background marks a command that the Layer issued itself, and Flags holds
@@ -37,12 +37,13 @@ type Backend interface {
 	Finish(req Request, end *metrics.Outcome, v Value)
 	// AppendKeys appends the keys of an operation to buf and returns the result.
 	AppendKeys(buf []wire.KeyRef, req Request) []wire.KeyRef
-	// UseCPU runs d of work on one of a process's cores and returns the time at which it ends.
+	// UseCPU performs work of duration d on one of a process's cores and returns the
+	// time at which it ends.
 	UseCPU(now sim.Time, process uint16, d time.Duration) sim.Time
 }
 
 // A CopyTracker knows which cached copies are stale. It serves only to measure
-// stale reads; the simulated processes never act on what it says.
+// stale reads; the simulated processes never use this information.
 type CopyTracker interface {
 	// Copy returns the handle of a new copy of the current value of key.
 	Copy(key wire.Key) uint32
@@ -78,9 +79,9 @@ type Layer struct {
 	env      Env
 	disabled [NumFeatures]bool
 
-	stores        []*store          // by process; nil without a local cache
-	invalidations []invalidationLog // by process; nil without tracking
-	flights       []singleFlight    // by process
+	stores        []*store          // indexed by process; nil without a local cache
+	invalidations []invalidationLog // indexed by process; nil without tracking
+	flights       []singleFlight    // indexed by process
 	ttlDraws      sim.Stream
 
 	db         *database // nil without an Origin
@@ -235,7 +236,7 @@ func (l *Layer) Complete(req Request, end *metrics.Outcome, reply *wire.Message)
 }
 
 // finishRead finishes a read and the reads coalesced with it, and caches the
-// value. sent is the time at which the process asked for the value.
+// value. The sent argument is the time at which the process asked for the value.
 func (l *Layer) finishRead(req *Request, end *metrics.Outcome, v Value, sent sim.Time) {
 	now, status := end.At, end.Verdict
 	l.env.Backend.Finish(*req, end, v)

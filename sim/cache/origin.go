@@ -45,7 +45,8 @@ func (o *Origin) InitialExpiry(seed uint64, keys int) []sim.Time {
 		case o.TTL.IsZero():
 			expiry[key] = sim.Never
 		case o.FilledOver == 0:
-			// In a steady state, a key is more likely to be partway through a long TTL.
+			// In a steady state, a key is more likely to be partway through a long TTL than a
+			// short one.
 			ttl := jitteredTTL(sim.Constant(lengthBiased(sim.Mix(ttlDraw))), o.Jitter, ttlDraw)
 			expiry[key] = sim.Time(uniformDuration(writeDraw, ttl))
 		default:

@@ -10,7 +10,7 @@ import (
 type singleFlight struct {
 	index   table // position of each key in flights, plus 1
 	flights sim.Slab[[]waiter]
-	spare   []waiter // the slice that finish returned last, kept for reuse
+	spare   []waiter // slice from the last call to finish, kept for reuse
 }
 
 // A waiter is a read that shares another read's reply.

@@ -113,8 +113,8 @@ func (s *store) unlink(i uint32) {
 type sketch struct {
 	counters   []uint8 // sketchRows rows, one after another
 	mask       uint64  // row width minus 1
-	accesses   int     // halved along with the counters
-	sampleSize int     // value of accesses at which the counters are halved
+	accesses   int     // number of recorded accesses; halved along with the counters
+	sampleSize int     // access count at which the counters are halved
 }
 
 const (
@@ -161,7 +161,8 @@ func (s *sketch) estimate(key wire.Key) uint8 {
 }
 
 // An invalidationLog remembers when a process last received an invalidation for
-// each key. The reply to a read sent before that may be stale and must not be cached.
+// each key. If a read was sent before that time, its reply may be stale and must
+// not be cached.
 type invalidationLog struct{ ticks table }
 
 // tickShift sets the log's resolution to 262 µs, so that 32 bits cover 13 days.

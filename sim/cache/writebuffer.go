@@ -16,8 +16,8 @@ type Buffer struct {
 	Every time.Duration
 	// Count is the number of merged increments at which a key is sent early, or 0 for no limit.
 	Count int
-	// Rate queues the remaining writes and limits all processes together to
-	// this many per second. Zero disables the queue.
+	// Rate is the combined limit for all processes, in writes per second, on writes
+	// that are not merged. Those writes wait in a queue. Zero disables the queue.
 	Rate float64
 }
 
@@ -36,7 +36,7 @@ func (b *Buffer) interval(processes int) time.Duration {
 type bufferedWrite struct {
 	op     wire.Op
 	writes uint32   // number of application writes merged into op
-	since  sim.Time // time of the first of them
+	since  sim.Time // time of the first merged write
 }
 
 // A writeBuffer holds one workload's unsent writes in one process.
@@ -92,8 +92,8 @@ type bufferSet struct {
 	workloads [1 << (wire.IDBits - wire.WorkloadShift)]workloadBuffers
 	inFlight  pendingCommands[bufferedWrite]
 
-	flushesByKey []uint32 // successful commands
-	lostByKey    []uint32 // application writes that were lost
+	flushesByKey []uint32 // successful flush commands per key
+	lostByKey    []uint32 // lost application writes per key
 	lost         uint64   // sum of lostByKey
 	maxDelay     time.Duration
 }

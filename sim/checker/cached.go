@@ -26,8 +26,8 @@ func (wh *WriteHistory) TrackCopies() {
 	wh.copies.New()
 }
 
-// Copied records that a client caches the result of reading key from node. It returns a
-// handle for the copy, or 0 if tracking is disabled.
+// Copied records that a client has cached the result of reading key from node. It
+// returns a handle for the copy, or 0 if tracking is disabled.
 func (wh *WriteHistory) Copied(at sim.Time, node sim.ActorID, key wire.Key) uint32 {
 	if wh.copies == nil {
 		return 0

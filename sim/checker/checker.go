@@ -51,7 +51,7 @@ type Settings struct {
 	Sentinel         sentinel.Config
 	MigratesSlots    bool  // the scenario may migrate slots
 	NoFaults         bool  // the scenario has no events, so no slot changes owner
-	PrimaryReadsOnly bool  // no events, failovers, replica reads or caching
+	PrimaryReadsOnly bool  // the run has no events, failovers, replica reads or caching
 	Backlog          int64 // repl-backlog-size, in bytes
 }
 
@@ -77,8 +77,8 @@ func (c *Checker) Begin() {
 }
 
 // Observe registers f to be called with each subsequent timeline event. An event's time
-// may be slightly ahead of the clock, because a node computes a whole cycle when it
-// starts.
+// may be slightly ahead of the clock, because a node simulates a whole event loop
+// cycle in advance.
 func (c *Checker) Observe(f func(wire.Event)) { c.observers = append(c.observers, f) }
 
 // Observer returns the [node.Observer] through which nodes report to c.
@@ -115,9 +115,9 @@ func (t *migrationTracker) observe(e wire.Event) {
 	}
 }
 
-// Happened adds e to the timeline and notifies the observers. It ignores short blocks of a
-// main thread unless the scenario injected them. Callers must update the node's state
-// first, because the checker inspects it.
+// Happened adds e to the timeline and notifies the observers. It ignores brief
+// main-thread stalls unless the scenario injected them. Callers must update the
+// node's state first, because the checker inspects it.
 func (c *Checker) Happened(e wire.Event) {
 	if e.Kind == wire.EventBlock && e.B != wire.BlockedByScenario && time.Duration(e.A) < c.minReportedBlock() {
 		return
@@ -136,7 +136,7 @@ func (c *Checker) Happened(e wire.Event) {
 	}
 }
 
-// minReportedBlock returns the shortest main-thread block that appears on the timeline:
+// minReportedBlock returns the shortest main-thread stall that appears on the timeline:
 // half the failure detection timeout, or one second without failure detection.
 func (c *Checker) minReportedBlock() time.Duration {
 	switch {

@@ -17,7 +17,7 @@ type controlPlane struct {
 	lastVoteEpoch   []int64             // last epoch in which each node voted
 	votedFor        []slots.Owner       // candidate that each node last voted for
 	winners         []slots.Owner       // winner of each epoch
-	granted         map[candidacy]int64 // votes received
+	granted         map[candidacy]int64 // votes received by each candidate in each epoch
 	lastDisturbance sim.Time            // when the last fault or slot migration step occurred
 	violation       string              // first violation, or ""
 	violatedAt      sim.Time
@@ -54,9 +54,9 @@ func (cp *controlPlane) observe(e wire.Event) {
 		}
 		// There are two legitimate ways to win an epoch that already has a winner. In
 		// older versions a node keeps its votes after winning, so it can win again if it
-		// gets CLUSTER FAILOVER FORCE soon after being demoted. Also, the winner did not
-		// vote in that epoch, so as a primary it may still vote for a replica that has not
-		// heard of the election.
+		// receives CLUSTER FAILOVER FORCE soon after being demoted. Also, the winner did
+		// not vote in that epoch, so as a primary it may still vote for a replica that has
+		// not heard of the election.
 		if w := cp.winners[e.A]; w != slots.None && w != e.Node &&
 			(cp.lastVoteEpoch[w] != e.A || cp.votedFor[w] != e.Node) {
 			cp.recordViolation(e, fmt.Sprintf("nodes %d and %d both won epoch %d", w, e.Node, e.A))
@@ -134,7 +134,7 @@ func (c *Checker) checkExports() string {
 }
 
 // Settled reports whether the network is healthy and enough time has passed since the last
-// fault or slot migration that all nodes must agree.
+// fault or slot migration for all nodes to have converged.
 func (c *Checker) Settled() bool {
 	return c.control != nil && c.Net.Healthy() && c.Sched.Now().Sub(c.lastDisturbance()) >= c.settleTime()
 }
@@ -152,7 +152,7 @@ func (c *Checker) lastDisturbance() sim.Time {
 // no two primaries with slots share a configEpoch. See mayDisagree for the exceptions.
 func (c *Checker) checkAgreement() string {
 	first := -1
-	epochs := map[uint64]int{} // node by configEpoch
+	epochs := map[uint64]int{} // maps each configEpoch to its node
 	for id, n := range c.Nodes {
 		if !n.Awake() || n.GossipState() == nil || c.IsIsolated(id) {
 			continue
@@ -179,8 +179,8 @@ func (c *Checker) checkAgreement() string {
 	return ""
 }
 
-// findDisagreement describes the first slot whose owner nodes a and b should agree on but
-// do not. It returns "" if there is none.
+// findDisagreement describes the first slot for which nodes a and b unexpectedly
+// report different owners. It returns "" if there is none.
 func (c *Checker) findDisagreement(a, b int) string {
 	viewA, viewB := c.Nodes[a].SlotMap(), c.Nodes[b].SlotMap()
 	for slot := range viewA {
@@ -203,9 +203,9 @@ func (c *Checker) findDisagreement(a, b int) string {
 //
 // First, the slot is still open on some node, and a node that is importing a slot ignores
 // claims for it. Second, two tools issued conflicting commands. Third, the source obtained
-// a higher configEpoch than the target just as it gave up the slot. Versions with
-// owner_not_claiming_slot recover from the last case, unless the target accepted the
-// source's final claim, which leaves the slot unclaimed.
+// a higher configEpoch than the target at about the time that it gave up the slot.
+// Versions with owner_not_claiming_slot recover from the last case, unless the
+// target accepted the source's final claim, which leaves the slot unclaimed.
 func (c *Checker) mayDisagree(slot slots.Slot) bool {
 	if !c.MigratesSlots || !c.Index.Moved(slot) {
 		return false

@@ -27,8 +27,9 @@ func (v *Violation) Error() string {
 // Check verifies all invariants, and returns the first failure as a [*Violation]. Call it
 // after [Checker.Finish].
 //
-// Set undisturbed if the scenario only migrated slots or added nodes, and every migration
-// completed. Check then also requires every key to be on the owner of its slot.
+// Pass true for undisturbed if the scenario only migrated slots or added nodes,
+// and every migration completed. Check then also requires every key to be on the
+// owner of its slot.
 func (c *Checker) Check(undisturbed bool) error {
 	for _, check := range []func() string{c.checkOperations, c.checkBreakdown, c.checkLittlesLaw, c.checkBusyTime,
 		c.checkControl, c.checkSentinels, c.checkHistory, func() string { return c.checkKeys(undisturbed) },

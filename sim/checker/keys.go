@@ -11,9 +11,9 @@ import (
 // KeyPlacement counts the keys that are misplaced or missing at the end of a run.
 type KeyPlacement struct {
 	Duplicated int                         // keys of migrated slots that are on more than one primary
-	Stranded   int                         // keys of migrated slots whose only primary is not the slot's owner
-	Missing    int                         // keys on no running node that were not deleted, evicted or expired
-	Losses     [keyspace.NumLossCauses]int // Missing, broken down by how the last copy was lost
+	Stranded   int                         // keys in migrated slots that exist only on a primary that does not own the slot
+	Missing    int                         // keys that no running node has, excluding deleted, evicted and expired keys
+	Losses     [keyspace.NumLossCauses]int // missing keys, broken down by how the last copy was lost
 }
 
 // LocateKeys counts the keys that are duplicated, stranded or missing.
@@ -22,7 +22,7 @@ func (c *Checker) LocateKeys() (p KeyPlacement) {
 	if c.Index == nil || !c.Index.Sparse() && !down {
 		return p // keys are not tracked, or none was ever removed
 	}
-	var safe slots.Set // slots that some running node has in full; usually almost all
+	var safe slots.Set // slots whose keys are all on one running node; usually nearly every slot
 	for _, n := range c.Nodes {
 		if !n.Up() {
 			continue
@@ -56,8 +56,8 @@ func (c *Checker) LocateKeys() (p KeyPlacement) {
 	return p
 }
 
-// locate classifies the key with the given rank in slot, and adds it to p. holders lists
-// the nodes that have any key in the slot.
+// locate classifies the key with the given rank in slot, and adds it to p. The
+// holders argument lists the nodes that have any key in the slot.
 func (c *Checker) locate(p *KeyPlacement, holders []int, slot slots.Slot, rank int, owner slots.Owner) {
 	primaries, anywhere, atOwner, down := 0, false, false, false
 	for _, id := range holders {

@@ -24,9 +24,10 @@ func (wh *WriteHistory) Promoted(at sim.Time, node sim.ActorID) {
 	wh.recordLosses(at, node)
 }
 
-// Snapshot records that from has taken a snapshot for node. When node resynchronizes, it
-// gets the snapshot's data. Without a snapshot, it keeps only the prefix it shares with
-// from until [WriteHistory.Applied] advances it.
+// Snapshot records that a source node has taken a snapshot for a replica, which
+// gets the snapshot's data when it resynchronizes. Without a snapshot, the replica
+// keeps only the prefix that it shares with the source until
+// [WriteHistory.Applied] advances it.
 func (wh *WriteHistory) Snapshot(node, from sim.ActorID) {
 	source := &wh.datasets[from]
 	wh.snapshot(node).follow(source, source.position, from)
@@ -48,8 +49,8 @@ func (d *dataset) follow(source *dataset, pos position, sourceID sim.ActorID) {
 // erase empties the dataset.
 func (d *dataset) erase() { d.position, d.following, d.streaming = position{}, nil, false }
 
-// Resynced records that node has adopted the history of from, by a partial or full
-// resynchronization.
+// Resynced records that node has adopted the source node's history, through a
+// partial or full resynchronization.
 func (wh *WriteHistory) Resynced(at sim.Time, node, from sim.ActorID) {
 	wh.now = at
 	d, source, snapshot := &wh.datasets[node], &wh.datasets[from], wh.snapshot(node)
@@ -67,8 +68,9 @@ func (wh *WriteHistory) Resynced(at sim.Time, node, from sim.ActorID) {
 	wh.recordLosses(at, node)
 }
 
-// ReplicaDisconnected records that from has stopped sending its replication stream or
-// snapshot to node. The replica may still apply data up to the offset sent.
+// ReplicaDisconnected records that a source node has stopped sending its
+// replication stream or snapshot to a replica. The replica may still apply the
+// data that was already sent, up to the given offset.
 func (wh *WriteHistory) ReplicaDisconnected(node, from sim.ActorID, sent uint64) {
 	for _, d := range []*dataset{&wh.datasets[node], wh.snapshot(node)} {
 		if d.source == from {
@@ -114,7 +116,7 @@ func (sh *shard) chooseAuthoritative() {
 	}
 }
 
-// recordLosses counts the writes that the latest change to node has caused to be lost.
+// recordLosses counts the writes lost as a result of node's latest state change.
 func (wh *WriteHistory) recordLosses(at sim.Time, node sim.ActorID) {
 	event := len(wh.Losses)
 	for _, sh := range wh.shards {
@@ -137,7 +139,8 @@ func (wh *WriteHistory) recordLosses(at sim.Time, node sim.ActorID) {
 }
 
 // updateRetained recomputes how much of each history some node still follows. It reports
-// whether any history shrank, and attributes the lost ranges to the Loss at index event.
+// whether any history shrank, and attributes the lost ranges to the Loss with the
+// given index.
 func (sh *shard) updateRetained(event int) (lost bool) {
 	for _, g := range sh.histories {
 		g.retained, g.prevRetained = 0, g.retained
@@ -158,8 +161,8 @@ func (sh *shard) updateRetained(event int) (lost bool) {
 	return lost
 }
 
-// countIfLost counts w if the current event lost it. Writes to migrated keys are left to
-// Settle.
+// countIfLost counts w as lost if the current event caused its loss. Writes to
+// migrated keys are left to Settle.
 func (wh *WriteHistory) countIfLost(w *write) {
 	if w.isLost() && w.offset <= w.hist.prevRetained && !wh.moved.Has(w.key) && !wh.Gone(w.key) {
 		wh.addLoss(w.key, w.acked.count())
@@ -186,8 +189,8 @@ func (wh *WriteHistory) countLostOrigin(sh *shard) {
 // contains reports whether p is a prefix of g, including the writes that g inherited.
 func (g *history) contains(p position) bool { return position{g, maxOffset}.contains(p) }
 
-// trackedWrites returns the number of acknowledged writes to key that are in the log or
-// summaries of sh and are not lost.
+// trackedWrites returns the number of acknowledged writes to key that are in the
+// shard's log or write summaries and are not lost.
 func (wh *WriteHistory) trackedWrites(sh *shard, key wire.Key) (n uint32) {
 	wh.eachWrite(sh, key, func(w *write) bool {
 		if !w.isLost() {
@@ -232,8 +235,8 @@ func (wh *WriteHistory) addLoss(key wire.Key, n uint32) {
 }
 
 // Settle counts the remaining lost writes. Call it once, at the end of the run. A write is
-// lost if the node that serves its key lacks it, even if another node has it. surviving
-// returns that node, or Nobody.
+// lost if the node that serves its key lacks it, even if another node has it. The
+// surviving function returns the node that serves a key, or Nobody.
 func (wh *WriteHistory) Settle(at sim.Time, surviving func(wire.Key) sim.ActorID) {
 	wh.Losses = append(wh.Losses, Loss{At: at, Node: Nobody})
 	for k, writes := range wh.Writes {

@@ -46,8 +46,8 @@ func (wh *WriteHistory) lastLogIndex(sh *shard, key wire.Key) uint64 {
 	return wh.lastWrite[key]
 }
 
-// markMoved marks key as migrated. Its discarded writes are turned back into a summary,
-// because the nodes of other shards do not have them.
+// markMoved marks key as migrated. Its discarded writes are turned back into a
+// write summary, because the nodes of other shards do not have them.
 func (wh *WriteHistory) markMoved(key wire.Key) {
 	if wh.moved.Has(key) {
 		return

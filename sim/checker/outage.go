@@ -12,11 +12,12 @@ import (
 
 // Outages summarizes the periods in which slots were unavailable.
 //
-// A slot is available if it is served by a running primary that considers itself the owner
-// and the cluster up. A node that is blocked by a single task of at least 100 ms serves
-// nothing, just like a paused process, whereas shorter tasks only add latency. Time that
-// MIGRATE spends waiting for the target does not count. If a node is blocked at the end of
-// the run but will resume within the node timeout, its outage ends when it resumes.
+// A slot is available if it is served by a running primary that believes that it
+// owns the slot and that the cluster is up. A node that is blocked by a single
+// task of at least 100 ms serves nothing, just like a paused process, whereas
+// shorter tasks only add latency. Time that MIGRATE spends waiting for the target
+// does not count. If a node is blocked at the end of the run but will resume
+// within the node timeout, its outage ends when it resumes.
 type Outages struct {
 	SlotTime time.Duration // unavailable time, summed over all slots
 	Slots    int           // number of slots that were ever unavailable
@@ -33,7 +34,8 @@ type Outage struct {
 	From, To sim.Time // To is sim.Never if the outage lasts until the end of the run
 }
 
-// Unserved is a range of slots that has been unavailable since the given time.
+// An Unserved describes a range of slots that is still unavailable, and when its
+// outage began.
 type Unserved struct {
 	slots.Range
 	Since sim.Time
@@ -110,15 +112,15 @@ func (m *outageMeter) markUp(slot slots.Slot) {
 	}
 }
 
-// addDowntime adds the downtime of slot up to the given time. The downtime is 0 if it started
-// later, in a cycle that ran past the end of the run.
+// addDowntime adds the downtime of slot up to the given time. It adds nothing if
+// the outage started later, in a cycle that ran past the end of the run.
 func (m *outageMeter) addDowntime(slot slots.Slot, until sim.Time) {
 	downtime := max(0, until.Sub(m.since[slot]))
 	m.SlotTime += downtime
 	m.Longest = max(m.Longest, downtime)
 }
 
-// settle returns the outages up to end.
+// settle returns the outages up to the given end time.
 func (m *outageMeter) settle(end sim.Time) Outages {
 	for slot := range slots.Slot(slots.Count) {
 		if m.servers[slot] == 0 {

@@ -8,22 +8,23 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A OwnershipPeriod describes the traffic to a slot during a period in which one node owned it.
+// An OwnershipPeriod describes the traffic to a slot during a period in which one
+// node owned it.
 type OwnershipPeriod struct {
 	Node         slots.Owner
 	Slot         slots.Slot
 	Commands     uint64       // commands for the slot, on any node
 	HotKey       wire.Key     // key with the most commands on primaries
 	KeyCommands  uint64       // commands for HotKey
-	NodeCommands uint64       // commands that Node executed for any slot
-	Replicas     ReplicaReads // corresponding counts for Node's replicas
+	NodeCommands uint64       // total commands that the owner executed, across all slots
+	Replicas     ReplicaReads // corresponding counts for the owner's replicas
 }
 
 // ReplicaReads describes the reads that a node's replicas served while it owned a slot.
 type ReplicaReads struct {
 	HotKey   wire.Key // most frequently read key
 	KeyReads uint64   // reads of HotKey
-	Total    uint64   // reads for any slot
+	Total    uint64   // total reads across all slots
 }
 
 // ownershipTracker attributes traffic to the successive owners of each slot. It stores no
@@ -32,14 +33,14 @@ type ownershipTracker struct {
 	owner    *slots.Table
 	ended    []OwnershipPeriod
 	keys     *keyspace.Index // nil until a slot changes owner
-	keyBase  []uint32        // each key's command count at its slot's last handover
-	slotBase []uint64        // each slot's command count at its last handover
-	nodeBase []uint64        // the new owner's command count at each slot's last handover
+	keyBase  []uint32        // each key's command count when its slot last changed owner
+	slotBase []uint64        // each slot's command count when it last changed owner
+	nodeBase []uint64        // for each slot, its owner's command count when it acquired the slot
 
 	keyReadBase   []uint32 // like keyBase, for replica reads; nil without replica reads
 	replicaBase   []uint64 // like nodeBase, for the new owner's replicas
 	replicaReads  []uint64 // reads served by each node's replicas, as of the last addReplicaReads
-	creditedReads []uint64 // reads that each node served as a replica, as of the same call
+	creditedReads []uint64 // reads that each node served as a replica, as of the last addReplicaReads
 }
 
 // trackOwnership records a change of owner if e shows a node claiming slots for itself.
@@ -99,7 +100,8 @@ func (c *Checker) transferSlots(first, last int, node slots.Owner) {
 }
 
 // addReplicaReads credits each primary with the reads that its replicas have served since the
-// last call. If a replica has since been promoted, its reads are credited to replaced.
+// last call. If a replica has since been promoted, its reads are credited to the
+// primary that it replaced.
 func (c *Checker) addReplicaReads(replaced slots.Owner) {
 	t := &c.ownership
 	if c.Meter.ReplicaReads == nil {
@@ -133,7 +135,7 @@ func (c *Checker) currentPeriod(slot slots.Slot) OwnershipPeriod {
 }
 
 // updateHotKey makes key the period's hottest key if it has had the most commands so far.
-// commands is the key's total since the start of the run.
+// The commands argument is the key's total since the start of the run.
 func (t *ownershipTracker) updateHotKey(period *OwnershipPeriod, key wire.Key, commands uint64) {
 	if n := uint64(uint32(commands) - t.keyBase[key]); n > period.KeyCommands {
 		period.HotKey, period.KeyCommands = key, n

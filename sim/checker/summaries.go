@@ -9,22 +9,23 @@ import (
 )
 
 // summaries holds writes that have left the log but cannot be discarded, usually because
-// some nodes lack them. Each key has a list of summaries, newest first. Adjacent writes
-// are merged if the same nodes have them.
+// some nodes lack them. Each key has a list of write summaries, newest first.
+// Adjacent writes are merged if the same nodes have them.
 type summaries struct {
-	head              []uint32 // newest summary of each key; nil until first use
-	sim.Slab[summary]          // index 0 means no summary
+	head              []uint32 // newest write summary for each key; nil until first use
+	sim.Slab[summary]          // index 0 means no write summary
 }
 
-// A summary merges consecutive writes to one key. The embedded write has the position of
-// the last one, and the time of the first one or of the latest absolute entry. Its prev
-// field is the slab index of the next older summary.
+// A summary is a single record that stands for consecutive writes to one key. Its
+// position is that of the last write. Its time is that of the first write, or of
+// the latest import or removal of the key. Its prev field is the slab index of the
+// next older record.
 type summary struct {
 	write
 	from position
 }
 
-// newest returns the newest summary of key, or nil.
+// newest returns the most recent write summary for key, or nil.
 func (l *summaries) newest(key wire.Key) *summary {
 	if l.head == nil || l.head[key] == 0 {
 		return nil
@@ -32,7 +33,7 @@ func (l *summaries) newest(key wire.Key) *summary {
 	return &l.All[l.head[key]]
 }
 
-// older returns the next older summary of the same key, or nil.
+// older returns the next older write summary for the same key, or nil.
 func (l *summaries) older(x *summary) *summary {
 	if x.prev == 0 {
 		return nil
@@ -40,7 +41,8 @@ func (l *summaries) older(x *summary) *summary {
 	return &l.All[x.prev]
 }
 
-// push adds x as the newest summary of its key. keys is the total number of keys.
+// push adds x as the most recent write summary for its key. The keys argument is
+// the total number of keys.
 func (l *summaries) push(keys int, x summary) {
 	if l.head == nil {
 		l.head, l.All = make([]uint32, keys), make([]summary, 1)
@@ -52,7 +54,7 @@ func (l *summaries) push(keys int, x summary) {
 	l.head[x.key] = l.Add(x)
 }
 
-// drop removes the newest summary of key.
+// drop removes the most recent write summary for key.
 func (l *summaries) drop(key wire.Key) {
 	i := l.head[key]
 	l.head[key] = uint32(l.All[i].prev)
@@ -60,7 +62,7 @@ func (l *summaries) drop(key wire.Key) {
 	l.Free(i)
 }
 
-// clear removes all summaries of key.
+// clear removes all write summaries for key.
 func (l *summaries) clear(key wire.Key) {
 	for l.head != nil && l.head[key] != 0 {
 		l.drop(key)
@@ -79,7 +81,7 @@ func (x *summary) merge(w *write) {
 // may still apply. It always keeps the newest entries, because a write is usually reported
 // as unacknowledged soon after it executes.
 func (wh *WriteHistory) compact(sh *shard) {
-	all := sh.datasets[0].position // prefix that all nodes have
+	all := sh.datasets[0].position // prefix of the history that all nodes have
 	for _, d := range sh.datasets[1:] {
 		all = commonPrefix(all, d.position)
 	}
@@ -129,7 +131,7 @@ func (wh *WriteHistory) mayBeApplied(sh *shard, w *write) bool {
 	return false
 }
 
-// summarize moves w into the summaries of its key.
+// summarize merges the log entry w into the write summaries for its key.
 func (wh *WriteHistory) summarize(sh *shard, w *write) {
 	l := &wh.summaries
 	last := l.newest(w.key)
@@ -137,7 +139,7 @@ func (wh *WriteHistory) summarize(sh *shard, w *write) {
 		l.drop(w.key)
 		last = l.newest(w.key)
 	}
-	for last != nil { // merge summaries that no node tells apart any more
+	for last != nil { // merge adjacent write summaries that the same nodes now have
 		before := l.older(last)
 		if before == nil || !sh.indistinguishable(before.position, last.position) {
 			break
@@ -153,8 +155,8 @@ func (wh *WriteHistory) summarize(sh *shard, w *write) {
 	l.push(len(wh.Writes), summary{*w, w.position})
 }
 
-// indistinguishable reports whether p and q both belong to sh, and every dataset of sh has
-// and follows either both or neither.
+// indistinguishable reports whether p and q both belong to sh and no dataset in sh
+// contains or follows one without the other.
 func (sh *shard) indistinguishable(p, q position) bool {
 	return p.hist.shard == sh && q.hist.shard == sh && !slices.ContainsFunc(sh.datasets, func(d *dataset) bool {
 		return d.contains(p) != d.contains(q) || d.following.contains(p) != d.following.contains(q)

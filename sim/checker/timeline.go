@@ -12,13 +12,13 @@ import (
 type Timeline struct {
 	Events []wire.Event
 	// StartTimes holds the start time of each scenario event, indexed like
-	// cluster.Config.Events. An event that never occurred has sim.Never.
+	// cluster.Config.Events. The time is sim.Never for an event that never occurred.
 	StartTimes []sim.Time
 	Targets    [][]int // nodes that each scenario event was applied to
 }
 
-// First returns the first event of the given kind that occurred on any node at or after
-// from.
+// First returns the first event of the given kind that occurred on any node at or
+// after the given time.
 func (t *Timeline) First(kind wire.EventKind, from sim.Time) (wire.Event, bool) {
 	for _, e := range t.Events {
 		if e.Kind == kind && e.At >= from {
@@ -29,7 +29,7 @@ func (t *Timeline) First(kind wire.EventKind, from sim.Time) (wire.Event, bool) 
 }
 
 // sort orders the events by time and then by node. Events arrive out of order because a
-// node reports all events of a cycle when the cycle starts.
+// node reports all events in an event loop cycle when the cycle starts.
 func (t *Timeline) sort() {
 	slices.SortStableFunc(t.Events, func(a, b wire.Event) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Node, b.Node))

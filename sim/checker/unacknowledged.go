@@ -6,8 +6,8 @@ import (
 )
 
 // Unacknowledged records that the client never received the reply to a write. The report
-// can arrive long after the write, which by then may have been summarized, discarded,
-// counted as lost, or migrated to another shard.
+// can arrive long after the write, which by then may have been merged into a write
+// summary, discarded, counted as lost, or migrated to another shard.
 func (wh *WriteHistory) Unacknowledged(node sim.ActorID, key wire.Key, offset uint64) {
 	known := false
 	for g := wh.datasets[node].lastWritten; g != nil; g = g.prev {
@@ -24,8 +24,8 @@ func (wh *WriteHistory) Unacknowledged(node sim.ActorID, key wire.Key, offset ui
 }
 
 // retractLogged retracts a write that is still in the log. One command can write a key
-// several times, so it retracts the newest entry at p that is still acknowledged. found
-// reports whether there is any entry at p.
+// several times, so it retracts the newest entry at p that is still acknowledged.
+// The found result reports whether there is any entry at p.
 func (wh *WriteHistory) retractLogged(p position, key wire.Key) (retracted, found bool) {
 	sh := p.hist.shard
 	for n := wh.lastLogIndex(sh, key); n > sh.log.Head(); {
@@ -99,7 +99,7 @@ func (wh *WriteHistory) retractLost(p position, key wire.Key) bool {
 }
 
 // retract counts a write to key as unacknowledged, and subtracts it from the copies that
-// were migrated at or after since.
+// were migrated at or after the given time.
 func (wh *WriteHistory) retract(key wire.Key, since sim.Time) {
 	if wh.unacked == nil {
 		wh.unacked = make([]uint32, len(wh.Writes))

@@ -67,8 +67,8 @@ func (cl *Cluster) addProxyTimes() {
 // topology answers clients' topology queries on behalf of nodes and Sentinels.
 type topology struct{ *system.System }
 
-// View returns the slot map as node sees it. If node is a Sentinel, the map names the
-// primary that it knows.
+// View returns the slot map as node sees it. If node is a Sentinel, every slot
+// maps to the primary that the Sentinel reports.
 func (t topology) View(node sim.ActorID) *slots.Table {
 	if i := int(node) - len(t.Nodes); i >= 0 {
 		return t.Sentinels[i].SlotMap()
@@ -76,9 +76,9 @@ func (t topology) View(node sim.ActorID) *slots.Table {
 	return t.Nodes[node].SlotMap()
 }
 
-// PrimaryOf returns the primary of other, as node reports it in reply to query, or
-// slots.None if the reply omits other. Without gossip, it always returns the initial
-// primary.
+// PrimaryOf returns the other node's primary, as reported in node's reply to the
+// given topology command, or slots.None if the reply omits the other node. Without
+// gossip, it always returns the initial primary.
 func (t topology) PrimaryOf(node, other sim.ActorID, query wire.Command) slots.Owner {
 	if i := int(node) - len(t.Nodes); i >= 0 {
 		if s := t.Sentinels[i].State(); !s.Down(slots.Owner(other)) {

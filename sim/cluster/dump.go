@@ -12,7 +12,7 @@ import (
 type Dump struct {
 	At      sim.Time
 	Node    fault.Selector
-	Command string // one of the commands that Dumps returns
+	Command string // one of the commands that DumpCommands returns
 }
 
 // DumpCommands returns the supported introspection commands.
@@ -35,8 +35,8 @@ const (
 	replyPaused     = "no reply: the process is paused\r\n"
 )
 
-// dumpUntil advances the simulation to end, sending each pending dump at its scheduled
-// time.
+// dumpUntil advances the simulation to the given time, sending each pending dump
+// at its scheduled time.
 func (cl *Cluster) dumpUntil(end sim.Time) {
 	for len(cl.pendingDumps) > 0 && cl.pendingDumps[0].At <= end {
 		d := cl.pendingDumps[0]

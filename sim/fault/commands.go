@@ -54,8 +54,8 @@ func (s *Schedule) runAdminCommand(now sim.Time, id int, e *Event) {
 	}
 }
 
-// anyPrimary returns a running primary other than except, for a new node to meet. It
-// returns slots.None if there is none.
+// anyPrimary returns a running primary, other than the excluded node, for a new
+// node to send CLUSTER MEET to. It returns slots.None if there is none.
 func (s *Schedule) anyPrimary(except int) slots.Owner {
 	for id, n := range s.Nodes {
 		if id != except && n.Up() && n.PrimaryOf() == slots.Owner(id) {

@@ -20,10 +20,10 @@ type Random struct {
 // Occurrences generates at most twice as many.
 const MaxOccurrences = 10_000
 
-// Occurrences expands repeating events and draws their random values for a run that stops
-// at end. The result starts with the first occurrence of each event, in the original
-// order and under the original name, so that other events can still refer to it. Repeats
-// follow, named "name#2", "name#3" and so on.
+// Occurrences expands repeating events and draws their random values for a run
+// that ends at the given time. The result starts with the first occurrence of each
+// event, in the original order and under the original name, so that other events
+// can still refer to it. Repeats follow, named "name#2", "name#3" and so on.
 func Occurrences(events []Event, seed uint64, end sim.Time) []Event {
 	var all, repeats []Event
 	for _, e := range events {

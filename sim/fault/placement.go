@@ -12,7 +12,7 @@ import (
 type Selector struct {
 	Kind SelectorKind
 	I, J int    // indexes or a slot number, depending on Kind
-	Key  string // if set, the selected slot is that of this key rather than I
+	Key  string // if set, selects this key's slot instead of slot number I
 }
 
 // A SelectorKind determines what a Selector selects and how its I and J fields are interpreted.
@@ -26,10 +26,10 @@ const (
 	AtReplicas                          // all initial replicas of primaries I to J
 	AtReplica                           // initial replica J of primary I
 	AtPrimaryOfSlot                     // current primary of slot I, by majority view
-	AtReplicaOfSlot                     // current replica J of that primary
+	AtReplicaOfSlot                     // current replica J of the primary of slot I
 	AtMachine                           // all nodes and Sentinels on machine I
 	AtZone                              // all nodes and Sentinels in zone I
-	AtAdded                             // node I of those added during the run
+	AtAdded                             // added node I, counting only nodes added during the run
 	AtAllAdded                          // added nodes I to J
 	AtClients                           // client processes in zone I, or all of them if I is negative
 	AtAll                               // all nodes that have been started, and all Sentinels
@@ -51,12 +51,13 @@ type Placement struct {
 	Overrides []PlacementOverride
 }
 
-// PlacementOverride overrides the default placement of Nodes. At selects a machine or a zone. For
-// a zone, each node moves to the next machine in that zone. If several overrides match a
-// node, the last one wins.
+// PlacementOverride overrides the default placement of the selected nodes. Its At
+// field selects a machine or a zone. For a zone, each node moves to the next
+// machine in that zone. If several overrides match a node, the last one wins.
 type PlacementOverride struct{ Nodes, At Selector }
 
-// A Map resolves node locations and selectors for a system.
+// A Map finds the machine and zone of each node in a system, and resolves
+// selectors to nodes.
 type Map struct {
 	*system.System
 	Placement Placement
@@ -103,8 +104,8 @@ func (m *Map) locate(id int) (machine, zone int) {
 	return machine, zone
 }
 
-// NodesAt returns the IDs of the nodes that currently match any of places, in ascending
-// order. It excludes Sentinels.
+// NodesAt returns the IDs of the nodes that currently match any of the selectors,
+// in ascending order. It excludes Sentinels.
 func (m *Map) NodesAt(places []Selector) []int {
 	all := m.HostsAt(places)
 	end, _ := slices.BinarySearch(all, len(m.Nodes))

@@ -11,7 +11,7 @@ import (
 // A Rule is an alert condition on monitoring metrics that triggers an event.
 type Rule struct {
 	Terms []Term        // conditions that must all be true
-	For   time.Duration // how long they must stay true
+	For   time.Duration // how long the conditions must stay true
 }
 
 // A Term compares a metric with a limit. The comparison is strict.

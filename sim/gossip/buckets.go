@@ -22,7 +22,8 @@ type chains struct {
 	offset  int // roster index that chain.first is relative to
 }
 
-// pick maps the upper 32 bits of draw to an index in the roster.
+// pick returns a random index into the roster, using the upper 32 bits of the
+// random number draw.
 func (c *chains) pick(draw uint64) int {
 	const half = 32
 	draw = draw >> half * uint64(len(c.buckets))
@@ -43,8 +44,8 @@ func (ns *nodes) rehash() {
 // and keeps them in the CPU cache.
 const tableNodes = 4096
 
-// table returns one of the cached bucket tables for the given number of nodes, selected by
-// draw.
+// table returns one of the cached bucket tables for the given number of nodes. The
+// random number draw selects which one.
 func (e *Env) table(nodes int, draw uint64) []chain {
 	if e.tables == nil {
 		e.tables = map[int][][]chain{}

@@ -80,8 +80,9 @@ func (b *bus) connectBudget() int {
 	return len(b.roster) * tickMillis / int(b.timeout()/2) * connectTries
 }
 
-// mayConnect reports whether to connect to node even though the budget is spent. That is
-// allowed if node has an inbound link or enough time has passed since the last attempt.
+// mayConnect reports whether to connect to node even though this tick's connection
+// budget is used up. That is allowed if node has an inbound link or enough time
+// has passed since the last attempt.
 func (b *bus) mayConnect(node slots.Owner) bool {
 	return b.hasFlag(node, inbound) || b.nowMs-b.peer[node].linkAt >= b.timeout()/2/connectTries
 }
@@ -142,7 +143,8 @@ func (b *bus) sendFirst(node slots.Owner) {
 }
 
 // Connected is called when the outbound link to peer has been established
-// (clusterLinkConnectHandler). It ignores the call if link is not the current link generation.
+// (clusterLinkConnectHandler). It does nothing unless the link argument is the
+// link's current generation.
 func (b *bus) Connected(now sim.Time, peer slots.Owner, link uint8, f *ReplStatus, out *Out) {
 	b.enter(now, f, out)
 	if b.peer[peer].linkState != linkOpening || b.peer[peer].linkGen != link {
@@ -197,8 +199,8 @@ func (b *bus) send(to slots.Owner, p *Packet) {
 	b.out.Send = append(b.out.Send, Outgoing{To: to, Link: b.peer[to].linkGen, Packet: p})
 }
 
-// reply sends p on the link that a request arrived on, identified by the request's link and
-// back values.
+// reply sends p on the link that a request arrived on. The link and back arguments
+// are those that were passed to Receive with the request.
 func (b *bus) reply(to slots.Owner, link uint8, back bool, p *Packet) {
 	b.Sent[p.Type]++
 	b.out.Send = append(b.out.Send, Outgoing{To: to, Link: link, Back: !back, Packet: p})
@@ -245,8 +247,8 @@ func (b *bus) correctSender(p *Packet) {
 	}
 }
 
-// sendUpdate sends an UPDATE listing the slots of the node about, excluding any that it no
-// longer claims (clusterSendUpdate).
+// sendUpdate sends an UPDATE that lists one node's slots, excluding any that the
+// node no longer claims (clusterSendUpdate).
 func (b *bus) sendUpdate(to, about slots.Owner) {
 	u := b.newPacket(Update)
 	u.About, u.ClaimEpoch, u.Update = about, b.peer[about].epoch, b.claimOf(about)

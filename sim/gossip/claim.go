@@ -24,7 +24,7 @@ func (cl *cluster) claimMatches(node slots.Owner, c *Claim) bool {
 	if cached != nil && *cached != *c || cached == nil && !cl.claimMatchesTable(node, c) {
 		return false
 	}
-	cl.peer[node].claim = c // lets the next call get by with a pointer comparison
+	cl.peer[node].claim = c // the next call then needs only a pointer comparison
 	return true
 }
 

@@ -15,7 +15,7 @@ type cluster struct {
 	TableCopied func(*slots.Table)
 
 	table       *slots.Table
-	shared      bool // table is still the Layout's; sharing it keeps it in the CPU cache
+	shared      bool // the node still uses the Layout's slot table, which stays in the CPU cache
 	openSlots   openSlots
 	unclaimed   Claim // slots that their owner no longer claims (owner_not_claiming_slot)
 	unassigned  int   // number of slots without an owner
@@ -23,8 +23,8 @@ type cluster struct {
 
 	currentEpoch uint64
 	ok           bool   // cluster_state
-	size         int    // number of primaries with slots, as of the last updateClusterState
-	firstCall    millis // time of the first updateClusterState since startup, or never
+	size         int    // number of primaries with slots, as of the last state update
+	firstCall    millis // time of the first call to updateClusterState since startup, or never
 	minorityAt   millis // last time this node could not reach a majority of primaries
 }
 

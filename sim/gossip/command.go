@@ -6,9 +6,9 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Replicate executes CLUSTER REPLICATE. The keys argument says whether this node holds any
-// keys. The command is refused if this node is a primary with slots or keys, or if the target
-// is unknown, a replica, or this node itself.
+// Replicate executes CLUSTER REPLICATE. The hasKeys argument says whether this
+// node holds any keys. The command is refused if this node is a primary with slots
+// or keys, or if the target is unknown, a replica, or this node itself.
 func (s *State) Replicate(now sim.Time, primary slots.Owner, hasKeys bool, f *ReplStatus, out *Out) {
 	s.enter(now, f, out)
 	switch {
@@ -76,7 +76,7 @@ func (s *State) DelSlots(now sim.Time, list []slots.Range, f *ReplStatus, out *O
 	return s.reassign(now, list, slots.None, f, out)
 }
 
-// reassign implements AddSlots and, if to is slots.None, DelSlots.
+// reassign implements AddSlots and DelSlots. For DelSlots, the new owner is slots.None.
 func (s *State) reassign(now sim.Time, list []slots.Range, to slots.Owner, f *ReplStatus, out *Out) slots.Slot {
 	s.enter(now, f, out)
 	for slot := range slots.In(list...) {

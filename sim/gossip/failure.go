@@ -35,8 +35,8 @@ func (d *detector) markFailingIfNeeded(node slots.Owner) {
 	}
 }
 
-// flagFAIL flags node as FAIL. The failures argument is the number of failure reports, or 0 if
-// the flag comes from another node's FAIL message.
+// flagFAIL flags node as FAIL. The failures argument is the number of failure
+// reports, or 0 if this node learned of the failure from a FAIL message.
 func (d *detector) flagFAIL(node slots.Owner, failures int) {
 	d.setFlag(node, PFAIL, false)
 	d.setFlag(node, FAIL, true)
@@ -48,7 +48,7 @@ func (d *detector) flagFAIL(node slots.Owner, failures int) {
 	d.logEvent(wire.Event{Kind: wire.EventFAIL, About: node, A: int64(failures)})
 }
 
-// receiveFAIL handles a FAIL message about node.
+// receiveFAIL handles a FAIL message announcing that the given node has failed.
 func (d *detector) receiveFAIL(node slots.Owner) {
 	if d.isMember(node) && node != d.self && !d.isFailed(node) {
 		d.flagFAIL(node, 0)

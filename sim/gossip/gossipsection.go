@@ -16,7 +16,8 @@ func (d *detector) readGossip(p *Packet, knownSender bool) {
 }
 
 // readPongs is the fast path for gossip entries that can only update a pong time. It returns
-// the index of the first entry that needs readEntry, or len(entries) if there is none.
+// the index of the first entry that must go through readEntry, or len(entries) if
+// there is none.
 func (d *detector) readPongs(entries []Entry) int {
 	latest, odd, pong := d.latestPong(), d.slowPath, d.pong
 	for i := range entries {
@@ -38,9 +39,10 @@ func (d *detector) latestPong() millis {
 	return d.nowMs + 500
 }
 
-// newerPong rounds the gossiped pong time other down to whole seconds and returns it if it is
-// after known and not after latest. Otherwise it returns known. About half of all gossiped
-// times are newer, so the code avoids branching on that.
+// newerPong returns the gossiped pong time, rounded down to whole seconds, if it
+// is newer than the known time and within the given limit. Otherwise it returns
+// the known time. About half of all gossiped times are newer, so the code avoids
+// branching on that.
 func newerPong(known, other, latest millis) millis {
 	const shift = 1<<31 + 352 // a whole number of seconds that makes every time positive
 	at := millis(int64(uint64(int64(other)+shift)/1000*1000) - shift)

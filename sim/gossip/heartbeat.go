@@ -14,7 +14,7 @@ func (b *bus) newPacket(t Type) *Packet {
 	return b.newHeader(t)
 }
 
-// newHeader is like newPacket but does not count the packet as built.
+// newHeader is like newPacket but does not count the packet in Effort.Built.
 func (b *bus) newHeader(t Type) *Packet {
 	p := b.env.New()
 	p.Type, p.Sender, p.PrimaryOf = t, b.self, slots.None
@@ -84,8 +84,9 @@ func (b *bus) newHeartbeat(t Type, to slots.Owner) *Packet {
 // needs.
 const maxDraws = 1 << 20
 
-// drawEntries marks up to want random nodes in b.drawn for a gossip section. Like Redis, it
-// makes at most 3*want attempts, and drawing a node twice wastes an attempt.
+// drawEntries picks random nodes for a gossip section and marks them in b.drawn.
+// Like Redis, it makes at most three attempts per requested entry, and drawing a
+// node twice wastes an attempt.
 //
 // While all nodes are healthy it reads only the bitmap, because the per-node state of a
 // 2,000-node cluster does not fit in the CPU cache.
@@ -134,7 +135,8 @@ func biasedTries(tries int) int { return tries/3 - 1 }
 
 // mayDraw reports whether a randomly drawn node with the given flags may be included in a
 // gossip section. It rejects nodes that are in handshake, have no address, or have neither a
-// link nor slots, and decrements *fresh for them.
+// link nor slots, and decrements *fresh, the number of remaining candidates, for
+// each of them.
 func (b *bus) mayDraw(flags NodeFlags, try, tries int, fresh *int) bool {
 	switch {
 	case b.env.AllPFAILInPings && flags&PFAIL != 0:
@@ -148,8 +150,8 @@ func (b *bus) mayDraw(flags NodeFlags, try, tries int, fresh *int) bool {
 	return true
 }
 
-// addDrawn appends an entry to p for each marked node. The entries are in ascending order so
-// that the receiver accesses memory sequentially.
+// addDrawn appends an entry to p for each node marked in b.drawn. The entries are
+// in ascending order so that the receiver accesses memory sequentially.
 func (b *bus) addDrawn(p *Packet) {
 	n := len(p.Entries)
 	entries, flags, pong := p.Entries[:cap(p.Entries)], b.flags, b.pong[:len(b.flags)]

@@ -113,7 +113,7 @@ func (s *State) describeOpen() string {
 // busPort is the offset from a node's client port to its cluster bus port (CLUSTER_PORT_INCR).
 const busPort = 10000
 
-// id returns a node's id in hexadecimal.
+// id returns a node's ID in hexadecimal.
 func (s *State) id(node slots.Owner) string { return fmt.Sprintf("%x", s.env.Names[node].ID) }
 
 // flagsOf formats node's flags for CLUSTER NODES (representClusterNodeFlags).
@@ -135,9 +135,9 @@ func (s *State) flagsOf(node slots.Owner) string {
 	return strings.Join(flags, ",")
 }
 
-// unixMillis converts t to Unix milliseconds, like mstime(), or returns 0 if t is a sentinel
-// value. During the quiet period, timestamps advance with the clock so that pongs do not
-// appear to age.
+// unixMillis converts t to Unix milliseconds, like mstime(), or returns 0 if t is
+// a placeholder rather than a real time. During the quiet period, timestamps
+// advance with the clock so that pongs do not appear to age.
 func (s *State) unixMillis(t millis) int64 {
 	if t <= longAgo || t == farFuture {
 		return 0

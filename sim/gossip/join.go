@@ -130,7 +130,8 @@ func (b *bus) deleteNode(node slots.Owner) {
 	b.replicaCountsOutdated = true
 }
 
-// endHandshake completes the handshake with node and marks it as a primary if flags says so.
+// endHandshake completes the handshake with node and marks it as a primary if the
+// given flags include Primary.
 func (b *bus) endHandshake(node slots.Owner, flags NodeFlags) {
 	b.setFlag(node, Handshake, false)
 	if flags&Primary != 0 {

@@ -8,7 +8,7 @@ import (
 // A Layout describes the cluster at the start of a run. The cluster is healthy and has
 // converged, so all its nodes share this view.
 type Layout struct {
-	PrimaryOf []slots.Owner // each node's primary: itself if it is one, slots.None if it is outside the cluster
+	PrimaryOf []slots.Owner // each node's primary; a primary maps to itself and a non-member to slots.None
 	Slots     *slots.Table
 	Epochs    []uint64 // each node's configEpoch; 0 for replicas
 	// Offset is the initial replication offset of all replicas and their primaries. Zero means
@@ -19,7 +19,7 @@ type Layout struct {
 	owned  []uint16 // number of slots per node
 }
 
-// computeClaims fills in claims and owned on first use.
+// computeClaims fills in l.claims and l.owned on first use.
 func (l *Layout) computeClaims() {
 	if l.claims != nil {
 		return
@@ -36,8 +36,9 @@ func (l *Layout) computeClaims() {
 	}
 }
 
-// New returns the initial State of node self. All its links are open and it has a recent pong
-// from every node. A node that the layout places outside the cluster knows only itself.
+// New returns the initial State of the given node. All its links are open and it
+// has a recent pong from every node. A node that the layout places outside the
+// cluster knows only itself.
 func New(env *Env, self slots.Owner, layout *Layout) *State {
 	s := new(State)
 	s.nodes = newNodes(env, self)
@@ -132,7 +133,8 @@ func (s *State) steadyPongAge(node slots.Owner, draw uint64) millis {
 }
 
 // epidemicAge returns a random age for a pong time that spreads by gossip. The distribution is
-// bell-shaped, with a mean of 4/7 of oldest and a standard deviation of 1/7 of it.
+// bell-shaped, with a mean of 4/7 and a standard deviation of 1/7 of the given
+// maximum age.
 func epidemicAge(oldest millis, draw uint64) millis {
 	const part = 1 << 21
 	bell := draw%part + draw/part%part + draw/part/part%part // sum of three uniform variables

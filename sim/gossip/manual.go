@@ -24,9 +24,9 @@ const pauseMult = 2
 type manual struct {
 	end         millis      // deadline; never if no manual failover is in progress
 	replica     slots.Owner // on the primary: the replica that is taking over
-	offsetKnown bool        // on the replica: whether offset has been received
+	offsetKnown bool        // on the replica: whether the primary's offset has been received
 	offset      uint64      // on the replica: the paused primary's replication offset
-	canStart    bool        // on the replica: whether it has caught up or FORCE was given
+	canStart    bool        // on the replica: the election may start (caught up, or FORCE was given)
 }
 
 func noManual() manual { return manual{end: never, replica: slots.None} }

@@ -18,7 +18,7 @@ type nodes struct {
 	process
 	pong     []millis    // last pong time, direct or gossiped; farFuture for unknown nodes (pong_received)
 	flags    []NodeFlags // public and local flags
-	slowPath []uint64    // bitmap of nodes whose gossip entries need readEntry
+	slowPath []uint64    // bitmap of nodes whose gossip entries must go through readEntry
 	peer     []peer
 	times    []nodeTimes // allocated on demand; see peer.timesIndex
 
@@ -46,12 +46,12 @@ type nodes struct {
 // A peer holds the frequently used state of one node. It is kept to 48 bytes.
 type peer struct {
 	epoch        uint64      // configEpoch
-	offset       uint64      // replication offset from its last packet (repl_offset)
-	claim        *Claim      // cached set of its slots; nil if not yet computed
+	offset       uint64      // replication offset in the node's last packet (repl_offset)
+	claim        *Claim      // cached set of the node's slots; nil if not yet computed
 	pingSent     millis      // send time of the pending ping, or never (ping_sent)
-	dataReceived millis      // arrival time of its last packet (data_received)
-	linkAt       millis      // time of the last attempt to connect to it
-	primary      slots.Owner // its primary: itself if it is one, slots.None if unknown
+	dataReceived millis      // arrival time of the node's last packet (data_received)
+	linkAt       millis      // time of the last attempt to connect to the node
+	primary      slots.Owner // the node's primary (itself for a primary), or slots.None if unknown
 	shard        slots.Owner // shard ID: the index of a current or former primary
 	numSlots     uint16
 	numReplicas  uint16
@@ -64,11 +64,11 @@ type peer struct {
 // changes during the run.
 type nodeTimes struct {
 	addedAt       millis // when the node was added (ctime)
-	failAt        millis // when it was flagged FAIL (fail_time)
-	votedAt       millis // when this node last voted for one of its replicas (voted_time)
-	orphanedAt    millis // when it was found to have no working replicas, or never (orphaned_time)
-	metAt         millis // when it was last sent a MEET (MeetRepair only)
-	inboundLostAt millis // when its inbound link closed (MeetRepair only)
+	failAt        millis // when the node was flagged FAIL (fail_time)
+	votedAt       millis // when this node last voted to replace the peer (voted_time)
+	orphanedAt    millis // when the node was found to have no working replicas, or never (orphaned_time)
+	metAt         millis // when the node was last sent a MEET (MeetRepair only)
+	inboundLostAt millis // when the node's inbound link closed (MeetRepair only)
 }
 
 // defaultTimes holds the timestamps of a node that has no entry in nodes.times.
@@ -109,8 +109,8 @@ func newNodes(env *Env, self slots.Owner) nodes {
 	return ns
 }
 
-// clear resets node n to unknown. It preserves the link generation and the MeetRepair
-// timestamps.
+// clear marks node n as unknown and resets its state. It preserves the link
+// generation and the MeetRepair timestamps.
 func (ns *nodes) clear(n slots.Owner) {
 	ns.pong[n], ns.flags[n] = farFuture, 0
 	ns.updateSlowPath(n)

@@ -29,7 +29,8 @@ func (n *nodeset) remove(node slots.Owner) {
 	}
 }
 
-// put adds node if in is true, and removes it otherwise.
+// put adds or removes node, so that its membership in the set matches the boolean
+// argument.
 func (n *nodeset) put(node slots.Owner, in bool) {
 	if in {
 		n.add(node)

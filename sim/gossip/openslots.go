@@ -12,7 +12,8 @@ import (
 // order.
 type openSlots []wire.OpenSlot
 
-// search returns the index at which slot is or would be inserted, and whether it is present.
+// search returns the position of slot, or the position where it would be inserted,
+// and reports whether it is present.
 func (o openSlots) search(slot slots.Slot, importing bool) (int, bool) {
 	return slices.BinarySearchFunc(o, wire.OpenSlot{Slot: slot, Importing: importing}, func(a, b wire.OpenSlot) int {
 		if a.Importing != b.Importing {

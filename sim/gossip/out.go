@@ -32,8 +32,9 @@ type Out struct {
 // Effort counts the work done by a State, so that the caller can charge the node CPU time for
 // it.
 type Effort struct {
-	// Numbers of packets and gossip entries built, and of packets and gossip entries received.
-	// Pub/sub messages are excluded.
+	// Built and Entries count the packets and gossip entries that were built. Received
+	// and ReceivedEntries count those that were received. Pub/sub messages are
+	// excluded.
 	Built, Entries, Received, ReceivedEntries int
 	// Copies counts broadcast packets sent, once per recipient. ReceivedCopies counts pub/sub
 	// messages received.
@@ -77,22 +78,25 @@ type ActionKind uint8
 
 // Kinds of Action.
 const (
-	// Connect opens a link to Node. The caller reports the outcome by calling Connected or
-	// Refused with the same Link, or calls neither if the attempt goes unanswered.
+	// Connect opens a link to Action.Node. The caller reports the outcome by calling
+	// Connected or Refused with the same Link, or calls neither if the attempt goes
+	// unanswered.
 	Connect ActionKind = iota
-	// Disconnect closes the link to Node. Packets in flight in either direction are lost.
+	// Disconnect closes the link to Action.Node. Packets in flight in either direction
+	// are lost.
 	Disconnect
-	// CloseInbound closes the inbound link from Node, which this node has just deleted. The
-	// caller notifies Node by calling Closed, as it would if this process had exited.
+	// CloseInbound closes the inbound link from Action.Node, which this node has just
+	// deleted. The caller notifies that node by calling Closed, as it would if this process
+	// had exited.
 	CloseInbound
 	// Promote makes the node a primary. It keeps its replication history and disconnects its
 	// own replicas (replicationUnsetMaster).
 	Promote
-	// Follow makes the node a replica of Node and starts a partial or full resync
+	// Follow makes the node a replica of Action.Node and starts a partial or full resync
 	// (replicationSetMaster).
 	Follow
-	// PauseWrites pauses client writes for a manual failover (pauseActions). The pause expires
-	// at Until.
+	// PauseWrites pauses client writes for a manual failover (pauseActions). The pause
+	// expires at Action.Until.
 	PauseWrites
 	// ResumeWrites lifts the write pause (unpauseActions).
 	ResumeWrites

@@ -10,12 +10,12 @@ const (
 	Ping Type = iota
 	Pong
 	Meet
-	Fail         // announces that the node in About has failed
+	Fail         // announces that the node in Packet.About has failed
 	Publish      // PUBLISH, forwarded to all nodes
 	PublishShard // SPUBLISH, forwarded within the shard
 	AuthRequest  // a replica's request for votes
 	AuthAck      // a granted vote
-	Update       // corrects a stale view of the slots owned by About
+	Update       // corrects the recipient's stale view of a node's slots
 	MFStart      // a replica asks its primary to pause for a manual failover
 	AuthNack     // a refused vote
 	NumTypes     // number of message types
@@ -39,9 +39,9 @@ type Packet struct {
 	Offset       uint64 // the sender's replication offset
 	Claim        *Claim // the sender's slots, or its primary's if it is a replica
 
-	About      slots.Owner // the node that a Fail or Update refers to
-	Update     *Claim      // About's slots, in an Update
-	ClaimEpoch uint64      // About's configEpoch, in an Update
+	About      slots.Owner // the node that a Fail or Update packet describes
+	Update     *Claim      // in an Update, the slots of the node that it describes
+	ClaimEpoch uint64      // in an Update, the configEpoch of the node that it describes
 	Payload    int         // size of channel and message in bytes, in a Publish or PublishShard
 
 	Entries   []Entry     // gossip section of a Ping, Pong or Meet

@@ -48,9 +48,10 @@ func (d *detector) pingOverdue() {
 	d.dueSoon = soon
 }
 
-// findDueSoon collects the nodes that will need a ping within horizon, which must be shorter
-// than interval. Pong times only move forward, so no other node can become due in that time,
-// and most ticks need to check only a few nodes.
+// findDueSoon collects the nodes that will need a ping within the given horizon,
+// which must be shorter than the ping interval. Pong times only move forward, so
+// no other node can become due in that time, and most ticks need to check only a
+// few nodes.
 func (d *detector) findDueSoon(horizon, interval millis) {
 	d.dueSoonUntil = d.nowMs + horizon
 	oldest := d.dueSoonUntil - interval

@@ -27,10 +27,10 @@ type process struct {
 // are relative to the end of the quiet period, or to the start of the run if there is none.
 type millis = int32
 
-// never marks an unset timestamp. It compares before all other times.
+// never marks an unset timestamp. It is earlier than any other time.
 const never = millis(math.MinInt32)
 
-// farFuture compares after all other times.
+// farFuture is later than any other time.
 const farFuture = millis(math.MaxInt32)
 
 // longAgo is a time long before the start of the run.

@@ -170,7 +170,7 @@ func (s *State) isStale(p *Packet) bool {
 	return s.peer[p.Sender].epoch > p.ConfigEpoch
 }
 
-// replacePrimary records that successor has replaced old as the primary of their shard.
+// replacePrimary records that successor has taken over from the old primary of its shard.
 func (s *State) replacePrimary(old, successor slots.Owner, epoch uint64) {
 	if s.isPrimary(successor) && s.env.IgnoresStalePrimary {
 		return // the failover is already known

@@ -8,7 +8,7 @@ import (
 // replicaCounts caches the replica counts that clusterCron computes on a replica.
 type replicaCounts struct {
 	working    []uint16 // number of replicas not flagged FAIL, per primary
-	maxWorking int      // highest working count among primaries not flagged FAIL
+	maxWorking int      // most working replicas of any primary not flagged FAIL
 	orphans    int      // number of migration targets with slots but no working replicas
 }
 
@@ -41,8 +41,8 @@ func (fo *failover) countReplicas() {
 }
 
 // migrateReplica moves this replica to an orphaned primary if it is the one that should go
-// (clusterHandleSlaveMigration). That is the replica with the smallest ID among those of the
-// primaries with the most working replicas.
+// (clusterHandleSlaveMigration). Among the replicas of the primaries with the most
+// working replicas, the one with the smallest ID moves.
 func (fo *failover) migrateReplica() {
 	myPrimary := fo.peer[fo.self].primary
 	if myPrimary == slots.None || !fo.env.AllowReplicaMigration && fo.env.MigrationOption {

@@ -28,7 +28,7 @@ type reports struct {
 // setSize nodes.
 type reportBatch struct {
 	at     millis
-	prev   uint32 // number of the sender's previous batch; less than reports.oldest if none
+	prev   uint32 // number of the sender's previous batch; less than reports.oldest if there is none
 	set    uint16 // group index: the batch covers bit positions from setSize*set
 	bitmap [setSize / 32]uint32
 }
@@ -53,7 +53,7 @@ func (r *reports) batch(number uint32) *reportBatch {
 	return &r.pages[number/pageSize-r.page][number%pageSize]
 }
 
-// addReport adds or refreshes the failure report about node from the reporter by
+// addReport adds or refreshes one reporter's failure report about node
 // (clusterNodeAddFailureReport).
 func (ns *nodes) addReport(node, by slots.Owner) {
 	if ns.env.NoReportsAfterFAIL && ns.isFailed(node) {
@@ -117,7 +117,7 @@ func (ns *nodes) removeReports(node slots.Owner) {
 	}
 }
 
-// newBatch appends an empty batch for the reporter by.
+// newBatch appends an empty batch for the given reporter.
 func (ns *nodes) newBatch(by slots.Owner, set uint16, at millis) *reportBatch {
 	r := &ns.reports
 	n := r.next
@@ -134,7 +134,7 @@ func (ns *nodes) newBatch(by slots.Owner, set uint16, at millis) *reportBatch {
 	return w
 }
 
-// removeReport removes the failure report about node from the reporter by, if there is one
+// removeReport removes one reporter's failure report about node, if there is one
 // (clusterNodeDelFailureReport).
 func (ns *nodes) removeReport(node, by slots.Owner) {
 	if !ns.hasFlag(node, hasReports) {
@@ -165,8 +165,8 @@ func (ns *nodes) decrementReports(pos uint16) {
 	}
 }
 
-// countReports expires reports older than twice the node timeout and returns the number
-// remaining about node (clusterNodeFailureReportsCount).
+// countReports expires reports older than twice the node timeout and returns how
+// many reports about node remain (clusterNodeFailureReportsCount).
 func (ns *nodes) countReports(node slots.Owner) int {
 	if !ns.hasFlag(node, hasReports) {
 		return 0

@@ -33,9 +33,9 @@ func (s *State) save() {
 	s.disk.openSlots = append(s.disk.openSlots[:0], s.openSlots...)
 }
 
-// Restart simulates a process restart from nodes.conf (clusterLoadConfig). Epochs, slots, open
-// slots, known nodes, FAIL flags, and the PFAIL flags as of the last save are kept. Everything
-// else is reset.
+// Restart simulates a process restart from nodes.conf (clusterLoadConfig). It
+// keeps the epochs, slots, open slots, known nodes and FAIL flags, and restores
+// the PFAIL flags from the last save. Everything else is reset.
 func (s *State) Restart(now sim.Time, out *Out) {
 	s.enter(now, nil, out)
 	s.currentEpoch, s.lastVoteEpoch = s.disk.currentEpoch, s.disk.lastVoteEpoch

@@ -108,8 +108,8 @@ type Rules struct {
 	// ConfigEpochResetsElection clears the election retry timer when the replica wins, or when
 	// it sees a configEpoch at least as high as its election's epoch.
 	ConfigEpochResetsElection bool
-	// OneVotePerShard limits a primary to one vote per failed primary within twice the node
-	// timeout.
+	// OneVotePerShard prevents a primary from voting twice to replace the same failed
+	// primary within twice the node timeout.
 	OneVotePerShard bool
 	// RefusedVoteSendsUpdate sends an UPDATE to a replica whose vote request claims stale
 	// slots.
@@ -171,8 +171,8 @@ type Rules struct {
 	SlotsInOnePass bool
 	// NodesInOnePass makes CLUSTER NODES scan the slot table once instead of once per primary.
 	NodesInOnePass bool
-	// SlowClusterNodes makes CLUSTER NODES cost four times as much as its slot table scans alone
-	// would.
+	// SlowClusterNodes makes CLUSTER NODES cost four times as much CPU time as its
+	// slot table scans alone.
 	SlowClusterNodes bool
 	// ClusterSlotsOmitsEmpty omits replicas without data from CLUSTER SLOTS.
 	ClusterSlotsOmitsEmpty bool
@@ -282,8 +282,8 @@ type Rules struct {
 // elements.
 type MemoryOverhead struct {
 	Key             int64 // per key, for a 16-byte name and its hash table bucket
-	TTL             int64 // extra per key with a TTL
-	InCluster       int64 // extra per key in cluster mode
+	TTL             int64 // additional bytes per key with a TTL
+	InCluster       int64 // additional bytes per key in cluster mode
 	Slot            int64 // per non-empty slot in cluster mode
 	Hash, Set, ZSet int64 // per element of a collection that is not compactly encoded
 }

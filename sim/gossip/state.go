@@ -18,7 +18,7 @@ type Env struct {
 	Packets
 	Out        Out               // scratch buffer that callers can pass to any State
 	steady     *steadyState      // computed on first use
-	quietUntil sim.Time          // end of the quiet period, in which heartbeats are only counted
+	quietUntil sim.Time          // end of the quiet period, during which heartbeats are counted but not sent
 	freePages  []*page           // free list for failure reports
 	tables     map[int][][]chain // bucket tables, keyed by number of nodes
 }
@@ -84,7 +84,8 @@ func (s *State) Tick(now sim.Time, f *ReplStatus, out *Out) {
 func (s *State) Pending() bool { return s.todo != 0 }
 
 // BeforeSleep runs the work deferred to the end of the event loop cycle (clusterBeforeSleep).
-// Election steps and state updates that it defers in turn wait for the next cycle.
+// If this work defers further election steps or state updates, they wait for the
+// next cycle.
 func (s *State) BeforeSleep(now sim.Time, f *ReplStatus, out *Out) {
 	s.enter(now, f, out)
 	do := s.todo
@@ -103,8 +104,8 @@ func (s *State) BeforeSleep(now sim.Time, f *ReplStatus, out *Out) {
 	if do&todoUpdateState != 0 && !s.env.UpdatesStateFirst {
 		s.updateClusterState()
 	}
-	// Redis would perform a save requested just now in the next cycle. The packets queued just
-	// now would not leave until after that save, so saving here is equivalent.
+	// Redis would run a newly requested save in the next cycle, before sending the
+	// packets queued in this one. Saving here has the same effect.
 	do |= s.todo & todoSaveSync
 	s.todo &^= todoSaveSync
 	if do&todoSave != 0 {

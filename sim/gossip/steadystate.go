@@ -16,7 +16,7 @@ type steadyState struct {
 
 const (
 	steadyNodes    = 32
-	steadySeconds  = 64 // simulated time, long enough to forget the initial state
+	steadySeconds  = 64 // simulated time, long enough for the initial state not to matter
 	steadyWaves    = 8  // number of final seconds sampled, since pings come in waves
 	steadyWindow   = 13 // window of the moving average of the ping rate, in seconds
 	steadyUnit     = 1 << 16
@@ -40,7 +40,7 @@ func (e *Env) steadyState(nodes int) *steadyState {
 // tick by tick.
 func newSteadyState(nodes, entries int, interval millis, draws sim.Stream) *steadyState {
 	h, sent := new(steadyState), 0
-	means := [ticksPerSecond]int{} // ping rate for each tick of a second; gossip's whole seconds make it periodic
+	means := [ticksPerSecond]int{} // ping rate per tick; periodic because gossiped times are whole seconds
 	pongs := make([]pongTimes, steadyNodes)
 	for i := range pongs {
 		for j := range uint64(nodes) {
@@ -74,7 +74,7 @@ func newSteadyState(nodes, entries int, interval millis, draws sim.Stream) *stea
 type pongTimes []millis
 
 // ping simulates one tick's pings to the node and returns their number. They come from every
-// node whose pong time is before oldest (pingOverdue), and occasionally from one that picks it
+// node whose last pong is overdue (pingOverdue), and occasionally from one that picks it
 // at random (pingOldest).
 func (pong pongTimes) ping(now, oldest millis, draws sim.Stream) (pings int) {
 	if draws.At(1)%ticksPerSecond == 0 {
@@ -95,8 +95,9 @@ func (pong pongTimes) ping(now, oldest millis, draws sim.Stream) (pings int) {
 	return pings
 }
 
-// spread simulates heard gossip entries about the node, each between a random pair of nodes. A
-// recipient that is about to ping the node ignores the entry.
+// spread simulates the given number of gossip entries about the node, each sent
+// between a random pair of nodes. A recipient that is about to ping the node
+// ignores the entry.
 func (pong pongTimes) spread(heard int, now, oldest millis, draws sim.Stream) {
 	for i := range uint64(heard) {
 		draw := draws.At(i)
@@ -107,7 +108,7 @@ func (pong pongTimes) spread(heard int, now, oldest millis, draws sim.Stream) {
 	}
 }
 
-// ages returns the age of each pong time at now.
+// ages returns the current age of each pong time.
 func (pong pongTimes) ages(now millis) []millis {
 	ages := make([]millis, len(pong))
 	for i := range ages {
@@ -117,9 +118,9 @@ func (pong pongTimes) ages(now millis) []millis {
 }
 
 // SetQuietUntil declares, at the start of a run, that nothing will disturb the cluster or depend on
-// individual heartbeats before until. In a large cluster this starts a quiet period, during
-// which nodes count heartbeats instead of sending them. The quiet period ends one node timeout
-// before until.
+// individual heartbeats before the given time. In a large cluster this starts a
+// quiet period, during which nodes count heartbeats instead of sending them. The
+// quiet period ends one node timeout before that time.
 func (e *Env) SetQuietUntil(until sim.Time) {
 	if e.steady != nil {
 		e.quietUntil = max(0, until.Add(-e.NodeTimeout))

@@ -109,8 +109,8 @@ func (s *State) shardOf(primary slots.Owner) []slots.Owner {
 	return slices.AppendSeq([]slots.Owner{primary}, s.replicasOf(primary))
 }
 
-// offsetOf returns node's replication offset, taken from f for this node and from the last
-// packet for any other.
+// offsetOf returns node's replication offset. This node's own offset comes from f,
+// and any other node's comes from its last packet.
 func (s *State) offsetOf(node slots.Owner, f *ReplStatus) uint64 {
 	if node == s.self {
 		return f.Offset

@@ -21,8 +21,9 @@ func (s *State) readSlots(p *Packet, wasPrimary bool) {
 	s.correctSender(p)
 }
 
-// updateSlots assigns to sender the claimed slots that slotsWon awards it, then handles any
-// slots that this node's shard has lost (clusterUpdateSlotsConfigWith).
+// updateSlots gives sender the claimed slots that it is entitled to (see
+// slotsWon), then handles any slots that this node's shard has lost
+// (clusterUpdateSlotsConfigWith).
 func (s *State) updateSlots(sender slots.Owner, epoch uint64, claim *Claim) {
 	if sender == s.self {
 		return
@@ -59,7 +60,7 @@ func (s *State) updateSlots(sender slots.Owner, epoch uint64, claim *Claim) {
 // unassigned or no longer claimed by their owner (isSlotUnclaimed), and those whose owner has
 // a lower configEpoch. Some versions exclude slots that this node is importing.
 //
-// As a side effect, it records which of its own slots sender no longer claims.
+// As a side effect, it records the slots that sender owns but no longer claims.
 func (cl *cluster) slotsWon(sender slots.Owner, epoch uint64, claim *Claim) (won Claim) {
 	var theirs Claim
 	if cl.peer[sender].numSlots > 0 {
@@ -127,7 +128,7 @@ func (s *State) deleteKeys(own *Claim) {
 }
 
 // readUpdate applies an UPDATE packet, unless this node already has an equal or newer
-// configEpoch for its subject.
+// configEpoch for the node that the packet describes.
 func (s *State) readUpdate(p *Packet) {
 	n := p.About
 	if !s.isMember(n) || s.peer[n].epoch >= p.ClaimEpoch {

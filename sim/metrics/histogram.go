@@ -15,8 +15,7 @@ import (
 	"time"
 )
 
-// A Breakdown breaks down the latency of an operation. The components add up to the
-// latency.
+// A Breakdown splits an operation's latency into components that add up to the total.
 type Breakdown struct {
 	Client     time.Duration // waiting in the client for a connection or for the CPU
 	Network    time.Duration // in transit
@@ -43,9 +42,9 @@ func (b *Breakdown) Add(o *Breakdown) {
 
 const (
 	// subBits gives 128 cells per power of two, so the width of a cell is at most 1/128 of
-	// its lower bound. Latencies below 256 ns have a cell each.
+	// its lower bound. Below 256 ns, each nanosecond has its own cell.
 	subBits = 7
-	// maxBits limits the range. Latencies from 2^44 ns, which is almost five hours, go in
+	// maxBits limits the range. Latencies of 2^44 ns (almost five hours) or more go in
 	// the last cell.
 	maxBits        = 44
 	histogramCells = (maxBits - subBits + 1) << subBits

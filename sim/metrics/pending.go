@@ -30,8 +30,8 @@ func MaxLatency(recorders []*Recorder) (longest time.Duration) {
 	return longest
 }
 
-// Overdue reports whether unfinished operations that started in the given interval have
-// waited clearly longer than longest.
+// Overdue reports whether unfinished operations that started in the given interval
+// have waited significantly longer than the given maximum latency.
 func (s *Span) Overdue(interval int, longest time.Duration) bool {
 	return s.MinWait(interval) > longest+overdueMargin
 }

@@ -63,7 +63,8 @@ func (s Span) SplitAt(times []sim.Time) Span {
 	return s
 }
 
-// IsBoundary reports whether at is an interval boundary or lies outside the run.
+// IsBoundary reports whether the given time is an interval boundary or lies
+// outside the run.
 func (s *Span) IsBoundary(at sim.Time) bool {
 	_, found := slices.BinarySearch(s.bounds, at)
 	return found || at <= 0 || at >= s.To

@@ -58,7 +58,7 @@ type Action struct {
 	Kind    ActionKind
 	At      sim.Time
 	Message wire.Message // outgoing message for Send; received message for Replicate and TakeSlots
-	Event   wire.Event   // event to record
+	Event   wire.Event   // timeline event, for RecordEvent
 	Task    *Task        // set for TakeSlots
 	Export  *Export      // set for Fork and KillChild
 }
@@ -70,7 +70,7 @@ type ActionKind uint8
 const (
 	Send         ActionKind = iota // send Message to the peer
 	RecordEvent                    // record Event in the timeline
-	PauseWrites                    // pause client writes until at least At
+	PauseWrites                    // pause client writes until at least Action.At
 	ResumeWrites                   // end the write pause
 	Fork                           // fork a snapshot child unless one is running, then call Forked
 	KillChild                      // kill the snapshot child

@@ -7,10 +7,10 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Balance plans a small number of moves that bring every node's usage down to a limit. The
-// limit is percent above the mean node usage or above the usage of the heaviest slot,
-// whichever is greater. It returns an error if percent is outside the range 0 to 100, or if
-// the layout or the usage is invalid.
+// Balance plans a small number of moves that bring every node's usage down to a
+// limit. The limit is the given percentage above the mean node usage or the
+// heaviest slot's usage, whichever is greater. It returns an error if percent is
+// outside the range 0 to 100, or if the layout or the usage is invalid.
 //
 // If the heaviest slot alone exceeds the mean, its node remains the bottleneck under any
 // plan. In that case slots with less than 0.1% of the total usage stay in place, and
@@ -18,17 +18,18 @@ import (
 //
 // Balance uses the greedy algorithm of Aggarwal, Motwani and Zhu, "The load rebalancing
 // problem" (2003). It removes as few slots as possible from each overloaded node, heaviest
-// first, except that the last one is the lightest slot that is enough. It then assigns the
-// removed slots, heaviest first, to the least loaded node. This gives two guarantees:
+// first, except that the last slot removed is the lightest one that brings the
+// node within the limit. It then assigns the removed slots, heaviest first, to the
+// least loaded node. This gives two guarantees:
 //
 //   - If the result meets the limit, no plan meets it with fewer moves.
 //   - No node ends above the greater of the limit and mean + (1 - 1/nodes) * heaviest slot.
 //     The latter is less than twice the optimum.
 //
 // If the result misses the limit, Balance tries again, this time pinning each node's
-// heaviest slot if that slot alone is more than percent above the mean. The second attempt
-// may use more moves than necessary. Balance returns the plan with the lower peak usage, or
-// the shorter plan if they tie.
+// heaviest slot if that slot alone exceeds the mean by more than the given
+// percentage. The second attempt may use more moves than necessary. Balance
+// returns the plan with the lower peak usage, or the shorter plan if they tie.
 func Balance(l *Layout, usage *SlotUsage, percent Decimal) (*Plan, error) {
 	s, err := newUsageByNode(l, usage)
 	if err != nil {
@@ -57,7 +58,7 @@ func Balance(l *Layout, usage *SlotUsage, percent Decimal) (*Plan, error) {
 }
 
 // balance plans moves that bring every node down to limit. A node's heaviest slot stays in
-// place if its usage exceeds keep.
+// place if its usage exceeds the keep threshold.
 func (s *usageByNode) balance(limit, keep int64) *Plan {
 	var removed []slots.Slot
 	source := slices.Clone(s.nodeOf)

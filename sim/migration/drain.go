@@ -10,7 +10,7 @@ import (
 // Drain plans to spread all slots of the given nodes over the remaining primaries. It
 // behaves like redis-cli --cluster rebalance with those nodes at weight 0, so it also
 // rebalances the remaining primaries according to r. It returns an error if one of the
-// nodes is not in the layout, or if [Rebalance] does.
+// nodes is not in the layout, or if [Rebalance] fails.
 func Drain(l *Layout, nodes []slots.Owner, r RebalanceOptions) (*Plan, error) {
 	r.Weights = slices.Clone(r.Weights)
 	if r.Weights == nil {

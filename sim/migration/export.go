@@ -19,7 +19,7 @@ type Export struct {
 	slots          slots.Set
 	inFlight       int64            // bytes sent but not yet acknowledged
 	output         replication.Part // buffered writes not yet sent
-	softLimitSince sim.Time         // when output reached the soft limit, or sim.Never
+	softLimitSince sim.Time         // when the output buffer reached the soft limit, or sim.Never
 	lastReply      sim.Time         // time of the target's last reply
 	lastSend       sim.Time         // time of the last message to the target
 	pausedAt       sim.Time         // start of the write pause
@@ -38,7 +38,7 @@ const (
 	chunkSize         = 16 << 10 // bytes per write; matches the target's read size for a client
 	pipeSize          = 64 << 10 // Linux pipe capacity
 	keepaliveInterval = time.Second
-	grantTimeout      = 2 * time.Second // minimum pause remaining once the slots are granted (CLUSTER_OPERATION_TIMEOUT)
+	grantTimeout      = 2 * time.Second // minimum write pause left after granting the slots (CLUSTER_OPERATION_TIMEOUT)
 )
 
 // Exports returns the node's active exports in a new slice.
@@ -275,8 +275,8 @@ func (a *Atomic) StartSnapshot(now sim.Time, x *Export, snapshot replication.Par
 	a.recordEvent(now, x, wire.EventAtomicSnapshot, snapshot.Bytes)
 }
 
-// Forked records that the snapshot child has started and that the fork blocked the main
-// thread for stall.
+// Forked records that the snapshot child has started and that the fork blocked the
+// main thread for the given duration.
 func (x *Export) Forked(now sim.Time, stall time.Duration) { x.Task.Fork, x.pipeUpdatedAt = stall, now }
 
 // NextChunkAt returns the time at which the child will have written the next snapshot chunk
@@ -289,8 +289,8 @@ func (a *Atomic) NextChunkAt(x *Export) sim.Time {
 	return x.pipeUpdatedAt.Add(time.Duration(missing/rate)*time.Second + time.Duration(missing%rate*int64(time.Second)/rate) + 1)
 }
 
-// fillPipe accounts for the data that the child has written by now at rate bytes per
-// second, up to the pipe's capacity.
+// fillPipe accounts for the data that the child has written so far at the given
+// rate in bytes per second, up to the pipe's capacity.
 func (x *Export) fillPipe(now sim.Time, rate int64) {
 	capacity := min(x.unsent.Bytes, max(pipeSize, x.chunkBytes))
 	high, low := bits.Mul64(uint64(now.Sub(x.pipeUpdatedAt)), uint64(rate))
@@ -305,8 +305,8 @@ func (x *Export) fillPipe(now sim.Time, rate int64) {
 
 // ForwardSnapshot forwards snapshot data from the child's pipe to the target until the pipe runs dry
 // or the send window is full (rdbPipeReadHandler). It returns the time at which it stops
-// and whether the whole snapshot has been sent. If data remains and x is not Blocked, call
-// Pipe again at [Atomic.NextChunkAt].
+// and whether the whole snapshot has been sent. If data remains and x is not
+// Blocked, call ForwardSnapshot again at [Atomic.NextChunkAt].
 func (a *Atomic) ForwardSnapshot(now sim.Time, x *Export) (until sim.Time, done bool) {
 	x.Blocked = false
 	for x.unsent.Bytes > 0 {

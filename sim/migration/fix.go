@@ -28,12 +28,12 @@ type Fixer struct {
 	Primaries []slots.Owner // reachable primaries
 
 	views     []View // CLUSTER NODES reply of each primary
-	counts    []int  // keys in the current slot on each primary
+	counts    []int  // number of keys in the current slot on each primary
 	queried   int    // primaries queried so far in this round
 	stage     stage
 	open      []slots.Slot    // open slots left to close, current one first
 	uncovered []uncoveredSlot // slots with no owner
-	current   int             // index of the current slot in uncovered
+	current   int             // index of the current slot in Fixer.uncovered
 	steps     []repairStep    // remaining steps for the current slot
 	mover     Mover
 	Fixed     int          // number of slots repaired

@@ -106,8 +106,8 @@ func (a *Atomic) ImportCron(now sim.Time) sim.Time {
 	return now
 }
 
-// requestSlots asks the source to export the slots of pull, retrying if an earlier attempt
-// failed. Later requests wait until this one is finished.
+// requestSlots asks the source to export the requested slots, retrying if an
+// earlier attempt failed. Later requests wait until this one is finished.
 func (a *Atomic) requestSlots(now sim.Time, pull *pullRequest) sim.Time {
 	t := pull.task
 	inProgress := slices.ContainsFunc(a.imports, func(i *Import) bool { return i.task == t })

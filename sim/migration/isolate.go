@@ -50,8 +50,8 @@ func Isolate(l *Layout, usage *SlotUsage, slot slots.Slot) (*Plan, error) {
 	return p, nil
 }
 
-// moveOthers moves every slot except isolated off that slot's node. counts holds the number
-// of slots on each node.
+// moveOthers moves all other slots off the isolated slot's node. The counts slice
+// holds the number of slots on each node.
 func (s *usageByNode) moveOthers(isolated slots.Slot, counts []int) {
 	home := s.nodeOf[isolated]
 	// Give the home node an impossibly high usage so that it is never chosen as a target.

@@ -36,7 +36,7 @@ func RedisCLI() Tool {
 type Result struct {
 	Keys    int   // keys moved
 	Bytes   int64 // total size of the moved values
-	At      Move  // the move being made; for a Fixer, the first step that failed
+	At      Move  // the move in progress; for a Fixer, the first step that failed
 	Failed  bool
 	Failure AdminReply // the reply that caused the failure, if Failed is set
 }
@@ -60,7 +60,7 @@ type Mover struct {
 	step      step
 	nextOther int        // index in Others of the next primary to notify
 	keys      []wire.Key // next batch to migrate
-	lastBatch bool       // keys is the final batch
+	lastBatch bool       // the current batch is the last one
 }
 
 type step uint8
@@ -76,7 +76,7 @@ const (
 	done
 )
 
-// Start prepares m to move slot from source to target. The primaries in others are notified
+// Start prepares m to move slot from source to target. The other primaries are notified
 // of the new owner unless [Tool.Minimal] is set.
 func (m *Mover) Start(slot slots.Slot, source, target slots.Owner, others []slots.Owner) {
 	*m = Mover{Tool: m.Tool, Slot: slot, Source: source, Target: target, Others: others, keys: m.keys[:0],

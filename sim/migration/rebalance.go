@@ -26,9 +26,9 @@ type RebalanceOptions struct {
 // A participant is a node included in a rebalance.
 type participant struct {
 	node    slots.Owner
-	count   int // slots it owns now
+	count   int // number of slots the node owns now
 	weight  Decimal
-	quota   int // slots it should own
+	quota   int // number of slots the node should own
 	balance int // slots to give away, or to receive if negative
 }
 

@@ -9,10 +9,11 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Reshard plans to move count slots from sources to target, like redis-cli --cluster
-// reshard (clusterManagerCommandReshard). If sources is nil, all other primaries are used.
-// As in redis-cli, rounding can leave the plan a few slots short, and sources that own
-// fewer than count slots in total give up all of them.
+// Reshard plans to move the given number of slots from sources to target, like
+// redis-cli --cluster reshard (clusterManagerCommandReshard). If sources is nil,
+// all other primaries are used. As in redis-cli, rounding can leave the plan a few
+// slots short, and sources that own fewer slots than that in total give up all of
+// them.
 //
 // It returns an error if the layout is invalid, count is not between 1 and 16,384, a node
 // is not in the layout, or a source is repeated or is also the target.

@@ -22,7 +22,7 @@ type Task struct {
 	State        TaskState
 	Reason       wire.Reason   // cause of the most recent failure
 	Keys         int           // keys in the slots at the handoff
-	Bytes        int64         // total size of their values
+	Bytes        int64         // total size of the values in the slots
 	Snapshot     int64         // snapshot size in bytes
 	Memory       int64         // memory used by the snapshot's keys, in bytes
 	Streamed     int64         // bytes written by clients since the snapshot
@@ -59,9 +59,10 @@ func (s TaskState) String() string { return taskStates[s] }
 // IsFinal reports whether s is a final state.
 func (s TaskState) IsFinal() bool { return s >= Success }
 
-// Fail records that t failed on the source. A pulled task returns to [Queued] so that the
-// target can retry it. If the target has already claimed the slots, a pulled task counts as
-// successful, because the tool polls the target for its state.
+// Fail records that t failed on the source. A target-driven task returns to
+// [Queued] so that the target can retry it. If the target has already claimed the
+// slots, such a task counts as successful, because the tool polls the target for
+// its state.
 func (t *Task) Fail(reason wire.Reason) {
 	t.State, t.Reason = Failed, reason
 	switch {
@@ -94,7 +95,7 @@ const (
 	Writes                        // writes made since the snapshot
 	Paused                        // no more writes follow; the reply requests the slots
 	Granted                       // permission to take the slots
-	Keepalive                     // keepalive
+	Keepalive                     // keeps the connection from timing out
 	Abort                         // the task failed
 )
 

@@ -17,7 +17,7 @@ type Transfer struct {
 	Since sim.Time // when the source started waiting
 
 	cmd      *AdminCommand
-	restored []bool // whether the target accepted each of Keys
+	restored []bool // whether the target accepted each key in Keys
 	pending  int    // replies still outstanding
 }
 

@@ -101,8 +101,9 @@ func (s *usageByNode) exceedsMean(slot slots.Slot) bool {
 	return s.usage[slot] > s.total/int64(len(s.nodes))
 }
 
-// usageLimit returns usage/nodes increased by percent. It rounds up because no plan can
-// bring the busiest node below the rounded-up mean.
+// usageLimit returns the mean usage per node, increased by the given percentage.
+// It rounds up because no plan can bring the busiest node below the rounded-up
+// mean.
 func usageLimit(usage int64, nodes int, percent Decimal) int64 {
 	const whole = uint64(100 * One)
 	high, low := bits.Mul64(uint64(usage), whole+uint64(percent))

@@ -10,12 +10,12 @@ import (
 // reopened, which lets a node ignore packets from an earlier link.
 type BusLinks struct {
 	nodes  int
-	links  []busLink          // by initiator and acceptor; see index
-	queues map[int]wire.Queue // by link: packets waiting for the link to open
+	links  []busLink          // indexed by initiator and acceptor; see the index method
+	queues map[int]wire.Queue // packets waiting for their link to open, keyed by link
 	queued int                // total length of the queues
 
-	// lastArrival holds the arrival time of the latest packet, by link and direction. It
-	// is nil until packets could otherwise overtake each other.
+	// lastArrival holds the arrival time of the latest packet, by link and direction.
+	// It is nil as long as packets cannot be reordered.
 	lastArrival [][2]sim.Time
 }
 
@@ -30,7 +30,7 @@ func newBusLinks(nodes int) BusLinks {
 
 func (b *BusLinks) index(from, to sim.ActorID) int { return int(from)*b.nodes + int(to) }
 
-// link returns the link that node from opens to node to.
+// link returns the outbound link from one node to another.
 func (b *BusLinks) link(from, to sim.ActorID) *busLink { return &b.links[b.index(from, to)] }
 
 // indexOf returns the index of the link that carries packet m.
@@ -85,8 +85,8 @@ func (b *BusLinks) enforceOrder() {
 // OpenBusLink starts to open a link from one node to another, replacing any earlier one.
 // The id selects the random latencies.
 //
-// If the handshake succeeds, the initiator receives a MsgOpened and the peer an
-// MsgAccept. If it fails, the initiator receives a MsgRefused.
+// If the handshake succeeds, the initiator receives a MsgOpened and the peer
+// receives a MsgAccept. If it fails, the initiator receives a MsgRefused.
 func (n *Network) OpenBusLink(depart sim.Time, from, to sim.ActorID, generation uint8, id wire.OpID) {
 	n.CloseBusLink(from, to)
 	n.setBusLink(from, to, busLink{generation, synSent})
@@ -113,7 +113,7 @@ func (n *Network) CloseBusLink(from, to sim.ActorID) {
 	q.Each(n.sched, func(ref sim.Ref) { n.drop(ref, n.sched.At(ref)) })
 }
 
-// CloseInbound makes node reset the link that peer opened to it.
+// CloseInbound resets the inbound link from peer to node.
 func (n *Network) CloseInbound(at sim.Time, node, peer sim.ActorID) {
 	if generation, ok := n.Bus.Outbound(peer, node); ok {
 		n.sendReset(at, node, peer, uint32(generation), 0, wire.ConnectionReset)

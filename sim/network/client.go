@@ -19,8 +19,9 @@ type Clients struct {
 
 	nodes []nodeClients
 
-	// unmarked holds the uses that are not in nodeClients.used yet. In a large cluster each
-	// is a CPU cache miss, and the misses overlap only if they happen in a tight loop.
+	// unmarked holds connection uses that have not been added to nodeClients.used yet.
+	// In a large cluster each addition is a CPU cache miss, and batching lets the CPU
+	// overlap the misses.
 	unmarked []connUse
 }
 
@@ -64,7 +65,8 @@ func (c *Clients) markUsed(node sim.ActorID, conn uint32) {
 	}
 }
 
-// flushUsed applies the uses that markUsed has collected.
+// flushUsed adds the connections buffered by markUsed to each node's set of used
+// connections.
 func (c *Clients) flushUsed() {
 	for _, u := range c.unmarked {
 		c.nodes[u.node].used.Put(u.conn, true)
@@ -85,8 +87,8 @@ func (c *Clients) Used(node sim.ActorID) int {
 
 // A Dialer is a client that opens connections explicitly.
 type Dialer interface {
-	// ConnectionsClosed is called when a node's host has closed all connections from a process. The
-	// process finds out at the given time.
+	// ConnectionsClosed is called when a node's host has closed all connections from a
+	// process. The process notices the closure at the given time.
 	ConnectionsClosed(at sim.Time, process int, node sim.ActorID)
 }
 
@@ -123,9 +125,10 @@ func (n *Network) RetryDial(now sim.Time, ref sim.Ref, m *wire.Message) {
 	n.sched.Post(synTime(m), n.endpoints.client, ref)
 }
 
-// AcceptClient records that a node has accepted the connection of MsgDial m, and
-// turns the message into the HELLO request that the client sent when the TCP handshake
-// completed. The node receives the request no earlier than at.
+// AcceptClient records that a node has accepted the connection requested by the
+// MsgDial message m, and turns the message into the HELLO request that the client
+// sent when the TCP handshake completed. The node receives the request no earlier
+// than the given time.
 func (n *Network) AcceptClient(at sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {
 	n.Clients.Add(node)
 	from, to := n.Hosts.requester(m), host(node)
@@ -176,7 +179,7 @@ func (n *Network) closeClients(at sim.Time, node sim.ActorID) {
 		return
 	}
 	c.open = 0
-	const clientBit = 1 << (wire.WorkloadShift - 1) // keeps these IDs apart from those in sendReset
+	const clientBit = 1 << (wire.WorkloadShift - 1) // prevents collisions with the IDs that sendReset uses
 	for process := range n.Hosts.processes {
 		id := wire.NewOpID(resetLoad, clientBit|uint64(process)<<16|uint64(node))
 		m := wire.Message{ID: id, Process: uint16(process)}

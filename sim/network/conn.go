@@ -16,8 +16,8 @@ const (
 	replicaConn
 )
 
-// newConnKey returns the key for one direction of the connection with the given number
-// at a node.
+// newConnKey returns the key for one direction of a connection, identified by its
+// node and number.
 func newConnKey(kind connKey, node host, number uint32, dir direction) connKey {
 	return kind | connKey(node)<<33 | connKey(number)<<1 | connKey(dir)
 }

@@ -11,8 +11,9 @@ import (
 // MarkNotStarted records that a node's process is not running at the start of the run.
 func (n *Network) MarkNotStarted(node sim.ActorID) { n.dead[node] = true }
 
-// ProcessStarted records that a node's process is running. If its host had crashed, the
-// host is back and resets the client connections from before the crash.
+// ProcessStarted records that a node's process is running. If its host had
+// crashed, it comes back up and resets the client connections from before the
+// crash.
 func (n *Network) ProcessStarted(node sim.ActorID) {
 	n.dead[node] = false
 	if n.faults.crashed[node] {
@@ -37,8 +38,8 @@ func (n *Network) ProcessDied(at sim.Time, node sim.ActorID) {
 	}
 }
 
-// HostCrashed records that a node's host is down. Unlike after ProcessDied, its peers
-// get no reset: their packets simply go unanswered.
+// HostCrashed records that a node's host is down. In contrast to ProcessDied, its
+// peers receive no TCP reset: their packets simply go unanswered.
 func (n *Network) HostCrashed(node sim.ActorID) {
 	n.enableFaults()
 	n.faults.crashed[node], n.dead[node] = true, true
@@ -66,7 +67,8 @@ type unsentReply struct {
 // costs one more event per reply if the NIC has a bandwidth limit.
 func (n *Network) ExpectCrashes() { n.unsent = map[sim.Ref]unsentReply{} }
 
-// crashCanLose reports whether reply m to an application could be lost in a NIC's queue.
+// crashCanLose reports whether m is a reply to an application that a host crash
+// could drop from the NIC's queue.
 func (n *Network) crashCanLose(m *wire.Message) bool {
 	return n.unsent != nil && n.Hosts.nics[m.From].picosPerByte != 0 &&
 		m.Command < wire.ClusterSlots && m.Status != wire.ConnectionError
@@ -79,8 +81,8 @@ func (n *Network) holdReply(depart, arrive sim.Time, ref sim.Ref, m *wire.Messag
 	n.sched.Post(max(n.Hosts.nics[m.From].sending.to, n.sched.Now()), n.id, ref)
 }
 
-// releaseReply delivers a held reply. If the host has crashed in the meantime, the client
-// sees the same as for a request that was received but never read.
+// releaseReply delivers a held reply. If the host has crashed in the meantime, the
+// client sees the same outcome as if its request had been received but never read.
 func (n *Network) releaseReply(now sim.Time, ref sim.Ref, m *wire.Message, reply unsentReply) {
 	delete(n.unsent, ref)
 	if !reply.lost {
@@ -93,7 +95,7 @@ func (n *Network) releaseReply(now sim.Time, ref sim.Ref, m *wire.Message, reply
 	n.Bounce(now, node, ref, m)
 }
 
-// loseUnsentReplies empties the NIC of a crashed host.
+// loseUnsentReplies discards the replies queued at a crashed host's NIC.
 func (n *Network) loseUnsentReplies(node sim.ActorID) {
 	if n.unsent == nil {
 		return

@@ -53,7 +53,7 @@ type faultSet struct {
 	used    bool // a fault or host crash has occurred during this run
 	active  []activeFault
 	added   int    // number of faults added so far, which is the next handle
-	crashed []bool // by node: the host is down
+	crashed []bool // whether each node's host is down
 	draws   sim.Stream
 }
 
@@ -61,7 +61,7 @@ type faultSet struct {
 type activeFault struct {
 	Fault
 	handle    int
-	sides     []uint8 // by host: a combination of sideA and sideB
+	sides     []uint8 // each host's membership bits: sideA, sideB or both
 	lossBelow uint64  // a transmission is lost if its random draw is below this
 }
 
@@ -123,8 +123,9 @@ func (s *faultSet) blocks(from, to host, bus bool) bool {
 	return false
 }
 
-// delay returns the latency added between two hosts by either the faults that affect
-// only the cluster bus, or the faults that affect all traffic.
+// delay returns the latency that faults add between two hosts. If busOnly is true,
+// it considers the faults that affect only the cluster bus; otherwise it considers
+// those that affect all traffic.
 func (s *faultSet) delay(from, to host, busOnly bool) time.Duration {
 	var d time.Duration
 	for i := range s.active {

@@ -22,7 +22,7 @@ const (
 )
 
 const (
-	// synRTO is the timeout of the first SYN. It doubles for each later one.
+	// synRTO is the timeout of the first SYN. It doubles with each retransmission.
 	synRTO = time.Second
 
 	// maxSyns is the number of SYNs sent before connect fails: tcp_syn_retries plus one.
@@ -35,7 +35,7 @@ const (
 	synInTransit        // traveling to the peer
 )
 
-// resetLoad is the workload number in the IDs of connection resets.
+// resetLoad is the reserved workload number used in the IDs of connection reset messages.
 const resetLoad = 63
 
 func ownerOf(node sim.ActorID) slots.Owner { return slots.Owner(node) }
@@ -192,6 +192,6 @@ func (n *Network) sendReset(at sim.Time, from, to sim.ActorID, generation uint32
 	if onBus(m) {
 		n.sched.Post(n.controlArrival(at, m, forward), to, ref)
 	} else {
-		n.transmitReplication(at, ref, m) // it must not overtake data already written
+		n.transmitReplication(at, ref, m) // the reset must not overtake data already written
 	}
 }

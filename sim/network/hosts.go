@@ -8,12 +8,12 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A host is the index of a machine. The nodes come first, then the client processes, and
-// last the machine that runs the operator's tools.
+// A host is the index of a machine. The nodes come first, then the client
+// processes, and finally the machine that runs the operator's tools.
 type host int
 
-// A direction tells the two halves of a round trip apart, so that each has its own
-// random draws.
+// A direction distinguishes the two legs of a round trip, so that each gets its
+// own random latency.
 type direction uint64
 
 const (
@@ -33,10 +33,10 @@ type Hosts struct {
 	zones       []uint8            // by host
 	multiZone   bool               // some host is outside zone 0
 	baseLatency *sim.Quantiles     // latency within zone 0, or between any two hosts
-	zoneLatency [][]*sim.Quantiles // by zone of sender and receiver; nil if all pairs are alike
+	zoneLatency [][]*sim.Quantiles // indexed by sender and receiver zone; nil if latency is uniform
 	draws       sim.Stream
 
-	nics      []*nic // by host; nodes on one machine share a NIC
+	nics      []*nic // indexed by host; nodes on one machine share a NIC
 	unlimited bool   // no NIC has a bandwidth limit
 	windowEnd sim.Time
 }
@@ -86,7 +86,7 @@ func (h *Hosts) SameZone(node sim.ActorID, process int) bool {
 	return h.zones[node] == h.zones[h.nodes+process]
 }
 
-// ShareNIC makes node send and receive through the NIC of other.
+// ShareNIC makes node send and receive through the other node's NIC.
 func (h *Hosts) ShareNIC(node, other sim.ActorID) { h.nics[node] = h.nics[other] }
 
 // SameNIC reports whether two nodes share a NIC.
@@ -107,7 +107,8 @@ func (h *Hosts) BusyTime(node sim.ActorID) (out, in time.Duration) {
 	return h.nics[node].busyOut, h.nics[node].busyIn
 }
 
-// UseBandwidth occupies a node's NIC with bytes for a receiver that is not simulated.
+// UseBandwidth charges a node's NIC for sending bytes to a receiver that is not
+// simulated.
 func (h *Hosts) UseBandwidth(depart sim.Time, node sim.ActorID, bytes int64) {
 	if !h.unlimited {
 		h.nics[node].send(depart, bytes)

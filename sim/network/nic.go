@@ -59,14 +59,14 @@ func (c *nic) sendableBy(deadline, depart sim.Time, bytes int64) (sendable int64
 	return max(0, int64(deadline-start)) * 1000 / c.picosPerByte, false
 }
 
-// abortSending discards the bytes that have not left by now.
+// abortSending discards the bytes that have not been sent by the given time.
 func (c *nic) abortSending(now sim.Time) {
 	c.busyOut -= c.window.overlap(max(now, c.sending.from), c.sending.to)
 	c.sending.to = min(c.sending.to, now)
 }
 
-// receive reserves time for bytes that start to arrive at first, and returns the time at
-// which the last one has been received.
+// receive reserves NIC time for an incoming message, given the arrival time of its
+// first byte, and returns the time at which its last byte has been received.
 //
 // Reservations are made in the order of sending, not of arrival. Each one fills the gaps
 // that earlier ones have left, so a message never waits for another that is still in

@@ -9,8 +9,8 @@ import (
 
 // Socket buffer sizes of a replication link, in bytes.
 const (
-	// SendBufferBytes is the largest send buffer in Linux (tcp_wmem), and so the most that a
-	// single write accepts.
+	// SendBufferBytes is the largest send buffer in Linux (tcp_wmem), which limits the
+	// size of a single write.
 	SendBufferBytes = 4 << 20
 
 	// SocketBufferBytes is how much unread data a link can hold: the largest send buffer plus
@@ -21,7 +21,7 @@ const (
 // ReplicaLinks holds each replica's TCP connection to its primary, and models flow
 // control on it. A link's generation changes each time the replica reconnects.
 type ReplicaLinks struct {
-	links []replicaLink // by replica
+	links []replicaLink // indexed by replica
 }
 
 type replicaLink struct {
@@ -49,7 +49,7 @@ func (r *ReplicaLinks) connected(replica, primary sim.ActorID, generation uint32
 	return l.primary == primary && l.generation == generation && l.state != closed
 }
 
-// connOf returns the key of the link and direction that m travels on.
+// connOf returns the connection key that identifies m's link and direction.
 func (r *ReplicaLinks) connOf(m *wire.Message) connKey {
 	from, to := m.From, sim.ActorID(m.To)
 	// After two nodes swap roles, the old, closed link can have the same generation as the

@@ -38,10 +38,10 @@ type Prefetcher interface {
 
 // endpoints records which actors receive requests and replies.
 type endpoints struct {
-	ingress     []sim.ActorID // by node: receives the node's requests
-	client      sim.ActorID   // receives replies to all client processes
-	tool        sim.ActorID   // receives replies to the operator's tools
-	nodeSockets sim.ActorID   // receives replies to requests sent by nodes
+	ingress     []sim.ActorID // actor that receives each node's requests
+	client      sim.ActorID   // receives the replies addressed to any client process
+	tool        sim.ActorID   // receives the replies addressed to the operator's tools
+	nodeSockets sim.ActorID   // receives the replies to node-to-node requests, such as RESTORE
 
 	completer  Completer
 	timeouts   ClientTimeouts // nil if the client never times out
@@ -106,7 +106,8 @@ func (n *Network) transmitRequest(depart sim.Time, node sim.ActorID, ref sim.Ref
 }
 
 // ToClient sends reply m from a node to the process named by m.Process. The bytes
-// argument is the size of the reply, less any part already sent with SendPartialReply.
+// argument is the size of the reply, excluding any part already sent with
+// SendPartialReply.
 func (n *Network) ToClient(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message, bytes int64) {
 	m.From = node
 	if !n.faults.used || !n.intercept(depart, ref, m) {
@@ -147,7 +148,7 @@ func (n *Network) transmitReply(depart sim.Time, ref sim.Ref, m *wire.Message, b
 		arrive = n.transmit(depart, from, to, latency, bytes)
 	}
 	if closedAt > 0 {
-		arrive = max(arrive, closedAt+1) // a truncated reply must miss the timeout
+		arrive = max(arrive, closedAt+1) // a truncated reply must not arrive before the timeout
 	}
 
 	switch {

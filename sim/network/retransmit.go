@@ -21,10 +21,11 @@ type route struct {
 	from, to host
 	dir      direction
 	bus      bool    // the message is a cluster bus packet
-	conn     connKey // 0 if the message has a connection to itself
+	conn     connKey // 0 if the message has a dedicated connection
 }
 
-// routeOf returns the route of m. For a request, m.To must be the destination.
+// routeOf returns the hosts and connection that m travels through. For a request,
+// the caller must first set m.To to the receiving node.
 func (n *Network) routeOf(m *wire.Message) route {
 	r := route{from: host(m.From), to: host(m.To)}
 	switch m.Kind {
@@ -51,7 +52,7 @@ func (n *Network) routeOf(m *wire.Message) route {
 // wait for it, in order.
 type backoff struct {
 	expires  sim.Time
-	rto      time.Duration // the timer's current length
+	rto      time.Duration // current retransmission timeout
 	attempt  int           // number of consecutive failed transmissions
 	messages int           // number of messages waiting
 }
@@ -78,8 +79,8 @@ func (n *Network) intercept(depart sim.Time, ref sim.Ref, m *wire.Message) bool 
 	return true
 }
 
-// Bounce returns to the network a message that reached a crashed host. The sender got no
-// acknowledgment, so it retransmits the message.
+// Bounce hands a message back to the network after it has reached a crashed host.
+// The sender got no acknowledgment, so it retransmits the message.
 func (n *Network) Bounce(now sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {
 	m.To = ownerOf(node)
 	if !n.intercept(now, ref, m) {
@@ -117,7 +118,8 @@ func (n *Network) retransmit(now sim.Time, ref sim.Ref, m *wire.Message) {
 	}
 }
 
-// leaveBackoff stores b as the timer of conn, with one message fewer waiting for it.
+// leaveBackoff decrements the number of messages waiting on timer b and stores b
+// as the timer for conn.
 func (n *Network) leaveBackoff(conn connKey, b backoff) {
 	if b.messages--; b.messages == 0 {
 		delete(n.backoffs, conn)
@@ -126,7 +128,7 @@ func (n *Network) leaveBackoff(conn connKey, b backoff) {
 	}
 }
 
-// retransmitAlone is retransmit for a message that has a connection to itself.
+// retransmitAlone is like retransmit, for a message on a dedicated connection.
 func (n *Network) retransmitAlone(now sim.Time, r route, ref sim.Ref, m *wire.Message) {
 	attempt := n.attempts[ref]
 	delete(n.attempts, ref)

@@ -23,7 +23,7 @@ type job struct {
 
 // A Migration records the progress and outcome of an operator task.
 type Migration struct {
-	Event          string   // name of the scenario event that started it
+	Event          string   // name of the scenario event that started the task
 	Started, Ended sim.Time // Ended is sim.Never while the task is running
 	Slots          int      // slots in the plan
 	Moved          int      // slots moved, or repaired in the case of a fix
@@ -32,7 +32,8 @@ type Migration struct {
 	Commands       [wire.NumCommands]uint64 // commands sent by the tool, plus one RESTORE per moved key
 	// ExecTime is the total server execution time of each command, as in INFO commandstats.
 	ExecTime [wire.NumCommands]time.Duration
-	// MaxExecTime is the slowest single call of each command, which blocked its node throughout.
+	// MaxExecTime is the longest execution time of each command. A node is blocked
+	// while it executes a command.
 	MaxExecTime [wire.NumCommands]time.Duration
 
 	Throttled    time.Duration        // time spent throttled, summed over all sessions
@@ -40,7 +41,7 @@ type Migration struct {
 	Failures     int                  // number of failed moves
 	At           migration.Move       // last failed move; only the first range for an atomic move
 	Stopped      bool                 // the task ended early
-	StopReason   string               // why it was rejected, stopped by its pace or interrupted
+	StopReason   string               // why the task was rejected, interrupted or stopped by a Pace limit
 
 	// Statistics for atomic slot migration.
 	PeakBuffered int64         // peak bytes of writes buffered for the target
@@ -81,7 +82,7 @@ type Pace struct {
 	Windows        []Interval    // if not empty, migrate only during these windows
 	PauseAboveRate float64       // pause while client throughput is at or above this, in ops/s; 0 disables
 	PauseAboveP99  time.Duration // pause while client P99 is above this; 0 disables
-	StopAboveP99   time.Duration // start no more slots once client P99 is above this; 0 disables
+	StopAboveP99   time.Duration // start no further slot moves once client P99 is above this; 0 disables
 }
 
 // hasConditions reports whether the pace depends on the time or on client metrics.

@@ -153,8 +153,9 @@ func (o *Operator) freeSession() int {
 	return len(o.sessions) - 1
 }
 
-// startMove starts j's next move on the session at index. A move covers one slot or, with
-// atomic migration, all slots going from one node to another.
+// startMove starts j's next move on the session with the given index. A move
+// covers one slot or, with atomic migration, all slots going from one node to
+// another.
 func (o *Operator) startMove(now sim.Time, j *job, index int) {
 	s, next := o.sessions[index], j.moves[0]
 	if s.job == nil {

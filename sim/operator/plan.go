@@ -19,8 +19,9 @@ type Task struct {
 	Pace   Pace
 	Selection
 
-	// Nodes receive the slots, except for Drain, where they give them up. Others are the
-	// sources for Reshard or the target for Drain; if nil, all other primaries are used.
+	// Nodes lists the nodes that receive the slots or, for Drain, give them up. Others
+	// lists the sources for Reshard or the target for Drain; if it is nil, all other
+	// primaries are used.
 	Nodes, Others []slots.Owner
 	Ranges        []slots.Range // slots to move, or the single slot to isolate
 	WeightOf      func(slots.Owner) migration.Decimal
@@ -31,13 +32,13 @@ type Method string
 
 // Supported methods.
 const (
-	MoveSlots Method = "move-slots"     // move Ranges to the first of Nodes
-	Reshard   Method = "reshard"        // redis-cli --cluster reshard from Others to the first of Nodes
+	MoveSlots Method = "move-slots"     // move the slots in Task.Ranges to Task.Nodes[0]
+	Reshard   Method = "reshard"        // redis-cli --cluster reshard from Task.Others to Task.Nodes[0]
 	Rebalance Method = "rebalance"      // redis-cli --cluster rebalance
-	Drain     Method = "drain"          // empty Nodes, moving their slots to the first of Others if set
-	ScaleOut  Method = "scale-out"      // move slots to Nodes, which have just joined
+	Drain     Method = "drain"          // move all slots off Task.Nodes, to Task.Others[0] if it is set
+	ScaleOut  Method = "scale-out"      // move slots to the newly joined nodes in Task.Nodes
 	Hottest   Method = "move-hot-slots" // move the hottest slots from the busiest node to the idlest
-	Isolate   Method = "isolate-slot"   // give the slot in Ranges a dedicated node
+	Isolate   Method = "isolate-slot"   // give the slot in Task.Ranges a dedicated node
 	Balance   Method = "balance-load"   // even out the load with few moves
 	Fix       Method = "cluster-fix"    // redis-cli --cluster fix
 )
@@ -184,7 +185,8 @@ func planMovesTo(l *migration.Layout, ranges []slots.Range, target slots.Owner) 
 	return p
 }
 
-// reshardToEach plans to move count slots to each of the targets from the other primaries.
+// reshardToEach plans to move the given number of slots from the other primaries
+// to each target.
 func reshardToEach(l *migration.Layout, targets []slots.Owner, count int) (*migration.Plan, error) {
 	sources := slices.DeleteFunc(slices.Clone(l.Nodes), func(n slots.Owner) bool { return slices.Contains(targets, n) })
 	all := new(migration.Plan)

@@ -14,8 +14,8 @@ type Config struct {
 	Pods    int `toml:"pods" range:"0 to 10000" about:"number of proxy instances between the applications and the cluster; 0 means there is no proxy"`
 	Workers int `toml:"workers" default:"1" range:"1 to 1024" about:"worker threads per pod"`
 	CPUs    int `toml:"cores" range:"0 to 1024" about:"cores per pod, shared by its workers; 0 gives each worker its own"`
-	// A worker spends half of Time on receiving a request, and half of Time for
-	// each resulting command on handling the reply.
+	// A worker spends half of this CPU time receiving a request, and the other half
+	// handling a node's reply. The second half is charged once for each command sent.
 	Time      sim.Distribution `toml:"cpu_per_request" default:"45us" about:"worker CPU time for a request that maps to a single command; can be a distribution"`
 	Hop       sim.Distribution `toml:"latency" default:"100us" about:"one-way latency between the applications and the pods; can be a distribution"`
 	Assign    Assign           `toml:"assign" default:"even" choices:"even, uneven" about:"how connections are assigned to workers: round-robin (even) or at random (uneven)"`
@@ -52,7 +52,7 @@ func appClientConfig(c client.Config) client.Config {
 	c.MaxRedirects, c.RefreshOnError, c.RefreshEvery, c.Stateless = 0, false, 0, false
 	c.RefreshOn, c.WhenDisconnected, c.CloseRemoved = nil, client.Connect, false
 	c.Pool.ConnectTimeout, c.Pool.Keep, c.Pool.Forgets = 0, false, false
-	if c.Connections == 0 && !c.Pipelined { // an unlimited pool, since each connection needs an ID to belong to a worker
+	if c.Connections == 0 && !c.Pipelined { // use an unlimited pool, since connections are assigned to workers by ID
 		c.Connections = math.MaxInt32
 	}
 	return c

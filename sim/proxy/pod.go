@@ -36,8 +36,8 @@ type worker struct {
 	runnableSince sim.Time
 	busy          time.Duration // time spent runnable within the measured span
 
-	running    bool     // the worker has a core and is handling current
-	sliceStart sim.Time // when it got the core
+	running    bool     // the worker has a core and is handling a message
+	sliceStart sim.Time // when the worker got its core
 	current    sim.Ref
 }
 
@@ -121,7 +121,7 @@ func (pd *pod) finishMessage(now sim.Time, i uint16, ref sim.Ref, m *wire.Messag
 		p.request(ref).forwardedIndex = len(pd.forwarded)
 		pd.forwarded = append(pd.forwarded, ref)
 		p.backend.Serve(now, ref, pd.process(int(i)))
-		p.request(ref).cacheHit = m.Kind == wire.MsgReply // only a hit completes during Serve
+		p.request(ref).cacheHit = m.Kind == wire.MsgReply // only a cache hit completes before Serve returns
 	} else {
 		pd.replyInOrder(now, ref, m)
 	}
@@ -202,7 +202,7 @@ func (p *Proxy) Crash(now sim.Time, index int) {
 func (p *Proxy) WorkerBusyTimes() (busy []time.Duration) {
 	for _, pd := range p.pods {
 		for _, w := range pd.workers {
-			pd.sleep(p.sched.Now(), &w) // on a copy, to include the current busy period
+			pd.sleep(p.sched.Now(), &w) // w is a copy, so this only adds in the current busy period
 			busy = append(busy, w.busy)
 		}
 	}

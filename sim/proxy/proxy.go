@@ -50,9 +50,9 @@ type Proxy struct {
 
 // A CopyTracker tracks cached copies of values, in order to measure stale reads.
 type CopyTracker interface {
-	// Again returns the handle of a new copy of the same value as copy.
+	// Again returns the handle of a new copy of the same value as an existing copy.
 	Again(copy uint32) uint32
-	// Forget releases copy.
+	// Forget releases the given copy.
 	Forget(copy uint32)
 }
 
@@ -64,7 +64,8 @@ type conn struct {
 }
 
 // New returns a Proxy that forwards requests through backend. It also creates the
-// applications' client from apps, with the client bandwidth limit in links.
+// applications' client from the apps configuration, and takes that client's
+// bandwidth limit from the links configuration.
 func New(sched *sim.Scheduler[wire.Message], c Config, apps client.Config, links network.Config, backend *client.Client,
 	copies CopyTracker, seed uint64, span metrics.Span) *Proxy {
 

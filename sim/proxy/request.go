@@ -13,16 +13,16 @@ import (
 type requestState struct {
 	arrived        sim.Time
 	forwardedIndex int  // position in pod.forwarded
-	cacheHit       bool // the worker's local cache answered it
+	cacheHit       bool // the worker's local cache answered the request
 
 	commands     uint32 // commands sent to nodes
 	roundTrips   uint32
-	clusterTime  time.Duration // spent at the nodes and on the network to them, excluding redirects
+	clusterTime  time.Duration // time spent at the nodes and in transit to and from them, excluding redirects
 	redirectTime time.Duration
 	proxyTime    time.Duration // the rest of the time between arrival and reply
 
 	replyReady bool    // the reply is waiting in a replyQueue
-	next       sim.Ref // next request in that queue
+	next       sim.Ref // next request in the replyQueue
 }
 
 // request returns the state of the request with the given message handle.
@@ -44,7 +44,7 @@ func (p *Proxy) Complete(request sim.Ref, end *metrics.Outcome, v cache.Value) {
 	m, state := p.sched.At(request), p.request(request)
 	pd := p.pods[p.conns[m.Conn].pod]
 	pd.removeForwarded(state.forwardedIndex)
-	if m.Kind == wire.MsgClosed { // the pod has crashed since
+	if m.Kind == wire.MsgClosed { // the pod has crashed in the meantime
 		p.sched.Free(request)
 		return
 	}
@@ -70,13 +70,13 @@ func (p *Proxy) Complete(request sim.Ref, end *metrics.Outcome, v cache.Value) {
 func (pd *pod) sendReply(now sim.Time, ref sim.Ref, m *wire.Message) {
 	state := pd.proxy.request(ref)
 	state.proxyTime = now.Sub(state.arrived) - state.clusterTime - state.redirectTime
-	m.Next = ref // lets AddProxyTime find the state
+	m.Next = ref // lets AddProxyTime find the requestState
 	pd.proxy.net.ToClient(now, sim.ActorID(pd.index), ref, m, m.Bytes())
 }
 
 // AddProxyTime implements [client.Balancer]. It moves the time spent in the pod
-// and on redirects out of end's network time, and counts the commands that the
-// pod sent in place of the application's one.
+// and on redirects out of the outcome's network time, and replaces the
+// application's single command with the number of commands that the pod sent.
 func (p *Proxy) AddProxyTime(m *wire.Message, end *metrics.Outcome) {
 	state := p.request(m.Next)
 	end.Breakdown.Network -= state.proxyTime + state.redirectTime

@@ -96,14 +96,14 @@ func (h *effectLog) countUpTo(offset uint64) int {
 	return i
 }
 
-// Effects appends to list the effects after the replica's current offset, up to and
-// including offset end.
+// Effects appends to the given list every effect after the replica's current
+// offset, up to and including the end offset.
 func (s *State) Effects(end uint64, list []Effect) []Effect {
 	return s.effectsOf(s.history.id, s.Offset, end, list)
 }
 
-// effectsOf appends the effects of replication ID id in the range (from, to], including
-// those inherited from earlier IDs.
+// effectsOf appends the effects recorded under the given replication ID in the
+// offset range (from, to], including those inherited from earlier IDs.
 func (s *State) effectsOf(id uint32, from, to uint64, list []Effect) []Effect {
 	if int(id) >= len(s.effects) {
 		return list

@@ -22,7 +22,7 @@ func (h *history) shiftID(id uint32, offset uint64) {
 	h.id = id
 }
 
-// adopt switches to stream id at offset, with an empty backlog.
+// adopt switches to the given replication ID and offset, with an empty backlog.
 func (h *history) adopt(id uint32, offset uint64) {
 	*h = history{id: id, backlog: true, first: offset}
 }
@@ -43,8 +43,9 @@ func (h *history) oldest(offset uint64, size int64) uint64 {
 	return h.first
 }
 
-// canPartialResync reports whether the backlog can serve a replica that has stream id up to
-// replicaOffset. If not, it also returns the reason (masterTryPartialResynchronization).
+// canPartialResync reports whether the backlog can serve a replica with the given
+// replication ID and offset. If not, it also returns the reason
+// (masterTryPartialResynchronization).
 func (h *history) canPartialResync(id uint32, replicaOffset, offset uint64, size int64) (wire.Reason, bool) {
 	switch {
 	case id == 0:

@@ -17,14 +17,14 @@ type Replica struct {
 	closed         bool        // disconnected and waiting to be removed by sweep
 	acked          uint64      // last acknowledged offset (repl_ack_off)
 	ackedAt        sim.Time    // time of the last acknowledgment (repl_ack_time)
-	requestedAt    sim.Time    // time of its PSYNC
-	reason         wire.Reason // why it needs a full sync
-	snapshotOffset uint64      // stream offset of its snapshot
+	requestedAt    sim.Time    // when the replica sent PSYNC
+	reason         wire.Reason // why the replica needs a full sync
+	snapshotOffset uint64      // stream offset of the replica's snapshot
 	snapshotLeft   int64       // snapshot bytes not yet sent
 
 	output    Part     // output buffer
-	buffered  uint64   // stream offset at the end of output
-	softSince sim.Time // when output reached the soft limit, or sim.Never
+	buffered  uint64   // stream offset at the end of the output buffer
+	softSince sim.Time // when the output buffer reached the soft limit, or sim.Never
 }
 
 // replicaState is a replica's state as its primary sees it (client.replstate).
@@ -163,8 +163,8 @@ func (s *State) dropReplicas(reason wire.Reason) {
 	s.sweep()
 }
 
-// close marks r as disconnected. Set hangUp if this node is closing the connection and must
-// notify the replica.
+// close marks r as disconnected. Pass true for hangUp if this node is closing the
+// connection and must notify the replica.
 func (s *State) close(r *Replica, reason wire.Reason, hangUp bool) {
 	r.closed, s.closed = true, true
 	s.Out.Closed = append(s.Out.Closed, ClosedConn{Replica: r.ID, Primary: s.id, Conn: r.conn, HangUp: hangUp,

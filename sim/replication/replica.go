@@ -9,7 +9,7 @@ import (
 type Link struct {
 	Primary   sim.ActorID // node being replicated (masterhost)
 	LastIO    sim.Time    // when data last arrived from the primary (master_last_io_seconds_ago)
-	DownSince sim.Time    // when the link went down (repl_down_since); 0 if it is up or never was
+	DownSince sim.Time    // when the link went down (repl_down_since); 0 if it is up or has never connected
 
 	conn          uint32 // connection generation
 	state         linkState
@@ -101,7 +101,7 @@ func (s *State) Connect(now sim.Time) {
 	s.sendToPrimary(wire.Message{Kind: wire.MsgSyn})
 }
 
-// Break closes the link to the primary and prevents reconnection before until.
+// Break closes the link to the primary and prevents reconnection until the given time.
 func (s *State) Break(now, until sim.Time) {
 	s.Link.blockedUntil = until
 	if s.Link.state >= connecting {
@@ -114,8 +114,8 @@ func (s *State) hangUp(now sim.Time, reason wire.Reason) {
 	s.linkLost(now, reason, s.Link.state >= connecting)
 }
 
-// linkLost handles the loss of the connection to the primary. Set hangUp if this node is
-// closing the connection and must notify the primary.
+// linkLost handles the loss of the connection to the primary. Pass true for hangUp
+// if this node is closing the connection and must notify the primary.
 func (s *State) linkLost(now sim.Time, reason wire.Reason, hangUp bool) {
 	l := &s.Link
 	l.received = 0
@@ -189,8 +189,8 @@ func (s *State) handlePrimaryMessage(now sim.Time, m *wire.Message) {
 }
 
 // sendPsync requests the stream from the replica's current offset
-// (slaveTryPartialResynchronization). The primary falls back to a full sync if it cannot
-// supply it.
+// (slaveTryPartialResynchronization). The primary falls back to a full sync if its
+// backlog no longer has that data.
 func (s *State) sendPsync() {
 	s.sendToPrimary(wire.Message{Kind: wire.MsgPsync, Handle: s.history.id, Offset: s.Offset})
 }

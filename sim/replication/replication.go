@@ -29,11 +29,11 @@ type Env struct {
 	Timers           bool
 	PingPeriod       time.Duration // repl-ping-replica-period; must be whole seconds
 	MaxWriteBytes    int64         // maximum stream bytes per write to a replica
-	OneWritePerCycle bool          // limit each replica to one such write per event loop cycle
+	OneWritePerCycle bool          // limit each replica to one socket write per event loop cycle
 	Seed             uint64
 	Address          func(sim.ActorID) (host string, port int)
 
-	Out     Out         // pending actions of the State most recently called
+	Out     Out         // actions requested by the most recent call to any State
 	ids     uint32      // last replication ID issued
 	effects []effectLog // indexed by replication ID
 	states  []*State    // indexed by node ID
@@ -88,7 +88,7 @@ type State struct {
 	CatchUp        bool      // a replica has data pending even if there are no new writes
 	TooFewReplicas bool      // min-replicas-to-write is not met, so writes are rejected
 	acksRequested  bool      // REPLCONF GETACK was added in this cycle
-	pending        Part      // added to the stream since the last TakePending
+	pending        Part      // stream data added since the last call to TakePending
 	total          Part      // running total, used to estimate the cost per byte
 	snapshot       snapshot
 
@@ -134,8 +134,9 @@ func (s *State) HandleMessage(now sim.Time, m *wire.Message) {
 }
 
 // Cron runs the periodic replication work and should be called once per second
-// (replicationCron). Set paused while writes are paused for a manual failover; this
-// suppresses PING so that the replica can reach the primary's offset.
+// (replicationCron). Pass true for paused while writes are paused for a manual
+// failover; this suppresses PING so that the replica can reach the primary's
+// offset.
 func (s *State) Cron(now sim.Time, paused bool) {
 	s.cronRuns++
 	if !s.Primary {
@@ -209,7 +210,7 @@ func (s *State) recordEvent(now sim.Time, kind wire.EventKind, node, about sim.A
 		About: slots.Owner(about), Reason: reason, A: a})
 }
 
-// SecondsSince returns the number of seconds from then to now, truncating both to whole
+// SecondsSince returns the number of seconds between two times, truncating both to whole
 // seconds as server.unixtime does.
 func SecondsSince(now, then sim.Time) int64 {
 	return int64(now/sim.Time(time.Second)) - int64(then/sim.Time(time.Second))

@@ -87,7 +87,8 @@ func (s *State) sendFullResync(now sim.Time, r *Replica) {
 // should write to its socket whenever the socket is writable.
 func (r *Replica) ReceivingFile() bool { return r.state == sendBulk }
 
-// nextChunk returns the next snapshot chunk for a replica that still needs left bytes.
+// nextChunk returns the next snapshot chunk for a replica, given the number of
+// bytes that remain to be sent.
 func (s *State) nextChunk(r *Replica, left int64) wire.Message {
 	m := wire.Message{Kind: wire.MsgSnapshot, To: slots.Owner(r.ID), Conn: r.conn,
 		Size: min(left, snapshotChunkBytes)}

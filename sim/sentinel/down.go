@@ -9,8 +9,8 @@ import (
 )
 
 // checkSubjectivelyDown flags node as S_DOWN if it has not given this Sentinel a valid reply
-// for down-after-milliseconds, or if it is the monitored primary but has long reported the
-// replica role (sentinelCheckSubjectivelyDown).
+// for down-after-milliseconds, or if it is the monitored primary but has been
+// reporting the replica role for too long (sentinelCheckSubjectivelyDown).
 func (s *State) checkSubjectivelyDown(node slots.Owner) {
 	p := &s.peers[node]
 	silent := time.Duration(0)
@@ -117,7 +117,7 @@ func (s *State) voteForLeader(candidate slots.Owner, epoch uint64) (slots.Owner,
 	return s.leader, s.leaderEpoch
 }
 
-// updateEpoch advances the current epoch to epoch if that is higher.
+// updateEpoch raises the current epoch to the given value, if that is higher.
 func (s *State) updateEpoch(epoch uint64) {
 	if epoch > s.epoch {
 		s.epoch = epoch

@@ -27,9 +27,9 @@ const (
 	waitStart        // waiting to be elected leader
 	selectReplica
 	sendNoOne      // sending REPLICAOF NO ONE to the selected replica
-	waitPromotion  // waiting for its INFO to report the primary role
-	reconfReplicas // pointing the other replicas at it
-	updateConfig   // switching to monitor it as the primary
+	waitPromotion  // waiting for the selected replica's INFO to report the primary role
+	reconfReplicas // pointing the other replicas at the new primary
+	updateConfig   // starting to monitor the new primary
 )
 
 // A reconf tracks a replica's progress in switching to the new primary.
@@ -38,8 +38,8 @@ type reconf uint8
 const (
 	reconfNone       reconf = iota
 	reconfSent              // REPLICAOF has been sent (SRI_RECONF_SENT)
-	reconfInProgress        // its INFO names the new primary (SRI_RECONF_INPROG)
-	reconfDone              // its replication link is up (SRI_RECONF_DONE)
+	reconfInProgress        // the replica's INFO names the new primary (SRI_RECONF_INPROG)
+	reconfDone              // the replica's link to the new primary is up (SRI_RECONF_DONE)
 )
 
 // startFailoverIfNeeded starts a failover if the primary is O_DOWN, and reports whether it did

@@ -53,8 +53,9 @@ func (s *State) replicaPromoted() {
 	s.forceHellos()
 }
 
-// correctRole points a misconfigured server at the current primary. It first waits for delay,
-// in case hello messages announcing a newer primary are still in flight.
+// correctRole points a misconfigured server at the current primary. It first waits
+// for the given delay, in case hello messages announcing a newer primary are still
+// in flight.
 func (s *State) correctRole(node slots.Owner, kind wire.EventKind, delay time.Duration, since sim.Time) {
 	p := &s.peers[s.primary]
 	sane := p.reportsPrimary && !p.down && !s.odown && s.since(p.infoAt) < 2*infoPeriod

@@ -55,7 +55,7 @@ type Info struct {
 	RunID       uint64 // identifies the process; breaks ties between replicas
 	IsPrimary   bool
 	Follows     slots.Owner   // the server's primary, if it is a replica
-	LinkUp      bool          // whether its replication link is up (master_link_status)
+	LinkUp      bool          // whether the server's replication link is up (master_link_status)
 	LinkDownFor time.Duration // master_link_down_since_seconds; 0 while the link is up
 	Offset      uint64        // slave_repl_offset
 }

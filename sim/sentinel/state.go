@@ -21,7 +21,7 @@ type State struct {
 
 	odown       bool
 	leader      slots.Owner // the Sentinel that this one last voted for; slots.None after a switch
-	leaderEpoch uint64      // epoch of that vote (leader_epoch)
+	leaderEpoch uint64      // epoch of this Sentinel's last vote (leader_epoch)
 	failover    failover
 
 	lastTick  sim.Time // time of the previous Tick
@@ -40,22 +40,22 @@ type State struct {
 type instance struct {
 	link
 	down      bool     // subjectively down (S_DOWN)
-	downSince sim.Time // when it was last flagged S_DOWN, or longAgo
-	lastHello sim.Time // when a hello was last published to it
+	downSince sim.Time // when the instance was last flagged S_DOWN, or longAgo
+	lastHello sim.Time // when a hello was last published to the instance
 
 	// Fields used only for servers.
 	info           Info     // last INFO reply
-	infoAt         sim.Time // arrival time of that reply, or longAgo
-	reportsPrimary bool     // whether it reports the primary role
-	roleSince      sim.Time // when its reported role last changed
-	confSince      sim.Time // when the primary that it replicates last changed
+	infoAt         sim.Time // arrival time of the last INFO reply, or longAgo
+	reportsPrimary bool     // whether the server reports the primary role
+	roleSince      sim.Time // when the server's reported role last changed
+	confSince      sim.Time // when the server last switched primaries
 	reconf         reconf
 	reconfAt       sim.Time
 
 	// Fields used only for Sentinels, taken from their last is-master-down-by-addr reply.
-	reportsDown bool        // whether it considers the primary down (SRI_MASTER_DOWN)
+	reportsDown bool        // whether the Sentinel considers the primary down (SRI_MASTER_DOWN)
 	lastReply   sim.Time    // arrival time of the reply (last_master_down_reply_time)
-	leader      slots.Owner // the Sentinel that it last voted for
+	leader      slots.Owner // the candidate that the Sentinel last voted for
 	leaderEpoch uint64
 }
 
@@ -92,8 +92,8 @@ type Outgoing struct {
 // Reset empties o but keeps its buffers for reuse.
 func (o *Out) Reset() { *o = Out{Links: o.Links[:0], Send: o.Send[:0], Events: o.Events[:0]} }
 
-// New returns the initial State of the Sentinel self. It starts in a steady state, with all
-// links open, all instances up, and node 0 as the primary.
+// New returns the initial State of the given Sentinel. It starts in a steady
+// state, with all links open, all instances up, and node 0 as the primary.
 func New(env *Env, self slots.Owner) *State {
 	s := &State{env: env, self: self, peers: make([]instance, env.Servers+env.Sentinels), tiltStart: sim.Never,
 		leader: slots.None, failover: failover{startTime: longAgo, promoted: slots.None}}
@@ -128,7 +128,7 @@ func (s *State) Restart(now sim.Time) {
 	}
 }
 
-// newInstance returns a disconnected instance of which only the role is known
+// newInstance returns a disconnected instance with no state other than its role
 // (createSentinelRedisInstance).
 func (s *State) newInstance(node slots.Owner) instance {
 	return instance{downSince: longAgo, lastHello: s.now, infoAt: longAgo, reportsPrimary: node == s.primary,
@@ -171,7 +171,7 @@ func (s *State) enter(now sim.Time, out *Out) {
 // setClock sets the process's clock and the completion time of the current call.
 func (s *State) setClock(at sim.Time) { s.out.At, s.now = at, at-at%sim.Time(time.Millisecond) }
 
-// since returns the time elapsed since at.
+// since returns the time elapsed between the given time and the current call.
 func (s *State) since(at sim.Time) time.Duration { return s.now.Sub(at) }
 
 // logEvent adds an event to the timeline.

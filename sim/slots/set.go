@@ -48,8 +48,9 @@ func (s *Set) Ranges(yield func(Range) bool) {
 	}
 }
 
-// next returns the first slot at or after slot whose bit differs from the corresponding bit of
-// from, or Count if there is none. Pass 0 to find a set bit, or all ones to find a clear bit.
+// next returns the first slot at or after slot whose bit differs from the
+// corresponding bit of the given mask, or Count if there is none. Pass 0 to find a
+// set bit, or all ones to find a clear bit.
 func (s *Set) next(slot uint, from uint64) uint {
 	for w, mask := slot/64, uint64(math.MaxUint64)<<(slot%64); w < Count/64; w, mask = w+1, math.MaxUint64 {
 		if word := (s[w] ^ from) & mask; word != 0 {
@@ -62,7 +63,8 @@ func (s *Set) next(slot uint, from uint64) uint {
 // HasAny reports whether s contains any slot in r.
 func (s *Set) HasAny(r Range) bool { return s.next(uint(r.First), 0) <= uint(r.Last) }
 
-// Put adds the slots in r to s if in is true, and removes them otherwise.
+// Put adds or removes the slots in r, so that their membership in s matches the
+// boolean argument.
 func (s *Set) Put(r Range, in bool) {
 	for w := r.First / 64; w <= r.Last/64; w++ {
 		first, last := max(r.First, 64*w)%64, min(r.Last, 64*w+63)%64

@@ -10,7 +10,7 @@ import (
 // An Owner is the zero-based index of a node.
 type Owner uint16
 
-// None means no node. It is the owner of an unassigned slot.
+// None represents the absence of a node. It is the owner of an unassigned slot.
 const None Owner = math.MaxUint16
 
 // A Table maps each slot to its owner, as seen by one node or client. It occupies 32 KiB.

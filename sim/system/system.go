@@ -33,7 +33,7 @@ type System struct {
 	Client    *client.Client      // the application's client
 	Caller    *client.Client      // the client that connects to the nodes: the proxy's if there is one, otherwise Client
 	Proxy     *proxy.Proxy        // nil without a proxy
-	Recorders []*metrics.Recorder // one per client load
+	Recorders []*metrics.Recorder // one per workload
 	Meter     *meter.Meter
 	Index     *keyspace.Index // nil if the keys' slots are unknown
 	Keys      keyspace.Dataset
@@ -67,9 +67,10 @@ func (s *System) Primaries() (primaries []slots.Owner) {
 
 // OwnerOf returns the owner of slot, or slots.None if it has none.
 //
-// Running nodes vote with their slot maps. A node that claims the slot for itself beats
-// any node that does not, because the others may not have learned of a move yet. Ties go
-// to the lowest ID. With Sentinels, the owner is [System.SentinelPrimary].
+// Running nodes vote with their slot maps. A node that claims the slot for itself
+// takes precedence over any node that does not, because the others may not have
+// learned of a move yet. Ties go to the lowest ID. With Sentinels, the owner is
+// [System.SentinelPrimary].
 func (s *System) OwnerOf(slot slots.Slot) slots.Owner {
 	if len(s.Sentinels) > 0 {
 		return s.SentinelPrimary()
