@@ -13,9 +13,9 @@ import (
 // An idle value must behave like the zero value, because it can become one at any time.
 // Keys must not be 0. The zero SparseMap is empty and ready to use.
 type SparseMap[V any] struct {
-	entries []sparseEntry[V] // a hash table with linear probing; the length is a power of two
-	vacant  int              // insertions left until the next sweep
-	active  []sparseEntry[V] // scratch space for sweep
+	entries     []sparseEntry[V] // a hash table with linear probing; the length is a power of two
+	insertsLeft int              // insertions left until the next sweep
+	active      []sparseEntry[V] // scratch space for sweep
 }
 
 type sparseEntry[V any] struct {
@@ -27,13 +27,13 @@ type sparseEntry[V any] struct {
 // drop the entries for which idle returns true. Insert invalidates all pointers that the
 // map has returned before.
 func (m *SparseMap[V]) Insert(key uint64, idle func(*V) bool) *V {
-	if m.vacant == 0 {
+	if m.insertsLeft == 0 {
 		m.sweep(idle)
 	}
 	e := m.probe(key)
 	if e.key == 0 {
 		e.key = key
-		m.vacant--
+		m.insertsLeft--
 	}
 	return &e.value
 }
@@ -98,5 +98,5 @@ func (m *SparseMap[V]) sweep(idle func(*V) bool) {
 	for _, e := range m.active {
 		*m.probe(e.key) = e
 	}
-	m.vacant = len(m.entries)/2 - len(m.active)
+	m.insertsLeft = len(m.entries)/2 - len(m.active)
 }

@@ -13,9 +13,9 @@ import (
 // while the losers poll with GET and retry the lock after each miss.
 type fill struct {
 	req       Request
-	end       metrics.Outcome // result of the first GET, plus the commands sent since
+	outcome   metrics.Outcome // result of the first GET, plus the commands sent since
 	serial    uint32          // distinguishes fills that reuse a slab entry; 0 if the entry is free
-	awaiting  wire.OpID       // command whose reply the fill is waiting for, or 0
+	awaitedID wire.OpID       // command whose reply the fill is waiting for, or 0
 	holdsLock bool
 	polling   bool // another read holds the lock
 }
@@ -24,7 +24,7 @@ func (f *fill) active() bool { return f.serial != 0 }
 
 // command returns a command for the fill's key, with an ID derived from the original read.
 func (f *fill) command(c wire.Command) wire.Op {
-	id := backgroundID(uint64(f.req.ID) ^ uint64(f.end.Commands)<<wire.IDBits)
+	id := backgroundID(uint64(f.req.ID) ^ uint64(f.outcome.Commands)<<wire.IDBits)
 	return wire.Op{ID: id, Command: c, Key: f.req.Key, Slot: f.req.Slot}
 }
 
@@ -45,13 +45,13 @@ func (t *fillTable) remove(i uint32) fill {
 	f := t.slab.All[i]
 	t.slab.All[i].serial = 0
 	t.slab.Free(i)
-	delete(t.pending, f.awaiting)
+	delete(t.pending, f.awaitedID)
 	return f
 }
 
 // startFill starts a fill for a GET that has just missed in the cluster.
 func (l *Layer) startFill(req *Request, end *metrics.Outcome) {
-	i := l.fills.add(fill{req: *req, end: *end})
+	i := l.fills.add(fill{req: *req, outcome: *end})
 	if l.db.cfg.Lock > 0 {
 		l.sendForFill(end.At, i, wire.SET)
 	} else {
@@ -62,15 +62,15 @@ func (l *Layer) startFill(req *Request, end *metrics.Outcome) {
 // sendForFill sends a GET for the value or a SET NX for the lock, and makes fill i wait for the reply.
 func (l *Layer) sendForFill(now sim.Time, i uint32, command wire.Command) {
 	f := &l.fills.slab.All[i]
-	f.end.Commands++
-	f.end.RoundTrips++
+	f.outcome.Commands++
+	f.outcome.RoundTrips++
 	op, flags := f.command(command), wire.FlagCached
 	if command == wire.SET {
 		op.TTL = l.db.cfg.Lock
 		flags |= wire.FlagLock | wire.FlagRefill
 	}
 	op.ID = l.fills.pending.add(op.ID, i)
-	f.awaiting = op.ID
+	f.awaitedID = op.ID
 	l.sendBackground(now, f.req.Process, op, flags)
 }
 
@@ -85,7 +85,7 @@ func (l *Layer) handleFillReply(now sim.Time, req *Request, status wire.Status, 
 		return // the process has crashed in the meantime
 	}
 	f := &l.fills.slab.All[i]
-	f.awaiting = 0
+	f.awaitedID = 0
 	switch {
 	case status != wire.OK:
 		l.finishFill(now, l.fills.remove(i), status, Value{}, 0)
@@ -132,8 +132,8 @@ func (l *Layer) resumeFill(now sim.Time, i, serial uint32) {
 	op := f.command(wire.SET)
 	op.ValueBytes, op.TTL = f.req.ValueBytes, l.db.ttl(f.req.ID)
 	l.sendBackground(now, f.req.Process, op, wire.FlagRefill)
-	f.end.Commands++
-	f.end.RoundTrips++ // the database query
+	f.outcome.Commands++
+	f.outcome.RoundTrips++ // the database query
 	l.releaseLock(now, f)
 	v := Value{Copy: l.env.Copies.Copy(f.req.Key)}
 	l.finishFill(now, l.fills.remove(i), wire.OK, v, now)
@@ -143,14 +143,14 @@ func (l *Layer) resumeFill(now sim.Time, i, serial uint32) {
 func (l *Layer) releaseLock(now sim.Time, f *fill) {
 	if f.holdsLock {
 		l.sendBackground(now, f.req.Process, f.command(wire.DEL), wire.FlagLock|wire.FlagRefill)
-		f.end.Commands++
+		f.outcome.Commands++
 	}
 }
 
 // finishFill finishes the read that started f. The time since its first reply counts as client time.
 func (l *Layer) finishFill(now sim.Time, f fill, status wire.Status, v Value, sent sim.Time) {
-	l.end = f.end
-	l.end.Breakdown.Client += now.Sub(f.end.At)
-	l.end.At, l.end.Verdict = now, status
-	l.finishRead(&f.req, &l.end, v, sent)
+	l.outcome = f.outcome
+	l.outcome.Breakdown.Client += now.Sub(f.outcome.At)
+	l.outcome.At, l.outcome.Verdict = now, status
+	l.finishRead(&f.req, &l.outcome, v, sent)
 }

@@ -89,8 +89,8 @@ type Layer struct {
 	buffers    bufferSet
 	background *metrics.Recorder
 
-	end  metrics.Outcome // scratch space
-	keys []wire.KeyRef   // scratch space
+	outcome metrics.Outcome // scratch space
+	keys    []wire.KeyRef   // scratch space
 }
 
 // NewLayer returns a Layer. If cfg.Warm is set, every local cache starts out
@@ -194,9 +194,9 @@ func (l *Layer) recordStaleness(r *metrics.Recorder, start, done sim.Time, copy 
 
 // finishLocally finishes an operation that sent no command of its own.
 func (l *Layer) finishLocally(req *Request, start, done sim.Time, status wire.Status, v Value) {
-	l.end = metrics.Outcome{Start: start, At: done, Breakdown: metrics.Breakdown{Client: done.Sub(start)},
+	l.outcome = metrics.Outcome{Start: start, At: done, Breakdown: metrics.Breakdown{Client: done.Sub(start)},
 		Kind: req.Command.Kind(), Verdict: status}
-	l.env.Backend.Finish(*req, &l.end, v)
+	l.env.Backend.Finish(*req, &l.outcome, v)
 }
 
 // Annotate prepares an application's command for sending. It flags a GET whose

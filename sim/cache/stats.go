@@ -39,7 +39,7 @@ func (l *Layer) EachPending(f func(r *metrics.Recorder, start sim.Time)) {
 	}
 	for i := range l.fills.slab.All {
 		if fill := &l.fills.slab.All[i]; fill.active() {
-			f(fill.req.Recorder, fill.end.Start)
+			f(fill.req.Recorder, fill.outcome.Start)
 		}
 	}
 }
@@ -76,7 +76,7 @@ func (l *Layer) BufferedWrites(workload int) uint64 {
 	if l == nil || workload >= len(l.buffers.workloads) {
 		return 0
 	}
-	return l.buffers.workloads[workload].accepted
+	return l.buffers.workloads[workload].numBuffered
 }
 
 // FlushCounts returns the number of commands that delivered buffered writes of
@@ -100,7 +100,7 @@ func (l *Layer) BufferStats() (longest time.Duration, lost uint64) {
 			longest = max(longest, l.env.Sched.Now().Sub(b.queue.First().since))
 		}
 	})
-	return longest, l.buffers.lost
+	return longest, l.buffers.totalLost
 }
 
 // QueuedWrites returns the number of writes in the rate-limited queues of all processes.

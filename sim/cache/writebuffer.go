@@ -82,9 +82,9 @@ func (b *writeBuffer) drainIncrements(f func(bufferedWrite)) {
 
 // workloadBuffers holds one workload's buffers in all processes.
 type workloadBuffers struct {
-	byProcess []writeBuffer // nil until the workload's first write
-	interval  time.Duration
-	accepted  uint64 // writes buffered so far
+	byProcess   []writeBuffer // nil until the workload's first write
+	interval    time.Duration
+	numBuffered uint64 // writes buffered so far
 }
 
 // A bufferSet holds all write buffers and counts delivered and lost writes.
@@ -94,7 +94,7 @@ type bufferSet struct {
 
 	flushesByKey []uint32 // successful flush commands per key
 	lostByKey    []uint32 // lost application writes per key
-	lost         uint64   // sum of lostByKey
+	totalLost    uint64   // sum of lostByKey
 	maxDelay     time.Duration
 }
 
@@ -125,7 +125,7 @@ func (s *bufferSet) flushDone(id wire.OpID, succeeded bool) {
 
 func (s *bufferSet) recordLoss(w bufferedWrite) {
 	s.lostByKey[w.op.Key] += w.writes
-	s.lost += uint64(w.writes)
+	s.totalLost += uint64(w.writes)
 }
 
 // discard empties the buffers of a process and counts their writes as lost.
@@ -178,7 +178,7 @@ func (l *Layer) bufferWrite(now sim.Time, req *Request, cfg *Buffer) bool {
 		return false
 	}
 	l.scheduleFlush(now, workload, req.Process)
-	buffers.accepted++
+	buffers.numBuffered++
 	l.finishLocally(req, now, l.env.Backend.UseCPU(now, req.Process, l.cfg.Cost), wire.OK, Value{})
 	return true
 }

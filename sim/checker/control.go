@@ -17,7 +17,7 @@ type controlPlane struct {
 	lastVoteEpoch   []int64             // last epoch in which each node voted
 	votedFor        []slots.Owner       // candidate that each node last voted for
 	winners         []slots.Owner       // winner of each epoch
-	granted         map[candidacy]int64 // votes received by each candidate in each epoch
+	votesGranted    map[candidacy]int64 // votes received by each candidate in each epoch
 	lastDisturbance sim.Time            // when the last fault or slot migration step occurred
 	violation       string              // first violation, or ""
 	violatedAt      sim.Time
@@ -31,7 +31,7 @@ type candidacy struct {
 
 func newControlPlane(nodes int) *controlPlane {
 	return &controlPlane{lastVoteEpoch: make([]int64, nodes), votedFor: make([]slots.Owner, nodes),
-		granted: map[candidacy]int64{}}
+		votesGranted: map[candidacy]int64{}}
 }
 
 // observe updates the election state with e and records any violation.
@@ -43,9 +43,9 @@ func (cp *controlPlane) observe(e wire.Event) {
 				e.A, cp.lastVoteEpoch[e.Node]))
 		}
 		cp.lastVoteEpoch[e.Node], cp.votedFor[e.Node] = e.A, e.About
-		cp.granted[candidacy{e.About, e.A}]++
+		cp.votesGranted[candidacy{e.About, e.A}]++
 	case wire.EventElectionWon:
-		if granted := cp.granted[candidacy{e.Node, e.A}]; e.B > granted {
+		if granted := cp.votesGranted[candidacy{e.Node, e.A}]; e.B > granted {
 			cp.recordViolation(e, fmt.Sprintf("node %d won epoch %d with %d votes, but only %d were granted", e.Node,
 				e.A, e.B, granted))
 		}
@@ -189,7 +189,7 @@ func (c *Checker) findDisagreement(a, b int) string {
 		}
 		// Only a slot's owner advertises it. If the owner is down or has dropped the slot,
 		// some nodes may never learn who had it.
-		unadvertised := (viewA[slot] == slots.None || viewB[slot] == slots.None) && !c.claimed(slots.Slot(slot))
+		unadvertised := (viewA[slot] == slots.None || viewB[slot] == slots.None) && !c.isClaimed(slots.Slot(slot))
 		if !unadvertised && !c.mayDisagree(slots.Slot(slot)) {
 			return fmt.Sprintf("slot %d is owned by node %d according to %s, but by node %d according to %s", slot,
 				viewA[slot], c.NodeName(a), viewB[slot], c.NodeName(b))
@@ -220,11 +220,11 @@ func (c *Checker) mayDisagree(slot slots.Slot) bool {
 			}
 		}
 	}
-	return c.migrations.overlapped || !c.Rules.TracksUnclaimedSlots || !c.claimed(slot)
+	return c.migrations.overlapped || !c.Rules.TracksUnclaimedSlots || !c.isClaimed(slot)
 }
 
-// claimed reports whether any awake node considers itself the owner of slot.
-func (c *Checker) claimed(slot slots.Slot) bool {
+// isClaimed reports whether any awake node considers itself the owner of slot.
+func (c *Checker) isClaimed(slot slots.Slot) bool {
 	for id, n := range c.Nodes {
 		if n.Awake() && n.SlotMap()[slot] == slots.Owner(id) {
 			return true

@@ -74,7 +74,7 @@ func (wh *WriteHistory) Resynced(at sim.Time, node, from sim.ActorID) {
 func (wh *WriteHistory) ReplicaDisconnected(node, from sim.ActorID, sent uint64) {
 	for _, d := range []*dataset{&wh.datasets[node], wh.snapshot(node)} {
 		if d.source == from {
-			d.streaming, d.sent = false, sent
+			d.streaming, d.sentOffset = false, sent
 		}
 	}
 }
@@ -164,7 +164,7 @@ func (sh *shard) updateRetained(event int) (lost bool) {
 // countIfLost counts w as lost if the current event caused its loss. Writes to
 // migrated keys are left to Settle.
 func (wh *WriteHistory) countIfLost(w *write) {
-	if w.isLost() && w.offset <= w.hist.prevRetained && !wh.moved.Has(w.key) && !wh.Gone(w.key) {
+	if w.isLost() && w.offset <= w.hist.prevRetained && !wh.movedKeys.Has(w.key) && !wh.Gone(w.key) {
 		wh.addLoss(w.key, w.acked.count())
 	}
 }
@@ -179,7 +179,7 @@ func (wh *WriteHistory) countLostOrigin(sh *shard) {
 	}
 	for k, writes := range wh.Writes {
 		key := wire.Key(k)
-		if writes > 0 && wh.shardOf[k] == sh.number && !wh.moved.Has(key) && !wh.Gone(key) {
+		if writes > 0 && wh.shardOf[k] == sh.number && !wh.movedKeys.Has(key) && !wh.Gone(key) {
 			wh.addLoss(key, wh.survivingWrites(key)-wh.trackedWrites(sh, key))
 		}
 	}
@@ -259,7 +259,7 @@ func (wh *WriteHistory) writesInCopy(node sim.ActorID, key wire.Key) uint32 {
 	if node == Nobody {
 		return 0
 	}
-	d, moved := &wh.datasets[node], wh.moved.Has(key)
+	d, moved := &wh.datasets[node], wh.movedKeys.Has(key)
 	sh := d.shard
 	if !moved {
 		sh = wh.shards[wh.shardOf[key]]

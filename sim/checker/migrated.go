@@ -38,7 +38,7 @@ func (wh *WriteHistory) appendMarker(at sim.Time, node sim.ActorID, key wire.Key
 func (wh *WriteHistory) lastLogIndex(sh *shard, key wire.Key) uint64 {
 	wh.linkWrites(sh)
 	switch {
-	case wh.moved.Has(key):
+	case wh.movedKeys.Has(key):
 		return sh.lastWrite[key]
 	case wh.shardOf[key] != sh.number:
 		return 0
@@ -49,27 +49,27 @@ func (wh *WriteHistory) lastLogIndex(sh *shard, key wire.Key) uint64 {
 // markMoved marks key as migrated. Its discarded writes are turned back into a
 // write summary, because the nodes of other shards do not have them.
 func (wh *WriteHistory) markMoved(key wire.Key) {
-	if wh.moved.Has(key) {
+	if wh.movedKeys.Has(key) {
 		return
 	}
 	if wh.Writes[key] == 0 {
-		wh.moved.Put(key, true)
+		wh.movedKeys.Put(key, true)
 		return
 	}
 	sh := wh.shards[wh.shardOf[key]]
 	wh.linkWrites(sh)
 	if n := wh.survivingWrites(key) - wh.trackedWrites(sh, key); n > 0 && sh.origin != nil {
-		var newer []summary
+		var newer []writeSummary
 		for l := wh.summaries.newest(key); l != nil; l = wh.summaries.newest(key) {
 			newer = append(newer, *l)
 			wh.summaries.drop(key)
 		}
-		discarded := write{position: sh.discarded, at: wh.firstWrite[key], key: key, acked: writeCount(n)}
-		wh.summaries.push(len(wh.Writes), summary{discarded, position{sh.origin, 0}})
+		discarded := write{position: sh.lastDiscarded, at: wh.firstWrite[key], key: key, acked: writeCount(n)}
+		wh.summaries.push(len(wh.Writes), writeSummary{discarded, position{sh.origin, 0}})
 		for i := len(newer) - 1; i >= 0; i-- {
 			wh.summaries.push(len(wh.Writes), newer[i])
 		}
 	}
-	wh.moved.Put(key, true)
+	wh.movedKeys.Put(key, true)
 	sh.lastWrite[key] = wh.lastWrite[key]
 }

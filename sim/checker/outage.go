@@ -44,16 +44,16 @@ type Unserved struct {
 // An outageMeter tracks how many nodes serve each slot.
 type outageMeter struct {
 	Outages
-	servers  [slots.Count]uint16   // number of nodes serving each slot
-	since    [slots.Count]sim.Time // when each slot last became unavailable
-	affected slots.Set             // slots that were ever unavailable
-	served   []slots.Set           // slots served by each node
-	down     int                   // number of unavailable slots
-	at       sim.Time              // time of the last change
+	servers       [slots.Count]uint16   // number of nodes serving each slot
+	downSince     [slots.Count]sim.Time // when each slot last became unavailable
+	affectedSlots slots.Set             // slots that were ever unavailable
+	servedSlots   []slots.Set           // slots served by each node
+	numDown       int                   // number of unavailable slots
+	at            sim.Time              // time of the last change
 }
 
 func newOutageMeter(nodes int) *outageMeter {
-	return &outageMeter{served: make([]slots.Set, nodes), down: slots.Count}
+	return &outageMeter{servedSlots: make([]slots.Set, nodes), numDown: slots.Count}
 }
 
 // isAffectedBy reports whether e may change the slots that e.Node serves.
@@ -63,7 +63,7 @@ func (m *outageMeter) isAffectedBy(e wire.Event) bool {
 		wire.EventLoaded, wire.EventBusy, wire.EventNotBusy:
 		return true
 	case wire.EventSlotOwner:
-		return e.About == e.Node || m.served[e.Node].HasAny(slots.Range{First: slots.Slot(e.A), Last: slots.Slot(e.B)})
+		return e.About == e.Node || m.servedSlots[e.Node].HasAny(slots.Range{First: slots.Slot(e.A), Last: slots.Slot(e.B)})
 	}
 	return false
 }
@@ -71,7 +71,7 @@ func (m *outageMeter) isAffectedBy(e wire.Event) bool {
 // set records the slots that node serves from the given time on.
 func (m *outageMeter) set(at sim.Time, node slots.Owner, served *slots.Set) {
 	m.at = max(m.at, at)
-	prev := &m.served[node]
+	prev := &m.servedSlots[node]
 	for slot := range prev.Without(served).All {
 		if m.servers[slot]--; m.servers[slot] == 0 {
 			m.markDown(slot)
@@ -87,24 +87,24 @@ func (m *outageMeter) set(at sim.Time, node slots.Owner, served *slots.Set) {
 
 // markDown records that slot has become unavailable.
 func (m *outageMeter) markDown(slot slots.Slot) {
-	m.since[slot] = m.at
+	m.downSince[slot] = m.at
 	switch last := len(m.Each) - 1; {
 	case last < 0 || m.Each[last].To < m.at:
 		m.Each = append(m.Each, Outage{m.at, sim.Never})
 	default: // extend an outage that is ongoing or has just ended
 		m.Each[last].To = sim.Never
 	}
-	m.affected.Add(slot)
-	m.down++
+	m.affectedSlots.Add(slot)
+	m.numDown++
 }
 
 // markUp records that slot is available again.
 func (m *outageMeter) markUp(slot slots.Slot) {
-	m.down--
+	m.numDown--
 	m.addDowntime(slot, m.at)
 	last := len(m.Each) - 1
 	switch {
-	case m.down > 0 || last < 0:
+	case m.numDown > 0 || last < 0:
 	case m.Each[last].From == m.at: // an instantaneous handover is not an outage
 		m.Each = m.Each[:last]
 	default:
@@ -115,7 +115,7 @@ func (m *outageMeter) markUp(slot slots.Slot) {
 // addDowntime adds the downtime of slot up to the given time. It adds nothing if
 // the outage started later, in a cycle that ran past the end of the run.
 func (m *outageMeter) addDowntime(slot slots.Slot, until sim.Time) {
-	downtime := max(0, until.Sub(m.since[slot]))
+	downtime := max(0, until.Sub(m.downSince[slot]))
 	m.SlotTime += downtime
 	m.Longest = max(m.Longest, downtime)
 }
@@ -126,27 +126,27 @@ func (m *outageMeter) settle(end sim.Time) Outages {
 		if m.servers[slot] == 0 {
 			m.addUnserved(slot)
 			m.addDowntime(slot, end)
-			m.since[slot] = end
+			m.downSince[slot] = end
 		}
 	}
-	m.Slots = m.affected.Len()
+	m.Slots = m.affectedSlots.Len()
 	return m.Outages
 }
 
 // addUnserved adds slot to the list of slots that are unavailable at the end of the run.
 func (m *outageMeter) addUnserved(slot slots.Slot) {
 	m.Uncovered++
-	if n := len(m.Unserved); n > 0 && m.Unserved[n-1].Last+1 == slot && m.Unserved[n-1].Since == m.since[slot] {
+	if n := len(m.Unserved); n > 0 && m.Unserved[n-1].Last+1 == slot && m.Unserved[n-1].Since == m.downSince[slot] {
 		m.Unserved[n-1].Last = slot
 		return
 	}
-	m.Unserved = append(m.Unserved, Unserved{slots.Range{First: slot, Last: slot}, m.since[slot]})
+	m.Unserved = append(m.Unserved, Unserved{slots.Range{First: slot, Last: slot}, m.downSince[slot]})
 }
 
 // reset discards the outage recorded during setup, before any slot was served.
 func (m *outageMeter) reset() {
 	m.Outages = Outages{}
-	m.affected = slots.Set{}
+	m.affectedSlots = slots.Set{}
 }
 
 // servedBy returns the slots that node id currently serves.

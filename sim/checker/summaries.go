@@ -8,25 +8,25 @@ import (
 	"hotslot/sim/wire"
 )
 
-// summaries holds writes that have left the log but cannot be discarded, usually because
-// some nodes lack them. Each key has a list of write summaries, newest first.
-// Adjacent writes are merged if the same nodes have them.
-type summaries struct {
-	head              []uint32 // newest write summary for each key; nil until first use
-	sim.Slab[summary]          // index 0 means no write summary
+// writeSummaries stores writes that have left the log but cannot be discarded,
+// usually because some nodes lack them. Each key has a list of write summaries,
+// newest first. Adjacent writes are merged if the same nodes have them.
+type writeSummaries struct {
+	head                   []uint32 // newest write summary for each key; nil until first use
+	sim.Slab[writeSummary]          // index 0 means no write summary
 }
 
-// A summary is a single record that stands for consecutive writes to one key. Its
+// A writeSummary is a single record that stands for consecutive writes to one key. Its
 // position is that of the last write. Its time is that of the first write, or of
 // the latest import or removal of the key. Its prev field is the slab index of the
 // next older record.
-type summary struct {
+type writeSummary struct {
 	write
 	from position
 }
 
 // newest returns the most recent write summary for key, or nil.
-func (l *summaries) newest(key wire.Key) *summary {
+func (l *writeSummaries) newest(key wire.Key) *writeSummary {
 	if l.head == nil || l.head[key] == 0 {
 		return nil
 	}
@@ -34,7 +34,7 @@ func (l *summaries) newest(key wire.Key) *summary {
 }
 
 // older returns the next older write summary for the same key, or nil.
-func (l *summaries) older(x *summary) *summary {
+func (l *writeSummaries) older(x *writeSummary) *writeSummary {
 	if x.prev == 0 {
 		return nil
 	}
@@ -43,9 +43,9 @@ func (l *summaries) older(x *summary) *summary {
 
 // push adds x as the most recent write summary for its key. The keys argument is
 // the total number of keys.
-func (l *summaries) push(keys int, x summary) {
+func (l *writeSummaries) push(keys int, x writeSummary) {
 	if l.head == nil {
-		l.head, l.All = make([]uint32, keys), make([]summary, 1)
+		l.head, l.All = make([]uint32, keys), make([]writeSummary, 1)
 	}
 	if len(l.All) == cap(l.All) { // double the capacity; append would grow it by only 25%
 		l.All = slices.Grow(l.All, len(l.All))
@@ -55,22 +55,22 @@ func (l *summaries) push(keys int, x summary) {
 }
 
 // drop removes the most recent write summary for key.
-func (l *summaries) drop(key wire.Key) {
+func (l *writeSummaries) drop(key wire.Key) {
 	i := l.head[key]
 	l.head[key] = uint32(l.All[i].prev)
-	l.All[i] = summary{}
+	l.All[i] = writeSummary{}
 	l.Free(i)
 }
 
 // clear removes all write summaries for key.
-func (l *summaries) clear(key wire.Key) {
+func (l *writeSummaries) clear(key wire.Key) {
 	for l.head != nil && l.head[key] != 0 {
 		l.drop(key)
 	}
 }
 
 // merge folds the later write w into x.
-func (x *summary) merge(w *write) {
+func (x *writeSummary) merge(w *write) {
 	x.position, x.acked = w.position, x.acked.followedBy(w.acked)
 	if w.acked&absolute != 0 {
 		x.at = w.at
@@ -85,21 +85,21 @@ func (wh *WriteHistory) compact(sh *shard) {
 	for _, d := range sh.datasets[1:] {
 		all = commonPrefix(all, d.position)
 	}
-	if old := sh.log.Len() - wh.minLog; old > 1 && len(sh.histories) == 1 && sh.origin != nil && wh.moved == nil &&
+	if old := sh.log.Len() - wh.minLog; old > 1 && len(sh.histories) == 1 && sh.origin != nil && wh.movedKeys == nil &&
 		wh.summaries.head == nil { // simple case: skip to the last write that all nodes have
 
 		allHave := sort.Search(old,
 			func(i int) bool { return !all.contains(sh.log.At(sh.log.Head() + uint64(i)).position) })
 		sh.log.Skip(max(0, allHave-1))
 	}
-	discarded := sh.discarded
+	discarded := sh.lastDiscarded
 	for sh.log.Len() > wh.minLog {
 		w := sh.log.First()
 		allHave := all.contains(w.position)
 		if !allHave && wh.mayBeApplied(sh, w) {
 			break
 		}
-		if allHave && sh.origin != nil && !wh.moved.Has(w.key) {
+		if allHave && sh.origin != nil && !wh.movedKeys.Has(w.key) {
 			wh.summaries.clear(w.key)
 			discarded = w.position
 		} else if !w.isLost() {
@@ -107,8 +107,8 @@ func (wh *WriteHistory) compact(sh *shard) {
 		}
 		sh.log.Drop()
 	}
-	if discarded.contains(sh.discarded) {
-		sh.discarded = discarded
+	if discarded.contains(sh.lastDiscarded) {
+		sh.lastDiscarded = discarded
 	}
 	sh.compactAt = sh.log.Len() + wh.minLog/2
 }
@@ -121,11 +121,11 @@ func (wh *WriteHistory) mayBeApplied(sh *shard, w *write) bool {
 			continue
 		}
 		follows := d.following.contains(w.position)
-		if sh.log.Len() <= wh.maxLog || follows && (d.streaming || w.offset <= d.sent) {
+		if sh.log.Len() <= wh.maxLog || follows && (d.streaming || w.offset <= d.sentOffset) {
 			return true
 		}
 		if follows {
-			d.summarized = w.offset
+			d.summarizedOffset = w.offset
 		}
 	}
 	return false
@@ -152,7 +152,7 @@ func (wh *WriteHistory) summarize(sh *shard, w *write) {
 		last.merge(w)
 		return
 	}
-	l.push(len(wh.Writes), summary{*w, w.position})
+	l.push(len(wh.Writes), writeSummary{*w, w.position})
 }
 
 // indistinguishable reports whether p and q both belong to sh and no dataset in sh

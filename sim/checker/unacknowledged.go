@@ -38,7 +38,7 @@ func (wh *WriteHistory) retractLogged(p position, key wire.Key) (retracted, foun
 			continue
 		}
 		if found = true; w.acked == 1 {
-			if w.isLost() && !wh.moved.Has(key) {
+			if w.isLost() && !wh.movedKeys.Has(key) {
 				wh.retractLost(p, key)
 			}
 			w.acked = 0
@@ -59,11 +59,11 @@ func (wh *WriteHistory) retractCompacted(p position, key wire.Key) bool {
 	}
 	switch {
 	case p.offset > p.hist.retained:
-		if !wh.moved.Has(key) && !wh.retractLost(p, key) {
+		if !wh.movedKeys.Has(key) && !wh.retractLost(p, key) {
 			return false
 		}
 	case l == nil: // discarded because all nodes have it
-		if wh.moved.Has(key) || sh.origin == nil || !sh.discarded.contains(p) {
+		if wh.movedKeys.Has(key) || sh.origin == nil || !sh.lastDiscarded.contains(p) {
 			return false
 		}
 	case l.acked&absolute != 0: // the write survives only in migrated copies
@@ -106,7 +106,7 @@ func (wh *WriteHistory) retract(key wire.Key, since sim.Time) {
 	}
 	wh.unacked[key]++
 	for _, sh := range wh.shards {
-		if wh.moved.Has(key) {
+		if wh.movedKeys.Has(key) {
 			wh.eachWrite(sh, key, func(w *write) bool {
 				if w.acked > absolute && w.at >= since {
 					w.acked--

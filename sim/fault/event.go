@@ -138,11 +138,11 @@ func (e Event) MovesSlots() bool { return operator.IsMethod(string(e.Do)) && !e.
 // NumAddedNodes returns the number of nodes that events add to the cluster.
 func NumAddedNodes(events []Event) (n int) {
 	for i := range events {
-		places := events[i].Nodes
+		selectors := events[i].Nodes
 		if events[i].Do == DoScaleOut {
-			places = slices.Concat(places, events[i].Others)
+			selectors = slices.Concat(selectors, events[i].Others)
 		}
-		for _, p := range places {
+		for _, p := range selectors {
 			switch p.Kind {
 			case AtAdded:
 				n = max(n, p.I+1)

@@ -36,8 +36,8 @@ func (s *Schedule) moveSlots(now sim.Time, event int) {
 }
 
 // owners is like NodesAt but returns the IDs as slots.Owner values.
-func (s *Schedule) owners(places []Selector) (owners []slots.Owner) {
-	for _, id := range s.NodesAt(places) {
+func (s *Schedule) owners(selectors []Selector) (owners []slots.Owner) {
+	for _, id := range s.NodesAt(selectors) {
 		owners = append(owners, slots.Owner(id))
 	}
 	return owners

@@ -106,22 +106,22 @@ func (m *Map) locate(id int) (machine, zone int) {
 
 // NodesAt returns the IDs of the nodes that currently match any of the selectors,
 // in ascending order. It excludes Sentinels.
-func (m *Map) NodesAt(places []Selector) []int {
-	all := m.HostsAt(places)
+func (m *Map) NodesAt(selectors []Selector) []int {
+	all := m.HostsAt(selectors)
 	end, _ := slices.BinarySearch(all, len(m.Nodes))
 	return all[:end]
 }
 
 // HostsAt is like NodesAt but includes Sentinels, whose IDs follow those of the nodes.
-func (m *Map) HostsAt(places []Selector) (ids []int) {
-	places = slices.Clone(places)
-	for i, p := range places {
+func (m *Map) HostsAt(selectors []Selector) (ids []int) {
+	selectors = slices.Clone(selectors)
+	for i, p := range selectors {
 		if p.Key != "" { // key distribution depends on the kind of deployment
-			places[i].I = int(slots.Division{Primaries: m.Shape.Primaries, By: m.Shape.Distribution}.Finder().Of(p.Key))
+			selectors[i].I = int(slots.Division{Primaries: m.Shape.Primaries, By: m.Shape.Distribution}.Finder().Of(p.Key))
 		}
 	}
 	for id := range m.Shape.Hosts() {
-		if slices.ContainsFunc(places, func(p Selector) bool { return m.matches(p, id) }) {
+		if slices.ContainsFunc(selectors, func(p Selector) bool { return m.matches(p, id) }) {
 			ids = append(ids, id)
 		}
 	}

@@ -9,10 +9,10 @@ import (
 // packets on them.
 type bus struct {
 	cluster
-	manual         manual           // kept here because packet headers carry the paused flag
-	blacklist      []blacklisted    // forgotten nodes that gossip may not re-add yet
-	Sent, Received [NumTypes]uint64 // packet counts by type, for CLUSTER INFO
-	Overruns       uint64           // links closed by cluster-link-sendbuf-limit
+	manual         manualFailoverState // kept here because packet headers carry the paused flag
+	blacklist      []blacklistEntry    // forgotten nodes that gossip may not re-add yet
+	Sent, Received [NumTypes]uint64    // packet counts by type, for CLUSTER INFO
+	Overruns       uint64              // links closed by cluster-link-sendbuf-limit
 }
 
 // Publish forwards a pub/sub message of the given size to all other nodes (PUBLISH) or, if
@@ -249,9 +249,9 @@ func (b *bus) correctSender(p *Packet) {
 
 // sendUpdate sends an UPDATE that lists one node's slots, excluding any that the
 // node no longer claims (clusterSendUpdate).
-func (b *bus) sendUpdate(to, about slots.Owner) {
+func (b *bus) sendUpdate(to, owner slots.Owner) {
 	u := b.newPacket(Update)
-	u.About, u.ClaimEpoch, u.Update = about, b.peer[about].epoch, b.claimOf(about)
+	u.About, u.ClaimEpoch, u.Update = owner, b.peer[owner].epoch, b.claimOf(owner)
 	if b.unclaimed != (Claim{}) {
 		u.Update = u.Update.Without(&b.unclaimed)
 	}

@@ -14,12 +14,12 @@ type cluster struct {
 	// copy replaces the Layout's shared table when a slot first changes owner.
 	TableCopied func(*slots.Table)
 
-	table       *slots.Table
-	shared      bool // the node still uses the Layout's slot table, which stays in the CPU cache
-	openSlots   openSlots
-	unclaimed   Claim // slots that their owner no longer claims (owner_not_claiming_slot)
-	unassigned  int   // number of slots without an owner
-	rangeCounts []int // number of slot ranges per node; nil if out of date
+	table           *slots.Table
+	tableShared     bool // the node still uses the Layout's slot table, which stays in the CPU cache
+	openSlots       openSlots
+	unclaimed       Claim // slots that their owner no longer claims (owner_not_claiming_slot)
+	unassignedSlots int   // number of slots without an owner
+	rangeCounts     []int // number of slot ranges per node; nil if out of date
 
 	currentEpoch uint64
 	ok           bool   // cluster_state
@@ -35,8 +35,8 @@ func (cl *cluster) setOwner(r slots.Range, to slots.Owner) {
 	if from == to {
 		return
 	}
-	if cl.shared {
-		cl.table, cl.shared = new(*cl.table), false
+	if cl.tableShared {
+		cl.table, cl.tableShared = new(*cl.table), false
 		if cl.TableCopied != nil {
 			cl.TableCopied(cl.table)
 		}
@@ -48,7 +48,7 @@ func (cl *cluster) setOwner(r slots.Range, to slots.Owner) {
 	cl.unclaimed.Put(r, false)
 	cl.rangeCounts, cl.replicaCountsOutdated = nil, true
 	if from == slots.None {
-		cl.unassigned -= n
+		cl.unassignedSlots -= n
 	} else {
 		if cl.peer[from].numSlots -= uint16(n); cl.peer[from].numSlots == 0 {
 			cl.unset(from, hasSlots)
@@ -56,7 +56,7 @@ func (cl *cluster) setOwner(r slots.Range, to slots.Owner) {
 		cl.peer[from].claim = nil
 	}
 	if to == slots.None {
-		cl.unassigned += n
+		cl.unassignedSlots += n
 		return
 	}
 	cl.peer[to].numSlots += uint16(n)

@@ -15,7 +15,7 @@ import (
 func TestClaimsMatchTable(t *testing.T) {
 	const nodes = 5
 	cl := cluster{nodes: newNodes(&Env{Config: schema.Default[Config](), Names: make([]Name, nodes)}, 0)}
-	cl.unassigned = slots.Count
+	cl.unassignedSlots = slots.Count
 	cl.table = slots.SingleOwner(slots.None)
 	draws := sim.NewStream(1, "test/owners")
 	for i := range uint64(3000) {
@@ -37,8 +37,8 @@ func TestClaimsMatchTable(t *testing.T) {
 				t.Fatalf("step %d: node %d claims %d slots but owns %d", i, node, c.Len(), cl.Slots(node))
 			}
 		}
-		if assigned+cl.unassigned != slots.Count {
-			t.Fatalf("step %d: %d assigned + %d unassigned slots, want 16384 in total", i, assigned, cl.unassigned)
+		if assigned+cl.unassignedSlots != slots.Count {
+			t.Fatalf("step %d: %d assigned + %d unassigned slots, want 16384 in total", i, assigned, cl.unassignedSlots)
 		}
 	}
 }

@@ -66,7 +66,7 @@ func (cl *cluster) countVoters() (reachable int) {
 
 // covered reports whether every slot has an owner that is not flagged FAIL.
 func (cl *cluster) covered() bool {
-	if cl.unassigned > 0 {
+	if cl.unassignedSlots > 0 {
 		return false
 	}
 	if cl.failedCount == 0 {

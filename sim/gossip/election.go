@@ -11,16 +11,16 @@ import (
 // An election is a replica's attempt to replace its primary (the failover_auth_* fields in
 // Redis).
 type election struct {
-	at         millis // scheduled time of the vote request; longAgo if there is no election
-	rank       int    // rank among the primary's replicas; 0 is best
-	shardRank  int    // rank of this shard among the shards with a failed primary
-	sent       bool   // whether the vote request has been sent
-	epoch      uint64 // epoch of the last vote request
-	votes      int
-	refusals   int
-	wasRefused bool        // whether the previous attempt received a refusal
-	expired    bool        // whether the expiry has been logged
-	reason     wire.Reason // last logged reason for not starting an election
+	at          millis // scheduled time of the vote request; longAgo if there is no election
+	rank        int    // rank among the primary's replicas; 0 is best
+	shardRank   int    // rank of this shard among the shards with a failed primary
+	requestSent bool   // whether the vote request has been sent
+	epoch       uint64 // epoch of the last vote request
+	votes       int
+	refusals    int
+	wasRefused  bool        // whether the previous attempt received a refusal
+	expired     bool        // whether the expiry has been logged
+	reason      wire.Reason // last logged reason for not starting an election
 }
 
 func noElection() election { return election{at: longAgo} }
@@ -45,14 +45,14 @@ func (fo *failover) stepElection() {
 		}
 		age = 0
 	}
-	if !e.sent && fo.manual.end == never {
+	if !e.requestSent && fo.manual.end == never {
 		fo.updateRank()
 	}
 	switch {
 	case fo.nowMs < e.at:
 	case age > fo.authTimeout():
 		fo.expireElection()
-	case !e.sent:
+	case !e.requestSent:
 		fo.askForVotes()
 	case e.votes >= fo.quorum():
 		fo.winElection()
@@ -235,7 +235,7 @@ func (fo *failover) expireElection() {
 func (fo *failover) askForVotes() {
 	e := &fo.election
 	fo.currentEpoch++
-	e.epoch, e.sent = fo.currentEpoch, true
+	e.epoch, e.requestSent = fo.currentEpoch, true
 	fo.logEvent(wire.Event{Kind: wire.EventElectionStarted, About: fo.peer[fo.self].primary, A: int64(e.epoch)})
 	p := fo.newPacket(AuthRequest)
 	p.ForceAck = fo.manual.end != never

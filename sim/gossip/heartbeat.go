@@ -55,7 +55,7 @@ func (b *bus) newHeartbeat(t Type, to slots.Owner) *Packet {
 	p := b.newPacket(t)
 	fresh, want := len(b.roster)-2, b.env.gossipEntries(len(b.roster))
 	p.Entries = slices.Grow(p.Entries, min(want, len(b.roster))+min(b.pfailNodes, len(b.pfail)))
-	clear(b.drawn)
+	clear(b.drawnNodes)
 	b.mark(b.self)
 	if b.env.SkipsReceiver {
 		b.mark(to)
@@ -98,7 +98,7 @@ func (b *bus) drawEntries(want, fresh int) {
 		tries = maxDraws
 	}
 	b.rehash()
-	drawn, roster := b.drawn, b.roster
+	drawn, roster := b.drawnNodes, b.roster
 	all := len(roster) == len(b.flags)
 	healthy := len(b.unlinked)+len(b.pfail)+len(b.handshakes) == 0 && (!b.env.PFAILBias || b.failedCount == 0)
 	try, draw := 0, uint64(0)
@@ -155,7 +155,7 @@ func (b *bus) mayDraw(flags NodeFlags, try, tries int, fresh *int) bool {
 func (b *bus) addDrawn(p *Packet) {
 	n := len(p.Entries)
 	entries, flags, pong := p.Entries[:cap(p.Entries)], b.flags, b.pong[:len(b.flags)]
-	for w, word := range b.drawn {
+	for w, word := range b.drawnNodes {
 		for ; word != 0; word &= word - 1 {
 			node := slots.Owner(64*w + bits.TrailingZeros64(word))
 			entries[n] = Entry{Node: node, Flags: flags[node] & publicFlags, Pong: pong[node]}
@@ -170,5 +170,5 @@ func (b *bus) entry(node slots.Owner) Entry {
 	return Entry{Node: node, Flags: b.flags[node] & publicFlags, Pong: b.pong[node]}
 }
 
-func (b *bus) mark(node slots.Owner)   { b.drawn[node/64] |= 1 << (node % 64) }
-func (b *bus) unmark(node slots.Owner) { b.drawn[node/64] &^= 1 << (node % 64) }
+func (b *bus) mark(node slots.Owner)   { b.drawnNodes[node/64] |= 1 << (node % 64) }
+func (b *bus) unmark(node slots.Owner) { b.drawnNodes[node/64] &^= 1 << (node % 64) }

@@ -88,15 +88,15 @@ func (s *State) ClusterNodes() string {
 			}
 		}
 		if node == s.self {
-			b.WriteString(s.describeOpen())
+			b.WriteString(s.formatOpenSlots())
 		}
 		b.WriteByte('\n')
 	}
 	return b.String()
 }
 
-// describeOpen formats this node's migrating and importing slots for CLUSTER NODES.
-func (s *State) describeOpen() string {
+// formatOpenSlots formats this node's migrating and importing slots for CLUSTER NODES.
+func (s *State) formatOpenSlots() string {
 	var b strings.Builder
 	list := slices.Clone(s.openSlots)
 	slices.SortStableFunc(list, func(a, z wire.OpenSlot) int { return int(a.Slot) - int(z.Slot) })

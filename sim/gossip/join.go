@@ -46,8 +46,8 @@ func (b *bus) meetAgain(node slots.Owner) {
 // (CLUSTER_BLACKLIST_TTL).
 const blacklistTTL = time.Minute
 
-// A blacklisted is a blacklist entry: a forgotten node and the time its ban expires.
-type blacklisted struct {
+// A blacklistEntry holds a forgotten node and the time at which its ban expires.
+type blacklistEntry struct {
 	node  slots.Owner
 	until millis
 }
@@ -73,10 +73,10 @@ func (b *bus) blacklistNode(node slots.Owner, ttl millis) {
 	if !b.isMember(node) || node == b.self || b.peer[b.self].primary == node {
 		return
 	}
-	b.blacklist = slices.DeleteFunc(b.blacklist, func(e blacklisted) bool {
+	b.blacklist = slices.DeleteFunc(b.blacklist, func(e blacklistEntry) bool {
 		return e.node == node || e.until < b.nowMs
 	})
-	b.blacklist = append(b.blacklist, blacklisted{node, b.nowMs + ttl})
+	b.blacklist = append(b.blacklist, blacklistEntry{node, b.nowMs + ttl})
 	b.deleteNode(node)
 	b.todo |= todoUpdateState | todoSave
 }
@@ -84,12 +84,12 @@ func (b *bus) blacklistNode(node slots.Owner, ttl millis) {
 // isBlacklisted reports whether node has an unexpired blacklist entry
 // (clusterBlacklistExists).
 func (b *bus) isBlacklisted(node slots.Owner) bool {
-	return slices.ContainsFunc(b.blacklist, func(e blacklisted) bool { return e.node == node && e.until >= b.nowMs })
+	return slices.ContainsFunc(b.blacklist, func(e blacklistEntry) bool { return e.node == node && e.until >= b.nowMs })
 }
 
 // addForgotten attaches the unexpired blacklist entries to p (clusterMsgPingExtForgottenNode).
 func (b *bus) addForgotten(p *Packet) {
-	b.blacklist = slices.DeleteFunc(b.blacklist, func(e blacklisted) bool { return e.until < b.nowMs })
+	b.blacklist = slices.DeleteFunc(b.blacklist, func(e blacklistEntry) bool { return e.until < b.nowMs })
 	for _, e := range b.blacklist {
 		p.Forgotten = append(p.Forgotten, Forgotten{Node: e.node, TTL: (e.until - b.nowMs) / 1000})
 	}

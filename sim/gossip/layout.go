@@ -42,7 +42,7 @@ func (l *Layout) computeClaims() {
 func New(env *Env, self slots.Owner, layout *Layout) *State {
 	s := new(State)
 	s.nodes = newNodes(env, self)
-	s.ok, s.size, s.firstCall, s.minorityAt, s.unassigned = true, 1, longAgo, longAgo, slots.Count
+	s.ok, s.size, s.firstCall, s.minorityAt, s.unassignedSlots = true, 1, longAgo, longAgo, slots.Count
 	s.manual, s.election = noManual(), noElection()
 	own := func(name string) sim.Stream { return sim.NewStream(env.Seed, name).Sub(int(self)) }
 	s.draws = draws{pings: own("gossip/pings"), sections: own("gossip/sections"), elections: own("gossip/elections"),
@@ -75,12 +75,12 @@ func (s *State) join(layout *Layout) {
 			s.setRole(primaryID, primaryID)
 		}
 	}
-	s.table, s.shared = layout.Slots, true
+	s.table, s.tableShared = layout.Slots, true
 	layout.computeClaims()
 	for node, owned := range layout.owned {
 		if owned > 0 {
 			s.peer[node].numSlots = owned
-			s.unassigned -= int(owned)
+			s.unassignedSlots -= int(owned)
 			s.set(slots.Owner(node), hasSlots)
 		}
 	}

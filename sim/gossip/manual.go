@@ -16,12 +16,13 @@ const (
 	FailoverTakeover                     // take over without an election
 )
 
-// pauseMult is the duration of the write pause as a multiple of the manual failover timeout
+// pauseMultiplier is the duration of the write pause as a multiple of the manual failover timeout
 // (CLUSTER_MF_PAUSE_MULT).
-const pauseMult = 2
+const pauseMultiplier = 2
 
-// A manual is the state of a manual failover (the mf_* fields in Redis).
-type manual struct {
+// A manualFailoverState tracks the progress of a manual failover (the mf_* fields
+// in Redis).
+type manualFailoverState struct {
 	end         millis      // deadline; never if no manual failover is in progress
 	replica     slots.Owner // on the primary: the replica that is taking over
 	offsetKnown bool        // on the replica: whether the primary's offset has been received
@@ -29,7 +30,7 @@ type manual struct {
 	canStart    bool        // on the replica: the election may start (caught up, or FORCE was given)
 }
 
-func noManual() manual { return manual{end: never, replica: slots.None} }
+func noManual() manualFailoverState { return manualFailoverState{end: never, replica: slots.None} }
 
 // Failover executes CLUSTER FAILOVER. The command is refused unless this node is a replica
 // with a known primary. The default mode also requires that the primary has a link and is not
@@ -84,7 +85,7 @@ func (fo *failover) pauseForFailover(replica slots.Owner, link uint8, back bool)
 	length := fo.env.ManualFailoverTimeout
 	fo.manual.end = fo.nowMs + inMillis(length)
 	fo.manual.replica = replica
-	until := fo.now.Add(pauseMult * length)
+	until := fo.now.Add(pauseMultiplier * length)
 	fo.queueAction(Action{Kind: PauseWrites, Until: until})
 	fo.logEvent(wire.Event{Kind: wire.EventWritesPaused, About: replica, A: int64(until)})
 	if !fo.env.ManualFailoverByCron {

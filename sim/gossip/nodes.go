@@ -22,9 +22,9 @@ type nodes struct {
 	peer     []peer
 	times    []nodeTimes // allocated on demand; see peer.timesIndex
 
-	reports reports
-	chains  chains
-	drawn   []uint64 // scratch bitmap of the nodes chosen for a gossip section
+	reports    reports
+	chains     chains
+	drawnNodes []uint64 // scratch bitmap of the nodes chosen for a gossip section
 
 	roster       nodeset // all known nodes, including this one
 	unlinked     nodeset // nodes without an outbound link
@@ -99,7 +99,7 @@ func newNodes(env *Env, self slots.Owner) nodes {
 	n := len(env.Names)
 	words := (n + 63) / 64
 	ns := nodes{process: process{env: env, self: self}, pong: make([]millis, n), flags: make([]NodeFlags, n),
-		slowPath: make([]uint64, words), peer: make([]peer, n), drawn: make([]uint64, words),
+		slowPath: make([]uint64, words), peer: make([]peer, n), drawnNodes: make([]uint64, words),
 		roster:   make(nodeset, 0, n),
 		unlinked: make(nodeset, 0, n), noInbound: make(nodeset, 0, n), dueSoonUntil: longAgo,
 		replicaCountsOutdated: true}

@@ -50,7 +50,7 @@ func (s *State) readHeader(p *Packet) {
 	if p.ConfigEpoch > s.peer[from].epoch && (!s.env.EpochFromPrimariesOnly || p.PrimaryOf == slots.None) {
 		s.peer[from].epoch = p.ConfigEpoch
 		s.todo |= todoSaveSync
-		if s.env.ConfigEpochResetsElection && s.election.sent && s.election.at != longAgo &&
+		if s.env.ConfigEpochResetsElection && s.election.requestSent && s.election.at != longAgo &&
 			p.ConfigEpoch >= s.election.epoch {
 			s.election.at = longAgo
 			s.todo |= todoFailover

@@ -7,9 +7,9 @@ import (
 
 // replicaCounts caches the replica counts that clusterCron computes on a replica.
 type replicaCounts struct {
-	working    []uint16 // number of replicas not flagged FAIL, per primary
-	maxWorking int      // most working replicas of any primary not flagged FAIL
-	orphans    int      // number of migration targets with slots but no working replicas
+	workingReplicas []uint16 // number of replicas not flagged FAIL, per primary
+	maxWorking      int      // most working replicas of any primary not flagged FAIL
+	orphans         int      // number of migration targets with slots but no working replicas
 }
 
 // countReplicas recomputes replicaCounts if it is out of date.
@@ -18,10 +18,10 @@ func (fo *failover) countReplicas() {
 		return
 	}
 	fo.replicaCountsOutdated = false
-	if fo.replicaCounts.working == nil {
-		fo.replicaCounts.working = make([]uint16, fo.count())
+	if fo.replicaCounts.workingReplicas == nil {
+		fo.replicaCounts.workingReplicas = make([]uint16, fo.count())
 	}
-	working := fo.replicaCounts.working
+	working := fo.replicaCounts.workingReplicas
 	clear(working)
 	for _, node := range fo.roster {
 		if primaryID := fo.peer[node].primary; primaryID != slots.None && primaryID != node && !fo.isFailed(node) {
@@ -51,7 +51,7 @@ func (fo *failover) migrateReplica() {
 	fo.countReplicas()
 	l := &fo.replicaCounts
 	if l.orphans == 0 || l.maxWorking < 2 || fo.isFailed(myPrimary) || !fo.isPrimary(myPrimary) ||
-		int(l.working[myPrimary]) != l.maxWorking ||
+		int(l.workingReplicas[myPrimary]) != l.maxWorking ||
 		!fo.ok || fo.reachableSiblings(myPrimary) <= fo.env.MigrationBarrier {
 		return
 	}
@@ -59,7 +59,7 @@ func (fo *failover) migrateReplica() {
 	for _, node := range fo.roster {
 		primary := fo.isPrimary(node)
 		switch {
-		case !primary || fo.isFailed(node) || !fo.hasFlag(node, MigrateTo) || l.working[node] > 0:
+		case !primary || fo.isFailed(node) || !fo.hasFlag(node, MigrateTo) || l.workingReplicas[node] > 0:
 			if fo.timesOf(node).orphanedAt != never {
 				fo.mutableTimes(node).orphanedAt = never
 			}
@@ -71,7 +71,7 @@ func (fo *failover) migrateReplica() {
 				fo.mutableTimes(node).orphanedAt = fo.nowMs
 			}
 		}
-		if primary && int(l.working[node]) == l.maxWorking {
+		if primary && int(l.workingReplicas[node]) == l.maxWorking {
 			candidate = fo.smallestReplica(node, candidate)
 		}
 	}

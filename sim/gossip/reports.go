@@ -15,13 +15,13 @@ import (
 // packet, which takes far less memory than a list per node. Batches are numbered consecutively
 // and expire in order.
 type reports struct {
-	pages    []*page  // oldest first
-	page     uint32   // page number of pages[0]
-	oldest   uint32   // number of the oldest live batch
-	next     uint32   // number of the next batch; numbering starts at pageSize
-	last     []uint32 // number of each sender's most recent batch
-	bitPos   []uint16 // 1-based bit position of each reported node; 0 if it has no reports
-	subjects []reportedNode
+	pages     []*page  // oldest first
+	firstPage uint32   // page number of pages[0]
+	oldest    uint32   // number of the oldest live batch
+	next      uint32   // number of the next batch; numbering starts at pageSize
+	lastBatch []uint32 // number of each sender's most recent batch
+	bitPos    []uint16 // 1-based bit position of each reported node; 0 if it has no reports
+	subjects  []reportedNode
 }
 
 // A reportBatch holds the failure reports that one sender made at one time, for a group of
@@ -50,12 +50,12 @@ type page [pageSize]reportBatch
 
 // batch returns the batch with the given number.
 func (r *reports) batch(number uint32) *reportBatch {
-	return &r.pages[number/pageSize-r.page][number%pageSize]
+	return &r.pages[number/pageSize-r.firstPage][number%pageSize]
 }
 
 // addReport adds or refreshes one reporter's failure report about node
 // (clusterNodeAddFailureReport).
-func (ns *nodes) addReport(node, by slots.Owner) {
+func (ns *nodes) addReport(node, reporter slots.Owner) {
 	if ns.env.NoReportsAfterFAIL && ns.isFailed(node) {
 		return
 	}
@@ -64,7 +64,7 @@ func (ns *nodes) addReport(node, by slots.Owner) {
 		at += 999 - at%1000
 	}
 	r := &ns.reports
-	if r.last == nil {
+	if r.lastBatch == nil {
 		r.init(ns.count())
 	}
 	if !ns.hasFlag(node, hasReports) {
@@ -75,7 +75,7 @@ func (ns *nodes) addReport(node, by slots.Owner) {
 	pos := r.bitPos[node] - 1
 	set, i, bit := pos/setSize, pos%setSize/32, uint32(1)<<(pos%32)
 	current, known := (*reportBatch)(nil), false
-	for n := r.last[by]; n >= r.oldest && !known; {
+	for n := r.lastBatch[reporter]; n >= r.oldest && !known; {
 		w := r.batch(n)
 		if n = w.prev; w.set != set {
 			continue
@@ -87,7 +87,7 @@ func (ns *nodes) addReport(node, by slots.Owner) {
 		w.bitmap[i] &^= bit
 	}
 	if current == nil {
-		current = ns.newBatch(by, set, at)
+		current = ns.newBatch(reporter, set, at)
 	}
 	current.bitmap[i] |= bit
 	if !known {
@@ -97,7 +97,8 @@ func (ns *nodes) addReport(node, by slots.Owner) {
 
 // init allocates the tables for the given number of nodes.
 func (r *reports) init(nodes int) {
-	*r = reports{page: 1, oldest: pageSize, next: pageSize, last: make([]uint32, nodes), bitPos: make([]uint16, nodes)}
+	*r = reports{firstPage: 1, oldest: pageSize, next: pageSize,
+		lastBatch: make([]uint32, nodes), bitPos: make([]uint16, nodes)}
 }
 
 // addReported assigns node a free bit position.
@@ -118,7 +119,7 @@ func (ns *nodes) removeReports(node slots.Owner) {
 }
 
 // newBatch appends an empty batch for the given reporter.
-func (ns *nodes) newBatch(by slots.Owner, set uint16, at millis) *reportBatch {
+func (ns *nodes) newBatch(reporter slots.Owner, set uint16, at millis) *reportBatch {
 	r := &ns.reports
 	n := r.next
 	if r.next++; n%pageSize == 0 {
@@ -129,21 +130,21 @@ func (ns *nodes) newBatch(by slots.Owner, set uint16, at millis) *reportBatch {
 		r.pages, ns.env.freePages = append(r.pages, ns.env.freePages[last]), ns.env.freePages[:last]
 	}
 	w := r.batch(n)
-	*w = reportBatch{at: at, prev: r.last[by], set: set}
-	r.last[by] = n
+	*w = reportBatch{at: at, prev: r.lastBatch[reporter], set: set}
+	r.lastBatch[reporter] = n
 	return w
 }
 
 // removeReport removes one reporter's failure report about node, if there is one
 // (clusterNodeDelFailureReport).
-func (ns *nodes) removeReport(node, by slots.Owner) {
+func (ns *nodes) removeReport(node, reporter slots.Owner) {
 	if !ns.hasFlag(node, hasReports) {
 		return
 	}
 	r := &ns.reports
 	pos := r.bitPos[node] - 1
 	i, bit := pos%setSize/32, uint32(1)<<(pos%32)
-	for n := r.last[by]; n >= r.oldest; {
+	for n := r.lastBatch[reporter]; n >= r.oldest; {
 		w := r.batch(n)
 		if w.set == pos/setSize && w.bitmap[i]&bit != 0 {
 			w.bitmap[i] &^= bit
@@ -179,7 +180,7 @@ func (ns *nodes) countReports(node slots.Owner) int {
 		}
 		ns.expireReports(w)
 	}
-	for ; r.page < r.oldest/pageSize; r.page++ {
+	for ; r.firstPage < r.oldest/pageSize; r.firstPage++ {
 		ns.env.freePages = append(ns.env.freePages, r.pages[0])
 		r.pages = slices.Delete(r.pages, 0, 1)
 	}

@@ -120,9 +120,9 @@ func (s *State) afterShardLoss(sender, myPrimary slots.Owner, lost int, claim, o
 
 // deleteKeys queues an action to delete the keys in the given slots, if there are any
 // (delKeysInSlot).
-func (s *State) deleteKeys(own *Claim) {
-	if *own != (Claim{}) {
-		dropped := *own
+func (s *State) deleteKeys(lostSlots *Claim) {
+	if *lostSlots != (Claim{}) {
+		dropped := *lostSlots
 		s.queueAction(Action{Kind: DropSlots, Slots: &dropped})
 	}
 }

@@ -63,7 +63,7 @@ func (fo *failover) checkVoteRequest(p *Packet) (reason wire.Reason, newer slots
 // countVote counts a vote for this replica (FAILOVER_AUTH_ACK). Late votes for an earlier
 // election are ignored.
 func (fo *failover) countVote(p *Packet) {
-	if fo.election.sent && fo.isVoter(p.Sender) && p.CurrentEpoch >= fo.election.epoch {
+	if fo.election.requestSent && fo.isVoter(p.Sender) && p.CurrentEpoch >= fo.election.epoch {
 		fo.election.votes++
 		fo.todo |= todoFailover
 	}
@@ -73,7 +73,7 @@ func (fo *failover) countVote(p *Packet) {
 // possible, the replica schedules a new election immediately.
 func (fo *failover) countRefusal(p *Packet) {
 	e := &fo.election
-	if !e.sent || e.at == longAgo || !fo.isVoter(p.Sender) || p.RefusedEpoch != e.epoch {
+	if !e.requestSent || e.at == longAgo || !fo.isVoter(p.Sender) || p.RefusedEpoch != e.epoch {
 		return
 	}
 	e.refusals++

@@ -81,8 +81,8 @@ type cell struct {
 // NewHistogram returns an empty histogram.
 func NewHistogram() *Histogram { return &Histogram{cells: make([]cell, histogramCells)} }
 
-// used returns the cells up to and including the last nonempty one.
-func (h *Histogram) used() []cell { return h.cells[:cellOf(h.max)+1] }
+// usedCells returns the cells up to and including the last nonempty one.
+func (h *Histogram) usedCells() []cell { return h.cells[:cellOf(h.max)+1] }
 
 // Record adds an operation with the given latency and breakdown.
 func (h *Histogram) Record(latency time.Duration, b *Breakdown) {
@@ -95,7 +95,7 @@ func (h *Histogram) Record(latency time.Duration, b *Breakdown) {
 
 // Add merges o into h.
 func (h *Histogram) Add(o *Histogram) {
-	for i := range o.used() {
+	for i := range o.usedCells() {
 		h.cells[i].count += o.cells[i].count
 		h.cells[i].sum.Add(&o.cells[i].sum)
 	}
@@ -106,7 +106,7 @@ func (h *Histogram) Add(o *Histogram) {
 // Hash writes the contents of h to w, which is normally a hash function.
 func (h *Histogram) Hash(w io.Writer) {
 	var line []byte
-	for i := range h.used() {
+	for i := range h.usedCells() {
 		if c := &h.cells[i]; c.count > 0 {
 			line = binary.LittleEndian.AppendUint64(line[:0], uint64(i)<<40^c.count)
 			for _, part := range [...]time.Duration{c.sum.Client, c.sum.Network, c.sum.ServerWait, c.sum.Execution,
@@ -191,7 +191,7 @@ func (h *Histogram) Slowest(p float64) (Breakdown, uint64) {
 	}
 	wanted := max(1, h.count-Rank(p, h.count))
 	left := wanted
-	for i := len(h.used()) - 1; i >= 0 && left > 0; i-- {
+	for i := len(h.usedCells()) - 1; i >= 0 && left > 0; i-- {
 		c := &h.cells[i]
 		if c.count <= left {
 			sum.Add(&c.sum)

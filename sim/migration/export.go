@@ -26,11 +26,11 @@ type Export struct {
 	pauseDeadline  sim.Time         // deadline of the write pause
 	drained        bool             // the target has been notified that no more writes follow
 
-	unsent        replication.Part // unsent remainder of the snapshot
-	chunkBytes    int64            // snapshot bytes per read from the pipe
-	pipeBytes     int64            // snapshot bytes waiting in the pipe from the child
-	pipeUpdatedAt sim.Time         // time at which pipeBytes was last updated
-	Blocked       bool             // the send window is full, so the pipe is not being read
+	unsentSnapshot replication.Part // unsent remainder of the snapshot
+	chunkBytes     int64            // snapshot bytes per read from the pipe
+	pipeBytes      int64            // snapshot bytes waiting in the pipe from the child
+	pipeUpdatedAt  sim.Time         // time at which pipeBytes was last updated
+	Blocked        bool             // the send window is full, so the pipe is not being read
 }
 
 const (
@@ -267,7 +267,7 @@ func (a *Atomic) ExportCron(now sim.Time, x *Export) sim.Time {
 // StartSnapshot starts the snapshot phase of x. The keys argument is the number of keys in the
 // exported slots, and memory is the number of bytes they occupy.
 func (a *Atomic) StartSnapshot(now sim.Time, x *Export, snapshot replication.Part, keys, memory int64) {
-	x.unsent = snapshot
+	x.unsentSnapshot = snapshot
 	if keys > 0 {
 		x.chunkBytes = max(chunkSize, snapshot.Bytes/keys)
 	}
@@ -282,7 +282,7 @@ func (x *Export) Forked(now sim.Time, stall time.Duration) { x.Task.Fork, x.pipe
 // NextChunkAt returns the time at which the child will have written the next snapshot chunk
 // to the pipe.
 func (a *Atomic) NextChunkAt(x *Export) sim.Time {
-	missing, rate := max(0, min(x.unsent.Bytes, x.chunkBytes)-x.pipeBytes), a.SlotSnapshotRate
+	missing, rate := max(0, min(x.unsentSnapshot.Bytes, x.chunkBytes)-x.pipeBytes), a.SlotSnapshotRate
 	if rate == 0 {
 		return x.pipeUpdatedAt.Add(1)
 	}
@@ -292,7 +292,7 @@ func (a *Atomic) NextChunkAt(x *Export) sim.Time {
 // fillPipe accounts for the data that the child has written so far at the given
 // rate in bytes per second, up to the pipe's capacity.
 func (x *Export) fillPipe(now sim.Time, rate int64) {
-	capacity := min(x.unsent.Bytes, max(pipeSize, x.chunkBytes))
+	capacity := min(x.unsentSnapshot.Bytes, max(pipeSize, x.chunkBytes))
 	high, low := bits.Mul64(uint64(now.Sub(x.pipeUpdatedAt)), uint64(rate))
 	bytes, _ := bits.Div64(min(high, 1e9-1), low, 1e9)
 	written := int64(min(bytes, 1<<40))
@@ -309,16 +309,16 @@ func (x *Export) fillPipe(now sim.Time, rate int64) {
 // Blocked, call ForwardSnapshot again at [Atomic.NextChunkAt].
 func (a *Atomic) ForwardSnapshot(now sim.Time, x *Export) (until sim.Time, done bool) {
 	x.Blocked = false
-	for x.unsent.Bytes > 0 {
+	for x.unsentSnapshot.Bytes > 0 {
 		x.fillPipe(now, a.SlotSnapshotRate)
-		if x.pipeBytes < min(x.unsent.Bytes, x.chunkBytes) {
+		if x.pipeBytes < min(x.unsentSnapshot.Bytes, x.chunkBytes) {
 			return now, false
 		}
 		if x.inFlight >= maxInFlight {
 			x.Blocked = true
 			return now, false
 		}
-		part := take(&x.unsent, x.chunkBytes)
+		part := take(&x.unsentSnapshot, x.chunkBytes)
 		x.pipeBytes -= part.Bytes
 		now = a.sendToTarget(now, x, SnapshotChunk, part)
 	}

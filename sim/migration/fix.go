@@ -27,17 +27,17 @@ type Fixer struct {
 	Tool      Tool
 	Primaries []slots.Owner // reachable primaries
 
-	views     []View // CLUSTER NODES reply of each primary
-	counts    []int  // number of keys in the current slot on each primary
-	queried   int    // primaries queried so far in this round
-	stage     stage
-	open      []slots.Slot    // open slots left to close, current one first
-	uncovered []uncoveredSlot // slots with no owner
-	current   int             // index of the current slot in Fixer.uncovered
-	steps     []repairStep    // remaining steps for the current slot
-	mover     Mover
-	Fixed     int          // number of slots repaired
-	Unfixed   []slots.Slot // open slots that redis-cli cannot repair
+	views      []View // CLUSTER NODES reply of each primary
+	counts     []int  // number of keys in the current slot on each primary
+	numQueried int    // primaries queried so far in this round
+	stage      stage
+	openSlots  []slots.Slot    // open slots left to close, current one first
+	uncovered  []uncoveredSlot // slots with no owner
+	current    int             // index of the current slot in Fixer.uncovered
+	steps      []repairStep    // remaining steps for the current slot
+	mover      Mover
+	Fixed      int          // number of slots repaired
+	Unfixed    []slots.Slot // open slots that redis-cli cannot repair
 }
 
 // An uncoveredSlot is a slot with no owner.
@@ -62,7 +62,7 @@ const (
 type repairStep struct {
 	cmd      AdminCommand
 	migrate  bool // migrate keys from cmd.To to cmd.Node
-	cold     bool // migrate the keys without changing the slot's state
+	keysOnly bool // migrate the keys without changing the slot's state
 	optional bool // ignore an error reply
 }
 
@@ -78,9 +78,9 @@ func (f *Fixer) Next(cmd *AdminCommand) bool {
 	keys, replyKeys := cmd.Keys[:0], cmd.Reply.Keys[:0]
 	switch f.stage {
 	case listingSlots:
-		*cmd = AdminCommand{Command: wire.ClusterNodes, To: f.Primaries[f.queried]}
+		*cmd = AdminCommand{Command: wire.ClusterNodes, To: f.Primaries[f.numQueried]}
 	case countingOpen, countingUncovered:
-		*cmd = AdminCommand{Command: wire.COUNTKEYSINSLOT, To: f.Primaries[f.queried], Slot: f.currentSlot()}
+		*cmd = AdminCommand{Command: wire.COUNTKEYSINSLOT, To: f.Primaries[f.numQueried], Slot: f.currentSlot()}
 	case closing, covering:
 		if t := &f.steps[0]; t.migrate {
 			return f.mover.Next(cmd)
@@ -97,7 +97,7 @@ func (f *Fixer) Next(cmd *AdminCommand) bool {
 // currentSlot returns the slot being counted or repaired.
 func (f *Fixer) currentSlot() slots.Slot {
 	if f.stage == countingOpen || f.stage == closing {
-		return f.open[0]
+		return f.openSlots[0]
 	}
 	return f.uncovered[f.current].slot
 }
@@ -112,10 +112,10 @@ func (f *Fixer) HandleReply(cmd *AdminCommand) {
 	case f.stage == closing || f.stage == covering:
 		f.handleStepReply(cmd)
 	case f.stage == listingSlots:
-		f.views[f.queried] = reply.View
+		f.views[f.numQueried] = reply.View
 		f.nextPrimary()
 	default:
-		f.counts[f.queried] = reply.Count
+		f.counts[f.numQueried] = reply.Count
 		f.nextPrimary()
 	}
 }
@@ -123,10 +123,10 @@ func (f *Fixer) HandleReply(cmd *AdminCommand) {
 // nextPrimary advances to the next primary, or acts on the replies once all primaries have
 // answered.
 func (f *Fixer) nextPrimary() {
-	if f.queried++; f.queried < len(f.Primaries) {
+	if f.numQueried++; f.numQueried < len(f.Primaries) {
 		return
 	}
-	f.queried = 0
+	f.numQueried = 0
 	switch f.stage {
 	case listingSlots:
 		f.findBrokenSlots()
@@ -189,7 +189,7 @@ func (f *Fixer) abort(reply *AdminReply) {
 // unless the step migrates keys, and the slot range is empty during the query stages.
 func (f *Fixer) currentMove() Move {
 	if f.stage != closing && f.stage != covering {
-		return Move{slots.Range{First: 1, Last: 0}, f.Primaries[f.queried], f.Primaries[f.queried]}
+		return Move{slots.Range{First: 1, Last: 0}, f.Primaries[f.numQueried], f.Primaries[f.numQueried]}
 	}
 	t := &f.steps[0]
 	m := slotMove(t.cmd.Slot, t.cmd.To, t.cmd.To)
@@ -206,14 +206,14 @@ func (f *Fixer) findBrokenSlots() {
 		for _, open := range f.views[i].Open {
 			if !listed[open.Slot] {
 				listed[open.Slot] = true
-				f.open = append(f.open, open.Slot)
+				f.openSlots = append(f.openSlots, open.Slot)
 			}
 		}
 		for slot := range slots.In(f.views[i].Owned...) {
 			covered[slot] = true
 		}
 	}
-	slices.Sort(f.open)
+	slices.Sort(f.openSlots)
 	for slot := range covered {
 		if !covered[slot] {
 			f.uncovered = append(f.uncovered, uncoveredSlot{slot: slots.Slot(slot)})
@@ -223,7 +223,7 @@ func (f *Fixer) findBrokenSlots() {
 
 // nextOpen advances to the next open slot, or to the uncovered slots if none remain.
 func (f *Fixer) nextOpen() {
-	if f.stage = countingOpen; len(f.open) == 0 {
+	if f.stage = countingOpen; len(f.openSlots) == 0 {
 		f.startCoverage()
 	}
 }
@@ -247,7 +247,7 @@ func (f *Fixer) startStep() {
 		return
 	}
 	f.mover.Tool = f.Tool
-	if t.cold {
+	if t.keysOnly {
 		f.mover.StartKeysOnly(t.cmd.Slot, t.cmd.To, t.cmd.Node)
 		return
 	}
@@ -258,8 +258,8 @@ func (f *Fixer) startStep() {
 func (f *Fixer) finishSlot() {
 	f.Fixed++
 	if f.stage == closing {
-		slot := f.open[0]
-		f.open = f.open[1:]
+		slot := f.openSlots[0]
+		f.openSlots = f.openSlots[1:]
 		f.uncovered = slices.DeleteFunc(f.uncovered,
 			func(b uncoveredSlot) bool { return b.slot == slot }) // closing the slot gave it an owner
 		f.nextOpen()
@@ -312,7 +312,7 @@ func (f *Fixer) claimsOf(slot slots.Slot) slotClaims {
 
 // repairOpenSlot plans and starts the repair of the current open slot.
 func (f *Fixer) repairOpenSlot() {
-	slot := f.open[0]
+	slot := f.openSlots[0]
 	f.steps, f.stage = f.steps[:0], closing
 	if f.planClose(slot, f.claimsOf(slot)) {
 		f.startStep()
@@ -348,7 +348,7 @@ func (f *Fixer) addStep(command wire.Command, primary int, slot slots.Slot, acti
 // addMove queues a migration of slot. If cold is set, only its keys move.
 func (f *Fixer) addMove(slot slots.Slot, from, to int, cold bool) {
 	t := f.addStep(wire.MIGRATE, from, slot, 0, to)
-	t.migrate, t.cold = true, cold
+	t.migrate, t.keysOnly = true, cold
 }
 
 // setOwner queues the commands that assign a slot with no sole owner to f.Primaries[owner]

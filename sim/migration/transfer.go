@@ -16,15 +16,15 @@ type Transfer struct {
 	Conn  uint32
 	Since sim.Time // when the source started waiting
 
-	cmd      *AdminCommand
-	restored []bool // whether the target accepted each key in Keys
-	pending  int    // replies still outstanding
+	cmd            *AdminCommand
+	restored       []bool // whether the target accepted each key in Keys
+	pendingReplies int    // replies still outstanding
 }
 
 // Begin starts waiting for one reply per key on behalf of a MIGRATE command.
 func (t *Transfer) Begin(now sim.Time, cmd *AdminCommand) {
-	t.cmd, t.Since, t.pending = cmd, now, len(t.Keys)
-	t.restored = slices.Grow(t.restored[:0], t.pending)[:t.pending]
+	t.cmd, t.Since, t.pendingReplies = cmd, now, len(t.Keys)
+	t.restored = slices.Grow(t.restored[:0], t.pendingReplies)[:t.pendingReplies]
 	clear(t.restored)
 }
 
@@ -50,8 +50,8 @@ func (t *Transfer) HandleReply(m *wire.Message) (last bool) {
 	case a.Status == wire.OK:
 		a.Status, a.Remote = m.Status, true
 	}
-	t.pending--
-	return t.pending == 0
+	t.pendingReplies--
+	return t.pendingReplies == 0
 }
 
 // End finishes the transfer and returns the MIGRATE command, whose reply lists the keys
@@ -59,7 +59,7 @@ func (t *Transfer) HandleReply(m *wire.Message) (last bool) {
 // error occurred.
 func (t *Transfer) End() *AdminCommand {
 	cmd := t.cmd
-	if t.pending > 0 && cmd.Reply.Status == wire.OK {
+	if t.pendingReplies > 0 && cmd.Reply.Status == wire.OK {
 		cmd.Reply.Status = wire.IOError
 	}
 	for i, key := range t.Keys {

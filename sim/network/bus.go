@@ -133,7 +133,7 @@ func (n *Network) SendBus(depart sim.Time, ref sim.Ref, m *wire.Message) {
 		q.Push(n.sched, ref)
 		n.Bus.queues[i] = q
 		n.Bus.queued++
-	case !n.faults.used || !n.intercept(depart, ref, m):
+	case !n.faults.everFaulted || !n.intercept(depart, ref, m):
 		n.transmitBus(depart, ref, m)
 	}
 }

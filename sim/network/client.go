@@ -19,10 +19,10 @@ type Clients struct {
 
 	nodes []nodeClients
 
-	// unmarked holds connection uses that have not been added to nodeClients.used yet.
+	// pendingUses holds connection uses that have not been added to nodeClients.usedConns yet.
 	// In a large cluster each addition is a CPU cache miss, and batching lets the CPU
 	// overlap the misses.
-	unmarked []connUse
+	pendingUses []connUse
 }
 
 // A connUse records that a connection has carried a request to a node.
@@ -33,10 +33,10 @@ type connUse struct {
 
 // nodeClients describes the client connections of one node.
 type nodeClients struct {
-	open    int                // connections that the node believes to be open
-	shared  map[uint32]bool    // the open connections that do not belong to a pool
-	refused uint64             // shared connections refused because of maxclients
-	used    sim.Bitset[uint32] // connections that have carried a request
+	openConns    int                // connections that the node believes to be open
+	sharedConns  map[uint32]bool    // the open connections that do not belong to a pool
+	refusedConns uint64             // shared connections refused because of maxclients
+	usedConns    sim.Bitset[uint32] // connections that have carried a request
 }
 
 func newClients(nodes int) Clients { return Clients{nodes: make([]nodeClients, nodes)} }
@@ -45,22 +45,24 @@ func newClients(nodes int) Clients { return Clients{nodes: make([]nodeClients, n
 func (c *Clients) Limit() int { return cmp.Or(c.Maxclients, DefaultMaxclients) }
 
 // Full reports whether a node has reached maxclients.
-func (c *Clients) Full(node sim.ActorID) bool { return c.nodes[node].open >= c.Limit() }
+func (c *Clients) Full(node sim.ActorID) bool { return c.nodes[node].openConns >= c.Limit() }
 
 // Add counts a new connection to a node.
-func (c *Clients) Add(node sim.ActorID) { c.nodes[node].open++ }
+func (c *Clients) Add(node sim.ActorID) { c.nodes[node].openConns++ }
 
 // Remove records that a client has closed a connection to a node. The count never drops
 // below zero, because the node may have closed the connection first.
-func (c *Clients) Remove(node sim.ActorID) { c.nodes[node].open = max(0, c.nodes[node].open-1) }
+func (c *Clients) Remove(node sim.ActorID) {
+	c.nodes[node].openConns = max(0, c.nodes[node].openConns-1)
+}
 
 // Refused returns the number of connections that RejectIfFull has refused for a node.
-func (c *Clients) Refused(node sim.ActorID) uint64 { return c.nodes[node].refused }
+func (c *Clients) Refused(node sim.ActorID) uint64 { return c.nodes[node].refusedConns }
 
 // markUsed records that a connection has carried a request to a node.
 func (c *Clients) markUsed(node sim.ActorID, conn uint32) {
 	const batchSize = 128
-	if c.unmarked = append(c.unmarked, connUse{node, conn}); len(c.unmarked) == batchSize {
+	if c.pendingUses = append(c.pendingUses, connUse{node, conn}); len(c.pendingUses) == batchSize {
 		c.flushUsed()
 	}
 }
@@ -68,10 +70,10 @@ func (c *Clients) markUsed(node sim.ActorID, conn uint32) {
 // flushUsed adds the connections buffered by markUsed to each node's set of used
 // connections.
 func (c *Clients) flushUsed() {
-	for _, u := range c.unmarked {
-		c.nodes[u.node].used.Put(u.conn, true)
+	for _, u := range c.pendingUses {
+		c.nodes[u.node].usedConns.Put(u.conn, true)
 	}
-	c.unmarked = c.unmarked[:0]
+	c.pendingUses = c.pendingUses[:0]
 }
 
 // Used returns the number of distinct connections that have carried a request to a node.
@@ -79,7 +81,7 @@ func (c *Clients) flushUsed() {
 func (c *Clients) Used(node sim.ActorID) int {
 	c.flushUsed()
 	count := 0
-	for _, word := range c.nodes[node].used {
+	for _, word := range c.nodes[node].usedConns {
 		count += bits.OnesCount64(word)
 	}
 	return count
@@ -144,19 +146,19 @@ func (n *Network) AcceptClient(at sim.Time, node sim.ActorID, ref sim.Ref, m *wi
 func (n *Network) RejectIfFull(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) bool {
 	c := &n.Clients.nodes[node]
 	from, to := n.Hosts.requester(m), host(node)
-	if c.shared[m.Conn] || n.dead[node] || n.faults.blocks(from, to, false) {
+	if c.sharedConns[m.Conn] || n.processDown[node] || n.faults.blocks(from, to, false) {
 		return false
 	}
 	if !n.Clients.Full(node) {
-		if c.shared == nil {
-			c.shared = map[uint32]bool{}
+		if c.sharedConns == nil {
+			c.sharedConns = map[uint32]bool{}
 		}
-		c.shared[m.Conn] = true
-		c.open++
+		c.sharedConns[m.Conn] = true
+		c.openConns++
 		return false
 	}
 	if m.Next == ref { // count a pipeline once, at its last command
-		c.refused++
+		c.refusedConns++
 	}
 	failRequest(m, node)
 	m.Sent = depart
@@ -173,15 +175,15 @@ func failRequest(m *wire.Message, node sim.ActorID) {
 // closeClients closes the client connections of a node and notifies the Dialer.
 func (n *Network) closeClients(at sim.Time, node sim.ActorID) {
 	c := &n.Clients.nodes[node]
-	c.open -= len(c.shared)
-	c.shared = nil
+	c.openConns -= len(c.sharedConns)
+	c.sharedConns = nil
 	if n.endpoints.dialer == nil {
 		return
 	}
-	c.open = 0
+	c.openConns = 0
 	const clientBit = 1 << (wire.WorkloadShift - 1) // prevents collisions with the IDs that sendReset uses
 	for process := range n.Hosts.processes {
-		id := wire.NewOpID(resetLoad, clientBit|uint64(process)<<16|uint64(node))
+		id := wire.NewOpID(resetWorkload, clientBit|uint64(process)<<16|uint64(node))
 		m := wire.Message{ID: id, Process: uint16(process)}
 		latency := n.oneWay(&m, backward, host(node), n.Hosts.requester(&m))
 		n.endpoints.dialer.ConnectionsClosed(at.Add(latency), process, node)

@@ -9,13 +9,13 @@ import (
 )
 
 // MarkNotStarted records that a node's process is not running at the start of the run.
-func (n *Network) MarkNotStarted(node sim.ActorID) { n.dead[node] = true }
+func (n *Network) MarkNotStarted(node sim.ActorID) { n.processDown[node] = true }
 
 // ProcessStarted records that a node's process is running. If its host had
 // crashed, it comes back up and resets the client connections from before the
 // crash.
 func (n *Network) ProcessStarted(node sim.ActorID) {
-	n.dead[node] = false
+	n.processDown[node] = false
 	if n.faults.crashed[node] {
 		n.faults.crashed[node] = false
 		n.closeClients(n.sched.Now(), node)
@@ -25,7 +25,7 @@ func (n *Network) ProcessStarted(node sim.ActorID) {
 // ProcessDied records that a node's process has exited. Its kernel closes all of its
 // connections and refuses new ones.
 func (n *Network) ProcessDied(at sim.Time, node sim.ActorID) {
-	n.dead[node] = true
+	n.processDown[node] = true
 	n.closeClients(at, node)
 	for peer := range sim.ActorID(n.Hosts.nodes) {
 		if l := n.Bus.link(peer, node); l.state == accepted || l.state == open {
@@ -42,7 +42,7 @@ func (n *Network) ProcessDied(at sim.Time, node sim.ActorID) {
 // peers receive no TCP reset: their packets simply go unanswered.
 func (n *Network) HostCrashed(node sim.ActorID) {
 	n.enableFaults()
-	n.faults.crashed[node], n.dead[node] = true, true
+	n.faults.crashed[node], n.processDown[node] = true, true
 	n.loseUnsentReplies(node)
 	for peer := range sim.ActorID(n.Hosts.nodes) {
 		n.CloseBusLink(node, peer)
@@ -53,7 +53,7 @@ func (n *Network) HostCrashed(node sim.ActorID) {
 // Refuses reports whether a connection attempt from one node to another would be
 // refused: the host is reachable, but the process is not running.
 func (n *Network) Refuses(from, to sim.ActorID) bool {
-	return n.dead[to] && !n.faults.blocks(host(from), host(to), false)
+	return n.processDown[to] && !n.faults.blocks(host(from), host(to), false)
 }
 
 // An unsentReply is a reply that is still queued at its node's NIC.
@@ -65,26 +65,26 @@ type unsentReply struct {
 // ExpectCrashes must be called before a run in which hosts may crash. The network then
 // holds each reply until it has left the node's NIC, so that a crash can lose it. This
 // costs one more event per reply if the NIC has a bandwidth limit.
-func (n *Network) ExpectCrashes() { n.unsent = map[sim.Ref]unsentReply{} }
+func (n *Network) ExpectCrashes() { n.unsentReplies = map[sim.Ref]unsentReply{} }
 
 // crashCanLose reports whether m is a reply to an application that a host crash
 // could drop from the NIC's queue.
 func (n *Network) crashCanLose(m *wire.Message) bool {
-	return n.unsent != nil && n.Hosts.nics[m.From].picosPerByte != 0 &&
+	return n.unsentReplies != nil && n.Hosts.nics[m.From].picosPerByte != 0 &&
 		m.Command < wire.ClusterSlots && m.Status != wire.ConnectionError
 }
 
 // holdReply keeps a reply until its node's NIC has sent it.
 func (n *Network) holdReply(depart, arrive sim.Time, ref sim.Ref, m *wire.Message) {
 	n.register()
-	n.unsent[ref] = unsentReply{depart: depart, arrive: arrive}
+	n.unsentReplies[ref] = unsentReply{depart: depart, arrive: arrive}
 	n.sched.Post(max(n.Hosts.nics[m.From].sending.to, n.sched.Now()), n.id, ref)
 }
 
 // releaseReply delivers a held reply. If the host has crashed in the meantime, the
 // client sees the same outcome as if its request had been received but never read.
 func (n *Network) releaseReply(now sim.Time, ref sim.Ref, m *wire.Message, reply unsentReply) {
-	delete(n.unsent, ref)
+	delete(n.unsentReplies, ref)
 	if !reply.lost {
 		n.deliverReply(reply.depart, reply.arrive, ref, m)
 		return
@@ -97,12 +97,12 @@ func (n *Network) releaseReply(now sim.Time, ref sim.Ref, m *wire.Message, reply
 
 // loseUnsentReplies discards the replies queued at a crashed host's NIC.
 func (n *Network) loseUnsentReplies(node sim.ActorID) {
-	if n.unsent == nil {
+	if n.unsentReplies == nil {
 		return
 	}
-	for _, ref := range slices.Sorted(maps.Keys(n.unsent)) {
-		if m := n.sched.At(ref); m.From == node && !n.unsent[ref].lost {
-			n.unsent[ref] = unsentReply{lost: true}
+	for _, ref := range slices.Sorted(maps.Keys(n.unsentReplies)) {
+		if m := n.sched.At(ref); m.From == node && !n.unsentReplies[ref].lost {
+			n.unsentReplies[ref] = unsentReply{lost: true}
 			n.ReportDrop(m) // report it now, while the node's writes are still known
 		}
 	}

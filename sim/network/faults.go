@@ -43,18 +43,18 @@ func (n *Network) Healthy() bool {
 
 // enableFaults makes the network check each message for faults from now on.
 func (n *Network) enableFaults() {
-	n.faults.used = true
+	n.faults.everFaulted = true
 	n.Bus.enforceOrder()
 	n.register()
 }
 
 // A faultSet holds the faults in effect and the hosts that are down.
 type faultSet struct {
-	used    bool // a fault or host crash has occurred during this run
-	active  []activeFault
-	added   int    // number of faults added so far, which is the next handle
-	crashed []bool // whether each node's host is down
-	draws   sim.Stream
+	everFaulted bool // a fault or host crash has occurred during this run
+	active      []activeFault
+	nextHandle  int    // number of faults added so far, which is the next handle
+	crashed     []bool // whether each node's host is down
+	draws       sim.Stream
 }
 
 // An activeFault is a Fault prepared for fast lookups.
@@ -76,7 +76,7 @@ func newFaultSet(seed uint64, nodes int) faultSet {
 
 // add puts f into effect on a network with the given number of hosts.
 func (s *faultSet) add(f Fault, hosts int) (handle int) {
-	a := activeFault{Fault: f, handle: s.added, sides: make([]uint8, hosts), lossBelow: math.MaxUint64}
+	a := activeFault{Fault: f, handle: s.nextHandle, sides: make([]uint8, hosts), lossBelow: math.MaxUint64}
 	if f.Loss < 1 {
 		a.lossBelow = uint64(f.Loss*(1<<63)) * 2
 	}
@@ -93,7 +93,7 @@ func (s *faultSet) add(f Fault, hosts int) (handle int) {
 	mark(a.sides[nodes:], f.A.Processes, sideA)
 	mark(a.sides[nodes:], f.B.Processes, sideB)
 	s.active = append(s.active, a)
-	s.added++
+	s.nextHandle++
 	return a.handle
 }
 

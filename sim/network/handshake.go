@@ -35,8 +35,8 @@ const (
 	synInTransit        // traveling to the peer
 )
 
-// resetLoad is the reserved workload number used in the IDs of connection reset messages.
-const resetLoad = 63
+// resetWorkload is the reserved workload number used in the IDs of connection reset messages.
+const resetWorkload = 63
 
 func ownerOf(node sim.ActorID) slots.Owner { return slots.Owner(node) }
 
@@ -98,7 +98,7 @@ func (n *Network) handshake(now sim.Time, ref sim.Ref, m *wire.Message) {
 		n.sendSyn(now, ref, m)
 	case n.faults.blocks(host(m.To), host(m.From), onBus(m)): // the SYN-ACK is lost
 		n.retrySyn(now, ref, m)
-	case n.dead[m.To]:
+	case n.processDown[m.To]:
 		m.Kind = wire.MsgRefused
 		n.sched.Post(n.controlArrival(now, m, backward), m.From, ref)
 	default:
@@ -183,11 +183,11 @@ func (n *Network) Reset(at sim.Time, m *wire.Message) {
 // sendReset sends a MsgClosed to the other end of a link, if that end is running and
 // reachable. The flags are FlagReplicaLink for a replication link and 0 for a bus link.
 func (n *Network) sendReset(at sim.Time, from, to sim.ActorID, generation uint32, flags wire.Flags, reason wire.Reason) {
-	if n.dead[to] || n.faults.blocks(host(from), host(to), flags&wire.FlagReplicaLink == 0) {
+	if n.processDown[to] || n.faults.blocks(host(from), host(to), flags&wire.FlagReplicaLink == 0) {
 		return
 	}
 	ref, m := n.sched.New()
-	*m = wire.Message{Kind: wire.MsgClosed, ID: wire.NewOpID(resetLoad, uint64(from)<<16|uint64(to)),
+	*m = wire.Message{Kind: wire.MsgClosed, ID: wire.NewOpID(resetWorkload, uint64(from)<<16|uint64(to)),
 		From: from, To: ownerOf(to), Conn: generation, Flags: flags, Part: uint16(reason)}
 	if onBus(m) {
 		n.sched.Post(n.controlArrival(at, m, forward), to, ref)

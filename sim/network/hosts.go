@@ -36,21 +36,21 @@ type Hosts struct {
 	zoneLatency [][]*sim.Quantiles // indexed by sender and receiver zone; nil if latency is uniform
 	draws       sim.Stream
 
-	nics      []*nic // indexed by host; nodes on one machine share a NIC
-	unlimited bool   // no NIC has a bandwidth limit
-	windowEnd sim.Time
+	nics               []*nic // indexed by host; nodes on one machine share a NIC
+	unlimitedBandwidth bool   // no NIC has a bandwidth limit
+	windowEnd          sim.Time
 }
 
 func newHosts(c Config, seed uint64, nodes, processes int) Hosts {
 	count := nodes + processes + 1
 	h := Hosts{
-		nodes:       nodes,
-		processes:   processes,
-		zones:       make([]uint8, count),
-		baseLatency: c.OneWay.Quantiles(),
-		draws:       sim.NewStream(seed, "network/latency"),
-		nics:        make([]*nic, count),
-		unlimited:   c.NodeBandwidth == 0 && c.ClientBandwidth == 0,
+		nodes:              nodes,
+		processes:          processes,
+		zones:              make([]uint8, count),
+		baseLatency:        c.OneWay.Quantiles(),
+		draws:              sim.NewStream(seed, "network/latency"),
+		nics:               make([]*nic, count),
+		unlimitedBandwidth: c.NodeBandwidth == 0 && c.ClientBandwidth == 0,
 	}
 	for i := range h.nics {
 		bandwidth := c.ClientBandwidth
@@ -110,7 +110,7 @@ func (h *Hosts) BusyTime(node sim.ActorID) (out, in time.Duration) {
 // UseBandwidth charges a node's NIC for sending bytes to a receiver that is not
 // simulated.
 func (h *Hosts) UseBandwidth(depart sim.Time, node sim.ActorID, bytes int64) {
-	if !h.unlimited {
+	if !h.unlimitedBandwidth {
 		h.nics[node].send(depart, bytes)
 	}
 }
@@ -152,7 +152,7 @@ func (h *Hosts) latency(m *wire.Message, dir direction, from, to host) time.Dura
 // another.
 func (h *Hosts) canReorder() bool {
 	_, constant := h.baseLatency.Constant()
-	return !constant || h.zoneLatency != nil || !h.unlimited
+	return !constant || h.zoneLatency != nil || !h.unlimitedBandwidth
 }
 
 // transmit passes bytes through the NICs of both hosts and returns the arrival time of
@@ -161,7 +161,7 @@ func (h *Hosts) transmit(now, depart sim.Time, from, to host, latency time.Durat
 	if h.multiZone && h.zones[from] != h.zones[to] && depart < h.windowEnd {
 		h.CrossZoneBytes += bytes
 	}
-	if h.unlimited {
+	if h.unlimitedBandwidth {
 		return depart.Add(latency)
 	}
 	sender, receiver := h.nics[from], h.nics[to]

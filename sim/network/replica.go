@@ -25,11 +25,11 @@ type ReplicaLinks struct {
 }
 
 type replicaLink struct {
-	primary    sim.ActorID
-	generation uint32
-	state      linkState
-	unread     int64 // bytes written by the primary but not yet read by the replica
-	full       bool  // the primary is waiting for the socket to become writable
+	primary     sim.ActorID
+	generation  uint32
+	state       linkState
+	unreadBytes int64 // bytes written by the primary but not yet read by the replica
+	full        bool  // the primary is waiting for the socket to become writable
 }
 
 // Preconnect opens a replica's link without a handshake, for the start of a run.
@@ -73,11 +73,11 @@ func toPrimary(replica sim.ActorID) connKey {
 // fit. If they do not, it marks the socket as full.
 func (r *ReplicaLinks) TryWrite(replica sim.ActorID, bytes int64) bool {
 	l := &r.links[replica]
-	if l.full || l.unread+bytes > SocketBufferBytes {
+	if l.full || l.unreadBytes+bytes > SocketBufferBytes {
 		l.full = true
 		return false
 	}
-	l.unread += bytes
+	l.unreadBytes += bytes
 	return true
 }
 
@@ -89,8 +89,8 @@ func (r *ReplicaLinks) MarkFull(replica sim.ActorID) { r.links[replica].full = t
 // if the socket has become writable again.
 func (n *Network) ReplicaRead(at sim.Time, replica sim.ActorID, bytes int64) {
 	l := &n.Replicas.links[replica]
-	l.unread -= bytes
-	if l.full && l.unread <= SocketBufferBytes/2 {
+	l.unreadBytes -= bytes
+	if l.full && l.unreadBytes <= SocketBufferBytes/2 {
 		l.full = false
 		ref, m := n.sched.New()
 		*m = wire.Message{Kind: wire.MsgWritable, From: replica, To: ownerOf(l.primary), Conn: l.generation}
@@ -128,7 +128,7 @@ func (n *Network) CloseReplicaLink(at sim.Time, closer, replica sim.ActorID, gen
 // snapshot, from m.From to m.To on the link of generation m.Conn.
 func (n *Network) SendReplication(depart sim.Time, ref sim.Ref, m *wire.Message) {
 	m.Sent = depart
-	if !n.faults.used || !n.intercept(depart, ref, m) {
+	if !n.faults.everFaulted || !n.intercept(depart, ref, m) {
 		n.transmitReplication(depart, ref, m)
 	}
 }
@@ -144,7 +144,7 @@ func (n *Network) transmitReplication(depart sim.Time, ref sim.Ref, m *wire.Mess
 // The lag is added to the network latency.
 func (n *Network) SendStream(depart sim.Time, lag time.Duration, primary, replica sim.ActorID, ref sim.Ref, m *wire.Message) {
 	m.Kind, m.From = wire.MsgReplicate, primary
-	if n.faults.used {
+	if n.faults.everFaulted {
 		m.To = ownerOf(replica)
 		if n.intercept(depart, ref, m) {
 			return

@@ -79,7 +79,7 @@ func (n *Network) RouteVia(node, actor sim.ActorID) { n.endpoints.ingress[node] 
 // ToNode sends request m from the process named by m.Process to a node.
 func (n *Network) ToNode(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {
 	m.Kind, m.From, m.Sent = wire.MsgRequest, n.endpoints.client, depart
-	if n.faults.used {
+	if n.faults.everFaulted {
 		m.To = ownerOf(node)
 		if n.intercept(depart, ref, m) {
 			return
@@ -110,7 +110,7 @@ func (n *Network) transmitRequest(depart sim.Time, node sim.ActorID, ref sim.Ref
 // SendPartialReply.
 func (n *Network) ToClient(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message, bytes int64) {
 	m.From = node
-	if !n.faults.used || !n.intercept(depart, ref, m) {
+	if !n.faults.everFaulted || !n.intercept(depart, ref, m) {
 		n.transmitReply(depart, ref, m, bytes)
 	}
 }
@@ -180,7 +180,7 @@ func (n *Network) deliverReply(depart, arrive sim.Time, ref sim.Ref, m *wire.Mes
 // out and closes the connection; the kernel discards the rest. If the reply is cut short,
 // closedAt is the time of the close. Otherwise it is 0.
 func (n *Network) truncateReply(depart sim.Time, node host, m *wire.Message, bytes int64) (sent int64, closedAt sim.Time) {
-	if n.Hosts.unlimited || !n.canTimeOut(m) {
+	if n.Hosts.unlimitedBandwidth || !n.canTimeOut(m) {
 		return bytes, 0
 	}
 	deadline := n.endpoints.timeouts.Deadline(m)

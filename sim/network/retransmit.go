@@ -106,7 +106,7 @@ func (n *Network) retransmit(now sim.Time, ref sim.Ref, m *wire.Message) {
 		b.rto, b.attempt = minRTO/2, 0 // a success resets the RTO; the next failure doubles it
 		n.leaveBackoff(r.conn, b)
 		n.resend(now, ref, m)
-	case exhausted(m, b.attempt):
+	case retransmitsExhausted(m, b.attempt):
 		n.leaveBackoff(r.conn, b)
 		n.timeOut(now, ref, m)
 	default:
@@ -137,7 +137,7 @@ func (n *Network) retransmitAlone(now sim.Time, r route, ref sim.Ref, m *wire.Me
 		n.drop(ref, m)
 	case !n.faults.drops(r, m, attempt):
 		n.resend(now, ref, m)
-	case exhausted(m, attempt):
+	case retransmitsExhausted(m, attempt):
 		n.timeOut(now, ref, m)
 	default:
 		n.attempts[ref] = attempt + 1
@@ -146,8 +146,8 @@ func (n *Network) retransmitAlone(now sim.Time, r route, ref sim.Ref, m *wire.Me
 	}
 }
 
-// exhausted reports whether the sender of m gives up after the given number of failures.
-func exhausted(m *wire.Message, attempts int) bool {
+// retransmitsExhausted reports whether the sender of m gives up after the given number of failures.
+func retransmitsExhausted(m *wire.Message, attempts int) bool {
 	return m.Kind == wire.MsgRequest && m.Flags&wire.FlagAckedByHost == 0 && attempts > maxRetransmits
 }
 

@@ -34,7 +34,7 @@ type worker struct {
 
 	runnable      bool // the worker has work, whether or not it has a core
 	runnableSince sim.Time
-	busy          time.Duration // time spent runnable within the measured span
+	busyTime      time.Duration // time spent runnable within the measured span
 
 	running    bool     // the worker has a core and is handling a message
 	sliceStart sim.Time // when the worker got its core
@@ -141,7 +141,7 @@ func (pd *pod) finishMessage(now sim.Time, i uint16, ref sim.Ref, m *wire.Messag
 // sleep marks w as having no work and updates its busy time.
 func (pd *pod) sleep(now sim.Time, w *worker) {
 	if w.runnable {
-		w.busy += pd.proxy.span.Overlap(w.runnableSince, now)
+		w.busyTime += pd.proxy.span.Overlap(w.runnableSince, now)
 	}
 	w.runnable = false
 }
@@ -203,7 +203,7 @@ func (p *Proxy) WorkerBusyTimes() (busy []time.Duration) {
 	for _, pd := range p.pods {
 		for _, w := range pd.workers {
 			pd.sleep(p.sched.Now(), &w) // w is a copy, so this only adds in the current busy period
-			busy = append(busy, w.busy)
+			busy = append(busy, w.busyTime)
 		}
 	}
 	return busy

@@ -38,10 +38,10 @@ type Proxy struct {
 	copies  CopyTracker
 	span    metrics.Span
 
-	pods     []*pod
-	conns    []conn         // by connection ID
-	accepted int            // number of connections accepted so far
-	requests []requestState // by message handle
+	pods        []*pod
+	conns       []conn         // by connection ID
+	numAccepted int            // number of connections accepted so far
+	requests    []requestState // by message handle
 
 	serviceTime  *sim.Quantiles // tabulated Config.Time
 	serviceDraws sim.Stream
@@ -98,12 +98,12 @@ func (p *Proxy) Node(id uint32) sim.ActorID {
 	}
 	c := &p.conns[id]
 	if !c.accepted {
-		worker := p.accepted / p.Pods % p.Workers
+		worker := p.numAccepted / p.Pods % p.Workers
 		if p.Assign == Uneven {
-			worker = sim.Below(p.workerDraws.At(uint64(p.accepted)), p.Workers)
+			worker = sim.Below(p.workerDraws.At(uint64(p.numAccepted)), p.Workers)
 		}
-		*c = conn{accepted: true, pod: uint16(p.accepted % p.Pods), worker: uint16(worker)}
-		p.accepted++
+		*c = conn{accepted: true, pod: uint16(p.numAccepted % p.Pods), worker: uint16(worker)}
+		p.numAccepted++
 	}
 	return sim.ActorID(c.pod)
 }

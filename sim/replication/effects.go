@@ -62,7 +62,7 @@ func (s *State) currentEffectLog() *effectLog {
 		s.effects = append(s.effects, effectLog{})
 	}
 	h := &s.effects[s.history.id]
-	h.previousID, h.forkOffset = s.history.previous, s.history.fork
+	h.previousID, h.forkOffset = s.history.previousID, s.history.forkOffset
 	return h
 }
 
@@ -77,7 +77,7 @@ func (s *State) trimOffset() uint64 {
 		case !s.Timers:
 			needed = min(needed, s.states[r.ID].Offset)
 		case r.state == online:
-			needed = min(needed, r.acked)
+			needed = min(needed, r.ackedOffset)
 		default:
 			needed = min(needed, r.snapshotOffset)
 		}

@@ -50,7 +50,7 @@ func TestEffectsAreTrimmed(t *testing.T) {
 	for key := range wire.Key(100_000) {
 		primary.Feed(10, 0)
 		primary.RecordEffect(Effect{Kind: KeyAdded, Key: key})
-		primary.Replicas[0].acked = primary.Offset - 20
+		primary.Replicas[0].ackedOffset = primary.Offset - 20
 	}
 	if kept := cap(env.effects[primary.history.id].list); kept > 1000 {
 		t.Errorf("log has capacity for %d effects, want at most 1000", kept)

@@ -5,32 +5,32 @@ import "hotslot/sim/wire"
 // A history identifies the replication stream that a node's data comes from and tracks the
 // extent of its backlog.
 type history struct {
-	id       uint32 // replication ID (master_replid); unique within a run, 0 if none
-	previous uint32 // previous replication ID (master_replid2), or 0
-	// fork is the offset up to which both IDs refer to the same stream (second_repl_offset
-	// - 1).
-	fork uint64
+	id         uint32 // replication ID (master_replid); unique within a run, 0 if none
+	previousID uint32 // previous replication ID (master_replid2), or 0
+	// forkOffset is the offset up to which both IDs refer to the same stream. It
+	// equals second_repl_offset minus 1.
+	forkOffset uint64
 
-	backlog bool   // the backlog exists (repl_backlog_active)
-	first   uint64 // offset at which the backlog was created
+	hasBacklog   bool   // the backlog exists (repl_backlog_active)
+	backlogStart uint64 // offset at which the backlog was created
 }
 
 // shiftID continues the stream under a new ID (shiftReplicationId). Replicas that know the
 // old ID can still do a partial resync.
 func (h *history) shiftID(id uint32, offset uint64) {
-	h.previous, h.fork = h.id, offset
+	h.previousID, h.forkOffset = h.id, offset
 	h.id = id
 }
 
 // adopt switches to the given replication ID and offset, with an empty backlog.
 func (h *history) adopt(id uint32, offset uint64) {
-	*h = history{id: id, backlog: true, first: offset}
+	*h = history{id: id, hasBacklog: true, backlogStart: offset}
 }
 
 // createBacklog creates the backlog if it does not exist (createReplicationBacklog).
 func (h *history) createBacklog(offset uint64) {
-	if !h.backlog {
-		h.backlog, h.first = true, offset
+	if !h.hasBacklog {
+		h.hasBacklog, h.backlogStart = true, offset
 	}
 }
 
@@ -38,9 +38,9 @@ func (h *history) createBacklog(offset uint64) {
 // (repl_backlog_first_byte_offset - 1).
 func (h *history) oldest(offset uint64, size int64) uint64 {
 	if offset > uint64(size) {
-		return max(h.first, offset-uint64(size))
+		return max(h.backlogStart, offset-uint64(size))
 	}
-	return h.first
+	return h.backlogStart
 }
 
 // canPartialResync reports whether the backlog can serve a replica with the given
@@ -50,9 +50,9 @@ func (h *history) canPartialResync(id uint32, replicaOffset, offset uint64, size
 	switch {
 	case id == 0:
 		return wire.NeverSynced, false
-	case id != h.id && (id != h.previous || replicaOffset > h.fork), replicaOffset > offset:
+	case id != h.id && (id != h.previousID || replicaOffset > h.forkOffset), replicaOffset > offset:
 		return wire.HistoryDiverged, false
-	case !h.backlog || replicaOffset < h.oldest(offset, size):
+	case !h.hasBacklog || replicaOffset < h.oldest(offset, size):
 		return wire.BacklogTooShort, false
 	}
 	return wire.NoReason, true

@@ -27,20 +27,20 @@ func (s *State) Info(now sim.Time) string {
 			lag = SecondsSince(now, r.ackedAt)
 		}
 		host, port := s.Address(r.ID)
-		line("slave%d:ip=%s,port=%d,state=%s,offset=%d,lag=%d", i, host, port, stateNames[r.state], r.acked, lag)
+		line("slave%d:ip=%s,port=%d,state=%s,offset=%d,lag=%d", i, host, port, stateNames[r.state], r.ackedOffset, lag)
 	}
 	h := &s.history
 	line("master_failover_state:no-failover")
 	line("master_replid:%s", s.formatID(h.id))
-	line("master_replid2:%s", s.formatID(h.previous))
+	line("master_replid2:%s", s.formatID(h.previousID))
 	line("master_repl_offset:%d", s.Offset)
 	second := int64(-1)
-	if h.previous != 0 {
-		second = int64(h.fork) + 1
+	if h.previousID != 0 {
+		second = int64(h.forkOffset) + 1
 	}
 	line("second_repl_offset:%d", second)
 	active, first, length := 0, uint64(0), uint64(0)
-	if h.backlog {
+	if h.hasBacklog {
 		oldest := h.oldest(s.Offset, s.backlogSize())
 		active, first, length = 1, oldest+1, s.Offset-oldest
 	}

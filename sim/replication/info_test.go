@@ -15,17 +15,17 @@ func TestInfo(t *testing.T) {
 	now := sim.Time(100 * time.Second)
 	for file, prepare := range map[string]func(primary, replica *State) *State{
 		"info_replication.txt": func(p, _ *State) *State {
-			p.Offset, p.history.first = 1898410, 838040
+			p.Offset, p.history.backlogStart = 1898410, 838040
 			p.Replicas[0].state = waitStart
 			return p
 		},
 		"info_replication_replica.txt": func(_, r *State) *State {
-			r.Offset, r.history.first = 78, 78
+			r.Offset, r.history.backlogStart = 78, 78
 			r.Link.LastIO = now.Add(-2 * time.Second)
 			return r
 		},
 		"info_replication_down.txt": func(_, r *State) *State {
-			r.Offset, r.history.first = 132, 78
+			r.Offset, r.history.backlogStart = 132, 78
 			r.Link.state, r.Link.DownSince = toConnect, now.Add(-time.Second)
 			return r
 		},

@@ -15,16 +15,16 @@ type Replica struct {
 	state          replicaState
 	startOnAck     bool        // hold the stream until the first ACK (repl_start_cmd_stream_on_ack)
 	closed         bool        // disconnected and waiting to be removed by sweep
-	acked          uint64      // last acknowledged offset (repl_ack_off)
+	ackedOffset    uint64      // last acknowledged offset (repl_ack_off)
 	ackedAt        sim.Time    // time of the last acknowledgment (repl_ack_time)
 	requestedAt    sim.Time    // when the replica sent PSYNC
 	reason         wire.Reason // why the replica needs a full sync
 	snapshotOffset uint64      // stream offset of the replica's snapshot
 	snapshotLeft   int64       // snapshot bytes not yet sent
 
-	output    Part     // output buffer
-	buffered  uint64   // stream offset at the end of the output buffer
-	softSince sim.Time // when the output buffer reached the soft limit, or sim.Never
+	output         Part     // output buffer
+	bufferedOffset uint64   // stream offset at the end of the output buffer
+	softLimitSince sim.Time // when the output buffer reached the soft limit, or sim.Never
 }
 
 // replicaState is a replica's state as its primary sees it (client.replstate).
@@ -50,7 +50,7 @@ func (s *State) syncCommand(now sim.Time, m *wire.Message) {
 		}
 	}
 	s.sweep()
-	r := Replica{ID: m.From, conn: m.Conn, ackedAt: now, requestedAt: now, buffered: m.Offset, softSince: sim.Never}
+	r := Replica{ID: m.From, conn: m.Conn, ackedAt: now, requestedAt: now, bufferedOffset: m.Offset, softLimitSince: sim.Never}
 	reason, ok := s.history.canPartialResync(m.Handle, m.Offset, s.Offset, s.backlogSize())
 	if !ok {
 		r.reason = reason
@@ -92,7 +92,7 @@ func (s *State) handleAck(now sim.Time, m *wire.Message) {
 	if m.Kind == wire.MsgReplicaKeepalive {
 		return
 	}
-	r.acked = max(r.acked, m.Offset)
+	r.ackedOffset = max(r.ackedOffset, m.Offset)
 	if r.state == online && r.startOnAck { // replicaStartCommandStream
 		r.startOnAck, s.CatchUp = false, true
 		s.refreshGoodReplicas(now)
@@ -112,7 +112,7 @@ func (s *State) RequestAcks() {
 // (replicationCountAcksByOffset).
 func (s *State) CountAcks(offset uint64) (count int) {
 	for i := range s.Replicas {
-		if r := &s.Replicas[i]; r.state == online && r.acked >= offset {
+		if r := &s.Replicas[i]; r.state == online && r.ackedOffset >= offset {
 			count++
 		}
 	}
@@ -166,18 +166,18 @@ func (s *State) dropReplicas(reason wire.Reason) {
 // close marks r as disconnected. Pass true for hangUp if this node is closing the
 // connection and must notify the replica.
 func (s *State) close(r *Replica, reason wire.Reason, hangUp bool) {
-	r.closed, s.closed = true, true
+	r.closed, s.hasClosedReplicas = true, true
 	s.Out.Closed = append(s.Out.Closed, ClosedConn{Replica: r.ID, Primary: s.id, Conn: r.conn, HangUp: hangUp,
-		Reason: reason, Sent: r.buffered - uint64(r.output.Bytes)})
+		Reason: reason, Sent: r.bufferedOffset - uint64(r.output.Bytes)})
 }
 
 // sweep removes closed replicas and reports whether there were any. It kills a diskless
 // snapshot child that has no replicas left (killRDBChild).
 func (s *State) sweep() bool {
-	if !s.closed {
+	if !s.hasClosedReplicas {
 		return false
 	}
-	s.closed = false
+	s.hasClosedReplicas = false
 	s.Replicas = slices.DeleteFunc(s.Replicas, func(r Replica) bool { return r.closed })
 	waiting := func(r Replica) bool { return r.state == waitEnd }
 	if s.snapshot.running && s.Diskless() && !slices.ContainsFunc(s.Replicas, waiting) {
@@ -193,7 +193,7 @@ const backlogTTL = time.Hour
 // then impossible, so it also changes the replication ID.
 func (s *State) expireBacklog(now sim.Time) {
 	switch {
-	case len(s.Replicas) > 0 || !s.Primary || !s.history.backlog:
+	case len(s.Replicas) > 0 || !s.Primary || !s.history.hasBacklog:
 		s.noReplicasSince = now
 	case now.Sub(s.noReplicasSince) > backlogTTL:
 		s.history = history{id: s.newID()}

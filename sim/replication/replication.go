@@ -34,7 +34,7 @@ type Env struct {
 	Address          func(sim.ActorID) (host string, port int)
 
 	Out     Out         // actions requested by the most recent call to any State
-	ids     uint32      // last replication ID issued
+	lastID  uint32      // last replication ID issued
 	effects []effectLog // indexed by replication ID
 	states  []*State    // indexed by node ID
 }
@@ -83,14 +83,14 @@ type State struct {
 	history history
 	Link    Link // connection to the primary, if the node is a replica
 
-	Replicas       []Replica // in connection order
-	closed         bool      // some entries in Replicas are closed
-	CatchUp        bool      // a replica has data pending even if there are no new writes
-	TooFewReplicas bool      // min-replicas-to-write is not met, so writes are rejected
-	acksRequested  bool      // REPLCONF GETACK was added in this cycle
-	pending        Part      // stream data added since the last call to TakePending
-	total          Part      // running total, used to estimate the cost per byte
-	snapshot       snapshot
+	Replicas          []Replica // in connection order
+	hasClosedReplicas bool      // some entries in Replicas are closed
+	CatchUp           bool      // a replica has data pending even if there are no new writes
+	TooFewReplicas    bool      // min-replicas-to-write is not met, so writes are rejected
+	acksRequested     bool      // REPLCONF GETACK was added in this cycle
+	pending           Part      // stream data added since the last call to TakePending
+	total             Part      // running total, used to estimate the cost per byte
+	snapshot          snapshot
 
 	cronRuns        uint64   // number of replicationCron runs
 	noReplicasSince sim.Time // repl_no_slaves_since
@@ -111,7 +111,7 @@ func New(env *Env, id sim.ActorID, cronRuns uint64) *State {
 func (s *State) Join(primary *State) {
 	const conn = 1
 	primary.history.createBacklog(primary.Offset)
-	primary.Replicas = append(primary.Replicas, Replica{ID: s.id, conn: conn, state: online, softSince: sim.Never})
+	primary.Replicas = append(primary.Replicas, Replica{ID: s.id, conn: conn, state: online, softLimitSince: sim.Never})
 	s.Primary, s.Offset, s.history = false, primary.Offset, primary.history
 	s.Link = Link{Primary: primary.id, conn: conn, state: connected}
 }
@@ -172,7 +172,7 @@ func (s *State) Restart(now sim.Time, keepsData, crashed bool) {
 		s.Offset, s.history = 0, history{id: s.newID()}
 		return
 	}
-	s.history.first = s.Offset
+	s.history.backlogStart = s.Offset
 	if crashed || s.Primary && !s.LoadsHistory {
 		s.history = history{}
 	}
@@ -183,8 +183,8 @@ func (s *State) Restart(now sim.Time, keepsData, crashed bool) {
 
 // newID returns an unused replication ID (changeReplicationId).
 func (s *State) newID() uint32 {
-	s.ids++
-	return s.ids
+	s.lastID++
+	return s.lastID
 }
 
 // changeID continues the node's stream under a new replication ID.

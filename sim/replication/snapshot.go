@@ -11,10 +11,10 @@ import (
 // A snapshot is the RDB that a child process writes for a full sync. It goes to a file or,
 // in a diskless sync, through the parent to the replicas' sockets.
 type snapshot struct {
-	running bool   // the child is still writing
-	base    uint64 // stream offset at the fork
-	bytes   int64
-	left    int64 // bytes not yet sent, in a diskless sync
+	running    bool   // the child is still writing
+	baseOffset uint64 // stream offset at the fork
+	bytes      int64
+	bytesLeft  int64 // bytes not yet sent, in a diskless sync
 }
 
 // snapshotChunkBytes is the maximum size of one snapshot write.
@@ -37,7 +37,7 @@ func (s *State) fullSync(now sim.Time, i int) {
 		for j := range s.Replicas {
 			if other := &s.Replicas[j]; j != i && other.state == waitEnd {
 				s.sendFullResync(now, r)
-				r.buffered, r.output = other.buffered, other.output
+				r.bufferedOffset, r.output = other.bufferedOffset, other.output
 				return
 			}
 		}
@@ -62,11 +62,11 @@ func (s *State) shouldStartSnapshot(now sim.Time) bool {
 // waiting replicas to it (startBgsaveForReplication). The stream is buffered for them from
 // this point on.
 func (s *State) Forked(now sim.Time, bytes int64) {
-	s.snapshot = snapshot{running: true, base: s.Offset, bytes: bytes, left: bytes}
+	s.snapshot = snapshot{running: true, baseOffset: s.Offset, bytes: bytes, bytesLeft: bytes}
 	for i := range s.Replicas {
 		if r := &s.Replicas[i]; r.state == waitStart {
 			s.sendFullResync(now, r)
-			r.buffered, r.output = s.Offset, Part{}
+			r.bufferedOffset, r.output = s.Offset, Part{}
 		}
 	}
 }
@@ -74,7 +74,7 @@ func (s *State) Forked(now sim.Time, bytes int64) {
 // sendFullResync sends +FULLRESYNC to r (replicationSetupSlaveForFullResync). The snapshot
 // size is announced only for a disk-based sync.
 func (s *State) sendFullResync(now sim.Time, r *Replica) {
-	r.state, r.snapshotOffset, r.snapshotLeft = waitEnd, s.snapshot.base, s.snapshot.bytes
+	r.state, r.snapshotOffset, r.snapshotLeft = waitEnd, s.snapshot.baseOffset, s.snapshot.bytes
 	size := s.snapshot.bytes
 	if s.Diskless() {
 		size = 0
@@ -102,7 +102,7 @@ func (s *State) nextChunk(r *Replica, left int64) wire.Message {
 // not need it.
 func (s *State) NextChunk(i int) (m wire.Message, ok bool) {
 	r := &s.Replicas[i]
-	if r.state != waitEnd || r.snapshotLeft != s.snapshot.left {
+	if r.state != waitEnd || r.snapshotLeft != s.snapshot.bytesLeft {
 		return m, false
 	}
 	return s.nextChunk(r, r.snapshotLeft), true
@@ -110,17 +110,17 @@ func (s *State) NextChunk(i int) (m wire.Message, ok bool) {
 
 // SnapshotProgress returns the fraction of a diskless snapshot that has been sent, from 0 to 1.
 func (s *State) SnapshotProgress() float64 {
-	return 1 - float64(s.snapshot.left)/float64(max(1, s.snapshot.bytes))
+	return 1 - float64(s.snapshot.bytesLeft)/float64(max(1, s.snapshot.bytes))
 }
 
 // ChunkSize returns the size in bytes of the current chunk of a diskless snapshot.
-func (s *State) ChunkSize() int64 { return min(s.snapshot.left, snapshotChunkBytes) }
+func (s *State) ChunkSize() int64 { return min(s.snapshot.bytesLeft, snapshotChunkBytes) }
 
 // AdvanceChunk advances a diskless snapshot after every replica has been sent the current
 // chunk. It reports whether more chunks remain.
 func (s *State) AdvanceChunk() bool {
-	s.snapshot.left -= s.ChunkSize()
-	return s.snapshot.left > 0
+	s.snapshot.bytesLeft -= s.ChunkSize()
+	return s.snapshot.bytesLeft > 0
 }
 
 // SnapshotDone handles the exit of the snapshot child (updateSlavesWaitingBgsave). A

@@ -18,7 +18,7 @@ func (s *State) checkSubjectivelyDown(node slots.Owner) {
 	case p.pingPendingSince != sim.Never:
 		silent = s.since(p.pingPendingSince)
 	case !p.open:
-		silent = s.since(p.lastAvail)
+		silent = s.since(p.lastValidReply)
 	}
 	half := s.env.DownAfter / 2
 	if p.open && s.since(p.openedAt) > reconnectPeriod && p.pingPendingSince != sim.Never &&

@@ -32,14 +32,14 @@ const (
 	updateConfig   // starting to monitor the new primary
 )
 
-// A reconf tracks a replica's progress in switching to the new primary.
-type reconf uint8
+// A reconfState tracks a replica's progress in switching to the new primary.
+type reconfState uint8
 
 const (
-	reconfNone       reconf = iota
-	reconfSent              // REPLICAOF has been sent (SRI_RECONF_SENT)
-	reconfInProgress        // the replica's INFO names the new primary (SRI_RECONF_INPROG)
-	reconfDone              // the replica's link to the new primary is up (SRI_RECONF_DONE)
+	reconfNone       reconfState = iota
+	reconfSent                   // REPLICAOF has been sent (SRI_RECONF_SENT)
+	reconfInProgress             // the replica's INFO names the new primary (SRI_RECONF_INPROG)
+	reconfDone                   // the replica's link to the new primary is up (SRI_RECONF_DONE)
 )
 
 // startFailoverIfNeeded starts a failover if the primary is O_DOWN, and reports whether it did
@@ -141,7 +141,7 @@ func (s *State) chooseReplica() slots.Owner {
 		infoAge = 5 * pingPeriod
 	}
 	s.forEachReplica(func(node slots.Owner, p *instance) {
-		if p.down || !p.open || s.since(p.lastAvail) > 5*pingPeriod || s.since(p.infoAt) > infoAge ||
+		if p.down || !p.open || s.since(p.lastValidReply) > 5*pingPeriod || s.since(p.infoAt) > infoAge ||
 			p.info.LinkDownFor > linkDownMax {
 			return
 		}

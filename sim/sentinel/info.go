@@ -12,13 +12,13 @@ import (
 func (s *State) refreshInfo(node slots.Owner, info *Info) {
 	p := &s.peers[node]
 	if !info.IsPrimary && (p.info.IsPrimary || info.Follows != p.info.Follows) {
-		p.confSince = s.now
+		p.primaryChangedAt = s.now
 	}
 	p.info, p.infoAt = *info, s.now
 	if info.IsPrimary != p.reportsPrimary {
 		p.reportsPrimary, p.roleSince = info.IsPrimary, s.now
 		if !info.IsPrimary {
-			p.confSince = s.now
+			p.primaryChangedAt = s.now
 		}
 	}
 	if s.tiltStart != sim.Never || node == s.primary {
@@ -30,7 +30,7 @@ func (s *State) refreshInfo(node slots.Owner, info *Info) {
 	case info.IsPrimary:
 		s.correctRole(node, wire.EventConvertToReplica, 4*helloPeriod, p.roleSince)
 	case info.Follows != s.primary:
-		s.correctRole(node, wire.EventFixReplicaConfig, s.env.FailoverTimeout, p.confSince)
+		s.correctRole(node, wire.EventFixReplicaConfig, s.env.FailoverTimeout, p.primaryChangedAt)
 	}
 	if !info.IsPrimary && p.reconf == reconfSent && info.Follows == s.failover.promoted {
 		p.reconf = reconfInProgress

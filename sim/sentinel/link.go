@@ -8,13 +8,13 @@ import (
 // A link is the connection to an instance (instanceLink). Messages sent while it is connecting
 // are delivered once it is established.
 type link struct {
-	generation uint8
-	open       bool     // connected or connecting
-	openedAt   sim.Time // start of the current connection (cc_conn_time)
-	lastDial   sim.Time // last connection attempt (last_reconn_time)
-	pending    int      // number of commands awaiting a reply
+	generation      uint8
+	open            bool     // connected or connecting
+	openedAt        sim.Time // start of the current connection (cc_conn_time)
+	lastDial        sim.Time // last connection attempt (last_reconn_time)
+	pendingCommands int      // number of commands awaiting a reply
 
-	lastAvail        sim.Time // last valid reply to PING (last_avail_time)
+	lastValidReply   sim.Time // last valid reply to PING (last_avail_time)
 	lastPong         sim.Time // last reply of any kind to PING (last_pong_time)
 	lastPing         sim.Time // last PING sent (last_ping_time)
 	pingPendingSince sim.Time // oldest PING without a valid reply, or sim.Never (act_ping_time)
@@ -33,7 +33,7 @@ func (s *State) reconnect(node slots.Owner) {
 	}
 	p.lastDial = s.now
 	p.generation++
-	p.open, p.openedAt, p.pending = true, s.now, 0
+	p.open, p.openedAt, p.pendingCommands = true, s.now, 0
 	s.out.Links = append(s.out.Links, Link{To: node, Generation: p.generation, Open: true})
 	s.ping(node)
 }
@@ -68,7 +68,7 @@ func (s *State) Closed(node slots.Owner, generation uint8) {
 // send sends a command to node.
 func (s *State) send(node slots.Owner, m Message) {
 	p := &s.peers[node]
-	p.pending++
+	p.pendingCommands++
 	s.out.Send = append(s.out.Send, Outgoing{To: node, Link: p.generation, Message: s.env.New(m)})
 }
 
@@ -100,10 +100,10 @@ func (s *State) Receive(now sim.Time, from slots.Owner, link uint8, m *Message, 
 	if link != p.generation || !p.open {
 		return
 	}
-	p.pending--
+	p.pendingCommands--
 	switch m.Kind {
 	case Pong:
-		p.lastAvail, p.lastPong, p.pingPendingSince = s.now, s.now, sim.Never
+		p.lastValidReply, p.lastPong, p.pingPendingSince = s.now, s.now, sim.Never
 	case Busy:
 		p.lastPong = s.now // the instance replied but does not count as available
 	case InfoReply:

@@ -19,7 +19,7 @@ func newSentinel() (*State, *Out) {
 	s.lastTick = s.now
 	for node := range s.peers {
 		p := &s.peers[node]
-		p.lastAvail, p.lastPong, p.infoAt = s.now, s.now, s.now
+		p.lastValidReply, p.lastPong, p.infoAt = s.now, s.now, s.now
 	}
 	return s, out
 }
@@ -85,7 +85,7 @@ func TestChooseReplica(t *testing.T) {
 		{"smaller run ID wins", func(a, b *instance) { a.info.RunID, b.info.RunID = 7, 8 }, 1},
 		{"skips down replica", func(a, b *instance) { a.down, b.info.Offset = true, 0 }, 2},
 		{"skips disconnected replica", func(a, _ *instance) { a.open = false }, 2},
-		{"skips unresponsive replica", func(a, _ *instance) { a.lastAvail -= sim.Time(6 * time.Second) }, 2},
+		{"skips unresponsive replica", func(a, _ *instance) { a.lastValidReply -= sim.Time(6 * time.Second) }, 2},
 		{"skips stale replica", func(a, _ *instance) { a.info.LinkDownFor = 11 * time.Second }, 2},
 		{"no candidate", func(a, b *instance) { a.down, b.down = true, true }, slots.None},
 	} {

@@ -44,13 +44,13 @@ type instance struct {
 	lastHello sim.Time // when a hello was last published to the instance
 
 	// Fields used only for servers.
-	info           Info     // last INFO reply
-	infoAt         sim.Time // arrival time of the last INFO reply, or longAgo
-	reportsPrimary bool     // whether the server reports the primary role
-	roleSince      sim.Time // when the server's reported role last changed
-	confSince      sim.Time // when the server last switched primaries
-	reconf         reconf
-	reconfAt       sim.Time
+	info             Info     // last INFO reply
+	infoAt           sim.Time // arrival time of the last INFO reply, or longAgo
+	reportsPrimary   bool     // whether the server reports the primary role
+	roleSince        sim.Time // when the server's reported role last changed
+	primaryChangedAt sim.Time // when the server last switched primaries
+	reconf           reconfState
+	reconfAt         sim.Time
 
 	// Fields used only for Sentinels, taken from their last is-master-down-by-addr reply.
 	reportsDown bool        // whether the Sentinel considers the primary down (SRI_MASTER_DOWN)
@@ -108,9 +108,9 @@ func New(env *Env, self slots.Owner) *State {
 		pong := age(0, pingPeriod)
 		*p = instance{downSince: longAgo, lastHello: age(1, helloPeriod), infoAt: age(2, infoPeriod),
 			reportsPrimary: node == 0,
-			roleSince:      longAgo, confSince: longAgo, lastReply: longAgo, leader: slots.None,
+			roleSince:      longAgo, primaryChangedAt: longAgo, lastReply: longAgo, leader: slots.None,
 			link: link{generation: 1, open: true, openedAt: longAgo, lastDial: longAgo, lastPing: pong, lastPong: pong,
-				lastAvail: pong, pingPendingSince: sim.Never}}
+				lastValidReply: pong, pingPendingSince: sim.Never}}
 		p.info = Info{IsPrimary: node == 0, LinkUp: true}
 	}
 	return s
@@ -132,10 +132,10 @@ func (s *State) Restart(now sim.Time) {
 // (createSentinelRedisInstance).
 func (s *State) newInstance(node slots.Owner) instance {
 	return instance{downSince: longAgo, lastHello: s.now, infoAt: longAgo, reportsPrimary: node == s.primary,
-		roleSince: s.now,
-		confSince: s.now, lastReply: s.now, leader: slots.None,
+		roleSince:        s.now,
+		primaryChangedAt: s.now, lastReply: s.now, leader: slots.None,
 		link: link{generation: s.peers[node].generation, lastDial: longAgo, lastPing: longAgo, lastPong: s.now,
-			lastAvail:        s.now,
+			lastValidReply:   s.now,
 			pingPendingSince: s.now}}
 }
 

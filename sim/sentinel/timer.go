@@ -59,7 +59,7 @@ func (s *State) handleInstance(node slots.Owner) {
 // (sentinelSendPeriodicCommands).
 func (s *State) sendPeriodic(node slots.Owner) {
 	p := &s.peers[node]
-	if !p.open || p.pending >= maxPending {
+	if !p.open || p.pendingCommands >= maxPending {
 		return
 	}
 	period := infoPeriod
