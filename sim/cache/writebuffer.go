@@ -16,8 +16,8 @@ type Buffer struct {
 	Every time.Duration
 	// Count is the number of merged increments at which a key is sent early, or 0 for no limit.
 	Count int
-	// Rate queues the remaining writes and limits all processes together to
-	// this many per second. Zero disables the queue.
+	// Rate is the combined limit for all processes, in writes per second, on writes
+	// that are not merged. Those writes wait in a queue. Zero disables the queue.
 	Rate float64
 }
 
@@ -36,7 +36,7 @@ func (b *Buffer) interval(processes int) time.Duration {
 type bufferedWrite struct {
 	op     wire.Op
 	writes uint32   // number of application writes merged into op
-	since  sim.Time // time of the first of them
+	since  sim.Time // time of the first merged write
 }
 
 // A writeBuffer holds one workload's unsent writes in one process.
@@ -82,9 +82,9 @@ func (b *writeBuffer) drainIncrements(f func(bufferedWrite)) {
 
 // workloadBuffers holds one workload's buffers in all processes.
 type workloadBuffers struct {
-	byProcess []writeBuffer // nil until the workload's first write
-	interval  time.Duration
-	accepted  uint64 // writes buffered so far
+	byProcess   []writeBuffer // nil until the workload's first write
+	interval    time.Duration
+	numBuffered uint64 // writes buffered so far
 }
 
 // A bufferSet holds all write buffers and counts delivered and lost writes.
@@ -92,9 +92,9 @@ type bufferSet struct {
 	workloads [1 << (wire.IDBits - wire.WorkloadShift)]workloadBuffers
 	inFlight  pendingCommands[bufferedWrite]
 
-	flushesByKey []uint32 // successful commands
-	lostByKey    []uint32 // application writes that were lost
-	lost         uint64   // sum of lostByKey
+	flushesByKey []uint32 // successful flush commands per key
+	lostByKey    []uint32 // lost application writes per key
+	totalLost    uint64   // sum of lostByKey
 	maxDelay     time.Duration
 }
 
@@ -125,7 +125,7 @@ func (s *bufferSet) flushDone(id wire.OpID, succeeded bool) {
 
 func (s *bufferSet) recordLoss(w bufferedWrite) {
 	s.lostByKey[w.op.Key] += w.writes
-	s.lost += uint64(w.writes)
+	s.totalLost += uint64(w.writes)
 }
 
 // discard empties the buffers of a process and counts their writes as lost.
@@ -178,7 +178,7 @@ func (l *Layer) bufferWrite(now sim.Time, req *Request, cfg *Buffer) bool {
 		return false
 	}
 	l.scheduleFlush(now, workload, req.Process)
-	buffers.accepted++
+	buffers.numBuffered++
 	l.finishLocally(req, now, l.env.Backend.UseCPU(now, req.Process, l.cfg.Cost), wire.OK, Value{})
 	return true
 }

@@ -8,42 +8,44 @@ import (
 	"hotslot/sim/wire"
 )
 
-// summaries holds writes that have left the log but cannot be discarded, usually because
-// some nodes lack them. Each key has a list of summaries, newest first. Adjacent writes
-// are merged if the same nodes have them.
-type summaries struct {
-	head              []uint32 // newest summary of each key; nil until first use
-	sim.Slab[summary]          // index 0 means no summary
+// writeSummaries stores writes that have left the log but cannot be discarded,
+// usually because some nodes lack them. Each key has a list of write summaries,
+// newest first. Adjacent writes are merged if the same nodes have them.
+type writeSummaries struct {
+	head                   []uint32 // newest write summary for each key; nil until first use
+	sim.Slab[writeSummary]          // index 0 means no write summary
 }
 
-// A summary merges consecutive writes to one key. The embedded write has the position of
-// the last one, and the time of the first one or of the latest absolute entry. Its prev
-// field is the slab index of the next older summary.
-type summary struct {
+// A writeSummary is a single record that stands for consecutive writes to one key. Its
+// position is that of the last write. Its time is that of the first write, or of
+// the latest import or removal of the key. Its prev field is the slab index of the
+// next older record.
+type writeSummary struct {
 	write
 	from position
 }
 
-// newest returns the newest summary of key, or nil.
-func (l *summaries) newest(key wire.Key) *summary {
+// newest returns the most recent write summary for key, or nil.
+func (l *writeSummaries) newest(key wire.Key) *writeSummary {
 	if l.head == nil || l.head[key] == 0 {
 		return nil
 	}
 	return &l.All[l.head[key]]
 }
 
-// older returns the next older summary of the same key, or nil.
-func (l *summaries) older(x *summary) *summary {
+// older returns the next older write summary for the same key, or nil.
+func (l *writeSummaries) older(x *writeSummary) *writeSummary {
 	if x.prev == 0 {
 		return nil
 	}
 	return &l.All[x.prev]
 }
 
-// push adds x as the newest summary of its key. keys is the total number of keys.
-func (l *summaries) push(keys int, x summary) {
+// push adds x as the most recent write summary for its key. The keys argument is
+// the total number of keys.
+func (l *writeSummaries) push(keys int, x writeSummary) {
 	if l.head == nil {
-		l.head, l.All = make([]uint32, keys), make([]summary, 1)
+		l.head, l.All = make([]uint32, keys), make([]writeSummary, 1)
 	}
 	if len(l.All) == cap(l.All) { // double the capacity; append would grow it by only 25%
 		l.All = slices.Grow(l.All, len(l.All))
@@ -52,23 +54,23 @@ func (l *summaries) push(keys int, x summary) {
 	l.head[x.key] = l.Add(x)
 }
 
-// drop removes the newest summary of key.
-func (l *summaries) drop(key wire.Key) {
+// drop removes the most recent write summary for key.
+func (l *writeSummaries) drop(key wire.Key) {
 	i := l.head[key]
 	l.head[key] = uint32(l.All[i].prev)
-	l.All[i] = summary{}
+	l.All[i] = writeSummary{}
 	l.Free(i)
 }
 
-// clear removes all summaries of key.
-func (l *summaries) clear(key wire.Key) {
+// clear removes all write summaries for key.
+func (l *writeSummaries) clear(key wire.Key) {
 	for l.head != nil && l.head[key] != 0 {
 		l.drop(key)
 	}
 }
 
 // merge folds the later write w into x.
-func (x *summary) merge(w *write) {
+func (x *writeSummary) merge(w *write) {
 	x.position, x.acked = w.position, x.acked.followedBy(w.acked)
 	if w.acked&absolute != 0 {
 		x.at = w.at
@@ -79,25 +81,25 @@ func (x *summary) merge(w *write) {
 // may still apply. It always keeps the newest entries, because a write is usually reported
 // as unacknowledged soon after it executes.
 func (wh *WriteHistory) compact(sh *shard) {
-	all := sh.datasets[0].position // prefix that all nodes have
+	all := sh.datasets[0].position // prefix of the history that all nodes have
 	for _, d := range sh.datasets[1:] {
 		all = commonPrefix(all, d.position)
 	}
-	if old := sh.log.Len() - wh.minLog; old > 1 && len(sh.histories) == 1 && sh.origin != nil && wh.moved == nil &&
+	if old := sh.log.Len() - wh.minLog; old > 1 && len(sh.histories) == 1 && sh.origin != nil && wh.movedKeys == nil &&
 		wh.summaries.head == nil { // simple case: skip to the last write that all nodes have
 
 		allHave := sort.Search(old,
 			func(i int) bool { return !all.contains(sh.log.At(sh.log.Head() + uint64(i)).position) })
 		sh.log.Skip(max(0, allHave-1))
 	}
-	discarded := sh.discarded
+	discarded := sh.lastDiscarded
 	for sh.log.Len() > wh.minLog {
 		w := sh.log.First()
 		allHave := all.contains(w.position)
 		if !allHave && wh.mayBeApplied(sh, w) {
 			break
 		}
-		if allHave && sh.origin != nil && !wh.moved.Has(w.key) {
+		if allHave && sh.origin != nil && !wh.movedKeys.Has(w.key) {
 			wh.summaries.clear(w.key)
 			discarded = w.position
 		} else if !w.isLost() {
@@ -105,8 +107,8 @@ func (wh *WriteHistory) compact(sh *shard) {
 		}
 		sh.log.Drop()
 	}
-	if discarded.contains(sh.discarded) {
-		sh.discarded = discarded
+	if discarded.contains(sh.lastDiscarded) {
+		sh.lastDiscarded = discarded
 	}
 	sh.compactAt = sh.log.Len() + wh.minLog/2
 }
@@ -119,17 +121,17 @@ func (wh *WriteHistory) mayBeApplied(sh *shard, w *write) bool {
 			continue
 		}
 		follows := d.following.contains(w.position)
-		if sh.log.Len() <= wh.maxLog || follows && (d.streaming || w.offset <= d.sent) {
+		if sh.log.Len() <= wh.maxLog || follows && (d.streaming || w.offset <= d.sentOffset) {
 			return true
 		}
 		if follows {
-			d.summarized = w.offset
+			d.summarizedOffset = w.offset
 		}
 	}
 	return false
 }
 
-// summarize moves w into the summaries of its key.
+// summarize merges the log entry w into the write summaries for its key.
 func (wh *WriteHistory) summarize(sh *shard, w *write) {
 	l := &wh.summaries
 	last := l.newest(w.key)
@@ -137,7 +139,7 @@ func (wh *WriteHistory) summarize(sh *shard, w *write) {
 		l.drop(w.key)
 		last = l.newest(w.key)
 	}
-	for last != nil { // merge summaries that no node tells apart any more
+	for last != nil { // merge adjacent write summaries that the same nodes now have
 		before := l.older(last)
 		if before == nil || !sh.indistinguishable(before.position, last.position) {
 			break
@@ -150,11 +152,11 @@ func (wh *WriteHistory) summarize(sh *shard, w *write) {
 		last.merge(w)
 		return
 	}
-	l.push(len(wh.Writes), summary{*w, w.position})
+	l.push(len(wh.Writes), writeSummary{*w, w.position})
 }
 
-// indistinguishable reports whether p and q both belong to sh, and every dataset of sh has
-// and follows either both or neither.
+// indistinguishable reports whether p and q both belong to sh and no dataset in sh
+// contains or follows one without the other.
 func (sh *shard) indistinguishable(p, q position) bool {
 	return p.hist.shard == sh && q.hist.shard == sh && !slices.ContainsFunc(sh.datasets, func(d *dataset) bool {
 		return d.contains(p) != d.contains(q) || d.following.contains(p) != d.following.contains(q)

@@ -50,7 +50,7 @@ func (s *State) readHeader(p *Packet) {
 	if p.ConfigEpoch > s.peer[from].epoch && (!s.env.EpochFromPrimariesOnly || p.PrimaryOf == slots.None) {
 		s.peer[from].epoch = p.ConfigEpoch
 		s.todo |= todoSaveSync
-		if s.env.ConfigEpochResetsElection && s.election.sent && s.election.at != longAgo &&
+		if s.env.ConfigEpochResetsElection && s.election.requestSent && s.election.at != longAgo &&
 			p.ConfigEpoch >= s.election.epoch {
 			s.election.at = longAgo
 			s.todo |= todoFailover
@@ -170,7 +170,7 @@ func (s *State) isStale(p *Packet) bool {
 	return s.peer[p.Sender].epoch > p.ConfigEpoch
 }
 
-// replacePrimary records that successor has replaced old as the primary of their shard.
+// replacePrimary records that successor has taken over from the old primary of its shard.
 func (s *State) replacePrimary(old, successor slots.Owner, epoch uint64) {
 	if s.isPrimary(successor) && s.env.IgnoresStalePrimary {
 		return // the failover is already known

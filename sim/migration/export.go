@@ -19,18 +19,18 @@ type Export struct {
 	slots          slots.Set
 	inFlight       int64            // bytes sent but not yet acknowledged
 	output         replication.Part // buffered writes not yet sent
-	softLimitSince sim.Time         // when output reached the soft limit, or sim.Never
+	softLimitSince sim.Time         // when the output buffer reached the soft limit, or sim.Never
 	lastReply      sim.Time         // time of the target's last reply
 	lastSend       sim.Time         // time of the last message to the target
 	pausedAt       sim.Time         // start of the write pause
 	pauseDeadline  sim.Time         // deadline of the write pause
 	drained        bool             // the target has been notified that no more writes follow
 
-	unsent        replication.Part // unsent remainder of the snapshot
-	chunkBytes    int64            // snapshot bytes per read from the pipe
-	pipeBytes     int64            // snapshot bytes waiting in the pipe from the child
-	pipeUpdatedAt sim.Time         // time at which pipeBytes was last updated
-	Blocked       bool             // the send window is full, so the pipe is not being read
+	unsentSnapshot replication.Part // unsent remainder of the snapshot
+	chunkBytes     int64            // snapshot bytes per read from the pipe
+	pipeBytes      int64            // snapshot bytes waiting in the pipe from the child
+	pipeUpdatedAt  sim.Time         // time at which pipeBytes was last updated
+	Blocked        bool             // the send window is full, so the pipe is not being read
 }
 
 const (
@@ -38,7 +38,7 @@ const (
 	chunkSize         = 16 << 10 // bytes per write; matches the target's read size for a client
 	pipeSize          = 64 << 10 // Linux pipe capacity
 	keepaliveInterval = time.Second
-	grantTimeout      = 2 * time.Second // minimum pause remaining once the slots are granted (CLUSTER_OPERATION_TIMEOUT)
+	grantTimeout      = 2 * time.Second // minimum write pause left after granting the slots (CLUSTER_OPERATION_TIMEOUT)
 )
 
 // Exports returns the node's active exports in a new slice.
@@ -267,7 +267,7 @@ func (a *Atomic) ExportCron(now sim.Time, x *Export) sim.Time {
 // StartSnapshot starts the snapshot phase of x. The keys argument is the number of keys in the
 // exported slots, and memory is the number of bytes they occupy.
 func (a *Atomic) StartSnapshot(now sim.Time, x *Export, snapshot replication.Part, keys, memory int64) {
-	x.unsent = snapshot
+	x.unsentSnapshot = snapshot
 	if keys > 0 {
 		x.chunkBytes = max(chunkSize, snapshot.Bytes/keys)
 	}
@@ -275,24 +275,24 @@ func (a *Atomic) StartSnapshot(now sim.Time, x *Export, snapshot replication.Par
 	a.recordEvent(now, x, wire.EventAtomicSnapshot, snapshot.Bytes)
 }
 
-// Forked records that the snapshot child has started and that the fork blocked the main
-// thread for stall.
+// Forked records that the snapshot child has started and that the fork blocked the
+// main thread for the given duration.
 func (x *Export) Forked(now sim.Time, stall time.Duration) { x.Task.Fork, x.pipeUpdatedAt = stall, now }
 
 // NextChunkAt returns the time at which the child will have written the next snapshot chunk
 // to the pipe.
 func (a *Atomic) NextChunkAt(x *Export) sim.Time {
-	missing, rate := max(0, min(x.unsent.Bytes, x.chunkBytes)-x.pipeBytes), a.SlotSnapshotRate
+	missing, rate := max(0, min(x.unsentSnapshot.Bytes, x.chunkBytes)-x.pipeBytes), a.SlotSnapshotRate
 	if rate == 0 {
 		return x.pipeUpdatedAt.Add(1)
 	}
 	return x.pipeUpdatedAt.Add(time.Duration(missing/rate)*time.Second + time.Duration(missing%rate*int64(time.Second)/rate) + 1)
 }
 
-// fillPipe accounts for the data that the child has written by now at rate bytes per
-// second, up to the pipe's capacity.
+// fillPipe accounts for the data that the child has written so far at the given
+// rate in bytes per second, up to the pipe's capacity.
 func (x *Export) fillPipe(now sim.Time, rate int64) {
-	capacity := min(x.unsent.Bytes, max(pipeSize, x.chunkBytes))
+	capacity := min(x.unsentSnapshot.Bytes, max(pipeSize, x.chunkBytes))
 	high, low := bits.Mul64(uint64(now.Sub(x.pipeUpdatedAt)), uint64(rate))
 	bytes, _ := bits.Div64(min(high, 1e9-1), low, 1e9)
 	written := int64(min(bytes, 1<<40))
@@ -305,20 +305,20 @@ func (x *Export) fillPipe(now sim.Time, rate int64) {
 
 // ForwardSnapshot forwards snapshot data from the child's pipe to the target until the pipe runs dry
 // or the send window is full (rdbPipeReadHandler). It returns the time at which it stops
-// and whether the whole snapshot has been sent. If data remains and x is not Blocked, call
-// Pipe again at [Atomic.NextChunkAt].
+// and whether the whole snapshot has been sent. If data remains and x is not
+// Blocked, call ForwardSnapshot again at [Atomic.NextChunkAt].
 func (a *Atomic) ForwardSnapshot(now sim.Time, x *Export) (until sim.Time, done bool) {
 	x.Blocked = false
-	for x.unsent.Bytes > 0 {
+	for x.unsentSnapshot.Bytes > 0 {
 		x.fillPipe(now, a.SlotSnapshotRate)
-		if x.pipeBytes < min(x.unsent.Bytes, x.chunkBytes) {
+		if x.pipeBytes < min(x.unsentSnapshot.Bytes, x.chunkBytes) {
 			return now, false
 		}
 		if x.inFlight >= maxInFlight {
 			x.Blocked = true
 			return now, false
 		}
-		part := take(&x.unsent, x.chunkBytes)
+		part := take(&x.unsentSnapshot, x.chunkBytes)
 		x.pipeBytes -= part.Bytes
 		now = a.sendToTarget(now, x, SnapshotChunk, part)
 	}

@@ -8,12 +8,12 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A host is the index of a machine. The nodes come first, then the client processes, and
-// last the machine that runs the operator's tools.
+// A host is the index of a machine. The nodes come first, then the client
+// processes, and finally the machine that runs the operator's tools.
 type host int
 
-// A direction tells the two halves of a round trip apart, so that each has its own
-// random draws.
+// A direction distinguishes the two legs of a round trip, so that each gets its
+// own random latency.
 type direction uint64
 
 const (
@@ -33,24 +33,24 @@ type Hosts struct {
 	zones       []uint8            // by host
 	multiZone   bool               // some host is outside zone 0
 	baseLatency *sim.Quantiles     // latency within zone 0, or between any two hosts
-	zoneLatency [][]*sim.Quantiles // by zone of sender and receiver; nil if all pairs are alike
+	zoneLatency [][]*sim.Quantiles // indexed by sender and receiver zone; nil if latency is uniform
 	draws       sim.Stream
 
-	nics      []*nic // by host; nodes on one machine share a NIC
-	unlimited bool   // no NIC has a bandwidth limit
-	windowEnd sim.Time
+	nics               []*nic // indexed by host; nodes on one machine share a NIC
+	unlimitedBandwidth bool   // no NIC has a bandwidth limit
+	windowEnd          sim.Time
 }
 
 func newHosts(c Config, seed uint64, nodes, processes int) Hosts {
 	count := nodes + processes + 1
 	h := Hosts{
-		nodes:       nodes,
-		processes:   processes,
-		zones:       make([]uint8, count),
-		baseLatency: c.OneWay.Quantiles(),
-		draws:       sim.NewStream(seed, "network/latency"),
-		nics:        make([]*nic, count),
-		unlimited:   c.NodeBandwidth == 0 && c.ClientBandwidth == 0,
+		nodes:              nodes,
+		processes:          processes,
+		zones:              make([]uint8, count),
+		baseLatency:        c.OneWay.Quantiles(),
+		draws:              sim.NewStream(seed, "network/latency"),
+		nics:               make([]*nic, count),
+		unlimitedBandwidth: c.NodeBandwidth == 0 && c.ClientBandwidth == 0,
 	}
 	for i := range h.nics {
 		bandwidth := c.ClientBandwidth
@@ -86,7 +86,7 @@ func (h *Hosts) SameZone(node sim.ActorID, process int) bool {
 	return h.zones[node] == h.zones[h.nodes+process]
 }
 
-// ShareNIC makes node send and receive through the NIC of other.
+// ShareNIC makes node send and receive through the other node's NIC.
 func (h *Hosts) ShareNIC(node, other sim.ActorID) { h.nics[node] = h.nics[other] }
 
 // SameNIC reports whether two nodes share a NIC.
@@ -107,9 +107,10 @@ func (h *Hosts) BusyTime(node sim.ActorID) (out, in time.Duration) {
 	return h.nics[node].busyOut, h.nics[node].busyIn
 }
 
-// UseBandwidth occupies a node's NIC with bytes for a receiver that is not simulated.
+// UseBandwidth charges a node's NIC for sending bytes to a receiver that is not
+// simulated.
 func (h *Hosts) UseBandwidth(depart sim.Time, node sim.ActorID, bytes int64) {
-	if !h.unlimited {
+	if !h.unlimitedBandwidth {
 		h.nics[node].send(depart, bytes)
 	}
 }
@@ -151,7 +152,7 @@ func (h *Hosts) latency(m *wire.Message, dir direction, from, to host) time.Dura
 // another.
 func (h *Hosts) canReorder() bool {
 	_, constant := h.baseLatency.Constant()
-	return !constant || h.zoneLatency != nil || !h.unlimited
+	return !constant || h.zoneLatency != nil || !h.unlimitedBandwidth
 }
 
 // transmit passes bytes through the NICs of both hosts and returns the arrival time of
@@ -160,7 +161,7 @@ func (h *Hosts) transmit(now, depart sim.Time, from, to host, latency time.Durat
 	if h.multiZone && h.zones[from] != h.zones[to] && depart < h.windowEnd {
 		h.CrossZoneBytes += bytes
 	}
-	if h.unlimited {
+	if h.unlimitedBandwidth {
 		return depart.Add(latency)
 	}
 	sender, receiver := h.nics[from], h.nics[to]

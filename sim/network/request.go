@@ -38,10 +38,10 @@ type Prefetcher interface {
 
 // endpoints records which actors receive requests and replies.
 type endpoints struct {
-	ingress     []sim.ActorID // by node: receives the node's requests
-	client      sim.ActorID   // receives replies to all client processes
-	tool        sim.ActorID   // receives replies to the operator's tools
-	nodeSockets sim.ActorID   // receives replies to requests sent by nodes
+	ingress     []sim.ActorID // actor that receives each node's requests
+	client      sim.ActorID   // receives the replies addressed to any client process
+	tool        sim.ActorID   // receives the replies addressed to the operator's tools
+	nodeSockets sim.ActorID   // receives the replies to node-to-node requests, such as RESTORE
 
 	completer  Completer
 	timeouts   ClientTimeouts // nil if the client never times out
@@ -79,7 +79,7 @@ func (n *Network) RouteVia(node, actor sim.ActorID) { n.endpoints.ingress[node] 
 // ToNode sends request m from the process named by m.Process to a node.
 func (n *Network) ToNode(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {
 	m.Kind, m.From, m.Sent = wire.MsgRequest, n.endpoints.client, depart
-	if n.faults.used {
+	if n.faults.everFaulted {
 		m.To = ownerOf(node)
 		if n.intercept(depart, ref, m) {
 			return
@@ -106,10 +106,11 @@ func (n *Network) transmitRequest(depart sim.Time, node sim.ActorID, ref sim.Ref
 }
 
 // ToClient sends reply m from a node to the process named by m.Process. The bytes
-// argument is the size of the reply, less any part already sent with SendPartialReply.
+// argument is the size of the reply, excluding any part already sent with
+// SendPartialReply.
 func (n *Network) ToClient(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message, bytes int64) {
 	m.From = node
-	if !n.faults.used || !n.intercept(depart, ref, m) {
+	if !n.faults.everFaulted || !n.intercept(depart, ref, m) {
 		n.transmitReply(depart, ref, m, bytes)
 	}
 }
@@ -147,7 +148,7 @@ func (n *Network) transmitReply(depart sim.Time, ref sim.Ref, m *wire.Message, b
 		arrive = n.transmit(depart, from, to, latency, bytes)
 	}
 	if closedAt > 0 {
-		arrive = max(arrive, closedAt+1) // a truncated reply must miss the timeout
+		arrive = max(arrive, closedAt+1) // a truncated reply must not arrive before the timeout
 	}
 
 	switch {
@@ -179,7 +180,7 @@ func (n *Network) deliverReply(depart, arrive sim.Time, ref sim.Ref, m *wire.Mes
 // out and closes the connection; the kernel discards the rest. If the reply is cut short,
 // closedAt is the time of the close. Otherwise it is 0.
 func (n *Network) truncateReply(depart sim.Time, node host, m *wire.Message, bytes int64) (sent int64, closedAt sim.Time) {
-	if n.Hosts.unlimited || !n.canTimeOut(m) {
+	if n.Hosts.unlimitedBandwidth || !n.canTimeOut(m) {
 		return bytes, 0
 	}
 	deadline := n.endpoints.timeouts.Deadline(m)

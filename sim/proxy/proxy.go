@@ -38,10 +38,10 @@ type Proxy struct {
 	copies  CopyTracker
 	span    metrics.Span
 
-	pods     []*pod
-	conns    []conn         // by connection ID
-	accepted int            // number of connections accepted so far
-	requests []requestState // by message handle
+	pods        []*pod
+	conns       []conn         // by connection ID
+	numAccepted int            // number of connections accepted so far
+	requests    []requestState // by message handle
 
 	serviceTime  *sim.Quantiles // tabulated Config.Time
 	serviceDraws sim.Stream
@@ -50,9 +50,9 @@ type Proxy struct {
 
 // A CopyTracker tracks cached copies of values, in order to measure stale reads.
 type CopyTracker interface {
-	// Again returns the handle of a new copy of the same value as copy.
+	// Again returns the handle of a new copy of the same value as an existing copy.
 	Again(copy uint32) uint32
-	// Forget releases copy.
+	// Forget releases the given copy.
 	Forget(copy uint32)
 }
 
@@ -64,7 +64,8 @@ type conn struct {
 }
 
 // New returns a Proxy that forwards requests through backend. It also creates the
-// applications' client from apps, with the client bandwidth limit in links.
+// applications' client from the apps configuration, and takes that client's
+// bandwidth limit from the links configuration.
 func New(sched *sim.Scheduler[wire.Message], c Config, apps client.Config, links network.Config, backend *client.Client,
 	copies CopyTracker, seed uint64, span metrics.Span) *Proxy {
 
@@ -97,12 +98,12 @@ func (p *Proxy) Node(id uint32) sim.ActorID {
 	}
 	c := &p.conns[id]
 	if !c.accepted {
-		worker := p.accepted / p.Pods % p.Workers
+		worker := p.numAccepted / p.Pods % p.Workers
 		if p.Assign == Uneven {
-			worker = sim.Below(p.workerDraws.At(uint64(p.accepted)), p.Workers)
+			worker = sim.Below(p.workerDraws.At(uint64(p.numAccepted)), p.Workers)
 		}
-		*c = conn{accepted: true, pod: uint16(p.accepted % p.Pods), worker: uint16(worker)}
-		p.accepted++
+		*c = conn{accepted: true, pod: uint16(p.numAccepted % p.Pods), worker: uint16(worker)}
+		p.numAccepted++
 	}
 	return sim.ActorID(c.pod)
 }

@@ -29,12 +29,12 @@ type Env struct {
 	Timers           bool
 	PingPeriod       time.Duration // repl-ping-replica-period; must be whole seconds
 	MaxWriteBytes    int64         // maximum stream bytes per write to a replica
-	OneWritePerCycle bool          // limit each replica to one such write per event loop cycle
+	OneWritePerCycle bool          // limit each replica to one socket write per event loop cycle
 	Seed             uint64
 	Address          func(sim.ActorID) (host string, port int)
 
-	Out     Out         // pending actions of the State most recently called
-	ids     uint32      // last replication ID issued
+	Out     Out         // actions requested by the most recent call to any State
+	lastID  uint32      // last replication ID issued
 	effects []effectLog // indexed by replication ID
 	states  []*State    // indexed by node ID
 }
@@ -83,14 +83,14 @@ type State struct {
 	history history
 	Link    Link // connection to the primary, if the node is a replica
 
-	Replicas       []Replica // in connection order
-	closed         bool      // some entries in Replicas are closed
-	CatchUp        bool      // a replica has data pending even if there are no new writes
-	TooFewReplicas bool      // min-replicas-to-write is not met, so writes are rejected
-	acksRequested  bool      // REPLCONF GETACK was added in this cycle
-	pending        Part      // added to the stream since the last TakePending
-	total          Part      // running total, used to estimate the cost per byte
-	snapshot       snapshot
+	Replicas          []Replica // in connection order
+	hasClosedReplicas bool      // some entries in Replicas are closed
+	CatchUp           bool      // a replica has data pending even if there are no new writes
+	TooFewReplicas    bool      // min-replicas-to-write is not met, so writes are rejected
+	acksRequested     bool      // REPLCONF GETACK was added in this cycle
+	pending           Part      // stream data added since the last call to TakePending
+	total             Part      // running total, used to estimate the cost per byte
+	snapshot          snapshot
 
 	cronRuns        uint64   // number of replicationCron runs
 	noReplicasSince sim.Time // repl_no_slaves_since
@@ -111,7 +111,7 @@ func New(env *Env, id sim.ActorID, cronRuns uint64) *State {
 func (s *State) Join(primary *State) {
 	const conn = 1
 	primary.history.createBacklog(primary.Offset)
-	primary.Replicas = append(primary.Replicas, Replica{ID: s.id, conn: conn, state: online, softSince: sim.Never})
+	primary.Replicas = append(primary.Replicas, Replica{ID: s.id, conn: conn, state: online, softLimitSince: sim.Never})
 	s.Primary, s.Offset, s.history = false, primary.Offset, primary.history
 	s.Link = Link{Primary: primary.id, conn: conn, state: connected}
 }
@@ -134,8 +134,9 @@ func (s *State) HandleMessage(now sim.Time, m *wire.Message) {
 }
 
 // Cron runs the periodic replication work and should be called once per second
-// (replicationCron). Set paused while writes are paused for a manual failover; this
-// suppresses PING so that the replica can reach the primary's offset.
+// (replicationCron). Pass true for paused while writes are paused for a manual
+// failover; this suppresses PING so that the replica can reach the primary's
+// offset.
 func (s *State) Cron(now sim.Time, paused bool) {
 	s.cronRuns++
 	if !s.Primary {
@@ -171,7 +172,7 @@ func (s *State) Restart(now sim.Time, keepsData, crashed bool) {
 		s.Offset, s.history = 0, history{id: s.newID()}
 		return
 	}
-	s.history.first = s.Offset
+	s.history.backlogStart = s.Offset
 	if crashed || s.Primary && !s.LoadsHistory {
 		s.history = history{}
 	}
@@ -182,8 +183,8 @@ func (s *State) Restart(now sim.Time, keepsData, crashed bool) {
 
 // newID returns an unused replication ID (changeReplicationId).
 func (s *State) newID() uint32 {
-	s.ids++
-	return s.ids
+	s.lastID++
+	return s.lastID
 }
 
 // changeID continues the node's stream under a new replication ID.
@@ -209,7 +210,7 @@ func (s *State) recordEvent(now sim.Time, kind wire.EventKind, node, about sim.A
 		About: slots.Owner(about), Reason: reason, A: a})
 }
 
-// SecondsSince returns the number of seconds from then to now, truncating both to whole
+// SecondsSince returns the number of seconds between two times, truncating both to whole
 // seconds as server.unixtime does.
 func SecondsSince(now, then sim.Time) int64 {
 	return int64(now/sim.Time(time.Second)) - int64(then/sim.Time(time.Second))
