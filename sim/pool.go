@@ -22,7 +22,7 @@ const MaxMessages = refMask + 1
 // ErrTooManyMessages is the value that [Scheduler.New] panics with when it runs out of
 // handles. This happens when the offered load far exceeds the capacity of the cluster for
 // a long time.
-var ErrTooManyMessages = fmt.Errorf("more than %d messages are under way at once", MaxMessages)
+var ErrTooManyMessages = fmt.Errorf("more than %d messages are in flight at once", MaxMessages)
 
 // new returns the handle of an unused message, which is not zeroed.
 func (p *messagePool[M]) new() Ref {

@@ -55,8 +55,8 @@ var mitigations = []mitigation{
 	}},
 	{"more-queues", append([]result.BottleneckKind{result.ByCommand}, hotSpot...),
 		"add each job to one of several queues; jobs are then no longer taken in one order", func(p *problem) []string {
-			queues := min(p.hot.Consumers, 4*max(p.hot.Count, p.settings.Cluster.Primaries))
-			return p.set(p.hot.Kind == "queue" && queues > p.hot.Count && placeholder.MatchString(p.hot.KeyPattern), "count = %d", queues)
+			queues := min(p.culprit.Consumers, 4*max(p.culprit.Count, p.settings.Cluster.Primaries))
+			return p.set(p.culprit.Kind == "queue" && queues > p.culprit.Count && placeholder.MatchString(p.culprit.KeyPattern), "count = %d", queues)
 		}},
 	{"more-consumers", []result.BottleneckKind{result.ByConsumers}, "", func(p *problem) []string {
 		for _, w := range p.settings.Workloads {

@@ -11,7 +11,7 @@ const pushWorkload = 59
 // Reachable reports whether packets can travel both ways between a node and a client
 // process.
 func (n *Network) Reachable(node sim.ActorID, process int) bool {
-	if !n.faults.used {
+	if !n.faults.everFaulted {
 		return true
 	}
 	server, client := host(node), host(n.Hosts.nodes+process)
