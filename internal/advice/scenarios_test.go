@@ -30,7 +30,7 @@ var adviceCases = []adviceCase{
 	{file: "copying-hot-keys", want: "top-key-copies"},
 	{file: "lock-holder-dies", want: "request-coalescing"}, // ten processes cannot overload the database, and a lock costs extra commands
 	{file: "long-script", want: "shorter-commands"},
-	{file: "uniform-load-scales", want: "more-primaries"},
+	{file: "uniform-load-scales", want: "io-threads"}, // triples the capacity without more machines
 	{file: "hot-slot-caps-cluster", want: hotReads, strategy: "hot-slot", slow: true},
 	{file: "more-primaries-for-a-hot-slot", want: hotReads, slow: true},
 	{file: "split-counter", want: "sharded-counter"},
