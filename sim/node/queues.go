@@ -174,8 +174,8 @@ func (q *jobQueues) write(at sim.Time, m *wire.Message) (wrote bool) {
 		wrote = q.db.write(at, m)
 	}
 	growth := int(q.db.keys.Elements[m.Key]) - before
-	if b.Stream && m.Command.Adds() && m.Command.AppliesTo("stream") {
-		growth = 1 // XADD may have trimmed other entries.
+	if b.Stream { // XADD may have trimmed other entries, so the length does not show what was added.
+		growth = max(growth, q.streamAdds(m))
 	}
 	for range growth {
 		b.Add(at, m.Key)
@@ -188,6 +188,22 @@ func (q *jobQueues) write(at sim.Time, m *wire.Message) (wrote bool) {
 	}
 	b.Sync(at, m.Key, int(q.db.keys.Elements[m.Key]))
 	return wrote
+}
+
+// streamAdds returns the number of entries that m adds to a stream, itself or in its script.
+func (q *jobQueues) streamAdds(m *wire.Message) (n int) {
+	adds := func(c wire.Command) bool { return c.Adds() && c.AppliesTo("stream") }
+	if adds(m.Command) {
+		return 1
+	}
+	if script := q.proc.env.scriptOf(m); script != nil {
+		for _, call := range script.Calls {
+			if adds(call.Command) {
+				n++
+			}
+		}
+	}
+	return n
 }
 
 // writeStep executes m, a step of protocol p, and reports whether it changed anything. Only
