@@ -206,7 +206,7 @@ func (p *problem) forCrossSlotWorkloads(scripts bool, line func(*scenario.Worklo
 	for i := range p.settings.Workloads {
 		w := &p.settings.Workloads[i]
 		command, _ := wire.ParseCommand(w.Command)
-		if p.outcome.Errors.Kinds["CROSSSLOT"] > 0 && w.Kind == "batch" && (command == wire.EVAL) == scripts &&
+		if p.outcome.Errors.Kinds["CROSSSLOT"] > 0 && w.Kind == "batch" && (command.Complexity() == wire.Scripted) == scripts &&
 			(!scripts || w.KeyList != nil) {
 			all = append(all, quote.TOMLf("workload.%s.%s", w.Name, line(w)))
 		}
