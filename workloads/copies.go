@@ -11,8 +11,8 @@ type copies struct {
 
 func (s Spec) copies() copies {
 	c := copies{max(1, s.Copies), math.MaxInt}
-	if s.CopyKeys > 0 {
-		c.copiedKeys = product(s.CopyKeys, max(1, len(s.Fields)))
+	if s.CopiedKeys > 0 {
+		c.copiedKeys = product(s.CopiedKeys, max(1, len(s.Fields)))
 	}
 	return c
 }

@@ -39,7 +39,7 @@ const maxWidth = 20
 // templates, whose tags are chosen to spread evenly over the slot ranges of a new cluster.
 func (s Spec) names(primaries int) (naming, error) {
 	if s.Kind == counterKind {
-		shards := shardNames(s.Key, s.shards(), s.KeepTag)
+		shards := shardNames(s.Key, s.shards(), s.SameSlot)
 		return naming{list: shards, count: len(shards), fields: []string{""}, copies: copies{perKey: 1}}, nil
 	}
 	n := naming{list: s.KeyList, count: s.count(), fields: s.Fields, copies: s.copies()}
@@ -84,14 +84,14 @@ func (t Tags) names(primaries int) ([]string, error) {
 //
 // A hash tag would put all shards in one slot, so its braces are removed unless keepTag is
 // set. With keepTag, a key that has no tag is wrapped in braces.
-func shardNames(key string, shards int, keepTag bool) []string {
+func shardNames(key string, shards int, sameSlot bool) []string {
 	if shards == 1 {
 		return []string{key}
 	}
-	if _, tagged := slots.Tag(key); keepTag && !tagged {
+	if _, tagged := slots.Tag(key); sameSlot && !tagged {
 		key = "{" + key + "}"
 	}
-	for !keepTag {
+	for !sameSlot {
 		tag, tagged := slots.Tag(key)
 		if !tagged {
 			break

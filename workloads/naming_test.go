@@ -35,9 +35,9 @@ func TestNames(t *testing.T) {
 		{"copies", Spec{Kind: "keys", KeyPattern: "p:%d", Count: 2, Copies: 2},
 			[]string{"p:0:0", "p:0:1", "p:1:0", "p:1:1"}, 4},
 		{"copies of the first number", Spec{Kind: "keys", KeyPattern: "p:%d:%f", Count: 3, Fields: []string{"a", "b"},
-			Copies: 2, CopyKeys: 1},
+			Copies: 2, CopiedKeys: 1},
 			[]string{"p:0:a:0", "p:0:a:1", "p:0:b:0", "p:0:b:1", "p:1:a", "p:1:b", "p:2:a", "p:2:b"}, 8},
-		{"more copied keys than keys", Spec{Kind: "keys", KeyPattern: "p:%d", Count: 1, Copies: 2, CopyKeys: 9},
+		{"more copied keys than keys", Spec{Kind: "keys", KeyPattern: "p:%d", Count: 1, Copies: 2, CopiedKeys: 9},
 			[]string{"p:0:0", "p:0:1"}, 2},
 		{"copies inside the tag", Spec{Kind: "keys", KeyPattern: "{u:%d}:%f", Count: 1, Fields: []string{"a", "b"}, Copies: 2},
 			[]string{"{u:0#0}:a", "{u:0#1}:a", "{u:0#0}:b", "{u:0#1}:b"}, 4},
@@ -45,15 +45,15 @@ func TestNames(t *testing.T) {
 			[]string{"a{}:0", "a{}:1"}, 2},
 		{"counter", Spec{Kind: "counter", Key: "page"},
 			[]string{"page"}, 1},
-		{"one shard is the key", Spec{Kind: "counter", Key: "{page}:n", Shards: 1, KeepTag: true},
+		{"one shard is the key", Spec{Kind: "counter", Key: "{page}:n", Shards: 1, SameSlot: true},
 			[]string{"{page}:n"}, 1},
 		{"shards", Spec{Kind: "counter", Key: "page", Shards: 2},
 			[]string{"page:0", "page:1"}, 2},
 		{"shards of a tagged key", Spec{Kind: "counter", Key: "a{page}{x}b", Shards: 2},
 			[]string{"apagexb:0", "apagexb:1"}, 2},
-		{"shards that keep the tag", Spec{Kind: "counter", Key: "{page}:n", Shards: 2, KeepTag: true},
+		{"shards that keep the tag", Spec{Kind: "counter", Key: "{page}:n", Shards: 2, SameSlot: true},
 			[]string{"{page}:n:0", "{page}:n:1"}, 2},
-		{"shards that become a tag", Spec{Kind: "counter", Key: "page", Shards: 2, KeepTag: true},
+		{"shards that become a tag", Spec{Kind: "counter", Key: "page", Shards: 2, SameSlot: true},
 			[]string{"{page}:0", "{page}:1"}, 2},
 	} {
 		keys := newKeys(mustNames(t, tt.spec))
@@ -116,7 +116,7 @@ func TestNamesAreDistinct(t *testing.T) {
 			Count:  rapid.IntRange(1, 30).Draw(t, "count"),
 			Tags:   Tags{Count: rapid.IntRange(1, 5).Draw(t, "tags")},
 			Fields: []string{"f", "g"},
-			Copies: rapid.IntRange(1, 3).Draw(t, "copies"), CopyKeys: rapid.IntRange(0, 9).Draw(t, "copy keys"),
+			Copies: rapid.IntRange(1, 3).Draw(t, "copies"), CopiedKeys: rapid.IntRange(0, 9).Draw(t, "copy keys"),
 		}
 		if err := spec.Validate(); err == nil || !strings.Contains(err.Error(), "mix") {
 			t.Fatalf("Validate() = %v, want an error about the missing mix", err)
@@ -149,12 +149,12 @@ func TestShardsSpread(t *testing.T) {
 		{"page:view:count", true, 1},
 		{"{page}:view:count", true, 1},
 	} {
-		keys := newKeys(mustNames(t, Spec{Kind: "counter", Key: tt.key, Shards: 16, KeepTag: tt.keepTag}))
+		keys := newKeys(mustNames(t, Spec{Kind: "counter", Key: tt.key, Shards: 16, SameSlot: tt.keepTag}))
 		if got := distinct(keys.Slots); got != tt.slots {
 			t.Errorf("16 shards of %q, keep tag %t: %d slots, want %d", tt.key, tt.keepTag, got, tt.slots)
 		}
 	}
-	whole := newKeys(mustNames(t, Spec{Kind: "counter", Key: "page", Shards: 2, KeepTag: true}))
+	whole := newKeys(mustNames(t, Spec{Kind: "counter", Key: "page", Shards: 2, SameSlot: true}))
 	if got, want := whole.Slots[1], slots.Of("page"); got != want {
 		t.Errorf("turning the key into a hash tag moved it from slot %d to %d", want, got)
 	}

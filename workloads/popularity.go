@@ -21,9 +21,9 @@ func (p Popularity) sampler(count int, cache *Cache) sampler {
 	case "zipf":
 		return ranks()
 	case "scrambled-zipf":
-		return scrambled{ranks(), uint64(count)}
+		return scrambledZipf{ranks(), uint64(count)}
 	case "latest":
-		return latest{ranks(), count - 1}
+		return latestZipf{ranks(), count - 1}
 	case "hot-set":
 		hot := max(1, roundToInt(p.Hot*float64(count)))
 		return newPiecewise(point{hot, p.Share}, point{count, 1})
@@ -98,23 +98,23 @@ func checkRange(what string, x, low, high float64) error {
 	return nil
 }
 
-// latest is a Zipf sampler that favors the newest keys, which have the highest numbers.
-type latest struct {
+// latestZipf is a Zipf sampler that favors the newest keys, which have the highest numbers.
+type latestZipf struct {
 	ranks  *zipf
 	newest int
 }
 
-func (l latest) number(draw uint64) int { return l.newest - l.ranks.number(draw) }
+func (l latestZipf) number(draw uint64) int { return l.newest - l.ranks.number(draw) }
 
-// scrambled hashes Zipf ranks to key numbers, like YCSB's ScrambledZipfianGenerator.
+// scrambledZipf hashes Zipf ranks to key numbers, like YCSB's ScrambledZipfianGenerator.
 // Because of collisions, some numbers get several ranks and others none. YCSB draws ranks
 // from a fixed, very large item count, whereas here there is one rank per key.
-type scrambled struct {
+type scrambledZipf struct {
 	ranks *zipf
 	count uint64
 }
 
-func (s scrambled) number(draw uint64) int {
+func (s scrambledZipf) number(draw uint64) int {
 	return int(ycsbHash(uint64(s.ranks.number(draw))) % s.count)
 }
 

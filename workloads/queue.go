@@ -33,7 +33,7 @@ func (s Spec) consumers() (int, sim.Distribution) {
 	if s.Kind == queueKind {
 		return s.Consumers, s.ProcessingTime
 	}
-	return s.Workers, s.Think
+	return s.Workers, s.ThinkTime
 }
 
 // keysPerConsumer returns the number of queues that each consumer listens on.
@@ -82,7 +82,7 @@ func (w *Workload) consumerLoad(o sourceBase, producer int) Load {
 			source.commands[step] = group.Protocol.Command(step)
 		}
 	}
-	return Load{Name: w.spec.Name, Number: o.load, Source: source, Think: processingTime, Queue: group}
+	return Load{Name: w.spec.Name, Number: o.load, Source: source, ThinkTime: processingTime, Queue: group}
 }
 
 // A consumerSource is the [Source] of a group of consumers. The queues are dealt out to the

@@ -28,7 +28,7 @@ func (s Spec) sampler(p Popularity, cache *Cache) sampler {
 		return sampled
 	}
 	if _, small := sampled.(*piecewise); small {
-		return folded{p.sampler(s.Count, cache), s.Sample}
+		return foldedSampler{p.sampler(s.Count, cache), s.Sample}
 	}
 	head := (1 << 64) / float64(cache.zipfTable(zipfParams{s.Sample, p.Theta}).bounds[0]) // rank 0 has weight 1
 	return truncatedZipf{sampled, fixedPoint(head / (head + zipfWeight(s.Sample, s.Count, p.Theta))), uint64(s.Sample)}
@@ -44,27 +44,27 @@ func zipfWeight(first, end int, theta float64) float64 {
 	return (sim.Pow(to, 1-theta) - sim.Pow(from, 1-theta)) / (1 - theta)
 }
 
-// folded maps key numbers from the full keyspace into the sample, modulo its size.
-type folded struct {
+// foldedSampler maps key numbers from the full keyspace into the sample, modulo its size.
+type foldedSampler struct {
 	all   sampler
 	count int
 }
 
-func (f folded) number(draw uint64) int { return f.all.number(draw) % f.count }
+func (f foldedSampler) number(draw uint64) int { return f.all.number(draw) % f.count }
 
 // truncatedZipf is a Zipf sampler with a table for the first ranks only. The traffic of all
 // later ranks is spread evenly over the sample.
 type truncatedZipf struct {
-	head  sampler
-	below uint64 // draws below this bound use head
-	count uint64
+	head      sampler
+	headBound uint64 // draws below this bound use head
+	count     uint64
 }
 
 func (t truncatedZipf) number(draw uint64) int {
-	if draw >= t.below {
+	if draw >= t.headBound {
 		return int(draw % t.count)
 	}
-	stretched, _ := bits.Div64(draw, 0, t.below)
+	stretched, _ := bits.Div64(draw, 0, t.headBound)
 	return t.head.number(stretched)
 }
 

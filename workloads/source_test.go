@@ -28,7 +28,7 @@ func with(spec Spec, change func(*Spec)) Spec {
 
 // everyKind returns specs that exercise each synthetic source and its main options.
 func everyKind() map[string]Spec {
-	counter := Spec{Kind: "counter", Key: "page", Shards: 16, Reads: 10}
+	counter := Spec{Kind: "counter", Key: "page", Shards: 16, ReadRate: 10}
 	return map[string]Spec{
 		"counter":          counter,
 		"counter, unsplit": with(counter, func(s *Spec) { s.Shards = 1 }),
@@ -258,7 +258,7 @@ func TestCopies(t *testing.T) {
 }
 
 func TestCounter(t *testing.T) {
-	spec := Spec{Name: "views", Kind: "counter", Key: "page", Shards: 16, Rate: 50_000, Reads: 10}
+	spec := Spec{Name: "views", Kind: "counter", Key: "page", Shards: 16, Rate: 50_000, ReadRate: 10}
 	loads := build(t, spec).Loads(1, 4, 0)
 	if len(loads) != MaxLoads || loads[0].Number != 4 || loads[1].Number != 5 || loads[1].Name != "views" {
 		t.Fatalf("loads %+v", loads)
@@ -288,7 +288,7 @@ func TestCounter(t *testing.T) {
 	if op := opAt(build(t, spec).Loads(1, 0, 0)[1].Source, 0); op.Command != wire.GET || op.Keys != 1 {
 		t.Errorf("unsharded counter read = %+v, want a GET", op)
 	}
-	spec.Reads = 0
+	spec.ReadRate = 0
 	if loads := build(t, spec).Loads(1, 0, 0); len(loads) != 1 {
 		t.Errorf("counter without reads has %d loads, want 1", len(loads))
 	}
@@ -325,9 +325,9 @@ func TestBurstWritesKeysSequentially(t *testing.T) {
 }
 
 func TestClosedLoopLoad(t *testing.T) {
-	spec := with(products, func(s *Spec) { s.Workers, s.Think = 50, sim.Constant(1e6) })
+	spec := with(products, func(s *Spec) { s.Workers, s.ThinkTime = 50, sim.Constant(1e6) })
 	load := build(t, spec).Loads(1, 0, 0)[0]
-	if load.Arrivals != nil || load.Workers != 50 || load.Pipeline != 1 || load.Think != sim.Constant(1e6) {
+	if load.Arrivals != nil || load.Workers != 50 || load.Pipeline != 1 || load.ThinkTime != sim.Constant(1e6) {
 		t.Errorf("unexpected closed-loop load %+v", load)
 	}
 	if load := build(t, products).Loads(1, 0, 0)[0]; load.Arrivals == nil || load.Workers != 0 {
@@ -346,7 +346,7 @@ func opAt(s Source, n uint64) wire.Op {
 // batch operations.
 func TestCopyingOnlyHotKeys(t *testing.T) {
 	const copies, hot = 4, 3
-	some := func(s *Spec) { s.Copies, s.CopyKeys = copies, hot }
+	some := func(s *Spec) { s.Copies, s.CopiedKeys = copies, hot }
 	write := func(s *Spec) { s.Command = "mset" }
 	for name, spec := range map[string]Spec{"keys": products, "mget": mget, "mset": with(mget, write)} {
 		baseline, copied := build(t, spec).Loads(1, 0, 0)[0].Source, build(t, with(spec, some)).Loads(1, 0, 0)[0].Source

@@ -53,29 +53,29 @@ type Spec struct {
 	Distribution    slots.Distribution
 	WritePopularity *Popularity `toml:"write_popularity" only:"keys" about:"key popularity distribution for writes; defaults to popularity"`
 
-	Rate     float64          `toml:"rate" unit:"/s" range-recorded:"above 0" only:"counter, keys, batch, recorded, queue" also:"qps, ops, rps" about:"offered load of an open-loop workload, such as \"120k/s\"; set either rate or workers"`
-	Arrivals string           `toml:"arrivals" default:"poisson" choices:"poisson, constant" only:"counter, keys, batch, recorded, queue" about:"with rate, whether operations arrive at random (poisson) or at fixed intervals"`
-	Steps    []Step           `toml:"steps" only:"counter, keys, batch, recorded, queue" about:"scheduled changes to rate, such as [{ at = \"5s\", rate = \"10k/s\" }]"`
-	Ramp     *Ramp            `toml:"ramp" only:"counter, keys, batch, recorded, queue" about:"linear change from rate to another rate"`
-	OnOff    *OnOff           `toml:"on_off" only:"counter, keys, batch, recorded, queue" about:"alternates between periods of traffic at rate and idle periods"`
-	Workers  int              `toml:"workers" range:"1 to 1000000" only:"counter, keys, batch" about:"number of closed-loop clients, each of which waits for a reply before its next operation; set either workers or rate"`
-	Think    sim.Distribution `toml:"think_time" only:"counter, keys, batch" about:"how long a worker pauses after each reply; can be a distribution"`
-	Pipeline int              `toml:"pipeline" default:"1" range:"1 to 4096" only:"counter, keys, batch" about:"number of commands that a worker sends at once"`
+	Rate      float64          `toml:"rate" unit:"/s" range-recorded:"above 0" only:"counter, keys, batch, recorded, queue" also:"qps, ops, rps" about:"offered load of an open-loop workload, such as \"120k/s\"; set either rate or workers"`
+	Arrivals  string           `toml:"arrivals" default:"poisson" choices:"poisson, constant" only:"counter, keys, batch, recorded, queue" about:"with rate, whether operations arrive at random (poisson) or at fixed intervals"`
+	Steps     []Step           `toml:"steps" only:"counter, keys, batch, recorded, queue" about:"scheduled changes to rate, such as [{ at = \"5s\", rate = \"10k/s\" }]"`
+	Ramp      *Ramp            `toml:"ramp" only:"counter, keys, batch, recorded, queue" about:"linear change from rate to another rate"`
+	OnOff     *OnOff           `toml:"on_off" only:"counter, keys, batch, recorded, queue" about:"alternates between periods of traffic at rate and idle periods"`
+	Workers   int              `toml:"workers" range:"1 to 1000000" only:"counter, keys, batch" about:"number of closed-loop clients, each of which waits for a reply before its next operation; set either workers or rate"`
+	ThinkTime sim.Distribution `toml:"think_time" only:"counter, keys, batch" about:"how long a worker pauses after each reply; can be a distribution"`
+	Pipeline  int              `toml:"pipeline" default:"1" range:"1 to 4096" only:"counter, keys, batch" about:"number of commands that a worker sends at once"`
 
-	Mix        []Share          `toml:"mix" only:"keys" about:"fraction of operations for each command, adding up to 1, such as { get = 0.9, set = 0.1 }; see simulate list commands"`
-	Reads      float64          `toml:"read_rate" unit:"/s" only:"counter" about:"rate at which the counter's total is read, such as \"10/s\""`
-	ValueSize  int64            `toml:"value_size" default:"100B" unit:"bytes" range:"0 to 512MiB" about:"size of each value or, for collections, of each element"`
-	ValueSizes []SizeShare      `toml:"value_sizes" only:"keys" about:"weighted value sizes, such as [{ bytes = \"100B\", bytes_max = \"1KB\", weight = 9 }]"`
-	SortSizes  bool             `toml:"sort_sizes" only:"keys" about:"give higher-numbered keys larger values; by default, sizes are assigned at random"`
-	StoredSize int64            `toml:"stored_size" unit:"bytes" range:"0 to 4294966272" about:"total stored size of each key, for commands that read or write only part of the value"`
-	Elements   int              `toml:"elements" range:"0 to 4294967295" about:"makes each key a collection with this many elements, under 4 GiB in total; 0 means a string"`
-	Type       string           `toml:"type" choices:"hash, list, set, zset, stream" about:"collection type, hash by default; lists and streams always grow and shrink, and may start empty"`
-	Grows      *bool            `toml:"grows" about:"whether writes add new members to a hash, set or zset; by default, only if it starts empty or a command removes members"`
-	Integers   int              `toml:"distinct_integers" range:"0 to 10000" about:"makes values integers with this many distinct values, so that nodes can use shared integer objects"`
-	TTL        sim.Distribution `toml:"ttl" only:"keys, batch, burst, recorded" bare:"s" about:"TTL applied by SETEX, EXPIRE and scripts; by default, keys do not expire during the run; can be a distribution"`
-	Command    string           `toml:"command" default-batch:"mget" default-burst:"set" only:"batch, burst" about:"command that each operation runs, such as \"mset\" or \"del\"; a burst can also use \"publish\""`
-	Size       int              `toml:"size" range-batch:"1 to 4096" range-burst:"1 to 200000000" only:"batch, burst" about:"batch: keys per operation; burst: operations per burst"`
-	Order      string           `toml:"order" default-batch:"random" choices:"random, given, shuffled" only:"batch" about:"how a batch picks its keys: random draws them by popularity, given takes consecutive numbers, and shuffled takes consecutive numbers in random order"`
+	Mix              []Share          `toml:"mix" only:"keys" about:"fraction of operations for each command, adding up to 1, such as { get = 0.9, set = 0.1 }; see simulate list commands"`
+	ReadRate         float64          `toml:"read_rate" unit:"/s" only:"counter" about:"rate at which the counter's total is read, such as \"10/s\""`
+	ValueSize        int64            `toml:"value_size" default:"100B" unit:"bytes" range:"0 to 512MiB" about:"size of each value or, for collections, of each element"`
+	ValueSizes       []SizeShare      `toml:"value_sizes" only:"keys" about:"weighted value sizes, such as [{ bytes = \"100B\", bytes_max = \"1KB\", weight = 9 }]"`
+	SortSizes        bool             `toml:"sort_sizes" only:"keys" about:"give higher-numbered keys larger values; by default, sizes are assigned at random"`
+	StoredSize       int64            `toml:"stored_size" unit:"bytes" range:"0 to 4294966272" about:"total stored size of each key, for commands that read or write only part of the value"`
+	Elements         int              `toml:"elements" range:"0 to 4294967295" about:"makes each key a collection with this many elements, under 4 GiB in total; 0 means a string"`
+	Type             string           `toml:"type" choices:"hash, list, set, zset, stream" about:"collection type, hash by default; lists and streams always grow and shrink, and may start empty"`
+	Grows            *bool            `toml:"grows" about:"whether writes add new members to a hash, set or zset; by default, only if it starts empty or a command removes members"`
+	DistinctIntegers int              `toml:"distinct_integers" range:"0 to 10000" about:"makes values integers with this many distinct values, so that nodes can use shared integer objects"`
+	TTL              sim.Distribution `toml:"ttl" only:"keys, batch, burst, recorded" bare:"s" about:"TTL applied by SETEX, EXPIRE and scripts; by default, keys do not expire during the run; can be a distribution"`
+	Command          string           `toml:"command" default-batch:"mget" default-burst:"set" only:"batch, burst" about:"command that each operation runs, such as \"mset\" or \"del\"; a burst can also use \"publish\""`
+	Size             int              `toml:"size" range-batch:"1 to 4096" range-burst:"1 to 200000000" only:"batch, burst" about:"batch: keys per operation; burst: operations per burst"`
+	Order            string           `toml:"order" default-batch:"random" choices:"random, given, shuffled" only:"batch" about:"how a batch picks its keys: random draws them by popularity, given takes consecutive numbers, and shuffled takes consecutive numbers in random order"`
 
 	Counts     map[string]int `toml:"counts" only:"keys, batch, burst" about:"number of elements that a command reads, adds, removes, or keeps when it trims, such as { zrevrange = 10 }"`
 	MaxLength  int            `toml:"max_length" range:"0 to 1000000000" only:"keys, batch, burst, queue" also:"maxlen" about:"number of entries to which XADD trims its stream (MAXLEN); 0 means no limit"`
@@ -103,10 +103,10 @@ type Spec struct {
 	For       time.Duration     `toml:"for" range:"above 0" only:"recorded" about:"length of the recording to replay; by default, the rest of the file"`
 	Loop      bool              `toml:"loop" only:"recorded" about:"restart the replay when it ends"`
 
-	Shards   int  `toml:"shards" default:"1" range:"1 to 4096" only:"counter" about:"number of keys that the counter is split across"`
-	KeepTag  bool `toml:"same_slot" only:"counter" about:"give the counter's keys the same hash tag, which keeps them in one slot"`
-	Copies   int  `toml:"copies" default:"1" range:"1 to 4096" only:"keys, batch" about:"number of copies of each key; a read uses one copy and a write updates all of them"`
-	CopyKeys int  `toml:"copied_keys" range:"0 to 50000000" only:"keys, batch" about:"copy only this many keys, which are the hottest with zipf, hot-set and hot-key popularity; 0 copies all keys"`
+	Shards     int  `toml:"shards" default:"1" range:"1 to 4096" only:"counter" about:"number of keys that the counter is split across"`
+	SameSlot   bool `toml:"same_slot" only:"counter" about:"give the counter's keys the same hash tag, which keeps them in one slot"`
+	Copies     int  `toml:"copies" default:"1" range:"1 to 4096" only:"keys, batch" about:"number of copies of each key; a read uses one copy and a write updates all of them"`
+	CopiedKeys int  `toml:"copied_keys" range:"0 to 50000000" only:"keys, batch" about:"copy only this many keys, which are the hottest with zipf, hot-set and hot-key popularity; 0 copies all keys"`
 }
 
 // StoredBytes returns the size of a key's stored value in bytes.
@@ -119,7 +119,7 @@ func (s *Spec) StoredBytes() int64 {
 // operations do not change.
 func (s Spec) Scale(factor float64) Spec {
 	s.Rate *= factor
-	s.Reads *= factor
+	s.ReadRate *= factor
 	s.Steps = slices.Clone(s.Steps)
 	for i := range s.Steps {
 		s.Steps[i].Rate *= factor

@@ -137,7 +137,7 @@ func (s Spec) checkRates() error {
 	default:
 		errs = append(errs, fmt.Errorf("unknown arrivals %q", s.Arrivals))
 	}
-	errs = append(errs, checkRate("rate", s.Rate), checkRate("read_rate", s.Reads))
+	errs = append(errs, checkRate("rate", s.Rate), checkRate("read_rate", s.ReadRate))
 	for _, step := range s.Steps {
 		errs = append(errs, checkRate("step rate", step.Rate), checkMinDuration("step time", step.At, 0))
 	}

@@ -28,7 +28,7 @@ func TestInvalidSpecs(t *testing.T) {
 
 		{counter, func(s *Spec) { s.Key = "" }, []string{"needs a key"}},
 		{counter, func(s *Spec) { s.Shards = 70_000 }, []string{"70000 shards"}},
-		{counter, func(s *Spec) { s.Rate, s.Reads, s.Arrivals = math.NaN(), -1, "steady" },
+		{counter, func(s *Spec) { s.Rate, s.ReadRate, s.Arrivals = math.NaN(), -1, "steady" },
 			[]string{"rate is NaN", "read_rate is -1", `arrivals "steady"`}},
 		{counter, func(s *Spec) { s.Steps = []Step{{-1, math.Inf(1)}} },
 			[]string{"step rate is +Inf", "step time is -1ns"}},

@@ -58,15 +58,15 @@ type Workload struct {
 // A Load is a sequence of operations. In an open-loop load they start at the times given by
 // Arrivals. In a closed-loop load each worker waits for its replies before it starts more.
 type Load struct {
-	Name     string // name of the workload
-	Number   int    // load number in each operation's ID
-	Source   Source
-	Arrivals Schedule         // nil for a closed loop
-	Workers  int              // 0 for an open loop
-	Think    sim.Distribution // closed loop: pause between a reply and the worker's next operation
-	Pipeline int              // closed loop: operations that a worker sends at once
-	Queue    *queue.Group     // set if the load is a pool of consumers; Think is then their processing time
-	Err      func() error     // returns the error that ended the load early; nil if the load cannot fail
+	Name      string // name of the workload
+	Number    int    // load number in each operation's ID
+	Source    Source
+	Arrivals  Schedule         // nil for a closed loop
+	Workers   int              // 0 for an open loop
+	ThinkTime sim.Distribution // closed loop: pause between a reply and the worker's next operation
+	Pipeline  int              // closed loop: operations that a worker sends at once
+	Queue     *queue.Group     // set if the load is a pool of consumers; Think is then their processing time
+	Err       func() error     // returns the error that ended the load early; nil if the load cannot fail
 }
 
 // A Schedule supplies the start times of an open-loop load. Next returns them in order,
@@ -151,7 +151,7 @@ func (w *Workload) Loads(seed uint64, first int, base wire.Key) []Load {
 		return []Load{producers, w.consumerLoad(o, producers.Number)}
 	case counterKind:
 		loads := []Load{w.newLoad(o, newCounterWrites(o))}
-		if w.spec.Reads > 0 {
+		if w.spec.ReadRate > 0 {
 			o.load++
 			loads = append(loads, w.counterReadLoad(o))
 		}
@@ -169,7 +169,7 @@ func (w *Workload) Loads(seed uint64, first int, base wire.Key) []Load {
 func (w *Workload) newLoad(o sourceBase, source Source) Load {
 	l := Load{Name: w.spec.Name, Number: o.load, Source: w.withTTL(o, source)}
 	if w.spec.Workers > 0 && w.spec.Kind != burstKind {
-		l.Workers, l.Think, l.Pipeline = w.spec.Workers, w.spec.Think, max(1, w.spec.Pipeline)
+		l.Workers, l.ThinkTime, l.Pipeline = w.spec.Workers, w.spec.ThinkTime, max(1, w.spec.Pipeline)
 	} else {
 		l.Arrivals = NewArrivals(w.spec, o.seed, o.load)
 	}
@@ -179,6 +179,6 @@ func (w *Workload) newLoad(o sourceBase, source Source) Load {
 // counterReadLoad returns the load that reads a counter. It is always open loop with a
 // fixed rate, regardless of how the increments are generated.
 func (w *Workload) counterReadLoad(o sourceBase) Load {
-	steady := Spec{Rate: w.spec.Reads, Arrivals: w.spec.Arrivals}
+	steady := Spec{Rate: w.spec.ReadRate, Arrivals: w.spec.Arrivals}
 	return Load{Name: w.spec.Name, Number: o.load, Source: &counterReads{o}, Arrivals: NewArrivals(steady, o.seed, o.load)}
 }

@@ -211,7 +211,7 @@ var mitigations = []mitigation{
 	{"deeper-pipelines", []result.BottleneckKind{result.ByNode, result.ByAllNodes}, "pipeline 16 commands at a time",
 		func(p *problem) []string {
 			quick := 16*p.outcome.Latency.P50 < diagnosis.MaxTolerableLatency/10 // each command waits for its whole pipeline
-			return p.set(quick && p.culprit.Workers > 0 && p.culprit.Think.Mean() == 0 && p.culprit.Pipeline < 16, "pipeline = 16")
+			return p.set(quick && p.culprit.Workers > 0 && p.culprit.ThinkTime.Mean() == 0 && p.culprit.Pipeline < 16, "pipeline = 16")
 		}},
 	{"pipeline-per-node", append(slices.Clone(busyCPU), result.ByClient), "", func(p *problem) []string {
 		cond := p.culprit.Kind == "batch" && p.culprit.Size > 1 && cmp.Or(p.culprit.Split, p.settings.Client.Split) != client.SplitNode
@@ -225,19 +225,19 @@ var mitigations = []mitigation{
 			return p.set(!p.culprit.Every.IsZero(), "over = %q", p.culprit.Every.Mean()*3/4)
 		}},
 	{"smaller-batches", slowCommands, "", func(p *problem) []string {
-		return linesIf(p.settings.Client.Chunk == 0 || p.settings.Client.Chunk > 50, "client.chunk_size = 50")
+		return linesIf(p.settings.Client.ChunkSize == 0 || p.settings.Client.ChunkSize > 50, "client.chunk_size = 50")
 	}},
 	{"cache-slot-map", slices.Concat(slowCommands, outages), "reuse client processes or their connections across requests", func(p *problem) []string {
 		matters := p.limitedBy(outages...) || strings.HasPrefix(p.outcome.Diagnosis.Bottleneck.Command, "CLUSTER")
 		return linesIf(p.settings.Client.Stateless && matters, "client.stateless = false")
 	}},
 	{"no-periodic-refresh", slowCommands, "", func(p *problem) []string {
-		return linesIf(p.settings.Client.RefreshEvery > 0 && strings.HasPrefix(p.outcome.Diagnosis.Bottleneck.Command, "CLUSTER"),
+		return linesIf(p.settings.Client.RefreshInterval > 0 && strings.HasPrefix(p.outcome.Diagnosis.Bottleneck.Command, "CLUSTER"),
 			`client.refresh_interval = "0s"`, "client.refresh_on_error = true")
 	}},
 	{"staggered-refresh", anyBottleneck, "", func(p *problem) []string {
 		c := &p.settings.Client
-		return linesIf(c.RefreshTogether, "client.refresh_synchronized = false", quote.TOMLf("client.refresh_sources = %d", min(5, c.RefreshSources)))
+		return linesIf(c.RefreshSynchronized, "client.refresh_synchronized = false", quote.TOMLf("client.refresh_sources = %d", min(5, c.RefreshSources)))
 	}},
 	{"throttled-refresh", anyBottleneck, "", func(p *problem) []string {
 		return linesIf(p.settings.Client.RefreshConcurrently, "client.refresh_concurrently = false", `client.refresh_min_interval = "1s"`)
@@ -261,8 +261,8 @@ var mitigations = []mitigation{
 	}},
 	{"smaller-nodes", forks, "", func(p *problem) []string {
 		c, n := &p.settings.Cluster, &p.settings.Node
-		return linesIf(c.Kind == scenario.KindCluster && len(c.Replicas) <= 1 && n.Dataset > 1,
-			quote.TOMLf("cluster.primaries = %d", 4*c.Primaries), quote.TOMLf("node.extra_data = %d", n.Dataset/4))
+		return linesIf(c.Kind == scenario.KindCluster && len(c.Replicas) <= 1 && n.ExtraData > 1,
+			quote.TOMLf("cluster.primaries = %d", 4*c.Primaries), quote.TOMLf("node.extra_data = %d", n.ExtraData/4))
 	}},
 	{"fsync-everysec", disks, "a host crash can lose about one second of writes", func(p *problem) []string {
 		return linesIf(p.settings.Node.AppendFsync == "always", `node.appendfsync = "everysec"`)
@@ -294,7 +294,7 @@ var mitigations = []mitigation{
 			`client.cache.coalesce = "stale"`, `client.cache.stale_for = "5s"`)
 	}},
 	{"stampede-lock", database, "acquire a lock with SET NX before querying the database", func(p *problem) []string {
-		return linesIf(p.settings.Origin.Lock == 0, quote.TOMLf("origin.lock_ttl = %q", 5*p.settings.Origin.Load.Mean()))
+		return linesIf(p.settings.Origin.LockTTL == 0, quote.TOMLf("origin.lock_ttl = %q", 5*p.settings.Origin.QueryTime.Mean()))
 	}},
 	{"split-by-slot", outages, "", func(p *problem) []string {
 		return p.forCrossSlotWorkloads(false, func(*scenario.Workload) string { return `split = "per-slot"` })
@@ -320,8 +320,8 @@ var mitigations = []mitigation{
 	{"shorter-commands", outages, "break the command into small steps, for example by using SCAN instead of KEYS", func(p *problem) []string {
 		return p.forEachEvent(func(e *fault.Event) []string {
 			const step = 10 * time.Millisecond
-			return linesIf(e.Do == fault.DoSlowCommand && e.Length > 10*step, quote.TOMLf("block_time = %q", step),
-				quote.TOMLf("every = %q", 2*step), quote.TOMLf("repeat = %d", e.Length/step))
+			return linesIf(e.Do == fault.DoSlowCommand && e.Duration > 10*step, quote.TOMLf("block_time = %q", step),
+				quote.TOMLf("every = %q", 2*step), quote.TOMLf("repeat = %d", e.Duration/step))
 		})
 	}},
 	{"replica-migration", outages, "", func(p *problem) []string {
@@ -348,12 +348,12 @@ var mitigations = []mitigation{
 	}},
 	{"reconnect-backoff", anyBottleneck, "", func(p *problem) []string {
 		pool := &p.settings.Client.Pool
-		return linesIf(pool.Keep && pool.BackoffMax < 10*time.Second && (p.limitedBy(outages...) || p.hasFinding("connection-storm")),
+		return linesIf(pool.KeepOpen && pool.BackoffMax < 10*time.Second && (p.limitedBy(outages...) || p.hasFinding("connection-storm")),
 			`client.pool.backoff = "50ms"`, `client.pool.backoff_max = "1m"`)
 	}},
 	{"short-pool-wait", append(slices.Clone(outages), result.ByConnections), "respond without the cached value when no connection is available", func(p *problem) []string {
 		c := &p.settings.Client
-		return linesIf(c.Connections > 0 && !c.Pipelined && (c.Pool.Wait == 0 || c.Pool.Wait > time.Second), `client.pool.wait_timeout = "200ms"`)
+		return linesIf(c.Connections > 0 && !c.Pipelined && (c.Pool.WaitTimeout == 0 || c.Pool.WaitTimeout > time.Second), `client.pool.wait_timeout = "200ms"`)
 	}},
 	{"larger-backlog", anyBottleneck, "", func(p *problem) []string {
 		return linesIf(p.outcome.Control != nil && p.outcome.Control.FullResyncs.Mean > 1, `node.repl_backlog_size = "256MB"`)
@@ -369,7 +369,7 @@ var mitigations = []mitigation{
 		return linesIf(c.ReadFrom != client.FromPrimary && !c.CheckReplicas, "client.check_replicas = true")
 	}},
 	{"subscribe-to-sentinels", outages, "", func(p *problem) []string {
-		return linesIf(!p.settings.Client.ListensToSentinels, "client.subscribe_to_sentinels = true")
+		return linesIf(!p.settings.Client.SubscribeToSentinels, "client.subscribe_to_sentinels = true")
 	}},
 	{"persistence", outages, "store the append-only file on a persistent disk", func(p *problem) []string {
 		kept := p.forEachEvent(func(e *fault.Event) []string { return linesIf(restartsEmpty(e), "keep_data = true") })

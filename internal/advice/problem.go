@@ -331,7 +331,7 @@ func (p *problem) hasOffloadableReads() bool {
 	case "batch", "burst":
 		return isRead(p.culprit.Command)
 	case "counter":
-		return p.culprit.Workers == 0 && p.culprit.Reads > p.culprit.Rate
+		return p.culprit.Workers == 0 && p.culprit.ReadRate > p.culprit.Rate
 	}
 	return p.culprit.Kind == "recorded"
 }

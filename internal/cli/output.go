@@ -157,7 +157,7 @@ func outputDirs(out string, files, inputs []string) []outdir.Dir {
 			sub = name + "-" + strconv.Itoa(n)
 		}
 		taken[strings.ToLower(sub)] = true
-		dirs = append(dirs, outdir.Dir{Path: out, Sub: sub, Inputs: inputs})
+		dirs = append(dirs, outdir.Dir{Path: out, Subdir: sub, Inputs: inputs})
 	}
 	return dirs
 }

@@ -173,7 +173,7 @@ func sortInFileOrder(all []result.Workload, s *scenario.Settings) {
 // integer, and 0 otherwise. It returns nil if no workload has such values.
 func (p *plan) smallIntegers() (all []wire.Key) {
 	for _, w := range p.workloads {
-		n := w.Spec.Integers
+		n := w.Spec.DistinctIntegers
 		if n > 0 && all == nil {
 			all = make([]wire.Key, p.keys.Count)
 		}
@@ -445,14 +445,14 @@ func extraKeyBytes(keys *workloads.Keys) int16 {
 // override those in c.
 func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.Workload {
 	d := client.Workload{Name: l.Name, Number: l.Number, Source: l.Source, Arrivals: l.Arrivals, Err: l.Err,
-		Workers: l.Workers, Think: l.Think, Pipeline: l.Pipeline, Queue: l.Queue,
-		Batch: client.Batching{Split: c.Split, Chunk: c.Chunk, ChunkFirst: c.ChunkFirst,
+		Workers: l.Workers, ThinkTime: l.ThinkTime, Pipeline: l.Pipeline, Queue: l.Queue,
+		Batch: client.Batching{Split: c.Split, ChunkSize: c.ChunkSize, ChunkFirst: c.ChunkFirst,
 			ThenExpire: w.ThenExpire}}
 	if w.Split != "" {
 		d.Batch.Split = w.Split
 	}
 	if w.ChunkSize != nil {
-		d.Batch.Chunk = *w.ChunkSize
+		d.Batch.ChunkSize = *w.ChunkSize
 	}
 	if w.ChunkFirst != nil {
 		d.Batch.ChunkFirst = *w.ChunkFirst
@@ -461,7 +461,7 @@ func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.W
 		d.Batch = client.Batching{Split: client.SplitNone}
 	}
 	d.Acks = uint8(w.WaitReplicas)
-	d.Buffer = cache.Buffer{Every: w.FlushInterval, Count: w.FlushCount, Rate: w.QueueRate}
+	d.Buffer = cache.Buffer{FlushInterval: w.FlushInterval, FlushCount: w.FlushCount, Rate: w.QueueRate}
 	if w.Zone != nil {
 		d.Zoned, d.Zone = true, *w.Zone
 	}

@@ -36,7 +36,7 @@ func Preview(s *scenario.Scenario, n float64) (slower float64) {
 // commands would block for longer.
 func canRunInSlowMotion(s *scenario.Settings) bool {
 	return s.Node.Maxmemory == 0 && s.Network.NodeBandwidth == 0 && s.Network.ClientBandwidth == 0 &&
-		s.Proxy.Pods == 0 && s.Origin.Servers == 0 && s.Client.Cache.Entries == 0 &&
+		s.Proxy.Pods == 0 && s.Origin.Concurrency == 0 && s.Client.Cache.Entries == 0 &&
 		s.Client.CPUPerCommand.Mean() == 0 &&
 		!slices.ContainsFunc(s.Workloads, func(w scenario.Workload) bool {
 			return w.Rate == 0 || w.Elements > 0 || w.FlushInterval > 0 || w.Size > 1 || w.ConsumerProtocol() != nil

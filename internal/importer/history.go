@@ -10,11 +10,11 @@ import (
 // A loadHistory is the cluster's load over a period of 30 minutes or more, taken
 // from a monitoring system.
 type loadHistory struct {
-	From       time.Time
-	Step       time.Duration
-	Rates      []float64     // mean total ops/s on primaries in each step; the step containing the peak holds the peak rate instead
-	Peak       time.Time     // start of the busiest interval
-	PeakLength time.Duration // length of the busiest interval
+	From         time.Time
+	Step         time.Duration
+	Rates        []float64     // mean total ops/s on primaries in each step; the step containing the peak holds the peak rate instead
+	Peak         time.Time     // start of the busiest interval
+	PeakDuration time.Duration // length of the busiest interval
 }
 
 // minHistorySeconds is the shortest history that is worth modeling as a changing
@@ -63,8 +63,8 @@ func (e *Evidence) history() *loadHistory {
 	const shortest = 60 // minimum length of the peak interval, in seconds
 	rates, fine := e.rates(from, to, min(maxSteps, scrapes-1)), e.rates(from, to, min(scrapes-1, int((to-from)/shortest)))
 	whole, peak := time.Duration((to-from)*float64(time.Second)), slices.Index(fine, slices.Max(fine))
-	d := &loadHistory{From: time.Unix(int64(from), 0).UTC(), Rates: rates, Step: whole / time.Duration(len(rates)), PeakLength: whole / time.Duration(len(fine))}
-	d.Peak = d.From.Add(time.Duration(peak) * d.PeakLength)
+	d := &loadHistory{From: time.Unix(int64(from), 0).UTC(), Rates: rates, Step: whole / time.Duration(len(rates)), PeakDuration: whole / time.Duration(len(fine))}
+	d.Peak = d.From.Add(time.Duration(peak) * d.PeakDuration)
 	d.Rates[peak*len(rates)/len(fine)] = fine[peak] // the step's mean would hide a short burst
 	return d
 }
@@ -110,7 +110,7 @@ func (d *loadHistory) samplesAroundPeak(h []*Sample) []*Sample {
 			first = i
 		}
 	}
-	for i := len(h) - 1; i > first && h[i].At >= from+d.PeakLength.Seconds()-slack; i-- {
+	for i := len(h) - 1; i > first && h[i].At >= from+d.PeakDuration.Seconds()-slack; i-- {
 		last = i + 1
 	}
 	return h[first:last]

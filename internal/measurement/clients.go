@@ -54,7 +54,7 @@ func (cs *clientStats) origin() *metrics.Recorder {
 // originBusySeconds returns the mean busy time per origin server in each bucket.
 func (cs *clientStats) originBusySeconds() (seconds []float64) {
 	for _, busy := range cs.cl.Client.LocalCache.OriginBusy() {
-		seconds = append(seconds, busy.Seconds()/float64(cs.cl.Config.Origin.Servers))
+		seconds = append(seconds, busy.Seconds()/float64(cs.cl.Config.Origin.Concurrency))
 	}
 	return seconds
 }

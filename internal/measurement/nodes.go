@@ -85,7 +85,7 @@ func (ns *nodeStats) commands(i int) float64 { return float64(ns.usage(i).Comman
 func (ns *nodeStats) memory(i int) float64 {
 	_, bytes := ns.cl.Nodes[i].DB().UsedMemory()
 	if bytes > 0 {
-		bytes += ns.cl.Config.Node.Dataset
+		bytes += ns.cl.Config.Node.ExtraData
 	}
 	return float64(bytes)
 }

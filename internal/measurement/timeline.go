@@ -59,7 +59,7 @@ func (tl *timeline) scenarioEvent(e wire.Event) string {
 		}
 		for i, nodes := range tl.cl.Timeline.Targets {
 			event := &tl.cl.Config.Events[i]
-			if tl.cl.Timeline.StartTimes[i] == e.At && event.Length == time.Duration(e.A) &&
+			if tl.cl.Timeline.StartTimes[i] == e.At && event.Duration == time.Duration(e.A) &&
 				slices.Contains(nodes, int(e.Node)) {
 				return event.Name
 			}

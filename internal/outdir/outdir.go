@@ -33,9 +33,9 @@ type Dir struct {
 	// Path is the directory that the user named. It may be a symbolic link.
 	Path string
 
-	// Sub optionally selects a subdirectory of Path, which gets its own
+	// Subdir optionally selects a subdirectory of Path, which gets its own
 	// manifest. Because hotslot chose its name, it must not be a symbolic link.
-	Sub string
+	Subdir string
 
 	// Inputs lists the files that the command reads. They are never replaced or
 	// removed, even if hotslot wrote them.
@@ -43,7 +43,7 @@ type Dir struct {
 }
 
 // String returns the path of the directory, including Sub.
-func (d Dir) String() string { return filepath.Join(d.Path, d.Sub) }
+func (d Dir) String() string { return filepath.Join(d.Path, d.Subdir) }
 
 // A ConflictError reports that writing would destroy a file that is not hotslot's.
 type ConflictError struct {
@@ -135,19 +135,19 @@ func (d Dir) open(create bool) (*os.Root, error) {
 		}
 	}
 	root, err := os.OpenRoot(d.Path)
-	if err != nil || d.Sub == "" {
+	if err != nil || d.Subdir == "" {
 		return root, err
 	}
 	defer root.Close()
-	if err := checkDirs(root, filepath.ToSlash(d.Sub)); err != nil {
+	if err := checkDirs(root, filepath.ToSlash(d.Subdir)); err != nil {
 		return nil, err
 	}
 	if create {
-		if err := root.MkdirAll(d.Sub, 0o777); err != nil {
+		if err := root.MkdirAll(d.Subdir, 0o777); err != nil {
 			return nil, fmt.Errorf("writing %s: %w", d, err)
 		}
 	}
-	return root.OpenRoot(d.Sub)
+	return root.OpenRoot(d.Subdir)
 }
 
 // lock waits for exclusive access to a directory. Where directories cannot be

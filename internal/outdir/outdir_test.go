@@ -118,7 +118,7 @@ func TestConflicts(t *testing.T) {
 			symlink(t, outside, filepath.Join(d.Path, "sub"))
 		}},
 		{"linked Sub", "symbolic link", func(t *testing.T, d *Dir, outside string) {
-			d.Sub = "scenario"
+			d.Subdir = "scenario"
 			symlink(t, outside, d.String())
 		}},
 		{"truncated manifest", "is damaged", func(t *testing.T, d *Dir, _ string) {
@@ -157,7 +157,7 @@ func TestInvalidNames(t *testing.T) {
 
 func TestCheckCreatesNothing(t *testing.T) {
 	parent := t.TempDir()
-	must(t, Dir{Path: filepath.Join(parent, "a", "b"), Sub: "c"}.Check("report"))
+	must(t, Dir{Path: filepath.Join(parent, "a", "b"), Subdir: "c"}.Check("report"))
 	must(t, CheckFile(filepath.Join(parent, "events")))
 	if entries, _ := os.ReadDir(parent); len(entries) > 0 {
 		t.Errorf("Check left %v behind", entries)
@@ -172,7 +172,7 @@ func TestConcurrentWritesDoNotMix(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("directories cannot be locked")
 	}
-	d := Dir{Path: t.TempDir(), Sub: "scenario"}
+	d := Dir{Path: t.TempDir(), Subdir: "scenario"}
 	var wg sync.WaitGroup
 	for i := range 6 {
 		wg.Go(func() {

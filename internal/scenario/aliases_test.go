@@ -73,8 +73,8 @@ func TestDeprecatedNamesInFlagsAndSweeps(t *testing.T) {
 	}
 	// The variant keeps its old name, which thresholds and scripts may refer to.
 	st := s.Strategies[0]
-	if st.Name != "baseline-chunk-10" || st.Settings.Network.OneWay.Mean().String() != "2ms" {
-		t.Errorf("got strategy %s with latency %v, want baseline-chunk-10 with 2ms", st.Name, st.Settings.Network.OneWay)
+	if st.Name != "baseline-chunk-10" || st.Settings.Network.Latency.Mean().String() != "2ms" {
+		t.Errorf("got strategy %s with latency %v, want baseline-chunk-10 with 2ms", st.Name, st.Settings.Network.Latency)
 	}
 }
 

@@ -355,23 +355,23 @@ func (b *binder) network(v *value, c *network.Config) {
 	b.table(latency, &across, "latency")
 	b.require(latency, "within", `"50us"`)
 	b.require(latency, "between", `"500us"`)
-	c.OneWay = across.Within
-	c.Zones = [][]sim.Distribution{{across.Within, across.Between}}
+	c.Latency = across.Within
+	c.ZoneLatency = [][]sim.Distribution{{across.Within, across.Between}}
 }
 
 // expandZoneLatencies builds the zone-to-zone latency matrix from the table form of
 // network.latency, once the number of zones is known.
 func expandZoneLatencies(network *value, s *Settings) {
 	if !network.has("latency") || !isTable(network.get("latency")) || network.has("zone_latency") ||
-		len(s.Network.Zones) == 0 {
+		len(s.Network.ZoneLatency) == 0 {
 		return
 	}
-	within, between := s.Network.Zones[0][0], s.Network.Zones[0][1]
+	within, between := s.Network.ZoneLatency[0][0], s.Network.ZoneLatency[0][1]
 	zones := max(1, s.Cluster.Zones)
-	s.Network.Zones = make([][]sim.Distribution, zones)
-	for i := range s.Network.Zones {
-		s.Network.Zones[i] = slices.Repeat([]sim.Distribution{between}, zones)
-		s.Network.Zones[i][i] = within
+	s.Network.ZoneLatency = make([][]sim.Distribution, zones)
+	for i := range s.Network.ZoneLatency {
+		s.Network.ZoneLatency[i] = slices.Repeat([]sim.Distribution{between}, zones)
+		s.Network.ZoneLatency[i][i] = within
 	}
 }
 

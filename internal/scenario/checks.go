@@ -68,7 +68,7 @@ func (b *binder) checkCluster(tree *value, s *Settings) {
 		b.failIf(e.At.Kind == fault.AtZone && c.Machines > 0 && e.At.I >= c.Machines, where,
 			"no machine is in zone %d. Set cluster.machines = %d or more", e.At.I, e.At.I+1)
 	}
-	rows, zones := s.Network.Zones, max(1, c.Zones)
+	rows, zones := s.Network.ZoneLatency, max(1, c.Zones)
 	short := func(row []sim.Distribution) bool { return len(row) != zones }
 	b.failIf(rows != nil && !tree.has("network.zone_latency") && c.Zones == 0, tree.at("network.latency"),
 		"cross-zone latency requires multiple zones. Set cluster.zones = 2 or more")
@@ -153,7 +153,7 @@ func (b *binder) checkNode(t *value, s *Settings) {
 	b.failIf(t.has("maxmemory_eviction_tenacity") && rules.EvictsWithoutTimeLimit, t.at("maxmemory_eviction_tenacity"),
 		`%s has no time limit on eviction. Set cluster.version = "redis-6.2" or later`, s.Cluster.Version)
 	b.failIf(c.Maxmemory > 0 && !s.Cluster.Gossip, t.at("maxmemory"), needsGossip)
-	b.failIf(c.Maxmemory > 0 && c.Dataset >= c.Maxmemory, t.at("extra_data"),
+	b.failIf(c.Maxmemory > 0 && c.ExtraData >= c.Maxmemory, t.at("extra_data"),
 		"must be less than maxmemory. Lower it or raise maxmemory")
 	b.failIf(c.Soft > 0 && !s.Cluster.Gossip, t.at("client_output_buffer_limit_normal_soft"), needsGossip)
 	b.failIf((c.AppendOnly || c.Save != "") && !s.Cluster.Gossip, t.at("appendonly"), needsGossip)
@@ -175,24 +175,24 @@ func (b *binder) checkClient(t *value, c *client.Config, s *Settings) {
 	zones, kind := max(1, s.Cluster.Zones), s.Cluster.Kind
 	b.failIf(c.ReadFrom.Zonal() && s.Cluster.Zones < 2, t.at("read_from"),
 		"%q requires multiple zones. Set cluster.zones = 2 or more", c.ReadFrom)
-	b.failIf(s.Cluster.HasSlots() && c.RefreshWith == client.WithShards && s.Cluster.olderThan("redis-7.0"), t.at("refresh_command"),
+	b.failIf(s.Cluster.HasSlots() && c.RefreshCommand == client.WithShards && s.Cluster.olderThan("redis-7.0"), t.at("refresh_command"),
 		"%s does not support CLUSTER SHARDS. Use %q", s.Cluster.Version, client.WithSlots)
 	replica := c.ReadFrom == client.FromReplica || c.ReadFrom == client.FromNearestReplica
 	b.failIf(replica && s.Cluster.Replicas.Max() == 0 && s.Cluster.HasSlots(), t.at("read_from"),
 		"%q requires replicas. Set cluster.replicas = 1 or more", c.ReadFrom)
-	b.failIf(!isSlotMap(c.SlotMap), t.at("initial_slot_map"),
-		`unknown value %q. Available: "current", "shifted", "primaries:N" with N from 1 to 1000`, c.SlotMap)
+	b.failIf(!isSlotMap(c.InitialSlotMap), t.at("initial_slot_map"),
+		`unknown value %q. Available: "current", "shifted", "primaries:N" with N from 1 to 1000`, c.InitialSlotMap)
 	for i, zone := range c.Zones {
 		b.failIf(zone < 0 || zone >= zones, t.at(elementPath("zones", i)),
 			"%d is out of range (0 to %d). Change it or raise cluster.zones", zone, zones-1)
 	}
 
 	if s.Proxy.Pods == 0 || c == &s.Proxy.Config { // applications behind a proxy never see the topology
-		b.failIf(!s.Cluster.HasSlots() && c.SlotMap != "current", t.at("initial_slot_map"),
+		b.failIf(!s.Cluster.HasSlots() && c.InitialSlotMap != "current", t.at("initial_slot_map"),
 			`cluster.kind = %q has no hash slots. Use "current"`, kind)
 		b.failIf(!s.Cluster.HasSlots() && c.Stateless, t.at("stateless"),
 			"cluster.kind = %q has no hash slots. Set stateless = false", kind)
-		b.failIf(kind == KindSentinel && c.Pool.Locked, t.at("pool.lock_during_refresh"),
+		b.failIf(kind == KindSentinel && c.Pool.LockDuringRefresh, t.at("pool.lock_during_refresh"),
 			"does not apply with Sentinel, which is queried over separate connections. Set it to false")
 		b.failIf(kind == KindClientSharded && c.Split == client.SplitNone, t.at("split"),
 			"with client-side sharding, a command cannot span servers. Use %q", client.SplitSlot)
@@ -211,10 +211,10 @@ func (b *binder) checkPool(t *value, c *client.Config) {
 		opened bool // the setting requires pool.connect_timeout
 	}{
 		{"pool.connect_timeout", p.ConnectTimeout > 0, false},
-		{"pool.keep_open", p.Keep, true},
-		{"pool.strands_waiters", p.Forgets, true},
-		{"pool.wait_timeout", p.Wait > 0, false},
-		{"pool.lock_during_refresh", p.Locked, false},
+		{"pool.keep_open", p.KeepOpen, true},
+		{"pool.strands_waiters", p.StrandsWaiters, true},
+		{"pool.wait_timeout", p.WaitTimeout > 0, false},
+		{"pool.lock_during_refresh", p.LockDuringRefresh, false},
 	} {
 		if !setting.used || !t.has(setting.path) { // values from a library profile are not checked
 			continue
@@ -226,7 +226,7 @@ func (b *binder) checkPool(t *value, c *client.Config) {
 		b.failIf(setting.opened && p.ConnectTimeout == 0, at,
 			`requires a connect timeout. Set connect_timeout = "1s", for example`)
 	}
-	b.failIf(p.Locked && c.RefreshConcurrently, t.at("refresh_concurrently"),
+	b.failIf(p.LockDuringRefresh && c.RefreshConcurrently, t.at("refresh_concurrently"),
 		"pool.lock_during_refresh allows only one topology refresh at a time. Set refresh_concurrently = false")
 }
 
@@ -264,8 +264,8 @@ func (b *binder) checkOrigin(t *value, s *Settings) {
 		return
 	}
 	b.failIf(o.Jitter > 0 && !t.has("ttl"), t.at("jitter"), `requires a TTL. Set ttl = "60s", for example`)
-	b.failIf(o.FilledOver > 0 && !t.has("ttl"), t.at("fill_time"), `requires a TTL. Set ttl = "60s", for example`)
-	b.failIf(o.Lock > 0 && o.Poll < time.Millisecond, t.at("poll_interval"), `%v is out of range (at least 1ms)`, o.Poll)
+	b.failIf(o.FillTime > 0 && !t.has("ttl"), t.at("fill_time"), `requires a TTL. Set ttl = "60s", for example`)
+	b.failIf(o.LockTTL > 0 && o.PollInterval < time.Millisecond, t.at("poll_interval"), `%v is out of range (at least 1ms)`, o.PollInterval)
 	b.failIf(len(s.Workloads) > 30, t.at("concurrency"),
 		"%d workloads exceed the limit of 30 for a scenario with an origin database", len(s.Workloads))
 }

@@ -114,7 +114,7 @@ func (b *binder) event(name string, v *value) fault.Event {
 	}
 	e := fault.Event{Name: name, Do: fault.Do(t.Do), When: b.when(v, &t),
 		Nodes: append(t.Node, t.Nodes...), Others: slices.Concat(t.From, t.To, t.Replicas),
-		For: t.For.Mean(), Length: t.BlockTime.Mean() + t.Latency.Mean(), Random: t.random(),
+		For: t.For.Mean(), Duration: t.BlockTime.Mean() + t.Latency.Mean(), Random: t.random(),
 		Loss: t.Loss, OneWay: t.Direction == "one-way", BusOnly: t.BusOnly,
 		KeepData: t.KeepData, Ranges: t.Slots, Epoch: t.Epoch, EndsEvent: t.Event, Policy: t.Policy}
 	switch t.Mode {
@@ -143,9 +143,9 @@ func (t *eventTable) random() fault.Random {
 		}
 		return d
 	}
-	c := fault.Random{Delay: drawn(t.Delay), For: drawn(t.For), Length: drawn(t.BlockTime), Every: t.Every, MaxCount: t.Repeat}
+	c := fault.Random{Delay: drawn(t.Delay), For: drawn(t.For), Duration: drawn(t.BlockTime), Every: t.Every, MaxCount: t.Repeat}
 	if t.Latency != (sim.Distribution{}) {
-		c.Length = drawn(t.Latency)
+		c.Duration = drawn(t.Latency)
 	}
 	return c
 }

@@ -76,7 +76,7 @@ mode = "force"
 				place(fault.AtReplicaOfSlot, 7, 1)},
 			OneWay: true, BusOnly: true},
 		{Name: "late", Do: fault.DoDegradeLink, When: fault.When{After: "election-won", AfterEvent: "kill"},
-			Nodes: []fault.Selector{place(fault.AtZone, 1, 0)}, Length: 20 * time.Millisecond, Loss: 0.25},
+			Nodes: []fault.Selector{place(fault.AtZone, 1, 0)}, Duration: 20 * time.Millisecond, Loss: 0.25},
 		{Name: "heal", Do: fault.DoHeal, When: fault.When{At: at(30 * time.Second)}, EndsEvent: "cut"},
 		{Name: "claim", Do: fault.DoClaimSlots, When: fault.When{At: at(31 * time.Second)},
 			Nodes: []fault.Selector{place(fault.AtReplica, 1, 1)}, Epoch: 9,
@@ -204,7 +204,7 @@ gossip = true
 latency = { within = "100us", between = "2ms" }
 `).Strategies[0].Settings.Network
 	near, far := sim.Constant(100*time.Microsecond), sim.Constant(2*time.Millisecond)
-	if n.OneWay != near || !reflect.DeepEqual(n.Zones, [][]sim.Distribution{{near, far}, {far, near}}) {
+	if n.Latency != near || !reflect.DeepEqual(n.ZoneLatency, [][]sim.Distribution{{near, far}, {far, near}}) {
 		t.Errorf("%+v", n)
 	}
 	one := "[cluster]\ngossip = true\n[network]\none_way = { within = \"1us\", between = \"2ms\" }\n"

@@ -80,7 +80,7 @@ func (s *Settings) notes() (notes []string) {
 	if ttl := s.Origin.TTL; s.Origin.Enabled() && !s.Origin.Warm && ttl.At(0) >= run {
 		note("origin.ttl", "the TTL of %v is longer than the run, so no value expires", ttl)
 	}
-	if trip := 2 * s.Network.OneWay.Mean(); trip >= run {
+	if trip := 2 * s.Network.Latency.Mean(); trip >= run {
 		note("network.latency", "the mean round trip takes %v, so no reply arrives", trip)
 	}
 	for i := range s.Events {

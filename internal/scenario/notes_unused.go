@@ -32,7 +32,7 @@ func (s *Scenario) unusedSettingNotes() (notes []string) {
 			func(s *Settings) bool { return s.Proxy.Pods > 0 }},
 		{"client.pool.backoff", "client.pool.keep_open = true",
 			func(s *Settings) bool { return s.Client.Pool.Backoff != defaults.Client.Pool.Backoff },
-			func(s *Settings) bool { return s.Client.Pool.Keep }},
+			func(s *Settings) bool { return s.Client.Pool.KeepOpen }},
 		{"cluster.link_sendbuf_limit", `cluster.version = "redis-7.2" or later; for older versions, the kernel is assumed to accept every write`,
 			func(s *Settings) bool { return s.Cluster.LinkSendbufLimit != defaults.Cluster.LinkSendbufLimit },
 			func(s *Settings) bool { r, _, _ := gossip.Version(s.Cluster.Version); return r.LimitsLinkWrites }},

@@ -38,7 +38,7 @@ entries = 10
 		t.Errorf("the applications' client is %+v", c)
 	}
 	p := all.Proxy
-	if p.Pods != 3 || p.CPUs != 4 || p.Bandwidth != 1_250_000_000 || p.Assign != proxy.Even ||
+	if p.Pods != 3 || p.Cores != 4 || p.Bandwidth != 1_250_000_000 || p.Assign != proxy.Even ||
 		p.Timeout != 200*time.Millisecond || p.Split != client.SplitNode || p.Cache.Entries != 10 ||
 		p.Cache.Policy != cache.LRU {
 		t.Errorf("the proxy is %+v", p)

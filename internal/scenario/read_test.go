@@ -119,8 +119,8 @@ func TestRead(t *testing.T) {
 		t.Errorf("base: got %+v", base)
 	}
 	want := sim.Distribution{Shape: sim.ShapeLognormal, A: 100 * time.Microsecond, B: 400 * time.Microsecond}
-	if base.Network.OneWay != want {
-		t.Errorf("latency: got %v, want %v", base.Network.OneWay, want)
+	if base.Network.Latency != want {
+		t.Errorf("latency: got %v, want %v", base.Network.Latency, want)
 	}
 	catalogue := base.Workloads[1]
 	if catalogue.Rate != 60_000 || catalogue.ValueSize != 200 || catalogue.Steps[0].Rate != 90_000 ||

@@ -38,7 +38,7 @@ func (b *binder) checkSize(tree *value, s *Settings) {
 		"%.0f billion operations exceed the limit of 10 billion. Shorten the run or lower the rates", operations/1e9)
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
-		b.failIf(w.Workers > 0 && w.Think.Mean() == 0 && (w.QueueRate > 0 || w.FlushInterval > 0),
+		b.failIf(w.Workers > 0 && w.ThinkTime.Mean() == 0 && (w.QueueRate > 0 || w.FlushInterval > 0),
 			tree.at("workload."+w.Name).at("workers"),
 			"buffered writes are acknowledged immediately, so workers without think time would write at an unbounded rate. Set rate or think_time")
 	}
@@ -62,7 +62,7 @@ func (s *Settings) runTime() time.Duration { return s.Warmup + s.Duration }
 func (s *Settings) operations() (n float64) {
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
-		perSecond := w.Rate + w.Reads
+		perSecond := w.Rate + w.ReadRate
 		if w.Every.Mean() > 0 {
 			perSecond += float64(w.Size) / w.Every.Mean().Seconds()
 		}
@@ -94,7 +94,7 @@ func (s *Settings) estimateMemory() (m memoryEstimate) {
 	if s.Cluster.Gossip && s.Cluster.HasSlots() {
 		m.nodes += float64(nodes * nodes * 90)
 	}
-	if c := &s.Client; c.Pool.Keep || c.Pipelined {
+	if c := &s.Client; c.Pool.KeepOpen || c.Pipelined {
 		ends := nodes
 		if s.Proxy.Pods > 0 {
 			ends = 1 // clients connect to a single proxy address
@@ -105,8 +105,8 @@ func (s *Settings) estimateMemory() (m memoryEstimate) {
 		w := &s.Workloads[i]
 		m.keys += float64(40*w.StoredKeys()) + float64(w.subscriberBytes(s))
 		rate := w.Rate
-		if w.Workers > 0 && w.Think.Mean() > 0 {
-			rate = float64(w.Workers) / w.Think.Mean().Seconds()
+		if w.Workers > 0 && w.ThinkTime.Mean() > 0 {
+			rate = float64(w.Workers) / w.ThinkTime.Mean().Seconds()
 		}
 		if w.QueueRate > 0 {
 			m.queues += float64(bytesPerQueuedWrite * max(0, rate-w.QueueRate) * s.runTime().Seconds())

@@ -329,9 +329,9 @@ func (b *binder) checkOperation(t *value, w *Workload) {
 		same := !c.Writes() || c.Deletes() || c.Overwrites() || c == wire.EXPIRE
 		b.failIf(w.Copies > 1 && !same, t.at("copies"), "%s would change each copy differently. Set copies = 1", c)
 	}
-	b.failIf(w.CopyKeys > 0 && w.Copies <= 1, t.at("copied_keys"), "requires more than one copy. Set copies = 4, for example")
+	b.failIf(w.CopiedKeys > 0 && w.Copies <= 1, t.at("copied_keys"), "requires more than one copy. Set copies = 4, for example")
 	scattered := slices.Contains([]string{"latest", "scrambled-zipf", "gaussian"}, w.Popularity.Kind)
-	b.failIf(w.CopyKeys > 0 && w.Copies > 1 && scattered, t.at("copied_keys"),
+	b.failIf(w.CopiedKeys > 0 && w.Copies > 1 && scattered, t.at("copied_keys"),
 		"the first keys are not the hottest with %s popularity. Remove copied_keys, or use zipf", w.Popularity.Kind)
 	b.failIf(w.TTL != (sim.Distribution{}) && !expires, t.at("ttl"),
 		`no command sets a TTL. Use "setex" instead of "set", or then_expire = true with "mset"`)

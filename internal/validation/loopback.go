@@ -26,8 +26,8 @@ func loopbackConfig(seed uint64, shape client.Topology, timeout, duration time.D
 	return cluster.Config{
 		Seed: seed, Topology: shape, Costs: costs,
 		Node:    node.Config{MaxWritePerCycle: 64 << 10, Replication: replication},
-		Network: network.Config{OneWay: sim.Constant(20 * time.Microsecond)},
-		Client: client.Config{Processes: 1, Cores: 1, SlotMap: client.SlotMapCurrent,
+		Network: network.Config{Latency: sim.Constant(20 * time.Microsecond)},
+		Client: client.Config{Processes: 1, Cores: 1, InitialSlotMap: client.SlotMapCurrent,
 			ReadFrom: client.FromPrimary},
 		Duration: duration, Gossip: true, Version: "redis-7.0", Control: control,
 		Placement: fault.Placement{Machines: 1, Cores: 2},

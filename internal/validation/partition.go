@@ -107,8 +107,8 @@ func runPartitionTrial(ctx context.Context, seed uint64) (partition, error) {
 	c.Keys.Count, c.Keys.SlotBytes = len(c.Keys.Slots), make([]int64, slots.Count)
 	for i, key := range []int{isolated, (isolated + 1) % c.Topology.Primaries} {
 		c.Workloads = append(c.Workloads, client.Workload{Number: i, Name: "writer", Workers: 1, Pipeline: 1,
-			Think:  sim.Distribution{Shape: sim.ShapeUniform, A: writerThinkTime, B: writerThinkTime + time.Millisecond},
-			Source: writer{load: i, key: wire.Key(key), slot: c.Keys.Slots[key]}})
+			ThinkTime: sim.Distribution{Shape: sim.ShapeUniform, A: writerThinkTime, B: writerThinkTime + time.Millisecond},
+			Source:    writer{load: i, key: wire.Key(key), slot: c.Keys.Slots[key]}})
 	}
 	cl := cluster.New(c)
 	var done [2]uint64 // writes completed by the start and by the end of the partition

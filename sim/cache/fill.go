@@ -52,7 +52,7 @@ func (t *fillTable) remove(i uint32) fill {
 // startFill starts a fill for a GET that has just missed in the cluster.
 func (l *Layer) startFill(req *Request, end *metrics.Outcome) {
 	i := l.fills.add(fill{req: *req, outcome: *end})
-	if l.db.cfg.Lock > 0 {
+	if l.db.cfg.LockTTL > 0 {
 		l.sendForFill(end.At, i, wire.SET)
 	} else {
 		l.queryDatabase(end.At, i)
@@ -66,7 +66,7 @@ func (l *Layer) sendForFill(now sim.Time, i uint32, command wire.Command) {
 	f.outcome.RoundTrips++
 	op, flags := f.command(command), wire.FlagCached
 	if command == wire.SET {
-		op.TTL = l.db.cfg.Lock
+		op.TTL = l.db.cfg.LockTTL
 		flags |= wire.FlagLock | wire.FlagRefill
 	}
 	op.ID = l.fills.pending.add(op.ID, i)
@@ -98,7 +98,7 @@ func (l *Layer) handleFillReply(now sim.Time, req *Request, status wire.Status, 
 		l.sendForFill(now, i, wire.SET)
 	case v.Missing: // SET NX returned nil, so the lock is taken
 		f.polling = true
-		l.resumeFillAt(now.Add(l.db.cfg.Poll), i)
+		l.resumeFillAt(now.Add(l.db.cfg.PollInterval), i)
 	default:
 		f.holdsLock, f.polling = true, false
 		if l.db.cfg.Recheck {

@@ -193,7 +193,7 @@ func TestCoalescedReadsShareAnError(t *testing.T) {
 }
 
 func TestStampedeLock(t *testing.T) {
-	h := newHarness(Config{}, Origin{Servers: 1, Load: sim.Constant(5 * ms), Lock: time.Second, Poll: 10 * ms, Recheck: true})
+	h := newHarness(Config{}, Origin{Concurrency: 1, QueryTime: sim.Constant(5 * ms), LockTTL: time.Second, PollInterval: 10 * ms, Recheck: true})
 	h.do(1*ms, wire.GET, 5)
 	h.do(1*ms, wire.GET, 5)
 	h.check(t, "1ms GET 5", "1ms GET 5", "2ms SET lock 5", "2ms SET lock 5",
@@ -206,7 +206,7 @@ func TestStampedeLock(t *testing.T) {
 }
 
 func TestCrashFailsFillsAndWaiters(t *testing.T) {
-	h := newHarness(Config{Coalesce: CoalesceWait}, Origin{Servers: 1, Load: sim.Constant(5 * ms)})
+	h := newHarness(Config{Coalesce: CoalesceWait}, Origin{Concurrency: 1, QueryTime: sim.Constant(5 * ms)})
 	h.do(1*ms, wire.GET, 5)
 	h.do(3*ms, wire.GET, 5)
 	h.Crash(h.sched.Now(), 0)
@@ -215,7 +215,7 @@ func TestCrashFailsFillsAndWaiters(t *testing.T) {
 
 func TestMergedIncrements(t *testing.T) {
 	h := newHarness(Config{}, Origin{})
-	h.buffer = Buffer{Every: time.Hour, Count: 2}
+	h.buffer = Buffer{FlushInterval: time.Hour, FlushCount: 2}
 	for _, at := range []time.Duration{1 * ms, 2 * ms, 4 * ms} {
 		h.do(at, wire.INCR, 5)
 	}
@@ -243,7 +243,7 @@ func TestRateLimitedQueue(t *testing.T) {
 // A fill's commands get the same IDs, and thus the same random draws, however many fills came before.
 func TestFillIDsAreIndependent(t *testing.T) {
 	writeBackID := func(earlierFills int) wire.OpID {
-		h := newHarness(Config{}, Origin{Servers: 1})
+		h := newHarness(Config{}, Origin{Concurrency: 1})
 		for key := range wire.Key(earlierFills) {
 			h.do(0, wire.GET, key)
 		}

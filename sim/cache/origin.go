@@ -12,23 +12,23 @@ import (
 // cluster, the process loads the value from the database, returns it to the
 // application and writes it back to the cluster with a TTL.
 type Origin struct {
-	Servers int              `toml:"concurrency" range:"0 to 10000" about:"number of queries that the database behind the cache runs concurrently; 0 means there is no database"`
-	Load    sim.Distribution `toml:"query_time" default:"5ms" about:"time that the database takes to load one value; can be a distribution"`
-	OneWay  sim.Distribution `toml:"latency" default:"100us" about:"one-way latency between client processes and the database; can be a distribution"`
+	Concurrency int              `toml:"concurrency" range:"0 to 10000" about:"number of queries that the database behind the cache runs concurrently; 0 means there is no database"`
+	QueryTime   sim.Distribution `toml:"query_time" default:"5ms" about:"time that the database takes to load one value; can be a distribution"`
+	Latency     sim.Distribution `toml:"latency" default:"100us" about:"one-way latency between client processes and the database; can be a distribution"`
 
 	TTL    sim.Distribution `toml:"ttl" default:"0s" bare:"s" about:"TTL of the values that clients load from the database into the cluster; 0 means no expiry; can be a distribution"`
 	Jitter float64          `toml:"jitter" unit:"share" range:"0 to 1" about:"random variation of the TTL, as a fraction of the TTL"`
 
-	Warm       bool          `toml:"warm" default:"true" about:"start with all values already in the cluster, each with a random part of its TTL remaining"`
-	FilledOver time.Duration `toml:"fill_time" about:"with warm, TTLs start at random times within this period from the start of the run; 0 models a long-running cache"`
+	Warm     bool          `toml:"warm" default:"true" about:"start with all values already in the cluster, each with a random part of its TTL remaining"`
+	FillTime time.Duration `toml:"fill_time" about:"with warm, TTLs start at random times within this period from the start of the run; 0 models a long-running cache"`
 
-	Lock    time.Duration `toml:"lock_ttl" bare:"ms" about:"TTL of the stampede lock (SET NX PX) that a process takes before it queries the database; 0 disables locking"`
-	Poll    time.Duration `toml:"poll_interval" default:"50ms" about:"how often processes that did not get the lock check whether the value has arrived"`
-	Recheck bool          `toml:"recheck" about:"after taking the lock, check the cluster again before querying the database"`
+	LockTTL      time.Duration `toml:"lock_ttl" bare:"ms" about:"TTL of the stampede lock (SET NX PX) that a process takes before it queries the database; 0 disables locking"`
+	PollInterval time.Duration `toml:"poll_interval" default:"50ms" about:"how often processes that did not get the lock check whether the value has arrived"`
+	Recheck      bool          `toml:"recheck" about:"after taking the lock, check the cluster again before querying the database"`
 }
 
 // Enabled reports whether a database is configured.
-func (o *Origin) Enabled() bool { return o.Servers > 0 }
+func (o *Origin) Enabled() bool { return o.Concurrency > 0 }
 
 // InitialExpiry returns the time at which each of the keys 0 to keys-1 first expires
 // in the cluster. All times are zero if the cluster starts cold.
@@ -44,13 +44,13 @@ func (o *Origin) InitialExpiry(seed uint64, keys int) []sim.Time {
 		switch {
 		case o.TTL.IsZero():
 			expiry[key] = sim.Never
-		case o.FilledOver == 0:
+		case o.FillTime == 0:
 			// In a steady state, a key is more likely to be partway through a long TTL than a
 			// short one.
 			ttl := jitteredTTL(sim.Constant(lengthBiased(sim.Mix(ttlDraw))), o.Jitter, ttlDraw)
 			expiry[key] = sim.Time(uniformDuration(writeDraw, ttl))
 		default:
-			expiry[key] = sim.Time(uniformDuration(writeDraw, o.FilledOver) + jitteredTTL(o.TTL, o.Jitter, ttlDraw))
+			expiry[key] = sim.Time(uniformDuration(writeDraw, o.FillTime) + jitteredTTL(o.TTL, o.Jitter, ttlDraw))
 		}
 	}
 	return expiry
@@ -67,7 +67,7 @@ type database struct {
 }
 
 func newDatabase(cfg Origin, seed uint64, span metrics.Span) *database {
-	db := &database{cfg: cfg, servers: make(serverPool, cfg.Servers), serviceTime: cfg.Load.Quantiles(),
+	db := &database{cfg: cfg, servers: make(serverPool, cfg.Concurrency), serviceTime: cfg.QueryTime.Quantiles(),
 		recorder: metrics.NewRecorder(span), busy: make([]time.Duration, span.Buckets())}
 	db.draws.service = sim.NewStream(seed, "origin/work")
 	db.draws.ttl = sim.NewStream(seed, "origin/lifetime")
@@ -78,8 +78,8 @@ func newDatabase(cfg Origin, seed uint64, span metrics.Span) *database {
 // query loads a value for operation id and returns the time at which it reaches the process.
 func (db *database) query(now sim.Time, id wire.OpID) sim.Time {
 	db.recorder.Begin(now)
-	outbound := db.cfg.OneWay.At(db.draws.latency.At(uint64(id)))
-	inbound := db.cfg.OneWay.At(db.draws.latency.Sub(1).At(uint64(id)))
+	outbound := db.cfg.Latency.At(db.draws.latency.At(uint64(id)))
+	inbound := db.cfg.Latency.At(db.draws.latency.Sub(1).At(uint64(id)))
 	arrived := now.Add(outbound)
 	from, to := db.servers.serve(arrived, db.serviceTime.At(db.draws.service.At(uint64(id))))
 	db.recordBusy(from, to)

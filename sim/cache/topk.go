@@ -4,8 +4,8 @@ import "hotslot/sim/wire"
 
 // Sampler configures hot-key detection in each process.
 type Sampler struct {
-	Counters int     `toml:"counters" range:"0 to 10000000" about:"number of counters that each process uses to detect its hottest keys; 0 disables the sampler"`
-	Share    float64 `toml:"sample_ratio" default:"1" unit:"share" range:"above 0 to 1" about:"fraction of operations that each process samples"`
+	Counters    int     `toml:"counters" range:"0 to 10000000" about:"number of counters that each process uses to detect its hottest keys; 0 disables the sampler"`
+	SampleRatio float64 `toml:"sample_ratio" default:"1" unit:"share" range:"above 0 to 1" about:"fraction of operations that each process samples"`
 }
 
 // A TopK finds the most frequent keys in a stream with a fixed number of

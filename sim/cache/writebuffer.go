@@ -11,23 +11,23 @@ import (
 // acknowledged immediately and is lost if its process crashes before sending it.
 // Only single-key writes are buffered.
 type Buffer struct {
-	// Every is the interval at which a process merges its INCR and DECR commands
+	// FlushInterval is the interval at which a process merges its INCR and DECR commands
 	// for each key into one command and sends it. Zero disables merging.
-	Every time.Duration
-	// Count is the number of merged increments at which a key is sent early, or 0 for no limit.
-	Count int
+	FlushInterval time.Duration
+	// FlushCount is the number of merged increments at which a key is sent early, or 0 for no limit.
+	FlushCount int
 	// Rate is the combined limit for all processes, in writes per second, on writes
 	// that are not merged. Those writes wait in a queue. Zero disables the queue.
 	Rate float64
 }
 
 // Enabled reports whether any writes are buffered.
-func (b *Buffer) Enabled() bool { return b.Every > 0 || b.Rate > 0 }
+func (b *Buffer) Enabled() bool { return b.FlushInterval > 0 || b.Rate > 0 }
 
 // interval returns the time between two flushes of one process.
 func (b *Buffer) interval(processes int) time.Duration {
-	if b.Every > 0 {
-		return b.Every
+	if b.FlushInterval > 0 {
+		return b.FlushInterval
 	}
 	return max(1, time.Duration(float64(processes)/b.Rate*float64(time.Second)))
 }
@@ -165,12 +165,12 @@ func (l *Layer) bufferWrite(now sim.Time, req *Request, cfg *Buffer) bool {
 	buffers := l.buffersFor(workload, cfg)
 	b := &buffers.byProcess[req.Process]
 	switch {
-	case cfg.Every > 0 && (req.Command == wire.INCR || req.Command == wire.DECR):
-		if n := b.addIncrement(now, &req.Op); cfg.Count > 0 && int(n) >= cfg.Count {
+	case cfg.FlushInterval > 0 && (req.Command == wire.INCR || req.Command == wire.DECR):
+		if n := b.addIncrement(now, &req.Op); cfg.FlushCount > 0 && int(n) >= cfg.FlushCount {
 			l.sendBuffered(now, req.Process, b.takeIncrements(req.Key))
 		}
 		if idle := now.Sub(b.nextFlush); !b.timerSet && idle >= 0 {
-			b.nextFlush = b.nextFlush.Add((idle/cfg.Every + 1) * cfg.Every)
+			b.nextFlush = b.nextFlush.Add((idle/cfg.FlushInterval + 1) * cfg.FlushInterval)
 		}
 	case cfg.Rate > 0:
 		b.queue.Push(bufferedWrite{op: req.Op, writes: 1, since: now})

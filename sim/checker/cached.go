@@ -38,8 +38,8 @@ func (wh *WriteHistory) Copied(at sim.Time, node sim.ActorID, key wire.Key) uint
 // Copy returns a handle for a new, up-to-date copy of key.
 func (wh *WriteHistory) Copy(key wire.Key) uint32 { return wh.copies.add(key, sim.Never) }
 
-// Again returns a handle for a new copy of the same value as an existing copy.
-func (wh *WriteHistory) Again(copy uint32) uint32 {
+// CloneCopy returns a handle for a new copy of the same value as an existing copy.
+func (wh *WriteHistory) CloneCopy(copy uint32) uint32 {
 	x := wh.copies.All[copy]
 	return wh.copies.add(x.key, x.staleSince)
 }

@@ -46,10 +46,10 @@ func TestShardWithoutReplicaStaysDown(t *testing.T) {
 
 func TestBlockedNodeResumesAfterRun(t *testing.T) {
 	block := onPrimary(0.9, fault.DoSlowCommand, 0)
-	block.Length = 300 * time.Millisecond
+	block.Duration = 300 * time.Millisecond
 	o := run(t, newConfig(time.Second, block)).Outage
-	if len(o.Each) != 1 || o.Uncovered != 0 || o.Longest.Round(10*time.Millisecond) != block.Length {
-		t.Errorf("outages = %+v, want one that ends after %v", o, block.Length)
+	if len(o.Each) != 1 || o.Uncovered != 0 || o.Longest.Round(10*time.Millisecond) != block.Duration {
+		t.Errorf("outages = %+v, want one that ends after %v", o, block.Duration)
 	}
 }
 
@@ -98,7 +98,7 @@ func TestCachedCopyBecomesStaleAtFirstWrite(t *testing.T) {
 	h := checker.NewWriteHistory([]slots.Owner{primary, primary}, 1, 0, sim.Never)
 	h.TrackCopies()
 	first, released := h.Copied(1, primary, key), h.Copy(key)
-	clone := h.Again(first)
+	clone := h.CloneCopy(first)
 	h.Forget(released)
 	h.Wrote(2, primary, key, 10)
 	h.Wrote(3, primary, key, 20)

@@ -33,8 +33,8 @@ func newConfig(duration time.Duration, events ...fault.Event) cluster.Config {
 		Seed: 7, Topology: client.Topology{Primaries: 3, Replicas: 1}, Costs: costs, Duration: duration, Events: events,
 		Gossip: true, Version: "redis-7.2", Control: schema.Default[gossip.Config](),
 		Node:    node.Config{MaxWritePerCycle: 64 << 10, Replication: schema.Default[node.Replication]()},
-		Network: network.Config{OneWay: sim.Constant(100 * time.Microsecond)},
-		Client: client.Config{Processes: 1, SlotMap: client.SlotMapCurrent, ReadFrom: client.FromPrimary,
+		Network: network.Config{Latency: sim.Constant(100 * time.Microsecond)},
+		Client: client.Config{Processes: 1, InitialSlotMap: client.SlotMapCurrent, ReadFrom: client.FromPrimary,
 			MaxRedirects: 5},
 		Keys: keyspace.Dataset{Count: numKeys, SlotBytes: make([]int64, slots.Count)},
 	}
@@ -66,7 +66,7 @@ func (repeater) Keys(_ wire.Op, keys []wire.KeyRef) []wire.KeyRef { return keys 
 func addWorker(c *cluster.Config, command wire.Command, key wire.Key) {
 	load := len(c.Workloads)
 	c.Workloads = append(c.Workloads, client.Workload{Number: load, Source: repeater{load, command, key}, Workers: 1,
-		Think: sim.Constant(10 * time.Millisecond)})
+		ThinkTime: sim.Constant(10 * time.Millisecond)})
 }
 
 func seconds(s float64) sim.Time { return sim.Time(s * float64(time.Second)) }

@@ -138,7 +138,7 @@ func TestCheckAllowsDisagreementBeforeSettling(t *testing.T) {
 
 func TestCheckDetectsStuckOperation(t *testing.T) {
 	c := newConfig(3 * time.Second)
-	c.Gossip, c.Network.OneWay, c.Client.Timeout = false, sim.Constant(600*time.Millisecond), time.Second
+	c.Gossip, c.Network.Latency, c.Client.Timeout = false, sim.Constant(600*time.Millisecond), time.Second
 	addWorker(&c, wire.GET, 0)
 	cl := cluster.New(c)
 	if err := cl.RunUntil(seconds(0.8)); err != nil {

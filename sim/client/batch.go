@@ -15,14 +15,14 @@ type batch struct {
 	keys     []wire.KeyRef // grouped by part
 	sortKeys []uint64      // scratch space for sortBySlot
 
-	answered int32           // number of parts with a final reply
-	result   metrics.Outcome // their combined result
-	failedAt sim.Time        // arrival time of the error in result
+	partsAnswered int32           // number of parts with a final reply
+	result        metrics.Outcome // their combined result
+	failedAt      sim.Time        // arrival time of the error in result
 
 	// With Batching.ThenExpire, the call first writes its keys and then expires them.
 	needsExpire bool            // the writes are in progress
 	expiring    bool            // the EXPIRE commands are in progress
-	written     int             // keys written successfully
+	keysWritten int             // keys written successfully
 	writeResult metrics.Outcome // result of the writes, once expiring is set
 
 	// A stateless client loads a slot map for each call.
@@ -52,7 +52,7 @@ func (k *call) sequential() bool {
 
 // mayContinue reports whether a successful reply can make k send another command.
 func (k *call) mayContinue() bool {
-	return k.batched && (k.batch.needsExpire || k.sequential() && int(k.sent) < len(k.parts))
+	return k.batched && (k.batch.needsExpire || k.sequential() && int(k.partsSent) < len(k.parts))
 }
 
 // split divides k's keys into commands and appends them to k.parts.
@@ -63,7 +63,7 @@ func (k *call) split() {
 		return
 	}
 	policy, keys := &k.op.gen.Batch, len(k.batch.keys)
-	chunk := policy.Chunk
+	chunk := policy.ChunkSize
 	if !k.op.Command.IsMultiKey() {
 		chunk = 1
 	}
@@ -123,7 +123,7 @@ func (b *batch) sortBySlot(keys []wire.KeyRef) {
 // processed as soon as it leaves its node.
 func (b *batch) merge(command *metrics.Outcome, sequential bool) {
 	r := &b.result
-	b.answered++
+	b.partsAnswered++
 	r.Commands += command.Commands
 	if command.Verdict != wire.OK && (r.Verdict == wire.OK || command.At < b.failedAt) {
 		r.Verdict, b.failedAt = command.Verdict, command.At // the first error to arrive wins
@@ -145,15 +145,15 @@ func (c *Client) advanceBatch(k *call, m *wire.Message, command *metrics.Outcome
 	b, now := k.batch, command.At
 	b.merge(command, k.sequential())
 	if b.needsExpire && m.Status == wire.OK {
-		b.written += int(m.Keys)
+		b.keysWritten += int(m.Keys)
 	} else if b.expiring && m.Status != wire.OK {
-		c.unexpired++
+		c.keysWithoutTTL++
 	}
 	switch {
-	case k.sequential() && int(k.sent) < len(k.parts) && b.result.Verdict == wire.OK:
+	case k.sequential() && int(k.partsSent) < len(k.parts) && b.result.Verdict == wire.OK:
 		c.sendPipeline(now, k)
 		return false
-	case b.answered < k.sent:
+	case b.partsAnswered < k.partsSent:
 		return false
 	case !b.needsExpire:
 		return true
@@ -162,7 +162,7 @@ func (c *Client) advanceBatch(k *call, m *wire.Message, command *metrics.Outcome
 		b.result.Verdict = wire.ConnectionError
 	}
 	if b.result.Verdict != wire.OK {
-		c.unexpired += b.written
+		c.keysWithoutTTL += b.keysWritten
 		return true
 	}
 	b.needsExpire, b.expiring, b.writeResult = false, true, b.result

@@ -10,9 +10,9 @@ import (
 // An operation is a request from the application, together with its origin.
 type operation struct {
 	wire.Op
-	gen     *generator
-	relayed sim.Ref // in a proxy's client, the application's request
-	process uint16
+	gen            *generator
+	relayedRequest sim.Ref // in a proxy's client, the application's request
+	process        uint16
 
 	// background marks a command from the cache layer. It follows redirects, but
 	// is never retried, timed out or held back while its node is disconnected.
@@ -26,12 +26,12 @@ type operation struct {
 // An operation can end, for example with a timeout, while its messages are still
 // in flight. The call is reused only after the last of them has come back.
 type call struct {
-	op       operation
-	id       uint32
-	messages int32 // number of messages that refer to the call
-	sent     int32 // number of parts sent at least once
-	live     bool  // the operation has not ended
-	batched  bool  // batch is in use
+	op        operation
+	id        uint32
+	messages  int32 // number of messages that refer to the call
+	partsSent int32 // number of parts sent at least once
+	live      bool  // the operation has not ended
+	batched   bool  // batch is in use
 
 	start     sim.Time
 	timeoutAt sim.Time // when the commands in flight time out, or sim.Never
@@ -144,7 +144,7 @@ func (t *callTable) add(now sim.Time, op *operation) *call {
 	if n := len(t.free); n > 0 {
 		sim.Prefetch(t.get(t.free[n-1]))
 	}
-	k.op, k.sent, k.live, k.batched = *op, 0, true, false
+	k.op, k.partsSent, k.live, k.batched = *op, 0, true, false
 	k.start, k.timeoutAt, k.deadline = now, sim.Never, sim.Never
 	k.parts, k.pipelines = k.parts[:0], k.pipelines[:0]
 	return k

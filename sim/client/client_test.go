@@ -52,7 +52,7 @@ func runCase(c *golden.Case) string {
 	config := configure(c)
 	zone := c.Int("zone", -1)
 	config.Workloads = []client.Workload{{Source: script, Arrivals: script, Batch: client.Batching{
-		Split: config.Client.Split, Chunk: config.Client.Chunk, ChunkFirst: config.Client.ChunkFirst,
+		Split: config.Client.Split, ChunkSize: config.Client.ChunkSize, ChunkFirst: config.Client.ChunkFirst,
 	}, Buffer: bufferConfig(c), Acks: uint8(c.Int("acks", 0)), Zoned: zone >= 0, Zone: zone}}
 	faults := parseFaults(c, config.Topology)
 	cl := cluster.New(config)
@@ -72,15 +72,15 @@ func configure(c *golden.Case) cluster.Config {
 	config := cluster.Config{
 		Seed:     1,
 		Topology: client.Topology{Primaries: c.Int("primaries", 1), Replicas: c.Int("replicas", 0)},
-		Network: network.Config{OneWay: sim.Constant(c.Duration("one_way", 100*time.Microsecond)),
+		Network: network.Config{Latency: sim.Constant(c.Duration("one_way", 100*time.Microsecond)),
 			NodeBandwidth: int64(c.Int("bandwidth", 0))},
 		Client: client.Config{
 			Processes: c.Int("processes", 1), Cores: 1, Connections: c.Int("connections", 0), Pipelined: c.Int("pipelined", 0) == 1,
 			ReadFrom: client.ReadFrom(cmp.Or(c.String("read_from"), "primary")), Timeout: c.Duration("timeout", 0),
 			MaxRedirects: c.Int("max_redirects", 5), OnMoved: client.OnMoved(cmp.Or(c.String("on_moved"), "update-slot")),
-			SlotMap: cmp.Or(c.String("slot_map"), client.SlotMapCurrent),
-			Split:   client.Split(cmp.Or(c.String("split"), "per-slot")),
-			Chunk:   c.Int("chunk", 0), ChunkFirst: c.Int("chunk_first", 0) == 1, CPUPerCommand: sim.Constant(c.Duration("cpu", 0)),
+			InitialSlotMap: cmp.Or(c.String("slot_map"), client.SlotMapCurrent),
+			Split:          client.Split(cmp.Or(c.String("split"), "per-slot")),
+			ChunkSize:      c.Int("chunk", 0), ChunkFirst: c.Int("chunk_first", 0) == 1, CPUPerCommand: sim.Constant(c.Duration("cpu", 0)),
 			CPUPerSlotMap: c.Duration("cpu_slot_map", 0),
 		},
 		Keys: keyspace.Dataset{Count: slots.Count}, Duration: c.Duration("duration", time.Second),
@@ -100,9 +100,9 @@ func configure(c *golden.Case) cluster.Config {
 
 // configurePool reads the arguments for connection pools and connection limits.
 func configurePool(c *golden.Case, config *cluster.Config) {
-	config.Client.Pool = client.Pool{ConnectTimeout: c.Duration("connect_timeout", 0), Keep: c.Int("keep", 0) == 1,
-		Backoff: c.Duration("backoff", 0), BackoffMax: c.Duration("backoff_max", 0), Wait: c.Duration("wait", 0),
-		Forgets: c.Int("forgets", 0) == 1, Locked: c.Int("locked", 0) == 1}
+	config.Client.Pool = client.Pool{ConnectTimeout: c.Duration("connect_timeout", 0), KeepOpen: c.Int("keep", 0) == 1,
+		Backoff: c.Duration("backoff", 0), BackoffMax: c.Duration("backoff_max", 0), WaitTimeout: c.Duration("wait", 0),
+		StrandsWaiters: c.Int("forgets", 0) == 1, LockDuringRefresh: c.Int("locked", 0) == 1}
 	config.Node.TCPBacklog, config.Node.Maxclients = c.Int("tcp_backlog", 511), c.Int("maxclients", 0)
 	config.Version = c.String("version")
 }
@@ -131,20 +131,20 @@ func configureRecovery(c *golden.Case, config *client.Config) {
 		if err != nil {
 			c.Errorf("retry_pauses: %v", err)
 		}
-		config.RetryPauses = config.RetryPauses.With(name, sim.Constant(d))
+		config.RetryDelays = config.RetryDelays.With(name, sim.Constant(d))
 	}
 	config.Deadline, config.MaxAttempts = c.Duration("deadline", 0), c.Int("max_attempts", 0)
-	config.RetryTogether, config.RetryReadsOnly = c.Int("retry_together", 0) == 1, c.Int("retry_reads_only", 0) == 1
+	config.BatchRetries, config.RetryReadsOnly = c.Int("retry_together", 0) == 1, c.Int("retry_reads_only", 0) == 1
 	config.WhenDisconnected = client.WhenDisconnected(c.String("when_disconnected"))
-	config.CloseRemoved = c.Int("close_removed", 0) == 1
-	config.RefreshAnswer = client.RefreshAnswer(c.String("refresh_answer"))
+	config.CloseStaleConnections = c.Int("close_removed", 0) == 1
+	config.RefreshSelect = client.RefreshSelect(c.String("refresh_answer"))
 	config.RefreshMinInterval = c.Duration("refresh_min_interval", 100*time.Millisecond)
-	config.RefreshEvery = c.Duration("refresh_every", 0)
-	config.RefreshWith = client.RefreshWith(strings.ReplaceAll(c.String("refresh_with"), "_", " "))
+	config.RefreshInterval = c.Duration("refresh_every", 0)
+	config.RefreshCommand = client.RefreshCommand(strings.ReplaceAll(c.String("refresh_with"), "_", " "))
 	config.RefreshSources = c.Int("refresh_sources", 1)
 	config.RefreshFrom = client.RefreshFrom(c.String("refresh_from"))
 	config.RefreshConcurrently = c.Int("refresh_concurrently", 0) == 1
-	config.RefreshTogether = c.Int("refresh_together", 0) == 1
+	config.RefreshSynchronized = c.Int("refresh_together", 0) == 1
 	config.CheckReplicas = c.Int("check_replicas", 0) == 1
 	config.Stateless = c.Int("stateless", 0) == 1
 	config.WaitTimeout = c.Duration("wait_timeout", 0)

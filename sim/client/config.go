@@ -11,25 +11,25 @@ import (
 // Config describes the application processes and their client library.
 // The about tag of each field documents it.
 type Config struct {
-	Library       string           `toml:"library" list:"libraries" toml-proxy:"-" about:"client library to model; its profile supplies defaults for the other client settings"`
-	Processes     int              `toml:"processes" default:"10" range:"1 to 10000" also:"clients" toml-proxy:"-" about:"number of application processes"`
-	Connections   int              `toml:"connections" default-proxy:"1" range:"0 to 10000" range-proxy:"1 to 1024" also:"pool_size" about:"connections from each process to each node; 0 uses a separate connection for every request in flight" about-proxy:"connections from each worker to each node, shared by all requests"`
-	Pipelined     bool             `toml:"pipelined" toml-proxy:"-" about:"multiplex requests over shared connections without waiting for earlier replies"`
-	ReadFrom      ReadFrom         `toml:"read_from" default:"primary" choices:"primary, replica, any, nearest, nearest-replica, az-affinity, az-affinity-replicas-and-primary" about:"which nodes serve reads"`
-	Timeout       time.Duration    `toml:"timeout" also:"socket_timeout, command_timeout, read_timeout" bare:"ms" about:"how long to wait for a reply after sending a command; 0 means no limit"`
-	Deadline      time.Duration    `toml:"deadline" bare:"ms" about:"time limit for a whole operation, including retries; 0 means no limit"`
-	MaxRedirects  int              `toml:"max_redirects" default:"5" range:"0 to 100" about:"maximum MOVED and ASK redirections that a command follows before it fails"`
-	OnMoved       OnMoved          `toml:"on_moved" default:"update-slot" choices:"update-slot, update-shard, refresh, ignore" about:"what a MOVED reply updates in the slot map: that slot, all slots of a shard that failed over, the whole map, or nothing"`
-	RefreshOnAsk  bool             `toml:"refresh_on_ask" about:"reload the slot map after an ASK redirection"`
-	Asking        Asking           `toml:"asking" default:"each" choices:"each, once" about:"when several commands are redirected by ASK together, send ASKING before each one or only before the first"`
-	SlotMap       string           `toml:"initial_slot_map" default:"current" about:"slot map that clients start with: \"current\", \"shifted\" (every slot is wrong) or \"primaries:N\" (the layout for N primaries)"`
-	Split         Split            `toml:"split" default:"per-slot" choices:"none, per-slot, per-slot-sequential, per-node" about:"how a multi-key operation that spans slots is split into commands"`
-	Chunk         int              `toml:"chunk_size" range:"0 to 4096" about:"maximum keys per command; 0 means no limit"`
-	ChunkFirst    bool             `toml:"chunk_first" about:"divide keys into chunks before grouping them by slot, instead of after"`
-	CPUPerCommand sim.Distribution `toml:"cpu_per_command" toml-proxy:"-" about:"client CPU time to send a command and read its reply; can be a distribution"`
-	CPUPerValue   time.Duration    `toml:"cpu_per_value" toml-proxy:"-" about:"client CPU time to encode or decode one value, or one element when a whole collection is read"`
-	CPUPerSlotMap time.Duration    `toml:"cpu_per_slot_map" toml-proxy:"-" about:"client CPU time to parse a slot map"`
-	Cores         int              `toml:"cores" default:"1" range:"1 to 1024" toml-proxy:"-" about:"CPU cores per process"`
+	Library        string           `toml:"library" list:"libraries" toml-proxy:"-" about:"client library to model; its profile supplies defaults for the other client settings"`
+	Processes      int              `toml:"processes" default:"10" range:"1 to 10000" also:"clients" toml-proxy:"-" about:"number of application processes"`
+	Connections    int              `toml:"connections" default-proxy:"1" range:"0 to 10000" range-proxy:"1 to 1024" also:"pool_size" about:"connections from each process to each node; 0 uses a separate connection for every request in flight" about-proxy:"connections from each worker to each node, shared by all requests"`
+	Pipelined      bool             `toml:"pipelined" toml-proxy:"-" about:"multiplex requests over shared connections without waiting for earlier replies"`
+	ReadFrom       ReadFrom         `toml:"read_from" default:"primary" choices:"primary, replica, any, nearest, nearest-replica, az-affinity, az-affinity-replicas-and-primary" about:"which nodes serve reads"`
+	Timeout        time.Duration    `toml:"timeout" also:"socket_timeout, command_timeout, read_timeout" bare:"ms" about:"how long to wait for a reply after sending a command; 0 means no limit"`
+	Deadline       time.Duration    `toml:"deadline" bare:"ms" about:"time limit for a whole operation, including retries; 0 means no limit"`
+	MaxRedirects   int              `toml:"max_redirects" default:"5" range:"0 to 100" about:"maximum MOVED and ASK redirections that a command follows before it fails"`
+	OnMoved        OnMoved          `toml:"on_moved" default:"update-slot" choices:"update-slot, update-shard, refresh, ignore" about:"what a MOVED reply updates in the slot map: that slot, all slots of a shard that failed over, the whole map, or nothing"`
+	RefreshOnAsk   bool             `toml:"refresh_on_ask" about:"reload the slot map after an ASK redirection"`
+	Asking         Asking           `toml:"asking" default:"each" choices:"each, once" about:"when several commands are redirected by ASK together, send ASKING before each one or only before the first"`
+	InitialSlotMap string           `toml:"initial_slot_map" default:"current" about:"slot map that clients start with: \"current\", \"shifted\" (every slot is wrong) or \"primaries:N\" (the layout for N primaries)"`
+	Split          Split            `toml:"split" default:"per-slot" choices:"none, per-slot, per-slot-sequential, per-node" about:"how a multi-key operation that spans slots is split into commands"`
+	ChunkSize      int              `toml:"chunk_size" range:"0 to 4096" about:"maximum keys per command; 0 means no limit"`
+	ChunkFirst     bool             `toml:"chunk_first" about:"divide keys into chunks before grouping them by slot, instead of after"`
+	CPUPerCommand  sim.Distribution `toml:"cpu_per_command" toml-proxy:"-" about:"client CPU time to send a command and read its reply; can be a distribution"`
+	CPUPerValue    time.Duration    `toml:"cpu_per_value" toml-proxy:"-" about:"client CPU time to encode or decode one value, or one element when a whole collection is read"`
+	CPUPerSlotMap  time.Duration    `toml:"cpu_per_slot_map" toml-proxy:"-" about:"client CPU time to parse a slot map"`
+	Cores          int              `toml:"cores" default:"1" range:"1 to 1024" toml-proxy:"-" about:"CPU cores per process"`
 
 	Retries         int           `toml:"retries" range:"0 to 1000" about:"maximum number of times that a failed command is retried"`
 	RetryOn         []string      `toml:"retry_on" list:"errors" about:"errors that trigger a retry, such as [\"TIMEOUT\"]; by default, all except TIMEOUT and POOL"`
@@ -37,29 +37,29 @@ type Config struct {
 	RetryBackoffMax time.Duration `toml:"retry_backoff_max" default:"1s" bare:"ms" about:"maximum delay before a retry; 0 means no limit"`
 	RetryJitter     Jitter        `toml:"retry_jitter" default:"equal" choices:"equal, full, none" about:"how much of each retry delay is randomized: half with equal, all of it with full"`
 
-	RetryPauses    RetryDelays `toml:"retry_delays" about:"retry delays for specific errors, overriding retry_backoff, such as { CLUSTERDOWN = \"250ms\" }; can be a distribution"`
-	RetryTogether  bool        `toml:"batch_retries" about:"commands that fail while a retry delay is in progress are all retried together when it ends"`
+	RetryDelays    RetryDelays `toml:"retry_delays" about:"retry delays for specific errors, overriding retry_backoff, such as { CLUSTERDOWN = \"250ms\" }; can be a distribution"`
+	BatchRetries   bool        `toml:"batch_retries" about:"commands that fail while a retry delay is in progress are all retried together when it ends"`
 	MaxAttempts    int         `toml:"max_attempts" range:"0 to 1000" about:"maximum attempts per command, counting both redirections and retries; 0 means no combined limit"`
 	RetryReadsOnly bool        `toml:"retry_reads_only" about:"retry reads but never writes"`
 
-	WhenDisconnected WhenDisconnected `toml:"when_disconnected" default:"connect" choices:"connect, random-node, wait" about:"what a command does if its node's connection is broken: reconnect, go to a random primary, or wait for retry_backoff"`
-	CloseRemoved     bool             `toml:"close_stale_connections" about:"after a slot map reload, close connections to removed or disconnected nodes; their commands fail with CONNECTION"`
+	WhenDisconnected      WhenDisconnected `toml:"when_disconnected" default:"connect" choices:"connect, random-node, wait" about:"what a command does if its node's connection is broken: reconnect, go to a random primary, or wait for retry_backoff"`
+	CloseStaleConnections bool             `toml:"close_stale_connections" about:"after a slot map reload, close connections to removed or disconnected nodes; their commands fail with CONNECTION"`
 
 	RefreshOn          RefreshTriggers `toml:"refresh_on" about:"errors that trigger a slot map reload, such as { MOVED = \"every 10th\", TIMEOUT = \"every 2nd of a command\" }"`
 	RefreshOnError     bool            `toml:"refresh_on_error" default:"true" about:"reload the slot map after a broken connection, a timeout or CLUSTERDOWN"`
 	RefreshMinInterval time.Duration   `toml:"refresh_min_interval" default:"100ms" about:"minimum time between error-triggered slot map reloads; a reload requested sooner is delayed"`
-	RefreshEvery       time.Duration   `toml:"refresh_interval" about:"reload the slot map whenever it reaches this age; 0 disables periodic reloads"`
+	RefreshInterval    time.Duration   `toml:"refresh_interval" about:"reload the slot map whenever it reaches this age; 0 disables periodic reloads"`
 
-	RefreshWith         RefreshWith   `toml:"refresh_command" default:"cluster slots" choices:"cluster slots, cluster shards, cluster nodes" about:"command used to load the slot map"`
-	RefreshSources      int           `toml:"refresh_sources" default:"1" range:"1 to 11000" about:"number of nodes queried in parallel for the slot map"`
-	RefreshAnswer       RefreshAnswer `toml:"refresh_select" default:"largest" choices:"largest, first" about:"which reply to use when several nodes are queried: the one that lists the most nodes, or the first to arrive"`
-	RefreshFrom         RefreshFrom   `toml:"refresh_from" default:"random" choices:"random, first, per-process, seed-nodes" about:"node to query first: random, the same for all processes, fixed per process, or (seed-nodes) the redirecting node or node 0"`
-	RefreshConcurrently bool          `toml:"refresh_concurrently" about:"start a new slot map reload for every error, even if one is already in progress"`
-	RefreshTogether     bool          `toml:"refresh_synchronized" about:"all processes run their periodic slot map reloads at the same time"`
+	RefreshCommand      RefreshCommand `toml:"refresh_command" default:"cluster slots" choices:"cluster slots, cluster shards, cluster nodes" about:"command used to load the slot map"`
+	RefreshSources      int            `toml:"refresh_sources" default:"1" range:"1 to 11000" about:"number of nodes queried in parallel for the slot map"`
+	RefreshSelect       RefreshSelect  `toml:"refresh_select" default:"largest" choices:"largest, first" about:"which reply to use when several nodes are queried: the one that lists the most nodes, or the first to arrive"`
+	RefreshFrom         RefreshFrom    `toml:"refresh_from" default:"random" choices:"random, first, per-process, seed-nodes" about:"node to query first: random, the same for all processes, fixed per process, or (seed-nodes) the redirecting node or node 0"`
+	RefreshConcurrently bool           `toml:"refresh_concurrently" about:"start a new slot map reload for every error, even if one is already in progress"`
+	RefreshSynchronized bool           `toml:"refresh_synchronized" about:"all processes run their periodic slot map reloads at the same time"`
 
 	CheckReplicas bool `toml:"check_replicas" about:"when loading the slot map, skip replicas that INFO replication shows are not in sync"`
 
-	ListensToSentinels bool `toml:"subscribe_to_sentinels" default:"true" about:"sentinel: subscribe to failover notifications; if false, clients find the new primary only when the old one disconnects"`
+	SubscribeToSentinels bool `toml:"subscribe_to_sentinels" default:"true" about:"sentinel: subscribe to failover notifications; if false, clients find the new primary only when the old one disconnects"`
 
 	Stateless bool `toml:"stateless" toml-proxy:"-" about:"load the slot map before every operation, as a short-lived process would"`
 
@@ -78,13 +78,13 @@ type Config struct {
 // Jedis uses: the pool makes a single attempt to replace a lost connection.
 // Without Forgets, each waiting command makes its own attempt in turn.
 type Pool struct {
-	ConnectTimeout time.Duration `toml:"connect_timeout" bare:"ms" about:"timeout for opening a connection; with 0, connections open instantly and cost the nodes no CPU"`
-	Keep           bool          `toml:"keep_open" about:"open all connections at the start and reopen any that are lost"`
-	Backoff        time.Duration `toml:"backoff" default:"10ms" bare:"ms" about:"with keep_open, delay before the second connection attempt; it doubles with each attempt, minus up to 50% jitter"`
-	BackoffMax     time.Duration `toml:"backoff_max" default:"1s" bare:"ms" about:"with keep_open, maximum delay between connection attempts; 0 means no limit"`
-	Wait           time.Duration `toml:"wait_timeout" bare:"ms" about:"how long a command waits for a free connection before it fails; 0 means no limit"`
-	Forgets        bool          `toml:"strands_waiters" about:"leave commands waiting when a lost connection cannot be replaced, as Apache Commons Pool does"`
-	Locked         bool          `toml:"lock_during_refresh" about:"block new commands while the process loads the slot map over a pooled connection"`
+	ConnectTimeout    time.Duration `toml:"connect_timeout" bare:"ms" about:"timeout for opening a connection; with 0, connections open instantly and cost the nodes no CPU"`
+	KeepOpen          bool          `toml:"keep_open" about:"open all connections at the start and reopen any that are lost"`
+	Backoff           time.Duration `toml:"backoff" default:"10ms" bare:"ms" about:"with keep_open, delay before the second connection attempt; it doubles with each attempt, minus up to 50% jitter"`
+	BackoffMax        time.Duration `toml:"backoff_max" default:"1s" bare:"ms" about:"with keep_open, maximum delay between connection attempts; 0 means no limit"`
+	WaitTimeout       time.Duration `toml:"wait_timeout" bare:"ms" about:"how long a command waits for a free connection before it fails; 0 means no limit"`
+	StrandsWaiters    bool          `toml:"strands_waiters" about:"leave commands waiting when a lost connection cannot be replaced, as Apache Commons Pool does"`
+	LockDuringRefresh bool          `toml:"lock_during_refresh" about:"block new commands while the process loads the slot map over a pooled connection"`
 }
 
 // Zone returns the availability zone of a process.
@@ -143,14 +143,14 @@ const (
 	MovedIgnore  OnMoved = "ignore"       // leave the map unchanged
 )
 
-// RefreshWith is the command that loads the slot map. The zero value means WithSlots.
-type RefreshWith string
+// RefreshCommand is the command that loads the slot map. The zero value means WithSlots.
+type RefreshCommand string
 
 // Commands that load the slot map.
 const (
-	WithSlots  RefreshWith = "cluster slots"
-	WithShards RefreshWith = "cluster shards"
-	WithNodes  RefreshWith = "cluster nodes" // also lists replicas that have no data yet
+	WithSlots  RefreshCommand = "cluster slots"
+	WithShards RefreshCommand = "cluster shards"
+	WithNodes  RefreshCommand = "cluster nodes" // also lists replicas that have no data yet
 )
 
 // RefreshFrom selects the node that a process asks first for the slot map.
@@ -164,14 +164,14 @@ const (
 	RefreshFromStartNodes RefreshFrom = "seed-nodes"  // the node that redirected, or else the first, even if it is down
 )
 
-// RefreshAnswer selects which slot map a process uses if it asks several nodes.
-// The zero value means AnswerLargest.
-type RefreshAnswer string
+// RefreshSelect selects which slot map a process uses if it asks several nodes.
+// The zero value means SelectLargest.
+type RefreshSelect string
 
 // Ways to choose among slot maps.
 const (
-	AnswerLargest RefreshAnswer = "largest" // wait for all, and use the one with the most previously known nodes
-	AnswerFirst   RefreshAnswer = "first"   // use the first to arrive
+	SelectLargest RefreshSelect = "largest" // wait for all, and use the one with the most previously known nodes
+	SelectFirst   RefreshSelect = "first"   // use the first to arrive
 )
 
 // WhenDisconnected selects what happens to commands for a node that has refused
@@ -219,7 +219,7 @@ const (
 	SplitNode           Split = "per-node"            // one command per slot, in one pipeline per node
 )
 
-// Values of Config.SlotMap, the slot map that processes start with.
+// Values of Config.InitialSlotMap, the slot map that processes start with.
 const (
 	SlotMapCurrent   = "current"    // the correct map
 	SlotMapShifted   = "shifted"    // every slot is assigned to the primary after its owner
@@ -229,7 +229,7 @@ const (
 // Batching describes how a workload's multi-key operations become commands.
 type Batching struct {
 	Split      Split
-	Chunk      int  // maximum number of keys per command, or 0 for no limit
+	ChunkSize  int  // maximum number of keys per command, or 0 for no limit
 	ChunkFirst bool // divide the keys into chunks before grouping them by slot
 	ThenExpire bool // after all of an operation's writes succeed, send EXPIRE for each key
 }

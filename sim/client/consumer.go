@@ -24,10 +24,10 @@ type consumerPool struct {
 	client starter
 	gen    *generator
 
-	consumers      []consumer
-	processingTime *sim.Quantiles
-	processing     float64 // seconds of the measurement window spent on jobs, summed over consumers
-	blockTimers    timers  // timeouts of the blocking command, which are longer than all others
+	consumers         []consumer
+	processingTime    *sim.Quantiles
+	processingSeconds float64 // seconds of the measurement window spent on jobs, summed over consumers
+	blockTimers       timers  // timeouts of the blocking command, which are longer than all others
 
 	due []uint32  // scratch space
 	op  operation // scratch space
@@ -35,8 +35,8 @@ type consumerPool struct {
 
 // A consumer is one thread that processes one job at a time.
 type consumer struct {
-	started uint64 // operations started so far
-	next    queue.Step
+	opsStarted uint64 // operations started so far
+	next       queue.Step
 }
 
 // newConsumerPool starts g's consumers at random times in the first millisecond.
@@ -44,7 +44,7 @@ func newConsumerPool(sched *sim.Scheduler[wire.Message], g *generator, client st
 	seed uint64) *consumerPool {
 
 	p := &consumerPool{sched: sched, client: client, gen: g, consumers: make([]consumer, g.Queue.Consumers),
-		processingTime: g.Think.Quantiles()}
+		processingTime: g.ThinkTime.Quantiles()}
 	p.id = sched.Register(p)
 	p.blockTimers = timers{sched: sched, actor: p.id, owner: owner}
 	offsets := sim.NewStream(seed, "load/start").Sub(g.Number)
@@ -73,8 +73,8 @@ func (p *consumerPool) Wake(now sim.Time) {
 	g := p.gen
 	for _, i := range p.due {
 		c := &p.consumers[i]
-		g.Source.Op(g.Queue.OpNumber(int(i), c.started, c.next), &p.op.Op)
-		c.started++
+		g.Source.Op(g.Queue.OpNumber(int(i), c.opsStarted, c.next), &p.op.Op)
+		c.opsStarted++
 		p.op.gen, p.op.process = g, g.processes[int(i)%len(g.processes)]
 		p.client.start(now, &p.op)
 	}
@@ -107,7 +107,7 @@ func (p *consumerPool) finish(id wire.OpID, end *metrics.Outcome, reply *wire.Me
 		for job := range uint64(max(1, reply.Arg)) { // The node leaves the number of jobs in Arg.
 			done = done.Add(p.processingTime.Draw(p.gen.draws.think, uint64(id)^job<<wire.IDBits))
 		}
-		p.processing += max(0, min(done, recorder.To).Sub(max(end.At, recorder.From))).Seconds()
+		p.processingSeconds += max(0, min(done, recorder.To).Sub(max(end.At, recorder.From))).Seconds()
 	}
 	p.resumeAt(done, i, group.Protocol.Next(step, gotJob))
 }
@@ -134,5 +134,5 @@ func (p *consumerPool) startTimeout(now sim.Time, k *call, usual time.Duration) 
 // the workload with the given number spent processing jobs.
 func (c *Client) ConsumerUtilization(workload int) float64 {
 	p := c.generators[workload].consumers
-	return p.processing / p.gen.recorder.To.Sub(p.gen.recorder.From).Seconds() / float64(len(p.consumers))
+	return p.processingSeconds / p.gen.recorder.To.Sub(p.gen.recorder.From).Seconds() / float64(len(p.consumers))
 }

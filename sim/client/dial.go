@@ -84,7 +84,7 @@ func (dl *dialer) remove(i uint32) dial {
 	return d
 }
 
-// openAll fills every pool at the start of the run, for Pool.Keep.
+// openAll fills every pool at the start of the run, for Pool.KeepOpen.
 func (ps *connPools) openAll() {
 	for process := range uint16(ps.cfg.Processes) {
 		for node := range sim.ActorID(len(ps.byNode)) {
@@ -167,10 +167,10 @@ func (ps *connPools) handleDial(now sim.Time, ref sim.Ref, m *wire.Message) {
 }
 
 // failDial fails the current attempt of dial i and any commands that claimed it.
-// With Pool.Keep, the pool tries again after a backoff.
+// With Pool.KeepOpen, the pool tries again after a backoff.
 func (ps *connPools) failDial(now sim.Time, i uint32, err wire.Status) {
 	d, cfg := ps.dialer.dials.All[i], &ps.cfg.Pool
-	if cfg.Keep {
+	if cfg.KeepOpen {
 		failures := min(d.failures, 254) + 1
 		ps.dialer.dials.All[i] = dial{process: d.process, node: d.node, failures: failures,
 			serial: ps.dialer.nextSerial()}
@@ -186,7 +186,7 @@ func (ps *connPools) failDial(now sim.Time, i uint32, err wire.Status) {
 	} else {
 		ps.user.dialFailed(now, d.process, d.node, err)
 	}
-	if !cfg.Keep && !cfg.Forgets {
+	if !cfg.KeepOpen && !cfg.StrandsWaiters {
 		ps.dialForWaiters(now, d.process, d.node)
 	}
 }

@@ -74,7 +74,7 @@ func (c *Client) noteDisconnect(now sim.Time, process uint16, node sim.ActorID) 
 }
 
 // awaitReconnect suspends command m until its process next tries to connect to
-// node, or until Pool.Wait runs out.
+// node, or until Pool.WaitTimeout runs out.
 func (c *Client) awaitReconnect(now sim.Time, k *call, node sim.ActorID, ref sim.Ref, m *wire.Message) {
 	p := k.suspend(m.Part, ref, m)
 	p.node, p.reconnecting = node, true
@@ -87,16 +87,16 @@ func (c *Client) awaitReconnect(now sim.Time, k *call, node sim.ActorID, ref sim
 
 // reconnectDeadline returns the time at which p stops waiting for a reconnect, or sim.Never.
 func (c *Client) reconnectDeadline(p *part) sim.Time {
-	if c.cfg.Pool.Wait == 0 {
+	if c.cfg.Pool.WaitTimeout == 0 {
 		return sim.Never
 	}
-	return p.start.Add(c.cfg.Pool.Wait)
+	return p.start.Add(c.cfg.Pool.WaitTimeout)
 }
 
 // slotMapLoaded is called after a process has received a new slot map.
 func (c *Client) slotMapLoaded(now sim.Time, process uint16) {
 	c.Processors.run(now, process, c.cfg.CPUPerSlotMap)
-	if c.cfg.CloseRemoved {
+	if c.cfg.CloseStaleConnections {
 		for k := range c.calls.live() {
 			if k.op.process == process && !k.op.background {
 				c.failRemovedParts(now, k)
@@ -108,7 +108,7 @@ func (c *Client) slotMapLoaded(now sim.Time, process uint16) {
 	}
 }
 
-// failRemovedParts implements Config.CloseRemoved for one call. It fails the
+// failRemovedParts implements Config.CloseStaleConnections for one call. It fails the
 // commands for nodes that are disconnected or missing from the slot map. Those
 // that were in flight may be retried.
 func (c *Client) failRemovedParts(now sim.Time, k *call) {

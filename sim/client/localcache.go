@@ -21,7 +21,7 @@ func (c *Client) EnableCache(copies cache.CopyTracker, keys int, span metrics.Sp
 
 // cacheRequest converts op for the cache layer.
 func (op *operation) cacheRequest() cache.Request {
-	return cache.Request{Op: op.Op, Process: op.process, Recorder: op.gen.recorder, Token: op.relayed,
+	return cache.Request{Op: op.Op, Process: op.process, Recorder: op.gen.recorder, Token: op.relayedRequest,
 		Background: op.background, Flags: op.flags}
 }
 
@@ -34,7 +34,7 @@ func (b cacheBackend) operation(req *cache.Request) operation {
 	if req.Background {
 		gen = b.client.background
 	}
-	return operation{Op: req.Op, gen: gen, process: req.Process, relayed: req.Token,
+	return operation{Op: req.Op, gen: gen, process: req.Process, relayedRequest: req.Token,
 		background: req.Background, flags: req.Flags}
 }
 

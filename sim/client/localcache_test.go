@@ -23,8 +23,8 @@ func configureCache(c *golden.Case, config *cluster.Config) {
 		Coalesce: cache.Coalesce(cmp.Or(c.String("coalesce"), "off")), StaleFor: c.Duration("stale_for", 0),
 		Invalidate: cache.Invalidate(cmp.Or(c.String("invalidate"), "none"))}
 	load := c.Duration("load", 5*time.Millisecond)
-	config.Origin = cache.Origin{Servers: c.Int("origin", 0), Load: sim.Constant(load), OneWay: sim.Constant(100 * time.Microsecond),
-		Lock: c.Duration("lock", 0), Poll: c.Duration("poll", 2*time.Millisecond)}
+	config.Origin = cache.Origin{Concurrency: c.Int("origin", 0), QueryTime: sim.Constant(load), Latency: sim.Constant(100 * time.Microsecond),
+		LockTTL: c.Duration("lock", 0), PollInterval: c.Duration("poll", 2*time.Millisecond)}
 	if at := c.Duration("crash", 0); at > 0 {
 		config.Events = []fault.Event{{Name: "crash", Do: fault.DoCrashClient, When: fault.When{At: sim.Time(at)},
 			Nodes: []fault.Selector{{Kind: fault.AtClient}}}}
@@ -33,5 +33,5 @@ func configureCache(c *golden.Case, config *cluster.Config) {
 
 // bufferConfig reads the arguments buffer_every=TIME and queue_rate=N.
 func bufferConfig(c *golden.Case) cache.Buffer {
-	return cache.Buffer{Every: c.Duration("buffer_every", 0), Rate: float64(c.Int("queue_rate", 0))}
+	return cache.Buffer{FlushInterval: c.Duration("buffer_every", 0), Rate: float64(c.Int("queue_rate", 0))}
 }

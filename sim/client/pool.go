@@ -188,7 +188,7 @@ func (ps *connPools) borrow(now sim.Time, node sim.ActorID, head sim.Ref, m *wir
 			ps.net.Clients.Add(node)
 			ps.user.transmit(now, node, head, ps.ids.next())
 		}
-	case ps.cfg.Pool.Forgets && !m.Command.IsTopologyQuery() && ps.dialer.claim(m.Process, node, head):
+	case ps.cfg.Pool.StrandsWaiters && !m.Command.IsTopologyQuery() && ps.dialer.claim(m.Process, node, head):
 	default:
 		m.Sent = now
 		p.ensureOverflow().waiters.Push(head)
@@ -215,10 +215,10 @@ func (ps *connPools) giveBack(at sim.Time, process uint16, node sim.ActorID, con
 
 // waitDeadline returns the time at which p's oldest waiter gives up, or sim.Never.
 func (ps *connPools) waitDeadline(p *pool) sim.Time {
-	if ps.cfg.Pool.Wait == 0 {
+	if ps.cfg.Pool.WaitTimeout == 0 {
 		return sim.Never
 	}
-	return ps.sched.At(*p.overflow.waiters.First()).Sent.Add(ps.cfg.Pool.Wait)
+	return ps.sched.At(*p.overflow.waiters.First()).Sent.Add(ps.cfg.Pool.WaitTimeout)
 }
 
 // setWaiterTimer makes sure that serveWaiters runs by the time a connection
@@ -291,7 +291,7 @@ func (ps *connPools) replace(at sim.Time, process uint16, node sim.ActorID) {
 	switch p := ps.get(process, node); {
 	case ps.cfg.Pool.ConnectTimeout == 0:
 		ps.giveBack(at, process, node, ps.ids.next(), false)
-	case ps.cfg.Pool.Keep || ps.cfg.Pool.Forgets && p.hasWaiters():
+	case ps.cfg.Pool.KeepOpen || ps.cfg.Pool.StrandsWaiters && p.hasWaiters():
 		ps.startDial(at, dial{process: process, node: node})
 	default:
 		ps.addOpen(p, -1)

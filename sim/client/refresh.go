@@ -17,7 +17,7 @@ const noNode = ^sim.ActorID(0)
 
 // Values of Message.Part in a MsgRefresh timer. Latency probes also carry probeTag.
 const (
-	periodicTag = iota // Config.RefreshEvery has elapsed
+	periodicTag = iota // Config.RefreshInterval has elapsed
 	probeTag           // it is time to find the nearest nodes
 	delayedTag         // the delay after an error has elapsed
 )
@@ -119,7 +119,7 @@ func (l *sourceList) untried(startDraw uint64, i int) sim.ActorID {
 func (r *refresher) init(shape *Topology, seed uint64) {
 	r.states, r.sentinels = make([]refreshState, r.cfg.Processes), shape.sentinels()
 	r.command, r.triggers = wire.ClusterSlots, r.cfg.refreshTriggers(shape.Sentinels > 0)
-	if command, ok := wire.ParseCommand(string(r.cfg.RefreshWith)); ok && shape.Sentinels == 0 {
+	if command, ok := wire.ParseCommand(string(r.cfg.RefreshCommand)); ok && shape.Sentinels == 0 {
 		r.command = command
 	}
 	for err := range wire.NumStatuses {
@@ -135,7 +135,7 @@ func (r *refresher) init(shape *Topology, seed uint64) {
 	for i := 0; r.cfg.ReadFrom.probesLatency() && i < len(r.states); i++ {
 		r.setTimer(0, wire.Message{Process: uint16(i), Part: probeTag})
 	}
-	every := r.cfg.RefreshEvery
+	every := r.cfg.RefreshInterval
 	for i := range r.states {
 		if every == 0 {
 			r.states[i].lastQuery = sim.Time(-r.cfg.RefreshMinInterval)
@@ -143,7 +143,7 @@ func (r *refresher) init(shape *Topology, seed uint64) {
 		}
 		// Stagger the ages of the initial maps, so that periodic refreshes are evenly spread.
 		age := every / time.Duration(len(r.states)) * time.Duration(i)
-		if r.cfg.RefreshTogether {
+		if r.cfg.RefreshSynchronized {
 			age = 0
 		}
 		r.states[i].lastQuery = sim.Time(-age)
@@ -189,12 +189,12 @@ func (r *refresher) handleTimer(now sim.Time, m *wire.Message) {
 		}
 	case periodicTag:
 		// An error may have caused a refresh since the timer was set.
-		if now >= s.lastQuery.Add(r.cfg.RefreshEvery) {
+		if now >= s.lastQuery.Add(r.cfg.RefreshInterval) {
 			r.startIfIdle(now, m.Process)
 		}
-		next := s.lastQuery.Add(r.cfg.RefreshEvery)
+		next := s.lastQuery.Add(r.cfg.RefreshInterval)
 		if next <= now {
-			next = now.Add(r.cfg.RefreshEvery)
+			next = now.Add(r.cfg.RefreshInterval)
 		}
 		r.setTimer(next, *m)
 	}
@@ -206,7 +206,7 @@ func (r *refresher) handleTimer(now sim.Time, m *wire.Message) {
 func (r *refresher) handlePush(now sim.Time, m *wire.Message) {
 	primary := sim.ActorID(r.router.maps[m.Process].table[0])
 	switch {
-	case !r.cfg.ListensToSentinels && m.From != primary:
+	case !r.cfg.SubscribeToSentinels && m.From != primary:
 	case m.Status != wire.OK:
 		r.noteError(now, m.Process, wire.ConnectionError, m.From, 0)
 	default:
@@ -266,7 +266,7 @@ func (r *refresher) startAfterError(now sim.Time, process uint16, err wire.Statu
 		r.sendQuery(now, process, r.command, node)
 		return
 	}
-	if redirected || r.cfg.Pool.Locked || from == RefreshFromStartNodes {
+	if redirected || r.cfg.Pool.LockDuringRefresh || from == RefreshFromStartNodes {
 		node = noNode
 	}
 	r.resetSources(process, node)
@@ -325,7 +325,7 @@ func (r *refresher) queryNextSources(now sim.Time, process uint16) {
 func (r *refresher) startRound(now sim.Time, process uint16, n int) {
 	s := &r.states[process]
 	s.running, s.round = true, queryRound{first: s.queries, size: n, pending: n, timeoutAt: sim.Never}
-	if !r.cfg.Pool.Locked {
+	if !r.cfg.Pool.LockDuringRefresh {
 		r.startTimeout(now, process)
 	}
 }
@@ -343,11 +343,11 @@ func (r *refresher) timesOutAt(process uint16, t sim.Time) bool {
 	return s.running && s.round.timeoutAt == t
 }
 
-// sendQuery sends command to node on a private connection, or on a pooled one if Pool.Locked is set.
+// sendQuery sends command to node on a private connection, or on a pooled one if Pool.LockDuringRefresh is set.
 func (r *refresher) sendQuery(now sim.Time, process uint16, command wire.Command, node sim.ActorID) {
 	r.states[process].lastQuery = now
 	ref, m := r.newQuery(process, command)
-	if r.cfg.Pool.Locked {
+	if r.cfg.Pool.LockDuringRefresh {
 		r.user.borrow(now, node, ref, m)
 	} else {
 		r.net.ToNode(now, node, ref, m)
@@ -397,7 +397,7 @@ func (r *refresher) handleReply(now sim.Time, m *wire.Message) {
 		r.returnConn(now, m)
 	}
 	s.round.pending--
-	if s.round.pending == 0 || r.cfg.RefreshAnswer == AnswerFirst && s.best.table != nil && !s.checkingReplicas {
+	if s.round.pending == 0 || r.cfg.RefreshSelect == SelectFirst && s.best.table != nil && !s.checkingReplicas {
 		r.endRound(now, m.Process)
 	}
 }

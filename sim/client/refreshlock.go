@@ -7,7 +7,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A refreshLock implements Pool.Locked, in which a refresh borrows pooled
+// A refreshLock implements Pool.LockDuringRefresh, in which a refresh borrows pooled
 // connections and blocks the process's commands until it ends.
 type refreshLock struct {
 	borrowed []sim.ActorID // nodes with a query in flight on a pooled connection

@@ -52,7 +52,7 @@ func (c *Client) Serve(now sim.Time, request sim.Ref, process int) {
 		// This ID gives the forwarded command the random draws it would have had without a proxy.
 		Op: wire.Op{ID: wire.OpID(m.DrawIndex() >> 2), Command: m.Command, Kind: m.Command.Kind(),
 			Keys: m.Keys, Key: m.Key, Slot: m.Slot, ValueBytes: uint32(m.Size), Count: m.Arg, TTL: m.TTL},
-		gen: c.generators[m.ID.Workload()], process: uint16(process), relayed: request,
+		gen: c.generators[m.ID.Workload()], process: uint16(process), relayedRequest: request,
 		flags: m.Flags & (wire.FlagLock | wire.FlagRefill | wire.FlagCached),
 	})
 }

@@ -147,7 +147,7 @@ func (c *Client) endCall(k *call, end *metrics.Outcome, reply *wire.Message) {
 // finish returns the result of op to the application and records it.
 func (c *Client) finish(op *operation, end *metrics.Outcome, v cache.Value) {
 	if c.relay != nil {
-		c.relay.Complete(op.relayed, end, v)
+		c.relay.Complete(op.relayedRequest, end, v)
 	}
 	op.gen.recorder.End(end)
 	if len(op.gen.workers) > 0 {

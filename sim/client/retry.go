@@ -32,14 +32,14 @@ func (p RetryDelays) With(name string, delay sim.Distribution) RetryDelays {
 
 // A retryPolicy decides whether and when a failed command is sent again.
 type retryPolicy struct {
-	cfg        *Config
-	retryable  [wire.NumStatuses]bool
-	draws      sim.Stream
-	groupRetry []sim.Time // with RetryTogether, the end of each process's current backoff
+	cfg          *Config
+	retryable    [wire.NumStatuses]bool
+	draws        sim.Stream
+	batchRetryAt []sim.Time // with BatchRetries, the end of each process's current backoff
 }
 
 func newRetryPolicy(cfg *Config, seed uint64) retryPolicy {
-	r := retryPolicy{cfg: cfg, draws: sim.NewStream(seed, "client/backoff"), groupRetry: make([]sim.Time, cfg.Processes)}
+	r := retryPolicy{cfg: cfg, draws: sim.NewStream(seed, "client/backoff"), batchRetryAt: make([]sim.Time, cfg.Processes)}
 	names := cfg.RetryOn
 	if len(names) == 0 {
 		names = slices.DeleteFunc(RetryableErrorNames(), func(name string) bool {
@@ -70,17 +70,17 @@ func (r *retryPolicy) hasAttemptsLeft(p *part) bool {
 // retryTime returns the time of the nth retry of a command that has just failed
 // with err. drawIndex selects the random jitter.
 func (r *retryPolicy) retryTime(now sim.Time, process uint16, err wire.Status, n uint16, drawIndex uint64) sim.Time {
-	if r.groupRetry[process] > now {
-		return r.groupRetry[process]
+	if r.batchRetryAt[process] > now {
+		return r.batchRetryAt[process]
 	}
 	var at sim.Time
-	if pauses := r.cfg.RetryPauses; pauses != nil && !pauses[err].IsZero() {
+	if pauses := r.cfg.RetryDelays; pauses != nil && !pauses[err].IsZero() {
 		at = now.Add(pauses[err].At(r.draws.Sub(int(n)).At(drawIndex)))
 	} else {
 		at = now.Add(r.backoff(n, drawIndex))
 	}
-	if r.cfg.RetryTogether {
-		r.groupRetry[process] = at
+	if r.cfg.BatchRetries {
+		r.batchRetryAt[process] = at
 	}
 	return at
 }

@@ -33,7 +33,7 @@ type nearestNode struct {
 }
 
 func newRouter(cfg *Config, shape *Topology, net *network.Network, seed uint64) router {
-	initial := slotMap{table: initialTable(cfg.SlotMap, shape), roles: newRoles(shape.PrimaryOf())}
+	initial := slotMap{table: initialTable(cfg.InitialSlotMap, shape), roles: newRoles(shape.PrimaryOf())}
 	r := router{readFrom: cfg.ReadFrom, nodes: shape.Nodes(), seedNodes: initial.known, net: net,
 		primaryOnly: cfg.ReadFrom == FromPrimary || shape.Nodes() == shape.Primaries}
 	for range cfg.Processes {

@@ -21,7 +21,7 @@ import (
 func newCluster(c client.Config, workloads ...client.Workload) *cluster.Cluster {
 	c.Processes, c.Cores, c.MaxRedirects = max(1, c.Processes), 1, 5
 	return cluster.New(cluster.Config{Topology: client.Topology{Primaries: 2}, Client: c, Workloads: workloads,
-		Network: network.Config{OneWay: sim.Constant(100 * time.Microsecond)},
+		Network: network.Config{Latency: sim.Constant(100 * time.Microsecond)},
 		Keys:    keyspace.Dataset{Count: slots.Count}, Duration: time.Second})
 }
 
@@ -47,7 +47,7 @@ func scripted(t *testing.T, ops ...string) client.Workload {
 
 // Spending 1 ms on a slot map every 10 ms keeps a process 10% busy.
 func TestSlotMapCPUTime(t *testing.T) {
-	cl := run(t, newCluster(client.Config{Processes: 4, RefreshEvery: 10 * time.Millisecond, CPUPerSlotMap: time.Millisecond}))
+	cl := run(t, newCluster(client.Config{Processes: 4, RefreshInterval: 10 * time.Millisecond, CPUPerSlotMap: time.Millisecond}))
 	if got := cl.Client.Processors.Utilization(); math.Abs(got-0.1) > 0.01 {
 		t.Errorf("utilization = %.3f, want 0.1", got)
 	}
@@ -57,7 +57,7 @@ func TestSlotMapCPUTime(t *testing.T) {
 func TestClosedLoop(t *testing.T) {
 	for _, pipeline := range []int{1, 4} {
 		cl := run(t, newCluster(client.Config{Processes: 2}, client.Workload{Source: new(steadyLoad), Workers: 3,
-			Pipeline: pipeline, Think: sim.Constant(800 * time.Microsecond)}))
+			Pipeline: pipeline, ThinkTime: sim.Constant(800 * time.Microsecond)}))
 		if got, want := int(cl.Recorders[0].Started), 3*1000*pipeline; got != want {
 			t.Errorf("pipeline %d: %d operations started, want %d", pipeline, got, want)
 		}
@@ -89,7 +89,7 @@ func TestThenExpire(t *testing.T) {
 }
 
 func TestSamplers(t *testing.T) {
-	cl := run(t, newCluster(client.Config{Processes: 2, Sampler: cache.Sampler{Counters: 4, Share: 1}},
+	cl := run(t, newCluster(client.Config{Processes: 2, Sampler: cache.Sampler{Counters: 4, SampleRatio: 1}},
 		scripted(t, "1ms:get:7", "2ms:get:7", "3ms:get:9")))
 	hottest, share := cl.Client.Samplers.Hottest(1)
 	if want := (client.SampledKey{Key: 7, Estimated: 2.0 / 3, Actual: 2.0 / 3}); len(hottest) != 1 || hottest[0] != want || share != want.Actual {

@@ -13,11 +13,11 @@ import (
 // Samplers models client-side hot-key detection, in which each process counts a
 // sample of its operations. It also keeps exact counts, to measure the error.
 type Samplers struct {
-	tops      []*cache.TopK // by process
-	draws     sim.Stream
-	threshold uint64        // an operation is sampled if its draw is at most this
-	exact     []uint32      // accesses by key
-	keys      []wire.KeyRef // scratch space
+	sketches    []*cache.TopK // by process
+	draws       sim.Stream
+	threshold   uint64        // an operation is sampled if its draw is at most this
+	exactCounts []uint32      // accesses by key
+	keys        []wire.KeyRef // scratch space
 }
 
 // SampledKey compares a key's estimated and actual share of all accesses, from 0 to 1.
@@ -33,12 +33,12 @@ func (c *Client) EnableSampling(keys int) {
 	if cfg.Counters == 0 || keys == 0 {
 		return
 	}
-	s := &Samplers{draws: sim.NewStream(c.seed, "client/sample"), exact: make([]uint32, keys), threshold: math.MaxUint64}
-	if cfg.Share < 1 {
-		s.threshold = uint64(cfg.Share*(1<<53)) << 11
+	s := &Samplers{draws: sim.NewStream(c.seed, "client/sample"), exactCounts: make([]uint32, keys), threshold: math.MaxUint64}
+	if cfg.SampleRatio < 1 {
+		s.threshold = uint64(cfg.SampleRatio*(1<<53)) << 11
 	}
 	for range c.cfg.Processes {
-		s.tops = append(s.tops, cache.NewTopK(cfg.Counters))
+		s.sketches = append(s.sketches, cache.NewTopK(cfg.Counters))
 	}
 	c.Samplers = s
 }
@@ -47,9 +47,9 @@ func (c *Client) EnableSampling(keys int) {
 func (s *Samplers) observe(id wire.OpID, process uint16, keys []wire.KeyRef) {
 	sampled := s.draws.At(uint64(id)) <= s.threshold
 	for _, k := range keys {
-		s.exact[k.Key]++
+		s.exactCounts[k.Key]++
 		if sampled {
-			s.tops[process].Add(k.Key)
+			s.sketches[process].Add(k.Key)
 		}
 	}
 }
@@ -61,23 +61,23 @@ func (s *Samplers) Hottest(n int) (hottest []SampledKey, nthShare float64) {
 	if s == nil {
 		return nil, 0
 	}
-	estimates, sampled, total := make([]uint64, len(s.exact)), uint64(0), uint64(0)
-	for _, top := range s.tops {
+	estimates, sampled, total := make([]uint64, len(s.exactCounts)), uint64(0), uint64(0)
+	for _, top := range s.sketches {
 		for _, counter := range top.Counters() {
 			estimates[counter.Key] += counter.Count
 			sampled += counter.Count
 		}
 	}
-	for _, count := range s.exact {
+	for _, count := range s.exactCounts {
 		total += uint64(count)
 	}
 	for key, count := range estimates {
 		if count > 0 {
 			hottest = append(hottest, SampledKey{wire.Key(key), float64(count) / float64(sampled),
-				float64(s.exact[key]) / float64(total)})
+				float64(s.exactCounts[key]) / float64(total)})
 		}
 	}
 	slices.SortStableFunc(hottest, func(a, b SampledKey) int { return cmp.Compare(b.Estimated, a.Estimated) })
-	sorted := slices.Sorted(slices.Values(s.exact))
+	sorted := slices.Sorted(slices.Values(s.exactCounts))
 	return hottest[:min(n, len(hottest))], float64(sorted[max(0, len(sorted)-n)]) / float64(max(1, total))
 }

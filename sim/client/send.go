@@ -44,7 +44,7 @@ func (c *Client) appendKeys(buf []wire.KeyRef, op *operation) []wire.KeyRef {
 	case op.Keys == 1:
 		return append(buf, wire.KeyRef{Key: op.Key, Slot: op.Slot})
 	case c.relay != nil:
-		return c.relay.Keys(op.relayed, buf)
+		return c.relay.Keys(op.relayedRequest, buf)
 	}
 	return op.gen.Source.Keys(op.Op, buf)
 }
@@ -52,7 +52,7 @@ func (c *Client) appendKeys(buf []wire.KeyRef, op *operation) []wire.KeyRef {
 // sendCall splits k into commands, routes them, and sends those that need not wait for a reply.
 func (c *Client) sendCall(now sim.Time, k *call) {
 	k.split()
-	parts := k.parts[k.sent:] // follow-up EXPIREs get new part numbers, and thus their own random draws
+	parts := k.parts[k.partsSent:] // follow-up EXPIREs get new part numbers, and thus their own random draws
 	for i := range parts {
 		c.route(k, &parts[i])
 	}
@@ -63,7 +63,7 @@ func (c *Client) sendCall(now sim.Time, k *call) {
 	if len(parts) > 1 && k.op.gen.Batch.Split == SplitNode {
 		slices.SortStableFunc(parts, func(a, b part) int { return int(a.node) - int(b.node) })
 	}
-	for int(k.sent) < len(k.parts) {
+	for int(k.partsSent) < len(k.parts) {
 		c.sendPipeline(now, k)
 	}
 }
@@ -84,11 +84,11 @@ func (c *Client) route(k *call, p *part) {
 // sendPipeline sends k's next unsent part. With SplitNode, the following parts
 // for the same node go with it.
 func (c *Client) sendPipeline(now sim.Time, k *call) {
-	node := k.parts[k.sent].node
+	node := k.parts[k.partsSent].node
 	k.addPipeline(node)
 	head, first := c.nextCommand(now, k)
 	last := first
-	for int(k.sent) < len(k.parts) && k.parts[k.sent].node == node && k.op.gen.Batch.Split == SplitNode {
+	for int(k.partsSent) < len(k.parts) && k.parts[k.partsSent].node == node && k.op.gen.Batch.Split == SplitNode {
 		ref, m := c.nextCommand(now, k)
 		last.Next, last = ref, m
 	}
@@ -97,15 +97,15 @@ func (c *Client) sendPipeline(now sim.Time, k *call) {
 
 // nextCommand returns a message for k's next unsent part and adds the part to the newest pipeline.
 func (c *Client) nextCommand(now sim.Time, k *call) (sim.Ref, *wire.Message) {
-	p := &k.parts[k.sent]
+	p := &k.parts[k.partsSent]
 	p.start = k.start
-	if k.batched && (k.batch.expiring || k.sequential() && k.sent > 0) {
+	if k.batched && (k.batch.expiring || k.sequential() && k.partsSent > 0) {
 		p.start = now
 	}
 	k.joinPipeline(p)
 	ref, m := c.newMessage(k)
-	c.encode(k, uint16(k.sent), ref, m)
-	k.sent++
+	c.encode(k, uint16(k.partsSent), ref, m)
+	k.partsSent++
 	return ref, m
 }
 
@@ -132,7 +132,7 @@ func (c *Client) encode(k *call, index uint16, ref sim.Ref, m *wire.Message) {
 		m.Flags |= wire.FlagReadonly
 	}
 	if c.relay != nil {
-		m.Acks = c.sched.At(op.relayed).Acks
+		m.Acks = c.sched.At(op.relayedRequest).Acks
 	} else if op.gen.Acks > 0 && op.Command.Writes() {
 		m.Acks = op.gen.Acks
 	}
@@ -171,7 +171,7 @@ func (c *Client) usesPool(gen *generator) bool {
 
 // borrow sends the chain that starts with m on a pooled connection, as soon as one is available.
 func (c *Client) borrow(now sim.Time, node sim.ActorID, head sim.Ref, m *wire.Message) {
-	if c.cfg.Pool.Locked && c.refresher.block(node, head, m) {
+	if c.cfg.Pool.LockDuringRefresh && c.refresher.block(node, head, m) {
 		return
 	}
 	gen := c.generators[m.ID.Workload()]

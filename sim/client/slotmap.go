@@ -31,7 +31,7 @@ type slotMap struct {
 	ownsTable bool // table is not shared and may be modified
 }
 
-// initialTable returns the slot table that name, a value of Config.SlotMap, describes.
+// initialTable returns the slot table that name, a value of Config.InitialSlotMap, describes.
 func initialTable(name string, shape *Topology) *slots.Table {
 	if count, ok := strings.CutPrefix(name, SlotMapPrimaries); ok {
 		if n, err := strconv.Atoi(count); err == nil {

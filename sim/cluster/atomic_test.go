@@ -67,7 +67,7 @@ func articleConfig() Config {
 	c := x.config()
 	c.Version = "valkey-9"
 	near, far := sim.Constant(50*time.Microsecond), sim.Constant(150*time.Microsecond)
-	c.Network.Zones = [][]sim.Distribution{{near, far, far}, {far, near, far}, {far, far, near}}
+	c.Network.ZoneLatency = [][]sim.Distribution{{near, far, far}, {far, near, far}, {far, far, near}}
 	c.Placement.Zones = 3 // the fourth primary shares a zone with the first one and the tool
 	for slot := range slots.Slot(slots.Count) {
 		for range 160 {

@@ -14,7 +14,7 @@ import (
 func TestFollowUpExpireDrawsOwnLatency(t *testing.T) {
 	c := workloadConfig(t, 1, workloads.Spec{Kind: "batch", KeyPattern: "key:%d", Count: 100, Command: "mset", Size: 1, Rate: 5000})
 	c.Workloads[0].Batch.ThenExpire = true
-	c.Network.OneWay, c.Duration = sim.Exponential(time.Millisecond), 2*time.Second
+	c.Network.Latency, c.Duration = sim.Exponential(time.Millisecond), 2*time.Second
 	cl := New(c)
 	run(t, cl)
 	if p99 := cl.Recorders[0].Latency.Quantile(0.99); p99 < 9500*time.Microsecond || p99 > 10700*time.Microsecond {

@@ -29,7 +29,7 @@ func threePrimaries(tb testing.TB, duration time.Duration, network network.Confi
 // statistics enabled. The "moved" case shows whether migrating one slot makes operations
 // on other slots more expensive to simulate.
 func BenchmarkThreePrimaries(b *testing.B) {
-	constant := network.Config{OneWay: sim.Constant(100 * time.Microsecond)}
+	constant := network.Config{Latency: sim.Constant(100 * time.Microsecond)}
 	for _, bb := range []struct {
 		name    string
 		network network.Config
@@ -37,7 +37,7 @@ func BenchmarkThreePrimaries(b *testing.B) {
 		events  []fault.Event
 	}{
 		{"constant", constant, false, nil},
-		{"jitter", network.Config{OneWay: sim.Distribution{
+		{"jitter", network.Config{Latency: sim.Distribution{
 			Shape: sim.ShapeShifted, A: 50 * time.Microsecond, B: 50 * time.Microsecond}}, false, nil},
 		{"controlled", constant, true, nil},
 		{"moved", constant, true, []fault.Event{{Name: "move", Do: fault.DoMoveSlots, Nodes: selectNodes(fault.AtPrimary, 1),

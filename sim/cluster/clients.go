@@ -35,7 +35,7 @@ func (cl *Cluster) addClients() {
 	for _, d := range cl.Config.Workloads {
 		if cl.Config.hasProxy() {
 			b := d.Batch
-			splits[d.Number] = client.Batching{Split: b.Split, Chunk: b.Chunk, ChunkFirst: b.ChunkFirst}
+			splits[d.Number] = client.Batching{Split: b.Split, ChunkSize: b.ChunkSize, ChunkFirst: b.ChunkFirst}
 			d.Batch = client.Batching{Split: client.SplitNone, ThenExpire: b.ThenExpire}
 		}
 		cl.Recorders = append(cl.Recorders, cl.Client.Add(d, cl.Span))

@@ -268,7 +268,7 @@ func TestBlockedThreadIsAnOutage(t *testing.T) {
 	} {
 		c := idleConfig(1, 15*time.Second, 10*time.Second)
 		c.Events = []fault.Event{{Name: "e", When: at(2), Do: x.do, Nodes: selectNodes(fault.AtPrimary, 0), For: x.length,
-			Length: x.length}}
+			Duration: x.length}}
 		cl := New(c)
 		run(t, cl)
 		if d := cl.Outage.Longest - x.outage; d < -time.Millisecond || d > 20*time.Millisecond {
@@ -286,7 +286,7 @@ func TestBlockedAtEndOfRun(t *testing.T) {
 	}{{3 * time.Second, false}, {time.Hour, true}} {
 		c := idleConfig(1, 15*time.Second, 3*time.Second)
 		c.Events = []fault.Event{{Name: "e", When: at(2), Do: fault.DoSlowCommand, Nodes: selectNodes(fault.AtPrimary, 0),
-			For: x.length, Length: x.length}}
+			For: x.length, Duration: x.length}}
 		cl := New(c)
 		run(t, cl)
 		last := cl.Outage.Each[len(cl.Outage.Each)-1]

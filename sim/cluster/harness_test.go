@@ -31,9 +31,9 @@ func workloadConfig(tb testing.TB, primaries int, specs ...workloads.Spec) Confi
 	costs, _, _ := cost.Profile("round-100k")
 	c := Config{
 		Seed: 1, Topology: client.Topology{Primaries: primaries}, Costs: costs,
-		Node: node.Config{MaxWritePerCycle: 64 << 10}, Network: network.Config{OneWay: sim.Constant(oneWay)},
+		Node: node.Config{MaxWritePerCycle: 64 << 10}, Network: network.Config{Latency: sim.Constant(oneWay)},
 		Client: client.Config{Processes: 1, ReadFrom: client.FromPrimary, MaxRedirects: 5,
-			OnMoved: client.MovedPatch, SlotMap: client.SlotMapCurrent, Cores: 1},
+			OnMoved: client.MovedPatch, InitialSlotMap: client.SlotMapCurrent, Cores: 1},
 	}
 	for i, spec := range specs {
 		spec.Name = "load"
@@ -42,7 +42,7 @@ func workloadConfig(tb testing.TB, primaries int, specs ...workloads.Spec) Confi
 			tb.Fatal(err)
 		}
 		l := w.Loads(c.Seed, i*workloads.MaxLoads, wire.Key(c.Keys.Count))[0]
-		d := client.Workload{Number: l.Number, Source: l.Source, Workers: l.Workers, Think: l.Think, Pipeline: l.Pipeline}
+		d := client.Workload{Number: l.Number, Source: l.Source, Workers: l.Workers, ThinkTime: l.ThinkTime, Pipeline: l.Pipeline}
 		if l.Arrivals != nil {
 			d.Arrivals = l.Arrivals
 		}
@@ -61,8 +61,8 @@ func redisConfig(shape client.Topology, keys int, duration time.Duration) Config
 		Seed: 1, Topology: shape, Costs: costs, Duration: duration,
 		Gossip: true, Version: "redis-7.2", Control: schema.Default[gossip.Config](),
 		Node:    node.Config{MaxWritePerCycle: 64 << 10, Replication: schema.Default[node.Replication]()},
-		Network: network.Config{OneWay: sim.Constant(oneWay)},
-		Client: client.Config{Processes: 4, SlotMap: client.SlotMapCurrent, ReadFrom: client.FromPrimary,
+		Network: network.Config{Latency: sim.Constant(oneWay)},
+		Client: client.Config{Processes: 4, InitialSlotMap: client.SlotMapCurrent, ReadFrom: client.FromPrimary,
 			MaxRedirects: 5},
 		Keys: keyspace.Dataset{Values: slices.Repeat([]uint32{100}, keys), SlotBytes: make([]int64, slots.Count)},
 	}
@@ -106,7 +106,7 @@ func (funcSource) Keys(_ wire.Op, keys []wire.KeyRef) []wire.KeyRef {
 // worker pauses for think between operations.
 func addClosedLoop(c *Config, workers int, think time.Duration, set func(n uint64, op *wire.Op)) {
 	c.Workloads = append(c.Workloads, client.Workload{Number: len(c.Workloads), Source: funcSource{len(c.Workloads), set},
-		Workers: workers, Think: sim.Constant(think)})
+		Workers: workers, ThinkTime: sim.Constant(think)})
 }
 
 // arrivalFunc adapts a function to the interface of an arrival process.

@@ -104,8 +104,8 @@ func TestTwoLevelHitsMatchCheApproximation(t *testing.T) {
 		Popularity: workloads.Popularity{Kind: "zipf", Theta: theta}}, 1, 3*time.Second, func(c *Config) {
 		c.Warmup = time.Second
 		c.Client.Processes, c.Client.Cache.Entries = processes, entries
-		c.Network.OneWay = sim.Constant(10 * time.Microsecond)
-		c.Origin = cache.Origin{Servers: 100, Load: sim.Constant(10 * time.Microsecond), TTL: sim.Constant(ttl), Warm: true}
+		c.Network.Latency = sim.Constant(10 * time.Microsecond)
+		c.Origin = cache.Origin{Concurrency: 100, QueryTime: sim.Constant(10 * time.Microsecond), TTL: sim.Constant(ttl), Warm: true}
 	})
 	run(t, cl)
 

@@ -27,7 +27,7 @@ func newCacheCluster(t testing.TB, spec workloads.Spec, seed uint64, length time
 	spec.KeyPattern, spec.Kind = cmp.Or(spec.KeyPattern, "k:%d"), cmp.Or(spec.Kind, "keys")
 	c := workloadConfig(t, 3, spec)
 	c.Costs, _, _ = cost.Profile("redis-7.0.15")
-	c.Seed, c.Duration, c.Network.OneWay, c.Node = seed, length, sim.Constant(500*time.Microsecond), node.Config{}
+	c.Seed, c.Duration, c.Network.Latency, c.Node = seed, length, sim.Constant(500*time.Microsecond), node.Config{}
 	c.Client.Processes, c.Client.Cache = 4, schema.Default[cache.Config]()
 	c.Client.Split = client.SplitSlot
 	set(&c)
@@ -188,12 +188,12 @@ func randomCacheCluster(t *testing.T, seed uint64, set func(*Config)) *Cluster {
 			cache.InvalidateBroadcast}[pick(3)]
 		local.TrackingKeysMax = []int{0, 5}[pick(2)]
 		if pick(3) > 0 {
-			c.Origin = cache.Origin{Servers: 1 + pick(5), Load: sim.Exponential(2 * time.Millisecond),
+			c.Origin = cache.Origin{Concurrency: 1 + pick(5), QueryTime: sim.Exponential(2 * time.Millisecond),
 				Warm: pick(2) == 1, TTL: sim.Constant(time.Duration(pick(3)) * 30 * time.Millisecond), Jitter: 0.2,
-				Poll: 3 * time.Millisecond,
-				Lock: time.Duration(pick(2)) * 20 * time.Millisecond, Recheck: pick(2) == 1}
+				PollInterval: 3 * time.Millisecond,
+				LockTTL:      time.Duration(pick(2)) * 20 * time.Millisecond, Recheck: pick(2) == 1}
 		}
-		c.Workloads[0].Buffer = []cache.Buffer{{}, {Every: 5 * time.Millisecond, Count: pick(20)}, {Rate: 2000}}[pick(3)]
+		c.Workloads[0].Buffer = []cache.Buffer{{}, {FlushInterval: 5 * time.Millisecond, FlushCount: pick(20)}, {Rate: 2000}}[pick(3)]
 		if pick(3) == 0 {
 			c.Client.Timeout, c.Client.Retries, c.Client.RetryOn = 2*time.Millisecond, 2, []string{"TIMEOUT"}
 		}

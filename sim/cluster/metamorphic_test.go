@@ -40,7 +40,7 @@ func TestIrrelevantSettings(t *testing.T) {
 		// Replication is free in the round-100k profile.
 		{name: "replicas that serve no reads", change: func(c *Config) { c.Topology.Replicas = 2 }},
 		{name: "a node without slots", change: func(c *Config) {
-			c.Topology.Primaries, c.Client.SlotMap = 4, client.SlotMapPrimaries+"3"
+			c.Topology.Primaries, c.Client.InitialSlotMap = 4, client.SlotMapPrimaries+"3"
 		}, before: func(cl *Cluster) {
 			for _, n := range cl.Nodes {
 				n.SetSlotMap(slots.Even(3))
@@ -76,7 +76,7 @@ func mixedConfig(t *testing.T) Config {
 	c := workloadConfig(t, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000, Rate: 240_000,
 		Mix: []workloads.Share{{Command: "get", Share: 0.7}, {Command: "set", Share: 0.3}}, ValueSize: 100})
 	c.Client.Processes = 10
-	c.Network.OneWay = sim.Exponential(oneWay)
+	c.Network.Latency = sim.Exponential(oneWay)
 	c.Costs.Shape = sim.ShapeExponential
 	c.Warmup, c.Duration = 10*time.Millisecond, 50*time.Millisecond
 	return c
@@ -140,7 +140,7 @@ func TestDoubledTime(t *testing.T) {
 			k.Base, k.Key, k.Byte = k.Base*factor, k.Key*factor, k.Byte*int64(factor)
 		}
 		costs.WriteByte *= int64(factor)
-		c.Costs, c.Network.OneWay, c.Duration = costs, sim.Constant(oneWay*factor), 20*time.Millisecond*factor
+		c.Costs, c.Network.Latency, c.Duration = costs, sim.Constant(oneWay*factor), 20*time.Millisecond*factor
 		return c
 	}
 	once, twice := recordReplies(t, load(1)), recordReplies(t, load(2))
@@ -171,7 +171,7 @@ func TestReplicasCost(t *testing.T) {
 		return recordReplies(t, c)
 	}
 	alone, set := with(0), wire.Message{Command: wire.SET, Keys: 1}
-	want := costs.ReplicationFeed + 2*(costs.Write+time.Duration(set.RequestBytes()*costs.StreamByte/1000))
+	want := costs.ReplicationFeed + 2*(costs.Write+time.Duration(set.RequestBytes()*costs.ReplicationByte/1000))
 	for n, a := range with(2) {
 		extra := a.latency() - alone[n].latency()
 		if a.command == wire.SET && extra != want || a.command == wire.GET && extra != 0 {
@@ -189,7 +189,7 @@ func TestWorkloadsAreIndependent(t *testing.T) {
 	}
 	with := func(specs ...workloads.Spec) []timedReply {
 		c := workloadConfig(t, 3, specs...)
-		c.Network.OneWay, c.Costs.Shape = sim.Exponential(oneWay), sim.ShapeExponential
+		c.Network.Latency, c.Costs.Shape = sim.Exponential(oneWay), sim.ShapeExponential
 		c.Duration = 50 * time.Millisecond
 		return recordReplies(t, c)
 	}

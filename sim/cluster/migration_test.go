@@ -35,8 +35,8 @@ const fieldBytes = 16
 // 1s.
 func (m *migrationSpec) config() Config {
 	c := redisConfig(client.Topology{Primaries: 3}, 0, 20*time.Second)
-	c.Version, c.Network.OneWay = "redis-7.0", sim.Constant(5*time.Microsecond)
-	c.Client = client.Config{Processes: 1, SlotMap: client.SlotMapCurrent, ReadFrom: client.FromPrimary}
+	c.Version, c.Network.Latency = "redis-7.0", sim.Constant(5*time.Microsecond)
+	c.Client = client.Config{Processes: 1, InitialSlotMap: client.SlotMapCurrent, ReadFrom: client.FromPrimary}
 	c.Events = []fault.Event{{Name: "move", When: at(1), Do: fault.DoMoveSlots,
 		Nodes: selectNodes(fault.AtPrimary, 1), Ranges: m.slots, Tool: m.tool}}
 	for _, r := range m.slots {

@@ -19,7 +19,7 @@ import (
 
 // addProxy configures a proxy whose workers use the given CPU time per request.
 func addProxy(c *Config, pods, workers int, work time.Duration) *proxy.Config {
-	c.Proxy = proxy.Config{Pods: pods, Workers: workers, Time: sim.Constant(work), Hop: sim.Constant(100 * time.Microsecond),
+	c.Proxy = proxy.Config{Pods: pods, Workers: workers, CPUPerRequest: sim.Constant(work), Latency: sim.Constant(100 * time.Microsecond),
 		Assign: proxy.Even, Config: c.Client}
 	c.Proxy.Connections = 1
 	return &c.Proxy
@@ -37,7 +37,7 @@ func TestProxyCapacity(t *testing.T) {
 		cl := newCacheCluster(t, workloads.Spec{Count: 100, Rate: 300_000, Mix: gets}, 1, 300*time.Millisecond,
 			func(c *Config) {
 				p := addProxy(c, 1, test.workers, 50*time.Microsecond)
-				p.CPUs = test.cpus
+				p.Cores = test.cpus
 				if test.cached {
 					p.Cache.Entries, p.Cache.Warm = 100, true
 				}
@@ -77,7 +77,7 @@ func TestProxyKeepsRandomNumbers(t *testing.T) {
 	latencies := func(set func(*Config)) string {
 		cl := newCacheCluster(t, workloads.Spec{Count: 100, Rate: 200, Mix: gets}, 1, 2*time.Second, func(c *Config) {
 			const half = 50 * time.Microsecond
-			c.Network.OneWay = sim.Distribution{Shape: sim.ShapeShifted, A: half, B: half}
+			c.Network.Latency = sim.Distribution{Shape: sim.ShapeShifted, A: half, B: half}
 			set(c)
 		})
 		run(t, cl)
@@ -88,7 +88,7 @@ func TestProxyKeepsRandomNumbers(t *testing.T) {
 		return all
 	}
 	direct := latencies(func(*Config) {})
-	behind := latencies(func(c *Config) { addProxy(c, 2, 3, 0).Hop = sim.Constant(0) })
+	behind := latencies(func(c *Config) { addProxy(c, 2, 3, 0).Latency = sim.Constant(0) })
 	if direct != behind {
 		t.Errorf("latency quantiles differ\nwithout proxy: %s\nwith proxy:    %s", direct, behind)
 	}
@@ -192,7 +192,7 @@ func randomProxyCluster(t *testing.T, seed uint64) *Cluster {
 	return randomCacheCluster(t, seed, func(c *Config) {
 		c.Client.Cache.Invalidate = cache.InvalidateNone
 		p := addProxy(c, 1+pick(3), 1+pick(4), time.Duration(10+pick(60))*time.Microsecond)
-		p.CPUs, p.Assign, p.Connections = pick(3), []proxy.Assign{proxy.Even, proxy.Uneven}[pick(2)], 1+pick(3)
+		p.Cores, p.Assign, p.Connections = pick(3), []proxy.Assign{proxy.Even, proxy.Uneven}[pick(2)], 1+pick(3)
 		p.Cache = schema.Default[cache.Config]()
 		p.Cache.Entries, p.Cache.TTL, p.Cache.Warm = 20*pick(3), sim.Constant(20*time.Millisecond), pick(2) == 0
 		p.Cache.Coalesce = []cache.Coalesce{cache.CoalesceOff, cache.CoalesceWait}[pick(2)]

@@ -145,7 +145,7 @@ func TestPublishedFailureReportsExpire(t *testing.T) {
 func TestPublishedPrematureElection(t *testing.T) {
 	const seeds = 10
 	far := fault.Event{Name: "far", Do: fault.DoDegradeLink, Nodes: selectNodes(fault.AtPrimary, 1),
-		Others: selectNodes(fault.AtPrimary, 2), Length: 3 * time.Second, BusOnly: true}
+		Others: selectNodes(fault.AtPrimary, 2), Duration: 3 * time.Second, BusOnly: true}
 	refused := 0
 	for seed := range uint64(seeds) {
 		cl := runIdle(t, "redis-5.0", seed, 3, 1, 30*time.Second, 200*time.Second, primaryFault(fault.DoKill, 0), far)

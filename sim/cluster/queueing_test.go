@@ -288,7 +288,7 @@ func checkClosedLoop(t *testing.T, c Config, want float64) {
 
 func closedSpec(workers int) workloads.Spec {
 	return workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000, ValueSize: 40_000,
-		Mix: []workloads.Share{{Command: "set", Share: 1}}, Workers: workers, Think: sim.Exponential(think)}
+		Mix: []workloads.Share{{Command: "set", Share: 1}}, Workers: workers, ThinkTime: sim.Exponential(think)}
 }
 
 // TestClosedLoopMVA compares closed-loop throughput under exponential service times with
@@ -343,7 +343,7 @@ func TestClosedLoopCycles(t *testing.T) {
 	for _, workers := range []int{1, 5, 20, 100} {
 		t.Run(fmt.Sprintf("workers=%d", workers), func(t *testing.T) {
 			c := workloadConfig(t, 1, closedSpec(workers))
-			c.Network.OneWay = sim.Constant(0)
+			c.Network.Latency = sim.Constant(0)
 			checkClosedLoop(t, c, closedLoopThroughput(workers))
 		})
 	}

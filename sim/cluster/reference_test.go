@@ -82,7 +82,7 @@ func (m benchmarkRow) cpuPerCommand(t *testing.T) float64 {
 	}
 	c := workloadConfig(t, 1, spec)
 	c.Costs, _, _ = cost.Profile("redis-7.0.15")
-	c.Network.OneWay = sim.Constant(20 * time.Microsecond)
+	c.Network.Latency = sim.Constant(20 * time.Microsecond)
 	c.Warmup, c.Duration = 10*time.Millisecond, 60*time.Millisecond
 	cl := New(c)
 	run(t, cl)
@@ -152,7 +152,7 @@ func TestCapacity(t *testing.T) {
 // periods, so the tolerances are about twice its standard error.
 func TestReferenceLatency(t *testing.T) {
 	skipIfShort(t)
-	cl := New(threePrimaries(t, 4*time.Second, network.Config{OneWay: sim.Constant(oneWay)}))
+	cl := New(threePrimaries(t, 4*time.Second, network.Config{Latency: sim.Constant(oneWay)}))
 	run(t, cl)
 	h := cl.Recorders[0].Latency
 	chain := newCycleChain(0.8)
@@ -291,7 +291,7 @@ func steadyStateConfigs(tb testing.TB) map[string]Config {
 	with := func(spec workloads.Spec, change func(*Config)) Config {
 		c := workloadConfig(tb, 3, spec)
 		c.Client.Processes = 10
-		c.Network.OneWay = sim.Distribution{Shape: sim.ShapeShifted, A: us(50), B: us(50)}
+		c.Network.Latency = sim.Distribution{Shape: sim.ShapeShifted, A: us(50), B: us(50)}
 		c.Duration = time.Second
 		change(&c)
 		return c
@@ -308,7 +308,7 @@ func steadyStateConfigs(tb testing.TB) map[string]Config {
 		// together. At 90% utilization, this makes cycles grow without bound even though
 		// a FIFO queue would be stable, so this case uses cheaper commands.
 		"redirections": with(keys, func(c *Config) {
-			c.Client.SlotMap, c.Client.OnMoved = client.SlotMapShifted, client.MovedIgnore
+			c.Client.InitialSlotMap, c.Client.OnMoved = client.SlotMapShifted, client.MovedIgnore
 			c.Costs.Refuse, c.Costs.Commands[wire.GET].Base, c.Costs.Commands[wire.SET].Base = us(1), us(5), us(5)
 		}),
 		"pipelines":     with(pipeline, func(*Config) {}),

@@ -38,7 +38,7 @@ func sentinelConfig(t *testing.T, seed uint64, length time.Duration, s sentinel.
 	c.Topology = client.Topology{Primaries: 1, Replicas: 2, Distribution: slots.Modula, Sentinels: 3}
 	c.Node.Replication = schema.Default[node.Replication]()
 	c.Client.Processes, c.Client.Timeout, c.Client.Retries = 4, time.Second, int(seed%3)
-	c.Client.RetryBackoff, c.Client.ListensToSentinels = 100*time.Millisecond, seed%4 > 0
+	c.Client.RetryBackoff, c.Client.SubscribeToSentinels = 100*time.Millisecond, seed%4 > 0
 	s.DownAfter, s.FailoverTimeout, s.ParallelSyncs = cmp.Or(s.DownAfter, 2*time.Second), 5*time.Second, 1
 	c.Seed, c.Duration, c.Gossip, c.Version, c.Sentinel, c.Events = seed, length, true, "redis-7.2", s, events
 	return c
@@ -139,7 +139,7 @@ func TestSentinelsRecover(t *testing.T) {
 				When:     fault.When{At: sim.Time(sim.Below(draws.Sub(1).At(i), int(time.Minute)))},
 				Nodes:    []fault.Selector{places[sim.Below(draws.Sub(2).At(i), len(places))]},
 				For:      time.Duration(sim.Below(draws.Sub(3).At(i), int(30*time.Second))) + 1,
-				KeepData: draws.Sub(4).At(i)%2 == 0, Length: 2 * time.Second}
+				KeepData: draws.Sub(4).At(i)%2 == 0, Duration: 2 * time.Second}
 			events = append(events, e)
 		}
 		runSentinels(t, seed, 5*time.Minute, sentinel.Config{DownAfter: time.Duration(1+seed%2) * time.Second}, events...)
@@ -173,7 +173,7 @@ func TestSentinelSubscriptionLimitsLostWrites(t *testing.T) {
 	for _, listens := range []bool{true, false} {
 		c := sentinelConfig(t, 1, 60*time.Second, sentinel.Config{}, fault.Event{Name: "e", When: at(20), Do: fault.DoFailover,
 			Nodes: selectNodes(fault.AtSentinel, 1)})
-		c.Client.ListensToSentinels = listens
+		c.Client.SubscribeToSentinels = listens
 		cl := New(c)
 		run(t, cl)
 		most, least := 3*25, 0 // three seconds of writes

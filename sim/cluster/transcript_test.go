@@ -71,7 +71,7 @@ var shellKeys = []string{
 
 func newShell(t *testing.T) *shell {
 	c := idleConfig(1, 2*time.Second, time.Hour)
-	c.Client.Processes, c.Client.SlotMap = 1, client.SlotMapCurrent
+	c.Client.Processes, c.Client.InitialSlotMap = 1, client.SlotMapCurrent
 	c.Events = []fault.Event{{Name: "never", When: fault.When{At: sim.Never - 1}, Do: fault.DoMoveSlots}}
 	c.Keys = keyspace.Dataset{Count: len(shellKeys), SlotBytes: make([]int64, slots.Count)}
 	for i, key := range shellKeys {

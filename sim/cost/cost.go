@@ -102,10 +102,10 @@ type Model struct {
 	Monitor, ExtraMonitor time.Duration
 
 	// ReplicationFeed is the cost of appending a write to the replication stream of a
-	// node that has replicas. StreamByte is the cost per byte written to each
+	// node that has replicas. ReplicationByte is the cost per byte written to each
 	// replica.
 	ReplicationFeed time.Duration
-	StreamByte      int64
+	ReplicationByte int64
 
 	// Cron is the cost of one serverCron call. CronPerNode is the cost per known
 	// node of one clusterCron call.
@@ -142,8 +142,8 @@ type Model struct {
 	// of the cost of its bytes.
 	AOFAppend time.Duration
 
-	// CopyPage is the cost of one copy-on-write page fault after a fork.
-	CopyPage time.Duration
+	// CopyOnWrite is the cost of one copy-on-write page fault after a fork.
+	CopyOnWrite time.Duration
 
 	// TimerSlack is how late a poll returns after its timeout: the kernel's
 	// timerslack_ns plus the time to wake the process.
@@ -167,7 +167,7 @@ func (c *Model) SocketWrite(bytes int64) time.Duration {
 // StreamWrite returns the cost of writing the given number of bytes of the
 // replication stream to a replica or to the append-only file.
 func (c *Model) StreamWrite(bytes int64) time.Duration {
-	return c.Write + time.Duration(uint64(bytes*c.StreamByte)/1000)
+	return c.Write + time.Duration(uint64(bytes*c.ReplicationByte)/1000)
 }
 
 // AfterSleep returns the extra cost of the event loop iteration that follows a

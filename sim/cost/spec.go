@@ -20,15 +20,15 @@ import (
 type Spec struct {
 	Profile          string                      `toml:"profile" default:"network" list:"profiles" about:"cost profile that supplies defaults for the CPU times below; node.costs = \"round-100k\" is shorthand for this setting"`
 	Speed            *float64                    `toml:"speed" range:"0.001 to 1000" about:"core speed relative to the machine on which the CPU times were measured; 2 halves all CPU times"`
-	Cycle            *time.Duration              `toml:"event_loop" about:"CPU time per event loop cycle"`
+	EventLoop        *time.Duration              `toml:"event_loop" about:"CPU time per event loop cycle"`
 	WakeUp           *float64                    `toml:"wake_up" range:"0 to 100" about:"added CPU time after a long sleep, when CPU caches are cold, as a multiple of event_loop plus connection"`
 	Connection       *time.Duration              `toml:"connection" about:"CPU time per connection served in a cycle, half for reading and half for writing"`
 	Command          *sim.Distribution           `toml:"command" about:"CPU time of a single-key command; can be a distribution"`
 	CommandTime      map[string]sim.Distribution `toml:"commands" about:"CPU times of specific single-key commands, such as { get = \"5us\", eval = \"lognormal(1ms, 20ms)\" }"`
 	CustomReads      map[string]sim.Distribution `toml:"custom_reads" about:"up to 8 read commands that are not modeled, such as those of modules, with their CPU times: { \"json.get\" = \"5us\" }"`
 	CustomWrites     map[string]sim.Distribution `toml:"custom_writes" about:"up to 8 write commands that are not modeled, with their CPU times: { \"json.set\" = \"12us\" }"`
-	Key              *time.Duration              `toml:"extra_key" about:"CPU time for each key of a command after the first"`
-	Byte             *float64                    `toml:"per_byte_ns" range:"0 to 1000" about:"CPU nanoseconds per byte of a value that is read or written"`
+	ExtraKey         *time.Duration              `toml:"extra_key" about:"CPU time for each key of a command after the first"`
+	PerByte          *float64                    `toml:"per_byte_ns" range:"0 to 1000" about:"CPU nanoseconds per byte of a value that is read or written"`
 	QueryBufferMove  *float64                    `toml:"query_buffer_move_ns" range:"0 to 1000000" about:"CPU nanoseconds per byte left in the query buffer after a command, which Redis moved before version 5.0"`
 	Cron             *time.Duration              `toml:"cron" about:"CPU time of each run of the node's periodic tasks (serverCron)"`
 	CronPerNode      *time.Duration              `toml:"cron_per_node" about:"CPU time that the periodic tasks spend checking each other node (clusterCron)"`
@@ -36,7 +36,7 @@ type Spec struct {
 	GossipEntry      *time.Duration              `toml:"gossip_entry" about:"CPU time per gossip entry in a cluster bus packet"`
 	PublishSend      *time.Duration              `toml:"publish_send" about:"CPU time to forward a published message to one other node"`
 	PublishReceive   *time.Duration              `toml:"publish_receive" about:"CPU time to receive a message that was published on another node"`
-	Deliver          *time.Duration              `toml:"publish_deliver" about:"CPU time to add a published message to one subscriber's output buffer, excluding the write"`
+	PublishDeliver   *time.Duration              `toml:"publish_deliver" about:"CPU time to add a published message to one subscriber's output buffer, excluding the write"`
 	PatternMatch     *time.Duration              `toml:"pattern_match" about:"CPU time to test a published message against one PSUBSCRIBE pattern"`
 	Element          *time.Duration              `toml:"element" about:"CPU time to read or free one element of a collection"`
 	UncachedElement  *time.Duration              `toml:"uncached_element" about:"CPU time per collection element after the first 16,384, when elements no longer fit in the CPU cache"`
@@ -52,17 +52,17 @@ type Spec struct {
 	IOThreadDispatch *time.Duration              `toml:"io_thread_dispatch" about:"CPU time to dispatch a connection's read or write to the I/O threads of Redis 6 and 7"`
 	SaveConfig       *sim.Distribution           `toml:"save_config" about:"time to write nodes.conf to disk; can be a distribution"`
 	AOFAppend        *time.Duration              `toml:"aof_append" about:"CPU time to append a write to the AOF"`
-	CopyPage         *time.Duration              `toml:"copy_on_write" about:"CPU time to copy a memory page on the first write after a fork"`
-	Scan             *time.Duration              `toml:"slot_scan" about:"CPU time to scan all hash slots, as CLUSTER SLOTS and similar commands do"`
+	CopyOnWrite      *time.Duration              `toml:"copy_on_write" about:"CPU time to copy a memory page on the first write after a fork"`
+	SlotScan         *time.Duration              `toml:"slot_scan" about:"CPU time to scan all hash slots, as CLUSTER SLOTS and similar commands do"`
 	ReplicationFeed  *time.Duration              `toml:"replication_feed" about:"CPU time to add a write to the replication stream, regardless of the number of replicas"`
-	StreamByte       *float64                    `toml:"replication_byte_ns" about:"CPU nanoseconds per byte of the replication stream, for each replica"`
-	Connect          *time.Duration              `toml:"bus_connect" about:"CPU time of an attempt to connect to another node"`
+	ReplicationByte  *float64                    `toml:"replication_byte_ns" about:"CPU nanoseconds per byte of the replication stream, for each replica"`
+	BusConnect       *time.Duration              `toml:"bus_connect" about:"CPU time of an attempt to connect to another node"`
 	Accept           *time.Duration              `toml:"accept" about:"CPU time to accept a connection"`
 	TLSHandshake     *time.Duration              `toml:"tls_handshake" about:"CPU time of a TLS handshake, regardless of the certificates"`
 	TLSConnection    *time.Duration              `toml:"tls_connection" about:"CPU time that TLS adds per connection served in a cycle, half for reading and half for writing"`
 	TLSByte          *float64                    `toml:"tls_byte_ns" range:"0 to 1000" about:"CPU nanoseconds to encrypt or decrypt a byte"`
-	Dump             *time.Duration              `toml:"dump_element" about:"CPU time per element for MIGRATE to serialize a large collection"`
-	Restore          *time.Duration              `toml:"restore_element" about:"CPU time per element for RESTORE to load a large collection"`
+	DumpElement      *time.Duration              `toml:"dump_element" about:"CPU time per element for MIGRATE to serialize a large collection"`
+	RestoreElement   *time.Duration              `toml:"restore_element" about:"CPU time per element for RESTORE to load a large collection"`
 	Distribution     string                      `toml:"distribution" choices:"constant, exponential" about:"distribution of command CPU times; constant by default"`
 }
 
@@ -81,15 +81,15 @@ func (s Spec) Resolve() (Model, error) {
 	}
 	override(&c.WakeUp, s.WakeUp)
 	s.resolveTLS(&c.TLS)
-	for _, x := range []struct{ to, from *time.Duration }{{&c.Cycle, s.Cycle}, {&c.Cron, s.Cron},
+	for _, x := range []struct{ to, from *time.Duration }{{&c.Cycle, s.EventLoop}, {&c.Cron, s.Cron},
 		{&c.CronPerNode, s.CronPerNode}, {&c.BusMessage, s.BusMessage}, {&c.GossipEntry, s.GossipEntry}, {&c.PublishSend, s.PublishSend},
-		{&c.PublishReceive, s.PublishReceive}, {&c.AOFAppend, s.AOFAppend}, {&c.CopyPage, s.CopyPage},
-		{&c.ReplicationFeed, s.ReplicationFeed}, {&c.Connect, s.Connect},
+		{&c.PublishReceive, s.PublishReceive}, {&c.AOFAppend, s.AOFAppend}, {&c.CopyOnWrite, s.CopyOnWrite},
+		{&c.ReplicationFeed, s.ReplicationFeed}, {&c.Connect, s.BusConnect},
 		{&c.Accept, s.Accept}, {&c.LazyFree, s.LazyFree}, {&c.Evict, s.Evict}, {&c.EvictSample, s.EvictSample},
 		{&c.Expire, s.Expire}, {&c.Monitor, s.Monitor}, {&c.ExtraMonitor, s.ExtraMonitor}, {&c.Parse, s.Parse},
-		{&c.MemoryAccess, s.MemoryAccess}, {&c.IOThreadHandoff, s.IOThreadHandoff}, {&c.IOThreadDispatch, s.IOThreadDispatch}, {&c.DumpElement, s.Dump},
-		{&c.Deliver, s.Deliver}, {&c.PatternMatch, s.PatternMatch},
-		{&c.RestoreElement, s.Restore}} {
+		{&c.MemoryAccess, s.MemoryAccess}, {&c.IOThreadHandoff, s.IOThreadHandoff}, {&c.IOThreadDispatch, s.IOThreadDispatch}, {&c.DumpElement, s.DumpElement},
+		{&c.Deliver, s.PublishDeliver}, {&c.PatternMatch, s.PatternMatch},
+		{&c.RestoreElement, s.RestoreElement}} {
 		override(x.to, x.from)
 	}
 	for i := range c.Elements {
@@ -102,8 +102,8 @@ func (s Spec) Resolve() (Model, error) {
 	if s.QueryBufferMove != nil {
 		c.QueryBufferMove = picoseconds(*s.QueryBufferMove)
 	}
-	if s.StreamByte != nil {
-		c.StreamByte = picoseconds(*s.StreamByte)
+	if s.ReplicationByte != nil {
+		c.ReplicationByte = picoseconds(*s.ReplicationByte)
 	}
 	if s.Distribution == "exponential" {
 		c.Shape = sim.ShapeExponential
@@ -159,14 +159,14 @@ func (s Spec) resolveCommands(c *Model) error {
 		if s.Command != nil {
 			cost.Base, c.BaseDistribution[i] = s.Command.Mean(), distribution
 		}
-		override(&cost.Key, s.Key)
+		override(&cost.Key, s.ExtraKey)
 		if cost.Element > 0 {
 			override(&cost.Element, s.Element)
 		}
 		if wire.Command(i).IsTopologyQuery() {
-			override(&cost.Scan, s.Scan)
-		} else if s.Byte != nil {
-			cost.Byte, c.WriteByte, c.LargeByte = picoseconds(*s.Byte), 0, 0
+			override(&cost.Scan, s.SlotScan)
+		} else if s.PerByte != nil {
+			cost.Byte, c.WriteByte, c.LargeByte = picoseconds(*s.PerByte), 0, 0
 		}
 	}
 	for name, d := range s.CommandTime {

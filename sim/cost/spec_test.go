@@ -11,7 +11,7 @@ import (
 func TestResolve(t *testing.T) {
 	us := func(n int) *time.Duration { d := time.Duration(n) * time.Microsecond; return &d }
 	bytes := 0.5
-	spec := Spec{Profile: "round-100k", Cycle: us(1), Connection: us(3), Command: &sim.Distribution{A: *us(20)}, Key: us(4), Byte: &bytes, SaveConfig: &sim.Distribution{A: *us(600)},
+	spec := Spec{Profile: "round-100k", EventLoop: us(1), Connection: us(3), Command: &sim.Distribution{A: *us(20)}, ExtraKey: us(4), PerByte: &bytes, SaveConfig: &sim.Distribution{A: *us(600)},
 		CommandTime: map[string]sim.Distribution{"eval": {A: time.Millisecond}}, Distribution: "exponential"}
 	c, err := spec.Resolve()
 	if err != nil {

@@ -46,7 +46,7 @@ func (c *Model) EnableTLS(certificate string, mutual bool) {
 	c.Read += t.Call
 	c.Write += t.Call
 	c.WriteByte += t.Byte
-	c.StreamByte += t.Byte
+	c.ReplicationByte += t.Byte
 	c.PublishSend += t.Call
 	c.PublishReceive += t.Call
 

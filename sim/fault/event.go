@@ -38,7 +38,7 @@ type Event struct {
 	Nodes, Others []Selector
 
 	For       time.Duration // time until the event is undone; 0 means it is not undone automatically
-	Length    time.Duration // duration of a slow command, stall or fork; or extra latency for a link or fsync
+	Duration  time.Duration // duration of a slow command, stall or fork; or extra latency for a link or fsync
 	Loss      float64       // fraction of transmissions that a degraded link drops, from 0 to 1
 	OneWay    bool          // the network fault affects only traffic sent by the targets
 	BusOnly   bool          // the network fault affects only the cluster bus
@@ -94,10 +94,10 @@ const (
 	DoRestart           Do = "restart"            // restart the process
 	DoFreeze            Do = "freeze"             // pause the process (SIGSTOP)
 	DoResume            Do = "resume"             // resume the process (SIGCONT)
-	DoSlowCommand       Do = "slow-command"       // run one slow command that lasts for Event.Length
-	DoStall             Do = "stall"              // block the main thread for Event.Length
-	DoSlowDisk          Do = "slow-disk"          // add Event.Length to every fsync
-	DoFork              Do = "fork"               // fork, blocking the main thread for Event.Length
+	DoSlowCommand       Do = "slow-command"       // run one slow command that lasts for Event.Duration
+	DoStall             Do = "stall"              // block the main thread for Event.Duration
+	DoSlowDisk          Do = "slow-disk"          // add Event.Duration to every fsync
+	DoFork              Do = "fork"               // fork, blocking the main thread for Event.Duration
 	DoPartition         Do = "partition"          // cut the network between Event.Nodes and Event.Others
 	DoHeal              Do = "heal"               // end the network fault named by Event.EndsEvent
 	DoDegradeLink       Do = "degrade-link"       // add latency and packet loss between Event.Nodes and Event.Others

@@ -11,9 +11,9 @@ import (
 // each occurrence. A zero or constant Delay, For or Length leaves the event's own value
 // unchanged.
 type Random struct {
-	Delay, For, Length sim.Distribution
-	Every              sim.Distribution // interval between occurrences; zero for a one-time event
-	MaxCount           int              // maximum number of occurrences; 0 repeats until the run ends
+	Delay, For, Duration sim.Distribution
+	Every                sim.Distribution // interval between occurrences; zero for a one-time event
+	MaxCount             int              // maximum number of occurrences; 0 repeats until the run ends
 }
 
 // MaxOccurrences is the limit on the expected number of occurrences of one event.
@@ -62,7 +62,7 @@ func (e Event) draw(draws sim.Stream) Event {
 		}
 		return max(time.Nanosecond, d.Quantiles().At(draws.At(n)))
 	}
-	e.For, e.Length = sample(e.Random.For, 0, e.For), sample(e.Random.Length, 1, e.Length)
+	e.For, e.Duration = sample(e.Random.For, 0, e.For), sample(e.Random.Duration, 1, e.Duration)
 	if e.When.After != "" || e.When.Rule != nil {
 		e.When.At = sim.Time(sample(e.Random.Delay, 2, time.Duration(e.When.At)))
 	}

@@ -62,7 +62,7 @@ func TestFaultsEnd(t *testing.T) {
 func TestEventsWait(t *testing.T) {
 	owner := []fault.Selector{{Kind: fault.AtPrimaryOfSlot, I: 0}}
 	stall := func(when fault.When) fault.Event {
-		return fault.Event{Name: "stall", Do: fault.DoStall, Length: time.Millisecond, Nodes: owner, When: when}
+		return fault.Event{Name: "stall", Do: fault.DoStall, Duration: time.Millisecond, Nodes: owner, When: when}
 	}
 	traffic := func(above bool) *fault.Rule {
 		return &fault.Rule{Terms: []fault.Term{{Metric: "throughput", Above: above, Limit: 1}}, For: 2 * time.Second}
@@ -102,9 +102,9 @@ func TestScheduledAt(t *testing.T) {
 func TestOccurrences(t *testing.T) {
 	for times, want := range map[int]int{0: 5, 3: 3} {
 		e := fault.Event{Name: "stall", When: fault.When{At: second}, Random: fault.Random{MaxCount: times,
-			Every: sim.Constant(2 * time.Second), Length: sim.Distribution{Shape: sim.ShapeUniform, B: time.Second}}}
+			Every: sim.Constant(2 * time.Second), Duration: sim.Distribution{Shape: sim.ShapeUniform, B: time.Second}}}
 		all := fault.Occurrences([]fault.Event{e}, 1, 10*second)
-		if len(all) != want || all[want-1].When.At != sim.Time(2*want-1)*second || all[0].Length == all[1].Length {
+		if len(all) != want || all[want-1].When.At != sim.Time(2*want-1)*second || all[0].Duration == all[1].Duration {
 			t.Errorf("times=%d: unexpected occurrences %+v", times, all)
 		}
 	}

@@ -16,10 +16,10 @@ const PageBytes = 4096
 //
 // Transparent huge pages are not modeled, because Redis disables them (disable-thp).
 type CopyOnWrite struct {
-	db        *DB
-	written   sim.Bitset[wire.Key] // string keys whose pages have already been copied
-	exclusive int64                // bytes of overwritten values that had pages to themselves
-	peak      int64                // peak bytes copied
+	db              *DB
+	written         sim.Bitset[wire.Key] // string keys whose pages have already been copied
+	exclusiveCopied int64                // bytes of overwritten values that had pages to themselves
+	peak            int64                // peak bytes copied
 	pages
 }
 
@@ -108,9 +108,9 @@ func (c *CopyOnWrite) Write(key wire.Key, bytes uint32, released float64) int64 
 	if bytes > embstrLimit {
 		entry *= 2
 	}
-	c.exclusive += exclusive
+	c.exclusiveCopied += exclusive
 	copied := c.entries.write(entry) + c.values.write(part) + int64(float64(exclusive)*(1-released))
-	c.peak = max(c.peak, c.entries.copied+c.values.copied+int64(float64(c.exclusive)*(1-released)))
+	c.peak = max(c.peak, c.entries.copied+c.values.copied+int64(float64(c.exclusiveCopied)*(1-released)))
 	return copied
 }
 

@@ -21,11 +21,11 @@ type Index struct {
 	first []uint32   // start of each slot in keys, plus a final end offset
 	rank  []uint32   // position of each key within its slot; nil until built
 
-	absent sim.Bitset[wire.Key] // keys that do not exist initially
-	gone   sim.Bitset[wire.Key] // see Gone
-	holes  []slots.Slot         // slots that contain absent keys
-	losses []LossCause          // cause of loss for each key; nil if none were lost
-	moved  slots.Set            // see Moved
+	absent              sim.Bitset[wire.Key] // keys that do not exist initially
+	gone                sim.Bitset[wire.Key] // see Gone
+	slotsWithAbsentKeys []slots.Slot         // slots that contain absent keys
+	losses              []LossCause          // cause of loss for each key; nil if none were lost
+	moved               slots.Set            // see Moved
 }
 
 // NewIndex returns an Index for keys with the given slots and value sizes in bytes. A nil
@@ -90,7 +90,7 @@ func (x *Index) MarkAbsent(keys []wire.Key) {
 	x.gone = slices.Clone(x.absent)
 	for slot := range slots.Slot(slots.Count) {
 		if slices.ContainsFunc(x.KeysIn(slot), x.absent.Has) {
-			x.holes = append(x.holes, slot)
+			x.slotsWithAbsentKeys = append(x.slotsWithAbsentKeys, slot)
 		}
 	}
 }

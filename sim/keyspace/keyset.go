@@ -36,7 +36,7 @@ func newKeySet(x *Index, primary slots.Owner) KeySet {
 		} else {
 			k.whole = *x.owners.Owned(primary)
 		}
-		for _, slot := range x.holes {
+		for _, slot := range x.slotsWithAbsentKeys {
 			k.split(x, slot)
 		}
 	}

@@ -44,16 +44,16 @@ func (m *Memory) timeLimit() time.Duration {
 // eviction. Replicas do not evict, so they share their primary's usedMemory until they are
 // promoted.
 type usedMemory struct {
-	all      RandomSet
-	volatile RandomSet          // keys with a TTL
-	bytes    int64              // total size of all keys
-	lists    map[wire.Key]int64 // size at which each list is currently counted
-	inSlot   []int32            // number of keys in each slot; allocated on first use
-	slots    int64              // total overhead of nonempty slots, in bytes
-	pool     [poolSize]candidate
-	samples  []candidate // scratch space
-	evicting bool        // the last eviction pass hit its time limit
-	draws    uint64
+	all          RandomSet
+	volatile     RandomSet          // keys with a TTL
+	bytes        int64              // total size of all keys
+	lists        map[wire.Key]int64 // size at which each list is currently counted
+	inSlot       []int32            // number of keys in each slot; allocated on first use
+	slotOverhead int64              // total overhead of nonempty slots, in bytes
+	pool         [poolSize]candidate
+	samples      []candidate // scratch space
+	evicting     bool        // the last eviction pass hit its time limit
+	draws        uint64
 }
 
 // newUsedMemory returns an empty usedMemory. If slots never move, primaries have disjoint
@@ -141,7 +141,7 @@ func Fill(nodes []*DB, view *slots.Table) {
 		each(func(id slots.Owner, db *DB, key wire.Key) {
 			r := rank(key)
 			size := k.SizeOf(key)
-			used := db.used.bytes + int64(db.used.volatile.Len())*db.TTL + k.ttlBytes(key) + db.used.slots
+			used := db.used.bytes + int64(db.used.volatile.Len())*db.TTL + k.ttlBytes(key) + db.used.slotOverhead
 			if db.used.inSlot == nil || db.used.inSlot[k.SlotOf(key)] == 0 {
 				used += k.Slot
 			}
@@ -250,7 +250,7 @@ func (db *DB) countInSlot(u *usedMemory, key wire.Key, change int32) {
 	}
 	keys := &u.inSlot[db.SlotOf(key)]
 	if *keys == 0 || *keys+change == 0 {
-		u.slots += int64(change) * db.Slot
+		u.slotOverhead += int64(change) * db.Slot
 	}
 	*keys += change
 }
@@ -261,7 +261,7 @@ func secondOf(at sim.Time) uint32 { return uint32(at / sim.Time(time.Second)) }
 // overheadBytes returns the memory not included in the keys' sizes: spare buckets in the
 // main hash table, the per-slot tables, and the TTL table.
 func (db *DB) overheadBytes() int64 {
-	return db.TableBytes() + db.used.slots + int64(db.used.volatile.Len())*db.TTL
+	return db.TableBytes() + db.used.slotOverhead + int64(db.used.volatile.Len())*db.TTL
 }
 
 // UsedMemory returns the number of keys and the bytes they use. A replica reports its

@@ -16,17 +16,17 @@ import (
 // Replicated writes do not advance the rehash in this model, so replicas take longer than
 // in Redis. Shrinking is modeled only when maxmemory is set.
 type hashTable struct {
-	buckets    int // 0 until the keys are first counted
-	keys       int // key count; used only without maxmemory
-	pending    int // rehash steps remaining
-	oldBuckets int // size of the old table
+	buckets      int // 0 until the keys are first counted
+	keys         int // key count; used only without maxmemory
+	pendingSteps int // rehash steps remaining
+	oldBuckets   int // size of the old table
 }
 
 // grow starts a rehash into a larger table if keys exceeds the number of buckets.
 func (t *hashTable) grow(keys int) {
 	if keys > t.buckets {
 		t.buckets = 1 << bits.Len(uint(max(keys, 4)-1))
-		t.pending, t.oldBuckets = t.buckets/2, t.buckets/2
+		t.pendingSteps, t.oldBuckets = t.buckets/2, t.buckets/2
 	}
 }
 
@@ -34,8 +34,8 @@ func (t *hashTable) grow(keys int) {
 // full (htNeedsResize, dictResize). Each rehash step skips ten empty buckets.
 func (t *hashTable) shrink(keys int) {
 	const fill, smallest = 10, 4
-	if t.pending == 0 && t.buckets > smallest && keys*fill < t.buckets {
-		t.pending, t.oldBuckets = 1+t.buckets/fill, t.buckets
+	if t.pendingSteps == 0 && t.buckets > smallest && keys*fill < t.buckets {
+		t.pendingSteps, t.oldBuckets = 1+t.buckets/fill, t.buckets
 		t.buckets = 1 << bits.Len(uint(max(keys, smallest)-1))
 	}
 }
@@ -46,7 +46,7 @@ func (t *hashTable) preload(keys int) {
 	const moved = 64
 	t.buckets = 0
 	t.grow(keys)
-	t.pending = max(0, t.pending-moved*(keys-t.pending))
+	t.pendingSteps = max(0, t.pendingSteps-moved*(keys-t.pendingSteps))
 }
 
 // smallTable is the largest table, in buckets, whose growth is already included in the
@@ -77,7 +77,7 @@ func (db *DB) resizeTable(change int) {
 				t.keys += db.CountKeysInSlot(slot)
 			}
 			t.grow(max(t.keys, smallTable))
-			t.pending = 0
+			t.pendingSteps = 0
 		}
 		t.keys += change
 		t.grow(t.keys)
@@ -95,7 +95,7 @@ func (db *DB) TableBytes() int64 {
 	}
 	t := &db.table
 	buckets := max(0, t.buckets-db.used.all.Len()) // a replica's table may lag behind the shared key count
-	if t.pending > 0 {
+	if t.pendingSteps > 0 {
 		buckets += t.oldBuckets
 	}
 	return int64(buckets) * bucketBytes
@@ -104,10 +104,10 @@ func (db *DB) TableBytes() int64 {
 // RehashStep moves one bucket if a rehash is in progress, and returns the CPU time to add
 // to the current command.
 func (db *DB) RehashStep() time.Duration {
-	if db.table.pending == 0 {
+	if db.table.pendingSteps == 0 {
 		return 0
 	}
-	db.table.pending--
+	db.table.pendingSteps--
 	return db.Costs.Rehash
 }
 
@@ -118,7 +118,7 @@ func (db *DB) Rehash() time.Duration {
 	if db.used != nil {
 		db.table.shrink(db.used.all.Len())
 	}
-	moved := min(db.table.pending, bucketsPerMillisecond)
-	db.table.pending -= moved
+	moved := min(db.table.pendingSteps, bucketsPerMillisecond)
+	db.table.pendingSteps -= moved
 	return time.Millisecond * time.Duration(moved) / bucketsPerMillisecond
 }

@@ -16,18 +16,18 @@ func TestTableGrowsWithoutMaxmemory(t *testing.T) {
 	k, first, second, replica := newTwoShards(2 * smallTable)
 	k.SingleTable, k.Costs.Rehash = true, time.Microsecond
 	first.Write(0, wire.DEL, 0, 0)
-	if first.Restore(0, 1); first.table.pending != 0 {
+	if first.Restore(0, 1); first.table.pendingSteps != 0 {
 		t.Fatal("table grew before the keys outnumbered the buckets")
 	}
 	first.Restore(0, 3)
 	second.RemoveMigrated(3, true)
-	if first.table.pending == 0 || first.RehashStep() == 0 || second.table.pending != 0 || replica.table.pending != 0 {
+	if first.table.pendingSteps == 0 || first.RehashStep() == 0 || second.table.pendingSteps != 0 || replica.table.pendingSteps != 0 {
 		t.Fatal("want the target, and only the target, to be rehashing")
 	}
 	replica.Put(3, true)
 	for first.Rehash() > 0 {
 	}
-	if first.table.pending != 0 || first.RehashStep() != 0 || replica.RehashStep() == 0 {
+	if first.table.pendingSteps != 0 || first.RehashStep() != 0 || replica.RehashStep() == 0 {
 		t.Error("want the target's rehash finished and the replica's still in progress")
 	}
 }

@@ -15,7 +15,7 @@ import (
 const ms = sim.Time(time.Millisecond)
 
 // newConstantRig returns a rig with a constant one-way latency of 100 µs.
-func newConstantRig() *rig { return newRig(Config{OneWay: sim.Constant(100 * time.Microsecond)}) }
+func newConstantRig() *rig { return newRig(Config{Latency: sim.Constant(100 * time.Microsecond)}) }
 
 // nodes returns a Side with the given nodes.
 func nodes(numbers ...int) Side {
@@ -243,7 +243,7 @@ func TestLoss(t *testing.T) {
 // Each ordered pair of zones has its own latency.
 func TestZones(t *testing.T) {
 	near, far := sim.Constant(10*time.Microsecond), sim.Constant(time.Millisecond)
-	r := newRig(Config{Zones: [][]sim.Distribution{{near, far}, {sim.Constant(2 * time.Millisecond), near}}})
+	r := newRig(Config{ZoneLatency: [][]sim.Distribution{{near, far}, {sim.Constant(2 * time.Millisecond), near}}})
 	r.Hosts.SetZones([]uint8{0, 1}, []uint8{0, 1})
 	r.request(0, 0, 0, 1)
 	r.request(0, 1, 0, 2)
@@ -254,7 +254,7 @@ func TestZones(t *testing.T) {
 
 func TestCrossZoneBytesStopAtWindowEnd(t *testing.T) {
 	far := sim.Constant(time.Millisecond)
-	r := newRig(Config{Zones: [][]sim.Distribution{{far, far}, {far, far}}})
+	r := newRig(Config{ZoneLatency: [][]sim.Distribution{{far, far}, {far, far}}})
 	r.Hosts.SetZones([]uint8{0, 1}, []uint8{0, 1})
 	r.Hosts.SetWindow(0, ms)
 	r.request(0, 1, 0, 1)

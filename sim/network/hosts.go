@@ -47,7 +47,7 @@ func newHosts(c Config, seed uint64, nodes, processes int) Hosts {
 		nodes:              nodes,
 		processes:          processes,
 		zones:              make([]uint8, count),
-		baseLatency:        c.OneWay.Quantiles(),
+		baseLatency:        c.Latency.Quantiles(),
 		draws:              sim.NewStream(seed, "network/latency"),
 		nics:               make([]*nic, count),
 		unlimitedBandwidth: c.NodeBandwidth == 0 && c.ClientBandwidth == 0,
@@ -59,7 +59,7 @@ func newHosts(c Config, seed uint64, nodes, processes int) Hosts {
 		}
 		h.nics[i] = &nic{picosPerByte: picosPerByte(bandwidth)}
 	}
-	for _, row := range c.Zones {
+	for _, row := range c.ZoneLatency {
 		var tables []*sim.Quantiles
 		for _, d := range row {
 			tables = append(tables, d.Quantiles())

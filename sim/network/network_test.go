@@ -97,7 +97,7 @@ func (r *rig) check(t *testing.T, want ...string) {
 }
 
 func TestLatency(t *testing.T) {
-	r := newRig(Config{OneWay: sim.Constant(100 * time.Microsecond)})
+	r := newRig(Config{Latency: sim.Constant(100 * time.Microsecond)})
 	r.request(5*us, 0, 0, 1)
 	r.reply(7*us, 1, 0, 2, 1<<30)
 	ref, m := r.message(3, 0)
@@ -107,7 +107,7 @@ func TestLatency(t *testing.T) {
 
 // Replication lag delays the arrival but does not keep the NIC busy.
 func TestReplicationLag(t *testing.T) {
-	r := newRig(Config{OneWay: sim.Constant(100 * time.Microsecond), NodeBandwidth: 1e9})
+	r := newRig(Config{Latency: sim.Constant(100 * time.Microsecond), NodeBandwidth: 1e9})
 	ref, m := r.message(1, 0)
 	m.Size = 1000
 	r.SendStream(0, time.Millisecond, 0, 1, ref, m)
@@ -157,7 +157,7 @@ func TestBandwidth(t *testing.T) {
 			"node 0: 3 at 340µs"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			r := newRig(Config{OneWay: sim.Constant(100 * time.Microsecond),
+			r := newRig(Config{Latency: sim.Constant(100 * time.Microsecond),
 				ClientBandwidth: tt.client, NodeBandwidth: tt.node})
 			r.request(0, 0, 0, 1)
 			r.request(0, 0, 0, 2)
@@ -171,7 +171,7 @@ func TestBandwidth(t *testing.T) {
 // A 1 MB reply occupies a 100 MB/s NIC for 10 ms. It delays the node's next reply, even
 // to another process, but not a reply from another node.
 func TestLargeReplyBlocksSmallOne(t *testing.T) {
-	r := newRig(Config{OneWay: sim.Constant(100 * time.Microsecond), NodeBandwidth: 1e8})
+	r := newRig(Config{Latency: sim.Constant(100 * time.Microsecond), NodeBandwidth: 1e8})
 	r.reply(0, 0, 0, 1, 1_000_000)
 	r.reply(0, 0, 1, 2, 100)
 	r.reply(0, 1, 1, 3, 100)
@@ -232,7 +232,7 @@ func TestVeryHighBandwidth(t *testing.T) {
 func TestConnectionsNeverReorder(t *testing.T) {
 	overtaken := 0
 	rapid.Check(t, func(t *rapid.T) {
-		r := newRig(Config{OneWay: sim.Exponential(100 * time.Microsecond),
+		r := newRig(Config{Latency: sim.Exponential(100 * time.Microsecond),
 			ClientBandwidth: rapid.SampledFrom([]int64{0, 1e7}).Draw(t, "bandwidth")})
 		streams := map[string][]uint32{}
 		for n, conn := range rapid.SliceOfN(rapid.Uint32Range(0, 2), 20, 60).Draw(t, "connections") {
@@ -277,7 +277,7 @@ func TestConnectionsNeverReorder(t *testing.T) {
 // A message's latency must not depend on what other messages are sent.
 func TestLatencyIsIndependentOfOtherTraffic(t *testing.T) {
 	arrival := func(others int, n int) sim.Time {
-		r := newRig(Config{OneWay: sim.Exponential(100 * time.Microsecond)})
+		r := newRig(Config{Latency: sim.Exponential(100 * time.Microsecond)})
 		for i := range others {
 			r.request(0, 1, 0, 100+i)
 		}
@@ -291,7 +291,7 @@ func TestLatencyIsIndependentOfOtherTraffic(t *testing.T) {
 }
 
 func TestCompletedReplyNeedsNoEvent(t *testing.T) {
-	r := newRig(Config{OneWay: sim.Constant(100 * time.Microsecond)})
+	r := newRig(Config{Latency: sim.Constant(100 * time.Microsecond)})
 	r.complete = true
 	r.reply(0, 0, 0, 1, 0)
 	if n := r.sched.InUse(); n != 0 {

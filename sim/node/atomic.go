@@ -57,7 +57,7 @@ func (n *Node) startSlotSnapshot(at sim.Time, export *migration.Export) sim.Time
 	end := n.fork(n.applyMigration(at, at), n.db.snapshotBytes())
 	export.Forked(end, end.Sub(at))
 	if data.Bytes == 0 {
-		c.done = end
+		c.doneAt = end
 	} else {
 		c.notifyParent(max(end, atomic.NextChunkAt(export)))
 	}
@@ -70,7 +70,7 @@ func (n *Node) sendSlotSnapshot(at sim.Time, export *migration.Export) sim.Time 
 	end, done := atomic.ForwardSnapshot(at, export)
 	at = n.applyMigration(at, end)
 	if done {
-		n.child.done = at
+		n.child.doneAt = at
 	} else if !export.Blocked {
 		n.child.notifyParent(max(at, atomic.NextChunkAt(export)))
 	}

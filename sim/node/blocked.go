@@ -16,9 +16,9 @@ type blockedClients struct {
 	minDeadline        sim.Time         // lower bound on the deadlines of the waiters
 	ackRequestDeferred bool             // send REPLCONF GETACK at the start of the next cycle
 
-	pause     writePause
-	postponed []sim.Ref // commands that arrived during the pause
-	retry     bool      // the pause has ended, so the postponed commands can run
+	pause          writePause
+	postponed      []sim.Ref // commands that arrived during the pause
+	retryPostponed bool      // the pause has ended, so the postponed commands can run
 }
 
 // A waiter is a client blocked in WAIT.
@@ -43,7 +43,7 @@ func (b *blockedClients) pauseWrites(until sim.Time) {
 // resumeWrites ends the pause, if there is one.
 func (b *blockedClients) resumeWrites() {
 	if b.pause.active {
-		b.pause, b.retry = writePause{}, len(b.postponed) > 0
+		b.pause, b.retryPostponed = writePause{}, len(b.postponed) > 0
 	}
 }
 
@@ -52,7 +52,7 @@ func (b *blockedClients) postpone(ref sim.Ref) { b.postponed = append(b.postpone
 
 // takePostponed removes and returns the postponed commands, unless a new pause has begun.
 func (b *blockedClients) takePostponed() []sim.Ref {
-	b.retry = false
+	b.retryPostponed = false
 	if b.pause.active {
 		return nil
 	}
@@ -179,7 +179,7 @@ func (n *Node) processUnblockedClients(at sim.Time) sim.Time {
 		n.migrator.finish(at, m, &n.db, n.stats)
 		n.conns.unblock(m)
 	}
-	if !b.retry || n.router.has(scriptBusy) {
+	if !b.retryPostponed || n.router.has(scriptBusy) {
 		return at
 	}
 	refs, limit := b.takePostponed(), l.limit
@@ -195,7 +195,7 @@ func (n *Node) processUnblockedClients(at sim.Time) sim.Time {
 		n.conns.ready = append(n.conns.ready, c)
 		if l.halted {
 			b.postponed = append(b.postponed, refs[i+1:]...)
-			b.retry = len(b.postponed) > 0
+			b.retryPostponed = len(b.postponed) > 0
 			break
 		}
 		if !n.conns.takeBlocked() {

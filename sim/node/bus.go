@@ -130,7 +130,7 @@ func (b *clusterBus) publish(at sim.Time, m *wire.Message, p *wire.Publication) 
 		if b.links.congested() {
 			out.Copies = 0 // The copies are charged when they are written.
 		}
-		b.links.published += env.Gossip.Bytes(out.Send[0].Packet)
+		b.links.publishedBytes += env.Gossip.Bytes(out.Send[0].Packet)
 	}
 	return true
 }

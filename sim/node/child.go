@@ -18,9 +18,9 @@ type childProcess struct {
 	active bool
 	job    childJob
 
-	started sim.Time // when the fork returned
-	done    sim.Time // when the child finishes, or sim.Never if that is not known yet
-	copied  keyspace.CopyOnWrite
+	startedAt sim.Time // when the fork returned
+	doneAt    sim.Time // when the child finishes, or sim.Never if that is not known yet
+	copied    keyspace.CopyOnWrite
 
 	snapshot snapshot          // data for the replicas; only for syncReplicas
 	export   *migration.Export // only for exportSlots
@@ -46,7 +46,7 @@ func (c *childProcess) reset() { *c = childProcess{proc: c.proc, serial: c.seria
 // start replaces the previous child with a new one. The caller must then call fork.
 func (c *childProcess) start(job childJob) {
 	c.reset()
-	c.active, c.job, c.done = true, job, sim.Never
+	c.active, c.job, c.doneAt = true, job, sim.Never
 }
 
 func (c *childProcess) kill() {
@@ -67,15 +67,15 @@ func (c *childProcess) fork(at sim.Time, bytes int64) sim.Time {
 	} else {
 		d = time.Duration(bytes>>20) * env.forkPerGiB.At(draw) >> 10
 	}
-	c.started = p.spend(at, meter.Forks, d)
-	p.usage.AddBackground(&p.usage.Forking, at, c.started)
-	p.reportBlock(at, c.started, wire.BlockedByFork)
-	return c.started
+	c.startedAt = p.spend(at, meter.Forks, d)
+	p.usage.AddBackground(&p.usage.Forking, at, c.startedAt)
+	p.reportBlock(at, c.startedAt, wire.BlockedByFork)
+	return c.startedAt
 }
 
 // writeFile makes the child write a file of the given size, starting at time at.
 func (c *childProcess) writeFile(at sim.Time, bytes int64) {
-	c.done = at.Add(transferTime(bytes, c.proc.env.SnapshotRate))
+	c.doneAt = at.Add(transferTime(bytes, c.proc.env.SnapshotRate))
 }
 
 // writeChunk makes the child write a chunk of the given size to the pipe.
@@ -108,14 +108,14 @@ func (c *childProcess) copyOnWrite(at sim.Time, m *wire.Message, repl *replicati
 		bytes += c.copied.Write(k.Key, uint32(m.Size), released)
 	}
 	p.usage.CopyOnWriteMax = max(p.usage.CopyOnWriteMax, c.copied.PeakBytes())
-	return p.spend(at, meter.Forks, time.Duration(bytes*int64(p.env.Costs.CopyPage)/keyspace.PageBytes))
+	return p.spend(at, meter.Forks, time.Duration(bytes*int64(p.env.Costs.CopyOnWrite)/keyspace.PageBytes))
 }
 
 // progress returns the fraction of the snapshot that the child has written.
 func (c *childProcess) progress(at sim.Time, repl *replication.State) float64 {
 	switch {
-	case c.done != sim.Never:
-		return min(1, float64(at.Sub(c.started))/float64(max(1, c.done.Sub(c.started))))
+	case c.doneAt != sim.Never:
+		return min(1, float64(at.Sub(c.startedAt))/float64(max(1, c.doneAt.Sub(c.startedAt))))
 	case c.job == syncReplicas:
 		return repl.SnapshotProgress()
 	}
@@ -163,7 +163,7 @@ func (n *Node) rdbPipeReadHandler(at sim.Time) sim.Time {
 	case repl.AdvanceChunk():
 		c.writeChunk(at, repl.ChunkSize())
 	default:
-		c.done = at
+		c.doneAt = at
 	}
 	return at
 }
@@ -171,7 +171,7 @@ func (n *Node) rdbPipeReadHandler(at sim.Time) sim.Time {
 // checkChildrenDone reaps the child if it has finished.
 func (n *Node) checkChildrenDone(at sim.Time) sim.Time {
 	c := &n.child
-	if !c.active || at < c.done {
+	if !c.active || at < c.doneAt {
 		return at
 	}
 	switch c.job {

@@ -44,7 +44,7 @@ type Replication struct {
 	replication.Config
 	ReplicaLazyFlush *bool `toml:"replica_lazy_flush" about:"free a replica's old data in a background thread; the default depends on the version (replica-lazy-flush)"`
 
-	Dataset      int64            `toml:"extra_data" unit:"bytes" about:"bytes of data on each primary in addition to the workloads' keys; this data is never evicted"`
+	ExtraData    int64            `toml:"extra_data" unit:"bytes" about:"bytes of data on each primary in addition to the workloads' keys; this data is never evicted"`
 	ForkStall    sim.Distribution `toml:"fork_stall" about:"how long a fork blocks the node; 0 derives it from fork_per_gib; can be a distribution"`
 	ForkPerGiB   sim.Distribution `toml:"fork_per_gib" default:"10ms" about:"how long a fork blocks the node per GiB of data; can be a distribution"`
 	SnapshotRate int64            `toml:"snapshot_rate" default:"200MiB/s" unit:"bytes/s" about:"rate at which a snapshot is written; 0 means no limit"`
@@ -73,7 +73,7 @@ type Persistence struct {
 	NoFsyncOnRewrite  bool             `toml:"no_appendfsync_on_rewrite" about:"do not sync the AOF while a snapshot is being written (no-appendfsync-on-rewrite)"`
 	RewritePercentage int              `toml:"auto_aof_rewrite_percentage" default:"100" range:"0 to 1000000" about:"percentage of AOF growth that triggers a rewrite; 0 disables automatic rewrites (auto-aof-rewrite-percentage)"`
 	RewriteMinSize    int64            `toml:"auto_aof_rewrite_min_size" default:"64MiB" unit:"bytes" about:"minimum AOF size for an automatic rewrite (auto-aof-rewrite-min-size)"`
-	Fsync             sim.Distribution `toml:"fsync_latency" default:"1ms" also:"disk" about:"time that the disk takes for one fsync; can be a distribution"`
+	FsyncLatency      sim.Distribution `toml:"fsync_latency" default:"1ms" also:"disk" about:"time that the disk takes for one fsync; can be a distribution"`
 }
 
 // Durability ranks the settings by how few writes a power failure loses: 0 for no

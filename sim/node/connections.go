@@ -69,17 +69,17 @@ func (c *readyConn) isClient() bool { return c.msg == nil || c.msg.Kind == wire.
 
 // A sharedConn is the state of a connection that carries several requests at a time.
 type sharedConn struct {
-	queue     wire.Queue // requests that have arrived and are not executed yet
-	buffer    queryBuffer
-	partial   int64  // bytes of the first request that have been read
-	scheduled bool   // the connection is ready, deferred or blocked
-	unblocked bool   // the connection was blocked and has not been read since
-	position  uint32 // 1-based index in the ready list; used by restoreOrder
+	queue        wire.Queue // requests that have arrived and are not executed yet
+	buffer       queryBuffer
+	partialBytes int64  // bytes of the first request that have been read
+	scheduled    bool   // the connection is ready, deferred or blocked
+	unblocked    bool   // the connection was blocked and has not been read since
+	position     uint32 // 1-based index in the ready list; used by restoreOrder
 }
 
 // idle reports whether c has no state that needs to be kept.
 func (c *sharedConn) idle() bool {
-	return !c.scheduled && !c.unblocked && c.queue.Empty() && c.partial == 0 && c.buffer.size == 0
+	return !c.scheduled && !c.unblocked && c.queue.Empty() && c.partialBytes == 0 && c.buffer.size == 0
 }
 
 // get returns the state of a shared connection. The pointer is valid until the next call.
@@ -281,7 +281,7 @@ func (cs *connections) hasUnread() bool { return len(cs.deferred) > 0 || !cs.fro
 func (cs *connections) beginRead(at sim.Time, c *readyConn) {
 	conn := cs.get(c.conn)
 	c.first = uint32(len(cs.replies))
-	cs.budget = readBudget{remaining: conn.buffer.beginRead(at, conn.partial), firstReply: len(cs.replies)}
+	cs.budget = readBudget{remaining: conn.buffer.beginRead(at, conn.partialBytes), firstReply: len(cs.replies)}
 	if env := cs.proc.env; env.Costs.QueryBufferMove != 0 {
 		bytes := int64(0)
 		conn.queue.Each(env.Sched, func(ref sim.Ref) { bytes += env.Sched.At(ref).Bytes() })
@@ -299,13 +299,13 @@ func (cs *connections) nextCommand(at sim.Time, c *readyConn) (sim.Ref, *wire.Me
 	sched := cs.proc.env.Sched
 	m := sched.At(conn.queue.First)
 	bytes := m.RequestBytes()
-	if bytes < bigArgBytes && bytes-conn.partial > budget.remaining {
-		conn.partial += budget.remaining
+	if bytes < bigArgBytes && bytes-conn.partialBytes > budget.remaining {
+		conn.partialBytes += budget.remaining
 		return 0, nil
 	}
-	budget.remaining -= bytes - conn.partial
+	budget.remaining -= bytes - conn.partialBytes
 	budget.buffered -= bytes
-	conn.partial = 0
+	conn.partialBytes = 0
 	ref := conn.queue.Pop(sched)
 	cs.replies = append(cs.replies, ref)
 	c.last = uint32(len(cs.replies))

@@ -13,7 +13,7 @@ import (
 
 // Each step of a SET is charged to its category, and the categories add up to the busy time.
 func TestCostOfSet(t *testing.T) {
-	costs := cost.Model{Cycle: 1, Read: 20, Write: 300, ReplicationFeed: 4000, StreamByte: 2000}
+	costs := cost.Model{Cycle: 1, Read: 20, Write: 300, ReplicationFeed: 4000, ReplicationByte: 2000}
 	costs.Commands[wire.SET].Base = 50_000
 	s := bare(costs)
 	s.replicas = 2
@@ -47,7 +47,7 @@ func TestAllBusyTimeHasCategory(t *testing.T) {
 	for _, version := range []string{"redis-7.0", "valkey-9"} {
 		s := clustered(version, 1)
 		s.AppendOnly, s.Save, s.Maxmemory, s.MaxmemoryPolicy = true, "1 1", 8000, "allkeys-lru"
-		s.IOThreads, s.IOThreadsDoReads, s.Dataset = 2, true, 50<<20
+		s.IOThreads, s.IOThreadsDoReads, s.ExtraData = 2, true, 50<<20
 		h := newHarness(t, s)
 		h.nodes[0].AddMonitors(1)
 		h.nodes[1].Stall(0, time.Millisecond)

@@ -45,7 +45,7 @@ type snapshot struct {
 
 // initOtherBytes sets otherBytes for the start of the run.
 func (db *database) initOtherBytes(view *slots.Table, shard slots.Owner) {
-	db.otherBytes = db.proc.env.Replication.Dataset
+	db.otherBytes = db.proc.env.Replication.ExtraData
 	if db.keys.Index == nil && db.keys.SlotBytes != nil {
 		for slot := range slots.In(slots.Ranges(view, shard)...) {
 			db.otherBytes += db.keys.SlotBytes[slot]

@@ -139,13 +139,13 @@ func parseSetup(c *golden.Case) setup {
 	s.MinReplicasToWrite, s.MinReplicasMaxLag = c.Int("min_replicas", 0), c.Duration("max_lag", s.MinReplicasMaxLag)
 	s.ReplDisklessSyncDelay = c.Duration("delay", s.ReplDisklessSyncDelay)
 	s.ReplBacklogSize, s.ReplicaServeStale = int64(c.Int("backlog", 0)), c.Int("stale", 1) == 1
-	s.ForkStall, s.Dataset = sim.Constant(c.Duration("fork", 0)), int64(c.Int("dataset", 0))
+	s.ForkStall, s.ExtraData = sim.Constant(c.Duration("fork", 0)), int64(c.Int("dataset", 0))
 	s.SnapshotRate, s.LoadRate = int64(c.Int("snapshot_rate", 0)), int64(c.Int("load_rate", 0))
 	s.FlushRate = int64(c.Int("flush_rate", 0))
 
 	s.Persistence = Persistence{
 		AppendOnly: c.String("appendfsync") != "", AppendFsync: c.String("appendfsync"),
-		Save: strings.ReplaceAll(c.String("save"), "/", " "), Fsync: sim.Constant(c.Duration("fsync", 0)),
+		Save: strings.ReplaceAll(c.String("save"), "/", " "), FsyncLatency: sim.Constant(c.Duration("fsync", 0)),
 	}
 	return s
 }

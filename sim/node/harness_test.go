@@ -54,7 +54,7 @@ func bare(costs cost.Model) setup { return setup{costs: costs, duration: time.Se
 // standalone returns a primary with timers and default settings. All its CPU costs are zero.
 func standalone(version string) setup {
 	return setup{Config: schema.Default[Config](), version: version, seed: 1, timers: true,
-		network: network.Config{OneWay: sim.Constant(oneWay)}, duration: time.Second}
+		network: network.Config{Latency: sim.Constant(oneWay)}, duration: time.Second}
 }
 
 // clustered returns a cluster of three shards. Node 0 owns slot 0, which holds all keys.

@@ -47,10 +47,10 @@ func newRandomHarness(t *testing.T, seed uint64) *harness {
 
 	s := standalone([]string{"redis-6.2", "redis-7.0", "valkey-8.0"}[intn(3)])
 	s.replicas, s.seed, s.duration, s.waitTimeout = 1+intn(2), seed, 240*time.Second, 50*time.Millisecond
-	s.network.OneWay = sim.Constant(time.Duration(20+intn(500)) * time.Microsecond)
+	s.network.Latency = sim.Constant(time.Duration(20+intn(500)) * time.Microsecond)
 	s.costs.Cycle, s.costs.Commands[wire.SET].Base = 5*time.Microsecond, 20*time.Microsecond
 	s.costs.Commands[wire.EVAL].Base, s.BusyReplyThreshold = time.Duration(intn(1e9)), 200*time.Millisecond
-	s.Dataset, s.ReplBacklogSize = pick(0, 5_000_000), pick(100, 10_000, 1<<20)
+	s.ExtraData, s.ReplBacklogSize = pick(0, 5_000_000), pick(100, 10_000, 1<<20)
 	s.ReplDisklessSyncDelay = time.Duration(pick(0, 2)) * time.Second
 	s.SnapshotRate, s.LoadRate = 10_000_000, 20_000_000
 	h := newHarness(t, s)

@@ -18,11 +18,11 @@ const linkWriteLimit = 64 << 10
 // write handlers with AE_BARRIER, so they leave at the start of the next cycle at the
 // earliest.
 type linkQueues struct {
-	proc      *process
-	packets   []queuedPacket // for all links, in order
-	published int64          // bytes published since the last write
-	links     []linkState    // by peer, as of the last congested write
-	longest   int64          // bytes left in the longest queue after that write
+	proc              *process
+	packets           []queuedPacket // for all links, in order
+	publishedBytes    int64          // bytes published since the last write
+	links             []linkState    // by peer, as of the last congested write
+	longestQueueBytes int64          // bytes left in the longest queue after that write
 }
 
 // A queuedPacket is a packet that is waiting to be sent. To save memory, a run of
@@ -61,7 +61,9 @@ func (q *linkQueues) releaseFollowers(packet *queuedPacket) {
 func (q *linkQueues) hasPackets() bool { return len(q.packets) > 0 }
 
 // congested reports whether a message published now would miss the next write.
-func (q *linkQueues) congested() bool { return q.longest > 0 || q.published >= linkWriteLimit }
+func (q *linkQueues) congested() bool {
+	return q.longestQueueBytes > 0 || q.publishedBytes >= linkWriteLimit
+}
 
 // clusterSendMessage queues a packet.
 func (q *linkQueues) clusterSendMessage(o *gossip.Outgoing) {
@@ -87,7 +89,7 @@ func (q *linkQueues) clusterWriteHandler(at sim.Time) sim.Time {
 	for _, packet := range q.packets {
 		q.send(at, packet.ref)
 	}
-	q.packets, q.published = q.packets[:0], 0
+	q.packets, q.publishedBytes = q.packets[:0], 0
 	return at
 }
 
@@ -101,14 +103,14 @@ func (q *linkQueues) send(at sim.Time, ref sim.Ref) {
 func (q *linkQueues) writeUpToLimit(at sim.Time) sim.Time {
 	p, env := q.proc, q.proc.env
 	var copyCost time.Duration
-	if q.longest > 0 { // These messages were not charged when they were published.
+	if q.longestQueueBytes > 0 { // These messages were not charged when they were published.
 		copyCost = env.Costs.PublishSend
 	}
 	if q.links == nil {
 		q.links = make([]linkState, len(env.Gossip.Names))
 	}
 	clear(q.links)
-	q.longest, q.published = 0, 0
+	q.longestQueueBytes, q.publishedBytes = 0, 0
 	writable := func(l *linkState) bool { return l.last == 0 && l.written < linkWriteLimit && at <= p.killAt }
 
 	remaining := q.packets[:0]
@@ -133,14 +135,14 @@ func (q *linkQueues) writeUpToLimit(at sim.Time) sim.Time {
 			continue
 		}
 		link.queued += m.Size + packet.mergedBytes
-		q.longest = max(q.longest, link.queued)
+		q.longestQueueBytes = max(q.longestQueueBytes, link.queued)
 		if link.last == 0 || !q.merge(&remaining[link.last-1], &packet) {
 			remaining = append(remaining, packet)
 			link.last = len(remaining)
 		}
 	}
 	q.packets = remaining
-	p.usage.RecordLinkQueue(at, q.longest)
+	p.usage.RecordLinkQueue(at, q.longestQueueBytes)
 	return at
 }
 
@@ -188,7 +190,7 @@ func (q *linkQueues) merge(dst, src *queuedPacket) bool {
 // caller must close those links (clusterNodeCronFreeLinkOnBufferLimitReached).
 func (q *linkQueues) takeOverLimit() (peers []slots.Owner) {
 	limit := q.proc.env.Gossip.LinkSendbufLimit
-	if limit <= 0 || q.longest <= limit {
+	if limit <= 0 || q.longestQueueBytes <= limit {
 		return nil
 	}
 	for peer := range q.links {

@@ -10,8 +10,8 @@ import (
 
 // monitors tracks the clients that are running MONITOR.
 type monitors struct {
-	clients int
-	pending int64 // bytes to write to each client at the end of the cycle
+	clients      int
+	pendingBytes int64 // bytes to write to each client at the end of the cycle
 }
 
 // monitorPrefixBytes is the size of the timestamp and client address on a MONITOR line.
@@ -23,20 +23,20 @@ func (n *Node) AddMonitors(delta int) { n.monitors.clients = max(0, n.monitors.c
 // feed formats command m for the monitors (replicationFeedMonitors). There must be at
 // least one monitor.
 func (ms *monitors) feed(p *process, at sim.Time, m *wire.Message) sim.Time {
-	ms.pending += monitorPrefixBytes + m.RequestBytes()
+	ms.pendingBytes += monitorPrefixBytes + m.RequestBytes()
 	return p.spend(at, meter.Commands, p.env.Costs.Monitor+time.Duration(ms.clients-1)*p.env.Costs.ExtraMonitor)
 }
 
 // flush writes the pending output to each monitor.
 func (ms *monitors) flush(p *process, at sim.Time) sim.Time {
-	if ms.pending == 0 {
+	if ms.pendingBytes == 0 {
 		return at
 	}
 	for range ms.clients {
-		at = p.spend(at, meter.Writes, p.env.Costs.SocketWrite(ms.pending))
-		p.usage.RecordWrite(at, ms.pending, 0)
-		p.env.Net.Hosts.UseBandwidth(at, p.id, ms.pending)
+		at = p.spend(at, meter.Writes, p.env.Costs.SocketWrite(ms.pendingBytes))
+		p.usage.RecordWrite(at, ms.pendingBytes, 0)
+		p.env.Net.Hosts.UseBandwidth(at, p.id, ms.pendingBytes)
 	}
-	ms.pending = 0
+	ms.pendingBytes = 0
 	return at
 }

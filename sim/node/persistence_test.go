@@ -40,7 +40,7 @@ func TestWritesCountTowardSave(t *testing.T) {
 func TestAOFRewrite(t *testing.T) {
 	for bytes, want := range map[int64]int{900_000: 0, 1_100_000: 1} {
 		s := standalone("redis-7.0")
-		s.AppendOnly, s.Dataset, s.RewriteMinSize = true, 1_000_000, 0
+		s.AppendOnly, s.ExtraData, s.RewriteMinSize = true, 1_000_000, 0
 		h := newHarness(t, s)
 		h.send(200*ms, 0, wire.Message{Command: wire.SET, Size: bytes})
 		if h.run(); h.count(wire.EventSaved) != want {

@@ -25,7 +25,7 @@ func TestCycleWithOver4GiBIsReplicated(t *testing.T) {
 func TestDisklessSyncIsLimitedByNetwork(t *testing.T) {
 	s := standalone("redis-7.0")
 	s.replicas, s.duration, s.ReplDisklessSyncDelay = 1, 10*time.Second, 0
-	s.Dataset, s.network.NodeBandwidth = 100_000_000, 25_000_000
+	s.ExtraData, s.network.NodeBandwidth = 100_000_000, 25_000_000
 	h := newHarness(t, s)
 	h.nodes[1].Restart(0, false)
 	h.advance(3 * time.Second)

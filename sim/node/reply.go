@@ -57,7 +57,7 @@ func (n *Node) handleClientsWithPendingWrites(at sim.Time) sim.Time {
 // bufferBytes returns the memory in output buffers that counts toward maxmemory.
 // Cluster bus links share their queued messages, so only the longest queue counts.
 func (n *Node) bufferBytes() int64 {
-	return n.out.unsent + n.out.cycleBytes + n.bus.links.longest + n.subs.bufferedBytes()
+	return n.out.unsent + n.out.cycleBytes + n.bus.links.longestQueueBytes + n.subs.bufferedBytes()
 }
 
 // A replyWriter writes replies to clients and buffers what does not fit in one write.

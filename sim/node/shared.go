@@ -111,7 +111,7 @@ func (s *Shared) init() {
 	s.replicationEnv, s.atomicEnv = s.newReplicationEnv(), s.newAtomicEnv()
 	s.threading = newThreading(s.Config, &s.Rules)
 	s.savePoints, _ = ParseSave(s.Save) // The scenario loader has validated it.
-	s.lag, s.fsync = s.ReplicationLag.Quantiles(), s.Fsync.Quantiles()
+	s.lag, s.fsync = s.ReplicationLag.Quantiles(), s.FsyncLatency.Quantiles()
 	s.forkStall, s.forkPerGiB = s.ForkStall.Quantiles(), s.ForkPerGiB.Quantiles()
 	if s.Keys == nil {
 		s.Keys = new(keyspace.Keys)

@@ -32,7 +32,7 @@ func run(t *testing.T, events ...fault.Event) (*cluster.Cluster, []*operator.Mig
 			Values: slices.Repeat([]uint32{100}, 200)},
 		Gossip: true, Version: "redis-7.2", Control: schema.Default[gossip.Config](), Costs: costs,
 		Node: schema.Default[node.Config](), Client: schema.Default[client.Config](),
-		Network: network.Config{OneWay: sim.Constant(100 * time.Microsecond)}})
+		Network: network.Config{Latency: sim.Constant(100 * time.Microsecond)}})
 	if err := cl.Run(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -104,7 +104,7 @@ func TestTargetFails(t *testing.T) {
 // Each sample covers only the preceding second.
 func TestMonitorSeesBusyPrimary(t *testing.T) {
 	stall := event(1250, fault.DoStall, operator.Pace{})
-	stall.Length = 600 * time.Millisecond
+	stall.Duration = 600 * time.Millisecond
 	cl, _ := run(t, stall)
 	for at, want := range map[time.Duration]float64{time.Second: 0, 2 * time.Second: 0.6, 3 * time.Second: 0} {
 		sample := cl.Faults.Monitor.Current(sim.Time(at))

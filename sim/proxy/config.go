@@ -13,13 +13,13 @@ import (
 type Config struct {
 	Pods    int `toml:"pods" range:"0 to 10000" about:"number of proxy instances between the applications and the cluster; 0 means there is no proxy"`
 	Workers int `toml:"workers" default:"1" range:"1 to 1024" about:"worker threads per pod"`
-	CPUs    int `toml:"cores" range:"0 to 1024" about:"cores per pod, shared by its workers; 0 gives each worker its own"`
+	Cores   int `toml:"cores" range:"0 to 1024" about:"cores per pod, shared by its workers; 0 gives each worker its own"`
 	// A worker spends half of this CPU time receiving a request, and the other half
 	// handling a node's reply. The second half is charged once for each command sent.
-	Time      sim.Distribution `toml:"cpu_per_request" default:"45us" about:"worker CPU time for a request that maps to a single command; can be a distribution"`
-	Hop       sim.Distribution `toml:"latency" default:"100us" about:"one-way latency between the applications and the pods; can be a distribution"`
-	Assign    Assign           `toml:"assign" default:"even" choices:"even, uneven" about:"how connections are assigned to workers: round-robin (even) or at random (uneven)"`
-	Bandwidth int64            `toml:"bandwidth" unit:"bytes/s" about:"bandwidth between each pod and the applications; 0 means no limit"`
+	CPUPerRequest sim.Distribution `toml:"cpu_per_request" default:"45us" about:"worker CPU time for a request that maps to a single command; can be a distribution"`
+	Latency       sim.Distribution `toml:"latency" default:"100us" about:"one-way latency between the applications and the pods; can be a distribution"`
+	Assign        Assign           `toml:"assign" default:"even" choices:"even, uneven" about:"how connections are assigned to workers: round-robin (even) or at random (uneven)"`
+	Bandwidth     int64            `toml:"bandwidth" unit:"bytes/s" about:"bandwidth between each pod and the applications; 0 means no limit"`
 	client.Config
 }
 
@@ -48,10 +48,10 @@ func (c *Config) ClientConfig(apps *client.Config) client.Config {
 // appClientConfig adapts the applications' client configuration to a proxy. The
 // applications no longer deal with slots, and their connections open instantly.
 func appClientConfig(c client.Config) client.Config {
-	c.ReadFrom, c.SlotMap, c.OnMoved = client.FromPrimary, client.SlotMapCurrent, client.MovedIgnore
-	c.MaxRedirects, c.RefreshOnError, c.RefreshEvery, c.Stateless = 0, false, 0, false
-	c.RefreshOn, c.WhenDisconnected, c.CloseRemoved = nil, client.Connect, false
-	c.Pool.ConnectTimeout, c.Pool.Keep, c.Pool.Forgets = 0, false, false
+	c.ReadFrom, c.InitialSlotMap, c.OnMoved = client.FromPrimary, client.SlotMapCurrent, client.MovedIgnore
+	c.MaxRedirects, c.RefreshOnError, c.RefreshInterval, c.Stateless = 0, false, 0, false
+	c.RefreshOn, c.WhenDisconnected, c.CloseStaleConnections = nil, client.Connect, false
+	c.Pool.ConnectTimeout, c.Pool.KeepOpen, c.Pool.StrandsWaiters = 0, false, false
 	if c.Connections == 0 && !c.Pipelined { // use an unlimited pool, since connections are assigned to workers by ID
 		c.Connections = math.MaxInt32
 	}
@@ -60,8 +60,8 @@ func appClientConfig(c client.Config) client.Config {
 
 // cores returns the number of cores that a pod's workers can use.
 func (c *Config) cores() int {
-	if c.CPUs == 0 {
+	if c.Cores == 0 {
 		return c.Workers
 	}
-	return min(c.CPUs, c.Workers)
+	return min(c.Cores, c.Workers)
 }

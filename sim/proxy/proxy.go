@@ -43,15 +43,15 @@ type Proxy struct {
 	numAccepted int            // number of connections accepted so far
 	requests    []requestState // by message handle
 
-	serviceTime  *sim.Quantiles // tabulated Config.Time
+	serviceTime  *sim.Quantiles // tabulated Config.CPUPerRequest
 	serviceDraws sim.Stream
 	workerDraws  sim.Stream
 }
 
 // A CopyTracker tracks cached copies of values, in order to measure stale reads.
 type CopyTracker interface {
-	// Again returns the handle of a new copy of the same value as an existing copy.
-	Again(copy uint32) uint32
+	// CloneCopy returns the handle of a new copy of the same value as an existing copy.
+	CloneCopy(copy uint32) uint32
 	// Forget releases the given copy.
 	Forget(copy uint32)
 }
@@ -70,9 +70,9 @@ func New(sched *sim.Scheduler[wire.Message], c Config, apps client.Config, links
 	copies CopyTracker, seed uint64, span metrics.Span) *Proxy {
 
 	p := &Proxy{Config: c, sched: sched, backend: backend, copies: copies, span: span,
-		serviceTime: c.Time.Quantiles(), serviceDraws: sim.NewStream(seed, "proxy/time"),
+		serviceTime: c.CPUPerRequest.Quantiles(), serviceDraws: sim.NewStream(seed, "proxy/time"),
 		workerDraws: sim.NewStream(seed, "proxy/worker")}
-	hop := network.Config{OneWay: c.Hop, NodeBandwidth: c.Bandwidth, ClientBandwidth: links.ClientBandwidth}
+	hop := network.Config{Latency: c.Latency, NodeBandwidth: c.Bandwidth, ClientBandwidth: links.ClientBandwidth}
 	p.net = network.New(sched, hop, sim.NewStream(seed, "proxy/hop").At(0), c.Pods, apps.Processes)
 	p.net.Clients.Maxclients = math.MaxInt32 // pods never refuse a connection
 	for i := range c.Pods {

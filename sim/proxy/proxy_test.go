@@ -28,8 +28,8 @@ type harness struct {
 
 func newHarness(workers, cpus int) *harness {
 	sched, links, apps := sim.NewScheduler[wire.Message](), network.Config{}, client.Config{Processes: 1, Pipelined: true}
-	c := Config{Pods: 1, Workers: workers, CPUs: cpus, Time: sim.Constant(2 * time.Millisecond), Assign: Even,
-		Config: client.Config{ReadFrom: client.FromPrimary, SlotMap: client.SlotMapCurrent}}
+	c := Config{Pods: 1, Workers: workers, Cores: cpus, CPUPerRequest: sim.Constant(2 * time.Millisecond), Assign: Even,
+		Config: client.Config{ReadFrom: client.FromPrimary, InitialSlotMap: client.SlotMapCurrent}}
 	backendConfig, span := c.ClientConfig(&apps), metrics.NewSpan(0, 100*ms)
 	h := &harness{inner: network.New(sched, links, 1, 2, backendConfig.Processes)}
 	sched.Register(&node{h, 0, ms / 10})

@@ -60,7 +60,7 @@ func (p *Proxy) Complete(request sim.Ref, end *metrics.Outcome, v cache.Value) {
 		}
 		m.CopyID = 0
 		if m.Command == wire.GET && v.Copy != 0 && end.Verdict == wire.OK {
-			m.CopyID = p.copies.Again(v.Copy)
+			m.CopyID = p.copies.CloneCopy(v.Copy)
 		}
 	}
 	p.sched.Post(end.At, pd.id, request)

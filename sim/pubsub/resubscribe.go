@@ -13,8 +13,8 @@ const (
 	// pingPeriod is the resolution with which subscribers detect a silent node.
 	pingPeriod = 100 * time.Millisecond
 
-	// minRetryPause is the shortest time between two failed attempts to subscribe.
-	minRetryPause = 10 * time.Millisecond
+	// minRetryDelay is the shortest time between two failed attempts to subscribe.
+	minRetryDelay = 10 * time.Millisecond
 )
 
 // A retry is a pending attempt to restore some of a subscriber's subscriptions.
@@ -115,7 +115,7 @@ func (h *Hub) Wake(now sim.Time) {
 	for len(h.retries) > 0 && h.retries[0].at <= now {
 		r := h.retries[0]
 		h.retries = h.retries[1:]
-		h.resubscribeAfter(now, minRetryPause, r.group, r.subscriber, h.resubscribe(&r))
+		h.resubscribeAfter(now, minRetryDelay, r.group, r.subscriber, h.resubscribe(&r))
 	}
 	h.setAlarm()
 }

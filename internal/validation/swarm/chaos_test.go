@@ -60,7 +60,7 @@ func runWithChaos(t *testing.T, seed uint64) (*cluster.Cluster, *chaosTap) {
 	c.Retries, c.RetryBackoff, c.RetryBackoffMax = pick(d, 0, 1, 3, 20), pick(d, 0, 20*us), pick(d, 0, 200*us)
 	c.RetryOn = pick(d, nil, nil, []string{"CONNECTION", "TIMEOUT"}, client.RetryableErrorNames())
 	c.RefreshOnError, c.RefreshMinInterval = d.below(2) == 0, pick(d, 0, 500*us)
-	c.RefreshEvery, c.Stateless = pick(d, 0, 0, time.Millisecond), d.below(5) == 0
+	c.RefreshInterval, c.Stateless = pick(d, 0, 0, time.Millisecond), d.below(5) == 0
 	config.Workloads[0].Acks, c.WaitTimeout = uint8(pick(d, 0, 0, 1)), 500*us
 	cl := cluster.New(config)
 	for _, n := range cl.Nodes { // give each node its own view to corrupt

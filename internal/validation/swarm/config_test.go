@@ -80,7 +80,7 @@ func nodeConfig(d *rng) node.Config {
 	c.ReplTimeout = pick(d, 5*time.Second, 60*time.Second)
 	c.ReplicaServeStale = !d.oneIn(3)
 	c.MinReplicasToWrite = pick(d, 0, 0, 0, 1)
-	c.Dataset = pick[int64](d, 0, 1<<20, 100<<20)
+	c.ExtraData = pick[int64](d, 0, 1<<20, 100<<20)
 	if d.oneIn(4) {
 		c.ReplicaBufferHard = 1 << 20
 	}
@@ -108,7 +108,7 @@ func limitMemory(seed uint64, c *cluster.Config) {
 		c.Node.OutputLimit = node.OutputLimit{Hard: pick[int64](d, 0, 500, 5000), Soft: pick[int64](d, 0, 300),
 			SoftTime: pick(d, 0, time.Second)}
 	}
-	c.Client.Sampler = cache.Sampler{Counters: pick(d, 0, 1, 10), Share: pick(d, 0.1, 1)}
+	c.Client.Sampler = cache.Sampler{Counters: pick(d, 0, 1, 10), SampleRatio: pick(d, 0.1, 1)}
 }
 
 // expireKeys gives some keys a TTL in half of the runs.
@@ -140,10 +140,10 @@ func addLists(seed uint64, c *cluster.Config) {
 // setRefresh randomizes how clients refresh their slot map.
 func setRefresh(seed uint64, c *client.Config) {
 	d := &rng{Stream: sim.NewStream(seed, "swarm/surveys")}
-	c.RefreshWith = pick(d, client.WithSlots, client.WithShards, client.WithNodes)
+	c.RefreshCommand = pick(d, client.WithSlots, client.WithShards, client.WithNodes)
 	c.RefreshFrom = pick(d, client.RefreshFromAny, client.RefreshFromFirst, client.RefreshFromOwn)
 	c.RefreshSources, c.RefreshConcurrently = pick(d, 1, 1, 2, 100), d.oneIn(4)
-	c.RefreshTogether, c.CheckReplicas = d.oneIn(2), d.oneIn(3)
+	c.RefreshSynchronized, c.CheckReplicas = d.oneIn(2), d.oneIn(3)
 }
 
 // setFailureHandling randomizes how clients react to an unreachable node.
@@ -151,9 +151,9 @@ func setFailureHandling(seed uint64, c *client.Config) {
 	const ms = time.Millisecond
 	d := &rng{Stream: sim.NewStream(seed, "swarm/troubles")}
 	c.WhenDisconnected = pick(d, client.Connect, client.Connect, client.Detour, client.Wait)
-	c.CloseRemoved, c.RetryTogether, c.RetryReadsOnly = d.oneIn(3), d.oneIn(3), d.oneIn(5)
+	c.CloseStaleConnections, c.BatchRetries, c.RetryReadsOnly = d.oneIn(3), d.oneIn(3), d.oneIn(5)
 	c.Deadline, c.MaxAttempts = pick(d, 0, 0, 50*ms, time.Second), pick(d, 0, 0, 1, 4)
-	c.RefreshAnswer = pick(d, client.AnswerLargest, client.AnswerFirst)
+	c.RefreshSelect = pick(d, client.SelectLargest, client.SelectFirst)
 	if d.oneIn(3) {
 		for _, name := range client.TriggerNames() {
 			c.RefreshOn = c.RefreshOn.With(name, client.RefreshTrigger{Nth: d.below(3),
@@ -175,10 +175,10 @@ func setPool(seed uint64, c *cluster.Config) {
 		return
 	}
 	c.Client.Pool = client.Pool{ConnectTimeout: pick(d, 0, ms, 100*ms, 3*time.Second), Backoff: pick(d, 0, 10*ms),
-		BackoffMax: pick(d, 0, time.Second), Wait: pick(d, 0, ms, 200*ms), Locked: d.oneIn(3) &&
+		BackoffMax: pick(d, 0, time.Second), WaitTimeout: pick(d, 0, ms, 200*ms), LockDuringRefresh: d.oneIn(3) &&
 			!c.Client.RefreshConcurrently}
 	if c.Client.Pool.ConnectTimeout > 0 {
-		c.Client.Pool.Keep, c.Client.Pool.Forgets = d.oneIn(3), d.oneIn(3)
+		c.Client.Pool.KeepOpen, c.Client.Pool.StrandsWaiters = d.oneIn(3), d.oneIn(3)
 	}
 }
 
@@ -188,9 +188,9 @@ func clientConfig(d *rng) client.Config {
 		Processes: 1 + d.below(4), Cores: 1 + d.below(2), Connections: d.below(4), Pipelined: d.oneIn(3),
 		Timeout:  pick(d, 0, 20*ms, 200*ms, time.Second),
 		ReadFrom: pick(d, client.FromPrimary, client.FromReplica, client.FromAny), MaxRedirects: pick(d, 0, 1, 5, 5),
-		OnMoved: pick(d, client.MovedPatch, client.MovedRefresh, client.MovedIgnore), SlotMap: client.SlotMapCurrent,
+		OnMoved: pick(d, client.MovedPatch, client.MovedRefresh, client.MovedIgnore), InitialSlotMap: client.SlotMapCurrent,
 		Retries: pick(d, 0, 0, 1, 3, 10), RetryBackoff: pick(d, 0, ms, 50*ms), RetryBackoffMax: pick(d, 0, 500*ms),
-		RefreshOnError: !d.oneIn(3), RefreshMinInterval: pick(d, 0, 100*ms), RefreshEvery: pick(d, 0, 0, time.Second),
+		RefreshOnError: !d.oneIn(3), RefreshMinInterval: pick(d, 0, 100*ms), RefreshInterval: pick(d, 0, 0, time.Second),
 		Stateless: d.oneIn(8), WaitTimeout: pick(d, 10*ms, 500*ms),
 	}
 	return c
@@ -199,7 +199,7 @@ func clientConfig(d *rng) client.Config {
 func networkConfig(d *rng) network.Config {
 	const us = time.Microsecond
 	return network.Config{
-		OneWay: pick(d, sim.Constant(0), sim.Constant(100*us), sim.Exponential(50*us),
+		Latency: pick(d, sim.Constant(0), sim.Constant(100*us), sim.Exponential(50*us),
 			sim.Distribution{Shape: sim.ShapeUniform, A: 50 * us, B: 150 * us}),
 		NodeBandwidth:   pick[int64](d, 0, 0, 1e8, 1e9),
 		ClientBandwidth: pick[int64](d, 0, 0, 1e8, 1e9),
@@ -218,7 +218,7 @@ func addZones(d *rng, c *cluster.Config, zones int) {
 				row = append(row, sim.Exponential(pick(d, 500*time.Microsecond, 20*time.Millisecond)))
 			}
 		}
-		c.Network.Zones = append(c.Network.Zones, row)
+		c.Network.ZoneLatency = append(c.Network.ZoneLatency, row)
 	}
 }
 

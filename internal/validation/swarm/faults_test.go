@@ -23,7 +23,7 @@ func addFaults(d *rng, c *cluster.Config) (last time.Duration) {
 		e.When = fault.When{At: sim.Time(at), Until: sim.Time(at + pick(d, 0, time.Second))}
 		setFault(d, &e, c.Topology, c.Control.NodeTimeout, &added)
 		c.Events = append(c.Events, e)
-		last = max(last, time.Duration(max(e.When.At, e.When.Until))+e.For+e.Length)
+		last = max(last, time.Duration(max(e.When.At, e.When.Until))+e.For+e.Duration)
 	}
 	return max(last, addMigrations(d, c))
 }
@@ -48,10 +48,10 @@ func setFault(d *rng, e *fault.Event, shape client.Topology, timeout time.Durati
 			e.Others = []fault.Selector{randomPlace(d, shape)}
 		}
 	case 9:
-		e.Do, e.For, e.Length = fault.DoDegradeLink, long, pick(d, 0, 10*time.Millisecond, 400*time.Millisecond)
+		e.Do, e.For, e.Duration = fault.DoDegradeLink, long, pick(d, 0, 10*time.Millisecond, 400*time.Millisecond)
 		e.Loss, e.OneWay, e.BusOnly = pick(d, 0, 0.01, 0.3), d.oneIn(4), d.oneIn(4)
 	case 10:
-		e.Do, e.Length = pick(d, fault.DoSlowCommand, fault.DoStall, fault.DoFork), pick(d, brief, long)
+		e.Do, e.Duration = pick(d, fault.DoSlowCommand, fault.DoStall, fault.DoFork), pick(d, brief, long)
 	case 11:
 		e.Do, e.For = fault.DoDisconnectReplica, pick(d, brief, long)
 		e.Nodes = []fault.Selector{randomReplica(d, shape)}

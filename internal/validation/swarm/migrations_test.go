@@ -35,7 +35,7 @@ func addMigrations(d *rng, c *cluster.Config) (last time.Duration) {
 			event := faultDuring(d, c, &e, at)
 			event.Name = fmt.Sprintf("fault %d of move %d", j, i)
 			c.Events = append(c.Events, event)
-			last = max(last, time.Duration(event.When.At)+event.For+event.Length)
+			last = max(last, time.Duration(event.When.At)+event.For+event.Duration)
 		}
 		last = max(last, at+2*time.Second)
 	}
@@ -128,7 +128,7 @@ func faultDuring(d *rng, c *cluster.Config, move *fault.Event, at time.Duration)
 		e.Do, e.Mode = fault.DoFailover, pick(d, gossip.FailoverDefault, gossip.FailoverForce)
 		e.Nodes = []fault.Selector{{Kind: fault.AtReplicaOfSlot, I: slot}}
 	case 7:
-		e.Do, e.Length = pick(d, fault.DoSlowCommand, fault.DoStall, fault.DoFork), pick(d, brief, long)
+		e.Do, e.Duration = pick(d, fault.DoSlowCommand, fault.DoStall, fault.DoFork), pick(d, brief, long)
 	case 8:
 		e.Do, e.Nodes, e.EndsEvent = fault.DoInterruptMigration, nil, move.Name
 	}

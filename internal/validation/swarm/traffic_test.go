@@ -54,16 +54,16 @@ func faultFreeConfig(seed uint64) cluster.Config {
 	c := randomConfig(seed, 10*time.Millisecond)
 	d := &rng{Stream: sim.NewStream(seed, "traffic")}
 	c.Gossip, c.Events, c.Placement, c.Warmup = false, nil, fault.Placement{}, pick(d, 0, 2*time.Millisecond)
-	c.Network.Zones, c.Client.Zones = nil, nil
+	c.Network.ZoneLatency, c.Client.Zones = nil, nil
 	c.Node.Maxmemory, c.Node.OutputLimit = 0, node.OutputLimit{}
 	c.Client.Timeout = pick(d, 0, 0, 300*us, 2*time.Millisecond)
-	c.Client.Retries, c.Client.RefreshOnError, c.Client.RefreshEvery, c.Client.Stateless = 0, false, 0, false
-	c.Client.SlotMap = pick(d, client.SlotMapCurrent, client.SlotMapCurrent, client.SlotMapShifted,
+	c.Client.Retries, c.Client.RefreshOnError, c.Client.RefreshInterval, c.Client.Stateless = 0, false, 0, false
+	c.Client.InitialSlotMap = pick(d, client.SlotMapCurrent, client.SlotMapCurrent, client.SlotMapShifted,
 		client.SlotMapPrimaries+"2")
 	for i := range c.Workloads {
 		c.Workloads[i].Acks = 0
 		if w := &c.Workloads[i]; w.Workers > 0 {
-			w.Workers, w.Think = 1+d.below(40), pick(d, sim.Constant(0), sim.Exponential(100*us))
+			w.Workers, w.ThinkTime = 1+d.below(40), pick(d, sim.Constant(0), sim.Exponential(100*us))
 		} else {
 			gap := pick(d, sim.Constant(20*us), sim.Exponential(10*us), sim.Exponential(50*us))
 			w.Arrivals = &arrivals{gaps: gap.Quantiles(), draws: d.Sub(100 + i)}
@@ -89,7 +89,7 @@ func checkLatencies(t *testing.T, cl *cluster.Cluster, r *metrics.Recorder) {
 	if r.Latency.Count() == 0 {
 		return
 	}
-	if minRTT, fastest := 2*cl.Config.Network.OneWay.Quantiles().At(0), r.Latency.Quantile(0); fastest < minRTT {
+	if minRTT, fastest := 2*cl.Config.Network.Latency.Quantiles().At(0), r.Latency.Quantile(0); fastest < minRTT {
 		t.Errorf("an operation took %v, less than the minimum round trip of %v", fastest, minRTT)
 	}
 	if cl.Config.Warmup > 0 {
@@ -145,7 +145,7 @@ func (w *trafficTap) TryComplete(at sim.Time, m *wire.Message) bool {
 // connection arrive in order, and that a pool respects its size and uses each connection
 // for one request or pipeline at a time.
 func checkTraffic(t *testing.T, cl *cluster.Cluster, w *trafficTap) {
-	minRTT := 2 * cl.Config.Network.OneWay.Quantiles().At(0)
+	minRTT := 2 * cl.Config.Network.Latency.Quantiles().At(0)
 	settings := cl.Config.Client
 	pools := map[route]int{}
 	for r, trips := range w.trips {

@@ -16,12 +16,12 @@ func addWorkloads(d *rng, c *cluster.Config) {
 		demand := client.Workload{
 			Number: number, Name: "swarm", Source: source{d.Sub(number), number, c.Keys.Count, pick[uint32](d, 0, 100, 20_000)},
 			Batch: client.Batching{Split: pick(d, client.SplitNone, client.SplitSlot, client.SplitSlotSequential,
-				client.SplitNode), Chunk: d.below(4), ChunkFirst: d.oneIn(2)},
+				client.SplitNode), ChunkSize: d.below(4), ChunkFirst: d.oneIn(2)},
 			Acks: pick[uint8](d, 0, 0, 0, 1, 2),
 		}
 		if d.oneIn(2) {
 			demand.Workers, demand.Pipeline = 1+d.below(10), pick(d, 1, 1, 4)
-			demand.Think = pick(d, sim.Constant(5*ms), sim.Exponential(20*ms))
+			demand.ThinkTime = pick(d, sim.Constant(5*ms), sim.Exponential(20*ms))
 		} else {
 			demand.Arrivals = &arrivals{draws: d.Sub(100 + number),
 				gaps: pick(d, sim.Constant(5*ms), sim.Exponential(2*ms), sim.Exponential(20*ms)).Quantiles()}
