@@ -298,6 +298,20 @@ func TestCPUPerJob(t *testing.T) {
 	}
 }
 
+// TestRecordingOmitsBlockedCommands checks that the example commands of a run include those
+// that add jobs, but not those that wait for them.
+func TestRecordingOmitsBlockedCommands(t *testing.T) {
+	operations := record(t, jobQueue("1s", "sorted-set", `rate = "100/s"`)).Recording.Operations
+	if len(operations) == 0 {
+		t.Fatal("no example commands")
+	}
+	for _, o := range operations {
+		if o.Command != "ZADD" {
+			t.Errorf("got an example of %s, want only ZADD", o.Command)
+		}
+	}
+}
+
 func TestInvalidConsumers(t *testing.T) {
 	const workers = "[workload.w]\nkind = \"keys\"\nkeys = \"q%d\"\nworkers = 2\n"
 	for text, want := range map[string]string{

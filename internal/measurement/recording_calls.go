@@ -9,6 +9,7 @@ import (
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
+	"hotslot/sim/queue"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -99,8 +100,13 @@ func newCallRecorder(cl *cluster.Cluster, f Focus) callRecorder {
 // reply considers reply m as an example. The arguments are the times at which the command
 // reached the node, the reply left, and the reply reached the client.
 func (w *callRecorder) reply(arrived, replied, received sim.Time, m *wire.Message) {
-	if m.Command >= wire.ClusterSlots {
-		return // ignore topology and administrative commands
+	if !m.Command.IsApplication() {
+		return
+	}
+	if q := w.cl.Queues; q != nil {
+		if group, step := q.StepOf(m.ID); group != nil && step == queue.Wait {
+			return // Waiting for a job is not latency.
+		}
 	}
 	number := w.threads[m.From].executed()
 	if w.key != everyKey && w.key != m.Key || w.at != 0 && m.Start > w.next {

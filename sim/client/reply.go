@@ -36,7 +36,7 @@ func (c *Client) PrefetchReply(node sim.ActorID, m *wire.Message) {
 
 // isOperation reports whether m is an application's command, as opposed to a
 // topology query, handshake or invalidation.
-func isOperation(m *wire.Message) bool { return m.Command < wire.ClusterSlots }
+func isOperation(m *wire.Message) bool { return m.Command.IsApplication() }
 
 // needsAction reports whether reply m may cause the process to do something
 // when it arrives, such as send a command or update its cache.

@@ -71,7 +71,7 @@ func (n *Network) ExpectCrashes() { n.unsentReplies = map[sim.Ref]unsentReply{} 
 // could drop from the NIC's queue.
 func (n *Network) crashCanLose(m *wire.Message) bool {
 	return n.unsentReplies != nil && n.Hosts.nics[m.From].picosPerByte != 0 &&
-		m.Command < wire.ClusterSlots && m.Status != wire.ConnectionError
+		m.Command.IsApplication() && m.Status != wire.ConnectionError
 }
 
 // holdReply keeps a reply until its node's NIC has sent it.

@@ -312,6 +312,10 @@ func (c Command) Publishes() bool { return c.is(pubsub) }
 // topology.
 func (c Command) IsTopologyQuery() bool { return c-ClusterSlots <= InfoReplica-ClusterSlots }
 
+// IsApplication reports whether c is a command that workloads send, as opposed to a topology
+// query, a handshake, or a message from a node or an administrative tool.
+func (c Command) IsApplication() bool { return c < ClusterSlots || c >= EXEC }
+
 // IsAdmin reports whether c is sent only by administrative tools or by nodes.
 func (c Command) IsAdmin() bool { return c.is(admin) }
 
