@@ -94,7 +94,7 @@ var adviceCases = []adviceCase{
 	{file: "partitioned-primary-advertises-slots", want: "cache-slot-map", strategy: "stateless", slo: "errors.rate < 1%", slow: true},
 	{file: "partitioned-primary-advertises-slots", want: "min-replicas-and-retries", strategy: "stateless", slow: true}, // lost writes take priority
 	{file: "multi-key-ask-and-tryagain", want: "atomic-migration"},
-	{file: "asking-in-a-pipeline", want: "asking-per-command", strategy: "asking-once"},
+	{file: "asking-in-a-pipeline", want: "asking-per-command-advised", strategy: "asking-once"},
 	{file: "big-key-migration-failover", want: "smaller-collections", slow: true},
 	{file: "target-dies-after-migration", want: "upgrade"},
 	{file: "key-by-key-vs-atomic-migration", want: "atomic-migration", slo: "migration.duration < 3s", slow: true},

@@ -54,6 +54,15 @@ func TestMergeShardedCommands(t *testing.T) {
 		contains(t, "missing", call("merge", parts).err, "missing: 2. Run each of them, for example with --shard 2/3")
 		shard("2/3", "--set", "client.processes=3")
 		contains(t, "other flags", call("merge", parts).err, "different files or flags")
+		// A part with other flags is never replaced, so it has to be deleted first.
+		for _, pattern := range []string{"part-2-of-3.json", "*/part-2-of-3.json"} {
+			paths, _ := filepath.Glob(filepath.Join(parts, pattern))
+			for _, path := range paths {
+				if err := os.Remove(path); err != nil {
+					t.Fatal(err)
+				}
+			}
+		}
 		shard("2/3")
 		want, got := call(append(args, "--format", "json")...), call("merge", parts, "--format", "json")
 		if got.out != want.out || got.status != want.status || got.out == "" {

@@ -45,7 +45,7 @@ type Cluster struct {
 	Primaries int      `toml:"primaries" default:"3" range:"1 to 1000" also:"nodes, shards, masters" about:"number of primaries"`
 	Replicas  Replicas `toml:"replicas" range:"0 to 10" also:"replicas_per_shard" about:"replicas per primary, or a list with a count for each primary, such as [1, 1, 2]"`
 	Slots     Slots    `toml:"slots" about:"hash slots of each primary, such as [\"0-99, 5461-16383\", \"100-5460\", \"none\"]; divided evenly by default"`
-	Gossip    bool     `toml:"gossip" default:"true" also:"bus, failover" about:"simulate the cluster bus and failover; if false, replicas are always in sync and are never promoted"`
+	Gossip    bool     `toml:"gossip" default:"true" also:"bus, failover" about:"whether nodes run the cluster bus and fail over; if false, replicas are always in sync and are never promoted"`
 	Machines  int      `toml:"machines" range:"0 to 10000" also:"hosts" about:"number of machines that the nodes share; 0 gives each node its own"`
 	Zones     int      `toml:"zones" range:"0 to 250" about:"number of availability zones that the machines are spread across; 0 means a single zone"`
 	Cores     int      `toml:"cores" range:"0 to 1024" also:"cpu, cpus" about:"cores per machine, shared by its nodes; 0 means that nodes never compete for cores"`

@@ -39,7 +39,9 @@ func TestWriteResult(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got struct {
-		Strategies []struct{ Offered float64 }
+		Strategies []struct {
+			Offered float64 `json:"offered_load"`
+		}
 	}
 	if err := json.Unmarshal(out.Bytes(), &got); err != nil {
 		t.Fatal(err)

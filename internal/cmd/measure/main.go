@@ -115,7 +115,7 @@ func matchSetups(name string) (all []string) {
 	files, _ := scenarios.FS.ReadDir("measured")
 	for _, file := range files {
 		setup := strings.TrimSuffix(file.Name(), ".toml")
-		if setup == name || name == "mitigations" && !strings.HasPrefix(setup, "libraries-") {
+		if setup == name || name == "mitigations" && !strings.HasPrefix(setup, "libraries-") && setup != "bullmq" {
 			all = append(all, setup)
 		}
 	}
