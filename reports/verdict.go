@@ -318,8 +318,8 @@ func workingLines(group []*result.Strategy) (lines []line) {
 	return append(lines, remainingOutages(all)...)
 }
 
-// remainingOutages lists the working strategies that still have an outage, which would
-// be reported as a problem if they were run on their own.
+// remainingOutages lists the strategies that solve the problem but still have an outage.
+// The outage would be reported as a problem if such a strategy were run on its own.
 func remainingOutages(working []*result.Strategy) []line {
 	var names []string
 	for _, s := range working {

@@ -30,10 +30,10 @@ type Arrivals struct {
 	increments *sim.Quantiles // nil for constant arrivals
 	profile    profile
 	onOff      periods
-	burst      burst // if burst.size > 0, it determines the arrivals instead of the profile
+	burst      burst // replaces the rate profile if burst.size > 0
 }
 
-// Increments are fixed-point numbers, scaled so that the constant one represents 1.0. Gaps
+// Increments are fixed-point numbers; the constant named "one" represents 1.0. Gaps
 // between operations are in units of 2^-gapBits ns, which gives a 1 ns gap a precision of
 // one part per million and allows gaps of up to about five hours.
 const (
@@ -186,8 +186,9 @@ func tableMean(table *sim.Quantiles) float64 {
 	return mean
 }
 
-// A burst starts size operations in each period, either all at once or evenly spread over
-// the period's on time. The first burst starts at from.
+// A burst starts a fixed number of operations in each period, either all at once or spread
+// evenly over the active part of the period. The from field is the start of the first
+// burst.
 type burst struct {
 	size    uint64
 	from    time.Duration

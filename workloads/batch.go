@@ -6,15 +6,15 @@ import (
 )
 
 // A batch is a [Source] of multi-key operations. Each operation picks distinct key numbers
-// and accesses every field of each. If keys have copies, a read picks one copy of each key
-// independently and a write goes to all copies.
+// (values of %d in the key pattern) and accesses every field of each. If keys have copies,
+// a read picks one copy of each key independently and a write goes to all copies.
 type batch struct {
 	sourceBase
 	numbers
 	command   wire.Command
 	order     string
-	groups    int // key numbers per operation
-	fields    int // keys per key number
+	groups    int // distinct values of %d per operation
+	fields    int // keys for each value of %d
 	copies    copies
 	shuffle   sim.Stream
 	copyDraws sim.Stream
@@ -80,7 +80,7 @@ func (s *batch) Keys(op wire.Op, buf []wire.KeyRef) []wire.KeyRef {
 	return buf
 }
 
-// pickCopy returns the index of the copy of key that read number i uses.
+// pickCopy chooses which copy of a key the ith read uses, and returns its index.
 func (s *batch) pickCopy(key int, i uint64) int {
 	first, copies := s.copies.indexRange(key)
 	if copies == 1 {

@@ -13,7 +13,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// MaxCount is the largest count of a command.
+// MaxCount is the maximum number of elements that a command can request.
 const MaxCount = 1_000_000_000
 
 // Lookup returns the command with the given name, which may be a custom one.
@@ -88,7 +88,8 @@ func (s *Spec) ParseCall(text string) (wire.Call, error) {
 // HasScript reports whether the spec describes what its scripts or transactions do.
 func (s *Spec) HasScript() bool { return len(s.Script) > 0 || s.ScriptTime > 0 }
 
-// Described returns the description of the scripts or transactions of a valid spec.
+// Described returns the [wire.Script] for the workload's scripts or transactions. The spec
+// must be valid.
 func (s *Spec) Described() wire.Script {
 	script := wire.Script{Time: s.ScriptTime}
 	for _, text := range s.Script {

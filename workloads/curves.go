@@ -71,7 +71,7 @@ var curveKeys = [...]float64{
 // [Popularity] kind.
 func Curves() []string { return slices.Sorted(maps.Keys(curves)) }
 
-// newCurve scales a curve to count keys.
+// newCurve scales a popularity curve to the given number of keys.
 func newCurve(shares [len(curveKeys)]float64, count int) *piecewise {
 	points := make([]point, len(shares))
 	for i, share := range shares {

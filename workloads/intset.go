@@ -16,7 +16,8 @@ type intSetEntry struct {
 	number     uint32
 }
 
-// newIntSet returns a set with room for size numbers. It must be cleared before use.
+// newIntSet returns a set with room for the given number of integers. It must be cleared
+// before use.
 func newIntSet(size int) intSet {
 	log := bits.Len(uint(size)) + 1
 	return intSet{entries: make([]intSetEntry, 1<<log), shift: 64 - uint(log)}

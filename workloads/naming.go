@@ -15,8 +15,8 @@ import (
 type naming struct {
 	pattern   []part
 	list      []string // explicit names by key number, used instead of pattern if not empty
-	count     int      // how many key numbers are simulated
-	fullCount int      // how many key numbers the sample represents; 0 if not sampled
+	count     int      // how many values of %d are simulated
+	fullCount int      // how many values of %d the sample represents; 0 if not sampled
 	tags      []string // %t expands to tags[number % len(tags)]
 	fields    []string // values of %f; never empty
 	copies    copies
@@ -82,8 +82,8 @@ func (t Tags) names(primaries int) ([]string, error) {
 // shardNames returns the keys of a sharded counter. With one shard that is the key itself;
 // otherwise shard i has the suffix ":i".
 //
-// A hash tag would put all shards in one slot, so its braces are removed unless keepTag is
-// set. With keepTag, a key that has no tag is wrapped in braces.
+// A hash tag would put all shards in one slot, so its braces are removed unless sameSlot
+// is set. With sameSlot, a key that has no tag is wrapped in braces.
 func shardNames(key string, shards int, sameSlot bool) []string {
 	if shards == 1 {
 		return []string{key}

@@ -11,8 +11,8 @@ type piecewise struct {
 	guide [256]uint8 // piece at which to start searching, indexed by the draw's top byte
 }
 
-// A piece maps the draws between its from and the next piece's from to the numbers first +
-// (draw-from)*scale / 2^(64+shift).
+// A piece covers the random draws from its from field up to that of the next piece. It
+// maps each draw to first + (draw-from)*scale / 2^(64+shift).
 type piece struct {
 	from  uint64
 	first int
@@ -20,8 +20,8 @@ type piece struct {
 	shift int
 }
 
-// A point is a point on a cumulative distribution: share is the probability of drawing a
-// number below end.
+// A point is a point on a cumulative distribution: the share field is the probability of
+// drawing a number less than the end field.
 type point struct {
 	end   int
 	share float64
@@ -58,8 +58,8 @@ func newPiecewise(points ...point) *piecewise {
 	return p
 }
 
-// setScale maps the draws in [c.from, next) onto size numbers. The scale uses as many bits
-// as fit, and is rounded down so that the last draw stays in range.
+// setScale maps the draws in [c.from, next) onto a range of the given size. The scale uses
+// as many bits as fit, and is rounded down so that the last draw stays in range.
 func (c *piece) setScale(size, next uint64) {
 	width := next - c.from
 	if width == 0 { // 2^64 overflowed; 2^64-1 is close enough

@@ -7,14 +7,14 @@ import (
 	"hotslot/sim"
 )
 
-// A sampler maps a uniform 64-bit draw to a key number. Samplers use inverse transform
-// sampling, so each key costs exactly one draw.
+// A sampler maps a uniform 64-bit random number to a key number (the %d in the key
+// pattern). Samplers use inverse transform sampling, so each key costs exactly one draw.
 type sampler interface {
 	number(draw uint64) int
 }
 
-// sampler returns the distribution of p over count key numbers, or nil for "sequential",
-// which is not random. Zipf tables come from the cache.
+// sampler returns a sampler that draws from the given number of keys with popularity p. It
+// returns nil for "sequential", which is not random. Zipf tables come from the cache.
 func (p Popularity) sampler(count int, cache *Cache) sampler {
 	ranks := func() *zipf { return cache.zipfTable(zipfParams{count, p.Theta}) }
 	switch p.Kind {
@@ -40,9 +40,9 @@ func (p Popularity) sampler(count int, cache *Cache) sampler {
 	return newPiecewise(point{count, 1}) // uniform
 }
 
-// newGaussian returns a normal distribution truncated to count key numbers. The median and
-// the standard deviation are fractions of count. The density is approximated by steps
-// narrower than 1/20 of the standard deviation.
+// newGaussian returns a normal distribution truncated to the given number of keys. The
+// median and the standard deviation are fractions of the keyspace. The density is
+// approximated by steps narrower than 1/20 of the standard deviation.
 func newGaussian(median, deviation float64, count int) *piecewise {
 	const steps, reach = 250, 6.0 // reach is in standard deviations on each side
 	low, high := max(0, median-float64(reach*deviation)), min(1, median+float64(reach*deviation))

@@ -42,7 +42,7 @@ func newProfile(rates []Step, mean float64, onOff *periods) profile {
 	return p
 }
 
-// gap returns the duration of an increment of 1 at the given rate, capped at about five
+// gap returns the mean time between operations at the given rate, capped at about five
 // hours. It rounds up so that, for example, three gaps at 3 ops/s add up to no less than a
 // second.
 func gap(ratePerSecond, mean float64) uint64 {
@@ -58,7 +58,7 @@ func gap(ratePerSecond, mean float64) uint64 {
 
 // rates returns the rate changes in chronological order. A ramp starts from the rate in
 // effect at that time, and is cut short by any step that occurs before it ends. The draw
-// determines the ramp's duration.
+// argument is the random number that selects the ramp's duration.
 func (s Spec) rates(draw uint64) []Step {
 	steps := append([]Step{{Rate: s.Rate}}, s.Steps...)
 	slices.SortStableFunc(steps, func(a, b Step) int { return cmp.Compare(a.At, b.At) })

@@ -85,8 +85,8 @@ func (w *Workload) consumerLoad(o sourceBase, producer int) Load {
 	return Load{Name: w.spec.Name, Number: o.load, Source: source, ThinkTime: processingTime, Queue: group}
 }
 
-// A consumerSource is the [Source] of a group of consumers. The queues are dealt out to the
-// consumers in turn, and each consumer stays with its own.
+// A consumerSource is the [Source] of a group of consumers. Queues are assigned to
+// consumers in round-robin order, and the assignment never changes.
 type consumerSource struct {
 	sourceBase
 	group       *queue.Group

@@ -20,8 +20,9 @@ func (s *Spec) SampleAbove(keys int) {
 	}
 }
 
-// sampler returns a sampler for p over the simulated key numbers. If the keyspace is
-// sampled, hot keys keep the share of operations that they have in the full keyspace.
+// sampler returns a sampler that draws from the simulated keys with popularity p. If the
+// keyspace is sampled, hot keys keep the share of operations that they have in the full
+// keyspace.
 func (s Spec) sampler(p Popularity, cache *Cache) sampler {
 	sampled := p.sampler(s.count(), cache)
 	if s.Sample == 0 || sampled == nil {
@@ -56,7 +57,7 @@ func (f foldedSampler) number(draw uint64) int { return f.all.number(draw) % f.c
 // later ranks is spread evenly over the sample.
 type truncatedZipf struct {
 	head      sampler
-	headBound uint64 // draws below this bound use head
+	headBound uint64 // draws below this bound use the table for the first ranks
 	count     uint64
 }
 

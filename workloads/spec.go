@@ -45,7 +45,7 @@ type Spec struct {
 	KeyPattern string     `toml:"keys" only:"keys, batch, burst, queue" about:"key name template, such as \"product:%d\", where %d is a number, %t a tag and %f a field; or a list of key names"`
 	KeyList    []string   // set if the keys setting is a list
 	Count      int        `toml:"count" default:"1" range:"1 to 100000000000" only:"keys, batch, burst, queue" about:"number of values for %d, which runs from 0 to count-1; above 50 million keys, only a sample is simulated"`
-	Sample     int        // size of the simulated sample of key numbers; 0 simulates all of them
+	Sample     int        // how many of the Count keys to simulate; 0 simulates all of them
 	Fields     []string   `toml:"fields" only:"keys, batch, burst" about:"values for %f, such as [\"name\", \"price\"]; every key number is combined with every field"`
 	Tags       Tags       `toml:"tags" only:"keys, batch, burst, queue" about:"values for %t: a number of tags, or a table of the settings below"`
 	Popularity Popularity `toml:"popularity" only:"keys, batch, queue" about:"key popularity distribution: \"uniform\" (the default), \"zipf(0.99)\", \"hot-key(0.6)\", or a name from simulate list curves"`
@@ -151,7 +151,7 @@ type Tags struct {
 	PerPrimary int    `toml:"per_primary" range:"1 to 4096" about:"number of tags per primary; used with template"`
 }
 
-// Popularity is the distribution of accesses over key numbers.
+// Popularity describes how accesses are distributed over the keys.
 type Popularity struct {
 	// Kind is "uniform" (the default), "zipf" (number 0 is the hottest), "scrambled-zipf",
 	// "hot-set", "hot-key", "latest" (the last number is the hottest), "gaussian",
@@ -160,7 +160,7 @@ type Popularity struct {
 	Theta  float64 // zipf, scrambled-zipf, latest: exponent, 0 to 5
 	Hot    float64 // hot-set: fraction of keys that are hot, 0 to 1
 	Share  float64 // hot-set, hot-key: fraction of operations that go to the hot keys, 0 to 1
-	Median float64 // gaussian: hottest key number as a fraction of the keyspace, 0 to 1
+	Median float64 // gaussian: position of the hottest key as a fraction of the keyspace, 0 to 1
 	Stddev float64 // gaussian: standard deviation as a fraction of the keyspace
 	Repeat int     // sequential: consecutive accesses to each number; 0 means 1
 }
@@ -203,7 +203,7 @@ func (s Spec) fromOr(fallback time.Duration) time.Duration {
 
 func (s Spec) shards() int { return max(1, s.Shards) }
 
-// count returns how many key numbers are simulated.
+// count returns how many values of %d are simulated.
 func (s Spec) count() int {
 	if len(s.KeyList) > 0 {
 		return len(s.KeyList)

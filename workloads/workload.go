@@ -65,7 +65,7 @@ type Load struct {
 	Workers   int              // 0 for an open loop
 	ThinkTime sim.Distribution // closed loop: pause between a reply and the worker's next operation
 	Pipeline  int              // closed loop: operations that a worker sends at once
-	Queue     *queue.Group     // set if the load is a pool of consumers; Think is then their processing time
+	Queue     *queue.Group     // set if the load is a pool of consumers; ThinkTime is then their processing time
 	Err       func() error     // returns the error that ended the load early; nil if the load cannot fail
 }
 

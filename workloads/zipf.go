@@ -82,10 +82,11 @@ func (z *zipf) fillGuide() {
 	}
 }
 
-// number returns the rank for draw.
+// number returns the Zipf rank for a random draw.
 func (z *zipf) number(draw uint64) int { return z.search(int(z.guide[draw>>z.shift]), draw) }
 
-// search returns the rank for draw, scanning upward from rank, which must not be too high.
+// search returns the Zipf rank for a random draw. It scans upward from the given rank,
+// which must not exceed the result.
 func (z *zipf) search(rank int, draw uint64) int {
 	for rank < len(z.bounds) && z.bounds[rank] <= draw {
 		rank++

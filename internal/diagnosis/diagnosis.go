@@ -340,10 +340,10 @@ func compareHealthy(s, ref *result.Strategy) result.Outcome {
 	return result.Similar
 }
 
-// CompareCost is a comparison function that sorts working strategies from cheapest to
-// most expensive. In order of importance, it prefers: headroom, no buffered writes,
-// durability, a lower price, fewer machines, fewer client processes, fewer stale reads,
-// fewer evictions, atomicity, no remaining hot slot, fewer trade-offs, and fewer
+// CompareCost is a comparison function that sorts strategies that solve the problem from
+// cheapest to most expensive. In order of importance, it prefers: headroom, no buffered
+// writes, durability, a lower price, fewer machines, fewer client processes, fewer stale
+// reads, fewer evictions, atomicity, no remaining hot slot, fewer trade-offs, and fewer
 // commands per operation.
 func CompareCost(a, b *result.Strategy) int {
 	const priceTolerance = 1.01 // prices within 1% count as equal, because cross-zone transfer costs vary between runs

@@ -241,8 +241,8 @@ func (f *keyFamily) distinctValues(i int) int {
 	return len(seen)
 }
 
-// popularity returns the Zipf distribution over count keys under which two commands
-// hit the same key as often as in the recordings. It returns "" for a uniform
+// popularity returns the Zipf distribution, over the given number of keys, under which two
+// commands hit the same key as often as in the recordings. It returns "" for a uniform
 // distribution.
 func (f *keyFamily) popularity(count int) string {
 	if count < 2 || f.recordedRate == 0 {
@@ -273,7 +273,7 @@ func (f *keyFamily) popularity(count int) string {
 }
 
 // collisionProbability returns the probability that two draws from a Zipf
-// distribution over count keys are equal.
+// distribution over the given number of keys are equal.
 func collisionProbability(theta float64, count int) float64 {
 	return harmonic(2*theta, count) / math.Pow(harmonic(theta, count), 2)
 }

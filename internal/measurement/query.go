@@ -113,7 +113,7 @@ func (r *Run) bytesPerOp() float64 {
 	if float64(failed) > maxFailureRatio*good {
 		return math.NaN()
 	}
-	// An overloaded node has also read requests that it has not answered yet.
+	// On an overloaded node, some requests have been read but not yet answered.
 	executed := sum(r.nodes.each(func(i int) float64 {
 		return float64(r.nodes.keyedCommands(i, false) + r.nodes.keyedCommands(i, true))
 	}))

@@ -42,7 +42,7 @@ type Dir struct {
 	Inputs []string
 }
 
-// String returns the path of the directory, including Sub.
+// String returns the path of the directory, including Subdir.
 func (d Dir) String() string { return filepath.Join(d.Path, d.Subdir) }
 
 // A ConflictError reports that writing would destroy a file that is not hotslot's.

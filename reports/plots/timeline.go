@@ -233,7 +233,7 @@ func timelineTitle(timelines []timeline) string {
 		timelines[slices.Index(peaks, lowest)].Name, formatLatency(highest), timelines[slices.Index(peaks, highest)].Name)
 }
 
-// drawName draws the strategy's name with its key numbers below it.
+// drawName draws the strategy's name with its main metrics below it.
 func (t timeline) drawName(f *figure, y, width float64) {
 	add := func(s string, style textStyle) {
 		f.text(style.fit(s, width), style, point{marginLeft, y + 4}, alignLeft)

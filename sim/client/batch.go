@@ -15,8 +15,8 @@ type batch struct {
 	keys     []wire.KeyRef // grouped by part
 	sortKeys []uint64      // scratch space for sortBySlot
 
-	partsAnswered int32           // number of parts with a final reply
-	result        metrics.Outcome // their combined result
+	partsAnswered int32           // number of commands that have a final reply
+	result        metrics.Outcome // combined result of the answered commands
 	failedAt      sim.Time        // arrival time of the error in result
 
 	// With Batching.ThenExpire, the call first writes its keys and then expires them.
@@ -27,7 +27,7 @@ type batch struct {
 
 	// A stateless client loads a slot map for each call.
 	slotMap slotMap
-	lookup  lookup // query before the first command
+	lookup  lookup // slot map query sent before the first command
 	lookups uint16 // number of queries sent
 }
 
@@ -79,8 +79,8 @@ func (k *call) split() {
 	}
 }
 
-// splitBySlot adds one part for each slot among the keys in [first, end). If
-// chunk is not 0, it adds as many as needed to keep each within chunk keys.
+// splitBySlot adds one part for each slot among the keys in [first, end). A nonzero chunk
+// limits the number of keys per part, so a slot may need several parts.
 func (k *call) splitBySlot(first, end, chunk int) {
 	keys := k.batch.keys
 	k.batch.sortBySlot(keys[first:end])

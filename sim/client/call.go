@@ -31,7 +31,7 @@ type call struct {
 	messages  int32 // number of messages that refer to the call
 	partsSent int32 // number of parts sent at least once
 	live      bool  // the operation has not ended
-	batched   bool  // batch is in use
+	batched   bool  // the batch field is in use
 
 	start     sim.Time
 	timeoutAt sim.Time // when the commands in flight time out, or sim.Never
@@ -41,7 +41,7 @@ type call struct {
 	pipelines []pipeline
 	batch     *batch // kept for reuse when batched is false
 
-	// Most calls need one part and one pipeline, so the slices start out here.
+	// Inline storage for the slices, since most calls need only one part and one pipeline.
 	inlinePart     [1]part
 	inlinePipeline [1]pipeline
 }
@@ -69,8 +69,8 @@ type pipeline struct {
 	node      sim.ActorID
 	conn      uint32
 	lastReply sim.Time // latest arrival time of the replies so far
-	pending   uint16   // commands without a timely reply
-	late      uint16   // pending commands whose messages have since come back
+	pending   uint16   // commands not yet answered, or answered too late
+	late      uint16   // pending commands whose replies arrived too late
 	closed    bool     // the client closed the connection after giving up
 	broken    bool     // the node closed the connection
 }

@@ -74,9 +74,9 @@ type Config struct {
 
 // Pool configures pools of connections that carry one request or pipeline at a time.
 //
-// Forgets follows GenericObjectPool.invalidateObject in Apache Commons Pool, which
+// StrandsWaiters models GenericObjectPool.invalidateObject in Apache Commons Pool, which
 // Jedis uses: the pool makes a single attempt to replace a lost connection.
-// Without Forgets, each waiting command makes its own attempt in turn.
+// Without StrandsWaiters, each waiting command makes its own attempt in turn.
 type Pool struct {
 	ConnectTimeout    time.Duration `toml:"connect_timeout" bare:"ms" about:"timeout for opening a connection; with 0, connections open instantly and cost the nodes no CPU"`
 	KeepOpen          bool          `toml:"keep_open" about:"open all connections at the start and reopen any that are lost"`
@@ -99,8 +99,8 @@ func (c *Config) Zone(process int) int {
 // time out after a second even if commands have no timeout.
 func (c *Config) replyTimeout() time.Duration { return cmp.Or(c.Timeout, time.Second) }
 
-// dialTimeout returns how long a connection attempt may take. The last resort
-// is Linux's limit with the default tcp_syn_retries.
+// dialTimeout returns how long a connection attempt may take. If no timeout is configured,
+// it is Linux's limit with the default tcp_syn_retries.
 func (c *Config) dialTimeout() time.Duration {
 	return cmp.Or(c.Pool.ConnectTimeout, c.Timeout, 127*time.Second)
 }
@@ -137,8 +137,8 @@ type OnMoved string
 
 // Reactions to MOVED. The command follows the redirect in every case.
 const (
-	MovedPatch   OnMoved = "update-slot"  // update the one slot
-	MovedShard   OnMoved = "update-shard" // update the one slot or, after a failover, all of the shard's slots
+	MovedPatch   OnMoved = "update-slot"  // update only the redirected slot
+	MovedShard   OnMoved = "update-shard" // update the redirected slot or, after a failover, all of the shard's slots
 	MovedRefresh OnMoved = "refresh"      // reload the whole map
 	MovedIgnore  OnMoved = "ignore"       // leave the map unchanged
 )
@@ -161,7 +161,7 @@ const (
 	RefreshFromAny        RefreshFrom = "random"      // a random node each time
 	RefreshFromFirst      RefreshFrom = "first"       // the same node for all processes
 	RefreshFromOwn        RefreshFrom = "per-process" // a fixed, randomly chosen node for each process
-	RefreshFromStartNodes RefreshFrom = "seed-nodes"  // the node that redirected, or else the first, even if it is down
+	RefreshFromStartNodes RefreshFrom = "seed-nodes"  // the node that sent the redirect, or else the first seed node, even if it is down
 )
 
 // RefreshSelect selects which slot map a process uses if it asks several nodes.
@@ -170,8 +170,8 @@ type RefreshSelect string
 
 // Ways to choose among slot maps.
 const (
-	SelectLargest RefreshSelect = "largest" // wait for all, and use the one with the most previously known nodes
-	SelectFirst   RefreshSelect = "first"   // use the first to arrive
+	SelectLargest RefreshSelect = "largest" // wait for all replies and use the map that lists the most known nodes
+	SelectFirst   RefreshSelect = "first"   // use the first map to arrive
 )
 
 // WhenDisconnected selects what happens to commands for a node that has refused
@@ -222,8 +222,8 @@ const (
 // Values of Config.InitialSlotMap, the slot map that processes start with.
 const (
 	SlotMapCurrent   = "current"    // the correct map
-	SlotMapShifted   = "shifted"    // every slot is assigned to the primary after its owner
-	SlotMapPrimaries = "primaries:" // followed by N, the map of a cluster with N primaries
+	SlotMapShifted   = "shifted"    // each slot is wrongly mapped to the next primary in order
+	SlotMapPrimaries = "primaries:" // "primaries:N" selects the map of a cluster with N primaries
 )
 
 // Batching describes how a workload's multi-key operations become commands.

@@ -15,10 +15,10 @@ type dial struct {
 	process  uint16
 	node     sim.ActorID
 	serial   uint32    // identifies the current attempt or backoff; 0 if the slab entry is free
-	id       wire.OpID // indexes the current attempt's random draws
+	id       wire.OpID // selects the random numbers for the current attempt
 	failures uint8
-	claimed  bool    // commands is valid
-	commands sim.Ref // chain that will be sent on the new connection
+	claimed  bool    // the commands field is set
+	commands sim.Ref // commands to send on the new connection
 }
 
 // A dialer holds the dials in progress.
@@ -60,9 +60,9 @@ func (dl *dialer) nextSerial() uint32 {
 // isCurrent reports whether m belongs to its dial's current attempt or backoff.
 func (dl *dialer) isCurrent(m *wire.Message) bool { return dl.dials.All[m.Handle].serial == m.Arg }
 
-// claim assigns a chain to an unclaimed dial from process to node, and reports
-// whether there was one. The chain fails if the dial does. This models the
-// thread in Apache Commons Pool that loses a connection and tries to replace it.
+// claim assigns a chain of commands to an unclaimed dial from process to node, and reports
+// whether there was one. The commands fail if the dial does. This models the thread in
+// Apache Commons Pool that loses a connection and tries to replace it.
 func (dl *dialer) claim(process uint16, node sim.ActorID, head sim.Ref) bool {
 	if dl.dials.Len() == 0 {
 		return false

@@ -8,7 +8,7 @@ import (
 // A downLink is the state of a process that has lost its connection to a node.
 type downLink struct {
 	attempts    uint16   // consecutive failures, with WhenDisconnected set to Wait
-	since       sim.Time // when the connection was lost, or when that last triggered a refresh
+	since       sim.Time // when the connection was lost, or when the outage last triggered a refresh
 	nextAttempt sim.Time
 }
 
@@ -108,9 +108,9 @@ func (c *Client) slotMapLoaded(now sim.Time, process uint16) {
 	}
 }
 
-// failRemovedParts implements Config.CloseStaleConnections for one call. It fails the
-// commands for nodes that are disconnected or missing from the slot map. Those
-// that were in flight may be retried.
+// failRemovedParts implements Config.CloseStaleConnections for one call. It fails commands
+// addressed to nodes that are disconnected or missing from the slot map. Commands that
+// were in flight may be retried.
 func (c *Client) failRemovedParts(now sim.Time, k *call) {
 	process := k.op.process
 	for i := range k.parts {

@@ -9,8 +9,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// EnableCache puts a [cache.Layer] in front of the client, with origin as the database
-// behind the cluster. Keys are numbered from 0 to keys-1.
+// EnableCache puts a [cache.Layer] in front of the client. The origin argument describes
+// the database behind the cluster, and keys is the total number of keys.
 func (c *Client) EnableCache(copies cache.CopyTracker, keys int, span metrics.Span, origin cache.Origin) {
 	c.LocalCache = cache.NewLayer(&c.cfg.Cache, origin, cache.Env{Backend: cacheBackend{c}, Copies: copies,
 		Sched: c.sched, Actor: c.id, Processes: c.cfg.Processes, Keys: keys, Seed: c.seed, Span: span})

@@ -30,7 +30,7 @@ type connPools struct {
 	// byNode holds the pools by node and process. A node's row is allocated on
 	// first use, so replicas that serve no reads cost nothing.
 	byNode     [][]pool
-	unused     []pool // remainder of the latest block; see newRow
+	unused     []pool // preallocated pools not yet assigned to a node; see newRow
 	oneAddress bool   // all connections go to a load balancer and share the pools of node 0
 
 	ids            connIDs
@@ -49,21 +49,21 @@ type connPools struct {
 // pool fits in one 64-byte cache line and keeps rarely used state out of line.
 type pool struct {
 	inline   [3]idleConn // first entries of a min-heap of the returned connections
-	idle     int32       // size of that heap
+	idle     int32       // number of connections in the min-heap
 	open     int32       // all connections, including those being opened
 	overflow *poolOverflow
 }
 
 // A poolOverflow holds the state that only a busy pool needs.
 type poolOverflow struct {
-	idle    []idleConn        // remaining entries of the heap
-	waiters sim.Ring[sim.Ref] // chains waiting for a connection since their Message.Sent
+	idle    []idleConn        // heap entries that do not fit in pool.inline
+	waiters sim.Ring[sim.Ref] // commands waiting for a connection; Message.Sent is when the wait began
 	timerAt sim.Time          // time of the pending MsgPoolCheck timer, or 0
 }
 
 // An idleConn is a connection that has been returned to its pool.
 type idleConn struct {
-	from sim.Time // when it can be used again
+	from sim.Time // when the connection can be used again
 	id   uint32
 }
 
@@ -127,7 +127,7 @@ func (p *pool) hasIdle(at sim.Time) bool { return p.idle > 0 && p.inline[0].from
 
 func (p *pool) hasWaiters() bool { return p.overflow != nil && p.overflow.waiters.Len() > 0 }
 
-// popWaiter removes and returns the chain that has waited longest.
+// popWaiter removes and returns the chain of commands that has waited longest.
 func (p *pool) popWaiter() sim.Ref {
 	head := *p.overflow.waiters.First()
 	p.overflow.waiters.Drop()
@@ -173,7 +173,8 @@ func (ps *connPools) addOpen(p *pool, delta int) {
 
 // borrow transmits the chain that starts with m on an idle connection or a new
 // one. If the pool is exhausted, it queues the chain and returns true.
-// checkMaxclients says whether a full node refuses connections that open instantly.
+// If checkMaxclients is set, a node at its maxclients limit also refuses connections that
+// would open instantly.
 func (ps *connPools) borrow(now sim.Time, node sim.ActorID, head sim.Ref, m *wire.Message,
 	checkMaxclients bool) (queued bool) {
 
@@ -308,7 +309,7 @@ func (ps *connPools) renumber(process uint16) {
 	}
 }
 
-// eachWaiting calls f for every chain that is waiting for an idle or new connection.
+// eachWaiting calls f for every chain of commands that is waiting for an idle or new connection.
 func (ps *connPools) eachWaiting(f func(head sim.Ref)) {
 	for _, row := range ps.byNode {
 		for i := range row {

@@ -49,8 +49,8 @@ type askRoute struct {
 	target slots.Owner
 }
 
-// omits reports whether the client resends m without ASKING, because it sent one
-// for another command that was redirected together with m, now or on an earlier hop.
+// omits reports whether the client resends m without ASKING. That happens if, on this or
+// an earlier redirect, it sent ASKING for another command redirected together with m.
 func (l *askingLog) omits(now sim.Time, m *wire.Message) bool {
 	if m.Flags&wire.FlagSkipAsking != 0 {
 		return true

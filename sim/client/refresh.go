@@ -57,7 +57,7 @@ type refresher struct {
 	draws     struct{ source, ownSource, lookup, delay sim.Stream }
 }
 
-// A refreshState is one process's share of a refresher.
+// A refreshState is the state of one process's slot map refresh.
 type refreshState struct {
 	running   bool
 	scheduled bool     // a delayedTag timer is pending
@@ -70,9 +70,9 @@ type refreshState struct {
 	lock    refreshLock
 
 	best             slotMap // best reply so far; its table is nil if there is none
-	bestOverlap      int     // number of previously known nodes in best
+	bestOverlap      int     // how many nodes in the best reply were already known
 	checkingReplicas bool
-	unsynced         []sim.ActorID // replicas in best that are not in sync
+	unsynced         []sim.ActorID // replicas in the best reply that are not in sync
 }
 
 // A queryRound is a set of queries that were sent together.
@@ -88,8 +88,8 @@ type queryRound struct {
 type sourceList struct {
 	nodes     []sim.ActorID
 	skip      sim.ActorID
-	skipIndex int    // index of skip in nodes, or -1
-	size      int    // number of nodes other than skip
+	skipIndex int    // index of the skipped node in nodes, or -1
+	size      int    // number of nodes, excluding the skipped one
 	startDraw uint64 // selects the first node
 	tried     int    // nodes tried in earlier rounds
 }
@@ -102,7 +102,7 @@ func newSourceList(nodes []sim.ActorID, skip sim.ActorID, startDraw uint64) sour
 	return l
 }
 
-// untried returns the ith untried node after the start that startDraw selects.
+// untried returns the ith node not yet tried, counting from the position selected by startDraw.
 // It falls back to the skipped node if that is the only one.
 func (l *sourceList) untried(startDraw uint64, i int) sim.ActorID {
 	if l.size == 0 {
@@ -214,8 +214,9 @@ func (r *refresher) handlePush(now sim.Time, m *wire.Message) {
 	}
 }
 
-// noteError requests a refresh if err from node triggers one. retries is the
-// number of times that the failed command has already been retried.
+// noteError requests a refresh if the error that node returned is a refresh trigger. The
+// retries argument is the number of times that the failed command has already been
+// retried.
 func (r *refresher) noteError(now sim.Time, process uint16, err wire.Status, node sim.ActorID, retries uint16) {
 	if delay, fired := r.countError(process, err, retries); fired {
 		r.request(now, now.Add(delay), process, err, node)
@@ -254,7 +255,7 @@ func (r *refresher) request(now, at sim.Time, process uint16, err wire.Status, n
 	}
 }
 
-// startAfterError starts a refresh because of err from node. Where the library
+// startAfterError starts a refresh in response to an error from node. Where the library
 // allows it, a node that redirected is asked first, since it knows of the change,
 // and a node that failed is skipped.
 func (r *refresher) startAfterError(now sim.Time, process uint16, err wire.Status, node sim.ActorID) {
@@ -300,7 +301,8 @@ func (r *refresher) lookupDraw(process uint16, drawIndex uint64) uint64 {
 	return r.applyRefreshFrom(process, r.draws.lookup.At(drawIndex))
 }
 
-// applyRefreshFrom returns draw, or a fixed number if Config.RefreshFrom selects a fixed node.
+// applyRefreshFrom returns the given random number, or a fixed number if
+// Config.RefreshFrom selects a fixed node.
 func (r *refresher) applyRefreshFrom(process uint16, draw uint64) uint64 {
 	switch r.cfg.RefreshFrom {
 	case RefreshFromFirst, RefreshFromStartNodes:

@@ -69,7 +69,7 @@ func (r *refresher) stop(now sim.Time, process uint16) {
 	}
 }
 
-// eachBlocked calls f for every chain that is waiting for a refresh to end.
+// eachBlocked calls f for every chain of commands that is waiting for a refresh to end.
 func (r *refresher) eachBlocked(f func(head sim.Ref)) {
 	for i := range r.states {
 		for _, b := range r.states[i].lock.blocked {

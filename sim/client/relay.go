@@ -11,8 +11,9 @@ import (
 type Balancer interface {
 	// Node returns the proxy that serves a connection.
 	Node(conn uint32) sim.ActorID
-	// AddProxyTime corrects end, which was computed from reply m as if the proxy
-	// were a node, for the time spent and the commands sent by the proxy.
+	// AddProxyTime adjusts an outcome to include the time that the proxy spent and the
+	// commands that it sent. The outcome was computed from reply m as if the proxy were a
+	// node.
 	AddProxyTime(m *wire.Message, end *metrics.Outcome)
 }
 
@@ -29,9 +30,10 @@ type Relay interface {
 	Complete(request sim.Ref, end *metrics.Outcome, v cache.Value)
 }
 
-// RelayFor makes c the cluster client of r, which serves the workloads of apps.
-// The batching function says how to split each workload's requests. RelayFor
-// returns c's recorders by workload number, with nil for unused numbers.
+// RelayFor makes c the client that proxy r uses to reach the cluster. The apps argument is
+// the application client whose workloads the proxy serves. The batching function says how
+// to split each workload's requests. RelayFor returns c's recorders by workload number,
+// with nil for unused numbers.
 func (c *Client) RelayFor(r Relay, apps *Client, batching func(workload int) Batching) []*metrics.Recorder {
 	c.relay = r
 	c.shared.draws = sim.NewStream(c.seed, "relay/connection") // independent of the applications' choice

@@ -8,9 +8,9 @@ import (
 )
 
 // TryComplete implements [network.Completer]. The network calls it when a reply leaves its
-// node, with the time at which the reply will arrive. Most replies only end
-// their command, so TryComplete records them right away and saves an event. It returns
-// false if the reply must be delivered to Wake instead.
+// node, with the time at which the reply will arrive. Most replies need no action beyond
+// completing their command, so TryComplete records them right away and saves an event. It
+// returns false if the reply must be delivered to Wake instead.
 func (c *Client) TryComplete(at sim.Time, m *wire.Message) bool {
 	if !isOperation(m) {
 		return false
@@ -97,7 +97,7 @@ func (c *Client) completeCommand(at sim.Time, k *call, m *wire.Message) {
 	c.endCall(k, end, m)
 }
 
-// measureCommand stores the outcome and latency breakdown of reply m in end.
+// measureCommand fills in an Outcome with the result and latency breakdown of reply m.
 func measureCommand(at sim.Time, m *wire.Message, end *metrics.Outcome) {
 	end.At, end.Verdict = at, m.Status
 	end.Commands = uint32(m.Hops) + 1

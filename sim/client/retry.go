@@ -52,7 +52,7 @@ func newRetryPolicy(cfg *Config, seed uint64) retryPolicy {
 	return r
 }
 
-// mayRetry reports whether part p of op may be retried after failing with err.
+// mayRetry reports whether part p of op may be retried after the given error.
 func (r *retryPolicy) mayRetry(op *operation, p *part, err wire.Status) bool {
 	return r.retryable[err] && int(p.retries) < r.cfg.Retries && r.hasAttemptsLeft(p) && !op.background &&
 		!(r.cfg.RetryReadsOnly && op.Command.Writes())
@@ -113,7 +113,7 @@ func (b backoff) delay(n uint16, draws sim.Stream, drawIndex uint64) time.Durati
 	case JitterFull:
 		random = d
 	}
-	// What remains of n gives each retry beyond the limit its own jitter.
+	// Mix in the remaining retry count so that retries at the maximum delay differ in jitter.
 	return d - time.Duration(sim.Below(draws.Sub(int(n)).At(drawIndex), int(random)+1))
 }
 

@@ -47,9 +47,9 @@ func newRouter(cfg *Config, shape *Topology, net *network.Network, seed uint64) 
 	return r
 }
 
-// target returns the node for op's command on slot, after the given number of
-// retries, and whether m lists that node as a replica. A command for an
-// unassigned slot goes to a random seed node.
+// target chooses the node for a command of op, given its slot and retry count. It also
+// reports whether slot map m lists that node as a replica. A command for an unassigned
+// slot goes to a random seed node.
 func (r *router) target(m *slotMap, op *operation, slot slots.Slot, retries uint16) (node sim.ActorID, isReplica bool) {
 	owner := m.table[slot]
 	switch {
@@ -74,7 +74,8 @@ func (r *router) target(m *slotMap, op *operation, slot slots.Slot, retries uint
 // numRanks is the number of values that rank can return.
 const numRanks = 4
 
-// rank returns a process's preference for reading from node, in primary's shard. Lower is better.
+// rank returns a process's preference for reading from a node in the given primary's
+// shard. Lower is better.
 func (r *router) rank(process uint16, primary slots.Owner, node sim.ActorID) int {
 	isPrimary := node == sim.ActorID(primary)
 	if r.probes != nil {
@@ -182,7 +183,8 @@ func (r *router) nextProbeRound(process uint16) uint16 {
 	return p.round
 }
 
-// probeAnswered makes node the nearest in its shard if it is the first there to answer the latest round.
+// probeAnswered marks node as the nearest in its shard if it is the shard's first node to
+// answer the latest round of probes.
 func (r *router) probeAnswered(process uint16, node sim.ActorID, round uint16) {
 	p, primary := &r.probes[process], r.maps[process].primaryOf[node]
 	if round == p.round && primary != slots.None && p.nearest[primary].round != round {

@@ -15,7 +15,7 @@ import (
 type Samplers struct {
 	sketches    []*cache.TopK // by process
 	draws       sim.Stream
-	threshold   uint64        // an operation is sampled if its draw is at most this
+	threshold   uint64        // an operation is sampled if its random number is at most this value
 	exactCounts []uint32      // accesses by key
 	keys        []wire.KeyRef // scratch space
 }
@@ -27,7 +27,8 @@ type SampledKey struct {
 	Actual    float64 // actual share
 }
 
-// EnableSampling enables the samplers, if Config.Sampler has counters. Keys are numbered from 0 to keys-1.
+// EnableSampling enables the samplers, if Config.Sampler has counters. The keys argument
+// is the total number of keys.
 func (c *Client) EnableSampling(keys int) {
 	cfg := &c.cfg.Sampler
 	if cfg.Counters == 0 || keys == 0 {

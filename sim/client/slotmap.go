@@ -15,9 +15,9 @@ import (
 type ClusterViews interface {
 	// View returns the owner of each slot according to node.
 	View(node sim.ActorID) *slots.Table
-	// PrimaryOf returns the primary of other according to node's reply to query.
-	// It returns other itself for a primary, and slots.None if other is unknown,
-	// has failed or is omitted from such replies.
+	// PrimaryOf returns the other node's primary, as listed in the first node's reply to the
+	// query. A primary is its own primary. The result is slots.None if the other node is
+	// unknown, has failed or is omitted from such replies.
 	PrimaryOf(node, other sim.ActorID, query wire.Command) slots.Owner
 	// InSync reports whether a replica's link to its primary is up, as in INFO replication.
 	InSync(node sim.ActorID) bool
@@ -31,7 +31,7 @@ type slotMap struct {
 	ownsTable bool // table is not shared and may be modified
 }
 
-// initialTable returns the slot table that name, a value of Config.InitialSlotMap, describes.
+// initialTable returns the slot table for the given value of Config.InitialSlotMap.
 func initialTable(name string, shape *Topology) *slots.Table {
 	if count, ok := strings.CutPrefix(name, SlotMapPrimaries); ok {
 		if n, err := strconv.Atoi(count); err == nil {
@@ -114,7 +114,7 @@ func (r *roles) isReplicaOf(node, primary slots.Owner) bool {
 	return primary != slots.None && slices.Contains(r.replicas(primary), sim.ActorID(node))
 }
 
-// overlap returns the number of nodes that both r and other know.
+// overlap returns the number of nodes listed in both sets of roles.
 func (r *roles) overlap(other *roles) (n int) {
 	for _, node := range other.known {
 		if r.primaryOf[node] != slots.None {
@@ -124,9 +124,9 @@ func (r *roles) overlap(other *roles) (n int) {
 	return n
 }
 
-// withFailover returns roles in which promoted, a replica of old, has old and its
-// own former siblings as replicas. The replicas of old stay as they are, because
-// the process may still map other slots to old.
+// withFailover returns the roles after a failover. The promoted node gets the old primary
+// and that primary's other replicas as its replicas. The old primary keeps its replica
+// list, because the process may still map other slots to it.
 func (r *roles) withFailover(old, promoted slots.Owner) *roles {
 	added := slices.Clone(r.replicas(old))
 	added[slices.Index(added, sim.ActorID(promoted))] = sim.ActorID(old)
@@ -164,7 +164,7 @@ type mapInterner struct {
 func (in *mapInterner) load(views ClusterViews, node sim.ActorID, nodes int, query wire.Command) slotMap {
 	table := views.View(node)
 	for i := range in.recent {
-		// Try the newest first, because comparing tables that differ only slightly is slow.
+		// Try the newest slot map first, because comparing tables that differ only slightly is slow.
 		m := &in.recent[(in.next+len(in.recent)-1-i)%len(in.recent)]
 		if m.table != nil && m.matches(views, node, query) && *m.table == *table {
 			return *m
@@ -180,7 +180,7 @@ func (in *mapInterner) load(views ClusterViews, node sim.ActorID, nodes int, que
 	return m
 }
 
-// afterMoved returns the roles after a slot has moved from old to owner. They
+// afterMoved returns the roles after a slot has moved to a new owner. They
 // differ from r only if the move reveals a failover.
 func (in *mapInterner) afterMoved(r *roles, old, owner slots.Owner) *roles {
 	if !r.isReplicaOf(owner, old) || len(r.replicas(owner)) > 0 {

@@ -6,8 +6,8 @@ import (
 )
 
 // A lookup is a slot map query that a stateless client sends before an
-// operation's first command and before each retry. It tries the original
-// primaries in turn, as its seed nodes.
+// operation's first command and before each retry. The client uses the original primaries
+// as its seed nodes and tries them in turn.
 type lookup struct {
 	serial   uint16 // matches Message.Hops of the query in flight; 0 if there is none
 	failures uint8  // seed nodes that have failed to answer
@@ -72,7 +72,8 @@ func (c *Client) handleLookupReply(now sim.Time, ref sim.Ref, m *wire.Message) {
 	c.sendCall(now, k)
 }
 
-// tryNextSeed repeats a failed lookup on the next seed node. If none is left, k fails with err.
+// tryNextSeed repeats a failed lookup on the next seed node. If none is left, the call
+// fails with the given error.
 func (c *Client) tryNextSeed(now sim.Time, k *call, tag uint16, err wire.Status, ref sim.Ref, m *wire.Message) {
 	l := k.lookup(tag)
 	if l.failures++; int(l.failures) < min(c.shape.Primaries, 255) {

@@ -8,7 +8,7 @@ import (
 )
 
 // A timer limits the duration of a call or of a slot map refresh. Timers are
-// never canceled. Instead, their owner says whether they still apply.
+// never canceled. Instead, a timerOwner reports whether each one still applies.
 type timer struct {
 	at      sim.Time
 	call    uint32 // noCall for a refresh
@@ -132,7 +132,8 @@ func (c *Client) handleTimeout(now sim.Time, k *call) {
 	if beforeDeadline && c.isStateless(k) && c.retryLookups(now, k) {
 		return
 	}
-	// If the deadline cuts an attempt short, the node did not get a full timeout and is not to blame.
+	// If the deadline cuts an attempt short, the node was not given the full timeout and is
+	// not considered failed.
 	cutShort := now < k.timeoutAt && 0 < c.cfg.Timeout && c.cfg.Timeout < c.cfg.Deadline
 	for i := range k.parts {
 		if p := &k.parts[i]; p.inFlight && !cutShort {

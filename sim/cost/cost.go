@@ -27,8 +27,8 @@ type Model struct {
 	Cycle time.Duration
 
 	// WakeUp is the cost of running with cold CPU caches after a long sleep, as
-	// a multiple of Cycle + Read + Write. A sleep of CoolDown costs half of
-	// that. See [Model.AfterSleep].
+	// a multiple of Cycle + Read + Write. After a sleep that lasts CoolDown, the thread pays
+	// half of this cost. See [Model.AfterSleep].
 	WakeUp   float64
 	CoolDown time.Duration
 
@@ -219,7 +219,7 @@ func (c *Model) Restore(elements uint32) time.Duration { return serialize(elemen
 // serialize returns the cost of encoding or decoding n elements. A collection
 // of up to 512 elements is a single allocation (hash-max-listpack-entries) and
 // costs no more than a string. In larger ones, the first 32,768 elements fit
-// in the CPU cache and cost a sixth of each
+// in the CPU cache and cost one-sixth of the per-element price
 // (sim/cluster/testdata/redis-7.0.15/migrate.csv).
 func serialize(n uint32, each time.Duration) time.Duration {
 	const listpackMax, cacheCapacity = 512, 1 << 15

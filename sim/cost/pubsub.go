@@ -10,13 +10,14 @@ const (
 	// kernel has one more packet to handle.
 	pushPercent = 133
 
-	// pushBytePercent is the same for each byte. All subscribers get the same message,
-	// which is still in the CPU cache. Redis took 0.12 to 0.19 ns per byte.
+	// pushBytePercent is the equivalent of pushPercent for the per-byte cost. All subscribers
+	// get the same message, which is still in the CPU cache. Redis took 0.12 to 0.19 ns per
+	// byte.
 	pushBytePercent = 70
 
-	// Up to cachedSubscribers connections stay in the CPU cache. Work for the others
-	// costs uncachedPercent more. Only the combined effect at 1,000 subscribers was
-	// measured; the threshold is an estimate.
+	// Up to cachedSubscribers connections stay in the CPU cache. Work for any further
+	// connections costs uncachedPercent percent more. Only the combined effect at 1,000
+	// subscribers was measured; the threshold is an estimate.
 	cachedSubscribers = 128
 	uncachedPercent   = 62
 )

@@ -20,7 +20,7 @@ type QueueCosts struct {
 	// longest, for each doubling of the number of blocked clients.
 	ColdClient time.Duration
 
-	// ScriptMillisecond is the time for a script that was measured to take 1 ms.
+	// ScriptMillisecond is the simulated duration of a script whose measured time is 1 ms.
 	ScriptMillisecond time.Duration
 }
 

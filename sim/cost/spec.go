@@ -77,7 +77,7 @@ func (s Spec) Resolve() (Model, error) {
 		c.Read, c.Write = *s.Connection/2, *s.Connection-*s.Connection/2
 	}
 	if c.Reply > 0 && (s.Connection != nil || s.Command != nil) {
-		c.Parse, c.Reply = 0, 0 // They are parts of a flat cost that s replaces.
+		c.Parse, c.Reply = 0, 0 // Both are components of the flat cost that s overrides.
 	}
 	override(&c.WakeUp, s.WakeUp)
 	s.resolveTLS(&c.TLS)
@@ -177,7 +177,7 @@ func (s Spec) resolveCommands(c *Model) error {
 		if command.IsTopologyQuery() { // The override replaces the size-dependent costs too.
 			c.Commands[command] = wire.Cost{}
 		}
-		if command.Complexity() != wire.Linear && command.Complexity() != wire.PerKey { // The time includes the count.
+		if command.Complexity() != wire.Linear && command.Complexity() != wire.PerKey { // The override already includes the per-element cost.
 			c.Commands[command].Element, c.Commands[command].Level = 0, 0
 		}
 		c.Commands[command].Base, c.BaseDistribution[command] = d.Mean(), s.quantiles(d)
@@ -221,7 +221,7 @@ func (s Spec) quantiles(d sim.Distribution) *sim.Quantiles {
 	return d.Quantiles()
 }
 
-// override sets *cost to *given unless given is nil.
+// override replaces *cost with the given value, if there is one.
 func override[T any](cost, given *T) {
 	if given != nil {
 		*cost = *given

@@ -52,7 +52,7 @@ func (c *Model) EnableTLS(certificate string, mutual bool) {
 
 	// One call and the bytes of a 2,256-byte header are 30% of the measured
 	// cost of a bus packet, and 104 bytes are 22% of that of a gossip entry.
-	// These are ratios so that the bus keeps its speed in Spec.SlowDown.
+	// Using ratios keeps Spec.SlowDown from slowing the cluster bus.
 	c.BusMessage += c.BusMessage * 30 / 100
 	c.GossipEntry += c.GossipEntry * 22 / 100
 }

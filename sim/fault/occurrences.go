@@ -8,7 +8,7 @@ import (
 )
 
 // Random describes how an event repeats and which of its times are drawn at random for
-// each occurrence. A zero or constant Delay, For or Length leaves the event's own value
+// each occurrence. A zero or constant Delay, For or Duration leaves the event's own value
 // unchanged.
 type Random struct {
 	Delay, For, Duration sim.Distribution

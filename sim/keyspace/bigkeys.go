@@ -12,8 +12,8 @@ import (
 )
 
 // HotKeys returns the summary that redis-cli --hotkeys would print for the keys in the
-// slots that view assigns to owner (findHotKeys). Without an LFU policy it returns the
-// error text that redis-cli prints.
+// given owner's slots (findHotKeys). Without an LFU policy it returns the error text that
+// redis-cli prints.
 func (db *DB) HotKeys(at sim.Time, view *slots.Table, owner slots.Owner) string {
 	const maxKeys = 16 // HOTKEYS_SAMPLE
 	if db.lfu == nil {
@@ -50,7 +50,7 @@ type typeStats struct {
 }
 
 // BigKeys returns the summary that redis-cli --bigkeys would print for the keys in the
-// slots that view assigns to owner (findBigKeys).
+// given owner's slots (findBigKeys).
 func (db *DB) BigKeys(view *slots.Table, owner slots.Owner) string {
 	all := []typeStats{{name: "list", unit: "items"}, {name: "hash", unit: "fields"}, {name: "string", unit: "bytes"},
 		{name: "stream", unit: "entries"}, {name: "set", unit: "members"}, {name: "zset", unit: "members"}}

@@ -66,7 +66,7 @@ func (db *DB) ReadCost(key wire.Key) time.Duration {
 }
 
 // UncachedCost returns the time lost to cache misses in visiting n elements of a collection
-// of type t, beyond what as many cached elements would cost.
+// of type t, compared with the same number of cached elements.
 func (c *Costs) UncachedCost(t Type, n uint32) time.Duration {
 	read := c.Elements[t].Read
 	return ElementCost{Far: max(0, read.Far-read.Near)}.Of(n)

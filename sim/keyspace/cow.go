@@ -43,7 +43,8 @@ func (p *pages) add(k *Keys, key wire.Key) {
 }
 
 // exclusiveBytes returns how many bytes of a string lie in pages that it shares with no
-// other value. For a string of at least one page, that is on average all but half a page.
+// other value. For a string of at least one page, this averages the string's length minus
+// half a page.
 func exclusiveBytes(value int64) int64 {
 	if value < PageBytes {
 		return 0
@@ -65,8 +66,8 @@ func (r *region) write(bytes int64) int64 {
 	return copied
 }
 
-// Fork starts copy-on-write accounting for the keys in the slots that view assigns to
-// owner. If value sizes are unknown, the result is inactive.
+// Fork starts copy-on-write accounting for the keys in the given owner's slots. If value
+// sizes are unknown, the result is inactive.
 func (db *DB) Fork(view *slots.Table, owner slots.Owner) CopyOnWrite {
 	if len(db.Values) == 0 {
 		return CopyOnWrite{}

@@ -19,8 +19,8 @@ type Deletion struct {
 	Duration time.Duration // CPU time, including the search for an eviction victim
 }
 
-// deleteInternal deletes an expired or evicted key. The deletion starts at from and takes
-// work plus the time needed to free the value.
+// deleteInternal deletes an expired or evicted key. The deletion starts at the given time
+// and takes the given CPU time plus the time needed to free the value.
 func (db *DB) deleteInternal(from sim.Time, work time.Duration, key wire.Key) Deletion {
 	d := Deletion{Key: key}
 	if db.Elements != nil {

@@ -110,11 +110,11 @@ const (
 	FastCycle = time.Millisecond      // run from beforeSleep if the last cycle hit its limit
 )
 
-// ActiveExpireCycle deletes expired keys from the slots that view assigns to owner
+// ActiveExpireCycle deletes expired keys from the given owner's slots
 // (activeExpireCycle). It samples keys that have a TTL and repeats while more than 10% of a
-// sample has expired, up to limit, which should be [SlowCycle] or [FastCycle]. It returns
-// the deletions and the time at which it finishes. The next eviction or expire cycle
-// overwrites the returned slice.
+// sample has expired, until it reaches the time limit, which should be [SlowCycle] or
+// [FastCycle]. It returns the deletions and the time at which it finishes. The next
+// eviction or expire cycle overwrites the returned slice.
 func (db *DB) ActiveExpireCycle(at sim.Time, limit time.Duration, view *slots.Table, owner slots.Owner) (
 	deleted []Deletion, until sim.Time) {
 
@@ -180,7 +180,7 @@ func (db *DB) expireBatch(at sim.Time, view *slots.Table, owner slots.Owner) (un
 	return at, sampled, expired
 }
 
-// ownsKeys reports whether any slot that view assigns to owner has keys. It saves a full
+// ownsKeys reports whether any of the given owner's slots has keys. It saves a full
 // scan of a large keyspace on nodes that have none.
 func (db *DB) ownsKeys(view *slots.Table, owner slots.Owner) bool {
 	x := db.Expires

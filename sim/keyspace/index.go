@@ -23,7 +23,7 @@ type Index struct {
 
 	absent              sim.Bitset[wire.Key] // keys that do not exist initially
 	gone                sim.Bitset[wire.Key] // see Gone
-	slotsWithAbsentKeys []slots.Slot         // slots that contain absent keys
+	slotsWithAbsentKeys []slots.Slot         // slots in which some keys do not exist initially
 	losses              []LossCause          // cause of loss for each key; nil if none were lost
 	moved               slots.Set            // see Moved
 }

@@ -132,8 +132,8 @@ func (s *slotKeys) put(rank uint32, has bool) bool {
 	return true
 }
 
-// newest appends up to count keys in descending rank order, because CLUSTER GETKEYSINSLOT
-// lists the most recently added key first.
+// newest appends at most the given number of keys, in descending rank order, because
+// CLUSTER GETKEYSINSLOT lists the most recently added key first.
 func (s *slotKeys) newest(x *Index, count int, keys []wire.Key) []wire.Key {
 	all := x.KeysIn(s.slot)
 	for len(s.has) > 0 && s.has[len(s.has)-1] == 0 { // a migration empties the slot from the end

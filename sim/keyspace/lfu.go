@@ -51,7 +51,7 @@ func (db *DB) ResetLFU() {
 	}
 }
 
-// trackFrequency starts LFU tracking with every key's counter set to initial.
+// trackFrequency starts LFU tracking with every key's counter set to the given value.
 func (db *DB) trackFrequency(initial uint8) {
 	db.lfu = &lfu{counter: slices.Repeat([]uint8{initial}, db.Count), minute: make([]uint16, db.Count+sharedIntegers),
 		factor: uint64(db.Memory.LFULogFactor), decay: uint16(db.Memory.LFUDecayTime),
@@ -111,8 +111,8 @@ func (db *DB) Touch(at sim.Time, key wire.Key, draw uint64, primary bool) {
 	}
 }
 
-// MaxLFUCounter returns the highest LFU counter among the keys in the slots that view assigns to
-// owner, or 0 without an LFU policy.
+// MaxLFUCounter returns the highest LFU counter among the keys in the given owner's slots,
+// or 0 without an LFU policy.
 func (db *DB) MaxLFUCounter(at sim.Time, view *slots.Table, owner slots.Owner) (highest uint8) {
 	if db.lfu != nil {
 		db.EachOwned(view, owner, func(key wire.Key) { highest = max(highest, db.lfu.decayed(at, key)) })

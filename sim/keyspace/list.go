@@ -69,7 +69,7 @@ func (db *DB) exists(at sim.Time, k wire.KeyRef) bool {
 	return found
 }
 
-// IsEmptyPop reports whether command takes elements from collections that are all missing.
+// IsEmptyPop reports whether the command is a pop and none of its keys exist.
 // Such a command is not replicated.
 func (db *DB) IsEmptyPop(at sim.Time, command wire.Command, keys []wire.KeyRef) bool {
 	if command.Moves() {

@@ -8,15 +8,15 @@ import (
 // A LossCause is the reason that a node lost its copy of a key that no client deleted.
 type LossCause uint8
 
-// Causes of loss. [Migrated] is normally harmless; the later ones lose data unless another
-// node has a copy.
+// Causes of loss. [Migrated] is normally harmless; the causes listed after it lose data
+// unless another node has a copy.
 const (
 	NotLost       LossCause = iota
-	Migrated                // MIGRATE deleted it after the target acknowledged it
-	Dropped                 // its slot passed to another node (delKeysInSlot)
-	Replaced                // the node loaded a snapshot without it
+	Migrated                // MIGRATE deleted the key after the target acknowledged it
+	Dropped                 // the key's slot moved to another node (delKeysInSlot)
+	Replaced                // the node loaded a snapshot that lacks the key
 	Erased                  // the process restarted without its data
-	Down                    // the node that holds it is down
+	Down                    // the node that holds the key is down
 	NumLossCauses           // number of causes
 )
 

@@ -47,7 +47,7 @@ type usedMemory struct {
 	all          RandomSet
 	volatile     RandomSet          // keys with a TTL
 	bytes        int64              // total size of all keys
-	lists        map[wire.Key]int64 // size at which each list is currently counted
+	lists        map[wire.Key]int64 // bytes currently accounted for each list
 	inSlot       []int32            // number of keys in each slot; allocated on first use
 	slotOverhead int64              // total overhead of nonempty slots, in bytes
 	pool         [poolSize]candidate
@@ -186,7 +186,7 @@ func (k *Keys) ttlBytes(key wire.Key) int64 {
 	return k.TTL
 }
 
-// countedSize returns the size at which key is counted on this node. For a list it can
+// countedSize returns the number of bytes that this node has accounted for key. For a list it can
 // differ from SizeOf, because another node may have resized the list since.
 func (db *DB) countedSize(key wire.Key) int64 {
 	if bytes, ok := db.used.lists[key]; ok {
@@ -238,7 +238,7 @@ func (db *DB) untrack(key wire.Key) {
 	}
 }
 
-// countInSlot adds change, which is 1 or -1, to the key count of key's slot. A slot's hash
+// countInSlot adjusts the number of keys in the given key's slot by 1 or -1. A slot's hash
 // table is allocated with its first key and freed with its last
 // (KVSTORE_ALLOCATE_DICTS_ON_DEMAND, KVSTORE_FREE_EMPTY_DICTS).
 func (db *DB) countInSlot(u *usedMemory, key wire.Key, change int32) {

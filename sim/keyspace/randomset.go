@@ -44,6 +44,6 @@ func (s *RandomSet) Remove(key wire.Key) bool {
 	return true
 }
 
-// Draw returns the member selected by the uniform random number draw. The set must not be
+// Draw returns the member selected by the given uniform random number. The set must not be
 // empty.
 func (s *RandomSet) Draw(draw uint64) wire.Key { return s.keys[sim.Below(draw, len(s.keys))] }

@@ -22,7 +22,7 @@ type hashTable struct {
 	oldBuckets   int // size of the old table
 }
 
-// grow starts a rehash into a larger table if keys exceeds the number of buckets.
+// grow starts a rehash into a larger table if there are more keys than buckets.
 func (t *hashTable) grow(keys int) {
 	if keys > t.buckets {
 		t.buckets = 1 << bits.Len(uint(max(keys, 4)-1))

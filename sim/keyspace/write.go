@@ -129,8 +129,7 @@ func (db *DB) RemoveMigrated(key wire.Key, primary bool) Change {
 // It requires an [Index].
 func (db *DB) CountKeysInSlot(slot slots.Slot) int { return db.keys.count(db.Index, slot) }
 
-// CountOwned returns the number of keys that the node holds in the slots that view assigns
-// to owner.
+// CountOwned returns the number of keys that the node holds in the given owner's slots.
 func (db *DB) CountOwned(view *slots.Table, owner slots.Owner) (n int) {
 	for slot := range slots.In(slots.Ranges(view, owner)...) {
 		if db.Index != nil {
@@ -155,14 +154,15 @@ func (db *DB) Empty() bool {
 	return true
 }
 
-// GetKeysInSlot appends up to count of the node's keys in slot to keys, in the reverse of their
-// order in [Index.KeysIn]. This models CLUSTER GETKEYSINSLOT, which lists the newest key first.
+// GetKeysInSlot appends at most the given number of the node's keys in a slot to the keys
+// slice, in the reverse of their order in [Index.KeysIn]. This models CLUSTER
+// GETKEYSINSLOT, which lists the newest key first.
 func (db *DB) GetKeysInSlot(slot slots.Slot, count int, keys []wire.Key) []wire.Key {
 	return db.keys.split(db.Index, slot).newest(db.Index, count, keys)
 }
 
-// FirstDifferentSlot returns the first slot in which db and other hold different numbers of keys, or
-// slots.Count if there is none.
+// FirstDifferentSlot returns the first slot in which the two databases hold different
+// numbers of keys, or slots.Count if there is none.
 func (db *DB) FirstDifferentSlot(other *DB) int {
 	if db.keys.whole == other.keys.whole && len(db.keys.slots)+len(other.keys.slots) == 0 {
 		return slots.Count // both hold the same complete slots
@@ -179,8 +179,7 @@ func (db *DB) FirstDifferentSlot(other *DB) int {
 // tracking. The set is empty if the DB has no [Index].
 func (db *DB) CompleteSlots() *slots.Set { return &db.keys.whole }
 
-// EachOwned calls f for each key that the node holds in the slots that view assigns to
-// owner.
+// EachOwned calls f for each key that the node holds in the given owner's slots.
 func (db *DB) EachOwned(view *slots.Table, owner slots.Owner, f func(wire.Key)) {
 	for i := range db.Count {
 		key := wire.Key(i)

@@ -69,7 +69,7 @@ func (c *Counts) NonZero() iter.Seq2[wire.Key, uint64] {
 // slotCounts holds the usage of every slot.
 type slotCounts struct {
 	usage   []SlotUsage
-	pending []slotCommand // commands that are not in usage yet
+	pending []slotCommand // commands not yet added to the usage table
 }
 
 type slotCommand struct {

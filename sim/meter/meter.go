@@ -57,7 +57,7 @@ func New(from, to sim.Time, bucket time.Duration, keys int) *Meter {
 // Slots returns the usage of each slot so far. Call it again to see later commands.
 func (m *Meter) Slots() []SlotUsage { return m.slots.flush() }
 
-// WarmUpSlots is like Slots, for the warm-up before From.
+// WarmUpSlots is like Slots but covers the warm-up period, which ends at m.From.
 func (m *Meter) WarmUpSlots() []SlotUsage { return m.early.flush() }
 
 // Measuring reports whether at is within the measurement window.

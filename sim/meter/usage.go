@@ -19,7 +19,7 @@ type Usage struct {
 	BytesIn       int64           // requests and replication data read
 	BytesOut      int64           // bytes written, excluding the cluster bus
 	Busy          time.Duration   // time the main thread was not waiting in the poll
-	OffCore       time.Duration   // part of Busy in which other processes could use a shared core
+	OffCore       time.Duration   // part of Busy spent off the CPU, leaving a shared core free
 	IOThreadBusy  time.Duration   // total busy time of the I/O threads
 	ResidenceTime time.Duration   // total time from the arrival of a request to the departure of its reply
 	Series        []time.Duration // Busy per bucket, from the start of the run
@@ -51,7 +51,7 @@ type Usage struct {
 	// Restored describes the keys imported by slot migrations.
 	Restored struct {
 		Keys    uint64        // keys imported with RESTORE
-		Work    time.Duration // their total execution time
+		Work    time.Duration // total execution time of those RESTORE commands
 		Longest time.Duration // longest event loop iteration that imported data
 	}
 }
@@ -69,7 +69,7 @@ const (
 	Cron                           // fixed cost of serverCron and clusterCron, and active rehashing
 	Expiration                     // deleting expired keys
 	Eviction                       // enforcing maxmemory
-	Replication                    // on both the primary and the replica
+	Replication                    // replication, on both the primary and the replica
 	ClusterBus                     // packets, links and nodes.conf
 	Migration                      // moving slots, on top of the cost of the commands
 	AppendOnlyFile                 // writing the file and waiting for fsync
@@ -100,7 +100,7 @@ type BackgroundWork struct {
 // Bus holds the cluster bus counters of one node.
 type Bus struct {
 	Sent     uint64        // packets sent
-	BytesOut int64         // total size of those packets
+	BytesOut int64         // total size of the packets sent
 	Work     time.Duration // main-thread time spent on packets and connections
 	Connects uint64        // connection attempts to other nodes
 	QueueMax int64         // peak bytes left in one link's send queue after an iteration
@@ -157,8 +157,8 @@ func (u *Usage) spread(series []time.Duration, from, to sim.Time, sign time.Dura
 	}
 }
 
-// AddOffCore records that the main thread needed no core for d of the busy
-// period that ends at end.
+// AddOffCore records that the main thread was off the CPU for duration d during the busy
+// period ending at the given time.
 func (u *Usage) AddOffCore(end sim.Time, d time.Duration) {
 	u.OffCore += u.meter.overlap(end.Add(-d), end)
 }
@@ -278,7 +278,8 @@ func (u *Usage) RecordWrite(at sim.Time, bytes int64, stay time.Duration) {
 	}
 }
 
-// RecordReplyBytes attributes bytes that RecordWrite also counts to a command's replies.
+// RecordReplyBytes attributes reply bytes to a command. RecordWrite counts the same bytes
+// in the node's total.
 func (u *Usage) RecordReplyBytes(at sim.Time, command wire.Command, bytes int64) {
 	if u.meter.Measuring(at) {
 		u.Calls[command].ReplyBytes += bytes

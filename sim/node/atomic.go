@@ -39,7 +39,7 @@ func (n *Node) applyMigration(start, end sim.Time) sim.Time {
 			n.bus.state.TakeOver(at, a.Task.Ranges, n.bus.facts(), n.bus.out())
 			at = n.applyGossip(at)
 		case migration.Fork:
-			if !n.child.active { // Otherwise the state machine asks again later.
+			if !n.child.active { // If a child is running, the state machine asks again later.
 				at = n.startSlotSnapshot(at, a.Export)
 			}
 		}

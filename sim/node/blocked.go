@@ -63,7 +63,8 @@ func (b *blockedClients) takePostponed() []sim.Ref {
 
 func (b *blockedClients) hasWaiters() bool { return b.waiters.Len() > 0 }
 
-// addWaiter blocks a write until acks replicas have acknowledged it or the deadline passes.
+// addWaiter blocks a write until the given number of replicas have acknowledged it or the
+// deadline passes.
 func (b *blockedClients) addWaiter(ref sim.Ref, acks int, deadline sim.Time) {
 	if !b.hasWaiters() {
 		b.minAcks, b.minDeadline = acks, deadline
@@ -170,8 +171,8 @@ func (n *Node) processClientsWaitingReplicas(at sim.Time) sim.Time {
 }
 
 // processUnblockedClients processes the commands that were postponed by a pause. They
-// are checked again, because the node may have become a replica. Only MIGRATE can halt
-// the cycle here.
+// are checked again, because the node may have become a replica. Of these commands, only
+// MIGRATE can suspend the cycle.
 func (n *Node) processUnblockedClients(at sim.Time) sim.Time {
 	l, b := &n.loop, &n.blocked
 	if m := l.pending; m != nil {

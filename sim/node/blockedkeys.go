@@ -13,14 +13,14 @@ type keyWaiters struct {
 	byKey       map[wire.Key]*list.List // of *keyWaiter, longest-waiting first; never iterated over
 	all         list.List               // of *keyWaiter, in the order in which clientsCron visits them
 	minDeadline sim.Time                // lower bound on the deadlines
-	peak        int                     // most waiters at once, which stands in for the number of their connections
+	peak        int                     // peak number of waiters, used as an estimate of their connection count
 }
 
 // A keyWaiter is a client that is blocked on one or more keys.
 type keyWaiter struct {
 	ref      sim.Ref  // the blocking command
-	since    sim.Time // when it blocked
-	deadline sim.Time // when it times out, or sim.Never
+	since    sim.Time // when the client blocked
+	deadline sim.Time // when the command times out, or sim.Never
 
 	inAll *list.Element
 	keys  []waiterEntry

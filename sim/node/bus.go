@@ -20,15 +20,15 @@ type clusterBus struct {
 	state *gossip.State // nil if the cluster bus is not simulated
 	links linkQueues
 
-	factsBuf    gossip.ReplStatus // backs the result of facts
+	factsBuf    gossip.ReplStatus // storage for the value that facts returns
 	cachedSlots topologyVersion   // version of the cached CLUSTER SLOTS reply
 }
 
 // A topologyVersion changes when a cached CLUSTER SLOTS reply becomes invalid.
 type topologyVersion struct{ configSaves, listedNodes int }
 
-// Values of Message.Part that keep the random draws of messages between nodes apart
-// from those of other messages.
+// Values of Message.Part that give messages between nodes their own random numbers,
+// independent of other messages.
 const (
 	busPart       = 1 << 11
 	migrationPart = busPart | 1<<12
@@ -146,8 +146,8 @@ func (b *clusterBus) charge(at sim.Time, extraDiskLatency time.Duration) sim.Tim
 		at = p.spend(at, meter.ClusterBus, p.configSaveTime(at)+extraDiskLatency)
 	}
 	if out.ElidedPackets > 0 {
-		// These heartbeats are counted rather than simulated. Each stands for one
-		// cycle that reads a packet and one that sends a packet.
+		// These heartbeats are counted rather than simulated. Each is charged as one cycle that
+		// reads a packet and one that sends a packet.
 		at = p.spend(at, meter.EventLoop, time.Duration(2*out.ElidedPackets)*costs.Cycle)
 		p.usage.RecordPackets(at, out.ElidedPackets, out.ElidedBytes)
 	}

@@ -20,8 +20,8 @@ func (s *Shared) scriptOf(m *wire.Message) *wire.Script {
 	return &s.Scripts[m.Arg-1]
 }
 
-// callMessage returns the command that script m sends for call, and whether it works on the
-// first key of m.
+// callMessage returns the message for one call in script m, and whether that call operates
+// on the script's first key.
 func (db *database) callMessage(m *wire.Message, call wire.Call) (sub wire.Message, onKey bool) {
 	sub = *m
 	sub.Command, sub.Arg, sub.Size, sub.Keys = call.Command, call.Count, int64(call.ValueBytes), 1
@@ -32,7 +32,7 @@ func (db *database) callMessage(m *wire.Message, call wire.Call) (sub wire.Messa
 	return sub, !isCollection || call.Command.AppliesTo(value.Type.String())
 }
 
-// callCost returns the mean cost of sub, a result of callMessage, as a command of its own.
+// callCost returns the mean cost of running a message from callMessage as a standalone command.
 func (db *database) callCost(sub *wire.Message, onKey bool) time.Duration {
 	class := sub.Command.Complexity()
 	switch {
@@ -91,7 +91,7 @@ func (db *database) writeScript(at sim.Time, m *wire.Message, script *wire.Scrip
 	}
 	switch {
 	case writes == 0:
-		m.Flags |= wire.FlagNil // Like an empty pop, it has changed nothing.
+		m.Flags |= wire.FlagNil // Like a pop from an empty list, the script changed nothing.
 		return false
 	case m.Command.IsLua() && db.proc.env.Rules.ReplicatesScripts:
 		bytes, work = m.RequestBytes(), m.ExecTime

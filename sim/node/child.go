@@ -94,7 +94,8 @@ func (c *childProcess) usesDisk(repl *replication.State) bool {
 	return c.active && c.job != exportSlots && (c.job != syncReplicas || !repl.Diskless())
 }
 
-// copyOnWrite charges for the pages that write m is the first to modify since the fork.
+// copyOnWrite charges for copying the pages that write command m modifies for the first
+// time since the fork.
 func (c *childProcess) copyOnWrite(at sim.Time, m *wire.Message, repl *replication.State) sim.Time {
 	if !c.copied.Active() {
 		return at

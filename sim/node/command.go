@@ -86,8 +86,8 @@ func (n *Node) call(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message) sim
 	return at
 }
 
-// finishWrite does the work that follows write m. replicated reports whether m was added to
-// the replication stream.
+// finishWrite does the work that follows write command m. The replicated argument reports
+// whether m was added to the replication stream.
 func (n *Node) finishWrite(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message, replicated bool) sim.Time {
 	if replicated {
 		n.repl.countWrite()

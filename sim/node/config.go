@@ -76,7 +76,7 @@ type Persistence struct {
 	FsyncLatency      sim.Distribution `toml:"fsync_latency" default:"1ms" also:"disk" about:"time that the disk takes for one fsync; can be a distribution"`
 }
 
-// Durability ranks the settings by how few writes a power failure loses: 0 for no
+// Durability ranks the settings by how well they protect writes from a power failure: 0 for no
 // persistence, 1 for snapshots only, and 2, 3 or 4 for an append-only file with
 // appendfsync no, everysec or always.
 func (p *Persistence) Durability() int {
@@ -115,8 +115,8 @@ func (c *Config) pollSize() int {
 	return cmp.Or(c.Maxclients, network.DefaultMaxclients) + 128
 }
 
-// transferTime returns the time to process bytes at the given rate in bytes per second.
-// A rate of 0 is unlimited.
+// transferTime returns the time needed to transfer the given number of bytes at a rate in
+// bytes per second. A rate of 0 is unlimited.
 func transferTime(bytes, rate int64) time.Duration {
 	if rate == 0 {
 		return 0

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// bigArgBytes is the size from which a request is read in one piece (PROTO_MBULK_BIG_ARG).
+	// bigArgBytes is the minimum size of a request that is read in one piece (PROTO_MBULK_BIG_ARG).
 	bigArgBytes = 32 << 10
 
 	// prefetchDistance is how far ahead the loops over a cycle's messages prefetch them. On
@@ -37,7 +37,7 @@ type connections struct {
 	lastOrder []uint32                  // shared connections returned by the previous poll
 	scratch   []readyConn               // used by restoreOrder
 
-	budget      readBudget // of the shared connection being read
+	budget      readBudget // read limit for the shared connection being read
 	justBlocked bool       // the latest command blocked the shared connection being read
 
 	streamBytes    int64         // replication stream bytes read in this cycle
@@ -53,7 +53,7 @@ type readyConn struct {
 	ref sim.Ref       // handle of msg
 
 	conn        uint32 // number of the shared connection, if msg is nil
-	first, last uint32 // its replies are connections.replies[first:last]
+	first, last uint32 // the connection's replies are connections.replies[first:last]
 }
 
 // hasReplies reports whether the cycle has anything to write to c.
@@ -137,7 +137,8 @@ func (cs *connections) prioritizeNodes(now sim.Time) {
 	in.queue, in.clients = append(clients, rest...), len(clients)
 }
 
-// pollPrimary marks as ready as many unread messages from the primary as one read takes.
+// pollPrimary moves unread messages from the primary to the ready list, up to the size of
+// one read.
 func (cs *connections) pollPrimary(repl *replication.State) {
 	for room := cs.proc.env.Rules.StreamRead; room > 0 && !cs.fromPrimary.empty(); {
 		c := cs.fromPrimary.popFront()
@@ -174,7 +175,7 @@ func (cs *connections) receive(d sim.Delivery) {
 	if m.Sent < cs.proc.connsClosedAt && cs.handleInKernel(d.Ref(), m) {
 		return
 	}
-	if !isRequest || env.threading.mode != ownedConnections { // Otherwise an I/O thread has set it.
+	if !isRequest || env.threading.mode != ownedConnections { // Otherwise an I/O thread has already set the arrival time.
 		m.Arrived = d.Due
 	}
 	switch {
@@ -463,7 +464,7 @@ func (cs *connections) clusterAcceptHandler(at sim.Time, m *wire.Message) sim.Ti
 	p, env := cs.proc, cs.proc.env
 	at = p.spend(at, meter.Accepts, env.Costs.Accept)
 	switch {
-	case m.Arrived < p.startedAt: // It was meant for an earlier process.
+	case m.Arrived < p.startedAt: // The connection was made before the process restarted.
 	case m.Flags&wire.FlagReplicaLink != 0 && env.Net.Clients.Full(p.id): // Replicas count toward maxclients.
 		p.usage.Rejected++
 		env.Net.Reset(at, m)

@@ -9,7 +9,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// spend charges the main thread for d of work that starts at time at, and returns
+// spend charges the main thread for work of duration d that starts at the given time, and returns
 // the time at which the work ends. All main-thread time is spent through this method.
 func (p *process) spend(at sim.Time, c meter.Category, d time.Duration) sim.Time {
 	end := at.Add(d)
@@ -32,7 +32,8 @@ const maxLookahead = 10 * time.Millisecond
 // stop at exactly the given time.
 const KillNotice = maxLookahead
 
-// lookaheadLimit returns the time beyond which a cycle that runs now must halt.
+// lookaheadLimit returns the time beyond which the current cycle must pause and wait for
+// the simulation clock.
 func (p *process) lookaheadLimit(now sim.Time) sim.Time {
 	if !p.env.Timers { // Nothing can interrupt the node.
 		return sim.Never
@@ -66,7 +67,7 @@ func (p *process) nextCore() *sim.Time {
 	return first
 }
 
-// holdCore reserves a shared core until end, minus the time that the thread has
+// holdCore reserves a shared core until the given time, minus the time that the thread has
 // spent off the CPU. A cycle is never preempted.
 func (p *process) holdCore(core *sim.Time, end sim.Time) {
 	p.usage.AddOffCore(end, p.offCore)
@@ -120,8 +121,8 @@ func (p *process) reportBlock(from, to sim.Time, cause int64) {
 	}
 }
 
-// cancelWork corrects the busy time, which is recorded in advance up to end, when
-// the process is killed or paused.
+// cancelWork corrects the busy time when the process is killed or paused. This is needed
+// because busy time is recorded in advance.
 func (p *process) cancelWork(now, end sim.Time) {
 	if p.awake() && now < end {
 		p.usage.CancelBusy(now, end)
@@ -143,7 +144,7 @@ func (p *process) runStall(at sim.Time, m *wire.Message) sim.Time {
 	at = p.spend(at, meter.InjectedStalls, took)
 	p.reportActivity(at, took, wire.BlockedByScenario, 0)
 	p.offCore += m.QueueTime
-	p.cycleWork -= took // injectStall has already put it on the timeline.
+	p.cycleWork -= took // injectStall has already put the stall on the timeline.
 	return at
 }
 

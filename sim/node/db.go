@@ -171,8 +171,8 @@ func (db *database) read(at sim.Time, m *wire.Message) {
 	}
 }
 
-// lookupKeyRead reports whether k exists. If it does and observe is true, the read is
-// reported to the observer.
+// lookupKeyRead reports whether k exists. If it does and the observe argument is true, the
+// read is reported to the observer.
 func (db *database) lookupKeyRead(at sim.Time, k wire.KeyRef, observe bool) bool {
 	p := db.proc
 	found, expired := db.keys.LookupKey(at, k.Slot, k.Key)
@@ -213,7 +213,7 @@ func (db *database) write(at sim.Time, m *wire.Message) bool {
 	return true
 }
 
-// isEmptyPop reports whether m takes elements from collections that are all missing.
+// isEmptyPop reports whether m is a pop and none of its keys exist.
 func (db *database) isEmptyPop(at sim.Time, m *wire.Message) bool {
 	return m.Command.Shrinks() && db.keys.IsEmptyPop(at, m.Command, db.proc.keysOf(m))
 }
@@ -363,7 +363,7 @@ func (db *database) dropSlots(at sim.Time, lost *gossip.Claim) sim.Time {
 	if dropped > 0 {
 		p.emit(at, wire.EventKeysDropped, dropped, 0)
 	}
-	if p.env.Rules.Atomic == gossip.AtomicPull { // Another thread frees them (asmTriggerBackgroundTrim).
+	if p.env.Rules.Atomic == gossip.AtomicPull { // A background thread frees the keys (asmTriggerBackgroundTrim).
 		return at
 	}
 	return p.spend(at, meter.Migration, time.Duration(dropped)*p.env.Costs.Commands[wire.DEL].Key)
@@ -406,8 +406,8 @@ func (db *database) measureSlots(ranges []slots.Range) (data replication.Part, k
 	return data, keys, memory
 }
 
-// handleSyncEvent transfers the data that goes with replication event e. forked is the
-// snapshot that the node's child process is writing.
+// handleSyncEvent transfers the data that goes with replication event e. The forked
+// argument is the snapshot that the node's child process is writing.
 func (db *database) handleSyncEvent(e wire.Event, forked *snapshot) {
 	env := db.proc.env
 	switch e.Kind {

@@ -31,7 +31,7 @@ func (db *database) linearCost(m *wire.Message) time.Duration {
 		m.Size = int64(db.keys.Values[m.Key])
 	}
 	costs, mean := db.proc.env.Costs, db.baseCost(m)
-	if m.Command == wire.HGETALL { // Its cost per element is that of the collection's type.
+	if m.Command == wire.HGETALL { // The per-element cost of HGETALL depends on the collection's type.
 		return mean
 	}
 	for _, k := range db.proc.keysOf(m) {
@@ -41,9 +41,9 @@ func (db *database) linearCost(m *wire.Message) time.Duration {
 	return mean
 }
 
-// countedCost returns the cost of a command that visits as many elements of value as its
-// count asks for. If isCollection is false, the size of the value is unknown, and it is
-// assumed to have enough elements.
+// countedCost returns the cost of a command whose count argument determines how many
+// elements it visits. If isCollection is false, the size of the value is unknown, and it
+// is assumed to have enough elements.
 func (db *database) countedCost(m *wire.Message, value keyspace.Collection, isCollection bool) time.Duration {
 	costs, class := db.proc.env.Costs, m.Command.Complexity()
 	c, n := &costs.Commands[m.Command], m.Command.Count(m.Arg)

@@ -88,7 +88,7 @@ func (db *database) activeExpireCycle(at sim.Time, limit time.Duration, view *sl
 	return db.proc.spendUntil(at, meter.Expiration, end)
 }
 
-// makeRoom enforces maxmemory before command m runs. buffers is the memory used by
+// makeRoom enforces maxmemory before command m runs. The buffers argument is the memory used by
 // output buffers. It returns wire.OutOfMemory if m may need more memory and no key can
 // be evicted, and wire.OK otherwise.
 func (db *database) makeRoom(at sim.Time, m *wire.Message, buffers int64) (sim.Time, wire.Status) {
@@ -107,8 +107,9 @@ func (db *database) makeRoom(at sim.Time, m *wire.Message, buffers int64) (sim.T
 }
 
 // performEvictions evicts keys until the keys and buffers fit in maxmemory or the time
-// limit is reached. full is true if they do not fit and no key can be evicted. Replicas
-// never evict (replica-ignore-maxmemory), and nothing is evicted while writes are paused.
+// limit is reached. The result named full is true if they do not fit and no key can be
+// evicted. Replicas never evict (replica-ignore-maxmemory), and nothing is evicted while
+// writes are paused.
 func (db *database) performEvictions(at sim.Time, buffers int64) (end sim.Time, full bool) {
 	if !db.repl.Primary {
 		return at, false

@@ -12,7 +12,7 @@ import (
 type inbox struct {
 	queue   []sim.Delivery
 	buf     []sim.Delivery // empty slice at the start of queue's backing array
-	clients int            // the first clients entries of queue are known to be from clients
+	clients int            // number of leading entries in queue that are known to be from clients
 }
 
 // take appends the messages for actor id that are due by the given time.

@@ -123,9 +123,9 @@ func (t *ioThreads) Wake(now sim.Time) {
 }
 
 // run has the thread that owns m's connection (assignClientToIOThread) read or write m,
-// and returns when it finishes. m shares the thread's latest system call, and saves its
-// cost, if that call is of the same kind, is on the same connection, and had not started
-// before readyAt.
+// and returns when it finishes. The message joins the thread's latest system call,
+// avoiding the cost of a new one, if that call is of the same kind, is on the same
+// connection, and had not started before readyAt.
 func (t *ioThreads) run(now, readyAt sim.Time, m *wire.Message, syscall, work time.Duration) sim.Time {
 	conn := uint64(m.Conn)
 	if conn == 0 {

@@ -10,8 +10,9 @@ import (
 	"hotslot/sim/wire"
 )
 
-// linkWriteLimit is the number of bytes after which a cycle starts no further message
-// on a link (NET_MAX_WRITES_PER_EVENT). Only published messages reach this limit.
+// linkWriteLimit is the number of bytes that a cycle writes to a link before it stops
+// starting new messages (NET_MAX_WRITES_PER_EVENT). Only published messages reach this
+// limit.
 const linkWriteLimit = 64 << 10
 
 // linkQueues holds the outgoing cluster bus packets of a node. Redis installs their
@@ -22,7 +23,7 @@ type linkQueues struct {
 	packets           []queuedPacket // for all links, in order
 	publishedBytes    int64          // bytes published since the last write
 	links             []linkState    // by peer, as of the last congested write
-	longestQueueBytes int64          // bytes left in the longest queue after that write
+	longestQueueBytes int64          // bytes left in the longest queue after the last congested write
 }
 
 // A queuedPacket is a packet that is waiting to be sent. To save memory, a run of
@@ -30,10 +31,10 @@ type linkQueues struct {
 type queuedPacket struct {
 	ref         sim.Ref
 	merged      uint32 // number of messages merged into this one
-	mergedBytes int64  // their total size
+	mergedBytes int64  // total size of the merged messages
 
 	// followers holds the packets of the merged messages, in order. It is used only if
-	// there are subscribers, because nothing else tells the messages apart.
+	// there are subscribers, because otherwise the messages are interchangeable.
 	followers []uint32
 }
 

@@ -63,15 +63,15 @@ type disk struct {
 	proc   *process
 	random sim.Stream
 
-	// These two survive a restart.
+	// The next two fields survive a restart.
 	extraLatency time.Duration // added to each fsync by Node.SlowDisk
 	fsyncs       uint64        // number of fsyncs so far
 
 	lastSave   sim.Time // when the last snapshot finished (server.lastsave)
-	savedDirty int64    // database.dirty as of that snapshot
+	savedDirty int64    // database.dirty as of the last snapshot
 
 	aofOffset        uint64   // replication offset up to which the AOF has been written
-	aofDirty         int64    // database.dirty at that offset
+	aofDirty         int64    // database.dirty at aofOffset
 	aofSize          int64    // aof_current_size
 	aofBaseSize      int64    // size after the last rewrite (aof_rewrite_base_size); 0 if not known yet
 	unsynced         int64    // bytes written since the last fsync
@@ -88,7 +88,7 @@ func (d *disk) reset() {
 	*d = disk{proc: d.proc, random: d.random, extraLatency: d.extraLatency, fsyncs: d.fsyncs}
 }
 
-// SlowDisk adds extra to the latency of every fsync on the node's host. A negative
+// SlowDisk adds the given latency to every fsync on the node's host. A negative
 // value undoes an earlier call.
 func (n *Node) SlowDisk(now sim.Time, extra time.Duration) {
 	n.disk.extraLatency += extra
@@ -154,7 +154,7 @@ func (d *disk) wait(at sim.Time, took time.Duration) sim.Time {
 	return end
 }
 
-// clampDirty keeps the recorded change counts at or below dirty. A replica's count can
+// clampDirty caps the recorded change counts at the given value. A replica's count can
 // go down when it starts to follow another primary.
 func (d *disk) clampDirty(dirty int64) {
 	d.savedDirty, d.aofDirty = min(d.savedDirty, dirty), min(d.aofDirty, dirty)

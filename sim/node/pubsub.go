@@ -89,7 +89,7 @@ func (s *subscribers) flushInParallel(at sim.Time) sim.Time {
 	return p.spendUntil(at, meter.Writes, slices.Max(clocks).Add(dispatch))
 }
 
-// unlessKilled returns at, or sim.Never if the process is killed before then.
+// unlessKilled returns the given time, or sim.Never if the process is killed before then.
 func (s *subscribers) unlessKilled(at sim.Time) sim.Time {
 	if at > s.proc.killAt {
 		return sim.Never
@@ -97,8 +97,8 @@ func (s *subscribers) unlessKilled(at sim.Time) sim.Time {
 	return at
 }
 
-// nextWritable returns the earliest time, not before at, when flush has something to write.
-// There must be pending messages.
+// nextWritable returns the earliest time, at or after the given one, when flush has
+// something to write. There must be pending messages.
 func (s *subscribers) nextWritable(at sim.Time) sim.Time {
 	return max(at, s.proc.env.PubSub.NextWritable(s.node()))
 }

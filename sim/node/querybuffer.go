@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	// readBufferBytes is the size of a read that Redis makes room for (PROTO_IOBUF_LEN).
+	// readBufferBytes is the buffer space that Redis reserves for each read (PROTO_IOBUF_LEN).
 	readBufferBytes = 16 << 10
 
 	// queryBufferIdle is how long a connection must be idle before its query buffer is
@@ -28,8 +28,9 @@ type queryBuffer struct {
 	lastRead sim.Time
 }
 
-// beginRead returns the most that a read at the given time can take. The buffer holds
-// partial bytes of an incomplete request.
+// beginRead returns the maximum number of bytes that a read at the given time can return.
+// The partial argument is the number of bytes of an incomplete request already in the
+// buffer.
 func (b *queryBuffer) beginRead(at sim.Time, partial int64) int64 {
 	if b.size == 0 || at.Sub(b.lastRead) > queryBufferIdle {
 		*b = queryBuffer{}
@@ -42,7 +43,7 @@ func (b *queryBuffer) beginRead(at sim.Time, partial int64) int64 {
 	return b.size - partial
 }
 
-// filled records that a read at the given time took all that it could.
+// filled records that a read at the given time filled the buffer.
 func (b *queryBuffer) filled(at sim.Time) {
 	b.size, b.lastRead = max(b.size, usableSize(readBufferBytes)), at
 }

@@ -76,14 +76,14 @@ func (q *jobQueues) commandCost(m *wire.Message) (mean time.Duration, isStep boo
 			measured += p.Fetch.Time
 		}
 		return q.db.baseCost(m) + env.Costs.Queues.Script(measured), true
-	case step == queue.Finish: // It works on the few jobs in progress, however long the queue is.
+	case step == queue.Finish: // This step touches only the jobs in progress, regardless of queue length.
 		return q.db.baseCost(m), true
 	case step == queue.Add:
 		return 0, false
 	}
 	c, keys := &env.Costs.Commands[m.Command], time.Duration(m.Keys)
 	key, ready := q.firstReady(now, p, m)
-	if !ready { // The value is paid for when the client is served.
+	if !ready { // The cost of the value is charged when the client is served.
 		m.Arg = min(m.Arg, 1)
 		return c.Base + (keys-1)*c.Key + keys*env.Costs.Queues.Block, true
 	}
@@ -107,7 +107,7 @@ func (q *jobQueues) blockIfEmpty(at sim.Time, ref sim.Ref, m *wire.Message) bool
 	if group.BlockTimeout > 0 {
 		w.deadline = at.Add(group.BlockTimeout)
 	}
-	m.Kind = wire.MsgRequest // It has no reply yet.
+	m.Kind = wire.MsgRequest // The command has no reply yet.
 	q.waiters.add(w, q.proc.keysOf(m))
 	return true
 }
@@ -263,7 +263,7 @@ func (db *database) feedStep(m *wire.Message, scripts []wire.Script) uint64 {
 }
 
 // nextToServe returns the client that has waited longest for key k if it can be served
-// now, and otherwise nil. others is the number of clients behind it.
+// now, and otherwise nil. It also returns the number of clients waiting behind that one.
 func (q *jobQueues) nextToServe(at sim.Time, k wire.KeyRef) (w *keyWaiter, p *queue.Protocol, others int) {
 	for {
 		w, count := q.waiters.first(k.Key)
@@ -298,8 +298,8 @@ func (n *Node) handleClientsBlockedOnKeys(at sim.Time, m *wire.Message) sim.Time
 			served := q.unblock(at, w)
 			served.Kind, served.Key, served.Keys = wire.MsgReply, k.Key, 1
 			command := &costs.Commands[served.Command]
-			cost := command.Of(served) - command.Base // for the value
-			if first {                                // Redis walks the line once.
+			cost := command.Of(served) - command.Base // cost of transferring the value
+			if first {                                // Redis scans the blocked clients only once.
 				cost += costs.Queues.Wake(others, protocol.UsesStream(), n.env.Rules.ReprocessesBlockedCommands)
 			}
 			at = n.proc.spend(at, meter.Commands, cost)

@@ -21,7 +21,7 @@ type replicator struct {
 
 	lagRandom sim.Stream
 	feedCost  time.Duration        // cost of adding this cycle's writes to the stream
-	effects   []replication.Effect // backs the result of beginApply
+	effects   []replication.Effect // storage for the slice that beginApply returns
 }
 
 func (r *replicator) reset() {

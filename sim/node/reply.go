@@ -37,7 +37,7 @@ func (n *Node) handleClientsWithPendingWrites(at sim.Time) sim.Time {
 	} else {
 		for i := len(ready) - 1; i >= 0; i-- {
 			n.conns.prefetch(i - prefetchDistance)
-			n.conns.prefetchReply(i - prefetchDistance/2) // This needs the message.
+			n.conns.prefetchReply(i - prefetchDistance/2) // This reads the message prefetched earlier.
 			if i == firstWriter {
 				at = n.feedReplicas(at)
 			}
@@ -77,17 +77,17 @@ type outputBuffer struct {
 	conn      uint32 // 0 for a private connection
 	queue     wire.Queue
 	written   int64    // bytes of the first reply that have been written
-	unsent    int64    // bytes of all replies that have not
-	overSince sim.Time // when unsent exceeded the soft limit, or sim.Never
+	unsent    int64    // bytes of all replies that have not been written
+	overSince sim.Time // when the unsent bytes exceeded the soft limit, or sim.Never
 	window    sendWindow
 }
 
 // A sendWindow approximates TCP flow control. The socket buffers hold two half
 // windows, and the sender can start a third once the first has been delivered.
 type sendWindow struct {
-	filled      int64    // bytes written to the current half
-	lastArrival sim.Time // when the previous half is delivered
-	writableAt  sim.Time // when the half before that is delivered
+	filled      int64    // bytes written to the current half window
+	lastArrival sim.Time // when the previous half window is delivered
+	writableAt  sim.Time // when the half window before the previous one is delivered
 }
 
 // add records a write whose last byte is delivered at the given time.
@@ -166,7 +166,8 @@ func (w *replyWriter) handOff(at sim.Time, replies []sim.Ref) sim.Time {
 	return w.proc.spend(at, meter.Writes, w.proc.env.Costs.IOThreadHandoff)
 }
 
-// startBuffer creates an output buffer for replies and sends the first written bytes.
+// startBuffer creates an output buffer for the replies and sends the part that has already
+// been written.
 func (w *replyWriter) startBuffer(at sim.Time, conn uint32, replies []sim.Ref, written int64) {
 	b := outputBuffer{conn: conn, overSince: sim.Never}
 	if w.enqueue(&b, replies); !w.closeIfOverLimit(at, &b) {
@@ -278,7 +279,7 @@ func (w *replyWriter) writeBuffer(at sim.Time, b *outputBuffer) sim.Time {
 	return at
 }
 
-// nextWritable returns the earliest time, not before at, when a connection with an
+// nextWritable returns the earliest time, at or after the given one, when a connection with an
 // output buffer is writable. It returns sim.Never if there are no buffers.
 func (w *replyWriter) nextWritable(at sim.Time) sim.Time {
 	first := sim.Never

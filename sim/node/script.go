@@ -15,7 +15,7 @@ type busyScript struct {
 	ref           sim.Ref       // handle of msg
 	remaining     time.Duration // CPU time that the script still needed at the last interrupt
 	nextInterrupt sim.Time
-	budget        readBudget // state of the read that msg belongs to
+	budget        readBudget // state of the read that delivered the script
 }
 
 // interruptPeriod is how long a busy script runs between interrupts. Redis interrupts
@@ -42,7 +42,7 @@ func (c *Config) scriptOvertime(m *wire.Message) time.Duration {
 	return max(0, m.ExecTime-c.BusyReplyThreshold)
 }
 
-// continueScript runs the busy script until it ends or an interrupt has work to do.
+// continueScript runs the busy script until it ends or must be interrupted to serve connections.
 func (n *Node) continueScript(at sim.Time) {
 	p, s := &n.proc, &n.script
 	n.conns.endCycle()

@@ -125,7 +125,7 @@ func (s *commandStats) formatSlowlog(nameOf func(wire.Command) string, keyName f
 }
 
 // formatSlotStats returns the output of CLUSTER SLOT-STATS as redis-cli prints it, either
-// for all owned slots or for those that used the most CPU. It may reorder owned.
+// for all owned slots or for those that used the most CPU. It may reorder the owned slice.
 func (s *commandStats) formatSlotStats(owned []slots.Slot, keyCounts []int, byCPU bool) string {
 	if byCPU {
 		slices.SortStableFunc(owned, func(a, b slots.Slot) int {

@@ -72,7 +72,7 @@ func (b *outputBuffer) take(limit int64) chunk {
 // A socket holds the bytes that a server has written and its subscriber has not yet read.
 type socket struct {
 	slow bool
-	rate int64 // if slow, bytes read per second; 0 if the subscriber never reads
+	rate int64 // bytes that a slow subscriber reads per second; 0 if it never reads
 
 	segments   sim.Ring[segment]
 	unread     int64
@@ -80,13 +80,13 @@ type socket struct {
 	writableAt sim.Time // the server does not try to write before this time
 }
 
-// A segment is a run of bytes that leaves the socket at the given time.
+// A segment is a sequence of bytes that leaves the socket at the given time.
 type segment struct {
 	readAt sim.Time
 	bytes  int64
 }
 
-// room returns how many bytes a write at the given time can take.
+// room returns how many bytes the socket can accept at the given time.
 func (s *socket) room(at sim.Time) int64 {
 	for s.segments.Len() > 0 && s.segments.First().readAt <= at {
 		s.unread -= s.segments.First().bytes

@@ -8,7 +8,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A group is the subscribers of one topic, and the node on which each holds each of its
+// A group holds the subscribers of one topic and records which node serves each of their
 // subscriptions.
 //
 // Subscriptions that always move together form a row. If channels are tied to the owner
@@ -19,7 +19,7 @@ type group struct {
 	pool    int  // number of subscribers
 	anyNode bool // a subscriber can use any node, because messages cross the cluster bus
 
-	homes [][]slots.Owner // by row and subscriber; slots.None while it is not subscribed
+	homes [][]slots.Owner // by row and subscriber; slots.None while the subscriber is not subscribed
 	nodes []groupNode     // by node
 }
 
@@ -27,7 +27,7 @@ type group struct {
 type groupNode struct {
 	rows        slots.Set  // rows that may have a subscription on the node
 	conns       []*conn    // by subscriber; created by the first message
-	silentSince []sim.Time // by subscriber: when the node stopped answering; nil if it answers all
+	silentSince []sim.Time // by subscriber: when the node stopped answering; nil if it answers everyone
 }
 
 // newGroup subscribes to all channels of t. Subscribers that can use any node are spread
@@ -57,8 +57,9 @@ func (g *group) subscribe(row slots.Slot, subscriber int, node slots.Owner) {
 	g.nodes[node].rows.Add(row)
 }
 
-// eachReceiver calls f for each subscriber that node sends p to. The channels take turns
-// at the pool of subscribers, so that all subscribers have about as many channels.
+// eachReceiver calls f for each subscriber that node sends p to. Channels are assigned to
+// subscribers in round-robin order, so each subscriber has about the same number of
+// channels.
 func (g *group) eachReceiver(node slots.Owner, p *wire.Publication, f func(subscriber int)) {
 	row := p.Slot
 	if g.anyNode {

@@ -33,7 +33,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Env is what a [Hub] needs to know about its run.
+// Env holds the run's settings and dependencies for a [Hub].
 type Env struct {
 	Sched   *sim.Scheduler[wire.Message]
 	Net     *network.Network
@@ -53,7 +53,7 @@ type Env struct {
 	Faults       bool         // nodes or links may fail, so subscribers have to ping
 }
 
-// A Cluster answers the subscribers' questions about the nodes.
+// A Cluster provides the node state that subscribers depend on.
 type Cluster interface {
 	// Awake reports whether the node's process is running and not paused.
 	Awake(node slots.Owner) bool
@@ -65,7 +65,7 @@ type Cluster interface {
 	Usage(node slots.Owner) *meter.Usage
 }
 
-// Stats describes what became of the published messages. Each message counts once for
+// Stats counts the published messages by outcome. Each message counts once for
 // every subscriber of its channel. The counts include the warm-up unless noted otherwise.
 type Stats struct {
 	Expected  int64 // messages that a node accepted from a publisher
@@ -82,7 +82,7 @@ type Stats struct {
 	Latency metrics.Window
 
 	Overflows     int64    // connections closed by client-output-buffer-limit
-	FirstOverflow Overflow // the first of them
+	FirstOverflow Overflow // the first connection closed by the limit
 }
 
 // An Overflow describes a connection that client-output-buffer-limit has closed.
@@ -107,7 +107,7 @@ type Hub struct {
 	nextPing  sim.Time // sim.Never if subscribers do not ping
 	random    sim.Stream
 	draws     uint64
-	writes    uint64        // number of writes, which selects the latency of each
+	writes    uint64        // number of writes so far; selects each write's random latency
 	clockSkew time.Duration // offset of the servers' wall clock within its second
 }
 

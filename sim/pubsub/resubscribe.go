@@ -82,8 +82,8 @@ func (h *Hub) disconnect(noticed sim.Time, node slots.Owner, g *group, subscribe
 	h.resubscribeAfter(noticed, 0, g, subscriber, g.unsubscribe(node, subscriber, &g.nodes[node].rows))
 }
 
-// resubscribeAfter schedules an attempt to subscribe to the given rows. It follows the
-// given time by the group's delay, but by no less than minDelay.
+// resubscribeAfter schedules an attempt to subscribe to the given rows. The attempt comes
+// after the given time plus the group's delay, or plus minDelay if that is longer.
 func (h *Hub) resubscribeAfter(at sim.Time, minDelay time.Duration, g *group, subscriber int, rows []slots.Slot) {
 	if len(rows) == 0 || at == sim.Never {
 		return
@@ -152,7 +152,7 @@ func (h *Hub) resubscribe(r *retry) (failed []slots.Slot) {
 	})
 }
 
-// ping disconnects the subscribers to which node has been silent for their timeout.
+// ping disconnects the subscribers that have not heard from node within their timeout.
 func (h *Hub) ping(now sim.Time, node slots.Owner, g *group) {
 	n := &g.nodes[node]
 	if g.SubscriberTimeout == 0 || h.env.Cluster.Awake(node) && h.env.Net.Healthy() || n.rows.Len() == 0 {

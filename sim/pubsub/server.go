@@ -125,8 +125,8 @@ func (h *Hub) NextWritable(node slots.Owner) sim.Time {
 }
 
 // A Writer runs a write system call, which takes the given CPU time, for a subscriber. It
-// returns when the call completes, or sim.Never if the process is killed before then,
-// and the main thread's share of the work.
+// returns the completion time (sim.Never if the process is killed first) and the main
+// thread's share of the work.
 type Writer func(subscriber int, work time.Duration) (sent sim.Time, mainThread time.Duration)
 
 // Flush writes once to each of node's subscribers that has unsent messages and a socket

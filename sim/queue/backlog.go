@@ -30,7 +30,7 @@ type Backlog struct {
 
 // jobs is the state of one queue.
 type jobs struct {
-	addedAt   []sim.Time // of the waiting jobs, oldest first
+	addedAt   []sim.Time // when each waiting job was added, oldest first
 	lastTaken sim.Time   // when the most recently taken job had been added
 	marker    bool
 }
@@ -134,8 +134,9 @@ func (b *Backlog) SyncAll(at sim.Time, lengths []uint32) {
 // Sample appends the current depth to Samples.
 func (b *Backlog) Sample() { b.Samples = append(b.Samples, b.Depth) }
 
-// Finish ends the measurement. Each job that is still waiting counts with its wait so far,
-// so that a queue that nobody serves does not appear to have short waits.
+// Finish ends the measurement. Each job that is still waiting is recorded with the time it
+// has waited so far, so that a queue without consumers does not appear to have short
+// waits.
 func (b *Backlog) Finish() {
 	for i := range b.queues {
 		for _, addedAt := range b.queues[i].addedAt {

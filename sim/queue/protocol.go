@@ -21,7 +21,7 @@ import (
 // A Step is the purpose of a request to a queue.
 type Step uint8
 
-// The steps. Producers only add, and consumers take the other steps.
+// The steps. Producers use only Add; consumers use the others.
 const (
 	Wait   Step = iota // block until there is a job
 	Claim              // take a job without blocking

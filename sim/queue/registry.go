@@ -23,7 +23,7 @@ type Group struct {
 	Producer int // workload number of the Add requests, or NoProducer
 }
 
-// OpNumber returns the number within the workload of a consumer's kth operation. The
+// OpNumber returns the workload-wide sequence number of a consumer's kth operation. The
 // number encodes the consumer and the step.
 func (g *Group) OpNumber(consumer int, k uint64, step Step) uint64 {
 	return (k*uint64(g.Consumers)+uint64(consumer))*uint64(numSteps) + uint64(step)

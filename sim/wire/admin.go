@@ -17,7 +17,7 @@ type OpenSlot struct {
 // A SlotAction is a subcommand of CLUSTER SETSLOT.
 type SlotAction uint8
 
-// The actions.
+// Subcommands of CLUSTER SETSLOT.
 const (
 	Migrating    SlotAction = iota // start migrating the slot to a node
 	Importing                      // start importing the slot from a node
@@ -34,7 +34,7 @@ func (a SlotAction) String() string { return actionNames[a] }
 // SETSLOT or CLUSTER REPLICATE.
 type Refusal uint8
 
-// The refusals.
+// Reasons for rejecting an administrative command.
 const (
 	Accepted           Refusal = iota // the command succeeded
 	OnlyPrimaries                     // SETSLOT: the node is a replica

@@ -60,7 +60,7 @@ const (
 	MIGRATIONIMPORT   // CLUSTER MIGRATION IMPORT: starts an atomic migration at the target
 	GETSLOTMIGRATIONS // CLUSTER GETSLOTMIGRATIONS, or CLUSTER MIGRATION STATUS
 	SYNCSLOTS         // CLUSTER SYNCSLOTS: sent between the nodes of an atomic migration
-	MIGRATE           // sends keys to another node and blocks until it has stored them
+	MIGRATE           // sends keys to another node and blocks until that node has stored them
 	RESTORE           // RESTORE-ASKING: stores one key sent by MIGRATE
 
 	EXEC // a whole transaction, from MULTI to EXEC
@@ -77,8 +77,8 @@ const firstCustom = numNamed + Command(len(otherCommands))
 const NumCommands = firstCustom + 2*MaxCustom
 
 // Custom returns the ith custom command of the given kind, for i below [MaxCustom]. Custom
-// commands stand for those that the table lacks, such as the commands of modules. Each has
-// one key and one value, and gets its name and cost from the scenario.
+// commands represent commands missing from the built-in table, such as the commands of
+// modules. Each has one key and one value, and gets its name and cost from the scenario.
 func Custom(kind OpKind, i int) Command { return firstCustom + Command(int(kind)*MaxCustom+i) }
 
 // A flag is a property of a command. Flags that also appear in COMMAND INFO have the same
@@ -275,7 +275,7 @@ func (c Command) TakesCount() bool {
 	return c.Complexity() == PerElement || c.Complexity() == Ranged || c.Complexity() == Trimming && !c.Adds()
 }
 
-// Count returns count, or the default count of c if count is 0.
+// Count returns its argument, or the command's default count if the argument is 0.
 func (c Command) Count(count uint32) uint32 {
 	switch {
 	case c.Complexity() == Ranged:

@@ -54,11 +54,11 @@ const (
 	EventFork                            // A: how long the fork blocks the main thread
 
 	// Failure detection and cluster state.
-	EventPFAIL        // About is suspected to have failed
-	EventPFAILCleared // About is responding again
-	EventFAIL         // About has failed; A: number of failure reports, or 0 if learned from a FAIL message
-	EventFAILCleared  // About is no longer marked as failed; Reason
-	EventStateFail    // the node considers the cluster down; Reason
+	EventPFAIL        // About: the node suspected of having failed
+	EventPFAILCleared // About: the node that is responding again
+	EventFAIL         // About: the failed node; A: number of failure reports, or 0 if learned from a FAIL message
+	EventFAILCleared  // About: the node no longer marked as failed; Reason: why
+	EventStateFail    // the node considers the cluster down; Reason: why
 	EventStateOK      // the node considers the cluster up again
 
 	// Elections and roles.
@@ -66,7 +66,7 @@ const (
 	EventElectionDelayed   // A: ms added; B: new rank
 	EventElectionStarted   // A: epoch
 	EventElectionExpired   // A: epoch
-	EventNoElection        // a replica of a failed primary cannot start an election; Reason
+	EventNoElection        // a replica of a failed primary cannot start an election; Reason: why
 	EventVoteGranted       // About: the candidate; A: epoch
 	EventVoteRefused       // About: the candidate; A: epoch; Reason; for StaleSlots, B and C: the candidate's and the slot's configEpoch
 	EventElectionWon       // A: epoch; B: votes received
@@ -76,14 +76,14 @@ const (
 	EventReplicaMigrated   // About: the orphaned primary that it joins
 	EventSlotOwner         // About: the new owner in the node's view; A, B: first and last slot; C: configEpoch
 	EventManualFailover    // About: the primary; A: 0 for the default mode, 1 for FORCE, 2 for TAKEOVER
-	EventManualFailoverEnd // About: the primary; Reason
+	EventManualFailoverEnd // About: the primary; Reason: the cause
 	EventWritesPaused      // A: time at which the pause ends
 	EventWritesResumed
 	EventMeet    // About: the node named in CLUSTER MEET
 	EventRefused // an administrative command is rejected; About: the node it names, if any; A: a Refusal; B: slot
 
 	// Replication and data.
-	EventReplicationLost // About: the primary; Reason; A: 1 during a full resync
+	EventReplicationLost // About: the primary; Reason: the cause; A: 1 during a full resync
 	EventPartialResync   // About: the primary; A: bytes
 	EventFullResync      // About: the primary; A: bytes of the snapshot
 	EventSynced          // a full resync is complete; About: the primary; A: replication offset
@@ -101,14 +101,14 @@ const (
 	EventSlotStable    // A, B: first and last slot whose migration state was cleared
 	EventKeysMoved     // About: the target; A: keys; B: bytes; C: slot
 
-	// Atomic slot migration, recorded at the source. About is the target and B is the
-	// task number.
+	// Atomic slot migration, recorded at the source. The About field holds the target node,
+	// and B holds the task number.
 	EventAtomicStarted   // A: number of slots
 	EventAtomicSnapshot  // the snapshot starts; A: bytes
 	EventAtomicStreaming // the snapshot has been sent; A: bytes of buffered writes
 	EventAtomicPaused    // writes are paused for the handover
 	EventAtomicDone      // the target owns the slots; A: keys; C: how long writes were paused
-	EventAtomicFailed    // Reason; A: 1 if the target will retry
+	EventAtomicFailed    // Reason: why the migration failed; A: 1 if the target will retry
 
 	// Resharding by the operator's tool.
 	EventMigrationStarted // A: slots to move; B: index of the scenario event
@@ -116,7 +116,7 @@ const (
 	EventMigrationFailed  // the tool has stopped early; A, B and C as for EventMigrationDone
 
 	// Sentinel events, named after those in Sentinel's log.
-	EventSDown            // +sdown: the Sentinel considers About down
+	EventSDown            // +sdown; About: the node that the Sentinel considers down
 	EventSDownCleared     // -sdown
 	EventODown            // +odown: a quorum considers the primary down; A: number of votes; B: the quorum
 	EventODownCleared     // -odown
@@ -126,14 +126,14 @@ const (
 	EventElectedLeader    // About: the primary; A: epoch
 	EventSelectedReplica  // About: the replica chosen for promotion
 	EventPromotedReplica  // About: the replica that now reports itself as a primary; A: configEpoch
-	EventReconfSent       // About has been sent REPLICAOF for the new primary
-	EventReconfInProgress // About reports that it replicates the new primary
-	EventReconfDone       // About is in sync with the new primary
+	EventReconfSent       // About: the replica that was sent REPLICAOF for the new primary
+	EventReconfInProgress // About: the replica that reports it is following the new primary
+	EventReconfDone       // About: the replica that is now in sync with the new primary
 	EventFailoverEnd      // About: the old primary
-	EventFailoverAborted  // About: the primary; Reason
+	EventFailoverAborted  // About: the primary; Reason: the cause
 	EventSwitchPrimary    // About: the new primary; A: the old primary; B: configEpoch
-	EventConvertToReplica // About wrongly reports itself as a primary and is sent REPLICAOF
-	EventFixReplicaConfig // About replicates the wrong primary and is sent REPLICAOF
+	EventConvertToReplica // About: a node that wrongly reports itself as a primary and is sent REPLICAOF
+	EventFixReplicaConfig // About: a replica that follows the wrong primary and is sent REPLICAOF
 	EventTilt             // the Sentinel's timer was delayed, so it enters TILT mode and only monitors
 	EventTiltEnd          // the Sentinel leaves TILT mode
 
@@ -190,7 +190,7 @@ func ParseEventKind(name string) (EventKind, bool) {
 // A Reason is the cause of an Event.
 type Reason uint8
 
-// The reasons.
+// Causes of events.
 const (
 	NoReason Reason = iota
 	// Why the cluster is down.

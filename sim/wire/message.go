@@ -23,15 +23,15 @@ const (
 
 	MsgRequest   Kind = iota // a command sent to a node
 	MsgReply                 // a request returned with its Status
-	MsgReplicate             // Size bytes of the replication stream, ending at Offset, that take ExecTime to apply
-	MsgPoolCheck             // timer: check the pool of connections from Process to node From for an idle one
-	MsgNextStep              // timer: closed-loop worker Handle, or an operator's job, takes its next step
-	MsgRetry                 // timer: the backoff of command Part of operation Handle is over
-	MsgRefresh               // timer: Process refreshes its slot map
-	MsgFlush                 // timer: Process flushes the write buffer of workload Handle
-	MsgCacheFill             // timer: cache fill Handle takes its next step
+	MsgReplicate             // part of the replication stream; Size is its length, Offset its end and ExecTime its cost
+	MsgPoolCheck             // timer: look for an idle connection in the pool identified by Process and From
+	MsgNextStep              // timer: the closed-loop worker or operator job in Handle takes its next step
+	MsgRetry                 // timer: the retry backoff has ended for the command identified by Handle and Part
+	MsgRefresh               // timer: a client process refreshes its slot map
+	MsgFlush                 // timer: a client process flushes the write buffer of the workload in Handle
+	MsgCacheFill             // timer: the cache fill identified by Handle takes its next step
 	MsgDial                  // a client's SYN; it returns to the client when it is due for retransmission
-	MsgDialTimer             // timer: connection attempt Handle has timed out, or its backoff is over
+	MsgDialTimer             // timer: the connection attempt identified by Handle has timed out, or its backoff is over
 
 	// Connections between nodes, and a node's messages to itself. From is the sender, To is
 	// the receiver, and Conn is the generation of the link.
@@ -43,21 +43,21 @@ const (
 	MsgRefused      // an outgoing connection was refused or timed out
 	MsgClosed       // the peer has closed the connection; Part is the Reason
 	MsgStall        // block the main thread, using the CPU for ExecTime and sleeping for QueueTime
-	MsgAdminCommand // execute operator command Handle
+	MsgAdminCommand // execute the operator command identified by Handle
 
 	// Replication and atomic slot migration.
 
-	MsgHandshake        // replica to primary: step Part of the handshake that precedes PSYNC
-	MsgPsync            // replica to primary: PSYNC from Offset of replication ID Handle, or 0 for a full resync
-	MsgHandshakeOK      // primary to replica: handshake step Part succeeded
+	MsgHandshake        // replica to primary: one step of the handshake before PSYNC; Part is the step number
+	MsgPsync            // replica to primary: PSYNC; Handle is the replication ID (0 for a full resync) and Offset the position
+	MsgHandshakeOK      // primary to replica: the handshake step numbered in Part succeeded
 	MsgNotReady         // primary to replica: -LOADING or -NOMASTERLINK
-	MsgContinue         // primary to replica: +CONTINUE, with replication ID Handle
+	MsgContinue         // primary to replica: +CONTINUE, with the replication ID in Handle
 	MsgFullResync       // primary to replica: +FULLRESYNC Handle Offset; Size is the snapshot's size, or 0 if diskless
-	MsgSnapshot         // primary to replica: Size bytes of the snapshot
+	MsgSnapshot         // primary to replica: a chunk of the snapshot; Size is its length
 	MsgPrimaryKeepalive // primary to replica: a keepalive newline
 	MsgReplconfAck      // replica to primary: REPLCONF ACK Offset
 	MsgReplicaKeepalive // replica to primary: a keepalive newline while it loads the snapshot
-	MsgWritable         // network to primary: the socket to replica From is writable again
+	MsgWritable         // network to primary: the socket to the replica in From is writable again
 	MsgChildProgress    // timer: the forked child has written more of the snapshot
 	MsgSyncSlotsReply   // the reply to CLUSTER SYNCSLOTS, queued for the main thread of the node that sent it
 )
@@ -70,7 +70,7 @@ const (
 //
 // A Message is 128 bytes, exactly two cache lines, and holds no pointers.
 type Message struct {
-	ID OpID // operation that the message belongs to; also indexes its random draws
+	ID OpID // operation that the message belongs to; also selects its random numbers
 
 	Start     sim.Time // when the operation was due to start
 	FirstSent sim.Time // when the first attempt was sent, before any redirect or retransmission
@@ -89,7 +89,7 @@ type Message struct {
 
 	Key    Key         // the command's first key
 	From   sim.ActorID // sender
-	Conn   uint32      // connection that carries the message; for a request, 0 is a private one
+	Conn   uint32      // connection that carries the message; for a request, 0 means a private connection
 	Handle uint32      // handle of the state that the message refers to (see Kind); 0 for none
 	Arg    uint32      // the Op.Count of a command; for a timer or HELLO, the generation of Handle
 	CopyID uint32      // handle of the cached copy created by a read with FlagCached

@@ -58,7 +58,7 @@ const All = math.MaxUint32
 // numbered from 1.
 type Script struct {
 	Calls []Call
-	// Time is the measured execution time. If it is 0, the time follows from Calls.
+	// Time is the measured execution time. If it is 0, the time is computed from Calls.
 	Time time.Duration
 }
 

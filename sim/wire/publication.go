@@ -11,7 +11,7 @@ type Publication struct {
 	Bytes   int64    // size of the message that each subscriber receives
 	Channel Key
 
-	// Undelivered is the number of subscribers for which no node has queued it yet.
+	// Undelivered is the number of subscribers for which no node has queued the message yet.
 	Undelivered int32
 
 	Slot    slots.Slot // hash slot of Channel

@@ -50,7 +50,7 @@ func sends(extra int64) sizes {
 	return sizes{requestValues: 1, replyBytes: statusBytes, extraBytes: extra}
 }
 
-// returns returns the sizes of a command that receives values, each with the given overhead.
+// returns builds the sizes of a command that receives values, each with the given overhead.
 func returns(extra, each int64) sizes {
 	return sizes{replyValues: 1, extraBytes: extra, elementBytes: each}
 }
@@ -60,8 +60,8 @@ func lists(extra, each int64) sizes {
 	return sizes{replyValues: 1, extraBytes: extra, elementBytes: each, listing: true}
 }
 
-// SetReplyElements sets m.Size for a reply with n elements whose values take the given
-// number of bytes in all. It does nothing if the reply to the command has no elements.
+// SetReplyElements sets m.Size for a reply with n elements whose values total the given
+// number of bytes. It does nothing if the reply to the command has no elements.
 func (m *Message) SetReplyElements(n uint32, bytes int64) {
 	s := &commands[m.Command].sizes
 	if s.replyValues == 0 {

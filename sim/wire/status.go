@@ -66,7 +66,7 @@ var statusMessages = [NumStatuses]string{
 
 // Text returns the full Redis error message, without the leading "-". The slot and
 // address are used for MOVED and ASK. For a status that has no such message, Text returns
-// the same as String.
+// the same result as String.
 func (s Status) Text(slot slots.Slot, address string) string {
 	switch {
 	case s == Moved || s == Ask:

@@ -48,7 +48,7 @@ type CountPosition uint8
 
 // The count positions.
 const (
-	CountNone       CountPosition = iota // the arguments do not give it
+	CountNone       CountPosition = iota // the arguments do not include a count
 	CountArguments                       // one element for each argument after the key
 	CountPairs                           // one element for every two arguments after the key
 	CountTriples                         // one element for every three arguments after the key

@@ -26,7 +26,7 @@ func Skipped() []string {
 	return names
 }
 
-// A command is a name in a recording and the way it is simulated.
+// A command maps a command name in a recording to the command that is simulated.
 type command struct {
 	wire.Syntax
 	As      wire.Command

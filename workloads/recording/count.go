@@ -9,7 +9,8 @@ import (
 )
 
 // commandCount returns the [wire.Op.Count] that a command's arguments give, or 0 if they
-// give none. The args exclude the command name, and rest is those after its keys.
+// give none. The args slice excludes the command name, and rest holds the arguments after
+// the keys.
 func commandCount(syntax wire.Syntax, args, rest [][]byte) uint32 {
 	switch syntax.Count {
 	case wire.CountArguments:
@@ -48,8 +49,8 @@ func commandCount(syntax wire.Syntax, args, rest [][]byte) uint32 {
 	return 0
 }
 
-// optionIndex returns the index of the first argument that is one of names, ignoring case,
-// or -1 if there is none.
+// optionIndex returns the index of the first argument that matches one of the given names,
+// ignoring case, or -1 if there is none.
 func optionIndex(args [][]byte, names ...string) int {
 	return slices.IndexFunc(args, func(arg []byte) bool {
 		return slices.ContainsFunc(names, func(name string) bool { return bytes.EqualFold(arg, []byte(name)) })

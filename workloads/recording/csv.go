@@ -172,7 +172,7 @@ func unquoteField(line []byte) (field []byte, end int) {
 	return nil, -1
 }
 
-// appendWords appends the space-separated words of text to found.
+// appendWords appends the space-separated words in text to the given slice.
 func appendWords(text []byte, found [][]byte) [][]byte {
 	for len(text) > 0 {
 		word, after, _ := bytes.Cut(text, []byte{' '})

@@ -11,7 +11,7 @@ import (
 // table that is at most 75% full.
 type keyTable struct {
 	names         []string
-	cells         []uint64 // upper 32 hash bits and key number + 1, or 0 if empty; len is a power of two
+	cells         []uint64 // upper 32 hash bits and key index + 1, or 0 if empty; len is a power of two
 	arena         strings.Builder
 	hasCollisions bool // two names in one probe sequence have the same upper hash bits
 }
@@ -19,7 +19,7 @@ type keyTable struct {
 // arenaBytes is the size of the blocks in which names are stored.
 const arenaBytes = 64 << 10
 
-// find returns the number of name, or -1 if it is not found. To avoid cache misses it
+// find returns the index of the named key, or -1 if it is not found. To avoid cache misses it
 // compares names only if the table has collisions, so it can return a false match for a
 // name that was never added.
 func (k *keyTable) find(name []byte) int {
@@ -33,7 +33,7 @@ func (k *keyTable) find(name []byte) int {
 	return -1
 }
 
-// add returns the number of name, inserting it if necessary.
+// add returns the index of the named key, inserting it if necessary.
 func (k *keyTable) add(name []byte) int {
 	if 4*(len(k.names)+1) > 3*len(k.cells) {
 		k.grow()

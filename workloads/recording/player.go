@@ -23,7 +23,7 @@ type Player struct {
 type Command struct {
 	At         time.Duration // time since the first command in the recording
 	Command    wire.Command
-	Keys       []int         // key numbers; valid until the next call to Next
+	Keys       []int         // key indexes; valid until the next call to Next
 	ValueBytes uint32        // mean value size per key, in bytes
 	Count      uint32        // see wire.Op.Count
 	TTL        time.Duration // TTL that the command sets, or 0

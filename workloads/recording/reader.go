@@ -30,7 +30,7 @@ type entry struct {
 func (e *entry) storedSize() uint32 {
 	switch {
 	case e.value != unknownSize && e.command.storesValue() && e.as.TakesCount() && e.as.ValueType() != "hash":
-		return e.value / max(1, e.count) // Ranges read elements of this size. A hash is read as it was written.
+		return e.value / max(1, e.count) // Range commands read elements of this size. Hashes keep the written size.
 	case e.command.Value == wire.ValueStored || e.command.storesValue():
 		return e.value
 	}

@@ -76,7 +76,7 @@ type Substitution struct {
 // Path returns the path of the file that was read.
 func (r *Recording) Path() string { return r.file.path }
 
-// Names returns the key names, indexed by key number.
+// Names returns the key names in order of key index.
 func (r *Recording) Names() []string { return r.keys.names }
 
 // InitialSize returns the initial size in bytes of a key's value, and whether that size is known.

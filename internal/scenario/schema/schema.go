@@ -237,8 +237,7 @@ func IsNumber(data any) bool {
 	return v.IsValid() && (v.CanInt() || v.CanFloat())
 }
 
-// missingUnit returns an error that suggests writing the number data with one of
-// units.
+// missingUnit returns an error that suggests adding one of the given units to a bare number.
 func missingUnit(data any, units ...string) error {
 	var suggestions []string
 	for _, unit := range units {
