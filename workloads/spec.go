@@ -75,7 +75,7 @@ type Spec struct {
 	TTL              sim.Distribution `toml:"ttl" only:"keys, batch, burst, recorded" bare:"s" about:"TTL applied by SETEX, EXPIRE and scripts; by default, keys do not expire during the run; can be a distribution"`
 	Command          string           `toml:"command" default-batch:"mget" default-burst:"set" only:"batch, burst" about:"command that each operation runs, such as \"mset\" or \"del\"; a burst can also use \"publish\""`
 	Size             int              `toml:"size" range-batch:"1 to 4096" range-burst:"1 to 200000000" only:"batch, burst" about:"batch: keys per operation; burst: operations per burst"`
-	Order            string           `toml:"order" default-batch:"random" choices:"random, given, shuffled" only:"batch" about:"how a batch picks its keys: random draws them by popularity, given takes consecutive numbers, and shuffled takes consecutive numbers in random order"`
+	Order            string           `toml:"order" default-batch:"random" choices:"random, given, shuffled" only:"batch" about:"how a batch picks its keys: by popularity (random), consecutively (given), or consecutively and then shuffled (shuffled)"`
 
 	Counts     map[string]int `toml:"counts" only:"keys, batch, burst" about:"number of elements that a command reads, adds, removes, or keeps when it trims, such as { zrevrange = 10 }"`
 	MaxLength  int            `toml:"max_length" range:"0 to 1000000000" only:"keys, batch, burst, queue" also:"maxlen" about:"number of entries to which XADD trims its stream (MAXLEN); 0 means no limit"`
