@@ -9,6 +9,7 @@ import (
 	"hotslot/internal/measurement"
 	"hotslot/sim"
 	"hotslot/sim/fault"
+	"hotslot/sim/queue"
 	"hotslot/sim/wire"
 )
 
@@ -65,6 +66,7 @@ func (s *Settings) notes() (notes []string) {
 				"\"counter\" to use shards = 16 or have simulate advise try sharding", w.Name))
 		}
 		notes = append(notes, w.commandNotes()...)
+		notes = append(notes, s.scriptTimeNotes(w)...)
 		if w.FlushInterval >= run {
 			note("workload."+w.Name+".flush_interval", "the interval is longer than the run, so the timer never flushes the buffer")
 		}
@@ -96,6 +98,24 @@ func (s *Settings) notes() (notes []string) {
 		}
 	}
 	return notes
+}
+
+// scriptTimeNotes returns a note if node.costs.commands has a time for the scripts of w
+// that is not the time that they take.
+func (s *Settings) scriptTimeNotes(w *Workload) []string {
+	timed := func(c wire.Command) bool {
+		_, ok := s.Node.Costs.TimeOf(c)
+		return ok && c.IsLua()
+	}
+	if p := w.ConsumerProtocol(); p != nil && p.Has(queue.Claim) && timed(p.Command(queue.Claim)) {
+		return []string{fmt.Sprintf("workload.%s: the script time in node.costs.commands is added to every script of this "+
+			"queue. To slow down only another workload, set script_time there instead", w.Name)}
+	}
+	if w.HasScript() && slices.ContainsFunc(w.Sent(), timed) {
+		return []string{fmt.Sprintf("workload.%s: the script time in node.costs.commands does not apply to a workload with "+
+			"script or script_time, except that a distribution still adds its variation. Remove it, and use script_time", w.Name)}
+	}
+	return nil
 }
 
 // persistenceCaveat explains how a real process would differ when e restarts it from

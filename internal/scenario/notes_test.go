@@ -89,6 +89,9 @@ func TestSettingsWithoutEffect(t *testing.T) {
 		{"cluster.sentinels = 5", "cluster.kind = \"sentinel\""},
 		{"node = { prefetch_batch_max_size = 0, costs = \"redis-7.0.15\" }", "node.costs.memory_access = \"470ns\""},
 		{"node.tls_certificate = \"ecdsa-p256\"", "node.tls = true"},
+		{"node.costs.tls_handshake = \"1ms\"", "node.tls = true"},
+		{"node.costs.tls_connection = \"5us\"", "node.tls = true"},
+		{"node.costs.tls_byte_ns = 1", "node.tls = true"},
 		{"node.tls_auth_clients = true", "node.tls = true"},
 		{"node.maxmemory_policy = \"allkeys-lru\"", "node.maxmemory = \"1GB\""},
 		{"cluster = { version = \"redis-6.2\", allow_pubsubshard_when_down = false }", "cluster.version = \"redis-7.0\""},
@@ -149,5 +152,26 @@ func TestRedisSettingsInDataGrid(t *testing.T) {
 		"[strategy.redis]\n[strategy.grid]\ncluster.kind = \"hazelcast\""
 	if notes := parse(t, file).Notes(); len(notes) != 1 || !strings.HasSuffix(notes[0], "these settings (applies to grid)") {
 		t.Errorf("got notes %q, want one for strategy grid", notes)
+	}
+}
+
+// Script times that do not apply as written, and workers that cannot block, produce a note.
+func TestCommandCaveats(t *testing.T) {
+	const timed = "node.costs.commands = { eval = \"1ms\" }\n"
+	const keys = "[workload.k]\nkind = \"keys\"\nkeys = \"k:%d\"\ncount = 9\n"
+	const script = keys + "rate = \"1/s\"\nmix = { evalsha = 1 }\n"
+	const jobs = "[workload.q]\npreset = \"bullmq\"\nrate = \"1/s\"\n"
+	const xread = keys + "type = \"stream\"\nmix = { xread = 1 }\n"
+	for _, test := range []struct{ with, without, want string }{
+		{timed + script + "script = [\"incr\"]", timed + script, "does not apply"},
+		{timed + script + "script_time = \"9us\"", script + "script_time = \"9us\"", "does not apply"},
+		{timed + jobs, jobs, "added to every script"},
+		{xread + "workers = 2", xread + "rate = \"1/s\"", "XREAD with BLOCK"},
+	} {
+		for text, want := range map[string]bool{test.with: true, test.without: false} {
+			if notes := strings.Join(parse(t, text).Notes(), "\n"); strings.Contains(notes, test.want) != want {
+				t.Errorf("%s\ngot notes %q; want %q in them: %v", text, notes, test.want, want)
+			}
+		}
 	}
 }

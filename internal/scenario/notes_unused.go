@@ -67,6 +67,9 @@ func (s *Scenario) unusedSettingNotes() (notes []string) {
 		{"node.tls_certificate", "node.tls = true",
 			func(s *Settings) bool { return s.Node.TLSCertificate != defaults.Node.TLSCertificate }, usesTLS},
 		{"node.tls_auth_clients", "node.tls = true", func(s *Settings) bool { return s.Node.TLSAuthClients }, usesTLS},
+		{"node.costs.tls_handshake", "node.tls = true", func(s *Settings) bool { return s.Node.Costs.TLSHandshake != nil }, usesTLS},
+		{"node.costs.tls_connection", "node.tls = true", func(s *Settings) bool { return s.Node.Costs.TLSConnection != nil }, usesTLS},
+		{"node.costs.tls_byte_ns", "node.tls = true", func(s *Settings) bool { return s.Node.Costs.TLSByte != nil }, usesTLS},
 		{"node.maxmemory_policy", "a limit in node.maxmemory",
 			func(s *Settings) bool { // LFU policies track access frequency even without maxmemory
 				p := s.Node.MaxmemoryPolicy

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"hotslot/sim/queue"
+	"hotslot/sim/wire"
 )
 
 // maxWorkloadsWithConsumers keeps the workload numbers of consumers below those that the
@@ -65,6 +66,10 @@ func (s *Settings) queueNotes() (notes []string) {
 		w := &s.Workloads[i]
 		blocks := slices.ContainsFunc(w.commands(), func(name string) bool { return queue.ForCommand(name) != nil })
 		shared := slices.ContainsFunc(s.Workloads, func(o Workload) bool { return o.Name != w.Name && o.sameKeys(w) })
+		if w.Workers > 0 && slices.ContainsFunc(w.Sent(), func(c wire.Command) bool { return c.Blocks() && !c.Writes() }) {
+			notes = append(notes, fmt.Sprintf("workload.%s: XREAD with BLOCK is not modeled, so these workers poll without "+
+				"waiting for entries. Use xreadgroup for consumers that block, or set think_time to the polling interval", w.Name))
+		}
 		switch {
 		case blocks && !w.hasConsumers():
 			notes = append(notes, fmt.Sprintf("workload.%s: blocking commands wait only when workers send them. "+

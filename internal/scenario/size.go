@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"hotslot/sim/fault"
+	"hotslot/sim/queue"
+	"hotslot/sim/wire"
 )
 
 // Limits on the size of a single run.
@@ -44,11 +46,13 @@ func (b *binder) checkSize(tree *value, s *Settings) {
 	}
 	m := s.estimateMemory()
 	culprit, fewer := tree.at("workload"), "keys"
-	switch max(m.nodes, m.conns, m.keys, m.queues) {
+	switch max(m.nodes, m.conns, m.keys, m.queues, m.jobs) {
 	case m.nodes:
 		culprit, fewer = tree.at("cluster.primaries"), "primaries or replicas"
 	case m.conns:
 		culprit, fewer = tree.at("client.connections"), "client processes or connections"
+	case m.jobs:
+		fewer = "waiting jobs: lower elements, counts or rate, add consumers, or shorten the run"
 	case m.queues:
 		culprit, fewer = tree.at("duration"), "operations than the cluster can serve, or shorten the run"
 	}
@@ -78,9 +82,10 @@ type memoryEstimate struct {
 	conns  float64 // connections that are open from the start
 	keys   float64
 	queues float64 // operations and writes that queue up during the run
+	jobs   float64 // jobs that wait in job queues
 }
 
-func (m *memoryEstimate) sum() float64 { return m.nodes + m.conns + m.keys + m.queues }
+func (m *memoryEstimate) sum() float64 { return m.nodes + m.conns + m.keys + m.queues + m.jobs }
 
 // estimateMemory estimates the simulator's memory use for one run.
 func (s *Settings) estimateMemory() (m memoryEstimate) {
@@ -88,6 +93,7 @@ func (s *Settings) estimateMemory() (m memoryEstimate) {
 		maxInFlight         = 1 << 24 // a run is aborted if more messages are in flight
 		bytesPerMessage     = 140
 		bytesPerQueuedWrite = 20
+		bytesPerJob         = 8
 	)
 	nodes := float64(s.Cluster.numNodes())
 	m.nodes = float64(nodes * (32 << 10))
@@ -104,6 +110,7 @@ func (s *Settings) estimateMemory() (m memoryEstimate) {
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
 		m.keys += float64(40*w.StoredKeys()) + float64(w.subscriberBytes(s))
+		m.jobs += float64(bytesPerJob * s.waitingJobs(i))
 		rate := w.Rate
 		if w.Workers > 0 && w.ThinkTime.Mean() > 0 {
 			rate = float64(w.Workers) / w.ThinkTime.Mean().Seconds()
@@ -117,6 +124,68 @@ func (s *Settings) estimateMemory() (m memoryEstimate) {
 		m.queues += float64(bytesPerMessage * min(maxInFlight, max(0, s.operations()-served)))
 	}
 	return m
+}
+
+// waitingJobs estimates the most jobs that wait in the queues of workload i: those that
+// exist at the start, and those that are added faster than consumers can take them. Queues
+// that several workloads consume count only for the first of them.
+func (s *Settings) waitingJobs(i int) float64 {
+	w := &s.Workloads[i]
+	consumes := func(o Workload) bool { return o.hasConsumers() && o.sameKeys(w) }
+	if !w.hasConsumers() || slices.ContainsFunc(s.Workloads[:i], consumes) {
+		return 0
+	}
+	costs, _ := s.Node.CostModel() // an invalid model is reported elsewhere
+	run := s.runTime().Seconds()
+	// requests returns how many requests closed-loop clients send during the run.
+	requests := func(clients int, pause time.Duration) float64 {
+		cycle := pause + 2*s.Network.Latency.Mean() + costs.Read + costs.Write
+		return float64(clients) * run / max(time.Microsecond, cycle).Seconds()
+	}
+	var initial, added, taken float64
+	for j := range s.Workloads {
+		o := &s.Workloads[j]
+		if j != i && !o.sameKeys(w) {
+			continue
+		}
+		if !w.ConsumerProtocol().UsesStream() { // A stream's initial entries count as delivered.
+			initial = max(initial, float64(o.Elements)*float64(o.StoredKeys()))
+		}
+		if p := o.ConsumerProtocol(); p != nil {
+			each := float64(max(1, o.CountOf(p.Command(queue.Wait))))
+			taken += float64(each * (requests(o.Workers, o.ThinkTime.Mean()) + requests(o.Consumers, o.ProcessingTime.Mean())))
+		}
+		sent := float64(o.Rate*run) + requests(o.Workers, o.ThinkTime.Mean())
+		jobs := float64(sent * o.jobsPerOperation())
+		if o.MaxLength > 0 {
+			jobs = min(jobs, float64(o.MaxLength)*float64(o.StoredKeys()))
+		}
+		added += jobs
+	}
+	return initial + max(0, added-taken)
+}
+
+// jobsPerOperation returns the most elements that one operation of w adds to a queue.
+func (w *Workload) jobsPerOperation() (most float64) {
+	if w.Kind == "queue" {
+		return 1
+	}
+	adds := func(c wire.Command, count uint32) float64 {
+		switch {
+		case !c.Adds() || c.Blocks():
+			return 0
+		case c.Complexity() == wire.Trimming: // Its count is the length that it trims to.
+			return 1
+		}
+		return float64(max(1, count))
+	}
+	for _, call := range w.Described().Calls {
+		most += adds(call.Command, call.Count)
+	}
+	for _, c := range w.Sent() {
+		most = max(most, adds(c, w.CountOf(c)))
+	}
+	return most
 }
 
 // estimateCPU estimates the CPU time of one run from its operations and cluster bus

@@ -40,3 +40,22 @@ func TestQueueMemoryLimit(t *testing.T) {
 		}
 	}
 }
+
+// Jobs that wait in a queue count toward the limit, unless consumers keep up with them.
+func TestJobMemoryLimit(t *testing.T) {
+	const keys = "kind = \"keys\"\nkeys = \"q:%d\"\ncount = 1\nvalue_size = 1\n"
+	const text = "duration = \"1h\"\n[workload.take]\n" + keys + "workers = 1000\nmix = { brpop = 1 }\n" +
+		"[workload.add]\n" + keys + "rate = \"1k/s\"\nmix = { lpush = 1 }\n"
+	for set, rejected := range map[string]bool{
+		"":                         false,
+		"workload.add.rate=400k/s": false,
+		"workload.add.rate=400k/s workload.take.think_time=1s":               true,
+		"workload.add.counts.lpush=1000000":                                  true,
+		"workload.add.elements=2000000000 workload.take.elements=2000000000": true,
+	} {
+		_, err := Parse("f", []byte(text), Options{Set: strings.Fields(set)})
+		if (err != nil) != rejected || rejected && !strings.Contains(err.Error(), "fewer waiting jobs") {
+			t.Errorf("%q: got error %v, want rejected = %v", set, err, rejected)
+		}
+	}
+}

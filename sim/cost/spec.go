@@ -169,10 +169,15 @@ func (s Spec) resolveCommands(c *Model) error {
 			cost.Byte, c.WriteByte, c.LargeByte = picoseconds(*s.PerByte), 0, 0
 		}
 	}
-	for name, d := range s.CommandTime {
-		command, ok := wire.ParseCommand(name)
-		if !ok {
+	for name := range s.CommandTime {
+		if _, ok := wire.ParseCommand(name); !ok {
 			return fmt.Errorf("no command is called %q", name)
+		}
+	}
+	for command := range wire.NumCommands {
+		d, ok := s.TimeOf(command)
+		if !ok {
+			continue
 		}
 		if command.IsTopologyQuery() { // The override replaces the size-dependent costs too.
 			c.Commands[command] = wire.Cost{}
@@ -192,6 +197,24 @@ func (s Spec) resolveCommands(c *Model) error {
 		}
 	}
 	return nil
+}
+
+// TimeOf returns the time that CommandTime gives to c, if any. The time of EVAL
+// also applies to the other commands that run a script, such as EVALSHA and
+// FCALL, unless they have their own.
+func (s Spec) TimeOf(c wire.Command) (d sim.Distribution, ok bool) {
+	if len(s.CommandTime) == 0 {
+		return d, false
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.CommandTime)) {
+		switch named, known := wire.ParseCommand(name); {
+		case known && named == c:
+			return s.CommandTime[name], true
+		case known && named == wire.EVAL && c.IsLua():
+			d, ok = s.CommandTime[name], true
+		}
+	}
+	return d, ok
 }
 
 // Custom returns the commands that s declares, by lowercase name. It ignores

@@ -58,3 +58,22 @@ func TestSlowDown(t *testing.T) {
 			got.Read, got.Cron, got.GossipEntry, err)
 	}
 }
+
+// The time of EVAL applies to every script command that has no time of its own.
+func TestEvalTimeAppliesToScripts(t *testing.T) {
+	times := map[string]sim.Distribution{"EVAL": {A: time.Second}, "fcall_ro": {A: time.Millisecond}}
+	c, err := Spec{Profile: "round-100k", CommandTime: times}.Resolve()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]time.Duration{
+		"eval": time.Second, "evalsha": time.Second, "fcall": time.Second, "fcall_ro": time.Millisecond,
+	} {
+		if command, _ := wire.ParseCommand(name); c.Commands[command].Base != want {
+			t.Errorf("%s takes %v, want %v", name, c.Commands[command].Base, want)
+		}
+	}
+	if got := c.Commands[wire.EXEC].Base; got >= time.Millisecond {
+		t.Errorf("EXEC takes %v, want the time from the profile", got)
+	}
+}
