@@ -47,7 +47,7 @@ const (
 	Helps         Outcome = "helps"          // reduces the problem noticeably
 	NoHelp        Outcome = "no-help"        // makes little difference
 	Worse         Outcome = "worse"          // worsens the problem or adds another
-	Better        Outcome = "better"         // there is no problem, and P99 (or closed-loop throughput) is 1.2 times better
+	Better        Outcome = "better"         // no problem to fix, but P99 (or closed-loop throughput) is at least 1.2x better than the reference
 	Similar       Outcome = "similar"        // there is no problem and little difference
 	NotComparable Outcome = "not-comparable" // injects a different fault, so the two are not comparable
 )

@@ -152,7 +152,7 @@ func (s Spec) checkRecorded() error {
 	case s.Speed < 0 || s.Speed > 1e6:
 		return fmt.Errorf("speed is %v: must be above 0 and at most a million", s.Speed)
 	case s.fromOr(0) < 0 || s.fromOr(0) > r.Length:
-		return fmt.Errorf("from is %v: the recording is %v long", s.fromOr(0), r.Length)
+		return fmt.Errorf("from = %v is outside the recording, which is %v long", s.fromOr(0), r.Length)
 	case s.For < 0:
 		return fmt.Errorf("for is %v: must be above 0", s.For)
 	case s.Loop && s.Rate == 0 && s.loopLength() == 0:

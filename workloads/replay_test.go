@@ -94,7 +94,7 @@ func TestReplayValidation(t *testing.T) {
 		want string // empty if the spec is valid
 	}{
 		{Spec{}, "no recording was given"},
-		{Spec{Recording: r, From: new(3 * time.Second)}, "from is 3s: the recording is 2s long"},
+		{Spec{Recording: r, From: new(3 * time.Second)}, "from = 3s is outside the recording, which is 2s long"},
 		{Spec{Recording: r, Speed: -1}, "speed is -1"},
 		{Spec{Recording: atOnce}, ""},
 		{Spec{Recording: atOnce, Loop: true}, "loop requires a rate"},

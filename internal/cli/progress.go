@@ -54,7 +54,7 @@ func (m *Main) simulateWithProgress(title string, quiet bool) request.Simulator 
 	}
 }
 
-// showWait shows a progress bar that counts the seconds of a wait of length d.
+// showWait shows a progress bar that counts the seconds while waiting for d.
 // The returned function erases it.
 func (m *Main) showWait(title string, d time.Duration) (done func()) {
 	p, seconds := m.newProgress(title, false), int(d/time.Second)

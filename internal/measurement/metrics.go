@@ -483,7 +483,7 @@ var table = append([]Metric{
 		Description: "keys in migrated slots that exist only on the wrong primary at the end of the run",
 		value:       func(q *query) float64 { return float64(q.keys.locations().Stranded) }},
 	{Name: "keys.missing", Selectors: []string{"reason"},
-		Description: "keys that are on no running node at the end of the run, excluding deleted, evicted and expired keys",
+		Description: "keys that are not on any running node at the end of the run, excluding deleted, evicted and expired keys",
 		value:       func(q *query) float64 { return q.keys.missing(q.Selector["reason"]) }},
 	{Name: "keys.without_expiry", cumulative: true, Description: "keys that should have a TTL but were left without one",
 		value: func(q *query) float64 { return float64(q.cl.Client.KeysWithoutTTL()) }},

@@ -112,7 +112,7 @@ var queueMetrics = []Metric{
 	}),
 	queueMetric("queue.depth.mean", Unitless, "mean number of jobs that wait for a consumer",
 		func(_ *query, qs queueStats) float64 { return sum(qs.each((*queue.Backlog).MeanDepth)) }),
-	queueMetric("queue.depth.max", Unitless, "most jobs that waited at once in the queues of one workload",
+	queueMetric("queue.depth.max", Unitless, "peak number of waiting jobs in the queues of one workload",
 		func(_ *query, qs queueStats) float64 {
 			return largest(qs.each(func(b *queue.Backlog) float64 { return float64(b.MaxDepth) }))
 		}),

@@ -81,7 +81,7 @@ func TestRecorded(t *testing.T) {
 			"a.toml:4: workload.sale.arrivals: has no effect without rate. Remove it"},
 		{two, "workers = 5", `a.toml:4: workload.sale.workers: does not apply to kind "recorded"`},
 		{two, "speed = 0", "a.toml:4: workload.sale.speed: 0 is out of range (0.000001 to 1000000)"},
-		{two, "from = \"5s\"", "a.toml:1: workload.sale: from is 5s: the recording is 1s long"},
+		{two, "from = \"5s\"", "a.toml:1: workload.sale: from = 5s is outside the recording, which is 1s long"},
 		{two, "format = \"json\"", `a.toml:4: workload.sale.format: unknown value "json"`},
 		{two, "format = \"monitor\"", "sale.csv:1: not valid MONITOR output"},
 		{two + "3,fly,b\n", "", `sale.csv:4: unknown commands: "fly" (1x); write commands = { "fly" = "skip" }`},

@@ -23,7 +23,7 @@ func TestAgainstRealServers(t *testing.T) {
 		t.Errorf("the simulator disagrees with the measurements:\n%s", r.Text())
 	}
 	checkGuide(t, r)
-	comparisons, checks := len(Shipped().Designs())*int(Phases)+2*len(sentinelPhases)-1+9, 5+2*23+133
+	comparisons, checks := len(Shipped().Designs())*int(Phases)+2*len(sentinelPhases)-1+9, 5+2*23+133+24 // the last 24 are BullMQ's
 	if len(r.Comparisons) != comparisons || len(r.Checks) != checks {
 		t.Errorf("unexpected totals: %d comparisons and %d checks", len(r.Comparisons), len(r.Checks))
 	}

@@ -444,7 +444,8 @@ func (r *refresher) install(now sim.Time, process uint16, m slotMap) {
 	}
 }
 
-// probe queries every node that the process might read from, to see which ones reply first.
+// probe queries the known replicas, and with FromNearest the primaries too, to see which
+// ones reply first.
 func (r *refresher) probe(now sim.Time, process uint16) {
 	roles, round := r.router.maps[process].roles, r.router.nextProbeRound(process)
 	for _, node := range roles.known {

@@ -85,7 +85,7 @@ func randomPlace(d *rng, shape client.Topology) fault.Selector {
 	return fault.Selector{Kind: fault.AtPrimary, I: d.below(shape.Primaries)}
 }
 
-// randomReplica returns one of the initial replicas. The place matches no node if the
+// randomReplica returns one of the initial replicas. The selector matches no node if the
 // cluster has no replicas.
 func randomReplica(d *rng, shape client.Topology) fault.Selector {
 	return fault.Selector{Kind: fault.AtReplica, I: d.below(shape.Primaries), J: d.below(max(1, shape.Replicas))}
