@@ -74,7 +74,7 @@ func (h *Hub) connect(node slots.Owner, g *group, subscriber int) *conn {
 func (h *Hub) closeIfOverLimit(at sim.Time, node slots.Owner, c *conn) {
 	limit := &h.env.Limit
 	second := at.Add(h.clockSkew) / sim.Time(time.Second) * sim.Time(time.Second) // server.unixtime
-	if !replication.ExceedsOutputLimit(second, c.buffer.bytes, &c.overSince, limit.HardBytes, limit.SoftBytes, limit.NormalSoftTime) {
+	if !replication.ExceedsOutputLimit(second, c.buffer.bytes, &c.overSince, limit.HardBytes, limit.SoftBytes, limit.PubSubSoftTime) {
 		return
 	}
 	if h.Stats.Overflows++; h.Stats.Overflows == 1 {
