@@ -53,7 +53,7 @@ linters:
         workloads:
           files: ["**/workloads/**", "!$test"]
           list-mode: strict
-          allow: [$gostd, hotslot/sim$, hotslot/sim/slots, hotslot/sim/wire, hotslot/workloads]
+          allow: [$gostd, hotslot/sim$, hotslot/sim/slots, hotslot/sim/wire, hotslot/sim/queue, hotslot/workloads]
           deny: *nondeterministic
         leaves:
           files: ["**/result/*.go", "**/scenarios/*.go", "!$test"]

@@ -15,8 +15,8 @@ func newTestHistory(keys int) *WriteHistory {
 }
 
 // countSummaries returns the number of summaries of key.
-func (l *WriteHistory) countSummaries(key wire.Key) (n int) {
-	for x := l.summaries.newest(key); x != nil; x = l.summaries.older(x) {
+func (wh *WriteHistory) countSummaries(key wire.Key) (n int) {
+	for x := wh.summaries.newest(key); x != nil; x = wh.summaries.older(x) {
 		n++
 	}
 	return n
@@ -24,12 +24,12 @@ func (l *WriteHistory) countSummaries(key wire.Key) (n int) {
 
 // runWrites executes count writes on the primary, numbered from n. The given replicas catch
 // up after every tenth write.
-func (l *WriteHistory) runWrites(n, count uint64, keys int, replicas ...sim.ActorID) {
+func (wh *WriteHistory) runWrites(n, count uint64, keys int, replicas ...sim.ActorID) {
 	for i := n; i < n+count; i++ {
-		l.Wrote(sim.Time(i), 0, wire.Key(sim.Mix(i)%uint64(keys)), 40*i)
+		wh.Wrote(sim.Time(i), 0, wire.Key(sim.Mix(i)%uint64(keys)), 40*i)
 		if i%10 == 0 {
 			for _, r := range replicas {
-				l.Applied(r, 40*i)
+				wh.Applied(r, 40*i)
 			}
 		}
 	}

@@ -291,6 +291,14 @@ func closedSpec(workers int) workloads.Spec {
 		Mix: []workloads.Share{{Command: "set", Share: 1}}, Workers: workers, ThinkTime: sim.Exponential(think)}
 }
 
+// closedLoopConfig returns a cluster that runs closedSpec. The theory assumes the same
+// service time for any value size, so the large values cost no extra CPU.
+func closedLoopConfig(t *testing.T, primaries, workers int) Config {
+	c := workloadConfig(t, primaries, closedSpec(workers))
+	c.Costs.LargeByte = 0
+	return c
+}
+
 // TestClosedLoopMVA compares closed-loop throughput under exponential service times with
 // exact mean value analysis (MVA). MVA assumes that each reply is sent as soon as its
 // command finishes, so the test forces one command per cycle: all workers share one
@@ -304,7 +312,7 @@ func TestClosedLoopMVA(t *testing.T) {
 		}
 		for _, workers := range []int{1, 5, 20, 100} {
 			t.Run(fmt.Sprintf("nodes=%d/workers=%d", primaries, workers), func(t *testing.T) {
-				c := workloadConfig(t, primaries, closedSpec(workers))
+				c := closedLoopConfig(t, primaries, workers)
 				c.Costs.Shape = sim.ShapeExponential
 				c.Client.Pipelined, c.Client.Connections = true, 1
 				checkClosedLoop(t, c, mvaThroughput(workers, visits))
@@ -342,7 +350,7 @@ func TestClosedLoopCycles(t *testing.T) {
 	skipIfShort(t)
 	for _, workers := range []int{1, 5, 20, 100} {
 		t.Run(fmt.Sprintf("workers=%d", workers), func(t *testing.T) {
-			c := workloadConfig(t, 1, closedSpec(workers))
+			c := closedLoopConfig(t, 1, workers)
 			c.Network.Latency = sim.Constant(0)
 			checkClosedLoop(t, c, closedLoopThroughput(workers))
 		})

@@ -114,11 +114,11 @@ func globalSettings(d *rng) (all draft) {
 }
 
 // withRandomValue adds s to the draft with a random value.
-func (all draft) withRandomValue(d *rng, table, key string, s *scenario.Setting) draft {
-	if value := randomValue(d, s); value != "" {
-		all = all.set(setting{table, key, value})
+func (d draft) withRandomValue(r *rng, table, key string, s *scenario.Setting) draft {
+	if value := randomValue(r, s); value != "" {
+		d = d.set(setting{table, key, value})
 	}
-	return all
+	return d
 }
 
 // randomValue returns a random TOML value for s, or "" if it cannot generate one.
