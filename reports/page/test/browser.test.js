@@ -340,7 +340,7 @@ test("a lesson hides its result until the question is answered", async () => {
   await page.click("#choices button:nth-child(3)");
   assert.match(await page.innerText("#explanation"), /^Not quite\. The answer is “100,000”\./);
   await page.locator("#strategies").waitFor();
-  assert.match(await page.innerText("#title"), /16 cores/);
+  assert.match(await page.innerText("#title"), /16-core/);
   await page.reload();
   await waitForText(page, "#question", "16 cores");
 });
