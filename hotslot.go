@@ -7,7 +7,7 @@
 // same scenario and seed give the same result on every machine.
 //
 // Package [hotslot/result] defines the results, and the packages under
-// [hotslot/reports] format them. The command-line tool is hotslot/cmd/simulate.
+// [hotslot/reports] format them. The command-line tool is [hotslot/cmd/simulate].
 package hotslot
 
 import (
