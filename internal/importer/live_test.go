@@ -14,6 +14,7 @@ import (
 	"math/big"
 	"math/rand/v2"
 	"net"
+	neturl "net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -139,6 +140,7 @@ func startCluster(t *testing.T, program, cert string) (nodes []*testNode) {
 		})
 		t.Cleanup(func() { n.admin.Close() })
 		n.call("CONFIG", "SET", "cluster-slot-stats-enabled", "yes")
+		n.call("CONFIG", "SET", "cluster-slot-stats-enabled", "cpu") // Redis 8.8 accepts "yes" only at startup
 		n.call("CLUSTER", "ADDSLOTSRANGE", 8192*i, 8192*i+8191)
 		nodes = append(nodes, n)
 	}
@@ -224,6 +226,7 @@ func TestReadLiveWithTLSAndACL(t *testing.T) {
 			n.call("ACL", "SETUSER", "minimal", "on", ">"+password, "+info", "+cluster|nodes")
 			n.call("ACL", "SETUSER", "full", "on", ">"+password, "+info", "+cluster|nodes", "+ping", "+config|get", "+client|list", "+monitor")
 			n.call("ACL", "SETUSER", "full", "+cluster|slot-stats") // fails on versions without the command
+			n.call("ACL", "SETUSER", "full", "+hotkeys")            // likewise
 			n.call("ACL", "SETUSER", "denied", "on", ">"+password, "+info")
 		}
 		defer startLoad(nodes[0])()
@@ -248,7 +251,7 @@ func TestReadLiveWithTLSAndACL(t *testing.T) {
 			is   error
 			want string // "" if the import succeeds
 		}{
-			{url("minimal") + "?cacert=" + cert + "&cert=" + cert, TLSOptions{}, nil, ""},
+			{url("minimal") + "?cacert=" + neturl.QueryEscape(cert) + "&cert=" + neturl.QueryEscape(cert), TLSOptions{}, nil, ""},
 			{url("minimal"), TLSOptions{Cert: cert, Insecure: true}, nil, ""},
 			{url("denied"), mutual, ErrPermission, "needs +cluster|nodes"},
 			{url("nobody"), mutual, ErrAuth, "REDISCLI_AUTH"},
