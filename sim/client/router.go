@@ -98,7 +98,7 @@ func (r *router) rank(process uint16, primary slots.Owner, node sim.ActorID) int
 	return 3
 }
 
-// byRank implements target for read policies that rank the nodes of a shard.
+// byRank picks the node for a read when the read policy ranks the nodes of a shard.
 // Nodes of equal rank share the reads, and each retry moves on to the next node.
 func (r *router) byRank(m *slotMap, op *operation, primary slots.Owner, retries uint16) (sim.ActorID, bool) {
 	replicas := m.replicas(primary)
