@@ -8,7 +8,7 @@ ACTIONLINT ?= $(call tool,actionlint,github.com/rhysd/actionlint/cmd/actionlint@
 
 FUZZTIME ?= 5m
 
-.PHONY: help build test race lint generate scenarios determinism page-test fuzz bench pgo snapshot e2e module-path
+.PHONY: help build test test-slow race lint generate scenarios determinism page-test fuzz bench pgo snapshot e2e module-path
 
 help: ## List the targets
 	@sed -nE 's/^([a-z0-9-]+):.*## /\1\t/p' Makefile | expand -t 14
@@ -16,11 +16,14 @@ help: ## List the targets
 build: ## Build ./simulate
 	go build -o simulate ./cmd/simulate
 
-test: ## Run the Go tests
+test: ## Run the quick tier of the Go tests
 	go test ./...
 
+test-slow: ## Run the quick and the slow tier of the Go tests in one pass
+	HOTSLOT_SLOW=1 go test -timeout 30m ./...
+
 race: ## Run the tests of concurrent code under the race detector
-	go test -race -vet=off -short -run '^Test(Run|Interrupted.*|Panic|SharedKeys|ReplayIsTheSameForAllRuns|CapacityInterrupted)$$' ./internal/experiment
+	go test -race -vet=off -run '^Test(Run|Interrupted.*|Panic|SharedKeys|ReplayIsTheSameForAllRuns|CapacityInterrupted)$$' ./internal/experiment
 
 lint: ## Run golangci-lint and check go.mod
 	$(GOLANGCI_LINT) run
@@ -28,7 +31,7 @@ lint: ## Run golangci-lint and check go.mod
 
 generate: ## Update the page bundle, the generated docs and the golden files
 	go generate ./reports/...
-	go test $$(go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/testutil\/golden/ {print $$1}') -rewrite
+	HOTSLOT_SLOW=1 go test -timeout 30m $$(go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/testutil\/golden/ {print $$1}') -rewrite
 
 scenarios: build ## Check the thresholds of every shipped scenario
 	.ci/run-scenarios ./simulate

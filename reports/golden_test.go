@@ -4,42 +4,35 @@ import (
 	"bytes"
 	"io"
 	"os"
-	"path/filepath"
-	"strings"
 	"testing"
 
 	"hotslot/internal/testutil/golden"
 	"hotslot/result"
 )
 
-// TestGolden renders each result in testdata and compares it with the reports next to
-// it.
+// TestGolden renders results from testdata and compares them with the reports next to
+// them.
 func TestGolden(t *testing.T) {
-	files, err := filepath.Glob("testdata/*.json")
-	if err != nil || len(files) == 0 {
-		t.Fatal("no results in testdata", err)
-	}
-	for _, file := range files {
-		r := readResult(t, file)
-		for _, report := range []struct {
-			suffix string
-			render func(io.Writer) error
-		}{
-			{".txt", func(w io.Writer) error { return Text(w, r, Style{}) }},
-			{"-details.txt", func(w io.Writer) error { return Text(w, r, Style{Details: true}) }},
-			{".md", func(w io.Writer) error { return Markdown(w, r) }},
-			{".xml", func(w io.Writer) error { return JUnit(w, r) }},
-		} {
-			path := strings.TrimSuffix(file, ".json") + report.suffix
-			if _, err := os.Stat(path); os.IsNotExist(err) {
-				continue // not every result has every report
-			}
-			var got bytes.Buffer
-			if err := report.render(&got); err != nil {
-				t.Fatal(err)
-			}
-			golden.File(t, path, got.String())
+	text := func(w io.Writer, r *result.Result) error { return Text(w, r, Style{}) }
+	details := func(w io.Writer, r *result.Result) error { return Text(w, r, Style{Details: true}) }
+	junit := func(w io.Writer, r *result.Result) error { return JUnit(w, r) }
+	for _, c := range []struct {
+		result, suffix string
+		render         func(io.Writer, *result.Result) error
+	}{
+		{"failover", ".txt", text},
+		{"failover", "-details.txt", details},
+		{"flash-sale", ".txt", text},
+		{"flash-sale", ".md", Markdown},
+		{"flash-sale", ".xml", junit},
+		{"idle", ".txt", text},
+		{"scale-out", ".txt", text},
+	} {
+		var got bytes.Buffer
+		if err := c.render(&got, readResult(t, "testdata/"+c.result+".json")); err != nil {
+			t.Fatal(err)
 		}
+		golden.File(t, "testdata/"+c.result+c.suffix, got.String())
 	}
 }
 

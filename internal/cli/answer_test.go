@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"hotslot/internal/testutil/golden"
+	"hotslot/internal/testutil/tier"
 	"hotslot/reports/plots"
 )
 
@@ -89,9 +90,7 @@ func TestOutKeepsResultsThatAreRead(t *testing.T) {
 // command draws. Run it with -rewrite to regenerate them. The README uses SVG
 // because PNG files differ slightly between architectures.
 func TestChartsInReadme(t *testing.T) {
-	if testing.Short() {
-		t.Skip("simulates a full scenario")
-	}
+	tier.Slow(t)
 	saved := filepath.Join(t.TempDir(), resultFile)
 	got := wantStatus(t, exitPassed, "run ../../scenarios/hot-counter.toml --format json")
 	if err := os.WriteFile(saved, []byte(got.out), 0o644); err != nil {

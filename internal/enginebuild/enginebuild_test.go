@@ -15,6 +15,7 @@ import (
 	"hotslot/internal/experiment"
 	"hotslot/internal/request"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/reports/page"
 )
 
@@ -91,9 +92,7 @@ func TestPruneCache(t *testing.T) {
 }
 
 func TestBuild(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles the engine")
-	}
+	tier.Slow(t)
 	s, err := scenario.Read("../../scenarios/hot-counter.toml", scenario.Options{Seeds: new(1)})
 	if err != nil {
 		t.Fatal(err)

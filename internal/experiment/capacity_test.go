@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 )
 
 // oneNode is an M/D/1 queue: random arrivals at one thread that takes 10 µs per
@@ -148,9 +149,7 @@ func TestSmallestCluster(t *testing.T) {
 // Clients mostly read, from both nodes of one shard. After the primary dies, the
 // replica has to serve the whole load alone.
 func TestCapacityAfterLoss(t *testing.T) {
-	if testing.Short() {
-		t.Skip("simulates failovers under load")
-	}
+	tier.Slow(t)
 	text := strings.NewReplacer("primaries = 1", "primaries = 3\nreplicas = [1, 1, 1]\nnode_timeout = \"1s\"", "4s", "400ms",
 		"get = 1.0", "get = 0.9, set = 0.1", `"k:%d"`, `"{hot}:%d"`).Replace(oneNode) + "[client]\nread_from = \"any\""
 	s := parse(t, text)

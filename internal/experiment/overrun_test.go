@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 	"hotslot/sim/cluster"
 	"hotslot/workloads"
@@ -13,9 +14,7 @@ import (
 
 // A strategy that exceeds the simulator's limits does not affect the others' results.
 func TestOverrunOfOneStrategy(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
+	tier.Slow(t)
 	e := &experiment{scenario: parse(t, small), keyCache: workloads.NewCache(), overruns: overruns{byStrategy: map[int]*RunError{}}}
 	if err := e.prepare(t.Context()); err != nil {
 		t.Fatal(err)

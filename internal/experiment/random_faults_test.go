@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 )
 
@@ -58,11 +59,7 @@ func (d *dice) scenario() string {
 // For any sequence of faults, every event belongs to exactly one timeline step, the
 // control plane metrics are valid, and the run is reproducible.
 func TestRandomFaults(t *testing.T) {
-	runs := 60
-	if testing.Short() {
-		runs = 12
-	}
-	for n := range runs {
+	for n := range tier.Pick(12, 60) {
 		d := &dice{Stream: sim.NewStream(uint64(n), "experiment/swarm")}
 		text := d.scenario()
 		s, err := scenario.Parse("swarm", []byte(text), scenario.Options{})

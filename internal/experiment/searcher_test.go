@@ -1,17 +1,14 @@
 package experiment
 
 import (
-	"flag"
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"strings"
 	"testing"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 )
-
-var agreement = flag.Int("agreement", 1, "number of random scenarios in which to compare the fast search with an exact one")
 
 // newSearcher returns a Searcher for a scenario's text.
 func newSearcher(text string) *Searcher {
@@ -23,18 +20,12 @@ func newSearcher(text string) *Searcher {
 // The shortcuts change the maximum throughput by at most 5%, and never change whether a
 // cluster survives a failure.
 func TestFastSearchAgreesWithExact(t *testing.T) {
-	if testing.Short() {
-		t.Skip("simulates failovers at the full rate")
-	}
-	for i := range *agreement {
+	tier.Slow(t)
+	for i := range 4 {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewPCG(uint64(i), 1))
-			text := randomScenario(r)
-			if *agreement == 1 { // keep the default run brief
-				text = strings.Replace(text, `"2s"`, `"500ms"`, 1)
-			}
-			s := newSearcher(text)
+			s := newSearcher(randomScenario(r))
 			var loads [Exact + 1]float64
 			for _, f := range []Fidelity{Estimated, Confirmed, Exact} {
 				// Starting from the previous answer saves time, and the runs still decide.

@@ -3,7 +3,6 @@ package experiment
 import (
 	"cmp"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"os"
 	"path"
@@ -16,10 +15,9 @@ import (
 
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
-
-var sweepSettings = flag.Bool("sweep-settings", false, "check the notes about unused settings in every base scenario")
 
 // settingCasesFile holds the cases and describes their format.
 const settingCasesFile = "testdata/settings/cases.txt"
@@ -65,9 +63,7 @@ func TestNoSettingIsIgnored(t *testing.T) {
 
 // A setting that is reported as unused does not change the outcome of any base scenario.
 func TestUnusedSettingNotesAreTrue(t *testing.T) {
-	if !*sweepSettings {
-		t.Skip("needs -sweep-settings")
-	}
+	tier.Slow(t)
 	cases, bases := readSettingCases(t)
 	for _, base := range bases {
 		t.Run(base.base, func(t *testing.T) {

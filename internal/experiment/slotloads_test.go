@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 	"hotslot/sim/operator"
 	"hotslot/sim/wire"
@@ -13,9 +14,7 @@ import (
 
 // SlotLoads agrees with a run's hottest slot and its key count.
 func TestSlotLoadsMatchRun(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
+	tier.Slow(t)
 	s, err := scenario.Read("../../scenarios/hot-counter.toml", scenario.Options{Strategies: []string{"baseline"},
 		Set: []string{"duration=200ms", "seeds=1", "node.costs=redis-7.0.15"}})
 	if err != nil {

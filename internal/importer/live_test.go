@@ -35,8 +35,8 @@ const password = "not-a-real-password"
 func forEachServer(t *testing.T, test func(t *testing.T, program string)) {
 	programs := strings.Fields(os.Getenv("REDIS_SERVERS"))
 	if len(programs) == 0 {
-		if _, err := exec.LookPath("redis-server"); err != nil || testing.Short() {
-			t.Skip("needs redis-server or $REDIS_SERVERS, and is skipped with -short")
+		if _, err := exec.LookPath("redis-server"); err != nil {
+			t.Skip("needs redis-server or $REDIS_SERVERS")
 		}
 		programs = []string{"redis-server"}
 	}

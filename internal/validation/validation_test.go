@@ -7,14 +7,13 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim/cost"
 )
 
 // TestAgainstRealServers runs the same comparison as simulate validate, with fewer trials.
 func TestAgainstRealServers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("simulates hours of cluster time")
-	}
+	tier.Slow(t)
 	r, err := Run(t.Context(), Options{Data: Shipped(), Trials: 240})
 	if err != nil {
 		t.Fatal(err)
@@ -34,9 +33,7 @@ func TestAgainstRealServers(t *testing.T) {
 
 // The test is sensitive enough to detect a small timing error or one wrong constant.
 func TestWrongModelsAreRejected(t *testing.T) {
-	if testing.Short() {
-		t.Skip("simulates hours of cluster time")
-	}
+	tier.Slow(t)
 	d := Shipped().Designs()[2]
 	sessions, err := Shipped().Measured(d)
 	if err != nil {

@@ -18,6 +18,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/reports"
 	"hotslot/reports/palette"
 	"hotslot/result"
@@ -165,9 +166,7 @@ func TestCapacity(t *testing.T) {
 }
 
 func TestBundleIsUpToDate(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds esbuild")
-	}
+	tier.Slow(t)
 	// The go command tracks the files that a test opens, but not those that a
 	// subprocess opens. Reading the sources keeps a cached result from going stale.
 	sources, _ := filepath.Glob("src/*.*")

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/checker"
 	"hotslot/sim/fault"
@@ -20,9 +21,7 @@ import (
 // The nodes are spread over availability zones, and the migration tool runs in one of
 // them. Scaling in is faster because the drained primary is in the tool's zone.
 func TestPublishedAtomicMigrationTimes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("skipping in short mode: each case migrates 10 GB")
-	}
+	tier.Slow(t)
 	for _, m := range []struct {
 		name    string
 		do      fault.Do

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/cost"
 	"hotslot/sim/node"
@@ -125,7 +126,7 @@ func openLoads() []openLoad {
 //
 // so the FIFO wait is multiplied by a factor between 1 and 1.5.
 func TestOpenLoop(t *testing.T) {
-	skipIfShort(t)
+	tier.Slow(t)
 	for _, o := range openLoads() {
 		for _, rho := range []float64{0.3, 0.6, 0.8} {
 			t.Run(fmt.Sprintf("%s/load=%v", o.name, rho), func(t *testing.T) {
@@ -304,7 +305,7 @@ func closedLoopConfig(t *testing.T, primaries, workers int) Config {
 // command finishes, so the test forces one command per cycle: all workers share one
 // connection per node, and requests exceed 32 KiB, so they are read one at a time.
 func TestClosedLoopMVA(t *testing.T) {
-	skipIfShort(t)
+	tier.Slow(t)
 	for _, primaries := range []int{1, 3} {
 		visits := make([]float64, primaries)
 		for i := range 1000 {
@@ -347,7 +348,7 @@ func mvaThroughput(customers int, visits []float64) (throughput float64) {
 // cycle delays the workers. With no network latency and a constant service time, every
 // worker outside the current cycle is equally likely to join the next one.
 func TestClosedLoopCycles(t *testing.T) {
-	skipIfShort(t)
+	tier.Slow(t)
 	for _, workers := range []int{1, 5, 20, 100} {
 		t.Run(fmt.Sprintf("workers=%d", workers), func(t *testing.T) {
 			c := closedLoopConfig(t, 1, workers)

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/cost"
@@ -17,16 +18,6 @@ import (
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
-
-// skipIfShort skips tests that simulate millions of operations. Short mode is used with
-// the race detector, which slows them down greatly and has nothing to find in a single
-// goroutine.
-func skipIfShort(t *testing.T) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("skipping in short mode: simulates millions of operations")
-	}
-}
 
 // A benchmarkRow is one redis-benchmark measurement of redis-server 7.0.15.
 type benchmarkRow struct {
@@ -106,7 +97,7 @@ func relativeError(x, lo, hi float64) float64 {
 // it was fitted to (values up to 1000 bytes, with 50 clients or one unpipelined client)
 // must be within 15% of the measured range. Other rows are only logged.
 func TestServerCPU(t *testing.T) {
-	skipIfShort(t)
+	tier.Slow(t)
 	rows, worst := 0, 0.0
 	for _, m := range readBenchmarkRows(t) {
 		x := m.cpuPerCommand(t)
@@ -151,7 +142,7 @@ func TestCapacity(t *testing.T) {
 // one-way latency. The reference run lasted one second and contained few long busy
 // periods, so the tolerances are about twice its standard error.
 func TestReferenceLatency(t *testing.T) {
-	skipIfShort(t)
+	tier.Slow(t)
 	cl := New(threePrimaries(t, 4*time.Second, network.Config{Latency: sim.Constant(oneWay)}))
 	run(t, cl)
 	h := cl.Recorders[0].Latency
@@ -354,7 +345,7 @@ func TestNoAllocation(t *testing.T) {
 
 // TestMemoryDoesNotGrow checks that the heap does not grow with the length of a run.
 func TestMemoryDoesNotGrow(t *testing.T) {
-	skipIfShort(t)
+	tier.Slow(t)
 	for _, name := range []string{"replicas", "pool, timeout"} {
 		c := steadyStateConfigs(t)[name]
 		c.Duration = 5 * time.Second

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/cluster"
@@ -19,9 +20,7 @@ import (
 // ownership, while clients retry and follow redirects. Every operation must be accounted
 // for, and no command may be sent more often than the client's limits allow.
 func TestChaos(t *testing.T) {
-	if testing.Short() {
-		t.Skip("simulates 400 runs sequentially")
-	}
+	tier.Slow(t)
 	const seeds = 200
 	runs, retries, repeated, done := 0, uint64(0), uint64(0), uint64(0)
 	for seed := range uint64(seeds) {

@@ -10,16 +10,14 @@ import (
 
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 	"hotslot/sim"
 )
 
 // TestRun checks that the first seeds pass and that they reach interesting states.
 func TestRun(t *testing.T) {
-	seeds := 60
-	if testing.Short() {
-		seeds = 10
-	}
+	seeds := tier.Pick(10, 60)
 	all, err := Run(t.Context(), Options{Seed: 1, Seeds: seeds, Twice: true}, experiment.Shard{}, func(*Failure) {})
 	if err != nil {
 		t.Fatal(err)
@@ -28,7 +26,7 @@ func TestRun(t *testing.T) {
 	for _, f := range all.Failures {
 		t.Errorf("%v\n%s", f, f.Scenario)
 	}
-	if tally["scenarios"] < seeds*9/10 || !testing.Short() && tally["event: election-won"] == 0 {
+	if tally["scenarios"] < seeds*9/10 || tally["event: election-won"] < tier.Pick(0, 1) {
 		t.Error(tally.Text())
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/cluster"
@@ -19,9 +20,7 @@ import (
 // TestTraffic checks invariants of network traffic in short, fault-free runs. Some of the
 // clients start with a wrong slot map.
 func TestTraffic(t *testing.T) {
-	if testing.Short() {
-		t.Skip("simulates 400 runs sequentially")
-	}
+	tier.Slow(t)
 	const seeds = 200
 	done, failed, waits := uint64(0), uint64(0), uint64(0)
 	for seed := range uint64(seeds) {

@@ -1,0 +1,34 @@
+// Package tier divides the tests into a quick tier and a slow tier.
+//
+// "go test ./..." runs the quick tier, which must take less than two minutes on
+// two cores. Setting HOTSLOT_SLOW=1, as "make test-slow" and CI do, adds the
+// slow tier. There is no other switch, so CI runs every test.
+package tier
+
+import (
+	"os"
+	"testing"
+)
+
+// Slow skips the test or subtest unless the slow tier is enabled.
+func Slow(t testing.TB) {
+	t.Helper()
+	if !slowEnabled() {
+		t.Skip("slow tier; run make test-slow, or set HOTSLOT_SLOW=1")
+	}
+}
+
+// Pick returns slow if the slow tier is enabled, and quick otherwise. Use it to
+// size a test, such as its number of seeds. The slow size must cover everything
+// that the quick size does, because CI runs each test only once.
+//
+// Call Pick from a test, not from a variable initializer, so that the go
+// command's test cache can tell the tiers apart.
+func Pick[T any](quick, slow T) T {
+	if slowEnabled() {
+		return slow
+	}
+	return quick
+}
+
+func slowEnabled() bool { return os.Getenv("HOTSLOT_SLOW") == "1" }
