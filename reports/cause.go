@@ -63,7 +63,7 @@ var workLabels = map[result.Work]string{
 	result.WorkEviction: "evicting keys", result.WorkReplication: "replication", result.WorkClusterBus: "cluster bus traffic",
 	result.WorkMigration: "migrating slots", result.WorkFsync: "writing and syncing the append-only file",
 	result.WorkFork: "forking for a snapshot", result.WorkLoading: "loading its data", result.WorkStall: "a stall",
-	result.WorkThrottled: "throttling by the CPU limit", result.WorkCoreWait: "waiting for a core",
+	result.WorkThrottled: "throttling by the CPU limit", result.WorkCoreWait: "waiting for a core", result.WorkFlush: "FLUSHALL",
 }
 
 // describeWork names a kind of work, given the command or event that goes with it.
@@ -73,6 +73,8 @@ func describeWork(s *result.Strategy, work result.Work, name string) string {
 		return workLabels[work]
 	case work == result.WorkTopology:
 		return name + " queries from the clients"
+	case work == result.WorkFlush:
+		return "FLUSHALL (event " + name + ")"
 	case work == result.WorkStall:
 		i := slices.IndexFunc(s.Accounting.Events, func(e result.EventRecord) bool { return e.Event == name })
 		what := "a stall"

@@ -93,6 +93,7 @@ var triggerPhrases = map[string][2]string{
 	"partition":          {"%s is cut off", "%s are cut off"},
 	"stall":              {"%s stalls", "%s stall"},
 	"slow-command":       {"a slow command blocks %s"},
+	"flushall":           {"%s is flushed", "%s are flushed"},
 	"fork":               {"%s forks", "%s fork"},
 	"slow-disk":          {"the disk of %s slows down"},
 	"degrade-link":       {"the links of %s degrade"},

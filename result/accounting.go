@@ -68,7 +68,7 @@ type Profile struct {
 // A WorkUsage is the main thread time that one category of work took in a [Profile].
 type WorkUsage struct {
 	Work Work `json:"work"`
-	// Name is the command for WorkCommands and WorkTopology, and the scenario event for WorkStall.
+	// Name is the command for WorkCommands and WorkTopology, and the scenario event for WorkStall and WorkFlush.
 	Name string `json:"name,omitempty"`
 
 	CPU      float64 `json:"cpu"`                // utilization that it caused

@@ -256,6 +256,7 @@ const (
 	WorkFsync       Work = "aof"  // writing the append-only file and waiting for fsync
 	WorkFork        Work = "fork" // forking and copy-on-write
 	WorkLoading     Work = "loading"
+	WorkFlush       Work = "flush"     // freeing the keys for FLUSHALL
 	WorkStall       Work = "stall"     // blocked by a scenario event
 	WorkThrottled   Work = "throttled" // stopped by the CPU quota
 	WorkCoreWait    Work = "core-wait" // runnable, but waiting for a core

@@ -219,7 +219,7 @@ func (w Work) validate() error {
 	return oneOf(w, "",
 		WorkCommands, WorkSockets, WorkConnections, WorkHandshakes, WorkTopology, WorkFanOut, WorkMonitor,
 		WorkCron, WorkExpiration, WorkEviction, WorkReplication, WorkClusterBus, WorkMigration, WorkFsync,
-		WorkFork, WorkLoading, WorkStall, WorkThrottled, WorkCoreWait)
+		WorkFork, WorkLoading, WorkFlush, WorkStall, WorkThrottled, WorkCoreWait)
 }
 
 func (k TradeOffKind) validate() error {

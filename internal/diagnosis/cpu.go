@@ -44,6 +44,7 @@ var causeOfWork = map[result.Work]result.CauseKind{
 	result.WorkFsync:       result.CauseFsync,
 	result.WorkFork:        result.CauseFork,
 	result.WorkLoading:     result.CauseLoading,
+	result.WorkFlush:       result.CauseStall,
 	result.WorkStall:       result.CauseStall,
 	result.WorkThrottled:   result.CauseCPUThrottling,
 	result.WorkCoreWait:    result.CauseCoreContention,

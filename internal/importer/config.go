@@ -30,6 +30,7 @@ var serverSettings = []serverSetting{
 	{"appendonly", "no", ""}, {"appendfsync", "everysec", ""}, {"io-threads-do-reads", "no", ""}, {"save", "", ""},
 	{"no-appendfsync-on-rewrite", "no", ""}, {"auto-aof-rewrite-percentage", "100", ""}, {"auto-aof-rewrite-min-size", "67108864", ""},
 	{"maxmemory-eviction-tenacity", "10", ""}, {"lazyfree-lazy-eviction", "", ""}, {"lazyfree-lazy-user-del", "", ""},
+	{"lazyfree-lazy-user-flush", "", ""},
 	{"repl-diskless-sync", "", ""}, {"repl-diskless-sync-delay", "5", "s"}, {"replica-lazy-flush", "", ""},
 	{"replica-serve-stale-data", "yes", ""}, {"min-replicas-max-lag", "10", "s"}, {"cluster-allow-replica-migration", "yes", ""},
 	{"tcp-backlog", "511", ""},

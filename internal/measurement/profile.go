@@ -23,7 +23,7 @@ var workOf = map[meter.Category]result.Work{
 	meter.Expiration: result.WorkExpiration, meter.Eviction: result.WorkEviction, meter.Replication: result.WorkReplication,
 	meter.ClusterBus: result.WorkClusterBus, meter.Migration: result.WorkMigration, meter.AppendOnlyFile: result.WorkFsync,
 	meter.Forks: result.WorkFork, meter.Loading: result.WorkLoading, meter.InjectedStalls: result.WorkStall,
-	meter.Throttled: result.WorkThrottled, meter.CoreWait: result.WorkCoreWait,
+	meter.Throttled: result.WorkThrottled, meter.CoreWait: result.WorkCoreWait, meter.Flushes: result.WorkFlush,
 }
 
 // classify returns the kind of work in category c, and the name of its command if the kind
@@ -141,8 +141,8 @@ func (r *Run) workUsage(i int, w *window, n *result.Node) (all []result.WorkUsag
 		if longest := micros(a.Longest); longest > u.LongestUs {
 			u.LongestUs, u.OtherNodes = longest, r.blockedPeers(i, meter.Category(c), a.Longest/2)
 		}
-		if u.Work == result.WorkStall {
-			u.Name = r.longestStall(i)
+		if u.Work == result.WorkStall || u.Work == result.WorkFlush {
+			u.Name = r.largestEvent(i, u.Work)
 		}
 	}
 	all = slices.DeleteFunc(all, func(u result.WorkUsage) bool { return u.CPU < 1e-4*n.Utilization && u.DelayUs == 0 })
@@ -249,13 +249,17 @@ func (r *Run) blockedPeers(node int, c meter.Category, d time.Duration) (n int) 
 	return n
 }
 
-// longestStall returns the name of the scenario event that blocked node for longest.
-func (r *Run) longestStall(node int) (name string) {
-	longest := int64(0)
+// largestEvent returns the name of the scenario event behind the longest stall on node, or behind
+// its largest synchronous flush. The work must be result.WorkStall or result.WorkFlush.
+func (r *Run) largestEvent(node int, work result.Work) (name string) {
+	largest := int64(0)
 	for _, e := range r.cl.Timeline.Events {
-		injected := e.Kind == wire.EventBlock && e.B == wire.BlockedByScenario || e.Kind == wire.EventFork
-		if injected && int(e.Node) == node && e.A > longest {
-			name, longest = r.timeline.scenarioEvent(e), e.A
+		matches := e.Kind == wire.EventBlock && e.B == wire.BlockedByScenario || e.Kind == wire.EventFork
+		if work == result.WorkFlush {
+			matches = e.Kind == wire.EventFlush && e.B == 0
+		}
+		if matches && int(e.Node) == node && e.A > largest {
+			name, largest = r.timeline.scenarioEvent(e), e.A
 		}
 	}
 	return name

@@ -48,7 +48,7 @@ func (r *Run) Lines() []result.RunEvent {
 }
 
 // scenarioEvent returns the name of the scenario event that caused e, if e is a network
-// fault, a blocked thread or a migration. Otherwise it returns "".
+// fault, a blocked thread, a flush or a migration. Otherwise it returns "".
 func (tl *timeline) scenarioEvent(e wire.Event) string {
 	switch e.Kind {
 	case wire.EventPartition, wire.EventHeal, wire.EventLinkChange:
@@ -66,7 +66,7 @@ func (tl *timeline) scenarioEvent(e wire.Event) string {
 		}
 	case wire.EventMigrationStarted:
 		return tl.cl.Config.Events[e.B].Name
-	case wire.EventMigrationDone, wire.EventMigrationFailed:
+	case wire.EventMigrationDone, wire.EventMigrationFailed, wire.EventFlush:
 		return tl.cl.Config.Events[e.C].Name
 	}
 	return ""

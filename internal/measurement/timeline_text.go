@@ -27,6 +27,7 @@ var eventFormats = [wire.NumEventKinds]struct{ numbers, text string }{
 	wire.EventResume:         {"", "is resumed"},
 	wire.EventBlock:          {"length_ns", "is blocked for {A ns}"},
 	wire.EventDisk:           {"longer_ns", "fsync latency increases by {A ns}"},
+	wire.EventFlush:          {"keys lazy", "deletes {A} keys for FLUSHALL"},
 	wire.EventFork:           {"length_ns", "forks and is blocked for {A ns}"},
 	wire.EventPartition:      {"", "partition {event} starts"},
 	wire.EventHeal:           {"", "{event} ends"},
@@ -230,6 +231,8 @@ func blockedBy(cl *cluster.Cluster, by int64, key wire.Key) string {
 		return workForking
 	case by == wire.BlockedByFsync:
 		return "fsync of its append-only file"
+	case by == wire.BlockedByFlush:
+		return "FLUSHALL"
 	case !ok:
 		return "a long event loop cycle"
 	case c.HasKeys():

@@ -45,6 +45,8 @@ var actions = sync.OnceValue(func() []Action {
 			"resume a paused process (SIGCONT)"),
 		row("slow-command", targetKeys+"block_time", `block_time = "3s"`,
 			"run one slow built-in command, such as KEYS, that takes `block_time`"),
+		row("flushall", targetKeys+"async", "",
+			"delete all keys of the target primaries and their replicas (FLUSHALL); unless it is `async`, it can block each for as long as freeing its keys takes"),
 		row("stall", targetKeys+"block_time", `block_time = "3s"`,
 			"block the node's main thread for `block_time`"),
 		row("slow-disk", targetKeys+"for block_time", `block_time = "500ms"`,

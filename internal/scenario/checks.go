@@ -128,6 +128,7 @@ func (b *binder) checkVersion(tree *value, s *Settings) {
 	since("redis-4.0", "node.maxmemory_policy", "allkeys-lfu", "volatile-lfu")
 	for _, name := range tree.find("event").table().keys {
 		since("redis-4.0", joinPath(joinPath("event", name), "policy"), "allkeys-lfu", "volatile-lfu")
+		since("redis-4.0", joinPath(joinPath("event", name), "async"), true)
 	}
 	since("redis-4.0", "node.lazyfree_lazy_eviction", true)
 	since("redis-4.0", "node.replica_lazy_flush", true)
@@ -136,6 +137,7 @@ func (b *binder) checkVersion(tree *value, s *Settings) {
 	since("redis-6.0", "cluster.allow_reads_when_down", true)
 	since("redis-6.0", "client.cache.invalidate", "tracking", "broadcast")
 	since("redis-6.0", "proxy.cache.invalidate", "tracking", "broadcast")
+	since("redis-6.2", "node.lazyfree_lazy_user_flush", true)
 	since("redis-6.2", "cluster.allow_replica_migration", false)
 	if v := tree.find("cluster.ping_interval"); v != nil && s.Cluster.PingInterval > 0 {
 		needs("redis-7.2", v)

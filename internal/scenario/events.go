@@ -47,6 +47,7 @@ type eventTable struct {
 	Slots     []slots.Range    `toml:"slots" about:"hash slots to act on, such as \"0-5460\" or \"7, 12-20\""`
 	Epoch     uint64           `toml:"epoch" about:"configEpoch with which to claim the slots; a node that already has a higher one keeps it"`
 	Event     string           `toml:"event" about:"name of the event to end"`
+	Async     *bool            `toml:"async" about:"true sends FLUSHALL ASYNC and false FLUSHALL SYNC; by default node.lazyfree_lazy_user_flush decides"`
 	Policy    string           `toml:"policy" list:"policies" about:"eviction policy to switch to"`
 	Feature   string           `toml:"feature" choices:"cache, coalescing, buffer" about:"client feature to turn on or off in all processes"`
 
@@ -127,6 +128,13 @@ func (b *binder) event(name string, v *value) fault.Event {
 		e.Mode = gossip.FailoverForce
 	case "takeover":
 		e.Mode = gossip.FailoverTakeover
+	}
+	switch {
+	case t.Async == nil:
+	case *t.Async:
+		e.Flush = wire.FlushAsync
+	default:
+		e.Flush = wire.FlushSync
 	}
 	switch t.Feature {
 	case "coalescing":

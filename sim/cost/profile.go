@@ -64,6 +64,9 @@ func IsLoopback(name string) bool { return profiles[name].loopback }
 // with allkeys-lru and 5 or 10 samples. Expiring 300,000 such keys at once
 // took 2.0 µs per key.
 //
+// FLUSHALL took 0.65 µs per key for 100,000 keys with 100-byte values, and 0.94 µs
+// for 2 million. Valkey 9.1 took 0.20 and 0.25 µs.
+//
 // Replication was measured with SETs in pipelines of 50 and zero to two
 // replicas (replicas.csv).
 //
@@ -108,7 +111,7 @@ func redis7015() Model {
 		Connect: 50 * time.Microsecond, Accept: 20 * time.Microsecond,
 		CoolDown: 300 * time.Microsecond, TLS: measuredTLS,
 	}
-	c.Costs = keyspace.Costs{Evict: 1400, EvictSample: 150, Expire: 1900, FreeLong: 500,
+	c.Costs = keyspace.Costs{Evict: 1400, EvictSample: 150, Expire: 1900, FreeKey: 800, FreeLong: 500,
 		Rehash: 2500, LazyFree: 35 * time.Microsecond}
 	// Nanoseconds per element: cached read, uncached read, cached free, uncached free.
 	for t, ns := range [...][4]time.Duration{

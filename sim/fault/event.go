@@ -22,6 +22,7 @@ import (
 	"hotslot/sim/migration"
 	"hotslot/sim/operator"
 	"hotslot/sim/slots"
+	"hotslot/sim/wire"
 )
 
 // An Event is a fault or an operator action in a scenario. Which fields apply depends on
@@ -51,8 +52,9 @@ type Event struct {
 	Epoch     uint64        // config epoch with which to claim the slots
 	EndsEvent string        // name of the network fault to heal or the migration to interrupt
 
-	Policy  string        // new maxmemory-policy
-	Feature cache.Feature // client feature to enable or disable
+	Flush   wire.FlushMode // option of FLUSHALL
+	Policy  string         // new maxmemory-policy
+	Feature cache.Feature  // client feature to enable or disable
 
 	Selection operator.Selection // which slots a migration moves
 	Weights   []Weight           // node weights for rebalancing
@@ -128,8 +130,9 @@ const (
 	DoDisable     Do = "disable"      // disable a client feature, such as the local cache
 	DoEnable      Do = "enable"       // enable a client feature
 
-	DoMonitor Do = "monitor"          // attach a MONITOR client
-	DoPolicy  Do = "maxmemory-policy" // CONFIG SET maxmemory-policy to Event.Policy
+	DoFlushAll Do = "flushall"         // FLUSHALL with the option in Event.Flush
+	DoMonitor  Do = "monitor"          // attach a MONITOR client
+	DoPolicy   Do = "maxmemory-policy" // CONFIG SET maxmemory-policy to Event.Policy
 
 	DoInterruptMigration Do = "interrupt-migration" // stop the migration named by Event.EndsEvent, possibly leaving slots open
 )

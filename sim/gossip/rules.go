@@ -275,6 +275,10 @@ type Rules struct {
 	// as it is reconfigured or disconnected.
 	ConnectsInReplicationCron bool
 
+	// FlushBlocksOnlyCaller frees the keys in a background thread even for a synchronous FLUSHALL,
+	// whose caller waits for that thread (flushCommandCommon, since Redis 7.4).
+	FlushBlocksOnlyCaller bool
+
 	// ChildFreesMemory makes a snapshot child process release pages once it has written their
 	// contents (since Redis 7.0).
 	ChildFreesMemory bool

@@ -82,6 +82,7 @@ var versions = []version{
 	{"redis-7.4", "7.4.1", "slots stay assigned during a failover; one hash table per slot", func(r *Rules) {
 		r.SkipsReceiver, r.SlotsFollowRole, r.NewPrimaryGetsSlots, r.PerSlotHashTables = true, true, true, true
 		r.AcceptsPerCycle, r.Memory.InCluster = 10, 8
+		r.FlushBlocksOnlyCaller = true // observed on an 8.8.0 primary and its replica
 	}},
 	{"redis-8", "commit 14dd59ab of April 2025, near 8.0.0", "each I/O thread owns its connections", func(r *Rules) {
 		r.IOThreadsOwnConnections = true
@@ -112,7 +113,7 @@ var versions = []version{
 		r.EpochFromPrimariesOnly, r.ClaimsFromPrimariesOnly, r.FollowsWithinShard = true, true, true
 		r.NoSubReplicas, r.NoSubReplicasByRole, r.ImportProtected = false, true, false
 		r.OpenSlotsReplicate, r.Atomic = true, NotAtomic
-		r.Backlog, r.LazyFlush, r.SlotStats = 10*mib, true, true
+		r.Backlog, r.LazyFlush, r.FlushBlocksOnlyCaller, r.SlotStats = 10*mib, true, false, true
 		r.Memory = MemoryOverhead{Key: 64, TTL: 40, InCluster: 8, Hash: 65, Set: 29, ZSet: 117}
 	}},
 	{"valkey-8.1", "8.1.7", "staggered elections across shards; faster escalation to FAIL", func(r *Rules) {

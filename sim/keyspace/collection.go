@@ -90,6 +90,10 @@ func (db *DB) CollectionAt(key wire.Key) (Collection, bool) {
 	return Collection{Type: db.typeOf(key)}, true
 }
 
+// compactFreePercent is the time needed to free the entries of a compact hash table, as a percentage of
+// that for a classic one.
+const compactFreePercent = 30
+
 // scaleForCompactTables reduces cost to the given percentage if key is stored in a compact
 // hash table. With 700,000 elements, Valkey 9.1 freed hashes, sets and sorted sets in 30%,
 // 25% and 39% of the time that Redis 7.0.15 took, and read them in 38%, 33% and 62%.
@@ -114,7 +118,7 @@ func (db *DB) FreeCost(key wire.Key, lazy bool) time.Duration {
 	if elements > 0 && db.Values[key]/elements > largeElement && !db.typeOf(key).isSequence() {
 		free.Far += db.Costs.FreeLong
 	}
-	cost := db.scaleForCompactTables(key, free.Of(elements), 30)
+	cost := db.scaleForCompactTables(key, free.Of(elements), compactFreePercent)
 	if lazy && elements > threshold {
 		db.lazyWork += max(0, cost-db.Costs.LazyFree)
 		return min(cost, db.Costs.LazyFree)

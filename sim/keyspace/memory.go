@@ -17,6 +17,7 @@ type Memory struct {
 	EvictionTenacity int    `toml:"maxmemory_eviction_tenacity" default:"10" range:"0 to 100" about:"higher values let eviction delay commands for longer; 100 means no limit; since Redis 6.2 (maxmemory-eviction-tenacity)"`
 	LazyEviction     *bool  `toml:"lazyfree_lazy_eviction" about:"free evicted collections in a background thread; the default depends on the version (lazyfree-lazy-eviction)"`
 	LazyDel          *bool  `toml:"lazyfree_lazy_user_del" about:"make DEL behave like UNLINK; the default depends on the version (lazyfree-lazy-user-del)"`
+	LazyFlush        *bool  `toml:"lazyfree_lazy_user_flush" about:"make FLUSHALL behave like FLUSHALL ASYNC; the default depends on the version (lazyfree-lazy-user-flush)"`
 	LFULogFactor     int    `toml:"lfu_log_factor" default:"10" range:"0 to 1000000" about:"higher values make LFU access counters grow more slowly (lfu-log-factor)"`
 	LFUDecayTime     int    `toml:"lfu_decay_time" default:"1" range:"0 to 65535" about:"minutes after which an LFU access counter is decremented; 0 disables decay (lfu-decay-time)"`
 }

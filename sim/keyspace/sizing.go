@@ -14,6 +14,16 @@ type Sample struct {
 	Weight     float64
 }
 
+// weightOf returns the number of real keys that key represents.
+func (d *Dataset) weightOf(key wire.Key) float64 {
+	for _, s := range d.Samples {
+		if s.First <= key && key < s.End {
+			return s.Weight
+		}
+	}
+	return 1
+}
+
 // RequiredMemory returns the bytes that the fullest primary needs to hold its initial keys,
 // regardless of maxmemory. The first result extrapolates sampled keys to the full
 // population; the second counts only simulated keys.
@@ -22,18 +32,13 @@ func (k *Keys) RequiredMemory(owners *slots.Table) (all, simulated int64) {
 	total, actual := make([]int64, primaries), make([]int64, primaries)
 	inSlot := make([]int64, slots.Count)
 	count := func(key wire.Key, sign int64) {
-		owner, size, weight := owners[k.SlotOf(key)], sign*(k.SizeOf(key)+k.ttlBytes(key)), 1.0
+		owner, size := owners[k.SlotOf(key)], sign*(k.SizeOf(key)+k.ttlBytes(key))
 		if owner == slots.None {
 			return
 		}
-		for _, s := range k.Samples {
-			if s.First <= key && key < s.End {
-				weight = s.Weight
-			}
-		}
 		inSlot[k.SlotOf(key)] += sign
 		actual[owner] += size
-		total[owner] += int64(float64(size) * weight)
+		total[owner] += int64(float64(size) * k.weightOf(key))
 	}
 	for key := range wire.Key(k.Count) {
 		count(key, 1)

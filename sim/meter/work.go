@@ -31,6 +31,7 @@ const (
 	AppendOnlyFile                 // writing the file and waiting for fsync
 	Forks                          // forking and copy-on-write
 	Loading                        // loading a snapshot and freeing the old data
+	Flushes                        // freeing the keys for FLUSHALL
 	InjectedStalls                 // faults from the scenario
 	Throttled                      // stopped by the CPU quota
 	CoreWait                       // runnable, but waiting for a core

@@ -51,7 +51,7 @@ type Replication struct {
 	ForkPerGiB   sim.Distribution `toml:"fork_per_gib" default:"10ms" about:"how long a fork blocks the node per GiB of data; can be a distribution"`
 	SnapshotRate int64            `toml:"snapshot_rate" default:"200MiB/s" unit:"bytes/s" about:"rate at which a snapshot is written; 0 means no limit"`
 	LoadRate     int64            `toml:"load_rate" default:"250MiB/s" unit:"bytes/s" about:"rate at which a replica loads a snapshot; 0 means no limit"`
-	FlushRate    int64            `toml:"flush_rate" default:"2GiB/s" unit:"bytes/s" about:"rate at which a replica frees its old data before loading a snapshot; 0 means no limit"`
+	FlushRate    int64            `toml:"flush_rate" default:"2GiB/s" unit:"bytes/s" about:"rate at which a node frees its data for FLUSHALL or before loading a snapshot, in addition to a CPU time per key; 0 means no limit"`
 
 	migration.AtomicConfig
 }

@@ -176,7 +176,7 @@ func (p *process) reportActivity(end sim.Time, took time.Duration, cause int64, 
 	}
 }
 
-// reportBlock reports that a fork or fsync blocks the main thread during [from, to).
+// reportBlock reports that a fork, fsync or flush blocks the main thread during [from, to).
 func (p *process) reportBlock(from, to sim.Time, cause int64) {
 	took := to.Sub(from)
 	p.reportActivity(to, took, cause, 0)

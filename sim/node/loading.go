@@ -2,7 +2,6 @@ package node
 
 import (
 	"hotslot/sim"
-	"hotslot/sim/host"
 	"hotslot/sim/meter"
 	"hotslot/sim/wire"
 )
@@ -50,11 +49,8 @@ func (n *Node) rdbLoadProgressCallback(now sim.Time) {
 	finished := false
 	if l.needsFlush {
 		l.needsFlush = false
-		if flush := transferTime(n.db.snapshotBytes(), n.env.FlushRate); n.db.keys.Lazy(n.env.ReplicaLazyFlush) {
-			p.runInBackground(at, host.LazyFree, flush)
-		} else {
-			at = p.spend(at, meter.Loading, flush)
-		}
+		_, work := n.db.flushCost()
+		at = p.free(at, meter.Loading, work, n.db.keys.Lazy(n.env.ReplicaLazyFlush))
 	} else {
 		if l.fromPrimary {
 			n.repl.state.KeepAlive(at)

@@ -134,6 +134,8 @@ func (n *Node) readMessage(at sim.Time, c *readyConn) sim.Time {
 			return n.admin.retryLater(at, m)
 		}
 		return n.applyGossip(n.admin.execute(at, m))
+	case wire.MsgFlushAll:
+		return n.flushallCommand(at, m)
 	case wire.MsgStall:
 		at = n.proc.runStall(at, m)
 		n.loop.haltIfPastLimit(at)

@@ -266,13 +266,16 @@ func (n *Node) applyStream(at sim.Time, c *readyConn) sim.Time {
 	m := n.conns.readStream(c, &scratch)
 	at, effects := n.repl.beginApply(at, m)
 	for _, e := range effects {
-		if e.Kind != replication.SlotSet {
+		switch e.Kind {
+		case replication.SlotSet:
+			now := n.env.Sched.Now()
+			n.bus.applyReplicatedSetSlot(now, e, &n.db.keys)
+			n.applyGossip(now)
+		case replication.Flushed:
+			at = n.flush(at, e)
+		default:
 			n.db.applyEffect(at, e)
-			continue
 		}
-		now := n.env.Sched.Now()
-		n.bus.applyReplicatedSetSlot(now, e, &n.db.keys)
-		n.applyGossip(now)
 	}
 	n.repl.state.Apply(at, m)
 	n.db.dirty = *n.env.payloads[m.From].dirty

@@ -114,7 +114,7 @@ func (s *Shared) init() {
 	s.lag, s.fsync = s.ReplicationLag.Quantiles(), s.FsyncLatency.Quantiles()
 	s.forkStall, s.forkPerGiB = s.ForkStall.Quantiles(), s.ForkPerGiB.Quantiles()
 	if s.Keys == nil {
-		s.Keys = new(keyspace.Keys)
+		s.Keys = &keyspace.Keys{Costs: &s.Costs.Costs}
 	}
 }
 

@@ -12,14 +12,16 @@ import (
 // state. Values are not simulated, so a replica needs only the effects and the size of the
 // stream.
 type Effect struct {
-	Kind   EffectKind
-	Slot   slots.Slot
-	Key    wire.Key        // unused for SlotSet
-	Expiry sim.Time        // for KeyExpires and LockExpires: absolute or relative, as in the command
-	Size   [2]uint32       // for ListResized: element count and total bytes
-	Action wire.SlotAction // for SlotSet
-	Node   slots.Owner     // for SlotSet
-	offset uint64          // stream offset just after the command
+	Kind      EffectKind
+	FlushMode wire.FlushMode // for Flushed
+	Slot      slots.Slot
+	Key       wire.Key        // unused for SlotSet and Flushed
+	Expiry    sim.Time        // for KeyExpires and LockExpires: absolute or relative, as in the command
+	Size      [2]uint32       // for ListResized: element count and total bytes
+	Action    wire.SlotAction // for SlotSet
+	Node      slots.Owner     // for SlotSet
+	Event     uint32          // for Flushed: index of the scenario event that sent the command
+	offset    uint64          // stream offset just after the command
 }
 
 // EffectKind identifies what an [Effect] changes.
@@ -33,6 +35,7 @@ const (
 	LockExpires                   // SET NX PX or DEL on a lock
 	ListResized                   // LPUSH, LPOP or any other write to a list
 	SlotSet                       // CLUSTER SETSLOT, in versions that replicate it
+	Flushed                       // FLUSHALL
 )
 
 // An effectLog holds the effects for one replication ID in stream order. Effects up to

@@ -30,6 +30,16 @@ var actionNames = [...]string{Migrating: "MIGRATING", Importing: "IMPORTING", St
 // String returns the name of the subcommand.
 func (a SlotAction) String() string { return actionNames[a] }
 
+// A FlushMode is the option of a FLUSHALL command.
+type FlushMode uint8
+
+// Options of FLUSHALL.
+const (
+	FlushDefault FlushMode = iota // none, so lazyfree-lazy-user-flush decides
+	FlushSync                     // SYNC: free the keys before replying
+	FlushAsync                    // ASYNC: free the keys in a background thread
+)
+
 // A Refusal is the reason why a node rejects an administrative command, such as CLUSTER
 // SETSLOT or CLUSTER REPLICATE.
 type Refusal uint8
@@ -55,6 +65,7 @@ const (
 	PrimaryUnknown                    // FAILOVER: the replica does not know its primary
 	NeedsForce                        // FAILOVER: the primary is unreachable and FORCE was not given
 	FailoverInProgress                // SENTINEL FAILOVER: a failover is already in progress
+	ReadOnlyReplica                   // FLUSHALL: the node is a replica
 	NodeNotRunning                    // the node is not running
 )
 
@@ -99,6 +110,8 @@ func (r Refusal) Text(slot slots.Slot, id string) string {
 		return "ERR Master is down or failed, please use CLUSTER FAILOVER FORCE"
 	case FailoverInProgress:
 		return "INPROG Failover already in progress"
+	case ReadOnlyReplica:
+		return "READONLY You can't write against a read only replica."
 	case NodeNotRunning:
 		return "Could not connect to Redis"
 	}

@@ -24,6 +24,7 @@ const (
 	BlockedByCycle    = 1  // an event loop iteration with many commands
 	BlockedByFork     = -1 // a fork for a snapshot
 	BlockedByFsync    = -2 // an fsync of the append-only file
+	BlockedByFlush    = -3 // freeing the keys for FLUSHALL
 )
 
 // BlockedByCommand returns the B value of an EventBlock caused by command c.
@@ -51,6 +52,7 @@ const (
 	EventLinkChange                      // latency or loss is added; A and B as for EventPartition
 	EventReplicationCut                  // About: the primary
 	EventDisk                            // A: time added to each fsync from now on, or 0 to restore the disk
+	EventFlush                           // FLUSHALL; A: keys deleted; B: 1 if a background thread frees them; C: index of the scenario event
 	EventFork                            // A: how long the fork blocks the main thread
 
 	// Failure detection and cluster state.
@@ -143,7 +145,7 @@ const (
 var eventNames = [NumEventKinds]string{
 	EventKill: "kill", EventHostCrash: "host-crash", EventRestart: "restart", EventPause: "pause", EventResume: "resume",
 	EventBlock: "block", EventPartition: "partition", EventHeal: "heal", EventLinkChange: "link-degraded",
-	EventReplicationCut: "replication-cut", EventDisk: "disk", EventFork: "fork",
+	EventReplicationCut: "replication-cut", EventDisk: "disk", EventFlush: "flush", EventFork: "fork",
 	EventPFAIL: "pfail", EventPFAILCleared: "pfail-cleared", EventFAIL: "fail", EventFAILCleared: "fail-cleared",
 	EventStateFail: "state-fail", EventStateOK: "state-ok",
 	EventElectionScheduled: "election-scheduled", EventElectionDelayed: "election-delayed",
@@ -226,6 +228,7 @@ const (
 	SlotsLost       // the source no longer owns the slots
 	PeerUnavailable // the peer is not a primary or does not know the task
 	NoMemory        // the target is out of memory
+	Flushed         // the node executed FLUSHALL
 	// Why a Sentinel aborts a failover.
 	NotElected     // it did not win a majority in time
 	NoGoodReplica  // no replica is both reachable and recent enough
@@ -242,7 +245,7 @@ var reasonNames = [NumReasons]string{
 	ConnectionReset: "reset", RoleChange: "role-change", BufferLimit: "output-buffer-limit", ReplTimeout: "silence",
 	BacklogTooShort: "backlog-too-short", HistoryDiverged: "other-history", NeverSynced: "empty",
 	PauseTimeout: "pause-timeout", SlotsLost: "slots-lost", PeerUnavailable: "not-there",
-	NoMemory:   "out-of-memory",
+	NoMemory: "out-of-memory", Flushed: "flushed",
 	NotElected: "not-elected", NoGoodReplica: "no-good-slave", ReplicaTimeout: "slave-timeout",
 }
 

@@ -44,6 +44,7 @@ const (
 	MsgClosed       // the peer has closed the connection; Part is the Reason
 	MsgStall        // block the main thread, using the CPU for ExecTime and sleeping for QueueTime
 	MsgAdminCommand // execute the operator command identified by Handle
+	MsgFlushAll     // execute FLUSHALL; Part is the FlushMode, and Arg the index of the scenario event
 
 	// Replication and atomic slot migration.
 
