@@ -230,7 +230,8 @@ type Workload struct {
 	Offered          float64 `json:"offered_load" metric:"offered_load"`
 	CommandsPerRead  float64 `json:"commands_per_read" metric:"commands_per_read"` // 0 if the workload has no reads
 	CommandsPerWrite float64 `json:"commands_per_write" metric:"commands_per_write"`
-	Queue            *Queue  `json:"queue,omitempty"` // nil unless the workload has consumers
+	Work             float64 `json:"work_per_s" metric:"work"` // useful work, in a unit that depends on the workload
+	Queue            *Queue  `json:"queue,omitempty"`          // nil unless the workload has consumers
 }
 
 // A Queue describes the consumers of a workload and the job queues that they serve.

@@ -51,9 +51,14 @@ func (s *Spec) CountOf(c wire.Command) uint32 {
 	if c.Complexity() == wire.Trimming && c.Adds() {
 		return uint32(s.MaxLength)
 	}
-	for _, name := range slices.Sorted(maps.Keys(s.Counts)) {
+	return uint32(s.valueFor(s.Counts, c))
+}
+
+// valueFor returns the entry for c in a table that is indexed by command name, or 0.
+func (s *Spec) valueFor(table map[string]int, c wire.Command) int {
+	for _, name := range slices.Sorted(maps.Keys(table)) {
 		if named, ok := s.Lookup(name); ok && named == c {
-			return uint32(s.Counts[name])
+			return table[name]
 		}
 	}
 	return 0

@@ -7,7 +7,7 @@ import (
 
 // A keyspace is a [Source] that picks one key per operation by popularity, and a command
 // from the mix. If the key has copies, a read picks one and a write goes to all. If it
-// has shards, every operation picks one.
+// has shards, an operation picks one, unless its command [SpansShards].
 //
 // Bursts also use a keyspace, with a single command and sequential keys.
 type keyspace struct {
@@ -17,6 +17,7 @@ type keyspace struct {
 	sizes        *sizes   // nil if all values have the same size
 	mix          []choice
 	templates    []wire.Op // template operation for each entry of mix
+	usesAll      []bool    // for each entry of mix, whether it uses all copies or shards of its key
 	fields       int
 	copies       copies
 	command      sim.Stream
@@ -60,7 +61,11 @@ func newKeyspace(o sourceBase, w *Workload) *keyspace {
 	for _, c := range mix {
 		var op wire.Op
 		k.initOp(&op, 0, c.command, 1)
+		if pages := spec.PagesOf(c.command); pages > 1 {
+			op.Pages = uint16(pages)
+		}
 		k.templates = append(k.templates, op)
+		k.usesAll = append(k.usesAll, k.copies.sharded && SpansShards(c.command) || !k.copies.sharded && c.command.Writes())
 	}
 	if spec.WritePopularity != nil {
 		written := newNumbers(&o, *spec.WritePopularity, w.writePopularity, count)
@@ -104,7 +109,8 @@ func (s *keyspace) Ops(n uint64, ops []wire.Op) {
 
 // prepare fills in operation n except for its key, and returns the key's index.
 func (s *keyspace) prepare(n uint64, op *wire.Op) int {
-	*op = s.templates[s.chooseCommand(n)]
+	command := s.chooseCommand(n)
+	*op = s.templates[command]
 	op.ID |= wire.OpID(n)
 	sequence := &s.numbers
 	if s.writeNumbers != nil && op.Kind == wire.WriteOp {
@@ -117,7 +123,7 @@ func (s *keyspace) prepare(n uint64, op *wire.Op) int {
 	index, copies := s.copies.indexRange(key)
 	switch {
 	case copies == 1:
-	case op.Kind == wire.WriteOp && !s.copies.sharded:
+	case s.usesAll[command]:
 		op.Keys = uint16(copies)
 	default:
 		index += sim.Below(s.copyDraws.At(n), copies)

@@ -78,6 +78,7 @@ type Spec struct {
 	Order            string           `toml:"order" default-batch:"random" choices:"random, given, shuffled" only:"batch" about:"how a batch picks its keys: by popularity (random), consecutively (given), or consecutively and then shuffled (shuffled)"`
 
 	Counts     map[string]int `toml:"counts" only:"keys, batch, burst" about:"number of elements that a command reads, adds, removes, or keeps when it trims, such as { zrevrange = 10 }"`
+	Pages      map[string]int `toml:"pages" only:"keys, burst" about:"number of times that an operation sends a command, one after another, such as { hscan = 30 }; its latency covers all of them"`
 	MaxLength  int            `toml:"max_length" range:"0 to 1000000000" only:"keys, batch, burst, queue" also:"maxlen" about:"number of entries to which XADD trims its stream (MAXLEN); 0 means no limit"`
 	Script     []string       `toml:"script" only:"keys, batch, burst" also:"transaction, lua" about:"commands that EVAL, EVALSHA, FCALL or EXEC runs, each with an optional count, such as [\"zadd\", \"zrange 10\"]"`
 	ScriptTime time.Duration  `toml:"script_time" range:"0s to 1h" only:"keys, batch, burst" about:"measured execution time of the script or transaction; by default, the sum of its commands"`
@@ -104,7 +105,7 @@ type Spec struct {
 	For       time.Duration     `toml:"for" range:"above 0" only:"recorded" about:"length of the recording to replay; by default, the rest of the file"`
 	Loop      bool              `toml:"loop" only:"recorded" about:"restart the replay when it ends"`
 
-	Shards      int  `toml:"shards" default:"1" range:"1 to 4096" only:"counter, keys, batch, burst, queue" about:"number of keys that the counter, or each key, is split across; each shard has its own hash tag, and an operation uses one shard"`
+	Shards      int  `toml:"shards" default:"1" range:"1 to 4096" only:"counter, keys, batch, burst, queue" about:"number of keys in different slots that each key is split across; a read of the whole value visits all of them"`
 	ShardedKeys int  `toml:"sharded_keys" range:"0 to 50000000" only:"keys, queue" about:"shard only this many keys, which are the hottest with zipf, hot-set and hot-key popularity; 0 shards all keys"`
 	SameSlot    bool `toml:"same_slot" only:"counter, batch" about:"keep an operation's keys in one slot: a counter's shards get the same hash tag, and a batch picks keys with the same %t"`
 	Copies      int  `toml:"copies" default:"1" range:"1 to 4096" only:"keys, batch" about:"number of copies of each key; a read uses one copy and a write updates all of them"`

@@ -102,6 +102,9 @@ func (s Spec) checkCommands() error {
 		case !command.RoutedBySlot():
 			errs = append(errs, fmt.Errorf("%v takes no key", command))
 		}
+		if pages := s.PagesOf(command); ok && pages > 1 {
+			errs = append(errs, checkAtMost("pages, counting every shard and copy", product(pages, s.copies().perKey), MaxCommandsPerOp))
+		}
 		errs = append(errs, checkRange("share of "+share.Command, share.Share, 0, 1))
 	}
 	return errors.Join(errs...)

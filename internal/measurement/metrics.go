@@ -74,6 +74,8 @@ var table = append([]Metric{
 			return q.clients.offeredLoad(q.ops)
 		},
 		windowValue: func(q *query) float64 { return perSecond(q.ops.started(q.from, q.to), q.from, q.to) }},
+	{Name: "work", Unit: PerSecond, Selectors: byWorkload, value: usefulWork,
+		Description: "useful work per second: keys and elements read or written, or jobs taken; misses, retries and polls do not count"},
 	latencyMetric("mean", "mean latency", 1, meanLatency, (*metrics.Window).Mean),
 	quantileMetric("p50", 0.5, "50th percentile (median) latency"),
 	quantileMetric("p90", 0.9, "90th percentile latency"),

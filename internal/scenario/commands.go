@@ -60,7 +60,7 @@ func (b *binder) checkCustomCommands(costs *value) {
 	}
 }
 
-// checkCounts reports counts and stream lengths that no command of the workload would use.
+// checkCounts reports counts, pages and stream lengths that no command of the workload would use.
 func (b *binder) checkCounts(t *value, w *Workload) {
 	executed := w.Executed()
 	for _, name := range t.find("counts").table().keys {
@@ -70,6 +70,15 @@ func (b *binder) checkCounts(t *value, w *Workload) {
 		b.failIf(!c.TakesCount(), v, "%s takes no count. See which commands do with: simulate list commands", strings.ToUpper(name))
 		b.failIf(w.Counts[name] < 1 || w.Counts[name] > workloads.MaxCount, v,
 			"%d is out of range (1 to %d)", w.Counts[name], workloads.MaxCount)
+	}
+	for _, name := range t.find("pages").table().keys {
+		v := t.find("pages").get(name)
+		c, known := w.Lookup(name)
+		b.failIf(!known || !slices.Contains(w.Sent(), c), v, "the workload does not send %s. Remove it", strings.ToUpper(name))
+		b.failIf(!c.TakesCount() && !isScripted(c) || c.Blocks(), v,
+			"%s cannot be sent in pages. Use a script, or a command that takes a count, such as hscan", strings.ToUpper(name))
+		b.failIf(w.Pages[name] < 1 || w.Pages[name] > workloads.MaxCommandsPerOp, v,
+			"%d is out of range (1 to %d)", w.Pages[name], workloads.MaxCommandsPerOp)
 	}
 	capped := slices.ContainsFunc(executed, func(c wire.Command) bool { return c.Adds() && c.Complexity() == wire.Trimming })
 	hint := fmt.Sprintf("For XTRIM or LTRIM, write counts = { ltrim = %d }", w.MaxLength)

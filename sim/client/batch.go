@@ -10,7 +10,7 @@ import (
 )
 
 // A batch is the additional state of a call that may need several commands:
-// one with several keys, a follow-up EXPIRE, or a slot map lookup.
+// one with several keys or pages, a follow-up EXPIRE, or a slot map lookup.
 type batch struct {
 	keys     []wire.KeyRef // grouped by part
 	sortKeys []uint64      // scratch space for sortBySlot
@@ -48,7 +48,7 @@ func (op *operation) needsExpire() bool { return op.gen.Batch.ThenExpire && op.C
 
 // sequential reports whether each part waits for the reply to the previous one.
 func (k *call) sequential() bool {
-	return k.batched && k.op.gen.Batch.Split == SplitSlotSequential && k.op.Command.IsMultiKey()
+	return k.batched && (k.op.Pages > 1 || k.op.gen.Batch.Split == SplitSlotSequential && k.op.Command.IsMultiKey())
 }
 
 // mayContinue reports whether a successful reply can make k send another command.
@@ -155,6 +155,12 @@ func (c *Client) advanceBatch(k *call, m *wire.Message, command *metrics.Outcome
 	}
 	switch {
 	case k.sequential() && int(k.partsSent) < len(k.parts) && b.result.Verdict == wire.OK:
+		if k.op.Pages > 1 { // To the client library, each page is a new request.
+			c.route(k, &k.parts[k.partsSent])
+			if c.cfg.Deadline > 0 {
+				c.startDeadline(now, k)
+			}
+		}
 		c.sendPipeline(now, k)
 		return false
 	case b.partsAnswered < k.partsSent:

@@ -23,10 +23,9 @@ func (c *Client) start(now sim.Time, op *operation) {
 	}
 	k := c.calls.add(now, op)
 	if c.cfg.Deadline > 0 && !op.background && !op.blocks() {
-		k.deadline = now.Add(c.cfg.Deadline)
-		c.timers.addDeadline(timer{at: k.deadline, call: k.id})
+		c.startDeadline(now, k)
 	}
-	if op.Keys != 1 || op.needsExpire() || c.isStateless(k) {
+	if op.Keys != 1 || op.Pages > 1 || op.needsExpire() || c.isStateless(k) {
 		b := k.startBatch()
 		b.keys = c.appendKeys(b.keys, op)
 	}
@@ -51,7 +50,9 @@ func (c *Client) appendKeys(buf []wire.KeyRef, op *operation) []wire.KeyRef {
 
 // sendCall splits k into commands, routes them, and sends those that need not wait for a reply.
 func (c *Client) sendCall(now sim.Time, k *call) {
-	k.split()
+	for range max(1, k.op.Pages) {
+		k.split()
+	}
 	parts := k.parts[k.partsSent:] // follow-up EXPIREs get new part numbers, and thus their own random draws
 	for i := range parts {
 		c.route(k, &parts[i])
@@ -88,7 +89,7 @@ func (c *Client) sendPipeline(now sim.Time, k *call) {
 	k.addPipeline(node)
 	head, first := c.nextCommand(now, k)
 	last := first
-	for int(k.partsSent) < len(k.parts) && k.parts[k.partsSent].node == node && k.op.gen.Batch.Split == SplitNode {
+	for int(k.partsSent) < len(k.parts) && k.parts[k.partsSent].node == node && k.op.gen.Batch.Split == SplitNode && !k.sequential() {
 		ref, m := c.nextCommand(now, k)
 		last.Next, last = ref, m
 	}

@@ -110,6 +110,12 @@ func (c *Client) startTimeout(now sim.Time, k *call) {
 	c.timers.addTimeout(timer{at: k.timeoutAt, call: k.id})
 }
 
+// startDeadline restarts the time that k has for all its attempts.
+func (c *Client) startDeadline(now sim.Time, k *call) {
+	k.deadline = now.Add(c.cfg.Deadline)
+	c.timers.addDeadline(timer{at: k.deadline, call: k.id})
+}
+
 func (c *Client) timerActive(t timer) bool {
 	if t.call == noCall {
 		return c.refresher.timesOutAt(t.process, t.at)

@@ -22,6 +22,9 @@ type Meter struct {
 	KeyCommands  Counts  // commands executed by primaries, per key
 	ReplicaReads *Counts // commands executed by replicas, per key; nil if there were none
 
+	// MissesByWorkload counts lookups of missing keys, by the workload number in the operation's ID.
+	MissesByWorkload [1 << (wire.IDBits - wire.WorkloadShift)]uint64
+
 	// OnActivity, if not nil, is called for every command that a node executes and
 	// for everything else that blocks its main thread, such as a fork.
 	OnActivity func(node sim.ActorID, a Activity)

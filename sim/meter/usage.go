@@ -201,10 +201,11 @@ func (u *Usage) RecordRejection(at sim.Time, status wire.Status) {
 	}
 }
 
-// RecordMiss counts a lookup of a missing key.
-func (u *Usage) RecordMiss(at sim.Time) {
+// RecordMiss counts a lookup of a missing key by the given operation.
+func (u *Usage) RecordMiss(at sim.Time, op wire.OpID) {
 	if u.meter.Measuring(at) {
 		u.Misses++
+		u.meter.MissesByWorkload[op.Workload()]++
 	}
 }
 

@@ -155,7 +155,7 @@ func (db *database) read(at sim.Time, m *wire.Message) {
 	observe := mayBeStale && env.Net.Awaited(at, m)
 	found := int64(0)
 	for _, k := range db.proc.keysOf(m) {
-		if db.lookupKeyRead(at, k, observe) {
+		if db.lookupKeyRead(at, m.ID, k, observe) {
 			found++
 		}
 	}
@@ -173,12 +173,12 @@ func (db *database) read(at sim.Time, m *wire.Message) {
 
 // lookupKeyRead reports whether k exists. If it does and the observe argument is true, the
 // read is reported to the observer.
-func (db *database) lookupKeyRead(at sim.Time, k wire.KeyRef, observe bool) bool {
+func (db *database) lookupKeyRead(at sim.Time, op wire.OpID, k wire.KeyRef, observe bool) bool {
 	p := db.proc
 	found, expired := db.keys.LookupKey(at, k.Slot, k.Key)
 	switch {
 	case !found:
-		p.usage.RecordMiss(at)
+		p.usage.RecordMiss(at, op)
 		if expired {
 			db.expireIfNeeded(at, k.Key) // The deletion is not charged.
 		}
@@ -197,7 +197,7 @@ func (db *database) write(at sim.Time, m *wire.Message) bool {
 	}
 	if db.isEmptyPop(at, m) {
 		m.Flags |= wire.FlagNil
-		db.proc.usage.RecordMiss(at)
+		db.proc.usage.RecordMiss(at, m.ID)
 		return false
 	}
 	if m.Command == wire.RESTORE {

@@ -39,8 +39,11 @@ type Op struct {
 	// Keys is the number of keys. If it is 1, Key and Slot identify the key. Otherwise
 	// the workload supplies the list on request.
 	Keys uint16
-	Slot slots.Slot
-	Key  Key
+	// Pages is the number of times that the client sends the command, each time after the
+	// previous reply, as when it iterates with a cursor. 0 means once.
+	Pages uint16
+	Slot  slots.Slot
+	Key   Key
 	// ValueBytes is the size of the data read or written for each key.
 	ValueBytes uint32
 	// Count is the number of elements that the command reads, adds or removes, or 0 for its

@@ -12,7 +12,7 @@ import (
 
 // commandSettings are the workload settings that only randomCommands and randomQueue draw,
 // because they must agree with the mix.
-var commandSettings = []string{"counts", "max_length", "script", "script_time", "grows", "consumer_group"}
+var commandSettings = []string{"counts", "pages", "max_length", "script", "script_time", "grows", "consumer_group"}
 
 // randomCommands returns a mix of commands from the command table that work on one type of
 // value, possibly with counts and a script.
@@ -31,6 +31,9 @@ func randomCommands(d *rng, table string) draft {
 	all := draft{{table, "type", quote.TOML(kind)}, {table, "elements", pick(d, "0", "3", "2000")}}
 	if c, _ := wire.ParseCommand(other); c.TakesCount() && d.oneIn(2) {
 		all = append(all, setting{table, "counts", fmt.Sprintf("{ %s = %d }", other, pick(d, 1, 5, 100, 1_000_000))})
+		if !c.Blocks() && d.oneIn(2) {
+			all = append(all, setting{table, "pages", fmt.Sprintf("{ %s = %d }", other, pick(d, 2, 7))})
+		}
 	}
 	switch {
 	case kind == "stream" && d.oneIn(2):

@@ -1,0 +1,113 @@
+package workloads
+
+import (
+	"slices"
+	"strings"
+
+	"hotslot/sim/wire"
+)
+
+// MaxCommandsPerOp is the maximum number of commands in one paged operation.
+const MaxCommandsPerOp = 30_000
+
+// Sets of commands, by name.
+var (
+	// memberReads address the members of a collection by name, at random or by cursor, so they
+	// need only one part of a split collection.
+	memberReads = strings.Fields(`HGET HMGET HEXISTS HSTRLEN HTTL HPTTL HEXPIRETIME HPEXPIRETIME HRANDFIELD HSCAN
+		SISMEMBER SMISMEMBER SRANDMEMBER SSCAN ZSCORE ZMSCORE ZRANDMEMBER ZSCAN GEODIST GEOHASH GEOPOS
+		LINDEX GETBIT GETRANGE BITFIELD_RO XREAD EXISTS TYPE TTL PTTL`)
+	// lockTests are the commands with which a waiter finds out whether a lock is still held.
+	lockTests = strings.Fields("SETNX EXISTS HEXISTS TTL PTTL")
+)
+
+// SpansShards reports whether c has to be sent to every shard of a split key to have the same
+// effect as on the whole key. Examples are the GET of a counter, HGETALL, DEL, and ZREVRANGE,
+// because any shard may hold the top members.
+func SpansShards(c wire.Command) bool {
+	switch {
+	case !c.HasKeys() || c.Publishes() || c.IsCustom() || c.Complexity() == wire.Scripted:
+		return false
+	case c.Writes():
+		return c.Deletes() || c.Complexity() == wire.Linear
+	}
+	return !slices.Contains(memberReads, c.String())
+}
+
+// PagesOf returns how many times in a row an operation sends c. It is at least 1.
+func (s *Spec) PagesOf(c wire.Command) int { return max(1, s.valueFor(s.Pages, c)) }
+
+// KeysPerOp returns the mean number of keys that an operation uses, counting every shard that it
+// visits but only one copy.
+func (s *Spec) KeysPerOp() float64 {
+	if s.Kind == batchKind {
+		return float64(max(1, s.Size))
+	}
+	return s.meanOverMix(func(c wire.Command) float64 {
+		if SpansShards(c) && s.ShardedKeys == 0 {
+			return float64(s.shards())
+		}
+		return 1
+	})
+}
+
+// WorkPerOp returns the mean amount of useful work in an operation that succeeds and finds its
+// keys: the number of elements that a read of a collection returns, the number of keys that KEYS
+// or SCAN visits, and otherwise the number of keys. It is 0 if the workload only [Spec.Polls].
+//
+// Splitting, copying, paging or compressing the data does not change the amount. The keysPerNode
+// argument is the number of keys that KEYS visits.
+func (s *Spec) WorkPerOp(keysPerNode float64) float64 {
+	if s.Polls() {
+		return 0
+	}
+	keys, elements := 1.0, float64(s.Elements)*float64(s.shards())
+	if s.Kind == batchKind {
+		keys = s.KeysPerOp()
+	}
+	return keys * s.meanOverMix(func(c wire.Command) float64 {
+		requested := float64(c.Count(s.CountOf(c))) * float64(s.PagesOf(c))
+		switch {
+		case c.Complexity() == wire.PerKey:
+			return max(1, keysPerNode)
+		case c.ReadsAll():
+			return max(1, elements)
+		case c.Writes() || !c.TakesCount():
+			return 1
+		case !c.HasKeys():
+			return min(requested, max(1, keysPerNode))
+		case elements > 0:
+			return min(requested, elements)
+		}
+		return requested
+	})
+}
+
+// Polls reports whether the workload looks like waiters for a lock: workers that outnumber
+// their keys, test one with a command such as SETNX, pause, and try again. Their attempts are a
+// cost and not useful work. A script counts if it starts with such a test.
+func (s *Spec) Polls() bool {
+	if s.Kind != keysKind || s.Workers <= s.count() || s.ThinkTime.Mean() == 0 {
+		return false
+	}
+	sent := s.Sent()
+	return !slices.ContainsFunc(sent, func(c wire.Command) bool {
+		if executed := s.Executed(); c.Complexity() == wire.Scripted && len(executed) > len(sent) {
+			c = executed[len(sent)]
+		}
+		return !slices.Contains(lockTests, c.String())
+	})
+}
+
+// meanOverMix returns the mean of f over the workload's commands, weighted by their shares. It
+// returns 1 if the commands are not configurable.
+func (s *Spec) meanOverMix(f func(wire.Command) float64) (mean float64) {
+	if len(s.shares()) == 0 {
+		return 1
+	}
+	for _, share := range s.shares() {
+		c, _ := s.Lookup(share.Command)
+		mean += float64(share.Share * f(c))
+	}
+	return mean
+}
