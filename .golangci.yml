@@ -40,7 +40,7 @@ linters:
             - "**/sim/{gossip,migration,replication,keyspace,sentinel}/*.go"
             - "!$test"
           list-mode: strict
-          allow: [$gostd, hotslot/sim$, hotslot/sim/slots, hotslot/sim/wire, hotslot/sim/replication]
+          allow: [$gostd, hotslot/sim$, hotslot/sim/slots, hotslot/sim/wire, hotslot/sim/replication, hotslot/sim/versions]
         clients:
           files: ["**/sim/{client,cache,proxy}/*.go", "!$test"]
           deny:

@@ -13,8 +13,8 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/fault"
-	"hotslot/sim/gossip"
 	"hotslot/sim/slots"
+	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
@@ -85,15 +85,15 @@ func (p *problem) isOnReplica() bool { return strings.HasPrefix(p.cause.Node, "r
 func (p *problem) isCluster() bool { return p.Cluster.Kind == scenario.KindCluster }
 
 // rules returns the behavior of the simulated server version.
-func (p *problem) rules() gossip.Rules {
-	rules, _, _ := gossip.Version(p.Cluster.Version)
+func (p *problem) rules() versions.Rules {
+	rules, _, _ := versions.Lookup(p.Cluster.Version)
 	return rules
 }
 
 // olderThan reports whether the simulated version precedes the given one in
-// [gossip.Versions].
+// [versions.Names].
 func (p *problem) olderThan(version string) bool {
-	all := gossip.Versions()
+	all := versions.Names()
 	return slices.Index(all, p.Cluster.Version) < slices.Index(all, version)
 }
 

@@ -15,7 +15,7 @@ import (
 	"hotslot/result"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
-	"hotslot/sim/gossip"
+	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
@@ -374,7 +374,7 @@ var migrationMitigations = []mitigation{{
 	tradeOff: "it needs Valkey 9 or Redis 8.4, and pauses writes briefly",
 	apply: func(p *problem) edit {
 		e := p.eachEvent(func(e *fault.Event) edit { return set(`tool = "atomic"`).onlyIf(migratesKeys(e)) })
-		if e.lines != nil && p.rules().Atomic == gossip.NotAtomic {
+		if e.lines != nil && p.rules().Atomic == versions.NotAtomic {
 			e = e.and(`cluster.version = "valkey-9"`).describe("upgrade to Valkey 9, and use atomic slot migration")
 		}
 		return e
@@ -555,11 +555,11 @@ var capacityMitigations = []mitigation{{
 	tradeOff: "every node has to be restarted",
 	apply: func(p *problem) edit {
 		product, _, _ := strings.Cut(p.Cluster.Version, "-")
-		versions := slices.DeleteFunc(gossip.Versions(), func(v string) bool { return !strings.HasPrefix(v, product) })
-		if len(versions) == 0 {
+		names := slices.DeleteFunc(versions.Names(), func(v string) bool { return !strings.HasPrefix(v, product) })
+		if len(names) == 0 {
 			return edit{}
 		}
-		newest := versions[len(versions)-1]
+		newest := names[len(names)-1]
 		return set("cluster.version = %q", newest).onlyIf(p.Cluster.Version != newest && p.isVersionDependent()).
 			describe("upgrade to %s", newest)
 	},
@@ -570,8 +570,8 @@ var capacityMitigations = []mitigation{{
 	change:   "switch to the newest version of Valkey",
 	tradeOff: "every node has to be replaced, and Valkey cannot load data written by Redis 7.4 or later",
 	apply: func(p *problem) edit {
-		versions := gossip.Versions()
-		newest := versions[len(versions)-1]
+		names := versions.Names()
+		newest := names[len(names)-1]
 		return set("cluster.version = %q", newest).describe("switch to %s", newest).
 			onlyIf(p.isCluster() && strings.HasPrefix(p.Cluster.Version, "redis") && p.isVersionDependent())
 	},

@@ -14,7 +14,7 @@ import (
 	"hotslot/reports/text"
 	"hotslot/scenarios"
 	"hotslot/sim/cost"
-	"hotslot/sim/gossip"
+	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 	"hotslot/workloads/recording"
@@ -37,8 +37,8 @@ func topics() []topic {
 			return []string{name, about}
 		}), ""},
 		{"node-types", "Node types of managed services", listNodeTypes, "nodes"},
-		{"versions", "Server versions and the releases they model", rowsOf(gossip.Versions, func(name string) []string {
-			_, about, _ := gossip.Version(name)
+		{"versions", "Server versions and the releases they model", rowsOf(versions.Names, func(name string) []string {
+			_, about, _ := versions.Lookup(name)
 			return []string{name, about}
 		}), ""},
 		{"clusters", "Deployment types: Redis Cluster and its alternatives",

@@ -16,8 +16,8 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/reports/text"
 	"hotslot/sim/cost"
-	"hotslot/sim/gossip"
 	"hotslot/sim/slots"
+	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
 
@@ -361,7 +361,7 @@ func (d *Draft) version() (match, reported string) {
 		if version == "" {
 			continue
 		}
-		for _, v := range gossip.Versions() {
+		for _, v := range versions.Names() {
 			if number, ok := strings.CutPrefix(v, product+"-"); ok && (match == "" || !isNewer(number, version)) {
 				match = v
 			}
@@ -379,8 +379,8 @@ func (d *Draft) raiseVersion() {
 	}
 	const defaultVersion = "redis-7.2"
 	own, _ := d.version()
-	versions := gossip.Versions()
-	for _, d.minVersion = range versions[slices.Index(versions, cmp.Or(own, defaultVersion))+1:] {
+	names := versions.Names()
+	for _, d.minVersion = range names[slices.Index(names, cmp.Or(own, defaultVersion))+1:] {
 		if isValidScenario(d.String()) {
 			return
 		}

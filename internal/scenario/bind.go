@@ -14,12 +14,12 @@ import (
 	"hotslot/sim/client"
 	"hotslot/sim/cost"
 	"hotslot/sim/fault"
-	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/migration"
 	"hotslot/sim/network"
 	"hotslot/sim/operator"
 	"hotslot/sim/slots"
+	"hotslot/sim/versions"
 	"hotslot/workloads"
 )
 
@@ -82,7 +82,7 @@ func listChoices(topic string) (names []string) {
 	case "clusters":
 		return kindNames()
 	case "versions":
-		return gossip.Versions()
+		return versions.Names()
 	case "profiles":
 		return cost.Profiles()
 	case "policies":
@@ -201,7 +201,7 @@ func (b *binder) setByKind(v *value, field reflect.Value, s *schema.Setting) {
 		err := s.Set(field, v.data)
 		topic := s.Tag("list")
 		if err == nil && topic == "versions" {
-			field.SetString(gossip.Profile(field.String()))
+			field.SetString(versions.Profile(field.String()))
 		}
 		if known := topic == "libraries" && libraryProfile(field.String()) != nil; err == nil && topic != "" && !known {
 			err = schema.CheckChoice("value", field.String(), listChoices(topic))

@@ -9,7 +9,7 @@ import (
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
 	"hotslot/sim/fault"
-	"hotslot/sim/gossip"
+	"hotslot/sim/versions"
 )
 
 const needsGossip = "requires the cluster bus. Set cluster.gossip = true"
@@ -67,7 +67,7 @@ func (b *binder) checkEvents(tree *value, s *Settings) {
 // support.
 func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 	c, do := &s.Cluster, t.at("do")
-	rules, _, _ := gossip.Version(c.Version)
+	rules, _, _ := versions.Lookup(c.Version)
 	sentinels := slices.ContainsFunc(e.Nodes, isSentinel)
 	failover := e.Do == fault.DoFailover && c.Kind == KindSentinel // SENTINEL FAILOVER
 	cuts := e.Do == fault.DoPartition || e.Do == fault.DoDegradeLink
@@ -88,7 +88,7 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 		itself = itself || slices.Contains(e.Nodes, p)
 	}
 
-	b.failIf(e.Tool.Atomic && rules.Atomic == gossip.NotAtomic, t.at("tool"),
+	b.failIf(e.Tool.Atomic && rules.Atomic == versions.NotAtomic, t.at("tool"),
 		`%s does not support atomic slot migration. Set cluster.version = "valkey-9" or "redis-8.4"`, c.Version)
 	b.failIf(!c.Gossip && !slices.Contains(actionsWithoutGossip, e.Do), do, needsGossip)
 	b.failIf(!c.Gossip && kills && c.Replicas.Max() > 0, do,

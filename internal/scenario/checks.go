@@ -11,8 +11,8 @@ import (
 	"hotslot/sim/cache"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
-	"hotslot/sim/gossip"
 	"hotslot/sim/node"
+	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
 
@@ -151,7 +151,7 @@ func (b *binder) checkVersion(tree *value, s *Settings) {
 
 func (b *binder) checkNode(t *value, s *Settings) {
 	c := &s.Node
-	rules, _, _ := gossip.Version(s.Cluster.Version)
+	rules, _, _ := versions.Lookup(s.Cluster.Version)
 	b.failIf(c.IOThreads > 1 && !rules.IOThreads, t.at("io_threads"),
 		`%s does not support I/O threads. Set cluster.version = "redis-6.0" or later`, s.Cluster.Version)
 	b.failIf(t.has("maxmemory_eviction_tenacity") && rules.EvictsWithoutTimeLimit, t.at("maxmemory_eviction_tenacity"),

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"hotslot/sim/gossip"
 	"hotslot/sim/slots"
+	"hotslot/sim/versions"
 )
 
 // A Kind is a type of deployment, selected by cluster.kind.
@@ -85,9 +85,9 @@ func (c *Cluster) GridMembers() int {
 	return c.Primaries / c.gridThreads
 }
 
-// olderThan reports whether c.Version precedes version in [gossip.Versions].
+// olderThan reports whether c.Version precedes version in [versions.Names].
 func (c *Cluster) olderThan(version string) bool {
-	all := gossip.Versions()
+	all := versions.Names()
 	return slices.Index(all, c.Version) < slices.Index(all, version)
 }
 

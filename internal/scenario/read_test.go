@@ -15,7 +15,7 @@ import (
 	"hotslot/internal/testutil/golden"
 	"hotslot/sim"
 	"hotslot/sim/cost"
-	"hotslot/sim/gossip"
+	"hotslot/sim/versions"
 	"hotslot/workloads"
 )
 
@@ -165,7 +165,7 @@ func TestListedNamesAreAccepted(t *testing.T) {
 	for _, name := range cost.Profiles() {
 		sets = append(sets, "node.costs="+name)
 	}
-	for _, name := range gossip.Versions() {
+	for _, name := range versions.Names() {
 		sets = append(sets, "cluster.version="+name)
 	}
 	for _, set := range sets {

@@ -6,7 +6,7 @@ import (
 
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
-	"hotslot/sim/gossip"
+	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
 
@@ -106,9 +106,9 @@ var nodeRequirements = []requirement{
 	{"node.", "slot_* cluster_slot_*", `without an event with tool = "atomic"`,
 		func(u *usage) bool { return u.anyEvent(func(e fault.Event) bool { return e.Tool.Atomic }) }},
 	{"node.", "slot_migration_*", `without cluster.version = "valkey-9" or later`,
-		func(u *usage) bool { return u.rules().Atomic == gossip.AtomicPush }},
+		func(u *usage) bool { return u.rules().Atomic == versions.AtomicPush }},
 	{"node.", "cluster_slot_*", `without cluster.version = "redis-8.4"`,
-		func(u *usage) bool { return u.rules().Atomic == gossip.AtomicPull }},
+		func(u *usage) bool { return u.rules().Atomic == versions.AtomicPull }},
 	{"node.costs.", "dump_element restore_element", "without an event that migrates slots",
 		func(u *usage) bool { return u.anyEvent(func(e fault.Event) bool { return migrates(e.Do) }) }},
 	{"node.costs.", "bus_message gossip_entry", withoutCluster, (*usage).hasSlots},
@@ -223,8 +223,8 @@ func (u *usage) anyEvent(f func(fault.Event) bool) bool { return slices.Contains
 func (u *usage) anyWorkload(f func(Workload) bool) bool { return slices.ContainsFunc(u.Workloads, f) }
 
 // rules returns the behavior of cluster.version.
-func (u *usage) rules() gossip.Rules {
-	rules, _, _ := gossip.Version(u.Cluster.Version)
+func (u *usage) rules() versions.Rules {
+	rules, _, _ := versions.Lookup(u.Cluster.Version)
 	return rules
 }
 

@@ -10,8 +10,8 @@ import (
 	"hotslot/reports/text"
 	"hotslot/sim/cluster"
 	"hotslot/sim/fault"
-	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
+	"hotslot/sim/versions"
 )
 
 // Portion holds the settings that size a workload by totals instead of by key counts and
@@ -151,7 +151,7 @@ const maxCount = 100e9
 // bytesPerKey returns the mean memory that a server uses for one key of w, including its
 // name and the server's overhead.
 func (s *Settings) bytesPerKey(w *Workload) float64 {
-	rules, _, _ := gossip.Version(s.Cluster.Version)
+	rules, _, _ := versions.Lookup(s.Cluster.Version)
 	overhead := cluster.MemoryOverhead(rules.Memory, s.Cluster.HasSlots())
 	kind := keyspace.Type(max(0, slices.Index(keyspace.Types(), w.Type)))
 	sizes, sum := w.TypicalSizes(), int64(0)

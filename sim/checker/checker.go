@@ -15,12 +15,12 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/gossip"
 	"hotslot/sim/node"
 	"hotslot/sim/replication"
 	"hotslot/sim/sentinel"
 	"hotslot/sim/slots"
 	"hotslot/sim/system"
+	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
 
@@ -45,7 +45,7 @@ type Checker struct {
 // Settings holds the parts of a scenario that the checker depends on.
 type Settings struct {
 	Seed             uint64
-	Rules            gossip.Rules
+	Rules            versions.Rules
 	Gossip           bool // the nodes run the cluster bus protocol
 	NodeTimeout      time.Duration
 	ReplTimeout      time.Duration

@@ -19,6 +19,7 @@ import (
 	"hotslot/sim/pubsub"
 	"hotslot/sim/sentinel"
 	"hotslot/sim/slots"
+	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
 
@@ -107,8 +108,8 @@ func (c *Config) assignsSlots() bool {
 }
 
 // rules returns the version-specific behavior for c.Version.
-func (c *Config) rules() gossip.Rules {
-	rules, _, _ := gossip.Version(c.Version)
+func (c *Config) rules() versions.Rules {
+	rules, _, _ := versions.Lookup(c.Version)
 	return rules
 }
 

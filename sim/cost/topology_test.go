@@ -8,6 +8,7 @@ import (
 
 	"hotslot/sim/gossip"
 	"hotslot/sim/slots"
+	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
 
@@ -34,7 +35,7 @@ func TestTopologyReply(t *testing.T) {
 			}
 			return x
 		}
-		rules, _, _ := gossip.Version(row[0])
+		rules, _, _ := versions.Lookup(row[0])
 		query, _ := wire.ParseCommand(row[4])
 		size := topologySize(int(number(1)), int(number(2)), int(number(3)), rules.ClusterSlotsOmitsEmpty)
 		bytes, cost := c.TopologyReply(query, &rules, size)

@@ -8,6 +8,7 @@ import (
 	"time"
 	"unsafe"
 
+	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
 
@@ -106,7 +107,7 @@ func TestBytes(t *testing.T) {
 		{"valkey-8.0", Packet{Type: Publish, Payload: 100}, 124},
 		{"valkey-8.0", Packet{Type: PublishShard, Payload: 100}, 124},
 	} {
-		rules, _, _ := Version(tt.version)
+		rules, _, _ := versions.Lookup(tt.version)
 		env := &Env{Rules: rules}
 		if got := env.Bytes(&tt.packet); got != tt.want {
 			t.Errorf("%s: type %d has %d bytes, want %d", tt.version, tt.packet.Type, got, tt.want)

@@ -4,11 +4,13 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"hotslot/sim/versions"
 )
 
 // TestDeterminism checks that the same seed produces the same events in every version.
 func TestDeterminism(t *testing.T) {
-	for _, version := range Versions() {
+	for _, version := range versions.Names() {
 		run := func() *world {
 			w := newWorld(t, version, 7, 5, 2, 1, config(time.Second))
 			w.run(5 * time.Second)

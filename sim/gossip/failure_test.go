@@ -5,12 +5,13 @@ import (
 	"time"
 
 	"hotslot/sim/slots"
+	"hotslot/sim/versions"
 )
 
 // TestMajorityFlagsFAIL checks that an unresponsive node is flagged PFAIL, and then FAIL once
 // a majority of the primaries reports it.
 func TestMajorityFlagsFAIL(t *testing.T) {
-	rules, _, _ := Version("redis-7.0")
+	rules, _, _ := versions.Lookup("redis-7.0")
 	d := detector{}
 	d.nodes = newNodes(&Env{Config: config(5 * time.Second), Rules: rules, Names: make([]Name, 5)}, 0)
 	d.out, d.table = new(Out), slots.SingleOwner(slots.None)

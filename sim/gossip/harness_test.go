@@ -9,6 +9,7 @@ import (
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
 	"hotslot/sim/slots"
+	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
 
@@ -68,7 +69,7 @@ type failer interface {
 // newWorld returns a healthy cluster with the given number of replicas per primary, plus spare
 // nodes that have not joined it.
 func newWorld(t failer, version string, seed uint64, primaries, replicas, spare int, c Config) *world {
-	rules, _, ok := Version(version)
+	rules, _, ok := versions.Lookup(version)
 	if !ok {
 		t.Fatalf("unknown version %q", version)
 	}

@@ -88,6 +88,7 @@ const (
 const (
 	headerBytes      = 2256
 	entryBytes       = 104
+	forgottenBytes   = 56   // clusterMsgPingExtForgottenNode, with its header
 	failBytes        = 40   // ID of the failed node
 	updateBytes      = 2096 // epoch, node ID and slot bitmap
 	publishBytes     = 8    // length fields for the channel and message

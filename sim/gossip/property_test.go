@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"hotslot/sim/slots"
+	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
 
@@ -20,7 +21,7 @@ func TestRandomFaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	rapid.Check(t, func(t *rapid.T) {
-		version := rapid.SampledFrom(Versions()).Draw(t, "version")
+		version := rapid.SampledFrom(versions.Names()).Draw(t, "version")
 		primaries, replicas := rapid.IntRange(3, 5).Draw(t, "primaries"), rapid.IntRange(0, 2).Draw(t, "replicas")
 		c := config(time.Second)
 		c.RequireFullCoverage = rapid.Bool().Draw(t, "coverage")

@@ -1,6 +1,9 @@
 package gossip
 
-import "hotslot/sim"
+import (
+	"hotslot/sim"
+	"hotslot/sim/versions"
+)
 
 // A Name holds a node's ID and address. The ID breaks ties between nodes.
 type Name struct {
@@ -12,7 +15,7 @@ type Name struct {
 // An Env holds the settings and resources shared by all States in a run.
 type Env struct {
 	Config
-	Rules
+	versions.Rules
 	Seed  uint64
 	Names []Name // indexed by node
 	Packets

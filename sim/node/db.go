@@ -12,6 +12,7 @@ import (
 	"hotslot/sim/migration"
 	"hotslot/sim/replication"
 	"hotslot/sim/slots"
+	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
 
@@ -363,7 +364,7 @@ func (db *database) dropSlots(at sim.Time, lost *gossip.Claim) sim.Time {
 	if dropped > 0 {
 		p.emit(at, wire.EventKeysDropped, dropped, 0)
 	}
-	if p.env.Rules.Atomic == gossip.AtomicPull { // A background thread frees the keys (asmTriggerBackgroundTrim).
+	if p.env.Rules.Atomic == versions.AtomicPull { // A background thread frees the keys (asmTriggerBackgroundTrim).
 		return at
 	}
 	return p.spend(at, meter.Migration, time.Duration(dropped)*p.env.Costs.Commands[wire.DEL].Key)

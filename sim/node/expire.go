@@ -5,12 +5,12 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/meter"
 	"hotslot/sim/migration"
 	"hotslot/sim/replication"
 	"hotslot/sim/slots"
+	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
 
@@ -93,7 +93,7 @@ func (db *database) activeExpireCycle(at sim.Time, limit time.Duration, view *sl
 // be evicted, and wire.OK otherwise.
 func (db *database) makeRoom(at sim.Time, m *wire.Message, buffers int64) (sim.Time, wire.Status) {
 	isImport := m.Command == wire.SYNCSLOTS
-	if isImport && db.proc.env.Rules.Atomic == gossip.AtomicPull { // isSafeToPerformEvictions in Redis 8.4
+	if isImport && db.proc.env.Rules.Atomic == versions.AtomicPull { // isSafeToPerformEvictions in Redis 8.4
 		return at, wire.OK
 	}
 	if bytes := m.RequestBytes(); bytes >= bigArgBytes { // The argument is already in memory.

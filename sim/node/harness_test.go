@@ -18,6 +18,7 @@ import (
 	"hotslot/sim/replication"
 	"hotslot/sim/sentinel"
 	"hotslot/sim/slots"
+	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
 
@@ -133,7 +134,7 @@ func newHarness(t testing.TB, s setup) *harness {
 	h.Net.Clients.Maxclients = s.Maxclients
 	if s.version != "" {
 		var ok bool
-		if h.Rules, _, ok = gossip.Version(s.version); !ok {
+		if h.Rules, _, ok = versions.Lookup(s.version); !ok {
 			t.Fatalf("unknown version %q", s.version)
 		}
 	}

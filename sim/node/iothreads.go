@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/gossip"
 	"hotslot/sim/meter"
+	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
 
@@ -36,7 +36,7 @@ type threading struct {
 	prefetchBatch int  // prefetch-batch-max-size; only for ownedConnections
 }
 
-func newThreading(c *Config, rules *gossip.Rules) threading {
+func newThreading(c *Config, rules *versions.Rules) threading {
 	switch {
 	case c.IOThreads <= 1:
 		return threading{mode: singleThreaded, threads: 1}

@@ -19,6 +19,7 @@ import (
 	"hotslot/sim/replication"
 	"hotslot/sim/sentinel"
 	"hotslot/sim/slots"
+	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
 
@@ -26,8 +27,8 @@ import (
 // fields before creating the first node.
 type Shared struct {
 	*Config
-	Costs *cost.Model  // from Config.CostModel
-	Rules gossip.Rules // behavior that depends on the server version
+	Costs *cost.Model    // from Config.CostModel
+	Rules versions.Rules // behavior that depends on the server version
 	Seed  uint64
 
 	Sched    *sim.Scheduler[wire.Message]

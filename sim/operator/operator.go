@@ -16,11 +16,11 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/gossip"
 	"hotslot/sim/migration"
 	"hotslot/sim/node"
 	"hotslot/sim/slots"
 	"hotslot/sim/system"
+	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
 
@@ -28,7 +28,7 @@ import (
 // sends one command at a time over the network, like any other client.
 type Operator struct {
 	*system.System
-	Rules       gossip.Rules
+	Rules       versions.Rules
 	Version     string // server version name, for error messages
 	Monitor     *Monitor
 	Pauses      sim.Stream       // random stream for Pace.Pause
@@ -85,7 +85,7 @@ func (o *Operator) NewConn() uint32 { return o.Caller.NewConn() }
 
 // start creates a job that executes plan, using up to t.Pace.Parallel sessions.
 func (o *Operator) start(now sim.Time, t *Task, plan *migration.Plan) {
-	if t.Tool.Atomic && o.Rules.Atomic == gossip.NotAtomic {
+	if t.Tool.Atomic && o.Rules.Atomic == versions.NotAtomic {
 		o.Refuse(now, t, o.Version+" does not support atomic slot migration")
 		return
 	}
@@ -172,7 +172,7 @@ func (o *Operator) startMove(now sim.Time, j *job, index int) {
 			return same
 		})
 		s.worker, s.Result = &s.atomic, &s.atomic.Result
-		s.atomic.Pull = o.Rules.Atomic == gossip.AtomicPull
+		s.atomic.Pull = o.Rules.Atomic == versions.AtomicPull
 		s.atomic.Start(ranges, next.Source, next.Target)
 	} else {
 		if j.moves[0].First++; next.First == next.Last {

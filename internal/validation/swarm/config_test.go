@@ -15,6 +15,7 @@ import (
 	"hotslot/sim/network"
 	"hotslot/sim/node"
 	"hotslot/sim/slots"
+	"hotslot/sim/versions"
 )
 
 // time returns a random duration in [from, to).
@@ -25,12 +26,12 @@ func (d *rng) time(from, to time.Duration) time.Duration {
 // randomConfig returns a random cluster configuration, including faults. If duration is 0,
 // the duration is random too. Consecutive seeds cycle through the server versions.
 func randomConfig(seed uint64, duration time.Duration) cluster.Config {
-	d, versions := &rng{Stream: sim.NewStream(seed, "swarm")}, gossip.Versions()
+	d, names := &rng{Stream: sim.NewStream(seed, "swarm")}, versions.Names()
 	c := cluster.Config{
 		Seed:     seed,
 		Topology: client.Topology{Primaries: pick(d, 1, 2, 3, 3, 3, 4, 5, 6, 8), Replicas: pick(d, 0, 1, 1, 1, 2, 3)},
 		Node:     nodeConfig(d), Client: clientConfig(d), Network: networkConfig(d),
-		Gossip: true, Version: versions[seed%uint64(len(versions))], Control: gossipConfig(d),
+		Gossip: true, Version: names[seed%uint64(len(names))], Control: gossipConfig(d),
 		Warmup: pick(d, 0, time.Second),
 	}
 	c.Costs, _, _ = cost.Profile(pick(d, cost.Profiles()...))

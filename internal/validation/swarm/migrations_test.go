@@ -11,6 +11,7 @@ import (
 	"hotslot/sim/migration"
 	"hotslot/sim/operator"
 	"hotslot/sim/slots"
+	"hotslot/sim/versions"
 )
 
 // addMigrations adds random slot migrations to half of the clusters, with faults on the
@@ -54,8 +55,8 @@ func randomTool(d *rng, version string) migration.Tool {
 	t.Timeout = pick(d, 100*time.Millisecond, time.Second, time.Minute)
 	t.ReplyTimeout = pick(d, 0, 0, time.Second)
 	t.Minimal, t.Replace = d.oneIn(3), d.oneIn(3)
-	rules, _, _ := gossip.Version(version)
-	t.Atomic = rules.Atomic != gossip.NotAtomic && d.oneIn(2)
+	rules, _, _ := versions.Lookup(version)
+	t.Atomic = rules.Atomic != versions.NotAtomic && d.oneIn(2)
 	return t
 }
 

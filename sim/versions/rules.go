@@ -1,9 +1,9 @@
-package gossip
+package versions
 
 import "time"
 
 // Rules describes how a version of Redis or Valkey behaves, with one field for each difference
-// between versions. Use [Version] to get the rules for a specific version.
+// between versions. Use [Lookup] to get the rules for a specific version.
 type Rules struct {
 	// Links and pings (clusterCron, clusterLinkConnectHandler).
 
@@ -238,7 +238,7 @@ type Rules struct {
 	// expires.
 	PauseOutlivesFailover bool
 
-	// Eviction and scripts. These rules are used by other packages.
+	// Eviction and scripts.
 
 	// EvictsWithoutTimeLimit blocks a command until enough keys have been evicted
 	// (freeMemoryIfNeeded, Redis 6.0 and earlier). Otherwise maxmemory-eviction-tenacity
@@ -248,7 +248,7 @@ type Rules struct {
 	// (luaRedisGenericCommand; fixed in 6.0.17 and 6.2.7).
 	ScriptsIgnoreMinReplicas bool
 
-	// Replication and storage. These rules are used by other packages.
+	// Replication and storage.
 
 	// GetAckBeforeUnblocking makes beforeSleep request replica acknowledgments before it
 	// unblocks clients (Redis 5.0 and earlier). If an unblocked client's next command is WAIT,

@@ -1,4 +1,7 @@
-package gossip
+// Package versions describes how the supported versions of Redis and Valkey differ. [Lookup]
+// returns the [Rules] of a version, which the other packages consult instead of comparing version
+// numbers. A name in parentheses in a comment refers to a function or field in the server's source.
+package versions
 
 import (
 	"strconv"
@@ -13,13 +16,12 @@ const (
 
 // Sizes of ping extensions (clusterMsgPingExt), in bytes.
 const (
-	shardIDBytes   = 48
-	secretBytes    = 48 // the cluster's internal secret
-	forgottenBytes = 56
+	shardIDBytes = 48
+	secretBytes  = 48 // the cluster's internal secret
 )
 
 // A version is a release line, defined by its changes to the rules of the previous entry in
-// versions.
+// the table.
 type version struct {
 	name    string
 	release string // the release or commit that the rules were checked against
@@ -27,9 +29,9 @@ type version struct {
 	change  func(*Rules)
 }
 
-// versions lists the supported versions. Order matters, because each inherits the rules of the
+// table lists the supported versions. Order matters, because each inherits the rules of the
 // previous entry.
-var versions = []version{
+var table = []version{
 	{"redis-3.0rc1", "3.0.0-rc1", "three gossip entries per message, regardless of cluster size",
 		func(r *Rules) {
 			*r = Rules{PingsUnconnected: true, ThreeGossipEntries: true,
@@ -139,11 +141,11 @@ var versions = []version{
 		func(r *Rules) { r.Nacks = true }},
 }
 
-// Versions returns the names of the supported versions: Redis first, then Valkey, each from
+// Names returns the names of the supported versions: Redis first, then Valkey, each from
 // oldest to newest.
-func Versions() []string {
+func Names() []string {
 	var names []string
-	for _, v := range versions {
+	for _, v := range table {
 		names = append(names, v.name)
 	}
 	return names
@@ -164,7 +166,7 @@ func Profile(release string) string {
 		return "valkey-9.2"
 	}
 	profile := release
-	for _, v := range versions {
+	for _, v := range table {
 		if rest, found := strings.CutPrefix(v.name, product+"-"); found {
 			if vMajor, vMinor, ok := parseRelease(rest); ok && vMajor == major && vMinor <= minor {
 				profile = v.name
@@ -188,11 +190,11 @@ func parseRelease(number string) (major, minor int, ok bool) {
 	return major, minor, len(parts) <= 4
 }
 
-// Version returns the rules for the named version and a one-line description, which gives the
+// Lookup returns the rules for the named version and a one-line description, which gives the
 // release they were checked against and its main changes. It reports false if name is not one
-// of [Versions].
-func Version(name string) (r Rules, about string, ok bool) {
-	for _, v := range versions {
+// of [Names].
+func Lookup(name string) (r Rules, about string, ok bool) {
+	for _, v := range table {
 		v.change(&r)
 		if v.name == name {
 			return r, v.release + ": " + v.summary, true
