@@ -32,7 +32,7 @@ func ExplainLimit(c *result.StrategyCapacity) string {
 	case t != nil && t.Verdict == result.Inconclusive && t.Reason != result.ReasonLowerBound:
 		varies := "The result varies by seed, with a mean of " + formatValue(*t)
 		return strings.TrimSuffix(strings.TrimSpace(varies+". "+describeCause(s)), ".")
-	case t != nil && metricOf(*t) == "memory.needed":
+	case t != nil && t.Quantity.Metric == "memory.needed":
 		return fmt.Sprintf("The fullest primary needs %.1f%% of maxmemory", 100*s.Cost.MemoryNeeded)
 	case c.Limit.Unattainable():
 		return "Even the fastest operation takes " + text.Micros.Short(s.Latency.Curve[0].Micros)
@@ -176,7 +176,7 @@ func limitList(c *result.Capacity) string {
 	for i, limit := range limits {
 		var names []string
 		for _, s := range c.Strategies {
-			if slices.Contains(s.Limits, limit) {
+			if s.HasLimit(limit) {
 				names = append(names, s.Name)
 			}
 		}
@@ -191,7 +191,7 @@ func limitList(c *result.Capacity) string {
 // there are none or the search was interrupted.
 func unmetAtAnyLoad(c *result.Capacity) string {
 	var msg []string
-	for _, g := range groupUnmet(c, func(s *result.StrategyCapacity) string { return s.Limit.Metric }) {
+	for _, g := range groupUnmet(c, func(s *result.StrategyCapacity) string { return s.Limit.SLO.Expr }) {
 		msg = append(msg, fmt.Sprintf("With %s, even the lowest load violates %s.", text.List(g.names), cmp.Or(g.reason, "the SLO")))
 	}
 	return strings.Join(msg, " ")
@@ -251,22 +251,22 @@ func sizingAnswer(c *result.Capacity) string {
 // if the largest is simply too small.
 func unmetClause(s *result.StrategyCapacity) string {
 	switch l := &s.Limit; {
-	case strings.HasPrefix(l.Metric, "memory.needed"):
+	case l.SLO.Quantity.Metric == "memory.needed":
 		return ", because the data does not fit in memory"
 	case l.Unattainable():
-		return " and meet " + l.Metric
+		return " and meet " + l.SLO.Expr
 	case l.Key != "" && l.Keys <= 1:
 		return fmt.Sprintf(", because %s is a single hot key", l.Key)
 	case l.Keys > 1:
 		return fmt.Sprintf(", because %s keys share slot %d", text.Count.Number(float64(l.Keys)), l.Slot)
 	case l.Slot >= 0:
 		return fmt.Sprintf(", because slot %d is a hot slot", l.Slot)
-	case l.Metric == "" || strings.HasPrefix(l.Metric, "overloaded"):
+	case l.SLO.Expr == "" || l.SLO.Quantity.Metric == "overloaded":
 		return ""
 	case s.Failure != nil:
-		return " and meet " + l.Metric + " after the failure"
+		return " and meet " + l.SLO.Expr + " after the failure"
 	}
-	return " and meet " + s.Limit.Metric
+	return " and meet " + s.Limit.SLO.Expr
 }
 
 // capacityCells formats the maximum load as a factor and as a throughput. If a setting
@@ -294,12 +294,12 @@ func capacityCells(c *result.Capacity, s *result.StrategyCapacity) (load, rate s
 // bottleneckCell says which SLO is violated just beyond the answer, and why.
 func bottleneckCell(s *result.StrategyCapacity) string {
 	l := &s.Limit
-	cell := "Violates " + l.Metric + ". " + l.Text
+	cell := "Violates " + l.SLO.Expr + ". " + l.Text
 	switch {
-	case l.Metric == "", l.Text != "" && strings.HasPrefix(l.Metric, "overloaded"):
+	case l.SLO.Expr == "", l.Text != "" && l.SLO.Quantity.Metric == "overloaded":
 		cell = l.Text
 	case l.Text == "":
-		cell = "Violates " + l.Metric
+		cell = "Violates " + l.SLO.Expr
 	}
 	if l.Value > 0 && cell != "" {
 		return fmt.Sprintf("With %d: %s", l.Value, cell)

@@ -32,7 +32,8 @@ func TestInterruptedCapacity(t *testing.T) {
 
 func TestLimitListNamesStrategies(t *testing.T) {
 	c := &result.Capacity{Limits: []string{"overloaded == 0", "p99 < 2ms"}}
-	c.Strategies = []result.StrategyCapacity{{Name: "a", Limits: c.Limits[:1]}, {Name: "b", Limits: c.Limits}}
+	limits := []result.Condition{{Expr: c.Limits[0]}, {Expr: c.Limits[1]}}
+	c.Strategies = []result.StrategyCapacity{{Name: "a", Limits: limits[:1]}, {Name: "b", Limits: limits}}
 	if got, want := limitList(c), "overloaded == 0, p99 < 2ms (only b)"; got != want {
 		t.Errorf("limitList = %q, want %q", got, want)
 	}

@@ -261,8 +261,8 @@ func extraMetrics(r *result.Result) (metrics []string) {
 	values := map[string]map[string]string{} // by metric and strategy
 	var order []string
 	for _, t := range r.Thresholds {
-		m := metricOf(t)
-		if strings.ContainsAny(m, " {") || slices.ContainsFunc(coveredMetrics,
+		m := t.Quantity.Metric
+		if !t.Quantity.IsOverall() || slices.ContainsFunc(coveredMetrics,
 			func(begin string) bool { return strings.HasPrefix(m, begin) }) {
 			continue
 		}
@@ -281,20 +281,11 @@ func extraMetrics(r *result.Result) (metrics []string) {
 	return metrics
 }
 
-// metricOf returns the left-hand side of a threshold expression.
-func metricOf(t result.Threshold) string {
-	m := t.Expr
-	for _, op := range []string{"<", ">", "=", "!", " in ", " within "} {
-		m, _, _ = strings.Cut(m, op)
-	}
-	return strings.TrimSpace(m)
-}
-
 // thresholdValue returns the formatted value of metric from one of the strategy's
 // thresholds, or "" if none of them uses it.
 func thresholdValue(r *result.Result, strategy, metric string) string {
 	for _, t := range r.Thresholds {
-		if t.Strategy == strategy && metricOf(t) == metric {
+		if t.Strategy == strategy && t.Quantity.Metric == metric && t.Quantity.IsOverall() {
 			return formatValue(t)
 		}
 	}

@@ -113,7 +113,7 @@ func formatValue(t result.Threshold) string {
 	case t.Unit == "":
 		return text.Exact(t.Mean())
 	}
-	return metricUnit(t.Expr, t.Unit).Mean(t.Mean())
+	return metricUnit(t.Quantity.Metric, t.Unit).Mean(t.Mean())
 }
 
 // failureReason explains why a threshold did not pass. It gives the strategy's leading cause
@@ -141,10 +141,11 @@ func failureReason(r *result.Result, t result.Threshold) string {
 
 // explains reports whether a strategy's leading cause is the reason why it fails t.
 func explains(cause result.CauseKind, t result.Threshold) bool {
-	if metricOf(t) == "throughput" {
-		return strings.Contains(t.Expr, ">")
+	if t.Quantity.Metric == "throughput" && t.Quantity.IsOverall() {
+		return t.Op.IsGreater()
 	}
 	const general = "p50 p90 p95 p99 p99.9 mean max errors.rate errors.count unanswered outage.longest recovery_time lost_writes"
-	isUpperBound := strings.Contains(t.Expr, "<") || t.IsLimit
-	return isUpperBound && (slices.Contains(strings.Fields(general), metricOf(t)) || slices.Contains(result.CausesOfMiss(t.Expr), cause))
+	isUpperBound := t.Op.IsLess() || t.IsLimit
+	isGeneral := t.Quantity.IsOverall() && slices.Contains(strings.Fields(general), t.Quantity.Metric)
+	return isUpperBound && (isGeneral || slices.Contains(result.CausesOfMiss(t.Condition), cause))
 }

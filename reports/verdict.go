@@ -271,7 +271,10 @@ func describeFailures(s *result.Strategy) string {
 // two.
 func violatedSLOs(s *result.Strategy) string {
 	const maxListed = 2
-	all := s.Diagnosis.MissedSLOs
+	var all []string
+	for _, slo := range s.Diagnosis.MissedSLOs {
+		all = append(all, slo.Expr)
+	}
 	if len(all) > maxListed {
 		return text.Plural(float64(len(all)), "SLO")
 	}

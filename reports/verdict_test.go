@@ -166,7 +166,7 @@ func TestNeverInJUnit(t *testing.T) {
 // latency.
 func TestWorseWithSharedSLOViolation(t *testing.T) {
 	var ref result.Strategy
-	ref.Diagnosis = result.Diagnosis{Problems: []result.Problem{result.MissesLimits}, MissedSLOs: []string{"memory.max < 1MB"}}
+	ref.Diagnosis = result.Diagnosis{Problems: []result.Problem{result.MissesLimits}, MissedSLOs: []result.Condition{{Expr: "memory.max < 1MB"}}}
 	s := ref
 	s.Diagnosis.Outcome, s.Latency.P99 = result.Worse, result.One(950)
 	if got, want := explainOutcome(&s, &ref), "P99 950 µs, and still violates memory.max < 1MB"; got != want {

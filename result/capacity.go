@@ -1,6 +1,6 @@
 package result
 
-import "regexp"
+import "slices"
 
 // CapacitySchema identifies the JSON format of a [Capacity].
 const CapacitySchema = "hotslot.capacity/2"
@@ -48,8 +48,13 @@ type StrategyCapacity struct {
 
 	Strategy *Strategy `json:"-"` // outcome at the answer, before any failure; nil if nothing passed or after decoding from JSON
 
-	Limits   []string `json:"slo,omitempty"`         // the limits that apply to this strategy, as written
-	P99Limit float64  `json:"p99_limit_us,omitzero"` // its strictest limit on the overall P99, or 0 for none
+	Limits   []Condition `json:"slo,omitempty"`         // the limits that apply to this strategy
+	P99Limit float64     `json:"p99_limit_us,omitzero"` // its strictest limit on the overall P99, or 0 for none
+}
+
+// HasLimit reports whether expr, an entry of [Capacity.Limits], applies to this strategy.
+func (c *StrategyCapacity) HasLimit(expr string) bool {
+	return slices.ContainsFunc(c.Limits, func(l Condition) bool { return l.Expr == expr })
 }
 
 // NoLoadPasses reports whether no load or value that was tried met the limits.
@@ -58,13 +63,13 @@ func (c *StrategyCapacity) NoLoadPasses() bool { return c.Factor[0] == 0 }
 // A CapacityLimit describes the first bottleneck: what fails just above the highest load, or
 // just below the smallest sufficient value, or at the most promising value if none is enough.
 type CapacityLimit struct {
-	Metric string `json:"expr"` // the limit that fails, as a threshold expression
-	Node   string `json:"node,omitzero"`
-	Slot   int    `json:"slot"` // -1 if no slot stands out
-	Key    string `json:"key,omitzero"`
-	Keys   int    `json:"keys,omitzero"`  // number of keys in the slot, if no single key is the cause
-	Value  int    `json:"value,omitzero"` // with Vary, the value at which the limit fails
-	Text   string `json:"text"`           // one-sentence explanation
+	SLO   Condition `json:"slo,omitzero"` // the limit that fails; zero if none does
+	Node  string    `json:"node,omitzero"`
+	Slot  int       `json:"slot"` // -1 if no slot stands out
+	Key   string    `json:"key,omitzero"`
+	Keys  int       `json:"keys,omitzero"`  // number of keys in the slot, if no single key is the cause
+	Value int       `json:"value,omitzero"` // with Vary, the value at which the limit fails
+	Text  string    `json:"text"`           // one-sentence explanation
 
 	Strategy *Strategy  `json:"-"` // outcome at that load; nil if no limit failed or after decoding from JSON
 	Measured *Threshold `json:"-"` // the failing limit with its measured value; may be nil
@@ -77,11 +82,8 @@ func (l *CapacityLimit) Unattainable() bool {
 		return false
 	}
 	floor := min(l.Strategy.Latency.Curve[0].Micros, l.Strategy.Breakdown.All.Network)
-	return overallLatency.MatchString(l.Measured.Expr) && float64(l.Measured.Limit) < floor
+	return l.SLO.Quantity.IsLatency() && l.SLO.Quantity.IsOverall() && float64(l.Measured.Limit) < floor
 }
-
-// overallLatency matches an upper bound on the latency of all operations.
-var overallLatency = regexp.MustCompile(`^(p[\d.]+|mean|max) *<`)
 
 // A LoadPoint is the outcome at one load that the search tried.
 type LoadPoint struct {

@@ -179,9 +179,9 @@ var metricCauses = []struct {
 
 // CausesOfMiss returns the causes that can make a run miss the given SLO, such as
 // "stale.count == 0". It returns nil for metrics such as latency, which any cause can affect.
-func CausesOfMiss(slo string) (kinds []CauseKind) {
+func CausesOfMiss(slo Condition) (kinds []CauseKind) {
 	for _, row := range metricCauses {
-		if slices.ContainsFunc(strings.Fields(row.metrics), func(prefix string) bool { return strings.HasPrefix(slo, prefix) }) {
+		if slices.ContainsFunc(strings.Fields(row.metrics), func(prefix string) bool { return strings.HasPrefix(slo.Quantity.Metric, prefix) }) {
 			kinds = append(kinds, row.cause)
 		}
 	}

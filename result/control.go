@@ -99,18 +99,18 @@ const (
 
 // A Threshold is a condition from the scenario, with its measured value and verdict.
 type Threshold struct {
-	Strategy string    `json:"strategy"`
-	Expr     string    `json:"expr"`
-	Value    Number    `json:"value"` // mean over seeds
-	Verdict  Verdict   `json:"verdict"`
-	CI95     [2]Number `json:"ci95"`
-	Unit     string    `json:"unit"`            // "us", "/s", "%", "B", "B/s", or empty for a plain number
-	Reason   string    `json:"reason"`          // optional explanation, such as why the verdict is inconclusive
-	N        int       `json:"n"`               // number of seeds in Value
-	Never    bool      `json:"never,omitzero"`  // the event never happened, so Value is unknown
-	Line     int       `json:"line,omitzero"`   // line in the scenario file
-	Limit    Number    `json:"limit"`           // what Value is compared with, in the same unit; unknown for "never"
-	IsLimit  bool      `json:"is_slo,omitzero"` // it is a service-level objective, such as "p99 < 5ms"
+	Strategy string `json:"strategy"`
+	Condition
+	Value   Number    `json:"value"` // mean over seeds
+	Verdict Verdict   `json:"verdict"`
+	CI95    [2]Number `json:"ci95"`
+	Unit    string    `json:"unit"`            // "us", "/s", "%", "B", "B/s", or empty for a plain number
+	Reason  string    `json:"reason"`          // optional explanation, such as why the verdict is inconclusive
+	N       int       `json:"n"`               // number of seeds in Value
+	Never   bool      `json:"never,omitzero"`  // the event never happened, so Value is unknown
+	Line    int       `json:"line,omitzero"`   // line in the scenario file
+	Limit   Number    `json:"limit"`           // what Value is compared with, in the same unit; unknown for "never"
+	IsLimit bool      `json:"is_slo,omitzero"` // it is a service-level objective, such as "p99 < 5ms"
 }
 
 // Mean returns the measured value with its confidence interval.

@@ -5,14 +5,14 @@ import "slices"
 // A Diagnosis describes a strategy's problems and bottleneck, and how it compares with
 // its reference, which is the first strategy that has the same offered load.
 type Diagnosis struct {
-	Reference        string     `json:"reference"` // name of the reference, which may be this strategy
-	Outcome          Outcome    `json:"outcome"`
-	Rank             int        `json:"rank,omitzero"` // rank by cost among the strategies that work; 1 is the cheapest
-	Problems         []Problem  `json:"problems"`      // most severe first
-	Bottleneck       Bottleneck `json:"bottleneck,omitzero"`
-	TradeOffs        []TradeOff `json:"trade_offs"`                  // trade-offs compared with the reference
-	FailingWorkloads []string   `json:"failing_workloads,omitempty"` // workloads in which most operations fail
-	MissedSLOs       []string   `json:"missed_slos,omitempty"`       // scenario limits that the strategy misses
+	Reference        string      `json:"reference"` // name of the reference, which may be this strategy
+	Outcome          Outcome     `json:"outcome"`
+	Rank             int         `json:"rank,omitzero"` // rank by cost among the strategies that work; 1 is the cheapest
+	Problems         []Problem   `json:"problems"`      // most severe first
+	Bottleneck       Bottleneck  `json:"bottleneck,omitzero"`
+	TradeOffs        []TradeOff  `json:"trade_offs"`                  // trade-offs compared with the reference
+	FailingWorkloads []string    `json:"failing_workloads,omitempty"` // workloads in which most operations fail
+	MissedSLOs       []Condition `json:"missed_slos,omitempty"`       // scenario limits that the strategy misses
 
 	// Causes explains the problems, most important first. It leads with what dominates while
 	// the problem lasts, which may differ from the Trigger. It is empty if there is no problem
@@ -207,4 +207,9 @@ const (
 // strategy's throughput and latency say nothing about the cluster.
 func (s *Strategy) NoOperations() bool {
 	return s.Offered == 0 && s.Throughput.Mean == 0 && s.Errors.Rate == 0 && len(s.Diagnosis.Problems) == 0
+}
+
+// Misses reports whether slo is among the SLOs that the strategy misses.
+func (d *Diagnosis) Misses(slo Condition) bool {
+	return slices.ContainsFunc(d.MissedSLOs, func(c Condition) bool { return c.Expr == slo.Expr })
 }

@@ -141,7 +141,7 @@ func (m *Mean) validate() error {
 
 func (t *Threshold) validate() error {
 	m := t.Mean()
-	return cmp.Or(m.validate(), require(t.Expr != "", "expr is empty"))
+	return cmp.Or(m.validate(), require(t.Expr != "", "expr is empty"), require(t.Quantity.Metric != "", "quantity.metric is empty"))
 }
 
 func (l *Latency) validate() error {

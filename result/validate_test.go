@@ -17,7 +17,7 @@ func validResult() *Result {
 	zeros := []float64{0, 0}
 	return &Result{
 		Seeds: []uint64{1}, SeedsRequested: 1,
-		Thresholds: []Threshold{{Strategy: "a", Expr: "p99 < 1ms", Verdict: Fail}},
+		Thresholds: []Threshold{{Strategy: "a", Condition: Condition{Expr: "p99 < 1ms", Quantity: Quantity{Metric: "p99"}, Op: Less}, Verdict: Fail}},
 		Strategies: []Strategy{{
 			Name: "a", Seeds: 1, Runs: []SeedMetrics{{Seed: 1}}, Throughput: One(4960),
 			Nodes:  []Node{{ID: "primary 0", CPU: zeros}},

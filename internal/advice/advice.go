@@ -101,7 +101,7 @@ func Find(ctx context.Context, read reader, strategy string, simulate simulator)
 		return advice, err
 	}
 	missed = slices.DeleteFunc(slices.Clone(s.Limits), func(t scenario.Threshold) bool {
-		return !slices.Contains(r.Strategies[0].Diagnosis.MissedSLOs, t.Expr)
+		return !r.Strategies[0].Diagnosis.Misses(t.Condition)
 	})
 	search := &search{read: read, run: run, advice: advice, taken: file.Strategies}
 	original := &candidate{lines: changeLines(s.Strategies[0].Changes), settings: &s.Strategies[0].Settings, outcome: &r.Strategies[0]}

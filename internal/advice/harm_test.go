@@ -201,7 +201,7 @@ workload.w = { kind = "keys", keys = "k", rate = "1/s" }`), scenario.Options{})
 		}
 		outcome := &result.Strategy{}
 		outcome.Errors.Kinds = map[string]float64{"TIMEOUT": 1}
-		outcome.Diagnosis = result.Diagnosis{Causes: []result.Cause{{Kind: poolExhausted}}, Fault: &result.Fault{}, MissedSLOs: []string{"p99 < 1ms"}}
+		outcome.Diagnosis = result.Diagnosis{Causes: []result.Cause{{Kind: poolExhausted}}, Fault: &result.Fault{}, MissedSLOs: []result.Condition{{Quantity: result.Quantity{Metric: "p99"}, Op: result.Less, Low: 1000}}}
 		all := Applicable(&s.Strategies[0].Settings, outcome)
 		i := slices.IndexFunc(all, func(p Proposal) bool { return p.Name == "fail-fast" })
 		if i < 0 {

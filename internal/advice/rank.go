@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"hotslot/internal/diagnosis"
 	"hotslot/reports/text"
@@ -76,16 +75,16 @@ func missedSLOs(s, ref *result.Strategy) int {
 // of r misses, without saving any writes.
 func movesAwayFromSLOs(r *result.Result, s *result.Strategy) bool {
 	ref := &r.Strategies[0]
-	value := func(s *result.Strategy, slo string) float64 {
+	value := func(s *result.Strategy, slo result.Condition) float64 {
 		for _, t := range r.Thresholds {
-			if t.Strategy == s.Name && t.Expr == slo {
+			if t.Strategy == s.Name && t.Expr == slo.Expr {
 				return float64(t.Value)
 			}
 		}
 		return math.NaN()
 	}
 	for _, slo := range ref.Diagnosis.MissedSLOs {
-		if !strings.Contains(slo, "<") || !(value(s, slo) >= noticeable*value(ref, slo)) {
+		if !slo.Op.IsLess() || !(value(s, slo) >= noticeable*value(ref, slo)) {
 			return false
 		}
 	}

@@ -266,7 +266,7 @@ var connectionMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		c, d := &p.Client, &p.outcome.Diagnosis
 		const limit = 100 * time.Millisecond
-		isLatencySLO := func(slo string) bool { return strings.HasPrefix(slo, "p9") || strings.HasPrefix(slo, "max") }
+		isLatencySLO := func(slo result.Condition) bool { return slo.Quantity.IsLatency() }
 		matters := p.outcome.IsClosedLoop() || slices.ContainsFunc(d.MissedSLOs, isLatencySLO)
 		waitsLonger := c.Connections > 0 && !c.Pipelined && (c.Pool.WaitTimeout == 0 || c.Pool.WaitTimeout > limit)
 		return set("client.timeout = %q", limit).andIf(c.Pool.ConnectTimeout > limit, "client.pool.connect_timeout = %q", limit).

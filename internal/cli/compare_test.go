@@ -93,6 +93,7 @@ func TestPullRequestComment(t *testing.T) {
 			[]string{"| cluster.replicas | 1 | 0 |"}},
 		{"zones = 3", "zones = 2", exitPassed, "Passed with 1 warning: availability zones drop from 3 to 2", nil},
 		{"20ms", "2s", exitPassed, "Passed with 1 warning: the threshold p99 &lt; 20ms was loosened to p99 &lt; 2s", nil},
+		{"p99 < 20ms", "p99 <= 20ms", exitPassed, "Passed with 1 warning: the threshold p99 &lt; 20ms was loosened to p99 &lt;= 20ms", nil},
 		{`"errors.rate == 0", `, "", exitPassed, "Passed with 1 warning: the threshold errors.rate == 0 was removed", nil},
 		{"p99 < 20ms", "p99<10ms", exitPassed, "Passed: no significant change", nil},
 		{"20ms", "20us", exitFailed, "Failed: p99 &lt; 20us is not met", nil},

@@ -115,10 +115,10 @@ func sameChanges(a, b *result.Strategy, prefix, suffix string) bool {
 }
 
 // violatedSLOs returns the SLO thresholds that the named strategy fails.
-func violatedSLOs(r *result.Result, strategy string) (limits []string) {
+func violatedSLOs(r *result.Result, strategy string) (limits []result.Condition) {
 	for _, t := range r.Thresholds {
 		if t.Strategy == strategy && t.IsLimit && t.Verdict == result.Fail {
-			limits = append(limits, t.Expr)
+			limits = append(limits, t.Condition)
 		}
 	}
 	return limits
@@ -126,7 +126,7 @@ func violatedSLOs(r *result.Result, strategy string) (limits []string) {
 
 // diagnose determines the problems of s and their causes, given the SLOs that it
 // violates.
-func diagnose(s *result.Strategy, missed []string) result.Diagnosis {
+func diagnose(s *result.Strategy, missed []result.Condition) result.Diagnosis {
 	resources, resource := resourceCauses(s, hasTimeouts(s)), result.Cause{}
 	if len(resources) > 0 {
 		resource = resources[0]
@@ -263,9 +263,9 @@ func unmetSLOs(r *result.Result, s, ref *result.Strategy) int {
 	}
 	for _, limit := range ref.Diagnosis.MissedSLOs {
 		kept := slices.ContainsFunc(r.Thresholds, func(t result.Threshold) bool {
-			return t.Strategy == s.Name && t.Expr == limit && t.Verdict == result.Pass
+			return t.Strategy == s.Name && t.Expr == limit.Expr && t.Verdict == result.Pass
 		})
-		if !kept && !slices.Contains(s.Diagnosis.MissedSLOs, limit) {
+		if !kept && !s.Diagnosis.Misses(limit) {
 			n++
 		}
 	}

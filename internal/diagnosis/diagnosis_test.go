@@ -72,9 +72,9 @@ func TestOutcome(t *testing.T) {
 		s := strategy("x", 0.2, 0.3)
 		tt.change(&s)
 		r := &result.Result{Strategies: []result.Strategy{tt.reference, s}, Thresholds: []result.Threshold{
-			{Strategy: "strict", Expr: "p99 < 1us", Verdict: result.Fail, IsLimit: true},
-			{Strategy: "slow", Expr: "p99 < 1ms", Verdict: result.Fail, IsLimit: true},
-			{Strategy: "x", Expr: "throughput < 1", Verdict: result.Fail}}}
+			{Strategy: "strict", Condition: result.Condition{Expr: "p99 < 1us", Quantity: result.Quantity{Metric: "p99"}, Op: result.Less}, Verdict: result.Fail, IsLimit: true},
+			{Strategy: "slow", Condition: result.Condition{Expr: "p99 < 1ms", Quantity: result.Quantity{Metric: "p99"}, Op: result.Less}, Verdict: result.Fail, IsLimit: true},
+			{Strategy: "x", Condition: result.Condition{Expr: "throughput < 1", Quantity: result.Quantity{Metric: "throughput"}, Op: result.Less}, Verdict: result.Fail}}}
 		Add(r)
 		if got := r.Strategies[1].Diagnosis.Outcome; got != tt.want {
 			t.Errorf("%s: %s, want %s", tt.name, got, tt.want)

@@ -100,9 +100,9 @@ func capacityOf(t trial, b *bracket) *result.StrategyCapacity {
 	unknown := [2]result.Number{0, result.Number(math.NaN())}
 	c := &result.StrategyCapacity{Name: t.strategy.Name, Limit: result.CapacityLimit{Slot: -1}, Factor: unknown, Rate: unknown}
 	for _, l := range t.limits {
-		c.Limits = append(c.Limits, l.Expr)
-		if isOverall(l, "p99") && (c.P99Limit == 0 || l.Low < c.P99Limit) {
-			c.P99Limit = l.Low
+		c.Limits = append(c.Limits, l.Condition)
+		if l.Caps("p99") && (c.P99Limit == 0 || float64(l.Low) < c.P99Limit) {
+			c.P99Limit = float64(l.Low)
 		}
 	}
 	if p := b.high; p != nil {

@@ -3,6 +3,7 @@ package experiment
 import (
 	"context"
 	"errors"
+	"fmt"
 	"math"
 	"strings"
 	"testing"
@@ -38,7 +39,7 @@ func TestCapacityOfOneThread(t *testing.T) {
 	if !(s.Factor[0] > 3.96 && s.Factor[1] < 4.04) || math.Abs(float64(s.Rate[0])/100_000-1) > 0.01 {
 		t.Errorf("carries %v times the load, %v a second, want 4 and 100,000 within 1%%", s.Factor, s.Rate)
 	}
-	if s.Limit.Node != "primary 0" || s.Limit.Metric != overloadLimit.Expr || len(s.Curve) < 2 || c.Runs > 20 {
+	if s.Limit.Node != "primary 0" || s.Limit.SLO.Expr != overloadLimit.Expr || len(s.Curve) < 2 || c.Runs > 20 {
 		t.Errorf("got %+v after %d runs: %+v", s.Limit, c.Runs, s.Curve)
 	}
 }
@@ -64,10 +65,10 @@ slo = "p99 < 450us"
 	// The SLO limits are exceeded well before saturation, but the curve must still reach the
 	// knee.
 	if b := c.Strategies[0]; b.P99Limit != 450 || len(b.Limits) != 4 || len(b.Curve) < 10 || b.Curve[len(b.Curve)-1].UtilizationMax < 0.95 {
-		t.Errorf("got a P99 limit of %v among %q, and the curve %+v", b.P99Limit, b.Limits, b.Curve)
+		t.Errorf("got a P99 limit of %v among %+v, and the curve %+v", b.P99Limit, b.Limits, b.Curve)
 	}
 	one := c.Strategies[0]
-	if one.Name != "b" || one.Limit.Metric != "node.utilization.max < 80%" || one.Factor[0] < 3.15 ||
+	if one.Name != "b" || one.Limit.SLO.Expr != "node.utilization.max < 80%" || one.Factor[0] < 3.15 ||
 		one.Factor[1] > 3.25 || one.Limit.Node != "primary 0" {
 		t.Errorf("got %+v, want the load at which the thread is in use 80%% of the time", one)
 	}
@@ -83,7 +84,7 @@ func TestCapacityWithoutAnswer(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := c.Strategies[0]; got.Factor[0] != 0 || got.Limit.Metric != "p50 < 50us" {
+	if got := c.Strategies[0]; got.Factor[0] != 0 || got.Limit.SLO.Expr != "p50 < 50us" {
 		t.Errorf("the network alone takes longer than the limit, but got %+v", got)
 	}
 }
@@ -187,8 +188,24 @@ func TestClusterIsSizedForItsData(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := c.Strategies[0]; got.RequiredValue != 12 || got.Limit.Metric != memoryLimit.Expr {
+		if got := c.Strategies[0]; got.RequiredValue != 12 || got.Limit.SLO.Expr != memoryLimit.Expr {
 			t.Errorf("%s keys: got %+v, want 12 primaries", test[0], got)
 		}
+	}
+}
+
+// With one workload, a selector changes nothing, even if the name resembles a metric.
+func TestCapacityIgnoresWorkloadNames(t *testing.T) {
+	file := strings.NewReplacer("4s", "1s", "workload.w", "workload.api-utilization").Replace(oneNode)
+	search := func(slo string) string {
+		c, err := Capacity(context.Background(), parse(t, file+"[capacity]\nslo = '"+slo+"'\n"), CapacityOptions{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := c.Strategies[0]
+		return fmt.Sprint(s.Factor, s.Limit.Key, s.Limit.Slot, c.Runs)
+	}
+	if overall, named := search("p99 < 300us"), search("p99{workload: api-utilization} < 300us"); overall != named {
+		t.Errorf("got %s, but %s if the SLO names the workload", overall, named)
 	}
 }

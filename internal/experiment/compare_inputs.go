@@ -1,9 +1,7 @@
 package experiment
 
 import (
-	"regexp"
 	"slices"
-	"strings"
 
 	"hotslot/result"
 )
@@ -41,7 +39,7 @@ func thresholdsOf(r *result.Result, strategy string) []result.Threshold {
 func compareThresholds(c *result.StrategyChanges, before, after []result.Threshold) {
 	for _, t := range after {
 		failedBefore := slices.ContainsFunc(before, func(old result.Threshold) bool {
-			return old.Verdict == result.Fail && parseCondition(t).implies(parseCondition(old))
+			return old.Verdict == result.Fail && t.Implies(old.Condition)
 		})
 		switch {
 		case t.Verdict == result.Inconclusive:
@@ -53,53 +51,16 @@ func compareThresholds(c *result.StrategyChanges, before, after []result.Thresho
 		}
 	}
 	for _, t := range before {
-		old := parseCondition(t)
-		if slices.ContainsFunc(after, func(t result.Threshold) bool { return parseCondition(t).implies(old) }) {
+		if slices.ContainsFunc(after, func(u result.Threshold) bool { return u.Implies(t.Condition) }) {
 			continue
 		}
 		change := result.ThresholdChange{Before: t.Expr}
 		for _, replacement := range after {
 			isNew := !slices.ContainsFunc(before, func(t result.Threshold) bool { return t.Expr == replacement.Expr })
-			if isNew && parseCondition(replacement).metric == old.metric {
+			if isNew && replacement.Quantity.Equal(t.Quantity) {
 				change.After = replacement.Expr
 			}
 		}
 		c.Loosened = append(c.Loosened, change)
 	}
-}
-
-// A condition is a threshold split into its parts, without white space.
-type condition struct {
-	metric, op, right string
-	limit             float64 // value of the right-hand side
-	perSeed           string  // such as "90%ofseeds"; empty for a condition on the mean
-}
-
-var conditionSyntax = regexp.MustCompile(`^(.*?)([<>!=]=|[<>]| in | within )(.*?)(?: in (.* seeds?))?$`)
-
-func parseCondition(t result.Threshold) condition {
-	parts := conditionSyntax.FindStringSubmatch(t.Expr)
-	if parts == nil {
-		return condition{metric: t.Expr}
-	}
-	for i := range parts {
-		parts[i] = strings.Join(strings.Fields(parts[i]), "")
-	}
-	return condition{metric: parts[1], op: parts[2], right: parts[3], limit: float64(t.Limit), perSeed: parts[4]}
-}
-
-// implies reports whether c is known to be at least as strict as other. Ranges and tolerances
-// are compared only by their text.
-func (c condition) implies(other condition) bool {
-	switch {
-	case c.metric != other.metric || c.perSeed != other.perSeed:
-		return false
-	case c.op == other.op && c.right == other.right:
-		return true
-	case strings.HasPrefix(other.op, "<"):
-		return (strings.HasPrefix(c.op, "<") || c.op == "==") && c.limit <= other.limit
-	case strings.HasPrefix(other.op, ">"):
-		return (strings.HasPrefix(c.op, ">") || c.op == "==") && c.limit >= other.limit
-	}
-	return false
 }

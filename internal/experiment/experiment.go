@@ -160,10 +160,10 @@ func (e *experiment) prepare(ctx context.Context) error {
 
 // requiredQuantities returns the quantities that thresholds need from a strategy, including their
 // upper bounds.
-func (e *experiment) requiredQuantities(strategy string) []measurement.Quantity {
-	var wanted []measurement.Quantity
-	add := func(name string, q measurement.Quantity) {
-		for _, q := range []measurement.Quantity{q, q.AtMost()} {
+func (e *experiment) requiredQuantities(strategy string) []result.Quantity {
+	var wanted []result.Quantity
+	add := func(name string, q result.Quantity) {
+		for _, q := range []result.Quantity{q, measurement.WorstCase(q)} {
 			if name == strategy && indexOf(wanted, q) < 0 {
 				wanted = append(wanted, q)
 			}
@@ -178,8 +178,8 @@ func (e *experiment) requiredQuantities(strategy string) []measurement.Quantity 
 	return wanted
 }
 
-func indexOf(all []measurement.Quantity, q measurement.Quantity) int {
-	return slices.IndexFunc(all, func(o measurement.Quantity) bool { return reflect.DeepEqual(o, q) })
+func indexOf(all []result.Quantity, q result.Quantity) int {
+	return slices.IndexFunc(all, q.Equal)
 }
 
 // seed returns the i-th seed.
@@ -394,7 +394,7 @@ func (e *experiment) samplesFor(seeds []int) [][]*sample {
 func (e *experiment) judge(t scenario.Threshold, paired [][]*sample) result.Threshold {
 	measured := e.judgeAsMeasured(t, paired)
 	undecided := !t.EachSeed && measured.Value < measured.Limit && !measured.Never &&
-		slices.Contains(e.values(t.Strategy, t.Quantity.AtMost(), paired), never)
+		slices.Contains(e.values(t.Strategy, measurement.WorstCase(t.Quantity), paired), never)
 	for _, worst := range worstCases(t) {
 		undecided = undecided || measured.Verdict == result.Pass && e.judgeAsMeasured(worst, paired).Verdict != result.Pass
 	}
@@ -414,7 +414,7 @@ func (e *experiment) judgeAsMeasured(t scenario.Threshold, paired [][]*sample) r
 }
 
 // values returns a strategy's value of q for each seed.
-func (e *experiment) values(strategy string, q measurement.Quantity, paired [][]*sample) []float64 {
+func (e *experiment) values(strategy string, q result.Quantity, paired [][]*sample) []float64 {
 	i := slices.IndexFunc(e.plans, func(p *plan) bool { return p.strategy.Name == strategy })
 	if i < 0 {
 		return nil // the strategy exceeded the simulator's limits

@@ -190,42 +190,42 @@ func TestStudentMean(t *testing.T) {
 }
 
 func TestJudge(t *testing.T) {
-	quantity := measurement.Quantity{Metric: "throughput"}
-	reference := &scenario.Reference{Strategy: "other", Quantity: quantity}
+	quantity := result.Quantity{Metric: "throughput"}
+	reference := &result.Reference{Strategy: "other", Quantity: quantity}
 	for _, tt := range []struct {
 		name      string
-		threshold scenario.Threshold
+		threshold result.Condition
 		values    []float64
 		reference []float64
 		want      result.Verdict
 	}{
-		{"below", scenario.Threshold{Op: "<", Low: 10}, []float64{8, 9, 8.5}, nil, result.Pass},
-		{"above", scenario.Threshold{Op: "<", Low: 10}, []float64{11, 11.1, 11}, nil, result.Fail},
-		{"astride", scenario.Threshold{Op: "<", Low: 10}, []float64{8, 11, 9}, nil, result.Inconclusive},
-		{"one seed is a verdict", scenario.Threshold{Op: "<", Low: 10}, []float64{9.99}, nil, result.Pass},
-		{"equal", scenario.Threshold{Op: "==", Low: 0}, []float64{0, 0}, nil, result.Pass},
-		{"one is not equal", scenario.Threshold{Op: "==", Low: 0}, []float64{0, 1}, nil, result.Fail},
-		{"equal on average", scenario.Threshold{Op: "==", Low: 10}, []float64{9.9, 10.3, 10.1}, nil, result.Inconclusive},
-		{"surely not equal", scenario.Threshold{Op: "==", Low: 10}, []float64{11, 11.1, 11}, nil, result.Fail},
-		{"different on average", scenario.Threshold{Op: "!=", Low: 10}, []float64{9.9, 10.3, 10.1}, nil, result.Inconclusive},
-		{"equal to another", scenario.Threshold{Op: "==", Factor: 1, Reference: reference},
+		{"below", result.Condition{Op: "<", Low: 10}, []float64{8, 9, 8.5}, nil, result.Pass},
+		{"above", result.Condition{Op: "<", Low: 10}, []float64{11, 11.1, 11}, nil, result.Fail},
+		{"astride", result.Condition{Op: "<", Low: 10}, []float64{8, 11, 9}, nil, result.Inconclusive},
+		{"one seed is a verdict", result.Condition{Op: "<", Low: 10}, []float64{9.99}, nil, result.Pass},
+		{"equal", result.Condition{Op: "==", Low: 0}, []float64{0, 0}, nil, result.Pass},
+		{"one is not equal", result.Condition{Op: "==", Low: 0}, []float64{0, 1}, nil, result.Fail},
+		{"equal on average", result.Condition{Op: "==", Low: 10}, []float64{9.9, 10.3, 10.1}, nil, result.Inconclusive},
+		{"surely not equal", result.Condition{Op: "==", Low: 10}, []float64{11, 11.1, 11}, nil, result.Fail},
+		{"different on average", result.Condition{Op: "!=", Low: 10}, []float64{9.9, 10.3, 10.1}, nil, result.Inconclusive},
+		{"equal to another", result.Condition{Op: "==", Factor: 1, Reference: reference},
 			[]float64{10, 12, 11}, []float64{11, 11, 11}, result.Inconclusive},
-		{"not equal", scenario.Threshold{Op: "!=", Low: 0}, []float64{1, 2}, nil, result.Pass},
-		{"in", scenario.Threshold{Op: "in", Low: 1, High: 2}, []float64{1.4, 1.5}, nil, result.Inconclusive},
-		{"well in", scenario.Threshold{Op: "in", Low: 1, High: 2}, []float64{1.49, 1.5}, nil, result.Pass},
-		{"out", scenario.Threshold{Op: "in", Low: 1, High: 2}, []float64{3, 3.1}, nil, result.Fail},
-		{"within", scenario.Threshold{Op: "within", Low: 100, Tolerance: 0.05}, []float64{104, 104.1}, nil, result.Pass},
-		{"not within", scenario.Threshold{Op: "within", Low: 100, Tolerance: 0.05}, []float64{106, 106.1}, nil, result.Fail},
+		{"not equal", result.Condition{Op: "!=", Low: 0}, []float64{1, 2}, nil, result.Pass},
+		{"in", result.Condition{Op: "in", Low: 1, High: 2}, []float64{1.4, 1.5}, nil, result.Inconclusive},
+		{"well in", result.Condition{Op: "in", Low: 1, High: 2}, []float64{1.49, 1.5}, nil, result.Pass},
+		{"out", result.Condition{Op: "in", Low: 1, High: 2}, []float64{3, 3.1}, nil, result.Fail},
+		{"within", result.Condition{Op: "within", Low: 100, Tolerance: 0.05}, []float64{104, 104.1}, nil, result.Pass},
+		{"not within", result.Condition{Op: "within", Low: 100, Tolerance: 0.05}, []float64{106, 106.1}, nil, result.Fail},
 		// The paired differences are consistent, although the seeds vary widely.
-		{"paired", scenario.Threshold{Op: ">", Factor: 1, Reference: reference},
+		{"paired", result.Condition{Op: ">", Factor: 1, Reference: reference},
 			[]float64{11, 101, 1001}, []float64{10, 100, 1000}, result.Pass},
-		{"within of another", scenario.Threshold{Op: "within", Factor: 2, Tolerance: 0.01, Reference: reference},
+		{"within of another", result.Condition{Op: "within", Factor: 2, Tolerance: 0.01, Reference: reference},
 			[]float64{20.1, 200.1}, []float64{10, 100}, result.Inconclusive},
-		{"nothing ended", scenario.Threshold{Op: "<", Low: 1}, []float64{0.5, math.NaN()}, nil, result.Inconclusive},
-		{"nothing finished", scenario.Threshold{Op: "<", Low: 1}, nil, nil, result.Inconclusive},
+		{"nothing ended", result.Condition{Op: "<", Low: 1}, []float64{0.5, math.NaN()}, nil, result.Inconclusive},
+		{"nothing finished", result.Condition{Op: "<", Low: 1}, nil, nil, result.Inconclusive},
 	} {
 		tt.threshold.Quantity = quantity
-		if got := judge(studentMean, tt.threshold, tt.values, tt.reference); got.Verdict != tt.want {
+		if got := judge(studentMean, scenario.Threshold{Condition: tt.threshold}, tt.values, tt.reference); got.Verdict != tt.want {
 			t.Errorf("%s: %s (%s)", tt.name, got.Verdict, got.Reason)
 		}
 	}
@@ -234,43 +234,43 @@ func TestJudge(t *testing.T) {
 // An event that never happened counts as infinitely late, and the verdict explains
 // that.
 func TestNever(t *testing.T) {
-	window := measurement.Window{FromEvent: "kill-a", ToEvent: "kill-a", To: time.Second}
-	at := measurement.Quantity{Metric: "failover.fail"}
-	around := measurement.Quantity{Metric: "p99", Window: window}
+	window := result.Window{FromEvent: "kill-a", ToEvent: "kill-a", To: time.Second}
+	at := result.Quantity{Metric: "failover.fail"}
+	around := result.Quantity{Metric: "p99", Window: window}
 	const inSome, inAll = "never in 1 of 3 seeds", "never: the window depends on event kill-a"
-	reference := &scenario.Reference{Strategy: "other", Quantity: at}
+	reference := &result.Reference{Strategy: "other", Quantity: at}
 	for _, tt := range []struct {
-		threshold scenario.Threshold
+		threshold result.Condition
 		values    []float64
 		reference []float64
 		want      result.Verdict
 		why       string
 		value     float64
 	}{
-		{scenario.Threshold{Quantity: at, Op: "<", Low: 10}, []float64{5, never, 7}, nil, result.Fail, inSome, 6},
-		{scenario.Threshold{Quantity: at, Op: "<", Low: 10}, []float64{never, never}, nil, result.Fail, "", never},
-		{scenario.Threshold{Quantity: at, Op: ">", Low: 10}, []float64{never, 11, 12}, nil, result.Pass, inSome, 11.5},
-		{scenario.Threshold{Quantity: at, Op: "==", Low: never}, []float64{never, never}, nil, result.Pass, "", never},
-		{scenario.Threshold{Quantity: at, Op: "==", Low: never}, []float64{never, 5, never}, nil, result.Fail,
+		{result.Condition{Quantity: at, Op: "<", Low: 10}, []float64{5, never, 7}, nil, result.Fail, inSome, 6},
+		{result.Condition{Quantity: at, Op: "<", Low: 10}, []float64{never, never}, nil, result.Fail, "", never},
+		{result.Condition{Quantity: at, Op: ">", Low: 10}, []float64{never, 11, 12}, nil, result.Pass, inSome, 11.5},
+		{result.Condition{Quantity: at, Op: "==", Low: result.Number(never)}, []float64{never, never}, nil, result.Pass, "", never},
+		{result.Condition{Quantity: at, Op: "==", Low: result.Number(never)}, []float64{never, 5, never}, nil, result.Fail,
 			"never in 2 of 3 seeds", 5},
-		{scenario.Threshold{Quantity: at, Op: "!=", Low: never}, []float64{5, 6}, nil, result.Pass, "", 5.5},
-		{scenario.Threshold{Quantity: at, Op: "!=", Low: never}, []float64{5, never, 7}, nil, result.Fail, inSome, 6},
-		{scenario.Threshold{Quantity: at, Op: "<", Low: 10, EachSeed: true, SeedsLow: 0.6, SeedsHigh: 1},
+		{result.Condition{Quantity: at, Op: "!=", Low: result.Number(never)}, []float64{5, 6}, nil, result.Pass, "", 5.5},
+		{result.Condition{Quantity: at, Op: "!=", Low: result.Number(never)}, []float64{5, never, 7}, nil, result.Fail, inSome, 6},
+		{result.Condition{Quantity: at, Op: "<", Low: 10, EachSeed: true, SeedsLow: 0.6, SeedsHigh: 1},
 			[]float64{5, never, 7}, nil, result.Pass, inSome, 6},
-		{scenario.Threshold{Quantity: around, Op: "<", Low: 10}, []float64{unknowable, unknowable}, nil, result.Fail, inAll, never},
-		{scenario.Threshold{Quantity: around, Op: ">", Low: 10}, []float64{unknowable, unknowable}, nil, result.Fail, inAll, never},
-		{scenario.Threshold{Quantity: around, Op: "==", Low: never}, []float64{unknowable, unknowable}, nil, result.Pass,
+		{result.Condition{Quantity: around, Op: "<", Low: 10}, []float64{unknowable, unknowable}, nil, result.Fail, inAll, never},
+		{result.Condition{Quantity: around, Op: ">", Low: 10}, []float64{unknowable, unknowable}, nil, result.Fail, inAll, never},
+		{result.Condition{Quantity: around, Op: "==", Low: result.Number(never)}, []float64{unknowable, unknowable}, nil, result.Pass,
 			inAll, never},
-		{scenario.Threshold{Quantity: around, Op: "!=", Low: never}, []float64{unknowable, unknowable}, nil, result.Fail,
+		{result.Condition{Quantity: around, Op: "!=", Low: result.Number(never)}, []float64{unknowable, unknowable}, nil, result.Fail,
 			inAll, never},
-		{scenario.Threshold{Quantity: at, Op: "<", Factor: 1, Reference: reference}, []float64{5, 6, 7},
+		{result.Condition{Quantity: at, Op: "<", Factor: 1, Reference: reference}, []float64{5, 6, 7},
 			[]float64{never, never, never}, result.Pass, "", 6},
-		{scenario.Threshold{Quantity: at, Op: "<", Factor: 1, Reference: reference}, []float64{never, 6, 7},
+		{result.Condition{Quantity: at, Op: "<", Factor: 1, Reference: reference}, []float64{never, 6, 7},
 			[]float64{5, 7, 8}, result.Fail, inSome, 6.5},
-		{scenario.Threshold{Quantity: at, Op: "==", Factor: 1, Reference: reference}, []float64{never, never},
+		{result.Condition{Quantity: at, Op: "==", Factor: 1, Reference: reference}, []float64{never, never},
 			[]float64{never, never}, result.Pass, "", never},
 	} {
-		got := judge(studentMean, tt.threshold, tt.values, tt.reference)
+		got := judge(studentMean, scenario.Threshold{Condition: tt.threshold}, tt.values, tt.reference)
 		if got.Verdict != tt.want || got.Reason != tt.why || float64(got.Value) != tt.value {
 			t.Errorf("%s %s of %v against %v: %s, %v (%q)", tt.threshold.Quantity, tt.threshold.Op, tt.values,
 				tt.reference, got.Verdict, float64(got.Value), got.Reason)
@@ -289,15 +289,15 @@ keys = "k"
 rate = "1/s"
 `} {
 		s := parse(t, text)
-		var wanted []measurement.Quantity
+		var wanted []result.Quantity
 		for _, m := range measurement.Metrics() {
-			q := measurement.Quantity{Metric: m.Name, Selector: map[string]string{}}
+			q := result.Quantity{Metric: m.Name, Selector: map[string]string{}}
 			if m.RequiredSelector == "node" {
 				q.Selector["node"] = "primary 0"
 			}
 			wanted = append(wanted, q)
 			if m.AcceptsWindow() {
-				q.Window = measurement.Window{From: 0, To: time.Millisecond}
+				q.Window = result.Window{From: 0, To: time.Millisecond}
 				wanted = append(wanted, q)
 			}
 		}
@@ -342,7 +342,7 @@ func TestPanic(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	broken.quantities = []measurement.Quantity{{Metric: "no such metric"}}
+	broken.quantities = []result.Quantity{{Metric: "no such metric"}}
 	var run *RunError
 	var fault *Panic
 	err = e.runAll(context.Background(), 0)

@@ -124,10 +124,10 @@ func newFailover(s *Searcher, q Query, t trial) *failover {
 	if t.hasWorkers() {
 		t.limits = withDefaults(t.limits, unansweredLimit)
 	}
-	maxErrors := errorLimit.Low
+	maxErrors := float64(errorLimit.Low)
 	for _, l := range t.limits {
-		if isOverall(l, errorLimit.Quantity.Metric) {
-			maxErrors = max(maxErrors, l.Low)
+		if l.Caps(errorLimit.Quantity.Metric) {
+			maxErrors = max(maxErrors, float64(l.Low))
 		}
 	}
 	longest := t.strategy.Settings.Longest()
@@ -218,10 +218,10 @@ func (f *failover) measureDuring(ctx context.Context, after *outcome) (_ *outcom
 	}
 	report.Recovers = report.Recovers && !after.strategy.Diagnosis.Has(result.Overloaded)
 	if after.passed() && !report.Recovers {
-		after.verdict, after.failedLimit = result.Fail, overloadLimit.Expr
+		after.verdict, after.failedLimit = result.Fail, overloadLimit.Condition
 		report.Survives, report.Limit = false, after.limit()
 		if during != nil && len(during.Uncovered) > 0 { // Elections may succeed in one run and not in the other.
-			report.Limit = result.CapacityLimit{Metric: errorLimit.Expr, Slot: -1, Strategy: during}
+			report.Limit = result.CapacityLimit{SLO: errorLimit.Condition, Slot: -1, Strategy: during}
 		}
 	}
 	if !report.Recovers {

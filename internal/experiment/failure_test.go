@@ -45,8 +45,8 @@ func TestCheckFailureWithoutRecovery(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if f.Survives || f.Recovers || f.Recovery != 0 || f.Limit.Metric == "" {
-			t.Errorf("%s: got survives %v, recovers %v after %v s, limit %q", name, f.Survives, f.Recovers, f.Recovery, f.Limit.Metric)
+		if f.Survives || f.Recovers || f.Recovery != 0 || f.Limit.SLO.Expr == "" {
+			t.Errorf("%s: got survives %v, recovers %v after %v s, limit %q", name, f.Survives, f.Recovers, f.Recovery, f.Limit.SLO.Expr)
 		}
 	}
 	for _, kill := range []string{"zone 7", "client 0", "clients"} {
@@ -81,7 +81,7 @@ workload.w = { kind = "keys", keys = "k:%d", count = 100, workers = 4, think_tim
 			t.Errorf("%s: %v", test.name, err)
 		} else if f := c.Failure; f.Survives != test.survives || (c.RequiredValue > 0) != test.survives || (f.Recovery > 0) != test.survives {
 			t.Errorf("%s: got %d primaries, survives %v after %v s (%s), want survives %v",
-				test.name, c.RequiredValue, f.Survives, f.Recovery, f.Limit.Metric, test.survives)
+				test.name, c.RequiredValue, f.Survives, f.Recovery, f.Limit.SLO.Expr, test.survives)
 		}
 	}
 }
@@ -96,6 +96,6 @@ func TestCheckFailureHonorsErrorSLO(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !f.Survives || f.After.Errors.Rate < 0.005 {
-		t.Errorf("got survives %v (%s) with an error rate of %v, want true with about 0.01", f.Survives, f.Limit.Metric, f.After.Errors.Rate)
+		t.Errorf("got survives %v (%s) with an error rate of %v, want true with about 0.01", f.Survives, f.Limit.SLO.Expr, f.After.Errors.Rate)
 	}
 }

@@ -44,14 +44,14 @@ type plan struct {
 	strategy   scenario.Strategy
 	costs      cost.Model
 	workloads  []measurement.Workload
-	keys       keyspace.Dataset       // the keys of all workloads
-	quantities []measurement.Quantity // quantities that thresholds need
-	stopAt     sim.Time               // if nonzero, stop the run early at this time
-	build      func() (*plan, error)  // returns this plan with its key tables, building them on first use
+	keys       keyspace.Dataset      // the keys of all workloads
+	quantities []result.Quantity     // quantities that thresholds need
+	stopAt     sim.Time              // if nonzero, stop the run early at this time
+	build      func() (*plan, error) // returns this plan with its key tables, building them on first use
 }
 
 // newPlan builds a strategy's key tables, reusing those in the cache.
-func newPlan(s scenario.Strategy, wanted []measurement.Quantity, cache *workloads.Cache) (*plan, error) {
+func newPlan(s scenario.Strategy, wanted []result.Quantity, cache *workloads.Cache) (*plan, error) {
 	// Sort by name, so that the order of workloads in the file does not affect the result.
 	byName := func(x, y scenario.Workload) int { return strings.Compare(x.Name, y.Name) }
 	s.Settings.Workloads = slices.Clone(s.Settings.Workloads)
@@ -152,7 +152,7 @@ func (p *plan) addKeys(w *workloads.Workload) {
 
 // newPlanForSeed is like newPlan, but first draws the strategy's random settings from the
 // seed.
-func newPlanForSeed(s scenario.Strategy, seed uint64, wanted []measurement.Quantity, cache *workloads.Cache) (
+func newPlanForSeed(s scenario.Strategy, seed uint64, wanted []result.Quantity, cache *workloads.Cache) (
 	p *plan, err error) {
 
 	if s.Settings, err = s.Settings.Draw(seed); err != nil {
@@ -312,7 +312,7 @@ func (p *plan) storeWindowValues(ctx context.Context, seed uint64, from, to sim.
 	var before *measurement.Run
 	for _, i := range wanted {
 		q := p.quantities[i]
-		q.Window = measurement.Window{}
+		q.Window = result.Window{}
 		values[i] = part.Value(q)
 		if metric, _ := measurement.FindMetric(q.Metric); !metric.IsCumulative() || from == 0 {
 			continue

@@ -55,7 +55,7 @@ func TestFastSearchAgreesWithExact(t *testing.T) {
 				q.Kill, fast.SlowMotion, fast.Survives, exact.Survives, fast.Recovery, exact.Recovery,
 				fast.FailedRequests, exact.FailedRequests, fast.LostWrites, exact.LostWrites, fast.CPU, exact.CPU)
 			if fast.Survives != exact.Survives {
-				t.Errorf("Survives = %v (%s), want %v (%s)", fast.Survives, fast.Limit.Metric, exact.Survives, exact.Limit.Metric)
+				t.Errorf("Survives = %v (%s), want %v (%s)", fast.Survives, fast.Limit.SLO.Expr, exact.Survives, exact.Limit.SLO.Expr)
 			}
 		})
 	}
@@ -102,6 +102,6 @@ workload.w = { kind = "keys", keys = "k:%d", count = 10_000, rate = "500k/s", mi
 		t.Fatal(err)
 	}
 	if !c.Passed {
-		t.Errorf("violates %s with a P99 of %.0f µs, want a single round trip", c.Limit.Metric, c.Strategy.Latency.P99.Mean)
+		t.Errorf("violates %s with a P99 of %.0f µs, want a single round trip", c.Limit.SLO.Expr, c.Strategy.Latency.P99.Mean)
 	}
 }

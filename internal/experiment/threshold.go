@@ -27,7 +27,7 @@ var never, unknowable = math.Inf(1), math.Inf(-1)
 func judge(mean estimator, t scenario.Threshold, values, reference []float64) result.Threshold {
 	metric, _ := measurement.FindMetric(t.Quantity.Metric)
 	value, verdict, why := evaluate(mean, t, values, reference)
-	return result.Threshold{Strategy: t.Strategy, Expr: t.Expr, Line: t.Line, Unit: string(metric.Unit), Verdict: verdict, Reason: why,
+	return result.Threshold{Strategy: t.Strategy, Condition: t.Condition, Line: t.Line, Unit: string(metric.Unit), Verdict: verdict, Reason: why,
 		Value: result.Number(value.Mean), CI95: [2]result.Number{result.Number(value.Low), result.Number(value.High)},
 		N: value.N, Never: value.Mean == never, Limit: result.Number(limit(t, value.Mean, reference)), IsLimit: t.IsLimit()}
 }
@@ -35,12 +35,12 @@ func judge(mean estimator, t scenario.Threshold, values, reference []float64) re
 // worstCases returns variants of t in which one side is replaced by its upper bound. It
 // covers each side on which a larger value could make t fail.
 func worstCases(t scenario.Threshold) (all []scenario.Threshold) {
-	if left := t; t.EachSeed || t.Op[0] != '>' {
-		left.Quantity = t.Quantity.AtMost()
+	if left := t; t.EachSeed || !t.Op.IsGreater() {
+		left.Quantity = measurement.WorstCase(t.Quantity)
 		all = append(all, left)
 	}
-	if right, r := t, t.Reference; r != nil && (t.EachSeed || t.Op[0] != '<') {
-		right.Reference = &scenario.Reference{Strategy: r.Strategy, Quantity: r.Quantity.AtMost()}
+	if right, r := t, t.Reference; r != nil && (t.EachSeed || !t.Op.IsLess()) {
+		right.Reference = &result.Reference{Strategy: r.Strategy, Quantity: measurement.WorstCase(r.Quantity)}
 		all = append(all, right)
 	}
 	return all
@@ -52,10 +52,10 @@ func limit(t scenario.Threshold, value float64, reference []float64) float64 {
 	switch {
 	case t.Reference != nil:
 		return t.Factor * studentMean(reference).Mean
-	case t.Op == "in" && value > (t.Low+t.High)/2:
-		return t.High
+	case t.Op == result.In && value > float64(t.Low+t.High)/2:
+		return float64(t.High)
 	}
-	return t.Low
+	return float64(t.Low)
 }
 
 // evaluate returns the measured value, the verdict and an optional explanation.
@@ -74,7 +74,7 @@ func evaluate(mean estimator, t scenario.Threshold, values, reference []float64)
 	if slices.ContainsFunc(values, math.IsNaN) || slices.ContainsFunc(reference, math.IsNaN) {
 		return value, result.Inconclusive, "unknown: the run produced no data for this metric"
 	}
-	low, high := t.Low, t.High
+	low, high := float64(t.Low), float64(t.High)
 	nevers := count(values, isNever)
 	if nevers > 0 {
 		value, why = finiteMean(mean, values), explainNever(t, nevers, n)
@@ -140,7 +140,7 @@ func differences(t scenario.Threshold, values, reference []float64) []float64 {
 	for i := range d {
 		limit := float64(t.Factor * reference[i])
 		d[i] = difference(values[i], limit)
-		if t.Op == "within" { // the tolerance is relative
+		if t.Op == result.Within { // the tolerance is relative
 			d[i] /= max(math.Abs(limit), math.SmallestNonzeroFloat64)
 		}
 	}
@@ -166,17 +166,17 @@ func difference(a, b float64) float64 {
 func compareInterval(mean estimator, t scenario.Threshold, values []float64, low, high float64) result.Verdict {
 	m := mean(values)
 	switch t.Op {
-	case "<":
+	case result.Less:
 		return verdictOf(m.High < low, m.Low >= low)
-	case "<=":
+	case result.AtMost:
 		return verdictOf(m.High <= low, m.Low > low)
-	case ">":
+	case result.Greater:
 		return verdictOf(m.Low > low, m.High <= low)
-	case ">=":
+	case result.AtLeast:
 		return verdictOf(m.Low >= low, m.High < low)
-	case "in":
+	case result.In:
 		return verdictOf(m.Low >= low && m.High <= high, m.High < low || m.Low > high)
-	case "within":
+	case result.Within:
 		tolerance := t.Tolerance
 		if t.Reference == nil {
 			tolerance *= math.Abs(low)
@@ -188,7 +188,7 @@ func compareInterval(mean estimator, t scenario.Threshold, values []float64, low
 	}) == len(values)
 	// Metrics are never negative, so one nonzero value proves that the mean is not 0.
 	different := !equal && (low < m.Low || low > m.High || low == 0 && t.Reference == nil)
-	if t.Op == "!=" {
+	if t.Op == result.NotEqual {
 		return verdictOf(different, equal)
 	}
 	return verdictOf(equal, different)
@@ -200,7 +200,7 @@ func compareEachSeed(t scenario.Threshold, values []float64, low, high float64) 
 	holds := 0
 	for i, v := range values {
 		if v == unknowable { // satisfies only "== never" and ">= never"
-			if math.IsInf(low, 1) && (t.Op == "==" || t.Op == ">=") {
+			if math.IsInf(low, 1) && (t.Op == result.Equal || t.Op == result.AtLeast) {
 				holds++
 			}
 			continue

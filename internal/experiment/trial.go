@@ -8,12 +8,10 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"hotslot/internal/diagnosis"
-	"hotslot/internal/measurement"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/client"
@@ -31,8 +29,9 @@ type trial struct {
 }
 
 // upperBound returns the threshold "metric op limit", where shown is the limit as text.
-func upperBound(metric, op string, limit float64, shown string) scenario.Threshold {
-	return scenario.Threshold{Expr: metric + " " + op + " " + shown, Quantity: measurement.Quantity{Metric: metric}, Op: op, Low: limit}
+func upperBound(metric string, op result.Op, limit float64, shown string) scenario.Threshold {
+	return scenario.Threshold{Condition: result.Condition{Expr: fmt.Sprint(metric, " ", op, " ", shown),
+		Quantity: result.Quantity{Metric: metric}, Op: op, Low: result.Number(limit)}}
 }
 
 // The implicit limits. The first two apply to an open-loop load, and the third to nodes
@@ -87,12 +86,7 @@ func headroomLimits(s *scenario.Settings, maxCPU float64) []scenario.Threshold {
 	return limits
 }
 
-func hasWindow(t scenario.Threshold) bool { return t.Quantity.Window != measurement.Window{} }
-
-// isOverall reports whether t limits the given metric for all operations and the whole run.
-func isOverall(t scenario.Threshold, metric string) bool {
-	return t.Quantity.Metric == metric && len(t.Quantity.Selector) == 0 && !hasWindow(t)
-}
+func hasWindow(t scenario.Threshold) bool { return t.Quantity.HasWindow() }
 
 // scaled returns t with its load multiplied by factor.
 func (t trial) scaled(factor float64) trial {
@@ -267,7 +261,7 @@ func (s *Searcher) simulate(ctx context.Context, t trial) (*outcome, error) {
 	o.limits, o.observed = r.Thresholds[:len(t.limits)], r.Thresholds[len(t.limits):]
 	for i, l := range o.limits {
 		if l.Verdict != result.Pass && o.verdict != result.Fail {
-			o.verdict, o.failedLimit, o.measured = l.Verdict, l.Expr, &o.limits[i]
+			o.verdict, o.failedLimit, o.measured = l.Verdict, l.Condition, &o.limits[i]
 		}
 	}
 	// Overload fails even if every limit holds, and so does a load that lasts only as long as
@@ -276,7 +270,7 @@ func (s *Searcher) simulate(ctx context.Context, t trial) (*outcome, error) {
 	// Requests to a failed node that clients have not noticed only look like overload.
 	unnoticed := t.strategy.Settings.AbandonWarmup && o.verdict == result.Fail && maxUtilization(o.strategy) < 0.9
 	if overloaded && !unnoticed && !o.failsAtAnyLoad() {
-		o.verdict, o.failedLimit, o.measured = result.Fail, overloadLimit.Expr, nil
+		o.verdict, o.failedLimit, o.measured = result.Fail, overloadLimit.Condition, nil
 	}
 	return o, nil
 }
@@ -284,7 +278,7 @@ func (s *Searcher) simulate(ctx context.Context, t trial) (*outcome, error) {
 // An outcome is the result of a trial.
 type outcome struct {
 	verdict          result.Verdict
-	failedLimit      string             // expression of the limit that decided the verdict; empty on a pass
+	failedLimit      result.Condition   // the limit that decided the verdict; zero on a pass
 	measured         *result.Threshold  // that limit's measured value; nil on a pass or under overload
 	strategy         *result.Strategy   // nil if the trial exceeded the simulator's limits, which counts as a failure
 	limits, observed []result.Threshold // parallel to those of the trial
@@ -304,7 +298,7 @@ func (o *outcome) idle() bool {
 	return o.verdict != result.Fail && (o.strategy.NoOperations() || slices.ContainsFunc(o.strategy.Runs, empty))
 }
 
-func (o *outcome) overloaded() bool { return o.failedLimit == overloadLimit.Expr }
+func (o *outcome) overloaded() bool { return o.failedLimit.Quantity.Equal(overloadLimit.Quantity) }
 
 // isCloseCall reports whether the verdict of a short run may be due to chance. Near saturation, one
 // burst of arrivals can change the latency by 25%, the same effect as a load increase of several
@@ -319,7 +313,7 @@ func (o *outcome) isCloseCall() bool {
 
 // outOfMemory reports whether the trial failed because the keys need too much memory.
 func (o *outcome) outOfMemory() bool {
-	return strings.HasPrefix(o.failedLimit, memoryLimit.Quantity.Metric)
+	return o.failedLimit.Quantity.Metric == memoryLimit.Quantity.Metric
 }
 
 // failsAtAnyLoad reports whether the trial failed for a reason that a lower load is unlikely
@@ -341,8 +335,7 @@ func (o *outcome) pressure() float64 {
 	}
 	p := 0.0
 	for _, l := range o.limits {
-		if metric, _, _ := strings.Cut(l.Expr, "<"); l.Limit > 0 && l.Value > 0 &&
-			(strings.Contains(metric, "utilization") || strings.Contains(metric, "baseline_load") || o.outOfMemory() && l.Expr == o.failedLimit) {
+		if l.Limit > 0 && l.Value > 0 && (l.Quantity.IsUtilization() || o.outOfMemory() && l.Expr == o.failedLimit.Expr) {
 			p = max(p, float64(l.Value/l.Limit))
 		}
 	}
@@ -391,10 +384,10 @@ func (o *outcome) limit() result.CapacityLimit {
 		diagnosis.IgnoreFault(&s)
 	}
 	b := &s.Diagnosis.Bottleneck
-	if b.Kind == "" && (strings.Contains(o.failedLimit, "utilization") || maxUtilization(&s) >= DefaultMaxCPU) {
+	if b.Kind == "" && (o.failedLimit.Quantity.IsUtilization() || maxUtilization(&s) >= DefaultMaxCPU) {
 		diagnosis.BlameHotSpot(&s)
 	}
-	l := result.CapacityLimit{Metric: o.failedLimit, Node: b.Node, Slot: b.Slot, Key: b.Key, Strategy: &s, Measured: o.measured}
+	l := result.CapacityLimit{SLO: o.failedLimit, Node: b.Node, Slot: b.Slot, Key: b.Key, Strategy: &s, Measured: o.measured}
 	switch b.Kind {
 	case result.BySlot:
 		l.Keys = b.Keys

@@ -108,7 +108,7 @@ func (q *query) eachEvent(f func(wire.Event)) {
 		}
 		from = at
 	}
-	if q.Window != (Window{}) {
+	if q.HasWindow() {
 		from, to = max(from, q.from), q.to
 	}
 	kind, anyKind := wire.ParseEventKind(q.Selector["kind"])
@@ -226,7 +226,7 @@ func (tl *timeline) eventEnd(name string) (sim.Time, bool) {
 
 // windowBounds returns the start and end of w in this run. ok is false if w refers to an
 // event that did not occur.
-func (tl *timeline) windowBounds(w Window) (from, to sim.Time, ok bool) {
+func (tl *timeline) windowBounds(w result.Window) (from, to sim.Time, ok bool) {
 	from, to, ok = resolveWindow(w, tl.eventTime)
 	if w.ToEnd {
 		at, over := tl.eventEnd(w.ToEvent)

@@ -677,7 +677,7 @@ func latencyMetric(name, description string, p float64, value func(*metrics.Hist
 	return Metric{Name: name, Unit: Micros, Selectors: byWorkload, Description: description,
 		truncated: func(q *query) bool {
 			answered, waiting := q.ops.latency.Count(), q.ops.Failed[wire.Unanswered]
-			if q.Window != (Window{}) {
+			if q.HasWindow() {
 				w := q.ops.window(q.from, q.to)
 				answered, waiting = w.Count(), q.ops.failedIn(q.from, q.to, wire.Unanswered.String())
 			}

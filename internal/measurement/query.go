@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 
+	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
 	"hotslot/sim/meter"
@@ -12,7 +13,7 @@ import (
 
 // A query holds everything that a metric function needs to evaluate a quantity.
 type query struct {
-	Quantity
+	result.Quantity
 	run *Run
 
 	// The run's parts, repeated here to keep the metrics table short.
@@ -35,7 +36,7 @@ type query struct {
 //
 // Value panics if the metric is unknown, or if [Run.NeedsSeparateRun] reports that the quantity needs
 // a separate run.
-func (r *Run) Value(quantity Quantity) float64 {
+func (r *Run) Value(quantity result.Quantity) float64 {
 	metric, known := FindMetric(quantity.Metric)
 	if !known {
 		panic(fmt.Sprintf("measurement: unknown metric %q", quantity.Metric))
@@ -55,7 +56,7 @@ func (r *Run) Value(quantity Quantity) float64 {
 			q.node = i
 		}
 	}
-	if quantity.Window == (Window{}) {
+	if !quantity.HasWindow() {
 		if metric.denominator != nil && metric.denominator(q) == 0 {
 			return math.NaN()
 		}
@@ -74,7 +75,7 @@ func (r *Run) Value(quantity Quantity) float64 {
 // bound returns value, or never if q asks for an upper bound and the measurement was cut
 // short.
 func (q *query) bound(metric *Metric, value float64) float64 {
-	if q.upperBound && metric.truncated(q) {
+	if q.WorstCase && metric.truncated(q) {
 		return never
 	}
 	return value
@@ -82,8 +83,8 @@ func (q *query) bound(metric *Metric, value float64) float64 {
 
 // NeedsSeparateRun reports whether a quantity needs a separate run that measures only its window, and
 // returns that window. This is the case for metrics that are not recorded as time series.
-func (r *Run) NeedsSeparateRun(quantity Quantity) (from, to sim.Time, ok bool) {
-	if metric, _ := FindMetric(quantity.Metric); quantity.Window == (Window{}) || metric.windowValue != nil {
+func (r *Run) NeedsSeparateRun(quantity result.Quantity) (from, to sim.Time, ok bool) {
+	if metric, _ := FindMetric(quantity.Metric); !quantity.HasWindow() || metric.windowValue != nil {
 		return 0, 0, false
 	}
 	from, to, ok = r.timeline.windowBounds(quantity.Window)

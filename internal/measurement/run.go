@@ -1,7 +1,7 @@
 // Package measurement turns a finished simulation into results: metric values, findings, a
 // timeline and an optional detailed recording.
 //
-// [New] wraps a cluster in a [Run]. [Run.Value] evaluates a [Quantity], which is one of
+// [New] wraps a cluster in a [Run]. [Run.Value] evaluates a [result.Quantity], which is one of
 // the [Metrics] that thresholds can refer to, optionally restricted by selectors and a
 // time window. [Run.Strategy] returns the summary that reports are built from, including
 // the findings of the diagnostic [Rules]. [Run.Timeline] describes cluster events, using

@@ -79,7 +79,7 @@ func (r *Run) fillMetrics(part any, selector map[string]string) {
 		if metric == "" {
 			continue
 		}
-		value := result.One(r.Value(Quantity{Metric: metric, Selector: selector}))
+		value := result.One(r.Value(result.Quantity{Metric: metric, Selector: selector}))
 		switch field := fields.Field(i).Addr().Interface().(type) {
 		case *result.Mean:
 			*field = value

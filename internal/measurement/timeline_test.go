@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/checker"
 	"hotslot/sim/client"
@@ -187,12 +188,12 @@ func TestFailoverTimes(t *testing.T) {
 		"failover.scheduled": 2.6, "failover.election": 3.3, "failover.promoted": 3.302, "failover.converged": 3.305,
 		"failover.recovered": 3.305} {
 		for _, selector := range []map[string]string{nil, {"event": "kill-a"}} {
-			got := m.Value(Quantity{Metric: name, Selector: selector})
+			got := m.Value(result.Quantity{Metric: name, Selector: selector})
 			if math.Abs(got-want*1e6) > 0.5 {
 				t.Errorf("%s%v = %v µs, want %v s", name, selector, got, want)
 			}
 		}
-		got := m.Value(Quantity{Metric: name, Selector: map[string]string{"event": "late"}})
+		got := m.Value(result.Quantity{Metric: name, Selector: map[string]string{"event": "late"}})
 		if got != never {
 			t.Errorf("%s for a skipped event = %v, want never", name, got)
 		}
@@ -217,7 +218,7 @@ func TestFailoverTimesIgnoreUnrelatedEvents(t *testing.T) {
 		m.cl.Timeline.StartTimes = []sim.Time{at(1), at(5)}
 		for metric, want := range map[string]float64{"failover.pfail": 2.1, "failover.quorum": 2.4, "failover.fail": 2.5,
 			"failover.election": 3.3, "failover.promoted": 3.302, "failover.recovered": 3.305} {
-			if got := m.Value(Quantity{Metric: metric}); math.Abs(got-want*1e6) > 0.5 {
+			if got := m.Value(result.Quantity{Metric: metric}); math.Abs(got-want*1e6) > 0.5 {
 				t.Errorf("%s: %s = %v µs, want %v s", name, metric, got, want)
 			}
 		}
@@ -230,7 +231,7 @@ func TestFailoverTimesWithoutFault(t *testing.T) {
 	m := runWithEvents(failoverEvents()[1:]...)
 	for scripted, want := range map[sim.Time]float64{at(4): 3.1, at(8): 7.1, sim.Never: 7.1} {
 		m.cl.Timeline.StartTimes = []sim.Time{scripted}
-		if got := m.Value(Quantity{Metric: "failover.pfail"}); math.Abs(got-want*1e6) > 0.5 {
+		if got := m.Value(result.Quantity{Metric: "failover.pfail"}); math.Abs(got-want*1e6) > 0.5 {
 			t.Errorf("scenario event at %v: PFAIL after %v µs, want %v s", scripted, got, want)
 		}
 	}
@@ -243,7 +244,7 @@ func TestConvergenceWaitsForRunningNodes(t *testing.T) {
 		return e.Kind == wire.EventSlotOwner && e.Node == 5
 	})
 	owner := func(events []wire.Event) float64 {
-		got := runWithEvents(events...).Value(Quantity{Metric: "failover.converged"})
+		got := runWithEvents(events...).Value(result.Quantity{Metric: "failover.converged"})
 		return got / 1e6
 	}
 	if got := owner(uninformed); !math.IsInf(got, 1) {
@@ -266,26 +267,28 @@ func TestTimelineMetrics(t *testing.T) {
 	m := runWithEvents(failoverEvents()...)
 	kind := func(k string) map[string]string { return map[string]string{"kind": k} }
 	sec := func(s float64) time.Duration { return time.Duration(s * 1e9) }
-	around := func(event string, from, to float64) Window { return Window{sec(from), sec(to), event, event, false} }
+	around := func(event string, from, to float64) result.Window {
+		return result.Window{From: sec(from), To: sec(to), FromEvent: event, ToEvent: event}
+	}
 	for _, test := range []struct {
-		of   Quantity
+		of   result.Quantity
 		want float64
 	}{
-		{Quantity{Metric: "timeline.count"}, 22},
-		{Quantity{Metric: "timeline.count", Selector: kind("pfail")}, 3},
-		{Quantity{Metric: "timeline.count", Selector: map[string]string{"kind": "pfail", "node": "primary 2"}}, 1},
-		{Quantity{Metric: "timeline.count", Selector: map[string]string{"kind": "pfail", "node": "replica 2.0"}}, 0},
-		{Quantity{"timeline.count", kind("pfail"), around("", 7.15, 7.3), false}, 1},
-		{Quantity{"timeline.count", kind("pfail"), around("kill-a", 0, 2.15), false}, 1},
-		{Quantity{"timeline.count", nil, around("kill-a", -5, 0), false}, 0},
-		{Quantity{"timeline.count", nil, Window{FromEvent: "kill-a", ToEvent: "election-won"}, false}, 12},
-		{Quantity{"timeline.count", kind("pfail"), around("late", 0, 1), false}, unknownWindow},
-		{Quantity{Metric: "timeline.first", Selector: kind("vote-granted")}, 3.301e6},
-		{Quantity{Metric: "timeline.last", Selector: kind("state-ok")}, 3.305e6},
-		{Quantity{Metric: "timeline.first", Selector: kind("epoch-collision")}, never},
-		{Quantity{Metric: "timeline.gap.max", Selector: kind("slot-owner")}, never},
-		{Quantity{Metric: "elections"}, 1}, {Quantity{Metric: "elections.won"}, 1}, {Quantity{Metric: "promotions"}, 1},
-		{Quantity{Metric: "votes.denied"}, 0},
+		{result.Quantity{Metric: "timeline.count"}, 22},
+		{result.Quantity{Metric: "timeline.count", Selector: kind("pfail")}, 3},
+		{result.Quantity{Metric: "timeline.count", Selector: map[string]string{"kind": "pfail", "node": "primary 2"}}, 1},
+		{result.Quantity{Metric: "timeline.count", Selector: map[string]string{"kind": "pfail", "node": "replica 2.0"}}, 0},
+		{result.Quantity{Metric: "timeline.count", Selector: kind("pfail"), Window: around("", 7.15, 7.3)}, 1},
+		{result.Quantity{Metric: "timeline.count", Selector: kind("pfail"), Window: around("kill-a", 0, 2.15)}, 1},
+		{result.Quantity{Metric: "timeline.count", Window: around("kill-a", -5, 0)}, 0},
+		{result.Quantity{Metric: "timeline.count", Window: result.Window{FromEvent: "kill-a", ToEvent: "election-won"}}, 12},
+		{result.Quantity{Metric: "timeline.count", Selector: kind("pfail"), Window: around("late", 0, 1)}, unknownWindow},
+		{result.Quantity{Metric: "timeline.first", Selector: kind("vote-granted")}, 3.301e6},
+		{result.Quantity{Metric: "timeline.last", Selector: kind("state-ok")}, 3.305e6},
+		{result.Quantity{Metric: "timeline.first", Selector: kind("epoch-collision")}, never},
+		{result.Quantity{Metric: "timeline.gap.max", Selector: kind("slot-owner")}, never},
+		{result.Quantity{Metric: "elections"}, 1}, {result.Quantity{Metric: "elections.won"}, 1}, {result.Quantity{Metric: "promotions"}, 1},
+		{result.Quantity{Metric: "votes.denied"}, 0},
 	} {
 		if got := m.Value(test.of); got != test.want && math.Abs(got-test.want) > 0.5 {
 			t.Errorf("%s = %v, want %v", test.of, got, test.want)

@@ -107,12 +107,12 @@ func (r *reviewer) effectAt(ctx context.Context, best *candidate, end rangeEnd) 
 		return effect{}, nil
 	}
 	problem := "the cluster misses the SLO"
-	switch metric := check.Limit.Metric; {
+	switch metric := check.Limit.SLO.Quantity.Metric; {
 	case strings.HasPrefix(metric, "nic."):
 		problem = "the nodes run short of bandwidth"
 	case strings.Contains(metric, "utilization.max"):
 		problem = "the busiest node reaches " + text.Percent(usageOf(check.Strategy).CPU) + " CPU"
-	case strings.HasPrefix(metric, "memory.needed"):
+	case metric == "memory.needed":
 		problem = "the nodes run short of memory"
 	}
 	switch {

@@ -170,7 +170,7 @@ func (r *reviewer) explain(l result.CapacityLimit) string {
 		return "The cluster is too large or too overloaded to simulate."
 	}
 	cause := cause(&result.StrategyCapacity{Limit: l})
-	metric, _, _ := strings.Cut(l.Metric, " ")
+	metric := l.SLO.Quantity.Metric
 	switch {
 	case strings.HasPrefix(metric, "nic.") && l.Measured != nil:
 		return fmt.Sprintf("The busiest node uses %s of its bandwidth, and the limit is %s.",
@@ -181,11 +181,11 @@ func (r *reviewer) explain(l result.CapacityLimit) string {
 	case cause == "" && metric == "overloaded":
 		return "Requests queue up faster than they are served."
 	case cause == "":
-		return "The cluster violates " + l.Metric + "."
+		return "The cluster violates " + l.SLO.Expr + "."
 	case metric == "overloaded", metric == "memory.needed", strings.HasSuffix(metric, "utilization.max"):
 		return cause + "."
 	}
-	return "The cluster violates " + l.Metric + ". " + cause + "."
+	return "The cluster violates " + l.SLO.Expr + ". " + cause + "."
 }
 
 // usageOf returns the metrics of a run.

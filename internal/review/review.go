@@ -12,11 +12,9 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"sync"
 
 	"hotslot/internal/experiment"
-	"hotslot/internal/measurement"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/reports/text"
@@ -135,8 +133,9 @@ func (r *reviewer) readWithLimits(strategy string, set ...string) (*scenario.Sce
 		return nil, err
 	}
 	if r.memoryLimit > 0 && s.Strategies[0].Settings.Node.Maxmemory > 0 {
-		s.Limits = append(s.Limits, scenario.Threshold{Strategy: strategy, Expr: "memory.needed <= " + text.Percent(r.memoryLimit),
-			Quantity: measurement.Quantity{Metric: "memory.needed"}, Op: "<=", Low: r.memoryLimit})
+		s.Limits = append(s.Limits, scenario.Threshold{Strategy: strategy, Condition: result.Condition{
+			Expr:     "memory.needed <= " + text.Percent(r.memoryLimit),
+			Quantity: result.Quantity{Metric: "memory.needed"}, Op: result.AtMost, Low: result.Number(r.memoryLimit)}})
 	}
 	return s, nil
 }
@@ -243,10 +242,10 @@ func (r *reviewer) report(ctx context.Context, candidates []*candidate) (*result
 func (r *reviewer) objectives() (all []string) {
 	for _, limit := range r.today.capacity.Limits {
 		switch {
-		case limit == "overloaded == 0":
+		case limit.Caps("overloaded"):
 			all = append(all, "no overload")
-		case !strings.HasPrefix(limit, "memory.needed <= 100%"):
-			all = append(all, limit)
+		case !limit.Caps("memory.needed") || limit.Low != 1:
+			all = append(all, limit.Expr)
 		}
 	}
 	return all

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"hotslot/internal/alias"
-	"hotslot/internal/measurement"
+	"hotslot/result"
 )
 
 // Deprecations returns a one-line notice, with file and line, for each use of a
@@ -82,7 +82,7 @@ func (l *loader) applyTriggerAliases(events *value) {
 
 // applyWindowAliases replaces deprecated timeline kinds in the window and the
 // event selector of q, unless a scenario event has the same name.
-func (l *loader) applyWindowAliases(at *value, q *measurement.Quantity, events []string) {
+func (l *loader) applyWindowAliases(at *value, q *result.Quantity, events []string) {
 	resolve := func(name string) string {
 		r, ok := alias.Lookup(alias.TimelineKind, "", name)
 		if !ok || slices.Contains(events, name) {

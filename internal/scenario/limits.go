@@ -40,7 +40,7 @@ func (l *loader) limits(extra []string) {
 				if len(c.parsed) == before {
 					continue
 				}
-				if t := &c.parsed[before]; !t.isUpperBound() || t.Reference != nil {
+				if t := &c.parsed[before]; !t.IsUpperBound() || t.Reference != nil {
 					c.fail(one, `%q is not a fixed upper limit. Use <, <= or == 0, such as "p99 < 5ms"`, expr)
 					break
 				}
@@ -52,11 +52,6 @@ func (l *loader) limits(extra []string) {
 
 // IsLimit reports whether t is a fixed upper bound on a metric that worsens with load.
 func (t *Threshold) IsLimit() bool {
-	return t.isUpperBound() && t.Reference == nil &&
+	return t.IsUpperBound() && t.Reference == nil &&
 		slices.ContainsFunc(loadSensitiveMetrics, func(begin string) bool { return strings.HasPrefix(t.Quantity.Metric, begin) })
-}
-
-// isUpperBound reports whether t has the form "< x", "<= x" or "== 0".
-func (t *Threshold) isUpperBound() bool {
-	return t.Op == "<" || t.Op == "<=" || t.Op == "==" && t.Reference == nil && t.Low == 0
 }

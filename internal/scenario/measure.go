@@ -1,6 +1,10 @@
 package scenario
 
-import "fmt"
+import (
+	"fmt"
+
+	"hotslot/result"
+)
 
 // ParseThreshold parses a condition, such as "p99 < 5ms", for the baseline strategy of s.
 // The condition may not refer to another strategy.
@@ -18,7 +22,7 @@ func (s *Scenario) ParseThreshold(expr string) (Threshold, error) {
 func (s *Scenario) ParseMetric(expr string) (Threshold, error) {
 	p := thresholdParser{words: splitWords(expr)}
 	q, err := p.quantity(p.next())
-	t := Threshold{Strategy: s.Strategies[s.Baseline()].Name, Expr: expr, Quantity: q, Op: ">="}
+	t := Threshold{Strategy: s.Strategies[s.Baseline()].Name, Condition: result.Condition{Expr: expr, Quantity: q, Op: result.AtLeast}}
 	if err != nil {
 		return t, err
 	}

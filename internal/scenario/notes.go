@@ -171,7 +171,7 @@ func (s *Scenario) UnguardedStrategies() (names []string) {
 	short, guarded := map[string]bool{}, map[string]bool{}
 	for _, t := range s.Thresholds {
 		m, _ := measurement.FindMetric(t.Quantity.Metric)
-		if m.IsLatency() && t.Reference == nil && strings.HasPrefix(t.Op, "<") {
+		if m.IsLatency() && t.Reference == nil && t.Op.IsLess() {
 			short[t.Strategy] = true
 		}
 		if slices.Contains(guards, t.Quantity.Metric) {

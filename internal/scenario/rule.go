@@ -32,7 +32,7 @@ func parseRule(text string) (*fault.Rule, error) {
 		if err != nil {
 			return nil, err
 		}
-		r.Terms = append(r.Terms, fault.Term{Metric: name, Above: op == ">", Limit: limit})
+		r.Terms = append(r.Terms, fault.Term{Metric: name, Above: op == ">", Limit: float64(limit)})
 		switch word := p.next(); word {
 		case "and":
 			continue

@@ -19,7 +19,6 @@ import (
 	"slices"
 
 	"hotslot/internal/catalog"
-	"hotslot/internal/measurement"
 	"hotslot/result"
 )
 
@@ -95,27 +94,6 @@ type Change struct {
 // A Threshold is a condition that a strategy passes or fails.
 type Threshold struct {
 	Strategy string // strategy that the threshold applies to
-	Expr     string // source text
 	Line     int    // line in the scenario file, or 0 if from the command line
-	Quantity measurement.Quantity
-	Op       string // "<", "<=", ">", ">=", "==", "!=", "in", "within"
-	// If Reference is set, the right-hand side is Factor times Reference. Otherwise it is
-	// Low, or the range from Low to High for "in", in the metric's unit. For "within",
-	// Tolerance is the allowed relative deviation, from 0 to 1.
-	Low, High float64
-	Factor    float64
-	Reference *Reference
-	Tolerance float64
-	// If EachSeed is set, the condition is evaluated per run, and the fraction of passing
-	// runs must be between SeedsLow and SeedsHigh (0 to 1). Otherwise it is evaluated on
-	// the mean across runs.
-	EachSeed            bool
-	SeedsLow, SeedsHigh float64
-}
-
-// A Reference is a measured quantity on the right-hand side of a threshold. It may
-// belong to the same strategy or to another one.
-type Reference struct {
-	Strategy string
-	Quantity measurement.Quantity
+	result.Condition
 }

@@ -15,6 +15,7 @@ import (
 	"hotslot/internal/measurement"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario/schema"
+	"hotslot/result"
 )
 
 // selfName is how a threshold refers to its own strategy.
@@ -48,7 +49,7 @@ type thresholdParser struct {
 // parse parses expr as a threshold for the given strategy.
 func (p *thresholdParser) parse(expr, strategy string) (Threshold, error) {
 	p.words = splitWords(expr)
-	t := Threshold{Strategy: strategy, Expr: expr}
+	t := Threshold{Strategy: strategy, Condition: result.Condition{Expr: expr}}
 	var err error
 	if t.Quantity, err = p.quantity(p.next()); err != nil {
 		return t, err
@@ -149,17 +150,17 @@ func (p *thresholdParser) expect(word, example string) error {
 }
 
 // quantity parses the optional selector and window that follow the metric name.
-func (p *thresholdParser) quantity(name string) (measurement.Quantity, error) {
+func (p *thresholdParser) quantity(name string) (result.Quantity, error) {
 	name = p.resolve(alias.Metric, name)
 	metric, known := measurement.FindMetric(name)
 	switch {
 	case name == "":
-		return measurement.Quantity{}, fmt.Errorf(`the threshold is empty. For example: "p99 < 10ms"`)
+		return result.Quantity{}, fmt.Errorf(`the threshold is empty. For example: "p99 < 10ms"`)
 	case !known:
 		hint := cmp.Or(metricHint(name), schema.Suggest(name, measurement.Names()), ". Run 'simulate list metrics' to see them all")
-		return measurement.Quantity{}, fmt.Errorf("unknown metric %q%s", name, hint)
+		return result.Quantity{}, fmt.Errorf("unknown metric %q%s", name, hint)
 	}
-	q := measurement.Quantity{Metric: name}
+	q := result.Quantity{Metric: name}
 	if strings.HasPrefix(p.peek(), "{") {
 		var err error
 		if q.Selector, err = parseMetricSelector(p.next(), metric); err != nil {
@@ -209,16 +210,16 @@ func parseMetricSelector(text string, metric measurement.Metric) (map[string]str
 // comparison parses the operator and the right-hand side.
 func (p *thresholdParser) comparison(t *Threshold) (err error) {
 	metric, _ := measurement.FindMetric(t.Quantity.Metric)
-	switch t.Op = p.next(); t.Op {
-	case "<", "<=", ">", ">=", "==", "!=":
+	switch t.Op = result.Op(p.next()); t.Op {
+	case result.Less, result.AtMost, result.Greater, result.AtLeast, result.Equal, result.NotEqual:
 		if more := p.peek(); more != "" && strings.IndexByte("<>=!", more[0]) >= 0 {
-			t.Op += more
+			t.Op += result.Op(more)
 			break
 		}
 		return p.value(t, valueUnit(metric.Unit))
-	case "in":
+	case result.In:
 		return p.interval(t, valueUnit(metric.Unit))
-	case "within":
+	case result.Within:
 		percent := p.next()
 		share, unit, ok := schema.SplitNumber(percent)
 		if !ok || unit != "%" || share < 0 || share > 100 {
@@ -269,8 +270,8 @@ func (p *thresholdParser) value(t *Threshold, in valueUnit) (err error) {
 		word = p.next()
 	}
 	if !factors && !p.isReference(word) {
-		if word == "never" && t.Quantity.Window != (measurement.Window{}) {
-			t.Low = math.Inf(1) // an event that never occurs counts as infinitely late
+		if word == "never" && t.Quantity.HasWindow() {
+			t.Low = result.Number(math.Inf(1)) // an event that never occurs counts as infinitely late
 			return nil
 		}
 		t.Low, err = in.parse(word)
@@ -292,7 +293,7 @@ func (p *thresholdParser) isReference(word string) bool {
 // reference parses a reference to a quantity of a strategy.
 func (p *thresholdParser) reference(t *Threshold, word string, in valueUnit) (err error) {
 	name, metric, named := strings.Cut(word, ".")
-	ref := Reference{Strategy: name, Quantity: t.Quantity}
+	ref := result.Reference{Strategy: name, Quantity: t.Quantity}
 	if name == selfName {
 		ref.Strategy = t.Strategy
 	}
@@ -354,7 +355,7 @@ func parsePercent(word, example string) (float64, error) {
 }
 
 // window parses the optional time window of a quantity.
-func (p *thresholdParser) window(q *measurement.Quantity, metric measurement.Metric) (err error) {
+func (p *thresholdParser) window(q *result.Quantity, metric measurement.Metric) (err error) {
 	word := p.peek()
 	if word != "after" && word != "before" && word != "from" && word != "during" {
 		return nil
@@ -438,12 +439,12 @@ func withEmptySuffix(units map[string]float64) map[string]float64 {
 }
 
 // parse parses a number with its suffix.
-func (u valueUnit) parse(text string) (float64, error) {
+func (u valueUnit) parse(text string) (result.Number, error) {
 	number, unit, ok := schema.SplitNumber(text)
 	factor, known := u.units()[unit]
 	switch {
 	case text == "never" && u == valueUnit(measurement.Micros):
-		return math.Inf(1), nil
+		return result.Number(math.Inf(1)), nil
 	case text == "":
 		return 0, fmt.Errorf("a value is missing. For example: %q", u.example(10))
 	case ok && number == 0 && unit == "":
@@ -455,7 +456,7 @@ func (u valueUnit) parse(text string) (float64, error) {
 	case !ok || !known:
 		return 0, fmt.Errorf("%q is not a valid value for this metric. For example: %q", text, u.example(10))
 	}
-	return number * factor, nil
+	return result.Number(number * factor), nil
 }
 
 // suggestPercent suggests how to write a bare number as a percentage. A number up to 1

@@ -10,6 +10,7 @@ import (
 
 	"hotslot/internal/measurement"
 	"hotslot/internal/scenario/schema"
+	"hotslot/result"
 	"hotslot/sim/fault"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/wire"
@@ -95,7 +96,7 @@ func (c *thresholdChecker) add(at *value, expr string, s int, forAll bool) {
 		return
 	}
 	for _, name := range c.counterparts(t.Reference.Strategy, t.Strategy) {
-		ref, other := &Reference{name, t.Reference.Quantity}, slices.Index(c.names, name)
+		ref, other := &result.Reference{Strategy: name, Quantity: t.Reference.Quantity}, slices.Index(c.names, name)
 		itself := other == s && ref.Quantity.String() == t.Quantity.String()
 		if other < 0 || itself && forAll && !strings.Contains(expr, selfName) {
 			continue
@@ -110,7 +111,7 @@ func (c *thresholdChecker) add(at *value, expr string, s int, forAll bool) {
 
 // checkQuantity rejects a quantity that uses unknown names or that cannot be measured
 // for st.
-func (c *thresholdChecker) checkQuantity(at *value, q *measurement.Quantity, st *Strategy) {
+func (c *thresholdChecker) checkQuantity(at *value, q *result.Quantity, st *Strategy) {
 	c.applyWindowAliases(at, q, eventNames(&st.Settings))
 	if c.isSkipped(st.Name) {
 		return
@@ -161,7 +162,7 @@ func (c *thresholdChecker) checkQuantity(at *value, q *measurement.Quantity, st 
 
 // earliestEnd returns the earliest time at which w can end, or 0 if that is not known
 // before the run.
-func earliestEnd(w *measurement.Window, events []fault.Event) time.Duration {
+func earliestEnd(w *result.Window, events []fault.Event) time.Duration {
 	if w.ToEvent == "" {
 		return w.To
 	}
@@ -285,25 +286,25 @@ func (c *thresholdChecker) findPath(from, to, quantity string, visited map[strin
 // checkTrivial returns an error if t always passes or always fails, given that no
 // metric is negative and no percentage exceeds 100%.
 func (t *Threshold) checkTrivial() error {
-	if t.Reference != nil || math.IsInf(t.Low, 1) || t.EachSeed && t.SeedsHigh < 1 {
+	if t.Reference != nil || math.IsInf(float64(t.Low), 1) || t.EachSeed && t.SeedsHigh < 1 {
 		return nil // skip comparisons with a reference or "never", and those that must fail in some seeds
 	}
 	metric, _ := measurement.FindMetric(t.Quantity.Metric)
-	lowest, highest := 0.0, math.Inf(1)
+	lowest, highest := result.Number(0), result.Number(math.Inf(1))
 	if metric.Unit == measurement.Share {
 		highest = 1
 	}
 	always, never := false, false
 	switch t.Op {
-	case "<":
+	case result.Less:
 		always, never = t.Low > highest, t.Low <= lowest
-	case "<=":
+	case result.AtMost:
 		always, never = t.Low >= highest, t.Low < lowest
-	case ">":
+	case result.Greater:
 		always, never = t.Low < lowest, t.Low >= highest
-	case ">=":
+	case result.AtLeast:
 		always, never = t.Low <= lowest, t.Low > highest
-	case "in":
+	case result.In:
 		always, never = t.Low <= lowest && t.High >= highest, t.High < lowest || t.Low > highest
 	default: // ==, != and within
 		never = t.Low < lowest || t.Low > highest

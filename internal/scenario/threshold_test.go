@@ -1,57 +1,59 @@
 package scenario
 
 import (
+	"encoding/json"
+	"errors"
 	"reflect"
 	"testing"
 	"time"
 
-	"hotslot/internal/measurement"
+	"hotslot/result"
 )
 
 func TestParseThreshold(t *testing.T) {
 	strategies := []string{"a", "b", "6-primaries", "10ms"}
-	p99 := measurement.Quantity{Metric: "p99"}
-	maximum := measurement.Quantity{Metric: "max"}
-	window := measurement.Window{From: 5 * time.Second, To: 10 * time.Second}
+	p99 := result.Quantity{Metric: "p99"}
+	maximum := result.Quantity{Metric: "max"}
+	window := result.Window{From: 5 * time.Second, To: 10 * time.Second}
 	tests := []struct {
 		expr string
-		want Threshold
+		want result.Condition
 	}{
-		{"p99 < 10ms", Threshold{Quantity: p99, Op: "<", Low: 10_000, Factor: 1}},
-		{"p99<=1.5s", Threshold{Quantity: p99, Op: "<=", Low: 1_500_000, Factor: 1}},
-		{"p99 != 0", Threshold{Quantity: p99, Op: "!=", Factor: 1}},
+		{"p99 < 10ms", result.Condition{Quantity: p99, Op: "<", Low: 10_000, Factor: 1}},
+		{"p99<=1.5s", result.Condition{Quantity: p99, Op: "<=", Low: 1_500_000, Factor: 1}},
+		{"p99 != 0", result.Condition{Quantity: p99, Op: "!=", Factor: 1}},
 		{"p99.9 from 5s to 10s > 250us",
-			Threshold{Quantity: measurement.Quantity{Metric: "p99.9", Window: window}, Op: ">", Low: 250, Factor: 1}},
-		{"throughput >= 120k/s", Threshold{Quantity: measurement.Quantity{Metric: "throughput"}, Op: ">=", Low: 120_000,
+			result.Condition{Quantity: result.Quantity{Metric: "p99.9", Window: window}, Op: ">", Low: 250, Factor: 1}},
+		{"throughput >= 120k/s", result.Condition{Quantity: result.Quantity{Metric: "throughput"}, Op: ">=", Low: 120_000,
 			Factor: 1}},
-		{"moved.count == 2k", Threshold{Quantity: measurement.Quantity{Metric: "moved.count"}, Op: "==", Low: 2000,
+		{"moved.count == 2k", result.Condition{Quantity: result.Quantity{Metric: "moved.count"}, Op: "==", Low: 2000,
 			Factor: 1}},
-		{"errors.rate < 90%", Threshold{Quantity: measurement.Quantity{Metric: "errors.rate"}, Op: "<", Low: 0.9,
+		{"errors.rate < 90%", result.Condition{Quantity: result.Quantity{Metric: "errors.rate"}, Op: "<", Low: 0.9,
 			Factor: 1}},
-		{"bytes_per_op < 2KiB", Threshold{Quantity: measurement.Quantity{Metric: "bytes_per_op"}, Op: "<", Low: 2048,
+		{"bytes_per_op < 2KiB", result.Condition{Quantity: result.Quantity{Metric: "bytes_per_op"}, Op: "<", Low: 2048,
 			Factor: 1}},
-		{"bytes.out < 8Mbit/s", Threshold{Quantity: measurement.Quantity{Metric: "bytes.out"}, Op: "<", Low: 1e6,
+		{"bytes.out < 8Mbit/s", result.Condition{Quantity: result.Quantity{Metric: "bytes.out"}, Op: "<", Low: 1e6,
 			Factor: 1}},
-		{"p99 < 370 µs", Threshold{Quantity: p99, Op: "<", Low: 370, Factor: 1}}, // as printed in reports
-		{"moved.count < 1,230,000", Threshold{Quantity: measurement.Quantity{Metric: "moved.count"}, Op: "<",
+		{"p99 < 370 µs", result.Condition{Quantity: p99, Op: "<", Low: 370, Factor: 1}}, // as printed in reports
+		{"moved.count < 1,230,000", result.Condition{Quantity: result.Quantity{Metric: "moved.count"}, Op: "<",
 			Low:    1_230_000,
 			Factor: 1}},
-		{"p99 in [1 ms,100 ms]", Threshold{Quantity: p99, Op: "in", Low: 1000, High: 100_000}},
-		{"p99 in [1ms, 2ms]", Threshold{Quantity: p99, Op: "in", Low: 1000, High: 2000}},
-		{"p99 within 5% of 2ms", Threshold{Quantity: p99, Op: "within", Low: 2000, Factor: 1, Tolerance: 0.05}},
+		{"p99 in [1 ms,100 ms]", result.Condition{Quantity: p99, Op: "in", Low: 1000, High: 100_000}},
+		{"p99 in [1ms, 2ms]", result.Condition{Quantity: p99, Op: "in", Low: 1000, High: 2000}},
+		{"p99 within 5% of 2ms", result.Condition{Quantity: p99, Op: "within", Low: 2000, Factor: 1, Tolerance: 0.05}},
 		{"p99 within 5% of 2 * b",
-			Threshold{Quantity: p99, Op: "within", Factor: 2, Tolerance: 0.05, Reference: &Reference{"b", p99}}},
-		{"p99 < b", Threshold{Quantity: p99, Op: "<", Factor: 1, Reference: &Reference{"b", p99}}},
+			result.Condition{Quantity: p99, Op: "within", Factor: 2, Tolerance: 0.05, Reference: &result.Reference{Strategy: "b", Quantity: p99}}},
+		{"p99 < b", result.Condition{Quantity: p99, Op: "<", Factor: 1, Reference: &result.Reference{Strategy: "b", Quantity: p99}}},
 		{"p99 < 1.2*6-primaries",
-			Threshold{Quantity: p99, Op: "<", Factor: 1.2, Reference: &Reference{"6-primaries", p99}}},
+			result.Condition{Quantity: p99, Op: "<", Factor: 1.2, Reference: &result.Reference{Strategy: "6-primaries", Quantity: p99}}},
 		{"p99 < 10ms.max",
-			Threshold{Quantity: p99, Op: "<", Factor: 1, Reference: &Reference{"10ms", maximum}}},
-		{"p99{workload: w} < 2 * self.p99.9 from 5s to 10s", Threshold{
-			Quantity: measurement.Quantity{Metric: "p99", Selector: map[string]string{"workload": "w"}}, Op: "<",
+			result.Condition{Quantity: p99, Op: "<", Factor: 1, Reference: &result.Reference{Strategy: "10ms", Quantity: maximum}}},
+		{"p99{workload: w} < 2 * self.p99.9 from 5s to 10s", result.Condition{
+			Quantity: result.Quantity{Metric: "p99", Selector: map[string]string{"workload": "w"}}, Op: "<",
 			Factor:    2,
-			Reference: &Reference{"a", measurement.Quantity{Metric: "p99.9", Window: window}}}},
-		{"errors.count{kind:MOVED, workload:w} == 0", Threshold{
-			Quantity: measurement.Quantity{Metric: "errors.count", Selector: map[string]string{"kind": "MOVED",
+			Reference: &result.Reference{Strategy: "a", Quantity: result.Quantity{Metric: "p99.9", Window: window}}}},
+		{"errors.count{kind:MOVED, workload:w} == 0", result.Condition{
+			Quantity: result.Quantity{Metric: "errors.count", Selector: map[string]string{"kind": "MOVED",
 				"workload": "w"}},
 			Op: "==", Factor: 1}},
 	}
@@ -60,9 +62,9 @@ func TestParseThreshold(t *testing.T) {
 		if test.expr == "p99 < 10ms" {
 			names = strategies[:3] // otherwise "10ms" would be the name of a strategy
 		}
-		test.want.Strategy, test.want.Expr = "a", test.expr
+		test.want.Expr = test.expr
 		got, err := parseThreshold(test.expr, "a", names)
-		if err != nil || !reflect.DeepEqual(got, test.want) {
+		if err != nil || !reflect.DeepEqual(got, Threshold{Strategy: "a", Condition: test.want}) {
 			t.Errorf("%s:\ngot  %+v, %v\nwant %+v", test.expr, got, err, test.want)
 		}
 	}
@@ -142,4 +144,53 @@ func TestNICMetricRequiresBandwidth(t *testing.T) {
 func parseThreshold(expr, strategy string, strategies []string) (Threshold, error) {
 	p := thresholdParser{strategies: strategies}
 	return p.parse(expr, strategy)
+}
+
+func TestConditionImplies(t *testing.T) {
+	tests := []struct {
+		a, b           string
+		forth, andBack bool
+	}{
+		{"lost_writes < 1", "lost_writes <= 1", true, false},
+		{"lost_writes == 0", "lost_writes < 1", true, false},
+		{"lost_writes == 0", "lost_writes <= 0", true, true},
+		{"lost_writes != 0", "lost_writes != 1", false, false},
+		{"lost_writes != 1", "lost_writes == 1", false, false},
+		{"throughput > 1k/s", "throughput >= 1000", true, false},
+		{"p99 < 1ms", "p99<1000us", true, true},
+		{"p99 < 1ms", "p50 < 1ms", false, false},
+		{"p99 < 1ms", "p99{workload: w} < 1ms", false, false},
+		{"p99 < 1ms", "p99 from 1s to 2s < 1ms", false, false},
+		{"errors.count{kind: MOVED, workload: w} < 5", "errors.count{workload: w, kind: MOVED} < 5", true, true},
+		{"p99 in [2ms, 3ms]", "p99 in [1ms, 3ms]", true, false},
+		{"p99 within 5% of 2ms", "p99 within 10% of 2ms", true, false},
+		{"p99 within 5% of 2ms", "p99 < 3ms", true, false},
+		{"p99 < 1.1 * b", "p99 < 1.2 * b", true, false},
+		{"p99 < 2 * b", "p99 < 2 * c", false, false},
+		{"p99 < b", "p99 < 1ms", false, false},
+		{"p99 < 1ms in every seed", "p99 < 1ms", true, false},
+		{"p99 < 1ms in 90% of seeds", "p99 < 2ms in 80% of seeds", true, false},
+		{"p99 < 1ms in 90% of seeds", "p99 < 1ms", false, false},
+		{"p99 < 1ms in 20% to 40% of seeds", "p99 < 2ms in 20% to 40% of seeds", false, false},
+		{"recovery_time < 5s", "recovery_time < never", true, false},
+		{"recovery_time == never", "recovery_time > 5s", true, false},
+	}
+	// The conditions are compared as compare sees them, after they were saved.
+	saved := func(expr string) (c result.Condition) {
+		parsed, err := parseThreshold(expr, "a", []string{"a", "b", "c"})
+		data, encodeErr := json.Marshal(parsed.Condition)
+		if err := errors.Join(err, encodeErr, json.Unmarshal(data, &c)); err != nil {
+			t.Fatalf("%s: %v", expr, err)
+		}
+		return c
+	}
+	for _, test := range tests {
+		a, b := saved(test.a), saved(test.b)
+		if a.Implies(b) != test.forth || b.Implies(a) != test.andBack {
+			t.Errorf("%q implies %q: %v, and conversely: %v; want %v and %v", test.a, test.b, a.Implies(b), b.Implies(a), test.forth, test.andBack)
+		}
+		if !a.Implies(a) || !b.Implies(b) {
+			t.Errorf("%q or %q does not imply itself", test.a, test.b)
+		}
+	}
 }

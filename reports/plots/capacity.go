@@ -55,7 +55,7 @@ func (s search) noAnswerText() string {
 // limitsNote lists the limits that every strategy had to meet.
 func (s search) limitsNote() string {
 	shared := slices.DeleteFunc(slices.Clone(s.Limits), func(limit string) bool {
-		return slices.ContainsFunc(s.Strategies, func(c result.StrategyCapacity) bool { return !slices.Contains(c.Limits, limit) })
+		return slices.ContainsFunc(s.Strategies, func(c result.StrategyCapacity) bool { return !c.HasLimit(limit) })
 	})
 	switch len(shared) {
 	case 0:

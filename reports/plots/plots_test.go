@@ -215,11 +215,11 @@ func TestExtremeInput(t *testing.T) {
 				s.Control.Marks = append(s.Control.Marks, result.Mark{Name: hostile, Seconds: float64(e*e*i) / 100})
 			}
 			r.Strategies = append(r.Strategies, s)
-			r.Thresholds = append(r.Thresholds, result.Threshold{Strategy: name, Expr: "p99 < x", IsLimit: true, Limit: result.Number(v)})
+			r.Thresholds = append(r.Thresholds, result.Threshold{Strategy: name, Condition: below("p99", nil), Limit: result.Number(v)})
 			r.Scenario.Strategies = append(r.Scenario.Strategies, result.Declaration{Name: name, VariantOf: fmt.Sprint(hostile, i/5),
 				Varied: []result.Setting{{Path: hostile, Value: fmt.Sprint(hostile, i%5)}}})
 			advice.Mitigations = append(advice.Mitigations, result.Mitigation{Name: name})
-			search.Strategies = append(search.Strategies, result.StrategyCapacity{Name: name, RequiredValue: i, Limits: search.Limits,
+			search.Strategies = append(search.Strategies, result.StrategyCapacity{Name: name, RequiredValue: i, Limits: []result.Condition{{Expr: hostile}},
 				Factor: [2]result.Number{result.Number(i % 3), result.Number(w)}, Rate: [2]result.Number{result.Number(v)},
 				Curve: []result.LoadPoint{{Factor: 1, Value: i, Rate: v, P99: result.Number(w)}}})
 			change := result.StrategyChanges{Name: name}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"image/color"
-	"regexp"
 	"slices"
 
 	"hotslot/reports/palette"
@@ -67,15 +66,11 @@ func runDetails(r *result.Result) []string {
 	return []string{r.Model.Version, text.Plural(float64(len(r.Seeds)), "seed"), formatSeconds(r.Duration) + " measured"}
 }
 
-// overallP99 matches an upper bound on the P99 of all operations, as opposed to
-// that of one workload or time window.
-var overallP99 = regexp.MustCompile(`^\s*p99\s*<`)
-
 // p99Limit returns the strictest fixed threshold on a strategy's P99, or 0.
 func p99Limit(r *result.Result, name string) float64 {
 	var limits []float64
 	for _, t := range r.Thresholds {
-		if t.Strategy == name && t.IsLimit && overallP99.MatchString(t.Expr) {
+		if t.Strategy == name && t.Caps("p99") {
 			limits = append(limits, float64(t.Limit))
 		}
 	}

@@ -66,13 +66,20 @@ func TestThroughputIsDrawnToScale(t *testing.T) {
 	checkNear(t, "upper end of the interval", interval.right, tick("150k ops/s"))
 }
 
+// below returns an upper bound on a metric.
+func below(metric string, selector map[string]string) result.Condition {
+	return result.Condition{Quantity: result.Quantity{Metric: metric, Selector: selector}, Op: result.Less}
+}
+
 func TestThresholdCrossesOnlyItsStrategy(t *testing.T) {
 	r := newResult(newStrategy("a", 180e3, 100e3), newStrategy("b", 180e3, 1e3), newStrategy("c", 180e3, 300))
+	relative := below("p99", nil)
+	relative.Reference = &result.Reference{Strategy: "b"}
 	r.Thresholds = []result.Threshold{
-		{Strategy: "a", Expr: "p99{workload:reads} < 5ms", Limit: 5e3, IsLimit: true},
-		{Strategy: "a", Expr: "p999 < 5ms", Limit: 5e3, IsLimit: true},
-		{Strategy: "b", Expr: "p99 < 10ms", Limit: 10e3, IsLimit: true},
-		{Strategy: "c", Expr: "p99 < b", Limit: 1e3},
+		{Strategy: "a", Condition: below("p99", map[string]string{"workload": "reads"}), Limit: 5e3},
+		{Strategy: "a", Condition: below("p99.9", nil), Limit: 5e3},
+		{Strategy: "b", Condition: below("p99", nil), Limit: 10e3},
+		{Strategy: "c", Condition: relative, Limit: 1e3},
 	}
 	c := findChart(t, ForResult(r), "p99")
 	lines := findShapes(c, pen{red, 1.25, true})

@@ -32,7 +32,7 @@ func check(r *result.Result) string {
 		}
 	}
 	for _, t := range r.Thresholds {
-		m, _, _ := strings.Cut(t.Expr, " ")
+		m := t.Quantity.Metric
 		metric, _ := measurement.FindMetric(m)
 		share := metric.Unit == measurement.Share && m != "memory.needed" // needed memory can exceed 100%
 		if x := float64(t.Value); x < 0 || share && !t.Never && x > 1+epsilon {

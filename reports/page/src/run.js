@@ -57,8 +57,9 @@ export class Run {
     );
 
     const thresholds = result.thresholds.filter((threshold) => threshold.strategy === this.name);
-    this.p99Threshold =
-      thresholds.find(({ expr }) => /^p99 *<=? *[\d.]+ *[a-zµ]+$/.test(expr))?.limit ?? null;
+    const capsP99 = ({ quantity, op, reference }) =>
+      quantity.metric === "p99" && !quantity.selector && !quantity.window && !reference && op.startsWith("<");
+    this.p99Threshold = thresholds.find(capsP99)?.limit ?? null;
     this.hasInconclusiveThreshold = thresholds.some(({ verdict }) => verdict === "inconclusive");
   }
 
