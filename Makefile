@@ -8,7 +8,7 @@ ACTIONLINT ?= $(call tool,actionlint,github.com/rhysd/actionlint/cmd/actionlint@
 
 FUZZTIME ?= 5m
 
-.PHONY: help build test test-slow race lint generate scenarios determinism page-test fuzz bench pgo snapshot e2e module-path
+.PHONY: help build test test-slow race lint generate scenarios scoreboard determinism page-test fuzz bench pgo snapshot e2e module-path
 
 help: ## List the targets
 	@sed -nE 's/^([a-z0-9-]+):.*## /\1\t/p' Makefile | expand -t 14
@@ -35,6 +35,9 @@ generate: ## Update the page bundle, the generated docs and the golden files
 
 scenarios: build ## Check the thresholds of every shipped scenario
 	.ci/run-scenarios ./simulate
+
+scoreboard: ## Score the answers to generated faults, as in: make scoreboard FLAGS='-seeds 1000 -shrink 3'
+	go run ./internal/cmd/faults $(FLAGS)
 
 determinism: build ## Compare results on amd64, arm64 and wasm (needs QEMU and Node)
 	.ci/check-determinism ./simulate

@@ -46,6 +46,7 @@ type Case struct {
 // A Fault is one planted cause of harm.
 type Fault struct {
 	Kind     string
+	Rules    []string  // a diagnosis must lead with one of these rules
 	Culprits []Culprit // all of them must be named; empty if the cause is a setting or the load as a whole
 
 	// harms reports whether the raw metrics of a run show the fault's own effect.
@@ -58,13 +59,13 @@ type Culprit []Subject
 
 // A Subject is something that a diagnosis can blame.
 type Subject struct {
-	Kind string // "key", "slot", "tag", "node", "zone", "workload" or "event"
-	Name string // such as "cart:7", "3219", "cart" without braces, "primary 1" or "zone 0"
+	Kind string // "key", "slot", "tag", "node", "zone", "workload", "command" or "event"
+	Name string // such as "cart:7", "slot 3219", "cart" without braces, "primary 1" or "zone 0"
 }
 
 // String returns the subject as in "key cart:7".
 func (s Subject) String() string {
-	if s.Kind == "node" || s.Kind == "zone" {
+	if s.Kind == "node" || s.Kind == "zone" || s.Kind == "slot" {
 		return s.Name
 	}
 	return s.Kind + " " + s.Name
@@ -72,7 +73,8 @@ func (s Subject) String() string {
 
 // A kind is one way to harm a cluster.
 type kind struct {
-	name string
+	name  string
+	rules string // the diagnostic rules that describe the fault correctly, separated by spaces
 	// prepare, if not nil, adjusts the healthy cluster so that the fault can occur in it.
 	prepare func(*site)
 	// plant adds the fault. It is called again with a higher site.severity if the fault does no harm.
@@ -150,7 +152,7 @@ func attempt(ctx context.Context, r *rng, name string) (*Case, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.healthy = &healthy.Strategies[0]; !s.isHealthy() {
+	if s.healthy = &healthy.Strategies[0]; !isHealthy(s.healthy) {
 		return nil, nil
 	}
 	s.setObjectives()
@@ -174,7 +176,7 @@ func (s *site) plant(chosen []kind, hideSLO bool) *Case {
 	var cure settings
 	for _, k := range chosen {
 		f := k.plant(s)
-		f.Kind = k.name
+		f.Kind, f.Rules = k.name, append(strings.Fields(k.rules), f.Rules...)
 		c.Faults, cure = append(c.Faults, f), append(cure, f.cure...)
 		s.victim = s.bystander()
 	}
@@ -196,7 +198,7 @@ func (s *site) plant(chosen []kind, hideSLO bool) *Case {
 // effect and the SLO is clearly missed or, if there are no faults, the SLO is met.
 func (c *Case) isTrueOf(run *result.Strategy) bool {
 	if len(c.Faults) == 0 {
-		return c.MeetsSLO(run)
+		return c.MeetsSLO(run) && isHealthy(run)
 	}
 	return slices.ContainsFunc(c.objectives, func(o objective) bool { return o.isClearlyMissed(run) }) &&
 		!slices.ContainsFunc(c.Faults, func(f Fault) bool { return !f.harms(run) })
@@ -235,7 +237,7 @@ func (c *Case) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# Seed %d: %s\n", c.Seed, c.Kind)
 	for _, f := range c.Faults {
-		fmt.Fprintf(&b, "# Fault: %s\n", f.Kind)
+		fmt.Fprintf(&b, "# Fault: %s (rule %s)\n", f.Kind, strings.Join(f.Rules, " or "))
 		for _, culprit := range f.Culprits {
 			fmt.Fprintf(&b, "# Culprit: %s\n", culprit)
 		}

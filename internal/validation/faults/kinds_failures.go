@@ -5,45 +5,44 @@ import (
 	"slices"
 
 	"hotslot/result"
-	"hotslot/sim/slots"
 )
 
 // failureKinds are faults that an event causes.
 var failureKinds = []kind{
-	{name: "kill", prepare: failover, obvious: true, plant: func(s *site) Fault {
+	{name: "kill", rules: "node-down replication-lag", prepare: failover, obvious: true, plant: func(s *site) Fault {
 		s.addEvent(table{"do": pick(s, "kill", "crash-host"), "node": s.node()})
-		return Fault{Culprits: blame(node(s.node())), harms: failsOver}
+		return Fault{Culprits: blame(node(s.node())), Rules: s.hastyRetries(), harms: failsOver}
 	}},
-	{name: "kill-no-replica", prepare: all(failover, func(s *site) { s.replicas = 0 }), obvious: true, plant: func(s *site) Fault {
+	{name: "kill-no-replica", rules: "no-replica", prepare: all(failover, func(s *site) { s.replicas = 0 }), obvious: true, plant: func(s *site) Fault {
 		s.addEvent(table{"do": pick(s, "kill", "crash-host"), "node": s.node()})
 		return Fault{Culprits: blame(node(s.node())), harms: staysDown}
 	}},
-	{name: "empty-restart", prepare: all(failover, func(s *site) { s.nodeTimeout, s.seconds = pick(s, 5.0, 15), 5 }), obvious: true,
+	{name: "empty-restart", rules: "empty-restart", prepare: all(failover, func(s *site) { s.nodeTimeout, s.seconds = pick(s, 5.0, 15), 5 }), obvious: true,
 		plant: func(s *site) Fault {
 			s.addEvent(table{"do": "kill", "node": s.node(), "for": duration(s.between(0.05, 0.4))})
 			s.require("lost_writes", "", 1)
 			return Fault{Culprits: blame(node(s.node())), harms: func(run *result.Strategy) bool {
-				return run.Cost.LostWrites > 10 && run.Control.Promotions.Mean == 0
+				return run.Cost.LostWrites > 10 && orZero(run.Control).Promotions.Mean == 0
 			}}
 		}},
-	{name: "freeze", prepare: failover, obvious: true, plant: func(s *site) Fault {
+	{name: "freeze", rules: "node-down replication-lag", prepare: failover, obvious: true, plant: func(s *site) Fault {
 		s.addEvent(table{"do": "freeze", "node": s.node()})
-		return Fault{Culprits: blame(node(s.node())), harms: failsOver}
+		return Fault{Culprits: blame(node(s.node())), Rules: s.hastyRetries(), harms: failsOver}
 	}},
-	{name: "partition", prepare: failover, obvious: true, plant: func(s *site) Fault {
+	{name: "partition", rules: "partition split-brain", prepare: failover, obvious: true, plant: func(s *site) Fault {
 		name := s.addEvent(table{"do": "partition", "node": s.node(), "for": duration(2*s.nodeTimeout + 1.5)})
 		s.require("lost_writes", "", 1)
 		return Fault{Culprits: blame(node(s.node()), event(name)), harms: failsOver}
 	}},
-	{name: "zone-loss", obvious: true, prepare: all(failover, func(s *site) {
+	{name: "zone-loss", rules: "node-down replication-lag", obvious: true, prepare: all(failover, func(s *site) {
 		s.zones, s.primaries, s.noEvents = 3, pick(s, 3, 6), true
 		s.seconds += 2 * s.nodeTimeout
 	}), plant: func(s *site) Fault {
 		zone := fmt.Sprint("zone ", pick(s, 1, 2)) // the clients are in zone 0
 		s.addEvent(table{"do": "crash-host", "node": zone})
-		return Fault{Culprits: blame(Subject{"zone", zone}), harms: failsOver}
+		return Fault{Culprits: blame(Subject{"zone", zone}), Rules: s.hastyRetries(), harms: failsOver}
 	}},
-	{name: "no-quorum", prepare: all(failover, func(s *site) { s.primaries, s.noEvents = pick(s, 3, 4, 5), true }), obvious: true,
+	{name: "no-quorum", rules: "no-quorum", prepare: all(failover, func(s *site) { s.primaries, s.noEvents = pick(s, 3, 4, 5), true }), obvious: true,
 		plant: func(s *site) Fault {
 			var lost []string
 			for i := range (s.primaries + 1) / 2 {
@@ -52,7 +51,7 @@ var failureKinds = []kind{
 			s.addEvent(table{"do": "kill", "node": lost})
 			return Fault{harms: staysDown}
 		}},
-	{name: "stale-map", obvious: true, prepare: all(failover, func(s *site) {
+	{name: "stale-map", rules: "stale-slot-map", obvious: true, prepare: all(failover, func(s *site) {
 		s.library, s.seconds = "lettuce@6.8", 3*s.seconds
 		s.set("client.deadline", "500ms")
 	}), plant: func(s *site) Fault {
@@ -61,33 +60,60 @@ var failureKinds = []kind{
 			return run.Control != nil && run.Control.Uncovered == 0 && run.Control.Promotions.Mean > 0 && failsAtEnd(run)
 		}}
 	}},
-	{name: "slow-command", prepare: func(s *site) { s.noEvents = true }, pairs: true, plant: func(s *site) Fault {
+	{name: "slow-command", rules: "stall", prepare: func(s *site) { s.noEvents = true }, pairs: true, plant: func(s *site) Fault {
 		name := s.addEvent(table{"do": pick(s, "slow-command", "stall"), "node": s.node(),
 			"block_time": duration(max(s.blockTime(), s.between(0.2, 0.4)*s.seconds))})
 		return Fault{Culprits: blame(node(s.node()), event(name)), harms: s.delays(s.node())}
 	}},
-	{name: "false-failover", prepare: failover, obvious: true, plant: func(s *site) Fault {
+	{name: "false-failover", rules: "false-failover stall", prepare: failover, obvious: true, plant: func(s *site) Fault {
 		name := s.addEvent(table{"do": "slow-command", "node": s.node(), "block_time": duration(2*s.nodeTimeout + 1.2)})
 		return Fault{Culprits: blame(node(s.node()), event(name)), harms: failsOver}
 	}},
-	{name: "packet-loss", prepare: fastNodes, plant: func(s *site) Fault {
+	{name: "flush", rules: "flush", prepare: func(s *site) {
+		s.version, s.speed, s.noEvents = pick(s, "redis-6.2", "redis-7.0", "redis-7.2"), s.between(0.02, 0.06), true
+	}, plant: func(s *site) Fault {
+		const perKey = 0.86e-6 // CPU seconds
+		keys := max(s.blockTime(), s.between(0.2, 0.4)*s.seconds) * s.speed / perKey * float64(s.primaries)
+		s.addWorkload(table{"keys": s.name() + ":%d", "count": whole(keys), "mix": table{"get": 1}, "rate": "10/s"})
+		name := s.addEvent(table{"do": "flushall", "node": s.node()})
+		return Fault{Culprits: blame(node(s.node()), event(name)), harms: s.missesP99(), cure: settings{{"event." + name + ".async", true}}}
+	}},
+	{name: "retry-storm", rules: "retry-storm", obvious: true, prepare: all(plainClient, noThreads, func(s *site) {
+		s.profile, s.speed, s.primaries, s.seconds, s.noEvents = "round-100k", s.between(0.01, 0.02), 3, 5, true
+		s.rate = 3 * s.between(0.35, 0.45) / s.getTime()
+	}), plant: func(s *site) Fault {
+		s.setAll("client", table{"timeout": "100ms", "retries": pick(s, 4, 5, 6), "retry_on": []string{"TIMEOUT"}, "connections": 1, "pipelined": true})
+		s.addEvent(table{"do": "stall", "node": s.node(), "block_time": duration(s.between(0.4, 0.6) * s.severity)})
+		return Fault{harms: failsAtEnd}
+	}},
+	{name: "resync-loop", rules: "resync-loop", obvious: true, prepare: all(failover, func(s *site) { s.seconds, s.rate, s.noEvents = 20, 200, true }),
+		plant: func(s *site) Fault {
+			replica, size := fmt.Sprintf("replica %d.0", s.victim), s.between(50e3, 100e3)
+			s.addWorkload(table{"keys": "{" + s.nameOn(s.victim, "-") + "}:%d", "count": 100, "mix": table{"set": 1}, "value_size": byteSize(size), "rate": "100/s"})
+			s.setAll("node", table{"extra_data": "1GB", "snapshot_rate": "100MB/s", "repl_diskless_sync_delay": "0s", "repl_backlog_size": "1MB",
+				"client_output_buffer_limit_replica": byteSize(size * s.between(100, 200))})
+			s.addEvent(table{"do": "disconnect-replica", "node": replica, "for": "1s"})
+			s.require("full_resyncs", "", 2)
+			return Fault{Culprits: blame(node(replica), node(s.node())), harms: s.objectives[2].isClearlyMissed}
+		}},
+	{name: "packet-loss", rules: "slow-network", prepare: fastNodes, plant: func(s *site) Fault {
 		t := pick(s, table{"loss": round(s.between(0.1, 0.3))}, table{"latency": duration(s.blockTime())})
 		t["do"], t["node"], t["from"] = "degrade-link", s.node(), "clients"
 		return Fault{Culprits: blame(node(s.node()), event(s.addEvent(t))), harms: s.missesP99()}
 	}},
-	{name: "big-key-migration", prepare: all(fastNodes, func(s *site) { s.seconds, s.smallData = 3, true }), plant: func(s *site) Fault {
+	{name: "big-key-migration", rules: "migration", prepare: all(fastNodes, func(s *site) { s.seconds, s.smallData = 3, true }), plant: func(s *site) Fault {
 		name := s.keyOn(s.victim)
 		s.addWorkload(table{"keys": []string{name}, "mix": table{"hget": 1}, "elements": whole(s.between(5e5, 1e6) * s.severity), "value_size": "20B",
 			"rate": "5/s"})
 		move := s.addEvent(table{"do": "move-slots", "key": name, "node": primary(s.bystander())})
-		return Fault{Culprits: blame(key(name), event(move), Subject{"slot", fmt.Sprint(slots.Of(name))}), harms: s.missesP99()}
+		return Fault{Culprits: blame(key(name), event(move), slotOf(name)), harms: s.missesP99()}
 	}},
-	{name: "multi-key-migration", prepare: all(fastNodes, plainClient, func(s *site) { s.seconds = 3 }), obvious: true, plant: func(s *site) Fault {
+	{name: "multi-key-migration", rules: "migration", prepare: all(fastNodes, plainClient, func(s *site) { s.seconds = 3 }), obvious: true, plant: func(s *site) Fault {
 		tag := s.nameOn(s.victim, "-")
 		s.addWorkload(table{"kind": "batch", "command": pick(s, "eval", "mget"), "keys": "{" + tag + "}:%d", "size": pick(s, 2, 3),
 			"count": whole(s.between(1, 2) * s.severity / s.latency), "rate": perSecond(s.between(0.15, 0.3) * s.rate)})
 		move := s.addEvent(table{"do": "move-slots", "key": "{" + tag + "}", "node": primary(s.bystander())})
-		return Fault{Culprits: blame(event(move), Subject{"tag", tag}, Subject{"slot", fmt.Sprint(slots.Of(tag))}), harms: failsWith("TRYAGAIN"),
+		return Fault{Culprits: blame(event(move), Subject{"tag", tag}, slotOf(tag)), harms: failsWith("TRYAGAIN"),
 			cure: settings{{"event." + move + ".batch_size", 10_000}}}
 	}},
 }
@@ -100,6 +126,14 @@ func failover(s *site) {
 	s.seconds, s.rate = 2*s.nodeTimeout+5, s.between(300, 800)
 	s.library = pick(s, "", "", "jedis", "redis-py@8.1", "ioredis", "rueidis")
 	s.set("client.timeout", duration(s.between(0.2, 0.5)))
+}
+
+// hastyRetries returns the rule for retries that are spent at once, if the library makes such retries.
+func (s *site) hastyRetries() []string {
+	if s.library == "redis-py@8.1" {
+		return []string{"instant-retries"}
+	}
+	return nil
 }
 
 // failsOver reports whether a replica was promoted and the clients had recovered by the end of the run.

@@ -1,8 +1,6 @@
 package faults
 
 import (
-	"fmt"
-
 	"hotslot/result"
 	"hotslot/sim/slots"
 )
@@ -13,20 +11,20 @@ var localCache = settings{{"client.cache.entries", 100}, {"client.cache.ttl", "1
 
 // keyKinds are faults in which a few keys take too much of one node's time.
 var keyKinds = []kind{
-	{name: "hot-key-read", prepare: slowNodes, obvious: true, pairs: true, local: true, plant: func(s *site) Fault {
+	{name: "hot-key-read", rules: "hot-key", prepare: slowNodes, obvious: true, pairs: true, local: true, plant: func(s *site) Fault {
 		name := s.keyOn(s.victim)
 		s.addWorkload(table{"keys": []string{name}, "mix": table{"get": 1}, "value_size": byteSize(s.between(20, 500)), "rate": perSecond(s.excess())})
 		s.addNeighbor(name, s.lightRate())
 		return Fault{Culprits: blame(key(name)), harms: overloads(s.node()), cure: localCache}
 	}},
-	{name: "hot-key-in-family", prepare: slowNodes, obvious: true, plant: func(s *site) Fault {
+	{name: "hot-key-in-family", rules: "hot-key", prepare: slowNodes, obvious: true, plant: func(s *site) Fault {
 		prefix, share := s.name(), s.between(0.6, 0.9)
 		s.addWorkload(table{"keys": prefix + ":%d", "count": whole(s.between(1000, 20_000)), "popularity": "hot-key(" + decimal(share) + ")",
 			"mix": table{"get": 1}, "rate": perSecond(s.excess() / share)})
 		owner := primary(int(slots.Even(s.primaries)[slots.Of(prefix+":0")]))
 		return Fault{Culprits: blame(key(prefix + ":0")), harms: overloads(owner), cure: localCache}
 	}},
-	{name: "hot-key-write", prepare: slowNodes, obvious: true, pairs: true, local: true, plant: func(s *site) Fault {
+	{name: "hot-key-write", rules: "hot-key", prepare: slowNodes, obvious: true, pairs: true, local: true, plant: func(s *site) Fault {
 		name := s.keyOn(s.victim)
 		f := Fault{Culprits: blame(key(name)), harms: overloads(s.node())}
 		t := pick(s, table{"kind": "counter", "key": name}, table{"keys": []string{name}, "mix": table{"set": 0.75, "get": 0.25}},
@@ -39,20 +37,20 @@ var keyKinds = []kind{
 		s.addNeighbor(name, s.lightRate())
 		return f
 	}},
-	{name: "hot-key-script", prepare: slowNodes, obvious: true, pairs: true, local: true, plant: func(s *site) Fault {
+	{name: "hot-key-script", rules: "hot-key slow-command", prepare: slowNodes, obvious: true, pairs: true, local: true, plant: func(s *site) Fault {
 		name, rate := s.keyOn(s.victim), s.between(0.05, 0.2)*s.peak()
 		s.addWorkload(table{"keys": []string{name}, "mix": table{"evalsha": 1}, "script": []string{"get", "incr"}, "rate": perSecond(rate),
 			"script_time": duration(s.between(1.3, 2) * s.severity / rate * s.speed)})
 		s.addNeighbor(name, s.lightRate())
 		return Fault{Culprits: blame(key(name)), harms: overloads(s.node())}
 	}},
-	{name: "hot-key-spike", prepare: slowNodes, plant: func(s *site) Fault {
+	{name: "hot-key-spike", rules: "hot-key burst", prepare: slowNodes, plant: func(s *site) Fault {
 		name, start := s.keyOn(s.victim), s.warmup+0.2*s.seconds
 		s.addWorkload(table{"keys": []string{name}, "mix": table{"get": 1}, "rate": "5/s", "steps": []table{
 			{"at": duration(start), "rate": perSecond(1.3 * s.excess())}, {"at": duration(start + 0.2*s.seconds), "rate": "5/s"}}})
 		return Fault{Culprits: blame(key(name)), harms: s.missesP99(), cure: localCache}
 	}},
-	{name: "warm-keys", prepare: slowNodes, obvious: true, pairs: true, plant: func(s *site) Fault {
+	{name: "warm-keys", rules: "hot-key", prepare: slowNodes, obvious: true, pairs: true, plant: func(s *site) Fault {
 		n, total, owners := min(s.primaries, pick(s, 2, 3, 3, 4)), s.excess(), *slots.Even(s.primaries)
 		f := Fault{harms: overloads(s.node())}
 		for i := range n {
@@ -65,14 +63,14 @@ var keyKinds = []kind{
 		f.cure = settings{{"cluster.slots", s.slotRanges(&owners)}}
 		return f
 	}},
-	{name: "hash-tag", prepare: slowNodes, obvious: true, pairs: true, local: true, plant: func(s *site) Fault {
+	{name: "hash-tag", rules: "hot-slot", prepare: slowNodes, obvious: true, pairs: true, local: true, plant: func(s *site) Fault {
 		tag := s.nameOn(s.victim, "-")
 		w := s.addWorkload(table{"keys": "{" + tag + "}:%d", "count": whole(s.between(200, 20_000)), "mix": table{"get": 0.75, "set": 0.25},
 			"rate": perSecond(s.excess())})
-		return Fault{Culprits: blame(Subject{"tag", tag}, Subject{"slot", fmt.Sprint(slots.Of(tag))}), harms: overloads(s.node()),
+		return Fault{Culprits: blame(Subject{"tag", tag}, slotOf(tag)), harms: overloads(s.node()),
 			cure: settings{{"workload." + w + ".keys", tag + ":%d"}}}
 	}},
-	{name: "big-value", prepare: all(slowNodes, noThreads), pairs: true, local: true, plant: func(s *site) Fault {
+	{name: "big-value", rules: "big-values", prepare: all(slowNodes, noThreads), pairs: true, local: true, plant: func(s *site) Fault {
 		const perByte = 0.45e-9 // CPU seconds
 		name, size := s.keyOn(s.victim), s.between(200e3, 2e6)
 		s.addWorkload(table{"keys": []string{name}, "mix": table{"get": 1}, "value_size": byteSize(size),
@@ -81,7 +79,7 @@ var keyKinds = []kind{
 		owner := s.node()
 		return Fault{Culprits: blame(key(name)), harms: func(run *result.Strategy) bool { return isSaturated(nodeIn(run, owner)) }, cure: localCache}
 	}},
-	{name: "big-collection", pairs: true, local: true, plant: func(s *site) Fault {
+	{name: "big-collection", rules: "slow-command big-values", pairs: true, local: true, plant: func(s *site) Fault {
 		const perElement = 150e-9 // CPU seconds
 		name, block := s.keyOn(s.victim), s.blockTime()
 		elements := whole(block * s.speed / perElement)
@@ -94,14 +92,14 @@ var keyKinds = []kind{
 		s.addNeighbor(name, s.lightRate())
 		return Fault{Culprits: blame(key(name)), harms: s.delays(s.node())}
 	}},
-	{name: "long-script", pairs: true, local: true, plant: func(s *site) Fault {
+	{name: "long-script", rules: "slow-command", pairs: true, local: true, plant: func(s *site) Fault {
 		name, block := s.keyOn(s.victim), s.blockTime()
 		w := s.addWorkload(table{"keys": []string{name}, "mix": table{"eval": 1}, "script_time": duration(block * s.speed),
 			"rate": perSecond(max(2, s.between(0.3, 0.6)/block)), "arrivals": "constant"})
 		s.addNeighbor(name, s.lightRate())
 		return Fault{Culprits: blame(key(name), workload(w)), harms: s.delays(s.node())}
 	}},
-	{name: "hot-channel", prepare: all(slowNodes, noThreads, func(s *site) { s.version = pick(s, "redis-7.2", "valkey-8.1") }),
+	{name: "hot-channel", rules: "fan-out", prepare: all(slowNodes, noThreads, func(s *site) { s.version = pick(s, "redis-7.2", "valkey-8.1") }),
 		plant: func(s *site) Fault {
 			name, subscribers, owner := s.nameOn(s.victim, ":"), s.between(50, 300), s.node()
 			w := s.addWorkload(table{"keys": []string{name}, "mix": table{"spublish": 1}, "subscribers": whole(subscribers),

@@ -6,50 +6,63 @@ import (
 
 // limitKinds are faults in which a resource other than the main thread runs out.
 var limitKinds = []kind{
-	{name: "bandwidth-key", prepare: fastNodes, obvious: true, plant: func(s *site) Fault {
+	{name: "bandwidth-key", rules: "bandwidth", prepare: fastNodes, obvious: true, plant: func(s *site) Fault {
 		name, size, rate := s.keyOn(s.victim), s.between(50e3, 300e3), s.between(200, 600)
 		s.set("network.node_bandwidth", byteSize(size*rate/s.between(1.5, 2.5)/s.severity)+"/s")
 		s.addWorkload(table{"keys": []string{name}, "mix": table{"get": 1}, "value_size": byteSize(size), "rate": perSecond(rate)})
 		s.addNeighbor(name, rate*s.between(2, 5))
 		return Fault{Culprits: blame(key(name)), harms: fillsLink(s.node()), cure: localCache}
 	}},
-	{name: "bandwidth-all", prepare: fastNodes, obvious: true, plant: func(s *site) Fault {
+	{name: "bandwidth-all", rules: "bandwidth", prepare: fastNodes, obvious: true, plant: func(s *site) Fault {
 		size, rate := s.between(20e3, 100e3), s.between(200, 500)
 		s.set("network.node_bandwidth", byteSize(size*rate/s.between(1.5, 2.5)/s.severity)+"/s")
 		s.addWorkload(table{"keys": s.name() + ":%d", "count": 5000, "mix": table{"get": 1}, "value_size": byteSize(size),
 			"rate": perSecond(rate * float64(s.primaries))})
 		return Fault{harms: fillsLink(s.node()), cure: settings{{"network.node_bandwidth", byteSize(4*size*rate) + "/s"}}}
 	}},
-	{name: "cpu-quota", prepare: all(slowNodes, noThreads), plant: func(s *site) Fault {
+	{name: "bandwidth-writes", rules: "bandwidth", prepare: all(fastNodes, func(s *site) { s.replicas = 0 }), obvious: true, plant: func(s *site) Fault {
+		name, size, rate := s.keyOn(s.victim), s.between(50e3, 300e3), s.between(200, 600)
+		s.set("network.node_bandwidth", byteSize(size*rate/s.between(1.5, 2.5)/s.severity)+"/s")
+		s.addWorkload(table{"keys": []string{name}, "mix": table{"set": 1}, "value_size": byteSize(size), "rate": perSecond(rate)})
+		s.addNeighbor(name, rate*s.between(2, 5))
+		return Fault{Culprits: blame(key(name)), harms: fillsLink(s.node())}
+	}},
+	{name: "proxy", rules: "proxy", prepare: all(fastNodes, plainClient, func(s *site) { s.setAll("proxy", table{"pods": 2, "workers": 1}) }), obvious: true,
+		plant: func(s *site) Fault {
+			s.set("proxy.cpu_per_request", duration(2*s.between(1.2, 1.8)*s.severity/s.healthy.Offered))
+			return Fault{cure: settings{{"proxy.pods", 16}},
+				harms: func(run *result.Strategy) bool { return run.Proxy.UtilizationMax > saturated && fallsBehind(run) }}
+		}},
+	{name: "cpu-quota", rules: "cpu-throttling", prepare: all(slowNodes, noThreads), plant: func(s *site) Fault {
 		s.set("node.cpu_limit", round(max(0.002, nodeIn(s.healthy, s.node()).Utilization*s.between(0.3, 0.6)/s.severity)))
 		return Fault{cure: settings{{"node.cpu_limit", 2}}, harms: func(run *result.Strategy) bool {
 			return countNodes(run, func(n *result.Node) bool { return n.ThrottledPeriods > 0.5 }) > 0
 		}}
 	}},
-	{name: "out-of-memory", prepare: all(fastNodes, smallData), obvious: true, plant: func(s *site) Fault {
+	{name: "out-of-memory", rules: "out-of-memory", prepare: all(fastNodes, smallData), obvious: true, plant: func(s *site) Fault {
 		cure := s.fillMemory("noeviction")
 		return Fault{harms: failsWith("OOM"), cure: cure}
 	}},
-	{name: "eviction", prepare: all(fastNodes, smallData), plant: func(s *site) Fault {
+	{name: "eviction", rules: "eviction", prepare: all(fastNodes, smallData), plant: func(s *site) Fault {
 		cure := s.fillMemory(pick(s, "allkeys-lru", "allkeys-lfu", "allkeys-random"))
 		s.require("evicted_keys", "", 1)
 		return Fault{harms: func(run *result.Strategy) bool { return run.Cost.Evicted > 50 && run.Errors.Rate == 0 }, cure: cure}
 	}},
-	{name: "maxclients", obvious: true, prepare: all(fastNodes, plainClient, func(s *site) {
+	{name: "maxclients", rules: "maxclients", obvious: true, prepare: all(fastNodes, plainClient, func(s *site) {
 		s.processes = whole(s.between(60, 200))
 		s.set("client.connections", pick(s, 1, 2, 4))
 	}), plant: func(s *site) Fault {
 		s.set("node.maxclients", whole(float64(s.processes)*s.between(0.4, 0.7)/s.severity))
 		return Fault{harms: func(run *result.Strategy) bool { return run.Errors.Rate > 0.01 }, cure: settings{{"node.maxclients", 10_000}}}
 	}},
-	{name: "output-buffers", prepare: all(fastNodes, plainClient), obvious: true, plant: func(s *site) Fault {
+	{name: "output-buffers", rules: "slow-reader", prepare: all(fastNodes, plainClient), obvious: true, plant: func(s *site) Fault {
 		name, size := s.keyOn(s.victim), s.between(8e6, 20e6)
 		s.setAll("client", table{"connections": 1, "pipelined": true})
 		s.set("node.client_output_buffer_limit_normal", byteSize(size*s.between(0.2, 0.5)))
 		w := s.addWorkload(table{"keys": []string{name}, "mix": table{"get": 1}, "value_size": byteSize(size), "rate": perSecond(0.02 * s.rate)})
 		return Fault{Culprits: blame(key(name), workload(w), node(s.node())), harms: failsWith("CONNECTION")}
 	}},
-	{name: "database", prepare: all(fastNodes, func(s *site) {
+	{name: "database", rules: "database", prepare: all(fastNodes, func(s *site) {
 		s.setAll("origin", table{"concurrency": 500, "query_time": duration(s.between(4e-3, 10e-3)), "ttl": duration(s.between(0.5, 2))})
 	}), obvious: true, plant: func(s *site) Fault {
 		busy := s.healthy.Client.OriginPeak * 500 // concurrent queries
@@ -57,7 +70,15 @@ var limitKinds = []kind{
 		return Fault{cure: settings{{"origin.concurrency", 500}},
 			harms: func(run *result.Strategy) bool { return run.Client.OriginPeak > saturated && fallsBehind(run) }}
 	}},
-	{name: "tls-storm", prepare: all(plainClient, noThreads, func(s *site) {
+	{name: "mass-expiry", rules: "expiration", prepare: func(s *site) { s.speed, s.primaries, s.seconds = s.between(0.3, 1), 3, 3 },
+		plant: func(s *site) Fault {
+			const keys = 12_000
+			s.set("node.costs.expire", duration(s.between(40e-6, 80e-6)*s.severity*s.speed))
+			s.addWorkload(table{"kind": "burst", "command": "setex", "keys": s.name() + ":%d", "count": keys, "size": keys, "prefill": 0, "ttl": "1s",
+				"from": "100ms", "over": "600ms", "every": "1m"})
+			return Fault{harms: s.missesP99()}
+		}},
+	{name: "tls-storm", rules: "tls-handshakes", prepare: all(plainClient, noThreads, func(s *site) {
 		s.speed, s.processes, s.primaries, s.seconds, s.noEvents = s.between(0.3, 0.6), whole(s.between(30, 60)), 3, 3, true
 		s.set("node.tls", true)
 	}), plant: func(s *site) Fault {
@@ -69,13 +90,13 @@ var limitKinds = []kind{
 		s.addEvent(table{"do": "crash-client", "node": "clients", "at": duration(2*storm + 1)})
 		return Fault{harms: s.missesP99()}
 	}},
-	{name: "fork", prepare: func(s *site) { s.seconds, s.noEvents = 3, true }, plant: func(s *site) Fault {
+	{name: "fork", rules: "fork", prepare: func(s *site) { s.seconds, s.noEvents = 3, true }, plant: func(s *site) Fault {
 		const perGiB = 0.01 // seconds
 		size := max(s.blockTime(), s.between(0.08, 0.25)) / perGiB * (1 << 30)
 		s.setAll("node", table{"save": "1 1", "extra_data": byteSize(size), "snapshot_rate": byteSize(4*size) + "/s"})
 		return Fault{harms: s.delays(s.node()), cure: settings{{"node.save", ""}}}
 	}},
-	{name: "slow-disk", prepare: all(fastNodes, func(s *site) {
+	{name: "slow-disk", rules: "fsync", prepare: all(fastNodes, func(s *site) {
 		s.setAll("node", table{"appendonly": true, "appendfsync": "always", "fsync_latency": "100us"})
 	}), plant: func(s *site) Fault {
 		f := Fault{harms: s.missesP99(), cure: settings{{"node.appendfsync", "everysec"}}}

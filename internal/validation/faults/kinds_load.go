@@ -7,14 +7,14 @@ import (
 
 // loadKinds are faults in the amount of ordinary traffic or in how it is spread.
 var loadKinds = []kind{
-	{name: "overload", prepare: fewSlowNodes, obvious: true, plant: func(s *site) Fault {
+	{name: "overload", rules: "load", prepare: fewSlowNodes, obvious: true, plant: func(s *site) Fault {
 		s.addTraffic(s.excess() * float64(s.primaries))
 		n := s.primaries
 		return Fault{cure: settings{{"cluster.primaries", whole(4 * s.severity * float64(n))}}, harms: func(run *result.Strategy) bool {
 			return countNodes(run, func(n *result.Node) bool { return n.Role == "primary" && isSaturated(n) }) == n && fallsBehind(run)
 		}}
 	}},
-	{name: "uneven-slots", prepare: slowNodes, obvious: true, plant: func(s *site) Fault {
+	{name: "uneven-slots", rules: "uneven-slots", prepare: slowNodes, obvious: true, plant: func(s *site) Fault {
 		share := min(0.8, s.between(2.2, 3.5)/float64(s.primaries))
 		weights := make([]float64, s.primaries)
 		for i := range weights {
@@ -25,7 +25,7 @@ var loadKinds = []kind{
 		s.addTraffic(s.between(1.2, 1.4) * s.severity * s.peak() / share)
 		return Fault{Culprits: blame(node(s.node())), harms: overloads(s.node()), cure: settings{{"cluster.slots", ""}}}
 	}},
-	{name: "empty-primaries", prepare: all(fewSlowNodes, func(s *site) { s.primaries = pick(s, 4, 5, 6) }), obvious: true,
+	{name: "empty-primaries", rules: "uneven-slots", prepare: all(fewSlowNodes, func(s *site) { s.primaries = pick(s, 4, 5, 6) }), obvious: true,
 		plant: func(s *site) Fault {
 			owners, weights := s.primaries/2, make([]float64, s.primaries)
 			for i := range owners {
@@ -35,14 +35,14 @@ var loadKinds = []kind{
 			s.addTraffic(s.between(1.15, 1.35) * s.severity * s.peak() * float64(owners))
 			return Fault{harms: overloads(s.node()), cure: settings{{"cluster.slots", ""}}}
 		}},
-	{name: "burst", prepare: fewSlowNodes, plant: func(s *site) Fault {
+	{name: "burst", rules: "burst", prepare: fewSlowNodes, plant: func(s *site) Fault {
 		every := s.seconds / pick(s, 2.0, 3)
 		size := min(s.blockTime(), 0.25*every*s.severity) * s.peak() * float64(s.primaries)
 		w := s.addWorkload(table{"kind": "burst", "keys": s.name() + ":%d", "count": whole(2 * size), "command": pick(s, "set", "get"),
 			"size": whole(size), "every": duration(every), "from": duration(s.warmup + every/4)})
 		return Fault{Culprits: blame(workload(w)), harms: s.missesP99(), cure: settings{{"workload." + w + ".over", duration(every)}}}
 	}},
-	{name: "keys-command", prepare: func(s *site) { s.speed = s.between(0.03, 0.08) }, plant: func(s *site) Fault {
+	{name: "keys-command", rules: "slow-command", prepare: func(s *site) { s.speed = s.between(0.03, 0.08) }, plant: func(s *site) Fault {
 		const perKey = 60e-9 // CPU seconds
 		block := s.blockTime()
 		w := s.addWorkload(table{"keys": s.name() + ":%d", "count": whole(block * s.speed / perKey * float64(s.primaries)), "mix": table{"keys": 1},

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 
@@ -22,11 +23,16 @@ var metrics = map[string]struct {
 	"p50":            {func(_ *result.Strategy, w *result.Workload) float64 { return w.Latency.P50 / 1e6 }, duration},
 	"p99":            {func(_ *result.Strategy, w *result.Workload) float64 { return w.Latency.P99.Mean / 1e6 }, duration},
 	"errors.rate":    {func(_ *result.Strategy, w *result.Workload) float64 { return w.Errors.Rate }, percent},
-	"queue.wait.p99": {func(_ *result.Strategy, w *result.Workload) float64 { return w.Queue.WaitP99 / 1e6 }, duration},
+	"queue.wait.p99": {func(_ *result.Strategy, w *result.Workload) float64 { return orZero(w.Queue).WaitP99 / 1e6 }, duration},
 	"evicted_keys":   {func(s *result.Strategy, _ *result.Workload) float64 { return s.Cost.Evicted }, decimal},
 	"lost_writes":    {func(s *result.Strategy, _ *result.Workload) float64 { return s.Cost.LostWrites }, decimal},
-	"pubsub.lost":    {func(s *result.Strategy, _ *result.Workload) float64 { return s.PubSub.Lost }, decimal},
+	"full_resyncs":   {func(s *result.Strategy, _ *result.Workload) float64 { return orZero(s.Control).FullResyncs.Mean }, decimal},
+	"stale.rate":     {func(s *result.Strategy, _ *result.Workload) float64 { return s.Cost.StaleRate }, percent},
+	"pubsub.lost":    {func(s *result.Strategy, _ *result.Workload) float64 { return orZero(s.PubSub).Lost }, decimal},
 }
+
+// orZero returns p, or a zero value if p is nil.
+func orZero[T any](p *T) *T { return cmp.Or(p, new(T)) }
 
 func percent(share float64) string { return decimal(100*share) + "%" }
 

@@ -173,9 +173,8 @@ func (s *site) addOrdinaryWorkloads() {
 	}
 }
 
-// isHealthy reports whether the run without faults has no errors, ample headroom and no long delays.
-func (s *site) isHealthy() bool {
-	run := s.healthy
+// isHealthy reports whether a run has no errors, ample headroom and no long delays.
+func isHealthy(run *result.Strategy) bool {
 	busy := countNodes(run, func(n *result.Node) bool { return n.Utilization > 0.6 || n.NIC > 0.6 })
 	return busy == 0 && run.Errors.Rate == 0 && run.Cost.LostWrites == 0 && !run.Overloaded && run.Latency.Max < 50*run.Latency.P99.Mean
 }
@@ -265,6 +264,7 @@ func key(name string) Subject      { return Subject{"key", name} }
 func node(name string) Subject     { return Subject{"node", name} }
 func workload(name string) Subject { return Subject{"workload", name} }
 func event(name string) Subject    { return Subject{"event", name} }
+func slotOf(key string) Subject    { return Subject{"slot", fmt.Sprint("slot ", slots.Of(key))} }
 
 // slotRanges returns the value of cluster.slots for a table of owners.
 func (s *site) slotRanges(owners *slots.Table) (list []string) {

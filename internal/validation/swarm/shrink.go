@@ -50,3 +50,20 @@ func tableNames(d draft) (tables []string) {
 	}
 	return tables
 }
+
+// Shrink returns the smallest part of a scenario file that it can find for which fails is true.
+// The file must have one setting or table header per line, and no comments or thresholds.
+func Shrink(file string, fails func(file string) bool) string {
+	var d draft
+	table := ""
+	for line := range strings.Lines(file) {
+		line = strings.TrimSpace(line)
+		if key, value, ok := strings.Cut(line, " = "); ok {
+			d = append(d, setting{table, key, value})
+		} else if line != "" {
+			table = strings.Trim(line, "[]")
+			d = append(d, setting{table: table})
+		}
+	}
+	return shrink(d, func(smaller draft) bool { return fails(smaller.String()) }).String()
+}
