@@ -93,13 +93,10 @@ func allCommands(cmd *cobra.Command) []*cobra.Command {
 	return all
 }
 
-// parseCommandLine checks a command line without running it. It rejects
-// deprecated flags, and accepts the bare name of a command.
+// parseCommandLine checks a command line without running it. It accepts the bare
+// name of a command.
 func parseCommandLine(args []string) error {
-	var notices strings.Builder
-	m := newMain()
-	m.Stderr = &notices
-	cmd, rest, err := m.rootCommand().Find(args)
+	cmd, rest, err := newMain().rootCommand().Find(args)
 	if err != nil || len(rest) == 0 {
 		return err
 	}
@@ -109,8 +106,6 @@ func parseCommandLine(args []string) error {
 	}
 	args = cmd.Flags().Args()
 	switch {
-	case notices.Len() > 0:
-		return errors.New(notices.String())
 	case cmd.Flags().Changed("help"):
 		return nil
 	case cmd.HasSubCommands() && len(args) > 0:

@@ -4,14 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"hotslot/internal/alias"
 	"hotslot/internal/scenario/schema"
 )
 
@@ -247,21 +245,4 @@ func explainFlagError(cmd *cobra.Command, err error) error {
 		return schema.CheckChoice("flag", "--"+e.GetSpecifiedName(), names)
 	}
 	return err
-}
-
-// acceptOldFlags makes cmd accept the deprecated names of its flags, with one
-// notice per name. The scope is the name of the top-level subcommand.
-func (m *Main) acceptOldFlags(cmd *cobra.Command, scope string) {
-	var noticed []string
-	cmd.Flags().SetNormalizeFunc(func(flags *pflag.FlagSet, name string) pflag.NormalizedName {
-		rename, ok := alias.Lookup(alias.Flag, scope, name)
-		if !ok || flags.Lookup(rename.New) == nil {
-			return pflag.NormalizedName(name)
-		}
-		if !slices.Contains(noticed, name) {
-			noticed = append(noticed, name)
-			m.warn("%s", rename.Notice())
-		}
-		return pflag.NormalizedName(rename.New)
-	})
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/alias"
 	"hotslot/internal/scenario"
 )
 
@@ -109,33 +108,5 @@ func TestInitEveryBuiltin(t *testing.T) {
 	}
 	if entries, _ := os.ReadDir("."); len(entries) != 1 {
 		t.Errorf("init wrote outside the scenario's directory: %v", entries)
-	}
-}
-
-// TestDeprecatedFlags checks that each old flag sets its replacement, with a
-// notice, in every command that has the replacement.
-func TestDeprecatedFlags(t *testing.T) {
-	for _, rename := range alias.All() {
-		if rename.Kind != alias.Flag {
-			continue
-		}
-		var stderr strings.Builder
-		m := newMain()
-		m.Stderr = &stderr
-		commands := 0
-		for _, cmd := range allCommands(m.rootCommand()) {
-			want := cmd.Flag(rename.New)
-			if want == nil || !strings.HasPrefix(cmd.CommandPath(), "simulate "+rename.Scope) {
-				continue
-			}
-			commands++
-			cmd.Flag(rename.Old) // a second use must not repeat the notice
-			if cmd.Flag(rename.Old) != want {
-				t.Errorf("%s: --%s is not an alias of --%s", cmd.CommandPath(), rename.Old, rename.New)
-			}
-		}
-		if want := strings.Repeat("simulate: "+rename.Notice()+"\n", commands); commands == 0 || stderr.String() != want {
-			t.Errorf("--%s in %d commands: stderr is %q", rename.Old, commands, &stderr)
-		}
 	}
 }

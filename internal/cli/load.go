@@ -137,12 +137,9 @@ func suggestSibling(file string) string {
 // scenarioName returns the base name of file without the .toml extension.
 func scenarioName(file string) string { return strings.TrimSuffix(filepath.Base(file), scenarioExt) }
 
-// warnOfOverrides warns about deprecated names in s, and about flags that
-// replaced settings that distinguish its strategies.
+// warnOfOverrides warns about flags that replaced settings that distinguish the
+// strategies of s.
 func (m *Main) warnOfOverrides(file string, s *scenario.Scenario) {
-	for _, notice := range s.Deprecations() {
-		m.warn("%s", notice)
-	}
 	for _, warning := range s.Overrides() {
 		m.warn("warning: %s: %s", file, warning)
 	}

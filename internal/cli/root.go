@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
@@ -74,15 +73,14 @@ Exit status:
 		}
 		return nil
 	}
-	m.configure(root, "")
+	m.configure(root)
 	return root
 }
 
 // configure applies the conventions that all commands share to cmd and its
-// descendants. The scope is the name of the top-level subcommand.
-func (m *Main) configure(cmd *cobra.Command, scope string) {
+// descendants.
+func (m *Main) configure(cmd *cobra.Command) {
 	cmd.Flags().SortFlags = false
-	m.acceptOldFlags(cmd, scope)
 	if cmd.HasSubCommands() {
 		// By default cobra prints the help and exits with status 0, which would
 		// let a misspelled command pass in CI.
@@ -97,7 +95,7 @@ func (m *Main) configure(cmd *cobra.Command, scope string) {
 		}
 	}
 	for _, sub := range cmd.Commands() {
-		m.configure(sub, cmp.Or(scope, sub.Name()))
+		m.configure(sub)
 	}
 }
 

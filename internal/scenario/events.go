@@ -30,7 +30,7 @@ type eventTable struct {
 	Do     string           `toml:"do" about:"action to perform; see simulate list actions"`
 
 	Node  []fault.Selector `toml:"node" about:"target of the action: \"primary 0\", \"replica 0.1\", \"primary of key foo\", \"busiest primary\", \"zone 1\", \"all\", or a list"`
-	Nodes []fault.Selector `toml:"nodes" about:"alias for node"`
+	Nodes []fault.Selector `toml:"nodes" about:"same as node; reads better with a list"`
 	From  []fault.Selector `toml:"from" about:"other side of a network fault (default: all other nodes, but not clients), or reshard sources (default: all primaries)"`
 	To    []fault.Selector `toml:"to" about:"add-node, replicate: the primary to replicate; forget: the node to forget; drain: the target (default: all other primaries)"`
 

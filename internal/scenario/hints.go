@@ -41,18 +41,18 @@ var metricHints = expandHints(map[string]string{
 })
 
 var actionHints = expandHints(map[string]string{
-	"pause sigstop suspend hang":           `"freeze"`,
-	"sigcont unpause unfreeze":             `"resume"`,
-	"stop sigkill terminate shutdown fail": `"kill", "crash-host" or "restart"`,
-	"reboot":                               `"restart"`,
+	"pause sigstop suspend hang":                 `"freeze"`,
+	"sigcont unpause unfreeze":                   `"resume"`,
+	"crash stop sigkill terminate shutdown fail": `"kill", "crash-host" or "restart"`,
+	"reboot": `"restart"`,
 	"upgrade rolling-upgrade rolling-update rollout maintenance": `"rolling-restart"`,
 	"netsplit split disconnect":                                  `"partition"`,
 	"latency delay packet-loss":                                  `"degrade-link"`,
-	"lua script eval keys sleep block":                           `"slow-command" or "stall"`,
+	"lua script eval keys sleep block slow":                      `"slow-command" or "stall"`,
 	"bgsave snapshot":                                            `"fork"`,
 	"migrate move":                                               `"move-slots" or "reshard"`,
 	"scale-in remove remove-node del-node":                       `"drain"`,
-	"scale scale-up add-shard":                                   `"scale-out"`,
+	"scale scale-up add add-shard":                               `"scale-out"`,
 	"promote switchover":                                         `"failover"`,
 })
 

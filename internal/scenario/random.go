@@ -38,7 +38,7 @@ func (l randomDuration) quantile(n int) time.Duration {
 
 // draw returns the value for the given seed.
 func (l randomDuration) draw(seed uint64) time.Duration {
-	return l.quantile(sim.Below(sim.NewStream(seed, "setting/"+originalPath(l.path)).At(0), quantiles))
+	return l.quantile(sim.Below(sim.NewStream(seed, "setting/"+l.path).At(0), quantiles))
 }
 
 // resolveDuration returns v's data, replacing a distribution with the drawn duration

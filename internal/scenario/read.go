@@ -66,8 +66,6 @@ func Parse(name string, data []byte, opts Options) (*Scenario, error) {
 		return nil, err
 	}
 	l := loader{binder: binder{shared: &shared{recordings: newRecordings(name, opts), file: root, root: root}}, scenario: &s, selected: opts.Strategies}
-	l.applyAliases(root, nil)
-	l.applyAliases(extra, nil)
 	l.extra = extra.at("strategy")
 	s.scaled = opts.Load > 0 && opts.Load != 1
 	l.applyOverrides(opts)
@@ -149,7 +147,6 @@ func (l *loader) applyOverride(flag, text string) {
 		l.failFlag(flag, "%q is not a valid setting path. For example: cluster.primaries", path)
 		return
 	}
-	l.applyAliases(patch, nil)
 	for _, key := range []string{"workload", "strategy"} {
 		if patch.has(key) {
 			patch.table().set(key, l.keepKnownNames(patch.get(key), l.root.get(key), key))
@@ -261,7 +258,6 @@ func (l *loader) strategy(name string, base, patch *value) Errors {
 		}
 	}
 	tree = dropResets(tree)
-	l.applyTriggerAliases(tree.get("event"))
 	l.scenario.trees[name] = tree
 	own := binder{shared: l.shared}
 	changes, replaced := appliedChanges(patch, tree, ""), map[string]any{}

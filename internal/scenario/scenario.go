@@ -48,7 +48,6 @@ type Scenario struct {
 	trees      map[string]*value // the settings of each strategy, and under "" the whole file; see Written
 	sweeps     []string          // paths of the settings in [vary]
 	overridden []override        // see Overrides
-	deprecated Errors            // see Deprecations
 	scaled     bool              // Options.Load changed the offered load
 }
 

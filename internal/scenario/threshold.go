@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/alias"
 	"hotslot/internal/measurement"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario/schema"
@@ -42,8 +41,7 @@ const selfName = "self"
 // "during" window lasts until the event's effect ends.
 type thresholdParser struct {
 	words      []string
-	strategies []string       // valid strategy names
-	renamed    []alias.Rename // deprecated names found so far
+	strategies []string // valid strategy names
 }
 
 // parse parses expr as a threshold for the given strategy.
@@ -151,7 +149,6 @@ func (p *thresholdParser) expect(word, example string) error {
 
 // quantity parses the optional selector and window that follow the metric name.
 func (p *thresholdParser) quantity(name string) (result.Quantity, error) {
-	name = p.resolve(alias.Metric, name)
 	metric, known := measurement.FindMetric(name)
 	switch {
 	case name == "":
@@ -165,12 +162,6 @@ func (p *thresholdParser) quantity(name string) (result.Quantity, error) {
 		var err error
 		if q.Selector, err = parseMetricSelector(p.next(), metric); err != nil {
 			return q, err
-		}
-		if rule, ok := q.Selector["rule"]; ok {
-			q.Selector["rule"] = p.resolve(alias.Rule, rule)
-		}
-		if kind, ok := q.Selector["kind"]; ok {
-			q.Selector["kind"] = p.resolve(alias.TimelineKind, kind)
 		}
 	}
 	if metric.RequiredSelector != "" && q.Selector[metric.RequiredSelector] == "" {

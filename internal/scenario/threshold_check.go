@@ -80,9 +80,6 @@ func (c *thresholdChecker) addList(key string, v *value) {
 func (c *thresholdChecker) add(at *value, expr string, s int, forAll bool) {
 	p := thresholdParser{strategies: slices.Concat(c.names, slices.Sorted(maps.Keys(c.variants)))}
 	t, err := p.parse(expr, c.names[s])
-	for _, r := range p.renamed {
-		c.deprecate(at, r)
-	}
 	if err != nil {
 		c.fail(at, "%v", err)
 		return
@@ -112,7 +109,6 @@ func (c *thresholdChecker) add(at *value, expr string, s int, forAll bool) {
 // checkQuantity rejects a quantity that uses unknown names or that cannot be measured
 // for st.
 func (c *thresholdChecker) checkQuantity(at *value, q *result.Quantity, st *Strategy) {
-	c.applyWindowAliases(at, q, eventNames(&st.Settings))
 	if c.isSkipped(st.Name) {
 		return
 	}

@@ -22,9 +22,6 @@ type value struct {
 	line int    // 1-based, or 0 if unknown
 	path string // as written, so it starts with "strategy." for a value in a strategy
 	data any    // *table, []*value, string, int64, float64, bool or time.Time
-
-	// The deprecated spellings that applyAliases replaced; empty if there were none.
-	oldKey, oldText string
 }
 
 // A table is a TOML table that preserves key order.

@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -14,7 +13,6 @@ import (
 // A sweep is a setting in [vary] and the values to try for it.
 type sweep struct {
 	path   []string // path of the setting, split into keys
-	name   string   // last key as written, used in variant names
 	values []*value
 }
 
@@ -100,7 +98,7 @@ func (l *loader) sweeps(v *value, path []string) (all []sweep) {
 		case !ok || len(list) == 0:
 			l.fail(inner, "expected a non-empty list of values. For example: [3, 6, 12]")
 		default:
-			all = append(all, sweep{at, cmp.Or(inner.oldKey, key), list})
+			all = append(all, sweep{at, list})
 		}
 	}
 	return all
@@ -127,7 +125,7 @@ func (l *loader) combine(strategies *table, s sweep) *table {
 				inner.set(key, change)
 				change = v.with(inner)
 			}
-			variant := fmt.Sprintf("%s-%s-%s", name, s.name, variantSuffix(v))
+			variant := fmt.Sprintf("%s-%s-%s", name, s.path[len(s.path)-1], variantSuffix(v))
 			combined.set(variant, merge(strategies.values[name], change))
 			l.swept[variant] = append(slices.Clone(l.swept[name]), v)
 		}
@@ -158,5 +156,5 @@ func variantSuffix(v *value) string {
 		}
 		return strings.Join(parts, "-")
 	}
-	return strings.Trim(nonNameChars.ReplaceAllString(cmp.Or(v.oldText, fmt.Sprint(v.data)), "-"), "-")
+	return strings.Trim(nonNameChars.ReplaceAllString(fmt.Sprint(v.data), "-"), "-")
 }
