@@ -2,6 +2,7 @@ package workloads
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -17,7 +18,7 @@ var twitterCommands = [4]string{"get", "set", "del", "incr"}
 
 // Presets returns all presets: the YCSB core workloads (brianfrankcooper/YCSB, Apache
 // License 2.0), Twitter's cache clusters, and Meta's caches (facebook/CacheLib, cachebench
-// test configurations, Apache License 2.0), followed by job queues.
+// test configurations, Apache License 2.0), followed by job queues and memtier_benchmark.
 //
 // The YCSB and Twitter presets use the mean value size for every key, and no preset
 // reproduces the original key lengths. YCSB's read-modify-write (F) is modeled as separate
@@ -27,7 +28,15 @@ func Presets() []Preset {
 	for i := range twitterClusters {
 		all = append(all, twitterClusters[i].preset())
 	}
-	return append(append(all, meta()...), queuePresets()...)
+	return slices.Concat(all, meta(), queuePresets(), []Preset{memtier()})
+}
+
+// memtier returns the traffic of memtier_benchmark 2 with its default options.
+func memtier() Preset {
+	const writes = 1.0 / 11 // --ratio 1:10
+	return Preset{"memtier", "memtier_benchmark's defaults: 1 SET per 10 GETs, 32 B, 10 million keys; its 200 connections are workers = 200",
+		Spec{Kind: "keys", KeyPattern: "memtier-%d", Count: 10_000_001, ValueSize: 32, Popularity: Popularity{Kind: "uniform"},
+			Mix: []Share{{"set", writes}, {"get", 1 - writes}}}}
 }
 
 // LookupPreset returns the preset with the given name and reports whether it exists.

@@ -47,8 +47,8 @@ func TestPresets(t *testing.T) {
 			}
 		}
 	}
-	if len(names) != 6+53+6+2 {
-		t.Errorf("got %d presets, want 67", len(names))
+	if len(names) != 6+53+6+2+1 {
+		t.Errorf("got %d presets, want 68", len(names))
 	}
 }
 

@@ -12,11 +12,11 @@ const sampleKeys = 1_000_000
 
 // SampleAbove enables key sampling if the workload has more than the given number of keys.
 // The sample has that many keys, up to a million.
-// It does nothing if the first keys would not be representative, because values are sorted
-// by size or the sample would miss some tags.
+// It does nothing if the first keys would not be representative, because the sample would
+// miss some tags.
 func (s *Spec) SampleAbove(keys int) {
 	fields := max(1, len(s.Fields))
-	if numbers := max(1, min(keys, sampleKeys)/fields); product(s.Count, fields) > keys && !s.SortSizes && s.Tags.Count <= numbers {
+	if numbers := max(1, min(keys, sampleKeys)/fields); product(s.Count, fields) > keys && s.Tags.Count <= numbers {
 		s.Sample = numbers
 	}
 }

@@ -42,7 +42,6 @@ func (s Spec) TypicalSizes() []int64 {
 // sizes assigns a value size to each key. A key has the same size in every run.
 type sizes struct {
 	distribution *piecewise
-	sortStride   uint64 // width of each key's range of draws if sizes are sorted by key number; otherwise 0
 }
 
 // newSizes returns the value sizes of spec, or nil if it has no size distribution.
@@ -62,11 +61,7 @@ func newSizes(spec Spec) *sizes {
 		points = append(points, point{int(share.maxBytes()) + 1, cumulative / sum})
 	}
 	points[len(points)-1].share = 1
-	s := &sizes{distribution: newPiecewise(points...)}
-	if spec.SortSizes {
-		s.sortStride = (1<<64 - 1) / uint64(spec.count())
-	}
-	return s
+	return &sizes{distribution: newPiecewise(points...)}
 }
 
 func sortedSizes(all []SizeShare) []SizeShare {
@@ -75,9 +70,6 @@ func sortedSizes(all []SizeShare) []SizeShare {
 
 // valueSize returns the value size in bytes for a key number.
 func (s *sizes) valueSize(number int) uint32 {
-	if s.sortStride > 0 {
-		return uint32(s.distribution.number(uint64(number) * s.sortStride))
-	}
 	return uint32(s.distribution.number(sim.Mix(uint64(number))))
 }
 

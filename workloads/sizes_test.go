@@ -13,7 +13,7 @@ func buildWithSizes(t *testing.T, spec Spec) (*Workload, Source) {
 	t.Helper()
 	w := build(t, with(products, func(s *Spec) {
 		s.Count, s.Popularity = 100_000, Popularity{}
-		s.ValueSizes, s.SortSizes, s.Copies = spec.ValueSizes, spec.SortSizes, spec.Copies
+		s.ValueSizes, s.Copies = spec.ValueSizes, spec.Copies
 	}))
 	return w, w.Loads(1, 0, 0)[0].Source
 }
@@ -43,15 +43,6 @@ func TestSizes(t *testing.T) {
 	}
 	if mean := float64(sum) / float64(50_000-small); math.Abs(mean-1499.5) > 10 {
 		t.Errorf("mean size of large values = %.0f bytes, want 1500", mean)
-	}
-}
-
-func TestSortedSizes(t *testing.T) {
-	w, _ := buildWithSizes(t, Spec{ValueSizes: []SizeShare{{Bytes: 10, BytesMax: 1009}}, SortSizes: true})
-	for key := range 100_000 {
-		if got, want := w.StoredBytes(key), int64(10+key/100); got < want-1 || got > want {
-			t.Fatalf("key %d has %d bytes, want %d", key, got, want)
-		}
 	}
 }
 

@@ -35,7 +35,7 @@ const (
 // to.
 type Spec struct {
 	Name string
-	Kind string `toml:"kind" choices:"counter, keys, batch, burst, queue, recorded, memtier" about:"type of workload"`
+	Kind string `toml:"kind" choices:"counter, keys, batch, burst, queue, recorded" about:"type of workload"`
 
 	// Key is the key of a counter. Other kinds name their keys with KeyPattern, in which %d
 	// is the key number from 0 to Count-1 (%016d pads it to 16 digits), %t is the tag, %f
@@ -66,7 +66,6 @@ type Spec struct {
 	ReadRate         float64          `toml:"read_rate" unit:"/s" only:"counter" about:"rate at which the counter's total is read, such as \"10/s\""`
 	ValueSize        int64            `toml:"value_size" default:"100B" unit:"bytes" range:"0 to 512MiB" about:"size of each value or, for collections, of each element"`
 	ValueSizes       []SizeShare      `toml:"value_sizes" only:"keys" about:"weighted value sizes, such as [{ bytes = \"100B\", bytes_max = \"1KB\", weight = 9 }]"`
-	SortSizes        bool             `toml:"sort_sizes" only:"keys" about:"give higher-numbered keys larger values; by default, sizes are assigned at random"`
 	StoredSize       int64            `toml:"stored_size" unit:"bytes" range:"0 to 4294966272" about:"total stored size of each key, for commands that read or write only part of the value"`
 	Elements         int              `toml:"elements" range:"0 to 4294967295" about:"makes each key a collection with this many elements, under 4 GiB in total; 0 means a string"`
 	Type             string           `toml:"type" choices:"hash, list, set, zset, stream" about:"collection type, hash by default; lists and streams always grow and shrink, and may start empty"`

@@ -141,7 +141,7 @@ func TestListHasEveryMetric(t *testing.T) {
 func TestListSettingsByKeyword(t *testing.T) {
 	for word, want := range map[string]string{
 		"cluster-node-timeout": "cluster.node_timeout ", "maxmemory-policy": "node.maxmemory_policy ",
-		"min-slaves-to-write": "node.min_replicas_to_write ", "data-size": "workload.NAME.data_size ",
+		"min-slaves-to-write": "node.min_replicas_to_write ", "cluster-use-empty-masters": "event.NAME.use_empty_primaries ",
 		"bgsave": "node.save ", "hash": "workload.NAME.type ", "Snapshot": "node.snapshot_rate ",
 	} {
 		contains(t, word, call("list", "settings", word).out, want)

@@ -9,7 +9,7 @@ import (
 func TestCompareAndReport(t *testing.T) {
 	dir := t.TempDir()
 	file := write(t, dir, "tiny.toml", tiny)
-	slower := write(t, dir, "slower.toml", strings.Replace(tiny, "[node]", "[network]\none_way = \"130us\"\n[node]", 1))
+	slower := write(t, dir, "slower.toml", strings.Replace(tiny, "[node]", "[network]\nlatency = \"130us\"\n[node]", 1))
 	if got := call("run", file, "--out", dir, "--seeds", "3", "--seed", "5"); got.status != 0 {
 		t.Fatal(got)
 	}

@@ -399,10 +399,6 @@ var table = append([]Metric{
 		value: func(q *query) float64 {
 			return mean(q.eachSelectedNode(q.nodes.busBytes)) / measuredSeconds(q.cl)
 		}},
-	{Name: "bus.bytes.mean", Unit: BytesPerSecond, Description: "mean cluster bus bytes per second sent by each node",
-		value: func(q *query) float64 {
-			return mean(q.nodes.each(q.nodes.busBytes)) / measuredSeconds(q.cl)
-		}},
 	{Name: "bus.messages", Unit: PerSecond, Selectors: byNode,
 		Description: "cluster bus messages per second sent by a node; the mean across nodes if none is selected",
 		value: func(q *query) float64 {
@@ -474,19 +470,6 @@ var table = append([]Metric{
 		value:       overMigrations(largest, func(g *operator.Migration) float64 { return float64(g.PeakBuffered) })},
 	{Name: "migration.retries", cumulative: true, Selectors: byEvent, Description: "migrations that the target retried",
 		value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Retries) })},
-	{Name: "migrate.mean", denominator: overMigrations(sum, migrateCalls), wholeRun: true, Unit: Micros,
-		Selectors:   byEvent,
-		Description: "mean duration of a MIGRATE",
-		value: overMigrations(largest, func(g *operator.Migration) float64 {
-			return ratio(micros(g.ExecTime[wire.MIGRATE]), migrateCalls(g))
-		})},
-	{Name: "restore.mean", denominator: restoredKeys, wholeRun: true, Unit: Micros,
-		Description: "mean duration of a RESTORE",
-		value: func(q *query) float64 {
-			return ratio(q.nodes.total(func(usage *meter.Usage) float64 {
-				return float64(usage.Restored.Work)
-			})/1e3, restoredKeys(q))
-		}},
 	{Name: "slots.open", Description: "open slots (migrating or importing) at the end of the run",
 		value: func(q *query) float64 { return float64(q.cl.OpenSlots()) }},
 	{Name: "node.slots", Selectors: byNode, RequiredSelector: "node", Description: "slots that a node owns at the end of the run",
@@ -720,12 +703,6 @@ func pooledConnections(q *query) float64 { _, open := q.cl.Caller.DialStats(); r
 
 func originReads(q *query) float64 { return float64(q.clients.origin().Latency.Count()) }
 
-func migrateCalls(g *operator.Migration) float64 { return float64(g.Commands[wire.MIGRATE]) }
-
-func restoredKeys(q *query) float64 {
-	return q.nodes.total(func(usage *meter.Usage) float64 { return float64(usage.Restored.Keys) })
-}
-
 func successes(q *query) float64 { return float64(q.ops.latency.Count()) }
 
 func completedOps(kind wire.OpKind) func(*query) float64 {
@@ -756,7 +733,7 @@ func FindMetric(name string) (m Metric, ok bool) {
 // NeedsSlots reports whether the named metric concerns hash slots or their migration, and
 // therefore applies only in cluster mode.
 func NeedsSlots(name string) bool {
-	return slices.ContainsFunc([]string{"slot.", "slots.", "node.slots", "outage.slot", "migration.", "migrate."},
+	return slices.ContainsFunc([]string{"slot.", "slots.", "node.slots", "outage.slot", "migration."},
 		func(prefix string) bool { return strings.HasPrefix(name, prefix) })
 }
 

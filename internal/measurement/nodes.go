@@ -191,7 +191,7 @@ func (ns *nodeStats) total(value func(*meter.Usage) float64) float64 {
 // longestRestore returns the longest time that importing keys blocked any main thread, in
 // microseconds.
 func (ns *nodeStats) longestRestore() float64 {
-	return largest(ns.each(func(i int) float64 { return micros(ns.usage(i).Restored.Longest) }))
+	return largest(ns.each(func(i int) float64 { return micros(ns.usage(i).LongestImport) }))
 }
 
 // role returns the role of node i at the end of the run, or at the time it died.

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -229,7 +230,7 @@ func parseText[T any](b *binder, v *value, target *T, parse func(string) (T, err
 
 // nearestSetting returns a suggestion to append to the error about an unknown setting.
 // It looks for a common wrong name, a synonym, the same name in another table, and finally
-// a misspelling.
+// a misspelled or incomplete name.
 func nearestSetting(table, key string, settings []schema.Setting) string {
 	if path := settingHints[strings.ToLower(key)]; path != "" {
 		return ". Did you mean " + path + "?"
@@ -255,7 +256,7 @@ func nearestSetting(table, key string, settings []schema.Setting) string {
 		}
 		known = append(known, s.Key)
 	}
-	if near := schema.Nearest(key, known); found == nil && near != "" {
+	if near := cmp.Or(schema.Nearest(key, known), schema.Containing(key, known)); found == nil && near != "" {
 		found = []string{joinPath(table, near)}
 	}
 	if found == nil {

@@ -207,12 +207,12 @@ latency = { within = "100us", between = "2ms" }
 	if n.Latency != near || !reflect.DeepEqual(n.ZoneLatency, [][]sim.Distribution{{near, far}, {far, near}}) {
 		t.Errorf("%+v", n)
 	}
-	one := "[cluster]\ngossip = true\n[network]\none_way = { within = \"1us\", between = \"2ms\" }\n"
+	one := "[cluster]\ngossip = true\n[network]\nlatency = { within = \"1us\", between = \"2ms\" }\n"
 	_, err := Parse("x", []byte(one), Options{})
 	if err == nil || !strings.Contains(err.Error(), "requires multiple zones") {
 		t.Errorf("single zone: unexpected result: %v", err)
 	}
-	_, err = Parse("x", []byte("cluster.gossip = true\nnetwork.zones = []\n"), Options{})
+	_, err = Parse("x", []byte("cluster.gossip = true\nnetwork.zone_latency = []\n"), Options{})
 	if err == nil || !strings.Contains(err.Error(), "1 lists of 1 latencies") {
 		t.Errorf("an empty list: %v", err)
 	}

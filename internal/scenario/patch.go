@@ -50,8 +50,7 @@ func dropResets(v *value) *value {
 // starts with its main setting, followed by the settings that depend on it.
 var exclusiveSettings = [][][]string{
 	{{"rate", "arrivals", "steps", "ramp", "on_off"}, {"workers", "think_time", "pipeline"}, {"speed"}},
-	{{"value_size"}, {"value_sizes", "sort_sizes"}},
-	{{"data_size"}, {"data_size_range", "data_size_pattern"}, {"data_size_list", "data_size_pattern"}},
+	{{"value_size"}, {"value_sizes"}},
 	{{"count"}, {"template", "per_primary"}},
 	{{"count"}, {"total_size"}},
 	{{"at"}, {"after", "of", "delay"}, {"when", "delay"}},

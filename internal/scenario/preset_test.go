@@ -2,12 +2,8 @@ package scenario
 
 import (
 	"math"
-	"slices"
-	"strings"
 	"testing"
-	"time"
 
-	"hotslot/sim"
 	"hotslot/workloads"
 )
 
@@ -39,75 +35,14 @@ preset = "ycsb-e"
 	}
 }
 
-func TestMemtier(t *testing.T) {
-	s := parse(t, `
-[workload.a]
-kind = "memtier"
-[workload.b]
-kind          = "memtier"
-ratio         = "1:3"
-key_pattern   = "Z:Z"
-key_zipf_exp  = 1.2
-key_maximum   = 9999
-key_prefix    = "k%-"
-data_size     = "1KB"
-clients       = 10
-threads       = 2
-rate_limiting = 50
-`)
-	a, b := s.Strategies[0].Settings.Workloads[0], s.Strategies[0].Settings.Workloads[1]
-	if a.Kind != "keys" || a.Workers != 200 || a.Pipeline != 1 || a.ValueSize != 32 || a.Count != 10_000_001 ||
-		a.Popularity.Kind != "uniform" || math.Abs(a.Mix[0].Share-1.0/11) > 1e-12 {
-		t.Errorf("the defaults are %+v", a.Spec)
+// The memtier preset has the defaults of memtier_benchmark 2.
+func TestMemtierPreset(t *testing.T) {
+	w := parse(t, `workload.a = { preset = "memtier", workers = 200 }`).Strategies[0].Settings.Workloads[0]
+	if w.Kind != "keys" || w.Pipeline != 1 || w.ValueSize != 32 || w.Count != 10_000_001 ||
+		w.Popularity.Kind != "uniform" || w.Mix[0].Command != "set" || math.Abs(w.Mix[0].Share-1.0/11) > 1e-12 {
+		t.Errorf("the defaults are %+v", w.Spec)
 	}
-	quarter := workloads.Share{Command: "set", Share: 0.25}
-	if b.Rate != 1000 || b.Workers != 0 || b.Count != 10_000 || b.KeyPattern != "k%%-%d" || b.ValueSize != 1000 ||
-		b.Popularity != (workloads.Popularity{Kind: "zipf", Theta: 1.2}) || b.Mix[0] != quarter {
-		t.Errorf("b is %+v", b.Spec)
-	}
-	c := parse(t, `
-[workload.c]
-kind            = "memtier"
-key_pattern     = "P:G"
-key_minimum     = 1
-key_maximum     = 1000
-key_stddev      = 50
-data_size_range = "10-1000"
-expiry_range    = "10-60"
-[workload.d]
-kind              = "memtier"
-key_pattern       = "S:S"
-data_size_list    = "32:9,1000:1"
-data_size_pattern = "S"
-`).Strategies[0].Settings.Workloads
-	if c[0].Count != 1000 || c[0].Popularity != (workloads.Popularity{Kind: "gaussian", Median: 0.5, Stddev: 0.05}) ||
-		*c[0].WritePopularity != (workloads.Popularity{Kind: "sequential"}) || c[0].Mix[0].Command != "setex" ||
-		c[0].TTL != (sim.Distribution{Shape: sim.ShapeUniform, A: 10 * time.Second, B: time.Minute}) ||
-		!slices.Equal(c[0].ValueSizes, []workloads.SizeShare{{Bytes: 10, BytesMax: 1000, Weight: 1}}) {
-		t.Errorf("c is %+v", c[0].Spec)
-	}
-	if c[1].Popularity != (workloads.Popularity{Kind: "sequential", Repeat: 200}) || c[1].WritePopularity != nil ||
-		len(c[1].ValueSizes) != 2 || !c[1].SortSizes {
-		t.Errorf("d is %+v", c[1].Spec)
-	}
-	for text, want := range map[string]string{
-		`ratio = "1-3"`:         "is not a SET:GET ratio",
-		`key_pattern = "R"`:     "is not a SET:GET key pattern",
-		`key_pattern = "R:X"`:   "is not a SET:GET key pattern",
-		`data_size_range = "9"`: "is not a range of bytes",
-		`data_size_list = "9"`:  "is not a size:weight pair",
-		`expiry_range = "9-8"`:  "is not a range of seconds",
-		`clients = 0`:           "0 is out of range",
-		`client = 3`:            `Did you mean workload.a.clients`,
-		`data_size = "large"`:   "large",
-		`key_maximum = "1"`:     "whole number",
-		`rate_limiting = "all"`: "number",
-	} {
-		_, err := Parse("x", []byte("[workload.a]\nkind = \"memtier\"\n"+text+"\n"), Options{})
-		if err == nil || !strings.Contains(err.Error(), want) || !strings.HasPrefix(err.Error(), "x:3: workload.a.") {
-			t.Errorf("%s: %v", text, err)
-		}
-	}
+	checkSingleErrors(t, map[string]string{`workload.a = { kind = "memtier", workers = 200 }`: `Set preset = "memtier"`})
 }
 
 // A list of keys replaces the key pattern of a preset.

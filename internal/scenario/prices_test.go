@@ -48,12 +48,12 @@ func TestMonthlyCost(t *testing.T) {
 
 func TestPriceErrors(t *testing.T) {
 	for bad, want := range map[string]string{
-		`off_peak_load = "40%"`:                              "Set peak_hours",
-		`machine = "0.2/h"`:                                  "is not a price",
-		`machine = "$0.2"`:                                   "is not a price",
-		`machine = "$0.2/GB"`:                                "per hour",
-		`cross_zone_transfer = "$1/h"`:                       "per gigabyte",
-		"machine = \"$0.2/h\"\nzone_transfer = \"1 EUR/GB\"": "different currencies",
+		`off_peak_load = "40%"`:        "Set peak_hours",
+		`machine = "0.2/h"`:            "is not a price",
+		`machine = "$0.2"`:             "is not a price",
+		`machine = "$0.2/GB"`:          "per hour",
+		`cross_zone_transfer = "$1/h"`: "per gigabyte",
+		"machine = \"$0.2/h\"\ncross_zone_transfer = \"1 EUR/GB\"": "different currencies",
 	} {
 		_, err := Parse("f.toml", []byte("[prices]\n"+bad), Options{})
 		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "f.toml:") {

@@ -192,13 +192,6 @@ var otherRequirements = []requirement{
 		func(u *usage) bool { return u.Billing.Currency() != "" || u.Node.Hardware != nil }},
 	{"prices.", "cross_zone_transfer", "without cluster.zones = 2 or more", func(u *usage) bool { return u.Cluster.Zones > 1 }},
 
-	{"workload.NAME.", "keys count mix popularity value_size rate workers",
-		`with kind = "memtier". Use its own settings, such as key_maximum, ratio, data_size and clients, or set kind = "keys"`,
-		func(u *usage) bool { return u.parent.table().text("kind") != "memtier" }},
-	{"workload.NAME.", "key_stddev key_median", `without G in key_pattern, as in "G:G"`, func(u *usage) bool { return u.hasKeyPattern("G") }},
-	{"workload.NAME.", "key_zipf_exp", `without Z in key_pattern, as in "Z:Z"`, func(u *usage) bool { return u.hasKeyPattern("Z") }},
-	{"workload.NAME.", "data_size_pattern", "without data_size_range or data_size_list", (*usage).variesSizes},
-	{"workload.NAME.", "sort_sizes", "without value_sizes", (*usage).variesSizes},
 	{"workload.NAME.", "write_popularity wait_replicas queue_rate flush_*", "on a workload that only reads. Add a write such as set or incr",
 		func(u *usage) bool { return u.workload.hasConsumers() || u.workload.maySend(wire.Command.Writes) }},
 	{"workload.NAME.", "distinct_integers", "without an LFU policy and node.maxmemory = 0, under which shared integers share a counter",
@@ -217,7 +210,6 @@ var otherRequirements = []requirement{
 func (u *usage) hasSlots() bool     { return u.Cluster.HasSlots() }
 func (u *usage) usesSentinel() bool { return u.Cluster.Kind == KindSentinel }
 func (u *usage) gossips() bool      { return u.Cluster.Gossip }
-func (u *usage) variesSizes() bool  { return len(u.workload.ValueSizes) > 0 }
 
 func (u *usage) anyEvent(f func(fault.Event) bool) bool { return slices.ContainsFunc(u.Events, f) }
 func (u *usage) anyWorkload(f func(Workload) bool) bool { return slices.ContainsFunc(u.Workloads, f) }
@@ -245,11 +237,6 @@ func (u *usage) usesPolicy(part string) bool {
 // allowsRepeats reports whether client.max_attempts allows n attempts after the first.
 func (u *usage) allowsRepeats(n int) bool {
 	return u.Client.MaxAttempts == 0 || n < u.Client.MaxAttempts
-}
-
-// hasKeyPattern reports whether a memtier workload reads or writes with the given pattern.
-func (u *usage) hasKeyPattern(letter string) bool {
-	return strings.Contains(u.parent.table().text("key_pattern"), letter)
 }
 
 // maySendGet reports whether any workload might send GET, the only command whose replies

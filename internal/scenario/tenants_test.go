@@ -38,7 +38,7 @@ func TestTenantErrors(t *testing.T) {
 	checkSingleErrors(t, map[string]string{
 		app + "count = 10": "count is also set",
 		appWorkload + "total_size = '1KiB'\nelements = 100":                       "that one key uses",
-		appWorkload + "data_size = '40GB'":                                        "Set total_size",
+		appWorkload + "data_size = '40GB'":                                        "total_size",
 		"cluster.data_size = '40GB'":                                              "workload.NAME.total_size",
 		app + "share = '25%'":                                                     "requires part_of",
 		app + acmeTenant:                                                          "share is missing",

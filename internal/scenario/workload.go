@@ -29,15 +29,13 @@ const (
 type workloadTable struct {
 	Workload
 	Preset string `toml:"preset" list:"presets" about:"predefined workload, such as a YCSB workload; an alternative to kind"`
-	memtier
 }
 
 // workloadSettings returns the settings that a workload of the given kind accepts, or
 // all workload settings if kind is "".
 func workloadSettings(kind string) (keys []string) {
 	for _, s := range schema.Settings(reflect.TypeFor[workloadTable](), kind) {
-		if only := s.Words("only"); kind == "" || only == nil || slices.Contains(only, kind) ||
-			kind == "memtier" && slices.Contains(only, "keys") {
+		if only := s.Words("only"); kind == "" || only == nil || slices.Contains(only, kind) {
 			keys = append(keys, s.Key)
 		}
 	}
@@ -85,6 +83,8 @@ func (b *binder) workload(name string, v *value) Workload {
 	}
 	b.failIf(slices.Contains(collectionTypes(), kind), v.at("kind"),
 		`%s is a value type, not a workload kind. Set kind = "keys", type = %q and elements = 1000, for example`, kind, kind)
+	_, isPreset := workloads.LookupPreset(kind)
+	b.failIf(isPreset, v.at("kind"), `%s is a preset, not a workload kind. Set preset = %q instead`, kind, kind)
 	if fields := v.get("fields"); fields != nil {
 		n, ok := fields.data.(int64)
 		b.failIf(ok, fields, "%d is not a list of names. To give each key that many fields, set elements = %d", n, n)
@@ -92,14 +92,9 @@ func (b *binder) workload(name string, v *value) Workload {
 	known, allowed := workloadSettings(""), workloadSettings(kind)
 	b.table(v.filter(func(key string) bool {
 		other := slices.Contains(workloadKinds(), kind) && slices.Contains(known, key) && !slices.Contains(allowed, key)
-		b.failIf(other && key == "data_size", v.get(key),
-			`applies only to kind "memtier". Set total_size for the size of all data, or value_size for that of each value`)
 		b.failIf(other, v.get(key), "does not apply to kind %q. Remove it", kind)
 		return !other && (key != "keys" || w.KeyList == nil)
 	}), &w, kind)
-	if kind == "memtier" {
-		b.memtier(v, &w)
-	}
 	if kind == "keys" && w.Mix == nil {
 		w.Mix = []workloads.Share{{Command: "get", Share: 1}}
 	}
@@ -217,8 +212,7 @@ func (b *binder) checkLoad(t *value, w *Workload) {
 		b.failIf(!open && t.has(key), t.at(key), "has no effect without rate. Remove it")
 	}
 	for _, key := range closedLoopKeys {
-		b.failIf(open && t.has(key) && t.table().text("kind") != "memtier", t.at(key),
-			"has no effect without workers. Remove it")
+		b.failIf(open && t.has(key), t.at(key), "has no effect without workers. Remove it")
 	}
 	for i, step := range w.Steps {
 		at := t.at(elementPath("steps", i))

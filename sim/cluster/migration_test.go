@@ -129,7 +129,7 @@ func TestMigrationSpeed(t *testing.T) {
 			t.Errorf("%s, batch size %d: took %v in total and %v per MIGRATE; want %ss and %sµs ± 25%%", row[0],
 				tool.Batch, wall, call, row[5], row[22])
 		}
-		if longest := cl.Nodes[1].Usage().Restored.Longest; x.elements > 0 && !near(longest, floatColumn(t, row, 23), 0.25) {
+		if longest := cl.Nodes[1].Usage().LongestImport; x.elements > 0 && !near(longest, floatColumn(t, row, 23), 0.25) {
 			t.Errorf("%s: longest RESTORE took %v, want %sµs ± 25%%", row[0], longest, row[23])
 		}
 		// A read of another key on the source waits for at most one MIGRATE plus any

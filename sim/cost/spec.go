@@ -38,15 +38,11 @@ type Spec struct {
 	PublishSend      *time.Duration              `toml:"publish_send" about:"CPU time to forward a published message to one other node"`
 	PublishReceive   *time.Duration              `toml:"publish_receive" about:"CPU time to receive a message that was published on another node"`
 	PublishDeliver   *time.Duration              `toml:"publish_deliver" about:"CPU time to add a published message to one subscriber's output buffer, excluding the write"`
-	PatternMatch     *time.Duration              `toml:"pattern_match" about:"CPU time to test a published message against one PSUBSCRIBE pattern"`
 	Element          *time.Duration              `toml:"element" about:"CPU time to read or free one element of a collection"`
 	UncachedElement  *time.Duration              `toml:"uncached_element" about:"CPU time per collection element after the first 16,384, when elements no longer fit in the CPU cache"`
-	LazyFree         *time.Duration              `toml:"lazy_free" about:"CPU time to hand a collection to the background thread that frees it (lazyfree)"`
 	Evict            *time.Duration              `toml:"evict" about:"CPU time to evict a key"`
-	EvictSample      *time.Duration              `toml:"evict_sample" about:"CPU time to sample one eviction candidate"`
 	Expire           *time.Duration              `toml:"expire" about:"CPU time to delete an expired key"`
 	Monitor          *time.Duration              `toml:"monitor" about:"added CPU time per command while a client runs MONITOR"`
-	ExtraMonitor     *time.Duration              `toml:"extra_monitor" about:"added CPU time per command for each MONITOR client after the first"`
 	Parse            *time.Duration              `toml:"parse" about:"part of a command's CPU time that is spent on parsing, which I/O threads take over from the main thread"`
 	MemoryAccess     *time.Duration              `toml:"memory_access" about:"part of a command's CPU time per key that is spent waiting for memory, which prefetching avoids"`
 	IOThreadHandoff  *time.Duration              `toml:"io_thread_handoff" about:"CPU time to hand a connection to an I/O thread or take it back"`
@@ -56,7 +52,6 @@ type Spec struct {
 	CopyOnWrite      *time.Duration              `toml:"copy_on_write" about:"CPU time to copy a memory page on the first write after a fork"`
 	SlotScan         *time.Duration              `toml:"slot_scan" about:"CPU time to scan all hash slots, as CLUSTER SLOTS and similar commands do"`
 	ReplicationFeed  *time.Duration              `toml:"replication_feed" about:"CPU time to add a write to the replication stream, regardless of the number of replicas"`
-	ReplicationByte  *float64                    `toml:"replication_byte_ns" about:"CPU nanoseconds per byte of the replication stream, for each replica"`
 	BusConnect       *time.Duration              `toml:"bus_connect" about:"CPU time of an attempt to connect to another node"`
 	Accept           *time.Duration              `toml:"accept" about:"CPU time to accept a connection"`
 	TLSHandshake     *time.Duration              `toml:"tls_handshake" about:"CPU time of a TLS handshake, regardless of the certificates"`
@@ -92,10 +87,10 @@ func (s Spec) Resolve() (Model, error) {
 		{&c.CronPerNode, s.CronPerNode}, {&c.BusMessage, s.BusMessage}, {&c.GossipEntry, s.GossipEntry}, {&c.PublishSend, s.PublishSend},
 		{&c.PublishReceive, s.PublishReceive}, {&c.AOFAppend, s.AOFAppend}, {&c.CopyOnWrite, s.CopyOnWrite},
 		{&c.ReplicationFeed, s.ReplicationFeed}, {&c.Connect, s.BusConnect},
-		{&c.Accept, s.Accept}, {&c.LazyFree, s.LazyFree}, {&c.Evict, s.Evict}, {&c.EvictSample, s.EvictSample},
-		{&c.Expire, s.Expire}, {&c.Monitor, s.Monitor}, {&c.ExtraMonitor, s.ExtraMonitor}, {&c.Parse, s.Parse},
+		{&c.Accept, s.Accept}, {&c.Evict, s.Evict},
+		{&c.Expire, s.Expire}, {&c.Monitor, s.Monitor}, {&c.Parse, s.Parse},
 		{&c.MemoryAccess, s.MemoryAccess}, {&c.IOThreadHandoff, s.IOThreadHandoff}, {&c.IOThreadDispatch, s.IOThreadDispatch}, {&c.DumpElement, s.DumpElement},
-		{&c.Deliver, s.PublishDeliver}, {&c.PatternMatch, s.PatternMatch},
+		{&c.Deliver, s.PublishDeliver},
 		{&c.RestoreElement, s.RestoreElement}} {
 		override(x.to, x.from)
 	}
@@ -108,9 +103,6 @@ func (s Spec) Resolve() (Model, error) {
 	override(&c.SaveConfig, s.SaveConfig)
 	if s.QueryBufferMove != nil {
 		c.QueryBufferMove = picoseconds(*s.QueryBufferMove)
-	}
-	if s.ReplicationByte != nil {
-		c.ReplicationByte = picoseconds(*s.ReplicationByte)
 	}
 	if s.Distribution == "exponential" {
 		c.Shape = sim.ShapeExponential

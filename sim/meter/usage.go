@@ -55,12 +55,8 @@ type Usage struct {
 	BuffersMax      int64  // peak size in bytes of all buffers that count toward maxmemory; 0 if it is not set
 	Rejected        uint64 // connections rejected because of maxclients (rejected_connections)
 
-	// Restored describes the keys imported by slot migrations.
-	Restored struct {
-		Keys    uint64        // keys imported with RESTORE
-		Work    time.Duration // total execution time of those RESTORE commands
-		Longest time.Duration // longest event loop iteration that imported data
-	}
+	// LongestImport is the longest event loop iteration that imported keys in a slot migration.
+	LongestImport time.Duration
 
 	ledger ledger // Busy by category; see [Usage.Accounts]
 }
@@ -100,7 +96,7 @@ func (m *Meter) NewUsage() *Usage {
 func (u *Usage) AddBusy(from, to sim.Time) {
 	if u.importing {
 		u.importing = false
-		u.Restored.Longest = max(u.Restored.Longest, to.Sub(from))
+		u.LongestImport = max(u.LongestImport, to.Sub(from))
 	}
 	u.Busy += u.meter.overlap(from, to)
 	u.spread(u.Series, from, to, 1)
@@ -217,12 +213,10 @@ func (u *Usage) RecordEviction(at sim.Time, key wire.Key, elements uint32, work 
 	}
 }
 
-// RecordRestore counts a key imported with RESTORE.
+// RecordRestore records that a RESTORE took the given time to import a key.
 func (u *Usage) RecordRestore(work time.Duration) {
-	u.Restored.Keys++
-	u.Restored.Work += work
 	// A slow RESTORE is reported after AddBusy has already recorded its time.
-	u.Restored.Longest = max(u.Restored.Longest, work)
+	u.LongestImport = max(u.LongestImport, work)
 	u.MarkImport()
 }
 

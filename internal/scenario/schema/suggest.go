@@ -20,16 +20,32 @@ func CheckChoice[T ~string](what string, word T, known []T) error {
 }
 
 // Suggest returns a sentence to append to an error about an unknown word. It offers
-// the closest known word or, failing that, lists all of them. It returns "" if there
-// are none or too many to list.
+// the closest known word or, failing that, lists all of them. If there are too many to
+// list, it offers a longer name that contains the word. It returns "" if it has nothing
+// to offer.
 func Suggest(word string, known []string) string {
 	if near := Nearest(word, known); near != "" {
 		return fmt.Sprintf(". Did you mean %q?", near)
 	}
-	if len(known) == 0 || len(known) > 24 {
-		return ""
+	if len(known) > 0 && len(known) <= 24 {
+		return ". Available: " + strings.Join(known, ", ")
 	}
-	return ". Available: " + strings.Join(known, ", ")
+	if longer := Containing(word, known); longer != "" {
+		return fmt.Sprintf(". Did you mean %q?", longer)
+	}
+	return ""
+}
+
+// Containing returns the first known name that has word as one of its parts, as
+// "think_time" has "think". It returns "" if there is none.
+func Containing(word string, known []string) string {
+	isSeparator := func(r rune) bool { return r == '_' || r == '.' || r == '-' }
+	for _, name := range known {
+		if slices.Contains(strings.FieldsFunc(name, isSeparator), word) {
+			return name
+		}
+	}
+	return ""
 }
 
 // Nearest returns the known word with the smallest edit distance to word, or "" if

@@ -156,7 +156,7 @@ func randomValue(d *rng, s *scenario.Setting) string {
 
 // randomWorkload returns a workload of a random kind.
 func randomWorkload(d *rng, table string) draft {
-	kind := pick(d, "keys", "keys", "keys", "keys", "counter", "batch", "burst", "memtier")
+	kind := pick(d, "keys", "keys", "keys", "keys", "counter", "batch", "burst")
 	count := fmt.Sprint(pick(d, 1, 10, 1000, 20_000))
 	all := draft{{table, "kind", quote.TOML(kind)}}
 	switch kind {
@@ -166,9 +166,6 @@ func randomWorkload(d *rng, table string) draft {
 		all = append(all, setting{table, "every", pick(d, `"200ms"`, `"1s"`)}, setting{table, "size", pick(d, "10", "500")})
 	case "batch":
 		all = append(all, setting{table, "size", pick(d, "2", "5", "20")})
-	case "memtier":
-		all = append(all, draft{{table, "key_maximum", count}, {table, "clients", pick(d, "1", "5")}, {table, "threads", "2"},
-			{table, "rate_limiting", "50"}}...)
 	}
 	drawn := commandSettings
 	if kind == "keys" && d.oneIn(3) {
@@ -178,7 +175,7 @@ func randomWorkload(d *rng, table string) draft {
 		all = append(all, setting{table, "mix", fmt.Sprintf("{ %s = 0.7, %s = 0.3 }", one, two)})
 	}
 	switch {
-	case kind == "burst", kind == "memtier":
+	case kind == "burst":
 	case d.oneIn(3):
 		all = append(all, setting{table, "workers", pick(d, "1", "10", "40")},
 			setting{table, "think_time", pick(d, `"20ms"`, `"exponential(50ms)"`)})
@@ -188,13 +185,13 @@ func randomWorkload(d *rng, table string) draft {
 	for _, s := range settingsWithPrefix("workload.NAME.") {
 		key := strings.TrimPrefix(s.Path, "workload.NAME.")
 		excluded := []string{"kind", "key", "keys", "count", "size", "every", "mix", "rate", "workers", "think_time", "preset",
-			"clients", "threads", "rate_limiting", "tags.count", "tags.template", "tags.per_primary", "block_timeout"}
+			"tags.count", "tags.template", "tags.per_primary", "block_timeout"}
 		excluded = append(excluded, drawn...)
 		if (s.Only == nil || slices.Contains(s.Only, kind)) && !slices.Contains(excluded, key) && d.oneIn(12) {
 			all = all.withRandomValue(d, table, key, &s)
 		}
 	}
-	if kind == "counter" || kind == "memtier" {
+	if kind == "counter" {
 		return all
 	}
 	keys := pick(d, "k:%d", "{a}%d", "{q%d}x")

@@ -37,12 +37,6 @@ var examples = map[string][]string{
 	"workload.NAME.format":           {`"csv"`},
 	"workload.NAME.commands":         {`{ get = "hgetall", del = "skip" }`},
 	"workload.NAME.for":              {`"30ms"`, `"1s"`},
-	"workload.NAME.ratio":            {`"1:0"`, `"1:1"`},
-	"workload.NAME.key_pattern":      {`"G:G"`, `"S:Z"`, `"P:P"`},
-	"workload.NAME.key_prefix":       {`"{m}"`},
-	"workload.NAME.data_size_range":  {`"10-1000"`},
-	"workload.NAME.data_size_list":   {`"32:9,1000:1"`},
-	"workload.NAME.expiry_range":     {`"1-2"`},
 
 	"event.NAME.when":     {`"node.utilization.max > 1% for 200ms"`, `"throughput > 10/s"`},
 	"event.NAME.after":    {`"e0"`, `"pfail"`, `"election-started"`, `"election-won"`},
