@@ -9,3 +9,24 @@ import "embed"
 //
 //go:embed *.toml *.csv */*.toml lessons/*.md
 var FS embed.FS
+
+// A Directory is a directory of [FS] that holds scenarios.
+type Directory struct {
+	Name        string // "." for the top level
+	Description string
+	Common      bool // most users need its scenarios, so short lists include them
+}
+
+// Directories returns the directories of [FS], the most useful first.
+func Directories() []Directory {
+	return []Directory{
+		{"templates", "Starting points for simulate init", true},
+		{".", "Common problems and their mitigations", true},
+		{"incidents", "Publicly reported incidents and benchmarks", false},
+		{"claims", "Tests of common claims about Redis Cluster", false},
+		{"lessons", "Scenarios of the interactive lessons", false},
+		{"measured", "Experiments that were also run on real clusters", false},
+		{"servers", "Focused tests of server behavior", false},
+		{"bench", "Speed benchmarks for the simulator itself", false},
+	}
+}

@@ -35,43 +35,43 @@ const (
 // to.
 type Spec struct {
 	Name string
-	Kind string `toml:"kind" choices:"counter, keys, batch, burst, queue, recorded" about:"type of workload"`
+	Kind string `toml:"kind" common:"true" choices:"counter, keys, batch, burst, queue, recorded" about:"type of workload"`
 
 	// Key is the key of a counter. Other kinds name their keys with KeyPattern, in which %d
 	// is the key number from 0 to Count-1 (%016d pads it to 16 digits), %t is the tag, %f
 	// is the field and %% is a percent sign. KeyList replaces the pattern with a list of
 	// literal names.
-	Key        string     `toml:"key" only:"counter" about:"name of the counter's key, such as \"page:view:count\""`
-	KeyPattern string     `toml:"keys" only:"keys, batch, burst, queue" about:"key name template, such as \"product:%d\", where %d is a number, %t a tag and %f a field; or a list of key names"`
+	Key        string     `toml:"key" common:"true" only:"counter" about:"name of the counter's key, such as \"page:view:count\""`
+	KeyPattern string     `toml:"keys" common:"true" only:"keys, batch, burst, queue" about:"key name template, such as \"product:%d\", where %d is a number, %t a tag and %f a field; or a list of key names"`
 	KeyList    []string   // set if the keys setting is a list
-	Count      int        `toml:"count" default:"1" range:"1 to 100000000000" only:"keys, batch, burst, queue" about:"number of values for %d, which runs from 0 to count-1; above 50 million keys, only a sample is simulated"`
+	Count      int        `toml:"count" common:"true" default:"1" range:"1 to 100000000000" only:"keys, batch, burst, queue" about:"number of values for %d, which runs from 0 to count-1; above 50 million keys, only a sample is simulated"`
 	Sample     int        // how many of the Count keys to simulate; 0 simulates all of them
 	Fields     []string   `toml:"fields" only:"keys, batch, burst" about:"values for %f, such as [\"name\", \"price\"]; every key number is combined with every field"`
 	Tags       Tags       `toml:"tags" only:"keys, batch, burst, queue" about:"values for %t: a number of tags, or a table of the settings below"`
-	Popularity Popularity `toml:"popularity" only:"keys, batch, queue" about:"key popularity distribution: \"uniform\" (the default), \"zipf(0.99)\", \"hot-key(0.6)\", or a name from simulate list curves"`
+	Popularity Popularity `toml:"popularity" common:"true" only:"keys, batch, queue" about:"key popularity distribution: \"uniform\" (the default), \"zipf(0.99)\", \"hot-key(0.6)\", or a name from simulate list curves"`
 	// Distribution is the method that maps keys to primaries. It comes from the cluster's settings.
 	Distribution    slots.Distribution
 	WritePopularity *Popularity `toml:"write_popularity" only:"keys" about:"key popularity distribution for writes; defaults to popularity"`
 
-	Rate      float64          `toml:"rate" unit:"/s" range-recorded:"above 0" only:"counter, keys, batch, recorded, queue" also:"qps, ops, rps" about:"offered load of an open-loop workload, such as \"120k/s\"; set either rate or workers"`
+	Rate      float64          `toml:"rate" common:"true" unit:"/s" range-recorded:"above 0" only:"counter, keys, batch, recorded, queue" also:"qps, ops, rps" about:"offered load of an open-loop workload, such as \"120k/s\"; set either rate or workers"`
 	Arrivals  string           `toml:"arrivals" default:"poisson" choices:"poisson, constant" only:"counter, keys, batch, recorded, queue" about:"with rate, whether operations arrive at random (poisson) or at fixed intervals"`
 	Steps     []Step           `toml:"steps" only:"counter, keys, batch, recorded, queue" about:"scheduled changes to rate, such as [{ at = \"5s\", rate = \"10k/s\" }]"`
 	Ramp      *Ramp            `toml:"ramp" only:"counter, keys, batch, recorded, queue" about:"linear change from rate to another rate"`
 	OnOff     *OnOff           `toml:"on_off" only:"counter, keys, batch, recorded, queue" about:"alternates between periods of traffic at rate and idle periods"`
-	Workers   int              `toml:"workers" range:"1 to 1000000" only:"counter, keys, batch" about:"number of closed-loop clients, each of which waits for a reply before its next operation; set either workers or rate"`
+	Workers   int              `toml:"workers" common:"true" range:"1 to 1000000" only:"counter, keys, batch" about:"number of closed-loop clients, each of which waits for a reply before its next operation; set either workers or rate"`
 	ThinkTime sim.Distribution `toml:"think_time" only:"counter, keys, batch" about:"how long a worker pauses after each reply; can be a distribution"`
 	Pipeline  int              `toml:"pipeline" default:"1" range:"1 to 4096" only:"counter, keys, batch" about:"number of commands that a worker sends at once"`
 
-	Mix              []Share          `toml:"mix" only:"keys" about:"fraction of operations for each command, adding up to 1, such as { get = 0.9, set = 0.1 }; see simulate list commands"`
+	Mix              []Share          `toml:"mix" common:"true" only:"keys" about:"fraction of operations for each command, adding up to 1, such as { get = 0.9, set = 0.1 }; see simulate list commands"`
 	ReadRate         float64          `toml:"read_rate" unit:"/s" only:"counter" about:"rate at which the counter's total is read, such as \"10/s\""`
-	ValueSize        int64            `toml:"value_size" default:"100B" unit:"bytes" range:"0 to 512MiB" about:"size of each value or, for collections, of each element"`
+	ValueSize        int64            `toml:"value_size" common:"true" default:"100B" unit:"bytes" range:"0 to 512MiB" about:"size of each value or, for collections, of each element"`
 	ValueSizes       []SizeShare      `toml:"value_sizes" only:"keys" about:"weighted value sizes, such as [{ bytes = \"100B\", bytes_max = \"1KB\", weight = 9 }]"`
 	StoredSize       int64            `toml:"stored_size" unit:"bytes" range:"0 to 4294966272" about:"total stored size of each key, for commands that read or write only part of the value"`
 	Elements         int              `toml:"elements" range:"0 to 4294967295" about:"makes each key a collection with this many elements, under 4 GiB in total; 0 means a string"`
 	Type             string           `toml:"type" choices:"hash, list, set, zset, stream" about:"collection type, hash by default; lists and streams always grow and shrink, and may start empty"`
 	Grows            *bool            `toml:"grows" about:"whether writes add new members to a hash, set or zset; by default, only if it starts empty or a command removes members"`
 	DistinctIntegers int              `toml:"distinct_integers" range:"0 to 10000" about:"makes values integers with this many distinct values, so that nodes can use shared integer objects"`
-	TTL              sim.Distribution `toml:"ttl" only:"keys, batch, burst, recorded" bare:"s" about:"TTL applied by SETEX, EXPIRE and scripts; by default, keys do not expire during the run; can be a distribution"`
+	TTL              sim.Distribution `toml:"ttl" common:"true" only:"keys, batch, burst, recorded" bare:"s" about:"TTL applied by SETEX, EXPIRE and scripts; by default, keys do not expire during the run; can be a distribution"`
 	Command          string           `toml:"command" default-batch:"mget" default-burst:"set" only:"batch, burst" about:"command that each operation runs, such as \"mset\" or \"del\"; a burst can also use \"publish\""`
 	Size             int              `toml:"size" range-batch:"1 to 4096" range-burst:"1 to 200000000" only:"batch, burst" about:"batch: keys per operation; burst: operations per burst"`
 	Order            string           `toml:"order" default-batch:"random" choices:"random, given, shuffled" only:"batch" about:"how a batch picks its keys: by popularity (random), consecutively (given), or consecutively and then shuffled (shuffled)"`
@@ -104,7 +104,7 @@ type Spec struct {
 	For       time.Duration     `toml:"for" range:"above 0" only:"recorded" about:"length of the recording to replay; by default, the rest of the file"`
 	Loop      bool              `toml:"loop" only:"recorded" about:"restart the replay when it ends"`
 
-	Shards      int  `toml:"shards" default:"1" range:"1 to 4096" only:"counter, keys, batch, burst, queue" about:"number of keys in different slots that each key is split across; a read of the whole value visits all of them"`
+	Shards      int  `toml:"shards" common:"true" default:"1" range:"1 to 4096" only:"counter, keys, batch, burst, queue" about:"number of keys in different slots that each key is split across; a read of the whole value visits all of them"`
 	ShardedKeys int  `toml:"sharded_keys" range:"0 to 50000000" only:"keys, queue" about:"shard only this many keys, which are the hottest with zipf, hot-set and hot-key popularity; 0 shards all keys"`
 	SameSlot    bool `toml:"same_slot" only:"counter, batch" about:"keep an operation's keys in one slot: a counter's shards get the same hash tag, and a batch picks keys with the same %t"`
 	Copies      int  `toml:"copies" default:"1" range:"1 to 4096" only:"keys, batch" about:"number of copies of each key; a read uses one copy and a write updates all of them"`

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -130,10 +131,28 @@ func TestSlotQuotesControlCharacters(t *testing.T) {
 	contains(t, "stdout", call("slot", "\x1b[2J").out, `"\x1b[2J"  8702`)
 }
 
-func TestListHasEveryMetric(t *testing.T) {
-	listed := call("list", "metrics").out
+func TestListHasEverything(t *testing.T) {
+	listed := call("list", "metrics", "--all").out
 	for _, m := range measurement.Metrics() {
-		contains(t, "metrics", listed, m.Name+" ", m.Description)
+		contains(t, "metrics", listed, " "+m.Name+" ", m.Description)
+	}
+	listed = call("list", "settings", "--all").out
+	for _, s := range slices.Concat(scenario.AllSettings()...) {
+		contains(t, "settings", listed, s.Path+" ", s.Description)
+	}
+	listed = call("list", "scenarios", "--all").out
+	for _, name := range builtinNames() {
+		contains(t, "scenarios", listed, " "+name+" ")
+	}
+}
+
+func TestShortListsFitOnAScreen(t *testing.T) {
+	for _, topic := range []string{"scenarios", "settings", "metrics"} {
+		listed := call("list", topic).out
+		contains(t, topic, listed, "Add --all")
+		if n := strings.Count(listed, "\n"); n > 60 {
+			t.Errorf("the list of %s has %d lines, want at most 60", topic, n)
+		}
 	}
 }
 

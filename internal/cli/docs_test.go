@@ -113,3 +113,11 @@ func parseCommandLine(args []string) error {
 	}
 	return errors.Join(cmd.ValidateArgs(args), cmd.ValidateRequiredFlags())
 }
+
+// The README and the help give the same advice on which command to use.
+func TestCommandChoicesInReadme(t *testing.T) {
+	readme := guides(t)["../../README.md"]
+	for _, row := range commandChoices {
+		contains(t, "README.md", readme, "| "+row[1]+" | `"+strings.TrimSpace(row[0])+"` |")
+	}
+}

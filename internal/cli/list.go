@@ -2,6 +2,8 @@ package cli
 
 import (
 	"fmt"
+	"path"
+	"slices"
 	"strings"
 
 	"github.com/BurntSushi/toml"
@@ -23,20 +25,76 @@ import (
 // A topic is an argument of the list command.
 type topic struct {
 	name, title string
-	rows        func() ([][]string, error)
+	sections    func(selection) ([]section, error)
 	alias       string // another accepted name
+}
+
+// A selection says how much of a long topic to list. The zero value selects what most
+// users need.
+type selection struct {
+	all     bool
+	keyword string // if set, only the matching entries are listed, whether common or not
+}
+
+// isShort reports whether s selects only the common entries.
+func (s selection) isShort() bool { return s == selection{} }
+
+// includes reports whether s selects an entry, given the texts to search for the keyword.
+func (s selection) includes(common bool, texts ...string) bool {
+	if s.keyword != "" {
+		return strings.Contains(strings.ToLower(strings.Join(texts, "\n")), strings.ToLower(s.keyword))
+	}
+	return s.all || common
+}
+
+// A section is a group of rows in a list.
+type section struct {
+	title string // optional
+	rows  [][]string
+	note  string // optional text after the rows
+}
+
+// formatSections formats the sections that are not empty, with their columns aligned.
+func formatSections(sections []section) string {
+	var rows [][]string
+	for _, s := range sections {
+		rows = append(rows, s.rows...)
+	}
+	lines := slices.Collect(strings.Lines(text.Columns(rows)))
+	var blocks []string
+	for _, s := range sections {
+		block, indent := "", ""
+		if s.title != "" && len(s.rows) > 0 {
+			block, indent = s.title+"\n", "  "
+		}
+		for _, line := range lines[:len(s.rows)] {
+			block += indent + line
+		}
+		lines = lines[len(s.rows):]
+		if block += s.note; block != "" {
+			blocks = append(blocks, block)
+		}
+	}
+	return strings.Join(blocks, "\n")
+}
+
+// moreNote returns the section that ends a short list and says how to see the rest.
+func moreNote(topic string, total int, example string) section {
+	return section{note: fmt.Sprintf("These are the common %s. Add --all to list all %d, or search them: simulate list %[1]s %[3]s\n",
+		topic, total, example)}
 }
 
 func topics() []topic {
 	nameAlone := func(name string) []string { return []string{name} }
+	wholeRow := func(row []string) []string { return row }
 	return []topic{
-		{"settings", "Scenario settings", settingsHint, ""},
+		{"settings", "Scenario settings", listSettings, ""},
 		{"scenarios", "Built-in scenarios", listScenarios, ""},
 		{"profiles", "CPU cost profiles for nodes", rowsOf(cost.Profiles, func(name string) []string {
 			_, about, _ := cost.Profile(name)
 			return []string{name, about}
 		}), ""},
-		{"node-types", "Node types of managed services", listNodeTypes, "nodes"},
+		{"node-types", "Node types of managed services", rowsOf(nodeTypeRows, wholeRow), "nodes"},
 		{"versions", "Server versions and the releases they model", rowsOf(versions.Names, func(name string) []string {
 			_, about, _ := versions.Lookup(name)
 			return []string{name, about}
@@ -47,7 +105,7 @@ func topics() []topic {
 		{"curves", "Key popularity distributions", rowsOf(workloads.Curves, nameAlone), ""},
 		{"presets", "Workload presets",
 			rowsOf(workloads.Presets, func(p workloads.Preset) []string { return []string{p.Name, p.Description} }), ""},
-		{"commands", "Simulated commands and the Redis commands they stand for", listCommands, "recorded"},
+		{"commands", "Simulated commands and the Redis commands they stand for", rowsOf(commandRows, wholeRow), "recorded"},
 		{"metrics", "Metrics for thresholds", listMetrics, ""},
 		{"rules", "Diagnostic rules that produce findings",
 			rowsOf(measurement.Rules, func(r measurement.Rule) []string { return []string{r.Name, r.Description} }), ""},
@@ -58,13 +116,17 @@ func topics() []topic {
 	}
 }
 
-// rowsOf returns a function that converts each element of all() to a table row.
-func rowsOf[T any](all func() []T, row func(T) []string) func() ([][]string, error) {
-	return func() (rows [][]string, _ error) {
+// rowsOf returns the sections function of a topic that is short enough to list in full.
+// Each element of all() becomes a row.
+func rowsOf[T any](all func() []T, row func(T) []string) func(selection) ([]section, error) {
+	return func(sel selection) ([]section, error) {
+		var rows [][]string
 		for _, one := range all() {
-			rows = append(rows, row(one))
+			if cells := row(one); sel.includes(true, cells...) {
+				rows = append(rows, cells)
+			}
 		}
-		return rows, nil
+		return []section{{rows: rows}}, nil
 	}
 }
 
@@ -75,26 +137,32 @@ func topicNames() (names []string) {
 	return names
 }
 
-func (m *Main) listCommand() *cobra.Command {
+// topicTable returns the names of the topics and their titles, in two indented columns.
+func topicTable() string {
 	var rows [][]string
 	for _, t := range topics() {
 		rows = append(rows, []string{"  " + t.name, t.title})
 	}
-	rows = append(rows, []string{"  schema", "JSON Schema of scenario files, for editors"})
-	return &cobra.Command{
-		Use:   "list [TOPIC]",
+	return text.Columns(append(rows, []string{"  schema", "JSON Schema of scenario files, for editors"}))
+}
+
+func (m *Main) listCommand() *cobra.Command {
+	var sel selection
+	cmd := &cobra.Command{
+		Use:   "list [TOPIC [KEYWORD]]",
 		Short: "List built-in scenarios, settings, metrics, actions and more",
 		Long: `List the built-in scenarios and the names that you can use in a scenario file.
 
 Topics:
-` + text.Columns(rows) + `
-"list settings" prints each setting with its default and description. Add a table
-name, a setting name or a keyword to narrow the list. Settings that also exist in
-redis.conf use the same name with "_" in place of "-"; where the name differs,
-the Redis name follows in parentheses. You can search by either name.`,
+` + topicTable() + `
+The lists of settings, scenarios and metrics show only what most people need.
+Add --all to see everything, or a keyword to search the whole list.
+
+You can search the settings by table, by name, or by their name in redis.conf.`,
 		Example: `  simulate list scenarios
-  simulate list metrics
-  simulate list settings client.cache`,
+  simulate list metrics --all
+  simulate list settings client.cache
+  simulate list settings cluster-node-timeout`,
 		Args: argsBetween(0, 2),
 		ValidArgsFunction: func(_ *cobra.Command, args []string, prefix string) ([]string, cobra.ShellCompDirective) {
 			if len(args) > 0 {
@@ -104,95 +172,129 @@ the Redis name follows in parentheses. You can search by either name.`,
 		},
 		RunE: func(_ *cobra.Command, args []string) error {
 			switch {
+			case len(args) == 0 && sel.all:
+				return m.listEverything()
 			case len(args) == 0:
-				return m.listAll()
-			case args[0] == "settings":
-				return m.listSettings(strings.Join(args[1:], ""))
-			case len(args) > 1:
+				return m.print("Topics:\n" + topicTable() + "\nFor example: simulate list scenarios\n")
+			case args[0] == "schema" && len(args) > 1:
 				return fmt.Errorf("unexpected argument %q", args[1])
 			case args[0] == "schema":
 				return m.print(scenario.JSONSchema())
 			}
-			return m.list(args[0])
+			sel.keyword = strings.Join(args[1:], "")
+			return m.list(args[0], sel)
 		},
 	}
+	flagSet{cmd}.addBool("all", "list everything, not only the common entries", &sel.all)
+	return cmd
 }
 
-// list prints the rows of one topic.
-func (m *Main) list(name string) error {
+// list prints the selected entries of one topic.
+func (m *Main) list(name string, sel selection) error {
 	for _, t := range topics() {
-		if t.name == name || t.alias == name {
-			rows, err := t.rows()
-			if err != nil {
-				return m.fail(err)
-			}
-			return m.print(text.Columns(rows))
+		if t.name != name && t.alias != name {
+			continue
 		}
+		sections, err := t.sections(sel)
+		if err != nil {
+			return err
+		}
+		list := formatSections(sections)
+		if list == "" {
+			return fmt.Errorf("no %s match %q. Run 'simulate list %[1]s --all' to see them all", t.name, sel.keyword)
+		}
+		return m.print(list)
 	}
 	return schema.CheckChoice("topic", name, topicNames())
 }
 
-// listAll prints every topic under its title.
-func (m *Main) listAll() error {
-	var sections []string
+// listEverything prints every topic in full under its title.
+func (m *Main) listEverything() error {
+	var lists []string
 	for _, t := range topics() {
-		rows, err := t.rows()
+		sections, err := t.sections(selection{all: true})
 		if err != nil {
-			return m.fail(err)
+			return err
 		}
-		for _, row := range rows {
-			row[0] = "  " + row[0]
-		}
-		sections = append(sections, t.title+"\n"+text.Columns(rows))
+		lists = append(lists, "# "+t.title+"\n\n"+formatSections(sections))
 	}
-	return m.print(strings.Join(sections, "\n"))
+	return m.print(strings.Join(lists, "\n"))
 }
 
-// listScenarios lists the built-in scenarios with their titles.
-func listScenarios() (rows [][]string, err error) {
-	for _, name := range builtinNames() {
-		var header struct{ Title string }
-		if _, err := toml.DecodeFS(scenarios.FS, name+scenarioExt, &header); err != nil {
-			return nil, err
-		}
-		rows = append(rows, []string{name, header.Title})
-	}
-	return rows, nil
-}
-
-// listNodeTypes lists the built-in node types with their main figures.
-func listNodeTypes() ([][]string, error) { return catalog.Builtin().Table(), nil }
-
-// listMetrics lists the metrics that thresholds can use, with their units and
-// selectors.
-func listMetrics() ([][]string, error) {
-	var rows [][]string
-	for _, m := range measurement.Metrics() {
-		about := m.Description
-		if m.Unit != measurement.Unitless {
-			about += ", in " + string(m.Unit)
-		}
-		var restrictions []string
-		for _, s := range m.Selectors {
-			if s == m.RequiredSelector {
-				s += " (required)"
+// listScenarios lists built-in scenarios with their titles, by directory. A short list
+// has one row for each of the directories that are not common.
+func listScenarios(sel selection) (sections []section, _ error) {
+	names, others := builtinNames(), section{title: "Other directories"}
+	for _, dir := range scenarios.Directories() {
+		s, count := section{title: dir.Description}, 0
+		for _, name := range names {
+			if path.Dir(name) != dir.Name {
+				continue
 			}
-			restrictions = append(restrictions, s)
+			var header struct{ Title string }
+			if _, err := toml.DecodeFS(scenarios.FS, name+scenarioExt, &header); err != nil {
+				return nil, err
+			}
+			if count++; sel.includes(dir.Common, name, header.Title) {
+				s.rows = append(s.rows, []string{name, header.Title})
+			}
 		}
-		if len(restrictions) > 0 {
-			about += "; select by " + strings.Join(restrictions, ", ")
+		sections = append(sections, s)
+		if !dir.Common {
+			others.rows = append(others.rows, []string{dir.Name + "/", fmt.Sprintf("%s (%d)", dir.Description, count)})
 		}
-		if !m.AcceptsWindow() {
-			about += "; whole run only"
-		}
-		rows = append(rows, []string{m.Name, about})
 	}
-	return rows, nil
+	if sel.isShort() {
+		sections = append(sections, others, moreNote("scenarios", len(names), "incidents"))
+	}
+	return sections, nil
 }
 
-// listCommands lists the modeled commands with their complexity, followed by those that
+// nodeTypeRows lists the built-in node types with their main figures.
+func nodeTypeRows() [][]string { return catalog.Builtin().Table() }
+
+// listMetrics lists the metrics that thresholds can use, by group.
+func listMetrics(sel selection) (sections []section, _ error) {
+	all := measurement.Metrics()
+	for i, m := range all {
+		if i == 0 || m.Group != all[i-1].Group {
+			sections = append(sections, section{title: m.Group})
+		}
+		if s := &sections[len(sections)-1]; sel.includes(m.Common, m.Name, m.Group, m.Description) {
+			s.rows = append(s.rows, []string{m.Name, describeMetric(&m)})
+		}
+	}
+	if sel.isShort() {
+		sections = append(sections, moreNote("metrics", len(all), "failover"))
+	}
+	return sections, nil
+}
+
+// describeMetric returns the description of m with its unit and selectors.
+func describeMetric(m *measurement.Metric) string {
+	about := m.Description
+	if m.Unit != measurement.Unitless {
+		about += ", in " + string(m.Unit)
+	}
+	var restrictions []string
+	for _, s := range m.Selectors {
+		if s == m.RequiredSelector {
+			s += " (required)"
+		}
+		restrictions = append(restrictions, s)
+	}
+	if len(restrictions) > 0 {
+		about += "; select by " + strings.Join(restrictions, ", ")
+	}
+	if !m.AcceptsWindow() {
+		about += "; whole run only"
+	}
+	return about
+}
+
+// commandRows lists the modeled commands with their complexity, followed by those that
 // are not modeled and those that recordings skip.
-func listCommands() ([][]string, error) {
+func commandRows() [][]string {
 	var rows [][]string
 	for _, name := range wire.Names() {
 		c, _ := wire.ParseCommand(name)
@@ -217,5 +319,5 @@ func listCommands() ([][]string, error) {
 	return append(rows,
 		[]string{"not modeled", strings.Join(strings.Fields(wire.UnmodeledCommands), ", ") +
 			", and those of modules; declare them in node.costs.custom_reads or custom_writes"},
-		[]string{"skipped", "in recordings: " + strings.Join(recording.Skipped(), ", ")}), nil
+		[]string{"skipped", "in recordings: " + strings.Join(recording.Skipped(), ", ")})
 }

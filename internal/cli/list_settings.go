@@ -2,52 +2,49 @@ package cli
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
-	"hotslot/reports/text"
 )
 
-// settingsHint is printed in place of the settings when all topics are listed,
-// because the settings would double the length of the output.
-func settingsHint() ([][]string, error) {
-	return [][]string{{"simulate list settings", "lists all settings with their defaults"},
-		{"simulate list settings client", "lists one table; keywords such as ttl or cluster-node-timeout also work"}}, nil
+// listSettings lists settings with their defaults, by TOML table. A keyword selects the
+// settings or tables of that name or, if there are none, the settings whose description
+// mentions it.
+func listSettings(sel selection) ([]section, error) {
+	if sel.isShort() {
+		sections := settingSections((*scenario.Setting).Summary, func(s *scenario.Setting) bool { return s.Common })
+		sections[0].rows = slices.Insert(sections[0].rows, 0, []string{"SETTING", "DEFAULT", "DESCRIPTION"})
+		return append(sections, moreNote("settings", len(slices.Concat(scenario.AllSettings()...)), "retry")), nil
+	}
+	named := func(s *scenario.Setting) bool {
+		return strings.Contains("."+s.Path+".", "."+sel.keyword+".") || s.Matches(sel.keyword)
+	}
+	if sections := settingSections((*scenario.Setting).Text, named); sel.keyword != "" && sections != nil {
+		return sections, nil
+	}
+	sections := settingSections((*scenario.Setting).Text, func(s *scenario.Setting) bool { return sel.includes(s.Common, s.Path, s.Text()) })
+	if sections == nil {
+		return nil, unknownSetting(sel.keyword)
+	}
+	return sections, nil
 }
 
-// listSettings prints the settings or tables called name. If there are none, it
-// prints the settings whose description mentions name.
-func (m *Main) listSettings(name string) error {
-	tables := formatSettings(func(s *scenario.Setting) bool {
-		return strings.Contains("."+s.Path+".", "."+name+".") || s.Matches(name)
-	})
-	if tables == nil {
-		tables = formatSettings(func(s *scenario.Setting) bool {
-			return strings.Contains(strings.ToLower(s.Path+" "+s.Text()), strings.ToLower(name))
-		})
-	}
-	if tables == nil {
-		return unknownSetting(name)
-	}
-	return m.print(strings.Join(tables, "\n"))
-}
-
-// formatSettings formats the settings for which wanted returns true, with one string
-// per TOML table.
-func formatSettings(wanted func(*scenario.Setting) bool) (tables []string) {
+// settingSections returns the wanted settings, with one section per TOML table.
+func settingSections(describe func(*scenario.Setting) string, wanted func(*scenario.Setting) bool) (sections []section) {
 	for _, settings := range scenario.AllSettings() {
 		var rows [][]string
 		for _, s := range settings {
 			if wanted(&s) {
-				rows = append(rows, []string{s.Path, s.Default, s.Text()})
+				rows = append(rows, []string{s.Path, s.Default, describe(&s)})
 			}
 		}
 		if rows != nil {
-			tables = append(tables, text.Columns(rows))
+			sections = append(sections, section{rows: rows})
 		}
 	}
-	return tables
+	return sections
 }
 
 // unknownSetting returns an error that suggests the closest setting or table.

@@ -7,10 +7,19 @@ import (
 	"github.com/spf13/cobra"
 
 	"hotslot/internal/scenario/schema"
+	"hotslot/reports/text"
 )
 
 // helpWidth is the column at which flag descriptions wrap.
 const helpWidth = 100
+
+// commandChoices pairs each of the main commands with the question that it answers.
+var commandChoices = [][]string{
+	{"  run", "What happens in this setup, and which of my strategies work?"},
+	{"  advise", "What should I change to fix this problem?"},
+	{"  capacity", "How much load can it take, or how many nodes do I need?"},
+	{"  review", "What should I buy, at what cost, and does it survive failures?"},
+}
 
 func init() {
 	cobra.EnableCommandSorting = false // list the most useful commands first
@@ -26,6 +35,8 @@ keys, hot slots and failovers and to compare mitigations. A scenario is a TOML
 file, or the name of a built-in scenario. The same scenario and seed give the
 same result on every machine.
 
+Which command to use:
+` + text.Columns(commandChoices) + `
 Results go to standard output. Progress, notes and errors go to standard error.
 
 Exit status:

@@ -21,6 +21,8 @@ type Metric struct {
 	Selectors        []string // selectors that the metric accepts
 	RequiredSelector string   // required selector, if any
 	Description      string   // one-line description
+	Group            string   // heading under which lists show the metric
+	Common           bool     // most users need the metric, so short lists include it
 
 	value       func(*query) float64 // value for the measured interval
 	windowValue func(*query) float64 // value for a window; nil if that needs a separate run
@@ -61,8 +63,8 @@ var (
 )
 
 // table defines all metrics, in the order in which "simulate list metrics" prints them.
-var table = append([]Metric{
-	{Name: "throughput", Unit: PerSecond, Selectors: byWorkload, Description: "successful operations per second",
+var table = slices.Concat(inGroup("Throughput and latency", []Metric{
+	{Name: "throughput", Common: true, Unit: PerSecond, Selectors: byWorkload, Description: "successful operations per second",
 		value: func(q *query) float64 { return float64(q.ops.latency.Count()) / measuredSeconds(q.cl) },
 		windowValue: func(q *query) float64 {
 			w := q.ops.window(q.from, q.to)
@@ -76,17 +78,17 @@ var table = append([]Metric{
 		windowValue: func(q *query) float64 { return perSecond(q.ops.started(q.from, q.to), q.from, q.to) }},
 	{Name: "work", Unit: PerSecond, Selectors: byWorkload, value: usefulWork,
 		Description: "useful work per second: keys and elements read or written, or jobs taken; misses, retries and polls do not count"},
-	latencyMetric("mean", "mean latency", 1, meanLatency, (*metrics.Window).Mean),
-	quantileMetric("p50", 0.5, "50th percentile (median) latency"),
+	common(latencyMetric("mean", "mean latency", 1, meanLatency, (*metrics.Window).Mean)),
+	common(quantileMetric("p50", 0.5, "50th percentile (median) latency")),
 	quantileMetric("p90", 0.9, "90th percentile latency"),
 	quantileMetric("p95", 0.95, "95th percentile latency"),
-	quantileMetric("p99", 0.99, "99th percentile latency"),
-	quantileMetric("p99.9", 0.999, "99.9th percentile latency"),
+	common(quantileMetric("p99", 0.99, "99th percentile latency")),
+	common(quantileMetric("p99.9", 0.999, "99.9th percentile latency")),
 	quantileMetric("p99.99", 0.9999, "99.99th percentile latency"),
-	latencyMetric("max", "maximum latency", 1, func(h *metrics.Histogram) float64 { return micros(h.Max()) },
-		(*metrics.Window).Max),
-
-	{Name: "errors.rate", Unit: Share, Selectors: []string{"kind", "workload"},
+	common(latencyMetric("max", "maximum latency", 1, func(h *metrics.Histogram) float64 { return micros(h.Max()) },
+		(*metrics.Window).Max)),
+}), inGroup("Errors and redirections", []Metric{
+	{Name: "errors.rate", Common: true, Unit: Share, Selectors: []string{"kind", "workload"},
 		Description: "share of operations that failed or never completed",
 		value: func(q *query) float64 {
 			return float64(q.ops.failed(q.Selector["kind"])) / float64(q.ops.failed("")+q.ops.latency.Count())
@@ -96,7 +98,7 @@ var table = append([]Metric{
 			return float64(q.ops.failedIn(q.from, q.to, q.Selector["kind"])) /
 				float64(q.ops.failedIn(q.from, q.to, "")+w.Count())
 		}},
-	{Name: "errors.count", Selectors: []string{"kind", "workload"},
+	{Name: "errors.count", Common: true, Selectors: []string{"kind", "workload"},
 		Description: "failed operations, optionally filtered by an error kind such as CLUSTERDOWN",
 		value:       func(q *query) float64 { return float64(q.ops.failed(q.Selector["kind"])) },
 		windowValue: func(q *query) float64 { return float64(q.ops.failedIn(q.from, q.to, q.Selector["kind"])) }},
@@ -104,7 +106,7 @@ var table = append([]Metric{
 		value: func(q *query) float64 { return float64(q.ops.Failed[wire.Unanswered]) }},
 	{Name: "crossslot.count", Description: "operations rejected with CROSSSLOT",
 		value: func(q *query) float64 { return float64(q.ops.Failed[wire.CrossSlot]) }},
-	{Name: "moved.count", Selectors: byWorkload, Description: "MOVED replies",
+	{Name: "moved.count", Common: true, Selectors: byWorkload, Description: "MOVED replies",
 		value:       func(q *query) float64 { return float64(q.ops.Replies[wire.Moved]) },
 		windowValue: func(q *query) float64 { return float64(q.ops.redirects(q.from, q.to).Moved) }},
 	{Name: "ask.count", Selectors: byWorkload, Description: "ASK replies",
@@ -113,19 +115,19 @@ var table = append([]Metric{
 	{Name: "tryagain.count", Selectors: byWorkload, Description: "TRYAGAIN replies",
 		value:       func(q *query) float64 { return float64(q.ops.Replies[wire.TryAgain]) },
 		windowValue: func(q *query) float64 { return float64(q.ops.redirects(q.from, q.to).TryAgain) }},
-
+}), inGroup("Nodes and network", []Metric{
 	{Name: "node.utilization", Unit: Share, Selectors: byNode, RequiredSelector: "node",
 		Description: "a node's main-thread utilization, including time blocked on disk I/O",
 		value:       func(q *query) float64 { return q.nodes.utilization(q.node) }},
-	{Name: "node.utilization.max", Unit: Share, Description: "main-thread utilization of the busiest primary",
+	{Name: "node.utilization.max", Common: true, Unit: Share, Description: "main-thread utilization of the busiest primary",
 		value: func(q *query) float64 { return largest(q.owners.eachPrimary(q.nodes.utilization)) }},
-	{Name: "node.utilization.mean", Unit: Share, Description: "mean main-thread utilization across primaries",
+	{Name: "node.utilization.mean", Common: true, Unit: Share, Description: "mean main-thread utilization across primaries",
 		value: func(q *query) float64 { return mean(q.owners.eachPrimary(q.nodes.utilization)) }},
 	{Name: "node.utilization.min", Unit: Share, Description: "main-thread utilization of the least busy primary",
 		value: func(q *query) float64 { return smallest(q.owners.eachPrimary(q.nodes.utilization)) }},
 	{Name: "io_threads.utilization", Unit: Share, Description: "I/O thread utilization of the busiest node",
 		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.ioThreadUtilization)) }},
-	{Name: "replica.utilization.max", Unit: Share, Description: "main-thread utilization of the busiest replica",
+	{Name: "replica.utilization.max", Common: true, Unit: Share, Description: "main-thread utilization of the busiest replica",
 		value: func(q *query) float64 { return largest(q.owners.eachReplica(q.nodes.utilization)) }},
 	{Name: "replica.utilization.mean", Unit: Share, Description: "mean main-thread utilization across replicas",
 		value: func(q *query) float64 { return mean(q.owners.eachReplica(q.nodes.utilization)) }},
@@ -137,7 +139,7 @@ var table = append([]Metric{
 		value: func(q *query) float64 {
 			return ratio(largest(q.nodes.each(q.nodes.commands)), sum(q.nodes.each(q.nodes.commands)))
 		}},
-	{Name: "node.max_over_mean", denominator: func(q *query) float64 {
+	{Name: "node.max_over_mean", Common: true, denominator: func(q *query) float64 {
 		return sum(q.owners.eachPrimary(q.nodes.commands))
 	},
 		Description: "ratio of the busiest primary's command count to the mean across primaries",
@@ -148,7 +150,7 @@ var table = append([]Metric{
 		value: func(q *query) float64 {
 			return sum(q.owners.eachPrimary(func(i int) float64 { return indicator(q.nodes.commands(i) > 0) }))
 		}},
-	{Name: "nic.utilization.max", Unit: Share, Description: "bandwidth utilization of the busiest NIC",
+	{Name: "nic.utilization.max", Common: true, Unit: Share, Description: "bandwidth utilization of the busiest NIC",
 		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.nicUtilization)) }},
 	{Name: "nic.baseline_load.max",
 		Description: "traffic of the busiest NIC as a multiple of network.node_bandwidth; above 1, it uses up burst credit",
@@ -159,7 +161,7 @@ var table = append([]Metric{
 		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.coreWait)) }},
 	{Name: "cpu_limit.utilization.max", Unit: Share, Description: "largest share of node.cpu_limit that a node used",
 		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.quotaUtilization)) }},
-	{Name: "throttled.periods", Unit: Share,
+	{Name: "throttled.periods", Common: true, Unit: Share,
 		Description: "share of CFS periods in which the most throttled node ran out of quota (nr_throttled / nr_periods)",
 		value:       func(q *query) float64 { return largest(q.nodes.each(q.nodes.throttledPeriods)) }},
 	{Name: "throttled.time", Unit: Share, Description: "share of time for which the CPU limit stopped the most throttled node",
@@ -177,10 +179,10 @@ var table = append([]Metric{
 		value: func(q *query) float64 {
 			return float64(q.cl.Net.Hosts.CrossZoneClientBytes) / q.cl.Span.To.Sub(0).Seconds()
 		}},
-
+}), inGroup("Hot slots and keys", []Metric{
 	{Name: "slots.used", Description: "slots that received at least one command",
 		value: func(q *query) float64 { return float64(q.hot.usedSlots()) }},
-	{Name: "slot.share.max", denominator: allCommands, Unit: Share,
+	{Name: "slot.share.max", Common: true, denominator: allCommands, Unit: Share,
 		Description: "share of all commands that go to the hottest slot",
 		value: func(q *query) float64 {
 			return q.hot.maxSlotShare(func(usage *meter.SlotUsage) float64 { return float64(usage.Commands) })
@@ -194,11 +196,11 @@ var table = append([]Metric{
 		value: func(q *query) float64 { return float64(slices.Max(q.keys.inSlot)) }},
 	{Name: "slot.keys.median", Description: "median number of keys per non-empty slot",
 		value: func(q *query) float64 { return float64(q.keys.medianPerSlot()) }},
-	{Name: "key.share.max", denominator: allCommands, Unit: Share,
+	{Name: "key.share.max", Common: true, denominator: allCommands, Unit: Share,
 		Description: "largest share of any node's commands that go to a single key, measured while the node owns the key's slot",
 		value:       func(q *query) float64 { return q.hot.maxKeyShare() }},
-
-	{Name: "stale.rate", denominator: allLookups, Unit: Share,
+}), inGroup("Stale reads and lost writes", []Metric{
+	{Name: "stale.rate", Common: true, denominator: allLookups, Unit: Share,
 		Description: "share of key reads that returned a stale value",
 		value:       func(q *query) float64 { return q.clients.staleReads() / allLookups(q) }},
 	{Name: "stale.count",
@@ -208,14 +210,18 @@ var table = append([]Metric{
 	{Name: "stale.age", denominator: func(q *query) float64 { return q.clients.staleReads() }, Unit: Micros,
 		Description: "mean age of the stale values that were read",
 		value:       func(q *query) float64 { return q.clients.meanStaleAge() }},
-	{Name: "lost_writes", cumulative: true, Description: "acknowledged writes that were lost",
+	{Name: "stale.age.max", Unit: Micros, Description: "age of the oldest stale value read from a local cache",
+		value: func(q *query) float64 {
+			return micros(q.clients.all.StaleMax)
+		}},
+	{Name: "lost_writes", Common: true, cumulative: true, Description: "acknowledged writes that were lost",
 		value: func(q *query) float64 { return float64(q.cl.History.LostWrites) }},
 	{Name: "lost_keys", cumulative: true, Description: "keys with lost writes",
 		value: func(q *query) float64 { return float64(q.cl.History.LostKeys) }},
 	{Name: "counter.lost", cumulative: true, Selectors: byWorkload,
 		Description: "acknowledged increments missing from the counter",
 		value:       func(q *query) float64 { return q.clients.lostIncrements(q.Selector["workload"]) }},
-
+}), inGroup("Work and size", []Metric{
 	{Name: "commands.count", Description: "total commands executed by all nodes",
 		value: func(q *query) float64 { return sum(q.nodes.each(q.nodes.commands)) }},
 	{Name: "commands_per_op", denominator: successes, Selectors: byWorkload, Description: "commands per operation",
@@ -242,7 +248,7 @@ var table = append([]Metric{
 		value:       func(q *query) float64 { return float64(q.keys.stored) }},
 	{Name: "machines", wholeRun: true, Description: "number of machines that host nodes",
 		value: func(q *query) float64 { return float64(q.nodes.machines()) }},
-
+}), inGroup("Clients and proxies", []Metric{
 	{Name: "topology.requests", Unit: PerSecond, Selectors: byNode,
 		Description: "topology requests (such as CLUSTER SLOTS) per second, summed over all nodes",
 		value:       func(q *query) float64 { return sum(q.eachSelectedNode(q.nodes.topologyRequests)) }},
@@ -297,21 +303,35 @@ var table = append([]Metric{
 		value: func(q *query) float64 {
 			return q.ops.meanMicros(q.ops.latency.Sum().Proxy)
 		}},
+	{Name: "retries", Description: "commands that clients retried",
+		value: func(q *query) float64 { return float64(q.clients.all.Retries) }},
+	{Name: "wait_timeouts", Description: "writes whose WAIT timed out before enough replicas acknowledged them",
+		value: func(q *query) float64 { return float64(q.clients.all.WaitTimeouts) }},
+	{Name: "sampler.share", wholeRun: true, Unit: Share,
+		Description: "the hottest key's share of traffic, as estimated by the client samplers",
+		value: func(q *query) float64 {
+			return q.clients.samplerAccuracy().share
+		}},
+	{Name: "sampler.error", wholeRun: true, Unit: Share,
+		Description: "largest error in the estimated traffic share of the samplers' top ten keys",
+		value:       func(q *query) float64 { return q.clients.samplerAccuracy().maxError }},
+	{Name: "sampler.recall", wholeRun: true, Unit: Share,
+		Description: "share of the samplers' top ten keys that really are among the ten hottest",
+		value: func(q *query) float64 {
+			return q.clients.samplerAccuracy().recall
+		}},
+}), inGroup("Diagnosis", []Metric{
 	{Name: "overloaded",
 		Description: "1 if latency or a write queue keeps growing, clients give up waiting, or the cluster stops serving requests; otherwise 0",
 		value: func(q *query) float64 {
 			return indicator(q.run.overloaded())
 		}},
-	{Name: "retries", Description: "commands that clients retried",
-		value: func(q *query) float64 { return float64(q.clients.all.Retries) }},
-	{Name: "wait_timeouts", Description: "writes whose WAIT timed out before enough replicas acknowledged them",
-		value: func(q *query) float64 { return float64(q.clients.all.WaitTimeouts) }},
 	{Name: "findings", wholeRun: true, Selectors: []string{"rule", "subject"},
 		Description: "number of findings, optionally filtered by rule or subject",
 		value: func(q *query) float64 {
 			return float64(countFindings(q.run, q.Selector))
 		}},
-
+}), inGroup("Failover", []Metric{
 	{Name: "failover.pfail", wholeRun: true, Unit: Micros, Selectors: byEvent,
 		Description: "time from the fault until the first node flags the failed node as PFAIL",
 		value:       timeUntilFirst(wire.EventPFAIL, wire.EventSDown)},
@@ -332,7 +352,7 @@ var table = append([]Metric{
 		value:       timeUntilFirst(wire.EventElectionWon, wire.EventElectedLeader)},
 	{Name: "failover.converged", wholeRun: true, Unit: Micros, Selectors: byEvent,
 		Description: "time from the fault until every node knows the new primary", value: timeUntil((*failover).converged)},
-	{Name: "failover.recovered", wholeRun: true, Unit: Micros, Selectors: byEvent,
+	{Name: "failover.recovered", Common: true, wholeRun: true, Unit: Micros, Selectors: byEvent,
 		Description: "time from the fault until all slots are served and every node reports cluster_state:ok; 0 if there was no outage",
 		value:       timeUntil((*failover).recovered)},
 
@@ -343,7 +363,7 @@ var table = append([]Metric{
 		}},
 	{Name: "outage.slots", wholeRun: true, Description: "slots that were unavailable at any point in the run",
 		value: func(q *query) float64 { return float64(q.cl.Outage.Slots) }},
-	{Name: "outage.longest", truncated: endsInOutage, wholeRun: true, Unit: Micros,
+	{Name: "outage.longest", Common: true, truncated: endsInOutage, wholeRun: true, Unit: Micros,
 		Description: "longest continuous outage of a single slot",
 		value: func(q *query) float64 {
 			return micros(q.cl.Outage.Longest)
@@ -356,8 +376,8 @@ var table = append([]Metric{
 
 	eventCountMetric("elections", "elections started", wire.EventElectionStarted, wire.EventTryFailover),
 	eventCountMetric("elections.won", "elections won", wire.EventElectionWon, wire.EventElectedLeader),
-	eventCountMetric("promotions", "replicas promoted to primary, by election or manually",
-		wire.EventBecamePrimary, wire.EventBecamePrimary),
+	common(eventCountMetric("promotions", "replicas promoted to primary, by election or manually",
+		wire.EventBecamePrimary, wire.EventBecamePrimary)),
 	eventCountMetric("votes.denied", "failover votes that were denied", wire.EventVoteRefused, wire.EventVoteRefused,
 		"reason"),
 	{Name: "timeline.count", timeline: true, Selectors: byTimeline,
@@ -386,14 +406,14 @@ var table = append([]Metric{
 		}},
 	{Name: "nodes.cluster_down", Description: "nodes that report cluster_state:fail at the end of the run",
 		value: func(q *query) float64 { return float64(q.nodes.clusterDownCount()) }},
-
-	eventCountMetric("full_resyncs", "full resynchronizations", wire.EventFullResync, wire.EventFullResync),
+}), inGroup("Replication", []Metric{
+	common(eventCountMetric("full_resyncs", "full resynchronizations", wire.EventFullResync, wire.EventFullResync)),
 	eventCountMetric("partial_resyncs", "partial resynchronizations", wire.EventPartialResync, wire.EventPartialResync),
-	{Name: "replication.lag.max", Unit: Bytes, Description: "maximum replication lag in bytes, sampled 256 times per run",
+	{Name: "replication.lag.max", Common: true, Unit: Bytes, Description: "maximum replication lag in bytes, sampled 256 times per run",
 		value: func(q *query) float64 {
 			return float64(q.cl.MaxLag)
 		}},
-
+}), inGroup("Cluster bus", []Metric{
 	{Name: "bus.bytes", Unit: BytesPerSecond, Selectors: byNode,
 		Description: "cluster bus bytes per second sent by a node; the mean across nodes if none is selected",
 		value: func(q *query) float64 {
@@ -429,8 +449,8 @@ var table = append([]Metric{
 		value: func(q *query) float64 {
 			return mean(q.busUtilization())
 		}},
-
-	{Name: "migration.duration", wholeRun: true, Unit: Micros, Selectors: byEvent,
+}), inGroup("Slot migration", []Metric{
+	{Name: "migration.duration", Common: true, wholeRun: true, Unit: Micros, Selectors: byEvent,
 		Description: `duration of a slot migration; "never" if it does not finish`,
 		value: func(q *query) float64 {
 			if all := q.eachMigration(migrationDuration); len(all) > 0 {
@@ -491,17 +511,10 @@ var table = append([]Metric{
 		value:       func(q *query) float64 { return q.keys.missing(q.Selector["reason"]) }},
 	{Name: "keys.without_expiry", cumulative: true, Description: "keys that should have a TTL but were left without one",
 		value: func(q *query) float64 { return float64(q.cl.Client.KeysWithoutTTL()) }},
-	{Name: "lfu.counter.max", Description: "highest LFU access counter at the end of the run",
-		value: func(q *query) float64 {
-			return largest(q.nodes.eachRunning(func(i int) float64 {
-				n := q.cl.Nodes[i]
-				return float64(n.DB().MaxLFUCounter(q.cl.Span.To, n.SlotMap(), slots.Owner(i)))
-			}))
-		}},
+}), inGroup("Caching and buffering", []Metric{
 	{Name: "misses", Description: "reads of keys that do not exist (keyspace_misses)",
 		value: sumUsage(func(usage *meter.Usage) float64 { return float64(usage.Misses) })},
-
-	{Name: "cache.hit_rate", denominator: completedOps(wire.ReadOp), Unit: Share, Selectors: byWorkload,
+	{Name: "cache.hit_rate", Common: true, denominator: completedOps(wire.ReadOp), Unit: Share, Selectors: byWorkload,
 		Description: "hit ratio of the local caches",
 		value:       func(q *query) float64 { return ratio(float64(q.ops.Hits), float64(q.ops.Ops[wire.ReadOp])) }},
 	{Name: "cache.hits", Selectors: byWorkload, Description: "reads served by the local caches",
@@ -540,6 +553,7 @@ var table = append([]Metric{
 		value: func(q *query) float64 {
 			return q.nodes.invalidations()
 		}},
+}), inGroup("Pub/Sub", []Metric{
 	{Name: "pubsub.delivered", Unit: PerSecond, Description: "messages per second that subscribers read, summed over all subscribers",
 		value: func(q *query) float64 { return float64(pubsubStats(q.cl).Delivered) / measuredSeconds(q.cl) }},
 	deliveryLatency("pubsub.p50", 0.5, "median time from publishing a message until a subscriber reads it"),
@@ -554,6 +568,7 @@ var table = append([]Metric{
 		value: func(q *query) float64 { _, pending := q.cl.Messages(); return float64(pending) }},
 	{Name: "pubsub.disconnected", cumulative: true, Description: "subscriber connections closed by client-output-buffer-limit",
 		value: func(q *query) float64 { return float64(pubsubStats(q.cl).Overflows) }},
+}), inGroup("Origin database", []Metric{
 	{Name: "origin.rate", Unit: PerSecond, Description: "reads per second on the origin database behind the cache",
 		value:       func(q *query) float64 { return float64(q.clients.origin().Measured.Started) / measuredSeconds(q.cl) },
 		windowValue: func(q *query) float64 { return q.clients.originRate(q.from, q.to) }},
@@ -570,12 +585,8 @@ var table = append([]Metric{
 		value:       func(q *query) float64 { return micros(q.clients.origin().Latency.Quantile(0.99)) }},
 	{Name: "origin.max", denominator: originReads, Unit: Micros, Description: "maximum latency of the origin database",
 		value: func(q *query) float64 { return micros(q.clients.origin().Latency.Max()) }},
-	{Name: "stale.age.max", Unit: Micros, Description: "age of the oldest stale value read from a local cache",
-		value: func(q *query) float64 {
-			return micros(q.clients.all.StaleMax)
-		}},
-
-	{Name: "memory.max", denominator: func(q *query) float64 {
+}), inGroup("Memory", []Metric{
+	{Name: "memory.max", Common: true, denominator: func(q *query) float64 {
 		return sum(q.nodes.eachRunning(q.nodes.isPrimary))
 	}, Unit: Bytes,
 		Description: "memory used for keys on the fullest primary at the end of the run; requires maxmemory",
@@ -585,8 +596,15 @@ var table = append([]Metric{
 	{Name: "memory.needed", Unit: Share, wholeRun: true,
 		Description: "memory needed for the initial keys on the fullest primary, as a share of maxmemory; above 100% they do not fit",
 		value:       func(q *query) float64 { return ratio(float64(q.cl.MemoryNeeded), float64(q.cl.Config.Node.Maxmemory)) }},
-	{Name: "evicted_keys", Description: "evicted keys",
+	{Name: "evicted_keys", Common: true, Description: "evicted keys",
 		value: sumUsage(func(usage *meter.Usage) float64 { return float64(usage.Evictions.Count) })},
+	{Name: "lfu.counter.max", Description: "highest LFU access counter at the end of the run",
+		value: func(q *query) float64 {
+			return largest(q.nodes.eachRunning(func(i int) float64 {
+				n := q.cl.Nodes[i]
+				return float64(n.DB().MaxLFUCounter(q.cl.Span.To, n.SlotMap(), slots.Owner(i)))
+			}))
+		}},
 	{Name: "list.length.max", wholeRun: true, Description: "peak length of the longest list",
 		value: func(q *query) float64 { _, longest := q.cl.Nodes[0].DB().ListStats(); return float64(longest) }},
 	{Name: "list.evicted", Description: "list elements lost to eviction; not included in lost_writes",
@@ -603,20 +621,21 @@ var table = append([]Metric{
 		}},
 	{Name: "output_buffers.disconnected", Description: "clients disconnected by client-output-buffer-limit",
 		value: sumUsage(func(usage *meter.Usage) float64 { return float64(usage.Disconnected) })},
-	{Name: "sampler.share", wholeRun: true, Unit: Share,
-		Description: "the hottest key's share of traffic, as estimated by the client samplers",
-		value: func(q *query) float64 {
-			return q.clients.samplerAccuracy().share
-		}},
-	{Name: "sampler.error", wholeRun: true, Unit: Share,
-		Description: "largest error in the estimated traffic share of the samplers' top ten keys",
-		value:       func(q *query) float64 { return q.clients.samplerAccuracy().maxError }},
-	{Name: "sampler.recall", wholeRun: true, Unit: Share,
-		Description: "share of the samplers' top ten keys that really are among the ten hottest",
-		value: func(q *query) float64 {
-			return q.clients.samplerAccuracy().recall
-		}},
-}, queueMetrics...)
+}), inGroup("Job queues", queueMetrics))
+
+// inGroup puts the metrics under the given heading and returns them.
+func inGroup(heading string, all []Metric) []Metric {
+	for i := range all {
+		all[i].Group = heading
+	}
+	return all
+}
+
+// common returns m marked as a common metric.
+func common(m Metric) Metric {
+	m.Common = true
+	return m
+}
 
 // overMigrations returns a metric function that merges value over the selected migrations.
 func overMigrations(merge func([]float64) float64, value func(*operator.Migration) float64) func(*query) float64 {

@@ -13,24 +13,30 @@ func TestReferencePage(t *testing.T) {
 	var b strings.Builder
 	b.WriteString(`# Metrics
 
-These are the metrics that you can use in [thresholds](thresholds.md). Run ` + "`simulate list metrics`" + ` to
-print the same list. Without a selector, a metric covers the whole cluster and all workloads. You can restrict any
-metric to a time window, except those marked *whole run*.
-
-| metric | unit | selectors | description |
-|---|---|---|---|
+These are the metrics that you can use in [thresholds](thresholds.md). ` + "`simulate list metrics`" + ` prints the
+common ones, which are bold here, and ` + "`--all`" + ` adds the rest. Without a selector, a metric covers the whole cluster and all
+workloads. You can restrict any metric to a time window, except those marked *whole run*.
 `)
+	heading := ""
 	seen := map[string]bool{}
 	for _, m := range Metrics() {
 		if seen[m.Name] {
 			t.Errorf("duplicate metric %s", m.Name)
 		}
 		seen[m.Name] = true
+		if m.Group != heading {
+			heading = m.Group
+			fmt.Fprintf(&b, "\n## %s\n\n| metric | unit | selectors | description |\n|---|---|---|---|\n", heading)
+		}
+		name := "`" + m.Name + "`"
+		if m.Common {
+			name = "**" + name + "**"
+		}
 		selectors := m.Selectors
 		if !m.AcceptsWindow() {
 			selectors = append([]string{"*whole run*"}, selectors...)
 		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", m.Name, m.Unit, strings.Join(selectors, ", "), m.Description)
+		fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", name, m.Unit, strings.Join(selectors, ", "), m.Description)
 	}
 	b.WriteString(`
 ## Findings

@@ -260,7 +260,7 @@ func nearestSetting(table, key string, settings []schema.Setting) string {
 		found = []string{joinPath(table, near)}
 	}
 	if found == nil {
-		return ". Run 'simulate list settings' to see them all"
+		return ". Run 'simulate list settings --all' to see them all"
 	}
 	return ". Did you mean " + strings.Join(found, " or ") + "?"
 }

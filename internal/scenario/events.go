@@ -20,21 +20,21 @@ import (
 
 // An eventTable holds the settings of an [event.NAME] table.
 type eventTable struct {
-	At     string           `toml:"at" bare:"s" about:"when the action runs, counted from the start of the warm-up: \"5s\", \"random(5s, 10s)\" or \"never\""`
+	At     string           `toml:"at" common:"true" bare:"s" about:"when the action runs, counted from the start of the warm-up: \"5s\", \"random(5s, 10s)\" or \"never\""`
 	When   string           `toml:"when" about:"condition that triggers the action, such as \"node.utilization.max > 80% for 2s\"; an alternative to at"`
 	After  string           `toml:"after" about:"event name or timeline entry type that triggers the action; an alternative to at; see simulate list timeline"`
 	Of     string           `toml:"of" about:"if after is a timeline entry type, only entries that follow this event trigger the action"`
 	Delay  sim.Distribution `toml:"delay" about:"time between the trigger (after or when) and the action; can be a distribution"`
 	Every  sim.Distribution `toml:"every" about:"interval at which the action repeats; without at, it first runs after one interval; can be a distribution"`
 	Repeat int              `toml:"repeat" range:"1 to 10000" about:"total number of times that an action with every runs; by default it repeats until the run ends"`
-	Do     string           `toml:"do" about:"action to perform; see simulate list actions"`
+	Do     string           `toml:"do" common:"true" about:"action to perform; see simulate list actions"`
 
-	Node  []fault.Selector `toml:"node" about:"target of the action: \"primary 0\", \"replica 0.1\", \"primary of key foo\", \"busiest primary\", \"zone 1\", \"all\", or a list"`
+	Node  []fault.Selector `toml:"node" common:"true" about:"target of the action: \"primary 0\", \"replica 0.1\", \"primary of key foo\", \"busiest primary\", \"zone 1\", \"all\", or a list"`
 	Nodes []fault.Selector `toml:"nodes" about:"same as node; reads better with a list"`
 	From  []fault.Selector `toml:"from" about:"other side of a network fault (default: all other nodes, but not clients), or reshard sources (default: all primaries)"`
 	To    []fault.Selector `toml:"to" about:"add-node, replicate: the primary to replicate; forget: the node to forget; drain: the target (default: all other primaries)"`
 
-	For       sim.Distribution `toml:"for" also:"duration, length" range:"above 0" about:"how long the action lasts (default: the rest of the run); for kill and crash-host, the time until restart; can be a distribution"`
+	For       sim.Distribution `toml:"for" common:"true" also:"duration, length" range:"above 0" about:"how long the action lasts (default: the rest of the run); for kill and crash-host, the time until restart; can be a distribution"`
 	BlockTime sim.Distribution `toml:"block_time" about:"how long the node is blocked; for slow-disk, the time added to each fsync; can be a distribution"`
 	Latency   sim.Distribution `toml:"latency" about:"added one-way latency; a distribution is sampled once each time the event occurs"`
 	Loss      float64          `toml:"loss" unit:"share" range:"0 to below 1" about:"fraction of messages that are dropped"`

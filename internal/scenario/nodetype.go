@@ -14,7 +14,7 @@ import (
 
 // Node describes the hardware and configuration of every server.
 type Node struct {
-	Type string `toml:"type" also:"instance_type, node_type, machine_type, instance, sku" about:"node type, such as \"cache.r7g.large\", which sets cores, speed, memory, bandwidth and price; see simulate list node-types"`
+	Type string `toml:"type" common:"true" also:"instance_type, node_type, machine_type, instance, sku" about:"node type, such as \"cache.r7g.large\", which sets cores, speed, memory, bandwidth and price; see simulate list node-types"`
 	node.Config
 
 	// Hardware is the catalog entry for Type, or nil if Type is empty. Its figures have

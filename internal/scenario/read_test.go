@@ -74,7 +74,7 @@ func TestSizeLimits(t *testing.T) {
 		{repeat(maxWorkloads+1, workload), "x:1: workload: 33 workloads exceed the limit of 32"},
 		{one + repeat(maxStrategies+1, "[strategy.s%d]\n"), "x:5: strategy: 101 strategies exceed the limit of 100"},
 		{one + "thresholds.'*' = [" + repeat(maxThresholds+1, "'p99 < %d', ") + "]",
-			`x:5: workload.w0.thresholds: unknown setting. Run 'simulate list settings' to see them all`},
+			`x:5: workload.w0.thresholds: unknown setting. Run 'simulate list settings --all' to see them all`},
 		{one + "[thresholds]\n'*' = [" + repeat(maxThresholds+1, "'p99 < %d', ") + "]",
 			`x:6: thresholds."*": 201 thresholds exceed the limit of 200`},
 	}

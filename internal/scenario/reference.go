@@ -23,7 +23,18 @@ type Setting struct {
 	Choices     []string // valid values, or nil if the setting is not an enumeration
 	Only        []string // workload kinds or event actions that accept the setting; empty means all
 	Synonyms    []string // other names that users might try
-	Description string   // one-line summary
+	Description string   // one-line description
+	Common      bool     // most users need the setting, so short lists include it
+}
+
+// Summary returns the description without the details that follow its first semicolon.
+// It adds the choices if there are only a few.
+func (s *Setting) Summary() string {
+	summary, _, _ := strings.Cut(s.Description, ";")
+	if n := len(s.Choices); n > 0 && n <= 6 {
+		summary += " [" + s.Range + "]"
+	}
+	return summary
 }
 
 // Text returns the description followed by the valid range. If at most three kinds or
@@ -62,11 +73,11 @@ var allSettings = sync.OnceValue(func() [][]Setting {
 		}
 	}
 	top = append(top,
-		Setting{Path: "strategy.NAME.*",
+		Setting{Path: "strategy.NAME.*", Common: true,
 			Description: "overrides duration, warmup or any setting below for one strategy, using the same path"},
-		Setting{Path: "vary.*",
+		Setting{Path: "vary.*", Common: true,
 			Description: "list of values for any setting below, such as cluster.primaries = [3, 6]; every strategy runs with each value"},
-		Setting{Path: "thresholds.NAME",
+		Setting{Path: "thresholds.NAME", Common: true,
 			Description: `conditions that the named strategy must meet ("*" for all strategies), such as ["p99 < 2ms"]; see simulate list metrics`})
 	tables := [][]Setting{top}
 	for _, s := range append(schema.Settings(reflect.TypeFor[Scenario](), ""), schema.Settings(reflect.TypeFor[Settings](), "")...) {
@@ -95,7 +106,8 @@ func describe(path, name string, t reflect.Type) (all []Setting) {
 		shared := name == "proxy" && len(s.Field.Index) > 1 && s.Field.Tag.Get("about-proxy") == ""
 		if s.Tag("about") != "" && !shared {
 			all = append(all, Setting{Path: path + s.Key, Default: formatDefault(&s, path), Range: s.Tag("range"),
-				Type: settingType(&s), Choices: settingChoices(&s), Only: s.Words("only"), Synonyms: s.Words("also"), Description: s.Tag("about")})
+				Type: settingType(&s), Choices: settingChoices(&s), Only: s.Words("only"), Synonyms: s.Words("also"), Description: s.Tag("about"),
+				Common: s.Tag("common") == "true" && name != "proxy"})
 			last := &all[len(all)-1]
 			if choices := settingChoices(&s); len(choices) > 10 {
 				last.Range = "simulate list " + s.Tag("list")
@@ -171,6 +183,9 @@ func formatDefault(s *schema.Setting, path string) string {
 		case reflect.Bool:
 			text = "false"
 		case reflect.Int, reflect.Int64, reflect.Float64:
+			text = "0"
+		}
+		if t == reflect.TypeFor[Replicas]() {
 			text = "0"
 		}
 	}

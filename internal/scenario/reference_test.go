@@ -85,9 +85,23 @@ func TestSettingsPage(t *testing.T) {
 	var b strings.Builder
 	b.WriteString(`# Settings
 
-This page lists every setting of a scenario file. ` + "`simulate list settings`" + ` prints the same list. Settings that
-also exist in Redis have their Redis name in parentheses; most use the same name with "_" in place of "-". NAME stands
-for a name that you choose.
+Most scenarios need only the common settings below, which ` + "`simulate list settings`" + ` also prints. The rest of this page
+describes every setting, as ` + "`simulate list settings --all`" + ` does. NAME stands for a name that you choose.
+
+## Common settings
+
+| Setting | Default | Description |
+|---|---|---|
+`)
+	for _, s := range slices.Concat(AllSettings()...) {
+		if s.Common {
+			fmt.Fprintf(&b, "| `%s` | %s | %s |\n", s.Path, s.Default, s.Summary())
+		}
+	}
+	b.WriteString(`
+## Conventions
+
+Settings that also exist in Redis have their Redis name in parentheses; most use the same name with "_" in place of "-".
 
 You can write a duration as a distribution: "uniform(from, to)", "exponential(mean)", "lognormal(median, p99)" or
 "shifted(constant, mean)". How often it is sampled depends on the setting:

@@ -28,10 +28,10 @@ type Scenario struct {
 	File        string                    // base name of the file
 	Text        string                    // contents of the file
 	Hash        string                    // 16 hex digits identifying the file and its recordings
-	Title       string                    `toml:"title" about:"one-line title, such as the question that the scenario answers"`
+	Title       string                    `toml:"title" common:"true" about:"one-line title, such as the question that the scenario answers"`
 	Description string                    `toml:"description" about:"longer explanation of what the scenario shows"`
 	Seed        uint64                    `toml:"seed" default:"1" about:"random seed of the first run; later runs use consecutive seeds"`
-	Seeds       int                       `toml:"seeds" default:"1" range:"1 to 10000" or:"auto" about:"runs per strategy, each with its own seed; two or more give confidence intervals; \"auto\" adds seeds until results are conclusive"`
+	Seeds       int                       `toml:"seeds" common:"true" default:"1" range:"1 to 10000" or:"auto" about:"runs per strategy, each with its own seed; two or more give confidence intervals; \"auto\" adds seeds until results are conclusive"`
 	AutoSeeds   bool                      // set by seeds = "auto", in which case Seeds is the maximum
 	Strategies  []Strategy                // in file order; never empty
 	Capacity    Capacity                  `toml:"capacity"`
@@ -67,7 +67,7 @@ func (s *Scenario) FixSeedCount() {
 
 // Capacity configures the capacity search.
 type Capacity struct {
-	SLO []string `toml:"slo" about:"objectives that the capacity search must meet, such as [\"p99 < 5ms\"]; defaults to the thresholds that set such limits"`
+	SLO []string `toml:"slo" common:"true" about:"objectives that the capacity search must meet, such as [\"p99 < 5ms\"]; defaults to the thresholds that set such limits"`
 }
 
 // Baseline returns the index of the strategy that the others are compared with: the

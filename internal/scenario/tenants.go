@@ -17,7 +17,7 @@ import (
 // Portion holds the settings that size a workload by totals instead of by key counts and
 // separate rates. The loader has already applied them to the workload's count and rate.
 type Portion struct {
-	TotalSize int64   `toml:"total_size" unit:"bytes" range:"1KiB to 1024TiB" only:"keys, batch" about:"memory that the keys use on all primaries together, such as \"40GB\"; an alternative to count"`
+	TotalSize int64   `toml:"total_size" common:"true" unit:"bytes" range:"1KiB to 1024TiB" only:"keys, batch" about:"memory that the keys use on all primaries together, such as \"40GB\"; an alternative to count"`
 	PartOf    string  `toml:"part_of" only:"keys, batch" also:"tenant_of, parent" about:"makes this workload one tenant of the named workload, whose other settings it inherits; needs its own keys and a share"`
 	Fraction  float64 `toml:"share" unit:"share" range:"above 0 to below 1" only:"keys, batch" about:"with part_of, the tenant's share of the traffic, such as \"25%\", and of the data unless it sets total_size or count"`
 }

@@ -154,7 +154,7 @@ func (p *thresholdParser) quantity(name string) (result.Quantity, error) {
 	case name == "":
 		return result.Quantity{}, fmt.Errorf(`the threshold is empty. For example: "p99 < 10ms"`)
 	case !known:
-		hint := cmp.Or(metricHint(name), schema.Suggest(name, measurement.Names()), ". Run 'simulate list metrics' to see them all")
+		hint := cmp.Or(metricHint(name), schema.Suggest(name, measurement.Names()), ". Run 'simulate list metrics --all' to see them all")
 		return result.Quantity{}, fmt.Errorf("unknown metric %q%s", name, hint)
 	}
 	q := result.Quantity{Metric: name}

@@ -27,8 +27,8 @@ import (
 
 // Config describes the local cache and request coalescing in each process.
 type Config struct {
-	Entries int              `toml:"entries" range:"0 to 10000000" about:"capacity of each process's local cache, in values; 0 disables the cache"`
-	TTL     sim.Distribution `toml:"ttl" default:"0s" bare:"s" about:"how long a value stays in the local cache; 0 keeps it until it is evicted or invalidated; can be a distribution"`
+	Entries int              `toml:"entries" common:"true" range:"0 to 10000000" about:"capacity of each process's local cache, in values; 0 disables the cache"`
+	TTL     sim.Distribution `toml:"ttl" common:"true" default:"0s" bare:"s" about:"how long a value stays in the local cache; 0 keeps it until it is evicted or invalidated; can be a distribution"`
 	Jitter  float64          `toml:"jitter" unit:"share" range:"0 to 1" about:"random variation of the TTL, as a fraction of the TTL"`
 	Policy  Policy           `toml:"policy" default:"lru" choices:"lru, tinylfu" about:"eviction policy: lru evicts the least recently used value; tinylfu favors frequently used keys"`
 	Warm    bool             `toml:"warm" about:"start with a full cache that holds the first keys of the first workload"`

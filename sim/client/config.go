@@ -11,12 +11,12 @@ import (
 // Config describes the application processes and their client library.
 // The about tag of each field documents it.
 type Config struct {
-	Library        string           `toml:"library" list:"libraries" toml-proxy:"-" about:"client library to model; its profile supplies defaults for the other client settings"`
-	Processes      int              `toml:"processes" default:"10" range:"1 to 10000" also:"clients" toml-proxy:"-" about:"number of application processes"`
-	Connections    int              `toml:"connections" default-proxy:"1" range:"0 to 10000" range-proxy:"1 to 1024" also:"pool_size" about:"connections from each process to each node; 0 uses a separate connection for every request in flight" about-proxy:"connections from each worker to each node, shared by all requests"`
+	Library        string           `toml:"library" common:"true" list:"libraries" toml-proxy:"-" about:"client library to model; its profile supplies defaults for the other client settings"`
+	Processes      int              `toml:"processes" common:"true" default:"10" range:"1 to 10000" also:"clients" toml-proxy:"-" about:"number of application processes"`
+	Connections    int              `toml:"connections" common:"true" default-proxy:"1" range:"0 to 10000" range-proxy:"1 to 1024" also:"pool_size" about:"connections from each process to each node; 0 uses a separate connection for every request in flight" about-proxy:"connections from each worker to each node, shared by all requests"`
 	Pipelined      bool             `toml:"pipelined" toml-proxy:"-" about:"multiplex requests over shared connections without waiting for earlier replies"`
-	ReadFrom       ReadFrom         `toml:"read_from" default:"primary" choices:"primary, replica, any, nearest, nearest-replica, az-affinity, az-affinity-replicas-and-primary" about:"which nodes serve reads"`
-	Timeout        time.Duration    `toml:"timeout" also:"socket_timeout, command_timeout, read_timeout" bare:"ms" about:"how long to wait for a reply after sending a command; 0 means no limit"`
+	ReadFrom       ReadFrom         `toml:"read_from" common:"true" default:"primary" choices:"primary, replica, any, nearest, nearest-replica, az-affinity, az-affinity-replicas-and-primary" about:"which nodes serve reads"`
+	Timeout        time.Duration    `toml:"timeout" common:"true" also:"socket_timeout, command_timeout, read_timeout" bare:"ms" about:"how long to wait for a reply after sending a command; 0 means no limit"`
 	Deadline       time.Duration    `toml:"deadline" bare:"ms" about:"time limit for a whole operation, including retries; 0 means no limit"`
 	MaxRedirects   int              `toml:"max_redirects" default:"5" range:"0 to 100" about:"maximum MOVED and ASK redirections that a command follows before it fails"`
 	OnMoved        OnMoved          `toml:"on_moved" default:"update-slot" choices:"update-slot, update-shard, refresh, ignore" about:"what a MOVED reply updates in the slot map: that slot, all slots of a shard that failed over, the whole map, or nothing"`
@@ -31,7 +31,7 @@ type Config struct {
 	CPUPerSlotMap  time.Duration    `toml:"cpu_per_slot_map" toml-proxy:"-" about:"client CPU time to parse a slot map"`
 	Cores          int              `toml:"cores" default:"1" range:"1 to 1024" toml-proxy:"-" about:"CPU cores per process"`
 
-	Retries         int           `toml:"retries" range:"0 to 1000" about:"maximum number of times that a failed command is retried"`
+	Retries         int           `toml:"retries" common:"true" range:"0 to 1000" about:"maximum number of times that a failed command is retried"`
 	RetryOn         []string      `toml:"retry_on" list:"errors" about:"errors that trigger a retry, such as [\"TIMEOUT\"]; by default, all except TIMEOUT and POOL"`
 	RetryBackoff    time.Duration `toml:"retry_backoff" default:"10ms" bare:"ms" about:"delay before the first retry; it doubles with each retry and is shortened at random according to retry_jitter"`
 	RetryBackoffMax time.Duration `toml:"retry_backoff_max" default:"1s" bare:"ms" about:"maximum delay before a retry; 0 means no limit"`

@@ -24,7 +24,7 @@ type Config struct {
 	MaxWritePerCycle   int64            `toml:"max_write_per_cycle" default:"64KiB" unit:"bytes" about:"maximum bytes written to one connection per event loop cycle; 0 means no limit (NET_MAX_WRITES_PER_EVENT)"`
 	Maxclients         int              `toml:"maxclients" range:"0 to 1000000" about:"client connection limit; 0 means 10000, but open-loop load without client.connections then waits instead of failing (maxclients)"`
 	MaxConnsPerCycle   int              `toml:"max_connections_per_cycle" range:"0 to 1000000" about:"maximum connections served per event loop cycle; 0 means the size of the event loop's table, maxclients + 128"`
-	IOThreads          int              `toml:"io_threads" default:"1" range:"1 to 256" also:"threads" about:"number of I/O threads, including the main thread; since Redis 6.0 (io-threads)"`
+	IOThreads          int              `toml:"io_threads" common:"true" default:"1" range:"1 to 256" also:"threads" about:"number of I/O threads, including the main thread; since Redis 6.0 (io-threads)"`
 	IOThreadsDoReads   bool             `toml:"io_threads_do_reads" about:"Redis 6 and 7: use I/O threads for reads as well as writes (io-threads-do-reads)"`
 	PrefetchBatchMax   int              `toml:"prefetch_batch_max_size" default:"16" range:"0 to 128" about:"maximum keys prefetched together when I/O threads are enabled; since Redis 8 and Valkey 8 (prefetch-batch-max-size)"`
 	TLS                bool             `toml:"tls" also:"ssl, encryption" about:"use TLS for clients, replication and the cluster bus (tls-port, tls-replication, tls-cluster)"`
@@ -70,7 +70,7 @@ type PubSubLimit = pubsub.Limit
 // Persistence holds the settings for RDB snapshots and the append-only file.
 type Persistence struct {
 	Save              string           `toml:"save" also:"rdb, bgsave" about:"snapshot rule as seconds and changes, such as \"60 10000\"; the previous snapshot is at a random time before the run (save)"`
-	AppendOnly        bool             `toml:"appendonly" also:"aof" about:"log writes to the append-only file (AOF) before replying (appendonly)"`
+	AppendOnly        bool             `toml:"appendonly" common:"true" also:"aof" about:"log writes to the append-only file (AOF) before replying (appendonly)"`
 	AppendFsync       string           `toml:"appendfsync" default:"everysec" choices:"always, everysec, no" about:"when the AOF is synced to disk: before each reply, every second in the background, or when the kernel decides (appendfsync)"`
 	NoFsyncOnRewrite  bool             `toml:"no_appendfsync_on_rewrite" about:"do not sync the AOF while a snapshot is being written (no-appendfsync-on-rewrite)"`
 	RewritePercentage int              `toml:"auto_aof_rewrite_percentage" default:"100" range:"0 to 1000000" about:"percentage of AOF growth that triggers a rewrite; 0 disables automatic rewrites (auto-aof-rewrite-percentage)"`

@@ -11,7 +11,8 @@
 //	list     "simulate list" topic that provides the valid values
 //	only     workload kinds that accept the setting
 //	also     synonyms, used to suggest the setting for an unknown name
-//	about    one-line description
+//	common   "true" if most users need the setting, so that short lists include it
+//	about    one-line description; short lists show only the part before the first ";"
 //
 // A suffixed tag overrides the plain one in a specific context. For example,
 // default-proxy applies in the proxy table, and default-batch in a workload of kind
