@@ -17,13 +17,17 @@ hotslot:
     HOTSLOT_CACHE: $CI_PROJECT_DIR/.hotslot/results
     GOCACHE: $CI_PROJECT_DIR/.hotslot/go-build
   cache:
-    key: hotslot
+    # Cached results are trusted, so merge requests must not share them.
+    key: hotslot-$CI_MERGE_REQUEST_IID
     paths: [.hotslot]
     when: always
   script:
+    # GitLab caches only paths inside the checkout, where a commit could plant results.
+    - if git ls-files -- .hotslot | grep .; then echo "Remove .hotslot from the repository." >&2; exit 2; fi
     - source_dir=$(mktemp -d)
     - git clone --quiet --depth 1 --branch "${HOTSLOT_VERSION:-main}" "${HOTSLOT_REPOSITORY:?}" "$source_dir"
-    - go build -C "$source_dir" -o simulate ./cmd/simulate
+    # Results are cached by the hash of the binary, which must not depend on $source_dir.
+    - go build -C "$source_dir" -trimpath -o simulate ./cmd/simulate
     - HOTSLOT_BINARY=$source_dir/simulate bash "$source_dir/.ci/check-scenarios"
   after_script:
     - |

@@ -124,19 +124,46 @@ func TestActionLint(t *testing.T) {
 
 // TestGitLabTemplate runs the template's script on the committed source.
 func TestGitLabTemplate(t *testing.T) {
-	var jobs map[string]struct{ Script []string }
+	var jobs map[string]struct {
+		Script []string
+		Cache  struct{ Key string }
+	}
 	readYAML(t, ".ci/hotslot.gitlab-ci.yml", &jobs)
+	job := jobs["hotslot"]
+	if !strings.Contains(job.Cache.Key, "$CI_MERGE_REQUEST_IID") {
+		t.Errorf("all merge requests share the cache key %q", job.Cache.Key)
+	}
 	mirror := t.TempDir()
 	mustShell(t, mirror, `git init -q --bare; git fetch -q --depth 1 "$ROOT" HEAD:refs/heads/main`, "ROOT="+root(t))
 	change := changes[1]
 	dir, base := pullRequest(t, strings.Replace(sessions, change.old, change.new, 1))
-	status, log := shell(t, dir, strings.Join(jobs["hotslot"].Script, "\n"), "TMPDIR="+t.TempDir(),
-		"HOTSLOT_REPOSITORY=file://"+mirror, "HOTSLOT_SCENARIOS=*/*.toml", "HOTSLOT_BASE="+base)
-	if status != change.status {
-		t.Errorf("exit status %d, want %d:\n%s", status, change.status, log)
+	pipeline := func(wantStatus int) (log string) {
+		t.Helper()
+		status, log := shell(t, dir, strings.Join(job.Script, "\n"), "TMPDIR="+t.TempDir(),
+			"GOFLAGS="+strings.ReplaceAll(os.Getenv("GOFLAGS"), "-trimpath", ""), // the template must not rely on it
+			"HOTSLOT_CACHE="+filepath.Join(dir, ".hotslot/results"),
+			"HOTSLOT_REPOSITORY=file://"+mirror, "HOTSLOT_SCENARIOS=*/*.toml", "HOTSLOT_BASE="+base)
+		if status != wantStatus {
+			t.Errorf("exit status %d, want %d:\n%s", status, wantStatus, log)
+		}
+		return log
 	}
+	pipeline(change.status)
 	wantMatch(t, filepath.Join(dir, "hotslot-summary.md"), change.summary)
 	wantMatch(t, filepath.Join(dir, "hotslot-reports/junit.xml"), "<testcase")
+
+	// The next pipeline builds in another directory, and finds all results in the cache.
+	const listCache = "find .hotslot/results -type f | sort"
+	cached := mustShell(t, dir, listCache)
+	pipeline(change.status)
+	if again := mustShell(t, dir, listCache); cached == "" || again != cached {
+		t.Errorf("the first pipeline cached:\n%s\nafter the second, the cache holds:\n%s", cached, again)
+	}
+
+	mustShell(t, dir, "git add .hotslot")
+	if log := pipeline(2); !strings.Contains(log, "Remove .hotslot") {
+		t.Errorf("a cache in the repository is not reported:\n%s", log)
+	}
 }
 
 // pullRequest returns a shallow clone of a repository whose last commit
