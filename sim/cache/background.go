@@ -5,9 +5,6 @@ import (
 	"hotslot/sim/wire"
 )
 
-// BackgroundWorkload is the workload number in the IDs of the Layer's own commands.
-const BackgroundWorkload = 61
-
 // flushBit is set in the ID of a background command that flushes buffered writes.
 const flushBit = 1 << (wire.WorkloadShift - 1)
 
@@ -15,7 +12,7 @@ const flushBit = 1 << (wire.WorkloadShift - 1)
 // Random numbers are looked up by ID, so sequential IDs would make them depend on
 // unrelated commands and differ between strategies.
 func backgroundID(cause uint64) wire.OpID {
-	return wire.NewOpID(BackgroundWorkload, sim.Mix(cause)&(flushBit-1))
+	return wire.NewOpID(wire.CacheWorkload, sim.Mix(cause)&(flushBit-1))
 }
 
 // pendingCommands holds state for background commands that await a reply. It is

@@ -89,7 +89,7 @@ type workloadBuffers struct {
 
 // A bufferSet holds all write buffers and counts delivered and lost writes.
 type bufferSet struct {
-	workloads [1 << (wire.IDBits - wire.WorkloadShift)]workloadBuffers
+	workloads [wire.MaxWorkloads]workloadBuffers
 	inFlight  pendingCommands[bufferedWrite]
 
 	flushesByKey []uint32 // successful flush commands per key

@@ -12,7 +12,6 @@ import (
 
 	"hotslot/internal/testutil/golden"
 	"hotslot/sim"
-	"hotslot/sim/cache"
 	"hotslot/sim/client"
 	"hotslot/sim/cluster"
 	"hotslot/sim/keyspace"
@@ -267,7 +266,7 @@ func describe(m *wire.Message) string {
 		return m.Command.String()
 	}
 	who := fmt.Sprintf("op %d.%d", m.ID, m.Part)
-	if m.ID.Workload() == cache.BackgroundWorkload {
+	if m.ID.Workload() == wire.CacheWorkload {
 		who = "background"
 	}
 	if m.Command.Writes() && m.Flags&(wire.FlagLock|wire.FlagCached) == wire.FlagLock|wire.FlagCached && m.Kind == wire.MsgRequest {

@@ -49,7 +49,7 @@ func (dl *dialer) nextAttemptID(process uint16, node sim.ActorID) wire.OpID {
 	}
 	pair := uint64(process)<<48 | uint64(node)<<32
 	dl.attempts[pair]++
-	return wire.NewOpID(controlWorkload, dialBit|sim.Mix(pair|dl.attempts[pair])&(dialBit-1))
+	return wire.NewOpID(wire.ControlWorkload, dialBit|sim.Mix(pair|dl.attempts[pair])&(dialBit-1))
 }
 
 func (dl *dialer) nextSerial() uint32 {

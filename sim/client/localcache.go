@@ -14,9 +14,9 @@ import (
 func (c *Client) EnableCache(copies cache.CopyTracker, keys int, span metrics.Span, origin cache.Origin) {
 	c.LocalCache = cache.NewLayer(&c.cfg.Cache, origin, cache.Env{Backend: cacheBackend{c}, Copies: copies,
 		Sched: c.sched, Actor: c.id, Processes: c.cfg.Processes, Keys: keys, Seed: c.seed, Span: span})
-	c.background = &generator{Workload: Workload{Name: "background", Number: cache.BackgroundWorkload},
+	c.background = &generator{Workload: Workload{Name: "background", Number: wire.CacheWorkload},
 		recorder: c.LocalCache.BackgroundRecorders()[0]}
-	c.generators[cache.BackgroundWorkload] = c.background
+	c.generators[wire.CacheWorkload] = c.background
 }
 
 // cacheRequest converts op for the cache layer.

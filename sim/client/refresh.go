@@ -11,9 +11,6 @@ import (
 	"hotslot/sim/wire"
 )
 
-// controlWorkload is the workload number in the IDs of topology queries and connection attempts.
-const controlWorkload = 62
-
 // noNode is an ActorID that matches no node.
 const noNode = ^sim.ActorID(0)
 
@@ -371,7 +368,7 @@ const (
 
 func (r *refresher) newQuery(process uint16, command wire.Command) (sim.Ref, *wire.Message) {
 	s := &r.states[process]
-	id := wire.NewOpID(controlWorkload, uint64(process)<<querySeqBits|s.queries&querySeqMask)
+	id := wire.NewOpID(wire.ControlWorkload, uint64(process)<<querySeqBits|s.queries&querySeqMask)
 	s.queries++
 	ref, m := r.sched.New()
 	*m = wire.Message{ID: id, Command: command, Process: process, Next: ref}

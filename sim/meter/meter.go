@@ -23,7 +23,7 @@ type Meter struct {
 	ReplicaReads *Counts // commands executed by replicas, per key; nil if there were none
 
 	// MissesByWorkload counts lookups of missing keys, by the workload number in the operation's ID.
-	MissesByWorkload [1 << (wire.IDBits - wire.WorkloadShift)]uint64
+	MissesByWorkload [wire.MaxWorkloads]uint64
 
 	// OnActivity, if not nil, is called for every command that a node executes and
 	// for everything else that blocks its main thread, such as a fork.

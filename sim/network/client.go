@@ -183,7 +183,7 @@ func (n *Network) closeClients(at sim.Time, node sim.ActorID) {
 	c.openConns = 0
 	const clientBit = 1 << (wire.WorkloadShift - 1) // prevents collisions with the IDs that sendReset uses
 	for process := range n.Hosts.processes {
-		id := wire.NewOpID(resetWorkload, clientBit|uint64(process)<<16|uint64(node))
+		id := wire.NewOpID(wire.NodeWorkload, clientBit|uint64(process)<<16|uint64(node))
 		m := wire.Message{ID: id, Process: uint16(process)}
 		latency := n.oneWay(&m, backward, host(node), n.Hosts.requester(&m))
 		n.endpoints.dialer.ConnectionsClosed(at.Add(latency), process, node)

@@ -35,9 +35,6 @@ const (
 	synInTransit        // traveling to the peer
 )
 
-// resetWorkload is the reserved workload number used in the IDs of connection reset messages.
-const resetWorkload = 63
-
 func ownerOf(node sim.ActorID) slots.Owner { return slots.Owner(node) }
 
 // onBus reports whether connection event m concerns a bus link.
@@ -187,7 +184,7 @@ func (n *Network) sendReset(at sim.Time, from, to sim.ActorID, generation uint32
 		return
 	}
 	ref, m := n.sched.New()
-	*m = wire.Message{Kind: wire.MsgClosed, ID: wire.NewOpID(resetWorkload, uint64(from)<<16|uint64(to)),
+	*m = wire.Message{Kind: wire.MsgClosed, ID: wire.NewOpID(wire.NodeWorkload, uint64(from)<<16|uint64(to)),
 		From: from, To: ownerOf(to), Conn: generation, Flags: flags, Part: uint16(reason)}
 	if onBus(m) {
 		n.sched.Post(n.controlArrival(at, m, forward), to, ref)

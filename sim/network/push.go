@@ -5,9 +5,6 @@ import (
 	"hotslot/sim/wire"
 )
 
-// pushWorkload is the reserved workload number in the IDs of pushed data.
-const pushWorkload = 59
-
 // Reachable reports whether packets can travel both ways between a node and a client
 // process.
 func (n *Network) Reachable(node sim.ActorID, process int) bool {
@@ -22,7 +19,7 @@ func (n *Network) Reachable(node sim.ActorID, process int) bool {
 // the arrival time of the last one. No message is delivered. The caller must check
 // [Network.Reachable] first. The serial number selects the random latency.
 func (n *Network) Push(depart sim.Time, node sim.ActorID, process int, serial uint64, bytes int64) sim.Time {
-	m := wire.Message{ID: wire.NewOpID(pushWorkload, serial)}
+	m := wire.Message{ID: wire.NewOpID(wire.PushWorkload, serial)}
 	from, to := host(node), host(n.Hosts.nodes+process)
 	return n.transmit(depart, from, to, n.Hosts.latency(&m, backward, from, to), bytes)
 }

@@ -155,7 +155,7 @@ func (r *replicator) writeToReplica(at sim.Time, i int) sim.Time {
 		r.state.MarkSent(at, i, &m)
 		ref, sent := env.Sched.New()
 		*sent = m
-		sent.ID = wire.NewOpID(nodeWorkload, m.Offset&(1<<wire.WorkloadShift-1))
+		sent.ID = wire.NewOpID(wire.NodeWorkload, m.Offset&(1<<wire.WorkloadShift-1))
 		p.usage.RecordWrite(at, bytes, 0)
 		env.Net.SendStream(at, env.lag.Draw(r.lagRandom, m.Offset), p.id, replica, ref, sent)
 		if r.state.OneWritePerCycle {

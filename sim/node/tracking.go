@@ -197,7 +197,7 @@ func (t *Tracker) send(at sim.Time, inv invalidation, bytes int64) {
 	p := t.proc
 	ref, m := p.env.Sched.New()
 	*m = wire.Message{
-		ID:   wire.NewOpID(invalidationWorkload, uint64(p.id)<<28|(t.sent+t.dropped)&(1<<28-1)),
+		ID:   wire.NewOpID(wire.InvalidationWorkload, uint64(p.id)<<28|(t.sent+t.dropped)&(1<<28-1)),
 		Kind: wire.MsgReply, Command: wire.INVALIDATE, Process: inv.process, Key: inv.key, Next: ref, Sent: at,
 	}
 	p.env.Net.ToClient(at, p.id, ref, m, bytes)

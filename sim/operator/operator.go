@@ -68,12 +68,8 @@ type worker interface {
 	HandleReply(*migration.AdminCommand)
 }
 
-// toolWorkload and toolPart are the reserved workload and part numbers that identify the
-// operator's messages.
-const (
-	toolWorkload = 62
-	toolPart     = 3 << 10
-)
+// toolPart is the reserved part number that identifies the operator's messages.
+const toolPart = 3 << 10
 
 // Command returns the full command for a message sent by the operator.
 func (o *Operator) Command(m *wire.Message) *migration.AdminCommand {
@@ -232,7 +228,7 @@ func (o *Operator) send(now sim.Time, index int) {
 	s.job.Commands[s.cmd.Command]++
 	o.seq++
 	ref, m := o.Sched.New()
-	*m = wire.Message{ID: wire.NewOpID(toolWorkload, o.seq), Part: toolPart, Start: now, Command: s.cmd.Command,
+	*m = wire.Message{ID: wire.NewOpID(wire.ControlWorkload, o.seq), Part: toolPart, Start: now, Command: s.cmd.Command,
 		Slot: s.cmd.Slot, Keys: uint16(len(s.cmd.Keys)), Process: o.Net.Hosts.ToolProcess(), Handle: uint32(index) + 1,
 		Conn: s.conns[s.cmd.To], Next: ref}
 	if s.cmd.Command == wire.MIGRATE {

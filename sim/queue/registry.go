@@ -48,7 +48,7 @@ func (g *Group) Decode(id wire.OpID) (consumer int, step Step) {
 type Registry struct {
 	Backlogs []*Backlog // groups that compete for jobs share one
 
-	groups [1 << (wire.IDBits - wire.WorkloadShift)]*Group // by workload number
+	groups [wire.MaxWorkloads]*Group // by workload number
 }
 
 // Add registers a group.

@@ -18,12 +18,24 @@ const IDBits = 46
 // WorkloadShift is the position of the workload number in an OpID.
 const WorkloadShift = 40
 
+// MaxWorkloads is the number of workload numbers that fit in an OpID.
+const MaxWorkloads = 1 << (IDBits - WorkloadShift)
+
+// Messages that no workload causes use these reserved workload numbers in their IDs.
+const (
+	PushWorkload         = 59 + iota // data that a node pushes to a subscriber
+	InvalidationWorkload             // invalidations for CLIENT TRACKING
+	CacheWorkload                    // a local cache's own commands, such as refills
+	ControlWorkload                  // topology queries, connection attempts and the operator's commands
+	NodeWorkload                     // messages between nodes, and connection resets
+)
+
 // NewOpID returns the ID of operation n of a workload. The workload number must be from 0
 // to 63, and n must be below 2^40.
 func NewOpID(workload int, n uint64) OpID { return OpID(uint64(workload)<<WorkloadShift | n) }
 
 // Workload returns the number of the workload that the operation belongs to.
-func (id OpID) Workload() int { return int(id>>WorkloadShift) & (1<<(IDBits-WorkloadShift) - 1) }
+func (id OpID) Workload() int { return int(id>>WorkloadShift) & (MaxWorkloads - 1) }
 
 // A Key is the number of a key. The keys of a run are numbered consecutively; their names
 // matter only for hash slots and sizes.
