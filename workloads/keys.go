@@ -14,7 +14,7 @@ type Keys struct {
 	InSlot     []SlotKeys   // keys in each hash slot
 	NameBytes  int          // mean length of a key name
 	names      naming
-	blockSlots []slots.Slot // slot offset of each block, for large numbered keyspaces; see slotOf
+	blockSlots []slots.Slot // by block: the XOR mask that turns the slots of block 1 into its own; nil for small keyspaces
 }
 
 const (

@@ -34,7 +34,8 @@ func (cl *Cluster) Messages() (lost, pending int64) {
 	if bus := cl.Nodes[0].Shared().Gossip; bus != nil {
 		onBus = bus.Undelivered()
 	}
-	// A subscriber that changes nodes can receive a message twice, which hides one loss.
+	// A subscriber that changes nodes can receive a message twice. Each duplicate hides one loss
+	// and can make the difference negative, so it is clamped to 0.
 	return max(0, stats.Expected-stats.Written-stats.Buffered-onBus), onBus + stats.Buffered + stats.Unread
 }
 

@@ -82,7 +82,9 @@ func (db *DB) Fork(view *slots.Table, owner slots.Owner) CopyOnWrite {
 	for slot := range slots.Slot(slots.Count) {
 		switch {
 		case view[slot] != owner, db.Index != nil && !db.HasKeysIn(slot):
-		case db.keys.splitKeys(slot) != nil, db.Index != nil && db.Elements != nil: // the cached totals may be out of date
+		case db.keys.splitKeys(slot) != nil, db.Index != nil && db.Elements != nil:
+			// The cached totals assume that the node holds all keys of the slot, which may not be true
+			// of a split slot, and that their sizes are fixed, which may not be true of collections.
 			db.EachKeyIn(slot, func(key wire.Key) { c.add(db.Keys, key) })
 		default:
 			c.entries.bytes += db.bySlot[slot].entries.bytes
