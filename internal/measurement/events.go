@@ -10,6 +10,7 @@ import (
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/fault"
+	"hotslot/sim/meter"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -152,7 +153,9 @@ func (tl *timeline) longestOutage() float64 {
 // busUtilization returns the fraction of time that each node spent on the cluster bus. It
 // is capped at 1, since the last packets can run past the end of the run.
 func (q *query) busUtilization() []float64 {
-	return q.nodes.each(func(i int) float64 { return min(1, q.nodes.usage(i).Bus.Work.Seconds()/measuredSeconds(q.cl)) })
+	return q.nodes.each(func(i int) float64 {
+		return min(1, q.nodes.usage(i).Work(meter.ClusterBus).Seconds()/measuredSeconds(q.cl))
+	})
 }
 
 // whySkipped explains why an event scheduled for w did not occur. It returns "" if the

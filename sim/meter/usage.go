@@ -80,11 +80,10 @@ type BackgroundWork struct {
 
 // Bus holds the cluster bus counters of one node.
 type Bus struct {
-	Sent     uint64        // packets sent
-	BytesOut int64         // total size of the packets sent
-	Work     time.Duration // main-thread time spent on packets and connections
-	Connects uint64        // connection attempts to other nodes
-	QueueMax int64         // peak bytes left in one link's send queue after an iteration
+	Sent     uint64 // packets sent
+	BytesOut int64  // total size of the packets sent
+	Connects uint64 // connection attempts to other nodes
+	QueueMax int64  // peak bytes left in one link's send queue after an iteration
 }
 
 // NewUsage returns zeroed counters for one node.

@@ -77,9 +77,6 @@ type ledger struct {
 
 // AddWork attributes the busy time [from, to) to category c.
 func (u *Usage) AddWork(c Category, from, to sim.Time) {
-	if c == ClusterBus {
-		u.Bus.Work += u.meter.overlap(from, to)
-	}
 	l := &u.ledger
 	if d := to.Sub(from); d < longWork && from >= l.from && to <= l.to {
 		l.open[c] += d
