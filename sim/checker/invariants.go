@@ -134,7 +134,7 @@ func (c *Checker) checkKeys(undisturbed bool) string {
 		return fmt.Sprintf("%d keys are missing although no fault destroyed them", lost)
 	}
 	if !c.Rules.TracksUnclaimedSlots { // A stale UPDATE can take a migrated slot back, and its new owner then deletes the keys.
-		p.Missing = 0
+		p.Missing -= p.Losses[keyspace.Dropped]
 	}
 	if p.Duplicated+p.Stranded+p.Missing+c.OpenSlots() > 0 && undisturbed && !c.migrations.overlapped {
 		return fmt.Sprintf("a migration without faults left %d keys duplicated, %d stranded, "+
