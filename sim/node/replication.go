@@ -326,12 +326,22 @@ func (n *Node) promote(at sim.Time) {
 }
 
 // CutReplication closes a replica's link to its primary and keeps it from reconnecting for d.
+//
+// Since Redis 6.2, a replica tries to reconnect as soon as it loses its link
+// (replicationHandleMasterDisconnection). That attempt succeeds if the cut is over by the time it
+// reaches the primary. Further attempts are made by replicationCron, once per second.
 func (n *Node) CutReplication(now sim.Time, d time.Duration) {
 	at := max(now, n.proc.busyUntil)
 	n.env.Observer.Happened(wire.Event{At: now, Kind: wire.EventReplicationCut, Node: slots.Owner(n.ID()),
 		About: slots.Owner(n.repl.state.Link.Primary)})
-	n.repl.state.Break(at, at.Add(d))
-	n.applyReplication(at)
+	state := n.repl.state
+	wasOpen := state.Break(at, at.Add(d))
+	if at = n.applyReplication(at); wasOpen && n.Awake() && !n.loader.active {
+		// The reset takes half a round trip to reach the replica, and its SYN the other half.
+		at = at.Add(n.env.Net.RoundTrip(n.ID(), state.Link.Primary, wire.NewOpID(wire.NodeWorkload, uint64(n.ID()))))
+		state.Reconnect(at)
+		n.applyReplication(at)
+	}
 }
 
 // InSync reports whether the node is a primary, or a replica with master_link_status:up.

@@ -101,12 +101,15 @@ func (s *State) Connect(now sim.Time) {
 	s.sendToPrimary(wire.Message{Kind: wire.MsgSyn})
 }
 
-// Break closes the link to the primary and prevents reconnection until the given time.
-func (s *State) Break(now, until sim.Time) {
+// Break closes the link to the primary and prevents reconnection until the given time. It
+// reports whether there was a connection to close.
+func (s *State) Break(now, until sim.Time) bool {
 	s.Link.blockedUntil = until
-	if s.Link.state >= connecting {
+	wasOpen := s.Link.state >= connecting
+	if wasOpen {
 		s.hangUp(now, wire.ConnectionReset)
 	}
+	return wasOpen
 }
 
 // hangUp closes the connection to the primary, if there is one.
