@@ -1,6 +1,7 @@
 package workloads
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -105,6 +106,9 @@ func (s *consumerSource) Op(n uint64, op *wire.Op) {
 	consumer, step := s.group.Decode(wire.OpID(n))
 	s.initOp(op, n, s.commands[step], s.perConsumer)
 	s.setKey(op, s.queueOf(consumer, 0))
+	if step == queue.Wait {
+		op.TTL = cmp.Or(s.group.BlockTimeout, wire.NoTimeout)
+	}
 }
 
 func (s *consumerSource) Keys(op wire.Op, buf []wire.KeyRef) []wire.KeyRef {

@@ -9,7 +9,6 @@ import (
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
-	"hotslot/sim/queue"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -104,13 +103,8 @@ func newCallRecorder(cl *cluster.Cluster, f Focus) callRecorder {
 // reply considers reply m as an example. The arguments are the times at which the command
 // reached the node, the reply left, and the reply reached the client.
 func (w *callRecorder) reply(arrived, replied, received sim.Time, m *wire.Message) {
-	if !m.Command.IsApplication() {
+	if !m.Command.IsApplication() || m.MayBlock() { // Waiting for a job is not latency.
 		return
-	}
-	if q := w.cl.Queues; q != nil {
-		if group, step := q.StepOf(m.ID); group != nil && step == queue.Wait {
-			return // Waiting for a job is not latency.
-		}
 	}
 	number := w.threads[m.From].executed()
 	if w.key != everyKey && w.key != m.Key || w.at != 0 && m.Start > w.next {

@@ -1,115 +1,183 @@
 package node
 
 import (
-	"container/list"
+	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/queue"
+	"hotslot/sim/meter"
+	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
-// keyWaiters holds the clients that are blocked on keys (db->blocking_keys in blocked.c).
-// The zero value is empty.
-type keyWaiters struct {
-	byKey       map[lineID]*list.List // of *keyWaiter, longest-waiting first; never iterated over
-	all         list.List             // of *keyWaiter, in the order in which clientsCron visits them
-	minDeadline sim.Time              // lower bound on the deadlines
-	peak        int                   // peak number of waiters, used as an estimate of their connection count
+// blockedOnKeys holds the clients whose blocking command, such as BRPOP, found its keys empty.
+type blockedOnKeys struct {
+	proc *process
+	db   *database
+
+	waiters keyWaiters
+	replies []sim.Ref // replies to unblocked clients, to be written at the end of the cycle
 }
 
-// A lineID identifies the clients that compete for the elements of a key.
-type lineID struct {
-	key     wire.Key
-	backlog *queue.Backlog // distinguishes the consumer groups of a stream
+func (q *blockedOnKeys) reset() { *q = blockedOnKeys{proc: q.proc, db: q.db} }
+
+func (q *blockedOnKeys) each(f func(sim.Ref)) {
+	q.waiters.each(func(w *keyWaiter) { f(w.ref) })
+	eachRef(q.replies, f)
 }
 
-// A keyWaiter is a client that is blocked on one or more keys.
-type keyWaiter struct {
-	ref      sim.Ref  // the blocking command
-	since    sim.Time // when the client blocked
-	deadline sim.Time // when the command times out, or sim.Never
-
-	inAll *list.Element
-	keys  []waiterEntry
-}
-
-// A waiterEntry is a waiter's place in the line for one key.
-type waiterEntry struct {
-	line  *list.List
-	place *list.Element
-}
-
-func (ws *keyWaiters) len() int { return ws.all.Len() }
-
-// add puts w at the back of the line for each of the keys (blockForKeys).
-func (ws *keyWaiters) add(w *keyWaiter, b *queue.Backlog, keys []wire.KeyRef) {
-	if ws.byKey == nil {
-		ws.byKey = map[lineID]*list.List{}
-	}
-	ws.minDeadline = min(ws.minDeadline, w.deadline)
-	w.inAll = ws.all.PushBack(w)
-	ws.peak = max(ws.peak, ws.len())
-	for _, k := range keys {
-		line := ws.byKey[lineID{k.Key, b}]
-		if line == nil {
-			line = list.New()
-			ws.byKey[lineID{k.Key, b}] = line
+// firstReady returns the first key from which blocking command m can take elements, and their
+// number. The number is 0 if all keys are empty.
+func (q *blockedOnKeys) firstReady(at sim.Time, m *wire.Message) (key wire.Key, available int) {
+	for _, k := range q.proc.keysOf(m) {
+		if n := q.proc.env.Queues.Available(at, m.ID, k, q.db); n > 0 {
+			return k.Key, n
 		}
-		w.keys = append(w.keys, waiterEntry{line, line.PushBack(w)})
 	}
+	return 0, 0
 }
 
-// remove takes w out of every line.
-func (ws *keyWaiters) remove(w *keyWaiter) {
-	ws.all.Remove(w.inAll)
-	for _, e := range w.keys {
-		e.line.Remove(e.place)
+// blockingCost reports whether blocking command m will block, and if so returns the mean cost of
+// that. It limits the command's count to the number of elements that are available.
+func (q *blockedOnKeys) blockingCost(m *wire.Message) (mean time.Duration, blocks bool) {
+	env := q.proc.env
+	_, available := q.firstReady(env.Sched.Now(), m)
+	if m.Arg = min(m.Arg, uint32(max(1, available))); available > 0 {
+		return 0, false
 	}
+	// The cost of the value is charged when the client is served.
+	c, keys := &env.Costs.Commands[m.Command], time.Duration(m.Keys)
+	return c.Base + (keys-1)*c.Key + keys*env.Costs.Queues.Block, true
 }
 
-// first returns the client that has waited longest in a line, and the number of clients
-// in that line. It returns nil and 0 if there are none.
-func (ws *keyWaiters) first(id lineID) (w *keyWaiter, count int) {
-	line := ws.byKey[id]
-	if line == nil || line.Len() == 0 {
-		return nil, 0
+// blockIfEmpty blocks command m if all its keys are empty, and reports whether it did. Otherwise it
+// narrows the command to the first key that is not.
+func (q *blockedOnKeys) blockIfEmpty(at sim.Time, ref sim.Ref, m *wire.Message) bool {
+	if key, available := q.firstReady(at, m); available > 0 {
+		m.Key, m.Keys = key, 1
+		return false
 	}
-	return line.Front().Value.(*keyWaiter), line.Len()
+	w := &keyWaiter{ref: ref, since: at, deadline: at + min(sim.Time(m.TTL), sim.Never-at)}
+	q.waiters.add(w, q.proc.env.Queues.Source(m.ID), q.proc.keysOf(m))
+	return true
 }
 
-// each calls f for every waiter. f may remove that waiter.
-func (ws *keyWaiters) each(f func(*keyWaiter)) {
-	for e := ws.all.Front(); e != nil; {
-		w := e.Value.(*keyWaiter)
-		e = e.Next()
-		f(w)
-	}
+// unblock removes waiter w and returns its command. It moves the command's timestamps
+// forward by the time spent blocked, which is not latency.
+func (q *blockedOnKeys) unblock(at sim.Time, w *keyWaiter) *wire.Message {
+	q.waiters.remove(w)
+	m, blocked := q.proc.env.Sched.At(w.ref), max(0, at.Sub(w.since))
+	m.Sent, m.Arrived = m.Sent.Add(blocked), m.Arrived.Add(blocked)
+	return m
 }
 
-// timedOut returns the waiters whose deadline has passed. The caller must remove them.
-func (ws *keyWaiters) timedOut(at sim.Time) (expired []*keyWaiter) {
-	if at < ws.minDeadline {
-		return nil
+// fail unblocks waiter w with an error or a redirect to the given node.
+func (q *blockedOnKeys) fail(at sim.Time, w *keyWaiter, status wire.Status, to slots.Owner) {
+	m := q.unblock(at, w)
+	m.Kind, m.Status, m.To = wire.MsgReply, status, to
+	q.proc.usage.RecordRejection(at, status)
+	q.replies = append(q.replies, w.ref)
+}
+
+// failAll unblocks every client when the node becomes a replica of primary
+// (disconnectAllBlockedClients).
+func (q *blockedOnKeys) failAll(at sim.Time, primary slots.Owner) {
+	status := wire.Unblocked
+	if env := q.proc.env; env.Rules.RedirectsBlockedClients && !env.Standalone {
+		status = wire.Moved
 	}
-	ws.minDeadline = sim.Never
-	ws.each(func(w *keyWaiter) {
-		if w.deadline <= at {
-			expired = append(expired, w)
-		} else {
-			ws.minDeadline = min(ws.minDeadline, w.deadline)
+	q.waiters.each(func(w *keyWaiter) { q.fail(at, w, status, primary) })
+}
+
+// redirectStranded unblocks the clients that clientsCron finds waiting for a slot that the
+// node does not serve (clusterRedirectBlockedClientIfNeeded). Clients stay blocked while
+// their slot is migrating, even though new jobs already go to the target.
+func (q *blockedOnKeys) redirectStranded(at sim.Time, r *router) {
+	if r.cluster == nil {
+		return
+	}
+	for _, w := range q.waiters.nextForCron() {
+		slot := q.proc.env.Sched.At(w.ref).Slot
+		_, importing := r.cluster.ImportingFrom(slot)
+		switch owner := r.view[slot]; {
+		case r.has(clusterDown):
+			q.fail(at, w, wire.ClusterDown, owner)
+		case owner == r.shard || importing:
+		case owner == slots.None:
+			q.fail(at, w, wire.SlotNotServed, owner)
+		default:
+			q.fail(at, w, wire.Moved, owner)
 		}
-	})
-	return expired
+	}
 }
 
-// nextForCron returns the waiters that one call of clientsCron visits. It takes a tenth of
-// the clients in turn, but at least five, so each is visited at least once per second.
-func (ws *keyWaiters) nextForCron() (visited []*keyWaiter) {
-	const minVisits, callsPerSecond = 5, 10
-	for range min(ws.len(), max(minVisits, ws.peak/callsPerSecond)) {
-		e := ws.all.Front()
-		ws.all.MoveToBack(e)
-		visited = append(visited, e.Value.(*keyWaiter))
+// nextToServe returns the client that has waited longest in line l for key k, or nil if there is none
+// or the key has nothing for it.
+func (q *blockedOnKeys) nextToServe(at sim.Time, l *line, k wire.KeyRef) *keyWaiter {
+	for l.Len() > 0 {
+		w := l.Front().Value.(*keyWaiter)
+		switch m := q.proc.env.Sched.At(w.ref); {
+		case q.proc.env.Queues.Available(at, m.ID, k, q.db) == 0:
+			return nil
+		case q.proc.env.Net.Awaited(at, m):
+			return w
+		}
+		m := q.unblock(at, w) // The client has given up and closed its connection.
+		m.Kind, m.Status = wire.MsgReply, wire.ConnectionError
+		q.replies = append(q.replies, w.ref)
 	}
-	return visited
+	return nil
+}
+
+// handleClientsBlockedOnKeys serves the clients that are waiting for the keys of write m,
+// in the order in which they blocked. They run before any other command.
+func (n *Node) handleClientsBlockedOnKeys(at sim.Time, m *wire.Message) sim.Time {
+	q, costs := &n.queues, n.env.Costs
+	for i := 0; i < int(m.Keys) && q.waiters.len() > 0; i++ {
+		k := n.proc.keysOf(m)[i] // Serving a client invalidates the slice.
+		for _, l := range q.waiters.byKey[k.Key] {
+			for first := true; ; first = false {
+				w := q.nextToServe(at, l, k)
+				if w == nil {
+					break
+				}
+				served := q.unblock(at, w)
+				served.Kind, served.Key, served.Keys = wire.MsgReply, k.Key, 1
+				command := &costs.Commands[served.Command]
+				cost := command.Of(served) - command.Base // cost of transferring the value
+				if first {                                // Redis scans the blocked clients only once.
+					cost += costs.Queues.Wake(l.Len(), served.Command.AppliesTo("stream"), n.env.Rules.ReprocessesBlockedCommands)
+				}
+				at = n.proc.spend(at, meter.Commands, cost)
+				served.ExecTime += cost
+				n.proc.usage.ExtendCommand(at, served, cost)
+
+				c := readyConn{msg: served, ref: w.ref}
+				if at = n.execute(at, &c, w.ref, served); c.msg != nil { // unless it blocks in WAIT
+					q.replies = append(q.replies, w.ref)
+				}
+			}
+		}
+	}
+	return at
+}
+
+// handleTimeouts sends a nil reply to the clients whose timeout has passed
+// (handleBlockedClientsTimeout). Redis checks this before it sleeps, so on an idle node the
+// reply is up to 100 ms late.
+func (q *blockedOnKeys) handleTimeouts(at sim.Time) {
+	for _, w := range q.waiters.timedOut(at) {
+		m := q.unblock(at, w)
+		m.Kind, m.Flags, m.Keys = wire.MsgReply, m.Flags|wire.FlagNil, 1
+		q.replies = append(q.replies, w.ref)
+	}
+}
+
+// takeReplies moves the replies to unblocked clients to the ready list. Consumers have
+// private connections.
+func (q *blockedOnKeys) takeReplies(ready []readyConn) []readyConn {
+	for _, ref := range q.replies {
+		ready = append(ready, readyConn{msg: q.proc.env.Sched.At(ref), ref: ref})
+	}
+	q.replies = q.replies[:0]
+	return ready
 }

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"slices"
 	"time"
 
 	"hotslot/sim"
@@ -20,6 +21,14 @@ func (s *Shared) scriptOf(m *wire.Message) *wire.Script {
 	return &s.Scripts[m.Arg-1]
 }
 
+// Calls returns the commands of the script or transaction m, or nil if they are unknown.
+func (db *database) Calls(m *wire.Message) []wire.Call {
+	if script := db.proc.env.scriptOf(m); script != nil {
+		return script.Calls
+	}
+	return nil
+}
+
 // callMessage returns the message for one call in script m, and whether that call operates
 // on the script's first key.
 func (db *database) callMessage(m *wire.Message, call wire.Call) (sub wire.Message, onKey bool) {
@@ -29,7 +38,7 @@ func (db *database) callMessage(m *wire.Message, call wire.Call) (sub wire.Messa
 		sub.TTL = 0
 	}
 	value, isCollection := db.keys.CollectionAt(m.Key)
-	return sub, !isCollection || call.Command.AppliesTo(value.Type.String())
+	return sub, !call.OtherKey && (!isCollection || call.Command.AppliesTo(value.Type.String()))
 }
 
 // callCost returns the mean cost of running a message from callMessage as a standalone command.
@@ -71,46 +80,23 @@ func (db *database) scriptCost(m *wire.Message, script *wire.Script) time.Durati
 	return sum
 }
 
-// writeScript applies the writes of script m in order and propagates them. It reports
-// whether there were any.
-//
-// Redis replicates the writes wrapped in MULTI and EXEC, so a replica applies all of them
-// or none. Versions before 5.0 replicate a Lua script itself.
-func (db *database) writeScript(at sim.Time, m *wire.Message, script *wire.Script) bool {
-	const wrapperBytes = int64(len("*1\r\n$5\r\nMULTI\r\n*1\r\n$4\r\nEXEC\r\n"))
-	var bytes int64
-	var work time.Duration
-	writes := 0
-	for _, call := range script.Calls {
-		if call.Command.Writes() {
-			sub, onKey := db.callMessage(m, call)
-			work += db.callCost(&sub, onKey)
-			bytes += sub.RequestBytes()
-			writes++
-		}
-	}
-	switch {
-	case writes == 0:
+// writeScript applies the writes among the calls of script m in order and propagates them. It
+// reports whether there were any.
+func (db *database) writeScript(at sim.Time, m *wire.Message, calls []wire.Call) bool {
+	if !slices.ContainsFunc(calls, func(call wire.Call) bool { return call.Command.Writes() }) {
 		m.Flags |= wire.FlagNil // Like a pop from an empty list, the script changed nothing.
 		return false
-	case m.Command.IsLua() && db.proc.env.Rules.ReplicatesScripts:
-		bytes, work = m.RequestBytes(), m.ExecTime
-	case writes > 1:
-		bytes += wrapperBytes
 	}
-	work = min(work, m.ExecTime)
-	m.Offset = db.repl.Feed(bytes, work)
-	db.dirty += int64(writes)
+	db.Propagate(m, calls)
 	for _, k := range db.proc.keysOf(m) {
 		db.proc.env.Observer.Wrote(at, db.proc.id, k.Key, m.Offset)
 	}
-	for _, call := range script.Calls {
+	for _, call := range calls {
 		sub, onKey := db.callMessage(m, call)
 		sub.Flags |= wire.FlagRefill // The script is acknowledged or lost as a whole, not call by call.
 		if onKey && call.Command.Writes() && !db.isEmptyPop(at, &sub) {
-			db.applyWrite(at, &sub)
+			db.Apply(at, &sub)
 		}
 	}
-	db.atomic.BufferWrite(m.Slot, bytes, work)
 	return true
 }

@@ -45,8 +45,8 @@ func (n *Node) processCommand(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Me
 	return n.call(at, c, ref, m)
 }
 
-// call applies the effects of command m at the end of its execution, and turns m into
-// its reply. Every command from a client connection takes effect here.
+// call completes command m at the end of its execution time. It counts the command, and then either
+// blocks the client or executes the command and serves the clients that were waiting for it.
 func (n *Node) call(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message) sim.Time {
 	p := &n.proc
 	p.usage.RecordCommand(at, m)
@@ -63,19 +63,30 @@ func (n *Node) call(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message) sim
 		}
 		at = n.db.accessKeys(at, m, n.child.active)
 	}
+	if m.MayBlock() && n.queues.blockIfEmpty(at, ref, m) {
+		n.conns.block(c)
+		return at
+	}
+	at = n.execute(at, c, ref, m)
+	if n.queues.waiters.len() > 0 && m.Command.Writes() && m.Command != wire.MIGRATE {
+		at = n.handleClientsBlockedOnKeys(at, m)
+	}
+	return at
+}
 
+// execute applies the effects of command m and turns m into its reply. Every command from a client
+// connection takes effect here, including one that was blocked.
+func (n *Node) execute(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message) sim.Time {
 	m.Kind = wire.MsgReply
 	switch {
 	case m.Command.IsAdmin() && m.Command != wire.RESTORE || m.Command == wire.SYNCSLOTS:
 		return n.clusterCommand(at, c, ref, m)
-	case m.Command.Writes() && n.env.Queues == nil:
-		return n.finishWrite(at, c, ref, m, n.db.write(at, m))
-	case n.env.Queues != nil && (m.Command.Writes() || n.queues.isWait(m)):
-		if n.queues.blockIfEmpty(at, ref, m) {
-			n.conns.block(c)
-			return at
-		}
-		return n.handleClientsBlockedOnKeys(n.callWithQueues(at, c, ref, m), m)
+	case m.Command.Writes() && n.env.Queues.Has(m.Key):
+		return n.finishWrite(at, c, ref, m, n.env.Queues.Write(at, m, &n.db))
+	case m.Command.Writes():
+		return n.finishWrite(at, c, ref, m, n.db.Write(at, m))
+	case m.MayBlock(): // XREAD
+		n.env.Queues.Deliver(at, m)
 	case m.Command.Publishes():
 		var p wire.Publication
 		if at, p = n.subs.publish(at, m); n.bus.publish(at, m, &p) {
@@ -111,12 +122,16 @@ func (n *Node) finishWrite(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Messa
 func (n *Node) commandCost(m *wire.Message) time.Duration {
 	costs := n.env.Costs
 	var mean time.Duration
-	isQueueStep := false
-	if n.env.Queues != nil {
-		mean, isQueueStep = n.queues.commandCost(m)
+	priced := false
+	if m.MayBlock() {
+		mean, priced = n.queues.blockingCost(m)
+	} else if n.env.Queues != nil {
+		if mean, priced = n.env.Queues.ScriptTime(n.env.Sched.Now(), m, &n.db); priced {
+			mean = n.db.baseCost(m) + costs.Queues.Script(mean)
+		}
 	}
 	switch {
-	case isQueueStep:
+	case priced:
 	case m.Command.IsTopologyQuery():
 		mean = n.bus.topologyQueryCost(m, n.router.view)
 	case m.Command == wire.SYNCSLOTS:

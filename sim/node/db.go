@@ -17,7 +17,8 @@ import (
 )
 
 // A database applies commands to a node's keyspace. It propagates each change to the
-// replication stream, to atomic slot migrations and to clients that track the key.
+// replication stream, to atomic slot migrations and to clients that track the key. Its exported
+// methods implement queue.Store.
 type database struct {
 	proc    *process
 	repl    *replication.State
@@ -26,6 +27,10 @@ type database struct {
 	tracker *Tracker // nil unless clients use CLIENT TRACKING
 
 	keys keyspace.DB
+
+	// listsCommands makes the node record each command that it replicates, for the command
+	// statistics of its replicas.
+	listsCommands bool
 
 	// dirty counts key changes since the process started (server.dirty, but never
 	// reset by a save). A replica copies the count from its primary.
@@ -189,12 +194,21 @@ func (db *database) lookupKeyRead(at sim.Time, op wire.OpID, k wire.KeyRef, obse
 	return found
 }
 
-// write executes write command m and propagates it. It reports whether the caller
+// Length returns the number of elements at k, and whether the key exists.
+func (db *database) Length(at sim.Time, k wire.KeyRef) (n int, found bool) {
+	if _, isCollection := db.keys.CollectionAt(k.Key); isCollection {
+		n = int(db.keys.Elements[k.Key])
+	}
+	found, _ = db.keys.LookupKey(at, k.Slot, k.Key)
+	return n, found
+}
+
+// Write executes write command m and propagates it. It reports whether the caller
 // should charge for feeding the replicas, which is not the case for RESTORE or for a
 // pop from an empty list.
-func (db *database) write(at sim.Time, m *wire.Message) bool {
-	if script := db.proc.env.scriptOf(m); script != nil && len(script.Calls) > 0 {
-		return db.writeScript(at, m, script)
+func (db *database) Write(at sim.Time, m *wire.Message) bool {
+	if calls := db.Calls(m); len(calls) > 0 {
+		return db.writeScript(at, m, calls)
 	}
 	if db.isEmptyPop(at, m) {
 		m.Flags |= wire.FlagNil
@@ -205,12 +219,8 @@ func (db *database) write(at sim.Time, m *wire.Message) bool {
 		db.restoreCommand(at, m)
 		return false
 	}
-	bytes, work := db.replicationCost(m)
-	db.repl.Feed(bytes, work)
-	db.dirty += int64(m.Keys)
-	m.Offset = db.repl.Offset
-	db.applyWrite(at, m)
-	db.atomic.BufferWrite(m.Slot, bytes, work)
+	db.Propagate(m, nil)
+	db.Apply(at, m)
 	return true
 }
 
@@ -219,26 +229,14 @@ func (db *database) isEmptyPop(at sim.Time, m *wire.Message) bool {
 	return m.Command.Shrinks() && db.keys.IsEmptyPop(at, m.Command, db.proc.keysOf(m))
 }
 
-// applyWrite makes the changes of write m, which is already in the replication stream.
-func (db *database) applyWrite(at sim.Time, m *wire.Message) {
+// Apply makes the changes of write m, which is already in the replication stream.
+func (db *database) Apply(at sim.Time, m *wire.Message) {
 	if db.keys.Elements != nil {
 		db.keys.Resize(at, m, db.proc.keysOf(m))
 	}
 	if isLock := db.setExpire(at, m); !isLock {
 		db.writeKeys(at, m)
 	}
-}
-
-// replicationCost returns the size of write m in the replication stream, and the time
-// that a replica needs to apply it. Newer versions replicate the effects of a script,
-// modeled as an MSET, instead of the script itself.
-func (db *database) replicationCost(m *wire.Message) (bytes int64, work time.Duration) {
-	env := db.proc.env
-	if !m.Command.IsLua() || env.Rules.ReplicatesScripts {
-		return m.RequestBytes(), m.ExecTime
-	}
-	effects := wire.Message{Command: wire.MSET, Keys: m.Keys, Size: m.Size, KeyLenDelta: m.KeyLenDelta}
-	return effects.RequestBytes(), min(m.ExecTime, env.Costs.Commands[wire.MSET].Of(m))
 }
 
 // writeKeys creates, updates or deletes the keys of write m.
@@ -302,7 +300,8 @@ func (db *database) restoreCommand(at sim.Time, m *wire.Message) {
 		return
 	}
 	db.proc.usage.RecordRestore(m.ExecTime)
-	m.Offset = db.repl.Feed(m.RequestBytes(), m.ExecTime)
+	db.feed(m, m.ExecTime)
+	m.Offset = db.repl.Offset
 	db.keys.Index.MarkMoved(m.Slot)
 	db.importKey(at, m.Key, db.proc.env.Net.Hosts.NodeOf(m))
 }
@@ -337,14 +336,6 @@ func (db *database) deleteMigrated(at sim.Time, key wire.Key) {
 	db.propagateChange(key, db.keys.RemoveMigrated(key, db.repl.Primary))
 	db.tracker.invalidate(key)
 	db.proc.env.Observer.Removed(at, db.proc.id, key, db.repl.Offset)
-}
-
-// feedDel adds a single-key DEL to the replication stream and returns its size and cost.
-func (db *database) feedDel() (bytes int64, work time.Duration) {
-	del := wire.Message{Command: wire.DEL, Keys: 1}
-	bytes, work = del.RequestBytes(), db.proc.env.Costs.Commands[wire.DEL].Base
-	db.repl.Feed(bytes, work)
-	return bytes, work
 }
 
 // dropSlots deletes the keys in slots that the node no longer owns (delKeysInSlot).

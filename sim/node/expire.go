@@ -135,11 +135,11 @@ func (db *database) evicting() bool {
 
 // propagateDeletion propagates the deletion of an expired or evicted key.
 func (db *database) propagateDeletion(d keyspace.Deletion) {
-	bytes, work := db.feedDel()
+	del := db.feedDel()
 	db.dirty++
 	db.propagateChange(d.Key, d.Change)
 	if db.atomic.Exporting() {
-		db.atomic.BufferWrite(db.keys.SlotOf(d.Key), bytes, work)
+		db.atomic.BufferWrite(db.keys.SlotOf(d.Key), del.Bytes, del.Work)
 	}
 	db.tracker.invalidate(d.Key)
 }

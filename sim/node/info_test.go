@@ -37,3 +37,21 @@ func TestInfo(t *testing.T) {
 		t.Errorf("CLUSTER INFO on a standalone server = %q", got)
 	}
 }
+
+// Redis 7.0.15 counts replicated commands in a replica's INFO commandstats.
+func TestReplicaCountsReplicatedCommands(t *testing.T) {
+	s := clustered("redis-7.0", 1)
+	s.costs.Commands[wire.SET] = wire.Cost{Base: 5 * time.Microsecond}
+	h := newHarness(t, s)
+	primary, replica := h.nodes[0], h.nodes[3]
+	primary.EnableCommandStats()
+	replica.EnableCommandStats()
+	for _, command := range []wire.Command{wire.SET, wire.GET, wire.SET} {
+		h.do(0, wire.Message{Command: command})
+	}
+	h.advance(10 * time.Millisecond)
+	got := replica.Info(h.Sched.Now(), "info commandstats")
+	if !strings.Contains(got, "cmdstat_set:calls=2,usec=10,") || strings.Contains(got, "cmdstat_get") {
+		t.Errorf("want two SETs of 5 µs each and no GET, got:\n%s", got)
+	}
+}

@@ -271,6 +271,8 @@ func (n *Node) applyStream(at sim.Time, c *readyConn) sim.Time {
 			now := n.env.Sched.Now()
 			n.bus.applyReplicatedSetSlot(now, e, &n.db.keys)
 			n.applyGossip(now)
+		case replication.Executed:
+			n.stats.recordReplicated(e)
 		case replication.Flushed:
 			at = n.flush(at, e)
 		default:

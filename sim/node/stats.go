@@ -8,11 +8,13 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/replication"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
-// commandStats holds the data for INFO commandstats, SLOWLOG and CLUSTER SLOT-STATS.
+// commandStats holds the data for INFO commandstats, SLOWLOG and CLUSTER SLOT-STATS. Unlike the
+// counters in meter.Usage, it covers the warm-up and includes replicated commands.
 type commandStats struct {
 	calls, rejected [wire.NumCommands]uint64
 	work            [wire.NumCommands]time.Duration
@@ -39,8 +41,9 @@ const (
 	slotStatsLimit   = 10                    // LIMIT of CLUSTER SLOT-STATS ORDERBY
 )
 
-// EnableCommandStats starts collecting the statistics that [Node.Info] reports.
-func (n *Node) EnableCommandStats() { n.stats = new(commandStats) }
+// EnableCommandStats starts collecting the statistics that [Node.Info] reports. A replica counts
+// the commands of its primary only if that collects statistics too.
+func (n *Node) EnableCommandStats() { n.stats, n.db.listsCommands = new(commandStats), true }
 
 // recordCall counts an executed command on a node with the given number of replicas.
 func (s *commandStats) recordCall(at sim.Time, m *wire.Message, replicas int) {
@@ -56,6 +59,15 @@ func (s *commandStats) recordCall(at sim.Time, m *wire.Message, replicas int) {
 	slot.bytesOut += m.ReplyBytes()
 	if m.Command.Writes() {
 		slot.bytesOut += m.RequestBytes() * int64(replicas)
+	}
+}
+
+// recordReplicated counts a command that a replica has applied. It does nothing if s is nil. The
+// command keeps its name, whereas Redis rewrites some, such as BRPOP to RPOP.
+func (s *commandStats) recordReplicated(e replication.Effect) {
+	if s != nil {
+		s.calls[e.Command]++
+		s.work[e.Command] += e.Work
 	}
 }
 

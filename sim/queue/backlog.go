@@ -70,12 +70,6 @@ func (b *Backlog) measuring(at sim.Time) bool { return b.span.From <= at && at <
 // Len returns the number of jobs that are waiting for operation id in the queue at key.
 func (b *Backlog) Len(id wire.OpID, key wire.Key) int { return len(b.queueFor(id, key).addedAt) }
 
-// Marker reports whether the marker of the queue at key is set.
-func (b *Backlog) Marker(key wire.Key) bool { return b.queue(key).marker }
-
-// SetMarker sets or clears the marker of the queue at key.
-func (b *Backlog) SetMarker(key wire.Key, set bool) { b.queue(key).marker = set }
-
 // Add records a new job in the queue at key.
 func (b *Backlog) Add(at sim.Time, key wire.Key) {
 	b.longest[b.index(key)]++

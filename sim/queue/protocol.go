@@ -2,9 +2,9 @@
 // in a blocking command such as BRPOP until there is a job to process.
 //
 // A [Protocol] lists the commands that a queue library sends. A [Group] is a pool of
-// consumers that follow one protocol. The [Registry] tells nodes what each request
-// means, and a [Backlog] tracks the jobs that are waiting in a set of queues. The
-// consumers themselves are in package client, and blocked clients in package node.
+// consumers that follow one protocol. The [Registry] executes the protocol's requests
+// on a node's [Store], and a [Backlog] tracks the jobs that are waiting in a set of queues.
+// The consumers themselves are in package client, and blocked clients in package node.
 //
 // Retries, delayed jobs, priorities, lock renewal and the recovery of jobs from a
 // crashed consumer are not modeled.
@@ -80,7 +80,7 @@ func script(measured time.Duration, writes string) wire.Script {
 	s := wire.Script{Time: measured}
 	for name := range strings.FieldsSeq(writes) {
 		c, _ := wire.ParseCommand(name)
-		s.Calls = append(s.Calls, wire.Call{Command: c, ValueBytes: valueBytes})
+		s.Calls = append(s.Calls, wire.Call{Command: c, OtherKey: true, ValueBytes: valueBytes})
 	}
 	return s
 }

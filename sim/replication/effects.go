@@ -2,6 +2,7 @@ package replication
 
 import (
 	"slices"
+	"time"
 
 	"hotslot/sim"
 	"hotslot/sim/slots"
@@ -15,12 +16,14 @@ type Effect struct {
 	Kind      EffectKind
 	FlushMode wire.FlushMode // for Flushed
 	Slot      slots.Slot
-	Key       wire.Key        // unused for SlotSet and Flushed
+	Key       wire.Key        // unused for SlotSet, Flushed and Executed
 	Expiry    sim.Time        // for KeyExpires and LockExpires: absolute or relative, as in the command
 	Size      [2]uint32       // for ListResized: element count and total bytes
 	Action    wire.SlotAction // for SlotSet
+	Command   wire.Command    // for Executed
 	Node      slots.Owner     // for SlotSet
 	Event     uint32          // for Flushed: index of the scenario event that sent the command
+	Work      time.Duration   // for Executed: the time that a replica needs for the command
 	offset    uint64          // stream offset just after the command
 }
 
@@ -36,6 +39,7 @@ const (
 	ListResized                   // LPUSH, LPOP or any other write to a list
 	SlotSet                       // CLUSTER SETSLOT, in versions that replicate it
 	Flushed                       // FLUSHALL
+	Executed                      // any command; recorded only if the nodes keep command statistics
 )
 
 // An effectLog holds the effects for one replication ID in stream order. Effects up to

@@ -81,8 +81,11 @@ type Message struct {
 	QueueTime time.Duration // time spent at the node, excluding ExecTime
 	ExecTime  time.Duration // CPU time that the node's main thread spends executing the message
 
-	TTL    time.Duration // time to live that a write gives its keys; 0 if it sets none
-	Offset uint64        // replication offset; in the reply to a write, the offset after that write
+	// TTL is the time to live that a write gives its keys, or 0 if it sets none. For a blocking
+	// command, it is the timeout instead; see [Message.MayBlock].
+	TTL time.Duration
+
+	Offset uint64 // replication offset; in the reply to a write, the offset after that write
 
 	// Size is the payload size in bytes: the size of each value for a command on keys,
 	// and of the whole payload for anything else.
@@ -117,6 +120,13 @@ type Message struct {
 func (m *Message) DrawIndex() uint64 {
 	return uint64(m.ID)<<2 ^ uint64(m.Part)<<(IDBits+2) ^ uint64(m.Hops)<<60
 }
+
+// NoTimeout is the timeout of a blocking command that waits indefinitely.
+const NoTimeout = time.Duration(sim.Never)
+
+// MayBlock reports whether m waits for up to m.TTL if its keys are empty. A blocking command with a
+// timeout of 0 returns at once, as XREAD does without the BLOCK option.
+func (m *Message) MayBlock() bool { return m.TTL != 0 && m.Command.Blocks() }
 
 // Flags is a set of options and results attached to a Message.
 type Flags uint16

@@ -62,7 +62,8 @@ type Op struct {
 	// default. For a command that trims, including XADD, it is the length to keep. For a
 	// script or transaction, it is the number of its [Script], or 0 if there is none.
 	Count uint32
-	// TTL is the time to live that the command sets on its keys, or 0 for none.
+	// TTL is the time to live that the command sets on its keys, or 0 for none. For a blocking
+	// command, it is the timeout; see [Message.MayBlock].
 	TTL time.Duration
 }
 
@@ -80,6 +81,7 @@ type Script struct {
 // A Call is one command of a [Script]. Count and ValueBytes are as in an [Op].
 type Call struct {
 	Command    Command
+	OtherKey   bool // the command works on a small key that is not simulated, whatever its type
 	Count      uint32
 	ValueBytes uint32
 }
