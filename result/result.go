@@ -72,7 +72,7 @@ type Scenario struct {
 	Strategies []Declaration `json:"strategies,omitempty"`
 
 	// Settings lists the values that the file and the command line set, in file order.
-	// It omits the title, the description, the seeds and the thresholds.
+	// It omits the title, the description, the seeds, the thresholds and the basis.
 	Settings []Setting `json:"settings,omitempty"`
 
 	// The remaining fields let the HTML report rerun the scenario. They are set only if

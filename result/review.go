@@ -161,9 +161,9 @@ type Basis string
 
 // Values of Basis.
 const (
-	Measured  Basis = "measured"  // set in the scenario, with a comment that says it was measured
+	Measured  Basis = "measured"  // listed in the scenario's basis.measured
 	Stated    Basis = "stated"    // set in the scenario, which does not say how it was obtained
 	Published Basis = "published" // from a vendor's documentation or a public benchmark
-	Guessed   Basis = "guessed"   // a default, a forecast, or a value that the scenario calls a guess
+	Guessed   Basis = "guessed"   // a default, a forecast, or a value listed in basis.guessed
 	Unknown   Basis = "unknown"   // not available, so it is neither simulated nor billed
 )

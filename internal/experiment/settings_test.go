@@ -25,7 +25,8 @@ const settingCasesFile = "testdata/settings/cases.txt"
 // settingsOutsideRuns lists the settings that are not meant to affect a run.
 var settingsOutsideRuns = []string{
 	"title", "description", // labels
-	"capacity.slo",         // only the capacity search uses it
+	"capacity.slo",                    // only the capacity search uses it
+	"basis.measured", "basis.guessed", // only the capacity review uses them
 	"workload.NAME.format", // a file either has this format or is rejected
 }
 

@@ -32,6 +32,7 @@ func (d *Draft) writeClient(p *tomlWriter) {
 	} else {
 		p.setString("latency", "100us", "a guess, typical of a single data center")
 	}
+	p.mark(estimated)
 	p.startTable("client")
 	if share := e.replicaReadShare(); share > minReplicaShare {
 		from := "any"

@@ -3,7 +3,6 @@ package importer
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/dustin/go-humanize/english"
 
@@ -200,7 +199,7 @@ func (d *Draft) dataDifferences(s *scenario.Settings) (all []string) {
 	}
 	if misses > max(hits, minRate) && !d.isLoadGuessed() {
 		line := "the scenario starts with all its keys present, but only " + text.Percent(hits/(hits+misses)) + " of the real lookups hit"
-		if slices.ContainsFunc(d.Workloads, func(w Workload) bool { return strings.HasPrefix(w.sizeSource, sizeFromOutput) }) {
+		if slices.ContainsFunc(d.Workloads, func(w Workload) bool { return w.sizeOrigin == sizeFromOutput }) {
 			line += ". A value_size from output bytes is the mean reply, so the real values are larger"
 		}
 		all = append(all, line)

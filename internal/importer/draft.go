@@ -148,6 +148,7 @@ func (d *Draft) format(keyLimit int) string {
 		d.writeWorkload(p, &w)
 	}
 	d.writeOpenSlots(p)
+	p.writeBasis()
 	d.writeStrategies(p)
 	p.startTable("")
 	return p.Builder.String()
@@ -408,6 +409,7 @@ func (d *Draft) writeCosts(p *tomlWriter) {
 	case d.CostsFitted:
 		p.setString("profile", cost.Loopback, "for the costs that INFO does not show")
 		p.setString("event_loop", formatMicros(c.busyRequest()*0.4), d.overheadSource()+": "+formatNumber(c.Request, 3)+" µs of overhead per request")
+		p.mark(d.assessCosts().basis)
 		p.setString("connection", formatMicros(c.busyRequest()*0.6), "the overhead is split 40:60 between event loop and connection, as on Redis 7.0.15")
 		if c.WakeUp > 0 {
 			p.set("wake_up", strconv.FormatFloat(c.WakeUp, 'f', -1, 64), "an estimate: the rest of the overhead is waking from idle, which shrinks as the load rises")
@@ -415,6 +417,7 @@ func (d *Draft) writeCosts(p *tomlWriter) {
 		p.setString("cron", formatMicros(c.Idle*1e5), fmt.Sprintf("mostly a typical value: an idle node uses %s%% of a core", formatNumber(100*c.Idle, 2)))
 	case speed > 0:
 		p.set("speed", strconv.FormatFloat(roundToDigits(speed, 3), 'f', -1, 64), benchmark)
+		p.mark(measured)
 	default:
 		p.setString("profile", cost.Network, "typical costs, because no source shows what a request costs on these nodes")
 	}
@@ -505,8 +508,9 @@ func (d *Draft) writeWorkload(p *tomlWriter, w *Workload) {
 	rate := formatRate(w.operations(), 4)
 	if w.isCounter() {
 		p.setString("kind", "counter", "")
-		p.setString("key", w.Keys[0], w.Source)
+		p.setString("key", w.Keys[0], w.keyComment())
 		p.setString("rate", rate, d.rateSource())
+		p.mark(d.load.basis)
 		return
 	}
 	if size := max(w.Size, w.Pipeline); size > 1 {
@@ -522,12 +526,14 @@ func (d *Draft) writeWorkload(p *tomlWriter, w *Workload) {
 		p.setString("kind", "keys", "")
 	}
 	if len(w.Keys) > 1 || w.hasLiteralKeys() && strings.Contains(w.Keys[0], "%") { // in a key pattern, % would start a placeholder
-		p.set("keys", quote.TOML(w.Keys), w.Source)
+		p.set("keys", quote.TOML(w.Keys), w.keyComment())
 	} else {
-		p.setString("keys", w.Keys[0], w.Source)
+		p.setString("keys", w.Keys[0], w.keyComment())
 	}
 	if w.Count > 1 {
-		p.set("count", strconv.Itoa(w.Count), d.countSource(w))
+		source, basis := d.countSource(w)
+		p.set("count", strconv.Itoa(w.Count), source)
+		p.mark(basis)
 	}
 	if w.Tags > 0 {
 		p.set("tags", strconv.Itoa(w.Tags), "distinct tags in the recording")
@@ -537,13 +543,16 @@ func (d *Draft) writeWorkload(p *tomlWriter, w *Workload) {
 	}
 	if w.Popularity != "" {
 		p.setString("popularity", w.Popularity, "fitted to how often keys repeat")
+		p.mark(d.assessKeys().basis)
 	}
 	p.setString("rate", rate, d.rateSource())
+	p.mark(d.load.basis)
 	if w.Periodic {
 		p.setString("arrivals", "constant", "a guess; it gives every run the measured number of these slow calls")
 	}
 	if max(w.Size, w.Pipeline) == 1 {
 		p.set("mix", "{ "+d.formatMix(w)+" }", d.mixComment(w))
+		p.mark(d.assessMix().basis)
 	}
 	d.writeArguments(p, w)
 	if w.ValueSize > 0 {
@@ -552,6 +561,7 @@ func (d *Draft) writeWorkload(p *tomlWriter, w *Workload) {
 			comment = "per element; " + comment
 		}
 		p.set("value_size", strconv.Itoa(w.ValueSize), comment)
+		p.mark(w.sizeOrigin.basis())
 	}
 	if w.Elements > 0 {
 		comment := noteLimits("estimated from the execution time", w.Elements, minElements, maxElements)
@@ -565,17 +575,17 @@ func (d *Draft) writeWorkload(p *tomlWriter, w *Workload) {
 	}
 }
 
-// countSource returns a comment that says where the number of keys of w comes from.
-func (d *Draft) countSource(w *Workload) string {
+// countSource returns a comment that says where the number of keys of w comes from, and its basis.
+func (d *Draft) countSource(w *Workload) (string, basis) {
 	switch known, _ := d.Evidence.keyspaceSize(); {
-	case strings.HasPrefix(w.Source, "MONITOR"):
-		return noteLimits("estimated from the recorded keys", w.Count, 0, maxKeys)
+	case w.Source == sourceMonitor:
+		return noteLimits("estimated from the recorded keys", w.Count, 0, maxKeys), estimated
 	case known != w.Count:
-		return "a guess"
+		return "a guess", unknown
 	case d.Evidence.extrapolatesKeys():
-		return "an estimate, since INFO does not show every primary"
+		return "an estimate, since INFO does not show every primary", estimated
 	}
-	return "total key count from INFO, MEMORY STATS or a key scan"
+	return "total key count from INFO, MEMORY STATS or a key scan", measured
 }
 
 // mixComment lists the rate of each command in w, and says so if the rates are not measured.

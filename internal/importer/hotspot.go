@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"hotslot/sim/slots"
 )
@@ -66,7 +65,7 @@ func (d *Draft) findHotSpot() HotSpot {
 		}
 	}
 	for _, w := range d.Workloads {
-		if w.slot() >= 0 && !strings.HasPrefix(w.Source, "MONITOR") {
+		if w.slot() >= 0 && w.Source != sourceMonitor {
 			if rates[w.slot()] += w.Rate(); w.realKey() != "" {
 				keys[w.Keys[0]] += w.Rate()
 			}

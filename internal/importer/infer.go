@@ -11,8 +11,9 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Values of Workload.Source for workloads whose keys are synthetic.
+// Values of Workload.Source that affect the scenario.
 const (
+	sourceMonitor   = "MONITOR"
 	sourceInfo      = "synthetic keys: INFO shows the load but not the keys"
 	sourceSlotStats = "synthetic key in the slot that CLUSTER SLOT-STATS shows to be hot"
 )

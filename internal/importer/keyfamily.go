@@ -110,7 +110,7 @@ func (f *keyFamily) spansManySlots() bool {
 // pipelined command, and one or more for all other commands. total is the cluster's
 // ops/s.
 func (f *keyFamily) workloads(total float64, primaries int) (all []Workload) {
-	single := Workload{Calls: map[string]float64{}, Counts: map[string]int{}, Size: 1, Source: "MONITOR"}
+	single := Workload{Calls: map[string]float64{}, Counts: map[string]int{}, Size: 1, Source: sourceMonitor}
 	single.Keys, single.Count, single.Tags = f.keyPattern(0)
 	single.Popularity = f.popularity(single.Count)
 	written, bytes := 0, 0
@@ -133,7 +133,7 @@ func (f *keyFamily) workloads(total float64, primaries int) (all []Workload) {
 			continue
 		}
 		if size > 1 && is(name, isSplittable) {
-			b := Workload{Calls: map[string]float64{name: rate}, Size: size, Fields: size, Source: "MONITOR"}
+			b := Workload{Calls: map[string]float64{name: rate}, Size: size, Fields: size, Source: sourceMonitor}
 			b.Keys, b.Count, b.Tags = f.keyPattern(u.batchField)
 			b.Popularity = f.popularity(b.Count)
 			if u.bytes > 0 {

@@ -19,6 +19,8 @@ type tomlWriter struct {
 	strings.Builder
 	tableName string  // current table
 	entries   []entry // buffered entries of the current table
+
+	measured, guessed []string // paths for the [basis] table
 }
 
 // An entry is one line of a table. The continuation lines of a multi-line value have
@@ -32,6 +34,34 @@ func (p *tomlWriter) set(name, value, comment string) {
 
 // setString adds an entry with a string value.
 func (p *tomlWriter) setString(name, value, comment string) { p.set(name, quote.TOML(value), comment) }
+
+// mark records the basis of the last entry. An estimate counts as a guess.
+func (p *tomlWriter) mark(b basis) {
+	list := &p.guessed
+	if b == measured {
+		list = &p.measured
+	}
+	*list = append(*list, p.tableName+"."+p.entries[len(p.entries)-1].name)
+}
+
+// writeBasis writes the table that lists the marked entries.
+func (p *tomlWriter) writeBasis() {
+	p.startTable("basis")
+	p.setList("measured", p.measured, "")
+	p.setList("guessed", p.guessed, "remove a path once you know its value")
+}
+
+// setList adds an array of strings, three to a line, unless it is empty.
+func (p *tomlWriter) setList(name string, values []string, comment string) {
+	if len(values) == 0 {
+		return
+	}
+	p.set(name, "[", comment)
+	for line := range slices.Chunk(values, 3) {
+		p.set("", "  "+strings.Trim(quote.TOML(line), "[]")+",", "")
+	}
+	p.set("", "]", "")
+}
 
 // startTable writes out the current table, unless it is empty, and starts the named
 // one.

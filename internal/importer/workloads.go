@@ -37,6 +37,8 @@ type Workload struct {
 	TTL        time.Duration
 	Source     string // where the keys come from, for a comment in the scenario
 	sizeSource string // the same for ValueSize; "" if it is from a recording
+	sizeOrigin sizeOrigin
+	wasBinary  bool // Keys stands in for a key that is not valid text
 }
 
 // Rate returns the workload's commands per second.
@@ -200,7 +202,7 @@ func (w *Workload) replaceBinaryKey() {
 	case key != "" && utf8.ValidString(key):
 	case w.hasLiteralKeys():
 		w.Keys = []string{findKey("binary-key", func(s int) bool { return s == slot })}
-		w.Source += "; replaces a binary key in the same slot"
+		w.wasBinary = true
 	default:
 		w.Keys = []string{strings.ToValidUTF8(key, "?")}
 	}
@@ -306,7 +308,7 @@ func (e *Evidence) estimateValueSizes(all []Workload) {
 	for i := range all {
 		w := &all[i]
 		if big := e.BigKeys[w.Keys[0]]; big.Type == "string" {
-			w.ValueSize, w.sizeSource = big.Size, "redis-cli --bigkeys"
+			w.ValueSize, w.sizeOrigin, w.sizeSource = big.Size, sizeObserved, "redis-cli --bigkeys"
 		}
 		for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
 			keys := w.Calls[name] * float64(w.Size)
@@ -346,13 +348,34 @@ func (e *Evidence) estimateValueSizes(all []Workload) {
 	}
 }
 
-// sizeFromOutput is the prefix of sizeSource for a value size that is derived from the mean reply
-// size.
-const sizeFromOutput = "estimated from output bytes"
+// keyComment says where the keys of w come from.
+func (w *Workload) keyComment() string {
+	if w.wasBinary {
+		return w.Source + "; replaces a binary key in the same slot"
+	}
+	return w.Source
+}
+
+// A sizeOrigin says how a value size was obtained.
+type sizeOrigin int
+
+const (
+	sizeObserved   sizeOrigin = iota // in a recording or a key scan
+	sizeFromOutput                   // from the mean reply size
+	sizeGuessed
+)
+
+func (o sizeOrigin) basis() basis {
+	if o == sizeObserved {
+		return measured
+	}
+	return estimated
+}
 
 // setSizeFromOutput sets the value size of w to bytes, clamped to the range [1, limit].
 func (w *Workload) setSizeFromOutput(bytes float64, limit int) {
-	w.ValueSize, w.sizeSource = int(min(max(1, bytes), float64(limit))), noteLimits(sizeFromOutput, bytes, 1, float64(limit))
+	w.ValueSize, w.sizeOrigin = int(min(max(1, bytes), float64(limit))), sizeFromOutput
+	w.sizeSource = noteLimits("estimated from output bytes", bytes, 1, float64(limit))
 }
 
 // checkSizeAgainstInput lowers a value size that comes from output bytes if clients cannot have sent
@@ -376,7 +399,7 @@ func (e *Evidence) checkSizeAgainstInput(w *Workload) {
 	}
 	share := written / calls
 	w.ValueSize = int(max(1, float64(reply*(1-share))+float64(share*received/allWrites)))
-	w.sizeSource = "a guess: the mean of replies and writes, which differ in size"
+	w.sizeOrigin, w.sizeSource = sizeGuessed, "a guess: the mean of replies and writes, which differ in size"
 	e.note("the value size is a guess. Output bytes suggest %s per read, but input bytes allow at most %s per write, "+
 		"so the output may come from pub/sub, monitoring or large collections", humanize.Bytes(uint64(reply)), humanize.Bytes(uint64(received/allWrites)))
 }
@@ -419,13 +442,13 @@ func (w *Workload) limitValueSize(bytesPerCall int) {
 	switch {
 	case w.StoredSize == 0 || w.ValueSize > 0 && w.ValueSize <= w.StoredSize:
 	case w.ValueSize == 0 && bytesPerCall > 0 && bytesPerCall < min(w.StoredSize, maxTransfer):
-		w.ValueSize, w.sizeSource = bytesPerCall, "an upper bound: the network traffic per command"
+		w.ValueSize, w.sizeOrigin, w.sizeSource = bytesPerCall, sizeGuessed, "an upper bound: the network traffic per command"
 	case w.ValueSize == 0 && w.StoredSize > maxTransfer:
-		w.ValueSize, w.sizeSource = maxTransfer, "a guess at how much of a key a command transfers"
+		w.ValueSize, w.sizeOrigin, w.sizeSource = maxTransfer, sizeGuessed, "a guess at how much of a key a command transfers"
 	case w.StoredSize < minKnown:
-		w.ValueSize, w.sizeSource = w.StoredSize, "a lower bound: overhead takes most of each key's memory, so values are under about 100 bytes"
+		w.ValueSize, w.sizeOrigin, w.sizeSource = w.StoredSize, sizeGuessed, "a lower bound: overhead takes most of each key's memory, so values are under about 100 bytes"
 	default:
-		w.ValueSize, w.sizeSource = w.StoredSize, "estimated from the nodes' memory usage"
+		w.ValueSize, w.sizeOrigin, w.sizeSource = w.StoredSize, sizeGuessed, "estimated from the nodes' memory usage"
 	}
 }
 

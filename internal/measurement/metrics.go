@@ -51,9 +51,6 @@ func (m *Metric) IsCumulative() bool { return m.cumulative }
 // denominator is 0.
 func (m *Metric) IsRatio() bool { return m.denominator != nil }
 
-// IsLatency reports whether the metric is an operation latency.
-func (m *Metric) IsLatency() bool { return m.Unit == Micros && m.windowValue != nil }
-
 // Selector sets shared by several metrics.
 var (
 	byWorkload = []string{"workload"}

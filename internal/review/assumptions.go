@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -127,13 +126,6 @@ func (r *reviewer) effectAt(ctx context.Context, best *candidate, end rangeEnd) 
 	return effect{end.condition + ", " + problem + ".", true}, nil
 }
 
-// Comments that say how the value on their line was obtained, including those that the
-// importer writes. A comment that matches both marks a guess.
-var (
-	guessComment    = regexp.MustCompile(`(?i)guess|(not|never|n't|to be)( yet| been)* measured|assum|example|estimate`)
-	measuredComment = regexp.MustCompile(`(?i)\bmeasured|fitted to|benchmark reached`)
-)
-
 // stated returns an assumption for the settings at the given paths, with the weakest basis
 // among them. A setting that the scenario leaves out has the value fallback.
 func (r *reviewer) stated(name, fallback string, paths ...string) assumption {
@@ -145,13 +137,13 @@ func (r *reviewer) stated(name, fallback string, paths ...string) assumption {
 		switch {
 		case !ok:
 			a.Basis, a.Source, w.Value = result.Guessed, "a default", fallback
-		case guessComment.MatchString(w.Comment):
+		case w.Basis == result.Guessed:
 			a.Basis, a.Source = result.Guessed, "marked so in the scenario"
 		}
 		if !slices.Contains(values, w.Value) {
 			values = append(values, w.Value)
 		}
-		measured = measured && measuredComment.MatchString(w.Comment)
+		measured = measured && w.Basis == result.Measured
 	}
 	if measured && a.Basis == result.Stated {
 		a.Basis, a.Source = result.Measured, "marked so in the scenario"

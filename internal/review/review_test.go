@@ -98,29 +98,6 @@ func TestRun(t *testing.T) {
 	}
 }
 
-func TestBasisOfScenarioValues(t *testing.T) {
-	for comment, want := range map[string]result.Basis{
-		"":                        result.Stated,
-		"# at noon":               result.Stated,
-		"# measured in November":  result.Measured,
-		"# not yet measured":      result.Guessed,
-		"# a guess, not measured": result.Guessed,
-	} {
-		r, err := newReviewer(func(string, ...string) (*scenario.Scenario, error) {
-			return scenario.Parse("small.toml", []byte(small+"client.processes = 4 "+comment), scenario.Options{})
-		}, Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := r.stated("", "", "client.processes").Basis; got != want {
-			t.Errorf("a value with the comment %q is %s, want %s", comment, got, want)
-		}
-		if got := r.stated("", "", "client.processes", "client.library").Basis; got != result.Guessed {
-			t.Errorf("together with a default, a value with the comment %q is %s, want guessed", comment, got)
-		}
-	}
-}
-
 func TestOtherNodeTypeHasItsOwnLimits(t *testing.T) {
 	r, err := newReviewer(readSmall("node.type=cache.r7g.large", "node.maxmemory=12GB", "network.node_bandwidth=1GB/s"), Options{})
 	if err != nil {
@@ -136,11 +113,50 @@ func TestOtherNodeTypeHasItsOwnLimits(t *testing.T) {
 	}
 }
 
+func TestBasisIsExplicit(t *testing.T) {
+	const speed = `speed = 0.01 }`
+	for _, test := range []struct {
+		after string // follows the speed in the file
+		set   []string
+		want  result.Basis
+	}{
+		{"", nil, result.Stated},
+		{" # TODO: nobody has measured this", nil, result.Stated},
+		{" # a guess", nil, result.Stated},
+		{"\nbasis.measured = ['node.costs.speed']", nil, result.Measured},
+		{"\nbasis.measured = ['node']", nil, result.Measured},
+		{"\nbasis = { measured = ['node'], guessed = ['node.costs.speed'] }", nil, result.Guessed},
+		{"\nbasis.measured = ['node.costs.speed']", []string{"node.costs.speed=0.02"}, result.Stated},
+		{"\nbasis.measured = ['node.costs.speed']\nstrategy.a.node.costs.speed = 0.02", nil, result.Stated},
+		{"\nbasis.guessed = ['strategy.a']\nstrategy.a.node.costs.speed = 0.02", nil, result.Guessed},
+	} {
+		file := strings.Replace(small, speed, speed+test.after, 1)
+		r, err := newReviewer(func(_ string, set ...string) (*scenario.Scenario, error) {
+			return scenario.Parse("small.toml", []byte(file), scenario.Options{Set: slices.Concat(test.set, set)})
+		}, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		a := r.cpuSpeed(&candidate{resolved: resolved{settings: r.settings}})
+		if narrow := strings.HasPrefix(a.Range, "15%"); a.Basis != test.want || narrow != (test.want == result.Measured) {
+			t.Errorf("%q with %q: got %s, %s; want %s", test.after, test.set, a.Basis, a.Range, test.want)
+		}
+		if got := r.stated("", "", "node.costs.speed", "client.library").Basis; got != result.Guessed {
+			t.Errorf("%q: together with a default, the speed is %s, want guessed", test.after, got)
+		}
+	}
+	for _, basis := range []string{"basis.measured = ['node.costs.sped']", "basis = { measured = ['node'], guessed = ['node'] }"} {
+		if _, err := scenario.Parse("small.toml", []byte(small+basis), scenario.Options{}); err == nil {
+			t.Errorf("%s is accepted", basis)
+		}
+	}
+}
+
 func TestLatencyRangeFollowsScenario(t *testing.T) {
 	for setting, want := range map[string]time.Duration{
 		"": time.Millisecond,
-		`network.latency = { within = "1ms", between = "2ms" } # a guess`:                                        4 * time.Millisecond,
-		`network.zone_latency = [["1ms", "1ms", "3ms"], ["1ms", "1ms", "1ms"], ["3ms", "1ms", "1ms"]] # a guess`: 6 * time.Millisecond,
+		`network.latency = { within = "1ms", between = "2ms" }` + "\nbasis.guessed = ['network.latency']":                                4 * time.Millisecond,
+		`network.zone_latency = [["1ms", "1ms", "3ms"], ["1ms", "1ms", "1ms"], ["3ms", "1ms", "1ms"]]` + "\nbasis.guessed = ['network']": 6 * time.Millisecond,
 	} {
 		file := strings.Replace(small, `network.latency = "100us"`, setting, 1)
 		r, err := newReviewer(func(_ string, set ...string) (*scenario.Scenario, error) {

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/measurement"
 	"hotslot/sim"
 	"hotslot/sim/fault"
 	"hotslot/sim/queue"
@@ -170,8 +169,7 @@ func (s *Scenario) UnguardedStrategies() (names []string) {
 	guards := []string{"errors.rate", "errors.count", "throughput"}
 	short, guarded := map[string]bool{}, map[string]bool{}
 	for _, t := range s.Thresholds {
-		m, _ := measurement.FindMetric(t.Quantity.Metric)
-		if m.IsLatency() && t.Reference == nil && t.Op.IsLess() {
+		if t.Quantity.IsLatency() && t.Reference == nil && t.Op.IsLess() {
 			short[t.Strategy] = true
 		}
 		if slices.Contains(guards, t.Quantity.Metric) {

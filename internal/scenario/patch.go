@@ -109,7 +109,7 @@ func (b *binder) checkPatch(patch, base *value) *value {
 			left.set(key, b.keepKnownNames(v, base.get(key), key))
 		case isSetting(key):
 			left.set(key, v)
-		case slices.Contains([]string{"title", "description", "seed", "seeds", "strategy", "thresholds", "capacity", "prices", "node_types", "vary"}, key):
+		case slices.Contains([]string{"title", "description", "seed", "seeds", "strategy", "thresholds", "capacity", "basis", "prices", "node_types", "vary"}, key):
 			b.fail(v, "this is shared by all strategies and cannot be set in one. Move it to the top level")
 		default:
 			b.fail(v, "unknown setting%s", nearestSetting("", key, nil))

@@ -69,7 +69,7 @@ func Parse(name string, data []byte, opts Options) (*Scenario, error) {
 	l.extra = extra.at("strategy")
 	s.scaled = opts.Load > 0 && opts.Load != 1
 	l.applyOverrides(opts)
-	s.trees[""] = l.root
+	s.source, s.trees[""] = root, l.root
 	l.header(opts)
 	l.strategies()
 	for i := range s.Strategies {
@@ -180,6 +180,7 @@ func (l *loader) header(opts Options) {
 	l.catalog = l.nodeTypes()
 	l.scenario.Catalog = l.catalog
 	l.prices()
+	l.checkBasis()
 	if s := l.scenario; s.Seeds == 0 {
 		s.AutoSeeds, s.Seeds = true, MaxAutoSeeds
 	}

@@ -143,7 +143,7 @@ func TestJSONSchema(t *testing.T) {
 	definitions, _ := whole["definitions"].(map[string]any) // settings that strategies can change
 	top, _ := whole["properties"].(map[string]any)
 	definitions["capacity"], definitions["prices"] = top["capacity"], top["prices"]
-	definitions["node_types"] = top["node_types"]
+	definitions["node_types"], definitions["basis"] = top["node_types"], top["basis"]
 	for _, s := range slices.Concat(AllSettings()[1:]...) {
 		at := any(definitions)
 		for i, key := range strings.Split(s.Path, ".") {

@@ -35,6 +35,7 @@ type Scenario struct {
 	AutoSeeds   bool                      // set by seeds = "auto", in which case Seeds is the maximum
 	Strategies  []Strategy                // in file order; never empty
 	Capacity    Capacity                  `toml:"capacity"`
+	Basis       Basis                     `toml:"basis"`
 	Prices      Prices                    `toml:"prices"`
 	NodeTypes   map[string]CustomNodeType `toml:"node_types"`
 	Catalog     catalog.Catalog           // built-in node types and NodeTypes
@@ -46,6 +47,7 @@ type Scenario struct {
 	// Inputs lists the values that the file and the options set; see [result.Scenario].
 	Inputs     []result.Setting
 	trees      map[string]*value // the settings of each strategy, and under "" the whole file; see Written
+	source     *value            // the file, without the options
 	sweeps     []string          // paths of the settings in [vary]
 	overridden []override        // see Overrides
 	scaled     bool              // Options.Load changed the offered load

@@ -2,13 +2,52 @@ package scenario
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+
+	"hotslot/result"
 )
+
+// Basis says how the values in a scenario were obtained. It does not affect a run. A
+// capacity review reports it, and tries a wider range for a guess than for a measurement.
+type Basis struct {
+	Measured []string `toml:"measured" about:"paths of the settings or tables that were measured, such as [\"node.costs.speed\"]; simulate review calls the others stated"`
+	Guessed  []string `toml:"guessed" about:"paths of the settings or tables that are guesses, such as [\"network.latency\"]; simulate review tries other values for them"`
+}
+
+// checkBasis checks that each path in [basis] is set in the file and listed only once.
+func (l *loader) checkBasis() {
+	seen := map[string]bool{}
+	for _, list := range []struct {
+		key   string
+		paths []string
+	}{{"basis.measured", l.scenario.Basis.Measured}, {"basis.guessed", l.scenario.Basis.Guessed}} {
+		for _, path := range list.paths {
+			at := l.root.at(list.key)
+			l.failIf(!l.root.has(path), at, "the scenario does not set %q. Set it, or remove it from this list", path)
+			l.failIf(seen[path], at, "%q is listed twice in [basis]. Remove one", path)
+			seen[path] = true
+		}
+	}
+}
+
+// of returns the basis of the setting at path, or else that of the closest table around it.
+func (b *Basis) of(path string) result.Basis {
+	for ; path != ""; path = path[:max(0, strings.LastIndexByte(path, '.'))] {
+		switch {
+		case slices.Contains(b.Measured, path):
+			return result.Measured
+		case slices.Contains(b.Guessed, path):
+			return result.Guessed
+		}
+	}
+	return result.Stated
+}
 
 // A Written is a setting as the user gave it, in the file or on the command line.
 type Written struct {
-	Value   string // without quotes; a table or list is shown as its comma-separated entries
-	Comment string // the comment at the end of its line in the file, if any
+	Value string       // without quotes; a table or list is shown as its comma-separated entries
+	Basis result.Basis // Measured or Guessed if [Basis] says so, and otherwise Stated
 }
 
 // Written returns the setting at path in the named strategy. It reports false if the
@@ -22,10 +61,12 @@ func (s *Scenario) Written(strategy, path string) (Written, bool) {
 		return Written{}, false
 	}
 	v := tree.find(path)
-	w := Written{Value: v.display()}
-	if lines := strings.Split(s.Text, "\n"); !strings.HasPrefix(v.file, "--") && 0 < v.line && v.line <= len(lines) {
-		_, comment, _ := strings.Cut(lines[v.line-1], " #")
-		w.Comment = strings.TrimSpace(comment)
+	w := Written{Value: v.display(), Basis: result.Stated}
+	// A basis describes the value at its own path, not one that replaces it.
+	for _, from := range []string{path, "strategy." + strategy + "." + path} {
+		if own := s.source.find(from); own != nil && own.file == v.file && own.line == v.line {
+			w.Basis = s.Basis.of(from)
+		}
 	}
 	return w, true
 }
