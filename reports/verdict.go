@@ -22,7 +22,7 @@ var outcomeLabels = []struct {
 	label   string
 }{
 	{result.LosesData, "LOSES DATA"}, {result.Helps, "PARTIAL FIX"}, {result.Postpones, "POSTPONES"}, {result.Better, "BETTER"},
-	{result.Similar, "SIMILAR"}, {result.NoHelp, "NO HELP"}, {result.Worse, "WORSE"}, {result.NotComparable, "NOT COMPARABLE"},
+	{result.Similar, "SIMILAR"}, {result.DoesLess, "DOES LESS"}, {result.NoHelp, "NO HELP"}, {result.Worse, "WORSE"}, {result.NotComparable, "NOT COMPARABLE"},
 }
 
 // verdict returns the lines at the top of a report. For each offered load, it describes
@@ -480,6 +480,8 @@ func explainOutcome(s, ref *result.Strategy) string {
 	d := &s.Diagnosis
 	waiting := s.Unanswered() - s.Errors.Rate
 	switch {
+	case d.Outcome == result.DoesLess:
+		return d.Shortfall.Workload + " gets only " + text.Percent(d.Shortfall.Share) + " as much useful work done"
 	case d.Outcome == result.Postpones:
 		return describePostponement(s)
 	case d.Has(result.NothingSucceeds):

@@ -7,10 +7,12 @@ import "slices"
 type Diagnosis struct {
 	Reference        string      `json:"reference"` // name of the reference, which may be this strategy
 	Outcome          Outcome     `json:"outcome"`
-	Rank             int         `json:"rank,omitzero"` // rank by cost among the strategies that work; 1 is the cheapest
-	Problems         []Problem   `json:"problems"`      // most severe first
+	Rank             int         `json:"rank,omitzero"`   // place among the strategies with the same reference, including it; 1 is the best
+	Score            []int       `json:"score,omitempty"` // the sort key that determines Rank; lower is better
+	Problems         []Problem   `json:"problems"`        // most severe first
 	Bottleneck       Bottleneck  `json:"bottleneck,omitzero"`
 	TradeOffs        []TradeOff  `json:"trade_offs"`                  // trade-offs compared with the reference
+	Shortfall        Shortfall   `json:"shortfall,omitzero"`          // zero unless the strategy does less useful work than the reference
 	FailingWorkloads []string    `json:"failing_workloads,omitempty"` // workloads in which most operations fail
 	MissedSLOs       []Condition `json:"missed_slos,omitempty"`       // scenario limits that the strategy misses
 
@@ -49,7 +51,44 @@ func (d *Diagnosis) Cause(kinds ...CauseKind) *Cause {
 func (d *Diagnosis) Has(p Problem) bool { return slices.Contains(d.Problems, p) }
 
 // Severe reports whether the strategy has a problem other than [NearLimit].
-func (d *Diagnosis) Severe() bool { return len(d.Problems) > 0 && d.Problems[0] != NearLimit }
+func (d *Diagnosis) Severe() bool { return len(d.Problems) > 0 && d.Problems[0].IsSevere() }
+
+// IsSevere reports whether p does harm already, as opposed to being a warning.
+func (p Problem) IsSevere() bool { return p != NearLimit }
+
+// Best returns the best of the strategies that are compared with the named reference, or nil if
+// there is no such reference. It may be the reference itself.
+func (r *Result) Best(reference string) *Strategy {
+	for i := range r.Strategies {
+		if d := &r.Strategies[i].Diagnosis; d.Reference == reference && d.Rank == 1 {
+			return &r.Strategies[i]
+		}
+	}
+	return nil
+}
+
+// Workload returns the outcome of the named workload, or nil if there is none.
+func (s *Strategy) Workload(name string) *Workload {
+	if i := slices.IndexFunc(s.Workloads, func(w Workload) bool { return w.Name == name }); i >= 0 {
+		return &s.Workloads[i]
+	}
+	return nil
+}
+
+// Utilization returns the mean utilization of the busiest resource: a node's main thread, cores,
+// CPU limit or bandwidth, the clients, the proxy, or the consumers of a queue.
+func (s *Strategy) Utilization() float64 {
+	most := max(s.Client.Utilization, s.Proxy.UtilizationMax)
+	for _, n := range s.Nodes {
+		most = max(most, n.Utilization, n.Cores, n.Quota, n.NIC, n.BaselineLoad)
+	}
+	for _, w := range s.Workloads {
+		if w.Queue != nil {
+			most = max(most, w.Queue.Utilization)
+		}
+	}
+	return most
+}
 
 // IsClosedLoop reports whether a significant part of the load is closed loop, so that a
 // faster cluster receives more of it. It tests whether throughput exceeds the open-loop
@@ -76,6 +115,12 @@ func (s *Strategy) Unanswered() float64 {
 	return max(s.Errors.Rate, 1-s.Throughput.Mean/s.Offered)
 }
 
+// A Shortfall names the workload that loses the most useful work compared with the reference.
+type Shortfall struct {
+	Workload string  `json:"workload"`
+	Share    float64 `json:"share"` // share of the reference's work that it still does
+}
+
 // An Outcome is how a strategy compares with its reference.
 type Outcome string
 
@@ -87,6 +132,7 @@ const (
 	LosesData     Outcome = "loses-data"     // solves or reduces the problem, but loses acknowledged writes
 	Helps         Outcome = "helps"          // reduces the problem noticeably
 	Postpones     Outcome = "postpones"      // the problem returns later, because memory use keeps growing
+	DoesLess      Outcome = "does-less"      // looks fine only because it completes less useful work; see [Workload.Work]
 	NoHelp        Outcome = "no-help"        // makes little difference
 	Worse         Outcome = "worse"          // worsens the problem or adds another
 	Better        Outcome = "better"         // no problem to fix, but P99 (or closed-loop throughput) is at least 1.2x better than the reference

@@ -24,6 +24,7 @@ import (
 
 	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario"
+	"hotslot/internal/score"
 	"hotslot/result"
 )
 
@@ -89,7 +90,7 @@ func Find(ctx context.Context, read reader, strategy string, simulate simulator)
 		for i := range r.Thresholds { // the user may set an SLO on any metric
 			r.Thresholds[i].IsLimit = true
 		}
-		diagnosis.AddAgainstBaseline(r)
+		judgeAll(r)
 		return s, r, nil // r omits any strategies that were too large to simulate
 	}
 	s, r, err := firstProblem(selected, run)
@@ -216,7 +217,7 @@ func (s *search) try(all []*candidate) error {
 			r.Thresholds = append(r.Thresholds, t)
 		}
 	}
-	diagnosis.AddAgainstBaseline(r)
+	judgeAll(r)
 	s.advice.Result = r
 	for _, c := range all {
 		c.settings = &loaded.Strategies[slices.IndexFunc(loaded.Strategies, func(s scenario.Strategy) bool { return s.Name == c.name })].Settings
@@ -224,9 +225,6 @@ func (s *search) try(all []*candidate) error {
 	s.tried = append(slices.DeleteFunc(s.tried, func(c *candidate) bool { return isFresh(c.name) }), all...)
 	for _, c := range s.tried {
 		c.outcome = &r.Strategies[slices.IndexFunc(r.Strategies, func(s result.Strategy) bool { return s.Name == c.name })]
-		if d := &c.outcome.Diagnosis; d.Outcome == result.NotComparable { // some mitigations change an event on purpose
-			d.Outcome = diagnosis.Judge(r, c.outcome, &r.Strategies[0])
-		}
 		c.outcome.Diagnosis.Outcome = c.qualifiedOutcome(r)
 		c.pointless = c.includes("local-cache") && c.outcome.Client.HitRate < minHitRatio && c.outcome.Diagnosis.Problems != nil
 		c.promising = c.relevance() != generic && (!c.outcome.Diagnosis.Severe() || 2*affectedShare(c.outcome) < affectedShare(&r.Strategies[0]))
@@ -396,4 +394,12 @@ func optionsFor(reference string, all ...*candidate) scenario.Options {
 		o.Strategies, o.ExtraStrategies = append(o.Strategies, c.name), o.ExtraStrategies+strategyTOML(c.name, c.lines)
 	}
 	return o
+}
+
+// judgeAll compares every strategy of r with the baseline.
+func judgeAll(r *result.Result) {
+	diagnosis.Add(r)
+	for i := range r.Strategies {
+		score.Evaluate(r, &r.Strategies[i], &r.Strategies[r.Baseline])
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"hotslot/internal/diagnosis"
+	"hotslot/internal/score"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
@@ -119,7 +120,7 @@ func (s *search) compare(a, b *candidate) int {
 		return cmp.Or(cmp.Compare(p.relevance, q.relevance), p.row-q.row)
 	}))
 	if a.relevance() == generic {
-		byTable = cmp.Or(diagnosis.CompareCost(x, y), byTable)
+		byTable = cmp.Or(score.Compare(x, y), byTable)
 	}
 	closed := s.advice.Result.Strategies[0].IsClosedLoop()
 	switch x.Diagnosis.Outcome {
@@ -132,7 +133,7 @@ func (s *search) compare(a, b *candidate) int {
 			return cmp.Compare(y.Throughput.Mean, x.Throughput.Mean)
 		}
 		if closed {
-			return cmp.Or(byRelevance, diagnosis.CompareCost(x, y), trueFirst(!a.has(changesCode), !b.has(changesCode)), byTable)
+			return cmp.Or(byRelevance, score.Compare(x, y), trueFirst(!a.has(changesCode), !b.has(changesCode)), byTable)
 		}
 		return cmp.Or(byRelevance, byTable)
 	}

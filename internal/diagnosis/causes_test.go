@@ -146,28 +146,3 @@ func TestTrigger(t *testing.T) {
 		}
 	}
 }
-
-func TestUnfinishedEventIsNotTested(t *testing.T) {
-	build := func(throughput float64, unfinished int) *result.Strategy {
-		s := strategy("x", 0.3)
-		s.Throughput, s.Accounting.Events = one(throughput), []result.EventRecord{{Event: "grow", Unfinished: unfinished}}
-		s.Diagnosis = diagnose(&s, nil)
-		return &s
-	}
-	for _, tt := range []struct {
-		s, ref *result.Strategy
-		want   result.Outcome
-	}{
-		{build(100_000, 0), build(50_000, 1), result.Works},
-		{build(100_000, 1), build(50_000, 0), result.NotTested},
-		{build(100_000, 1), build(50_000, 1), result.NotTested},
-		{build(80_000, 1), build(50_000, 0), result.NotTested},
-		{build(80_000, 1), build(50_000, 1), result.Helps},
-		{build(20_000, 1), build(50_000, 0), result.Worse},
-	} {
-		if got := Judge(&result.Result{}, tt.s, tt.ref); got != tt.want {
-			t.Errorf("%v ops/s with %q against %q: got %q, want %q", tt.s.Throughput.Mean, tt.s.Diagnosis.Untested,
-				tt.ref.Diagnosis.Untested, got, tt.want)
-		}
-	}
-}

@@ -1,7 +1,6 @@
 package diagnosis
 
 import (
-	"math"
 	"slices"
 
 	"hotslot/result"
@@ -16,27 +15,4 @@ func faultSteps(s *result.Strategy) (all []result.Step) {
 		}
 	}
 	return all
-}
-
-// faultsDiffer reports whether a and b have different settings for an event that injects
-// a fault in either of them.
-func faultsDiffer(a, b *result.Strategy) bool {
-	for _, s := range []*result.Strategy{a, b} {
-		if s.Control == nil {
-			continue
-		}
-		for _, mark := range s.Control.Marks {
-			isFault := slices.ContainsFunc(faultSteps(s), func(f result.Step) bool { return matchesMark(f, mark) })
-			if isFault && !sameChanges(a, b, "event."+mark.Name+".", "") {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// matchesMark reports whether step and mark happen at the same time. Both come from the
-// first seed's run.
-func matchesMark(step result.Step, mark result.Mark) bool {
-	return math.Abs(step.Seconds-mark.Seconds) < 0.001
 }

@@ -84,21 +84,6 @@ func losesDataSilently(s *result.Strategy) bool {
 	return findingOf(s, "evicted-data") != nil || findingOf(s, "dropped-jobs") != nil
 }
 
-// keepsHarm reports whether s loses data silently, or still has the harm that is the main
-// problem of ref.
-func keepsHarm(s, ref *result.Strategy) bool {
-	h, ok := worstHarm(ref)
-	return losesDataSilently(s) ||
-		ref.Diagnosis.Problems[0] == result.SilentFailure && (s.Diagnosis.Has(result.SilentFailure) || ok && h.finding(s) != nil)
-}
-
-// removesMinorHarm reports whether ref's leading cause is a minor harm that s does not have.
-func removesMinorHarm(s, ref *result.Strategy) bool {
-	all := ref.Diagnosis.Causes
-	return len(all) > 0 && all[0].Work == "" && s.Diagnosis.Cause(all[0].Kind) == nil && slices.Contains([]result.CauseKind{
-		result.CauseEviction, result.CauseStaleReads, result.CauseOutOfMemory, result.CauseLostMessages}, all[0].Kind)
-}
-
 // rootsFirst moves causes ahead of their symptoms.
 func rootsFirst(all []result.Cause, d *result.Diagnosis) []result.Cause {
 	promote := func(root result.CauseKind, symptoms ...result.CauseKind) {

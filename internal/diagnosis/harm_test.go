@@ -28,21 +28,3 @@ func TestEveryHarmIsInTheVerdict(t *testing.T) {
 		}
 	}
 }
-
-func TestPartialFixImprovesTheMainProblem(t *testing.T) {
-	for _, x := range []struct {
-		served, failed, wasServed, wasFailed float64
-		want                                 result.Outcome
-	}{
-		{500, 0.99, 0, 1, result.NoHelp},
-		{82_500, 0.13, 76_500, 0.18, result.Helps},
-	} {
-		ref, s := strategy("baseline", 1), strategy("fix", 1)
-		ref.Throughput, ref.Errors.Rate, ref.OverloadedSeeds = one(x.wasServed), x.wasFailed, 1
-		s.Throughput, s.Errors.Rate, s.OverloadedSeeds = one(x.served), x.failed, 1
-		r := &result.Result{Strategies: []result.Strategy{ref, s}}
-		if Add(r); r.Strategies[1].Diagnosis.Outcome != x.want {
-			t.Errorf("%+v: got %s", x, r.Strategies[1].Diagnosis.Outcome)
-		}
-	}
-}

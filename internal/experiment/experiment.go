@@ -25,6 +25,7 @@ import (
 	"hotslot/internal/diagnosis"
 	"hotslot/internal/measurement"
 	"hotslot/internal/scenario"
+	"hotslot/internal/score"
 	"hotslot/result"
 	"hotslot/sim/cluster"
 	"hotslot/sim/cost"
@@ -324,6 +325,7 @@ func (e *experiment) result(partial bool) *result.Result {
 		r.Thresholds = append(r.Thresholds, e.judge(t, paired))
 	}
 	diagnosis.Add(r)
+	score.Add(r)
 	return r
 }
 

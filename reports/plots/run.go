@@ -274,6 +274,7 @@ var outcomeNotes = map[result.Outcome]string{
 	result.Works:         "works",
 	result.LosesData:     "loses writes",
 	result.Helps:         "helps, but not enough",
+	result.DoesLess:      "does less work",
 	result.Postpones:     "only postpones it",
 	result.NoHelp:        "does not help",
 	result.Worse:         "makes it worse",

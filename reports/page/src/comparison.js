@@ -20,6 +20,7 @@ const OUTCOME_LABELS = {
   "loses-data": "loses data",
   helps: "helps",
   postpones: "only postpones it",
+  "does-less": "does less work",
   "no-help": "does not help",
   better: "better",
   similar: "similar",

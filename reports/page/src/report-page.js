@@ -64,7 +64,8 @@ export class ReportPage {
     this.runs = strategies.flatMap((strategy, i) => (strategy.seeds_finished ? new Run(content, i) : []));
     this.#baseline = this.runs.find((run) => run.strategy === strategies[baseline]) ?? this.runs[0];
     this.#bestFix = this.runs.find(
-      ({ strategy: { diagnosis } }) => diagnosis.rank === 1 && diagnosis.reference === this.#baseline.name,
+      ({ strategy: { diagnosis } }) =>
+        diagnosis.outcome === "works" && diagnosis.rank === 1 && diagnosis.reference === this.#baseline.name,
     );
     this.#peakQueueLength = Math.max(1, ...this.runs.map((run) => run.peakQueueLength()));
     setChildren(

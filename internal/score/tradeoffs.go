@@ -1,4 +1,4 @@
-package diagnosis
+package score
 
 import (
 	"slices"
@@ -10,9 +10,9 @@ import (
 // cost. Smaller differences are noise.
 const costTolerance = 1.05
 
-// costs returns the trade-offs of s. Resources such as machines are measured relative to
+// tradeOffs returns the trade-offs of s. Resources such as machines are measured relative to
 // ref. Side effects such as stale reads are listed even if ref has them too.
-func costs(s, ref *result.Strategy) []result.TradeOff {
+func tradeOffs(s, ref *result.Strategy) []result.TradeOff {
 	var all []result.TradeOff
 	add := func(kind result.TradeOffKind, value float64) {
 		if value > 0 || value < 0 && kind == result.Machines {
@@ -33,7 +33,7 @@ func costs(s, ref *result.Strategy) []result.TradeOff {
 	if ref.Cost.StoredKeys > 0 && !lost && !hasQueues {
 		add(result.StoredKeys, ifHigher(s.Cost.StoredKeys/ref.Cost.StoredKeys, 1))
 	}
-	if was := primaryMemory(ref); was > 0 && !sameChanges(s, ref, "node.maxmemory", "") {
+	if was := primaryMemory(ref); was > 0 && (comparison{s: s, ref: ref}).changes([]string{"node.maxmemory"}) {
 		add(result.Memory, ifHigher(primaryMemory(s)/was, 1))
 	}
 	add(result.LocalCache, s.Cost.CachedBytes)

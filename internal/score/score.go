@@ -1,0 +1,219 @@
+// Package score compares strategies with each other. It decides which of them solve the problem
+// of their reference, lists their trade-offs, and ranks them. Every command and report takes its
+// winner from this ranking.
+//
+// A strategy's score is a list of numbers that is compared in order, and lower is better. It
+// depends only on the result, and not on what the strategy or its mitigation is called. The first
+// part says what the strategy achieves:
+//
+//  1. Its outcome: works, is better, helps, postpones, and so on. A strategy that completes less
+//     useful work than its reference comes after the reference itself.
+//  2. The harm that remains: lost writes, unserved load, missed SLOs, failed operations, lost
+//     messages, the distance from the SLOs, and the length of the outage.
+//  3. Its headroom. A fix is marginal if a resource is more than 85% utilized, if a metric is
+//     within 10% of its SLO, or if operations wait for a second or more.
+//
+// The second part says what that costs:
+//
+//  4. Guarantees given up: durability, replicas, or writes that are buffered in the clients.
+//  5. Money: the price if it is known, and otherwise more machines, threads or hardware.
+//  6. Concessions, which count one each: changing the application, stale reads, extra commands,
+//     and leaving the cause in place.
+//  7. Savings.
+//
+// Measurements are rounded coarsely, so that noise rarely decides. Strategies with equal scores
+// keep their order.
+package score
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"hotslot/result"
+)
+
+const (
+	loadTolerance  = 0.05  // relative difference up to which offered loads count as equal
+	noticeable     = 1.2   // smallest factor that counts as a real change
+	negligible     = 0.001 // share of operations, reads or messages that does not matter
+	maxUtilization = 0.85  // highest utilization of a resource that leaves enough headroom
+	maxSLOUse      = 0.9   // highest ratio of a metric to its SLO that leaves enough headroom
+)
+
+// TooLate is the latency, in microseconds, at which a reply is assumed to be useless.
+const TooLate = 1e6
+
+// Add compares every strategy in r that was run with its reference, and ranks it. The reference is
+// the baseline if that has the same offered load, and otherwise the first strategy that does.
+// The strategies must have been diagnosed.
+func Add(r *result.Result) {
+	references := []*result.Strategy{&r.Strategies[r.Baseline]}
+	for i := range r.Strategies {
+		s := &r.Strategies[i]
+		if s.Seeds == 0 {
+			continue
+		}
+		j := slices.IndexFunc(references, func(ref *result.Strategy) bool { return haveSameLoad(s, ref) })
+		if j < 0 {
+			j, references = len(references), append(references, s)
+		}
+		ref := references[j]
+		if faultsDiffer(s, ref) || windowDiffers(s, ref) {
+			comparison{r, s, ref}.record(result.NotComparable)
+		} else {
+			Evaluate(r, s, ref)
+		}
+	}
+	Rank(r)
+}
+
+// Evaluate sets the reference, outcome, trade-offs and score of s. It assumes that s and ref face
+// the same load and the same faults, even if their settings differ. Their thresholds and the
+// length of the run are taken from r.
+func Evaluate(r *result.Result, s, ref *result.Strategy) {
+	c := comparison{r, s, ref}
+	c.record(c.outcome())
+}
+
+// Rank numbers the strategies of r that have the same reference by their scores, starting with 1.
+func Rank(r *result.Result) {
+	var all []*result.Strategy
+	for i := range r.Strategies {
+		if r.Strategies[i].Seeds > 0 {
+			all = append(all, &r.Strategies[i])
+		}
+	}
+	slices.SortStableFunc(all, Compare)
+	ranks := map[string]int{}
+	for _, s := range all {
+		ranks[s.Diagnosis.Reference]++
+		s.Diagnosis.Rank = ranks[s.Diagnosis.Reference]
+	}
+}
+
+// Compare is a comparison function that sorts evaluated strategies from best to worst.
+func Compare(a, b *result.Strategy) int { return slices.Compare(a.Diagnosis.Score, b.Diagnosis.Score) }
+
+// CompareBenefit is like [Compare], but ignores what the strategies cost.
+func CompareBenefit(a, b *result.Strategy) int {
+	benefit := func(s *result.Strategy) []int { return s.Diagnosis.Score[:len(s.Diagnosis.Score)-numCosts] }
+	return slices.Compare(benefit(a), benefit(b))
+}
+
+// IsMarginal reports whether an evaluated strategy has too little headroom.
+func IsMarginal(s *result.Strategy) bool {
+	return s.Diagnosis.Score[len(s.Diagnosis.Score)-numCosts-1] > 0
+}
+
+// outcomes lists all outcomes from best to worst.
+var outcomes = []result.Outcome{result.Works, result.Better, result.NoProblem, result.Similar, result.Helps, result.Postpones,
+	result.HasProblem, result.NoHelp, result.NotTested, result.DoesLess, result.NotComparable, result.LosesData, result.Worse}
+
+// CompareOutcomes is a comparison function that sorts outcomes from best to worst.
+func CompareOutcomes(a, b result.Outcome) int {
+	return slices.Index(outcomes, a) - slices.Index(outcomes, b)
+}
+
+// A comparison is a strategy and its reference.
+type comparison struct {
+	r      *result.Result
+	s, ref *result.Strategy
+}
+
+// record completes the diagnosis of c.s, given its outcome.
+func (c comparison) record(o result.Outcome) {
+	d := &c.s.Diagnosis
+	d.Reference, d.Outcome, d.Shortfall, d.TradeOffs = c.ref.Name, o, c.shortfall(), tradeOffs(c.s, c.ref)
+	d.Score = []int{slices.Index(outcomes, o)}
+	for _, h := range c.harms() {
+		step := 0
+		if o != result.Works && h.value > h.floor {
+			step = 1 + steps(h.value/cmp.Or(h.floor, min(1, h.value)), 2)
+		}
+		d.Score = append(d.Score, step)
+	}
+	costs := c.costs()
+	d.Score = slices.Concat(d.Score, []int{-c.gainStep(o), c.tightness()}, costs[:])
+}
+
+// steps returns how many whole times factor goes into x, or 0 if x is below 1.
+func steps(x, factor float64) (n int) {
+	for ; x >= factor && !math.IsInf(x, 0); x /= factor {
+		n++
+	}
+	return n
+}
+
+// count returns the number of conditions that are true.
+func count(conditions ...bool) (n int) {
+	for _, c := range conditions {
+		if c {
+			n++
+		}
+	}
+	return n
+}
+
+// gainStep grades a strategy that improves on a reference without a problem. Doubling the
+// throughput or halving the P99 is worth any cost, but beyond that the cheaper strategy wins.
+func (c comparison) gainStep(o result.Outcome) int {
+	return count(o == result.Better && c.gain() >= 2)
+}
+
+// tightness returns 0 if the strategy has headroom, 1 if it is marginal, and 2 if a resource is
+// saturated. Peaks that delay no operation for long do not count, and neither does the CPU that
+// closed-loop workers use up by design.
+func (c comparison) tightness() int {
+	const harmlessUs = 20_000
+	s := c.s
+	busy := !s.IsClosedLoop() && s.Utilization() > maxUtilization
+	if s.Diagnosis.Has(result.NearLimit) && (busy || s.Latency.Max >= harmlessUs) {
+		return 2
+	}
+	return count(busy || c.sloUse(s) > maxSLOUse || s.Latency.Max >= TooLate)
+}
+
+// numCosts is the number of entries at the end of a score that are costs.
+const numCosts = 4
+
+// costs returns the second part of the score.
+func (c comparison) costs() [numCosts]int {
+	s, was := c.s, &c.ref.Cost
+	has := func(kinds ...result.TradeOffKind) bool {
+		return slices.ContainsFunc(s.Diagnosis.TradeOffs, func(t result.TradeOff) bool { return slices.Contains(kinds, t.Kind) })
+	}
+	fewerReplicas := len(s.Nodes)*was.Primaries < len(c.ref.Nodes)*s.Cost.Primaries
+	risks := count(s.Cost.Buffered > was.Buffered, has(result.LostDurability), fewerReplicas)
+
+	const pricePrecision = 1.05 // cross-zone transfer costs vary between runs
+	spending := float64(max(1, s.Cost.Machines+s.Cost.Proxies)) / float64(max(1, was.Machines+was.Proxies))
+	priced := s.Cost.PricePerMonth > 0 && was.PricePerMonth > 0
+	if priced {
+		spending = s.Cost.PricePerMonth / was.PricePerMonth
+	}
+	if c.changes(hardwareSettings) && !(priced && c.changes([]string{"node.type"})) {
+		spending *= 1.5
+	}
+	if has(result.IOThreads, result.ClientProcesses) {
+		spending *= 1.25
+	}
+
+	concessions := count(c.changes(applicationSettings), s.Cost.StaleRate > max(negligible, noticeable*was.StaleRate),
+		has(result.CommandsPerOperation, result.CommandsPerRead, result.CommandsPerWrite), c.keepsCause())
+	return [...]int{risks, steps(spending, pricePrecision), concessions, -steps(1/spending, pricePrecision)}
+}
+
+// keepsCause reports whether the strategy only works around the cause of the reference's problem.
+func (c comparison) keepsCause() bool {
+	all := c.ref.Diagnosis.Causes
+	return len(all) > 0 && slices.ContainsFunc(c.s.Findings, func(f result.Finding) bool { return f.Rule == string(all[0].Kind) })
+}
+
+// Prefixes of the settings that take better hardware, and of those that take a change to the
+// application's code.
+var (
+	hardwareSettings = []string{"node.type", "node.maxmemory.", "node.fsync_latency", "node.costs.speed", "cluster.cores",
+		"network.node_bandwidth", "origin.concurrency"}
+	applicationSettings = []string{"workload.", "client.cache.", "origin.warm", "origin.lock_ttl", "origin.jitter"}
+)

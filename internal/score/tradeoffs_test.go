@@ -1,0 +1,67 @@
+package score
+
+import (
+	"fmt"
+	"testing"
+
+	"hotslot/result"
+)
+
+func TestTradeOffs(t *testing.T) {
+	reference := result.Strategy{Nodes: []result.Node{{Role: "primary", Memory: 200}},
+		Cost: result.Cost{Machines: 6, StoredKeys: 100},
+		Workloads: []result.Workload{{Name: "a", CommandsPerRead: 1, CommandsPerWrite: 1}, {Name: "b",
+			CommandsPerRead: 1}}}
+	for _, tt := range []struct {
+		name   string
+		change func(*result.Strategy)
+		want   string
+	}{
+		{"nothing", func(*result.Strategy) {}, "[]"},
+		{"noise", func(s *result.Strategy) { s.Workloads[0].CommandsPerRead = 1.01 }, "[]"},
+		{"machines saved", func(s *result.Strategy) { s.Cost.Machines = 2 }, "[{machines -4 0}]"},
+		{"commands of one workload", func(s *result.Strategy) {
+			s.Workloads[0].CommandsPerRead, s.Workloads[0].CommandsPerWrite = 16, 4
+		}, "[{commands-per-read 16 0} {commands-per-write 4 0}]"},
+		{"commands of several workloads", func(s *result.Strategy) {
+			s.Workloads[0].CommandsPerRead, s.Workloads[1].CommandsPerRead = 16, 2.5
+		}, "[{commands-per-read 16 0}]"},
+		{"as many commands for reads and writes", func(s *result.Strategy) {
+			s.Workloads[0].CommandsPerRead, s.Workloads[0].CommandsPerWrite = 16, 16
+		}, "[{commands-per-operation 16 0}]"},
+		{"copies", func(s *result.Strategy) { s.Cost.StoredKeys = 400 }, "[{stored-keys 4 0}]"},
+		{"more memory because of a higher maxmemory", func(s *result.Strategy) {
+			s.Changes = map[string]any{"node.maxmemory": "40MB"}
+			s.Nodes = []result.Node{{Role: "primary", Memory: 300}, {Role: "replica", Memory: 300}}
+		}, "[{memory 1.5 0}]"},
+		{"more memory with the same maxmemory", func(s *result.Strategy) {
+			s.Nodes = []result.Node{{Role: "primary", Memory: 300}}
+		}, "[]"},
+		{"stale reads", func(s *result.Strategy) { s.Cost.StaleRate, s.Cost.StaleAge = 0.5, 210 },
+			"[{stale-reads 0.5 210}]"},
+	} {
+		s := reference
+		s.Workloads = append([]result.Workload{}, reference.Workloads...)
+		tt.change(&s)
+		if got := fmt.Sprint(tradeOffs(&s, &reference)); got != tt.want {
+			t.Errorf("%s: %s, want %s", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestAvoidedEvictionsAreNotACost(t *testing.T) {
+	full, roomy := result.Cost{StoredKeys: 100, Evicted: 5}, result.Cost{StoredKeys: 140}
+	if all := tradeOffs(&result.Strategy{Cost: roomy}, &result.Strategy{Cost: full}); len(all) > 0 {
+		t.Errorf("got costs %v, want none", all)
+	}
+}
+
+func TestLessDurabilityIsACost(t *testing.T) {
+	synced, unsynced := &result.Strategy{Cost: result.Cost{Durability: 3}}, &result.Strategy{Cost: result.Cost{Durability: 2}}
+	if got := tradeOffs(unsynced, synced); len(got) != 1 || got[0].Kind != result.LostDurability {
+		t.Errorf("weaker durability: got costs %v, want LostDurability", got)
+	}
+	if got := tradeOffs(synced, unsynced); got != nil {
+		t.Errorf("stronger durability: got costs %v, want none", got)
+	}
+}
