@@ -41,9 +41,45 @@ var decoys = []func(*site){
 			s.decoys = append(s.decoys, event(name))
 		}
 	},
+	// A job queue with enough consumers.
+	func(s *site) {
+		if !s.onlyKeys {
+			name, rate := s.nameOn(s.bystander(), ":"), min(s.lightRate()/8, 100)
+			s.addDecoyKey(name, table{"kind": "queue", "rate": perSecond(rate), "consumers": 8, "processing_time": duration(s.between(0.5, 2) / rate)})
+		}
+	},
+	// A channel with a few subscribers that keep up.
+	func(s *site) {
+		if !s.onlyKeys {
+			s.addDecoyKey(s.nameOn(s.victim, ":"), table{"mix": table{"publish": 1}, "subscribers": 3, "rate": perSecond(max(2, s.rate/200))})
+		}
+	},
+	// Small batches within one hash tag.
+	func(s *site) {
+		tag := s.nameOn(s.bystander(), "-")
+		w := s.addWorkload(table{"kind": "batch", "command": "mget", "keys": "{" + tag + "}:%d", "count": 500, "size": pick(s, 3, 10),
+			"rate": perSecond(max(2, s.rate/50))})
+		s.decoys = append(s.decoys, workload(w), Subject{"tag", tag})
+	},
+	// A few workers that read a key in a loop, with long pauses.
+	func(s *site) {
+		s.addDecoyKey(s.keyOn(s.bystander()), table{"mix": table{"get": 1}, "workers": 4, "think_time": "exponential(" + duration(max(0.02, 400/s.rate)) + ")"})
+	},
+	// Limits that are far from being reached.
+	func(s *site) {
+		s.setAll("node", table{"cpu_limit": s.threads + 2, "maxmemory": "100GB", "maxmemory_policy": "allkeys-lru"})
+		s.set("network.node_bandwidth", "100Gbit/s")
+	},
+	// A small resharding.
+	func(s *site) {
+		if !s.noEvents && s.primaries > 1 && s.speed > 0.3 {
+			name := s.addEvent(table{"do": "reshard", "node": primary(s.bystander()), "count": 2})
+			s.decoys = append(s.decoys, event(name))
+		}
+	},
 	// The loss of a replica that nobody reads from.
 	func(s *site) {
-		if !s.noEvents && s.replicas > 0 {
+		if !s.noEvents && s.replicas > 0 && s.primaries > 1 {
 			replica := fmt.Sprintf("replica %d.0", s.bystander())
 			s.decoys = append(s.decoys, event(s.addEvent(table{"do": "kill", "node": replica})))
 		}

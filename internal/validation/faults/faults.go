@@ -82,7 +82,8 @@ type kind struct {
 
 	obvious bool // needs no SLO to count as a problem
 	pairs   bool // can be the first of two faults
-	local   bool // only adds workloads and needs no preparation, so it can be the second of two faults
+	single  bool // can also occur on a single server, with or without Sentinel
+	local   bool // only adds workloads on one primary, so it can be the second of two faults
 }
 
 var kinds = slices.Concat(keyKinds, loadKinds, clientKinds, limitKinds, failureKinds)
@@ -96,17 +97,16 @@ func Kinds() []string {
 	return names
 }
 
+// cycle lists the kinds of consecutive seeds.
+var cycle = slices.Concat(Kinds(), slices.Repeat([]string{Healthy}, len(kinds)/5), slices.Repeat([]string{TwoFaults}, len(kinds)/10))
+
 // KindOf returns the kind that a seed has by default. Consecutive seeds cycle through all
-// kinds; about 17% are healthy and 8% have two faults.
-func KindOf(seed uint64) string {
-	cycle := slices.Concat(Kinds(), slices.Repeat([]string{Healthy}, len(kinds)/5), slices.Repeat([]string{TwoFaults}, len(kinds)/10))
-	return cycle[seed%uint64(len(cycle))]
-}
+// kinds; about 16% are healthy and 8% have two faults.
+func KindOf(seed uint64) string { return cycle[seed%uint64(len(cycle))] }
 
 const (
-	maxDraws      = 12  // clusters to try for one case
-	maxEscalation = 3   // times that a harmless fault is made worse before the cluster is redrawn
-	escalation    = 1.7 // factor by which the severity rises each time
+	maxDraws      = 12 // clusters to try for one case
+	maxSeverities = 4  // sizes of a fault to try in one cluster
 )
 
 // Generate returns the case of the given kind for a seed. It returns an error if the kind is
@@ -157,7 +157,11 @@ func attempt(ctx context.Context, r *rng, name string) (*Case, error) {
 	}
 	s.setObjectives()
 	hideSLO := s.oneIn(4) && !slices.ContainsFunc(chosen, func(k kind) bool { return !k.obvious })
-	for range 1 + maxEscalation {
+	step := 1.7 // factor by which the severity rises while the fault does no harm
+	if s.mild = !hideSLO && len(chosen) == 1 && s.oneIn(3); s.mild {
+		s.severity, step = 0.6, 1.3
+	}
+	for range maxSeverities {
 		c := s.clone().plant(chosen, hideSLO)
 		if c.Result, err = Run(ctx, c.Text, scenario.Options{}); err != nil {
 			return nil, err
@@ -165,7 +169,7 @@ func attempt(ctx context.Context, r *rng, name string) (*Case, error) {
 		if c.isTrueOf(&c.Result.Strategies[0]) {
 			return c, nil
 		}
-		s.severity *= escalation
+		s.severity *= step
 	}
 	return nil, nil
 }
@@ -177,7 +181,10 @@ func (s *site) plant(chosen []kind, hideSLO bool) *Case {
 	for _, k := range chosen {
 		f := k.plant(s)
 		f.Kind, f.Rules = k.name, append(strings.Fields(k.rules), f.Rules...)
-		c.Faults, cure = append(c.Faults, f), append(cure, f.cure...)
+		c.Faults = append(c.Faults, f)
+		for _, one := range f.cure {
+			cure.set(one.path, one.value)
+		}
 		s.victim = s.bystander()
 	}
 	if len(cure) > 0 && !slices.ContainsFunc(c.Faults, func(f Fault) bool { return f.cure == nil }) {

@@ -8,7 +8,7 @@ import (
 
 // clientKinds are faults in how the application uses the cluster.
 var clientKinds = []kind{
-	{name: "redirects", rules: "redirects", prepare: all(fastNodes, plainClient), obvious: true, plant: func(s *site) Fault {
+	{name: "redirects", rules: "redirects", prepare: all(fastNodes, plainClient, noEvents), obvious: true, plant: func(s *site) Fault {
 		s.setAll("client", table{"on_moved": "ignore", "initial_slot_map": pick(s, "shifted", fmt.Sprint("primaries:", (s.primaries+1)/2))})
 		s.require("p50", "", 1.25*s.healthy.Latency.P50/1e6)
 		seconds := s.seconds
@@ -24,7 +24,7 @@ var clientKinds = []kind{
 			o := s.require("p99", w, s.p99())
 			return Fault{Culprits: blame(workload(w)), harms: o.isClearlyMissed, cure: settings{{"client.split", "per-node"}}}
 		}},
-	{name: "polling", rules: "polling", prepare: all(slowNodes, plainClient, noThreads), plant: func(s *site) Fault {
+	{name: "polling", rules: "polling", single: true, prepare: all(slowNodes, plainClient, noThreads), plant: func(s *site) Fault {
 		name, workers := s.keyOn(s.victim), s.between(4, 8)*s.severity*s.p99()/s.getTime()
 		t := pick(s, table{"mix": table{"evalsha": 1}, "script": []string{"exists", "get"}}, table{"mix": table{"setnx": 1}},
 			table{"mix": table{"rpop": 1}, "type": "list"}, table{"mix": table{"get": 1}, "prefill": 0})
@@ -53,22 +53,34 @@ var clientKinds = []kind{
 		return Fault{cure: settings{{"client.connections", 16}},
 			harms: func(run *result.Strategy) bool { return run.Client.PoolWaits > 0.5 && fallsBehind(run) }}
 	}},
-	{name: "client-cpu", rules: "client-cpu", prepare: fastNodes, obvious: true, plant: func(s *site) Fault {
+	{name: "client-cpu", rules: "client-cpu", single: true, prepare: fastNodes, obvious: true, plant: func(s *site) Fault {
 		s.set("client.cpu_per_command", duration(s.between(1.2, 1.8)*s.severity*float64(s.processes)/s.healthy.Offered))
 		return Fault{harms: func(run *result.Strategy) bool { return run.Client.Utilization > saturated && fallsBehind(run) }}
 	}},
 	{name: "topology-queries", rules: "topology-queries", prepare: all(slowNodes, plainClient, noThreads), obvious: true, plant: func(s *site) Fault {
 		s.setAll("client", table{"stateless": true, "refresh_from": "first"})
 		s.set("node.costs.slot_scan", duration(s.between(1.2, 2)*s.severity*s.speed/s.healthy.Offered))
-		return Fault{harms: overloads(primary(0)), cure: settings{{"client.stateless", false}}}
+		return Fault{harms: s.overloads(primary(0)), cure: settings{{"client.stateless", false}}}
 	}},
+	{name: "refresh-storm", rules: "topology-queries", prepare: all(slowNodes, plainClient, noThreads, func(s *site) { s.processes = 100 }),
+		plant: func(s *site) Fault {
+			s.setAll("client", table{"refresh_interval": duration(s.seconds / 2), "refresh_synchronized": true, "refresh_sources": 100})
+			s.set("node.costs.slot_scan", duration(s.blockTime()*s.speed/100))
+			return Fault{harms: s.missesP99(), cure: settings{{"client.refresh_interval", "1m"}, {"client.refresh_sources", 1}}}
+		}},
+	{name: "cross-zone", rules: "cross-zone-traffic", prepare: all(fastNodes, plainClient, noEvents, func(s *site) { s.zones, s.replicas = 3, 2 }),
+		plant: func(s *site) Fault {
+			s.set("client.zones", []int{0, 1, 2})
+			s.set("network.latency", table{"within": duration(s.latency), "between": duration(s.between(4, 8) * s.latency)})
+			return Fault{harms: s.require("p50", "", 1.5*s.healthy.Latency.P50/1e6).isClearlyMissed}
+		}},
 	{name: "batch-fan-out", rules: "split-batches", prepare: all(plainClient, fewSlowNodes), obvious: true, plant: func(s *site) Fault {
 		size := s.between(20, 60)
 		w := s.addWorkload(table{"kind": "batch", "command": "mget", "keys": s.name() + ":%d", "count": 20_000, "size": whole(size),
 			"rate": perSecond(s.excess() * float64(s.primaries) / size)})
 		return Fault{Culprits: blame(workload(w)), harms: func(run *result.Strategy) bool { return countNodes(run, isSaturated) > 1 && fallsBehind(run) }}
 	}},
-	{name: "short-timeout", rules: "short-timeout", prepare: all(fastNodes, plainClient, func(s *site) {
+	{name: "short-timeout", rules: "short-timeout", single: true, prepare: all(fastNodes, plainClient, func(s *site) {
 		s.latency, s.zones = s.between(0.5e-3, 2e-3), 0
 	}), obvious: true, plant: func(s *site) Fault {
 		s.set("network.latency", fmt.Sprintf("lognormal(%s, %s)", duration(s.latency), duration(2*s.latency)))
@@ -88,7 +100,7 @@ var clientKinds = []kind{
 				"rate": perSecond(s.between(0.03, 0.15) * s.rate)})
 			return Fault{Culprits: blame(workload(w)), harms: failsWith("CROSSSLOT"), cure: settings{{"client.split", "per-slot"}}}
 		}},
-	{name: "few-consumers", rules: "queue-backlog", obvious: true, pairs: true, local: true, plant: func(s *site) Fault {
+	{name: "few-consumers", rules: "queue-backlog", single: true, obvious: true, pairs: true, local: true, plant: func(s *site) Fault {
 		name, rate, consumers := s.nameOn(s.victim, ":"), min(s.lightRate()/2, s.between(100, 400)), pick(s, 2, 4, 10)
 		work := s.between(1.5, 3) * s.severity * float64(consumers) / rate
 		w := s.addWorkload(table{"kind": "queue", "keys": []string{name}, "protocol": pick(s, "list", "reliable-list", "stream"),
@@ -100,7 +112,14 @@ var clientKinds = []kind{
 				return q.Utilization > 0.85 && q.Throughput < 0.8*q.Offered
 			}}
 	}},
-	{name: "slow-subscriber", rules: "slow-subscriber", prepare: fastNodes, obvious: true, plant: func(s *site) Fault {
+	{name: "trimmed-stream", rules: "dropped-jobs queue-backlog", prepare: fastNodes, obvious: true, single: true, plant: func(s *site) Fault {
+		name, rate := s.nameOn(s.victim, ":"), s.between(200, 600)
+		w := s.addWorkload(table{"kind": "queue", "protocol": "stream", "keys": []string{name}, "max_length": pick(s, 10, 30), "rate": perSecond(rate),
+			"consumers": 2, "processing_time": duration(2 * s.between(2, 4) / rate)})
+		return Fault{Culprits: blame(workload(w), key(name)), harms: s.require("queue.dropped", w, 1).isClearlyMissed,
+			cure: settings{{"workload." + w + ".consumers", 16}}}
+	}},
+	{name: "slow-subscriber", rules: "slow-subscriber", single: true, prepare: fastNodes, obvious: true, plant: func(s *site) Fault {
 		name, size, rate := s.nameOn(s.victim, ":"), s.between(30e3, 80e3), s.between(300, 600)
 		w := s.addWorkload(table{"keys": []string{name}, "mix": table{"publish": 1}, "value_size": byteSize(size), "rate": perSecond(rate),
 			"subscribers": pick(s, 2, 4), "slow_subscribers": 1, "slow_subscriber_rate": byteSize(size*rate*s.between(0.02, 0.2)) + "/s"})

@@ -51,6 +51,44 @@ var failureKinds = []kind{
 			s.addEvent(table{"do": "kill", "node": lost})
 			return Fault{harms: staysDown}
 		}},
+	{name: "failover-forbidden", rules: "failover-blocked", prepare: all(failover, noEvents), obvious: true, plant: func(s *site) Fault {
+		s.set("cluster.replica_no_failover", true)
+		s.addEvent(table{"do": "kill", "node": s.node()})
+		return Fault{Culprits: blame(node(s.node())), harms: staysDown}
+	}},
+	{name: "whole-shard", rules: "no-replica", prepare: all(failover, func(s *site) { s.replicas = 1 }), obvious: true, plant: func(s *site) Fault {
+		s.addEvent(table{"do": "crash-host", "node": []string{s.node(), fmt.Sprintf("replica %d.0", s.victim)}})
+		return Fault{Culprits: blame(node(s.node())), harms: staysDown}
+	}},
+	{name: "min-replicas", rules: "too-few-replicas", obvious: true, prepare: all(failover, noEvents, func(s *site) {
+		s.replicas = 1
+		s.set("node.min_replicas_to_write", 1)
+	}), plant: func(s *site) Fault {
+		replica := fmt.Sprintf("replica %d.0", s.victim)
+		s.addEvent(table{"do": "kill", "node": replica})
+		return Fault{Culprits: blame(node(s.node()), node(replica)), harms: failsWith("NOREPLICAS"), cure: settings{{"node.min_replicas_to_write", 0}}}
+	}},
+	{name: "sentinel-kill", rules: "node-down replication-lag", obvious: true, prepare: all(failover, func(s *site) {
+		s.deployment, s.primaries = "sentinel", 1
+		s.set("cluster.down_after", duration(s.nodeTimeout))
+		s.nodeTimeout = 0
+	}), plant: func(s *site) Fault {
+		s.addEvent(table{"do": pick(s, "kill", "crash-host"), "node": s.node()})
+		return Fault{Culprits: blame(node(s.node())), Rules: s.hastyRetries(), harms: failsOver}
+	}},
+	{name: "lost-slots", rules: "slot-unassigned", prepare: all(failover, noEvents), obvious: true, plant: func(s *site) Fault {
+		first := s.below(10_000)
+		s.addEvent(table{"do": "delslots", "node": "all", "slots": fmt.Sprint(first, "-", first+whole(s.between(10, 3000)))})
+		return Fault{harms: failsWith("CLUSTERDOWN")}
+	}},
+	{name: "monitor", rules: "monitor", single: true, prepare: all(plainClient, noThreads, noEvents, func(s *site) {
+		s.profile, s.speed, s.primaries = "round-100k", s.between(0.02, 0.04), 3
+		s.rate = s.between(0.3, 0.45) / s.getTime()
+	}), plant: func(s *site) Fault {
+		s.set("node.costs.monitor", duration(s.between(1.1, 1.5)*s.severity*s.speed/nodeIn(s.healthy, s.node()).Commands))
+		s.addEvent(table{"do": "monitor", "node": s.node()})
+		return Fault{Culprits: blame(node(s.node())), harms: s.missesP99()}
+	}},
 	{name: "stale-map", rules: "stale-slot-map", obvious: true, prepare: all(failover, func(s *site) {
 		s.library, s.seconds = "lettuce@6.8", 3*s.seconds
 		s.set("client.deadline", "500ms")
@@ -60,7 +98,7 @@ var failureKinds = []kind{
 			return run.Control != nil && run.Control.Uncovered == 0 && run.Control.Promotions.Mean > 0 && failsAtEnd(run)
 		}}
 	}},
-	{name: "slow-command", rules: "stall", prepare: func(s *site) { s.noEvents = true }, pairs: true, plant: func(s *site) Fault {
+	{name: "slow-command", rules: "stall", single: true, prepare: noEvents, pairs: true, plant: func(s *site) Fault {
 		name := s.addEvent(table{"do": pick(s, "slow-command", "stall"), "node": s.node(),
 			"block_time": duration(max(s.blockTime(), s.between(0.2, 0.4)*s.seconds))})
 		return Fault{Culprits: blame(node(s.node()), event(name)), harms: s.delays(s.node())}
@@ -69,7 +107,7 @@ var failureKinds = []kind{
 		name := s.addEvent(table{"do": "slow-command", "node": s.node(), "block_time": duration(2*s.nodeTimeout + 1.2)})
 		return Fault{Culprits: blame(node(s.node()), event(name)), harms: failsOver}
 	}},
-	{name: "flush", rules: "flush", prepare: func(s *site) {
+	{name: "flush", rules: "flush", single: true, prepare: func(s *site) {
 		s.version, s.speed, s.noEvents = pick(s, "redis-6.2", "redis-7.0", "redis-7.2"), s.between(0.02, 0.06), true
 	}, plant: func(s *site) Fault {
 		const perKey = 0.86e-6 // CPU seconds
@@ -101,14 +139,14 @@ var failureKinds = []kind{
 		t["do"], t["node"], t["from"] = "degrade-link", s.node(), "clients"
 		return Fault{Culprits: blame(node(s.node()), event(s.addEvent(t))), harms: s.missesP99()}
 	}},
-	{name: "big-key-migration", rules: "migration", prepare: all(fastNodes, func(s *site) { s.seconds, s.smallData = 3, true }), plant: func(s *site) Fault {
+	{name: "big-key-migration", rules: "migration", prepare: all(fastNodes, func(s *site) { s.seconds, s.smallData, s.noEvents = 3, true, true }), plant: func(s *site) Fault {
 		name := s.keyOn(s.victim)
 		s.addWorkload(table{"keys": []string{name}, "mix": table{"hget": 1}, "elements": whole(s.between(5e5, 1e6) * s.severity), "value_size": "20B",
 			"rate": "5/s"})
 		move := s.addEvent(table{"do": "move-slots", "key": name, "node": primary(s.bystander())})
 		return Fault{Culprits: blame(key(name), event(move), slotOf(name)), harms: s.missesP99()}
 	}},
-	{name: "multi-key-migration", rules: "migration", prepare: all(fastNodes, plainClient, func(s *site) { s.seconds = 3 }), obvious: true, plant: func(s *site) Fault {
+	{name: "multi-key-migration", rules: "migration", prepare: all(fastNodes, plainClient, noEvents, func(s *site) { s.seconds = 3 }), obvious: true, plant: func(s *site) Fault {
 		tag := s.nameOn(s.victim, "-")
 		s.addWorkload(table{"kind": "batch", "command": pick(s, "eval", "mget"), "keys": "{" + tag + "}:%d", "size": pick(s, 2, 3),
 			"count": whole(s.between(1, 2) * s.severity / s.latency), "rate": perSecond(s.between(0.15, 0.3) * s.rate)})

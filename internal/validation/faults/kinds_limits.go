@@ -6,14 +6,14 @@ import (
 
 // limitKinds are faults in which a resource other than the main thread runs out.
 var limitKinds = []kind{
-	{name: "bandwidth-key", rules: "bandwidth", prepare: fastNodes, obvious: true, plant: func(s *site) Fault {
+	{name: "bandwidth-key", rules: "bandwidth", single: true, prepare: fastNodes, obvious: true, plant: func(s *site) Fault {
 		name, size, rate := s.keyOn(s.victim), s.between(50e3, 300e3), s.between(200, 600)
 		s.set("network.node_bandwidth", byteSize(size*rate/s.between(1.5, 2.5)/s.severity)+"/s")
 		s.addWorkload(table{"keys": []string{name}, "mix": table{"get": 1}, "value_size": byteSize(size), "rate": perSecond(rate)})
 		s.addNeighbor(name, rate*s.between(2, 5))
 		return Fault{Culprits: blame(key(name)), harms: fillsLink(s.node()), cure: localCache}
 	}},
-	{name: "bandwidth-all", rules: "bandwidth", prepare: fastNodes, obvious: true, plant: func(s *site) Fault {
+	{name: "bandwidth-all", rules: "bandwidth", single: true, prepare: fastNodes, obvious: true, plant: func(s *site) Fault {
 		size, rate := s.between(20e3, 100e3), s.between(200, 500)
 		s.set("network.node_bandwidth", byteSize(size*rate/s.between(1.5, 2.5)/s.severity)+"/s")
 		s.addWorkload(table{"keys": s.name() + ":%d", "count": 5000, "mix": table{"get": 1}, "value_size": byteSize(size),
@@ -27,28 +27,57 @@ var limitKinds = []kind{
 		s.addNeighbor(name, rate*s.between(2, 5))
 		return Fault{Culprits: blame(key(name)), harms: fillsLink(s.node())}
 	}},
-	{name: "proxy", rules: "proxy", prepare: all(fastNodes, plainClient, func(s *site) { s.setAll("proxy", table{"pods": 2, "workers": 1}) }), obvious: true,
+	{name: "bandwidth-credits", rules: "bandwidth-credits", prepare: fastNodes, obvious: true, single: true, plant: func(s *site) Fault {
+		size, rate := s.between(20e3, 100e3), s.between(200, 500)
+		s.setAll("network", table{"node_bandwidth": byteSize(size*rate/3) + "/s", "node_burst.bandwidth": byteSize(10*size*rate) + "/s",
+			"node_burst.credit": byteSize(size * rate * s.seconds * s.between(0.2, 0.35))})
+		s.addWorkload(table{"keys": s.name() + ":%d", "count": 5000, "mix": table{"get": 1}, "value_size": byteSize(size),
+			"rate": perSecond(rate * float64(s.primaries))})
+		return Fault{harms: s.missesP99()}
+	}},
+	{name: "client-bandwidth", rules: "bandwidth", prepare: fastNodes, obvious: true, single: true, plant: func(s *site) Fault {
+		size, rate := s.between(20e3, 100e3), s.between(100, 200)
+		s.set("network.client_bandwidth", byteSize(size*rate/s.between(1.5, 2.5)/s.severity)+"/s")
+		s.addWorkload(table{"keys": s.name() + ":%d", "count": 5000, "mix": table{"get": 1}, "value_size": byteSize(size),
+			"rate": perSecond(rate * float64(s.processes))})
+		return Fault{harms: fallsBehind}
+	}},
+	{name: "shared-cores", rules: "core-contention", obvious: true, prepare: all(plainClient, noThreads, noEvents, func(s *site) {
+		s.profile, s.speed, s.primaries, s.seconds = "round-100k", s.between(0.02, 0.04), pick(s, 5, 6), 1
+		s.rate = float64(s.primaries) * s.between(0.28, 0.4) / s.getTime()
+	}), plant: func(s *site) Fault {
+		s.setAll("cluster", table{"machines": 1, "cores": 1})
+		return Fault{harms: fallsBehind, cure: settings{{"cluster.cores", 32}}}
+	}},
+	{name: "proxy", rules: "proxy", prepare: all(fastNodes, onlyKeys, plainClient, func(s *site) { s.setAll("proxy", table{"pods": 2, "workers": 1}) }), obvious: true,
 		plant: func(s *site) Fault {
 			s.set("proxy.cpu_per_request", duration(2*s.between(1.2, 1.8)*s.severity/s.healthy.Offered))
 			return Fault{cure: settings{{"proxy.pods", 16}},
 				harms: func(run *result.Strategy) bool { return run.Proxy.UtilizationMax > saturated && fallsBehind(run) }}
 		}},
-	{name: "cpu-quota", rules: "cpu-throttling", prepare: all(slowNodes, noThreads), plant: func(s *site) Fault {
+	{name: "cpu-quota", rules: "cpu-throttling", single: true, prepare: all(slowNodes, noThreads), plant: func(s *site) Fault {
 		s.set("node.cpu_limit", round(max(0.002, nodeIn(s.healthy, s.node()).Utilization*s.between(0.3, 0.6)/s.severity)))
 		return Fault{cure: settings{{"node.cpu_limit", 2}}, harms: func(run *result.Strategy) bool {
 			return countNodes(run, func(n *result.Node) bool { return n.ThrottledPeriods > 0.5 }) > 0
 		}}
 	}},
-	{name: "out-of-memory", rules: "out-of-memory", prepare: all(fastNodes, smallData), obvious: true, plant: func(s *site) Fault {
+	{name: "out-of-memory", rules: "out-of-memory", single: true, prepare: all(fastNodes, smallData), obvious: true, plant: func(s *site) Fault {
 		cure := s.fillMemory("noeviction")
 		return Fault{harms: failsWith("OOM"), cure: cure}
 	}},
-	{name: "eviction", rules: "eviction", prepare: all(fastNodes, smallData), plant: func(s *site) Fault {
+	{name: "eviction", rules: "eviction", single: true, prepare: all(fastNodes, smallData), plant: func(s *site) Fault {
 		cure := s.fillMemory(pick(s, "allkeys-lru", "allkeys-lfu", "allkeys-random"))
 		s.require("evicted_keys", "", 1)
 		return Fault{harms: func(run *result.Strategy) bool { return run.Cost.Evicted > 50 && run.Errors.Rate == 0 }, cure: cure}
 	}},
-	{name: "maxclients", rules: "maxclients", obvious: true, prepare: all(fastNodes, plainClient, func(s *site) {
+	{name: "one-node-full", rules: "out-of-memory", prepare: all(fastNodes, smallData), obvious: true, plant: func(s *site) Fault {
+		tag, rate, room := s.nameOn(s.victim, "-"), s.between(0.1, 0.2)*s.rate, 2*s.dataBytes
+		s.addWorkload(table{"keys": "{" + tag + "}:%d", "count": 20_000, "prefill": 0, "mix": table{"set": 1}, "rate": perSecond(rate),
+			"value_size": byteSize(room / (rate * s.seconds * s.between(0.2, 0.4)))})
+		s.setAll("node", table{"maxmemory": byteSize(s.dataBytes/float64(s.primaries) + room), "maxmemory_policy": "noeviction"})
+		return Fault{Culprits: blame(node(s.node()), Subject{"tag", tag}), harms: failsWith("OOM")}
+	}},
+	{name: "maxclients", rules: "maxclients", single: true, obvious: true, prepare: all(fastNodes, plainClient, func(s *site) {
 		s.processes = whole(s.between(60, 200))
 		s.set("client.connections", pick(s, 1, 2, 4))
 	}), plant: func(s *site) Fault {
@@ -62,13 +91,17 @@ var limitKinds = []kind{
 		w := s.addWorkload(table{"keys": []string{name}, "mix": table{"get": 1}, "value_size": byteSize(size), "rate": perSecond(0.02 * s.rate)})
 		return Fault{Culprits: blame(key(name), workload(w), node(s.node())), harms: failsWith("CONNECTION")}
 	}},
-	{name: "database", rules: "database", prepare: all(fastNodes, func(s *site) {
+	{name: "database", rules: "database", single: true, prepare: all(fastNodes, onlyKeys, func(s *site) {
 		s.setAll("origin", table{"concurrency": 500, "query_time": duration(s.between(4e-3, 10e-3)), "ttl": duration(s.between(0.5, 2))})
 	}), obvious: true, plant: func(s *site) Fault {
 		busy := s.healthy.Client.OriginPeak * 500 // concurrent queries
 		s.set("origin.concurrency", whole(busy*s.between(0.2, 0.4)/s.severity))
 		return Fault{cure: settings{{"origin.concurrency", 500}},
 			harms: func(run *result.Strategy) bool { return run.Client.OriginPeak > saturated && fallsBehind(run) }}
+	}},
+	{name: "stampede", rules: "database", single: true, prepare: all(fastNodes, onlyKeys, func(s *site) { s.seconds = 3 }), plant: func(s *site) Fault {
+		s.setAll("origin", table{"concurrency": whole(s.rate * 0.005 / 4), "query_time": "5ms", "ttl": "1.5s", "fill_time": "100ms"})
+		return Fault{harms: func(run *result.Strategy) bool { return run.Client.OriginPeak > saturated }}
 	}},
 	{name: "mass-expiry", rules: "expiration", prepare: func(s *site) { s.speed, s.primaries, s.seconds = s.between(0.3, 1), 3, 3 },
 		plant: func(s *site) Fault {
@@ -90,13 +123,13 @@ var limitKinds = []kind{
 		s.addEvent(table{"do": "crash-client", "node": "clients", "at": duration(2*storm + 1)})
 		return Fault{harms: s.missesP99()}
 	}},
-	{name: "fork", rules: "fork", prepare: func(s *site) { s.seconds, s.noEvents = 3, true }, plant: func(s *site) Fault {
+	{name: "fork", rules: "fork", single: true, prepare: func(s *site) { s.seconds, s.noEvents = 3, true }, plant: func(s *site) Fault {
 		const perGiB = 0.01 // seconds
 		size := max(s.blockTime(), s.between(0.08, 0.25)) / perGiB * (1 << 30)
 		s.setAll("node", table{"save": "1 1", "extra_data": byteSize(size), "snapshot_rate": byteSize(4*size) + "/s"})
 		return Fault{harms: s.delays(s.node()), cure: settings{{"node.save", ""}}}
 	}},
-	{name: "slow-disk", rules: "fsync", prepare: all(fastNodes, func(s *site) {
+	{name: "slow-disk", rules: "fsync", single: true, prepare: all(fastNodes, func(s *site) {
 		s.setAll("node", table{"appendonly": true, "appendfsync": "always", "fsync_latency": "100us"})
 	}), plant: func(s *site) Fault {
 		f := Fault{harms: s.missesP99(), cure: settings{{"node.appendfsync", "everysec"}}}

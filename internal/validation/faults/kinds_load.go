@@ -23,7 +23,7 @@ var loadKinds = []kind{
 		weights[s.victim] = share
 		s.divideSlots(weights)
 		s.addTraffic(s.between(1.2, 1.4) * s.severity * s.peak() / share)
-		return Fault{Culprits: blame(node(s.node())), harms: overloads(s.node()), cure: settings{{"cluster.slots", ""}}}
+		return Fault{Culprits: blame(node(s.node())), harms: s.overloads(s.node()), cure: settings{{"cluster.slots", ""}}}
 	}},
 	{name: "empty-primaries", rules: "uneven-slots", prepare: all(fewSlowNodes, func(s *site) { s.primaries = pick(s, 4, 5, 6) }), obvious: true,
 		plant: func(s *site) Fault {
@@ -33,16 +33,28 @@ var loadKinds = []kind{
 			}
 			s.divideSlots(weights)
 			s.addTraffic(s.between(1.15, 1.35) * s.severity * s.peak() * float64(owners))
-			return Fault{harms: overloads(s.node()), cure: settings{{"cluster.slots", ""}}}
+			return Fault{harms: s.overloads(s.node()), cure: settings{{"cluster.slots", ""}}}
 		}},
-	{name: "burst", rules: "burst", prepare: fewSlowNodes, plant: func(s *site) Fault {
+	{name: "burst", rules: "burst", single: true, prepare: fewSlowNodes, plant: func(s *site) Fault {
 		every := s.seconds / pick(s, 2.0, 3)
 		size := min(s.blockTime(), 0.25*every*s.severity) * s.peak() * float64(s.primaries)
 		w := s.addWorkload(table{"kind": "burst", "keys": s.name() + ":%d", "count": whole(2 * size), "command": pick(s, "set", "get"),
 			"size": whole(size), "every": duration(every), "from": duration(s.warmup + every/4)})
 		return Fault{Culprits: blame(workload(w)), harms: s.missesP99(), cure: settings{{"workload." + w + ".over", duration(every)}}}
 	}},
-	{name: "keys-command", rules: "slow-command", prepare: func(s *site) { s.speed = s.between(0.03, 0.08) }, plant: func(s *site) Fault {
+	{name: "scan", rules: "slow-command", prepare: all(fewSlowNodes, noThreads), obvious: true, single: true, plant: func(s *site) Fault {
+		const perKey = 150e-9 // CPU seconds
+		w := s.addWorkload(table{"keys": s.name() + ":%d", "count": 30_000, "mix": table{"scan": 1}, "counts": table{"scan": 1000},
+			"rate": perSecond(s.between(1.5, 2) * s.severity * float64(s.primaries) * s.speed / (1000 * perKey))})
+		return Fault{Culprits: blame(Subject{"command", "SCAN"}, workload(w)), harms: s.overloads(s.node())}
+	}},
+	{name: "broadcast", rules: "fan-out cluster-bus", obvious: true, prepare: all(noThreads, plainClient, func(s *site) {
+		s.primaries, s.replicas, s.profile, s.speed, s.seconds = pick(s, 6, 8), 1, "network", s.between(0.003, 0.005), 1
+	}), plant: func(s *site) Fault {
+		s.addWorkload(table{"keys": s.name() + ":%d", "count": 1000, "mix": table{"publish": 1}, "subscribers": 1, "rate": perSecond(1.2 * s.excess())})
+		return Fault{harms: s.overloads(s.node())}
+	}},
+	{name: "keys-command", rules: "slow-command", single: true, prepare: func(s *site) { s.speed = s.between(0.03, 0.08) }, plant: func(s *site) Fault {
 		const perKey = 60e-9 // CPU seconds
 		block := s.blockTime()
 		w := s.addWorkload(table{"keys": s.name() + ":%d", "count": whole(block * s.speed / perKey * float64(s.primaries)), "mix": table{"keys": 1},

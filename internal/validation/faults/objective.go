@@ -24,6 +24,7 @@ var metrics = map[string]struct {
 	"p99":            {func(_ *result.Strategy, w *result.Workload) float64 { return w.Latency.P99.Mean / 1e6 }, duration},
 	"errors.rate":    {func(_ *result.Strategy, w *result.Workload) float64 { return w.Errors.Rate }, percent},
 	"queue.wait.p99": {func(_ *result.Strategy, w *result.Workload) float64 { return orZero(w.Queue).WaitP99 / 1e6 }, duration},
+	"queue.dropped":  {func(_ *result.Strategy, w *result.Workload) float64 { return orZero(w.Queue).Dropped }, decimal},
 	"evicted_keys":   {func(s *result.Strategy, _ *result.Workload) float64 { return s.Cost.Evicted }, decimal},
 	"lost_writes":    {func(s *result.Strategy, _ *result.Workload) float64 { return s.Cost.LostWrites }, decimal},
 	"full_resyncs":   {func(s *result.Strategy, _ *result.Workload) float64 { return orZero(s.Control).FullResyncs.Mean }, decimal},
@@ -107,9 +108,10 @@ func isSaturated(n *result.Node) bool { return n.Utilization > saturated }
 // fallsBehind reports whether a run leaves at least 5% of the offered load undone.
 func fallsBehind(run *result.Strategy) bool { return run.Throughput.Mean < 0.95*run.Offered }
 
-// overloads returns a test for whether the named node is saturated and the cluster falls behind.
-func overloads(node string) func(*result.Strategy) bool {
-	return func(run *result.Strategy) bool { return isSaturated(nodeIn(run, node)) && fallsBehind(run) }
+// overloads returns a test for whether the named node is saturated and, unless the case is a mild
+// one, the cluster falls behind.
+func (s *site) overloads(node string) func(*result.Strategy) bool {
+	return func(run *result.Strategy) bool { return isSaturated(nodeIn(run, node)) && (s.mild || fallsBehind(run)) }
 }
 
 // failsWith returns a test for whether at least 1% of operations fail, some with the given error.

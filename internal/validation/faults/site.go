@@ -24,11 +24,13 @@ type site struct {
 	decoys     []Subject
 	healthy    *result.Strategy // outcome without the fault
 	objectives []objective      // the first one limits the P99
-	severity   float64          // factor on the size of the fault, from 1
+	severity   float64          // factor on the size of the fault; 1 usually does clear harm
+	mild       bool             // the fault starts small, and only needs to make the cluster miss its SLO
 }
 
 // A design holds the main parameters of a healthy cluster.
 type design struct {
+	deployment                 string // cluster.kind; empty for Redis Cluster
 	version                    string
 	primaries, replicas, zones int
 	threads                    int
@@ -41,12 +43,14 @@ type design struct {
 	nodeTimeout                float64 // in seconds; 0 for the default
 	rate                       float64 // of the ordinary workloads together, in ops/s; 0 derives it from the speed
 	smallData                  bool    // the fault depends on the amount of data, so decoys must add little
+	onlyKeys                   bool    // a database or proxy rules out queues and channels
 	noEvents                   bool    // an event that is otherwise harmless could add to the fault
 }
 
 // neutralNames are words that say nothing about a workload and do not occur in reports.
 var neutralNames = strings.Fields(`acorn alder amber aspen basil birch cedar clover coral daisy elm fern flint garnet ginger hazel heron
 	holly indigo ivy jade juniper kelp larch lilac lotus maple marlin moss myrtle nutmeg oak olive onyx opal otter pearl pine plum
+	agate beryl bison crane dahlia egret falcon gecko hawthorn iris jasper koala lemur lynx mango nettle ocelot panda papaya quince
 	poppy quartz raven reed robin rowan sage sorrel spruce tansy thyme topaz tulip violet walnut willow wren yarrow`)
 
 // Client libraries, by whether they send all requests over one connection per node.
@@ -75,11 +79,14 @@ func newSite(r *rng, faults []kind) *site {
 			k.prepare(s)
 		}
 	}
+	if len(faults) < 2 && !slices.ContainsFunc(faults, func(k kind) bool { return !k.single }) && s.oneIn(5) {
+		s.deployment, s.primaries, s.replicas = pick(s, "standalone", "sentinel"), 1, max(1, s.replicas)
+	}
 	s.victim = s.below(s.primaries)
 	s.writeDesign()
 	s.addOrdinaryWorkloads()
 	for _, add := range decoys {
-		if s.oneIn(3) {
+		if s.oneIn(5) {
 			add(s)
 		}
 	}
@@ -99,6 +106,9 @@ func (s *site) writeDesign() {
 	s.setAll("node.costs", table{"profile": s.profile, "speed": round(s.speed)})
 	s.set("network.latency", duration(s.latency))
 	s.set("client.processes", s.processes)
+	if s.deployment != "" {
+		s.set("cluster.kind", s.deployment)
+	}
 	if s.library != "" {
 		s.set("client.library", s.library)
 	}
@@ -143,6 +153,12 @@ func fastNodes(s *site) { s.speed = s.between(0.6, 1.5) }
 
 // plainClient selects the default client, for faults that consist of client settings.
 func plainClient(s *site) { s.library = "" }
+
+// noEvents leaves out the decoys that are events.
+func noEvents(s *site) { s.noEvents = true }
+
+// onlyKeys leaves out the decoys that are queues or channels.
+func onlyKeys(s *site) { s.onlyKeys = true }
 
 // all combines several preparations.
 func all(steps ...func(*site)) func(*site) {
@@ -231,8 +247,8 @@ func (s *site) addEvent(t table) string {
 	return name
 }
 
-// bystander returns a primary other than the victim.
-func (s *site) bystander() int { return (s.victim + 1 + s.below(s.primaries-1)) % s.primaries }
+// bystander returns a primary other than the victim, if there is one.
+func (s *site) bystander() int { return (s.victim + 1 + s.below(max(1, s.primaries-1))) % s.primaries }
 
 // nameOn returns a new name that hashes to one of the primary's slots.
 func (s *site) nameOn(primary int, separator string) string {
@@ -254,6 +270,9 @@ func (s *site) keyOn(primary int) string {
 
 // node returns the victim's name.
 func (s *site) node() string { return primary(s.victim) }
+
+// owner returns the name of the primary that owns a key.
+func (s *site) owner(key string) string { return primary(int(slots.Even(s.primaries)[slots.Of(key)])) }
 
 func primary(i int) string { return fmt.Sprint("primary ", i) }
 
