@@ -1,7 +1,7 @@
 package cluster
 
 import (
-	"hotslot/sim/meter"
+	"hotslot/sim/output"
 	"hotslot/sim/pubsub"
 	"hotslot/sim/slots"
 	"hotslot/sim/system"
@@ -16,7 +16,7 @@ func (cl *Cluster) addSubscribers() {
 	shared := cl.Nodes[0].Shared()
 	cl.PubSub = pubsub.New(pubsub.Env{
 		Sched: cl.Sched, Net: cl.Net, Costs: &c.Costs, Meter: cl.Meter, Cluster: subscriberView{cl.System}, Seed: c.Seed,
-		Limit: c.Node.PubSubLimit, MaxWrite: c.Node.MaxWritePerCycle, Processes: c.callerConfig().Processes,
+		Limit: c.Node.PubSubLimit, Processes: c.callerConfig().Processes,
 		Nodes: len(cl.Nodes), InitialNodes: c.Topology.InitialNodes(), Owners: c.Topology.Table(),
 		Broadcast: shared.Gossip != nil, Faults: len(c.Events) > 0,
 	}, c.Topics)
@@ -45,8 +45,10 @@ type subscriberView struct{ sys *system.System }
 // Awake reports whether the node's process is running and not paused.
 func (v subscriberView) Awake(node slots.Owner) bool { return v.sys.Nodes[node].Awake() }
 
-// Usage returns the node's counters.
-func (v subscriberView) Usage(node slots.Owner) *meter.Usage { return v.sys.Nodes[node].Usage() }
+// Output returns the output buffers of the node's clients.
+func (v subscriberView) Output(node slots.Owner) *output.Buffers {
+	return v.sys.Nodes[node].OutputBuffers()
+}
 
 // Owner returns the owner of slot in node's slot map, or the primary that the Sentinels
 // report if there are any.

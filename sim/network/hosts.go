@@ -148,11 +148,12 @@ func (h *Hosts) CreditRunsOutAt(node sim.ActorID) (seconds float64, ok bool) {
 }
 
 // UseBandwidth charges a node's NIC for sending bytes to a receiver that is not
-// simulated.
-func (h *Hosts) UseBandwidth(depart sim.Time, node sim.ActorID, bytes int64) {
+// simulated, and returns when the last one leaves.
+func (h *Hosts) UseBandwidth(depart sim.Time, node sim.ActorID, bytes int64) sim.Time {
 	if !h.unlimitedBandwidth {
-		h.nics[node].send(depart, bytes)
+		_, depart = h.nics[node].send(depart, bytes)
 	}
+	return depart
 }
 
 // ToolProcess returns the Message.Process value for requests from the operator's tools.

@@ -107,12 +107,14 @@ func (n *Network) transmitRequest(depart sim.Time, node sim.ActorID, ref sim.Ref
 
 // ToClient sends reply m from a node to the process named by m.Process. The bytes
 // argument is the size of the reply, excluding any part already sent with
-// SendPartialReply.
-func (n *Network) ToClient(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message, bytes int64) {
+// SendPartialReply. ToClient returns the arrival time, or depart if the reply must be
+// retransmitted.
+func (n *Network) ToClient(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message, bytes int64) sim.Time {
 	m.From = node
-	if !n.faults.everFaulted || !n.intercept(depart, ref, m) {
-		n.transmitReply(depart, ref, m, bytes)
+	if n.faults.everFaulted && n.intercept(depart, ref, m) {
+		return depart
 	}
+	return n.transmitReply(depart, ref, m, bytes)
 }
 
 // PrefetchReply is a hint that node will soon reply to m. It has no effect on results.
@@ -134,11 +136,10 @@ func (n *Network) SendPartialReply(depart sim.Time, node sim.ActorID, m *wire.Me
 }
 
 // transmitReply sends a reply that no fault has intercepted.
-func (n *Network) transmitReply(depart sim.Time, ref sim.Ref, m *wire.Message, bytes int64) {
+func (n *Network) transmitReply(depart sim.Time, ref sim.Ref, m *wire.Message, bytes int64) (arrive sim.Time) {
 	from, to := host(m.From), n.Hosts.requester(m)
 	bytes, closedAt := n.truncateReply(depart, from, m, bytes)
 	latency := n.Hosts.latency(m, backward, from, to)
-	var arrive sim.Time
 	switch {
 	case m.Conn != 0:
 		arrive = n.transmitInOrder(newConnKey(clientConn, from, m.Conn, backward), depart, from, to, latency, bytes)
@@ -161,6 +162,7 @@ func (n *Network) transmitReply(depart sim.Time, ref sim.Ref, m *wire.Message, b
 	default:
 		n.deliverReply(depart, arrive, ref, m)
 	}
+	return arrive
 }
 
 // deliverReply hands a reply to the client: immediately if the client can complete it

@@ -58,8 +58,8 @@ func (n *Node) call(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message) sim
 		n.stats.recordCall(at, m, len(n.repl.state.Replicas))
 	}
 	if !m.Command.IsAdmin() {
-		if n.monitors.clients > 0 {
-			at = n.monitors.feed(p, at, m)
+		if len(n.monitors.clients) > 0 {
+			at = n.monitors.feed(at, m)
 		}
 		at = n.db.accessKeys(at, m, n.child.active)
 	}

@@ -14,13 +14,10 @@ import (
 // the time at which the work ends. That is later than at+d if the thread is throttled or
 // shares its core. All main-thread time is spent through this method or through waitOffCore.
 func (p *process) spend(at sim.Time, c meter.Category, d time.Duration) sim.Time {
-	switch {
-	case p.offloaded:
-	case p.cpu != nil && !p.cpu.TryRun(at, d):
+	if p.cpu != nil && !p.cpu.TryRun(at, d) {
 		return p.spendOnHost(at, c, d)
-	default:
-		p.usage.AddWork(c, at, at.Add(d))
 	}
+	p.usage.AddWork(c, at, at.Add(d))
 	return at.Add(d)
 }
 
@@ -148,7 +145,7 @@ func (p *process) recordCycle(now, end sim.Time, loop *eventLoop) {
 	p.usage.AddBusy(now, end)
 	work := end.Sub(now) - p.delayed
 	p.delayed = 0
-	if occupied := loop.halted && work >= longBlock; occupied != p.occupied {
+	if occupied := loop.halted && p.env.Timers && work >= longBlock; occupied != p.occupied {
 		p.occupied = occupied
 		p.env.Observer.Occupied(now, p.id)
 	}

@@ -45,8 +45,7 @@ func (n *Node) serverCron(at sim.Time) sim.Time {
 	}
 	at = n.db.activeExpireCycle(at, keyspace.SlowCycle, n.router.view, n.router.shard)
 	at = n.proc.spend(at, meter.Cron, n.db.keys.Rehash())
-	n.out.enforceLimits(at)
-	n.subs.enforceLimits(at)
+	n.out.buffers.EnforceLimits(at)
 	n.queues.redirectStranded(at, &n.router)
 	at = n.checkChildrenDone(at)
 	if !n.child.active {

@@ -6,6 +6,7 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/meter"
+	"hotslot/sim/output"
 	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
@@ -52,8 +53,9 @@ func (t *threading) fansOut(connections int) bool {
 	return t.mode == fanOut && connections >= 2*t.threads
 }
 
-// ioThreads models a node's I/O threads. In ownedConnections mode, it is an actor that
-// sits between the network and the main thread.
+// ioThreads models a node's I/O threads. It decides which thread pays for each read and
+// write. In ownedConnections mode, it is also an actor that receives the node's requests
+// before the main thread does.
 type ioThreads struct {
 	proc    *process
 	id      sim.ActorID
@@ -61,6 +63,13 @@ type ioThreads struct {
 
 	preparsed bool       // this cycle's connections were read and parsed in parallel
 	cpuCache  []wire.Key // direct-mapped cache of recently used keys, each stored as key+1
+
+	// The writes at the end of the current cycle.
+	replyCost time.Duration  // CPU time per reply that savings has moved from the command to the write
+	clocks    []sim.Time     // if the writes are fanned out: when each I/O thread is free
+	turn      int            // the thread that gets the next write; 0 is the main thread
+	joinAt    sim.Time       // when all threads have had a turn on a core
+	waitOn    meter.Category // the account that pays while the main thread waits for the others
 }
 
 // An ioWorker is one I/O thread. Its fields describe its latest system call.
@@ -93,18 +102,11 @@ func (t *ioThreads) holdUntil(until sim.Time) {
 	}
 }
 
-// queueReplies passes replies from the main thread to the I/O threads.
-func (t *ioThreads) queueReplies(at sim.Time, replies []sim.Ref) {
-	for _, ref := range replies {
-		t.proc.env.Sched.Post(at, t.id, ref)
-	}
-}
-
 // ioLookahead limits how far ahead of the simulation clock I/O threads work when they share
 // a quota or cores with the main thread. Otherwise a backlog would claim all of it in advance.
 const ioLookahead = 200 * time.Microsecond
 
-// Wake reads requests from the network and writes replies from the main thread.
+// Wake reads requests from the network and passes them to the main thread.
 func (t *ioThreads) Wake(now sim.Time) {
 	p, sched, costs := t.proc, t.proc.env.Sched, t.proc.env.Costs
 	constrained := p.cpu != nil && p.cpu.Constrained() && p.up()
@@ -123,34 +125,33 @@ func (t *ioThreads) Wake(now sim.Time) {
 		switch {
 		case m == nil:
 			return
-		case m.Kind == wire.MsgReply && (!p.up() || m.Sent < p.startedAt):
-			p.resetConnection(now, ref, m)
-		case m.Kind == wire.MsgReply:
-			bytes := m.ReplyBytes()
-			end = t.run(now, now, m, costs.Write, costs.SocketWrite(bytes)-costs.Write+costs.Reply)
-			p.sendReply(end, ref, m, bytes)
 		case !p.up():
 			sched.Post(now, p.id, ref)
 		default:
 			m.Arrived = due
-			end = t.run(now, due, m, costs.Read, costs.Parse+costs.Decrypt(m.RequestBytes()))
+			end = t.run(now, due, connID(m), false, costs.Read, costs.Parse+costs.Decrypt(m.RequestBytes()))
 			sched.Post(end, p.id, ref)
 		}
 	}
 }
 
-// run has the thread that owns m's connection (assignClientToIOThread) read or write m,
-// and returns when it finishes. The message joins the thread's latest system call,
-// avoiding the cost of a new one, if that call is of the same kind, is on the same
-// connection, and had not started before readyAt.
-func (t *ioThreads) run(now, readyAt sim.Time, m *wire.Message, syscall, work time.Duration) sim.Time {
+// connID identifies the connection of request or reply m among those of its node.
+func connID(m *wire.Message) uint64 {
 	conn := uint64(m.Conn)
 	if conn == 0 {
 		conn = uint64(m.ID)
 	}
-	conn = sim.Mix(conn<<16 | uint64(m.Process))
+	return conn<<16 | uint64(m.Process)
+}
+
+// run has the thread that owns a connection (assignClientToIOThread) read or write, and
+// returns when it finishes. The work joins the thread's latest system call, avoiding the
+// cost of a new one, if that call is of the same kind, is on the same connection, and had
+// not started before readyAt.
+func (t *ioThreads) run(now, readyAt sim.Time, conn uint64, writing bool, syscall, work time.Duration) sim.Time {
+	conn = sim.Mix(conn)
 	worker := int(conn % uint64(len(t.workers)))
-	w, writing := &t.workers[worker], m.Kind == wire.MsgReply
+	w := &t.workers[worker]
 	start := max(now, w.end)
 	if w.writing != writing || w.conn != conn || readyAt > w.start {
 		work += syscall
@@ -277,7 +278,7 @@ func (t *ioThreads) savings(m *wire.Message, conns *connections) time.Duration {
 	if t.workers != nil || t.preparsed && firstOfRead {
 		d = env.Costs.Parse
 	}
-	if t.workers != nil || env.threading.fansOut(len(conns.ready)) {
+	if t.formatsReplies(conns.ready) {
 		d += env.Costs.Reply
 	}
 	if batch := min(env.threading.prefetchBatch, len(conns.ready)); batch > 1 && m.Command.HasKeys() && env.Costs.MemoryAccess > 0 {
@@ -285,6 +286,12 @@ func (t *ioThreads) savings(m *wire.Message, conns *connections) time.Duration {
 		d += stall - stall/time.Duration(batch)
 	}
 	return d
+}
+
+// formatsReplies reports whether the cost of building the cycle's replies moves from the
+// commands to the writes.
+func (t *ioThreads) formatsReplies(ready []readyConn) bool {
+	return t.workers != nil || t.proc.env.threading.fansOut(len(ready))
 }
 
 // cpuCacheKeys is the number of keys, with their values, that fit in the CPU cache.
@@ -305,40 +312,68 @@ func (t *ioThreads) cacheMisses(m *wire.Message) (misses int) {
 	return misses
 }
 
-// writeInParallel assigns the cycle's connections to the threads in round-robin order and
-// waits until all have written their replies (handleClientsWithPendingWritesUsingThreads).
-// The main thread also writes to the replicas, just before connection firstWriter.
-func (n *Node) writeInParallel(at sim.Time, firstWriter int) sim.Time {
-	p, ready := &n.proc, n.conns.ready
+// beginWrites prepares for the writes at the end of a cycle. In fanOut mode, if there are
+// enough connections, the main thread first divides them among all threads
+// (handleClientsWithPendingWritesUsingThreads).
+func (t *ioThreads) beginWrites(at sim.Time, ready []readyConn, pending []*output.Buffer) sim.Time {
+	p, env := t.proc, t.proc.env
+	if t.replyCost = 0; t.formatsReplies(ready) {
+		t.replyCost = env.Costs.Reply
+	}
+	if !env.threading.fansOut(len(ready) + len(pending)) {
+		t.adjustSpinning(at, len(ready))
+		return at
+	}
 	for i := range ready {
 		if ready[i].hasReplies() {
-			at = p.spend(at, meter.Writes, n.env.Costs.IOThreadDispatch)
+			at = p.spend(at, meter.Writes, env.Costs.IOThreadDispatch)
 		}
+	}
+	for _, b := range pending {
+		at = p.spend(at, b.Class().Category, env.Costs.IOThreadDispatch)
 	}
 	// With too few cores, each thread writes when its turn comes, so the clients
 	// send their next requests while the main thread is still waiting.
-	turnsEnd := n.io.startSpinning(at)
-	clocks := make([]sim.Time, n.env.threading.threads) // clocks[0] is the main thread
-	for i := range clocks {
-		clocks[i] = at.Add(turnsEnd.Sub(at) * time.Duration(i) / time.Duration(len(clocks)))
+	t.joinAt, t.turn, t.waitOn = t.startSpinning(at), 0, meter.Writes
+	for i := 1; i < env.threading.threads; i++ {
+		t.clocks = append(t.clocks, at.Add(t.joinAt.Sub(at)*time.Duration(i)/time.Duration(env.threading.threads)))
 	}
+	return at
+}
+
+// fannedOut reports whether the threads of fanOut mode are in the middle of their writes.
+func (t *ioThreads) fannedOut() bool { return len(t.clocks) > 0 }
+
+// endWrites makes the main thread wait until all fanned-out writes are complete.
+func (t *ioThreads) endWrites(at sim.Time) sim.Time {
+	at = t.awaitTurns(at, t.joinAt)
+	at = t.proc.spendUntil(at, t.waitOn, max(at, slices.Max(t.clocks)))
+	t.clocks = t.clocks[:0]
+	return at
+}
+
+// Write implements [output.Threads]. Every write to a client goes through this method.
+func (t *ioThreads) Write(at sim.Time, class *output.Class, conn uint64, work time.Duration) (next, sent sim.Time, mainWork time.Duration) {
+	p, env := t.proc, t.proc.env
 	thread := 0
-	for i := len(ready) - 1; i >= 0; i-- {
-		if i == firstWriter {
-			clocks[0] = n.feedReplicas(clocks[0])
-		}
-		hasReplies := ready[i].hasReplies()
-		p.offloaded = thread != 0
-		if hasReplies {
-			replies := max(1, ready[i].last-ready[i].first)
-			clocks[thread] = p.spend(clocks[thread], meter.Writes, time.Duration(replies)*n.env.Costs.Reply)
-		}
-		clocks[thread] = n.out.writeToClient(clocks[thread], &ready[i])
-		p.offloaded = false
-		if hasReplies {
-			thread = (thread + 1) % len(clocks)
-		}
+	if t.fannedOut() { // The connections are assigned in round-robin order.
+		thread, t.turn, t.waitOn = t.turn, (t.turn+1)%env.threading.threads, class.Category
+		mainWork = env.Costs.IOThreadDispatch
 	}
-	clocks[0] = n.io.awaitTurns(clocks[0], turnsEnd)
-	return p.spendUntil(clocks[0], meter.Writes, slices.Max(clocks))
+	switch {
+	case thread > 0:
+		next, sent = at, t.clocks[thread-1].Add(work)
+		t.clocks[thread-1] = sent
+	case t.workers != nil && (!class.Pushed || env.Rules.IOThreadsWriteToSubscribers):
+		mainWork = env.Costs.IOThreadHandoff
+		sent = t.run(at, at, conn, true, env.Costs.Write, work-env.Costs.Write)
+		next = p.spend(at, class.Category, mainWork)
+	default:
+		next = p.spend(at, class.Category, work)
+		sent, mainWork = next, mainWork+work
+	}
+	if sent > p.killAt {
+		sent = sim.Never
+	}
+	return next, sent, mainWork
 }

@@ -149,7 +149,7 @@ func (n *Node) Resume(now sim.Time) {
 func (n *Node) clearMemory(now sim.Time) {
 	n.eachMessage(func(ref sim.Ref) { n.proc.discard(now, ref) })
 	n.loop, n.script, n.blocked = newEventLoop(), busyScript{}, blockedClients{}
-	n.monitors, n.loader = monitors{}, loader{}
+	n.monitors.clients, n.loader = nil, loader{}
 	n.queues.reset()
 	n.conns.reset()
 	n.out.reset()

@@ -47,7 +47,7 @@ func (n *Node) continueScript(at sim.Time) {
 	p, s := &n.proc, &n.script
 	n.conns.endCycle()
 	s.nextInterrupt, p.busyUntil = at.Add(interruptPeriod), at.Add(s.remaining)
-	wake := min(p.busyUntil, max(s.nextInterrupt, n.out.nextWritable(at)))
+	wake := min(p.busyUntil, max(s.nextInterrupt, max(at, n.out.buffers.NextWritable())))
 	if len(n.conns.deferred) > 0 || n.bus.links.hasPackets() {
 		wake = min(wake, s.nextInterrupt)
 	}

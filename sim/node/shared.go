@@ -14,6 +14,7 @@ import (
 	"hotslot/sim/meter"
 	"hotslot/sim/migration"
 	"hotslot/sim/network"
+	"hotslot/sim/output"
 	"hotslot/sim/pubsub"
 	"hotslot/sim/queue"
 	"hotslot/sim/replication"
@@ -65,11 +66,12 @@ type Shared struct {
 	Machines []*host.Machine
 
 	// Derived from the configuration by init.
-	replicationEnv                    *replication.Env
-	atomicEnv                         *migration.AtomicEnv
-	threading                         threading
-	savePoints                        []SavePoint
-	lag, fsync, forkStall, forkPerGiB *sim.Quantiles
+	replicationEnv                          *replication.Env
+	atomicEnv                               *migration.AtomicEnv
+	threading                               threading
+	replyClass, monitorClass, trackingClass output.Class
+	savePoints                              []SavePoint
+	lag, fsync, forkStall, forkPerGiB       *sim.Quantiles
 
 	payloads      []payload // by node
 	replicaCounts []int     // initial number of replicas, by node
@@ -111,7 +113,12 @@ func (s *Shared) init() {
 	}
 	s.replicationEnv, s.atomicEnv = s.newReplicationEnv(), s.newAtomicEnv()
 	s.threading = newThreading(s.Config, &s.Rules)
-	s.savePoints, _ = ParseSave(s.Save) // The scenario loader has validated it.
+	normal := func(c meter.Category, pushed bool) output.Class {
+		return output.Class{Category: c, Pushed: pushed, Hard: s.Hard, Soft: s.Soft, SoftTime: s.SoftTime}
+	}
+	s.replyClass, s.monitorClass, s.trackingClass = normal(meter.Writes, false), normal(meter.Monitors, true), normal(meter.Writes, true)
+	s.monitorClass.Uncapped = !s.Rules.LimitsReplicaWrites // writeToClient treats a monitor as a replica.
+	s.savePoints, _ = ParseSave(s.Save)                    // The scenario loader has validated it.
 	s.lag, s.fsync = s.ReplicationLag.Quantiles(), s.FsyncLatency.Quantiles()
 	s.forkStall, s.forkPerGiB = s.ForkStall.Quantiles(), s.ForkPerGiB.Quantiles()
 	if s.Keys == nil {

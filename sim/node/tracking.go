@@ -1,13 +1,12 @@
 package node
 
 import (
-	"cmp"
-	"slices"
 	"time"
 
 	"hotslot/sim"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/meter"
+	"hotslot/sim/output"
 	"hotslot/sim/wire"
 )
 
@@ -18,8 +17,8 @@ import (
 // key sends those clients one invalidation message and forgets them. In broadcast mode,
 // the node remembers nothing and notifies every client of every write.
 //
-// The model leaves out reads from replicas, and tracking connections that break while the
-// server keeps running.
+// The model leaves out reads from replicas. If client-output-buffer-limit closes a tracking
+// connection, its client drops only the keys that were in the buffer, not its whole cache.
 type Tracking struct {
 	Broadcast bool // the BCAST option
 	KeysMax   int  // tracking-table-max-keys; 0 means no limit
@@ -36,14 +35,16 @@ const (
 
 // A Tracker is a node's tracking table. A nil *Tracker tracks nothing.
 type Tracker struct {
-	proc   *process
-	config *Tracking
+	proc    *process
+	config  *Tracking
+	buffers *output.Buffers
+	conns   []*trackingConn // by client process; created by the first invalidation
 
 	keys    keyspace.RandomSet // keys that have readers
 	heads   []uint32           // by key: index of its first reader, or 0
 	readers sim.Slab[reader]   // entry 0 is unused
 
-	pending []invalidation // to be written at the end of the cycle
+	pending []invalidation // to be added to the output buffers at the end of the cycle
 	sent    uint64         // invalidations written
 	dropped uint64         // invalidations implied by closed connections
 
@@ -63,13 +64,22 @@ type invalidation struct {
 	key     wire.Key
 }
 
+// A trackingConn is the connection on which a client process receives invalidations. It
+// implements [output.Conn].
+type trackingConn struct {
+	socket
+	tracker *Tracker
+	unsent  []invalidation
+}
+
 // newTracker returns the tracking table for p, or nil if tracking is off.
-func newTracker(p *process) *Tracker {
+func newTracker(p *process, buffers *output.Buffers) *Tracker {
 	config := p.env.Tracking
 	if config == nil {
 		return nil
 	}
-	t := &Tracker{proc: p, config: config, random: p.random("node/tracking")}
+	t := &Tracker{proc: p, config: config, buffers: buffers, conns: make([]*trackingConn, config.Processes),
+		random: p.random("node/tracking")}
 	t.readers.New()
 	if !config.Broadcast {
 		t.heads, t.keys = make([]uint32, config.Keys), keyspace.NewRandomSet(config.Keys)
@@ -161,44 +171,63 @@ func (t *Tracker) disconnectAll(at sim.Time) {
 	if t == nil {
 		return
 	}
+	for process, c := range t.conns {
+		if c != nil {
+			t.drop(at, c.unsent)
+			t.conns[process] = nil
+		}
+	}
 	t.invalidateAll()
-	for _, inv := range t.pending {
+	t.drop(at, t.pending)
+	t.pending = t.pending[:0]
+}
+
+func (t *Tracker) drop(at sim.Time, all []invalidation) {
+	for _, inv := range all {
 		t.dropped++
 		t.send(at, inv, 0)
 	}
+}
+
+// queueInvalidations moves the cycle's invalidations to the output buffers.
+func (t *Tracker) queueInvalidations(at sim.Time) {
+	for _, inv := range t.pending {
+		c := t.conns[inv.process]
+		if c == nil {
+			c = &trackingConn{tracker: t}
+			c.socket = newSocket(t.proc, c, &t.proc.env.trackingClass, uint64(inv.process))
+			t.conns[inv.process] = c
+		}
+		c.unsent, c.formatting = append(c.unsent, inv), c.formatting+invalidationCost
+		t.buffers.Add(at, &c.Buffer, wire.InvalidationBytes)
+	}
 	t.pending = t.pending[:0]
 }
 
-// flush writes the pending invalidations, using one write per client.
-func (t *Tracker) flush(at sim.Time) sim.Time {
-	if t == nil {
-		return at
+// Send sends the invalidations that the bytes complete.
+func (c *trackingConn) Send(at sim.Time, bytes int64, _ time.Duration) {
+	var arrival sim.Time
+	for int64(len(c.unsent)-1)*wire.InvalidationBytes >= c.Bytes() {
+		c.tracker.sent++
+		arrival, c.unsent = c.tracker.send(at, c.unsent[0], wire.InvalidationBytes), c.unsent[1:]
 	}
-	p := t.proc
-	slices.SortStableFunc(t.pending, func(a, b invalidation) int { return cmp.Compare(a.process, b.process) })
-	for rest := t.pending; len(rest) > 0; {
-		n := 1
-		for n < len(rest) && rest[n].process == rest[0].process {
-			n++
-		}
-		at = p.spend(at, meter.Writes, p.env.Costs.SocketWrite(int64(n)*wire.InvalidationBytes)+time.Duration(n)*invalidationCost)
-		for i := 0; i < n && at <= p.killAt; i++ {
-			t.sent++
-			p.usage.RecordWrite(at, wire.InvalidationBytes, 0)
-			t.send(at, rest[i], wire.InvalidationBytes)
-		}
-		rest = rest[n:]
-	}
-	t.pending = t.pending[:0]
-	return at
+	c.proc.usage.RecordWrite(at, bytes, 0)
+	c.fill(bytes, arrival)
 }
 
-func (t *Tracker) send(at sim.Time, inv invalidation, bytes int64) {
+// Close makes the client drop the keys that it was about to be notified of.
+func (c *trackingConn) Close(at sim.Time) {
+	c.proc.usage.RecordDisconnect(at)
+	c.tracker.drop(at, c.unsent)
+	c.unsent = nil
+}
+
+func (t *Tracker) send(at sim.Time, inv invalidation, bytes int64) (arrival sim.Time) {
 	p := t.proc
 	ref, m := p.env.Sched.New()
 	*m = wire.Message{
 		ID:   wire.NewOpID(wire.InvalidationWorkload, uint64(p.id)<<28|(t.sent+t.dropped)&(1<<28-1)),
 		Kind: wire.MsgReply, Command: wire.INVALIDATE, Process: inv.process, Key: inv.key, Next: ref, Sent: at,
 	}
-	p.env.Net.ToClient(at, p.id, ref, m, bytes)
+	return p.env.Net.ToClient(at, p.id, ref, m, bytes)
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/output"
 	"hotslot/sim/slots"
 )
 
@@ -31,16 +32,14 @@ type chunk struct {
 	slot     slots.Slot // slot of the first message's channel
 }
 
-// An outputBuffer holds the messages that a server has not yet written to a subscriber.
-type outputBuffer struct {
+// A messageQueue holds the contents of a subscriber's output buffer.
+type messageQueue struct {
 	chunks   sim.Ring[chunk]
-	bytes    int64
 	messages int64
 }
 
 // push appends a message.
-func (b *outputBuffer) push(start sim.Time, bytes int64, slot slots.Slot) {
-	b.bytes += bytes
+func (b *messageQueue) push(start sim.Time, bytes int64, slot slots.Slot) {
 	b.messages++
 	if b.chunks.Len() > exactEntries {
 		if last := b.chunks.At(b.chunks.Tail() - 1); last.bytes < chunkBytes {
@@ -55,7 +54,7 @@ func (b *outputBuffer) push(start sim.Time, bytes int64, slot slots.Slot) {
 
 // take removes up to limit bytes from the first chunk and returns them. If part of the
 // chunk remains, the result has no complete messages.
-func (b *outputBuffer) take(limit int64) chunk {
+func (b *messageQueue) take(limit int64) chunk {
 	first := b.chunks.First()
 	taken := *first
 	if taken.bytes > limit {
@@ -64,7 +63,6 @@ func (b *outputBuffer) take(limit int64) chunk {
 	} else {
 		b.chunks.Drop()
 	}
-	b.bytes -= taken.bytes
 	b.messages -= int64(taken.messages)
 	return taken
 }
@@ -120,12 +118,14 @@ func (s *socket) add(arrival sim.Time, bytes int64) sim.Time {
 	return s.lastRead
 }
 
-// A conn is the connection between one subscriber and one node.
+// A conn is the connection between one subscriber and one node. It implements [output.Conn].
 type conn struct {
+	output.Buffer
+	hub        *Hub
+	node       slots.Owner
 	group      *group
 	subscriber int
-	buffer     outputBuffer
+	queue      messageQueue
 	socket     socket
-	overSince  sim.Time // when the buffer exceeded the soft limit, or sim.Never
-	accepted   int64    // messages that the server has put in the buffer
+	accepted   int64 // messages that the server has put in the buffer
 }

@@ -10,7 +10,7 @@ import (
 // A long output buffer merges messages, but returns every byte and message exactly once.
 func TestOutputBuffer(t *testing.T) {
 	const messages, size = 100_000, 100
-	var b outputBuffer
+	var b messageQueue
 	for i := range messages {
 		b.push(sim.Time(i), size, 0)
 	}
@@ -18,7 +18,7 @@ func TestOutputBuffer(t *testing.T) {
 		t.Errorf("%d chunks, want at most 1000", n)
 	}
 	var gotBytes, gotMessages int64
-	for b.bytes > 0 {
+	for b.chunks.Len() > 0 {
 		part := b.take(70)
 		gotBytes, gotMessages = gotBytes+part.bytes, gotMessages+int64(part.messages)
 	}

@@ -29,6 +29,7 @@ import (
 	"hotslot/sim/meter"
 	"hotslot/sim/metrics"
 	"hotslot/sim/network"
+	"hotslot/sim/output"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -41,9 +42,7 @@ type Env struct {
 	Meter   *meter.Meter
 	Cluster Cluster
 	Seed    uint64
-
-	Limit    Limit
-	MaxWrite int64 // most bytes written to a connection in one cycle; 0 means no limit
+	Limit   Limit
 
 	Processes    int          // client processes
 	Nodes        int          // all nodes, including those that are added later
@@ -61,8 +60,8 @@ type Cluster interface {
 	// Owner returns the primary that serves slot according to node, or slots.None.
 	Owner(node slots.Owner, slot slots.Slot) slots.Owner
 
-	// Usage returns the node's counters.
-	Usage(node slots.Owner) *meter.Usage
+	// Output returns the output buffers of the node's clients.
+	Output(node slots.Owner) *output.Buffers
 }
 
 // Stats counts the published messages by outcome. Each message counts once for
@@ -98,17 +97,17 @@ type Hub struct {
 	Stats Stats
 
 	env      Env
+	class    output.Class
 	groups   []*group
 	servers  []server // by node
 	patterns int      // patterns on each node
 
-	id        sim.ActorID
-	retries   []retry  // sorted by time
-	nextPing  sim.Time // sim.Never if subscribers do not ping
-	random    sim.Stream
-	draws     uint64
-	writes    uint64        // number of writes so far; selects each write's random latency
-	clockSkew time.Duration // offset of the servers' wall clock within its second
+	id       sim.ActorID
+	retries  []retry  // sorted by time
+	nextPing sim.Time // sim.Never if subscribers do not ping
+	random   sim.Stream
+	draws    uint64
+	writes   uint64 // number of writes so far; selects each write's random latency
 }
 
 // New subscribes to the topics and registers the Hub with the scheduler.
@@ -116,7 +115,10 @@ func New(env Env, topics []Topic) *Hub {
 	h := &Hub{env: env, servers: make([]server, env.Nodes), nextPing: sim.Never,
 		random: sim.NewStream(env.Seed, "pubsub")}
 	h.id = env.Sched.Register(h)
-	h.clockSkew = time.Duration(sim.Below(h.draw(), int(time.Second)))
+	skew := time.Duration(sim.Below(h.draw(), int(time.Second))) // offset of the servers' wall clock within its second
+	h.class = output.Class{Category: meter.FanOut, Pushed: true,
+		Hard: env.Limit.HardBytes, Soft: env.Limit.SoftBytes, SoftTime: env.Limit.PubSubSoftTime,
+		Clock: func(at sim.Time) sim.Time { return at.Add(skew) / sim.Time(time.Second) * sim.Time(time.Second) }} // server.unixtime
 	for _, t := range topics {
 		if t.Command == wire.PUBLISH {
 			h.patterns += t.Patterns
@@ -126,7 +128,7 @@ func New(env Env, topics []Topic) *Hub {
 		}
 	}
 	for node := range h.servers {
-		h.servers[node].usage = env.Cluster.Usage(slots.Owner(node))
+		h.servers[node].buffers = env.Cluster.Output(slots.Owner(node))
 	}
 	if env.Faults {
 		h.nextPing = sim.Time(pingPeriod)

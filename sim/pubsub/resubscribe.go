@@ -28,7 +28,7 @@ type retry struct {
 // CloseAll closes the connections of all of node's subscribers. Each notices once it has
 // read what is in its socket.
 func (h *Hub) CloseAll(at sim.Time, node slots.Owner) {
-	h.servers[node].pending, h.servers[node].accepts = nil, 0
+	h.servers[node].accepts = 0
 	for _, g := range h.groups {
 		n := &g.nodes[node]
 		for subscriber := range g.pool {
@@ -44,7 +44,7 @@ func (h *Hub) CloseAll(at sim.Time, node slots.Owner) {
 
 // Crash discards node's output buffers without notifying its subscribers.
 func (h *Hub) Crash(node slots.Owner) {
-	h.servers[node].pending, h.servers[node].accepts = nil, 0
+	h.servers[node].accepts = 0
 	for _, g := range h.groups {
 		for subscriber := range g.nodes[node].conns {
 			h.close(node, g, subscriber)

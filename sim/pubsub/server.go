@@ -1,24 +1,19 @@
 package pubsub
 
 import (
-	"cmp"
-	"slices"
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/meter"
-	"hotslot/sim/replication"
+	"hotslot/sim/output"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
 // A server is the state of one node's subscriber connections.
 type server struct {
-	usage    *meter.Usage
-	open     int     // connections that have carried a message
-	accepts  int     // new connections that the node has yet to accept
-	pending  []*conn // connections whose output buffer is not empty
-	buffered int64   // bytes in all output buffers
+	buffers *output.Buffers
+	open    int // connections that have carried a message
+	accepts int // new connections that the node has yet to accept
 }
 
 // retransmitPeriod is how often a node tries to write across a network partition. It is
@@ -35,16 +30,11 @@ func (h *Hub) Deliver(at sim.Time, node slots.Owner, p *wire.Publication) time.D
 		}
 		g.eachReceiver(node, p, func(subscriber int) {
 			c := h.connect(node, g, subscriber)
-			if c.buffer.bytes == 0 {
-				s.pending = append(s.pending, c)
-			}
-			c.buffer.push(p.Start, p.Bytes, p.Slot)
+			c.queue.push(p.Start, p.Bytes, p.Slot)
 			c.accepted++
 			receivers++
-			s.buffered += p.Bytes
 			h.Stats.Buffered++
-			s.usage.OutputBufferMax = max(s.usage.OutputBufferMax, s.buffered)
-			h.closeIfOverLimit(at, node, c)
+			s.buffers.Add(at, &c.Buffer, p.Bytes)
 		})
 	}
 	p.Undelivered -= int32(receivers)
@@ -52,7 +42,7 @@ func (h *Hub) Deliver(at sim.Time, node slots.Owner, p *wire.Publication) time.D
 	if p.Command == wire.PUBLISH {
 		work += time.Duration(h.patterns) * h.env.Costs.PatternMatch
 	}
-	s.usage.RecordFanOut(at, at.Add(work), p.Command, p.Slot)
+	s.buffers.Usage.RecordFanOut(at, at.Add(work), p.Command, p.Slot)
 	return work
 }
 
@@ -63,34 +53,23 @@ func (h *Hub) connect(node slots.Owner, g *group, subscriber int) *conn {
 		n.conns = make([]*conn, g.pool)
 	}
 	if n.conns[subscriber] == nil {
-		n.conns[subscriber] = &conn{group: g, subscriber: subscriber, overSince: sim.Never,
+		c := &conn{hub: h, node: node, group: g, subscriber: subscriber,
 			socket: socket{slow: subscriber < g.SlowSubscribers, rate: g.SlowRate}}
+		c.Buffer = output.NewBuffer(c, &h.class, uint64(subscriber))
+		n.conns[subscriber] = c
 		h.servers[node].open++
 	}
 	return n.conns[subscriber]
 }
 
-// closeIfOverLimit closes c if it exceeds client-output-buffer-limit
-// (closeClientOnOutputBufferLimitReached).
-func (h *Hub) closeIfOverLimit(at sim.Time, node slots.Owner, c *conn) {
-	limit := &h.env.Limit
-	second := at.Add(h.clockSkew) / sim.Time(time.Second) * sim.Time(time.Second) // server.unixtime
-	if !replication.ExceedsOutputLimit(second, c.buffer.bytes, &c.overSince, limit.HardBytes, limit.SoftBytes, limit.PubSubSoftTime) {
-		return
-	}
+// Close disconnects the subscriber, which notices once it has read what is in its socket.
+func (c *conn) Close(at sim.Time) {
+	h := c.hub
 	if h.Stats.Overflows++; h.Stats.Overflows == 1 {
-		h.Stats.FirstOverflow = Overflow{at, node, c.accepted, limit.HardBytes > 0 && c.buffer.bytes >= limit.HardBytes}
+		h.Stats.FirstOverflow = Overflow{at, c.node, c.accepted, h.class.Hard > 0 && c.Bytes() >= h.class.Hard}
 	}
-	h.Stats.Discarded += c.buffer.messages
-	h.disconnect(max(at, c.socket.lastRead), node, c.group, c.subscriber)
-}
-
-// EnforceLimits closes node's connections that have exceeded the soft limit for too long
-// (clientsCron).
-func (h *Hub) EnforceLimits(at sim.Time, node slots.Owner) {
-	for _, c := range slices.Clone(h.servers[node].pending) {
-		h.closeIfOverLimit(at, node, c)
-	}
+	h.Stats.Discarded += c.queue.messages
+	h.disconnect(max(at, c.socket.lastRead), c.node, c.group, c.subscriber)
 }
 
 // close discards a subscriber's connection to node, if it has one.
@@ -102,15 +81,9 @@ func (h *Hub) close(node slots.Owner, g *group, subscriber int) {
 	c := conns[subscriber]
 	conns[subscriber] = nil
 	s.open--
-	s.buffered -= c.buffer.bytes
-	h.Stats.Buffered -= c.buffer.messages
-	if i := slices.Index(s.pending, c); i >= 0 {
-		s.pending = slices.Delete(s.pending, i, i+1)
-	}
+	s.buffers.Discard(&c.Buffer)
+	h.Stats.Buffered -= c.queue.messages
 }
-
-// BufferedBytes returns the size of the output buffers of node's subscribers.
-func (h *Hub) BufferedBytes(node slots.Owner) int64 { return h.servers[node].buffered }
 
 // TakeAccepts returns the number of connections that subscribers have opened to node since
 // the last call.
@@ -119,61 +92,33 @@ func (h *Hub) TakeAccepts(node slots.Owner) (n int) {
 	return n
 }
 
-// PendingWrites returns the number of node's subscribers that have unsent messages.
-func (h *Hub) PendingWrites(node slots.Owner) int { return len(h.servers[node].pending) }
-
-// NextWritable returns the earliest time at which node can write a buffered message. It
-// returns sim.Never if there is no such time.
-func (h *Hub) NextWritable(node slots.Owner) sim.Time {
-	first := sim.Never
-	for _, c := range h.servers[node].pending {
-		first = min(first, c.socket.writableAt)
+// Prepare limits a write to the room in the subscriber's socket.
+func (c *conn) Prepare(at sim.Time, bytes int64) (int64, time.Duration) {
+	env := &c.hub.env
+	if !env.Net.Reachable(sim.ActorID(c.node), c.subscriber%env.Processes) {
+		c.WritableAt = at.Add(retransmitPeriod)
+		return 0, 0
 	}
-	return first
+	bytes = min(bytes, c.socket.room(at))
+	return bytes, env.Costs.SubscriberWrite(bytes, c.hub.servers[c.node].open)
 }
 
-// A Writer runs a write system call, which takes the given CPU time, for a subscriber. It
-// returns the completion time (sim.Never if the process is killed first) and the main
-// thread's share of the work.
-type Writer func(subscriber int, work time.Duration) (sent sim.Time, mainThread time.Duration)
-
-// Flush writes once to each of node's subscribers that has unsent messages and a socket
-// that is writable at the given time (handleClientsWithPendingWrites).
-func (h *Hub) Flush(at sim.Time, node slots.Owner, write Writer) {
-	s := &h.servers[node]
-	s.pending = slices.DeleteFunc(s.pending, func(c *conn) bool {
-		if c.socket.writableAt <= at {
-			h.writeConn(at, node, c, write)
-		}
-		return c.buffer.bytes == 0
-	})
-}
-
-// writeConn writes as much of c's output buffer as one write allows.
-func (h *Hub) writeConn(at sim.Time, node slots.Owner, c *conn, write Writer) {
-	s, net, process := &h.servers[node], h.env.Net, c.subscriber%h.env.Processes
-	if !net.Reachable(sim.ActorID(node), process) {
-		c.socket.writableAt = at.Add(retransmitPeriod)
-		return
-	}
-	bytes := min(c.buffer.bytes, c.socket.room(at), cmp.Or(h.env.MaxWrite, socketBytes))
-	sent, work := write(c.subscriber, h.env.Costs.SubscriberWrite(bytes, s.open))
-	if sent == sim.Never {
-		c.socket.writableAt = sim.Never
-		return
-	}
+// Send moves bytes from the output buffer to the subscriber's socket.
+func (c *conn) Send(at sim.Time, bytes int64, work time.Duration) {
+	h := c.hub
+	usage := h.servers[c.node].buffers.Usage
 	h.writes++
-	arrival := net.Push(sent, sim.ActorID(node), process, h.writes, bytes)
-	s.usage.RecordWrite(sent, bytes, 0)
-	s.buffered -= bytes
-	for left, from := bytes, sent.Add(-work); left > 0; {
-		part := c.buffer.take(left)
+	arrival := h.env.Net.Push(at, sim.ActorID(c.node), c.subscriber%h.env.Processes, h.writes, bytes)
+	usage.RecordWrite(at, bytes, 0)
+	for left, from := bytes, at.Add(-work); left > 0; {
+		part := c.queue.take(left)
 		left -= part.bytes
-		to := sent.Add(-work * time.Duration(left) / time.Duration(bytes)) // Messages share the work by size.
-		s.usage.RecordFanOut(from, to, c.group.Command, part.slot)
+		to := at.Add(-work * time.Duration(left) / time.Duration(bytes)) // Messages share the work by size.
+		usage.RecordFanOut(from, to, c.group.Command, part.slot)
 		from = to
 		h.recordDelivery(c.socket.add(arrival, part.bytes), &part)
 	}
+	c.WritableAt = max(c.WritableAt, c.socket.writableAt)
 }
 
 // recordDelivery counts the messages of a chunk that its subscriber reads at the given time.
