@@ -47,3 +47,14 @@ thresholds."*" = ["errors.count == 0", "p50 > 40ms"]
 workload.w = { kind = "keys", keys = "k", elements = 200, rate = "20/s", mix = { hscan = 1 }, pages = { hscan = 20 } }
 `)
 }
+
+// A local cache serves reads of whole collections and of ranges, but not of single members.
+func TestCachedCollections(t *testing.T) {
+	for command, hitRate := range map[string]string{"hgetall": "> 95%", "zrevrange": "> 95%", "zscore": "== 0"} {
+		runCommands(t, `duration = "1s"
+client = { processes = 1, cache = { entries = 10, ttl = "1s" } }
+thresholds."*" = ["cache.hit_rate `+hitRate+`", "errors.count == 0"]
+workload.w = { kind = "keys", keys = "k", type = "zset", elements = 200, rate = "200/s", mix.`+command+` = 1 }
+`)
+	}
+}

@@ -131,14 +131,15 @@ func TestInferredLists(t *testing.T) {
 	}
 }
 
-// Only GET is cached. Without a note, a workload with other reads would suggest that
+// Only some reads are cached. Without a note, a workload with other reads would suggest that
 // caching does not help.
 func TestCacheWithoutGet(t *testing.T) {
 	const head = "client.cache.entries = 10\n[workload.k]\nkeys = \"k:%d\"\ncount = 9\nrate = \"1/s\"\n"
 	for text, notes := range map[string]int{
 		`kind = "keys"`: 0,
 		"kind = \"keys\"\nmix = { get = 0.5, hget = 0.5 }": 0,
-		"kind = \"keys\"\nmix = { hgetall = 1 }":           1,
+		"kind = \"keys\"\nmix = { hgetall = 1 }":           0,
+		"kind = \"keys\"\nmix = { hget = 1 }":              1,
 		"kind = \"batch\"\ncommand = \"mget\"\nsize = 3":   1,
 	} {
 		s, err := Parse("cache.toml", []byte(head+text), Options{})

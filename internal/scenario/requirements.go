@@ -28,7 +28,6 @@ const (
 	withoutSentinel = `without cluster.kind = "sentinel"`
 	withoutGossip   = "without cluster.gossip = true"
 	withoutReplicas = "without cluster.replicas = 1 or more"
-	withoutGet      = "without GET in a workload; other reads bypass it"
 )
 
 var clusterRequirements = []requirement{
@@ -163,7 +162,8 @@ var clientRequirements = []requirement{
 		return u.Client.ChunkSize > 0 || u.anyWorkload(func(w Workload) bool { return w.ChunkSize != nil })
 	}},
 
-	{"client.cache.", "*", withoutGet, (*usage).maySendGet},
+	{"client.cache.", "*", "without GET, HGETALL, ZRANGE or a similar read in a workload; other reads bypass it",
+		func(u *usage) bool { return u.maySend(wire.Command.IsCacheable) }},
 	{"client.cache.", "ttl jitter policy warm cost stale_for invalidate tracking_*", "without client.cache.entries = 1 or more",
 		func(u *usage) bool { return u.Client.Cache.Entries > 0 }},
 	{"client.cache.", "stale_for", `without client.cache.coalesce = "stale"`, func(u *usage) bool { return u.Client.Cache.Coalesce == "stale" }},
@@ -180,7 +180,8 @@ var otherRequirements = []requirement{
 	{"proxy.", "assign", "without proxy.workers = 2 or more", func(u *usage) bool { return u.Proxy.Workers > 1 }},
 
 	{"origin.", "*", "without origin.concurrency = 1 or more", func(u *usage) bool { return u.Origin.Enabled() }},
-	{"origin.", "*", withoutGet, (*usage).maySendGet},
+	{"origin.", "*", "without GET in a workload; other reads bypass it",
+		func(u *usage) bool { return u.maySend(func(c wire.Command) bool { return c == wire.GET }) }},
 	{"origin.", "poll_interval recheck", "without origin.lock_ttl", func(u *usage) bool { return u.Origin.LockTTL > 0 }},
 	{"origin.", "fill_time", "without origin.warm = true", func(u *usage) bool { return u.Origin.Warm }},
 
@@ -237,12 +238,6 @@ func (u *usage) usesPolicy(part string) bool {
 // allowsRepeats reports whether client.max_attempts allows n attempts after the first.
 func (u *usage) allowsRepeats(n int) bool {
 	return u.Client.MaxAttempts == 0 || n < u.Client.MaxAttempts
-}
-
-// maySendGet reports whether any workload might send GET, the only command whose replies
-// are cached.
-func (u *usage) maySendGet() bool {
-	return u.maySend(func(c wire.Command) bool { return c == wire.GET })
 }
 
 // maySend reports whether any workload might send a command that satisfies f.

@@ -13,7 +13,8 @@
 // like golang.org/x/sync/singleflight, and the stampede lock is the SET NX PX
 // pattern from the Redis documentation.
 //
-// Only single-key GETs are cached. The package does not model size limits in
+// Only single-key reads are cached; see [wire.Command.IsCacheable].
+// The package does not model size limits in
 // bytes, the window and doorkeeper of W-TinyLFU, or garbage collection in the
 // application.
 package cache

@@ -125,7 +125,10 @@ func (l *Layer) warmExpiry(process int, key wire.Key) sim.Time {
 	return sim.Time(uniformDuration(draw, jitteredTTL(l.cfg.TTL, 0, draw)))
 }
 
-func cacheable(command wire.Command, keys uint16) bool { return command == wire.GET && keys == 1 }
+// cacheable reports whether the Layer can answer req, which takes a single command.
+func (req *Request) cacheable() bool {
+	return req.Keys == 1 && req.Pages <= 1 && req.Command.IsCacheable()
+}
 
 // Intercept is called when an operation starts, with its workload's buffer
 // settings. It returns true if the Layer takes over the operation, as a cache
@@ -136,7 +139,7 @@ func (l *Layer) Intercept(now sim.Time, req Request, buffer *Buffer) bool {
 		l.dropWrittenKeys(&req)
 		return l.bufferWrite(now, &req, buffer)
 	}
-	if !cacheable(req.Command, req.Keys) {
+	if !req.cacheable() {
 		return false
 	}
 	var e *entry
@@ -199,11 +202,11 @@ func (l *Layer) finishLocally(req *Request, start, done sim.Time, status wire.St
 	l.env.Backend.Finish(*req, &l.outcome, v)
 }
 
-// Annotate prepares an application's command for sending. It flags a GET whose
+// Annotate prepares an application's command for sending. It flags a read whose
 // reply the Layer needs to see, and gives a SET the Origin's TTL.
 func (l *Layer) Annotate(m *wire.Message) {
 	switch {
-	case cacheable(m.Command, m.Keys):
+	case m.Keys == 1 && m.Command.IsCacheable():
 		m.Flags |= wire.FlagCached
 	case m.Command == wire.SET && l.db != nil:
 		m.TTL = l.db.ttl(m.ID)
@@ -225,9 +228,9 @@ func (l *Layer) Complete(req Request, end *metrics.Outcome, reply *wire.Message)
 	case req.Background:
 		l.env.Backend.Finish(req, end, v)
 		l.handleBackgroundReply(end.At, &req, end.Verdict, v, sent)
-	case !cacheable(req.Command, req.Keys):
+	case !req.cacheable():
 		l.env.Backend.Finish(req, end, v)
-	case v.Missing && l.db != nil:
+	case v.Missing && l.db != nil && req.Command == wire.GET:
 		l.env.Copies.Forget(v.Copy)
 		l.startFill(&req, end)
 	default:
@@ -272,7 +275,7 @@ func (l *Layer) finishWaiters(now sim.Time, process uint16, key wire.Key, status
 
 // Discard releases the copy, if any, in a reply that arrived too late to be used.
 func (l *Layer) Discard(m *wire.Message) {
-	if m.Flags&wire.FlagCached != 0 && m.Command == wire.GET && m.Kind == wire.MsgReply && m.Status == wire.OK {
+	if m.Flags&wire.FlagCached != 0 && m.Command.IsCacheable() && m.Kind == wire.MsgReply && m.Status == wire.OK {
 		l.env.Copies.Forget(m.CopyID)
 	}
 }

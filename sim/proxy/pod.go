@@ -156,7 +156,7 @@ func (pd *pod) removeForwarded(i int) {
 
 // resetConn fails m with a connection error.
 func (pd *pod) resetConn(now sim.Time, ref sim.Ref, m *wire.Message) {
-	if m.Kind == wire.MsgReply && m.Status == wire.OK && m.Command == wire.GET && m.Flags&wire.FlagCached != 0 {
+	if m.Kind == wire.MsgReply && m.Status == wire.OK && m.Command.IsCacheable() && m.Flags&wire.FlagCached != 0 {
 		pd.proxy.copies.Forget(m.CopyID)
 	}
 	m.Kind, m.Status, m.QueueTime, m.ExecTime = wire.MsgReply, wire.ConnectionError, 0, 0

@@ -59,7 +59,7 @@ func (p *Proxy) Complete(request sim.Ref, end *metrics.Outcome, v cache.Value) {
 			m.Flags |= wire.FlagNil
 		}
 		m.CopyID = 0
-		if m.Command == wire.GET && v.Copy != 0 && end.Verdict == wire.OK {
+		if m.Command.IsCacheable() && v.Copy != 0 && end.Verdict == wire.OK {
 			m.CopyID = p.copies.CloneCopy(v.Copy)
 		}
 	}

@@ -215,6 +215,12 @@ func (c Command) Creates() bool { return c.is(denyoom|moves) && !c.is(needsKey) 
 // ReadsAll reports whether c returns every element of a collection.
 func (c Command) ReadsAll() bool { return c.Complexity() == Linear && c.ReturnsValues() }
 
+// IsCacheable reports whether a local cache can keep the reply to c under its key alone, which holds
+// for GET and for reads of a whole collection or of a range of ranks, such as the top 100.
+func (c Command) IsCacheable() bool {
+	return c == GET || !c.Writes() && !c.IsMultiKey() && (c.ReadsAll() || c.Syntax().Count == CountRange && c.ReturnsValues())
+}
+
 // ReturnsValues reports whether the reply contains stored values.
 func (c Command) ReturnsValues() bool {
 	return commands[c].sizes.replyValues > 0 && !commands[c].sizes.listing
