@@ -17,14 +17,16 @@ var failureKinds = []kind{
 		s.addEvent(table{"do": pick(s, "kill", "crash-host"), "node": s.node()})
 		return Fault{Culprits: blame(node(s.node())), harms: staysDown}
 	}},
-	{name: "empty-restart", rules: "empty-restart", prepare: all(failover, func(s *site) { s.nodeTimeout, s.seconds = pick(s, 5.0, 15), 5 }), obvious: true,
+	{name: "empty-restart", rules: "empty-restart", prepare: slowFailover, obvious: true,
 		plant: func(s *site) Fault {
-			s.addEvent(table{"do": "kill", "node": s.node(), "for": duration(s.between(0.05, 0.4))})
-			s.require("lost_writes", "", 1)
-			return Fault{Culprits: blame(node(s.node())), harms: func(run *result.Strategy) bool {
-				return run.Cost.LostWrites > 10 && orZero(run.Control).Promotions.Mean == 0
-			}}
+			s.restart(s.node())
+			return Fault{Culprits: blame(node(s.node())), harms: losesData}
 		}},
+	// Under an even load, the busiest primary is a different one with each seed.
+	{name: "empty-restart-anywhere", rules: "empty-restart", prepare: slowFailover, obvious: true, plant: func(s *site) Fault {
+		s.restart("busiest primary")
+		return Fault{harms: losesData}
+	}},
 	{name: "freeze", rules: "node-down replication-lag", prepare: failover, obvious: true, plant: func(s *site) Fault {
 		s.addEvent(table{"do": "freeze", "node": s.node()})
 		return Fault{Culprits: blame(node(s.node())), Rules: s.hastyRetries(), harms: failsOver}
@@ -164,6 +166,23 @@ func failover(s *site) {
 	s.seconds, s.rate = 2*s.nodeTimeout+5, s.between(300, 800)
 	s.library = pick(s, "", "", "jedis", "redis-py@8.1", "ioredis", "rueidis")
 	s.set("client.timeout", duration(s.between(0.2, 0.5)))
+}
+
+// slowFailover prepares a run in which a node can restart before anyone notices that it is down.
+func slowFailover(s *site) {
+	failover(s)
+	s.nodeTimeout, s.seconds = pick(s, 5.0, 15), 5
+}
+
+// restart kills a node, and starts it again soon afterward without its data.
+func (s *site) restart(node string) {
+	s.addEvent(table{"do": "kill", "node": node, "for": duration(s.between(0.05, 0.4))})
+	s.require("lost_writes", "", 1)
+}
+
+// losesData reports whether many writes were lost although no replica was promoted.
+func losesData(run *result.Strategy) bool {
+	return run.Cost.LostWrites > 10 && orZero(run.Control).Promotions.Mean == 0
 }
 
 // hastyRetries returns the rule for retries that are spent at once, if the library makes such retries.
