@@ -3,8 +3,8 @@
 // In the main experiments, a primary in a redis-server 7.0.15 cluster was killed, paused or
 // partitioned many times at random moments. The package repeats each experiment in
 // simulation and compares the timing of each failover phase with a Kolmogorov-Smirnov test.
-// It also checks Sentinel failovers, replica migration, gossip rates, client libraries and
-// hot key mitigations.
+// It also checks Sentinel failovers, replica migration, keys lost in slot migrations,
+// gossip rates, client libraries and hot key mitigations.
 //
 // The measurements are in the data directory. The failover experiments are not tuned
 // individually: all of them use the same cost profile and network, and Redis's default
