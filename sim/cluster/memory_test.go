@@ -119,7 +119,8 @@ func TestMigrationAtMaxmemory(t *testing.T) {
 		}
 		for i, n := range cl.Nodes[:2] {
 			exceeds := x.version == "redis-8.4" && x.policy == "noeviction"
-			if _, held := n.DB().UsedMemory(); held > c.Node.Maxmemory+300 && !exceeds {
+			lastKey := 300 + n.DB().Slot // The last write may add a key, and with it a slot's hash table.
+			if _, held := n.DB().UsedMemory(); held > c.Node.Maxmemory+lastKey && !exceeds {
 				t.Errorf("%s, %s: node %d uses %d bytes, which exceeds maxmemory", x.version, x.policy, i, held)
 			}
 		}

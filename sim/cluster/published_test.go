@@ -184,8 +184,8 @@ func TestPublishedEqualEpochs(t *testing.T) {
 			smaller[0]++
 		}
 		e, ok := cl.Timeline.First(wire.EventEpochCollision, 0)
-		if !ok || e.Node != promoted || e.A != 4 || e.At > sim.Time(9500*time.Millisecond) {
-			t.Errorf("seed %d: node %d took epoch %d at %v; want the smaller ID to take epoch 4 by 9.5s", seed, e.Node, e.A, e.At)
+		if !ok || e.Node != promoted || e.A != 7 || e.At > sim.Time(9500*time.Millisecond) {
+			t.Errorf("seed %d: node %d took epoch %d at %v; want the smaller ID to take epoch 7 by 9.5s", seed, e.Node, e.A, e.At)
 		}
 		if cl.Nodes[loser].PrimaryOf() != promoted {
 			t.Errorf("seed %d: node %d replicates node %d, want the winner", seed, loser, cl.Nodes[loser].PrimaryOf())

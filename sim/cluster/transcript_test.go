@@ -34,8 +34,7 @@ import (
 //	count, getkeys to=NODE slot=S        CLUSTER COUNTKEYSINSLOT and GETKEYSINSLOT
 //	multi, exec to=NODE                  MULTI and EXEC
 //	asking to=NODE                       ASKING
-//	epochs to=NODE                       print the current and config epochs, relative
-//	                                     to the highest initial epoch
+//	epochs to=NODE                       print the current epoch and the config epoch
 //	owners slot=S                        print each node's view of the slot's owner
 //	pass time=D                          advance the clock
 //	kill, restart nodes=N,…              kill -9, or restart without data
@@ -141,7 +140,7 @@ func (s *shell) execute(c *golden.Case) string {
 	case "multi", "exec":
 		return s.transact(c, to)
 	case "epochs":
-		return fmt.Sprintf("current +%d, own %+d", state.CurrentEpoch()-3, int(state.ConfigEpoch())-3)
+		return fmt.Sprintf("%d/%d", state.CurrentEpoch(), state.ConfigEpoch())
 	case "readonly", "readwrite":
 		s.readonly[to] = c.Cmd == "readonly"
 		return "OK"

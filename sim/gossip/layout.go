@@ -11,6 +11,8 @@ type Layout struct {
 	PrimaryOf []slots.Owner // each node's primary; a primary maps to itself and a non-member to slots.None
 	Slots     *slots.Table
 	Epochs    []uint64 // each node's configEpoch; 0 for replicas
+	// CurrentEpoch is the initial currentEpoch. It is raised to the highest of Epochs if it is lower.
+	CurrentEpoch uint64
 	// Offset is the initial replication offset of all replicas and their primaries. Zero means
 	// that the replicas have no data.
 	Offset uint64
@@ -76,6 +78,7 @@ func (s *State) join(layout *Layout) {
 		}
 	}
 	s.table, s.tableShared = layout.Slots, true
+	s.currentEpoch = layout.CurrentEpoch
 	layout.computeClaims()
 	for node, owned := range layout.owned {
 		if owned > 0 {
