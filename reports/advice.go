@@ -1,51 +1,30 @@
 package reports
 
 import (
-	"fmt"
-	"io"
 	"slices"
 	"strings"
 
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
 
-// Advice writes a as text: the report for all simulated strategies, followed by the
+// Advice returns the report on a: that on all simulated strategies, followed by the
 // settings of the best mitigations.
-func Advice(w io.Writer, a *result.Advice, style Style) error {
-	p := newPrinter(style)
-	p.report(result.Rounded(a.Result))
-	p.section(ruledOutSection(a))
-	p.section(adviceStatus(a))
-	for _, c := range recommended(a) {
-		p.section(section{lines: mitigationLines(c)})
-		p.WriteString("\n" + indentLines(c.Settings))
+func Advice(a *result.Advice, withDetails bool) *doc.Document {
+	d := Result(a.Result, withDetails)
+	d.Add(ruledOutSection(a), adviceStatus(a))
+	for _, m := range recommended(a) {
+		d.Add(doc.Block{Lines: mitigationLines(m), Code: m.Settings, Language: "toml"})
 	}
-	_, err := io.WriteString(w, p.String())
-	return err
-}
-
-// AdviceMarkdown is like [Advice] but writes Markdown, for a pull request comment.
-func AdviceMarkdown(w io.Writer, a *result.Advice) error {
-	if err := Markdown(w, a.Result); err != nil {
-		return err
-	}
-	var b strings.Builder
-	ruledOutSection(a).markdown(&b)
-	adviceStatus(a).markdown(&b)
-	for _, c := range recommended(a) {
-		section{lines: mitigationLines(c)}.markdown(&b)
-		fmt.Fprintf(&b, "\n```toml\n%s```\n", text.Defuse(c.Settings))
-	}
-	_, err := io.WriteString(w, b.String())
-	return err
+	return d
 }
 
 // ruledOutSection lists the common mitigations that cannot help, with the reasons.
-func ruledOutSection(a *result.Advice) (s section) {
+func ruledOutSection(a *result.Advice) (s doc.Block) {
 	label := "RULED OUT"
 	for _, r := range a.RuledOut {
-		s.lines, label = append(s.lines, line{label, text.List(r.Mitigations) + ": " + r.Reason + "."}), ""
+		s.Lines, label = append(s.Lines, line(label, text.List(r.Mitigations)+": "+r.Reason+".")), ""
 	}
 	return s
 }
@@ -56,20 +35,20 @@ func lostElection(s *result.Strategy) bool {
 
 // adviceStatus returns a note if the search was interrupted, found nothing that helps, or depends
 // on chance.
-func adviceStatus(a *result.Advice) (s section) {
+func adviceStatus(a *result.Advice) (s doc.Block) {
 	r := a.Result
 	problem := len(r.Strategies) > 0 && r.Strategies[r.Baseline].Diagnosis.Outcome == result.HasProblem
 	switch {
 	case a.Partial:
-		s.lines = []line{{"PARTIAL", "The search was interrupted before all mitigations were tried."}}
+		s.Lines = []doc.Line{line("PARTIAL", "The search was interrupted before all mitigations were tried.")}
 	case problem && len(a.Mitigations) == 0:
-		s.lines = []line{{"TRY", "There is no known mitigation for this problem. See the guides in docs/guides."}}
+		s.Lines = []doc.Line{line("TRY", "There is no known mitigation for this problem. See the guides in docs/guides.")}
 	case problem && len(recommended(a)) == 0:
-		s.lines = []line{{"TRY", "None of the simulated mitigations can be recommended."}}
+		s.Lines = []doc.Line{line("TRY", "None of the simulated mitigations can be recommended.")}
 	}
 	if slices.ContainsFunc(r.Strategies, func(s result.Strategy) bool { return s.Seeds == 1 && lostElection(&s) }) {
-		s.lines = append(s.lines, line{"NOTE", "An election failed in one of these runs. That is partly chance, and each strategy ran " +
-			"only once, so add --set seeds=5 before you rely on the ranking."})
+		s.Lines = append(s.Lines, line("NOTE", "An election failed in one of these runs. That is partly chance, and each strategy ran "+
+			"only once, so add --set seeds=5 before you rely on the ranking."))
 	}
 	return s
 }
@@ -100,17 +79,17 @@ func instruction(m result.Mitigation) string {
 }
 
 // mitigationLines describes a recommendation, its trade-offs and its risks.
-func mitigationLines(m result.Mitigation) []line {
+func mitigationLines(m result.Mitigation) []doc.Line {
 	note := recommendationNotes[m.Outcome]
 	if m.Outcome == result.Helps && m.MeetsSLOs {
 		note = " (partial fix that meets the SLOs)"
 	}
-	lines := []line{{"TRY", m.Name + note + ": " + instruction(m)}}
+	lines := []doc.Line{line("TRY", m.Name+note+": "+instruction(m))}
 	if len(m.TradeOffs) > 0 {
-		lines = append(lines, line{"", "Trade-off: " + strings.Join(m.TradeOffs, "; ") + "."})
+		lines = append(lines, line("", "Trade-off: "+strings.Join(m.TradeOffs, "; ")+"."))
 	}
 	if len(m.Risks) > 0 {
-		lines = append(lines, line{"RISK", text.Capitalize(strings.Join(m.Risks, "; ")) + "."})
+		lines = append(lines, line("RISK", text.Capitalize(strings.Join(m.Risks, "; "))+"."))
 	}
 	return lines
 }
@@ -119,16 +98,10 @@ func mitigationLines(m result.Mitigation) []line {
 func recommendationSummary(m result.Mitigation) string {
 	var sentences []string
 	for _, l := range mitigationLines(m) {
-		if l.label == "RISK" {
+		if l.Label == "RISK" {
 			sentences = append(sentences, "Risk:")
 		}
-		sentences = append(sentences, l.text)
+		sentences = append(sentences, l.Text)
 	}
 	return strings.Join(sentences, " ")
-}
-
-// indentLines indents lines to align with the text that follows a label.
-func indentLines(lines string) string {
-	indent := strings.Repeat(" ", labelWidth)
-	return indent + strings.ReplaceAll(strings.TrimRight(lines, "\n"), "\n", "\n"+indent) + "\n"
 }

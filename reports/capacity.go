@@ -3,11 +3,11 @@ package reports
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"math"
 	"slices"
 	"strings"
 
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
@@ -59,66 +59,60 @@ func clientsMissFailover(s *result.Strategy) bool {
 		(d.Causes[0].Kind == result.CauseStaleSlotMap || d.Causes[0].Kind == result.CauseNodeDown)
 }
 
-// Capacity writes the result of a capacity search as text.
-func Capacity(w io.Writer, c *result.Capacity, style Style) error {
-	return capacityDocument(c).text(w, style)
-}
-
-// CapacityMarkdown is like [Capacity] but writes Markdown, for a pull request comment.
-func CapacityMarkdown(w io.Writer, c *result.Capacity) error { return capacityDocument(c).markdown(w) }
-
-func capacityDocument(c *result.Capacity) document {
+// Capacity returns the report on a capacity search.
+func Capacity(c *result.Capacity) *doc.Document {
 	c = result.Rounded(c)
-	return document{titleOf(&c.Scenario), capacityModel(c), capacitySections(c)}
+	return &doc.Document{Title: titleOf(&c.Scenario), Subtitle: capacityModel(c), Blocks: capacitySections(c)}
 }
 
 func capacityModel(c *result.Capacity) string {
-	model := modelOf(&c.Model)
-	if current := text.Plural(float64(c.Model.Primaries), "primary"); c.Vary == "cluster.primaries" {
-		model = strings.Replace(model, current+",", fmt.Sprintf("%d to %d primaries,", c.From, c.To), 1)
+	primaries := text.Plural(float64(c.Model.Primaries), "primary")
+	if c.Vary == "cluster.primaries" {
+		primaries = fmt.Sprintf("%d to %d primaries", c.From, c.To)
 	}
+	model := modelOf(&c.Model, primaries)
 	return strings.Join([]string{model, c.Scenario.File, text.Plural(float64(c.Runs), "run")}, " · ")
 }
 
 // capacitySections returns three sections: the search parameters, the result table, and
 // suggested follow-up commands.
-func capacitySections(c *result.Capacity) []section {
-	var s section
+func capacitySections(c *result.Capacity) []doc.Block {
+	var s doc.Block
 	if c.Partial {
-		s.lines = append(s.lines, line{"PARTIAL", "The search was interrupted, so these results are incomplete."})
+		s.Add("PARTIAL", "The search was interrupted, so these results are incomplete.")
 	}
-	s.lines = append(s.lines, line{"SLO", limitList(c)})
+	s.Add("SLO", limitList(c))
 	if c.Vary != "" {
-		s.lines = append(s.lines, line{"LOAD", fmt.Sprintf("%gx the current load", c.Load)}, line{"ANSWER", sizingAnswer(c)})
+		s.Lines = append(s.Lines, line("LOAD", fmt.Sprintf("%gx the current load", c.Load)), line("ANSWER", sizingAnswer(c)))
 	} else if answer := unmetAtAnyLoad(c); answer != "" {
-		s.lines = append(s.lines, line{"ANSWER", answer})
+		s.Add("ANSWER", answer)
 	}
 	if c.Sampled {
-		s.lines = append(s.lines, line{"KEYS", "Keys are sampled. Memory use and hot-key shares are extrapolated to the full keyspace."})
+		s.Add("KEYS", "Keys are sampled. Memory use and hot-key shares are extrapolated to the full keyspace.")
 	}
 	if c.Killed != "" {
-		s.lines = append(s.lines, line{"FAILURE", c.Killed + " (the SLO must be met again after the failover)"})
+		s.Add("FAILURE", c.Killed+" (the SLO must be met again after the failover)")
 	}
 	lossless := false
 	for _, strategy := range c.Strategies {
 		if f := strategy.Failure; f != nil && f.Survives {
-			s.lines = append(s.lines, line{"RECOVERY", describeRecovery(strategy.Name, f)})
+			s.Add("RECOVERY", describeRecovery(strategy.Name, f))
 			lossless = lossless || f.Outage > 0 && math.Round(f.LostWrites) == 0
 		}
 	}
 	if lossless {
-		s.lines = append(s.lines, line{"NOTE", "A real failover can still lose the most recent writes, because replication is asynchronous."})
+		s.Add("NOTE", "A real failover can still lose the most recent writes, because replication is asynchronous.")
 	}
-	var hints section
+	var hints doc.Block
 	if c.AdviseCommand != "" {
-		hints.lines = append(hints.lines, line{"TRY", "To look for mitigations, run: " + c.AdviseCommand})
+		hints.Add("TRY", "To look for mitigations, run: "+c.AdviseCommand)
 	}
 	if c.RunCommand != "" && c.Vary != "" {
-		hints.lines = append(hints.lines, line{"MORE", "For the full report at this size, run: " + c.RunCommand})
+		hints.Add("MORE", "For the full report at this size, run: "+c.RunCommand)
 	} else if c.RunCommand != "" {
-		hints.lines = append(hints.lines, line{"MORE", "For the full report at a load that leaves headroom, run: " + c.RunCommand})
+		hints.Add("MORE", "For the full report at a load that leaves headroom, run: "+c.RunCommand)
 	}
-	return []section{s, {table: capacityTable(c)}, hints}
+	return []doc.Block{s, {Table: capacityTable(c)}, hints}
 }
 
 func capacityTable(c *result.Capacity) text.Table {

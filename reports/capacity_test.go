@@ -25,8 +25,8 @@ func TestInterruptedCapacity(t *testing.T) {
 	if got := sizingAnswer(c); got != "The search for a did not finish." {
 		t.Errorf("sizingAnswer = %q, want an unfinished search", got)
 	}
-	if s := autoSeeds(&result.Result{Partial: true, Seeds: []uint64{1}, Auto: new(result.AutoSeeds)}); s.lines != nil {
-		t.Errorf("autoSeeds = %v for an interrupted run, want no lines", s.lines)
+	if s := autoSeeds(&result.Result{Partial: true, Seeds: []uint64{1}, Auto: new(result.AutoSeeds)}); s.Lines != nil {
+		t.Errorf("autoSeeds = %v for an interrupted run, want no lines", s.Lines)
 	}
 }
 
@@ -53,7 +53,7 @@ func TestExplainLimitSuggestsTimeout(t *testing.T) {
 }
 
 func TestChangesStatusWarnsOfInterruptedRun(t *testing.T) {
-	if got := changesStatus(&result.Changes{Partial: true}); !strings.Contains(got, "interrupted") {
+	if got, _ := changesStatus(&result.Changes{Partial: true}); !strings.Contains(got, "interrupted") {
 		t.Errorf("changesStatus = %q, want a warning", got)
 	}
 }

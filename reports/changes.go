@@ -3,11 +3,11 @@ package reports
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"math"
 	"slices"
 	"strings"
 
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
@@ -48,19 +48,14 @@ func describeCostlierCommand(before, after *result.Strategy) (description string
 	return inProductTerms(after, description)
 }
 
-// Changes writes the differences between two results as text.
-func Changes(w io.Writer, c *result.Changes, style Style) error {
-	return changesDocument(c).text(w, style)
-}
-
-// ChangesMarkdown is like [Changes] but writes Markdown, for a pull request comment.
-func ChangesMarkdown(w io.Writer, c *result.Changes) error { return changesDocument(c).markdown(w) }
-
-// changesDocument lays out a comparison: pass or fail with the reason, the warnings, the
-// settings that changed, and the metrics that changed.
-func changesDocument(c *result.Changes) document {
+// Changes returns the report on a comparison: pass or fail with the reason, the warnings,
+// the settings that changed, and the metrics that changed.
+func Changes(c *result.Changes) *doc.Document {
 	c = result.Rounded(c)
-	return document{title: changesStatus(c), subtitle: changesSubtitle(c), sections: changesSections(c)}
+	status, reason := changesStatus(c)
+	others := slices.DeleteFunc(changeNotes(c), func(l doc.Line) bool { return l.Text == reason })
+	return &doc.Document{Title: status, Subtitle: changesSubtitle(c),
+		Blocks: []doc.Block{{Lines: others}, {Table: settingsTable(c.Settings)}, {Table: metricsTable(c)}}}
 }
 
 // changesSubtitle says what was compared and with what tolerance.
@@ -72,18 +67,9 @@ func changesSubtitle(c *result.Changes) string {
 	return strings.Join(append(parts, "tolerance: "+text.Percent(c.Tolerance)), " · ")
 }
 
-// changesSections returns the notes, the table of settings and the table of metrics.
-func changesSections(c *result.Changes) []section {
-	status := changesStatus(c)
-	lines := slices.DeleteFunc(changeNotes(c), func(l line) bool {
-		return strings.Contains(strings.ToLower(status), strings.ToLower(strings.TrimSuffix(l.text, ".")))
-	})
-	return []section{{lines: lines}, {table: settingsTable(c.Settings)}, {table: metricsTable(c)}}
-}
-
 // changeNotes returns everything that a reviewer should know besides the two tables, most
 // important first.
-func changeNotes(c *result.Changes) []line {
+func changeNotes(c *result.Changes) []doc.Line {
 	lines := slices.Concat(
 		notes(c, "FAILED", func(s *result.StrategyChanges) []string { return describeThresholds(s.NewlyFailing) }),
 		notes(c, "NEW", func(s *result.StrategyChanges) []string { return findingTexts(s.NewFindings) }),
@@ -94,14 +80,14 @@ func changeNotes(c *result.Changes) []line {
 		notes(c, "LOAD", describeLoadChange),
 		notes(c, "RESOLVED", func(s *result.StrategyChanges) []string { return findingTexts(s.ResolvedFindings) }))
 	if len(c.Added) > 0 {
-		lines = append(lines, line{"ADDED", text.List(c.Added) + ": only in the second result, so not compared."})
+		lines = append(lines, line("ADDED", text.List(c.Added)+": only in the second result, so not compared."))
 	}
 	return lines
 }
 
 // notes returns a labeled line for each distinct statement that describe makes about the
 // strategies. A statement that does not apply to all of them names those that it applies to.
-func notes(c *result.Changes, label string, describe func(*result.StrategyChanges) []string) (lines []line) {
+func notes(c *result.Changes, label string, describe func(*result.StrategyChanges) []string) (lines []doc.Line) {
 	var statements []string
 	strategies := map[string][]string{}
 	for i := range c.Strategies {
@@ -116,7 +102,7 @@ func notes(c *result.Changes, label string, describe func(*result.StrategyChange
 		if names := strategies[statement]; len(names) < len(c.Strategies) {
 			statement += ", with " + text.List(names)
 		}
-		lines = append(lines, line{label, statement + "."})
+		lines = append(lines, line(label, statement+"."))
 	}
 	return lines
 }

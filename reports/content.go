@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/reports/doc"
 	"hotslot/reports/palette"
 	"hotslot/reports/text"
 	"hotslot/result"
@@ -24,10 +25,10 @@ type Content struct {
 	Partial          string            `json:"partial"`    // warning shown if the run was interrupted
 	Headline         string            `json:"headline"`
 	Mechanism        string            `json:"mechanism"` // explanation of the baseline's bottleneck
-	Verdict          []Line            `json:"verdict"`
-	Comparison       Table             `json:"comparison"` // one row per strategy
+	Verdict          []doc.Line        `json:"verdict"`
+	Comparison       text.Table        `json:"comparison"` // one row per strategy
 	ThresholdSummary string            `json:"threshold_summary"`
-	Details          []Table           `json:"details"`
+	Details          []doc.Block       `json:"details"`
 	Strategies       []StrategyContent `json:"strategies"` // in the same order as Result.Strategies
 	Recommendations  []Recommendation  `json:"recommendations,omitempty"`
 }
@@ -43,20 +44,6 @@ type StrategyContent struct {
 	Fault     string           `json:"fault,omitempty"` // what failed, and how the cluster recovered
 	Thread    *ThreadBreakdown `json:"thread,omitempty"`
 	Resources []ResourceChart  `json:"resources,omitempty"`
-}
-
-// A Line is a sentence with a label such as "PROBLEM". A line without a label
-// continues the previous one.
-type Line struct {
-	Label string `json:"label"`
-	Text  string `json:"text"`
-}
-
-// A Table is a table of formatted values.
-type Table struct {
-	Name     string     `json:"name"`
-	Headings []string   `json:"headings"`
-	Rows     [][]string `json:"rows"`
 }
 
 // A Recommendation is a mitigation suggested by the advise command.
@@ -77,8 +64,8 @@ func NewContent(r *result.Result) *Content {
 		Partial:    partialWarning(r),
 		Headline:   headline(r),
 		Mechanism:  explainMechanism(baseline),
-		Verdict:    exportLines(verdict(r)),
-		Comparison: exportTable("strategies", strategies(r, true)),
+		Verdict:    pageLines(verdict(r)),
+		Comparison: strategies(r, true),
 	}
 	for i, color := range cssColors(palette.ForResult(r)) {
 		s := &r.Strategies[i]
@@ -101,9 +88,9 @@ func NewContent(r *result.Result) *Content {
 	if len(r.Thresholds) > 0 {
 		c.ThresholdSummary = thresholdTally(r)
 	}
-	for _, s := range append([]section{thresholds(r, true), queues(r)}, details(r)...) {
-		if s.table.DropEmpty(); len(s.table.Rows) > 0 {
-			c.Details = append(c.Details, exportTable(cmp.Or(s.name, "thresholds"), s.table))
+	for _, s := range append([]doc.Block{thresholds(r, true), queues(r)}, details(r)...) {
+		if s.Table.DropEmpty(); len(s.Table.Rows) > 0 {
+			c.Details = append(c.Details, doc.Block{Name: cmp.Or(s.Name, "thresholds"), Table: s.Table})
 		}
 	}
 	return c
@@ -112,7 +99,7 @@ func NewContent(r *result.Result) *Content {
 // NewAdviceContent returns the content of the HTML report for a.
 func NewAdviceContent(a *result.Advice) *Content {
 	c := NewContent(a.Result)
-	c.Verdict = append(c.Verdict, exportLines(ruledOutSection(a).lines)...)
+	c.Verdict = append(c.Verdict, pageLines(ruledOutSection(a).Lines)...)
 	for _, m := range recommended(a) {
 		c.Recommendations = append(c.Recommendations, Recommendation{recommendationSummary(m), m.Settings})
 	}
@@ -120,78 +107,13 @@ func NewAdviceContent(a *result.Advice) *Content {
 		best := a.Mitigations[i]
 		c.Headline = instruction(best)
 		if len(best.Risks) > 0 {
-			c.Verdict = slices.Insert(c.Verdict, min(2, len(c.Verdict)), Line{"RISK", text.Capitalize(strings.Join(best.Risks, "; ")) + "."})
+			c.Verdict = slices.Insert(c.Verdict, min(2, len(c.Verdict)), line("RISK", text.Capitalize(strings.Join(best.Risks, "; "))+"."))
 		}
 	}
 	if a.Partial {
-		c.Partial = adviceStatus(a).lines[0].text
+		c.Partial = adviceStatus(a).Lines[0].Text
 	}
 	return c
-}
-
-// A Summary is the data behind the HTML report of a capacity search or a
-// comparison. Exactly one of Capacity and Changes is set. The JSON encoding
-// includes only the fields that the charts need.
-type Summary struct {
-	Title       string    `json:"-"`
-	Subtitle    string    `json:"-"`
-	Headline    string    `json:"-"`
-	BeforeChart []Section `json:"-"`
-	AfterChart  []Section `json:"-"`
-
-	Capacity *result.Capacity `json:"capacity,omitempty"`
-	Colors   []string         `json:"colors,omitempty"` // CSS color of each strategy in Capacity
-	Changes  *result.Changes  `json:"changes,omitempty"`
-}
-
-// A Section is a group of lines followed by a table. Either may be empty.
-type Section struct {
-	Lines []Line
-	Table Table
-}
-
-// NewCapacitySummary returns the content of the HTML report for c.
-func NewCapacitySummary(c *result.Capacity) *Summary {
-	c = result.Rounded(c)
-	sections := exportSections(capacitySections(c))
-	return &Summary{
-		Title:       text.Clean(titleOf(&c.Scenario)),
-		Subtitle:    text.Clean(capacityModel(c)),
-		Headline:    text.Clean(capacityHeadline(c)),
-		BeforeChart: sections[:2],
-		AfterChart:  sections[2:],
-		Capacity:    c,
-		Colors:      cssColors(palette.ForCapacity(c)),
-	}
-}
-
-// NewChangesSummary returns the content of the HTML report for c.
-func NewChangesSummary(c *result.Changes) *Summary {
-	c = result.Rounded(c)
-	sections := exportSections(changesSections(c))
-	return &Summary{
-		Title:       text.Clean(titleOf(&c.After)),
-		Subtitle:    text.Clean(changesSubtitle(c)),
-		Headline:    text.Clean(changesStatus(c)),
-		BeforeChart: sections[:2],
-		AfterChart:  sections[2:],
-		Changes:     c,
-	}
-}
-
-// capacityHeadline states the maximum load of the first strategy, and that of
-// the best strategy if it is clearly higher.
-func capacityHeadline(c *result.Capacity) string {
-	if c.Vary != "" || len(c.Strategies) == 0 {
-		return ""
-	}
-	first := c.Strategies[0]
-	best := slices.MaxFunc(c.Strategies, func(a, b result.StrategyCapacity) int { return cmp.Compare(a.Factor[0], b.Factor[0]) })
-	s := fmt.Sprintf("%s handles %sx the current load", first.Name, text.Ratio(float64(first.Factor[0])))
-	if best.Factor[0] > first.Factor[1] {
-		s += fmt.Sprintf(", and %s handles %sx", best.Name, text.Ratio(float64(best.Factor[0])))
-	}
-	return s + "."
 }
 
 // chartData returns a copy of r reduced to what the page's charts need.
@@ -244,27 +166,12 @@ func cssColors(colors []palette.Color) []string {
 	return css
 }
 
-func exportSections(sections []section) []Section {
-	exported := make([]Section, len(sections))
-	for i, s := range sections {
-		s.table.DropEmpty()
-		exported[i] = Section{exportLines(s.lines), exportTable(s.name, s.table)}
-	}
-	return exported
-}
-
-// exportLines converts lines, dropping the blank ones that separate paragraphs
-// in the text report.
-func exportLines(lines []line) []Line {
-	var exported []Line
+// pageLines cleans lines and drops the blank ones that separate groups in the text report.
+func pageLines(lines []doc.Line) (kept []doc.Line) {
 	for _, l := range lines {
-		if l.text != "" {
-			exported = append(exported, Line{l.label, text.Clean(l.text)})
+		if l.Text != "" {
+			kept = append(kept, line(l.Label, text.Clean(l.Text)))
 		}
 	}
-	return exported
-}
-
-func exportTable(name string, t text.Table) Table {
-	return Table{name, t.Headers, t.Rows}
+	return kept
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
@@ -31,7 +32,7 @@ func totalCost(m *result.MonthlyCost) string {
 // monthlyCosts returns a section that splits each strategy's monthly cost into nodes and
 // cross-zone transfer, and states what the amounts assume. Strategies with the same split
 // share a line.
-func monthlyCosts(r *result.Result, all bool) (sec section) {
+func monthlyCosts(r *result.Result, all bool) (sec doc.Block) {
 	var splits, notes []string
 	names := map[string][]string{}
 	for _, s := range shownStrategies(r, all) {
@@ -54,13 +55,13 @@ func monthlyCosts(r *result.Result, all bool) (sec section) {
 		if len(r.Strategies) > 1 {
 			split = strings.Join(names[split], ", ") + ": " + split
 		}
-		sec.lines = append(sec.lines, line{text: split})
+		sec.Add("", split)
 	}
 	if len(notes) > 0 {
-		sec.lines = append(sec.lines, line{text: strings.Join(notes, " ")})
+		sec.Add("", strings.Join(notes, " "))
 	}
-	if len(sec.lines) > 0 {
-		sec.lines[0].label = "COST"
+	if len(sec.Lines) > 0 {
+		sec.Lines[0].Label = "COST"
 	}
 	return sec
 }

@@ -25,8 +25,8 @@ func TestMonthlyCosts(t *testing.T) {
 	} {
 		r := &result.Result{Strategies: []result.Strategy{{Name: "a", Seeds: 1, Cost: result.Cost{Monthly: tt.cost}}}}
 		var got string
-		for _, l := range monthlyCosts(r, false).lines {
-			got += l.text + "\n"
+		for _, l := range monthlyCosts(r, false).Lines {
+			got += l.Text + "\n"
 		}
 		if total := totalCost(tt.cost); total != tt.total || (got == "") != (tt.cost == nil) || strings.Contains(got, "$0 ") {
 			t.Errorf("total is %q, want %q; text:\n%s", total, tt.total, got)

@@ -7,13 +7,14 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
 
 // details returns the sections that follow the summary. Any of them may be empty.
-func details(r *result.Result) []section {
-	return []section{
+func details(r *result.Result) []doc.Block {
+	return []doc.Block{
 		breakdown(r), findings(r), failovers(r), migrations(r), slotProblems(r), timeline(r), workloads(r), commands(r),
 		cpuBreakdown(r), errorCounts(r), failureBreakdown(r),
 		changedSettings(r),
@@ -24,20 +25,20 @@ func details(r *result.Result) []section {
 func detailNames(r *result.Result) string {
 	var names []string
 	for _, s := range details(r) {
-		if len(s.table.Rows) > 0 {
-			names = append(names, s.name)
+		if len(s.Table.Rows) > 0 {
+			names = append(names, s.Name)
 		}
 	}
 	return strings.Join(names, ", ")
 }
 
-func newDetail(name string, heads ...string) section {
-	return section{name: name, table: text.Table{Headers: heads}}
+func newDetail(name string, heads ...string) doc.Block {
+	return doc.Block{Name: name, Table: text.Table{Headers: heads}}
 }
 
 // breakdown splits the mean latency into its components, for all successful operations
 // and for the slowest 1%.
-func breakdown(r *result.Result) section {
+func breakdown(r *result.Result) doc.Block {
 	s := newDetail("latency breakdown", "LATENCY BREAKDOWN", "OPERATIONS", "MEAN", "CLIENT WAIT", "NETWORK", "SERVER QUEUE",
 		"EXECUTION", "REDIRECT", "PROXY")
 	for _, st := range r.Strategies {
@@ -63,7 +64,7 @@ func breakdown(r *result.Result) section {
 				}
 				row = append(row, share)
 			}
-			s.table.Add(row...)
+			s.Table.Add(row...)
 			name = ""
 		}
 	}
@@ -72,7 +73,7 @@ func breakdown(r *result.Result) section {
 
 // findings lists the findings that the verdict does not already mention, with the
 // strategies that they apply to.
-func findings(r *result.Result) section {
+func findings(r *result.Result) doc.Block {
 	var all messageGroups
 	for _, s := range baselineFirst(r) {
 		b := &s.Diagnosis.Bottleneck
@@ -89,7 +90,7 @@ func findings(r *result.Result) section {
 
 // slotProblems lists unfinished migrations, unavailable slots, and keys that were lost,
 // duplicated or left on the wrong node.
-func slotProblems(r *result.Result) section {
+func slotProblems(r *result.Result) doc.Block {
 	var all messageGroups
 	for _, s := range r.Strategies {
 		for _, m := range s.Migrations {
@@ -132,17 +133,17 @@ func (n *messageGroups) add(strategy, text string) {
 	}
 }
 
-func (n *messageGroups) section(name string, r *result.Result) section {
+func (n *messageGroups) section(name string, r *result.Result) doc.Block {
 	s := newDetail(name, strings.ToUpper(name), "STRATEGIES")
 	for _, t := range n.messages {
-		s.table.Add(t, strategyList(r, n.strategies[t]))
+		s.Table.Add(t, strategyList(r, n.strategies[t]))
 	}
 	return s
 }
 
 // failovers shows the time from the fault to each failover step, the outage, and the
 // lost writes. It skips strategies in which no node was suspected or promoted.
-func failovers(r *result.Result) section {
+func failovers(r *result.Result) doc.Block {
 	s := newDetail("failover steps", "FAILOVER", "PFAIL", "FAIL", "ELECTION", "PROMOTED", "CONVERGED", "RECOVERED",
 		"OUTAGE",
 		"SLOT-SECONDS", "LOST WRITES")
@@ -162,14 +163,14 @@ func failovers(r *result.Result) section {
 				row = append(row, fmt.Sprintf("%s (%d of %d seeds)", text.Micros.Mean(m), m.N, st.Seeds))
 			}
 		}
-		s.table.Add(append(row, text.Micros.Mean(c.Longest), text.Count.Mean(c.SlotSeconds),
+		s.Table.Add(append(row, text.Micros.Mean(c.Longest), text.Count.Mean(c.SlotSeconds),
 			text.Exact(c.LostWrites))...)
 	}
 	return s
 }
 
 // migrations shows the size, duration and impact of each slot migration.
-func migrations(r *result.Result) section {
+func migrations(r *result.Result) doc.Block {
 	s := newDetail("migrations", "MIGRATION", "EVENT", "DURATION", "SLOTS", "KEYS", "BYTES", "ROUND TRIPS", "SOURCE BLOCKED",
 		"TARGET BLOCKED", "WRITES PAUSED", "P99 BEFORE", "P99 DURING")
 	known := func(m result.Mean) string {
@@ -184,7 +185,7 @@ func migrations(r *result.Result) section {
 			if m.Slots.Mean < m.SlotsPlanned.Mean {
 				slots += " of " + text.Exact(m.SlotsPlanned)
 			}
-			s.table.Add(st.Name, m.Event, migrationDuration(m), slots, text.Exact(m.Keys), text.Bytes.Mean(m.Bytes),
+			s.Table.Add(st.Name, m.Event, migrationDuration(m), slots, text.Exact(m.Keys), text.Bytes.Mean(m.Bytes),
 				text.Exact(m.RoundTrips), text.Micros.Mean(m.BlockSource), text.Micros.Mean(m.BlockTarget),
 				text.Micros.Mean(m.Pause),
 				known(m.P99Before), known(m.P99During))
@@ -197,13 +198,13 @@ func migrations(r *result.Result) section {
 const maxTimelineSteps = 25
 
 // timeline shows the events in the first seed's run of the first strategy that has any.
-func timeline(r *result.Result) section {
+func timeline(r *result.Result) doc.Block {
 	s := newDetail("timeline", "TIME", "ELAPSED", "NODE", "EVENT")
 	i := slices.IndexFunc(r.Strategies, func(s result.Strategy) bool { return s.Control != nil && len(s.Timeline) > 0 })
 	if i < 0 {
 		return s
 	}
-	s.lines = []line{{"TIMELINE", fmt.Sprintf("%s, seed %d", r.Strategies[i].Name, r.Seeds[0])}}
+	s.Lines = []doc.Line{line("TIMELINE", fmt.Sprintf("%s, seed %d", r.Strategies[i].Name, r.Seeds[0]))}
 	steps := r.Strategies[i].Timeline
 	for _, step := range steps[:min(maxTimelineSteps, len(steps))] {
 		after, node := "", inProductTerms(&r.Strategies[i], step.Node)
@@ -213,10 +214,10 @@ func timeline(r *result.Result) section {
 		if node == "" && step.Nodes > 0 {
 			node = fmt.Sprintf("%d nodes", step.Nodes)
 		}
-		s.table.Add(fmt.Sprintf("%.3f s", step.Seconds), after, node, step.Text+repeatSuffix(step))
+		s.Table.Add(fmt.Sprintf("%.3f s", step.Seconds), after, node, step.Text+repeatSuffix(step))
 	}
 	if left := len(steps) - maxTimelineSteps; left > 0 {
-		s.table.Add("", "", "", fmt.Sprintf("%d more; use --events FILE to save them all", left))
+		s.Table.Add("", "", "", fmt.Sprintf("%d more; use --events FILE to save them all", left))
 	}
 	return s
 }
@@ -242,7 +243,7 @@ func repeatSuffix(s result.Step) string {
 
 // workloads compares the strategies for each workload. It is empty unless there are at
 // least two workloads.
-func workloads(r *result.Result) section {
+func workloads(r *result.Result) doc.Block {
 	s := newDetail("workloads", "WORKLOAD", "STRATEGY", "THROUGHPUT", "P50", "P99", "ERRORS")
 	var names []string
 	for _, st := range r.Strategies {
@@ -260,7 +261,7 @@ func workloads(r *result.Result) section {
 		for _, st := range r.Strategies {
 			for _, w := range st.Workloads {
 				if w.Name == name {
-					s.table.Add(head, st.Name, text.Rate.Number(w.Throughput), latencyCell(w.Errors, w.Latency.P50),
+					s.Table.Add(head, st.Name, text.Rate.Number(w.Throughput), latencyCell(w.Errors, w.Latency.P50),
 						latencyCell(w.Errors, w.Latency.P99.Mean), text.Percent(w.Errors.Rate))
 					head = ""
 				}
@@ -277,7 +278,7 @@ const (
 
 // commands lists the most expensive commands on each strategy's busiest node. CPU is
 // given as a share of one core.
-func commands(r *result.Result) section {
+func commands(r *result.Result) doc.Block {
 	s := newDetail("commands", "COMMANDS", "BUSIEST NODE", "COMMAND", "CPU", "RATE", "SLOWEST", "KEY")
 	for i := range r.Strategies {
 		n := busiestNode(&r.Strategies[i])
@@ -288,7 +289,7 @@ func commands(r *result.Result) section {
 		}
 		for _, c := range n.Calls[:min(maxCommands, len(n.Calls))] {
 			if c.CPU >= minCommandShare*n.Utilization {
-				s.table.Add(name, node, c.Command, text.Percent(c.CPU), text.Rate.Number(c.Rate),
+				s.Table.Add(name, node, c.Command, text.Percent(c.CPU), text.Rate.Number(c.Rate),
 					text.Micros.Number(c.Longest), cmp.Or(c.LongestKey, hot))
 				name, node, hot = "", "", ""
 			}
@@ -298,7 +299,7 @@ func commands(r *result.Result) section {
 }
 
 // errorCounts shows each strategy's error counts by type.
-func errorCounts(r *result.Result) section {
+func errorCounts(r *result.Result) doc.Block {
 	s := newDetail("errors", "ERRORS", "COUNT BY TYPE")
 	for _, st := range r.Strategies {
 		var items []string
@@ -306,19 +307,19 @@ func errorCounts(r *result.Result) section {
 			items = append(items, kind+" "+text.Exact(result.One(st.Errors.Kinds[kind])))
 		}
 		if len(items) > 0 {
-			s.table.Add(st.Name, strings.Join(items, ", "))
+			s.Table.Add(st.Name, strings.Join(items, ", "))
 		}
 	}
 	return s
 }
 
 // changedSettings lists the settings that each strategy overrides.
-func changedSettings(r *result.Result) section {
+func changedSettings(r *result.Result) doc.Block {
 	s := newDetail("settings", "SETTINGS", "SETTING", "VALUE")
 	for _, st := range r.Strategies {
 		name := st.Name
 		for _, path := range slices.Sorted(maps.Keys(st.Changes)) {
-			s.table.Add(name, path, fmt.Sprint(st.Changes[path]))
+			s.Table.Add(name, path, fmt.Sprint(st.Changes[path]))
 			name = ""
 		}
 	}

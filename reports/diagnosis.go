@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
@@ -16,7 +17,7 @@ const maxFurtherCauses = 2
 
 // diagnosisLines returns the lines that follow a strategy's problem and leading cause: further
 // causes, the trigger, and the story of any fault.
-func diagnosisLines(s *result.Strategy) (lines []line) {
+func diagnosisLines(s *result.Strategy) (lines []doc.Line) {
 	d := &s.Diagnosis
 	label := "ALSO"
 	for i := 1; i < len(d.Causes); i++ {
@@ -24,22 +25,22 @@ func diagnosisLines(s *result.Strategy) (lines []line) {
 			continue
 		}
 		if msg := describeFurtherCause(s, i); msg != "" {
-			lines, label = append(lines, line{label, msg}), ""
+			lines, label = append(lines, line(label, msg)), ""
 		}
 	}
 	lines = append(lines, settingLines(s)...)
 	if t := d.Trigger; t != nil && (d.Fault == nil || t.Event != d.Fault.Trigger.Event) {
-		lines = append(lines, line{"TRIGGER", sentence(s, triggerClause(t, 0))})
+		lines = append(lines, line("TRIGGER", sentence(s, triggerClause(t, 0))))
 	}
 	if d.Fault != nil {
-		lines = append(lines, line{"FAULT", describeFault(s, d.Fault, text.Percent(d.Fault.FailedShare)+" of")})
+		lines = append(lines, line("FAULT", describeFault(s, d.Fault, text.Percent(d.Fault.FailedShare)+" of")))
 	}
 	return lines
 }
 
 // settingLines names the settings that contribute to the causes of a problem, in the order of
 // those causes.
-func settingLines(s *result.Strategy) (lines []line) {
+func settingLines(s *result.Strategy) (lines []doc.Line) {
 	const maxLines = 3
 	label := "SETTING"
 	rank := func(f result.Factor) int {
@@ -49,7 +50,7 @@ func settingLines(s *result.Strategy) (lines []line) {
 	slices.SortStableFunc(factors, func(a, b result.Factor) int { return rank(a) - rank(b) })
 	for _, f := range factors {
 		if len(s.Diagnosis.Problems) > 0 && len(lines) < maxLines && rank(f) >= 0 {
-			lines, label = append(lines, line{label, sentence(s, f.Text)}), ""
+			lines, label = append(lines, line(label, sentence(s, f.Text))), ""
 		}
 	}
 	return lines
@@ -176,7 +177,7 @@ func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
 }
 
 // cpuBreakdown shows what the node that matters most spent its time on.
-func cpuBreakdown(r *result.Result) section {
+func cpuBreakdown(r *result.Result) doc.Block {
 	const maxRows = 5
 	out := newDetail("main thread time", "MAIN THREAD TIME", "NODE", "PERIOD", "BUSY", "SPENT ON", "SHARE")
 	for i := range r.Strategies {
@@ -188,7 +189,7 @@ func cpuBreakdown(r *result.Result) section {
 		}
 		for _, w := range s.Diagnosis.CPU[:min(maxRows, len(s.Diagnosis.CPU))] {
 			if !s.Idle {
-				out.table.Add(append(head, describeWork(s, w.Work, w.Command), text.Percent(w.Share))...)
+				out.Table.Add(append(head, describeWork(s, w.Work, w.Command), text.Percent(w.Share))...)
 				head = make([]string, len(head))
 			}
 		}
@@ -197,7 +198,7 @@ func cpuBreakdown(r *result.Result) section {
 }
 
 // failureBreakdown shows why each strategy's operations failed.
-func failureBreakdown(r *result.Result) section {
+func failureBreakdown(r *result.Result) doc.Block {
 	out := newDetail("failure causes", "FAILURES", "CAUSE", "SHARE", "NODE", "PERIOD", "RETRIED")
 	for i := range r.Strategies {
 		s := &r.Strategies[i]
@@ -208,7 +209,7 @@ func failureBreakdown(r *result.Result) section {
 				continue
 			}
 			f := &s.Accounting.Failures[k]
-			out.table.Add(name, causeLabels[f.Cause], text.Percent(share.Share), inProductTerms(s, f.Node),
+			out.Table.Add(name, causeLabels[f.Cause], text.Percent(share.Share), inProductTerms(s, f.Node),
 				formatSeconds(f.Period.FromS)+" to "+formatSeconds(f.Period.ToS), text.Percent(f.Retried/f.Operations))
 			name = ""
 		}

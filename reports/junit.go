@@ -86,7 +86,7 @@ func newSuite(r *result.Result) junitSuite {
 		s.Cases = append(s.Cases, junitCase{Class: s.Name, Name: "all runs finish", Error: &junitMessage{partialWarning(r)}})
 	}
 	for _, l := range verdict(r) {
-		s.Output += strings.TrimSpace(text.Clean(l.label+" "+l.text)) + "\n"
+		s.Output += strings.TrimSpace(text.Clean(l.Label+" "+l.Text)) + "\n"
 	}
 	for _, t := range r.Thresholds {
 		c := junitCase{Class: t.Strategy, Name: t.Expr}

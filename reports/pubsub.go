@@ -1,13 +1,14 @@
 package reports
 
 import (
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
 
 // subscribers shows how published messages reach their subscribers. It is empty if no
 // strategy has any.
-func subscribers(r *result.Result) section {
+func subscribers(r *result.Result) doc.Block {
 	s := newDetail("subscribers", "SUBSCRIBERS", "DELIVERED", "DELIVERY P50", "DELIVERY P99", "LOST", "DISCONNECTED")
 	latency := func(micros float64) string {
 		if micros == 0 {
@@ -17,7 +18,7 @@ func subscribers(r *result.Result) section {
 	}
 	for _, st := range r.Strategies {
 		if p := st.PubSub; p != nil {
-			s.table.Add(st.Name, text.Count.Number(p.Delivered)+" msg/s", latency(p.P50), latency(p.P99),
+			s.Table.Add(st.Name, text.Count.Number(p.Delivered)+" msg/s", latency(p.P50), latency(p.P99),
 				text.Percent(p.LossRate), text.Count.Number(p.Disconnected))
 		}
 	}

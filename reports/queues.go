@@ -3,13 +3,14 @@ package reports
 import (
 	"slices"
 
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
 
 // queues shows the depth and the wait times of each strategy's job queues. It is empty
 // unless a workload has consumers.
-func queues(r *result.Result) section {
+func queues(r *result.Result) doc.Block {
 	s := newDetail("job queues", "JOB QUEUES", "WORKLOAD", "JOBS TAKEN", "DROPPED", "DEPTH", "MAX DEPTH", "WAIT P50", "WAIT P99",
 		"CONSUMERS BUSY", "CONSUMER ERRORS")
 	for _, st := range baselineFirst(r) {
@@ -20,7 +21,7 @@ func queues(r *result.Result) section {
 				if q.Throughput == 0 && q.DepthMax == 0 { // There were no jobs.
 					p50, p99 = "-", "-"
 				}
-				s.table.Add(name, w.Name, text.Count.Number(q.Throughput)+"/s", text.Count.Number(q.Dropped),
+				s.Table.Add(name, w.Name, text.Count.Number(q.Throughput)+"/s", text.Count.Number(q.Dropped),
 					text.Count.Number(q.DepthMean), text.Count.Number(q.DepthMax), p50, p99, text.Percent(q.Utilization),
 					text.Count.Number(q.Errors))
 				name = ""

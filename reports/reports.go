@@ -2,6 +2,7 @@
 // Actions annotations and request traces. The output depends only on the result, never
 // on the time or the machine.
 //
+// Each report for people is a [doc.Document], which package doc writes as text or Markdown.
 // The package only presents results. Bottlenecks and outcomes come from the diagnosis
 // stored in the result. Charts are drawn by package plots, and the HTML report is
 // assembled by package page.
@@ -51,9 +52,12 @@ func provenance(r *result.Result) string {
 }
 
 // model describes the simulated system: server version, topology and cost profile.
-func model(r *result.Result) string { return modelOf(&r.Model) }
+func model(r *result.Result) string {
+	return modelOf(&r.Model, text.Plural(float64(r.Model.Primaries), "primary"))
+}
 
-func modelOf(m *result.Model) string {
+// modelOf is like model, but takes the number of primaries as text.
+func modelOf(m *result.Model, primaries string) string {
 	if m.Version == "" {
 		return ""
 	}
@@ -61,7 +65,7 @@ func modelOf(m *result.Model) string {
 	if m.ReplicasVary {
 		replicas = "up to " + replicas
 	}
-	nodes := fmt.Sprintf("%s, %s each", text.Plural(float64(m.Primaries), "primary"), replicas)
+	nodes := fmt.Sprintf("%s, %s each", primaries, replicas)
 	server := "node"
 	if m.Members > 0 {
 		nodes = fmt.Sprintf("%s of %d threads, %s", text.Plural(float64(m.Members), "member"), m.Primaries/m.Members,

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
@@ -65,7 +66,8 @@ func describeThresholds(thresholds []result.Threshold) (descriptions []string) {
 
 // changesStatus returns the first line of a comparison: pass or fail, with the most specific
 // reason. A hot key or slot comes first, because it explains the thresholds and metrics.
-func changesStatus(c *result.Changes) string {
+// It also returns the text of the note that the line repeats, if any.
+func changesStatus(c *result.Changes) (status, note string) {
 	harmful := func(rules ...string) func(*result.StrategyChanges) []string {
 		return func(s *result.StrategyChanges) []string {
 			return findingTexts(slices.DeleteFunc(slices.Clone(s.NewFindings), func(f result.Finding) bool {
@@ -84,13 +86,13 @@ func changesStatus(c *result.Changes) string {
 	warnings := changeWarnings(c)
 	switch {
 	case len(candidates) > 0:
-		return candidates[0].label + ": " + strings.TrimSuffix(candidates[0].text, ".")
+		return candidates[0].Label + ": " + strings.TrimSuffix(candidates[0].Text, "."), candidates[0].Text
 	case len(warnings) > 0:
-		return "Passed with " + text.Plural(float64(len(warnings)), "warning") + ": " + strings.TrimSuffix(warnings[0].text, ".")
+		return "Passed with " + text.Plural(float64(len(warnings)), "warning") + ": " + strings.TrimSuffix(warnings[0].Text, "."), warnings[0].Text
 	case len(metricsTable(c).Rows) > 0:
-		return "Passed: no regression beyond the tolerance"
+		return "Passed: no regression beyond the tolerance", ""
 	}
-	return "Passed: no significant change"
+	return "Passed: no significant change", ""
 }
 
 // describeRegressions describes the metrics that got worse by more than the tolerance. Lost
@@ -109,16 +111,16 @@ func describeRegressions(s *result.StrategyChanges) (descriptions []string) {
 
 // changeWarnings returns the changes that weaken the system or the test. They need a
 // reviewer's attention because they make the metrics look the same or better.
-func changeWarnings(c *result.Changes) []line {
+func changeWarnings(c *result.Changes) []doc.Line {
 	const label = "WARNING"
-	var lines []line
+	var lines []doc.Line
 	if c.Partial {
-		lines = append(lines, line{label, "a run was interrupted, so only the seeds that had finished are compared."})
+		lines = append(lines, line(label, "a run was interrupted, so only the seeds that had finished are compared."))
 	}
 	lines = append(lines, notes(c, label, describeLostRedundancy)...)
 	for _, s := range c.Settings {
 		if consequence := describeWeakenedSetting(s); consequence != "" {
-			lines = append(lines, line{label, consequence + "."})
+			lines = append(lines, line(label, consequence+"."))
 		}
 	}
 	lines = append(lines, notes(c, label, func(s *result.StrategyChanges) (descriptions []string) {
@@ -132,11 +134,11 @@ func changeWarnings(c *result.Changes) []line {
 		return descriptions
 	})...)
 	if len(c.Removed) > 0 {
-		lines = append(lines, line{label, text.List(c.Removed) + ": only in the first result, so no longer tested."})
+		lines = append(lines, line(label, text.List(c.Removed)+": only in the first result, so no longer tested."))
 	}
 	if c.Duration[0] != c.Duration[1] || c.Warmup[0] != c.Warmup[1] {
-		lines = append(lines, line{label, fmt.Sprintf("the run length changed from %g s (%g s warm-up) to %g s (%g s warm-up), "+
-			"which skews the effect of faults and growing queues.", c.Duration[0], c.Warmup[0], c.Duration[1], c.Warmup[1])})
+		lines = append(lines, line(label, fmt.Sprintf("the run length changed from %g s (%g s warm-up) to %g s (%g s warm-up), "+
+			"which skews the effect of faults and growing queues.", c.Duration[0], c.Warmup[0], c.Duration[1], c.Warmup[1])))
 	}
 	return lines
 }

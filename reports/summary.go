@@ -7,16 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
-
-// A section is a part of a report: labeled lines, a table, or both.
-type section struct {
-	name  string // title of a details section; empty in the summary
-	lines []line
-	table text.Table
-}
 
 const (
 	maxSummaryRows  = 12    // strategies shown without --details
@@ -28,9 +22,9 @@ const (
 // summary returns the sections of the default report: the verdict, the strategy table
 // and the thresholds. A scenario without a workload shows its failovers and timeline
 // instead of a verdict. If all is set, no strategies or thresholds are omitted.
-func summary(r *result.Result, all bool) []section {
+func summary(r *result.Result, all bool) []doc.Block {
 	if slices.ContainsFunc(r.Strategies, func(s result.Strategy) bool { return !s.Idle }) {
-		return []section{{lines: verdict(r)}, {table: strategies(r, all)}, {table: subscribers(r).table},
+		return []doc.Block{{Lines: verdict(r)}, {Table: strategies(r, all)}, {Table: subscribers(r).Table},
 			queues(r), monthlyCosts(r, all), thresholds(r, all), autoSeeds(r)}
 	}
 	var t text.Table
@@ -38,9 +32,9 @@ func summary(r *result.Result, all bool) []section {
 		t = strategies(r, all)
 	}
 	if all { // the remaining sections are part of the details
-		return []section{{lines: caveats(r)}, {table: t}, thresholds(r, all)}
+		return []doc.Block{{Lines: caveats(r)}, {Table: t}, thresholds(r, all)}
 	}
-	return []section{{lines: caveats(r)}, {table: t}, failovers(r), migrations(r), timeline(r), thresholds(r, all)}
+	return []doc.Block{{Lines: caveats(r)}, {Table: t}, failovers(r), migrations(r), timeline(r), thresholds(r, all)}
 }
 
 // strategies returns the strategy comparison table. It adds columns for metrics used in
@@ -48,7 +42,7 @@ func summary(r *result.Result, all bool) []section {
 func strategies(r *result.Result, all bool) text.Table {
 	metrics := extraMetrics(r)
 	t := strategyTable(r, all, metrics)
-	for len(metrics) > 0 && t.Width() > defaultWidth {
+	for len(metrics) > 0 && t.Width() > doc.DefaultWidth {
 		metrics = metrics[:len(metrics)-1]
 		t = strategyTable(r, all, metrics)
 	}

@@ -6,19 +6,20 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
 
 // thresholds summarizes the threshold verdicts and lists those that did not pass. If all
 // is set, it lists the passing ones too.
-func thresholds(r *result.Result, all bool) section {
+func thresholds(r *result.Result, all bool) doc.Block {
 	if len(r.Thresholds) == 0 {
-		return section{}
+		return doc.Block{}
 	}
-	s := section{lines: []line{{"THRESHOLDS", thresholdTally(r)}}}
-	s.table.KeepColumns = 4
-	s.table.Headers = []string{"", "STRATEGY", "THRESHOLD", "VALUE", "95% CI", "REASON"}
+	s := doc.Block{Lines: []doc.Line{line("THRESHOLDS", thresholdTally(r))}}
+	s.Table.KeepColumns = 4
+	s.Table.Headers = []string{"", "STRATEGY", "THRESHOLD", "VALUE", "95% CI", "REASON"}
 	strategiesByRow := map[string][]string{} // strategies with identical results share a row
 	var rows [][]string
 	for _, t := range failuresFirst(r.Thresholds) {
@@ -33,16 +34,16 @@ func thresholds(r *result.Result, all bool) section {
 	}
 	for _, row := range rows {
 		row[1] = strategyList(r, strategiesByRow[strings.Join(row, "\n")])
-		s.table.Add(row...)
+		s.Table.Add(row...)
 	}
 	return s
 }
 
 // autoSeeds explains the number of seeds if it was chosen automatically and the run was
 // not interrupted.
-func autoSeeds(r *result.Result) section {
+func autoSeeds(r *result.Result) doc.Block {
 	if r.Auto == nil || r.Partial {
-		return section{}
+		return doc.Block{}
 	}
 	n, abbreviate := text.Plural(float64(len(r.Seeds)), "seed"), func(all []string) string {
 		if more := len(all) - 2; more > 0 {
@@ -57,7 +58,7 @@ func autoSeeds(r *result.Result) section {
 	case len(r.Auto.LastUndecided) > 0:
 		msg += ". Last to converge: " + abbreviate(r.Auto.LastUndecided)
 	}
-	return section{lines: []line{{"SEEDS", msg + "."}}}
+	return doc.Block{Lines: []doc.Line{line("SEEDS", msg+".")}}
 }
 
 // thresholdTally summarizes the verdicts, as in "1 of 6 failed, 2 inconclusive".

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
@@ -32,25 +33,17 @@ func Stories(r *result.Recording, slowest int) (all []Story) {
 	return all
 }
 
-// Trace writes stories as text.
-func Trace(w io.Writer, stories []Story, style Style) error {
-	if style.Width == 0 {
-		style.Width = defaultWidth
-	}
-	p := &printer{style: style}
-	for i, s := range stories {
-		if i > 0 {
-			p.WriteByte('\n')
-		}
-		p.WriteString(style.bold(text.Clean(s.Name)) + "\n")
-		table := text.Table{Headers: []string{"ELAPSED", "WHERE", "EVENT"}}
+// Trace returns a report with a table of steps for each story.
+func Trace(stories []Story) *doc.Document {
+	d := new(doc.Document)
+	for _, s := range stories {
+		table := text.Table{Headers: []string{"ELAPSED", "WHERE", "EVENT"}, KeepColumns: 3}
 		for _, step := range s.Steps {
 			table.Add(step.elapsed(), s.location(step), strings.TrimSpace(step.Title+" "+step.Text))
 		}
-		table.Text(&p.Builder, "  ", style.Width, style.bold)
+		d.Add(doc.Block{Heading: s.Name, Table: table})
 	}
-	_, err := io.WriteString(w, p.String())
-	return err
+	return d
 }
 
 // location names the actors involved in a step: the senders and receivers of its

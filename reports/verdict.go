@@ -7,13 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
-
-// A line is a sentence in a report, with a label such as PROBLEM or WORKS. A line
-// without a label continues the previous one, and a line without text is blank.
-type line struct{ label, text string }
 
 // outcomeLabels gives the label for each outcome, in display order. Strategies that work
 // are listed separately by workingLines.
@@ -27,20 +24,20 @@ var outcomeLabels = []struct {
 
 // verdict returns the lines at the top of a report. For each offered load, it describes
 // the reference strategy and how the other strategies compare with it.
-func verdict(r *result.Result) (lines []line) {
+func verdict(r *result.Result) (lines []doc.Line) {
 	groups := groupByReference(r)
 	for _, g := range groups {
 		ref := g[0]
 		if len(groups) > 1 {
 			if len(lines) > 0 {
-				lines = append(lines, line{})
+				lines = append(lines, doc.Line{})
 			}
-			lines = append(lines, line{"LOAD", describeLoad(ref)})
+			lines = append(lines, line("LOAD", describeLoad(ref)))
 		}
 		if ref.Diagnosis.Outcome == result.HasProblem {
-			lines = append(lines, line{"PROBLEM", describeProblem(ref)})
+			lines = append(lines, line("PROBLEM", describeProblem(ref)))
 		} else {
-			lines = append(lines, line{"RESULT", strings.TrimSpace(describePerformance(ref) + ". " + describeCause(ref))})
+			lines = append(lines, line("RESULT", strings.TrimSpace(describePerformance(ref)+". "+describeCause(ref))))
 		}
 		lines = append(lines, diagnosisLines(ref)...)
 		lines = append(lines, workingLines(g)...)
@@ -50,11 +47,11 @@ func verdict(r *result.Result) (lines []line) {
 				if i == 0 {
 					label = o.label
 				}
-				lines = append(lines, line{label, msg})
+				lines = append(lines, line(label, msg))
 			}
 		}
 		if slices.ContainsFunc(g, func(s *result.Strategy) bool { return s.Diagnosis.Outcome == result.NotComparable }) {
-			lines = append(lines, line{"", "The injected fault or the measurement window is not the same as in " + ref.Name + "."})
+			lines = append(lines, line("", "The injected fault or the measurement window is not the same as in "+ref.Name+"."))
 		}
 	}
 	return append(lines, caveats(r)...)
@@ -62,13 +59,13 @@ func verdict(r *result.Result) (lines []line) {
 
 // caveats returns warnings about things that the averages hide: an outlier seed, an
 // event that never fired, or a run that was too short.
-func caveats(r *result.Result) []line {
+func caveats(r *result.Result) []doc.Line {
 	return slices.Concat(worstSeeds(r), untestedLines(r), findingLines(r, longCycle, "SHORT RUN"))
 }
 
 // untestedLines reports the events that never happened or did not finish, and the strategies
 // about which the run therefore says nothing.
-func untestedLines(r *result.Result) []line {
+func untestedLines(r *result.Result) []doc.Line {
 	lines := findingLines(r, missedEvent, "NOT TESTED")
 	var names []string
 	for _, s := range baselineFirst(r) {
@@ -83,12 +80,12 @@ func untestedLines(r *result.Result) []line {
 	if lines == nil {
 		label = "NOT TESTED"
 	}
-	return append(lines, line{label, "The run ends too early to judge " + text.List(names) + "."})
+	return append(lines, line(label, "The run ends too early to judge "+text.List(names)+"."))
 }
 
 // worstSeeds reports, for each strategy, the seed whose outage is far above the mean. If
 // there is none, it looks for a seed with an unusually high error rate.
-func worstSeeds(r *result.Result) (lines []line) {
+func worstSeeds(r *result.Result) (lines []doc.Line) {
 	const outlierFactor = 1.5
 	label := "WORST SEED"
 	for _, s := range shownStrategies(r, false) {
@@ -106,14 +103,14 @@ func worstSeeds(r *result.Result) (lines []line) {
 		default:
 			continue
 		}
-		lines, label = append(lines, line{label, s.Name + ": " + msg + "."}), ""
+		lines, label = append(lines, line(label, s.Name+": "+msg+".")), ""
 	}
 	return lines
 }
 
 // findingLines returns a line for each distinct finding of the given rule. It names the
 // affected strategies unless the finding applies to all of them.
-func findingLines(r *result.Result, rule, label string) (lines []line) {
+func findingLines(r *result.Result, rule, label string) (lines []doc.Line) {
 	var all messageGroups
 	for _, s := range baselineFirst(r) {
 		for _, f := range s.Findings {
@@ -127,7 +124,7 @@ func findingLines(r *result.Result, rule, label string) (lines []line) {
 		if names := all.strategies[t]; len(names) < len(r.Strategies) {
 			msg += " (in " + text.List(names) + ")"
 		}
-		lines = append(lines, line{label, msg + "."})
+		lines = append(lines, line(label, msg+"."))
 	}
 	return lines
 }
@@ -315,7 +312,7 @@ const p99TradeOffFactor = 2
 
 // workingLines describes the cheapest strategy that solves the problem and lists the
 // others that do.
-func workingLines(group []*result.Strategy) (lines []line) {
+func workingLines(group []*result.Strategy) (lines []doc.Line) {
 	var all []*result.Strategy
 	for _, s := range group {
 		if s.Diagnosis.Outcome == result.Works {
@@ -345,9 +342,9 @@ func workingLines(group []*result.Strategy) (lines []line) {
 	if first.Diagnosis.Has(result.NearLimit) {
 		label = "NEAR LIMIT" // slightly more load would saturate it
 	}
-	lines = append(lines, line{label, msg})
+	lines = append(lines, line(label, msg))
 	if phrases, settings := describeChanges(first, group[0]); len(phrases)+len(settings) > 1 { // a name can hide some of them
-		lines = append(lines, line{"", "All of its changes: " + describeRemedy(first, group[0])})
+		lines = append(lines, line("", "All of its changes: "+describeRemedy(first, group[0])))
 	}
 	var also, limited []string
 	for _, s := range all[1:] {
@@ -358,10 +355,10 @@ func workingLines(group []*result.Strategy) (lines []line) {
 		}
 	}
 	if len(also) > 0 {
-		lines = append(lines, line{"", "Other strategies that work: " + text.List(also) + "."})
+		lines = append(lines, line("", "Other strategies that work: "+text.List(also)+"."))
 	}
 	if len(limited) > 0 {
-		lines = append(lines, line{"", "Working, but with little headroom: " + text.List(limited) + "."})
+		lines = append(lines, line("", "Working, but with little headroom: "+text.List(limited)+"."))
 	}
 	return append(lines, remainingOutages(all)...)
 }
@@ -393,7 +390,7 @@ func describePostponement(s *result.Strategy) string {
 
 // remainingOutages lists the strategies that solve the problem but still have an outage.
 // The outage would be reported as a problem if such a strategy were run on its own.
-func remainingOutages(working []*result.Strategy) []line {
+func remainingOutages(working []*result.Strategy) []doc.Line {
 	var names []string
 	for _, s := range working {
 		if s.Diagnosis.Has(result.Unavailable) {
@@ -403,7 +400,7 @@ func remainingOutages(working []*result.Strategy) []line {
 	if names == nil {
 		return nil
 	}
-	return []line{{"", "There is still an outage with " + text.List(names) + ", so the affected operations are delayed."}}
+	return []doc.Line{line("", "There is still an outage with "+text.List(names)+", so the affected operations are delayed.")}
 }
 
 // outcomeSentences describes the strategies that have the given outcome. Strategies with

@@ -40,7 +40,7 @@ func TestDescribeLoad(t *testing.T) {
 func TestNoFailover(t *testing.T) {
 	blocked, failed := &result.Control{Longest: result.One(480e3)}, &result.Control{PFAIL: result.One(2e6)}
 	r := &result.Result{Strategies: []result.Strategy{{Name: "blocked", Control: blocked}, {Name: "failed", Control: failed}}}
-	if rows := failovers(r).table.Rows; len(rows) != 1 || rows[0][0] != "failed" {
+	if rows := failovers(r).Table.Rows; len(rows) != 1 || rows[0][0] != "failed" {
 		t.Errorf("got rows %q, want only the failed strategy", rows)
 	}
 }
@@ -95,7 +95,7 @@ func TestRegressionList(t *testing.T) {
 		{Name: "wider", NewFindings: []result.Finding{{Text: "a slot holds all keys"}}},
 	}}
 	var b strings.Builder
-	if err := Changes(&b, c, Style{}); err != nil || !strings.Contains(b.String(), "Failed: a slot holds all keys, with wider") {
+	if err := Changes(c).WriteText(&b, 0, false); err != nil || !strings.Contains(b.String(), "Failed: a slot holds all keys, with wider") {
 		t.Errorf("%v, %s", err, b.String())
 	}
 }
@@ -119,13 +119,13 @@ func TestWorstSeed(t *testing.T) {
 			Runs: []result.SeedMetrics{{Seed: 1, Outage: 5e6}, {Seed: 11, Outage: worst}}}
 	}
 	got := caveats(&result.Result{Strategies: []result.Strategy{withOutage("near", 6e6), withOutage("far", 17.2e6)}})
-	if len(got) != 1 || got[0].text != "far: an outage of 17.2 s with seed 11." {
+	if len(got) != 1 || got[0].Text != "far: an outage of 17.2 s with seed 11." {
 		t.Errorf("got %q", got)
 	}
 }
 
 func TestDurationChangeIsReported(t *testing.T) {
-	if got := changesStatus(&result.Changes{Duration: [2]float64{30, 15}}); !strings.Contains(got, "warning: the run length changed") {
+	if got, _ := changesStatus(&result.Changes{Duration: [2]float64{30, 15}}); !strings.Contains(got, "warning: the run length changed") {
 		t.Errorf("got %q", got)
 	}
 }

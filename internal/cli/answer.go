@@ -10,6 +10,7 @@ import (
 
 	"hotslot/internal/outdir"
 	"hotslot/reports"
+	"hotslot/reports/doc"
 	"hotslot/reports/page"
 	"hotslot/reports/plots"
 	"hotslot/reports/reviewdoc"
@@ -19,45 +20,62 @@ import (
 // An answerKind describes how to print and save the result of capacity, advise,
 // review or compare.
 type answerKind[T any] struct {
-	jsonFile       string
-	document       string // name of the Markdown and HTML files, without the extension
-	text           func(io.Writer, *T, reports.Style) error
-	markdown, html func(io.Writer, *T) error
-	charts         func(*T) []*plots.Chart
-	chartNames     []string
+	jsonFile   string
+	name       string // of the text, Markdown and HTML files, without the extension
+	document   func(found *T, withDetails bool) *doc.Document
+	page       func(io.Writer, *T) error // writes an interactive HTML report; nil to use the document
+	charts     func(*T) []*plots.Chart
+	chartNames []string
 }
 
 var (
-	capacityAnswer = answerKind[result.Capacity]{"capacity.json", "report",
-		reports.Capacity, reports.CapacityMarkdown, page.Capacity, plots.ForCapacity, plots.CapacityNames}
-	adviceAnswer = answerKind[result.Advice]{"advice.json", "report",
-		reports.Advice, reports.AdviceMarkdown, page.Advice, plots.ForAdvice, plots.AdviceNames}
-	changesAnswer = answerKind[result.Changes]{"comparison.json", "report",
-		reports.Changes, reports.ChangesMarkdown, page.Changes, plots.ForChanges, plots.ChangesNames}
-	reviewAnswer = answerKind[result.Review]{"review.json", "review",
-		reviewdoc.Text, reviewdoc.Markdown, reviewdoc.HTML, plots.ForReview, plots.ReviewNames}
+	capacityAnswer = answerKind[result.Capacity]{"capacity.json", "report", always(reports.Capacity), nil, plots.ForCapacity, plots.CapacityNames}
+	adviceAnswer   = answerKind[result.Advice]{"advice.json", "report", reports.Advice, page.Advice, plots.ForAdvice, plots.AdviceNames}
+	changesAnswer  = answerKind[result.Changes]{"comparison.json", "report", always(reports.Changes), nil, plots.ForChanges, plots.ChangesNames}
+	reviewAnswer   = answerKind[result.Review]{"review.json", "review", reviewdoc.Document, nil, plots.ForReview, plots.ReviewNames}
 )
 
+// always adapts a report that has no separate details.
+func always[T any](report func(*T) *doc.Document) func(*T, bool) *doc.Document {
+	return func(found *T, _ bool) *doc.Document { return report(found) }
+}
+
+// render writes an answer in the given format. Markdown refers to the charts only if
+// style.Saved is set.
 func (k answerKind[T]) render(w io.Writer, found *T, format string, style reports.Style) error {
-	switch format {
-	case jsonFormat:
+	switch {
+	case format == jsonFormat:
 		return result.Encode(w, result.Rounded(found))
-	case markdownFormat:
-		return k.markdown(w, found)
-	case htmlFormat:
-		return k.html(w, found)
+	case format == markdownFormat && style.Saved:
+		return withCharts(k.document(found, true), k.charts(found)).WriteMarkdown(w)
+	case format == markdownFormat:
+		return k.document(found, true).WriteMarkdown(w)
+	case format == htmlFormat && k.page != nil:
+		return k.page(w, found)
+	case format == htmlFormat:
+		return page.Document(w, withCharts(k.document(found, true), k.charts(found)))
 	}
-	return k.text(w, found, style)
+	return style.Write(w, k.document(found, style.Details))
+}
+
+// withCharts adds charts to d, unless it has placed them itself, and returns d.
+func withCharts(d *doc.Document, charts []*plots.Chart) *doc.Document {
+	if !slices.ContainsFunc(d.Blocks, func(b doc.Block) bool { return b.Image != nil }) {
+		for _, c := range charts {
+			d.AddImage(c.Image(".png"))
+		}
+	}
+	return d
 }
 
 // outputs returns the reports that --out writes. If only their names are
 // needed, found may be nil.
 func (k answerKind[T]) outputs(found *T) []output {
 	as := func(format string) func(io.Writer) error {
-		return func(w io.Writer) error { return k.render(w, found, format, reports.Style{}) }
+		return func(w io.Writer) error { return k.render(w, found, format, reports.Style{Saved: true}) }
 	}
-	return []output{{k.document + ".txt", as(textFormat)}, {k.jsonFile, as(jsonFormat)},
-		{k.document + ".md", as(markdownFormat)}, {k.document + ".html", as(htmlFormat)}}
+	return []output{{k.name + ".txt", as(textFormat)}, {k.jsonFile, as(jsonFormat)},
+		{k.name + ".md", as(markdownFormat)}, {k.name + ".html", as(htmlFormat)}}
 }
 
 // A destination says where a command's result goes.

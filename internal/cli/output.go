@@ -43,7 +43,9 @@ func runOutputs(r *result.Result, engine *page.Engine) []output {
 	return []output{
 		{"report.txt", func(w io.Writer) error { return reports.Text(w, r, reports.Style{Details: true}) }},
 		{resultFile, func(w io.Writer) error { return result.Write(w, r) }},
-		{markdownFile, func(w io.Writer) error { return reports.Markdown(w, r) }},
+		{markdownFile, func(w io.Writer) error {
+			return withCharts(reports.Result(r, true), plots.ForResult(r)).WriteMarkdown(w)
+		}},
 		{"series.csv", func(w io.Writer) error { return reports.CSV(w, r) }},
 		{htmlFile, func(w io.Writer) error { return page.Report(w, r, engine) }},
 		{"junit.xml", func(w io.Writer) error { return reports.JUnit(w, r) }},
@@ -82,21 +84,13 @@ func writeOutputs(dir outdir.Dir, outputs []output, charts []*plots.Chart) ([]st
 	if err := checkSameCommand(dir, outputs); err != nil {
 		return nil, err
 	}
-	var figures []reports.Figure
-	for _, c := range charts {
-		figures = append(figures, reports.Figure{File: c.Name + ".png", Alt: c.Alt()})
-	}
 	var files []outdir.File
 	for _, o := range outputs {
 		var b bytes.Buffer
 		if err := o.render(&b); err != nil {
 			return nil, fmt.Errorf("%s: %w", o.name, err)
 		}
-		data := b.Bytes()
-		if o.name == markdownFile {
-			data = []byte(reports.InsertFigures(b.String(), figures))
-		}
-		files = append(files, outdir.File{Name: o.name, Data: data})
+		files = append(files, outdir.File{Name: o.name, Data: b.Bytes()})
 	}
 	images, err := plots.Render(charts)
 	if err != nil {

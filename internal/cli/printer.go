@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"hotslot/reports"
+	"hotslot/reports/doc"
 	"hotslot/reports/page"
 	"hotslot/reports/text"
 	"hotslot/result"
@@ -72,12 +73,9 @@ func (p *printer) finish() error {
 	results := slices.DeleteFunc(slices.Clone(p.results), func(r *result.Result) bool { return r == nil })
 	switch {
 	case p.format == textFormat && len(p.files) > 1 && !p.dumps:
-		return p.print(p.rule(), func(w io.Writer) error {
-			_, err := io.WriteString(w, text.Defuse(text.Columns(p.summary())))
-			return err
-		})
+		return p.print(p.rule(), func(w io.Writer) error { return reports.Batch(p.summary(), nil).WriteText(w, doc.Unwrapped, false) })
 	case p.format == markdownFormat && len(p.files) > 1:
-		return reports.MarkdownAll(p.w, p.summary(), results)
+		return reports.Batch(p.summary(), results).WriteMarkdown(p.w)
 	case len(results) == 0:
 		return nil
 	case p.format == jsonFormat:
@@ -105,7 +103,9 @@ func (p *printer) print(line string, render func(io.Writer) error) error {
 }
 
 // rule returns a horizontal line as wide as the terminal.
-func (p *printer) rule() string { return strings.Repeat("─", cmp.Or(p.style.Width, 120)) }
+func (p *printer) rule() string {
+	return strings.Repeat("─", cmp.Or(p.style.Width, doc.DefaultWidth))
+}
 
 // json writes results as JSON. If several scenarios were given, the output is an
 // array even if only one of them has a result.

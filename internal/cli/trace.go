@@ -94,5 +94,5 @@ func writeStories(w io.Writer, stories []reports.Story, format string, style rep
 	case perfettoFormat:
 		return reports.Perfetto(w, stories)
 	}
-	return reports.Trace(w, stories, style)
+	return style.Write(w, reports.Trace(stories))
 }

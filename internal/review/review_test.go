@@ -10,7 +10,7 @@ import (
 
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
-	"hotslot/reports"
+	"hotslot/reports/page"
 	"hotslot/reports/reviewdoc"
 	"hotslot/result"
 )
@@ -74,7 +74,8 @@ func TestRun(t *testing.T) {
 				t.Fatal(err)
 			}
 			var markdown, html bytes.Buffer
-			if err := errors.Join(reviewdoc.Markdown(&markdown, r), reviewdoc.HTML(&html, r), result.Encode(new(bytes.Buffer), r)); err != nil {
+			d := reviewdoc.Document(r, true)
+			if err := errors.Join(d.WriteMarkdown(&markdown), page.Document(&html, d), result.Encode(new(bytes.Buffer), r)); err != nil {
 				t.Fatal(err)
 			}
 			if r.Verdict != test.verdict {
@@ -190,7 +191,7 @@ func TestCostOfExtraTraffic(t *testing.T) {
 		r := &result.Review{Verdict: result.ChangeCluster, Currency: "$", Target: result.ReviewTarget{Load: 3},
 			Current: *cluster(600, today), Proposed: cluster(900, 350)}
 		var out strings.Builder
-		if err := reviewdoc.Text(&out, r, reports.Style{}); err != nil {
+		if err := reviewdoc.Document(r, false).WriteText(&out, 0, false); err != nil {
 			t.Fatal(err)
 		}
 		if got := strings.Join(strings.Fields(out.String()), " "); !strings.Contains(got, says) || says == "" && strings.Contains(got, want) {

@@ -22,7 +22,7 @@ func Lessons(w io.Writer, lessons []*Lesson, engine *Engine) error {
 	d := &document{Title: "Learn Redis Cluster", Script: lessonsScript, Style: lessonsStylesheet,
 		PlainText: "The figures and quizzes in these lessons need JavaScript.", Lessons: lessons}
 	d.setEngine(engine)
-	return d.write(w, "report.html", lessons)
+	return d.write(w, lessons)
 }
 
 // A Lesson is an interactive essay about one scenario. Its text is rendered by the

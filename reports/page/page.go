@@ -21,16 +21,16 @@ import (
 	"strings"
 
 	"hotslot/reports"
+	"hotslot/reports/doc"
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 
-//go:generate go tool esbuild src/report.js src/summary.js src/worker.js src/page.css src/lessons.js src/lessons.css --bundle --minify --line-limit=200 --log-level=warning --outdir=bundle
+//go:generate go tool esbuild src/report.js src/worker.js src/page.css src/lessons.js src/lessons.css --bundle --minify --line-limit=200 --log-level=warning --outdir=bundle
 
 var (
 	//go:embed bundle/report.js
 	reportScript template.JS
-	//go:embed bundle/summary.js
-	summaryScript template.JS
 	//go:embed bundle/worker.js
 	workerScript string
 	//go:embed bundle/page.css
@@ -38,7 +38,9 @@ var (
 	//go:embed *.html
 	templateFiles embed.FS
 
-	templates = template.Must(template.ParseFS(templateFiles, "*.html"))
+	templates = template.Must(template.New("").Funcs(template.FuncMap{
+		"clean": text.Clean, "defuse": text.Defuse, "dataURL": dataURL, "nonEmpty": nonEmpty,
+	}).ParseFS(templateFiles, "*.html"))
 )
 
 // An Engine is the simulator compiled for the browser. A report that includes
@@ -62,20 +64,27 @@ func Report(w io.Writer, r *result.Result, engine *Engine) error {
 // Advice writes the report of the advise command.
 func Advice(w io.Writer, a *result.Advice) error {
 	var plain strings.Builder
-	if err := reports.Advice(&plain, a, reports.Style{Details: true}); err != nil {
+	if err := reports.Advice(a, true).WriteText(&plain, 0, false); err != nil {
 		return err
 	}
 	return writeReport(w, reports.NewAdviceContent(a), plain.String(), nil)
 }
 
-// Capacity writes the report of a capacity search.
-func Capacity(w io.Writer, c *result.Capacity) error {
-	return writeSummary(w, reports.NewCapacitySummary(c))
+// Document writes d as a printable page that contains its images and has no scripts.
+func Document(w io.Writer, d *doc.Document) error {
+	return templates.ExecuteTemplate(w, "document.html", d)
 }
 
-// Changes writes the report of a comparison between two results.
-func Changes(w io.Writer, c *result.Changes) error {
-	return writeSummary(w, reports.NewChangesSummary(c))
+// dataURL encodes an image for an <img> element.
+func dataURL(image *doc.Image) (template.URL, error) {
+	svg, err := image.SVG()
+	return template.URL("data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(svg)), err
+}
+
+// nonEmpty returns t without its empty columns.
+func nonEmpty(t text.Table) text.Table {
+	t.DropEmpty()
+	return t
 }
 
 // A document holds the values that the templates refer to. The fields of type
@@ -88,20 +97,16 @@ type document struct {
 	Script  template.JS
 	Content template.HTML // base64 of gzip-compressed JSON
 
-	// Fields used by report.html.
 	PlainText string // shown if JavaScript is disabled
 	Worker    template.HTML
 	Engine    template.HTML
 	Lessons   []*Lesson // set only on the lessons page
-
-	// Fields used by summary.html.
-	Summary *reports.Summary
 }
 
 func writeReport(w io.Writer, content *reports.Content, plainText string, engine *Engine) error {
 	d := &document{Title: content.Title, Script: reportScript, PlainText: plainText}
 	d.setEngine(engine)
-	return d.write(w, "report.html", content)
+	return d.write(w, content)
 }
 
 // setEngine includes engine in the document, unless it is nil.
@@ -112,13 +117,8 @@ func (d *document) setEngine(engine *Engine) {
 	}
 }
 
-func writeSummary(w io.Writer, s *reports.Summary) error {
-	d := &document{Title: s.Title, Script: summaryScript, Summary: s}
-	return d.write(w, "summary.html", s)
-}
-
-// write executes the named template, embedding content for the page's script.
-func (d *document) write(w io.Writer, name string, content any) error {
+// write executes report.html, embedding content for the page's script.
+func (d *document) write(w io.Writer, content any) error {
 	encoded, err := compressJSON(content)
 	if err != nil {
 		return err
@@ -130,7 +130,7 @@ func (d *document) write(w io.Writer, name string, content any) error {
 	if d.Engine != "" {
 		d.Policy += " 'wasm-unsafe-eval'; worker-src blob:"
 	}
-	return templates.ExecuteTemplate(w, name, d)
+	return templates.ExecuteTemplate(w, "report.html", d)
 }
 
 // compressJSON returns v as gzip-compressed JSON in base64. Besides saving

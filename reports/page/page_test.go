@@ -21,6 +21,7 @@ import (
 	"hotslot/internal/testutil/tier"
 	"hotslot/reports"
 	"hotslot/reports/palette"
+	"hotslot/reports/plots"
 	"hotslot/result"
 )
 
@@ -64,7 +65,9 @@ func renderCapacity(t *testing.T) string {
 		},
 	}
 	var b strings.Builder
-	if err := Capacity(&b, c); err != nil {
+	d := reports.Capacity(c)
+	d.AddImage(plots.ForCapacity(c)[0].Image(".svg"))
+	if err := Document(&b, d); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
@@ -130,37 +133,36 @@ func TestReportEmbedsEngine(t *testing.T) {
 }
 
 func TestPolicyAllowsOnlyInlineScriptAndStyle(t *testing.T) {
-	for name, doc := range map[string]string{"report": renderReport(t, readResult(t), nil), "summary": renderCapacity(t)} {
-		policy := html.UnescapeString(between(t, doc, `Content-Security-Policy" content="`, `">`))
-		if !strings.HasPrefix(policy, "default-src 'none';") || strings.Contains(policy, "unsafe") {
-			t.Errorf("%s: policy %q is too permissive", name, policy)
-		}
-		for _, tag := range []string{"script", "style"} {
-			sum := sha256.Sum256([]byte(between(t, doc, "<"+tag+">", "</"+tag+">")))
-			if want := tag + "-src 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"; !strings.Contains(policy, want) {
-				t.Errorf("%s: policy %q does not contain %q", name, policy, want)
-			}
+	doc := renderReport(t, readResult(t), nil)
+	policy := html.UnescapeString(between(t, doc, `Content-Security-Policy" content="`, `">`))
+	if !strings.HasPrefix(policy, "default-src 'none';") || strings.Contains(policy, "unsafe") {
+		t.Errorf("policy %q is too permissive", policy)
+	}
+	for _, tag := range []string{"script", "style"} {
+		sum := sha256.Sum256([]byte(between(t, doc, "<"+tag+">", "</"+tag+">")))
+		if want := tag + "-src 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"; !strings.Contains(policy, want) {
+			t.Errorf("policy %q does not contain %q", policy, want)
 		}
 	}
 }
 
 func TestScriptsDoNotParseStrings(t *testing.T) {
 	unsafe := regexp.MustCompile(`innerHTML|outerHTML|insertAdjacentHTML|document\.write|\beval\(|new Function`)
-	if api := unsafe.FindString(string(reportScript+summaryScript) + workerScript); api != "" {
+	if api := unsafe.FindString(string(reportScript) + workerScript); api != "" {
 		t.Errorf("a script uses %s, which could turn scenario text into markup or code", api)
 	}
 }
 
 func TestCapacity(t *testing.T) {
 	doc := renderCapacity(t)
-	if strings.Contains(doc, "<img") || strings.Contains(doc, "<i>") {
+	if strings.Count(doc, "<img") != 1 || strings.Contains(doc, "<i>") || strings.Contains(doc, "<script") {
 		t.Error("text from the scenario was not escaped")
 	}
 	for _, want := range []string{
-		"&lt;i&gt; handles 0.50x the current load, and two handles 2.00x.", "<dd>p99 &lt; 5ms</dd>", "<td>0.50x</td>",
+		"default-src 'none';", `<img src="data:image/svg`, ">&lt;i&gt;</th>", "<dd>p99 &lt; 5ms</dd>", "<td>0.50x</td>",
 	} {
 		if !strings.Contains(doc, want) {
-			t.Errorf("the page does not contain %q:\n%s", want, between(t, doc, "<body>", "<script"))
+			t.Errorf("the page does not contain %q:\n%s", want, between(t, doc, "<body>", "<img"))
 		}
 	}
 }

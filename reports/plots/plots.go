@@ -21,6 +21,7 @@ import (
 	"gonum.org/v1/plot/vg/vgimg"
 	"gonum.org/v1/plot/vg/vgsvg"
 
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 )
 
@@ -35,6 +36,12 @@ type Chart struct {
 
 // Alt returns a description for readers who cannot see the chart.
 func (c *Chart) Alt() string { return c.Title + ". " + c.About }
+
+// Image returns the chart for a document that refers to its file with the given extension,
+// ".png" or ".svg".
+func (c *Chart) Image(ext string) *doc.Image {
+	return &doc.Image{File: c.Name + ext, Alt: c.Alt(), SVG: c.SVG}
+}
 
 // The names that the charts for each kind of report can have. They let callers
 // check an output directory for conflicts before they simulate anything.

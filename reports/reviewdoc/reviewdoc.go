@@ -1,41 +1,36 @@
-// Package reviewdoc writes a capacity review as a document, in Markdown or as a
-// printable HTML page. Both formats are rendered from one list of sections, so they
-// always have the same content. The recommendation comes first and the evidence follows.
+// Package reviewdoc describes a capacity review as a document. The recommendation comes
+// first and the evidence follows.
 package reviewdoc
 
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
-	"hotslot/reports"
+	"hotslot/reports/doc"
 	"hotslot/reports/plots"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
 
-// Markdown writes r as Markdown. It refers to the charts from [plots.ForReview] as SVG
-// files in the same directory.
-func Markdown(w io.Writer, r *result.Review) error { return newReview(r).document().writeMarkdown(w) }
-
-// HTML writes r as a single page that contains its charts and needs no JavaScript.
-func HTML(w io.Writer, r *result.Review) error { return newReview(r).document().writeHTML(w) }
-
-// Text writes the conclusions of r for a terminal.
-func Text(w io.Writer, r *result.Review, style reports.Style) error {
-	v := newReview(r)
-	lines := []reports.Line{
-		{Label: "ANSWER", Text: joinSentences(v.headline(), v.outcome())},
-		{Label: "TODAY", Text: joinSentences(v.currentHeadroom(), v.Current.Bottleneck)},
+// Document returns the report on r. Without details, it has only the conclusions, for a
+// terminal. With them, it includes the charts from [plots.ForReview].
+func Document(r *result.Review, withDetails bool) *doc.Document {
+	v := &review{Review: result.Rounded(r)}
+	d := &doc.Document{Title: v.title(), Subtitle: v.subtitle()}
+	if !withDetails {
+		d.Add(v.conclusions())
+		return d
 	}
-	if v.Proposed != nil {
-		lines = append(lines, reports.Line{Label: "COST", Text: v.costSummary()},
-			reports.Line{Label: "FAILURES", Text: v.failureSummary()},
-			reports.Line{Label: "CONFIDENCE", Text: v.confidence()})
+	v.charts = plots.ForReview(v.Review)
+	for _, s := range []section{v.recommendation(), v.today(), v.alternatives(), v.cost(), v.failures(),
+		v.performance(), v.assumptions(), v.method()} {
+		if len(s) > 1 { // more than the heading
+			d.Add(s...)
+		}
 	}
-	return reports.WriteLines(w, v.title(), v.subtitle(), lines, style)
+	return d
 }
 
 // A review turns the data of a capacity review into sentences and tables.
@@ -44,18 +39,26 @@ type review struct {
 	charts []*plots.Chart
 }
 
-func newReview(r *result.Review) *review { return &review{Review: result.Rounded(r)} }
+// A section is a heading and the blocks below it.
+type section []doc.Block
 
-func (v *review) document() *document {
-	v.charts = plots.ForReview(v.Review)
-	d := &document{Title: v.title(), Subtitle: v.subtitle()}
-	for _, s := range []section{v.recommendation(), v.today(), v.alternatives(), v.cost(), v.failures(),
-		v.performance(), v.assumptions(), v.method()} {
-		if len(s.Blocks) > 0 {
-			d.Sections = append(d.Sections, s)
+func (s *section) add(blocks ...doc.Block) { *s = append(*s, blocks...) }
+
+// addText adds a paragraph of the sentences that are not empty.
+func (s *section) addText(sentences ...string) { s.add(doc.Paragraph("", joinSentences(sentences...))) }
+
+// addChart adds the chart with the given name, if there is one.
+func (s *section) addChart(charts []*plots.Chart, name string) {
+	for _, c := range charts {
+		if c.Name == name {
+			s.add(doc.Block{Image: c.Image(".svg")})
 		}
 	}
-	return d
+}
+
+// joinSentences joins the sentences that are not empty with spaces.
+func joinSentences(sentences ...string) string {
+	return strings.Join(strings.Fields(strings.Join(sentences, " ")), " ")
 }
 
 func (v *review) title() string { return cmp.Or(v.Scenario.Title, v.Scenario.File) }

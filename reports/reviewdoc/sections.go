@@ -7,25 +7,26 @@ import (
 	"slices"
 	"strconv"
 
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
 
 func (v *review) recommendation() section {
-	s := section{Heading: "Recommendation"}
-	answer := block{Lead: v.headline(), Text: v.outcome(), Style: warning}
+	s := section{{Heading: "Recommendation"}}
+	answer := doc.Block{Paragraph: doc.Line{Label: v.headline(), Text: v.outcome()}, Tone: doc.Warning}
 	if v.Verdict == result.KeepCluster || v.Verdict == result.ChangeCluster {
 		if v.Proposed.Survives() {
-			answer.Style = goodNews
+			answer.Tone = doc.Good
 		} else {
-			answer.Text += " It does not survive every failure."
+			answer.Paragraph.Text += " It does not survive every failure."
 		}
 	}
 	s.add(answer)
 	if v.changed() {
-		changes := block{Numbered: true}
+		changes := doc.Block{Numbered: true}
 		for _, c := range v.Proposed.Changes {
-			item := block{Lead: text.Capitalize(c.Action) + ".", Text: c.Reason}
+			item := doc.Line{Label: text.Capitalize(c.Action) + ".", Text: c.Reason}
 			if c.TradeOff != "" {
 				item.Text = joinSentences(c.Reason, "Trade-off: "+c.TradeOff+".")
 			}
@@ -36,13 +37,11 @@ func (v *review) recommendation() section {
 		} else if len(changes.Items) > 1 {
 			s.addText("All of these changes are needed:")
 		}
-		if changes.Items != nil {
-			s.add(changes)
-		}
+		s.add(changes)
 	}
 	if v.Proposed != nil {
-		s.add(block{Lead: "Cost.", Text: v.costSummary()}, block{Lead: "Failures.", Text: v.failureSummary()},
-			block{Lead: "Confidence.", Text: v.confidence()})
+		s.add(doc.Paragraph("Cost.", v.costSummary()), doc.Paragraph("Failures.", v.failureSummary()),
+			doc.Paragraph("Confidence.", v.confidence()))
 	}
 	limits := []string{text.Percent(v.Target.MaxCPU) + " of its CPU"}
 	if v.Target.MaxMemory > 0 {
@@ -56,17 +55,17 @@ func (v *review) recommendation() section {
 	if v.Target.Budget > 0 {
 		target += fmt.Sprintf(" The budget is %s per month.", v.money(v.Target.Budget))
 	}
-	s.add(block{Lead: "Target.", Text: target}, block{Table: v.comparison()})
+	s.add(doc.Paragraph("Target.", target), doc.Block{Table: v.comparison()})
 	return s
 }
 
 // comparison returns the main metrics of today's cluster and of the proposed one.
-func (v *review) comparison() *text.Table {
+func (v *review) comparison() text.Table {
 	type column struct {
 		*result.Configuration
 		*result.OperatingPoint
 	}
-	t := &text.Table{Headers: []string{"", "Today"}}
+	t := text.Table{Headers: []string{"", "Today"}}
 	columns := []column{{&v.Current, v.Current.Normal}}
 	if v.Target.Load != 1 {
 		t.Headers = append(t.Headers, "Unchanged, at "+factor(v.Target.Load))
@@ -104,24 +103,24 @@ func (v *review) comparison() *text.Table {
 }
 
 func (v *review) today() section {
-	s, c := section{Heading: "Today's headroom"}, &v.Current
+	s, c := section{{Heading: "Today's headroom"}}, &v.Current
 	s.addText("Today's cluster has "+topology(c)+".", v.currentHeadroom())
 	if c.Normal.MeetsSLO && c.Normal.CPU*c.MaxLoad > 1.15 {
 		s.addText("That is more than the CPU utilization suggests, because a busier node serves more requests in each event loop",
 			"iteration, and so spends less time on each.")
 	}
 	if c.Bottleneck != "" {
-		s.add(block{Lead: "First bottleneck.", Text: c.Bottleneck})
+		s.add(doc.Paragraph("First bottleneck.", c.Bottleneck))
 	}
 	if c.Peak.Problem != "" && v.Target.Load != 1 {
-		s.add(block{Lead: "At " + v.targetLoad() + ".", Text: c.Peak.Problem})
+		s.add(doc.Paragraph("At "+v.targetLoad()+".", c.Peak.Problem))
 	}
 	return s
 }
 
 func (v *review) alternatives() section {
 	const noNodeType = "Other node types were not compared, because today's is unknown. To compare them, set node.type in the scenario."
-	s := section{Heading: "Alternatives"}
+	s := section{{Heading: "Alternatives"}}
 	all := slices.Clone(v.Alternatives)
 	if len(all) == 0 {
 		if v.Current.NodeType == "" && v.Verdict != result.KeepCluster {
@@ -143,7 +142,7 @@ func (v *review) alternatives() section {
 			"Its other cores can take over only network I/O.")
 	}
 	s.addChart(v.charts, "alternatives")
-	t := &text.Table{Headers: []string{"Option", "Nodes", "Monthly cost", "Max throughput", "CPU at peak", "Assessment"}, KeepColumns: 1}
+	t := text.Table{Headers: []string{"Option", "Nodes", "Monthly cost", "Max throughput", "CPU at peak", "Assessment"}, KeepColumns: 1}
 	for i := range all {
 		c := &all[i]
 		nodes, cpu, cost := "", "", ""
@@ -156,8 +155,7 @@ func (v *review) alternatives() section {
 		t.Add(text.Capitalize(cmp.Or(actions(c), "keep today's cluster")), nodes, cost,
 			ifPositive(c.MaxThroughput, text.Rate.Short), cpu, v.assessment(c, i == 0 && v.Proposed != nil))
 	}
-	t.DropEmpty()
-	s.add(block{Table: t})
+	s.add(doc.Block{Table: t})
 	return s
 }
 
@@ -179,13 +177,13 @@ func (v *review) assessment(c *result.Configuration, proposed bool) string {
 }
 
 func (v *review) cost() section {
-	s := section{Heading: "Monthly cost"}
+	s := section{{Heading: "Monthly cost"}}
 	c, _ := v.subject()
 	if !text.Finite(c.Cost()) {
 		s.addText(v.costSummary(), `To see costs, set node.type or a price such as prices.machine = "$0.20/h" in the scenario.`)
 		return s
 	}
-	t := &text.Table{Headers: []string{"", "Today"}}
+	t := text.Table{Headers: []string{"", "Today"}}
 	if v.changed() {
 		t.Headers = append(t.Headers, v.proposedHeader(), "Change")
 	}
@@ -206,7 +204,7 @@ func (v *review) cost() section {
 	if !v.Current.ExcludesTransfer() && !c.ExcludesTransfer() {
 		add("Total", v.Current.Cost(), c.Cost())
 	}
-	s.add(block{Table: t})
+	s.add(doc.Block{Table: t})
 	prices := ""
 	if then.PriceList != "" {
 		prices = " (list price for " + then.PriceList + ")"
@@ -236,14 +234,14 @@ func (v *review) transferNote(m *result.MonthlyCost) string {
 }
 
 func (v *review) failures() section {
-	s := section{Heading: "Failures"}
+	s := section{{Heading: "Failures"}}
 	c, name := v.subject()
 	if len(c.Failures) == 0 {
 		return s
 	}
 	s.addText(fmt.Sprintf("Each failure strikes %s at %s. The failed nodes do not come back.", name, v.targetLoad()),
 		"To survive, the cluster must serve every key again and meet the SLO with the nodes that are left.")
-	t := &text.Table{Headers: []string{""}}
+	t := text.Table{Headers: []string{""}}
 	for _, f := range c.Failures {
 		t.Headers = append(t.Headers, "Loss of a "+string(f.Kind))
 	}
@@ -280,10 +278,10 @@ func (v *review) failures() section {
 	add("Acknowledged writes lost", text.Unknown, func(f *result.Failure) string { return lostWrites(f, c.Peak.Writes) })
 	add("CPU afterward, busiest node", text.Unknown, func(f *result.Failure) string { return text.Percent(f.CPU) })
 	add("P99 latency afterward", text.Unknown, afterRecovery(func(f *result.Failure) string { return orUnknown(f.P99, text.Micros.Short) }))
-	s.add(block{Table: t})
+	s.add(doc.Block{Table: t})
 	for _, f := range c.Failures {
 		if f.Reason != "" {
-			s.add(block{Lead: "Loss of a " + string(f.Kind) + ".", Text: f.Reason})
+			s.add(doc.Paragraph("Loss of a "+string(f.Kind)+".", f.Reason))
 		}
 	}
 	s.add(failureCaveats(c)...)
@@ -292,20 +290,20 @@ func (v *review) failures() section {
 }
 
 // failureCaveats describes the effects of a failover that the table of failures does not show.
-func failureCaveats(c *result.Configuration) (all []block) {
+func failureCaveats(c *result.Configuration) (all []doc.Block) {
 	if !slices.ContainsFunc(c.Failures, func(f result.FailureTest) bool { return f.Outcome != nil }) {
 		return nil
 	}
 	if c.RequiresFullCoverage {
-		all = append(all, block{Lead: "Cluster-wide outage.", Text: "From the moment that a primary is declared failed until a replica " +
-			"takes over, the whole cluster rejects commands, even for healthy shards. To avoid this, set cluster-require-full-coverage " +
-			"to no on the servers, and cluster.require_full_coverage = false in the scenario."})
+		all = append(all, doc.Paragraph("Cluster-wide outage.", "From the moment that a primary is declared failed until a replica "+
+			"takes over, the whole cluster rejects commands, even for healthy shards. To avoid this, set cluster-require-full-coverage "+
+			"to no on the servers, and cluster.require_full_coverage = false in the scenario."))
 	}
 	if c.Peak.Writes > 0 {
-		all = append(all, block{Lead: "Lost writes.", Text: fmt.Sprintf("Replication is asynchronous, so a failed primary loses the writes that "+
+		all = append(all, doc.Paragraph("Lost writes.", fmt.Sprintf("Replication is asynchronous, so a failed primary loses the writes that "+
 			"have not left its host. The simulation does not model that delay, and cannot say how many there are. A primary executes "+
 			"up to %s writes per second at the peak, so multiply that by the replication lag that you measure.",
-			text.Count.Short(c.Peak.Writes))})
+			text.Count.Short(c.Peak.Writes))))
 	}
 	return all
 }
@@ -323,38 +321,35 @@ func lostWrites(f *result.Failure, writes float64) string {
 }
 
 func (v *review) performance() section {
-	s := section{Heading: "Throughput and latency under load"}
+	s := section{{Heading: "Throughput and latency under load"}}
 	s.addChart(v.charts, "throughput-vs-load")
 	s.addChart(v.charts, "p99-vs-load")
 	return s
 }
 
 func (v *review) assumptions() section {
-	s := section{Heading: "Assumptions"}
+	s := section{{Heading: "Assumptions"}}
 	s.addText("A value is stated if the scenario sets it, and measured only if the scenario also says so. It is published if it",
 		"comes from a vendor or a public benchmark, and guessed if it is a default or a forecast.",
 		"Each range was tested on its own, with all other values unchanged.")
-	t := &text.Table{Headers: []string{"Assumption", "Value", "Basis", "Range", "Effect on the recommendation"}, KeepColumns: 3}
+	t := text.Table{Headers: []string{"Assumption", "Value", "Basis", "Range", "Effect on the recommendation"}, KeepColumns: 3}
 	for _, a := range v.Assumptions {
 		t.Add(a.Name, a.Value, text.Capitalize(string(a.Basis))+": "+a.Source, a.Range, a.Effect)
 	}
-	t.DropEmpty()
-	s.add(block{Table: t})
+	s.add(doc.Block{Table: t})
 	return s
 }
 
 func (v *review) method() section {
-	s := section{Heading: "Method and limitations"}
-	notes := block{}
+	s := section{{Heading: "Method and limitations"}}
+	var notes doc.Block
 	for _, note := range v.Notes {
-		notes.Items = append(notes.Items, block{Text: note})
+		notes.Items = append(notes.Items, doc.Line{Text: note})
 	}
-	if notes.Items != nil {
-		s.add(notes)
-	}
+	s.add(notes)
 	if _, name := v.subject(); v.Command != "" {
 		s.addText("To see the full report for " + name + " at the peak, run:")
-		s.add(block{Code: v.Command})
+		s.add(doc.Block{Code: v.Command})
 	}
 	return s
 }

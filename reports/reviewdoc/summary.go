@@ -7,11 +7,24 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
 
 // This file has the conclusions that both the document and the terminal show.
+
+// conclusions returns the short form of the report.
+func (v *review) conclusions() (b doc.Block) {
+	b.Add("ANSWER", joinSentences(v.headline(), v.outcome()))
+	b.Add("TODAY", joinSentences(v.currentHeadroom(), v.Current.Bottleneck))
+	if v.Proposed != nil {
+		b.Add("COST", v.costSummary())
+		b.Add("FAILURES", v.failureSummary())
+		b.Add("CONFIDENCE", v.confidence())
+	}
+	return b
+}
 
 // headline returns the recommendation as one sentence.
 func (v *review) headline() string {

@@ -11,17 +11,7 @@ import (
 // Columns lays out rows in aligned columns, without wrapping. Every cell is
 // passed through [Clean].
 func Columns(rows [][]string) string {
-	var t Table
-	for _, row := range rows {
-		for len(t.Headers) < len(row) {
-			t.Headers = append(t.Headers, "")
-		}
-	}
-	for _, row := range rows {
-		cells := make([]string, len(t.Headers))
-		copy(cells, row)
-		t.Add(cells...)
-	}
+	t := NewTable(append([][]string{nil}, rows...))
 	var b strings.Builder
 	t.Text(&b, "", math.MaxInt16, nil)
 	return b.String()

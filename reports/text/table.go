@@ -8,13 +8,30 @@ import (
 // A Table is a header row and rows of cells. Each row must have one cell per header.
 // Headers and cells may be empty.
 type Table struct {
-	Headers     []string
-	Rows        [][]string
-	KeepColumns int // number of leading columns that DropEmpty never removes
+	Headers     []string   `json:"headings"`
+	Rows        [][]string `json:"rows"`
+	KeepColumns int        `json:"-"` // number of leading columns that DropEmpty never removes
 }
 
 // columnGap is the number of spaces between columns.
 const columnGap = 2
+
+// NewTable returns a table whose header is the first of rows, and which keeps all of its
+// columns. Short rows are padded.
+func NewTable(rows [][]string) (t Table) {
+	for _, row := range rows {
+		t.KeepColumns = max(t.KeepColumns, len(row))
+	}
+	for _, row := range rows {
+		cells := make([]string, t.KeepColumns)
+		copy(cells, row)
+		t.Add(cells...)
+	}
+	if len(t.Rows) > 0 {
+		t.Headers, t.Rows = t.Rows[0], t.Rows[1:]
+	}
+	return t
+}
 
 // Add appends a row, passing each cell through [Clean].
 func (t *Table) Add(cells ...string) {
@@ -24,13 +41,15 @@ func (t *Table) Add(cells ...string) {
 	t.Rows = append(t.Rows, cells)
 }
 
-// DropEmpty removes the columns in which every cell is "" or "0".
+// DropEmpty removes the columns in which every cell is "" or "0". It does not affect
+// copies of t.
 func (t *Table) DropEmpty() {
+	t.Rows = slices.Clone(t.Rows)
 	for i := len(t.Headers) - 1; i >= t.KeepColumns; i-- {
 		if !slices.ContainsFunc(t.Rows, func(row []string) bool { return row[i] != "" && row[i] != "0" }) {
-			t.Headers = slices.Delete(t.Headers, i, i+1)
+			t.Headers = slices.Concat(t.Headers[:i], t.Headers[i+1:])
 			for y := range t.Rows {
-				t.Rows[y] = slices.Delete(t.Rows[y], i, i+1)
+				t.Rows[y] = slices.Concat(t.Rows[y][:i], t.Rows[y][i+1:])
 			}
 		}
 	}

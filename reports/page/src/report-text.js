@@ -81,7 +81,7 @@ function verdictRow({ label, text }) {
 }
 
 /** Returns a collapsible table. The threshold table starts open unless every threshold passed. */
-function detailTable({ name, headings, rows }, content) {
+function detailTable({ name, table: { headings, rows } }, content) {
   const isThresholds = name === "thresholds";
   const head = el(
     "tr",

@@ -118,7 +118,7 @@ async function open(name, { fragment = "", ...options } = {}) {
     dialog.dismiss();
   });
   await page.goto(url);
-  await waitUntilReady(page);
+  if (name !== "capacity") await waitUntilReady(page); // That page has no script.
   return page;
 }
 
