@@ -71,11 +71,12 @@ func (c *seriesWriter) strategy(s *result.Strategy) {
 // series writes a row for each bucket. It skips values that are not finite and, unless
 // zeros is set, values of 0.
 func (c *seriesWriter) series(strategy, metric, subject string, width float64, values []float64, zeros bool) {
+	row := []string{text.CSVCell(c.scenario), text.CSVCell(strategy), text.CSVCell(metric), text.CSVCell(subject)}
 	for i, v := range values {
 		if !text.Finite(v) || v == 0 && !zeros {
 			continue
 		}
-		c.row(c.scenario, strategy, metric, subject, formatFloat(float64(i)*width), formatFloat(v))
+		c.csv.Write(append(row, formatFloat(float64(i)*width), formatFloat(v)))
 	}
 }
 
