@@ -193,3 +193,16 @@ func product(factors ...int) int {
 	}
 	return p
 }
+
+// ValidateTags reports an error if SameSlot is set and, on a cluster with the given number of
+// primaries, some tag has too few keys for a batch.
+func (s Spec) ValidateTags(primaries int) error {
+	tags := s.Tags.Count
+	if s.Tags.Template != "" {
+		tags = s.Tags.PerPrimary * primaries
+	}
+	if s.SameSlot && tags > 0 && s.count()/tags*max(1, len(s.Fields)) < s.Size {
+		return fmt.Errorf("with same_slot, each of the %d tags needs %d keys: raise count or use fewer tags", tags, s.Size)
+	}
+	return nil
+}

@@ -38,7 +38,7 @@
 package workloads
 
 import (
-	"fmt"
+	"cmp"
 
 	"hotslot/sim"
 	"hotslot/sim/queue"
@@ -86,7 +86,7 @@ const MaxLoads = 2
 // shared through cache, so workloads with the same keys get the same [Keys]. It returns an
 // error if spec is invalid or if its tag template cannot produce the requested tags.
 func Build(spec Spec, primaries int, cache *Cache) (*Workload, error) {
-	if err := spec.Validate(); err != nil {
+	if err := cmp.Or(spec.Validate(), spec.ValidateTags(primaries)); err != nil {
 		return nil, err
 	}
 	division := spec.division(primaries)
@@ -100,9 +100,6 @@ func Build(spec Spec, primaries int, cache *Cache) (*Workload, error) {
 	names, err := spec.names(primaries)
 	if err != nil {
 		return nil, err
-	}
-	if tags := len(names.tags); spec.SameSlot && tags > 0 && spec.count()/tags*len(names.fields) < spec.Size {
-		return nil, fmt.Errorf("with same_slot, each of the %d tags needs %d keys: raise count or use fewer tags", tags, spec.Size)
 	}
 	names.division = division
 	w := &Workload{

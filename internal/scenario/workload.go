@@ -151,7 +151,7 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 		b.checkSubscribers(t, w, s)
 		inheritsErrors := w.PartOf != "" && b.hasErrors(all.at(w.PartOf))
 		if !b.hasErrors(t) && !inheritsErrors && (w.Kind != "recorded" || w.Recording != nil) { // package workloads does the remaining checks
-			if err := w.Validate(); err != nil {
+			if err := cmp.Or(w.Validate(), w.ValidateTags(s.Cluster.Primaries)); err != nil {
 				b.fail(t, "%s", strings.ReplaceAll(err.Error(), "\n", "; "))
 			}
 		}
