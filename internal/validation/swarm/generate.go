@@ -70,8 +70,6 @@ func randomDraft(seed uint64) draft {
 		all = all.set(massFailure(d)...)
 	case stormy:
 		all = all.set(storm(d)...)
-	case workloads == 0: // an idle cluster is cheap, so run long enough to check convergence
-		all = all.set(setting{"", "duration", `"40s"`})
 	}
 	if d.oneIn(5) { // add a strategy that overrides some settings
 		all = append(all, setting{"strategy.unchanged", "", ""})
@@ -91,16 +89,19 @@ func randomDraft(seed uint64) draft {
 	if workloads > 0 && d.oneIn(3) {
 		all = append(all, randomQueue(d)...)
 	}
+	for _, f := range features { // These come last, so that nothing overrides their settings.
+		if d.oneIn(featureOdds) {
+			all = all.set(f.draw(d)...)
+		}
+	}
+	if !slices.ContainsFunc(all, func(s setting) bool { return strings.HasPrefix(s.table, "workload") }) && !stormy {
+		all = all.set(setting{"", "duration", `"40s"`}) // An idle cluster is cheap, so run long enough to check convergence.
+	}
 	return all
 }
 
 // globalSettings returns random settings for the tables that appear once per scenario.
 func globalSettings(d *rng) (all draft) {
-	for _, part := range features {
-		if d.oneIn(14) {
-			all = all.set(part...)
-		}
-	}
 	excluded := []string{"cluster.kind", "cluster.primaries", "cluster.replicas"} // chosen by randomDraft
 	for _, s := range settingsWithPrefix("") {
 		table, key, _ := strings.Cut(s.Path, ".")

@@ -31,6 +31,46 @@ func TestRun(t *testing.T) {
 	}
 }
 
+// Every feature takes effect when nothing else interferes.
+func TestFeatureAlone(t *testing.T) {
+	for _, f := range features {
+		base := draft{{"", "duration", `"2s"`}, {"", "warmup", `"0s"`}}
+		d := base.set(f.draw(&rng{Stream: sim.NewStream(1, f.name)})...)
+		if !strings.Contains(f.settings, "workload") {
+			d = d.set((&feature{settings: traffic}).draw(new(rng))...)
+		}
+		s, err := d.parse(".")
+		if err != nil {
+			t.Errorf("%s: %v", f.name, err)
+			continue
+		}
+		if r, _, err := new(Options).simulate(t.Context(), s); err != nil {
+			t.Errorf("%s: %v", f.name, err)
+		} else if f.effect != "" && newTally(d, r)["feature: "+f.name] != 1 {
+			t.Errorf("%s has no effect: %+v", f.name, r.Thresholds)
+		}
+	}
+}
+
+// Every feature takes effect in at least 1% of random scenarios, despite their other settings
+// and faults.
+func TestFeatureCoverage(t *testing.T) {
+	tier.Slow(t)
+	const seeds = 400
+	all, err := Run(t.Context(), Options{Seed: 1000, Seeds: seeds}, experiment.Shard{}, func(*Failure) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range all.Failures {
+		t.Errorf("%v\n%s", f, f.Scenario)
+	}
+	for _, f := range features {
+		if n := all.Tally["feature: "+f.name]; f.effect != "" && n < seeds/100 {
+			t.Errorf("%s took effect in only %d of %d scenarios", f.name, n, seeds)
+		}
+	}
+}
+
 // If shrinking is interrupted, the scenario file says so.
 func TestInterruptedShrink(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
@@ -127,5 +167,20 @@ func TestCheck(t *testing.T) {
 		if msg := check(&result.Result{Strategies: []result.Strategy{s}}); !strings.Contains(msg, want) {
 			t.Errorf("check() = %q, want %q", msg, want)
 		}
+	}
+}
+
+// A draft that would fail only once its keys are built must be rejected by the parser.
+func TestTooFewKeysPerTag(t *testing.T) {
+	d := (&feature{settings: `cluster.primaries = 3
+		workload.w.kind = "batch"
+		workload.w.size = 5
+		workload.w.rate = "100/s"
+		workload.w.tags = { template = "t%d", per_primary = 2 }
+		workload.w.same_slot = true
+		workload.w.keys = "k:%d{%t}"
+		workload.w.count = 10`}).draw(new(rng))
+	if _, err := d.parse("."); err == nil || !strings.Contains(err.Error(), "each of the 6 tags needs 5 keys") {
+		t.Errorf("parse error = %v, want one about the tags", err)
 	}
 }

@@ -33,11 +33,21 @@ func (t Tally) Text() string {
 var rareStates = []string{"split vote", "denied vote", "epoch collision", "TRYAGAIN", "minority write lost",
 	"failover during a migration", "full resync during a failover", "replica migration", "failed migration"}
 
-// newTally counts the settings, errors and events of one scenario.
+// newTally counts the settings, errors and events of one scenario, and the features that took
+// effect.
 func newTally(d draft, r *result.Result) Tally {
 	t := Tally{"scenarios": 1}
 	for _, name := range rareStates {
 		t["rare: "+name] = 0
+	}
+	for _, f := range features {
+		if f.effect == "" {
+			continue
+		}
+		t["feature: "+f.name] = 0
+		if slices.ContainsFunc(r.Thresholds, func(th result.Threshold) bool { return th.Expr == f.effect && th.Verdict == result.Pass }) {
+			t["feature: "+f.name] = 1
+		}
 	}
 	for _, s := range d {
 		if table, _, _ := strings.Cut(s.table, "."); s.key != "" && table != thresholdsTable && table != "strategy" && table != "" {

@@ -48,25 +48,3 @@ var examples = map[string][]string{
 	"event.NAME.weights":  {`{ "primary 0" = 1.1 }`},
 	"event.NAME.windows":  {`["1s-2s"]`},
 }
-
-// features lists groups of settings that enable features that are off by default. Without
-// them, a feature's other settings would rarely have any effect.
-var features = []draft{
-	{{"proxy", "pods", "2"}},
-	{{"proxy", "pods", "1"}, {"proxy", "read_from", `"any"`}, {"proxy", "retries", "2"}, {"proxy", "timeout", `"100ms"`}},
-	{{"origin", "concurrency", "4"}, {"origin", "ttl", `"1s"`}},
-	{{"client", "cache.entries", "100"}, {"client", "cache.ttl", `"200ms"`}},
-	{{"client", "cache.entries", "100"}, {"client", "cache.ttl", `"200ms"`}, {"client", "cache.coalesce", `"stale"`},
-		{"client", "cache.stale_for", `"1s"`}},
-	{{"client", "connections", "2"}, {"client", "pool.connect_timeout", `"200ms"`}},
-	{{"client", "retries", "3"}, {"client", "timeout", `"200ms"`}},
-	{{"node", "maxmemory", `"200KB"`}, {"node", "maxmemory_policy", `"allkeys-lru"`}},
-	{{"cluster", "primaries", "3"}, {"cluster", "replicas", "[1, 1, 3]"}}, // spare replicas for replica migration
-	{{"cluster", "zones", "2"}},
-	{{"node", "tls", "true"}},
-	{{"node", "cpu_limit", `"100m"`}},
-	{{"node", "cpu_limit", "1"}, {"node", "save", `"1 1"`}, {"node", "extra_data", `"64MB"`}},
-	{{"cluster", "cores", "2"}, {"node", "io_threads", "3"}},
-	{{"network", "node_bandwidth", `"100KB/s"`}, {"network", "node_burst.bandwidth", `"1GB/s"`}, {"network", "node_burst.credit", `"200KB"`}},
-	{{"", "seeds", "2"}},
-}

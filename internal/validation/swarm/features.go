@@ -1,0 +1,161 @@
+package swarm
+
+import (
+	"strings"
+
+	"hotslot/internal/quote"
+)
+
+// A feature is a mechanism that takes effect only if several settings agree, such as a
+// version, a workload and an event. Settings that are drawn one at a time would almost never
+// reach it.
+type feature struct {
+	name string
+
+	// effect is a threshold that passes if the feature took effect. Other settings and faults
+	// may prevent that, so a failure is only counted.
+	effect string
+
+	// settings has one "path = value" per line. Alternative values are separated by " | ".
+	settings string
+}
+
+// featureOdds is the inverse of the probability that a scenario has a given feature.
+const featureOdds = 14
+
+// traffic is a small workload for the features that need reads and writes of existing keys.
+const traffic = `
+	workload.traffic.kind = "keys"
+	workload.traffic.keys = "{s}t%d"
+	workload.traffic.count = 20 | 300
+	workload.traffic.mix = { get = 0.7, set = 0.3 }
+	workload.traffic.rate = "200/s"`
+
+// bursts is a workload that makes many connections ready in one cycle.
+const bursts = `
+	workload.bursts.kind = "burst"
+	workload.bursts.keys = "{s}b%d"
+	workload.bursts.count = 30
+	workload.bursts.size = 30
+	workload.bursts.every = "300ms"`
+
+// slowReader is a workload whose replies pile up in output buffers.
+const slowReader = `
+	network.client_bandwidth = "10MB/s"
+	workload.export.kind = "keys"
+	workload.export.keys = ["{s}export"]
+	workload.export.value_size = "200KB" | "12MB"
+	workload.export.rate = "4/s"
+	workload.export.arrivals = "constant"`
+
+// features lists the features. If two that a scenario has disagree, the later one wins.
+var features = []feature{
+	{"several seeds", "", `seeds = 2`},
+	{"zones", "bytes.cross_zone > 0B/s", `cluster.zones = 2` + traffic},
+	{"TLS", "", `node.tls = true`},
+	{"retries", "retries > 0", `client.retries = 3
+		client.retry_on = ["TIMEOUT", "CONNECTION", "CLUSTERDOWN"]
+		client.timeout = "100ms"
+		event.hiccup.at = "200ms"
+		event.hiccup.do = "stall"
+		event.hiccup.node = "primary of key {s}t0"
+		event.hiccup.block_time = "150ms"` + traffic},
+	{"connection pool", "client.connections > 0", `client.connections = 2
+		client.pipelined = true | false
+		client.pool.connect_timeout = "200ms"` + traffic},
+	{"proxy", "proxy.utilization.max > 0%", `proxy.pods = 1 | 2
+		proxy.read_from = "primary" | "any"
+		proxy.retries = 0 | 2
+		proxy.timeout = "0s" | "100ms"` + traffic},
+	{"origin", "origin.rate > 0/s", `origin.concurrency = 4
+		origin.ttl = "200ms" | "1s"
+		origin.lock_ttl = "0s" | "100ms"` + traffic},
+	{"local cache", "cache.hits > 0", `client.cache.entries = 100
+		client.cache.ttl = "200ms"
+		client.cache.coalesce = "off" | "stale"
+		client.cache.stale_for = "1s"` + traffic},
+	{"tracking", "invalidations > 0/s", `cluster.version = "redis-6.2" | "redis-7.2" | "redis-8" | "valkey-8.0"
+		client.cache.entries = 100
+		client.cache.ttl = "10s"
+		client.cache.invalidate = "tracking" | "broadcast"` + traffic},
+	{"eviction", "evicted_keys > 0", `node.maxmemory = "200KB"
+		node.maxmemory_policy = "allkeys-lru" | "allkeys-lfu" | "allkeys-random"
+		workload.traffic.value_size = "20KB"` + traffic},
+	{"CPU limit", "throttled.time > 0%", `node.cpu_limit = "100m" | "10m"
+		node.save = "" | "1 1"
+		node.extra_data = "0B" | "64MB"
+		node.costs.commands = { get = "1ms" }` + traffic},
+	{"burst bandwidth", "nic.baseline_load.max > 1", `network.node_bandwidth = "100KB/s"
+		network.node_burst.bandwidth = "1GB/s"
+		network.node_burst.credit = "200KB"
+		workload.traffic.value_size = "2KB"` + traffic},
+	{"output buffer", "output_buffers.max > 0B", slowReader},
+	{"output buffer limit", "output_buffers.disconnected > 0", `node.client_output_buffer_limit_normal = "100KB" | "16MB"
+		node.client_output_buffer_limit_normal_soft = "100KB"
+		node.client_output_buffer_limit_normal_soft_time = "100ms"` + slowReader},
+	{"subscriber limit", "pubsub.disconnected > 0", `node.client_output_buffer_limit_pubsub = "1MB"
+		workload.feed.kind = "keys"
+		workload.feed.keys = ["feed"]
+		workload.feed.mix = { publish = 1 }
+		workload.feed.value_size = "500KB"
+		workload.feed.rate = "20/s"
+		workload.feed.subscribers = 2
+		workload.feed.slow_subscribers = 1
+		workload.feed.slow_subscriber_rate = "0B/s" | "2MB/s"`},
+	{"I/O threads of Redis 6 and 7", "", `cluster.version = "redis-6.0" | "redis-7.2"
+		cluster.cores = 0 | 2
+		node.io_threads = 2 | 3
+		node.io_threads_do_reads = true | false` + bursts},
+	{"I/O threads of Redis 8 and Valkey", "io_threads.utilization > 0%", `cluster.version = "redis-8" | "valkey-8.0" | "valkey-9"
+		cluster.cores = 0 | 2
+		node.io_threads = 2 | 3` + bursts},
+	{"Sentinel failover", "timeline.count{kind: switch-master} > 0", `cluster.kind = "sentinel"
+		cluster.gossip = true
+		cluster.replicas = 1 | 2
+		cluster.down_after = "300ms"
+		duration = "5s"
+		event.outage.at = "300ms"
+		event.outage.do = "kill" | "freeze" | "crash-host"
+		event.outage.node = "primary 0"
+		event.outage.for = "3s"` + traffic},
+	{"replica migration", "timeline.count{kind: replica-migrated} > 0", `cluster.kind = "cluster"
+		cluster.gossip = true
+		cluster.primaries = 3
+		cluster.replicas = [1, 1, 3]
+		cluster.node_timeout = "300ms"
+		duration = "8s"
+		event.orphan.at = "100ms"
+		event.orphan.do = "kill"
+		event.orphan.node = "replica 0.0"`},
+	{"atomic slot migration", "timeline.count{kind: atomic-started} > 0", `cluster.kind = "cluster"
+		cluster.gossip = true
+		cluster.version = "valkey-9" | "redis-8.4"
+		cluster.primaries = 3 | 5
+		node.slot_snapshot_rate = "1GB/s" | "20KB/s"
+		event.atomic.at = "100ms" | "random(100ms, 450ms)"
+		event.atomic.do = "move-slots"
+		event.atomic.tool = "atomic"
+		event.atomic.key = "{s}t0"
+		event.atomic.node = "primary 2"` + traffic},
+}
+
+// draw returns the feature's settings and the threshold on its effect.
+func (f *feature) draw(d *rng) (all draft) {
+	for line := range strings.Lines(f.settings) {
+		path, values, ok := strings.Cut(strings.TrimSpace(line), " = ")
+		if !ok {
+			continue
+		}
+		parts, depth := strings.Split(path, "."), 1
+		if parts[0] == "workload" || parts[0] == "event" {
+			depth = 2
+		}
+		depth = min(depth, len(parts)-1)
+		all = append(all, setting{strings.Join(parts[:depth], "."), strings.Join(parts[depth:], "."),
+			pick(d, strings.Split(values, " | ")...)})
+	}
+	if f.effect != "" {
+		all = append(all, setting{thresholdsTable, f.name, quote.TOML(f.effect)})
+	}
+	return all
+}
