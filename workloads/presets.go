@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // A Preset is a well-known workload that scenarios can refer to by name.
@@ -41,13 +42,19 @@ func memtier() Preset {
 
 // LookupPreset returns the preset with the given name and reports whether it exists.
 func LookupPreset(name string) (Preset, bool) {
-	for _, p := range Presets() {
-		if p.Name == name {
-			return p, true
-		}
+	if i := slices.Index(presetNames(), name); i >= 0 {
+		return Presets()[i], true
 	}
 	return Preset{}, false
 }
+
+// presetNames lets LookupPreset reject a name without building the presets, which is slow.
+var presetNames = sync.OnceValue(func() (names []string) {
+	for _, p := range Presets() {
+		names = append(names, p.Name)
+	}
+	return names
+})
 
 // ycsb returns the YCSB core workloads, which have 1,000 records of ten 100-byte fields.
 func ycsb() []Preset {
