@@ -105,7 +105,7 @@ func globalSettings(d *rng) (all draft) {
 	excluded := []string{"cluster.kind", "cluster.primaries", "cluster.replicas"} // chosen by randomDraft
 	for _, s := range settingsWithPrefix("") {
 		table, key, _ := strings.Cut(s.Path, ".")
-		single := slices.Contains([]string{"cluster", "node", "client", "network", "proxy", "origin", "prices"}, table)
+		single := slices.Contains([]string{"cluster", "node", "client", "network", "proxy", "origin", "prices", "basis"}, table)
 		odds := map[string]int{"cluster.version": 1, "client.library": 5}[s.Path]
 		if single && !slices.Contains(excluded, s.Path) && d.oneIn(cmp.Or(odds, 25)) {
 			all = all.withRandomValue(d, table, key, &s)

@@ -3,6 +3,8 @@ package swarm
 // examples lists candidate values for settings that have their own syntax, or for which
 // arbitrary values would make a run too slow.
 var examples = map[string][]string{
+	"basis.measured":             {`["cluster.primaries"]`},
+	"basis.guessed":              {`["cluster.replicas"]`},
 	"prices.machine":             {`"$0.206/h"`},
 	"prices.cross_zone_transfer": {`"$0.01/GB"`},
 	"node.type":                  {`"cache.r7g.large"`, `"cache.t4g.micro"`, `"highmem-medium"`},
