@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"hotslot/internal/testutil/tier"
 )
 
 func TestMergeMatchesUnshardedRun(t *testing.T) {
@@ -39,12 +41,13 @@ func TestMergeMatchesUnshardedRun(t *testing.T) {
 func TestMergeShardedCommands(t *testing.T) {
 	dir := t.TempDir()
 	file, other := write(t, dir, "tiny.toml", tiny), write(t, dir, "other.toml", tiny)
-	for _, args := range [][]string{
+	commands := [][]string{
 		{"run", file, other},
 		{"run", file, "--seeds", "auto", "--duration", "5ms", "--strategy", "baseline"},
 		{"capacity", file},
 		{"capacity", file, "--load", "30", "--vary", "cluster.primaries=1..3"},
-	} {
+	}
+	for _, args := range tier.Pick(commands[:1], commands) {
 		parts := t.TempDir()
 		shard := func(k string, more ...string) {
 			call(slices.Concat(args, more, []string{"--out", parts, "--shard", k})...)

@@ -8,12 +8,14 @@ import (
 	"testing"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
 // When there is no true difference, repeated testing must find one in at most 5% of
 // experiments. Fixed-sample intervals would find one far more often.
 func TestAnytimeMeanFalsePositiveRate(t *testing.T) {
+	tier.Slow(t)
 	const experiments = 4000
 	false95 := func(mean estimator) float64 {
 		random, found := rand.New(rand.NewPCG(1, 2)), 0
@@ -42,6 +44,7 @@ func TestAnytimeMeanFalsePositiveRate(t *testing.T) {
 const shop = `
 seeds    = "auto"
 duration = "20ms"
+warmup   = "5ms"
 [cluster]
 gossip = false
 [workload.w]

@@ -125,6 +125,7 @@ func TestCapacityInterruptedBeforeLoss(t *testing.T) {
 }
 
 func TestSmallestCluster(t *testing.T) {
+	tier.Slow(t)
 	read := func(_ string, set ...string) (*scenario.Scenario, error) {
 		return scenario.Parse("f.toml", []byte(oneNode), scenario.Options{Set: append(set, "duration=100ms", "warmup=10ms")})
 	}

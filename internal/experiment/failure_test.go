@@ -3,6 +3,8 @@ package experiment
 import (
 	"math"
 	"testing"
+
+	"hotslot/internal/testutil/tier"
 )
 
 // threeZones keeps each of three primaries 30% busy. The application never retries.
@@ -18,6 +20,7 @@ workload.w = { kind = "keys", keys = "k:%d", count = 10_000, rate = "90k/s", mix
 // Failed requests refer to the real rate. Requests to a silent host never get
 // a reply, which must not count against the cluster once it has recovered.
 func TestCheckFailureScalesBack(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	f, err := newSearcher(threeZones).CheckFailure(t.Context(), Query{Kill: FirstZone})
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -210,6 +211,7 @@ redis-7-threads = ["node.utilization.max < 0.8 * all"]
 // Subscribers lose the messages that are published while they are not subscribed, and no
 // others. Each case publishes 1,000 messages per second to 6 subscribers.
 func TestLostMessages(t *testing.T) {
+	tier.Slow(t)
 	const (
 		owner = `at = "1s", node = "primary of key room"`
 		other = `at = "1s", node = "replica 0.0"` // has one of the classic subscribers

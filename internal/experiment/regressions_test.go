@@ -2,33 +2,27 @@ package experiment
 
 import (
 	"math"
-	"path/filepath"
 	"testing"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
 // Each scenario in testdata/regressions reproduces a past bug. Its thresholds describe
 // the correct behavior.
 func TestRegressions(t *testing.T) {
-	files, err := filepath.Glob("testdata/regressions/*.toml")
-	if err != nil || len(files) == 0 {
-		t.Fatal("no scenarios", err)
-	}
-	for _, file := range files {
-		t.Run(filepath.Base(file), func(t *testing.T) {
-			s, err := scenario.Read(file, scenario.Options{})
-			if err != nil {
-				t.Fatal(err)
+	tier.Files(t, "testdata/regressions", "*.toml", func(t *testing.T, file string) {
+		s, err := scenario.Read(file, scenario.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, threshold := range run(t, s, Options{}).Thresholds {
+			if threshold.Verdict != result.Pass {
+				t.Errorf("%s: %s: %v %s", threshold.Strategy, threshold.Expr, threshold.Value, threshold.Reason)
 			}
-			for _, threshold := range run(t, s, Options{}).Thresholds {
-				if threshold.Verdict != result.Pass {
-					t.Errorf("%s: %s: %v %s", threshold.Strategy, threshold.Expr, threshold.Value, threshold.Reason)
-				}
-			}
-		})
-	}
+		}
+	})
 }
 
 // The order of workloads in the file does not affect their operations.

@@ -42,9 +42,7 @@ type settingCase struct {
 
 func (c *settingCase) after() []string { return append(slices.Clone(c.before), c.path+"="+c.value) }
 
-// Every setting changes the outcome of a scenario in which it applies. Where it does not
-// apply, it is rejected or reported.
-func TestNoSettingIsIgnored(t *testing.T) {
+func TestEverySettingHasACase(t *testing.T) {
 	cases, _ := readSettingCases(t)
 	for _, s := range slices.Concat(scenario.AllSettings()...) {
 		covers := func(c settingCase) bool { return !c.unused && strings.HasPrefix(c.setting+".", s.Path+".") }
@@ -52,6 +50,13 @@ func TestNoSettingIsIgnored(t *testing.T) {
 			t.Errorf("%s has no case in %s", s.Path, settingCasesFile)
 		}
 	}
+}
+
+// Every setting changes the outcome of a scenario in which it applies. Where it does not
+// apply, it is rejected or reported.
+func TestNoSettingIsIgnored(t *testing.T) {
+	tier.Slow(t)
+	cases, _ := readSettingCases(t)
 	for _, c := range cases {
 		t.Run(fmt.Sprintf("%s/%s", c.base, c.path), func(t *testing.T) {
 			t.Parallel()

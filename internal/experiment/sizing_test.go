@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -20,6 +21,7 @@ workload.w = { kind = "keys", keys = "k:%d", count = 9, rate = "250k/s", mix = {
 // Hot keys that are apart in one cluster may share a primary in a larger one. Size finds the
 // same number as trying each in turn, wherever it starts.
 func TestSizeWithCollidingSlots(t *testing.T) {
+	tier.Slow(t)
 	sawCollision := false
 	for _, prefix := range []string{"a", "b", "c", "d"} {
 		s := newSearcher(strings.Replace(hotKeys, "k:%d", prefix+":%d", 1))

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"hotslot/internal/measurement"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 	"hotslot/workloads"
 )
@@ -14,6 +15,7 @@ import (
 // A window's boundary falls exactly at its event, even in a long run with wide buckets,
 // and whether or not the event's time is known in advance.
 func TestWindowsEndAtEvents(t *testing.T) {
+	tier.Slow(t)
 	for name, when := range map[string]string{
 		"fixed":                   `at = "111.109s"`,
 		"random":                  `at = "random(110s, 112s)"`,

@@ -26,6 +26,8 @@ import (
 	"time"
 
 	"github.com/gomodule/redigo/redis"
+
+	"hotslot/internal/testutil/tier"
 )
 
 const password = "not-a-real-password"
@@ -33,6 +35,7 @@ const password = "not-a-real-password"
 // forEachServer runs test with each program in $REDIS_SERVERS. If that is unset,
 // it uses redis-server if installed, and skips the test otherwise.
 func forEachServer(t *testing.T, test func(t *testing.T, program string)) {
+	tier.Slow(t)
 	programs := strings.Fields(os.Getenv("REDIS_SERVERS"))
 	if len(programs) == 0 {
 		if _, err := exec.LookPath("redis-server"); err != nil {

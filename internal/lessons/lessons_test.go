@@ -11,6 +11,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/reports/page"
 )
 
@@ -19,6 +20,7 @@ var builtinLessons = sync.OnceValues(func() ([]*page.Lesson, error) { return Bui
 // builtinFigure returns the figure with the given index in a built-in lesson.
 func builtinFigure(t *testing.T, id string, index int) *page.Figure {
 	t.Helper()
+	tier.Slow(t) // building the lessons simulates every figure
 	all, err := builtinLessons()
 	if err != nil {
 		t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/reports/page"
 	"hotslot/reports/reviewdoc"
 	"hotslot/result"
@@ -39,7 +40,7 @@ func review(t *testing.T, o Options, overrides ...string) (*result.Review, error
 }
 
 func TestRun(t *testing.T) {
-	for _, test := range []struct {
+	for i, test := range []struct {
 		name    string
 		options Options
 		set     []string
@@ -69,6 +70,9 @@ func TestRun(t *testing.T) {
 			[]string{"Nothing that was tried meets the target", "Even the fastest operation takes"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
+			if i > 0 {
+				tier.Slow(t)
+			}
 			r, err := review(t, test.options, test.set...)
 			if err != nil {
 				t.Fatal(err)

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"hotslot/internal/testutil/tier"
 )
 
 const randomScenario = `
@@ -21,6 +23,7 @@ strategy.b = {}
 // Drawing a duration gives the same settings as writing the drawn value in the file,
 // even after the load is scaled.
 func TestRandomDurationsAreDrawn(t *testing.T) {
+	tier.Slow(t)
 	for _, setting := range slices.Concat(AllSettings()...) {
 		read := func(value any) (*Scenario, error) {
 			return Parse("f", []byte(randomScenario), Options{Load: 2, Set: []string{fmt.Sprintf("%s=%v", setting.Path, value)}})

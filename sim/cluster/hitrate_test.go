@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/cache"
 	"hotslot/sim/wire"
@@ -98,6 +99,7 @@ func TestHitsMatchStackDistances(t *testing.T) {
 // was loaded. If a key's reads reach the cluster at rate m, a fraction 1/(1 + m·TTL) of
 // them miss.
 func TestTwoLevelHitsMatchCheApproximation(t *testing.T) {
+	tier.Slow(t)
 	const keys, processes, entries, rate, theta = 5000, 20, 300, 200_000.0, 0.9
 	const ttl = 500 * time.Millisecond
 	cl := newCacheCluster(t, workloads.Spec{Count: keys, Rate: rate, Mix: gets,

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
@@ -15,6 +16,7 @@ import (
 // A large idle cluster counts heartbeats instead of simulating them. CPU time, bus
 // traffic and failure detection time must match those of a packet-level simulation.
 func TestIdleGossipMatchesPacketLevel(t *testing.T) {
+	tier.Slow(t)
 	const killed, seeds = sim.Time(60 * time.Second), 3
 	var means [2][5]float64
 	var events [2]uint64

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim/client"
 	"hotslot/sim/cost"
 	"hotslot/sim/fault"
@@ -42,7 +43,7 @@ func TestIOThreads(t *testing.T) {
 		}
 		return float64(512*c.WriteByte) / 1000
 	}
-	for _, command := range []wire.Command{wire.GET, wire.SET, wire.EVAL} {
+	for _, command := range tier.Pick([]wire.Command{wire.GET}, []wire.Command{wire.GET, wire.SET, wire.EVAL}) {
 		singleThreaded := execute(command) + reply(command) + float64(c.Read+c.Write)
 		main := execute(command) - float64(c.Parse) + 2*float64(c.IOThreadHandoff)
 		ioThread := reply(command) + float64(c.Read+c.Write+c.Parse)
@@ -98,6 +99,7 @@ func TestPublishedIOThreadSpeedup(t *testing.T) {
 
 // Prefetching hides the memory latency of all but one command in each batch.
 func TestPrefetch(t *testing.T) {
+	tier.Slow(t)
 	const memory = 500 * time.Nanosecond // memory latency per GET, which takes at least 540ns in total
 	took := func(batch int) float64 {
 		rate, _ := saturate(t, "valkey-8.1", wire.GET, func(c *Config) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
@@ -90,6 +91,7 @@ func TestEvictionTenacity(t *testing.T) {
 // MIGRATE returns an OOM error and a Valkey atomic migration fails, but a Redis atomic
 // import is allowed to exceed the limit.
 func TestMigrationAtMaxmemory(t *testing.T) {
+	tier.Slow(t)
 	for _, x := range []struct {
 		version, policy string
 		atomic, fails   bool

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
@@ -111,6 +112,7 @@ func floatColumn(t *testing.T, row []string, column int) float64 {
 // checks the total time and the time per MIGRATE, as reported by INFO commandstats on the
 // source.
 func TestMigrationSpeed(t *testing.T) {
+	tier.Slow(t)
 	for _, row := range readMeasurements(t, "migration_speed.csv") {
 		tool := migration.RedisCLI()
 		tool.Batch = int(floatColumn(t, row, 3))

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/cache"
 	"hotslot/sim/client"
@@ -167,7 +168,7 @@ func TestProxyKeepsOrder(t *testing.T) {
 // sides of the proxy, records of cached values must not leak, and runs must be
 // deterministic.
 func TestRandomProxyConfigs(t *testing.T) {
-	for seed := range uint64(30) {
+	for seed := range tier.Pick[uint64](6, 30) {
 		build := func() *Cluster { return randomProxyCluster(t, seed) }
 		a, b := build(), build()
 		run(t, a)

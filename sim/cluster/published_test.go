@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/fault"
 	"hotslot/sim/slots"
@@ -101,6 +102,7 @@ func TestPublishedElectionDelay(t *testing.T) {
 // process would be detected a second sooner, because every node pings it when its
 // connections are reset.
 func TestPublishedDetectionOf96Nodes(t *testing.T) {
+	tier.Slow(t)
 	const primaries = 48
 	for seed := range uint64(3) {
 		cl := runIdle(t, "redis-3.0", seed, primaries, 1, 5*time.Second, 20*time.Second, primaryFault(fault.DoCrashHost, 7))
@@ -120,6 +122,7 @@ func TestPublishedDetectionOf96Nodes(t *testing.T) {
 // message, so failure reports expired (after 30s) before reaching a majority. Redis 3.0
 // fixed this by gossiping about 10% of the nodes and favoring suspected ones.
 func TestPublishedFailureReportsExpire(t *testing.T) {
+	tier.Slow(t)
 	for version, wantFail := range map[string]bool{"redis-3.0rc1": false, "redis-3.0": true} {
 		const seeds = 3
 		failed := 0

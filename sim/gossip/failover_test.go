@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/wire"
 )
@@ -88,6 +89,7 @@ func median(list []float64) float64 { return slices.Sorted(slices.Values(list))[
 // TestFailoversMatchMeasurements compares the distribution of each failover phase with a real
 // cluster's, using a Kolmogorov-Smirnov test at a significance level of 0.001.
 func TestFailoversMatchMeasurements(t *testing.T) {
+	tier.Slow(t)
 	const trials = 200
 	for _, tt := range []struct {
 		name                string

@@ -7,6 +7,8 @@ package tier
 
 import (
 	"os"
+	"path/filepath"
+	"slices"
 	"testing"
 )
 
@@ -29,6 +31,25 @@ func Pick[T any](quick, slow T) T {
 		return slow
 	}
 	return quick
+}
+
+// Files runs test as a subtest for each file in dir that matches pattern. The files in
+// the subdirectory "slow" belong to the slow tier. It fails if dir has no such files.
+func Files(t *testing.T, dir, pattern string, test func(t *testing.T, file string)) {
+	t.Helper()
+	quick, err := filepath.Glob(filepath.Join(dir, pattern))
+	if len(quick) == 0 {
+		t.Fatalf("no files in %s match %s (error: %v)", dir, pattern, err)
+	}
+	slow, _ := filepath.Glob(filepath.Join(dir, "slow", pattern)) // the pattern is valid
+	for i, file := range slices.Concat(quick, slow) {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			if i >= len(quick) {
+				Slow(t)
+			}
+			test(t, file)
+		})
+	}
 }
 
 func slowEnabled() bool { return os.Getenv("HOTSLOT_SLOW") == "1" }

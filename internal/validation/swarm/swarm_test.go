@@ -2,7 +2,6 @@ package swarm
 
 import (
 	"context"
-	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -83,19 +82,15 @@ func TestInterruptedShrink(t *testing.T) {
 
 // TestRegressions runs scenarios that exposed bugs in earlier searches.
 func TestRegressions(t *testing.T) {
-	files, _ := filepath.Glob("testdata/found/*.toml")
-	for _, file := range files {
+	tier.Files(t, "testdata/found", "*.toml", func(t *testing.T, file string) {
 		s, err := scenario.Read(file, scenario.Options{})
 		if err == nil {
 			_, _, err = new(Options).simulate(t.Context(), s)
 		}
 		if err != nil {
-			t.Errorf("%s: %v", file, err)
+			t.Error(err)
 		}
-	}
-	if len(files) == 0 {
-		t.Error("no regression scenarios found")
-	}
+	})
 }
 
 func TestMergeKeepsTheFirstFailureOfEachKind(t *testing.T) {
