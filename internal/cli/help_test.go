@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 )
 
 func TestEveryCommandHasHelp(t *testing.T) {
@@ -29,6 +30,7 @@ func TestEveryCommandHasHelp(t *testing.T) {
 // of init are run. For the others, which can take minutes, it checks the flags
 // and loads the scenarios with the strategies and settings that they name.
 func TestExamples(t *testing.T) {
+	tier.Slow(t)
 	for _, cmd := range allCommands(newMain().rootCommand()) {
 		t.Chdir(t.TempDir())
 		var written []string // the outputs of this command's earlier examples
@@ -88,6 +90,7 @@ func resolveExample(args, written []string) error {
 // TestInitEveryBuiltin checks that a copy of each built-in scenario is valid and
 // has the same content, recordings included.
 func TestInitEveryBuiltin(t *testing.T) {
+	tier.Slow(t)
 	t.Chdir(t.TempDir())
 	for _, name := range builtinNames() {
 		if strings.Contains(name, "/") && !strings.HasPrefix(name, "templates/") {

@@ -45,6 +45,7 @@ func TestCapacityOfOneThread(t *testing.T) {
 }
 
 func TestCapacityRespectsLimits(t *testing.T) {
+	tier.Slow(t)
 	s, err := scenario.Parse("f.toml", []byte(strings.Replace(oneNode, "4s", "1s", 1)+`
 [strategy.a]
 [strategy.b.client]
@@ -197,6 +198,7 @@ func TestClusterIsSizedForItsData(t *testing.T) {
 
 // With one workload, a selector changes nothing, even if the name resembles a metric.
 func TestCapacityIgnoresWorkloadNames(t *testing.T) {
+	tier.Slow(t)
 	file := strings.NewReplacer("4s", "1s", "workload.w", "workload.api-utilization").Replace(oneNode)
 	search := func(slo string) string {
 		c, err := Capacity(context.Background(), parse(t, file+"[capacity]\nslo = '"+slo+"'\n"), CapacityOptions{})

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -135,6 +136,7 @@ func TestCostFallsWithLoad(t *testing.T) {
 }
 
 func TestNetworkProfileMatchesPublishedThroughput(t *testing.T) {
+	tier.Slow(t)
 	for _, row := range costMeasurements(t, "published.csv") {
 		s := runOneShard(t, fmt.Sprintf("duration = '60ms'\ncluster.version = %q\nclient.processes = %s\n"+
 			"node = { costs = 'network', io_threads = %s }", row[1], row[5], row[2]),

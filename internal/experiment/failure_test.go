@@ -37,6 +37,7 @@ func TestCheckFailureScalesBack(t *testing.T) {
 }
 
 func TestCheckFailureWithoutRecovery(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	for name, q := range map[string]Query{
 		"no replica":  {Kill: BusiestPrimary, Set: []string{"cluster.replicas=0", "cluster.node_timeout=1s"}, Load: 0.1},

@@ -60,7 +60,7 @@ kind = "keys"
 		{"evictions", "", memory + "[node]\nmaxmemory = \"100MB\"\nmaxmemory_policy = \"allkeys-lru\""},
 		{"out-of-memory", "primary 0", memory + "[node]\nmaxmemory = \"1MB\""},
 		{"out-of-memory", "", memory},
-		{"client-sampler", "key product:0", quiet + even + "rate = \"20k/s\"\npopularity = \"zipf(0.99)\"\n[client.sampler]\ncounters = 50\nshare = 0.1"},
+		{"client-sampler", "key product:0", quiet + even + "rate = \"20k/s\"\npopularity = \"zipf(0.99)\"\n[client.sampler]\ncounters = 50\nsample_ratio = 0.1"},
 	} {
 		var subjects, all []string
 		for _, f := range run(t, parse(t, "title = \"x\"\n"+x.scenario), Options{}).Strategies[0].Findings {

@@ -15,6 +15,7 @@ import (
 	"pgregory.net/rapid"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -43,6 +44,7 @@ func readTestFile(t *testing.T, file string) string {
 // For any recorded commands and keys, the scenario is valid, has the recorded rate,
 // and contains no values.
 func TestAnyRecordingIsValid(t *testing.T) {
+	tier.Slow(t)
 	commands := []string{"GET K", "SET K V", "SET K V EX 5", "SET K V PX 1", "INCR K", "MGET K K K", "MSET K V K V", "DEL K K", "HGETALL K",
 		"LPUSH K V", "LTRIM K 0 9", "EVAL V 2 K K V", "EVAL V 0 V", "RENAME K K", "SMOVE K K V", "BLPOP K K 0", "EXPIRE K 9", "PUBLISH K V",
 		"SPUBLISH K V", "JSON.SET K . V", "XREAD STREAMS K K 0 0", "ZINCRBY K 1 V", "AUTH V", "SINTERSTORE K K K"}

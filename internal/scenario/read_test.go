@@ -13,6 +13,8 @@ import (
 
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/testutil/golden"
+	"hotslot/internal/testutil/tier"
+	"hotslot/scenarios"
 	"hotslot/sim"
 	"hotslot/sim/cost"
 	"hotslot/sim/versions"
@@ -61,6 +63,7 @@ func TestUnreadable(t *testing.T) {
 }
 
 func TestSizeLimits(t *testing.T) {
+	tier.Slow(t)
 	const workload = "[workload.w%d]\nkind = \"counter\"\nkey = \"a\"\nrate = \"1/s\"\n"
 	repeat := func(n int, format string) string {
 		var b strings.Builder
@@ -286,5 +289,15 @@ func TestSelectStrategies(t *testing.T) {
 	}
 	if len(s.Thresholds) != 5 {
 		t.Errorf("%d thresholds remain, want 5", len(s.Thresholds))
+	}
+}
+
+func TestShippedScenariosLoad(t *testing.T) {
+	for _, dir := range scenarios.Directories() {
+		tier.Files(t, filepath.Join("../../scenarios", dir.Name), "*.toml", func(t *testing.T, file string) {
+			if _, err := Read(file, Options{}); err != nil {
+				t.Error(err)
+			}
+		})
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/checker"
 	"hotslot/sim/fault"
@@ -33,6 +34,7 @@ func atomicMigrationConfig(version string, bytes uint32) Config {
 // owner, and no slot may be left open. Valkey does not retry. In Redis, the target drives
 // the migration and does retry.
 func TestAtomicMigrationFaults(t *testing.T) {
+	tier.Slow(t)
 	for _, m := range []struct {
 		name                  string
 		do                    fault.Do // fault injected halfway through the snapshot

@@ -124,6 +124,7 @@ func TestPrefetch(t *testing.T) {
 // Requests and replies held by I/O threads must be accounted for when the node is killed,
 // frozen or crashed.
 func TestIOThreadsUnderFaults(t *testing.T) {
+	tier.Slow(t)
 	for _, do := range []fault.Do{fault.DoKill, fault.DoFreeze, fault.DoCrashHost} {
 		t.Run(fmt.Sprint(do), func(t *testing.T) {
 			c := redisConfig(client.Topology{Primaries: 3}, 1, 4*time.Second)

@@ -50,6 +50,7 @@ func lastEvent(cl *Cluster, kind wire.EventKind, match func(slots.Owner) bool) (
 // (clusterHandleSlaveFailover). Valkey 9 caps the 500ms at 1/30 of the node timeout (pull
 // request 2449). The election starts on the first cron tick after the delay.
 func TestPublishedElectionDelay(t *testing.T) {
+	tier.Slow(t)
 	const ms = time.Millisecond
 	ranks := 0
 	for _, v := range []struct {
@@ -214,6 +215,7 @@ func nodeID(cl *Cluster, node int) string {
 // the write rate to the affected slots times the outage, and almost no acknowledged
 // writes are lost.
 func TestPublishedConsistency(t *testing.T) {
+	tier.Slow(t)
 	const rate = 3000
 	for seed := range uint64(5) {
 		c := idleConfig(seed, 2*time.Second, 15*time.Second)

@@ -327,6 +327,7 @@ func TestLittlesLaw(t *testing.T) {
 // occasionally allocates on its own, so the test takes the minimum of three intervals.
 // Per-operation allocations would show up in all three.
 func TestNoAllocation(t *testing.T) {
+	tier.Slow(t)
 	for name, c := range steadyStateConfigs(t) {
 		t.Run(name, func(t *testing.T) {
 			cl := New(c)

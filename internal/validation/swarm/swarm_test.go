@@ -16,7 +16,7 @@ import (
 
 // TestRun checks that the first seeds pass and that they reach interesting states.
 func TestRun(t *testing.T) {
-	seeds := tier.Pick(10, 60)
+	seeds := tier.Pick(5, 60)
 	all, err := Run(t.Context(), Options{Seed: 1, Seeds: seeds, Twice: true}, experiment.Shard{}, func(*Failure) {})
 	if err != nil {
 		t.Fatal(err)
