@@ -61,15 +61,15 @@ func sumCalls(calls map[string]Calls) (sum Calls) {
 	return sum
 }
 
-// simulatedReads returns the socket reads per second that the simulation will have.
-// If the workloads model pipelines, that is the measured number. Otherwise there is
-// at least one read per command, and the fit spreads the cost of the real reads over
-// them.
+// simulatedReads returns the socket reads per second that the simulation will have. There
+// is at least one read per command or pipeline. If the real node needed fewer, the fit
+// spreads their cost over the simulated ones.
 func (l *Load) simulatedReads(work []Workload) float64 {
-	if hasPipelines(work) {
-		return l.Requests
+	operations, commands := 0.0, 0.0
+	for _, w := range work {
+		operations, commands = operations+w.operations(), commands+w.Rate()
 	}
-	return max(l.Requests, l.Rate())
+	return max(l.Requests, l.Rate()*(operations/max(commands, 1e-9)))
 }
 
 // hasPipelines reports whether any workload sends pipelines.
