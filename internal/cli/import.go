@@ -47,7 +47,7 @@ CSV, redis_exporter, Prometheus range queries, CloudWatch get-metric-data, aws
 elasticache describe-replication-groups, a cgroup's cpu.stat and cpu.max,
 redis-benchmark and memtier_benchmark. Any one of them is enough to start: the
 report marks what is unknown and says which command to run. Stored values and
-passwords are never copied to the scenario.
+passwords are never copied to the scenario, and random IDs in keys are masked.
 
 To import a live cluster, give any one node as redis://HOST:PORT. The import reads
 INFO twice from every node, hot slots and hot keys from nodes that report them,

@@ -145,7 +145,7 @@ func (b *benchmark) speed(primaries int) (float64, error) {
 	}
 	command, builtIn := wire.ParseCommand(name)
 	if !builtIn || command.IsMultiKey() || command.Complexity() > wire.PerElement {
-		return 0, fmt.Errorf("the cost of %s depends on its arguments", strings.ToUpper(name))
+		return 0, fmt.Errorf("the cost of %s depends on its arguments", strings.ToUpper(withoutIDs(name)))
 	}
 	nodes := max(1, b.primaries)
 	if b.primaries < 0 {

@@ -185,6 +185,9 @@ func (r *reader) parseClientLine(line []byte) error {
 		name, value, _ := strings.Cut(word, "=")
 		fields[name] = value
 	}
+	for _, name := range []string{"name", "lib-name", "lib-ver"} { // clients choose these
+		fields[name] = r.evidence.ids.mask(fields[name])
+	}
 	if flags := fields["flags"]; strings.ContainsAny(flags, "SMO") || fields["cmd"] == "client|list" || fields["addr"] == "" {
 		return nil
 	}
@@ -217,7 +220,7 @@ func (r *reader) parseLatencyLine(line []byte) error {
 	if n := decimalNumber.FindAllString(string(line), 4); len(n) == 4 {
 		const maxMillis = 60_000
 		if parseCount(n[2]) > maxMillis {
-			return fmt.Errorf("%v: a mean round trip of %s ms is not plausible. Run redis-cli --latency again", r.position, truncate(n[2]))
+			return fmt.Errorf("%v: a mean round trip of %s ms is not plausible. Run redis-cli --latency again", r.position, excerpt(n[2]))
 		}
 		r.evidence.Pings = append(r.evidence.Pings, Ping{MeanUsec: parseCount(n[2]) * 1000, Count: parseCount(n[3])})
 	}

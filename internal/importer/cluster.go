@@ -152,7 +152,7 @@ func parseAddress(text string) (host string, port int, err error) {
 	address, _, _ = strings.Cut(address, ",")
 	colon := strings.LastIndexByte(address, ':')
 	if port, err = strconv.Atoi(address[colon+1:]); colon < 0 || err != nil || port < 0 || port > 65535 {
-		return "", 0, fmt.Errorf("%q is not HOST:PORT", address)
+		return "", 0, fmt.Errorf("%q is not HOST:PORT", excerpt(address))
 	}
 	if host = address[:colon]; host == "" {
 		host = "127.0.0.1"
@@ -170,7 +170,7 @@ func isValidHost(host string) bool { return len(host) <= 255 && hostPattern.Matc
 // placeholders "" and "?" that servers report for an unknown endpoint.
 func checkHost(host string) error {
 	if host != "" && host != "?" && !isValidHost(host) {
-		return fmt.Errorf("%q is not a valid host name or IP address", truncate(host))
+		return fmt.Errorf("%q is not a valid host name or IP address", excerpt(host))
 	}
 	return nil
 }
@@ -178,7 +178,7 @@ func checkHost(host string) error {
 // checkID returns an error if id is not a cluster node ID.
 func checkID(id string) error {
 	if !isID(id) {
-		return fmt.Errorf("%q is not a node ID (40 hexadecimal digits)", truncate(id))
+		return fmt.Errorf("%q is not a node ID (40 hexadecimal digits)", excerpt(id))
 	}
 	return nil
 }
@@ -186,16 +186,7 @@ func checkID(id string) error {
 func parseSlot(text string) (int, error) {
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 0 || n >= slots.Count {
-		return 0, fmt.Errorf("%q is not a slot (0 to %d)", text, slots.Count-1)
+		return 0, fmt.Errorf("%q is not a slot (0 to %d)", excerpt(text), slots.Count-1)
 	}
 	return n, nil
-}
-
-// truncate shortens line for use in an error message.
-func truncate(line string) string {
-	const maxRunes = 30
-	if runes := []rune(line); len(runes) > maxRunes {
-		return string(runes[:maxRunes]) + "…"
-	}
-	return line
 }

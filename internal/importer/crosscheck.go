@@ -150,7 +150,7 @@ func (d *Draft) topologyDifferences(c *scenario.Cluster) (all []string) {
 	if l.others {
 		line := "Sentinel monitors several primaries, but the scenario has only the first"
 		if !d.Options.Anonymous {
-			line += ", " + truncate(l.monitored)
+			line += ", " + excerpt(l.monitored)
 		}
 		all = append(all, line)
 	}

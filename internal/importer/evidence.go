@@ -34,6 +34,7 @@ type Evidence struct {
 	Notes       []string         // warnings about the sources, for the user
 
 	calls             map[string]Calls // calls per second to simulate across all nodes, by command
+	ids               masker
 	benchmarks        []benchmark
 	layout            layout
 	cgroup            cgroup
@@ -68,7 +69,7 @@ func NewEvidence() *Evidence {
 		Config: map[string][]string{}, slowLog: map[string]slowCalls{}, scannedKeys: map[string]float64{}, shardKeys: map[string]float64{},
 		Histogram: map[string]Calls{},
 		Clients:   map[string]int{}, Libraries: map[string]int{}, scrapes: map[scrapeKey]*infoReply{}, monitoredServers: map[string]*Server{},
-		myself: map[string]string{}, connections: map[string]bool{}, cloudWatch: map[string]map[string]gauge{}}
+		ids: masker{}, myself: map[string]string{}, connections: map[string]bool{}, cloudWatch: map[string]map[string]gauge{}}
 }
 
 // reject records why a source is unusable. That becomes an error if no other source
@@ -486,7 +487,7 @@ func containsAddress(text, address string) bool {
 	return false
 }
 
-func isAlphanumeric(c byte) bool { return '0' <= c && c <= '9' || 'a' <= c|0x20 && c|0x20 <= 'z' }
+func isAlphanumeric(c byte) bool { return isDigit(c) || 'a' <= c|0x20 && c|0x20 <= 'z' }
 
 // checkClusterLabels returns an error if a common Prometheus label splits the
 // servers into groups of two or more, which suggests several clusters.

@@ -114,7 +114,7 @@ func (r *reader) parseErrorLine(line []byte) error {
 	case code == "NOAUTH":
 		r.evidence.reject(r.position, "the server requires a password. Run redis-cli again with REDISCLI_AUTH set")
 	case code == "NOPERM", strings.HasPrefix(text, "An error occurred "), strings.HasPrefix(text, "Error from server "): // the last two are printed by aws and kubectl
-		r.evidence.reject(r.position, text)
+		r.evidence.reject(r.position, withoutIDs(text))
 	}
 	return nil
 }

@@ -2,6 +2,7 @@ package importer
 
 import (
 	"regexp"
+	"strconv"
 	"strings"
 )
 
@@ -41,6 +42,11 @@ type HotKey struct {
 	Tool    string  // command that reported the key
 }
 
+func (e *Evidence) addHotKey(k HotKey) {
+	k.Name = e.ids.mask(k.Name)
+	e.HotKeys = append(e.HotKeys, k)
+}
+
 // parseHotKeys parses a Redis HOTKEYS GET reply, which lists keys by CPU time.
 func (r *reader) parseHotKeys(words []string) error {
 	all := 0.0
@@ -51,7 +57,7 @@ func (r *reader) parseHotKeys(words []string) error {
 		case "by-cpu-time-us":
 			for i++; i+1 < len(words) && isDigits(words[i+1]); i += 2 {
 				if all > 0 && len(r.evidence.HotKeys) < 10_000 {
-					r.evidence.HotKeys = append(r.evidence.HotKeys, HotKey{Name: words[i], Share: parseCount(words[i+1]) / all, Tool: "HOTKEYS"})
+					r.evidence.addHotKey(HotKey{Name: words[i], Share: parseCount(words[i+1]) / all, Tool: "HOTKEYS"})
 				}
 			}
 			return nil
@@ -66,7 +72,7 @@ func (r *reader) parseValkeyHotKeys(words []string) error {
 	for i := 0; i+1 < len(words); i += 2 {
 		switch words[i] {
 		case "key":
-			r.evidence.HotKeys = append(r.evidence.HotKeys, HotKey{Name: words[i+1], Tool: "HOTKEYS"})
+			r.evidence.addHotKey(HotKey{Name: words[i+1], Tool: "HOTKEYS"})
 		case "qps":
 			r.evidence.HotKeys[len(r.evidence.HotKeys)-1].Rate = parseCount(words[i+1])
 		}
@@ -95,12 +101,20 @@ func (r *reader) parseScanLine(line []byte) error {
 		r.evidence.scannedKeys[dirOf(r.file)+" "+r.address] = parseCount(m[1]) // the three tools scan the same keys
 	}
 	if m := scanHot.FindStringSubmatch(text); m != nil {
-		r.evidence.HotKeys = append(r.evidence.HotKeys, HotKey{Name: unquote(`"` + m[2] + `"`), Counter: parseCount(m[1]), Tool: "redis-cli --hotkeys"})
+		r.evidence.addHotKey(HotKey{Name: unescape(m[2]), Counter: parseCount(m[1]), Tool: "redis-cli --hotkeys"})
 	}
 	if m := scanBiggest.FindStringSubmatch(text); m != nil && (m[4] == "bytes") == (m[1] == "string") {
-		r.evidence.BigKeys[m[2]] = BigKey{m[1], int(parseCount(m[3]))}
+		r.evidence.BigKeys[r.evidence.ids.mask(unescape(m[2]))] = BigKey{m[1], int(parseCount(m[3]))}
 	}
 	return nil
+}
+
+// unescape decodes a key that redis-cli printed with escape sequences.
+func unescape(key string) string {
+	if text, err := strconv.Unquote(`"` + key + `"`); err == nil {
+		return text
+	}
+	return key
 }
 
 // isSlowLog reports whether w starts like a SLOWLOG GET reply: an entry ID, a
@@ -126,7 +140,7 @@ func (r *reader) parseSlowLog(words []string) error {
 		known := r.evidence.slowLog[name]
 		r.evidence.slowLog[name] = slowCalls{known.count + 1, max(known.longestUsec, parseCount(words[2]))}
 		if readsCollection(name) && len(words) > 4 {
-			r.evidence.SlowKeys[words[4]] = name
+			r.evidence.SlowKeys[r.evidence.ids.mask(words[4])] = name
 		}
 	}
 	return nil
@@ -139,7 +153,7 @@ var moduleCommand = regexp.MustCompile(`^[a-z]{1,10}\.[a-z_]{1,20}$`)
 // microseconds.
 func (r *reader) parseLatencyHistogram(words []string) error {
 	for i := 0; i+3 < len(words) && words[i+1] == "calls"; {
-		name, calls := strings.ToLower(words[i]), parseCount(words[i+2])
+		name, calls := r.evidence.ids.command(words[i]), parseCount(words[i+2])
 		usec, previousCount, lowerBound := 0.0, 0.0, 0.0
 		for i += 4; i+1 < len(words) && isDigits(words[i]); i += 2 {
 			upperBound := parseCount(words[i])

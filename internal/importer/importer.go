@@ -18,8 +18,9 @@
 // the sources are checked against each other and against the scenario as written, so
 // that a misreading shows up as a contradiction.
 //
-// The importer never stores values or passwords. It does not model subscribers,
-// blocked consumers, or how load shifts between nodes over a day.
+// The importer never stores values or passwords, and it masks the IDs in names as it
+// reads them. It does not model subscribers, blocked consumers, or how load shifts
+// between nodes over a day.
 package importer
 
 import (

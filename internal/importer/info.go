@@ -177,21 +177,29 @@ func (r *reader) startInfoReply() {
 	r.evidence.infos = append(r.evidence.infos, r.info)
 }
 
+// setText stores one of the textFields of s.
+func (e *Evidence) setText(s *Server, name, value string) {
+	if strings.HasSuffix(name, "_version") { // the scenario quotes it, and in a damaged file it may be anything
+		value = e.ids.mask(value)
+	}
+	s.Fields[name] = value
+}
+
 // parseInfoField parses one field. text starts with its value. mayBeCut is set
 // if the input ends there without a line break.
 func (r *reader) parseInfoField(name, text string, mayBeCut bool) error {
 	server, sample, value := r.info.server, r.info.sample, infoValue.FindString(text)
 	switch {
 	case mayBeCut && text == value && isMultiDigit(name) && !wholeNumber.MatchString(value):
-		return fmt.Errorf("%v: the input ends in %s without a line break, so digits may be missing", r.position, name)
+		return fmt.Errorf("%v: the input ends in %s without a line break, so digits may be missing", r.position, excerpt(name))
 	case strings.HasPrefix(name, "cmdstat_"):
 		fields := parsePairs(text)
 		if !isDigits(fields["calls"]) || !infoNumber.MatchString(fields["usec"]) || mayBeCut && !strings.Contains(text, "usec_per") {
-			return fmt.Errorf("%v: %s has no valid calls and usec fields", r.position, truncate(name))
+			return fmt.Errorf("%v: %s has no valid calls and usec fields", r.position, excerpt(name))
 		}
-		sample.Commands[strings.ToLower(name[len("cmdstat_"):])] = Calls{parseCount(fields["calls"]), parseCount(fields["usec"])}
+		sample.Commands[r.evidence.ids.command(name[len("cmdstat_"):])] = Calls{parseCount(fields["calls"]), parseCount(fields["usec"])}
 	case strings.HasPrefix(name, "latency_percentiles_usec_"):
-		sample.MedianUsec[strings.ToLower(name[len("latency_percentiles_usec_"):])] = parseCount(parsePairs(text)["p50"])
+		sample.MedianUsec[r.evidence.ids.command(name[len("latency_percentiles_usec_"):])] = parseCount(parsePairs(text)["p50"])
 	case strings.HasPrefix(name, "db"):
 		if keys := parsePairs(text)["keys"]; keys != "" && !infoNumber.MatchString(keys) {
 			sample.invalid = append(sample.invalid, name)
@@ -219,7 +227,7 @@ func (r *reader) parseInfoField(name, text string, mayBeCut bool) error {
 	case name == "role" && !slices.Contains([]string{"master", "slave", "replica", "active-replica"}, value):
 		// This is a label or prose, or has been cut off.
 	case slices.Contains(textFields, name):
-		server.Fields[name] = value
+		r.evidence.setText(server, name, value)
 	case strings.HasPrefix(name, "used_cpu_user") && !r.info.seen[strings.Replace(name, "user", "sys", 1)]:
 		// Half of the CPU time is worse than none.
 	case slices.Contains(numericFields, name) && infoNumber.MatchString(value):

@@ -107,7 +107,7 @@ func (r *reader) parseReplicationGroups(document []byte) bool {
 	switch groups := response.ReplicationGroups; {
 	case len(groups) > 1:
 		r.evidence.reject(r.sectionStart, fmt.Sprintf("this lists %d replication groups. Choose one, as with --replication-group-id %s",
-			len(groups), truncate(groups[0].ReplicationGroupID)))
+			len(groups), excerpt(groups[0].ReplicationGroupID)))
 	case len(groups) == 0 || len(groups[0].NodeGroups) == 0 || len(groups[0].NodeGroups) > maxPrimaries:
 		r.evidence.reject(r.sectionStart, "this lists no replication group with shards. Check the region and --replication-group-id")
 	default:
@@ -117,7 +117,7 @@ func (r *reader) parseReplicationGroups(document []byte) bool {
 }
 
 func (e *Evidence) addReplicationGroup(g *replicationGroup) {
-	l := layout{source: "describe-replication-groups", nodeType: nodeTypeName.FindString(g.CacheNodeType)}
+	l := layout{source: "describe-replication-groups", nodeType: nodeTypeName.FindString(withoutIDs(g.CacheNodeType))}
 	l.standalone, l.counted = g.ClusterEnabled != nil && !*g.ClusterEnabled, true
 	zones, ranges, singleZone := map[string]bool{}, []string(nil), 0
 	for _, shard := range g.NodeGroups {

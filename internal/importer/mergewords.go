@@ -50,12 +50,8 @@ func mergeByWord(families []*keyFamily) []*keyFamily {
 // wildcardShapes returns a copy of shape for each of its words, with that word replaced
 // by wordMark.
 func wildcardShapes(shape string) (all []string) {
-	letter := func(c byte) bool { return isAlphanumeric(c) || c >= 0x80 }
 	for i := 0; i < len(shape); {
-		end := i
-		for end < len(shape) && letter(shape[end]) {
-			end++
-		}
+		end := skip(shape, i, isWordByte)
 		if end == i {
 			i++
 			continue

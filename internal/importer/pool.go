@@ -269,7 +269,11 @@ func (p *pool) nodeError(addr, command string, err error) *NodeError {
 	}
 	var opErr *net.OpError
 	errors.As(err, &opErr)
-	switch code := errorCode(err); {
+	code := errorCode(err)
+	if code != "" { // an error reply may echo its input
+		e.Err = redis.Error(withoutIDs(err.Error()))
+	}
+	switch {
 	case code == "NOAUTH" || code == "WRONGPASS":
 		e.Err, e.Hint = ErrAuth, "Put the password in REDISCLI_AUTH, and an ACL user in the URL as redis://USER@HOST"
 	case code == "NOPERM":

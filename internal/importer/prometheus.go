@@ -94,7 +94,7 @@ func (r *reader) parseMetricLine(line []byte) error {
 	families, err := parser.TextToMetricFamilies(io.MultiReader(bytes.NewReader(line), strings.NewReader("\n")))
 	if err != nil {
 		if parseErr := (expfmt.ParseError{}); errors.As(err, &parseErr) {
-			err = errors.New(parseErr.Msg) // drop the parser's line number, which is always 1
+			err = errors.New(withoutIDs(parseErr.Msg)) // drop the parser's line number, which is always 1
 		}
 		return fmt.Errorf("%v: invalid Prometheus text: %w. Save the exporter's /metrics page again", r.position, err)
 	}
@@ -141,19 +141,20 @@ func (r *reader) addMetric(name string, labels map[string]string, at, value floa
 
 // setMetric stores a metric in i as the INFO field that it comes from.
 func (e *Evidence) setMetric(i *infoReply, name string, labels map[string]string, value float64) {
+	command := e.ids.command(labels["cmd"])
 	switch field, status := infoFieldByMetric[name], statusMetrics[name]; {
 	case name == "redis_commands_total":
-		c := i.sample.Commands[labels["cmd"]]
+		c := i.sample.Commands[command]
 		c.Calls = value
-		i.sample.Commands[labels["cmd"]] = c
+		i.sample.Commands[command] = c
 	case name == "redis_commands_duration_seconds_total":
-		c := i.sample.Commands[labels["cmd"]]
+		c := i.sample.Commands[command]
 		c.Usec = value * 1e6
-		i.sample.Commands[labels["cmd"]] = c
+		i.sample.Commands[command] = c
 	case name == "redis_instance_info":
 		for _, field := range textFields {
 			if labels[field] != "" {
-				i.server.Fields[field] = labels[field]
+				e.setText(i.server, field, labels[field])
 			}
 		}
 		i.server.port, i.server.runID = labels["tcp_port"], labels["run_id"]
@@ -211,7 +212,7 @@ func (r *reader) parseMonitoringJSON(document []byte) bool {
 	found := len(response.Data.Result) + len(response.MetricDataResults)
 	switch {
 	case response.Status == "error":
-		r.evidence.reject(r.sectionStart, "Prometheus returned an error: "+response.Error)
+		r.evidence.reject(r.sectionStart, "Prometheus returned an error: "+withoutIDs(response.Error))
 	case response.Status == "success" && found == 0:
 		r.evidence.reject(r.sectionStart, "the query returned no series. Check its labels and time range")
 	}

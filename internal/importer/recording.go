@@ -20,6 +20,7 @@ import (
 type Recording struct {
 	pos            position
 	parser         *recording.Parser
+	ids            masker
 	startTime      time.Duration
 	endTime        time.Duration
 	commands       int                  // number of client commands that have a key
@@ -133,8 +134,8 @@ func (r *reader) parseRecordedLine(line []byte) error {
 		t = r.recording
 	}
 	if t == nil {
-		t = &Recording{pos: r.position, calls: map[string]int{}, scriptedCalls: map[string]int{}, keys: map[string]*keyUsage{},
-			patterns: map[string]*pattern{}}
+		t = &Recording{pos: r.position, ids: r.evidence.ids, calls: map[string]int{}, scriptedCalls: map[string]int{},
+			keys: map[string]*keyUsage{}, patterns: map[string]*pattern{}}
 		r.state = t
 		r.evidence.Recordings = append(r.evidence.Recordings, t)
 		if !isMonitor(line) {
@@ -151,6 +152,7 @@ func (r *reader) parseRecordedLine(line []byte) error {
 // add counts the command on one line.
 func (t *Recording) add(line []byte, lineNumber int) {
 	l, ok, err := t.parser.Parse(line)
+	l.Name = t.ids.command(l.Name)
 	switch {
 	case err != nil:
 		t.addMalformed(lineNumber, 1)
@@ -173,11 +175,11 @@ func (t *Recording) add(line []byte, lineNumber int) {
 	t.endTime, t.lastTime = max(t.endTime, l.At), l.At
 	t.commands++
 	t.calls[l.Name]++
-	slot := slots.Of(string(l.Keys[0]))
+	name := t.ids.mask(string(l.Keys[0]))
+	slot := slots.Of(name)
 	t.slots[slot]++
-	k := t.keys[string(l.Keys[0])]
+	k := t.keys[name]
 	if k == nil {
-		name := string(l.Keys[0])
 		k = &keyUsage{pattern: t.patternOf(name)}
 		if len(t.keys) >= maxTrackedKeys {
 			t.evictKeys(maxTrackedKeys / 2)
@@ -213,7 +215,7 @@ func (t *Recording) add(line []byte, lineNumber int) {
 		u.ttlSeconds += l.TTL.Seconds()
 	}
 	if len(l.Keys) > 1 && u.batchField == 0 {
-		u.batchField = 1 + firstDifference(string(l.Keys[0]), string(l.Keys[1]))
+		u.batchField = 1 + firstDifference(name, t.ids.mask(string(l.Keys[1])))
 	}
 }
 
@@ -351,31 +353,15 @@ func shapeOf(key string) (shape string, values []string) {
 }
 
 // tokenEnd returns the end of the token that starts at key[i], and whether the token
-// is a number or an ID. An ID is a UUID, or at least six characters in which a
-// letter follows a digit.
+// is a number or an ID. Here an ID is at least six characters in which a letter
+// follows a digit, which includes the stand-ins of a [masker].
 func tokenEnd(key string, i int) (end int, id bool) {
 	if key[i] == placeholder[0] || key[i] == wordMark[0] { // treat our own marker bytes as binary IDs
 		return i + 1, true
 	}
-	const uuid = 36
-	if len(key) >= i+uuid && strings.Count(key[i:i+uuid], "-") == 4 && key[i+8] == '-' && key[i+23] == '-' &&
-		strings.Trim(key[i:i+uuid], "0123456789abcdefABCDEF-") == "" {
-		return i + uuid, true
-	}
-	digits, letters, mixed := 0, 0, false
-	for end = i; end < len(key); end++ {
-		c := key[end]
-		switch {
-		case '0' <= c && c <= '9':
-			digits++
-		case 'a' <= c|0x20 && c|0x20 <= 'z', c >= 0x80:
-			mixed = mixed || digits > 0
-			letters++
-		default:
-			return end, letters == 0 || mixed && end-i >= 6
-		}
-	}
-	return end, letters == 0 || mixed && end-i >= 6
+	end = skip(key, i, isWordByte)
+	beforeNumber := strings.TrimRight(key[i:end], "0123456789")
+	return end, beforeNumber == "" || end-i >= minIDLength && strings.ContainsAny(beforeNumber, "0123456789")
 }
 
 // firstDifference returns the index of the first placeholder in which keys a and b

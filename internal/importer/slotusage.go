@@ -106,7 +106,7 @@ func (r *reader) parseSlotTable(lines []string) error {
 		n, err := strconv.ParseInt(m[2], 10, 64)
 		switch {
 		case err != nil || n < 0:
-			return fmt.Errorf("%v: %q is not a non-negative integer", at, m[2])
+			return fmt.Errorf("%v: %q is not a non-negative integer", at, excerpt(m[2]))
 		case seen[slot]:
 			return fmt.Errorf("%v: slot %d occurs twice", at, slot)
 		}

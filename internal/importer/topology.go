@@ -272,7 +272,7 @@ func appendRange(all []slots.Range, text string) ([]slots.Range, error) {
 func (r *reader) parseShards(words []string) error {
 	for len(words) > 0 {
 		if words[0] != "slots" {
-			return fmt.Errorf("expected slots, found %q", truncate(words[0]))
+			return fmt.Errorf("expected slots, found %q", excerpt(words[0]))
 		}
 		var owned []slots.Range
 		for words = words[1:]; len(words) > 1 && isDigits(words[0]); words = words[2:] {
@@ -385,7 +385,7 @@ func (r *reader) parseSlotsReply(words []string) error {
 		}
 	}
 	if len(words) > 0 {
-		return fmt.Errorf("expected slots, found %q", truncate(words[0]))
+		return fmt.Errorf("expected slots, found %q", excerpt(words[0]))
 	}
 	return nil
 }

@@ -121,7 +121,9 @@ func (e *Evidence) Workloads() (all []Workload) {
 	e.estimateElements(all)
 	e.estimateValueSizes(all)
 	for i := range all {
-		all[i].replaceBinaryKey()
+		if all[i].replaceBinaryKey(); slices.ContainsFunc(all[i].Keys, standIn.MatchString) {
+			all[i].Source += "; an ID is masked, and the slot is unchanged"
+		}
 	}
 	nameWorkloads(all)
 	return all
@@ -164,8 +166,7 @@ func (e *Evidence) recordedWorkloads(rest *Workload) (all []Workload) {
 }
 
 // keepLargest returns the significant workloads, and adds the calls of the others to
-// rest. This keeps the scenario short, and keeps one-off keys such as session tokens
-// out of it.
+// rest. This keeps the scenario short.
 func keepLargest(all []Workload, rest *Workload) []Workload {
 	const maxWorkloads = 24 // leaves room below the limit of 32 workloads per scenario
 	total, weights := rest.Rate(), make([]float64, len(all))
@@ -176,7 +177,11 @@ func keepLargest(all []Workload, rest *Workload) []Workload {
 		if len(w.FullReads) > 0 || w.Periodic {
 			return total + w.Rate()
 		}
-		return w.Rate() * float64(w.Size) * max(1, float64(w.ValueSize)/10_000) // 10 KB costs about as much as one command
+		commands := w.Rate() * float64(w.Size) * max(1, float64(w.ValueSize)/10_000) // 10 KB costs about as much as one command
+		if standIn.MatchString(w.realKey()) {
+			return commands / 20 // unless it is hot, such a key is likely to be a stray member of a pattern
+		}
+		return commands
 	}
 	for i, w := range all {
 		weights[i] = weight(w)
@@ -479,7 +484,8 @@ func nameWorkloads(all []Workload) {
 	taken := map[string]bool{}
 	for i := range all {
 		w := &all[i]
-		words := strings.FieldsFunc(strings.NewReplacer("%d", " ", "%t", " ", "%f", " ").Replace(w.Keys[0]), func(r rune) bool {
+		key := standIn.ReplaceAllString(w.Keys[0], "")
+		words := strings.FieldsFunc(strings.NewReplacer("%d", " ", "%t", " ", "%f", " ").Replace(key), func(r rune) bool {
 			return !(r < 128 && isAlphanumeric(byte(r)))
 		})
 		base := strings.Join(words[:min(3, len(words))], "-")

@@ -4,7 +4,7 @@ package slots
 // value of 0, no reflection and no final XOR.
 const polynomial = 0x1021
 
-// crcTables[k] holds the CRC of each byte followed by k zero bytes. The tables let crc16
+// crcTables[k] holds the CRC of each byte followed by k zero bytes. The tables let CRC16
 // process four bytes at a time (slicing-by-4), which is twice as fast as the bytewise loop on
 // a 20-byte key.
 var crcTables = makeCRCTables()
@@ -23,7 +23,8 @@ func makeCRCTables() (tables [4][256]uint16) {
 	return tables
 }
 
-func crc16(s string) uint16 {
+// CRC16 returns the CRC-16/XMODEM checksum of s, as crc16 in crc16.c does.
+func CRC16(s string) uint16 {
 	var crc uint16
 	for len(s) >= 4 {
 		crc = crcTables[3][byte(crc>>8)^s[0]] ^ crcTables[2][byte(crc)^s[1]] ^
