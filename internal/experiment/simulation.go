@@ -10,6 +10,7 @@ import (
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
+	"hotslot/sim/metrics"
 	"hotslot/workloads"
 )
 
@@ -86,6 +87,9 @@ func (s *Simulation) CountSlowerThan(workload string, limit time.Duration) (n ui
 	}
 	return n
 }
+
+// SlowestOperation returns the longest time that an operation has taken so far to succeed or fail.
+func (s *Simulation) SlowestOperation() time.Duration { return metrics.MaxLatency(s.cluster.Recorders) }
 
 func (s *Simulation) measure() *measurement.Run {
 	return measurement.New(s.plan.strategy.Name, s.cluster, s.plan.workloads, s.workloadOf)

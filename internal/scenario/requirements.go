@@ -119,7 +119,7 @@ var clientRequirements = []requirement{
 	{"client.", `read_from initial_slot_map on_moved max_redirects asking refresh_* check_replicas when_disconnected
 		close_stale_connections subscribe_to_sentinels`, "behind a proxy, which routes the commands. Use the [proxy] table instead",
 		func(u *usage) bool { return u.Proxy.Pods == 0 }},
-	{"client.", "stateless cpu_per_slot_map pool.connect_timeout pool.keep_open pool.backoff* pool.strands_waiters",
+	{"client.", "stateless cpu_per_slot_map pool.connect_* pool.keep_open pool.backoff* pool.strands_waiters",
 		"behind a proxy, where clients have no slot map and connect instantly. Remove it, or set proxy.pods = 0",
 		func(u *usage) bool { return u.Proxy.Pods == 0 }},
 
@@ -145,7 +145,9 @@ var clientRequirements = []requirement{
 		func(u *usage) bool {
 			return u.Client.RetryBackoffMax == 0 || u.Client.RetryBackoff <= u.Client.RetryBackoffMax
 		}},
-	{"client.", "pool.backoff*", "without client.pool.keep_open = true", func(u *usage) bool { return u.Client.Pool.KeepOpen }},
+	{"client.", "pool.backoff", "without client.pool.keep_open = true or connect_retries",
+		func(u *usage) bool { return u.Client.Pool.KeepOpen || u.Client.Pool.ConnectRetries > 0 }},
+	{"client.", "pool.backoff_max", "without client.pool.keep_open = true", func(u *usage) bool { return u.Client.Pool.KeepOpen }},
 
 	{"client.", "cores", "without client.cpu_per_command, cpu_per_value or cpu_per_slot_map",
 		func(u *usage) bool {

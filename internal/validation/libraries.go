@@ -58,8 +58,11 @@ func compareLibraries(ctx context.Context, data Data, _ int, r *Report) error {
 				simulated := median(collect(runs, func(e impact) float64 { return e[i] }))
 				c := Check{Set: library, Quantity: event + ": " + f.name, Measured: x, Simulated: simulated,
 					Tolerance: 0.5, Multiplicative: true, AbsTolerance: 1}
-				if i == outage {
+				switch i {
+				case outage:
 					c.Tolerance, c.Multiplicative = 0.15, false
+				case slowest:
+					c.AbsTolerance = 0
 				}
 				r.Checks = append(r.Checks, c)
 			}
@@ -77,12 +80,13 @@ const (
 	failed          // failed operations
 	lost            // lost writes
 	requests        // slot map requests
+	slowest         // seconds that the slowest operation took to succeed or fail
 )
 
 // impactMetrics gives the CSV column and display name of each element of an impact.
 var impactMetrics = [...]struct{ column, name string }{
 	outage: {"outage_s", "outage, s"}, failed: {"failed", "failed operations"}, lost: {"lost", "lost writes"},
-	requests: {"requests", "slot map requests"},
+	requests: {"requests", "slot map requests"}, slowest: {"slowest_s", "slowest operation, s"},
 }
 
 // run simulates the disruption with one seed and returns its impact.
@@ -125,7 +129,7 @@ func (d disruption) runUntil(ctx context.Context, end time.Duration, library str
 		}
 	}
 	e[outage] = (e[failed] + float64(run.CountSlowerThan("shard", slowLatency))) / shard.Offered
-	e[lost] = got.Cost.LostWrites
+	e[lost], e[slowest] = got.Cost.LostWrites, run.SlowestOperation().Seconds()
 	for i := range got.Nodes {
 		for _, call := range got.Nodes[i].Calls {
 			if call.Command == "CLUSTER SLOTS" {

@@ -40,7 +40,7 @@ func checkGuide(t *testing.T, r *Report) {
 		var measured, simulated float64
 		cell := append(strings.Split(rows[name], "|"), "", "", "", "")[column]
 		if _, err := fmt.Sscanf(strings.ReplaceAll(cell, ",", " "), "%g %g", &measured, &simulated); err != nil ||
-			measured != c.Measured || math.Abs(simulated-c.Simulated) > max(1, 0.15*c.Simulated) {
+			measured != c.Measured || math.Abs(simulated-c.Simulated) > max(c.AbsTolerance, 0.15*c.Simulated) {
 			t.Errorf("docs/design/trust.md has %q for %s, %s; want %.4g, %.4g", cell, name, metric, c.Measured, c.Simulated)
 		}
 	}

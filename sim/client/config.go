@@ -52,7 +52,7 @@ type Config struct {
 
 	RefreshCommand      RefreshCommand `toml:"refresh_command" default:"cluster slots" choices:"cluster slots, cluster shards, cluster nodes" about:"command used to load the slot map"`
 	RefreshSources      int            `toml:"refresh_sources" default:"1" range:"1 to 11000" about:"number of nodes queried in parallel for the slot map"`
-	RefreshSelect       RefreshSelect  `toml:"refresh_select" default:"largest" choices:"largest, first" about:"which reply to use when several nodes are queried: the one that lists the most nodes, or the first to arrive"`
+	RefreshSelect       RefreshSelect  `toml:"refresh_select" default:"largest" choices:"largest, first, all" about:"which of several replies to use: the one with the most nodes, the first, or (all) the largest once even frozen nodes have replied"`
 	RefreshFrom         RefreshFrom    `toml:"refresh_from" default:"random" choices:"random, first, per-process, seed-nodes" about:"node to query first: random, the same for all processes, fixed per process, or (seed-nodes) the redirecting node or node 0"`
 	RefreshConcurrently bool           `toml:"refresh_concurrently" about:"start a new slot map reload for every error, even if one is already in progress"`
 	RefreshSynchronized bool           `toml:"refresh_synchronized" about:"all processes run their periodic slot map reloads at the same time"`
@@ -77,10 +77,13 @@ type Config struct {
 // StrandsWaiters models GenericObjectPool.invalidateObject in Apache Commons Pool, which
 // Jedis uses: the pool makes a single attempt to replace a lost connection.
 // Without StrandsWaiters, each waiting command makes its own attempt in turn.
+//
+// ConnectRetries models DialerRetries and dialErrorsNum in ConnPool.dialConn of go-redis.
 type Pool struct {
 	ConnectTimeout    time.Duration `toml:"connect_timeout" bare:"ms" about:"timeout for opening a connection; with 0, connections open instantly and cost the nodes no CPU"`
+	ConnectRetries    int           `toml:"connect_retries" range:"0 to 100" about:"how often a refused connection attempt is repeated, until as many connections have failed in a row as the pool holds"`
 	KeepOpen          bool          `toml:"keep_open" about:"open all connections at the start and reopen any that are lost"`
-	Backoff           time.Duration `toml:"backoff" default:"10ms" bare:"ms" about:"with keep_open, delay before the second connection attempt; it doubles with each attempt, minus up to 50% jitter"`
+	Backoff           time.Duration `toml:"backoff" default:"10ms" bare:"ms" about:"delay before the next connection attempt: fixed with connect_retries; with keep_open, it doubles each time, minus up to 50% jitter"`
 	BackoffMax        time.Duration `toml:"backoff_max" default:"1s" bare:"ms" about:"with keep_open, maximum delay between connection attempts; 0 means no limit"`
 	WaitTimeout       time.Duration `toml:"wait_timeout" bare:"ms" about:"how long a command waits for a free connection before it fails; 0 means no limit"`
 	StrandsWaiters    bool          `toml:"strands_waiters" about:"leave commands waiting when a lost connection cannot be replaced, as Apache Commons Pool does"`
@@ -172,6 +175,11 @@ type RefreshSelect string
 const (
 	SelectLargest RefreshSelect = "largest" // wait for all replies and use the map that lists the most known nodes
 	SelectFirst   RefreshSelect = "first"   // use the first map to arrive
+
+	// SelectAll is like SelectLargest, but gives up only on nodes whose host is unreachable. It
+	// models calculate_topology_from_random_nodes in Valkey GLIDE, where nothing but
+	// TCP_USER_TIMEOUT ends a query, so a frozen node blocks the refresh.
+	SelectAll RefreshSelect = "all"
 )
 
 // WhenDisconnected selects what happens to commands for a node that has refused

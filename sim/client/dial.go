@@ -17,6 +17,7 @@ type dial struct {
 	serial   uint32    // identifies the current attempt or backoff; 0 if the slab entry is free
 	id       wire.OpID // selects the random numbers for the current attempt
 	failures uint8
+	retries  uint8   // how often a refused attempt may still be repeated
 	claimed  bool    // the commands field is set
 	commands sim.Ref // commands to send on the new connection
 }
@@ -113,7 +114,12 @@ func (ps *connPools) dialForWaiters(at sim.Time, process uint16, node sim.ActorI
 }
 
 // startDial opens a connection that its pool already counts as open.
-func (ps *connPools) startDial(at sim.Time, d dial) { ps.attemptDial(at, ps.dialer.dials.Add(d)) }
+func (ps *connPools) startDial(at sim.Time, d dial) {
+	if n := ps.cfg.Pool.ConnectRetries; n > 0 && ps.get(d.process, d.node).ensureOverflow().failedDials < max(1, ps.cfg.Connections) {
+		d.retries = uint8(n)
+	}
+	ps.attemptDial(at, ps.dialer.dials.Add(d))
+}
 
 // attemptDial starts a connection attempt for dial i and sets its timeout.
 func (ps *connPools) attemptDial(at sim.Time, i uint32) {
@@ -154,10 +160,17 @@ func (ps *connPools) handleDial(now sim.Time, ref sim.Ref, m *wire.Message) {
 		ps.attemptDial(now, i)
 	case kind == wire.MsgDialTimer:
 		ps.failDial(now, i, wire.Timeout)
+	case status == wire.ConnectionError && ps.dialer.dials.All[i].retries > 0:
+		d := &ps.dialer.dials.All[i]
+		d.retries, d.serial = d.retries-1, ps.dialer.nextSerial()
+		ps.setDialTimer(now.Add(max(minRedialDelay, ps.cfg.Pool.Backoff)), i, dialBackoffOver)
 	case status != wire.OK:
 		ps.failDial(now, i, status)
 	default:
 		d, conn := ps.dialer.remove(i), ps.ids.next()
+		if o := ps.get(d.process, d.node).overflow; o != nil {
+			o.failedDials = 0
+		}
 		if d.claimed && !ps.user.dropIfAbandoned(d.commands) {
 			ps.user.transmit(now, d.node, d.commands, conn)
 		} else {
@@ -170,6 +183,9 @@ func (ps *connPools) handleDial(now sim.Time, ref sim.Ref, m *wire.Message) {
 // With Pool.KeepOpen, the pool tries again after a backoff.
 func (ps *connPools) failDial(now sim.Time, i uint32, err wire.Status) {
 	d, cfg := ps.dialer.dials.All[i], &ps.cfg.Pool
+	if cfg.ConnectRetries > 0 {
+		ps.get(d.process, d.node).ensureOverflow().failedDials++
+	}
 	if cfg.KeepOpen {
 		failures := min(d.failures, 254) + 1
 		ps.dialer.dials.All[i] = dial{process: d.process, node: d.node, failures: failures,

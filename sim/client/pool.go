@@ -59,6 +59,8 @@ type poolOverflow struct {
 	idle    []idleConn        // heap entries that do not fit in pool.inline
 	waiters sim.Ring[sim.Ref] // commands waiting for a connection; Message.Sent is when the wait began
 	timerAt sim.Time          // time of the pending MsgPoolCheck timer, or 0
+
+	failedDials int // consecutive dials that have failed; counted only for Pool.ConnectRetries
 }
 
 // An idleConn is a connection that has been returned to its pool.

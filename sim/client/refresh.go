@@ -349,6 +349,19 @@ func (r *refresher) timesOutAt(process uint16, t sim.Time) bool {
 	return s.running && s.round.timeoutAt == t
 }
 
+// handleTimeout ends a round that has timed out, unless the process keeps waiting.
+func (r *refresher) handleTimeout(now sim.Time, process uint16) {
+	s, waits := &r.states[process], r.cfg.RefreshSelect == SelectAll
+	for i := 0; waits && i < s.round.size; i++ {
+		waits = r.net.Reachable(s.sources.untried(s.sources.startDraw, i), int(process))
+	}
+	if waits {
+		r.startTimeout(now, process)
+	} else {
+		r.endRound(now, process)
+	}
+}
+
 // sendQuery sends command to node on a private connection, or on a pooled one if Pool.LockDuringRefresh is set.
 func (r *refresher) sendQuery(now sim.Time, process uint16, command wire.Command, node sim.ActorID) {
 	r.states[process].lastQuery = now

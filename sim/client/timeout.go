@@ -126,7 +126,7 @@ func (c *Client) timerActive(t timer) bool {
 
 func (c *Client) timerExpired(now sim.Time, t timer) {
 	if t.call == noCall {
-		c.refresher.endRound(now, t.process)
+		c.refresher.handleTimeout(now, t.process)
 	} else {
 		c.handleTimeout(now, c.calls.get(t.call))
 	}
