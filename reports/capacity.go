@@ -66,12 +66,12 @@ func Capacity(c *result.Capacity) *doc.Document {
 }
 
 func capacityModel(c *result.Capacity) string {
-	primaries := text.Plural(float64(c.Model.Primaries), "primary")
+	primaries := text.Plural(c.Model.Primaries, "primary")
 	if c.Vary == "cluster.primaries" {
 		primaries = fmt.Sprintf("%d to %d primaries", c.From, c.To)
 	}
 	model := modelOf(&c.Model, primaries)
-	return strings.Join([]string{model, c.Scenario.File, text.Plural(float64(c.Runs), "run")}, " · ")
+	return strings.Join([]string{model, c.Scenario.File, text.Plural(c.Runs, "run")}, " · ")
 }
 
 // capacitySections returns three sections: the search parameters, the result table, and
@@ -129,7 +129,7 @@ func capacityTable(c *result.Capacity) text.Table {
 			cpu = text.Percent(s.CPU)
 		}
 		if s.Outage > 0 {
-			outage = text.Micros.Short(s.Outage * 1e6)
+			outage = text.Seconds(s.Outage)
 		}
 		if s.Memory > 0 {
 			memory = text.Percent(s.Memory)
@@ -159,7 +159,7 @@ func describeRecovery(name string, f *result.Failure) string {
 	}
 	outcome := "is not interrupted"
 	if f.Recovery > 0 {
-		outcome = "recovers after " + text.Micros.Short(f.Recovery*1e6)
+		outcome = "recovers after " + text.Seconds(f.Recovery)
 	}
 	return fmt.Sprintf("%s %s. %s, %s, and the busiest node is then at %s CPU.", name, outcome, failed, lost, text.Percent(f.CPU))
 }
@@ -222,7 +222,7 @@ func sizingAnswer(c *result.Capacity) string {
 		what = "number of " + strings.ReplaceAll(setting, "_", " ")
 	}
 	if c.Vary == "cluster.primaries" {
-		needs = func(n int) string { return text.Plural(float64(n), "primary") }
+		needs = func(n int) string { return text.Plural(n, "primary") }
 	}
 	var msg []string
 	for _, s := range c.Strategies {

@@ -69,9 +69,9 @@ func monthlyCosts(r *result.Result, all bool) (sec doc.Block) {
 // costSplit returns a sentence that gives the quantity, price and cost of the nodes and of the
 // cross-zone transfer.
 func costSplit(m *result.MonthlyCost) string {
-	nodes := text.Plural(float64(m.Machines), "machine")
+	nodes := text.Plural(m.Machines, "machine")
 	if m.NodeType != "" {
-		nodes = text.Plural(float64(m.Machines), m.NodeType+" node")
+		nodes = text.Plural(m.Machines, m.NodeType+" node")
 	}
 	split := "Price unknown for " + nodes
 	if m.Nodes != nil {

@@ -103,11 +103,11 @@ func slotProblems(r *result.Result) doc.Block {
 			if u.Count == 1 {
 				which = "slot " + u.Slots + " is"
 			}
-			all.add(s.Name, fmt.Sprintf("%s unavailable from %s until the end of the run", which, text.Micros.Short(u.Since*1e6)))
+			all.add(s.Name, fmt.Sprintf("%s unavailable from %s until the end of the run", which, text.Seconds(u.Since)))
 		}
 		for _, a := range s.MisplacedKeys {
 			where := map[result.Misplacement]string{result.Missing: "lost", result.Duplicated: "on two primaries"}[a.Kind]
-			all.add(s.Name, fmt.Sprintf("%s %s: %s", text.Plural(float64(a.Keys), "key"),
+			all.add(s.Name, fmt.Sprintf("%s %s: %s", text.Plural(a.Keys, "key"),
 				cmp.Or(where, "on a primary that does not own the slot"), a.Reason))
 		}
 	}
@@ -233,7 +233,7 @@ func repeatSuffix(s result.Step) string {
 		notes = append(notes, fmt.Sprintf("%d times", s.Times))
 	}
 	if d := s.Until - s.Seconds; d >= 0.0005 {
-		notes = append(notes, "within "+text.Micros.Short(d*1e6))
+		notes = append(notes, "within "+text.Seconds(d))
 	}
 	if len(notes) == 0 {
 		return ""

@@ -44,16 +44,16 @@ func provenance(r *result.Result) string {
 	if r.Scenario.File != "" && r.Scenario.Title != "" {
 		parts = append(parts, r.Scenario.File)
 	}
-	length := text.Micros.Short(r.Duration * 1e6)
+	length := text.Seconds(r.Duration)
 	if r.Warmup > 0 {
-		length += fmt.Sprintf(" after %s of warm-up", text.Micros.Short(r.Warmup*1e6))
+		length += fmt.Sprintf(" after %s of warm-up", text.Seconds(r.Warmup))
 	}
-	return strings.Join(append(parts, text.Plural(float64(len(r.Seeds)), "seed"), length), " · ")
+	return strings.Join(append(parts, text.Plural(len(r.Seeds), "seed"), length), " · ")
 }
 
 // model describes the simulated system: server version, topology and cost profile.
 func model(r *result.Result) string {
-	return modelOf(&r.Model, text.Plural(float64(r.Model.Primaries), "primary"))
+	return modelOf(&r.Model, text.Plural(r.Model.Primaries, "primary"))
 }
 
 // modelOf is like model, but takes the number of primaries as text.
@@ -61,15 +61,15 @@ func modelOf(m *result.Model, primaries string) string {
 	if m.Version == "" {
 		return ""
 	}
-	replicas := text.Plural(float64(m.Replicas), "replica")
+	replicas := text.Plural(m.Replicas, "replica")
 	if m.ReplicasVary {
 		replicas = "up to " + replicas
 	}
 	nodes := fmt.Sprintf("%s, %s each", primaries, replicas)
 	server := "node"
 	if m.Members > 0 {
-		nodes = fmt.Sprintf("%s of %d threads, %s", text.Plural(float64(m.Members), "member"), m.Primaries/m.Members,
-			text.Plural(float64(m.Replicas), "backup"))
+		nodes = fmt.Sprintf("%s of %d threads, %s", text.Plural(m.Members, "member"), m.Primaries/m.Members,
+			text.Plural(m.Replicas, "backup"))
 		server = "thread"
 	}
 	if m.Kind != "" {
@@ -96,7 +96,7 @@ func partialWarning(r *result.Result) string {
 	if !r.Partial {
 		return ""
 	}
-	return fmt.Sprintf("PARTIAL RESULT: interrupted after %d of %s.", len(r.Seeds), text.Plural(float64(r.SeedsRequested),
+	return fmt.Sprintf("PARTIAL RESULT: interrupted after %d of %s.", len(r.Seeds), text.Plural(r.SeedsRequested,
 		"seed"))
 }
 
@@ -109,7 +109,7 @@ func formatDumps(r *result.Result) string {
 			b.WriteByte('\n')
 		}
 		fmt.Fprintf(&b, "%s, %s at %s: %s\n", text.Clean(d.Strategy), text.Clean(d.Node),
-			text.Micros.Short(d.Seconds*1e6), text.Clean(d.Command))
+			text.Seconds(d.Seconds), text.Clean(d.Command))
 		for line := range strings.Lines(d.Text) {
 			b.WriteString(text.Clean(strings.TrimRight(line, "\r\n")) + "\n")
 		}

@@ -67,7 +67,7 @@ func Result(r *result.Result, withDetails bool) *doc.Document {
 func Batch(summary [][]string, results []*result.Result) *doc.Document {
 	d := &doc.Document{Status: runStatus(results...), Blocks: []doc.Block{{Table: text.NewTable(summary)}}}
 	if missing := len(summary) - 1 - len(results); missing > 0 {
-		d.Status = "Failed: " + text.Plural(float64(missing), "scenario") + " did not run"
+		d.Status = "Failed: " + text.Plural(missing, "scenario") + " did not run"
 	}
 	for _, r := range results {
 		open := r.Partial || countVerdicts(r)[result.Pass] < len(r.Thresholds)

@@ -36,7 +36,7 @@ func runStatus(results ...*result.Result) string {
 	case reasons[result.Inconclusive] != nil:
 		return "Inconclusive: " + firstAndCount(reasons[result.Inconclusive])
 	case passed > 0:
-		return "Passed: " + text.Plural(float64(passed), "threshold") + " met"
+		return "Passed: " + text.Plural(passed, "threshold") + " met"
 	}
 	return ""
 }
@@ -88,7 +88,7 @@ func changesStatus(c *result.Changes) (status, note string) {
 	case len(candidates) > 0:
 		return candidates[0].Label + ": " + strings.TrimSuffix(candidates[0].Text, "."), candidates[0].Text
 	case len(warnings) > 0:
-		return "Passed with " + text.Plural(float64(len(warnings)), "warning") + ": " + strings.TrimSuffix(warnings[0].Text, "."), warnings[0].Text
+		return "Passed with " + text.Plural(len(warnings), "warning") + ": " + strings.TrimSuffix(warnings[0].Text, "."), warnings[0].Text
 	case len(metricsTable(c).Rows) > 0:
 		return "Passed: no regression beyond the tolerance", ""
 	}
@@ -197,7 +197,7 @@ func describeWeakenedSetting(s result.SettingChange) string {
 	case parent == "cluster" && key == "zones" && max(is, 1) < was:
 		return fmt.Sprintf("availability zones drop from %d to %d, so a zone failure affects more nodes", was, max(is, 1))
 	case parent == "cluster" && key == "machines" && is > 0 && (was == 0 || is < was):
-		return fmt.Sprintf("the nodes now share %s, so a machine failure affects more of them", text.Plural(float64(is), "machine"))
+		return fmt.Sprintf("the nodes now share %s, so a machine failure affects more of them", text.Plural(is, "machine"))
 	case (key == "wait_replicas" || key == "min_replicas_to_write") && is < was:
 		return fmt.Sprintf("%s drops from %d to %d, so a failover can lose more writes", s.Path, was, is)
 	case slices.Contains(path, "event") && (key == "do" && s.After == "" || key == "at" && s.After == `""`):

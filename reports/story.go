@@ -110,7 +110,7 @@ func describeWait(o *result.Operation, b *result.OtherWork) string {
 		msg = append(msg, fmt.Sprintf("%s took %s of the wait.", by, text.Micros.Number(b.CauseMicros)))
 	}
 	if b.Commands > 0 {
-		others := "Meanwhile, the thread executed " + text.Plural(float64(b.Commands), "other command")
+		others := "Meanwhile, the thread executed " + text.Plural(b.Commands, "other command")
 		if b.KeyShare > minNotableShare && b.Commands > 1 {
 			others += fmt.Sprintf(", %s of them for %s", text.Percent(b.KeyShare), text.Clean(b.Key))
 		}

@@ -45,7 +45,7 @@ func autoSeeds(r *result.Result) doc.Block {
 	if r.Auto == nil || r.Partial {
 		return doc.Block{}
 	}
-	n, abbreviate := text.Plural(float64(len(r.Seeds)), "seed"), func(all []string) string {
+	n, abbreviate := text.Plural(len(r.Seeds), "seed"), func(all []string) string {
 		if more := len(all) - 2; more > 0 {
 			all = append(slices.Clone(all[:2]), fmt.Sprintf("%d more", more))
 		}

@@ -8,8 +8,6 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/dustin/go-humanize"
-
 	"hotslot/internal/experiment"
 	"hotslot/internal/outdir"
 	"hotslot/internal/request"
@@ -182,6 +180,6 @@ func (b *batch) bugReportHint(file string, err error) string {
 func describeSpeed(r *result.Result, elapsed time.Duration) string {
 	seconds := max(elapsed, time.Microsecond).Seconds()
 	return fmt.Sprintf("simulated %s operations in %.2f s (%.2f million per second, %.2fx real time)",
-		humanize.Comma(int64(r.Simulated.Operations)), seconds,
+		text.Integer(r.Simulated.Operations), seconds,
 		float64(r.Simulated.Operations)/1e6/seconds, r.Simulated.Seconds/seconds)
 }

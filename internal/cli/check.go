@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
 
 	"hotslot/internal/scenario"
@@ -32,12 +31,12 @@ func (m *Main) check(files []string) error {
 	var valid strings.Builder
 	for i, s := range loaded {
 		if s != nil {
-			seeds := english.Plural(s.Seeds, "seed", "seeds")
+			seeds := text.Plural(s.Seeds, "seed")
 			if s.AutoSeeds {
 				seeds = fmt.Sprintf("%d to %s", scenario.MinAutoSeeds, seeds)
 			}
 			fmt.Fprintf(&valid, "%s: valid: %s, %s, %s\n", files[i],
-				english.Plural(len(s.Strategies), "strategy", "strategies"), seeds, english.Plural(len(s.Thresholds), "threshold", "thresholds"))
+				text.Plural(len(s.Strategies), "strategy"), seeds, text.Plural(len(s.Thresholds), "threshold"))
 			writeRecordings(&valid, s)
 			writeNotes(&valid, s)
 		}
@@ -63,16 +62,16 @@ func writeNotes(b *strings.Builder, s *scenario.Scenario) {
 func writeRecordings(b *strings.Builder, s *scenario.Scenario) {
 	for _, w := range recordingsOf(s) {
 		r := w.Recording
-		fmt.Fprintf(b, "  replays %s: %s on %s in %v", text.Key(w.File), english.Plural(r.Commands, "command", ""),
-			english.Plural(len(r.Names()), "key", ""), r.Length)
+		fmt.Fprintf(b, "  replays %s: %s on %s in %v", text.Key(w.File), text.Plural(r.Commands, "command"),
+			text.Plural(len(r.Names()), "key"), r.Length)
 		if r.Omitted > 0 {
-			fmt.Fprintf(b, "; %s skipped", english.Plural(r.Omitted, "line", ""))
+			fmt.Fprintf(b, "; %s skipped", text.Plural(r.Omitted, "line"))
 		}
 		if r.Truncated {
 			b.WriteString("; the last line is truncated")
 		}
 		for _, c := range r.Substitutions {
-			fmt.Fprintf(b, "; %s is simulated as %v (%s)", c.Name, c.As, english.Plural(c.Commands, "command", ""))
+			fmt.Fprintf(b, "; %s is simulated as %v (%s)", c.Name, c.As, text.Plural(c.Commands, "command"))
 		}
 		b.WriteString("\n")
 	}

@@ -6,10 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dustin/go-humanize/english"
-
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
+	"hotslot/reports/text"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
 	"hotslot/sim/fault"
@@ -44,7 +43,7 @@ func dumpProblem(d cluster.Dump, s *scenario.Settings) string {
 	}
 	joins := d.Node.Kind == fault.AtAdded || d.Node.Kind == fault.AtAllAdded
 	if n := fault.NumAddedNodes(s.Events); joins && d.Node.I >= n {
-		return fmt.Sprintf("unknown node \"added %d\": the scenario's events add %s", d.Node.I, english.Plural(n, "node", "nodes"))
+		return fmt.Sprintf("unknown node \"added %d\": the scenario's events add %s", d.Node.I, text.Plural(n, "node"))
 	}
 	if strings.HasPrefix(d.Command, "cluster ") && !s.Cluster.HasSlots() {
 		return fmt.Sprintf(`%q requires cluster mode, which this scenario does not use. Try "info replication"`, d.Command)

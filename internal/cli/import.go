@@ -1,8 +1,10 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"time"
@@ -14,6 +16,7 @@ import (
 	"hotslot/internal/outdir"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
@@ -113,14 +116,16 @@ func (m *Main) importCluster(ctx context.Context, sources []string, f *importFla
 	if err != nil {
 		return m.fail(err)
 	}
+	style := m.style()
+	style.Width = cmp.Or(style.Width, doc.Unwrapped)
 	if f.out == "" {
-		fmt.Fprint(m.Stderr, report.Text(""))
+		_ = report.Document("").WriteText(m.Stderr, doc.Unwrapped, false) // like a warning, it must not hold back the scenario
 		return m.printData(draft.String())
 	}
 	if err := m.create(f.out, []byte(draft.String())); err != nil {
 		return err
 	}
-	return m.print(report.Text(f.out))
+	return m.write(func(w io.Writer) error { return style.Write(w, report.Document(f.out)) })
 }
 
 // readSources reads dumps and live clusters, and prints any error.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
 
 	"hotslot/reports/text"
@@ -45,5 +44,5 @@ func (m *Main) tags(template string, primaries, perPrimary int) error {
 		rows = append(rows, []string{itoa(t.Owner), itoa(t.Slot), text.Key(t.Tag)})
 	}
 	return m.print(fmt.Sprintf("%s\n%s tried, %d discarded\n", text.Columns(rows),
-		english.Plural(tried, "number", "numbers"), tried-len(tags)))
+		text.Plural(tried, "number"), tried-len(tags)))
 }

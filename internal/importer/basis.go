@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dustin/go-humanize/english"
-
 	"hotslot/reports/text"
 )
 
@@ -73,7 +71,7 @@ func (d *Draft) assessTopology() assessment {
 	case e.layout.source != "":
 		a.detail = "the number of primaries is from " + e.layout.source + ", and the slots are spread evenly"
 	case forCluster != "":
-		a.basis, a.detail = unknown, "the sources show "+text.Plural(float64(primaries), "shard")+" of a cluster that may have more"
+		a.basis, a.detail = unknown, "the sources show "+text.Plural(primaries, "shard")+" of a cluster that may have more"
 	case primaries > 1:
 		a.detail = fmt.Sprintf("%d primaries are treated as the shards of one cluster", primaries)
 		a.remedy = "if they are unrelated, or one server before and after a restart, import them one at a time"
@@ -111,13 +109,13 @@ func (d *Draft) assessLoad() assessment {
 	calls := d.rate() * seconds
 	switch {
 	case e.hasSufficientRecording() && (len(nodes) == 0 || weakest != interval):
-		a.basis, a.detail = measured, "counted in a recording of "+formatSeconds(e.Recordings[0].span())
+		a.basis, a.detail = measured, "counted in a recording of "+text.Span(e.Recordings[0].span())
 		unmeasured = 0
 	case len(nodes) == 0 && len(e.Recordings) > 0:
 		t := e.Recordings[0]
-		a.detail = formatPlural(float64(t.commands), "command")
+		a.detail = text.Plural(t.commands, "command")
 		if t.endTime > t.startTime {
-			a.detail += " in " + formatSeconds((t.endTime - t.startTime).Seconds())
+			a.detail += " in " + text.Span((t.endTime - t.startTime).Seconds())
 		}
 		a.detail += " is too small a sample"
 	case len(nodes) == 0:
@@ -134,16 +132,16 @@ func (d *Draft) assessLoad() assessment {
 		}
 		a.detail += ", so the counters cannot be converted to rates"
 	case !e.hasClientCalls():
-		a.detail, a.remedy = "no client commands to simulate in "+formatSeconds(seconds), collectBusy
+		a.detail, a.remedy = "no client commands to simulate in "+text.Span(seconds), collectBusy
 	case weakest != instant && (calls < minCalls || d.rate() < minRate):
-		a.detail = fmt.Sprintf("idle, with %s client commands in %s", formatNumber(calls, 3), formatSeconds(seconds))
+		a.detail = fmt.Sprintf("idle, with %s client commands in %s", text.Digits(calls, 3), text.Span(seconds))
 		a.remedy = collectBusy
 	case weakest == instant:
 		a.basis, a.detail = estimated, "the rate at one moment, which may not be typical"
 	case weakest == sinceStartup:
-		a.basis, a.detail = estimated, "the average over "+formatSeconds(seconds)+" since startup, which may be far below the peak"
+		a.basis, a.detail = estimated, "the average over "+text.Span(seconds)+" since startup, which may be far below the peak"
 	default:
-		a.basis, a.detail = measured, "from the nodes' counters over "+formatSeconds(seconds)
+		a.basis, a.detail = measured, "from the nodes' counters over "+text.Span(seconds)
 	}
 	if a.basis != unknown {
 		d.qualifyLoad(&a, unmeasured)
@@ -287,7 +285,7 @@ func (d *Draft) offeredRates() map[string]float64 {
 func (d *Draft) assessCosts() assessment {
 	e, a := d.Evidence, assessment{figure: "CPU costs", basis: estimated, remedy: collectInfo}
 	speed, benchmark := e.benchmarkSpeed()
-	fitted := "fitted to " + english.Plural(d.Costs.FittedNodes, "node", "")
+	fitted := "fitted to " + text.Plural(d.Costs.FittedNodes, "node")
 	switch {
 	case !d.CostsFitted && speed > 0:
 		a.detail = benchmark
@@ -375,20 +373,4 @@ func (d *Draft) omissions() (all []string) {
 		all = append(all, line)
 	}
 	return all
-}
-
-// formatSeconds formats a duration in the largest unit of which it has at least two.
-func formatSeconds(seconds float64) string {
-	const hour, day = 3600, 24 * 3600
-	switch {
-	case seconds >= 2*day:
-		return formatNumber(seconds/day, 3) + " days"
-	case seconds >= 2*hour:
-		return formatNumber(seconds/hour, 2) + " hours"
-	case seconds >= 120:
-		return formatNumber(seconds/60, 2) + " minutes"
-	case seconds >= 1:
-		return formatNumber(seconds, 2) + " s"
-	}
-	return text.Micros.Short(seconds * 1e6)
 }

@@ -9,9 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/dustin/go-humanize/english"
-
 	"hotslot/internal/scenario"
+	"hotslot/reports/text"
 )
 
 func (d *Draft) writeClient(p *tomlWriter) {
@@ -57,7 +56,7 @@ func (d *Draft) writeClient(p *tomlWriter) {
 	n := e.commandsPerRead()
 	pipelined := n > pipeliningThreshold && !hasPipelines(d.Workloads) && !d.isLoadGuessed()
 	if pipelined {
-		p.set("pipelined", "true", fmt.Sprintf("INFO: nodes get %s commands per socket read", formatNumber(n, 2)))
+		p.set("pipelined", "true", fmt.Sprintf("INFO: nodes get %s commands per socket read", text.Digits(n, 2)))
 		if len(e.Clients) == 0 {
 			p.set("connections", "1", "a guess: pipelining clients usually open one connection per node")
 		}
@@ -80,7 +79,7 @@ func (d *Draft) writeClient(p *tomlWriter) {
 	p.set("processes", strconv.Itoa(min(len(e.Clients), maxProcesses)),
 		noteLimits("CLIENT LIST: distinct client addresses and names", len(e.Clients), 0, maxProcesses))
 	p.set("connections", strconv.Itoa(max(1, int(math.Round(float64(connections)/float64(len(e.Clients)*e.ClientLists))))),
-		fmt.Sprintf("CLIENT LIST: %s to %s", english.Plural(connections, "connection", ""), english.Plural(e.ClientLists, "node", "")))
+		fmt.Sprintf("CLIENT LIST: %s to %s", text.Plural(connections, "connection"), text.Plural(e.ClientLists, "node")))
 }
 
 // readsCollections reports whether clients read large collections in full. No source

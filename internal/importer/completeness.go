@@ -1,6 +1,10 @@
 package importer
 
-import "slices"
+import (
+	"slices"
+
+	"hotslot/reports/text"
+)
 
 // Truncated output usually still parses, so a value is marked as measured only if its sources are
 // known to be complete: all slots have an owner, a second source confirms the replica count, every
@@ -22,7 +26,7 @@ func (a assessment) limitedBy(g gap) assessment {
 func (d *Draft) assessReplicas() assessment {
 	e, a := d.Evidence, assessment{figure: "replicas", basis: estimated, remedy: "run redis-cli info replication on each primary"}
 	replicas, _ := e.countNodes(true)
-	count := formatPlural(float64(replicas), "replica")
+	count := text.Plural(replicas, "replica")
 	switch source := e.replicaCountSource(); {
 	case source != "":
 		a.basis, a.detail, a.remedy = measured, count+" according to "+source, ""

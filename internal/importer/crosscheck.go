@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/dustin/go-humanize/english"
-
 	"hotslot/internal/scenario"
 	"hotslot/reports/text"
 )
@@ -91,7 +89,7 @@ func (d *Draft) replicationConflict(n *Node) string {
 	if !n.Replica {
 		count := len(slices.DeleteFunc(slices.Clone(e.Nodes), func(o *Node) bool { return !o.Replica || o.PrimaryID != n.ID }))
 		if connected, known := n.latest().Numbers["connected_slaves"]; known && min(connected, maxReplicas) != min(float64(count), maxReplicas) {
-			return fmt.Sprintf("INFO of %s shows %s, but other sources show %d", d.label(n), formatPlural(connected, "connected replica"), count)
+			return fmt.Sprintf("INFO of %s shows %s, but other sources show %d", d.label(n), text.Plural(int64(connected), "connected replica"), count)
 		}
 		return ""
 	}
@@ -112,7 +110,7 @@ func (d *Draft) replicationConflict(n *Node) string {
 func (d *Draft) sizeConflict(n *Node) string {
 	serving := len(slices.DeleteFunc(d.Evidence.Primaries(), func(p *Node) bool { return p.slotCount() == 0 }))
 	if size := n.latest().Numbers["cluster_size"]; size > 0 && size != float64(serving) {
-		return fmt.Sprintf("CLUSTER INFO shows %s with slots, but other sources show %d", formatPlural(size, "primary"), serving)
+		return fmt.Sprintf("CLUSTER INFO shows %s with slots, but other sources show %d", text.Plural(int64(size), "primary"), serving)
 	}
 	return ""
 }
@@ -125,7 +123,7 @@ func (d *Draft) counterConflict(n *Node) string {
 	l := n.Load
 	if listed := l.Rate() + l.total(func(treatment) bool { return true }).Calls; listed > 2*l.processed && listed*l.Seconds > minCalls {
 		return fmt.Sprintf("commandstats of %s counts %s times as many calls as total_commands_processed, so they may be from different servers or times",
-			d.label(n), formatNumber(listed/l.processed, 2))
+			d.label(n), text.Digits(listed/l.processed, 2))
 	}
 	return ""
 }
@@ -163,9 +161,9 @@ func (d *Draft) topologyDifferences(c *scenario.Cluster) (all []string) {
 	}
 	switch {
 	case nodes != len(e.Nodes):
-		all = append(all, fmt.Sprintf("the scenario has %s, but the sources show %d", english.Plural(nodes, "node", ""), len(e.Nodes)))
+		all = append(all, fmt.Sprintf("the scenario has %s, but the sources show %d", text.Plural(nodes, "node"), len(e.Nodes)))
 	case l.source != "" && nodes != shown:
-		all = append(all, fmt.Sprintf("the scenario has %s, but %s shows %d", english.Plural(nodes, "node", ""), l.source, shown))
+		all = append(all, fmt.Sprintf("the scenario has %s, but %s shows %d", text.Plural(nodes, "node"), l.source, shown))
 	}
 	return all
 }
@@ -179,7 +177,7 @@ func (d *Draft) dataDifferences(s *scenario.Settings) (all []string) {
 		keys, bytes = keys+count, bytes+float64(count*float64(w.StoredBytes()+keyOverhead))
 	}
 	if count, _ := e.keyspaceSize(); count > 0 && isFarFrom(keys, float64(count)) {
-		all = append(all, fmt.Sprintf("the scenario has %s, but the sources show %s", formatPlural(keys, "key"), formatCount(float64(count))))
+		all = append(all, fmt.Sprintf("the scenario has %s, but the sources show %s", text.Plural(int64(keys), "key"), text.Integer(float64(count))))
 	}
 	used, shards := 0.0, 0.0
 	for _, p := range e.Primaries() {

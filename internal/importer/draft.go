@@ -10,8 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dustin/go-humanize/english"
-
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/reports/text"
@@ -164,7 +162,7 @@ func (d *Draft) writeHeader(p *tomlWriter) {
 		}
 	}
 	for _, f := range slices.Concat(labeled("Conflict", d.conflicts), labeled("Left out", d.omissions()), labeled("Differs", d.differences)) {
-		fmt.Fprintf(p, "# %s\n", quote.Comment(f.label+": "+f.text+"."))
+		fmt.Fprintf(p, "# %s\n", quote.Comment(f.Label+": "+f.Text+"."))
 	}
 	p.WriteString("# The sources could not answer these questions, so please check them:\n")
 	n := 0
@@ -213,13 +211,13 @@ func (d *Draft) writeHeader(p *tomlWriter) {
 // title returns the scenario's title. It includes the main caveats, because other commands
 // print the title but not the comments.
 func (d *Draft) title() string {
-	load := formatNumber(d.rate(), 4) + " ops/s"
+	load := text.Digits(d.rate(), 4) + " ops/s"
 	if d.isLoadGuessed() {
 		load = "placeholder load"
 	} else if len(d.omissions()) > 0 {
 		load += " (part of the measured load)"
 	}
-	parts := []string{english.Plural(len(d.Evidence.Primaries()), "primary", "primaries"), load}
+	parts := []string{text.Plural(len(d.Evidence.Primaries()), "primary"), load}
 	if d.assessCosts().basis == unknown {
 		parts = append(parts, "guessed CPU costs")
 	}
@@ -408,15 +406,15 @@ func (d *Draft) writeCosts(p *tomlWriter) {
 	switch speed, benchmark := d.Evidence.benchmarkSpeed(); {
 	case d.CostsFitted:
 		p.setString("profile", cost.Loopback, "for the costs that INFO does not show")
-		p.setString("event_loop", formatMicros(c.busyRequest()*0.4), d.overheadSource()+": "+formatNumber(c.Request, 3)+" µs of overhead per request")
+		p.setString("event_loop", formatMicros(c.busyRequest()*0.4), d.overheadSource()+": "+text.Digits(c.Request, 3)+" µs of overhead per request")
 		p.mark(d.assessCosts().basis)
 		p.setString("connection", formatMicros(c.busyRequest()*0.6), "the overhead is split 40:60 between event loop and connection, as on Redis 7.0.15")
 		if c.WakeUp > 0 {
 			p.set("wake_up", strconv.FormatFloat(c.WakeUp, 'f', -1, 64), "an estimate: the rest of the overhead is waking from idle, which shrinks as the load rises")
 		}
-		p.setString("cron", formatMicros(c.Idle*1e5), fmt.Sprintf("mostly a typical value: an idle node uses %s%% of a core", formatNumber(100*c.Idle, 2)))
+		p.setString("cron", formatMicros(c.Idle*1e5), fmt.Sprintf("mostly a typical value: an idle node uses %s%% of a core", text.Digits(100*c.Idle, 2)))
 	case speed > 0:
-		p.set("speed", strconv.FormatFloat(roundToDigits(speed, 3), 'f', -1, 64), benchmark)
+		p.set("speed", strconv.FormatFloat(text.Round(speed, 3), 'f', -1, 64), benchmark)
 		p.mark(measured)
 	default:
 		p.setString("profile", cost.Network, "typical costs, because no source shows what a request costs on these nodes")
@@ -439,7 +437,7 @@ func (d *Draft) overheadSource() string {
 	case e.anyLoad((*Load).isMostlyUnidentified):
 		return "a guess at the part of the CPU usage that is not spent in commands"
 	}
-	fitted := "fitted to the CPU usage of " + english.Plural(d.Costs.FittedNodes, "node", "")
+	fitted := "fitted to the CPU usage of " + text.Plural(d.Costs.FittedNodes, "node")
 	return noteLimits(fitted, d.Costs.Request, minOverheadUsec, math.Inf(1))
 }
 
@@ -644,7 +642,7 @@ func formatCalls(w *Workload) string {
 	var all []string
 	for _, name := range sortedByValue(w.Calls) {
 		if w.Calls[name] > 0 {
-			all = append(all, fmt.Sprintf("%s %s/s", strings.ToUpper(name), formatNumber(w.Calls[name], 3)))
+			all = append(all, fmt.Sprintf("%s %s/s", strings.ToUpper(name), text.Digits(w.Calls[name], 3)))
 		}
 	}
 	return strings.Join(all, ", ")

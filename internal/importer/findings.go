@@ -7,36 +7,33 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dustin/go-humanize/english"
-
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 )
 
-// A finding is one labeled line at the top of the report.
-type finding struct{ label, text string }
-
-func newFinding(label, format string, args ...any) finding {
-	return finding{label, fmt.Sprintf(format, args...)}
+// newFinding returns a labeled line for the top of the report.
+func newFinding(label, format string, args ...any) doc.Line {
+	return doc.Line{Label: label, Text: fmt.Sprintf(format, args...)}
 }
 
-func labeled(label string, lines []string) (all []finding) {
+func labeled(label string, lines []string) (all []doc.Line) {
 	for _, line := range lines {
-		all = append(all, finding{label, line})
+		all = append(all, doc.Line{Label: label, Text: line})
 	}
 	return all
 }
 
 // findings returns what the import found, with acute problems first. Here and in the
 // methods below, byCPU lists the nodes in order of decreasing measured CPU utilization.
-func (r *Report) findings(byCPU []nodeComparison) []finding {
+func (r *Report) findings(byCPU []nodeComparison) []doc.Line {
 	d := r.draft
 	return slices.Concat(labeled("CONFLICT", d.conflicts), d.failures(), d.throttling(), d.blockingCommands(), d.bigKeys(), d.symptoms(),
-		[]finding{r.hotSpot(byCPU), {"LOAD", d.describeLoad()}, {"HEADROOM", r.headroom(byCPU)}},
-		d.memory(), r.simulationFindings(byCPU), labeled("DIFFERS", d.differences), []finding{{"FIT", r.fit(byCPU)}})
+		[]doc.Line{r.hotSpot(byCPU), {Label: "LOAD", Text: d.describeLoad()}, {Label: "HEADROOM", Text: r.headroom(byCPU)}},
+		d.memory(), r.simulationFindings(byCPU), labeled("DIFFERS", d.differences), []doc.Line{{Label: "FIT", Text: r.fit(byCPU)}})
 }
 
 // failures describes failed nodes, unserved slots and unfinished migrations.
-func (d *Draft) failures() (all []finding) {
+func (d *Draft) failures() (all []doc.Line) {
 	e := d.Evidence
 	var problems []string
 	for _, n := range e.failed {
@@ -79,11 +76,11 @@ func (d *Draft) failures() (all []finding) {
 }
 
 // throttling describes the CPU limit, and signs that nodes had to wait for a core.
-func (d *Draft) throttling() (all []finding) {
+func (d *Draft) throttling() (all []doc.Line) {
 	c := &d.Evidence.cgroup
 	limit := "the limit is unknown, so the scenario has none. Add the contents of cpu.max or cpu.cfs_quota_us"
 	if c.limit() > 0 {
-		limit = "the limit is " + formatNumber(c.limit(), 3) + " cores" + c.periodCaveat()
+		limit = "the limit is " + text.Digits(c.limit(), 3) + " cores" + c.periodCaveat()
 	} else if c.quotaUsec < 0 {
 		limit = "there is no limit now"
 	}
@@ -108,7 +105,7 @@ func (d *Draft) throttling() (all []finding) {
 
 // blockingCommands describes the commands that stall a node for long, whether or not the
 // scenario includes them.
-func (d *Draft) blockingCommands() (all []finding) {
+func (d *Draft) blockingCommands() (all []doc.Line) {
 	const (
 		maxListed    = 3
 		minBusyUsec  = 1000    // per second
@@ -144,7 +141,7 @@ func (d *Draft) blockingCommands() (all []finding) {
 		line := fmt.Sprintf("%s blocks %s for %s per call", strings.ToUpper(s.name), d.label(s.node), formatDuration(s.Mean()))
 		untimed := s.node.Load.period == untimed
 		if untimed {
-			line += " (" + formatPlural(math.Round(s.Calls.Calls*s.node.Load.Seconds), "call") + ")"
+			line += " (" + text.Plural(int64(math.Round(s.Calls.Calls*s.node.Load.Seconds)), "call") + ")"
 		} else {
 			line += fmt.Sprintf(", %s, which is %s of the time", formatFrequency(s.Calls.Calls), text.Percent(min(1, s.Usec/1e6)))
 			if s.Usec > 1e6/100 {
@@ -158,13 +155,13 @@ func (d *Draft) blockingCommands() (all []finding) {
 		} else if untimed && s.Calls.Calls < minSlowRate {
 			line += ". At the placeholder load, it is too rare to show up in every run"
 		}
-		all = append(all, finding{"BLOCKING", line})
+		all = append(all, doc.Line{Label: "BLOCKING", Text: line})
 	}
 	return append(all, d.slowLog(listed)...)
 }
 
 // slowLog describes the slowest commands in SLOWLOG that are not already listed.
-func (d *Draft) slowLog(listed map[string]bool) []finding {
+func (d *Draft) slowLog(listed map[string]bool) []doc.Line {
 	const minUsec = 10_000 // the default of slowlog-log-slower-than
 	longest := map[string]float64{}
 	for name, calls := range d.Evidence.slowLog {
@@ -175,17 +172,17 @@ func (d *Draft) slowLog(listed map[string]bool) []finding {
 	var parts []string
 	for _, name := range sortedByValue(longest) {
 		parts = append(parts, fmt.Sprintf("%s took up to %s (%s)", strings.ToUpper(name), formatDuration(longest[name]),
-			english.Plural(d.Evidence.slowLog[name].count, "entry", "entries")))
+			text.Plural(d.Evidence.slowLog[name].count, "entry")))
 	}
 	if parts == nil {
 		return nil
 	}
-	return []finding{{"SLOWLOG", abbreviateList(parts) + ". The scenario uses only mean times from INFO"}}
+	return []doc.Line{{Label: "SLOWLOG", Text: abbreviateList(parts) + ". The scenario uses only mean times from INFO"}}
 }
 
 // bigKeys describes the reads of large collections, or else the largest keys if no
 // source shows them being read.
-func (d *Draft) bigKeys() (all []finding) {
+func (d *Draft) bigKeys() (all []doc.Line) {
 	for _, b := range d.blockingReads() {
 		effect := "so it determines the P99"
 		if b.Waiting < 0.01 {
@@ -216,7 +213,7 @@ func (d *Draft) bigKeys() (all []finding) {
 		if d.Options.Anonymous {
 			name = "one key"
 		}
-		size := formatCount(float64(k.Size)) + " elements"
+		size := text.Integer(float64(k.Size)) + " elements"
 		if k.Type == "string" {
 			size = text.Bytes.Short(float64(k.Size))
 		}
@@ -238,7 +235,7 @@ func (d *Draft) describeLoad() string {
 	for _, n := range d.Evidence.measuredNodes() {
 		if ratio := n.Load.currentRatio(); ratio > 1.1 || ratio < 0.9 || n.Load.isUnsteady() {
 			return fmt.Sprintf("%s. When INFO ran, %s was processing %s commands of all kinds per second, against an average of %s", line, d.label(n),
-				formatNumber(n.Load.last.Numbers["instantaneous_ops_per_sec"], 3), formatNumber(n.Load.processed, 3))
+				text.Digits(n.Load.last.Numbers["instantaneous_ops_per_sec"], 3), text.Digits(n.Load.processed, 3))
 		}
 	}
 	return line
@@ -276,7 +273,7 @@ func (r *Report) headroom(byCPU []nodeComparison) string {
 	case busiest.Measured < 0:
 		return "unknown: no source shows how much CPU the load uses" + d.throughputBound()
 	case l.period == sinceStartup && l.Seconds < minUptimeSeconds:
-		return fmt.Sprintf("unknown: %s had been running for only %s", busiest.Node, formatSeconds(l.Seconds))
+		return fmt.Sprintf("unknown: %s had been running for only %s", busiest.Node, text.Span(l.Seconds))
 	case l.last.Numbers["io_threads_active"] > 0 && busiest.Measured >= saturated/2:
 		return "unknown: " + usage + ", but with I/O threads that includes busy waiting"
 	case busiest.Measured >= saturated:
@@ -297,9 +294,9 @@ func (r *Report) headroom(byCPU []nodeComparison) string {
 		scope = " with INFO output"
 	}
 	line := fmt.Sprintf("%s is the busiest node%s, at %s CPU. At a constant cost per command, it reaches %s at %s times this load",
-		busiest.Node, scope, text.Percent(busiest.Measured), ceiling, formatNumber(saturated/busiest.Measured, 2))
+		busiest.Node, scope, text.Percent(busiest.Measured), ceiling, text.Digits(saturated/busiest.Measured, 2))
 	if ratio := l.currentRatio(); ratio > 1.1 {
-		line += fmt.Sprintf(" (%s times the load when INFO ran)", formatNumber(saturated/busiest.Measured/ratio, 2))
+		line += fmt.Sprintf(" (%s times the load when INFO ran)", text.Digits(saturated/busiest.Measured/ratio, 2))
 	}
 	if l.period == sinceStartup {
 		return line + ". That is relative to the average, so there is less headroom at the peak"
@@ -319,11 +316,11 @@ func (d *Draft) throughputBound() string {
 }
 
 // memory describes the number of keys and the memory of the fullest node.
-func (d *Draft) memory() []finding {
+func (d *Draft) memory() []doc.Line {
 	e := d.Evidence
 	var parts []string
 	if keys, _ := e.keyspaceSize(); keys > 0 {
-		parts = append(parts, formatPlural(float64(keys), "key"))
+		parts = append(parts, text.Plural(keys, "key"))
 		if e.extrapolatesKeys() {
 			parts[0] += " (an estimate, since INFO does not show every primary)"
 		}
@@ -341,12 +338,12 @@ func (d *Draft) memory() []finding {
 		parts = append(parts, part+describeResident(numbers))
 	}
 	if n, evicted := e.worstNode("evicted_keys"); evicted > 0 {
-		parts = append(parts, d.label(n)+" has evicted "+formatPlural(evicted, "key")+" since startup")
+		parts = append(parts, d.label(n)+" has evicted "+text.Plural(int64(evicted), "key")+" since startup")
 	}
 	if parts == nil {
 		return nil
 	}
-	return []finding{{"MEMORY", strings.Join(parts, "; ")}}
+	return []doc.Line{{Label: "MEMORY", Text: strings.Join(parts, "; ")}}
 }
 
 // describeResident returns a clause about resident memory that far exceeds used_memory, or ""
@@ -374,19 +371,19 @@ func describeResident(numbers map[string]float64) string {
 }
 
 // simulationFindings describes what the simulation predicts, if the evidence supports it.
-func (r *Report) simulationFindings(byCPU []nodeComparison) (all []finding) {
+func (r *Report) simulationFindings(byCPU []nodeComparison) (all []doc.Line) {
 	d := r.draft
 	if d.CostsFitted && !d.isLoadGuessed() {
 		switch c := &d.Costs; {
 		case d.assessCosts().basis == unknown:
 		case c.WakeUp > 0:
 			all = append(all, newFinding("SCALING", "the scenario assumes that the overhead per request falls from %s µs to %s µs as nodes get busy "+
-				"and stop sleeping. To check that, import again at a higher load", formatNumber(c.Request, 2), formatNumber(c.busyRequest(), 2)))
+				"and stop sleeping. To check that, import again at a higher load", text.Digits(c.Request, 2), text.Digits(c.busyRequest(), 2)))
 		case c.maxWakeUp() > 0:
-			all = append(all, finding{"SCALING", "the scenario may overstate CPU at higher loads, because requests get cheaper as nodes " +
+			all = append(all, doc.Line{Label: "SCALING", Text: "the scenario may overstate CPU at higher loads, because requests get cheaper as nodes " +
 				"stop sleeping. Import at peak load if you can"})
 		}
-		all = append(all, finding{"LATENCY", r.latency(byCPU)})
+		all = append(all, doc.Line{Label: "LATENCY", Text: r.latency(byCPU)})
 	}
 	if wait := r.simulated.Breakdown.Slowest.Client; d.readsCollections() && wait > r.simulated.Latency.P99.Mean/2 {
 		all = append(all, newFinding("CLIENTS", "the slowest 1%% of operations spend %s in clients that are decoding large replies. "+
@@ -457,11 +454,11 @@ func (r *Report) fit(nodes []nodeComparison) string {
 	case len(mismatched) > 0:
 		return "fails: simulated and measured CPU differ by more than 20% or 5 percentage points on " + abbreviateList(mismatched)
 	}
-	return fmt.Sprintf("simulated CPU is within 20%% of measured CPU on %s%s", english.Plural(compared, "node", "nodes"), caveat)
+	return fmt.Sprintf("simulated CPU is within 20%% of measured CPU on %s%s", text.Plural(compared, "node"), caveat)
 }
 
 // hotSpot returns the finding about the hot key or slot.
-func (r *Report) hotSpot(byCPU []nodeComparison) finding {
+func (r *Report) hotSpot(byCPU []nodeComparison) doc.Line {
 	e, hot := r.draft.Evidence, r.draft.HotSpot
 	share := "its share of the load is unknown without INFO, so the scenario omits it"
 	if hot.Share > 0 {
@@ -481,7 +478,7 @@ func (r *Report) hotSpot(byCPU []nodeComparison) finding {
 	line := "none: no slot gets 6% or more of all commands"
 	switch {
 	case hot.Key != "":
-		return finding{"HOT KEY", fmt.Sprintf("%s (slot %d, %s): %s", text.Key(hot.Key), hot.Slot, owner, share)}
+		return doc.Line{Label: "HOT KEY", Text: fmt.Sprintf("%s (slot %d, %s): %s", text.Key(hot.Key), hot.Slot, owner, share)}
 	case hot.Slot >= 0 && len(e.Recordings) == 0:
 		line = fmt.Sprintf("%d, %s: %s. To find its keys, %sthat node", hot.Slot, owner, share, record)
 	case hot.Slot >= 0:
@@ -491,13 +488,13 @@ func (r *Report) hotSpot(byCPU []nodeComparison) finding {
 	case !e.CoversAllPrimaries():
 		line = "none on the recorded primaries. To check the rest, " + record + "each of them"
 	}
-	return finding{"HOT SLOT", line}
+	return doc.Line{Label: "HOT SLOT", Text: line}
 }
 
 // formatFrequency formats a rate per second, or its inverse if it is below one.
 func formatFrequency(rate float64) string {
 	if rate < 1 {
-		return "once every " + formatSeconds(1/rate)
+		return "once every " + text.Span(1/rate)
 	}
-	return formatNumber(rate, 3) + " times per second"
+	return text.Digits(rate, 3) + " times per second"
 }

@@ -171,7 +171,7 @@ func FuzzImport(f *testing.F) {
 		if _, err := scenario.Parse("draft.toml", []byte(d.String()), scenario.Options{}); err != nil {
 			t.Fatalf("%v\n%s", err, d)
 		}
-		(&Report{d, new(result.Strategy)}).Text("")
+		reportText(&Report{d, new(result.Strategy)}, "")
 	})
 }
 

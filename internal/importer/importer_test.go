@@ -11,6 +11,7 @@ import (
 
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/reports/doc"
 	"hotslot/result"
 )
 
@@ -34,7 +35,7 @@ func output(t *testing.T, text string, calibrate bool) string {
 	if err != nil || !isValidScenario(d.String()) {
 		t.Fatalf("invalid scenario: %v\n%s", err, d)
 	}
-	return strings.Join(e.Notes, "\n") + "\n" + report.Text("") + d.String()
+	return strings.Join(e.Notes, "\n") + "\n" + reportText(report, "") + d.String()
 }
 
 // wantMatches checks that text matches each pattern, ignoring differences in white space.
@@ -181,4 +182,11 @@ func TestReadsOnReplicas(t *testing.T) {
 	if got := utilization(t, primary.samples(7001)+replica.samples(7002), 1); len(got) != 2 || math.Abs(got[1]/0.2-1) > 0.1 {
 		t.Errorf("got CPU utilizations %.3f, want 0.2 on the replica", got)
 	}
+}
+
+// reportText returns r as the import command prints it to a pipe.
+func reportText(r *Report, file string) string {
+	var b strings.Builder
+	_ = r.Document(file).WriteText(&b, doc.Unwrapped, false) // a Builder cannot fail
+	return b.String()
 }

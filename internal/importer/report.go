@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"hotslot/internal/quote"
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
@@ -20,24 +21,19 @@ type Report struct {
 	simulated *result.Strategy // result of the strategy "now"
 }
 
-// Text formats the report for a terminal. file is the name under which the
-// scenario was saved, or "" if it was not saved.
-func (r *Report) Text(file string) string {
+// Document returns the report. file is the name under which the scenario was saved, or ""
+// if it was not saved.
+func (r *Report) Document(file string) *doc.Document {
 	nodes := r.draft.compareNodes(r.simulated)
 	byCPU := slices.SortedStableFunc(slices.Values(nodes), func(a, b nodeComparison) int {
 		return cmp.Compare(b.Measured, a.Measured)
 	})
-	var findings [][]string
-	for _, f := range r.findings(byCPU) {
-		findings = append(findings, []string{f.label, f.text})
+	d := &doc.Document{Blocks: []doc.Block{{Lines: r.findings(byCPU)}}}
+	for _, rows := range [][][]string{r.evidenceRows(), r.nodeRows(nodes), r.ledgerRows(), r.mismatchRows(byCPU)} {
+		d.Add(doc.Block{Table: text.NewTable(rows)})
 	}
-	var tables []string
-	for _, rows := range [][][]string{findings, r.evidenceRows(), r.nodeRows(nodes), r.ledgerRows(), r.mismatchRows(byCPU), r.nextSteps(file, byCPU[0])} {
-		if len(rows) > 0 {
-			tables = append(tables, text.Columns(rows))
-		}
-	}
-	return strings.Join(tables, "\n")
+	d.Add(doc.Block{Code: text.Columns(r.nextSteps(file, byCPU[0]))})
+	return d
 }
 
 // evidenceRows returns a table of the scenario's inputs and the evidence for each.

@@ -14,7 +14,7 @@ func TestReportFlagsGuessedDecodingTime(t *testing.T) {
 	wantContains(t, r.draft.String(), "How fast do clients decode")
 	for wait, want := range map[float64]bool{20: false, 2000: true} {
 		r.simulated.Breakdown.Slowest.Client = wait
-		if got := r.Text(""); strings.Contains(got, "client.cpu_per_value") != want {
+		if got := reportText(r, ""); strings.Contains(got, "client.cpu_per_value") != want {
 			t.Errorf("with %v µs in the client:\n%s", wait, got)
 		}
 	}
@@ -22,5 +22,5 @@ func TestReportFlagsGuessedDecodingTime(t *testing.T) {
 
 func TestReportQuotesFileName(t *testing.T) {
 	r := &Report{draftOf(t, member("1", "", "0-16383")), new(result.Strategy)}
-	wantContains(t, r.Text("--set=$(x).toml"), "simulate run './--set=$(x).toml'")
+	wantContains(t, reportText(r, "--set=$(x).toml"), "simulate run './--set=$(x).toml'")
 }

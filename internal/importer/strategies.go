@@ -7,6 +7,7 @@ import (
 
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
+	"hotslot/reports/text"
 )
 
 // writeStrategies writes the baseline strategy and the changes that users most often
@@ -56,7 +57,7 @@ func (d *Draft) writeHistoryStrategy(p *tomlWriter) {
 	p.startTable("strategy.daily-load")
 	p.setString("warmup", "1s", "")
 	p.setString("duration", (time.Duration(len(hist.Rates)) * time.Second).String(),
-		fmt.Sprintf("each second represents %s minutes, starting at %s", formatNumber(hist.Step.Minutes(), 3), hist.From.Format("2006-01-02 15:04 UTC")))
+		fmt.Sprintf("each second represents %s minutes, starting at %s", text.Digits(hist.Step.Minutes(), 3), hist.From.Format("2006-01-02 15:04 UTC")))
 	for _, w := range d.Workloads {
 		p.set(quote.TOMLKey("workload", w.Name, "steps"), "[", "")
 		for i, rate := range hist.Rates {

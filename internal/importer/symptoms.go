@@ -5,9 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/dustin/go-humanize"
-	"github.com/dustin/go-humanize/english"
-
+	"hotslot/reports/doc"
 	"hotslot/reports/text"
 )
 
@@ -24,7 +22,7 @@ func (e *Evidence) worstNode(field string) (*Node, float64) {
 
 // symptoms describes problems that INFO shows and that a run of the scenario does not
 // reproduce. Each finding names only the worst node.
-func (d *Draft) symptoms() (all []finding) {
+func (d *Draft) symptoms() (all []doc.Line) {
 	e := d.Evidence
 	for _, s := range []struct{ field, failure string }{
 		{"rdb_last_bgsave_status", "the last snapshot of %s failed, so it rejects writes if it has save rules and stop-writes-on-bgsave-error is on"},
@@ -36,7 +34,7 @@ func (d *Draft) symptoms() (all []finding) {
 	}
 	if n, delayed := e.worstNode("aof_delayed_fsync"); delayed > 0 {
 		all = append(all, newFinding("DISK", "an AOF fsync on %s has taken more than 2 seconds, which can block the node. "+
-			"That has happened %s since startup. The scenario's disk does not stall", d.label(n), formatPlural(delayed, "time")))
+			"That has happened %s since startup. The scenario's disk does not stall", d.label(n), text.Plural(int64(delayed), "time")))
 	}
 	if n, usec := e.worstNode("latest_fork_usec"); usec >= longForkUsec {
 		line := fmt.Sprintf("the last fork blocked %s for %s", d.label(n), formatDuration(usec))
@@ -48,7 +46,7 @@ func (d *Draft) symptoms() (all []finding) {
 		} else {
 			line += ". The simulated latency omits snapshots unless you set node.save"
 		}
-		all = append(all, finding{"FORK", line})
+		all = append(all, doc.Line{Label: "FORK", Text: line})
 	}
 	if n, syncing := e.worstNode(syncingReplicas); syncing > 0 {
 		all = append(all, newFinding("FULL SYNC", "%s has %s in the middle of a full sync. The scenario starts with all replicas in sync",
@@ -57,29 +55,21 @@ func (d *Draft) symptoms() (all []finding) {
 	const usualSyncs = 10 // per replica, allowing for restarts
 	if n, syncs := e.worstNode("sync_full"); syncs > usualSyncs*max(1, n.latest().Numbers["connected_slaves"]) {
 		all = append(all, newFinding("FULL SYNC", "%s has served %s full syncs since startup. Unless replicas restarted that often, "+
-			"check repl-backlog-size and client-output-buffer-limit", d.label(n), formatCount(syncs)))
+			"check repl-backlog-size and client-output-buffer-limit", d.label(n), text.Integer(syncs)))
 	}
 	if n, rejected := e.worstNode("rejected_connections"); rejected > 0 {
-		all = append(all, newFinding("REJECTED", "%s has rejected %s since startup. Check maxclients", d.label(n), formatPlural(rejected, "connection")))
+		all = append(all, newFinding("REJECTED", "%s has rejected %s since startup. Check maxclients", d.label(n), text.Plural(int64(rejected), "connection")))
 	}
 	if nodes := e.measuredNodes(); len(nodes) > 0 {
 		const minAccepts = 10 // per second
 		n := slices.MaxFunc(nodes, func(a, b *Node) int { return cmp.Compare(a.Load.accepts, b.Load.accepts) })
 		if l := n.Load; l.accepts >= max(minAccepts, materialShare*l.Rate()) && l.accepts*l.Seconds >= minCalls {
-			rate := formatNumber(l.accepts, 3) + " connections per second"
+			rate := text.Digits(l.accepts, 3) + " connections per second"
 			if l.period < sinceStartup { // only the ratio of the counters is known
-				rate = "a connection for every " + formatNumber(max(l.processed, l.Rate())/l.accepts, 2) + " commands"
+				rate = "a connection for every " + text.Digits(max(l.processed, l.Rate())/l.accepts, 2) + " commands"
 			}
 			all = append(all, newFinding("CHURN", "%s accepts %s. The scenario's clients keep their connections open", d.label(n), rate))
 		}
 	}
 	return all
-}
-
-// formatCount formats a whole number with thousands separators.
-func formatCount(n float64) string { return humanize.Comma(int64(n)) }
-
-// formatPlural formats an exact count with its noun. Unlike [text.Plural], it does not round.
-func formatPlural(n float64, noun string) string {
-	return formatCount(n) + " " + english.PluralWord(int(min(n, 2)), noun, "")
 }

@@ -2,15 +2,13 @@ package importer
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
-	"github.com/dustin/go-humanize"
-
 	"hotslot/internal/quote"
+	"hotslot/reports/text"
 )
 
 // A tomlWriter builds a TOML file with aligned values and comments. The TOML encoder
@@ -86,14 +84,14 @@ func (p *tomlWriter) startTable(name string) {
 		fmt.Fprintf(p, "\n[%s]\n", p.tableName)
 	}
 	for _, l := range p.entries {
-		text := write(l)
-		switch pad := width - utf8.RuneCountInString(text); {
+		line := write(l)
+		switch pad := width - utf8.RuneCountInString(line); {
 		case l.comment == "":
-			fmt.Fprintln(p, text)
+			fmt.Fprintln(p, line)
 		case pad < 0:
-			fmt.Fprintf(p, "# %s\n%s\n", l.comment, text)
+			fmt.Fprintf(p, "# %s\n%s\n", l.comment, line)
 		default:
-			fmt.Fprintf(p, "%s%s  # %s\n", text, strings.Repeat(" ", pad), l.comment)
+			fmt.Fprintf(p, "%s%s  # %s\n", line, strings.Repeat(" ", pad), l.comment)
 		}
 	}
 	p.tableName, p.entries = name, nil
@@ -119,25 +117,7 @@ func formatFieldNames(n int) string {
 
 // formatMicros formats usec as a scenario duration with three significant digits.
 func formatMicros(usec float64) string {
-	return strconv.FormatFloat(roundToDigits(usec, 3), 'f', -1, 64) + "us"
-}
-
-// roundToDigits rounds x to the given number of significant digits.
-func roundToDigits(x float64, digits int) float64 {
-	if x == 0 {
-		return 0
-	}
-	unit := math.Pow(10, math.Floor(math.Log10(math.Abs(x)))+1-float64(digits))
-	if unit < 1 { // dividing by an integer avoids the rounding error in unit
-		return math.Round(x/unit) / math.Round(1/unit)
-	}
-	return math.Round(x/unit) * unit
-}
-
-// formatNumber formats x with the given number of significant digits and thousands
-// separators, such as 29,800 or 0.73.
-func formatNumber(x float64, digits int) string {
-	return humanize.Commaf(roundToDigits(x, digits))
+	return strconv.FormatFloat(text.Round(usec, 3), 'f', -1, 64) + "us"
 }
 
 // abbreviateList joins the first few names with commas.
@@ -164,5 +144,5 @@ func noteLimits[T int | float64](source string, value, floor, ceiling T) string 
 // formatRate formats rate as a scenario rate with the given number of significant
 // digits.
 func formatRate(rate float64, digits int) string {
-	return strconv.FormatFloat(roundToDigits(rate, digits), 'f', -1, 64) + "/s"
+	return strconv.FormatFloat(text.Round(rate, digits), 'f', -1, 64) + "/s"
 }

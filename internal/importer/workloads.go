@@ -10,8 +10,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/dustin/go-humanize"
-
+	"hotslot/reports/text"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -406,7 +405,7 @@ func (e *Evidence) checkSizeAgainstInput(w *Workload) {
 	w.ValueSize = int(max(1, float64(reply*(1-share))+float64(share*received/allWrites)))
 	w.sizeOrigin, w.sizeSource = sizeGuessed, "a guess: the mean of replies and writes, which differ in size"
 	e.note("the value size is a guess. Output bytes suggest %s per read, but input bytes allow at most %s per write, "+
-		"so the output may come from pub/sub, monitoring or large collections", humanize.Bytes(uint64(reply)), humanize.Bytes(uint64(received/allWrites)))
+		"so the output may come from pub/sub, monitoring or large collections", text.Bytes.Short(math.Floor(reply)), text.Bytes.Short(math.Floor(received/allWrites)))
 }
 
 // bytesToClients returns the bytes per second that all nodes send to clients. Like the

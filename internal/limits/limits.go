@@ -9,7 +9,7 @@ import (
 	"runtime/debug"
 	"time"
 
-	"github.com/dustin/go-humanize"
+	"hotslot/reports/text"
 )
 
 // pollInterval is how often memory use is compared with the budget.
@@ -34,7 +34,7 @@ type ExceededError struct {
 func (e *ExceededError) Error() string {
 	if e.OutOfMemory {
 		return fmt.Sprintf("stopped after exceeding %s of memory (--max-memory). "+
-			"Use fewer --jobs or a shorter duration, or raise the limit", humanize.Bytes(uint64(e.Budget.Memory)))
+			"Use fewer --jobs or a shorter duration, or raise the limit", text.Bytes.Short(float64(e.Budget.Memory)))
 	}
 	return fmt.Sprintf("stopped after %v (--max-time)", e.Budget.Time)
 }
@@ -77,7 +77,7 @@ func (b Budget) Jobs(wanted int, bytesPerRun int64) (int, error) {
 	}
 	if bytesPerRun > b.Memory {
 		return 0, fmt.Errorf("one run needs about %s of memory, but the limit is %s (--max-memory)",
-			humanize.Bytes(uint64(bytesPerRun)), humanize.Bytes(uint64(b.Memory)))
+			text.Bytes.Short(float64(bytesPerRun)), text.Bytes.Short(float64(b.Memory)))
 	}
 	return int(min(int64(wanted), b.Memory/bytesPerRun)), nil
 }

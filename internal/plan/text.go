@@ -6,8 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/dustin/go-humanize/english"
-
 	"hotslot/reports/text"
 	"hotslot/sim/migration"
 	"hotslot/sim/slots"
@@ -55,7 +53,7 @@ func (p *Plan) summary() (lines []string) {
 	case n == 0:
 		add("No slots move.")
 	default:
-		add("The plan moves %d of %d slots in %s.", n, slots.Count, english.Plural(len(p.steps), "step", "steps"))
+		add("The plan moves %d of %d slots in %s.", n, slots.Count, text.Plural(len(p.steps), "step"))
 		if p.totalLoad > 0 {
 			add("Busiest primary: %s -> %s of the load (%s).", p.busiest(p.before), p.busiest(p.after), t.quantity)
 		}

@@ -205,12 +205,12 @@ func enhancedIO(c *candidate) (a assumption) {
 	switch io := node.IOSpeedup; {
 	case node.Hardware == nil:
 	case io.Basis != catalog.Specified:
-		a.Name, a.Value = "Enhanced I/O", fmt.Sprintf("socket I/O at %.3gx speed", io.Typical)
+		a.Name, a.Value = "Enhanced I/O", "socket I/O at "+text.Factor(io.Typical)+" speed"
 		a.Basis, a.Source = basisOf(io.Figure())
-		a.Range = fmt.Sprintf("%.3gx to %.3gx", io.Low, io.High)
+		a.Range = text.Factor(io.Low) + " to " + text.Factor(io.High)
 		a.ends = []rangeEnd{
-			{condition: fmt.Sprintf("If socket I/O runs at only %.3gx speed", io.Low), set: []string{setIOSpeedup(io.Low)}},
-			{condition: fmt.Sprintf("If socket I/O runs at %.3gx speed", io.High), set: []string{setIOSpeedup(io.High)}, favorable: true},
+			{condition: "If socket I/O runs at only " + text.Factor(io.Low) + " speed", set: []string{setIOSpeedup(io.Low)}},
+			{condition: "If socket I/O runs at " + text.Factor(io.High) + " speed", set: []string{setIOSpeedup(io.High)}, favorable: true},
 		}
 	case node.Hardware.EnhancedIO && io.Typical == 1 && node.IOThreads == 1 && node.Speed.Basis != catalog.Specified:
 		a.Assumption = result.Assumption{Name: "Enhanced I/O", Value: "no gain", Basis: result.Guessed,
@@ -236,9 +236,9 @@ func basisOf(f catalog.Figure) (basis result.Basis, source string) {
 
 // peakLoad returns the assumption about the peak. It needs c's maximum throughput.
 func (r *reviewer) peakLoad(c *candidate) result.Assumption {
-	a := result.Assumption{Name: "Peak load", Value: text.Count.Short(r.Load) + "x today's", Basis: result.Guessed, Source: "a forecast"}
+	a := result.Assumption{Name: "Peak load", Value: text.Factor(r.Load) + " today's", Basis: result.Guessed, Source: "a forecast"}
 	if c.passes() {
-		a.Effect = "The SLO holds up to " + text.Count.Short(float64(c.capacity.Factor[0])) + "x, with no headroom left."
+		a.Effect = "The SLO holds up to " + text.Factor(float64(c.capacity.Factor[0])) + ", with no headroom left."
 	}
 	return a
 }
@@ -339,7 +339,7 @@ func (r *reviewer) latency(c *candidate) assumption {
 			repeat := func(s string) string { return "[" + strings.Repeat(s+",", len(network.ZoneLatency)) + "]" }
 			set = "network.zone_latency=" + repeat(repeat(quote.TOMLf("%q", high)))
 		}
-		shown := text.Micros.Short(float64(high.Microseconds()))
+		shown := text.Seconds(high.Seconds())
 		a.Range = "up to " + shown
 		a.ends = []rangeEnd{{condition: "If the latency is " + shown, set: []string{set}}}
 	}

@@ -57,7 +57,7 @@ func (r *reviewer) changes(c *candidate) (all []result.Change) {
 	for _, m := range c.mitigations {
 		all = append(all, m.Change)
 	}
-	shards, nodeType := text.Plural(float64(c.shards), "shard"), c.settings.Node.Type
+	shards, nodeType := text.Plural(c.shards, "shard"), c.settings.Node.Type
 	resize := result.Change{Reason: r.sizingReason(c)}
 	switch {
 	case !isSharded(&c.settings.Cluster) && c.nodeType != "":
@@ -79,7 +79,7 @@ func (r *reviewer) changes(c *candidate) (all []result.Change) {
 
 // sizingReason says why c has as many shards as it does.
 func (r *reviewer) sizingReason(c *candidate) string {
-	today := fmt.Sprintf("Today's cluster has %s", text.Plural(float64(r.today.shards), "shard"))
+	today := fmt.Sprintf("Today's cluster has %s", text.Plural(r.today.shards, "shard"))
 	if t := r.settings.Node.Type; c.nodeType != "" {
 		today += " of " + t
 	}
@@ -92,7 +92,7 @@ func (r *reviewer) sizingReason(c *candidate) string {
 		return today + ". " + c.minShardsReason
 	case c.limit.Strategy != nil:
 		return fmt.Sprintf("%s. With %s, the cluster would miss the target. %s", today,
-			text.Plural(float64(c.limit.Value), "shard"), r.explain(c.limit))
+			text.Plural(c.limit.Value, "shard"), r.explain(c.limit))
 	case c.shards == quorum && r.today.shards < quorum:
 		return today + ". A failover needs the votes of a majority of the primaries, which takes at least three."
 	}
@@ -143,7 +143,7 @@ func (r *reviewer) rejection(c *candidate) string {
 
 // bestAttempt describes a candidate that misses the target with any number of shards.
 func (r *reviewer) bestAttempt(c *candidate) string {
-	return fmt.Sprintf("The best result was with %s. %s", text.Plural(float64(c.shards), "shard"), r.explain(c.limit))
+	return fmt.Sprintf("The best result was with %s. %s", text.Plural(c.shards, "shard"), r.explain(c.limit))
 }
 
 // bottleneck describes what limits the maximum throughput.

@@ -100,7 +100,7 @@ func logTicks(a axis, stride int, multiples ...float64) []plot.Tick {
 	for exponent := first; math.Pow10(exponent) <= a.max; exponent += stride {
 		for _, m := range multiples {
 			if v := m * math.Pow10(exponent); v >= a.min && v <= a.max {
-				ticks = append(ticks, plot.Tick{Value: v, Label: formatLatency(v)})
+				ticks = append(ticks, plot.Tick{Value: v, Label: text.Micros.Short(v)})
 			}
 		}
 	}

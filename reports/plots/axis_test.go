@@ -4,6 +4,8 @@ import (
 	"math"
 	"strings"
 	"testing"
+
+	"hotslot/reports/text"
 )
 
 func TestTicks(t *testing.T) {
@@ -11,8 +13,8 @@ func TestTicks(t *testing.T) {
 		axis axis
 		want string
 	}{
-		{linearAxis([]float64{180e3}, 4, formatRate), "0 ops/s, 50k ops/s, 100k ops/s, 150k ops/s"},
-		{linearAxis([]float64{2.4e6, math.Inf(1)}, 4, formatCompact), "0, 500k, 1M, 1.5M, 2M"},
+		{linearAxis([]float64{180e3}, 4, text.Rate.Short), "0, 50k ops/s, 100k ops/s, 150k ops/s"},
+		{linearAxis([]float64{2.4e6, math.Inf(1)}, 4, text.Compact.Short), "0, 500k, 1M, 1.5M, 2M"},
 		{wholeNumberAxis([]float64{2}), "0, 1, 2"},
 		{latencyAxis([]float64{310, 447e3}, 7), "100 µs, 1 ms, 10 ms, 100 ms"},
 		{latencyAxis([]float64{1000, math.NaN(), 0}, 7), "500 µs, 1 ms, 2 ms"},

@@ -19,7 +19,7 @@ func ForCapacity(c *result.Capacity) []*Chart {
 		return nil
 	}
 	s := search{Capacity: result.Rounded(c), colors: palette.ForCapacity(c)}
-	details := []string{c.Model.Version, text.Plural(float64(c.Runs), "run")}
+	details := []string{c.Model.Version, text.Plural(c.Runs, "run")}
 	if c.Killed != "" {
 		details = append(details, "after losing: "+c.Killed)
 	}
@@ -69,9 +69,9 @@ func (s search) limitsNote() string {
 // maxThroughput formats the highest load that meets a strategy's limits.
 func maxThroughput(c *result.StrategyCapacity) string {
 	if !text.Finite(float64(c.Factor[1])) { // the search found no load that fails
-		return "over " + formatRate(float64(c.Rate[0]))
+		return "over " + text.Rate.Short(float64(c.Rate[0]))
 	}
-	return formatRate(float64(c.Rate[0]))
+	return text.Rate.Short(float64(c.Rate[0]))
 }
 
 func (s search) maxThroughputChart() *Chart {
@@ -84,7 +84,7 @@ func (s search) maxThroughputChart() *Chart {
 		}
 		factor := float64(c.Factor[0])
 		rows[i].value, rows[i].valueText = result.One(float64(c.Rate[0])), maxThroughput(c)
-		rows[i].note, rows[i].alert = formatRatio(factor)+" the load", factor < 1
+		rows[i].note, rows[i].alert = text.Factor(factor)+" the load", factor < 1
 		if at := slices.IndexFunc(c.Curve, func(p result.LoadPoint) bool { return p.Factor == factor }); at >= 0 {
 			if p := c.Curve[at]; p.Offered >= 0.95*p.Rate { // open loop
 				rows[i].reference = p.Offered / factor
@@ -97,9 +97,9 @@ func (s search) maxThroughputChart() *Chart {
 	}
 	title := "No strategy meets its limits at any load"
 	if winners, best := markWinners(rows, false, nil); winners != nil {
-		title = bestTitle(winners, len(rows), "highest", "capacity", formatRate(best))
+		title = bestTitle(winners, len(rows), "highest", "capacity", text.Rate.Short(best))
 		if base := rows[0]; !base.winner && isPositive(base.value.Mean) {
-			title += ", " + formatRatio(best/base.value.Mean) + " " + base.name
+			title += ", " + text.Factor(best/base.value.Mean) + " " + base.name
 		}
 	} else if s.Partial {
 		title = "The search was interrupted before it found a capacity"
@@ -117,13 +117,13 @@ func (s search) requiredChart() *Chart {
 		rows[i] = row{name: c.Name, color: s.colors[i].Light, note: s.noAnswerText(), alert: !s.Partial}
 		if c.RequiredValue > 0 {
 			rows[i].value, rows[i].valueText = result.One(float64(c.RequiredValue)), fmt.Sprint(c.RequiredValue)
-			rows[i].note, rows[i].alert = text.Plural(float64(c.Cost.Machines), "node"), false
+			rows[i].note, rows[i].alert = text.Plural(c.Cost.Machines, "node"), false
 			if c.Cost.PricePerMonth > 0 {
 				rows[i].note += ", " + text.Cost(s.Currency, c.Cost.PricePerMonth, c.Cost.ExcludesTransfer) + " per month"
 			}
 		}
 	}
-	load := formatRatio(s.Load) + " the load"
+	load := text.Factor(s.Load) + " the load"
 	title := fmt.Sprintf("No value of %s up to %d handles %s", s.Vary, s.To, load)
 	if winners, best := markWinners(rows, true, nil); winners != nil {
 		title = fmt.Sprintf("%s %s with %s = %.0f", subject(winners, len(rows), "handles", "handle"), load, s.Vary, best)
@@ -139,7 +139,7 @@ func (s search) requiredChart() *Chart {
 
 // wholeNumberAxis returns a linear axis without fractional ticks.
 func wholeNumberAxis(values []float64) axis {
-	a := linearAxis(values, 5, formatCompact)
+	a := linearAxis(values, 5, text.Compact.Short)
 	whole := a.ticks[:0]
 	for _, t := range a.ticks {
 		if t.Value == math.Trunc(t.Value) {
@@ -192,14 +192,14 @@ func (s search) curvesChart(curves []curve) *Chart {
 	for _, c := range curves {
 		answers = append(answers, c.answer)
 	}
-	name, xTitle, x := "p99-vs-load", "Offered load (ops/s)", linearAxis(xs, 4, formatCompact)
+	name, xTitle, x := "p99-vs-load", "Offered load (ops/s)", linearAxis(xs, 4, text.Compact.Short)
 	about := "P99 latency on a log scale as load increases. The vertical line marks the highest passing load; hollow points are beyond it."
-	answer, format := "Capacity", formatRate
+	answer, format := "Capacity", text.Rate.Short
 	if s.Vary != "" {
 		name, xTitle, x = "p99-vs-setting", s.Vary, wholeNumberAxis(xs)
 		about = fmt.Sprintf("P99 latency on a log scale at %s the scenario's load. The vertical line marks the "+
-			"smallest sufficient value; hollow points are not sufficient.", formatRatio(s.Load))
-		answer, format = "The smallest sufficient value", formatCompact
+			"smallest sufficient value; hollow points are not sufficient.", text.Factor(s.Load))
+		answer, format = "The smallest sufficient value", text.Compact.Short
 	}
 	lowest, highest := extent(answers)
 	nameOf := func(answer float64) string { return curves[slices.Index(answers, answer)].name }

@@ -27,7 +27,7 @@ func newCapacity() *result.Capacity {
 
 func TestMaxThroughput(t *testing.T) {
 	c := findChart(t, ForCapacity(newCapacity()), "max-throughput")
-	checkTitle(t, c, "b has the highest capacity: 200k ops/s, 4× a")
+	checkTitle(t, c, "b has the highest capacity: 200k ops/s, 4x a")
 	checkNear(t, "scenario's load", findShapes(c, pen{ink, 1.25, true})[0].left, findShapes(c, fill(1))[0].center().x)
 	findLabel(t, c, "fails at any load")
 }
@@ -62,7 +62,7 @@ func TestRequiredValue(t *testing.T) {
 	}}
 	charts := ForCapacity(search)
 	c := findChart(t, charts, "required")
-	checkTitle(t, c, "b handles 3× the load with cluster.primaries = 12")
+	checkTitle(t, c, "b handles 3x the load with cluster.primaries = 12")
 	findLabel(t, c, "none up to 64")
 	checkTitle(t, findChart(t, charts, "p99-vs-setting"), "The smallest sufficient value is 12 (b)")
 }

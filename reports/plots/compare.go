@@ -19,13 +19,13 @@ type comparedMetric struct {
 }
 
 var comparedMetrics = []comparedMetric{
-	{"throughput", "throughput", "Throughput", formatRate, false, true},
-	{"p99", "p99", "P99 latency", formatLatency, true, true},
-	{"p50", "p50", "Median latency", formatLatency, true, false},
+	{"throughput", "throughput", "Throughput", text.Rate.Short, false, true},
+	{"p99", "p99", "P99 latency", text.Micros.Short, true, true},
+	{"p50", "p50", "Median latency", text.Micros.Short, true, false},
 	{"errors.rate", "errors", "The error rate", formatPercent, false, false},
 	{"node.utilization.max", "cpu", "The busiest primary's CPU", formatPercent, false, false},
-	{"outage.longest", "outage", "The longest outage", formatLatency, false, false},
-	{"lost_writes", "lost-writes", "The number of lost writes", formatCompact, false, false},
+	{"outage.longest", "outage", "The longest outage", text.Micros.Short, false, false},
+	{"lost_writes", "lost-writes", "The number of lost writes", text.Compact.Short, false, false},
 	{"stale.rate", "stale-reads", "The stale read rate", formatPercent, false, false},
 }
 
@@ -36,7 +36,7 @@ func ForChanges(c *result.Changes) []*Chart {
 	var charts []*Chart
 	for _, m := range comparedMetrics {
 		if chart := changeChart(c, m); chart != nil {
-			charts = append(charts, chart.finish(source(&c.After, false, formatCompact(100*c.Tolerance)+"% worse is allowed")))
+			charts = append(charts, chart.finish(source(&c.After, false, text.Compact.Short(100*c.Tolerance)+"% worse is allowed")))
 		}
 	}
 	return charts
@@ -102,7 +102,7 @@ func (m comparedMetric) formatChange(mc result.MetricChange) string {
 		return m.format(v)
 	}
 	if m.key == "throughput" {
-		return formatCompact(mc.Before.Mean) + " → " + format(mc.After.Mean)
+		return text.Compact.Short(mc.Before.Mean) + " → " + format(mc.After.Mean)
 	}
 	return format(mc.Before.Mean) + " → " + format(mc.After.Mean)
 }
@@ -118,7 +118,7 @@ func changeNote(mc result.MetricChange) string {
 	case !text.Finite(change):
 		amount = "new"
 	case change >= 1:
-		amount = formatRatio(1 + change)
+		amount = text.Factor(1 + change)
 	case change < 0:
 		amount = "−" + formatPercent(-change)
 	default:

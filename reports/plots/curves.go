@@ -3,6 +3,7 @@ package plots
 import (
 	"image/color"
 
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 
@@ -88,7 +89,7 @@ func (c curve) draw(f *figure, p panel) {
 		if len(points) > 0 && points[0].y < points[len(points)-1].y {
 			at.x, align = p.right, alignRight
 		}
-		f.tryText("threshold "+formatLatency(c.thresholdY), smallStyle.withColor(red), at, align)
+		f.tryText("threshold "+text.Micros.Short(c.thresholdY), smallStyle.withColor(red), at, align)
 	}
 	f.line(pen{color: c.color, width: 2}, points...)
 	for i, cp := range c.points {

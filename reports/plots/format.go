@@ -2,34 +2,11 @@ package plots
 
 import (
 	"fmt"
-	"math"
 	"strings"
 
 	"hotslot/reports/text"
 	"hotslot/result"
 )
-
-// formatCompact formats a number with three significant digits, as in "145k".
-func formatCompact(v float64) string {
-	switch {
-	case !text.Finite(v):
-		return text.Unknown
-	case v >= 999.5e3:
-		return text.Count.Short(v/1e6) + "M"
-	case v >= 999.5:
-		return text.Count.Short(v/1e3) + "k"
-	}
-	return text.Count.Short(v)
-}
-
-// formatRate formats a throughput, as in "145k ops/s".
-func formatRate(v float64) string { return formatCompact(v) + " ops/s" }
-
-// formatLatency formats microseconds, as in "2.5 ms".
-func formatLatency(micros float64) string { return text.Micros.Short(micros) }
-
-// formatSeconds formats a duration given in seconds.
-func formatSeconds(s float64) string { return formatLatency(s * 1e6) }
 
 // formatPercent formats a fraction, as in "88%". It never rounds up to 100% from
 // below 99.95%, which would hide a shortfall.
@@ -41,14 +18,6 @@ func formatPercent(fraction float64) string {
 		return fmt.Sprintf("%.1f%%", 100*fraction)
 	}
 	return text.Percent(fraction)
-}
-
-// formatRatio formats a ratio, as in "1.5×".
-func formatRatio(ratio float64) string {
-	if ratio >= 0.1 && ratio < 0.99 {
-		ratio = math.Round(100*ratio) / 100
-	}
-	return text.Count.Short(ratio) + "×"
 }
 
 // subject returns the start of a sentence about some strategies, with the verb

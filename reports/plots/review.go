@@ -53,7 +53,7 @@ type candidate struct {
 // size formats the number and type of the shards, as in "6 × cache.r7g.large".
 func (c candidate) size() string {
 	if c.NodeType == "" {
-		return text.Plural(float64(c.Shards), "shard")
+		return text.Plural(c.Shards, "shard")
 	}
 	return fmt.Sprintf("%d × %s", c.Shards, c.NodeType)
 }
@@ -82,8 +82,8 @@ func (v review) alternativesChart() *Chart {
 	for _, c := range all {
 		xs, ys = append(xs, 1.12*c.MaxThroughput), append(ys, 1.05*cost(c))
 	}
-	x, y := linearAxis(xs, 6, formatCompact), wholeNumberAxis(ys)
-	title := fmt.Sprintf("%s serves up to %s", all[0].size(), formatRate(all[0].MaxThroughput))
+	x, y := linearAxis(xs, 6, text.Compact.Short), wholeNumberAxis(ys)
+	title := fmt.Sprintf("%s serves up to %s", all[0].size(), text.Rate.Short(all[0].MaxThroughput))
 	if len(priced) >= 2 {
 		y = linearAxis(append(ys, v.Target.Budget), 5, formatCost)
 		title += " for " + text.Cost(v.Currency, cost(all[0]), all[0].ExcludesTransfer()) + " per month"
@@ -159,7 +159,7 @@ func (v review) drawPeak(f *figure, p panel) {
 		x := p.at(v.peak, 0).x
 		f.line(pen{ink, 1, true}, point{x, p.top - 2}, point{x, p.bottom})
 		f.obstacles = append(f.obstacles, box{x, p.top, x + 1, p.bottom})
-		f.text("peak load "+formatRate(v.peak), tickStyle.withColor(ink), point{x, p.top - 9}, alignCenter)
+		f.text("peak load "+text.Rate.Short(v.peak), tickStyle.withColor(ink), point{x, p.top - 9}, alignCenter)
 	}
 }
 
@@ -189,7 +189,7 @@ func (v review) loadCurves(metric func(result.LoadPoint) float64) (curves []curv
 // drawLoadCurves draws curves in one panel, each labeled at its end.
 func (v review) drawLoadCurves(f *figure, curves []curve, y axis) panel {
 	xs, _ := curveValues(curves)
-	p := newPanel(f, 190, linearAxis([]float64{1.1 * max(slices.Max(xs), v.peak)}, 6, formatCompact), y, "Offered load (ops/s)")
+	p := newPanel(f, 190, linearAxis([]float64{1.1 * max(slices.Max(xs), v.peak)}, 6, text.Compact.Short), y, "Offered load (ops/s)")
 	v.drawPeak(f, p)
 	for _, c := range curves {
 		c.draw(f, p)
@@ -209,15 +209,15 @@ func (v review) throughputChart() *Chart {
 	}
 	title := "No load meets the SLO today"
 	if v.Current.MaxThroughput > 0 {
-		title = "Maximum throughput is " + formatRate(v.Current.MaxThroughput) + " today"
+		title = "Maximum throughput is " + text.Rate.Short(v.Current.MaxThroughput) + " today"
 	}
 	if len(v.compared) > 1 {
-		title += ", and " + formatRate(v.Proposed.MaxThroughput) +
+		title += ", and " + text.Rate.Short(v.Proposed.MaxThroughput) +
 			map[string]string{"Proposed": " as proposed", "Cheapest": " with the cheapest option"}[v.compared[1].role]
 	}
 	chart := newChart("throughput-vs-load", title, "Throughput in ops/s as the load increases. Hollow points miss the SLO.")
 	_, ys := curveValues(curves)
-	v.drawLoadCurves(chart.figure, curves, linearAxis(ys, 5, formatCompact))
+	v.drawLoadCurves(chart.figure, curves, linearAxis(ys, 5, text.Compact.Short))
 	return chart.finish(v.source)
 }
 
@@ -229,14 +229,14 @@ func (v review) latencyChart() *Chart {
 	title := "P99 latency by load"
 	if last := v.compared[len(v.compared)-1]; last.Peak != nil && isPositive(float64(last.Peak.P99)) {
 		cluster := map[string]string{"Today": "today's cluster", "Proposed": "the proposed cluster", "Cheapest": "the cheapest option"}[last.role]
-		title = fmt.Sprintf("At the peak, %s has a P99 of %s", cluster, formatLatency(float64(last.Peak.P99)))
+		title = fmt.Sprintf("At the peak, %s has a P99 of %s", cluster, text.Micros.Short(float64(last.Peak.P99)))
 	}
 	chart := newChart("p99-vs-load", title, "P99 latency on a log scale as the load increases. Hollow points miss the SLO. "+
 		"Once a node is saturated, latency keeps growing for as long as the overload lasts.")
 	_, ys := curveValues(curves)
 	p := v.drawLoadCurves(chart.figure, curves, latencyAxis(append(ys, v.Target.P99Limit), 6))
 	if limit := v.Target.P99Limit; limit > 0 {
-		drawLimit(chart.figure, p, limit, "SLO "+formatLatency(limit))
+		drawLimit(chart.figure, p, limit, "SLO "+text.Micros.Short(limit))
 	}
 	return chart.finish(v.source)
 }
@@ -258,7 +258,7 @@ func (v review) failuresChart() *Chart {
 	if tests == nil {
 		return nil
 	}
-	title := "The cluster recovers within " + formatSeconds(math.Ceil(longest))
+	title := "The cluster recovers within " + text.Seconds(math.Ceil(longest))
 	if slices.ContainsFunc(tests, func(t result.FailureTest) bool { return !t.Outcome.Recovers }) {
 		title = "The cluster does not recover from every failure"
 	}
@@ -268,8 +268,8 @@ func (v review) failuresChart() *Chart {
 	width, top := (marginRight-marginLeft+gap)/float64(len(tests)), f.height+34
 	for i, t := range timelines {
 		left := marginLeft + float64(i)*width
-		x := linearAxis([]float64{t.duration}, 6, formatSeconds)
-		p := panel{box{left + tickWidth, top, left + width - gap, top + 130}, x, linearAxis([]float64{1.15 * typical}, 4, formatCompact)}
+		x := linearAxis([]float64{t.duration}, 6, text.Seconds)
+		p := panel{box{left + tickWidth, top, left + width - gap, top + 130}, x, linearAxis([]float64{1.15 * typical}, 4, text.Compact.Short)}
 		f.text("Loss of a "+string(tests[i].Kind), nameStyle.withBold(true), point{p.left, top - 26}, alignLeft)
 		p.drawAxes(f, tickStyle)
 		t.drawRates(f, p)

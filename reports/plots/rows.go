@@ -79,7 +79,7 @@ func plottedValues(rows []row) []float64 {
 
 // newBarChart returns a row chart of throughputs.
 func newBarChart(rows []row) *rowChart {
-	c := &rowChart{rows: rows, axis: linearAxis(plottedValues(rows), 4, formatRate), referenceColor: ink, referenceFormat: formatRate}
+	c := &rowChart{rows: rows, axis: linearAxis(plottedValues(rows), 4, text.Rate.Short), referenceColor: ink, referenceFormat: text.Rate.Short}
 	c.mark = func(f *figure, i int, area box) {
 		area.top, area.bottom = area.top+0.17*(area.bottom-area.top), area.bottom-0.17*(area.bottom-area.top)
 		c.drawBar(f, rows[i].color, rows[i].value, area)
@@ -90,7 +90,7 @@ func newBarChart(rows []row) *rowChart {
 // newDotChart returns a row chart of latencies. It uses dots because the length
 // of a bar means nothing on a logarithmic axis.
 func newDotChart(rows []row) *rowChart {
-	c := &rowChart{rows: rows, axis: latencyAxis(plottedValues(rows), 7), referenceColor: red, referenceFormat: formatLatency}
+	c := &rowChart{rows: rows, axis: latencyAxis(plottedValues(rows), 7), referenceColor: red, referenceFormat: text.Micros.Short}
 	c.mark = func(f *figure, i int, area box) {
 		if r := rows[i]; isPositive(r.value.Mean) {
 			at := c.at(r.value.Mean, area)

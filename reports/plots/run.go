@@ -63,7 +63,7 @@ func newRun(r *result.Result) *run {
 }
 
 func runDetails(r *result.Result) []string {
-	return []string{r.Model.Version, text.Plural(float64(len(r.Seeds)), "seed"), formatSeconds(r.Duration) + " measured"}
+	return []string{r.Model.Version, text.Plural(len(r.Seeds), "seed"), text.Seconds(r.Duration) + " measured"}
 }
 
 // p99Limit returns the strictest fixed threshold on a strategy's P99, or 0.
@@ -126,7 +126,7 @@ func (r *run) throughputRows() []row {
 	rows := make([]row, len(r.strategies))
 	for i, s := range r.strategies {
 		rows[i] = row{name: s.Name, color: s.color, value: s.Throughput, reference: s.offeredLoad(),
-			valueText: formatRate(s.Throughput.Mean), note: s.failure(), alert: true}
+			valueText: text.Rate.Short(s.Throughput.Mean), note: s.failure(), alert: true}
 		switch served := s.Throughput.Mean / s.offeredLoad(); {
 		case s.Idle:
 			rows[i].note, rows[i].alert = "no workload", false
@@ -160,11 +160,11 @@ func (r *run) throughputTitle(rows []row) string {
 	}
 	if slices.ContainsFunc(rows, func(w row) bool { return w.reference == 0 }) {
 		winners, best := markWinners(rows, false, nil)
-		return bestTitle(winners, len(rows), "highest", "throughput", formatRate(best))
+		return bestTitle(winners, len(rows), "highest", "throughput", text.Rate.Short(best))
 	}
 	load := "the offered load"
 	if !slices.ContainsFunc(rows, func(w row) bool { return !withinFraction(w.reference, rows[0].reference, 0.005) }) {
-		load = "the offered " + formatRate(rows[0].reference)
+		load = "the offered " + text.Rate.Short(rows[0].reference)
 	}
 	var winners []string
 	closest := 0.0
@@ -190,7 +190,7 @@ func (r *run) p99Rows() []row {
 	for i, s := range r.strategies {
 		p99 := s.Latency.P99
 		rows[i] = row{name: s.Name, color: s.color, value: p99, reference: s.p99Limit,
-			valueText: formatLatency(p99.Mean), note: s.failure(), alert: true}
+			valueText: text.Micros.Short(p99.Mean), note: s.failure(), alert: true}
 		if !isPositive(p99.Mean) || s.Diagnosis.Has(result.NothingSucceeds) {
 			rows[i].value, rows[i].valueText = result.Mean{}, "no data"
 			continue
@@ -201,11 +201,11 @@ func (r *run) p99Rows() []row {
 			rows[i].note = "overloaded"
 		case s.p99Limit == 0:
 		case p99.Mean > s.p99Limit:
-			rows[i].note = "over " + formatLatency(s.p99Limit)
+			rows[i].note = "over " + text.Micros.Short(s.p99Limit)
 		case hasInterval(p99) && p99.High > s.p99Limit:
-			rows[i].note = "may exceed " + formatLatency(s.p99Limit)
+			rows[i].note = "may exceed " + text.Micros.Short(s.p99Limit)
 		default:
-			rows[i].note, rows[i].alert = "under "+formatLatency(s.p99Limit), false
+			rows[i].note, rows[i].alert = "under "+text.Micros.Short(s.p99Limit), false
 		}
 	}
 	return rows
@@ -237,12 +237,12 @@ func (r *run) p99Title(rows []row) string {
 		switch {
 		case highest == 0:
 			return "There is no P99, because no operation succeeds"
-		case formatLatency(lowest) == formatLatency(highest):
-			return "P99 is " + formatLatency(lowest) + ", but there are failures"
+		case text.Micros.Short(lowest) == text.Micros.Short(highest):
+			return "P99 is " + text.Micros.Short(lowest) + ", but there are failures"
 		}
-		return fmt.Sprintf("P99 ranges from %s to %s, but there are failures", formatLatency(lowest), formatLatency(highest))
+		return fmt.Sprintf("P99 ranges from %s to %s, but there are failures", text.Micros.Short(lowest), text.Micros.Short(highest))
 	}
-	title := bestTitle(winners, len(rows), "lowest", "P99", formatLatency(best))
+	title := bestTitle(winners, len(rows), "lowest", "P99", text.Micros.Short(best))
 	var failsFaster, lighterLoad bool
 	for i, w := range rows {
 		if isPositive(w.value.Mean) && w.value.Mean < 0.98*best {
@@ -255,7 +255,7 @@ func (r *run) p99Title(rows []row) string {
 	case lighterLoad:
 		return title + ", at the baseline's load"
 	case baseline.Strategy != nil && !slices.Contains(winners, r.baseline) && isPositive(baseline.Latency.P99.Mean):
-		return title + ", down from " + formatLatency(baseline.Latency.P99.Mean)
+		return title + ", down from " + text.Micros.Short(baseline.Latency.P99.Mean)
 	}
 	return title
 }

@@ -56,7 +56,7 @@ func TestThroughputIsDrawnToScale(t *testing.T) {
 	s.Throughput = result.Mean{Mean: 100e3, Low: 50e3, High: 150e3, N: 3}
 	c := findChart(t, ForResult(newResult(s, newStrategy("b", 180e3, 300))), "throughput")
 	tick := func(text string) float64 { return findLabel(t, c, text).bounds.center().x }
-	zero := tick("0 ops/s")
+	zero := tick("0")
 	a, b := findShapes(c, fill(0))[0], findShapes(c, fill(1))[0]
 	checkNear(t, "start of the bar", a.left, zero)
 	checkNear(t, "end of the bar", a.right, zero+2*(tick("50k ops/s")-zero))

@@ -109,9 +109,9 @@ type sweepMetric struct {
 }
 
 var sweepMetrics = []sweepMetric{
-	{"sweep-throughput", "Throughput", "Successful operations per second", false, formatRate,
+	{"sweep-throughput", "Throughput", "Successful operations per second", false, text.Rate.Short,
 		func(s strategy) result.Mean { return s.Throughput }},
-	{"sweep-p99", "P99", "P99 latency on a log scale", true, formatLatency,
+	{"sweep-p99", "P99", "P99 latency on a log scale", true, text.Micros.Short,
 		func(s strategy) result.Mean { return s.Latency.P99 }},
 }
 
@@ -179,7 +179,7 @@ func (sw sweep) chart(m sweepMetric, intervalNote string) *Chart {
 		return nil
 	}
 	_, ys := curveValues(curves)
-	y := linearAxis(ys, 5, formatCompact)
+	y := linearAxis(ys, 5, text.Compact.Short)
 	if m.isLatency {
 		y = latencyAxis(ys, 6)
 	}

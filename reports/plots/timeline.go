@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 
@@ -122,9 +123,9 @@ func (s strategy) outage() float64 {
 // outageText formats the longest outage, which is a lower bound if the run ends first.
 func (s strategy) outageText() string {
 	if s.Control.Uncovered > 0 {
-		return "over " + formatLatency(s.outage())
+		return "over " + text.Micros.Short(s.outage())
 	}
-	return formatLatency(s.outage())
+	return text.Micros.Short(s.outage())
 }
 
 // timelineChart draws throughput and P99 over time. Each strategy has its own
@@ -144,7 +145,7 @@ func (r *run) timelineChart() *Chart {
 	}
 	about := "Throughput and P99 latency over time, on the same vertical scales for every strategy."
 	if typical > 0 && peak > 2*typical { // clip the spike from a draining backlog, which would dwarf the rest of the chart
-		about += " Throughput spikes of up to " + formatRate(peak) + " are cut off."
+		about += " Throughput spikes of up to " + text.Rate.Short(peak) + " are cut off."
 		peak = 1.5 * typical
 	}
 	if r.Warmup > 0 {
@@ -174,10 +175,10 @@ func (r *run) timelineChart() *Chart {
 	}
 	f.height += 16
 	height := max(50, min(150, 300/float64(len(timelines))))
-	rateAxis, p99Axis := linearAxis([]float64{peak}, int(height/20), formatCompact), latencyAxis(latencies, int(height/16))
+	rateAxis, p99Axis := linearAxis([]float64{peak}, int(height/20), text.Compact.Short), latencyAxis(latencies, int(height/16))
 	for _, t := range timelines {
 		top := f.height + 16
-		timeAxis := linearAxis([]float64{t.duration}, 6, formatSeconds)
+		timeAxis := linearAxis([]float64{t.duration}, 6, text.Seconds)
 		if t.duration > 0 {
 			timeAxis.max = t.duration
 		}
@@ -227,10 +228,10 @@ func timelineTitle(timelines []timeline) string {
 	case highest == 0:
 		return "No operation succeeds after the warm-up"
 	case withinFraction(lowest, highest, 0.05):
-		return "P99 peaks at " + formatLatency(highest)
+		return "P99 peaks at " + text.Micros.Short(highest)
 	}
-	return fmt.Sprintf("Peak P99 ranges from %s (%s) to %s (%s)", formatLatency(lowest),
-		timelines[slices.Index(peaks, lowest)].Name, formatLatency(highest), timelines[slices.Index(peaks, highest)].Name)
+	return fmt.Sprintf("Peak P99 ranges from %s (%s) to %s (%s)", text.Micros.Short(lowest),
+		timelines[slices.Index(peaks, lowest)].Name, text.Micros.Short(highest), timelines[slices.Index(peaks, highest)].Name)
 }
 
 // drawName draws the strategy's name with its main metrics below it.
@@ -247,7 +248,7 @@ func (t timeline) drawName(f *figure, y, width float64) {
 		if m := t.Migrations[0]; m.SeedsCompleted < m.Seeds {
 			add("migration unfinished", tickStyle)
 		} else if isPositive(m.Duration.Mean) {
-			add("migration: "+formatLatency(m.Duration.Mean), tickStyle)
+			add("migration: "+text.Micros.Short(m.Duration.Mean), tickStyle)
 		}
 	}
 	add(t.failure(), tickStyle.withColor(red))

@@ -95,7 +95,7 @@ func (v *review) targetLoad() string {
 	if v.Target.Load == 1 {
 		return "today's load"
 	}
-	return factor(v.Target.Load) + " today's load"
+	return text.Factor(v.Target.Load) + " today's load"
 }
 
 // money formats a monthly cost, which may be unknown.
@@ -106,9 +106,6 @@ func (v *review) money(amount float64) string {
 	return text.Money(v.Currency, amount)
 }
 
-// factor formats a multiple of a load, as in "1.5x".
-func factor(f float64) string { return text.Count.Short(f) + "x" }
-
 // size describes the number and type of a configuration's primaries.
 func size(c *result.Configuration) string {
 	switch {
@@ -117,16 +114,16 @@ func size(c *result.Configuration) string {
 	case !c.Sharded:
 		return "a single " + c.NodeType + " primary"
 	case c.NodeType == "":
-		return text.Plural(float64(c.Shards), "shard")
+		return text.Plural(c.Shards, "shard")
 	}
-	return text.Plural(float64(c.Shards), "shard") + " of " + c.NodeType
+	return text.Plural(c.Shards, "shard") + " of " + c.NodeType
 }
 
 // topology describes a configuration's primaries, replicas and zones.
 func topology(c *result.Configuration) string {
 	replicas, zones := "no replicas", "in a single availability zone"
 	if c.Replicas > 0 {
-		replicas = text.Plural(float64(c.Replicas), "replica")
+		replicas = text.Plural(c.Replicas, "replica")
 		if c.Shards > 1 {
 			replicas += " each"
 		}

@@ -68,11 +68,11 @@ func (v *review) comparison() text.Table {
 	t := text.Table{Headers: []string{"", "Today"}}
 	columns := []column{{&v.Current, v.Current.Normal}}
 	if v.Target.Load != 1 {
-		t.Headers = append(t.Headers, "Unchanged, at "+factor(v.Target.Load))
+		t.Headers = append(t.Headers, "Unchanged, at "+text.Factor(v.Target.Load))
 		columns = append(columns, column{&v.Current, v.Current.Peak})
 	}
 	if v.changed() {
-		t.Headers = append(t.Headers, v.proposedHeader()+", at "+factor(v.Target.Load))
+		t.Headers = append(t.Headers, v.proposedHeader()+", at "+text.Factor(v.Target.Load))
 		columns = append(columns, column{v.Proposed, v.Proposed.Peak})
 	}
 	add := func(name string, cell func(c column) string) {
@@ -359,8 +359,7 @@ func approximately(n float64) string {
 	if n < 0.5 {
 		return "none"
 	}
-	unit := math.Pow10(max(0, text.Exponent(n, 2)-1))
-	return "about " + text.Count.Short(math.Round(n/unit)*unit)
+	return "about " + text.Digits(math.Round(n), 2)
 }
 
 // ifPositive formats v, or returns "" if v is 0.

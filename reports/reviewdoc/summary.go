@@ -76,7 +76,7 @@ func (v *review) currentHeadroom() string {
 			text.Rate.Short(c.MaxThroughput), text.Percent(c.MaxLoad))
 	}
 	return fmt.Sprintf("Today the busiest node is at %s CPU. The cluster meets the SLO up to %s today's load, or %s.",
-		text.Percent(c.Normal.CPU), factor(c.MaxLoad), text.Rate.Short(c.MaxThroughput))
+		text.Percent(c.Normal.CPU), text.Factor(c.MaxLoad), text.Rate.Short(c.MaxThroughput))
 }
 
 // costSummary compares the monthly cost of the proposed cluster with today's.

@@ -25,6 +25,7 @@ type symbol struct {
 
 // Units for formatting values. Micros takes microseconds, Rate takes operations per
 // second, PerSecond takes any other events per second, and Share takes a fraction.
+// Count and Compact take any plain number.
 var (
 	Micros         = Unit{{-3, " ns"}, {0, " µs"}, {3, " ms"}, {6, " s"}}
 	Rate           = Unit{{0, " ops/s"}, {3, "k ops/s"}, {6, "M ops/s"}}
@@ -33,6 +34,7 @@ var (
 	Bytes          = Unit{{0, " B"}, {3, " kB"}, {6, " MB"}, {9, " GB"}, {12, " TB"}}
 	BytesPerSecond = Unit{{0, " B/s"}, {3, " kB/s"}, {6, " MB/s"}, {9, " GB/s"}}
 	Count          = Unit{{0, ""}}
+	Compact        = Unit{{0, ""}, {3, "k"}, {6, "M"}}
 )
 
 // UnitOf returns the Unit for a unit name used in result.json, such as "us". It returns
@@ -220,4 +222,45 @@ func Cost(currency string, amount float64, excludesTransfer bool) string {
 		return Money(currency, amount) + " + transfer"
 	}
 	return Money(currency, amount)
+}
+
+// Seconds formats a time given in seconds, as in "250 ms" or "7.47 s".
+func Seconds(s float64) string { return Micros.Short(s * 1e6) }
+
+// Span is like [Seconds] but coarser, for periods that may be long. It uses the largest unit
+// of which there are at least two, as in "2.1 s", "30 minutes" or "14 days".
+func Span(seconds float64) string {
+	const hour, day = 3600, 24 * 3600
+	switch {
+	case seconds >= 2*day:
+		return Digits(seconds/day, 3) + " days"
+	case seconds >= 2*hour:
+		return Digits(seconds/hour, 2) + " hours"
+	case seconds >= 120:
+		return Digits(seconds/60, 2) + " minutes"
+	case seconds >= 1:
+		return Digits(seconds, 2) + " s"
+	}
+	return Seconds(seconds)
+}
+
+// Factor formats a multiple, as in "1.5x".
+func Factor(f float64) string { return Count.Short(f) + "x" }
+
+// Integer formats the whole part of n with all its digits, as in "1,234,567".
+func Integer[T numeric](n T) string { return humanize.Comma(int64(n)) }
+
+type numeric interface {
+	~int | ~int64 | ~uint64 | ~float64
+}
+
+// Digits formats v with at most n significant digits, as in "29,800" or "0.73".
+func Digits(v float64, n int) string { return humanize.Commaf(Round(v, n)) }
+
+// Round rounds v to n significant digits. It returns v if v is not finite.
+func Round(v float64, n int) float64 {
+	if v == 0 || !Finite(v) {
+		return v
+	}
+	return roundTo(v, Exponent(v, 17)+1-n)
 }

@@ -7,13 +7,17 @@ import (
 	"github.com/dustin/go-humanize/english"
 )
 
-// Plural returns a count with its noun, such as "1 primary" or "3 primaries".
-// Large counts are abbreviated as by Count.Short.
-func Plural(n float64, noun string) string {
-	if n == 1 {
-		return "1 " + noun
+// Plural returns a count with its noun, such as "1 primary" or "3 primaries". An integer
+// keeps all its digits. A float64, such as a mean, is abbreviated as by Count.Short.
+func Plural[T numeric](n T, noun string) string {
+	count := Integer(n)
+	if mean, ok := any(n).(float64); ok {
+		count = Count.Short(mean)
 	}
-	return Count.Short(n) + " " + english.PluralWord(2, noun, "")
+	if n != 1 {
+		noun = english.PluralWord(2, noun, "")
+	}
+	return count + " " + noun
 }
 
 // List joins names as in a sentence: "a, b and c".
