@@ -149,10 +149,11 @@ var clientRequirements = []requirement{
 		func(u *usage) bool { return u.Client.Pool.KeepOpen || u.Client.Pool.ConnectRetries > 0 }},
 	{"client.", "pool.backoff_max", "without client.pool.keep_open = true", func(u *usage) bool { return u.Client.Pool.KeepOpen }},
 
-	{"client.", "cores", "without client.cpu_per_command, cpu_per_value or cpu_per_slot_map",
+	{"client.", "cores", "without client.cpu_per_command, cpu_per_value, cpu_per_slot_map, a local cache or buffered writes",
 		func(u *usage) bool {
 			c := &u.Client
-			return !c.CPUPerCommand.IsZero() || c.CPUPerValue+c.CPUPerSlotMap > 0
+			buffers := func(w Workload) bool { return w.FlushInterval > 0 || w.QueueRate > 0 }
+			return !c.CPUPerCommand.IsZero() || c.CPUPerValue+c.CPUPerSlotMap > 0 || c.Cache.Entries > 0 || u.anyWorkload(buffers)
 		}},
 	{"client.", "wait_timeout", "without wait_replicas in a workload. To limit the wait for a connection, set client.pool.wait_timeout",
 		func(u *usage) bool { return u.anyWorkload(func(w Workload) bool { return w.WaitReplicas > 0 }) }},
