@@ -71,10 +71,10 @@ var limitKinds = []kind{
 		return Fault{harms: func(run *result.Strategy) bool { return run.Cost.Evicted > 50 && run.Errors.Rate == 0 }, cure: cure}
 	}},
 	{name: "one-node-full", rules: "out-of-memory", prepare: all(fastNodes, smallData), obvious: true, plant: func(s *site) Fault {
-		tag, rate, room := s.nameOn(s.victim, "-"), s.between(0.1, 0.2)*s.rate, 2*s.dataBytes
+		tag, rate, room := s.nameOn(s.victim, "-"), s.between(0.1, 0.2)*s.rate, 3*s.usedMemory()
 		s.addWorkload(table{"keys": "{" + tag + "}:%d", "count": 20_000, "prefill": 0, "mix": table{"set": 1}, "rate": perSecond(rate),
 			"value_size": byteSize(room / (rate * s.seconds * s.between(0.2, 0.4)))})
-		s.setAll("node", table{"maxmemory": byteSize(s.dataBytes/float64(s.primaries) + room), "maxmemory_policy": "noeviction"})
+		s.setAll("node", table{"maxmemory": byteSize(s.usedMemory() + room), "maxmemory_policy": "noeviction"})
 		return Fault{Culprits: blame(node(s.node()), Subject{"tag", tag}), harms: failsWith("OOM")}
 	}},
 	{name: "maxclients", rules: "maxclients", single: true, obvious: true, prepare: all(fastNodes, plainClient, func(s *site) {
@@ -143,7 +143,20 @@ var limitKinds = []kind{
 	}},
 }
 
-func smallData(s *site) { s.smallData = true }
+// smallData leaves out the decoys that hold much data, and sets a memory limit far above the rest,
+// which makes the nodes measure their memory.
+func smallData(s *site) {
+	s.smallData = true
+	s.set("node.maxmemory", "100GB")
+}
+
+// usedMemory returns the bytes that the fullest node of the healthy cluster uses.
+func (s *site) usedMemory() (bytes float64) {
+	for _, n := range s.healthy.Nodes {
+		bytes = max(bytes, n.Memory)
+	}
+	return bytes
+}
 
 // fillsLink returns a test for whether the node's network interface is saturated and its CPU is not.
 func fillsLink(node string) func(*result.Strategy) bool {
@@ -157,11 +170,11 @@ func fillsLink(node string) func(*result.Strategy) bool {
 // run. It returns the cure.
 func (s *site) fillMemory(policy string) settings {
 	rate, primaries := s.between(0.2, 0.5)*s.rate, float64(s.primaries)
-	room := s.between(3, 6) * s.dataBytes
+	room := s.between(3, 6) * s.usedMemory() * primaries
 	size := room / (rate * s.seconds * s.between(0.2, 0.4)) * s.severity
 	count := 10 * rate * s.seconds
 	s.addWorkload(table{"keys": s.name() + ":%d", "count": whole(count), "prefill": 0, "mix": table{"set": 1}, "value_size": byteSize(size),
 		"rate": perSecond(rate)})
-	s.setAll("node", table{"maxmemory": byteSize((s.dataBytes + room) / primaries), "maxmemory_policy": policy})
-	return settings{{"node.maxmemory", byteSize(2 * (s.dataBytes + count*size) / primaries)}}
+	s.setAll("node", table{"maxmemory": byteSize(s.usedMemory() + room/primaries), "maxmemory_policy": policy})
+	return settings{{"node.maxmemory", byteSize(2 * (s.usedMemory() + count*size/primaries))}}
 }

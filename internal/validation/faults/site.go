@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,8 +20,6 @@ type site struct {
 	names      []string // unused names
 	victim     int      // the primary that the fault is aimed at
 	main       string   // the busiest ordinary workload
-	ordinary   []string // all ordinary workloads
-	dataBytes  float64  // approximate size of their keys
 	decoys     []Subject
 	healthy    *result.Strategy // outcome without the fault
 	objectives []objective      // the first one limits the P99
@@ -184,8 +183,7 @@ func (s *site) addOrdinaryWorkloads() {
 		if s.oneIn(4) {
 			t["popularity"] = "zipf(0.5)"
 		}
-		s.ordinary = append(s.ordinary, s.addWorkload(t))
-		s.main, s.dataBytes = s.ordinary[0], s.dataBytes+count*(size+150)
+		s.main = cmp.Or(s.main, s.addWorkload(t))
 	}
 }
 
