@@ -181,7 +181,7 @@ func TestSessionKeys(t *testing.T) {
 	stray := `"GET" "sess:wrbh-` + s.text(base64URL, 27) + `"` // its ID starts like a word
 	commands := slices.Repeat([]string{stray}, 10)
 	for range 500 {
-		for _, key := range []string{"sess:" + s.text(base64URL, 32), "sess:{acme}:" + s.text(base64URL, 32), hot} {
+		for _, key := range []string{"sess:" + s.text(base64URL, 32), "sess:{acme}:" + s.text(base64URL, 32), hot, hot} {
 			commands = append(commands, `"GET" `+strconv.Quote(key))
 		}
 	}
@@ -191,8 +191,9 @@ func TestSessionKeys(t *testing.T) {
 		rates[w.Keys[0]] += w.Rate()
 	}
 	masked := d.Evidence.ids.mask(hot)
-	if min(rates["sess:%d"], rates["sess:{acme}:%d"], rates[masked]) < 320 || slots.Of(masked) != slots.Of(hot) {
-		t.Errorf("want 333 ops/s each for two patterns and a key in slot %d, got %v", slots.Of(hot), rates)
+	if min(rates["sess:%d"], rates["sess:{acme}:%d"], rates[masked]/2) < 240 || slots.Of(masked) != slots.Of(hot) {
+		t.Errorf("want 250 ops/s each for two patterns and 500 for a key in slot %d, got %v", slots.Of(hot), rates)
 	}
-	wantMatches(t, text, `\[workload\.cart\] .* "cart:x+0\w{4}" # MONITOR; an ID is masked`, "!wrbh")
+	wantMatches(t, text, `\[workload\.cart\] .* "cart:x+0\w{4}" # MONITOR; an ID is masked`, "!wrbh",
+		`HOT KEY cart:x+0\w{4} \(slot \d+, on 10.0.0.1:6379\): 50% of all commands`)
 }

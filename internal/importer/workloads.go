@@ -120,9 +120,7 @@ func (e *Evidence) Workloads() (all []Workload) {
 	e.estimateElements(all)
 	e.estimateValueSizes(all)
 	for i := range all {
-		if all[i].replaceBinaryKey(); slices.ContainsFunc(all[i].Keys, standIn.MatchString) {
-			all[i].Source += "; an ID is masked, and the slot is unchanged"
-		}
+		all[i].replaceBinaryKey()
 	}
 	nameWorkloads(all)
 	return all
@@ -356,6 +354,9 @@ func (e *Evidence) estimateValueSizes(all []Workload) {
 func (w *Workload) keyComment() string {
 	if w.wasBinary {
 		return w.Source + "; replaces a binary key in the same slot"
+	}
+	if slices.ContainsFunc(w.Keys, standIn.MatchString) {
+		return w.Source + "; an ID is masked, and the slot is unchanged"
 	}
 	return w.Source
 }
