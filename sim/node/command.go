@@ -63,12 +63,12 @@ func (n *Node) call(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message) sim
 		}
 		at = n.db.accessKeys(at, m, n.child.active)
 	}
-	if m.MayBlock() && n.queues.blockIfEmpty(at, ref, m) {
+	if m.MayBlock() && n.onKeys.blockIfEmpty(at, ref, m) {
 		n.conns.block(c)
 		return at
 	}
 	at = n.execute(at, c, ref, m)
-	if n.queues.waiters.len() > 0 && m.Command.Writes() && m.Command != wire.MIGRATE {
+	if n.onKeys.waiters.len() > 0 && m.Command.Writes() && m.Command != wire.MIGRATE {
 		at = n.handleClientsBlockedOnKeys(at, m)
 	}
 	return at
@@ -124,7 +124,7 @@ func (n *Node) commandCost(m *wire.Message) time.Duration {
 	var mean time.Duration
 	priced := false
 	if m.MayBlock() {
-		mean, priced = n.queues.blockingCost(m)
+		mean, priced = n.onKeys.blockingCost(m)
 	} else if n.env.Queues != nil {
 		if mean, priced = n.env.Queues.ScriptTime(n.env.Sched.Now(), m, &n.db); priced {
 			mean = n.db.baseCost(m) + costs.Queues.Script(mean)

@@ -46,7 +46,7 @@ func (n *Node) serverCron(at sim.Time) sim.Time {
 	at = n.db.activeExpireCycle(at, keyspace.SlowCycle, n.router.view, n.router.shard)
 	at = n.proc.spend(at, meter.Cron, n.db.keys.Rehash())
 	n.out.buffers.EnforceLimits(at)
-	n.queues.redirectStranded(at, &n.router)
+	n.onKeys.redirectStranded(at, &n.router)
 	at = n.checkChildrenDone(at)
 	if !n.child.active {
 		if job, due := n.disk.nextJob(at, &n.db); due {

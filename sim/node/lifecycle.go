@@ -150,7 +150,7 @@ func (n *Node) clearMemory(now sim.Time) {
 	n.eachMessage(func(ref sim.Ref) { n.proc.discard(now, ref) })
 	n.loop, n.script, n.blocked = newEventLoop(), busyScript{}, blockedClients{}
 	n.monitors.clients, n.loader = nil, loader{}
-	n.queues.reset()
+	n.onKeys.reset()
 	n.conns.reset()
 	n.out.reset()
 	n.outbox.reset()

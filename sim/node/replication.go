@@ -300,7 +300,7 @@ func (n *Node) follow(at sim.Time, primary slots.Owner) sim.Time {
 	if wasPrimary {
 		at = n.applyMigration(at, n.migrator.atomic.Cancel(at, wire.RoleChange))
 		n.blocked.expireWaiters()
-		n.queues.failAll(at, primary)
+		n.onKeys.failAll(at, primary)
 		n.db.tracker.invalidateAll()
 		if n.env.Standalone { // Sentinel sends CLIENT KILL TYPE pubsub with REPLICAOF.
 			n.subs.closeAll(at)

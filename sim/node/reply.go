@@ -22,8 +22,8 @@ const replyBufferBytes = 16 << 10
 // (putClientInPendingWriteQueue), so the client that was read last is written first.
 // The replicas are pushed right after the first client that executed a write.
 func (n *Node) handleClientsWithPendingWrites(at sim.Time) sim.Time {
-	if len(n.queues.replies) > 0 {
-		n.conns.ready = n.queues.takeReplies(n.conns.ready)
+	if len(n.onKeys.replies) > 0 {
+		n.conns.ready = n.onKeys.takeReplies(n.conns.ready)
 	}
 	at = n.outbox.flush(at)
 	firstWriter := -1
