@@ -144,6 +144,7 @@ type Strategy struct {
 	Slots           Slots           `json:"slots"`
 	Cost            Cost            `json:"cost"`
 	Findings        []Finding       `json:"findings" seeds:"first"`
+	Diagnostics     []Diagnostic    `json:"diagnostics" seeds:"first"` // by severity, with causes before their symptoms, and then by weight
 	Series          Series          `json:"series"`
 	Fingerprint     string          `json:"fingerprint"` // hash of all runs, as 16 hexadecimal digits
 	Seeds           int             `json:"seeds_finished" seeds:"sum"`
