@@ -2,6 +2,7 @@ package checker
 
 import (
 	"slices"
+	"time"
 
 	"hotslot/sim"
 	"hotslot/sim/client"
@@ -45,10 +46,11 @@ func (c Cause) IsFault() bool { return c <= SlotUnassigned }
 
 // A Tally counts the failures that have one cause at one node.
 type Tally struct {
-	Failed      uint64   // operations that failed within the measurement window
-	Retried     uint64   // those of them that had been retried
-	First, Last sim.Time // times of the first and last of them
-	Unavailable int      // calls of [Checker.SampleOutage] that found a slot unavailable
+	Failed      uint64        // operations that failed within the measurement window
+	Retried     uint64        // those of them that had been retried
+	RetryTime   time.Duration // total time from the start of those operations to their failure
+	First, Last sim.Time      // times of the first and last of them
+	Unavailable int           // calls of [Checker.SampleOutage] that found a slot unavailable
 }
 
 // A blame is a cause and the node that it applies to.
@@ -107,7 +109,7 @@ func (c *Checker) RecordFailure(f client.Failure) {
 	}
 	t.Failed, t.Last = t.Failed+1, max(t.Last, f.At)
 	if f.Retried {
-		t.Retried++
+		t.Retried, t.RetryTime = t.Retried+1, t.RetryTime+f.At.Sub(f.Start)
 	}
 }
 

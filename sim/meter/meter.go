@@ -19,6 +19,11 @@ import (
 type Meter struct {
 	From, To sim.Time // measurement window; To is exclusive
 
+	// RequestCost and ByteCost estimate the time that socket I/O adds to a command, in total and in
+	// picoseconds per byte of its values. They only decide how likely it is to become a [Sample].
+	RequestCost time.Duration
+	ByteCost    int64
+
 	KeyCommands  Counts  // commands executed by primaries, per key
 	ReplicaReads *Counts // commands executed by replicas, per key; nil if there were none
 

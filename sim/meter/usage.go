@@ -11,10 +11,11 @@ import (
 // A Usage holds the counters of one node. They cover the measurement window
 // unless noted otherwise.
 type Usage struct {
-	meter      *Meter
-	buckets    sim.Buckets
-	importing  bool // the current iteration has imported data
-	nextSample sim.Time
+	meter     *Meter
+	buckets   sim.Buckets
+	importing bool // the current iteration has imported data
+	sampler   sampler
+	busy      busyTracker
 
 	Commands      uint64          // commands executed
 	BytesIn       int64           // requests and replication data read
@@ -24,22 +25,12 @@ type Usage struct {
 	ResidenceTime time.Duration   // total time from the arrival of a request to the departure of its reply
 	Series        []time.Duration // Busy per bucket, from the start of the run
 
-	Samples []Sample // a sample of the commands with keys
-
 	// The parts of Series spent loading data, forking, and waiting for fsync.
 	Loading, Forking, Syncing BackgroundWork
 
 	Calls           [wire.NumCommands]CallUsage // executed commands, by type
 	ReplicaCommands uint64                      // commands with keys that the node executed as a replica
 	Misses          uint64                      // lookups of missing keys (keyspace_misses)
-
-	// Largest is the command with the largest value, in its request or in its reply.
-	Largest struct {
-		Bytes   int64
-		Command wire.Command
-		Key     wire.Key
-		OneKey  bool // Key is the command's only key
-	}
 
 	Evictions       CallUsage // one call per evicted key
 	EvictedElements uint64    // elements of evicted lists
@@ -88,7 +79,9 @@ type Bus struct {
 
 // NewUsage returns zeroed counters for one node.
 func (m *Meter) NewUsage() *Usage {
-	return &Usage{meter: m, buckets: sim.NewBuckets(m.bounds), Series: make([]time.Duration, len(m.bounds)-1)}
+	const idle = 64 // a node that is busy for 1/idle of the time already fills its sample
+	return &Usage{meter: m, buckets: sim.NewBuckets(m.bounds), Series: make([]time.Duration, len(m.bounds)-1),
+		sampler: sampler{threshold: max(1, m.To.Sub(m.From)/maxSamples/idle)}, busy: busyTracker{shortest: longWork}}
 }
 
 // AddBusy records that the main thread is busy during [from, to).
@@ -99,6 +92,7 @@ func (u *Usage) AddBusy(from, to sim.Time) {
 	}
 	u.Busy += u.meter.overlap(from, to)
 	u.spread(u.Series, from, to, 1)
+	u.busy.add(from, to, u.Commands)
 }
 
 // CancelBusy undoes AddBusy for [from, to). Busy time is recorded in advance, so
@@ -106,6 +100,7 @@ func (u *Usage) AddBusy(from, to sim.Time) {
 func (u *Usage) CancelBusy(from, to sim.Time) {
 	u.Busy -= u.meter.overlap(from, to)
 	u.spread(u.Series, from, to, -1)
+	u.busy.cancel(from)
 }
 
 // AddBackground attributes the busy time [from, to) to w, which is one of
@@ -139,9 +134,7 @@ func (u *Usage) RecordCommand(at sim.Time, m *wire.Message) {
 		}
 		return
 	}
-	if at >= u.nextSample {
-		u.sample(at, m)
-	}
+	u.sampleCommand(at, m)
 	work := min(m.ExecTime, at.Sub(u.meter.From)) // The command may have started before the window.
 	u.Commands++
 	u.Calls[m.Command].add(m.ExecTime, m.Key, m.Keys)
@@ -200,6 +193,9 @@ func (u *Usage) RecordRejection(at sim.Time, status wire.Status) {
 func (u *Usage) RecordMiss(at sim.Time, op wire.OpID) {
 	if u.meter.Measuring(at) {
 		u.Misses++
+		if s := &u.sampler; s.current && s.samples[len(s.samples)-1].OneKey {
+			s.samples[len(s.samples)-1].Missed = true
+		}
 		u.meter.MissesByWorkload[op.Workload()]++
 	}
 }
@@ -250,13 +246,6 @@ func (u *Usage) RecordWrite(at sim.Time, bytes int64, stay time.Duration) {
 func (u *Usage) RecordReplyBytes(at sim.Time, command wire.Command, bytes int64) {
 	if u.meter.Measuring(at) {
 		u.Calls[command].ReplyBytes += bytes
-	}
-}
-
-// RecordSize notes the size of command m, which has been executed.
-func (u *Usage) RecordSize(at sim.Time, m *wire.Message) {
-	if l := &u.Largest; m.Size > l.Bytes && m.Status == wire.OK && m.Command.IsApplication() && u.meter.Measuring(at) {
-		l.Bytes, l.Command, l.Key, l.OneKey = m.Size, m.Command, m.Key, m.Keys == 1 && m.Command.HasKeys()
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -15,11 +14,11 @@ type Category uint16
 // The categories of work other than executing a command.
 const (
 	EventLoop      Category = iota // fixed cost of each iteration
-	Accepts                        // accepting connections
-	Handshakes                     // TLS handshakes
 	Reads                          // reading from clients
 	Commands                       // rejecting commands, client tracking, and serving blocked clients
 	Writes                         // writing to clients
+	Accepts                        // accepting connections
+	Handshakes                     // TLS handshakes
 	FanOut                         // delivering published messages to subscribers
 	Monitors                       // feeding MONITOR clients
 	Cron                           // fixed cost of serverCron and clusterCron, and active rehashing
@@ -50,6 +49,10 @@ func (c Category) Command() (command wire.Command, ok bool) {
 	return wire.Command(c - firstCommand), c >= firstCommand
 }
 
+// IsBackground reports whether c is neither the execution of a command nor the socket I/O and
+// bookkeeping that every request causes.
+func (c Category) IsBackground() bool { return c-Accepts < firstCommand-Accepts }
+
 // An Account holds the main-thread time that one category of work took within the
 // measurement window. Work is counted in full when it starts, so the accounts can add up to
 // more than the busy time, for example if the process is killed.
@@ -77,6 +80,9 @@ type ledger struct {
 
 // AddWork attributes the busy time [from, to) to category c.
 func (u *Usage) AddWork(c Category, from, to sim.Time) {
+	if c.IsBackground() && to > u.meter.From && from < u.meter.To {
+		u.sampleWork(c, from, to)
+	}
 	l := &u.ledger
 	if d := to.Sub(from); d < longWork && from >= l.from && to <= l.to {
 		l.open[c] += d
@@ -88,6 +94,9 @@ func (u *Usage) AddWork(c Category, from, to sim.Time) {
 // postWork is the slow path of AddWork. It also opens the bucket in which the work ends.
 func (u *Usage) postWork(c Category, from, to sim.Time) {
 	m, l := u.meter, &u.ledger
+	if c >= firstCommand && from < m.To && to >= m.To { // RecordCommand misses a command that outlasts the run.
+		u.sampleWork(c, from, to)
+	}
 	if from, to = max(from, m.From), min(to, m.To); from >= to {
 		return
 	}
@@ -163,33 +172,4 @@ func (u *Usage) Work(c Category) time.Duration {
 		}
 	}
 	return total
-}
-
-// maxSamples limits the number of samples per node and run.
-const maxSamples = 2048
-
-// A Sample is a command that the main thread executed. As with a CPU profiler, samples are
-// taken at regular intervals, so on a saturated node, each one stands for an equal share of
-// the time. On a node that is mostly idle, each stands for an equal share of the commands.
-type Sample struct {
-	At     sim.Time
-	Key    wire.Key
-	Slot   slots.Slot
-	OneKey bool // Key is the command's only key
-	Resent bool // the command was a retry or followed a redirect
-}
-
-// sample records command m, which finished at the given time, once for each sampling
-// interval that it covers.
-func (u *Usage) sample(at sim.Time, m *wire.Message) {
-	interval := max(1, u.meter.To.Sub(u.meter.From)/maxSamples)
-	u.nextSample = at.Add(interval)
-	if !m.Command.IsApplication() || !m.Command.HasKeys() {
-		return
-	}
-	s := Sample{At: at, Key: m.Key, Slot: m.Slot, OneKey: m.Keys == 1, Resent: m.Hops > 0}
-	for range max(1, u.meter.overlap(at.Add(-m.ExecTime), at)/interval) {
-		u.Samples = append(u.Samples, s)
-		s.At = s.At.Add(-interval)
-	}
 }
