@@ -38,25 +38,15 @@ func ExplainLimit(c *result.StrategyCapacity) string {
 		return "Even the fastest operation takes " + text.Micros.Short(s.Latency.Curve[0].Micros)
 	case len(s.Uncovered) > 0:
 		return "Some slots stay unavailable because no replica is promoted"
-	case clientsMissFailover(s):
-		return "A replica has taken over, but clients still wait for the failed node. Their requests hang instead of failing, " +
-			"so nothing prompts a topology refresh. Try a short client.timeout"
 	case describeCause(s) != "":
 		return strings.TrimSuffix(describeCause(s), ".")
 	case t != nil && c.NoLoadPasses():
 		return "The measured value is " + formatValue(*t) + ", although nothing is saturated"
 	}
 	if n := busiestNode(s); n.Utilization >= minNotableShare {
-		return fmt.Sprintf("The busiest node is %s, at %s CPU", inProductTerms(s, n.ID), text.Percent(n.Utilization))
+		return fmt.Sprintf("The busiest node is %s, at %s CPU", s.Label(n.ID), text.Percent(n.Utilization))
 	}
 	return ""
-}
-
-// clientsMissFailover reports whether clients keep waiting for a silent node that has been replaced.
-func clientsMissFailover(s *result.Strategy) bool {
-	d := &s.Diagnosis
-	return d.Fault != nil && d.Fault.Failovers > 0 && s.Errors.Kinds[result.Unanswered] > 0 && len(d.Causes) > 0 &&
-		(d.Causes[0].Kind == result.CauseStaleSlotMap || d.Causes[0].Kind == result.CauseNodeDown)
 }
 
 // Capacity returns the report on a capacity search.
@@ -249,10 +239,8 @@ func unmetClause(s *result.StrategyCapacity) string {
 		return ", because the data does not fit in memory"
 	case l.Unattainable():
 		return " and meet " + l.SLO.Expr
-	case l.Key != "" && l.Keys <= 1:
+	case l.Key != "" && l.Slot >= 0:
 		return fmt.Sprintf(", because %s is a single hot key", l.Key)
-	case l.Keys > 1:
-		return fmt.Sprintf(", because %s keys share slot %d", text.Count.Number(float64(l.Keys)), l.Slot)
 	case l.Slot >= 0:
 		return fmt.Sprintf(", because slot %d is a hot slot", l.Slot)
 	case l.SLO.Expr == "" || l.SLO.Quantity.Metric == "overloaded":

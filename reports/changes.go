@@ -41,11 +41,11 @@ func describeCostlierCommand(before, after *result.Strategy) (description string
 		for _, call := range n.Calls {
 			if was := highest[call.Command]; call.CPU-was > growth {
 				growth = call.CPU - was
-				description = fmt.Sprintf("%s uses %s of the CPU of %s, up from %s.", call.Command, text.Percent(call.CPU), n.ID, text.Percent(was))
+				description = fmt.Sprintf("%s uses %s of the CPU of %s, up from %s.", call.Command, text.Percent(call.CPU), after.Label(n.ID), text.Percent(was))
 			}
 		}
 	}
-	return inProductTerms(after, description)
+	return description
 }
 
 // Changes returns the report on a comparison: pass or fail with the reason, the warnings,
@@ -107,9 +107,9 @@ func notes(c *result.Changes, label string, describe func(*result.StrategyChange
 	return lines
 }
 
-func findingTexts(findings []result.Finding) (texts []string) {
+func findingTexts(findings []result.Diagnostic) (texts []string) {
 	for _, f := range findings {
-		texts = append(texts, f.Text)
+		texts = append(texts, f.Message)
 	}
 	return texts
 }

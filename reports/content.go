@@ -40,7 +40,7 @@ type StrategyContent struct {
 	Requests []Story `json:"requests"`
 	Failover Story   `json:"failover"`
 
-	View      View             `json:"view,omitempty"`  // the main picture; empty if the strategy has nothing to explain
+	View      result.Area      `json:"view,omitempty"`  // the main picture; empty if the strategy has nothing to explain
 	Fault     string           `json:"fault,omitempty"` // what failed, and how the cluster recovered
 	Thread    *ThreadBreakdown `json:"thread,omitempty"`
 	Resources []ResourceChart  `json:"resources,omitempty"`
@@ -71,8 +71,8 @@ func NewContent(r *result.Result) *Content {
 		s := &r.Strategies[i]
 		descriptions, settings := describeChanges(s, baseline)
 		content := StrategyContent{Color: color, Changes: strings.Join(append(descriptions, settings...), "; ")}
-		content.View, content.Thread = chooseView(&s.Diagnosis), threadBreakdown(s)
-		if f := s.Diagnosis.Fault; f != nil {
+		content.View, content.Thread = chooseView(s), threadBreakdown(s)
+		if f := s.Accounting.Fault; f != nil {
 			// Give a count, because the page already shows the error rate of the whole run.
 			content.Fault = text.Clean(describeFault(s, f, text.Count.Number(math.Ceil(f.Failed))))
 		}

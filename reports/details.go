@@ -15,7 +15,7 @@ import (
 // details returns the sections that follow the summary. Any of them may be empty.
 func details(r *result.Result) []doc.Block {
 	return []doc.Block{
-		breakdown(r), findings(r), failovers(r), migrations(r), slotProblems(r), timeline(r), workloads(r), commands(r),
+		breakdown(r), diagnostics(r), failovers(r), migrations(r), slotProblems(r), timeline(r), workloads(r), commands(r),
 		cpuBreakdown(r), errorCounts(r), failureBreakdown(r),
 		changedSettings(r),
 	}
@@ -69,23 +69,6 @@ func breakdown(r *result.Result) doc.Block {
 		}
 	}
 	return s
-}
-
-// findings lists the findings that the verdict does not already mention, with the
-// strategies that they apply to.
-func findings(r *result.Result) doc.Block {
-	var all messageGroups
-	for _, s := range baselineFirst(r) {
-		b := &s.Diagnosis.Bottleneck
-		for _, f := range s.Findings {
-			isCause := len(s.Diagnosis.Causes) > 0 && s.Diagnosis.Causes[0].Text == f.Text
-			if f.Rule != missedEvent && f.Rule != longCycle && !isCause && f.Subject != "key "+b.Key &&
-				f.Subject != fmt.Sprint("slot ", b.Slot) {
-				all.add(s.Name, inProductTerms(s, f.Text))
-			}
-		}
-	}
-	return all.section("findings", r)
 }
 
 // slotProblems lists unfinished migrations, unavailable slots, and keys that were lost,
@@ -207,7 +190,7 @@ func timeline(r *result.Result) doc.Block {
 	s.Lines = []doc.Line{line("TIMELINE", fmt.Sprintf("%s, seed %d", r.Strategies[i].Name, r.Seeds[0]))}
 	steps := r.Strategies[i].Timeline
 	for _, step := range steps[:min(maxTimelineSteps, len(steps))] {
-		after, node := "", inProductTerms(&r.Strategies[i], step.Node)
+		after, node := "", r.Strategies[i].Label(step.Node)
 		if step.Since > 0 {
 			after = fmt.Sprintf("+%.3f s", step.Since)
 		}
@@ -282,16 +265,12 @@ func commands(r *result.Result) doc.Block {
 	s := newDetail("commands", "COMMANDS", "BUSIEST NODE", "COMMAND", "CPU", "RATE", "SLOWEST", "KEY")
 	for i := range r.Strategies {
 		n := busiestNode(&r.Strategies[i])
-		name, node := r.Strategies[i].Name, inProductTerms(&r.Strategies[i], n.ID)
-		hot := "" // hot key, shown for the top command if it has no slowest key
-		if b := &r.Strategies[i].Diagnosis.Bottleneck; b.Kind == result.ByKey && b.Node == n.ID {
-			hot = b.Key
-		}
+		name, node := r.Strategies[i].Name, r.Strategies[i].Label(n.ID)
 		for _, c := range n.Calls[:min(maxCommands, len(n.Calls))] {
 			if c.CPU >= minCommandShare*n.Utilization {
 				s.Table.Add(name, node, c.Command, text.Percent(c.CPU), text.Rate.Number(c.Rate),
-					text.Micros.Number(c.Longest), cmp.Or(c.LongestKey, hot))
-				name, node, hot = "", "", ""
+					text.Micros.Number(c.Longest), c.LongestKey)
+				name, node = "", ""
 			}
 		}
 	}

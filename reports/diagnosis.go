@@ -11,77 +11,102 @@ import (
 	"hotslot/result"
 )
 
-// maxFurtherCauses is the number of causes that a verdict lists after the leading one.
-// Causes that come from a finding are always listed.
-const maxFurtherCauses = 2
+// sentence turns a clause into a sentence.
+func sentence(clause string) string { return text.Capitalize(clause) + "." }
 
-// diagnosisLines returns the lines that follow a strategy's problem and leading cause: further
-// causes, the trigger, and the story of any fault.
-func diagnosisLines(s *result.Strategy) (lines []doc.Line) {
-	d := &s.Diagnosis
-	label := "ALSO"
-	for i := 1; i < len(d.Causes); i++ {
-		if len(lines) >= maxFurtherCauses && d.Causes[i].Text == "" {
-			continue
-		}
-		if msg := describeFurtherCause(s, i); msg != "" {
-			lines, label = append(lines, line(label, msg)), ""
-		}
+// describeCause explains the strategy's leading cause in one sentence. It returns "" if there is none.
+func describeCause(s *result.Strategy) string {
+	if c := s.Cause(); c != nil {
+		return sentence(describeDiagnostic(s, c))
 	}
-	lines = append(lines, settingLines(s)...)
-	if t := d.Trigger; t != nil && (d.Fault == nil || t.Event != d.Fault.Trigger.Event) {
-		lines = append(lines, line("TRIGGER", sentence(s, triggerClause(t, 0))))
-	}
-	if d.Fault != nil {
-		lines = append(lines, line("FAULT", describeFault(s, d.Fault, text.Percent(d.Fault.FailedShare)+" of")))
-	}
-	return lines
+	return ""
 }
 
-// settingLines names the settings that contribute to the causes of a problem, in the order of
-// those causes.
-func settingLines(s *result.Strategy) (lines []doc.Line) {
-	const maxLines = 3
-	label := "SETTING"
-	rank := func(f result.Factor) int {
-		return slices.IndexFunc(s.Diagnosis.Causes, func(c result.Cause) bool { return slices.Contains(f.Causes, c.Kind) })
+// describeDiagnostic returns the message of d, and says so if d is not from every run.
+func describeDiagnostic(s *result.Strategy, d *result.Diagnostic) string {
+	if d.Seeds < s.Seeds {
+		return fmt.Sprintf("%s (in %d of %d runs)", d.Message, d.Seeds, s.Seeds)
 	}
-	factors := slices.Clone(s.Accounting.Factors)
-	slices.SortStableFunc(factors, func(a, b result.Factor) int { return rank(a) - rank(b) })
-	for _, f := range factors {
-		if len(s.Diagnosis.Problems) > 0 && len(lines) < maxLines && rank(f) >= 0 {
-			lines, label = append(lines, line(label, sentence(s, f.Text))), ""
-		}
-	}
-	return lines
+	return d.Message
 }
 
-// describeFurtherCause explains cause i of s, without repeating what an earlier cause says
-// about the same node. It returns "" if that leaves nothing to say.
-func describeFurtherCause(s *result.Strategy, i int) string {
-	d := &s.Diagnosis
-	c := &d.Causes[i]
-	clause := causeClause(s, c)
-	sameNode := slices.ContainsFunc(d.Causes[:i], func(o result.Cause) bool { return o.Node == c.Node && (isMainThread(&o) || o.Blocking) })
+// maxFurtherLines is the number of lines that may follow the cause and its evidence.
+const maxFurtherLines = 2
+
+// furtherLines returns the most important of what else there is to say about s: other causes, the
+// story of a fault, the trigger, and the settings that contribute. The details have the rest.
+func furtherLines(s *result.Strategy) []doc.Line {
+	var causes, story, settings []doc.Line
+	if f := s.Accounting.Fault; f != nil {
+		story = append(story, line("FAULT", describeFault(s, f, text.Percent(f.FailedShare)+" of")))
+	}
+	cause := s.Cause()
+	if cause == nil || len(s.Diagnosis.Problems) == 0 {
+		return story
+	}
+	for i := range s.Diagnostics[1:] {
+		const negligible = 0.2 // share of the leading cause's weight
+		d := &s.Diagnostics[i+1]
+		if d.CausedBy == "" && d.Severity >= result.Warning && (d.Severity < cause.Severity || d.Weight >= negligible*cause.Weight) {
+			causes = append(causes, line("ALSO", sentence(describeDiagnostic(s, d))))
+		}
+	}
+	for i, e := range s.Accounting.Events {
+		if e.Event == cause.Trigger && story == nil {
+			story = append(story, line("TRIGGER", sentence(triggerClause(s, &s.Accounting.Events[i].Trigger, 0))))
+		}
+	}
+	for _, c := range cause.Settings {
+		settings = append(settings, line("SETTING", sentence(c.Message)))
+	}
+	first := func(lines []doc.Line) int { return min(1, len(lines)) }
+	all := slices.Concat(causes[:first(causes)], story, settings[:first(settings)], causes[first(causes):], settings[first(settings):])
+	return all[:min(maxFurtherLines, len(all))]
+}
+
+// diagnostics lists every diagnostic other than the leading cause and the caveats, and every setting
+// that contributes to a problem, with the strategies that they apply to.
+func diagnostics(r *result.Result) doc.Block {
+	var all messageGroups
+	for _, s := range baselineFirst(r) {
+		for i := range s.Diagnostics {
+			d := &s.Diagnostics[i]
+			isShown := d == s.Cause() && s.Name == s.Diagnosis.Reference || d.Rule == result.MissedEvent || d.Rule == result.LongCycle
+			if !isShown {
+				all.add(s.Name, describeDiagnostic(s, d))
+			}
+			for _, c := range d.Settings {
+				if d.Severity >= result.Warning {
+					all.add(s.Name, c.Message)
+				}
+			}
+		}
+	}
+	return all.section("findings", r)
+}
+
+// remainingCause describes the leading cause of s in relation to that of its reference: either it
+// is unchanged, or a new one has taken its place.
+func remainingCause(s, ref *result.Strategy) string {
+	c, was := s.Cause(), ref.Cause()
 	switch {
-	case !sameNode || !isMainThread(c) || c.Work == result.WorkThrottled || c.Work == result.WorkCoreWait:
-	case c.Kind == result.CauseLoad || c.Kind == result.CauseImbalance:
-		usual := 0.0
-		for _, u := range s.Accounting.Profile.Work {
-			usual += u.UsualCPU
-		}
-		if usual < minNotableShare {
-			return ""
-		}
-		clause = fmt.Sprintf("%s is at %s CPU the rest of the time, which leaves little headroom", c.Node, text.Percent(usual))
-	default:
-		clause = "on " + c.Node + ", " + strings.Replace(cpuReason(s, c), " of that", " of the busy time", 1)
+	case slices.ContainsFunc(s.Migrations, func(m result.Migration) bool { return m.SeedsCompleted < m.Seeds }):
+		return "the slot migration did not finish"
+	case c == nil:
+		return ""
+	case was == nil || c.Rule != was.Rule || len(c.Subjects) == 0 || len(was.Subjects) == 0 || c.Subjects[0] != was.Subjects[0]:
+		return c.Message
 	}
-	if k := slices.IndexFunc(d.Failures, func(f result.FailureShare) bool { return f.Cause == c.Kind }); k >= 0 && len(d.Failures) > 1 {
-		clause += " (" + text.Percent(d.Failures[k].Share) + " of the failures)"
+	switch culprit := c.Subjects[0]; culprit.Kind {
+	case result.KeyRef, result.SlotRef:
+		return fmt.Sprintf("the cause is still %s, %s", c.Title, culprit.Name)
+	case result.TagRef:
+		return fmt.Sprintf("the cause is still %s, with the hash tag {%s}", c.Title, culprit.Name)
 	}
-	return sentence(s, clause)
+	return "the cause is still " + c.Title
 }
+
+func formatSeconds(s float64) string { return text.Micros.Short(s * 1e6) }
 
 // triggerPhrases says what each scenario action does to its subject. The first phrase is for a
 // singular subject and the second for a plural one.
@@ -106,13 +131,12 @@ var triggerPhrases = map[string][2]string{
 
 // triggerClause says what happened and when. If nodes is positive, it is the number of nodes in
 // the subject.
-func triggerClause(t *result.Trigger, nodes int) string {
-	subject, phrases := t.Subject, triggerPhrases[t.Action]
+func triggerClause(s *result.Strategy, t *result.Trigger, nodes int) string {
+	subject, phrases := s.Describe(t.Subjects), triggerPhrases[t.Action]
 	phrase := phrases[0]
-	if strings.Contains(subject, " and ") || strings.HasSuffix(subject, "s") {
+	if len(t.Subjects) > 1 {
 		phrase = cmp.Or(phrases[1], phrase)
-	}
-	if isGroup(subject) && nodes > 0 {
+	} else if len(t.Subjects) == 1 && t.Subjects[0].Kind != result.NodeRef && nodes > 0 {
 		subject += " (" + text.Plural(float64(nodes), "node") + ")"
 	}
 	msg := fmt.Sprintf("event %s (%s) begins", t.Event, t.Action)
@@ -128,9 +152,9 @@ func triggerClause(t *result.Trigger, nodes int) string {
 // describeFault tells what failed, for how long, whether the cluster recovered, and its state
 // afterward. The failed argument quantifies the failed operations, such as "36% of" or "6,600".
 func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
-	what := triggerClause(&f.Trigger, f.Nodes)
+	what := triggerClause(s, &f.Trigger, f.Nodes)
 	if f.Others > 0 {
-		what = triggerClause(&f.Trigger, 0) + ", followed by " + text.Plural(float64(f.Others), "more fault")
+		what = triggerClause(s, &f.Trigger, 0) + ", followed by " + text.Plural(float64(f.Others), "more fault")
 	}
 	var course string
 	switch took := formatSeconds(f.RecoveryS); {
@@ -159,19 +183,19 @@ func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
 		course += "; meanwhile, " + text.List(damage)
 	}
 	if f.BusiestAfter != "" && f.CPUAfter >= 0.05 {
-		after = append(after, fmt.Sprintf("the busiest node, %s, is at %s CPU", f.BusiestAfter, text.Percent(f.CPUAfter)))
+		after = append(after, fmt.Sprintf("the busiest node, %s, is at %s CPU", s.Label(f.BusiestAfter), text.Percent(f.CPUAfter)))
 	}
 	if f.Unprotected == 1 {
 		after = append(after, "1 primary has no replica")
 	} else if f.Unprotected > 1 {
 		after = append(after, fmt.Sprintf("%d primaries have no replica", f.Unprotected))
 	}
-	msg := sentence(s, what) + " " + sentence(s, course)
+	msg := sentence(what) + " " + sentence(course)
 	if hang := s.Latency.Max; f.Recovered && hang > (2*f.RecoveryS+5)*1e6 {
 		msg += " Some operations hang for much longer, up to " + formatLatency(hang) + "."
 	}
 	if after != nil && f.Recovered {
-		msg += " " + sentence(s, "afterward, "+strings.Join(after, ", and "))
+		msg += " " + sentence("afterward, "+strings.Join(after, ", and "))
 	}
 	return msg
 }
@@ -182,14 +206,14 @@ func cpuBreakdown(r *result.Result) doc.Block {
 	out := newDetail("main thread time", "MAIN THREAD TIME", "NODE", "PERIOD", "BUSY", "SPENT ON", "SHARE")
 	for i := range r.Strategies {
 		s := &r.Strategies[i]
-		sat := &s.Accounting.Profile.Saturation
-		head := []string{s.Name, inProductTerms(s, s.Diagnosis.CPUNode), "whole run", text.Percent(sat.Utilization)}
-		if sat.Temporary() {
-			head[2] = formatSeconds(sat.Period.FromS) + " to " + formatSeconds(sat.Period.ToS)
+		p := &s.Accounting.Profile
+		head := []string{s.Name, s.Label(p.Node), "whole run", text.Percent(p.Utilization)}
+		if p.Period != (result.Period{}) {
+			head[2] = formatPeriod(p.Period)
 		}
-		for _, w := range s.Diagnosis.CPU[:min(maxRows, len(s.Diagnosis.CPU))] {
+		for _, w := range p.Work[:min(maxRows, len(p.Work))] {
 			if !s.Idle {
-				out.Table.Add(append(head, describeWork(s, w.Work, w.Command), text.Percent(w.Share))...)
+				out.Table.Add(append(head, w.Name, text.Percent(w.Share))...)
 				head = make([]string, len(head))
 			}
 		}
@@ -202,17 +226,21 @@ func failureBreakdown(r *result.Result) doc.Block {
 	out := newDetail("failure causes", "FAILURES", "CAUSE", "SHARE", "NODE", "PERIOD", "RETRIED")
 	for i := range r.Strategies {
 		s := &r.Strategies[i]
-		name := s.Name
-		for _, share := range s.Diagnosis.Failures {
-			k := slices.IndexFunc(s.Accounting.Failures, func(f result.FailureCount) bool { return f.Cause == share.Cause })
-			if k < 0 {
-				continue
+		name, total := s.Name, 0.0
+		for _, f := range s.Accounting.Failures {
+			total += f.Operations
+		}
+		byOperations := func(a, b result.FailureCount) int { return cmp.Compare(b.Operations, a.Operations) }
+		for _, f := range slices.SortedStableFunc(slices.Values(s.Accounting.Failures), byOperations) {
+			if f.Operations > 0 {
+				out.Table.Add(name, f.Title, text.Percent(f.Operations/total), s.Label(f.Node), formatPeriod(f.Period), text.Percent(f.Retried/f.Operations))
+				name = ""
 			}
-			f := &s.Accounting.Failures[k]
-			out.Table.Add(name, causeLabels[f.Cause], text.Percent(share.Share), inProductTerms(s, f.Node),
-				formatSeconds(f.Period.FromS)+" to "+formatSeconds(f.Period.ToS), text.Percent(f.Retried/f.Operations))
-			name = ""
 		}
 	}
 	return out
+}
+
+func formatPeriod(p result.Period) string {
+	return formatSeconds(p.FromS) + " to " + formatSeconds(p.ToS)
 }

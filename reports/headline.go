@@ -7,9 +7,6 @@ import (
 	"hotslot/result"
 )
 
-// slowTail is the P99.9 latency, in microseconds, that deserves a headline if its cause is known.
-const slowTail = 10_000
-
 // headline returns the first line of the HTML report: how to fix the baseline's
 // problem, or that it has none. It returns "" if no other strategy was tried.
 func headline(r *result.Result) string {
@@ -32,11 +29,8 @@ func headline(r *result.Result) string {
 				return "A threshold failed: " + t.Expr + "."
 			}
 		}
-		if len(ref.Diagnosis.Causes) > 0 && ref.Latency.P999 >= slowTail {
-			return "The cluster keeps up, but its P99.9 latency is " + formatLatency(ref.Latency.P999) + "."
-		}
-		if c := ref.Diagnosis.Cause(result.CauseEviction, result.CauseStaleReads, result.CauseLostMessages, result.CauseOutOfMemory); c != nil && c.Work == "" {
-			return "The cluster keeps up, but " + causeClause(ref, c) + "."
+		if c := ref.Cause(); c != nil {
+			return "The cluster keeps up, but " + c.Message + "."
 		}
 		return "No problems found at this load."
 	case ref.Diagnosis.Outcome == result.NotTested:
@@ -47,35 +41,18 @@ func headline(r *result.Result) string {
 	return "None of the strategies fixes the problem."
 }
 
-const singleThreaded = "A primary executes one command at a time"
-
-// mechanisms explains each kind of bottleneck to readers who are new to Redis Cluster.
-var mechanisms = map[result.BottleneckKind]string{
-	result.ByKey: "Each key belongs to one hash slot, and each slot is served by one primary. " +
-		singleThreaded + ", so adding servers does not help a single hot key.",
-	result.BySlot: "All keys in a hash slot are served by the same primary. " +
-		singleThreaded + ", so adding servers does not help a single hot slot.",
-	result.ByCommand:  singleThreaded + ", so a slow command delays all the others.",
-	result.ByBlocking: singleThreaded + ", so a slow command delays all the others.",
-	result.ByFork: "A server forks to write a snapshot. Forking copies the page table, " +
-		"which blocks the server for about 10 ms per GiB of data.",
-	result.ByDisk:     singleThreaded + ", so every command is delayed while it waits for the disk.",
-	result.ByBurst:    singleThreaded + ", so requests that arrive in a burst have to queue.",
-	result.ByAllNodes: singleThreaded + ", and none of the primaries has spare CPU.",
-}
-
-// explainMechanism explains the principle behind a strategy's bottleneck. It returns ""
-// if the verdict needs no further explanation.
+// explainMechanism explains the principle behind a strategy's problem. It returns "" if the verdict
+// needs no further explanation.
 func explainMechanism(s *result.Strategy) string {
-	if s.Diagnosis.Bottleneck.Kind == result.ByFault && s.Diagnosis.Has(result.Unavailable) && !s.Slotless {
-		return "Each key is served by one primary. If that primary fails, its keys are unavailable " +
-			"until the other primaries agree that it is down and a replica is promoted."
-	}
 	if n := busiestNode(s); s.Diagnosis.Outcome == result.NoProblem && !s.Idle && n.ID != "" {
-		return fmt.Sprintf("The busiest node, %s, is at %s CPU.", inProductTerms(s, n.ID), text.Percent(n.Utilization))
+		return fmt.Sprintf("The busiest node, %s, is at %s CPU.", s.Label(n.ID), text.Percent(n.Utilization))
 	}
-	if kind := s.Diagnosis.Bottleneck.Kind; s.Members > 0 && mechanisms[kind] != "" {
+	switch c := s.Cause(); {
+	case c == nil:
+		return ""
+	case s.Members > 0 && c.Area == result.MainThread:
 		return "Each key belongs to one partition, and each partition is served by one thread that executes one command at a time."
+	default:
+		return c.Principle
 	}
-	return mechanisms[s.Diagnosis.Bottleneck.Kind]
 }

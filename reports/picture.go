@@ -9,52 +9,26 @@ import (
 	"hotslot/result"
 )
 
-// A View is one of the main pictures of the HTML report.
-type View string
-
-// Values of View.
-const (
-	CPUView      View = "cpu"      // main thread utilization and queues
-	TopologyView View = "topology" // node states by zone
-	MemoryView   View = "memory"
-	NetworkView  View = "network"
-	HostCPUView  View = "host-cpu" // the container's CPU limit and the machine's cores
-)
-
-// causeViews gives the view that explains each cause, unless that is CPUView.
-var causeViews = map[result.CauseKind]View{
-	result.CauseOutOfMemory: MemoryView, result.CauseEviction: MemoryView,
-	result.CauseSlowReader: MemoryView, result.CauseSlowSubscriber: MemoryView,
-	result.CauseBandwidth: NetworkView, result.CauseBandwidthCredits: NetworkView,
-	result.CauseCPUThrottling: HostCPUView, result.CauseCoreContention: HostCPUView,
-
-	result.CauseNodeDown: TopologyView, result.CausePartition: TopologyView, result.CauseNoQuorum: TopologyView,
-	result.CauseNoReplica: TopologyView, result.CauseFailoverBlocked: TopologyView,
-	result.CauseFalseFailover: TopologyView, result.CauseWritePause: TopologyView,
-	result.CauseSlotUnassigned: TopologyView, result.CauseTooFewReplicas: TopologyView,
-	result.CauseReplicationLag: TopologyView, result.CauseSplitBrain: TopologyView,
-	result.CauseNotPersisted: TopologyView, result.CauseEmptyRestart: TopologyView,
-	result.CauseResyncLoop: TopologyView, result.CauseStaleSlotMap: TopologyView, result.CauseSlowNetwork: TopologyView,
-}
-
-// chooseView returns the view that best explains d, or "" if there is nothing to explain.
-func chooseView(d *result.Diagnosis) View {
-	if len(d.Causes) > 0 && causeViews[d.Causes[0].Kind] != "" {
-		return causeViews[d.Causes[0].Kind]
+// chooseView returns the area whose picture best explains s in the HTML report, or "" if there is
+// nothing to explain.
+func chooseView(s *result.Strategy) result.Area {
+	if c := s.Cause(); c != nil && c.Area != result.Clients && c.Area != result.MainThread && c.Area != "" {
+		return c.Area
 	}
 	// A harmless fault does not displace an overload.
-	if f := d.Fault; f != nil && (len(d.Problems) == 0 || f.Failed > 0 || f.Failovers > 0 || f.RecoveryS > 0) {
-		return TopologyView
+	hasProblem := len(s.Diagnosis.Problems) > 0
+	if f := s.Accounting.Fault; f != nil && (!hasProblem || f.Failed > 0 || f.Failovers > 0 || f.RecoveryS > 0) {
+		return result.Topology
 	}
-	if len(d.Problems) > 0 {
-		return CPUView
+	if hasProblem {
+		return result.MainThread
 	}
 	return ""
 }
 
 // A ResourceChart plots the use of one resource over time.
 type ResourceChart struct {
-	View      View        `json:"view"`
+	View      result.Area `json:"view"`
 	Title     string      `json:"title"`
 	Unit      string      `json:"unit"`  // "bytes", "bytes/s", "cores" or "share"
 	Limit     float64     `json:"limit"` // 0 if the chart has no limit line
@@ -73,13 +47,13 @@ type ChartLine struct {
 const maxChartLines = 3
 
 var chartTemplates = map[result.ResourceKind]ResourceChart{
-	result.ResourceMemory:    {View: MemoryView, Title: "Memory used", Unit: "bytes", LimitName: "maxmemory"},
-	result.ResourceOutbound:  {View: NetworkView, Title: "Outbound traffic", Unit: "bytes/s", LimitName: "bandwidth"},
-	result.ResourceInbound:   {View: NetworkView, Title: "Inbound traffic", Unit: "bytes/s", LimitName: "bandwidth"},
-	result.ResourceCredit:    {View: NetworkView, Title: "Burst credit left", Unit: "bytes"},
-	result.ResourceQuota:     {View: HostCPUView, Title: "CPU used by the container", Unit: "cores", LimitName: "CPU limit"},
-	result.ResourceThrottled: {View: HostCPUView, Title: "Time throttled", Unit: "share"},
-	result.ResourceCores:     {View: HostCPUView, Title: "CPU used on the node's machine", Unit: "cores", LimitName: "available"},
+	result.ResourceMemory:    {View: result.NodeMemory, Title: "Memory used", Unit: "bytes", LimitName: "maxmemory"},
+	result.ResourceOutbound:  {View: result.Network, Title: "Outbound traffic", Unit: "bytes/s", LimitName: "bandwidth"},
+	result.ResourceInbound:   {View: result.Network, Title: "Inbound traffic", Unit: "bytes/s", LimitName: "bandwidth"},
+	result.ResourceCredit:    {View: result.Network, Title: "Burst credit left", Unit: "bytes"},
+	result.ResourceQuota:     {View: result.HostCPU, Title: "CPU used by the container", Unit: "cores", LimitName: "CPU limit"},
+	result.ResourceThrottled: {View: result.HostCPU, Title: "Time throttled", Unit: "share"},
+	result.ResourceCores:     {View: result.HostCPU, Title: "CPU used on the node's machine", Unit: "cores", LimitName: "available"},
 }
 
 // resourceCharts returns a chart for each recorded resource of s, except for the less busy
@@ -92,23 +66,23 @@ func resourceCharts(s *result.Strategy) (charts []ResourceChart) {
 		}
 	}
 	skipped := result.ResourceInbound
-	if link := &s.Accounting.Link; link.Inbound || link.Node == "" && peaks[skipped] > peaks[result.ResourceOutbound] {
+	if peaks[skipped] > peaks[result.ResourceOutbound] {
 		skipped = result.ResourceOutbound
 	}
-	nodes := map[View][]int{}
+	nodes := map[result.Area][]int{}
 	for _, r := range s.Recording.Resources {
 		chart, ok := chartTemplates[r.Kind]
 		if !ok || r.Kind == skipped || len(r.Values) != len(s.Nodes) {
 			continue
 		}
-		if _, canBurst := peaks[result.ResourceCredit]; canBurst && chart.View == NetworkView {
+		if _, canBurst := peaks[result.ResourceCredit]; canBurst && chart.View == result.Network {
 			chart.LimitName = "baseline bandwidth"
 		}
 		if nodes[chart.View] == nil {
 			nodes[chart.View] = mostAffectedNodes(s, &r, chart.View)
 		}
 		for _, i := range nodes[chart.View] {
-			chart.Lines = append(chart.Lines, ChartLine{inProductTerms(s, s.Nodes[i].ID), r.Values[i]})
+			chart.Lines = append(chart.Lines, ChartLine{s.Label(s.Nodes[i].ID), r.Values[i]})
 		}
 		chart.Limit, chart.Omitted = r.Limit, len(s.Nodes)-len(chart.Lines)
 		charts = append(charts, chart)
@@ -118,14 +92,14 @@ func resourceCharts(s *result.Strategy) (charts []ResourceChart) {
 
 // mostAffectedNodes returns the indexes of the nodes that use the most of r, starting with the
 // node that the diagnosis blames.
-func mostAffectedNodes(s *result.Strategy, r *result.Resource, view View) []int {
+func mostAffectedNodes(s *result.Strategy, r *result.Resource, view result.Area) []int {
 	order, use := make([]int, len(s.Nodes)), make([]float64, len(s.Nodes))
 	for i, n := range s.Nodes {
 		order[i] = i
-		switch c := s.Diagnosis.Causes; {
-		case len(c) > 0 && causeViews[c[0].Kind] == view && c[0].Node == n.ID:
+		switch c := s.Cause(); {
+		case c != nil && c.Area == view && c.Name(result.NodeRef) == n.ID:
 			use[i] = math.Inf(1)
-		case view != MemoryView || n.Role != "replica": // a replica's line would only cover its primary's
+		case view != result.NodeMemory || n.Role != "replica": // a replica's line would only cover its primary's
 			use[i] = sumKnown(r.Values[i])
 		}
 	}
@@ -158,17 +132,17 @@ type NamedShare struct {
 // threadBreakdown describes the main thread that matters most in s. It returns nil if s is idle.
 func threadBreakdown(s *result.Strategy) *ThreadBreakdown {
 	const maxParts = 5
-	if s.Idle || len(s.Diagnosis.CPU) == 0 {
+	p := &s.Accounting.Profile
+	if s.Idle || len(p.Work) == 0 {
 		return nil
 	}
-	b := &ThreadBreakdown{Title: "What keeps the main thread of " + s.Diagnosis.CPUNode + " busy"}
-	if sat := &s.Accounting.Profile.Saturation; sat.Temporary() {
-		b.Title += " from " + formatSeconds(sat.Period.FromS) + " to " + formatSeconds(sat.Period.ToS)
+	b := &ThreadBreakdown{Title: "What keeps the main thread of " + s.Label(p.Node) + " busy"}
+	if p.Period != (result.Period{}) {
+		b.Title += " from " + formatPeriod(p.Period)
 	}
-	b.Title = inProductTerms(s, b.Title)
 	rest := 1.0
-	for _, w := range s.Diagnosis.CPU[:min(maxParts, len(s.Diagnosis.CPU))] {
-		b.Parts = append(b.Parts, NamedShare{text.Clean(describeWork(s, w.Work, w.Command)), w.Share})
+	for _, w := range p.Work[:min(maxParts, len(p.Work))] {
+		b.Parts = append(b.Parts, NamedShare{text.Clean(w.Name), w.Share})
 		rest -= w.Share
 	}
 	if rest >= 0.005 {

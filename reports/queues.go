@@ -1,8 +1,6 @@
 package reports
 
 import (
-	"slices"
-
 	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
@@ -38,9 +36,4 @@ func formatWait(us float64) string {
 		return "<0.1 ms"
 	}
 	return text.Micros.Number(us)
-}
-
-// hasFinding reports whether s has a finding with the given rule.
-func hasFinding(s *result.Strategy, rule string) bool {
-	return slices.ContainsFunc(s.Findings, func(f result.Finding) bool { return f.Rule == rule })
 }

@@ -68,16 +68,16 @@ func describeThresholds(thresholds []result.Threshold) (descriptions []string) {
 // reason. A hot key or slot comes first, because it explains the thresholds and metrics.
 // It also returns the text of the note that the line repeats, if any.
 func changesStatus(c *result.Changes) (status, note string) {
-	harmful := func(rules ...string) func(*result.StrategyChanges) []string {
+	harmful := func(kinds ...result.RefKind) func(*result.StrategyChanges) []string {
 		return func(s *result.StrategyChanges) []string {
-			return findingTexts(slices.DeleteFunc(slices.Clone(s.NewFindings), func(f result.Finding) bool {
-				return !s.IsHarmful(f) || rules != nil && !slices.Contains(rules, f.Rule)
+			return findingTexts(slices.DeleteFunc(slices.Clone(s.NewFindings), func(f result.Diagnostic) bool {
+				return !s.IsHarmful(f) || kinds != nil && !slices.ContainsFunc(kinds, func(k result.RefKind) bool { return f.Name(k) != "" })
 			}))
 		}
 	}
 	candidates := slices.Concat(
-		notes(c, "Failed", harmful("oversized-slot", "keys-in-few-slots")),
-		notes(c, "Failed", harmful("hot-key", "hot-slot", "big-key")),
+		notes(c, "Failed", harmful(result.TagRef)),
+		notes(c, "Failed", harmful(result.KeyRef, result.SlotRef)),
 		notes(c, "Failed", func(s *result.StrategyChanges) []string { return describeThresholds(s.NewlyFailing) }),
 		notes(c, "Failed", harmful()),
 		notes(c, "Failed", describeRegressions),

@@ -73,7 +73,7 @@ func columns(r *result.Result, metrics []string) []column {
 	}
 	width := 0 // longest node name, used to align the percentages
 	for i := range r.Strategies {
-		width = max(width, text.Width(inProductTerms(&r.Strategies[i], busiestNode(&r.Strategies[i]).ID)))
+		width = max(width, text.Width(r.Strategies[i].Label(busiestNode(&r.Strategies[i]).ID)))
 	}
 	all := []column{
 		{header: "THROUGHPUT", cell: func(s *result.Strategy) string { return text.Rate.Mean(s.Throughput) }},
@@ -93,7 +93,7 @@ func columns(r *result.Result, metrics []string) []column {
 				return ""
 			}
 			n := busiestNode(s)
-			return fmt.Sprintf("%-*s %4s", width, inProductTerms(s, n.ID), text.Percent(n.Utilization))
+			return fmt.Sprintf("%-*s %4s", width, s.Label(n.ID), text.Percent(n.Utilization))
 		}},
 		{header: "LOCAL HITS", cell: func(s *result.Strategy) string { return text.Percent(s.Client.HitRate) }},
 		{header: "OUTAGE", cell: func(s *result.Strategy) string {

@@ -117,15 +117,19 @@ func formatValue(t result.Threshold) string {
 	return metricUnit(t.Quantity.Metric, t.Unit).Mean(t.Mean())
 }
 
-// failureReason explains why a threshold did not pass. It gives the strategy's leading cause
-// if that affects the metric. Otherwise it says how far the value is from the limit.
+// failureReason explains why a threshold did not pass. It gives the first diagnostic that
+// explains the miss, if there is one. Otherwise it says how far the value is from the limit.
 func failureReason(r *result.Result, t result.Threshold) string {
 	if t.Verdict != result.Fail || t.Reason != "" {
 		return t.Reason
 	}
 	if i := slices.IndexFunc(r.Strategies, func(s result.Strategy) bool { return s.Name == t.Strategy }); i >= 0 {
-		if s := &r.Strategies[i]; len(s.Diagnosis.Problems) > 0 && describeCause(s) != "" && explains(s.Diagnosis.Causes[0].Kind, t) {
-			return describeCause(s)
+		s := &r.Strategies[i]
+		for j, d := range s.Diagnostics {
+			needsMore := t.Quantity.Metric == "throughput" && t.Quantity.IsOverall() && t.Op.IsGreater()
+			if slices.Contains(d.SLOs, t.Expr) || needsMore && j == 0 && d.Severity >= result.Minor {
+				return sentence(describeDiagnostic(s, &d))
+			}
 		}
 	}
 	off := float64(t.Value/t.Limit) - 1
@@ -138,15 +142,4 @@ func failureReason(r *result.Result, t result.Threshold) string {
 		return fmt.Sprintf("%.0fx the limit", off+1)
 	}
 	return text.Percent(off) + " above the limit"
-}
-
-// explains reports whether a strategy's leading cause is the reason why it fails t.
-func explains(cause result.CauseKind, t result.Threshold) bool {
-	if t.Quantity.Metric == "throughput" && t.Quantity.IsOverall() {
-		return t.Op.IsGreater()
-	}
-	const general = "p50 p90 p95 p99 p99.9 mean max errors.rate errors.count unanswered outage.longest recovery_time lost_writes"
-	isUpperBound := t.Op.IsLess() || t.IsLimit
-	isGeneral := t.Quantity.IsOverall() && slices.Contains(strings.Fields(general), t.Quantity.Metric)
-	return isUpperBound && (isGeneral || slices.Contains(result.CausesOfMiss(t.Condition), cause))
 }

@@ -34,12 +34,15 @@ func verdict(r *result.Result) (lines []doc.Line) {
 			}
 			lines = append(lines, line("LOAD", describeLoad(ref)))
 		}
-		if ref.Diagnosis.Outcome == result.HasProblem {
+		switch cause := describeCause(ref); {
+		case ref.Diagnosis.Outcome != result.HasProblem:
+			lines = append(lines, line("RESULT", strings.TrimSpace(describePerformance(ref)+". "+cause)))
+		case cause == "":
 			lines = append(lines, line("PROBLEM", describeProblem(ref)))
-		} else {
-			lines = append(lines, line("RESULT", strings.TrimSpace(describePerformance(ref)+". "+describeCause(ref))))
+		default:
+			lines = append(lines, line("PROBLEM", cause), line("", describeProblem(ref)))
 		}
-		lines = append(lines, diagnosisLines(ref)...)
+		lines = append(lines, furtherLines(ref)...)
 		lines = append(lines, workingLines(g)...)
 		for _, o := range outcomeLabels {
 			for i, msg := range outcomeSentences(g, o.outcome) {
@@ -60,13 +63,13 @@ func verdict(r *result.Result) (lines []doc.Line) {
 // caveats returns warnings about things that the averages hide: an outlier seed, an
 // event that never fired, or a run that was too short.
 func caveats(r *result.Result) []doc.Line {
-	return slices.Concat(worstSeeds(r), untestedLines(r), findingLines(r, longCycle, "SHORT RUN"))
+	return slices.Concat(worstSeeds(r), untestedLines(r), findingLines(r, result.LongCycle, "SHORT RUN"))
 }
 
 // untestedLines reports the events that never happened or did not finish, and the strategies
 // about which the run therefore says nothing.
 func untestedLines(r *result.Result) []doc.Line {
-	lines := findingLines(r, missedEvent, "NOT TESTED")
+	lines := findingLines(r, result.MissedEvent, "NOT TESTED")
 	var names []string
 	for _, s := range baselineFirst(r) {
 		if s.Diagnosis.Outcome == result.NotTested {
@@ -110,12 +113,12 @@ func worstSeeds(r *result.Result) (lines []doc.Line) {
 
 // findingLines returns a line for each distinct finding of the given rule. It names the
 // affected strategies unless the finding applies to all of them.
-func findingLines(r *result.Result, rule, label string) (lines []doc.Line) {
+func findingLines(r *result.Result, rule result.Rule, label string) (lines []doc.Line) {
 	var all messageGroups
 	for _, s := range baselineFirst(r) {
-		for _, f := range s.Findings {
+		for _, f := range s.Diagnostics {
 			if f.Rule == rule {
-				all.add(s.Name, f.Text)
+				all.add(s.Name, f.Message)
 			}
 		}
 	}
@@ -128,12 +131,6 @@ func findingLines(r *result.Result, rule, label string) (lines []doc.Line) {
 	}
 	return lines
 }
-
-// Findings with these rules are shown as caveats rather than in the details.
-const (
-	missedEvent = "missed-event"
-	longCycle   = "long-cycle"
-)
 
 // groupByReference groups the strategies that were run by their reference. The reference
 // is the first element of each group.
@@ -165,7 +162,7 @@ func describeLoad(s *result.Strategy) string {
 	}
 }
 
-// describeProblem states the strategy's most severe problem and its cause.
+// describeProblem states the strategy's most severe problem.
 func describeProblem(s *result.Strategy) string {
 	msg := ""
 	switch s.Diagnosis.Problems[0] {
@@ -181,10 +178,8 @@ func describeProblem(s *result.Strategy) string {
 		if s.Throughput.Mean*noChangeAbove > s.Offered {
 			msg = fmt.Sprintf("%s serves %s, but its latency keeps growing", s.Name, text.Rate.Mean(s.Throughput))
 		}
-		if hasFinding(s, "job-backlog") {
-			msg = fmt.Sprintf("%s accepts %s, but its job queue keeps growing", s.Name, text.Rate.Mean(s.Throughput))
-		} else if s.Client.Queued > 0 {
-			msg = fmt.Sprintf("%s accepts %s, but its write queue keeps growing", s.Name, text.Rate.Mean(s.Throughput))
+		if s.Client.Queued > 0 {
+			msg = fmt.Sprintf("%s accepts %s, but its backlog keeps growing", s.Name, text.Rate.Mean(s.Throughput))
 		}
 		if s.OverloadedSeeds > 0 && s.OverloadedSeeds < s.Seeds {
 			msg += fmt.Sprintf(" in %d of %d runs", s.OverloadedSeeds, s.Seeds)
@@ -198,47 +193,12 @@ func describeProblem(s *result.Strategy) string {
 		msg = fmt.Sprintf("%s: %s, P99 %s", s.Name, describeOutage(s), formatLatency(s.Latency.P99.Mean))
 	case result.LostMessages:
 		msg = s.Name + ": " + describeLostMessages(s)
-	case result.ResyncLoop:
-		msg = describePerformance(s) + ", but a replica does not stay in sync"
-	case result.Unsustainable:
-		msg = describePerformance(s) + ", but cannot sustain that"
-	case result.SilentFailure:
-		msg = describePerformance(s) + ", but " + describeHarm(s)
 	case result.MissesLimits:
 		msg = describePerformance(s) + ", but violates " + violatedSLOs(s)
-	case result.NearLimit:
+	default: // the metrics look normal, and only the cause shows the problem
 		msg = describePerformance(s)
 	}
-	if len(s.Diagnosis.Causes) == 0 {
-		return msg + "."
-	}
-	c := &s.Diagnosis.Causes[0]
-	return msg + ". " + sentence(s, causeClause(s, c)+hostEvidence(s, c))
-}
-
-// describeHarm says what goes wrong in a strategy whose operations succeed.
-func describeHarm(s *result.Strategy) string {
-	if hasFinding(s, "dropped-jobs") {
-		return "data is lost"
-	}
-	for _, c := range s.Diagnosis.Causes {
-		switch c.Kind {
-		case result.CauseEviction, result.CauseEmptyRestart:
-			return "data is lost"
-		case result.CauseQueueBacklog, result.CauseClientBacklog:
-			return "data piles up without bound"
-		case result.CauseMaxClients:
-			return "connections are rejected"
-		case result.CauseFalseFailover:
-			return "a running primary is replaced"
-		case result.CauseOutOfMemory, result.CauseSlowReader, result.CauseSlowSubscriber:
-			if hasFinding(s, "growing-buffers") {
-				return "unsent output piles up"
-			}
-			return "a memory limit is reached"
-		}
-	}
-	return "the cluster is degraded"
+	return msg + "."
 }
 
 // topErrorClause returns a clause that names the most frequent error, or "" if there
@@ -326,7 +286,7 @@ func workingLines(group []*result.Strategy) (lines []doc.Line) {
 	first := all[0]
 	msg := describePerformance(first)
 	if n := busiestNode(first); n.Utilization >= minNotableShare {
-		msg = strings.TrimSuffix(msg, ", no errors") + fmt.Sprintf(", %s at %s CPU", inProductTerms(first, n.ID), text.Percent(n.Utilization))
+		msg = strings.TrimSuffix(msg, ", no errors") + fmt.Sprintf(", %s at %s CPU", first.Label(n.ID), text.Percent(n.Utilization))
 	}
 	if first.Control != nil && first.Control.Longest.Mean > 0 {
 		msg += ", outage " + longestOutage(first.Control)
@@ -349,7 +309,7 @@ func workingLines(group []*result.Strategy) (lines []doc.Line) {
 	var also, limited []string
 	for _, s := range all[1:] {
 		if s.Diagnosis.Has(result.NearLimit) && !first.Diagnosis.Has(result.NearLimit) {
-			limited = append(limited, fmt.Sprintf("%s (%s)", s.Name, describeUtilization(&s.Diagnosis.Bottleneck)))
+			limited = append(limited, fmt.Sprintf("%s (%s utilized)", s.Name, text.Percent(s.Utilization())))
 		} else {
 			also = append(also, s.Name)
 		}
@@ -363,22 +323,10 @@ func workingLines(group []*result.Strategy) (lines []doc.Line) {
 	return append(lines, remainingOutages(all)...)
 }
 
-// describeUtilization names the resource of a bottleneck and says how heavily it is used.
-func describeUtilization(b *result.Bottleneck) string {
-	resource := cmp.Or(map[result.BottleneckKind]string{
-		result.ByNetwork: "network", result.ByClient: "client CPU", result.ByConnections: "connection pool",
-		result.ByProxy: "proxy CPU", result.ByDatabase: "database",
-	}[b.Kind], "CPU")
-	if b.ToS > 0 {
-		return resource + " peaks at " + text.Percent(b.Utilization)
-	}
-	return resource + " at " + text.Percent(b.Utilization)
-}
-
 // describePostponement says when the problem returns for a strategy that only postpones it.
 func describePostponement(s *result.Strategy) string {
 	for _, f := range s.Accounting.Failures {
-		if f.Cause == result.CauseOutOfMemory && f.Operations > 0 {
+		if f.Rule == result.OutOfMemory && f.Operations > 0 {
 			return "memory is full again at " + formatSeconds(f.Period.FromS)
 		}
 	}
@@ -412,7 +360,7 @@ func outcomeSentences(group []*result.Strategy, outcome result.Outcome) (msg []s
 		if s.Diagnosis.Outcome != outcome {
 			continue
 		}
-		why, name := inProductTerms(s, explainOutcome(s, ref)), s.Name
+		why, name := explainOutcome(s, ref), s.Name
 		if figure := keyMetric(s, ref); figure != "" {
 			name = fmt.Sprintf("%s (%s)", name, figure)
 		}
@@ -468,14 +416,12 @@ func hasSameLoad(s, ref *result.Strategy) bool {
 	return math.Abs(s.Offered-ref.Offered) <= loadTolerance*max(s.Offered, ref.Offered)
 }
 
-// blockingKinds are the bottlenecks that may not show up in the P99.
-var blockingKinds = []result.BottleneckKind{result.ByBlocking, result.ByFork, result.ByDisk}
-
 // explainOutcome explains why s does not solve the problem of its reference. It returns
 // "" if there is nothing to add to the outcome's label.
 func explainOutcome(s, ref *result.Strategy) string {
 	d := &s.Diagnosis
 	waiting := s.Unanswered() - s.Errors.Rate
+	hasNewCause := s.Cause() != nil && ref.Diagnostic(result.Minor, s.Cause().Rule) == nil
 	switch {
 	case d.Outcome == result.DoesLess:
 		return d.Shortfall.Workload + " gets only " + text.Percent(d.Shortfall.Share) + " as much useful work done"
@@ -489,29 +435,21 @@ func explainOutcome(s, ref *result.Strategy) string {
 		return text.Plural(s.Cost.LostWrites, "acknowledged write") + " lost"
 	case d.Has(result.OperationsFail) && d.Has(result.Unavailable) && waiting >= minNotableShare:
 		return describeFailures(s) + ", and " + text.Percent(waiting) + " are still waiting"
-	case d.Has(result.OperationsFail) && len(d.Causes) > 0 && ref.Diagnosis.Cause(d.Causes[0].Kind) == nil && d.Causes[0].Kind != result.CauseUnknown:
-		return describeFailures(s) + " because of " + causeLabels[d.Causes[0].Kind]
+	case d.Has(result.OperationsFail) && hasNewCause:
+		return describeFailures(s) + " because of " + s.Cause().Title
 	case d.Has(result.OperationsFail):
 		return describeFailures(s)
 	case d.Has(result.Overloaded):
-		return remainingBottleneck(s, ref)
+		return remainingCause(s, ref)
 	case d.Has(result.Unavailable) && s.Latency.P90 >= 1e6:
 		return describeOutage(s) + ", and 10% of operations take " + formatLatency(s.Latency.P90) + " or longer"
 	case d.Has(result.Unavailable):
 		return describeOutage(s)
 	case d.Has(result.LostMessages):
 		return describeLostMessages(s)
-	case d.Has(result.ResyncLoop), d.Outcome == result.NoHelp && ref.Diagnosis.Has(result.ResyncLoop):
-		return "a replica keeps needing full resyncs"
-	case d.Has(result.SilentFailure):
-		return describeHarm(s)
-	case d.Has(result.Unsustainable) && len(d.Causes) > 0:
-		return causeClause(s, &d.Causes[0])
-	case d.Has(result.NearLimit) && ref.Diagnosis.Outcome == result.HasProblem,
-		d.Outcome == result.Worse && d.Bottleneck.Kind != "",
-		d.Outcome == result.Similar && slices.Contains(blockingKinds, d.Bottleneck.Kind) &&
-			d.Bottleneck.Kind != ref.Diagnosis.Bottleneck.Kind:
-		return remainingBottleneck(s, ref)
+	case d.Has(result.SilentFailure), (d.Has(result.NearLimit) || d.Has(result.Wasteful)) && ref.Diagnosis.Outcome == result.HasProblem,
+		hasNewCause && (d.Outcome == result.Worse || d.Outcome == result.Similar):
+		return remainingCause(s, ref)
 	case d.Has(result.MissesLimits) && ref.Diagnosis.Has(result.MissesLimits) && d.Outcome == result.Worse:
 		return "P99 " + formatLatency(s.Latency.P99.Mean) + ", and still violates " + violatedSLOs(s)
 	case d.Has(result.MissesLimits) && ref.Diagnosis.Has(result.MissesLimits):

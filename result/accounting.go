@@ -1,124 +1,44 @@
 package result
 
-// Accounting holds the evidence from which a [Diagnosis] is made: where the time went, why
-// operations failed, and what the scenario's events did.
+// Accounting says where the time went, why operations failed, and what the scenario's events did.
 type Accounting struct {
-	// Profile, Link and Database describe one run, because problems happen at different times and nodes
-	// in different runs. It is the run with the most errors, or else the first overloaded one,
-	// or else the first.
-	Profile  Profile      `json:"profile" seeds:"first"`
-	Link     Link         `json:"link,omitzero" seeds:"first"`     // zero if bandwidth is unlimited
-	Database DatabaseLoad `json:"database,omitzero" seeds:"first"` // zero if there is none
+	// Profile describes one run, because problems happen at different times and nodes in different
+	// runs. It is the run with the most errors, or else the first overloaded one, or else the first.
+	Profile Profile `json:"profile" seeds:"first"`
 
-	Failures []FailureCount `json:"failures" seeds:"by Cause"`
+	Failures []FailureCount `json:"failures" seeds:"by Rule"`
 	Events   []EventRecord  `json:"events" seeds:"by Event"` // in the order of the scenario
-	Fault    *Fault         `json:"fault,omitempty"`
-	Factors  []Factor       `json:"factors,omitempty" seeds:"first"` // from the same run as Profile
+	Fault    *Fault         `json:"fault,omitempty"`         // nil if no node or link failed
+
+	AlwaysMissed []Condition `json:"always_missed_slos,omitempty" seeds:"first"` // the SLOs that every run violates
 }
-
-// A Factor is a setting that turns a trigger into an outage, determines its length, or multiplies
-// the load. It matters only if the diagnosis finds one of its causes.
-type Factor struct {
-	Causes []CauseKind `json:"causes"`
-	Text   string      `json:"text"` // a clause that gives the setting, its value and its effect
-}
-
-// A Saturation says when a resource was more than 90% utilized.
-type Saturation struct {
-	// Period spans all episodes. It is zero if the resource was saturated either for nearly the
-	// whole run or not at all.
-	Period   Period  `json:"period,omitzero"`
-	Episodes int     `json:"episodes,omitzero"`  // number of separate episodes in Period
-	LongestS float64 `json:"longest_s,omitzero"` // length of the longest episode
-
-	// Utilization is the mean over the episodes, or over the whole run if Period is zero.
-	Utilization float64 `json:"utilization"`
-}
-
-// Temporary reports whether the resource was saturated for only part of the run.
-func (s *Saturation) Temporary() bool { return s.Episodes > 0 }
 
 // A Profile says what the main thread of one node did. It describes the node that delayed
-// clients the most. If the node was saturated for only part of the run, the profile covers only
-// that part.
+// clients the most.
 type Profile struct {
-	Node       string     `json:"node"`
-	Saturation Saturation `json:"saturation"`
-	Peers      int        `json:"peers"`                // nodes in use with the same role as Node, including Node
-	OtherNodes int        `json:"other_nodes,omitzero"` // other peers that were saturated at the same time
-	GetUs      float64    `json:"get_us"`               // time to serve a small GET, as a yardstick for other costs
-
-	Work []WorkUsage `json:"work"` // sorted by CPU, highest first
-
-	// The remaining fields come from a sample of the commands with keys. The shares are of the
-	// time that those commands took.
-	Key       string  `json:"key,omitempty"` // the key with the largest share
-	KeySlot   int     `json:"key_slot"`
-	KeyShare  float64 `json:"key_share"`
-	KeyCalls  float64 `json:"key_command_share"` // Key's exact share of the node's commands in the whole run; 0 if unknown
-	Slot      int     `json:"slot"`              // the slot with the largest share; -1 if there are no slots
-	SlotKeys  int     `json:"slot_keys"`
-	SlotShare float64 `json:"slot_share"`
-	SlotCalls float64 `json:"slot_command_share"` // like KeyCalls
-	HashTag   string  `json:"hash_tag,omitempty"` // the hash tag of a key in Slot, without braces
-	Workload  string  `json:"workload,omitempty"` // the workload whose rate surged during the episodes, if any
-	Resent    float64 `json:"resent_share"`       // share of retries and redirected commands
+	Node        string      `json:"node"`
+	Period      Period      `json:"period,omitzero"` // when the node delayed clients; zero for the whole run
+	Utilization float64     `json:"utilization"`
+	Work        []WorkShare `json:"work"`         // the shares of at least 1%, largest first
+	Sockets     float64     `json:"socket_share"` // share of the busy time that goes to socket I/O
 }
 
-// A WorkUsage is the main thread time that one category of work took in a [Profile].
-type WorkUsage struct {
-	Work Work `json:"work"`
-	// Name is the command for WorkCommands and WorkTopology, and the scenario event for WorkStall and WorkFlush.
-	Name string `json:"name,omitempty"`
-
-	CPU      float64 `json:"cpu"`                // utilization that it caused
-	UsualCPU float64 `json:"usual_cpu,omitzero"` // the same outside the episodes of a temporary saturation
-
-	// The remaining fields cover the whole run.
-	LongestUs  float64 `json:"longest_us,omitzero"`  // longest uninterrupted piece; 0 if all were very short
-	DelayUs    float64 `json:"delay_us,omitzero"`    // mean time that a request waits for a long piece to end
-	OtherNodes int     `json:"other_nodes,omitzero"` // other primaries that it blocked for at least half as long
-
-	CallUs       float64 `json:"call_us,omitzero"`       // mean time per call of a command
-	CallBytes    float64 `json:"call_bytes,omitzero"`    // mean size of its reply or, for a write, of its request
-	CommandShare float64 `json:"command_share,omitzero"` // its share of the node's commands
-	Key          string  `json:"key,omitempty"`          // the key of its slowest call, if that stands out
-	KeyBytes     float64 `json:"key_bytes,omitzero"`     // the size of Key's value, if it is far above CallBytes
-	Constant     bool    `json:"constant,omitzero"`      // the command is O(1), so only the size of a value can make it slow
-}
-
-// A DatabaseLoad describes the load on the database behind the cache.
-type DatabaseLoad struct {
-	Saturation Saturation `json:"saturation"`
-	KeysExpire bool       `json:"keys_expire,omitzero"` // cached keys have a TTL, which may explain the misses
-}
-
-// A Link describes the busiest network interface.
-type Link struct {
-	Node       string     `json:"node"`
-	Saturation Saturation `json:"saturation"`
-	OtherNodes int        `json:"other_nodes,omitzero"` // other nodes whose interfaces were saturated as well
-	Inbound    bool       `json:"inbound,omitzero"`     // the traffic flows toward the nodes
-	Client     bool       `json:"client,omitzero"`      // the interface is that of a client process, which Node names
-
-	// Traffic is the largest part of the traffic over the whole run: WorkCommands, WorkTopology,
-	// WorkReplication, WorkFanOut, WorkClusterBus or WorkMigration.
-	Traffic   Work    `json:"traffic"`
-	Command   string  `json:"command,omitempty"`   // the command with the most traffic
-	CallBytes float64 `json:"call_bytes,omitzero"` // mean bytes per call, or the size of Key if it stands out
-	Key       string  `json:"key,omitempty"`       // the key that stands out by its size or its calls, if any
+// A WorkShare is one row of a [Profile].
+type WorkShare struct {
+	Name  string  `json:"name"`  // a command, or a phrase such as "deleting expired keys"
+	Share float64 `json:"share"` // share of the node's busy time
 }
 
 // A FailureCount sums the failures that have one cause, as determined from the true state of the
 // cluster at the moment of each failure.
 type FailureCount struct {
-	Cause      CauseKind `json:"cause"`
-	Operations float64   `json:"operations"`           // failed operations
-	Retried    float64   `json:"retried"`              // those of them that had been retried
-	OutageS    float64   `json:"outage_s,omitzero"`    // approximate time for which it made slots unavailable
-	Node       string    `json:"node"`                 // the node with the most such failures
-	OtherNodes int       `json:"other_nodes,omitzero"` // other nodes with at least a tenth as many
-	Period     Period    `json:"period" seeds:"first"` // from the first failed operation to the last
+	Rule       Rule    `json:"rule"`
+	Title      string  `json:"title"`                // as in [Diagnostic]
+	Operations float64 `json:"operations"`           // failed operations
+	Retried    float64 `json:"retried"`              // those of them that had been retried
+	OutageS    float64 `json:"outage_s,omitzero"`    // approximate time for which it made slots unavailable
+	Node       string  `json:"node"`                 // the node with the most such failures
+	Period     Period  `json:"period" seeds:"first"` // from the first failed operation to the last
 }
 
 // An EventRecord says what became of a scenario event.
@@ -128,4 +48,50 @@ type EventRecord struct {
 	// Unfinished is the number of seeds in which the run ended before the event had begun or,
 	// for a slot migration or rolling restart, before it had ended.
 	Unfinished int `json:"unfinished_seeds,omitzero" seeds:"sum"`
+}
+
+// A Period is a span of time, in seconds since the start of the run.
+type Period struct {
+	FromS   float64 `json:"from_s"`
+	ToS     float64 `json:"to_s"`
+	Ongoing bool    `json:"ongoing,omitzero"` // it lasts until the end of the run
+}
+
+// A Trigger describes a scenario event that has begun.
+type Trigger struct {
+	Event    string  `json:"event,omitempty"`                  // name of the scenario event
+	Action   string  `json:"action"`                           // what it does, such as "kill", "stall" or "scale-out"
+	Subjects []Ref   `json:"subjects,omitempty" seeds:"first"` // what it acts on
+	AtS      float64 `json:"at_s"`                             // time since the start of the run
+	Varies   bool    `json:"varies,omitzero"`                  // the time differs between seeds, and AtS is that of the first
+}
+
+// A Fault tells the story of the faults in a run: what failed, for how long, whether the
+// cluster recovered, and the state afterwards.
+type Fault struct {
+	Trigger   Trigger `json:"trigger" seeds:"first"` // the first fault
+	Others    int     `json:"others,omitzero"`       // number of later faults
+	Nodes     int     `json:"nodes"`                 // nodes that the faults hit
+	Failovers float64 `json:"failovers"`             // shards that failed over
+
+	// Recovered reports whether every slot is served at the end of the run and operations
+	// no longer fail because of the fault.
+	// If some seeds do not recover, the story is that of those seeds.
+	Recovered        bool `json:"recovered"`
+	UnrecoveredSeeds int  `json:"unrecovered_seeds,omitzero" seeds:"sum"`
+	// RecoveryS is the time from the first fault until the recovery. Without a recovery, it is
+	// the time until the end of the run.
+	RecoveryS float64 `json:"recovery_s"`
+
+	Failed      float64 `json:"failed_operations"` // operations that failed during RecoveryS
+	FailedShare float64 `json:"failed_share"`      // their share of all operations in that time
+	LostWrites  float64 `json:"lost_writes"`       // acknowledged writes that were lost
+
+	// CPUAfter is the main thread utilization of BusiestAfter, the busiest node after the
+	// recovery. Both are zero if the run ends too early to tell.
+	CPUAfter     float64 `json:"cpu_after,omitzero" seeds:"max"`
+	BusiestAfter string  `json:"busiest_after,omitempty" seeds:"some"`
+	// Unprotected is the number of primaries that had a replica before the fault and have no
+	// running replica at the end of the run.
+	Unprotected int `json:"unprotected_primaries,omitzero"`
 }

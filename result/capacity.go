@@ -67,7 +67,6 @@ type CapacityLimit struct {
 	Node  string    `json:"node,omitzero"`
 	Slot  int       `json:"slot"` // -1 if no slot stands out
 	Key   string    `json:"key,omitzero"`
-	Keys  int       `json:"keys,omitzero"`  // number of keys in the slot, if no single key is the cause
 	Value int       `json:"value,omitzero"` // with Vary, the value at which the limit fails
 	Text  string    `json:"text"`           // one-sentence explanation
 

@@ -41,8 +41,8 @@ type StrategyChanges struct {
 	Name             string         `json:"name"`
 	Offered          [2]float64     `json:"offered_load"`      // ops/s sent by open-loop workloads, before and after
 	Metrics          []MetricChange `json:"metrics"`           // every compared metric, changed or not
-	NewFindings      []Finding      `json:"new_findings"`      // findings only in the second result
-	ResolvedFindings []Finding      `json:"resolved_findings"` // findings only in the first result
+	NewFindings      []Diagnostic   `json:"new_findings"`      // findings only in the second result
+	ResolvedFindings []Diagnostic   `json:"resolved_findings"` // findings only in the first result
 	Reason           string         `json:"reason"`            // why a metric got worse; empty if none did or the cause is unknown
 
 	// Thresholds that do not pass in the second result are in StillFailing if they also failed
@@ -63,16 +63,13 @@ func (s *StrategyChanges) Fails() bool {
 		slices.ContainsFunc(s.Metrics, func(m MetricChange) bool { return !m.WithinTolerance })
 }
 
-// IsHarmful reports whether a new finding is a regression regardless of the metrics. A
-// failover does not count, because the outage metric already covers it.
-func (s *StrategyChanges) IsHarmful(f Finding) bool {
-	switch f.Rule {
-	case "failover", "manual-failover", "client-sampler", "long-cycle":
-		return false
-	case "evictions":
-		return !slices.ContainsFunc(s.ResolvedFindings, func(gone Finding) bool { return gone.Rule == "out-of-memory" })
-	}
-	return true
+// IsHarmful reports whether a new finding is a regression regardless of the metrics. It is not if it
+// replaces a more severe finding about the same part of the system, as when evictions replace
+// rejected writes.
+func (s *StrategyChanges) IsHarmful(f Diagnostic) bool {
+	return !slices.ContainsFunc(s.ResolvedFindings, func(gone Diagnostic) bool {
+		return gone.Area == f.Area && gone.Severity > max(f.Severity, Warning)
+	})
 }
 
 // A MetricChange is the change in one metric.

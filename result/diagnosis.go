@@ -2,59 +2,32 @@ package result
 
 import "slices"
 
-// A Diagnosis describes a strategy's problems and bottleneck, and how it compares with
+// A Diagnosis describes a strategy's problems, whose causes are in [Strategy.Diagnostics], and how it compares with
 // its reference, which is the first strategy that has the same offered load.
 type Diagnosis struct {
 	Reference        string      `json:"reference"` // name of the reference, which may be this strategy
 	Outcome          Outcome     `json:"outcome"`
-	Rank             int         `json:"rank,omitzero"`   // place among the strategies with the same reference, including it; 1 is the best
-	Score            []int       `json:"score,omitempty"` // the sort key that determines Rank; lower is better
-	Problems         []Problem   `json:"problems"`        // most severe first
-	Bottleneck       Bottleneck  `json:"bottleneck,omitzero"`
+	Rank             int         `json:"rank,omitzero"`               // place among the strategies with the same reference, including it; 1 is the best
+	Score            []int       `json:"score,omitempty"`             // the sort key that determines Rank; lower is better
+	Problems         []Problem   `json:"problems"`                    // most severe first
 	TradeOffs        []TradeOff  `json:"trade_offs"`                  // trade-offs compared with the reference
 	Shortfall        Shortfall   `json:"shortfall,omitzero"`          // zero unless the strategy does less useful work than the reference
 	FailingWorkloads []string    `json:"failing_workloads,omitempty"` // workloads in which most operations fail
 	MissedSLOs       []Condition `json:"missed_slos,omitempty"`       // scenario limits that the strategy misses
-
-	// Causes explains the problems, most important first. It leads with what dominates while
-	// the problem lasts, which may differ from the Trigger. It is empty if there is no problem
-	// and no resource stands out.
-	Causes  []Cause  `json:"causes"`
-	Period  Period   `json:"period,omitzero"`   // when the problem lasts
-	Trigger *Trigger `json:"trigger,omitempty"` // nil if no event precedes the problem
-	Fault   *Fault   `json:"fault,omitempty"`   // nil if no node or link failed
-
-	// CPU breaks down the busy time of CPUNode, the node that matters most during Period.
-	// Failures breaks down the failed operations. Both are sorted by share, largest first.
-	CPUNode  string         `json:"cpu_node,omitempty"`
-	CPU      []WorkShare    `json:"cpu,omitempty"`
-	Failures []FailureShare `json:"failures,omitempty"`
-	// RetriesExhausted is the share of the failed operations that had been retried.
-	RetriesExhausted float64 `json:"retries_exhausted,omitzero"`
 
 	// Untested names the scenario events that had not begun or not finished when the run
 	// ended. The run says nothing about them.
 	Untested []string `json:"untested_events,omitempty"`
 }
 
-// Cause returns the highest-ranked cause that has one of the given kinds, or nil.
-func (d *Diagnosis) Cause(kinds ...CauseKind) *Cause {
-	for i := range d.Causes {
-		if slices.Contains(kinds, d.Causes[i].Kind) {
-			return &d.Causes[i]
-		}
-	}
-	return nil
-}
-
 // Has reports whether the strategy has problem p.
 func (d *Diagnosis) Has(p Problem) bool { return slices.Contains(d.Problems, p) }
 
-// Severe reports whether the strategy has a problem other than [NearLimit].
+// Severe reports whether the strategy has a problem that does harm already.
 func (d *Diagnosis) Severe() bool { return len(d.Problems) > 0 && d.Problems[0].IsSevere() }
 
 // IsSevere reports whether p does harm already, as opposed to being a warning.
-func (p Problem) IsSevere() bool { return p != NearLimit }
+func (p Problem) IsSevere() bool { return p != NearLimit && p != Wasteful }
 
 // Best returns the best of the strategies that are compared with the named reference, or nil if
 // there is no such reference. It may be the reference itself.
@@ -152,62 +125,10 @@ const (
 	OperationsFail  Problem = "errors"         // more than 0.1% of operations fail
 	Unavailable     Problem = "outage"         // some slots are unavailable for a second or more
 	LostMessages    Problem = "lost-messages"  // subscribers miss more than 0.1% of the published messages
-	ResyncLoop      Problem = "resync-loop"    // a replica's full resynchronization keeps starting over
-	Unsustainable   Problem = "unsustainable"  // the traffic exceeds the baseline bandwidth, and burst credits will run out
-	SilentFailure   Problem = "silent-failure" // operations succeed, but data is lost, work piles up or connections are dropped
+	SilentFailure   Problem = "silent-failure" // operations succeed, but a diagnostic shows harm, such as work that piles up
 	MissesLimits    Problem = "misses-slo"     // misses a scenario limit, such as "p99 < 5ms"
-	NearLimit       Problem = "near-limit"     // the bottleneck is more than 90% utilized
-)
-
-// A Bottleneck is the resource or fault that limits a strategy's throughput, latency or
-// availability. It is a coarser summary of the first of [Diagnosis.Causes].
-type Bottleneck struct {
-	Kind        BottleneckKind `json:"kind"`
-	Node        string         `json:"node,omitempty"`
-	Utilization float64        `json:"utilization"` // utilization of the resource
-
-	// FromS and ToS bound the period in which Utilization is above 90%, in seconds since the
-	// start of the run. They are 0 if that is the whole run.
-	FromS float64 `json:"from_s,omitempty"`
-	ToS   float64 `json:"to_s,omitempty"`
-
-	Key          string  `json:"key,omitempty"`
-	OtherNodes   int     `json:"other_nodes,omitempty"`   // number of other primaries in the same state as Node
-	Workload     string  `json:"workload,omitempty"`      // the workload that sends the burst
-	Slot         int     `json:"slot"`                    // -1 if no slot stands out
-	Keys         int     `json:"keys,omitempty"`          // number of keys in Slot
-	Command      string  `json:"command,omitempty"`       // the command, or else the kind of work
-	CommandShare float64 `json:"command_share,omitempty"` // share of the node's commands that use Key, Slot or Command, over the whole run
-	CPUShare     float64 `json:"cpu_share,omitempty"`     // their share of the node's busy time
-	LongestUs    float64 `json:"longest_us,omitempty"`    // duration of the longest such command, fork or disk wait
-	Text         string  `json:"text,omitempty"`          // text of the finding that explains the bottleneck, if any
-}
-
-// A BottleneckKind names the saturated resource or the cause of a bottleneck.
-type BottleneckKind string
-
-// Values of BottleneckKind. The first group concerns a node's main thread.
-const (
-	ByNode       BottleneckKind = "node"       // no single cause
-	ByAllNodes   BottleneckKind = "nodes"      // all primaries are equally busy
-	ByKey        BottleneckKind = "key"        // a hot key
-	BySlot       BottleneckKind = "slot"       // a hot slot
-	ByCommand    BottleneckKind = "command"    // a few slow calls of one command
-	ByBurst      BottleneckKind = "burst"      // a burst of operations from one workload
-	ByBackground BottleneckKind = "background" // work that no client requested, such as loading data
-	ByBlocking   BottleneckKind = "blocking"   // the CPU is not saturated, but slow commands block all others
-	ByFork       BottleneckKind = "fork"       // the fork for a snapshot blocks all commands
-	ByDisk       BottleneckKind = "disk"       // the thread waits for fsync
-
-	ByCores       BottleneckKind = "cores"       // the cores of a machine shared by several nodes
-	ByNetwork     BottleneckKind = "network"     // a node's network interface
-	ByClient      BottleneckKind = "client"      // the clients' CPU
-	ByConnections BottleneckKind = "connections" // the connection pool
-	ByConsumers   BottleneckKind = "consumers"   // the consumers of a job queue
-	ByProxy       BottleneckKind = "proxy"       // the proxy's workers
-	ByDatabase    BottleneckKind = "database"    // the database behind the cache
-	ByMemory      BottleneckKind = "memory"      // a node's memory
-	ByFault       BottleneckKind = "fault"       // a fault, such as a dead primary
+	NearLimit       Problem = "near-limit"     // a resource is more than 90% utilized
+	Wasteful        Problem = "wasteful"       // nothing fails, but operations take far more time or work than they need
 )
 
 // A TradeOff is one trade-off of a strategy: a resource that it needs more of than its

@@ -10,10 +10,11 @@ import (
 //
 // Message is for display only. Code that acts on a diagnostic uses the other fields.
 type Diagnostic struct {
-	Rule     Rule     `json:"rule"`
-	Title    string   `json:"title"`         // the rule's short description, such as "a hot key"
-	Area     Area     `json:"area,omitzero"` // the part of the system that the rule is about
-	Severity Severity `json:"severity"`
+	Rule      Rule     `json:"rule"`
+	Title     string   `json:"title"`              // the rule's short description, such as "a hot key"
+	Principle string   `json:"principle,omitzero"` // explains this kind of problem to newcomers, in full sentences
+	Area      Area     `json:"area,omitzero"`      // the part of the system that the rule is about
+	Severity  Severity `json:"severity"`
 
 	// Weight orders the diagnostics of one severity, and ranges from 0 to 1. It is the share of
 	// all operations that fail or remain unserved because of the diagnostic or, if they are only
@@ -26,13 +27,29 @@ type Diagnostic struct {
 	Subjects []Ref  `json:"subjects"`           // the culprits, most important first, followed by where they are
 	Period   Period `json:"period,omitzero"`    // zero if it applies to the whole run
 
+	// Trigger names the scenario event that set the problem off, if it has outlasted that event, as
+	// when a short stall starts a retry storm.
+	Trigger string `json:"trigger,omitzero"`
+
 	Message string `json:"message"` // one clause, without a capital letter or a final period
 	// Values holds the measurements that Message quotes, by name. Times are in microseconds. The
 	// names [Utilization] and [Share] mean the same in every rule.
 	Values map[string]float64 `json:"values,omitempty"`
 
 	Settings []Contributor `json:"settings,omitempty"` // settings that make it possible or worse
-	SLOs     []string      `json:"slos,omitempty"`     // missed SLOs that it explains, as in [Threshold.Expr]
+	SLOs     []string      `json:"slos,omitempty"`     // missed SLOs that it explains, as in [Condition.Expr]
+
+	// Draft replaces Message and Values in the diagnostics of a single run, until the seeds are merged.
+	Draft []Span `json:"draft,omitempty"`
+}
+
+// A Span is part of a message: either text or, if it has a name, a measurement.
+type Span struct {
+	Text  string  `json:"text,omitzero"` // for a count, the noun in the singular
+	Name  string  `json:"name,omitzero"`
+	Unit  string  `json:"unit,omitzero"` // as in [Threshold.Unit], or "n" for a count and "x" for a factor
+	Value float64 `json:"value,omitzero"`
+	Max   bool    `json:"max,omitzero"` // several runs are combined by their maximum rather than their mean
 }
 
 // Names of [Diagnostic.Values] that several rules use.
@@ -43,6 +60,13 @@ const (
 
 // A Rule is the name of a diagnostic rule, such as "hot-key".
 type Rule string
+
+// The rules that reports treat specially. Package rules defines all of them.
+const (
+	MissedEvent Rule = "missed-event"  // a caveat
+	LongCycle   Rule = "long-cycle"    // a caveat
+	OutOfMemory Rule = "out-of-memory" // its failures say when a postponed problem returns
+)
 
 // A Contributor is a setting that turns a trigger into an outage, determines its length, or
 // multiplies the load.

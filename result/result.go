@@ -143,7 +143,6 @@ type Strategy struct {
 	Nodes           []Node          `json:"nodes"`
 	Slots           Slots           `json:"slots"`
 	Cost            Cost            `json:"cost"`
-	Findings        []Finding       `json:"findings" seeds:"first"`
 	Diagnostics     []Diagnostic    `json:"diagnostics" seeds:"first"` // by severity, with causes before their symptoms, and then by weight
 	Series          Series          `json:"series"`
 	Fingerprint     string          `json:"fingerprint"` // hash of all runs, as 16 hexadecimal digits
@@ -250,22 +249,22 @@ type Queue struct {
 
 // A Node holds the resource usage of one node.
 type Node struct {
-	ID             string           `json:"id"`          // such as "primary 0" or "replica 0.1"
-	Role           string           `json:"role"`        // "primary" or "replica", at the end of the run
-	Utilization    float64          `json:"utilization"` // main thread utilization
-	Commands       float64          `json:"commands_per_s"`
-	QueueMean      float64          `json:"queue_mean"` // mean number of requests waiting or executing
-	BytesIn        float64          `json:"bytes_in_per_s"`
-	BytesOut       float64          `json:"bytes_out_per_s"`
-	NIC            float64          `json:"nic_utilization"`            // utilization of the busier direction; 0 if bandwidth is unlimited
-	Cores          float64          `json:"cores_utilization,omitzero"` // utilization of the machine's cores; 0 if they are unlimited
-	HottestKey     string           `json:"hottest_key"`
-	KeyShare       float64          `json:"hottest_key_share"`                    // share of the node's commands that use HottestKey
-	CPU            []float64        `json:"cpu"`                                  // main thread utilization in each bucket of the Series
-	Memory         float64          `json:"memory_bytes,omitzero"`                // memory used by keys at the end of the run; 0 if maxmemory is not set
-	Calls          []Call           `json:"calls" seeds:"by Command"`             // sorted by CPU, highest first
-	Background     []BackgroundWork `json:"background,omitempty" seeds:"by Name"` // main thread time not caused by commands
-	NonblockingCPU []float64        `json:"nonblocking_cpu,omitempty"`            // the part of CPU, per bucket, that delayed no client
+	ID          string    `json:"id"`             // such as "primary 0" or "replica 0.1"
+	Label       string    `json:"label,omitzero"` // its name in the terms of a data grid; see [Strategy.Label]
+	Role        string    `json:"role"`           // "primary" or "replica", at the end of the run
+	Utilization float64   `json:"utilization"`    // main thread utilization
+	Commands    float64   `json:"commands_per_s"`
+	QueueMean   float64   `json:"queue_mean"` // mean number of requests waiting or executing
+	BytesIn     float64   `json:"bytes_in_per_s"`
+	BytesOut    float64   `json:"bytes_out_per_s"`
+	NIC         float64   `json:"nic_utilization"`            // utilization of the busier direction; 0 if bandwidth is unlimited
+	Cores       float64   `json:"cores_utilization,omitzero"` // utilization of the machine's cores; 0 if they are unlimited
+	HottestKey  string    `json:"hottest_key"`
+	KeyShare    float64   `json:"hottest_key_share"`            // share of the node's commands that use HottestKey
+	CPU         []float64 `json:"cpu"`                          // main thread utilization in each bucket of the Series
+	Memory      float64   `json:"memory_bytes,omitzero"`        // memory used by keys at the end of the run; 0 if maxmemory is not set
+	LongestUs   float64   `json:"longest_block_us" seeds:"max"` // longest uninterrupted piece of work; 0 if all were under 50 µs
+	Calls       []Call    `json:"calls" seeds:"by Command"`     // sorted by CPU, highest first
 
 	// MemoryFullS is when the data will reach maxmemory if it keeps growing as it does at the end
 	// of the run, in seconds since the start of the run. It is 0 if the data fits or is not growing.
@@ -294,14 +293,6 @@ type Call struct {
 	Longest    float64 `json:"longest_us" seeds:"max"` // duration of the slowest call
 	LongestKey string  `json:"longest_key"`            // key of the slowest call; empty unless it had exactly one
 	Internal   bool    `json:"internal,omitzero"`      // not sent by a client
-}
-
-// BackgroundWork is an activity other than a command that occupied or blocked a main thread.
-type BackgroundWork struct {
-	Name    string         `json:"name"`                   // such as "the event backup"
-	Kind    BottleneckKind `json:"kind"`                   // ByBackground, ByFork or ByDisk
-	CPU     []float64      `json:"cpu"`                    // share of time in each bucket of the Series
-	Longest float64        `json:"longest_us" seeds:"max"` // longest uninterrupted period
 }
 
 // Slots holds per-slot statistics.
@@ -348,15 +339,6 @@ type Cost struct {
 	PricePerMonth   float64 `json:"price_per_month,omitzero"`                                                 // Monthly.Total; 0 if the price of the nodes is unknown
 
 	Monthly *MonthlyCost `json:"monthly,omitzero"` // nil if the scenario has neither prices nor a node type
-}
-
-// A Finding reports that a run matches one of the rules of thumb that operators use to
-// spot problems.
-type Finding struct {
-	Rule    string  `json:"rule"`    // such as "hot-node"
-	Subject string  `json:"subject"` // such as "primary 1", "slot 3219", "key page:view:count"
-	Value   float64 `json:"value"`
-	Text    string  `json:"text"` // one-sentence description
 }
 
 // A Series holds metrics over time, in equal buckets that start at the beginning of the

@@ -192,34 +192,8 @@ func (o Outcome) validate() error {
 }
 
 func (p Problem) validate() error {
-	return oneOf(p, NothingSucceeds, LostWrites, Overloaded, OperationsFail, Unavailable, LostMessages, ResyncLoop, Unsustainable,
-		SilentFailure, MissesLimits, NearLimit)
-}
-
-func (k BottleneckKind) validate() error {
-	return oneOf(k, "", ByNode, ByAllNodes, ByKey, BySlot, ByCommand, ByBurst, ByBackground, ByBlocking, ByFork,
-		ByDisk, ByCores, ByNetwork, ByClient, ByConnections, ByConsumers, ByProxy, ByDatabase, ByMemory, ByFault)
-}
-
-func (k CauseKind) validate() error {
-	return oneOf(k,
-		CauseLoad, CauseImbalance, CauseHotKey, CauseHotSlot, CauseSlowCommand, CauseBigValues, CauseBurst,
-		CauseFanOut, CauseMonitor, CauseSplitBatches, CauseCrossSlot, CauseConnectionStorm, CauseTLSHandshakes, CauseTopologyQueries,
-		CauseRetryStorm, CauseStaleSlotMap, CausePoolExhausted, CauseMaxClients, CauseClientCPU,
-		CauseClientBacklog, CauseSlowReader, CauseSlowSubscriber, CauseQueueBacklog, CauseShortTimeout,
-		CauseExpiration, CauseEviction, CauseRehashing, CauseReplication, CauseResyncLoop, CauseClusterBus,
-		CauseMigration, CauseFork, CauseFsync, CauseLoading, CauseStall, CauseCPUThrottling, CauseCoreContention,
-		CauseBandwidth, CauseBandwidthCredits, CauseSlowNetwork, CauseOutOfMemory, CauseProxy, CauseDatabase, CauseNodeDown,
-		CausePartition, CauseNoQuorum, CauseNoReplica, CauseFailoverBlocked, CauseFalseFailover, CauseWritePause,
-		CauseSlotUnassigned, CauseTooFewReplicas, CauseReplicationLag, CauseSplitBrain, CauseNotPersisted, CauseEmptyRestart, CauseServerSlow,
-		CauseCrossZone, CauseStaleReads, CauseLostMessages, CauseUnknown)
-}
-
-func (w Work) validate() error {
-	return oneOf(w, "",
-		WorkCommands, WorkSockets, WorkConnections, WorkHandshakes, WorkTopology, WorkFanOut, WorkMonitor,
-		WorkCron, WorkExpiration, WorkEviction, WorkReplication, WorkClusterBus, WorkMigration, WorkFsync,
-		WorkFork, WorkLoading, WorkFlush, WorkStall, WorkThrottled, WorkCoreWait)
+	return oneOf(p, NothingSucceeds, LostWrites, Overloaded, OperationsFail, Unavailable, LostMessages,
+		SilentFailure, MissesLimits, NearLimit, Wasteful)
 }
 
 func (k TradeOffKind) validate() error {

@@ -3,12 +3,12 @@ package experiment
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"reflect"
 	"slices"
 	"strings"
 
 	"hotslot/internal/measurement"
+	"hotslot/internal/rules"
 	"hotslot/result"
 )
 
@@ -24,7 +24,11 @@ func average(mean estimator, samples []*sample) (s result.Strategy) {
 	}
 	s = combine(mean, runs, len(runs), "").Interface().(result.Strategy)
 	s.Overloaded = 2*s.OverloadedSeeds > s.Seeds
-	s.Findings = commonFindings(samples)
+	var diagnostics [][]result.Diagnostic
+	for _, one := range samples {
+		diagnostics = append(diagnostics, one.Diagnostics)
+	}
+	s.Diagnostics = rules.Merge(diagnostics)
 	combineAccounting(mean, &s.Accounting, samples)
 	if s.Control != nil {
 		s.Control.Marks = combineMarks(samples, s.Control.Marks)
@@ -44,8 +48,12 @@ func combineAccounting(mean estimator, a *result.Accounting, samples []*sample) 
 	worst := slices.MaxFunc(samples, func(x, y *sample) int {
 		return cmp.Or(cmp.Compare(x.Errors.Rate, y.Errors.Rate), x.OverloadedSeeds-y.OverloadedSeeds)
 	})
-	a.Profile, a.Link, a.Database = worst.Accounting.Profile, worst.Accounting.Link, worst.Accounting.Database
-	a.Factors = worst.Accounting.Factors
+	a.Profile = worst.Accounting.Profile
+	a.AlwaysMissed = slices.DeleteFunc(slices.Clone(a.AlwaysMissed), func(c result.Condition) bool {
+		return slices.ContainsFunc(samples, func(s *sample) bool {
+			return !slices.ContainsFunc(s.Accounting.AlwaysMissed, func(o result.Condition) bool { return o.Expr == c.Expr })
+		})
+	})
 	var faults []reflect.Value
 	for _, s := range samples {
 		if f := s.Accounting.Fault; f != nil && f.Recovered == (a.Fault.UnrecoveredSeeds == 0) {
@@ -221,36 +229,6 @@ func averageNode(n *result.Node, i int, samples []*sample) {
 	slices.SortStableFunc(n.Calls, func(x, y result.Call) int {
 		return cmp.Or(cmp.Compare(y.CPU, x.CPU), cmp.Compare(x.Command, y.Command))
 	})
-}
-
-// commonFindings returns the findings that occur in more than half of the runs, with
-// their mean value and the text of their first occurrence. If that occurrence is more
-// than 10% from the mean, the text says which run it describes.
-func commonFindings(samples []*sample) (kept []result.Finding) {
-	const near = 0.1
-	for run, r := range samples {
-		for _, f := range r.Findings {
-			same := func(g result.Finding) bool { return f.Rule == g.Rule && f.Subject == g.Subject }
-			if slices.ContainsFunc(kept, same) {
-				continue
-			}
-			var values []float64
-			for _, r := range samples {
-				if i := slices.IndexFunc(r.Findings, same); i >= 0 {
-					values = append(values, r.Findings[i].Value)
-				}
-			}
-			if 2*len(values) > len(samples) {
-				mean := studentMean(values).Mean
-				if math.Abs(f.Value-mean) > near*mean {
-					f.Text += fmt.Sprintf(" (run %d of %d)", run+1, len(samples))
-				}
-				f.Value = mean
-				kept = append(kept, f)
-			}
-		}
-	}
-	return kept
 }
 
 // combineFingerprints combines the runs' fingerprints in the manner of FNV-1a.

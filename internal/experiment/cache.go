@@ -36,6 +36,7 @@ func (c *Cache) key(p *plan, seed uint64, first bool, record *Focus) string {
 	hashValue(h, reflect.ValueOf(record))
 	hashValue(h, reflect.ValueOf(p.strategy.Settings))
 	hashValue(h, reflect.ValueOf(p.quantities))
+	hashValue(h, reflect.ValueOf(p.slos))
 	return hex.EncodeToString(h.Sum(nil)[:16])
 }
 

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"hotslot/internal/rules"
 	"hotslot/result"
 )
 
@@ -129,20 +130,19 @@ func servesAll(s *result.Strategy) bool {
 	return !s.Overloaded && math.Abs(s.Throughput.Mean-s.Offered) <= unserved*s.Offered
 }
 
-// findingsWithout returns the findings of s that other lacks. It omits a finding that a
-// node is busier than its peers if that node is at least as busy in other, because then
-// only the peers have changed.
-func findingsWithout(s, other *result.Strategy) (left []result.Finding) {
-	for _, f := range s.Findings {
-		same := func(o result.Finding) bool { return o.Rule == f.Rule && o.Subject == f.Subject }
+// findingsWithout returns the diagnostics of s that other lacks, apart from plain facts and symptoms. It
+// omits one about a resource that is at least as busy in other, because then only its peers have changed.
+func findingsWithout(s, other *result.Strategy) []result.Diagnostic {
+	return slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool {
+		same := func(o result.Diagnostic) bool {
+			return o.Rule == d.Rule && o.Severity > result.Info && (len(d.Subjects) == 0 || d.Subjects[0].Kind == result.NodeRef && d.Severity > result.Suspicious ||
+				slices.Contains(o.Subjects, d.Subjects[0]))
+		}
 		asBusy := func(n result.Node) bool {
-			return f.Rule == "cpu-imbalance" && n.ID == f.Subject && n.Utilization >= f.Value
+			return d.Rule == rules.CPUImbalance && n.ID == d.Name(result.NodeRef) && n.Utilization >= d.Values[result.Utilization]
 		}
-		if !slices.ContainsFunc(other.Findings, same) && !slices.ContainsFunc(other.Nodes, asBusy) {
-			left = append(left, f)
-		}
-	}
-	return left
+		return d.Severity == result.Info || d.CausedBy != "" || slices.ContainsFunc(other.Diagnostics, same) || slices.ContainsFunc(other.Nodes, asBusy)
+	})
 }
 
 // compare compares one metric. With the same seeds, it uses the interval of the paired

@@ -22,8 +22,8 @@ import (
 	"slices"
 	"sync"
 
-	"hotslot/internal/diagnosis"
 	"hotslot/internal/measurement"
+	"hotslot/internal/rules"
 	"hotslot/internal/scenario"
 	"hotslot/internal/score"
 	"hotslot/result"
@@ -135,12 +135,24 @@ type experiment struct {
 	auto     *result.AutoSeeds // nil if the number of seeds is fixed
 }
 
+// slosOf returns the SLOs of the named strategy: its thresholds that are fixed upper limits, and
+// capacity.slo.
+func slosOf(s *scenario.Scenario, strategy string) (all []result.Condition) {
+	for i, t := range slices.Concat(s.Thresholds, s.Limits) {
+		known := slices.ContainsFunc(all, func(c result.Condition) bool { return c.Expr == t.Expr })
+		if t.Strategy == strategy && !known && (t.IsLimit() || i >= len(s.Thresholds)) {
+			all = append(all, t.Condition)
+		}
+	}
+	return all
+}
+
 // prepare creates a plan for each strategy and builds its key tables. With a run cache,
 // the tables are built lazily because they may not be needed. The same goes for a run that
 // may have to wait for its turn, to save memory.
 func (e *experiment) prepare(ctx context.Context) error {
 	for _, s := range e.scenario.Strategies {
-		p := &plan{strategy: s, quantities: e.requiredQuantities(s.Name)}
+		p := &plan{strategy: s, quantities: e.requiredQuantities(s.Name), slos: slosOf(e.scenario, s.Name)}
 		p.build = sync.OnceValues(func() (*plan, error) { return newPlan(s, p.quantities, e.keyCache) })
 		e.plans = append(e.plans, p)
 		e.samples = append(e.samples, make([]*sample, e.scenario.Seeds))
@@ -258,7 +270,7 @@ func (e *experiment) runOne(ctx context.Context, p *plan, seed uint64) (*sample,
 		if err != nil {
 			return nil, err
 		}
-		return full.run(ctx, seed, options, first)
+		return full.run(ctx, seed, p.slos, options, first)
 	})
 	if cache != nil && err == nil {
 		cache.save(key, s)
@@ -324,7 +336,7 @@ func (e *experiment) result(partial bool) *result.Result {
 	for _, t := range s.Thresholds {
 		r.Thresholds = append(r.Thresholds, e.judge(t, paired))
 	}
-	diagnosis.Add(r)
+	rules.Conclude(r)
 	score.Add(r)
 	return r
 }

@@ -1,10 +1,11 @@
 package experiment
 
 import (
+	"strings"
+
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/client"
-	"strings"
 )
 
 // maxKeysToCopy is the largest key count for which copying every key is worth offering.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"hotslot/internal/measurement"
+	"hotslot/internal/rules"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim"
@@ -44,8 +45,9 @@ type plan struct {
 	strategy   scenario.Strategy
 	costs      cost.Model
 	workloads  []measurement.Workload
-	keys       keyspace.Dataset      // the keys of all workloads
-	quantities []result.Quantity     // quantities that thresholds need
+	keys       keyspace.Dataset  // the keys of all workloads
+	quantities []result.Quantity // quantities that thresholds need
+	slos       []result.Condition
 	stopAt     sim.Time              // if nonzero, stop the run early at this time
 	build      func() (*plan, error) // returns this plan with its key tables, building them on first use
 }
@@ -242,7 +244,7 @@ func (p *plan) counterKeys() (keys []wire.Key) {
 // run simulates the plan with a seed. Only the first seed's run gets a timeline, dumps
 // and a recording. After an invariant violation, the returned sample holds only the
 // events, if they were requested.
-func (p *plan) run(ctx context.Context, seed uint64, o Options, first bool) (*sample, error) {
+func (p *plan) run(ctx context.Context, seed uint64, slos []result.Condition, o Options, first bool) (*sample, error) {
 	if !first {
 		o.Dumps, o.Record = nil, nil
 	}
@@ -255,6 +257,7 @@ func (p *plan) run(ctx context.Context, seed uint64, o Options, first bool) (*sa
 	}
 	out := &sample{Strategy: *m.Strategy(), fingerprint: m.Fingerprint(), operations: m.Operations(),
 		events: m.Events(), dumps: m.Dumps()}
+	rules.Detect(m, &out.Strategy, slos)
 	if out.values, err = p.values(ctx, seed, m); err != nil {
 		return nil, err
 	}

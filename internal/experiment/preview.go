@@ -14,7 +14,7 @@ import (
 // If node CPU is the only resource that can saturate, Preview divides both the load and
 // the CPU speed by n and returns n. Otherwise it shortens the run and returns 1.
 func Preview(s *scenario.Scenario, n float64) (slower float64) {
-	s.Thresholds = nil // they apply only to the full run
+	s.Thresholds, s.Limits = nil, nil // they apply only to the full run
 	if slices.ContainsFunc(s.Strategies, func(s scenario.Strategy) bool { return !canRunInSlowMotion(&s.Settings) }) {
 		for i := range s.Strategies {
 			to := &s.Strategies[i].Settings

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hotslot/internal/measurement"
+	"hotslot/internal/rules"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim"
@@ -20,6 +21,7 @@ import (
 type Simulation struct {
 	plan       *plan
 	strategy   scenario.Strategy // the strategy as written, with its workloads in file order
+	slos       []result.Condition
 	cluster    *cluster.Cluster
 	workloadOf []int // workload index of each client demand
 	seen       int   // number of events that Observe has returned
@@ -33,7 +35,7 @@ func Start(s *scenario.Scenario, strategy string, seed uint64) (*Simulation, err
 			if err != nil {
 				return nil, err
 			}
-			run := &Simulation{plan: p, strategy: candidate}
+			run := &Simulation{plan: p, strategy: candidate, slos: slosOf(s, candidate.Name)}
 			run.cluster, run.workloadOf = p.assemble(seed, nil, nil)
 			return run, nil
 		}
@@ -71,6 +73,8 @@ func (s *Simulation) Result(ctx context.Context) (*result.Strategy, error) {
 	}
 	run := s.measure()
 	outcome := run.Strategy()
+	rules.Detect(run, outcome, s.slos)
+	outcome.Diagnostics = rules.Merge([][]result.Diagnostic{outcome.Diagnostics})
 	outcome.Timeline = run.Timeline()
 	sortInFileOrder(outcome.Workloads, &s.strategy.Settings)
 	outcome.Fingerprint = combineFingerprints([]*sample{{fingerprint: run.Fingerprint()}})

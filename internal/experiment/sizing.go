@@ -368,8 +368,8 @@ func (o *outcome) isIndivisible() bool {
 	if o.strategy == nil {
 		return false
 	}
-	b := &o.strategy.Diagnosis.Bottleneck
-	return o.failsAtAnyLoad() || b.Slot >= 0 && b.CommandShare >= singleSlotShare
+	cause := o.strategy.Cause()
+	return o.failsAtAnyLoad() || len(cause.Refs(result.SlotRef)) == 1 && cause.Values[result.Share] >= singleSlotShare
 }
 
 // curveValues returns the extra values for the latency curve. They surround the answer or,

@@ -11,7 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/client"
@@ -240,6 +239,7 @@ func (s *Searcher) simulate(ctx context.Context, t trial) (*outcome, error) {
 	for i := range one.Thresholds {
 		one.Thresholds[i].Strategy = t.strategy.Name
 	}
+	one.Limits = one.Thresholds
 	options := s.options
 	if options.Progress != nil {
 		options.Progress = func(int, int) {
@@ -381,18 +381,13 @@ func (o *outcome) limit() result.CapacityLimit {
 	}
 	s := *o.strategy
 	if o.failure != nil && !o.failsAtAnyLoad() { // the fault is not the bottleneck, because the failover is over
-		diagnosis.IgnoreFault(&s)
+		s.Diagnostics = slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool { return d.Area == result.Topology })
 	}
-	b := &s.Diagnosis.Bottleneck
-	if b.Kind == "" && (o.failedLimit.Quantity.IsUtilization() || maxUtilization(&s) >= DefaultMaxCPU) {
-		diagnosis.BlameHotSpot(&s)
-	}
-	l := result.CapacityLimit{SLO: o.failedLimit, Node: b.Node, Slot: b.Slot, Key: b.Key, Strategy: &s, Measured: o.measured}
-	switch b.Kind {
-	case result.BySlot:
-		l.Keys = b.Keys
-	case "":
-		l.Node, l.Slot = busiestNode(&s).ID, -1
+	cause := s.Cause()
+	l := result.CapacityLimit{SLO: o.failedLimit, Node: cmp.Or(cause.Name(result.NodeRef), busiestNode(&s).ID), Slot: -1,
+		Key: cause.Name(result.KeyRef), Strategy: &s, Measured: o.measured}
+	if hot := cause.Refs(result.SlotRef); len(hot) == 1 {
+		l.Slot = hot[0].ID
 	}
 	return l
 }

@@ -17,45 +17,15 @@ import (
 	"hotslot/sim/wire"
 )
 
-// accounting collects the evidence for a diagnosis. The nodes argument is the result of
-// [Run.nodeResults].
-func (r *Run) accounting(nodes []result.Node) result.Accounting {
-	return result.Accounting{Profile: r.profile(nodes), Link: r.link(), Database: r.database(), Failures: r.failureCounts(),
-		Events: r.eventRecords(), Fault: r.faultStory(nodes)}
+// FailurePeriod returns the time from the first failed operation in t to the last, or the zero value if
+// there is none.
+func (r *Run) FailurePeriod(t checker.Tally) result.Period {
+	return result.Period{FromS: seconds(t.First), ToS: seconds(t.Last), Ongoing: r.isOngoing(t)}
 }
 
-var causeKinds = [checker.NumCauses]result.CauseKind{
-	checker.NodeDown: result.CauseNodeDown, checker.NoReplica: result.CauseNoReplica, checker.NoQuorum: result.CauseNoQuorum,
-	checker.FailoverBlocked: result.CauseFailoverBlocked, checker.Partitioned: result.CausePartition,
-	checker.FalseFailover: result.CauseFalseFailover, checker.Loading: result.CauseLoading,
-	checker.StaleSlotMap: result.CauseStaleSlotMap, checker.SlotUnassigned: result.CauseSlotUnassigned,
-	checker.WritePause: result.CauseWritePause, checker.TooFewReplicas: result.CauseTooFewReplicas,
-	checker.Migrating: result.CauseMigration, checker.CrossSlot: result.CauseCrossSlot,
-	checker.OutOfMemory: result.CauseOutOfMemory, checker.MaxClients: result.CauseMaxClients,
-	checker.OutputLimit: result.CauseSlowReader, checker.PoolExhausted: result.CausePoolExhausted,
-	checker.ServerSlow: result.CauseServerSlow, checker.Unexplained: result.CauseUnknown,
-}
-
-// failureCounts sums the failures of all nodes by cause.
-func (r *Run) failureCounts() (all []result.FailureCount) {
-	tallies := r.cl.Failures()
-	for cause := range checker.NumCauses {
-		total := r.sumTallies(func(c checker.Cause) bool { return c == cause })
-		if total.Failed == 0 && total.Unavailable == 0 {
-			continue
-		}
-		weights := r.nodes.each(func(i int) float64 { return float64(tallies[i][cause].Failed) + float64(tallies[i][cause].Unavailable) })
-		most := slices.Max(weights)
-		f := result.FailureCount{Cause: causeKinds[cause], Operations: float64(total.Failed), Retried: float64(total.Retried),
-			OutageS: float64(total.Unavailable) * seconds(r.cl.Span.To) / float64(max(1, len(r.cl.BufferedWrites))),
-			Node:    r.cl.NodeName(slices.Index(weights, most)), OtherNodes: -1,
-			Period: result.Period{FromS: seconds(total.First), ToS: seconds(total.Last), Ongoing: r.isOngoing(total)}}
-		for _, w := range weights {
-			f.OtherNodes += int(indicator(10*w >= most))
-		}
-		all = append(all, f)
-	}
-	return all
+// OutageSeconds returns the approximate time for which the causes in t made slots unavailable.
+func (r *Run) OutageSeconds(t checker.Tally) float64 {
+	return float64(t.Unavailable) * seconds(r.cl.Span.To) / float64(max(1, len(r.cl.BufferedWrites)))
 }
 
 // sumTallies sums the tallies of all nodes for the causes that match.
@@ -63,14 +33,9 @@ func (r *Run) sumTallies(match func(checker.Cause) bool) (total checker.Tally) {
 	all := r.cl.Failures()
 	for i := range all {
 		for cause, t := range &all[i] {
-			if !match(checker.Cause(cause)) {
-				continue
+			if match(checker.Cause(cause)) {
+				total.Add(t)
 			}
-			if t.Failed > 0 && (total.Failed == 0 || t.First < total.First) {
-				total.First = t.First
-			}
-			total.Last = max(total.Last, t.Last)
-			total.Failed, total.Retried, total.Unavailable = total.Failed+t.Failed, total.Retried+t.Retried, total.Unavailable+t.Unavailable
 		}
 	}
 	return total
@@ -97,7 +62,7 @@ func (r *Run) eventRecords() (all []result.EventRecord) {
 			record.Trigger = r.trigger(i)
 		}
 		// An alert that never fires is an outcome of the run, not a gap in it.
-		if at == sim.Never && e.When.Rule == nil && r.timeline.whySkipped(&e.When) != "" || r.whyUnfinished(i) != "" {
+		if r.WhyIncomplete(i) != "" && (at != sim.Never || e.When.Rule == nil) {
 			record.Unfinished = 1
 		}
 		all = append(all, record)
@@ -105,14 +70,17 @@ func (r *Run) eventRecords() (all []result.EventRecord) {
 	return all
 }
 
-// whyUnfinished describes how far scenario event i had got when the run ended. It returns ""
-// unless the event is a slot migration or rolling restart in progress.
-func (r *Run) whyUnfinished(i int) string {
+// WhyIncomplete says why scenario event i never occurred, or how far it had got when the run ended. It
+// returns "" if the event is complete, or only waited for another one that never occurred.
+func (r *Run) WhyIncomplete(i int) string {
+	e := &r.cl.Config.Events[i]
+	if r.cl.Timeline.StartTimes[i] == sim.Never {
+		return r.timeline.whySkipped(&e.When)
+	}
 	if done, total := r.cl.Faults.RolloutProgress(i); done < total {
 		return fmt.Sprintf("%d of %d nodes had restarted and recovered when the run ended", done, total)
 	}
-	e := &r.cl.Config.Events[i]
-	if r.cl.Timeline.StartTimes[i] == sim.Never || !e.MovesSlots() {
+	if !e.MovesSlots() {
 		return ""
 	}
 	all := r.cl.Operator.Migrations()
@@ -131,39 +99,40 @@ func (r *Run) trigger(events ...int) result.Trigger {
 	e := &r.cl.Config.Events[events[0]]
 	t := result.Trigger{Event: e.Name, Action: string(e.Do), AtS: seconds(r.cl.Timeline.StartTimes[events[0]]),
 		Varies: e.When.Until > e.When.At}
-	var names []string
 	for _, i := range events {
-		names = append(names, r.targetNames(i)...)
-	}
-	if t.Subject = english.WordSeries(names, "and"); len(names) > maxListedNodes {
-		t.Subject = english.Plural(len(names), "node", "")
+		t.Subjects = append(t.Subjects, r.Targets(i)...)
 	}
 	return t
 }
 
-// targetNames returns the names of what scenario event i acted on.
-func (r *Run) targetNames(i int) (names []string) {
+// AllClients refers to all client processes.
+var AllClients = result.Ref{Kind: result.ClientRef, Name: "every client", ID: -1}
+
+// Targets returns what scenario event i acted on. A zone, machine, client or proxy is named as such,
+// and anything else by its nodes.
+func (r *Run) Targets(i int) (all []result.Ref) {
+	kinds := map[fault.SelectorKind]result.RefKind{fault.AtZone: result.ZoneRef, fault.AtMachine: result.MachineRef,
+		fault.AtClient: result.ClientRef, fault.AtProxy: result.ProxyRef}
 	e := &r.cl.Config.Events[i]
 	for _, s := range e.Nodes {
-		if label, ok := selectorLabels[s.Kind]; ok {
-			names = append(names, fmt.Sprint(label, " ", s.I))
+		if kind, ok := kinds[s.Kind]; ok {
+			all = append(all, result.Ref{Kind: kind, Name: fmt.Sprint(kind, " ", s.I), ID: s.I})
 		} else if s.Kind == fault.AtClients {
-			names = append(names, "the clients")
+			all = append(all, AllClients)
 		}
 	}
-	if len(names) < len(e.Nodes) {
-		names = nil
+	if len(all) < len(e.Nodes) {
+		all = nil
 		for _, id := range r.cl.Timeline.Targets[i] {
-			names = append(names, r.cl.NodeName(id))
+			all = append(all, r.nodeRef(id))
 		}
 	}
-	return names
+	return all
 }
 
-// selectorLabels names the selectors that are better described by themselves than by the nodes
-// that they select.
-var selectorLabels = map[fault.SelectorKind]string{fault.AtZone: "zone", fault.AtMachine: "machine",
-	fault.AtClient: "client", fault.AtProxy: "proxy"}
+func (r *Run) nodeRef(i int) result.Ref {
+	return result.Ref{Kind: result.NodeRef, Name: r.cl.NodeName(i), ID: i}
+}
 
 // faultActions lists the actions that take nodes out of service.
 var faultActions = []fault.Do{fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoRollingRestart, fault.DoFreeze, fault.DoPartition}

@@ -42,6 +42,16 @@ func newClientStats(cl *cluster.Cluster, all []Workload, workloadOf []int) *clie
 	return cs
 }
 
+// of returns the operations of the named workload, or of all workloads if there is no such workload.
+func (cs *clientStats) of(name string) *group {
+	for i, w := range cs.workloads {
+		if w.Spec.Name == name {
+			return &cs.groups[i]
+		}
+	}
+	return &cs.all
+}
+
 // origin returns the recorder of the origin database, or an empty one if there is no
 // origin.
 func (cs *clientStats) origin() *metrics.Recorder {

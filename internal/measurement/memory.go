@@ -1,6 +1,7 @@
 package measurement
 
 import (
+	"math"
 	"slices"
 
 	"hotslot/sim/cluster"
@@ -53,14 +54,14 @@ func (r *Run) memoryFullAt(i int) float64 {
 	return full
 }
 
-// bufferGrowth returns the rate, in bytes per second, at which the output buffers of node i grow
+// BufferGrowth returns the rate, in bytes per second, at which the output buffers of node i grow
 // at the end of the run. It returns 0 if they are small.
-func (r *Run) bufferGrowth(i int) float64 {
+func (r *Run) BufferGrowth(i int) float64 {
 	if i >= len(r.cl.MemorySamples) {
 		return 0
 	}
 	samples := r.cl.MemorySamples[i]
-	if samples[len(samples)-1].Buffers < bigBytes {
+	if samples[len(samples)-1].Buffers < 1<<20 {
 		return 0
 	}
 	return steadyGrowth(r.cl, samples, func(s cluster.MemorySample) int64 { return s.Buffers })
@@ -91,29 +92,76 @@ func (r *Run) unwrittenBytes(include func(Workload) bool) (bytes float64) {
 	return bytes
 }
 
-// whyMemoryIsFull explains why node i rejects writes: what filled its memory, and why eviction
-// does not free any.
-func (r *Run) whyMemoryIsFull(i int) string {
-	policy := r.cl.Config.Node.MaxmemoryPolicy
-	why := "maxmemory-policy " + policy + " cannot evict enough keys"
-	if policy == "noeviction" {
-		why = "maxmemory-policy is noeviction"
-	}
+// DataGrew reports whether the data on node i grew during the run by more than 1%, and by more than
+// the final size of its buffers.
+func (r *Run) DataGrew(i int) bool {
 	if i >= len(r.cl.MemorySamples) {
-		return why
+		return false
 	}
-	samples, elements := r.cl.MemorySamples[i], r.cl.ListElements
+	samples := r.cl.MemorySamples[i]
 	first, last := samples[0], samples[len(samples)-1]
-	longest, _ := r.cl.Nodes[0].DB().LongestList()
-	switch grew := last.Data-first.Data > last.Buffers && 100*(last.Data-first.Data) > last.Data; {
-	case !grew:
-		return why
-	case 10*elements[len(elements)-1] > 11*elements[0] && r.queues.growingJobs(r.cl) == 0:
-		return "collections such as " + r.cl.Config.Keys.Name(longest) + " grow without being trimmed, and " + why
-	case r.queues.growingJobs(r.cl) > 0:
-		return "jobs pile up in the queues, and " + why
-	case r.unwrittenBytes(func(w Workload) bool { return w.Spec.TTL.IsZero() }) > 0 && r.clients.all.Ops[wire.WriteOp] > 0:
-		return "the data keeps growing as new keys are written without a TTL, and " + why
+	return last.Data-first.Data > max(last.Buffers, last.Data/100)
+}
+
+// HasUnwrittenKeys reports whether a workload that writes without a TTL has keys that do not exist yet.
+func (r *Run) HasUnwrittenKeys() bool {
+	return r.unwrittenBytes(func(w Workload) bool {
+		return w.Spec.TTL.IsZero() && slices.ContainsFunc(w.Spec.Executed(), wire.Command.Writes)
+	}) > 0
+}
+
+// GrowingCollection returns the longest collection and its final number of elements. It reports whether
+// collections other than job queues grow without bound, and by more than they would by chance.
+func (r *Run) GrowingCollection() (key wire.Key, elements uint32, grows bool) {
+	if !r.collectionsGrow() || r.queues.growingJobs(r.cl) > 0 {
+		return 0, 0, false
 	}
-	return "the data keeps growing, and " + why
+	n := r.cl.ListElements
+	key, elements = r.cl.Nodes[0].DB().LongestList()
+	capped := slices.ContainsFunc(r.clients.workloads, func(w Workload) bool {
+		return w.Spec.MaxLength > 0 && key >= w.First && int(key-w.First) < w.Keys().Len()
+	})
+	return key, elements, !capped && float64(n[len(n)-1]-slices.Min(n)) > 3*math.Sqrt(float64(r.clients.all.Ops[wire.WriteOp]))
+}
+
+// EvictedWithoutTTL returns a workload whose keys have no TTL but are missing at the end of the run, if
+// other keys have one and there is no database to reload them from. Otherwise it returns -1.
+func (r *Run) EvictedWithoutTTL() int {
+	all := r.clients.workloads
+	expires := func(w Workload) bool { return !w.Spec.TTL.IsZero() }
+	if r.cl.Config.Origin.Enabled() || !slices.ContainsFunc(all, expires) {
+		return -1
+	}
+	return slices.IndexFunc(all, func(w Workload) bool {
+		return r.unwrittenBytes(func(o Workload) bool { return o.First == w.First && !expires(o) }) > 0
+	})
+}
+
+// LargestDataSet returns the workload whose keys use the most memory at the end of the run, its share of
+// the memory that all keys use, and the mean size of its keys in bytes. It samples large keyspaces.
+func (r *Run) LargestDataSet() (workload int, share, meanBytes float64) {
+	const maxSamples = 10_000
+	var most, total float64
+	for i, w := range r.clients.workloads {
+		if slices.IndexFunc(r.clients.workloads, func(o Workload) bool { return o.First == w.First }) < i {
+			continue
+		}
+		var keys, bytes float64
+		step := w.Keys().Len()/maxSamples + 1
+		for k := 0; k < w.Keys().Len(); k += step {
+			if key := w.First + wire.Key(k); r.keys.exists(key) {
+				keys, bytes = keys+1, bytes+float64(r.cl.Nodes[0].DB().SizeOf(key))
+			}
+		}
+		size := float64(bytes * float64(step))
+		for _, sample := range r.cl.Keys.Samples {
+			if sample.First <= w.First && w.First < sample.End {
+				size = float64(size * sample.Weight)
+			}
+		}
+		if total += size; size > most {
+			workload, most, meanBytes = i, size, bytes/keys
+		}
+	}
+	return workload, ratio(most, total), meanBytes
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/meter"
 	"hotslot/sim/metrics"
@@ -324,9 +325,9 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 			return indicator(q.run.overloaded())
 		}},
 	{Name: "findings", wholeRun: true, Selectors: []string{"rule", "subject"},
-		Description: "number of findings, optionally filtered by rule or subject",
+		Description: "number of diagnostics other than plain facts, or of those with a rule or subject",
 		value: func(q *query) float64 {
-			return float64(countFindings(q.run, q.Selector))
+			return q.run.countDiagnostics(result.Rule(q.Selector["rule"]), q.Selector["subject"])
 		}},
 }), inGroup("Failover", []Metric{
 	{Name: "failover.pfail", wholeRun: true, Unit: Micros, Selectors: byEvent,

@@ -1,10 +1,8 @@
 package measurement
 
 import (
-	"slices"
 	"time"
 
-	"hotslot/sim"
 	"hotslot/sim/cluster"
 	"hotslot/sim/meter"
 	"hotslot/sim/slots"
@@ -106,18 +104,6 @@ func (ns *nodeStats) topologyCPU(i int) float64 {
 	return work.Seconds() / measuredSeconds(ns.cl)
 }
 
-// cpuDuring returns node's utilization per bucket that is due to a single task with the
-// given start and length.
-func (ns *nodeStats) cpuDuring(node int, from sim.Time, length time.Duration) []float64 {
-	busy := slices.Clone(ns.usage(node).Series)
-	for b := range busy {
-		begin := sim.Time(b) * sim.Time(ns.cl.Span.Bucket)
-		within := min(from.Add(length), begin.Add(ns.cl.Span.Bucket)).Sub(max(from, begin))
-		busy[b] = min(max(0, within), busy[b])
-	}
-	return bucketShares(ns.cl, busy)
-}
-
 // proxyConnections returns the number of connections from the proxy to node i.
 func (ns *nodeStats) proxyConnections(i int) float64 {
 	if ns.cl.Proxy == nil {
@@ -149,28 +135,19 @@ func (ns *nodeStats) busBytes(i int) float64 { return float64(ns.usage(i).Bus.By
 func (ns *nodeStats) busMessages(i int) float64 { return float64(ns.usage(i).Bus.Sent) }
 
 // shardCommands returns the number of commands executed by primary and by any of its
-// replicas that served reads, along with a description of those nodes. Per-slot counts
-// include all of them.
-func (ns *nodeStats) shardCommands(primary int) (commands float64, name string) {
-	commands, name = ns.commands(primary), ns.cl.NodeName(primary)
+// replicas that served reads. Per-slot counts include all of them.
+func (ns *nodeStats) shardCommands(primary int) (commands float64) {
 	for i, n := range ns.cl.Nodes {
-		if i != primary && int(n.PrimaryOf()) == primary && ns.keyedCommands(i, false) > 0 {
+		if i == primary || int(n.PrimaryOf()) == primary && ns.keyedCommands(i, false) > 0 {
 			commands += ns.commands(i)
-			name = ns.cl.NodeName(primary) + " and its replicas"
 		}
 	}
-	return commands, name
+	return commands
 }
 
 // rejectedConns returns the number of connections that node i rejected.
 func (ns *nodeStats) rejectedConns(i int) float64 {
 	return float64(ns.usage(i).Rejected + ns.cl.Net.Clients.Refused(ns.cl.Nodes[i].ID()))
-}
-
-// isReplicaOf reports whether node i considers itself a replica of primary at the end of
-// the run.
-func (ns *nodeStats) isReplicaOf(i, primary int) bool {
-	return i != primary && ns.cl.Nodes[i].PrimaryOf() == slots.Owner(primary)
 }
 
 // keyedCommands returns the number of reads or writes with keys that node executed.

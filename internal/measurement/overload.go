@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"hotslot/sim/cluster"
+	"hotslot/sim/meter"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
@@ -39,9 +40,13 @@ func finalLengthIfGrowing(cl *cluster.Cluster, samples []int, added uint64) int 
 // overloaded reports whether the cluster fails to keep up with the load: latency or a
 // write queue keeps growing until the end of the run, or would if clients did not give up.
 func (r *Run) overloaded() bool {
-	return r.clients.all.overloaded() || r.clients.growingWriteQueue() > 0 || r.queues.growingJobs(r.cl) > 0 ||
-		r.clientsGiveUp() ||
-		r.clients.poolsExhausted() || r.clients.stalled()
+	return r.FallsBehind() || r.clients.growingWriteQueue() > 0 || r.queues.growingJobs(r.cl) > 0
+}
+
+// FallsBehind reports whether the latency of operations keeps growing until the end of the run, or would
+// if clients did not give up.
+func (r *Run) FallsBehind() bool {
+	return r.clients.all.overloaded() || r.clientsGiveUp() || r.clients.poolsExhausted() || r.clients.stalled()
 }
 
 // stalled detects overload that latencies do not reveal. It reports whether, in the last
@@ -67,13 +72,14 @@ func (r *Run) clientsGiveUp() bool {
 	if abandoned == 0 || abandoned*200 < r.clients.all.started(last, r.cl.Span.To) {
 		return false
 	}
-	background := r.background()
 	first := int(time.Duration(last) / r.cl.Span.Bucket)
 	for i := range r.cl.Nodes {
 		busy := bucketShares(r.cl, r.nodes.usage(i).Series)[first:]
-		for _, work := range background[i] {
-			for b, share := range work.CPU[first:] {
-				busy[b] -= share
+		for _, c := range []meter.Category{meter.InjectedStalls, meter.Flushes, meter.Loading, meter.Forks} { // they end by themselves
+			if a := r.nodes.usage(i).Accounts()[c]; a != nil {
+				for b, share := range bucketShares(r.cl, a.Series)[first:] {
+					busy[b] -= share
+				}
 			}
 		}
 		if mean(busy) >= full || r.nodes.nicUtilization(i) >= full {

@@ -3,6 +3,7 @@ package measurement
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"hotslot/result"
 	"hotslot/sim"
@@ -44,13 +45,8 @@ func (r *Run) Value(quantity result.Quantity) float64 {
 	if isSlotless(r.cl) && NeedsSlots(quantity.Metric) {
 		return never
 	}
-	q := &query{Quantity: quantity, run: r, ops: &r.clients.all, node: -1, cl: r.cl,
+	q := &query{Quantity: quantity, run: r, ops: r.clients.of(quantity.Selector["workload"]), node: -1, cl: r.cl,
 		clients: r.clients, nodes: r.nodes, owners: r.owners, keys: r.keys, hot: r.hot, timeline: r.timeline}
-	for i, w := range r.clients.workloads {
-		if w.Spec.Name == quantity.Selector["workload"] {
-			q.ops = &r.clients.groups[i]
-		}
-	}
 	if name := quantity.Selector["node"]; name != "" {
 		if i, ok := nodeByName(r.cl, name); ok {
 			q.node = i
@@ -122,4 +118,14 @@ func (r *Run) bytesPerOp() float64 {
 	read := max(good, min(float64(r.clients.all.Started), ratio(good*executed, commands)))
 	in := r.nodes.total(func(usage *meter.Usage) float64 { return float64(usage.BytesIn) })
 	return ratio(in, read) + ratio(sum(r.nodes.each(r.nodes.bytesOut)), good)
+}
+
+// countDiagnostics returns the number of diagnostics that have the given rule and subject, where those
+// are not empty. A subject is a name, optionally preceded by its kind, as in "key user:42".
+func (r *Run) countDiagnostics(rule result.Rule, subject string) (n float64) {
+	isSubject := func(s result.Ref) bool { return subject == s.Name || subject == string(s.Kind)+" "+s.Name }
+	for _, d := range r.Diagnostics {
+		n += indicator((rule == d.Rule || rule == "" && d.Severity > result.Info) && (subject == "" || slices.ContainsFunc(d.Subjects, isSubject)))
+	}
+	return n
 }

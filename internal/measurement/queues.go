@@ -1,14 +1,8 @@
 package measurement
 
 import (
-	"fmt"
-	"math"
 	"slices"
 
-	"github.com/dustin/go-humanize"
-	"github.com/dustin/go-humanize/english"
-
-	"hotslot/result"
 	"hotslot/sim/cluster"
 	"hotslot/sim/metrics"
 	"hotslot/sim/queue"
@@ -97,33 +91,22 @@ func (qs queueStats) growingJobs(cl *cluster.Cluster) float64 {
 	}))
 }
 
-// findJobBacklogs reports the queues that consumers do not keep up with, so that jobs pile up or
-// are deleted unread.
-func findJobBacklogs(r *Run) (found []result.Finding) {
-	for i, c := range r.queues {
-		subject, pace := "workload "+c.workload, c.describePace(measuredSeconds(r.cl))
-		if jobs := r.queues[i : i+1].growingJobs(r.cl); jobs > 0 {
-			found = append(found, finding("job-backlog", subject, jobs,
-				"%s, so %s jobs are waiting at the end of the run", pace, humanize.Comma(int64(jobs))))
-		}
-		if n := c.backlog.Dropped; n > 0 {
-			found = append(found, finding("dropped-jobs", subject, float64(n),
-				"trimming or deletion removes %s %s that no consumer has read: %s",
-				humanize.Comma(int64(n)), english.PluralWord(int(n), "job", ""), pace))
-		}
-	}
-	return found
+// Consumers summarizes one workload's consumers and their queues.
+type Consumers struct {
+	Workload     string
+	Taken, Added float64 // jobs per second
+	Busy         float64 // share of time spent processing jobs
+	Growing      float64 // jobs at the end of the run, if their number keeps growing
+	Dropped      uint64  // jobs that were trimmed or deleted unread
 }
 
-// describePace compares the rates at which jobs are taken and added. It mentions how busy the
-// consumers are only if that can explain a difference.
-func (c consumerStats) describePace(seconds float64) string {
-	rate := func(jobs uint64) string { return humanize.Comma(int64(math.Round(float64(jobs) / seconds))) }
-	pace := fmt.Sprintf("the consumers of %s take %s of %s jobs per second", c.workload, rate(c.backlog.Taken), rate(c.backlog.Added))
-	if c.busy >= 0.5 {
-		pace += fmt.Sprintf(" and are %.0f%% busy", 100*c.busy)
+// Consumers returns an entry for each workload that has consumers.
+func (r *Run) Consumers() (all []Consumers) {
+	for i, c := range r.queues {
+		all = append(all, Consumers{Workload: c.workload, Busy: c.busy, Growing: r.queues[i : i+1].growingJobs(r.cl), Dropped: c.backlog.Dropped,
+			Taken: float64(c.backlog.Taken) / measuredSeconds(r.cl), Added: float64(c.backlog.Added) / measuredSeconds(r.cl)})
 	}
-	return pace
+	return all
 }
 
 // queueMetrics defines the metrics of job queues.

@@ -143,7 +143,7 @@ func (r *resourceRecorder) rate(most float64, counter func(*resourceSample) time
 // traffic returns the bytes per second that node i sent or received between samples.
 func (r *Run) traffic(i int, inbound bool) []float64 {
 	rec, direction := r.Recorder.resources, int(indicator(inbound))
-	series, before := r.nicSeries(i, inbound, rec.interval()), 0.0
+	series, before := r.nicSeries(i, !inbound), 0.0
 	for k, utilization := range series {
 		saved := rec.samples[k][i].saved[direction]
 		series[k] = (utilization + max(0, saved-before)/rec.interval().Seconds()) * float64(r.cl.Config.Network.NodeBandwidth)

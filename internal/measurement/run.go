@@ -1,10 +1,10 @@
-// Package measurement turns a finished simulation into results: metric values, findings, a
+// Package measurement turns a finished simulation into results: metric values, a
 // timeline and an optional detailed recording.
 //
 // [New] wraps a cluster in a [Run]. [Run.Value] evaluates a [result.Quantity], which is one of
 // the [Metrics] that thresholds can refer to, optionally restricted by selectors and a
-// time window. [Run.Strategy] returns the summary that reports are built from, including
-// the findings of the diagnostic [Rules]. [Run.Timeline] describes cluster events, using
+// time window. [Run.Strategy] returns the summary that reports are built from, and other
+// methods give package rules its evidence. [Run.Timeline] describes cluster events, using
 // the log messages of Redis 7.0 (cluster.c, replication.c and sentinel.c) where they
 // exist. A [Recorder] captures queue lengths, example requests and cluster bus packets.
 //
@@ -13,6 +13,7 @@
 package measurement
 
 import (
+	"hotslot/result"
 	"hotslot/sim/cluster"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -34,7 +35,11 @@ type Run struct {
 	timeline *timeline
 	queues   queueStats
 
-	Recorder *Recorder // nil unless the run was recorded
+	workloadOf map[int]int    // index of the workload for each number in an operation's ID
+	work       map[int][]Work // cached results of Work
+
+	Diagnostics []result.Diagnostic // what the metric "findings" counts; the caller sets it
+	Recorder    *Recorder           // nil unless the run was recorded
 }
 
 // A Workload is one of a run's workloads, together with its specification.
@@ -48,16 +53,22 @@ type Workload struct {
 // index in all of the workload that cl.Recorders[i] belongs to.
 func New(strategy string, cl *cluster.Cluster, all []Workload, workloadOf []int) *Run {
 	nodes, owners := &nodeStats{cl}, newOwnership(cl)
+	byNumber := map[int]int{}
+	for i, w := range cl.Config.Workloads {
+		byNumber[w.Number] = workloadOf[i]
+	}
 	return &Run{
-		strategy: strategy,
-		cl:       cl,
-		clients:  newClientStats(cl, all, workloadOf),
-		nodes:    nodes,
-		owners:   owners,
-		keys:     newKeyStats(cl, owners),
-		hot:      newHotspots(cl, nodes, owners, all),
-		timeline: &timeline{cl},
-		queues:   newQueueStats(cl),
+		workloadOf: byNumber,
+		work:       map[int][]Work{},
+		strategy:   strategy,
+		cl:         cl,
+		clients:    newClientStats(cl, all, workloadOf),
+		nodes:      nodes,
+		owners:     owners,
+		keys:       newKeyStats(cl, owners),
+		hot:        newHotspots(cl, nodes, owners, all),
+		timeline:   &timeline{cl},
+		queues:     newQueueStats(cl),
 	}
 }
 

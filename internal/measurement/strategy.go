@@ -17,8 +17,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Strategy summarizes the run as a strategy result with a single seed. It does not fill in
-// the timeline; see [Run.Timeline].
+// Strategy summarizes the run as a strategy result with a single seed. It fills in neither
+// the diagnostics nor the timeline; see [Run.Timeline].
 func (r *Run) Strategy() *result.Strategy {
 	c := &r.cl.Config
 	s := &result.Strategy{
@@ -31,7 +31,6 @@ func (r *Run) Strategy() *result.Strategy {
 			Queued: float64(r.clients.growingWriteQueue()) + r.queues.growingJobs(r.cl)},
 		Proxy:           result.Proxy{Pods: c.Proxy.Pods, Workers: c.Proxy.Workers},
 		Cost:            r.cost(),
-		Findings:        allFindings(r),
 		Series:          r.clients.series(r.cl.Span.Buckets()),
 		OverloadedSeeds: int(indicator(r.overloaded())),
 		PubSub:          r.subscribers(),
@@ -44,7 +43,7 @@ func (r *Run) Strategy() *result.Strategy {
 	if c.Topology.Distribution.IsGrid() {
 		s.Members = c.Placement.Machines
 	}
-	s.Accounting = r.accounting(s.Nodes)
+	s.Accounting = result.Accounting{Events: r.eventRecords(), Fault: r.faultStory(s.Nodes)}
 	s.Breakdown.Slowest = breakdown(r.clients.all.latency.Slowest(0.99))
 	if len(r.cl.Timeline.Events) > 0 {
 		s.Control = &result.Control{Marks: r.timeline.marks()}
@@ -66,7 +65,6 @@ func (r *Run) Strategy() *result.Strategy {
 		}
 		s.Workloads = append(s.Workloads, w)
 	}
-	s.Accounting.Factors = r.factors(s)
 	return s
 }
 
@@ -184,7 +182,6 @@ func errorKinds(g *group) map[string]float64 {
 
 func (r *Run) nodeResults() []result.Node {
 	var nodes []result.Node
-	background := r.background()
 	for i := range r.cl.Nodes {
 		usage := r.nodes.usage(i)
 		n := result.Node{
@@ -196,9 +193,16 @@ func (r *Run) nodeResults() []result.Node {
 			Cores: r.nodes.coreUtilization(i), CoreWait: r.nodes.coreWait(i), Quota: r.nodes.quotaUtilization(i),
 			ThrottledTime: r.nodes.throttledTime(i), ThrottledPeriods: r.nodes.throttledPeriods(i),
 			OtherThreads: r.nodes.otherThreads(i), CreditRunsOutS: r.nodes.creditRunsOutAt(i),
-			Memory: r.nodes.memory(i), MemoryFullS: r.memoryFullAt(i), BuffersGrow: r.bufferGrowth(i) > 0,
-			Calls: r.calls(i), Background: background[i],
-			NonblockingCPU: r.harmlessWork(i, background[i]), CPU: bucketShares(r.cl, usage.Series),
+			Memory: r.nodes.memory(i), MemoryFullS: r.memoryFullAt(i), BuffersGrow: r.BufferGrowth(i) > 0,
+			Calls: r.calls(i), CPU: bucketShares(r.cl, usage.Series),
+		}
+		for _, a := range usage.Accounts() {
+			if a != nil {
+				n.LongestUs = max(n.LongestUs, micros(a.Longest))
+			}
+		}
+		if r.cl.Shape.Distribution.IsGrid() {
+			n.Label = r.gridLabel(i)
 		}
 		if r.cl.Config.Network.NodeBurst.Bandwidth > 0 {
 			n.BaselineLoad = r.nodes.baselineLoad(i)
@@ -209,6 +213,18 @@ func (r *Run) nodeResults() []result.Node {
 		nodes = append(nodes, n)
 	}
 	return nodes
+}
+
+// gridLabel returns the name of node i in a data grid. Each partition thread of a member is modeled
+// as a primary, and primaries are assigned to members round-robin.
+func (r *Run) gridLabel(i int) string {
+	primary, replica := r.cl.Shape.ShardOf(i)
+	members := r.cl.Config.Placement.Machines
+	label := fmt.Sprintf("thread %d of member %d", primary/members, primary%members)
+	if replica >= 0 {
+		return fmt.Sprintf("backup %d of %s", replica, label)
+	}
+	return label
 }
 
 func (r *Run) hottestSlots() []result.Slot {

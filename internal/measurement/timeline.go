@@ -78,9 +78,9 @@ type timeline struct {
 	cl *cluster.Cluster
 }
 
-// failureTimeout returns how long a node must be unreachable to be considered down
+// FailureTimeout returns how long a node must be unreachable to be considered down
 // (cluster-node-timeout, or down-after-milliseconds with Sentinels).
-func failureTimeout(cl *cluster.Cluster) time.Duration {
+func FailureTimeout(cl *cluster.Cluster) time.Duration {
 	if len(cl.Sentinels) > 0 {
 		return cl.Config.Sentinel.DownAfter
 	}

@@ -39,7 +39,7 @@ type stepBuilder struct {
 // events of a step may be that far apart, plus one second.
 func (r *Run) Timeline() []result.Step {
 	f := stepBuilder{open: map[wire.Event]*step{}, fault: -1,
-		maxGap: failureTimeout(r.cl)/2 + time.Second}
+		maxGap: FailureTimeout(r.cl)/2 + time.Second}
 	for _, e := range r.cl.Timeline.Events {
 		f.add(e)
 	}

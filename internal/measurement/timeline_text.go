@@ -8,8 +8,10 @@ import (
 
 	"github.com/dustin/go-humanize/english"
 
+	"hotslot/reports/text"
 	"hotslot/sim/cluster"
 	"hotslot/sim/gossip"
+	"hotslot/sim/meter"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -124,7 +126,7 @@ func (tl *timeline) text(e wire.Event) string {
 	case e.Kind == wire.EventRefused:
 		return "rejects a command: " + refusalText(e, nodeName(tl.cl, e.About))
 	case e.Kind == wire.EventBlock && e.B != wire.BlockedByScenario:
-		return fmt.Sprintf("is blocked for %s by %s", formatDuration(time.Duration(e.A)),
+		return fmt.Sprintf("is blocked for %s by %s", text.Micros.Short(micros(time.Duration(e.A))),
 			blockedBy(tl.cl, e.B, wire.Key(e.C)))
 	}
 	return strings.TrimSpace(tl.expand(tl.template(e), e))
@@ -228,7 +230,7 @@ func blockedBy(cl *cluster.Cluster, by int64, key wire.Key) string {
 	case by == wire.BlockedByScenario:
 		return "a scenario event"
 	case by == wire.BlockedByFork:
-		return workForking
+		return workNames[meter.Forks]
 	case by == wire.BlockedByFsync:
 		return "fsync of its append-only file"
 	case by == wire.BlockedByFlush:

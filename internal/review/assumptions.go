@@ -118,7 +118,7 @@ func (r *reviewer) effectAt(ctx context.Context, best *candidate, end rangeEnd) 
 	case sized.passes() && sized.shards > best.shards:
 		problem += fmt.Sprintf(", and it takes %d shards to meet the target", sized.shards)
 	case !isSharded(&best.settings.Cluster):
-	case isLatency(sized.limit) && sized.limit.Strategy.Diagnosis.Bottleneck.Kind == "": // the condition itself is the cause
+	case isLatency(sized.limit) && !hasBottleneck(sized.limit.Strategy): // the condition itself is the cause
 		problem += ", and more shards do not help because no node is saturated"
 	default:
 		problem += ", and more shards do not help. " + strings.TrimSuffix(r.bestAttempt(sized), ".")

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"hotslot/internal/experiment"
+	"hotslot/internal/rules"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
 	"hotslot/reports/text"
@@ -148,7 +149,7 @@ func (r *reviewer) bestAttempt(c *candidate) string {
 
 // bottleneck describes what limits the maximum throughput.
 func (r *reviewer) bottleneck(c *result.StrategyCapacity) string {
-	if c.NoLoadPasses() || c.Limit.Strategy == nil || c.Limit.Strategy.Diagnosis.Bottleneck.Kind == "" {
+	if c.NoLoadPasses() || c.Limit.Strategy == nil || !hasBottleneck(c.Limit.Strategy) {
 		return r.explain(c.Limit)
 	}
 	return "At the maximum throughput, " + text.Uncapitalize(cause(c)) + "."
@@ -158,7 +159,7 @@ func (r *reviewer) bottleneck(c *result.StrategyCapacity) string {
 // type starts with almost none, so the time would not be that of a real node.
 func cause(c *result.StrategyCapacity) string {
 	s := c.Limit.Strategy
-	if s.Diagnosis.Has(result.Unsustainable) && slices.ContainsFunc(s.Nodes, func(n result.Node) bool { return n.BaselineLoad >= 1 }) {
+	if s.Diagnostic(result.Degraded, rules.BandwidthCredits) != nil && slices.ContainsFunc(s.Nodes, func(n result.Node) bool { return n.BaselineLoad >= 1 }) {
 		return "The busiest node needs more than its baseline bandwidth, and can burst above it only for a limited time"
 	}
 	return reports.ExplainLimit(c)
@@ -175,7 +176,7 @@ func (r *reviewer) explain(l result.CapacityLimit) string {
 	case strings.HasPrefix(metric, "nic.") && l.Measured != nil:
 		return fmt.Sprintf("The busiest node uses %s of its bandwidth, and the limit is %s.",
 			text.Share.Number(float64(l.Measured.Value)), text.Percent(float64(l.Measured.Limit)))
-	case strings.HasSuffix(metric, "utilization.max") && l.Measured != nil && l.Strategy.Diagnosis.Bottleneck.Kind == "":
+	case strings.HasSuffix(metric, "utilization.max") && l.Measured != nil && !hasBottleneck(l.Strategy):
 		return fmt.Sprintf("The busiest node is at %s CPU, and the limit is %s.",
 			text.Share.Number(float64(l.Measured.Value)), text.Percent(float64(l.Measured.Limit)))
 	case cause == "" && metric == "overloaded":
@@ -259,4 +260,11 @@ func (r *reviewer) notes(best *candidate) []string {
 	}
 	return append(notes, "The amount of data stays the same at the peak. The review does not cover the migration to a new cluster, "+
 		"nor the cost of backups, clients and support.")
+}
+
+// hasBottleneck reports whether s is limited by something other than its ordinary load being too high
+// for a limit.
+func hasBottleneck(s *result.Strategy) bool {
+	c := s.Cause()
+	return c != nil && c.Rule != rules.Unknown && (c.Rule != rules.Load || c.Severity > result.Degraded || s.Diagnosis.Has(result.NearLimit))
 }

@@ -11,6 +11,7 @@ import (
 	"hotslot/internal/advice"
 	"hotslot/internal/catalog"
 	"hotslot/internal/experiment"
+	"hotslot/internal/rules"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
@@ -116,8 +117,8 @@ func (r *reviewer) mitigate(ctx context.Context, base *candidate) (all []*candid
 }
 
 func hasHotSpot(s *result.Strategy) bool {
-	kind := s.Diagnosis.Bottleneck.Kind
-	return kind == result.ByKey || kind == result.BySlot
+	c := s.Cause()
+	return c != nil && (c.Rule == rules.HotKey || c.Rule == rules.HotSlot)
 }
 
 // weakensConsistency reports whether c serves stale reads or buffers writes, although

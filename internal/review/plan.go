@@ -263,7 +263,7 @@ func (r *reviewer) hotSpotSaturates(nodeType string) bool {
 	if nodeType != "" {
 		most *= r.speedup(r.scenario.Catalog.Find(nodeType))
 	}
-	return limit.Diagnosis.Bottleneck.CommandShare*r.Load > most
+	return limit.Cause().Values[result.Share]*r.Load > most
 }
 
 // tooSlowWhenIdle reports whether today's cluster misses a latency objective at any load.

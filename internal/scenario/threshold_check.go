@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hotslot/internal/measurement"
+	"hotslot/internal/rules"
 	"hotslot/internal/scenario/schema"
 	"hotslot/result"
 	"hotslot/sim/fault"
@@ -128,7 +129,7 @@ func (c *thresholdChecker) checkQuantity(at *value, q *result.Quantity, st *Stra
 		{"node", func(s *Settings) []string { return selectableNodes(q.Metric, s) }},
 		{"kind", func(*Settings) []string { return selectableKinds(q.Metric) }},
 		{"reason", func(*Settings) []string { return selectableReasons(q.Metric) }},
-		{"rule", func(*Settings) []string { return measurement.RuleNames() }},
+		{"rule", func(*Settings) []string { return rules.Names() }},
 	} {
 		name, used := q.Selector[selector.key]
 		if !used {

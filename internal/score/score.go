@@ -206,8 +206,8 @@ func (c comparison) costs() [numCosts]int {
 
 // keepsCause reports whether the strategy only works around the cause of the reference's problem.
 func (c comparison) keepsCause() bool {
-	all := c.ref.Diagnosis.Causes
-	return len(all) > 0 && slices.ContainsFunc(c.s.Findings, func(f result.Finding) bool { return f.Rule == string(all[0].Kind) })
+	cause := c.ref.Cause()
+	return cause != nil && c.s.Diagnostic(result.Suspicious, cause.Rule) != nil
 }
 
 // Prefixes of the settings that take better hardware, and of those that take a change to the

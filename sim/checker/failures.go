@@ -53,6 +53,15 @@ type Tally struct {
 	Unavailable int           // calls of [Checker.SampleOutage] that found a slot unavailable
 }
 
+// Add adds the failures of other to t.
+func (t *Tally) Add(other Tally) {
+	if other.Failed > 0 && (t.Failed == 0 || other.First < t.First) {
+		t.First = other.First
+	}
+	t.Last, t.Unavailable = max(t.Last, other.Last), t.Unavailable+other.Unavailable
+	t.Failed, t.Retried, t.RetryTime = t.Failed+other.Failed, t.Retried+other.Retried, t.RetryTime+other.RetryTime
+}
+
 // A blame is a cause and the node that it applies to.
 type blame struct {
 	cause Cause

@@ -59,14 +59,9 @@ func (c Category) IsBackground() bool { return c-Accepts < firstCommand-Accepts 
 type Account struct {
 	Series  []time.Duration // per bucket, from the start of the run
 	Longest time.Duration   // longest uninterrupted piece; 0 if all were shorter than 50 µs
-
-	// Blocking is the sum of the squared durations of the pieces, in square seconds. By the
-	// Pollaczek-Khinchine formula, it is proportional to the queueing delay that they cause.
-	Blocking float64
 }
 
-// longWork is the duration from which a piece of work counts toward Account.Longest and
-// Account.Blocking.
+// longWork is the duration from which a piece of work counts toward Account.Longest.
 const longWork = 50 * time.Microsecond
 
 // A ledger holds the accounts of one node. Short pieces of work, which are nearly all of
@@ -133,9 +128,7 @@ func (u *Usage) DiscardWork(at sim.Time) {
 // for an unbroken series of short pieces.
 func (u *Usage) RecordBlock(c Category, from, to sim.Time) {
 	if d := u.meter.overlap(from, to); d >= longWork {
-		a, seconds := u.account(c), float64(d)/1e9
-		a.Longest = max(a.Longest, d)
-		a.Blocking += float64(seconds * seconds)
+		u.account(c).Longest = max(u.account(c).Longest, d)
 	}
 }
 

@@ -26,7 +26,7 @@ import (
 
 // checks lists the answers that can be scored.
 var checks = map[string]faults.Check{
-	"cure": faults.CheckCure,
+	"diagnosis": faults.CheckDiagnosis, "cure": faults.CheckCure,
 }
 
 func main() { os.Exit(run(context.Background(), os.Args[1:], os.Stdout, os.Stderr)) }
@@ -44,7 +44,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	flags.IntVar(&o.Seeds, "seeds", 200, "`number` of cases")
 	flags.IntVar(&o.Jobs, "jobs", runtime.GOMAXPROCS(0), "`number` of cases to run at a time")
 	flags.StringVar(&o.Kind, "kind", "", "generate only this `kind` of case: "+strings.Join(faults.Kinds(), ", "))
-	name := flags.String("check", "cure", "`answer` to score: "+strings.Join(slices.Sorted(maps.Keys(checks)), ", "))
+	name := flags.String("check", "diagnosis", "`answer` to score: "+strings.Join(slices.Sorted(maps.Keys(checks)), ", "))
 	shrink := flags.Int("shrink", 0, "print this `number` of misses as small scenario files")
 	verbose := flags.Bool("v", false, "also print the answers that are right")
 	printOnly := flags.Bool("print", false, "print the scenario file of the first seed instead of scoring it")

@@ -124,13 +124,6 @@ func failsWith(kind string) func(*result.Strategy) bool {
 func (s *site) delays(node string) func(*result.Strategy) bool {
 	p99 := s.objectives[0]
 	return func(run *result.Strategy) bool {
-		n, longest := nodeIn(run, node), 0.0
-		for _, c := range n.Calls {
-			longest = max(longest, c.Longest)
-		}
-		for _, b := range n.Background {
-			longest = max(longest, b.Longest)
-		}
-		return longest/1e6 > p99.limit && p99.isClearlyMissed(run)
+		return nodeIn(run, node).LongestUs/1e6 > p99.limit && p99.isClearlyMissed(run)
 	}
 }

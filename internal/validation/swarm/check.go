@@ -45,8 +45,7 @@ func check(r *result.Result) string {
 // checkShares checks that every fraction is between 0 and 1.
 func checkShares(s *result.Strategy) string {
 	shares := map[string]float64{"errors": s.Errors.Rate, "stale reads": s.Cost.StaleRate, "clients": s.Client.Utilization,
-		"pool waits": s.Client.PoolWaits, "hit rate": s.Client.HitRate, "proxy": s.Proxy.UtilizationMax,
-		"bottleneck": s.Diagnosis.Bottleneck.Utilization, "bottleneck commands": s.Diagnosis.Bottleneck.CommandShare}
+		"pool waits": s.Client.PoolWaits, "hit rate": s.Client.HitRate, "proxy": s.Proxy.UtilizationMax}
 	for _, n := range s.Nodes {
 		shares[n.ID], shares["NIC of "+n.ID], shares["hottest key of "+n.ID] = n.Utilization, n.NIC, n.KeyShare
 		shares["cores of "+n.ID], shares["core wait of "+n.ID], shares["CPU limit of "+n.ID] = n.Cores, n.CoreWait, n.Quota
@@ -64,10 +63,9 @@ func checkShares(s *result.Strategy) string {
 		name := fmt.Sprint("slot ", slot.Slot)
 		shares[name], shares["CPU of "+name], shares["hottest key of "+name] = slot.Share, slot.CPUShare, slot.KeyShare
 	}
-	for _, f := range s.Findings {
-		if slices.Contains([]string{"hot-slot", "hot-key", "missing-keys"}, f.Rule) {
-			shares[f.Rule] = f.Value
-		}
+	for _, d := range s.Diagnostics {
+		shares["weight of "+string(d.Rule)], shares["utilization in "+string(d.Rule)] = d.Weight, d.Values[result.Utilization]
+		shares["share in "+string(d.Rule)], shares["command share in "+string(d.Rule)] = d.Values[result.Share], d.Values["command_share"]
 	}
 	var problems []string
 	for name, share := range shares {
@@ -116,6 +114,8 @@ func checkDiagnosis(s *result.Strategy) string {
 		return "some operations succeeded, but the diagnosis says that none did"
 	case s.Errors.Rate > 0.01 && len(d.Problems) == 0:
 		return fmt.Sprintf("%.0f%% of operations failed, but the diagnosis reports no problem", 100*s.Errors.Rate)
+	case len(d.Problems) > 0 && s.Cause() == nil:
+		return fmt.Sprintf("no diagnostic accounts for the problem %s, not even an unknown cause", d.Problems[0])
 	}
 	return ""
 }

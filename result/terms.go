@@ -1,0 +1,45 @@
+package result
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// gridTerms gives the words that data grids use for the parts of a cluster.
+var gridTerms = map[string]string{"primary": "thread", "primaries": "threads", "replica": "backup", "replicas": "backups"}
+
+// Term returns the simulated product's word for "primary", "replica" or their plurals.
+func (s *Strategy) Term(word string) string {
+	if term, ok := gridTerms[word]; ok && s.Members > 0 {
+		return term
+	}
+	return word
+}
+
+// Label returns the simulated product's name for the node with the given ID, such as "thread 1 of
+// member 0" in a data grid. It returns id for any other product, or if there is no such node.
+func (s *Strategy) Label(id string) string {
+	if s.Members > 0 {
+		if i := slices.IndexFunc(s.Nodes, func(n Node) bool { return n.ID == id && n.Label != "" }); i >= 0 {
+			return s.Nodes[i].Label
+		}
+	}
+	return id
+}
+
+// Describe lists the labels of some nodes, zones or other hosts, or counts them if there are many.
+func (s *Strategy) Describe(hosts []Ref) string {
+	const maxListed = 3
+	var names []string
+	for _, h := range hosts {
+		names = append(names, s.Label(h.Name))
+	}
+	switch n := len(names); {
+	case n > maxListed:
+		return fmt.Sprintf("%d %ss", n, hosts[0].Kind)
+	case n > 1:
+		return strings.Join(names[:n-1], ", ") + " and " + names[n-1]
+	}
+	return strings.Join(names, "")
+}
