@@ -37,7 +37,13 @@ const maxFurtherLines = 2
 // story of a fault, the trigger, and the settings that contribute. The details have the rest.
 func furtherLines(s *result.Strategy) []doc.Line {
 	var causes, story, settings []doc.Line
-	if f := s.Accounting.Fault; f != nil {
+	// An interruption may have another cause, which the story would hide.
+	isDueToFault := func(d result.Diagnostic) bool {
+		f := &s.Accounting.Fault.Trigger
+		return d.Trigger == f.Event || d.Area == result.Topology && (len(d.Refs(result.EventRef)) == 0 ||
+			slices.Contains(d.Subjects, result.Ref{Kind: result.EventRef, Name: f.Event}))
+	}
+	if f := s.Accounting.Fault; f != nil && (f.RecoveryS == 0 || slices.ContainsFunc(s.Diagnostics, isDueToFault)) {
 		story = append(story, line("FAULT", describeFault(s, f, text.Percent(f.FailedShare)+" of")))
 	}
 	cause := s.Cause()

@@ -147,14 +147,21 @@ func (r *Run) faults() (events []int, hit map[int]bool) {
 		}
 	}
 	slices.SortStableFunc(events, func(a, b int) int { return cmp.Compare(times[a], times[b]) })
-	return slices.DeleteFunc(events, func(i int) bool {
+	events = slices.DeleteFunc(events, func(i int) bool {
 		targets := r.cl.Timeline.Targets[i]
 		endsFault := r.cl.Config.Events[i].Do == fault.DoRestart && len(targets) > 0 && hit[targets[0]]
 		for _, id := range targets {
 			hit[id] = true
 		}
 		return endsFault
-	}), hit
+	})
+	// The story begins with the first fault that clients can notice, if there is one.
+	serves := func(id int) bool { return id >= len(r.cl.Nodes) || r.owners.wasPrimary[id] || r.nodes.commands(id) > 0 }
+	first := slices.IndexFunc(events, func(i int) bool { return slices.ContainsFunc(r.cl.Timeline.Targets[i], serves) })
+	if first > 0 {
+		events = slices.DeleteFunc(slices.Clone(events), func(i int) bool { return times[i] < times[events[first]] })
+	}
+	return events, hit
 }
 
 // faultStory summarizes what the faults of the run did. It returns nil if there were none.

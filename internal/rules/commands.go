@@ -138,9 +138,14 @@ func detectSplitBatches(p *pass) {
 	}
 }
 
-// isPoll reports whether w asks for something that is not there.
+// isPoll reports whether w asks for something that is not there: a job, a lock, or a key that many workers
+// wait for.
 func (p *pass) isPoll(w *work) bool {
-	return w.IsRequest() && (w.Missed && w.Command.Shrinks() && !w.Command.Blocks() || w.Workload >= 0 && p.polls[w.Workload])
+	if !w.IsRequest() || w.Workload < 0 {
+		return false
+	}
+	from := &p.Workloads()[w.Workload]
+	return p.polls[w.Workload] || w.Missed && !w.Command.Blocks() && (w.Command.Shrinks() || from.Spec.Workers > from.Keys().Len())
 }
 
 func detectPolling(p *pass) {

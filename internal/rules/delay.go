@@ -112,9 +112,7 @@ func (p *pass) locate(d *delay, timeouts bool) {
 		if d.latency < limit/4 {
 			d.blind = 1
 		}
-		if d.blind > 0 {
-			d.latency = limit
-		}
+		d.latency = max(d.latency, limit)
 	}
 	for _, part := range parts {
 		*part = float64(fraction(*part, total) * (1 - d.blind))

@@ -170,7 +170,8 @@ func (p *pass) outage(cause checker.Cause, actions ...fault.Do) (outage, bool) {
 			continue
 		}
 		hit := slices.ContainsFunc(o.nodes, func(n result.Ref) bool { return slices.Contains(p.cl.Timeline.Targets[i], n.ID) })
-		slows := p.delay.matters() && p.endOf(i).Sub(at) >= p.delay.long() && p.coincides(at, p.endOf(i))
+		serves := slices.ContainsFunc(p.cl.Timeline.Targets[i], func(id int) bool { return id < len(p.s.Nodes) && p.s.Nodes[id].Commands > 0 })
+		slows := serves && p.delay.matters() && p.endOf(i).Sub(at) >= p.delay.long() && p.coincides(at, p.endOf(i))
 		if hit || e.Do == fault.DoPartition && o.any() || slows && p.cl.Failures() == nil {
 			o.events = append(o.events, i)
 			if slows {
@@ -243,7 +244,7 @@ func detectNodeDown(p *pass) {
 		return
 	}
 	c := &p.cl.Config.Client
-	replaced := slices.ContainsFunc(p.promotions(), func(e promotion) bool { return e.wasDown })
+	replaced := slices.ContainsFunc(p.promotions, func(e promotion) bool { return e.wasDown })
 	onReplica := len(o.nodes) > 0 && o.Unavailable == 0 && c.ReadFrom != client.FromPrimary && !replaced
 	course := "until the failure is detected and a replica takes over"
 	switch story := p.s.Accounting.Fault; {
@@ -428,8 +429,8 @@ type promotion struct {
 	manual, partitioned bool
 }
 
-// promotions returns the failovers of the run.
-func (p *pass) promotions() (all []promotion) {
+// findPromotions returns the failovers of the run.
+func (p *pass) findPromotions() (all []promotion) {
 	state := make([]promotion, p.cl.Shape.Hosts())
 	partitions := 0
 	for i, e := range p.cl.Timeline.Events {
@@ -464,7 +465,7 @@ func (p *pass) isRequested(e wire.Event) bool {
 
 func detectFailovers(p *pass) {
 	const maxListed = 4
-	all := slices.DeleteFunc(p.promotions(), func(e promotion) bool { return !e.manual && !e.wasDown && !e.partitioned })
+	all := slices.DeleteFunc(slices.Clone(p.promotions), func(e promotion) bool { return !e.manual && !e.wasDown && !e.partitioned })
 	for _, e := range all[:min(maxListed, len(all))] {
 		old, replica := int(e.About), int(e.Node)
 		p.report(result.Info, refs(p.nodeRef(old), p.nodeRef(replica)), "%s takes over from %s at %s", p.name(replica), p.name(old), instant("at", e.At)).
@@ -476,7 +477,7 @@ func detectFailovers(p *pass) {
 func detectFalseFailover(p *pass) {
 	timeout, path, name := p.failureTimeout()
 	failures := p.failures()
-	all := slices.DeleteFunc(p.promotions(), func(e promotion) bool {
+	all := slices.DeleteFunc(slices.Clone(p.promotions), func(e promotion) bool {
 		return e.manual || e.wasDown || e.partitioned || e.last.Kind == wire.EventRestart || e.last.Kind == wire.EventResume
 	})
 	var f *finding

@@ -59,9 +59,12 @@ type spot struct {
 // dominate, since a few keys per node can also be an even load.
 func (t *thread) spots() (all []spot) {
 	const least = 0.025 // smallest share that the samples can tell from the background
-	place := func(w *work) (int, bool) { return int(w.Slot), w.IsRequest() && w.HasKey() }
-	if t.s.Slotless {
-		place = func(w *work) (int, bool) { return int(w.Key), w.IsRequest() && w.HasKey() }
+	place := func(w *work) (int, bool) {
+		ok := w.HasKey() && !(t.episodic && (t.isSlow(w) || isBig(w))) // a few long calls do not make a key hot
+		if t.s.Slotless {
+			return int(w.Key), ok
+		}
+		return int(w.Slot), ok
 	}
 	top, _ := leaders(groupBy(t.inside, workTime, place))
 	var sum, largest float64

@@ -20,7 +20,7 @@ var (
 
 	ReplicationLag = define(Rule{Name: "replication-lag", Title: "replication lag", Area: result.Topology, Metrics: lossMetrics,
 		Doc: "a promoted replica lacks writes that had been acknowledged"}, func(p *pass) {
-		if all := p.promotions(); p.cl.History.LostWrites > 0 && len(all) > 0 && !slices.ContainsFunc(all, isSplitBrain) {
+		if all := p.promotions; p.cl.History.LostWrites > 0 && len(all) > 0 && !slices.ContainsFunc(all, isSplitBrain) {
 			p.reportLoss(refs(p.nodeRef(int(all[0].About))), "replication is asynchronous, so %s lacks the last writes of %s when it takes over",
 				p.name(int(all[0].Node)), p.name(int(all[0].About)))
 		}
@@ -28,7 +28,7 @@ var (
 
 	SplitBrain = define(Rule{Name: "split-brain", Title: "a split brain", Area: result.Topology, Metrics: lossMetrics,
 		Doc: "a primary that is cut off keeps accepting writes, which are discarded after the failover"}, func(p *pass) {
-		all := p.promotions()
+		all := p.promotions
 		if i := slices.IndexFunc(all, isSplitBrain); i >= 0 && p.cl.History.LostWrites > 0 {
 			old := int(all[i].About)
 			p.reportLoss(refs(p.nodeRef(old)), "%s keeps accepting writes while a partition cuts it off, "+
@@ -42,7 +42,7 @@ var (
 		Doc: "a node or client stops before acknowledged writes have reached a disk, a replica or the cluster"}, func(p *pass) {
 		if _, lost := p.cl.Client.LocalCache.BufferStats(); lost > 0 {
 			p.reportLoss(nil, "a client process stops while it still holds buffered writes")
-		} else if story := p.s.Accounting.Fault; p.cl.History.LostWrites > 0 && story != nil && p.promotions() == nil {
+		} else if story := p.s.Accounting.Fault; p.cl.History.LostWrites > 0 && story != nil && p.promotions == nil {
 			p.reportLoss(story.Trigger.Subjects, "the last writes to %s have reached neither a disk nor a replica when the fault occurs",
 				p.s.Describe(story.Trigger.Subjects)).fsyncPolicy(p)
 		}

@@ -97,11 +97,12 @@ type pass struct {
 	cl *cluster.Cluster
 	s  *result.Strategy
 
-	missed  []result.Condition // the SLOs that the run violates
-	polls   []bool             // by workload, whether it waits for a lock
-	fanOut  []float64          // by workload, the commands per operation
-	delay   delay
-	threads []*thread // the main threads that matter, the most important one first
+	missed     []result.Condition // the SLOs that the run violates
+	polls      []bool             // by workload, whether it waits for a lock
+	fanOut     []float64          // by workload, the commands per operation
+	promotions []promotion
+	delay      delay
+	threads    []*thread // the main threads that matter, the most important one first
 
 	rule  *Rule // the rule that is running
 	found []*finding
@@ -135,6 +136,7 @@ func Detect(run *measurement.Run, s *result.Strategy, slos []result.Condition) {
 	for i, w := range run.Workloads() {
 		p.polls, p.fanOut = append(p.polls, w.Spec.Polls()), append(p.fanOut, run.FanOut(i))
 	}
+	p.promotions = p.findPromotions()
 	p.delay = p.measureDelay(slos)
 	p.threads = p.findThreads()
 	for _, p.rule = range registry {

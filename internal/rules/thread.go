@@ -33,6 +33,7 @@ type thread struct {
 	busy            float64 // utilization during the periods
 
 	caught  float64 // estimated number of operations that the long busy periods delay
+	waiting float64 // the same, with each operation weighted by the length of its period
 	share   float64 // the thread's share of the delay
 	claimed float64 // sum of the weights that rules have found on this thread
 }
@@ -53,14 +54,18 @@ func (p *pass) findThreads() (all []*thread) {
 		candidates, caught = p.threadsWithPeriods(long)
 	}
 	slices.SortStableFunc(candidates, func(a, b *thread) int {
-		return cmp.Or(cmp.Compare(b.caught, a.caught), cmp.Compare(b.busy, a.busy))
+		return cmp.Or(cmp.Compare(b.waiting, a.waiting), cmp.Compare(b.busy, a.busy))
 	})
 	if reach {
 		part = d.share(part, caught)
 	}
+	waiting := 0.0
+	for _, t := range candidates {
+		waiting += t.waiting
+	}
 	for i, t := range candidates {
-		if i == 0 || t.busy >= saturated || t.caught > 0 && t.caught >= slight*candidates[0].caught {
-			t.share = float64(part * fraction(t.caught, caught))
+		if i == 0 || t.busy >= saturated || t.waiting > 0 && t.waiting >= slight*candidates[0].waiting {
+			t.share = float64(part * fraction(t.waiting, waiting))
 			t.load()
 			all = append(all, t)
 		}
@@ -76,19 +81,23 @@ func (p *pass) threadsWithPeriods(long time.Duration) (all []*thread, caught flo
 		if p.delay.matters() {
 			t.periods = p.longPeriods(i, long)
 		}
-		served := n.Commands
+		served, squares := n.Commands, 0.0
 		if p.writesWait() { // a replica then holds up its primary's clients
 			served = max(served, p.s.Nodes[p.primaryOf(i)].Commands)
 		}
 		for _, period := range t.periods {
 			t.caught += max(float64(period.Commands), float64(served*period.Length().Seconds()))
+			squares += float64(period.Length().Seconds() * min(period.Length(), p.delay.latency).Seconds())
 		}
 		if p.delay.matters() && t.busy >= saturated { // a closed loop or a pool leaves brief gaps
-			t.caught = max(t.caught, float64(served*p.measured().Seconds()))
+			t.caught, squares = max(t.caught, float64(served*p.measured().Seconds())), 0
 		}
 		if failures := p.cl.Failures(); failures != nil && t.caught+float64(len(t.periods)) > 0 { // they were never executed
 			t.caught = max(t.caught, min(float64(failures[i][checker.ServerSlow].Failed+failures[i][checker.PoolExhausted].Failed),
 				float64(t.timeIn()/p.measured().Seconds()*p.started())))
+		}
+		if t.waiting = t.caught; squares > 0 {
+			t.waiting *= squares / t.timeIn() / p.delay.latency.Seconds()
 		}
 		all, caught = append(all, t), caught+t.caught
 	}
@@ -99,8 +108,20 @@ func (p *pass) threadsWithPeriods(long time.Duration) (all []*thread, caught flo
 // which a replica serves no one, as while it loads its data, delay no one either.
 func (p *pass) longPeriods(i int, least time.Duration) []meter.BusyPeriod {
 	return slices.DeleteFunc(p.cl.Nodes[i].Usage().BusyPeriods(), func(b meter.BusyPeriod) bool {
-		return b.Length() < least || b.Commands == 0 && p.s.Nodes[i].Role == "replica" && !p.writesWait()
+		return b.Length() < least || b.Commands == 0 && !p.writesWait() && !p.isPrimaryAt(i, b.From)
 	})
+}
+
+// isPrimaryAt reports whether node i is a primary at the given time.
+func (p *pass) isPrimaryAt(i int, at sim.Time) bool {
+	_, replica := p.cl.Shape.ShardOf(i)
+	is := replica < 0
+	for _, e := range p.promotions {
+		if e.At <= at && (int(e.Node) == i || int(e.About) == i) {
+			is = int(e.Node) == i
+		}
+	}
+	return is
 }
 
 // writesWait reports whether any workload waits for replicas to acknowledge its writes.

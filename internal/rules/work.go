@@ -313,10 +313,17 @@ func detectThrottling(p *pass) {
 }
 
 func detectCoreContention(p *pass) {
-	i, _, _ := p.highest(func(i int) float64 { return p.s.Nodes[i].CoreWait + float64(slight*p.s.Nodes[i].Cores) })
-	if n := &p.s.Nodes[i]; n.Cores > 0 {
-		p.reportHost(i, meter.CoreWait, n.Cores >= saturated && n.CoreWait > 0, "%s waits for a core for %s of the time, on a machine whose cores are %s utilized",
-			p.name(i), percent("wait", n.CoreWait), percent(result.Utilization, n.Cores))
+	i, _, _ := p.highest(func(i int) float64 { return float64(p.s.Nodes[i].CoreWait * p.s.Nodes[i].Commands) })
+	n := &p.s.Nodes[i]
+	if n.CoreWait == 0 {
+		return
+	}
+	f := p.reportHost(i, meter.CoreWait, n.Cores >= saturated, "%s waits for a core for %s of the time, on a machine whose cores are %s utilized",
+		p.name(i), percent("wait", n.CoreWait), percent(result.Utilization, n.Cores))
+	// A thread that waits for a core between two cycles is not busy, so its profile misses that wait.
+	if share := fraction(n.CoreWait, n.CoreWait+n.Utilization); n.Cores >= saturated && share >= notable {
+		f.delay = max(f.delay, p.delay.parts.Queue+p.delay.blind)
+		p.threads[0].claimed += share
 	}
 }
 
@@ -353,11 +360,15 @@ func detectMigration(p *pass) {
 		}
 		f.report(event, "while event %s migrates slots, %s", m.Event, how)
 	}
-	if p.s.Cost.LostWrites > 0 && p.s.Accounting.Fault == nil && p.promotions() == nil {
+	if p.s.Cost.LostWrites > 0 && p.s.Accounting.Fault == nil && p.promotions == nil {
 		p.reportLoss(event, "keys are lost while event %s migrates slots", m.Event)
 	}
-	if d := &p.delay; !blocks && p.coincides(m.Started, m.Ended) {
-		p.report(result.Info, event, "operations wait or are redirected while event %s migrates slots", m.Event).delay =
-			d.parts.Redirect + float64(d.parts.Queue*(1-min(1, p.everyThread())))
+	if d := &p.delay; !blocks && d.matters() && p.coincides(m.Started, m.Ended) {
+		asks := p.s.Redirects.Ask + p.s.Redirects.TryAgain
+		f := p.report(result.Info, event, "operations wait or are redirected while event %s migrates slots", m.Event)
+		f.delay = float64(d.parts.Redirect * fraction(asks, asks+p.s.Client.Retries))
+		if m.Pause >= d.long() {
+			f.delay += d.parts.Queue + d.blind
+		}
 	}
 }
