@@ -37,13 +37,13 @@ const maxFurtherLines = 2
 // story of a fault, the trigger, and the settings that contribute. The details have the rest.
 func furtherLines(s *result.Strategy) []doc.Line {
 	var causes, story, settings []doc.Line
-	// An interruption may have another cause, which the story would hide.
+	// Next to a problem, the story of an unrelated fault would read like its cause.
 	isDueToFault := func(d result.Diagnostic) bool {
 		f := &s.Accounting.Fault.Trigger
-		return d.Trigger == f.Event || d.Area == result.Topology && (len(d.Refs(result.EventRef)) == 0 ||
+		return d.Trigger == f.Event || d.Area == result.Topology && d.Severity >= result.Minor && (len(d.Refs(result.EventRef)) == 0 ||
 			slices.Contains(d.Subjects, result.Ref{Kind: result.EventRef, Name: f.Event}))
 	}
-	if f := s.Accounting.Fault; f != nil && (f.RecoveryS == 0 || slices.ContainsFunc(s.Diagnostics, isDueToFault)) {
+	if f := s.Accounting.Fault; f != nil && (len(s.Diagnosis.Problems) == 0 || slices.ContainsFunc(s.Diagnostics, isDueToFault)) {
 		story = append(story, line("FAULT", describeFault(s, f, text.Percent(f.FailedShare)+" of")))
 	}
 	cause := s.Cause()
@@ -53,7 +53,8 @@ func furtherLines(s *result.Strategy) []doc.Line {
 	for i := range s.Diagnostics[1:] {
 		const negligible = 0.2 // share of the leading cause's weight
 		d := &s.Diagnostics[i+1]
-		if d.CausedBy == "" && d.Severity >= result.Warning && (d.Severity < cause.Severity || d.Weight >= negligible*cause.Weight) {
+		matters := d.Severity < cause.Severity || d.Weight >= negligible*cause.Weight || d.Values[result.Utilization] >= 0.9 && d.Period == result.Period{}
+		if d.CausedBy == "" && d.Severity >= result.Warning && matters {
 			causes = append(causes, line("ALSO", sentence(describeDiagnostic(s, d))))
 		}
 	}

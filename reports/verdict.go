@@ -175,7 +175,7 @@ func describeProblem(s *result.Strategy) string {
 		}
 	case result.Overloaded:
 		msg = fmt.Sprintf("%s serves only %s of the %s offered", s.Name, text.Rate.Mean(s.Throughput), text.Rate.Number(s.Offered))
-		if s.Throughput.Mean*noChangeAbove > s.Offered {
+		if s.Throughput.Mean > (1-loadTolerance)*s.Offered {
 			msg = fmt.Sprintf("%s serves %s, but its latency keeps growing", s.Name, text.Rate.Mean(s.Throughput))
 		}
 		if s.Client.Queued > 0 {

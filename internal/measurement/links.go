@@ -61,7 +61,8 @@ func (r *Run) nicSeries(i int, outbound bool) []float64 {
 		if outbound {
 			committed = all[i].Out
 		}
-		used := min(width, max(0, committed-sent))
+		measured := min(width, max(0, time.Duration(k+1)*width-time.Duration(r.cl.Span.From)))
+		used := min(measured, max(0, committed-sent))
 		series[k], sent = ratio(float64(used), float64(width)), sent+used
 	}
 	return series

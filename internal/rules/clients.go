@@ -248,7 +248,7 @@ func consumerRefs(c measurement.Consumers) []result.Ref {
 // pace compares the rates at which jobs are taken and added. It says how busy the consumers are only if
 // that can explain a difference.
 func pace(c measurement.Consumers) phrase {
-	p := say("the consumers of %s take %s of the %s jobs that are added", c.Workload, rate("taken", c.Taken), rate("added", c.Added))
+	p := say("the consumers of %s take %s of %s per second", c.Workload, count("taken", c.Taken, ""), count("added", c.Added, "job"))
 	if c.Busy >= loaded {
 		p = say("%s, and are %s busy", p, percent("busy", c.Busy))
 	}

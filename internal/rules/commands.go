@@ -15,7 +15,7 @@ var (
 		Doc:       "long calls, such as KEYS, a script or a command on a big collection, occupy a node",
 		Principle: singleThreaded + ", so a slow command delays all the others."}), eachThread(detectSlowCommands))
 
-	BigValues = define(threadRule(Rule{Name: "big-values", Title: "big values", Explains: []result.Rule{HotKey, HotSlot, Burst},
+	BigValues = define(threadRule(Rule{Name: "big-values", Title: "big values", Explains: []result.Rule{HotKey, HotSlot, Burst, SlowReader},
 		Doc:       "reading and writing large strings occupies a node",
 		Principle: singleThreaded + ", and copying a large value takes far longer than finding it."}), eachThread(detectBigValues))
 

@@ -8,6 +8,7 @@ import (
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/checker"
+	"hotslot/sim/wire"
 )
 
 // A delay describes the operations that are too slow: those that time out, pile up, violate a latency
@@ -18,14 +19,18 @@ type delay struct {
 	scale    float64         // the weight of a finding that explains all of it
 	slos     []string        // the missed SLOs that it accounts for
 
+	latencySLOs []string      // those of them that are about latency
+	limit       time.Duration // the latency SLO that is missed by the most, or 0
+	tolerated   float64       // number of operations that may exceed that limit
+
 	workload   string  // the workload that it is about, or "" for all
 	operations float64 // number of slow operations
 	latency    time.Duration
 
 	// parts holds the share of the latency that is spent at each stage. The remainder, blind, cannot
-	// be located. Operations that time out leave no record of where they waited, and a wait for a
-	// pooled connection only passes on the delay of the operations that hold the connections. The
-	// blind share goes to the resources that were saturated for long enough; see [delay.share].
+	// be located. Operations that time out leave no record of where they waited. A wait for a
+	// pooled connection only passes on the delay of the operations that hold the connections, and a
+	// retry that of the attempt before it. The blind share goes to the resources that were saturated for long enough; see [delay.share].
 	parts result.Breakdown
 	blind float64
 
@@ -68,8 +73,10 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 		d.severity, d.slos = result.Minor, append(d.slos, c.Expr)
 		if excess := p.Value(c.Quantity) / float64(c.Low); excess > worst {
 			worst, d.workload, quantile = excess, c.Quantity.Selector["workload"], slowestFrom[c.Quantity.Metric]
+			d.limit, d.tolerated = time.Duration(c.Low*1e3), float64(min(dominant, 1-quantile)*p.started())
 		}
 	}
+	d.latencySLOs = slices.Clone(d.slos)
 	timeouts := p.tally(checker.ServerSlow, checker.PoolExhausted)
 	lost, failing := p.harm(timeouts)
 	if timeouts.Failed > 0 && len(p.missedOn(errorMetrics...)) > 0 {
@@ -85,7 +92,7 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 		d.severity, d.scale, d.workload, quantile = failing, min(1, lost+unserved), "", 0.99
 	}
 	d.parts, d.operations = p.Slowest(d.workload, quantile)
-	d.operations = max(d.operations, float64(timeouts.Failed)+float64(unserved*p.started()))
+	d.operations = max(d.operations, cmp.Or(float64(timeouts.Failed), float64(unserved*p.started())))
 	p.locate(&d, timeouts.Failed > 0 && (failing == result.Failing || worst == 0 && len(d.slos) > 0))
 	return d
 }
@@ -109,6 +116,9 @@ func (p *pass) locate(d *delay, timeouts bool) {
 		if limits := slices.DeleteFunc([]time.Duration{c.Timeout, c.Deadline, c.Pool.WaitTimeout}, isZero); timeouts && len(limits) > 0 {
 			limit, d.blind = slices.Min(limits), 0.5
 		}
+		if timeouts && p.FailedWith(wire.Unanswered) > p.FailedWith(wire.Timeout)+p.FailedWith(wire.PoolExhausted) {
+			limit, d.blind = p.LongestUnanswered()/2, 0.5
+		}
 		if d.latency < limit/4 {
 			d.blind = 1
 		}
@@ -119,6 +129,9 @@ func (p *pass) locate(d *delay, timeouts bool) {
 	}
 	if p.s.Client.PoolWaits > 0 {
 		d.blind, b.Client = d.blind+b.Client, 0
+	}
+	if r := &p.s.Redirects; p.s.Client.Retries > r.Moved+r.Ask+r.TryAgain || p.promotions != nil {
+		d.blind, b.Redirect = d.blind+b.Redirect, 0
 	}
 }
 

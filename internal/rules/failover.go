@@ -70,7 +70,7 @@ var (
 
 	FalseFailover = define(Rule{Name: "false-failover", Title: "a false failover", Area: result.Topology,
 		Failures: []checker.Cause{checker.FalseFailover}, Metrics: append([]string{"promotions", "elections"}, errorMetrics...),
-		Explains: []result.Rule{ReplicationLag, Loading},
+		Explains: []result.Rule{ReplicationLag, Loading, Unknown, PoolExhausted},
 		Doc:      "a running primary answers so slowly that it is declared dead"}, detectFalseFailover)
 
 	InstantRetries = define(Rule{Name: "instant-retries", Title: "retries without a backoff", Area: result.Clients,
@@ -124,7 +124,7 @@ func (p *pass) harm(t tally) (float64, result.Severity) {
 	share := max(failed, fraction(outage, p.measured().Seconds())/float64(p.cl.Shape.Primaries))
 	fails := p.s.Errors.Rate > maxErrorRate || slices.ContainsFunc(p.s.Workloads, func(w result.Workload) bool { return w.Errors.Rate >= dominant })
 	switch {
-	case failed > maxErrorRate, fails && failed >= slight*p.s.Errors.Rate && failed > 0, outage >= minOutage:
+	case failed > maxErrorRate, fails && failed >= slight*p.s.Errors.Rate && failed > 0, outage >= minOutage/2 && p.cl.Outage.Longest.Seconds() >= minOutage:
 		return share, result.Failing
 	case t.any():
 		return share, result.Minor
@@ -238,6 +238,11 @@ func (p *pass) happened(kind wire.EventKind, reasons ...wire.Reason) bool {
 	})
 }
 
+// isDown reports whether r is a node that is dead or frozen at the end of the run.
+func (p *pass) isDown(r result.Ref) bool {
+	return r.Kind == result.NodeRef && r.ID < len(p.cl.Nodes) && !p.cl.Nodes[r.ID].Awake()
+}
+
 func detectNodeDown(p *pass) {
 	o, ok := p.outage(checker.NodeDown, downActions...)
 	if !ok {
@@ -247,11 +252,11 @@ func detectNodeDown(p *pass) {
 	replaced := slices.ContainsFunc(p.promotions, func(e promotion) bool { return e.wasDown })
 	onReplica := len(o.nodes) > 0 && o.Unavailable == 0 && c.ReadFrom != client.FromPrimary && !replaced
 	course := "until the failure is detected and a replica takes over"
-	switch story := p.s.Accounting.Fault; {
+	switch isBack := !slices.ContainsFunc(union(o.nodes, o.targets), p.isDown); {
 	case onReplica:
 		course = "because clients keep sending reads there"
-	case !replaced && story != nil && story.Recovered:
-		course = "until the node is back, before any replica takes over"
+	case !replaced && isBack:
+		course = "until " + either(len(o.targets) == 1, "it is", "they are") + " back"
 	case !replaced:
 		course = "until the end of the run, by which time no replica has taken over"
 	}
@@ -360,12 +365,18 @@ func detectStaleSlotMap(p *pass) {
 	if !o.any() {
 		return
 	}
-	c, format := &p.cl.Config.Client, "clients have a stale slot map and keep sending to %s, although another node serves the slots"
-	if p.s.Slotless {
-		format = "clients keep sending to %s, which is no longer the primary: they have not learned of the change"
+	// A client that looks for the new owner also tries nodes that have nothing to do with the change.
+	former := slices.DeleteFunc(slices.Clone(o.nodes), func(n result.Ref) bool {
+		return p.isPrimaryAt(n.ID, sim.Never) && p.cl.Nodes[n.ID].Up() && (p.s.Slotless || p.SlotsOwned(n.ID) > 0)
+	})
+	c, what := &p.cl.Config.Client, say("clients have a stale slot map, and give up before they find the node that serves the slot")
+	if o.nodes = former; p.s.Slotless && len(former) > 0 {
+		what = say("clients keep sending to %s, which is no longer the primary: they have not learned of the change", p.s.Describe(former))
+	} else if len(former) > 0 {
+		what = say("clients have a stale slot map and keep sending to %s, although another node serves the slots", p.s.Describe(former))
 	}
 	periodic := p.s.Slotless || c.RefreshInterval > 0
-	o.report(format, p.s.Describe(o.nodes)).
+	o.report("%s", what).
 		setting(!periodic && c.RefreshOn != nil && c.RefreshOn[wire.Timeout].Nth == 0, "client.refresh_on",
 			"clients reload the slot map neither after timeouts (client.refresh_on) nor periodically (client.refresh_interval)").
 		setting(!periodic && c.RefreshOn == nil && !c.RefreshOnError, "client.refresh_on_error",

@@ -275,7 +275,8 @@ func detectLoad(p *pass) {
 		least = min(least, t.utilizationOf(i))
 	}
 	f := t.conclude(1, nil, "ordinary traffic keeps ")
-	switch busy := say("at %s CPU or more%s", percent(result.Utilization, math.Floor(100*least)/100), t.whenLongest()); {
+	least = min(0.99, math.Floor(100*least)/100)
+	switch busy := say("at %s CPU or more%s", percent(result.Utilization, least), t.whenLongest()); {
 	case len(peers) == 1:
 		f.add(true, "%s %s", p.name(t.node), t.state())
 	case len(equals) == len(peers):

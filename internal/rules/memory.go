@@ -224,7 +224,7 @@ func detectSlowReader(p *pass) {
 	i, closed, _ := p.highest(func(i int) float64 { return float64(p.usage(i).Disconnected) })
 	var f *finding
 	if p.s.PubSub == nil {
-		f = p.reportBuffers(say("clients read their replies too slowly"))
+		f = p.reportBuffers(say("replies are produced faster than they can be delivered"))
 	}
 	if f == nil && closed > 0 {
 		f = p.failures().report(refs(p.nodeRef(i)), "%s closes %s for exceeding the output buffer limit", p.name(i), count("closed", closed, "connection"))
@@ -259,8 +259,8 @@ func detectSlowSubscriber(p *pass) {
 	}
 	f, stats := p.reportBuffers(reason), &p.cl.PubSub.Stats
 	if first := &stats.FirstOverflow; f == nil && stats.Overflows > 0 {
-		f = p.report(result.Degraded, refs(p.nodeRef(int(first.Node))), "%s and are disconnected %s; %s first enforces the %s client-output-buffer-limit at %s, after %s",
-			reason, count("disconnects", stats.Overflows, "time"), p.name(int(first.Node)), either(first.Hard, "hard", "soft"),
+		f = p.report(result.Degraded, refs(p.nodeRef(int(first.Node))), "%s, which leads to %s; %s first enforces the %s client-output-buffer-limit at %s, after %s",
+			reason, count("disconnects", stats.Overflows, "disconnection"), p.name(int(first.Node)), either(first.Hard, "hard", "soft"),
 			instant("at", first.At), count("messages", int64(first.Messages), "message"))
 	}
 	if n := &p.cl.Config.Node; f != nil {

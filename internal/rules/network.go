@@ -224,16 +224,21 @@ func (p *pass) endOf(i int) sim.Time {
 
 func detectCrossZone(p *pass) {
 	zones := p.cl.Config.Network.ZoneLatency
-	share := fraction(p.s.Cost.ClientZoneBytes, float64(p.s.Cost.BytesPerOp)*p.s.Throughput.Mean)
-	if len(zones) < 2 || share < notable && !p.wanted() {
+	if len(zones) < 2 || p.cl.Proxy != nil || !p.delay.matters() && !p.wanted() {
 		return
 	}
+	var crossing, all float64
+	for i, n := range p.cl.Nodes {
+		all += total(p.Work(i), (*work).IsRequest, workCount)
+		crossing += total(p.Work(i), func(w *work) bool { return w.IsRequest() && !p.cl.Net.Hosts.SameZone(n.ID(), int(w.Process)) }, workCount)
+	}
+	share := fraction(crossing, all)
 	within, between := zones[0][0].Mean(), zones[0][1].Mean()
 	delay := min(p.delay.parts.Network, fraction(2*micros(between-within), micros(p.delay.latency)))
-	if (delay < notable || p.delay.explained >= dominant || !p.delay.matters()) && !p.wanted() {
+	if (share < slight || delay < notable || p.delay.explained >= dominant) && !p.wanted() {
 		return
 	}
-	f := p.report(result.Info, nil, "%s of the clients' traffic crosses availability zones", percent(result.Share, share)).
+	f := p.report(result.Info, nil, "%s of the requests cross availability zones", percent(result.Share, share)).
 		setting(between > within, "client.read_from", `a message takes %s between zones and %s within one, and client.read_from is "%s"`,
 			between, within, fmt.Sprint(p.cl.Config.Client.ReadFrom))
 	f.Weight, f.delay = share, delay

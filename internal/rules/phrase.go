@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"math"
 	"strings"
 	"time"
 
@@ -49,7 +50,11 @@ func (p phrase) String() string {
 		case "x":
 			b.WriteString(text.Ratio(s.Value) + "x")
 		case "n":
-			b.WriteString(text.Plural(wholeAbove10(s.Value), s.Text))
+			if s.Text == "" {
+				b.WriteString(text.Count.Short(roundCount(s.Value)))
+			} else {
+				b.WriteString(text.Plural(roundCount(s.Value), s.Text))
+			}
 		default:
 			b.WriteString(text.UnitOf(s.Unit).Short(s.Value))
 		}
@@ -57,12 +62,12 @@ func (p phrase) String() string {
 	return b.String()
 }
 
-// wholeAbove10 rounds a mean count, unless it is so small that its decimals matter.
-func wholeAbove10(n float64) float64 {
+// roundCount rounds a mean count, unless it is so small that its decimals matter.
+func roundCount(n float64) float64 {
 	if n < 10 {
-		return float64(int(float64(10*n)+0.5)) / 10
+		return n
 	}
-	return float64(int64(n + 0.5))
+	return math.Round(n)
 }
 
 // These functions return measurements with the given name; see [result.Diagnostic.Values].
@@ -77,7 +82,7 @@ func size(name string, bytes float64) result.Span {
 	return result.Span{Name: name, Unit: "B", Value: bytes}
 }
 func rate(name string, perSecond float64) result.Span {
-	return result.Span{Name: name, Unit: "/s", Value: wholeAbove10(perSecond)}
+	return result.Span{Name: name, Unit: "/s", Value: roundCount(perSecond)}
 }
 func duration(name string, us float64) result.Span {
 	return result.Span{Name: name, Unit: "us", Value: us}
@@ -89,7 +94,7 @@ func longest(d time.Duration) result.Span {
 	return result.Span{Name: "longest", Unit: "us", Value: micros(d), Max: true}
 }
 
-// count returns a number followed by a noun, which is given in the singular.
+// count returns a number followed by a noun, which is given in the singular and may be empty.
 func count[N int | uint32 | uint64 | int64 | float64](name string, n N, noun string) result.Span {
 	return result.Span{Name: name, Unit: "n", Value: float64(n), Text: noun}
 }

@@ -73,11 +73,11 @@ func detectEmptyRestart(p *pass) {
 		switch i := int(e.Node); {
 		case e.Kind == wire.EventBecamePrimary && e.About != slots.None:
 			primary[e.About], primary[i] = false, true
-		case e.Kind == wire.EventRestart && e.A == 0 && e.B == 0 && primary[i] && p.MissingKeys() > 0:
+		case e.Kind == wire.EventRestart && e.A == 0 && e.B == 0 && primary[i] && (p.MissingKeys() > 0 || p.cl.History.LostWrites > 0):
 			replicated := slices.ContainsFunc(p.cl.Nodes, func(n *node.Node) bool { return n != p.cl.Nodes[i] && n.PrimaryOf() == e.Node })
 			f := p.report(result.DataLoss, refs(p.nodeRef(i)), "%s restarts empty at %s", p.name(i), instant("at", e.At)).
-				add(replicated, ", before a replica takes over, and its replicas copy the empty data set").
-				add(true, ": the cluster loses %s", count("keys", p.MissingKeys(), "key")).
+				add(replicated, ", before a replica takes over, so its replicas must copy the empty data set").
+				add(p.MissingKeys() > 0, ": the cluster loses %s", count("keys", p.MissingKeys(), "key")).
 				setting(p.s.Cost.Durability == 0, "node.appendonly", "persistence is off (no save rule, appendonly no), so a node restarts without its data")
 			if event := p.eventOn(i, fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoRollingRestart); event != nil {
 				f.Subjects = append(f.Subjects, eventRef(event.Name))

@@ -32,10 +32,11 @@ type thread struct {
 	inside, outside []work  // the work that was sampled during the periods, and at other times
 	busy            float64 // utilization during the periods
 
-	caught  float64 // estimated number of operations that the long busy periods delay
-	waiting float64 // the same, with each operation weighted by the length of its period
-	share   float64 // the thread's share of the delay
-	claimed float64 // sum of the weights that rules have found on this thread
+	caught    float64 // estimated number of operations that the long busy periods delay
+	waiting   float64 // the same, with each operation weighted by the length of its period
+	share     float64 // the thread's share of the delay
+	missesSLO bool    // it has no share of the delay, but would miss the latency SLO on its own
+	claimed   float64 // sum of the weights that rules have found on this thread
 }
 
 // findThreads returns the threads that delay clients or are saturated, or else the busiest one.
@@ -66,6 +67,18 @@ func (p *pass) findThreads() (all []*thread) {
 	for i, t := range candidates {
 		if i == 0 || t.busy >= saturated || t.waiting > 0 && t.waiting >= slight*candidates[0].waiting {
 			t.share = float64(part * fraction(t.waiting, waiting))
+			t.load()
+			all = append(all, t)
+		}
+	}
+	if d.limit == 0 || d.limit >= long {
+		return all
+	}
+	// A much worse problem elsewhere must not hide a node that would miss the SLO on its own.
+	candidates, _ = p.threadsWithPeriods(2 * d.limit)
+	for _, t := range candidates {
+		if t.caught > 2*d.tolerated && !slices.ContainsFunc(all, func(o *thread) bool { return o.node == t.node }) {
+			t.missesSLO = true
 			t.load()
 			all = append(all, t)
 		}
@@ -154,6 +167,9 @@ func (t *thread) timeIn() (seconds float64) {
 func (t *thread) load() {
 	all, whole := t.Work(t.node), t.measured().Seconds()
 	if len(t.periods) > 0 && t.timeIn() < (1-slight)*whole {
+		if most := t.longestPeriod(); most.Length().Seconds() >= (1-notable)*t.timeIn() {
+			t.periods = []meter.BusyPeriod{most}
+		}
 		for _, w := range all {
 			i, _ := slices.BinarySearchFunc(t.periods, w.At, func(b meter.BusyPeriod, at sim.Time) int { return cmp.Compare(b.To, at) })
 			if i < len(t.periods) && t.periods[i].From <= w.At {
@@ -166,7 +182,8 @@ func (t *thread) load() {
 		usual := fraction(total(t.outside, t.isUnusual, workTime), total(t.outside, anyWork, workTime))
 		t.episodic = t.weigh(t.isUnusual) >= significant && t.part(t.isUnusual) >= usual+slight
 		// Otherwise the periods are chance, unless one of them is too long for that.
-		if t.episodic || t.busy < saturated-slight/2 && t.longestPeriod().Length().Seconds() >= slight*whole {
+		rest := total(t.outside, anyWork, workTime) / (whole - t.timeIn())
+		if t.episodic || rest < 1-significant && t.longestPeriod().Length().Seconds() >= slight*whole {
 			t.busy = saturated + float64(slight*fraction(total(t.inside, anyWork, workTime)-float64(saturated*t.timeIn()), slight*t.timeIn()))
 			return
 		}
@@ -304,7 +321,9 @@ func (t *thread) blame(weight float64, match func(*work) bool, subjects []result
 	f := t.conclude(weight, subjects, "%s", culprit)
 	f.threads = 1
 	share := percent(result.Share, t.part(match))
-	if t.episodic && piece >= t.delay.long()/2 && piece >= t.longestPeriod().Length()/10 {
+	// Work blocks a thread if single pieces of it account for the wait.
+	if piece >= t.measured()/10 || t.episodic && piece >= min(t.delay.long(), t.longestPeriod().Length())/2 &&
+		(piece >= t.longestPeriod().Length()/10 || !matching(t.inside, match)[0].IsCommand) {
 		f.add(true, " blocks %s for up to %s", t.name(t.node), longest(piece)).
 			add(len(t.periods) == 1, " at %s", instant("from", t.periods[0].From))
 	} else {
@@ -323,6 +342,9 @@ func (t *thread) conclude(weight float64, subjects []result.Ref, format string, 
 	t.claimed += weight
 	f := t.report(severity, append(slices.Clip(subjects), t.nodeRef(t.node)), format, args...)
 	f.Weight, f.delay, f.Period = float64(weight*t.busy), float64(t.share*weight), t.period()
+	if t.missesSLO {
+		f.SLOs, f.Weight = t.delay.latencySLOs, float64(slight*f.Weight)
+	}
 	return f
 }
 
@@ -355,7 +377,7 @@ func isWaiting(w *work) bool {
 func eachThread(detect func(*thread)) func(*pass) {
 	return func(p *pass) {
 		for _, t := range p.threads {
-			if t.share > 0 || t.isLoaded() {
+			if t.share > 0 || t.missesSLO || t.isLoaded() {
 				detect(t)
 			}
 		}
