@@ -75,7 +75,7 @@ func detectPoolExhausted(p *pass) {
 		count("connections", c.Connections, "connection")).waitsForever(p)
 	// A slow node or link holds on to the connections, and then has claimed the delay.
 	b, _ := p.Slowest(p.delay.workload, 0.99)
-	if inPool := b.Client >= b.Network+b.Queue || p.failures().Failed > 0; inPool && p.delay.explained < dominant {
+	if inPool := b.Client >= b.Network+b.Queue || p.failures().Failed > 0; inPool && max(p.delay.explained, p.delay.located) < dominant {
 		f.delay = min(p.delay.blind, 1-p.delay.explained)
 	}
 	if f.Weight = waits; f.delay < slight && !p.wanted() {

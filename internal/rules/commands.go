@@ -6,6 +6,7 @@ import (
 
 	"hotslot/result"
 	"hotslot/sim/client"
+	"hotslot/sim/meter"
 	"hotslot/sim/wire"
 )
 
@@ -15,11 +16,11 @@ var (
 		Doc:       "long calls, such as KEYS, a script or a command on a big collection, occupy a node",
 		Principle: singleThreaded + ", so a slow command delays all the others."}), eachThread(detectSlowCommands))
 
-	BigValues = define(threadRule(Rule{Name: "big-values", Title: "big values", Explains: []result.Rule{HotKey, HotSlot, Burst, SlowReader},
+	BigValues = define(threadRule(Rule{Name: "big-values", Title: "big values", Explains: []result.Rule{HotKey, HotSlot, Burst},
 		Doc:       "reading and writing large strings occupies a node",
 		Principle: singleThreaded + ", and copying a large value takes far longer than finding it."}), eachThread(detectBigValues))
 
-	Burst = define(threadRule(Rule{Name: "burst", Title: "a burst",
+	Burst = define(threadRule(Rule{Name: "burst", Title: "a burst", Explains: []result.Rule{ConnectionStorm, TLSHandshakes},
 		Doc:       "a workload briefly sends more commands than a node can execute",
 		Principle: singleThreaded + ", so requests that arrive in a burst have to queue."}), eachThread(detectBursts))
 
@@ -116,10 +117,22 @@ func detectBursts(t *thread) {
 		match := func(w *work) bool { return w.Workload == g.id && !w.Resent }
 		// A rate that rises for good is load, not a burst.
 		passes := t.episodic && !(len(t.periods) == 1 && t.period().Ongoing) || t.Workloads()[g.id].Spec.Kind == "burst"
-		if weight := t.weigh(match); t.isBursty(g.first) && passes && t.standsOut(weight) {
+		weight := t.weigh(match)
+		if connects := t.weigh(isConnecting); t.episodic && weight >= dominant*(1-connects) && t.rises(match) {
+			weight = min(1, weight+connects) // a burst makes the pools grow
+		}
+		if t.isBursty(g.first) && passes && t.standsOut(weight) {
 			t.blame(weight, match, refs(t.workloadRef(g.id)), say("a burst from workload %s", t.workloadRef(g.id).Name))
 		}
 	}
+}
+
+func isConnecting(w *work) bool { return w.Category == meter.Accepts || w.Category == meter.Handshakes }
+
+// rises reports whether the work that matches is at least twice as frequent in the busy periods as at
+// other times.
+func (t *thread) rises(match func(*work) bool) bool {
+	return total(t.inside, match, workCount)/t.timeIn() >= 2*total(t.outside, match, workCount)/(t.measured().Seconds()-t.timeIn())
 }
 
 func detectSplitBatches(p *pass) {

@@ -34,6 +34,7 @@ type delay struct {
 	parts result.Breakdown
 	blind float64
 
+	located   float64 // the largest part of the blind share that a resource has accounted for
 	explained float64 // sum of the shares that rules have claimed so far
 }
 
@@ -41,8 +42,10 @@ type delay struct {
 func (d *delay) matters() bool { return d.severity > result.Info }
 
 // share returns the share of the delay that a resource explains, given the share of the latency
-// that is spent at it, and the number of operations that were caught in its long saturations.
+// that is spent at it, and the number of operations that were caught in its long saturations. It
+// updates d.located.
 func (d *delay) share(part, caught float64) float64 {
+	d.located = max(d.located, fraction(caught, d.operations))
 	return part + float64(d.blind*fraction(caught, d.operations))
 }
 

@@ -102,8 +102,8 @@ func (p *pass) threadsWithPeriods(long time.Duration) (all []*thread, caught flo
 			t.caught += max(float64(period.Commands), float64(served*period.Length().Seconds()))
 			squares += float64(period.Length().Seconds() * min(period.Length(), p.delay.latency).Seconds())
 		}
-		if p.delay.matters() && t.busy >= saturated { // a closed loop or a pool leaves brief gaps
-			t.caught, squares = max(t.caught, float64(served*p.measured().Seconds())), 0
+		if p.delay.matters() && t.busy >= saturated && served > 0 { // a closed loop or a pool leaves brief gaps
+			t.caught, squares = max(t.caught, float64(max(served, p.s.Offered-p.s.Throughput.Mean)*p.measured().Seconds())), 0
 		}
 		if failures := p.cl.Failures(); failures != nil && t.caught+float64(len(t.periods)) > 0 { // they were never executed
 			t.caught = max(t.caught, min(float64(failures[i][checker.ServerSlow].Failed+failures[i][checker.PoolExhausted].Failed),
@@ -307,9 +307,9 @@ func (t *thread) standsOut(weight float64) bool {
 // and the subjects identify it. If the running rule has already blamed the same subjects on another
 // thread, blame adds this thread to that finding and returns a finding that is discarded.
 func (t *thread) blame(weight float64, match func(*work) bool, subjects []result.Ref, culprit phrase) *finding {
-	var piece time.Duration
+	piece, isCommand := time.Duration(0), false
 	for _, w := range matching(t.inside, match) {
-		piece = max(piece, w.Each)
+		piece, isCommand = max(piece, w.Each), isCommand || w.IsCommand
 	}
 	for _, f := range t.found {
 		if f.rule == t.rule && f.threads > 0 && slices.Equal(f.Subjects[:len(f.Subjects)-f.threads], subjects) {
@@ -323,9 +323,11 @@ func (t *thread) blame(weight float64, match func(*work) bool, subjects []result
 	share := percent(result.Share, t.part(match))
 	// Work blocks a thread if single pieces of it account for the wait.
 	if piece >= t.measured()/10 || t.episodic && piece >= min(t.delay.long(), t.longestPeriod().Length())/2 &&
-		(piece >= t.longestPeriod().Length()/10 || !matching(t.inside, match)[0].IsCommand) {
-		f.add(true, " blocks %s for up to %s", t.name(t.node), longest(piece)).
-			add(len(t.periods) == 1, " at %s", instant("from", t.periods[0].From))
+		(piece >= t.longestPeriod().Length()/10 || !isCommand) {
+		f.add(true, " blocks %s for up to %s", t.name(t.node), longest(piece))
+		if len(t.periods) == 1 && !isCommand {
+			f.add(true, " at %s", instant("from", t.periods[0].From))
+		}
 	} else {
 		f.add(true, " takes %s of the busy time of %s, which is %s", share, t.name(t.node), t.state())
 	}
@@ -398,7 +400,7 @@ func (p *pass) narrow(all []work, measure func(*work) float64) (func(*work) bool
 	var subjects []result.Ref
 	var where phrase
 	keys, inKeys := leaders(groupBy(all, measure, byKey))
-	if len(keys) <= maxKeys && inKeys >= dominant*whole {
+	if len(keys) > 0 && len(keys) <= maxKeys && inKeys >= dominant*whole {
 		match = func(w *work) bool {
 			return w.OneKey && slices.ContainsFunc(keys, func(g group[wire.Key]) bool { return g.id == w.Key })
 		}
