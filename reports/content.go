@@ -99,19 +99,18 @@ func NewContent(r *result.Result) *Content {
 // NewAdviceContent returns the content of the HTML report for a.
 func NewAdviceContent(a *result.Advice) *Content {
 	c := NewContent(a.Result)
-	c.Verdict = append(c.Verdict, pageLines(ruledOutSection(a).Lines)...)
-	for _, m := range recommended(a) {
-		c.Recommendations = append(c.Recommendations, Recommendation{recommendationSummary(m), m.Settings})
+	best := a.Recommended()
+	for _, m := range slices.Concat(best, a.Questions) {
+		c.Recommendations = append(c.Recommendations, Recommendation{recommendationSummary(a, m), m.Settings})
 	}
-	if i := slices.IndexFunc(a.Mitigations, func(m result.Mitigation) bool { return m.Outcome == result.Works }); i >= 0 {
-		best := a.Mitigations[i]
-		c.Headline = instruction(best)
-		if len(best.Risks) > 0 {
-			c.Verdict = slices.Insert(c.Verdict, min(2, len(c.Verdict)), line("RISK", text.Capitalize(strings.Join(best.Risks, "; "))+"."))
+	if best != nil && best[0].Outcome == result.Works {
+		c.Headline = instruction(best[0])
+		if risks := best[0].Risks; len(risks) > 0 {
+			c.Verdict = slices.Insert(c.Verdict, min(2, len(c.Verdict)), line("RISK", sentence(strings.Join(risks, "; "))))
 		}
 	}
 	if a.Partial {
-		c.Partial = adviceStatus(a).Lines[0].Text
+		c.Partial = adviceStatus(a)[0].Text
 	}
 	return c
 }

@@ -78,7 +78,7 @@ func columns(r *result.Result, metrics []string) []column {
 	all := []column{
 		{header: "THROUGHPUT", cell: func(s *result.Strategy) string { return text.Rate.Mean(s.Throughput) }},
 		{header: versus, cell: func(s *result.Strategy) string {
-			if base := &r.Strategies[r.Baseline]; s.Diagnosis.Reference != base.Name || !hasSameLoad(s, base) {
+			if base := &r.Strategies[r.Baseline]; s.Diagnosis.Reference != base.Name {
 				return "" // not comparable, because the offered load differs
 			}
 			return formatRatio(s.Comparison)

@@ -58,12 +58,6 @@ func formatTradeOff(c result.TradeOff) string {
 		return "writes buffered for " + text.Micros.Short(n)
 	case result.LostDurability:
 		return "weaker durability"
-	case result.LostAtomicity:
-		return "weaker atomicity"
-	case result.LargerNodes:
-		return "larger nodes"
-	case result.EngineeringWork:
-		return "engineering work"
 	case result.CrossSlotErrors:
 		return text.Plural(n, "CROSSSLOT error")
 	}

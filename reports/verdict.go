@@ -3,7 +3,6 @@ package reports
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -34,15 +33,7 @@ func verdict(r *result.Result) (lines []doc.Line) {
 			}
 			lines = append(lines, line("LOAD", describeLoad(ref)))
 		}
-		switch cause := describeCause(ref); {
-		case ref.Diagnosis.Outcome != result.HasProblem:
-			lines = append(lines, line("RESULT", strings.TrimSpace(describePerformance(ref)+". "+cause)))
-		case cause == "":
-			lines = append(lines, line("PROBLEM", describeProblem(ref)))
-		default:
-			lines = append(lines, line("PROBLEM", cause), line("", describeProblem(ref)))
-		}
-		lines = append(lines, furtherLines(ref)...)
+		lines = append(lines, referenceLines(ref)...)
 		lines = append(lines, workingLines(g)...)
 		for _, o := range outcomeLabels {
 			for i, msg := range outcomeSentences(g, o.outcome) {
@@ -58,6 +49,19 @@ func verdict(r *result.Result) (lines []doc.Line) {
 		}
 	}
 	return append(lines, caveats(r)...)
+}
+
+// referenceLines describes the strategy that the others are compared with.
+func referenceLines(ref *result.Strategy) (lines []doc.Line) {
+	switch cause := describeCause(ref); {
+	case ref.Diagnosis.Outcome != result.HasProblem:
+		lines = append(lines, line("RESULT", strings.TrimSpace(describePerformance(ref)+". "+cause)))
+	case cause == "":
+		lines = append(lines, line("PROBLEM", describeProblem(ref)))
+	default:
+		lines = append(lines, line("PROBLEM", cause), line("", describeProblem(ref)))
+	}
+	return append(lines, furtherLines(ref)...)
 }
 
 // caveats returns warnings about things that the averages hide: an outlier seed, an
@@ -270,7 +274,39 @@ func describePerformance(s *result.Strategy) string {
 // p99TradeOffFactor is the increase in P99 at which it is listed as a trade-off.
 const p99TradeOffFactor = 2
 
-// workingLines describes the cheapest strategy that solves the problem and lists the
+// outcomeLabel returns the label for the outcome of s.
+func outcomeLabel(s *result.Strategy) string {
+	for _, o := range outcomeLabels {
+		if o.outcome == s.Diagnosis.Outcome {
+			return o.label
+		}
+	}
+	if s.Diagnosis.Headroom == result.Saturated {
+		return "NEAR LIMIT" // slightly more load would saturate it
+	}
+	return "WORKS"
+}
+
+// describeFix states what a strategy that solves the problem of ref achieves, and what it costs.
+func describeFix(s, ref *result.Strategy) string {
+	msg := describePerformance(s)
+	if n := busiestNode(s); n.Utilization >= minNotableShare {
+		msg = strings.TrimSuffix(msg, ", no errors") + fmt.Sprintf(", %s at %s CPU", s.Label(n.ID), text.Percent(n.Utilization))
+	}
+	if s.Control != nil && s.Control.Longest.Mean > 0 {
+		msg += ", outage " + longestOutage(s.Control)
+	}
+	costList := tradeOffs(s)
+	if was := ref.Latency.P99.Mean; was > 0 && s.Latency.P99.Mean >= p99TradeOffFactor*was {
+		costList = strings.TrimPrefix(costList+", P99 up from "+formatLatency(was), ", ")
+	}
+	if msg += "."; costList != "" { // a simulation cannot show that there are none
+		msg += " Trade-offs: " + costList + "."
+	}
+	return msg
+}
+
+// workingLines describes the best strategy that solves the problem and lists the
 // others that do.
 func workingLines(group []*result.Strategy) (lines []doc.Line) {
 	var all []*result.Strategy
@@ -284,31 +320,13 @@ func workingLines(group []*result.Strategy) (lines []doc.Line) {
 	}
 	slices.SortStableFunc(all, func(a, b *result.Strategy) int { return a.Diagnosis.Rank - b.Diagnosis.Rank })
 	first := all[0]
-	msg := describePerformance(first)
-	if n := busiestNode(first); n.Utilization >= minNotableShare {
-		msg = strings.TrimSuffix(msg, ", no errors") + fmt.Sprintf(", %s at %s CPU", first.Label(n.ID), text.Percent(n.Utilization))
-	}
-	if first.Control != nil && first.Control.Longest.Mean > 0 {
-		msg += ", outage " + longestOutage(first.Control)
-	}
-	costList := tradeOffs(first)
-	if was := group[0].Latency.P99.Mean; was > 0 && first.Latency.P99.Mean >= p99TradeOffFactor*was {
-		costList = strings.TrimPrefix(costList+", P99 up from "+formatLatency(was), ", ")
-	}
-	if msg += "."; costList != "" { // a simulation cannot show that there are none
-		msg += " Trade-offs: " + costList + "."
-	}
-	label := "WORKS"
-	if first.Diagnosis.Has(result.NearLimit) {
-		label = "NEAR LIMIT" // slightly more load would saturate it
-	}
-	lines = append(lines, line(label, msg))
+	lines = append(lines, line(outcomeLabel(first), describeFix(first, group[0])))
 	if phrases, settings := describeChanges(first, group[0]); len(phrases)+len(settings) > 1 { // a name can hide some of them
 		lines = append(lines, line("", "All of its changes: "+describeRemedy(first, group[0])))
 	}
 	var also, limited []string
 	for _, s := range all[1:] {
-		if s.Diagnosis.Has(result.NearLimit) && !first.Diagnosis.Has(result.NearLimit) {
+		if s.Diagnosis.Headroom == result.Saturated && first.Diagnosis.Headroom != result.Saturated {
 			limited = append(limited, fmt.Sprintf("%s (%s utilized)", s.Name, text.Percent(s.Utilization())))
 		} else {
 			also = append(also, s.Name)
@@ -385,10 +403,10 @@ func keyMetric(s, ref *result.Strategy) string {
 	}
 	switch s.Diagnosis.Outcome {
 	case result.Helps:
-		if ref.Diagnosis.Has(result.LostWrites) && s.Cost.LostWrites == 0 {
+		if ref.Diagnosis.Has(result.LostWrites) && s.Cost.LostWrites == 0 && s.Seeds > 1 { // in one run, that can be luck
 			return "no lost writes"
 		}
-		if s.Throughput.Mean >= 1.2*ref.Throughput.Mean && s.Client.Queued == 0 && hasSameLoad(s, ref) {
+		if s.Throughput.Mean >= 1.2*ref.Throughput.Mean && s.Client.Queued == 0 {
 			return times
 		}
 		if p := ref.Diagnosis.Problems; len(p) > 0 && (p[0] == result.NearLimit || p[0] == result.MissesLimits) {
@@ -408,12 +426,6 @@ func keyMetric(s, ref *result.Strategy) string {
 		}
 	}
 	return ""
-}
-
-// hasSameLoad reports whether the throughputs of s and ref can be compared. They cannot if a
-// mitigation divides the same work into more operations.
-func hasSameLoad(s, ref *result.Strategy) bool {
-	return math.Abs(s.Offered-ref.Offered) <= loadTolerance*max(s.Offered, ref.Offered)
 }
 
 // explainOutcome explains why s does not solve the problem of its reference. It returns

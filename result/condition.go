@@ -146,6 +146,11 @@ func (q Quantity) HasWindow() bool { return q.Window != Window{} }
 // IsOverall reports whether q has neither a selector nor a window.
 func (q Quantity) IsOverall() bool { return len(q.Selector) == 0 && !q.HasWindow() }
 
+// IsOutage reports whether q measures how long an outage or a step of a failover takes.
+func (q Quantity) IsOutage() bool {
+	return strings.HasPrefix(q.Metric, "outage.") || strings.HasPrefix(q.Metric, "failover.") || q.Metric == "recovery_time"
+}
+
 // IsUtilization reports whether the metric is the share of a resource's capacity that is in use.
 func (q Quantity) IsUtilization() bool {
 	return slices.Contains(strings.Split(q.Metric, "."), "utilization") || q.Metric == "nic.baseline_load.max"

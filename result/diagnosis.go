@@ -7,10 +7,11 @@ import "slices"
 type Diagnosis struct {
 	Reference        string      `json:"reference"` // name of the reference, which may be this strategy
 	Outcome          Outcome     `json:"outcome"`
-	Rank             int         `json:"rank,omitzero"`               // place among the strategies with the same reference, including it; 1 is the best
-	Score            []int       `json:"score,omitempty"`             // the sort key that determines Rank; lower is better
-	Problems         []Problem   `json:"problems"`                    // most severe first
-	TradeOffs        []TradeOff  `json:"trade_offs"`                  // trade-offs compared with the reference
+	Rank             int         `json:"rank,omitzero"`   // place among the strategies with the same reference, including it; 1 is the best
+	Score            []int       `json:"score,omitempty"` // the sort key that determines Rank; lower is better
+	Problems         []Problem   `json:"problems"`        // most severe first
+	TradeOffs        []TradeOff  `json:"trade_offs"`      // trade-offs compared with the reference
+	Headroom         Headroom    `json:"headroom,omitzero"`
 	Shortfall        Shortfall   `json:"shortfall,omitzero"`          // zero unless the strategy does less useful work than the reference
 	FailingWorkloads []string    `json:"failing_workloads,omitempty"` // workloads in which most operations fail
 	MissedSLOs       []Condition `json:"missed_slos,omitempty"`       // scenario limits that the strategy misses
@@ -88,6 +89,16 @@ func (s *Strategy) Unanswered() float64 {
 	return max(s.Errors.Rate, 1-s.Throughput.Mean/s.Offered)
 }
 
+// Headroom says how close a strategy is to failing.
+type Headroom int
+
+// Values of Headroom, best first.
+const (
+	Ample     Headroom = iota
+	Marginal           // a resource or a metric is close to its limit
+	Saturated          // a resource is more than 90% utilized
+)
+
 // A Shortfall names the workload that loses the most useful work compared with the reference.
 type Shortfall struct {
 	Workload string  `json:"workload"`
@@ -162,12 +173,6 @@ const (
 	BufferedWrites       TradeOffKind = "buffered-writes" // longest time that a client holds an acknowledged write, in µs
 	CrossSlotErrors      TradeOffKind = "crossslot-errors"
 	WritesLost           TradeOffKind = "lost-writes"
-
-	// A simulation cannot measure these, so they appear only in an [Advice]. The value is
-	// the number of mitigations that cause them.
-	LostAtomicity   TradeOffKind = "lost-atomicity"   // one command or transaction becomes several
-	LargerNodes     TradeOffKind = "larger-nodes"     // each node needs more memory, CPU or bandwidth
-	EngineeringWork TradeOffKind = "engineering-work" // work beyond changing a setting
 )
 
 // NoOperations reports whether no operation fell within the measured time, so that the

@@ -199,5 +199,5 @@ func (p Problem) validate() error {
 func (k TradeOffKind) validate() error {
 	return oneOf(k, Machines, Proxies, IOThreads, ClientProcesses, CommandsPerOperation, CommandsPerRead,
 		CommandsPerWrite, StoredKeys, Memory, LocalCache, Invalidations, DatabaseReads, EvictedKeys, StaleReads,
-		LostDurability, BufferedWrites, CrossSlotErrors, WritesLost, LostAtomicity, LargerNodes, EngineeringWork)
+		LostDurability, BufferedWrites, CrossSlotErrors, WritesLost)
 }

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
+	"hotslot/result"
 	"hotslot/sim/slots"
 )
 
@@ -41,11 +41,11 @@ func renameKeys(w *scenario.Workload, rename func(string) string) edit {
 	case slices.Equal(names, keyNames(w)):
 		return edit{}
 	case w.KeyList != nil:
-		return set("keys = %s", quote.TOML(names))
+		return set("keys", names)
 	case w.Key != "":
-		return set("key = %q", names[0])
+		return set("key", names[0])
 	}
-	return set("keys = %q", names[0])
+	return set("keys", names[0])
 }
 
 // usesKey reports whether key is one of w's keys, or a copy or shard of one.
@@ -83,7 +83,7 @@ func (p *problem) wideTag() (tag string, users []*scenario.Workload) {
 	if len(names) == 0 || !p.isCluster() {
 		return "", nil
 	}
-	tag, ok := slots.Tag(names[max(0, slices.Index(names, p.cause.Key))])
+	tag, ok := slots.Tag(names[max(0, slices.Index(names, p.cause.Name(result.KeyRef)))])
 	if !ok || keyNumber.MatchString(tag) && p.culprit.Count > 1 {
 		return "", nil
 	}
@@ -109,4 +109,10 @@ func withoutTags(name string) string { return strings.NewReplacer("{", "", "}", 
 // with the same number.
 func groupsByNumber(w *scenario.Workload) bool {
 	return w.Count > 1 && w.KeyPattern != "" && (w.Kind != "batch" || w.Size <= max(1, len(w.Fields)))
+}
+
+// hasTag reports whether a key or key pattern has the given hash tag.
+func hasTag(key, tag string) bool {
+	own, ok := slots.Tag(key)
+	return ok && own == tag
 }

@@ -2,11 +2,13 @@ package advice
 
 import (
 	"cmp"
+	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
 
-	"hotslot/internal/quote"
+	"hotslot/internal/rules"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/result"
@@ -17,105 +19,96 @@ import (
 
 var topologyMitigations = []mitigation{{
 	name:   "cache-slot-map",
-	fixes:  causes{topologyQueries, staleSlotMap, connectionStorm, handshakes, clientCPU, roundTrips, partition},
+	fixes:  causes{rules.TopologyQueries, rules.StaleSlotMap, rules.ConnectionStorm, rules.TLSHandshakes, rules.ClientCPU, rules.RoundTrips, rules.Partition},
 	when:   "clients load the slot map for every operation",
 	change: "keep the slot map between requests, for example with persistent connections",
-	apply:  func(p *problem) edit { return set("client.stateless = false").onlyIf(p.Client.Stateless) },
+	apply:  func(p *problem) edit { return set("client.stateless", false).onlyIf(p.Client.Stateless) },
 }, {
 	name:     "topology-refresh",
-	fixes:    causes{staleSlotMap, nodeDown},
+	fixes:    causes{rules.StaleSlotMap, rules.Redirects, rules.NodeDown},
 	when:     "a cluster client does not reload its slot map promptly after MOVED, a lost connection or a timeout",
 	change:   "reload the slot map after redirections and errors, and periodically",
 	tradeOff: "the nodes answer more topology queries",
 	apply: func(p *problem) (e edit) {
 		c := &p.Client
 		if c.RefreshOn == nil {
-			e = e.andIf(!c.RefreshOnError, "client.refresh_on_error = true").andIf(c.OnMoved == client.MovedIgnore, `client.on_moved = "refresh"`)
+			e = e.andIf(c.OnMoved == client.MovedIgnore, "client.on_moved", "refresh").andIf(!c.RefreshOnError, "client.refresh_on_error", true)
 		}
 		for _, status := range []wire.Status{wire.Moved, wire.ConnectionError, wire.Timeout, wire.ClusterDown} {
 			prompt := c.RefreshOn == nil || c.RefreshOn[status].Nth == 1 && c.RefreshOn[status].Delay.Mean() <= time.Second
-			e = e.andIf(!prompt, `client.refresh_on.%s = "0s"`, status)
+			e = e.andIf(!prompt, "client.refresh_on."+status.String(), "0s")
 		}
 		interval := p.affordableRefreshInterval()
-		e = e.andIf(c.RefreshMinInterval > time.Second, `client.refresh_min_interval = "1s"`).
-			andIf(c.RefreshInterval == 0 || c.RefreshInterval > interval, "client.refresh_interval = %q", interval)
-		return e.onlyIf(p.usesSlotMap() && !c.Stateless && (p.cause.Kind != nodeDown || p.isOnReplica())).
+		e = e.andIf(c.RefreshMinInterval > time.Second, "client.refresh_min_interval", "1s").
+			andIf(c.RefreshInterval == 0 || c.RefreshInterval > interval, "client.refresh_interval", interval).
+			andIf(!c.CloseStaleConnections && c.Timeout == 0 && p.hangs(), "client.close_stale_connections", true)
+		return e.onlyIf(p.usesSlotMap() && !c.Stateless && (!p.is(rules.NodeDown) || p.isOnReplica())).
 			describe("reload the slot map after redirections and errors, and on a %v timer", interval)
 	},
 }, {
-	name:   "close-stale-connections",
-	fixes:  causes{staleSlotMap},
-	when:   "commands wait without a timeout on a connection to a node that has left",
-	change: "close the connections to nodes that are no longer in the slot map",
-	apply: func(p *problem) edit {
-		c := &p.Client
-		return set("client.close_stale_connections = true").andIf(c.RefreshInterval == 0, `client.refresh_interval = "15s"`).
-			onlyIf(p.usesSlotMap() && !c.CloseStaleConnections && c.Timeout == 0 && p.hangs())
-	},
-}, {
 	name:   "subscribe-to-sentinels",
-	fixes:  causes{staleSlotMap, splitBrain, replicationLag},
+	fixes:  causes{rules.StaleSlotMap, rules.SplitBrain, rules.ReplicationLag},
 	when:   "clients of a Sentinel deployment do not listen for failovers",
 	change: "subscribe to the Sentinels' failover notifications",
 	apply: func(p *problem) edit {
-		return set("client.subscribe_to_sentinels = true").onlyIf(p.Cluster.NumSentinels() > 0 && !p.Client.SubscribeToSentinels)
+		return set("client.subscribe_to_sentinels", true).onlyIf(p.Cluster.NumSentinels() > 0 && !p.Client.SubscribeToSentinels)
 	},
 }, {
 	name:     "throttled-refresh",
-	fixes:    causes{topologyQueries, clientCPU},
+	fixes:    causes{rules.TopologyQueries, rules.ClientCPU},
 	when:     "errors or redirections trigger more than one slot map reload per second",
 	change:   "reload the slot map at most once per second, and never concurrently",
 	tradeOff: "clients notice a failover up to one second later",
 	apply: func(p *problem) edit {
 		c := &p.Client
-		return set(`client.refresh_min_interval = "1s"`).andIf(c.RefreshConcurrently, "client.refresh_concurrently = false").
+		return set("client.refresh_min_interval", "1s").andIf(c.RefreshConcurrently, "client.refresh_concurrently", false).
 			onlyIf(p.usesSlotMap() && !c.Stateless && c.RefreshMinInterval < time.Second && (len(p.Events) > 0 || p.outcome.Errors.Rate > 0))
 	},
 }, {
 	name:   "staggered-refresh",
-	fixes:  causes{topologyQueries},
+	fixes:  causes{rules.TopologyQueries},
 	when:   "clients ask many nodes for the slot map, or all ask at the same time",
 	change: "ask at most three nodes for the slot map, and at different times in each process",
 	apply: func(p *problem) edit {
 		c := &p.Client
-		fewer := set("client.refresh_sources = 3")
+		fewer := set("client.refresh_sources", 3)
 		switch {
 		case !c.RefreshSynchronized:
 			return fewer.describe("ask at most three nodes for the slot map").onlyIf(c.RefreshSources > 3)
 		case c.RefreshSources <= 3:
-			return set("client.refresh_synchronized = false").describe("reload the slot map at different times in each process")
+			return set("client.refresh_synchronized", false).describe("reload the slot map at different times in each process")
 		}
-		return fewer.and("client.refresh_synchronized = false")
+		return fewer.and("client.refresh_synchronized", false)
 	},
 }, {
 	name:     "no-periodic-refresh",
-	fixes:    causes{topologyQueries, clientCPU},
+	fixes:    causes{rules.TopologyQueries, rules.ClientCPU},
 	when:     "clients reload the slot map on a timer",
 	change:   "reload the slot map after errors instead of periodically",
 	tradeOff: "clients do not notice new replicas until an error occurs",
 	apply: func(p *problem) edit {
-		return set(`client.refresh_interval = "0s"`).and("client.refresh_on_error = true").
-			onlyIf(p.Client.RefreshInterval > 0 && (p.cause.Kind != clientCPU || p.Client.CPUPerSlotMap > 0))
+		return set("client.refresh_interval", "0s").and("client.refresh_on_error", true).
+			onlyIf(p.Client.RefreshInterval > 0 && (!p.is(rules.ClientCPU) || p.Client.CPUPerSlotMap > 0))
 	},
 }, {
 	name:   "random-refresh-node",
-	fixes:  causes{topologyQueries, staleSlotMap},
+	fixes:  causes{rules.TopologyQueries, rules.StaleSlotMap},
 	when:   "clients always ask the same node for the slot map",
 	change: "ask a random node for the slot map",
 	apply: func(p *problem) edit {
-		return set(`client.refresh_from = "random"`).onlyIf(p.usesSlotMap() && p.Client.RefreshFrom != client.RefreshFromAny)
+		return set("client.refresh_from", "random").onlyIf(p.usesSlotMap() && p.Client.RefreshFrom != client.RefreshFromAny)
 	},
 }, {
 	name:   "asking-per-command",
-	fixes:  causes{migration, staleSlotMap},
+	fixes:  causes{rules.Migration, rules.StaleSlotMap},
 	when:   "clients send one ASKING for a whole pipeline",
 	change: "send ASKING before every redirected command",
 	apply: func(p *problem) edit {
-		return set(`client.asking = "each"`).onlyIf(p.Client.Asking == client.AskingOnce && p.outcome.Redirects.Ask > 0)
+		return set("client.asking", "each").onlyIf(p.Client.Asking == client.AskingOnce && p.outcome.Redirects.Ask > 0)
 	},
 }, {
 	name:   "upgrade-client",
-	fixes:  causes{staleSlotMap, topologyQueries},
+	fixes:  causes{rules.StaleSlotMap, rules.TopologyQueries},
 	when:   "a newer release of the client library has a profile",
 	change: "upgrade the client library",
 	apply: func(p *problem) edit {
@@ -127,27 +120,27 @@ var topologyMitigations = []mitigation{{
 		}
 		newest := all[i+1] // releases follow the library's name, newest first
 		isNewest := strings.HasPrefix(library+"@"+release+".", newest+".") || strings.HasPrefix(newest, library+"@"+release+".")
-		return set("client.library = %q", newest).onlyIf(!isNewest).describe("upgrade the client library to %s", newest)
+		return set("client.library", newest).onlyIf(!isNewest).describe("upgrade the client library to %s", newest)
 	},
 }}
 
 // connectionCosts lists the causes that come from opening too many connections.
-var connectionCosts = causes{connectionStorm, handshakes, maxClients}
+var connectionCosts = causes{rules.ConnectionStorm, rules.TLSHandshakes, rules.MaxClients}
 
 var connectionMitigations = []mitigation{{
 	name:     "reconnect-backoff",
-	fixes:    causes{connectionStorm, handshakes},
+	fixes:    causes{rules.ConnectionStorm, rules.TLSHandshakes},
 	when:     "clients reopen lost connections with little or no delay",
 	change:   "reconnect with exponential backoff and jitter",
 	tradeOff: "clients take longer to reconnect after a long outage",
 	apply: func(p *problem) edit {
 		pool := &p.Client.Pool
 		if !pool.KeepOpen { // each command that finds no connection opens one at once
-			return set("client.pool.keep_open = true").and(`client.pool.backoff = "500ms"`).and(`client.pool.backoff_max = "10s"`).
+			return set("client.pool.keep_open", true).and("client.pool.backoff", "500ms").and("client.pool.backoff_max", "10s").
 				onlyIf(pool.ConnectTimeout > 0 && p.Client.Connections > 0 && !p.Client.Pipelined).
 				describe("open connections in the background instead of on demand, with exponential backoff and jitter")
 		}
-		return set(`client.pool.backoff_max = "1m"`).andIf(pool.Backoff < 50*time.Millisecond, `client.pool.backoff = "50ms"`).
+		return set("client.pool.backoff_max", "1m").andIf(pool.Backoff < 50*time.Millisecond, "client.pool.backoff", "50ms").
 			onlyIf(pool.Backoff == 0 || pool.BackoffMax > 0 && pool.BackoffMax < 10*time.Second)
 	},
 }, {
@@ -156,26 +149,25 @@ var connectionMitigations = []mitigation{{
 	when:     "each process may open more than two connections to a node",
 	change:   "shrink the connection pools to a tenth of their size",
 	tradeOff: "commands wait for a connection when a node is slow",
-	traits:   isSized,
 	apply: func(p *problem) edit {
 		n := max(2, cmp.Or(p.Client.Connections, 40)/10)
-		return set("client.connections = %d", n).onlyIf(p.Client.Connections == 0 || p.Client.Connections > 2).
+		return set("client.connections", n).onlyIf(p.Client.Connections == 0 || p.Client.Connections > 2).
 			describe("limit each process to %d connections per node", n)
 	},
 }, {
 	name:   "larger-pools",
-	fixes:  causes{poolExhausted},
+	fixes:  causes{rules.PoolExhausted},
 	when:   "the connection pools have a limit",
 	change: "make the connection pools four times as large",
 	risk:   "larger pools open more connections at once after a failover or a stall",
 	apply: func(p *problem) edit {
-		n := p.Client.Connections
-		return set("client.connections = %d", 4*n).onlyIf(n > 0 && n <= 1000 && !p.Client.Pipelined).
-			describe("allow each process %d connections per node", 4*n)
+		n := int(p.scaled(4, 4)) * p.Client.Connections
+		return set("client.connections", n).onlyIf(n > 0 && n <= 4000 && !p.Client.Pipelined).
+			describe("allow each process %d connections per node", n)
 	},
 }, {
 	name:   "shared-connections",
-	fixes:  append(causes{poolExhausted}, connectionCosts...),
+	fixes:  append(causes{rules.PoolExhausted}, connectionCosts...),
 	when:   "each connection carries one command at a time",
 	change: "multiplex all commands over one connection per node",
 	tradeOff: "the client library must support it, a slow reply delays those behind it, and blocking commands and WATCH " +
@@ -183,82 +175,81 @@ var connectionMitigations = []mitigation{{
 	risk: "the cost of reconnecting, including TLS handshakes, is not simulated for a shared connection, so this result is optimistic",
 	apply: func(p *problem) edit {
 		// Reopening a shared connection is free in the model, so it would hide a reconnection storm.
-		reconnects := p.outcome.Diagnosis.Fault != nil && p.outcome.Diagnosis.Cause(connectionStorm, handshakes) != nil
+		reconnects := len(p.Events) > 0 && p.has(rules.ConnectionStorm, rules.TLSHandshakes)
 		defaultPool := schema.Default[client.Config]().Pool
-		return set("client.pipelined = true").and("client.connections = 1").
-			andIf(p.Client.Pool != defaultPool, `client.pool = "" # drops the pool settings`).
+		return set("client.pipelined", true).and("client.connections", 1).
+			andIf(p.Client.Pool != defaultPool, "client.pool", "").
 			onlyIf(!p.Client.Pipelined && !reconnects)
 	},
 }, {
 	name:   "higher-maxclients",
-	fixes:  causes{maxClients},
+	fixes:  causes{rules.MaxClients},
 	when:   "a node refuses connections",
 	change: "raise maxclients to four times its value",
 	risk:   "every connection takes memory and a file descriptor, and a connection leak only takes longer to show",
 	apply: func(p *problem) edit {
-		return set("node.maxclients = %d", min(1_000_000, 4*cmp.Or(p.Node.Maxclients, 10_000)))
+		return set("node.maxclients", min(1_000_000, int(p.scaled(4, 4))*cmp.Or(p.Node.Maxclients, 10_000)))
 	},
 }, {
 	name:   "no-retry-on-timeout",
-	fixes:  causes{retryStorm},
-	eases:  causes{bandwidth, load, connectionStorm, handshakes},
+	fixes:  causes{rules.RetryStorm},
+	eases:  causes{rules.Bandwidth, rules.Load, rules.ConnectionStorm, rules.TLSHandshakes},
 	when:   "clients retry commands that time out",
 	change: "do not retry commands that time out",
 	risk:   "operations that a retry would have saved now fail",
 	apply: func(p *problem) edit {
 		c := &p.Client
 		others := slices.DeleteFunc(slices.Clone(c.RetryOn), func(kind string) bool { return kind == "TIMEOUT" })
-		e := set("client.retry_on = %s", quote.TOML(others))
+		e := set("client.retry_on", others)
 		if len(others) == 0 {
-			e = set("client.retries = 0")
+			e = set("client.retries", 0)
 		}
 		return e.onlyIf(c.Retries > 0 && len(others) < len(c.RetryOn) && p.failsWith("TIMEOUT"))
 	},
 }, {
 	name:     "retry-backoff",
-	fixes:    causes{retryStorm},
+	fixes:    causes{rules.RetryStorm},
 	when:     "clients retry within 100 ms or without jitter",
 	change:   "retry at most twice, with exponential backoff and full jitter",
 	tradeOff: "a retried command takes longer, and fails after the second retry",
 	apply: func(p *problem) edit {
 		c := &p.Client
-		return set(`client.retry_backoff = "500ms"`).and(`client.retry_backoff_max = "5s"`).and(`client.retry_jitter = "full"`).
-			andIf(c.Retries > 2, "client.retries = 2").
+		return set("client.retry_backoff", "500ms").and("client.retry_backoff_max", "5s").and("client.retry_jitter", "full").
+			andIf(c.Retries > 2, "client.retries", 2).
 			onlyIf(c.Retries > 0 && (c.RetryBackoff < 100*time.Millisecond || c.RetryJitter == client.JitterNone))
 	},
 }, {
 	name:   "longer-timeouts",
-	fixes:  causes{shortTimeout, connectionStorm, handshakes, retryStorm},
-	eases:  causes{stall, fork, fsync, slowCommand, burst, migration, writePause, cpuThrottling, slowNetwork},
+	fixes:  causes{rules.ShortTimeout, rules.ConnectionStorm, rules.TLSHandshakes, rules.RetryStorm},
+	eases:  causes{rules.Stall, rules.Fork, rules.Fsync, rules.SlowCommand, rules.Burst, rules.Migration, rules.WritePause, rules.CPUThrottling, rules.SlowNetwork},
 	when:   "commands or connection attempts time out",
 	change: "make the client's timeouts ten times as long",
 	risk:   "slow replies no longer show up as errors, and clients take longer to notice a dead node",
-	traits: hidesErrors,
 	apply: func(p *problem) (e edit) {
 		c := &p.Client
 		longer := func(setting string, d time.Duration) {
-			e = e.andIf(d > 0 && d < 10*time.Second, "client.%s = %q", setting, min(10*d, 30*time.Second))
+			e = e.andIf(d > 0 && d < 10*time.Second, "client."+setting, min(10*d, 30*time.Second))
 		}
 		longer("timeout", c.Timeout)
 		longer("pool.connect_timeout", c.Pool.ConnectTimeout)
 		longer("deadline", c.Deadline)
-		return e.onlyIf(p.failsWith("TIMEOUT") || slices.Contains(connectionCosts, p.cause.Kind))
+		return e.onlyIf(p.failsWith("TIMEOUT") || p.is(connectionCosts...))
 	},
 }, {
 	name:     "client-timeout",
-	fixes:    causes{staleSlotMap},
-	eases:    causes{nodeDown, partition},
+	fixes:    causes{rules.StaleSlotMap},
+	eases:    causes{rules.NodeDown, rules.Partition},
 	when:     "commands hang because the client has no timeout",
 	change:   "time out commands after 1 s, and retry them",
 	tradeOff: "writes must be idempotent",
 	risk:     "a write that timed out may have been executed, so a retry can apply it twice",
 	apply: func(p *problem) edit {
-		return set(`client.timeout = "1s"`).plus(p.retryThroughOutage("TIMEOUT")).onlyIf(p.Client.Timeout == 0 && p.hangs())
+		return set("client.timeout", "1s").plus(p.retryThroughOutage("TIMEOUT")).onlyIf(p.Client.Timeout == 0 && p.hangs())
 	},
 }, {
 	name:     "fail-fast",
-	fixes:    causes{poolExhausted},
-	eases:    causes{nodeDown, partition, staleSlotMap, stall},
+	fixes:    causes{rules.PoolExhausted},
+	eases:    causes{rules.NodeDown, rules.Partition, rules.StaleSlotMap, rules.Stall},
 	when:     "commands wait at least 500 ms for a timeout, which blocks the application's workers or misses a latency SLO",
 	change:   "time out commands, connection attempts and waits for a connection after 100 ms, and retry at most once",
 	tradeOff: "the application must be able to respond without Redis",
@@ -269,179 +260,161 @@ var connectionMitigations = []mitigation{{
 		isLatencySLO := func(slo result.Condition) bool { return slo.Quantity.IsLatency() }
 		matters := p.outcome.IsClosedLoop() || slices.ContainsFunc(d.MissedSLOs, isLatencySLO)
 		waitsLonger := c.Connections > 0 && !c.Pipelined && (c.Pool.WaitTimeout == 0 || c.Pool.WaitTimeout > limit)
-		return set("client.timeout = %q", limit).andIf(c.Pool.ConnectTimeout > limit, "client.pool.connect_timeout = %q", limit).
-			andIf(waitsLonger, "client.pool.wait_timeout = %q", limit).
-			andIf(c.Retries > 1, "client.retries = 1").andIf(c.MaxAttempts > 2, "client.max_attempts = 2").
-			onlyIf(matters && c.Timeout >= 5*limit && p.failsWith("TIMEOUT") && d.Fault != nil)
-	},
-}, {
-	name:     "short-pool-wait",
-	fixes:    causes{poolExhausted},
-	eases:    causes{stall, nodeDown, partition},
-	when:     "commands wait more than 1 s for a pooled connection",
-	change:   "fail a command after waiting 200 ms for a connection",
-	tradeOff: "the application must be able to respond without Redis",
-	risk:     "this sheds load instead of serving it: commands that would have waited now fail",
-	apply: func(p *problem) edit {
-		c := &p.Client
-		return set(`client.pool.wait_timeout = "200ms"`).
-			onlyIf(c.Connections > 0 && !c.Pipelined && p.outcome.Client.PoolWaits > 0 && (c.Pool.WaitTimeout == 0 || c.Pool.WaitTimeout > time.Second))
+		return set("client.timeout", limit).andIf(c.Pool.ConnectTimeout > limit, "client.pool.connect_timeout", limit).
+			andIf(waitsLonger, "client.pool.wait_timeout", limit).
+			andIf(c.Retries > 1, "client.retries", 1).andIf(c.MaxAttempts > 2, "client.max_attempts", 2).
+			onlyIf(matters && c.Timeout >= 5*limit && p.failsWith("TIMEOUT") && p.outcome.Accounting.Fault != nil)
 	},
 }, {
 	name:   "ecdsa-certificates",
-	fixes:  causes{handshakes},
+	fixes:  causes{rules.TLSHandshakes},
 	when:   "the nodes have RSA certificates",
 	change: "use ECDSA certificates, which make handshakes cheaper",
 	apply: func(p *problem) edit {
-		return set(`node.tls_certificate = "ecdsa-p256"`).onlyIf(p.Node.TLS && p.Node.TLSCertificate != "ecdsa-p256")
+		return set("node.tls_certificate", "ecdsa-p256").onlyIf(p.Node.TLS && p.Node.TLSCertificate != "ecdsa-p256")
 	},
 }, {
 	name:     "no-proxy",
-	fixes:    causes{stall, nodeDown, noReplica, partition},
-	eases:    causes{proxyCPU},
+	fixes:    causes{rules.Stall, rules.NodeDown, rules.NoReplica, rules.Partition},
+	eases:    causes{rules.Proxy},
 	when:     "clients reach a cluster through a proxy",
 	change:   "connect to the nodes directly instead of through the proxy",
 	tradeOff: "the application needs a cluster client",
-	traits:   changesCode,
-	apply:    func(p *problem) edit { return set("proxy.pods = 0").onlyIf(p.Proxy.Pods > 0 && p.isCluster()) },
+	apply:    func(p *problem) edit { return set("proxy.pods", 0).onlyIf(p.Proxy.Pods > 0 && p.isCluster()) },
 }, {
 	name:   "even-proxy-connections",
-	fixes:  causes{proxyCPU},
+	fixes:  causes{rules.Proxy},
 	when:   "a proxy assigns connections to its workers at random",
 	change: "balance connections evenly across the proxy's workers",
-	apply:  func(p *problem) edit { return set(`proxy.assign = "even"`).onlyIf(p.Proxy.Assign != "even") },
+	apply:  func(p *problem) edit { return set("proxy.assign", "even").onlyIf(p.Proxy.Assign != "even") },
 }, {
 	name:   "more-proxies",
-	fixes:  causes{proxyCPU},
+	fixes:  causes{rules.Proxy},
 	when:   "the proxy is saturated",
 	change: "add proxy instances",
-	traits: isSized,
 	apply: func(p *problem) edit {
-		n := int(p.scaleFactor() * float64(p.Proxy.Pods))
-		return set("proxy.pods = %d", n).describe("run %d proxy instances", n)
+		n := int(math.Ceil(p.scaleFactor() * float64(p.Proxy.Pods)))
+		return set("proxy.pods", n).describe("run %d proxy instances", n)
 	},
 }, {
 	name:     "more-processes",
-	fixes:    causes{clientCPU},
-	eases:    causes{poolExhausted},
-	when:     "the client processes are saturated",
-	change:   "run twice as many client processes",
-	tradeOff: "the nodes get twice as many connections",
-	apply:    func(p *problem) edit { return set("client.processes = %d", 2*p.Client.Processes) },
+	fixes:    causes{rules.ClientCPU, rules.Bandwidth},
+	when:     "the CPU or the network interface of the client processes is saturated",
+	change:   "run at least twice as many client processes",
+	tradeOff: "the nodes get more connections",
+	apply: func(p *problem) edit {
+		n := int(math.Ceil(p.scaleFactor() * float64(p.Client.Processes)))
+		return set("client.processes", n).onlyIf(n <= 10_000 && (p.is(rules.ClientCPU) || p.cause.Name(result.ClientRef) != "")).
+			describe("spread the load over %d client processes", n)
+	},
 }}
 
 var cacheMitigations = []mitigation{{
 	name:     "warm-cache",
-	fixes:    causes{database},
+	fixes:    causes{rules.Database},
 	when:     "the cache starts empty",
 	change:   "load the cache before it receives traffic",
 	tradeOff: "loading takes time and database capacity, which is not simulated",
-	traits:   changesCode,
-	apply:    func(p *problem) edit { return set("origin.warm = true").onlyIf(p.Origin.Enabled() && !p.Origin.Warm) },
+	apply:    func(p *problem) edit { return set("origin.warm", true).onlyIf(p.Origin.Enabled() && !p.Origin.Warm) },
 }, {
 	name:   "ttl-jitter",
-	fixes:  causes{database, expiration},
+	fixes:  causes{rules.Database, rules.Expiration},
 	when:   "many keys have the same TTL",
 	change: "vary each TTL at random by 25%",
-	traits: changesCode,
 	apply: func(p *problem) edit {
 		cache := &p.Client.Cache
-		return set("origin.jitter = 0.25").onlyIf(p.Origin.Enabled() && p.Origin.TTL.Mean() > 0 && p.Origin.Jitter < 0.1).
-			andIf(cache.Entries > 0 && cache.TTL.Mean() > 0 && cache.Jitter < 0.1, "client.cache.jitter = 0.25").
+		return set("origin.jitter", 0.25).onlyIf(p.Origin.Enabled() && p.Origin.TTL.Mean() > 0 && p.Origin.Jitter < 0.1).
+			andIf(cache.Entries > 0 && cache.TTL.Mean() > 0 && cache.Jitter < 0.1, "client.cache.jitter", 0.25).
 			plus(p.eachWorkload(func(w *scenario.Workload) edit {
 				ttl := w.TTL.Mean()
-				return set(`ttl = "uniform(%v, %v)"`, ttl*3/4, ttl*5/4).onlyIf(ttl > 0 && w.TTL == sim.Constant(ttl))
+				return set("ttl", fmt.Sprintf("uniform(%v, %v)", ttl*3/4, ttl*5/4)).onlyIf(ttl > 0 && w.TTL == sim.Constant(ttl))
 			})).onlyIf(numKeys(p.culprit) > 1)
 	},
 }, {
 	name:     "request-coalescing",
-	fixes:    causes{database, hotKey, hotSlot, bandwidth, bigValues},
+	fixes:    causes{rules.Database, rules.HotKey, rules.HotSlot, rules.Bandwidth, rules.BigValues},
 	when:     "the busy workload reads with GET; for big values, they must miss a local cache",
 	change:   "merge concurrent reads of the same key into one request in each process",
 	tradeOff: "a read can share a reply to a request that was sent before it, and so miss a recent write",
-	traits:   changesCode,
 	apply: func(p *problem) edit {
-		if (p.cause.Kind == bandwidth || p.cause.Kind == bigValues) && p.Client.Cache.Entries == 0 {
+		if (p.is(rules.Bandwidth) || p.is(rules.BigValues)) && p.Client.Cache.Entries == 0 {
 			return edit{}
 		}
-		return set(`client.cache.coalesce = "wait"`).onlyIf(isCacheable(p.culprit) && p.Client.Cache.Coalesce == "off")
+		return set("client.cache.coalesce", "wait").onlyIf(isCacheable(p.culprit) && p.Client.Cache.Coalesce == "off")
 	},
 }, {
 	name:     "stampede-lock",
-	fixes:    causes{database},
+	fixes:    causes{rules.Database},
 	when:     "any process that misses queries the database",
 	change:   "take a lock with SET NX before querying the database",
 	tradeOff: "if the holder of a lock dies, readers wait until the lock expires",
-	traits:   changesCode,
 	apply: func(p *problem) edit {
-		return set("origin.lock_ttl = %q", max(time.Millisecond, (5*p.Origin.QueryTime.Mean()).Round(time.Millisecond))).onlyIf(p.Origin.Enabled() && p.Origin.LockTTL == 0)
+		return set("origin.lock_ttl", max(time.Millisecond, (5*p.Origin.QueryTime.Mean()).Round(time.Millisecond))).onlyIf(p.Origin.Enabled() && p.Origin.LockTTL == 0)
 	},
 }, {
-	name:     "serve-stale",
-	fixes:    causes{database},
-	when:     "the busy workload reads with GET, and the clients have no local cache",
-	change:   "serve an expired value from a local cache while one request refreshes it",
-	tradeOff: "a read can return a value that is up to 6 s old; " + staleCaveat,
-	traits:   changesCode,
+	name:   "larger-database",
+	eases:  causes{rules.Database},
+	when:   "cache misses saturate the database",
+	change: "let the database run more queries at once",
 	apply: func(p *problem) edit {
-		return set(`client.cache.coalesce = "stale"`).and(`client.cache.stale_for = "5s"`).and("client.cache.entries = 10000").
-			and(`client.cache.ttl = "1s"`).onlyIf(p.Client.Cache.Entries == 0 && isCacheable(p.culprit))
+		n := int(p.scaled(4, 4)) * p.Origin.Concurrency
+		return set("origin.concurrency", n).onlyIf(p.Origin.Enabled()).describe("scale the database to %d concurrent queries", n)
 	},
 }, {
 	name:   "no-local-cache",
-	fixes:  causes{staleReads, tracking, load, hotKey},
+	fixes:  causes{rules.StaleReads, rules.Tracking, rules.Load, rules.HotKey},
 	when:   "a local cache serves less than 20% of the reads of keys that change",
 	change: "turn off the local cache",
 	apply: func(p *problem) edit {
 		written := p.outcome.Cost.StaleRate > 0 || p.outcome.Cost.Invalidations > 0
-		return set("client.cache.entries = 0").onlyIf(p.Client.Cache.Entries > 0 && written && p.outcome.Client.HitRate < 0.2)
+		return set("client.cache.entries", 0).onlyIf(p.Client.Cache.Entries > 0 && written && p.outcome.Client.HitRate < 0.2)
 	},
 }, {
 	name:     "cache-invalidation",
-	fixes:    causes{staleReads},
+	fixes:    causes{rules.StaleReads},
 	when:     "a local cache relies on expiry",
 	change:   "invalidate cached values with CLIENT TRACKING",
 	tradeOff: "the nodes keep a table of the keys that each client has read",
 	apply: func(p *problem) edit {
 		c := &p.Client.Cache
-		return set(`client.cache.invalidate = "tracking"`).onlyIf(c.Entries > 0 && !c.Tracks())
+		return set("client.cache.invalidate", "tracking").onlyIf(c.Entries > 0 && !c.Tracks())
 	},
 }, {
 	name:     "broadcast-invalidation",
-	fixes:    causes{tracking},
+	fixes:    causes{rules.Tracking},
 	when:     "a local cache uses CLIENT TRACKING",
 	change:   "use the BCAST mode of CLIENT TRACKING",
 	tradeOff: "every client is notified of every write",
 	apply: func(p *problem) edit {
-		return set(`client.cache.invalidate = "broadcast"`).onlyIf(p.Client.Cache.Invalidate == "tracking")
+		return set("client.cache.invalidate", "broadcast").onlyIf(p.Client.Cache.Invalidate == "tracking")
 	},
 }, {
 	name:   "skip-syncing-replicas",
-	fixes:  causes{staleReads, loading, resyncLoop},
+	fixes:  causes{rules.StaleReads, rules.Loading, rules.ResyncLoop},
 	when:   "clients read from replicas without checking that they are in sync",
 	change: "do not read from replicas that are still synchronizing",
 	apply: func(p *problem) edit {
-		return set("client.check_replicas = true").
+		return set("client.check_replicas", true).
 			onlyIf(p.Client.ReadFrom != client.FromPrimary && !p.Client.CheckReplicas && p.outcome.Control != nil)
 	},
 }, {
 	name:     "primary-reads",
-	fixes:    causes{staleReads, loading, nodeDown},
+	fixes:    causes{rules.StaleReads, rules.Loading, rules.NodeDown},
 	when:     "clients read from replicas",
 	change:   "read only from primaries",
 	tradeOff: "the primaries serve all reads",
 	apply: func(p *problem) edit {
-		return set(`client.read_from = "primary"`).onlyIf(p.Client.ReadFrom != client.FromPrimary && (p.cause.Kind != nodeDown || p.isOnReplica()))
+		return set("client.read_from", "primary").onlyIf(p.Client.ReadFrom != client.FromPrimary && (!p.is(rules.NodeDown) || p.isOnReplica()))
 	},
 }, {
 	name:     "same-zone-reads",
-	fixes:    causes{crossZone, slowNetwork},
+	fixes:    causes{rules.CrossZone, rules.SlowNetwork},
 	when:     "reads cross availability zones, and there are replicas",
 	change:   "read from a node in the client's own zone",
 	tradeOff: "a read can miss a recent write; " + staleCaveat,
 	apply: func(p *problem) edit {
-		return set("client.read_from = %q", client.FromWholeZone).
-			onlyIf(isReadHeavy(p.culprit) && p.Cluster.Zones > 1 && p.Cluster.Replicas.Max() > 0 && p.Client.ReadFrom != client.FromWholeZone)
+		return set("client.read_from", string(client.FromWholeZone)).
+			onlyIf(isReadHeavy(p.culprit) && p.Proxy.Pods == 0 && p.Cluster.Zones > 1 && p.Cluster.Replicas.Max() > 0 && p.Client.ReadFrom != client.FromWholeZone)
 	},
 }}
 
@@ -474,12 +447,12 @@ func (p *problem) retryThroughOutage(extra ...string) edit {
 		duringFailover := kind == "CONNECTION" || kind == "CLUSTERDOWN" && p.isCluster()
 		return !duringFailover && !p.failsWith(kind) && !slices.Contains(current, kind) && !slices.Contains(extra, kind)
 	})
-	e := set("client.retries = 100").onlyIf(c.Retries < 100).
-		andIf(len(wanted) > len(current), "client.retry_on = %s", quote.TOML(wanted)).
-		andIf(c.MaxAttempts > 0, "client.max_attempts = 0").
-		andIf(c.WhenDisconnected == client.Detour && c.MaxRedirects < 100, "client.max_redirects = 100").
-		andIf(c.RetryReadsOnly, "client.retry_reads_only = false").
-		andIf(c.Deadline > 0 && c.Deadline < time.Minute, `client.deadline = "1m"`)
-	return e.andIf(e.lines != nil && c.RetryBackoff == 0, `client.retry_backoff = "10ms"`).
-		andIf(e.lines != nil, `client.retry_backoff_max = "500ms"`)
+	e := set("client.retries", 100).onlyIf(c.Retries < 100).
+		andIf(len(wanted) > len(current), "client.retry_on", wanted).
+		andIf(c.MaxAttempts > 0, "client.max_attempts", 0).
+		andIf(c.WhenDisconnected == client.Detour && c.MaxRedirects < 100, "client.max_redirects", 100).
+		andIf(c.RetryReadsOnly, "client.retry_reads_only", false).
+		andIf(c.Deadline > 0 && c.Deadline < time.Minute, "client.deadline", "1m")
+	return e.andIf(e.applies() && c.RetryBackoff == 0, "client.retry_backoff", "10ms").
+		andIf(e.applies(), "client.retry_backoff_max", "500ms")
 }

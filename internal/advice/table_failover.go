@@ -9,7 +9,7 @@ import (
 
 	"github.com/dustin/go-humanize/english"
 
-	"hotslot/internal/quote"
+	"hotslot/internal/rules"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/client"
@@ -19,95 +19,92 @@ import (
 
 var failoverMitigations = []mitigation{{
 	name:   "rolling-handover",
-	fixes:  causes{nodeDown, emptyRestart, replicationLag, loading, staleSlotMap},
+	fixes:  causes{rules.NodeDown, rules.EmptyRestart, rules.ReplicationLag, rules.Loading, rules.StaleSlotMap},
 	when:   "a rolling restart stops primaries while they serve traffic",
 	change: "fail over each primary to its replica before restarting it",
 	apply: func(p *problem) edit {
 		e := p.eachEvent(func(e *fault.Event) edit {
-			return set("handover = true").onlyIf(e.Do == fault.DoRollingRestart && !e.Handover)
+			return set("handover", true).onlyIf(e.Do == fault.DoRollingRestart && !e.Handover)
 		})
 		return e.onlyIf(p.Cluster.Replicas.Max() > 0 && (p.Cluster.HasSlots() || p.Cluster.NumSentinels() > 0))
 	},
 }, {
 	name:     "handover",
-	fixes:    causes{nodeDown, emptyRestart, replicationLag, loading},
+	fixes:    causes{rules.NodeDown, rules.EmptyRestart, rules.ReplicationLag, rules.Loading},
 	when:     "a primary with a replica is stopped at a fixed time and restarted",
-	change:   "if the restart is planned, fail over to the replica first and wait for that to finish",
+	change:   "fail over to the replica before stopping the primary, and wait for that to finish",
 	tradeOff: "it does not help when a node crashes",
-	traits:   needsWarning,
 	apply:    (*problem).handOver,
 }, {
 	name:   "spread-placement",
-	fixes:  causes{noQuorum, noReplica},
+	fixes:  causes{rules.NoQuorum, rules.NoReplica},
 	when:   "a zone or machine fails that holds half of the primaries, or a primary and all its replicas",
 	change: "spread the primaries evenly over at least three zones or machines, each replica apart from its primary",
 	apply:  (*problem).spreadPlacement,
 }, {
 	name:   "three-primaries",
-	fixes:  causes{noQuorum},
+	fixes:  causes{rules.NoQuorum},
 	when:   "a cluster has fewer than three primaries, so one failure leaves no majority",
 	change: "run three primaries, each with a replica",
-	traits: addsNodes,
 	apply: func(p *problem) edit {
-		return p.withPrimaries(3).andIf(p.Cluster.Replicas.Max() == 0, "cluster.replicas = 1").onlyIf(p.isCluster() && p.Cluster.Primaries < 3)
+		return p.withPrimaries(3).andIf(p.Cluster.Replicas.Max() == 0, "cluster.replicas", 1).onlyIf(p.isCluster() && p.Cluster.Primaries < 3)
 	},
 }, {
 	name:   "sentinel-majority",
-	fixes:  causes{noQuorum},
+	fixes:  causes{rules.NoQuorum},
 	when:   "there are fewer than three Sentinels, or the quorum is more than a majority",
 	change: "run at least three Sentinels, with a majority as the quorum",
 	apply: func(p *problem) edit {
 		n := p.Cluster.NumSentinels()
-		return set("cluster.sentinels = 3").onlyIf(n < 3).andIf(p.Cluster.Quorum > max(3, n)/2+1, "cluster.quorum = 0").onlyIf(n > 0)
+		return set("cluster.sentinels", 3).onlyIf(n < 3).andIf(p.Cluster.Quorum > max(3, n)/2+1, "cluster.quorum", 0).onlyIf(n > 0)
 	},
 }, {
 	name:   "takeover",
-	fixes:  causes{noQuorum, failoverBlocked},
+	fixes:  causes{rules.NoQuorum, rules.FailoverBlocked},
 	when:   "dead primaries have running replicas that cannot win an election",
 	change: "promote the replicas by hand with CLUSTER FAILOVER TAKEOVER",
 	risk:   "if a primary is only cut off, both nodes accept writes and those of one are lost",
 	apply: func(p *problem) edit {
 		replicas, last := p.orphanedReplicas()
 		at := last + maxFailoverTime(p.Cluster.NodeTimeout)
-		return set(`do = "takeover"`).and("at = %q", at).and("nodes = %s", quote.TOML(replicas)).under("event", "manual-takeover").
+		return set("do", "takeover").and("at", at).and("nodes", replicas).under("event", "manual-takeover").
 			onlyIf(p.isCluster() && replicas != nil && at < p.Warmup+p.Duration)
 	},
 }, {
 	name:   "allow-failover",
-	fixes:  causes{failoverBlocked},
+	fixes:  causes{rules.FailoverBlocked},
 	when:   "replicas are not allowed to start a failover",
 	change: "turn off cluster-replica-no-failover",
 	risk:   "a replica that was excluded on purpose, such as one in a remote data center, can become the primary",
 	apply: func(p *problem) edit {
-		return set("cluster.replica_no_failover = false").onlyIf(p.Cluster.ReplicaNoFailover)
+		return set("cluster.replica_no_failover", false).onlyIf(p.Cluster.ReplicaNoFailover)
 	},
 }, {
 	name:   "promote-stale-replicas",
-	fixes:  causes{failoverBlocked},
+	fixes:  causes{rules.FailoverBlocked},
 	when:   "a replica's data is too old for it to be promoted",
 	change: "let a replica fail over however old its data is (cluster-replica-validity-factor 0)",
 	risk:   "the writes that the replica has missed are lost",
 	apply: func(p *problem) edit {
-		return set("cluster.replica_validity_factor = 0").onlyIf(p.isCluster() && p.Cluster.ReplicaValidityFactor > 0 && !p.Cluster.ReplicaNoFailover)
+		return set("cluster.replica_validity_factor", 0).onlyIf(p.isCluster() && p.Cluster.ReplicaValidityFactor > 0 && !p.Cluster.ReplicaNoFailover)
 	},
 }, {
 	name:   "replica-migration",
-	fixes:  causes{noReplica},
+	fixes:  causes{rules.NoReplica},
 	when:   "a spare replica is not allowed to move to a primary that has none",
 	change: "let spare replicas migrate to primaries that have none",
 	apply: func(p *problem) edit {
 		c := &p.Cluster
 		hasSpare := c.Replicas.Max() > 1 || p.anyEvent(func(e *fault.Event) bool { return e.Do == fault.DoAddNode })
-		return set("cluster.allow_replica_migration = true").onlyIf(!c.AllowReplicaMigration).
-			andIf(c.MigrationBarrier > 1, "cluster.migration_barrier = 1").onlyIf(p.isCluster() && hasSpare)
+		return set("cluster.allow_replica_migration", true).onlyIf(!c.AllowReplicaMigration).
+			andIf(c.MigrationBarrier > 1, "cluster.migration_barrier", 1).onlyIf(p.isCluster() && hasSpare)
 	},
 }, {
 	name:   "more-replicas",
-	fixes:  causes{noReplica, tooFewReplicas},
-	eases:  causes{failoverBlocked},
+	fixes:  causes{rules.NoReplica, rules.TooFewReplicas},
+	eases:  causes{rules.FailoverBlocked},
 	when:   "a shard runs out of replicas, and the fault would not hit a new one as well",
 	change: "add a replica to each primary",
-	traits: addsNodes,
 	apply: func(p *problem) edit {
 		c := &p.Cluster
 		n := c.Replicas.Max() + 1
@@ -116,47 +113,38 @@ var failoverMitigations = []mitigation{{
 		}
 		// A new replica could survive merely because the event does not name it.
 		escapes := p.anyEvent(func(e *fault.Event) bool { return e.Do == fault.DoPartition || targetsWholeShard(e) })
-		e := set("cluster.replicas = %d", n).describe("give each primary %s", english.Plural(n, "replica", "")).
+		e := set("cluster.replicas", n).describe("give each primary %s", english.Plural(n, "replica", "")).
 			caveatIf(c.Machines > 0, "the existing machines need memory and CPU for the new nodes")
 		if c.Kind == scenario.KindStandalone {
-			e = e.and(`cluster.kind = "sentinel"`).describe("add a replica, and Sentinels to promote it")
+			e = e.and("cluster.kind", "sentinel").describe("add a replica, and Sentinels to promote it")
 		}
 		return e.onlyIf(n <= 3 && !escapes && c.Kind != scenario.KindClientSharded)
 	},
 }, {
 	name:     "partial-coverage",
-	fixes:    causes{noReplica, slotUnassigned, failoverBlocked},
-	eases:    causes{nodeDown, partition},
+	fixes:    causes{rules.NoReplica, rules.SlotUnassigned, rules.FailoverBlocked},
+	eases:    causes{rules.NodeDown, rules.Partition},
 	when:     "healthy shards reply CLUSTERDOWN because some slots are not served",
 	change:   "keep serving the other slots when a shard is down (cluster-require-full-coverage no)",
 	tradeOff: "the application must tolerate some keys being unavailable",
 	apply: func(p *problem) edit {
-		return set("cluster.require_full_coverage = false").onlyIf(p.failsWith("CLUSTERDOWN") && p.Cluster.RequireFullCoverage)
-	},
-}, {
-	name:     "reads-when-down",
-	eases:    causes{noQuorum, noReplica},
-	when:     "reads fail with CLUSTERDOWN",
-	change:   "keep serving reads while the cluster is down (cluster-allow-reads-when-down)",
-	tradeOff: "a node that is cut off can return stale values, and writes still fail",
-	apply: func(p *problem) edit {
-		return set("cluster.allow_reads_when_down = true").onlyIf(p.failsWith("CLUSTERDOWN") && !p.Cluster.AllowReadsWhenDown && isReadHeavy(p.culprit))
+		return set("cluster.require_full_coverage", false).onlyIf(p.failsWith("CLUSTERDOWN") && p.Cluster.RequireFullCoverage)
 	},
 }, {
 	name:     "persistence",
-	fixes:    causes{emptyRestart, notPersisted},
+	fixes:    causes{rules.EmptyRestart, rules.NotPersisted},
 	when:     "a primary restarts without its data, or without its latest writes",
 	change:   "keep an append-only file on a persistent disk",
 	tradeOff: "the node has to load the file before it serves commands again",
 	apply: func(p *problem) edit {
 		crashes := p.anyEvent(func(e *fault.Event) bool { return e.Do == fault.DoCrashHost }) // which loses the page cache
-		return set("node.appendonly = true").onlyIf(!p.Node.AppendOnly).
-			andIf(crashes && p.Node.AppendFsync != "always", `node.appendfsync = "always"`).
-			plus(p.eachEvent(func(e *fault.Event) edit { return set("keep_data = true").onlyIf(restartsEmpty(e)) }))
+		return set("node.appendonly", true).onlyIf(!p.Node.AppendOnly).
+			andIf(crashes && p.Node.AppendFsync != "always", "node.appendfsync", "always").
+			plus(p.eachEvent(func(e *fault.Event) edit { return set("keep_data", true).onlyIf(restartsEmpty(e)) }))
 	},
 }, {
 	name:     "delayed-restart",
-	fixes:    causes{emptyRestart},
+	fixes:    causes{rules.EmptyRestart},
 	when:     "a primary restarts empty before its replica has been promoted",
 	change:   "restart a primary only after its replica has been promoted",
 	tradeOff: "its keys are unavailable until the failover",
@@ -165,50 +153,59 @@ var failoverMitigations = []mitigation{{
 		wait := maxFailoverTime(timeout)
 		return p.eachEvent(func(e *fault.Event) edit {
 			if e.Do == fault.DoRollingRestart {
-				return set("downtime = %q", wait).onlyIf(!e.Handover && !e.KeepData && e.Duration < wait)
+				return set("downtime", wait).onlyIf(!e.Handover && !e.KeepData && e.Duration < wait)
 			}
-			return set("for = %q", wait).andIf(e.Do == fault.DoRestart, `do = "kill"`).onlyIf(restartsEmpty(e) && e.For < wait)
+			return set("for", wait).andIf(e.Do == fault.DoRestart, "do", "kill").onlyIf(restartsEmpty(e) && e.For < wait)
 		}).onlyIf(timeout > 0 && p.Cluster.Replicas.Max() > 0)
 	},
 }, {
 	name:     "longer-failure-timeout",
-	fixes:    causes{falseFailover},
+	fixes:    causes{rules.FalseFailover},
 	when:     "a running primary is declared dead",
 	change:   "raise cluster-node-timeout, or Sentinel's down-after-milliseconds, to at least 15 s",
 	tradeOff: "a real failure takes longer to detect",
 	apply: func(p *problem) edit {
 		timeout, setting := p.failureTimeout()
 		longer := max(15*time.Second, 3*timeout)
-		return set("%s = %q", setting, longer).onlyIf(timeout > 0 && timeout <= 30*time.Second).describe("raise %s to %v", setting, longer)
+		return set(setting, longer).onlyIf(timeout > 0 && timeout <= 30*time.Second).describe("raise %s to %v", setting, longer)
 	},
 }, {
 	name:   "min-replicas",
-	fixes:  causes{splitBrain, replicationLag},
+	fixes:  causes{rules.SplitBrain, rules.ReplicationLag},
 	when:   "acknowledged writes are lost, and primaries accept writes without a replica",
 	change: "reject writes unless a replica is in sync (min-replicas-to-write 1)",
 	risk:   "a primary without a working replica rejects all writes, as after a failover in a shard with one replica",
 	apply: func(p *problem) edit {
-		return set("node.min_replicas_to_write = 1").and(`node.min_replicas_max_lag = "1s"`).
+		return set("node.min_replicas_to_write", 1).and("node.min_replicas_max_lag", "1s").
 			onlyIf(p.outcome.Cost.LostWrites > 0 && p.Node.MinReplicasToWrite == 0 && p.Cluster.Replicas.Max() > 0)
 	},
 }, {
 	name:     "wait-for-replica",
-	fixes:    causes{splitBrain, replicationLag, notPersisted},
+	fixes:    causes{rules.SplitBrain, rules.ReplicationLag, rules.NotPersisted},
 	when:     "acknowledged writes are lost, and clients do not wait for replicas",
 	change:   "follow each write with WAIT 1",
 	tradeOff: "every write takes one more round trip",
 	risk:     "writes are not confirmed while a primary has no working replica",
-	traits:   changesCode,
 	apply: func(p *problem) edit {
 		e := p.eachWorkload(func(w *scenario.Workload) edit {
-			return set("wait_replicas = 1").onlyIf(w.WaitReplicas == 0 && w.FlushInterval == 0 && (w.Kind == "counter" || sends(w, wire.Command.Writes)))
+			return set("wait_replicas", 1).onlyIf(w.WaitReplicas == 0 && w.FlushInterval == 0 && (w.Kind == "counter" || sends(w, wire.Command.Writes)))
 		})
 		return e.onlyIf(p.outcome.Cost.LostWrites > 0 && p.Cluster.Replicas.Max() > 0)
 	},
 }, {
+	name:    "no-min-replicas",
+	fixes:   causes{rules.TooFewReplicas},
+	when:    "writes are rejected for lack of replicas",
+	assumes: "availability matters more than the last few writes",
+	change:  "accept writes without a replica (min-replicas-to-write 0)",
+	risk:    "a primary that is cut off accepts writes that are then lost",
+	apply: func(p *problem) edit {
+		return set("node.min_replicas_to_write", 0).onlyIf(p.Node.MinReplicasToWrite > 0)
+	},
+}, {
 	name:   "shorter-failure-timeout",
-	fixes:  causes{nodeDown, partition},
-	eases:  causes{splitBrain},
+	fixes:  causes{rules.NodeDown, rules.Partition},
+	eases:  causes{rules.SplitBrain},
 	when:   "failures take more than 5 s to detect, or an SLO needs a faster failover",
 	change: "lower cluster-node-timeout, or Sentinel's down-after-milliseconds, to 5 s or less, but not below 1 s",
 	risk:   "any stall longer than the timeout, such as a slow command or a fork, causes a false failover, which can lose writes",
@@ -216,25 +213,29 @@ var failoverMitigations = []mitigation{{
 		timeout, setting := p.failureTimeout()
 		to := 5 * time.Second
 		delayed := slices.ContainsFunc(p.outcome.Runs, func(r result.SeedMetrics) bool { return r.Outage > 1e6*maxFailoverTime(timeout).Seconds() })
-		if timeout <= to && !delayed && p.outcome.Diagnosis.Has(result.MissesLimits) && p.hasFinding("failover") {
+		if timeout <= to && !delayed && p.missesFailoverSLO() {
 			to = max(time.Second, timeout/2)
 		}
-		return set("%s = %q", setting, to).onlyIf(to < timeout && p.Cluster.Replicas.Max() > 0 && !p.hasFinding("false-failover")).
+		return set(setting, to).onlyIf(to < timeout && p.Cluster.Replicas.Max() > 0 && !p.has(rules.FalseFailover)).
 			describe("lower %s to %v", setting, to)
 	},
 }, {
 	name:     "retries",
-	fixes:    causes{nodeDown},
-	eases:    causes{partition, noQuorum, falseFailover, migration, loading, staleSlotMap, writePause, stall, tooFewReplicas, slotUnassigned},
+	fixes:    causes{rules.InstantRetries, rules.NodeDown},
+	eases:    causes{rules.Partition, rules.NoQuorum, rules.FalseFailover, rules.Migration, rules.Loading, rules.StaleSlotMap, rules.WritePause, rules.Stall, rules.TooFewReplicas, rules.SlotUnassigned},
 	when:     "operations fail with errors that can be retried, and clients give up before a failover ends",
 	change:   "retry failed commands with backoff for about 40 s",
 	tradeOff: "writes must be idempotent",
 	risk:     "retries hide an outage without shortening it, and can apply a write twice",
-	traits:   hidesErrors,
 	apply: func(p *problem) edit {
 		return p.retryThroughOutage().onlyIf(slices.ContainsFunc(client.RetryableErrorNames(), p.failsWith))
 	},
 }}
+
+// missesFailoverSLO reports whether a missed SLO limits how long a failover may take.
+func (p *problem) missesFailoverSLO() bool {
+	return slices.ContainsFunc(p.outcome.Diagnosis.MissedSLOs, func(slo result.Condition) bool { return slo.Quantity.IsOutage() })
+}
 
 // canHaveReplicas reports whether the kind of deployment supports replicas.
 func (p *problem) canHaveReplicas() bool {
@@ -319,8 +320,8 @@ func (p *problem) handOver() (all edit) {
 		if replicas != nil && p.Cluster.NumSentinels() > 0 {
 			replicas = []string{"sentinel 0"}
 		}
-		all = all.plus(set(`do = "failover"`).and("at = %q", max(at/2, at-lead)).and("nodes = %s", quote.TOML(replicas)).
-			under("event", "handover-before-"+e.Name).onlyIf(replicas != nil))
+		all = all.plus(set("do", "failover").and("at", max(at/2, at-lead)).and("nodes", replicas).
+			under("event", "handover-before-"+e.Name).assumingIf(!e.RestartsCleanly(), "the restart is planned").onlyIf(replicas != nil))
 	}
 	return all
 }
@@ -341,7 +342,7 @@ func (p *problem) spreadPlacement() edit {
 			return slices.ContainsFunc(e.Nodes, func(s fault.Selector) bool { return s.Kind == kind })
 		})
 	}
-	e, primaries := set(`cluster.placement = ""`).onlyIf(len(c.Placement) > 0), c.Primaries
+	e, primaries := set("cluster.placement", "").onlyIf(len(c.Placement) > 0), c.Primaries
 	var domains string
 	switch {
 	case fails(fault.AtZone):
@@ -349,14 +350,14 @@ func (p *problem) spreadPlacement() edit {
 		if p.isCluster() && (primaries < 3 || primaries == 4 && zones == 3) { // one zone would hold half of them
 			primaries = max(3, primaries+1)
 		}
-		e = e.andIf(zones > c.Zones, "cluster.zones = %d", zones).andIf(c.Machines > 0 && c.Machines < zones, "cluster.machines = %d", zones)
+		e = e.andIf(zones > c.Zones, "cluster.zones", zones).andIf(c.Machines > 0 && c.Machines < zones, "cluster.machines", zones)
 		e, domains = e.caveatIf(true, "traffic between zones adds latency and cost"), fmt.Sprintf("%d zones", zones)
 	case fails(fault.AtMachine) && c.Machines > 0:
 		machines := max(3, c.Machines)
 		if primaries == 4 {
 			machines = max(4, machines)
 		}
-		e, domains = e.andIf(machines > c.Machines, "cluster.machines = %d", machines), fmt.Sprintf("%d machines", machines)
+		e, domains = e.andIf(machines > c.Machines, "cluster.machines", machines), fmt.Sprintf("%d machines", machines)
 	case fails(fault.AtMachine):
 		domains = "separate machines"
 	default:

@@ -25,20 +25,21 @@ type adviseFlags struct {
 	set, slos                    []string
 	load                         float64
 	jobs                         int
-	quiet                        bool
+	details, quiet               bool
 }
 
 func (m *Main) adviseCommand() *cobra.Command {
 	f := new(adviseFlags)
 	f.cmd = &cobra.Command{
 		Use:   "advise SCENARIO",
-		Short: "Find the cheapest mitigations for a scenario's bottleneck",
-		Long: `Find the bottleneck in a scenario, simulate the known mitigations under the same
-load, and rank those that work by their trade-offs: writes at risk, cost, extra
-nodes, stale reads, lost atomicity, engineering effort and extra commands.
+		Short: "Find a fix for a scenario's problem",
+		Long: `Find the cause of a scenario's problem, simulate the known mitigations for it, and
+recommend the best one that does the same work. A fix with headroom comes before a
+marginal one, and a free fix before one that takes more machines.
 
-The report also names common mitigations that would not help. Each suggestion
-comes with settings that you can paste into the scenario as a new strategy.`,
+Before a fix is recommended, it is run again with new seeds and for longer. It comes
+with settings that you can paste into the scenario as a new strategy. A change that
+depends on what the application needs is listed as a question.`,
 		Example: `  simulate advise hot-counter
   simulate advise hot-counter --strategy baseline --load 1.5 --slo 'p99 < 2ms'`,
 		Args:              argsBetween(1, 1),
@@ -51,6 +52,7 @@ comes with settings that you can paste into the scenario as a new strategy.`,
 	f.addLoad(&f.load)
 	f.addSet(&f.set)
 	f.addFormat(&f.format, answerFormats)
+	f.addBool("details", "also print the results of every mitigation, and the settings of the alternatives", &f.details)
 	f.addOut(&f.out)
 	f.addJobs(&f.jobs)
 	f.addCache(&f.cache)
@@ -76,7 +78,7 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	if status != exitPassed {
 		return status
 	}
-	to := destination{format: f.format, out: f.out, inputs: []string{file}, quiet: f.quiet}
+	to := destination{format: f.format, out: f.out, inputs: []string{file}, quiet: f.quiet, details: f.details}
 	if err := adviceAnswer.check(to); err != nil {
 		return m.fail(err)
 	}

@@ -80,11 +80,12 @@ func (k answerKind[T]) outputs(found *T) []output {
 
 // A destination says where a command's result goes.
 type destination struct {
-	format string   // format of standard output
-	out    string   // directory from --out, or "" for none
-	inputs []string // files and directories that the command reads
-	quiet  bool     // do not print the elapsed time or the list of files written
-	timing string   // how long the command took, printed after the answer
+	format  string   // format of standard output
+	out     string   // directory from --out, or "" for none
+	inputs  []string // files and directories that the command reads
+	quiet   bool     // do not print the elapsed time or the list of files written
+	details bool     // print the details too
+	timing  string   // how long the command took, printed after the answer
 }
 
 // check verifies that the answer can be saved. Call it before simulating anything.
@@ -114,7 +115,9 @@ func (to destination) checkDistinct() error {
 // deliver prints an answer and saves it if --out was given. A partial answer
 // never replaces an earlier one.
 func (k answerKind[T]) deliver(m *Main, to destination, found *T, partial bool) error {
-	err := m.write(func(w io.Writer) error { return k.render(w, found, to.format, m.style()) })
+	style := m.style()
+	style.Details = to.details
+	err := m.write(func(w io.Writer) error { return k.render(w, found, to.format, style) })
 	if !to.quiet {
 		fmt.Fprint(m.Stderr, to.timing)
 	}

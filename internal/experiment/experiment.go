@@ -334,7 +334,9 @@ func (e *experiment) result(partial bool) *result.Result {
 		}
 	}
 	for _, t := range s.Thresholds {
-		r.Thresholds = append(r.Thresholds, e.judge(t, paired))
+		judged := e.judge(t, paired)
+		judged.IsLimit = slices.ContainsFunc(slosOf(s, t.Strategy), func(slo result.Condition) bool { return slo.Expr == t.Expr })
+		r.Thresholds = append(r.Thresholds, judged)
 	}
 	rules.Conclude(r)
 	score.Add(r)

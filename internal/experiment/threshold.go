@@ -29,7 +29,7 @@ func judge(mean estimator, t scenario.Threshold, values, reference []float64) re
 	value, verdict, why := evaluate(mean, t, values, reference)
 	return result.Threshold{Strategy: t.Strategy, Condition: t.Condition, Line: t.Line, Unit: string(metric.Unit), Verdict: verdict, Reason: why,
 		Value: result.Number(value.Mean), CI95: [2]result.Number{result.Number(value.Low), result.Number(value.High)},
-		N: value.N, Never: value.Mean == never, Limit: result.Number(limit(t, value.Mean, reference)), IsLimit: t.IsLimit()}
+		N: value.N, Never: value.Mean == never, Limit: result.Number(limit(t, value.Mean, reference))}
 }
 
 // worstCases returns variants of t in which one side is replaced by its upper bound. It

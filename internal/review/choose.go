@@ -200,15 +200,27 @@ func (r *reviewer) remedy(ctx context.Context, c *candidate, test result.Failure
 			return &larger.plan, nil
 		}
 	}
-	for _, m := range r.proposals(c, test.Outcome.After, true) {
-		m.Reason = reason
-		p := c.with(m)
-		q, err := r.query(p, experiment.Estimated)
+	afterFailure := func(set []string) (*result.Failure, error) {
+		q := r.atPeak(set, experiment.Estimated)
+		kill(&q)
+		return r.searcher.CheckFailure(ctx, q)
+	}
+	plans, err := r.search(c, reason, true, r.Load, func(set []string) (*result.Strategy, error) {
+		f, err := afterFailure(set)
 		if err != nil {
 			return nil, err
 		}
-		kill(&q)
-		if f, err := r.searcher.CheckFailure(ctx, q); err != nil || f.Survives {
+		return f.After, nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range plans {
+		applied, err := r.resolve(p)
+		if err != nil {
+			return nil, err
+		}
+		if f, err := afterFailure(applied.set); err != nil || f.Survives {
 			return &p, err
 		}
 	}

@@ -3,22 +3,17 @@ package review
 import (
 	"cmp"
 	"context"
-	"errors"
 	"math"
 	"slices"
-	"strings"
 
-	"hotslot/internal/advice"
 	"hotslot/internal/catalog"
 	"hotslot/internal/experiment"
 	"hotslot/internal/rules"
-	"hotslot/internal/scenario"
 	"hotslot/result"
 )
 
 const (
 	maxMitigations = 3   // most mitigations to combine
-	maxProposals   = 4   // most mitigations to try for one problem
 	noticeable     = 1.1 // smallest factor that counts as an improvement
 )
 
@@ -71,51 +66,6 @@ func addDistinct(all []*candidate, more ...*candidate) []*candidate {
 	return all
 }
 
-// mitigate returns base, followed by the candidates that add mitigations to it. It tries
-// them if base misses the target, or needs more shards only because of a hot key or slot.
-// If a mitigation only exposes the next bottleneck, the next round builds on it.
-func (r *reviewer) mitigate(ctx context.Context, base *candidate) (all []*candidate, err error) {
-	all = append(all, base)
-	for range maxMitigations {
-		if base.passes() && base.shards <= max(r.today.shards, quorum) {
-			break
-		}
-		if base.capacity == nil {
-			if base.capacity, err = r.maxThroughput(ctx, base, false); err != nil {
-				return nil, err
-			}
-		}
-		saturated := base.capacity.Limit.Strategy
-		if saturated == nil || base.passes() && !hasHotSpot(saturated) {
-			break
-		}
-		var next *candidate
-		for _, m := range r.proposals(base, saturated, false) {
-			m.Reason = r.mitigationReason(base)
-			p := base.with(m)
-			p.shards = r.today.shards
-			c, err := r.size(ctx, p, experiment.Estimated)
-			if err == nil && !c.passes() {
-				c.capacity, err = r.maxThroughput(ctx, c, false)
-			}
-			if err != nil {
-				return nil, err
-			}
-			all = addDistinct(all, c)
-			if c.passes() && !r.weakensConsistency(c) && r.compare(c, base) < 0 {
-				return all, nil // the proposals are in order of relevance, so look no further
-			}
-			if !c.passes() && c.capacity.Factor[0] > noticeable*cmp.Or(next, base).capacity.Factor[0] {
-				next = c
-			}
-		}
-		if base = next; next == nil || slices.ContainsFunc(all, (*candidate).passes) {
-			break
-		}
-	}
-	return all, nil
-}
-
 func hasHotSpot(s *result.Strategy) bool {
 	c := s.Cause()
 	return c != nil && (c.Rule == rules.HotKey || c.Rule == rules.HotSlot)
@@ -126,45 +76,6 @@ func hasHotSpot(s *result.Strategy) bool {
 func (r *reviewer) weakensConsistency(c *candidate) bool {
 	today, cost := &r.normal.Strategy.Cost, &c.peak.Cost
 	return cost.StaleRate > 0 && today.StaleRate == 0 || cost.Buffered > 0 && today.Buffered == 0
-}
-
-// hardwareSettings are determined by the type of a managed node.
-var hardwareSettings = []string{"node.maxmemory", "node.maxclients", "node.io_threads", "node.cpu_limit", "cluster.cores",
-	"network.node_bandwidth"}
-
-// proposals returns the mitigations from package advice that could be added to c, given a
-// run of c that has a problem. It leaves out those that are operations rather than
-// settings, those that the review covers by sizing the cluster and, unless allowRisk is set,
-// those that can do harm.
-func (r *reviewer) proposals(c *candidate, problem *result.Strategy, allowRisk bool) (steps []step) {
-	hardware := c.settings.Node.Hardware
-	managed := hardware != nil && hardware.Provider != catalog.Custom
-	settings := c.settings.ScaleLoad(r.Load)
-	for _, p := range advice.Applicable(&settings, problem) {
-		s := step{name: p.Name, Change: result.Change{Action: p.Description, TradeOff: p.TradeOff}}
-		if p.Risk != "" {
-			s.TradeOff = strings.TrimPrefix(s.TradeOff+"; "+p.Risk, "; ")
-		}
-		usable := (p.Risk == "" || allowRisk) && !slices.ContainsFunc(c.mitigations, func(m step) bool { return m.name == p.Name })
-		for i, line := range p.Settings {
-			path, value, _ := strings.Cut(line, " = ")
-			switch {
-			case path == experiment.Primaries && p.Name == "cluster":
-				s.Action = "move to a sharded cluster"
-			case path == experiment.Primaries, strings.HasPrefix(path, "event."), i == 0 && managed && slices.Contains(hardwareSettings, path):
-				usable = false
-			default:
-				s.set = append(s.set, path+"="+value)
-			}
-		}
-		if !usable || len(steps) == maxProposals {
-			continue
-		}
-		if _, err := r.resolve(c.with(s)); !errors.As(err, new(scenario.Errors)) { // it may conflict with another setting
-			steps = append(steps, s)
-		}
-	}
-	return steps
 }
 
 // alternativeTypes returns the node types that could replace today's. If today's has a

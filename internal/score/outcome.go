@@ -73,19 +73,18 @@ func (c comparison) solves() bool {
 // tolerates reports whether a strategy that meets its SLOs can work although it has problem p.
 func (c comparison) tolerates(p result.Problem) bool {
 	s, was := c.s, &c.ref.Diagnosis
-	hasSLO := func(prefixes ...string) bool { // the user has said how much of it is acceptable
-		return len(was.MissedSLOs) > 0 && slices.ContainsFunc(c.slos(s), func(t result.Threshold) bool {
-			return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(t.Quantity.Metric, prefix) })
-		})
+	hasSLO := func(on func(result.Quantity) bool) bool { // The user has said how much is acceptable.
+		return len(was.MissedSLOs) > 0 && slices.ContainsFunc(c.slos(s), func(t result.Threshold) bool { return on(t.Quantity) })
 	}
+	isErrors := func(q result.Quantity) bool { return strings.HasPrefix(q.Metric, "errors.") }
 	switch p {
 	case result.LostWrites:
 		return !was.Has(p)
 	case result.OperationsFail:
-		return was.Has(p) && s.Errors.Rate <= c.ref.Errors.Rate && hasSLO("errors.", "outage.", "failover.", "recovery_time")
+		return was.Has(p) && s.Errors.Rate <= c.ref.Errors.Rate && (hasSLO(isErrors) || hasSLO(result.Quantity.IsOutage))
 	case result.Unavailable:
 		return was.Has(p) && s.Control.Uncovered == 0 && outage(s) <= noticeable*outage(c.ref) &&
-			(was.Problems[0] != p || hasSLO("outage.", "failover.", "recovery_time"))
+			(was.Problems[0] != p || hasSLO(result.Quantity.IsOutage))
 	}
 	return !p.IsSevere() && was.Problems[0] != p
 }
@@ -95,16 +94,16 @@ func (c comparison) slos(s *result.Strategy) []result.Threshold {
 	return slices.DeleteFunc(slices.Clone(c.r.Thresholds), func(t result.Threshold) bool { return t.Strategy != s.Name || !t.IsLimit })
 }
 
-// unmetSLOs returns the number of SLOs that the strategy misses. If a missed SLO is the main
-// problem of the reference, that SLO counts as well unless the strategy is known to meet it.
+// unmetSLOs returns the number of SLOs that the strategy misses. If a failed threshold is the main
+// problem of the reference, it counts as well unless the strategy is known to meet it.
 func (c comparison) unmetSLOs() int {
 	d, was := &c.s.Diagnosis, &c.ref.Diagnosis
 	n := len(d.MissedSLOs)
 	for _, slo := range was.MissedSLOs {
-		met := slices.ContainsFunc(c.r.Thresholds, func(t result.Threshold) bool {
-			return t.Strategy == c.s.Name && t.Expr == slo.Expr && t.Verdict == result.Pass
-		})
-		n += count(was.Problems[0] == result.MissesLimits && !met && !d.Misses(slo))
+		has := func(s *result.Strategy, v result.Verdict) bool {
+			return slices.ContainsFunc(c.slos(s), func(t result.Threshold) bool { return t.Expr == slo.Expr && t.Verdict == v })
+		}
+		n += count(was.Problems[0] == result.MissesLimits && has(c.ref, result.Fail) && !has(c.s, result.Pass) && !d.Misses(slo))
 	}
 	return n
 }

@@ -95,15 +95,23 @@ func Rank(r *result.Result) {
 // Compare is a comparison function that sorts evaluated strategies from best to worst.
 func Compare(a, b *result.Strategy) int { return slices.Compare(a.Diagnosis.Score, b.Diagnosis.Score) }
 
-// CompareBenefit is like [Compare], but ignores what the strategies cost.
-func CompareBenefit(a, b *result.Strategy) int {
-	benefit := func(s *result.Strategy) []int { return s.Diagnosis.Score[:len(s.Diagnosis.Score)-numCosts] }
-	return slices.Compare(benefit(a), benefit(b))
-}
-
-// IsMarginal reports whether an evaluated strategy has too little headroom.
-func IsMarginal(s *result.Strategy) bool {
-	return s.Diagnosis.Score[len(s.Diagnosis.Score)-numCosts-1] > 0
+// Improves reports whether s achieves noticeably more than other, whatever that costs. Both must
+// have been evaluated against the same reference. The last arguments are their thresholds.
+func Improves(s, other *result.Strategy, slos, otherSLOs []result.Threshold) bool {
+	o := s.Diagnosis.Outcome
+	if order := CompareOutcomes(o, other.Diagnosis.Outcome); order != 0 {
+		return order < 0
+	}
+	if o == result.Works || o == result.Better {
+		return slices.Compare(s.Diagnosis.Score[:len(s.Diagnosis.Score)-numCosts], other.Diagnosis.Score[:len(s.Diagnosis.Score)-numCosts]) < 0
+	}
+	renamed := *other // The two may be versions of one strategy.
+	renamed.Name = ""
+	r := &result.Result{Thresholds: slices.Concat(otherSLOs, slos)}
+	for i := range otherSLOs {
+		r.Thresholds[i].Strategy = ""
+	}
+	return effect(comparison{r, s, &renamed}.harms()) == result.Helps
 }
 
 // outcomes lists all outcomes from best to worst.
@@ -125,7 +133,7 @@ type comparison struct {
 func (c comparison) record(o result.Outcome) {
 	d := &c.s.Diagnosis
 	d.Reference, d.Outcome, d.Shortfall, d.TradeOffs = c.ref.Name, o, c.shortfall(), tradeOffs(c.s, c.ref)
-	d.Score = []int{slices.Index(outcomes, o)}
+	d.Headroom, d.Score = c.headroom(), []int{slices.Index(outcomes, o)}
 	for _, h := range c.harms() {
 		step := 0
 		if o != result.Works && h.value > h.floor {
@@ -134,7 +142,7 @@ func (c comparison) record(o result.Outcome) {
 		d.Score = append(d.Score, step)
 	}
 	costs := c.costs()
-	d.Score = slices.Concat(d.Score, []int{-c.gainStep(o), c.tightness()}, costs[:])
+	d.Score = slices.Concat(d.Score, []int{-c.gainStep(o), int(d.Headroom)}, costs[:])
 }
 
 // steps returns how many whole times factor goes into x, or 0 if x is below 1.
@@ -161,17 +169,19 @@ func (c comparison) gainStep(o result.Outcome) int {
 	return count(o == result.Better && c.gain() >= 2)
 }
 
-// tightness returns 0 if the strategy has headroom, 1 if it is marginal, and 2 if a resource is
-// saturated. Peaks that delay no operation for long do not count, and neither does the CPU that
-// closed-loop workers use up by design.
-func (c comparison) tightness() int {
+// headroom grades the distance of the strategy from its limits. Peaks that delay no operation for
+// long do not count, and neither does the CPU that closed-loop workers use up by design.
+func (c comparison) headroom() result.Headroom {
 	const harmlessUs = 20_000
 	s := c.s
 	busy := !s.IsClosedLoop() && s.Utilization() > maxUtilization
-	if s.Diagnosis.Has(result.NearLimit) && (busy || s.Latency.Max >= harmlessUs) {
-		return 2
+	switch {
+	case s.Diagnosis.Has(result.NearLimit) && (busy || s.Latency.Max >= harmlessUs):
+		return result.Saturated
+	case busy || c.sloUse(s) > maxSLOUse || s.Latency.Max >= TooLate:
+		return result.Marginal
 	}
-	return count(busy || c.sloUse(s) > maxSLOUse || s.Latency.Max >= TooLate)
+	return result.Ample
 }
 
 // numCosts is the number of entries at the end of a score that are costs.

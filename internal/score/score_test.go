@@ -129,6 +129,9 @@ func TestOutcome(t *testing.T) {
 		"faster only by reading fewer elements": {nil, changes{p99(100), func(s *result.Strategy) { s.Workloads[0].Work = 1000 }}, result.DoesLess},
 	} {
 		r := &result.Result{Duration: 10, Strategies: []result.Strategy{healthy("reference", test.ref...), healthy("x", test.s...)}}
+		for _, slo := range r.Strategies[0].Diagnosis.MissedSLOs {
+			r.Thresholds = append(r.Thresholds, result.Threshold{Strategy: "reference", Condition: slo, Verdict: result.Fail, IsLimit: true})
+		}
 		if Add(r); r.Strategies[1].Diagnosis.Outcome != test.want {
 			t.Errorf("%s: got %s, want %s", name, r.Strategies[1].Diagnosis.Outcome, test.want)
 		}

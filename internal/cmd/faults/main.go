@@ -26,6 +26,9 @@ import (
 
 // checks lists the answers that can be scored.
 var checks = map[string]faults.Check{
+	"advice": faults.CheckAdvice,
+	"fix":    faults.CheckFix,
+
 	"diagnosis": faults.CheckDiagnosis, "cure": faults.CheckCure,
 }
 

@@ -1,0 +1,282 @@
+package advice
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"hotslot/internal/scenario"
+	"hotslot/internal/score"
+	"hotslot/result"
+)
+
+const (
+	maxParts    = 3 // most mitigations in a combination
+	maxBases    = 2 // most candidates to build on in each round
+	maxStrength = 2 // how often the amount of a mitigation may be raised
+	maxShown    = 3 // most fixes to recommend
+)
+
+// A Candidate is a strategy to try: the original one with some mitigations applied.
+type Candidate struct {
+	Name      string
+	Proposals []Proposal // nil for the original strategy
+
+	// A [Runner] sets these.
+	Settings *scenario.Settings
+	Result   *result.Strategy
+
+	inherited    patch // the original strategy's own settings
+	slos         []result.Threshold
+	confirmation *result.Confirmation
+	migration    *result.Resharding
+}
+
+// A Runner simulates candidates, and scores each against the original strategy with
+// [score.Evaluate]. It leaves the Result nil if a candidate is invalid or too large to simulate.
+type Runner func([]*Candidate) error
+
+// Explore searches for mitigations for original, which must have been simulated. It tries only
+// the proposals that are usable.
+//
+// It returns the candidates from best to worst, without the combinations that are no better than
+// some of their parts. If run fails, it returns those so far along with the error.
+func Explore(original *Candidate, run Runner, usable func(Proposal) bool) ([]*Candidate, error) {
+	s := &search{original: original, run: run, usable: usable}
+	var err error
+	for bases := []*Candidate{original}; len(bases) > 0 && err == nil; {
+		var round []*Candidate
+		round, err = s.extend(bases)
+		bases = s.basesAmong(round)
+	}
+	if err == nil {
+		err = s.tryParts()
+	}
+	return s.ranked(), err
+}
+
+// A search holds the state of [Explore].
+type search struct {
+	original *Candidate
+	run      Runner
+	usable   func(Proposal) bool
+	tried    []*Candidate
+}
+
+// extend tries each base with each further mitigation that applies to it. It raises the amount of
+// a mitigation that falls short, because an overloaded run hides part of the demand.
+func (s *search) extend(bases []*Candidate) (round []*Candidate, err error) {
+	for _, base := range bases {
+		for _, p := range applicable(base.Settings, base.Result) {
+			if c := s.combine(base.Proposals, p); s.usable(p) && s.mayAdd(base, p) && !slices.ContainsFunc(round, c.hasSameParts) {
+				round = append(round, c)
+			}
+		}
+	}
+	if round, err = s.try(round); err != nil {
+		return round, err
+	}
+	for weak := round; len(weak) > 0; {
+		var stronger []*Candidate
+		for _, c := range weak {
+			last := len(c.Proposals) - 1
+			if p, ok := c.Proposals[last].stronger(); ok && !c.isDone() && (s.isPromising(c) || !p.Generic && !s.isDone()) {
+				stronger = append(stronger, s.combine(c.Proposals[:last], p))
+			}
+		}
+		if weak, err = s.try(stronger); err != nil {
+			return round, err
+		}
+		round = append(round, weak...)
+	}
+	return round, nil
+}
+
+// mayAdd reports whether p is worth adding to base. It is not if it is a question, if it would
+// undo an earlier mitigation, or if it works on its own.
+func (s *search) mayAdd(base *Candidate, p Proposal) bool {
+	undoes := func(old Proposal) bool { return old.Name == p.Name || patch(p.Settings).overrides(old.Settings[0]) }
+	suffices := func(c *Candidate) bool { return len(c.Proposals) == 1 && c.Proposals[0].Name == p.Name && c.isDone() }
+	return base == s.original || p.Assumption == "" && !slices.ContainsFunc(base.Proposals, undoes) && !slices.ContainsFunc(s.tried, suffices)
+}
+
+// combine returns the original strategy with the given mitigations.
+func (s *search) combine(proposals []Proposal, more ...Proposal) *Candidate {
+	c := &Candidate{Proposals: slices.Concat(proposals, more), inherited: s.original.inherited}
+	c.Name = strings.Join(c.each(func(p Proposal) string { return p.Name }), "-and-")
+	return c
+}
+
+// try simulates the candidates and returns those that have a result. Of two with the same
+// mitigations, it remembers the one that achieves more, or else the earlier and weaker one.
+func (s *search) try(all []*Candidate) ([]*Candidate, error) {
+	if len(all) == 0 {
+		return nil, nil
+	}
+	if err := s.run(all); err != nil {
+		return nil, err
+	}
+	all = slices.DeleteFunc(all, func(c *Candidate) bool { return c.Result == nil })
+	for _, c := range all {
+		if i := slices.IndexFunc(s.tried, c.hasSameParts); i < 0 {
+			s.tried = append(s.tried, c)
+		} else if c.improvesOn(s.tried[i]) {
+			s.tried[i] = c
+		}
+	}
+	return all, nil
+}
+
+// isDone reports whether some candidate removes the cause and leaves headroom.
+func (s *search) isDone() bool {
+	return slices.ContainsFunc(s.tried, func(c *Candidate) bool { return c.isDone() && !c.isGeneric() && !c.isQuestion() })
+}
+
+// basesAmong returns the candidates of a round that the next round should build on.
+func (s *search) basesAmong(round []*Candidate) []*Candidate {
+	works := slices.ContainsFunc(s.tried, func(c *Candidate) bool { return c.isDone() && !c.isQuestion() })
+	bases := slices.DeleteFunc(slices.Clone(round), func(c *Candidate) bool {
+		return s.isDone() || c.isDone() || c.isQuestion() || works && c.isGeneric() || len(c.Proposals) == maxParts ||
+			!slices.Contains(s.tried, c) || !s.isPromising(c) || c.outcome() == result.Postpones
+	})
+	slices.SortStableFunc(bases, func(a, b *Candidate) int {
+		return cmp.Or(falseFirst(a.isGeneric(), b.isGeneric()), falseFirst(!a.removesCause(), !b.removesCause()), score.Compare(a.Result, b.Result))
+	})
+	return bases[:min(len(bases), maxBases)]
+}
+
+// falseFirst is a comparison function that sorts false before true.
+func falseFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return 1
+	}
+	return -1
+}
+
+// isPromising reports whether c is a step forward. Removing one of two causes is, even if the
+// other keeps the metrics as bad as they were.
+func (s *search) isPromising(c *Candidate) bool {
+	return c.outcome() == result.NoHelp && c.removesCause() || c.helps() || c.outcome() == result.Postpones
+}
+
+// tryParts tries the leading combinations with one mitigation left out, because a later
+// mitigation can make an earlier one unnecessary.
+func (s *search) tryParts() error {
+	for range maxParts - 1 {
+		var parts []*Candidate
+		for _, c := range Best(s.ranked()) {
+			for i := range len(c.Proposals) - 1 {
+				part := s.combine(c.Proposals[:i], c.Proposals[i+1:]...)
+				if !slices.ContainsFunc(slices.Concat(s.tried, parts), part.hasSameParts) {
+					parts = append(parts, part)
+				}
+			}
+		}
+		if _, err := s.try(parts); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// ranked returns the candidates from best to worst, without the needless combinations. Among equal
+// scores, fewer changes come first, and then the order of the table decides.
+func (s *search) ranked() []*Candidate {
+	all := slices.DeleteFunc(slices.Clone(s.tried), func(whole *Candidate) bool {
+		return slices.ContainsFunc(s.tried, func(part *Candidate) bool { return part != whole && part.isPartOf(whole) && !whole.improvesOn(part) })
+	})
+	slices.SortStableFunc(all, func(a, b *Candidate) int {
+		return cmp.Or(score.Compare(a.Result, b.Result), len(a.Proposals)-len(b.Proposals), falseFirst(a.isGeneric(), b.isGeneric()),
+			a.Proposals[0].row-b.Proposals[0].row)
+	})
+	return all
+}
+
+// Best returns the best fix and its alternatives, given the candidates from best to worst.
+// An alternative has the same outcome, and is not a variation of a better fix.
+func Best(all []*Candidate) (best []*Candidate) {
+	for _, c := range all {
+		varies := func(better *Candidate) bool {
+			return better.includes(c.Proposals[0]) || c.includes(better.Proposals[0])
+		}
+		if c.helps() && !c.isQuestion() && len(best) < maxShown && !slices.ContainsFunc(best, varies) &&
+			(best == nil || c.outcome() == best[0].outcome()) {
+			best = append(best, c)
+		}
+	}
+	return best
+}
+
+// patch returns all settings of c's strategy.
+func (c *Candidate) patch() patch {
+	all := c.inherited
+	for _, p := range c.Proposals {
+		all = all.merge(p.Settings)
+	}
+	return all
+}
+
+// Changes returns the settings of c's strategy in TOML syntax, by path.
+func (c *Candidate) Changes() map[string]any {
+	all := map[string]any{}
+	for _, s := range c.patch() {
+		all[s.Path] = s.Value()
+	}
+	return all
+}
+
+// each returns the distinct, non-empty values of f for the mitigations of c.
+func (c *Candidate) each(f func(Proposal) string) (all []string) {
+	for _, p := range c.Proposals {
+		if s := f(p); s != "" && !slices.Contains(all, s) {
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+func (c *Candidate) outcome() result.Outcome { return c.Result.Diagnosis.Outcome }
+
+// solves reports whether c works or, if there was no problem, is an improvement.
+func (c *Candidate) solves() bool { return c.outcome() == result.Works || c.outcome() == result.Better }
+
+// helps reports whether c solves or reduces the problem.
+func (c *Candidate) helps() bool { return c.solves() || c.outcome() == result.Helps }
+
+// isDone reports whether c solves the problem with headroom.
+func (c *Candidate) isDone() bool { return c.solves() && c.Result.Diagnosis.Headroom == result.Ample }
+
+// isGeneric reports whether c only adds capacity or hides the symptom of the original problem.
+func (c *Candidate) isGeneric() bool { return c.Proposals[0].Generic }
+
+// isQuestion reports whether c depends on what the application needs.
+func (c *Candidate) isQuestion() bool { return c.Proposals[0].Assumption != "" }
+
+// removesCause reports whether the diagnostic for which c's last mitigation was chosen is no longer
+// a problem, or has another culprit.
+func (c *Candidate) removesCause() bool {
+	cause := c.Proposals[len(c.Proposals)-1].problem.cause
+	now := c.Result.Diagnostic(min(result.Warning, cause.Severity), cause.Rule)
+	return now == nil || len(cause.Subjects) > 0 && !slices.Contains(now.Subjects, cause.Subjects[0])
+}
+
+// improvesOn reports whether c achieves noticeably more than other, whatever that costs.
+func (c *Candidate) improvesOn(other *Candidate) bool {
+	return score.Improves(c.Result, other.Result, c.slos, other.slos)
+}
+
+func (c *Candidate) includes(p Proposal) bool {
+	return slices.ContainsFunc(c.Proposals, func(own Proposal) bool { return own.Name == p.Name })
+}
+
+// isPartOf reports whether whole has all of the mitigations of c.
+func (c *Candidate) isPartOf(whole *Candidate) bool {
+	return !slices.ContainsFunc(c.Proposals, func(p Proposal) bool { return !whole.includes(p) })
+}
+
+func (c *Candidate) hasSameParts(other *Candidate) bool {
+	return c.isPartOf(other) && other.isPartOf(c)
+}

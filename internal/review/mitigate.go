@@ -1,0 +1,162 @@
+package review
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"hotslot/internal/advice"
+	"hotslot/internal/catalog"
+	"hotslot/internal/experiment"
+	"hotslot/internal/scenario"
+	"hotslot/internal/score"
+	"hotslot/result"
+)
+
+// mitigate returns base, followed by the candidates that add mitigations to it. It tries
+// them if base misses the target, or needs more shards only because of a hot key or slot.
+// If a mitigation only exposes the next bottleneck, the next round builds on it.
+func (r *reviewer) mitigate(ctx context.Context, base *candidate) (all []*candidate, err error) {
+	all = append(all, base)
+	for range maxMitigations {
+		if base.passes() && base.shards <= max(r.today.shards, quorum) {
+			break
+		}
+		if base.capacity == nil {
+			if base.capacity, err = r.maxThroughput(ctx, base, false); err != nil {
+				return nil, err
+			}
+		}
+		saturated := base.capacity.Limit.Strategy
+		if saturated == nil || base.passes() && !hasHotSpot(saturated) {
+			break
+		}
+		plans, err := r.relieve(ctx, base)
+		if err != nil {
+			return nil, err
+		}
+		var next *candidate
+		for _, p := range plans {
+			p.shards = r.today.shards
+			c, err := r.size(ctx, p, experiment.Estimated)
+			if err == nil && !c.passes() {
+				c.capacity, err = r.maxThroughput(ctx, c, false)
+			}
+			if err != nil {
+				return nil, err
+			}
+			all = addDistinct(all, c)
+			if c.passes() && !r.weakensConsistency(c) && r.compare(c, base) < 0 {
+				return all, nil // the plans are in order of their scores, so look no further
+			}
+			if !c.passes() && c.capacity.Factor[0] > noticeable*cmp.Or(next, base).capacity.Factor[0] {
+				next = c
+			}
+		}
+		if base = next; next == nil || slices.ContainsFunc(all, (*candidate).passes) {
+			break
+		}
+	}
+	return all, nil
+}
+
+// relieve returns the best plans that remove the first bottleneck of base. It searches at a load
+// somewhat above the limit of base, where later bottlenecks do not yet hide the effect.
+func (r *reviewer) relieve(ctx context.Context, base *candidate) ([]plan, error) {
+	const beyondLimit = 1.25
+	load := r.Load
+	if !base.capacity.NoLoadPasses() {
+		load = beyondLimit * float64(base.capacity.Factor[0])
+	}
+	return r.search(base, r.mitigationReason(base), false, load, func(set []string) (*result.Strategy, error) {
+		check, err := r.searcher.Check(ctx, experiment.Query{Strategy: r.Strategy, Set: set, Load: load, Fidelity: experiment.Estimated})
+		if err != nil {
+			return nil, err
+		}
+		return check.Strategy, nil
+	})
+}
+
+// search returns the plans that add the best mitigations to base, as [advice.Explore] ranks them.
+// The simulate function runs the cluster with the given overrides at the given load, and may return
+// nil if that is too large. Unless allowRisk is set, mitigations that can do harm are left out.
+func (r *reviewer) search(base *candidate, reason string, allowRisk bool, load float64,
+	simulate func(set []string) (*result.Strategy, error)) (plans []plan, err error) {
+
+	planOf := func(c *advice.Candidate) plan {
+		p := base.plan
+		for _, proposal := range c.Proposals {
+			p = p.with(mitigationStep(proposal, reason))
+			if proposal.Settings[0].Path == "cluster.kind" {
+				p.shards = max(p.shards, quorum)
+			}
+		}
+		return p
+	}
+	original := &advice.Candidate{}
+	run := func(c *advice.Candidate) error {
+		applied, err := r.resolve(planOf(c))
+		if errors.As(err, new(scenario.Errors)) {
+			return nil // it conflicts with another setting
+		} else if err != nil {
+			return err
+		}
+		s, err := simulate(applied.set)
+		if s != nil {
+			c.Settings, c.Result = new(applied.settings.ScaleLoad(load)), new(*s)
+			c.Result.Name, c.Result.Changes = c.Name, c.Changes()
+			score.Evaluate(&result.Result{Duration: s.Series.Bucket * float64(len(s.Series.Throughput))}, c.Result, original.Result)
+		}
+		return err
+	}
+	if err := run(original); err != nil || original.Result == nil {
+		return nil, err
+	}
+	all, err := advice.Explore(original, func(all []*advice.Candidate) error {
+		var tasks []func() error
+		for _, c := range all {
+			tasks = append(tasks, func() error { return run(c) })
+		}
+		return inParallel(tasks...)
+	}, func(p advice.Proposal) bool { return base.canUse(p) && (p.Risk == "" || allowRisk) })
+	for _, c := range advice.Best(all) {
+		plans = append(plans, planOf(c))
+	}
+	return plans, err
+}
+
+// hardwareSettings are determined by the type of a managed node.
+var hardwareSettings = []string{"node.maxmemory", "node.maxclients", "node.io_threads", "node.cpu_limit", "cluster.cores",
+	"network.node_bandwidth"}
+
+// canUse reports whether p can be added to c. Questions cannot, and neither can operations, nor
+// mitigations that the review covers by sizing the cluster.
+func (c *candidate) canUse(p advice.Proposal) bool {
+	hardware := c.settings.Node.Hardware
+	if hardware != nil && hardware.Provider != catalog.Custom && slices.Contains(hardwareSettings, p.Settings[0].Path) {
+		return false
+	}
+	return p.Assumption == "" && !slices.ContainsFunc(c.mitigations, func(m step) bool { return m.name == p.Name }) &&
+		!slices.ContainsFunc(p.Settings, func(s advice.Setting) bool {
+			resizes := s.Path == experiment.Primaries && isSharded(&c.settings.Cluster) || s.Path == "node.type"
+			return resizes || s.Path == "cluster.slots" && s.Value() != `""` || strings.HasPrefix(s.Path, "event.")
+		})
+}
+
+// mitigationStep converts a proposal to a step. The review chooses the number of shards itself.
+func mitigationStep(p advice.Proposal, reason string) step {
+	s := step{name: p.Name, Change: result.Change{Action: p.Description, Reason: reason, TradeOff: p.TradeOff}}
+	if p.Risk != "" {
+		s.TradeOff = strings.TrimPrefix(s.TradeOff+"; "+p.Risk, "; ")
+	}
+	for _, setting := range p.Settings {
+		if setting.Path == experiment.Primaries {
+			s.Action = "move to a sharded cluster"
+		} else {
+			s.set = append(s.set, setting.Path+"="+setting.Value())
+		}
+	}
+	return s
+}
