@@ -11,6 +11,7 @@ import (
 
 	"hotslot/internal/catalog"
 	"hotslot/internal/measurement"
+	"hotslot/internal/rules"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/reports/text"
@@ -108,7 +109,7 @@ func topics() []topic {
 		{"commands", "Simulated commands and the Redis commands they stand for", rowsOf(commandRows, wholeRow), "recorded"},
 		{"metrics", "Metrics for thresholds", listMetrics, ""},
 		{"rules", "Diagnostic rules that produce findings",
-			rowsOf(measurement.Rules, func(r measurement.Rule) []string { return []string{r.Name, r.Description} }), ""},
+			rowsOf(rules.All, func(r *rules.Rule) []string { return []string{string(r.Name), r.Doc} }), ""},
 		{"actions", "Actions that events can perform", rowsOf(scenario.Actions, func(a scenario.Action) []string {
 			return []string{a.Name, a.Description + "; settings: " + strings.Join(a.Keys, ", ")}
 		}), "events"},
