@@ -96,7 +96,7 @@ type Headroom int
 const (
 	Ample     Headroom = iota
 	Marginal           // a resource or a metric is close to its limit
-	Saturated          // a resource is more than 90% utilized
+	Saturated          // a resource is more than 90% utilized, and requests queue up for it
 )
 
 // A Shortfall names the workload that loses the most useful work compared with the reference.

@@ -10,10 +10,10 @@ import (
 	"hotslot/sim/cluster"
 )
 
-// Sizes of simulations, in operations plus events. One core does about 20 million per second.
+// Sizes of simulations, in operations plus events. One core does about 5 million per second.
 const (
-	largeRun = 4e6  // a run of this size has little sampling noise
-	maxRun   = 60e6 // runs are not extended beyond this size
+	largeRun = 2e6  // a run of this size has little sampling noise
+	maxRun   = 30e6 // runs are not extended beyond this size
 )
 
 // Offsets from the scenario's first seed to those that the search has not seen.
@@ -38,8 +38,27 @@ func (a *advisor) confirmBest(all []*Candidate) error {
 		if err := a.confirm(open); err != nil {
 			return err
 		}
+		for _, c := range open {
+			if err := a.strengthen(all, c); err != nil {
+				return err
+			}
+		}
 		slices.SortStableFunc(all, func(x, y *Candidate) int { return score.Compare(x.Result, y.Result) })
 	}
+}
+
+// strengthen replaces c in all with a larger amount of its last mitigation, if c turned out to fall
+// short and that does better.
+func (a *advisor) strengthen(all []*Candidate, c *Candidate) error {
+	next := c.stronger()
+	if c.isDone() || next == nil {
+		return nil
+	}
+	err := a.try([]*Candidate{next})
+	if err == nil && next.Result != nil && next.improvesOn(c) {
+		all[slices.Index(all, c)] = next
+	}
+	return err
 }
 
 // confirm runs the candidates with fresh seeds, and then for three times as long or until their

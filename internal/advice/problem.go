@@ -11,6 +11,7 @@ import (
 	"hotslot/internal/quote"
 	"hotslot/internal/rules"
 	"hotslot/internal/scenario"
+	"hotslot/reports/text"
 	"hotslot/result"
 	"hotslot/sim/fault"
 	"hotslot/sim/versions"
@@ -66,7 +67,10 @@ func eachCulprit(apply func(*problem) edit) func(*problem) edit {
 				all, descriptions = all.plus(e), append(descriptions, e.description)
 			}
 		}
-		return all.describe("%s", strings.Join(slices.Compact(descriptions), ", and "))
+		if descriptions = slices.Compact(descriptions); len(descriptions) > 2 {
+			return all.describe("%s, and do the same for %d more workloads", descriptions[0], len(descriptions)-1)
+		}
+		return all.describe("%s", strings.Join(descriptions, ", and "))
 	}
 }
 
@@ -317,3 +321,6 @@ func roundUp(x float64) int64 {
 
 // roundDuration is like roundUp for a duration in seconds.
 func roundDuration(seconds float64) time.Duration { return time.Duration(roundUp(seconds * 1e9)) }
+
+// inWords formats a duration for a description.
+func inWords(d time.Duration) string { return text.Seconds(d.Seconds()) }

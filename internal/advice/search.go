@@ -79,9 +79,8 @@ func (s *search) extend(bases []*Candidate) (round []*Candidate, err error) {
 	for weak := round; len(weak) > 0; {
 		var stronger []*Candidate
 		for _, c := range weak {
-			last := len(c.Proposals) - 1
-			if p, ok := c.Proposals[last].stronger(); ok && !c.isDone() && (s.isPromising(c) || !p.Generic && !s.isDone()) {
-				stronger = append(stronger, s.combine(c.Proposals[:last], p))
+			if next := c.stronger(); next != nil && !c.isDone() && (c.isPromising() || !c.isGeneric() && !s.isDone()) {
+				stronger = append(stronger, next)
 			}
 		}
 		if weak, err = s.try(stronger); err != nil {
@@ -137,7 +136,7 @@ func (s *search) basesAmong(round []*Candidate) []*Candidate {
 	works := slices.ContainsFunc(s.tried, func(c *Candidate) bool { return c.isDone() && !c.isQuestion() })
 	bases := slices.DeleteFunc(slices.Clone(round), func(c *Candidate) bool {
 		return s.isDone() || c.isDone() || c.isQuestion() || works && c.isGeneric() || len(c.Proposals) == maxParts ||
-			!slices.Contains(s.tried, c) || !s.isPromising(c) || c.outcome() == result.Postpones
+			!slices.Contains(s.tried, c) || !c.isPromising() || c.outcome() == result.Postpones
 	})
 	slices.SortStableFunc(bases, func(a, b *Candidate) int {
 		return cmp.Or(falseFirst(a.isGeneric(), b.isGeneric()), falseFirst(!a.removesCause(), !b.removesCause()), score.Compare(a.Result, b.Result))
@@ -158,7 +157,7 @@ func falseFirst(a, b bool) int {
 
 // isPromising reports whether c is a step forward. Removing one of two causes is, even if the
 // other keeps the metrics as bad as they were.
-func (s *search) isPromising(c *Candidate) bool {
+func (c *Candidate) isPromising() bool {
 	return c.outcome() == result.NoHelp && c.removesCause() || c.helps() || c.outcome() == result.Postpones
 }
 
@@ -208,6 +207,15 @@ func Best(all []*Candidate) (best []*Candidate) {
 		}
 	}
 	return best
+}
+
+// stronger returns c with a larger amount of its last mitigation, or nil if there is none.
+func (c *Candidate) stronger() *Candidate {
+	last := len(c.Proposals) - 1
+	if p, ok := c.Proposals[last].stronger(); ok {
+		return &Candidate{Name: c.Name, Proposals: append(slices.Clone(c.Proposals[:last]), p), inherited: c.inherited}
+	}
+	return nil
 }
 
 // patch returns all settings of c's strategy.

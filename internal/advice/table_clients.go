@@ -43,7 +43,7 @@ var topologyMitigations = []mitigation{{
 			andIf(c.RefreshInterval == 0 || c.RefreshInterval > interval, "client.refresh_interval", interval).
 			andIf(!c.CloseStaleConnections && c.Timeout == 0 && p.hangs(), "client.close_stale_connections", true)
 		return e.onlyIf(p.usesSlotMap() && !c.Stateless && (!p.is(rules.NodeDown) || p.isOnReplica())).
-			describe("reload the slot map after redirections and errors, and on a %v timer", interval)
+			describe("reload the slot map after redirections and errors, and every %s", inWords(interval))
 	},
 }, {
 	name:   "subscribe-to-sentinels",
@@ -280,7 +280,9 @@ var connectionMitigations = []mitigation{{
 	when:     "clients reach a cluster through a proxy",
 	change:   "connect to the nodes directly instead of through the proxy",
 	tradeOff: "the application needs a cluster client",
-	apply:    func(p *problem) edit { return set("proxy.pods", 0).onlyIf(p.Proxy.Pods > 0 && p.isCluster()) },
+	apply: func(p *problem) edit {
+		return set("proxy.pods", 0).assumingIf(p.is(rules.Proxy), "the application can do without the proxy").onlyIf(p.Proxy.Pods > 0 && p.isCluster())
+	},
 }, {
 	name:   "even-proxy-connections",
 	fixes:  causes{rules.Proxy},

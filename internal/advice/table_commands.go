@@ -9,11 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dustin/go-humanize"
-
 	"hotslot/internal/rules"
 	"hotslot/internal/scenario"
 	"hotslot/internal/score"
+	"hotslot/reports/text"
 	"hotslot/result"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
@@ -182,7 +181,7 @@ var commandMitigations = []mitigation{{
 }, {
 	name:     "compress-values",
 	fixes:    causes{rules.BigValues, rules.Bandwidth, rules.BandwidthCredits, rules.ClientCPU},
-	eases:    causes{rules.OutOfMemory, rules.Eviction, rules.SlowReader, rules.ResyncLoop, rules.Replication},
+	eases:    causes{rules.OutOfMemory, rules.Eviction, rules.EvictedData, rules.SlowReader, rules.ResyncLoop, rules.Replication},
 	when:     "values have at least 1 KB, or clients spend CPU time on decoding them",
 	change:   "shrink the values to a half or a quarter of their size, with compression or a more compact encoding",
 	tradeOff: "not all data compresses this well, and compression costs client CPU, which is not simulated",
@@ -363,7 +362,7 @@ func (p *problem) pageSize() int { return int(p.scaled(1000, 0.25)) }
 // writtenRate returns the value for a rate setting that results in the given rate at the load that
 // is being simulated.
 func (p *problem) writtenRate(perSecond float64) string {
-	return humanize.Ftoa(float64(roundUp(1000*perSecond/p.LoadFactor()))/1000) + "/s"
+	return strconv.FormatFloat(float64(roundUp(1000*perSecond/p.LoadFactor()))/1000, 'f', -1, 64) + "/s"
 }
 
 // slowerPolling lets the culprit poll so rarely that it takes a small part of a node's time.
@@ -378,7 +377,7 @@ func (p *problem) slowerPolling() edit {
 	return p.onCulprit(set("think_time", fmt.Sprintf("exponential(%v)", pause))).
 		assumingIf(!p.is(rules.Polling), "the workers of "+w.Name+" only wait for a change").
 		onlyIf(w.ConsumerProtocol() == nil && (p.is(rules.Polling) || w.ThinkTime.Mean() > 0 && w.Workers > numKeys(w) && readShare(w) == 1)).
-		describe("let the workers of %s pause for about %v between polls", w.Name, pause)
+		describe("let the workers of %s pause for about %s between polls", w.Name, inWords(pause))
 }
 
 // limitReads returns the settings that limit returns for each read of many elements in w, given its
@@ -432,8 +431,8 @@ func (p *problem) smallerCollections() edit {
 		return edit{}
 	}
 	return p.onCulpritKeys(func(w *scenario.Workload) edit { return splitInto(w, parts) }).
-		describe("split each collection of %s into %s keys of %s elements", big.Name,
-			humanize.Comma(int64(parts)), humanize.Comma(int64(ceilDiv(big.Elements, parts))))
+		describe("split each collection of %s into %s of %s", big.Name, text.Plural(float64(parts), "key"),
+			text.Plural(float64(ceilDiv(big.Elements, parts)), "element"))
 }
 
 // shrinkValues returns the settings that divide the size of w's values by factor.

@@ -7,10 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dustin/go-humanize/english"
-
 	"hotslot/internal/rules"
 	"hotslot/internal/scenario"
+	"hotslot/reports/text"
 	"hotslot/result"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
@@ -113,7 +112,7 @@ var failoverMitigations = []mitigation{{
 		}
 		// A new replica could survive merely because the event does not name it.
 		escapes := p.anyEvent(func(e *fault.Event) bool { return e.Do == fault.DoPartition || targetsWholeShard(e) })
-		e := set("cluster.replicas", n).describe("give each primary %s", english.Plural(n, "replica", "")).
+		e := set("cluster.replicas", n).describe("give each primary %s", text.Plural(float64(n), "replica")).
 			caveatIf(c.Machines > 0, "the existing machines need memory and CPU for the new nodes")
 		if c.Kind == scenario.KindStandalone {
 			e = e.and("cluster.kind", "sentinel").describe("add a replica, and Sentinels to promote it")
@@ -167,7 +166,7 @@ var failoverMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		timeout, setting := p.failureTimeout()
 		longer := max(15*time.Second, 3*timeout)
-		return set(setting, longer).onlyIf(timeout > 0 && timeout <= 30*time.Second).describe("raise %s to %v", setting, longer)
+		return set(setting, longer).onlyIf(timeout > 0 && timeout <= 30*time.Second).describe("raise %s to %s", setting, inWords(longer))
 	},
 }, {
 	name:   "min-replicas",
@@ -217,7 +216,7 @@ var failoverMitigations = []mitigation{{
 			to = max(time.Second, timeout/2)
 		}
 		return set(setting, to).onlyIf(to < timeout && p.Cluster.Replicas.Max() > 0 && !p.has(rules.FalseFailover)).
-			describe("lower %s to %v", setting, to)
+			describe("lower %s to %s", setting, inWords(to))
 	},
 }, {
 	name:     "retries",
@@ -367,5 +366,5 @@ func (p *problem) spreadPlacement() edit {
 		e = e.plus(p.withPrimaries(primaries))
 	}
 	return e.onlyIf(c.Replicas.Max() > 0).describe("spread %s evenly over %s, each replica apart from its primary",
-		english.Plural(primaries, "primary", "primaries"), domains)
+		fmt.Sprint(primaries, " primaries"), domains)
 }

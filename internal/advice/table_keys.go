@@ -148,8 +148,8 @@ var keyMitigations = []mitigation{{
 		return set("client.cache.entries", 10_000).and("client.cache.ttl", ttl).
 			andIf(ttl >= time.Second, "client.cache.jitter", 0.5). // or all processes refill at once
 			andIf(p.strength > 0, "client.cache.coalesce", "wait").
-			onlyIf(slices.ContainsFunc(p.culprits(), isCacheable) && p.Client.Cache.Entries == 0 && ttl <= maxCacheTTL).
-			describe("cache values in each client process for about %v", ttl)
+			onlyIf(slices.ContainsFunc(p.culprits(), isCacheable) && p.Client.Cache.Entries == 0).
+			describe("cache values in each client process for about %s", inWords(ttl))
 	},
 }, {
 	name:     "key-copies",
@@ -163,6 +163,7 @@ var keyMitigations = []mitigation{{
 		copies, all := int(p.scaled(8, 3))*max(1, w.Copies), w.Count <= hottestKeys
 		fixed := p.anyOnCulpritKeys(func(w *scenario.Workload) bool {
 			return w.Kind != "keys" && w.Kind != "batch" || isAtomic(w) || w.Shards > 1 || w.ConsumerProtocol() != nil || w.Size*copies > maxShards ||
+				w.StoredBytes() > maxCopiedBytes ||
 				slices.ContainsFunc(w.Executed(), updatesInPlace)
 		})
 		return p.onCulpritKeys(func(*scenario.Workload) edit { return set("copies", copies).andIf(!all, "copied_keys", hottestKeys) }).
@@ -187,7 +188,7 @@ var keyMitigations = []mitigation{{
 		w, interval := p.culprit, roundDuration(p.scaled(0.01, 10))
 		increments := w.Kind == "counter" && readShare(w) < 0.5 || shareOf(w, named("incr incrby")) > 0.5
 		return p.onCulprit(set("flush_interval", interval)).onlyIf(increments && w.FlushInterval == 0 && w.QueueRate == 0 && w.WaitReplicas == 0).
-			describe("add up increments in each client process, and send the total every %v", interval)
+			describe("add up increments in each client process, and send the total every %s", inWords(interval))
 	}),
 }, {
 	name:     "no-key-copies",
@@ -203,9 +204,10 @@ var keyMitigations = []mitigation{{
 }}
 
 const (
-	hottestKeys = 10               // number of keys that are copied or split if a workload has many
-	maxShards   = 4096             // most shards of a key, and most keys in a batch
-	maxCacheTTL = 10 * time.Second // longest time for which a local cache is assumed to be acceptable
+	hottestKeys    = 10               // number of keys that are copied or split if a workload has many
+	maxCopiedBytes = 1e6              // size of the largest value that is worth copying
+	maxShards      = 4096             // most shards of a key, and most keys in a batch
+	maxCacheTTL    = 10 * time.Second // longest time for which a local cache is assumed to be acceptable
 )
 
 // splitKey divides the culprit's hottest keys among several slots.
@@ -284,12 +286,12 @@ func (p *problem) neverSplits(w *scenario.Workload) bool {
 func (p *problem) cacheTTL() time.Duration {
 	w, seconds := p.culprit, 0.1
 	if needed := 20 * float64(p.Client.Processes*numKeys(w)) / p.rateOf(w); numKeys(w) <= hottestKeys && needed > seconds {
-		seconds = min(math.Ceil(needed), maxCacheTTL.Seconds())
+		seconds = math.Ceil(needed)
 	}
 	if p.strength > 1 {
 		seconds *= 10
 	}
-	return roundDuration(seconds)
+	return min(roundDuration(seconds), maxCacheTTL)
 }
 
 // isOnReplica reports whether the node that the cause affects most started as a replica.

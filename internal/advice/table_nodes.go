@@ -8,12 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dustin/go-humanize/english"
-
 	"hotslot/internal/catalog"
 	"hotslot/internal/quote"
 	"hotslot/internal/rules"
 	"hotslot/internal/scenario"
+	"hotslot/reports/text"
 	"hotslot/result"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
@@ -111,7 +110,7 @@ var memoryMitigations = []mitigation{{
 	tradeOff: "data that grows without bound fills it again",
 	apply: func(p *problem) edit {
 		size := byteSize(roundUp(p.scaled(max(2, p.outcome.Cost.MemoryNeeded/targetUtilization), 4) * float64(p.Node.Maxmemory)))
-		return set("node.maxmemory", size).onlyIf(p.Node.Maxmemory > 0 && !p.hasNodeType()).describe("give each node %v of memory", size)
+		return set("node.maxmemory", size).onlyIf(p.Node.Maxmemory > 0 && !p.hasNodeType()).describe("give each node %s of memory", text.Bytes.Short(float64(size)))
 	},
 }, {
 	name:    "eviction",
@@ -418,7 +417,7 @@ var capacityMitigations = []mitigation{{
 		n := min(5, 2*old+1+2*p.strength)
 		return set("cluster.replicas", n).plus(p.readFromAllNodes()).
 			onlyIf(isReadHeavy(p.culprit) && n > old && p.canHaveReplicas()).
-			describe("give each primary %s, and spread reads over all nodes", english.Plural(n, "replica", ""))
+			describe("give each primary %s, and spread reads over all nodes", text.Plural(float64(n), "replica"))
 	},
 }, {
 	name:     "io-threads",
@@ -439,7 +438,7 @@ var capacityMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		longer := min(3*p.Cluster.NodeTimeout, time.Minute)
 		return set("cluster.node_timeout", longer).onlyIf(p.isCluster() && longer > p.Cluster.NodeTimeout).
-			describe("raise the node timeout to %v, which reduces gossip", longer)
+			describe("raise the node timeout to %s, which reduces gossip", inWords(longer))
 	},
 }, {
 	name:  "upgrade",

@@ -82,6 +82,10 @@ func (c comparison) tolerates(p result.Problem) bool {
 		return !was.Has(p)
 	case result.OperationsFail:
 		return was.Has(p) && s.Errors.Rate <= c.ref.Errors.Rate && (hasSLO(isErrors) || hasSLO(result.Quantity.IsOutage))
+	case result.SilentFailure: // a lesser harm that has nothing to do with the problem
+		cause := s.Cause()
+		return cause != nil && cause.Severity < result.DataLoss && c.ref.Diagnostic(result.Degraded, cause.Rule) != nil &&
+			c.ref.Cause().Rule != cause.Rule && was.Problems[0] != p
 	case result.Unavailable:
 		return was.Has(p) && s.Control.Uncovered == 0 && outage(s) <= noticeable*outage(c.ref) &&
 			(was.Problems[0] != p || hasSLO(result.Quantity.IsOutage))

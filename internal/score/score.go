@@ -10,16 +10,17 @@
 //     useful work than its reference comes after the reference itself.
 //  2. The harm that remains: lost writes, unserved load, missed SLOs, failed operations, lost
 //     messages, the distance from the SLOs, and the length of the outage.
-//  3. Its headroom. A fix is marginal if a resource is more than 85% utilized, if a metric is
-//     within 10% of its SLO, or if operations wait for a second or more.
+//  3. Whether a resource is still saturated.
 //
 // The second part says what that costs:
 //
 //  4. Guarantees given up: durability, replicas, or writes that are buffered in the clients.
-//  5. Money: the price if it is known, and otherwise more machines, threads or hardware.
-//  6. Concessions, which count one each: changing the application, stale reads, extra commands,
-//     and leaving the cause in place.
-//  7. Savings.
+//  5. A lack of headroom. A fix is marginal if a resource is more than 85% utilized, if a metric is
+//     within 10% of its SLO, or if operations wait for a second or more.
+//  6. Money: the price if it is known, and otherwise more machines, threads or hardware.
+//  7. Concessions, which count one each: changing the application, stale reads, extra commands or
+//     keys, and leaving the cause in place.
+//  8. Savings.
 //
 // Measurements are rounded coarsely, so that noise rarely decides. Strategies with equal scores
 // keep their order.
@@ -103,7 +104,8 @@ func Improves(s, other *result.Strategy, slos, otherSLOs []result.Threshold) boo
 		return order < 0
 	}
 	if o == result.Works || o == result.Better {
-		return slices.Compare(s.Diagnosis.Score[:len(s.Diagnosis.Score)-numCosts], other.Diagnosis.Score[:len(s.Diagnosis.Score)-numCosts]) < 0
+		benefit := len(s.Diagnosis.Score) - numCosts
+		return cmp.Or(slices.Compare(s.Diagnosis.Score[:benefit], other.Diagnosis.Score[:benefit]), cmp.Compare(s.Diagnosis.Headroom, other.Diagnosis.Headroom)) < 0
 	}
 	renamed := *other // The two may be versions of one strategy.
 	renamed.Name = ""
@@ -142,7 +144,7 @@ func (c comparison) record(o result.Outcome) {
 		d.Score = append(d.Score, step)
 	}
 	costs := c.costs()
-	d.Score = slices.Concat(d.Score, []int{-c.gainStep(o), int(d.Headroom)}, costs[:])
+	d.Score = slices.Concat(d.Score, []int{-c.gainStep(o), count(d.Headroom == result.Saturated)}, costs[:])
 }
 
 // steps returns how many whole times factor goes into x, or 0 if x is below 1.
@@ -169,14 +171,18 @@ func (c comparison) gainStep(o result.Outcome) int {
 	return count(o == result.Better && c.gain() >= 2)
 }
 
-// headroom grades the distance of the strategy from its limits. Peaks that delay no operation for
-// long do not count, and neither does the CPU that closed-loop workers use up by design.
+// headroom grades the distance of the strategy from its limits.
+//
+// Utilization alone does not show saturation, because a busy event loop serves larger batches, and
+// so can take more load at 99%. A resource counts as saturated only if requests also queue up for
+// it. The CPU that closed-loop workers use up by design does not count at all.
 func (c comparison) headroom() result.Headroom {
-	const harmlessUs = 20_000
+	const harmlessUs, longQueue = 20_000, 10 // An M/M/1 queue has that mean length at 91%.
 	s := c.s
 	busy := !s.IsClosedLoop() && s.Utilization() > maxUtilization
+	queues := s.Latency.Max >= harmlessUs || slices.ContainsFunc(s.Nodes, func(n result.Node) bool { return n.QueueMean > longQueue })
 	switch {
-	case s.Diagnosis.Has(result.NearLimit) && (busy || s.Latency.Max >= harmlessUs):
+	case s.Diagnosis.Has(result.NearLimit) && queues:
 		return result.Saturated
 	case busy || c.sloUse(s) > maxSLOUse || s.Latency.Max >= TooLate:
 		return result.Marginal
@@ -185,7 +191,7 @@ func (c comparison) headroom() result.Headroom {
 }
 
 // numCosts is the number of entries at the end of a score that are costs.
-const numCosts = 4
+const numCosts = 5
 
 // costs returns the second part of the score.
 func (c comparison) costs() [numCosts]int {
@@ -210,8 +216,8 @@ func (c comparison) costs() [numCosts]int {
 	}
 
 	concessions := count(c.changes(applicationSettings), s.Cost.StaleRate > max(negligible, noticeable*was.StaleRate),
-		has(result.CommandsPerOperation, result.CommandsPerRead, result.CommandsPerWrite), c.keepsCause())
-	return [...]int{risks, steps(spending, pricePrecision), concessions, -steps(1/spending, pricePrecision)}
+		has(result.CommandsPerOperation, result.CommandsPerRead, result.CommandsPerWrite, result.StoredKeys), c.keepsCause())
+	return [...]int{risks, int(s.Diagnosis.Headroom), steps(spending, pricePrecision), concessions, -steps(1/spending, pricePrecision)}
 }
 
 // keepsCause reports whether the strategy only works around the cause of the reference's problem.

@@ -50,7 +50,7 @@ func p99(us float64) change { return func(s *result.Strategy) { s.Latency.P99 = 
 
 func busy(utilization float64) change {
 	return func(s *result.Strategy) {
-		if s.Nodes[0].Utilization = utilization; utilization > 0.9 {
+		if s.Nodes[0].Utilization, s.Nodes[0].QueueMean = utilization, utilization/(1-utilization); utilization > 0.9 {
 			has(result.NearLimit)(s)
 		}
 	}
@@ -148,8 +148,8 @@ func TestRank(t *testing.T) {
 		healthy("threads", func(s *result.Strategy) { s.Cost.IOThreads = 3 }),
 		healthy("larger nodes", sets("node.maxmemory")),
 		healthy("twice the machines", func(s *result.Strategy) { s.Cost.Machines = 6 }),
-		healthy("buffered writes", func(s *result.Strategy) { s.Cost.Buffered = 1000 }),
 		healthy("marginal", busy(0.88)),
+		healthy("buffered writes", func(s *result.Strategy) { s.Cost.Buffered = 1000 }),
 		healthy("near the limit", busy(0.95)),
 		healthy("nearly enough", serves(0.97, 0)),
 		healthy("helps", serves(0.85, 0)),

@@ -13,10 +13,11 @@ import (
 // workloads returns an iterator over the workloads that do useful work in the reference. It yields
 // the outcome of each in the strategy and in the reference.
 func (c comparison) workloads() iter.Seq2[*result.Workload, *result.Workload] {
+	const minYield = 0.02 // below this, operations are polls that find nothing
 	return func(yield func(w, was *result.Workload) bool) {
 		for i := range c.ref.Workloads {
 			was := &c.ref.Workloads[i]
-			if w := c.s.Workload(was.Name); w != nil && was.Work > 0 && was.Throughput > 0 && !yield(w, was) {
+			if w := c.s.Workload(was.Name); w != nil && was.Throughput > 0 && was.Work > minYield*was.Throughput && !yield(w, was) {
 				return
 			}
 		}
@@ -29,6 +30,9 @@ func (c comparison) workloads() iter.Seq2[*result.Workload, *result.Workload] {
 // For an open-loop workload, it compares the work that was asked for, so that an overloaded
 // reference does not lower the bar. Failed operations are a problem of their own.
 func (c comparison) shortfall() (worst result.Shortfall) {
+	if slices.ContainsFunc(c.ref.Accounting.Events, func(e result.EventRecord) bool { return e.Trigger.Action == "flushall" }) {
+		return worst // Misses are what a flush is for.
+	}
 	demand := func(w *result.Workload) float64 {
 		if w.Offered == 0 || w.Throughput == 0 {
 			return w.Work
