@@ -35,10 +35,11 @@ type Content struct {
 
 // StrategyContent is the part of a [Content] that describes one strategy.
 type StrategyContent struct {
-	Color    string  `json:"color"`   // CSS color
-	Changes  string  `json:"changes"` // how the strategy differs from the baseline
-	Requests []Story `json:"requests"`
-	Failover Story   `json:"failover"`
+	Color    string     `json:"color"`   // CSS color
+	Changes  string     `json:"changes"` // how the strategy differs from the baseline
+	Requests []Story    `json:"requests"`
+	Failover Story      `json:"failover"`
+	Goals    []doc.Line `json:"goals,omitempty"` // the name and value of each of the [Goals]
 
 	View      result.Area      `json:"view,omitempty"`  // the main picture; empty if the strategy has nothing to explain
 	Fault     string           `json:"fault,omitempty"` // what failed, and how the cluster recovered
@@ -67,6 +68,7 @@ func NewContent(r *result.Result) *Content {
 		Verdict:    pageLines(verdict(r)),
 		Comparison: strategies(r, true),
 	}
+	goals := Goals(r)
 	for i, color := range cssColors(palette.ForResult(r)) {
 		s := &r.Strategies[i]
 		descriptions, settings := describeChanges(s, baseline)
@@ -75,6 +77,9 @@ func NewContent(r *result.Result) *Content {
 		if f := s.Accounting.Fault; f != nil {
 			// Give a count, because the page already shows the error rate of the whole run.
 			content.Fault = text.Clean(describeFault(s, f, text.Count.Number(math.Ceil(f.Failed))))
+		}
+		for _, g := range goals {
+			content.Goals = append(content.Goals, line(text.Clean(g.Title()), g.Readings[s.Name].Text))
 		}
 		if s.Recording != nil {
 			content.Resources = resourceCharts(s)

@@ -14,6 +14,7 @@ import (
 
 const (
 	maxSummaryRows  = 12    // strategies shown without --details
+	maxHeadingWidth = 20    // a longer heading would make the other columns wrap
 	minNotableShare = 0.1   // smaller shares, such as a node's CPU utilization, are not mentioned
 	noChangeBelow   = 0.995 // ratios between these two bounds are shown as "no change"
 	noChangeAbove   = 1.005
@@ -71,6 +72,10 @@ func columns(r *result.Result, metrics []string) []column {
 	if len(r.Strategies) > 1 {
 		versus = "VS " + text.Clean(r.Strategies[r.Baseline].Name)
 	}
+	if text.Width(versus) > maxHeadingWidth {
+		versus = "VS baseline"
+	}
+	recovery := Recovery(r)
 	width := 0 // longest node name, used to align the percentages
 	for i := range r.Strategies {
 		width = max(width, text.Width(r.Strategies[i].Label(busiestNode(&r.Strategies[i]).ID)))
@@ -102,6 +107,7 @@ func columns(r *result.Result, metrics []string) []column {
 			}
 			return longestOutage(s.Control)
 		}},
+		{header: "RECOVERY", cell: func(s *result.Strategy) string { return recovery.Readings[s.Name].Text }},
 		{header: "MIGRATION", cell: func(s *result.Strategy) string { took, _ := migrationCells(s); return took }},
 		{header: "P99 DURING", cell: func(s *result.Strategy) string { _, p99 := migrationCells(s); return p99 }},
 	}

@@ -236,15 +236,16 @@ type Workload struct {
 
 // A Queue describes the consumers of a workload and the job queues that they serve.
 type Queue struct {
-	Throughput  float64 `json:"jobs_per_s" metric:"queue.throughput"`      // jobs that consumers take
-	Offered     float64 `json:"offered_jobs_per_s" metric:"queue.offered"` // jobs that producers add
-	Dropped     float64 `json:"dropped_jobs" metric:"queue.dropped"`       // jobs that are trimmed or deleted unread
-	DepthMean   float64 `json:"depth_mean" metric:"queue.depth.mean"`      // jobs waiting in all of the queues
-	DepthMax    float64 `json:"depth_max" metric:"queue.depth.max"`
-	WaitP50     float64 `json:"wait_p50_us" metric:"queue.wait.p50"` // time from adding a job until a consumer takes it
-	WaitP99     float64 `json:"wait_p99_us" metric:"queue.wait.p99"`
-	Utilization float64 `json:"consumer_utilization" metric:"consumers.utilization"`
-	Errors      float64 `json:"consumer_errors" metric:"consumers.errors"`
+	Throughput  float64   `json:"jobs_per_s" metric:"queue.throughput"`      // jobs that consumers take
+	Offered     float64   `json:"offered_jobs_per_s" metric:"queue.offered"` // jobs that producers add
+	Dropped     float64   `json:"dropped_jobs" metric:"queue.dropped"`       // jobs that are trimmed or deleted unread
+	DepthMean   float64   `json:"depth_mean" metric:"queue.depth.mean"`      // jobs waiting in all of the queues
+	DepthMax    float64   `json:"depth_max" metric:"queue.depth.max"`
+	Depths      []float64 `json:"depths,omitempty"`                    // at the end of equal periods of the run, including the warm-up
+	WaitP50     float64   `json:"wait_p50_us" metric:"queue.wait.p50"` // time from adding a job until a consumer takes it
+	WaitP99     float64   `json:"wait_p99_us" metric:"queue.wait.p99"`
+	Utilization float64   `json:"consumer_utilization" metric:"consumers.utilization"`
+	Errors      float64   `json:"consumer_errors" metric:"consumers.errors"`
 }
 
 // A Node holds the resource usage of one node.

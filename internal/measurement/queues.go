@@ -45,6 +45,24 @@ func (qs queueStats) each(f func(*queue.Backlog) float64) (values []float64) {
 	return values
 }
 
+// depths returns the number of waiting jobs over time, in the queues of which the named workload
+// is the first consumer. A queue that workloads share is thus counted once.
+func (qs queueStats) depths(workload string) (jobs []float64) {
+	const stride = 4 // a chart needs fewer points than there are samples
+	for i, c := range qs {
+		if c.workload != workload || slices.IndexFunc(qs, func(o consumerStats) bool { return o.backlog == c.backlog }) < i {
+			continue
+		}
+		if jobs == nil {
+			jobs = make([]float64, len(c.backlog.Samples)/stride)
+		}
+		for j := range jobs {
+			jobs[j] += float64(c.backlog.Samples[(j+1)*stride-1])
+		}
+	}
+	return jobs
+}
+
 // waits returns the wait times of all jobs.
 func (qs queueStats) waits() *metrics.Histogram {
 	all := metrics.NewHistogram()

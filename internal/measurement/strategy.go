@@ -60,7 +60,7 @@ func (r *Run) Strategy() *result.Strategy {
 		r.fillMetrics(&w, selector)
 		r.fillMetrics(&w.Errors, selector)
 		if len(r.queues.of(w.Name)) > 0 {
-			w.Queue = new(result.Queue)
+			w.Queue = &result.Queue{Depths: r.queues.depths(w.Name)}
 			r.fillMetrics(w.Queue, selector)
 		}
 		s.Workloads = append(s.Workloads, w)

@@ -68,11 +68,15 @@ func roundStep(v float64) float64 {
 	return 10 * decade
 }
 
-// latencyAxis returns a logarithmic axis that covers the positive latencies,
-// given in microseconds, with at most maxTicks ticks. It spans at least a
-// factor of ten, so that small differences do not look large.
+// latencyAxis returns a logarithmic axis for latencies, which are given in microseconds.
 func latencyAxis(micros []float64, maxTicks int) axis {
-	lowest, highest := extent(micros)
+	return logAxis(micros, maxTicks, text.Micros.Short)
+}
+
+// logAxis returns a logarithmic axis that covers the positive values with at most maxTicks
+// ticks. It spans at least a factor of ten, so that small differences do not look large.
+func logAxis(values []float64, maxTicks int, format func(float64) string) axis {
+	lowest, highest := extent(values)
 	if highest == 0 {
 		lowest, highest = 1000, 1000
 	}
@@ -82,16 +86,16 @@ func latencyAxis(micros []float64, maxTicks int) axis {
 	if decade := math.Pow10(text.Exponent(a.min, 3)); a.min < 2.5*decade {
 		a.min = min(a.min, decade) // start at a labeled tick if one is near
 	}
-	a.ticks = logTicks(a, 1, 1, 2, 5)
+	a.ticks = logTicks(a, format, 1, 1, 2, 5)
 	for stride := 1; len(a.ticks) > maxTicks; stride++ {
-		a.ticks = logTicks(a, stride, 1)
+		a.ticks = logTicks(a, format, stride, 1)
 	}
 	return a
 }
 
 // logTicks returns ticks at the given multiples of powers of ten. The exponent
 // increases in steps of stride.
-func logTicks(a axis, stride int, multiples ...float64) []plot.Tick {
+func logTicks(a axis, format func(float64) string, stride int, multiples ...float64) []plot.Tick {
 	var ticks []plot.Tick
 	first := text.Exponent(a.min, 3)
 	if stride > 1 && math.Pow10(first) < a.min {
@@ -100,7 +104,7 @@ func logTicks(a axis, stride int, multiples ...float64) []plot.Tick {
 	for exponent := first; math.Pow10(exponent) <= a.max; exponent += stride {
 		for _, m := range multiples {
 			if v := m * math.Pow10(exponent); v >= a.min && v <= a.max {
-				ticks = append(ticks, plot.Tick{Value: v, Label: text.Micros.Short(v)})
+				ticks = append(ticks, plot.Tick{Value: v, Label: format(v)})
 			}
 		}
 	}

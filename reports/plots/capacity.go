@@ -96,8 +96,8 @@ func (s search) maxThroughputChart() *Chart {
 		}
 	}
 	title := "No strategy meets its limits at any load"
-	if winners, best := markWinners(rows, false, nil); winners != nil {
-		title = bestTitle(winners, len(rows), "highest", "capacity", text.Rate.Short(best))
+	if winners, best := markWinners(rows, false); winners != nil {
+		title = capacityTitle(winners, len(rows), text.Rate.Short(best))
 		if base := rows[0]; !base.winner && isPositive(base.value.Mean) {
 			title += ", " + text.Factor(best/base.value.Mean) + " " + base.name
 		}
@@ -105,10 +105,21 @@ func (s search) maxThroughputChart() *Chart {
 		title = "The search was interrupted before it found a capacity"
 	}
 	c := newChart("max-throughput", title, "Maximum throughput at which each strategy still meets its limits, with no headroom. Higher is better."+s.limitsNote())
-	bars := newBarChart(rows)
+	bars := newBarChart(rows, text.Rate)
 	bars.referenceName = "scenario's load"
 	bars.draw(c.figure)
 	return c.finish(s.source)
+}
+
+// capacityTitle states which strategies have the highest capacity.
+func capacityTitle(winners []string, total int, capacity string) string {
+	switch {
+	case total == 1:
+		return winners[0] + " has a capacity of " + capacity
+	case len(winners) == total:
+		return subject(winners, total, "has", "have") + " a similar capacity, about " + capacity
+	}
+	return subject(winners, total, "has", "tie for") + " the highest capacity: " + capacity
 }
 
 func (s search) requiredChart() *Chart {
@@ -125,13 +136,13 @@ func (s search) requiredChart() *Chart {
 	}
 	load := text.Factor(s.Load) + " the load"
 	title := fmt.Sprintf("No value of %s up to %d handles %s", s.Vary, s.To, load)
-	if winners, best := markWinners(rows, true, nil); winners != nil {
+	if winners, best := markWinners(rows, true); winners != nil {
 		title = fmt.Sprintf("%s %s with %s = %.0f", subject(winners, len(rows), "handles", "handle"), load, s.Vary, best)
 	} else if s.Partial {
 		title = "The search was interrupted before it found a sufficient value"
 	}
 	c := newChart("required", title, "Smallest value of "+s.Vary+" at which each strategy meets its limits. Lower is better."+s.limitsNote())
-	bars := newBarChart(rows)
+	bars := newBarChart(rows, text.Rate)
 	bars.axis = wholeNumberAxis(plottedValues(rows))
 	bars.draw(c.figure)
 	return c.finish(s.source)
@@ -155,7 +166,8 @@ func (s search) curves() []curve {
 	var curves []curve
 	for i := range s.Strategies {
 		c := &s.Strategies[i]
-		out := curve{name: c.Name, note: s.noAnswerText(), color: s.colors[i].Light, thresholdY: c.P99Limit}
+		out := curve{name: c.Name, note: s.noAnswerText(), color: s.colors[i].Light, thresholdY: c.P99Limit,
+			thresholdText: text.Micros.Short(c.P99Limit)}
 		switch {
 		case c.RequiredValue > 0:
 			out.note, out.answer = fmt.Sprintf("needs %d", c.RequiredValue), float64(c.RequiredValue)
@@ -202,6 +214,9 @@ func (s search) curvesChart(curves []curve) *Chart {
 		answer, format = "The smallest sufficient value", text.Compact.Short
 	}
 	lowest, highest := extent(answers)
+	if s.Vary == "" && highest > 4*lowest { // a linear axis would squeeze the lower curves against the left edge
+		x, xTitle = logAxis(xs, 5, text.Compact.Short), "Offered load (ops/s, log scale)"
+	}
 	nameOf := func(answer float64) string { return curves[slices.Index(answers, answer)].name }
 	var title string
 	switch {
@@ -214,10 +229,7 @@ func (s search) curvesChart(curves []curve) *Chart {
 	default:
 		title = answer + " is " + format(highest)
 	}
-	if len(curves) > 1 {
-		about += " Gray lines are the other strategies."
-	}
-	c := newChart(name, title, about)
+	c := newChart(name, title, about+grayNote(curves))
 	drawCurves(c.figure, curves, x, latencyAxis(ys, 6), xTitle)
 	return c.finish(s.source)
 }

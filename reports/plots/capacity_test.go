@@ -66,3 +66,16 @@ func TestRequiredValue(t *testing.T) {
 	findLabel(t, c, "none up to 64")
 	checkTitle(t, findChart(t, charts, "p99-vs-setting"), "The smallest sufficient value is 12 (b)")
 }
+
+func TestDistantCapacitiesShareLogAxis(t *testing.T) {
+	search := newCapacity()
+	large := &search.Strategies[1]
+	large.Rate[0] *= 20
+	for i := range large.Curve {
+		large.Curve[i].Offered, large.Curve[i].Rate = 20*large.Curve[i].Offered, 20*large.Curve[i].Rate
+	}
+	c := findChart(t, ForCapacity(search), "p99-vs-load")
+	if small := findShapes(c, pen{fill(0).color, 2, false})[0]; small.right-small.left < 20 {
+		t.Errorf("the curve of the smaller capacity is %.0f points wide, want at least 20", small.right-small.left)
+	}
+}

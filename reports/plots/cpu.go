@@ -10,7 +10,7 @@ import (
 	"hotslot/result"
 )
 
-// Utilizations at which a node is worth plotting, may be a hot spot, and is saturated.
+// Utilizations at which a node is worth plotting, may stand out from its peers, and is nearly saturated.
 const (
 	visibleCPU   = 0.05
 	busyCPU      = 0.5
@@ -45,9 +45,7 @@ func newNodeSet(nodes []result.Node) nodeSet {
 	return set
 }
 
-func (s nodeSet) isHot(n result.Node) bool {
-	return n.Utilization >= saturatedCPU || s.isSkewed && n.ID == s.busiest.ID
-}
+func isHot(n result.Node) bool { return n.Utilization >= saturatedCPU }
 
 // cpuChart draws a row of columns for each strategy, one column per node. It
 // returns nil if every node is nearly idle.
@@ -57,7 +55,7 @@ func (r *run) cpuChart() *Chart {
 	for i, s := range r.strategies {
 		set := newNodeSet(s.Nodes)
 		sets[i], maxNodes, peak = set, max(maxNodes, len(s.Nodes)), max(peak, set.busiest.Utilization)
-		rows[i] = row{name: s.Name, valueText: formatPercent(set.busiest.Utilization), note: set.busiest.ID, alert: set.isHot(set.busiest)}
+		rows[i] = row{name: s.Name, winner: s.Name == r.winner, valueText: formatPercent(set.busiest.Utilization), note: set.busiest.ID, alert: isHot(set.busiest)}
 		if s.Members > 0 {
 			rows[i].note = "busiest thread" // a data grid's "primaries" are the threads of its members
 		}
@@ -65,9 +63,9 @@ func (r *run) cpuChart() *Chart {
 	if !(peak >= visibleCPU) {
 		return nil
 	}
-	c := newChart("cpu", cpuTitle(rows, sets, peak),
+	c := newChart("cpu", r.cpuTitle(rows, sets[0], peak),
 		"Each column is one node's average main-thread CPU, from 0 to 100%. Replicas are paler. "+
-			"Red marks a hot node: above 90%, or above 50% and three times as busy as its peers.")
+			"Red marks a node above 90%.")
 	f := c.figure
 	f.text("busiest node", tickStyle, point{marginRight, f.height}, alignRight)
 	f.height += 8
@@ -80,25 +78,15 @@ func (r *run) cpuChart() *Chart {
 	return c.finish(r.source)
 }
 
-// cpuTitle returns the chart's title. If only some rows have a hot node, it marks the
-// others as winners.
-func cpuTitle(rows []row, sets []nodeSet, peak float64) string {
-	var hot []string
-	for _, w := range rows {
-		if w.alert {
-			hot = append(hot, w.name)
-		}
+// cpuTitle returns the chart's title. first holds the nodes of the first row.
+func (r *run) cpuTitle(rows []row, first nodeSet, peak float64) string {
+	if len(rows) == 1 && first.isSkewed {
+		return fmt.Sprintf("%s runs at %s CPU while its peers average %s", text.Capitalize(rows[0].note), formatPercent(peak),
+			formatPercent(first.peerUtilization))
 	}
-	if hot == nil {
-		return "No node is hot: the busiest averages " + formatPercent(peak) + " CPU"
-	}
-	if set := sets[0]; len(rows) == 1 && set.isSkewed {
-		return fmt.Sprintf("%s runs at %s CPU while its peers average %s", text.Capitalize(rows[0].note), formatPercent(peak), formatPercent(set.peerUtilization))
-	}
-	for i := range rows {
-		rows[i].winner = !rows[i].alert
-	}
-	return subject(hot, len(rows), "has", "have") + " a hot node, at up to " + formatPercent(peak) + " CPU"
+	return r.title(r.goal("cpu", "the busiest node's CPU", text.Share, func(s strategy) result.Mean {
+		return result.One(text.Round(newNodeSet(s.Nodes).busiest.Utilization, 2))
+	}))
 }
 
 // drawNodes draws a column for each node. The slot argument is the distance
@@ -126,7 +114,7 @@ func drawNodes(f *figure, set nodeSet, s strategy, area box, slot float64) {
 		if isPositive(n.Utilization) {
 			column.top = bottom - min(1, n.Utilization)*(bottom-top)
 			switch {
-			case set.isHot(n):
+			case isHot(n):
 				column.right = max(column.right, left+2.5)
 				hot = append(hot, column)
 			case n.Role == "replica":
@@ -137,7 +125,7 @@ func drawNodes(f *figure, set nodeSet, s strategy, area box, slot float64) {
 		}
 		if labeled {
 			style := textStyle{8, false, gray}
-			if set.isHot(n) {
+			if isHot(n) {
 				style = style.withColor(red).withBold(true)
 			}
 			name := shortNodeName(n.ID)

@@ -1,20 +1,24 @@
 package plots
 
 import (
+	"cmp"
 	"image/color"
+	"slices"
 
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 
 // A curve is one strategy's metric as a function of load or of a setting.
 type curve struct {
-	name, note string
-	color      color.RGBA
-	points     []curvePoint // in order of x
-	thresholdY float64      // y of a threshold line, or 0 for none
-	answer     float64      // result of a capacity search, or 0 for none
-	markerX    float64      // x of a vertical line, or 0 for none
+	name, note    string
+	color         color.RGBA
+	winner        bool         // its name is printed in bold if it shares a panel
+	noDots        bool         // there are too many points to mark
+	points        []curvePoint // in order of x
+	thresholdY    float64      // y of a threshold line, or 0 for none
+	thresholdText string
+	answer        float64 // result of a capacity search, or 0 for none
+	markerX       float64 // x of a vertical line, or 0 for none
 }
 
 type curvePoint struct {
@@ -34,10 +38,52 @@ func curveValues(curves []curve) (xs, ys []float64) {
 	return xs, ys
 }
 
-// drawCurves draws a panel for each curve, on shared axes and with the other
-// curves in gray. Similar strategies would hide each other in a single panel,
-// and each strategy can have its own threshold.
+// sharePanel reports whether curves can be told apart in one panel: there are only a few, and
+// none has a threshold or a marker of its own.
+func sharePanel(curves []curve) bool {
+	const maxCurves = 4
+	return len(curves) > 1 && len(curves) <= maxCurves &&
+		!slices.ContainsFunc(curves, func(c curve) bool { return c.markerX > 0 || c.thresholdY != curves[0].thresholdY })
+}
+
+// grayNote explains the gray lines that drawCurves draws, if any.
+func grayNote(curves []curve) string {
+	if len(curves) < 2 || sharePanel(curves) {
+		return ""
+	}
+	return " Gray lines are the other strategies."
+}
+
+// drawShared draws all curves in one panel, with their names on the right in the order in which
+// the curves end.
+func drawShared(f *figure, curves []curve, x, y axis, xTitle string) {
+	const tickWidth, nameWidth, height, nameHeight = 46, 170, 230, 30
+	p := panel{box{marginLeft + tickWidth, f.height + 8, marginRight - nameWidth, f.height + 8 + height}, x, y}
+	p.drawAxes(f, tickStyle)
+	end := func(c curve) float64 { return p.at(0, c.points[len(c.points)-1].y.Mean).y }
+	curves = slices.SortedStableFunc(slices.Values(curves), func(a, b curve) int { return cmp.Compare(end(a), end(b)) })
+	top := p.top
+	for i, c := range curves {
+		c.draw(f, p)
+		top = min(max(top, end(c)), p.bottom-float64(len(curves)-i)*nameHeight+nameHeight/2)
+		style := nameStyle.withBold(c.winner)
+		f.line(pen{color: c.color, width: 3}, point{p.right + 8, top}, point{p.right + 20, top})
+		f.text(style.fit(c.name, nameWidth-26), style, point{p.right + 26, top}, alignLeft)
+		f.text(smallStyle.fit(c.note, nameWidth-26), smallStyle, point{p.right + 26, top + 13}, alignLeft)
+		top += nameHeight
+	}
+	curves[0].labelThreshold(f, p, curves)
+	f.text(tickStyle.fit(xTitle, p.right-p.left), tickStyle, point{(p.left + p.right) / 2, p.bottom + 26}, alignCenter)
+	f.height = p.bottom + 34
+}
+
+// drawCurves draws the curves in one panel if possible. Otherwise it draws a panel for each, on
+// shared axes and with the other curves in gray.
 func drawCurves(f *figure, curves []curve, x, y axis, xTitle string) {
+	if sharePanel(curves) {
+		drawShared(f, curves, x, y, xTitle)
+		return
+	}
 	const tickWidth, gap, headingHeight = 46, 14, 36
 	columns := min(len(curves), 3)
 	if len(curves) == 4 {
@@ -58,6 +104,7 @@ func drawCurves(f *figure, curves []curve, x, y axis, xTitle string) {
 			}
 		}
 		c.draw(f, p)
+		c.labelThreshold(f, p, curves[i:i+1])
 		if i+columns >= len(curves) { // the last panel of its column
 			f.text(tickStyle.fit(xTitle, p.right-p.left), tickStyle, point{(p.left + p.right) / 2, p.bottom + 26}, alignCenter)
 		}
@@ -84,12 +131,6 @@ func (c curve) draw(f *figure, p panel) {
 	if c.thresholdY > 0 {
 		y := p.at(0, c.thresholdY).y
 		f.line(pen{red, 1.25, true}, point{p.left, y}, point{p.right, y})
-		// Put the label at whichever end of the line is farther above the curve.
-		at, align := point{p.left + 3, y - 8}, alignLeft
-		if len(points) > 0 && points[0].y < points[len(points)-1].y {
-			at.x, align = p.right, alignRight
-		}
-		f.tryText("threshold "+text.Micros.Short(c.thresholdY), smallStyle.withColor(red), at, align)
 	}
 	f.line(pen{color: c.color, width: 2}, points...)
 	for i, cp := range c.points {
@@ -98,8 +139,30 @@ func (c curve) draw(f *figure, p panel) {
 		}
 		if cp.failing {
 			f.ring(c.color, points[i], 3.25)
-		} else {
+		} else if !c.noDots {
 			f.dot(c.color, points[i], 3)
+		}
+	}
+}
+
+// labelThreshold names the threshold line of c at the first of its corners that the given curves
+// leave free.
+func (c curve) labelThreshold(f *figure, p panel, curves []curve) {
+	if c.thresholdY <= 0 {
+		return
+	}
+	for _, other := range curves {
+		points := other.positions(p)
+		for i := 1; i < len(points); i++ {
+			a, b := points[i-1], points[i]
+			f.obstacles = append(f.obstacles, box{a.x, min(a.y, b.y), b.x, max(a.y, b.y)})
+		}
+	}
+	name, y := "threshold "+c.thresholdText, p.at(0, c.thresholdY).y
+	for _, dy := range []float64{-8, 9} {
+		if f.tryText(name, smallStyle.withColor(red), point{p.left + 3, y + dy}, alignLeft) ||
+			f.tryText(name, smallStyle.withColor(red), point{p.right, y + dy}, alignRight) {
+			return
 		}
 	}
 }

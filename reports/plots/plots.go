@@ -2,7 +2,8 @@
 //
 // [ForResult], [ForCapacity], [ForAdvice], [ForReview] and [ForChanges] choose and
 // lay out the charts for a report, and [Render] encodes them. Each chart's title
-// states its finding. Strategies are labeled directly and colored by package palette.
+// states its finding, and names no winner other than the one that the text report names.
+// Strategies are labeled directly and colored by package palette.
 //
 // Package reports must not import this package, because gonum/plot and its
 // fonts would nearly double the size of the browser engine.
@@ -46,7 +47,8 @@ func (c *Chart) Image(ext string) *doc.Image {
 // The names that the charts for each kind of report can have. They let callers
 // check an output directory for conflicts before they simulate anything.
 var (
-	ResultNames   = []string{"sweep-throughput", "sweep-p99", "throughput", "p99", "timeline", "cpu"}
+	ResultNames = []string{"threshold-1", "threshold-2", "threshold-3", "wait", "recovery", "backlog",
+		"sweep-goal", "sweep-throughput", "sweep-p99", "throughput", "p99", "timeline", "cpu"}
 	AdviceNames   = append([]string{"mitigations"}, ResultNames...)
 	CapacityNames = []string{"max-throughput", "p99-vs-load", "required", "p99-vs-setting"}
 	ReviewNames   = []string{"alternatives", "failures", "throughput-vs-load", "p99-vs-load"}

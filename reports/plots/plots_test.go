@@ -2,6 +2,7 @@ package plots
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/xml"
 	"fmt"
 	"image/color"
@@ -34,7 +35,12 @@ func newStrategy(name string, throughput, p99 float64) result.Strategy {
 	return s
 }
 
+// newResult returns a result whose first strategy is the baseline, and by default the reference
+// of the others.
 func newResult(strategies ...result.Strategy) *result.Result {
+	for i := range strategies {
+		strategies[i].Diagnosis.Reference = cmp.Or(strategies[i].Diagnosis.Reference, strategies[0].Name)
+	}
 	return &result.Result{Seeds: []uint64{1}, Duration: 10, Strategies: strategies}
 }
 
@@ -210,6 +216,10 @@ func TestExtremeInput(t *testing.T) {
 			s.Nodes = newNodes(append(slices.Repeat([]float64{v / 1e6}, 249), 1)...)
 			s.Nodes[249].ID = hostile
 			s.Control = &result.Control{Longest: result.One(v)}
+			s.Accounting.Fault = &result.Fault{RecoveryS: v, Recovered: i%2 == 0}
+			s.Workloads = []result.Workload{{Queue: &result.Queue{WaitP99: w, Depths: []float64{v, w}}}}
+			r.Thresholds = append(r.Thresholds, result.Threshold{Strategy: name, Condition: below(hostile, nil), Value: result.Number(v),
+				Limit: result.Number(w), IsLimit: true})
 			s.Migrations = []result.Migration{{Start: result.One(v), Duration: result.One(w)}}
 			for e := range 30 {
 				s.Control.Marks = append(s.Control.Marks, result.Mark{Name: hostile, Seconds: float64(e*e*i) / 100})

@@ -77,9 +77,9 @@ func plottedValues(rows []row) []float64 {
 	return values
 }
 
-// newBarChart returns a row chart of throughputs.
-func newBarChart(rows []row) *rowChart {
-	c := &rowChart{rows: rows, axis: linearAxis(plottedValues(rows), 4, text.Rate.Short), referenceColor: ink, referenceFormat: text.Rate.Short}
+// newBarChart returns a row chart with a linear axis.
+func newBarChart(rows []row, unit text.Unit) *rowChart {
+	c := &rowChart{rows: rows, axis: linearAxis(plottedValues(rows), 4, unit.Short), referenceColor: ink, referenceFormat: unit.Short}
 	c.mark = func(f *figure, i int, area box) {
 		area.top, area.bottom = area.top+0.17*(area.bottom-area.top), area.bottom-0.17*(area.bottom-area.top)
 		c.drawBar(f, rows[i].color, rows[i].value, area)
@@ -179,14 +179,14 @@ func tie(a, b result.Mean) bool {
 	return withinFraction(a.Mean, b.Mean, 0.02) || hasInterval(a) && hasInterval(b) && a.Low <= b.High && b.Low <= a.High
 }
 
-// markWinners marks the eligible rows that tie for the best positive value and
-// returns their names with that value. A nil eligible accepts every row.
-func markWinners(rows []row, lowerIsBetter bool, eligible func(i int) bool) (names []string, best float64) {
+// markWinners marks the rows that tie for the best positive value and returns their names
+// with that value.
+func markWinners(rows []row, lowerIsBetter bool) (names []string, best float64) {
 	var candidates []*row
 	var leader result.Mean
 	for i := range rows {
 		v := rows[i].value
-		if !isPositive(v.Mean) || eligible != nil && !eligible(i) {
+		if !isPositive(v.Mean) {
 			continue
 		}
 		if candidates == nil || v.Mean < leader.Mean == lowerIsBetter {
@@ -201,15 +201,4 @@ func markWinners(rows []row, lowerIsBetter bool, eligible func(i int) bool) (nam
 		}
 	}
 	return names, leader.Mean
-}
-
-// bestTitle states which strategies are best, as in "a has the lowest P99: 2 ms".
-func bestTitle(winners []string, total int, superlative, metric, value string) string {
-	switch {
-	case total == 1:
-		return winners[0] + " has a " + metric + " of " + value
-	case len(winners) == total:
-		return subject(winners, total, "has", "have") + " a similar " + metric + ", about " + value
-	}
-	return subject(winners, total, "has", "tie for") + " the " + superlative + " " + metric + ": " + value
 }

@@ -2,6 +2,7 @@ package plots
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"hotslot/result"
@@ -12,6 +13,12 @@ func failing(s result.Strategy) result.Strategy {
 	return s
 }
 
+// best returns s as the strategy that ranks first.
+func best(s result.Strategy, outcome result.Outcome) result.Strategy {
+	s.Diagnosis.Rank, s.Diagnosis.Outcome = 1, outcome
+	return s
+}
+
 func TestTitles(t *testing.T) {
 	slow, fast, faster := newStrategy("slow", 144e3, 450e3), newStrategy("fast", 180e3, 400), newStrategy("faster", 180e3, 300)
 	closed := func(s result.Strategy) result.Strategy { s.Offered = 0; return s }
@@ -19,29 +26,35 @@ func TestTitles(t *testing.T) {
 		s.Latency.P99.Low, s.Latency.P99.High, s.Latency.P99.N = 250, 450, 3
 		return s
 	}
-	lighter := newStrategy("lighter", 180e3, 100)
+	queueGrows := newStrategy("queue-grows", 180e3, 100)
+	queueGrows.Diagnosis.Problems = []result.Problem{result.Overloaded}
+	lighter := best(newStrategy("lighter", 180e3, 100), result.Better)
 	lighter.Diagnosis.Reference = "lighter"
 	for _, test := range []struct {
 		name            string
 		strategies      []result.Strategy
 		throughput, p99 string
 	}{
-		{"one winner", []result.Strategy{slow, fast},
-			"Only fast keeps up with the offered 180k ops/s", "fast has the lowest P99: 400 µs, down from 450 ms"},
+		{"one winner", []result.Strategy{slow, best(fast, result.Works)},
+			"Only fast keeps up with the offered 180k ops/s", "fast is best overall, and P99 falls from 450 ms to 400 µs"},
+		{"the winner need not be fastest", []result.Strategy{slow, best(fast, result.Works), faster},
+			"Only fast and faster keep up with the offered 180k ops/s", "fast is best overall, and P99 falls from 450 ms to 400 µs"},
 		{"one strategy", []result.Strategy{slow},
-			"slow serves 80% of the offered 180k ops/s", "slow has a P99 of 450 ms"},
+			"slow serves 80% of the offered 180k ops/s", "P99 is 450 ms"},
 		{"overlapping intervals tie", []result.Strategy{uncertain(fast), uncertain(faster)},
-			"Both strategies keep up with the offered 180k ops/s", "Both strategies have a similar P99, about 300 µs"},
-		{"failing fast does not win", []result.Strategy{failing(faster), fast},
-			"Only fast keeps up with the offered 180k ops/s", "fast has the lowest P99: 400 µs, among strategies without failures"},
+			"Both strategies keep up with the offered 180k ops/s", "P99 is about 350 µs"},
+		{"failing fast does not win", []result.Strategy{failing(faster), best(fast, result.Works)},
+			"Only fast keeps up with the offered 180k ops/s", "fast is best overall, and P99 rises from 300 µs to 400 µs"},
+		{"a growing queue does not win", []result.Strategy{slow, best(queueGrows, result.Helps)},
+			"No strategy keeps up with the offered 180k ops/s", "P99 ranges from 100 µs to 450 ms"},
 		{"a lighter load does not win", []result.Strategy{fast, faster, lighter},
-			"All 3 strategies keep up with the offered 180k ops/s", "faster has the lowest P99: 300 µs, at the baseline's load"},
-		{"all fail", []result.Strategy{failing(slow), failing(newStrategy("b", 162e3, 300))},
-			"No strategy keeps up with the offered 180k ops/s; the best serves 90%", "P99 ranges from 300 µs to 450 ms, but there are failures"},
-		{"closed loop", []result.Strategy{closed(fast), closed(slow)},
-			"fast has the highest throughput: 180k ops/s", "fast has the lowest P99: 400 µs"},
+			"All 3 strategies keep up with the offered 180k ops/s", "P99 ranges from 100 µs to 400 µs"},
+		{"all fail", []result.Strategy{failing(slow), best(failing(newStrategy("b", 162e3, 300)), result.Helps)},
+			"No strategy keeps up with the offered 180k ops/s; at most 90% is served", "b is the best partial fix, and P99 falls from 450 ms to 300 µs"},
+		{"closed loop", []result.Strategy{closed(slow), best(closed(fast), result.Better)},
+			"fast is best overall, and throughput rises from 144k ops/s to 180k ops/s", "fast is best overall, and P99 falls from 450 ms to 400 µs"},
 		{"nothing succeeds", []result.Strategy{newStrategy("down", 0, 0)},
-			"No operation succeeds", "There is no P99, because no operation succeeds"},
+			"No operation succeeds", "P99 is unknown, because no operation succeeds"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			charts := ForResult(newResult(test.strategies...))
@@ -95,18 +108,24 @@ func TestThresholdCrossesOnlyItsStrategy(t *testing.T) {
 func TestCPUHighlightsHotNode(t *testing.T) {
 	s := newStrategy("a", 180e3, 300)
 	s.Nodes = newNodes(slices.Repeat([]float64{0.1}, 250)...)
-	s.Nodes[200].Utilization = 0.8
+	s.Nodes[200].Utilization = 0.9
 	c := findChart(t, ForResult(newResult(s)), "cpu")
-	checkTitle(t, c, "Primary 200 runs at 80% CPU while its peers average 10%")
+	checkTitle(t, c, "Primary 200 runs at 90% CPU while its peers average 10%")
 	hot, others := findShapes(c, pen{color: red}), findShapes(c, fill(0))
 	if len(hot) != 1 || len(others) != 249 {
 		t.Fatalf("got %d hot and %d other columns, want 1 and 249", len(hot), len(others))
 	}
 	checkNear(t, "hot column", hot[0].left, others[199].right)
-	checkNear(t, "height of another column", others[0].bottom-others[0].top, (hot[0].bottom-hot[0].top)/8)
+	checkNear(t, "height of another column", others[0].bottom-others[0].top, (hot[0].bottom-hot[0].top)/9)
 
-	s.Nodes = newNodes(0.8, 0.7, 0.6)
-	checkTitle(t, findChart(t, ForResult(newResult(s)), "cpu"), "No node is hot: the busiest averages 80% CPU")
+	// A node that stands out from its peers must not look worse than a busier one.
+	skewed := newStrategy("skewed", 180e3, 300)
+	s.Nodes, skewed.Nodes = newNodes(0.8, 0.7, 0.6), newNodes(0.6, 0.1, 0.1)
+	c = findChart(t, ForResult(newResult(s, skewed)), "cpu")
+	checkTitle(t, c, "The busiest node's CPU ranges from 60% to 80%")
+	if hot := findShapes(c, pen{color: red}); hot != nil {
+		t.Errorf("got %d hot columns, want none", len(hot))
+	}
 }
 
 func TestTimeline(t *testing.T) {
@@ -120,17 +139,81 @@ func TestTimeline(t *testing.T) {
 
 	spike := newStrategy("spike", 180e3, 300)
 	spike.Series.P99[50] = 20e3
-	checkTitle(t, findChart(t, ForResult(newResult(spike)), "timeline"), "P99 peaks at 20 ms")
+	checkTitle(t, findChart(t, ForResult(newResult(spike)), "timeline"), "Peak P99 is 20 ms")
 
 	failover := failing(newStrategy("failover", 180e3, 300))
 	failover.Series.Errors = make([]float64, 100)
 	failover.Series.Throughput[45], failover.Series.Errors[45] = 120e3, 60e3
 	failover.Control = &result.Control{Longest: result.One(6e6), Uncovered: 1, Marks: []result.Mark{{Name: "kill", Seconds: 4}}}
+	failover.Accounting.Fault = &result.Fault{RecoveryS: 6}
 	c := findChart(t, ForResult(newResult(failover)), "timeline")
-	checkTitle(t, c, "The outage lasts over 6 s")
+	checkTitle(t, c, "Clients have not recovered when the run ends, 6 s after the fault")
+	findLabel(t, c, "slots down: over 6 s")
+	if shaded := findShapes(c, pen{color: gridGray}); len(shaded) != 2 { // the legend and the bucket in which a third fails
+		t.Errorf("got %d shaded areas, want 2", len(shaded))
+	}
 	checkNear(t, "event line", findShapes(c, pen{gray, 0.6, true})[0].left, findLabel(t, c, "4 s").bounds.center().x)
 	findLabel(t, c, "kill")
 	findLabel(t, c, "failed operations")
+}
+
+func TestRecovery(t *testing.T) {
+	after := func(name string, seconds float64, recovered bool) result.Strategy {
+		s := newStrategy(name, 180e3, 300)
+		s.Accounting.Fault = &result.Fault{RecoveryS: seconds, Recovered: recovered}
+		s.Control = &result.Control{Longest: result.One(2e6), Marks: []result.Mark{{Name: "kill", Seconds: 1}}}
+		return s
+	}
+	stuck, quick := after("stuck", 9, false), best(after("quick", 3, true), result.Works)
+	for want, strategies := range map[string][]result.Strategy{
+		"Clients have not recovered with any strategy when the run ends":                                                         {stuck, after("also-stuck", 9, false)},
+		"quick is best overall, and the time until clients recover falls from 8 s to 3 s":                                        {after("slow", 8, true), quick},
+		"quick is best overall, and clients recover after 3 s. They have not recovered with 1 of 2 strategies when the run ends": {stuck, quick},
+	} {
+		charts := ForResult(newResult(strategies...))
+		checkTitle(t, findChart(t, charts, "recovery"), want)
+		checkTitle(t, findChart(t, charts, "timeline"), want)
+	}
+	findLabel(t, findChart(t, ForResult(newResult(stuck, quick)), "recovery"), "not recovered")
+}
+
+func TestJobQueue(t *testing.T) {
+	few, many := newStrategy("few", 180e3, 300), best(newStrategy("many", 180e3, 400), result.Works)
+	few.Diagnosis.Problems = []result.Problem{result.Overloaded}
+	few.Workloads = []result.Workload{{Queue: &result.Queue{WaitP99: 3e6, Depths: []float64{1000, 2000, 3000}}}}
+	many.Workloads = []result.Workload{{Queue: &result.Queue{WaitP99: 2e3, Depths: []float64{4, 9, 5}}}}
+	charts := ForResult(newResult(few, many))
+	checkTitle(t, findChart(t, charts, "wait"), "many is best overall, and P99 job wait falls from 3 s to 2 ms")
+	checkTitle(t, findChart(t, charts, "backlog"), "many is best overall, and the final backlog falls from 3k to 5")
+	for _, c := range charts {
+		if strings.Contains(c.Title, "few") || slices.ContainsFunc(c.figure.labels, func(l label) bool { return l.text == "few" && l.style.bold }) {
+			t.Errorf("%s features the overloaded strategy: %s", c.Name, c.Title)
+		}
+	}
+}
+
+func TestThresholdsChooseCharts(t *testing.T) {
+	r := newResult(newStrategy("a", 180e3, 57e3), best(newStrategy("b", 180e3, 300), result.Works))
+	add := func(c result.Condition, unit string, limit float64, values ...float64) {
+		for i, v := range values {
+			verdict := map[bool]result.Verdict{true: result.Pass, false: result.Fail}[v < limit]
+			r.Thresholds = append(r.Thresholds, result.Threshold{Strategy: r.Strategies[i].Name, Condition: c, Unit: unit,
+				Value: result.Number(v), N: 1, Limit: result.Number(limit), IsLimit: true, Verdict: verdict})
+		}
+	}
+	add(below("errors.rate", nil), "%", 0.01, 0, 0)   // nothing to compare
+	add(below("stale.rate", nil), "%", 0.5, 0.1, 0.2) // passes, so it comes last
+	add(below("max", nil), "us", 1e3, 9e3)            // about only one strategy
+	add(below("p99", nil), "us", 1e3, 57e3, 300)      // has its own chart
+	add(below("p99", map[string]string{"workload": "web"}), "us", 2e3, 39e3, 200)
+	charts := ForResult(r)
+	if got, want := chartNames(charts), []string{"threshold-1", "threshold-2", "throughput", "p99"}; !slices.Equal(got, want) {
+		t.Fatalf("got charts %q, want %q", got, want)
+	}
+	web := findChart(t, charts, "threshold-1")
+	checkTitle(t, web, "b is best overall, and p99{workload:web} falls from 39 ms to 200 µs")
+	findLabel(t, web, "threshold 2 ms")
+	checkTitle(t, findChart(t, charts, "threshold-2"), "b is best overall, and stale.rate rises from 10% to 20%")
 }
 
 func TestSweep(t *testing.T) {
@@ -161,6 +244,6 @@ func TestAdviceRanksMitigations(t *testing.T) {
 	}
 	a := &result.Advice{Result: r, Mitigations: []result.Mitigation{{Name: "cheap"}, {Name: "costly"}, {Name: "useless"}}}
 	c := findChart(t, ForAdvice(a), "mitigations")
-	checkTitle(t, c, "cheap is the cheapest of 2 mitigations that work")
-	checkNear(t, "rank of cheap", findLabel(t, c, "works, #1 by cost").bounds.center().y, findShapes(c, fill(3))[0].center().y)
+	checkTitle(t, c, "cheap is the best of 2 mitigations that work")
+	checkNear(t, "rank of cheap", findLabel(t, c, "works, ranked #1").bounds.center().y, findShapes(c, fill(3))[0].center().y)
 }

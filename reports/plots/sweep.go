@@ -9,6 +9,7 @@ import (
 
 	"gonum.org/v1/plot"
 
+	"hotslot/reports"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
@@ -100,77 +101,46 @@ func (sw sweep) axis() axis {
 	return a
 }
 
-// A sweepMetric is a metric that is plotted against the swept setting.
-type sweepMetric struct {
-	chart, name, description string
-	isLatency                bool
-	format                   func(float64) string
-	value                    func(strategy) result.Mean
-}
-
-var sweepMetrics = []sweepMetric{
-	{"sweep-throughput", "Throughput", "Successful operations per second", false, text.Rate.Short,
-		func(s strategy) result.Mean { return s.Throughput }},
-	{"sweep-p99", "P99", "P99 latency on a log scale", true, text.Micros.Short,
-		func(s strategy) result.Mean { return s.Latency.P99 }},
-}
-
-// sweepCharts plots throughput and P99 against the varied setting, if there is one.
-func (r *run) sweepCharts() []*Chart {
+// sweepCharts plots the first goal, throughput and P99 against the varied setting, if there is one.
+func (r *run) sweepCharts() (charts []*Chart) {
 	sw := r.newSweep()
-	var charts []*Chart
-	for _, m := range sweepMetrics {
-		if c := sw.chart(m, r.intervalNote()); c != nil {
-			charts = append(charts, c.finish(r.source))
-		}
-	}
-	return charts
-}
-
-// chart plots one metric. It returns nil if the metric has no values.
-func (sw sweep) chart(m sweepMetric, intervalNote string) *Chart {
 	if len(sw.groups) == 0 {
 		return nil
 	}
+	if len(r.goals) > 0 {
+		charts = append(charts, r.sweepChart("sweep-goal", sw, r.goals[0]))
+	}
+	return append(charts, r.sweepChart("sweep-throughput", sw, r.throughput()), r.sweepChart("sweep-p99", sw, r.p99()))
+}
+
+// sweepChart plots one metric. It returns nil if the metric has no values.
+func (r *run) sweepChart(name string, sw sweep, g reports.Goal) *Chart {
 	x := sw.axis()
+	position := func(v variant) float64 { return x.ticks[slices.Index(sw.values, v.value)].Value }
 	var curves []curve
-	var title string
-	largestChange := 0.0
-	for _, g := range sw.groups {
-		position := func(v variant) float64 { return x.ticks[slices.Index(sw.values, v.value)].Value }
-		variants := slices.DeleteFunc(slices.Clone(g.variants), func(v variant) bool {
-			y := m.value(v.strategy).Mean
-			return !text.Finite(y) || m.isLatency && y <= 0
+	title, largestChange := g.Title()+" shows no clear change with "+sw.path, 0.0
+	for _, group := range sw.groups {
+		variants := slices.DeleteFunc(slices.Clone(group.variants), func(v variant) bool {
+			y, ok := g.Readings[v.Name]
+			return !ok || !text.Finite(y.Value.Mean)
 		})
 		if len(variants) == 0 {
 			continue
 		}
 		slices.SortStableFunc(variants, func(a, b variant) int { return cmp.Compare(position(a), position(b)) })
-		c := curve{name: g.name, color: g.variants[0].color}
+		limit := g.Readings[variants[0].Name].Limit
+		c := curve{name: group.name, color: group.variants[0].color, thresholdY: limit, thresholdText: g.Unit.Short(limit)}
 		for _, v := range variants {
-			c.points = append(c.points, curvePoint{position(v), m.value(v.strategy), v.Diagnosis.Severe()})
+			c.points = append(c.points, curvePoint{position(v), g.Readings[v.Name].Value, v.Diagnosis.Severe()})
+			if c.winner = c.winner || v.Name == r.winner; g.Readings[v.Name].Limit != limit {
+				c.thresholdY = 0
+			}
 		}
-		if limit := variants[0].p99Limit; m.isLatency &&
-			!slices.ContainsFunc(variants, func(v variant) bool { return v.p99Limit != limit }) {
-			c.thresholdY = limit
-		}
-		byValue := func(a, b variant) int { return cmp.Compare(m.value(a.strategy).Mean, m.value(b.strategy).Mean) }
-		worst, best := slices.MinFunc(variants, byValue), slices.MaxFunc(variants, byValue)
-		low, high := m.value(worst.strategy).Mean, m.value(best.strategy).Mean
-		from, to, verb := low, high, "rises"
-		if m.isLatency {
-			worst, best, from, to, verb = best, worst, high, low, "falls"
-		}
-		c.note = "about " + m.format((low+high)/2) + ", no clear change"
-		if !tie(m.value(worst.strategy), m.value(best.strategy)) {
-			c.note = fmt.Sprintf("best: %s at %s", m.format(to), best.value)
-			if change := high / low; change > largestChange {
-				largestChange = change
-				title = fmt.Sprintf("%s %s from %s to %s as %s goes from %s to %s",
-					m.name, verb, m.format(from), m.format(to), sw.path, worst.value, best.value)
-				if len(sw.groups) > 1 {
-					title = g.name + ": " + title
-				}
+		var finding string
+		var change float64
+		if c.note, finding, change = sw.trend(g, variants); change > largestChange {
+			if title, largestChange = g.Title()+" "+finding, change; len(sw.groups) > 1 {
+				title = "With " + group.name + ", " + g.Name + " " + finding
 			}
 		}
 		curves = append(curves, c)
@@ -179,15 +149,31 @@ func (sw sweep) chart(m sweepMetric, intervalNote string) *Chart {
 		return nil
 	}
 	_, ys := curveValues(curves)
-	y := linearAxis(ys, 5, text.Compact.Short)
-	if m.isLatency {
-		y = latencyAxis(ys, 6)
+	y, about := linearAxis(ys, 5, g.Unit.Short), g.Title()
+	if g.IsTime {
+		y, about = latencyAxis(ys, 6), about+", on a log scale,"
+	} else if g.ID == "throughput" {
+		y, about = linearAxis(ys, 5, text.Compact.Short), "Successful operations per second"
 	}
-	about := m.description + " for each value of " + sw.path + ". Hollow points are overloaded, have failures or miss a threshold."
-	if len(curves) > 1 {
-		about += " Gray lines are the other strategies."
-	}
-	c := newChart(m.chart, cmp.Or(title, m.name+" shows no clear change with "+sw.path), about+intervalNote)
+	about += " for each value of " + sw.path + ". Hollow points are overloaded, have failures or miss a threshold."
+	c := newChart(name, title, about+grayNote(curves)+r.intervalNote())
 	drawCurves(c.figure, curves, x, y, sw.path)
-	return c
+	return c.finish(r.source)
+}
+
+// trend describes how a metric changes over variants, which are in the order of the axis. It
+// returns a short note, the predicate of a sentence, and the size of the change from 0 to 1.
+func (sw sweep) trend(g reports.Goal, variants []variant) (note, finding string, change float64) {
+	value := func(v variant) result.Mean { return g.Readings[v.Name].Value }
+	byValue := func(a, b variant) int { return cmp.Compare(value(a).Mean, value(b).Mean) }
+	from, to, verb := slices.MinFunc(variants, byValue), slices.MaxFunc(variants, byValue), "rises"
+	low, high := value(from).Mean, value(to).Mean
+	if tie(value(from), value(to)) {
+		return "about " + g.Unit.Short((low+high)/2), "", 0
+	}
+	if slices.Index(variants, from) > slices.Index(variants, to) {
+		from, to, verb = to, from, "falls"
+	}
+	note = fmt.Sprintf("from %s to %s", g.Unit.Short(value(from).Mean), g.Unit.Short(value(to).Mean))
+	return note, fmt.Sprintf("%s %s as %s goes from %s to %s", verb, note, sw.path, from.value, to.value), 1 - low/high
 }

@@ -2,9 +2,12 @@ package plots
 
 import (
 	"fmt"
+	"image/color"
+	"math"
 	"slices"
 	"strings"
 
+	"hotslot/reports"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
@@ -21,6 +24,8 @@ type timeline struct {
 	times       []float64 // midpoint of each step, in seconds
 	throughput  []float64 // successful operations per second
 	attemptRate []float64 // successful and failed operations per second
+	redirects   []float64 // MOVED and ASK replies per second
+	unknownP99  []bool    // too many operations failed or got no reply for P99 to mean anything
 	p99         []float64 // highest P99 of the step's buckets, or 0 for none
 }
 
@@ -45,12 +50,17 @@ func newTimeline(s strategy, first, steps int) timeline {
 		if end+perStep/2 >= n { // a short last step would be noisy
 			end = n
 		}
-		var served, failed, p99 float64
+		var served, failed, redirected, p99 float64
+		unknown := 0
 		for i := start; i < end; i++ {
 			served += value(series.Throughput, i)
 			failed += value(series.Errors, i)
-			p99 = max(p99, value(series.P99, i))
+			redirected += value(series.Moved, i) + value(series.Ask, i)
+			if p99 = max(p99, value(series.P99, i)); i < len(series.P99) && math.IsNaN(series.P99[i]) {
+				unknown++
+			}
 		}
+		t.redirects, t.unknownP99 = append(t.redirects, redirected/float64(end-start)), append(t.unknownP99, 2*unknown > end-start)
 		t.times = append(t.times, float64(start+end)/2*series.Bucket)
 		t.throughput = append(t.throughput, served/float64(end-start))
 		t.attemptRate = append(t.attemptRate, (served+failed)/float64(end-start))
@@ -64,6 +74,31 @@ func newTimeline(s strategy, first, steps int) timeline {
 		}
 	}
 	return t
+}
+
+// forTimeline returns s with the series that the HTML report shows. If the first seed's run was
+// recorded, they are from that run, and P99 is by start time. P99 is NaN where so many operations
+// fail that the rest would make it look healthy.
+func (s strategy) forTimeline() strategy {
+	const maxFailed = 0.1
+	s.Strategy = new(*s.Strategy)
+	series := &s.Series
+	series.P99 = slices.Clone(series.P99)
+	if rec := s.Recording; rec != nil && len(rec.P99) == len(series.P99) {
+		series.Throughput, series.Errors = rec.Throughput, rec.Errors
+		for i, p99 := range rec.P99 {
+			if series.P99[i] = float64(p99); s.Errors.Rate == 0 && !s.Diagnosis.Has(result.Overloaded) && !text.Finite(float64(p99)) {
+				series.P99[i] = 0 // there was no traffic
+			}
+		}
+		return s
+	}
+	for i := range min(len(series.P99), len(series.Errors), len(series.Throughput)) {
+		if series.Errors[i] > maxFailed*(series.Errors[i]+series.Throughput[i]) {
+			series.P99[i] = math.NaN()
+		}
+	}
+	return s
 }
 
 // quantile returns the q-quantile of values, or 0 if there are none.
@@ -139,7 +174,7 @@ func (r *run) timelineChart() *Chart {
 	var latencies []float64
 	var typical, peak float64
 	for _, s := range r.strategies[:min(len(r.strategies), maxTimelines)] {
-		t := newTimeline(s, 0, maxSteps)
+		t := newTimeline(s.forTimeline(), 0, maxSteps)
 		timelines, latencies = append(timelines, t), append(latencies, t.p99...)
 		typical, peak = max(typical, quantile(t.attemptRate, 0.95)), max(peak, quantile(t.attemptRate, 1))
 	}
@@ -148,19 +183,7 @@ func (r *run) timelineChart() *Chart {
 		about += " Throughput spikes of up to " + text.Rate.Short(peak) + " are cut off."
 		peak = 1.5 * typical
 	}
-	if r.Warmup > 0 {
-		about += " The warm-up is shaded."
-	}
-	if slices.ContainsFunc(timelines, func(t timeline) bool { return len(t.Migrations) > 0 }) {
-		about += " A black bar marks a slot migration."
-	}
-	if len(r.Seeds) > 1 && slices.ContainsFunc(r.strategies, func(s strategy) bool { return len(s.events()) > 0 }) {
-		about += " Lines show the mean of all seeds. Events are from the first seed's run."
-	}
-	if len(timelines) < len(r.strategies) {
-		about += fmt.Sprintf(" Only the first %d of %d strategies are shown.", len(timelines), len(r.strategies))
-	}
-	c := newChart("timeline", timelineTitle(timelines), about)
+	c := newChart("timeline", r.timelineTitle(timelines), about+r.timelineNotes(timelines))
 	f := c.figure
 
 	const nameWidth, tickWidth = 132, 48
@@ -169,13 +192,23 @@ func (r *run) timelineChart() *Chart {
 	heading := noteStyle.withColor(ink).withBold(true)
 	f.text("Throughput (ops/s)", heading, point{rateLeft, f.height + 6}, alignLeft)
 	f.text("P99 latency (log scale)", heading, point{p99Left, f.height + 6}, alignLeft)
-	if slices.ContainsFunc(timelines, timeline.hasFailures) {
-		f.rect(tint(red, 0.75), box{rateLeft + 114, f.height + 1, rateLeft + 124, f.height + 11})
-		f.text("failed operations", noteStyle.withColor(red), point{rateLeft + 128, f.height + 6}, alignLeft)
+	f.height += 15
+	x := float64(rateLeft)
+	legend := func(name string, c color.RGBA, height float64, shown func(timeline) bool) {
+		if slices.ContainsFunc(timelines, shown) {
+			f.rect(c, box{x, f.height + 6 - height/2, x + 10, f.height + 6 + height/2})
+			f.text(name, tickStyle, point{x + 14, f.height + 6}, alignLeft)
+			x += 26 + tickStyle.width(name)
+		}
 	}
+	legend("failed operations", tint(red, 0.75), 10, timeline.hasFailures)
+	legend("redirects", ink, 1, timeline.hasRedirects)
+	x = p99Left
+	legend("over 10% fail, or no reply", gridGray, 10, func(t timeline) bool { return slices.Contains(t.unknownP99, true) })
 	f.height += 16
-	height := max(50, min(150, 300/float64(len(timelines))))
+	height := max(56, min(150, 300/float64(len(timelines))))
 	rateAxis, p99Axis := linearAxis([]float64{peak}, int(height/20), text.Compact.Short), latencyAxis(latencies, int(height/16))
+	recovery := reports.Recovery(r.Result)
 	for _, t := range timelines {
 		top := f.height + 16
 		timeAxis := linearAxis([]float64{t.duration}, 6, text.Seconds)
@@ -184,7 +217,8 @@ func (r *run) timelineChart() *Chart {
 		}
 		rates := panel{box{rateLeft, top, rateLeft + panelWidth, top + height}, timeAxis, rateAxis}
 		p99s := panel{box{p99Left, top, marginRight, top + height}, timeAxis, p99Axis}
-		t.drawName(f, top, nameWidth)
+		t.drawName(f, top, nameWidth, recovery.Readings[t.Name])
+		t.shadeUnknown(f, p99s)
 		for _, p := range []panel{rates, p99s} {
 			f.rect(shadeGray, box{p.left, p.top, p.at(t.warmup(), 0).x, p.bottom})
 			p.drawAxes(f, smallStyle)
@@ -200,49 +234,71 @@ func (r *run) timelineChart() *Chart {
 	return c.finish(r.source)
 }
 
-func timelineTitle(timelines []timeline) string {
-	outages := slices.DeleteFunc(slices.Clone(timelines), func(t timeline) bool { return t.outage() == 0 })
-	if len(outages) > 0 {
-		shortest, longest := outages[0], outages[0]
-		for _, t := range outages {
-			if t.outage() < shortest.outage() {
-				shortest = t
-			} else if t.outage() > longest.outage() {
-				longest = t
+// timelineNotes explains the marks in the timeline chart.
+func (r *run) timelineNotes(timelines []timeline) (notes string) {
+	if r.Warmup > 0 {
+		notes += " The warm-up is shaded."
+	}
+	if slices.ContainsFunc(timelines, func(t timeline) bool { return len(t.Migrations) > 0 }) {
+		notes += " A black bar marks a slot migration."
+	}
+	if slices.ContainsFunc(timelines, func(t timeline) bool { return len(t.times) > 0 && t.redirectShare(len(t.times)-1) > 0.01 }) {
+		notes += " At the end, over 1% of operations are still redirected, so P99 includes a second round trip."
+	}
+	switch recorded := timelines[0].Recording != nil; {
+	case recorded && len(r.Seeds) > 1:
+		notes += " Lines are from the first seed's run, and P99 is by start time."
+	case recorded:
+		notes += " P99 is by start time."
+	case len(r.Seeds) > 1:
+		notes += " Lines show the mean of all seeds. Events are from the first seed's run."
+	}
+	if len(timelines) < len(r.strategies) {
+		notes += fmt.Sprintf(" Only the first %d of %d strategies are shown.", len(timelines), len(r.strategies))
+	}
+	return notes
+}
+
+// timelineTitle states how long clients take to recover from a fault, or else how long a migration
+// takes, or else the highest P99.
+func (r *run) timelineTitle(timelines []timeline) string {
+	if g := reports.Recovery(r.Result); !g.IsZero() {
+		return r.recoveryTitle(g)
+	}
+	migration := reports.Goal{Name: "the time to migrate", Unit: text.Micros, Readings: map[string]reports.Reading{}}
+	peak := reports.Goal{Name: "peak P99", Unit: text.Micros, Readings: map[string]reports.Reading{}}
+	for _, t := range timelines {
+		if len(t.Migrations) == 1 {
+			m := t.Migrations[0]
+			migration.Readings[t.Name] = reports.Reading{Value: m.Duration}
+			if m.SeedsCompleted < m.Seeds {
+				migration.Readings[t.Name] = reports.Reading{Value: result.One((t.duration - m.Start.Mean) * 1e6), AtLeast: true}
 			}
 		}
-		if !withinFraction(shortest.outage(), longest.outage(), 0.05) {
-			return fmt.Sprintf("The outage lasts between %s and %s, depending on the strategy", shortest.outageText(), longest.outageText())
+		if measured := newTimeline(t.strategy, t.Series.FirstMeasured, maxSteps); quantile(measured.p99, 1) > 0 {
+			peak.Readings[t.Name] = reports.Reading{Value: result.One(quantile(measured.p99, 1)), AtLeast: slices.Contains(measured.unknownP99, true)}
 		}
-		if len(outages) < len(timelines) {
-			return fmt.Sprintf("The outage lasts %s with %d of %d strategies", longest.outageText(), len(outages), len(timelines))
-		}
-		return "The outage lasts " + longest.outageText()
 	}
-	var peaks []float64
-	for _, t := range timelines {
-		peaks = append(peaks, quantile(newTimeline(t.strategy, t.Series.FirstMeasured, 1).p99, 1))
+	if 2*len(migration.Readings) > len(timelines) && !migration.IsZero() {
+		return r.title(migration)
 	}
-	lowest, highest := extent(peaks)
-	switch {
-	case highest == 0:
-		return "No operation succeeds after the warm-up"
-	case withinFraction(lowest, highest, 0.05):
-		return "P99 peaks at " + text.Micros.Short(highest)
-	}
-	return fmt.Sprintf("Peak P99 ranges from %s (%s) to %s (%s)", text.Micros.Short(lowest),
-		timelines[slices.Index(peaks, lowest)].Name, text.Micros.Short(highest), timelines[slices.Index(peaks, highest)].Name)
+	return r.title(peak)
 }
 
 // drawName draws the strategy's name with its main metrics below it.
-func (t timeline) drawName(f *figure, y, width float64) {
+func (t timeline) drawName(f *figure, y, width float64, recovery reports.Reading) {
 	add := func(s string, style textStyle) {
 		f.text(style.fit(s, width), style, point{marginLeft, y + 4}, alignLeft)
 		y += 14
 	}
 	add(t.Name, textStyle{11, true, ink})
 	if t.outage() > 0 {
-		add("outage: "+t.outageText(), tickStyle)
+		add("slots down: "+t.outageText(), tickStyle)
+	}
+	if recovery.AtLeast {
+		add("clients: not recovered", tickStyle.withColor(red))
+	} else if isPositive(recovery.Value.Mean) {
+		add("clients recover: "+recovery.Text, tickStyle)
 	}
 	if len(t.Migrations) == 1 {
 		if m := t.Migrations[0]; m.SeedsCompleted < m.Seeds {
@@ -278,6 +334,37 @@ func (t timeline) drawRates(f *figure, p panel) {
 		f.line(pen{color: tint(red, 0.75)}, slices.Concat(attempted, served)...)
 	}
 	t.drawLine(f, p, t.throughput, false)
+	if t.hasRedirects() {
+		f.line(pen{color: ink, width: 0.75}, t.points(p, t.redirects)...)
+	}
+}
+
+// redirectShare returns the redirects per operation in step i.
+func (t timeline) redirectShare(i int) float64 { return t.redirects[i] / max(1, t.attemptRate[i]) }
+
+// hasRedirects reports whether there are ever enough redirects to affect the P99.
+func (t timeline) hasRedirects() bool {
+	return quantile(t.redirects, 1) > 0.01*quantile(t.attemptRate, 1)
+}
+
+// shadeUnknown shades the steps in which P99 is unknown.
+func (t timeline) shadeUnknown(f *figure, p panel) {
+	edge := func(i int) float64 { // where step i begins
+		if i == 0 {
+			return p.left
+		} else if i == len(t.times) {
+			return p.right
+		}
+		return p.at((t.times[i-1]+t.times[i])/2, 0).x
+	}
+	for start, end := 0, 0; start < len(t.times); start = end + 1 {
+		for end = start; end < len(t.times) && t.unknownP99[end]; {
+			end++
+		}
+		if end > start {
+			f.rect(gridGray, box{edge(start), p.top, edge(end), p.bottom})
+		}
+	}
 }
 
 // drawLine draws values as a line, which is interrupted at zeros if gaps is set.

@@ -33,7 +33,11 @@ export function keyMetrics(runs) {
     if (!run.hasReliableP99()) return "…";
     return p99(run) ? estimate(run, formatLatency(p99(run))) : "-";
   };
+  // A preview is too short or too slow to measure these.
+  const formatGoal = (name) => (run) =>
+    run.isPreview ? "…" : run.goals.find(({ label }) => label === name)?.text || "-";
   return [
+    ...runs[0].goals.map(({ label }) => row(label, formatGoal(label))),
     isOpenLoop
       ? row("Load served", (run) => estimate(run, formatPercent(run.outcomes().succeeded)), true)
       : row(

@@ -36,6 +36,7 @@ export class Run {
       resources = [],
     } = content.strategies[index];
     Object.assign(this, { strategy, color, changes, requests, failover, view, fault, thread, resources });
+    this.goals = content.strategies[index].goals ?? []; // The metrics that the scenario asks about.
     this.name = strategy.name;
     this.label = strategy.name; // The name in chart legends.
     this.nodes = strategy.nodes;
