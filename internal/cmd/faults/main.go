@@ -30,6 +30,7 @@ var checks = map[string]faults.Check{
 	"fix":    faults.CheckFix,
 
 	"diagnosis": faults.CheckDiagnosis, "cure": faults.CheckCure,
+	"verdict": faults.CheckVerdict,
 }
 
 func main() { os.Exit(run(context.Background(), os.Args[1:], os.Stdout, os.Stderr)) }

@@ -27,6 +27,28 @@ func CheckDiagnosis(_ context.Context, c *Case) (Grade, error) {
 	return Grade{Miss: miss, Answer: strings.Join(lines, "\n    ")}, nil
 }
 
+// CheckVerdict is a stricter [Check] of the whole verdict. Besides a right first line, it requires
+// that the culprits of every fault are named, and that no further cause is a decoy.
+func CheckVerdict(ctx context.Context, c *Case) (Grade, error) {
+	g, err := CheckDiagnosis(ctx, c)
+	if err != nil || g.Miss != "" {
+		return g, err
+	}
+	for line := range strings.Lines(g.Answer) {
+		if strings.HasPrefix(line, "    ALSO") && slices.ContainsFunc(c.Decoys, func(s Subject) bool { return s.isIn(line) }) {
+			g.Miss = blamesDecoy
+		}
+	}
+	for _, f := range c.Faults {
+		for _, culprit := range f.Culprits {
+			if !slices.ContainsFunc(culprit, func(s Subject) bool { return s.isIn(g.Answer) }) {
+				g.Miss = "leaves out " + f.Kind
+			}
+		}
+	}
+	return g, nil
+}
+
 const blamesDecoy = "blames a decoy"
 
 // judge returns what is wrong with a leading diagnostic, which may be nil, and the first line of
