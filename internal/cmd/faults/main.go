@@ -26,11 +26,11 @@ import (
 
 // checks lists the answers that can be scored.
 var checks = map[string]faults.Check{
-	"advice": faults.CheckAdvice,
-	"fix":    faults.CheckFix,
-
-	"diagnosis": faults.CheckDiagnosis, "cure": faults.CheckCure,
-	"verdict": faults.CheckVerdict,
+	"diagnosis": faults.CheckDiagnosis,
+	"verdict":   faults.CheckVerdict,
+	"advice":    faults.CheckAdvice,
+	"fix":       faults.CheckFix,
+	"cure":      faults.CheckCure,
 }
 
 func main() { os.Exit(run(context.Background(), os.Args[1:], os.Stdout, os.Stderr)) }

@@ -115,8 +115,8 @@ func (f *facts) utilization() []bounds {
 	case len(f.said) > 1:
 		from, to := f.said[1], append(f.said, f.end)[2]
 		during, tolerance = func(n *result.Node) float64 { return f.mean(n.CPU, from, to) }, 0.05
-	case strings.Contains(f.before, "fterward"):
-		during, tolerance = func(n *result.Node) float64 { return f.mean(n.CPU, f.recovery(), f.end) }, 0.05
+	case strings.Contains(f.before, "fterward"): // once the backlog has drained
+		during, tolerance = func(n *result.Node) float64 { return f.mean(n.CPU, (f.recovery()+f.end)/2, f.end) }, 0.05
 	}
 	u := during(f.node)
 	if math.IsNaN(u) { // the period is shorter than a bucket

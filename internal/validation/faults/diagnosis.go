@@ -51,11 +51,14 @@ func CheckVerdict(ctx context.Context, c *Case) (Grade, error) {
 
 const blamesDecoy = "blames a decoy"
 
+// victims matches the part of a verdict that lists the workloads that suffer, which is not blame.
+var victims = regexp.MustCompile(`\(including most of those in .*?\)`)
+
 // judge returns what is wrong with a leading diagnostic, which may be nil, and the first line of
 // the verdict. It returns "" if they are right.
 func (c *Case) judge(cause *result.Diagnostic, line string) string {
 	for _, decoy := range c.Decoys {
-		if decoy.isSubjectOf(cause) || decoy.isIn(line) {
+		if decoy.isSubjectOf(cause) || decoy.isIn(victims.ReplaceAllString(line, "")) {
 			return blamesDecoy
 		}
 	}

@@ -179,6 +179,9 @@ func withinNoise(t *testing.T, what string, several, one *result.Strategy) {
 		}
 		// Four seeds can be close together by chance, so the margin has a floor.
 		margin := max(4*(high-low), map[string]float64{"throughput": 0.1, "P99": 0.5, "error rate": 0.5}[name]*high)
+		if name == "error rate" && several.OverloadedSeeds > 0 { // a backlog just reaches a timeout, or not
+			margin = max(margin, 0.05)
+		}
 		if got := figure(one.Runs[0]); got < low-margin || got > high+margin {
 			t.Errorf("%s: the %s is %v, but ranges from %v to %v over seeds", what, name, got, low, high)
 		}
