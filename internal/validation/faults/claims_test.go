@@ -219,7 +219,7 @@ var resourceClaims = []claim{
 		return []bounds{{1, f.count(func(n *result.Node) bool { return n.NIC > 0.8*f.node.NIC }) - 1}}
 	}},
 	{`runs out of burst credits at #`, func(f *facts) []bounds { return is(f.node.CreditRunsOutS) }},
-	{`# of the clients' traffic crosses`, func(f *facts) []bounds {
+	{`# of the requests cross`, func(f *facts) []bounds {
 		return []bounds{about(f.Cost.ClientZoneBytes/(float64(f.Cost.BytesPerOp)*f.Throughput.Mean), 0.1)}
 	}},
 	{`throttled in # of CFS periods`, func(f *facts) []bounds {
@@ -288,7 +288,7 @@ var clientClaims = []claim{
 		return []bounds{about(w.CommandsPerRead, 0.05), {0.95 * w.Latency.P50 / 1e6, w.Latency.P99.Mean / 1e6}}
 	}},
 	{`# of reads return stale data, # old`, func(f *facts) []bounds { return is(f.Cost.StaleRate, f.Cost.StaleAge/1e6) }},
-	{`consumers of ~ take # of the # jobs[^,]*, and are # busy`, func(f *facts) []bounds {
+	{`consumers of ~ take # of # jobs[^,]*, and are # busy`, func(f *facts) []bounds {
 		q := workloadIn(f.Strategy, f.names[0]).Queue
 		return is(q.Throughput, q.Offered, q.Utilization)
 	}},
@@ -296,7 +296,7 @@ var clientClaims = []claim{
 		return []bounds{about(workloadIn(f.Strategy, f.culprit()).Queue.DepthMax, 0.1)}
 	}},
 	{`removes # jobs that no consumer has read`, func(f *facts) []bounds { return []bounds{about(f.metric("queue.dropped"), 0.02)} }},
-	{`disconnected # times?`, func(f *facts) []bounds { return is(f.PubSub.Disconnected) }},
+	{`# disconnections?`, func(f *facts) []bounds { return is(f.PubSub.Disconnected) }},
 	{`limit at #, after # messages`, func(f *facts) []bounds {
 		return []bounds{{0, f.end}, about(f.said[0]*workloadIn(f.Strategy, f.culprit()).Offered, 0.25)}
 	}},
@@ -402,7 +402,9 @@ var settingClaims = []claim{
 	quotes(`pool of # connections?`, "client.connections"),
 	quotes(`\(maxmemory\) is #`, "node.maxmemory"),
 	quotes(`maxclients is #`, "node.maxclients"),
-	quotes(`(?:timeout of|give up on a reply after) #`, "client.timeout"),
+	quotes(`timeout of # (?:\(client.timeout|and)`, "client.timeout"),
+	quotes(`timeout of # \(client.deadline`, "client.deadline"),
+	quotes(`give up on a reply after #`, "client.timeout"),
 	quotes(`retry (?:up to )?# times?`, "client.retries"),
 	quotes(`backoff of #`, "client.retry_backoff"),
 	quotes(`queries up to # nodes`, "client.refresh_sources"),

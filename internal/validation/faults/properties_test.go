@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/experiment"
+	"hotslot/internal/review"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
@@ -186,4 +188,49 @@ func withinNoise(t *testing.T, what string, several, one *result.Strategy) {
 			t.Errorf("%s: the %s is %v, but ranges from %v to %v over seeds", what, name, got, low, high)
 		}
 	}
+}
+
+// The capacity search and the review read the SLO and the file for themselves, so they get the
+// edits too. A workload's name selects its random numbers, so the test renames it in both files
+// and instead compares an SLO that names the only workload with one that names none.
+func TestEditsChangeNoCapacity(t *testing.T) {
+	tier.Slow(t)
+	const file = `duration = "1s"
+warmup = "200ms"
+
+[node]
+costs.speed = 0.02
+type = "cache.r7g.large"
+
+[workload.api-utilization]
+kind = "keys"
+keys = "item:%d"
+count = 1000
+popularity = "hot-key(0.5)"
+rate = "1000/s"
+
+[capacity]
+slo = ["p99 < 20ms"]
+
+[strategy.today]
+`
+	answers := func(file string) []any {
+		read := func(_ string, set ...string) (*scenario.Scenario, error) {
+			return scenario.Parse("case.toml", []byte(file), scenario.Options{Set: set})
+		}
+		r, err := review.Run(t.Context(), read, review.Options{Load: 2})
+		if err != nil {
+			t.Fatal(err)
+		}
+		c, err := experiment.NewSearcher(read, experiment.Options{}).MaxThroughput(t.Context(), experiment.Query{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return []any{c.Factor, c.Limit.Node, c.Limit.Key, r.Verdict, r.Assumptions, r.Runs}
+	}
+	want := answers(file)
+	edited, pairs := rename(reverse(file, false), "strategy")
+	sameJSON(t, "comments, order and strategy name", want, answers(comment(edited)), pairs)
+	selector := []string{"p99{workload: api-utilization}", "p99"}
+	sameJSON(t, "workload in the SLO", want[:3], answers(strings.Replace(file, selector[1], selector[0], 1))[:3], selector)
 }
