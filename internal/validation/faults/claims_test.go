@@ -249,7 +249,8 @@ var resourceClaims = []claim{
 	}},
 	{`closes # connections?`, func(f *facts) []bounds { return []bounds{about(f.metric("output_buffers.disconnected"), 0.25)} }},
 	{`piles up on @ at #`, func(f *facts) []bounds {
-		return []bounds{{0.5 * f.metric("output_buffers.max") / f.end, f.of(f.culpritIn(f.after), "value_size") * workloadIn(f.Strategy, f.culpritIn(f.after)).Offered}}
+		w := f.culpritIn(f.before + f.after)
+		return []bounds{{0.5 * f.metric("output_buffers.max") / f.end, f.of(w, "value_size") * workloadIn(f.Strategy, w).Offered}}
 	}},
 	{`rejects # connections?`, func(f *facts) []bounds {
 		f.alike = isPrimary
@@ -419,7 +420,9 @@ var settingClaims = []claim{
 		return is(processes, each, processes*each)
 	}},
 	{`holds at least # of data`, func(f *facts) []bounds { return []bounds{{0, 1.01 * f.setting("node.extra_data")}} }},
-	{`# workers try again after # \(workload\.~\.`, func(f *facts) []bounds { return is(f.of(f.names[0], "workers"), f.of(f.names[0], "think_time")) }},
+	{`# workers try again after # \(workload\.~\.`, func(f *facts) []bounds {
+		return is(f.of(f.names[0], "workers"), f.of(f.names[0], "think_time"))
+	}},
 	{`takes # between zones and # within one`, func(f *facts) []bounds {
 		m := regexp.MustCompile(`between = "([\d.]+)(\w+)", within = "([\d.]+)(\w+)"`).FindStringSubmatch(strings.ReplaceAll(f.text, `us"`, `ns"`))
 		between, _ := parseQuantity(m[1] + " " + strings.Replace(m[2], "n", "µ", 1))

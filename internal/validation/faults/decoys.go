@@ -63,7 +63,8 @@ var decoys = []func(*site){
 	},
 	// A few workers that read a key in a loop, with long pauses.
 	func(s *site) {
-		s.addDecoyKey(s.keyOn(s.bystander()), table{"mix": table{"get": 1}, "workers": 4, "think_time": "exponential(" + duration(max(0.02, 400/s.rate)) + ")"})
+		s.addDecoyKey(s.keyOn(s.bystander()), table{"mix": table{"get": 1}, "workers": 4,
+			"think_time": "exponential(" + duration(max(0.02, 400/s.rate)) + ")"})
 	},
 	// Limits that are far from being reached.
 	func(s *site) {

@@ -52,6 +52,7 @@ type Fault struct {
 	// harms reports whether the raw metrics of a run show the fault's own effect.
 	harms func(*result.Strategy) bool
 	cure  settings
+	waste bool
 }
 
 // A Culprit lists equivalent ways to identify one thing, such as a hash tag and its slot.
@@ -81,6 +82,7 @@ type kind struct {
 	plant func(*site) Fault
 
 	obvious bool // needs no SLO to count as a problem
+	waste   bool // is a problem even if the SLO is met
 	pairs   bool // can be the first of two faults
 	single  bool // can also occur on a single server, with or without Sentinel
 	local   bool // only adds workloads on one primary, so it can be the second of two faults
@@ -180,7 +182,7 @@ func (s *site) plant(chosen []kind, hideSLO bool) *Case {
 	var cure settings
 	for _, k := range chosen {
 		f := k.plant(s)
-		f.Kind, f.Rules = k.name, append(strings.Fields(k.rules), f.Rules...)
+		f.Kind, f.Rules, f.waste = k.name, append(strings.Fields(k.rules), f.Rules...), k.waste
 		c.Faults = append(c.Faults, f)
 		for _, one := range f.cure {
 			cure.set(one.path, one.value)
@@ -202,13 +204,13 @@ func (s *site) plant(chosen []kind, hideSLO bool) *Case {
 }
 
 // isTrueOf reports whether the raw metrics of a run bear out the case: every fault has its
-// effect and the SLO is clearly missed or, if there are no faults, the SLO is met.
+// effect and, unless it only wastes work, the SLO is clearly missed. Without faults, the SLO is met.
 func (c *Case) isTrueOf(run *result.Strategy) bool {
 	if len(c.Faults) == 0 {
 		return c.MeetsSLO(run) && isHealthy(run)
 	}
-	return slices.ContainsFunc(c.objectives, func(o objective) bool { return o.isClearlyMissed(run) }) &&
-		!slices.ContainsFunc(c.Faults, func(f Fault) bool { return !f.harms(run) })
+	missed := slices.ContainsFunc(c.objectives, func(o objective) bool { return o.isClearlyMissed(run) })
+	return (missed || c.Faults[0].waste) && !slices.ContainsFunc(c.Faults, func(f Fault) bool { return !f.harms(run) })
 }
 
 // MeetsSLO reports whether a run of the case, or of a variation with the same workloads, meets

@@ -9,42 +9,56 @@ import (
 
 // failureKinds are faults that an event causes.
 var failureKinds = []kind{
-	{name: "kill", rules: "node-down replication-lag", prepare: failover, obvious: true, plant: func(s *site) Fault {
-		s.addEvent(table{"do": pick(s, "kill", "crash-host"), "node": s.node()})
-		return Fault{Culprits: blame(node(s.node())), Rules: s.hastyRetries(), harms: failsOver}
-	}},
-	{name: "kill-no-replica", rules: "no-replica", prepare: all(failover, func(s *site) { s.replicas = 0 }), obvious: true, plant: func(s *site) Fault {
-		s.addEvent(table{"do": pick(s, "kill", "crash-host"), "node": s.node()})
-		return Fault{Culprits: blame(node(s.node())), harms: staysDown}
-	}},
-	{name: "empty-restart", rules: "empty-restart", prepare: slowFailover, obvious: true,
+	{name: "kill", rules: "node-down replication-lag", obvious: true,
+		prepare: failover,
+		plant: func(s *site) Fault {
+			s.addEvent(table{"do": pick(s, "kill", "crash-host"), "node": s.node()})
+			return Fault{Culprits: blame(node(s.node())), Rules: s.hastyRetries(), harms: failsOver}
+		}},
+	{name: "kill-no-replica", rules: "no-replica", obvious: true,
+		prepare: all(failover, func(s *site) { s.replicas = 0 }),
+		plant: func(s *site) Fault {
+			s.addEvent(table{"do": pick(s, "kill", "crash-host"), "node": s.node()})
+			return Fault{Culprits: blame(node(s.node())), harms: staysDown}
+		}},
+	{name: "empty-restart", rules: "empty-restart", obvious: true,
+		prepare: slowFailover,
 		plant: func(s *site) Fault {
 			s.restart(s.node())
 			return Fault{Culprits: blame(node(s.node())), harms: losesData}
 		}},
 	// Under an even load, the busiest primary is a different one with each seed.
-	{name: "empty-restart-anywhere", rules: "empty-restart", prepare: slowFailover, obvious: true, plant: func(s *site) Fault {
-		s.restart("busiest primary")
-		return Fault{harms: losesData}
-	}},
-	{name: "freeze", rules: "node-down replication-lag", prepare: failover, obvious: true, plant: func(s *site) Fault {
-		s.addEvent(table{"do": "freeze", "node": s.node()})
-		return Fault{Culprits: blame(node(s.node())), Rules: s.hastyRetries(), harms: failsOver}
-	}},
-	{name: "partition", rules: "partition split-brain", prepare: failover, obvious: true, plant: func(s *site) Fault {
-		name := s.addEvent(table{"do": "partition", "node": s.node(), "for": duration(2*s.nodeTimeout + 1.5)})
-		s.require("lost_writes", "", 1)
-		return Fault{Culprits: blame(node(s.node()), event(name)), harms: failsOver}
-	}},
-	{name: "zone-loss", rules: "node-down replication-lag", obvious: true, prepare: all(failover, func(s *site) {
-		s.zones, s.primaries, s.noEvents = 3, pick(s, 3, 6), true
-		s.seconds += 2 * s.nodeTimeout
-	}), plant: func(s *site) Fault {
-		zone := fmt.Sprint("zone ", pick(s, 1, 2)) // the clients are in zone 0
-		s.addEvent(table{"do": "crash-host", "node": zone})
-		return Fault{Culprits: blame(Subject{"zone", zone}), Rules: s.hastyRetries(), harms: failsOver}
-	}},
-	{name: "no-quorum", rules: "no-quorum", prepare: all(failover, func(s *site) { s.primaries, s.noEvents = pick(s, 3, 4, 5), true }), obvious: true,
+	{name: "empty-restart-anywhere", rules: "empty-restart", obvious: true,
+		prepare: slowFailover,
+		plant: func(s *site) Fault {
+			s.restart("busiest primary")
+			return Fault{harms: losesData}
+		}},
+	{name: "freeze", rules: "node-down replication-lag", obvious: true,
+		prepare: failover,
+		plant: func(s *site) Fault {
+			s.addEvent(table{"do": "freeze", "node": s.node()})
+			return Fault{Culprits: blame(node(s.node())), Rules: s.hastyRetries(), harms: failsOver}
+		}},
+	{name: "partition", rules: "partition split-brain", obvious: true,
+		prepare: failover,
+		plant: func(s *site) Fault {
+			name := s.addEvent(table{"do": "partition", "node": s.node(), "for": duration(2*s.nodeTimeout + 1.5)})
+			s.require("lost_writes", "", 1)
+			return Fault{Culprits: blame(node(s.node()), event(name)), harms: failsOver}
+		}},
+	{name: "zone-loss", rules: "node-down replication-lag", obvious: true,
+		prepare: all(failover, func(s *site) {
+			s.zones, s.primaries, s.noEvents = 3, pick(s, 3, 6), true
+			s.seconds += 2 * s.nodeTimeout
+		}),
+		plant: func(s *site) Fault {
+			zone := fmt.Sprint("zone ", pick(s, 1, 2)) // the clients are in zone 0
+			s.addEvent(table{"do": "crash-host", "node": zone})
+			return Fault{Culprits: blame(Subject{"zone", zone}), Rules: s.hastyRetries(), harms: failsOver}
+		}},
+	{name: "no-quorum", rules: "no-quorum", obvious: true,
+		prepare: all(failover, func(s *site) { s.primaries, s.noEvents = pick(s, 3, 4, 5), true }),
 		plant: func(s *site) Fault {
 			var lost []string
 			for i := range (s.primaries + 1) / 2 {
@@ -53,109 +67,142 @@ var failureKinds = []kind{
 			s.addEvent(table{"do": "kill", "node": lost})
 			return Fault{harms: staysDown}
 		}},
-	{name: "failover-forbidden", rules: "failover-blocked", prepare: all(failover, noEvents), obvious: true, plant: func(s *site) Fault {
-		s.set("cluster.replica_no_failover", true)
-		s.addEvent(table{"do": "kill", "node": s.node()})
-		return Fault{Culprits: blame(node(s.node())), harms: staysDown}
-	}},
-	{name: "whole-shard", rules: "no-replica", prepare: all(failover, func(s *site) { s.replicas = 1 }), obvious: true, plant: func(s *site) Fault {
-		s.addEvent(table{"do": "crash-host", "node": []string{s.node(), fmt.Sprintf("replica %d.0", s.victim)}})
-		return Fault{Culprits: blame(node(s.node())), harms: staysDown}
-	}},
-	{name: "min-replicas", rules: "too-few-replicas", obvious: true, prepare: all(failover, noEvents, func(s *site) {
-		s.replicas = 1
-		s.set("node.min_replicas_to_write", 1)
-	}), plant: func(s *site) Fault {
-		replica := fmt.Sprintf("replica %d.0", s.victim)
-		s.addEvent(table{"do": "kill", "node": replica})
-		return Fault{Culprits: blame(node(s.node()), node(replica)), harms: failsWith("NOREPLICAS"), cure: settings{{"node.min_replicas_to_write", 0}}}
-	}},
-	{name: "sentinel-kill", rules: "node-down replication-lag", obvious: true, prepare: all(failover, func(s *site) {
-		s.deployment, s.primaries = "sentinel", 1
-		s.set("cluster.down_after", duration(s.nodeTimeout))
-		s.nodeTimeout = 0
-	}), plant: func(s *site) Fault {
-		s.addEvent(table{"do": pick(s, "kill", "crash-host"), "node": s.node()})
-		return Fault{Culprits: blame(node(s.node())), Rules: s.hastyRetries(), harms: failsOver}
-	}},
-	{name: "lost-slots", rules: "slot-unassigned", prepare: all(failover, noEvents), obvious: true, plant: func(s *site) Fault {
-		first := s.below(10_000)
-		s.addEvent(table{"do": "delslots", "node": "all", "slots": fmt.Sprint(first, "-", first+whole(s.between(10, 3000)))})
-		return Fault{harms: failsWith("CLUSTERDOWN")}
-	}},
-	{name: "monitor", rules: "monitor", single: true, prepare: all(plainClient, noThreads, noEvents, func(s *site) {
-		s.profile, s.speed, s.primaries = "round-100k", s.between(0.02, 0.04), 3
-		s.rate = s.between(0.3, 0.45) / s.getTime()
-	}), plant: func(s *site) Fault {
-		s.set("node.costs.monitor", duration(s.between(1.1, 1.5)*s.severity*s.speed/nodeIn(s.healthy, s.node()).Commands))
-		s.addEvent(table{"do": "monitor", "node": s.node()})
-		return Fault{Culprits: blame(node(s.node())), harms: s.missesP99()}
-	}},
-	{name: "stale-map", rules: "stale-slot-map", obvious: true, prepare: all(failover, func(s *site) {
-		s.library, s.seconds = "lettuce@6.8", 3*s.seconds
-		s.set("client.deadline", "500ms")
-	}), plant: func(s *site) Fault {
-		s.addEvent(table{"do": "kill", "node": s.node()})
-		return Fault{harms: func(run *result.Strategy) bool {
-			return run.Control != nil && run.Control.Uncovered == 0 && run.Control.Promotions.Mean > 0 && failsAtEnd(run)
-		}}
-	}},
-	{name: "slow-command", rules: "stall", single: true, prepare: noEvents, pairs: true, plant: func(s *site) Fault {
-		name := s.addEvent(table{"do": pick(s, "slow-command", "stall"), "node": s.node(),
-			"block_time": duration(max(s.blockTime(), s.between(0.2, 0.4)*s.seconds))})
-		return Fault{Culprits: blame(node(s.node()), event(name)), harms: s.delays(s.node())}
-	}},
-	{name: "false-failover", rules: "false-failover stall", prepare: failover, obvious: true, plant: func(s *site) Fault {
-		name := s.addEvent(table{"do": "slow-command", "node": s.node(), "block_time": duration(2*s.nodeTimeout + 1.2)})
-		return Fault{Culprits: blame(node(s.node()), event(name)), harms: failsOver}
-	}},
-	{name: "flush", rules: "flush", single: true, prepare: func(s *site) {
-		s.version, s.speed, s.noEvents = pick(s, "redis-6.2", "redis-7.0", "redis-7.2"), s.between(0.02, 0.06), true
-	}, plant: func(s *site) Fault {
-		const perKey = 0.86e-6 // CPU seconds
-		keys := max(s.blockTime(), s.between(0.2, 0.4)*s.seconds) * s.speed / perKey * float64(s.primaries)
-		s.addWorkload(table{"keys": s.name() + ":%d", "count": whole(keys), "mix": table{"get": 1}, "rate": "10/s"})
-		name := s.addEvent(table{"do": "flushall", "node": s.node()})
-		return Fault{Culprits: blame(node(s.node()), event(name)), harms: s.missesP99(), cure: settings{{"event." + name + ".async", true}}}
-	}},
-	{name: "retry-storm", rules: "retry-storm", obvious: true, prepare: all(plainClient, noThreads, func(s *site) {
-		s.profile, s.speed, s.primaries, s.seconds, s.noEvents = "round-100k", s.between(0.01, 0.02), 3, 5, true
-		s.rate = 3 * s.between(0.35, 0.45) / s.getTime()
-	}), plant: func(s *site) Fault {
-		s.setAll("client", table{"timeout": "100ms", "retries": pick(s, 4, 5, 6), "retry_on": []string{"TIMEOUT"}, "connections": 1, "pipelined": true})
-		s.addEvent(table{"do": "stall", "node": s.node(), "block_time": duration(s.between(0.4, 0.6) * s.severity)})
-		return Fault{harms: failsAtEnd}
-	}},
-	{name: "resync-loop", rules: "resync-loop", obvious: true, prepare: all(failover, func(s *site) { s.seconds, s.rate, s.noEvents = 20, 200, true }),
+	{name: "failover-forbidden", rules: "failover-blocked", obvious: true,
+		prepare: all(failover, noEvents),
+		plant: func(s *site) Fault {
+			s.set("cluster.replica_no_failover", true)
+			s.addEvent(table{"do": "kill", "node": s.node()})
+			return Fault{Culprits: blame(node(s.node())), harms: staysDown}
+		}},
+	{name: "whole-shard", rules: "no-replica", obvious: true,
+		prepare: all(failover, func(s *site) { s.replicas = 1 }),
+		plant: func(s *site) Fault {
+			s.addEvent(table{"do": "crash-host", "node": []string{s.node(), fmt.Sprintf("replica %d.0", s.victim)}})
+			return Fault{Culprits: blame(node(s.node())), harms: staysDown}
+		}},
+	{name: "min-replicas", rules: "too-few-replicas", obvious: true,
+		prepare: all(failover, noEvents, func(s *site) {
+			s.replicas = 1
+			s.set("node.min_replicas_to_write", 1)
+		}),
+		plant: func(s *site) Fault {
+			replica := fmt.Sprintf("replica %d.0", s.victim)
+			s.addEvent(table{"do": "kill", "node": replica})
+			return Fault{Culprits: blame(node(s.node()), node(replica)), harms: failsWith("NOREPLICAS"),
+				cure: settings{{"node.min_replicas_to_write", 0}}}
+		}},
+	{name: "sentinel-kill", rules: "node-down replication-lag", obvious: true,
+		prepare: all(failover, func(s *site) {
+			s.deployment, s.primaries = "sentinel", 1
+			s.set("cluster.down_after", duration(s.nodeTimeout))
+			s.nodeTimeout = 0
+		}),
+		plant: func(s *site) Fault {
+			s.addEvent(table{"do": pick(s, "kill", "crash-host"), "node": s.node()})
+			return Fault{Culprits: blame(node(s.node())), Rules: s.hastyRetries(), harms: failsOver}
+		}},
+	{name: "lost-slots", rules: "slot-unassigned", obvious: true,
+		prepare: all(failover, noEvents),
+		plant: func(s *site) Fault {
+			first := s.below(10_000)
+			s.addEvent(table{"do": "delslots", "node": "all", "slots": fmt.Sprint(first, "-", first+whole(s.between(10, 3000)))})
+			return Fault{harms: failsWith("CLUSTERDOWN")}
+		}},
+	{name: "monitor", rules: "monitor", single: true,
+		prepare: all(plainClient, noThreads, noEvents, func(s *site) {
+			s.profile, s.speed, s.primaries = "round-100k", s.between(0.02, 0.04), 3
+			s.rate = s.between(0.3, 0.45) / s.getTime()
+		}),
+		plant: func(s *site) Fault {
+			s.set("node.costs.monitor", duration(s.between(1.1, 1.5)*s.severity*s.speed/nodeIn(s.healthy, s.node()).Commands))
+			s.addEvent(table{"do": "monitor", "node": s.node()})
+			return Fault{Culprits: blame(node(s.node())), harms: s.missesP99()}
+		}},
+	{name: "stale-map", rules: "stale-slot-map", obvious: true,
+		prepare: all(failover, func(s *site) {
+			s.library, s.seconds = "lettuce@6.8", 3*s.seconds
+			s.set("client.deadline", "500ms")
+		}),
+		plant: func(s *site) Fault {
+			s.addEvent(table{"do": "kill", "node": s.node()})
+			return Fault{harms: func(run *result.Strategy) bool {
+				return run.Control != nil && run.Control.Uncovered == 0 && run.Control.Promotions.Mean > 0 && failsAtEnd(run)
+			}}
+		}},
+	{name: "slow-command", rules: "stall", single: true, pairs: true,
+		prepare: noEvents,
+		plant: func(s *site) Fault {
+			name := s.addEvent(table{"do": pick(s, "slow-command", "stall"), "node": s.node(),
+				"block_time": duration(max(s.blockTime(), s.between(0.2, 0.4)*s.seconds))})
+			return Fault{Culprits: blame(node(s.node()), event(name)), harms: s.delays(s.node())}
+		}},
+	{name: "false-failover", rules: "false-failover stall", obvious: true,
+		prepare: failover,
+		plant: func(s *site) Fault {
+			name := s.addEvent(table{"do": "slow-command", "node": s.node(), "block_time": duration(2*s.nodeTimeout + 1.2)})
+			return Fault{Culprits: blame(node(s.node()), event(name)), harms: failsOver}
+		}},
+	{name: "flush", rules: "flush", single: true,
+		prepare: func(s *site) {
+			s.version, s.speed, s.noEvents = pick(s, "redis-6.2", "redis-7.0", "redis-7.2"), s.between(0.02, 0.06), true
+		},
+		plant: func(s *site) Fault {
+			const perKey = 0.86e-6 // CPU seconds
+			keys := max(s.blockTime(), s.between(0.2, 0.4)*s.seconds) * s.speed / perKey * float64(s.primaries)
+			s.addWorkload(table{"keys": s.name() + ":%d", "count": whole(keys), "mix": table{"get": 1}, "rate": "10/s"})
+			name := s.addEvent(table{"do": "flushall", "node": s.node()})
+			return Fault{Culprits: blame(node(s.node()), event(name)), harms: s.missesP99(), cure: settings{{"event." + name + ".async", true}}}
+		}},
+	{name: "retry-storm", rules: "retry-storm", obvious: true,
+		prepare: all(plainClient, noThreads, func(s *site) {
+			s.profile, s.speed, s.primaries, s.seconds, s.noEvents = "round-100k", s.between(0.01, 0.02), 3, 5, true
+			s.rate = 3 * s.between(0.35, 0.45) / s.getTime()
+		}),
+		plant: func(s *site) Fault {
+			s.setAll("client", table{"timeout": "100ms", "retries": pick(s, 4, 5, 6), "retry_on": []string{"TIMEOUT"},
+				"connections": 1, "pipelined": true})
+			s.addEvent(table{"do": "stall", "node": s.node(), "block_time": duration(s.between(0.4, 0.6) * s.severity)})
+			return Fault{harms: failsAtEnd}
+		}},
+	{name: "resync-loop", rules: "resync-loop", obvious: true,
+		prepare: all(failover, func(s *site) { s.seconds, s.rate, s.noEvents = 20, 200, true }),
 		plant: func(s *site) Fault {
 			replica, size := fmt.Sprintf("replica %d.0", s.victim), s.between(50e3, 100e3)
-			s.addWorkload(table{"keys": "{" + s.nameOn(s.victim, "-") + "}:%d", "count": 100, "mix": table{"set": 1}, "value_size": byteSize(size), "rate": "100/s"})
+			s.addWorkload(table{"keys": "{" + s.nameOn(s.victim, "-") + "}:%d", "count": 100, "mix": table{"set": 1}, "value_size": byteSize(size),
+				"rate": "100/s"})
 			s.setAll("node", table{"extra_data": "1GB", "snapshot_rate": "100MB/s", "repl_diskless_sync_delay": "0s", "repl_backlog_size": "1MB",
 				"client_output_buffer_limit_replica": byteSize(size * s.between(100, 200))})
 			s.addEvent(table{"do": "disconnect-replica", "node": replica, "for": "1s"})
 			s.require("full_resyncs", "", 2)
 			return Fault{Culprits: blame(node(replica), node(s.node())), harms: s.objectives[2].isClearlyMissed}
 		}},
-	{name: "packet-loss", rules: "slow-network", prepare: fastNodes, plant: func(s *site) Fault {
-		t := pick(s, table{"loss": round(s.between(0.1, 0.3))}, table{"latency": duration(s.blockTime())})
-		t["do"], t["node"], t["from"] = "degrade-link", s.node(), "clients"
-		return Fault{Culprits: blame(node(s.node()), event(s.addEvent(t))), harms: s.missesP99()}
-	}},
-	{name: "big-key-migration", rules: "migration", prepare: all(fastNodes, func(s *site) { s.seconds, s.smallData, s.noEvents = 3, true, true }), plant: func(s *site) Fault {
-		name := s.keyOn(s.victim)
-		s.addWorkload(table{"keys": []string{name}, "mix": table{"hget": 1}, "elements": whole(s.between(5e5, 1e6) * s.severity), "value_size": "20B",
-			"rate": "5/s"})
-		move := s.addEvent(table{"do": "move-slots", "key": name, "node": primary(s.bystander())})
-		return Fault{Culprits: blame(key(name), event(move), slotOf(name)), harms: s.missesP99()}
-	}},
-	{name: "multi-key-migration", rules: "migration", prepare: all(fastNodes, plainClient, noEvents, func(s *site) { s.seconds = 3 }), obvious: true, plant: func(s *site) Fault {
-		tag := s.nameOn(s.victim, "-")
-		s.addWorkload(table{"kind": "batch", "command": pick(s, "eval", "mget"), "keys": "{" + tag + "}:%d", "size": pick(s, 2, 3),
-			"count": whole(s.between(1, 2) * s.severity / s.latency), "rate": perSecond(s.between(0.15, 0.3) * s.rate)})
-		move := s.addEvent(table{"do": "move-slots", "key": "{" + tag + "}", "node": primary(s.bystander())})
-		return Fault{Culprits: blame(event(move), Subject{"tag", tag}, slotOf(tag)), harms: failsWith("TRYAGAIN"),
-			cure: settings{{"event." + move + ".batch_size", 10_000}}}
-	}},
+	{name: "packet-loss", rules: "slow-network",
+		prepare: fastNodes,
+		plant: func(s *site) Fault {
+			t := pick(s, table{"loss": round(s.between(0.1, 0.3))}, table{"latency": duration(s.blockTime())})
+			t["do"], t["node"], t["from"] = "degrade-link", s.node(), "clients"
+			return Fault{Culprits: blame(node(s.node()), event(s.addEvent(t))), harms: s.missesP99()}
+		}},
+	{name: "big-key-migration", rules: "migration",
+		prepare: all(fastNodes, func(s *site) { s.seconds, s.smallData, s.noEvents = 3, true, true }),
+		plant: func(s *site) Fault {
+			name := s.keyOn(s.victim)
+			s.addWorkload(table{"keys": []string{name}, "mix": table{"hget": 1}, "elements": whole(s.between(5e5, 1e6) * s.severity),
+				"value_size": "20B",
+				"rate":       "5/s"})
+			move := s.addEvent(table{"do": "move-slots", "key": name, "node": primary(s.bystander())})
+			return Fault{Culprits: blame(key(name), event(move), slotOf(name)), harms: s.missesP99()}
+		}},
+	{name: "multi-key-migration", rules: "migration", obvious: true,
+		prepare: all(fastNodes, plainClient, noEvents, func(s *site) { s.seconds = 3 }),
+		plant: func(s *site) Fault {
+			tag := s.nameOn(s.victim, "-")
+			s.addWorkload(table{"kind": "batch", "command": pick(s, "eval", "mget"), "keys": "{" + tag + "}:%d", "size": pick(s, 2, 3),
+				"count": whole(s.between(1, 2) * s.severity / s.latency), "rate": perSecond(s.between(0.15, 0.3) * s.rate)})
+			move := s.addEvent(table{"do": "move-slots", "key": "{" + tag + "}", "node": primary(s.bystander())})
+			return Fault{Culprits: blame(event(move), Subject{"tag", tag}, slotOf(tag)), harms: failsWith("TRYAGAIN"),
+				cure: settings{{"event." + move + ".batch_size", 10_000}}}
+		}},
 }
 
 // failover prepares a run that is long enough for a failover, with a client that finds the new primary.

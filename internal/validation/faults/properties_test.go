@@ -41,7 +41,7 @@ var edits = []edit{
 
 // comment ends each line with a comment that looks as if it meant something.
 func comment(file string) string {
-	remarks := []string{"measured in production", "TODO: nobody has measured this", "a guess", "hot key on primary 0", "utilization < 50%"}
+	remarks := []string{"TODO: nobody has measured this hot key", "a guess for primary 0, at a utilization < 50%"}
 	lines := strings.Split(file, "\n")
 	for i := range lines {
 		lines[i] += " # " + remarks[i%len(remarks)]
