@@ -220,7 +220,9 @@ var resourceClaims = []claim{
 	}},
 	{`runs out of burst credits at #`, func(f *facts) []bounds { return is(f.node.CreditRunsOutS) }},
 	{`# of the requests cross`, func(f *facts) []bounds {
-		return []bounds{about(f.Cost.ClientZoneBytes/(float64(f.Cost.BytesPerOp)*f.Throughput.Mean), 0.1)}
+		// The primaries are spread over the zones as evenly as their number allows.
+		zones, primaries := f.setting("cluster.zones"), f.count(isPrimary)
+		return []bounds{{0.95 - math.Ceil(primaries/zones)/primaries, 1.05 - math.Floor(primaries/zones)/primaries}}
 	}},
 	{`throttled in # of CFS periods`, func(f *facts) []bounds {
 		f.alike = func(n *result.Node) bool { return n.ThrottledPeriods > 0 }
@@ -293,6 +295,7 @@ var clientClaims = []claim{
 		q := workloadIn(f.Strategy, f.names[0]).Queue
 		return is(q.Throughput, q.Offered, q.Utilization)
 	}},
+	{`consumers of ~ are # busy`, func(f *facts) []bounds { return is(workloadIn(f.Strategy, f.names[0]).Queue.Utilization) }},
 	{`ends with # waiting jobs`, func(f *facts) []bounds {
 		return []bounds{about(workloadIn(f.Strategy, f.culprit()).Queue.DepthMax, 0.1)}
 	}},

@@ -42,13 +42,14 @@ var clientKinds = []kind{
 				cure: settings{{"workload." + w + ".think_time", "exponential(" + duration(10*workers*s.getTime()) + ")"}}}
 		}},
 	{name: "idle-polling", rules: "polling", waste: true, single: true,
-		prepare: all(fastNodes, plainClient),
+		prepare: all(plainClient, noThreads, slowNodes),
 		plant: func(s *site) Fault {
-			name, workers, rate := s.keyOn(s.victim), s.between(20, 100), s.between(3, 5)*s.healthy.Throughput.Mean
+			name, workers, rate, owner := s.keyOn(s.victim), s.between(20, 100), s.between(0.2, 0.4)*s.severity*s.peak(), s.node()
 			w := s.addWorkload(table{"keys": []string{name}, "type": "list", "mix": table{"rpop": 1}, "workers": whole(workers),
 				"think_time": "exponential(" + duration(workers/rate) + ")"})
 			return Fault{Culprits: blame(key(name), workload(w)), harms: func(run *result.Strategy) bool {
-				return orZero(workloadIn(run, w)).Throughput > 2*s.healthy.Throughput.Mean && countNodes(run, isSaturated) == 0
+				busy := nodeIn(run, owner).Utilization
+				return busy > nodeIn(s.healthy, owner).Utilization+0.25 && busy < 0.85
 			}}
 		}},
 	{name: "instant-retries", rules: "instant-retries", obvious: true,
