@@ -29,7 +29,7 @@ func ExplainLimit(c *result.StrategyCapacity) string {
 		return "Higher loads are too large to simulate"
 	case s == nil:
 		return ""
-	case t != nil && t.Verdict == result.Inconclusive && t.Reason != result.ReasonLowerBound:
+	case t != nil && t.Verdict == result.Inconclusive && !t.AtLeast:
 		varies := "The result varies by seed, with a mean of " + formatValue(*t)
 		return strings.TrimSuffix(strings.TrimSpace(varies+". "+describeCause(s)), ".")
 	case t != nil && t.Quantity.Metric == "memory.needed":

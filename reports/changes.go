@@ -156,7 +156,7 @@ func metricsTable(c *result.Changes) text.Table {
 		for _, m := range s.Metrics {
 			if !isNoise(&m) {
 				t.Add(s.Name, metricLabel(m.Metric), formatMean(m.Metric, m.Unit, m.Before), formatMean(m.Metric, m.Unit, m.After),
-					formatChange(&m), changeLabel(&m))
+					text.Change(float64(m.Change)), changeLabel(&m))
 			}
 		}
 	}
@@ -192,20 +192,6 @@ func metricUnit(metric, unit string) text.Unit {
 		return text.Rate
 	}
 	return text.UnitOf(unit)
-}
-
-// formatChange formats a relative change, such as "+12%" or "2.50x".
-func formatChange(m *result.MetricChange) string {
-	change := float64(m.Change)
-	switch {
-	case !text.Finite(change):
-		return "new"
-	case change >= 1:
-		return text.Ratio(1+change) + "x"
-	case change < 0:
-		return "-" + text.Percent(-change)
-	}
-	return "+" + text.Percent(change)
 }
 
 func changeLabel(m *result.MetricChange) string {

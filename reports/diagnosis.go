@@ -113,8 +113,6 @@ func remainingCause(s, ref *result.Strategy) string {
 	return "the cause is still " + c.Title
 }
 
-func formatSeconds(s float64) string { return text.Micros.Short(s * 1e6) }
-
 // triggerPhrases says what each scenario action does to its subject. The first phrase is for a
 // singular subject and the second for a plural one.
 var triggerPhrases = map[string][2]string{
@@ -150,7 +148,7 @@ func triggerClause(s *result.Strategy, t *result.Trigger, nodes int) string {
 	if phrase != "" && subject != "" {
 		msg = fmt.Sprintf(phrase, subject)
 	}
-	if msg += " at " + formatSeconds(t.AtS); t.Varies {
+	if msg += " at " + text.Seconds(t.AtS); t.Varies {
 		msg += " in the first run"
 	}
 	return msg
@@ -164,7 +162,7 @@ func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
 		what = triggerClause(s, &f.Trigger, 0) + ", followed by " + text.Plural(float64(f.Others), "more fault")
 	}
 	var course string
-	switch took := formatSeconds(f.RecoveryS); {
+	switch took := text.Seconds(f.RecoveryS); {
 	case !f.Recovered && f.UnrecoveredSeeds < s.Seeds:
 		course = fmt.Sprintf("in %d of %d runs, service has not recovered when the run ends %s later", f.UnrecoveredSeeds, s.Seeds, took)
 	case !f.Recovered:
@@ -249,5 +247,5 @@ func failureBreakdown(r *result.Result) doc.Block {
 }
 
 func formatPeriod(p result.Period) string {
-	return formatSeconds(p.FromS) + " to " + formatSeconds(p.ToS)
+	return text.Seconds(p.FromS) + " to " + text.Seconds(p.ToS)
 }

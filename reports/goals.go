@@ -91,7 +91,7 @@ func thresholdGoal(r *result.Result, q result.Quantity) Goal {
 		g.Unit, g.IsTime = metricUnit(q.Metric, t.Unit), t.Unit == "us"
 		v := g.Readings[t.Strategy]
 		v.Value, v.Text, v.Fails = t.Mean(), formatValue(t), v.Fails || t.Verdict == result.Fail
-		if v.AtLeast = v.AtLeast || t.Reason == result.ReasonLowerBound; v.AtLeast {
+		if v.AtLeast = v.AtLeast || t.AtLeast; v.AtLeast {
 			v.Text = "over " + v.Text
 		}
 		if limit := float64(t.Limit); t.IsLimit && text.Finite(limit) {

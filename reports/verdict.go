@@ -345,11 +345,11 @@ func workingLines(group []*result.Strategy) (lines []doc.Line) {
 func describePostponement(s *result.Strategy) string {
 	for _, f := range s.Accounting.Failures {
 		if f.Rule == result.OutOfMemory && f.Operations > 0 {
-			return "memory is full again at " + formatSeconds(f.Period.FromS)
+			return "memory is full again at " + text.Seconds(f.Period.FromS)
 		}
 	}
 	if n := s.FirstToFill(); n != nil {
-		return "the data keeps growing, and at this rate memory is full again at " + formatSeconds(n.MemoryFullS)
+		return "the data keeps growing, and at this rate memory is full again at " + text.Seconds(n.MemoryFullS)
 	}
 	return "output buffers are still growing when the run ends"
 }

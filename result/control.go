@@ -104,13 +104,14 @@ type Threshold struct {
 	Value   Number    `json:"value"` // mean over seeds
 	Verdict Verdict   `json:"verdict"`
 	CI95    [2]Number `json:"ci95"`
-	Unit    string    `json:"unit"`            // "us", "/s", "%", "B", "B/s", or empty for a plain number
-	Reason  string    `json:"reason"`          // optional explanation, such as why the verdict is inconclusive
-	N       int       `json:"n"`               // number of seeds in Value
-	Never   bool      `json:"never,omitzero"`  // the event never happened, so Value is unknown
-	Line    int       `json:"line,omitzero"`   // line in the scenario file
-	Limit   Number    `json:"limit"`           // what Value is compared with, in the same unit; unknown for "never"
-	IsLimit bool      `json:"is_slo,omitzero"` // it is a service-level objective, such as "p99 < 5ms"
+	Unit    string    `json:"unit"`              // "us", "/s", "%", "B", "B/s", or empty for a plain number
+	Reason  string    `json:"reason"`            // optional explanation, such as why the verdict is inconclusive
+	N       int       `json:"n"`                 // number of seeds in Value
+	Never   bool      `json:"never,omitzero"`    // the event never happened, so Value is unknown
+	AtLeast bool      `json:"at_least,omitzero"` // inconclusive because the run ended first, so Value is only a lower bound
+	Line    int       `json:"line,omitzero"`     // line in the scenario file
+	Limit   Number    `json:"limit"`             // what Value is compared with, in the same unit; unknown for "never"
+	IsLimit bool      `json:"is_slo,omitzero"`   // it is a service-level objective, such as "p99 < 5ms"
 }
 
 // Mean returns the measured value with its confidence interval.
@@ -127,10 +128,6 @@ const (
 	Fail         Verdict = "fail"
 	Inconclusive Verdict = "inconclusive"
 )
-
-// ReasonLowerBound is the [Threshold.Reason] of a threshold that is inconclusive because the run
-// ended first, so that the measured value is only a lower bound.
-const ReasonLowerBound = "only a lower bound: still in progress when the run ended"
 
 // A RunEvent is one event in the timeline of a run.
 type RunEvent struct {

@@ -103,7 +103,7 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	to.timing = fmt.Sprintf("%s: tried %s in %.1f s\n", text.Key(file),
 		english.Plural(len(a.Mitigations), "mitigation", ""), time.Since(start).Seconds())
 	open := slices.IndexFunc(a.Result.Thresholds,
-		func(t result.Threshold) bool { return t.Reason == result.ReasonLowerBound })
+		func(t result.Threshold) bool { return t.AtLeast })
 	switch {
 	case !errors.Is(err, advice.ErrNoProblem):
 	case open >= 0:

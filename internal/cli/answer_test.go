@@ -100,7 +100,9 @@ func TestChartsInReadme(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, chart := range plots.ForResult(r)[:2] {
+	charts := plots.ForResult(r)
+	for _, name := range []string{"throughput", "p99"} {
+		chart := charts[slices.IndexFunc(charts, func(c *plots.Chart) bool { return c.Name == name })]
 		svg, err := chart.SVG()
 		if err != nil {
 			t.Fatal(err)

@@ -11,12 +11,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
 
 	"hotslot/internal/experiment"
 	"hotslot/internal/outdir"
 	"hotslot/internal/scenario"
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 
@@ -86,7 +86,7 @@ func (b *batch) runPart(ctx context.Context) error {
 		if err != nil {
 			return b.fail(err)
 		}
-		fmt.Fprintf(b.notes(), "%s: saved %s to %s\n", b.files[i], english.Plural(len(p.Runs), "run", "runs"), path)
+		fmt.Fprintf(b.notes(), "%s: saved %s to %s\n", b.files[i], text.Plural(len(p.Runs), "run"), path)
 	}
 	return nil
 }

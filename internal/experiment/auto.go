@@ -59,7 +59,7 @@ func (e *experiment) undecided() (open []string) {
 	paired := e.samplesFor(e.finishedSeeds())
 	for _, t := range e.scenario.Thresholds {
 		measured := e.judge(t, paired)
-		unknown := math.IsNaN(float64(measured.Value)) || math.IsNaN(float64(measured.Limit)) || measured.Reason == result.ReasonLowerBound
+		unknown := math.IsNaN(float64(measured.Value)) || math.IsNaN(float64(measured.Limit)) || measured.AtLeast
 		if measured.Verdict == result.Inconclusive && !unknown {
 			open = append(open, fmt.Sprintf("%s for %s", t.Expr, t.Strategy))
 		}

@@ -415,7 +415,8 @@ func (e *experiment) judge(t scenario.Threshold, paired [][]*sample) result.Thre
 		undecided = undecided || measured.Verdict == result.Pass && e.judgeAsMeasured(worst, paired).Verdict != result.Pass
 	}
 	if undecided {
-		measured.Verdict, measured.Reason = result.Inconclusive, result.ReasonLowerBound
+		measured.Verdict, measured.AtLeast = result.Inconclusive, true
+		measured.Reason = "only a lower bound: still in progress when the run ended"
 	}
 	return measured
 }

@@ -84,7 +84,7 @@ func (s search) maxThroughputChart() *Chart {
 		}
 		factor := float64(c.Factor[0])
 		rows[i].value, rows[i].valueText = result.One(float64(c.Rate[0])), maxThroughput(c)
-		rows[i].note, rows[i].alert = text.Factor(factor)+" the load", factor < 1
+		rows[i].note, rows[i].alert = text.Ratio(factor)+"x the load", factor < 1
 		if at := slices.IndexFunc(c.Curve, func(p result.LoadPoint) bool { return p.Factor == factor }); at >= 0 {
 			if p := c.Curve[at]; p.Offered >= 0.95*p.Rate { // open loop
 				rows[i].reference = p.Offered / factor

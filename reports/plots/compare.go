@@ -22,11 +22,11 @@ var comparedMetrics = []comparedMetric{
 	{"throughput", "throughput", "Throughput", text.Rate.Short, false, true},
 	{"p99", "p99", "P99 latency", text.Micros.Short, true, true},
 	{"p50", "p50", "Median latency", text.Micros.Short, true, false},
-	{"errors.rate", "errors", "The error rate", formatPercent, false, false},
-	{"node.utilization.max", "cpu", "The busiest primary's CPU", formatPercent, false, false},
+	{"errors.rate", "errors", "The error rate", text.Percent, false, false},
+	{"node.utilization.max", "cpu", "The busiest primary's CPU", text.Percent, false, false},
 	{"outage.longest", "outage", "The longest outage", text.Micros.Short, false, false},
 	{"lost_writes", "lost-writes", "The number of lost writes", text.Compact.Short, false, false},
-	{"stale.rate", "stale-reads", "The stale read rate", formatPercent, false, false},
+	{"stale.rate", "stale-reads", "The stale read rate", text.Percent, false, false},
 }
 
 // ForChanges returns before-and-after charts for a comparison: "throughput",
@@ -109,30 +109,20 @@ func (m comparedMetric) formatChange(mc result.MetricChange) string {
 
 func changeNote(mc result.MetricChange) string {
 	change := float64(mc.Change)
-	var amount string
-	switch {
+	switch amount := text.Change(change); {
 	case mc.Verdict == result.IsSame:
 		return "unchanged"
 	case mc.Verdict == result.IsUnclear && math.Abs(change) < 0.001:
 		return "about the same"
-	case !text.Finite(change):
-		amount = "new"
-	case change >= 1:
-		amount = text.Factor(1 + change)
-	case change < 0:
-		amount = "−" + formatPercent(-change)
-	default:
-		amount = "+" + formatPercent(change)
-	}
-	switch {
 	case mc.Verdict == result.IsUnclear:
 		return amount + ", inconclusive"
 	case mc.Verdict == result.FollowsOfferedLoad:
 		return amount + ", follows the load"
 	case mc.Verdict == result.IsWorse && mc.WithinTolerance:
 		return amount + ", allowed"
+	default:
+		return amount + ", " + string(mc.Verdict)
 	}
-	return amount + ", " + string(mc.Verdict)
 }
 
 // changeFinding completes a sentence that starts with the name of a metric.

@@ -27,7 +27,7 @@ func TestChanges(t *testing.T) {
 	c := findChart(t, charts, "throughput")
 	checkTitle(t, c, "Throughput got worse for a")
 	findLabel(t, c, "200k → 100k ops/s")
-	if l := findLabel(t, c, "−50%, worse"); l.style.color != red {
+	if l := findLabel(t, c, "-50%, worse"); l.style.color != red {
 		t.Errorf("a regression has color %v, want red", l.style.color)
 	}
 	before := findShapes(c, pen{color: tint(fill(0).color, 0.35)})[0]

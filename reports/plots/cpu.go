@@ -55,7 +55,7 @@ func (r *run) cpuChart() *Chart {
 	for i, s := range r.strategies {
 		set := newNodeSet(s.Nodes)
 		sets[i], maxNodes, peak = set, max(maxNodes, len(s.Nodes)), max(peak, set.busiest.Utilization)
-		rows[i] = row{name: s.Name, winner: s.Name == r.winner, valueText: formatPercent(set.busiest.Utilization), note: set.busiest.ID, alert: isHot(set.busiest)}
+		rows[i] = row{name: s.Name, winner: s.Name == r.winner, valueText: text.Percent(set.busiest.Utilization), note: set.busiest.ID, alert: isHot(set.busiest)}
 		if s.Members > 0 {
 			rows[i].note = "busiest thread" // a data grid's "primaries" are the threads of its members
 		}
@@ -81,8 +81,8 @@ func (r *run) cpuChart() *Chart {
 // cpuTitle returns the chart's title. first holds the nodes of the first row.
 func (r *run) cpuTitle(rows []row, first nodeSet, peak float64) string {
 	if len(rows) == 1 && first.isSkewed {
-		return fmt.Sprintf("%s runs at %s CPU while its peers average %s", text.Capitalize(rows[0].note), formatPercent(peak),
-			formatPercent(first.peerUtilization))
+		return fmt.Sprintf("%s runs at %s CPU while its peers average %s", text.Capitalize(rows[0].note), text.Percent(peak),
+			text.Percent(first.peerUtilization))
 	}
 	return r.title(r.goal("cpu", "the busiest node's CPU", text.Share, func(s strategy) result.Mean {
 		return result.One(text.Round(newNodeSet(s.Nodes).busiest.Utilization, 2))

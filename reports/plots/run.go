@@ -106,7 +106,7 @@ func (s strategy) failure() string {
 	case s.Diagnosis.Has(result.NothingSucceeds):
 		return "no operation succeeds"
 	case s.Diagnosis.Has(result.OperationsFail):
-		return formatPercent(s.Errors.Rate) + " of operations fail"
+		return text.Percent(s.Errors.Rate) + " of operations fail"
 	case s.Diagnosis.Has(result.LostWrites):
 		return "loses writes"
 	}
@@ -139,7 +139,7 @@ func (r *run) throughputRows() []row {
 		case s.servesLoad():
 			rows[i].note, rows[i].alert = "keeps up", false
 		case served < 0.995:
-			rows[i].note = formatPercent(1-served) + " short"
+			rows[i].note = text.Percent(1-served) + " short"
 		default:
 			rows[i].note = "overloaded"
 		}
@@ -185,9 +185,9 @@ func (r *run) throughputTitle(rows []row) string {
 	case closest >= 0.98: // nearly all operations are served, but some fail or a queue grows
 		return "No strategy keeps up with " + load
 	case len(rows) == 1:
-		return fmt.Sprintf("%s serves %s of %s", rows[0].name, formatPercent(closest), load)
+		return fmt.Sprintf("%s serves %s of %s", rows[0].name, text.Percent(closest), load)
 	}
-	return fmt.Sprintf("No strategy keeps up with %s; at most %s is served", load, formatPercent(closest))
+	return fmt.Sprintf("No strategy keeps up with %s; at most %s is served", load, text.Percent(closest))
 }
 
 var outcomeNotes = map[result.Outcome]string{

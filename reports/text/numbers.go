@@ -247,6 +247,20 @@ func Span(seconds float64) string {
 // Factor formats a multiple, as in "1.5x".
 func Factor(f float64) string { return Count.Short(f) + "x" }
 
+// Change formats a relative change, where 0 is none, as in "+12%" or "2.50x". It returns "new"
+// if the change is not finite, because the old value was 0.
+func Change(change float64) string {
+	switch {
+	case !Finite(change):
+		return "new"
+	case change >= 1:
+		return Ratio(1+change) + "x"
+	case change < 0:
+		return "-" + Percent(-change)
+	}
+	return "+" + Percent(change)
+}
+
 // Integer formats the whole part of n with all its digits, as in "1,234,567".
 func Integer[T numeric](n T) string { return humanize.Comma(int64(n)) }
 

@@ -15,7 +15,10 @@ export function renderVerdict(content, baseline, bestFix) {
   const allPassed = result.thresholds.every(({ verdict }) => verdict === "pass");
   setChildren(byId("warning"), content.partial, !allPassed && ` Thresholds: ${content.threshold_summary}.`);
 
-  setChildren(byId("headline"), highlightKey(headline, baseline.strategy.diagnostics?.[0]?.subjects?.find((s) => s.kind === "key")?.name));
+  setChildren(
+    byId("headline"),
+    highlightKey(headline, baseline.strategy.diagnostics?.[0]?.subjects?.find((s) => s.kind === "key")?.name),
+  );
   byId("headline").hidden = !headline;
   byId("headline").classList.toggle("long", headline.length > 44);
   byId("mechanism").textContent = mechanism;

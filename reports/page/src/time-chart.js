@@ -4,7 +4,7 @@ import { el } from "./dom.js";
 import { formatBytes, formatCount, formatMicros, formatPercent, formatRate, trimZeros } from "./format.js";
 import { linearAxis, linearScale, linePath, logAxis, logScale } from "./scales.js";
 import { em, gridLines, line, svg } from "./svg.js";
-import { mean } from "./util.js";
+import { mean, sum } from "./util.js";
 
 /**
  * @typedef {object} TimeChart
@@ -80,6 +80,20 @@ export function latencyChart(runs) {
     })),
     limit: p99Threshold && { name: "threshold", value: p99Threshold },
   };
+}
+
+/** Returns the chart of jobs that wait for a consumer, or null if the main run has no job queues. */
+export function backlogChart(runs) {
+  const lines = runs.map((run) => {
+    const queues = run.strategy.workloads.map(({ queue }) => queue?.depths).filter(Boolean);
+    const points = (queues[0] ?? []).map((_, i, { length }) => [
+      ((i + 1) / length) * run.totalSeconds,
+      run.slowdown * sum(queues.map((depths) => depths[i])),
+    ]);
+    return { name: run.label, color: run.color, points };
+  });
+  const format = (jobs) => formatCount(Math.round(jobs));
+  return lines[0].points.length > 0 ? { title: "Waiting jobs", format, lines } : null;
 }
 
 /** Returns the chart for a reports.ResourceChart of a run. */

@@ -2,6 +2,7 @@ import { el, setChildren } from "./dom.js";
 import { chartWidth, em } from "./svg.js";
 import { TimeAxis } from "./time-axis.js";
 import {
+  backlogChart,
   describeValue,
   drawTimeChart,
   errorChart,
@@ -39,6 +40,7 @@ export class Timeline {
     const resources = run.resources.filter((r) => r.view === view).map((r) => resourceChart(run, r));
     const hasErrors = runs.some(({ series }) => series.errors.some(Boolean));
     const symptoms = [
+      backlogChart(runs),
       view !== "cpu" && throughputChart(runs),
       hasErrors && errorChart(runs),
       latencyChart(runs),

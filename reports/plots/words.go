@@ -8,18 +8,6 @@ import (
 	"hotslot/result"
 )
 
-// formatPercent formats a fraction, as in "88%". It never rounds up to 100% from
-// below 99.95%, which would hide a shortfall.
-func formatPercent(fraction float64) string {
-	switch {
-	case fraction == 0:
-		return "0%"
-	case fraction >= 0.995 && fraction < 0.9995:
-		return fmt.Sprintf("%.1f%%", 100*fraction)
-	}
-	return text.Percent(fraction)
-}
-
 // subject returns the start of a sentence about some strategies, with the verb
 // in agreement: "a serves", "a and b serve" or "3 of 7 strategies serve".
 func subject(names []string, total int, singular, plural string) string {
