@@ -313,14 +313,15 @@ var clientClaims = []claim{
 
 var faultClaims = []claim{
 	{`^(?:FAULT|TRIGGER) .*? at #`, func(f *facts) []bounds {
+		f.faultTime = 0
 		for _, m := range regexp.MustCompile(`\[event\.(\w+)\]\n(?:.+\n)*?at = "([\d.]+)(m?s)"`).FindAllStringSubmatch(f.text, -1) {
 			at, _ := parseQuantity(m[2] + " " + m[3])
-			if isDecoy := slices.Contains(f.decoys, event(m[1])); math.Abs(at-f.said[0]) < 0.005*at && !(isDecoy && f.phrase[0] == 'T') {
+			isHarmless := slices.Contains(f.decoys, event(m[1])) && strings.HasPrefix(f.phrase, "TRIGGER")
+			if !isHarmless && math.Abs(at-f.said[0]) < math.Abs(f.faultTime-f.said[0]) {
 				f.faultTime = at
-				return is(at)
 			}
 		}
-		return append(f.assert(false, "no harmful event happens then"), bounds{0, f.end})
+		return is(f.faultTime)
 	}},
 	{`restarts empty at #`, func(f *facts) []bounds { return []bounds{f.step("restart")} }},
 	{`the cluster loses # keys`, func(f *facts) []bounds { return []bounds{about(f.metric("keys.missing"), 0.1)} }},

@@ -142,7 +142,7 @@ func choose(r *rng, name string) []kind {
 		return only(func(k kind) bool { return k.name == name })
 	}
 	first := pick(r, only(func(k kind) bool { return k.pairs })...)
-	return []kind{first, pick(r, only(func(k kind) bool { return k.local && k.name != first.name })...)}
+	return []kind{first, pick(r, only(func(k kind) bool { return k.local })...)}
 }
 
 // attempt draws one cluster and plants the faults in it. It returns nil if the cluster is not
@@ -161,7 +161,7 @@ func attempt(ctx context.Context, r *rng, name string) (*Case, error) {
 	hideSLO := s.oneIn(4) && !slices.ContainsFunc(chosen, func(k kind) bool { return !k.obvious })
 	step := 1.7 // factor by which the severity rises while the fault does no harm
 	if s.mild = !hideSLO && len(chosen) == 1 && s.oneIn(3); s.mild {
-		s.severity, step = 0.6, 1.3
+		s.severity, step = 0.5, 1.35
 	}
 	for range maxSeverities {
 		c := s.clone().plant(chosen, hideSLO)

@@ -101,6 +101,15 @@ var failureKinds = []kind{
 			s.addEvent(table{"do": pick(s, "kill", "crash-host"), "node": s.node()})
 			return Fault{Culprits: blame(node(s.node())), Rules: s.hastyRetries(), harms: failsOver}
 		}},
+	{name: "rolling-restart", rules: "node-down replication-lag", obvious: true,
+		prepare: all(failover, noEvents, func(s *site) {
+			s.primaries, s.replicas, s.nodeTimeout, s.seconds, s.rate = 3, 1, 0.5, 30, 200
+			s.setAll("node", table{"appendonly": true, "repl_diskless_sync_delay": "0s"})
+		}),
+		plant: func(s *site) Fault {
+			s.addEvent(table{"do": "rolling-restart", "handover": false, "downtime": duration(s.between(2.5, 3.5))})
+			return Fault{Rules: s.hastyRetries(), harms: failsOver}
+		}},
 	{name: "lost-slots", rules: "slot-unassigned", obvious: true,
 		prepare: all(failover, noEvents),
 		plant: func(s *site) Fault {

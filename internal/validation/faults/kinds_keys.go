@@ -79,10 +79,10 @@ var keyKinds = []kind{
 	{name: "hot-key-script", rules: "hot-key slow-command", single: true, obvious: true, pairs: true, local: true,
 		prepare: slowNodes,
 		plant: func(s *site) Fault {
-			name, rate := s.keyOn(s.victim), s.between(0.05, 0.2)*s.peak()
+			name, rate := s.keyOn(s.victim), s.between(0.02, 0.06)*s.peak()
 			s.addWorkload(table{"keys": []string{name}, "mix": table{"evalsha": 1}, "script": []string{"get", "incr"}, "rate": perSecond(rate),
 				"script_time": duration(s.between(1.3, 2) * s.severity / rate * s.speed)})
-			s.addNeighbor(name, s.lightRate())
+			s.addNeighbor(name, min(2*rate, 3*s.lightRate()))
 			return Fault{Culprits: blame(key(name)), harms: s.overloads(s.node())}
 		}},
 	{name: "hot-key-spike", rules: "hot-key burst",
@@ -93,10 +93,19 @@ var keyKinds = []kind{
 				{"at": duration(start), "rate": perSecond(1.3 * s.excess())}, {"at": duration(start + 0.2*s.seconds), "rate": "5/s"}}})
 			return Fault{Culprits: blame(key(name)), harms: s.missesP99(), cure: localCache}
 		}},
+	{name: "hot-key-and-slow-script", rules: "hot-key slow-command", obvious: true,
+		prepare: all(slowNodes, noThreads),
+		plant: func(s *site) Fault {
+			hot, script, rate := s.nameOn(s.victim, ":"), s.nameOn(s.victim, ":"), s.between(0.01, 0.05)*s.peak()
+			s.addWorkload(table{"keys": []string{hot}, "mix": table{"get": 1}, "rate": perSecond(s.excess() / 2)})
+			s.addWorkload(table{"keys": []string{script}, "mix": table{"evalsha": 1}, "rate": perSecond(rate),
+				"script_time": duration(s.between(0.6, 0.9) * s.severity / rate * s.speed)})
+			return Fault{Culprits: blame(key(hot), key(script)), harms: s.overloads(s.node())}
+		}},
 	{name: "warm-keys", rules: "hot-key", obvious: true, pairs: true,
 		prepare: slowNodes,
 		plant: func(s *site) Fault {
-			n, total, owners := min(s.primaries, pick(s, 2, 3, 3, 4)), s.excess(), *slots.Even(s.primaries)
+			n, total, owners := min(s.primaries+1, pick(s, 2, 3, 3, 4, 5)), s.excess(), *slots.Even(s.primaries)
 			f := Fault{harms: s.overloads(s.node())}
 			for i := range n {
 				name := s.nameOn(s.victim, ":")

@@ -16,6 +16,21 @@ var loadKinds = []kind{
 				return countNodes(run, func(n *result.Node) bool { return n.Role == "primary" && isSaturated(n) }) == n && fallsBehind(run)
 			}}
 		}},
+	{name: "rising-load", rules: "load", single: true,
+		prepare: all(fewSlowNodes, func(s *site) { s.seconds = 2 }),
+		plant: func(s *site) Fault {
+			peak := s.excess() * float64(s.primaries)
+			s.addWorkload(table{"keys": s.name() + ":%d", "count": 20_000, "mix": table{"get": 0.75, "set": 0.25}, "rate": perSecond(peak / 10),
+				"ramp": table{"to": perSecond(peak), "from": "0s", "over": duration(s.between(1, 2))}})
+			return Fault{Rules: []string{"burst"}, harms: s.missesP99()}
+		}},
+	{name: "on-off", rules: "burst", single: true,
+		prepare: all(fewSlowNodes, func(s *site) { s.seconds = 2 }),
+		plant: func(s *site) Fault {
+			w := s.addWorkload(table{"keys": s.name() + ":%d", "count": 20_000, "mix": table{"set": 1},
+				"rate": perSecond(1.5 * s.excess() * float64(s.primaries)), "on_off": table{"on": duration(s.between(0.05, 0.1)), "off": "600ms"}})
+			return Fault{Culprits: blame(workload(w)), harms: s.missesP99()}
+		}},
 	{name: "uneven-slots", rules: "uneven-slots", obvious: true,
 		prepare: slowNodes,
 		plant: func(s *site) Fault {

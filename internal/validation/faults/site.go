@@ -41,6 +41,7 @@ type design struct {
 	warmup, seconds            float64
 	nodeTimeout                float64 // in seconds; 0 for the default
 	rate                       float64 // of the ordinary workloads together, in ops/s; 0 derives it from the speed
+	busy                       bool    // the ordinary workloads take about half of the nodes' time, instead of a quarter or less
 	smallData                  bool    // the fault depends on the amount of data, so decoys must add little
 	onlyKeys                   bool    // a database or proxy rules out queues and channels
 	noEvents                   bool    // an event that is otherwise harmless could add to the fault
@@ -80,6 +81,9 @@ func newSite(r *rng, faults []kind) *site {
 	}
 	if len(faults) < 2 && !slices.ContainsFunc(faults, func(k kind) bool { return !k.single }) && s.oneIn(5) {
 		s.deployment, s.primaries, s.replicas = pick(s, "standalone", "sentinel"), 1, max(1, s.replicas)
+	}
+	if len(faults) == 0 && s.oneIn(3) {
+		slowNodes(s)
 	}
 	s.victim = s.below(s.primaries)
 	s.writeDesign()
@@ -144,8 +148,11 @@ func (s *site) peak() float64 {
 }
 
 // slowNodes lowers the speed until a few thousand commands per second saturate a node, which
-// keeps an overloaded run cheap.
-func slowNodes(s *site) { s.speed *= s.between(4000, 10_000) / s.peak() }
+// keeps an overloaded run cheap. One such cluster in three is already busy without the fault.
+func slowNodes(s *site) {
+	s.speed *= s.between(4000, 10_000) / s.peak()
+	s.busy = s.oneIn(3) && s.primaries <= 6
+}
 
 // fastNodes gives the nodes enough CPU that something else becomes the limit.
 func fastNodes(s *site) { s.speed = s.between(0.6, 1.5) }
@@ -170,7 +177,11 @@ func all(steps ...func(*site)) func(*site) {
 
 // addOrdinaryWorkloads adds up to three workloads that spread a light load over many keys.
 func (s *site) addOrdinaryWorkloads() {
-	if s.rate == 0 {
+	if s.busy {
+		// Waking up costs so much in the network profile that a lighter load is as busy.
+		load := map[string]float64{"network": s.between(0.13, 0.2), "round-100k": s.between(0.35, 0.55)}[s.profile]
+		s.rate = load * float64(s.primaries) / s.getTime()
+	} else if s.rate == 0 {
 		s.rate = min(s.between(0.03, 0.1)*float64(s.primaries)/s.getTime(), s.between(3000, 8000)/s.seconds)
 	}
 	for _, share := range pick(s, []float64{1}, []float64{0.7, 0.3}, []float64{0.6, 0.25, 0.15}) {
@@ -189,7 +200,7 @@ func (s *site) addOrdinaryWorkloads() {
 
 // isHealthy reports whether a run has no errors, ample headroom and no long delays.
 func isHealthy(run *result.Strategy) bool {
-	busy := countNodes(run, func(n *result.Node) bool { return n.Utilization > 0.6 || n.NIC > 0.6 })
+	busy := countNodes(run, func(n *result.Node) bool { return n.Utilization > 0.75 || n.NIC > 0.6 })
 	return busy == 0 && run.Errors.Rate == 0 && run.Cost.LostWrites == 0 && !run.Overloaded && run.Latency.Max < 50*run.Latency.P99.Mean
 }
 
