@@ -42,7 +42,7 @@ var clientKinds = []kind{
 				cure: settings{{"workload." + w + ".think_time", "exponential(" + duration(10*workers*s.getTime()) + ")"}}}
 		}},
 	{name: "idle-polling", rules: "polling", waste: true, single: true,
-		prepare: all(plainClient, noThreads, slowNodes),
+		prepare: all(plainClient, noThreads, slowNodes, func(s *site) { s.busy = false }),
 		plant: func(s *site) Fault {
 			name, workers, rate, owner := s.keyOn(s.victim), s.between(20, 100), s.between(0.2, 0.4)*s.severity*s.peak(), s.node()
 			w := s.addWorkload(table{"keys": []string{name}, "type": "list", "mix": table{"rpop": 1}, "workers": whole(workers),

@@ -16,13 +16,13 @@ var loadKinds = []kind{
 				return countNodes(run, func(n *result.Node) bool { return n.Role == "primary" && isSaturated(n) }) == n && fallsBehind(run)
 			}}
 		}},
-	{name: "rising-load", rules: "load", single: true,
+	{name: "rising-load", rules: "load burst", single: true,
 		prepare: all(fewSlowNodes, func(s *site) { s.seconds = 2 }),
 		plant: func(s *site) Fault {
 			peak := s.excess() * float64(s.primaries)
 			s.addWorkload(table{"keys": s.name() + ":%d", "count": 20_000, "mix": table{"get": 0.75, "set": 0.25}, "rate": perSecond(peak / 10),
 				"ramp": table{"to": perSecond(peak), "from": "0s", "over": duration(s.between(1, 2))}})
-			return Fault{Rules: []string{"burst"}, harms: s.missesP99()}
+			return Fault{harms: s.missesP99()}
 		}},
 	{name: "on-off", rules: "burst", single: true,
 		prepare: all(fewSlowNodes, func(s *site) { s.seconds = 2 }),
