@@ -25,9 +25,6 @@ type Usage struct {
 	ResidenceTime time.Duration   // total time from the arrival of a request to the departure of its reply
 	Series        []time.Duration // Busy per bucket, from the start of the run
 
-	// The parts of Series spent loading data, forking, and waiting for fsync.
-	Loading, Forking, Syncing BackgroundWork
-
 	Calls           [wire.NumCommands]CallUsage // executed commands, by type
 	ReplicaCommands uint64                      // commands with keys that the node executed as a replica
 	Misses          uint64                      // lookups of missing keys (keyspace_misses)
@@ -63,12 +60,6 @@ type CallUsage struct {
 	Keys       uint16        // number of keys in the slowest call
 }
 
-// A BackgroundWork sums main-thread time that no client request caused.
-type BackgroundWork struct {
-	Series  []time.Duration // per bucket, from the start of the run; nil if there was no such work
-	Longest time.Duration   // longest single stretch
-}
-
 // Bus holds the cluster bus counters of one node.
 type Bus struct {
 	Sent     uint64 // packets sent
@@ -101,16 +92,6 @@ func (u *Usage) CancelBusy(from, to sim.Time) {
 	u.Busy -= u.meter.overlap(from, to)
 	u.spread(u.Series, from, to, -1)
 	u.busy.cancel(from)
-}
-
-// AddBackground attributes the busy time [from, to) to w, which is one of
-// u.Loading, u.Forking and u.Syncing.
-func (u *Usage) AddBackground(w *BackgroundWork, from, to sim.Time) {
-	if w.Series == nil {
-		w.Series = make([]time.Duration, len(u.Series))
-	}
-	u.spread(w.Series, from, to, 1)
-	w.Longest = max(w.Longest, u.meter.overlap(from, to))
 }
 
 // spread adds [from, to), multiplied by sign, to the buckets that it overlaps.

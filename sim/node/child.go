@@ -73,7 +73,6 @@ func (c *childProcess) fork(at sim.Time, bytes int64) sim.Time {
 		d = time.Duration(bytes>>20) * env.forkPerGiB.At(draw) >> 10
 	}
 	c.startedAt = p.spend(at, meter.Forks, d)
-	p.usage.AddBackground(&p.usage.Forking, at, c.startedAt)
 	p.reportBlock(at, c.startedAt, wire.BlockedByFork)
 	return c.startedAt
 }

@@ -68,7 +68,6 @@ func (n *Node) rdbLoadProgressCallback(now sim.Time) {
 		p.holdCore(now, at)
 		p.delayed = 0
 	}
-	p.usage.AddBackground(&p.usage.Loading, now, at)
 	if finished {
 		n.sleep(at)
 		return

@@ -148,7 +148,6 @@ func (d *disk) flushAppendOnlyFile(at sim.Time, db *database, child *childProces
 func (d *disk) wait(at sim.Time, took time.Duration) sim.Time {
 	p := d.proc
 	end := p.waitOffCore(at, meter.AppendOnlyFile, took)
-	p.usage.AddBackground(&p.usage.Syncing, at, end)
 	p.reportBlock(at, end, wire.BlockedByFsync)
 	return end
 }
