@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -58,7 +59,7 @@ func (f *runFlags) addDump(value string) error {
 	given := map[string]string{}
 	for part := range strings.SplitSeq(value, ",") {
 		key, value, ok := strings.Cut(strings.TrimSpace(part), "=")
-		if !ok || !slices.Contains([]string{"t", "node", "what"}, key) || given[key] != "" {
+		if !ok || !slices.Contains([]string{"t", "node", "what", "for"}, key) || given[key] != "" {
 			return fmt.Errorf("unknown or repeated field %q. %s", part, example)
 		}
 		given[key] = strings.Trim(value, `"'`)
@@ -87,6 +88,12 @@ func (f *runFlags) addDump(value string) error {
 	if err := schema.CheckChoice("command", what, cluster.DumpCommands()); err != nil {
 		return err
 	}
-	f.dumps = append(f.dumps, cluster.Dump{At: sim.Time(at), Node: place, Command: what})
+	var length time.Duration
+	if given["for"] != "" {
+		if length, err = time.ParseDuration(given["for"]); err != nil || length <= 0 || what != "monitor" {
+			return errors.New("for= takes a duration and applies only to monitor. Example: --dump 't=1s,node=all,what=monitor,for=200ms'")
+		}
+	}
+	f.dumps = append(f.dumps, cluster.Dump{At: sim.Time(at), Node: place, Command: what, For: length})
 	return nil
 }

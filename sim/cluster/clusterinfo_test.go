@@ -11,6 +11,7 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
+	"hotslot/sim/resp"
 	"hotslot/sim/slots"
 )
 
@@ -55,7 +56,7 @@ func TestClusterInfoIsConsistent(t *testing.T) {
 				}
 				facts := gossip.ReplStatus{Offset: n.Offset()}
 				info, nodes := n.GossipState().ClusterInfo(), n.GossipState().ClusterNodes()
-				if err := checkReplies(info, nodes, n.GossipState().ClusterSlots(&facts)); err != nil {
+				if err := checkReplies(info, nodes, resp.FormatRaw(n.GossipState().ClusterSlots(&facts))); err != nil {
 					t.Fatalf("seed %d, node %d at %v: %v\n%s%s", seed, id, cl.Sched.Now(), err, info, nodes)
 				}
 				replies++

@@ -3,9 +3,12 @@ package cluster
 import (
 	"cmp"
 	"slices"
+	"strings"
+	"time"
 
 	"hotslot/sim"
 	"hotslot/sim/fault"
+	"hotslot/sim/node"
 )
 
 // A Dump is an introspection command to send to the selected nodes at a given time.
@@ -13,13 +16,18 @@ type Dump struct {
 	At      sim.Time
 	Node    fault.Selector
 	Command string // one of the commands that DumpCommands returns
+
+	// For is how long "monitor" records; 0 means 100 ms. Like every dump, and unlike the
+	// monitor event, it costs the node nothing.
+	For time.Duration
 }
 
 // DumpCommands returns the supported introspection commands.
 func DumpCommands() []string {
-	return []string{"cluster info", "cluster nodes", "cluster slots", "cluster shards", "info replication",
-		"info commandstats", "slowlog get", "hotkeys", "bigkeys", "cluster slot-stats slotsrange 0 16383",
-		"cluster slot-stats orderby cpu-usec limit 10"}
+	return []string{"cluster info", "cluster nodes", "cluster slots", "cluster shards", "config get *", "info", "info all",
+		"info clients", "info commandstats", "info cpu", "info errorstats", "info keyspace", "info memory", "info replication",
+		"info stats", "monitor", "slowlog get", "slowlog get 128", "hotkeys", "bigkeys", "cluster slot-stats slotsrange 0 16383",
+		"cluster slot-stats orderby cpu-usec limit 10", "cluster slot-stats orderby cpu-usec limit 100"}
 }
 
 // A DumpReply is one node's reply to a Dump.
@@ -67,7 +75,10 @@ func (cl *Cluster) dump(d Dump) {
 	ids := cl.hosts.NodesAt([]fault.Selector{d.Node})
 	for _, id := range ids {
 		text := replyNotRunning
-		if n := cl.Nodes[id]; n.Awake() {
+		if n := cl.Nodes[id]; n.Awake() && d.Command == "monitor" {
+			text = "OK\n"
+			cl.recordMonitor(n, d, len(cl.DumpReplies))
+		} else if n.Awake() {
 			text = n.Info(d.At, d.Command)
 		} else if n.Up() {
 			text = replyPaused
@@ -77,4 +88,15 @@ func (cl *Cluster) dump(d Dump) {
 	if len(ids) == 0 {
 		cl.DumpReplies = append(cl.DumpReplies, DumpReply{Dump: d, Name: "(none)", Text: "no reply: no such node\r\n"})
 	}
+}
+
+// recordMonitor makes the commands that n executes during d the text of the reply with the given index.
+func (cl *Cluster) recordMonitor(n *node.Node, d Dump, index int) {
+	var text strings.Builder
+	text.WriteString("OK\n")
+	n.AddTap(&node.Tap{Until: d.At.Add(cmp.Or(d.For, 100*time.Millisecond)), Line: func(line string) {
+		text.WriteString(line)
+		text.WriteByte('\n')
+		cl.DumpReplies[index].Text = text.String()
+	}})
 }

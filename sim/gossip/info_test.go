@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"hotslot/internal/scenario/schema"
+	"hotslot/sim/resp"
 	"hotslot/sim/slots"
 	"hotslot/sim/versions"
 )
@@ -127,8 +128,8 @@ func TestRepliesMatchRedis(t *testing.T) {
 	for _, tt := range []struct{ name, got, want string }{
 		{"CLUSTER NODES", s.ClusterNodes(), nodes},
 		{"CLUSTER INFO", s.ClusterInfo(), info},
-		{"CLUSTER SLOTS", s.ClusterSlots(&facts), sample(t, "cluster_slots_raw.txt")},
-		{"CLUSTER SHARDS", s.ClusterShards(&facts), shards},
+		{"CLUSTER SLOTS", resp.FormatRaw(s.ClusterSlots(&facts)), sample(t, "cluster_slots_raw.txt")},
+		{"CLUSTER SHARDS", resp.FormatRaw(s.ClusterShards(&facts)), shards},
 	} {
 		if tt.got != tt.want {
 			t.Errorf("%s:\n%s\nwant\n%s", tt.name, tt.got, tt.want)
@@ -159,7 +160,7 @@ func TestTopologySize(t *testing.T) {
 						rapid.SampledFrom(append(primaries, slots.None)).Draw(rt, "owner"))
 				}
 				c := s.TopologySize(&facts)
-				if got := strings.Count(s.ClusterSlots(&facts), "\n"); got != 2*c.Ranges+4*c.Listed {
+				if got := strings.Count(resp.FormatRaw(s.ClusterSlots(&facts)), "\n"); got != 2*c.Ranges+4*c.Listed {
 					rt.Fatalf("%s: CLUSTER SLOTS has %d lines, which does not match %+v", version, got, c)
 				}
 				if got := strings.Count(s.ClusterNodes(), "\n"); got != c.Nodes {

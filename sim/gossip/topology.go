@@ -2,8 +2,6 @@ package gossip
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -43,52 +41,48 @@ func (s *State) ListsNode(c wire.Command, node slots.Owner, f *ReplStatus) bool 
 	return !s.isFailed(node) && (s.isPrimary(node) || !hides || s.offsetOf(node, f) != 0)
 }
 
-// ClusterSlots returns the reply to CLUSTER SLOTS in Redis 7.0 format
-// (clusterReplyMultiBulkSlots), as printed by redis-cli --raw: one value per line, with an
-// empty line for an empty array. It omits failed replicas and, depending on the version,
-// replicas without data.
-func (s *State) ClusterSlots(f *ReplStatus) string {
-	var lines []string
+// ClusterSlots returns the reply to CLUSTER SLOTS in Redis 7.0 format (clusterReplyMultiBulkSlots),
+// with the types of package resp. It omits failed replicas and, depending on the version, replicas
+// without data.
+func (s *State) ClusterSlots(f *ReplStatus) []any {
+	reply := []any{}
 	for r, owner := range s.table.All {
 		if owner != slots.None {
-			lines = append(lines, strconv.Itoa(int(r.First)), strconv.Itoa(int(r.Last)))
+			entry := []any{int64(r.First), int64(r.Last)}
 			for i, node := range s.shardOf(owner) {
 				if i == 0 || s.ListsNode(wire.ClusterSlots, node, f) {
 					name := &s.env.Names[node]
-					lines = append(lines, name.Host, strconv.Itoa(name.Port), s.id(node), "")
+					entry = append(entry, []any{name.Host, int64(name.Port), s.id(node), []any{}})
 				}
 			}
+			reply = append(reply, entry)
 		}
 	}
-	return joinLines(lines)
+	return reply
 }
 
-// ClusterShards returns the RESP2 reply to CLUSTER SHARDS in Redis 7.0 format
-// (clusterReplyShards), as printed by redis-cli --raw.
-func (s *State) ClusterShards(f *ReplStatus) string {
-	var lines []string
+// ClusterShards returns the RESP2 reply to CLUSTER SHARDS in Redis 7.0 format (clusterReplyShards),
+// with the types of package resp.
+func (s *State) ClusterShards(f *ReplStatus) []any {
+	reply := []any{}
 	for _, primary := range s.roster {
 		if !s.isPrimary(primary) {
 			continue
 		}
-		lines = append(lines, "slots")
-		ranges := slots.Ranges(s.table, primary)
-		for _, r := range ranges {
-			lines = append(lines, strconv.Itoa(int(r.First)), strconv.Itoa(int(r.Last)))
+		bounds, nodes := []any{}, []any{}
+		for _, r := range slots.Ranges(s.table, primary) {
+			bounds = append(bounds, int64(r.First), int64(r.Last))
 		}
-		if len(ranges) == 0 {
-			lines = append(lines, "")
-		}
-		lines = append(lines, "nodes")
 		for _, node := range s.shardOf(primary) {
-			lines = append(lines, s.nodeDetails(node, f)...)
+			nodes = append(nodes, s.nodeDetails(node, f))
 		}
+		reply = append(reply, []any{"slots", bounds, "nodes", nodes})
 	}
-	return joinLines(lines)
+	return reply
 }
 
 // nodeDetails returns node's fields in the CLUSTER SHARDS reply (addNodeDetailsToShardReply).
-func (s *State) nodeDetails(node slots.Owner, f *ReplStatus) []string {
+func (s *State) nodeDetails(node slots.Owner, f *ReplStatus) []any {
 	role, health, offset := "master", "online", s.offsetOf(node, f)
 	if !s.isPrimary(node) {
 		role = "replica"
@@ -100,8 +94,8 @@ func (s *State) nodeDetails(node slots.Owner, f *ReplStatus) []string {
 		health = "loading"
 	}
 	name := &s.env.Names[node]
-	return []string{"id", s.id(node), "port", strconv.Itoa(name.Port), "ip", name.Host, "endpoint", name.Host,
-		"role", role, "replication-offset", strconv.FormatUint(offset, 10), "health", health}
+	return []any{"id", s.id(node), "port", int64(name.Port), "ip", name.Host, "endpoint", name.Host,
+		"role", role, "replication-offset", int64(offset), "health", health}
 }
 
 // shardOf returns primary followed by its replicas (clusterGetNodesServingMySlots).
@@ -117,5 +111,3 @@ func (s *State) offsetOf(node slots.Owner, f *ReplStatus) uint64 {
 	}
 	return s.peer[node].offset
 }
-
-func joinLines(lines []string) string { return strings.Join(lines, "\n") + "\n" }

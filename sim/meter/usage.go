@@ -46,6 +46,8 @@ type Usage struct {
 	// LongestImport is the longest event loop iteration that imported keys in a slot migration.
 	LongestImport time.Duration
 
+	Total Totals
+
 	ledger ledger // Busy by category; see [Usage.Accounts]
 }
 
@@ -82,6 +84,7 @@ func (u *Usage) AddBusy(from, to sim.Time) {
 		u.LongestImport = max(u.LongestImport, to.Sub(from))
 	}
 	u.Busy += u.meter.overlap(from, to)
+	u.Total.Busy += to.Sub(from)
 	u.spread(u.Series, from, to, 1)
 	u.busy.add(from, to, u.Commands)
 }
@@ -90,6 +93,7 @@ func (u *Usage) AddBusy(from, to sim.Time) {
 // it must be canceled if the process is killed or paused.
 func (u *Usage) CancelBusy(from, to sim.Time) {
 	u.Busy -= u.meter.overlap(from, to)
+	u.Total.Busy -= to.Sub(from)
 	u.spread(u.Series, from, to, -1)
 	u.busy.cancel(from)
 }
@@ -105,7 +109,10 @@ func (u *Usage) spread(series []time.Duration, from, to sim.Time, sign time.Dura
 }
 
 // AddIOThreadBusy records that an I/O thread is busy during [from, to).
-func (u *Usage) AddIOThreadBusy(from, to sim.Time) { u.IOThreadBusy += u.meter.overlap(from, to) }
+func (u *Usage) AddIOThreadBusy(from, to sim.Time) {
+	u.IOThreadBusy += u.meter.overlap(from, to)
+	u.Total.IOBusy += to.Sub(from)
+}
 
 // RecordCommand counts command m, which finished executing at time at.
 func (u *Usage) RecordCommand(at sim.Time, m *wire.Message) {
@@ -172,6 +179,7 @@ func (u *Usage) RecordRejection(at sim.Time, status wire.Status) {
 
 // RecordMiss counts a lookup of a missing key by the given operation.
 func (u *Usage) RecordMiss(at sim.Time, op wire.OpID) {
+	u.Total.Misses++
 	if u.meter.Measuring(at) {
 		u.Misses++
 		if s := &u.sampler; s.current && s.samples[len(s.samples)-1].OneKey {
@@ -183,6 +191,7 @@ func (u *Usage) RecordMiss(at sim.Time, op wire.OpID) {
 
 // RecordEviction counts an evicted key and, for a list, its elements.
 func (u *Usage) RecordEviction(at sim.Time, key wire.Key, elements uint32, work time.Duration) {
+	u.Total.Evicted++
 	if u.meter.Measuring(at) {
 		u.EvictedElements += uint64(elements)
 		u.Evictions.add(work, key, 1)
@@ -208,6 +217,7 @@ func (u *Usage) RecordDisconnect(at sim.Time) {
 
 // RecordRead counts bytes read from a connection.
 func (u *Usage) RecordRead(at sim.Time, bytes int64) {
+	u.Total.BytesIn += bytes
 	if u.meter.Measuring(at) {
 		u.BytesIn += bytes
 	}
@@ -216,6 +226,7 @@ func (u *Usage) RecordRead(at sim.Time, bytes int64) {
 // RecordWrite counts bytes written to a connection. If they complete a reply,
 // stay is the time since its request arrived; otherwise stay is 0.
 func (u *Usage) RecordWrite(at sim.Time, bytes int64, stay time.Duration) {
+	u.Total.BytesOut += bytes
 	if u.meter.Measuring(at) {
 		u.BytesOut += bytes
 		u.ResidenceTime += stay

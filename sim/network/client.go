@@ -87,6 +87,15 @@ func (c *Clients) Used(node sim.ActorID) int {
 	return count
 }
 
+// Connected returns the number of open connections to a node. If the clients do not model opening
+// and closing connections, it counts those that have carried a request.
+func (c *Clients) Connected(node sim.ActorID) int {
+	if open := c.nodes[node].openConns; open > 0 {
+		return open
+	}
+	return c.Used(node)
+}
+
 // A Dialer is a client that opens connections explicitly.
 type Dialer interface {
 	// ConnectionsClosed is called when a node's host has closed all connections from a

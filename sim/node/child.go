@@ -73,6 +73,8 @@ func (c *childProcess) fork(at sim.Time, bytes int64) sim.Time {
 		d = time.Duration(bytes>>20) * env.forkPerGiB.At(draw) >> 10
 	}
 	c.startedAt = p.spend(at, meter.Forks, d)
+	p.usage.Total.Forks++
+	p.usage.Total.LatestFork = d
 	p.reportBlock(at, c.startedAt, wire.BlockedByFork)
 	return c.startedAt
 }

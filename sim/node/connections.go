@@ -447,6 +447,7 @@ func (cs *connections) acceptTCPHandler(at sim.Time, c *readyConn) sim.Time {
 		return at
 	}
 	cs.accepts++
+	p.usage.Total.Accepts++
 	cs.pendingAccepts--
 	at = p.spend(at, meter.Accepts, env.Costs.Accept)
 	if env.Net.Clients.Full(p.id) {

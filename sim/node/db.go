@@ -404,6 +404,7 @@ func (db *database) handleSyncEvent(e wire.Event, forked *snapshot) {
 	env := db.proc.env
 	switch e.Kind {
 	case wire.EventFullResync: // on the primary
+		db.proc.usage.Total.FullSyncs++
 		env.payloads[e.Node].snapshot = snapshot{
 			keys: forked.keys.Clone(), expires: forked.expires.Clone(), lists: maps.Clone(forked.lists),
 			openSlots: forked.openSlots, otherBytes: db.otherBytes,

@@ -70,6 +70,7 @@ func (db *database) expireIfNeeded(at sim.Time, key wire.Key) sim.Time {
 	if db.mayExpire() {
 		if d, deleted := db.keys.DeleteExpired(at, key); deleted {
 			db.propagateDeletion(d)
+			db.proc.usage.Total.Expired++
 			return d.At
 		}
 	}
@@ -85,6 +86,7 @@ func (db *database) activeExpireCycle(at sim.Time, limit time.Duration, view *sl
 	for _, d := range expired {
 		db.propagateDeletion(d)
 	}
+	db.proc.usage.Total.Expired += uint64(len(expired))
 	return db.proc.spendUntil(at, meter.Expiration, end)
 }
 

@@ -355,6 +355,7 @@ func (t *ioThreads) endWrites(at sim.Time) sim.Time {
 // Write implements [output.Threads]. Every write to a client goes through this method.
 func (t *ioThreads) Write(at sim.Time, class *output.Class, conn uint64, work time.Duration) (next, sent sim.Time, mainWork time.Duration) {
 	p, env := t.proc, t.proc.env
+	p.usage.Total.Writes++
 	thread := 0
 	if t.fannedOut() { // The connections are assigned in round-robin order.
 		thread, t.turn, t.waitOn = t.turn, (t.turn+1)%env.threading.threads, class.Category

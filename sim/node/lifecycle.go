@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/meter"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -90,6 +91,9 @@ func (n *Node) Restart(now sim.Time, keepData bool) {
 	n.env.Net.ProcessStarted(n.ID())
 	firstStart := !n.EverStarted()
 	n.proc.start(now)
+	if n.proc.usage.Total = (meter.Totals{}); n.stats != nil {
+		n.EnableCommandStats()
+	}
 	n.proc.emit(now, wire.EventRestart, flag(keepData), flag(firstStart))
 	n.cron = cronTimer{due: now.Add(time.Millisecond)}
 	n.disk.lastSave = now

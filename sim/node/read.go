@@ -46,6 +46,7 @@ func (n *Node) readQueries(at sim.Time) sim.Time {
 
 // readQueryFromClient reads once from a client and processes the complete commands.
 func (n *Node) readQueryFromClient(at sim.Time, c *readyConn) sim.Time {
+	n.proc.usage.Total.Reads++
 	at = n.proc.spend(at, meter.Reads, n.io.readCost())
 	if c.msg == nil {
 		n.conns.beginRead(at, c)

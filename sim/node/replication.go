@@ -157,6 +157,8 @@ func (r *replicator) writeToReplica(at sim.Time, i int) sim.Time {
 		*sent = m
 		sent.ID = wire.NewOpID(wire.NodeWorkload, m.Offset&(1<<wire.WorkloadShift-1))
 		p.usage.RecordWrite(at, bytes, 0)
+		p.usage.Total.Writes++
+		p.usage.Total.ReplBytesOut += bytes
 		env.Net.SendStream(at, env.lag.Draw(r.lagRandom, m.Offset), p.id, replica, ref, sent)
 		if r.state.OneWritePerCycle {
 			_, more := r.state.Next(i)
@@ -176,6 +178,8 @@ func (r *replicator) sendSnapshotChunk(at sim.Time, i int, chunk *wire.Message) 
 	*m = *chunk
 	m.From, m.ID = p.id, p.nextMessageID()
 	p.usage.RecordWrite(at, m.Size, 0)
+	p.usage.Total.Writes++
+	p.usage.Total.ReplBytesOut += m.Size
 	p.env.Net.SendReplication(at, ref, m)
 	return at
 }
@@ -264,6 +268,8 @@ func (n *Node) applyStream(at sim.Time, c *readyConn) sim.Time {
 	}
 	var scratch wire.Message
 	m := n.conns.readStream(c, &scratch)
+	n.proc.usage.Total.Reads++
+	n.proc.usage.Total.ReplBytesIn += m.Size
 	at, effects := n.repl.beginApply(at, m)
 	for _, e := range effects {
 		switch e.Kind {
@@ -272,7 +278,7 @@ func (n *Node) applyStream(at sim.Time, c *readyConn) sim.Time {
 			n.bus.applyReplicatedSetSlot(now, e, &n.db.keys)
 			n.applyGossip(now)
 		case replication.Executed:
-			n.stats.recordReplicated(e)
+			n.stats.recordReplicated(at, e)
 		case replication.Flushed:
 			at = n.flush(at, e)
 		default:

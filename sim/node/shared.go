@@ -32,6 +32,9 @@ type Shared struct {
 	Rules versions.Rules // behavior that depends on the server version
 	Seed  uint64
 
+	Version     string // name of the server version, for INFO
+	EpochMillis int64  // Unix time at which the run starts, for INFO, SLOWLOG and MONITOR; 0 means gossip.Epoch
+
 	Sched    *sim.Scheduler[wire.Message]
 	Net      *network.Network
 	Meter    *meter.Meter

@@ -1,32 +1,56 @@
 package node
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/metrics"
 	"hotslot/sim/replication"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
-// commandStats holds the data for INFO commandstats, SLOWLOG and CLUSTER SLOT-STATS. Unlike the
-// counters in meter.Usage, it covers the warm-up and includes replicated commands.
+// commandStats holds the data for INFO commandstats, SLOWLOG, CLUSTER SLOT-STATS and MONITOR. Unlike
+// the counters in meter.Usage, it covers the warm-up and includes replicated commands.
 type commandStats struct {
-	calls, rejected [wire.NumCommands]uint64
-	work            [wire.NumCommands]time.Duration
-	slowlog         []slowlogEntry // oldest first
-	nextSlowlogID   int
-	slots           [slots.Count]slotStats
+	db *database
+
+	byName    map[string]*callStats // by lowercase name, such as "get" or "cluster|slots"
+	byCommand [wire.NumCommands]*callStats
+	errors    [wire.NumStatuses]uint64
+	processed uint64 // total_commands_processed
+	lookups   uint64 // keys that read commands have looked up
+	history   []processedAt
+
+	usesPrivateConns bool // a client has sent a command without a connection number
+
+	slowlog       []slowlogEntry // oldest first
+	slowlogAbove  time.Duration  // slowlog-log-slower-than; negative disables the log
+	nextSlowlogID int64
+	slots         [slots.Count]slotStats
+	taps          []*Tap
+}
+
+type callStats struct {
+	calls, rejected uint64
+	work            time.Duration
+	latency         *metrics.Histogram
+}
+
+// A processedAt is a sample for instantaneous_ops_per_sec.
+type processedAt struct {
+	at        sim.Time
+	processed uint64
 }
 
 type slowlogEntry struct {
-	id int
-	at sim.Time
-	m  wire.Message
+	id     int64
+	at     sim.Time
+	took   time.Duration
+	args   []any
+	client string
 }
 
 type slotStats struct {
@@ -36,20 +60,70 @@ type slotStats struct {
 
 const (
 	slowlogMaxLen    = 128                   // slowlog-max-len
-	slowlogThreshold = 10 * time.Millisecond // slowlog-log-slower-than
-	slowlogGetCount  = 10                    // default count of SLOWLOG GET
-	slotStatsLimit   = 10                    // LIMIT of CLUSTER SLOT-STATS ORDERBY
+	slowlogThreshold = 10 * time.Millisecond // default of slowlog-log-slower-than
+	historyLength    = 16                    // STATS_METRIC_SAMPLES
 )
 
-// EnableCommandStats starts collecting the statistics that [Node.Info] reports. A replica counts
-// the commands of its primary only if that collects statistics too.
-func (n *Node) EnableCommandStats() { n.stats, n.db.listsCommands = new(commandStats), true }
+// EnableCommandStats starts collecting the statistics that [Node.Info] reports, or resets them. A
+// replica counts the commands of its primary only if that collects statistics too.
+func (n *Node) EnableCommandStats() {
+	n.stats = &commandStats{db: &n.db, byName: map[string]*callStats{}, slowlogAbove: slowlogThreshold}
+	n.db.listsCommands = true
+}
 
-// recordCall counts an executed command on a node with the given number of replicas.
+func (s *commandStats) named(name string) *callStats {
+	if s.byName[name] == nil {
+		s.byName[name] = &callStats{latency: metrics.NewHistogram()}
+	}
+	return s.byName[name]
+}
+
+func (s *commandStats) of(c wire.Command) *callStats {
+	if s.byCommand[c] == nil {
+		s.byCommand[c] = s.named(strings.ToLower(strings.ReplaceAll(s.db.proc.env.Costs.CommandName(c), " ", "|")))
+	}
+	return s.byCommand[c]
+}
+
+func (s *commandStats) count(at sim.Time, c *callStats, work time.Duration) {
+	if n := len(s.history); n == 0 || at.Sub(s.history[n-1].at) >= cronPeriod {
+		s.history = append(s.history[max(0, n-historyLength+1):], processedAt{at, s.processed})
+	}
+	s.processed++
+	c.calls++
+	c.work += work
+	c.latency.Record(work, new(metrics.Breakdown))
+}
+
+// opsPerSecond returns instantaneous_ops_per_sec, the mean over the last 1.6 seconds.
+func (s *commandStats) opsPerSecond(now sim.Time) uint64 {
+	for _, h := range s.history {
+		if age := now.Sub(h.at); age <= historyLength*cronPeriod {
+			return uint64(float64(s.processed-h.processed) / max(age, cronPeriod).Seconds())
+		}
+	}
+	return 0
+}
+
+// recordCall counts an executed command on a node with the given number of replicas. Like Redis,
+// it counts the commands inside a script or transaction both on their own and as part of m.
 func (s *commandStats) recordCall(at sim.Time, m *wire.Message, replicas int) {
-	s.calls[m.Command]++
-	s.work[m.Command] += m.ExecTime
+	s.usesPrivateConns = s.usesPrivateConns || m.Conn == 0
+	if m.Flags&wire.FlagAsking != 0 {
+		s.count(at, s.named("asking"), 0)
+	}
+	if m.Command == wire.EXEC {
+		s.count(at, s.named("multi"), 0)
+	}
+	s.countExecution(at, m, m.ExecTime)
+	for _, call := range s.db.Calls(m) {
+		sub, onKey := s.db.callMessage(m, call)
+		s.countExecution(at, &sub, min(m.ExecTime, s.db.callCost(&sub, onKey)))
+	}
 	s.logIfSlow(at, m)
+	if len(s.taps) > 0 && !m.Command.IsAdmin() {
+		s.feedTaps(at, m)
+	}
 	if !m.Command.HasKeys() {
 		return
 	}
@@ -62,19 +136,26 @@ func (s *commandStats) recordCall(at sim.Time, m *wire.Message, replicas int) {
 	}
 }
 
+func (s *commandStats) countExecution(at sim.Time, m *wire.Message, work time.Duration) {
+	s.count(at, s.of(m.Command), work)
+	if m.Command.HasKeys() && !m.Command.Writes() {
+		s.lookups += uint64(m.Keys)
+	}
+}
+
 // recordReplicated counts a command that a replica has applied. It does nothing if s is nil. The
 // command keeps its name, whereas Redis rewrites some, such as BRPOP to RPOP.
-func (s *commandStats) recordReplicated(e replication.Effect) {
+func (s *commandStats) recordReplicated(at sim.Time, e replication.Effect) {
 	if s != nil {
-		s.calls[e.Command]++
-		s.work[e.Command] += e.Work
+		s.count(at, s.of(e.Command), e.Work)
 	}
 }
 
 // recordRejection counts a rejected command. It does nothing if s is nil.
 func (s *commandStats) recordRejection(m *wire.Message) {
 	if s != nil {
-		s.rejected[m.Command]++
+		s.of(m.Command).rejected++
+		s.errors[m.Status]++
 	}
 }
 
@@ -84,85 +165,72 @@ func (s *commandStats) extendCall(at sim.Time, m *wire.Message, extra time.Durat
 	if s == nil {
 		return
 	}
-	s.work[m.Command] += extra
+	s.of(m.Command).work += extra
 	s.slots[m.Slot].work += extra
-	if m.ExecTime-extra >= slowlogThreshold { // Replace the entry that recordCall added.
+	if s.isSlow(m.ExecTime - extra) { // Replace the entry that recordCall added.
 		s.slowlog = s.slowlog[:len(s.slowlog)-1]
 		s.nextSlowlogID--
 	}
 	s.logIfSlow(at, m)
 }
 
+func (s *commandStats) isSlow(took time.Duration) bool {
+	return s.slowlogAbove >= 0 && took >= s.slowlogAbove
+}
+
 func (s *commandStats) logIfSlow(at sim.Time, m *wire.Message) {
-	if m.ExecTime < slowlogThreshold {
+	if !s.isSlow(m.ExecTime) {
 		return
 	}
-	if s.slowlog = append(s.slowlog, slowlogEntry{s.nextSlowlogID, at, *m}); len(s.slowlog) > slowlogMaxLen {
+	p := s.db.proc
+	entry := slowlogEntry{s.nextSlowlogID, at, m.ExecTime, slowlogArguments(p.arguments(m)), p.env.clientAddress(m)}
+	if s.slowlog = append(s.slowlog, entry); len(s.slowlog) > slowlogMaxLen {
 		s.slowlog = s.slowlog[1:]
 	}
 	s.nextSlowlogID++
 }
 
-// formatCommandStats returns the output of INFO commandstats.
-func (s *commandStats) formatCommandStats(nameOf func(wire.Command) string) string {
-	var b strings.Builder
-	b.WriteString("# Commandstats\r\n")
-	for c, calls := range s.calls {
-		command := wire.Command(c)
-		if rejected := s.rejected[c]; calls+rejected > 0 {
-			name := strings.ToLower(strings.ReplaceAll(nameOf(command), " ", "|"))
-			usec := float64(s.work[c]) / 1e3
-			fmt.Fprintf(&b, "cmdstat_%s:calls=%d,usec=%.0f,usec_per_call=%.2f,rejected_calls=%d,failed_calls=0\r\n",
-				name, calls, usec, usec/max(1, float64(calls)), rejected)
+// Slowlog returns the reply to SLOWLOG GET with the given count. A negative count selects all entries.
+func (n *Node) Slowlog(count int) []any {
+	reply := []any{}
+	for _, e := range slices.Backward(n.stats.slowlog) {
+		if len(reply) == count {
+			break
 		}
+		reply = append(reply, []any{e.id, n.env.unixMicros(e.at) / 1e6, e.took.Microseconds(), e.args, e.client, ""})
 	}
-	return b.String()
+	return reply
 }
 
-// formatSlowlog returns the output of SLOWLOG GET as redis-cli prints it.
-func (s *commandStats) formatSlowlog(nameOf func(wire.Command) string, keyName func(wire.Key) string) string {
-	if len(s.slowlog) == 0 {
-		return "(empty array)\n"
-	}
-	var b strings.Builder
-	for i := range min(len(s.slowlog), slowlogGetCount) {
-		c := s.slowlog[len(s.slowlog)-1-i]
-		fmt.Fprintf(&b, "%d) 1) (integer) %d\n   2) (integer) %d\n   3) (integer) %d\n", i+1, c.id,
-			int64(c.at/sim.Time(time.Second)), c.m.ExecTime.Microseconds())
-		fmt.Fprintf(&b, "   4) 1) %q\n      2) %q\n", strings.ToLower(nameOf(c.m.Command)), keyName(c.m.Key))
-		fmt.Fprintf(&b, "   5) \"10.255.%d.%d:%d\"\n   6) \"\"\n", c.m.Process/250, c.m.Process%250+1,
-			32_768+c.m.Conn%28_000)
-	}
-	return b.String()
+// A SlotUsage holds the metrics that CLUSTER SLOT-STATS reports for one slot.
+type SlotUsage struct {
+	Slot    slots.Slot
+	Metrics [len(SlotMetrics)]int64
 }
 
-// formatSlotStats returns the output of CLUSTER SLOT-STATS as redis-cli prints it, either
-// for all owned slots or for those that used the most CPU. It may reorder the owned slice.
-func (s *commandStats) formatSlotStats(owned []slots.Slot, keyCounts []int, byCPU bool) string {
-	if byCPU {
-		slices.SortStableFunc(owned, func(a, b slots.Slot) int {
-			return cmp.Compare(s.slots[b].work/time.Microsecond, s.slots[a].work/time.Microsecond)
-		})
-		owned = owned[:min(len(owned), slotStatsLimit)]
+// SlotMetrics holds the names of the metrics of CLUSTER SLOT-STATS, in the order of the reply.
+var SlotMetrics = [...]string{"key-count", "cpu-usec", "network-bytes-in", "network-bytes-out"}
+
+// SlotStats returns the usage of each slot of the node's shard, in slot order.
+func (n *Node) SlotStats() (all []SlotUsage) {
+	keyCounts := make([]int64, slots.Count)
+	n.db.keys.EachOwned(n.router.view, n.router.shard, func(key wire.Key) { keyCounts[n.db.keys.SlotOf(key)]++ })
+	for slot := range slots.In(slots.Ranges(n.router.view, n.router.shard)...) {
+		s := &n.stats.slots[slot]
+		all = append(all, SlotUsage{slot, [...]int64{keyCounts[slot], s.work.Microseconds(), s.bytesIn, s.bytesOut}})
 	}
-	var b strings.Builder
-	width := len(fmt.Sprint(len(owned)))
-	for i, slot := range owned {
-		c := &s.slots[slot]
-		fmt.Fprintf(&b, "%*d) 1) (integer) %d\n", width, i+1, slot)
-		indent := strings.Repeat(" ", width+2)
-		for j, field := range []struct {
-			name  string
-			value int64
-		}{{"key-count", int64(keyCounts[slot])}, {"cpu-usec", c.work.Microseconds()}, {"network-bytes-in", c.bytesIn},
-			{"network-bytes-out", c.bytesOut}} {
-			if j == 0 {
-				fmt.Fprintf(&b, "%s2) 1) %q\n", indent, field.name)
-			} else {
-				fmt.Fprintf(&b, "%s   %d) %q\n", indent, 2*j+1, field.name)
-			}
-			fmt.Fprintf(&b, "%s   %d) (integer) %d\n", indent, 2*j+2, field.value)
+	return all
+}
+
+// SlotStatsReply returns the reply to CLUSTER SLOT-STATS that lists the given slots.
+func SlotStatsReply(list []SlotUsage) []any {
+	reply := []any{}
+	for _, u := range list {
+		var fields []any
+		for i, name := range SlotMetrics {
+			fields = append(fields, name, u.Metrics[i])
 		}
+		reply = append(reply, []any{int64(u.Slot), fields})
 	}
-	return b.String()
+	return reply
 }

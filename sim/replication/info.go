@@ -9,12 +9,11 @@ import (
 	"hotslot/sim"
 )
 
-// Info returns the output of INFO replication in the exact format of Redis 7.0
+// Info returns the fields of INFO replication in the exact format of Redis 7.0
 // (genRedisInfoString).
 func (s *State) Info(now sim.Time) string {
 	var b strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\r\n", args...) }
-	line("# Replication")
 	if s.Primary {
 		line("role:master")
 	} else {

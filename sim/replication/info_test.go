@@ -38,7 +38,7 @@ func TestInfo(t *testing.T) {
 		p, r := New(env, 0, 0), New(env, 1, 0)
 		r.Join(p)
 		s := prepare(p, r)
-		got, want := strings.Split(s.Info(now), "\r\n"), strings.Split(string(text), "\r\n")
+		got, want := strings.Split("# Replication\r\n"+s.Info(now), "\r\n"), strings.Split(string(text), "\r\n")
 		if len(got) != len(want) {
 			t.Fatalf("%s: %d lines, want %d:\n%s", file, len(got), len(want), s.Info(now))
 		}

@@ -202,3 +202,15 @@ func Lookup(name string) (r Rules, about string, ok bool) {
 	}
 	return Rules{}, "", false
 }
+
+// Release returns the product, "redis" or "valkey", and the version number that a server of the
+// named version reports, such as "7.0.15".
+func Release(name string) (product, number string) {
+	product, number, _ = strings.Cut(name, "-")
+	for _, v := range table {
+		if checked := strings.TrimSuffix(strings.Fields(v.release)[0], ","); v.name == name && strings.HasPrefix(checked, number) {
+			return product, checked
+		}
+	}
+	return product, number + strings.Repeat(".0", max(0, 2-strings.Count(number, ".")))
+}

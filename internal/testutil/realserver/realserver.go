@@ -1,0 +1,145 @@
+// Package realserver starts real Redis and Valkey servers for tests that compare the simulator
+// with them. $REDIS_SERVERS lists the server programs to use, separated by spaces.
+package realserver
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/gomodule/redigo/redis"
+
+	"hotslot/sim/versions"
+)
+
+// A Program is an installation of Redis or Valkey.
+type Program struct {
+	Server, CLI string // commands that start the server and its client
+	Version     string // the simulator's name for its version, such as "redis-7.0"
+}
+
+// Each runs test as a subtest for each program in $REDIS_SERVERS. It skips t if there is none.
+func Each(t *testing.T, test func(*testing.T, Program)) {
+	for _, p := range Programs(t) {
+		t.Run(p.Version, func(t *testing.T) { test(t, p) })
+	}
+}
+
+// Programs returns the programs in $REDIS_SERVERS. It skips t if there is none.
+func Programs(t *testing.T) (all []Program) {
+	t.Helper()
+	for _, server := range strings.Fields(os.Getenv("REDIS_SERVERS")) {
+		out, err := exec.Command(server, "--version").Output()
+		m := regexp.MustCompile(`^(\w+) server v=(\d+\.\d+)`).FindStringSubmatch(string(out))
+		if m == nil {
+			t.Fatalf("%s --version: %v: %s", server, err, out)
+		}
+		cli := filepath.Join(filepath.Dir(server), strings.Replace(filepath.Base(server), "-server", "-cli", 1))
+		all = append(all, Program{server, cli, versions.Profile(strings.ToLower(m[1]) + "-" + m[2])})
+	}
+	if len(all) == 0 {
+		t.Skip("needs $REDIS_SERVERS")
+	}
+	return all
+}
+
+// A Server is a running server. It stops when its test ends.
+type Server struct {
+	redis.Conn
+	Port string
+}
+
+// FreePort returns a loopback port that is not in use. It is below the range from which the kernel
+// assigns ports, so that no outgoing connection can take it.
+func FreePort() string {
+	for {
+		port := strconv.Itoa(10_000 + rand.IntN(10_000))
+		if l, err := net.Listen("tcp", "127.0.0.1:"+port); err == nil {
+			l.Close()
+			return port
+		}
+	}
+}
+
+// Eventually waits for up to a minute until done returns true.
+func Eventually(t *testing.T, what string, done func() bool) {
+	t.Helper()
+	for end := time.Now().Add(time.Minute); !done(); time.Sleep(20 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("timed out waiting for %s", what)
+		}
+	}
+}
+
+// Start starts a server with additional arguments.
+func (p Program) Start(t *testing.T, args ...string) *Server {
+	t.Helper()
+	s := &Server{Port: FreePort()}
+	cmd := exec.Command(p.Server, append([]string{"--bind", "127.0.0.1", "--port", s.Port, "--save", "", "--dir", t.TempDir()}, args...)...)
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		_ = cmd.Process.Kill()
+		_ = cmd.Wait() // returns an error because the process was killed
+	})
+	Eventually(t, "the server to start", func() bool {
+		var err error
+		s.Conn, err = redis.Dial("tcp", "127.0.0.1:"+s.Port)
+		return err == nil
+	})
+	t.Cleanup(func() { s.Close() })
+	return s
+}
+
+// Text runs a command whose arguments contain no spaces, and returns its reply or error as text.
+func (s *Server) Text(command string) string {
+	words := strings.Fields(command)
+	reply, err := s.Do(words[0], redis.Args{}.AddFlat(words[1:])...)
+	if err != nil {
+		return err.Error()
+	}
+	return fmt.Sprintf("%s", reply)
+}
+
+// StartCluster starts two primaries with half of the slots each, followed by a replica of the first.
+// Slot statistics are enabled in the versions that have them.
+func (p Program) StartCluster(t *testing.T) (nodes []*Server) {
+	t.Helper()
+	var firstBusPort string
+	for i := range 3 {
+		busPort := FreePort()
+		args := []string{"--cluster-enabled", "yes", "--cluster-port", busPort, "--repl-diskless-sync-delay", "0",
+			"--cluster-announce-ip", "127.0.0.1", "--repl-ping-replica-period", "1", "--cluster-node-timeout", "4000"}
+		if rules, _, _ := versions.Lookup(p.Version); rules.SlotStats {
+			args = append(args, "--cluster-slot-stats-enabled", "yes")
+		}
+		n := p.Start(t, args...)
+		if nodes = append(nodes, n); i < 2 {
+			n.Text(fmt.Sprintf("cluster addslotsrange %d %d", 8192*i, 8192*i+8191))
+		}
+		if i == 0 {
+			firstBusPort = busPort
+		} else {
+			n.Text("cluster meet 127.0.0.1 " + nodes[0].Port + " " + firstBusPort)
+		}
+	}
+	Eventually(t, "the replica to join", func() bool { return nodes[2].Text("cluster replicate "+nodes[0].Text("cluster myid")) == "OK" })
+	Eventually(t, "the replica to sync", func() bool { return strings.Contains(nodes[2].Text("info replication"), "link_status:up") })
+	for _, n := range nodes {
+		Eventually(t, "the cluster to form", func() bool {
+			shards := n.Text("cluster shards")
+			return strings.Contains(n.Text("cluster info"), "cluster_state:ok") &&
+				strings.Count(shards, "online") == 3 && strings.Contains(n.Text("cluster nodes"), "slave")
+		})
+	}
+	return nodes
+}
