@@ -19,7 +19,7 @@ func Advice(a *result.Advice, withDetails bool) *doc.Document {
 	d := Result(r, withDetails)
 	shown := slices.Concat(best, a.Questions)
 	if !withDetails {
-		d.Blocks = []doc.Block{{Lines: slices.Concat(referenceLines(&r.Strategies[0]), adviceLines(a))}}
+		d.Blocks = []doc.Block{{Lines: slices.Concat(Caveats(&r.Scenario.Evidence), problemLines(r, &r.Strategies[0]), adviceLines(a))}}
 		shown = shown[:min(1, len(shown))]
 	}
 	d.Add(doc.Block{Lines: adviceStatus(a)})
@@ -85,6 +85,8 @@ func adviceStatus(a *result.Advice) []doc.Line {
 		return []doc.Line{line("PARTIAL", "The search was interrupted before all mitigations were tried and confirmed.")}
 	case a.Result.Strategies[0].Diagnosis.Outcome != result.HasProblem || best != nil && best[0].Outcome == result.Works:
 		return nil
+	case a.Result.Scenario.Evidence.IsAmbiguous():
+		return []doc.Line{line("NO FIX", "Nothing that was tried works in every case, so find out which one applies first.")}
 	case len(a.Mitigations)+len(a.Questions) == 0:
 		return []doc.Line{line("NO FIX", "There is no known mitigation for this problem. See the guides in docs/guides.")}
 	}

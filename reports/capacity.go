@@ -67,7 +67,7 @@ func capacityModel(c *result.Capacity) string {
 // capacitySections returns three sections: the search parameters, the result table, and
 // suggested follow-up commands.
 func capacitySections(c *result.Capacity) []doc.Block {
-	var s doc.Block
+	s := doc.Block{Lines: Caveats(&c.Scenario.Evidence)}
 	if c.Partial {
 		s.Add("PARTIAL", "The search was interrupted, so these results are incomplete.")
 	}

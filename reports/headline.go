@@ -10,6 +10,12 @@ import (
 // headline returns the first line of the HTML report: how to fix the baseline's
 // problem, or that it has none. It returns "" if no other strategy was tried.
 func headline(r *result.Result) string {
+	switch e := &r.Scenario.Evidence; {
+	case len(e.Misfits()) > 0:
+		return "The scenario does not reproduce the real cluster."
+	case e.IsAmbiguous():
+		return "The answer depends on something that was not measured."
+	}
 	ref := &r.Strategies[r.Baseline]
 	tried := 0
 	for i := range r.Strategies {

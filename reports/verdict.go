@@ -33,7 +33,7 @@ func verdict(r *result.Result) (lines []doc.Line) {
 			}
 			lines = append(lines, line("LOAD", describeLoad(ref)))
 		}
-		lines = append(lines, referenceLines(ref)...)
+		lines = append(lines, problemLines(r, ref)...)
 		lines = append(lines, workingLines(g)...)
 		for _, o := range outcomeLabels {
 			for i, msg := range outcomeSentences(g, o.outcome) {
@@ -48,7 +48,7 @@ func verdict(r *result.Result) (lines []doc.Line) {
 			lines = append(lines, line("", "The injected fault or the measurement window is not the same as in "+ref.Name+"."))
 		}
 	}
-	return append(lines, caveats(r)...)
+	return slices.Concat(Caveats(&r.Scenario.Evidence), lines, caveats(r))
 }
 
 // referenceLines describes the strategy that the others are compared with.

@@ -75,6 +75,8 @@ type Scenario struct {
 	// It omits the title, the description, the seeds, the thresholds and the basis.
 	Settings []Setting `json:"settings,omitempty"`
 
+	Evidence Evidence `json:"evidence,omitzero"` // zero unless the scenario was imported
+
 	// The remaining fields let the HTML report rerun the scenario. They are set only if
 	// the result has a [Recording].
 	Text      string   `json:"text,omitempty"`      // content of the scenario file
@@ -255,7 +257,8 @@ type Node struct {
 	Role        string    `json:"role"`           // "primary" or "replica", at the end of the run
 	Utilization float64   `json:"utilization"`    // main thread utilization
 	Commands    float64   `json:"commands_per_s"`
-	QueueMean   float64   `json:"queue_mean"` // mean number of requests waiting or executing
+	SocketReads float64   `json:"socket_reads_per_s,omitzero"` // reads from clients; a pipeline needs only one
+	QueueMean   float64   `json:"queue_mean"`                  // mean number of requests waiting or executing
 	BytesIn     float64   `json:"bytes_in_per_s"`
 	BytesOut    float64   `json:"bytes_out_per_s"`
 	NIC         float64   `json:"nic_utilization"`            // utilization of the busier direction; 0 if bandwidth is unlimited

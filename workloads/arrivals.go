@@ -28,6 +28,7 @@ type Arrivals struct {
 	n          uint64 // number of operations generated so far
 	draws      sim.Stream
 	increments *sim.Quantiles // nil for constant arrivals
+	clump      float64        // mean number of operations that start together; see [Spec.Clump]
 	profile    profile
 	onOff      periods
 	burst      burst // replaces the rate profile if burst.size > 0
@@ -45,7 +46,7 @@ const (
 // NewArrivals returns the arrival process that spec describes. The seed and the load number
 // select its random streams. The spec must have passed [Spec.Validate].
 func NewArrivals(spec Spec, seed uint64, load int) *Arrivals {
-	a := &Arrivals{draws: sim.NewStream(seed, "load/arrivals").Sub(load)}
+	a := &Arrivals{draws: sim.NewStream(seed, "load/arrivals").Sub(load), clump: spec.Clump}
 	lengths := sim.NewStream(seed, "load/periods").Sub(load)
 	if spec.Kind == burstKind {
 		a.burst = burst{uint64(spec.Size), spec.fromOr(spec.Every.Mean()), newPeriods(spec.Every, spec.Over, lengths,
@@ -73,6 +74,12 @@ func (a *Arrivals) Next() sim.Time {
 	if a.increments != nil {
 		increment = uint64(a.increments.At(a.draws.At(a.n)))
 	}
+	if a.clump > 1 { // The first operation of a clump waits for all of them.
+		increment = uint64(float64(increment) * a.clump)
+		if a.n > 0 && uint64(float64(a.n)/a.clump) == uint64(float64(a.n-1)/a.clump) {
+			increment = 0
+		}
+	}
 	a.n++
 	at, fraction := a.after(increment)
 	if at >= a.segment.until {
@@ -87,7 +94,7 @@ func (a *Arrivals) Next() sim.Time {
 //go:noinline
 func (a *Arrivals) Times(times []sim.Time) {
 	n := 0
-	if a.increments != nil && a.onOff.starts == nil { // Poisson arrivals without off periods
+	if a.increments != nil && a.onOff.starts == nil && a.clump <= 1 { // plain Poisson arrivals
 		n = a.fillPoisson(times)
 	}
 	for ; n < len(times); n++ {

@@ -285,3 +285,22 @@ func TestNextDoesNotAllocate(t *testing.T) {
 		}
 	}
 }
+
+func TestClumpsKeepTheRate(t *testing.T) {
+	const rate, seconds = 10_000, 20
+	for _, clump := range []float64{1.5, 4, 30} {
+		a, ops, instants := NewArrivals(Spec{Rate: rate, Clump: clump}, 1, 0), 0.0, 0.0
+		times := make([]sim.Time, 64)
+		for last := sim.Time(0); last < sim.Time(seconds*time.Second); {
+			a.Times(times)
+			for _, at := range times {
+				if ops++; at > last {
+					instants, last = instants+1, at
+				}
+			}
+		}
+		if math.Abs(ops/rate/seconds-1) > 0.04 || math.Abs(ops/instants/clump-1) > 0.01 {
+			t.Errorf("clump %v: got %v operations at %v instants", clump, ops, instants)
+		}
+	}
+}

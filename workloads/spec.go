@@ -57,6 +57,7 @@ type Spec struct {
 	Arrivals  string           `toml:"arrivals" default:"poisson" choices:"poisson, constant" only:"counter, keys, batch, recorded, queue" about:"with rate, whether operations arrive at random (poisson) or at fixed intervals"`
 	Steps     []Step           `toml:"steps" only:"counter, keys, batch, recorded, queue" about:"scheduled changes to rate, such as [{ at = \"5s\", rate = \"10k/s\" }]"`
 	Ramp      *Ramp            `toml:"ramp" only:"counter, keys, batch, recorded, queue" about:"linear change from rate to another rate"`
+	Clump     float64          `toml:"clump" default:"1" range:"1 to 4096" only:"counter, keys, batch" about:"with rate, mean number of operations that one process starts at the same instant; with client.pipelined, they share socket reads"`
 	OnOff     *OnOff           `toml:"on_off" only:"counter, keys, batch, recorded, queue" about:"alternates between periods of traffic at rate and idle periods"`
 	Workers   int              `toml:"workers" common:"true" range:"1 to 1000000" only:"counter, keys, batch" about:"number of closed-loop clients, each of which waits for a reply before its next operation; set either workers or rate"`
 	ThinkTime sim.Distribution `toml:"think_time" only:"counter, keys, batch" about:"how long a worker pauses after each reply; can be a distribution"`

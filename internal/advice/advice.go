@@ -34,12 +34,8 @@ type Reader func(scenario.Options) (*scenario.Scenario, error)
 // A Simulator runs a scenario, like experiment.Run.
 type Simulator func(context.Context, *scenario.Scenario) (*result.Result, error)
 
-// Find searches for mitigations for the named strategy. If strategy is empty, it uses
-// the first strategy that has a problem, starting with the baseline.
-//
-// If ctx is canceled after that strategy has been run, Find returns the advice so far,
-// marked as partial, along with the context's error.
-func Find(ctx context.Context, read Reader, strategy string, simulate Simulator) (*result.Advice, error) {
+// findOne is [Find] for one case of the unknown inputs.
+func findOne(ctx context.Context, read Reader, strategy string, simulate Simulator) (*result.Advice, error) {
 	var chosen []string
 	if strategy != "" {
 		chosen = []string{strategy}

@@ -112,6 +112,13 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exitStatus
 			Dumps:  b.flags.dumps,
 			Cache:  b.flags.cache,
 		})
+		if err != nil {
+			return err
+		}
+		err = experiment.RunCases(ctx, s, r, experiment.Options{Jobs: jobs, Cache: b.flags.cache})
+		if err != nil && ctx.Err() == nil {
+			r = nil
+		}
 		return err
 	})
 	elapsed := time.Since(start)

@@ -29,7 +29,41 @@ type CapacityOptions struct {
 // Capacity runs [Searcher.MaxThroughput] or, if o.Vary is set, [Searcher.Size] for each
 // strategy of a scenario. If ctx is canceled, it returns what it has found so far, marked
 // as partial, along with the context's error.
+//
+// It repeats the search for each case of the scenario's unknown inputs, unless o.Shard is set.
 func Capacity(ctx context.Context, s *scenario.Scenario, o CapacityOptions) (*result.Capacity, error) {
+	c, err := searchCapacity(ctx, s, o)
+	if err != nil || o.Shard != (Shard{}) {
+		return c, err
+	}
+	err = c.Scenario.Evidence.AskEachCase(c.Answers(), func(set []string) ([]result.Answer, error) {
+		other, err := s.Assuming(set)
+		if err != nil {
+			return nil, err
+		}
+		assumed := o
+		assumed.Read = func(strategy string, varied ...string) (*scenario.Scenario, error) {
+			s, err := o.Read(strategy, varied...)
+			if err != nil {
+				return nil, err
+			}
+			return s.Assuming(set)
+		}
+		found, err := searchCapacity(ctx, other, assumed)
+		if err != nil {
+			return nil, err
+		}
+		c.Runs += found.Runs
+		return found.Answers(), nil
+	})
+	if c.Partial = err != nil; err != nil && ctx.Err() == nil {
+		return nil, err
+	}
+	return c, err
+}
+
+// searchCapacity is [Capacity] for one case.
+func searchCapacity(ctx context.Context, s *scenario.Scenario, o CapacityOptions) (*result.Capacity, error) {
 	searcher := NewSearcher(func(strategy string, set ...string) (*scenario.Scenario, error) {
 		if len(set) == 0 {
 			return s, nil

@@ -74,6 +74,22 @@ func Run(ctx context.Context, s *scenario.Scenario, opts Options) (*result.Resul
 	return runWith(ctx, s, opts, workloads.NewCache())
 }
 
+// RunCases runs the other cases of the unknown inputs of s, and adds the outcomes to the evidence in
+// r, the result of s as it is written.
+func RunCases(ctx context.Context, s *scenario.Scenario, r *result.Result, opts Options) error {
+	return r.Scenario.Evidence.AskEachCase(r.Answers(), func(set []string) ([]result.Answer, error) {
+		other, err := s.Assuming(set)
+		if err != nil {
+			return nil, err
+		}
+		r, err := Run(ctx, other, opts)
+		if err != nil {
+			return nil, err
+		}
+		return r.Answers(), nil
+	})
+}
+
 // NewRunner returns a function like [Run] that reuses key tables between calls.
 // Building those tables can take longer than a short run.
 func NewRunner() func(context.Context, *scenario.Scenario, Options) (*result.Result, error) {
@@ -346,7 +362,7 @@ func (e *experiment) result(partial bool) *result.Result {
 // scenarioOf identifies the scenario and the simulator version for a result.
 func scenarioOf(s *scenario.Scenario) result.Scenario {
 	return result.Scenario{Title: s.Title, File: s.File, Hash: s.Hash, Description: s.Description, SimulatorVersion: Version(),
-		Strategies: s.Declared, Settings: s.Inputs}
+		Strategies: s.Declared, Settings: s.Inputs, Evidence: s.Basis.Evidence}
 }
 
 // release is the version of a release build. It is set with the linker's -X flag.

@@ -451,7 +451,7 @@ func extraKeyBytes(keys *workloads.Keys) int16 {
 // newDemand converts a workload's load to a client demand. The workload's batch settings
 // override those in c.
 func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.Workload {
-	d := client.Workload{Name: l.Name, Number: l.Number, Source: l.Source, Arrivals: l.Arrivals, Err: l.Err,
+	d := client.Workload{Name: l.Name, Number: l.Number, Source: l.Source, Arrivals: l.Arrivals, Clump: w.Clump, Err: l.Err,
 		Workers: l.Workers, ThinkTime: l.ThinkTime, Pipeline: l.Pipeline, Queue: l.Queue,
 		Batch: client.Batching{Split: c.Split, ChunkSize: c.ChunkSize, ChunkFirst: c.ChunkFirst,
 			ThenExpire: w.ThenExpire}}

@@ -186,10 +186,11 @@ func (r *Run) nodeResults() []result.Node {
 		usage := r.nodes.usage(i)
 		n := result.Node{
 			ID: r.cl.NodeName(i), Role: role(r.cl, i), Utilization: r.nodes.utilization(i),
-			Commands:  r.nodes.commands(i) / measuredSeconds(r.cl),
-			QueueMean: usage.ResidenceTime.Seconds() / measuredSeconds(r.cl),
-			BytesIn:   float64(usage.BytesIn) / measuredSeconds(r.cl),
-			BytesOut:  r.nodes.bytesOut(i) / measuredSeconds(r.cl), NIC: r.nodes.nicUtilization(i),
+			Commands:    r.nodes.commands(i) / measuredSeconds(r.cl),
+			SocketReads: float64(usage.QueryReads) / measuredSeconds(r.cl),
+			QueueMean:   usage.ResidenceTime.Seconds() / measuredSeconds(r.cl),
+			BytesIn:     float64(usage.BytesIn) / measuredSeconds(r.cl),
+			BytesOut:    r.nodes.bytesOut(i) / measuredSeconds(r.cl), NIC: r.nodes.nicUtilization(i),
 			Cores: r.nodes.coreUtilization(i), CoreWait: r.nodes.coreWait(i), Quota: r.nodes.quotaUtilization(i),
 			ThrottledTime: r.nodes.throttledTime(i), ThrottledPeriods: r.nodes.throttledPeriods(i),
 			OtherThreads: r.nodes.otherThreads(i), CreditRunsOutS: r.nodes.creditRunsOutAt(i),

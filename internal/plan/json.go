@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"strings"
 
+	"hotslot/result"
 	"hotslot/sim/migration"
 )
 
@@ -19,6 +20,8 @@ type jsonPlan struct {
 	Load       string        `json:"load,omitempty"` // what the load fields count, such as "cpu"
 	Steps      []jsonStep    `json:"steps"`
 	Primaries  []jsonPrimary `json:"primaries"`
+
+	Evidence result.Evidence `json:"evidence,omitzero"` // of the scenario that the load comes from
 }
 
 type jsonStep struct {
@@ -44,7 +47,7 @@ type jsonPrimary struct {
 func (p *Plan) JSON() string {
 	primaries, hasLoad := p.topology.cluster.Primaries, p.topology.usage != nil
 	out := jsonPlan{Schema: Schema, Planner: p.planner, Outcome: p.moves.Outcome.String(), Slots: p.moves.Len(),
-		Steps: []jsonStep{}}
+		Steps: []jsonStep{}, Evidence: p.topology.evidence}
 	if hasLoad {
 		out.Load = string(p.topology.quantity)
 	}

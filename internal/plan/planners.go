@@ -130,7 +130,7 @@ var errNoLoad = errors.New("the load on each slot is unknown. Pass a scenario fi
 // the least busy one. It returns an error if the per-slot load is unknown.
 func (t *Topology) Hottest(count int) (*Plan, error) {
 	if t.usage == nil {
-		return nil, errNoLoad
+		return nil, t.loadErr
 	}
 	moves, err := migration.Hottest(t.layout, t.usage, count)
 	if err != nil {
@@ -152,7 +152,7 @@ func (t *Topology) Isolate(slot slots.Slot) (*Plan, error) {
 // mean. It returns an error if the per-slot load is unknown.
 func (t *Topology) Balance(percent float64) (*Plan, error) {
 	if t.usage == nil {
-		return nil, errNoLoad
+		return nil, t.loadErr
 	}
 	moves, err := migration.Balance(t.layout, t.usage, migration.DecimalOf(percent))
 	if err != nil {

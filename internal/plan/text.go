@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"hotslot/reports"
 	"hotslot/reports/text"
 	"hotslot/sim/migration"
 	"hotslot/sim/slots"
@@ -45,6 +46,9 @@ func (p *Plan) Text() string {
 func (p *Plan) summary() (lines []string) {
 	t := p.topology
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
+	for _, caveat := range reports.Caveats(&t.evidence) {
+		add("%s: %s", caveat.Label, text.Clean(caveat.Text))
+	}
 	switch n := p.moves.Len(); {
 	case p.moves.Outcome == migration.InfiniteLoop:
 		add("Redis 4's redis-trib.rb would loop forever here, because no primary may take the slots left over after rounding.")

@@ -10,6 +10,7 @@ import (
 	"hotslot/internal/experiment"
 	"hotslot/internal/importer"
 	"hotslot/internal/scenario"
+	"hotslot/result"
 	"hotslot/sim/migration"
 	"hotslot/sim/operator"
 	"hotslot/sim/slots"
@@ -41,6 +42,8 @@ type Topology struct {
 	layout   *migration.Layout
 	usage    *migration.SlotUsage // nil if unknown
 	quantity operator.LoadMetric  // what usage counts
+	evidence result.Evidence      // of the scenario that usage comes from, if any
+	loadErr  error                // why usage is nil
 }
 
 // A SimulationError reports that the scenario failed to run. All other errors
@@ -73,6 +76,13 @@ func NewTopology(ctx context.Context, in Input) (*Topology, error) {
 	}
 	if t.usage, err = in.usage(ctx, t.quantity); err != nil {
 		return nil, err
+	}
+	t.loadErr = errNoLoad
+	if in.Scenario != nil && in.Load == nil {
+		t.evidence = in.Scenario.Basis.Evidence
+	} else if in.Nodes != nil && t.usage == nil && len(in.Nodes.SlotStats) > 0 {
+		_, err := in.Nodes.SlotUsage(slotStatsFields[t.quantity])
+		t.loadErr = cmp.Or(err, errNoLoad)
 	}
 	return t, nil
 }

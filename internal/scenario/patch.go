@@ -49,7 +49,7 @@ func dropResets(v *value) *value {
 // exclusiveSettings lists sets of mutually exclusive alternatives. Each alternative
 // starts with its main setting, followed by the settings that depend on it.
 var exclusiveSettings = [][][]string{
-	{{"rate", "arrivals", "steps", "ramp", "on_off"}, {"workers", "think_time", "pipeline"}, {"speed"}},
+	{{"rate", "arrivals", "clump", "steps", "ramp", "on_off"}, {"workers", "think_time", "pipeline"}, {"speed"}},
 	{{"value_size"}, {"value_sizes"}},
 	{{"count"}, {"template", "per_primary"}},
 	{{"count"}, {"total_size"}},

@@ -27,6 +27,7 @@ type Options struct {
 	AutoSeeds       bool           `json:"auto_seeds"`  // add seeds until every threshold is decided
 	Load            float64        `json:"load"`        // factor by which to multiply the offered load
 	SLO             []string       `json:"-"`           // limits to add to capacity.slo
+	Assume          []string       `json:"-"`           // like Set, but replaces only the file's shared settings; see [result.Case]
 	ExtraStrategies string         `json:"-"`           // TOML with additional strategies, to which [vary] and Set do not apply
 
 	// AllowExternalFiles allows traffic recordings outside the scenario's directory. They are rejected by
@@ -61,6 +62,7 @@ func Parse(name string, data []byte, opts Options) (*Scenario, error) {
 	}
 	s := schema.Default[Scenario]()
 	s.File, s.Text, s.trees = filepath.Base(name), string(data), map[string]*value{}
+	s.path, s.options = name, opts
 	extra, err := parseValue("added strategies", opts.ExtraStrategies)
 	if err != nil {
 		return nil, err
@@ -116,6 +118,10 @@ func isSetting(key string) bool {
 
 // applyOverrides applies the command-line options on top of the file.
 func (l *loader) applyOverrides(opts Options) {
+	for _, set := range opts.Assume {
+		l.applyOverride("basis.inputs.cases.set", set)
+	}
+	l.overrides = nil // Strategies apply on top of a case.
 	for _, set := range opts.Set {
 		l.applyOverride("--set", set)
 	}

@@ -48,6 +48,8 @@ type Scenario struct {
 	Inputs     []result.Setting
 	trees      map[string]*value // the settings of each strategy, and under "" the whole file; see Written
 	source     *value            // the file, without the options
+	path       string            // the name that Parse was given
+	options    Options           // the options that Parse was given
 	sweeps     []string          // paths of the settings in [vary]
 	overridden []override        // see Overrides
 	scaled     bool              // Options.Load changed the offered load

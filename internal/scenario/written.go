@@ -10,9 +10,11 @@ import (
 
 // Basis says how the values in a scenario were obtained. It does not affect a run. A
 // capacity review reports it, and tries a wider range for a guess than for a measurement.
+// Every verdict starts with the caveats in its Evidence.
 type Basis struct {
 	Measured []string `toml:"measured" about:"paths of the settings or tables that were measured, such as [\"node.costs.speed\"]; simulate review calls the others stated"`
 	Guessed  []string `toml:"guessed" about:"paths of the settings or tables that are guesses, such as [\"network.latency\"]; simulate review tries other values for them"`
+	result.Evidence
 }
 
 // checkBasis checks that each path in [basis] is set in the file and listed only once.
@@ -24,11 +26,18 @@ func (l *loader) checkBasis() {
 	}{{"basis.measured", l.scenario.Basis.Measured}, {"basis.guessed", l.scenario.Basis.Guessed}} {
 		for _, path := range list.paths {
 			at := l.root.at(list.key)
-			l.failIf(!l.root.has(path), at, "the scenario does not set %q. Set it, or remove it from this list", path)
+			l.failIf(!l.root.has(path) && !l.file.has(path), at, "the scenario does not set %q. Set it, or remove it from this list", path)
 			l.failIf(seen[path], at, "%q is listed twice in [basis]. Remove one", path)
 			seen[path] = true
 		}
 	}
+}
+
+// Assuming returns the scenario with the settings of a [result.Case], loaded with the same options.
+func (s *Scenario) Assuming(set []string) (*Scenario, error) {
+	opts := s.options
+	opts.Assume = set
+	return Parse(s.path, []byte(s.Text), opts)
 }
 
 // of returns the basis of the setting at path, or else that of the closest table around it.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/reports"
 	"hotslot/reports/doc"
 	"hotslot/reports/plots"
 	"hotslot/reports/text"
@@ -19,6 +20,7 @@ import (
 func Document(r *result.Review, withDetails bool) *doc.Document {
 	v := &review{Review: result.Rounded(r)}
 	d := &doc.Document{Title: v.title(), Subtitle: v.subtitle()}
+	d.Add(doc.Block{Lines: reports.Caveats(&r.Scenario.Evidence)})
 	if !withDetails {
 		d.Add(v.conclusions())
 		return d

@@ -19,6 +19,7 @@ type Usage struct {
 
 	Commands      uint64          // commands executed
 	BytesIn       int64           // requests and replication data read
+	QueryReads    int64           // read system calls on connections from clients
 	BytesOut      int64           // bytes written, excluding the cluster bus
 	Busy          time.Duration   // time the main thread was not waiting in the poll
 	IOThreadBusy  time.Duration   // total busy time of the I/O threads
@@ -212,6 +213,13 @@ func (u *Usage) MarkImport() { u.importing = true }
 func (u *Usage) RecordDisconnect(at sim.Time) {
 	if u.meter.Measuring(at) {
 		u.Disconnected++
+	}
+}
+
+// RecordQueryRead counts one read system call on a client's connection.
+func (u *Usage) RecordQueryRead(at sim.Time) {
+	if u.meter.Measuring(at) {
+		u.QueryReads++
 	}
 }
 

@@ -48,6 +48,7 @@ func (n *Node) readQueries(at sim.Time) sim.Time {
 func (n *Node) readQueryFromClient(at sim.Time, c *readyConn) sim.Time {
 	n.proc.usage.Total.Reads++
 	at = n.proc.spend(at, meter.Reads, n.io.readCost())
+	n.proc.usage.RecordQueryRead(at)
 	if c.msg == nil {
 		n.conns.beginRead(at, c)
 		return n.processInputBuffer(at, c)

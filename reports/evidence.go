@@ -1,0 +1,152 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"hotslot/reports/doc"
+	"hotslot/reports/text"
+	"hotslot/result"
+)
+
+// Caveats returns the lines that lead every answer about an imported scenario: a failed fit,
+// problems that the scenario does not reproduce, and the inputs that were not measured. It returns
+// nil if there are none.
+func Caveats(e *result.Evidence) (lines []doc.Line) {
+	if misfit := DescribeMisfit(e); misfit != "" {
+		lines = append(lines, line("BAD FIT", "Do not rely on this answer: "+misfit+"."))
+	}
+	for _, s := range e.Symptoms {
+		lines = append(lines, line("OBSERVED", "On the real cluster, but not simulated: "+s.Message+"."))
+	}
+	var estimates []string
+	for _, in := range e.Inputs {
+		if in.Basis == result.Estimated && !in.Matters() {
+			estimates = append(estimates, in.Name)
+		}
+	}
+	if estimates != nil {
+		lines = append(lines, line("ESTIMATED", text.Capitalize(text.List(estimates))+". See [basis] in the scenario."))
+	}
+	for _, in := range e.Inputs {
+		if in.Basis != result.Estimated || in.Matters() {
+			lines = append(lines, unknownLines(in)...)
+		}
+	}
+	return lines
+}
+
+// unknownLines says how an answer depends on an unknown input.
+func unknownLines(in result.Input) []doc.Line {
+	unknown, remedy := fmt.Sprintf("Unknown %s: %s.", in.Name, in.Detail), ""
+	if in.Remedy != "" {
+		remedy = " To find out, " + in.Remedy + "."
+	}
+	var names []string
+	for _, c := range in.Cases {
+		names = append(names, c.Name)
+	}
+	switch {
+	case names == nil:
+		return []doc.Line{line("GUESS", unknown+remedy)}
+	case !in.IsAnswered():
+		return []doc.Line{line("GUESS", unknown+" This answer holds only if "+names[0]+"."+remedy)}
+	case !in.Matters():
+		return []doc.Line{line("UNKNOWN", text.Capitalize(in.Name)+", but the answer is the same whether "+strings.Join(names, ", or ")+".")}
+	}
+	lines := []doc.Line{line("DEPENDS", unknown)}
+	for _, c := range in.Cases {
+		var clauses []string
+		for _, a := range c.Answers {
+			clauses = append(clauses, describeAnswer(a))
+		}
+		clauses = slices.DeleteFunc(clauses, func(s string) bool { return s == "" })
+		lines = append(lines, line("", "If "+c.Name+": "+strings.Join(clauses, "; ")+"."))
+	}
+	return append(lines, line("", strings.TrimSpace(remedy+" The figures below assume that "+names[0]+".")))
+}
+
+// describeAnswer returns a clause for a, or "" if its outcome is not worth mentioning.
+func describeAnswer(a result.Answer) string {
+	switch {
+	case a.MaxLoad > 0:
+		return a.Strategy + " handles " + text.Ratio(a.MaxLoad) + "x the load"
+	case a.RequiredValue > 0:
+		return fmt.Sprintf("%s needs %d", a.Strategy, a.RequiredValue)
+	case a.Outcome == "":
+		return a.Strategy + " cannot meet the SLO"
+	case a.Outcome == result.HasProblem:
+		return "the problem is " + cmp.Or(a.Title, "unexplained")
+	case a.Outcome == result.NoProblem:
+		return "there is no problem"
+	case a.Outcome == result.Works && a.Changes != nil:
+		return "to fix it, " + strings.Join(a.Changes, ", and ")
+	case a.Outcome == result.Works:
+		return a.Strategy + " works"
+	case a.Outcome == result.Helps:
+		return a.Strategy + " is a partial fix"
+	case a.Outcome == result.NoHelp || a.Outcome == result.Worse:
+		return a.Strategy + " does not help"
+	}
+	return ""
+}
+
+// DescribeMisfit returns a clause about the busiest node that the scenario does not reproduce, or ""
+// if it reproduces all of them.
+func DescribeMisfit(e *result.Evidence) string {
+	misfits := e.Misfits()
+	if len(misfits) == 0 {
+		return ""
+	}
+	n := slices.MaxFunc(misfits, func(a, b result.NodeFit) int { return cmp.Compare(a.CPU, b.CPU) })
+	measured, simulated := text.Percent(n.CPU)+" CPU", text.Percent(n.SimulatedCPU)
+	if n.CPUFits() {
+		measured, simulated = text.Rate.Number(n.Ops), text.Rate.Number(n.SimulatedOps)
+	}
+	clause := fmt.Sprintf("the real %s was at %s, but the scenario puts it at %s", cmp.Or(n.Address, n.Node), measured, simulated)
+	if len(misfits) > 1 {
+		clause += ", and it misses " + text.Plural(len(misfits)-1, "other node")
+	}
+	return clause
+}
+
+// FitTable returns a table of the measured and simulated load of each node.
+func FitTable(nodes []result.NodeFit) text.Table {
+	t := text.Table{Headers: []string{"NODE", "SCENARIO NAME", "CPU", "SIMULATED", "THROUGHPUT", "SIMULATED", "PER READ", "SIMULATED"}}
+	for _, n := range nodes {
+		row := []string{n.Address, n.Node}
+		add := func(measured, simulated float64, format func(float64) string, fits bool) {
+			switch {
+			case measured == 0:
+				row = append(row, "-", "-")
+			case fits:
+				row = append(row, format(measured), format(simulated))
+			default:
+				row = append(row, format(measured), format(simulated)+" (differs)")
+			}
+		}
+		add(n.CPU, n.SimulatedCPU, text.Percent, n.CPUFits())
+		add(n.Ops, n.SimulatedOps, text.Rate.Number, n.OpsFit())
+		add(n.PerRead, n.SimulatedPerRead, text.Ratio, true)
+		t.Add(row...)
+	}
+	return t
+}
+
+// problemLines describes the reference strategy of r. It names no cause if that depends on an
+// unknown input.
+func problemLines(r *result.Result, ref *result.Strategy) []doc.Line {
+	for _, in := range r.Scenario.Evidence.Inputs {
+		for _, c := range in.Cases {
+			differs := func(a result.Answer) bool {
+				return a.Strategy == ref.Name && ref.Cause() != nil && a.Cause != ref.Cause().Rule
+			}
+			if ref.Diagnosis.Outcome == result.HasProblem && slices.ContainsFunc(c.Answers, differs) {
+				return []doc.Line{line("PROBLEM", describeProblem(ref))}
+			}
+		}
+	}
+	return referenceLines(ref)
+}
