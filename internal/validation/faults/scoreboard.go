@@ -120,6 +120,9 @@ func (e Entry) Shrink(ctx context.Context, check Check) *Case {
 		if slices.ContainsFunc(needed, func(s string) bool { return strings.Contains("\n"+e.Text, s) && !strings.Contains("\n"+text, s) }) {
 			return false
 		}
+		if strings.Count(text, "%d") > strings.Count(text, "\ncount = ") { // a family of one key would be a hot key
+			return false
+		}
 		c := small
 		r, err := Run(ctx, text, scenario.Options{})
 		if c.Text, c.Result = text, r; err != nil || !c.isTrueOf(&r.Strategies[0]) {
@@ -128,6 +131,7 @@ func (e Entry) Shrink(ctx context.Context, check Check) *Case {
 		grade, err := check(ctx, &c)
 		return err == nil && grade.Miss == e.Miss
 	})
+	small.Decoys = slices.DeleteFunc(slices.Clone(e.Decoys), func(s Subject) bool { return !s.isIn(small.Text) })
 	return &small
 }
 
