@@ -48,7 +48,7 @@ var threadClaims = []claim{
 		// Bucket by bucket, the series shows how long a busy period can have been.
 		run, longest := 0.0, 0.0
 		for _, u := range f.node.CPU {
-			if run += f.Series.Bucket; u < 0.999 {
+			if run += f.Series.Bucket; u < 0.9 {
 				run = 0
 			}
 			longest = max(longest, run)
@@ -70,14 +70,23 @@ var threadClaims = []claim{
 		return []bounds{b, {0, f.end}}
 	}},
 	{`the same goes for # other nodes?`, func(f *facts) []bounds { return []bounds{{1, f.count(f.alike) - 1}} }},
-	{`keeps (all|# of the) # primaries at # CPU`, func(f *facts) []bounds {
-		least := f.said[len(f.said)-1]
-		primaries := f.count(isPrimary)
-		busy := f.count(func(n *result.Node) bool { return isPrimary(n) && n.Utilization > least-0.011 })
-		if len(f.said) == 2 {
-			return []bounds{{primaries, busy}, {0.5, 1}}
+	{`keeps (?:all|# of the) # primaries at # CPU(?: or more)?(?: from # (?:to #|until the end))?`, func(f *facts) []bounds {
+		said, primaries := f.said, f.count(isPrimary)
+		if strings.Contains(f.phrase, "all") {
+			said = slices.Insert(slices.Clone(said), 0, primaries)
 		}
-		return []bounds{{1, busy}, {primaries, primaries}, {0.5, 1}}
+		busy := f.count(func(n *result.Node) bool {
+			if len(said) > 3 {
+				return isPrimary(n) && f.mean(n.CPU, said[3], append(said, f.end)[4]) > said[2]-0.02
+			}
+			return isPrimary(n) && n.Utilization > said[2]-0.01
+		})
+		f.assert(busy >= said[0], "only %v primaries are that busy", busy)
+		return []bounds{{1, primaries}, {primaries, primaries}, {0.5, 1}, {0, f.end}, {0, f.end}}[len(said)-len(f.said):]
+	}},
+	{`ordinary traffic`, func(f *facts) []bounds {
+		hot := f.count(func(n *result.Node) bool { return isSaturated(n) && n.KeyShare > 0.5 })
+		return f.assert(hot == 0, "one key gets most of the commands of a saturated node")
 	}},
 	{`@ owns # of the slots instead of #`, func(f *facts) []bounds {
 		return is(f.metric("node.slots{node: %s}", f.node.ID)/slots.Count, 1/f.count(isPrimary))
@@ -139,6 +148,10 @@ func (f *facts) busyShare() bounds {
 	for _, n := range f.Nodes {
 		commands += n.Commands
 	}
+	requests := 1.0 // share of the busy time that is not other work, such as accepting connections
+	for _, w := range f.Accounting.Profile.Work {
+		requests -= w.Share * truth(f.Accounting.Profile.Node == f.node.ID && w.Name != strings.ToUpper(w.Name))
+	}
 	for _, name := range regexp.MustCompile(`\S*[a-z}]:[^ ,]+|\{\S+\}`).FindAllString(f.before, -1) {
 		for _, s := range f.Slots.Hottest {
 			if s.Slot == int(slots.Of(name)) {
@@ -154,12 +167,12 @@ func (f *facts) busyShare() bounds {
 	} else if w := workloadIn(f.Strategy, f.culprit()); byTime == 0 && w != nil {
 		byTime, byCount = 1, w.Throughput*max(1, w.CommandsPerRead)/commands
 	} else if p := f.Accounting.Profile; byTime == 0 { // other work is in the exact ledger
-		byTime, byCount = p.Work[0].Share, p.Work[0].Share+p.Sockets
+		byTime, byCount, requests = p.Work[0].Share, p.Work[0].Share+p.Sockets, 1
 		if strings.Contains(f.before, "retry") {
 			byTime, byCount = f.Client.Retries/(f.end-f.start)/f.node.Commands, 0
 		}
 	}
-	b := bounds{min(byTime, byCount) - slack, max(byTime, byCount) + slack/2}
+	b := bounds{requests*min(byTime, byCount) - slack, max(byTime, byCount) + slack/2}
 	if regexp.MustCompile(`^[^.;]*( from | periods )`).MatchString(f.after) {
 		b.high = 1
 	}
@@ -181,7 +194,7 @@ func (f *facts) callBytes() bounds {
 	const protocol = 40 // bytes per element, at most
 	w := f.culprit()
 	size, elements := f.of(w, "value_size"), max(1, f.of(w, "elements"))
-	if m := regexp.MustCompile(`counts = \{ \w+ = (\d+)`).FindStringSubmatch(f.text); m != nil {
+	if m := regexp.MustCompile(`\[workload\.` + w + `\]\n(?:.+\n)*?counts = \{ \w+ = (\d+)`).FindStringSubmatch(f.text); m != nil {
 		elements, _ = parseQuantity(m[1])
 	}
 	if strings.Contains(f.before, "KEYS") || strings.Contains(f.before, "SCAN") {
@@ -250,6 +263,9 @@ var resourceClaims = []claim{
 		return is(slices.Max(all))
 	}},
 	{`closes # connections?`, func(f *facts) []bounds { return []bounds{about(f.metric("output_buffers.disconnected"), 0.25)} }},
+	{`subscribers fall behind`, func(f *facts) []bounds {
+		return f.assert(strings.Contains(f.text, "slow_subscribers"), "no subscriber is slow")
+	}},
 	{`piles up on @ at #`, func(f *facts) []bounds {
 		w := f.culpritIn(f.before + f.after)
 		return []bounds{{0.5 * f.metric("output_buffers.max") / f.end, f.of(w, "value_size") * workloadIn(f.Strategy, w).Offered}}
@@ -282,6 +298,7 @@ func (f *facts) shareOfFull(total float64) []bounds {
 
 var clientClaims = []claim{
 	{`client processes are at # CPU`, func(f *facts) []bounds { return is(f.Client.Utilization) }},
+	{`clients are at only # CPU`, func(f *facts) []bounds { return is(f.Client.Utilization) }},
 	{`# of the operations wait for a connection`, func(f *facts) []bounds { return []bounds{about(f.Client.PoolWaits, 0.05)} }},
 	{`# of their commands are redirected`, func(f *facts) []bounds {
 		return []bounds{about(f.Redirects.Moved/(f.Throughput.Mean*f.Cost.CommandsPerOp*(f.end-f.start)-f.Redirects.Moved), 0.1)}
@@ -353,6 +370,12 @@ var faultClaims = []claim{
 		shard := strings.TrimPrefix(strings.ToLower(nodeName.FindString(f.before)), "primary ")
 		running := f.count(func(n *result.Node) bool { return strings.HasPrefix(n.ID, "replica "+shard+".") && !f.isDown(n.ID) })
 		return f.assert(running == 0, "a replica is running")
+	}},
+	{`@, which is no longer the primary`, func(f *facts) []bounds { return f.assert(f.Control.Promotions.Mean > 0, "no replica is promoted") }},
+	{`zone ~ holds # of the # primaries`, func(f *facts) []bounds {
+		zone, _ := parseQuantity(f.names[0])
+		primaries := f.setting("cluster.primaries")
+		return is(math.Ceil((primaries-zone)/f.setting("cluster.zones")), primaries) // they are placed in turn
 	}},
 	{`no replica has taken over`, func(f *facts) []bounds { return f.assert(f.Control.Promotions.Mean == 0, "a replica is promoted") }},
 	{`some slots have no owner`, func(f *facts) []bounds { return f.assert(f.metric("slots.uncovered") > 0, "all slots are served") }},
