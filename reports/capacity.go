@@ -38,6 +38,8 @@ func ExplainLimit(c *result.StrategyCapacity) string {
 		return "Even the fastest operation takes " + text.Micros.Short(s.Latency.Curve[0].Micros)
 	case len(s.Uncovered) > 0:
 		return "Some slots stay unavailable because no replica is promoted"
+	case s.Cause() != nil && s.Cause().Area == result.Topology && len(s.Cause().Settings) > 0:
+		return describeCause(s) + " " + text.Capitalize(s.Cause().Settings[0].Message)
 	case describeCause(s) != "":
 		return strings.TrimSuffix(describeCause(s), ".")
 	case t != nil && c.NoLoadPasses():

@@ -39,16 +39,12 @@ func TestLimitListNamesStrategies(t *testing.T) {
 	}
 }
 
-func TestExplainLimitSuggestsTimeout(t *testing.T) {
-	s := new(result.Strategy)
-	s.Diagnosis.Fault = &result.Fault{Failovers: 1}
-	s.Diagnosis.Causes = []result.Cause{{Kind: result.CauseStaleSlotMap, Node: "primary 0", Slot: -1}}
-	for kind, want := range map[string]bool{result.Unanswered: true, "TIMEOUT": false} {
-		s.Errors.Kinds = map[string]float64{kind: 1}
-		got := ExplainLimit(&result.StrategyCapacity{Limit: result.CapacityLimit{Strategy: s}})
-		if strings.Contains(got, "client.timeout") != want {
-			t.Errorf("with %s errors, ExplainLimit = %q", kind, got)
-		}
+func TestExplainLimitNamesTheSetting(t *testing.T) {
+	s := &result.Strategy{Diagnostics: []result.Diagnostic{{Area: result.Topology, Severity: result.Failing, Message: "primary 0 is down",
+		Settings: []result.Contributor{{Message: "with client.timeout 0, commands wait forever"}}}}}
+	const want = "Primary 0 is down. With client.timeout 0, commands wait forever"
+	if got := ExplainLimit(&result.StrategyCapacity{Limit: result.CapacityLimit{Strategy: s}}); got != want {
+		t.Errorf("ExplainLimit = %q, want %q", got, want)
 	}
 }
 

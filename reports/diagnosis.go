@@ -101,16 +101,28 @@ func remainingCause(s, ref *result.Strategy) string {
 		return "the slot migration did not finish"
 	case c == nil:
 		return ""
-	case was == nil || c.Rule != was.Rule || len(c.Subjects) == 0 || len(was.Subjects) == 0 || c.Subjects[0] != was.Subjects[0]:
+	case was == nil:
 		return c.Message
 	}
-	switch culprit := c.Subjects[0]; culprit.Kind {
-	case result.KeyRef, result.SlotRef:
-		return fmt.Sprintf("the cause is still %s, %s", c.Title, culprit.Name)
-	case result.TagRef:
-		return fmt.Sprintf("the cause is still %s, with the hash tag {%s}", c.Title, culprit.Name)
+	if hot := c.Refs(result.SlotRef); len(hot) == 1 && c.Area == result.MainThread && slices.Contains(was.Subjects, hot[0]) && !isOnReplica(s, c) {
+		culprit, node := hot[0].Name, c.Name(result.NodeRef)
+		if key := c.Name(result.KeyRef); key != "" && key == was.Name(result.KeyRef) {
+			culprit = key
+		}
+		msg := culprit + " is still on one " + s.Term("primary")
+		if len(s.Migrations) > 0 && node != was.Name(result.NodeRef) {
+			msg += ", now " + node
+		}
+		return msg
 	}
-	return "the cause is still " + c.Title
+	if c.Rule == was.Rule && (len(c.Subjects) == 0 || c.Subjects[0].Kind == result.NodeRef || slices.Contains(was.Subjects, c.Subjects[0])) {
+		return "the cause is still " + c.Title
+	}
+	return c.Message
+}
+
+func isOnReplica(s *result.Strategy, d *result.Diagnostic) bool {
+	return slices.ContainsFunc(s.Nodes, func(n result.Node) bool { return n.ID == d.Name(result.NodeRef) && n.Role == "replica" })
 }
 
 // triggerPhrases says what each scenario action does to its subject. The first phrase is for a

@@ -10,20 +10,25 @@ import (
 
 func TestChooseView(t *testing.T) {
 	overloaded := []result.Problem{result.Overloaded}
-	because := func(kind result.CauseKind) []result.Cause { return []result.Cause{{Kind: kind}} }
 	for _, test := range []struct {
-		name string
-		d    result.Diagnosis
-		want View
+		name     string
+		problems []result.Problem
+		cause    result.Area
+		fault    *result.Fault
+		want     result.Area
 	}{
-		{"no problem", result.Diagnosis{}, ""},
-		{"hot key", result.Diagnosis{Problems: overloaded, Causes: because(result.CauseHotKey)}, CPUView},
-		{"throttling within the SLO", result.Diagnosis{Causes: because(result.CauseCPUThrottling)}, HostCPUView},
-		{"survived fault", result.Diagnosis{Fault: &result.Fault{}}, TopologyView},
-		{"overload and a harmless fault", result.Diagnosis{Problems: overloaded, Causes: because(result.CauseLoad), Fault: &result.Fault{}}, CPUView},
-		{"overload after a failover", result.Diagnosis{Problems: overloaded, Causes: because(result.CauseLoad), Fault: &result.Fault{Failovers: 4}}, TopologyView},
+		{"no problem", nil, "", nil, ""},
+		{"hot key", overloaded, result.MainThread, nil, result.MainThread},
+		{"throttling within the SLO", nil, result.HostCPU, nil, result.HostCPU},
+		{"survived fault", nil, "", &result.Fault{}, result.Topology},
+		{"overload and a harmless fault", overloaded, result.MainThread, &result.Fault{}, result.MainThread},
+		{"overload after a failover", overloaded, result.MainThread, &result.Fault{Failovers: 4}, result.Topology},
 	} {
-		if got := chooseView(&test.d); got != test.want {
+		s := &result.Strategy{Diagnosis: result.Diagnosis{Problems: test.problems}, Accounting: result.Accounting{Fault: test.fault}}
+		if test.cause != "" {
+			s.Diagnostics = []result.Diagnostic{{Area: test.cause, Severity: result.Minor}}
+		}
+		if got := chooseView(s); got != test.want {
 			t.Errorf("%s: view = %q, want %q", test.name, got, test.want)
 		}
 	}
@@ -32,8 +37,8 @@ func TestChooseView(t *testing.T) {
 func TestResourceChartsLeadWithTheBlamedNode(t *testing.T) {
 	unknown := result.Number(math.NaN())
 	s := &result.Strategy{
-		Nodes:     []result.Node{{ID: "a"}, {ID: "b"}, {ID: "c"}, {ID: "d"}},
-		Diagnosis: result.Diagnosis{Causes: []result.Cause{{Kind: result.CauseBandwidth, Node: "b"}}},
+		Nodes:       []result.Node{{ID: "a"}, {ID: "b"}, {ID: "c"}, {ID: "d"}},
+		Diagnostics: []result.Diagnostic{{Area: result.Network, Severity: result.Failing, Subjects: []result.Ref{{Kind: result.NodeRef, Name: "b"}}}},
 		Recording: &result.Recording{Resources: []result.Resource{
 			{Kind: result.ResourceOutbound, Limit: 10, Values: [][]result.Number{{1}, {1}, {1}, {1}}},
 			{Kind: result.ResourceInbound, Limit: 10, Values: [][]result.Number{{3}, {2}, {5}, {unknown, 9}}},

@@ -2,17 +2,19 @@ package reports
 
 import (
 	"math"
+	"slices"
 	"strings"
 	"testing"
 
+	"hotslot/reports/doc"
 	"hotslot/result"
 )
 
 // The summary reports an event that never fired, whether or not there is a workload.
 func TestMissedEvents(t *testing.T) {
 	for _, idle := range []bool{false, true} {
-		r := &result.Result{Strategies: []result.Strategy{{Name: "a", Idle: idle, Seeds: 1, Findings: []result.Finding{
-			{Rule: missedEvent, Text: "event kill never happened"}}}, {Name: "b", Idle: idle, Seeds: 1}}}
+		r := &result.Result{Strategies: []result.Strategy{{Name: "a", Idle: idle, Seeds: 1, Diagnostics: []result.Diagnostic{
+			{Rule: result.MissedEvent, Seeds: 1, Message: "event kill never happened"}}}, {Name: "b", Idle: idle, Seeds: 1}}}
 		var b strings.Builder
 		if err := Text(&b, r, Style{}); err != nil {
 			t.Fatal(err)
@@ -76,13 +78,34 @@ func TestKeyMetric(t *testing.T) {
 	}
 }
 
-// The report recognizes that the same burst is still the bottleneck, even if the
-// diagnosis now attributes it to a slot.
-func TestSameBurst(t *testing.T) {
-	ref, s := &result.Strategy{}, &result.Strategy{}
-	ref.Diagnosis.Causes = []result.Cause{{Kind: result.CauseBurst, Workload: "nightly", Slot: -1}}
-	s.Diagnosis.Causes = []result.Cause{{Kind: result.CauseHotSlot, Workload: "nightly", Slot: 7}}
-	if got, want := remainingBottleneck(s, ref), "the burst from nightly still saturates a node"; got != want {
+// The report recognizes a cause that remains, even if another rule now describes it.
+func TestRemainingCause(t *testing.T) {
+	key, slot := result.Ref{Kind: result.KeyRef, Name: "k"}, result.Ref{Kind: result.SlotRef, Name: "slot 7", ID: 7}
+	nightly := result.Ref{Kind: result.WorkloadRef, Name: "nightly"}
+	because := func(rule result.Rule, subjects ...result.Ref) *result.Strategy {
+		return &result.Strategy{Diagnostics: []result.Diagnostic{{Rule: rule, Title: "a " + string(rule), Area: result.MainThread,
+			Severity: result.Failing, Subjects: subjects, Message: "something new"}}}
+	}
+	for want, pair := range map[string][2]*result.Strategy{
+		"k is still on one primary":      {because("hot-key", key, slot), because("hot-key", key, slot)},
+		"slot 7 is still on one primary": {because("hot-key", key, slot), because("hot-slot", slot)},
+		"the cause is still a burst":     {because("burst", nightly), because("burst", nightly)},
+		"something new":                  {because("burst", nightly), because("hot-key", key, slot)},
+	} {
+		if got := remainingCause(pair[1], pair[0]); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+// However much there is to say, two lines follow the cause and its evidence.
+func TestVerdictIsShort(t *testing.T) {
+	s := &result.Strategy{Diagnosis: result.Diagnosis{Problems: []result.Problem{result.Overloaded}}}
+	for _, message := range []string{"first", "second", "third"} {
+		s.Diagnostics = append(s.Diagnostics, result.Diagnostic{Severity: result.Failing, Weight: 0.3, Message: message,
+			Settings: []result.Contributor{{Message: "a setting"}, {Message: "another"}}})
+	}
+	if got, want := furtherLines(s), []doc.Line{line("ALSO", "Second."), line("SETTING", "A setting.")}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -92,7 +115,7 @@ func TestRegressionList(t *testing.T) {
 	c := &result.Changes{Verdict: result.Fail, Strategies: []result.StrategyChanges{
 		{Name: "quicker", Metrics: []result.MetricChange{{Metric: "p99", Unit: "us", Verdict: result.IsBetter, WithinTolerance: true}}},
 		{Name: "slower", Metrics: []result.MetricChange{{Metric: "p99", Unit: "us", Verdict: result.IsWorse}}},
-		{Name: "wider", NewFindings: []result.Finding{{Text: "a slot holds all keys"}}},
+		{Name: "wider", NewFindings: []result.Diagnostic{{Message: "a slot holds all keys"}}},
 	}}
 	var b strings.Builder
 	if err := Changes(c).WriteText(&b, 0, false); err != nil || !strings.Contains(b.String(), "Failed: a slot holds all keys, with wider") {
@@ -126,19 +149,6 @@ func TestWorstSeed(t *testing.T) {
 
 func TestDurationChangeIsReported(t *testing.T) {
 	if got, _ := changesStatus(&result.Changes{Duration: [2]float64{30, 15}}); !strings.Contains(got, "warning: the run length changed") {
-		t.Errorf("got %q", got)
-	}
-}
-
-// Reports on a data grid refer to members and threads instead of primaries.
-func TestDataGridTerms(t *testing.T) {
-	s := &result.Strategy{Members: 3, Diagnosis: result.Diagnosis{Causes: []result.Cause{{Kind: result.CauseHotKey,
-		Node: "primary 11", Utilization: 1, OtherNodes: 1, CommandShare: 0.5, Key: "db:primary 1", Slot: -1}}}}
-	want := "Thread 3 of member 2 is at 100% CPU, along with 1 other thread: 50% of its commands are for one key, db:primary 1."
-	if got := describeCause(s); got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
-	if got := inProductTerms(s, "replica 4.0"); got != "backup 0 of thread 1 of member 1" {
 		t.Errorf("got %q", got)
 	}
 }

@@ -64,11 +64,11 @@ func (s *StrategyChanges) Fails() bool {
 }
 
 // IsHarmful reports whether a new finding is a regression regardless of the metrics. It is not if it
-// replaces a more severe finding about the same part of the system, as when evictions replace
+// replaces a worse finding about the same part of the system, as when evictions replace
 // rejected writes.
 func (s *StrategyChanges) IsHarmful(f Diagnostic) bool {
 	return !slices.ContainsFunc(s.ResolvedFindings, func(gone Diagnostic) bool {
-		return gone.Area == f.Area && gone.Severity > max(f.Severity, Warning)
+		return gone.Area == f.Area && gone.Severity > Warning && (gone.Severity > f.Severity || gone.Severity == f.Severity && gone.Weight > f.Weight)
 	})
 }
 

@@ -105,7 +105,7 @@ const (
 var severityNames = []string{"info", "suspicious", "minor", "warning", "degraded", "failing", "data-loss"}
 
 // String returns the name of s, such as "warning".
-func (s Severity) String() string { return severityNames[s] }
+func (s Severity) String() string { return severityNames[max(Info, min(s, DataLoss))] }
 
 // MarshalText encodes s as its name.
 func (s Severity) MarshalText() ([]byte, error) { return []byte(s.String()), nil }

@@ -7,9 +7,9 @@ import (
 )
 
 // gridTerms gives the words that data grids use for the parts of a cluster.
-var gridTerms = map[string]string{"primary": "thread", "primaries": "threads", "replica": "backup", "replicas": "backups"}
+var gridTerms = map[string]string{"primary": "thread", "replica": "backup"}
 
-// Term returns the simulated product's word for "primary", "replica" or their plurals.
+// Term returns the simulated product's word for "primary" or "replica".
 func (s *Strategy) Term(word string) string {
 	if term, ok := gridTerms[word]; ok && s.Members > 0 {
 		return term

@@ -82,7 +82,7 @@ func TestEveryEnumeratedConstantIsValid(t *testing.T) {
 				continue
 			}
 			s, _ := strconv.Unquote(literal.Value)
-			for _, v := range []validator{Verdict(s), Outcome(s), Problem(s), BottleneckKind(s), TradeOffKind(s), Misplacement(s)} {
+			for _, v := range []validator{Verdict(s), Outcome(s), Problem(s), TradeOffKind(s), Misplacement(s)} {
 				if reflect.TypeOf(v).Name() != typ.Name {
 					continue
 				}

@@ -37,14 +37,3 @@ func TestAverage(t *testing.T) {
 		t.Errorf("got key share %v and calls %+v, want 0.25 and %+v", n.KeyShare, n.Calls, want)
 	}
 }
-
-func TestFindingFarFromTheMean(t *testing.T) {
-	of := func(took float64) *sample {
-		return &sample{Strategy: result.Strategy{Findings: []result.Finding{{Value: took, Text: "late"}}}}
-	}
-	for other, want := range map[float64]string{5.1: "late", 17: "late (run 1 of 2)"} {
-		if got := commonFindings([]*sample{of(5), of(other)})[0].Text; got != want {
-			t.Errorf("%q, want %q", got, want)
-		}
-	}
-}

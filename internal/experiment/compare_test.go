@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/rules"
 	"hotslot/result"
 )
 
@@ -28,7 +29,7 @@ func TestCompareReportsNewFindings(t *testing.T) {
 	wide := run(t, parse(t, strings.Replace(sessions, "session:%d", "{session}:%d", 1)), Options{})
 	c := Compare(before, wide, 0.05)
 	got := c.Strategies[0]
-	if n := got.NewFindings; c.Verdict != result.Fail || len(n) != 1 || n[0].Subject != "slot 14721" {
+	if n := got.NewFindings; c.Verdict != result.Fail || len(n) != 1 || n[0].Subjects[0].Name != "slot 14721" {
 		t.Errorf("all keys in one slot: %s, new %+v", c.Verdict, n)
 	}
 	before.Auto = new(result.AutoSeeds) // widens the intervals
@@ -77,12 +78,13 @@ func TestCompareSeedBySeed(t *testing.T) {
 // A lower offered load is not a regression, and a node that is less busy than before is
 // not a new finding.
 func TestCompareOtherLoads(t *testing.T) {
-	of := func(offered, served, cpu float64, findings ...result.Finding) *result.Result {
+	of := func(offered, served, cpu float64, findings ...result.Diagnostic) *result.Result {
 		return &result.Result{Strategies: []result.Strategy{{Name: "now", Offered: offered, Throughput: result.Mean{Mean: served},
 			Runs:  []result.SeedMetrics{{Seed: 1, Throughput: served}, {Seed: 2, Throughput: served}},
-			Nodes: []result.Node{{ID: "primary 0", Role: "primary", Utilization: cpu}}, Findings: findings}}}
+			Nodes: []result.Node{{ID: "primary 0", Role: "primary", Utilization: cpu}}, Diagnostics: findings}}}
 	}
-	busy := result.Finding{Rule: "cpu-imbalance", Subject: "primary 0", Value: 0.92}
+	busy := result.Diagnostic{Rule: rules.CPUImbalance, Severity: result.Suspicious,
+		Subjects: []result.Ref{{Kind: result.NodeRef, Name: "primary 0"}}, Values: map[string]float64{result.Utilization: 0.92}}
 	for _, test := range []struct {
 		name       string
 		was, is    *result.Result
@@ -116,11 +118,13 @@ func TestFewSeedsThatAgree(t *testing.T) {
 
 // A failover is better than a shard that stays down, but worse than no fault.
 func TestCompareOutages(t *testing.T) {
-	of := func(outage float64, findings ...result.Finding) *result.Strategy {
-		return &result.Strategy{Runs: []result.SeedMetrics{{Seed: 1}}, Findings: findings,
+	of := func(outage float64, findings ...result.Diagnostic) *result.Strategy {
+		return &result.Strategy{Runs: []result.SeedMetrics{{Seed: 1}}, Diagnostics: findings,
 			Control: &result.Control{Longest: result.One(outage)}}
 	}
-	down, replaced := of(28e6, result.Finding{Rule: "cluster-down"}), of(5e6, result.Finding{Rule: "failover"})
+	down := of(28e6, result.Diagnostic{Rule: rules.NoReplica, Area: result.Topology, Severity: result.Failing, Weight: 0.3})
+	replaced := of(5e6, result.Diagnostic{Rule: rules.NodeDown, Area: result.Topology, Severity: result.Failing, Weight: 0.05},
+		result.Diagnostic{Rule: rules.Failover})
 	if c := compareStrategy(studentMean, down, replaced, 0.05); c.Fails() {
 		t.Errorf("after a shard that stays down: %+v", c)
 	}

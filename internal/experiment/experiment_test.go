@@ -71,13 +71,6 @@ func run(t *testing.T, s *scenario.Scenario, opts Options) *result.Result {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, st := range r.Strategies {
-		for _, f := range st.Findings {
-			if !slices.ContainsFunc(measurement.Rules(), func(r measurement.Rule) bool { return r.Name == f.Rule }) {
-				t.Errorf("rule %q is missing from measurement.Rules", f.Rule)
-			}
-		}
-	}
 	return r
 }
 
@@ -311,7 +304,7 @@ rate = "1/s"
 			t.Fatal(err)
 		}
 		p.quantities = wanted
-		sample, err := p.run(context.Background(), 1, Options{}, true)
+		sample, err := p.run(context.Background(), 1, nil, Options{}, true)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -144,8 +144,8 @@ node = "primary 0"
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			var got []string
-			for _, f := range run(t, parse(t, threeShards+test.events), Options{}).Strategies[0].Findings {
-				got = append(got, f.Rule+" "+f.Subject+": "+numeral.ReplaceAllString(f.Text, "#"))
+			for _, f := range run(t, parse(t, threeShards+test.events), Options{}).Strategies[0].Diagnostics {
+				got = append(got, string(f.Rule)+": "+numeral.ReplaceAllString(f.Message, "#"))
 			}
 			if !slices.Equal(got, test.want) {
 				t.Errorf("got\n%q, want\n%q", got, test.want)

@@ -41,32 +41,36 @@ kind = "keys"
 		{"cpu-imbalance", "primary 3", quiet + "keys = [\"item:8\"]\nworkers = 100"},
 		{"cpu-imbalance", "", quiet + even + "workers = 2000"}, // all nodes are busy
 		{"hot-slot", "slot 8914", quiet + "keys = [\"item:8\"]\nworkers = 100"},
-		{"hot-key", "key item:8", quiet + "keys = [\"item:8\"]\nrate = \"5k/s\""},
+		{"hot-key", "item:8", quiet + "keys = [\"item:8\"]\nrate = \"5k/s\""},
 		{"hot-key", "", quiet + "keys = \"{item}:%d\"\ncount = 10\nrate = \"20k/s\""}, // a hot slot, but no hot key
 		{"oversized-slot", "slot 4129", quiet + even + "rate = \"1k/s\"\n[workload.v]\nkind = \"keys\"\nrate = \"1k/s\"\ncount = 5000\nkeys = \"{product:0}:%d\""},
 		{"oversized-slot", "", quiet + even + "rate = \"1k/s\"\npopularity = \"hot-key(0.9)\""},
-		{"big-key", "key report", quiet + "keys = [\"report\"]\nrate = \"20/s\"\nvalue_size = \"2MB\""},
-		{"big-key", "key tags", quiet + "keys = [\"tags\"]\nrate = \"20/s\"\nvalue_size = \"8B\"\nelements = 20000\nmix = { hgetall = 1 }"},
+		{"big-key", "report", quiet + "keys = [\"report\"]\nrate = \"20/s\"\nvalue_size = \"2MB\""},
+		{"big-key", "tags", quiet + "keys = [\"tags\"]\nrate = \"20/s\"\nvalue_size = \"8B\"\nelements = 20000\nmix = { hgetall = 1 }"},
 		{"big-key", "", quiet + "keys = [\"report\"]\nrate = \"20k/s\"\nvalue_size = \"2KB\""}, // hot, but not big
-		{"batch-fan-out", "workload w", batch + even + "size = 50"},
-		{"batch-fan-out", "", batch + "keys = \"{product}:%d\"\ncount = 1000\nsize = 50"}, // one slot, one command
-		{"missing-keys", "cluster", quiet + even + "rate = \"20k/s\"\nmix = { get = 0.9, setex = 0.1 }\nttl = \"100ms\""},
+		{"split-batches", "w", batch + even + "size = 50"},
+		{"split-batches", "", batch + "keys = \"{product}:%d\"\ncount = 1000\nsize = 50"}, // one slot, one command
+		{"missing-keys", "none", quiet + even + "rate = \"20k/s\"\nmix = { get = 0.9, setex = 0.1 }\nttl = \"100ms\""},
 		{"missing-keys", "", quiet + even + "rate = \"20k/s\""},
-		{"connection-storm", "clients", quiet + even + "rate = \"20k/s\"\n[client]\nprocesses = 1000\nconnections = 2\n[client.pool]\nconnect_timeout = \"1s\""},
+		{"connection-storm", "every client", quiet + even + "rate = \"20k/s\"\n[client]\nprocesses = 1000\nconnections = 2\n[client.pool]\nconnect_timeout = \"1s\""},
 		{"maxclients", "primary 3", quiet + even + "rate = \"20k/s\"\n[node]\nmaxclients = 20\n[client]\nprocesses = 100\nconnections = 2"},
 		{"maxclients", "", quiet + even + "rate = \"20k/s\"\n[node]\nmaxclients = 200\n[client]\nprocesses = 100\nconnections = 2"},
 		{"connection-storm", "", quiet + even + "rate = \"20k/s\"\n[client]\nprocesses = 10\nconnections = 2\n[client.pool]\nconnect_timeout = \"1s\""},
-		{"evictions", "primary 0", memory + "[node]\nmaxmemory = \"1MB\"\nmaxmemory_policy = \"allkeys-lru\""},
-		{"evictions", "", memory + "[node]\nmaxmemory = \"100MB\"\nmaxmemory_policy = \"allkeys-lru\""},
+		{"eviction", "primary 0", memory + "[node]\nmaxmemory = \"1MB\"\nmaxmemory_policy = \"allkeys-lru\""},
+		{"eviction", "", memory + "[node]\nmaxmemory = \"100MB\"\nmaxmemory_policy = \"allkeys-lru\""},
 		{"out-of-memory", "primary 0", memory + "[node]\nmaxmemory = \"1MB\""},
 		{"out-of-memory", "", memory},
-		{"client-sampler", "key product:0", quiet + even + "rate = \"20k/s\"\npopularity = \"zipf(0.99)\"\n[client.sampler]\ncounters = 50\nsample_ratio = 0.1"},
+		{"client-sampler", "product:0", quiet + even + "rate = \"20k/s\"\npopularity = \"zipf(0.99)\"\n[client.sampler]\ncounters = 50\nsample_ratio = 0.1"},
 	} {
 		var subjects, all []string
-		for _, f := range run(t, parse(t, "title = \"x\"\n"+x.scenario), Options{}).Strategies[0].Findings {
-			all = append(all, f.Rule+" "+f.Subject)
-			if f.Rule == x.rule {
-				subjects = append(subjects, f.Subject)
+		for _, f := range run(t, parse(t, "title = \"x\"\n"+x.scenario), Options{}).Strategies[0].Diagnostics {
+			subject := "none"
+			if i := slices.IndexFunc(f.Subjects, func(r result.Ref) bool { return r.Name == x.subject }); len(f.Subjects) > 0 {
+				subject = f.Subjects[max(0, i)].Name
+			}
+			all = append(all, string(f.Rule)+" "+subject)
+			if string(f.Rule) == x.rule {
+				subjects = append(subjects, subject)
 			}
 		}
 		var want []string
@@ -99,12 +103,12 @@ count = 20000
 rate = "6k/s"
 mix = { get = 1 }
 `), Options{})
-	i := slices.IndexFunc(r.Strategies[0].Findings, func(f result.Finding) bool { return f.Rule == "hot-slot" })
+	i := slices.IndexFunc(r.Strategies[0].Diagnostics, func(f result.Diagnostic) bool { return f.Rule == "hot-slot" })
 	if i < 0 {
-		t.Fatalf("no hot slot in %+v", r.Strategies[0].Findings)
+		t.Fatalf("no hot slot in %+v", r.Strategies[0].Diagnostics)
 	}
-	const want = "slot 8914 receives 91% of the commands on primary 3 and its replicas"
-	if got := r.Strategies[0].Findings[i].Text; got != want {
+	const want = "slot 8914 receives 91% of the commands in the shard of primary 3"
+	if got := r.Strategies[0].Diagnostics[i].Message; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

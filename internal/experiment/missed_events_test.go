@@ -65,12 +65,12 @@ grows = ["machines == 7", "findings{rule: missed-event} == 3"] # grow begins, bu
 		"event back never happened: it was scheduled after the end of the run",
 		`event repair never happened: it was waiting for "migration-failed", which never occurred`,
 	} {
-		if !slices.ContainsFunc(r.Strategies[0].Findings, func(f result.Finding) bool { return f.Text == text }) {
-			t.Errorf("no finding has the text %q: %+v", text, r.Strategies[0].Findings)
+		if !slices.ContainsFunc(r.Strategies[0].Diagnostics, func(f result.Diagnostic) bool { return f.Message == text }) {
+			t.Errorf("no finding has the text %q: %+v", text, r.Strategies[0].Diagnostics)
 		}
 	}
-	unfinished := func(f result.Finding) bool { return strings.HasPrefix(f.Text, "event grow did not finish") }
-	if findings := r.Strategies[1].Findings; !slices.ContainsFunc(findings, unfinished) {
+	unfinished := func(f result.Diagnostic) bool { return strings.HasPrefix(f.Message, "event grow did not finish") }
+	if findings := r.Strategies[1].Diagnostics; !slices.ContainsFunc(findings, unfinished) {
 		t.Errorf("the scale-out is not reported as unfinished: %+v", findings)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/rules"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
@@ -153,12 +154,9 @@ slow_subscribers = %[6]s
 		}
 		var got, want float64
 		for seed := range seeds {
-			for _, f := range runPubSub(t, "seed = %d\n%s", seed+1, scenario).Findings {
-				var messages float64
-				if _, count, ok := strings.Cut(f.Text, ", after "); ok && f.Rule == "slow-subscribers" {
-					fmt.Sscan(strings.ReplaceAll(count, ",", ""), &messages)
-				}
-				got += messages / float64(seeds)
+			s := runPubSub(t, "seed = %d\n%s", seed+1, scenario)
+			if d := s.Diagnostic(result.Info, rules.SlowSubscriber); d != nil {
+				got += d.Values["messages"] / float64(seeds)
 			}
 		}
 		for _, n := range counts {
@@ -242,9 +240,9 @@ subscriber_timeout = "1s"
 [thresholds]
 "*" = ["pubsub.lost %s", "pubsub.delivered from 5s to 6s in [5900/s, 6100/s]", "pubsub.lost from 5s to 6s == 0"]
 `, c.settings, c.command, c.lost)
-			found := slices.ContainsFunc(s.Findings, func(f result.Finding) bool { return f.Rule == "lost-messages" })
+			found := s.Diagnostic(result.Info, rules.LostMessages) != nil
 			if found != (s.PubSub.Lost > 0) {
-				t.Errorf("%v messages lost, but findings are %v", s.PubSub.Lost, s.Findings)
+				t.Errorf("%v messages lost, but findings are %v", s.PubSub.Lost, s.Diagnostics)
 			}
 		})
 	}

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/rules"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
-	"hotslot/result"
 )
 
 // jobQueue returns a scenario with one queue workload, followed by the given settings.
@@ -101,8 +101,8 @@ func TestTooFewConsumers(t *testing.T) {
 		[thresholds]
 		"*" = ["queue.throughput within 5% of 500/s", "overloaded == 1", "findings{rule: job-backlog} == 1",
 			"queue.depth.max within 10% of 3000", "queue.wait.max within 10% of 3s", "p99 < 1ms"]`))
-	if got := r.Strategies[0].Diagnosis.Bottleneck.Kind; got != result.ByConsumers {
-		t.Errorf("bottleneck = %q, want %q", got, result.ByConsumers)
+	if got := r.Strategies[0].Cause(); got == nil || got.Rule != rules.QueueBacklog {
+		t.Errorf("the cause is %+v, want a queue backlog", got)
 	}
 }
 

@@ -84,7 +84,7 @@ node = "primary 0"
 		t.Errorf("rejected commands are %q", got)
 	}
 	finding := strings.Replace(want[0], ":", " rejected a command:", 1)
-	if !slices.ContainsFunc(s.Findings, func(f result.Finding) bool { return f.Text == finding }) {
-		t.Errorf("findings are %v", s.Findings)
+	if !slices.ContainsFunc(s.Diagnostics, func(f result.Diagnostic) bool { return f.Message == finding }) {
+		t.Errorf("findings are %v", s.Diagnostics)
 	}
 }

@@ -160,10 +160,7 @@ func simulatedOutcome(t *testing.T, s *scenario.Scenario) (string, error) {
 		st.Client.Processes, st.Proxy.Pods, st.Proxy.Workers, st.Members, st.Slotless = 0, 0, 0, 0, false
 		c := &st.Cost
 		c.Primaries, c.Machines, c.IOThreads, c.Durability, c.Proxies, c.Monthly = 0, 0, 0, 0, 0, nil
-		st.Accounting.Factors = nil
-		for j := range st.Findings {
-			st.Findings[j].Text = "" // may quote a setting
-		}
+		st.Diagnostics = nil // they may quote a setting
 		for j := range st.Workloads {
 			st.Workloads[j].Offered = 0
 		}

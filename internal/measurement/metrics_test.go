@@ -1,10 +1,12 @@
-package measurement
+package measurement_test
 
 import (
 	"fmt"
 	"strings"
 	"testing"
 
+	"hotslot/internal/measurement"
+	"hotslot/internal/rules"
 	"hotslot/internal/testutil/golden"
 )
 
@@ -19,7 +21,7 @@ workloads. You can restrict any metric to a time window, except those marked *wh
 `)
 	heading := ""
 	seen := map[string]bool{}
-	for _, m := range Metrics() {
+	for _, m := range measurement.Metrics() {
 		if seen[m.Name] {
 			t.Errorf("duplicate metric %s", m.Name)
 		}
@@ -47,8 +49,8 @@ example ` + "`findings{rule: hot-slot} == 0`" + `.
 | rule | description |
 |---|---|
 `)
-	for _, r := range Rules() {
-		fmt.Fprintf(&b, "| `%s` | %s |\n", r.Name, r.Description)
+	for _, r := range rules.All() {
+		fmt.Fprintf(&b, "| `%s` | %s |\n", r.Name, r.Doc)
 	}
 	golden.File(t, "../../docs/reference/metrics.md", b.String())
 }

@@ -101,8 +101,8 @@ func detectSlowCommands(t *thread) {
 	}
 	t.blameCommands(match, func(f *finding, calls []work) {
 		each, bytes := meanOf(calls, func(w *work) float64 { return micros(w.Each) }), meanOf(calls, callBytes)
-		f.add(!t.episodic || bytes >= bigValue, "; each call takes %s", duration("call", each)).
-			add(bytes >= bigValue, " and moves %s", size("bytes", bytes))
+		f.add(!f.blocks, "; each call takes %s", duration("call", each)).
+			add(bytes >= bigValue, either(f.blocks, "; each call moves %s", " and moves %s"), size("bytes", bytes))
 	})
 }
 

@@ -258,7 +258,8 @@ func detectNodeDown(p *pass) {
 	case !replaced && isBack:
 		course = "until " + either(len(o.targets) == 1, "it is", "they are") + " back"
 	case !replaced:
-		course = "until the end of the run, by which time no replica has taken over"
+		course = "until the end of the run, by which time " +
+			either(p.happened(wire.EventFAIL) || p.s.Slotless, "no replica has won an election", "a majority of primaries has not reported the failure")
 	}
 	timeout, path, name := p.failureTimeout()
 	f := o.report("%s, so operations %s %s", o.down(), either(o.Failed > 0, "fail", "wait"), course)
@@ -314,8 +315,14 @@ func detectNoQuorum(p *pass) {
 	if !o.any() {
 		return
 	}
-	sentinels, primaries := len(p.cl.Sentinels), p.cl.Shape.Primaries
+	sentinels, primaries, up := len(p.cl.Sentinels), p.cl.Shape.Primaries, 0
+	for i, n := range p.cl.Nodes {
+		if n.Awake() && p.SlotsOwned(i) > 0 {
+			up++
+		}
+	}
 	f := o.report("%s, and too few %s are left for the quorum that a failover needs", o.down(), either(sentinels > 0, "Sentinels", "primaries")).
+		add(sentinels == 0 && 2*up <= primaries, ": only %s of %s", up, primaries).
 		setting(sentinels > 0, "cluster.quorum", "a failover needs the quorum of %s and a majority of the %s Sentinels", p.cl.Config.Sentinel.Quorum, sentinels)
 	p.domains(func(kind string, of func(int) int) {
 		at, n := of(o.nodes[0].ID), 0

@@ -118,6 +118,7 @@ type finding struct {
 	delay float64
 
 	threads     int  // number of threads for which [thread.blame] has reported it
+	blocks      bool // [thread.blame] has said how long its work blocks the thread
 	independent bool // the evidence shows that it is not a symptom, whatever else is found
 }
 

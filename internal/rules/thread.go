@@ -324,7 +324,7 @@ func (t *thread) blame(weight float64, match func(*work) bool, subjects []result
 	// Work blocks a thread if single pieces of it account for the wait.
 	if piece >= t.measured()/10 || t.episodic && piece >= min(t.delay.long(), t.longestPeriod().Length())/2 &&
 		(piece >= t.longestPeriod().Length()/10 || !isCommand) {
-		f.add(true, " blocks %s for up to %s", t.name(t.node), longest(piece))
+		f.add(true, " blocks %s for up to %s", t.name(t.node), longest(piece)).blocks = true
 		if len(t.periods) == 1 && !isCommand {
 			f.add(true, " at %s", instant("from", t.periods[0].From))
 		}
@@ -417,6 +417,9 @@ func (p *pass) narrow(all []work, measure func(*work) float64) (func(*work) bool
 	senders := p.senders(matching(all, match), measure)
 	if len(senders) > 0 && where == nil {
 		where = say(" in %s %s", either(len(senders) == 1, "workload", "workloads"), list(senders, "workload"))
+		if top := groupBy(all, measure, byWorkload)[0]; len(senders) == 1 && top.first.HasKey() && p.Workloads()[top.id].Spec.KeyPattern != "" {
+			where = say(" on %s%s", p.Workloads()[top.id].Spec.KeyPattern, where)
+		}
 		match = func(w *work) bool { return w.Workload >= 0 && slices.Contains(senders, p.workloadRef(w.Workload)) }
 	}
 	return match, append(subjects, senders...), where

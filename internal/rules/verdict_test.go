@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -13,10 +14,11 @@ import (
 	"hotslot/result"
 )
 
-var expectation = regexp.MustCompile(`(?m)^# (Cause|Says): (.*)$`)
+var expectation = regexp.MustCompile(`(?m)^# (Cause|Says|Never): (.*)$`)
 
-// TestVerdicts runs each incident in testdata. A comment "# Cause: KIND" gives the leading cause
-// of the first strategy, and each "# Says: TEXT" gives text that the report must contain.
+// TestVerdicts runs each incident in testdata. A comment "# Cause: RULE" gives the leading cause
+// of the first strategy, and each "# Says: TEXT" gives text that the report must contain, in any
+// case. "# Never: TEXT" gives text that it must not contain.
 func TestVerdicts(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.toml")
 	if err != nil || len(files) == 0 {
@@ -24,18 +26,21 @@ func TestVerdicts(t *testing.T) {
 	}
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".toml"), func(t *testing.T) {
+			t.Parallel()
 			text, err := os.ReadFile(file)
 			if err != nil {
 				t.Fatal(err)
 			}
 			r, report := run(t, file, text)
-			causes := r.Strategies[0].Diagnosis.Causes
+			cause := r.Strategies[0].Cause()
 			for _, m := range expectation.FindAllStringSubmatch(string(text), -1) {
-				if m[1] == "Cause" && (len(causes) == 0 || string(causes[0].Kind) != m[2]) || m[1] == "Says" && !strings.Contains(report, m[2]) {
-					t.Errorf("%s is not met by causes %+v and report:\n%s", m[0], causes, report)
+				says := strings.Contains(strings.ToLower(report), strings.ToLower(m[2]))
+				if m[1] == "Cause" && (cause == nil || string(cause.Rule) != m[2]) || m[1] == "Says" && !says || m[1] == "Never" && says {
+					t.Errorf("%s is not met by the report:\n%s", m[0], report)
 				}
 			}
 			checkAccounts(t, &r.Strategies[0])
+			checkSettings(t, &r.Strategies[0])
 		})
 	}
 }
@@ -75,10 +80,10 @@ func checkAccounts(t *testing.T, s *result.Strategy) {
 	}
 	p := &s.Accounting.Profile
 	for _, u := range p.Work {
-		busy += u.CPU
+		busy += u.Share
 	}
-	if d := busy - p.Saturation.Utilization; d < -0.01 || d > 0.01 {
-		t.Errorf("the work of %s adds up to %v, want its utilization, %v", p.Node, busy, p.Saturation.Utilization)
+	if busy < 0.9 || busy > 1.001 { // shares below 1% are left out
+		t.Errorf("the work of %s adds up to %v of its busy time", p.Node, busy)
 	}
 }
 
@@ -87,7 +92,21 @@ func TestBriefBlockingIsNotReported(t *testing.T) {
 	r, report := run(t, "f.toml", []byte(`duration = "1s"
 workload.push = { kind = "keys", keys = "events", rate = "2k/s", mix = { xadd = 1 } }
 workload.read = { kind = "keys", keys = "events", workers = 50, mix = { xread = 1 } }`))
-	if causes := r.Strategies[0].Diagnosis.Causes; len(causes) > 0 {
-		t.Errorf("got causes %+v, want none, in report:\n%s", causes, report)
+	if cause := r.Strategies[0].Cause(); cause != nil {
+		t.Errorf("got the cause %+v, want none, in report:\n%s", cause, report)
+	}
+}
+
+// checkSettings verifies that the settings that the diagnostics name exist.
+func checkSettings(t *testing.T, s *result.Strategy) {
+	t.Helper()
+	named := regexp.MustCompile(`^(workload|event)\.[^.]+`)
+	for _, d := range s.Diagnostics {
+		for _, c := range d.Settings {
+			path := named.ReplaceAllString(c.Path, "$1.NAME")
+			if !slices.ContainsFunc(slices.Concat(scenario.AllSettings()...), func(s scenario.Setting) bool { return s.Path == path }) {
+				t.Errorf("%s names the unknown setting %s", d.Rule, c.Path)
+			}
+		}
 	}
 }

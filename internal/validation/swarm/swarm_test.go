@@ -155,7 +155,7 @@ func TestCheck(t *testing.T) {
 		"workloads add up to 5 of":               func(s *result.Strategy) { s.Workloads = []result.Workload{{Throughput: 5}} },
 		"diagnosis reports no problem":           func(s *result.Strategy) { s.Errors.Rate, s.Throughput.Mean = 0.5, 0 },
 		"primary 0: 1.3 is not between 0 and 1":  func(s *result.Strategy) { s.Nodes = []result.Node{{ID: "primary 0", Utilization: 1.3}} },
-		"hot-slot: 2 is not between 0 and 1":     func(s *result.Strategy) { s.Findings = []result.Finding{{Rule: "hot-slot", Value: 2}} },
+		"hot-slot: 2 is not between 0 and 1":     func(s *result.Strategy) { s.Diagnostics = []result.Diagnostic{{Rule: "hot-slot", Weight: 2}} },
 	} {
 		s := ok
 		change(&s)
