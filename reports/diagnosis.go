@@ -53,7 +53,7 @@ func furtherLines(s *result.Strategy) []doc.Line {
 	for i := range s.Diagnostics[1:] {
 		const negligible = 0.2 // share of the leading cause's weight
 		d := &s.Diagnostics[i+1]
-		matters := d.Severity < cause.Severity || d.Weight >= negligible*cause.Weight || d.Values[result.Utilization] >= 0.9 && d.Period == result.Period{}
+		matters := d.Severity < cause.Severity || d.Area != cause.Area || d.Weight >= negligible*cause.Weight || d.Values[result.Utilization] >= 0.9 && d.Period == result.Period{}
 		if d.CausedBy == "" && d.Severity >= result.Warning && matters {
 			causes = append(causes, line("ALSO", sentence(describeDiagnostic(s, d))))
 		}

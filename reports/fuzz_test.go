@@ -143,7 +143,7 @@ func reread(t *testing.T, document any) (*result.Result, error) {
 }
 
 func TestHostileTextIsDefusedInEveryFormat(t *testing.T) {
-	enumerated := []string{"schema", "verdict", "outcome", "problems", "kind", "where", "slot_cpu"}
+	enumerated := []string{"schema", "verdict", "outcome", "problems", "severity", "kind", "where", "slot_cpu"}
 	for _, data := range savedResults(t) {
 		document, values := jsonValues(t, data)
 		for _, v := range values {

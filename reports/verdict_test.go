@@ -158,7 +158,7 @@ func TestDurationChangeIsReported(t *testing.T) {
 func TestHelpsWithLostWrites(t *testing.T) {
 	ref := &result.Strategy{Cost: result.Cost{LostWrites: 10},
 		Diagnosis: result.Diagnosis{Problems: []result.Problem{result.LostWrites}}}
-	s := &result.Strategy{Diagnosis: result.Diagnosis{Outcome: result.Helps}}
+	s := &result.Strategy{Seeds: 3, Diagnosis: result.Diagnosis{Outcome: result.Helps}}
 	ref.Throughput.Mean = 1
 	if got := keyMetric(s, ref); got != "no lost writes" {
 		t.Errorf("got %q", got)

@@ -63,7 +63,7 @@ func fill(v reflect.Value) {
 	case reflect.Float64:
 		v.SetFloat(2.0 / 3)
 	case reflect.Int, reflect.Int64:
-		v.SetInt(7)
+		v.SetInt(int64(DataLoss)) // valid for any integer type
 	case reflect.Uint64:
 		v.SetUint(math.MaxUint64)
 	case reflect.String:

@@ -99,7 +99,7 @@ func TestTooFewConsumers(t *testing.T) {
 		consumers = 5
 		processing_time = "10ms"
 		[thresholds]
-		"*" = ["queue.throughput within 5% of 500/s", "overloaded == 1", "findings{rule: job-backlog} == 1",
+		"*" = ["queue.throughput within 5% of 500/s", "overloaded == 1", "findings{rule: queue-backlog} == 1",
 			"queue.depth.max within 10% of 3000", "queue.wait.max within 10% of 3s", "p99 < 1ms"]`))
 	if got := r.Strategies[0].Cause(); got == nil || got.Rule != rules.QueueBacklog {
 		t.Errorf("the cause is %+v, want a queue backlog", got)
@@ -174,7 +174,7 @@ func TestConsumersOfACrashedHost(t *testing.T) {
 		[strategy.timeout.workload.jobs]
 		block_timeout = "2s"
 		[thresholds]
-		no-timeout = ["queue.throughput from 10s to 13s == 0/s", "findings{rule: job-backlog} == 1"]
+		no-timeout = ["queue.throughput from 10s to 13s == 0/s", "findings{rule: queue-backlog} == 1"]
 		timeout = ["queue.throughput from 10s to 13s within 20% of 100/s"]`))
 }
 

@@ -116,8 +116,8 @@ queue_rate = "5k/s"
 [strategy.keeps-up.workload.w]
 queue_rate = "12k/s"
 [thresholds]
-grows    = ["overloaded == 1", "findings{rule: growing-queue} == 1"]
-keeps-up = ["overloaded == 0", "findings{rule: growing-queue} == 0"]
+grows    = ["overloaded == 1", "findings{rule: client-backlog} == 1"]
+keeps-up = ["overloaded == 0", "findings{rule: client-backlog} == 0"]
 `)
 	if n := r.Strategies[0].Client.Queued; n < 14000 || n > 16000 {
 		t.Errorf("%g writes are queued, want about 15,000 (5,000/s for 3 s)", n)

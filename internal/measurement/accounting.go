@@ -200,7 +200,9 @@ func (r *Run) bucketStart(at sim.Time) sim.Time { return at - at%sim.Time(r.cl.S
 // operationsBetween estimates the number of operations that started in [from, to).
 func (r *Run) operationsBetween(from, to sim.Time) float64 {
 	begin, end := r.bucketStart(from), min(r.cl.Span.To, r.bucketStart(to).Add(r.cl.Span.Bucket))
-	return float64(r.clients.all.started(begin, end)) * ratio(float64(to-from), float64(end-begin))
+	succeeded := r.clients.all.window(begin, end)
+	decided := succeeded.Count() + r.clients.all.failedIn(begin, end, "") // the others may still succeed
+	return min(float64(decided), float64(r.clients.all.started(begin, end))*ratio(float64(to-from), float64(end-begin)))
 }
 
 // recovery returns when the last outage or failure that followed a fault at the given time was

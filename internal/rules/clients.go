@@ -22,8 +22,8 @@ var (
 		detectPoolExhausted)
 
 	MaxClients = define(Rule{Name: "maxclients", Title: "maxclients", Area: result.Clients, Failures: []checker.Cause{checker.MaxClients},
-		Explains: []result.Rule{PoolExhausted, ShortTimeout, Unknown, ConnectionStorm, TLSHandshakes}, Metrics: errorMetrics,
-		Doc: "a node rejects connections because it has reached maxclients"}, detectMaxClients)
+		Explains: []result.Rule{PoolExhausted, ShortTimeout, Unknown, ConnectionStorm, TLSHandshakes},
+		Doc:      "a node rejects connections because it has reached maxclients"}, detectMaxClients)
 
 	ClientCPU = define(Rule{Name: "client-cpu", Title: "client CPU", Area: result.Clients, Metrics: []string{"client.utilization"},
 		Doc: "the client processes are saturated, or operations wait for a busy one"}, detectClientCPU)
@@ -41,7 +41,7 @@ var (
 		detectRedirects)
 
 	CrossSlot = define(Rule{Name: "crossslot", Title: "keys in different slots", Area: result.Clients, Failures: []checker.Cause{checker.CrossSlot},
-		Metrics: append([]string{"crossslot."}, errorMetrics...),
+		Metrics: []string{"crossslot."},
 		Doc:     "the keys of one command are in different slots"}, detectCrossSlot)
 
 	StaleReads = define(Rule{Name: "stale-reads", Title: "stale reads", Area: result.Clients, Metrics: []string{"stale."},

@@ -179,7 +179,7 @@ func detectShortTimeout(p *pass) {
 	c, latency := &p.cl.Config.Client, p.s.Latency.P90
 	limit, path := cmp.Or(c.Timeout, c.Deadline), either(c.Timeout > 0, "client.timeout", "client.deadline")
 	usuallySlow := latency >= micros(limit)/4 || p.s.Throughput.Mean == 0 && p.s.Accounting.Fault == nil
-	if p.delay.explained >= significant || p.tally(checker.ServerSlow).Failed == 0 || limit == 0 || !usuallySlow {
+	if max(p.delay.explained, p.delay.located) >= significant || p.tally(checker.ServerSlow).Failed == 0 || limit == 0 || !usuallySlow {
 		return
 	}
 	p.report(result.Info, nil, "the timeout of %s (%s) is too short", limit, path).

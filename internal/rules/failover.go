@@ -18,7 +18,7 @@ import (
 // outageRule completes a rule about slots that are not served.
 func outageRule(r Rule, cause checker.Cause) Rule {
 	r.Area, r.Failures = result.Topology, []checker.Cause{cause}
-	r.Metrics = slices.Concat(errorMetrics, []string{"outage.", "failover.", "recovery_time"})
+	r.Metrics = []string{"outage.", "failover.", "recovery_time"}
 	r.Explains = append(r.Explains, ReplicationLag, NotPersisted, PoolExhausted, ShortTimeout, Unknown, LostMessages, QueueBacklog, ClientBacklog)
 	return r
 }
@@ -41,12 +41,13 @@ var (
 		Doc: "too few primaries or Sentinels are left to authorize a failover"}, checker.NoQuorum), detectNoQuorum)
 
 	FailoverBlocked = define(outageRule(Rule{Name: "failover-blocked", Title: "a blocked failover", Principle: failoverPrinciple,
-		Doc: "a replica is running but does not take over, as when its data is too old"}, checker.FailoverBlocked), detectFailoverBlocked)
+		Explains: []result.Rule{NodeDown},
+		Doc:      "a replica is running but does not take over, as when its data is too old"}, checker.FailoverBlocked), detectFailoverBlocked)
 
 	Partition = define(outageRule(Rule{Name: "partition", Title: "a network partition", Explains: []result.Rule{SplitBrain, TooFewReplicas},
 		Doc: "a node is running, but the network cuts it off"}, checker.Partitioned), detectPartition)
 
-	StaleSlotMap = define(Rule{Name: "stale-slot-map", Title: "a stale slot map", Area: result.Topology, Metrics: errorMetrics,
+	StaleSlotMap = define(Rule{Name: "stale-slot-map", Title: "a stale slot map", Area: result.Topology,
 		Failures: []checker.Cause{checker.StaleSlotMap}, Explains: []result.Rule{PoolExhausted, Unknown},
 		Doc: "operations fail because clients send them to the wrong node, although another serves the slot"}, detectStaleSlotMap)
 
@@ -58,18 +59,18 @@ var (
 	})
 
 	Loading = define(Rule{Name: "loading", Title: "a node loading its data", Area: result.Topology, Failures: []checker.Cause{checker.Loading},
-		Metrics: errorMetrics, Doc: "a node cannot serve clients while it loads a snapshot"}, detectLoading)
+		Doc: "a node cannot serve clients while it loads a snapshot"}, detectLoading)
 
 	WritePause = define(outageRule(Rule{Name: "write-pause", Title: "a failover pause",
 		Doc: "a primary pauses its clients for a manual failover"}, checker.WritePause), detectWritePause)
 
 	TooFewReplicas = define(Rule{Name: "too-few-replicas", Title: "too few replicas", Area: result.Topology,
-		Failures: []checker.Cause{checker.TooFewReplicas}, Metrics: append([]string{"wait_timeouts"}, errorMetrics...),
+		Failures: []checker.Cause{checker.TooFewReplicas}, Metrics: []string{"wait_timeouts"},
 		Explains: []result.Rule{PoolExhausted, ShortTimeout, Unknown},
 		Doc:      "a primary has fewer replicas than min-replicas-to-write or WAIT requires"}, detectTooFewReplicas)
 
 	FalseFailover = define(Rule{Name: "false-failover", Title: "a false failover", Area: result.Topology,
-		Failures: []checker.Cause{checker.FalseFailover}, Metrics: append([]string{"promotions", "elections"}, errorMetrics...),
+		Failures: []checker.Cause{checker.FalseFailover}, Metrics: []string{"promotions", "elections"},
 		Explains: []result.Rule{ReplicationLag, Loading, Unknown, PoolExhausted},
 		Doc:      "a running primary answers so slowly that it is declared dead"}, detectFalseFailover)
 
@@ -137,6 +138,9 @@ func (t tally) report(subjects []result.Ref, format string, args ...any) *findin
 	weight, severity := t.harm(t)
 	f := t.pass.report(severity, subjects, format, args...)
 	f.Weight, f.Period = weight, t.FailurePeriod(t.Tally)
+	if t.Failed > 0 {
+		f.SLOs = t.missedOn(errorMetrics...)
+	}
 	return f
 }
 

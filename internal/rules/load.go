@@ -200,7 +200,8 @@ func (t *thread) utilizationOf(i int) float64 {
 func (t *thread) equals() []int {
 	const tolerance = 0.15
 	return slices.DeleteFunc(t.peers(), func(i int) bool {
-		return t.utilizationOf(i) < (1-tolerance)*t.utilizationOf(t.node) || t.s.Nodes[i].Commands < (1-notable)*t.s.Nodes[t.node].Commands
+		use, commands := t.utilizationOf(i), t.s.Nodes[i].Commands/t.s.Nodes[t.node].Commands
+		return use < saturated && commands < 1-slight && (use < (1-tolerance)*t.utilizationOf(t.node) || commands < 1-notable) || use < loaded*t.busy
 	})
 }
 
@@ -241,7 +242,8 @@ func detectUnevenSlots(p *pass) {
 	primary := p.primaryOf(t.node)
 	share := p.SlotsOwned(primary) / slots.Count
 	excess := float64(share*float64(primaries)) - 1
-	if excess < slight || t.overMean() < 1+excess/2 { // the commands must follow the slots
+	// The commands must follow the slots, as far as the node can execute them.
+	if excess < slight || t.busy < saturated && t.overMean() < 1+excess/2 {
 		return
 	}
 	spots := t.spots()

@@ -3,6 +3,7 @@ package rules
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"hotslot/internal/measurement"
 	"hotslot/result"
@@ -16,7 +17,7 @@ var memoryMetrics = []string{"memory.max", "memory.needed"}
 // Rules about memory.
 var (
 	OutOfMemory = define(Rule{Name: result.OutOfMemory, Title: "maxmemory", Area: result.NodeMemory, Failures: []checker.Cause{checker.OutOfMemory},
-		Metrics: slices.Concat(errorMetrics, memoryMetrics), Explains: []result.Rule{GrowingCollection},
+		Metrics: memoryMetrics, Explains: []result.Rule{GrowingCollection},
 		Doc: "a node is at maxmemory and rejects writes, or its data will reach that limit"}, detectOutOfMemory)
 
 	Eviction = define(Rule{Name: "eviction", Title: "eviction", Area: result.NodeMemory, Metrics: []string{"evicted_keys", "misses"},
@@ -34,7 +35,7 @@ var (
 		Doc: "more keys are left without a TTL than an SLO allows"}, func(*pass) {})
 
 	SlowReader = define(Rule{Name: "slow-reader", Title: "full output buffers", Area: result.NodeMemory, Failures: []checker.Cause{checker.OutputLimit},
-		Metrics: append([]string{"output_buffers."}, errorMetrics...), Explains: []result.Rule{Eviction, EvictedData, OutOfMemory},
+		Metrics: []string{"output_buffers."}, Explains: []result.Rule{Eviction, EvictedData, OutOfMemory},
 		Doc: "replies accumulate in a node's output buffers, or exceed their limit"}, detectSlowReader)
 
 	SlowSubscriber = define(Rule{Name: "slow-subscriber", Title: "slow subscribers", Area: result.NodeMemory,
@@ -74,13 +75,14 @@ func (f *finding) describeData(p *pass, i int) *finding {
 }
 
 func detectOutOfMemory(p *pass) {
+	const horizon = 24 * time.Hour // a short run says nothing about later times
 	i, rejected, _ := p.highest(func(i int) float64 { return float64(p.usage(i).OutOfMemory) })
 	if rejected > 0 {
 		f := p.failures().report(refs(p.nodeRef(i)), "%s reaches maxmemory and rejects %s with OOM%s", p.name(i), count("rejected", rejected, "write"),
 			others(p.countNodes(func(u *meter.Usage) bool { return u.OutOfMemory > 0 })-1))
 		p.describeGrowth(f, i)
 		f.describeData(p, i).Severity = max(f.Severity, result.Degraded)
-	} else if n := p.s.FirstToFill(); n != nil && p.s.Cost.Evicted == 0 {
+	} else if n := p.s.FirstToFill(); n != nil && p.s.Cost.Evicted == 0 && n.MemoryFullS < horizon.Seconds() {
 		i = slices.IndexFunc(p.s.Nodes, func(o result.Node) bool { return o.ID == n.ID })
 		p.report(result.Minor, refs(p.nodeRef(i)), "the data on %s keeps growing, and at this rate it reaches maxmemory after %s",
 			p.name(i), roughly(n.MemoryFullS)).describeData(p, i)
@@ -220,10 +222,27 @@ func (p *pass) reportBuffers(reason phrase) *finding {
 	return nil
 }
 
+// buffersHoldMessages reports whether published messages cause more output than large replies do.
+func (p *pass) buffersHoldMessages() bool {
+	if p.s.PubSub == nil {
+		return false
+	}
+	var messages, replies float64
+	for i := range p.cl.Nodes {
+		replies += total(p.Work(i), func(w *work) bool { return w.Out >= bigValue }, replyBytes)
+		messages += total(p.Work(i), func(w *work) bool { return w.Workload >= 0 && w.Command.Publishes() }, func(w *work) float64 {
+			return float64(w.Count * float64(w.In*int64(p.audience(w.Workload).Subscribers)))
+		})
+	}
+	return messages >= replies
+}
+
+func replyBytes(w *work) float64 { return float64(w.Count * float64(w.Out)) }
+
 func detectSlowReader(p *pass) {
 	i, closed, _ := p.highest(func(i int) float64 { return float64(p.usage(i).Disconnected) })
 	var f *finding
-	if p.s.PubSub == nil {
+	if !p.buffersHoldMessages() {
 		f = p.reportBuffers(say("replies are produced faster than they can be delivered"))
 	}
 	if f == nil && closed > 0 {
@@ -233,10 +252,9 @@ func detectSlowReader(p *pass) {
 	if f == nil {
 		return
 	}
-	bytes := func(w *work) float64 { return float64(w.Count * float64(w.Out)) }
 	if replies := matching(p.Work(f.Subjects[0].ID), (*work).IsRequest); len(replies) > 0 {
-		command := groupBy(replies, bytes, byCommand)[0].id
-		_, subjects, where := p.narrow(matching(replies, func(w *work) bool { return w.Command == command }), bytes)
+		command := groupBy(replies, replyBytes, byCommand)[0].id
+		_, subjects, where := p.narrow(matching(replies, func(w *work) bool { return w.Command == command }), replyBytes)
 		f.add(true, "; the most reply bytes come from %s%s", p.cl.Config.Costs.CommandName(command), where).Subjects = append(subjects, f.Subjects...)
 	}
 	limit := &p.cl.Config.Node.OutputLimit
@@ -257,7 +275,11 @@ func detectSlowSubscriber(p *pass) {
 	if len(slow) > 0 {
 		reason = say("subscribers of %s fall behind", list(slow, "workload"))
 	}
-	f, stats := p.reportBuffers(reason), &p.cl.PubSub.Stats
+	var f *finding
+	if p.buffersHoldMessages() {
+		f = p.reportBuffers(reason)
+	}
+	stats := &p.cl.PubSub.Stats
 	if first := &stats.FirstOverflow; f == nil && stats.Overflows > 0 {
 		f = p.report(result.Degraded, refs(p.nodeRef(int(first.Node))), "%s, which leads to %s; %s first enforces the %s client-output-buffer-limit at %s, after %s",
 			reason, count("disconnects", stats.Overflows, "disconnection"), p.name(int(first.Node)), either(first.Hard, "hard", "soft"),

@@ -123,7 +123,7 @@ func others(n int) phrase {
 
 // list joins the names of refs, or counts them if there are many.
 func list(refs []result.Ref, noun string) string {
-	const maxListed = 4
+	const maxListed = 6
 	var names []string
 	for _, r := range refs[:min(maxListed, len(refs))] {
 		names = append(names, r.Name)

@@ -38,7 +38,7 @@ type Rule struct {
 	Explains []result.Rule
 
 	// Metrics holds prefixes of the metrics that the problem makes worse. A diagnostic explains
-	// the missed SLOs on them. SLOs on latency and throughput are attributed by [delay] instead.
+	// the missed SLOs on them. SLOs on latency and errors are attributed by [delay] and [tally] instead.
 	Metrics []string
 
 	// Failures lists the causes of failed operations that the rule reports; see [pass.failures].
@@ -117,8 +117,11 @@ type finding struct {
 	// findings explain more than a slight share, they get the severity and SLOs of that delay.
 	delay float64
 
-	threads     int  // number of threads for which [thread.blame] has reported it
-	blocks      bool // [thread.blame] has said how long its work blocks the thread
+	// These fields are set by [thread.blame].
+	threads int     // number of threads that the finding is about
+	blocks  bool    // it says how long the work blocks them, rather than its share of their time
+	amount  float64 // that time in seconds, or the utilization that the work causes
+
 	independent bool // the evidence shows that it is not a symptom, whatever else is found
 }
 

@@ -304,32 +304,37 @@ func (t *thread) standsOut(weight float64) bool {
 }
 
 // blame reports that some work keeps the thread busy. The culprit is a noun phrase in the singular,
-// and the subjects identify it. If the running rule has already blamed the same subjects on another
-// thread, blame adds this thread to that finding and returns a finding that is discarded.
+// and the subjects identify it. If the running rule has already blamed the same subjects for as much on
+// another thread, blame adds this thread to that finding and returns a finding that is discarded.
 func (t *thread) blame(weight float64, match func(*work) bool, subjects []result.Ref, culprit phrase) *finding {
 	piece, isCommand := time.Duration(0), false
 	for _, w := range matching(t.inside, match) {
 		piece, isCommand = max(piece, w.Each), isCommand || w.IsCommand
 	}
+	// Work blocks a thread if single pieces of it account for the wait.
+	blocks := piece >= t.measured()/10 || t.episodic && piece >= min(t.delay.long(), t.longestPeriod().Length())/2 &&
+		(piece >= t.longestPeriod().Length()/10 || !isCommand)
+	amount := float64(t.part(match) * t.busy)
+	if blocks {
+		amount = piece.Seconds()
+	}
 	for _, f := range t.found {
-		if f.rule == t.rule && f.threads > 0 && slices.Equal(f.Subjects[:len(f.Subjects)-f.threads], subjects) {
+		alike := f.blocks == blocks && amount >= (1-notable)*f.amount && amount <= (1+notable)*f.amount
+		if f.rule == t.rule && f.threads > 0 && alike && slices.Equal(f.Subjects[:len(f.Subjects)-f.threads], subjects) {
 			t.claimed, f.delay = t.claimed+weight, f.delay+float64(t.share*weight)
 			f.Subjects, f.threads = append(f.Subjects, t.nodeRef(t.node)), f.threads+1
 			return new(finding)
 		}
 	}
 	f := t.conclude(weight, subjects, "%s", culprit)
-	f.threads = 1
-	share := percent(result.Share, t.part(match))
-	// Work blocks a thread if single pieces of it account for the wait.
-	if piece >= t.measured()/10 || t.episodic && piece >= min(t.delay.long(), t.longestPeriod().Length())/2 &&
-		(piece >= t.longestPeriod().Length()/10 || !isCommand) {
-		f.add(true, " blocks %s for up to %s", t.name(t.node), longest(piece)).blocks = true
+	f.threads, f.blocks, f.amount = 1, blocks, amount
+	if blocks {
+		f.add(true, " blocks %s for up to %s", t.name(t.node), longest(piece))
 		if len(t.periods) == 1 && !isCommand {
 			f.add(true, " at %s", instant("from", t.periods[0].From))
 		}
 	} else {
-		f.add(true, " takes %s of the busy time of %s, which is %s", share, t.name(t.node), t.state())
+		f.add(true, " takes %s of the busy time of %s, which is %s", percent(result.Share, t.part(match)), t.name(t.node), t.state())
 	}
 	return f
 }

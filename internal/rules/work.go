@@ -6,7 +6,6 @@ import (
 
 	"hotslot/internal/measurement"
 	"hotslot/result"
-	"hotslot/sim"
 	"hotslot/sim/checker"
 	"hotslot/sim/fault"
 	"hotslot/sim/meter"
@@ -173,16 +172,22 @@ var (
 		Doc: "a node spends its time on retries of commands that timed out"}, eachThread(detectRetryStorm))
 )
 
-// describeStorm names the event that set off a storm, which is the last one before it began.
+// describeStorm names the event that set off a storm: one that was in effect when it began, or a fault
+// that the cluster was still dealing with.
 func describeStorm(t *thread, f *finding) {
 	f.timeout(t.pass)
-	if len(t.periods) == 0 {
+	periods := t.longPeriods(t.node, t.measured()/10)
+	if len(periods) != 1 {
 		return
 	}
-	latest := sim.Time(-1)
 	for i, at := range t.cl.Timeline.StartTimes {
-		if at <= t.longestPeriod().From.Add(t.cl.Span.Bucket) && at > latest {
-			f.Trigger, latest = t.cl.Config.Events[i].Name, at
+		e := &t.cl.Config.Events[i]
+		lasts := e.For + e.Duration
+		if slices.Contains(downActions, e.Do) || e.Do == fault.DoPartition || e.Do == fault.DoCrashClient {
+			lasts += 2 * measurement.FailureTimeout(t.cl)
+		}
+		if start := periods[0].From; at <= start.Add(t.cl.Span.Bucket) && start <= at.Add(lasts) && lasts >= t.delay.long() {
+			f.Trigger = e.Name
 		}
 	}
 }
@@ -226,6 +231,14 @@ func detectTopologyQueries(p *pass) {
 	p.found[first].delay += p.delay.parts.Client
 }
 
+// keptUp reports whether the node had spare time for a while before it was first saturated.
+func (t *thread) keptUp() bool {
+	const minBuckets = 3
+	series := t.s.Nodes[t.node].CPU
+	first := slices.IndexFunc(series, func(use float64) bool { return use >= 1-slight/10 })
+	return t.episodic || first > minBuckets && slices.Sorted(slices.Values(series[:first]))[first/2] < saturated
+}
+
 func detectRetryStorm(t *thread) {
 	c, s := &t.cl.Config.Client, t.s
 	match := func(w *work) bool { return w.Resent }
@@ -236,7 +249,7 @@ func detectRetryStorm(t *thread) {
 	claimed := t.claimed
 	f := t.blame(weight, match, nil, say("a retry storm"))
 	// Retries amplify any overload. They are its cause only if the node kept up before they began.
-	if f.independent = t.episodic && !slices.ContainsFunc(t.inside, func(w work) bool { return t.isBursty(&w) }); !f.independent {
+	if f.independent = t.keptUp() && !slices.ContainsFunc(t.inside, func(w work) bool { return t.isBursty(&w) }); !f.independent {
 		t.claimed = claimed
 	}
 	f.setting(true, "client.retries", "clients retry up to %s (client.retries), with a timeout of %s and a backoff of %s",
@@ -330,7 +343,7 @@ func detectCoreContention(p *pass) {
 // Rules about moving slots.
 var (
 	Migration = define(threadRule(Rule{Name: "migration", Title: "slot migration", Failures: []checker.Cause{checker.Migrating},
-		Metrics: slices.Concat(errorMetrics, []string{"migration.block", "migration.failed", "ask.", "tryagain.", "slots.open"}),
+		Metrics: []string{"migration.block", "migration.failed", "ask.", "tryagain.", "slots.open"},
 		Doc:     "moving slots blocks a node, slows operations down, makes them fail or loses keys"}), detectMigration)
 
 	SlowMigration = define(Rule{Name: "slow-migration", Title: "a slow migration", Area: result.Topology, Metrics: []string{"migration.duration"},
