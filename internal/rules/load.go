@@ -279,7 +279,7 @@ func detectLoad(p *pass) {
 	f := t.conclude(1, nil, "ordinary traffic keeps ")
 	least = min(0.99, math.Floor(100*least)/100)
 	switch busy := say("at %s CPU or more%s", percent(result.Utilization, least), t.whenLongest()); {
-	case len(peers) == 1:
+	case len(peers) == 1, t.ioBound:
 		f.add(true, "%s %s", p.name(t.node), t.state())
 	case len(equals) == len(peers):
 		f.add(true, "all %s %s", count("nodes", len(peers), role), busy)

@@ -28,6 +28,7 @@ type thread struct {
 	node     int
 	periods  []meter.BusyPeriod // nil for the whole run
 	episodic bool
+	ioBound  bool // the periods are those of the I/O threads, for which the main thread waits
 
 	inside, outside []work  // the work that was sampled during the periods, and at other times
 	busy            float64 // utilization during the periods
@@ -93,6 +94,10 @@ func (p *pass) threadsWithPeriods(long time.Duration) (all []*thread, caught flo
 		t := &thread{pass: p, node: i, busy: n.Utilization}
 		if p.delay.matters() {
 			t.periods = p.longPeriods(i, long)
+			io := slices.DeleteFunc(p.cl.Nodes[i].Usage().IOThreadBusyPeriods(), func(b meter.BusyPeriod) bool { return b.Length() < long })
+			if t.ioBound = n.Utilization < saturated && lengthOf(io) > 2*t.timeIn() && lengthOf(io) >= slight*p.measured().Seconds(); t.ioBound {
+				t.periods = io
+			}
 		}
 		served, squares := n.Commands, 0.0
 		if p.writesWait() { // a replica then holds up its primary's clients
@@ -156,8 +161,10 @@ func (p *pass) primaryOf(i int) int {
 }
 
 // timeIn returns the total length of the periods in seconds.
-func (t *thread) timeIn() (seconds float64) {
-	for _, period := range t.periods {
+func (t *thread) timeIn() float64 { return lengthOf(t.periods) }
+
+func lengthOf(periods []meter.BusyPeriod) (seconds float64) {
+	for _, period := range periods {
 		seconds += period.Length().Seconds()
 	}
 	return seconds
@@ -366,6 +373,8 @@ func (p *pass) nearLimit() result.Severity {
 // state says how busy the thread is, and when.
 func (t *thread) state() phrase {
 	switch n := len(t.periods); {
+	case t.ioBound:
+		return say("limited by its I/O threads%s", t.whenLongest())
 	case n > 1:
 		return say("saturated in %s of up to %s", count("periods", n, "period"), longest(t.longestPeriod().Length()))
 	case t.part(isWaiting) >= slight:
@@ -392,7 +401,9 @@ func eachThread(detect func(*thread)) func(*pass) {
 }
 
 // isLoaded reports whether the amount of work can be the thread's problem.
-func (t *thread) isLoaded() bool { return t.busy >= loaded || len(t.missedOn(cpuMetrics...)) > 0 }
+func (t *thread) isLoaded() bool {
+	return t.busy >= loaded || t.ioBound || len(t.missedOn(cpuMetrics...)) > 0
+}
 
 // cpuMetrics are the metrics that any work on a main thread makes worse.
 var cpuMetrics = []string{"node.utilization", "replica.utilization"}

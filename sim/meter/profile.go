@@ -157,10 +157,14 @@ func (t *busyTracker) close() {
 	}
 }
 
-// BusyPeriods returns the node's longest busy periods in order of time, limited to the measurement
-// window.
-func (u *Usage) BusyPeriods() (all []BusyPeriod) {
-	t := &u.busy
+// BusyPeriods returns the longest busy periods of the main thread in order of time, limited to the
+// measurement window.
+func (u *Usage) BusyPeriods() []BusyPeriod { return u.periodsOf(&u.busy) }
+
+// IOThreadBusyPeriods is like [Usage.BusyPeriods], for the first I/O thread.
+func (u *Usage) IOThreadBusyPeriods() []BusyPeriod { return u.periodsOf(&u.ioBusy) }
+
+func (u *Usage) periodsOf(t *busyTracker) (all []BusyPeriod) {
 	for _, p := range append(slices.Clip(t.periods), BusyPeriod{t.from, t.to, t.done - t.first}) {
 		if p.From, p.To = max(p.From, u.meter.From), min(p.To, u.meter.To); p.From < p.To {
 			all = append(all, p)

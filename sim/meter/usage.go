@@ -13,7 +13,8 @@ import (
 type Usage struct {
 	meter     *Meter
 	buckets   sim.Buckets
-	importing bool // the current iteration has imported data
+	ioBusy    busyTracker // of the first I/O thread, which stands for all of them
+	importing bool        // the current iteration has imported data
 	sampler   sampler
 	busy      busyTracker
 
@@ -75,7 +76,8 @@ type Bus struct {
 func (m *Meter) NewUsage() *Usage {
 	const idle = 64 // a node that is busy for 1/idle of the time already fills its sample
 	return &Usage{meter: m, buckets: sim.NewBuckets(m.bounds), Series: make([]time.Duration, len(m.bounds)-1),
-		sampler: sampler{threshold: max(1, m.To.Sub(m.From)/maxSamples/idle)}, busy: busyTracker{shortest: longWork}}
+		sampler: sampler{threshold: max(1, m.To.Sub(m.From)/maxSamples/idle)},
+		busy:    busyTracker{shortest: longWork}, ioBusy: busyTracker{shortest: longWork}}
 }
 
 // AddBusy records that the main thread is busy during [from, to).
@@ -109,10 +111,12 @@ func (u *Usage) spread(series []time.Duration, from, to sim.Time, sign time.Dura
 	}
 }
 
-// AddIOThreadBusy records that an I/O thread is busy during [from, to).
-func (u *Usage) AddIOThreadBusy(from, to sim.Time) {
+// AddIOThreadBusy records that the I/O thread with the given index is busy during [from, to).
+func (u *Usage) AddIOThreadBusy(thread int, from, to sim.Time) {
 	u.IOThreadBusy += u.meter.overlap(from, to)
-	u.Total.IOBusy += to.Sub(from)
+	if thread == 0 {
+		u.ioBusy.add(from, to, u.Commands)
+	}
 }
 
 // RecordCommand counts command m, which finished executing at time at.

@@ -175,7 +175,7 @@ func (t *ioThreads) spend(start sim.Time, worker int, d time.Duration) (end sim.
 		end, throttled = cpu.Run(start, d)
 		cpu.HoldCore(start, end.Add(-throttled))
 	}
-	t.proc.usage.AddIOThreadBusy(end.Add(-d), end)
+	t.proc.usage.AddIOThreadBusy(worker, end.Add(-d), end)
 	return end
 }
 
