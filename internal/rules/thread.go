@@ -187,7 +187,8 @@ func (t *thread) load() {
 		}
 		t.episodic = true
 		usual := fraction(total(t.outside, t.isUnusual, workTime), total(t.outside, anyWork, workTime))
-		t.episodic = t.weigh(t.isUnusual) >= significant && t.part(t.isUnusual) >= usual+slight
+		t.episodic = t.weigh(t.isUnusual) >= significant && t.part(t.isUnusual) >= usual+slight ||
+			t.weigh(t.isBursty) >= significant && t.rises(t.isBursty)
 		// Otherwise the periods are chance, unless one of them is too long for that.
 		rest := total(t.outside, anyWork, workTime) / (whole - t.timeIn())
 		if t.episodic || rest < 1-significant && t.longestPeriod().Length().Seconds() >= slight*whole {
