@@ -40,8 +40,8 @@ func TestOutWritesCharts(t *testing.T) {
 	image := regexp.MustCompile(`(?m)^!\[(.+)\]\((.+)\.png\)$`)
 	for _, test := range []struct{ line, jsonFile, chart, finding string }{
 		{"run a.toml", "result.json", "throughput", "baseline serves"},
-		{"report saved", "result.json", "cpu", "baseline has a hot node"},
-		{"merge parts", "result.json", "p99", "baseline has a P99 of"},
+		{"report saved", "result.json", "cpu", "CPU is 100%"},
+		{"merge parts", "result.json", "p99", "P99 is "},
 		{"capacity a.toml", "capacity.json", "p99-vs-load", "Capacity is"},
 		{"merge capacity-parts", "capacity.json", "max-throughput", "baseline has a capacity of"},
 		{"advise a.toml", "advice.json", "mitigations", "that work"},

@@ -21,10 +21,10 @@ func TestImport(t *testing.T) {
 		cpu           []float64 // measured on each primary after the change
 		p99           float64   // in microseconds
 	}{
-		{"hot-key", "HOT KEY   views:home (slot 9702, on 127.0.0.1:7002): 40%", "workload.views-home.shards=8",
+		{"hot-key", "HOT KEY      views:home (slot 9702, on 127.0.0.1:7002): 40%", "workload.views-home.shards=8",
 			[]float64{0.0847, 0.0992, 0.0793}, 158.7},
-		{"wide-tag", "HOT SLOT  10956, on 127.0.0.1:7003: 41%", "cluster.primaries=4", []float64{0.0347, 0.0344, 0.1154, 0.0346}, 173.1},
-		{"batches-lua", "HOT SLOT  none", "client.chunk_size=10", []float64{0.0761, 0.0759, 0.0759}, 387.1},
+		{"wide-tag", "HOT SLOT     10956, on 127.0.0.1:7003: 41%", "cluster.primaries=4", []float64{0.0347, 0.0344, 0.1154, 0.0346}, 173.1},
+		{"batches-lua", "HOT SLOT     none", "client.chunk_size=10", []float64{0.0761, 0.0759, 0.0759}, 387.1},
 	} {
 		file := filepath.Join(t.TempDir(), "cluster.toml")
 		got := newMain().call(t.Context(), "import", "../importer/testdata/"+tt.folder, "--out", file)
@@ -57,7 +57,7 @@ func nodeOf(r *result.Result, primary int) *result.Node { return &r.Strategies[0
 
 func TestImportToStandardOutput(t *testing.T) {
 	got := newMain().call(t.Context(), "import", "../importer/testdata/odd/cluster-nodes.txt", "--anonymize")
-	contains(t, "the report", got.err, "HEADROOM   unknown: no source", "FIT", "node-1")
+	contains(t, "the report", got.err, "HEADROOM     unknown: no source", "FIT", "node-1")
 	if strings.Contains(got.out, "cache-0") {
 		t.Errorf("a host has its name:\n%s", got.out)
 	}
@@ -79,7 +79,7 @@ func TestImportOfHotSlotWithoutOwner(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := newMain().call(t.Context(), "import", dir)
-	contains(t, "the report", got.err, "HOT KEY   views (slot 5383, owner unknown)")
+	contains(t, "the report", got.err, "HOT KEY      views (slot 5383, owner unknown)")
 }
 
 func TestImportIntoExistingFile(t *testing.T) {

@@ -133,7 +133,7 @@ func importOutput(texts ...string) (string, *Draft) {
 		return err.Error(), nil
 	}
 	d := e.Draft(Options{})
-	return strings.Join(e.Notes, "\n") + (&Report{d, new(result.Strategy)}).Text("") + d.String(), d
+	return strings.Join(e.Notes, "\n") + reportText(&Report{d, new(result.Strategy)}, "") + d.String(), d
 }
 
 // No secret in a key, value, argument or client name reaches the scenario, the report, a note or
