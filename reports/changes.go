@@ -55,7 +55,15 @@ func Changes(c *result.Changes) *doc.Document {
 	status, reason := changesStatus(c)
 	others := slices.DeleteFunc(changeNotes(c), func(l doc.Line) bool { return l.Text == reason })
 	return &doc.Document{Title: status, Subtitle: changesSubtitle(c),
-		Blocks: []doc.Block{{Lines: others}, {Table: settingsTable(c.Settings)}, {Table: metricsTable(c)}}}
+		Blocks: []doc.Block{{Lines: others}, fixBlock(c), {Table: settingsTable(c.Settings)}, {Table: metricsTable(c)}}}
+}
+
+// fixBlock returns the best fix for a comparison that fails, or an empty block if none works.
+func fixBlock(c *result.Changes) doc.Block {
+	if m := c.BestFix(); m != nil {
+		return doc.Block{Lines: mitigationLines(c.Fix, *m), Code: m.Settings, Language: "toml"}
+	}
+	return doc.Block{}
 }
 
 // changesSubtitle says what was compared and with what tolerance.
@@ -70,10 +78,19 @@ func changesSubtitle(c *result.Changes) string {
 // changeNotes returns everything that a reviewer should know besides the two tables, most
 // important first.
 func changeNotes(c *result.Changes) []doc.Line {
+	found := notes(c, "NEW", func(s *result.StrategyChanges) []string { return findingTexts(s.NewFindings) })
+	causes := notes(c, "CAUSE", func(s *result.StrategyChanges) []string { return []string{strings.TrimSuffix(s.Reason, ".")} })
+	if c.BestFix() != nil && c.Fix.Result.Strategies[0].Cause() != nil { // The fix has proved its cause, which makes rules of thumb a distraction.
+		causes = []doc.Line{line("CAUSE", describeCause(&c.Fix.Result.Strategies[0]))}
+		found = notes(c, "NEW", func(s *result.StrategyChanges) []string {
+			return findingTexts(slices.DeleteFunc(slices.Clone(s.NewFindings), func(d result.Diagnostic) bool {
+				return d.Severity < result.Minor || d.Rule == c.Fix.Result.Strategies[0].Cause().Rule
+			}))
+		})
+	}
 	lines := slices.Concat(
 		notes(c, "FAILED", func(s *result.StrategyChanges) []string { return describeThresholds(s.NewlyFailing) }),
-		notes(c, "NEW", func(s *result.StrategyChanges) []string { return findingTexts(s.NewFindings) }),
-		notes(c, "CAUSE", func(s *result.StrategyChanges) []string { return []string{strings.TrimSuffix(s.Reason, ".")} }),
+		found, causes,
 		notes(c, "STILL FAILING", func(s *result.StrategyChanges) []string { return describeThresholds(s.StillFailing) }),
 		notes(c, "INCONCLUSIVE", func(s *result.StrategyChanges) []string { return describeThresholds(s.Inconclusive) }),
 		changeWarnings(c),

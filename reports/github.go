@@ -3,6 +3,7 @@ package reports
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"hotslot/reports/text"
@@ -27,6 +28,31 @@ func GitHub(w io.Writer, path string, r *result.Result) error {
 			githubProperty(t.Strategy+": "+t.Expr+" "+msg), githubText(thresholdMessage(r, t)))
 	}
 	b.WriteString(text.Defuse(fmt.Sprintf("%s: thresholds: %s\n", text.Clean(path), thresholdTally(r))))
+	_, err := io.WriteString(w, b.String())
+	return err
+}
+
+// GitHubChanges writes a GitHub Actions annotation with the reason and the fix on the lines that made
+// a comparison fail. Those are the changed lines that the fix would change again or, if there are
+// none, all changed lines. The path is that of the second scenario file within the repository.
+func GitHubChanges(w io.Writer, path string, c *result.Changes) error {
+	const maxAnnotations = 10 // GitHub shows no more for one step
+	if c.Verdict != result.Fail {
+		return nil
+	}
+	c = result.Rounded(c)
+	msg, _ := changesStatus(c)
+	changed := slices.DeleteFunc(slices.Clone(c.Settings), func(s result.SettingChange) bool { return s.Line == 0 })
+	if m := c.BestFix(); m != nil {
+		msg += "\nSuggested fix: " + instruction(*m) + "\n" + m.Settings
+		if fixed := slices.DeleteFunc(slices.Clone(changed), func(s result.SettingChange) bool { return !slices.Contains(m.Paths, s.Path) }); len(fixed) > 0 {
+			changed = fixed
+		}
+	}
+	var b strings.Builder
+	for _, s := range changed[:min(maxAnnotations, len(changed))] {
+		fmt.Fprintf(&b, "::error file=%s,line=%d,title=%s::%s\n", githubProperty(path), s.Line, githubProperty(s.Path+" changed"), githubText(msg))
+	}
 	_, err := io.WriteString(w, b.String())
 	return err
 }

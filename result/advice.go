@@ -33,6 +33,7 @@ type Mitigation struct {
 	Outcome  Outcome `json:"outcome"`  // the worst of all its runs
 	Settings string  `json:"settings"` // the strategy as TOML, ready to paste into the scenario
 
+	Paths       []string `json:"paths"`                // the settings that it changes, such as "cluster.primaries"
 	Changes     []string `json:"changes"`              // every change that it makes, as instructions such as "use 6 primaries"
 	TradeOffs   []string `json:"trade_offs"`           // what it costs beyond what the simulation measures
 	Risks       []string `json:"risks"`                // harm that it can do, such as losing writes or hiding an outage

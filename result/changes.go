@@ -19,7 +19,18 @@ type Changes struct {
 	Removed    []string          `json:"removed"`          // strategies only in the first result
 	Verdict    Verdict           `json:"verdict"`          // Fail if StrategyChanges.Fails is true for any strategy
 	Settings   []SettingChange   `json:"settings"`         // empty if either result does not record its settings
+	Fix        *Advice           `json:"fix,omitempty"`    // advice for the first strategy that fails; nil if the second result was not run from a scenario
 	Partial    bool              `json:"partial,omitzero"` // either result is from an interrupted run
+}
+
+// BestFix returns the first suggestion of c.Fix, or nil unless it works.
+func (c *Changes) BestFix() *Mitigation {
+	if c.Fix != nil {
+		if best := c.Fix.Recommended(); best != nil && best[0].Outcome == Works {
+			return &best[0]
+		}
+	}
+	return nil
 }
 
 // A SettingChange is a setting whose value differs between two scenarios. The values are in
@@ -28,6 +39,7 @@ type SettingChange struct {
 	Path   string `json:"path"`
 	Before string `json:"before"`
 	After  string `json:"after"`
+	Line   int    `json:"line,omitzero"` // line in the second scenario's file; 0 if unknown
 }
 
 // A ThresholdChange is a threshold that the second scenario loosens or removes.

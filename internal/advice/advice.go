@@ -241,6 +241,11 @@ func (a *advisor) report(all []*Candidate, partial bool) *result.Advice {
 			Confirmation: c.confirmation,
 			Migration:    c.migration,
 		}
+		for _, p := range c.Proposals {
+			for _, s := range p.Settings {
+				m.Paths = append(m.Paths, s.Path)
+			}
+		}
 		if m.Assumption != "" { // A question is not ranked with the rest.
 			if !c.Result.Diagnosis.Severe() && (c.solves() || m.Outcome == result.DoesLess) {
 				advice.Questions = append(advice.Questions, m)

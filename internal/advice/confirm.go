@@ -35,10 +35,11 @@ func (a *advisor) confirmBest(all []*Candidate) error {
 		if len(open) == 0 {
 			return nil
 		}
+		seemedDone := slices.DeleteFunc(slices.Clone(open), func(c *Candidate) bool { return !c.isDone() })
 		if err := a.confirm(open); err != nil {
 			return err
 		}
-		for _, c := range open {
+		for _, c := range seemedDone {
 			if err := a.strengthen(all, c); err != nil {
 				return err
 			}
@@ -68,7 +69,7 @@ func (a *advisor) strengthen(all []*Candidate, c *Candidate) error {
 func (a *advisor) confirm(all []*Candidate) error {
 	const longer, maxLonger = 3, 250
 	settings, size := a.original.Settings, a.runSize()
-	fresh := trial{seedOffset: freshSeeds, seeds: min(5, max(2, int(largeRun/size))), everySeed: true}
+	fresh := trial{seedOffset: freshSeeds, seeds: min(5, max(2, int(largeRun/2/size))), everySeed: true}
 	if len(settings.Events) > 0 {
 		fresh.seeds = max(fresh.seeds, len(a.result.Seeds))
 	}
@@ -179,7 +180,7 @@ func (a *advisor) measureMigration(c *Candidate) error {
 		if _, err := a.run(t, move); err != nil || move.Result == nil {
 			return a.ctx.Err()
 		}
-		if isRunning := hasRunningEvent(move.Result); !isRunning || longer*t.duration.Seconds()*perSecond > maxRun/2 {
+		if isRunning := hasRunningEvent(move.Result); !isRunning || longer*t.duration.Seconds()*perSecond > 2*largeRun {
 			c.migration = summarizeMigrations(move.Result, t)
 			return nil
 		}

@@ -86,20 +86,28 @@ func applicable(settings *scenario.Settings, s *result.Strategy) (all []Proposal
 }
 
 // suspects returns the diagnostics of s that are worth addressing, most important first. If none
-// explains its problem, even harmless ones and the load itself are suspects. A wrong suspect costs
-// only time, because every mitigation is simulated.
+// explains its problem, even harmless ones are suspects, and so is the load unless an event may be
+// to blame. A wrong suspect costs only time, because every mitigation is simulated.
 func suspects(s *result.Strategy) []result.Diagnostic {
-	least := result.Warning
+	least := result.Suspicious
 	if cause := s.Cause(); cause != nil && cause.Rule != rules.Unknown {
-		least = min(least, cause.Severity)
-	} else {
-		least = result.Suspicious
+		least = min(result.Warning, cause.Severity)
 	}
-	all := slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool { return d.Severity < least })
-	if least == result.Suspicious && !s.Idle {
+	all := slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool {
+		return d.Severity < least && d.Rule != rules.Unknown || isAftermath(s, &d)
+	})
+	if least == result.Suspicious && !s.Idle && len(s.Accounting.Events) == 0 {
 		all = append(all, result.Diagnostic{Rule: rules.Load})
 	}
 	return all
+}
+
+// isAftermath reports whether d is only the brief backlog that follows a fault. Spreading that load
+// over other nodes can seem to cure the fault, merely by moving the keys out of its way.
+func isAftermath(s *result.Strategy, d *result.Diagnostic) bool {
+	brief := d.Period != result.Period{} && !d.Period.Ongoing
+	return s.Accounting.Fault != nil && s.Diagnosis.Has(result.Unavailable) && (brief || d.Severity < result.Warning) &&
+		slices.Contains(causes{rules.Load, rules.Imbalance, rules.HotKey, rules.HotSlot, rules.Burst}, d.Rule)
 }
 
 // propose adapts m to the most important suspect for which its preconditions hold. Fixing a mere

@@ -144,7 +144,7 @@ func (p *problem) balanceSlots() edit {
 		}
 		e = e.describe("move %s", strings.Join(moves, ", and "))
 	}
-	return e.onlyIf(slices.Max(at.loads) <= worthwhile*peak)
+	return e.onlyIf(slices.Max(at.loads) <= worthwhile*peak && (at.hot == nil || at.weight[at.hot[0]] <= targetUtilization))
 }
 
 // formatSlots formats a set of slots as in "0-99, 5461".

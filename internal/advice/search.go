@@ -79,7 +79,8 @@ func (s *search) extend(bases []*Candidate) (round []*Candidate, err error) {
 	for weak := round; len(weak) > 0; {
 		var stronger []*Candidate
 		for _, c := range weak {
-			if next := c.stronger(); next != nil && !c.isDone() && (c.isPromising() || !c.isGeneric() && !s.isDone()) {
+			worthwhile := c.isPromising() && !c.isGeneric() || (c.isPromising() || !c.isGeneric()) && !s.isDone()
+			if next := c.stronger(); next != nil && !c.isDone() && worthwhile {
 				stronger = append(stronger, next)
 			}
 		}
@@ -94,7 +95,9 @@ func (s *search) extend(bases []*Candidate) (round []*Candidate, err error) {
 // mayAdd reports whether p is worth adding to base. It is not if it is a question, if it would
 // undo an earlier mitigation, or if it works on its own.
 func (s *search) mayAdd(base *Candidate, p Proposal) bool {
-	undoes := func(old Proposal) bool { return old.Name == p.Name || patch(p.Settings).overrides(old.Settings[0]) }
+	undoes := func(old Proposal) bool {
+		return old.Name == p.Name || patch(p.Settings).overrides(old.Settings[0]) || patch(old.Settings).overrides(p.Settings[0])
+	}
 	suffices := func(c *Candidate) bool { return len(c.Proposals) == 1 && c.Proposals[0].Name == p.Name && c.isDone() }
 	return base == s.original || p.Assumption == "" && !slices.ContainsFunc(base.Proposals, undoes) && !slices.ContainsFunc(s.tried, suffices)
 }
@@ -136,7 +139,7 @@ func (s *search) basesAmong(round []*Candidate) []*Candidate {
 	works := slices.ContainsFunc(s.tried, func(c *Candidate) bool { return c.isDone() && !c.isQuestion() })
 	bases := slices.DeleteFunc(slices.Clone(round), func(c *Candidate) bool {
 		return s.isDone() || c.isDone() || c.isQuestion() || works && c.isGeneric() || len(c.Proposals) == maxParts ||
-			!slices.Contains(s.tried, c) || !c.isPromising() || c.outcome() == result.Postpones
+			!slices.Contains(s.tried, c) || !c.isPromising() || c.outcome() == result.Postpones && (c.isGeneric() || !c.removesCause())
 	})
 	slices.SortStableFunc(bases, func(a, b *Candidate) int {
 		return cmp.Or(falseFirst(a.isGeneric(), b.isGeneric()), falseFirst(!a.removesCause(), !b.removesCause()), score.Compare(a.Result, b.Result))

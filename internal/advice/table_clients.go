@@ -191,22 +191,6 @@ var connectionMitigations = []mitigation{{
 		return set("node.maxclients", min(1_000_000, int(p.scaled(4, 4))*cmp.Or(p.Node.Maxclients, 10_000)))
 	},
 }, {
-	name:   "no-retry-on-timeout",
-	fixes:  causes{rules.RetryStorm},
-	eases:  causes{rules.Bandwidth, rules.Load, rules.ConnectionStorm, rules.TLSHandshakes},
-	when:   "clients retry commands that time out",
-	change: "do not retry commands that time out",
-	risk:   "operations that a retry would have saved now fail",
-	apply: func(p *problem) edit {
-		c := &p.Client
-		others := slices.DeleteFunc(slices.Clone(c.RetryOn), func(kind string) bool { return kind == "TIMEOUT" })
-		e := set("client.retry_on", others)
-		if len(others) == 0 {
-			e = set("client.retries", 0)
-		}
-		return e.onlyIf(c.Retries > 0 && len(others) < len(c.RetryOn) && p.failsWith("TIMEOUT"))
-	},
-}, {
 	name:     "retry-backoff",
 	fixes:    causes{rules.RetryStorm},
 	when:     "clients retry within 100 ms or without jitter",
@@ -219,9 +203,10 @@ var connectionMitigations = []mitigation{{
 			onlyIf(c.Retries > 0 && (c.RetryBackoff < 100*time.Millisecond || c.RetryJitter == client.JitterNone))
 	},
 }, {
-	name:   "longer-timeouts",
-	fixes:  causes{rules.ShortTimeout, rules.ConnectionStorm, rules.TLSHandshakes, rules.RetryStorm},
-	eases:  causes{rules.Stall, rules.Fork, rules.Fsync, rules.SlowCommand, rules.Burst, rules.Migration, rules.WritePause, rules.CPUThrottling, rules.SlowNetwork},
+	name:  "longer-timeouts",
+	fixes: causes{rules.ShortTimeout},
+	eases: causes{rules.ConnectionStorm, rules.TLSHandshakes, rules.RetryStorm,
+		rules.Stall, rules.Fork, rules.Fsync, rules.SlowCommand, rules.Burst, rules.Migration, rules.WritePause, rules.CPUThrottling, rules.SlowNetwork},
 	when:   "commands or connection attempts time out",
 	change: "make the client's timeouts ten times as long",
 	risk:   "slow replies no longer show up as errors, and clients take longer to notice a dead node",
@@ -237,8 +222,7 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:     "client-timeout",
-	fixes:    causes{rules.StaleSlotMap},
-	eases:    causes{rules.NodeDown, rules.Partition},
+	fixes:    causes{rules.StaleSlotMap, rules.NodeDown, rules.Partition},
 	when:     "commands hang because the client has no timeout",
 	change:   "time out commands after 1 s, and retry them",
 	tradeOff: "writes must be idempotent",

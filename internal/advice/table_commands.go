@@ -154,7 +154,7 @@ var commandMitigations = []mitigation{{
 	apply:    eachCulprit((*problem).smallerCollections),
 }, {
 	name:     "smaller-batches",
-	fixes:    causes{rules.SlowCommand, rules.Burst, rules.BigValues, rules.SlowReader},
+	fixes:    causes{rules.SlowCommand, rules.Burst, rules.BigValues, rules.SlowReader, rules.Load},
 	when:     "a command such as MGET or DEL has more than 100 keys, or a pipeline more than 200 commands",
 	change:   "send at most 50 keys per command and 100 commands per pipeline",
 	tradeOff: "other commands run between the parts of a batch",
@@ -337,7 +337,7 @@ var commandMitigations = []mitigation{{
 			if q == nil || q.Utilization < 0.5 || w.FansOut() {
 				return edit{}
 			}
-			factor := int(p.scaled(min(100, max(2, math.Ceil(q.Offered/max(1, q.Throughput)/targetUtilization))), 2))
+			factor := int(p.scaled(min(100, max(2, math.Ceil(max(q.Offered, p.resultOf(w).Offered)/max(1, q.Throughput)/targetUtilization))), 2))
 			if w.Kind == "queue" {
 				return set("consumers", min(100_000, factor*w.Consumers))
 			}

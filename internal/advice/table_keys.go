@@ -87,7 +87,7 @@ var keyMitigations = []mitigation{{
 	name:     "balance-slots",
 	fixes:    causes{rules.Imbalance, rules.HotKey, rules.HotSlot},
 	eases:    causes{rules.SlowCommand, rules.BigValues, rules.FanOut},
-	when:     "another placement of the slots would relieve the busiest primary by at least 10%",
+	when:     "another placement of the slots would relieve the busiest primary, and no slot alone takes more than 70% of one",
 	change:   "move slots between primaries to even out their load",
 	tradeOff: "the placement has to be revisited when other keys become busy",
 	apply:    (*problem).balanceSlots,

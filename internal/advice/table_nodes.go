@@ -268,7 +268,7 @@ var persistenceMitigations = []mitigation{{
 
 var migrationMitigations = []mitigation{{
 	name:     "gentler-migration",
-	fixes:    causes{rules.Migration, rules.Bandwidth, rules.FalseFailover},
+	fixes:    causes{rules.Migration, rules.Redirects, rules.Bandwidth, rules.FalseFailover},
 	when:     "slots are migrated key by key, in large batches or several at a time",
 	change:   "migrate one slot at a time, in batches of 10 keys",
 	tradeOff: "the migration takes longer",
@@ -279,7 +279,7 @@ var migrationMitigations = []mitigation{{
 	},
 }, {
 	name:     "atomic-migration",
-	fixes:    causes{rules.Migration, rules.SlowMigration, rules.FalseFailover},
+	fixes:    causes{rules.Migration, rules.SlowMigration, rules.Redirects, rules.FalseFailover},
 	when:     "slots are migrated key by key",
 	change:   "use atomic slot migration",
 	tradeOff: "it needs Valkey 9 or Redis 8.4, and pauses writes briefly",
@@ -444,7 +444,7 @@ var capacityMitigations = []mitigation{{
 	name:  "upgrade",
 	fixes: causes{rules.WritePause, rules.SlotUnassigned},
 	eases: causes{rules.NodeDown, rules.FailoverBlocked, rules.ClusterBus, rules.FanOut, rules.TopologyQueries, rules.Replication, rules.ResyncLoop, rules.Eviction, rules.Expiration,
-		rules.Rehashing, rules.Loading},
+		rules.Rehashing, rules.Loading, rules.Unknown},
 	when:     "a newer version is modeled",
 	change:   "upgrade to the newest version of the same server",
 	tradeOff: "every node has to be restarted",

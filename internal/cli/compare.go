@@ -2,7 +2,9 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"hotslot/internal/advice"
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
@@ -35,7 +38,9 @@ A scenario is run first, with the seeds of the saved result if there is one.
 Simulations are deterministic, so identical inputs never show a difference.
 
 The first line says whether the change passed, and why. Fewer replicas, weaker
-persistence and loosened thresholds are reported as warnings.
+persistence and loosened thresholds are reported as warnings. If the change fails
+and AFTER is a scenario, the report suggests a fix, as advise does. The github format
+annotates the lines that changed.
 
 The exit status is 3 if a threshold has begun to fail, a metric regressed by more
 than --max-regression, or there is a new harmful finding, such as many keys in
@@ -48,7 +53,7 @@ one slot. It is 2 if the results have no strategy in common.`,
 		RunE: func(cmd *cobra.Command, files []string) error { return m.compare(cmd.Context(), files, f) },
 	}
 	f.add("max-regression", "fail if a metric gets worse by more than `PERCENT` (default 5%)", parseInto(&f.maxRegression, parsePercent))
-	f.addFormat(&f.format, answerFormats)
+	f.addFormat(&f.format, append(slices.Clone(answerFormats), githubFormat))
 	f.addOut(&f.out)
 	f.addCache(&f.cache)
 	f.addQuiet(&f.quiet)
@@ -57,6 +62,9 @@ one slot. It is 2 if the results have no strategy in common.`,
 
 func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) error {
 	to := destination{format: f.format, out: f.out, inputs: files, quiet: f.quiet}
+	if f.format == githubFormat && f.out != "" {
+		return errors.New("--format github cannot be combined with --out")
+	}
 	if err := changesAnswer.check(to); err != nil {
 		return m.fail(err)
 	}
@@ -77,6 +85,7 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 		}
 	}
 	ctx = m.interruptible(ctx)
+	var after *scenario.Scenario // nil if the second argument is a saved result
 	for i, file := range files {
 		if both[i] != nil {
 			continue
@@ -89,7 +98,9 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 		if err != nil {
 			return m.fail(fmt.Errorf("%s: %w", file, err))
 		}
-		both[i] = result.Rounded(r)
+		if both[i] = result.Rounded(r); i == 1 {
+			after = loaded[0]
+		}
 	}
 	c := experiment.Compare(both[0], both[1], f.maxRegression/100)
 	if len(c.Strategies) == 0 {
@@ -105,13 +116,40 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 		}
 	}
 	reports.ExplainChanges(c)
-	if err := changesAnswer.deliver(m, to, c, false); err != nil {
+	if after != nil {
+		for i := range c.Settings {
+			c.Settings[i].Line = after.Line(c.Settings[i].Path)
+		}
+		if c.Fix, err = m.findFix(ctx, files[1], c, experiment.Options{Cache: cache}, f.quiet); err != nil {
+			m.warn("warning: no fix is suggested, because the search failed: %v", err)
+		}
+	}
+	if f.format == githubFormat {
+		err = m.write(func(w io.Writer) error { return reports.GitHubChanges(w, files[1], c) })
+	} else {
+		err = changesAnswer.deliver(m, to, c, false)
+	}
+	if err != nil {
 		return m.fail(err)
 	}
 	if c.Verdict == result.Fail {
 		return exitFailed
 	}
 	return nil
+}
+
+// findFix searches for a fix for the first strategy of the scenario file that fails the comparison.
+// It returns nil if there is no such strategy.
+func (m *Main) findFix(ctx context.Context, file string, c *result.Changes, o experiment.Options, quiet bool) (*result.Advice, error) {
+	i := slices.IndexFunc(c.Strategies, func(s result.StrategyChanges) bool { return s.Fails() })
+	if i < 0 {
+		return nil, nil
+	}
+	simulate := m.simulateWithProgress(file, quiet)
+	read := func(o scenario.Options) (*scenario.Scenario, error) { return readScenario(file, o) }
+	return advice.ForRegression(ctx, read, &c.Strategies[i], func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
+		return simulate(ctx, s, o)
+	})
 }
 
 // isScenarioArg reports whether arg names a scenario rather than a saved result.

@@ -97,3 +97,11 @@ func (v *value) display() string {
 	}
 	return strings.Join(entries, ", ")
 }
+
+// Line returns the line of the file that sets the setting at path, or 0 if none does.
+func (s *Scenario) Line(path string) int {
+	if v := s.trees[""].find(path); v != nil && !strings.HasPrefix(v.file, "--") {
+		return v.line
+	}
+	return 0
+}

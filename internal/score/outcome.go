@@ -87,7 +87,7 @@ func (c comparison) tolerates(p result.Problem) bool {
 		return cause != nil && cause.Severity < result.DataLoss && c.ref.Diagnostic(result.Degraded, cause.Rule) != nil &&
 			c.ref.Cause().Rule != cause.Rule && was.Problems[0] != p
 	case result.Unavailable:
-		return was.Has(p) && s.Control.Uncovered == 0 && outage(s) <= noticeable*outage(c.ref) &&
+		return was.Has(p) && s.Control.Uncovered == 0 && (outage(s) <= noticeable*outage(c.ref) || was.Has(result.LostWrites)) &&
 			(was.Problems[0] != p || hasSLO(result.Quantity.IsOutage))
 	}
 	return !p.IsSevere() && was.Problems[0] != p
@@ -153,6 +153,7 @@ func (c comparison) harms() []harm {
 		{s.MessageLossRate(), ref.MessageLossRate(), negligible, noticeable},
 		{c.sloUse(s), c.sloUse(ref), 1, noticeable},
 		{outage(s), outage(ref), TooLate, noticeable},
+		{s.Latency.Max, ref.Latency.Max, TooLate, 2},
 		{p99, wasP99, noticeable * min(p99, wasP99), noticeable},
 	}
 }

@@ -9,18 +9,19 @@
 //  1. Its outcome: works, is better, helps, postpones, and so on. A strategy that completes less
 //     useful work than its reference comes after the reference itself.
 //  2. The harm that remains: lost writes, unserved load, missed SLOs, failed operations, lost
-//     messages, the distance from the SLOs, and the length of the outage.
+//     messages, the distance from the SLOs, the length of the outage, and the longest wait.
 //  3. Whether a resource is still saturated.
 //
 // The second part says what that costs:
 //
 //  4. Guarantees given up: durability, replicas, or writes that are buffered in the clients.
-//  5. A lack of headroom. A fix is marginal if a resource is more than 85% utilized, if a metric is
-//     within 10% of its SLO, or if operations wait for a second or more.
-//  6. Money: the price if it is known, and otherwise more machines, threads or hardware.
-//  7. Concessions, which count one each: changing the application, stale reads, extra commands or
+//  5. A lack of headroom. A fix is marginal if a resource is more than 85% utilized, or if a metric is
+//     within 10% of its SLO.
+//  6. Hiding the cause, so that operations still queue up at times, or wait for a second or more.
+//  7. Money: the price if it is known, and otherwise more machines, threads or hardware.
+//  8. Concessions, which count one each: changing the application, stale reads, extra commands or
 //     keys, and leaving the cause in place.
-//  8. Savings.
+//  9. Savings.
 //
 // Measurements are rounded coarsely, so that noise rarely decides. Strategies with equal scores
 // keep their order.
@@ -177,21 +178,26 @@ func (c comparison) gainStep(o result.Outcome) int {
 // so can take more load at 99%. A resource counts as saturated only if requests also queue up for
 // it. The CPU that closed-loop workers use up by design does not count at all.
 func (c comparison) headroom() result.Headroom {
-	const harmlessUs, longQueue = 20_000, 10 // An M/M/1 queue has that mean length at 91%.
 	s := c.s
 	busy := !s.IsClosedLoop() && s.Utilization() > maxUtilization
-	queues := s.Latency.Max >= harmlessUs || slices.ContainsFunc(s.Nodes, func(n result.Node) bool { return n.QueueMean > longQueue })
 	switch {
-	case s.Diagnosis.Has(result.NearLimit) && queues:
+	case busy && isCongested(s):
 		return result.Saturated
-	case busy || c.sloUse(s) > maxSLOUse || s.Latency.Max >= TooLate:
+	case busy || c.sloUse(s) > maxSLOUse:
 		return result.Marginal
 	}
 	return result.Ample
 }
 
+// isCongested reports whether requests queue up for a saturated resource, at least at times.
+func isCongested(s *result.Strategy) bool {
+	const harmlessUs, longQueue = 20_000, 10 // An M/M/1 queue has that mean length at 91%.
+	return s.Diagnosis.Has(result.NearLimit) &&
+		(s.Latency.Max >= harmlessUs || slices.ContainsFunc(s.Nodes, func(n result.Node) bool { return n.QueueMean > longQueue }))
+}
+
 // numCosts is the number of entries at the end of a score that are costs.
-const numCosts = 5
+const numCosts = 6
 
 // costs returns the second part of the score.
 func (c comparison) costs() [numCosts]int {
@@ -217,7 +223,8 @@ func (c comparison) costs() [numCosts]int {
 
 	concessions := count(c.changes(applicationSettings), s.Cost.StaleRate > max(negligible, noticeable*was.StaleRate),
 		has(result.CommandsPerOperation, result.CommandsPerRead, result.CommandsPerWrite, result.StoredKeys), c.keepsCause())
-	return [...]int{risks, int(s.Diagnosis.Headroom), steps(spending, pricePrecision), concessions, -steps(1/spending, pricePrecision)}
+	hides := c.keepsCause() && (s.Latency.Max >= TooLate || isCongested(s))
+	return [...]int{risks, int(s.Diagnosis.Headroom), count(hides), steps(spending, pricePrecision), concessions, -steps(1/spending, pricePrecision)}
 }
 
 // keepsCause reports whether the strategy only works around the cause of the reference's problem.

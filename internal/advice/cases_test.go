@@ -1,0 +1,221 @@
+package advice
+
+// Parts of the scenarios below. A slow node serves about 9,000 small commands per second.
+const (
+	second     = "duration = '1s'\nwarmup = '200ms'\n"
+	slowNodes  = second + "node.costs.speed = 0.05\n"
+	standalone = "cluster = { kind = 'standalone', primaries = 1 }\n"
+	light      = "workload.w = { kind = 'keys', keys = 'k:%d', count = 500, rate = '100/s', mix = { get = 0.8, set = 0.2 } }\n"
+	failover   = "duration = '90s'\ncluster.replicas = 1\ncluster.node_timeout = '2s'\n" + light
+	killed     = "event.e = { at = '3s', do = 'kill', node = 'primary 0' }\n"
+)
+
+// smallCases show the mitigations that the shipped scenarios do not, and the traps in which a
+// mitigation only seems to work. Their file field holds the text of the scenario.
+var smallCases = map[string]adviceCase{
+	"counter": {works: "sharded-counter buffered-counter", never: "more-primaries", file: hotCounter},
+	"tag with a control character": {works: "remove-hash-tag", file: slowNodes +
+		`workload.w = { kind = "keys", keys = "{shop}\u0007:%d", count = 1000, rate = "12k/s", mix.set = 1 }`},
+	"tenant": {works: "remove-hash-tag", file: slowNodes + `workload.w = { kind = "keys", keys = "k:%d", count = 9000, rate = "12k/s", mix.set = 1 }
+workload.t = { part_of = "w", share = "80%", keys = "{acme}:%d" }`},
+	"copies with a writer": {works: "key-copies local-cache", file: slowNodes + `workload.read = { kind = "keys", keys = "flag", rate = "12k/s" }
+workload.write = { kind = "keys", keys = ["flag"], rate = "5/s", mix.set = 1 }`},
+	"lock": {noFix: true, never: "split-key", file: slowNodes + `cluster.version = "redis-5.0"
+workload.w = { kind = "keys", keys = "lock", rate = "14k/s", mix = { setnx = 0.5, del = 0.5 } }`},
+	"leaderboard": {works: "local-cache", never: "split-key", file: slowNodes + `[workload.w]
+kind = "keys"
+keys = "top"
+type = "zset"
+elements = 10_000
+value_size = "16B"
+rate = "6k/s"
+mix = { zrevrange = 0.99, zincrby = 0.01 }
+counts.zrevrange = 100`},
+	"busy queue": {works: "more-queues", file: second + `node.costs.speed = 0.03
+workload.jobs = { preset = "bullmq", rate = "200/s", consumers = 120, processing_time = "5ms" }`},
+	"few consumers": {works: "more-consumers", file: second + `workload.jobs = { preset = "bullmq", rate = "1k/s", consumers = 15, processing_time = "20ms" }`},
+	"trimmed before it is read": {works: "more-consumers", file: `duration = "2s"
+workload.read = { kind = "keys", keys = "s", workers = 10, think_time = "50ms", mix.xreadgroup = 1 }
+workload.push = { kind = "keys", keys = "s", rate = "400/s", mix.xadd = 1, max_length = 20 }`},
+	"consumers that stop": {works: "restore-consumers", file: standalone + `duration = "6s"
+node.maxmemory = "2MB"
+workload.push = { kind = "keys", keys = "q", type = "list", value_size = "2KB", rate = "300/s", mix.lpush = 1 }
+workload.pop = { kind = "keys", keys = "q", type = "list", value_size = "2KB", rate = "400/s", steps = [{ at = "1s", rate = "0/s" }], mix.rpop = 1 }`},
+	"polling": {works: "slower-polling", file: slowNodes + light + `capacity.slo = ["p99{workload: w} < 3ms"]
+workload.poll = { kind = "keys", keys = "jobs", type = "list", workers = 100, think_time = "exponential(1ms)", mix.rpop = 1 }`},
+	"hot channel": {works: "split-channel", file: slowNodes +
+		`workload.w = { kind = "keys", keys = "news", rate = "600/s", mix.spublish = 1, subscribers = 50 }`},
+	"pattern subscriptions": {noFix: true, works: "no-pattern-subscriptions", file: standalone + second + `node.costs.speed = 0.2
+workload.w = { kind = "keys", keys = "news:%d", count = 100, rate = "2k/s", mix.publish = 1, subscribers = 1, subscribed_patterns = 5000 }`},
+
+	"KEYS": {works: "scan-instead-of-keys index-instead-of-keys", never: "cluster", file: standalone + `duration = "2s"
+capacity.slo = ["p99{workload: w} < 1ms"]
+workload.w = { kind = "keys", keys = "k:%d", count = 150_000, rate = "500/s" }
+workload.find = { kind = "keys", keys = "j", rate = "4/s", mix.keys = 1 }`},
+	"whole hash": {works: "paged-reads smaller-reads", file: second + `capacity.slo = ["p99{workload: w} < 2ms"]
+workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "2k/s" }
+workload.all = { kind = "keys", keys = "h", elements = 50_000, value_size = "16B", rate = "20/s", mix.hgetall = 1 }`},
+	"long cleanup script": {works: "bounded-scripts", file: standalone + light + `duration = "6s"
+capacity.slo = ["p99{workload: w} < 50ms"]
+[workload.clean]
+kind = "burst"
+command = "evalsha"
+keys = "done"
+type = "zset"
+elements = 1_000_000
+script = ["zrange 1000000", "zrem 1000000"]
+script_time = "1s"
+size = 1
+from = "2s"
+every = "1h"`},
+	"UNLINK before Redis 6": {works: "lazy-free", file: `duration = "3s"
+cluster = { kind = "standalone", primaries = 1, version = "redis-4.0" }
+capacity.slo = ["p99 < 5ms"]
+workload.w = { kind = "keys", keys = "k:%d", count = 200, rate = "500/s" }
+workload.del = { kind = "keys", keys = "s:%d", count = 40, type = "set", elements = 300_000, value_size = "24B", rate = "2/s", mix.del = 1 }`},
+	"flush": {works: "async-flush", file: `duration = "3s"
+capacity.slo = ["p99 < 5ms"]
+workload.w = { kind = "keys", keys = "k:%d", count = 900_000, rate = "500/s" }
+event.e = { at = "2s", do = "flushall", node = "primary 0" }`},
+	"huge pipelines": {works: "smaller-batches", file: standalone + slowNodes + `capacity.slo = ["p99{workload: w} < 5ms"]
+workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "200/s" }
+workload.bulk = { kind = "keys", keys = "b:%d", count = 500, mix.set = 1, workers = 1, pipeline = 4000, think_time = "0s" }`},
+	"MGET across slots": {noFix: true, works: "grouped-hash-tags", file: second + `network.latency = "lognormal(200us, 1ms)"
+client.split = "per-node"
+cluster.primaries = 12
+capacity.slo = ["p50 < 600us"]
+workload.w = { kind = "batch", keys = "k:%d", count = 20_000, command = "mget", size = 40, rate = "200/s" }`},
+
+	"new keys without a TTL": {noFix: true, works: "expire-keys eviction", file: standalone + `node.maxmemory = "2MB"
+workload.w = { kind = "keys", keys = "k:%d", count = 500_000, prefill = 0, value_size = "10KB", rate = "100/s", mix.set = 1 }`},
+	"new keys that fit in more memory": {works: "more-memory", generic: true, file: standalone + `node.maxmemory = "7MB"
+workload.w = { kind = "keys", keys = "k:%d", count = 1200, prefill = 0.3, value_size = "10KB", rate = "100/s", mix.set = 1 }`},
+	"keys that fit on a larger node": {works: "larger-node", generic: true, file: second + `node.type = "cache.t4g.micro"
+workload.w = { kind = "keys", keys = "k:%d", count = 3000, value_size = "500KB", rate = "10/s", mix.set = 1 }`},
+	"untrimmed stream": {works: "trim-streams", never: "more-memory", file: standalone + `node.maxmemory = "3MB"
+workload.w = { kind = "queue", protocol = "stream", keys = "s", value_size = "4KB", rate = "100/s" }`},
+	"stream with a backlog": {works: "more-consumers", file: standalone + `node.maxmemory = "3MB"
+workload.w = { kind = "queue", protocol = "stream", keys = "s", value_size = "4KB", rate = "100/s", consumers = 1, processing_time = "100ms" }`},
+	"untrimmed list": {noFix: true, works: "trim-lists", file: standalone + `node.maxmemory = "2MB"
+workload.w = { kind = "keys", keys = "log", type = "list", value_size = "4KB", rate = "200/s", mix.lpush = 1 }`},
+	"evicted jobs": {works: "protect-queues", file: standalone + `duration = "4s"
+node = { maxmemory = "1MB", maxmemory_policy = "allkeys-random" }
+workload.cache = { kind = "keys", keys = "c:%d", count = 500_000, prefill = 0, value_size = "5KB", ttl = "1h", rate = "500/s", mix.setex = 1 }
+workload.jobs = { kind = "keys", keys = "q:%d", count = 20, type = "list", elements = 20, rate = "20/s", mix.llen = 1 }`},
+	"subscriber that never catches up": {noFix: true, never: "larger-output-buffers", file: standalone + `[workload.w]
+kind = "keys"
+keys = "news"
+mix.publish = 1
+rate = "10/s"
+value_size = "1MB"
+subscribers = 1
+slow_subscribers = 1
+slow_subscriber_rate = "100KB/s"`},
+	"subscriber that fills the node": {partial: true, works: "limit-output-buffers", file: standalone + light + `node.maxmemory = "20MB"
+node.client_output_buffer_limit_pubsub = 0
+node.client_output_buffer_limit_pubsub_soft = 0
+workload.c = { kind = "keys", keys = "c", mix.publish = 1, rate = "10/s", value_size = "500KB", subscribers = 1, slow_subscribers = 1, slow_subscriber_rate = "1KB/s" }`},
+	"reply above the buffer limit": {works: "larger-output-buffers", file: standalone + second + `node.client_output_buffer_limit_normal = "1MB"
+workload.w = { kind = "keys", keys = "doc", value_size = "12MB", rate = "10/s" }`},
+
+	"snapshots": {works: "no-snapshots smaller-nodes", file: "duration = '3s'\nwarmup = '200ms'\n" + light + `capacity.slo = ["max < 100ms"]
+node = { extra_data = "20GiB", save = "1 1" }`},
+	"AOF rewrites": {works: "fewer-aof-rewrites", file: standalone + `duration = "4s"
+capacity.slo = ["max < 100ms"]
+node = { extra_data = "20GiB", appendonly = true, auto_aof_rewrite_min_size = "1MB", auto_aof_rewrite_percentage = 1 }
+workload.w = { kind = "keys", keys = "k:%d", count = 10, value_size = "1MB", rate = "100/s", mix.set = 1 }`},
+	"slow disk": {works: "faster-disk fsync-everysec", file: standalone + second + light + `capacity.slo = ["p99 < 5ms"]
+node = { appendonly = true, appendfsync = "always", fsync_latency = "10ms" }`},
+	"disk that is busy with a snapshot": {works: "no-fsync-during-rewrite", file: standalone + light + `duration = "4s"
+capacity.slo = ["p99 < 10ms"]
+node = { appendonly = true, appendfsync = "always", fsync_latency = "100us", save = "1 1", extra_data = "100MB", snapshot_rate = "10MB/s" }
+event.e = { at = "2s", do = "slow-disk", node = "primary 0", block_time = "50ms", for = "2s" }`},
+	"old client library": {works: "upgrade-client", partial: true, file: failover + killed + `client = { library = "lettuce@6.8", deadline = "500ms" }`},
+	"many replicas": {works: "fewer-replicas more-bandwidth", generic: true, file: second + `cluster.replicas = 5
+network.node_bandwidth = "100Mbit/s"
+workload.w = { kind = "keys", keys = "k:%d", count = 500, value_size = "900B", rate = "9k/s", mix.set = 1 }`},
+	"resync loop": {works: "larger-replica-buffer", never: "upgrade", file: `duration = "100s"
+cluster = { kind = "sentinel", primaries = 1, replicas = 1, version = "redis-6.0" }
+node = { extra_data = "2GiB", client_output_buffer_limit_replica = "128MiB" }
+workload.w = { kind = "keys", keys = "k:%d", count = 50, value_size = "500KB", rate = "20/s", mix.set = 1 }
+event.e = { at = "3s", do = "restart", node = "replica 0.0" }`},
+
+	"CPU limit": {works: "higher-cpu-limit", file: slowNodes + `node.cpu_limit = "100m"
+workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "6k/s" }`},
+	"more threads than cores": {works: "fewer-io-threads more-cores", file: slowNodes + `node.io_threads = 8
+cluster = { cores = 2, version = "redis-7.2" }
+capacity.slo = ["p99 < 10ms"]
+workload.w = { kind = "keys", keys = "k:%d", count = 500, workers = 200, think_time = "exponential(10ms)" }`},
+	"busy clients": {works: "more-processes", file: second + `client = { processes = 2, cpu_per_command = "1ms" }
+workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "3k/s" }`},
+	"small pool": {works: "larger-pools shared-connections", file: second + `client = { processes = 1, connections = 1 }
+network.latency = "1ms"
+workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "2k/s" }`},
+	"maxclients": {works: "higher-maxclients", file: second + `client = { processes = 50, connections = 2 }
+node.maxclients = 30
+workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "2k/s" }`},
+	"timeout below the round trip": {works: "longer-timeouts", file: second + light + `client.timeout = "100us"`},
+	"retry storm": {works: "retry-backoff", file: `duration = "4s"
+node.costs.speed = 0.02
+cluster.version = "redis-5.0"
+client = { timeout = "100ms", retries = 5, retry_on = ["TIMEOUT"], connections = 1, pipelined = true }
+workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "5k/s", mix.set = 1 }
+event.e = { at = "1500ms", do = "stall", node = "primary 0", block_time = "500ms" }`},
+	"RSA handshakes": {works: "ecdsa-certificates", file: `duration = "3s"
+capacity.slo = ["p99 < 250ms"]
+node.tls = true
+client = { processes = 40, connections = 10, pool = { keep_open = true, connect_timeout = "2s" } }
+workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "1k/s" }
+event.e = { at = "2s", do = "crash-client", node = "clients" }`},
+	"one node answers all topology queries": {works: "random-refresh-node no-periodic-refresh", file: slowNodes + light + `cluster.primaries = 6
+node.costs.slot_scan = "100us"
+client = { processes = 60, refresh_interval = "100ms", refresh_from = "first" }`},
+	"cold cache": {works: "warm-cache larger-database", generic: true, file: `duration = "2s"
+warmup = "0s"
+capacity.slo = ["p99 < 50ms"]
+origin = { concurrency = 5, query_time = "5ms", warm = false }
+workload.w = { kind = "keys", keys = "k:%d", count = 5000, rate = "2k/s" }`},
+	"stampede": {works: "stampede-lock request-coalescing", file: `duration = "3s"
+capacity.slo = ["max < 200ms"]
+origin = { concurrency = 4, query_time = "50ms", ttl = "1s" }
+client.processes = 4
+workload.w = { kind = "keys", keys = "k", rate = "2k/s" }`},
+
+	"restart without persistence": {works: "persistence retries", file: standalone + light + `duration = "60s"
+event.e = { at = "3s", do = "kill", node = "primary 0", for = "2s" }`},
+	"restart before the failover": {works: "persistence delayed-restart", file: failover + `event.e = { at = "3s", do = "kill", node = "primary 0", for = "200ms" }`},
+	"two primaries":               {works: "three-primaries takeover", file: failover + killed + "cluster.primaries = 2"},
+	"slow failover":               {works: "shorter-failure-timeout", file: failover + killed + `capacity.slo = ["outage.longest < 3s"]`},
+	"failover forbidden":          {works: "allow-failover", file: failover + killed + "cluster.replica_no_failover = true"},
+	"one Sentinel too few": {works: "sentinel-majority", file: light + killed + `duration = "90s"
+cluster = { kind = "sentinel", primaries = 1, replicas = 1, sentinels = 3, quorum = 3, down_after = "2s" }
+event.s = { at = "2s", do = "kill", node = "sentinel 0" }`},
+	"rolling restart": {works: "rolling-handover", file: light + `duration = "60s"
+cluster = { replicas = 1, node_timeout = "5s" }
+node.appendonly = true
+event.e = { at = "2s", do = "rolling-restart", handover = false, downtime = "3s" }`},
+	"dead replica": {works: "primary-reads", file: `cluster.replicas = 1
+client = { read_from = "replica", refresh_interval = "1m", refresh_on_error = false }
+event.e = { at = "2s", do = "kill", node = "replica 1.0" }
+` + light},
+	"only replica of a primary that needs one": {works: "more-replicas no-min-replicas", file: failover + `node.min_replicas_to_write = 1
+event.e = { at = "2s", do = "kill", node = "replica 1.0" }`},
+	"workers that must not block": {works: "fail-fast", partial: true, generic: true, file: `cluster = { replicas = 1, node_timeout = "4s" }
+capacity.slo = ["max < 500ms"]
+client = { timeout = "1s", retries = 2, retry_on = ["TIMEOUT"] }
+workload.w = { kind = "keys", keys = "k:%d", count = 200, workers = 10, think_time = "100ms" }
+event.e = { at = "2s", do = "crash-host", node = "primary 0" }`},
+	"large migration batches": {works: "gentler-migration", file: `duration = "2s"
+capacity.slo = ["max < 20ms"]
+workload.w = { kind = "keys", keys = "{a}:%d", count = 1000, value_size = "200KB", rate = "200/s" }
+event.e = { at = "1200ms", do = "move-slots", key = "{a}", node = "primary 1", batch_size = 1000 }`},
+	"small migration batches": {works: "larger-migration-batches atomic-migration", file: light + `duration = "4s"
+capacity.slo = ["migration.duration < 500ms"]
+workload.big = { kind = "keys", keys = "{a}:%d", count = 30_000, rate = "10/s" }
+event.e = { at = "1200ms", do = "move-slots", key = "{a}", node = "primary 1" }`},
+	"nothing left to migrate": {noFix: true, never: "more-primaries even-slots", file: light + `duration = "2s"
+cluster = { primaries = 3, slots = ["0-8191", "8192-16383", "none"] }
+capacity.slo = ["p99 < 100us"]
+event.e = { at = "1s", do = "rebalance", use_empty_primaries = true }`},
+	"data grid": {works: "sharded-counter", never: "io-threads", file: "cluster.kind = 'hazelcast'\n" + hotCounter},
+}
