@@ -51,10 +51,8 @@ func furtherLines(s *result.Strategy) []doc.Line {
 		return story
 	}
 	for i := range s.Diagnostics[1:] {
-		const negligible = 0.2 // share of the leading cause's weight
-		d := &s.Diagnostics[i+1]
-		matters := d.Severity < cause.Severity || d.Area != cause.Area || d.Weight >= negligible*cause.Weight || d.Values[result.Utilization] >= 0.9 && d.Period == result.Period{}
-		if d.CausedBy == "" && d.Severity >= result.Warning && matters {
+		inStory := story != nil && cause.Area != result.Topology && s.Diagnostics[i+1].Area == result.Topology
+		if d := &s.Diagnostics[i+1]; isFurtherCause(d, cause) && !inStory {
 			causes = append(causes, line("ALSO", sentence(describeDiagnostic(s, d))))
 		}
 	}
@@ -69,6 +67,15 @@ func furtherLines(s *result.Strategy) []doc.Line {
 	first := func(lines []doc.Line) int { return min(1, len(lines)) }
 	all := slices.Concat(causes[:first(causes)], story, settings[:first(settings)], causes[first(causes):], settings[first(settings):])
 	return all[:min(maxFurtherLines, len(all))]
+}
+
+// isFurtherCause reports whether d is a problem that adds something to the leading cause.
+func isFurtherCause(d, cause *result.Diagnostic) bool {
+	const negligible, saturated = 0.2, 0.9 // share of the leading cause's weight, and utilization
+	repeats := d.Rule == cause.Rule && (len(d.Subjects) == 0 || d.Subjects[0].Kind == result.NodeRef || slices.Contains(cause.Subjects, d.Subjects[0]))
+	matters := d.Severity < cause.Severity || d.Area != cause.Area || d.Weight >= negligible*cause.Weight ||
+		d.Values[result.Utilization] >= saturated && d.Period == result.Period{}
+	return d.Severity >= result.Warning && d.CausedBy == "" && d.Area != "" && !repeats && matters
 }
 
 // diagnostics lists every diagnostic other than the leading cause and the caveats, and every setting

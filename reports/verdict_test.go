@@ -102,7 +102,7 @@ func TestRemainingCause(t *testing.T) {
 func TestVerdictIsShort(t *testing.T) {
 	s := &result.Strategy{Diagnosis: result.Diagnosis{Problems: []result.Problem{result.Overloaded}}}
 	for _, message := range []string{"first", "second", "third"} {
-		s.Diagnostics = append(s.Diagnostics, result.Diagnostic{Severity: result.Failing, Weight: 0.3, Message: message,
+		s.Diagnostics = append(s.Diagnostics, result.Diagnostic{Rule: result.Rule(message), Area: result.Clients, Severity: result.Failing, Weight: 0.3, Message: message,
 			Settings: []result.Contributor{{Message: "a setting"}, {Message: "another"}}})
 	}
 	if got, want := furtherLines(s), []doc.Line{line("ALSO", "Second."), line("SETTING", "A setting.")}; !slices.Equal(got, want) {

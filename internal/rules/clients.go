@@ -121,7 +121,8 @@ func detectClientCPU(p *pass) {
 	format, wait := "the client processes are at %s CPU", p.clientWait(use >= saturated)
 	if use < loaded {
 		format = "the slowest operations wait for a busy client process, although the clients are at only %s CPU on average"
-		if p.cl.Config.Origin.Enabled() || c.Stateless { // the wait has a likelier reason
+		// Only long pieces of work form a queue at a low utilization.
+		if c.CPUPerSlotMap < p.delay.long() && c.CPUPerValue == 0 && !slices.ContainsFunc(p.fanOut, func(n float64) bool { return n >= highFanOut }) {
 			wait = 0
 		}
 	}

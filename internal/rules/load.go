@@ -55,7 +55,7 @@ type spot struct {
 }
 
 // spots returns the hot spots of t, or nil if they are too small to explain why it is busy. On a node
-// that is busier than its peers, a notable share is enough. If the peers are as busy, one spot must
+// that is busier than its peers, a notable share is enough. If all peers are as busy, one spot must
 // dominate, since a few keys per node can also be an even load.
 func (t *thread) spots() (all []spot) {
 	const least = 0.025 // smallest share that the samples can tell from the background
@@ -79,7 +79,11 @@ func (t *thread) spots() (all []spot) {
 		weight := t.weigh(s.match)
 		all, sum, largest = append(all, s), sum+weight, max(largest, weight)
 	}
-	if !t.isLoaded() || t.episodic && sum < dominant || sum < notable || !t.episodic && t.isBalanced() && largest < dominant {
+	needed := notable
+	if t.episodic || t.isBalanced() {
+		needed = dominant
+	}
+	if even := !t.episodic && len(t.equals()) == len(t.peers()); !t.isLoaded() || sum < needed || even && largest < dominant {
 		return nil
 	}
 	return all

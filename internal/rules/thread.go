@@ -192,7 +192,7 @@ func (t *thread) load() {
 		// Otherwise the periods are chance, unless one of them is too long for that.
 		rest := total(t.outside, anyWork, workTime) / (whole - t.timeIn())
 		if t.episodic || rest < 1-significant && t.longestPeriod().Length().Seconds() >= slight*whole {
-			t.busy = saturated + float64(slight*fraction(total(t.inside, anyWork, workTime)-float64(saturated*t.timeIn()), slight*t.timeIn()))
+			t.busy = t.longestPeriod().Utilization
 			return
 		}
 	}

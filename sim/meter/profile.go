@@ -107,8 +107,9 @@ func (u *Usage) sampleWork(c Category, from, to sim.Time) {
 // A BusyPeriod is a period in which a main thread is at least 90% utilized. No request waits for the
 // thread for much longer than the busy period in which it arrives.
 type BusyPeriod struct {
-	From, To sim.Time
-	Commands uint64 // commands executed
+	From, To    sim.Time
+	Commands    uint64  // commands executed
+	Utilization float64 // from 0.9 to 1
 }
 
 // Length returns the duration of p.
@@ -146,11 +147,19 @@ func (t *busyTracker) add(from, to sim.Time, commands uint64) {
 
 // cancel ends the open period at the given time, because the work after it was never done.
 func (t *busyTracker) cancel(at sim.Time) {
-	t.to, t.last, t.credit, t.peak = min(t.to, at), at, 0, 0
+	t.peak -= max(0, t.to.Sub(at))
+	t.to, t.last, t.credit = min(t.to, at), at, 0
+}
+
+// open returns the open period.
+func (t *busyTracker) open() BusyPeriod {
+	length := max(1, t.to.Sub(t.from))
+	idle := max(0, length-t.peak) / 10 // the peak is the busy time minus nine times the idle time
+	return BusyPeriod{t.from, t.to, t.done - t.first, 1 - float64(idle)/float64(length)}
 }
 
 func (t *busyTracker) close() {
-	t.periods = append(t.periods, BusyPeriod{t.from, t.to, t.done - t.first})
+	t.periods = append(t.periods, t.open())
 	for len(t.periods) > maxBusyPeriods {
 		t.shortest += t.shortest/4 + 1
 		t.periods = slices.DeleteFunc(t.periods, func(p BusyPeriod) bool { return p.Length() < t.shortest })
@@ -165,7 +174,7 @@ func (u *Usage) BusyPeriods() []BusyPeriod { return u.periodsOf(&u.busy) }
 func (u *Usage) IOThreadBusyPeriods() []BusyPeriod { return u.periodsOf(&u.ioBusy) }
 
 func (u *Usage) periodsOf(t *busyTracker) (all []BusyPeriod) {
-	for _, p := range append(slices.Clip(t.periods), BusyPeriod{t.from, t.to, t.done - t.first}) {
+	for _, p := range append(slices.Clip(t.periods), t.open()) {
 		if p.From, p.To = max(p.From, u.meter.From), min(p.To, u.meter.To); p.From < p.To {
 			all = append(all, p)
 		}
