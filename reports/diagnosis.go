@@ -86,7 +86,8 @@ func diagnostics(r *result.Result) doc.Block {
 		for i := range s.Diagnostics {
 			d := &s.Diagnostics[i]
 			isShown := d == s.Cause() && s.Name == s.Diagnosis.Reference || d.Rule == result.MissedEvent || d.Rule == result.LongCycle
-			if !isShown {
+			isOrdinary := d.Severity == result.Info && d.Area == result.MainThread // the table of main thread time shows it
+			if !isShown && !isOrdinary {
 				all.add(s.Name, describeDiagnostic(s, d))
 			}
 			for _, c := range d.Settings {

@@ -86,7 +86,7 @@ func TestPullRequestComment(t *testing.T) {
 		first    string
 		rest     []string
 	}{
-		{"rl:%d", "{rl}:%d", exitFailed, "Failed: the hash tag {rl} puts 5,000 keys in slot 785",
+		{"rl:%d", "{rl}:%d", exitFailed, "Failed: the hash tag {rl} puts 5000 keys in slot 785",
 			[]string{`| workload.limits.keys | "rl:%d" | "{rl}:%d" |`}},
 		{`"10us"`, `"200us"`, exitFailed, "Failed: node.utilization.max &lt; 30% is not met", []string{"EVALSHA"}},
 		{"replicas = 1", "replicas = 0", exitPassed, "Passed with 1 warning: a primary no longer has a replica",

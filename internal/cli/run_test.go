@@ -129,7 +129,7 @@ func TestEvents(t *testing.T) {
 		if err := json.Unmarshal([]byte(line), &e); err != nil {
 			t.Fatalf("%v in %s", err, line)
 		}
-		if e.Kind == "election-won" && e.Epoch == 4 && e.Node == "replica 0.0" && e.Micros > 3_000_000 {
+		if e.Kind == "election-won" && e.Epoch == 7 && e.Node == "replica 0.0" && e.Micros > 3_000_000 {
 			wins[fmt.Sprint(e.Strategy, e.Seed)]++
 		}
 	}

@@ -22,11 +22,11 @@ func TestReportWording(t *testing.T) {
 			cluster.require_full_coverage = false
 			event.off = { at = "1s", do = "delslots", node = "primary 0", slots = "0-99" }`},
 		{"baseline successful", "baseline all ", `event.lose = { at = "1s", do = "crash-host", node = "all" }`},
-		{"Replica 0.0 is at 97% CPU:", "slots away", `
+		{"keeps replica 0.0 at 97% CPU.", "slots away", `
 			cluster = { primaries = 1, replicas = 1 }
 			node.costs.command = "9.7ms"
 			client.read_from = "replica"`},
-		{"stalls at 1.77 s in the first run", "CPU from", `
+		{"blocks primary 0 for up to 2 s at about 1.59 s", "CPU from", `
 			seeds = 3
 			event.stall = { at = "random(1s, 3s)", do = "stall", node = "primary 0", block_time = "2s" }`},
 		{"primary 0 80%", "% CPU", `

@@ -56,6 +56,14 @@ var (
 
 func (p *pass) usage(i int) *meter.Usage { return p.cl.Nodes[i].Usage() }
 
+// ofMaxmemory relates an amount of memory to maxmemory.
+func ofMaxmemory(name string, share float64) phrase {
+	if share > 1 {
+		return say("%s maxmemory", times(name, share))
+	}
+	return say("%s of maxmemory", percent(name, share))
+}
+
 // describeData adds what fills the memory of node i to f, and the limit.
 func (f *finding) describeData(p *pass, i int) *finding {
 	if w, share, each := p.LargestDataSet(); share >= dominant {
@@ -88,7 +96,7 @@ func detectOutOfMemory(p *pass) {
 			p.name(i), roughly(n.MemoryFullS)).describeData(p, i)
 	} else if needed := p.s.Cost.MemoryNeeded; needed > 0 && len(p.missedOn(memoryMetrics...)) > 0 {
 		i, _, _ = p.highest(func(i int) float64 { return p.s.Nodes[i].Memory })
-		p.report(result.Minor, refs(p.nodeRef(i)), "the fullest primary needs %s of maxmemory", percent("needed", needed)).describeData(p, i)
+		p.report(result.Minor, refs(p.nodeRef(i)), "the fullest primary needs %s", ofMaxmemory("needed", needed)).describeData(p, i)
 	}
 }
 
@@ -212,8 +220,8 @@ func (p *pass) reportBuffers(reason phrase) *finding {
 		if p.usage(i).Evictions.Count > 0 {
 			severity = result.DataLoss
 		}
-		return p.report(severity, refs(p.nodeRef(i)), "%s, so unsent output takes up to %s of maxmemory on %s, and leaves too little for the keys",
-			reason, percent("buffers", share), p.name(i))
+		return p.report(severity, refs(p.nodeRef(i)), "%s, so unsent output takes up to %s on %s, and leaves too little for the keys",
+			reason, ofMaxmemory("buffers", share), p.name(i))
 	}
 	if i, growth, _ := p.highest(p.BufferGrowth); growth > 0 {
 		return p.report(result.Degraded, refs(p.nodeRef(i)), "%s, so unsent output piles up on %s at %s", reason, p.name(i),

@@ -63,18 +63,21 @@ func mergeOne(all []result.Diagnostic, runs int) result.Diagnostic {
 		d.SLOs = union(d.SLOs, o.SLOs)
 		d.Weight += o.Weight / float64(runs)
 	}
-	message := slices.Clone(phrase(d.Draft))
-	for i := range message {
-		if span := &message[i]; span.Name != "" {
-			var sum, highest float64
+	var message phrase
+	for i, span := range d.Draft {
+		if span.Name != "" {
+			sum, lowest, highest := 0.0, span.Value, span.Value
 			for _, o := range alike {
-				sum, highest = sum+o.Draft[i].Value, max(highest, o.Draft[i].Value)
+				sum, lowest, highest = sum+o.Draft[i].Value, min(lowest, o.Draft[i].Value), max(highest, o.Draft[i].Value)
 			}
 			if span.Value = sum / float64(len(alike)); span.Max {
 				span.Value = highest
+			} else if span.Unit == "us" && highest-lowest > notable*span.Value { // a time reads as exact
+				message = append(message, result.Span{Text: "about "})
 			}
 			d.Values[span.Name] = span.Value
 		}
+		message = append(message, span)
 	}
 	d.Message, d.Draft = message.String(), nil
 	return d
