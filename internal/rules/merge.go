@@ -170,15 +170,20 @@ func effects(s *result.Strategy) (all []result.Problem) {
 			all = append(all, p)
 		}
 	}
-	const tolerance = 0.05 // share of the offered load that may still be in flight
 	fails, cause := s.Errors.Rate > maxErrorRate, s.Cause()
 	// Operations also pile up in front of a node that is down, which is not an overload.
 	broken := fails && (cause == nil || cause.Values[result.Utilization] < saturated)
 	add(!(s.Throughput.Mean > 0) && s.Errors.Rate > 0, result.NothingSucceeds)
 	add(s.Cost.LostWrites > 0, result.LostWrites)
-	add(s.Overloaded && !broken || s.Throughput.Mean/(1-s.Errors.Rate) < (1-tolerance)*s.Offered, result.Overloaded)
+	add(s.Overloaded && !broken || leavesUnserved(s), result.Overloaded)
 	add(fails || len(s.Diagnosis.FailingWorkloads) > 0, result.OperationsFail)
 	add(s.Control != nil && s.Control.Longest.Mean >= minOutage*1e6, result.Unavailable)
 	add(s.MessageLossRate() > maxErrorRate, result.LostMessages)
 	return all
+}
+
+// leavesUnserved reports whether a noticeable part of the offered load neither succeeds nor fails.
+func leavesUnserved(s *result.Strategy) bool {
+	const tolerance = 0.05 // share that may still be in flight
+	return s.Throughput.Mean/(1-s.Errors.Rate) < (1-tolerance)*s.Offered
 }

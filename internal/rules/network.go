@@ -112,7 +112,8 @@ func detectBandwidth(p *pass) {
 		add(busy > 1, " (%s saturated as well)", count("other_links", busy-1, "other interface")).coldCache(p)
 	f.Weight, f.Period = worst.utilization, worst.period
 	if queues {
-		f.delay = p.delay.share(p.delay.parts.Network, caught)
+		// A large reply that the link cannot take waits on the node.
+		f.delay = p.delay.share(p.delay.parts.Network+max(0, p.delay.parts.Queue-p.everyThread()), caught)
 	}
 }
 

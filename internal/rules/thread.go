@@ -46,7 +46,10 @@ func (p *pass) findThreads() (all []*thread) {
 	part := d.parts.Queue + d.parts.Execution
 	long, reach := d.long(), true
 	candidates, caught := p.threadsWithPeriods(long)
-	if caught == 0 && part >= notable { // an operation can wait many times, each time briefly
+	// An operation can also wait many times, each time briefly, if it has many commands or the node is loaded.
+	repeats := slices.ContainsFunc(p.fanOut, func(n float64) bool { return n >= 2 }) ||
+		slices.ContainsFunc(p.s.Nodes, func(n result.Node) bool { return n.Utilization >= loaded })
+	if caught == 0 && part >= notable && repeats {
 		long, reach = 0, false
 		for i := range p.cl.Nodes {
 			for _, period := range p.longPeriods(i, 0) {

@@ -87,15 +87,12 @@ func onWork(c meter.Category, describe func(*thread, *finding), actions ...fault
 }
 
 // eventOn returns the longest scenario event with one of the given actions that hit a node or its
-// primary, or nil.
+// primary, or nil. A repeat has the name of its original.
 func (p *pass) eventOn(node int, actions ...fault.Do) (found *fault.Event) {
 	for i, targets := range p.cl.Timeline.Targets {
-		e := &p.cl.Config.Events[i]
-		rank := func(e *fault.Event, targets []int) bool {
-			return found == nil || slices.Contains(targets, node) && e.Duration > found.Duration
-		}
-		if slices.Contains(actions, e.Do) && (slices.Contains(targets, node) || slices.Contains(targets, p.primaryOf(node))) && rank(e, targets) {
-			found = e
+		e, direct := p.cl.Config.Events[i], slices.Contains(targets, node)
+		if slices.Contains(actions, e.Do) && (found == nil && slices.Contains(targets, p.primaryOf(node)) || direct && (found == nil || e.Duration > found.Duration)) {
+			e.Name, found = cmp.Or(e.Original, e.Name), &e
 		}
 	}
 	return found

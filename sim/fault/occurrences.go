@@ -36,7 +36,7 @@ func Occurrences(events []Event, seed uint64, end sim.Time) []Event {
 		for n := 1; (n < e.Random.MaxCount || e.Random.MaxCount == 0) && n < 2*MaxOccurrences; n++ {
 			offset = offset.Add(max(time.Nanosecond, every.At(draws.At(uint64(n)))))
 			next := e.draw(draws.Sub(n))
-			next.Name, next.IsRepeat = fmt.Sprintf("%s#%d", e.Name, n+1), true
+			next.Name, next.Original, next.IsRepeat = fmt.Sprintf("%s#%d", e.Name, n+1), e.Name, true
 			if w := &next.When; w.After == "" && w.Rule == nil {
 				w.At += offset
 				if w.Until > 0 {
