@@ -45,16 +45,26 @@ var threadClaims = []claim{
 	{`takes # of the busy time of @`, func(f *facts) []bounds { return []bounds{f.busyShare()} }},
 	{`(?:@,? (?:which is |is )?|and is )(?:at # CPU|# busy)(?: from # (?:to #|until the end))?`, (*facts).utilization},
 	{`saturated in # periods of up to #`, func(f *facts) []bounds {
-		// Bucket by bucket, the series shows how long a busy period can have been.
-		run, longest := 0.0, 0.0
-		for _, u := range f.node.CPU {
-			if run += f.Series.Bucket; u < 0.9 {
-				run = 0
+		longest, cpu := 0.0, f.node.CPU // the longest stretch that is 90% busy on average
+		for from := range cpu {
+			for to := from + 1; to <= len(cpu); to++ {
+				if n := float64(to - from); sum(cpu[from:to]) >= 0.9*n {
+					longest = max(longest, n*f.Series.Bucket)
+				}
 			}
-			longest = max(longest, run)
 		}
 		f.alike = func(n *result.Node) bool { return n.Utilization > f.Series.Bucket/f.end }
 		return []bounds{{2, f.node.Commands * f.end}, {0, longest + 2*f.Series.Bucket}}
+	}},
+	{`limited by its I/O threads(?: from # (?:to #|until the end))?`, func(f *facts) []bounds {
+		from, to := append(f.said, f.start)[0], f.end
+		if len(f.said) == 2 {
+			to = f.said[1]
+		}
+		busy := f.metric("io_threads.utilization from %s to %s", duration(from), duration(0.99*to))
+		f.assert(busy > 0.85, "the I/O threads are %.2f busy", busy)
+		f.alike = isPrimary
+		return []bounds{{0, f.end}, {0, f.end}}
 	}},
 	{`blocks @ for up to #(?: at #)?`, func(f *facts) []bounds {
 		longest := f.node.LongestUs / 1e6
@@ -148,9 +158,9 @@ func (f *facts) busyShare() bounds {
 	for _, n := range f.Nodes {
 		commands += n.Commands
 	}
-	requests := 1.0 // share of the busy time that is not other work, such as accepting connections
+	requests := 1.0 // share of a busy node's time that is not other work, such as accepting connections
 	for _, w := range f.Accounting.Profile.Work {
-		requests -= w.Share * truth(f.Accounting.Profile.Node == f.node.ID && w.Name != strings.ToUpper(w.Name))
+		requests -= w.Share * truth(w.Name != strings.ToUpper(w.Name) && w.Name != "socket I/O")
 	}
 	for _, name := range regexp.MustCompile(`\S*[a-z}]:[^ ,]+|\{\S+\}`).FindAllString(f.before, -1) {
 		for _, s := range f.Slots.Hottest {
@@ -267,8 +277,8 @@ var resourceClaims = []claim{
 		return f.assert(strings.Contains(f.text, "slow_subscribers"), "no subscriber is slow")
 	}},
 	{`piles up on @ at #`, func(f *facts) []bounds {
-		w := f.culpritIn(f.before + f.after)
-		return []bounds{{0.5 * f.metric("output_buffers.max") / f.end, f.of(w, "value_size") * workloadIn(f.Strategy, w).Offered}}
+		w := f.culpritIn(f.before + f.after) // at the end of the run, its rate may be above the mean
+		return []bounds{{0.5 * f.metric("output_buffers.max") / f.end, 1.5 * f.of(w, "value_size") * workloadIn(f.Strategy, w).Offered}}
 	}},
 	{`rejects # connections?`, func(f *facts) []bounds {
 		f.alike = isPrimary
@@ -376,6 +386,9 @@ var faultClaims = []claim{
 		zone, _ := parseQuantity(f.names[0])
 		primaries := f.setting("cluster.primaries")
 		return is(math.Ceil((primaries-zone)/f.setting("cluster.zones")), primaries) // they are placed in turn
+	}},
+	{`failover needs: only # of #`, func(f *facts) []bounds {
+		return is(f.count(func(n *result.Node) bool { return isPrimary(n) && !f.isDown(n.ID) }), f.count(isPrimary))
 	}},
 	{`no replica has taken over`, func(f *facts) []bounds { return f.assert(f.Control.Promotions.Mean == 0, "a replica is promoted") }},
 	{`some slots have no owner`, func(f *facts) []bounds { return f.assert(f.metric("slots.uncovered") > 0, "all slots are served") }},
