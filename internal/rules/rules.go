@@ -120,7 +120,7 @@ type finding struct {
 	// These fields are set by [thread.blame].
 	threads int     // number of threads that the finding is about
 	blocks  bool    // it says how long the work blocks them, rather than its share of their time
-	amount  float64 // that time in seconds, or the utilization that the work causes
+	amount  float64 // that time, or else all the time that the work takes, in seconds
 
 	independent bool // the evidence shows that it is not a symptom, whatever else is found
 }

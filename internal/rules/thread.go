@@ -325,7 +325,7 @@ func (t *thread) blame(weight float64, match func(*work) bool, subjects []result
 	// Work blocks a thread if single pieces of it account for the wait.
 	blocks := piece >= t.measured()/10 || t.episodic && piece >= min(t.delay.long(), t.longestPeriod().Length())/2 &&
 		(piece >= t.longestPeriod().Length()/10 || !isCommand)
-	amount := float64(t.part(match) * t.busy)
+	amount := total(t.inside, match, workTime)
 	if blocks {
 		amount = piece.Seconds()
 	}
