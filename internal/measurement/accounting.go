@@ -197,12 +197,17 @@ func (r *Run) faultStory(nodes []result.Node) *result.Fault {
 
 func (r *Run) bucketStart(at sim.Time) sim.Time { return at - at%sim.Time(r.cl.Span.Bucket) }
 
-// operationsBetween estimates the number of operations that started in [from, to).
+// operationsBetween estimates the number of operations that started in [from, to). Like the error
+// rate, it leaves out those whose outcome is still open at the end of the run.
 func (r *Run) operationsBetween(from, to sim.Time) float64 {
 	begin, end := r.bucketStart(from), min(r.cl.Span.To, r.bucketStart(to).Add(r.cl.Span.Bucket))
+	started := float64(r.clients.all.started(begin, end)) * ratio(float64(to-from), float64(end-begin))
+	if to < r.cl.Span.To {
+		return started
+	}
 	succeeded := r.clients.all.window(begin, end)
 	decided := succeeded.Count() + r.clients.all.failedIn(begin, end, "") // the others may still succeed
-	return min(float64(decided), float64(r.clients.all.started(begin, end))*ratio(float64(to-from), float64(end-begin)))
+	return min(float64(decided), started)
 }
 
 // recovery returns when the last outage or failure that followed a fault at the given time was

@@ -113,7 +113,7 @@ var threadClaims = []claim{
 		c := f.call()
 		return []bounds{{0.5 * c.CPU / c.Rate, 1.1 * max(c.CPU/c.Rate, c.Longest/1e6)}}
 	}},
-	{`(?:and moves|big value of|, at) #(?: per call)?`, func(f *facts) []bounds { return []bounds{f.callBytes()} }},
+	{`(?:moves|big value of|, at) #(?: per call)?`, func(f *facts) []bounds { return []bounds{f.callBytes()} }},
 	{`fans out to # commands`, func(f *facts) []bounds {
 		return []bounds{about(workloadIn(f.Strategy, f.culprit()).CommandsPerRead, 0.02)}
 	}},

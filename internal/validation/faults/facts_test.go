@@ -273,7 +273,8 @@ func (f *facts) culprit() string { return f.culpritIn(f.before) }
 func (f *facts) culpritIn(text string) string {
 	for _, m := range regexp.MustCompile(`(?s)\[workload\.(\w+)\].*?\nkeys? = \[?"([^"]+)"`).FindAllStringSubmatch(f.text, -1) {
 		tag, _, _ := strings.Cut(m[2], ":")
-		if workload(m[1]).isIn(text) || key(m[2]).isIn(text) || strings.Contains(text, "tag "+tag) {
+		if workload(m[1]).isIn(text) || key(m[2]).isIn(text) || strings.Contains(text, "tag "+tag) ||
+			strings.HasSuffix(m[2], ":%d") && strings.Contains(text, " "+tag+":") {
 			return m[1]
 		}
 	}
