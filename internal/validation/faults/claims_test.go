@@ -113,7 +113,7 @@ var threadClaims = []claim{
 		c := f.call()
 		return []bounds{{0.5 * c.CPU / c.Rate, 1.1 * max(c.CPU/c.Rate, c.Longest/1e6)}}
 	}},
-	{`(?:moves|big value of|, at) #(?: per call)?`, func(f *facts) []bounds { return []bounds{f.callBytes()} }},
+	{`(?:\bmoves|big value of|, at) #(?: per call)?`, func(f *facts) []bounds { return []bounds{f.callBytes(f.culprit())} }},
 	{`fans out to # commands`, func(f *facts) []bounds {
 		return []bounds{about(workloadIn(f.Strategy, f.culprit()).CommandsPerRead, 0.02)}
 	}},
@@ -199,10 +199,9 @@ func (f *facts) call() result.Call {
 	return result.Call{}
 }
 
-// callBytes bounds the bytes that one call of the culprit moves, from the scenario.
-func (f *facts) callBytes() bounds {
+// callBytes bounds the bytes that one call of workload w moves, from the scenario.
+func (f *facts) callBytes(w string) bounds {
 	const protocol = 40 // bytes per element, at most
-	w := f.culprit()
 	size, elements := f.of(w, "value_size"), max(1, f.of(w, "elements"))
 	if m := regexp.MustCompile(`\[workload\.` + w + `\]\n(?:.+\n)*?counts = \{ \w+ = (\d+)`).FindStringSubmatch(f.text); m != nil {
 		elements, _ = parseQuantity(m[1])
@@ -239,7 +238,8 @@ var resourceClaims = []claim{
 		if strings.Contains(f.before, "of client") {
 			return []bounds{{1, f.setting("client.processes") - 1}}
 		}
-		return []bounds{{1, f.count(func(n *result.Node) bool { return n.NIC > 0.8*f.node.NIC }) - 1}}
+		full := func(n *result.Node) bool { return n.NIC > 0.8*f.node.NIC || n.CreditRunsOutS > 0 && n.CreditRunsOutS < f.end }
+		return []bounds{{1, f.count(full) - 1}}
 	}},
 	{`runs out of burst credits at #`, func(f *facts) []bounds { return is(f.node.CreditRunsOutS) }},
 	{`# of the requests cross`, func(f *facts) []bounds {
@@ -278,7 +278,7 @@ var resourceClaims = []claim{
 	}},
 	{`piles up on @ at #`, func(f *facts) []bounds {
 		w := f.culpritIn(f.before + f.after) // at the end of the run, its rate may be above the mean
-		return []bounds{{0.5 * f.metric("output_buffers.max") / f.end, 1.5 * f.of(w, "value_size") * workloadIn(f.Strategy, w).Offered}}
+		return []bounds{{0.5 * f.metric("output_buffers.max") / f.end, 1.5 * f.callBytes(w).high * workloadIn(f.Strategy, w).Offered}}
 	}},
 	{`rejects # connections?`, func(f *facts) []bounds {
 		f.alike = isPrimary

@@ -251,7 +251,8 @@ func (s *site) hastyRetries() []string {
 
 // failsOver reports whether a replica was promoted and the clients had recovered by the end of the run.
 func failsOver(run *result.Strategy) bool {
-	return run.Control != nil && run.Control.Promotions.Mean > 0 && run.Control.Uncovered == 0 && !failsAtEnd(run)
+	recovered := !failsAtEnd(run) && run.Errors.Kinds[result.Unanswered] == 0
+	return run.Control != nil && run.Control.Promotions.Mean > 0 && run.Control.Uncovered == 0 && recovered
 }
 
 // staysDown reports whether no replica was promoted and slots are unavailable at the end of the run.
