@@ -71,7 +71,9 @@ func onWork(c meter.Category, describe func(*thread, *finding), actions ...fault
 		weight := t.weigh(match)
 		// Work that grows with the writes is only overhead, unless it dominates.
 		overhead := !t.episodic && (c == meter.Replication || c == meter.AppendOnlyFile) && weight < dominant
-		if !t.standsOut(weight) || overhead {
+		// Pools grow whenever a node is slow, so a few new connections are an effect, not a storm.
+		effect := c == meter.Accepts && t.part(match) < significant
+		if !t.standsOut(weight) || overhead || effect || !t.episodic && !t.isLoaded() {
 			return
 		}
 		var subjects []result.Ref
