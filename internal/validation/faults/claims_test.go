@@ -238,7 +238,9 @@ var resourceClaims = []claim{
 		if strings.Contains(f.before, "of client") {
 			return []bounds{{1, f.setting("client.processes") - 1}}
 		}
-		full := func(n *result.Node) bool { return n.NIC > 0.8*f.node.NIC || n.CreditRunsOutS > 0 && n.CreditRunsOutS < f.end }
+		full := func(n *result.Node) bool {
+			return n.NIC > 0.8*f.node.NIC || n.CreditRunsOutS > 0 && n.CreditRunsOutS < f.end
+		}
 		return []bounds{{1, f.count(full) - 1}}
 	}},
 	{`runs out of burst credits at #`, func(f *facts) []bounds { return is(f.node.CreditRunsOutS) }},
