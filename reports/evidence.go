@@ -136,8 +136,12 @@ func FitTable(nodes []result.NodeFit) text.Table {
 }
 
 // problemLines describes the reference strategy of r. It names no cause if that depends on an
-// unknown input.
+// unknown input, and says what an imported scenario without a problem does not rule out.
 func problemLines(r *result.Result, ref *result.Strategy) []doc.Line {
+	if len(r.Scenario.Evidence.Nodes) > 0 && ref.Diagnosis.Outcome == result.NoProblem {
+		return append(referenceLines(ref), line("", "That covers the servers at their average load. "+
+			"An import cannot see problems in the clients or the network, or brief stalls and spikes."))
+	}
 	for _, in := range r.Scenario.Evidence.Inputs {
 		for _, c := range in.Cases {
 			differs := func(a result.Answer) bool {

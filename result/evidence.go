@@ -138,7 +138,11 @@ func (in Input) Matters() bool {
 // IsAmbiguous reports whether the answer depends on an input that is unknown.
 func (e *Evidence) IsAmbiguous() bool { return slices.ContainsFunc(e.Inputs, Input.Matters) }
 
-// Misfits returns the nodes whose CPU time or throughput the scenario does not reproduce.
+// Misfits returns the nodes whose CPU time or throughput the scenario does not reproduce. It leaves
+// out those that serve no clients and use less than half as much CPU as another node.
 func (e *Evidence) Misfits() []NodeFit {
-	return slices.DeleteFunc(slices.Clone(e.Nodes), func(n NodeFit) bool { return n.CPUFits() && n.OpsFit() })
+	return slices.DeleteFunc(slices.Clone(e.Nodes), func(n NodeFit) bool {
+		isBusier := func(o NodeFit) bool { return o.CPU > 2*max(n.CPU, n.SimulatedCPU) }
+		return n.CPUFits() && n.OpsFit() || n.Ops == 0 && slices.ContainsFunc(e.Nodes, isBusier)
+	})
 }

@@ -44,9 +44,9 @@ func Find(ctx context.Context, read Reader, strategy string, simulate Simulator)
 	case caseErr != nil:
 		return nil, caseErr
 	case e.IsAmbiguous():
-		a.Mitigations, a.Questions = common, nil
-		for i := range common {
-			common[i].Recommended = i < maxShown && common[i].Outcome == result.Works
+		a.Questions, common = nil, common[:min(len(common), maxShown)]
+		for i, m := range a.Mitigations {
+			a.Mitigations[i].Recommended = m.Outcome == result.Works && slices.ContainsFunc(common, func(c result.Mitigation) bool { return c.Name == m.Name })
 		}
 	}
 	return a, err

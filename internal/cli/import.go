@@ -110,6 +110,9 @@ func (m *Main) importCluster(ctx context.Context, sources []string, f *importFla
 	report, err := draft.Calibrate(ctx, func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
 		return simulate(ctx, s, experiment.Options{})
 	})
+	if err == nil {
+		err = report.FindHeadroom(ctx, experiment.Options{})
+	}
 	for _, note := range evidence.Notes { // calibration may add to them
 		m.warn("%s", text.Clean(note))
 	}

@@ -57,7 +57,8 @@ func nodeOf(r *result.Result, primary int) *result.Node { return &r.Strategies[0
 
 func TestImportToStandardOutput(t *testing.T) {
 	got := newMain().call(t.Context(), "import", "../importer/testdata/odd/cluster-nodes.txt", "--anonymize")
-	contains(t, "the report", got.err, "HEADROOM     unknown: no source", "FIT", "node-1")
+	contains(t, "the report", got.err, "HEADROOM     unknown: no source", "FIT")
+	contains(t, "the scenario", got.out, "node-1")
 	if strings.Contains(got.out, "cache-0") {
 		t.Errorf("a host has its name:\n%s", got.out)
 	}

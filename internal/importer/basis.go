@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"hotslot/reports/text"
+	"hotslot/result"
 )
 
 // A basis says how much evidence backs a figure. The report states nothing that depends
@@ -24,17 +25,18 @@ func (b basis) String() string { return [...]string{"unknown", "estimated", "mea
 type assessment struct {
 	figure string
 	basis
-	detail string // where the figure comes from, or why it is unknown
-	remedy string // what to collect for a better figure; "" if it is measured
+	detail string        // where the figure comes from, or why it is unknown
+	remedy string        // what to collect for a better figure; "" if it is measured
+	cases  []result.Case // extremes that fit the evidence; nil if there are no known bounds
 }
 
 // The least evidence from which the importer draws conclusions.
 const (
-	minCalls           = 100  // for a command mix or a rate
-	minRate            = 1    // ops/s below which a node counts as idle
-	minRecordedSeconds = 0.5  // for a rate from MONITOR
-	minUptimeSeconds   = 60   // before that, counters mostly show the startup
-	minCPU             = 0.02 // below that, CPU time is mostly timers and monitoring
+	minCalls           = 100          // for a command mix or a rate
+	minRate            = 1            // ops/s below which a node counts as idle
+	minRecordedSeconds = 0.5          // for a rate from MONITOR
+	minUptimeSeconds   = 60           // before that, counters mostly show the startup
+	minCPU             = 10 * idleCPU // below that, CPU time is mostly timers and monitoring
 )
 
 // Commands that the report recommends.
@@ -251,6 +253,8 @@ func (d *Draft) assessMix() assessment {
 		if e.anyLoad(func(l *Load) bool { return !l.last.has("keyspace_hits", "keyspace_misses") }) {
 			a.detail += ". Without keyspace_hits and keyspace_misses, reads are counted as writes"
 		}
+	case rates[unknownWork] > 0:
+		a.detail = "a node's calls cost much more than those of the others, and no source shows why. The scenario gives it slow unknown-work calls"
 	case unlisted > 0.01:
 		a.basis, a.detail = estimated, "commandstats lacks "+text.Percent(unlisted)+" of the calls, and may be truncated"
 	case !e.hasSufficientRecording() && (calls < minCalls || !e.hasClientCalls()) && len(e.Histogram) == 0:
@@ -312,21 +316,6 @@ func (d *Draft) assessCosts() assessment {
 		a.basis, a.detail, a.remedy = measured, fitted, ""
 	}
 	return a.limitedBy(d.trafficGap()).limitedBy(d.costGap())
-}
-
-func (d *Draft) assessKeys() assessment {
-	e, a := d.Evidence, assessment{figure: "key skew", basis: estimated, remedy: collectMonitor}
-	switch {
-	case e.hasSufficientRecording() && e.CoversAllPrimaries():
-		a.basis, a.detail, a.remedy = measured, "from the recorded keys", ""
-	case e.hasSufficientRecording():
-		a.detail = "recorded on only some primaries"
-	case d.HotSpot.Slot >= 0:
-		a.detail = "only the hottest key or slot is known"
-	default:
-		a.basis, a.detail = unknown, "all keys are assumed to be equally popular"
-	}
-	return a.limitedBy(d.nodeGap())
 }
 
 // materialShare is the fraction of a node's work, or of its calls, from which an omission

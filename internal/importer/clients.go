@@ -18,7 +18,7 @@ func (d *Draft) writeClient(p *tomlWriter) {
 	p.startTable("network")
 	socketUsec := 0.0 // client CPU time per command
 	if e.hasLocalClients() && d.CostsFitted {
-		oneWay := d.Costs.Request * clientSocketShare
+		oneWay := d.Costs.Request / max(1, e.commandsPerRead()) * clientSocketShare
 		if d.socketsUseClientCPU() {
 			socketUsec, oneWay = 2*oneWay, 0
 		}
@@ -50,16 +50,9 @@ func (d *Draft) writeClient(p *tomlWriter) {
 	if socketUsec > 0 {
 		p.setString("cpu_per_command", formatMicros(socketUsec), "a guess: socket I/O time, estimated from the nodes on the same machine")
 	}
-	if d.readsCollections() {
-		p.setString("cpu_per_value", "0.3us", "a guess: hiredis needs this long per hash field; ioredis needs 2.4us, pure-Python redis-py 5us")
-	}
-	n := e.commandsPerRead()
-	pipelined := n > pipeliningThreshold && !hasPipelines(d.Workloads) && !d.isLoadGuessed()
-	if pipelined {
-		p.set("pipelined", "true", fmt.Sprintf("INFO: nodes get %s commands per socket read", text.Digits(n, 2)))
-		if len(e.Clients) == 0 {
-			p.set("connections", "1", "a guess: pipelining clients usually open one connection per node")
-		}
+	if d.isPipelined() {
+		p.set("pipelined", "true", "nodes get several commands per socket read")
+		p.set("connections", "1", "a guess: pipelining clients usually open one connection per node")
 	}
 	if len(e.Clients) == 0 {
 		return
@@ -70,22 +63,16 @@ func (d *Draft) writeClient(p *tomlWriter) {
 	}
 	// A truncated list, or one taken at a quiet time, would make the clients the bottleneck.
 	const roundTripSeconds = 250e-6
-	if inFlight := d.rate() / float64(len(e.Primaries())) * roundTripSeconds; !pipelined && !hasPipelines(d.Workloads) &&
-		inFlight > float64(connections)/float64(2*e.ClientLists) {
-
+	if inFlight := d.rate() / float64(len(e.Primaries())) * roundTripSeconds; !d.isPipelined() && inFlight > float64(connections)/float64(2*e.ClientLists) {
 		return
 	}
 	const maxProcesses = 10_000
 	p.set("processes", strconv.Itoa(min(len(e.Clients), maxProcesses)),
 		noteLimits("CLIENT LIST: distinct client addresses and names", len(e.Clients), 0, maxProcesses))
-	p.set("connections", strconv.Itoa(max(1, int(math.Round(float64(connections)/float64(len(e.Clients)*e.ClientLists))))),
-		fmt.Sprintf("CLIENT LIST: %s to %s", text.Plural(connections, "connection"), text.Plural(e.ClientLists, "node")))
-}
-
-// readsCollections reports whether clients read large collections in full. No source
-// shows how long clients take to decode those replies.
-func (d *Draft) readsCollections() bool {
-	return slices.ContainsFunc(d.Workloads, func(w Workload) bool { return w.Elements > 0 })
+	if !d.isPipelined() {
+		p.set("connections", strconv.Itoa(max(1, int(math.Round(float64(connections)/float64(len(e.Clients)*e.ClientLists))))),
+			fmt.Sprintf("CLIENT LIST: %s to %s", text.Plural(connections, "connection"), text.Plural(e.ClientLists, "node")))
+	}
 }
 
 // clientLibrary returns the simulator's profile for the client library with the most
@@ -124,10 +111,6 @@ const (
 	clientSocketShare = 1.0 / 3
 )
 
-// pipeliningThreshold is the mean number of commands per socket read above which
-// clients are assumed to pipeline.
-const pipeliningThreshold = 1.3
-
 // socketsUseClientCPU reports whether to model socket work as client CPU time, which
 // serializes the commands that one process sends at once. Otherwise it is modeled as
 // plain delay. Delay is the better model for pipelines, which need only one write,
@@ -135,7 +118,7 @@ const pipeliningThreshold = 1.3
 // limit throughput.
 func (d *Draft) socketsUseClientCPU() bool {
 	e := d.Evidence
-	return len(e.Clients) >= 2*len(e.Primaries()) && e.commandsPerRead() <= pipeliningThreshold && !hasPipelines(d.Workloads)
+	return len(e.Clients) >= 2*len(e.Primaries()) && !d.isPipelined()
 }
 
 // hasLocalClients reports whether all clients connect over loopback. If no client

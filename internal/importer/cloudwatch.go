@@ -63,7 +63,8 @@ func (r *reader) addCloudWatch(all []metricDataResult) {
 	seen := map[string][]string{} // query IDs by label; a long series spans several pages
 	for _, series := range all {
 		metric, node, g := series.parseLabel()
-		if metric == "" || g.statistic == "SampleCount" { // the importer does not use this metric
+		if metric == "" || g.statistic == "SampleCount" {
+			r.evidence.ignoredSeries[withoutIDs(cmp.Or(series.Label, series.ID))] = 1
 			continue
 		}
 		if len(series.Values) == 0 {

@@ -15,6 +15,7 @@ import (
 const (
 	unknownRead  = "unknown-read"
 	unknownWrite = "unknown-write"
+	unknownWork  = "unknown-work" // stands for whatever makes one node's calls costlier; see attributeExcessCPU
 )
 
 // serverCommands lists the commands that manage a server or a connection. A

@@ -166,8 +166,8 @@ func TestMissingEvidence(t *testing.T) {
 			[]string{"replicas estimated", "replicas = 1 "}},
 		{"INFO on one line", "> INFO role:master master_replid:" + strings.Repeat("a", 40) + " master_replid2:" + strings.Repeat("0", 40) +
 			" master_repl_offset:0 " + strings.ReplaceAll(stats, "\n", " ") + "hz:10", []string{`LOAD 10(\.0)? ops/s`, "!skipped"}},
-		{"nearly idle", stats + fmt.Sprintf(cpu, 450), []string{`unknown-write = "1us"`, `title = ".*guessed CPU costs`}},
-		{"background work", "uptime_in_seconds:100000\ntotal_commands_processed:5000000\n" + fmt.Sprintf(cpu, 1500), []string{"CPU costs unknown", `title = ".*guessed CPU costs`}},
+		{"nearly idle", stats + fmt.Sprintf(cpu, 450), []string{`unknown-write = "1us"`, `name = "CPU costs" [^[]* basis = "unknown"`}},
+		{"background work", "uptime_in_seconds:100000\ntotal_commands_processed:5000000\n" + fmt.Sprintf(cpu, 1500), []string{"CPU costs unknown", `name = "CPU costs" [^[]* basis = "unknown"`}},
 		{"replica without a role", replicated, []string{"treated as a replica", "only replicas were measured", "UNKNOWN-WRITE .* as replication"}},
 		{"former replica", replicated + "instantaneous_input_repl_kbps:0.00\n", []string{"!treated as a replica"}},
 		{"memory of a replica", stats + "role:slave\nused_memory:400000000\n", []string{"DIFFERS .* the real ones use 400 MB"}},
@@ -186,6 +186,6 @@ func TestMissingEvidence(t *testing.T) {
 		{"REPLCONF without replicas", stats + "cmdstat_get:calls=900000,usec=900000\ncmdstat_replconf:calls=100000,usec=100000\n", []string{"!as replication", "replicas unknown .* REPLCONF"}},
 		{"several monitored primaries", "master0:name=a,status=ok,slaves=1,sentinels=3\nmaster1:name=b,status=ok,slaves=1,sentinels=3\n",
 			[]string{"# Differs: Sentinel monitors several"}},
-		{"delayed fsyncs", stats + "aof_delayed_fsync:7\n", []string{"DISK .* 7 times"}},
+		{"delayed fsyncs", stats + "aof_delayed_fsync:7\n", []string{"FSYNC .* 7 times"}},
 	})
 }

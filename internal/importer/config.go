@@ -10,7 +10,6 @@ import (
 
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
-	"hotslot/reports/text"
 )
 
 // A serverSetting is a server configuration parameter that scenarios also have.
@@ -210,7 +209,7 @@ func (d *Draft) chooseSettings() {
 		d.trySetting("node", entry{"maxmemory_policy", `"allkeys-lru"`, "a guess: keys have been evicted, but no source shows the policy"})
 	}
 	if c := &e.cgroup; c.limit() > 0 {
-		cores := strconv.FormatFloat(text.Round(c.limit(), 4), 'f', -1, 64)
+		cores := formatNumber(c.limit(), 4)
 		if !d.trySetting("node", entry{"cpu_limit", cores, "from the cgroup's CPU quota" + c.periodCaveat()}) {
 			e.note("a CPU limit of %.3g cores is not simulated", c.limit())
 		} else if c.periodUsec > 0 && c.periodUsec != defaultPeriodUsec {

@@ -13,17 +13,19 @@ import (
 // Costs is the CPU cost model of a node's main thread, fitted to the measured nodes.
 type Costs struct {
 	Idle        float64            // fraction of a core used when there are no commands
-	Request     float64            // microseconds of event loop and kernel overhead per request, at the measured load
+	Request     float64            // microseconds of event loop and kernel overhead per socket read, at the measured load
 	Commands    map[string]float64 // microseconds to execute each command with a single key, by its name in the scenario
 	Key         float64            // microseconds per additional key; 0 if unknown
 	Element     float64            // microseconds per collection element read; 0 if unknown
+	Byte        float64            // nanoseconds per byte of a value; 0 if values are too small to show it
 	FittedNodes int                // number of nodes that the fit is based on
 
 	// WakeUp is the cost of waking from a long sleep, as a multiple of the overhead
 	// of a request on a busy node (node.costs.wake_up).
 	WakeUp float64
 
-	coldness float64 // mean fraction of that cost that a request paid at the measured load
+	scales   map[string]*float64 // factor by which the fit has changed a command's measured time
+	coldness float64             // mean fraction of that cost that a request paid at the measured load
 }
 
 // busyRequest returns the microseconds of overhead per request on a node that never sleeps.
@@ -52,50 +54,55 @@ func (c *Costs) maxWakeUp() float64 {
 	return min(typical.WakeUp, (c.Request/floor-1)/c.coldness)
 }
 
-// weighRequests scales each node's request rate by the overhead of its requests relative
-// to c.Request. Requests cost more on nodes that sleep longer.
-func (c *Costs) weighRequests(cpu, requests []float64) []float64 {
-	weighted := make([]float64, len(requests))
-	for i, rate := range requests {
-		weighted[i] = rate * (1 + c.WakeUp*coldness(cpu[i], rate)) / (1 + c.WakeUp*c.coldness)
-	}
-	return weighted
-}
-
 // Priors for the fit. An idle node's timers use 0.13% to 0.18% of a core (measured
 // on Redis 7.0, Redis 8.8 and Valkey 9.1); the simulator adds the cluster bus on
 // top. Lightly loaded nodes spend more per command, which an unconstrained fit would
 // attribute to a larger idle cost. That would be wrong, because the simulator
-// charges idle cost as ten blocking bursts per second. Repeated measurements of one
-// cluster differ by a few percent.
+// charges idle cost as ten blocking bursts per second.
 const (
-	idleCPU       = 0.0015
-	idleSigma     = 0.0007
-	relativeNoise = 0.05
-	wakeUpSigma   = 2 // machines differ widely in what waking up costs
+	idleCPU     = 0.0015
+	idleSigma   = 0.0007
+	wakeUpSigma = 2   // machines differ widely in what waking up costs
+	timeSigma   = 0.3 // usec_per_call includes cold caches and time off the CPU
 )
 
-// fitCosts fits cpu = idle + request*requests by weighted least squares, with one
-// data point per node and weight as its standard deviation. A Gaussian prior with
-// mean constant and standard deviation sigma keeps idle plausible when all nodes
-// have similar loads.
-func fitCosts(cpu, requests, weight []float64, constant, sigma float64) (idle, request float64) {
-	// Minimize the sum of ((cpu - idle - request*requests) / weight)² + ((idle - constant) / sigma)².
-	aa, ab, bb, ac, bc := 1/sigma/sigma, 0.0, 0.0, constant/sigma/sigma, 0.0
-	for i, x := range requests {
-		w := 1 / weight[i] / weight[i]
-		aa += w
-		ab += w * x
-		bb += w * x * x
-		ac += w * cpu[i]
-		bc += w * x * cpu[i]
+// overheadTerms returns the cost per socket read and the idle cost. A read costs more on a node that
+// sleeps longer. If values are large, it also returns the cost per byte.
+func (c *Costs) overheadTerms(loads []*Load) []term {
+	const byteNanos = 0.25 // measured on Redis 7.0.15
+	request := term{value: &c.Request, sigma: math.MaxInt32, floor: minOverheadUsec}
+	perByte := term{value: &c.Byte, prior: byteNanos, floor: byteNanos / 2}
+	for _, l := range loads {
+		request.effect = append(request.effect, l.Requests/1e6*(1+c.WakeUp*coldness(l.CPU, l.Requests))/(1+c.WakeUp*c.coldness))
+		if perByte.effect = append(perByte.effect, l.bytes()/1e9); l.bytes() > largeBytes*l.Rate() {
+			perByte.sigma = max(perByte.sigma, 2*byteNanos*l.slowness())
+		}
 	}
-	determinant := aa*bb - ab*ab
-	if bb == 0 || determinant <= 0 {
-		return constant, 0
+	terms := []term{request, {&c.Idle, slices.Repeat([]float64{1}, len(loads)), idleCPU, idleSigma, 0}}
+	if perByte.sigma > 0 {
+		return append(terms, perByte)
 	}
-	return (ac*bb - bc*ab) / determinant, (aa*bc - ab*ac) / determinant
+	return terms
 }
+
+// commandTerms returns a factor on the execution time of each command that takes much of a node's time.
+func (d *Draft) commandTerms(loads []*Load) (all []term) {
+	const minShare, minScale = 0.25, 0.3
+	for _, name := range slices.Sorted(maps.Keys(d.Evidence.calls)) {
+		t, matters := term{value: cmp.Or(d.Costs.scales[name], new(1.0)), prior: 1, sigma: timeSigma, floor: minScale}, false
+		for _, l := range loads {
+			cpu := l.Calls[name].Calls * d.Evidence.meanUsec(name) / 1e6
+			t.effect, matters = append(t.effect, cpu), matters || cpu > minShare*l.CPU
+		}
+		if matters {
+			all, d.Costs.scales[name] = append(all, t), t.value
+		}
+	}
+	return all
+}
+
+// scale returns the factor by which the fit has changed the time of the named command.
+func (c *Costs) scale(name string) float64 { return *cmp.Or(c.scales[name], new(1.0)) }
 
 // showsCosts reports whether n served enough client commands for its CPU time to show
 // what they cost. A replica that only applies writes never sends a reply, so it does not.
@@ -108,50 +115,28 @@ func (n *Node) showsCosts() bool {
 // estimateCosts fits the cost model to the INFO counters of all nodes that serve
 // clients. It returns false if none of them is busy enough to show its costs.
 func (d *Draft) estimateCosts() (c Costs, ok bool) {
-	var total, cpu, requests, weight []float64
+	var loads []*Load
+	var overhead []float64
+	cold, requests := 0.0, 0.0
 	for _, n := range d.Evidence.Nodes {
 		if l := n.Load; n.showsCosts() {
-			total = append(total, l.CPU)
-			cpu = append(cpu, max(0, l.simulatedCPU()-l.usec()/1e6))
-			requests = append(requests, l.simulatedReads(d.Workloads))
-			weight = append(weight, relativeNoise*l.CPU+0.0005)
+			loads, overhead = append(loads, l), append(overhead, max(0, l.simulatedCPU()-l.usec()/1e6)-idleCPU)
+			cold, requests, ok = cold+l.Requests*coldness(l.CPU, l.Requests), requests+l.Requests, ok || l.CPU >= minCPU
 		}
 	}
-	d.setExecutionTimes(&c)
-	if len(total) == 0 || slices.Max(total) < minCPU {
+	if d.setExecutionTimes(&c); !ok {
 		return c, false
 	}
-	inBursts := slices.ContainsFunc(d.Workloads, func(w Workload) bool { return max(w.Size, w.Pipeline) > 1 })
-	c.fitOverhead(total, cpu, requests, weight, inBursts)
-	return c, true
-}
-
-// fitOverhead fits the idle and per-request costs. Each slice has one element per node:
-// total is its CPU utilization, and overhead is the part that is not spent in commands.
-// If requests arrive in bursts, their rate does not show how long a node sleeps, so the
-// fit has no wake-up cost.
-func (c *Costs) fitOverhead(total, overhead, requests, weight []float64, inBursts bool) {
-	cold, all := 0.0, 0.0
-	for i, rate := range requests {
-		cold, all = cold+rate*coldness(total[i], rate), all+rate
-	}
-	c.coldness, c.FittedNodes = cold/max(1, all), len(total)
+	c.coldness, c.FittedNodes, c.scales = cold/max(1, requests), len(loads), map[string]*float64{}
 	fit := func(wakeUp float64) (squaredError float64) {
-		c.WakeUp = wakeUp
-		weighted := c.weighRequests(total, requests)
-		idle, request := fitCosts(overhead, weighted, weight, idleCPU, idleSigma)
-		c.Idle, c.Request = max(0, idle), max(minOverheadUsec, request*1e6)
-		squaredError = square((idle - idleCPU) / idleSigma)
-		for i := range weighted {
-			squaredError += square((overhead[i] - idle - request*weighted[i]) / weight[i])
-		}
-		return squaredError
-	}
-	if fit(0); inBursts {
-		return
+		c.WakeUp, c.Request, c.Byte, c.Idle = wakeUp, 0, 0, idleCPU
+		return solve(loads, overhead, c.overheadTerms(loads))
 	}
 	// Nodes with different loads show how much of the overhead is waking up. If the
 	// loads are similar, the prior decides.
+	if fit(0); slices.ContainsFunc(d.Workloads, func(w Workload) bool { return w.Size > 1 }) {
+		return c, true // The overhead includes parsing many keys, which does not get cheaper.
+	}
 	limit, best, least := c.maxWakeUp(), 0.0, math.Inf(1)
 	for tenths := range int(10*limit) + 1 {
 		wakeUp := float64(tenths) / 10
@@ -160,9 +145,8 @@ func (c *Costs) fitOverhead(total, overhead, requests, weight []float64, inBurst
 		}
 	}
 	fit(best)
+	return c, true
 }
-
-func square(x float64) float64 { return x * x }
 
 // setExecutionTimes sets the execution time of each command from its usec_per_call, and
 // the times for each additional key of a batch and each element of a large collection.
@@ -179,14 +163,17 @@ func (d *Draft) setExecutionTimes(c *Costs) {
 				}
 				if slices.Contains(w.FullReads, name) {
 					extra := max(0, e.calls[name].Usec-usec*e.calls[name].Calls) * rate / slowRate
-					elements = elements.plus(Calls{rate * float64(w.Elements), extra})
+					elements = elements.plus(Calls{rate * float64(w.Elements), extra * c.scale(name)})
 				}
 			}
 			as := d.nameInScenario(&w, name)
-			all[as] = all[as].plus(Calls{rate, rate * usec})
+			all[as] = all[as].plus(Calls{rate, rate * usec * c.scale(name)})
 		}
 	}
 	c.Commands = map[string]float64{}
+	for _, name := range e.scriptCalls() { // Replicas execute these one by one.
+		c.Commands[name] = e.meanUsec(name)
+	}
 	for name, calls := range all {
 		c.Commands[name] = calls.Mean()
 	}
@@ -267,20 +254,6 @@ func (e *Evidence) medianUsec(name string) float64 {
 		}
 	}
 	return sum / max(n, 1)
-}
-
-// correct adjusts the costs to close the gap between measured and simulated CPU
-// utilization. Each slice has one element per node, and requests is in requests per
-// second.
-func (c *Costs) correct(measured, simulated, requests []float64) {
-	gap, weight := make([]float64, len(measured)), make([]float64, len(measured))
-	for i := range measured {
-		gap[i] = measured[i] - simulated[i]
-		weight[i] = relativeNoise*measured[i] + 0.0005
-	}
-	idle, request := fitCosts(gap, c.weighRequests(measured, requests), weight, 0, idleSigma/2)
-	c.Idle = max(0, c.Idle+idle)
-	c.Request = max(minOverheadUsec, c.Request+request*1e6)
 }
 
 // meanUsec returns the mean execution time of the named command across all nodes, or 0

@@ -129,9 +129,9 @@ func (d *Draft) counterConflict(n *Node) string {
 }
 
 // findDifferences loads the scenario as it is written, and describes where it departs
-// from the sources. [Report.fit] compares the results of a run.
+// from the sources. [Draft.Calibrate] compares the results of a run.
 func (d *Draft) findDifferences() []string {
-	s, err := scenario.Parse("imported.toml", []byte(d.String()), scenario.Options{Strategies: []string{"now"}})
+	s, err := d.parse(maxStoredKeys)
 	if err != nil {
 		return nil // Calibrate reports it
 	}

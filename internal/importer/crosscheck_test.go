@@ -60,7 +60,7 @@ func TestConflicts(t *testing.T) {
 	info := busyCache.samples(6379)
 	other := strings.NewReplacer("run_id:", "run_id:b", "7.0.15", "7.2.4").Replace(info)
 	testOutputs(t, []outputCase{
-		{"role", twoShards + at3 + info, []string{"CONFLICT INFO shows 10.0.0.3:6379 as a primary, but .* a replica", "topology estimated", "# Conflict: "}},
+		{"role", twoShards + at3 + info, []string{"CONFLICT INFO shows 10.0.0.3:6379 as a primary, but .* a replica", "topology estimated", `detail = "the sources conflict`}},
 		{"failover", busyCache.sample(6379, 900) + cacheWith("role:slave").sample(6379, 930), []string{"CONFLICT .* changed its role"}},
 		{"mode", twoShards + at1 + cacheWith("redis_mode:standalone").samples(6379), []string{"CONFLICT .* but INFO shows standalone mode"}},
 		{"version", twoShards + at1 + info + "10.0.0.2:6379> info\n" + other, []string{"CONFLICT .* Redis 7.0.15.* Redis 7.2.4"}},

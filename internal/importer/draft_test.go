@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"hotslot/internal/scenario"
-	"hotslot/result"
 	"hotslot/sim/slots"
 )
 
@@ -112,7 +111,7 @@ func TestPipelines(t *testing.T) {
 		texts = append(texts, text)
 	}
 	text := validScenario(t, append(texts, member("1", "", "0-8191")+member("2", "", "8192-16383"))...)
-	wantContains(t, text, "size = 20", `split = "per-node"`, `command = "get"`)
+	wantContains(t, text, "clump = 20", "pipelined = true")
 }
 
 // The size of values that are only read is estimated from the output bytes.
@@ -173,8 +172,8 @@ func TestLibrary(t *testing.T) {
 		"lib-name=go-redis(,go1.24.0) lib-ver=9.11.0": `library     = "go-redis@9.7"`,
 		"lib-name=go-redis(,go1.26.0) lib-ver=9.30.0": `library     = "go-redis@9.23"`,
 		"lib-name=GlidePy lib-ver=2.1.0":              `library     = "valkey-glide@2.5"`,
-		"lib-name=hiredis-rb lib-ver=1":               "Which client library do you use?",
-		"lib-name= lib-ver=":                          "Which client library do you use?",
+		"lib-name=hiredis-rb lib-ver=1":               "check client.library",
+		"lib-name= lib-ver=":                          "check client.library",
 	} {
 		e, err := importTexts(t, member("1", "", "0-16383"), "id=7 addr=10.0.0.9:60780 name=shop flags=r cmd=get "+library+"\n"+
 			"id=8 addr=10.0.0.9:60781 name=shop flags=r cmd=get "+library+"\n")
@@ -183,7 +182,7 @@ func TestLibrary(t *testing.T) {
 		}
 		text := e.Draft(Options{}).String()
 		if _, err := scenario.Parse("x", []byte(text), scenario.Options{}); err != nil || !strings.Contains(text, want) ||
-			strings.Contains(text, "Which client library do you use?") != strings.HasPrefix(want, "Which") {
+			strings.Contains(text, "check client.library") != strings.HasPrefix(want, "check") {
 			t.Errorf("%s: %v, no %s in\n%s", library, err, want, text)
 		}
 	}
@@ -288,7 +287,7 @@ func TestPipelining(t *testing.T) {
 			"cmdstat_get:calls=%d,usec=%d\n", 1_797_982_993_000_000+i*10_000_000, 1+i, 1+10_000*i, 1+100_000*i, 1+200_000*i)
 	}
 	text = validScenario(t, member("1", "", "0-16383"), "10.0.0.1:6379> info all\n"+text)
-	wantContains(t, text, "10 commands per socket read", "1 node: 7.8", "connections = 1")
+	wantContains(t, text, "pipelined = true", "78.5 µs of overhead per socket read", "connections = 1")
 }
 
 // draftOf imports the texts and returns the draft.
@@ -393,12 +392,7 @@ func TestRareSlowCommand(t *testing.T) {
 	for _, recorded := range []string{"", monitorOutput("1", `"GET" "a:1"`, `"GET" "a:2"`)} {
 		d := draftOf(t, member("1", "", "0-16383"), infoPair("1", 10_000)+"cmdstat_smembers:calls=2,usec=40000\n", recorded,
 			"12\n1797982331\n20000\nSMEMBERS\nall:users\n10.0.0.9:1\n\n")
-		if b := d.blockingReads(); len(b) != 1 || !similar(fmt.Sprint(b[0].Key, " ", b[0].Usec, b[0].Waiting), "all:users 20000 0.004") {
-			t.Errorf("got %+v", b)
-		}
-		if !strings.Contains(d.String(), "a CPU limit?") {
-			t.Errorf("the scenario does not ask about CPU limits:\n%s", d)
-		}
+		wantMatches(t, reportText(&Report{draft: d}, ""), "SLOW COMMAND SMEMBERS all:users blocks .* for 20 ms per call, once every 5 s")
 	}
 }
 
@@ -418,17 +412,6 @@ func TestShortPeak(t *testing.T) {
 	}
 	d := draftOf(t, `{"data":{"result":[`+series("redis_commands_total", "get", "redis", "10.0.0.1:6379", calls...)+`]}}`)
 	wantContains(t, d.String(), "5,000 ops/s", `{ at = "12s", rate = "1000/s" }`, `{ at = "13s", rate = "5000/s" }`)
-}
-
-// A command is flagged if its simulated rate is far from the measured one.
-func TestCompare(t *testing.T) {
-	d := draftOf(t, member("1", "", "0-16383"), infoPair("1", 10_000)+"cmdstat_zadd:calls=3000,usec=9000\n")
-	calls := []result.Call{{Command: "GET", Rate: 500}, {Command: "ZADD", Rate: 330}}
-	got := ""
-	for _, c := range d.compareNodes(&result.Strategy{Nodes: []result.Node{{ID: "primary 0", Calls: calls}}})[0].Commands {
-		got += fmt.Sprintf("%s %.0f %.0f %v; ", c.Name, c.Rate, c.SimulatedRate, c.agrees())
-	}
-	wantContains(t, got, "get 1000 500 false; zadd 300 330 true")
 }
 
 // Over loopback, socket work is counted once: as client CPU time if there are many

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/reports/text"
 	"hotslot/sim/migration"
 	"hotslot/sim/slots"
 )
@@ -60,6 +61,7 @@ type Evidence struct {
 	slotTableErr      error                       // parse error in that table, reported only if the table is used
 	openSlotEnds      []OpenSlot                  // one entry for each side of a migration; From holds the node ID and To holds "migrating" or "importing"
 	unrecognizedFiles []string                    // files with no recognized content
+	ignoredSeries     map[string]float64          // metrics in query results that the importer has no use for
 	rejections        []string                    // reasons why sources could not be used
 }
 
@@ -69,7 +71,7 @@ func NewEvidence() *Evidence {
 		Config: map[string][]string{}, slowLog: map[string]slowCalls{}, scannedKeys: map[string]float64{}, shardKeys: map[string]float64{},
 		Histogram: map[string]Calls{},
 		Clients:   map[string]int{}, Libraries: map[string]int{}, scrapes: map[scrapeKey]*infoReply{}, monitoredServers: map[string]*Server{},
-		ids: masker{}, myself: map[string]string{}, connections: map[string]bool{}, cloudWatch: map[string]map[string]gauge{}}
+		ignoredSeries: map[string]float64{}, ids: masker{}, myself: map[string]string{}, connections: map[string]bool{}, cloudWatch: map[string]map[string]gauge{}}
 }
 
 // reject records why a source is unusable. That becomes an error if no other source
@@ -202,6 +204,9 @@ func (e *Evidence) noteGaps(servers []*Server) {
 	}
 	if names := invalidFields(servers); names != nil {
 		e.note("ignored INFO values that are not numbers: %s", abbreviateList(names))
+	}
+	if names := sortedByValue(e.ignoredSeries); len(names) > 0 {
+		e.note("ignored %s that the import has no use for: %s", text.Plural(len(names), "metric"), abbreviateList(names))
 	}
 	if unknown := e.unownedSlots(); unknown > 0 {
 		e.note("%d slots have no known owner, so the scenario assigns them to primaries without slots or to the owner of the "+

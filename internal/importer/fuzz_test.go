@@ -16,7 +16,6 @@ import (
 
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
-	"hotslot/result"
 )
 
 // readTestFile returns the contents of a file, decompressing it if its name ends in
@@ -171,7 +170,7 @@ func FuzzImport(f *testing.F) {
 		if _, err := scenario.Parse("draft.toml", []byte(d.String()), scenario.Options{}); err != nil {
 			t.Fatalf("%v\n%s", err, d)
 		}
-		reportText(&Report{d, new(result.Strategy)}, "")
+		reportText(&Report{draft: d}, "")
 	})
 }
 

@@ -2,12 +2,13 @@ package importer
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"time"
 )
 
-// A loadHistory is the cluster's load over a period of 30 minutes or more, taken
+// A loadHistory is the cluster's load over a period of two minutes or more, taken
 // from a monitoring system.
 type loadHistory struct {
 	From         time.Time
@@ -19,7 +20,7 @@ type loadHistory struct {
 
 // minHistorySeconds is the shortest history that is worth modeling as a changing
 // load.
-const minHistorySeconds = 30 * 60
+const minHistorySeconds = 2 * 60
 
 // history returns the server's samples that came from a monitoring system, in time
 // order.
@@ -36,15 +37,11 @@ func (s *Server) history() (all []*Sample) {
 	return all
 }
 
-// clientCalls returns the cumulative number of application commands at the time of
-// the sample.
-func (s *Sample) clientCalls() (sum float64) {
-	for name, c := range s.Commands {
-		if isApplicationCommand(name) {
-			sum += c.Calls // the counts are integers, so map order cannot affect the sum
-		}
-	}
-	return sum
+// clientTotal returns the cumulative calls of application commands at the time of the sample.
+func (s *Sample) clientTotal() Calls {
+	commands := maps.Clone(s.Commands)
+	maps.DeleteFunc(commands, func(name string, _ Calls) bool { return !isApplicationCommand(name) })
+	return sumCalls(commands)
 }
 
 // history returns the monitored load in at most 24 steps, or nil if the monitoring
@@ -60,12 +57,23 @@ func (e *Evidence) history() *loadHistory {
 	if to-from < minHistorySeconds {
 		return nil
 	}
-	const shortest = 60 // minimum length of the peak interval, in seconds
-	rates, fine := e.rates(from, to, min(maxSteps, scrapes-1)), e.rates(from, to, min(scrapes-1, int((to-from)/shortest)))
-	whole, peak := time.Duration((to-from)*float64(time.Second)), slices.Index(fine, slices.Max(fine))
-	d := &loadHistory{From: time.Unix(int64(from), 0).UTC(), Rates: rates, Step: whole / time.Duration(len(rates)), PeakDuration: whole / time.Duration(len(fine))}
-	d.Peak = d.From.Add(time.Duration(peak) * d.PeakDuration)
-	d.Rates[peak*len(rates)/len(fine)] = fine[peak] // the step's mean would hide a short burst
+	const shortest = 60 // minimum length of the peak interval in seconds, unless the steps are shorter
+	rates, fine := e.rates(from, to, min(maxSteps, scrapes-1)), e.rates(from, to, scrapes-1)
+	window := min(len(fine), int(math.Ceil(min(shortest, (to-from)/maxSteps)*float64(len(fine))/(to-from))))
+	peak, highest, total := 0, 0.0, 0.0
+	for i, rate := range fine {
+		if total += rate; i >= window {
+			total -= fine[i-window]
+		}
+		if i >= window-1 && total > highest+1e-6 {
+			peak, highest = i-window+1, total
+		}
+	}
+	whole := time.Duration((to - from) * float64(time.Second))
+	scrape := whole / time.Duration(len(fine))
+	d := &loadHistory{From: time.Unix(int64(from), 0).UTC(), Rates: rates, Step: whole / time.Duration(len(rates)), PeakDuration: time.Duration(window) * scrape}
+	d.Peak = d.From.Add(time.Duration(peak) * scrape)
+	d.Rates[peak*len(rates)/len(fine)] = highest / float64(window) // the step's mean would hide a short burst
 	return d
 }
 
@@ -77,7 +85,7 @@ func (e *Evidence) rates(from, to float64, steps int) []float64 {
 		calls, seconds := make([]float64, steps), make([]float64, steps)
 		h := n.Server.history()
 		for i := 1; i < len(h); i++ {
-			rate := (h[i].clientCalls() - h[i-1].clientCalls()) / (h[i].At - h[i-1].At)
+			rate := (h[i].clientTotal().Calls - h[i-1].clientTotal().Calls) / (h[i].At - h[i-1].At)
 			if rate < 0 { // the counters were reset, so the rate is unknown
 				continue
 			}

@@ -127,21 +127,28 @@ func isSlowLog(w []string) bool {
 type slowCalls struct {
 	count       int
 	longestUsec float64
+	key         string // first key of the longest call; "" if it is unknown
 }
 
-// parseSlowLog extracts the commands and times from a SLOWLOG GET reply, and the keys
-// of collection reads. It ignores all other arguments, since they may be user data.
+// parseSlowLog extracts the commands, times and first keys from a SLOWLOG GET reply. It ignores all
+// other arguments, since they may be user data.
 func (r *reader) parseSlowLog(words []string) error {
 	for ; len(words) > 3; words = words[1:] {
 		name := strings.ToLower(words[3])
 		if !isSlowLog(words) || isApplicationCommand(name) && !isBuiltIn(name) && !moduleCommand.MatchString(name) {
 			continue
 		}
-		known := r.evidence.slowLog[name]
-		r.evidence.slowLog[name] = slowCalls{known.count + 1, max(known.longestUsec, parseCount(words[2]))}
-		if readsCollection(name) && len(words) > 4 {
-			r.evidence.SlowKeys[r.evidence.ids.mask(words[4])] = name
+		calls, key := r.evidence.slowLog[name], ""
+		if isScript(name) && len(words) > 6 && parseCount(words[5]) > 0 {
+			key = r.evidence.ids.mask(words[6])
+		} else if readsCollection(name) && len(words) > 4 {
+			key = r.evidence.ids.mask(words[4])
+			r.evidence.SlowKeys[key] = name
 		}
+		if calls.count++; parseCount(words[2]) > calls.longestUsec {
+			calls.longestUsec, calls.key = parseCount(words[2]), key
+		}
+		r.evidence.slowLog[name] = calls
 	}
 	return nil
 }

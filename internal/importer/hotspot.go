@@ -3,6 +3,7 @@ package importer
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"hotslot/sim/slots"
@@ -27,15 +28,28 @@ func (h HotSpot) String() string {
 	return fmt.Sprintf("%.0f%% in slot %d", 100*h.Share, h.Slot)
 }
 
-// HasSlotLoad reports whether a source measures the load on each slot. Hot-key tools
+// HasSlotLoad reports whether a source reliably measures the load on each slot. Hot-key tools
 // do not count, since they miss a hot slot with many keys.
 func (e *Evidence) HasSlotLoad() bool {
 	for _, stats := range e.SlotStats {
-		if stats["cpu-usec"] > 0 {
+		if stats["cpu-usec"] > 0 && !slices.ContainsFunc(e.Primaries(), e.undercountsSlots) {
 			return true
 		}
 	}
 	return e.hasSufficientRecording()
+}
+
+// undercountsSlots reports whether the cpu-usec in CLUSTER SLOT-STATS explains less than half of the
+// time in n's commandstats, even if every slot that is not listed has as much as the lowest one that
+// is. Valkey 9.1 leaves out the time of scripts.
+func (e *Evidence) undercountsSlots(n *Node) bool {
+	usec, lowest, listed := 0.0, math.Inf(1), 0
+	for slot, stats := range e.SlotStats { // the times are integers, so map order cannot affect the sum
+		if t, found := stats["cpu-usec"]; found && n.owns(slot) {
+			usec, lowest, listed = usec+t, min(lowest, t), listed+1
+		}
+	}
+	return listed > 0 && usec+lowest*float64(n.slotCount()-listed) < n.latest().clientTotal().Usec/2
 }
 
 // CoversAllPrimaries reports whether the recordings cover all primaries. It returns
@@ -65,7 +79,7 @@ func (d *Draft) findHotSpot() HotSpot {
 		}
 	}
 	for _, w := range d.Workloads {
-		if w.slot() >= 0 && w.Source != sourceMonitor {
+		if w.slot() >= 0 && !slices.Contains([]string{sourceMonitor, sourceInfo, sourceExcess}, w.Source) {
 			if rates[w.slot()] += w.Rate(); w.realKey() != "" {
 				keys[w.Keys[0]] += w.Rate()
 			}
@@ -113,28 +127,4 @@ func (e *Evidence) slotRates() []float64 {
 		}
 	}
 	return rates
-}
-
-// A blockingRead is a read of a large collection that makes all other commands on
-// its node wait.
-type blockingRead struct {
-	Command, Key string  // Key is "" if unknown
-	Rate, Usec   float64 // calls per second, and microseconds per call
-	Waiting      float64 // fraction of the cluster's commands that arrive while such a read is running
-}
-
-// blockingReads returns the reads that block a node for a millisecond or more.
-func (d *Draft) blockingReads() (all []blockingRead) {
-	for _, w := range d.Workloads {
-		for _, name := range w.FullReads {
-			usec := d.modeledUsec(&w, name)
-			for _, n := range d.Evidence.Primaries() {
-				if n.owns(w.slot()) && n.Load != nil && usec >= blockingUsec && !d.isLoadGuessed() {
-					waiting := w.Calls[name] * usec / 1e6 * n.Load.Rate() / d.rate()
-					all = append(all, blockingRead{name, w.realKey(), w.Calls[name], usec, waiting})
-				}
-			}
-		}
-	}
-	return all
 }

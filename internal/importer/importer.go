@@ -8,13 +8,13 @@
 //     into [Evidence]. Notes and errors name the file and line.
 //  2. [Evidence.Draft] estimates the offered load and the CPU cost of commands,
 //     and returns a [Draft] that formats itself as a TOML scenario.
-//  3. [Draft.Calibrate] simulates the draft, adjusts its costs to match the
-//     measured CPU utilization, and returns a [Report] on the fit.
+//  3. [Draft.Calibrate] simulates the draft, adjusts its pipelining and costs to match the
+//     measured socket reads and CPU time, and returns a [Report] on the fit.
 //
 // Four rules keep the result honest. A malformed line is skipped with a note and
 // never ends the import. Every call that a node counted is in a ledger, as either
 // simulated or left out. Every input of the scenario is marked as measured,
-// estimated or unknown, and the report draws no conclusion from an unknown one. And
+// estimated or unknown, in a [basis] table that every later verdict quotes. And
 // the sources are checked against each other and against the scenario as written, so
 // that a misreading shows up as a contradiction.
 //

@@ -11,7 +11,6 @@ import (
 
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
-	"hotslot/reports/doc"
 	"hotslot/result"
 )
 
@@ -20,7 +19,8 @@ func run(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
 }
 
 // output imports text and returns all that a user sees: the notes, the report and the
-// scenario, or else the error. Calibration is optional because it is slow.
+// scenario, or else the error. Calibration is optional because it is slow. With it, the simulated
+// P99 comes last. Without it, the fit is assumed to be perfect.
 func output(t *testing.T, text string, calibrate bool) string {
 	t.Helper()
 	e, err := ReadSources(t.Context(), []string{"-"}, strings.NewReader(text), LiveOptions{})
@@ -28,14 +28,26 @@ func output(t *testing.T, text string, calibrate bool) string {
 		return "error: " + err.Error()
 	}
 	d := e.Draft(Options{})
-	report := &Report{d, new(result.Strategy)}
+	report := &Report{draft: d}
+	latency := ""
 	if calibrate {
-		report, err = d.Calibrate(t.Context(), run)
+		report, err = d.Calibrate(t.Context(), func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
+			r, err := run(ctx, s)
+			if err == nil {
+				latency = "P99 " + formatDuration(r.Strategies[0].Latency.P99.Mean)
+			}
+			return r, err
+		})
+	} else {
+		d.fit = d.compareNodes(new(result.Strategy))
+		for i, n := range d.fit {
+			d.fit[i].SimulatedCPU, d.fit[i].SimulatedOps = n.CPU, n.Ops
+		}
 	}
 	if err != nil || !isValidScenario(d.String()) {
 		t.Fatalf("invalid scenario: %v\n%s", err, d)
 	}
-	return strings.Join(e.Notes, "\n") + "\n" + reportText(report, "") + d.String()
+	return strings.Join(e.Notes, "\n") + "\n" + reportText(report, "") + d.String() + latency
 }
 
 // wantMatches checks that text matches each pattern, ignoring differences in white space.
@@ -65,23 +77,23 @@ func TestSingleFiles(t *testing.T) {
 		"bigkeys-alone":       {"BIG KEY ladder:all is a zset of 2,100,000", "count = 800000 "},
 		"commandstats-alone":  {"LOAD unknown", `at most 10\.8k ops/s`, `hgetall = "900us"`, `hgetall = 0\.1 `},
 		"dragonfly":           {"^error: .*Dragonfly with 8 threads, which is not simulated"},
-		"failed-primary":      {`FAILED primary 192.0.2.12:6379 has failed, so slots 5461-10922 are not served; replica 192.0.2.15:6379`},
+		"failed-primary":      {`NO REPLICA primary 192.0.2.12:6379 has failed, so slots 5461-10922 are not served, and it has no replica`, `NODE DOWN replica 192.0.2.15:6379`},
 		"host-colon":          {`LOAD 3\.00k`, "2 others .* left out", "!skipped"},
 		"hotkeys-cold":        {"HOT SLOT unknown", "!banner", "!is hot"},
 		"idle-node":           {"idle, with 7 client commands", "HEADROOM unknown", "!times this load", "!simulate capacity"},
-		"keys-blocks":         {"BLOCKING KEYS .* 30 ms .* 30% of the time", `P99 (29|30)(\.\d)? ms`, `get = "2us"`, fits},
+		"keys-blocks":         {"SLOW COMMAND KEYS .* 30 ms .* 30% of the time", `P99 (29|30)(\.\d)? ms`, `get = "2us"`, fits},
 		"log-prefix":          {`LOAD 2\.40k`, "at 4.0% CPU", "primaries = 1 "},
 		"many-keys":           {"40,000,000 keys", "94% of maxmemory", "count = 40000000 ", fits},
-		"module-as-get": {`custom_writes = \{ "json.set" = "40us"`, `"json.set" = 0\.6`, "BLOCKING FT.SEARCH .* 45 ms",
+		"module-as-get": {`custom_writes = \{ "json.set" = "40us"`, `"json.set" = 0\.6`, "SLOW COMMAND FT.SEARCH .* 45 ms",
 			"not built in", fits},
 		"monitor-few-lines": {"LOAD unknown: 3 commands in 80 µs", "HOT SLOT unknown", "!HOT KEY"},
-		"plain-info":        {`LOAD 12\.0k`, "14,500", "at 45% CPU.* at 2 times this load", "commands unknown", `!mix = \{ get`},
+		"plain-info":        {`LOAD 12\.0k`, "14,500", "at 45% CPU", "commands unknown", `!mix = \{ get`},
 		"publish-left-out":  {`LOAD 10\.0k`, `publish = 0\.9`, fits},
 		"replicas-in-info":  {"replicas = 2 "},
 		"scan-drops-llen":   {`LOAD 20\.5k`, "LLEN 98%", fits},
 		"script-counted-twice": {`LOAD 2\.10k`, "could be pipelined instead", `script = \[.*"xadd"`, `script_time = "60us"`,
 			"!pipelined = true", fits},
-		"slow-write-averaged": {"BLOCKING ZUNIONSTORE .* 10% of the time", `P99 [345]\d\d ms`, `get = "3us"`, fits},
+		"slow-write-averaged": {"SLOW COMMAND ZUNIONSTORE .* 10% of the time", `P99 [345]\d\d ms`, `get = "3us"`, fits},
 		"stray-line":          {"primaries = 1 "},
 	}
 	files, _ := filepath.Glob("testdata/single/*.txt")
@@ -185,8 +197,4 @@ func TestReadsOnReplicas(t *testing.T) {
 }
 
 // reportText returns r as the import command prints it to a pipe.
-func reportText(r *Report, file string) string {
-	var b strings.Builder
-	_ = r.Document(file).WriteText(&b, doc.Unwrapped, false) // a Builder cannot fail
-	return b.String()
-}
+func reportText(r *Report, file string) string { return documentText(r.Document(file)) }

@@ -2,7 +2,6 @@ package importer
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -15,6 +14,7 @@ import (
 const (
 	sourceMonitor   = "MONITOR"
 	sourceInfo      = "synthetic keys: INFO shows the load but not the keys"
+	sourceExcess    = "a synthetic key for the load that only this primary has; see [basis] for other explanations"
 	sourceSlotStats = "synthetic key in the slot that CLUSTER SLOT-STATS shows to be hot"
 )
 
@@ -42,13 +42,16 @@ func (e *Evidence) catchAllWorkload() Workload {
 // to get a workload of its own.
 const minExcess = 0.15
 
-// inferWorkloads derives workloads from the command counters when there are no
-// recordings. If a primary has more calls per slot than the others, the excess is
+// inferWorkloads derives workloads from the calls in the command counters that no
+// recording shows. If a primary has more calls per slot than the others, the excess is
 // attributed to its hot key or slot, or else to synthetic keys on that primary. All
 // remaining calls are added to rest.
 func (e *Evidence) inferWorkloads(rest *Workload) (all []Workload) {
 	remaining := map[*Node]*Workload{}
 	for _, n := range e.Primaries() {
+		if len(e.Recordings) > 0 && (n.Load == nil || n.Load.period != interval) { // the counters are not of the recorded load
+			continue
+		}
 		if w := e.unrecordedCalls(n); n.Load != nil || len(w.Calls) > 0 {
 			all, remaining[n] = append(all, e.extractSlowCommands(n, &w)...), &w
 		}
@@ -93,8 +96,8 @@ func (w *Workload) excessOver(baseline map[string]float64, n *Node) Workload {
 // workload. baseline is the ops/s of an ordinary slot, by command.
 func (e *Evidence) extractHotKeys(n *Node, from *Workload, baseline map[string]float64) []Workload {
 	keys, source, share := e.busyKeys(n)
-	hot, all := from.excessOver(baseline, n), from.Rate()
-	if hot.Rate() <= minExcess*all { // the baseline may itself include hot keys, or be from this node alone
+	hot, all := from.excessOver(baseline, n), n.Load.Rate()
+	if hot.Rate() <= minExcess*all && len(e.Recordings) == 0 { // the baseline may itself include hot keys, or be from this node alone
 		hot = from.scaled(min(share, 1))
 	}
 	if hot.Rate() <= minExcess*all {
@@ -117,9 +120,11 @@ func (e *Evidence) extractSlowCommands(n *Node, from *Workload) (all []Workload)
 		if n.Load == nil || !n.Load.isSlow(name) || owner.slotCount() == 0 {
 			continue
 		}
-		w := Workload{Keys: []string{findKey("slow-"+name, owner.owns)}, Source: sourceInfo, Count: 1, Size: 1,
+		w := Workload{Keys: []string{findKey(unknownKey+"-of-"+name, owner.owns)}, Source: sourceInfo, Count: 1, Size: 1,
 			Calls: map[string]float64{name: from.Calls[name]}, Periodic: n.Load.Calls[name].Mean() >= blockingUsec}
-		delete(from.Calls, name)
+		if delete(from.Calls, name); name == unknownWork {
+			w.Source = sourceExcess
+		}
 		if !readsCollection(name) {
 			all = append(all, w)
 			continue
@@ -150,7 +155,7 @@ func (e *Evidence) extractSlowCommands(n *Node, from *Workload) (all []Workload)
 // a large collection.
 func (l *Load) isSlow(name string) bool {
 	c := l.Calls[name]
-	return c.Calls < hotShare*l.Rate() && (c.Mean() >= blockingUsec || isLargeRead(name, c.Mean()))
+	return c.Calls < hotShare*l.Rate() && (name == unknownWork || c.Mean() >= blockingUsec || isLargeRead(name, c.Mean()))
 }
 
 // mergeSlowCommands combines the workloads of a slow command that runs on many nodes.
@@ -212,7 +217,7 @@ func (l *Load) shareOfCalls(share float64) float64 {
 // its source and target. The target counts one ASKING per such call, and the source
 // shows an excess of the same commands.
 func (e *Evidence) extractOpenSlot(remaining map[*Node]*Workload, baseline map[string]float64) []Workload {
-	if len(e.OpenSlots) != 1 { // ASKING does not identify the slot
+	if len(e.OpenSlots) != 1 || len(e.Recordings) > 0 { // ASKING does not identify the slot
 		return nil
 	}
 	o := e.OpenSlots[0]
@@ -278,10 +283,7 @@ func (e *Evidence) busyKeys(n *Node) (keys []string, source string, share float6
 	if slot := e.hotSlot(n, significantShare); slot >= 0 {
 		return []string{keyInSlot(slot)}, sourceSlotStats, n.Load.shareOfCalls(e.slotShare(n, slot))
 	}
-	for i := range 16 {
-		keys = append(keys, findKey(fmt.Sprintf("busy-%d", i), n.owns))
-	}
-	return keys, sourceInfo, 0
+	return []string{findKey(unknownKey, n.owns)}, sourceExcess, 0
 }
 
 // keysAround returns the name of k, followed by the other reported keys in its slot
@@ -334,8 +336,11 @@ func (e *Evidence) hotKey(n *Node) HotKey {
 }
 
 // hotSlot returns n's busiest slot if its share of the load in CLUSTER SLOT-STATS
-// exceeds minShare, and -1 otherwise.
+// exceeds minShare. It returns -1 otherwise, or if that output is unreliable.
 func (e *Evidence) hotSlot(n *Node, minShare float64) int {
+	if e.undercountsSlots(n) {
+		return -1
+	}
 	own := slices.DeleteFunc(slices.Sorted(maps.Keys(e.SlotStats)), func(slot int) bool { return !n.owns(slot) })
 	hot, maxShare, usec, bytes := -1, minShare, 0.0, 0.0
 	for _, slot := range own {
@@ -353,9 +358,7 @@ func (e *Evidence) hotSlot(n *Node, minShare float64) int {
 // slotShare returns the slot's share of n's commands. It uses INFO totals since
 // startup, because CLUSTER SLOT-STATS is cumulative too.
 func (e *Evidence) slotShare(n *Node, slot int) float64 {
-	commands := maps.Clone(n.Load.last.Commands)
-	maps.DeleteFunc(commands, func(name string, _ Calls) bool { return !isApplicationCommand(name) })
-	return e.shareOfTotals(slot, sumCalls(commands).Usec, n.Load.last.Numbers["total_net_input_bytes"])
+	return e.shareOfTotals(slot, n.Load.last.clientTotal().Usec, n.Load.last.Numbers["total_net_input_bytes"])
 }
 
 // shareOfTotals estimates the slot's share of the commands from its shares of usec,
@@ -374,7 +377,7 @@ func (e *Evidence) shareOfTotals(slot int, usec, bytes float64) float64 {
 
 // keyInSlot returns a synthetic key that hashes to slot.
 func keyInSlot(slot int) string {
-	return findKey(fmt.Sprintf("slot-%d", slot), func(s int) bool { return s == slot })
+	return findKey(unknownKey, func(s int) bool { return s == slot })
 }
 
 // findKey returns the first key of the form name-N whose slot satisfies fits.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -60,12 +61,17 @@ var numericFields = strings.Fields(`uptime_in_seconds server_time_usec io_thread
 	total_net_repl_input_bytes instantaneous_input_repl_kbps aof_delayed_fsync
 	used_cpu_sys used_cpu_user used_cpu_sys_main_thread used_cpu_user_main_thread server_threads
 	used_memory_peak allocator_frag_bytes allocator_rss_bytes rss_overhead_bytes
-	total_system_memory evicted_keys rejected_connections sync_full latest_fork_usec total_forks master_repl_offset
+	total_system_memory evicted_keys rejected_connections sync_full latest_fork_usec master_repl_offset
+	expired_keys client_recent_max_output_buffer client_output_buffer_limit_disconnections
 	cluster_size cluster_known_nodes cluster_slots_assigned cluster_slots_fail`)
 
-// syncingReplicas is the key in [Sample.Numbers] for the number of replicas that a primary
-// lists as waiting for a snapshot or receiving one.
-const syncingReplicas = "syncing_replicas"
+// Keys in [Sample.Numbers] that summarize the replicas that a primary lists.
+const (
+	syncingReplicas = "syncing_replicas" // how many wait for a snapshot or are receiving one
+	replicaLag      = "replica_lag"      // longest time since an acknowledgment, in seconds
+	replicaBacklog  = "replica_backlog"  // most bytes that are not acknowledged
+	replicaOffset   = "replica_offset"   // lowest acknowledged offset
+)
 
 // otherServers maps INFO fields to the servers that have them. These servers
 // speak the Redis protocol but have other threading models or other commands, so
@@ -85,14 +91,14 @@ var otherServers = map[string]string{
 var (
 	infoField = regexp.MustCompile(`\b(` + strings.Join(slices.Concat(textFields, numericFields, slices.Sorted(maps.Keys(otherServers))), "|") +
 		`|run_id|tcp_port|maxmemory_policy|ssl_enabled|` +
-		`(?:cmdstat|latency_percentiles_usec)_[\w.|-]+:?|(?:db|master|listener)\d+)(["'\]*]*\s*(?::|=>|\|)[\s*]*["']?)`)
+		`(?:cmdstat|latency_percentiles_usec)_[\w.|-]+:?|errorstat_[A-Z]+|(?:db|master|listener)\d+)(["'\]*]*\s*(?::|=>|\|)[\s*]*["']?)`)
 	infoValue   = regexp.MustCompile(`^[\w.:-]+(,\d)?`)
 	infoPairs   = regexp.MustCompile(`([\w.]+)["']?\s*(?:=>|[=:])\s*["']?([\w.:-]+)`)
 	infoLine    = regexp.MustCompile(`^($|# ?\w+$|[a-z]\w*:\S*$)`)
 	infoEscapes = strings.NewReplacer(`\r`, " ", `\n`, " ", `\_`, "_", `\"`, `"`)
 	wholeNumber = regexp.MustCompile(`^(0|\d+\.\d\d+)$`) // further digits would make no difference
 	infoNumber  = regexp.MustCompile(`^\d+(\.\d+)?$`)
-	replicaLine = regexp.MustCompile(`\bslave\d+:ip=([\w.:-]+),port=(\d+)`)
+	replicaLine = regexp.MustCompile(`\bslave\d+:ip=([\w.:-]+),port=(\d+)(?:,state=online,offset=(\d+),lag=(\d+))?`)
 	syncState   = regexp.MustCompile(`,state=(wait_bgsave|send_bulk)`)
 )
 
@@ -138,6 +144,9 @@ func (r *reader) parseInfoLine(line []byte) (err error) {
 	if r.info != nil {
 		for _, m := range replicaLine.FindAllStringSubmatch(text, -1) {
 			r.info.server.replicas = append(r.info.server.replicas, m[1]+":"+m[2])
+			if n := r.info.sample.Numbers; parseCount(m[3]) > 0 {
+				n[replicaLag], n[replicaOffset] = max(n[replicaLag], parseCount(m[4])), min(cmp.Or(n[replicaOffset], math.Inf(1)), parseCount(m[3]))
+			}
 		}
 	}
 	return err
@@ -200,6 +209,8 @@ func (r *reader) parseInfoField(name, text string, mayBeCut bool) error {
 		sample.Commands[r.evidence.ids.command(name[len("cmdstat_"):])] = Calls{parseCount(fields["calls"]), parseCount(fields["usec"])}
 	case strings.HasPrefix(name, "latency_percentiles_usec_"):
 		sample.MedianUsec[r.evidence.ids.command(name[len("latency_percentiles_usec_"):])] = parseCount(parsePairs(text)["p50"])
+	case strings.HasPrefix(name, "errorstat_"):
+		sample.Numbers[name] = parseCount(parsePairs(text)["count"])
 	case strings.HasPrefix(name, "db"):
 		if keys := parsePairs(text)["keys"]; keys != "" && !infoNumber.MatchString(keys) {
 			sample.invalid = append(sample.invalid, name)
@@ -273,6 +284,9 @@ func (r *reader) setInfoNumber(name, value string) {
 	sample := r.info.sample
 	sample.Numbers[name] = parseCount(value)
 	r.evidence.addInfoConfig(name, value)
+	if name == "master_repl_offset" && sample.has(replicaOffset) {
+		sample.Numbers[replicaBacklog] = sample.Numbers[name] - sample.Numbers[replicaOffset]
+	}
 	if name == "server_time_usec" || name == "uptime_in_seconds" {
 		sample.At = sample.Numbers["server_time_usec"] / 1e6
 		if up := sample.Numbers["uptime_in_seconds"]; up > 0 && sample.At > 0 {

@@ -20,6 +20,8 @@ type keyFamily struct {
 	tally
 	wordCount    int                     // number of distinct words that wordMark stands for; 0 if the shape has none
 	rate         float64                 // ops/s, scaled to INFO and to the whole cluster
+	saturated    bool                    // whether a recorded node was so busy that it executed steady traffic in batches
+	span         float64                 // length of the recordings in seconds
 	coverage     float64                 // fraction of the keys that are on recorded primaries
 	uses         map[string]commandUsage // by command name
 	keys         map[string]float64      // recorded ops/s of each key
@@ -56,7 +58,7 @@ func (e *Evidence) families() []*keyFamily {
 func (t *Recording) newFamily(p *pattern) *keyFamily {
 	own := *p // merging families modifies their patterns
 	own.varies, own.maxValues, own.width = slices.Clone(p.varies), slices.Clone(p.maxValues), slices.Clone(p.width)
-	f := &keyFamily{pattern: &own, tally: p.evictedKeys, uses: map[string]commandUsage{}, keys: map[string]float64{}}
+	f := &keyFamily{pattern: &own, span: t.span(), saturated: t.node != nil && t.node.cpu() >= 0.9, tally: p.evictedKeys, uses: map[string]commandUsage{}, keys: map[string]float64{}}
 	for _, name := range slices.Sorted(maps.Keys(p.uses)) {
 		u := *p.uses[name]
 		seen := float64(u.calls) * t.weight
@@ -80,12 +82,13 @@ func (f *keyFamily) merge(other *keyFamily) {
 	for name, b := range other.uses {
 		a := f.uses[name]
 		f.uses[name] = commandUsage{calls: a.calls + b.calls, pipelinedCalls: a.pipelinedCalls + b.pipelinedCalls, keys: a.keys + b.keys, bytes: a.bytes + b.bytes,
-			elements: a.elements + b.elements,
+			elements: a.elements + b.elements, bursts: max(a.bursts, b.bursts), active: max(a.active, b.active),
 			ttlCalls: a.ttlCalls + b.ttlCalls, ttlSeconds: a.ttlSeconds + b.ttlSeconds, batchField: max(a.batchField, b.batchField), rate: a.rate + b.rate}
 	}
 	for key, rate := range other.keys {
 		f.keys[key] += rate
 	}
+	f.saturated = f.saturated || other.saturated
 	f.recordedRate += other.recordedRate
 	f.sumSquares += other.sumSquares
 	f.distinctKeys += other.distinctKeys
@@ -106,14 +109,14 @@ func (f *keyFamily) spansManySlots() bool {
 	return false
 }
 
-// workloads returns the workloads for the family: one for each multi-key or
-// pipelined command, and one or more for all other commands. total is the cluster's
+// workloads returns the workloads for the family: one for each command that has several
+// keys or comes in bursts, and one or more for all other commands. total is the cluster's
 // ops/s.
 func (f *keyFamily) workloads(total float64, primaries int) (all []Workload) {
 	single := Workload{Calls: map[string]float64{}, Counts: map[string]int{}, Size: 1, Source: sourceMonitor}
 	single.Keys, single.Count, single.Tags = f.keyPattern(0)
 	single.Popularity = f.popularity(single.Count)
-	written, bytes := 0, 0
+	written, bytes, calls, pipelined := 0, 0, 0, 0
 	for _, name := range slices.Sorted(maps.Keys(f.uses)) {
 		u, rate := f.uses[name], f.uses[name].rate
 		if u.bytes > 0 {
@@ -122,14 +125,13 @@ func (f *keyFamily) workloads(total float64, primaries int) (all []Workload) {
 		}
 		single.Counts[name] = int(math.Round(float64(u.elements) / float64(u.calls)))
 		size := min(int(math.Round(float64(u.keys)/float64(u.calls))), maxBatchSize)
-		canPipeline := size == 1 && single.Count > 1 && is(name, wire.Command.HasKeys) && !isScript(name)
-		if together := float64(u.calls) / float64(u.calls-u.pipelinedCalls); canPipeline && together >= 1.5 {
-			if f.spansManySlots() { // each primary sees only its part of a pipeline
-				together *= float64(primaries)
+		if burst := float64(u.calls) / float64(u.bursts) / f.coverage; size == 1 && f.isBurst(u) && burst/rate <= maxBurstSeconds && is(name, wire.Command.HasKeys) {
+			b := single
+			b.Calls, b.Burst, b.BurstSeconds = map[string]float64{name: rate}, int(burst), u.active.Seconds()/float64(u.bursts)
+			if 2*u.pipelinedCalls > u.calls {
+				b.Clump = burst
 			}
-			p := single
-			p.Calls, p.Pipeline = map[string]float64{name: rate}, min(int(math.Round(together)), single.Count, maxBatchSize)
-			all = append(all, p)
+			all = append(all, b)
 			continue
 		}
 		if size > 1 && is(name, isSplittable) {
@@ -142,10 +144,16 @@ func (f *keyFamily) workloads(total float64, primaries int) (all []Workload) {
 			all = append(all, b)
 			continue
 		}
-		single.Calls[name] = rate
+		single.Calls[name], calls, pipelined = rate, calls+u.calls, pipelined+u.pipelinedCalls
 		if u.ttlCalls*2 > u.calls {
 			single.TTL = time.Duration(u.ttlSeconds / float64(u.ttlCalls) * float64(time.Second)).Round(time.Second)
 		}
+	}
+	if 3*pipelined > calls { // Calibrate refines this if INFO counts the socket reads.
+		if single.Clump = float64(calls) / float64(max(1, calls-pipelined)); f.spansManySlots() { // each primary sees only its part of a pipeline
+			single.Clump *= float64(primaries)
+		}
+		single.Clump = min(single.Clump, maxBatchSize)
 	}
 	if written > 0 {
 		single.ValueSize = bytes / written
@@ -157,6 +165,14 @@ func (f *keyFamily) workloads(total float64, primaries int) (all []Workload) {
 		all = append(all, f.splitHotKeys(single, total)...)
 	}
 	return all
+}
+
+// maxBurstSeconds is the longest interval between bursts that a run can include.
+const maxBurstSeconds = 60
+
+// isBurst reports whether many calls come at once, with pauses that take most of the time.
+func (f *keyFamily) isBurst(u commandUsage) bool {
+	return !f.saturated && u.calls >= minCalls*u.bursts && f.span >= minRecordedSeconds && u.active.Seconds() < f.span/3
 }
 
 // isSplittable reports whether c is a batch of independent keys, like MGET. The keys of

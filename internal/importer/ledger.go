@@ -101,11 +101,9 @@ const (
 	minSlowRate = 0.1
 )
 
-// classify decides what to do with each call of n, and then accounts for its CPU time.
-// scripted holds the share of each command's calls that recordings show to come from
-// scripts.
-func (e *Evidence) classify(n *Node, scripted map[string]float64) {
-	l := n.Load
+// classify decides what to do with each call of n. perScript is from [Evidence.callsPerScript].
+func (e *Evidence) classify(n *Node, perScript map[string]float64) {
+	l, scripted := n.Load, e.scriptedShares(n)
 	for _, name := range l.names() {
 		switch {
 		case slices.Contains([]string{"multi", "exec", "watch", "unwatch", "discard"}, name):
@@ -116,13 +114,13 @@ func (e *Evidence) classify(n *Node, scripted map[string]float64) {
 			l.move(name, 1, redirection)
 		case !isApplicationCommand(name):
 			l.move(name, 1, serverCommand)
-		default:
+		case !n.Replica || !writes(name): // a replica gets the effects of scripts as plain writes
 			l.move(name, scripted[name], inScript)
 		}
 	}
 	l.removeKeyScan()
 	if len(scripted) == 0 && !e.hasSufficientRecording() {
-		l.inferScriptCalls()
+		l.inferScriptCalls(perScript)
 	}
 	recorded := func(name string) bool {
 		return slices.ContainsFunc(e.Recordings, func(t *Recording) bool { return t.calls[name] > 0 })
@@ -138,7 +136,58 @@ func (e *Evidence) classify(n *Node, scripted map[string]float64) {
 			l.move(name, 1, notRecorded) // the recording is of the current load, and these counters are not
 		}
 	}
-	l.accountForCPU()
+}
+
+// attributeExcessCPU handles primaries whose calls cost much more than those of the others, if no
+// source names the commands. A few of their calls become unknownWork, which takes the extra time.
+func (e *Evidence) attributeExcessCPU() {
+	const share, minRatio = 0.05, 1.3
+	var loads []*Load
+	for _, n := range e.Primaries() {
+		if n.showsCosts() && n.Load.CPU >= minCPU && (n.name != "" || n.Load.isMostlyUnidentified()) {
+			loads = append(loads, n.Load)
+		}
+	}
+	if loads == nil {
+		return
+	}
+	cheapest := slices.MinFunc(loads, func(a, b *Load) int { return cmp.Compare(a.CPU/a.Rate(), b.CPU/b.Rate()) })
+	for _, l := range loads {
+		// Calls also cost more on a node that is less busy, because it sleeps more often.
+		if usual := cheapest.CPU * max(1, l.Rate()/cheapest.Rate()); l.CPU > minRatio*usual {
+			work := Calls{share * l.Rate(), (l.CPU - usual) * 1e6}
+			for name, c := range l.Calls {
+				l.Calls[name] = Calls{1, cheapest.Calls[name].Mean()}.scaledBy((1 - share) * c.Calls)
+			}
+			l.Calls[unknownWork] = work
+		}
+	}
+}
+
+// scripts returns the calls of EVAL and similar commands.
+func (l *Load) scripts() (sum Calls) {
+	for _, name := range l.names() {
+		if isScript(name) {
+			sum = sum.plus(l.Calls[name])
+		}
+	}
+	return sum
+}
+
+// callsPerScript returns how often a script calls each command, judging by how much more often the
+// command runs on the primary with the most scripts than on the one with the fewest. It returns nil
+// if they run about as many.
+func (e *Evidence) callsPerScript() map[string]float64 {
+	nodes := slices.DeleteFunc(e.measuredNodes(), func(n *Node) bool { return n.Replica || n.Load.period != interval })
+	slices.SortStableFunc(nodes, func(a, b *Node) int { return cmp.Compare(a.Load.scripts().Calls, b.Load.scripts().Calls) })
+	if len(nodes) < 2 || nodes[len(nodes)-1].Load.scripts().Calls <= 2*nodes[0].Load.scripts().Calls {
+		return nil
+	}
+	low, high, calls := nodes[0].Load, nodes[len(nodes)-1].Load, map[string]float64{}
+	for name, c := range high.Calls {
+		calls[name] = max(0, c.Calls-low.Calls[name].Calls) / (high.scripts().Calls - low.scripts().Calls)
+	}
+	return calls
 }
 
 // removeKeyScan leaves out the calls of redis-cli --bigkeys. It sends SCAN, which
@@ -161,14 +210,10 @@ func (l *Load) removeKeyScan() {
 
 // inferScriptCalls finds the calls that scripts made, which INFO counts as if clients
 // had sent them. It takes commands that ran exactly one to three times per script, and
-// then as many others as the number of socket reads and the scripts' time allow.
-func (l *Load) inferScriptCalls() {
-	var scripts Calls
-	for _, name := range l.names() {
-		if isScript(name) {
-			scripts = scripts.plus(l.Calls[name])
-		}
-	}
+// then as many others as the number of socket reads, the scripts' time and perScript allow.
+// perScript may be nil.
+func (l *Load) inferScriptCalls(perScript map[string]float64) {
+	scripts := l.scripts()
 	if scripts.Calls == 0 {
 		return
 	}
@@ -185,7 +230,11 @@ func (l *Load) inferScriptCalls() {
 		case exact && times >= 1 && times <= 3:
 			l.move(name, 1, inScript)
 			unspent -= c.Usec
-		default:
+		case perScript != nil && c.Usec < unspent && perScript[name] > 0.01:
+			share := min(1, perScript[name]*scripts.Calls/c.Calls)
+			l.ambiguousShare += share * c.Calls / l.Rate()
+			l.move(name, share, inScript)
+		case perScript == nil:
 			candidates, rest = append(candidates, name), rest.plus(c)
 		}
 	}
@@ -195,7 +244,7 @@ func (l *Load) inferScriptCalls() {
 		sent := l.Rate() + l.total(func(t treatment) bool { return t != inScript }).Calls
 		share = min(possible, max(0, sent-l.Requests)/max(rest.Calls, 1e-9))
 	}
-	l.ambiguousShare = share * rest.Calls / l.Rate()
+	l.ambiguousShare += share * rest.Calls / l.Rate()
 	if l.countsReads && l.ambiguousShare > 0.01 {
 		for _, name := range candidates {
 			l.move(name, share, inScript)
@@ -252,9 +301,22 @@ func (l *Load) accountForCPU() {
 		}
 		overhead = max(0, overhead-float64(each*unknown))
 	}
-	explained := min(overhead, maxOverheadUsec*max(requests, l.socketWrites, l.Rate())+maxByteUsec*l.BytesOut)
+	explained := min(overhead, l.slowness()*(maxOverheadUsec*max(requests, l.socketWrites, l.Rate())+maxByteUsec*l.bytes()))
 	l.unexplainedCPU = (overhead - explained) / 1e6
 	l.leftOutCPU = (leftUsec + explained*leftShare) / 1e6
+}
+
+// slowness returns how many times slower than usual the node's CPU is, judging by its fastest frequent
+// command of constant complexity. It is at least 1.
+func (l *Load) slowness() float64 {
+	const usualUsec = 2.5
+	fastest := 0.0
+	for _, c := range l.entries() {
+		if c.Usec > 0 && c.Calls.Calls > l.Rate()/100 && isApplicationCommand(c.name) && is(c.name, func(c wire.Command) bool { return c.Complexity() == wire.Constant }) {
+			fastest = min(c.Mean(), cmp.Or(fastest, math.Inf(1)))
+		}
+	}
+	return max(1, fastest/usualUsec)
 }
 
 // isUnidentified reports whether name stands for calls that no source names.

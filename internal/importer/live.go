@@ -130,19 +130,16 @@ func (s *session) discover() (addrs []string, err error) {
 // with the commands that each primary's version supports.
 func (s *session) sample(nodes []string) {
 	e := s.evidence
-	nodes = s.queryAll(nodes, "INFO", "ALL")
-	if len(nodes) == 0 {
-		return
-	}
 	primaries := slices.DeleteFunc(slices.Clone(nodes), func(addr string) bool {
 		return slices.ContainsFunc(e.Nodes, func(n *Node) bool { return n.Replica && n.Address() == addr })
 	})
-	if s.opts.Monitor > 0 {
+	if s.opts.Monitor > 0 { // MONITOR costs CPU time, so it comes before the measured interval.
 		for _, addr := range primaries {
 			s.noteFailure(s.monitor(addr))
 		}
-		// MONITOR costs CPU time, so start the measured interval after it.
-		nodes = s.queryAll(nodes, "INFO", "ALL")
+	}
+	if nodes = s.queryAll(nodes, "INFO", "ALL"); len(nodes) == 0 {
+		return
 	}
 	supporting := func(redisVersion, valkeyVersion string) []string {
 		return slices.DeleteFunc(slices.Clone(primaries), func(addr string) bool {

@@ -29,12 +29,11 @@ type Load struct {
 	Seconds  float64          // length of the period
 
 	period       period
-	last         *Sample       // sample at the end of the period
+	first, last  *Sample       // samples at the start and the end of the period
 	others       []ledgerEntry // all calls that are not in Calls
 	countsReads  bool          // whether Requests is measured; Redis counts reads since 6.0
 	socketWrites float64
 	bytesIn      float64
-	accepts      float64 // new connections
 	processed    float64 // commands of all kinds; 0 if unknown
 	hits, misses float64 // key lookups
 	listsAll     bool    // whether total_commands_processed confirms that commandstats is complete
@@ -52,6 +51,9 @@ func (l *Load) Rate() float64 { return sumCalls(l.Calls).Calls }
 // second.
 func (l *Load) usec() float64 { return sumCalls(l.Calls).Usec }
 
+// bytes returns the bytes per second that the node exchanges with clients.
+func (l *Load) bytes() float64 { return l.bytesIn + l.BytesOut }
+
 // sumCalls adds up the calls in name order, so that the floating-point result is
 // deterministic.
 func sumCalls(calls map[string]Calls) (sum Calls) {
@@ -59,22 +61,6 @@ func sumCalls(calls map[string]Calls) (sum Calls) {
 		sum = sum.plus(calls[name])
 	}
 	return sum
-}
-
-// simulatedReads returns the socket reads per second that the simulation will have. There
-// is at least one read per command or pipeline. If the real node needed fewer, the fit
-// spreads their cost over the simulated ones.
-func (l *Load) simulatedReads(work []Workload) float64 {
-	operations, commands := 0.0, 0.0
-	for _, w := range work {
-		operations, commands = operations+w.operations(), commands+w.Rate()
-	}
-	return max(l.Requests, l.Rate()*(operations/max(commands, 1e-9)))
-}
-
-// hasPipelines reports whether any workload sends pipelines.
-func hasPipelines(work []Workload) bool {
-	return slices.ContainsFunc(work, func(w Workload) bool { return w.Pipeline > 1 })
 }
 
 // load returns the server's average activity, or nil if it is unknown. In order of
@@ -109,7 +95,7 @@ func loadFromTotals(s *Sample) *Load {
 	if calls == 0 && current > 0 {
 		s.Numbers["total_commands_processed"], calls = current, current
 		maps.DeleteFunc(s.Numbers, func(name string, _ float64) bool { // the other totals cover more than this one second
-			isCounter := strings.HasPrefix(name, "total_") && name != "total_system_memory"
+			isCounter := strings.HasPrefix(name, "total_") && name != "total_system_memory" || name == "expired_keys" || strings.HasPrefix(name, "errorstat_")
 			return name == "uptime_in_seconds" || isCounter && name != "total_commands_processed"
 		})
 	}
@@ -240,16 +226,10 @@ func (s *Sample) follows(earlier *Sample) bool {
 // number of seconds apart. Its Calls hold commands of all kinds.
 func loadFromDelta(from, to *Sample, seconds float64) *Load {
 	sinceZero := len(from.Numbers)+len(from.Commands) == 0
-	rateOf := func(name string) float64 {
-		if _, known := from.Numbers[name]; !known && !sinceZero {
-			return 0
-		}
-		return max(0, to.Numbers[name]-from.Numbers[name]) / seconds
-	}
-	l := &Load{Calls: map[string]Calls{}, Seconds: seconds, period: interval, last: to,
-		Requests: rateOf("total_reads_processed"), socketWrites: rateOf("total_writes_processed"),
-		accepts: rateOf("total_connections_received"), processed: rateOf("total_commands_processed"),
-		hits: rateOf("keyspace_hits"), misses: rateOf("keyspace_misses"), bytesIn: rateOf("total_net_input_bytes")}
+	l := &Load{Calls: map[string]Calls{}, Seconds: seconds, period: interval, first: from, last: to}
+	rateOf := l.rateOf
+	l.Requests, l.socketWrites, l.bytesIn = rateOf("total_reads_processed"), rateOf("total_writes_processed"), rateOf("total_net_input_bytes")
+	l.processed, l.hits, l.misses = rateOf("total_commands_processed"), rateOf("keyspace_hits"), rateOf("keyspace_misses")
 	replicated := rateOf("total_net_repl_output_bytes")
 	if _, known := to.Numbers["total_net_repl_output_bytes"]; !known { // before Redis 7.0; the offset may predate the process
 		replicated = float64(to.Numbers["connected_slaves"] * min(rateOf("master_repl_offset"), rateOf("total_net_input_bytes")))
@@ -275,6 +255,15 @@ func loadFromDelta(from, to *Sample, seconds float64) *Load {
 		l.Requests = l.Rate()
 	}
 	return l
+}
+
+// rateOf returns the increase per second of a counter in INFO, or 0 if it is unknown. INFO lists an
+// error only once it has occurred.
+func (l *Load) rateOf(name string) float64 {
+	if !l.first.has(name) && len(l.first.Numbers)+len(l.first.Commands) > 0 && !strings.HasPrefix(name, "errorstat_") {
+		return 0
+	}
+	return max(0, l.last.Numbers[name]-l.first.Numbers[name]) / l.Seconds
 }
 
 // countSlack is the largest expected difference, in calls, between a complete commandstats and
@@ -354,11 +343,7 @@ func (l *Load) addUnlisted(processed, lookups float64) {
 // recorded, and once as unknown commands.
 func (e *Evidence) nameUnlistedCalls(n *Node) {
 	l, mix := n.Load, map[string]float64{}
-	own := slices.ContainsFunc(e.Recordings, func(t *Recording) bool { return t.node == n })
-	for _, t := range e.Recordings {
-		if own && t.node != n {
-			continue
-		}
+	for _, t := range e.recordingsFor(n) {
 		for _, calls := range []map[string]int{t.calls, t.scriptedCalls} {
 			for name, count := range calls {
 				if _, listed := l.Calls[name]; !listed && !(n.Replica && writes(name)) {
@@ -407,7 +392,7 @@ const maxNodeRate = 20e6
 // measureLoads sets each node's Load. It returns an error if the monitoring history is
 // implausible.
 func (e *Evidence) measureLoads() error {
-	scripted, hist := e.scriptedShares(), e.history()
+	hist := e.history()
 	if hist != nil && slices.Max(hist.Rates) > maxNodeRate*float64(len(e.Primaries())) {
 		return fmt.Errorf("the monitoring data implies %.3g ops/s at %s, which is impossible. Check the query",
 			slices.Max(hist.Rates), hist.Peak.Format("2006-01-02 15:04 UTC"))
@@ -432,7 +417,14 @@ func (e *Evidence) measureLoads() error {
 				"or come from different servers without a run_id", n.Load.last.source, counted)
 		}
 		e.nameUnlistedCalls(n)
-		e.classify(n, scripted)
+	}
+	perScript := e.callsPerScript()
+	for _, n := range e.measuredNodes() {
+		e.classify(n, perScript)
+	}
+	e.attributeExcessCPU()
+	for _, n := range e.measuredNodes() {
+		n.Load.accountForCPU()
 		for name, c := range n.Load.Calls {
 			e.calls[name] = e.calls[name].plus(c)
 		}
@@ -477,11 +469,11 @@ func (e *Evidence) plausible(l *Load) *Load {
 	return l
 }
 
-// scriptedShares returns the fraction of each command's calls that came from
+// scriptedShares returns the fraction of each command's calls on n that came from
 // scripts, according to the recordings.
-func (e *Evidence) scriptedShares() map[string]float64 {
+func (e *Evidence) scriptedShares(n *Node) map[string]float64 {
 	calls, shares := map[string]float64{}, map[string]float64{}
-	for _, t := range e.Recordings {
+	for _, t := range e.recordingsFor(n) {
 		for name, n := range t.scriptedCalls {
 			shares[name] += float64(n)
 		}

@@ -12,7 +12,6 @@ import (
 	"testing"
 
 	"hotslot/internal/testutil/tier"
-	"hotslot/result"
 	"hotslot/sim/slots"
 )
 
@@ -133,7 +132,7 @@ func importOutput(texts ...string) (string, *Draft) {
 		return err.Error(), nil
 	}
 	d := e.Draft(Options{})
-	return strings.Join(e.Notes, "\n") + reportText(&Report{d, new(result.Strategy)}, "") + d.String(), d
+	return strings.Join(e.Notes, "\n") + reportText(&Report{draft: d}, "") + d.String(), d
 }
 
 // No secret in a key, value, argument or client name reaches the scenario, the report, a note or

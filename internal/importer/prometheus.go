@@ -175,6 +175,8 @@ func (e *Evidence) setMetric(i *infoReply, name string, labels map[string]string
 	case field != "":
 		i.sample.Numbers[field] = value
 		e.addInfoConfig(field, strconv.FormatFloat(value, 'f', -1, 64))
+	case i.sample.FromMonitoring:
+		e.ignoredSeries[withoutIDs(name)] = 1
 	}
 }
 

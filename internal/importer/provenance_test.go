@@ -33,7 +33,7 @@ func TestLimitsAndDefaults(t *testing.T) {
 		{"tiny replies", gets + "total_net_output_bytes:150000000\n", []string{"value_size = 1 # .* raised to the importer's minimum"}},
 		{"huge replies", gets + "total_net_output_bytes:90000000000000\n", []string{"value_size = 1048576 # .* capped"}},
 		{"totals without a period", "instantaneous_ops_per_sec:500\nkeyspace_hits:9000\ntotal_net_output_bytes:90000000\ntotal_connections_received:7000\n",
-			[]string{"!value_size|CHURN"}},
+			[]string{"!value_size|CONNECTION STORM"}},
 		{"machine size without a period", "instantaneous_ops_per_sec:500\nused_memory:700\ntotal_system_memory:800\n", []string{"of the machine's memory"}},
 		{"huge keys", "used_memory:100000000000\ndb0:keys=3,expires=0\n", []string{`stored_size = \d+ # .* capped`}},
 		{"several cores", gets + "used_cpu_sys:4000000\nused_cpu_user:4000000\n", []string{"assumed to be at 100%", "capped at a plausible value"}},
@@ -60,7 +60,7 @@ func TestNothingIsSilentlyIgnored(t *testing.T) {
 		{"no TLS port", "port 0\ntls-port 0\n", []string{"!TLS"}},
 		{"redacted values", "uptime_in_seconds:100 used_memory:XXX db0:keys=N,expires=0\n", []string{"not numbers: used_memory, db0"}},
 		{"names in a command line", "$ grep -E 'used_memory|maxmemory|x' info\nused_memory:900\n", []string{"!not numbers"}},
-		{"churn without a clock", "total_connections_received:800000\ntotal_commands_processed:4000000\n", []string{"a connection for every 5 commands"}},
+		{"churn without a clock", "total_connections_received:800000\ntotal_commands_processed:4000000\n", []string{"one connection for every 5 commands"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) { wantMatches(t, output(t, tt.text, false), tt.want...) })
 	}

@@ -143,7 +143,7 @@ func TestWithoutMonitor(t *testing.T) {
 		t.Errorf("with CLUSTER SLOT-STATS, the hot spot is %+v", hot)
 	}
 	e.SlotStats = nil
-	if all = e.Workloads(); len(all) != 2 || len(all[0].Keys) != 16 || e.Owners()[slots.Of(all[0].Keys[7])] != 1 {
+	if all = e.Workloads(); len(all) != 2 || all[0].Source != sourceExcess || e.Owners()[slots.Of(all[0].Keys[0])] != 1 {
 		t.Errorf("got %+v", all)
 	}
 }

@@ -32,7 +32,6 @@ type Recording struct {
 	writes         [slots.Count]int32   // write commands per slot
 	lastClient     []byte               // client of the previous command
 	lastTime       time.Duration        // time of the previous command
-	lastUsage      *commandUsage        // usage entry of the previous command
 	usesDatabases  bool                 // whether any command was for a database other than 0
 	malformedLines int                  // number of lines that could not be parsed
 	firstMalformed int                  // line number of the first of them
@@ -74,6 +73,20 @@ type commandUsage struct {
 	ttlSeconds     float64 // sum of those TTLs
 	batchField     int     // 1 + index of the placeholder that differs within a call; 0 for single-key calls
 	rate           float64 // ops/s, scaled to INFO if available
+
+	bursts       int           // runs of calls that are less than burstGap apart
+	active, last time.Duration // total length of those runs, and time of the last call
+}
+
+// addTime records that a call came at the given time.
+func (u *commandUsage) addTime(at time.Duration) {
+	const burstGap = 250 * time.Millisecond // longer than a CPU limit stops a node
+	if gap := (at - u.last).Abs(); u.bursts > 0 && gap < burstGap {
+		u.active += gap
+	} else {
+		u.bursts++
+	}
+	u.last = at
 }
 
 // A tally summarizes how often keys were used.
@@ -201,10 +214,10 @@ func (t *Recording) add(line []byte, lineNumber int) {
 		u = &commandUsage{}
 		k.uses[strings.Clone(l.Name)] = u
 	}
-	if u.calls++; pipelined && t.lastUsage == u {
+	if u.calls++; pipelined {
 		u.pipelinedCalls++
 	}
-	t.lastUsage = u
+	u.addTime(l.At)
 	u.keys += len(l.Keys)
 	u.bytes += l.ValueBytes
 	if u.elements++; l.Count > 1 && l.Count != wire.All {

@@ -31,7 +31,7 @@ func (e *Evidence) weighRecordings() error {
 	}
 	e.dropUnroutedPublishes()
 	e.Recordings = slices.DeleteFunc(e.Recordings, func(t *Recording) bool { return t.commands == 0 })
-	if !e.hasSufficientRecording() && slices.ContainsFunc(e.infos, func(i *infoReply) bool { return i.sample.clientCalls() > 0 }) &&
+	if !e.hasSufficientRecording() && slices.ContainsFunc(e.infos, func(i *infoReply) bool { return i.sample.clientTotal().Calls > 0 }) &&
 		len(e.Recordings) > 0 {
 
 		e.note("%s: the recording is too short to be representative, so the scenario uses only INFO. Record 10 seconds", e.Recordings[0].pos.file)
@@ -154,4 +154,12 @@ func isOnlyNodeIn(e *Evidence, n *Node, dir string) bool {
 		}
 	}
 	return true
+}
+
+// recordingsFor returns the recordings of n or, if there are none, all recordings.
+func (e *Evidence) recordingsFor(n *Node) []*Recording {
+	if own := slices.DeleteFunc(slices.Clone(e.Recordings), func(t *Recording) bool { return t.node != n }); len(own) > 0 {
+		return own
+	}
+	return e.Recordings
 }

@@ -2,13 +2,14 @@ package importer
 
 import (
 	"cmp"
+	"context"
 	"fmt"
-	"math"
-	"slices"
-	"strconv"
 	"strings"
 
+	"hotslot/internal/experiment"
 	"hotslot/internal/quote"
+	"hotslot/internal/scenario"
+	"hotslot/reports"
 	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
@@ -17,62 +18,40 @@ import (
 // A Report summarizes an import: what was found, how well the scenario fits the
 // measurements, and which commands to run next.
 type Report struct {
-	draft     *Draft
-	simulated *result.Strategy // result of the strategy "now"
+	draft    *Draft
+	capacity *result.StrategyCapacity // nil unless FindHeadroom has searched for it
+}
+
+// FindHeadroom runs a short capacity search, unless the evidence is too weak to extrapolate from. The
+// report then states the headroom, and suggests a load at which to look for mitigations.
+func (r *Report) FindHeadroom(ctx context.Context, opts experiment.Options) error {
+	if r.draft.headroomGap() != "" {
+		return nil
+	}
+	s, err := r.draft.parse(maxStoredKeys)
+	if err != nil {
+		return err
+	}
+	searcher := experiment.NewSearcher(func(string, ...string) (*scenario.Scenario, error) { return s, nil }, opts)
+	r.capacity, err = searcher.MaxThroughput(ctx, experiment.Query{Fidelity: experiment.Estimated, Coarse: true})
+	return err
 }
 
 // Document returns the report. file is the name under which the scenario was saved, or ""
 // if it was not saved.
 func (r *Report) Document(file string) *doc.Document {
-	nodes := r.draft.compareNodes(r.simulated)
-	byCPU := slices.SortedStableFunc(slices.Values(nodes), func(a, b nodeComparison) int {
-		return cmp.Compare(b.Measured, a.Measured)
-	})
-	d := &doc.Document{Blocks: []doc.Block{{Lines: r.findings(byCPU)}}}
-	for _, rows := range [][][]string{r.evidenceRows(), r.nodeRows(nodes), r.ledgerRows(), r.mismatchRows(byCPU)} {
-		d.Add(doc.Block{Table: text.NewTable(rows)})
-	}
-	d.Add(doc.Block{Code: text.Columns(r.nextSteps(file, byCPU[0]))})
-	return d
+	return &doc.Document{Blocks: []doc.Block{r.findings(), {Table: text.NewTable(r.evidenceRows())}, {Table: reports.FitTable(r.draft.fit)},
+		{Table: text.NewTable(r.ledgerRows())}, {Code: text.Columns(r.nextSteps(file))}}}
 }
 
 // evidenceRows returns a table of the scenario's inputs and the evidence for each.
 func (r *Report) evidenceRows() [][]string {
 	rows := [][]string{{"INPUT", "BASIS", "SOURCE"}}
-	for _, a := range r.draft.assess() {
+	for _, a := range append(r.draft.assess(), r.draft.assessOthers()...) {
 		rows = append(rows, []string{a.figure, a.basis.String(), a.detail})
 		if a.remedy != "" {
 			rows = append(rows, []string{"", "", "→ " + a.remedy})
 		}
-	}
-	return rows
-}
-
-// nodeRows returns a table of each node's measured and simulated load.
-func (r *Report) nodeRows(nodes []nodeComparison) [][]string {
-	d := r.draft
-	rows := [][]string{{"NODE", "SCENARIO NAME", "CPU", "SIMULATED", "THROUGHPUT", "SIMULATED"}}
-	for _, c := range nodes {
-		row := []string{c.Node, c.Role, "unknown", text.Percent(c.Simulated), "unknown", text.Rate.Number(c.SimulatedRate)}
-		if c.Measured >= 0 {
-			row[2] = text.Percent(c.Measured)
-		}
-		if c.MeasuredRate >= 0 {
-			row[4] = formatOpsRate(c.MeasuredRate)
-		}
-		if !c.agrees() {
-			row[3] += " (differs)"
-		}
-		if c.node.Replica && c.SimulatedRate == 0 {
-			row[5] = "replication only"
-		}
-		if d.isLoadGuessed() {
-			row[5] = "-"
-		}
-		if d.isLoadGuessed() || !d.CostsFitted {
-			row[3] = "-"
-		}
-		rows = append(rows, row)
 	}
 	return rows
 }
@@ -91,11 +70,11 @@ func (r *Report) ledgerRows() [][]string {
 		return nil
 	}
 	const negligible = 0.001
-	total, usec, simulatedRates := clientTotal(entries), measuredUsec(entries), d.simulatedRates(r.countedNodes()...)
+	total, usec := clientTotal(entries), measuredUsec(entries)
 	timed := !d.Evidence.anyLoad(func(l *Load) bool { return l.period == untimed })
-	rows := [][]string{{"COMMAND", "CALLS", "TIME", "PER CALL", "RATE", "SIMULATED", "TREATMENT"}}
-	add := func(entry ledgerEntry, simulatedRate float64) {
-		row := []string{entry.name, "-", "-", formatDuration(entry.Mean()), "unknown", "-", entry.treatment.String()}
+	rows := [][]string{{"COMMAND", "CALLS", "TIME", "PER CALL", "RATE", "TREATMENT"}}
+	add := func(entry ledgerEntry) {
+		row := []string{entry.name, "-", "-", formatDuration(entry.Mean()), "unknown", entry.treatment.String()}
 		if entry.isClientLoad() {
 			row[1] = text.Percent(entry.Calls.Calls / total.Calls)
 		}
@@ -103,69 +82,31 @@ func (r *Report) ledgerRows() [][]string {
 			row[2] = text.Percent(entry.Usec / usec)
 		}
 		if entry.treatment == simulated && isUnidentified(strings.ToLower(entry.name)) {
-			row[2], row[3], row[6] = "-", "unknown", "simulated; its share and cost are guesses"
+			row[2], row[3], row[5] = "-", "unknown", "simulated; its share and cost are guesses"
 		}
 		if timed {
 			row[4] = formatOpsRate(entry.Calls.Calls)
 		}
-		if entry.treatment == simulated && !d.isLoadGuessed() {
-			row[5] = formatOpsRate(simulatedRate)
-		}
 		rows = append(rows, row)
 	}
-	var minor [len(treatmentNames)]struct {
-		ledgerEntry
-		count         int
-		simulatedRate float64
-	}
+	var minor [len(treatmentNames)]ledgerEntry
+	var counts [len(treatmentNames)]int
 	for _, entry := range entries {
-		rate := simulatedRates[entry.name]
+		t := entry.treatment
 		if entry.name = strings.ToUpper(entry.name); entry.significance(total) >= negligible {
-			add(entry, rate)
-			continue
+			add(entry)
+		} else if counts[t]++; counts[t] == 1 {
+			minor[t] = entry
+		} else {
+			minor[t] = ledgerEntry{fmt.Sprintf("%d others", counts[t]), t, minor[t].plus(entry.Calls)}
 		}
-		m := &minor[entry.treatment]
-		m.ledgerEntry, m.count, m.simulatedRate = ledgerEntry{entry.name, entry.treatment, m.plus(entry.Calls)}, m.count+1, m.simulatedRate+rate
 	}
-	for _, m := range minor {
-		if m.count > 1 {
-			m.name = fmt.Sprintf("%d others", m.count)
-		}
-		if m.count > 0 {
-			add(m.ledgerEntry, m.simulatedRate)
+	for _, entry := range minor {
+		if entry.name != "" {
+			add(entry)
 		}
 	}
 	return rows
-}
-
-// countedNodes returns the simulated nodes whose real calls are in the table of commands.
-func (r *Report) countedNodes() (all []result.Node) {
-	for i, n := range r.draft.Evidence.Nodes {
-		if at := slices.IndexFunc(r.simulated.Nodes, func(s result.Node) bool { return s.ID == r.draft.simulatorName(i) }); at >= 0 && n.Load != nil {
-			all = append(all, r.simulated.Nodes[at])
-		}
-	}
-	if all == nil { // only recordings
-		return r.simulated.Nodes
-	}
-	return all
-}
-
-// mismatchRows returns a table of the commands whose simulated rate on a node differs from
-// the measured one, or nil if there are none.
-func (r *Report) mismatchRows(byCPU []nodeComparison) (rows [][]string) {
-	const maxRows = 10
-	for _, n := range byCPU {
-		for _, c := range n.Commands {
-			if !c.agrees() && len(rows) < maxRows && !r.draft.isLoadGuessed() {
-				rows = append(rows, []string{n.Node, strings.ToUpper(c.Name), formatOpsRate(c.Rate), formatOpsRate(c.SimulatedRate)})
-			}
-		}
-	}
-	if rows == nil {
-		return nil
-	}
-	return slices.Insert(rows, 0, []string{"NODE", "COMMAND THAT DIFFERS", "RATE", "SIMULATED"})
 }
 
 // formatOpsRate formats a rate in ops/s without meaningless digits.
@@ -178,7 +119,7 @@ func formatOpsRate(rate float64) string {
 
 // nextSteps suggests commands that work on the scenario without editing it. It does not
 // suggest extrapolating from a load or costs that are unknown.
-func (r *Report) nextSteps(file string, busiest nodeComparison) [][]string {
+func (r *Report) nextSteps(file string) [][]string {
 	file = quote.FileArg(cmp.Or(file, "FILE.toml"))
 	if r.draft.isLoadGuessed() || r.draft.assessCosts().basis == unknown {
 		return [][]string{
@@ -186,12 +127,11 @@ func (r *Report) nextSteps(file string, busiest nodeComparison) [][]string {
 			{"NEXT", quote.Command("simulate", "run", file), "# the results depend on guesses for the unknown inputs"},
 		}
 	}
-	const busy = 0.8
 	advise, purpose := []string{"simulate", "advise", file}, "find the cheapest mitigation"
-	if cpu := busiest.Measured; cpu >= minCPU && cpu < busy { // raise the load until there is a problem to solve
-		factor := math.Ceil(1.25 / cpu)
-		advise = append(advise, "--load", strconv.Itoa(int(factor)))
-		purpose = fmt.Sprintf("find mitigations for %.0f times the load", factor)
+	if c := r.capacity; c != nil && c.Factor[0] >= 1 && text.Finite(float64(c.Factor[1])) {
+		const margin = 1.2 // enough for a problem to show in every run
+		factor := formatNumber(margin*float64(c.Factor[1]), 2)
+		advise, purpose = append(advise, "--load", factor), "find mitigations for "+factor+" times the load"
 	}
 	return [][]string{
 		{"NEXT", quote.Command("simulate", "capacity", file, "--strategy", "now"), "# find the maximum throughput and the first bottleneck"},

@@ -31,6 +31,9 @@ func (e *Evidence) SlotUsage(field string) (*migration.SlotUsage, error) {
 		return e.slotTable, e.slotTableErr
 	case recorded && e.CoversAllPrimaries():
 		return e.recordedUsage(field == "cpu-usec"), nil
+	case field == "cpu-usec" && slices.ContainsFunc(e.Primaries(), e.undercountsSlots):
+		return nil, errors.New("the cpu-usec in CLUSTER SLOT-STATS explains less than half of the time in commandstats, as happens " +
+			"with scripts on Valkey, so it may miss the hottest slots. Record 10 seconds of redis-cli monitor on each primary")
 	case names[field]:
 		return usage, nil
 	case recorded:

@@ -58,10 +58,10 @@ func (d *Draft) writeHistoryStrategy(p *tomlWriter) {
 	p.setString("warmup", "1s", "")
 	p.setString("duration", (time.Duration(len(hist.Rates)) * time.Second).String(),
 		fmt.Sprintf("each second represents %s minutes, starting at %s", text.Digits(hist.Step.Minutes(), 3), hist.From.Format("2006-01-02 15:04 UTC")))
-	for _, w := range d.Workloads {
+	for _, w := range slices.DeleteFunc(slices.Clone(d.Workloads), func(w Workload) bool { return w.Burst > 0 }) {
 		p.set(quote.TOMLKey("workload", w.Name, "steps"), "[", "")
 		for i, rate := range hist.Rates {
-			p.set("", quote.TOMLf(`  { at = "%ds", rate = %q },`, i+1, formatRate(rate/sim*w.operations(), 3)),
+			p.set("", quote.TOMLf(`  { at = "%ds", rate = %q },`, i+1, formatRate(rate/sim*w.Rate(), 3)),
 				hist.From.Add(time.Duration(i)*hist.Step).Format("Mon 15:04"))
 		}
 		p.set("", "]", "")

@@ -3,14 +3,274 @@ package importer
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
+	"strings"
 
-	"hotslot/reports/doc"
+	"hotslot/internal/rules"
 	"hotslot/reports/text"
+	"hotslot/result"
 )
+
+// Severities of the importer's diagnostics. A problem that the scenario does not reproduce is
+// written to its [basis] table, so that no verdict can overlook it.
+const (
+	fact          = result.Info
+	notReproduced = result.Warning
+)
+
+// observations collects diagnostics about the real cluster.
+type observations []result.Diagnostic
+
+func (o *observations) add(rule result.Rule, severity result.Severity, format string, args ...any) {
+	*o = append(*o, result.Diagnostic{Rule: rule, Severity: severity, Message: fmt.Sprintf(format, args...)})
+}
+
+// observe returns what the sources show about the real cluster, with acute problems first.
+func (d *Draft) observe() (o observations) {
+	for _, observe := range []func(*observations){d.failures, d.throttling, d.blockingCommands, d.slowLog, d.bigKeys, d.gauges, d.rates} {
+		observe(&o)
+	}
+	return o
+}
+
+// failures describes failed nodes and disks, unserved slots and unfinished migrations.
+func (d *Draft) failures(o *observations) {
+	e := d.Evidence
+	var problems []string
+	for _, n := range e.failed {
+		problem := roleName(n.Replica) + " " + d.label(n) + " has failed"
+		if !n.Failed {
+			problem = strings.Replace(problem, "has failed", "is suspected to have failed", 1)
+		} else if len(n.Slots) > 0 {
+			problem += ", so slots " + abbreviateList(strings.Fields(strings.Trim(fmt.Sprint(n.Slots), "[]"))) + " are not served"
+		}
+		if n.Failed && len(n.Slots) > 0 && !slices.ContainsFunc(e.Nodes, func(r *Node) bool { return r.PrimaryID == n.ID }) {
+			o.add(rules.NoReplica, notReproduced, "%s, and it has no replica", problem)
+		} else {
+			problems = append(problems, problem)
+		}
+	}
+	for _, n := range e.Nodes {
+		if n.Server != nil && n.Fields["master_link_status"] == "down" {
+			problems = append(problems, "replica "+d.label(n)+" has lost the link to its primary")
+		} else if n.Server != nil && n.changedRole {
+			problems = append(problems, d.label(n)+" changed its role between samples, as in a failover")
+		}
+	}
+	if slices.ContainsFunc(e.infos, func(i *infoReply) bool { return i.server.Fields["cluster_state"] == "fail" }) {
+		problems = append(problems, "CLUSTER INFO reports cluster_state:fail")
+	} else if slices.ContainsFunc(e.infos, func(i *infoReply) bool { return i.sample.Numbers["cluster_slots_fail"] > 0 }) {
+		problems = append(problems, "CLUSTER INFO reports slots whose primary has failed")
+	}
+	if e.layout.down {
+		problems = append(problems, "Sentinel considers the primary down")
+	}
+	if problems != nil {
+		o.add(rules.NodeDown, notReproduced, "%s", abbreviateList(problems))
+	}
+	for _, s := range []struct{ field, failure string }{
+		{"rdb_last_bgsave_status", "the last snapshot of %s failed, so it rejects writes if it has save rules and stop-writes-on-bgsave-error is on"},
+		{"aof_last_write_status", "the last AOF write of %s failed, so it rejects writes"},
+	} {
+		if i := slices.IndexFunc(e.Nodes, func(n *Node) bool { return n.Server != nil && n.Fields[s.field] == "err" }); i >= 0 {
+			o.add(rules.NotPersisted, notReproduced, s.failure, d.label(e.Nodes[i]))
+		}
+	}
+	for _, open := range e.OpenSlots {
+		o.add(rules.Migration, fact, "slot %d has an unfinished migration, so clients get ASK redirects. Finish it with redis-cli --cluster fix", open.Slot)
+	}
+}
+
+// throttling describes the CPU limit, and signs that nodes had to wait for a core.
+func (d *Draft) throttling(o *observations) {
+	c := &d.Evidence.cgroup
+	severity, limit := notReproduced, "the limit is unknown, so the scenario has none. Add the contents of cpu.max or cpu.cfs_quota_us"
+	if c.limit() > 0 {
+		severity, limit = fact, "the limit is "+text.Digits(c.limit(), 3)+" cores"+c.periodCaveat()
+	} else if c.quotaUsec < 0 {
+		severity, limit = fact, "there is no limit now"
+	}
+	switch share, pause := c.throttling(); {
+	case share > 0:
+		o.add(rules.CPUThrottling, severity, "a node was throttled in %s of the periods in which it ran, for %s on average; %s",
+			text.Percent(share), formatDuration(pause), limit)
+	case len(c.stats) > 0:
+		o.add(rules.CPUThrottling, fact, "never throttled; %s", limit)
+	case c.quotaUsec != 0:
+		o.add(rules.CPUThrottling, fact, "%s. To see whether it is reached, add the contents of cpu.stat", limit)
+	}
+	if n, ratio := d.Evidence.worstLoad(func(l *Load) float64 { return l.wallTimeRatio }); ratio > maxWallTimeRatio {
+		o.add(rules.CoreContention, notReproduced, "commands on %s took %s times as long as its thread ran, so it waits for a core or uses other threads",
+			d.label(n), text.Ratio(ratio))
+	}
+}
+
+// blockingCommands describes the commands that stall a node for long, whether or not the
+// scenario includes them.
+func (d *Draft) blockingCommands(o *observations) {
+	const (
+		maxListed    = 3
+		minBusyUsec  = 1000    // per second
+		minStallUsec = 100_000 // a stall this long matters however rare it is
+	)
+	listed := 0
+	for _, entry := range d.Evidence.ledger() {
+		var worst Calls
+		var n *Node
+		for _, other := range d.Evidence.measuredNodes() {
+			for _, own := range other.Load.entries() {
+				if own.name == entry.name && own.treatment == entry.treatment && own.Mean() >= blockingUsec && own.Usec > worst.Usec {
+					n, worst = other, own.Calls
+				}
+			}
+		}
+		if n == nil || listed == maxListed || !entry.isClientLoad() && entry.treatment != inTransaction {
+			continue
+		}
+		minUsec, often := float64(minBusyUsec), fmt.Sprintf(", %s, which is %s of the time", formatFrequency(worst.Calls), text.Percent(min(1, worst.Usec/1e6)))
+		if n.Load.period == untimed { // without rates, go by the share of the execution time
+			minUsec, often = n.Load.usec()/100, " ("+text.Plural(int64(math.Round(worst.Calls*n.Load.Seconds)), "call")+")"
+		}
+		if worst.Usec < minUsec && worst.Mean() < minStallUsec {
+			continue
+		}
+		severity, what := fact, strings.ToUpper(entry.name)
+		if entry.treatment != simulated || worst.Calls < minSlowRate {
+			severity = notReproduced
+		}
+		if i := slices.IndexFunc(d.Workloads, func(w Workload) bool { return slices.Contains(w.FullReads, entry.name) && w.realKey() != "" }); i >= 0 {
+			what += " " + text.Key(d.Workloads[i].realKey())
+		}
+		rule := map[string]result.Rule{"migrate": rules.Migration, "flushall": rules.Flush, "flushdb": rules.Flush}[entry.name]
+		o.add(cmp.Or(rule, rules.SlowCommand), severity, "%s blocks %s for %s per call%s", what, d.label(n), formatDuration(worst.Mean()), often)
+		listed++
+	}
+}
+
+// slowLog describes the commands in SLOWLOG that are far slower than their mean time, which is all
+// that the scenario has.
+func (d *Draft) slowLog(o *observations) {
+	const minUsec = 10_000 // the default of slowlog-log-slower-than
+	e, longest := d.Evidence, map[string]float64{}
+	for name, calls := range e.slowLog {
+		if calls.longestUsec >= max(minUsec, 2*e.meanUsec(name)) {
+			longest[name] = calls.longestUsec
+		}
+	}
+	var parts []string
+	for _, name := range sortedByValue(longest) {
+		calls, what := e.slowLog[name], strings.ToUpper(name)
+		if calls.key != "" && !d.Options.Anonymous {
+			what += " " + text.Key(calls.key)
+		}
+		parts = append(parts, fmt.Sprintf("%s took up to %s (%s in SLOWLOG)", what, formatDuration(calls.longestUsec), text.Plural(calls.count, "entry")))
+	}
+	if parts != nil {
+		o.add(rules.SlowCommand, notReproduced, "%s", abbreviateList(parts))
+	}
+}
+
+// bigKeys describes the largest keys.
+func (d *Draft) bigKeys(o *observations) {
+	const minListedElements, stringBytesPerElement, maxListed = 10_000, 100, 3
+	sizes := map[string]float64{}
+	for name, k := range d.Evidence.BigKeys {
+		if sizes[name] = float64(k.Size); k.Type == "string" {
+			sizes[name] /= stringBytesPerElement
+		}
+	}
+	for i, key := range sortedByValue(sizes) {
+		if sizes[key] < minListedElements || i == maxListed {
+			break
+		}
+		k, name := d.Evidence.BigKeys[key], text.Key(key)
+		if d.Options.Anonymous {
+			name = "one key"
+		}
+		size := text.Integer(k.Size) + " elements"
+		if k.Type == "string" {
+			size = text.Bytes.Short(float64(k.Size))
+		}
+		o.add(rules.BigKey, fact, "%s is a %s of %s. Reading it whole or moving it blocks its node", name, k.Type, size)
+	}
+}
 
 // longForkUsec is the duration from which a fork is reported and imported.
 const longForkUsec = 10_000
+
+// gauges describes the INFO fields whose value shows a problem. Each diagnostic names only the
+// worst node.
+func (d *Draft) gauges(o *observations) {
+	count := func(noun string) func(float64) string { return func(n float64) string { return text.Plural(n, noun) } }
+	_, replicas := d.Evidence.worstNode("connected_slaves")
+	for _, g := range []struct {
+		rule    result.Rule
+		field   string
+		least   float64
+		format  func(float64) string
+		message string // formats the node and the value
+	}{
+		{rules.SlowReader, "client_recent_max_output_buffer", 32 << 20, text.Bytes.Short, "a client of %s had an output buffer of %s"},
+		{rules.SlowReader, "client_output_buffer_limit_disconnections", 1, count("client"), "%s has disconnected %s since startup for exceeding the output buffer limit"},
+		{rules.Fsync, "aof_delayed_fsync", 1, count("time"), "an AOF fsync on %s has taken more than 2 seconds, which can block the node, %s since startup"},
+		{rules.Fork, "latest_fork_usec", longForkUsec, formatDuration, "the last fork blocked %s for %s"},
+		{rules.ResyncLoop, syncingReplicas, 1, count("replica"), "%s has %s in the middle of a full sync"},
+		{rules.ResyncLoop, "sync_full", 10*max(1, replicas) + 1, text.Integer[float64], // allows for restarts
+			"%s has served %s full syncs since startup. Check repl-backlog-size and client-output-buffer-limit"},
+		{rules.ReplicationLag, replicaLag, 3, text.Span, "a replica of %s has not acknowledged its stream for %s"},
+		{rules.ReplicationLag, replicaBacklog, significantBytes, text.Bytes.Short, "a replica of %s is %s behind"},
+		{rules.MaxClients, "rejected_connections", 1, count("connection"), "%s has rejected %s since startup"},
+	} {
+		if n, value := d.Evidence.worstNode(g.field); value >= g.least {
+			o.add(g.rule, notReproduced, g.message, d.label(n), g.format(value))
+		}
+	}
+}
+
+// errorRules maps the error replies that INFO counts to the rules that describe them.
+var errorRules = []struct {
+	code string
+	rule result.Rule
+}{
+	{"OOM", rules.OutOfMemory}, {"CLUSTERDOWN", rules.NodeDown}, {"NOREPLICAS", rules.TooFewReplicas}, {"LOADING", rules.Loading},
+	{"BUSY", rules.SlowCommand}, {"CROSSSLOT", rules.CrossSlot}, {"MOVED", rules.Redirects}, {"TRYAGAIN", rules.Migration},
+}
+
+// rates describes the counters that grow too fast compared with a node's commands.
+func (d *Draft) rates(o *observations) {
+	report := func(rule result.Rule, minShare float64, noun, message string, rate func(*Load) float64) {
+		n, worst := d.Evidence.worstLoad(rate)
+		if n == nil || worst < minShare*n.Load.Rate() || worst*n.Load.Seconds < minCalls {
+			return
+		}
+		often := text.Digits(worst, 3) + " " + noun + "s per second"
+		if n.Load.period < sinceStartup { // only the ratio of the counters is known
+			often = "one " + noun + " for every " + text.Digits(max(n.Load.processed, n.Load.Rate())/worst, 2) + " commands"
+		}
+		o.add(rule, notReproduced, message, d.label(n), often)
+	}
+	counter := func(field string) func(*Load) float64 { return func(l *Load) float64 { return l.rateOf(field) } }
+	for _, r := range errorRules {
+		report(r.rule, 0.01, r.code+" error", "%s returns %s", counter("errorstat_"+r.code))
+	}
+	report(rules.ConnectionStorm, materialShare, "connection", "%s accepts %s", counter("total_connections_received"))
+	report(rules.Expiration, 0.5, "key", "%s expires %s", counter("expired_keys"))
+	report(rules.Eviction, materialShare, "key", "%s evicts %s", counter("evicted_keys"))
+
+	reloads := func(l *Load) (c Calls) {
+		if i := slices.IndexFunc(l.others, func(entry ledgerEntry) bool { return entry.name == "cluster" }); i >= 0 {
+			c = l.others[i].Calls
+		}
+		return c
+	}
+	if n, usec := d.Evidence.worstLoad(func(l *Load) float64 { return reloads(l).Usec }); n != nil {
+		if l, c := n.Load, reloads(n.Load); usec > materialShare*cmp.Or(l.CPU*1e6, l.usec()) && c.Calls >= minRate && c.Calls*l.Seconds >= minCalls {
+			o.add(rules.TopologyQueries, notReproduced, "%s has answered %s CLUSTER commands at %s each, so clients probably reload the slot map too often",
+				d.label(n), text.Integer(math.Round(c.Calls*l.Seconds)), formatDuration(c.Mean()))
+		}
+	}
+}
 
 // worstNode returns the node with the largest value of an INFO field, and that value. The
 // value is 0 if no source shows the field.
@@ -20,56 +280,30 @@ func (e *Evidence) worstNode(field string) (*Node, float64) {
 	return n, value(n)
 }
 
-// symptoms describes problems that INFO shows and that a run of the scenario does not
-// reproduce. Each finding names only the worst node.
-func (d *Draft) symptoms() (all []doc.Line) {
-	e := d.Evidence
-	for _, s := range []struct{ field, failure string }{
-		{"rdb_last_bgsave_status", "the last snapshot of %s failed, so it rejects writes if it has save rules and stop-writes-on-bgsave-error is on"},
-		{"aof_last_write_status", "the last AOF write of %s failed, so it rejects writes"},
-	} {
-		if i := slices.IndexFunc(e.Nodes, func(n *Node) bool { return n.Server != nil && n.Fields[s.field] == "err" }); i >= 0 {
-			all = append(all, newFinding("DISK", s.failure+". Check its log", d.label(e.Nodes[i])))
+// worstLoad returns the node whose load has the largest value, and that value. The node is nil if
+// no value is positive.
+func (e *Evidence) worstLoad(value func(*Load) float64) (worst *Node, most float64) {
+	for _, n := range e.measuredNodes() {
+		if v := value(n.Load); v > most {
+			worst, most = n, v
 		}
 	}
-	if n, delayed := e.worstNode("aof_delayed_fsync"); delayed > 0 {
-		all = append(all, newFinding("DISK", "an AOF fsync on %s has taken more than 2 seconds, which can block the node. "+
-			"That has happened %s since startup. The scenario's disk does not stall", d.label(n), text.Plural(int64(delayed), "time")))
+	return worst, most
+}
+
+// busiestNode returns the node with the highest CPU utilization, or else the first one.
+func (e *Evidence) busiestNode() *Node {
+	n, _ := e.worstLoad(func(l *Load) float64 { return l.CPU })
+	return cmp.Or(n, e.Nodes[0])
+}
+
+// cpu returns the CPU utilization of n, or 0 if it is unknown.
+func (n *Node) cpu() float64 { return cmp.Or(n.Load, new(Load)).CPU }
+
+// formatFrequency formats a rate per second, or its inverse if it is below one.
+func formatFrequency(rate float64) string {
+	if rate < 1 {
+		return "once every " + text.Span(1/rate)
 	}
-	if n, usec := e.worstNode("latest_fork_usec"); usec >= longForkUsec {
-		line := fmt.Sprintf("the last fork blocked %s for %s", d.label(n), formatDuration(usec))
-		if v := n.latest().Numbers; v["total_forks"] > 1 && v["uptime_in_seconds"] > 0 {
-			line += ", and it forks " + formatFrequency(v["total_forks"]/v["uptime_in_seconds"])
-		}
-		if slices.ContainsFunc(d.settings["node"], func(l entry) bool { return l.name == "save" }) {
-			line += ". The scenario takes snapshots, but the latency in this report omits them"
-		} else {
-			line += ". The simulated latency omits snapshots unless you set node.save"
-		}
-		all = append(all, doc.Line{Label: "FORK", Text: line})
-	}
-	if n, syncing := e.worstNode(syncingReplicas); syncing > 0 {
-		all = append(all, newFinding("FULL SYNC", "%s has %s in the middle of a full sync. The scenario starts with all replicas in sync",
-			d.label(n), text.Plural(syncing, "replica")))
-	}
-	const usualSyncs = 10 // per replica, allowing for restarts
-	if n, syncs := e.worstNode("sync_full"); syncs > usualSyncs*max(1, n.latest().Numbers["connected_slaves"]) {
-		all = append(all, newFinding("FULL SYNC", "%s has served %s full syncs since startup. Unless replicas restarted that often, "+
-			"check repl-backlog-size and client-output-buffer-limit", d.label(n), text.Integer(syncs)))
-	}
-	if n, rejected := e.worstNode("rejected_connections"); rejected > 0 {
-		all = append(all, newFinding("REJECTED", "%s has rejected %s since startup. Check maxclients", d.label(n), text.Plural(int64(rejected), "connection")))
-	}
-	if nodes := e.measuredNodes(); len(nodes) > 0 {
-		const minAccepts = 10 // per second
-		n := slices.MaxFunc(nodes, func(a, b *Node) int { return cmp.Compare(a.Load.accepts, b.Load.accepts) })
-		if l := n.Load; l.accepts >= max(minAccepts, materialShare*l.Rate()) && l.accepts*l.Seconds >= minCalls {
-			rate := text.Digits(l.accepts, 3) + " connections per second"
-			if l.period < sinceStartup { // only the ratio of the counters is known
-				rate = "a connection for every " + text.Digits(max(l.processed, l.Rate())/l.accepts, 2) + " commands"
-			}
-			all = append(all, newFinding("CHURN", "%s accepts %s. The scenario's clients keep their connections open", d.label(n), rate))
-		}
-	}
-	return all
+	return text.Digits(rate, 3) + " times per second"
 }

@@ -15,17 +15,21 @@ func TestSymptoms(t *testing.T) {
 	}{
 		{"healthy", with("latest_fork_usec:900\nconnected_slaves:2\nslave0:ip=10.0.0.2,port=6379,state=online\nsync_full:12\n" +
 			"rdb_last_bgsave_status:ok\nused_memory:2000000\nused_memory_rss:9000000\nevicted_keys:0\nrejected_connections:0\ntotal_connections_received:1800000\n"),
-			[]string{"!DISK|resident|FORK|FULL SYNC|REJECTED|CHURN|evicted|fork_stall"}},
+			[]string{"!does not reproduce|resident|evicted|fork_stall"}},
 		{"long forks", with("latest_fork_usec:400000\ntotal_forks:300\n"),
-			[]string{"FORK .* 400 ms, and it forks once every 5 minutes", `fork_stall = "400000us"`}},
+			[]string{"FORK .* 400 ms", `fork_stall = "400000us"`}},
 		{"syncing", with("connected_slaves:2\nslave0:ip=10.0.0.2,port=6379,state=send_bulk\nslave1:ip=10.0.0.3,port=6379,state=online\n"),
 			[]string{"1 replica in the middle of a full sync"}},
 		{"sync loop", with("connected_slaves:1\nsync_full:1200\n"), []string{"1,200 full syncs"}},
 		{"connections", with("rejected_connections:31\ntotal_connections_received:81000000\n"),
-			[]string{"rejected 31 connections", "CHURN .* 900 connections per second"}},
+			[]string{"rejected 31 connections", "CONNECTION STORM .* 900 connections per second"}},
 		{"eviction", with("used_memory:900000000\nmaxmemory:900000000\nevicted_keys:52341\n"), []string{"100% of maxmemory; node-1 has evicted 52,341 keys"}},
 		{"fragmentation", with("used_memory:200000000\nused_memory_rss:700000000\n"), []string{"uses 200 MB, but 700 MB is resident"}},
-		{"failed writes", with("rdb_last_bgsave_status:err\naof_last_write_status:err\n"), []string{"DISK the last snapshot", "DISK the last AOF write"}},
+		{"failed writes", with("rdb_last_bgsave_status:err\naof_last_write_status:err\n"), []string{"NOT PERSISTED the last snapshot", "NOT PERSISTED the last AOF write"}},
+		{"lagging replica", with("connected_slaves:1\nslave0:ip=10.0.0.2,port=6379,state=online,offset=1000,lag=12\nmaster_repl_offset:700001000\n"),
+			[]string{"REPLICATION LAG .* for 12 s", "is 700 MB behind"}},
+		{"error replies", with("errorstat_OOM:count=90000000\nerrorstat_MOVED:count=900\n"),
+			[]string{"OUT OF MEMORY node-1 returns 1,000 OOM errors per second", `rule = "out-of-memory"`, "!MOVED"}},
 		{"no maxmemory", with("used_memory:7000000000\ntotal_system_memory:8000000000\n"), []string{"88% of the machine's memory"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) { wantMatches(t, output(t, tt.text, false), tt.want...) })
@@ -67,7 +71,7 @@ func TestPublishOnAnyNode(t *testing.T) {
 			text += fmt.Sprintf("1790090040.%06d [0 10.0.0.9:5000] %s\n", 1000*j, command)
 		}
 	}
-	wantMatches(t, output(t, text, true), "HOT SLOT none", `LOAD 2\.00k`, "PUBLISH 40%", fits, "!COMMAND THAT DIFFERS")
+	wantMatches(t, output(t, text, true), "HOT SLOT none", `LOAD 2\.00k`, "PUBLISH 40%", "subscribers unknown", fits)
 }
 
 func TestIncompleteCommandstats(t *testing.T) {
@@ -78,11 +82,11 @@ func TestIncompleteCommandstats(t *testing.T) {
 	}{
 		{"no total", "cmdstat_get:calls=5000,usec=90000,usec_per_call=18\n", []string{"commands estimated commandstats may be truncated"}},
 		{"rare stall without a clock", "cmdstat_get:calls=90000000,usec=200000000,usec_per_call=2.22\ncmdstat_del:calls=900,usec=18000000,usec_per_call=20000\n",
-			[]string{`BLOCKING DEL .* 20 ms per call \(900 calls\)\. At the placeholder load`}},
+			[]string{`SLOW COMMAND DEL .* 20 ms per call \(900 calls\)\. The scenario does not reproduce`}},
 		{"idle and truncated", "uptime_in_seconds:100000\ntotal_commands_processed:8000000\nused_cpu_sys:500\nused_cpu_user:500\n" +
 			"cmdstat_get:calls=6000000,usec=18000000,usec_per_call=3\n", []string{"too close to idle", "!serves at most"}},
 		{"slow commands behind plain INFO", withoutCommandstats(slow.samples(6379)),
-			[]string{"CPU costs unknown", "whether slow commands", "UNKNOWN-WRITE 100% - unknown", "!SCALING|simulate capacity|simulate advise"}},
+			[]string{"CPU costs unknown", "whether slow commands", "UNKNOWN-WRITE 100% - unknown", "!simulate capacity|simulate advise"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) { wantMatches(t, output(t, tt.text, false), tt.want...) })
 	}

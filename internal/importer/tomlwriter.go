@@ -9,6 +9,7 @@ import (
 
 	"hotslot/internal/quote"
 	"hotslot/reports/text"
+	"hotslot/result"
 )
 
 // A tomlWriter builds a TOML file with aligned values and comments. The TOML encoder
@@ -42,11 +43,36 @@ func (p *tomlWriter) mark(b basis) {
 	*list = append(*list, p.tableName+"."+p.entries[len(p.entries)-1].name)
 }
 
-// writeBasis writes the table that lists the marked entries.
-func (p *tomlWriter) writeBasis() {
+// writeBasis writes the table that lists the marked entries and the evidence.
+func (p *tomlWriter) writeBasis(e result.Evidence) {
 	p.startTable("basis")
 	p.setList("measured", p.measured, "")
 	p.setList("guessed", p.guessed, "remove a path once you know its value")
+	p.set("nodes", "[", "the fit at the time of the import")
+	for _, n := range e.Nodes {
+		round := func(x float64) string { return formatNumber(x, 4) }
+		p.set("", fmt.Sprintf("  { node = %s, address = %s, cpu = %s, simulated_cpu = %s, ops = %s, simulated_ops = %s, per_read = %s, simulated_per_read = %s },",
+			quote.TOML(n.Node), quote.TOML(n.Address), round(n.CPU), round(min(n.SimulatedCPU, 1)), round(n.Ops), round(n.SimulatedOps),
+			round(n.PerRead), round(n.SimulatedPerRead)), "")
+	}
+	p.set("", "]", "")
+	for _, in := range e.Inputs {
+		p.startTable("[basis.inputs]")
+		p.setString("name", in.Name, "remove this table once you know the value")
+		p.setString("basis", string(in.Basis), "")
+		p.setString("detail", in.Detail, "")
+		p.setString("remedy", in.Remedy, "")
+		for _, c := range in.Cases {
+			p.startTable("[basis.inputs.cases]")
+			p.setString("name", c.Name, "")
+			p.setList("set", c.Set, "")
+		}
+	}
+	for _, s := range e.Symptoms {
+		p.startTable("[basis.symptoms]")
+		p.setString("rule", string(s.Rule), "")
+		p.setString("message", s.Message, "")
+	}
 }
 
 // setList adds an array of strings, three to a line, unless it is empty.
@@ -56,7 +82,7 @@ func (p *tomlWriter) setList(name string, values []string, comment string) {
 	}
 	p.set(name, "[", comment)
 	for line := range slices.Chunk(values, 3) {
-		p.set("", "  "+strings.Trim(quote.TOML(line), "[]")+",", "")
+		p.set("", "  "+strings.TrimSuffix(quote.TOML(line)[1:], "]")+",", "")
 	}
 	p.set("", "]", "")
 }
@@ -117,7 +143,7 @@ func formatFieldNames(n int) string {
 
 // formatMicros formats usec as a scenario duration with three significant digits.
 func formatMicros(usec float64) string {
-	return strconv.FormatFloat(text.Round(usec, 3), 'f', -1, 64) + "us"
+	return formatNumber(usec, 3) + "us"
 }
 
 // abbreviateList joins the first few names with commas.
@@ -144,5 +170,10 @@ func noteLimits[T int | float64](source string, value, floor, ceiling T) string 
 // formatRate formats rate as a scenario rate with the given number of significant
 // digits.
 func formatRate(rate float64, digits int) string {
-	return strconv.FormatFloat(text.Round(rate, digits), 'f', -1, 64) + "/s"
+	return formatNumber(rate, digits) + "/s"
+}
+
+// formatNumber formats x with the given number of significant digits.
+func formatNumber(x float64, digits int) string {
+	return strconv.FormatFloat(text.Round(x, digits), 'f', -1, 64)
 }

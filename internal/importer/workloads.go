@@ -17,34 +17,36 @@ import (
 
 // A Workload is one workload of the imported scenario.
 type Workload struct {
-	Name       string
-	Keys       []string           // a single pattern, or literal keys if Count is 1 and Fields and Tags are 0
-	Count      int                // number of keys generated with %d
-	Fields     int                // number of values of %f; 0 if the pattern has none
-	Tags       int                // number of values of %t; 0 if the pattern has none
-	Popularity string             // key distribution in scenario syntax; "" means uniform
-	Calls      map[string]float64 // ops/s, by command name
-	Size       int                // keys per command; more than 1 means a batch
-	Pipeline   int                // commands per pipeline; 0 if not pipelined
-	ValueSize  int                // in bytes; 0 if unknown
-	StoredSize int                // bytes per key in memory; 0 if unknown
-	Counts     map[string]int     // mean number of elements requested, by command name; may be nil
-	Periodic   bool               // whether its calls are so rare and slow that they arrive at fixed intervals
-	FullReads  []string           // commands that read a large collection in full
-	Elements   int                // size of that collection; 0 if there is none or its size is unknown
-	Type       string             // Redis type of that collection
-	TTL        time.Duration
-	Source     string // where the keys come from, for a comment in the scenario
-	sizeSource string // the same for ValueSize; "" if it is from a recording
-	sizeOrigin sizeOrigin
-	wasBinary  bool // Keys stands in for a key that is not valid text
+	Name         string
+	Keys         []string           // a single pattern, or literal keys if Count is 1 and Fields and Tags are 0
+	Count        int                // number of keys generated with %d
+	Fields       int                // number of values of %f; 0 if the pattern has none
+	Tags         int                // number of values of %t; 0 if the pattern has none
+	Popularity   string             // key distribution in scenario syntax; "" means uniform
+	Calls        map[string]float64 // ops/s, by command name
+	Size         int                // keys per command; more than 1 means a batch
+	Clump        float64            // mean number of commands that are sent together; 0 or 1 if they are not
+	Burst        int                // commands per burst; 0 if the load is steady
+	BurstSeconds float64            // length of a burst
+	ValueSize    int                // in bytes; 0 if unknown
+	StoredSize   int                // bytes per key in memory; 0 if unknown
+	Counts       map[string]int     // mean number of elements requested, by command name; may be nil
+	Periodic     bool               // whether its calls are so rare and slow that they arrive at fixed intervals
+	FullReads    []string           // commands that read a large collection in full
+	Elements     int                // size of that collection; 0 if there is none or its size is unknown
+	Type         string             // Redis type of that collection
+	TTL          time.Duration
+	Source       string // where the keys come from, for a comment in the scenario
+	sizeSource   string // the same for ValueSize; "" if it is from a recording
+	sizeOrigin   sizeOrigin
+	wasBinary    bool // Keys stands in for a key that is not valid text
 }
 
 // Rate returns the workload's commands per second.
 func (w *Workload) Rate() float64 { return sum(w.Calls) }
 
-// operations returns the workload's operations per second, counting a pipeline once.
-func (w *Workload) operations() float64 { return w.Rate() / float64(max(1, w.Pipeline)) }
+// period returns the seconds from one call or burst of w to the next.
+func (w *Workload) period() float64 { return text.Round(float64(max(1, w.Burst))/w.Rate(), 3) }
 
 // scaled returns a copy of w with all rates multiplied by share.
 func (w Workload) scaled(share float64) Workload {
@@ -87,16 +89,12 @@ func (w *Workload) slot() int {
 	return int(slot)
 }
 
-// Workloads estimates the offered load from the recordings if there are any, and
-// otherwise from the command counters and hot-key reports. It always returns at
+// Workloads estimates the offered load from the recordings, and the calls that they
+// lack from the command counters and hot-key reports. It always returns at
 // least one workload, which is a guess if no source shows any commands.
 func (e *Evidence) Workloads() (all []Workload) {
 	rest := e.catchAllWorkload()
-	if len(e.Recordings) > 0 {
-		all = e.recordedWorkloads(&rest)
-	} else {
-		all = e.inferWorkloads(&rest)
-	}
+	all = append(e.recordedWorkloads(), e.inferWorkloads(&rest)...)
 	scale := 1.0
 	if e.extrapolatesReplicas() {
 		scale = e.extrapolation(true)
@@ -126,10 +124,8 @@ func (e *Evidence) Workloads() (all []Workload) {
 	return all
 }
 
-// recordedWorkloads returns the workloads found in the recordings. Calls that appear
-// only in INFO get workloads of their own if they stand out, and are otherwise added
-// to rest.
-func (e *Evidence) recordedWorkloads(rest *Workload) (all []Workload) {
+// recordedWorkloads returns the workloads found in the recordings.
+func (e *Evidence) recordedWorkloads() (all []Workload) {
 	families, covered, total := e.families(), e.coverage(), 0.0
 	for _, f := range families {
 		if f.coverage = 1; covered < 0.999 && f.spansManySlots() {
@@ -147,18 +143,6 @@ func (e *Evidence) recordedWorkloads(rest *Workload) (all []Workload) {
 	for _, f := range families {
 		all = append(all, f.workloads(total, len(e.Primaries()))...)
 	}
-	for _, n := range e.Primaries() {
-		if n.Load != nil && n.Load.period == interval {
-			w := e.unrecordedCalls(n)
-			all = append(all, e.extractSlowCommands(n, &w)...)
-			if w.Rate() > minExcess*n.Load.Rate() && n.slotCount() > 0 {
-				w.Keys, w.Source, _ = e.busyKeys(n)
-				all = append(all, w)
-			} else {
-				rest.add(w.Calls, 1)
-			}
-		}
-	}
 	return all
 }
 
@@ -171,7 +155,7 @@ func keepLargest(all []Workload, rest *Workload) []Workload {
 		total += w.Rate()
 	}
 	weight := func(w Workload) float64 {
-		if len(w.FullReads) > 0 || w.Periodic {
+		if len(w.FullReads) > 0 || w.Periodic || w.Source == sourceExcess && w.Calls[unknownWork] > 0 {
 			return total + w.Rate()
 		}
 		commands := w.Rate() * float64(w.Size) * max(1, float64(w.ValueSize)/10_000) // 10 KB costs about as much as one command
@@ -276,16 +260,16 @@ func (e *Evidence) markFullReads(all []Workload) {
 	}
 }
 
-// estimateElements gives a size to large collections that no source has measured, if the
-// command that reads them is fast on other keys. A command has one base time, so only
-// the number of elements can tell the two apart.
+// estimateElements gives a size to large collections that no source has measured, and makes
+// their reads periodic so that every run has the measured number.
 func (e *Evidence) estimateElements(all []Workload) {
 	const elementUsec = 0.13 // HGETALL on Redis 7.0.15
 	for i := range all {
 		w := &all[i]
+		w.Periodic = w.Periodic || len(w.FullReads) == len(w.Calls) && w.Burst == 0
 		for _, name := range w.FullReads {
-			if slow := fullReadRate(all, name); w.Elements == 0 && e.calls[name].Calls > 2*slow {
-				w.Elements = int(min(max(minElements, e.outlierUsec(name, slow)/elementUsec), maxElements))
+			if w.Elements == 0 {
+				w.Elements = int(min(max(minElements, e.outlierUsec(name, fullReadRate(all, name))/elementUsec), maxElements))
 				w.Type = "hash"
 				if c, _ := wire.ParseCommand(name); c.ValueType() != "any" {
 					w.Type = c.ValueType()
@@ -492,7 +476,7 @@ func nameWorkloads(all []Workload) {
 		if len(base) > 40 {
 			base = base[:40]
 		}
-		if base = cmp.Or(base, "keys"); w.Size > 1 || w.Pipeline > 1 {
+		if base = cmp.Or(base, "keys"); w.Size > 1 || w.Burst > 0 {
 			for command := range w.Calls {
 				base += "-" + command
 			}
@@ -510,12 +494,12 @@ func (w *Workload) hasLiteralKeys() bool { return w.Count == 1 && w.Tags == 0 &&
 
 // isCounter reports whether a workload only increments one key.
 func (w *Workload) isCounter() bool {
-	return len(w.Calls) == 1 && w.Calls["incr"] > 0 && len(w.Keys) == 1 && w.hasLiteralKeys() && max(w.Size, w.Pipeline) == 1
+	return len(w.Calls) == 1 && w.Calls["incr"] > 0 && w.realKey() != "" && w.Size == 1 && w.Burst == 0
 }
 
 // realKey returns w's only key, or "" if w has several keys or a synthetic one.
 func (w *Workload) realKey() string {
-	if len(w.Keys) > 1 || !w.hasLiteralKeys() || w.Source == sourceSlotStats || w.Source == sourceInfo {
+	if len(w.Keys) > 1 || !w.hasLiteralKeys() || slices.Contains([]string{sourceSlotStats, sourceInfo, sourceExcess}, w.Source) {
 		return ""
 	}
 	return w.Keys[0]

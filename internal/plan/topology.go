@@ -74,13 +74,19 @@ func NewTopology(ctx context.Context, in Input) (*Topology, error) {
 	for i := range c.Primaries {
 		t.layout.Nodes = append(t.layout.Nodes, slots.Owner(i))
 	}
-	if t.usage, err = in.usage(ctx, t.quantity); err != nil {
-		return nil, err
-	}
 	t.loadErr = errNoLoad
 	if in.Scenario != nil && in.Load == nil {
 		t.evidence = in.Scenario.Basis.Evidence
-	} else if in.Nodes != nil && t.usage == nil && len(in.Nodes.SlotStats) > 0 {
+		if i := slices.IndexFunc(t.evidence.Inputs, func(in result.Input) bool { return in.Cases != nil }); i >= 0 {
+			unknown := t.evidence.Inputs[i]
+			t.loadErr = fmt.Errorf("%s: the load on each slot is a guess: %s. To find out, %s", in.Scenario.File, unknown.Detail, unknown.Remedy)
+			return t, nil
+		}
+	}
+	if t.usage, err = in.usage(ctx, t.quantity); err != nil {
+		return nil, err
+	}
+	if t.usage == nil && in.Nodes != nil && len(in.Nodes.SlotStats) > 0 {
 		_, err := in.Nodes.SlotUsage(slotStatsFields[t.quantity])
 		t.loadErr = cmp.Or(err, errNoLoad)
 	}

@@ -26,11 +26,13 @@ import (
 
 // checks lists the answers that can be scored.
 var checks = map[string]faults.Check{
-	"diagnosis": faults.CheckDiagnosis,
-	"verdict":   faults.CheckVerdict,
-	"advice":    faults.CheckAdvice,
-	"fix":       faults.CheckFix,
-	"cure":      faults.CheckCure,
+	"diagnosis":      faults.CheckDiagnosis,
+	"verdict":        faults.CheckVerdict,
+	"advice":         faults.CheckAdvice,
+	"fix":            faults.CheckFix,
+	"import":         faults.CheckImport,
+	"partial-import": faults.CheckPartialImport,
+	"cure":           faults.CheckCure,
 }
 
 func main() { os.Exit(run(context.Background(), os.Args[1:], os.Stdout, os.Stderr)) }

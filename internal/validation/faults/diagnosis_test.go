@@ -58,3 +58,21 @@ func TestJudge(t *testing.T) {
 		}
 	}
 }
+
+// The faults that a server's own statistics show survive a dump and an import. Without some of the
+// sources, the verdict may have caveats instead, but it must not be wrong without one.
+func TestRoundTrip(t *testing.T) {
+	kinds := tier.Pick([]string{"hash-tag"}, []string{Healthy, "hot-key-read", "hot-key-write", "hot-key-script", "warm-keys", "hash-tag", "warm-tags",
+		"big-value", "big-collection", "long-script", "keys-command", "overload", "uneven-slots", "burst", "out-of-memory", "maxclients", "kill"})
+	for _, kind := range kinds {
+		for _, check := range tier.Pick([]Check{CheckImport}, []Check{CheckImport, CheckPartialImport}) {
+			board, err := Score(t.Context(), Options{Seed: 1, Seeds: 1, Kind: kind, Jobs: 1}, check)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, miss := range board.Misses() {
+				t.Error(miss)
+			}
+		}
+	}
+}
