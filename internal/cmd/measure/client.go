@@ -4,6 +4,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,14 +20,23 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/sim/client"
 	"hotslot/sim/slots"
+	"hotslot/sim/wire"
 )
 
 // A command holds a Redis command and the time for which it should block the server's
 // main thread.
 type command struct {
+	args []string      // the name, the first key, and the other arguments
+	hold time.Duration // used only in slow motion
+}
+
+// key returns the first key of m.
+func (m command) key() string { return m.args[1] }
+
+// A reply is a server's answer to one command.
+type reply struct {
 	text string
-	key  string // the first key
-	hold time.Duration
+	err  error // an errorReply, or nil
 }
 
 // A connection is a client connection that runs one pipeline at a time.
@@ -43,6 +53,8 @@ type process struct {
 	sync.Mutex
 	table       *slots.Table
 	cacheExpiry map[string]time.Time // expiry time of each locally cached key
+	increments  map[string]int       // buffered increments of each key
+	flushPhase  float64              // offset of the flush timer, as a fraction of its interval
 	pools       []chan *connection   // one pool per server; a nil entry has not been opened yet
 	lastRefresh time.Time            // time of the last slot map refresh
 }
@@ -51,17 +63,22 @@ type process struct {
 type clients struct {
 	*cluster
 	client.Config
-	overshoot time.Duration // time by which DEBUG SLEEP overshoots
-	processes []*process
+	slowMotion bool          // commands are held with DEBUG SLEEP
+	overshoot  time.Duration // time by which DEBUG SLEEP overshoots
+	processes  []*process
 }
+
+// defaultPoolSize is the size of a pool that the scenario does not limit.
+const defaultPoolSize = 8
 
 // newClients returns the client processes, each with an up-to-date slot map.
 func newClients(c *cluster, s *scenario.Settings) *clients {
-	all := &clients{cluster: c, Config: s.Client}
+	all := &clients{cluster: c, Config: s.Client, slowMotion: isSlowMotion(s)}
 	for range s.Client.Processes {
-		p := &process{clients: all, table: slots.Even(c.Primaries), cacheExpiry: map[string]time.Time{}}
+		p := &process{clients: all, table: new(*c.owners), cacheExpiry: map[string]time.Time{},
+			increments: map[string]int{}, flushPhase: rand.Float64()}
 		for range c.servers {
-			pool := make(chan *connection, max(1, s.Client.Connections))
+			pool := make(chan *connection, cmp.Or(s.Client.Connections, defaultPoolSize))
 			for range cap(pool) {
 				pool <- nil
 			}
@@ -78,41 +95,67 @@ func (c *clients) dial(server int) (*connection, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &connection{Conn: conn, replies: bufio.NewReader(conn)}, nil
+	return &connection{Conn: conn, replies: bufio.NewReaderSize(conn, 1<<16)}, nil
 }
 
-// runOperation runs the commands of one operation. A read that hits the local cache sends
+// runOperation runs the commands of one operation of w. A read that hits the local cache sends
 // nothing.
-func (p *process) runOperation(ctx context.Context, cmds []command, isRead bool) error {
-	key := cmds[0].key
-	if p.Cache.TTL.IsZero() || len(cmds) > 1 {
-		return p.dispatch(ctx, cmds, isRead)
+func (p *process) runOperation(ctx context.Context, w *scenario.Workload, op *wire.Op, cmds []command) error {
+	key, isRead := cmds[0].key(), !op.Command.Writes()
+	switch {
+	case w.FlushInterval > 0 && op.Command == wire.INCR:
+		return p.bufferIncrement(ctx, key, w.FlushInterval)
+	case p.Cache.TTL.IsZero() || len(cmds) > 1 || op.Pages > 1 || isRead && !op.Command.IsCacheable():
+		return p.dispatch(ctx, cmds, isRead, cmp.Or(w.Split, p.Split))
 	}
 	p.Lock()
-	fresh := isRead && time.Now().Before(p.cacheExpiry[key])
+	if !isRead {
+		delete(p.cacheExpiry, key)
+	}
+	fresh := time.Now().Before(p.cacheExpiry[key])
 	p.Unlock()
 	if fresh {
 		return nil
 	}
-	err := p.dispatch(ctx, cmds, isRead)
+	err := p.dispatch(ctx, cmds, isRead, p.Split)
 	if isRead && err == nil {
+		ttl := float64(p.Cache.TTL.At(rand.Uint64())) * (1 + p.Cache.Jitter*(2*rand.Float64()-1))
 		p.Lock()
-		p.cacheExpiry[key] = time.Now().Add(p.Cache.TTL.At(rand.Uint64()))
+		p.cacheExpiry[key] = time.Now().Add(time.Duration(ttl))
 		p.Unlock()
 	}
 	return err
 }
 
-// dispatch sends commands concurrently, as one pipeline per node or as separate requests,
-// depending on the client's split mode. It returns all errors joined.
-func (p *process) dispatch(ctx context.Context, cmds []command, isRead bool) error {
+// bufferIncrement adds 1 to the buffered total of key. The first increment of an interval waits
+// for the flush timer and then sends the total.
+func (p *process) bufferIncrement(ctx context.Context, key string, interval time.Duration) error {
+	p.Lock()
+	p.increments[key]++
+	first := p.increments[key] == 1
+	p.Unlock()
+	if !first {
+		return nil
+	}
+	now := time.Now().Add(time.Duration(p.flushPhase * float64(interval)))
+	time.Sleep(interval - now.Sub(now.Truncate(interval)))
+	p.Lock()
+	total := p.increments[key]
+	delete(p.increments, key)
+	p.Unlock()
+	return p.dispatch(ctx, []command{{args: []string{"INCRBY", key, strconv.Itoa(total)}}}, false, p.Split)
+}
+
+// dispatch sends commands as one pipeline per node or as separate requests,
+// depending on the split mode. It returns all errors joined.
+func (p *process) dispatch(ctx context.Context, cmds []command, isRead bool, split client.Split) error {
 	var pipelines [][]command
 	servers := map[int]int{} // index of each server's pipeline
 	var to []int
 	for _, m := range cmds {
-		server := p.target(m.key, isRead)
+		server := p.target(m.key(), isRead)
 		i, known := servers[server]
-		if !known || p.Split != client.SplitNode {
+		if !known || split != client.SplitNode {
 			i = len(pipelines)
 			pipelines, servers[server], to = append(pipelines, nil), i, append(to, server)
 		}
@@ -121,7 +164,12 @@ func (p *process) dispatch(ctx context.Context, cmds []command, isRead bool) err
 	errs := make([]error, len(pipelines))
 	var wg sync.WaitGroup
 	for i := range pipelines {
-		wg.Go(func() { errs[i] = p.send(ctx, to[i], pipelines[i], isRead, false, p.MaxRedirects) })
+		send := func() { errs[i] = p.send(ctx, to[i], pipelines[i], isRead, false, p.MaxRedirects) }
+		if split == client.SplitSlotSequential || i == len(pipelines)-1 {
+			send()
+		} else {
+			wg.Go(send)
+		}
 	}
 	wg.Wait()
 	return errors.Join(errs...)
@@ -138,8 +186,8 @@ func (p *process) target(key string, isRead bool) int {
 	return owner
 }
 
-// send sends commands to a server on a pooled connection and follows redirects. It sends
-// nothing if the run ends while it is waiting for a connection.
+// send sends commands to a server on a pooled connection and follows redirects and cursors.
+// It sends nothing if the run ends while it is waiting for a connection.
 func (p *process) send(ctx context.Context, server int, cmds []command, isRead, asking bool, redirects int) error {
 	conn := <-p.pools[server]
 	if ctx.Err() != nil {
@@ -152,9 +200,14 @@ func (p *process) send(ctx context.Context, server int, cmds []command, isRead, 
 		p.refreshSlots()
 		return err
 	}
-	for i, err := range replies {
+	for i, r := range replies {
 		var replyErr errorReply
-		if !errors.As(err, &replyErr) {
+		if !errors.As(r.err, &replyErr) {
+			if next, more := cmds[i].nextPage(r.text); more {
+				if err := p.send(ctx, server, []command{next}, isRead, asking, redirects); err != nil {
+					return err
+				}
+			}
 			continue
 		}
 		words := strings.Fields(string(replyErr)) // MOVED 3999 127.0.0.1:7101
@@ -166,7 +219,7 @@ func (p *process) send(ctx context.Context, server int, cmds []command, isRead, 
 		owner := port - p.servers[0].port
 		if words[0] == "MOVED" {
 			p.Lock()
-			p.table[slots.Of(cmds[i].key)] = slots.Owner(owner)
+			p.table[slots.Of(cmds[i].key())] = slots.Owner(owner)
 			p.Unlock()
 		}
 		if err := p.send(ctx, owner, cmds[i:i+1], false, words[0] == "ASK", redirects-1); err != nil {
@@ -176,9 +229,47 @@ func (p *process) send(ctx context.Context, server int, cmds []command, isRead, 
 	return nil
 }
 
-// exchange sends commands on *conn, reconnecting first if necessary. It returns the error
-// reply, or nil, for each command.
-func (p *process) exchange(server int, conn **connection, cmds []command, isRead, asking bool) (errs []error,
+// isCursor reports whether the named command iterates over a collection, like HSCAN.
+func isCursor(name string) bool { return len(name) > len("SCAN") && strings.HasSuffix(name, "SCAN") }
+
+// nextPage returns the command that continues an iteration after the given reply to m. It returns
+// false if m has no cursor, or once the server says that it has returned every element.
+func (m command) nextPage(reply string) (next command, more bool) {
+	if !isCursor(m.args[0]) {
+		return m, false
+	}
+	m.args = slices.Clone(m.args)
+	m.args[2], _, _ = strings.Cut(reply, " ")
+	return m, m.args[2] != "0"
+}
+
+// appendRequest appends m to request, along with the commands that must surround it. It also
+// returns how many replies precede and follow that of m.
+func (c *clients) appendRequest(request []byte, m command, asking bool) (_ []byte, before, after int) {
+	var prefix, suffix []string
+	if asking {
+		prefix = []string{"ASKING"}
+	}
+	if c.slowMotion {
+		sleep := fmt.Sprintf("DEBUG SLEEP %.6f", max(0, m.hold-c.overshoot).Seconds())
+		prefix, suffix = []string{"MULTI", sleep}, []string{"EXEC"} // MULTI skips the sleep if the command is redirected
+		if asking {
+			prefix, suffix = []string{sleep, "ASKING"}, []string{"PING"}
+		}
+	}
+	for _, line := range prefix {
+		request = append(request, line+"\r\n"...)
+	}
+	request = appendCommand(request, m.args...)
+	for _, line := range suffix {
+		request = append(request, line+"\r\n"...)
+	}
+	return request, len(prefix), len(suffix)
+}
+
+// exchange sends commands on *conn, reconnecting first if necessary. It returns the reply to
+// each command.
+func (p *process) exchange(server int, conn **connection, cmds []command, isRead, asking bool) (replies []reply,
 	err error) {
 
 	if *conn == nil {
@@ -188,35 +279,32 @@ func (p *process) exchange(server int, conn **connection, cmds []command, isRead
 		}
 	}
 	c := *conn
-	var b strings.Builder
 	if isRead && !c.readOnly {
 		c.readOnly = true
 		if _, err := io.WriteString(c, "READONLY\r\n"); err == nil {
 			_, _ = readReply(c.replies) // a connection error will surface below
 		}
 	}
-	frame := "MULTI\r\nDEBUG SLEEP %.6f\r\n%s\r\nEXEC\r\n" // MULTI skips the sleep if the command is redirected
-	if asking {
-		frame = "DEBUG SLEEP %.6f\r\nASKING\r\n%s\r\nPING\r\n"
-	}
+	var request []byte
+	var before, after int
 	for _, m := range cmds {
-		fmt.Fprintf(&b, frame, max(0, m.hold-p.overshoot).Seconds(), m.text)
+		request, before, after = p.appendRequest(request, m, asking)
 	}
-	_, err = io.WriteString(c, b.String())
-	for i := 0; i < 4*len(cmds) && err == nil; i++ { // each command gets four replies, and the third is its own
-		_, reply := readReply(c.replies)
-		if reply != nil && !errors.As(reply, new(errorReply)) {
-			err = reply
+	_, err = c.Write(request)
+	for i, each := 0, before+1+after; i < each*len(cmds) && err == nil; i++ {
+		text, failed := readReply(c.replies)
+		if failed != nil && !errors.As(failed, new(errorReply)) {
+			err = failed
 		}
-		if i%4 == 2 {
-			errs = append(errs, reply)
+		if i%each == before {
+			replies = append(replies, reply{text, failed})
 		}
 	}
 	if err != nil {
 		c.Close()
 		*conn = nil
 	}
-	return errs, err
+	return replies, err
 }
 
 // refreshSlots reloads the slot map from any reachable server, at most once per minimum

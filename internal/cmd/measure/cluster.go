@@ -16,14 +16,15 @@ import (
 // A cluster is a set of real servers on this machine.
 type cluster struct {
 	validation.Design
-	servers []*server // the initial primaries come first
-	polls   int       // number of polls so far
+	owners  *slots.Table // initial owner of each slot
+	servers []*server    // the initial primaries come first
+	polls   int          // number of polls so far
 }
 
 // newCluster starts the servers at random intervals and joins them into a cluster. Even on
 // error it returns the cluster, so that the caller can stop the servers that were started.
-func newCluster(ctx context.Context, o options, dir string) (*cluster, error) {
-	c := &cluster{Design: o.design}
+func newCluster(ctx context.Context, o options, owners *slots.Table, dir string) (*cluster, error) {
+	c := &cluster{Design: o.design, owners: owners}
 	for i := range c.Primaries * (1 + c.Replicas) {
 		s, err := newServer(o.server, dir, o.port+i, c.Timeout)
 		if err != nil {
@@ -54,12 +55,10 @@ func (c *cluster) stop() {
 	}
 }
 
-// form joins the servers into a cluster, dividing the slots and the replicas evenly among
-// the primaries.
+// form joins the servers into a cluster, dividing the replicas evenly among the primaries.
 func (c *cluster) form(ctx context.Context) error {
 	for i, s := range c.servers {
-		if i < c.Primaries {
-			own := slots.Ranges(slots.Even(c.Primaries), slots.Owner(i))[0]
+		for _, own := range slots.Ranges(c.owners, slots.Owner(i)) {
 			if _, err := s.do(fmt.Sprintf("CLUSTER ADDSLOTSRANGE %d %d", own.First, own.Last)); err != nil {
 				return err
 			}

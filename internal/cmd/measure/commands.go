@@ -4,6 +4,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	_ "embed"
 	"errors"
@@ -15,6 +16,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -30,17 +32,26 @@ type commandCase struct {
 	words     []string // template from commands.txt
 	size      int      // elements of a collection, or bytes of a string
 	count     int
+
+	key, value string // if set, they replace the keys of the case and sampleValue
 }
+
+// templates returns the lines of commands.txt, each split into the type of value and the words
+// of the command.
+var templates = sync.OnceValue(func() (all [][]string) {
+	for line := range strings.Lines(commandTemplates) {
+		if words := strings.Fields(line); len(words) > 0 && words[0] != "#" {
+			all = append(all, words)
+		}
+	}
+	return all
+})
 
 // commandCases returns the cases to measure: every command on a small value, commands that
 // take a count with a larger one, and commands whose cost can grow on a large value.
 func commandCases() (all []commandCase) {
-	for line := range strings.Lines(commandTemplates) {
-		words := strings.Fields(line)
-		if len(words) == 0 || words[0] == "#" {
-			continue
-		}
-		c := commandCase{words[0], words[1:], smallSize, 1}
+	for _, words := range templates() {
+		c := commandCase{valueType: words[0], words: words[1:], size: smallSize, count: 1}
 		if c.valueType == "string" {
 			c.size = 16
 		}
@@ -49,11 +60,11 @@ func commandCases() (all []commandCase) {
 			return w[0] == '{' || slices.Contains([]string{"N", "LAST", "UPTO", "KEEP", "[MAX"}, w)
 		})
 		if counted {
-			all = append(all, commandCase{c.valueType, c.words, c.size, largeCount})
+			all = append(all, commandCase{valueType: c.valueType, words: c.words, size: c.size, count: largeCount})
 		}
 		scansString := slices.Contains([]string{"BITCOUNT", "BITOP", "DIGEST"}, c.words[0])
 		if scansString || c.valueType == "zset" && !slices.Contains(c.words, "KEY2") && !strings.HasPrefix(c.words[0], "ZDIFF") {
-			all = append(all, commandCase{c.valueType, c.words, largeSize, 1})
+			all = append(all, commandCase{valueType: c.valueType, words: c.words, size: largeSize, count: 1})
 		}
 	}
 	return all
@@ -84,6 +95,9 @@ const sampleValue = "0123456789abcdef"
 func (c commandCase) command(i int) (args []string) {
 	nth := i / c.keys() * c.count // elements of this key that earlier commands have used
 	expand := func(word string, j int) string {
+		if c.key != "" && (word == "KEY" || word == "COUNTER") {
+			return c.key
+		}
 		scattered := (nth + j) * 7919 % c.size
 		switch word {
 		case "KEY", "KEY2":
@@ -93,7 +107,7 @@ func (c commandCase) command(i int) (args []string) {
 		case "NEW", "FRESH":
 			return fmt.Sprintf("%s:%d", word, i*c.count+j)
 		case "VALUE":
-			return sampleValue
+			return cmp.Or(c.value, sampleValue)
 		case "M":
 			if c.valueType == "stream" { // Consumers handle entries in order.
 				return c.member(nth + j)
@@ -124,15 +138,16 @@ func (c commandCase) command(i int) (args []string) {
 // fill returns the commands that create the case's value under the given key.
 func (c commandCase) fill(key string) (all [][]string) {
 	if c.valueType == "string" {
-		return [][]string{{"SET", key, strings.Repeat(sampleValue, c.size/len(sampleValue))}}
+		return [][]string{{"SET", key, cmp.Or(c.value, strings.Repeat(sampleValue, c.size/len(sampleValue)))}}
 	}
+	value := cmp.Or(c.value, sampleValue)
 	for i := range c.size {
 		m := c.member(i)
 		all = append(all, map[string][]string{
-			"hash": {"HSET", key, m, sampleValue}, "list": {"RPUSH", key, m}, "set": {"SADD", key, m},
+			"hash": {"HSET", key, m, value}, "list": {"RPUSH", key, m}, "set": {"SADD", key, m},
 			"zset": {"ZADD", key, strconv.Itoa(i), m}, "hll": {"PFADD", key, m},
 			"geo":    {"GEOADD", key, fmt.Sprint(13 + float64(i)/1e4), "38", m},
-			"stream": {"XADD", key, m, "field", sampleValue},
+			"stream": {"XADD", key, m, "field", value},
 		}[c.valueType])
 	}
 	if c.valueType == "stream" {
@@ -162,10 +177,7 @@ func (p *pipeline) Read(b []byte) (int, error) {
 func (p *pipeline) do(commands ...[]string) (last string, err error) {
 	var request []byte
 	for _, args := range commands {
-		request = fmt.Appendf(request, "*%d\r\n", len(args))
-		for _, arg := range args {
-			request = fmt.Appendf(request, "$%d\r\n%s\r\n", len(arg), arg)
-		}
+		request = appendCommand(request, args...)
 	}
 	if _, err := p.conn.Write(request); err != nil {
 		return "", err
@@ -182,13 +194,7 @@ func (p *pipeline) do(commands ...[]string) (last string, err error) {
 // cpu returns the CPU time of the server's main thread in seconds.
 func (p *pipeline) cpu() (seconds float64, err error) {
 	info, err := p.do([]string{"INFO", "cpu"})
-	for line := range strings.Lines(info) {
-		if _, value, ok := strings.Cut(line, "_main_thread:"); ok {
-			part, _ := strconv.ParseFloat(strings.TrimSpace(value), 64)
-			seconds += part
-		}
-	}
-	return seconds, err
+	return mainThreadCPU(info), err
 }
 
 // reset replaces database 0 with fresh copies of the case's value.

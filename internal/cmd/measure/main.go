@@ -20,6 +20,12 @@
 //
 //	go run ./internal/cmd/measure -config commands -with "chrt -f 10"
 //
+// With -config advice, it applies the first suggestion of simulate advise for each scenario in
+// the situations directory, and compares the change in the busiest node's CPU time with the
+// prediction. It fails if they disagree. Here the load generator needs real-time priority too.
+//
+//	chrt -f 10 make advice-check
+//
 // Servers that have to wait for the CPU fire their timers late. Keep the machine idle
 // while measuring and, as root, give the servers real-time priority with
 // -with "chrt -f 10".
@@ -42,8 +48,9 @@ import (
 // options holds the parsed flags.
 type options struct {
 	design   validation.Design
-	setups   []string // mitigation scenarios to run instead of a design
-	commands bool     // measure the cost of commands instead
+	setups   []string      // mitigation scenarios to run instead of a design
+	commands bool          // measure the cost of commands instead
+	advice   adviceOptions // used if it has situations
 	trials   int
 	out      string   // output directory
 	port     int      // port of the first server
@@ -58,6 +65,8 @@ func main() {
 		return
 	case err == nil && o.commands:
 		err = measureCommands(ctx, o)
+	case err == nil && len(o.advice.situations) > 0:
+		err = checkAdvice(ctx, o, os.Stdout)
 	case err == nil:
 		err = measure(ctx, o)
 	}
@@ -74,8 +83,12 @@ func parse(args []string) (o options, err error) {
 	config := flags.String("config", "3x1_2000", "`NAME` of the experiment: PRIMARIESxREPLICAS_TIMEOUT, with the node\n"+
 		"timeout in ms and an optional _stop suffix to pause instead of kill; or\n"+
 		"a scenario in scenarios/measured, such as split-4; or mitigations for all of those;\n"+
-		"or commands for the CPU time of each command")
+		"or commands for the CPU time of each command; or advice to check the advice for\n"+
+		"all situations, or advice/PATTERNS for some, such as advice/hot-*,big-hash")
 	flags.IntVar(&o.trials, "trials", 60, "run `N` failovers on one cluster")
+	flags.IntVar(&o.advice.rounds, "rounds", 6, "advice: alternate `N` times between the clusters before and after a change")
+	flags.Float64Var(&o.advice.cpu, "cpu", 0.3, "advice: reduce the load until the simulated nodes use at most this many `CORES` in total")
+	flags.Float64Var(&o.advice.tolerance, "tolerance", 0.25, "advice: largest acceptable relative `ERROR` of a predicted ratio")
 	flags.StringVar(&o.out, "out", "measured", "append the results to files in `DIR`")
 	flags.IntVar(&o.port, "port", 7100, "`PORT` of the first server; the others use the following ports")
 	server := flags.String("server", "redis-server", "server `PROGRAM` to measure")
@@ -83,9 +96,9 @@ func parse(args []string) (o options, err error) {
 	if err := flags.Parse(args); err != nil {
 		return o, err
 	}
-	o.setups = matchSetups(*config)
+	o.setups, o.advice.situations = matchSetups(*config), matchSituations(*config)
 	design, ok := validation.ParseDesign(*config)
-	if o.commands = *config == "commands"; o.commands || len(o.setups) > 0 {
+	if o.commands = *config == "commands"; o.commands || len(o.setups) > 0 || len(o.advice.situations) > 0 {
 		design, ok = validation.Design{Primaries: 12, Replicas: 1}, true // check the port range against the largest setup
 	}
 	last := o.port + design.Primaries*(1+design.Replicas) - 1
@@ -98,6 +111,8 @@ func parse(args []string) (o options, err error) {
 		return o, fmt.Errorf("-config %q: a failover needs at least three primaries with a replica each", *config)
 	case o.trials < 1:
 		return o, fmt.Errorf("-trials %d: must be at least one", o.trials)
+	case o.advice.rounds < 1 || o.advice.cpu <= 0 || o.advice.tolerance <= 0:
+		return o, errors.New("-rounds, -cpu and -tolerance must be above 0")
 	case o.port < 1024 || last > maxPort:
 		return o, fmt.Errorf("-port %d: must be from 1024 to %d, because the cluster bus uses port + 10000", o.port,
 			maxPort-(last-o.port))
@@ -120,7 +135,7 @@ func matchSetups(name string) (all []string) {
 		if setup != name && name != "mitigations" {
 			continue
 		}
-		if s, err := newSetup(setup, 0); err != nil || len(s.Node.Costs.CommandTime) > 0 { // measureSetup reports err
+		if s, err := measuredSettings(setup); err != nil || isSlowMotion(s) { // measureSetup reports err
 			all = append(all, setup)
 		}
 	}

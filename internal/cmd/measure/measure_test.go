@@ -6,6 +6,7 @@ import (
 	"bufio"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,7 +15,6 @@ import (
 
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
-	"hotslot/workloads"
 )
 
 // The phase times are extracted from the logs of a real redis-server 7.0.15 failover.
@@ -79,16 +79,18 @@ func TestFlags(t *testing.T) {
 		t.Errorf("%+v, %v", o, err)
 	}
 	for args, want := range map[string]string{
-		"-config 3x1":         "3x1_2000",
-		"-config 2x1_2000":    "three primaries",
-		"-config 3x0_2000":    "a replica each",
-		"-trials 0":           "at least one",
-		"-port 55531":         "to 55530",
-		"-port 80":            "from 1024",
-		"4x2_3000":            "only flags",
-		"-config bullmq":      "split-4",
-		"-config split-5":     "split-4",
-		"-server x -trials y": "invalid value",
+		"-config 3x1":            "3x1_2000",
+		"-config 2x1_2000":       "three primaries",
+		"-config 3x0_2000":       "a replica each",
+		"-trials 0":              "at least one",
+		"-port 55531":            "to 55530",
+		"-port 80":               "from 1024",
+		"4x2_3000":               "only flags",
+		"-config bullmq":         "split-4",
+		"-config advice/hot-*,x": "expected a name",
+		"-rounds 0":              "above 0",
+		"-config split-5":        "split-4",
+		"-server x -trials y":    "invalid value",
 	} {
 		if _, err := parse(strings.Fields(args)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", args, err)
@@ -103,23 +105,23 @@ func TestSetups(t *testing.T) {
 		t.Errorf("unexpected mitigation setups %v", all)
 	}
 	for _, name := range all {
-		if _, err := newSetup(name, 1); err != nil {
-			t.Errorf("%s: %v", name, err)
+		settings, err := measuredSettings(name)
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
 		}
-	}
-	s, err := newSetup("mget-per-slot", 1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	w, err := workloads.Build(s.Workloads[0].Spec, 3, workloads.NewCache())
-	if err != nil {
-		t.Fatal(err)
-	}
-	refs := []wire.KeyRef{{Key: 1, Slot: 7}, {Key: 2, Slot: 8}, {Key: 3, Slot: 7}}
-	cost := s.costs.Commands[wire.MGET]
-	want := []command{{"MGET row:1 row:3", "row:1", cost.Base + cost.Key}, {"MGET row:2", "row:2", cost.Base}}
-	if got := s.commands(&wire.Op{Command: wire.MGET}, refs, w.Keys()); !slices.Equal(got, want) {
-		t.Errorf("%v, want %v", got, want)
+		s, err := newSetup(settings, 1)
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		if name != "mget-per-slot" {
+			continue
+		}
+		refs := []wire.KeyRef{{Key: 1, Slot: 7}, {Key: 2, Slot: 8}, {Key: 3, Slot: 7}}
+		cost := s.costs.Commands[wire.MGET]
+		want := []command{{[]string{"MGET", "row:1", "row:3"}, cost.Base + cost.Key}, {[]string{"MGET", "row:2"}, cost.Base}}
+		if got := s.traffic[0].commands(&wire.Op{Command: wire.MGET}, refs, cost, 0); !reflect.DeepEqual(got, want) {
+			t.Errorf("%v, want %v", got, want)
+		}
 	}
 }
 

@@ -22,26 +22,26 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/cost"
 	"hotslot/sim/fault"
-	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
 
-// A setup is a scenario that runs on real servers and clients in slow motion. DEBUG SLEEP
-// blocks the main thread for as long as the scenario says that each command takes.
+// A setup is a strategy that runs on real servers and clients. If it gives its commands a time,
+// it runs in slow motion: DEBUG SLEEP blocks the main thread for that long.
 type setup struct {
-	name string
 	*scenario.Settings
-	costs cost.Model
-	seed  uint64
+	costs   cost.Model
+	seed    uint64
+	traffic []*workload // in the order of Settings.Workloads
 
 	sync.Mutex
 	latencies []time.Duration // successful operations in the measurement window
 	failed    int
+	lastErr   error // error of the last operation that failed
 }
 
-// newSetup loads the named scenario from scenarios/measured.
-func newSetup(name string, seed uint64) (*setup, error) {
+// measuredSettings loads the named scenario from scenarios/measured.
+func measuredSettings(name string) (*scenario.Settings, error) {
 	text, err := scenarios.FS.ReadFile("measured/" + name + ".toml")
 	if err != nil {
 		return nil, err
@@ -50,9 +50,49 @@ func newSetup(name string, seed uint64) (*setup, error) {
 	if err != nil {
 		return nil, err
 	}
-	settings := &s.Strategies[0].Settings
-	costs, err := settings.Node.Costs.Resolve()
-	return &setup{name: name, Settings: settings, costs: costs, seed: seed}, err
+	return &s.Strategies[0].Settings, nil
+}
+
+// newSetup returns the setup for a strategy's settings.
+func newSetup(settings *scenario.Settings, seed uint64) (s *setup, err error) {
+	s = &setup{Settings: settings, seed: seed}
+	if s.costs, err = s.Node.Costs.Resolve(); err != nil {
+		return nil, err
+	}
+	cache := workloads.NewCache()
+	for i := range s.Workloads {
+		w, err := newWorkload(&s.Workloads[i], s.Cluster.Primaries, cache)
+		if err != nil {
+			return nil, fmt.Errorf("workload %s: %w", s.Workloads[i].Name, err)
+		}
+		s.traffic = append(s.traffic, w)
+	}
+	return s, nil
+}
+
+// isSlowMotion reports whether the settings give their commands a time.
+func isSlowMotion(s *scenario.Settings) bool { return len(s.Node.Costs.CommandTime) > 0 }
+
+// start starts the cluster of s in dir, creates the keys, and returns the clients. Even on error
+// it returns the clients, so that the caller can stop their cluster.
+func (s *setup) start(ctx context.Context, o options, dir string) (*clients, error) {
+	shape := s.Cluster.Topology()
+	o.design = validation.Design{Primaries: shape.Primaries, Replicas: shape.Replicas, Timeout: s.Cluster.NodeTimeout}
+	if isSlowMotion(s.Settings) { // Redis 7.0 and later need this for DEBUG SLEEP.
+		o.server = append(slices.Clip(o.server), "--enable-debug-command", "local")
+	}
+	c, err := newCluster(ctx, o, shape.Table(), dir)
+	all := newClients(c, s.Settings)
+	for i := 0; i < len(c.servers) && err == nil; i++ { // Only failovers are measured from the log.
+		_, err = c.servers[i].doWithRetry(ctx, "CONFIG SET loglevel warning")
+	}
+	for i := 0; i < c.Primaries && err == nil; i++ {
+		err = s.fill(all, i)
+	}
+	if all.slowMotion && err == nil {
+		all.overshoot, err = c.measureOvershoot(s.costs.Commands[wire.GET].Base)
+	}
+	return all, err
 }
 
 // measureSetup runs a scenario once and appends its throughput and P99 to mitigations.csv.
@@ -61,7 +101,11 @@ func measureSetup(ctx context.Context, o options, name string) error {
 	if _, err := readRows(path, header); err != nil {
 		return err
 	}
-	s, err := newSetup(name, uint64(time.Now().UnixNano()))
+	settings, err := measuredSettings(name)
+	if err != nil {
+		return err
+	}
+	s, err := newSetup(settings, uint64(time.Now().UnixNano()))
 	if err != nil {
 		return err
 	}
@@ -70,19 +114,9 @@ func measureSetup(ctx context.Context, o options, name string) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	shape := s.Cluster.Topology()
-	o.design = validation.Design{Primaries: shape.Primaries, Replicas: shape.Replicas, Timeout: s.Cluster.NodeTimeout}
-	o.server = append(slices.Clip(o.server), "--enable-debug-command", "local") // Redis 7.0 and later need this for DEBUG SLEEP
-	c, err := newCluster(ctx, o, dir)
-	defer c.stop()
+	all, err := s.start(ctx, o, dir)
+	defer all.stop()
 	if err != nil {
-		return err
-	}
-	all := newClients(c, s.Settings)
-	if err := s.fill(c); err != nil {
-		return err
-	}
-	if all.overshoot, err = c.measureOvershoot(s.costs.Commands[wire.GET].Base); err != nil {
 		return err
 	}
 	if err := s.run(ctx, all); err != nil {
@@ -97,21 +131,24 @@ func measureSetup(ctx context.Context, o options, name string) error {
 	return appendRow(path, header, row)
 }
 
-// fill creates every key of every workload.
-func (s *setup) fill(c *cluster) error {
-	owners, cache := slots.Even(c.Primaries), workloads.NewCache()
-	for i := range s.Workloads {
-		w, err := workloads.Build(s.Workloads[i].Spec, s.Cluster.Primaries, cache)
-		if err != nil {
-			return err
-		}
+// fill creates the keys of every workload that belong to a primary, and waits for its replicas.
+func (s *setup) fill(all *clients, primary int) error {
+	conn, err := all.dial(primary)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	var commands [][]string
+	for _, w := range s.traffic {
 		for key, slot := range w.Keys().Slots {
-			if _, err := c.servers[owners[slot]].do("SET " + w.Keys().Name(key) + " 0"); err != nil {
-				return err
+			if int(all.owners[slot]) == primary {
+				commands = append(commands, w.data.fill(w.Keys().Name(key))...)
 			}
 		}
 	}
-	return nil
+	p := pipeline{conn: conn, replies: conn.replies}
+	_, err = p.do(append(commands, []string{"WAIT", strconv.Itoa(all.Replicas), fmt.Sprint(setupTimeout.Milliseconds())})...)
+	return err
 }
 
 // measureOvershoot returns the mean time by which DEBUG SLEEP exceeds the requested
@@ -138,18 +175,10 @@ func (c *cluster) measureOvershoot(hold time.Duration) (time.Duration, error) {
 // run generates the load, applies the scenario's events, and waits for the run to end.
 func (s *setup) run(ctx context.Context, all *clients) error {
 	var wg sync.WaitGroup
-	cache, start := workloads.NewCache(), time.Now().Add(time.Second)
+	start := time.Now().Add(time.Second)
 	ctx, stop := context.WithDeadline(ctx, start.Add(s.Warmup+s.Duration))
 	defer stop()
-	for i := range s.Workloads {
-		w, err := workloads.Build(s.Workloads[i].Spec, s.Cluster.Primaries, cache)
-		if err != nil {
-			return err
-		}
-		for _, load := range w.Loads(s.seed, i*workloads.MaxLoads, 0) {
-			wg.Go(func() { s.runLoad(ctx, all, w.Keys(), &load, start) })
-		}
-	}
+	wg.Go(func() { s.play(ctx, all, start) })
 	var err error
 	for _, e := range s.Events {
 		sleepUntil(start.Add(time.Duration(e.When.At)))
@@ -167,6 +196,18 @@ func (s *setup) run(ctx context.Context, all *clients) error {
 	return err
 }
 
+// play sends the operations of every workload from the given time on, and waits for all of them
+// to finish.
+func (s *setup) play(ctx context.Context, all *clients, start time.Time) {
+	var wg sync.WaitGroup
+	for i, w := range s.traffic {
+		for _, load := range w.Loads(s.seed, i*workloads.MaxLoads, 0) {
+			wg.Go(func() { s.runLoad(ctx, all, w, &load, start) })
+		}
+	}
+	wg.Wait()
+}
+
 // sleepUntil sleeps until the given time, more precisely than time.Sleep.
 func sleepUntil(until time.Time) {
 	if d := time.Until(until); d > 0 {
@@ -177,7 +218,7 @@ func sleepUntil(until time.Time) {
 
 // runLoad starts each operation of a load at its arrival time, and waits for all of them to
 // finish.
-func (s *setup) runLoad(ctx context.Context, all *clients, keys *workloads.Keys, load *workloads.Load, start time.Time) {
+func (s *setup) runLoad(ctx context.Context, all *clients, w *workload, load *workloads.Load, start time.Time) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	for n := uint64(0); ctx.Err() == nil; n++ {
@@ -194,11 +235,11 @@ func (s *setup) runLoad(ctx context.Context, all *clients, keys *workloads.Keys,
 		p, due := all.processes[rand.IntN(len(all.processes))], start.Add(time.Duration(at))
 		sleepUntil(due)
 		wg.Go(func() {
-			err := p.runOperation(ctx, s.commands(&op, refs, keys), !op.Command.Writes())
+			err := p.runOperation(ctx, w.settings, &op, w.commands(&op, refs, s.costs.Commands[op.Command], n))
 			s.Lock()
 			defer s.Unlock()
 			if now := time.Now(); err != nil && ctx.Err() == nil {
-				s.failed++
+				s.failed, s.lastErr = s.failed+1, err
 			} else if err == nil && now.After(start.Add(s.Warmup)) && now.Before(start.Add(s.Warmup+s.Duration)) {
 				s.latencies = append(s.latencies, now.Sub(due))
 			}
@@ -206,31 +247,9 @@ func (s *setup) runLoad(ctx context.Context, all *clients, keys *workloads.Keys,
 	}
 }
 
-// commands splits an operation into one command per slot or, for single-key commands, one
-// per key.
-func (s *setup) commands(op *wire.Op, refs []wire.KeyRef, keys *workloads.Keys) (cmds []command) {
-	cost := s.costs.Commands[op.Command]
-	bySlot := map[slots.Slot]int{}
-	for _, ref := range refs {
-		name := keys.Name(int(ref.Key))
-		if i, known := bySlot[ref.Slot]; known && op.Command.IsMultiKey() {
-			cmds[i].text += " " + name
-			cmds[i].hold += cost.Key
-			continue
-		}
-		bySlot[ref.Slot] = len(cmds)
-		text := op.Command.String() + " " + name
-		if op.Command == wire.SET {
-			text += " 0"
-		}
-		cmds = append(cmds, command{text: text, key: name, hold: cost.Base})
-	}
-	return cmds
-}
-
 // migrateSlot moves a slot to another server the way redis-cli does, ten keys at a time.
 func (c *cluster) migrateSlot(slot int, to *server) error {
-	from := c.servers[slots.Even(c.Primaries)[slot]]
+	from := c.servers[c.owners[slot]]
 	if _, err := to.do(fmt.Sprintf("CLUSTER SETSLOT %d IMPORTING %s", slot, from.id)); err != nil {
 		return err
 	}

@@ -119,6 +119,27 @@ func (s *server) exchange(command string) (string, error) {
 	return reply, nil
 }
 
+// appendCommand appends a command to request, encoded as a client library does.
+func appendCommand(request []byte, args ...string) []byte {
+	request = fmt.Appendf(request, "*%d\r\n", len(args))
+	for _, arg := range args {
+		request = fmt.Appendf(request, "$%d\r\n%s\r\n", len(arg), arg)
+	}
+	return request
+}
+
+// mainThreadCPU returns the CPU time of a server's main thread in seconds, given its reply to
+// INFO cpu.
+func mainThreadCPU(info string) (seconds float64) {
+	for line := range strings.Lines(info) {
+		if _, value, ok := strings.Cut(line, "_main_thread:"); ok {
+			part, _ := strconv.ParseFloat(strings.TrimSpace(value), 64)
+			seconds += part
+		}
+	}
+	return seconds
+}
+
 // readReply reads one RESP reply. The elements of an array are joined with spaces.
 func readReply(from *bufio.Reader) (string, error) {
 	line, err := from.ReadString('\n')

@@ -20,6 +20,7 @@ import (
 
 	"hotslot/internal/outdir"
 	"hotslot/internal/validation"
+	"hotslot/sim/slots"
 )
 
 // measure runs the selected mitigation scenarios, or else one session of failover trials.
@@ -44,7 +45,7 @@ func measure(ctx context.Context, o options) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	c, err := newCluster(ctx, o, dir)
+	c, err := newCluster(ctx, o, slots.Even(o.design.Primaries), dir)
 	defer c.stop()
 	if err == nil {
 		err = c.poll(ctx, nil, validation.SettleTime)
