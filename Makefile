@@ -8,7 +8,7 @@ ACTIONLINT ?= $(call tool,actionlint,github.com/rhysd/actionlint/cmd/actionlint@
 
 FUZZTIME ?= 5m
 
-.PHONY: help build test test-slow race lint generate scenarios scoreboard determinism page-test fuzz bench pgo snapshot e2e module-path
+.PHONY: help build test test-slow race lint generate scenarios scoreboard advice-check determinism page-test fuzz bench pgo snapshot e2e module-path
 
 help: ## List the targets
 	@sed -nE 's/^([a-z0-9-]+):.*## /\1\t/p' Makefile | expand -t 14
@@ -38,6 +38,9 @@ scenarios: build ## Check the thresholds of every shipped scenario
 
 scoreboard: ## Score the answers to generated faults, as in: make scoreboard FLAGS='-seeds 1000 -shrink 3'
 	go run ./internal/cmd/faults $(FLAGS)
+
+advice-check: ## Compare advice with real servers (needs redis-server), as in: make advice-check FLAGS='-config advice/hot-*'
+	go run ./internal/cmd/measure -config advice $(FLAGS)
 
 determinism: build ## Compare results on amd64, arm64 and wasm (needs QEMU and Node)
 	.ci/check-determinism ./simulate

@@ -24,7 +24,7 @@
 // the situations directory, and compares the change in the busiest node's CPU time with the
 // prediction. It fails if they disagree. Here the load generator needs real-time priority too.
 //
-//	chrt -f 10 make advice-check
+//	chrt -f 10 make advice-check FLAGS='-with "chrt -f 20"'
 //
 // Servers that have to wait for the CPU fire their timers late. Keep the machine idle
 // while measuring and, as root, give the servers real-time priority with
