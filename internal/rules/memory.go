@@ -230,14 +230,19 @@ func (p *pass) reportBuffers(reason phrase) *finding {
 	return nil
 }
 
-// buffersHoldMessages reports whether published messages cause more output than large replies do.
+// buffersHoldMessages reports whether published messages cause more output than replies do. Small
+// replies do not count if a subscriber is slow, since its messages stay in the buffers for far longer.
 func (p *pass) buffersHoldMessages() bool {
 	if p.s.PubSub == nil {
 		return false
 	}
+	slow := false
+	for i := range p.Workloads() {
+		slow = slow || p.audience(i).SlowSubscribers > 0
+	}
 	var messages, replies float64
 	for i := range p.cl.Nodes {
-		replies += total(p.Work(i), func(w *work) bool { return w.Out >= bigValue }, replyBytes)
+		replies += total(p.Work(i), func(w *work) bool { return w.Out >= bigValue || !slow }, replyBytes)
 		messages += total(p.Work(i), func(w *work) bool { return w.Workload >= 0 && w.Command.Publishes() }, func(w *work) float64 {
 			return float64(w.Count * float64(w.In*int64(p.audience(w.Workload).Subscribers)))
 		})
