@@ -29,7 +29,6 @@ var checks = map[string]faults.Check{
 	"diagnosis":      faults.CheckDiagnosis,
 	"verdict":        faults.CheckVerdict,
 	"advice":         faults.CheckAdvice,
-	"fix":            faults.CheckFix,
 	"import":         faults.CheckImport,
 	"partial-import": faults.CheckPartialImport,
 	"cure":           faults.CheckCure,

@@ -13,15 +13,26 @@ import (
 	"hotslot/result"
 )
 
-// CheckAdvice is a [Check] of whether advice that is said to work does. It pastes the first
-// suggestion into the file, and runs it three times as long with new seeds. The suggestion must then
-// meet the SLO and complete as much useful work as the original was asked for.
+// NoFixFound is the [Grade.Miss] of [CheckAdvice] if nothing is said to work although the case's own
+// cure does.
+const NoFixFound = "finds no fix"
+
+// CheckAdvice is a [Check] of the first suggestion. If that is said to work, CheckAdvice pastes it
+// into the file, and runs it three times as long with new seeds. It must then meet the SLO and
+// complete as much useful work as the original was asked for.
 func CheckAdvice(ctx context.Context, c *Case) (Grade, error) {
 	a, fix, err := advise(ctx, c)
-	if err != nil || fix == nil {
-		return Grade{Skipped: true}, err
+	if err != nil {
+		return Grade{}, err
 	}
 	g := Grade{Answer: summarize(a)}
+	if fix == nil {
+		curable, err := c.CureWorks(ctx)
+		if g.Skipped = !curable; curable {
+			g.Miss = NoFixFound
+		}
+		return g, err
+	}
 	s, err := scenario.Parse("case.toml", []byte(c.Text), scenario.Options{})
 	if err != nil {
 		return g, err
@@ -54,23 +65,6 @@ func losesWork(fixed, today *result.Strategy) bool {
 		}
 		return w.Work/w.Throughput*w.Offered < 0.9*was.Work/was.Throughput*was.Offered
 	})
-}
-
-// CheckFix is a [Check] of whether the advice includes a fix that works, if the case has a cure that
-// does.
-func CheckFix(ctx context.Context, c *Case) (Grade, error) {
-	if curable, err := c.CureWorks(ctx); err != nil || !curable {
-		return Grade{Skipped: true}, err
-	}
-	a, fix, err := advise(ctx, c)
-	if err != nil {
-		return Grade{}, err
-	}
-	g := Grade{Answer: summarize(a)}
-	if fix == nil {
-		g.Miss = "finds no fix"
-	}
-	return g, nil
 }
 
 // advise returns the advice for a case, and its first suggestion if that is said to work.
