@@ -36,16 +36,8 @@ type Simulator func(context.Context, *scenario.Scenario) (*result.Result, error)
 
 // findOne is [Find] for one case of the unknown inputs.
 func findOne(ctx context.Context, read Reader, strategy string, simulate Simulator) (*result.Advice, error) {
-	var chosen []string
-	if strategy != "" {
-		chosen = []string{strategy}
-	}
-	selected, err := read(scenario.Options{Strategies: chosen})
-	if err != nil {
-		return nil, err
-	}
-	a := &advisor{ctx: ctx, read: read, simulate: simulate, declared: selected.Declared}
-	if err := a.findProblem(selected); err != nil {
+	a := &advisor{ctx: ctx, read: read, simulate: simulate}
+	if err := a.findProblem(strategy); err != nil {
 		if errors.Is(err, ErrNoProblem) {
 			return &result.Advice{Schema: result.AdviceSchema, Result: a.result}, err
 		}
@@ -77,10 +69,19 @@ type advisor struct {
 	invalid  []string             // see [result.Advice.Invalid]
 }
 
-// findProblem runs the strategies one at a time, baseline first, and selects the first that has
-// a problem. If there is none, it selects the baseline, and returns ErrNoProblem unless its
-// clients notice something that could be improved.
-func (a *advisor) findProblem(selected *scenario.Scenario) error {
+// findProblem runs the named strategy, or else all of them one at a time, baseline first, and
+// selects the first that has a problem. If there is none, it selects the baseline, and returns
+// ErrNoProblem unless its clients notice something that could be improved.
+func (a *advisor) findProblem(strategy string) error {
+	var chosen []string
+	if strategy != "" {
+		chosen = []string{strategy}
+	}
+	selected, err := a.read(scenario.Options{Strategies: chosen})
+	if err != nil {
+		return err
+	}
+	a.declared = selected.Declared
 	first := selected.Baseline()
 	for _, st := range slices.Concat(selected.Strategies[first:first+1], selected.Strategies[:first], selected.Strategies[first+1:]) {
 		c := &Candidate{Name: st.Name, inherited: patchOf(st.Changes)}

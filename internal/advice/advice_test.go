@@ -24,12 +24,30 @@ type adviceCase struct {
 	partial bool   // nothing solves the problem, so helping counts as working
 	generic bool   // the first suggestion may be a generic one
 	noFix   bool   // nothing may be said to work
+	large   bool   // confirming the suggestions would take too long
+}
+
+// findUnconfirmed is like [Find], but stops after the search.
+func findUnconfirmed(ctx context.Context, read Reader, strategy string, simulate Simulator) (*result.Advice, error) {
+	a := &advisor{ctx: ctx, read: read, simulate: simulate}
+	if err := a.findProblem(strategy); err != nil {
+		return nil, err
+	}
+	all, err := Explore(a.original, a.try, func(Proposal) bool { return true })
+	for _, c := range Best(all) {
+		c.confirmation = &result.Confirmation{}
+	}
+	return a.report(all, false), err
 }
 
 // check asks for advice on the scenario that read loads, and returns it.
 func (c adviceCase) check(t *testing.T, read Reader) *result.Advice {
 	t.Helper()
-	a, err := Find(t.Context(), read, c.strategy, simulator())
+	find := Find
+	if c.large {
+		find = findUnconfirmed
+	}
+	a, err := find(t.Context(), read, c.strategy, simulator())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -128,7 +128,7 @@ var keyMitigations = []mitigation{{
 }, {
 	name:     "replica-reads",
 	fixes:    causes{rules.HotKey, rules.Load, rules.Imbalance},
-	eases:    causes{rules.HotSlot, rules.Burst, rules.SlowCommand, rules.BigValues, rules.Bandwidth, rules.BandwidthCredits},
+	eases:    causes{rules.HotSlot, rules.Burst, rules.SlowCommand, rules.BigValues, rules.Bandwidth, rules.BandwidthCredits, rules.Replication},
 	when:     "the busy workload is read-heavy, and some nodes of its shards serve no reads",
 	change:   "spread reads over the primary and the replicas of each shard",
 	tradeOff: "a read can miss a recent write; " + staleCaveat,

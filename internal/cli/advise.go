@@ -105,10 +105,9 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	open := slices.IndexFunc(a.Result.Thresholds,
 		func(t result.Threshold) bool { return t.AtLeast })
 	switch {
-	case !errors.Is(err, advice.ErrNoProblem):
-	case open >= 0:
+	case open >= 0 && len(a.Recommended()) == 0:
 		m.warn("%s: the run ends before %s can be evaluated. Increase the duration", file, a.Result.Thresholds[open].Expr)
-	default:
+	case errors.Is(err, advice.ErrNoProblem):
 		m.warn("%s: %v. To set a stricter target, add one such as --slo 'p99 < 1ms'. To find the headroom, run: %s",
 			file, err, commandLine(append([]string{"capacity", quote.FileArg(file)}, f.given("strategy", "slo", "set")...)...))
 	}

@@ -50,6 +50,8 @@ func CheckAdvice(ctx context.Context, c *Case) (Grade, error) {
 			g.Miss = "fails operations when rerun"
 		case losesWork(fixed, today):
 			g.Miss = "does less useful work"
+		case !c.MeetsSLO(fixed):
+			g.Answer = "(misses an SLO that the file does not state) " + summarize(a)
 		}
 	}
 	return g, nil
