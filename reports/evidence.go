@@ -72,7 +72,7 @@ func unknownLines(in result.Input) []doc.Line {
 func describeAnswer(a result.Answer) string {
 	switch {
 	case a.MaxLoad > 0:
-		return a.Strategy + " handles " + text.Ratio(a.MaxLoad) + "x the load"
+		return fmt.Sprintf("%s handles %sx the load, limited by %s", a.Strategy, text.Ratio(a.MaxLoad), cmp.Or(a.Title, "its SLO"))
 	case a.RequiredValue > 0:
 		return fmt.Sprintf("%s needs %d", a.Strategy, a.RequiredValue)
 	case a.Outcome == "":
@@ -81,7 +81,7 @@ func describeAnswer(a result.Answer) string {
 		return "the problem is " + cmp.Or(a.Title, "unexplained")
 	case a.Outcome == result.NoProblem:
 		return "there is no problem"
-	case a.Outcome == result.Works && a.Changes != nil:
+	case a.Outcome == result.Works && len(a.Changes) > 0:
 		return "to fix it, " + strings.Join(a.Changes, ", and ")
 	case a.Outcome == result.Works:
 		return a.Strategy + " works"

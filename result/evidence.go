@@ -57,14 +57,14 @@ type Input struct {
 type Case struct {
 	Name    string   `json:"name" toml:"name" about:"clause that describes the case, such as \"one key gets that load\""`
 	Set     []string `json:"set,omitempty" toml:"set" about:"settings that make the scenario this case, as path=value; strategies apply on top of them"`
-	Answers []Answer `json:"answers,omitempty"` // nil if the case was not simulated
+	Answers []Answer `json:"answers,omitempty"` // empty if the case was not simulated
 }
 
 // An Answer is what a command concludes about one strategy in one [Case].
 type Answer struct {
 	Strategy      string   `json:"strategy"`
 	Outcome       Outcome  `json:"outcome,omitzero"`
-	Cause         Rule     `json:"cause,omitzero"`          // only if Outcome is HasProblem
+	Cause         Rule     `json:"cause,omitzero"`          // of the problem or, in a capacity search, of the first bottleneck
 	Title         string   `json:"title,omitzero"`          // of the cause, as in [Diagnostic]
 	Changes       []string `json:"changes,omitempty"`       // only for a mitigation; see [Mitigation.Changes]
 	MaxLoad       float64  `json:"max_load,omitzero"`       // from a capacity search, as a multiple of the scenario's load
@@ -77,10 +77,13 @@ type Symptom struct {
 	Message string `json:"message" toml:"message" about:"what was observed"`
 }
 
-// Answers returns the outcome of each strategy that ran.
+// Answers returns the outcome of each strategy, except for those whose reference has no problem to solve.
 func (r *Result) Answers() (all []Answer) {
 	for i := range r.Strategies {
 		s := &r.Strategies[i]
+		if slices.ContainsFunc(all, func(ref Answer) bool { return ref.Strategy == s.Diagnosis.Reference && ref.Outcome == NoProblem }) {
+			continue
+		}
 		a := Answer{Strategy: s.Name, Outcome: s.Diagnosis.Outcome}
 		if cause := s.Cause(); cause != nil && a.Outcome == HasProblem {
 			a.Cause, a.Title = cause.Rule, cause.Title
@@ -96,6 +99,9 @@ func (c *Capacity) Answers() (all []Answer) {
 		a := Answer{Strategy: s.Name, RequiredValue: s.RequiredValue}
 		if c.Vary == "" {
 			a.MaxLoad = float64(s.Factor[0])
+		}
+		if beyond := s.Limit.Strategy; beyond != nil && beyond.Cause() != nil {
+			a.Cause, a.Title = beyond.Cause().Rule, beyond.Cause().Title
 		}
 		all = append(all, a)
 	}
@@ -123,7 +129,7 @@ func (e *Evidence) AskEachCase(asWritten []Answer, ask func(set []string) ([]Ans
 }
 
 // IsAnswered reports whether the input has cases and they have been simulated.
-func (in Input) IsAnswered() bool { return len(in.Cases) > 0 && in.Cases[0].Answers != nil }
+func (in Input) IsAnswered() bool { return len(in.Cases) > 0 && len(in.Cases[0].Answers) > 0 }
 
 // Matters reports whether the input's cases lead to different answers. Capacities within 20% of each
 // other count as the same.

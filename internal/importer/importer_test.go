@@ -47,7 +47,18 @@ func output(t *testing.T, text string, calibrate bool) string {
 	if err != nil || !isValidScenario(d.String()) {
 		t.Fatalf("invalid scenario: %v\n%s", err, d)
 	}
+	checkCases(t, d)
 	return strings.Join(e.Notes, "\n") + "\n" + reportText(report, "") + d.String() + latency
+}
+
+// checkCases checks that the scenario is valid in every case of its unknown inputs.
+func checkCases(t *testing.T, d *Draft) {
+	t.Helper()
+	for _, c := range d.assessKeys().cases {
+		if _, err := scenario.Parse("imported.toml", []byte(d.String()), scenario.Options{Assume: c.Set}); err != nil {
+			t.Fatalf("if %s: %v\n%s", c.Name, err, d)
+		}
+	}
 }
 
 // wantMatches checks that text matches each pattern, ignoring differences in white space.

@@ -220,7 +220,7 @@ func (l *Load) inferScriptCalls(perScript map[string]float64) {
 	const minCallUsec = 0.4 // the overhead of redis.call
 	var candidates []string
 	var rest Calls
-	unspent := scripts.Usec
+	unspent, all := scripts.Usec, l.Rate()
 	for _, name := range l.names() {
 		c := l.Calls[name]
 		times := math.Round(c.Calls / scripts.Calls)
@@ -232,7 +232,7 @@ func (l *Load) inferScriptCalls(perScript map[string]float64) {
 			unspent -= c.Usec
 		case perScript != nil && c.Usec < unspent && perScript[name] > 0.01:
 			share := min(1, perScript[name]*scripts.Calls/c.Calls)
-			l.ambiguousShare += share * c.Calls / l.Rate()
+			l.ambiguousShare += share * c.Calls / all
 			l.move(name, share, inScript)
 		case perScript == nil:
 			candidates, rest = append(candidates, name), rest.plus(c)

@@ -201,6 +201,11 @@ func TestReadLive(t *testing.T) {
 		if len(e.Pings) != 1 || len(e.Notes) > 0 || !isValidScenario(text) || strings.Contains(text, password) {
 			t.Errorf("pings %v, notes %q, scenario:\n%s", e.Pings, e.Notes, text)
 		}
+		for _, n := range e.measuredNodes() {
+			if len(n.Samples) != 2 || strings.LastIndex(announced, "MONITOR") > strings.Index(announced, "INFO ALL") {
+				t.Errorf("want two samples of %s, both after MONITOR, got:\n%s", n.Address(), announced)
+			}
+		}
 		if opts.Monitor == 0 && (strings.Contains(announced, "MONITOR") || strings.Count(announced, "AUTH") != len(nodes)) {
 			t.Errorf("want one connection per node and no MONITOR, got:\n%s", announced)
 		}

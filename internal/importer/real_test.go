@@ -87,6 +87,7 @@ func TestRealDumps(t *testing.T) {
 					t.Errorf("the scenario does not reproduce %+v", n)
 				}
 			}
+			checkCases(t, r.draft)
 			wantMatches(t, reportText(r, "")+r.draft.String(), append(want, fits)...)
 		})
 	}

@@ -3,6 +3,7 @@ package importer
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -114,25 +115,23 @@ func (d *Draft) blockingCommands(o *observations) {
 		minBusyUsec  = 1000    // per second
 		minStallUsec = 100_000 // a stall this long matters however rare it is
 	)
-	listed := 0
-	for _, entry := range d.Evidence.ledger() {
-		var worst Calls
-		var n *Node
-		for _, other := range d.Evidence.measuredNodes() {
-			for _, own := range other.Load.entries() {
-				if own.name == entry.name && own.treatment == entry.treatment && own.Mean() >= blockingUsec && own.Usec > worst.Usec {
-					n, worst = other, own.Calls
-				}
+	worstOf, nodes, listed := map[string]ledgerEntry{}, map[string]*Node{}, 0
+	for _, n := range d.Evidence.measuredNodes() {
+		for _, entry := range n.Load.entries() {
+			if entry.Mean() >= blockingUsec && entry.Usec > worstOf[entry.name].Usec && (entry.isClientLoad() || entry.treatment == inTransaction) {
+				worstOf[entry.name], nodes[entry.name] = entry, n
 			}
 		}
-		if n == nil || listed == maxListed || !entry.isClientLoad() && entry.treatment != inTransaction {
-			continue
-		}
+	}
+	for _, entry := range slices.SortedFunc(maps.Values(worstOf), func(a, b ledgerEntry) int {
+		return cmp.Or(cmp.Compare(b.Usec, a.Usec), cmp.Compare(a.name, b.name))
+	}) {
+		n, worst := nodes[entry.name], entry.Calls
 		minUsec, often := float64(minBusyUsec), fmt.Sprintf(", %s, which is %s of the time", formatFrequency(worst.Calls), text.Percent(min(1, worst.Usec/1e6)))
 		if n.Load.period == untimed { // without rates, go by the share of the execution time
 			minUsec, often = n.Load.usec()/100, " ("+text.Plural(int64(math.Round(worst.Calls*n.Load.Seconds)), "call")+")"
 		}
-		if worst.Usec < minUsec && worst.Mean() < minStallUsec {
+		if worst.Usec < minUsec && worst.Mean() < minStallUsec || listed == maxListed {
 			continue
 		}
 		severity, what := fact, strings.ToUpper(entry.name)

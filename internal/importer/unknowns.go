@@ -30,6 +30,8 @@ func (d *Draft) assessKeys() assessment {
 		a.basis, a.detail = unknown, "all keys are assumed to be equally popular"
 	case unexplained != nil:
 		return d.assessExcess(unexplained)
+	case slices.ContainsFunc(e.Recordings, func(t *Recording) bool { return isFarFrom(t.meanWeight(), t.weight) }):
+		a.detail = "from a recording with less than half or more than twice the rate that INFO shows"
 	case e.hasSufficientRecording() && e.CoversAllPrimaries():
 		a.basis, a.detail, a.remedy = measured, "from the recorded keys", ""
 	case e.hasSufficientRecording():

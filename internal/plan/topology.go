@@ -77,7 +77,7 @@ func NewTopology(ctx context.Context, in Input) (*Topology, error) {
 	t.loadErr = errNoLoad
 	if in.Scenario != nil && in.Load == nil {
 		t.evidence = in.Scenario.Basis.Evidence
-		if i := slices.IndexFunc(t.evidence.Inputs, func(in result.Input) bool { return in.Cases != nil }); i >= 0 {
+		if i := slices.IndexFunc(t.evidence.Inputs, func(in result.Input) bool { return len(in.Cases) > 0 }); i >= 0 {
 			unknown := t.evidence.Inputs[i]
 			t.loadErr = fmt.Errorf("%s: the load on each slot is a guess: %s. To find out, %s", in.Scenario.File, unknown.Detail, unknown.Remedy)
 			return t, nil
