@@ -187,7 +187,8 @@ var keyMitigations = []mitigation{{
 	apply: eachCulprit(func(p *problem) edit {
 		w, interval := p.culprit, roundDuration(p.scaled(0.01, 10))
 		increments := w.Kind == "counter" && readShare(w) < 0.5 || shareOf(w, named("incr incrby")) > 0.5
-		return p.onCulprit(set("flush_interval", interval)).onlyIf(increments && w.FlushInterval == 0 && w.QueueRate == 0 && w.WaitReplicas == 0).
+		isPaced := w.Workers == 0 || w.ThinkTime.Mean() > 0
+		return p.onCulprit(set("flush_interval", interval)).onlyIf(increments && isPaced && w.FlushInterval == 0 && w.QueueRate == 0 && w.WaitReplicas == 0).
 			describe("add up increments in each client process, and send the total every %s", inWords(interval))
 	}),
 }, {
