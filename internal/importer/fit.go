@@ -70,7 +70,7 @@ func (d *Draft) compareNodes(sim *result.Strategy) (all []result.NodeFit) {
 	for i, n := range d.Evidence.Nodes {
 		fit := result.NodeFit{Node: d.simulatorName(i), Address: d.label(n)}
 		if l := n.Load; d.isCurrent(l) {
-			if fit.CPU, fit.Ops = l.CPU, l.Rate(); l.countsReads && !n.Replica {
+			if fit.CPU, fit.Ops = l.CPU, l.Rate(); l.countsReads && l.Requests > 0 && !n.Replica {
 				fit.PerRead = l.Rate() / l.Requests
 			}
 		}

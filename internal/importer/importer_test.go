@@ -98,7 +98,7 @@ func TestSingleFiles(t *testing.T) {
 		"module-as-get": {`custom_writes = \{ "json.set" = "40us"`, `"json.set" = 0\.6`, "SLOW COMMAND FT.SEARCH .* 45 ms",
 			"not built in", fits},
 		"monitor-few-lines": {"LOAD unknown: 3 commands in 80 µs", "HOT SLOT unknown", "!HOT KEY"},
-		"plain-info":        {`LOAD 12\.0k`, "14,500", "at 45% CPU", "commands unknown", `!mix = \{ get`},
+		"plain-info":        {`LOAD 12\.0k`, "14,500", "at 45% CPU", "peak load unknown", "commands unknown", `!mix = \{ get`},
 		"publish-left-out":  {`LOAD 10\.0k`, `publish = 0\.9`, fits},
 		"replicas-in-info":  {"replicas = 2 "},
 		"scan-drops-llen":   {`LOAD 20\.5k`, "LLEN 98%", fits},

@@ -159,7 +159,7 @@ func TestAdviceOnRealDumps(t *testing.T) {
 			"DEPENDS Unknown key skew: 127.0.0.1:7411", "If one key gets that load: the problem is a hot key",
 			"If keys in many slots get it: the problem is uneven load", "redis-cli monitor", "!TRY [^ ]*primaries", "!PROBLEM [^.]*unknown-key"}},
 		{"leaderboard", "node.costs.speed=0.025 capacity.slo=['p99<200ms'] duration=3s", []string{"PROBLEM [^.]*leaderboard:global", "!shards = |DEPENDS|evict"}},
-		{"big-hash", "capacity.slo=['p99<2ms']", []string{"ESTIMATED [^.]*collection sizes", "HGETALL on the key config:flags blocks", "WORKS paged-reads"}},
+		{"big-hash", "capacity.slo=['p99.9<2ms']", []string{"ESTIMATED [^.]*collection sizes", "HGETALL on the key config:flags blocks", "WORKS (paged-reads|smaller-collections)"}},
 	} {
 		t.Run(tt.sources, func(t *testing.T) {
 			r := importReal(t, strings.Fields(tt.sources)...)
@@ -190,4 +190,11 @@ func TestVerdictsCarryEvidence(t *testing.T) {
 	} {
 		wantMatches(t, documentText(report), "BAD FIT .* 10.0.0.2:6379 was at 60% CPU", "OBSERVED .* rejected 9 connections", "GUESS Unknown key skew")
 	}
+}
+
+// A node whose calls are all left out has no commands per read.
+func TestNodeWithoutSimulatedCalls(t *testing.T) {
+	admin := nodeActivity{cpu: 0.3, commands: map[string]Calls{"cluster": {500, 400}}, extra: "role:master\n"}
+	wantMatches(t, output(t, member("1", "", "0-8191")+member("2", "", "8192-16383")+"10.0.0.1:6379> info all\n"+busyCache.samples(6379)+
+		"10.0.0.2:6379> info all\n"+strings.ReplaceAll(admin.samples(6379), "run_id:", "run_id:b"), false), "TOPOLOGY QUERIES", "!NaN")
 }

@@ -125,6 +125,8 @@ func (d *Draft) assessOthers() (all []assessment) {
 	add(d.conflicts != nil, "state", unknown, "the sources conflict, as "+strings.Join(d.conflicts, "; "), "collect all output at the same time")
 	add(omissions != nil, "work", unknown, "the scenario leaves out "+strings.Join(omissions, ". It also leaves out "), "")
 	add(d.errorRate > maxErrorRate, "errors", unknown, text.Percent(d.errorRate)+" of the simulated operations fail, but the real ones may not", "")
+	add(!d.isLoadGuessed() && !e.hasSufficientRecording() && e.anyLoad(func(l *Load) bool { return l.period == sinceStartup }),
+		"peak load", unknown, "the scenario has the average since startup", collectBusy)
 	add(d.sends(wire.Command.Publishes), "subscribers", unknown, "the scenario publishes messages, but has no subscribers", "")
 	add(d.sends(wire.Command.Blocks), "consumers", unknown, "blocking commands return at once, so no job waits for a consumer", "")
 	n, bytes := e.worstLoad((*Load).bytes)
