@@ -2,6 +2,7 @@ package importer
 
 import (
 	"context"
+	"fmt"
 	"math"
 	"strings"
 	"testing"
@@ -197,4 +198,13 @@ func TestNodeWithoutSimulatedCalls(t *testing.T) {
 	admin := nodeActivity{cpu: 0.3, commands: map[string]Calls{"cluster": {500, 400}}, extra: "role:master\n"}
 	wantMatches(t, output(t, member("1", "", "0-8191")+member("2", "", "8192-16383")+"10.0.0.1:6379> info all\n"+busyCache.samples(6379)+
 		"10.0.0.2:6379> info all\n"+strings.ReplaceAll(admin.samples(6379), "run_id:", "run_id:b"), false), "TOPOLOGY QUERIES", "!NaN")
+}
+
+// CPU time since startup cannot confirm a scenario whose load is from a recording.
+func TestUncheckedFit(t *testing.T) {
+	text := busyCache.sample(6379, 90_000)
+	for i := range 1000 {
+		text += fmt.Sprintf("1790090040.%06d [0 10.0.0.9:5000] \"get\" \"user:%d\"\n", 1000*i, i)
+	}
+	wantMatches(t, output(t, text, false), `name = "fit" [^[]* basis = "unknown"`)
 }

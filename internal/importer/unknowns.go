@@ -127,6 +127,8 @@ func (d *Draft) assessOthers() (all []assessment) {
 	add(d.errorRate > maxErrorRate, "errors", unknown, text.Percent(d.errorRate)+" of the simulated operations fail, but the real ones may not", "")
 	add(!d.isLoadGuessed() && !e.hasSufficientRecording() && e.anyLoad(func(l *Load) bool { return l.period == sinceStartup }),
 		"peak load", unknown, "the scenario has the average since startup", collectBusy)
+	add(d.CostsFitted && !d.isLoadGuessed() && !d.isCurrent(e.busiestNode().Load), "fit", unknown,
+		"no source shows the CPU usage under the recorded load, so the scenario was not checked against it", collectInfo)
 	add(d.sends(wire.Command.Publishes), "subscribers", unknown, "the scenario publishes messages, but has no subscribers", "")
 	add(d.sends(wire.Command.Blocks), "consumers", unknown, "blocking commands return at once, so no job waits for a consumer", "")
 	n, bytes := e.worstLoad((*Load).bytes)
