@@ -53,6 +53,7 @@ type Config struct {
 	Placement fault.Placement
 	Events    []fault.Event
 	Dumps     []Dump
+	Outside   bool          // clients outside the simulation may send commands; see package gateway
 	Scripts   []wire.Script // see [wire.Op.Count]
 }
 
@@ -95,14 +96,17 @@ func (c *Config) usesLocalCache() bool {
 		slices.ContainsFunc(c.Workloads, func(d client.Workload) bool { return d.Buffer.Enabled() })
 }
 
+// hasEvents reports whether anything other than the workloads can act on the cluster.
+func (c *Config) hasEvents() bool { return len(c.Events) > 0 || c.Outside }
+
 // movesSlots reports whether any event can migrate slots.
 func (c *Config) movesSlots() bool {
-	return c.Topology.Distribution == slots.HashSlots && slices.ContainsFunc(c.Events, fault.Event.MovesSlots)
+	return c.Topology.Distribution == slots.HashSlots && (c.Outside || slices.ContainsFunc(c.Events, fault.Event.MovesSlots))
 }
 
 // assignsSlots reports whether any event can give a node slots without their keys.
 func (c *Config) assignsSlots() bool {
-	return slices.ContainsFunc(c.Events, func(e fault.Event) bool {
+	return c.Outside || slices.ContainsFunc(c.Events, func(e fault.Event) bool {
 		return e.Do == fault.DoClaimSlots || e.Do == fault.DoAddSlots
 	})
 }
@@ -118,7 +122,7 @@ func (c *Config) rules() versions.Rules {
 func (c *Config) span() metrics.Span {
 	from := sim.Time(c.Warmup)
 	span := metrics.NewSpan(from, from.Add(c.Duration))
-	if len(c.Events) > 0 {
+	if c.hasEvents() {
 		span = metrics.NewFineSpan(from, from.Add(c.Duration))
 	}
 	if c.StopAt > 0 {
@@ -131,7 +135,7 @@ func (c *Config) span() metrics.Span {
 func (c *Config) checkerSettings() checker.Settings {
 	return checker.Settings{Seed: c.Seed, Rules: c.rules(), Gossip: c.Gossip && c.Topology.Distribution == slots.HashSlots,
 		NodeTimeout: c.Control.NodeTimeout, ReplTimeout: c.Node.ReplTimeout, Sentinel: c.Sentinel, MigratesSlots: c.movesSlots(),
-		NoFaults: len(c.Events) == 0, PrimaryReadsOnly: c.primaryReadsOnly(), Backlog: max(c.Node.ReplBacklogSize, c.rules().Backlog)}
+		NoFaults: !c.hasEvents(), PrimaryReadsOnly: c.primaryReadsOnly(), Backlog: max(c.Node.ReplBacklogSize, c.rules().Backlog)}
 }
 
 // primaryReadsOnly reports whether every read is served by a primary that never changes,

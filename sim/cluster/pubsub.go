@@ -18,7 +18,7 @@ func (cl *Cluster) addSubscribers() {
 		Sched: cl.Sched, Net: cl.Net, Costs: &c.Costs, Meter: cl.Meter, Cluster: subscriberView{cl.System}, Seed: c.Seed,
 		Limit: c.Node.PubSubLimit, Processes: c.callerConfig().Processes,
 		Nodes: len(cl.Nodes), InitialNodes: c.Topology.InitialNodes(), Owners: c.Topology.Table(),
-		Broadcast: shared.Gossip != nil, Faults: len(c.Events) > 0,
+		Broadcast: shared.Gossip != nil, Faults: c.hasEvents(),
 	}, c.Topics)
 	shared.PubSub = cl.PubSub
 }

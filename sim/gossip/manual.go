@@ -38,15 +38,11 @@ func noManual() manualFailoverState { return manualFailoverState{end: never, rep
 func (fo *failover) Failover(now sim.Time, mode FailoverMode, f *ReplStatus, out *Out) {
 	fo.enter(now, f, out)
 	primary := fo.peer[fo.self].primary
-	switch {
-	case fo.isPrimary(fo.self):
-		fo.refuse(wire.FailoverOnPrimary, slots.None, 0)
+	if refusal := fo.CheckFailover(mode); refusal == wire.NeedsForce {
+		fo.refuse(refusal, primary, 0)
 		return
-	case primary == slots.None:
-		fo.refuse(wire.PrimaryUnknown, slots.None, 0)
-		return
-	case mode == FailoverDefault && (fo.isFailed(primary) || fo.peer[primary].linkState == linkNone):
-		fo.refuse(wire.NeedsForce, primary, 0)
+	} else if refusal != wire.Accepted {
+		fo.refuse(refusal, slots.None, 0)
 		return
 	}
 	fo.endManualFailover(wire.NoReason)
@@ -64,6 +60,19 @@ func (fo *failover) Failover(now sim.Time, mode FailoverMode, f *ReplStatus, out
 	default:
 		fo.send(primary, fo.newPacket(MFStart))
 	}
+}
+
+// CheckFailover returns the reason why the node would refuse CLUSTER FAILOVER, or wire.Accepted.
+func (fo *failover) CheckFailover(mode FailoverMode) wire.Refusal {
+	switch primary := fo.peer[fo.self].primary; {
+	case fo.isPrimary(fo.self):
+		return wire.FailoverOnPrimary
+	case primary == slots.None:
+		return wire.PrimaryUnknown
+	case mode == FailoverDefault && (fo.isFailed(primary) || fo.peer[primary].linkState == linkNone):
+		return wire.NeedsForce
+	}
+	return wire.Accepted
 }
 
 // allowManualStart lets a manual failover proceed to its election (manualFailoverCanStart).

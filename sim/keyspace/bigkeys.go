@@ -17,8 +17,7 @@ import (
 func (db *DB) HotKeys(at sim.Time, view *slots.Table, owner slots.Owner) string {
 	const maxKeys = 16 // HOTKEYS_SAMPLE
 	if db.lfu == nil {
-		return "Error: ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that " +
-			"when switching between policies at runtime LRU and LFU data will take some time to adjust.\n"
+		return "Error: " + NoLFUError + "\n"
 	}
 	type hot struct {
 		key     wire.Key

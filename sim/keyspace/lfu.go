@@ -111,6 +111,18 @@ func (db *DB) Touch(at sim.Time, key wire.Key, draw uint64, primary bool) {
 	}
 }
 
+// NoLFUError is the error of OBJECT FREQ without an LFU policy.
+const NoLFUError = "ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that " +
+	"when switching between policies at runtime LRU and LFU data will take some time to adjust."
+
+// Frequency implements OBJECT FREQ. It reports false without an LFU policy.
+func (db *DB) Frequency(at sim.Time, key wire.Key) (counter uint8, tracked bool) {
+	if db.lfu == nil {
+		return 0, false
+	}
+	return db.lfu.decayed(at, key), true
+}
+
 // MaxLFUCounter returns the highest LFU counter among the keys in the given owner's slots,
 // or 0 without an LFU policy.
 func (db *DB) MaxLFUCounter(at sim.Time, view *slots.Table, owner slots.Owner) (highest uint8) {

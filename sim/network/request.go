@@ -41,6 +41,7 @@ type endpoints struct {
 	ingress     []sim.ActorID // actor that receives each node's requests
 	client      sim.ActorID   // receives the replies addressed to any client process
 	tool        sim.ActorID   // receives the replies addressed to the operator's tools
+	outside     sim.ActorID   // receives the replies to clients outside the simulation
 	nodeSockets sim.ActorID   // receives the replies to node-to-node requests, such as RESTORE
 
 	completer  Completer
@@ -71,6 +72,9 @@ func (n *Network) SetClient(client sim.ActorID, c Completer) {
 func (n *Network) SetReplyTargets(tool, nodeSockets sim.ActorID) {
 	n.endpoints.tool, n.endpoints.nodeSockets = tool, nodeSockets
 }
+
+// SetOutside sets the actor that receives the replies to clients outside the simulation.
+func (n *Network) SetOutside(id sim.ActorID) { n.endpoints.outside = id }
 
 // RouteVia delivers the requests for node to another actor on the same host, such as
 // its I/O threads.
@@ -154,7 +158,11 @@ func (n *Network) transmitReply(depart sim.Time, ref sim.Ref, m *wire.Message, b
 
 	switch {
 	case m.Process == n.Hosts.ToolProcess():
-		n.sched.Post(arrive, n.endpoints.tool, ref)
+		tool := n.endpoints.tool
+		if m.IsOutside() {
+			tool = n.endpoints.outside
+		}
+		n.sched.Post(arrive, tool, ref)
 	case !n.Hosts.fromClient(m):
 		n.sched.Post(arrive, n.endpoints.nodeSockets, ref)
 	case closedAt == 0 && n.crashCanLose(m):

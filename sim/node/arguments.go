@@ -91,6 +91,9 @@ func (s *Shared) clientAddress(m *wire.Message) string {
 func (p *process) arguments(m *wire.Message) []string {
 	var keys []string
 	switch {
+	case m.IsOutside():
+		_, args := p.env.Outside.Describe(m)
+		return args
 	case m.Command == wire.MIGRATE:
 		order := p.env.Orders.Command(m)
 		host, port := p.env.address(sim.ActorID(order.Node))

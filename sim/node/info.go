@@ -118,6 +118,9 @@ func (n *Node) ConfigGet(patterns ...string) []any {
 		add("cluster-replica-validity-factor", g.ReplicaValidityFactor)
 		add("cluster-require-full-coverage", g.RequireFullCoverage)
 	}
+	if slices.Contains(patterns, "cluster-databases") { // valkey-cli 9 aborts a reshard without it, whatever the server's version.
+		add("cluster-databases", 1)
+	}
 	add("databases", 1)
 	add("io-threads", env.threading.threads)
 	add("maxclients", env.Net.Clients.Limit())

@@ -41,6 +41,7 @@ type Shared struct {
 	Observer Observer
 	Lists    KeyLister      // needed if there are multi-key commands
 	Orders   OrderSource    // needed if there are slot migrations
+	Outside  Outside        // needed if there are clients outside the simulation
 	Keys     *keyspace.Keys // all keys that clients use
 	Scripts  []wire.Script  // see [wire.Op.Count]
 
@@ -97,6 +98,17 @@ type OrderSource interface {
 
 	// NewConn returns an unused connection number.
 	NewConn() uint32
+}
+
+// An Outside handles the contents of the commands for which [wire.Message.IsOutside] is true.
+// It requires [Node.EnableCommandStats].
+type Outside interface {
+	// Describe returns the words of command m, and its name in INFO commandstats. The name is
+	// empty if the command is invalid.
+	Describe(m *wire.Message) (name string, args []string)
+
+	// Execute is called when a node executes m, before m has any effect.
+	Execute(at sim.Time, m *wire.Message)
 }
 
 // A payload stands in for the contents of the messages that nodes exchange.

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -19,6 +20,7 @@ type commandStats struct {
 
 	byName    map[string]*callStats // by lowercase name, such as "get" or "cluster|slots"
 	byCommand [wire.NumCommands]*callStats
+	invalid   callStats // unknown commands, which INFO does not list
 	errors    [wire.NumStatuses]uint64
 	processed uint64 // total_commands_processed
 	lookups   uint64 // keys that read commands have looked up
@@ -68,6 +70,7 @@ const (
 // replica counts the commands of its primary only if that collects statistics too.
 func (n *Node) EnableCommandStats() {
 	n.stats = &commandStats{db: &n.db, byName: map[string]*callStats{}, slowlogAbove: slowlogThreshold}
+	n.stats.invalid.latency = metrics.NewHistogram()
 	n.db.listsCommands = true
 }
 
@@ -83,6 +86,17 @@ func (s *commandStats) of(c wire.Command) *callStats {
 		s.byCommand[c] = s.named(strings.ToLower(strings.ReplaceAll(s.db.proc.env.Costs.CommandName(c), " ", "|")))
 	}
 	return s.byCommand[c]
+}
+
+// ofMessage is like of, but files an outside command under its own name instead of the one it travels as.
+func (s *commandStats) ofMessage(m *wire.Message) *callStats {
+	if !m.IsOutside() {
+		return s.of(m.Command)
+	}
+	if name, _ := s.db.proc.env.Outside.Describe(m); name != "" {
+		return s.named(name)
+	}
+	return &s.invalid
 }
 
 func (s *commandStats) count(at sim.Time, c *callStats, work time.Duration) {
@@ -108,8 +122,11 @@ func (s *commandStats) opsPerSecond(now sim.Time) uint64 {
 // recordCall counts an executed command on a node with the given number of replicas. Like Redis,
 // it counts the commands inside a script or transaction both on their own and as part of m.
 func (s *commandStats) recordCall(at sim.Time, m *wire.Message, replicas int) {
+	if m.IsOutside() {
+		s.db.proc.env.Outside.Execute(at, m)
+	}
 	s.usesPrivateConns = s.usesPrivateConns || m.Conn == 0
-	if m.Flags&wire.FlagAsking != 0 {
+	if m.Flags&wire.FlagAsking != 0 && !m.IsOutside() {
 		s.count(at, s.named("asking"), 0)
 	}
 	if m.Command == wire.EXEC {
@@ -137,7 +154,7 @@ func (s *commandStats) recordCall(at sim.Time, m *wire.Message, replicas int) {
 }
 
 func (s *commandStats) countExecution(at sim.Time, m *wire.Message, work time.Duration) {
-	s.count(at, s.of(m.Command), work)
+	s.count(at, s.ofMessage(m), work)
 	if m.Command.HasKeys() && !m.Command.Writes() {
 		s.lookups += uint64(m.Keys)
 	}
@@ -154,7 +171,7 @@ func (s *commandStats) recordReplicated(at sim.Time, e replication.Effect) {
 // recordRejection counts a rejected command. It does nothing if s is nil.
 func (s *commandStats) recordRejection(m *wire.Message) {
 	if s != nil {
-		s.of(m.Command).rejected++
+		s.ofMessage(m).rejected++
 		s.errors[m.Status]++
 	}
 }
@@ -167,7 +184,7 @@ func (s *commandStats) extendCall(at sim.Time, m *wire.Message, extra time.Durat
 	}
 	s.of(m.Command).work += extra
 	s.slots[m.Slot].work += extra
-	if s.isSlow(m.ExecTime - extra) { // Replace the entry that recordCall added.
+	if s.isSlow(m.ExecTime-extra) && len(s.slowlog) > 0 { // Replace the entry that recordCall added.
 		s.slowlog = s.slowlog[:len(s.slowlog)-1]
 		s.nextSlowlogID--
 	}
@@ -198,6 +215,30 @@ func (n *Node) Slowlog(count int) []any {
 			break
 		}
 		reply = append(reply, []any{e.id, n.env.unixMicros(e.at) / 1e6, e.took.Microseconds(), e.args, e.client, ""})
+	}
+	return reply
+}
+
+// ResetSlowlog implements SLOWLOG RESET.
+func (n *Node) ResetSlowlog() { n.stats.slowlog = nil }
+
+// SetSlowlogThreshold sets slowlog-log-slower-than. A negative value disables the log.
+func (n *Node) SetSlowlogThreshold(d time.Duration) { n.stats.slowlogAbove = d }
+
+// LatencyHistogram returns the reply to LATENCY HISTOGRAM: for each command, the number of calls that took
+// up to 1, 2, 4 and more microseconds. It leaves out the limits that add no calls.
+func (n *Node) LatencyHistogram() []any {
+	reply := []any{}
+	for _, name := range slices.Sorted(maps.Keys(n.stats.byName)) {
+		h, buckets := n.stats.byName[name].latency, []any{}
+		for limit, listed := time.Microsecond, uint64(0); listed < h.Count(); limit *= 2 {
+			if calls := h.Count() - h.CountAbove(limit); calls > listed {
+				buckets, listed = append(buckets, limit.Microseconds(), int64(calls)), calls
+			}
+		}
+		if h.Count() > 0 {
+			reply = append(reply, name, []any{"calls", int64(h.Count()), "histogram_usec", buckets})
+		}
 	}
 	return reply
 }

@@ -121,6 +121,14 @@ func (m *Message) DrawIndex() uint64 {
 	return uint64(m.ID)<<2 ^ uint64(m.Part)<<(IDBits+2) ^ uint64(m.Hops)<<60
 }
 
+// OutsidePart is the Part of a command from a client outside the simulation; see package gateway.
+const OutsidePart = 3<<10 + 1
+
+// IsOutside reports whether m is a command from a client outside the simulation, or its reply.
+func (m *Message) IsOutside() bool {
+	return m.Part == OutsidePart && m.ID.Workload() == ControlWorkload
+}
+
 // NoTimeout is the timeout of a blocking command that waits indefinitely.
 const NoTimeout = time.Duration(sim.Never)
 
