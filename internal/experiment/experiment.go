@@ -41,6 +41,7 @@ type Options struct {
 	// It is called by one goroutine at a time.
 	Progress func(done, of int)
 	Events   bool           // keep every run's events in Result.Events
+	Outside  Outside        // may be nil; needs one strategy, one seed, no thresholds and no cache
 	Dumps    []cluster.Dump // introspection commands to send in the first seed's run
 	Record   *Focus         // if not nil, record the first seed's run for visualization
 	Cache    *Cache         // if not nil, reuse and store finished runs

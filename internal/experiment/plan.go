@@ -48,6 +48,7 @@ type plan struct {
 	keys       keyspace.Dataset  // the keys of all workloads
 	quantities []result.Quantity // quantities that thresholds need
 	slos       []result.Condition
+	outside    Outside               // may be nil
 	stopAt     sim.Time              // if nonzero, stop the run early at this time
 	build      func() (*plan, error) // returns this plan with its key tables, building them on first use
 }
@@ -248,6 +249,7 @@ func (p *plan) run(ctx context.Context, seed uint64, slos []result.Condition, o 
 	if !first {
 		o.Dumps, o.Record = nil, nil
 	}
+	p = p.with(o.Outside)
 	m, err := p.measure(ctx, seed, o.Dumps, o.Record)
 	if err != nil {
 		if m != nil && o.Events {
@@ -352,7 +354,7 @@ func (p *plan) measure(ctx context.Context, seed uint64, dumps []cluster.Dump, r
 		if record != nil {
 			recorder = measurement.Record(cl, *record)
 		}
-		err := cl.Run(ctx)
+		err := p.drive(ctx, cl)
 		if err != nil && !errors.As(err, new(*checker.Violation)) {
 			return nil, err
 		}
@@ -396,6 +398,9 @@ func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl 
 			c.Workloads = append(c.Workloads, d)
 			workloadOf = append(workloadOf, i)
 		}
+	}
+	if p.outside != nil {
+		p.outside.Configure(&c)
 	}
 	cl = cluster.New(c)
 	for _, r := range cl.Recorders {

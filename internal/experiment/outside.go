@@ -1,0 +1,43 @@
+package experiment
+
+import (
+	"context"
+
+	"hotslot/internal/scenario"
+	"hotslot/sim/cluster"
+	"hotslot/workloads"
+)
+
+// An Outside acts on a run from outside the simulation; see package gateway.
+type Outside interface {
+	// Configure may change the configuration before the cluster is built.
+	Configure(*cluster.Config)
+	// Drive is given the cluster before it starts, and may advance it.
+	Drive(context.Context, *cluster.Cluster) error
+}
+
+// Assemble builds the cluster for the first strategy and seed of s. It calls o.Configure, but not o.Drive.
+func Assemble(s *scenario.Scenario, o Outside) (*cluster.Cluster, error) {
+	p, err := newPlanForSeed(s.Strategies[0], s.Seed, nil, workloads.NewCache())
+	if err != nil {
+		return nil, err
+	}
+	cl, _ := p.with(o).assemble(s.Seed, nil, nil)
+	return cl, nil
+}
+
+func (p *plan) with(o Outside) *plan {
+	changed := *p
+	changed.outside = o
+	return &changed
+}
+
+// drive runs cl to its end.
+func (p *plan) drive(ctx context.Context, cl *cluster.Cluster) error {
+	if p.outside != nil {
+		if err := p.outside.Drive(ctx, cl); err != nil {
+			return err
+		}
+	}
+	return cl.Run(ctx)
+}

@@ -1,0 +1,211 @@
+package serve
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io"
+	"math"
+	"slices"
+	"time"
+
+	"hotslot/internal/experiment"
+	"hotslot/internal/scenario"
+	"hotslot/result"
+	"hotslot/sim"
+	"hotslot/sim/cluster"
+	"hotslot/sim/gateway"
+	"hotslot/sim/resp"
+)
+
+// A log has one JSON object per line: the Session, then a record for each input, and last a record
+// with the End.
+
+// A Session holds everything that determines a run, apart from the inputs.
+type Session struct {
+	File    string           `json:"file"`     // path of the scenario
+	Text    string           `json:"scenario"` // its contents
+	Options scenario.Options `json:"options"`
+	Gateway gateway.Config   `json:"gateway"`
+}
+
+// Load parses the session's scenario and reduces it to one strategy and one seed, without thresholds.
+// It returns an error if the scenario is invalid or cannot be served.
+func (s *Session) Load() (*scenario.Scenario, error) {
+	loaded, err := scenario.Parse(s.File, []byte(s.Text), s.Options)
+	if err != nil {
+		return nil, err
+	}
+	loaded.Strategies, loaded.Thresholds = loaded.Strategies[loaded.Baseline():][:1], nil
+	loaded.Seeds, loaded.AutoSeeds = 1, false
+	if c := &loaded.Strategies[0].Settings.Cluster; !c.HasSlots() || !c.Gossip {
+		return nil, fmt.Errorf("%s: only a Redis Cluster with cluster.gossip = true can be served", s.File)
+	}
+	return loaded, nil
+}
+
+type record struct {
+	At    sim.Time     `json:"t_ns"`
+	Kind  gateway.Kind `json:"kind,omitempty"`
+	Conn  int          `json:"conn,omitempty"`
+	Node  int          `json:"node,omitempty"`
+	Args  []byteString `json:"args,omitempty"`
+	Stop  []string     `json:"stop,omitempty"`
+	Start []string     `json:"start,omitempty"`
+	End   string       `json:"end,omitempty"` // checksum of the run and of all replies
+}
+
+// A byteString is written with one character per byte, because an argument need not be valid UTF-8.
+type byteString string
+
+func (s byteString) MarshalText() (text []byte, _ error) {
+	for _, b := range []byte(s) {
+		text = append(text, string(rune(b))...)
+	}
+	return text, nil
+}
+
+func (s *byteString) UnmarshalText(text []byte) error {
+	var raw []byte
+	for _, r := range string(text) {
+		raw = append(raw, byte(r))
+	}
+	*s = byteString(raw)
+	return nil
+}
+
+func convert[To, From ~string](list []From) (converted []To) {
+	for _, s := range list {
+		converted = append(converted, To(s))
+	}
+	return converted
+}
+
+type logWriter struct {
+	buffer  *bufio.Writer // keeps the first write error until it is flushed
+	encoder *json.Encoder
+}
+
+func newLogWriter(w io.Writer, s *Session) *logWriter {
+	l := &logWriter{buffer: bufio.NewWriter(w)}
+	l.encoder = json.NewEncoder(l.buffer)
+	_ = l.encoder.Encode(s)
+	return l
+}
+
+func (l *logWriter) input(in gateway.Input) {
+	_ = l.encoder.Encode(record{At: in.At, Kind: in.Kind, Conn: in.Conn, Node: in.Node, Args: convert[byteString](in.Args),
+		Stop: in.Stop, Start: in.Start})
+}
+
+func (l *logWriter) finish(end record) error { return cmp.Or(l.encoder.Encode(end), l.buffer.Flush()) }
+
+// A digest is a checksum of the replies that the gateway has sent.
+type digest struct {
+	sum     uint32
+	scratch []byte
+}
+
+// add returns the encoded reply, which is valid until the next call.
+func (d *digest) add(reply any) []byte {
+	d.scratch = encode(d.scratch[:0], reply)
+	d.sum = crc32.Update(d.sum, crc32.IEEETable, d.scratch)
+	return d.scratch
+}
+
+func (d *digest) end(cl *cluster.Cluster) record {
+	return record{At: cl.Sched.Now(), End: fmt.Sprintf("%016x%08x", cl.Sched.Fingerprint(), d.sum)}
+}
+
+// ErrBadLog is wrapped by the errors that Replay returns for a log that it cannot use.
+var ErrBadLog = errors.New("cannot replay the log")
+
+// A replayer feeds a log to a gateway. It implements [experiment.Outside] and [gateway.Output].
+type replayer struct {
+	gateway *gateway.Gateway
+	digest  digest
+	inputs  *json.Decoder
+	end     record
+	actions []Action
+}
+
+func (r *replayer) Reply(_ int, reply any)       { r.digest.add(reply) }
+func (r *replayer) Push(_ int, line resp.Status) { r.digest.add(line) }
+func (r *replayer) Closed(int)                   {}
+
+func (r *replayer) Configure(c *cluster.Config) {
+	r.gateway.Configure(c)
+	c.StopAt = r.end.At
+}
+
+func (r *replayer) Drive(ctx context.Context, cl *cluster.Cluster) error {
+	r.gateway.Attach(cl)
+	for {
+		var in record
+		if err := cmp.Or(ctx.Err(), r.inputs.Decode(&in)); err != nil {
+			return err
+		}
+		if err := r.gateway.Apply(gateway.Input{At: in.At, Kind: in.Kind, Conn: in.Conn, Node: in.Node, Args: convert[string](in.Args),
+			Stop: in.Stop, Start: in.Start}); err != nil {
+
+			return err
+		}
+		if in.End == "" {
+			continue
+		}
+		if r.digest.end(cl).End != in.End {
+			return fmt.Errorf("%w: the run differs from the original. The log was edited, or written by another version", ErrBadLog)
+		}
+		r.actions = summarize(r.gateway, cl)
+		return nil
+	}
+}
+
+// Replay repeats the session in a log as fast as possible and returns its result, with the user's actions
+// on the timeline. It verifies that the run and every reply are the same as in the session.
+//
+// Traffic recordings are read from next to the scenario's original path, and never from elsewhere.
+func Replay(ctx context.Context, log io.ReadSeeker) (*result.Result, error) {
+	var session Session
+	r := new(replayer)
+	for range 2 { // The first pass finds the end of the run.
+		if _, err := log.Seek(0, io.SeekStart); err != nil {
+			return nil, err
+		}
+		r.inputs = json.NewDecoder(log)
+		if err := r.inputs.Decode(&session); err != nil || session.Text == "" {
+			return nil, fmt.Errorf("%w: it was not written by --log", ErrBadLog)
+		}
+		for r.end.End == "" {
+			if err := r.inputs.Decode(&r.end); err != nil {
+				return nil, fmt.Errorf("%w: it is incomplete", ErrBadLog)
+			}
+		}
+	}
+	session.Options.AllowExternalFiles = false
+	s, err := session.Load()
+	if err != nil {
+		return nil, err
+	}
+	warmup := s.Strategies[0].Settings.Warmup
+	if r.end.At <= sim.Time(warmup) {
+		return nil, fmt.Errorf("%w: the session ended before anything was measured", ErrBadLog)
+	}
+	r.gateway = gateway.New(session.Gateway, r)
+	res, err := experiment.Run(ctx, s, experiment.Options{Outside: r, Jobs: 1})
+	if err != nil {
+		return nil, err
+	}
+	res.Duration, res.Simulated.Seconds = (time.Duration(r.end.At) - warmup).Seconds(), time.Duration(r.end.At).Seconds()
+	timeline := &res.Strategies[0].Timeline
+	for _, a := range r.actions {
+		*timeline = append(*timeline, result.Step{Seconds: (warmup + a.From).Seconds(), Until: (warmup + a.To).Seconds(),
+			Since: result.Number(math.NaN()), Kind: "action", Times: 1, Text: "you: " + a.Text})
+	}
+	slices.SortStableFunc(*timeline, func(a, b result.Step) int { return cmp.Compare(a.Seconds, b.Seconds) })
+	return res, nil
+}
