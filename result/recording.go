@@ -46,6 +46,8 @@ type TracedRequest struct {
 	Command string
 	Reply   string // "OK", an error such as "MOVED", or empty if there was no reply
 
+	Workload string // name of the workload that sent it; empty if none did
+
 	// Times holds the times at which the request was sent, arrived, started executing and
 	// finished executing, and at which its reply was sent and received. It omits the
 	// stages that the request did not reach.

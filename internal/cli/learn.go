@@ -23,7 +23,7 @@ func (m *Main) learnCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "learn [LESSONS]",
 		Short: "Open interactive lessons in the browser",
-		Long: `Open ten short interactive lessons and three diagnosis exercises about Redis
+		Long: `Open twelve short interactive lessons and three diagnosis exercises about Redis
 Cluster in the browser. Their pictures and numbers come from simulated runs. The
 page is a single file that works offline.
 
@@ -108,7 +108,7 @@ func (m *Main) writeLessons(ctx context.Context, source fs.FS, dir outdir.Dir) e
 	var engine *page.Engine
 	if m.Engine != nil {
 		if engine, err = m.Engine(m.Stderr); err != nil {
-			m.warn("the lessons will not link to full reports: %v", err)
+			m.warn("the lessons will have no sliders and no full reports: %v", err)
 		}
 	}
 	var html bytes.Buffer

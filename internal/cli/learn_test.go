@@ -12,7 +12,7 @@ import (
 func TestLearnExport(t *testing.T) {
 	inScratchDir(t)
 	wantStatus(t, exitPassed, "learn --export mine")
-	contains(t, "exported lesson", fileContent(t, "mine/03-counter.md"), "# The hot key")
+	contains(t, "exported lesson", fileContent(t, "mine/04-counter.md"), "# The hot key")
 	contains(t, "exported scenario", fileContent(t, "mine/counter.toml"), "page:view:count")
 
 	write(t, "mine", "01-tags.md", "edited")
@@ -43,6 +43,6 @@ func TestLearnFromDirectory(t *testing.T) {
 	if got = m.call(t.Context(), "learn", "mine", "--out", "site"); got.status != 0 {
 		t.Fatalf("exit status %d: %s", got.status, got.err)
 	}
-	contains(t, "warning", got.err, "will not link to full reports: no compiler")
+	contains(t, "warning", got.err, "will have no sliders and no full reports: no compiler")
 	contains(t, "page", fileContent(t, "site/index.html"), "The key foo is in slot 12182.")
 }

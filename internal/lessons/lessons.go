@@ -1,6 +1,6 @@
 // Package lessons turns Markdown files into interactive lessons.
 //
-// A lesson named "03-counter.md" explains the scenario "counter.toml" in the same
+// A lesson named "04-counter.md" explains the scenario "counter.toml" in the same
 // directory. Its text contains placeholders such as {{p99}}, and fenced TOML blocks that
 // describe figures, terminals and quizzes. [Build] simulates whatever these need, so the
 // text cannot disagree with the simulator. The format is described in
@@ -30,7 +30,7 @@ import (
 	mdtext "github.com/yuin/goldmark/text"
 
 	"hotslot/internal/experiment"
-	"hotslot/internal/request"
+	"hotslot/internal/figures"
 	"hotslot/reports/page"
 	"hotslot/scenarios"
 )
@@ -95,8 +95,7 @@ func Build(ctx context.Context, dir fs.FS, progress func(done, total int)) ([]*p
 		if i := slices.IndexFunc(builders, func(b *builder) bool { return b.ID == match[1] }); i >= 0 {
 			return nil, &Error{match[0], 1, fmt.Errorf("%s has the same name. Rename one of them", builders[i].name)}
 		}
-		builders = append(builders, &builder{Lesson: &page.Lesson{ID: match[1], File: match[1] + ".toml"},
-			ctx: ctx, dir: dir, name: match[0], simulator: experiment.NewRunner(), values: map[string]string{}})
+		builders = append(builders, &builder{Lesson: &page.Lesson{ID: match[1], File: match[1] + ".toml"}, dir: dir, name: match[0]})
 	}
 	if len(builders) == 0 {
 		return nil, ErrNoLessons
@@ -113,7 +112,7 @@ func Build(ctx context.Context, dir fs.FS, progress func(done, total int)) ([]*p
 	for i, b := range builders {
 		workers <- struct{}{}
 		wg.Go(func() {
-			lessons[i], errs[i] = b.Lesson, b.build()
+			lessons[i], errs[i] = b.Lesson, b.build(ctx)
 			<-workers
 			mu.Lock()
 			defer mu.Unlock()
@@ -132,18 +131,16 @@ func Build(ctx context.Context, dir fs.FS, progress func(done, total int)) ([]*p
 // A builder builds one lesson.
 type builder struct {
 	*page.Lesson
-	ctx       context.Context
-	dir       fs.FS
-	name      string // name of the Markdown file
-	source    []byte // contents of the Markdown file
-	simulator request.Simulator
-	values    map[string]string // formatted metrics, by variant and expression
+	dir    fs.FS
+	name   string // name of the Markdown file
+	source []byte // contents of the Markdown file
+	runs   *figures.Builder
 }
 
 // markdown omits raw HTML and unsafe links, so a lesson cannot add scripts to the page.
 var markdown = goldmark.New(goldmark.WithExtensions(extension.Table))
 
-func (b *builder) build() (err error) {
+func (b *builder) build(ctx context.Context) (err error) {
 	if b.source, err = fs.ReadFile(b.dir, b.name); err != nil {
 		return err
 	}
@@ -152,7 +149,8 @@ func (b *builder) build() (err error) {
 		return &Error{b.name, 1, fmt.Errorf("cannot read the lesson's scenario: %w", err)}
 	}
 	b.Scenario = string(scenario)
-	if _, err := b.load(variant{}); err != nil {
+	b.runs = figures.NewBuilder(ctx, b.dir, b.File, b.Scenario, experiment.NewRunner())
+	if _, err := b.runs.Load(figures.Variant{}); err != nil {
 		return err
 	}
 
@@ -160,7 +158,7 @@ func (b *builder) build() (err error) {
 	if heading, ok := title.(*ast.Heading); !ok || heading.Level != 1 {
 		return &Error{b.name, 1, errors.New(`the lesson must begin with a title, such as "# Hot keys"`)}
 	}
-	if b.Title, err = b.fill(b.plainText(title), variant{}, nil); err != nil {
+	if b.Title, err = b.runs.Fill(b.plainText(title), figures.Variant{}, nil); err != nil {
 		return &Error{b.name, 1, err}
 	}
 	b.Steps = []*page.Step{{}}
@@ -182,7 +180,7 @@ func (b *builder) plainText(n ast.Node) string { return string(n.Lines().Value(b
 // add adds a top-level Markdown element to the lesson.
 func (b *builder) add(n ast.Node) error {
 	if heading, ok := n.(*ast.Heading); ok && heading.Level <= 2 {
-		title, err := b.fill(b.plainText(n), variant{}, nil)
+		title, err := b.runs.Fill(b.plainText(n), figures.Variant{}, nil)
 		b.Steps = append(b.Steps, &page.Step{Title: title, IsSpoiler: b.IsExercise})
 		return err
 	}
@@ -195,7 +193,7 @@ func (b *builder) add(n ast.Node) error {
 	case "":
 		block.Text, err = b.render(n, b.source)
 	case "figure":
-		if block.Figure, err = decodeAndBuild(b.plainText(n), b.figure); err == nil {
+		if block.Figure, err = b.runs.Figure(b.plainText(n)); err == nil {
 			b.Figures = append(b.Figures, block.Figure)
 			b.IsExercise = b.IsExercise || block.Figure.IsGoal
 		}
@@ -235,13 +233,9 @@ func (b *builder) blockKind(n ast.Node) (string, error) {
 
 // decodeAndBuild decodes a TOML block and passes it to build.
 func decodeAndBuild[Spec, T any](source string, build func(*Spec) (*T, error)) (*T, error) {
-	spec := new(Spec)
-	meta, err := toml.Decode(source, spec)
+	spec, err := figures.Decode[Spec](source)
 	if err != nil {
 		return nil, err
-	}
-	if unknown := meta.Undecoded(); len(unknown) > 0 {
-		return nil, fmt.Errorf("unknown key %q in this block", unknown[0].String())
 	}
 	return build(spec)
 }
@@ -252,7 +246,7 @@ func (b *builder) render(n ast.Node, source []byte) (template.HTML, error) {
 	if err := markdown.Renderer().Render(&out, source, n); err != nil {
 		return "", err
 	}
-	filled, err := b.fill(out.String(), variant{}, html.EscapeString)
+	filled, err := b.runs.Fill(out.String(), figures.Variant{}, html.EscapeString)
 	return template.HTML(filled), err
 }
 

@@ -11,14 +11,16 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"hotslot/internal/figures"
 	"hotslot/internal/testutil/tier"
+	"hotslot/reports/figure"
 	"hotslot/reports/page"
 )
 
 var builtinLessons = sync.OnceValues(func() ([]*page.Lesson, error) { return Build(context.Background(), Builtin(), nil) })
 
 // builtinFigure returns the figure with the given index in a built-in lesson.
-func builtinFigure(t *testing.T, id string, index int) *page.Figure {
+func builtinFigure(t *testing.T, id string, index int) *figure.Figure {
 	t.Helper()
 	tier.Slow(t) // building the lessons simulates every figure
 	all, err := builtinLessons()
@@ -55,9 +57,9 @@ func TestAnimations(t *testing.T) {
 		{"retries", 0, 1, "resent", false},
 	} {
 		view := builtinFigure(t, tt.lesson, tt.figure).Views[tt.view]
-		got := slices.ContainsFunc(view.Animation.Requests, func(r page.Request) bool {
+		got := slices.ContainsFunc(view.Animation.Requests, func(r figure.Request) bool {
 			return r.Kind == tt.what || r.Reply == tt.what || view.Nodes[r.Node].Name == tt.what
-		}) || slices.ContainsFunc(view.Animation.Transfers, func(t page.Transfer) bool { return t.Kind == tt.what })
+		}) || slices.ContainsFunc(view.Animation.Transfers, func(t figure.Transfer) bool { return t.Kind == tt.what })
 		if got != tt.want {
 			t.Errorf("%s, figure %d, view %d: shows %s = %t, want %t", tt.lesson, tt.figure, tt.view, tt.what, got, tt.want)
 		}
@@ -65,7 +67,7 @@ func TestAnimations(t *testing.T) {
 }
 
 func TestThreadExecutesOneRequestAtATime(t *testing.T) {
-	a := builtinFigure(t, "thread", 1).Views[4].Animation
+	a := builtinFigure(t, "thread", 1).Views[0].Animation
 	var executions [][2]int
 	sent := 0
 	for _, r := range a.Requests {
@@ -82,6 +84,32 @@ func TestThreadExecutesOneRequestAtATime(t *testing.T) {
 	for i := 1; i < len(executions); i++ {
 		if executions[i][0] < executions[i-1][1] {
 			t.Fatalf("executions %v and %v overlap", executions[i-1], executions[i])
+		}
+	}
+}
+
+// TestQueuesGrowQuickly checks that the figures about overload open on the overload, and
+// show it before the reader loses interest.
+func TestQueuesGrowQuickly(t *testing.T) {
+	for lesson, indexes := range map[string][]int{
+		"incident": {0}, "tags": {3}, "thread": {1, 3}, "counter": {0, 2}, "reads": {0, 1}, "slots": {0, 1},
+	} {
+		for _, index := range indexes {
+			f := builtinFigure(t, lesson, index)
+			if slices.ContainsFunc(f.Controls, func(c figure.Control) bool { return c.Default != 0 }) {
+				t.Errorf("%s, figure %d does not open on its first view", lesson, index)
+			}
+			a := f.Views[0].Animation
+			now, sent, waiting := int(3/a.Seconds*float64(a.Ticks)), 0, 0
+			for _, r := range a.Requests {
+				sent += r.Delays[0]
+				if arrived := sent + r.Delays[1]; arrived <= now && (len(r.Delays) == 2 || arrived+r.Delays[2] > now) {
+					waiting++
+				}
+			}
+			if waiting < 10 {
+				t.Errorf("%s, figure %d: %d requests are waiting after three seconds, want at least 10", lesson, index, waiting)
+			}
 		}
 	}
 }
@@ -114,12 +142,12 @@ func TestFailoverStates(t *testing.T) {
 // TestNoLiteralMeasurements checks that the built-in lessons get their measurements from
 // placeholders, which cannot disagree with the simulator.
 func TestNoLiteralMeasurements(t *testing.T) {
-	notProse := regexp.MustCompile("(?m)" + `^(for|from|play_for|at|set|values|goal) +=.*$|` + "`[^`\n]+`")
+	notProse := regexp.MustCompile("(?m)" + `^(for|from|play_for|at|set|values|goal|max|initial) +=.*$|set = \[.*\]|` + "`[^`\n]+`")
 	measurement := regexp.MustCompile(`\d ?(%|[nuµm]?s\b|k\b|ops|/s|seconds?|times)|\d{3}`)
 	names, _ := fs.Glob(Builtin(), "*.md")
 	for _, name := range names {
 		source, _ := fs.ReadFile(Builtin(), name)
-		prose := notProse.ReplaceAllString(placeholderSyntax.ReplaceAllString(string(source), ""), "")
+		prose := notProse.ReplaceAllString(figures.PlaceholderSyntax.ReplaceAllString(string(source), ""), "")
 		for line := range strings.Lines(strings.ReplaceAll(prose, "16,384", "")) {
 			if measurement.MatchString(line) {
 				t.Errorf("%s: use a placeholder for the number in %q", name, line)
@@ -131,12 +159,12 @@ func TestNoLiteralMeasurements(t *testing.T) {
 // TestTermsAreDefinedFirst checks that the built-in lessons introduce each term, in bold,
 // before any other text or figure uses it.
 func TestTermsAreDefinedFirst(t *testing.T) {
-	notShown := regexp.MustCompile(`(?m)^(#|(strategy|set|setting|nodes|series|reply) +=).*$`)
+	notShown := regexp.MustCompile(`(?m)^(#|(strategy|set|setting|nodes|series|reply|grep) +=).*$`)
 	var course string
 	names, _ := fs.Glob(Builtin(), "*.md")
 	for _, name := range names {
 		source, _ := fs.ReadFile(Builtin(), name)
-		course += notShown.ReplaceAllString(placeholderSyntax.ReplaceAllString(string(source), ""), "")
+		course += notShown.ReplaceAllString(figures.PlaceholderSyntax.ReplaceAllString(string(source), ""), "")
 	}
 	course = strings.Join(strings.Fields(strings.ToLower(course)), " ")
 	for _, term := range []string{"node", "primary", "hash slot", "hash tag", "hot slot", "hot key", "throughput",
@@ -235,6 +263,10 @@ func TestErrors(t *testing.T) {
 		{"```toml figure\ntype = 'load'\n\nText.\n\n" + block("quiz", ""), "1-a.md:3: this block is not closed"},
 		{block("figure", "type = 'load'\nset = ['cluster.primarys=3']"), "1-a.md:3: cluster.primarys: unknown setting"},
 		{block("figure", "type = 'hash'\nkeys = ["+strings.Repeat("'a',", 9)+"]"), "needs 1 to 8 keys"},
+		{block("figure", "type = 'sequence'\nadd_primaries = 1"), "need a requests or load figure"},
+		{block("figure", "type = 'load'\nsend = ['a']"), "send needs a requests figure"},
+		{block("figure", "type = 'load'\n[[slider]]\nlabel = 'a'"), "a [[slider]] needs"},
+		{block("figure", "type = 'load'\nslider = [{label = 'a', setting = 'b', min = 1, max = 5, step = 2, initial = 2}]"), "initial must be"},
 		{block("terminal", "command = 'flushall'"), "unknown command"},
 		{block("quiz", "question = 'a'\nchoice = [{text = 'b', feedback = 'c'}]"), "correct = true"},
 	} {

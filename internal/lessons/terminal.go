@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"hotslot/internal/experiment"
+	"hotslot/internal/figures"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/reports/page"
@@ -18,7 +19,7 @@ import (
 )
 
 type terminalSpec struct {
-	variant
+	figures.Variant
 	Label   string
 	Command string
 	Nodes   string        // a selector such as "primaries 0 to 2"
@@ -39,7 +40,7 @@ func (b *builder) terminal(spec *terminalSpec) (*page.Terminal, error) {
 	if err != nil {
 		return nil, fmt.Errorf("grep: %w", err)
 	}
-	s, err := b.load(spec.variant)
+	s, err := b.runs.Load(spec.Variant)
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +49,7 @@ func (b *builder) terminal(spec *terminalSpec) (*page.Terminal, error) {
 		return nil, fmt.Errorf("at: use a time between 0s and the end of the run at %v", end)
 	}
 	dump := cluster.Dump{At: sim.Time(cmp.Or(spec.At, end)), Node: nodes, Command: spec.Command}
-	r, err := b.simulate(spec.variant, experiment.Options{Dumps: []cluster.Dump{dump}}, nil, nil)
+	r, err := b.runs.Simulate(spec.Variant, experiment.Options{Dumps: []cluster.Dump{dump}}, nil, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -81,8 +81,18 @@ func (t *tracer) onMessage(depart, arrive sim.Time, to sim.ActorID, m *wire.Mess
 		}
 		t.pending[attemptOf(m)] = t.newAttempt(result.TracedRequest{Node: t.cl.NodeName(int(to)),
 			Command: t.cl.Config.Costs.CommandName(m.Command), Write: m.Command.Writes(),
-			Resent: m.Hops > 0}, depart, arrive)
+			Workload: t.workloadOf(m), Resent: m.Hops > 0}, depart, arrive)
 	}
+}
+
+// workloadOf returns the name of the workload that sent m, or "" if none did.
+func (t *tracer) workloadOf(m *wire.Message) string {
+	for i := range t.cl.Config.Workloads {
+		if w := &t.cl.Config.Workloads[i]; w.Number == m.ID.Workload() {
+			return w.Name
+		}
+	}
+	return ""
 }
 
 func (t *tracer) newAttempt(r result.TracedRequest, times ...sim.Time) *tracedAttempt {

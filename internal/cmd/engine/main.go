@@ -17,9 +17,11 @@ import (
 	"os"
 
 	"hotslot/internal/experiment"
+	"hotslot/internal/figures"
 	"hotslot/internal/request"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
+	"hotslot/reports/figure"
 	"hotslot/result"
 )
 
@@ -33,7 +35,7 @@ func main() {
 
 // writeResult runs the request read from in and writes its result to out.
 func writeResult(out io.Writer, in io.Reader) error {
-	req, err := decodeRequest(in)
+	req, err := decodeRequest[request.Request](in)
 	if err != nil {
 		return err
 	}
@@ -48,22 +50,30 @@ func writeResult(out io.Writer, in io.Reader) error {
 	return result.Write(out, res)
 }
 
-func decodeRequest(in io.Reader) (*request.Request, error) {
+func decodeRequest[T any](in io.Reader) (*T, error) {
 	dec := json.NewDecoder(in)
 	dec.DisallowUnknownFields()
-	req := new(request.Request)
+	req := new(T)
 	if err := dec.Decode(req); err != nil {
 		return nil, fmt.Errorf("invalid request: %w", err)
 	}
 	return req, nil
 }
 
-// A response is the engine's reply to the page. Exactly one of Content, Stories
+// A pageRequest is a request from the page. If Figure is set, it asks for a view of a
+// lesson's figure, and File is the lesson's scenario.
+type pageRequest struct {
+	request.Request
+	Figure *figures.Request `json:"figure"`
+}
+
+// A response is the engine's reply to the page. Exactly one of Content, Stories, View
 // and Error is set.
 type response struct {
 	Args    []string         `json:"args,omitempty"` // equivalent simulate command
 	Content *reports.Content `json:"content,omitempty"`
 	Stories []reports.Story  `json:"stories,omitempty"`
+	View    *figure.View     `json:"view,omitempty"`
 	Error   string           `json:"error,omitempty"`
 }
 
@@ -81,8 +91,16 @@ func respond(in io.Reader, simulate request.Simulator) []byte {
 }
 
 func (resp *response) fill(in io.Reader, simulate request.Simulator) error {
-	req, err := decodeRequest(in)
+	req, err := decodeRequest[pageRequest](in)
 	if err != nil {
+		return err
+	}
+	if req.Figure != nil {
+		source, err := os.ReadFile(req.File)
+		if err != nil {
+			return err
+		}
+		resp.View, err = figures.NewBuilder(context.Background(), nil, req.File, string(source), simulate).View(req.Figure)
 		return err
 	}
 	resp.Args = req.Command()

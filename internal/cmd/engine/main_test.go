@@ -62,6 +62,7 @@ func TestRespond(t *testing.T) {
 		{`{"file": "tiny.toml", "seeds": 1, "trace": {"slowest": 1}}`, "trace tiny.toml --slowest 1", "stories", `"steps"`},
 		{`{"file": "tiny.toml", "trace": {"key": "b"}}`, "trace tiny.toml --key b --slowest 0", "error", "no workload"},
 		{`{"file": "tiny.toml", "set": ["nope=1"]}`, "run tiny.toml --set nope=1", "error", "nope"},
+		{`{"file": "tiny.toml", "figure": {"source": "type = 'load'\nadd_primaries = 1", "added": 1}}`, "", "view", `"primary 3"`},
 		{`{"fiel": "tiny.toml"}`, "", "error", "fiel"},
 	} {
 		data := respond(strings.NewReader(test.request), experiment.Run)

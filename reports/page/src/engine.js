@@ -24,6 +24,12 @@ async function compile() {
   };
 }
 
+/** Compiles the engine unless that has begun. Calling it early shortens the first request. */
+export function prepareEngine() {
+  compiled ??= compile();
+  return compiled;
+}
+
 /** Runs requests one at a time in a dedicated worker. A new request supersedes all earlier ones. */
 export class Engine {
   #interruptible;
@@ -43,14 +49,13 @@ export class Engine {
   /**
    * Runs a request. files maps the path of each file that the request reads to its contents.
    *
-   * Resolves to {args, elapsedMs} plus one of content, stories or error, or to undefined if the
+   * Resolves to {args, elapsedMs} plus one of content, stories, view or error, or to undefined if the
    * request was canceled or superseded.
    */
   async run(request, files) {
     const call = Symbol();
     this.#latestCall = call;
-    compiled ??= compile();
-    const startWorker = await compiled;
+    const startWorker = await prepareEngine();
     while (this.#pendingResponse && this.#latestCall === call) {
       if (this.#interruptible) this.cancel();
       await this.#pendingResponse;

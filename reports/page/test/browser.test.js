@@ -154,7 +154,7 @@ test("renders within one second of CPU time", async () => {
 });
 
 test("stays within its size limits", () => {
-  assert.ok(statSync(pageFile("busy")).size < 5e6);
+  assert.ok(statSync(pageFile("busy")).size < 6e6);
   assert.ok(statSync(pageFile("hostile")).size < 1e6);
 });
 
@@ -422,14 +422,14 @@ test("shows markup in names as text", async () => {
 });
 
 test("lessons fit in one file with the engine", () => {
-  assert.ok(statSync(pageFile("lessons")).size < 5e6);
+  assert.ok(statSync(pageFile("lessons")).size < 6e6);
 });
 
 test("every lesson and exercise can be completed", async () => {
   const page = await open("lessons", { reducedMotion: "reduce", bypassCSP: true });
   await page.addScriptTag({ content: axeCore.source });
   const lessons = contentOf(readFileSync(pageFile("lessons"), "utf8"));
-  assert.equal(lessons.length, 13);
+  assert.equal(lessons.length, 15);
   for (const [i, { id }] of lessons.entries()) {
     // Alternate between a light desktop and a dark phone, and check the layout of both.
     const sizes = [
@@ -450,7 +450,7 @@ test("every lesson and exercise can be completed", async () => {
 });
 
 test("a typed key gets the same slot as in the simulator", async () => {
-  const page = await open("lessons", { reducedMotion: "reduce" });
+  const page = await open("lessons", { fragment: "#tags", reducedMotion: "reduce" });
   const row = page.locator(".key-row").first();
   for (const key of ["cart:2", "{a}b", "x{}{y}", "{{z}}", "}{", "ключ{é}"]) {
     await row.locator("input").fill(key);
@@ -490,12 +490,57 @@ test("an animation plays unless motion is reduced, and steps in both directions"
   }
 });
 
+/** Waits until a figure has simulated the reader's latest change, and returns one of its numbers. */
+async function statAfterChange(figure, name) {
+  await figure.and(figure.page().locator("[aria-busy=false]")).waitFor();
+  assert.equal(await figure.getByRole("alert").count(), 0);
+  return Number.parseFloat(await figure.locator(".stats div", { hasText: name }).locator("dd").innerText());
+}
+
+test("the reader can drag the load and send a request", async () => {
+  const page = await open("lessons", { fragment: "#counter", reducedMotion: "reduce" });
+  const figure = page.locator("[data-lesson=counter] figure").first();
+  const send = async (key) => {
+    await figure.getByRole("button", { name: `GET ${key}` }).click();
+    await statAfterChange(figure, "Throughput");
+    return figure.locator(".sent").innerText();
+  };
+  await figure.getByLabel("Simulated time").fill("100");
+  assert.match(await send("cart:2"), /went to primary 2, waited behind \d\d+ requests/);
+  assert.match(await send("cart:1"), /went to primary 0, found no queue, and took 2\d\d\sµs/);
+  await figure.getByLabel("Simulated time").fill("110");
+  assert.equal(await figure.locator(".picture > div .marker.own").count(), 1);
+
+  const slider = figure.getByLabel("Offered load");
+  for (const position of ["9", "6", "3"]) await slider.fill(position); // Only the last one counts.
+  assert.equal(await slider.getAttribute("aria-valuetext"), "40k ops/s");
+  assert.ok(Math.abs((await statAfterChange(figure, "Throughput")) - 40) < 2);
+});
+
+test("the reader can fix hot slots by adding a primary and moving them", async () => {
+  const page = await open("lessons", { fragment: "#slots", reducedMotion: "reduce" });
+  const [first, second] = await page.locator("[data-lesson=slots] figure").all();
+  await first.getByRole("button", { name: "Add a primary" }).click();
+  assert.ok((await statAfterChange(first, "Busiest")) > 95);
+  await first.getByLabel("{acme}").selectOption("primary 0");
+  assert.ok((await statAfterChange(first, "Busiest")) > 95);
+  await first.getByLabel("{globex}").selectOption("primary 2");
+  assert.ok((await statAfterChange(first, "Busiest")) < 70);
+  await first.getByRole("button", { name: "Remove one" }).click();
+  assert.ok((await statAfterChange(first, "Busiest")) > 95);
+
+  // A recorded option keeps the reader's other changes.
+  await second.getByLabel("Load from acme").fill("3");
+  await second.getByRole("button", { name: "{acme:order:N}" }).click();
+  assert.ok((await statAfterChange(second, "Busiest")) < 50);
+});
+
 test("a link to an unknown lesson or report shows the first lesson and says so", async () => {
   const page = await open("lessons", { fragment: "#report=nope", reducedMotion: "reduce" });
   for (const [fragment, lesson, isBad] of [
-    ["#report=nope", "tags", true],
+    ["#report=nope", "incident", true],
     ["#counter/length", "counter", false],
-    ["#nope/2", "tags", true],
+    ["#nope/2", "incident", true],
   ]) {
     await page.evaluate((hash) => location.assign(hash), fragment);
     await page.locator(`[data-lesson=${lesson}]`).waitFor();

@@ -1,7 +1,7 @@
 // Functions that browser.test.js runs inside the lessons page. Each takes a lesson's <article> and
 // returns a list of problems. They cannot refer to anything outside their own bodies.
 
-/** Uses every control, tool and quiz of a lesson. */
+/** Uses every recorded option, tool and quiz of a lesson. */
 export function completeLesson(article) {
   const problems = [];
   const check = (ok, problem) => ok || problems.push(problem);
@@ -22,7 +22,7 @@ export function completeLesson(article) {
   for (const [i, figure] of all(article, "figure").entries()) {
     const appearance = () => figure.textContent + figure.querySelector("svg")?.innerHTML;
     const playThrough = () => {
-      const slider = figure.querySelector("[type=range]");
+      const slider = figure.querySelector(".transport [type=range]");
       const frames = new Set();
       for (let value = 0; slider && value <= slider.max; value += 10) {
         slider.value = value;
@@ -78,6 +78,19 @@ export async function checkLayout(article) {
   if (document.documentElement.scrollWidth > innerWidth) problems.push("the page is wider than the window");
   if (article.querySelector("figure").getBoundingClientRect().top + scrollY > innerHeight - 200)
     problems.push("the first screen has no picture");
+
+  // A word that is wider than its terminal makes the terminal scroll.
+  for (const terminal of article.querySelectorAll(".terminal")) {
+    const walker = document.createTreeWalker(terminal, NodeFilter.SHOW_TEXT);
+    for (let node = walker.nextNode(); node; node = walker.nextNode()) {
+      for (const { 0: word, index } of node.data.matchAll(/[^\s,]+/g)) {
+        const range = new Range();
+        range.setStart(node, index);
+        range.setEnd(node, index + word.length);
+        if (range.getClientRects().length > 1) problems.push(`"${word}" is broken across lines`);
+      }
+    }
+  }
 
   const findOverlaps = (figure) => {
     const labels = [...figure.querySelectorAll("svg text:not(.marker text)")]

@@ -1,5 +1,5 @@
 import { byId, el, setChildren } from "../dom.js";
-import { hasEngine } from "../engine.js";
+import { Engine, hasEngine, prepareEngine } from "../engine.js";
 import { isDark, systemDarkMode } from "../theme.js";
 import { Figure } from "./figure.js";
 
@@ -9,6 +9,8 @@ export class Course {
   #articles = [...document.querySelectorAll("article[data-lesson]")];
   #figures = []; // The figures of each lesson that has been opened.
   #current = -1;
+  #engine = new Engine({ interruptible: false });
+  #simulations = Promise.resolve(); // Settles when the figures' requests to the engine are done.
   #wide = matchMedia("(min-width: 68rem)"); // Must match lessons.css.
 
   constructor(lessons) {
@@ -68,11 +70,20 @@ export class Course {
     for (const figure of this.#figures[this.#current]) figure.draw();
   }
 
+  /** Runs a request after all earlier ones, so that one figure cannot supersede another's. */
+  #simulate(request, files) {
+    this.#simulations = this.#simulations
+      .then(() => this.#engine.run(request, files))
+      .catch(({ message }) => ({ error: `The simulator could not start (${message}).` }));
+    return this.#simulations;
+  }
+
   /** Makes a lesson interactive and returns its figures. */
   #setUp(index) {
     const article = this.#articles[index];
-    const { figures, scenario, id } = this.#lessons[index];
+    const { figures, file, scenario, id } = this.#lessons[index];
     for (const quiz of article.querySelectorAll(".quiz")) setUpQuiz(quiz);
+    for (const terminal of article.querySelectorAll(".terminal")) keepWordsWhole(terminal);
     article.querySelector(".download").href = URL.createObjectURL(new Blob([scenario]));
     article.querySelector(".report").hidden = !hasEngine();
 
@@ -93,8 +104,12 @@ export class Course {
     );
 
     const onSolved = () => revealSpoilers(article);
+    const simulate = hasEngine() && ((figure) => this.#simulate({ file, figure }, { [file]: scenario }));
+    if (simulate && figures?.some(({ live }) => live)) prepareEngine();
     const elements = article.querySelectorAll("figure");
-    return (figures ?? []).map((data, i) => new Figure(elements[i], data, `${id}-${i}`, onSolved));
+    return (figures ?? []).map(
+      (data, i) => new Figure(elements[i], data, `${id}-${i}`, { onSolved, simulate }),
+    );
   }
 }
 
@@ -102,6 +117,18 @@ export class Course {
 function revealSpoilers(article) {
   for (const section of article.querySelectorAll(".spoiler")) section.hidden = false;
   article.querySelector(".give-up")?.remove();
+}
+
+/** Makes the lines in an element wrap only at spaces and after commas, and not at hyphens or slashes. */
+function keepWordsWhole(element) {
+  for (const child of [...element.childNodes]) {
+    if (child instanceof Text) {
+      const parts = child.data.match(/\s+|[^\s,]*,|[^\s,]+/g) ?? [];
+      child.replaceWith(...parts.map((part) => (part.trim() ? el("span", { class: "word" }, part) : part)));
+    } else {
+      keepWordsWhole(child);
+    }
+  }
 }
 
 function setUpQuiz(quiz) {

@@ -3,12 +3,14 @@ import { SequenceDiagram } from "../sequence-diagram.js";
 import { curvePicture, loadPicture, timelinePicture } from "./charts.js";
 import { failoverPicture } from "./failover.js";
 import { hashPicture } from "./hash.js";
+import { LiveControls } from "./live.js";
 import { requestsPicture } from "./requests.js";
 
 /**
  * The types of figure. Each is a function of a container, the figure's data (a page.Figure) and a
  * unique ID. It returns a function that draws a view of the figure. That function's second
- * argument is true if the reader has just changed a control.
+ * argument is true if the reader has just changed a control. For an animation, it returns the
+ * Playback.
  */
 const PICTURES = {
   hash: hashPicture,
@@ -26,18 +28,34 @@ function sequencePicture(container) {
     changed || !container.querySelector("svg") ? diagram.show([story]) : diagram.draw();
 }
 
-/** A picture with controls that select one of several recorded runs. */
+/** A picture with controls that select one of several recorded runs, or simulate a new one. */
 export class Figure {
   #data;
   #onSolved;
   #selection; // The index of each control's selected option.
   #buttons;
   #drawPicture;
+  #element;
+  #simulate;
+  #live; // Undefined if the figure has only recorded views.
+  #liveView; // The latest view that the engine has returned.
+  #playback;
+  #pending; // Set if there are changes whose simulation has not begun.
+  #error = el("p", { class: "feedback bad", role: "alert", hidden: true });
   #stats = el("dl", { class: "stats" });
   #caption = el("p", { class: "figure-caption" });
 
-  /** onSolved is called when the reader selects a fix that works. */
-  constructor(element, data, id, onSolved) {
+  /**
+   * onSolved is called when the reader selects a fix that works. simulate takes a figures.Request
+   * and returns the engine's response. If it is not set, the figure has no live controls.
+   */
+  constructor(element, data, id, { onSolved, simulate }) {
+    this.#element = element;
+    this.#simulate = simulate;
+    if (data.live && simulate) {
+      const now = () => this.#playback.hold();
+      this.#live = new LiveControls(data.live, id, now, (restart) => this.#update(restart));
+    }
     this.#data = data;
     this.#onSolved = onSolved;
     this.#selection = data.controls.map((control) => control.default);
@@ -59,7 +77,10 @@ export class Figure {
       ),
       // The outcome of a fix belongs next to its button, because a phone cannot show both it and the picture.
       data.is_goal && el("div", { role: "status" }, this.#caption),
+      this.#live?.above,
+      this.#error,
       picture,
+      this.#live?.below,
       el("div", { role: "status" }, this.#stats, !data.is_goal && this.#caption),
     );
     this.#drawPicture = PICTURES[data.type](picture, data, id);
@@ -72,7 +93,8 @@ export class Figure {
     for (const [control, buttons] of this.#buttons.entries())
       for (const [option, button] of buttons.entries())
         button.ariaPressed = option === this.#selection[control];
-    this.#drawPicture(view, changed);
+    this.#playback = this.#drawPicture(view, changed);
+    this.#live?.show(view);
     setChildren(
       this.#stats,
       (view.stats ?? []).map(([name, value]) => el("div", {}, el("dt", {}, name), el("dd", {}, value))),
@@ -83,13 +105,40 @@ export class Figure {
   }
 
   get #view() {
+    if (this.#liveView) return this.#liveView;
     const { controls, views } = this.#data;
     return views[controls.reduce((index, { options }, i) => index * options.length + this.#selection[i], 0)];
   }
 
   #select(control, option) {
     this.#selection[control] = option;
+    if (this.#live?.changes) {
+      this.#update(true);
+      return;
+    }
     this.draw(true);
     if (this.#view.works) this.#onSolved();
+  }
+
+  /**
+   * Simulates the figure with the reader's changes, and then draws it. The changes that the reader
+   * makes in the meantime are combined into one more simulation.
+   */
+  async #update(restart) {
+    this.#pending = { restart };
+    if (this.#element.ariaBusy === "true") return;
+    this.#element.ariaBusy = true;
+    while (this.#pending) {
+      const update = this.#pending;
+      this.#pending = undefined;
+      const request = { source: this.#data.live.source, selection: this.#selection, ...this.#live.changes };
+      const { view, error } = await this.#simulate(request);
+      this.#error.hidden = !error;
+      this.#error.textContent = error ?? "";
+      this.#liveView = view ?? this.#liveView;
+      this.draw(update.restart);
+      if (!update.restart) this.#playback.resume();
+    }
+    this.#element.ariaBusy = false;
   }
 }

@@ -2,6 +2,7 @@ import { el } from "../dom.js";
 import { prefersReducedMotion } from "../theme.js";
 
 const SLIDER_STEPS = 200;
+const LATEST_HOLD = 0.8; // A request that is sent later than this could not be followed.
 const END_PAUSE_SECONDS = 2; // How long the last frame stays before the animation repeats.
 
 /**
@@ -60,6 +61,7 @@ export class Playback {
    * @param {number} animation.poster the position to show instead of playing, for reduced motion
    * @param {(position: number) => string} animation.draw draws a frame and returns the time to display
    * @param {(position: number) => string} animation.describe describes a frame for screen readers
+   * @param {(position: number) => number} animation.time returns microseconds since the start of the run
    * @param {boolean} restart whether to start over
    */
   load(animation, restart) {
@@ -70,6 +72,17 @@ export class Playback {
     this.#animation = animation;
     this.#setPlaying(this.#playing);
     this.#draw();
+  }
+
+  /** Pauses so that a request can be added, and returns its simulated time in microseconds. */
+  hold() {
+    this.#seek(this.#position > LATEST_HOLD ? 1 - LATEST_HOLD : this.#position);
+    return this.#animation.time(this.#position);
+  }
+
+  /** Plays on from the current position, unless the reader prefers reduced motion. */
+  resume() {
+    this.#setPlaying(!prefersReducedMotion());
   }
 
   #setPlaying(playing) {

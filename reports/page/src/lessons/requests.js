@@ -15,6 +15,7 @@ const STAGES = ["sent", "arrived", "started", "finished", "replied", "received"]
 const KINDS = {
   read: [],
   write: [],
+  own: ["★", "your request"],
   query: ["", "database query"],
   resent: ["R", "sent again"],
   abandoned: ["×", "client has timed out"],
@@ -57,6 +58,7 @@ export function requestsPicture(container) {
         seconds,
         stops: stops.sort((a, b) => a - b).map((tick) => tick / ticks),
         poster: posterTick(requests, ticks) / ticks,
+        time: (position) => animation.from_us + position * us,
         draw(position) {
           scene.draw(position * ticks + 1e-6); // Rounding must not put a stop before its event.
           return clock(position);
@@ -65,6 +67,7 @@ export function requestsPicture(container) {
       },
       changed,
     );
+    return playback;
   };
 }
 
@@ -241,8 +244,9 @@ class Scene {
     const place = (item, kind, [x, y]) => {
       let shown = previous.get(item);
       if (shown?.kind === kind) previous.delete(item);
-      else shown = { kind, element: this.#layer.appendChild(marker(kind, this.#radius)) };
-      shown.element.setAttribute("transform", `translate(${x.toFixed(1)} ${y.toFixed(1)})`);
+      else shown = { kind, element: this.#layerFor(kind).appendChild(marker(kind, this.#radius)) };
+      const scale = kind === "own" ? " scale(1.4)" : "";
+      shown.element.setAttribute("transform", `translate(${x.toFixed(1)} ${y.toFixed(1)})${scale}`);
       this.#markers.set(item, shown);
     };
     for (const row of this.#rows) this.#drawRow(row, tick, place);
@@ -252,6 +256,11 @@ class Scene {
       place(transfer, kind, this.#transferPoint(transfer, (tick - sent) / (arrived - sent)));
     }
     for (const { element } of previous.values()) element.remove();
+  }
+
+  /** Returns the parent of a marker. Nothing may cover the reader's own request. */
+  #layerFor(kind) {
+    return kind === "own" ? this.element : this.#layer;
   }
 
   /** Returns the point at a fraction of the way along the link between two nodes. */
@@ -283,15 +292,17 @@ class Scene {
       const { sent, arrived, started, finished, replied, received, placeIn, placeOut } = request;
       if (tick >= arrived) arrivals++;
       if (tick < sent || tick >= received) continue;
-      const kind = tick >= request.abandoned ? "abandoned" : tick < finished ? request.kind : request.reply;
+      const isReply = tick >= finished && request.kind !== "own";
+      const kind = tick >= request.abandoned ? "abandoned" : isReply ? request.reply : request.kind;
       const endX = (wait, index) => (wait > 0 || isDatabase ? laneX(index) : x.thread);
+      const isShown = (index) => index <= capacity || request.kind === "own";
       if (tick < arrived) {
         const end = endX(started - arrived, placeIn);
         const point = along((tick - sent) / (arrived - sent), end, this.#clientY - 12, row.inY);
         // A request that joins a full queue disappears into its counter instead of crossing it.
-        if (placeIn <= capacity || point[0] < x.node - this.#radius) place(request, kind, point);
+        if (isShown(placeIn) || point[0] < x.node - this.#radius) place(request, kind, point);
       } else if (tick < started) {
-        if (waiting <= capacity) place(request, kind, [laneX(waiting + shuffle), row.inY]);
+        if (isShown(waiting)) place(request, kind, [laneX(waiting + shuffle), row.inY]);
         waiting++;
       } else if (tick < finished && isDatabase) {
         if (executing <= capacity) place(request, kind, [laneX(executing), row.inY]);
@@ -302,7 +313,7 @@ class Scene {
         place(request, kind, [x.thread, row.inY + (progress || 0) * (row.outY - row.inY)]);
         executing++;
       } else if (tick < replied) {
-        if (placeOut <= capacity) place(request, kind, [laneX(placeOut), row.outY]);
+        if (isShown(placeOut)) place(request, kind, [laneX(placeOut), row.outY]);
         buffered++;
       } else {
         const start = endX(replied - finished, placeOut);

@@ -1,4 +1,4 @@
-package lessons
+package figures
 
 import (
 	"cmp"
@@ -19,24 +19,24 @@ import (
 	"hotslot/sim/slots"
 )
 
-// A variant is one way to run a lesson's scenario. The zero value is the baseline.
-type variant struct {
+// A Variant is one way to run a lesson's scenario. The zero value is the baseline.
+type Variant struct {
 	Strategy string
 	Set      []string // as for the --set flag
 }
 
 // with returns v with the strategy and settings of other applied on top.
-func (v variant) with(other variant) variant {
-	return variant{cmp.Or(other.Strategy, v.Strategy), slices.Concat(v.Set, other.Set)}
+func (v Variant) with(other Variant) Variant {
+	return Variant{cmp.Or(other.Strategy, v.Strategy), slices.Concat(v.Set, other.Set)}
 }
 
-// load returns the lesson's scenario, reduced to one strategy, one seed and no thresholds.
-func (b *builder) load(v variant) (*scenario.Scenario, error) {
+// Load returns the lesson's scenario, reduced to one strategy, one seed and no thresholds.
+func (b *Builder) Load(v Variant) (*scenario.Scenario, error) {
 	opts := scenario.Options{Set: v.Set, Seeds: new(1), FS: b.dir}
 	if v.Strategy != "" {
 		opts.Strategies = []string{v.Strategy}
 	}
-	s, err := scenario.Parse(b.File, []byte(b.Scenario), opts)
+	s, err := scenario.Parse(b.file, []byte(b.source), opts)
 	if err != nil {
 		// The loader attributes overrides to the --set flag, which a lesson's author did not use.
 		if message := err.Error(); strings.Contains(message, "--set: ") {
@@ -48,17 +48,17 @@ func (b *builder) load(v variant) (*scenario.Scenario, error) {
 	return s, nil
 }
 
-// A run is a simulated variant.
-type run struct {
+// A Run is a simulated variant.
+type Run struct {
 	*result.Result
 	*result.Strategy
 	settings *scenario.Settings
 }
 
-// simulate runs a variant. The run's thresholds are the given metrics followed by the
+// Simulate runs a variant. The run's thresholds are the given metrics followed by the
 // given conditions. The metrics are also saved for use in placeholders.
-func (b *builder) simulate(v variant, opts experiment.Options, metrics, conditions []string) (*run, error) {
-	s, err := b.load(v)
+func (b *Builder) Simulate(v Variant, opts experiment.Options, metrics, conditions []string) (*Run, error) {
+	s, err := b.Load(v)
 	if err != nil {
 		return nil, err
 	}
@@ -84,10 +84,10 @@ func (b *builder) simulate(v variant, opts experiment.Options, metrics, conditio
 		}
 		b.values[valueKey(v, expr)] = formatMetric(s.Thresholds[i].Quantity.Metric, t)
 	}
-	return &run{r, &r.Strategies[0], &s.Strategies[0].Settings}, nil
+	return &Run{r, &r.Strategies[0], &s.Strategies[0].Settings}, nil
 }
 
-func valueKey(v variant, expr string) string { return fmt.Sprintf("%q %q %q", v.Strategy, v.Set, expr) }
+func valueKey(v Variant, expr string) string { return fmt.Sprintf("%q %q %q", v.Strategy, v.Set, expr) }
 
 func formatMetric(metric string, t *result.Threshold) string {
 	switch {
@@ -101,20 +101,20 @@ func formatMetric(metric string, t *result.Threshold) string {
 	return text.UnitOf(t.Unit).Short(float64(t.Value))
 }
 
-// placeholderSyntax matches {{EXPR}} and {{STRATEGY: EXPR}}. EXPR may end in a brace.
-var placeholderSyntax = regexp.MustCompile(`(?s)\{\{\s*(?:([\w-]+):\s)?(.+?\}*)\}\}`)
+// PlaceholderSyntax matches {{EXPR}} and {{STRATEGY: EXPR}}. EXPR may end in a brace.
+var PlaceholderSyntax = regexp.MustCompile(`(?s)\{\{\s*(?:([\w-]+):\s)?(.+?\}*)\}\}`)
 
 // A placeholder is a reference to a value in a lesson's text.
 type placeholder struct {
-	variant variant
+	Variant Variant
 	verb    string // "slot", "setting", or empty for a metric
 	expr    string
 }
 
-func parsePlaceholder(source string, v variant) placeholder {
-	match := placeholderSyntax.FindStringSubmatch(html.UnescapeString(source))
+func parsePlaceholder(source string, v Variant) placeholder {
+	match := PlaceholderSyntax.FindStringSubmatch(html.UnescapeString(source))
 	words := strings.Fields(match[2])
-	p := placeholder{variant: v.with(variant{Strategy: match[1]})}
+	p := placeholder{Variant: v.with(Variant{Strategy: match[1]})}
 	if len(words) > 1 && (words[0] == "slot" || words[0] == "setting") {
 		p.verb, words = words[0], words[1:]
 	}
@@ -124,31 +124,31 @@ func parsePlaceholder(source string, v variant) placeholder {
 
 // metricsIn returns the metrics of variant v that the placeholders in s refer to, when s
 // is filled in for the variant base.
-func metricsIn(s string, base, v variant) (metrics []string) {
-	for _, source := range placeholderSyntax.FindAllString(s, -1) {
-		if p := parsePlaceholder(source, base); p.verb == "" && p.variant.Strategy == v.Strategy {
+func metricsIn(s string, base, v Variant) (metrics []string) {
+	for _, source := range PlaceholderSyntax.FindAllString(s, -1) {
+		if p := parsePlaceholder(source, base); p.verb == "" && p.Variant.Strategy == v.Strategy {
 			metrics = append(metrics, p.expr)
 		}
 	}
 	return metrics
 }
 
-// fill replaces the placeholders in s with their values for variant v, passed through
+// Fill replaces the placeholders in s with their values for variant v, passed through
 // escape if that is not nil.
-func (b *builder) fill(s string, v variant, escape func(string) string) (string, error) {
+func (b *Builder) Fill(s string, v Variant, escape func(string) string) (string, error) {
 	var firstErr error
-	filled := placeholderSyntax.ReplaceAllStringFunc(s, func(source string) string {
+	filled := PlaceholderSyntax.ReplaceAllStringFunc(s, func(source string) string {
 		var value string
 		var err error
 		switch p := parsePlaceholder(source, v); p.verb {
 		case "slot":
 			value = fmt.Sprint(int(slots.Of(p.expr)))
 		case "setting":
-			value, err = b.setting(p.variant, p.expr)
+			value, err = b.setting(p.Variant, p.expr)
 		default:
-			key := valueKey(p.variant, p.expr)
+			key := valueKey(p.Variant, p.expr)
 			if b.values[key] == "" && firstErr == nil { // One run measures all the metrics in s.
-				_, err = b.simulate(p.variant, experiment.Options{}, metricsIn(s, v, p.variant), nil)
+				_, err = b.Simulate(p.Variant, experiment.Options{}, metricsIn(s, v, p.Variant), nil)
 			}
 			value = b.values[key]
 		}
@@ -162,18 +162,18 @@ func (b *builder) fill(s string, v variant, escape func(string) string) (string,
 }
 
 // setting returns the formatted value that a variant gives to the setting at path.
-func (b *builder) setting(v variant, path string) (string, error) {
+func (b *Builder) setting(v Variant, path string) (string, error) {
 	for _, assignment := range slices.Backward(v.Set) {
 		if value, ok := strings.CutPrefix(assignment, path+"="); ok {
 			return formatSetting(value), nil
 		}
 	}
-	s, err := b.load(v)
+	s, err := b.Load(v)
 	if err != nil {
 		return "", err
 	}
 	var file any
-	if _, err := toml.Decode(b.Scenario, &file); err != nil {
+	if _, err := toml.Decode(b.source, &file); err != nil {
 		return "", err
 	}
 	for _, prefix := range []string{"strategy." + s.Strategies[0].Name + ".", ""} {
@@ -186,7 +186,7 @@ func (b *builder) setting(v variant, path string) (string, error) {
 			return formatSetting(value), nil
 		}
 	}
-	return "", fmt.Errorf("{{setting %s}}: %s does not contain this setting. Add it to the file", path, b.File)
+	return "", fmt.Errorf("{{setting %s}}: %s does not contain this setting. Add it to the file", path, b.file)
 }
 
 var (

@@ -1,4 +1,4 @@
-package lessons
+package figures
 
 import (
 	"cmp"
@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"hotslot/internal/scenario/schema"
-	"hotslot/reports/page"
+	"hotslot/reports/figure"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
@@ -19,7 +19,7 @@ const animationTicks = 3000
 
 const defaultPlayTime = 16 * time.Second
 
-func requestsView(spec *figureSpec, r *run, view *page.View) error {
+func requestsView(spec *figureSpec, r *Run, view *figure.View) error {
 	trace := r.Recording.Trace
 	switch {
 	case trace.Truncated:
@@ -34,7 +34,7 @@ func requestsView(spec *figureSpec, r *run, view *page.View) error {
 	for _, n := range r.Nodes {
 		names = append(names, n.ID)
 		if len(spec.Nodes) == 0 || slices.Contains(spec.Nodes, n.ID) {
-			view.Nodes = append(view.Nodes, page.NodeView{Name: n.ID, CPU: n.Utilization, Notes: nodeNotes(r, n.ID, tick)})
+			view.Nodes = append(view.Nodes, figure.NodeView{Name: n.ID, CPU: n.Utilization, Notes: nodeNotes(r, n.ID, tick)})
 		}
 	}
 	for _, name := range spec.Nodes {
@@ -43,20 +43,20 @@ func requestsView(spec *figureSpec, r *run, view *page.View) error {
 		}
 	}
 	if r.settings.Origin.Enabled() {
-		view.Nodes = append(view.Nodes, page.NodeView{Name: result.Database})
+		view.Nodes = append(view.Nodes, figure.NodeView{Name: result.Database})
 	}
 	index := func(name string) int {
-		return slices.IndexFunc(view.Nodes, func(n page.NodeView) bool { return n.Name == name })
+		return slices.IndexFunc(view.Nodes, func(n figure.NodeView) bool { return n.Name == name })
 	}
 
-	a := &page.Animation{Ticks: animationTicks, Micros: micros, Seconds: cmp.Or(spec.PlayFor, defaultPlayTime).Seconds(),
-		Requests: []page.Request{}, Timeout: tick(trace.From + float64(r.settings.Client.Timeout.Microseconds()))}
+	a := &figure.Animation{Ticks: animationTicks, From: trace.From, Micros: micros, Seconds: cmp.Or(spec.PlayFor, defaultPlayTime).Seconds(),
+		Requests: []figure.Request{}, Timeout: tick(trace.From + float64(r.settings.Client.Timeout.Microseconds()))}
 	lastSent := 0
 	for _, traced := range trace.Requests {
 		if index(traced.Node) < 0 {
 			continue
 		}
-		request := page.Request{Node: index(traced.Node), Command: traced.Command, Kind: requestKind(&traced), Reply: replyKind(&traced)}
+		request := figure.Request{Node: index(traced.Node), Command: traced.Command, Kind: requestKind(&traced), Reply: replyKind(&traced)}
 		previous := lastSent
 		for _, at := range traced.Times {
 			request.Delays = append(request.Delays, tick(at)-previous)
@@ -67,7 +67,7 @@ func requestsView(spec *figureSpec, r *run, view *page.View) error {
 		a.Requests, lastSent = append(a.Requests, request), tick(traced.Times[0])
 	}
 	for _, t := range trace.Transfers {
-		transfer := page.Transfer{From: index(t.From), To: index(t.To), Kind: "replication", Sent: tick(t.Sent), Arrived: tick(t.Arrived)}
+		transfer := figure.Transfer{From: index(t.From), To: index(t.To), Kind: "replication", Sent: tick(t.Sent), Arrived: tick(t.Arrived)}
 		if t.Migration {
 			transfer.Kind = "migration"
 		}
@@ -83,6 +83,8 @@ func requestKind(r *result.TracedRequest) string {
 	switch {
 	case r.Node == result.Database:
 		return "query"
+	case r.Workload == readerWorkload:
+		return "own"
 	case r.Resent:
 		return "resent"
 	case r.Write:
@@ -106,7 +108,7 @@ func replyKind(r *result.TracedRequest) string {
 }
 
 // nodeNotes describes the stalls of a node and its part in a slot migration.
-func nodeNotes(r *run, node string, tick func(float64) int) (notes []page.NodeNote) {
+func nodeNotes(r *Run, node string, tick func(float64) int) (notes []figure.NodeNote) {
 	type change struct {
 		at    float64
 		state *string // nil if the state stays the same
@@ -143,7 +145,7 @@ func nodeNotes(r *run, node string, tick func(float64) int) (notes []page.NodeNo
 		if keys += c.keys; c.state != nil {
 			state = *c.state
 		}
-		note := page.NodeNote{Tick: max(0, tick(c.at)), Text: state}
+		note := figure.NodeNote{Tick: max(0, tick(c.at)), Text: state}
 		if hasKeys {
 			note.Text = strings.TrimPrefix(state+", "+text.Plural(float64(keys), "key"), ", ")
 		}
