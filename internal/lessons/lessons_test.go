@@ -11,6 +11,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"hotslot/internal/drill"
 	"hotslot/internal/figures"
 	"hotslot/internal/testutil/tier"
 	"hotslot/reports/figure"
@@ -172,6 +173,23 @@ func TestTermsAreDefinedFirst(t *testing.T) {
 		"failover", "pfail", "node timeout", "slot map", "topology refresh", "redirect", "cache miss"} {
 		if i := strings.Index(course, term); i < 0 || !strings.HasSuffix(course[:i], "**") {
 			t.Errorf("%q is used before it is defined: %q", term, course[max(0, i-40):i+40])
+		}
+	}
+}
+
+func TestExercisesNameTheirDrills(t *testing.T) {
+	command := regexp.MustCompile("`simulate drill ([^`]+)`")
+	names, _ := fs.Glob(Builtin(), "*.md")
+	for _, name := range names {
+		source, _ := fs.ReadFile(Builtin(), name)
+		matches := command.FindAllStringSubmatch(string(source), -1)
+		if strings.HasPrefix(string(source), "# Exercise") && len(matches) == 0 {
+			t.Errorf("%s names no drill", name)
+		}
+		for _, match := range matches {
+			if !slices.Contains(drill.Names(drill.Builtin()), match[1]) {
+				t.Errorf("%s: there is no drill %q", name, match[1])
+			}
 		}
 	}
 }
