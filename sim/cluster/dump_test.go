@@ -83,6 +83,21 @@ func TestInfoCounters(t *testing.T) {
 	}
 }
 
+// A throttled node reports the CPU time of its quota, not its busy time.
+func TestInfoCPUUnderLimit(t *testing.T) {
+	c, shard := dumpConfig("redis-7.0")
+	c.Node.CPULimit, c.Node.CPUPeriod = 0.02, 100*time.Millisecond
+	c.Costs.Commands[wire.SET].Base = 100 * time.Microsecond
+	seconds := 0.0
+	for _, m := range regexp.MustCompile(`used_cpu_(?:sys|user):([\d.]+)`).FindAllStringSubmatch(dumpAtEnd(t, c, "info cpu")[shard], -1) {
+		x, _ := strconv.ParseFloat(m[1], 64)
+		seconds += x
+	}
+	if want := 0.9 * c.Node.CPULimit; seconds < 0.8*want || seconds > 1.4*want {
+		t.Errorf("INFO reports %v s of CPU time, want about %v s", seconds, want)
+	}
+}
+
 var (
 	idPattern     = regexp.MustCompile(`\b[0-9a-f]{40}\b`)
 	numberPattern = regexp.MustCompile(`-?\d+`)

@@ -37,14 +37,14 @@ func (p *process) spendOnHost(at sim.Time, c meter.Category, d time.Duration) si
 // the middle of a cycle.
 func (p *process) addDelay(c meter.Category, from, to sim.Time) {
 	p.usage.AddWork(c, from, to)
-	p.usage.Total.OffCPU += to.Sub(from)
+	p.usage.Total.AddOffCPU(from, to)
 	p.delayed += to.Sub(from)
 }
 
 // waitOffCore blocks the main thread for d without using the CPU.
 func (p *process) waitOffCore(at sim.Time, c meter.Category, d time.Duration) sim.Time {
 	p.usage.AddWork(c, at, at.Add(d))
-	p.usage.Total.OffCPU += d
+	p.usage.Total.AddOffCPU(at, at.Add(d))
 	p.offCore += d
 	return at.Add(d)
 }
@@ -90,7 +90,7 @@ func (p *process) waitForCPU(now sim.Time, inMigrate bool) bool {
 		if !inMigrate {
 			p.usage.AddWork(meter.Throttled, now, resume)
 			p.usage.AddBusy(now, resume)
-			p.usage.Total.OffCPU += resume.Sub(now)
+			p.usage.Total.AddOffCPU(now, resume)
 		}
 		p.busyUntil = resume
 		p.wakeAt(resume)

@@ -193,7 +193,7 @@ func (w *infoWriter) cpu() {
 	t, costs := &w.proc.usage.Total, w.env.Costs
 	main := t.Busy - t.OffCPU
 	if w.proc.awake() && !w.migrator.waiting() {
-		main -= max(0, w.proc.busyUntil.Sub(w.now)) // Busy time is recorded in advance.
+		main -= max(0, w.proc.busyUntil.Sub(max(w.now, t.OffCPUUntil))) // Busy time is recorded in advance.
 	}
 	main = max(0, main)
 	sockets := min(main+t.IOBusy, time.Duration(t.Reads)*costs.Read+time.Duration(t.Writes)*costs.Write)

@@ -135,7 +135,7 @@ func (g *migrator) finish(at sim.Time, m *wire.Message, db *database, stats *com
 	waited := at.Sub(since)
 	p.usage.AddWork(meter.Migration, since, at)
 	p.usage.AddBusy(since, at)
-	p.usage.Total.OffCPU += waited
+	p.usage.Total.AddOffCPU(since, at)
 	p.cycleWork += waited
 	m.ExecTime += waited
 	p.usage.ExtendCommand(at, m, waited)
