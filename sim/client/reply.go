@@ -152,7 +152,7 @@ func (c *Client) finish(op *operation, end *metrics.Outcome, v cache.Value) {
 	if c.relay != nil {
 		c.relay.Complete(op.relayedRequest, end, v)
 	}
-	op.gen.recorder.End(end)
+	op.gen.recorder.EndN(end, op.count())
 	if len(op.gen.workers) > 0 {
 		c.closedLoop.opFinished(end.At, op.gen, op.ID)
 	}

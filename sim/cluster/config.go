@@ -43,6 +43,9 @@ type Config struct {
 	// StopAt, if positive, ends the run early. Up to that time, the run is identical to a
 	// full-length one.
 	StopAt sim.Time
+	// ShardWeights, if not nil, says how many shards each one stands for. It describes the
+	// workloads' [client.Sampling] to the code that measures the run, and does not affect the run.
+	ShardWeights []int
 
 	// Gossip enables the nodes' timers and the cluster bus. Failover and slot migration
 	// require it.

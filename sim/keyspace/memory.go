@@ -281,13 +281,17 @@ func (db *DB) AccountingError(primary bool) int64 {
 		return 0
 	}
 	bytes := db.used.bytes
-	for i := range db.Count {
-		key := wire.Key(i)
-		exists := db.used.all.Has(key)
-		if primary && db.Index != nil && (db.Expires == nil || db.Expires.At[key] > 0) {
-			exists = db.Has(db.SlotOf(key), key)
+	// The index says which keys exist, except for those without an expiration time.
+	indexed := func(key wire.Key) bool {
+		return primary && db.Index != nil && (db.Expires == nil || db.Expires.At[key] > 0)
+	}
+	for _, key := range db.used.all.keys {
+		if !indexed(key) {
+			bytes -= db.countedSize(key)
 		}
-		if exists {
+	}
+	for i := 0; i < db.Count && primary && db.Index != nil; i++ {
+		if key := wire.Key(i); db.Has(db.SlotOf(key), key) && indexed(key) {
 			bytes -= db.countedSize(key)
 		}
 	}

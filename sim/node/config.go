@@ -91,6 +91,9 @@ func (p *Persistence) Durability() int {
 	return 0
 }
 
+// Forks reports whether the node regularly forks a child, for a snapshot or an AOF rewrite.
+func (p *Persistence) Forks() bool { return p.Save != "" || p.AppendOnly && p.RewritePercentage > 0 }
+
 // CostModel returns the CPU costs of a node with these settings, including TLS. It returns
 // an error if c.Costs names an unknown profile or command.
 func (c *Config) CostModel() (cost.Model, error) {
