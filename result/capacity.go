@@ -70,6 +70,8 @@ type CapacityLimit struct {
 	Value int       `json:"value,omitzero"` // with Vary, the value at which the limit fails
 	Text  string    `json:"text"`           // one-sentence explanation
 
+	DuringSnapshot bool `json:"during_snapshot,omitzero"` // the limit fails only while the nodes write snapshots
+
 	Strategy *Strategy  `json:"-"` // outcome at that load; nil if no limit failed or after decoding from JSON
 	Measured *Threshold `json:"-"` // the failing limit with its measured value; may be nil
 }
@@ -106,7 +108,7 @@ type CapacityCost struct {
 }
 
 // A Failure describes how a cluster under load copes with the permanent loss of some nodes.
-// Counts and rates refer to the real load, even if they come from a slow-motion run.
+// Counts and rates refer to the real load, even if only part of it was simulated.
 type Failure struct {
 	Nodes string `json:"nodes"` // the nodes that fail, such as "busiest primary" or "zone 0"
 	// Recovers reports whether the cluster serves its whole load again, without errors or a
@@ -119,7 +121,7 @@ type Failure struct {
 	// Recovery is the time from the failure until requests no longer fail or take over a
 	// second, to within one Bucket. It is 0 if the cluster does not recover.
 	Recovery       float64 `json:"recovery_s"`
-	Observed       float64 `json:"observed_s"`      // time from the failure to the end of the run
+	Observed       float64 `json:"observed_s"`      // time from the failure until the limits were checked
 	FailedRequests float64 `json:"failed_requests"` // operations that failed or were never answered in that time
 	LostWrites     float64 `json:"lost_writes"`     // acknowledged writes that were lost
 	CPU            float64 `json:"cpu"`             // main thread utilization of the busiest node afterward
@@ -131,7 +133,8 @@ type Failure struct {
 	Errors     []float64 `json:"errors"`
 	Bucket     float64   `json:"bucket_s"`
 	At         float64   `json:"at_s"`
-	SlowMotion float64   `json:"slow_motion"` // factor by which the simulated rate and CPU speed were divided; 1 for none
+	Shards     int       `json:"simulated_shards"` // fewer than the cluster has, if it is too large to simulate for so long
+	Thinning   int       `json:"thinning"`         // factor by which the simulated load was divided during the failover; 1 for none
 
 	After *Strategy `json:"-"` // outcome after the failover; nil if the run was too large or after decoding from JSON
 }

@@ -1,6 +1,7 @@
 package result
 
 import (
+	"fmt"
 	"math"
 	"slices"
 )
@@ -20,11 +21,19 @@ type Review struct {
 
 	Current Configuration `json:"current"`
 	// Proposed is the recommended configuration. It has no changes if the verdict is
-	// KeepCluster. With OverBudget, it is the cheapest configuration that meets the
-	// target, and with Infeasible, it is nil.
+	// KeepCluster. With OverBudget or Fragile, it is the one that comes closest to the target,
+	// and is not recommended. With Infeasible or Incomplete, it is nil.
 	Proposed     *Configuration  `json:"proposed"`
 	Alternatives []Configuration `json:"alternatives"`      // the others that were tried, cheapest first
 	Obstacle     string          `json:"obstacle,omitzero"` // with Infeasible, a sentence that says why
+
+	// Unfinished names the stages that were cut short or never started because the review was
+	// stopped. Whatever they would have found is missing.
+	Unfinished []string `json:"unfinished,omitempty"`
+
+	Resharding *ReshardingEstimate `json:"resharding,omitempty"` // nil unless the number of shards changes
+	// Benchmark holds the commands that measure the CPU speed of one node. It is nil if the speed is already measured.
+	Benchmark []string `json:"benchmark_commands,omitempty"`
 
 	Assumptions []Assumption `json:"assumptions"`
 	Notes       []string     `json:"notes"`             // sentences on what the review leaves out
@@ -36,6 +45,7 @@ type Review struct {
 // A ReviewTarget is what a configuration must achieve.
 type ReviewTarget struct {
 	Load       float64  `json:"load_factor"`               // the peak, as a multiple of today's load
+	DataGrowth float64  `json:"data_growth"`               // the amount of data at the peak, as a multiple of today's
 	SLO        []string `json:"slo"`                       // threshold expressions
 	P99Limit   float64  `json:"p99_limit_us,omitzero"`     // the strictest limit on the overall P99, or 0 for none
 	MaxCPU     float64  `json:"max_cpu"`                   // highest utilization allowed on any node at the peak
@@ -50,21 +60,38 @@ type ReviewVerdict string
 // Values of ReviewVerdict.
 const (
 	KeepCluster   ReviewVerdict = "keep"        // today's cluster meets the target
-	ChangeCluster ReviewVerdict = "change"      // the proposed changes meet the target
+	ChangeCluster ReviewVerdict = "change"      // the proposed changes meet the target, or save money
 	OverBudget    ReviewVerdict = "over-budget" // the target can be met, but not within the budget
-	Infeasible    ReviewVerdict = "infeasible"  // nothing that was tried meets the target
+	Fragile       ReviewVerdict = "fragile"     // some cluster serves the peak, but none that was tried survives every failure
+	Infeasible    ReviewVerdict = "infeasible"  // nothing that was tried serves the peak
+	Incomplete    ReviewVerdict = "incomplete"  // the review was stopped before it had an answer
 )
+
+// MeetsTarget reports whether v recommends a cluster.
+func (v ReviewVerdict) MeetsTarget() bool { return v == KeepCluster || v == ChangeCluster }
+
+// A ReshardingEstimate says how long it takes to go from today's number of shards to the proposed
+// one, if slots move one at a time and key by key.
+type ReshardingEstimate struct {
+	Slots   int     `json:"slots"` // fewest slots that must move
+	Keys    float64 `json:"keys"`
+	Seconds float64 `json:"duration_s"`
+}
 
 // A Configuration is today's cluster or a candidate to replace it.
 type Configuration struct {
-	NodeType string `json:"node_type,omitzero"` // empty if unknown
-	Sharded  bool   `json:"sharded"`            // false for a single primary that cannot be scaled out
-	Shards   int    `json:"shards"`
-	Replicas int    `json:"replicas"` // per shard
-	Zones    int    `json:"zones"`    // at least 1
-	Nodes    int    `json:"nodes"`
+	NodeType  string  `json:"node_type,omitzero"` // empty if unknown
+	Cores     float64 `json:"cpu_limit,omitzero"` // of each pod, if there is no node type; likewise for PodMemory
+	PodMemory int64   `json:"memory_limit_bytes,omitzero"`
+	Sharded   bool    `json:"sharded"` // false for a single primary that cannot be scaled out
+	Shards    int     `json:"shards"`
+	Replicas  int     `json:"replicas"` // per shard
+	Zones     int     `json:"zones"`    // at least 1
+	Nodes     int     `json:"nodes"`
 	// RequiresFullCoverage reports whether every node rejects commands while any slot is not served.
 	RequiresFullCoverage bool `json:"require_full_coverage,omitzero"`
+
+	SizedBy Constraint `json:"sized_by,omitzero"` // what rules out fewer shards; empty if they were not tried
 
 	Changes  []Change `json:"changes"`           // every difference from today's cluster
 	Settings []string `json:"settings"`          // the changes as path=value overrides of the scenario
@@ -73,6 +100,8 @@ type Configuration struct {
 	Normal *OperatingPoint `json:"at_current_load,omitempty"` // nil if not simulated; likewise for Peak
 	Peak   *OperatingPoint `json:"at_peak_load,omitempty"`
 
+	Snapshot *OperatingPoint `json:"during_snapshot,omitempty"` // at the peak; nil without snapshots, or if Peak already fails
+
 	// MaxLoad and MaxThroughput give the highest load that meets the SLO, without
 	// headroom. Both are 0 if there is none, or if it was not searched for.
 	MaxLoad       float64     `json:"max_load_factor"`
@@ -80,8 +109,34 @@ type Configuration struct {
 	Bottleneck    string      `json:"bottleneck,omitzero"` // a sentence on what fails just above MaxLoad
 	Curve         []LoadPoint `json:"curve,omitempty"`     // sorted by load
 
-	Monthly  *MonthlyCost  `json:"monthly_cost,omitempty"` // nil if the scenario has neither prices nor a node type
-	Failures []FailureTest `json:"failures,omitempty"`     // at the peak load; empty if not tested
+	Monthly     *MonthlyCost  `json:"monthly_cost,omitempty"`         // nil if the scenario has neither prices nor a node type
+	PeakMonthly *MonthlyCost  `json:"monthly_cost_at_peak,omitempty"` // for today's cluster, its cost with the traffic of the peak
+	Failures    []FailureTest `json:"failures,omitempty"`             // at the peak load; empty if not tested
+}
+
+// A Constraint is what sets the size of a cluster.
+type Constraint string
+
+// Values of Constraint.
+const (
+	ByCPU       Constraint = "CPU"
+	ByMemory    Constraint = "memory"
+	ByBandwidth Constraint = "bandwidth"
+	BySLO       Constraint = "SLO"       // an objective, although no resource is at its limit
+	BySnapshots Constraint = "snapshots" // the SLO while the nodes write snapshots
+	ByFailover  Constraint = "failover"  // the majority that an election needs, or the load after it
+)
+
+// Machine returns the node type of c or its pod size, as in "2-core, 8 GiB pods". It returns ""
+// if c has neither.
+func (c *Configuration) Machine() string {
+	switch {
+	case c.NodeType != "" || c.Cores == 0:
+		return c.NodeType
+	case c.PodMemory == 0:
+		return fmt.Sprintf("%g-core pods", c.Cores)
+	}
+	return fmt.Sprintf("%g-core, %.4g GiB pods", c.Cores, float64(c.PodMemory)/(1<<30))
 }
 
 // Cost returns the monthly cost as [MonthlyCost.Total] does, or NaN if the price of the

@@ -101,6 +101,7 @@ type Price struct {
 	Currency string // such as "$" or "EUR"
 	Region   string // "" if the price is the user's own
 	Source   Source
+	Monthly  bool // the price was given per month, although Amount is per hour
 }
 
 // Known reports whether p holds a price, which may be 0.

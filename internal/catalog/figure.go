@@ -90,8 +90,14 @@ func (p Price) TransferFigure(freeReplication bool) Figure {
 	return f
 }
 
+// HoursPerMonth is the average month length that cloud providers use for billing.
+const HoursPerMonth = 730
+
 // Format returns p as a scenario would write it, such as "$0.1752/h", or "unknown".
 func (p Price) Format(per string) string {
+	if p.Monthly {
+		p.Amount, per = p.Amount*HoursPerMonth, "month"
+	}
 	switch {
 	case !p.Known():
 		return "unknown"

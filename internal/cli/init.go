@@ -34,6 +34,7 @@ These templates are short starting points:
 
   templates/capacity          a cluster under growing load (the default)
   templates/capacity-review   a managed cluster, described by its node type
+  templates/kubernetes        a self-hosted cluster, described by its pods
   templates/hot-key           a hot key and its mitigations
   templates/failover          a primary that fails
 

@@ -16,7 +16,6 @@ import (
 	"hotslot/internal/review"
 	"hotslot/internal/scenario"
 	"hotslot/reports/text"
-	"hotslot/result"
 )
 
 // reviewFlags holds the flags of the review command.
@@ -35,22 +34,25 @@ func (m *Main) reviewCommand() *cobra.Command {
 		Short: "Write a capacity review: what to buy, what it costs and what it survives",
 		Long: `Find the cheapest cluster that serves a multiple of today's load with headroom
 and survives the loss of a primary and of an availability zone. The review tries
-more shards, other node types and, where those are not enough, the mitigations
-that advise knows.
+more and fewer shards, other node types or pod sizes, fewer replicas and, where
+those are not enough, the mitigations that advise knows.
 
 With --out, write the review as a document: review.md with its charts, and a
 printable review.html. It covers today's headroom, the alternatives, the monthly
 cost, the failures, and the assumptions behind the answer.
 
-The exit status is 3 if nothing meets the target or the budget.`,
+The exit status is 3 if nothing meets the target, which includes surviving the
+failures and the budget. After an interrupt or --max-time, the review says what
+it knows so far.`,
 		Example: `  simulate init --from capacity-review my.toml
   simulate review my.toml --load 3 --out review
-  simulate review my.toml --load 3 --max-cpu 60% --budget 9000`,
+  simulate review my.toml --load 3 --data-growth 1.5 --budget 9000`,
 		Args:              argsBetween(1, 1),
 		ValidArgsFunction: completeScenarios,
 		RunE:              func(cmd *cobra.Command, args []string) error { return m.review(cmd.Context(), args[0], f) },
 	}
 	f.add("load", "plan for a peak of `FACTOR` times today's load (default 1)", parseInto(&f.Load, parseFactor))
+	f.add("data-growth", "plan for `FACTOR` times today's data (default 1)", parseInto(&f.DataGrowth, parseFactor))
 	f.add("max-cpu", "keep every node below this `PERCENT` of CPU at the peak (default 70%)", parseInto(&f.MaxCPU, parseUtilization))
 	f.add("budget", "spend at most `AMOUNT` per month, in the currency of the prices", parseInto(&f.Budget, parseAmount))
 	f.addStrategy("treat the strategy with this `NAME` as today's cluster (default: the baseline)", storeIn(&f.Strategy))
@@ -113,15 +115,16 @@ func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {
 		}
 		return readScenario(file, o)
 	}
-	start, progress := time.Now(), m.newProgress(file, f.quiet)
-	f.Progress = progress.update
+	start := time.Now()
+	if !f.quiet { // A bar would need the number of runs, which depends on what they find.
+		f.OnStage = func(name string, number, of int) {
+			fmt.Fprintf(m.Stderr, "%s: stage %d of %d, %s (%.0f s so far)\n", text.Key(file), number, of, name, time.Since(start).Seconds())
+		}
+	}
 	ctx = m.interruptible(ctx)
 	r, err := review.Run(ctx, read, f.Options)
-	progress.clear()
 	switch {
-	case ctx.Err() != nil:
-		m.warn("%s: the review did not finish, so nothing was written", file)
-		return exitInterrupted
+	case r != nil:
 	case errors.Is(err, experiment.ErrUnlimited), errors.As(err, new(review.InputError)):
 		return m.fail(inputError(file + ": " + err.Error()))
 	case err != nil:
@@ -139,7 +142,10 @@ func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {
 	if err := reviewAnswer.deliver(m, to, r, false); err != nil {
 		return m.fail(err)
 	}
-	if r.Verdict == result.Infeasible || r.Verdict == result.OverBudget {
+	switch {
+	case r.Unfinished != nil:
+		return exitInterrupted
+	case !r.Verdict.MeetsTarget():
 		return exitFailed
 	}
 	return nil

@@ -75,7 +75,7 @@ func searchCapacity(ctx context.Context, s *scenario.Scenario, o CapacityOptions
 	out.Currency = s.Currency()
 	var queries []Query
 	for i, strategy := range s.Strategies {
-		q := Query{Strategy: strategy.Name, Load: o.Load, MaxCPU: o.MaxCPU, Kill: o.Kill, Curve: true}
+		q := Query{Strategy: strategy.Name, Load: o.Load, MaxCPU: o.MaxCPU, Kill: o.Kill, Curve: true, Snapshot: !o.Exact}
 		if o.Exact {
 			q.Fidelity = Exact
 		}
@@ -148,7 +148,7 @@ func capacityOf(t trial, b *bracket) *result.StrategyCapacity {
 	}
 	if p := b.low; p != nil {
 		s := cmp.Or(p.healthy, p.outcome).strategy
-		c.Factor[0], c.Rate[0], c.RequiredValue = result.Number(p.load), result.Number(p.strategy.Throughput.Mean), p.value
+		c.Factor[0], c.Rate[0], c.RequiredValue = result.Number(p.load), result.Number(s.Throughput.Mean), p.value
 		price, complete := s.Cost.Monthly.Total()
 		c.Cost = result.CapacityCost{Machines: s.Cost.Machines, PricePerMonth: price, ExcludesTransfer: price > 0 && !complete}
 		c.Strategy, c.CPU, c.Memory, c.Failure = s, busiestNode(s).Utilization, s.Cost.MemoryNeeded, p.failure

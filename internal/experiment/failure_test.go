@@ -27,9 +27,9 @@ func TestCheckFailureScalesBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	near := func(got, want, tolerance float64) bool { return math.Abs(got/want-1) <= tolerance }
-	if !f.Survives || !f.Recovers || f.SlowMotion < 2 || f.Outage < 5 || f.Recovery < f.Outage || !near(f.CPU, 0.3, 0.1) {
-		t.Errorf("got survives %v after %v s at %.2f CPU, %vx slower, want a recovery after the node timeout at 0.3",
-			f.Survives, f.Recovery, f.CPU, f.SlowMotion)
+	if !f.Survives || !f.Recovers || f.Thinning < 2 || f.Outage < 5 || f.Recovery < f.Outage || !near(f.CPU, 0.3, 0.1) {
+		t.Errorf("got survives %v after %v s at %.2f CPU, thinned %vx, want a recovery after the node timeout at 0.3",
+			f.Survives, f.Recovery, f.CPU, f.Thinning)
 	}
 	if want := 30_000 * f.Recovery; !near(f.FailedRequests, want, 0.15) {
 		t.Errorf("FailedRequests = %.0f, want about %.0f", f.FailedRequests, want)
@@ -101,5 +101,21 @@ func TestCheckFailureHonorsErrorSLO(t *testing.T) {
 	}
 	if !f.Survives || f.After.Errors.Rate < 0.005 {
 		t.Errorf("got survives %v (%s) with an error rate of %v, want true with about 0.01", f.Survives, f.Limit.SLO.Expr, f.After.Errors.Rate)
+	}
+}
+
+// The cost of a run does not follow the size of the cluster, but its totals do.
+func TestCheckFailureOfLargeCluster(t *testing.T) {
+	tier.Slow(t)
+	t.Parallel()
+	q := Query{Kill: BusiestPrimary, Load: 30, Set: []string{"cluster.primaries=90", "cluster.node_timeout=2s"}, Fidelity: Estimated}
+	f, err := newSearcher(threeZones).CheckFailure(t.Context(), q)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := 30_000 * f.Recovery; !f.Survives || f.Shards >= 90 || math.Abs(f.FailedRequests/want-1) > 0.25 ||
+		math.Abs(f.After.Throughput.Mean/2.7e6-1) > 0.1 {
+		t.Errorf("got survives %v with %d shards, %.0f failed requests and then %.0f ops/s; want about %.0f and 2.7M",
+			f.Survives, f.Shards, f.FailedRequests, f.After.Throughput.Mean, want)
 	}
 }

@@ -382,7 +382,7 @@ func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl 
 		Sentinel: s.Cluster.SentinelConfig,
 		Placement: fault.Placement{Machines: s.Cluster.Machines, Zones: s.Cluster.Zones, Cores: s.Cluster.Cores,
 			Overrides: s.Cluster.Placement},
-		Keys: p.keys, Scripts: p.scripts(),
+		Keys: p.keys, Scripts: p.scripts(), ShardWeights: s.Sampling.ShardWeights,
 	}
 	c.Keys.Missing, c.Keys.ExpireAt = p.missingKeys(seed), p.expireAt(seed)
 	c.Cuts = append(measurement.BucketBoundaries(&c, p.quantities), cuts...)
@@ -395,6 +395,7 @@ func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl 
 		for _, l := range w.Loads(seed, i*workloads.MaxLoads, w.First) {
 			d := newDemand(l, s.Workloads[i], splitter)
 			d.KeyLenDelta, d.Pooled = extraKeyBytes(w.Keys()), l.Workers > 0 && p.needsWorkerConnections()
+			d.Sampling = samplingOf(s, &s.Workloads[i], l)
 			c.Workloads = append(c.Workloads, d)
 			workloadOf = append(workloadOf, i)
 		}

@@ -28,6 +28,7 @@ type Searcher struct {
 
 	mu                sync.Mutex
 	trials            map[string]func() (*outcome, error) // by trial.key
+	slotWork          map[string]func() ([]int64, error)  // likewise
 	started, finished int                                 // number of runs
 }
 
@@ -43,7 +44,8 @@ func NewSearcher(read Reader, o Options) *Searcher {
 		o.Jobs = runtime.GOMAXPROCS(0)
 	}
 	o.running = make(chan struct{}, o.Jobs)
-	return &Searcher{read: read, options: o, keyCache: workloads.NewCache(), trials: map[string]func() (*outcome, error){}}
+	return &Searcher{read: read, options: o, keyCache: workloads.NewCache(),
+		trials: map[string]func() (*outcome, error){}, slotWork: map[string]func() ([]int64, error){}}
 }
 
 // Runs returns the number of runs that s has started.
@@ -73,29 +75,29 @@ type Query struct {
 	Kill     string
 	Fidelity Fidelity
 	Curve    bool // add short runs at other loads or values, for a latency curve
-	// Coarse makes [Searcher.MaxThroughput] stop at a precision of 6%, and add fewer runs to
-	// the curve. It halves the number of runs, which matters for a large cluster.
-	Coarse bool
+	Coarse   bool // stop the search for the maximum throughput at a precision of 6%
+	// Snapshot requires that the limits also hold while every node writes a snapshot, if the
+	// scenario has snapshots or AOF rewrites, but no events. MaxCPU and MaxNetwork do not apply then.
+	Snapshot bool
 }
 
 // DefaultMaxCPU is the customary limit on CPU utilization when sizing a cluster.
 const DefaultMaxCPU = 0.7
 
-// A Fidelity says which shortcuts a [Searcher] may take.
+// A Fidelity says how many operations a [Searcher] may simulate to judge one cluster at one
+// load. A scenario that has no more than that is run as written. Otherwise the Searcher runs
+// the whole cluster briefly, and a sample of its shards for longer.
 type Fidelity int
 
 const (
-	// Confirmed locates the answer with short runs and confirms it with full runs. A full run uses the
-	// scenario's rates, costs and seeds, with two shortcuts: it samples large keyspaces, and under
-	// steady load it stops after one million operations or 20,000 operations per primary, whichever is
-	// greater.
+	// Confirmed locates the answer with Estimated runs, and confirms it with runs of about half
+	// a million operations.
 	Confirmed Fidelity = iota
-	// Estimated uses only short runs, of one seed and about 100,000 operations or 3,000 per
-	// primary. A close call on latency is repeated with four times as many. The answer is
-	// typically within 5% of the confirmed one.
+	// Estimated uses runs of about 100,000 operations and one seed. The answer is typically
+	// within 5% of the exact one.
 	Estimated
-	// Exact takes no shortcuts: every run is the scenario as written, and failovers are
-	// simulated at the full rate.
+	// Exact has no budget: every run is the scenario as written, and failovers are simulated at
+	// the full rate.
 	Exact
 )
 
@@ -115,7 +117,15 @@ type Check struct {
 	// Strategy holds the metrics and diagnosis of the healthy cluster. It is nil if the run
 	// exceeded the simulator's limits. Callers share it and must not modify it.
 	Strategy *result.Strategy
-	Seconds  float64 // measured time of each run
+	// Nodes holds the usage of every node. In Strategy, only some of them may have had traffic.
+	Nodes []result.Node
+	// Snapshot holds the metrics while the nodes write snapshots. It is nil unless the query asks
+	// for that, the scenario has snapshots, and the healthy cluster passes.
+	Snapshot *result.Strategy
+
+	Seconds   float64 // measured time of each run
+	Shortened bool    // the scenario was too large to run as written
+	Horizon   float64 // seconds that the scenario's slowest effects need; Seconds is less if the budget did not allow that
 }
 
 // Check simulates the cluster at q.Load and reports whether it meets its limits. With the
@@ -126,11 +136,20 @@ func (s *Searcher) Check(ctx context.Context, q Query) (*Check, error) {
 	if err != nil {
 		return nil, err
 	}
-	o, err := s.run(ctx, t.at(q.Fidelity))
+	q.Kill = ""
+	o, err := s.evaluate(ctx, q, t)
 	if err != nil {
 		return nil, err
 	}
-	c := &Check{Passed: o.passed(), Limit: result.CapacityLimit{Slot: -1}, Strategy: o.strategy, Seconds: o.seconds}
+	healthy := cmp.Or(o.healthy, o)
+	c := &Check{Passed: o.passed(), Limit: result.CapacityLimit{Slot: -1}, Strategy: healthy.strategy, Seconds: healthy.seconds,
+		Shortened: healthy.short, Horizon: t.horizon().Seconds()}
+	if whole := cmp.Or(healthy.overview, healthy.strategy); whole != nil {
+		c.Nodes = whole.Nodes
+	}
+	if o.duringSnapshot {
+		c.Snapshot = o.strategy
+	}
 	if !c.Passed {
 		c.Limit = o.limit()
 	}
@@ -150,7 +169,7 @@ func (s *Searcher) newTrial(q Query, extra ...string) (trial, error) {
 	}
 	own := *loaded
 	own.FixSeedCount()
-	t := trial{scenario: &own, strategy: own.Strategies[i], seeds: own.Seeds, load: 1}
+	t := trial{scenario: &own, strategy: own.Strategies[i], unscaled: own.Strategies[i].Settings.Workloads, seeds: own.Seeds, load: 1}
 	t.limits = append(limitsOf(&own, &t.strategy), headroomLimits(&t.strategy.Settings, q.MaxCPU)...)
 	if n := &t.strategy.Settings.Network; q.MaxNetwork > 0 && n.NodeBandwidth > 0 {
 		metric := "nic.utilization.max"
@@ -167,25 +186,20 @@ func (s *Searcher) newTrial(q Query, extra ...string) (trial, error) {
 	return t.scaled(cmp.Or(q.Load, 1)), nil
 }
 
-// evaluate simulates t and, if it passes and q.Kill is set, the failure as well.
+// evaluate simulates t and, as long as it passes, the snapshot and the failure that q asks for.
 func (s *Searcher) evaluate(ctx context.Context, q Query, t trial) (*outcome, error) {
-	short := t.at(q.Fidelity)
-	o, err := s.run(ctx, short)
-	if err == nil && q.Fidelity == Estimated && !q.Coarse && o.isCloseCall() {
-		const longer = 4
-		full := t.strategy.Settings.Duration.Seconds() / short.strategy.Settings.Duration.Seconds()
-		o, err = s.run(ctx, short.stretched(min(longer, max(1, full))))
+	healthy, err := s.measure(ctx, t, q.Fidelity)
+	o := healthy
+	if err == nil && o.passed() && q.Snapshot && t.strategy.Settings.Node.Forks() && !t.isTimed() {
+		o, err = s.measureSnapshot(ctx, t, q.Fidelity)
 	}
-	if err != nil || !o.passed() || q.Kill == "" {
-		return o, err
+	if err == nil && o.passed() && q.Kill != "" {
+		o, err = s.measureFailure(ctx, q, t)
 	}
-	after, err := s.runFailure(ctx, q, t)
-	if err != nil {
-		return nil, err
+	if err == nil && o != healthy {
+		o.healthy = healthy
 	}
-	both := *after
-	both.healthy = o
-	return &both, nil
+	return o, err
 }
 
 // stages returns the queries that a search answers in turn, each starting from the answer

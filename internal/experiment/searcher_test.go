@@ -51,8 +51,8 @@ func TestFastSearchAgreesWithExact(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			t.Logf("%s, %vx slower: survives %v/%v, recovery %.1f/%.1f s, failed %.0f/%.0f, lost %.0f/%.0f, CPU %.2f/%.2f (fast/exact)",
-				q.Kill, fast.SlowMotion, fast.Survives, exact.Survives, fast.Recovery, exact.Recovery,
+			t.Logf("%s, thinned %vx: survives %v/%v, recovery %.1f/%.1f s, failed %.0f/%.0f, lost %.0f/%.0f, CPU %.2f/%.2f (fast/exact)",
+				q.Kill, fast.Thinning, fast.Survives, exact.Survives, fast.Recovery, exact.Recovery,
 				fast.FailedRequests, exact.FailedRequests, fast.LostWrites, exact.LostWrites, fast.CPU, exact.CPU)
 			if fast.Survives != exact.Survives {
 				t.Errorf("Survives = %v (%s), want %v (%s)", fast.Survives, fast.Limit.SLO.Expr, exact.Survives, exact.Limit.SLO.Expr)

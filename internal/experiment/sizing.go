@@ -3,7 +3,6 @@ package experiment
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -11,8 +10,6 @@ import (
 
 	"hotslot/internal/scenario"
 	"hotslot/result"
-	"hotslot/sim/cluster"
-	"hotslot/sim/network"
 	"hotslot/sim/slots"
 )
 
@@ -120,8 +117,11 @@ func (z *sizing) search(ctx context.Context, t trial) (b *bracket, err error) {
 			return b, nil
 		}
 	}
-	if z.slotWork, err = interruptibly(ctx, func() ([]int64, error) { return z.measureSlots(ctx, t) }); err != nil {
-		return new(bracket), err
+	keysDependOnSize := slices.ContainsFunc(t.strategy.Settings.Workloads, func(w scenario.Workload) bool { return w.Tags.PerPrimary > 0 })
+	if z.variesPrimaries && z.From < z.To && t.strategy.Settings.Cluster.HasSlots() && !keysDependOnSize {
+		if z.slotWork, err = z.measureSlots(ctx, t); err != nil {
+			return new(bracket), err
+		}
 	}
 	var miss *probe // a failure that is not worth repeating with a longer run
 	for i, stage := range stages {
@@ -135,10 +135,10 @@ func (z *sizing) search(ctx context.Context, t trial) (b *bracket, err error) {
 		if err != nil {
 			return b, err
 		}
-		if z.start, miss = cmp.Or(b.low, b.high).value, nil; b.high != nil && b.high.pressure > clearMiss && !t.buffersTraffic() {
+		if z.start, miss = cmp.Or(b.low, b.high).value, nil; b.high != nil && b.high.pressure > clearMiss {
 			miss = b.high
 		}
-		if b.low == nil && (miss != nil || b.isStuck() && !t.buffersTraffic()) {
+		if b.low == nil && (miss != nil || b.isStuck()) {
 			break // no later stage can pass
 		}
 	}
@@ -191,55 +191,12 @@ func candidates(from, to int, slotWork []int64) (all []candidate) {
 		return append(all, candidate{to, 1 / float64(to)})
 	}
 	for n := from; n <= to; n++ {
-		loads, total := make([]int64, n), int64(0)
-		for slot, owner := range slots.Even(n) {
-			loads[owner] += slotWork[slot]
-			total += slotWork[slot]
-		}
+		loads, total := workByShard(slotWork, slots.Even(n), n)
 		if share := float64(slices.Max(loads)) / float64(total); all == nil || share < all[len(all)-1].share {
 			all = append(all, candidate{n, share})
 		}
 	}
 	return all
-}
-
-// measureSlots returns the CPU time that each slot's commands take, in arbitrary units. It
-// returns nil if that says nothing about other values of the setting.
-func (z *sizing) measureSlots(ctx context.Context, t trial) ([]int64, error) {
-	s := &t.strategy.Settings
-	keysDependOnSize := slices.ContainsFunc(s.Workloads, func(w scenario.Workload) bool { return w.Tags.PerPrimary > 0 })
-	if !z.variesPrimaries || z.From == z.To || !s.Cluster.HasSlots() || keysDependOnSize {
-		return nil, nil
-	}
-	defer z.options.running.acquire()()
-	// Use enough operations for a larger cluster, because the answer may be one.
-	primaries := s.Cluster.Primaries
-	s.Cluster.Primaries = min(z.To, 2*primaries)
-	t = t.at(Estimated)
-	s.Cluster.Primaries = primaries
-	// A saturated node would execute only part of its slots' commands, so lift its limits.
-	const speedup = 20
-	s.Node.Costs.Speed = new(*cmp.Or(s.Node.Costs.Speed, new(1.0)) * speedup)
-	s.Node.Maxmemory, s.Node.CPULimit, s.Network.NodeBandwidth, s.Network.NodeBurst = 0, 0, 0, network.Burst{}
-	p, err := newPlanForSeed(t.strategy, t.scenario.Seed, nil, z.keyCache)
-	if err != nil {
-		return nil, err
-	}
-	cl, _ := p.assemble(t.scenario.Seed, nil, nil)
-	if err := cl.Run(ctx); errors.Is(err, cluster.ErrTooLarge) {
-		return nil, nil
-	} else if err != nil {
-		return nil, &RunError{Strategy: t.strategy.Name, Seed: t.scenario.Seed, Err: err}
-	}
-	work := make([]int64, slots.Count)
-	for slot := range work {
-		usage := &cl.Meter.Slots()[slot]
-		work[slot] = int64(usage.Work) + int64(usage.Commands)*int64(p.costs.Read+p.costs.Write)
-	}
-	if slices.Max(work) == 0 {
-		return nil, nil
-	}
-	return work, nil
 }
 
 // narrow narrows b around the smallest of the open candidates that passes. It starts at the

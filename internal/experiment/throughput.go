@@ -72,7 +72,7 @@ func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.Strategy
 	}
 	c := capacityOf(t, b)
 	if q.Curve && b.low != nil {
-		loads := curveLoads(b, q.Coarse)
+		loads := curveLoads(b)
 		err = s.extendCurve(ctx, q, c, len(loads), func(i int) (trial, int, error) { return t.scaled(loads[i]), 0, nil })
 	}
 	return partial(ctx, c, err)
@@ -118,12 +118,9 @@ func roundFactor(x float64) float64 {
 // curveLoads returns the extra loads that give the latency curve its shape. They
 // are densest just below the maximum, where the knee usually is. If a limit
 // breaks well before saturation, they also extend to the knee beyond it.
-func curveLoads(b *bracket, coarse bool) (loads []float64) {
+func curveLoads(b *bracket) (loads []float64) {
 	most := b.low.at
-	if coarse {
-		return []float64{roundFactor(0.4 * most)}
-	}
-	for _, share := range []float64{0.25, 0.5, 0.65, 0.75, 0.85, 0.92, 0.97} {
+	for _, share := range []float64{0.25, 0.5, 0.75, 0.9} {
 		loads = append(loads, roundFactor(most*share))
 	}
 	if saturation := most / maxUtilization(b.low.strategy); saturation > 1.1*most && saturation <= min(4*most, maxLoad) {

@@ -9,7 +9,6 @@ import (
 	"reflect"
 	"slices"
 	"sync"
-	"time"
 
 	"hotslot/internal/scenario"
 	"hotslot/result"
@@ -21,10 +20,12 @@ import (
 type trial struct {
 	scenario *scenario.Scenario // supplies the first seed and the prices
 	strategy scenario.Strategy
-	load     float64 // multiple of the scenario's load; already applied to strategy
+	load     float64             // multiple of the scenario's load; already applied to strategy
+	unscaled []scenario.Workload // the workloads at the scenario's load
 	seeds    int
 	limits   []scenario.Threshold
 	observed []scenario.Threshold // evaluated too, but do not affect the verdict
+	short    bool                 // the run has been shortened, or covers only some shards
 }
 
 // upperBound returns the threshold "metric op limit", where shown is the limit as text.
@@ -93,123 +94,15 @@ func (t trial) scaled(factor float64) trial {
 	return t
 }
 
-// rate returns the offered load of the open-loop workloads, in ops/s.
-func (t *trial) rate() (sum float64) {
-	for _, w := range t.strategy.Settings.Workloads {
-		sum += w.Rate
-	}
-	return sum
-}
-
 // hasWorkers reports whether any workload is a closed loop.
 func (t *trial) hasWorkers() bool {
 	return slices.ContainsFunc(t.strategy.Settings.Workloads, func(w scenario.Workload) bool { return w.Workers > 0 })
 }
 
-// isTimed reports whether the scenario depends on absolute times, in which case changing
-// the length of a run would change its meaning.
-func (t *trial) isTimed() bool {
-	s := &t.strategy.Settings
-	return len(s.Events) > 0 || slices.ContainsFunc(t.limits, hasWindow) ||
-		slices.ContainsFunc(s.Workloads, func(w scenario.Workload) bool {
-			return w.Steps != nil || w.Ramp != nil || w.OnOff != nil || !w.Every.IsZero() || w.Recording != nil
-		})
-}
-
-// buffersTraffic reports whether caches, write buffers or job queues stand between the
-// application and the nodes. Their effect depends on the rate and builds up over time.
-func (t *trial) buffersTraffic() bool {
-	s := &t.strategy.Settings
-	return s.Client.Cache.Entries > 0 || s.Proxy.Cache.Entries > 0 || s.Origin.Concurrency > 0 ||
-		slices.ContainsFunc(s.Workloads, func(w scenario.Workload) bool {
-			return w.FlushInterval > 0 || w.QueueRate > 0 || w.ConsumerProtocol() != nil
-		})
-}
-
-// The number of operations that a run measures. The busiest of many nodes is hard to tell
-// from noise, so large clusters need more.
-const (
-	shortOperations, shortOperationsPerPrimary = 100_000, 3_000
-	fullOperations, fullOperationsPerPrimary   = 1_000_000, 20_000
-	minOperations                              = 1000 // with fewer, a limit would pass or fail at random
-)
-
-// The shortest time that a run measures.
-const (
-	minDuration = 20 * time.Millisecond // many round trips, even between zones
-	minPeriods  = 20                    // CFS periods, if there is a CPU limit
-)
-
-// maxKeys returns the number of keys above which a run simulates only a sample. Every run
-// has to store and verify its keys, which can take longer than its operations do.
-func (t *trial) maxKeys(f Fidelity) int {
-	s := &t.strategy.Settings
-	// With other distributions, the size of the sample decides which keys are hot.
-	hotKeysAreFirst := !slices.ContainsFunc(s.Workloads, func(w scenario.Workload) bool {
-		return w.WritePopularity != nil || !slices.Contains([]string{"", "uniform", "zipf", "hot-key", "hot-set"}, w.Popularity.Kind)
-	})
-	expires := slices.ContainsFunc(s.Workloads, func(w scenario.Workload) bool { return !w.TTL.IsZero() })
-	keys := 50_000
-	switch {
-	case t.buffersTraffic() || !hotKeysAreFirst || f != Estimated && expires:
-		return 5_000_000
-	case f != Estimated:
-		keys = 250_000
-	}
-	if s.Cluster.Primaries > 40 {
-		keys *= 4
-	}
-	return keys
-}
-
-// at returns t with the seeds, keys and length that a fidelity calls for.
-func (t trial) at(f Fidelity) trial {
-	s := &t.strategy.Settings
-	if f != Exact {
-		s.Workloads = slices.Clone(s.Workloads)
-		s.SampleAbove(t.maxKeys(f))
-	}
-	if f == Estimated {
-		t.seeds = 1
-	}
-	if t.isTimed() {
-		return t
-	}
-	share, operations := 1.0, float64(t.rate()*s.Duration.Seconds())
-	switch {
-	case operations > 0 && operations < minOperations:
-		share = max(1, min(minOperations/operations, max(t.load, 1/t.load)))
-	case f == Estimated && operations == 0: // closed loop, so the rate is unknown
-		share = 0.25
-	case f == Estimated:
-		share = min(1, float64(max(shortOperations, shortOperationsPerPrimary*s.Cluster.Primaries))/operations)
-	case f == Confirmed && operations > 0 && !t.buffersTraffic() && s.Node.Durability() == 0:
-		share = min(1, float64(max(fullOperations, fullOperationsPerPrimary*s.Cluster.Primaries))/operations)
-	}
-	shortest := minDuration
-	if s.Node.CPULimit > 0 { // A run of less than a period would never be throttled.
-		shortest = max(shortest, minPeriods*s.Node.CPUPeriod)
-	}
-	share = max(share, min(1, shortest.Seconds()/s.Duration.Seconds()))
-	if share < 1 {
-		// Filling the connection pools takes as long in a short run as in a long one, so it
-		// would outlast the warm-up. Measure the state in which they are already open.
-		s.Client.Pool.ConnectTimeout, s.Client.Pool.KeepOpen = 0, false
-	}
-	return t.stretched(share)
-}
-
-// stretched returns t with its duration and warm-up multiplied by factor.
-func (t trial) stretched(factor float64) trial {
-	s := &t.strategy.Settings
-	s.Duration, s.Warmup = time.Duration(float64(s.Duration)*factor), time.Duration(float64(s.Warmup)*factor)
-	return t
-}
-
 // key identifies everything that t's outcome depends on.
 func (t *trial) key() string {
 	h := sha256.New()
-	hashValue(h, reflect.ValueOf([]any{t.strategy.Name, t.strategy.Settings, t.scenario.Seed, t.seeds, t.limits, t.observed}))
+	hashValue(h, reflect.ValueOf([]any{t.strategy.Name, t.strategy.Settings, t.scenario.Seed, t.seeds, t.limits, t.observed, t.load, t.short}))
 	return string(h.Sum(nil))
 }
 
@@ -250,7 +143,7 @@ func (s *Searcher) simulate(ctx context.Context, t trial) (*outcome, error) {
 		}
 	}
 	r, err := runWith(ctx, &one, options, s.keyCache)
-	o := &outcome{verdict: result.Fail, load: t.load, seconds: t.strategy.Settings.Duration.Seconds()}
+	o := &outcome{verdict: result.Fail, load: t.load, seconds: t.strategy.Settings.Duration.Seconds(), short: t.short}
 	switch {
 	case errors.Is(err, cluster.ErrTooLarge):
 		return o, nil
@@ -281,12 +174,16 @@ type outcome struct {
 	failedLimit      result.Condition   // the limit that decided the verdict; zero on a pass
 	measured         *result.Threshold  // that limit's measured value; nil on a pass or under overload
 	strategy         *result.Strategy   // nil if the trial exceeded the simulator's limits, which counts as a failure
+	overview         *result.Strategy   // if strategy is from a close-up of some shards, the run with all of them
+	nodeWeights      []float64          // with overview, the number of nodes that each one stands for
 	limits, observed []result.Threshold // parallel to those of the trial
 	load             float64            // multiple of the scenario's load
 	seconds          float64            // measured time
+	short            bool               // as in the trial
 
-	failure *result.Failure // set if the trial measured the cluster after a failure
-	healthy *outcome        // with failure, the same trial without it; may be nil
+	failure        *result.Failure // set if the trial measured the cluster after a failure
+	duringSnapshot bool            // the trial measured the cluster while its nodes wrote snapshots
+	healthy        *outcome        // with either of those, the same trial without it; may be nil
 }
 
 func (o *outcome) passed() bool { return o.verdict == result.Pass }
@@ -299,17 +196,6 @@ func (o *outcome) idle() bool {
 }
 
 func (o *outcome) overloaded() bool { return o.failedLimit.Quantity.Equal(overloadLimit.Quantity) }
-
-// isCloseCall reports whether the verdict of a short run may be due to chance. Near saturation, one
-// burst of arrivals can change the latency by 25%, the same effect as a load increase of several
-// percent.
-func (o *outcome) isCloseCall() bool {
-	const nearSaturation, noise = 0.9, 1.25
-	return o.strategy != nil && !o.overloaded() && maxUtilization(o.strategy) >= nearSaturation &&
-		slices.ContainsFunc(o.limits, func(l result.Threshold) bool {
-			return l.Unit == "us" && l.Value < noise*l.Limit && l.Limit < noise*l.Value
-		})
-}
 
 // outOfMemory reports whether the trial failed because the keys need too much memory.
 func (o *outcome) outOfMemory() bool {
@@ -340,7 +226,7 @@ func (o *outcome) pressure() float64 {
 		}
 	}
 	if o.overloaded() {
-		p = max(max(1, p)*overloadRatio(o.strategy), baselineLoad(o.strategy))
+		p = max(max(1, p)*o.overloadRatio(), baselineLoad(o.strategy))
 	}
 	if o.passed() != (p <= 1) {
 		return 0
@@ -359,10 +245,14 @@ func baselineLoad(s *result.Strategy) (load float64) {
 
 // overloadRatio returns the offered load of the saturated nodes as a multiple of their
 // throughput. The other nodes keep up, so the whole shortfall belongs to these.
-func overloadRatio(s *result.Strategy) float64 {
+func (o *outcome) overloadRatio() float64 {
 	const saturated = 0.98
 	var all, limited float64
-	for _, n := range s.Nodes {
+	s := o.strategy
+	for i, n := range s.Nodes {
+		if o.nodeWeights != nil {
+			n.Commands *= o.nodeWeights[i]
+		}
 		if all += n.Commands; max(n.Utilization, n.NIC, n.Cores, n.Quota) >= saturated {
 			limited += n.Commands
 		}
@@ -385,7 +275,7 @@ func (o *outcome) limit() result.CapacityLimit {
 	}
 	cause := s.Cause()
 	l := result.CapacityLimit{SLO: o.failedLimit, Node: cmp.Or(cause.Name(result.NodeRef), busiestNode(&s).ID), Slot: -1,
-		Key: cause.Name(result.KeyRef), Strategy: &s, Measured: o.measured}
+		Key: cause.Name(result.KeyRef), Strategy: &s, Measured: o.measured, DuringSnapshot: o.duringSnapshot}
 	if hot := cause.Refs(result.SlotRef); len(hot) == 1 {
 		l.Slot = hot[0].ID
 	}
@@ -409,7 +299,12 @@ func busiestNode(s *result.Strategy) result.Node {
 func maxUtilization(s *result.Strategy) float64 {
 	use := max(s.Client.Utilization, s.Proxy.UtilizationMax)
 	for _, n := range s.Nodes {
-		use = max(use, n.Utilization, n.NIC, n.Cores, n.Quota, min(1, n.BaselineLoad))
+		use = max(use, nodeUtilization(&n))
 	}
 	return use
+}
+
+// nodeUtilization returns the utilization of a node's busiest resource.
+func nodeUtilization(n *result.Node) float64 {
+	return max(n.Utilization, n.NIC, n.Cores, n.Quota, min(1, n.BaselineLoad))
 }

@@ -32,7 +32,7 @@ type rangeEnd struct {
 // assumptions lists the inputs of the review. If best meets the target, it also sizes best
 // again at the ends of each range.
 func (r *reviewer) assumptions(ctx context.Context, best *candidate) ([]result.Assumption, error) {
-	all := slices.Concat([]assumption{r.cpuSpeed(best), enhancedIO(best)}, r.traffic(), []assumption{r.latency(best)},
+	all := slices.Concat([]assumption{r.cpuSpeed(best), enhancedIO(best)}, r.data(), r.traffic(), []assumption{r.latency(best), r.persistence()},
 		r.hardware(best), r.failover(best))
 	var tasks []func() error
 	effects := make([][]effect, len(all))
@@ -80,7 +80,7 @@ func (r *reviewer) effectAt(ctx context.Context, best *candidate, end rangeEnd) 
 	// A short run may put the recommended cluster just above a limit. Allow for that
 	// difference, so that only the assumption can change the answer.
 	if usual.Strategy != nil {
-		short, full := usageOf(usual.Strategy), usageOf(best.peak)
+		short, full := usageOf(usual.Strategy), usageOf(best.peak.Strategy)
 		allow := func(limit, short, full float64) float64 { return min(1, limit*max(1, 1.02*short/cmp.Or(full, 1))) }
 		q.MaxCPU, q.MaxNetwork = allow(q.MaxCPU, short.CPU, full.CPU), allow(q.MaxNetwork, short.Network, full.Network)
 	}
@@ -93,7 +93,7 @@ func (r *reviewer) effectAt(ctx context.Context, best *candidate, end rangeEnd) 
 		return effect{}, nil
 	}
 	p := best.plan
-	if !check.Passed {
+	if p.mayShrink = true; !check.Passed {
 		p.minShards = best.shards
 	}
 	sized, err := r.size(ctx, p, experiment.Estimated, func(sizing *experiment.Query) { *sizing = q })
@@ -112,12 +112,14 @@ func (r *reviewer) effectAt(ctx context.Context, best *candidate, end rangeEnd) 
 	case strings.Contains(metric, "utilization.max"):
 		problem = "the busiest node reaches " + text.Percent(usageOf(check.Strategy).CPU) + " CPU"
 	case metric == "memory.needed":
-		problem = "the nodes run short of memory"
+		problem = "the fullest primary needs " + text.Percent(usageOf(check.Strategy).Memory) + " of its memory"
+	case check.Limit.DuringSnapshot:
+		problem += " during snapshots"
 	}
 	switch {
 	case sized.passes() && sized.shards > best.shards:
 		problem += fmt.Sprintf(", and it takes %d shards to meet the target", sized.shards)
-	case !isSharded(&best.settings.Cluster):
+	case !isSharded(&best.settings.Cluster), sized.passes(), sized.limit.Strategy == nil:
 	case isLatency(sized.limit) && !hasBottleneck(sized.limit.Strategy): // the condition itself is the cause
 		problem += ", and more shards do not help because no node is saturated"
 	default:
@@ -237,8 +239,64 @@ func basisOf(f catalog.Figure) (basis result.Basis, source string) {
 // peakLoad returns the assumption about the peak. It needs c's maximum throughput.
 func (r *reviewer) peakLoad(c *candidate) result.Assumption {
 	a := result.Assumption{Name: "Peak load", Value: text.Factor(r.Load) + " today's", Basis: result.Guessed, Source: "a forecast"}
-	if c.passes() {
+	if c.passes() && c.capacity != nil {
 		a.Effect = "The SLO holds up to " + text.Factor(float64(c.capacity.Factor[0])) + ", with no headroom left."
+	}
+	return a
+}
+
+// data returns the assumptions about the amount of data: today's in each workload that holds a
+// notable part of it, and its growth.
+func (r *reviewer) data() (all []assumption) {
+	const notable, beyondForecast = 0.05, 1.2
+	_, total := storedData(r.settings.Workloads...)
+	for _, w := range r.settings.Workloads {
+		if keys, bytes := storedData(w); bytes >= notable*total && w.PartOf == "" {
+			path := r.firstWritten("workload."+w.Name+".", []string{"total_size", "count", "keys"})
+			a := r.stated("Data in "+w.Name, "", path)
+			if !strings.HasSuffix(path, ".total_size") {
+				a.Value = text.Plural(keys, "key")
+			}
+			all = append(all, a)
+		}
+	}
+	growth := assumption{Assumption: result.Assumption{Name: "Data growth", Value: "none", Basis: result.Guessed, Source: "a default; see --data-growth"}}
+	if r.DataGrowth != 1 {
+		growth.Value, growth.Source = text.Factor(r.DataGrowth)+" today's", "a forecast"
+	}
+	if set := r.growData(r.DataGrowth * beyondForecast); set != nil && r.settings.Node.Maxmemory > 0 {
+		more := text.Percent(beyondForecast-1) + " more"
+		growth.Range, growth.ends = "up to "+more, []rangeEnd{{condition: "With " + more + " data", set: set}}
+	}
+	return append(all, growth)
+}
+
+// storedData returns the number of keys in the workloads, and the size of their values.
+func storedData(all ...scenario.Workload) (keys, bytes float64) {
+	for _, w := range all {
+		n := float64(float64(w.Count) * float64(max(1, len(w.Fields))))
+		keys, bytes = keys+n, bytes+float64(n*float64(w.StoredBytes()))
+	}
+	return keys, bytes
+}
+
+// persistence returns the assumption about snapshots and the AOF.
+func (r *reviewer) persistence() assumption {
+	node := &r.settings.Node
+	a := r.stated("Persistence", "", r.firstWritten("node.", []string{"save", "appendonly"}))
+	var kinds []string
+	if node.Save != "" {
+		kinds = append(kinds, fmt.Sprintf("snapshots (save %s)", node.Save))
+	}
+	if node.AppendOnly {
+		kinds = append(kinds, "AOF with appendfsync "+node.AppendFsync)
+	}
+	a.Value, a.Effect = cmp.Or(text.List(kinds), "no snapshots and no AOF"), "Not varied."
+	switch {
+	case node.Forks():
+		a.Effect += " The SLO must also hold while a snapshot is being written."
+	case node.CPULimit > 0 && node.CPULimit < float64(node.IOThreads+1):
+		a.Effect += " A snapshot would compete with the clients for the CPU limit. If your nodes write any, set node.save."
 	}
 	return a
 }
@@ -269,7 +327,6 @@ func (r *reviewer) traffic() (all []assumption) {
 		keys                               []string // the setting and its alternatives
 		value                              func(*scenario.Workload) string
 	}{
-		{"Data size", "", "", "", []string{"total_size", "count", "keys"}, nil},
 		{"Value size", "100B", "up to 4 times as large", "If values are 4 times as large", []string{"value_size", "value_sizes"},
 			func(w *scenario.Workload) string { return fmt.Sprint(4 * w.ValueSize) }},
 		{"Command mix", "only reads", "up to 50% writes", "If half of the commands are writes", []string{"mix"},
@@ -282,7 +339,7 @@ func (r *reviewer) traffic() (all []assumption) {
 			path := r.firstWritten("workload."+w.Name+".", setting.keys)
 			_, isSet := r.scenario.Written(r.Strategy, path)
 			guessed := !isSet || setting.keys[0] == "value_size" && w.ValueSize > 0 && r.stated("", "", path).Basis == result.Guessed
-			if paths = append(paths, path); guessed && setting.value != nil && w.Count > 1 {
+			if paths = append(paths, path); guessed && w.Count > 1 {
 				set = append(set, path+"="+setting.value(w))
 			}
 		}
@@ -290,16 +347,6 @@ func (r *reviewer) traffic() (all []assumption) {
 			break
 		}
 		a := r.stated(setting.name, setting.fallback, paths...)
-		if setting.value == nil {
-			keys := text.Count.Short(r.normal.Strategy.Cost.StoredKeys/1e6) + " million keys"
-			if n := r.normal.Strategy.Cost.StoredKeys; n < 1e6 {
-				keys = text.Plural(n, "key")
-			}
-			if len(paths) == 1 && strings.HasSuffix(paths[0], ".total_size") {
-				keys = a.Value + ", or " + keys
-			}
-			a.Value = keys
-		}
 		if _, err := r.read(r.Strategy, set...); set != nil && err == nil { // the extreme may not suit the type of the keys
 			a.Range, a.ends = setting.extreme, []rangeEnd{{condition: setting.condition, set: set}}
 		}
@@ -353,10 +400,12 @@ func (r *reviewer) hardware(c *candidate) (all []assumption) {
 		for _, setting := range [][2]string{{"Usable memory", "node.maxmemory"}, {"Bandwidth", "network.node_bandwidth"}} {
 			all = append(all, r.stated(setting[0], "unlimited", setting[1]))
 		}
-		if memory := r.settings.Node.Maxmemory; memory > 0 {
+		if memory := c.settings.Node.Maxmemory; memory > 0 {
 			all[0].Value = catalog.FormatMemory(memory)
 		}
-		return all
+		if node := &c.settings.Node; node.MemoryLimit > 0 && node.Maxmemory > 0 {
+			all[0].Value += ", or " + text.Percent(float64(node.Maxmemory)/float64(node.MemoryLimit)) + " of the pod's memory"
+		}
 	}
 	for _, f := range figures {
 		a := assumption{Assumption: result.Assumption{Name: f.Name, Value: f.Value}}
@@ -368,7 +417,7 @@ func (r *reviewer) hardware(c *candidate) (all []assumption) {
 			all = append(all, a)
 		}
 	}
-	if c.passes() && c.peak.Cost.Monthly.TransferBytes > 0 && r.Load != 1 {
+	if c.passes() && c.peak.Strategy.Cost.Monthly.TransferBytes > 0 && r.Load != 1 {
 		a := r.stated("Hours per month at the peak", fmt.Sprint(scenario.HoursPerMonth), "prices.peak_hours")
 		a.Effect = "Changes only the cost of transfer."
 		all = append(all, a)

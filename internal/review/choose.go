@@ -10,61 +10,81 @@ import (
 	"hotslot/result"
 )
 
-// choose returns the candidates from best to worst. If the first one meets the target, it
-// has been confirmed with a longer run, its failures have been tested and, unless that takes
-// too long, it has passed a run without shortcuts. Each of these steps can make a candidate
-// worse than another, which then goes through them in turn.
-func (r *reviewer) choose(ctx context.Context, all []*candidate) ([]*candidate, error) {
-	for {
-		slices.SortStableFunc(all, r.compare)
-		best, fidelity := all[0], experiment.Confirmed
-		if !best.passes() || best.exact || best.confirmed && r.tooLongToRun(best) {
-			return all, nil
+// maxTested is the most candidates whose failures a review tests, not counting their variants.
+const maxTested = 4
+
+// choose finds the best candidate. If that one serves the peak, it has been confirmed with a
+// longer run and its failures have been tested. Either step can make a candidate worse than
+// another, which then goes through them in turn.
+func (r *reviewer) choose(ctx context.Context) error {
+	for tested := 0; ; tested++ {
+		slices.SortStableFunc(r.candidates, r.compare)
+		i := 0
+		if tested == maxTested {
+			i = slices.IndexFunc(r.candidates, func(c *candidate) bool { return c.confirmed || !c.passes() })
 		}
-		if best.confirmed {
-			fidelity = experiment.Exact
+		if best := r.candidates[i]; best.confirmed || !best.passes() {
+			r.best = best
+			return nil
 		}
-		c, err := r.confirm(ctx, best, fidelity)
+		c, err := r.confirm(ctx, r.candidates[0])
 		if err != nil {
-			return nil, err
+			return err
 		}
-		all = addDistinct([]*candidate{c}, all[1:]...)
-		if c.passes() && c.redundant && c.fragile() {
-			hardened, err := r.harden(ctx, c)
-			if err != nil {
-				return nil, err
-			}
-			if hardened != nil {
-				all = addDistinct([]*candidate{hardened}, all...)
-			}
-			for _, other := range all { // a failure that is fatal for one node type usually is for the others too
-				other.presumedFragile = !other.confirmed
+		r.candidates = addDistinct([]*candidate{c}, r.candidates[1:]...)
+		if !c.passes() || !c.redundant || !c.fragile() {
+			continue
+		}
+		hardened, err := r.harden(ctx, c)
+		if err != nil {
+			return err
+		}
+		if hardened != nil {
+			r.candidates = addDistinct([]*candidate{hardened}, r.candidates...)
+		}
+		// Unless capacity is the reason, a failure that is fatal on one machine is fatal on the others.
+		for _, other := range r.candidates {
+			if !other.confirmed && !lacksCapacity(c.fatalFailure()) && other.replicas == c.replicas {
+				other.presumedFragile = true
 			}
 		}
 	}
 }
 
-// tooLongToRun reports whether simulating c at the peak without shortcuts would take more
-// than about half a minute. Storing a key takes at most as long as an operation does.
-func (r *reviewer) tooLongToRun(c *candidate) bool {
-	const maxOperations = 15e6
-	operations := float64(c.peak.Throughput.Mean * (c.settings.Warmup + c.settings.Duration).Seconds())
-	for i := range c.settings.Workloads {
-		operations += float64(c.settings.Workloads[i].StoredKeys())
+// fatalFailure returns the first failure that c does not survive, or the zero value.
+func (c *candidate) fatalFailure() result.FailureTest {
+	if i := slices.IndexFunc(c.failures, func(f result.FailureTest) bool { return !f.Survives() }); i >= 0 {
+		return c.failures[i]
 	}
-	return operations*float64(c.peak.Throughput.N) > maxOperations
+	return result.FailureTest{}
+}
+
+// lacksCapacity reports whether a test fails because the remaining nodes are too busy.
+func lacksCapacity(test result.FailureTest) bool {
+	const busy = 0.8
+	if test.Outcome == nil || test.Outcome.After == nil {
+		return false
+	}
+	used := usageOf(test.Outcome.After)
+	return max(used.CPU, used.Network) > busy || used.ErrorRate == 0 && test.Outcome.Recovers
 }
 
 // compare orders candidates from best to worst. In order of importance, a candidate should
-// meet the target, fit the budget, survive failures, and be cheap.
+// serve the peak, survive failures, fit the budget, and be cheap.
 func (r *reviewer) compare(a, b *candidate) int {
 	if !a.passes() || !b.passes() {
 		return cmp.Or(compareBools(!a.passes(), !b.passes()), cmp.Compare(maxLoadOf(b), maxLoadOf(a)))
 	}
+	if a.fragile() != b.fragile() {
+		return compareBools(a.fragile(), b.fragile())
+	}
+	if a.fragile() && (a.confirmed != b.confirmed || a.redundant != b.redundant) { // Show how close one can get.
+		return cmp.Or(compareBools(!a.redundant, !b.redundant), compareBools(!a.confirmed, !b.confirmed))
+	}
 	if r.overBudget(a) && r.overBudget(b) {
 		return cmp.Compare(monthlyCost(a), monthlyCost(b))
 	}
-	return cmp.Or(compareBools(r.overBudget(a), r.overBudget(b)), compareBools(a.fragile(), b.fragile()),
+	return cmp.Or(compareBools(r.overBudget(a), r.overBudget(b)),
 		compareBools(r.weakensConsistency(a), r.weakensConsistency(b)), cmp.Compare(r.effort(a), r.effort(b)))
 }
 
@@ -77,53 +97,50 @@ func maxLoadOf(c *candidate) result.Number {
 
 // monthlyCost returns the cost of a candidate that passes, or 0 if it is unknown.
 func monthlyCost(c *candidate) float64 {
-	total, _ := c.peak.Cost.Monthly.Total()
+	total, _ := c.peak.Strategy.Cost.Monthly.Total()
 	return total
 }
 
 func (r *reviewer) overBudget(c *candidate) bool { return r.Budget > 0 && monthlyCost(c) > r.Budget }
 
-// effort returns the cost of c's nodes, increased for changes that are disruptive. Spending
-// less than today earns nothing, so that a cluster that works is left alone. Without
-// prices, the number of nodes stands in for their cost.
+// effort returns the monthly cost of c, increased for the work of changing anything, and most of
+// all the application. Without prices, the number of nodes stands in for the cost.
 func (r *reviewer) effort(c *candidate) float64 {
-	const perMitigation, forNodeType, forShrinking = 1.2, 1.1, 1.1
-	today := &r.settings.Billing.Node
-	price := 1.0 // relative to today's
-	switch {
-	case today.Amount > 0:
-		price = c.settings.Billing.Node.Amount / today.Amount
-	case c.nodeType != "":
-		return math.Inf(1) // it may cost anything
+	const perMitigation, forAnyChange, forMachine = 1.2, 1.04, 1.01
+	effort := monthlyCost(c)
+	if !r.settings.Billing.Node.Known() {
+		if effort = float64(c.peak.Strategy.Cost.Machines); c.nodeType != "" {
+			return math.Inf(1) // it may cost anything
+		}
 	}
-	nodesPerShard := float64(c.peak.Cost.Machines) / float64(c.shards)
-	effort := nodesPerShard * max(price*float64(c.shards), float64(r.today.shards))
 	for range c.mitigations {
 		effort *= perMitigation
 	}
-	if c.nodeType != "" {
-		effort *= forNodeType
-	} else if c.shards < r.today.shards {
-		effort *= forShrinking
+	if !slices.Equal(c.set, r.atTarget) {
+		effort *= forAnyChange
+	}
+	if r.setMachine(c.machine) != nil {
+		effort *= forMachine
 	}
 	return effort
 }
 
-// confirm checks a candidate again at a higher fidelity, and adds shards if that fails. If
-// the result meets the target, it tests its failures.
-func (r *reviewer) confirm(ctx context.Context, estimate *candidate, f experiment.Fidelity) (*candidate, error) {
-	check, err := r.searcher.Check(ctx, r.atPeak(estimate.set, f))
+// confirm checks a candidate again with a longer run, and adds shards if that fails. If
+// the result serves the peak, it tests its failures.
+func (r *reviewer) confirm(ctx context.Context, estimate *candidate) (*candidate, error) {
+	check, err := r.searcher.Check(ctx, r.atPeak(estimate.set, experiment.Confirmed))
 	if err != nil {
 		return nil, err
 	}
 	c := new(*estimate)
-	if c.peak = check.Strategy; !check.Passed {
-		if c, err = r.size(ctx, c.plan, f); err != nil || !c.passes() {
+	if c.peak = check; !check.Passed {
+		p := c.plan
+		p.minShards, p.minShardsReason = p.shards, "" // Smaller sizes have already failed.
+		if c, err = r.size(ctx, p, experiment.Confirmed); err != nil || !c.passes() {
 			return c, err
 		}
 	}
-	c.presumedFragile = false
-	c.confirmed, c.exact = true, f == experiment.Exact
+	c.presumedFragile, c.confirmed = false, true
 	c.failures = []result.FailureTest{{Kind: result.PrimaryFailure}, {Kind: result.ZoneFailure}}
 	return c, inParallel(
 		func() error { return r.testFailure(ctx, c, &c.failures[0]) },
@@ -163,8 +180,8 @@ func (r *reviewer) testFailure(ctx context.Context, c *candidate, test *result.F
 // none. If requests keep failing after the failover, it tries mitigations such as client
 // timeouts. Otherwise the remaining nodes are too busy, so it adds shards.
 func (r *reviewer) harden(ctx context.Context, c *candidate) (*candidate, error) {
-	for range maxMitigations {
-		test := c.failures[slices.IndexFunc(c.failures, func(f result.FailureTest) bool { return !f.Survives() })]
+	for range c.failures {
+		test := c.fatalFailure()
 		if test.Outcome == nil || test.Outcome.After == nil {
 			return nil, nil
 		}
@@ -175,7 +192,7 @@ func (r *reviewer) harden(ctx context.Context, c *candidate) (*candidate, error)
 		if c, err = r.size(ctx, *p, experiment.Estimated); err != nil || !c.passes() {
 			return nil, err
 		}
-		if c, err = r.confirm(ctx, c, experiment.Confirmed); err != nil || !c.passes() {
+		if c, err = r.confirm(ctx, c); err != nil || !c.passes() {
 			return nil, err
 		}
 		if !c.fragile() {
@@ -187,11 +204,12 @@ func (r *reviewer) harden(ctx context.Context, c *candidate) (*candidate, error)
 
 // remedy returns a variant of c's plan that passes the test in short runs, or nil.
 func (r *reviewer) remedy(ctx context.Context, c *candidate, test result.FailureTest) (*plan, error) {
-	const busy = 0.8
 	kill := func(q *experiment.Query) { r.addFailure(q, test.Kind) }
 	reason := "Without this, the cluster does not survive the loss of a " + string(test.Kind) + ". " + test.Reason
-	if used := usageOf(test.Outcome.After); max(used.CPU, used.Network) > busy || used.ErrorRate == 0 && test.Outcome.Recovers {
-		larger, err := r.size(ctx, c.plan, experiment.Estimated, kill)
+	if lacksCapacity(test) {
+		p := c.plan
+		p.minShards = c.shards
+		larger, err := r.size(ctx, p, experiment.Estimated, kill)
 		if err != nil {
 			return nil, err
 		}

@@ -1,11 +1,11 @@
 package review
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
-	"hotslot/internal/experiment"
 	"hotslot/internal/rules"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
@@ -14,43 +14,100 @@ import (
 	"hotslot/sim/wire"
 )
 
-// configuration converts a candidate for the report.
-func (r *reviewer) configuration(c *candidate) result.Configuration {
-	cluster := &c.settings.Cluster
-	out := result.Configuration{NodeType: c.settings.Node.Type, Sharded: isSharded(cluster), Shards: cluster.Primaries,
-		Replicas: cluster.Replicas.Max(), Zones: max(1, cluster.Zones), Changes: r.changes(c), Settings: c.set, Failures: c.failures,
-		RequiresFullCoverage: cluster.Kind == scenario.KindCluster && cluster.RequireFullCoverage}
-	if c != r.today {
-		if out.Rejected = r.rejection(c); !c.passes() {
-			out.Changes = slices.DeleteFunc(out.Changes, func(change result.Change) bool { return change.Reason == "" })
-			if isSharded(cluster) {
-				out.Changes = append(out.Changes, result.Change{Action: strings.TrimSuffix("add shards of "+out.NodeType, " of ")})
-			} else if c.nodeType != "" {
-				out.Changes = append(out.Changes, result.Change{Action: "move to " + c.nodeType})
-			}
-			return out
-		}
-		out.Peak, out.Nodes, out.Monthly = usageOf(c.peak), c.peak.Cost.Machines, c.peak.Cost.Monthly
-		out.Peak.MeetsSLO = true
-	}
-	if c.capacity == nil {
+// current describes today's cluster, as far as it has been measured.
+func (r *reviewer) current() result.Configuration {
+	out := r.outline(r.today)
+	if r.normal == nil || r.peak == nil || r.normal.Strategy == nil || r.peak.Strategy == nil {
 		return out
 	}
-	out.MaxLoad, out.MaxThroughput, out.Curve = float64(c.capacity.Factor[0]), float64(c.capacity.Rate[0]), c.capacity.Curve
-	// A short run completes a little more or less than it is offered, depending on the backlog
-	// at its start and end. Only the offered load corresponds to MaxLoad.
-	if s := c.capacity.Strategy; s != nil && s.Offered > 0 && !r.hasClosedLoop() {
-		out.MaxThroughput = s.Offered
+	cost := r.normal.Strategy.Cost
+	out.Normal, out.Monthly = r.operatingPoint(r.normal.Strategy, r.normal.Limit), cost.Monthly
+	out.Nodes, out.Peak = cost.Machines, r.operatingPoint(r.peak.Strategy, r.peak.Limit)
+	if r.peak.Snapshot != nil {
+		out.Peak, out.Snapshot = r.operatingPoint(r.peak.Strategy, result.CapacityLimit{}), r.operatingPoint(r.peak.Snapshot, r.peak.Limit)
 	}
-	if c.capacity.Limit.Strategy != nil {
-		out.Bottleneck = r.bottleneck(c.capacity)
+	// The run at the peak would understate the traffic if the cluster cannot keep up.
+	cost.ZoneBytes, cost.ClientZoneBytes = cost.ZoneBytes*r.Load, cost.ClientZoneBytes*r.Load
+	out.PeakMonthly = new(r.settings.ScaleLoad(r.Load)).MonthlyCost(&cost)
+	r.addCapacity(&out, r.today.capacity)
+	if p := out.Peak; r.Load > out.MaxLoad && r.Load != 1 && out.Curve != nil { // show how far the throughput falls short
+		out.Curve = append(slices.Clone(out.Curve), result.LoadPoint{Factor: r.Load, Offered: p.Offered,
+			Rate: p.Throughput, P99: p.P99, UtilizationMax: p.CPU, Verdict: result.Fail})
+		slices.SortStableFunc(out.Curve, func(a, b result.LoadPoint) int { return cmp.Compare(a.Factor, b.Factor) })
 	}
 	return out
 }
 
+// outline returns the part of a configuration that needs no run.
+func (r *reviewer) outline(c *candidate) result.Configuration {
+	cluster, node := &c.settings.Cluster, &c.settings.Node
+	out := result.Configuration{NodeType: node.Type, Sharded: isSharded(cluster), Shards: cluster.Primaries,
+		Replicas: cluster.Replicas.Max(), Zones: max(1, cluster.Zones), Changes: r.changes(c), Settings: c.set, Failures: c.failures,
+		RequiresFullCoverage: cluster.Kind == scenario.KindCluster && cluster.RequireFullCoverage}
+	if node.Type == "" {
+		out.Cores, out.PodMemory = node.CPULimit, node.MemoryLimit
+	}
+	return out
+}
+
+// configuration converts a candidate for the report.
+func (r *reviewer) configuration(c *candidate) result.Configuration {
+	out := r.outline(c)
+	if out.Rejected = r.rejection(c); !c.passes() {
+		return out
+	}
+	s := c.peak.Strategy
+	out.Peak, out.Nodes, out.Monthly, out.SizedBy = usageOf(s), s.Cost.Machines, s.Cost.Monthly, sizedBy(c)
+	out.Peak.MeetsSLO = true
+	if c.peak.Snapshot != nil {
+		out.Snapshot = usageOf(c.peak.Snapshot)
+		out.Snapshot.MeetsSLO = true
+	}
+	if c == r.best {
+		r.addCapacity(&out, c.capacity)
+	}
+	return out
+}
+
+// addCapacity adds the maximum throughput to out, unless c is nil.
+func (r *reviewer) addCapacity(out *result.Configuration, c *result.StrategyCapacity) {
+	if c == nil {
+		return
+	}
+	out.MaxLoad, out.MaxThroughput, out.Curve = float64(c.Factor[0]), float64(c.Rate[0]), c.Curve
+	// A short run completes a little more or less than it is offered, depending on the backlog
+	// at its start and end. Only the offered load corresponds to MaxLoad.
+	if !r.hasClosedLoop() {
+		out.MaxThroughput = out.MaxLoad * r.normal.Strategy.Offered
+	}
+	if c.Limit.Strategy != nil {
+		out.Bottleneck = r.bottleneck(c)
+	}
+}
+
+// sizedBy returns what keeps c from having fewer shards.
+func sizedBy(c *candidate) result.Constraint {
+	l, metric := c.limit, c.limit.SLO.Quantity.Metric
+	switch {
+	case c.shards == c.minShards && c.minShardsReason != "", l.Strategy == nil && c.shards == quorum && c.redundant:
+		return result.ByFailover
+	case l.Strategy == nil:
+		return ""
+	case l.DuringSnapshot:
+		return result.BySnapshots
+	case metric == "memory.needed":
+		return result.ByMemory
+	case strings.HasPrefix(metric, "nic."), metric == "overloaded" && usageOf(l.Strategy).Network > usageOf(l.Strategy).CPU:
+		return result.ByBandwidth
+	case l.SLO.Quantity.IsUtilization(), metric == "overloaded":
+		return result.ByCPU
+	}
+	return result.BySLO
+}
+
 // hasClosedLoop reports whether some of the throughput is not part of the offered load.
 func (r *reviewer) hasClosedLoop() bool {
-	return slices.ContainsFunc(r.settings.Workloads, func(w scenario.Workload) bool { return w.Workers > 0 })
+	return slices.ContainsFunc(r.settings.Workloads, func(w scenario.Workload) bool { return w.Workers > 0 && w.ConsumerProtocol() == nil })
 }
 
 // changes lists every difference between c and today's cluster.
@@ -58,19 +115,16 @@ func (r *reviewer) changes(c *candidate) (all []result.Change) {
 	for _, m := range c.mitigations {
 		all = append(all, m.Change)
 	}
-	shards, nodeType := text.Plural(c.shards, "shard"), c.settings.Node.Type
-	resize := result.Change{Reason: r.sizingReason(c)}
-	switch {
-	case !isSharded(&c.settings.Cluster) && c.nodeType != "":
-		resize.Action = "move to " + nodeType
-	case !isSharded(&c.settings.Cluster), c.shards == r.today.shards && c.nodeType == "":
-	case nodeType == "":
-		resize.Action = "use " + shards
-	default:
-		resize.Action = "use " + shards + " of " + nodeType
+	if resize := r.resize(c); resize != "" {
+		all = append(all, result.Change{Action: resize, Reason: r.sizingReason(c)})
 	}
-	if resize.Action != "" {
-		all = append(all, resize)
+	if today := r.settings.Cluster.Replicas.Max(); c.replicas > 0 {
+		change := result.Change{Action: fmt.Sprintf("keep %s per shard instead of %d", text.Plural(c.replicas, "replica"), today)}
+		if c.replicas == 1 {
+			change.TradeOff = "after one failure, a shard has no replica until the node is replaced, so a second failure in that time " +
+				"takes it down and can lose its data"
+		}
+		all = append(all, change)
 	}
 	for _, s := range c.redundancy {
 		all = append(all, s.Change)
@@ -78,23 +132,45 @@ func (r *reviewer) changes(c *candidate) (all []result.Change) {
 	return all
 }
 
+// resize returns the action that gives c its shards and machines, or "" if they are today's.
+func (r *reviewer) resize(c *candidate) string {
+	shards, machine := text.Plural(c.shards, "shard"), ""
+	if r.setMachine(c.machine) != nil {
+		machine = machineName(c.settings)
+	}
+	switch {
+	case !isSharded(&c.settings.Cluster) && machine != "":
+		return "move to " + machine
+	case !isSharded(&c.settings.Cluster), c.shards == r.today.shards && machine == "" && (c.passes() || c == r.today):
+		return ""
+	case !c.passes():
+		return strings.TrimSuffix("use any number of shards of "+machine, " of ")
+	}
+	return strings.TrimSuffix("use "+shards+" of "+cmp.Or(machine, c.settings.Node.Type), " of ")
+}
+
+// machineName returns the node type or the pod size, or "" if s has neither.
+func machineName(s *scenario.Settings) string {
+	return (&result.Configuration{NodeType: s.Node.Type, Cores: s.Node.CPULimit, PodMemory: s.Node.MemoryLimit}).Machine()
+}
+
 // sizingReason says why c has as many shards as it does.
 func (r *reviewer) sizingReason(c *candidate) string {
 	today := fmt.Sprintf("Today's cluster has %s", text.Plural(r.today.shards, "shard"))
-	if t := r.settings.Node.Type; c.nodeType != "" {
-		today += " of " + t
+	if r.setMachine(c.machine) != nil {
+		today += " of " + machineName(r.settings)
 	}
 	switch {
 	case !c.passes():
 		return ""
 	case !isSharded(&c.settings.Cluster):
-		return "Today's node is a " + r.settings.Node.Type + "."
-	case c.shards == c.minShards:
+		return "Today it runs on " + machineName(r.settings) + "."
+	case c.shards == c.minShards && c.minShardsReason != "":
 		return today + ". " + c.minShardsReason
 	case c.limit.Strategy != nil:
 		return fmt.Sprintf("%s. With %s, the cluster would miss the target. %s", today,
 			text.Plural(c.limit.Value, "shard"), r.explain(c.limit))
-	case c.shards == quorum && r.today.shards < quorum:
+	case sizedBy(c) == result.ByFailover:
 		return today + ". A failover needs the votes of a majority of the primaries, which takes at least three."
 	}
 	return today + "."
@@ -124,7 +200,7 @@ func (r *reviewer) rejection(c *candidate) string {
 	switch cluster := &c.settings.Cluster; {
 	case !c.passes() && r.tooSlowWhenIdle():
 		return "The latency objective is missed even at the lowest load, so more capacity cannot help. " + r.explain(r.today.capacity.Limit)
-	case !c.passes() && isSharded(cluster) && c.mitigations == nil && r.hotSpotSaturates(c.nodeType):
+	case !c.passes() && isSharded(cluster) && c.mitigations == nil && r.hotSpotSaturates(c):
 		return "More shards do not help: at the peak, the hottest slot alone would saturate a node."
 	case !c.passes() && isSharded(cluster):
 		return "More shards do not help. " + r.bestAttempt(c)
@@ -137,7 +213,7 @@ func (r *reviewer) rejection(c *candidate) string {
 	case cluster.Zones <= 1 || zoneHoldsHalf(cluster, c.shards):
 		return "Does not survive the loss of a zone."
 	case c.presumedFragile:
-		return "Meets the target, but failures were not tested."
+		return "Not tested, because a similar option does not survive every failure."
 	}
 	return ""
 }
@@ -152,7 +228,13 @@ func (r *reviewer) bottleneck(c *result.StrategyCapacity) string {
 	if c.NoLoadPasses() || c.Limit.Strategy == nil || !hasBottleneck(c.Limit.Strategy) {
 		return r.explain(c.Limit)
 	}
-	return "At the maximum throughput, " + text.Uncapitalize(cause(c)) + "."
+	intro := ""
+	for _, w := range r.settings.Workloads {
+		if hot := hotSpot(c.Limit.Strategy); w.ConsumerProtocol() != nil && hot.Name(result.WorkloadRef) == w.Name {
+			intro = fmt.Sprintf("The bottleneck is the job queue in workload %s, because one primary serves all of a queue. ", w.Name)
+		}
+	}
+	return intro + "At the maximum throughput, " + text.Uncapitalize(cause(c)) + "."
 }
 
 // cause is like [reports.ExplainLimit], but does not say when burst credits run out. A node
@@ -170,23 +252,40 @@ func (r *reviewer) explain(l result.CapacityLimit) string {
 	if l.Strategy == nil {
 		return "The cluster is too large or too overloaded to simulate."
 	}
+	if l.DuringSnapshot {
+		l.DuringSnapshot = false
+		return "While a snapshot is being written, " + text.Uncapitalize(r.explain(l))
+	}
 	cause := cause(&result.StrategyCapacity{Limit: l})
 	metric := l.SLO.Quantity.Metric
 	switch {
 	case strings.HasPrefix(metric, "nic.") && l.Measured != nil:
-		return fmt.Sprintf("The busiest node uses %s of its bandwidth, and the limit is %s.",
-			text.Share.Number(float64(l.Measured.Value)), text.Percent(float64(l.Measured.Limit)))
+		return "The busiest node uses " + againstLimit(l.Measured, "of its bandwidth", networkLimit)
 	case strings.HasSuffix(metric, "utilization.max") && l.Measured != nil && !hasBottleneck(l.Strategy):
-		return fmt.Sprintf("The busiest node is at %s CPU, and the limit is %s.",
-			text.Share.Number(float64(l.Measured.Value)), text.Percent(float64(l.Measured.Limit)))
+		return "The busiest node is at " + againstLimit(l.Measured, "CPU", r.MaxCPU)
+	case metric == "memory.needed" && l.Measured != nil:
+		return "The fullest primary needs " + againstLimit(l.Measured, "of its memory", r.memoryLimit)
 	case cause == "" && metric == "overloaded":
 		return "Requests queue up faster than they are served."
 	case cause == "":
 		return "The cluster violates " + l.SLO.Expr + "."
-	case metric == "overloaded", metric == "memory.needed", strings.HasSuffix(metric, "utilization.max"):
+	case len(l.Strategy.Uncovered) > 0, metric == "overloaded", strings.HasSuffix(metric, "utilization.max"):
 		return cause + "."
 	}
 	return "The cluster violates " + l.SLO.Expr + ". " + cause + "."
+}
+
+// againstLimit completes a sentence on a share that misses a limit. If that is the review's own
+// limit less the margin, the sentence names the limit itself.
+func againstLimit(t *result.Threshold, of string, own float64) string {
+	value, limit := float64(t.Value), float64(t.Limit)
+	if limit == margin*own {
+		limit = own
+	}
+	if text.Percent(max(value, limit)) == text.Percent(limit) {
+		return fmt.Sprintf("%s %s, which leaves no margin to the limit of %s.", text.Percent(value), of, text.Percent(limit))
+	}
+	return fmt.Sprintf("%s %s, and the limit is %s.", text.Percent(value), of, text.Percent(limit))
 }
 
 // usageOf returns the metrics of a run.
@@ -206,12 +305,12 @@ func usageOf(s *result.Strategy) *result.OperatingPoint {
 	return p
 }
 
-// operatingPoint returns the metrics and the verdict of a check without a CPU limit.
-func (r *reviewer) operatingPoint(check *experiment.Check) *result.OperatingPoint {
-	p := usageOf(check.Strategy)
-	switch p.MeetsSLO = check.Passed; {
-	case !check.Passed:
-		p.Problem = r.explain(check.Limit)
+// operatingPoint returns the metrics of a run without a CPU limit, given the limit that it violates, if any.
+func (r *reviewer) operatingPoint(s *result.Strategy, violated result.CapacityLimit) *result.OperatingPoint {
+	p := usageOf(s)
+	switch p.MeetsSLO = violated.Strategy == nil; {
+	case !p.MeetsSLO:
+		p.Problem = r.explain(violated)
 	case p.CPU > r.MaxCPU:
 		p.Problem = fmt.Sprintf("The cluster meets the SLO, but the busiest node is at %s CPU, and the limit is %s.",
 			text.Share.Number(p.CPU), text.Percent(r.MaxCPU))
@@ -223,32 +322,31 @@ func (r *reviewer) operatingPoint(check *experiment.Check) *result.OperatingPoin
 func (r *reviewer) notes(best *candidate) []string {
 	notes := []string{"All figures come from a simulation. Before you commit to a purchase, load-test one shard, or measure " +
 		"your nodes with simulate import."}
-	const shortcuts = "a sample of a large keyspace and, if the load is steady, as few as a million operations"
-	const others = " The other figures come from shorter runs, and are typically within 5%."
-	name := "recommended cluster"
-	if best.passes() && r.overBudget(best) {
-		name = "cheapest option"
+	if check := cmp.Or(best.peak, r.normal); check.Shortened {
+		notes = append(notes, "To save time, each figure comes from a brief run of the whole cluster and, where it matters, a longer one of "+
+			"its busiest and some typical shards. Both have the real rate, with a load that varies held at its peak. The command below "+
+			"runs the scenario in full.")
+		if check.Horizon > 1.01*check.Seconds {
+			notes = append(notes, fmt.Sprintf("The runs measure only %s, although this scenario has effects that take about %s to show, such as "+
+				"bursts, rare commands or long jobs. Confirm the answer with the full run.", text.Seconds(check.Seconds), text.Seconds(check.Horizon)))
+		}
 	}
-	switch {
-	case best.exact:
-		notes = append(notes, "The "+name+" was confirmed at the peak with the command below, which takes no shortcuts. "+
-			"The run for today's load covers "+shortcuts+"."+others)
-	case best.passes():
-		notes = append(notes, "The "+name+" was not confirmed by a run without shortcuts, because that would take too long. "+
-			"To confirm it, run the command below. The runs for today's load and for the "+name+" at the peak have the "+
-			"real rate, but cover "+shortcuts+"."+others)
+	if r.settings.Node.Forks() {
+		notes = append(notes, "Snapshots are tested on their own, without the pause for the fork. The limit on CPU does not apply to that test, "+
+			"and the other figures are for the time between snapshots. The memory that copy-on-write takes is not checked.")
 	}
 	if limit := best.settings.Node.CPULimit; limit > 0 {
 		notes = append(notes, fmt.Sprintf("CPU utilization is that of the main thread or of the CPU limit (%g cores), whichever is higher.", limit))
 	}
-	if r.isLarge() {
-		notes = append(notes, "To save time with a cluster of this size, the search for each maximum throughput stops within 6% of it.")
-	}
 	if slices.ContainsFunc(best.failures, func(f result.FailureTest) bool { return f.Outcome != nil }) {
 		note := "Each failure is simulated with the open-source failover protocol. A managed service may fail over sooner, " +
 			"and also replaces the lost nodes. Clients are assumed to survive the loss of a zone."
-		if slices.ContainsFunc(best.failures, func(f result.FailureTest) bool { return f.Outcome != nil && f.Outcome.SlowMotion > 1 }) {
-			note += " Recovery times and failed requests come from a run with proportionally lower load and slower nodes."
+		if slices.ContainsFunc(best.failures, func(f result.FailureTest) bool { return f.Outcome != nil && f.Outcome.Thinning > 1 }) {
+			note += " During the failover, only part of the load is simulated, which understates the backlog that clients build up."
+		}
+		if f := best.failures[0].Outcome; f != nil && f.Shards < best.shards {
+			note += fmt.Sprintf(" The failovers are simulated with %d of the shards. With more, the loss of a zone starts more elections "+
+				"at once, and some may have to be repeated.", f.Shards)
 		}
 		notes = append(notes, note)
 	}
@@ -258,8 +356,7 @@ func (r *reviewer) notes(best *candidate) []string {
 	if len(r.scenario.Strategies) > 1 {
 		notes = append(notes, "Only the strategy "+r.Strategy+" was reviewed. To review another one, use --strategy.")
 	}
-	return append(notes, "The amount of data stays the same at the peak. The review does not cover the migration to a new cluster, "+
-		"nor the cost of backups, clients and support.")
+	return append(notes, "The review does not cover the cost of backups, clients and support.")
 }
 
 // hasBottleneck reports whether s is limited by something other than its ordinary load being too high

@@ -3,170 +3,319 @@ package review
 import (
 	"cmp"
 	"context"
+	"errors"
 	"math"
 	"slices"
 
 	"hotslot/internal/catalog"
 	"hotslot/internal/experiment"
 	"hotslot/internal/rules"
+	"hotslot/internal/scenario"
 	"hotslot/result"
+	"hotslot/sim/client"
 )
 
 const (
 	maxMitigations = 3   // most mitigations to combine
 	noticeable     = 1.1 // smallest factor that counts as an improvement
+
+	// The options are sized in a few rounds, so that each round can skip those that cannot beat the last.
+	optionRounds, optionsPerRound = 3, 4
+	// maxPodMemory is the memory limit of the largest pod to consider, unless today's is larger.
+	// Forks and full syncs take longer with more.
+	maxPodMemory = 32 * gib
 )
 
-// explore sizes the candidates with short runs: today's node type, first alone and then
-// with mitigations, and the other node types that look promising.
-func (r *reviewer) explore(ctx context.Context) ([]*candidate, error) {
-	plain, err := r.size(ctx, plan{shards: r.today.shards, redundant: true}, experiment.Estimated)
-	if err != nil {
-		return nil, err
+// removeBottlenecks sizes today's cluster for the peak, first alone and then with mitigations.
+func (r *reviewer) removeBottlenecks(ctx context.Context) error {
+	p := plan{shards: r.today.shards, redundant: true}
+	if cores := r.podCores(); cores != nil && r.settings.Node.Forks() && !r.peak.Passed {
+		p.cores = slices.Max(cores) // so that the CPU limit does not hide other bottlenecks
 	}
+	plain, err := r.size(ctx, p, experiment.Estimated)
+	if err != nil {
+		return err
+	}
+	r.candidates = []*candidate{plain}
 	all, err := r.mitigate(ctx, plain)
-	if err != nil {
-		return nil, err
-	}
-	best := slices.MinFunc(all, r.compare)
-	var plans []plan
-	if best.passes() {
-		plans = r.otherNodeTypes(best)
-		if p := best.plan; best.redundancy != nil || p.minShards > 0 {
-			p.redundant, p.shards, p.minShards = false, r.today.shards, 0
+	r.candidates = addDistinct(r.candidates, all...)
+	return err
+}
+
+// An option is a plan that has not been simulated, with an optimistic estimate of its cost.
+type option struct {
+	plan
+	cost     float64 // of its nodes, per hour; without prices, their number
+	perShard float64 // what each further shard adds to that
+}
+
+// sizeOptions adds the candidates with other machines, fewer replicas and fewer shards. It sizes
+// the cheapest-looking ones until no other could be cheaper than the best so far.
+func (r *reviewer) sizeOptions(ctx context.Context) error {
+	base := slices.MinFunc(r.candidates, r.compare)
+	open := r.options(base)
+	for round := range optionRounds {
+		limit := 0.0
+		if best := slices.MinFunc(r.candidates, r.compare); best.passes() && !best.fragile() {
+			limit = nodeCost(best.settings, best.shards)
+			open = slices.DeleteFunc(open, func(o option) bool { return o.cost >= limit })
+		} else if round > 0 {
+			break
+		}
+		var plans []plan
+		for ; len(open) > 0 && len(plans) < optionsPerRound; open = open[1:] {
+			p := open[0].plan
+			if limit > 0 {
+				p.maxShards = p.shards + int(min(maxShards, (limit-open[0].cost)/open[0].perShard))
+			}
 			plans = append(plans, p)
 		}
-		if p := best.plan; p.shards == r.today.shards && p.shards > quorum {
-			p.mayShrink = true
+		if err := r.sizeAll(ctx, plans); err != nil {
+			return err
+		}
+	}
+	return r.sizeAll(ctx, r.variants(base, slices.MinFunc(r.candidates, r.compare)))
+}
+
+// variants returns the plans that a reader will ask about, whatever they cost: the best one with
+// today's machines, with today's replicas, without the added redundancy, and without its mitigations.
+func (r *reviewer) variants(base, best *candidate) (plans []plan) {
+	if !best.passes() {
+		return nil
+	}
+	add := func(applies bool, change func(*plan)) {
+		if p := best.plan; applies {
+			p.mayShrink, p.minShards = true, 0
+			change(&p)
 			plans = append(plans, p)
 		}
 	}
-	// Scaling up may avoid the mitigations.
-	if t := r.largerNodeType(); t != nil && (best != plain || !best.passes()) && !r.hotSpotSaturates(t.Name) && !r.tooSlowWhenIdle() {
-		plans = append(plans, plan{nodeType: t.Name, shards: r.today.shards, redundant: true, mayShrink: true})
+	add(true, func(p *plan) { p.machine, p.shards, p.maxShards = machine{}, base.shards, 2*base.shards })
+	add(best.replicas > 0, func(p *plan) { p.replicas = 0 })
+	add(best.redundancy != nil, func(p *plan) { p.redundant = false })
+	if machines := r.machines(); best.mitigations != nil && len(machines) > 0 && r.podCores() == nil { // A faster node may avoid them.
+		add(true, func(p *plan) { p.mitigations, p.machine = nil, r.fastest(machines) })
 	}
+	return plans
+}
+
+// sizeAll sizes the plans and adds them to the candidates. It skips those that the scenario
+// rules out, and those that would need more than their maxShards.
+func (r *reviewer) sizeAll(ctx context.Context, plans []plan) error {
 	sized := make([]*candidate, len(plans))
 	var tasks []func() error
 	for i, p := range plans {
-		tasks = append(tasks, func() (err error) { sized[i], err = r.size(ctx, p, experiment.Estimated); return err })
+		tasks = append(tasks, func() error {
+			c, err := r.sizeWithPod(ctx, p)
+			if err == nil && (c.passes() || p.maxShards == 0) {
+				sized[i] = c
+			} else if errors.As(err, new(scenario.Errors)) {
+				return nil
+			}
+			return err
+		})
 	}
-	if err := inParallel(tasks...); err != nil {
-		return nil, err
-	}
-	return addDistinct(all, sized...), nil
+	err := inParallel(tasks...)
+	r.candidates = addDistinct(r.candidates, slices.DeleteFunc(sized, func(c *candidate) bool { return c == nil })...)
+	return err
 }
 
-// addDistinct appends those candidates to all that differ from the ones already there.
+// sizeWithPod is like size, but also gives a pod the least memory that holds its data. The total
+// memory hardly depends on the number of shards, so the fewest shards are the cheapest.
+func (r *reviewer) sizeWithPod(ctx context.Context, p plan) (*candidate, error) {
+	if p.cores == 0 || !r.variesPodMemory() {
+		return r.size(ctx, p, experiment.Estimated)
+	}
+	p.memory = r.largestPodMemory()
+	c, err := r.size(ctx, p, experiment.Estimated)
+	if err != nil || !c.passes() {
+		return c, err
+	}
+	fitted := new(*c)
+	fitted.memory = min(p.memory, podMemory(float64(p.memory)*c.peak.Strategy.Cost.MemoryNeeded/r.memoryLimit/margin))
+	if fitted.resolved, err = r.resolve(fitted.plan); err == nil {
+		fitted.peak, err = r.searcher.Check(ctx, r.atPeak(fitted.set, experiment.Estimated))
+	}
+	if err != nil || !fitted.peak.Passed {
+		return c, err
+	}
+	return fitted, nil
+}
+
+func (r *reviewer) variesPodMemory() bool {
+	return r.settings.Billing.Memory.Known() && r.settings.Node.Maxmemory > 0
+}
+
+func (r *reviewer) largestPodMemory() int64 {
+	return podMemory(float64(max(maxPodMemory, r.settings.Node.MemoryLimit)))
+}
+
+// podMemory rounds a number of bytes up to whole GiB.
+func podMemory(bytes float64) int64 { return int64(max(1, math.Ceil(bytes/gib))) * gib }
+
+// addDistinct appends those candidates to all that differ from the ones already there. If one is the
+// same but knows what sets its size, it takes the other's place.
 func addDistinct(all []*candidate, more ...*candidate) []*candidate {
 	for _, c := range more {
-		if !slices.ContainsFunc(all, func(other *candidate) bool { return slices.Equal(other.set, c.set) }) {
+		i := slices.IndexFunc(all, func(other *candidate) bool { return slices.Equal(other.set, c.set) })
+		if i < 0 {
 			all = append(all, c)
+		} else if !all[i].confirmed && all[i].passes() && sizedBy(all[i]) == "" && c.passes() {
+			all[i] = c
 		}
 	}
 	return all
 }
 
-func hasHotSpot(s *result.Strategy) bool {
-	c := s.Cause()
-	return c != nil && (c.Rule == rules.HotKey || c.Rule == rules.HotSlot)
+// hotSpot returns the hot key or slot that is a problem in s, or nil.
+func hotSpot(s *result.Strategy) *result.Diagnostic {
+	return cmp.Or(s.Diagnostic(result.Warning, rules.HotKey), s.Diagnostic(result.Warning, rules.HotSlot))
 }
 
 // weakensConsistency reports whether c serves stale reads or buffers writes, although
 // today's cluster does not.
 func (r *reviewer) weakensConsistency(c *candidate) bool {
-	today, cost := &r.normal.Strategy.Cost, &c.peak.Cost
+	today, cost := &r.normal.Strategy.Cost, &c.peak.Strategy.Cost
 	return cost.StaleRate > 0 && today.StaleRate == 0 || cost.Buffered > 0 && today.Buffered == 0
 }
 
-// alternativeTypes returns the node types that could replace today's. If today's has a
-// price, so do all of them.
-func (r *reviewer) alternativeTypes() catalog.Catalog {
-	today, billing, engine := r.settings.Node.Hardware, &r.settings.Billing, r.settings.Cluster.Engine()
-	if today == nil {
+// podCores returns the CPU limits to consider, or nil if cores have no price. A node can use one
+// core for each thread, and one for the child that writes a snapshot.
+func (r *reviewer) podCores() []float64 {
+	node := &r.settings.Node
+	if !r.settings.Billing.Core.Known() {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(r.scenario.Catalog.Alternatives(today, engine)), func(t *catalog.NodeType) bool {
-		return t.Name == today.Name || billing.Node.Known() && t.Prices[engine].Currency != billing.Node.Currency
-	})
+	threads := float64(node.IOThreads)
+	cores := []float64{0.5, 1, threads, node.CPULimit}
+	if node.Forks() {
+		cores = append(cores, threads+0.5, threads+1)
+	}
+	slices.Sort(cores)
+	return slices.Compact(cores)
 }
 
-// largerSizes returns the alternative types in today's family that are larger than today's,
-// from smallest to largest.
-func (r *reviewer) largerSizes() catalog.Catalog {
-	today := r.settings.Node.Hardware
-	sizes := slices.DeleteFunc(r.alternativeTypes(), func(t *catalog.NodeType) bool {
-		return t.Family != today.Family || t.Memory <= today.Memory
-	})
-	slices.SortStableFunc(sizes, func(a, b *catalog.NodeType) int { return cmp.Compare(a.Memory, b.Memory) })
-	return sizes
-}
-
-// largerNodeType returns the smallest of the larger sizes on which today's number of shards
-// has enough memory and bandwidth for the peak, or else the largest. It returns nil if
-// there is no larger size.
-func (r *reviewer) largerNodeType() *catalog.NodeType {
-	sizes, today := r.largerSizes(), usageOf(r.normal.Strategy)
-	today.Network *= r.Load
-	today.CPU = 0 // beyond the next size, more cores add no speed
-	for i, t := range sizes {
-		if r.growth(today, t) <= 1 || i == len(sizes)-1 {
-			return t
-		}
+// machines returns the machines that could replace today's. If today's has a price, so do all of them.
+func (r *reviewer) machines() (all []machine) {
+	for _, cores := range r.podCores() {
+		all = append(all, machine{cores: cores})
 	}
-	return nil
-}
-
-// speedup estimates the throughput of a node of type t as a multiple of today's. It assumes
-// small commands, which gain the most from faster socket I/O.
-func (r *reviewer) speedup(t *catalog.NodeType) float64 {
-	const socketShare = 0.85 // of the CPU time of a small GET in the network cost profile
-	speed := func(t *catalog.NodeType) float64 {
-		return t.Speed.Typical / (1 - socketShare + socketShare/t.IOSpeedup.Typical)
+	today, price, engine := r.settings.Node.Hardware, r.settings.Billing.Node, r.settings.Cluster.Engine()
+	if today == nil {
+		return all
 	}
-	return speed(t) / speed(r.settings.Node.Hardware)
-}
-
-// growth estimates the factor by which the number of shards must change if nodes of today's
-// type, used as given, are replaced by nodes of type t.
-func (r *reviewer) growth(used *result.OperatingPoint, t *catalog.NodeType) float64 {
-	factor := used.CPU / r.MaxCPU / r.speedup(t)
-	if memory := t.UsableMemory(); memory > 0 {
-		factor = max(factor, used.Memory/r.memoryLimit*float64(r.settings.Node.Maxmemory)/float64(memory))
-	}
-	if t.Bandwidth > 0 {
-		factor = max(factor, used.Network/networkLimit*float64(r.settings.Network.NodeBandwidth)/float64(t.Bandwidth))
-	}
-	return factor
-}
-
-// otherNodeTypes returns c's plan on the node types that are worth simulating: the next
-// size up, and the two that look cheapest by their speed, memory and bandwidth.
-func (r *reviewer) otherNodeTypes(c *candidate) (plans []plan) {
-	const cheapest = 2
-	used, sharded := usageOf(c.peak), isSharded(&c.settings.Cluster)
-	shards := func(t *catalog.NodeType) int {
-		n := int(math.Ceil(float64(c.shards) * r.growth(used, t)))
-		if sharded {
-			return max(n, min(c.shards, quorum))
-		}
-		return n
-	}
-	price := func(t *catalog.NodeType) float64 {
-		return float64(shards(t)) * t.Prices[r.settings.Cluster.Engine()].Amount
-	}
-	types := slices.DeleteFunc(r.alternativeTypes(), func(t *catalog.NodeType) bool {
-		return price(t) == 0 || shards(t) > maxShards || !sharded && shards(t) > 1
-	})
-	slices.SortStableFunc(types, func(a, b *catalog.NodeType) int { return cmp.Compare(price(a), price(b)) })
-	types = types[:min(len(types), cheapest)]
-	if larger := r.largerSizes(); len(larger) > 0 && !slices.Contains(types, larger[0]) {
-		types = append(types, larger[0])
-	}
+	types := slices.Clone(r.scenario.Catalog.Alternatives(today, engine))
+	slices.SortStableFunc(types, func(a, b *catalog.NodeType) int { return cmp.Compare(a.Memory, b.Memory) })
 	for _, t := range types {
-		p := c.plan
-		p.nodeType, p.shards, p.mayShrink = t.Name, shards(t), true
-		p.minShards = 0 // it was found for another node type
-		plans = append(plans, p)
+		if t.Name != today.Name && (!price.Known() || t.Prices[engine].Currency == price.Currency) {
+			all = append(all, machine{nodeType: t.Name})
+		}
 	}
-	return plans
+	return all
+}
+
+// fastest returns the smallest of the machines that serve the most commands.
+func (r *reviewer) fastest(machines []machine) machine {
+	speed := func(m machine) float64 {
+		if applied, err := r.resolve(plan{machine: m, shards: r.today.shards}); err == nil {
+			return r.speed(applied.settings) + m.cores
+		}
+		return 0
+	}
+	return slices.MaxFunc(machines, func(a, b machine) int { return cmp.Compare(speed(a), speed(b)) })
+}
+
+// speed returns the number of small GETs that one node serves per second.
+func (r *reviewer) speed(s *scenario.Settings) float64 {
+	_, model := experiment.Describe(r.scenario, s)
+	return float64(cmp.Or(model.GetsPerSecond, 1) * min(1, cmp.Or(s.Node.CPULimit, 1)))
+}
+
+// options returns the plan of base on every machine, with today's replicas and with the fewest that
+// survive a failure. The cheapest come first or, if base misses the target, the fastest machine does.
+func (r *reviewer) options(base *candidate) (all []option) {
+	machines, replicas := r.machines(), []int{0}
+	fewest := 1 + r.settings.Node.MinReplicasToWrite
+	for _, w := range r.settings.Workloads {
+		fewest = max(fewest, 1+w.WaitReplicas)
+	}
+	if fewest < r.settings.Cluster.Replicas.Max() && base.settings.Cluster.Replicas.Max() == r.settings.Cluster.Replicas.Max() {
+		replicas = []int{fewest, 0}
+	}
+	switch {
+	case r.tooSlowWhenIdle():
+		return nil
+	case r.podCores() == nil:
+		machines = slices.Insert(machines, 0, machine{})
+	}
+	for _, m := range machines {
+		for _, n := range replicas {
+			p := base.plan
+			p.machine, p.replicas, p.mayShrink, p.minShards = m, n, true, 0
+			if o, ok := r.estimate(base, p); ok && (m.nodeType == "" || r.settings.Billing.Node.Known() || !base.passes()) {
+				all = append(all, o)
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b option) int { return cmp.Compare(a.cost, b.cost) })
+	if !base.passes() && len(all) > 0 {
+		all = slices.Insert(all, 0, all[0])
+		all[0].machine = r.fastest(machines)
+	}
+	return all
+}
+
+// estimate returns p with the fewest shards that could carry what base does, if the load were even.
+// It reports false if p is invalid or would be too large.
+func (r *reviewer) estimate(base *candidate, p plan) (option, bool) {
+	if p.cores > 0 && r.variesPodMemory() {
+		p.memory = r.largestPodMemory()
+	}
+	applied, err := r.resolve(p)
+	if err != nil {
+		return option{}, false
+	}
+	from, to, run := base.settings, applied.settings, r.peak
+	if base.passes() {
+		run = base.peak
+	} else {
+		from = r.settings
+	}
+	var cpu, bytes float64
+	for _, n := range run.Nodes {
+		if n.Role == "primary" || from.Client.ReadFrom != client.FromPrimary {
+			cpu, bytes = cpu+max(n.Utilization, n.Quota), bytes+max(n.BytesIn, n.BytesOut)
+		}
+	}
+	shards, serving := float64(from.Cluster.Primaries), 1.0
+	if to.Client.ReadFrom != client.FromPrimary {
+		serving += float64(to.Cluster.Replicas.Max())
+	}
+	growth := cpu / serving / shards / r.MaxCPU * r.speed(from) / r.speed(to)
+	need := float64(shards * growth * math.Sqrt(min(1, growth))) // A busier node spends less time on each command.
+	if bandwidth := to.Network.NodeBandwidth; bandwidth > 0 {
+		need = max(need, bytes/serving/networkLimit/float64(bandwidth))
+	}
+	memory := 0.0 // in shards
+	if to.Node.Maxmemory > 0 {
+		memory = run.Strategy.Cost.MemoryNeeded / r.memoryLimit * shards * float64(from.Node.Maxmemory) / float64(to.Node.Maxmemory)
+	}
+	const optimism = 0.95
+	p.shards = int(math.Ceil(optimism * max(need, memory)))
+	if !isSharded(&to.Cluster) {
+		return option{p, nodeCost(to, 1), nodeCost(to, 1)}, p.shards <= 1
+	}
+	p.shards = max(p.shards, quorum)
+	fixed, perShard := 0.0, nodeCost(to, 1)
+	if p.memory > 0 { // The pods will keep only the memory that the data needs.
+		shardMemory := float64(p.memory) / gib * to.Billing.Memory.Amount * float64(1+to.Cluster.Replicas.Max())
+		fixed, perShard = float64(memory*shardMemory), perShard-float64(shardMemory)
+	}
+	return option{p, fixed + float64(float64(p.shards)*perShard), max(perShard, math.SmallestNonzeroFloat32)}, p.shards <= maxShards
+}
+
+// nodeCost returns the hourly cost of the nodes of the given number of shards, or the number of
+// those nodes if their price is unknown.
+func nodeCost(s *scenario.Settings, shards int) float64 {
+	return float64(float64(shards*(1+s.Cluster.Replicas.Max())) * cmp.Or(s.Billing.Node.Amount, 1))
 }

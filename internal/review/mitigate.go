@@ -25,12 +25,12 @@ func (r *reviewer) mitigate(ctx context.Context, base *candidate) (all []*candid
 			break
 		}
 		if base.capacity == nil {
-			if base.capacity, err = r.maxThroughput(ctx, base, false); err != nil {
+			if err = r.maxThroughput(ctx, base); err != nil {
 				return nil, err
 			}
 		}
 		saturated := base.capacity.Limit.Strategy
-		if saturated == nil || base.passes() && !hasHotSpot(saturated) {
+		if saturated == nil || base.passes() && hotSpot(saturated) == nil {
 			break
 		}
 		plans, err := r.relieve(ctx, base)
@@ -42,7 +42,7 @@ func (r *reviewer) mitigate(ctx context.Context, base *candidate) (all []*candid
 			p.shards = r.today.shards
 			c, err := r.size(ctx, p, experiment.Estimated)
 			if err == nil && !c.passes() {
-				c.capacity, err = r.maxThroughput(ctx, c, false)
+				err = r.maxThroughput(ctx, c)
 			}
 			if err != nil {
 				return nil, err
@@ -135,7 +135,8 @@ var hardwareSettings = []string{"node.maxmemory", "node.maxclients", "node.io_th
 // mitigations that the review covers by sizing the cluster.
 func (c *candidate) canUse(p advice.Proposal) bool {
 	hardware := c.settings.Node.Hardware
-	if hardware != nil && hardware.Provider != catalog.Custom && slices.Contains(hardwareSettings, p.Settings[0].Path) {
+	if hardware != nil && hardware.Provider != catalog.Custom && slices.Contains(hardwareSettings, p.Settings[0].Path) ||
+		c.settings.Billing.Node.Known() && slices.Contains([]string{"node.maxmemory", "node.cpu_limit"}, p.Settings[0].Path) { // not free
 		return false
 	}
 	return p.Assumption == "" && !slices.ContainsFunc(c.mitigations, func(m step) bool { return m.name == p.Name }) &&

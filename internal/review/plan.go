@@ -10,18 +10,28 @@ import (
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
+	"hotslot/sim/client"
 )
 
 // A plan is a set of changes to today's cluster.
 type plan struct {
 	mitigations []step
-	nodeType    string // empty for today's
+	machine         // the zero value is today's
+	replicas    int // per shard; 0 for today's
 	shards      int
 	redundant   bool // add the replicas and zones that surviving a failure requires
 	mayShrink   bool // there may be fewer shards than today
 
 	minShards       int // a lower bound on shards, such as the number that surviving a failure takes
 	minShardsReason string
+	maxShards       int // if not 0, more would cost too much to be worth trying
+}
+
+// A machine is what each node runs on: a node type, or a pod of some size.
+type machine struct {
+	nodeType string
+	cores    float64 // CPU limit of a pod
+	memory   int64   // its memory limit in bytes; 0 for today's
 }
 
 // A step is one change, along with the overrides that apply it.
@@ -58,7 +68,7 @@ type resolved struct {
 
 // resolve applies p to the scenario.
 func (r *reviewer) resolve(p plan) (resolved, error) {
-	out := resolved{set: slices.Clone(r.noEvents)}
+	out := resolved{set: slices.Clone(r.atTarget)}
 	load := func() error {
 		s, err := r.read(r.Strategy, out.set...)
 		if err == nil {
@@ -69,8 +79,9 @@ func (r *reviewer) resolve(p plan) (resolved, error) {
 	for _, m := range p.mitigations {
 		out.set = append(out.set, m.set...)
 	}
-	if p.nodeType != "" {
-		out.set = append(out.set, r.setNodeType(p.nodeType)...)
+	out.set = append(out.set, r.setMachine(p.machine)...)
+	if p.replicas > 0 {
+		out.set = append(out.set, fmt.Sprint("cluster.replicas=", p.replicas))
 	}
 	if err := load(); err != nil {
 		return out, err
@@ -79,8 +90,8 @@ func (r *reviewer) resolve(p plan) (resolved, error) {
 	if p.redundant {
 		out.redundancy = redundancy(c)
 	}
-	if len(c.Replicas) > 1 && p.shards != c.Primaries { // a count for each primary would no longer match
-		out.set = append(out.set, fmt.Sprint("cluster.replicas=", c.Replicas.Max()))
+	if p.shards != c.Primaries {
+		out.set = append(out.set, evenLayout(c)...)
 	}
 	for _, s := range out.redundancy {
 		out.set = append(out.set, s.set...)
@@ -90,6 +101,38 @@ func (r *reviewer) resolve(p plan) (resolved, error) {
 	}
 	return out, load()
 }
+
+// evenLayout returns the overrides that remove the settings for single primaries, which would not
+// suit another number of them.
+func evenLayout(c *scenario.Cluster) (set []string) {
+	if len(c.Replicas) > 1 {
+		set = append(set, fmt.Sprint("cluster.replicas=", c.Replicas.Max()))
+	}
+	if len(c.Slots) > 0 {
+		set = append(set, `cluster.slots=""`)
+	}
+	return set
+}
+
+// setMachine returns the overrides that replace today's machine with m.
+func (r *reviewer) setMachine(m machine) (set []string) {
+	today := &r.settings.Node
+	if m.nodeType != "" {
+		return r.setNodeType(m.nodeType)
+	}
+	if m.cores > 0 && m.cores != today.CPULimit {
+		set = append(set, fmt.Sprint("node.cpu_limit=", m.cores))
+	}
+	if m.memory > 0 && m.memory != today.MemoryLimit {
+		set = append(set, fmt.Sprintf("node.memory_limit=%dGiB", m.memory/gib))
+		if _, ok := r.scenario.Written(r.Strategy, "node.maxmemory"); ok { // Keep today's share for forks and buffers.
+			set = append(set, fmt.Sprintf("node.maxmemory=%.0f", float64(today.Maxmemory)/float64(today.MemoryLimit)*float64(m.memory)))
+		}
+	}
+	return set
+}
+
+const gib = 1 << 30
 
 // setNodeType returns the overrides that replace today's node type with the named one. If the
 // scenario sets the memory or bandwidth, those describe today's nodes and must not carry over.
@@ -144,15 +187,10 @@ func redundancy(c *scenario.Cluster) (steps []step) {
 	return steps
 }
 
-// query returns the question of whether p meets the target.
-func (r *reviewer) query(p plan, f experiment.Fidelity) (experiment.Query, error) {
-	applied, err := r.resolve(p)
-	return r.atPeak(applied.set, f), err
-}
-
 // atPeak returns the question of whether the cluster with the given overrides meets the target.
 func (r *reviewer) atPeak(set []string, f experiment.Fidelity) experiment.Query {
-	return experiment.Query{Strategy: r.Strategy, Set: set, Load: r.Load, MaxCPU: r.MaxCPU, MaxNetwork: networkLimit, Fidelity: f}
+	return experiment.Query{Strategy: r.Strategy, Set: set, Load: r.Load, MaxCPU: margin * r.MaxCPU, MaxNetwork: margin * networkLimit,
+		Snapshot: true, Fidelity: f}
 }
 
 // addFailure makes q ask whether the cluster also survives a failure.
@@ -165,12 +203,11 @@ type candidate struct {
 	plan
 	resolved
 
-	peak  *result.Strategy     // nil if the plan misses the target
+	peak  *experiment.Check    // nil if the plan misses the target
 	limit result.CapacityLimit // why it misses the target or, if it does not, why one shard fewer would
 
-	capacity  *result.StrategyCapacity // its maximum throughput; nil until findLimit is called
+	capacity  *result.StrategyCapacity // its maximum throughput; nil unless findLimit has finished
 	confirmed bool                     // peak is from a longer run, and the failures have been tested
-	exact     bool                     // peak is from the run that "simulate run" makes
 	failures  []result.FailureTest
 
 	presumedFragile bool // not tested, because similar candidates did not survive
@@ -198,37 +235,42 @@ func (r *reviewer) size(ctx context.Context, p plan, f experiment.Fidelity, adju
 		f(&q)
 	}
 	c, cluster := &candidate{plan: p, resolved: applied}, &applied.settings.Cluster
-	if !isSharded(cluster) {
+	passes := true
+	if isSharded(cluster) {
+		sizes, resized := r.shardRange(c), q
+		if sizes.From != cluster.Primaries || sizes.To != cluster.Primaries {
+			resized.Set = slices.Concat(q.Set, evenLayout(cluster))
+		}
+		found, err := r.searcher.Size(ctx, resized, sizes)
+		if err != nil {
+			return nil, err
+		}
+		c.shards, c.limit, passes = cmp.Or(found.RequiredValue, found.Limit.Value, p.shards), found.Limit, found.RequiredValue > 0
+		q.Set = append(slices.Clone(resized.Set), fmt.Sprint(experiment.Primaries, "=", c.shards))
+	}
+	if passes { // The search has already done these runs.
 		check, err := r.searcher.Check(ctx, q)
 		if err != nil {
 			return nil, err
 		}
-		if c.limit = check.Limit; check.Passed {
-			c.peak = check.Strategy
+		if c.peak = check; !check.Passed {
+			c.peak, c.limit = nil, check.Limit
 		}
-		return c, nil
 	}
-	if len(cluster.Replicas) > 1 {
-		q.Set = append(slices.Clone(q.Set), fmt.Sprint("cluster.replicas=", cluster.Replicas.Max()))
-	}
-	found, err := r.searcher.Size(ctx, q, r.shardRange(p, cluster))
-	if err != nil {
-		return nil, err
-	}
-	c.shards, c.peak, c.limit = cmp.Or(found.RequiredValue, found.Limit.Value, p.shards), found.Strategy, found.Limit
 	if c.passes() && p.redundant && zoneHoldsHalf(cluster, c.shards) {
-		p.shards, p.minShards = c.shards+1, c.shards+1
+		p.shards, p.minShards, p.maxShards = c.shards+1, c.shards+1, 0
 		p.minShardsReason = fmt.Sprintf("With %d shards, one zone holds half of the primaries, so losing it leaves no majority "+
 			"to promote their replicas.", c.shards)
 		return r.size(ctx, p, f, adjust...)
 	}
+	c.maxShards = 0 // Later searches must be free to add shards.
 	c.resolved, err = r.resolve(c.plan)
 	return c, err
 }
 
 // shardRange returns the numbers of shards to consider for p.
-func (r *reviewer) shardRange(p plan, c *scenario.Cluster) experiment.Range {
-	today := r.settings.Cluster.Primaries
+func (r *reviewer) shardRange(p *candidate) experiment.Range {
+	today, c := r.settings.Cluster.Primaries, &p.settings.Cluster
 	from := today
 	if p.mayShrink {
 		from = min(today, quorum)
@@ -237,33 +279,35 @@ func (r *reviewer) shardRange(p plan, c *scenario.Cluster) experiment.Range {
 		from = max(from, quorum)
 	}
 	from = max(from, p.minShards)
-	if p.mitigations == nil && r.hotSpotSaturates(p.nodeType) || r.tooSlowWhenIdle() { // no number of shards can help
+	if p.mitigations == nil && r.hotSpotSaturates(p) || r.tooSlowWhenIdle() { // no number of shards can help
 		return experiment.Range{Path: experiment.Primaries, From: max(from, today), To: max(from, today)}
 	}
 	// If several times the proportional number of shards is not enough, the load is too
 	// uneven for more shards to be the answer.
-	const margin, atLeast = 3, 24
-	growth := max(r.Load, r.normal.Strategy.Cost.MemoryNeeded)
+	const times, atLeast = 3, 24
+	growth := max(r.Load, r.peak.Strategy.Cost.MemoryNeeded)
 	if most := float64(r.today.capacity.Factor[0]); most > 0 {
 		growth = max(growth, r.Load/most)
 	}
 	// A plan with smaller nodes may already have more shards than that, so also allow for its own count.
-	to := int(min(maxShards, math.Ceil(margin*max(growth*float64(today)/r.MaxCPU, float64(p.shards)))))
-	return experiment.Range{Path: experiment.Primaries, From: from, To: max(to, from, p.shards, atLeast)}
+	to := int(min(maxShards, math.Ceil(times*max(growth*float64(today)/r.MaxCPU, float64(p.shards)))))
+	to = max(to, p.shards, atLeast)
+	to = min(to, cmp.Or(p.maxShards, to))
+	return experiment.Range{Path: experiment.Primaries, From: from, To: max(to, from)}
 }
 
 // hotSpotSaturates reports whether, at the peak, today's hottest key or slot would saturate
-// a node of the given type that served nothing else. An empty type stands for today's.
-func (r *reviewer) hotSpotSaturates(nodeType string) bool {
+// a node of c that served nothing else.
+func (r *reviewer) hotSpotSaturates(c *candidate) bool {
 	limit := r.today.capacity.Limit.Strategy
-	if limit == nil || !hasHotSpot(limit) || usageOf(limit).CPU < 0.95 {
+	if limit == nil || hotSpot(limit) == nil || usageOf(limit).CPU < 0.95 {
 		return false
 	}
-	most := float64(r.today.capacity.Factor[1])
-	if nodeType != "" {
-		most *= r.speedup(r.scenario.Catalog.Find(nodeType))
+	most := float64(r.today.capacity.Factor[1]) * r.speed(c.settings) / r.speed(r.settings)
+	if c.settings.Client.ReadFrom != client.FromPrimary {
+		most *= float64(1+c.settings.Cluster.Replicas.Max()) / float64(1+r.settings.Cluster.Replicas.Max())
 	}
-	return limit.Cause().Values[result.Share]*r.Load > most
+	return hotSpot(limit).Values[result.Share]*r.Load > most
 }
 
 // tooSlowWhenIdle reports whether today's cluster misses a latency objective at any load.
@@ -275,28 +319,22 @@ func (r *reviewer) tooSlowWhenIdle() bool {
 // isLatency reports whether l is a latency objective that a run missed.
 func isLatency(l result.CapacityLimit) bool { return l.Measured != nil && l.Measured.Unit == "us" }
 
-// findLimit finds the maximum throughput of c, unless that is known or c is ruled out. The
-// recommended candidate also gets a latency curve.
-func (r *reviewer) findLimit(ctx context.Context, c *candidate, recommended bool) (err error) {
-	switch {
-	case !c.passes() || c.capacity != nil && !recommended:
-	case slices.Equal(c.set, r.noEvents):
-		c.capacity = r.today.capacity
-	case recommended || !r.isLarge() || !c.fragile():
-		c.capacity, err = r.maxThroughput(ctx, c, recommended)
+// findLimit finds the highest load at which c, with the given overrides, meets the SLO without
+// headroom. The search starts at the given load.
+func (r *reviewer) findLimit(ctx context.Context, c *candidate, set []string, start float64, withCurve bool) error {
+	q := experiment.Query{Strategy: r.Strategy, Set: set, Load: start, Fidelity: experiment.Estimated, Curve: withCurve}
+	found, err := r.searcher.MaxThroughput(ctx, q)
+	if err == nil {
+		c.capacity = found
 	}
 	return err
 }
 
-// maxThroughput estimates the highest load at which c meets the SLO, without headroom.
-func (r *reviewer) maxThroughput(ctx context.Context, c *candidate, withCurve bool) (*result.StrategyCapacity, error) {
-	if !c.passes() && (r.tooSlowWhenIdle() || c.mitigations == nil && c.nodeType == "" && c.shards == r.today.shards) {
-		return r.today.capacity, nil
+// maxThroughput is like findLimit for a candidate that mitigations build on.
+func (r *reviewer) maxThroughput(ctx context.Context, c *candidate) error {
+	if r.tooSlowWhenIdle() || slices.Equal(c.set, r.noEvents) {
+		c.capacity = r.today.capacity
+		return nil
 	}
-	q := experiment.Query{Strategy: r.Strategy, Set: c.set, Load: r.Load, Fidelity: experiment.Estimated, Curve: withCurve, Coarse: r.isLarge()}
-	if c.passes() { // start near the answer
-		used := usageOf(c.peak)
-		q.Load /= max(0.1, used.CPU, used.Network)
-	}
-	return r.searcher.MaxThroughput(ctx, q)
+	return r.findLimit(ctx, c, c.set, r.Load, false)
 }

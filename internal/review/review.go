@@ -4,6 +4,9 @@
 // The package simulates nothing itself. It asks an [experiment.Searcher] to size and test
 // candidate clusters, takes mitigations from package advice and node types from package
 // catalog, and chooses among the answers. Package reviewdoc writes the document.
+//
+// The time that a review takes is bounded, because the Searcher has a budget for each run, and
+// each stage tries a limited number of candidates.
 package review
 
 import (
@@ -17,6 +20,7 @@ import (
 	"hotslot/internal/experiment"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/schema"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
@@ -24,10 +28,14 @@ import (
 // Options describe the target of a review.
 type Options struct {
 	experiment.Options
-	Strategy string  // the strategy that describes today's cluster; empty selects the baseline
-	Load     float64 // the peak, as a multiple of today's load; 0 means 1
-	MaxCPU   float64 // highest utilization of any node at the peak; 0 means [experiment.DefaultMaxCPU]
-	Budget   float64 // highest monthly cost; 0 means no limit
+	Strategy   string  // the strategy that describes today's cluster; empty selects the baseline
+	Load       float64 // the peak, as a multiple of today's load; 0 means 1
+	DataGrowth float64 // the amount of data at the peak, as a multiple of today's; 0 means 1
+	MaxCPU     float64 // highest utilization of any node at the peak; 0 means [experiment.DefaultMaxCPU]
+	Budget     float64 // highest monthly cost; 0 means no limit
+
+	// OnStage, if not nil, is called as each stage of the review begins. The first has the number 1.
+	OnStage func(name string, number, of int)
 }
 
 // An InputError says why a valid scenario cannot be reviewed, and what to change.
@@ -37,28 +45,49 @@ func (e InputError) Error() string { return string(e) }
 
 // Run reviews the scenario that read loads. It is not an error if nothing meets the target;
 // the review's verdict says so. Run returns an [InputError] for a scenario that it cannot
-// review, and otherwise the errors of [experiment.Searcher].
+// review, and otherwise the errors of [experiment.Searcher]. If ctx is canceled, it returns
+// what it knows so far, along with the context's error.
 func Run(ctx context.Context, read experiment.Reader, o Options) (*result.Review, error) {
 	r, err := newReviewer(read, o)
 	if err != nil {
 		return nil, err
 	}
-	if err := r.measureToday(ctx); err != nil {
-		return nil, err
+	stages := []struct {
+		name string
+		run  func(context.Context) error
+	}{
+		{"measuring today's cluster", r.measureToday},
+		{"removing bottlenecks", r.removeBottlenecks},
+		{"sizing the options", r.sizeOptions},
+		{"testing failures", r.choose},
+		{"varying the assumptions", r.examine},
 	}
-	candidates, err := r.explore(ctx)
-	if err != nil {
-		return nil, err
+	var unfinished []string
+	for i, stage := range stages {
+		if err == nil {
+			if o.OnStage != nil {
+				o.OnStage(stage.name, i+1, len(stages))
+			}
+			err = stage.run(ctx)
+		}
+		if err != nil && ctx.Err() == nil {
+			return nil, err
+		} else if err != nil {
+			unfinished = append(unfinished, stage.name)
+		}
 	}
-	if candidates, err = r.choose(ctx, candidates); err != nil {
-		return nil, err
-	}
-	return r.report(ctx, candidates)
+	out := r.report()
+	out.Unfinished = unfinished
+	return out, err
 }
 
 // defaultMemoryLimit is the share of maxmemory that the keys of a primary may fill. The rest
-// is for buffers and growth.
-const defaultMemoryLimit = 0.9
+// is for buffers and for growth beyond the forecast.
+const defaultMemoryLimit = 0.8
+
+// margin is the share of a limit on utilization that a run may reach. It allows for the
+// difference between that run and one with another length or seed.
+const margin = 0.985
 
 // networkLimit is the share of its baseline bandwidth that a node may use at the peak. The
 // rest is for bursts and for the full sync of a replaced replica.
@@ -72,6 +101,7 @@ type reviewer struct {
 	scenario *scenario.Scenario // as the user wrote it
 	settings *scenario.Settings // of today's cluster
 	noEvents []string           // overrides that turn off the scenario's events
+	atTarget []string           // those, and the ones that grow the data
 	// idealClient holds overrides for failure tests if the scenario does not say how clients
 	// notice a silent node. Without them, recovery from the loss of a zone would depend on
 	// whether an unrelated error happens to reload the slot map at the right moment.
@@ -81,8 +111,13 @@ type reviewer struct {
 	// for the data would pass by evicting keys.
 	memoryLimit float64
 
+	// The stages fill in the remaining fields.
 	today        *candidate
 	normal, peak *experiment.Check // today's cluster at today's load and at the peak
+	candidates   []*candidate
+	best         *candidate // nil until the failures have been tested
+	assumed      []result.Assumption
+	resharding   *result.ReshardingEstimate
 }
 
 func newReviewer(read experiment.Reader, o Options) (*reviewer, error) {
@@ -92,6 +127,7 @@ func newReviewer(read experiment.Reader, o Options) (*reviewer, error) {
 	}
 	today := &s.Strategies[s.Baseline()]
 	o.Strategy, o.Load, o.MaxCPU = today.Name, cmp.Or(o.Load, 1), cmp.Or(o.MaxCPU, experiment.DefaultMaxCPU)
+	o.DataGrowth = cmp.Or(o.DataGrowth, 1)
 	r := &reviewer{Options: o, read: read, scenario: s, settings: &today.Settings}
 	r.searcher = experiment.NewSearcher(r.readWithLimits, o.Options)
 	for _, e := range r.settings.Events {
@@ -99,6 +135,8 @@ func newReviewer(read experiment.Reader, o Options) (*reviewer, error) {
 			r.noEvents = append(r.noEvents, quote.TOMLKey("event", e.Name, "at")+"=never")
 		}
 	}
+	r.atTarget = slices.Concat(r.noEvents, r.growData(o.DataGrowth))
+	r.today = &candidate{plan: plan{shards: r.settings.Cluster.Primaries}, resolved: resolved{set: r.atTarget, settings: r.settings}}
 	if c := &r.settings.Client; c.Library == "" && c.Timeout == 0 && c.RefreshInterval == 0 && r.settings.Cluster.Kind == scenario.KindCluster {
 		set := `client.refresh_interval="1s"`
 		if _, err := read(o.Strategy, set); err == nil { // it may not apply, as behind a proxy
@@ -119,11 +157,34 @@ func newReviewer(read experiment.Reader, o Options) (*reviewer, error) {
 	return r, nil
 }
 
-// isLarge reports whether the cluster is so slow to simulate that the figures that only
-// illustrate the recommendation should take fewer runs.
-func (r *reviewer) isLarge() bool {
-	const shards = 40
-	return float64(r.settings.Cluster.Primaries)*max(1, r.Load) > shards
+// growData returns the overrides that multiply today's data by factor. They leave out small sets
+// of keys, such as queues and counters, which hold little data but decide where the load goes.
+func (r *reviewer) growData(factor float64) (set []string) {
+	const fewKeys = 1000
+	if factor == 1 {
+		return nil
+	}
+	grow := func(path string, amount int64) {
+		set = append(set, fmt.Sprintf("%s=%.0f", path, float64(amount)*factor))
+	}
+	for _, w := range r.settings.Workloads {
+		path, count := "workload."+w.Name, w.Count
+		for _, tenant := range r.settings.Workloads { // The written amount includes them.
+			if tenant.PartOf == w.Name {
+				count += tenant.Count
+			}
+		}
+		if written, ok := r.scenario.Written(r.Strategy, path+".total_size"); ok {
+			size, _ := schema.ParseSize(written.Value) // checked when the scenario was loaded
+			grow(quote.TOMLKey("workload", w.Name, "total_size"), size)
+		} else if _, ok := r.scenario.Written(r.Strategy, path+".count"); count > fewKeys && (ok || w.PartOf == "") {
+			grow(quote.TOMLKey("workload", w.Name, "count"), int64(count))
+		}
+	}
+	if extra := r.settings.Node.ExtraData; extra > 0 {
+		grow("node.extra_data", extra)
+	}
+	return set
 }
 
 // readWithLimits is like r.read, but adds the memory limit to the scenario's SLO.
@@ -141,74 +202,62 @@ func (r *reviewer) readWithLimits(strategy string, set ...string) (*scenario.Sce
 }
 
 // measureToday runs today's cluster at today's load and at the peak, and finds its limit.
-func (r *reviewer) measureToday(ctx context.Context) (err error) {
-	r.today = &candidate{plan: plan{shards: r.settings.Cluster.Primaries}, resolved: resolved{set: r.noEvents, settings: r.settings}}
-	q, err := r.query(r.today.plan, experiment.Confirmed)
-	if err != nil {
-		return err
-	}
-	q.MaxCPU, q.MaxNetwork = 0, 0
-	normal := q
-	normal.Load = 1
-	if r.Load != 1 { // a long overload is slow to simulate, and a cluster that passes is confirmed later
-		q.Fidelity = experiment.Estimated
-	}
-	err = inParallel(
+func (r *reviewer) measureToday(ctx context.Context) error {
+	normal := experiment.Query{Strategy: r.Strategy, Set: r.noEvents, Fidelity: experiment.Estimated}
+	peak := experiment.Query{Strategy: r.Strategy, Set: r.atTarget, Load: r.Load, Snapshot: true, Fidelity: experiment.Estimated}
+	err := inParallel(
 		func() (err error) { r.normal, err = r.searcher.Check(ctx, normal); return err },
-		func() (err error) { r.peak, err = r.searcher.Check(ctx, q); return err },
-		func() (err error) {
-			curve := normal
-			curve.Curve, curve.Coarse, curve.Fidelity = true, r.isLarge(), experiment.Estimated
-			r.today.capacity, err = r.searcher.MaxThroughput(ctx, curve)
-			return err
-		})
+		func() (err error) { r.peak, err = r.searcher.Check(ctx, peak); return err },
+		func() error { return r.findLimit(ctx, r.today, r.noEvents, 1, true) })
 	if err != nil {
 		return err
 	}
 	if r.normal.Strategy == nil || r.peak.Strategy == nil {
 		return InputError("today's cluster is too large or too overloaded to simulate. Choose a shorter duration or a lower --load")
 	}
-	// Today's memory use is acceptable if it works, which includes a cache that evicts keys.
 	r.memoryLimit = defaultMemoryLimit
-	if needed := r.normal.Strategy.Cost.MemoryNeeded; needed <= 1 || r.settings.Node.MaxmemoryPolicy != "noeviction" {
-		r.memoryLimit = max(r.memoryLimit, math.Ceil(101*needed)/100)
+	if r.settings.Node.MaxmemoryPolicy != "noeviction" { // A cache may be as full as today, or evict as much.
+		r.memoryLimit = max(r.memoryLimit, math.Ceil(102*r.normal.Strategy.Cost.MemoryNeeded)/100)
 	}
 	return nil
 }
 
-// report completes the review, given the candidates from best to worst.
-func (r *reviewer) report(ctx context.Context, candidates []*candidate) (*result.Review, error) {
-	best := candidates[0]
-	out := &result.Review{Schema: result.ReviewSchema, Strategy: r.Strategy, Currency: r.settings.Billing.Currency()}
+// examine finds the limits of the best candidate, and the way to get there.
+func (r *reviewer) examine(ctx context.Context) error {
+	best := r.best
+	return inParallel(
+		func() (err error) { r.assumed, err = r.assumptions(ctx, best); return err },
+		func() (err error) { r.resharding, err = r.estimateResharding(ctx, best); return err },
+		func() error {
+			switch {
+			case !best.passes():
+			case slices.Equal(best.set, r.noEvents):
+				best.capacity = r.today.capacity
+			default:
+				used := usageOf(best.peak.Strategy)
+				return r.findLimit(ctx, best, best.set, r.Load/max(0.1, used.CPU, used.Network), true)
+			}
+			return nil
+		})
+}
+
+// report returns what the stages have found.
+func (r *reviewer) report() *result.Review {
+	out := &result.Review{Schema: result.ReviewSchema, Strategy: r.Strategy, Currency: r.settings.Billing.Currency(),
+		Verdict: result.Incomplete, Current: r.current(), Assumptions: r.assumed, Resharding: r.resharding, Runs: r.searcher.Runs(),
+		Target: result.ReviewTarget{Load: r.Load, DataGrowth: r.DataGrowth, MaxCPU: r.MaxCPU, Budget: r.Budget}}
 	out.Scenario, out.Model = experiment.Describe(r.scenario, r.settings)
-	out.Target = result.ReviewTarget{Load: r.Load, MaxCPU: r.MaxCPU, Budget: r.Budget, P99Limit: r.today.capacity.P99Limit,
-		SLO: r.objectives()}
+	if c := r.today.capacity; c != nil {
+		out.Target.P99Limit, out.Target.SLO = c.P99Limit, r.objectives()
+	}
 	if r.settings.Node.Maxmemory > 0 {
 		out.Target.MaxMemory = r.memoryLimit
 	}
-	if best.settings.Network.NodeBandwidth > 0 {
+	best := r.best
+	if cmp.Or(best, r.today).settings.Network.NodeBandwidth > 0 {
 		out.Target.MaxNetwork = networkLimit
 	}
-	tasks := []func() error{func() (err error) { out.Assumptions, err = r.assumptions(ctx, best); return err }}
-	for _, c := range candidates {
-		tasks = append(tasks, func() error { return r.findLimit(ctx, c, c == best) })
-	}
-	if err := inParallel(tasks...); err != nil {
-		return nil, err
-	}
-	if r.Load != 1 {
-		out.Assumptions = slices.Insert(out.Assumptions, 1, r.peakLoad(best))
-	}
-	out.Current = r.configuration(r.today)
-	out.Current.Normal, out.Current.Peak = r.operatingPoint(r.normal), r.operatingPoint(r.peak)
-	if r.Load > out.Current.MaxLoad && r.Load != 1 { // show how far the throughput falls short
-		p := out.Current.Peak
-		out.Current.Curve = append(slices.Clone(out.Current.Curve), result.LoadPoint{Factor: r.Load, Offered: p.Offered,
-			Rate: p.Throughput, P99: p.P99, UtilizationMax: p.CPU, Verdict: result.Fail})
-		slices.SortStableFunc(out.Current.Curve, func(a, b result.LoadPoint) int { return cmp.Compare(a.Factor, b.Factor) })
-	}
-	out.Current.Nodes, out.Current.Monthly = r.normal.Strategy.Cost.Machines, r.normal.Strategy.Cost.Monthly
-	for _, c := range candidates {
+	for _, c := range r.candidates {
 		if config := r.configuration(c); c == best && c.passes() {
 			out.Proposed = &config
 		} else {
@@ -218,24 +267,35 @@ func (r *reviewer) report(ctx context.Context, candidates []*candidate) (*result
 	slices.SortStableFunc(out.Alternatives, func(a, b result.Configuration) int {
 		return cmp.Or(compareBools(a.Peak == nil, b.Peak == nil), cmp.Compare(a.Cost(), b.Cost()))
 	})
+	if best == nil {
+		return out
+	}
+	out.Notes, out.Benchmark = r.notes(best), r.benchmarkCommands(best)
+	if r.Load != 1 && out.Assumptions != nil {
+		out.Assumptions = slices.Insert(out.Assumptions, 1, r.peakLoad(best))
+	}
 	switch {
 	case !best.passes():
 		out.Verdict, out.Obstacle = result.Infeasible, r.rejection(best)
-		if r.hotSpotSaturates(best.nodeType) && best.mitigations == nil {
+		if r.hotSpotSaturates(best) && best.mitigations == nil {
 			out.Obstacle += " " + out.Current.Bottleneck
 		}
+	case best.fragile():
+		out.Verdict = result.Fragile
 	case r.overBudget(best):
 		out.Verdict = result.OverBudget
-	case len(out.Proposed.Changes) == 0:
-		out.Verdict, out.Current.Peak, out.Current.Failures = result.KeepCluster, out.Proposed.Peak, best.failures
-		if r.Load == 1 {
-			out.Current.Normal, out.Current.Monthly = out.Proposed.Peak, out.Proposed.Monthly
-		}
-	default:
+	case len(out.Proposed.Changes) > 0:
 		out.Verdict = result.ChangeCluster
+	default:
+		out.Verdict = result.KeepCluster
 	}
-	out.Notes, out.Runs = r.notes(best), r.searcher.Runs()
-	return out, nil
+	if c, p := &out.Current, out.Proposed; p != nil && len(p.Changes) == 0 { // Show one set of numbers for one cluster.
+		c.Peak, c.Snapshot, c.PeakMonthly, c.Failures = p.Peak, p.Snapshot, p.Monthly, p.Failures
+		if r.Load == 1 && r.DataGrowth == 1 {
+			c.Normal, c.Monthly = p.Peak, p.Monthly
+		}
+	}
+	return out
 }
 
 // objectives returns the SLO in words that a reader without the scenario understands.

@@ -2,6 +2,7 @@ package review
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"slices"
 	"strings"
@@ -48,16 +49,22 @@ func TestRun(t *testing.T) {
 		want    []string // in both formats
 	}{
 		{"sufficient", Options{}, nil, result.KeepCluster, []string{"3 shards.", "$600 per month", "survives the loss of a primary or of a zone",
-			"confirmed at the peak with the command below", "the whole cluster rejects commands", "Full slot coverage"}},
-		{"too long to confirm", Options{}, []string{"workload.app.count=20_000_000", "workload.app.mix={ get = 0.9, set = 0.1 }"},
-			result.KeepCluster, []string{"not confirmed by a run without shortcuts", "any not yet replicated"}},
+			"the whole cluster rejects commands", "Full slot coverage"}},
+		{"many keys", Options{}, []string{"workload.app.count=20_000_000", "workload.app.mix={ get = 0.9, set = 0.1 }"},
+			result.KeepCluster, []string{"any not yet replicated"}},
 		{"growth", Options{Load: 4}, nil, result.ChangeCluster, []string{"Use 5 shards.", "$400 more", "With 4 shards, one zone holds half"}},
 		{"over budget", Options{Load: 4, Budget: 300}, nil, result.OverBudget, []string{"within the budget of $300",
 			"the cheapest option survives"}},
 		{"no redundancy", Options{}, []string{"cluster.replicas=0", "cluster.zones=0"}, result.ChangeCluster,
 			[]string{"Give every shard a replica and spread the nodes across 3 availability zones."}},
-		{"redundancy over budget", Options{Budget: 400}, []string{"cluster.replicas=0"}, result.KeepCluster,
-			[]string{"does not survive the loss of a primary"}},
+		{"redundancy over budget", Options{Budget: 400}, []string{"cluster.replicas=0"}, result.OverBudget,
+			[]string{"within the budget of $400", "Give every shard a replica"}},
+		{"no failover", Options{}, []string{"cluster.kind=client-sharded", "cluster.replicas=0"}, result.Fragile,
+			[]string{"Nothing that was tried meets the target: no option is known to survive the loss of a primary"}},
+		{"too large", Options{}, []string{"cluster.primaries=9", "cluster.replicas=2"}, result.ChangeCluster,
+			[]string{"Save $2,100 per month (78%): use 3 shards and keep 1 replica per shard instead of 2.", "a second failure", "Going from 9 to 3 shards"}},
+		{"data growth", Options{DataGrowth: 3}, []string{"node.maxmemory=2.2MB", "workload.app.count=20000"}, result.ChangeCluster,
+			[]string{"and 3x the data", "Memory sets the number of shards", "With 20% more data"}},
 		{"hot slot", Options{Load: 2}, []string{`workload.app.keys="{acme}:%d"`}, result.ChangeCluster,
 			[]string{"hash tag", "hottest slot alone would saturate a node"}},
 		{"single server", Options{}, []string{"cluster={ kind = 'standalone', primaries = 1, replicas = 0, zones = 0, down_after = '1s' }"},
@@ -65,7 +72,7 @@ func TestRun(t *testing.T) {
 		{"bandwidth", Options{}, []string{"workload.app.value_size=5000", `network.node_bandwidth="1.1MB/s"`}, result.ChangeCluster,
 			[]string{"Use 5 shards.", "80% of its bandwidth"}},
 		{"CPU limit", Options{}, []string{"node.cpu_limit=0.5", "node.costs.speed=0.008"}, result.KeepCluster,
-			[]string{"the busiest node at 5", "CPU limit (0.5 cores)"}},
+			[]string{"the busiest node at 5", "CPU limit (0.5 cores)", "no snapshots and no AOF", "set node.save"}},
 		{"impossible SLO", Options{}, []string{`capacity.slo=["p99 < 50us"]`, "cluster.gossip=false"}, result.Infeasible,
 			[]string{"Nothing that was tried meets the target", "Even the fastest operation takes"}},
 	} {
@@ -90,8 +97,9 @@ func TestRun(t *testing.T) {
 					t.Errorf("the review lacks %q", want)
 				}
 			}
-			if r.Verdict == result.OverBudget && strings.Contains(strings.ToLower(html.String()), "proposed") {
-				t.Error("the review proposes a cluster that is over budget")
+			recompute(t, r)
+			if !r.Verdict.MeetsTarget() && strings.Contains(strings.ToLower(html.String()), "proposed") {
+				t.Error("the review proposes a cluster that misses the target")
 			}
 			if strings.Contains(markdown.String()+html.String(), "<script>") {
 				t.Error("the title is not escaped")
@@ -108,7 +116,7 @@ func TestOtherNodeTypeHasItsOwnLimits(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, err := r.resolve(plan{nodeType: "cache.m7g.large", shards: 3})
+	got, err := r.resolve(plan{machine: machine{nodeType: "cache.m7g.large"}, shards: 3})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -185,31 +193,22 @@ func TestLatencyRangeFollowsScenario(t *testing.T) {
 	}
 }
 
-func TestCostOfExtraTraffic(t *testing.T) {
-	const want = "of transfer for the extra traffic"
-	for today, says := range map[float64]string{100: "includes $200 " + want, 0: ""} { // without transfer today, the cause is new zones
-		cluster := func(nodes, transfer float64) *result.Configuration {
-			return &result.Configuration{Peak: new(result.OperatingPoint),
-				Monthly: &result.MonthlyCost{Nodes: &nodes, Transfer: &transfer, PeakHours: 730}}
+// Whenever a review is stopped, it has a document, which recommends nothing that is untested.
+func TestStoppedReview(t *testing.T) {
+	tier.Slow(t)
+	for stop := 1; stop <= 5; stop++ {
+		ctx, cancel := context.WithCancel(t.Context())
+		r, err := Run(ctx, readSmall(), Options{Load: 4, OnStage: func(_ string, number, _ int) {
+			if number == stop {
+				cancel()
+			}
+		}})
+		if cancel(); !errors.Is(err, context.Canceled) || r == nil {
+			t.Fatalf("stage %d: got %v, %v; want a review and the context's error", stop, r, err)
 		}
-		r := &result.Review{Verdict: result.ChangeCluster, Currency: "$", Target: result.ReviewTarget{Load: 3},
-			Current: *cluster(600, today), Proposed: cluster(900, 350)}
-		var out strings.Builder
-		if err := reviewdoc.Document(r, false).WriteText(&out, 0, false); err != nil {
-			t.Fatal(err)
-		}
-		if got := strings.Join(strings.Fields(out.String()), " "); !strings.Contains(got, says) || says == "" && strings.Contains(got, want) {
-			t.Errorf("with $%v of transfer today, got %q, want %q", today, got, says)
-		}
-	}
-}
-
-func TestMaxThroughputExcludesBacklog(t *testing.T) {
-	r := &reviewer{settings: new(scenario.Settings)}
-	r.today = &candidate{resolved: resolved{settings: r.settings}, capacity: &result.StrategyCapacity{Strategy: &result.Strategy{Offered: 1000}}}
-	for _, r.today.capacity.Rate[0] = range []result.Number{990, 1100} {
-		if got := r.configuration(r.today).MaxThroughput; got != 1000 {
-			t.Errorf("maximum throughput = %v, want the offered load of 1000", got)
+		markdown := recompute(t, r)
+		if tested := stop == 5; r.Verdict.MeetsTarget() != tested || (r.Proposed != nil) != tested || !strings.Contains(markdown, "The review did not finish") {
+			t.Errorf("stage %d: the verdict is %s in:\n%s", stop, r.Verdict, markdown)
 		}
 	}
 }

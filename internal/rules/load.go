@@ -171,14 +171,24 @@ func (p *pass) suspect(subjects []result.Ref, metric, format string, args ...any
 }
 
 // peers returns the running nodes with the same role as the thread's node, including that node.
-// Primaries count even if they own no slots.
+// Primaries count even if they own no slots. If only a sample of the shards has traffic, each of
+// their nodes appears once for every node that it stands for.
 func (t *thread) peers() (all []int) {
 	for i, n := range t.s.Nodes {
 		if i == t.node || n.Role == t.s.Nodes[t.node].Role && t.cl.Nodes[i].Up() {
-			all = append(all, i)
+			all = append(all, slices.Repeat([]int{i}, t.weightOf(i))...)
 		}
 	}
 	return all
+}
+
+// weightOf returns the number of nodes that node i stands for.
+func (t *thread) weightOf(i int) int {
+	shard, _ := t.cl.Shape.ShardOf(i)
+	if weights := t.cl.Config.ShardWeights; weights != nil && shard >= 0 && (i != t.node || weights[shard] > 0) {
+		return weights[shard]
+	}
+	return 1
 }
 
 // utilizationOf returns the utilization of node i during the thread's longest busy period, or during the

@@ -14,7 +14,8 @@ import (
 
 // Node describes the hardware and configuration of every server.
 type Node struct {
-	Type string `toml:"type" common:"true" also:"instance_type, node_type, machine_type, instance, sku" about:"node type, such as \"cache.r7g.large\", which sets cores, speed, memory, bandwidth and price; see simulate list node-types"`
+	Type        string `toml:"type" common:"true" also:"instance_type, node_type, machine_type, instance, sku" about:"node type, such as \"cache.r7g.large\", which sets cores, speed, memory, bandwidth and price; see simulate list node-types"`
+	MemoryLimit int64  `toml:"memory_limit" unit:"bytes" range:"0 or 2KiB to 1024TiB" about:"memory limit of the node's container; maxmemory defaults to 75% of it (resources.limits.memory)"`
 	node.Config
 
 	// Hardware is the catalog entry for Type, or nil if Type is empty. Its figures have
@@ -145,6 +146,19 @@ func (b *binder) applyNodeType(tree *value, s *Settings) {
 	if s.Node.IOSpeedup = b.ioSpeedup(t, tree, s); s.Node.IOSpeedup.Typical != 1 || s.Node.Costs.IOSpeedup != nil {
 		s.Node.Costs.IOSpeedup = new(s.Node.IOSpeedup.Typical)
 	}
+}
+
+// applyMemoryLimit derives maxmemory from the memory limit of the container, if there is one.
+func (b *binder) applyMemoryLimit(tree *value, s *Settings) {
+	n, v := &s.Node, tree.at("node.memory_limit")
+	if n.MemoryLimit == 0 {
+		return
+	}
+	b.failIf(n.Type != "", v, "node.type already sets the memory. Remove one of the two")
+	if !tree.has("node.maxmemory") && s.Cluster.Gossip { // Memory limits are simulated only with the nodes' timers.
+		n.Maxmemory = n.MemoryLimit / 4 * 3
+	}
+	b.failIf(n.Type == "" && n.Maxmemory > n.MemoryLimit, v, "is less than node.maxmemory, so the container would be killed. Raise it or lower maxmemory")
 }
 
 // typeIn returns the node type that tree names, or nil if there is none.

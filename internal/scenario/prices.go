@@ -14,18 +14,21 @@ import (
 // lasts. Reports show costs only if a price or a node type is set.
 type Prices struct {
 	Machine           string  `toml:"machine" about:"price of one machine, such as \"$0.206/h\" or \"150 EUR/month\"; defaults to the list price of node.type"`
+	Core              string  `toml:"core" also:"cpu, vcpu" about:"price of one core of node.cpu_limit, such as \"$25/month\"; an alternative to machine that lets simulate review choose the pod size"`
+	Memory            string  `toml:"memory" also:"ram, gib" about:"with core, price of one GiB of node.memory_limit, such as \"$3.5/month\""`
 	CrossZoneTransfer string  `toml:"cross_zone_transfer" about:"price of data transfer between availability zones, such as \"$0.01/GB\"; defaults to the list price for node.type"`
 	PeakHours         float64 `toml:"peak_hours" default:"730" range:"0 to 730" also:"hours_at_peak, peak_hours_per_month" about:"hours per month at the simulated load, including --load; transfer in the other hours is billed at off_peak_load"`
 	OffPeakLoad       float64 `toml:"off_peak_load" default:"1" unit:"share" range:"0 to 1" also:"average_load" about:"average load outside peak_hours, as a fraction of the rates in the file, such as \"40%\"; --load does not multiply it"`
 }
 
 // HoursPerMonth is the average month length that cloud providers use for billing.
-const HoursPerMonth = 730
+const HoursPerMonth = catalog.HoursPerMonth
 
 // Billing holds the prices that apply to one strategy. A price comes from the [prices]
 // table or, failing that, from the node type.
 type Billing struct {
 	Node            catalog.Price // per machine and hour
+	Core, Memory    catalog.Price // per core or GiB and hour; if Core is known, they determine Node
 	Transfer        catalog.Price // per GB between availability zones
 	FreeReplication bool          // traffic between nodes is not billed
 	PeakHours       float64       // hours per month at the simulated load
@@ -86,7 +89,12 @@ func (l *loader) prices() {
 	p, t := &l.scenario.Prices, l.root.at("prices")
 	b := Billing{PeakHours: p.PeakHours, OffPeakLoad: p.OffPeakLoad,
 		Node:     l.price(t.at("machine"), p.Machine, perHour),
-		Transfer: l.price(t.at("cross_zone_transfer"), p.CrossZoneTransfer, perGB)}
+		Transfer: l.price(t.at("cross_zone_transfer"), p.CrossZoneTransfer, perGB),
+		Core:     l.price(t.at("core"), p.Core, perHour), Memory: l.price(t.at("memory"), p.Memory, perHour)}
+	l.failIf(b.Core.Known() && b.Node.Known(), t.at("core"), "machine is also set. Remove one of the two")
+	l.failIf(b.Memory.Known() && b.Memory.Currency != b.Core.Currency, t.at("memory"),
+		`requires a price per core in the same currency, such as core = "$25/month"`)
+	b.Node = cmp.Or(b.Node, b.Core)
 	l.failIf(b.Node.Known() && b.Transfer.Known() && b.Node.Currency != b.Transfer.Currency, t.at("cross_zone_transfer"),
 		"the prices are in different currencies, %s and %s. Use the same one for both", b.Node.Currency, b.Transfer.Currency)
 	l.failIf(t.has("off_peak_load") && !t.has("peak_hours"), t.at("off_peak_load"),
@@ -105,9 +113,16 @@ func (l *loader) prices() {
 
 // applyPrices chooses the prices for s. A list price counts as unknown if the scenario's
 // own prices are in another currency.
-func (b *binder) applyPrices(s *Settings) {
+func (b *binder) applyPrices(tree *value, s *Settings) {
 	s.Billing = b.billing
 	t := s.Node.Hardware
+	if p := &s.Billing; p.Core.Known() {
+		b.failIf(t != nil, tree.at("node.type"), "a node type has its own price, but prices.core is set. Remove one of the two")
+		b.failIf(t == nil && s.Node.CPULimit == 0, b.root.at("prices.core"), `requires the size of a pod. Set node.cpu_limit = "2", for example`)
+		b.failIf(p.Memory.Known() && s.Node.MemoryLimit == 0, b.root.at("prices.memory"),
+			`requires the size of a pod. Set node.memory_limit = "8GiB", for example`)
+		p.Node.Amount = float64(p.Core.Amount*s.Node.CPULimit) + float64(p.Memory.Amount*float64(s.Node.MemoryLimit))/(1<<30)
+	}
 	if t == nil {
 		return
 	}
@@ -151,7 +166,7 @@ func (b *binder) price(v *value, text, unit string) (p catalog.Price) {
 		p.Currency = parts[1] + parts[3]
 		p.Amount, _ = strconv.ParseFloat(parts[2], 64) // pricePattern matches only valid numbers
 		if parts[4] == "month" {
-			p.Amount /= HoursPerMonth
+			p.Amount, p.Monthly = p.Amount/HoursPerMonth, true
 		}
 	}
 	return p

@@ -289,7 +289,8 @@ func (b *binder) settings(tree *value) Settings {
 	expandZoneLatencies(tree.at("network"), &s)
 	s.Cluster.normalize()
 	b.applyNodeType(tree, &s)
-	b.applyPrices(&s)
+	b.applyMemoryLimit(tree, &s)
+	b.applyPrices(tree, &s)
 	b.applyPortions(tree.at("workload"), &s)
 	for i := range s.Workloads {
 		if w := &s.Workloads[i]; grids[s.Cluster.Kind].syncs && !tree.has("workload."+w.Name+".wait_replicas") {

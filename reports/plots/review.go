@@ -23,10 +23,12 @@ var (
 func ForReview(r *result.Review) []*Chart {
 	v := review{Review: result.Rounded(r), source: source(&r.Scenario, false, r.Model.Version)}
 	v.compared = []candidate{{&v.Current, "Today", gray}}
-	if v.Verdict == result.OverBudget {
-		v.compared = append(v.compared, candidate{v.Proposed, "Cheapest", blue})
-	} else if v.Proposed != nil && v.Verdict != result.KeepCluster {
-		v.compared = append(v.compared, candidate{v.Proposed, "Proposed", blue})
+	if v.Proposed != nil && len(v.Proposed.Changes) > 0 {
+		role := "Proposed"
+		if !v.Verdict.MeetsTarget() {
+			role = "Closest"
+		}
+		v.compared = append(v.compared, candidate{v.Proposed, role, blue})
 	}
 	if p := v.Current.Peak; p != nil {
 		v.peak = p.Offered
@@ -46,77 +48,53 @@ type review struct {
 // A candidate is a configuration with its appearance in charts.
 type candidate struct {
 	*result.Configuration
-	role  string // "Today", "Proposed", "Cheapest", or empty for an alternative
+	role  string // "Today", "Proposed", "Closest", or empty for an alternative
 	color color.RGBA
 }
 
-// size formats the number and type of the shards, as in "6 × cache.r7g.large".
+// size formats the shards and replicas, as in "6 × cache.r7g.large, 1 replica".
 func (c candidate) size() string {
-	if c.NodeType == "" {
-		return text.Plural(c.Shards, "shard")
+	shards := text.Plural(c.Shards, "shard")
+	if c.Machine() != "" {
+		shards = fmt.Sprintf("%d × %s", c.Shards, c.Machine())
 	}
-	return fmt.Sprintf("%d × %s", c.Shards, c.NodeType)
+	return shards + ", " + text.Plural(c.Replicas, "replica")
 }
 
-// alternativesChart plots cost against maximum throughput. If any price is unknown, the
-// number of nodes takes the place of the cost.
+// alternativesChart has a bar for the cost of today's cluster and of each option that serves the peak.
 func (v review) alternativesChart() *Chart {
 	all := slices.Clone(v.compared)
-	slices.Reverse(all) // the first labels get the best positions
-	for i := range v.Alternatives {
-		all = append(all, candidate{&v.Alternatives[i], "", lightBlue})
+	for i, c := range v.Alternatives {
+		if c.Peak != nil && c.Rejected == "" && len(c.Changes) > 0 {
+			all = append(all, candidate{&v.Alternatives[i], "", lightBlue})
+		}
 	}
-	all = slices.DeleteFunc(all, func(c candidate) bool { return c.MaxThroughput == 0 })
-	priced := slices.DeleteFunc(slices.Clone(all), func(c candidate) bool { return !text.Finite(c.Cost()) })
-	cost, yTitle := candidate.Cost, "Monthly cost"
-	formatCost := func(amount float64) string { return text.Money(v.Currency, amount) }
-	if len(priced) >= 2 {
-		all = priced
-	} else {
-		cost, yTitle = func(c candidate) float64 { return float64(c.Nodes) }, "Number of nodes"
-	}
-	if len(all) < 2 {
+	if len(all) < 2 || slices.ContainsFunc(all, func(c candidate) bool { return !text.Finite(c.Cost()) }) {
 		return nil
 	}
-	xs, ys := []float64{v.peak}, []float64{}
+	cost := func(c candidate) string { return text.Cost(v.Currency, c.Cost(), c.ExcludesTransfer()) }
+	title := "Today's cluster costs " + cost(all[0]) + " per month"
+	if all[1].role != "" {
+		title += ", and the " + text.Uncapitalize(all[1].role) + " one " + cost(all[1])
+	}
+	chart := newChart("alternatives", title, "Monthly cost of today's cluster at today's load, and of each option that serves the peak.")
+	f, most := chart.figure, 1.0
 	for _, c := range all {
-		xs, ys = append(xs, 1.12*c.MaxThroughput), append(ys, 1.05*cost(c))
+		most = max(most, c.Cost())
 	}
-	x, y := linearAxis(xs, 6, text.Compact.Short), wholeNumberAxis(ys)
-	title := fmt.Sprintf("%s serves up to %s", all[0].size(), text.Rate.Short(all[0].MaxThroughput))
-	if len(priced) >= 2 {
-		y = linearAxis(append(ys, v.Target.Budget), 5, formatCost)
-		title += " for " + text.Cost(v.Currency, cost(all[0]), all[0].ExcludesTransfer()) + " per month"
-	}
-	about := yTitle + " against the highest throughput that meets the SLO. Labels give the number of shards."
-	if slices.ContainsFunc(all, func(c candidate) bool { return c.Rejected != "" && c.role == "" }) {
-		about += " Hollow points were ruled out."
-	}
-	chart := newChart("alternatives", title, about)
-	f := chart.figure
-	p := newPanel(f, 250, x, y, "Maximum throughput (ops/s)")
-	v.drawPeak(f, p)
-	if len(priced) >= 2 && v.Target.Budget > 0 {
-		drawLimit(f, p, v.Target.Budget, "budget "+formatCost(v.Target.Budget))
-	}
-	for _, c := range slices.Backward(all) {
-		at := p.at(c.MaxThroughput, cost(c))
-		if c.Rejected != "" && c.role == "" {
-			f.ring(c.color, at, 5)
-		} else {
-			f.dot(c.color, at, 5)
-		}
-		f.obstacles = append(f.obstacles, box{at.x - 4, at.y - 4, at.x + 4, at.y + 4})
-	}
+	const left, labelWidth, rowHeight = marginLeft + 270, 110, 20
 	for _, c := range all {
 		name, style := c.size(), noteStyle.withColor(ink)
 		if c.role != "" {
-			name, style = c.role+": "+name, style.withBold(true).withColor(c.color)
+			name, style = c.role+": "+name, style.withBold(true)
 		}
-		if at := p.at(c.MaxThroughput, cost(c)); !labelPoint(f, style.fit(name, 260), style, at) {
-			labelPoint(f, c.role, style, at)
-		}
+		f.height += rowHeight
+		right := left + c.Cost()/most*(marginRight-labelWidth-left)
+		f.text(style.fit(name, left-marginLeft-8), style, point{left - 8, f.height}, alignRight)
+		f.rect(c.color, box{left, f.height - 7, right, f.height + 7})
+		f.text(cost(c), style, point{right + 6, f.height}, alignLeft)
 	}
+	f.height += rowHeight / 2
 	return chart.finish(v.source)
 }
 
@@ -211,9 +189,9 @@ func (v review) throughputChart() *Chart {
 	if v.Current.MaxThroughput > 0 {
 		title = "Maximum throughput is " + text.Rate.Short(v.Current.MaxThroughput) + " today"
 	}
-	if len(v.compared) > 1 {
+	if len(v.compared) > 1 && v.Proposed.MaxThroughput > 0 {
 		title += ", and " + text.Rate.Short(v.Proposed.MaxThroughput) +
-			map[string]string{"Proposed": " as proposed", "Cheapest": " with the cheapest option"}[v.compared[1].role]
+			map[string]string{"Proposed": " as proposed", "Closest": " with the closest option"}[v.compared[1].role]
 	}
 	chart := newChart("throughput-vs-load", title, "Throughput in ops/s as the load increases. Hollow points miss the SLO.")
 	_, ys := curveValues(curves)
@@ -228,7 +206,7 @@ func (v review) latencyChart() *Chart {
 	}
 	title := "P99 latency by load"
 	if last := v.compared[len(v.compared)-1]; last.Peak != nil && isPositive(float64(last.Peak.P99)) {
-		cluster := map[string]string{"Today": "today's cluster", "Proposed": "the proposed cluster", "Cheapest": "the cheapest option"}[last.role]
+		cluster := map[string]string{"Today": "today's cluster", "Proposed": "the proposed cluster", "Closest": "the closest option"}[last.role]
 		title = fmt.Sprintf("At the peak, %s has a P99 of %s", cluster, text.Micros.Short(float64(last.Peak.P99)))
 	}
 	chart := newChart("p99-vs-load", title, "P99 latency on a log scale as the load increases. Hollow points miss the SLO. "+

@@ -27,7 +27,7 @@ func Document(r *result.Review, withDetails bool) *doc.Document {
 	}
 	v.charts = plots.ForReview(v.Review)
 	for _, s := range []section{v.recommendation(), v.today(), v.alternatives(), v.cost(), v.failures(),
-		v.performance(), v.assumptions(), v.method()} {
+		v.performance(), v.assumptions(), v.nextSteps(), v.method()} {
 		if len(s) > 1 { // more than the heading
 			d.Add(s...)
 		}
@@ -48,6 +48,13 @@ func (s *section) add(blocks ...doc.Block) { *s = append(*s, blocks...) }
 
 // addText adds a paragraph of the sentences that are not empty.
 func (s *section) addText(sentences ...string) { s.add(doc.Paragraph("", joinSentences(sentences...))) }
+
+// addLabeled adds a paragraph with a label, unless it would be empty.
+func (s *section) addLabeled(label, sentences string) {
+	if sentences != "" {
+		s.add(doc.Paragraph(label, sentences))
+	}
+}
 
 // addChart adds the chart with the given name, if there is one.
 func (s *section) addChart(charts []*plots.Chart, name string) {
@@ -71,13 +78,15 @@ func (v *review) subtitle() string {
 }
 
 // changed reports whether the review proposes something other than today's cluster.
-func (v *review) changed() bool { return v.Proposed != nil && v.Verdict != result.KeepCluster }
+func (v *review) changed() bool { return v.Proposed != nil && len(v.Proposed.Changes) > 0 }
 
 // subject returns the configuration that the review is mainly about, and its name.
 func (v *review) subject() (c *result.Configuration, name string) {
 	switch {
-	case v.Verdict == result.OverBudget:
+	case v.changed() && v.Verdict == result.OverBudget:
 		return v.Proposed, "the cheapest option"
+	case v.changed() && v.Verdict == result.Fragile:
+		return v.Proposed, "the closest option"
 	case v.changed():
 		return v.Proposed, "the proposed cluster"
 	}
@@ -86,19 +95,26 @@ func (v *review) subject() (c *result.Configuration, name string) {
 
 // proposedHeader returns the column heading for v.Proposed.
 func (v *review) proposedHeader() string {
-	if v.Verdict == result.OverBudget {
-		return "Cheapest option"
+	if _, name := v.subject(); !v.Verdict.MeetsTarget() {
+		return text.Capitalize(strings.TrimPrefix(name, "the "))
 	}
 	return "Proposed"
 }
 
 // targetLoad returns a phrase such as "3x today's load".
 func (v *review) targetLoad() string {
-	if v.Target.Load == 1 {
-		return "today's load"
+	load := "today's load"
+	if v.Target.Load != 1 {
+		load = text.Factor(v.Target.Load) + " " + load
 	}
-	return text.Factor(v.Target.Load) + " today's load"
+	if v.Target.DataGrowth != 1 {
+		load += " and " + text.Factor(v.Target.DataGrowth) + " the data"
+	}
+	return load
 }
+
+// grows reports whether the peak differs from today.
+func (v *review) grows() bool { return v.Target.Load != 1 || v.Target.DataGrowth != 1 }
 
 // money formats a monthly cost, which may be unknown.
 func (v *review) money(amount float64) string {
@@ -110,15 +126,10 @@ func (v *review) money(amount float64) string {
 
 // size describes the number and type of a configuration's primaries.
 func size(c *result.Configuration) string {
-	switch {
-	case !c.Sharded && c.NodeType == "":
-		return "a single primary"
-	case !c.Sharded:
-		return "a single " + c.NodeType + " primary"
-	case c.NodeType == "":
-		return text.Plural(c.Shards, "shard")
+	if !c.Sharded {
+		return strings.TrimSuffix("a single primary on "+c.Machine(), " on ")
 	}
-	return text.Plural(c.Shards, "shard") + " of " + c.NodeType
+	return strings.TrimSuffix(text.Plural(c.Shards, "shard")+" of "+c.Machine(), " of ")
 }
 
 // topology describes a configuration's primaries, replicas and zones.

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"hotslot/reports/doc"
 	"hotslot/reports/text"
@@ -15,14 +16,11 @@ import (
 func (v *review) recommendation() section {
 	s := section{{Heading: "Recommendation"}}
 	answer := doc.Block{Paragraph: doc.Line{Label: v.headline(), Text: v.outcome()}, Tone: doc.Warning}
-	if v.Verdict == result.KeepCluster || v.Verdict == result.ChangeCluster {
-		if v.Proposed.Survives() {
-			answer.Tone = doc.Good
-		} else {
-			answer.Paragraph.Text += " It does not survive every failure."
-		}
+	if v.Verdict.MeetsTarget() {
+		answer.Tone = doc.Good
 	}
 	s.add(answer)
+	s.addLabeled("Unfinished.", v.unfinished())
 	if v.changed() {
 		changes := doc.Block{Numbered: true}
 		for _, c := range v.Proposed.Changes {
@@ -32,16 +30,19 @@ func (v *review) recommendation() section {
 			}
 			changes.Items = append(changes.Items, item)
 		}
-		if changes.Items != nil && v.Verdict == result.OverBudget {
-			s.addText("That option is over budget, and so is not recommended. It involves the following:")
-		} else if len(changes.Items) > 1 {
-			s.addText("All of these changes are needed:")
+		if !v.Verdict.MeetsTarget() {
+			s.addText("That option is not recommended. It involves the following:")
 		}
 		s.add(changes)
 	}
 	if v.Proposed != nil {
-		s.add(doc.Paragraph("Cost.", v.costSummary()), doc.Paragraph("Failures.", v.failureSummary()),
-			doc.Paragraph("Confidence.", v.confidence()))
+		s.addLabeled("Size.", v.sizeSummary())
+		s.addLabeled("Cost.", v.costSummary())
+		s.addLabeled("Failures.", v.failureSummary())
+		s.addLabeled("Confidence.", v.confidence())
+	}
+	if v.Current.Normal == nil || len(v.Target.SLO) == 0 {
+		return s
 	}
 	limits := []string{text.Percent(v.Target.MaxCPU) + " of its CPU"}
 	if v.Target.MaxMemory > 0 {
@@ -50,7 +51,8 @@ func (v *review) recommendation() section {
 	if v.Target.MaxNetwork > 0 {
 		limits = append(limits, text.Percent(v.Target.MaxNetwork)+" of its bandwidth")
 	}
-	target := fmt.Sprintf("At %s, each node may use at most %s. The cluster must also meet its service level objective (SLO): %s.",
+	target := fmt.Sprintf("At %s, each node may use at most %s. The cluster must also meet its service level objective (SLO), even after the "+
+		"loss of a primary or of a zone: %s.",
 		v.targetLoad(), text.List(limits), text.List(v.Target.SLO))
 	if v.Target.Budget > 0 {
 		target += fmt.Sprintf(" The budget is %s per month.", v.money(v.Target.Budget))
@@ -67,12 +69,12 @@ func (v *review) comparison() text.Table {
 	}
 	t := text.Table{Headers: []string{"", "Today"}}
 	columns := []column{{&v.Current, v.Current.Normal}}
-	if v.Target.Load != 1 {
-		t.Headers = append(t.Headers, "Unchanged, at "+text.Factor(v.Target.Load))
+	if v.grows() {
+		t.Headers = append(t.Headers, "Unchanged, at the peak")
 		columns = append(columns, column{&v.Current, v.Current.Peak})
 	}
 	if v.changed() {
-		t.Headers = append(t.Headers, v.proposedHeader()+", at "+text.Factor(v.Target.Load))
+		t.Headers = append(t.Headers, v.proposedHeader()+", at the peak")
 		columns = append(columns, column{v.Proposed, v.Proposed.Peak})
 	}
 	add := func(name string, cell func(c column) string) {
@@ -84,7 +86,8 @@ func (v *review) comparison() text.Table {
 			t.Add(row...)
 		}
 	}
-	add("Node type", func(c column) string { return c.NodeType })
+	add("Size of a node", func(c column) string { return c.Machine() })
+	add("Replicas per shard", func(c column) string { return strconv.Itoa(c.Replicas) })
 	add("Shards (nodes)", func(c column) string { return fmt.Sprintf("%d (%d)", c.Shards, c.Nodes) })
 	add("Offered load", func(c column) string { return ifPositive(c.Offered, text.Rate.Short) })
 	add("Throughput", func(c column) string { return text.Rate.Short(c.Throughput) })
@@ -95,66 +98,76 @@ func (v *review) comparison() text.Table {
 		}
 		return orUnknown(c.P99, text.Micros.Short)
 	})
+	add("P99 during a snapshot", func(c column) string {
+		if c.Snapshot == nil || c.OperatingPoint != c.Peak && v.grows() {
+			return ""
+		}
+		return orUnknown(c.Snapshot.P99, text.Micros.Short)
+	})
 	add("CPU, busiest node", func(c column) string { return text.Percent(c.CPU) })
 	add("Memory, fullest node", func(c column) string { return ifPositive(c.Memory, text.Percent) })
 	add("Network, busiest node", func(c column) string { return ifPositive(c.Network, text.Percent) })
-	add("Meets the SLO", func(c column) string { return yesNo(c.MeetsSLO) })
+	add("Meets the SLO", func(c column) string {
+		if c.MeetsSLO && c.Snapshot != nil && !c.Snapshot.MeetsSLO && (c.OperatingPoint == c.Peak || !v.grows()) {
+			return "not during a snapshot"
+		}
+		return yesNo(c.MeetsSLO)
+	})
 	return t
 }
 
 func (v *review) today() section {
 	s, c := section{{Heading: "Today's headroom"}}, &v.Current
 	s.addText("Today's cluster has "+topology(c)+".", v.currentHeadroom())
+	if c.Normal == nil {
+		return s
+	}
 	if c.Normal.MeetsSLO && c.Normal.CPU*c.MaxLoad > 1.15 {
 		s.addText("That is more than the CPU utilization suggests, because a busier node serves more requests in each event loop",
 			"iteration, and so spends less time on each.")
 	}
-	if c.Bottleneck != "" {
-		s.add(doc.Paragraph("First bottleneck.", c.Bottleneck))
+	s.addLabeled("First bottleneck.", c.Bottleneck)
+	if v.grows() {
+		s.addLabeled("At "+v.targetLoad()+".", c.Peak.Problem)
 	}
-	if c.Peak.Problem != "" && v.Target.Load != 1 {
-		s.add(doc.Paragraph("At "+v.targetLoad()+".", c.Peak.Problem))
+	if c.Snapshot != nil && !c.Snapshot.MeetsSLO {
+		s.addLabeled("Snapshots at the peak.", c.Snapshot.Problem)
 	}
 	return s
 }
 
 func (v *review) alternatives() section {
-	const noNodeType = "Other node types were not compared, because today's is unknown. To compare them, set node.type in the scenario."
-	s := section{{Heading: "Alternatives"}}
-	all := slices.Clone(v.Alternatives)
-	if len(all) == 0 {
-		if v.Current.NodeType == "" && v.Verdict != result.KeepCluster {
-			s.addText(noNodeType)
-			s.addChart(v.charts, "alternatives")
-		}
-		return s
-	}
+	s, all := section{{Heading: "Options"}}, slices.Clone(v.Alternatives)
 	if v.Proposed != nil {
 		all = slices.Insert(all, 0, *v.Proposed)
 	}
-	s.addText("Each option was given as many shards as it needs to meet the target. The cheapest one that survives the failures",
-		"is recommended, but a small saving does not justify a new node type or a change to the application.",
-		"The other options are estimates from short runs.")
-	if v.Current.NodeType == "" {
-		s.addText(noNodeType)
-	} else {
+	if len(all) == 0 {
+		return s
+	}
+	s.addText("Each option has as many shards as it needs to serve the peak. The cheapest one that survives the failures is recommended,",
+		"but it must save about 5% to justify any change, and 20% for each change to the application.",
+		"The other options are estimates from short runs, and their failures are untested unless the table says otherwise.")
+	if v.Current.NodeType != "" {
 		s.addText("A larger node has more memory and bandwidth, but it still executes commands on one core.",
 			"Its other cores can take over only network I/O.")
+	} else if !slices.ContainsFunc(all, func(c result.Configuration) bool { return c.Machine() != v.Current.Machine() }) {
+		s.addText("Other sizes of node are compared only if the scenario sets node.type, or prices.core for pods.")
 	}
 	s.addChart(v.charts, "alternatives")
-	t := text.Table{Headers: []string{"Option", "Nodes", "Monthly cost", "Max throughput", "CPU at peak", "Assessment"}, KeepColumns: 1}
+	t := text.Table{Headers: []string{"Option", "Nodes", "Monthly cost", "CPU", "Memory", "Size set by", "Assessment"}, KeepColumns: 1}
 	for i := range all {
 		c := &all[i]
-		nodes, cpu, cost := "", "", ""
+		nodes, cpu, memory, cost := "", "", "", ""
 		if c.Peak != nil {
-			nodes, cpu = strconv.Itoa(c.Nodes), text.Percent(c.Peak.CPU)
+			nodes, cpu, memory = strconv.Itoa(c.Nodes), text.Percent(c.Peak.CPU), ifPositive(c.Peak.Memory, text.Percent)
 			if text.Finite(c.Cost()) {
 				cost = text.Cost(v.Currency, c.Cost(), c.ExcludesTransfer())
 			}
 		}
-		t.Add(text.Capitalize(cmp.Or(actions(c), "keep today's cluster")), nodes, cost,
-			ifPositive(c.MaxThroughput, text.Rate.Short), cpu, v.assessment(c, i == 0 && v.Proposed != nil))
+		t.Add(text.Capitalize(cmp.Or(actions(c), "keep today's cluster")), nodes, cost, cpu, memory, string(c.SizedBy),
+			v.assessment(c, i == 0 && v.Proposed != nil))
 	}
+	t.DropEmpty()
 	s.add(doc.Block{Table: t})
 	return s
 }
@@ -168,52 +181,60 @@ func (v *review) assessment(c *result.Configuration, proposed bool) string {
 		return "Over budget."
 	case proposed:
 		return "Recommended."
-	case v.Proposed == nil || !text.Finite(c.Cost()-v.Proposed.Cost()):
-		return "Meets the target."
+	case !v.Verdict.MeetsTarget() || !text.Finite(c.Cost()-v.Proposed.Cost()):
+		return "Serves the peak."
 	case c.Cost() < v.Proposed.Cost():
-		return fmt.Sprintf("Saves %s.", v.money(math.Round(v.Proposed.Cost())-math.Round(c.Cost())))
+		return fmt.Sprintf("Costs %s less than the recommendation.", v.money(v.Proposed.Cost()-c.Cost()))
 	}
-	return fmt.Sprintf("Costs %s more.", v.money(math.Round(c.Cost())-math.Round(v.Proposed.Cost())))
+	return fmt.Sprintf("Costs %s more than the recommendation.", v.money(c.Cost()-v.Proposed.Cost()))
 }
 
 func (v *review) cost() section {
 	s := section{{Heading: "Monthly cost"}}
-	c, _ := v.subject()
-	if !text.Finite(c.Cost()) {
+	if v.Proposed == nil {
+		return s
+	}
+	if !text.Finite(v.Proposed.Cost()) {
 		s.addText(v.costSummary(), `To see costs, set node.type or a price such as prices.machine = "$0.20/h" in the scenario.`)
 		return s
 	}
-	t := text.Table{Headers: []string{"", "Today"}}
+	t, columns := text.Table{Headers: []string{"", "Today"}}, []*result.MonthlyCost{v.Current.Monthly}
+	if v.Target.Load != 1 {
+		t.Headers, columns = append(t.Headers, "Unchanged, with the peak"), append(columns, v.Current.PeakMonthly)
+	}
 	if v.changed() {
-		t.Headers = append(t.Headers, v.proposedHeader(), "Change")
+		t.Headers, columns = append(t.Headers, v.proposedHeader(), "Change from today"), append(columns, v.Proposed.Monthly)
 	}
-	add := func(name string, now, then float64) {
-		change := math.Round(then) - math.Round(now)
-		sign := ""
-		if change > 0 {
-			sign = "+"
-		} else if change < 0 {
-			sign = "-"
+	add := func(name string, amount func(*result.MonthlyCost) *float64) {
+		row, amounts := []string{name}, []float64{}
+		for _, m := range columns {
+			amounts = append(amounts, *cmp.Or(amount(cmp.Or(m, new(result.MonthlyCost))), new(math.NaN())))
+			row = append(row, v.money(amounts[len(amounts)-1]))
 		}
-		t.Add([]string{name, v.money(now), v.money(then), sign + v.money(math.Abs(change))}[:len(t.Headers)]...)
+		if change := amounts[len(amounts)-1] - amounts[0]; v.changed() {
+			row = append(row, map[int]string{-1: "-", 1: "+"}[cmp.Compare(change, 0)]+v.money(math.Abs(change)))
+			if !text.Finite(change) {
+				row[len(row)-1] = v.money(change)
+			}
+		}
+		t.Add(row...)
 	}
-	now, then := cmp.Or(v.Current.Monthly, new(result.MonthlyCost)), c.Monthly
-	amount := func(p *float64) float64 { return *cmp.Or(p, new(math.NaN())) }
-	add("Nodes", amount(now.Nodes), amount(then.Nodes))
-	add("Cross-zone transfer", amount(now.Transfer), amount(then.Transfer))
-	if !v.Current.ExcludesTransfer() && !c.ExcludesTransfer() {
-		add("Total", v.Current.Cost(), c.Cost())
-	}
+	add("Nodes", func(m *result.MonthlyCost) *float64 { return m.Nodes })
+	add("Cross-zone transfer", func(m *result.MonthlyCost) *float64 { return m.Transfer })
+	add("Total", func(m *result.MonthlyCost) *float64 {
+		if total, complete := m.Total(); complete {
+			return &total
+		}
+		return nil
+	})
 	s.add(doc.Block{Table: t})
-	prices := ""
-	if then.PriceList != "" {
-		prices = " (list price for " + then.PriceList + ")"
+	m, prices := v.Proposed.Monthly, ""
+	if m.PriceList != "" {
+		prices = " (list price for " + m.PriceList + ")"
 	}
-	s.addText(fmt.Sprintf("The cost of nodes is for %s at %s%s, running all month.", text.Plural(float64(then.Machines), "machine"),
-		then.NodePrice, prices), v.transferNote(then))
-	if v.changed() && v.transferGrowth() > 0 {
-		s.addText("Today's transfer is for today's load. It grows with the traffic, whichever cluster you choose.")
-	}
+	_, name := v.subject()
+	s.addText(fmt.Sprintf("%s has %s at %s%s, running all month.", text.Capitalize(name), text.Plural(m.Machines, "node"), m.NodePrice, prices),
+		v.transferNote(m))
 	return s
 }
 
@@ -222,10 +243,11 @@ func (v *review) transferNote(m *result.MonthlyCost) string {
 	if m.TransferBytes == 0 {
 		return ""
 	}
-	volume := "Cross-zone transfer is " + text.Bytes.Number(m.TransferBytes) + " per month"
+	volume := "Its cross-zone transfer is " + text.Bytes.Number(m.TransferBytes) + " per month"
 	if m.TransferPrice != "" {
 		volume += " at " + m.TransferPrice
 	}
+	const hoursPerMonth = 730
 	if m.PeakHours >= hoursPerMonth {
 		return volume + ", which assumes that the peak lasts all month. If it does not, set prices.peak_hours."
 	}
@@ -240,7 +262,8 @@ func (v *review) failures() section {
 		return s
 	}
 	s.addText(fmt.Sprintf("Each failure strikes %s at %s. The failed nodes do not come back.", name, v.targetLoad()),
-		"To survive, the cluster must serve every key again and meet the SLO with the nodes that are left.")
+		"To survive, the cluster must serve every key again and meet the SLO with the nodes that are left.",
+		"A single pause after it has recovered, as for a replica's full sync, does not count against it.")
 	t := text.Table{Headers: []string{""}}
 	for _, f := range c.Failures {
 		t.Headers = append(t.Headers, "Loss of a "+string(f.Kind))
@@ -329,6 +352,9 @@ func (v *review) performance() section {
 
 func (v *review) assumptions() section {
 	s := section{{Heading: "Assumptions"}}
+	if len(v.Assumptions) == 0 {
+		return s
+	}
 	s.addText("A value is stated if the scenario sets it, and measured only if the scenario also says so. It is published if it",
 		"comes from a vendor or a public benchmark, and guessed if it is a default or a forecast.",
 		"Each range was tested on its own, with all other values unchanged.")
@@ -340,8 +366,30 @@ func (v *review) assumptions() section {
 	return s
 }
 
+func (v *review) nextSteps() section {
+	s := section{{Heading: "Next steps"}}
+	if c, _ := v.subject(); len(v.Benchmark) > 0 && v.Proposed != nil {
+		s.addLabeled("Narrow the answer.", joinSentences("The CPU speed is not measured. Start one spare node",
+			strings.TrimPrefix("of the proposed kind ("+c.Machine()+")", "of the proposed kind ()"),
+			"without cluster mode, and run this from another machine in the same zone. The benchmark writes keys."))
+		s.add(doc.Block{Code: strings.Join(v.Benchmark, "\n")})
+		s.addText("Then copy node.costs.speed from measured.toml into your scenario along with that kind of node, list the setting in",
+			"basis.measured, and run the review again.")
+	}
+	if r := v.Resharding; r != nil {
+		s.addLabeled("Resharding.", fmt.Sprintf("Going from %d to %d shards moves at least %s, which hold %s of today's keys. With redis-cli, "+
+			"which moves one slot at a time, that takes about %s on an idle cluster, and longer under load. Atomic slot migration and "+
+			"managed services work differently, and may be faster.", v.Current.Shards, v.Proposed.Shards, text.Plural(r.Slots, "slot"),
+			approximately(r.Keys), text.Span(r.Seconds)))
+	}
+	return s
+}
+
 func (v *review) method() section {
 	s := section{{Heading: "Method and limitations"}}
+	if len(v.Notes) == 0 {
+		return s
+	}
 	var notes doc.Block
 	for _, note := range v.Notes {
 		notes.Items = append(notes.Items, doc.Line{Text: note})
