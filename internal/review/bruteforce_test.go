@@ -23,7 +23,7 @@ type bruteForce struct {
 // No cluster that is more than 10% cheaper does, and the maximum throughput is within 5%.
 func TestAgainstBruteForce(t *testing.T) {
 	tier.Slow(t)
-	for _, seed := range seeds(t, 1) {
+	for _, seed := range seeds(t, 11) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			q := generate(seed, true)
 			r, err := Run(t.Context(), q.read, q.Options)

@@ -30,7 +30,7 @@ func TestGeneratedQuestions(t *testing.T) {
 	tier.Slow(t)
 	const maxMedian, maxCPU, maxMemory = 30 * time.Second, 120 * time.Second, 2e9
 	var times []time.Duration
-	for _, seed := range seeds(t, 1) {
+	for _, seed := range seeds(t, 2) {
 		q := generate(seed, false)
 		before, _ := usage(t)
 		start := time.Now()
