@@ -5,6 +5,8 @@ package swarm
 var examples = map[string][]string{
 	"basis.measured":             {`["cluster.primaries"]`},
 	"basis.guessed":              {`["cluster.replicas"]`},
+	"basis.inputs":               {`[{ name = "load", basis = "estimated", detail = "from one sample" }]`},
+	"basis.symptoms":             {`[{ rule = "node-down", message = "One node was down." }]`},
 	"prices.machine":             {`"$0.206/h"`},
 	"prices.core":                {`"$25/month"`},
 	"prices.memory":              {`"$3.5/month"`},
