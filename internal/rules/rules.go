@@ -148,6 +148,7 @@ func Detect(run *measurement.Run, s *result.Strategy, slos []result.Condition) {
 		p.rule.detect(p)
 		p.attribute(p.found[first:])
 	}
+	p.coverLoss()
 	p.coverSLOs()
 	p.linkSymptoms()
 	for _, f := range p.found {
@@ -220,6 +221,14 @@ func (p *pass) missedOn(prefixes ...string) (exprs []string) {
 // wanted reports whether the run misses an SLO on one of the running rule's metrics. A rule then
 // reports what it would otherwise consider harmless.
 func (p *pass) wanted() bool { return len(p.missedOn(p.rule.Metrics...)) > 0 }
+
+// coverLoss reports lost writes as having an unknown cause if no finding is severe enough to explain them.
+func (p *pass) coverLoss() {
+	if p.s.Cost.LostWrites > 0 && !slices.ContainsFunc(p.found, func(f *finding) bool { return f.Severity >= result.Failing }) {
+		p.rule = lookup(Unknown)
+		p.reportLoss(nil, "the cause of the lost writes is unknown")
+	}
+}
 
 // coverSLOs reports each missed SLO that no finding explains. If its metric belongs to a single
 // rule, the finding is that rule's, and otherwise the cause is unknown.
