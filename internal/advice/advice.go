@@ -205,7 +205,7 @@ func (a *advisor) run(t trial, all ...*Candidate) (*result.Result, error) {
 	s.Limits = s.Thresholds
 	r, err := a.simulate(a.ctx, s)
 	if r == nil || a.ctx.Err() != nil {
-		return nil, cmp.Or(a.ctx.Err(), err)
+		return nil, cmp.Or(context.Cause(a.ctx), err)
 	}
 	for _, c := range all {
 		if i := slices.IndexFunc(r.Strategies, func(st result.Strategy) bool { return st.Name == c.Name }); i >= 0 {

@@ -1,6 +1,7 @@
 package advice
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"time"
@@ -178,7 +179,7 @@ func (a *advisor) measureMigration(c *Candidate) error {
 	t.duration = min(t.duration, time.Duration(largeRun/perSecond*float64(time.Second)))
 	for ; ; t.duration *= longer {
 		if _, err := a.run(t, move); err != nil || move.Result == nil {
-			return a.ctx.Err()
+			return context.Cause(a.ctx)
 		}
 		if isRunning := hasRunningEvent(move.Result); !isRunning || longer*t.duration.Seconds()*perSecond > 2*largeRun {
 			c.migration = summarizeMigrations(move.Result, t)
