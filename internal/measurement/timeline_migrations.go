@@ -83,11 +83,3 @@ func (tl *timeline) migrationFailureFor(event string) string {
 	}
 	return ""
 }
-
-// pluralIs formats a count with its noun and verb, as in "1 key is" or "2 keys are".
-func pluralIs(n int, noun string) string {
-	if n == 1 {
-		return english.Plural(n, noun, "") + " is"
-	}
-	return english.Plural(n, noun, "") + " are"
-}
