@@ -83,6 +83,9 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 		return m.fail(err)
 	}
 	var err error
+	if options.Jobs, err = fitJobs(m.budget, f.jobs, loaded[0]); err != nil {
+		return m.fail(err)
+	}
 	if options.Cache, err = m.openCache(f.cache); err != nil {
 		return m.fail(err)
 	}
