@@ -417,7 +417,7 @@ func (r *reviewer) hardware(c *candidate) (all []assumption) {
 			all = append(all, a)
 		}
 	}
-	if c.passes() && c.peak.Strategy.Cost.Monthly.TransferBytes > 0 && r.Load != 1 {
+	if c.passes() && c.peak.Strategy.Cost.Monthly != nil && c.peak.Strategy.Cost.Monthly.TransferBytes > 0 && r.Load != 1 {
 		a := r.stated("Hours per month at the peak", fmt.Sprint(scenario.HoursPerMonth), "prices.peak_hours")
 		a.Effect = "Changes only the cost of transfer."
 		all = append(all, a)
