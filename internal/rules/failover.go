@@ -449,6 +449,7 @@ type promotion struct {
 	last                wire.Event // what last stopped or blocked the old primary; zero if nothing did
 	wasDown             bool
 	manual, partitioned bool
+	unannounced         bool // SENTINEL FAILOVER asked for it, which does not tell the old primary
 }
 
 // findPromotions returns the failovers of the run.
@@ -471,8 +472,9 @@ func (p *pass) findPromotions() (all []promotion) {
 			state[e.Node].manual = e.Kind == wire.EventManualFailover
 		case wire.EventBecamePrimary:
 			if e.About != slots.None && e.About != e.Node {
-				old := &state[e.About]
-				all = append(all, promotion{e, i, old.last, old.wasDown, state[e.Node].manual || p.isRequested(e), partitions > 0})
+				old, unannounced := &state[e.About], p.sentinelFailoverBefore(e.At)
+				manual := state[e.Node].manual || p.isRequested(e) || unannounced
+				all = append(all, promotion{e, i, old.last, old.wasDown, manual, partitions > 0, unannounced})
 			}
 			state[e.Node].manual = false
 		}
@@ -483,6 +485,16 @@ func (p *pass) findPromotions() (all []promotion) {
 // isRequested reports whether a scenario event asked for the promotion e.
 func (p *pass) isRequested(e wire.Event) bool {
 	return p.eventOn(int(e.Node), fault.DoFailover, fault.DoTakeover) != nil
+}
+
+// sentinelFailoverBefore reports whether a scenario event asked a Sentinel for a failover before t.
+func (p *pass) sentinelFailoverBefore(t sim.Time) bool {
+	for i, at := range p.cl.Timeline.StartTimes {
+		if p.cl.Shape.Sentinels > 0 && p.cl.Config.Events[i].Do == fault.DoFailover && at <= t {
+			return true
+		}
+	}
+	return false
 }
 
 func detectFailovers(p *pass) {

@@ -31,8 +31,8 @@ var (
 		all := p.promotions
 		if i := slices.IndexFunc(all, isSplitBrain); i >= 0 && p.cl.History.LostWrites > 0 {
 			old := int(all[i].About)
-			p.reportLoss(refs(p.nodeRef(old)), "%s keeps accepting writes while a partition cuts it off, "+
-				"and they are discarded after the failover (a split brain)", p.name(old)).
+			p.reportLoss(refs(p.nodeRef(old)), "%s keeps accepting writes %s, and they are discarded after the failover (a split brain)",
+				p.name(old), either(all[i].unannounced, "until the Sentinels reconfigure it", "while a partition cuts it off")).
 				setting(p.cl.Config.Node.MinReplicasToWrite == 0, "node.min_replicas_to_write",
 					"with min-replicas-to-write 0, a primary accepts writes even if no replica receives them")
 		}
@@ -53,7 +53,9 @@ var (
 		Doc:      "a replica needs three or more full resyncs"}, detectResyncLoop)
 )
 
-func isSplitBrain(e promotion) bool { return e.partitioned && !e.wasDown && !e.manual }
+func isSplitBrain(e promotion) bool {
+	return !e.wasDown && (e.unannounced || e.partitioned && !e.manual)
+}
 
 // reportLoss reports the run's lost writes. Each counts as a failed operation.
 func (p *pass) reportLoss(subjects []result.Ref, format string, args ...any) *finding {
