@@ -27,7 +27,8 @@ func NewBuilder(ctx context.Context, dir fs.FS, file, source string, simulator r
 	return &Builder{ctx, dir, file, source, simulator, map[string]string{}}
 }
 
-// Decode decodes a TOML block of a lesson. An unknown key is an error.
+// Decode parses source, a TOML block of a lesson, into a new Spec. It returns an error if the
+// block is malformed or has a key that Spec lacks.
 func Decode[Spec any](source string) (*Spec, error) {
 	spec := new(Spec)
 	meta, err := toml.Decode(source, spec)

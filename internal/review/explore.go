@@ -214,7 +214,7 @@ func (r *reviewer) machines() (all []machine) {
 	return all
 }
 
-// fastest returns the smallest of the machines that serve the most commands.
+// fastest returns the machine that serves the most commands. Of equally fast ones, it returns the smallest.
 func (r *reviewer) fastest(machines []machine) machine {
 	speed := func(m machine) float64 {
 		if applied, err := r.resolve(plan{machine: m, shards: r.today.shards}); err == nil {

@@ -199,7 +199,8 @@ type replyQueue struct {
 	written int64 // bytes of the first reply that have been written
 }
 
-// Send sends the replies that the bytes complete, and the beginning of the next one.
+// Send writes the next bytes of the queue to the client. They may complete several replies and
+// end in the middle of another.
 func (q *replyQueue) Send(at sim.Time, bytes int64, _ time.Duration) {
 	p := q.proc
 	var arrival sim.Time
