@@ -257,7 +257,7 @@ func detectUnevenSlots(p *pass) {
 	share := p.SlotsOwned(primary) / slots.Count
 	excess := float64(share*float64(primaries)) - 1
 	// The commands must follow the slots, as far as the node can execute them.
-	if excess < slight || t.busy < saturated && t.overMean() < 1+excess/2 {
+	if excess < slight || t.busy < saturated && t.overMean() < 1+float64(excess/2) {
 		return
 	}
 	spots := t.spots()

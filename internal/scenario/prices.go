@@ -121,7 +121,7 @@ func (b *binder) applyPrices(tree *value, s *Settings) {
 		b.failIf(t == nil && s.Node.CPULimit == 0, b.root.at("prices.core"), `requires the size of a pod. Set node.cpu_limit = "2", for example`)
 		b.failIf(p.Memory.Known() && s.Node.MemoryLimit == 0, b.root.at("prices.memory"),
 			`requires the size of a pod. Set node.memory_limit = "8GiB", for example`)
-		p.Node.Amount = float64(p.Core.Amount*s.Node.CPULimit) + float64(p.Memory.Amount*float64(s.Node.MemoryLimit))/(1<<30)
+		p.Node.Amount = float64(p.Core.Amount*s.Node.CPULimit) + float64(p.Memory.Amount*float64(s.Node.MemoryLimit)/(1<<30))
 	}
 	if t == nil {
 		return
