@@ -13,6 +13,7 @@ import (
 	"sync"
 	"testing"
 
+	"hotslot/internal/rules"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/testutil/tier"
@@ -160,7 +161,8 @@ func simulatedOutcome(t *testing.T, s *scenario.Scenario) (string, error) {
 		st.Client.Processes, st.Proxy.Pods, st.Proxy.Workers, st.Members, st.Slotless = 0, 0, 0, 0, false
 		c := &st.Cost
 		c.Primaries, c.Machines, c.IOThreads, c.Durability, c.Proxies, c.Monthly = 0, 0, 0, 0, 0, nil
-		st.Diagnostics = nil // they may quote a setting
+		// Diagnostics may quote a setting, but they are all that client sampling produces.
+		st.Diagnostics = slices.DeleteFunc(st.Diagnostics, func(d result.Diagnostic) bool { return d.Rule != rules.ClientSampler })
 		for j := range st.Workloads {
 			st.Workloads[j].Offered = 0
 		}
