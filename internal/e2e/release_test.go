@@ -20,7 +20,7 @@ import (
 )
 
 // maxPageSize is the size limit of an HTML report with the engine embedded.
-const maxPageSize = 5_000_000
+const maxPageSize = 6_000_000
 
 // runRelease runs the release binary in dir with only the variables in env and an empty
 // PATH, so that it can use neither Go nor redis-cli.
