@@ -35,6 +35,7 @@ const (
 	MaxClients     // the node refuses connections
 	OutputLimit    // the node closed the connection because its output buffer was full
 	PoolExhausted  // the operation did not get a connection in time
+	ClientCrash    // the client process crashed
 	ServerSlow     // the node is running but did not answer in time
 	Unexplained    // none of the above
 
@@ -223,6 +224,8 @@ func (t *failureTracker) whyNoReply(f *client.Failure) blame {
 	n, h := t.Nodes[f.Node], &t.history[f.Node]
 	reachable := t.Proxy != nil || t.Net.Reachable(n.ID(), f.Process)
 	switch {
+	case f.Crashed:
+		return blame{ClientCrash, f.Node}
 	case f.Start < h.recoveredAt && h.wasDown: // the operation was already under way
 		return blame{h.lastCause, f.Node}
 	case !n.Awake() && f.ToReplica:
@@ -251,10 +254,16 @@ func (t *failureTracker) whyNoReply(f *client.Failure) blame {
 
 // whyMisrouted explains a command that went to a node that does not own its slot.
 func (t *failureTracker) whyMisrouted(f *client.Failure) blame {
-	if t.isServed(f.Slot) {
-		return blame{StaleSlotMap, f.Node}
+	owner := t.ownerOf(f.Slot)
+	if !t.isServed(f.Slot) {
+		return t.whyUnserved(owner)
 	}
-	return t.whyUnserved(t.ownerOf(f.Slot))
+	if owner != slots.None && f.Status == wire.Moved && t.Nodes[owner].GossipState() != nil {
+		if _, migrating := t.Nodes[owner].GossipState().MigratingTo(f.Slot); migrating { // ASK and MOVED send it back and forth
+			return blame{Migrating, owner}
+		}
+	}
+	return blame{StaleSlotMap, f.Node}
 }
 
 func (t *failureTracker) isServed(slot slots.Slot) bool { return t.outages.servers[slot] > 0 }

@@ -19,7 +19,8 @@ type Failure struct {
 	ToReplica bool        // the client chose Node as a replica
 	Sent      bool        // the command got a connection at least once
 	Retried   bool
-	Acks      int // replicas that the command waits for (WAIT)
+	Crashed   bool // the process crashed while the operation was under way
+	Acks      int  // replicas that the command waits for (WAIT)
 }
 
 // reportFailure passes the failure of k to c.OnFailure. The reply is nil if the process
@@ -34,7 +35,9 @@ func (c *Client) reportFailure(at sim.Time, k *call, status wire.Status, reply *
 	} else if reply != nil {
 		part = int(reply.Part)
 	}
-	c.OnFailure(k.failure(at, status, part))
+	f := k.failure(at, status, part)
+	f.Crashed = c.crashedAt[f.Process] > f.Start
+	c.OnFailure(f)
 }
 
 // Unanswered returns an iterator over the operations that have not ended, as failures with
