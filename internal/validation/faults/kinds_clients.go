@@ -93,6 +93,14 @@ var clientKinds = []kind{
 			s.set("node.costs.slot_scan", duration(s.blockTime()*s.speed/100))
 			return Fault{harms: s.missesP99(), cure: settings{{"client.refresh_interval", "1m"}, {"client.refresh_sources", 1}}}
 		}},
+	// The nodes are nearly idle, so their usual work is gossip rather than commands.
+	{name: "rare-refresh", rules: "topology-queries",
+		prepare: all(fastNodes, plainClient, noThreads, func(s *site) { s.processes, s.rate, s.seconds = 50, s.between(50, 200), 20 }),
+		plant: func(s *site) Fault {
+			s.setAll("client", table{"refresh_interval": "15s", "refresh_synchronized": true, "refresh_sources": 100})
+			s.set("node.costs.slot_scan", duration(s.between(0.5, 1)*s.severity*s.speed/50))
+			return Fault{harms: s.missesP99(), cure: settings{{"client.refresh_interval", "0s"}}}
+		}},
 	{name: "cross-zone", rules: "cross-zone-traffic",
 		prepare: all(fastNodes, plainClient, noEvents, func(s *site) { s.zones, s.replicas = 3, 2 }),
 		plant: func(s *site) Fault {

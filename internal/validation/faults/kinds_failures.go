@@ -117,6 +117,47 @@ var failureKinds = []kind{
 			s.addEvent(table{"do": "delslots", "node": "all", "slots": fmt.Sprint(first, "-", first+whole(s.between(10, 3000)))})
 			return Fault{harms: failsWith("CLUSTERDOWN")}
 		}},
+	{name: "handover-pause", rules: "write-pause",
+		prepare: all(failover, noEvents, plainClient, func(s *site) {
+			s.version, s.seconds, s.threads = pick(s, "redis-5.0", "redis-6.0", "redis-6.2", "redis-7.2"), 14, 1
+			s.set("client.timeout", "0s")
+			s.set("node.replication_lag", duration(s.between(0.5, 1.5)))
+		}),
+		plant: func(s *site) Fault {
+			s.addEvent(table{"do": "failover", "node": fmt.Sprintf("replica %d.0", s.victim)})
+			return Fault{Culprits: blame(node(s.node())), harms: s.missesP99()}
+		}},
+	{name: "sentinel-handover", rules: "split-brain", obvious: true,
+		prepare: all(failover, noEvents, plainClient, func(s *site) { s.deployment, s.primaries, s.nodeTimeout, s.seconds = "sentinel", 1, 0, 20 }),
+		plant: func(s *site) Fault {
+			s.set("client.subscribe_to_sentinels", false)
+			s.addEvent(table{"do": "failover", "node": "sentinel 0"})
+			return Fault{Culprits: blame(node(s.node())), harms: s.require("lost_writes", "", 1).isClearlyMissed}
+		}},
+	{name: "slow-loading", rules: "loading", obvious: true,
+		prepare: all(failover, noEvents, func(s *site) {
+			s.deployment, s.primaries, s.nodeTimeout, s.seconds = pick(s, "sentinel", "standalone"), 1, 0, 12
+			s.setAll("node", table{"extra_data": byteSize(s.between(2e8, 4e8)), "load_rate": "50MB/s"})
+		}),
+		plant: func(s *site) Fault {
+			s.addEvent(table{"do": "kill", "node": s.node(), "for": duration(s.between(0.1, 0.5)), "keep_data": true})
+			return Fault{Culprits: blame(node(s.node())), harms: failsWith("LOADING")}
+		}},
+	{name: "crashing-clients", rules: "client-crash", obvious: true, single: true,
+		prepare: all(fastNodes, plainClient, func(s *site) { s.latency = s.between(3e-3, 6e-3) }),
+		plant: func(s *site) Fault {
+			s.addWorkload(table{"kind": "batch", "command": "mset", "then_expire": true, "ttl": "1h", "keys": s.name() + ":%d", "count": 5000, "size": 3,
+				"rate": perSecond(s.rate / 2)})
+			s.addEvent(table{"do": "crash-client", "node": "clients", "every": duration(s.between(0.1, 0.3))})
+			return Fault{harms: failsWith("CONNECTION")}
+		}},
+	{name: "lagging-wait", rules: "replica-wait",
+		prepare: all(fastNodes, plainClient, noEvents, func(s *site) { s.replicas = max(1, s.replicas) }),
+		plant: func(s *site) Fault {
+			w := s.addWorkload(table{"keys": s.name() + ":%d", "count": 2000, "mix": table{"set": 1}, "wait_replicas": 1, "rate": perSecond(s.rate / 10)})
+			s.set("node.replication_lag", duration(s.between(3, 6)*s.p99()))
+			return Fault{Culprits: blame(workload(w)), harms: s.missesP99()}
+		}},
 	{name: "monitor", rules: "monitor", single: true,
 		prepare: all(plainClient, noThreads, noEvents, func(s *site) {
 			s.profile, s.speed, s.primaries = "round-100k", s.between(0.02, 0.04), 3
@@ -139,7 +180,7 @@ var failureKinds = []kind{
 			}}
 		}},
 	{name: "slow-command", rules: "stall", single: true, pairs: true,
-		prepare: noEvents,
+		prepare: all(noEvents, anyValues),
 		plant: func(s *site) Fault {
 			name := s.addEvent(table{"do": pick(s, "slow-command", "stall"), "node": s.node(),
 				"block_time": duration(max(s.blockTime(), s.between(0.2, 0.4)*s.seconds))})

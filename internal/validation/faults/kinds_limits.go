@@ -156,7 +156,7 @@ var limitKinds = []kind{
 			return Fault{harms: s.missesP99()}
 		}},
 	{name: "fork", rules: "fork", single: true,
-		prepare: func(s *site) { s.seconds, s.noEvents = 3, true },
+		prepare: all(anyValues, func(s *site) { s.seconds, s.noEvents = 3, true }),
 		plant: func(s *site) Fault {
 			const perGiB = 0.01 // seconds
 			size := max(s.blockTime(), s.between(0.08, 0.25)) / perGiB * (1 << 30)

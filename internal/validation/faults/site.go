@@ -42,6 +42,7 @@ type design struct {
 	nodeTimeout                float64 // in seconds; 0 for the default
 	rate                       float64 // of the ordinary workloads together, in ops/s; 0 derives it from the speed
 	busy                       bool    // the ordinary workloads take about half of the nodes' time, instead of a quarter or less
+	largeValues                bool    // the ordinary workloads have few keys with large values, and a low rate
 	smallData                  bool    // the fault depends on the amount of data, so decoys must add little
 	onlyKeys                   bool    // a database or proxy rules out queues and channels
 	noEvents                   bool    // an event that is otherwise harmless could add to the fault
@@ -157,6 +158,9 @@ func slowNodes(s *site) {
 // fastNodes gives the nodes enough CPU that something else becomes the limit.
 func fastNodes(s *site) { s.speed = s.between(0.6, 1.5) }
 
+// anyValues gives one cluster in three large values, so that its usual work already stands out.
+func anyValues(s *site) { s.largeValues = s.oneIn(3) }
+
 // plainClient selects the default client, for faults that consist of client settings.
 func plainClient(s *site) { s.library = "" }
 
@@ -190,6 +194,11 @@ func (s *site) addOrdinaryWorkloads() {
 			"mix": table{"get": reads, "set": 1 - reads}}
 		if s.main != "" && s.oneIn(2) {
 			t["mix"], t["elements"], t["value_size"] = table{"hget": reads, "hset": 1 - reads}, 8, byteSize(size/8)
+		}
+		if s.largeValues {
+			t["count"], t["value_size"], t["rate"] = 20*s.primaries, byteSize(size*500), perSecond(share*s.rate/10)
+			t["mix"] = table{"get": reads, "set": 1 - reads}
+			delete(t, "elements")
 		}
 		if s.oneIn(4) {
 			t["popularity"] = "zipf(0.5)"
