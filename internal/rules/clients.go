@@ -25,6 +25,13 @@ var (
 		Explains: []result.Rule{PoolExhausted, ShortTimeout, Unknown, ConnectionStorm, TLSHandshakes},
 		Doc:      "a node rejects connections because it has reached maxclients"}, detectMaxClients)
 
+	ClientCrash = define(Rule{Name: "client-crash", Title: "a client that crashes", Area: result.Clients, Failures: []checker.Cause{checker.ClientCrash},
+		Doc: "a client process stops while it has operations under way"}, func(p *pass) {
+		if f := p.failures(); f.any() {
+			f.report(nil, "client processes crash in the middle of %s", count("failed", f.Failed, "operation"))
+		}
+	})
+
 	ClientCPU = define(Rule{Name: "client-cpu", Title: "client CPU", Area: result.Clients, Metrics: []string{"client.utilization"},
 		Doc: "the client processes are saturated, or operations wait for a busy one"}, detectClientCPU)
 
@@ -156,12 +163,7 @@ func detectDatabase(p *pass) {
 	if s.longest == 0 && p.cl.Config.Origin.QueryTime.Mean() < p.delay.long()/2 && s.utilization < loaded {
 		wait = 0
 	}
-	f := p.reportBusy(whole, wait, "cache misses wait for the backing database, which is ")
-	if s.longest > 0 && s.utilization < saturated {
-		f.add(true, "saturated for up to %s at a time", longest(s.longest))
-	} else {
-		f.add(true, "%s utilized%s", percent(result.Utilization, s.utilization), during(s.period))
-	}
+	f := p.reportBusy(whole, wait, "cache misses wait for the backing database, which is %s", s.state())
 	expires := slices.ContainsFunc(p.cl.Nodes, func(n *node.Node) bool { return n.Usage().Work(meter.Expiration) > 0 })
 	evicts := p.s.Cost.Evicted > significant*p.s.Cost.OriginRate
 	f.Period = s.period
@@ -175,9 +177,9 @@ func detectRedirects(p *pass) {
 	s, c := p.s, &p.cl.Config.Client
 	commands := float64(p.started() * max(1, s.Cost.CommandsPerOp)) // includes the redirected attempts
 	share := fraction(s.Redirects.Moved, max(p.started(), commands-s.Redirects.Moved))
-	// Clients that learn from MOVED stop getting it.
+	// Clients that learn from MOVED stop getting it, unless it sends them back after an ASK.
 	late := s.Series.Moved[len(s.Series.Moved)*3/4:]
-	persistent := share >= notable && slices.Min(late) > 0
+	persistent := share >= notable && slices.Min(late) > 0 && s.Redirects.Moved > s.Redirects.Ask
 	wait := 0.0
 	if s.Redirects.Moved > s.Client.Retries && s.Accounting.Fault == nil && share >= maxErrorRate {
 		wait = p.delay.parts.Redirect

@@ -51,9 +51,10 @@ func isBig(w *work) bool {
 }
 
 // costs reports whether w is a command that takes at least the given multiple of the time of a GET,
-// for a reason other than big values.
+// for a reason other than big values or waking up the event loop.
 func (p *pass) costs(w *work, factor float64) bool {
-	return w.IsRequest() && !isBig(w) && w.Each.Seconds()*p.cl.Config.Costs.GetsPerSecond() >= factor
+	c := &p.cl.Config.Costs
+	return w.IsRequest() && !isBig(w) && max(w.Took, w.Each-c.Cycle).Seconds()*c.GetsPerSecond() >= factor
 }
 
 func (p *pass) isSlow(w *work) bool { return p.costs(w, verySlow) }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/reports/text"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/checker"
@@ -30,7 +31,8 @@ type delay struct {
 	// parts holds the share of the latency that is spent at each stage. The remainder, blind, cannot
 	// be located. Operations that time out leave no record of where they waited. A wait for a
 	// pooled connection only passes on the delay of the operations that hold the connections, and a
-	// retry that of the attempt before it. The blind share goes to the resources that were saturated for long enough; see [delay.share].
+	// retry that of the attempt before it, and in an overload, so does a redirect. The blind share goes
+	// to the resources that were saturated for long enough; see [delay.share].
 	parts result.Breakdown
 	blind float64
 
@@ -70,7 +72,7 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 	}
 	worst := 0.0
 	for _, c := range p.missed {
-		if !c.Quantity.IsLatency() {
+		if !c.Quantity.IsLatency() || p.hasNoLatency(c) {
 			continue
 		}
 		d.severity, d.slos = result.Minor, append(d.slos, c.Expr)
@@ -98,6 +100,11 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 	d.operations = max(d.operations, cmp.Or(float64(timeouts.Failed), float64(unserved*p.started())))
 	p.locate(&d, timeouts.Failed > 0 && (failing == result.Failing || worst == 0 && len(d.slos) > 0))
 	return d
+}
+
+// hasNoLatency reports whether c limits the latency of operations that all fail.
+func (p *pass) hasNoLatency(c result.Condition) bool {
+	return c.Quantity.IsLatency() && !text.Finite(p.Value(c.Quantity))
 }
 
 // slowestFrom gives, for each latency metric, the quantile from which operations determine its value.
@@ -133,7 +140,7 @@ func (p *pass) locate(d *delay, timeouts bool) {
 	if p.s.Client.PoolWaits > 0 {
 		d.blind, b.Client = d.blind+b.Client, 0
 	}
-	if r := &p.s.Redirects; p.s.Client.Retries > r.Moved+r.Ask+r.TryAgain || p.promotions != nil {
+	if r := &p.s.Redirects; p.s.Client.Retries > r.Moved+r.Ask+r.TryAgain || p.promotions != nil || p.s.Overloaded {
 		d.blind, b.Redirect = d.blind+b.Redirect, 0
 	}
 }

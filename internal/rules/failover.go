@@ -140,6 +140,11 @@ func (t tally) report(subjects []result.Ref, format string, args ...any) *findin
 	f.Weight, f.Period = weight, t.FailurePeriod(t.Tally)
 	if t.Failed > 0 {
 		f.SLOs = t.missedOn(errorMetrics...)
+		for _, c := range t.missed {
+			if t.hasNoLatency(c) {
+				f.SLOs = append(f.SLOs, c.Expr)
+			}
+		}
 	}
 	return f
 }
@@ -397,20 +402,29 @@ func detectStaleSlotMap(p *pass) {
 
 func detectLoading(p *pass) {
 	if f := p.failures(); f.any() {
-		f.report(f.nodes, "%s rejects commands while it loads its data%s", p.name(f.nodes[0].ID), others(len(f.nodes)-1)).dataSize(p)
+		down := p.tally(checker.NodeDown, checker.NoReplica)
+		f.report(f.nodes, "%s rejects commands while it loads its data%s", p.name(f.nodes[0].ID), others(len(f.nodes)-1)).
+			dataSize(p).independent = f.Failed > down.Failed // The restart is then the lesser part of the outage.
 	} else {
 		onWork(meter.Loading, func(t *thread, f *finding) { f.dataSize(p) })(p)
 	}
 }
 
 func detectWritePause(p *pass) {
-	f, waits := p.failures(), 0.0
 	e, paused := p.cl.Timeline.First(wire.EventWritesPaused, 0)
-	if paused && p.delay.matters() && p.coincides(e.At, e.At) {
-		waits = max(0, p.delay.parts.Queue+p.delay.parts.Redirect-p.everyThread())
+	if !paused {
+		return
 	}
-	if paused && (f.any() || waits >= notable) {
-		f.report(refs(p.nodeRef(int(e.Node))), "%s pauses its clients for a handover at %s", p.name(int(e.Node)), instant("from", e.At)).delay = waits
+	f, d, end, waits := p.failures(), &p.delay, p.cl.Span.To, 0.0
+	if resumed, ok := p.cl.Timeline.First(wire.EventWritesResumed, e.At); ok {
+		end = resumed.At
+	}
+	if d.matters() && end.Sub(e.At) >= d.long() { // The old primary redirects the commands that have waited.
+		waits = max(0, d.parts.Queue+d.parts.Redirect+d.blind-p.everyThread())
+	}
+	if f.any() || waits >= notable {
+		f.report(refs(p.nodeRef(int(e.Node))), "%s pauses its clients for %s during a manual failover at %s",
+			p.name(int(e.Node)), duration("pause", micros(end.Sub(e.At))), instant("from", e.At)).delay = waits
 	}
 }
 

@@ -214,8 +214,8 @@ func (t *thread) utilizationOf(i int) float64 {
 func (t *thread) equals() []int {
 	const tolerance = 0.15
 	return slices.DeleteFunc(t.peers(), func(i int) bool {
-		use, commands := t.utilizationOf(i), t.s.Nodes[i].Commands/t.s.Nodes[t.node].Commands
-		return use < saturated && commands < 1-slight && (use < (1-tolerance)*t.utilizationOf(t.node) || commands < 1-notable) || use < loaded*t.busy
+		use, own, commands := t.utilizationOf(i), t.utilizationOf(t.node), t.s.Nodes[i].Commands/t.s.Nodes[t.node].Commands
+		return use < saturated && commands < 1-slight && (use < (1-tolerance)*own || commands < 1-notable) || use < loaded*own
 	})
 }
 
@@ -274,10 +274,10 @@ func detectUnevenSlots(p *pass) {
 	t.claimed = max(t.claimed, significant)
 }
 
-// unexplained returns the thread that matters most if it is loaded and no rule has said why.
+// unexplained returns the thread that matters most if commands load it and no rule has said why.
 func (p *pass) unexplained() (*thread, bool) {
 	t := p.threads[0]
-	return t, t.claimed < slight && (t.isLoaded() || p.wanted()) && t.s.Nodes[t.node].Commands > 0
+	return t, t.claimed < slight && (t.isLoaded() || p.wanted()) && t.part((*work).IsRequest) >= significant
 }
 
 func detectLoad(p *pass) {

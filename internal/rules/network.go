@@ -69,6 +69,14 @@ func (p *pass) saturationOf(series []float64) (s saturation) {
 	return s
 }
 
+// state says how busy the resource is.
+func (s saturation) state() phrase {
+	if s.longest > 0 && s.utilization < saturated-slight/2 {
+		return say("saturated for up to %s at a time", longest(s.longest))
+	}
+	return say("%s utilized%s", percent(result.Utilization, s.utilization), during(s.period))
+}
+
 // caught returns the share of the time in which the resource can cause the delay.
 func (s saturation) caught(d *delay) float64 {
 	switch {
@@ -107,9 +115,8 @@ func detectBandwidth(p *pass) {
 		return
 	}
 	subjects, source := p.describeTraffic(link, traffic)
-	f := p.report(severity, append(subjects, link.Host), "%s the network interface of %s, which is %s utilized%s", source,
-		p.s.Label(link.Host.Name), percent(result.Utilization, worst.utilization), during(worst.period)).
-		add(busy > 1, " (%s saturated as well)", count("other_links", busy-1, "other interface")).coldCache(p)
+	f := p.report(severity, append(subjects, link.Host), "%s the network interface of %s, which is %s", source, p.s.Label(link.Host.Name), worst.state()).
+		add(busy > 1, " (the same goes for %s)", count("other_links", busy-1, "other interface")).coldCache(p)
 	f.Weight, f.Period = worst.utilization, worst.period
 	if queues {
 		// A large reply that the link cannot take waits on the node.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"hotslot/result"
+	"hotslot/sim/client"
 	"hotslot/sim/fault"
 	"hotslot/sim/node"
 	"hotslot/sim/slots"
@@ -48,6 +49,9 @@ var (
 		}
 	})
 
+	ReplicaWait = define(Rule{Name: "replica-wait", Title: "waiting for replicas", Area: result.Topology, Fallback: true,
+		Doc: "writes are followed by WAIT, and the replicas take long to acknowledge them"}, detectReplicaWait)
+
 	ResyncLoop = define(Rule{Name: "resync-loop", Title: "a resync loop", Area: result.Topology, Metrics: []string{"full_resyncs"},
 		Explains: []result.Rule{Fork, Loading, Replication, TooFewReplicas, StaleReads},
 		Doc:      "a replica needs three or more full resyncs"}, detectResyncLoop)
@@ -87,6 +91,20 @@ func detectEmptyRestart(p *pass) {
 			f.Weight = 1 / float64(p.cl.Shape.Primaries)
 			return
 		}
+	}
+}
+
+func detectReplicaWait(p *pass) {
+	d, lag := &p.delay, p.cl.Config.Node.ReplicationLag.Mean()
+	var writers []result.Ref
+	for i, w := range p.Workloads() {
+		if slices.ContainsFunc(p.cl.Config.Workloads, func(c client.Workload) bool { return c.Name == w.Spec.Name && c.Acks > 0 }) {
+			writers = append(writers, p.workloadRef(i))
+		}
+	}
+	if writers != nil && d.matters() && lag >= d.long() && d.explained < dominant {
+		p.report(result.Info, writers, "the writes of %s wait for replicas (WAIT) that lag by %s", list(writers, "workload"), lag).
+			delay = min(d.parts.Queue, 1-d.explained)
 	}
 }
 

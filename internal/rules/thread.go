@@ -61,8 +61,8 @@ func (p *pass) findThreads() (all []*thread) {
 	slices.SortStableFunc(candidates, func(a, b *thread) int {
 		return cmp.Or(cmp.Compare(b.waiting, a.waiting), cmp.Compare(b.busy, a.busy))
 	})
-	if reach {
-		part = d.share(part, caught)
+	if reach { // Operations also wait on a node for other reasons, as with WAIT.
+		part = d.share(float64(part*fraction(caught, notable*d.operations)), caught)
 	}
 	waiting := 0.0
 	for _, t := range candidates {
@@ -81,7 +81,7 @@ func (p *pass) findThreads() (all []*thread) {
 	// A much worse problem elsewhere must not hide a node that would miss the SLO on its own.
 	candidates, _ = p.threadsWithPeriods(2 * d.limit)
 	for _, t := range candidates {
-		if t.caught > 2*d.tolerated && !slices.ContainsFunc(all, func(o *thread) bool { return o.node == t.node }) {
+		if t.caught > d.tolerated && !slices.ContainsFunc(all, func(o *thread) bool { return o.node == t.node }) {
 			t.missesSLO = true
 			t.load()
 			all = append(all, t)
@@ -189,9 +189,10 @@ func (t *thread) load() {
 			}
 		}
 		t.episodic = true
-		usual := fraction(total(t.outside, t.isUnusual, workTime), total(t.outside, anyWork, workTime))
-		t.episodic = t.weigh(t.isUnusual) >= significant && t.part(t.isUnusual) >= usual+slight ||
-			t.weigh(t.isBursty) >= significant && t.rises(t.isBursty)
+		// On a node whose usual work is also unusual, only the kind of work sets the periods apart.
+		kinds := groupBy(t.inside, workTime, func(w *work) (meter.Category, bool) { return w.Sample.Category, t.isUnusual(w) })
+		isMainKind := func(w *work) bool { return len(kinds) > 0 && w.Sample.Category == kinds[0].id && t.isUnusual(w) }
+		t.episodic = t.setsApart(t.isUnusual) || t.setsApart(isMainKind) || t.weigh(t.isBursty) >= significant && t.rises(t.isBursty)
 		// Otherwise the periods are chance, unless one of them is too long for that.
 		rest := total(t.outside, anyWork, workTime) / (whole - t.timeIn())
 		if t.episodic || rest < 1-significant && t.longestPeriod().Length().Seconds() >= slight*whole {
@@ -200,6 +201,13 @@ func (t *thread) load() {
 		}
 	}
 	t.inside, t.outside, t.periods = all, nil, nil
+}
+
+// setsApart reports whether the work that matches accounts for the periods, and takes a smaller part of
+// the busy time outside them.
+func (t *thread) setsApart(match func(*work) bool) bool {
+	usual := fraction(total(t.outside, match, workTime), total(t.outside, anyWork, workTime))
+	return t.weigh(match) >= significant && t.part(match) >= usual+slight
 }
 
 // isUnusual reports whether w can start a busy period for a reason other than chance.

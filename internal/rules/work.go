@@ -247,8 +247,11 @@ func detectRetryStorm(t *thread) {
 	}
 	claimed := t.claimed
 	f := t.blame(weight, match, nil, say("a retry storm"))
-	// Retries amplify any overload. They are its cause only if the node kept up before they began.
-	if f.independent = t.keptUp() && !slices.ContainsFunc(t.inside, func(w work) bool { return t.isBursty(&w) }); !f.independent {
+	// Retries amplify any overload. They are its cause only if the node kept up before they began, and
+	// they outweigh whatever set them off.
+	isTrigger := func(w *work) bool { return !w.IsRequest() }
+	f.independent = t.keptUp() && weight > t.weigh(isTrigger) && !slices.ContainsFunc(t.inside, func(w work) bool { return t.isBursty(&w) })
+	if !f.independent {
 		t.claimed = claimed
 	}
 	f.setting(true, "client.retries", "clients retry up to %s (client.retries), with a timeout of %s and a backoff of %s",
@@ -366,7 +369,7 @@ func detectMigration(p *pass) {
 	})(p)
 	blocks := len(p.found) > first
 	if f := p.failures(); f.Failed > 0 {
-		how := "commands for a migrating slot get ASK redirects that the client does not follow"
+		how := "commands for a migrating slot are redirected with ASK until the client gives up"
 		if p.FailedWith(wire.TryAgain) > p.FailedWith(wire.Ask) {
 			how = "multi-key commands fail with TRYAGAIN if only some of their keys have moved"
 		}
