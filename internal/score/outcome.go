@@ -137,8 +137,12 @@ func (c comparison) harms() []harm {
 		lost = wasLost // the counts are within one standard error
 	}
 	unmet, wasUnmet := float64(c.unmetSLOs()), float64(len(ref.Diagnosis.MissedSLOs))
-	if waiting(s) > loadTolerance { // its metrics leave out the operations that are still waiting
-		unmet = max(unmet, wasUnmet)
+	use, longest, unserved := c.sloUse(s), s.Latency.Max, noticeable
+	if waiting(s) > loadTolerance {
+		// The metrics leave out the operations that are still waiting. Their number is the difference
+		// between two large ones, so a small gain in throughput changes it a lot.
+		unmet, unserved = max(unmet, wasUnmet), 2
+		use, longest = max(use, c.sloUse(ref)), max(longest, ref.Latency.Max)
 	}
 	p99, wasP99 := s.Latency.P99.Mean, ref.Latency.P99.Mean
 	if ref.Diagnosis.Severe() { // the latency of a failing cluster says little
@@ -148,12 +152,12 @@ func (c comparison) harms() []harm {
 		{lost, wasLost, 0, noticeable},
 		{1 / max(negligible, c.served()), 1, 1, noticeable},
 		{unmet, wasUnmet, 0, noticeable},
-		{s.Unanswered(), ref.Unanswered(), negligible, noticeable},
+		{s.Unanswered(), ref.Unanswered(), negligible, unserved},
 		{waiting(s), waiting(ref), loadTolerance, 2},
 		{s.MessageLossRate(), ref.MessageLossRate(), negligible, noticeable},
-		{c.sloUse(s), c.sloUse(ref), 1, noticeable},
+		{use, c.sloUse(ref), 1, noticeable},
 		{outage(s), outage(ref), TooLate, noticeable},
-		{s.Latency.Max, ref.Latency.Max, TooLate, 2},
+		{longest, ref.Latency.Max, TooLate, 2},
 		{p99, wasP99, noticeable * min(p99, wasP99), noticeable},
 	}
 }
