@@ -155,11 +155,11 @@ workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "2k/s" }`},
 node.maxclients = 30
 workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "2k/s" }`},
 	"timeout below the round trip": {works: "longer-timeouts", file: second + light + `client.timeout = "100us"`},
-	"retry storm": {works: "retry-backoff", file: `duration = "4s"
-node.costs.speed = 0.02
+	"retry storm": {works: "longer-timeouts retry-backoff", partial: true, file: `duration = "4s"
+node.costs = { profile = "round-100k", speed = 0.02 }
 cluster.version = "redis-5.0"
 client = { timeout = "100ms", retries = 5, retry_on = ["TIMEOUT"], connections = 1, pipelined = true }
-workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "5k/s", mix.set = 1 }
+workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "1700/s", mix.set = 1 }
 event.e = { at = "1500ms", do = "stall", node = "primary 0", block_time = "500ms" }`},
 	"RSA handshakes": {works: "ecdsa-certificates", file: `duration = "3s"
 capacity.slo = ["p99 < 250ms"]
@@ -193,6 +193,7 @@ event.s = { at = "2s", do = "kill", node = "sentinel 0" }`},
 	"rolling restart": {works: "rolling-handover", file: light + `duration = "60s"
 cluster = { replicas = 1, node_timeout = "5s" }
 node.appendonly = true
+client.library = "jedis"
 event.e = { at = "2s", do = "rolling-restart", handover = false, downtime = "3s" }`},
 	"dead replica": {works: "primary-reads", file: `cluster.replicas = 1
 client = { read_from = "replica", refresh_interval = "1m", refresh_on_error = false }

@@ -86,8 +86,8 @@ func applicable(settings *scenario.Settings, s *result.Strategy) (all []Proposal
 }
 
 // suspects returns the diagnostics of s that are worth addressing, most important first. If none
-// explains its problem, even harmless ones are suspects, and so is the load unless an event may be
-// to blame. A wrong suspect costs only time, because every mitigation is simulated.
+// explains its problem, even harmless ones are suspects, and so is a considerable load unless an
+// event may be to blame. A wrong suspect costs only time, because every mitigation is simulated.
 func suspects(s *result.Strategy) []result.Diagnostic {
 	least := result.Suspicious
 	if cause := s.Cause(); cause != nil && cause.Rule != rules.Unknown {
@@ -96,18 +96,19 @@ func suspects(s *result.Strategy) []result.Diagnostic {
 	all := slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool {
 		return d.Severity < least && d.Rule != rules.Unknown || isAftermath(s, &d)
 	})
-	if least == result.Suspicious && !s.Idle && len(s.Accounting.Events) == 0 {
+	if least == result.Suspicious && s.Utilization() > targetUtilization/2 && len(s.Accounting.Events) == 0 {
 		all = append(all, result.Diagnostic{Rule: rules.Load})
 	}
 	return all
 }
 
-// isAftermath reports whether d is only the brief backlog that follows a fault. Spreading that load
+// isAftermath reports whether d is only the brief backlog that follows a fault or a stall. Spreading that load
 // over other nodes can seem to cure the fault, merely by moving the keys out of its way.
 func isAftermath(s *result.Strategy, d *result.Diagnostic) bool {
 	brief := d.Period != result.Period{} && !d.Period.Ongoing
-	return s.Accounting.Fault != nil && s.Diagnosis.Has(result.Unavailable) && (brief || d.Severity < result.Warning) &&
-		slices.Contains(causes{rules.Load, rules.Imbalance, rules.HotKey, rules.HotSlot, rules.Burst}, d.Rule)
+	interrupted := s.Accounting.Fault != nil && s.Diagnosis.Has(result.Unavailable) || d.CausedBy == rules.Stall
+	return interrupted && (brief || d.Severity < result.Warning) &&
+		slices.Contains(causes{rules.Load, rules.Imbalance, rules.HotKey, rules.HotSlot, rules.Burst, rules.RetryStorm}, d.Rule)
 }
 
 // propose adapts m to the most important suspect for which its preconditions hold. Fixing a mere
@@ -117,13 +118,20 @@ func (m *mitigation) propose(settings *scenario.Settings, s *result.Strategy, su
 		for i := range suspects {
 			if cause := &suspects[i]; slices.Contains(addressed, cause.Rule) {
 				if p, ok := m.adapt(newProblem(settings, s, cause)); ok {
-					p.Generic = cause.CausedBy != "" || !slices.Contains(m.fixes, cause.Rule)
+					p.Generic = isMereSymptom(s, cause) || !slices.Contains(m.fixes, cause.Rule)
 					return p, true
 				}
 			}
 		}
 	}
 	return Proposal{}, false
+}
+
+// isMereSymptom reports whether d has a cause that could be removed instead. A failed node or link
+// cannot, and a cause that is about the same key is only another view of d.
+func isMereSymptom(s *result.Strategy, d *result.Diagnostic) bool {
+	root, key := s.Diagnostic(result.Info, d.CausedBy), d.Name(result.KeyRef)
+	return root != nil && root.Area != result.Topology && (key == "" || key != root.Name(result.KeyRef))
 }
 
 // adapt applies m to p, and reports whether its preconditions hold.

@@ -204,8 +204,8 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:  "longer-timeouts",
-	fixes: causes{rules.ShortTimeout},
-	eases: causes{rules.ConnectionStorm, rules.TLSHandshakes, rules.RetryStorm,
+	fixes: causes{rules.ShortTimeout, rules.RetryStorm},
+	eases: causes{rules.ConnectionStorm, rules.TLSHandshakes,
 		rules.Stall, rules.Fork, rules.Fsync, rules.SlowCommand, rules.Burst, rules.Migration, rules.WritePause, rules.CPUThrottling, rules.SlowNetwork},
 	when:   "commands or connection attempts time out",
 	change: "make the client's timeouts ten times as long",

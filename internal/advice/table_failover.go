@@ -58,18 +58,6 @@ var failoverMitigations = []mitigation{{
 		return set("cluster.sentinels", 3).onlyIf(n < 3).andIf(p.Cluster.Quorum > max(3, n)/2+1, "cluster.quorum", 0).onlyIf(n > 0)
 	},
 }, {
-	name:   "takeover",
-	fixes:  causes{rules.NoQuorum, rules.FailoverBlocked},
-	when:   "dead primaries have running replicas that cannot win an election",
-	change: "promote the replicas by hand with CLUSTER FAILOVER TAKEOVER",
-	risk:   "if a primary is only cut off, both nodes accept writes and those of one are lost",
-	apply: func(p *problem) edit {
-		replicas, last := p.orphanedReplicas()
-		at := last + maxFailoverTime(p.Cluster.NodeTimeout)
-		return set("do", "takeover").and("at", at).and("nodes", replicas).under("event", "manual-takeover").
-			onlyIf(p.isCluster() && replicas != nil && at < p.Warmup+p.Duration)
-	},
-}, {
 	name:   "allow-failover",
 	fixes:  causes{rules.FailoverBlocked},
 	when:   "replicas are not allowed to start a failover",
@@ -100,8 +88,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:   "more-replicas",
-	fixes:  causes{rules.NoReplica, rules.TooFewReplicas},
-	eases:  causes{rules.FailoverBlocked},
+	fixes:  causes{rules.NoReplica, rules.TooFewReplicas, rules.FailoverBlocked},
 	when:   "a shard runs out of replicas, and the fault would not hit a new one as well",
 	change: "add a replica to each primary",
 	apply: func(p *problem) edit {
@@ -217,6 +204,18 @@ var failoverMitigations = []mitigation{{
 		}
 		return set(setting, to).onlyIf(to < timeout && p.Cluster.Replicas.Max() > 0 && !p.has(rules.FalseFailover)).
 			describe("lower %s to %s", setting, inWords(to))
+	},
+}, {
+	name:   "takeover",
+	fixes:  causes{rules.NoQuorum, rules.FailoverBlocked},
+	when:   "dead primaries have running replicas that cannot win an election",
+	change: "promote the replicas by hand with CLUSTER FAILOVER TAKEOVER",
+	risk:   "if a primary is only cut off, both nodes accept writes and those of one are lost",
+	apply: func(p *problem) edit {
+		replicas, last := p.orphanedReplicas()
+		at := last + maxFailoverTime(p.Cluster.NodeTimeout)
+		return set("do", "takeover").and("at", at).and("nodes", replicas).under("event", "manual-takeover").
+			onlyIf(p.isCluster() && replicas != nil && at < p.Warmup+p.Duration)
 	},
 }, {
 	name:     "retries",

@@ -127,8 +127,8 @@ var keyMitigations = []mitigation{{
 	},
 }, {
 	name:     "replica-reads",
-	fixes:    causes{rules.HotKey, rules.Load, rules.Imbalance},
-	eases:    causes{rules.HotSlot, rules.Burst, rules.SlowCommand, rules.BigValues, rules.Bandwidth, rules.BandwidthCredits, rules.Replication},
+	fixes:    causes{rules.HotKey, rules.Load, rules.Imbalance, rules.Replication},
+	eases:    causes{rules.HotSlot, rules.Burst, rules.SlowCommand, rules.BigValues, rules.Bandwidth, rules.BandwidthCredits},
 	when:     "the busy workload is read-heavy, and some nodes of its shards serve no reads",
 	change:   "spread reads over the primary and the replicas of each shard",
 	tradeOff: "a read can miss a recent write; " + staleCaveat,
@@ -140,15 +140,17 @@ var keyMitigations = []mitigation{{
 	name:     "local-cache",
 	fixes:    causes{rules.HotKey, rules.BigValues, rules.SlowCommand, rules.Bandwidth, rules.BandwidthCredits},
 	eases:    causes{rules.HotSlot, rules.Load, rules.Imbalance, rules.Burst},
-	when:     "the busy workload reads whole values or ranges, and the clients have no cache",
+	when:     "the busy workload reads whole values or ranges, some of its keys stand out, and the clients have no cache",
 	change:   "cache values in each client process",
 	tradeOff: "a read can return a value that is as old as the TTL; " + staleCaveat,
 	apply: func(p *problem) edit {
 		ttl := p.cacheTTL()
+		// With an even load, a cache would work only because scenarios have fewer keys than production.
+		isEven := p.is(rules.Load, rules.Imbalance, rules.Burst) && !isSkewed(p.culprit) && numKeys(p.culprit) > hottestKeys
 		return set("client.cache.entries", 10_000).and("client.cache.ttl", ttl).
 			andIf(ttl >= time.Second, "client.cache.jitter", 0.5). // or all processes refill at once
 			andIf(p.strength > 0, "client.cache.coalesce", "wait").
-			onlyIf(slices.ContainsFunc(p.culprits(), isCacheable) && p.Client.Cache.Entries == 0).
+			onlyIf(slices.ContainsFunc(p.culprits(), isCacheable) && !isEven && p.Client.Cache.Entries == 0).
 			describe("cache values in each client process for about %s", inWords(ttl))
 	},
 }, {

@@ -328,6 +328,9 @@ func migratesKeys(e *fault.Event) bool {
 // busyThread lists the causes that more main threads can absorb.
 var busyThread = causes{rules.HotKey, rules.HotSlot, rules.Imbalance, rules.Burst, rules.SlowCommand, rules.BigValues, rules.Expiration, rules.Replication, rules.FanOut, rules.RetryStorm, rules.SplitBatches}
 
+// protocolCauses lists the causes that can lie in a version's gossip or elections.
+var protocolCauses = causes{rules.NodeDown, rules.FailoverBlocked, rules.ClusterBus, rules.SlotUnassigned}
+
 var capacityMitigations = []mitigation{{
 	name:   "fewer-io-threads",
 	fixes:  causes{rules.CoreContention, rules.CPUThrottling},
@@ -441,10 +444,9 @@ var capacityMitigations = []mitigation{{
 			describe("raise the node timeout to %s, which reduces gossip", inWords(longer))
 	},
 }, {
-	name:  "upgrade",
-	fixes: causes{rules.WritePause, rules.SlotUnassigned},
-	eases: causes{rules.NodeDown, rules.FailoverBlocked, rules.ClusterBus, rules.FanOut, rules.TopologyQueries, rules.Replication, rules.ResyncLoop, rules.Eviction, rules.Expiration,
-		rules.Rehashing, rules.Loading, rules.Unknown},
+	name:     "upgrade",
+	fixes:    append(causes{rules.WritePause, rules.Eviction}, protocolCauses...),
+	eases:    causes{rules.FanOut, rules.TopologyQueries, rules.Replication, rules.ResyncLoop, rules.Expiration, rules.Rehashing, rules.Loading, rules.Unknown},
 	when:     "a newer version is modeled",
 	change:   "upgrade to the newest version of the same server",
 	tradeOff: "every node has to be restarted",
@@ -460,7 +462,8 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name:     "switch-to-valkey",
-	eases:    causes{rules.NodeDown, rules.FailoverBlocked, rules.ClusterBus, rules.Replication, rules.SlotUnassigned},
+	fixes:    protocolCauses,
+	eases:    causes{rules.Replication},
 	when:     "a cluster runs Redis, whose elections, gossip and replication differ from Valkey's",
 	change:   "switch to the newest version of Valkey",
 	tradeOff: "every node has to be replaced, and Valkey cannot load data written by Redis 7.4 or later",
