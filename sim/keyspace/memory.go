@@ -116,12 +116,19 @@ func Fill(nodes []*DB, view *slots.Table) {
 	const ranks = 1 << 12
 	draws := sim.NewStream(k.Seed, "node/held")
 	rank := func(key wire.Key) int { return sim.Below(draws.At(uint64(key)), ranks) }
-	rankBytes := make([][ranks]int64, len(nodes))     // bytes of keys in each random rank
+	required := make([]int64, len(nodes)) // an upper bound
+	each(func(id slots.Owner, _ *DB, key wire.Key) { required[id] += k.SizeOf(key) + k.ttlBytes(key) + k.Slot })
+	rankBytes := make([][]int64, len(nodes)) // bytes of keys in each random rank; nil if all keys fit
+	for i, db := range nodes {
+		if required[i] > db.Memory.Maxmemory {
+			rankBytes[i] = make([]int64, ranks)
+		}
+	}
 	first := slices.Repeat([]int{ranks}, slots.Count) // lowest rank in each slot, which pays the slot overhead
 	each(func(id slots.Owner, db *DB, key wire.Key) {
-		if size := k.SizeOf(key); size <= db.Memory.Maxmemory {
+		if rankBytes[id] != nil && k.SizeOf(key) <= db.Memory.Maxmemory {
 			r, slot := rank(key), k.SlotOf(key)
-			rankBytes[id][r] += size + k.ttlBytes(key)
+			rankBytes[id][r] += k.SizeOf(key) + k.ttlBytes(key)
 			first[slot] = min(first[slot], r)
 		}
 	})
@@ -132,25 +139,29 @@ func Fill(nodes []*DB, view *slots.Table) {
 	}
 	fullRanks := make([]int, len(nodes)) // number of ranks that fit completely
 	for i, db := range nodes {
-		for sum := int64(0); fullRanks[i] < ranks; fullRanks[i]++ {
+		for sum := int64(0); fullRanks[i] < len(rankBytes[i]); fullRanks[i]++ {
 			if sum += rankBytes[i][fullRanks[i]]; sum > db.Memory.Maxmemory {
 				break
 			}
 		}
 	}
-	for _, last := range []bool{false, true} {
-		each(func(id slots.Owner, db *DB, key wire.Key) {
-			r := rank(key)
-			size := k.SizeOf(key)
-			used := db.used.bytes + int64(db.used.volatile.Len())*db.TTL + k.ttlBytes(key) + db.used.slotOverhead
-			if db.used.inSlot == nil || db.used.inSlot[k.SlotOf(key)] == 0 {
-				used += k.Slot
-			}
-			fits, oversized := used+size <= db.Memory.Maxmemory, size > db.Memory.Maxmemory
-			if !last && r < fullRanks[id] && !oversized || last && (oversized || r >= fullRanks[id] && fits) {
-				db.track(0, key)
-			}
-		})
+	var rest []wire.Key // the keys that may not fit
+	each(func(id slots.Owner, db *DB, key wire.Key) {
+		if rankBytes[id] == nil || rank(key) < fullRanks[id] && k.SizeOf(key) <= db.Memory.Maxmemory {
+			db.track(0, key)
+		} else {
+			rest = append(rest, key)
+		}
+	})
+	for _, key := range rest {
+		db, size := nodes[view[k.SlotOf(key)]], k.SizeOf(key)
+		used := db.used.bytes + int64(db.used.volatile.Len())*db.TTL + k.ttlBytes(key) + db.used.slotOverhead
+		if db.used.inSlot == nil || db.used.inSlot[k.SlotOf(key)] == 0 {
+			used += k.Slot
+		}
+		if used+size <= db.Memory.Maxmemory || size > db.Memory.Maxmemory {
+			db.track(0, key)
+		}
 	}
 	for _, db := range nodes {
 		db.ResetTable()
@@ -161,14 +172,14 @@ func Fill(nodes []*DB, view *slots.Table) {
 			copies[primary] = append(copies[primary], db)
 		}
 	}
-	each(func(id slots.Owner, db *DB, key wire.Key) {
-		if k.Index != nil && !db.used.all.Has(key) {
+	for _, key := range rest {
+		if id := view[k.SlotOf(key)]; k.Index != nil && !nodes[id].used.all.Has(key) {
 			for _, c := range copies[id] {
 				c.Put(key, false)
 			}
 			k.Index.gone.Put(key, true)
 		}
-	})
+	}
 }
 
 // SizeOf returns the memory used by key and its value, in bytes.
@@ -290,9 +301,14 @@ func (db *DB) AccountingError(primary bool) int64 {
 			bytes -= db.countedSize(key)
 		}
 	}
-	for i := 0; i < db.Count && primary && db.Index != nil; i++ {
-		if key := wire.Key(i); db.Has(db.SlotOf(key), key) && indexed(key) {
-			bytes -= db.countedSize(key)
+	for slot := slots.Slot(0); slot < slots.Count && primary && db.Index != nil; slot++ {
+		if !db.HasKeysIn(slot) {
+			continue
+		}
+		for rank, key := range db.Index.KeysIn(slot) {
+			if db.HasNth(slot, rank) && indexed(key) {
+				bytes -= db.countedSize(key)
+			}
 		}
 	}
 	return bytes
