@@ -26,7 +26,7 @@ type Failure struct {
 // reportFailure passes the failure of k to c.OnFailure. The reply is nil if the process
 // gave up.
 func (c *Client) reportFailure(at sim.Time, k *call, status wire.Status, reply *wire.Message) {
-	if c.OnFailure == nil || !k.isApplication() {
+	if c.OnFailure == nil || k.op.background {
 		return
 	}
 	part := k.pendingPart()
@@ -41,19 +41,16 @@ func (c *Client) reportFailure(at sim.Time, k *call, status wire.Status, reply *
 }
 
 // Unanswered returns an iterator over the operations that have not ended, as failures with
-// the status [wire.Unanswered] at the given time.
+// the status [wire.Unanswered] at the given time. Consumers that wait for a job are not among them.
 func (c *Client) Unanswered(at sim.Time) iter.Seq[Failure] {
 	return func(yield func(Failure) bool) {
 		for k := range c.calls.live() {
-			if k.isApplication() && !yield(k.failure(at, wire.Unanswered, k.pendingPart())) {
+			if !k.op.background && k.op.gen.consumers == nil && !yield(k.failure(at, wire.Unanswered, k.pendingPart())) {
 				return
 			}
 		}
 	}
 }
-
-// isApplication reports whether k counts as an operation of a workload.
-func (k *call) isApplication() bool { return !k.op.background && k.op.gen.consumers == nil }
 
 // pendingPart returns the index of a part that k is still waiting for.
 func (k *call) pendingPart() int {
