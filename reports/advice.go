@@ -121,7 +121,7 @@ func mitigationLines(a *result.Advice, m result.Mitigation) []doc.Line {
 		b.Add("MIGRATION", describeResharding(m.Migration))
 	}
 	if c := m.Confirmation; c != nil {
-		b.Add("CONFIRMED", fmt.Sprintf("It holds with %s, in runs of up to %s.", text.Plural(float64(c.Seeds), "new seed"), text.Seconds(c.LongestS)))
+		b.Add("CONFIRMED", fmt.Sprintf("The outcome is the same with %s, in runs of up to %s.", text.Plural(float64(c.Seeds), "new seed"), text.Seconds(c.LongestS)))
 	}
 	return b.Lines
 }

@@ -94,7 +94,8 @@ func suspects(s *result.Strategy) []result.Diagnostic {
 		least = min(result.Warning, cause.Severity)
 	}
 	all := slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool {
-		return d.Severity < least && d.Rule != rules.Unknown || isAftermath(s, &d)
+		return d.Severity < least && d.Rule != rules.Unknown || isAftermath(s, &d) ||
+			d.CausedBy == rules.Polling // Spreading wasted work over more nodes only makes room for more of it.
 	})
 	if least == result.Suspicious && s.Utilization() > targetUtilization/2 && len(s.Accounting.Events) == 0 {
 		all = append(all, result.Diagnostic{Rule: rules.Load})

@@ -25,7 +25,7 @@ var failoverMitigations = []mitigation{{
 		e := p.eachEvent(func(e *fault.Event) edit {
 			return set("handover", true).onlyIf(e.Do == fault.DoRollingRestart && !e.Handover)
 		})
-		return e.onlyIf(p.Cluster.Replicas.Max() > 0 && (p.Cluster.HasSlots() || p.Cluster.NumSentinels() > 0))
+		return e.onlyIf(p.canFailOver())
 	},
 }, {
 	name:     "handover",
@@ -240,6 +240,11 @@ func (p *problem) canHaveReplicas() bool {
 	return p.Cluster.Kind != scenario.KindStandalone && p.Cluster.Kind != scenario.KindClientSharded
 }
 
+// canFailOver reports whether there are replicas, and a way to promote them on request.
+func (p *problem) canFailOver() bool {
+	return p.Cluster.Replicas.Max() > 0 && (p.Cluster.HasSlots() || p.Cluster.NumSentinels() > 0)
+}
+
 // failureTimeout returns how long a primary must be silent to be considered down, and the
 // path of that setting. The timeout is 0 if nothing fails over.
 func (p *problem) failureTimeout() (time.Duration, string) {
@@ -321,7 +326,7 @@ func (p *problem) handOver() (all edit) {
 		all = all.plus(set("do", "failover").and("at", max(at/2, at-lead)).and("nodes", replicas).
 			under("event", "handover-before-"+e.Name).assumingIf(!e.RestartsCleanly(), "the restart is planned").onlyIf(replicas != nil))
 	}
-	return all
+	return all.onlyIf(p.canFailOver())
 }
 
 // followsPrimary reports whether s selects whichever node is the primary at the time, so
