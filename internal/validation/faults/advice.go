@@ -58,12 +58,12 @@ func CheckAdvice(ctx context.Context, c *Case) (Grade, error) {
 }
 
 // losesWork reports whether some workload gets at least 10% less out of each operation than it does
-// today, or a closed-loop workload gets that much less done.
+// today, or a closed-loop workload gets that much less done. Polls that hardly ever find anything do not count.
 func losesWork(fixed, today *result.Strategy) bool {
 	return slices.ContainsFunc(today.Workloads, func(was result.Workload) bool {
 		w := fixed.Workload(was.Name)
 		if was.Offered == 0 {
-			return w.Work < 0.9*was.Work
+			return w.Work < 0.9*was.Work && was.Work > 0.01*was.Throughput
 		}
 		return w.Work/w.Throughput*w.Offered < 0.9*was.Work/was.Throughput*was.Offered
 	})

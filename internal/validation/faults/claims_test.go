@@ -23,7 +23,7 @@ var effectClaims = []claim{
 	{`, # errors`, func(f *facts) []bounds { return is(f.Errors.Rate) }},
 	{`(?:today:|and) # of operations fail`, func(f *facts) []bounds { return is(f.Errors.Rate) }},
 	{`all operations fail`, func(f *facts) []bounds { return f.assert(f.Throughput.Mean == 0, "some operations succeed") }},
-	{`loses # acknowledged writes?`, func(f *facts) []bounds { return is(f.Cost.LostWrites) }},
+	{`loses # acknowledged writes?`, func(f *facts) []bounds { return []bounds{about(f.Cost.LostWrites, 0.005)} }}, // three digits,
 	{`(?:unavailable for|outage) (?:≥ )?#`, func(f *facts) []bounds { return is(f.Control.Longest.Mean / 1e6) }},
 	{`subscribers miss # of the messages`, func(f *facts) []bounds { return is(f.PubSub.LossRate) }},
 	{`(?:violates|and) ~((?: \w+\})? < \S*[^ .,])`, func(f *facts) []bounds {
@@ -227,6 +227,7 @@ var resourceClaims = []claim{
 		}
 		return []bounds{{0.9, 1}, {0, f.end}, {0, f.end}}
 	}},
+	{`interface of (?:@|client \d+), which is saturated for up to #`, func(f *facts) []bounds { return []bounds{{0, f.end}} }},
 	{`interface of client \d+, which is # utilized(?: from # (?:to #|until the end))?`, func(f *facts) []bounds {
 		var out float64
 		for _, n := range f.Nodes {
@@ -234,7 +235,7 @@ var resourceClaims = []claim{
 		}
 		return []bounds{{min(1, out/f.setting("client.processes")/f.setting("network.client_bandwidth")) - 0.1, 1}, {0, f.end}, {0, f.end}}
 	}},
-	{`# other interfaces? saturated`, func(f *facts) []bounds {
+	{`goes for # other interfaces?`, func(f *facts) []bounds {
 		if strings.Contains(f.before, "of client") {
 			return []bounds{{1, f.setting("client.processes") - 1}}
 		}
@@ -353,6 +354,12 @@ var faultClaims = []claim{
 		return is(f.faultTime)
 	}},
 	{`restarts empty at #`, func(f *facts) []bounds { return []bounds{f.step("restart")} }},
+	{`pauses its clients for # during a manual failover at #`, func(f *facts) []bounds {
+		return []bounds{about(f.Latency.Max/1e6, 0.2), f.step("writes-paused")}
+	}},
+	{`crash in the middle of # operations?`, func(f *facts) []bounds { return []bounds{about(f.Errors.Kinds["CONNECTION"], 0.005)} }},
+	{`\(WAIT\) that lag by #`, func(f *facts) []bounds { return is(f.settings.Node.ReplicationLag.Mean().Seconds()) }},
+	{`min-replicas-to-write #, a primary accepts writes even if no`, func(f *facts) []bounds { return is(float64(f.settings.Node.MinReplicasToWrite)) }},
 	{`the cluster loses # keys`, func(f *facts) []bounds { return []bounds{about(f.metric("keys.missing"), 0.1)} }},
 	{`every client`, func(f *facts) []bounds {
 		return f.assert(strings.Contains(f.text, `node = "clients"`), "some clients keep running")
