@@ -27,8 +27,8 @@ type budget struct {
 }
 
 var budgets = [...]budget{
-	Estimated: {overview: 40e3, closeUp: 80e3, most: 200e3, keys: 30_000},
-	Confirmed: {overview: 300e3, closeUp: 400e3, most: 1.2e6, keys: 120_000},
+	Estimated: {overview: 16e3, closeUp: 48e3, most: 130e3, keys: 30_000},
+	Confirmed: {overview: 150e3, closeUp: 300e3, most: 900e3, keys: 120_000},
 }
 
 // minOperations is the fewest operations that a run measures. With fewer, a limit would pass
@@ -159,7 +159,7 @@ func workRate(s *scenario.Settings, w *scenario.Workload) float64 {
 
 // workRate returns the work per simulated second if the given share of the traffic is simulated.
 func (t *trial) workRate(share float64) (sum float64) {
-	const skipped = 0.01 // work of generating an operation only to leave it out
+	const skipped = 0.03 // work of generating an operation only to leave it out
 	s := &t.strategy.Settings
 	for i := range s.Workloads {
 		if w := &s.Workloads[i]; broadcasts(w) {

@@ -67,8 +67,13 @@ func (s *Searcher) measureInParts(ctx context.Context, t trial, f Fidelity) (*ou
 	if t.couplesShards() {
 		brief = f
 	}
-	overview, err := s.overview(ctx, t, brief)
-	if err != nil || f == brief && t.isDecided(overview, f) {
+	// The busiest shards are the same at any load, so one overview serves a whole search.
+	viewed, isShared := t, t.origin != nil && t.canSampleShards() && !t.couplesShards()
+	if isShared {
+		viewed = *t.origin
+	}
+	overview, err := s.overview(ctx, viewed, brief)
+	if err != nil || f == brief && !isShared && t.isDecided(overview, f) {
 		return overview, err
 	}
 	t = t.at(f)
@@ -82,8 +87,10 @@ func (s *Searcher) measureInParts(ctx context.Context, t trial, f Fidelity) (*ou
 	}
 	both, whole := *o, overview.strategy
 	both.strategy = new(*o.strategy)
-	both.strategy.Cost, both.strategy.Client = whole.Cost, whole.Client
-	both.strategy.Cost.MemoryNeeded, both.overview = o.strategy.Cost.MemoryNeeded, whole
+	if !isShared {
+		both.strategy.Cost, both.strategy.Client = whole.Cost, whole.Client
+		both.strategy.Cost.MemoryNeeded, both.overview = o.strategy.Cost.MemoryNeeded, whole
+	}
 	topology := t.strategy.Settings.Cluster.Topology()
 	for i := range whole.Nodes {
 		shard, _ := topology.ShardOf(i)
@@ -163,7 +170,11 @@ type shardSample struct {
 // allows, which is longer if that helps to reach the horizon.
 func (t trial) closeUp(sample shardSample, f Fidelity, horizon time.Duration) trial {
 	b := budgets[f]
-	d := max(t.affordable(b.closeUp, sample.share), min(horizon, t.affordable(b.most, sample.share)))
+	const hopeless = 4
+	d := t.affordable(b.closeUp, sample.share)
+	if most := t.affordable(b.most, sample.share); hopeless*most >= horizon || f == Confirmed {
+		d = max(d, min(horizon, most))
+	}
 	whole := d >= t.strategy.Settings.Duration
 	t = t.shortened(d)
 	s := &t.strategy.Settings
@@ -313,7 +324,7 @@ func (s *Searcher) later(ctx context.Context, t trial, f Fidelity, delay time.Du
 // whatever their load and their nodes.
 func (s *Searcher) measureSlots(ctx context.Context, t trial) ([]int64, error) {
 	// The nodes are fast, because a saturated one would execute only part of its slots' commands.
-	const primaries, speed, work = 16, 100.0, 250e3
+	const primaries, speed, work = 16, 100.0, 200e3
 	own, reference := &t.strategy.Settings, schema.Default[scenario.Settings]()
 	reference.Duration, reference.Warmup, reference.Workloads, reference.Origin = own.Duration, own.Warmup, t.unscaled, own.Origin
 	reference.Cluster.Version, reference.Cluster.Primaries, reference.Cluster.Gossip = own.Cluster.Version, primaries, false

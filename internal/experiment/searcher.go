@@ -30,6 +30,7 @@ type Searcher struct {
 	trials            map[string]func() (*outcome, error) // by trial.key
 	slotWork          map[string]func() ([]int64, error)  // likewise
 	started, finished int                                 // number of runs
+	effort            uint64                              // see [Searcher.Effort]
 }
 
 // A Reader loads a scenario that includes the named strategy, with overrides such as
@@ -55,6 +56,15 @@ func (s *Searcher) Runs() int {
 	return s.started
 }
 
+// Effort returns the number of events in the runs that s has finished, plus an allowance for setting
+// up their nodes. It follows the time spent, but depends neither on the machine nor, between
+// questions, on the order of the runs.
+func (s *Searcher) Effort() uint64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.effort
+}
+
 // A Query describes a cluster, its load and the limits that it must meet.
 //
 // The limits are those of the scenario, plus the implicit ones: an open-loop load must not
@@ -75,7 +85,7 @@ type Query struct {
 	Kill     string
 	Fidelity Fidelity
 	Curve    bool // add short runs at other loads or values, for a latency curve
-	Coarse   bool // stop the search for the maximum throughput at a precision of 6%
+	Coarse   bool // stop a search at a precision of 8%
 	// Snapshot requires that the limits also hold while every node writes a snapshot, if the
 	// scenario has snapshots or AOF rewrites, but no events. MaxCPU and MaxNetwork do not apply then.
 	Snapshot bool
@@ -90,10 +100,10 @@ const DefaultMaxCPU = 0.7
 type Fidelity int
 
 const (
-	// Confirmed locates the answer with Estimated runs, and confirms it with runs of about half
-	// a million operations.
+	// Confirmed locates the answer with Estimated runs, and confirms it with runs of about
+	// 300,000 operations.
 	Confirmed Fidelity = iota
-	// Estimated uses runs of about 100,000 operations and one seed. The answer is typically
+	// Estimated uses runs of about 50,000 operations and one seed. The answer is typically
 	// within 5% of the exact one.
 	Estimated
 	// Exact has no budget: every run is the scenario as written, and failovers are simulated at

@@ -25,7 +25,7 @@ const Primaries = "cluster.primaries"
 func (r Range) override(value int) string { return fmt.Sprintf("%s=%d", r.Path, value) }
 
 // Size finds the smallest value of a setting, such as the fewest shards, with which the
-// cluster meets its limits at q.Load. Above 50, the value may be up to 2% too high.
+// cluster meets its limits at q.Load. Above 40, the value may be up to 2.5% too high.
 //
 // The result's RequiredValue is 0 if no value in r is enough. Its Limit describes what
 // fails with the next smaller value, or else with the most promising one. Errors are as for
@@ -202,7 +202,7 @@ func candidates(from, to int, slotWork []int64) (all []candidate) {
 // narrow narrows b around the smallest of the open candidates that passes. It starts at the
 // largest one that does not exceed z.start, and stops early if one runs out of memory.
 func (z *sizing) narrow(b *bracket, open []candidate, try func(candidate) (*probe, error)) error {
-	b.precision = shortPrecision
+	b.precision = max(b.precision, shortPrecision)
 	i := len(open) - 1
 	for i > 0 && open[i].value > z.start {
 		i--

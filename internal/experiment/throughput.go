@@ -3,6 +3,7 @@ package experiment
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 
@@ -14,7 +15,7 @@ import (
 const minLoad, maxLoad = 1.0 / 1024, 1024
 
 // Relative precision of a search with full runs, with short ones, and with [Query.Coarse].
-const fullPrecision, shortPrecision, coarsePrecision = 0.01, 0.02, 0.06
+const fullPrecision, shortPrecision, coarsePrecision = 0.01, 0.025, 0.08
 
 // newBracket returns the bracket for one stage of a search. The first stage may start far
 // from the answer, so it takes larger steps.
@@ -26,7 +27,7 @@ func newBracket(q Query, first bool) *bracket {
 		b.precision = shortPrecision
 	}
 	if b.step = 0.9 * b.precision; first {
-		b.step = 0.1
+		b.step = 0.2
 	}
 	return b
 }
@@ -73,7 +74,7 @@ func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.Strategy
 	c := capacityOf(t, b)
 	if q.Curve && b.low != nil {
 		loads := curveLoads(b)
-		err = s.extendCurve(ctx, q, c, len(loads), func(i int) (trial, int, error) { return t.scaled(loads[i]), 0, nil })
+		err = s.extendCurve(ctx, q, c, len(loads), func(i int) (trial, int, error) { return t.probe(loads[i]), 0, nil })
 	}
 	return partial(ctx, c, err)
 }
@@ -81,7 +82,7 @@ func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.Strategy
 // searchLoad narrows b around the highest load that passes, starting at the given one.
 func (s *Searcher) searchLoad(ctx context.Context, q Query, t trial, b *bracket, load float64, first bool) error {
 	for {
-		o, err := s.evaluate(ctx, q, t.scaled(load))
+		o, err := s.evaluate(ctx, q, t.probe(load))
 		if err != nil {
 			return err
 		}
@@ -128,7 +129,7 @@ func curveLoads(b *bracket) (loads []float64) {
 			loads = append(loads, roundFactor(most+float64(share*(saturation-most))))
 		}
 	}
-	return slices.DeleteFunc(loads, func(load float64) bool {
-		return slices.ContainsFunc(b.probes, func(p *probe) bool { return p.at == load })
+	return slices.DeleteFunc(loads, func(load float64) bool { // The search has already tried some that are close enough.
+		return slices.ContainsFunc(b.probes, func(p *probe) bool { return math.Abs(p.at-load) <= 0.1*most && p.passed == (load < most) })
 	})
 }

@@ -26,6 +26,7 @@ type trial struct {
 	limits   []scenario.Threshold
 	observed []scenario.Threshold // evaluated too, but do not affect the verdict
 	short    bool                 // the run has been shortened, or covers only some shards
+	origin   *trial               // if not nil, the same trial at another load, whose overview will do
 }
 
 // upperBound returns the threshold "metric op limit", where shown is the limit as text.
@@ -94,6 +95,13 @@ func (t trial) scaled(factor float64) trial {
 	return t
 }
 
+// probe is like scaled, for one of several loads at which only the verdict and the bottleneck matter.
+func (t trial) probe(factor float64) trial {
+	other := t.scaled(factor)
+	other.origin = &t
+	return other
+}
+
 // hasWorkers reports whether any workload is a closed loop.
 func (t *trial) hasWorkers() bool {
 	return slices.ContainsFunc(t.strategy.Settings.Workloads, func(w scenario.Workload) bool { return w.Workers > 0 })
@@ -150,6 +158,10 @@ func (s *Searcher) simulate(ctx context.Context, t trial) (*outcome, error) {
 	case err != nil:
 		return nil, err
 	}
+	const eventsPerNode = 700
+	s.mu.Lock()
+	s.effort += r.Simulated.Events + uint64(eventsPerNode*t.seeds*len(r.Strategies[0].Nodes))
+	s.mu.Unlock()
 	o.strategy, o.verdict = &r.Strategies[0], result.Pass
 	o.limits, o.observed = r.Thresholds[:len(t.limits)], r.Thresholds[len(t.limits):]
 	for i, l := range o.limits {
@@ -175,7 +187,7 @@ type outcome struct {
 	measured         *result.Threshold  // that limit's measured value; nil on a pass or under overload
 	strategy         *result.Strategy   // nil if the trial exceeded the simulator's limits, which counts as a failure
 	overview         *result.Strategy   // if strategy is from a close-up of some shards, the run with all of them
-	nodeWeights      []float64          // with overview, the number of nodes that each one stands for
+	nodeWeights      []float64          // for a close-up, the number of nodes that each one stands for
 	limits, observed []result.Threshold // parallel to those of the trial
 	load             float64            // multiple of the scenario's load
 	seconds          float64            // measured time

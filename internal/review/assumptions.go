@@ -29,9 +29,9 @@ type rangeEnd struct {
 	favorable bool // fewer shards may be enough
 }
 
-// assumptions lists the inputs of the review. If best meets the target, it also sizes best
-// again at the ends of each range.
-func (r *reviewer) assumptions(ctx context.Context, best *candidate) ([]result.Assumption, error) {
+// assumptions lists the inputs of the review. If best meets the target, it also checks best
+// at the ends of each range and, if resize is set, finds the number of shards that it would take there.
+func (r *reviewer) assumptions(ctx context.Context, best *candidate, resize bool) ([]result.Assumption, error) {
 	all := slices.Concat([]assumption{r.cpuSpeed(best), enhancedIO(best)}, r.data(), r.traffic(), []assumption{r.latency(best), r.persistence()},
 		r.hardware(best), r.failover(best))
 	var tasks []func() error
@@ -42,7 +42,7 @@ func (r *reviewer) assumptions(ctx context.Context, best *candidate) ([]result.A
 		}
 		effects[i] = make([]effect, len(a.ends))
 		for j, end := range a.ends {
-			tasks = append(tasks, func() (err error) { effects[i][j], err = r.effectAt(ctx, best, end); return err })
+			tasks = append(tasks, func() (err error) { effects[i][j], err = r.effectAt(ctx, best, end, resize); return err })
 		}
 	}
 	if err := inParallel(tasks...); err != nil {
@@ -71,7 +71,10 @@ type effect struct {
 	missesTarget bool
 }
 
-func (r *reviewer) effectAt(ctx context.Context, best *candidate, end rangeEnd) (effect, error) {
+func (r *reviewer) effectAt(ctx context.Context, best *candidate, end rangeEnd, resize bool) (effect, error) {
+	if end.favorable && !resize {
+		return effect{text: end.condition + ", fewer shards may be enough."}, nil
+	}
 	q := r.atPeak(best.set, experiment.Estimated)
 	usual, err := r.searcher.Check(ctx, q)
 	if err != nil {
@@ -96,7 +99,10 @@ func (r *reviewer) effectAt(ctx context.Context, best *candidate, end rangeEnd) 
 	if p.mayShrink = true; !check.Passed {
 		p.minShards = best.shards
 	}
-	sized, err := r.size(ctx, p, experiment.Estimated, func(sizing *experiment.Query) { *sizing = q })
+	sized := &candidate{}
+	if q.Coarse = true; resize {
+		sized, err = r.size(ctx, p, experiment.Estimated, func(sizing *experiment.Query) { *sizing = q })
+	}
 	switch {
 	case err != nil:
 		return effect{}, err
@@ -118,7 +124,7 @@ func (r *reviewer) effectAt(ctx context.Context, best *candidate, end rangeEnd) 
 	}
 	switch {
 	case sized.passes() && sized.shards > best.shards:
-		problem += fmt.Sprintf(", and it takes %d shards to meet the target", sized.shards)
+		problem += fmt.Sprintf(", and %d shards would meet the target", sized.shards)
 	case !isSharded(&best.settings.Cluster), sized.passes(), sized.limit.Strategy == nil:
 	case isLatency(sized.limit) && !hasBottleneck(sized.limit.Strategy): // the condition itself is the cause
 		problem += ", and more shards do not help because no node is saturated"

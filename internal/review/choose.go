@@ -20,7 +20,7 @@ func (r *reviewer) choose(ctx context.Context) error {
 	for tested := 0; ; tested++ {
 		slices.SortStableFunc(r.candidates, r.compare)
 		i := 0
-		if tested == maxTested {
+		if first := r.candidates[0]; tested == maxTested || tested > 0 && !first.confirmed && r.hasConfirmed() && !r.canAfford(failureBudget) {
 			i = slices.IndexFunc(r.candidates, func(c *candidate) bool { return c.confirmed || !c.passes() })
 		}
 		if best := r.candidates[i]; best.confirmed || !best.passes() {
@@ -49,6 +49,10 @@ func (r *reviewer) choose(ctx context.Context) error {
 			}
 		}
 	}
+}
+
+func (r *reviewer) hasConfirmed() bool {
+	return slices.ContainsFunc(r.candidates, func(c *candidate) bool { return c.confirmed })
 }
 
 // fatalFailure returns the first failure that c does not survive, or the zero value.
@@ -182,7 +186,7 @@ func (r *reviewer) testFailure(ctx context.Context, c *candidate, test *result.F
 func (r *reviewer) harden(ctx context.Context, c *candidate) (*candidate, error) {
 	for range c.failures {
 		test := c.fatalFailure()
-		if test.Outcome == nil || test.Outcome.After == nil {
+		if test.Outcome == nil || test.Outcome.After == nil || !r.canAfford(failureBudget) {
 			return nil, nil
 		}
 		p, err := r.remedy(ctx, c, test)
@@ -223,7 +227,7 @@ func (r *reviewer) remedy(ctx context.Context, c *candidate, test result.Failure
 		kill(&q)
 		return r.searcher.CheckFailure(ctx, q)
 	}
-	plans, err := r.search(c, reason, true, r.Load, func(set []string) (*result.Strategy, error) {
+	plans, err := r.search(c, reason, true, failureBudget, r.Load, func(set []string) (*result.Strategy, error) {
 		f, err := afterFailure(set)
 		if err != nil {
 			return nil, err

@@ -331,6 +331,10 @@ func (r *reviewer) notes(best *candidate) []string {
 				"bursts, rare commands or long jobs. Confirm the answer with the full run.", text.Seconds(check.Seconds), text.Seconds(check.Horizon)))
 		}
 	}
+	if r.isCurtailed {
+		notes = append(notes, "The search reached its limit on simulated work before it had tried every option, so a better one may exist. "+
+			"To continue, apply the changes above to the scenario and review it again.")
+	}
 	if r.settings.Node.Forks() {
 		notes = append(notes, "Snapshots are tested on their own, without the pause for the fork. The limit on CPU does not apply to that test, "+
 			"and the other figures are for the time between snapshots. The memory that copy-on-write takes is not checked.")

@@ -62,6 +62,9 @@ func (r *reviewer) sizeOptions(ctx context.Context) error {
 		} else if round > 0 {
 			break
 		}
+		if len(open) == 0 || round > 0 && !r.canAfford(optionBudget) {
+			break
+		}
 		var plans []plan
 		for ; len(open) > 0 && len(plans) < optionsPerRound; open = open[1:] {
 			p := open[0].plan
@@ -73,6 +76,9 @@ func (r *reviewer) sizeOptions(ctx context.Context) error {
 		if err := r.sizeAll(ctx, plans); err != nil {
 			return err
 		}
+	}
+	if r.searcher.Effort() >= optionBudget { // They are only for comparison.
+		return nil
 	}
 	return r.sizeAll(ctx, r.variants(base, slices.MinFunc(r.candidates, r.compare)))
 }

@@ -21,7 +21,7 @@ import (
 func (r *reviewer) mitigate(ctx context.Context, base *candidate) (all []*candidate, err error) {
 	all = append(all, base)
 	for range maxMitigations {
-		if base.passes() && base.shards <= max(r.today.shards, quorum) {
+		if base.passes() && (base.shards <= max(r.today.shards, quorum) || !isLopsided(base.peak.Nodes)) || !r.canAfford(bottleneckBudget) {
 			break
 		}
 		if base.capacity == nil {
@@ -38,7 +38,10 @@ func (r *reviewer) mitigate(ctx context.Context, base *candidate) (all []*candid
 			return nil, err
 		}
 		var next *candidate
-		for _, p := range plans {
+		for i, p := range plans {
+			if i > 0 && !r.canAfford(bottleneckBudget) {
+				break
+			}
 			p.shards = r.today.shards
 			c, err := r.size(ctx, p, experiment.Estimated)
 			if err == nil && !c.passes() {
@@ -62,6 +65,19 @@ func (r *reviewer) mitigate(ctx context.Context, base *candidate) (all []*candid
 	return all, nil
 }
 
+// isLopsided reports whether the busiest primary is so much busier than the mean that evening out the
+// load could be worth a change to the application.
+func isLopsided(nodes []result.Node) bool {
+	const overMean = 1.5
+	var most, sum, n float64
+	for _, node := range nodes {
+		if node.Role == "primary" {
+			most, sum, n = max(most, node.Commands), sum+node.Commands, n+1
+		}
+	}
+	return most*n > overMean*sum
+}
+
 // relieve returns the best plans that remove the first bottleneck of base. It searches at a load
 // somewhat above the limit of base, where later bottlenecks do not yet hide the effect.
 func (r *reviewer) relieve(ctx context.Context, base *candidate) ([]plan, error) {
@@ -70,7 +86,7 @@ func (r *reviewer) relieve(ctx context.Context, base *candidate) ([]plan, error)
 	if !base.capacity.NoLoadPasses() {
 		load = beyondLimit * float64(base.capacity.Factor[0])
 	}
-	return r.search(base, r.mitigationReason(base), false, load, func(set []string) (*result.Strategy, error) {
+	return r.search(base, r.mitigationReason(base), false, bottleneckBudget, load, func(set []string) (*result.Strategy, error) {
 		check, err := r.searcher.Check(ctx, experiment.Query{Strategy: r.Strategy, Set: set, Load: load, Fidelity: experiment.Estimated})
 		if err != nil {
 			return nil, err
@@ -82,7 +98,7 @@ func (r *reviewer) relieve(ctx context.Context, base *candidate) ([]plan, error)
 // search returns the plans that add the best mitigations to base, as [advice.Explore] ranks them.
 // The simulate function runs the cluster with the given overrides at the given load, and may return
 // nil if that is too large. Unless allowRisk is set, mitigations that can do harm are left out.
-func (r *reviewer) search(base *candidate, reason string, allowRisk bool, load float64,
+func (r *reviewer) search(base *candidate, reason string, allowRisk bool, budget uint64, load float64,
 	simulate func(set []string) (*result.Strategy, error)) (plans []plan, err error) {
 
 	planOf := func(c *advice.Candidate) plan {
@@ -115,11 +131,18 @@ func (r *reviewer) search(base *candidate, reason string, allowRisk bool, load f
 		return nil, err
 	}
 	all, err := advice.Explore(original, func(all []*advice.Candidate) error {
-		var tasks []func() error
-		for _, c := range all {
-			tasks = append(tasks, func() error { return run(c) })
+		for some := range slices.Chunk(all, optionsPerRound) {
+			var tasks []func() error
+			for _, c := range some {
+				tasks = append(tasks, func() error { return run(c) })
+			}
+			if !r.canAfford(budget) {
+				break
+			} else if err := inParallel(tasks...); err != nil {
+				return err
+			}
 		}
-		return inParallel(tasks...)
+		return nil
 	}, func(p advice.Proposal) bool { return base.canUse(p) && (p.Risk == "" || allowRisk) })
 	for _, c := range advice.Best(all) {
 		plans = append(plans, planOf(c))

@@ -320,9 +320,10 @@ func (r *reviewer) tooSlowWhenIdle() bool {
 func isLatency(l result.CapacityLimit) bool { return l.Measured != nil && l.Measured.Unit == "us" }
 
 // findLimit finds the highest load at which c, with the given overrides, meets the SLO without
-// headroom. The search starts at the given load.
-func (r *reviewer) findLimit(ctx context.Context, c *candidate, set []string, start float64, withCurve bool) error {
-	q := experiment.Query{Strategy: r.Strategy, Set: set, Load: start, Fidelity: experiment.Estimated, Curve: withCurve}
+// headroom. The search starts at the given load. A limit that the document shows is more precise,
+// and has a latency curve.
+func (r *reviewer) findLimit(ctx context.Context, c *candidate, set []string, start float64, isShown bool) error {
+	q := experiment.Query{Strategy: r.Strategy, Set: set, Load: start, Fidelity: experiment.Estimated, Curve: isShown, Coarse: !isShown}
 	found, err := r.searcher.MaxThroughput(ctx, q)
 	if err == nil {
 		c.capacity = found

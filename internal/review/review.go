@@ -6,7 +6,7 @@
 // catalog, and chooses among the answers. Package reviewdoc writes the document.
 //
 // The time that a review takes is bounded, because the Searcher has a budget for each run, and
-// each stage tries a limited number of candidates.
+// each stage starts further candidates only while it has a budget left.
 package review
 
 import (
@@ -93,6 +93,23 @@ const margin = 0.985
 // rest is for bursts and for the full sync of a replaced replica.
 const networkLimit = 0.8
 
+// The budgets of the stages, as the [experiment.Searcher.Effort] since the start of the review. A million
+// takes one core a second or two.
+const (
+	bottleneckBudget = 12e6
+	optionBudget     = 18e6
+	assumptionBudget = 20e6
+	failureBudget    = 28e6
+)
+
+// canAfford reports whether the review is still within a budget. If not, the document says that the
+// search was cut short. To get the same answer every time, call it only while nothing is being simulated.
+func (r *reviewer) canAfford(budget uint64) bool {
+	ok := r.searcher.Effort() < budget
+	r.isCurtailed = r.isCurtailed || !ok
+	return ok
+}
+
 // A reviewer holds the state of one review.
 type reviewer struct {
 	Options
@@ -118,6 +135,7 @@ type reviewer struct {
 	best         *candidate // nil until the failures have been tested
 	assumed      []result.Assumption
 	resharding   *result.ReshardingEstimate
+	isCurtailed  bool // some candidates were left out for lack of budget
 }
 
 func newReviewer(read experiment.Reader, o Options) (*reviewer, error) {
@@ -224,9 +242,9 @@ func (r *reviewer) measureToday(ctx context.Context) error {
 
 // examine finds the limits of the best candidate, and the way to get there.
 func (r *reviewer) examine(ctx context.Context) error {
-	best := r.best
+	best, resize := r.best, r.searcher.Effort() < assumptionBudget
 	return inParallel(
-		func() (err error) { r.assumed, err = r.assumptions(ctx, best); return err },
+		func() (err error) { r.assumed, err = r.assumptions(ctx, best, resize); return err },
 		func() (err error) { r.resharding, err = r.estimateResharding(ctx, best); return err },
 		func() error {
 			switch {
