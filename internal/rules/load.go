@@ -24,12 +24,12 @@ func threadRule(r Rule) Rule {
 
 // Rules about where the application's commands go.
 var (
-	HotKey = define(threadRule(Rule{Name: "hot-key", Title: "a hot key", Explains: []result.Rule{Burst}, Metrics: []string{"key.share"},
+	HotKey = define(threadRule(Rule{Name: "hot-key", Title: "a hot key", Explains: []result.Rule{Burst, CPUThrottling}, Metrics: []string{"key.share"},
 		Doc: "a few keys take much of a busy node's time or, on any node, one key receives more than 20% of the commands",
 		Principle: "Each key belongs to one hash slot, and each slot is served by one primary. " +
 			singleThreaded + ", so adding servers does not help a single hot key."}), detectHotKeys)
 
-	HotSlot = define(threadRule(Rule{Name: "hot-slot", Title: "a hot slot", Explains: []result.Rule{Burst}, Metrics: []string{"slot."},
+	HotSlot = define(threadRule(Rule{Name: "hot-slot", Title: "a hot slot", Explains: []result.Rule{Burst, CPUThrottling}, Metrics: []string{"slot."},
 		Doc: "the keys of a few slots take much of a busy node's time, or one slot receives more than 20% of the commands on an unusually busy primary",
 		Principle: "All keys in a hash slot are served by the same primary. " +
 			singleThreaded + ", so adding servers does not help a single hot slot."}), detectHotSlots)
@@ -80,7 +80,7 @@ func (t *thread) spots() (all []spot) {
 		all, sum, largest = append(all, s), sum+weight, max(largest, weight)
 	}
 	needed := notable
-	if t.episodic || t.isBalanced() {
+	if t.episodic || t.atQuota || t.isBalanced() {
 		needed = dominant
 	}
 	if even := !t.episodic && len(t.equals()) == len(t.peers()); !t.isLoaded() || sum < needed || even && largest < dominant {
@@ -92,6 +92,7 @@ func (t *thread) spots() (all []spot) {
 // blameSpots reports the hot spots of t that are single keys, or those that are not. The describe
 // function names them.
 func (t *thread) blameSpots(keys bool, describe func([]spot) ([]result.Ref, phrase)) {
+	t = t.unthrottled()
 	all := slices.DeleteFunc(t.spots(), func(s spot) bool { return s.isKey != keys })
 	if len(all) == 0 {
 		return
@@ -103,7 +104,8 @@ func (t *thread) blameSpots(keys bool, describe func([]spot) ([]result.Ref, phra
 			subjects = union(subjects, refs(slotRef(s.first.Slot)))
 		}
 	}
-	t.blame(t.weigh(match), match, append(subjects, t.senders(matching(t.inside, match), workTime)...), culprit).coldCache(t.pass)
+	t.blame(t.weigh(match), match, append(subjects, t.senders(matching(t.inside, match), workTime)...), culprit).coldCache(t.pass).
+		setting(t.atQuota, "node.cpu_limit", "each node may use %s (node.cpu_limit)", count("limit", t.cl.Config.Node.CPULimit, "core"))
 }
 
 func detectHotKeys(p *pass) {

@@ -29,6 +29,7 @@ type thread struct {
 	periods  []meter.BusyPeriod // nil for the whole run
 	episodic bool
 	ioBound  bool // the periods are those of the I/O threads, for which the main thread waits
+	atQuota  bool // the profile leaves out the time for which a CPU limit stops the thread
 
 	inside, outside []work  // the work that was sampled during the periods, and at other times
 	busy            float64 // utilization during the periods
@@ -203,6 +204,20 @@ func (t *thread) load() {
 	t.inside, t.outside, t.periods = all, nil, nil
 }
 
+// unthrottled returns the profile of t's own work if a CPU limit stops it, but not its peers. The limit
+// is then only where an uneven load ends. Otherwise it returns t.
+func (t *thread) unthrottled() *thread {
+	const overMean = 2
+	runs := func(w *work) bool { return w.Category != meter.Throttled }
+	if t.s.Nodes[t.node].Quota < saturated || t.part(runs) > 1-slight || t.overMean() < overMean {
+		return t
+	}
+	own := *t
+	own.inside, own.outside, own.periods = matching(t.Work(t.node), runs), nil, nil
+	own.episodic, own.atQuota = false, true
+	return &own
+}
+
 // setsApart reports whether the work that matches accounts for the periods, and takes a smaller part of
 // the busy time outside them.
 func (t *thread) setsApart(match func(*work) bool) bool {
@@ -352,6 +367,8 @@ func (t *thread) blame(weight float64, match func(*work) bool, subjects []result
 		if len(t.periods) == 1 && !isCommand {
 			f.add(true, " at %s", instant("from", t.periods[0].From))
 		}
+	} else if t.atQuota {
+		f.add(true, " takes %s of the CPU time of %s, which is at its CPU limit", percent(result.Share, t.part(match)), t.name(t.node))
 	} else {
 		f.add(true, " takes %s of the busy time of %s, which is %s", percent(result.Share, t.part(match)), t.name(t.node), t.state())
 	}

@@ -324,7 +324,8 @@ func detectThrottling(p *pass) {
 	if n.ThrottledPeriods > 0 {
 		state = say("is throttled in %s of CFS periods, and %s on average", percent("periods", n.ThrottledPeriods), state)
 	}
-	p.reportHost(i, meter.Throttled, n.Quota >= saturated || n.ThrottledPeriods >= slight, "%s %s%s", p.name(i), state, others(similar))
+	p.reportHost(i, meter.Throttled, n.Quota >= saturated || n.ThrottledPeriods >= slight, "%s %s%s", p.name(i), state, others(similar)).
+		independent = !p.threads[0].unthrottled().atQuota
 }
 
 func detectCoreContention(p *pass) {

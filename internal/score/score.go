@@ -236,7 +236,7 @@ func (c comparison) keepsCause() bool {
 // Prefixes of the settings that take better hardware, and of those that take a change to the
 // application's code.
 var (
-	hardwareSettings = []string{"node.type", "node.maxmemory.", "node.fsync_latency", "node.costs.speed", "cluster.cores",
+	hardwareSettings = []string{"node.type", "node.maxmemory.", "node.fsync_latency", "node.costs.speed", "cluster.cores", "node.cpu_limit",
 		"network.node_bandwidth", "origin.concurrency"}
 	applicationSettings = []string{"workload.", "client.cache.", "origin.warm", "origin.lock_ttl", "origin.jitter"}
 )

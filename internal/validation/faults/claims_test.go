@@ -43,6 +43,10 @@ var effectClaims = []claim{
 var threadClaims = []claim{
 	{`(?:key|tag) ~ \(slot #\)`, func(f *facts) []bounds { return is(float64(slots.Of(f.names[0]))) }},
 	{`takes # of the busy time of @`, func(f *facts) []bounds { return []bounds{f.busyShare()} }},
+	{`takes # of the CPU time of @, which is at its CPU limit`, func(f *facts) []bounds {
+		f.assert(f.node.Quota > 0.9, "the node uses %.2f of its limit", f.node.Quota)
+		return []bounds{about(f.node.KeyShare, 0.15)}
+	}},
 	{`(?:@,? (?:which is |is )?|and is )(?:at # CPU|# busy)(?: from # (?:to #|until the end))?`, (*facts).utilization},
 	{`saturated in # periods of up to #`, func(f *facts) []bounds {
 		longest, cpu := 0.0, f.node.CPU // the longest stretch that is 90% busy on average
@@ -459,6 +463,7 @@ var settingClaims = []claim{
 	quotes(`backoff of #`, "client.retry_backoff"),
 	quotes(`queries up to # nodes`, "client.refresh_sources"),
 	quotes(`# processes reloads the slot map every #`, "client.processes", "client.refresh_interval"),
+	quotes(`each node may use # cores?`, "node.cpu_limit"),
 	quotes(`min-replicas-to-write # and min-replicas-max-lag #`, "node.min_replicas_to_write", "node.min_replicas_max_lag"),
 	quotes(`\(repl-backlog-size\) is #`, "node.repl_backlog_size"),
 	quotes(`for replicas is #(?: \(soft limit #)?`, "node.client_output_buffer_limit_replica", "node.client_output_buffer_limit_replica_soft"),

@@ -23,6 +23,18 @@ var keyKinds = []kind{
 			s.addNeighbor(name, s.lightRate())
 			return Fault{Culprits: blame(key(name)), harms: s.overloads(s.node()), cure: localCache}
 		}},
+	{name: "hot-key-at-cpu-limit", rules: "hot-key", obvious: true,
+		prepare: all(slowNodes, plainClient, noThreads, func(s *site) {
+			s.profile, s.busy, s.seconds = "round-100k", false, 3
+			s.rate = s.between(0.01, 0.03) * float64(s.primaries) / s.getTime()
+			s.set("node.cpu_limit", round(s.between(0.3, 0.6)))
+		}),
+		plant: func(s *site) Fault {
+			name, owner := s.keyOn(s.victim), s.node()
+			s.addWorkload(table{"keys": []string{name}, "mix": table{"get": 1}, "rate": perSecond(s.between(0.7, 0.9) * s.severity * s.peak())})
+			return Fault{Culprits: blame(key(name)), cure: localCache,
+				harms: func(run *result.Strategy) bool { return nodeIn(run, owner).Quota > saturated }}
+		}},
 	{name: "hot-key-in-family", rules: "hot-key", obvious: true,
 		prepare: slowNodes,
 		plant: func(s *site) Fault {
