@@ -154,7 +154,7 @@ func (c *drillConsole) debrief(repeat string) {
 	if c.goodSeconds >= drill.RecoverySeconds {
 		outcome = "SOLVED"
 	}
-	fmt.Fprintf(c.out, "\n%s after %s, with %s.\n\nCAUSE\n%s\n\nWHAT YOU CHANGED\n", outcome, serve.Clock(c.last.At),
+	fmt.Fprintf(c.out, "\n%s after %s, with %s.\n\nCAUSE\n%s\n\nWHAT YOU DID\n", outcome, serve.Clock(c.last.At),
 		text.Plural(c.hints, "hint"), c.Cause)
 	actions := c.server.Actions()
 	for _, a := range actions {

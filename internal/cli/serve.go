@@ -8,6 +8,7 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -173,13 +174,15 @@ func (m *Main) runSession(ctx context.Context, f *sessionFlags, s *scenario.Scen
 		}
 	}
 	server, err := serve.Start(&f.Session, s, f.options)
-	if port := (*serve.PortError)(nil); errors.As(err, &port) {
+	if errors.Is(err, syscall.EADDRINUSE) {
 		return m.fail(fmt.Errorf("%w. Choose other ports with --port", err))
 	} else if err != nil {
 		return m.fail(err)
 	}
 	keepLog = f.log != ""
-	if err := run(m.interruptible(ctx), server); err != nil {
+	if err := run(m.interruptible(ctx), server); errors.As(err, new(*serve.PortError)) { // The log is complete.
+		m.warn("warning: the session has ended, because a node cannot restart: %v", err)
+	} else if err != nil {
 		return m.fail(err)
 	}
 	if !printReport && f.out == "" {

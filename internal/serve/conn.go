@@ -1,6 +1,8 @@
 package serve
 
 import (
+	"bufio"
+	"bytes"
 	"errors"
 	"io"
 	"net"
@@ -19,8 +21,12 @@ const (
 	MaxConnections  = 256      // to all nodes together
 	MaxRequestBytes = 1 << 20  // of one command
 	MaxOutputBytes  = 16 << 20 // of unread replies, above which a client is disconnected
+	maxInlineBytes  = 4 << 10  // of a command that is typed as one line
 	maxInFlight     = 512      // commands of one connection that are waiting for their replies
 )
+
+// lingerTime is how long a client that has finished sending may wait for its replies.
+const lingerTime = 5 * time.Second
 
 // A conn is a real client's connection.
 type conn struct {
@@ -69,7 +75,10 @@ func (s *Server) open(node int, socket net.Conn) bool {
 	go c.write()
 	go func() {
 		last := s.read(c)
-		for range maxInFlight { // Wait for the remaining replies.
+		// Wait for the remaining replies, but not for a node that is frozen or gone.
+		timeout := time.AfterFunc(lingerTime, func() { s.post(func() { s.drop(c) }) })
+		defer timeout.Stop()
+		for range maxInFlight {
 			c.reserve()
 		}
 		s.post(func() {
@@ -118,22 +127,25 @@ func readCommands(input io.Reader, submit func(args []string) bool) (last any) {
 			last = resp.Error("ERR Protocol error: invalid length")
 		}
 	}()
-	limited := &io.LimitedReader{R: input}
-	for r := redcon.NewReader(limited); ; {
-		limited.N = MaxRequestBytes
-		command, err := r.ReadCommand()
-		switch {
-		case err != nil && limited.N == 0:
-			return resp.Error("ERR Protocol error: the simulator accepts commands of up to 1 MiB")
-		case err != nil && strings.HasPrefix(err.Error(), "Protocol error"):
-			return resp.Error("ERR " + err.Error())
-		case err != nil:
-			return nil
+	var args []string
+	scanner := bufio.NewScanner(input)
+	scanner.Buffer(nil, MaxRequestBytes)
+	// redcon.Reader is not used, because it trusts the argument count that a client announces.
+	scanner.Split(func(data []byte, _ bool) (n int, command []byte, err error) {
+		if len(data) > maxInlineBytes && data[0] != '*' && !bytes.Contains(data[:maxInlineBytes], []byte("\n")) {
+			return 0, nil, errors.New("Protocol error: too big inline request") //nolint:staticcheck // as in Redis
 		}
-		args := make([]string, len(command.Args))
-		for i, arg := range command.Args {
-			args[i] = string(arg)
+		complete, parts, _, rest, err := redcon.ReadNextCommand(data, nil)
+		if !complete {
+			return 0, nil, err
 		}
+		args = make([]string, len(parts))
+		for i, part := range parts {
+			args[i] = string(part)
+		}
+		return len(data) - len(rest), data[:len(data)-len(rest)], nil
+	})
+	for scanner.Scan() {
 		switch {
 		case len(args) == 0:
 		case strings.EqualFold(args[0], "quit"):
@@ -144,6 +156,13 @@ func readCommands(input io.Reader, submit func(args []string) bool) (last any) {
 			return nil
 		}
 	}
+	switch err := scanner.Err(); {
+	case errors.Is(err, bufio.ErrTooLong):
+		return resp.Error("ERR Protocol error: the simulator accepts commands of up to 1 MiB")
+	case err != nil && strings.HasPrefix(err.Error(), "Protocol error"):
+		return resp.Error("ERR " + err.Error())
+	}
+	return nil
 }
 
 // send queues output without waiting. It reports false if the client has too much unread output.

@@ -62,6 +62,9 @@ func (e *PortError) Error() string {
 	return fmt.Sprintf("cannot listen on %s: %v", e.Address, e.Err)
 }
 
+// Unwrap returns e.Err.
+func (e *PortError) Unwrap() error { return e.Err }
+
 // Start simulates the warm-up of s, which must come from session.Load, and opens the nodes' ports. If
 // one is not available, it returns a [*PortError]. After a successful Start, the caller must call Run.
 func Start(session *Session, s *scenario.Scenario, opts Options) (*Server, error) {

@@ -209,6 +209,7 @@ func TestLimits(t *testing.T) {
 	const header = "*1\r\n$9999999\r\n"
 	for request, want := range map[string]string{
 		"PING\r\n*x\r\n": "Protocol error", "PING\r\nQUIT\r\n": "+PONG\r\n+OK\r\n",
+		"*9000000000000000000\r\nx": "Protocol error", strings.Repeat("a ", 2049): "too big inline request",
 		header + strings.Repeat("x", serve.MaxRequestBytes-len(header)): "up to 1 MiB",
 	} {
 		if got := exchange(request); !strings.Contains(got, want) {
