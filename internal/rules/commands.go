@@ -20,7 +20,7 @@ var (
 		Doc:       "reading and writing large strings occupies a node",
 		Principle: singleThreaded + ", and copying a large value takes far longer than finding it."}), eachThread(detectBigValues))
 
-	Burst = define(threadRule(Rule{Name: "burst", Title: "a burst", Explains: []result.Rule{ConnectionStorm, TLSHandshakes},
+	Burst = define(threadRule(Rule{Name: "burst", Title: "a burst", Explains: []result.Rule{ConnectionStorm, TLSHandshakes, Replication},
 		Doc:       "a workload briefly sends more commands than a node can execute",
 		Principle: singleThreaded + ", so requests that arrive in a burst have to queue."}), eachThread(detectBursts))
 

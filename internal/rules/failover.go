@@ -415,9 +415,11 @@ func detectWritePause(p *pass) {
 	if !paused {
 		return
 	}
-	f, d, end, waits := p.failures(), &p.delay, p.cl.Span.To, 0.0
-	if resumed, ok := p.cl.Timeline.First(wire.EventWritesResumed, e.At); ok {
-		end = resumed.At
+	f, d, end, waits := p.failures(), &p.delay, min(sim.Time(e.A), p.cl.Span.To), 0.0
+	for _, resumed := range p.cl.Timeline.Events { // Older versions let the pause expire instead.
+		if resumed.Kind == wire.EventWritesResumed && resumed.Node == e.Node && resumed.At >= e.At {
+			end = min(end, resumed.At)
+		}
 	}
 	if d.matters() && end.Sub(e.At) >= d.long() { // The old primary redirects the commands that have waited.
 		waits = max(0, d.parts.Queue+d.parts.Redirect+d.blind-p.everyThread())

@@ -83,10 +83,25 @@ func (p *pass) eachFullSlot(f func(subjects []result.Ref, what phrase, keys, med
 	}
 }
 
-// detectBigKeys names the first existing key of each workload with big values. In practice, operators set
-// the limit anywhere from 10 kB to 5 MB.
+// The sizes from which a key is big. In practice, operators set the limit anywhere from 10 kB to 5 MB.
+const bigBytes, bigElements = 1 << 20, 10_000
+
+// bigKeyIn returns the only big key in a slot and its workload, or nil if there are none or several.
+func (p *pass) bigKeyIn(slot slots.Slot) (key []result.Ref) {
+	n := 0
+	for i, w := range p.Workloads() {
+		if in := w.Keys().InSlot[slot]; in.Count > 0 && (w.Spec.Elements >= bigElements || w.Spec.StoredBytes() >= bigBytes) {
+			n, key = n+int(in.Count), refs(p.keyRef(w.First+wire.Key(in.First)), p.workloadRef(i))
+		}
+	}
+	if n > 1 {
+		return nil
+	}
+	return key
+}
+
+// detectBigKeys names the first existing key of each workload with big values.
 func detectBigKeys(p *pass) {
-	const bigBytes, bigElements = 1 << 20, 10_000
 	for i, w := range p.Workloads() {
 		what := say("is %s", size("bytes", float64(w.Spec.StoredBytes())))
 		if w.Spec.Elements >= bigElements {

@@ -286,7 +286,7 @@ func detectSlowSubscriber(p *pass) {
 	}
 	reason := say("subscribers fall behind")
 	if len(slow) > 0 {
-		reason = say("subscribers of %s fall behind", list(slow, "workload"))
+		reason = say("slow subscribers of %s fall behind", list(slow, "workload"))
 	}
 	var f *finding
 	if p.buffersHoldMessages() {

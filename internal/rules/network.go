@@ -213,8 +213,10 @@ func detectSlowNetwork(p *pass) {
 		}
 		targets := p.Targets(i)
 		what := say("a delay of %s", e.Duration)
-		if e.Loss > 0 {
-			what = say("packet loss of %s", percent("loss", e.Loss))
+		if loss := say("packet loss of %s", percent("loss", e.Loss)); e.Loss > 0 && e.Duration > 0 {
+			what = say("%s with %s", what, loss)
+		} else if e.Loss > 0 {
+			what = loss
 		}
 		f := p.report(result.Info, append(refs(eventRef(e.Name)), targets...), "%s on the links of %s (event %s) slows operations down",
 			what, p.s.Describe(targets), e.Name).timeout(p)

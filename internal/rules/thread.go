@@ -341,9 +341,11 @@ func (t *thread) standsOut(weight float64) bool {
 // and the subjects identify it. If the running rule has already blamed the same subjects for as much on
 // another thread, blame adds this thread to that finding and returns a finding that is discarded.
 func (t *thread) blame(weight float64, match func(*work) bool, subjects []result.Ref, culprit phrase) *finding {
-	piece, isCommand := time.Duration(0), false
+	piece, start, isCommand := time.Duration(0), sim.Never, false
 	for _, w := range matching(t.inside, match) {
-		piece, isCommand = max(piece, w.Each), isCommand || w.IsCommand
+		if isCommand = isCommand || w.IsCommand; w.Each > piece {
+			piece, start = w.Each, w.End.Add(-w.Took)
+		}
 	}
 	// Work blocks a thread if single pieces of it account for the wait.
 	blocks := piece >= t.measured()/10 || t.episodic && piece >= min(t.delay.long(), t.longestPeriod().Length())/2 &&
@@ -365,7 +367,7 @@ func (t *thread) blame(weight float64, match func(*work) bool, subjects []result
 	if blocks {
 		f.add(true, " blocks %s for up to %s", t.name(t.node), longest(piece))
 		if len(t.periods) == 1 && !isCommand {
-			f.add(true, " at %s", instant("from", t.periods[0].From))
+			f.add(true, " at %s", instant("from", start))
 		}
 	} else if t.atQuota {
 		f.add(true, " takes %s of the CPU time of %s, which is at its CPU limit", percent(result.Share, t.part(match)), t.name(t.node))

@@ -11,6 +11,7 @@ import (
 	"hotslot/sim/meter"
 	"hotslot/sim/operator"
 	"hotslot/sim/pubsub"
+	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -248,9 +249,10 @@ func detectRetryStorm(t *thread) {
 	claimed := t.claimed
 	f := t.blame(weight, match, nil, say("a retry storm"))
 	// Retries amplify any overload. They are its cause only if the node kept up before they began, and
-	// they outweigh whatever set them off.
-	isTrigger := func(w *work) bool { return !w.IsRequest() }
-	f.independent = t.keptUp() && weight > t.weigh(isTrigger) && !slices.ContainsFunc(t.inside, func(w work) bool { return t.isBursty(&w) })
+	// they outlast or outweigh whatever set them off.
+	isTrigger := func(w *work) bool { return !w.IsRequest() && !isConnecting(w) }
+	outlasts := t.period().Ongoing || weight > t.weigh(isTrigger)
+	f.independent = t.keptUp() && outlasts && !slices.ContainsFunc(t.inside, func(w work) bool { return t.isBursty(&w) })
 	if !f.independent {
 		t.claimed = claimed
 	}
@@ -365,7 +367,14 @@ func detectMigration(p *pass) {
 	match := func(w *work) bool { return w.Category == meter.Migration }
 	eachThread(func(t *thread) {
 		if weight := t.weigh(match); t.standsOut(weight) {
-			t.blame(weight, match, event, say("migrating slots (event %s)", m.Event))
+			var key []result.Ref
+			in := groupBy(t.inside, workTime, func(w *work) (slots.Slot, bool) { return w.Slot, w.IsCommand && match(w) })
+			if len(in) > 0 && in[0].amount >= dominant*total(t.inside, match, workTime) {
+				key = p.bigKeyIn(in[0].id)
+			}
+			if f := t.blame(weight, match, slices.Concat(key, event), say("migrating slots (event %s)", m.Event)); key != nil {
+				f.add(true, ", because of the big key %s (slot %s)", key[0].Name, in[0].id)
+			}
 		}
 	})(p)
 	blocks := len(p.found) > first

@@ -240,8 +240,8 @@ var failureKinds = []kind{
 			s.addWorkload(table{"keys": []string{name}, "mix": table{"hget": 1}, "elements": whole(s.between(5e5, 1e6) * s.severity),
 				"value_size": "20B",
 				"rate":       "5/s"})
-			move := s.addEvent(table{"do": "move-slots", "key": name, "node": primary(s.bystander())})
-			return Fault{Culprits: blame(key(name), event(move), slotOf(name)), harms: s.missesP99()}
+			s.addEvent(table{"do": "move-slots", "key": name, "node": primary(s.bystander())})
+			return Fault{Culprits: blame(key(name)), harms: s.missesP99()}
 		}},
 	{name: "multi-key-migration", rules: "migration", obvious: true,
 		prepare: all(fastNodes, plainClient, noEvents, func(s *site) { s.seconds = 3 }),
