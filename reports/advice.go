@@ -55,14 +55,21 @@ func adviceLines(a *result.Advice) (lines []doc.Line) {
 		}
 		lines = append(lines, l)
 	}
-	var useless []string
+	var useless, partial []string
+	isPartOfBest := func(m result.Mitigation) bool { return best != nil && slices.Contains(best[0].Changes, m.Changes[0]) }
 	for _, m := range a.Mitigations {
 		switch {
 		case m.Outcome == result.Postpones && best == nil && !slices.ContainsFunc(lines, func(l doc.Line) bool { return l.Label == "POSTPONES" }):
 			lines = append(lines, line("POSTPONES", m.Name+": "+describePostponement(strategyOf(a, m))+"."))
-		case len(m.Changes) == 1 && !m.Recommended && m.Outcome != result.Works && m.Outcome != result.Better && (best == nil || m.Outcome != best[0].Outcome):
+		case len(m.Changes) > 1 || m.Recommended || isPartOfBest(m) || ref.Diagnosis.Outcome != result.HasProblem:
+		case m.Outcome == result.Helps && best != nil && best[0].Outcome == result.Works:
+			partial = append(partial, m.Name)
+		case m.Outcome != result.Works && m.Outcome != result.Helps:
 			useless = append(useless, m.Name)
 		}
+	}
+	if partial != nil {
+		lines = append(lines, line("PARTIAL FIX", text.List(partial)+": the problem shrinks, but remains."))
 	}
 	if useless != nil {
 		lines = append(lines, line("NO HELP", text.List(useless)+": tried, but the problem remains."))

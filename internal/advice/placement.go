@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/rules"
 	"hotslot/result"
 	"hotslot/sim/slots"
 )
@@ -120,6 +121,9 @@ func (p *problem) balanceSlots() edit {
 	}
 	at := p.currentPlacement()
 	before, peak := at.owners, slices.Max(at.loads)
+	if p.is(rules.SlowCommand, rules.BigValues, rules.FanOut) && peak < targetUtilization {
+		return edit{} // The calls block the node rather than load it, and would do so anywhere.
+	}
 	if at.separateHotSlots(); p.strength > 0 || slices.Max(at.loads) > worthwhile*peak {
 		at.levelOthers()
 	}

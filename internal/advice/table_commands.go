@@ -189,6 +189,7 @@ var commandMitigations = []mitigation{{
 		factor, decoding := int64(min(4, p.scaled(2, 2))), p.Client.CPUPerValue
 		return p.onCulpritKeys(func(w *scenario.Workload) edit { return shrinkValues(w, factor) }).
 			andIf(decoding > 0, "client.cpu_per_value", decoding/time.Duration(factor)).caveatIf(decoding > 0, "decoding is assumed to get faster in proportion").
+			assumingIf(p.is(rules.ClientCPU), "there is a more compact encoding that is also faster to decode").
 			onlyIf(meanValueSize(p.culprit) >= 1000 || decoding > 0 && p.is(rules.ClientCPU)).
 			describe("compress the values of %s to 1/%d of their size", p.culprit.Name, factor)
 	}),

@@ -105,8 +105,12 @@ func Improves(s, other *result.Strategy, slos, otherSLOs []result.Threshold) boo
 		return order < 0
 	}
 	if o == result.Works || o == result.Better {
-		benefit := len(s.Diagnosis.Score) - numCosts
-		return cmp.Or(slices.Compare(s.Diagnosis.Score[:benefit], other.Diagnosis.Score[:benefit]), cmp.Compare(s.Diagnosis.Headroom, other.Diagnosis.Headroom)) < 0
+		const leastRelief = 0.05 // of the utilization; near saturation, chance decides whether requests queue up
+		d, was := &s.Diagnosis, &other.Diagnosis
+		relieves := d.Headroom < was.Headroom && (d.Headroom == result.Ample || s.Utilization() < other.Utilization()-leastRelief)
+		benefit := len(d.Score) - numCosts - 1 // without the step for saturation
+		order := slices.Compare(d.Score[:benefit], was.Score[:benefit])
+		return order < 0 || order == 0 && relieves
 	}
 	renamed := *other // The two may be versions of one strategy.
 	renamed.Name = ""

@@ -43,7 +43,11 @@ func (c comparison) shortfall() (worst result.Shortfall) {
 		const tolerance, standardErrors = 0.03, 3
 		samples := min(was.Work, was.Throughput) * c.r.Duration
 		noise := min(0.5, standardErrors/math.Sqrt(samples))
-		if done := demand(w) / demand(was); done < 1-tolerance-noise && (worst.Workload == "" || done < worst.Share) && w.Throughput > 0 {
+		done := demand(w) / demand(was)
+		if w.Offered > 0 && was.Offered > 0 && c.changes([]string{"workload." + w.Name + ".over."}) {
+			done *= was.Offered / w.Offered // The run ends in the middle of a burst that has been spread out.
+		}
+		if done < 1-tolerance-noise && (worst.Workload == "" || done < worst.Share) && w.Throughput > 0 {
 			worst = result.Shortfall{Workload: w.Name, Share: done}
 		}
 	}
