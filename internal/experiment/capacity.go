@@ -129,6 +129,11 @@ func partial(ctx context.Context, c *result.StrategyCapacity, err error) (*resul
 	return c, err
 }
 
+func capacityCost(s *result.Strategy) result.CapacityCost {
+	price, complete := s.Cost.Monthly.Total()
+	return result.CapacityCost{Machines: s.Cost.Machines, PricePerMonth: price, ExcludesTransfer: price > 0 && !complete}
+}
+
 // capacityOf summarizes the last stage of a search.
 func capacityOf(t trial, b *bracket) *result.StrategyCapacity {
 	unknown := [2]result.Number{0, result.Number(math.NaN())}
@@ -149,8 +154,7 @@ func capacityOf(t trial, b *bracket) *result.StrategyCapacity {
 	if p := b.low; p != nil {
 		s := cmp.Or(p.healthy, p.outcome).strategy
 		c.Factor[0], c.Rate[0], c.RequiredValue = result.Number(p.load), result.Number(s.Throughput.Mean), p.value
-		price, complete := s.Cost.Monthly.Total()
-		c.Cost = result.CapacityCost{Machines: s.Cost.Machines, PricePerMonth: price, ExcludesTransfer: price > 0 && !complete}
+		c.Cost = capacityCost(s)
 		c.Strategy, c.CPU, c.Memory, c.Failure = s, busiestNode(s).Utilization, s.Cost.MemoryNeeded, p.failure
 		if p.failure != nil {
 			c.Outage = p.failure.Outage

@@ -86,10 +86,8 @@ func (s *Searcher) measureInParts(ctx context.Context, t trial, f Fidelity) (*ou
 		return o, err
 	}
 	both, whole := *o, overview.strategy
-	both.strategy = new(*o.strategy)
 	if !isShared {
-		both.strategy.Cost, both.strategy.Client = whole.Cost, whole.Client
-		both.strategy.Cost.MemoryNeeded, both.overview = o.strategy.Cost.MemoryNeeded, whole
+		both.strategy, both.overview = withTotals(o.strategy, whole), whole
 	}
 	topology := t.strategy.Settings.Cluster.Topology()
 	for i := range whole.Nodes {
@@ -98,6 +96,17 @@ func (s *Searcher) measureInParts(ctx context.Context, t trial, f Fidelity) (*ou
 	}
 	return &both, nil
 }
+
+// withTotals returns the result of a close-up with the totals of an overview at the same load.
+func withTotals(closeUp, overview *result.Strategy) *result.Strategy {
+	s := *closeUp
+	s.Cost, s.Client = overview.Cost, overview.Client
+	s.Cost.MemoryNeeded = closeUp.Cost.MemoryNeeded
+	return &s
+}
+
+// lacksTotals reports whether o is from a close-up alone, whose costs cover only some of the traffic.
+func (o *outcome) lacksTotals() bool { return o.nodeWeights != nil && o.overview == nil }
 
 // overview runs the whole cluster for as long as the budget allows.
 func (s *Searcher) overview(ctx context.Context, t trial, f Fidelity) (*outcome, error) {

@@ -1,6 +1,7 @@
 package experiment
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -72,6 +73,15 @@ func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.Strategy
 		return nil, fmt.Errorf("strategy %s: %w", t.strategy.Name, ErrNoOperations)
 	}
 	c := capacityOf(t, b)
+	if b.low != nil && !q.Coarse && cmp.Or(b.low.healthy, b.low.outcome).lacksTotals() {
+		whole, err := s.overview(ctx, t.scaled(b.low.load), Estimated)
+		if err != nil {
+			return partial(ctx, c, err)
+		}
+		if whole.strategy != nil {
+			c.Strategy, c.Cost = withTotals(c.Strategy, whole.strategy), capacityCost(whole.strategy)
+		}
+	}
 	if q.Curve && b.low != nil {
 		loads := curveLoads(b)
 		err = s.extendCurve(ctx, q, c, len(loads), func(i int) (trial, int, error) { return t.probe(loads[i]), 0, nil })

@@ -72,7 +72,9 @@ type effect struct {
 }
 
 func (r *reviewer) effectAt(ctx context.Context, best *candidate, end rangeEnd, resize bool) (effect, error) {
-	if end.favorable && !resize {
+	if end.favorable && best.shards <= quorum {
+		return effect{}, nil
+	} else if end.favorable && !resize {
 		return effect{text: end.condition + ", fewer shards may be enough."}, nil
 	}
 	q := r.atPeak(best.set, experiment.Estimated)

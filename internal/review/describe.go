@@ -332,8 +332,7 @@ func (r *reviewer) notes(best *candidate) []string {
 		}
 	}
 	if r.isCurtailed {
-		notes = append(notes, "The search reached its limit on simulated work before it had tried every option, so a better one may exist. "+
-			"To continue, apply the changes above to the scenario and review it again.")
+		notes = append(notes, "The search reached its limit on simulated work before it had tried every option, so a better one may exist.")
 	}
 	if r.settings.Node.Forks() {
 		notes = append(notes, "Snapshots are tested on their own, without the pause for the fork. The limit on CPU does not apply to that test, "+

@@ -20,8 +20,9 @@ import (
 // If a mitigation only exposes the next bottleneck, the next round builds on it.
 func (r *reviewer) mitigate(ctx context.Context, base *candidate) (all []*candidate, err error) {
 	all = append(all, base)
-	for range maxMitigations {
-		if base.passes() && (base.shards <= max(r.today.shards, quorum) || !isLopsided(base.peak.Nodes)) || !r.canAfford(bottleneckBudget) {
+	for round := range maxMitigations {
+		if base.passes() && (base.shards <= max(r.today.shards, quorum) || !isLopsided(base.peak.Nodes)) ||
+			(round > 0 || base.passes()) && !r.canAfford(bottleneckBudget) {
 			break
 		}
 		if base.capacity == nil {
@@ -69,13 +70,15 @@ func (r *reviewer) mitigate(ctx context.Context, base *candidate) (all []*candid
 // load could be worth a change to the application.
 func isLopsided(nodes []result.Node) bool {
 	const overMean = 1.5
-	var most, sum, n float64
-	for _, node := range nodes {
-		if node.Role == "primary" {
-			most, sum, n = max(most, node.Commands), sum+node.Commands, n+1
+	primaries := slices.DeleteFunc(slices.Clone(nodes), func(n result.Node) bool { return n.Role != "primary" })
+	standsOut := func(load func(*result.Node) float64) bool {
+		var most, sum float64
+		for i := range primaries {
+			most, sum = max(most, load(&primaries[i])), sum+load(&primaries[i])
 		}
+		return most*float64(len(primaries)) > overMean*sum
 	}
-	return most*n > overMean*sum
+	return standsOut(func(n *result.Node) float64 { return n.Commands }) || standsOut(func(n *result.Node) float64 { return max(n.Utilization, n.NIC) })
 }
 
 // relieve returns the best plans that remove the first bottleneck of base. It searches at a load
@@ -130,6 +133,7 @@ func (r *reviewer) search(base *candidate, reason string, allowRisk bool, budget
 	if err := run(original); err != nil || original.Result == nil {
 		return nil, err
 	}
+	budget = max(budget, r.searcher.Effort()+minSearchBudget)
 	all, err := advice.Explore(original, func(all []*advice.Candidate) error {
 		for some := range slices.Chunk(all, optionsPerRound) {
 			var tasks []func() error

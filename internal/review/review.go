@@ -100,6 +100,8 @@ const (
 	optionBudget     = 18e6
 	assumptionBudget = 20e6
 	failureBudget    = 28e6
+
+	minSearchBudget = 2e6 // for a search for mitigations, once it has begun
 )
 
 // canAfford reports whether the review is still within a budget. If not, the document says that the
