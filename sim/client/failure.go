@@ -36,6 +36,7 @@ func (c *Client) reportFailure(at sim.Time, k *call, status wire.Status, reply *
 		part = int(reply.Part)
 	}
 	f := k.failure(at, status, part)
+	f.Retried = f.Retried && !k.op.blocks() // The time since its start is not that of the retries.
 	f.Crashed = c.crashedAt[f.Process] > f.Start
 	c.OnFailure(f)
 }
