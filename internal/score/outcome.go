@@ -86,6 +86,8 @@ func (c comparison) tolerates(p result.Problem) bool {
 		cause := s.Cause()
 		return cause != nil && cause.Severity < result.DataLoss && c.ref.Diagnostic(result.Degraded, cause.Rule) != nil &&
 			c.ref.Cause().Rule != cause.Rule && was.Problems[0] != p
+	case result.NearLimit: // A busy event loop that keeps its queue short has capacity left.
+		return was.Problems[0] != p || isCongested(c.ref) && !isCongested(s)
 	case result.Wasteful: // Without an SLO, this is all that is left to show that the cause remains.
 		cause := c.ref.Cause()
 		return was.Problems[0] != p && (cause == nil || cause.Area == result.Topology || s.Diagnostic(result.Warning, cause.Rule) == nil)
@@ -93,7 +95,7 @@ func (c comparison) tolerates(p result.Problem) bool {
 		return was.Has(p) && s.Control.Uncovered == 0 && (outage(s) <= noticeable*outage(c.ref) || was.Has(result.LostWrites)) &&
 			(was.Problems[0] != p || hasSLO(result.Quantity.IsOutage))
 	}
-	return !p.IsSevere() && was.Problems[0] != p
+	return false
 }
 
 // slos returns the SLOs of s with their measured values.
