@@ -70,17 +70,15 @@ func (r *Run) classify(c meter.Category) meter.Category {
 }
 
 // Work returns the sampled work of node i. The time for socket I/O is divided among the commands: the
-// part that depends on the size of replies by their bytes, and the rest equally; see [Run.addSocketTime].
+// part that depends on the size of replies by their bytes, and the rest equally.
 func (r *Run) Work(i int) []Work {
 	if all, ok := r.work[i]; ok {
 		return all
 	}
 	usage, span := r.nodes.usage(i), &r.cl.Span
+	sockets := float64(usage.Work(meter.EventLoop) + usage.Work(meter.Reads) + usage.Work(meter.Writes) + usage.Work(meter.Commands))
 	samples, counts := usage.Samples()
-	var sockets, replyBytes float64
-	for _, c := range socketWork {
-		sockets += float64(usage.Work(c))
-	}
+	var replyBytes float64
 	for k, s := range samples {
 		replyBytes += float64(counts[k] * float64(s.Out))
 	}
@@ -100,48 +98,11 @@ func (r *Run) Work(i int) []Work {
 			}
 		}
 		from, to := max(s.End.Add(-s.Took), span.From), min(s.End, span.To)
-		w.At, w.Time = from.Add(to.Sub(from)/2), float64(w.Count*to.Sub(from).Seconds())
+		w.At, w.Time = from.Add(to.Sub(from)/2), float64(w.Count*(w.Each-s.Took+to.Sub(from)).Seconds())
 		all[k] = w
 	}
-	r.addSocketTime(all, usage)
 	r.work[i] = all
 	return all
-}
-
-// socketWork lists the categories that count toward the commands that cause them.
-var socketWork = []meter.Category{meter.EventLoop, meter.Reads, meter.Writes, meter.Commands}
-
-// addSocketTime divides the time that a node spent on socket I/O among the sampled commands, which
-// are in order of time. It does so for a few buckets at a time, because commands that have queued up
-// share their system calls, and so cost far less than the mean.
-func (r *Run) addSocketTime(all []Work, usage *meter.Usage) {
-	const minSamples = 30
-	var commands []*Work
-	for k := range all {
-		if all[k].Each > all[k].Took {
-			commands = append(commands, &all[k])
-		}
-	}
-	span, accounts := &r.cl.Span, usage.Accounts()
-	var spent, expected float64
-	n := 0
-	for b := range span.Buckets() {
-		for _, c := range socketWork {
-			if a := accounts[c]; a != nil {
-				spent += a.Series[b].Seconds()
-			}
-		}
-		isLast := b == span.Buckets()-1
-		for ; n < len(commands) && (isLast || commands[n].End.Sub(0) < time.Duration(b+1)*span.Bucket); n++ {
-			expected += float64(commands[n].Count * (commands[n].Each - commands[n].Took).Seconds())
-		}
-		if isLast || min(n, len(commands)-n) >= minSamples {
-			for _, w := range commands[:n] {
-				w.Time += float64(w.Count * (w.Each - w.Took).Seconds() * spent / expected)
-			}
-			commands, n, spent, expected = commands[n:], 0, 0, 0
-		}
-	}
 }
 
 // Profile returns the exact breakdown of the busy time of node i, in the buckets that overlap a period

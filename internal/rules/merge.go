@@ -158,7 +158,8 @@ func conclude(s *result.Strategy, missed []result.Condition) {
 		d.Problems = append(d.Problems, result.MissesLimits)
 	}
 	add(result.NearLimit, func(x result.Diagnostic) bool {
-		return x.Severity >= result.Warning && x.Values[result.Utilization] >= saturated && !s.IsClosedLoop()
+		use := x.Values[result.Utilization] // For several nodes, it is the lowest.
+		return x.Severity >= result.Warning && use > 0 && max(use, s.Utilization()) >= saturated && !s.IsClosedLoop()
 	})
 	add(result.Wasteful, func(x result.Diagnostic) bool { return x.Severity == result.Warning && len(d.Problems) == 0 })
 }

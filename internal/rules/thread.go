@@ -189,6 +189,7 @@ func (t *thread) load() {
 				t.outside = append(t.outside, w)
 			}
 		}
+		t.discountSockets()
 		t.episodic = true
 		// On a node whose usual work is also unusual, only the kind of work sets the periods apart.
 		kinds := groupBy(t.inside, workTime, func(w *work) (meter.Category, bool) { return w.Sample.Category, t.isUnusual(w) })
@@ -202,6 +203,16 @@ func (t *thread) load() {
 		}
 	}
 	t.inside, t.outside, t.periods = all, nil, nil
+}
+
+// discountSockets makes the work in the periods add up to no more than their length. Commands that have
+// queued up share their system calls, so each takes less time for socket I/O than the mean.
+func (t *thread) discountSockets() {
+	socketTime := func(w *work) float64 { return float64(w.Count * (w.Each - w.Took).Seconds()) }
+	excess := fraction(total(t.inside, anyWork, workTime)-t.timeIn(), total(t.inside, anyWork, socketTime))
+	for i := range t.inside {
+		t.inside[i].Time -= float64(excess * socketTime(&t.inside[i]))
+	}
 }
 
 // unthrottled returns the profile of t's own work if a CPU limit stops it, but not its peers. The limit

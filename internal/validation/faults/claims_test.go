@@ -331,7 +331,8 @@ var clientClaims = []claim{
 	}},
 	{`consumers of ~ are # busy`, func(f *facts) []bounds { return is(workloadIn(f.Strategy, f.names[0]).Queue.Utilization) }},
 	{`ends with # waiting jobs`, func(f *facts) []bounds {
-		return []bounds{about(workloadIn(f.Strategy, f.culprit()).Queue.DepthMax, 0.1)}
+		peak := workloadIn(f.Strategy, f.culprit()).Queue.DepthMax // A short queue also shrinks by chance.
+		return []bounds{about(peak, max(0.1, 1/math.Sqrt(peak)))}
 	}},
 	{`removes # jobs that no consumer has read`, func(f *facts) []bounds { return []bounds{about(f.metric("queue.dropped"), 0.02)} }},
 	{`# disconnections?`, func(f *facts) []bounds { return is(f.PubSub.Disconnected) }},
