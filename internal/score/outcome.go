@@ -142,11 +142,11 @@ func (c comparison) harms() []harm {
 		lost = wasLost // the counts are within one standard error
 	}
 	unmet, wasUnmet := float64(c.unmetSLOs()), float64(len(ref.Diagnosis.MissedSLOs))
-	use, longest, unserved := c.sloUse(s), s.Latency.Max, noticeable
-	if waiting(s) > loadTolerance {
+	use, longest, unanswered, factor := c.sloUse(s), s.Latency.Max, s.Unanswered(), noticeable
+	if waiting(s) > loadTolerance || s.Diagnosis.Has(result.Overloaded) {
 		// The metrics leave out the operations that are still waiting. Their number is the difference
 		// between two large ones, so a small gain in throughput changes it a lot.
-		unmet, unserved = max(unmet, wasUnmet), 2
+		unmet, unanswered, factor = max(unmet, wasUnmet), max(unanswered, min(ref.Unanswered(), loadTolerance)), 2
 		use, longest = max(use, c.sloUse(ref)), max(longest, ref.Latency.Max)
 	}
 	p99, wasP99 := s.Latency.P99.Mean, ref.Latency.P99.Mean
@@ -157,7 +157,7 @@ func (c comparison) harms() []harm {
 		{lost, wasLost, 0, noticeable},
 		{1 / max(negligible, c.served()), 1, 1, noticeable},
 		{unmet, wasUnmet, 0, noticeable},
-		{s.Unanswered(), ref.Unanswered(), negligible, unserved},
+		{unanswered, ref.Unanswered(), negligible, factor},
 		{waiting(s), waiting(ref), loadTolerance, 2},
 		{s.MessageLossRate(), ref.MessageLossRate(), negligible, noticeable},
 		{use, c.sloUse(ref), 1, noticeable},
