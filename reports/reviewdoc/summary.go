@@ -95,7 +95,7 @@ func (v *review) sizeSummary() string {
 	switch c.SizedBy {
 	case "":
 	case result.ByFailover:
-		sentences = append(sentences, "Fewer shards would not survive a failure.")
+		sentences = append(sentences, "With one shard fewer, it would not survive a failure.")
 	case result.BySLO:
 		sentences = append(sentences, "Fewer shards would miss the SLO.")
 	case result.BySnapshots:
