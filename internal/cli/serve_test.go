@@ -44,6 +44,15 @@ func TestServe(t *testing.T) {
 	contains(t, "not a log", call("serve", "--replay", file).err, "not written by --log")
 }
 
+// No machine simulates this load at that speed.
+func TestServeReportsLag(t *testing.T) {
+	tier.Slow(t)
+	dir := t.TempDir()
+	file := write(t, dir, "s.toml", "workload.w = { kind = 'keys', keys = 'k:%d', count = 100, rate = '100k/s' }")
+	got := onFreePorts(t, "", "serve", file, "--duration", "20s", "--speed", "100", "--out", filepath.Join(dir, "out"))
+	contains(t, "notes", got.err, "behind the clock", "report.html")
+}
+
 func TestDrill(t *testing.T) {
 	tier.Slow(t)
 	got := onFreePorts(t, "hint\nmenu\n2\n", "drill", "big-key", "--seed", "1", "--speed", "5")
