@@ -34,7 +34,7 @@ func (c comparison) shortfall() (worst result.Shortfall) {
 		return worst // Misses are what a flush is for.
 	}
 	demand := func(w *result.Workload) float64 {
-		if w.Offered == 0 || w.Throughput == 0 {
+		if w.Offered == 0 || w.Throughput == 0 || w.Queue != nil { // Consumers do not follow the producers' throughput.
 			return w.Work
 		}
 		return w.Work * w.Offered / w.Throughput

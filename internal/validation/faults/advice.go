@@ -48,7 +48,7 @@ func CheckAdvice(ctx context.Context, c *Case) (Grade, error) {
 			g.Miss = "misses the SLO when rerun"
 		case fallsBehind(fixed) || fixed.Errors.Rate > 0.001:
 			g.Miss = "fails operations when rerun"
-		case losesWork(fixed, today):
+		case c.Kind != "flush" && losesWork(fixed, today): // Misses are what a flush is for.
 			g.Miss = "does less useful work"
 		case !c.MeetsSLO(fixed):
 			g.Answer = "(misses an SLO that the file does not state) " + summarize(a)
@@ -64,6 +64,9 @@ func losesWork(fixed, today *result.Strategy) bool {
 		w := fixed.Workload(was.Name)
 		if was.Offered == 0 {
 			return w.Work < 0.9*was.Work && was.Work > 0.01*was.Throughput
+		}
+		if was.Queue != nil { // Its work is that of the consumers, who may also finish jobs from the warm-up.
+			return w.Work < 0.9*min(was.Work, was.Offered)
 		}
 		return w.Work/w.Throughput*w.Offered < 0.9*was.Work/was.Throughput*was.Offered
 	})
