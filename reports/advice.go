@@ -55,7 +55,7 @@ func adviceLines(a *result.Advice) (lines []doc.Line) {
 		}
 		lines = append(lines, l)
 	}
-	var useless, partial []string
+	var useless, partial, lesser []string
 	isPartOfBest := func(m result.Mitigation) bool { return best != nil && slices.Contains(best[0].Changes, m.Changes[0]) }
 	for _, m := range a.Mitigations {
 		switch {
@@ -64,12 +64,17 @@ func adviceLines(a *result.Advice) (lines []doc.Line) {
 		case len(m.Changes) > 1 || m.Recommended || isPartOfBest(m) || ref.Diagnosis.Outcome != result.HasProblem:
 		case m.Outcome == result.Helps && best != nil && best[0].Outcome == result.Works:
 			partial = append(partial, m.Name)
+		case m.Outcome == result.DoesLess:
+			lesser = append(lesser, m.Name)
 		case m.Outcome != result.Works && m.Outcome != result.Helps:
 			useless = append(useless, m.Name)
 		}
 	}
 	if partial != nil {
 		lines = append(lines, line("PARTIAL FIX", text.List(partial)+": the problem shrinks, but remains."))
+	}
+	if lesser != nil {
+		lines = append(lines, line("DOES LESS", text.List(lesser)+": the problem shrinks, but so does the useful work."))
 	}
 	if useless != nil {
 		lines = append(lines, line("NO HELP", text.List(useless)+": tried, but the problem remains."))
