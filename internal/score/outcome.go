@@ -146,7 +146,10 @@ func (c comparison) harms() []harm {
 	if waiting(s) > loadTolerance || s.Diagnosis.Has(result.Overloaded) {
 		// The metrics leave out the operations that are still waiting. Their number is the difference
 		// between two large ones, so a small gain in throughput changes it a lot.
-		unmet, unanswered, factor = max(unmet, wasUnmet), max(unanswered, min(ref.Unanswered(), loadTolerance)), 2
+		unmet, unanswered = max(unmet, wasUnmet), max(unanswered, min(ref.Unanswered(), loadTolerance))
+		if waiting(ref) > ref.Errors.Rate {
+			factor = 2
+		}
 		use, longest = max(use, c.sloUse(ref)), max(longest, ref.Latency.Max)
 	}
 	p99, wasP99 := s.Latency.P99.Mean, ref.Latency.P99.Mean
