@@ -58,7 +58,7 @@ type spot struct {
 // that is busier than its peers, a notable share is enough. If all peers are as busy, one spot must
 // dominate, since a few keys per node can also be an even load.
 func (t *thread) spots() (all []spot) {
-	const least = 0.025 // smallest share that the samples can tell from the background
+	const least, minSamples = 0.025, 5 // the smallest spot that can be told from the background
 	place := func(w *work) (int, bool) {
 		ok := w.HasKey() && !(t.episodic && (t.isSlow(w) || isBig(w))) // a few long calls do not make a key hot
 		if t.s.Slotless {
@@ -73,7 +73,11 @@ func (t *thread) spots() (all []spot) {
 			break
 		}
 		s := spot{first: g.first, match: func(w *work) bool { id, ok := place(w); return ok && id == g.id }}
-		if keys := groupBy(matching(t.inside, s.match), workTime, byKey); len(keys) > 0 && keys[0].amount > (dominant+slight)*g.amount {
+		samples := matching(t.inside, s.match)
+		if t.periods != nil && len(samples) < minSamples {
+			continue
+		}
+		if keys := groupBy(samples, workTime, byKey); len(keys) > 0 && keys[0].amount > (dominant+slight)*g.amount {
 			s = spot{first: keys[0].first, isKey: true, match: func(w *work) bool { k, ok := byKey(w); return ok && k == keys[0].id }}
 		}
 		weight := t.weigh(s.match)

@@ -222,7 +222,7 @@ func detectTopologyQueries(p *pass) {
 			describeStorm(t, f)
 		}
 	})(p)
-	if !c.Stateless {
+	if !c.Stateless || p.cl.Proxy != nil {
 		return
 	}
 	if len(p.found) == first {
