@@ -194,10 +194,15 @@ func TestDumpsMatchRealServers(t *testing.T) {
 		}
 
 		nodes[0].Text("config set slowlog-log-slower-than 0")
-		for range 10 {
-			nodes[0].Text("set key:0 " + strings.Repeat("x", 200))
+		var want string
+		for range 20 { // The replica acknowledges its stream once per second, which is logged too.
+			for range 10 {
+				nodes[0].Text("set key:0 " + strings.Repeat("x", 200))
+			}
+			if want = cli("slowlog", "get"); !strings.Contains(want, "REPLCONF") {
+				break
+			}
 		}
-		want := cli("slowlog", "get")
 		if primary, _ = dump("slowlog get"); formatOf(primary) != formatOf(want) {
 			t.Errorf("SLOWLOG GET:\n%s\nwant the format of\n%s", primary, want)
 		}
