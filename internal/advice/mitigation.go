@@ -128,8 +128,8 @@ func (m *mitigation) propose(settings *scenario.Settings, s *result.Strategy, su
 	return Proposal{}, false
 }
 
-// isMereSymptom reports whether d has a cause that could be removed instead. A failed node or link
-// cannot, and a cause that is about the same key is only another view of d.
+// isMereSymptom reports whether d is a symptom of a cause that a mitigation could remove. It returns
+// false if the cause is a failed node or link, or if the cause names the same key as d.
 func isMereSymptom(s *result.Strategy, d *result.Diagnostic) bool {
 	root, key := s.Diagnostic(result.Info, d.CausedBy), d.Name(result.KeyRef)
 	return root != nil && root.Area != result.Topology && (key == "" || key != root.Name(result.KeyRef))

@@ -67,7 +67,7 @@ func (s *Searcher) measureInParts(ctx context.Context, t trial, f Fidelity) (*ou
 	if t.couplesShards() {
 		brief = f
 	}
-	// The busiest shards are the same at any load, so one overview serves a whole search.
+	// The load does not change which shards are busiest, so all probes of a search share one overview.
 	viewed, isShared := t, t.origin != nil && t.canSampleShards() && !t.couplesShards()
 	if isShared {
 		viewed = *t.origin

@@ -11,7 +11,7 @@ import (
 	"hotslot/sim/slots"
 )
 
-// This file has the next steps: how to narrow the answer, and how to get there.
+// This file builds the benchmark commands and the resharding estimate of a review.
 
 // benchmarkCommands returns the commands that replace the estimate of c's CPU speed with a
 // measurement, or nil if it is one already.

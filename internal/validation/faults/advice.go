@@ -58,7 +58,8 @@ func CheckAdvice(ctx context.Context, c *Case) (Grade, error) {
 }
 
 // losesWork reports whether some workload gets at least 10% less out of each operation than it does
-// today, or a closed-loop workload gets that much less done. Polls that hardly ever find anything do not count.
+// today, or a closed-loop workload gets that much less done. It ignores closed-loop workloads
+// in which at most 1% of the operations do useful work, such as polls of an empty queue.
 func losesWork(fixed, today *result.Strategy) bool {
 	return slices.ContainsFunc(today.Workloads, func(was result.Workload) bool {
 		w := fixed.Workload(was.Name)
