@@ -305,7 +305,8 @@ func usageOf(s *result.Strategy) *result.OperatingPoint {
 	return p
 }
 
-// operatingPoint returns the metrics of a run without a CPU limit, given the limit that it violates, if any.
+// operatingPoint returns the metrics of a run that was not subject to MaxCPU. The violated argument is
+// the limit that the run missed, or has a nil Strategy if it met them all.
 func (r *reviewer) operatingPoint(s *result.Strategy, violated result.CapacityLimit) *result.OperatingPoint {
 	p := usageOf(s)
 	switch p.MeetsSLO = violated.Strategy == nil; {
