@@ -23,6 +23,7 @@ type keyspace struct {
 	command      sim.Stream
 	field        sim.Stream
 	copyDraws    sim.Stream
+	bulkDraws    []uint64 // scratch space for Ops
 }
 
 // A choice is one command of a mix. A random draw selects the first choice whose bound
@@ -82,7 +83,7 @@ func (s *keyspace) Op(n uint64, op *wire.Op) { s.setKey(op, s.prepare(n, op)) }
 //go:noinline
 func (s *keyspace) Ops(n uint64, ops []wire.Op) {
 	popularity, _ := s.sampler.(*piecewise)
-	ranks, _ := s.sampler.(*zipf)
+	ranks, _ := s.sampler.(bulkSampler)
 	byNumber := s.writeNumbers == nil && s.sizes == nil && s.fields == 1 && s.copies.perKey == 1
 	if byNumber && popularity != nil {
 		for i := range ops { // inlined version of prepare for keys whose number equals their index
@@ -90,8 +91,12 @@ func (s *keyspace) Ops(n uint64, ops []wire.Op) {
 			*op = s.templates[s.chooseCommand(n)]
 			op.ID, op.Key = op.ID|wire.OpID(n), wire.Key(popularity.number(s.draws.At(n)))
 		}
-	} else if byNumber && ranks != nil {
-		ranks.fillKeys(s.draws, n, ops)
+	} else if byNumber && ranks != nil && len(ops) <= maxBulk {
+		s.bulkDraws = s.bulkDraws[:0]
+		for i := range ops {
+			s.bulkDraws = append(s.bulkDraws, s.draws.At(n+uint64(i)))
+		}
+		ranks.fillKeys(s.bulkDraws, ops)
 		for i := range ops {
 			op, n, key := &ops[i], n+uint64(i), ops[i].Key
 			*op = s.templates[s.chooseCommand(n)]

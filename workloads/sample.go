@@ -5,6 +5,7 @@ import (
 	"math/bits"
 
 	"hotslot/sim"
+	"hotslot/sim/wire"
 )
 
 // sampleKeys is the most keys simulated when a keyspace is sampled, about 61 per slot.
@@ -66,8 +67,30 @@ func (t truncatedZipf) number(draw uint64) int {
 	if draw >= t.headBound {
 		return int(draw % t.count)
 	}
-	stretched, _ := bits.Div64(draw, 0, t.headBound)
-	return t.head.number(stretched)
+	return t.head.number(t.stretch(draw))
+}
+
+// stretch maps a draw below headBound to the whole range of draws.
+func (t truncatedZipf) stretch(draw uint64) uint64 {
+	stretched, _ := bits.Div64(min(draw, t.headBound-1), 0, t.headBound)
+	return stretched
+}
+
+func (t truncatedZipf) fillKeys(draws []uint64, ops []wire.Op) {
+	ranks, isBulk := t.head.(*zipf)
+	var buffer [maxBulk]uint64
+	stretched := buffer[:len(draws)]
+	for i, draw := range draws {
+		stretched[i] = t.stretch(draw)
+	}
+	if isBulk {
+		ranks.fillKeys(stretched, ops)
+	}
+	for i, draw := range draws {
+		if draw >= t.headBound || !isBulk {
+			ops[i].Key = wire.Key(t.number(draw))
+		}
+	}
 }
 
 // extraDigits returns how many bytes longer the median key name is in the full keyspace

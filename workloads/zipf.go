@@ -94,20 +94,28 @@ func (z *zipf) search(rank int, draw uint64) int {
 	return rank
 }
 
-// fillKeys sets the key of ops[i] to the rank for draw n+i. Both tables are too large for
+// A bulkSampler is a sampler that is faster for many draws at once.
+type bulkSampler interface {
+	// fillKeys sets the key of ops[i] to the number for draws[i]. There are at most maxBulk.
+	fillKeys(draws []uint64, ops []wire.Op)
+}
+
+const maxBulk = 64
+
+// fillKeys sets the key of ops[i] to the rank for draws[i]. Both tables are too large for
 // the CPU cache, so the first two passes avoid branching on the values they load.
-func (z *zipf) fillKeys(draws sim.Stream, n uint64, ops []wire.Op) {
+func (z *zipf) fillKeys(draws []uint64, ops []wire.Op) {
 	for i := range ops {
-		ops[i].Key = wire.Key(z.guide[draws.At(n+uint64(i))>>z.shift])
+		ops[i].Key = wire.Key(z.guide[draws[i]>>z.shift])
 	}
 	for i := range ops {
 		if rank := int(ops[i].Key); rank < len(z.bounds) {
-			_, below := bits.Sub64(draws.At(n+uint64(i)), z.bounds[rank], 0)
+			_, below := bits.Sub64(draws[i], z.bounds[rank], 0)
 			ops[i].Key += wire.Key(1 - below)
 		}
 	}
 	for i := range ops {
-		ops[i].Key = wire.Key(z.search(int(ops[i].Key), draws.At(n+uint64(i))))
+		ops[i].Key = wire.Key(z.search(int(ops[i].Key), draws[i]))
 	}
 }
 

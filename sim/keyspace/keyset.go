@@ -89,6 +89,16 @@ func (k *KeySet) hasNth(slot slots.Slot, rank int) bool {
 	return s != nil && s.has.Has(uint32(rank))
 }
 
+// occupied calls yield for each slot in which the set may have keys, in no particular order.
+func (k *KeySet) occupied(yield func(slots.Slot) bool) {
+	for i := range k.slots {
+		if !k.whole.Has(k.slots[i].slot) && !yield(k.slots[i].slot) {
+			return
+		}
+	}
+	k.whole.All(yield)
+}
+
 // count returns the number of keys that the set contains in slot.
 func (k *KeySet) count(x *Index, slot slots.Slot) int {
 	if k.whole.Has(slot) {

@@ -301,10 +301,10 @@ func (db *DB) AccountingError(primary bool) int64 {
 			bytes -= db.countedSize(key)
 		}
 	}
-	for slot := slots.Slot(0); slot < slots.Count && primary && db.Index != nil; slot++ {
-		if !db.HasKeysIn(slot) {
-			continue
-		}
+	if !primary || db.Index == nil {
+		return bytes
+	}
+	for slot := range db.keys.occupied {
 		for rank, key := range db.Index.KeysIn(slot) {
 			if db.HasNth(slot, rank) && indexed(key) {
 				bytes -= db.countedSize(key)

@@ -11,7 +11,10 @@ func (db *DB) Snapshot() KeySet { return db.keys.Clone() }
 // SnapshotBytes returns the size of a snapshot of the node's keys, or 0 if the DB has no
 // [Index].
 func (db *DB) SnapshotBytes() (bytes int64) {
-	for slot := slots.Slot(0); db.Index != nil && slot < slots.Count; slot++ {
+	if db.Index == nil {
+		return 0
+	}
+	for slot := range db.keys.occupied {
 		bytes += db.snapshotBytesOf(slot)
 	}
 	return bytes
