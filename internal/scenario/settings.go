@@ -33,7 +33,7 @@ type Settings struct {
 
 	Events []fault.Event `toml:"event"` // in file order
 
-	// AbandonWarmup excludes requests that hang since the warm-up from the results. It is for
+	// AbandonWarmup excludes the requests that were sent in the warm-up from the results. It is for
 	// runs that measure the state after a failure, and cannot be set in a file.
 	AbandonWarmup bool
 	// Sampling selects the part of the traffic to simulate. It is for the runs of a capacity

@@ -47,12 +47,12 @@ func (s *Span) IsOverdue(start sim.Time, longest time.Duration) bool {
 // [MaxLatency] for all workloads.
 func (r *Recorder) CountUnanswered(longest time.Duration) {
 	for i, n := range r.pending {
-		if !r.Overdue(i, longest) {
-			continue
-		}
 		if r.AbandonWarmup && r.bounds[i] < r.From {
 			r.Failures[i][wire.Timeout] += n
 			r.pending[i] = 0
+			continue
+		}
+		if !r.Overdue(i, longest) {
 			continue
 		}
 		r.Failures[i][wire.Unanswered] = n
