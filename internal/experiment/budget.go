@@ -21,15 +21,19 @@ import (
 // one for each key of an operation.
 type budget struct {
 	overview float64 // for a brief run of the whole cluster
-	closeUp  float64 // for a run of some of the shards
-	most     float64 // for that run, if the scenario has slow effects
+	closeUp  float64 // for each shard in a run of some of them, up to budgetedShards
+	most     float64 // likewise, if the scenario has slow effects
+	horizon  float64 // the share of [trial.horizon] that such a run aims for
 	keys     int     // keys to simulate for each workload
 }
 
 var budgets = [...]budget{
-	Estimated: {overview: 16e3, closeUp: 48e3, most: 130e3, keys: 30_000},
-	Confirmed: {overview: 150e3, closeUp: 300e3, most: 900e3, keys: 120_000},
+	Estimated: {overview: 12e3, closeUp: 16e3, most: 35e3, horizon: 0.4, keys: 30_000},
+	Confirmed: {overview: 80e3, closeUp: 70e3, most: 160e3, horizon: 1, keys: 120_000},
 }
+
+// budgetedShards is the number of shards in a run above which they have to share their budgets.
+const budgetedShards = 3
 
 // minOperations is the fewest operations that a run measures. With fewer, a limit would pass
 // or fail at random.
@@ -42,7 +46,7 @@ func (t trial) at(f Fidelity) trial {
 		s.Workloads = slices.Clone(s.Workloads)
 		s.SampleAbove(t.maxKeys(f))
 	}
-	if f == Estimated || f == Confirmed && !t.isTimed() && t.work()*float64(t.seeds) > budgets[f].most {
+	if f == Estimated || f == Confirmed && !t.isTimed() && t.work()*float64(t.seeds) > budgetedShards*budgets[f].most {
 		t.seeds = 1
 	}
 	rate := 0.0
@@ -67,9 +71,9 @@ func (t *trial) maxKeys(f Fidelity) int {
 		return w.WritePopularity != nil || !slices.Contains([]string{"", "uniform", "zipf", "hot-key", "hot-set"}, w.Popularity.Kind)
 	})
 	switch {
-	case t.hasCache() || !hotKeysAreFirst:
+	case s.Origin.Enabled() || !hotKeysAreFirst || t.hasCache() && f == Confirmed:
 		return 1_000_000
-	case s.Cluster.Primaries > 40: // enough for the keys to spread evenly
+	case s.Cluster.Primaries > 40 || t.hasCache(): // enough for the keys to spread evenly, and to be read only once in a short run
 		return 4 * budgets[f].keys
 	}
 	return budgets[f].keys
@@ -77,7 +81,7 @@ func (t *trial) maxKeys(f Fidelity) int {
 
 // fits reports whether t is run as written at the given fidelity.
 func (t *trial) fits(f Fidelity) bool {
-	return f == Exact || t.isTimed() || t.work() <= budgets[f].overview+budgets[f].closeUp
+	return f == Exact || t.isTimed() || t.work() <= budgets[f].overview+float64(budgetedShards*budgets[f].closeUp)
 }
 
 // isTimed reports whether t has events or limits at absolute times, which a shorter run would miss.
@@ -159,13 +163,13 @@ func workRate(s *scenario.Settings, w *scenario.Workload) float64 {
 
 // workRate returns the work per simulated second if the given share of the traffic is simulated.
 func (t *trial) workRate(share float64) (sum float64) {
-	const skipped = 0.03 // work of generating an operation only to leave it out
+	const leastShare = 0.01 // below this, generating the operations that are left out takes most of the time
 	s := &t.strategy.Settings
 	for i := range s.Workloads {
 		if w := &s.Workloads[i]; broadcasts(w) {
 			sum += workRate(s, w)
 		} else {
-			sum += float64(workRate(s, w) * min(1, share+skipped))
+			sum += float64(workRate(s, w) * max(share, leastShare))
 		}
 	}
 	return sum
@@ -221,12 +225,13 @@ func (t *trial) roundTrip() (d time.Duration) {
 }
 
 // affordable returns how long a run can measure with the given work, if it simulates the given
-// share of the traffic. A run covers at least a few round trips, whatever that costs.
+// share of the traffic. To cover several round trips, a run may exceed that work a few times. It
+// covers three round trips whatever that costs.
 func (t *trial) affordable(work, share float64) time.Duration {
-	const withWarmup, shortest = 1.1, 5 * time.Millisecond
-	full := t.strategy.Settings.Duration
-	seconds := min(work/withWarmup/t.workRate(share), full.Seconds())
-	return min(full, max(scale(time.Second, seconds), shortest, 8*t.roundTrip()))
+	const withWarmup, overdraft = 1.1, 3
+	full, roundTrip := t.strategy.Settings.Duration, max(t.roundTrip(), 500*time.Microsecond)
+	d := scale(time.Second, min(work/withWarmup/t.workRate(share), full.Seconds()))
+	return min(full, max(d, min(overdraft*d, 8*roundTrip), 3*roundTrip))
 }
 
 // shortened returns t with the measured time d, and a warm-up in proportion. If that is less than

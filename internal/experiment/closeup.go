@@ -22,15 +22,16 @@ import (
 // A trial that is too large for its budget is judged by two runs of the real cluster at the real
 // rate. The overview has all of the traffic, and is therefore brief. It shows what the shards
 // share, such as the clients' CPU, and the totals. The close-up has only the traffic of the
-// busiest shards and of one typical shard in each zone, which stands for the others. It can
-// therefore last long enough for throttling, job queues and bursts, and to measure a node precisely.
+// busiest shards and of a typical one, which stands for the others. It can therefore last long
+// enough for throttling, job queues and bursts, and to measure a node precisely. A search
+// locates its answer with close-ups alone.
 
-// measure judges t within the budget of a fidelity. The caller must not modify the outcome.
-func (s *Searcher) measure(ctx context.Context, t trial, f Fidelity) (*outcome, error) {
-	if fitted := t.at(f); fitted.fits(f) {
-		return s.run(ctx, fitted)
+// measure judges t within the budget of q's fidelity. The caller must not modify the outcome.
+func (s *Searcher) measure(ctx context.Context, q Query, t trial) (*outcome, error) {
+	if t = t.at(q.Fidelity); t.fits(q.Fidelity) {
+		return s.run(ctx, t)
 	}
-	o, err := s.measureInParts(ctx, t, f)
+	o, err := s.measureInParts(ctx, q, t)
 	if err != nil || o.strategy == nil || o.strategy.Offered == 0 || t.varies() {
 		return o, err
 	}
@@ -58,101 +59,81 @@ func withExactRates(s result.Strategy, all []scenario.Workload) *result.Strategy
 	return &s
 }
 
-// measureInParts judges t by an overview, a close-up or both.
-func (s *Searcher) measureInParts(ctx context.Context, t trial, f Fidelity) (*outcome, error) {
-	if !t.canSampleShards() && (f == Confirmed || t.horizon() > t.affordable(budgets[f].overview, 1)) {
-		return s.run(ctx, t.at(f).closeUp(shardSample{share: 1}, f, t.horizon())) // It makes the overview unnecessary.
+// measureInParts judges t by a close-up and, unless q or the close-up makes that unnecessary, an overview.
+func (s *Searcher) measureInParts(ctx context.Context, q Query, t trial) (*outcome, error) {
+	var whole *result.Strategy
+	var required shardRequest
+	if !q.isPartial && t.canSampleShards() {
+		overview, err := s.overview(ctx, t, q.Fidelity)
+		if err != nil || overview.strategy == nil || t.couplesShards() && overview.failsBetweenShards() {
+			return overview, err
+		}
+		whole, required.outlier = overview.strategy, overview
 	}
-	brief := Estimated
-	if t.couplesShards() {
-		brief = f
-	}
-	// The load does not change which shards are busiest, so all probes of a search share one overview.
-	viewed, isShared := t, t.origin != nil && t.canSampleShards() && !t.couplesShards()
-	if isShared {
-		viewed = *t.origin
-	}
-	overview, err := s.overview(ctx, viewed, brief)
-	if err != nil || f == brief && !isShared && t.isDecided(overview, f) {
-		return overview, err
-	}
-	t = t.at(f)
-	sample, err := s.sampleShards(ctx, t, overview)
+	sample, err := s.sampleShards(ctx, t, required)
 	if err != nil {
 		return nil, err
 	}
-	o, err := s.run(ctx, t.closeUp(sample, f, t.horizon()))
+	o, err := s.run(ctx, t.closeUp(sample, q.Fidelity, t.horizon()))
 	if err != nil || o.strategy == nil || sample.weights == nil {
 		return o, err
 	}
-	both, whole := *o, overview.strategy
-	if !isShared {
-		both.strategy, both.overview = withTotals(o.strategy, whole), whole
+	both := *o
+	if whole != nil {
+		both.strategy, both.overview = t.withTotals(*o.strategy, whole), whole
 	}
 	topology := t.strategy.Settings.Cluster.Topology()
-	for i := range whole.Nodes {
+	for i := range o.strategy.Nodes {
 		shard, _ := topology.ShardOf(i)
 		both.nodeWeights = append(both.nodeWeights, float64(sample.weights[shard]))
 	}
 	return &both, nil
 }
 
-// withTotals returns the result of a close-up with the totals of an overview at the same load.
-func withTotals(closeUp, overview *result.Strategy) *result.Strategy {
-	s := *closeUp
+// failsBetweenShards reports whether an overview fails for a reason that a close-up could miss.
+// Whether a node keeps up is better measured there, because a busy one takes longer than an
+// overview to reach its steady state.
+func (o *outcome) failsBetweenShards() bool {
+	const saturated = 0.98
+	if o.overloaded() {
+		return o.strategy.Client.Utilization >= saturated || maxUtilization(o.strategy) < saturated && o.sustained <= 1
+	}
+	return !o.passed() && !o.failedLimit.Quantity.IsUtilization()
+}
+
+// withTotals returns the result of a close-up of t with the totals of its overview.
+func (t *trial) withTotals(s result.Strategy, overview *result.Strategy) *result.Strategy {
+	memory := s.Cost.MemoryNeeded
 	s.Cost, s.Client = overview.Cost, overview.Client
-	s.Cost.MemoryNeeded = closeUp.Cost.MemoryNeeded
+	s.Cost.MemoryNeeded = memory
+	if t.couplesShards() && overview.Latency.P99.Mean > s.Latency.P99.Mean {
+		s.Latency = overview.Latency
+	}
 	return &s
 }
 
-// lacksTotals reports whether o is from a close-up alone, whose costs cover only some of the traffic.
-func (o *outcome) lacksTotals() bool { return o.nodeWeights != nil && o.overview == nil }
-
-// overview runs the whole cluster for as long as the budget allows.
+// overview runs the whole cluster for as long as the budget allows. Unless its latency matters,
+// the smallest budget is enough.
 func (s *Searcher) overview(ctx context.Context, t trial, f Fidelity) (*outcome, error) {
-	return s.run(ctx, t.at(f).shortened(t.affordable(budgets[f].overview, 1)))
-}
-
-// isDecided reports whether a close-up cannot change the verdict of an overview.
-func (t *trial) isDecided(overview *outcome, f Fidelity) bool {
-	const (
-		nearSaturation = 0.8  // above this, a queue takes long to reach its steady state
-		clearOverload  = 1.25 // multiple of the throughput
-		latencyNoise   = 1.1
-	)
-	s := overview.strategy
-	if s == nil || overview.failsAtAnyLoad() {
-		return true
+	if !t.couplesShards() {
+		f = Estimated
 	}
-	// The busiest of many nodes is several standard deviations above its mean.
-	noise := 1.02 + 4/math.Sqrt(1+float64(busiestNode(s).Commands*overview.seconds))
-	switch {
-	case !overview.passed() && t.couplesShards() && !overview.failedLimit.Quantity.IsUtilization():
-		return true
-	case overview.overloaded() && !t.varies() &&
-		(s.Offered > clearOverload*s.Throughput.Mean || baselineLoad(s) > clearOverload*noise || noise < 1.1 && overview.overloadRatio() > clearOverload):
-		return true
-	case f == Confirmed || t.horizon().Seconds() > overview.seconds:
-		return false
+	t = t.at(f).shortened(t.affordable(budgets[f].overview, 1))
+	if t.anyWorkload(func(w *scenario.Workload) bool { return w.ConsumerProtocol() != nil }) {
+		// All consumers send their first command at once, which takes longer than the warm-up.
+		const startup = 100 * time.Millisecond
+		t = t.delayed(startup, 0.1*budgets[f].overview/startup.Seconds(), 1)
 	}
-	isWithin := func(l result.Threshold, factor float64) bool {
-		return float64(l.Value) < factor*float64(l.Limit) && float64(l.Limit) < factor*float64(l.Value)
-	}
-	if slices.ContainsFunc(overview.limits, func(l result.Threshold) bool {
-		return l.Quantity.IsUtilization() && l.Verdict == result.Fail && !isWithin(l, noise)
-	}) {
-		return true
-	}
-	return maxUtilization(s) < nearSaturation && !overview.overloaded() && !slices.ContainsFunc(overview.limits, func(l result.Threshold) bool {
-		return l.Quantity.IsUtilization() && isWithin(l, noise) || l.Unit == "us" && isWithin(l, latencyNoise)
-	})
+	return s.run(ctx, t)
 }
 
 // canSampleShards reports whether a shard gets the same requests if the others get none. It does
-// not if they pass through a cache or a proxy, or if each waits for the previous one.
+// not if they pass through a cache or a proxy, or if each waits for the previous one. A cluster
+// of a few shards needs no sample.
 func (t *trial) canSampleShards() bool {
 	s := &t.strategy.Settings
-	return s.Cluster.HasSlots() && s.Cluster.Machines == 0 && s.Proxy.Pods == 0 && !t.hasCache() && !t.isTimed() &&
+	return s.Cluster.HasSlots() && s.Cluster.Primaries > budgetedShards && s.Cluster.Machines == 0 && s.Proxy.Pods == 0 &&
+		!t.hasCache() && !t.isTimed() &&
 		!t.anyWorkload(func(w *scenario.Workload) bool {
 			return isClosedLoop(w) || w.Recording != nil || w.FlushInterval > 0 || w.FlushCount > 0 || w.QueueRate > 0
 		})
@@ -175,13 +156,23 @@ type shardSample struct {
 	busiest int     // the shard with the most work; valid only with weights
 }
 
+// budgeted returns the number of shards whose budgets a run of the sample may use.
+func (s shardSample) budgeted() float64 {
+	n := 0
+	for _, weight := range s.weights {
+		n += min(1, weight)
+	}
+	return float64(min(cmp.Or(n, budgetedShards), budgetedShards))
+}
+
 // closeUp returns t with the traffic of the given shards only. It lasts as long as the budget
 // allows, which is longer if that helps to reach the horizon.
 func (t trial) closeUp(sample shardSample, f Fidelity, horizon time.Duration) trial {
 	b := budgets[f]
 	const hopeless = 4
-	d := t.affordable(b.closeUp, sample.share)
-	if most := t.affordable(b.most, sample.share); hopeless*most >= horizon || f == Confirmed {
+	horizon = scale(horizon, b.horizon)
+	d := t.affordable(b.closeUp*sample.budgeted(), sample.share)
+	if most := t.affordable(b.most*sample.budgeted(), sample.share); hopeless*most >= horizon || f == Confirmed {
 		d = max(d, min(horizon, most))
 	}
 	whole := d >= t.strategy.Settings.Duration
@@ -196,64 +187,109 @@ func (t trial) closeUp(sample shardSample, f Fidelity, horizon time.Duration) tr
 	return t
 }
 
-// sampleShards chooses the shards for a close-up. They include the given ones.
-func (s *Searcher) sampleShards(ctx context.Context, t trial, overview *outcome, include ...int) (shardSample, error) {
-	const maxZones, outlier = 3, 1.25
-	c := &t.strategy.Settings.Cluster
-	zones := min(max(1, c.Zones), maxZones)
-	if !t.canSampleShards() || c.Primaries <= zones+1 || overview.strategy == nil {
-		return shardSample{share: 1}, nil
+// A shardRequest says which shards a close-up must have, apart from those that it always has.
+type shardRequest struct {
+	shards   []int
+	busiest  bool     // the busiest shard must not stand for others
+	eachZone bool     // a shard must not stand for those in other zones
+	outlier  *outcome // if not nil, an overview whose busiest node may be in yet another shard
+}
+
+// sampleShards chooses the shards for a close-up: the busiest, the home of each concentrated
+// workload, and typical ones for the rest. If the load is even, the busiest is typical too.
+func (s *Searcher) sampleShards(ctx context.Context, t trial, required shardRequest) (shardSample, error) {
+	const maxZones, even = 3, 1.08
+	all, c := shardSample{share: 1}, &t.strategy.Settings.Cluster
+	if !t.canSampleShards() {
+		return all, nil
 	}
 	slotWork, err := s.measureSlots(ctx, t)
 	if slotWork == nil {
-		return shardSample{share: 1}, err
-	}
-	topology := c.Topology()
-	work, _ := workByShard(slotWork, topology.Table(), c.Primaries)
-	use, commands, total := make([]float64, c.Primaries), make([]float64, c.Primaries), 0.0
-	for i, n := range overview.strategy.Nodes {
-		if shard, _ := topology.ShardOf(i); shard >= 0 {
-			use[shard], commands[shard], total = max(use[shard], nodeUtilization(&n)), commands[shard]+n.Commands, total+n.Commands
-		}
-	}
-	sample := shardSample{weights: make([]int, c.Primaries), busiest: slices.Index(work, slices.Max(work))}
-	if most := slices.Max(use); most > outlier*use[sample.busiest] { // as when bandwidth matters more than CPU
-		include = append(include, slices.Index(use, most))
+		return all, err
 	}
 	homes, err := s.homeShards(t)
 	if err != nil {
-		return sample, err
+		return all, err
 	}
-	for _, shard := range slices.Concat(include, homes, []int{sample.busiest}) {
+	topology := c.Topology()
+	work, total := workByShard(slotWork, topology.Table(), c.Primaries)
+	sample := shardSample{weights: make([]int, c.Primaries), busiest: slices.Index(work, slices.Max(work))}
+	if required.busiest || float64(work[sample.busiest])*float64(c.Primaries) > even*float64(total) {
+		homes = append(homes, sample.busiest)
+	}
+	for _, shard := range slices.Concat(required.shards, homes, t.outliers(required.outlier, sample.busiest)) {
 		sample.weights[shard] = 1
 	}
+	zones := 1
+	if required.eachZone || t.zonesDiffer() {
+		zones = min(max(1, c.Zones), maxZones)
+	}
 	for zone := range zones {
-		addTypicalShard(sample.weights, work, zone, zones)
+		sample.addTypicalShard(work, zone, zones)
 	}
 	for shard, weight := range sample.weights {
 		if weight > 0 {
-			sample.share += max(commands[shard]/max(1, total), 1/float64(c.Primaries))
+			sample.share += max(float64(work[shard])/float64(total), 1/float64(c.Primaries))
 		}
 	}
 	if sample.share >= 1 {
-		return shardSample{share: 1}, nil
+		return all, nil
 	}
 	return sample, nil
 }
 
+// outliers returns the shard of the busiest node in an overview, if that is clearly busier than the
+// shard with the most work, as when bandwidth matters more than CPU. The overview may be nil.
+func (t *trial) outliers(overview *outcome, busiest int) []int {
+	if overview == nil {
+		return nil
+	}
+	topology := t.strategy.Settings.Cluster.Topology()
+	use := make([]float64, topology.Primaries)
+	for i, n := range overview.strategy.Nodes {
+		if shard, _ := topology.ShardOf(i); shard >= 0 {
+			use[shard] = max(use[shard], nodeUtilization(&n))
+		}
+	}
+	// The busiest of many nodes is several standard deviations above its mean.
+	noise := 1.1 + 4/math.Sqrt(1+float64(overview.strategy.Nodes[busiest].Commands*overview.seconds))
+	if most := slices.Max(use); most > noise*use[busiest] {
+		return []int{slices.Index(use, most)}
+	}
+	return nil
+}
+
+// zonesDiffer reports whether the clients are closer to some zones than to others.
+func (t *trial) zonesDiffer() bool {
+	s := &t.strategy.Settings
+	var distances []time.Duration
+	for _, from := range s.Network.ZoneLatency {
+		var sum time.Duration
+		for i := range max(1, len(s.Client.Zones)) {
+			sum += from[s.Client.Zone(i)].Mean()
+		}
+		distances = append(distances, sum)
+	}
+	return len(slices.Compact(distances)) > 1 || t.anyWorkload(func(w *scenario.Workload) bool { return w.Zone != nil })
+}
+
 // addTypicalShard lets one of a zone's shards stand for all of those that have no weight yet. It
-// is the one whose work is closest to their mean. Primaries are assigned to zones in turn.
-func addTypicalShard(weights []int, work []int64, zone, zones int) {
+// is the busiest shard if that is among them, and otherwise the one whose work is closest to their
+// mean. Primaries are assigned to zones in turn.
+func (s *shardSample) addTypicalShard(work []int64, zone, zones int) {
 	var others []int
 	var sum int64
-	for shard := zone; shard < len(weights); shard += zones {
-		if weights[shard] == 0 {
+	for shard := zone; shard < len(s.weights); shard += zones {
+		if s.weights[shard] == 0 {
 			others, sum = append(others, shard), sum+work[shard]
 		}
 	}
-	if n := len(others); n > 0 {
-		distance := func(shard int) float64 { return math.Abs(float64(work[shard]*int64(n) - sum)) }
-		weights[slices.MinFunc(others, func(a, b int) int { return cmp.Compare(distance(a), distance(b)) })] = n
+	n := len(others)
+	distance := func(shard int) float64 { return math.Abs(float64(work[shard]*int64(n) - sum)) }
+	if slices.Contains(others, s.busiest) {
+		s.weights[s.busiest] = n
+	} else if n > 0 {
+		s.weights[slices.MinFunc(others, func(a, b int) int { return cmp.Compare(distance(a), distance(b)) })] = n
 	}
 }
 
@@ -293,7 +329,7 @@ func (s *Searcher) measureSnapshot(ctx context.Context, t trial, f Fidelity) (*o
 		periods     = 10
 	)
 	t.limits, t.observed, t.seeds = limitsOf(t.scenario, &t.strategy), nil, 1
-	t, _, err := s.later(ctx, t, f, untilForked, thinWork, max(t.horizon(), periods*t.strategy.Settings.Node.CPUPeriod))
+	t, _, err := s.later(ctx, t, f, untilForked, thinWork, max(t.horizon(), periods*t.strategy.Settings.Node.CPUPeriod), shardRequest{})
 	if err != nil {
 		return nil, err
 	}
@@ -310,22 +346,16 @@ func (s *Searcher) measureSnapshot(ctx context.Context, t trial, f Fidelity) (*o
 // later returns a close-up of t that is measured only after the given delay, along with its
 // shards. Until then, the load is thinned to the given work per second.
 func (s *Searcher) later(ctx context.Context, t trial, f Fidelity, delay time.Duration, thinWork float64, horizon time.Duration,
-	include ...int) (trial, shardSample, error) {
+	required shardRequest) (_ trial, sample shardSample, err error) {
 
-	sample := shardSample{share: 1}
+	t, sample = t.at(f), shardSample{share: 1}
 	if f == Exact || t.isTimed() {
-		return t.at(f).delayed(delay, math.Inf(1), 1), sample, nil
+		return t.delayed(delay, math.Inf(1), 1), sample, nil
 	}
-	if t.canSampleShards() && !t.fits(Estimated) {
-		overview, err := s.overview(ctx, t, Estimated)
-		if err == nil {
-			sample, err = s.sampleShards(ctx, t.at(f), overview, include...)
-		}
-		if err != nil {
-			return t, sample, err
-		}
+	if !t.fits(Estimated) {
+		sample, err = s.sampleShards(ctx, t, required)
 	}
-	return t.at(f).closeUp(sample, f, horizon).delayed(delay, thinWork, sample.share), sample, nil
+	return t.closeUp(sample, f, horizon).delayed(delay, thinWork, sample.share), sample, err
 }
 
 // measureSlots returns the CPU time that each slot's commands take, in arbitrary units, or nil
@@ -333,7 +363,9 @@ func (s *Searcher) later(ctx context.Context, t trial, f Fidelity, delay time.Du
 // whatever their load and their nodes.
 func (s *Searcher) measureSlots(ctx context.Context, t trial) ([]int64, error) {
 	// The nodes are fast, because a saturated one would execute only part of its slots' commands.
-	const primaries, speed, work = 16, 100.0, 200e3
+	const primaries, speed = 16, 100.0
+	// A higher rate takes more shards, and so more operations to tell them apart.
+	const seconds, least, most = 0.1, 50e3, 200e3
 	own, reference := &t.strategy.Settings, schema.Default[scenario.Settings]()
 	reference.Duration, reference.Warmup, reference.Workloads, reference.Origin = own.Duration, own.Warmup, t.unscaled, own.Origin
 	reference.Cluster.Version, reference.Cluster.Primaries, reference.Cluster.Gossip = own.Cluster.Version, primaries, false
@@ -345,7 +377,7 @@ func (s *Searcher) measureSlots(ctx context.Context, t trial) ([]int64, error) {
 	}
 	t = trial{scenario: t.scenario, strategy: scenario.Strategy{Settings: reference}, load: 1, seeds: 1}
 	t = t.at(Confirmed)
-	t = t.shortened(t.affordable(work, 1))
+	t = t.shortened(t.affordable(min(max(seconds*t.workRate(1), least), most), 1))
 	key := t.key()
 	s.mu.Lock()
 	measure, ok := s.slotWork[key]

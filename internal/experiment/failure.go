@@ -121,9 +121,11 @@ func (s *Searcher) withFailure(ctx context.Context, q Query, t trial, wait time.
 	healthy := &t.strategy.Settings
 	thinWork := min(max(float64(perProcess*healthy.Client.Processes), least), most) / wait.Seconds()
 	nodes, _ := scenario.ParseSelector(q.Kill) // validated by checkKill
-	failing, sample, err := s.later(ctx, t, q.Fidelity, failureAt+wait, thinWork, max(t.horizon(), poolFillTime), shardsOf(nodes, healthy)...)
+	failing, sample, err := s.later(ctx, t, q.Fidelity, failureAt+wait, thinWork, max(t.horizon(), poolFillTime), shardsOf(nodes, healthy))
 	c := &failing.strategy.Settings
-	if sample.weights != nil && (nodes.Kind == fault.AtBusiest || nodes.Kind == fault.AtZone) {
+	if canShrink := nodes.Kind == fault.AtBusiest || nodes.Kind == fault.AtZone; canShrink && sample.weights == nil && q.Fidelity != Exact {
+		shrink(c)
+	} else if canShrink && sample.weights != nil {
 		renumbered := dropIdleShards(c)
 		if nodes.Kind == fault.AtBusiest { // It must not be one that stands for others.
 			nodes = fault.Selector{Kind: fault.AtPrimary, I: renumbered[sample.busiest]}
@@ -143,6 +145,27 @@ func (s *Searcher) withFailure(ctx context.Context, q Query, t trial, wait time.
 // its nodes. The traffic on the cluster bus grows with the square of their number.
 const maxGossipingNodes = 100
 
+// gossipingShards returns the number of shards that a failover of c is simulated with, which is at
+// least the given number in each zone.
+func gossipingShards(c *scenario.Cluster, perZone int) int {
+	if !c.HasSlots() || len(c.Replicas) > 1 || c.Placement != nil || c.Machines > 0 {
+		return c.Primaries
+	}
+	zones := max(1, c.Zones)
+	return min(c.Primaries, max(maxGossipingNodes/(1+c.Replicas.Max())/zones, perZone)*zones)
+}
+
+// shrink reduces a cluster in which every shard has traffic to about maxGossipingNodes. It
+// reduces the load in proportion, and gives each node the memory for its additional keys.
+func shrink(s *scenario.Settings) {
+	if n := gossipingShards(&s.Cluster, 1); n < s.Cluster.Primaries && len(s.Cluster.Slots) == 0 {
+		*s = s.ScaleLoad(float64(n) / float64(s.Cluster.Primaries))
+		s.Sampling.Thinning = (s.Sampling.Thinning*n + s.Cluster.Primaries - 1) / s.Cluster.Primaries
+		s.Node.Maxmemory *= int64(s.Cluster.Primaries/n + 2)
+		s.Cluster.Primaries = n
+	}
+}
+
 // dropIdleShards shrinks the cluster of a close-up to about maxGossipingNodes, and returns the new
 // number of each shard that has traffic. Those shards keep their slots and their zones. The other
 // primaries only vote and fail over, and divide the remaining slots among them.
@@ -154,8 +177,8 @@ func dropIdleShards(s *scenario.Settings) (renumbered map[int]int) {
 			renumbered[shard] = shard
 		}
 	}
-	n := max(maxGossipingNodes/(1+c.Replicas.Max())/zones, len(renumbered)+1) * zones
-	if n >= c.Primaries || len(c.Replicas) > 1 || c.Placement != nil {
+	n := gossipingShards(c, len(renumbered)+1)
+	if n == c.Primaries {
 		return renumbered
 	}
 	weights := make([]int, n)
@@ -190,18 +213,21 @@ func dropIdleShards(s *scenario.Settings) (renumbered map[int]int) {
 }
 
 // shardsOf returns the shards that a close-up must include for the failure of the given nodes to
-// affect it. Every close-up has the busiest shard, and one in each zone.
-func shardsOf(nodes fault.Selector, s *scenario.Settings) (shards []int) {
-	switch topology := s.Cluster.Topology(); nodes.Kind {
-	case fault.AtBusiest, fault.AtZone:
+// affect it as much as it does the whole cluster.
+func shardsOf(nodes fault.Selector, s *scenario.Settings) (required shardRequest) {
+	switch nodes.Kind {
+	case fault.AtBusiest:
+		required.busiest = true
+	case fault.AtZone:
+		required.eachZone = true
 	case fault.AtPrimary, fault.AtReplica:
-		shards = []int{nodes.I}
+		required.shards = []int{nodes.I}
 	default:
-		for shard := range topology.Primaries {
-			shards = append(shards, shard)
+		for shard := range s.Cluster.Primaries {
+			required.shards = append(required.shards, shard)
 		}
 	}
-	return shards
+	return required
 }
 
 // summarizeFailure returns the outcome of t, which withFailure has built, with the course of the

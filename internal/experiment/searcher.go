@@ -85,10 +85,14 @@ type Query struct {
 	Kill     string
 	Fidelity Fidelity
 	Curve    bool // add short runs at other loads or values, for a latency curve
-	Coarse   bool // stop a search at a precision of 8%
+	Coarse   bool // stop a search at a precision of 2.5%, or of 8% if it is Estimated
 	// Snapshot requires that the limits also hold while every node writes a snapshot, if the
 	// scenario has snapshots or AOF rewrites, but no events. MaxCPU and MaxNetwork do not apply then.
 	Snapshot bool
+
+	// isPartial marks an early stage of a search, which does one run for each probe: a close-up,
+	// during a snapshot if the query asks for that.
+	isPartial bool
 }
 
 // DefaultMaxCPU is the customary limit on CPU utilization when sizing a cluster.
@@ -101,10 +105,10 @@ type Fidelity int
 
 const (
 	// Confirmed locates the answer with Estimated runs, and confirms it with runs of about
-	// 300,000 operations.
+	// 70,000 operations for each shard in the sample.
 	Confirmed Fidelity = iota
-	// Estimated uses runs of about 50,000 operations and one seed. The answer is typically
-	// within 5% of the exact one.
+	// Estimated uses runs of about 16,000 operations for each shard in the sample, and one seed. The
+	// answer is typically within 5% of the exact one.
 	Estimated
 	// Exact has no budget: every run is the scenario as written, and failovers are simulated at
 	// the full rate.
@@ -198,9 +202,13 @@ func (s *Searcher) newTrial(q Query, extra ...string) (trial, error) {
 
 // evaluate simulates t and, as long as it passes, the snapshot and the failure that q asks for.
 func (s *Searcher) evaluate(ctx context.Context, q Query, t trial) (*outcome, error) {
-	healthy, err := s.measure(ctx, t, q.Fidelity)
+	hasSnapshot := q.Snapshot && t.strategy.Settings.Node.Forks() && !t.isTimed()
+	if hasSnapshot && q.isPartial {
+		return s.measureSnapshot(ctx, t, q.Fidelity)
+	}
+	healthy, err := s.measure(ctx, q, t)
 	o := healthy
-	if err == nil && o.passed() && q.Snapshot && t.strategy.Settings.Node.Forks() && !t.isTimed() {
+	if err == nil && o.passed() && hasSnapshot {
 		o, err = s.measureSnapshot(ctx, t, q.Fidelity)
 	}
 	if err == nil && o.passed() && q.Kill != "" {
@@ -213,16 +221,21 @@ func (s *Searcher) evaluate(ctx context.Context, q Query, t trial) (*outcome, er
 }
 
 // stages returns the queries that a search answers in turn, each starting from the answer
-// to the previous one. The cheap ones come first, and the last is q.
+// to the previous one. The cheap ones come first, and the last is q. A stage either has a higher
+// fidelity than the previous one, or only adds requirements.
 func (q Query) stages() []Query {
-	first := q
+	estimated := q
 	if q.Fidelity == Confirmed {
-		first.Fidelity = Estimated
+		estimated.Fidelity, estimated.Coarse = Estimated, false
 	}
-	healthy := first
+	healthy := estimated
 	healthy.Kill = ""
-	return slices.CompactFunc([]Query{healthy, first, q}, func(a, b Query) bool {
-		return a.Kill == b.Kill && a.Fidelity == b.Fidelity
+	snapshot := healthy
+	snapshot.isPartial = true
+	first := snapshot
+	first.Snapshot = false
+	return slices.CompactFunc([]Query{first, snapshot, healthy, estimated, q}, func(a, b Query) bool {
+		return a.Kill == b.Kill && a.Fidelity == b.Fidelity && a.Snapshot == b.Snapshot && a.isPartial == b.isPartial
 	})
 }
 

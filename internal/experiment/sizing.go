@@ -108,15 +108,6 @@ const clearMiss = 1.06
 // interrupted.
 func (z *sizing) search(ctx context.Context, t trial) (b *bracket, err error) {
 	stages := z.query.stages()
-	if len(stages) == 1 && z.start == z.From { // If the smallest value passes, there is no need to measure the slots.
-		p, err := z.probe(ctx, z.query, candidate{z.From, 1 / float64(z.From)})
-		if b = new(bracket); err != nil {
-			return b, err
-		} else if p.passed {
-			b.add(p)
-			return b, nil
-		}
-	}
 	keysDependOnSize := slices.ContainsFunc(t.strategy.Settings.Workloads, func(w scenario.Workload) bool { return w.Tags.PerPrimary > 0 })
 	if z.variesPrimaries && z.From < z.To && t.strategy.Settings.Cluster.HasSlots() && !keysDependOnSize {
 		if z.slotWork, err = z.measureSlots(ctx, t); err != nil {
@@ -125,6 +116,10 @@ func (z *sizing) search(ctx context.Context, t trial) (b *bracket, err error) {
 	}
 	var miss *probe // a failure that is not worth repeating with a longer run
 	for i, stage := range stages {
+		if i > 0 && b.low == nil && stage.Fidelity == stages[i-1].Fidelity {
+			miss = nil
+			continue // More requirements cannot help, but a longer run may.
+		}
 		b, err = z.searchStage(ctx, stage, i == 0, miss)
 		if err == nil && i == 0 && b.low == nil && !b.high.isIndivisible() {
 			b, err = z.searchSmaller(ctx, stage, b)
@@ -135,10 +130,11 @@ func (z *sizing) search(ctx context.Context, t trial) (b *bracket, err error) {
 		if err != nil {
 			return b, err
 		}
-		if z.start, miss = cmp.Or(b.low, b.high).value, nil; b.high != nil && b.high.pressure > clearMiss {
+		isStricter := i+1 < len(stages) && stages[i+1].Fidelity == stage.Fidelity
+		if z.start, miss = cmp.Or(b.low, b.high).value, nil; b.high != nil && (b.high.pressure > clearMiss || isStricter) {
 			miss = b.high
 		}
-		if b.low == nil && (miss != nil || b.isStuck()) {
+		if b.low == nil && (b.high.pressure > clearMiss || b.isStuck()) {
 			break // no later stage can pass
 		}
 	}
@@ -149,7 +145,10 @@ func (z *sizing) search(ctx context.Context, t trial) (b *bracket, err error) {
 // larger values than that.
 func (z *sizing) searchStage(ctx context.Context, q Query, first bool, miss *probe) (*bracket, error) {
 	for {
-		b, from := newBracket(q, first), z.From
+		b, from := newBracket(q, false), z.From
+		if first || q.isPartial {
+			b.step = 0.06
+		}
 		if z.tooSmall != nil {
 			from = z.tooSmall.value + 1
 		}
@@ -232,6 +231,9 @@ func (z *sizing) narrow(b *bracket, open []candidate, try func(candidate) (*prob
 		if i = slices.IndexFunc(open, func(c candidate) bool { return c.share <= next }); i < 0 {
 			i = len(open) - 1
 		}
+		if n := len(b.probes); b.low == nil && n > 1 && p.pressure == 0 && b.probes[n-2].pressure == 0 && !p.isNearlyIdle() {
+			i = len(open) - 1 // Nothing says how far the answer is, so see first whether there is one.
+		}
 		for i > 0 && open[i].value > maxStep*p.value { // large clusters are slow to simulate
 			i--
 		}
@@ -243,7 +245,7 @@ func (z *sizing) narrow(b *bracket, open []candidate, try func(candidate) (*prob
 // unlikely to fix: slots have no primary after a failure, or a limit is violated although
 // the cluster is nearly idle.
 func (b *bracket) isStuck() bool {
-	const attempts, nearlyIdle, noticeable = 3, 0.25, 0.95
+	const attempts, noticeable = 3, 0.95
 	if b.low != nil || len(b.probes) < attempts {
 		return false
 	}
@@ -256,9 +258,11 @@ func (b *bracket) isStuck() bool {
 		case p.failsAtAnyLoad():
 			return false
 		}
-		return first == nil || p.measured == nil || p.measured.Value < noticeable*first.Value || maxUtilization(p.strategy) > nearlyIdle
+		return first == nil || p.measured == nil || p.measured.Value < noticeable*first.Value || !p.isNearlyIdle()
 	})
 }
+
+func (o *outcome) isNearlyIdle() bool { return o.strategy != nil && maxUtilization(o.strategy) <= 0.25 }
 
 // probe simulates a candidate.
 func (z *sizing) probe(ctx context.Context, q Query, c candidate) (*probe, error) {

@@ -1,7 +1,6 @@
 package experiment
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -15,16 +14,16 @@ import (
 // The range of a search for the maximum throughput, as multiples of the scenario's load.
 const minLoad, maxLoad = 1.0 / 1024, 1024
 
-// Relative precision of a search with full runs, with short ones, and with [Query.Coarse].
+// Relative precision of a search with full runs and with short ones. [Query.Coarse] selects the next one.
 const fullPrecision, shortPrecision, coarsePrecision = 0.01, 0.025, 0.08
 
 // newBracket returns the bracket for one stage of a search. The first stage may start far
 // from the answer, so it takes larger steps.
 func newBracket(q Query, first bool) *bracket {
 	b := &bracket{precision: fullPrecision}
-	if q.Coarse {
+	if q.Coarse && q.Fidelity == Estimated {
 		b.precision = coarsePrecision
-	} else if q.Fidelity == Estimated {
+	} else if q.Coarse || q.Fidelity == Estimated {
 		b.precision = shortPrecision
 	}
 	if b.step = 0.9 * b.precision; first {
@@ -58,8 +57,13 @@ func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.Strategy
 	var b *bracket
 	stages := q.stages()
 	for i, stage := range stages {
-		b = newBracket(stage, i == 0)
-		if err := s.searchLoad(ctx, stage, t, b, start, i == 0); err != nil {
+		if i > 0 && stage.Fidelity == stages[i-1].Fidelity {
+			b, err = s.tighten(ctx, stage, t, b)
+		} else {
+			b = newBracket(stage, i == 0)
+			err = s.searchLoad(ctx, stage, t, b, start, i == 0)
+		}
+		if err != nil {
 			if i < len(stages)-1 {
 				b = new(bracket) // an earlier stage does not answer the question
 			}
@@ -73,18 +77,9 @@ func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.Strategy
 		return nil, fmt.Errorf("strategy %s: %w", t.strategy.Name, ErrNoOperations)
 	}
 	c := capacityOf(t, b)
-	if b.low != nil && !q.Coarse && cmp.Or(b.low.healthy, b.low.outcome).lacksTotals() {
-		whole, err := s.overview(ctx, t.scaled(b.low.load), Estimated)
-		if err != nil {
-			return partial(ctx, c, err)
-		}
-		if whole.strategy != nil {
-			c.Strategy, c.Cost = withTotals(c.Strategy, whole.strategy), capacityCost(whole.strategy)
-		}
-	}
 	if q.Curve && b.low != nil {
 		loads := curveLoads(b)
-		err = s.extendCurve(ctx, q, c, len(loads), func(i int) (trial, int, error) { return t.probe(loads[i]), 0, nil })
+		err = s.extendCurve(ctx, q, c, len(loads), func(i int) (trial, int, error) { return t.scaled(loads[i]), 0, nil })
 	}
 	return partial(ctx, c, err)
 }
@@ -92,7 +87,7 @@ func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.Strategy
 // searchLoad narrows b around the highest load that passes, starting at the given one.
 func (s *Searcher) searchLoad(ctx context.Context, q Query, t trial, b *bracket, load float64, first bool) error {
 	for {
-		o, err := s.evaluate(ctx, q, t.probe(load))
+		o, err := s.evaluate(ctx, q, t.scaled(load))
 		if err != nil {
 			return err
 		}
@@ -110,6 +105,24 @@ func (s *Searcher) searchLoad(ctx context.Context, q Query, t trial, b *bracket,
 			load = minLoad
 		}
 	}
+}
+
+// tighten returns the bracket for q, given the one for a query with fewer requirements. That one
+// stands if its highest load also passes q.
+func (s *Searcher) tighten(ctx context.Context, q Query, t trial, b *bracket) (*bracket, error) {
+	if b.low == nil {
+		return b, nil
+	}
+	o, err := s.evaluate(ctx, q, t.scaled(b.low.at))
+	if err == nil && (o.passed() || o.idle()) {
+		b.low.outcome = o
+		return b, nil
+	}
+	lower := newBracket(q, true)
+	if err == nil {
+		err = s.searchLoad(ctx, q, t, lower, b.low.at, true)
+	}
+	return lower, err
 }
 
 // idle reports whether the answer would be based on runs that had no operations.

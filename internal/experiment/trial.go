@@ -26,7 +26,6 @@ type trial struct {
 	limits   []scenario.Threshold
 	observed []scenario.Threshold // evaluated too, but do not affect the verdict
 	short    bool                 // the run has been shortened, or covers only some shards
-	origin   *trial               // if not nil, the same trial at another load, whose overview will do
 }
 
 // upperBound returns the threshold "metric op limit", where shown is the limit as text.
@@ -95,13 +94,6 @@ func (t trial) scaled(factor float64) trial {
 	return t
 }
 
-// probe is like scaled, for one of several loads at which only the verdict and the bottleneck matter.
-func (t trial) probe(factor float64) trial {
-	other := t.scaled(factor)
-	other.origin = &t
-	return other
-}
-
 // hasWorkers reports whether any workload is a closed loop.
 func (t *trial) hasWorkers() bool {
 	return slices.ContainsFunc(t.strategy.Settings.Workloads, func(w scenario.Workload) bool { return w.Workers > 0 })
@@ -158,9 +150,9 @@ func (s *Searcher) simulate(ctx context.Context, t trial) (*outcome, error) {
 	case err != nil:
 		return nil, err
 	}
-	const eventsPerNode = 700
+	const eventsPerNode, operationsPerEvent = 500, 16 // The operations include those that a close-up leaves out.
 	s.mu.Lock()
-	s.effort += r.Simulated.Events + uint64(eventsPerNode*t.seeds*len(r.Strategies[0].Nodes))
+	s.effort += r.Simulated.Events + r.Simulated.Operations/operationsPerEvent + uint64(eventsPerNode*t.seeds*len(r.Strategies[0].Nodes))
 	s.mu.Unlock()
 	o.strategy, o.verdict = &r.Strategies[0], result.Pass
 	o.limits, o.observed = r.Thresholds[:len(t.limits)], r.Thresholds[len(t.limits):]
@@ -171,7 +163,11 @@ func (s *Searcher) simulate(ctx context.Context, t trial) (*outcome, error) {
 	}
 	// Overload fails even if every limit holds, and so does a load that lasts only as long as
 	// the burst credit.
-	overloaded := o.strategy.Diagnosis.Has(result.Overloaded) || baselineLoad(o.strategy) > 1
+	if s := &t.strategy.Settings; s.Node.CPULimit > 0 && s.Duration < s.Node.CPUPeriod { // The quota is such a credit.
+		o.sustained = busiestNode(o.strategy).Utilization / s.Node.CPULimit
+	}
+	o.sustained = max(o.sustained, baselineLoad(o.strategy))
+	overloaded := o.strategy.Diagnosis.Has(result.Overloaded) || o.sustained > 1
 	// Requests to a failed node that clients have not noticed only look like overload.
 	unnoticed := t.strategy.Settings.AbandonWarmup && o.verdict == result.Fail && maxUtilization(o.strategy) < 0.9
 	if overloaded && !unnoticed && !o.failsAtAnyLoad() {
@@ -192,6 +188,7 @@ type outcome struct {
 	load             float64            // multiple of the scenario's load
 	seconds          float64            // measured time
 	short            bool               // as in the trial
+	sustained        float64            // load on a node that can burst, as a multiple of what it can sustain
 
 	failure        *result.Failure // set if the trial measured the cluster after a failure
 	duringSnapshot bool            // the trial measured the cluster while its nodes wrote snapshots
@@ -238,7 +235,7 @@ func (o *outcome) pressure() float64 {
 		}
 	}
 	if o.overloaded() {
-		p = max(max(1, p)*o.overloadRatio(), baselineLoad(o.strategy))
+		p = max(max(1, p)*o.overloadRatio(), o.sustained)
 	}
 	if o.passed() != (p <= 1) {
 		return 0
