@@ -163,6 +163,8 @@ type Change struct {
 	Action   string `json:"action"`             // an imperative phrase, such as "remove the {acme} hash tag"
 	Reason   string `json:"reason,omitzero"`    // why it is needed, in full sentences
 	TradeOff string `json:"trade_off,omitzero"` // what it costs besides money, as a clause
+	// IsMitigation reports whether it changes more than the size and the redundancy of the cluster.
+	IsMitigation bool `json:"is_mitigation,omitzero"`
 }
 
 // An OperatingPoint holds the main metrics of a configuration at one load.

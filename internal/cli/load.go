@@ -40,6 +40,15 @@ func readScenario(arg string, opts scenario.Options) (*scenario.Scenario, error)
 	return s, nil
 }
 
+// rereadScenario is like readScenario for the scenario s that arg has already been read as. It does not
+// see what has been written to the file since.
+func rereadScenario(arg string, s *scenario.Scenario, opts scenario.Options) (*scenario.Scenario, error) {
+	if _, ok := builtinFor(arg); ok {
+		return readScenario(arg, opts)
+	}
+	return scenario.Parse(arg, []byte(s.Text), opts)
+}
+
 // load reads the named scenarios and prints all their errors. The returned slice
 // holds nil for each invalid scenario.
 func (m *Main) load(files []string, opts scenario.Options) (loaded []*scenario.Scenario, status exitStatus) {

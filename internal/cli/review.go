@@ -113,7 +113,7 @@ func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {
 		if strategy != "" {
 			o.Strategies = []string{strategy}
 		}
-		return readScenario(file, o)
+		return rereadScenario(file, loaded[0], o)
 	}
 	start := time.Now()
 	if !f.quiet { // A bar would need the number of runs, which depends on what they find.

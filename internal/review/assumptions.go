@@ -140,7 +140,7 @@ func (r *reviewer) effectAt(ctx context.Context, best *candidate, end rangeEnd, 
 // among them. A setting that the scenario leaves out has the value fallback.
 func (r *reviewer) stated(name, fallback string, paths ...string) assumption {
 	a := assumption{Assumption: result.Assumption{Name: name, Basis: result.Stated, Source: "in the scenario"}}
-	measured := len(paths) > 0
+	measured, written := len(paths) > 0, 0
 	var values []string
 	for _, path := range paths {
 		w, ok := r.scenario.Written(r.Strategy, path)
@@ -153,7 +153,12 @@ func (r *reviewer) stated(name, fallback string, paths ...string) assumption {
 		if !slices.Contains(values, w.Value) {
 			values = append(values, w.Value)
 		}
-		measured = measured && w.Basis == result.Measured
+		if measured = measured && w.Basis == result.Measured; ok {
+			written++
+		}
+	}
+	if written > 0 && written < len(paths) {
+		a.Source = "a default for some workloads"
 	}
 	if measured && a.Basis == result.Stated {
 		a.Basis, a.Source = result.Measured, "marked so in the scenario"
@@ -416,6 +421,9 @@ func (r *reviewer) hardware(c *candidate) (all []assumption) {
 		}
 		if node := &c.settings.Node; node.MemoryLimit > 0 && node.Maxmemory > 0 {
 			all[0].Value += ", or " + text.Percent(float64(node.Maxmemory)/float64(node.MemoryLimit)) + " of the pod's memory"
+			if node.MemoryLimit != r.settings.Node.MemoryLimit {
+				all[0].Source = "the same share as today"
+			}
 		}
 	}
 	for _, f := range figures {

@@ -25,6 +25,7 @@ func TestAgainstBruteForce(t *testing.T) {
 	tier.Slow(t)
 	for _, seed := range seeds(t, 11) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
 			q := generate(seed, true)
 			r, err := Run(t.Context(), q.read, q.Options)
 			if err != nil {
@@ -99,7 +100,7 @@ func (b *bruteForce) checkCheaper() {
 	const mostShards = 40
 	limit := math.Inf(1)
 	if b.review.Verdict.MeetsTarget() {
-		if limit = b.review.Proposed.Cost() / 1.1; slices.ContainsFunc(b.review.Proposed.Changes, isMitigation) {
+		if limit = b.review.Proposed.Cost() / 1.1; slices.ContainsFunc(b.review.Proposed.Changes, func(c result.Change) bool { return c.IsMitigation }) {
 			limit *= 1.2
 		}
 	}
@@ -126,11 +127,6 @@ func (b *bruteForce) checkCheaper() {
 			}
 		}
 	}
-}
-
-// isMitigation reports whether c changes more than the size of the cluster.
-func isMitigation(c result.Change) bool {
-	return len(c.Reason) > 12 && c.Reason[:12] == "Without this"
 }
 
 // withMemory adds the least memory that a pod needs to set, and returns the monthly price of a node.

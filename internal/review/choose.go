@@ -93,10 +93,10 @@ func (r *reviewer) compare(a, b *candidate) int {
 }
 
 func maxLoadOf(c *candidate) result.Number {
-	if c.capacity == nil {
+	if c.reach == nil {
 		return 0
 	}
-	return c.capacity.Factor[0]
+	return c.reach.Factor[0]
 }
 
 // monthlyCost returns the cost of a candidate that passes, or 0 if it is unknown.

@@ -81,7 +81,7 @@ func (r *reviewer) addCapacity(out *result.Configuration, c *result.StrategyCapa
 		out.MaxThroughput = out.MaxLoad * r.normal.Strategy.Offered
 	}
 	if c.Limit.Strategy != nil {
-		out.Bottleneck = r.bottleneck(c)
+		out.Bottleneck = r.bottleneck(c, "At the maximum throughput")
 	}
 }
 
@@ -185,7 +185,7 @@ func (r *reviewer) mitigationReason(base *candidate) string {
 	case base.passes():
 		intro = fmt.Sprintf("Without this, it takes %d shards to meet the target.", base.shards)
 	}
-	return intro + " " + r.bottleneck(base.capacity)
+	return intro + " " + r.bottleneck(base.reach, "At the maximum throughput of "+text.Plural(r.inProportion(base.plan).shards, "shard"))
 }
 
 // rejection says why c is ruled out. It returns "" if c meets the target and is not known to
@@ -223,8 +223,8 @@ func (r *reviewer) bestAttempt(c *candidate) string {
 	return fmt.Sprintf("The best result was with %s. %s", text.Plural(c.shards, "shard"), r.explain(c.limit))
 }
 
-// bottleneck describes what limits the maximum throughput.
-func (r *reviewer) bottleneck(c *result.StrategyCapacity) string {
+// bottleneck describes what limits the maximum throughput, which the phrase at names.
+func (r *reviewer) bottleneck(c *result.StrategyCapacity, at string) string {
 	if c.NoLoadPasses() || c.Limit.Strategy == nil || !hasBottleneck(c.Limit.Strategy) {
 		return r.explain(c.Limit)
 	}
@@ -234,7 +234,7 @@ func (r *reviewer) bottleneck(c *result.StrategyCapacity) string {
 			intro = fmt.Sprintf("The bottleneck is the job queue in workload %s, because one primary serves all of a queue. ", w.Name)
 		}
 	}
-	return intro + "At the maximum throughput, " + text.Uncapitalize(cause(c)) + "."
+	return intro + at + ", " + text.Uncapitalize(cause(c)) + "."
 }
 
 // cause is like [reports.ExplainLimit], but does not say when burst credits run out. A node

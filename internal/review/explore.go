@@ -20,7 +20,7 @@ const (
 	noticeable     = 1.1 // smallest factor that counts as an improvement
 
 	// The options are sized in a few rounds, so that each round can skip those that cannot beat the last.
-	optionRounds, optionsPerRound = 3, 4
+	optionRounds, optionsPerRound = 4, 3
 	// maxPodMemory is the memory limit of the largest pod to consider, unless today's is larger.
 	// Forks and full syncs take longer with more.
 	maxPodMemory = 32 * gib
@@ -53,26 +53,36 @@ type option struct {
 // the cheapest-looking ones until no other could be cheaper than the best so far.
 func (r *reviewer) sizeOptions(ctx context.Context) error {
 	base := slices.MinFunc(r.candidates, r.compare)
-	open := r.options(base)
+	var tried []plan
 	for round := range optionRounds {
-		limit := 0.0
-		if best := slices.MinFunc(r.candidates, r.compare); best.passes() && !best.fragile() {
+		best, limit := slices.MinFunc(r.candidates, r.compare), 0.0
+		if round > 0 && (!best.passes() || best.fragile()) {
+			break
+		}
+		open := slices.DeleteFunc(r.options(base, best), func(o option) bool {
+			return slices.ContainsFunc(tried, func(p plan) bool {
+				return p.nodeType == o.nodeType && p.cores == o.cores && p.replicas == o.replicas
+			})
+		})
+		if best.passes() && !best.fragile() {
 			limit = nodeCost(best.settings, best.shards)
 			open = slices.DeleteFunc(open, func(o option) bool { return o.cost >= limit })
-		} else if round > 0 {
-			break
 		}
 		if len(open) == 0 || round > 0 && !r.canAfford(optionBudget) {
 			break
 		}
-		var plans []plan
-		for ; len(open) > 0 && len(plans) < optionsPerRound; open = open[1:] {
-			p := open[0].plan
-			if limit > 0 {
-				p.maxShards = p.shards + int(min(maxShards, (limit-open[0].cost)/open[0].perShard))
-			}
-			plans = append(plans, p)
+		// The option that looks cheapest often fails. One on a proven machine sets a limit for the rest.
+		if i := slices.IndexFunc(open, func(o option) bool { return o.nodeType == base.nodeType && o.cores == r.coresOf(base) }); round == 0 && i > 0 && limit > 0 {
+			open = []option{open[0], open[i]}
 		}
+		var plans []plan
+		for _, o := range open[:min(len(open), optionsPerRound)] {
+			if limit > 0 {
+				o.maxShards = o.shards + int(min(maxShards, (limit-o.cost)/o.perShard))
+			}
+			plans = append(plans, o.plan)
+		}
+		tried = append(tried, plans...)
 		if err := r.sizeAll(ctx, plans); err != nil {
 			return err
 		}
@@ -201,6 +211,14 @@ func (r *reviewer) podCores() []float64 {
 	return slices.Compact(cores)
 }
 
+// coresOf returns the CPU limit of c as [reviewer.machines] would list it.
+func (r *reviewer) coresOf(c *candidate) float64 {
+	if r.podCores() == nil {
+		return 0
+	}
+	return c.settings.Node.CPULimit
+}
+
 // machines returns the machines that could replace today's. If today's has a price, so do all of them.
 func (r *reviewer) machines() (all []machine) {
 	for _, cores := range r.podCores() {
@@ -239,7 +257,8 @@ func (r *reviewer) speed(s *scenario.Settings) float64 {
 
 // options returns the plan of base on every machine, with today's replicas and with the fewest that
 // survive a failure. The cheapest come first or, if base misses the target, the fastest machine does.
-func (r *reviewer) options(base *candidate) (all []option) {
+// Their sizes are estimated from best, which has the same mitigations.
+func (r *reviewer) options(base, best *candidate) (all []option) {
 	machines, replicas := r.machines(), []int{0}
 	fewest := 1 + r.settings.Node.MinReplicasToWrite
 	for _, w := range r.settings.Workloads {
@@ -258,7 +277,7 @@ func (r *reviewer) options(base *candidate) (all []option) {
 		for _, n := range replicas {
 			p := base.plan
 			p.machine, p.replicas, p.mayShrink, p.minShards = m, n, true, 0
-			if o, ok := r.estimate(base, p); ok && (m.nodeType == "" || r.settings.Billing.Node.Known() || !base.passes()) {
+			if o, ok := r.estimate(best, p); ok && (m.nodeType == "" || r.settings.Billing.Node.Known() || !base.passes()) {
 				all = append(all, o)
 			}
 		}
@@ -308,6 +327,9 @@ func (r *reviewer) estimate(base *candidate, p plan) (option, bool) {
 	}
 	const optimism = 0.95
 	p.shards = int(math.Ceil(optimism * max(need, memory)))
+	if base.passes() && sizedBy(base) == result.ByCPU && r.speed(to) <= r.speed(from) && to.Cluster.Replicas.Max() <= from.Cluster.Replicas.Max() {
+		p.shards = max(p.shards, base.shards) // An uneven load takes at least as many of them.
+	}
 	if !isSharded(&to.Cluster) {
 		return option{p, nodeCost(to, 1), nodeCost(to, 1)}, p.shards <= 1
 	}

@@ -25,12 +25,12 @@ func (r *reviewer) mitigate(ctx context.Context, base *candidate) (all []*candid
 			(round > 0 || base.passes()) && !r.canAfford(bottleneckBudget) {
 			break
 		}
-		if base.capacity == nil {
-			if err = r.maxThroughput(ctx, base); err != nil {
+		if base.reach == nil {
+			if err = r.findReach(ctx, base); err != nil {
 				return nil, err
 			}
 		}
-		saturated := base.capacity.Limit.Strategy
+		saturated := base.reach.Limit.Strategy
 		if saturated == nil || base.passes() && hotSpot(saturated) == nil {
 			break
 		}
@@ -46,7 +46,7 @@ func (r *reviewer) mitigate(ctx context.Context, base *candidate) (all []*candid
 			p.shards = r.today.shards
 			c, err := r.size(ctx, p, experiment.Estimated)
 			if err == nil && !c.passes() {
-				err = r.maxThroughput(ctx, c)
+				err = r.findReach(ctx, c)
 			}
 			if err != nil {
 				return nil, err
@@ -55,7 +55,7 @@ func (r *reviewer) mitigate(ctx context.Context, base *candidate) (all []*candid
 			if c.passes() && !r.weakensConsistency(c) && r.compare(c, base) < 0 {
 				return all, nil // the plans are in order of their scores, so look no further
 			}
-			if !c.passes() && c.capacity.Factor[0] > noticeable*cmp.Or(next, base).capacity.Factor[0] {
+			if !c.passes() && c.reach.Factor[0] > noticeable*cmp.Or(next, base).reach.Factor[0] {
 				next = c
 			}
 		}
@@ -86,10 +86,12 @@ func isLopsided(nodes []result.Node) bool {
 func (r *reviewer) relieve(ctx context.Context, base *candidate) ([]plan, error) {
 	const beyondLimit = 1.25
 	load := r.Load
-	if !base.capacity.NoLoadPasses() {
-		load = beyondLimit * float64(base.capacity.Factor[0])
+	if !base.reach.NoLoadPasses() {
+		load = beyondLimit * float64(base.reach.Factor[0])
 	}
-	return r.search(base, r.mitigationReason(base), false, bottleneckBudget, load, func(set []string) (*result.Strategy, error) {
+	reduced := *base
+	reduced.plan = r.inProportion(base.plan)
+	return r.search(&reduced, r.mitigationReason(base), false, bottleneckBudget, load, func(set []string) (*result.Strategy, error) {
 		check, err := r.searcher.Check(ctx, experiment.Query{Strategy: r.Strategy, Set: set, Load: load, Fidelity: experiment.Estimated})
 		if err != nil {
 			return nil, err
@@ -175,7 +177,7 @@ func (c *candidate) canUse(p advice.Proposal) bool {
 
 // mitigationStep converts a proposal to a step. The review chooses the number of shards itself.
 func mitigationStep(p advice.Proposal, reason string) step {
-	s := step{name: p.Name, Change: result.Change{Action: p.Description, Reason: reason, TradeOff: p.TradeOff}}
+	s := step{name: p.Name, Change: result.Change{Action: p.Description, Reason: reason, TradeOff: p.TradeOff, IsMitigation: true}}
 	if p.Risk != "" {
 		s.TradeOff = strings.TrimPrefix(s.TradeOff+"; "+p.Risk, "; ")
 	}

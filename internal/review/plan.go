@@ -206,7 +206,8 @@ type candidate struct {
 	peak  *experiment.Check    // nil if the plan misses the target
 	limit result.CapacityLimit // why it misses the target or, if it does not, why one shard fewer would
 
-	capacity  *result.StrategyCapacity // its maximum throughput; nil unless findLimit has finished
+	capacity  *result.StrategyCapacity // its maximum throughput; nil until it is known
+	reach     *result.StrategyCapacity // a coarse one, with [reviewer.inProportion]; nil unless findReach has finished
 	confirmed bool                     // peak is from a longer run, and the failures have been tested
 	failures  []result.FailureTest
 
@@ -319,23 +320,34 @@ func (r *reviewer) tooSlowWhenIdle() bool {
 // isLatency reports whether l is a latency objective that a run missed.
 func isLatency(l result.CapacityLimit) bool { return l.Measured != nil && l.Measured.Unit == "us" }
 
-// findLimit finds the highest load at which c, with the given overrides, meets the SLO without
-// headroom. The search starts at the given load. A limit that the document shows is more precise,
-// and has a latency curve.
-func (r *reviewer) findLimit(ctx context.Context, c *candidate, set []string, start float64, isShown bool) error {
-	q := experiment.Query{Strategy: r.Strategy, Set: set, Load: start, Fidelity: experiment.Estimated, Curve: isShown, Coarse: !isShown}
-	found, err := r.searcher.MaxThroughput(ctx, q)
-	if err == nil {
-		c.capacity = found
+// findLimit returns the highest load at which the cluster with the given overrides meets the SLO
+// without headroom, or nil with an error. The search starts at the given load.
+func (r *reviewer) findLimit(ctx context.Context, set []string, start float64, f experiment.Fidelity) (*result.StrategyCapacity, error) {
+	isFinal := f == experiment.Confirmed
+	found, err := r.searcher.MaxThroughput(ctx, experiment.Query{Strategy: r.Strategy, Set: set, Load: start, Fidelity: f, Curve: isFinal, Coarse: isFinal})
+	if err != nil {
+		return nil, err
 	}
-	return err
+	return found, nil
 }
 
-// maxThroughput is like findLimit for a candidate that mitigations build on.
-func (r *reviewer) maxThroughput(ctx context.Context, c *candidate) error {
-	if r.tooSlowWhenIdle() || slices.Equal(c.set, r.noEvents) {
-		c.capacity = r.today.capacity
-		return nil
+// inProportion returns p with no more shards than today's, grown with the load. Whatever makes a
+// plan need more than that also shows at that size, which is faster to simulate.
+func (r *reviewer) inProportion(p plan) plan {
+	p.shards = min(p.shards, max(quorum, int(math.Ceil(float64(r.today.shards)*max(1, r.Load)))))
+	return p
+}
+
+// findReach finds the load up to which c gets, and the bottleneck that mitigations must remove there.
+func (r *reviewer) findReach(ctx context.Context, c *candidate) error {
+	applied, err := r.resolve(r.inProportion(c.plan))
+	if err != nil || r.tooSlowWhenIdle() || slices.Equal(applied.set, r.noEvents) {
+		c.reach = r.today.capacity
+		return err
 	}
-	return r.findLimit(ctx, c, c.set, r.Load, false)
+	found, err := r.searcher.MaxThroughput(ctx, experiment.Query{Strategy: r.Strategy, Set: applied.set, Load: r.Load, Fidelity: experiment.Estimated, Coarse: true})
+	if err == nil {
+		c.reach = found
+	}
+	return err
 }

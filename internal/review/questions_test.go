@@ -79,7 +79,9 @@ func generate(seed uint64, small bool) *question {
 		g.shards, g.speed = 5+g.IntN(8), 0.15
 		g.add("", "duration = '6s'\nwarmup = '500ms'\ncluster.node_timeout = '1s'")
 	}
-	g.rate = g.speed * float64(g.shards) * g.between(5e3, 70e3)
+	if g.rate = g.speed * float64(g.shards) * g.between(5e3, 70e3); small {
+		g.rate = min(g.rate, 80e3/g.Load)
+	}
 	g.add(fmt.Sprintf("%d shards at %.0fk ops/s", g.shards, g.rate/1e3), `cluster.primaries = %d
 cluster.replicas = %d
 cluster.zones = 3

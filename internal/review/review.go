@@ -228,7 +228,10 @@ func (r *reviewer) measureToday(ctx context.Context) error {
 	err := inParallel(
 		func() (err error) { r.normal, err = r.searcher.Check(ctx, normal); return err },
 		func() (err error) { r.peak, err = r.searcher.Check(ctx, peak); return err },
-		func() error { return r.findLimit(ctx, r.today, r.noEvents, 1, true) })
+		func() (err error) {
+			r.today.capacity, err = r.findLimit(ctx, r.noEvents, 1, experiment.Estimated)
+			return err
+		})
 	if err != nil {
 		return err
 	}
@@ -242,23 +245,25 @@ func (r *reviewer) measureToday(ctx context.Context) error {
 	return nil
 }
 
-// examine finds the limits of the best candidate, and the way to get there.
+// examine finds the limits of today's cluster and of the best candidate, and the way to get there.
 func (r *reviewer) examine(ctx context.Context) error {
 	best, resize := r.best, r.searcher.Effort() < assumptionBudget
-	return inParallel(
-		func() (err error) { r.assumed, err = r.assumptions(ctx, best, resize); return err },
-		func() (err error) { r.resharding, err = r.estimateResharding(ctx, best); return err },
-		func() error {
-			switch {
-			case !best.passes():
-			case slices.Equal(best.set, r.noEvents):
-				best.capacity = r.today.capacity
-			default:
+	var today *result.StrategyCapacity
+	err := inParallel(
+		func() (err error) { today, err = r.findLimit(ctx, r.noEvents, 1, experiment.Confirmed); return err },
+		func() (err error) {
+			if best.passes() && !slices.Equal(best.set, r.noEvents) {
 				used := usageOf(best.peak.Strategy)
-				return r.findLimit(ctx, best, best.set, r.Load/max(0.1, used.CPU, used.Network), true)
+				best.capacity, err = r.findLimit(ctx, best.set, r.Load/max(0.1, used.CPU, used.Network), experiment.Confirmed)
 			}
-			return nil
-		})
+			return err
+		},
+		func() (err error) { r.assumed, err = r.assumptions(ctx, best, resize); return err },
+		func() (err error) { r.resharding, err = r.estimateResharding(ctx, best); return err })
+	if r.today.capacity = cmp.Or(today, r.today.capacity); best.passes() && slices.Equal(best.set, r.noEvents) {
+		best.capacity = r.today.capacity
+	}
+	return err
 }
 
 // report returns what the stages have found.

@@ -145,7 +145,11 @@ func (v review) drawPeak(f *figure, p panel) {
 func drawLimit(f *figure, p panel, value float64, name string) {
 	y := p.at(0, value).y
 	f.line(pen{red, 1.25, true}, point{p.left, y}, point{p.right, y})
-	f.tryText(name, tickStyle.withColor(red), point{p.left + 4, y - 8}, alignLeft)
+	for x := p.left + 4; x < p.right; x += 40 {
+		if f.tryText(name, tickStyle.withColor(red), point{x, y - 8}, alignLeft) {
+			return
+		}
+	}
 }
 
 // loadCurves returns a metric by offered load for the compared configurations.
@@ -172,10 +176,16 @@ func (v review) drawLoadCurves(f *figure, curves []curve, y axis) panel {
 	for _, c := range curves {
 		c.draw(f, p)
 		points := c.positions(p)
-		for _, at := range points {
-			f.obstacles = append(f.obstacles, box{at.x - 3, at.y - 3, at.x + 3, at.y + 3})
+		for i := range len(points) - 1 { // Keep the labels off the lines.
+			from, to := points[i], points[i+1]
+			for n, step := math.Ceil(math.Hypot(to.x-from.x, to.y-from.y)/4), 0.0; step <= n && n > 0; step++ {
+				at := point{from.x + (to.x-from.x)*step/n, from.y + (to.y-from.y)*step/n}
+				f.obstacles = append(f.obstacles, box{at.x - 2, at.y - 2, at.x + 2, at.y + 2})
+			}
 		}
-		labelPoint(f, c.name, noteStyle.withBold(true).withColor(c.color), points[len(points)-1])
+	}
+	for _, c := range curves {
+		labelPoint(f, c.name, noteStyle.withBold(true).withColor(c.color), c.positions(p)[len(c.points)-1])
 	}
 	return p
 }
@@ -240,7 +250,7 @@ func (v review) failuresChart() *Chart {
 	if slices.ContainsFunc(tests, func(t result.FailureTest) bool { return !t.Outcome.Recovers }) {
 		title = "The cluster does not recover from every failure"
 	}
-	chart := newChart("failures", title, "Throughput in ops/s at the peak load. Failed requests are stacked on top in red.")
+	chart := newChart("failures", title, "Throughput in ops/s at the peak load. Requests that fail or hang are stacked on top in red.")
 	f := chart.figure
 	const tickWidth, gap = 40, 20
 	width, top := (marginRight-marginLeft+gap)/float64(len(tests)), f.height+34

@@ -297,7 +297,7 @@ func (v *review) failures() section {
 		return "after " + seconds(f.Recovery)
 	})
 	add("Longest outage of a shard", text.Unknown, afterRecovery(func(f *result.Failure) string { return seconds(f.Outage) }))
-	add("Failed requests", text.Unknown, func(f *result.Failure) string { return approximately(f.FailedRequests) })
+	add("Requests that fail or hang", text.Unknown, func(f *result.Failure) string { return approximately(f.FailedRequests) })
 	add("Acknowledged writes lost", text.Unknown, func(f *result.Failure) string { return lostWrites(f, c.Peak.Writes) })
 	add("CPU afterward, busiest node", text.Unknown, func(f *result.Failure) string { return text.Percent(f.CPU) })
 	add("P99 latency afterward", text.Unknown, afterRecovery(func(f *result.Failure) string { return orUnknown(f.P99, text.Micros.Short) }))
