@@ -163,7 +163,7 @@ func workRate(s *scenario.Settings, w *scenario.Workload) float64 {
 
 // workRate returns the work per simulated second if the given share of the traffic is simulated.
 func (t *trial) workRate(share float64) (sum float64) {
-	const leastShare = 0.01 // below this, generating the operations that are left out takes most of the time
+	const leastShare = 0.02 // below this, generating the operations that are left out takes most of the time
 	s := &t.strategy.Settings
 	for i := range s.Workloads {
 		if w := &s.Workloads[i]; broadcasts(w) {

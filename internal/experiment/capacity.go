@@ -174,7 +174,7 @@ func capacityOf(t trial, b *bracket) *result.StrategyCapacity {
 func (s *Searcher) extendCurve(ctx context.Context, q Query, c *result.StrategyCapacity, n int,
 	next func(i int) (trial, int, error)) error {
 
-	q.Fidelity, q.isPartial = Estimated, !q.Snapshot
+	q.Fidelity, q.skipsOverview = Estimated, true
 	points := make([][]result.LoadPoint, n)
 	err := inParallel(n, func(i int) error {
 		t, value, err := next(i)

@@ -61,18 +61,24 @@ func withExactRates(s result.Strategy, all []scenario.Workload) *result.Strategy
 
 // measureInParts judges t by a close-up and, unless q or the close-up makes that unnecessary, an overview.
 func (s *Searcher) measureInParts(ctx context.Context, q Query, t trial) (*outcome, error) {
-	var whole *result.Strategy
-	var required shardRequest
-	if !q.isPartial && t.canSampleShards() {
-		overview, err := s.overview(ctx, t, q.Fidelity)
-		if err != nil || overview.strategy == nil || t.couplesShards() && overview.failsBetweenShards() {
-			return overview, err
-		}
-		whole, required.outlier = overview.strategy, overview
-	}
-	sample, err := s.sampleShards(ctx, t, required)
+	sample, err := s.sampleShards(ctx, t, shardRequest{})
 	if err != nil {
 		return nil, err
+	}
+	var whole *result.Strategy
+	if !q.skipsOverview && sample.weights != nil {
+		overview, err := s.overview(ctx, t, q.Fidelity)
+		if err != nil {
+			return nil, err
+		} else if overview.strategy == nil || t.couplesShards() && overview.failsBetweenShards() {
+			decisive := *overview
+			decisive.isOverview = true
+			return &decisive, nil
+		}
+		whole = overview.strategy
+		if sample, err = s.sampleShards(ctx, t, shardRequest{shards: t.outliers(overview, sample.busiest)}); err != nil {
+			return nil, err
+		}
 	}
 	o, err := s.run(ctx, t.closeUp(sample, q.Fidelity, t.horizon()))
 	if err != nil || o.strategy == nil || sample.weights == nil {
@@ -128,11 +134,10 @@ func (s *Searcher) overview(ctx context.Context, t trial, f Fidelity) (*outcome,
 }
 
 // canSampleShards reports whether a shard gets the same requests if the others get none. It does
-// not if they pass through a cache or a proxy, or if each waits for the previous one. A cluster
-// of a few shards needs no sample.
+// not if they pass through a cache or a proxy, or if each waits for the previous one.
 func (t *trial) canSampleShards() bool {
 	s := &t.strategy.Settings
-	return s.Cluster.HasSlots() && s.Cluster.Primaries > budgetedShards && s.Cluster.Machines == 0 && s.Proxy.Pods == 0 &&
+	return s.Cluster.HasSlots() && s.Cluster.Primaries > 1 && s.Cluster.Machines == 0 && s.Proxy.Pods == 0 &&
 		!t.hasCache() && !t.isTimed() &&
 		!t.anyWorkload(func(w *scenario.Workload) bool {
 			return isClosedLoop(w) || w.Recording != nil || w.FlushInterval > 0 || w.FlushCount > 0 || w.QueueRate > 0
@@ -190,15 +195,14 @@ func (t trial) closeUp(sample shardSample, f Fidelity, horizon time.Duration) tr
 // A shardRequest says which shards a close-up must have, apart from those that it always has.
 type shardRequest struct {
 	shards   []int
-	busiest  bool     // the busiest shard must not stand for others
-	eachZone bool     // a shard must not stand for those in other zones
-	outlier  *outcome // if not nil, an overview whose busiest node may be in yet another shard
+	busiest  bool // the busiest shard must not stand for others
+	eachZone bool // a shard must not stand for those in other zones
 }
 
 // sampleShards chooses the shards for a close-up: the busiest, the home of each concentrated
 // workload, and typical ones for the rest. If the load is even, the busiest is typical too.
 func (s *Searcher) sampleShards(ctx context.Context, t trial, required shardRequest) (shardSample, error) {
-	const maxZones, even = 3, 1.08
+	const maxZones, even, maxShare = 3, 1.08, 0.7
 	all, c := shardSample{share: 1}, &t.strategy.Settings.Cluster
 	if !t.canSampleShards() {
 		return all, nil
@@ -217,7 +221,7 @@ func (s *Searcher) sampleShards(ctx context.Context, t trial, required shardRequ
 	if required.busiest || float64(work[sample.busiest])*float64(c.Primaries) > even*float64(total) {
 		homes = append(homes, sample.busiest)
 	}
-	for _, shard := range slices.Concat(required.shards, homes, t.outliers(required.outlier, sample.busiest)) {
+	for _, shard := range slices.Concat(required.shards, homes) {
 		sample.weights[shard] = 1
 	}
 	zones := 1
@@ -232,18 +236,15 @@ func (s *Searcher) sampleShards(ctx context.Context, t trial, required shardRequ
 			sample.share += max(float64(work[shard])/float64(total), 1/float64(c.Primaries))
 		}
 	}
-	if sample.share >= 1 {
+	if sample.share > maxShare { // It would save less than an overview takes.
 		return all, nil
 	}
 	return sample, nil
 }
 
 // outliers returns the shard of the busiest node in an overview, if that is clearly busier than the
-// shard with the most work, as when bandwidth matters more than CPU. The overview may be nil.
+// shard with the most work, as when bandwidth matters more than CPU.
 func (t *trial) outliers(overview *outcome, busiest int) []int {
-	if overview == nil {
-		return nil
-	}
 	topology := t.strategy.Settings.Cluster.Topology()
 	use := make([]float64, topology.Primaries)
 	for i, n := range overview.strategy.Nodes {

@@ -117,7 +117,7 @@ func (s *Searcher) measureFailure(ctx context.Context, q Query, t trial) (o *out
 // has had the given time to recover.
 func (s *Searcher) withFailure(ctx context.Context, q Query, t trial, wait time.Duration) (trial, error) {
 	// Each process must send often enough to notice a new primary soon.
-	const perProcess, least, most = 400, 50e3, 200e3
+	const perProcess, least, most = 200, 30e3, 80e3
 	healthy := &t.strategy.Settings
 	thinWork := min(max(float64(perProcess*healthy.Client.Processes), least), most) / wait.Seconds()
 	nodes, _ := scenario.ParseSelector(q.Kill) // validated by checkKill
@@ -143,7 +143,7 @@ func (s *Searcher) withFailure(ctx context.Context, q Query, t trial, wait time.
 
 // maxGossipingNodes is the size of the largest cluster whose failover is simulated with all of
 // its nodes. The traffic on the cluster bus grows with the square of their number.
-const maxGossipingNodes = 100
+const maxGossipingNodes = 60
 
 // gossipingShards returns the number of shards that a failover of c is simulated with, which is at
 // least the given number in each zone.
@@ -273,8 +273,8 @@ func (t *trial) summarizeFailure(o outcome, nodes string) *outcome {
 		!s.Diagnosis.Has(result.Overloaded) && s.Latency.P99.Mean < float64(stallTime.Microseconds())
 	if f.Recovers {
 		f.Recovery = recovered - f.At
-	} else if o.passed() {
-		o.verdict, o.failedLimit = result.Fail, errorLimit.Condition
+	} else if o.passed() || o.overloaded() && maxUtilization(s) < nearlySaturated { // Requests that hang only look like overload.
+		o.verdict, o.failedLimit, o.measured = result.Fail, errorLimit.Condition, nil
 	}
 	if f.Survives = o.passed(); !f.Survives {
 		f.Limit = o.limit()

@@ -382,7 +382,7 @@ func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl 
 		Sentinel: s.Cluster.SentinelConfig,
 		Placement: fault.Placement{Machines: s.Cluster.Machines, Zones: s.Cluster.Zones, Cores: s.Cluster.Cores,
 			Overrides: s.Cluster.Placement},
-		Keys: p.keys, Scripts: p.scripts(), ShardWeights: s.Sampling.ShardWeights,
+		Keys: p.keys, Scripts: p.scripts(), ShardWeights: s.Sampling.ShardWeights, AbandonWarmup: s.AbandonWarmup,
 	}
 	c.Keys.Missing, c.Keys.ExpireAt = p.missingKeys(seed), p.expireAt(seed)
 	c.Cuts = append(measurement.BucketBoundaries(&c, p.quantities), cuts...)
@@ -403,11 +403,7 @@ func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl 
 	if p.outside != nil {
 		p.outside.Configure(&c)
 	}
-	cl = cluster.New(c)
-	for _, r := range cl.Recorders {
-		r.AbandonWarmup = s.AbandonWarmup
-	}
-	return cl, workloadOf
+	return cluster.New(c), workloadOf
 }
 
 // topics returns the channels that have subscribers or are tested against patterns.

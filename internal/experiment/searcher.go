@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"runtime"
 	"slices"
 	"sync"
@@ -80,19 +81,23 @@ type Query struct {
 	MaxCPU float64
 	// MaxNetwork is like MaxCPU for the share of a node's baseline bandwidth that it uses.
 	MaxNetwork float64
+	// MaxMemory is like MaxCPU for the share of maxmemory that the keys of a primary need, even if
+	// they could be evicted. It may exceed 1.
+	MaxMemory float64
 	// Kill, if not empty, selects nodes whose loss the cluster must survive, such as
 	// [BusiestPrimary] or [FirstZone]. See [Searcher.CheckFailure].
-	Kill     string
-	Fidelity Fidelity
-	Curve    bool // add short runs at other loads or values, for a latency curve
-	Coarse   bool // stop a search at a precision of 2.5%, or of 8% if it is Estimated
+	Kill      string
+	Fidelity  Fidelity
+	Curve     bool // add short runs at other loads or values, for a latency curve
+	Coarse    bool // stop a search at a precision of 2.5%, or of 8% if it is Estimated
+	SkipCosts bool // leave out the totals of the whole cluster, such as its cost, which take another run
 	// Snapshot requires that the limits also hold while every node writes a snapshot, if the
 	// scenario has snapshots or AOF rewrites, but no events. MaxCPU and MaxNetwork do not apply then.
 	Snapshot bool
 
-	// isPartial marks an early stage of a search, which does one run for each probe: a close-up,
-	// during a snapshot if the query asks for that.
-	isPartial bool
+	// The early stages of a search do one run for each probe.
+	skipsOverview bool // judge by a close-up alone
+	onlySnapshot  bool // assume that the cluster passes between snapshots
 }
 
 // DefaultMaxCPU is the customary limit on CPU utilization when sizing a cluster.
@@ -150,7 +155,7 @@ func (s *Searcher) Check(ctx context.Context, q Query) (*Check, error) {
 	if err != nil {
 		return nil, err
 	}
-	q.Kill = ""
+	q.Kill, q.skipsOverview = "", q.SkipCosts && !t.couplesShards()
 	o, err := s.evaluate(ctx, q, t)
 	if err != nil {
 		return nil, err
@@ -192,6 +197,9 @@ func (s *Searcher) newTrial(q Query, extra ...string) (trial, error) {
 		}
 		t.limits = append(t.limits, upperBound(metric, "<=", q.MaxNetwork, fmt.Sprint(q.MaxNetwork)))
 	}
+	if q.MaxMemory > 0 && t.strategy.Settings.Node.Maxmemory > 0 { // A lack of memory is reported before its effects.
+		t.limits = slices.Insert(t.limits, 0, upperBound(memoryLimit.Quantity.Metric, "<=", q.MaxMemory, fmt.Sprintf("%.4g%%", 100*q.MaxMemory)))
+	}
 	for _, th := range own.Thresholds {
 		if th.Strategy == t.strategy.Name && th.IsLimit() && !hasWindow(th) {
 			t.observed = append(t.observed, th)
@@ -203,7 +211,7 @@ func (s *Searcher) newTrial(q Query, extra ...string) (trial, error) {
 // evaluate simulates t and, as long as it passes, the snapshot and the failure that q asks for.
 func (s *Searcher) evaluate(ctx context.Context, q Query, t trial) (*outcome, error) {
 	hasSnapshot := q.Snapshot && t.strategy.Settings.Node.Forks() && !t.isTimed()
-	if hasSnapshot && q.isPartial {
+	if hasSnapshot && q.onlySnapshot {
 		return s.measureSnapshot(ctx, t, q.Fidelity)
 	}
 	healthy, err := s.measure(ctx, q, t)
@@ -220,23 +228,38 @@ func (s *Searcher) evaluate(ctx context.Context, q Query, t trial) (*outcome, er
 	return o, err
 }
 
-// stages returns the queries that a search answers in turn, each starting from the answer
-// to the previous one. The cheap ones come first, and the last is q. A stage either has a higher
-// fidelity than the previous one, or only adds requirements.
-func (q Query) stages() []Query {
-	estimated := q
+// stages returns the queries that a search on t answers in turn, each starting from the answer to
+// the previous one. The cheap ones come first. A stage either has a higher fidelity than the
+// previous one, or only adds requirements.
+func (q Query) stages(t *trial) []Query {
+	confirmed := q
+	confirmed.skipsOverview = true
+	estimated := confirmed
 	if q.Fidelity == Confirmed {
 		estimated.Fidelity, estimated.Coarse = Estimated, false
 	}
+	estimated.skipsOverview = !t.couplesShards()
 	healthy := estimated
 	healthy.Kill = ""
 	snapshot := healthy
-	snapshot.isPartial = true
+	snapshot.skipsOverview, snapshot.onlySnapshot = true, q.Snapshot
 	first := snapshot
-	first.Snapshot = false
-	return slices.CompactFunc([]Query{first, snapshot, healthy, estimated, q}, func(a, b Query) bool {
-		return a.Kill == b.Kill && a.Fidelity == b.Fidelity && a.Snapshot == b.Snapshot && a.isPartial == b.isPartial
-	})
+	first.Snapshot, first.onlySnapshot = false, false
+	all := []Query{first, snapshot, healthy, estimated}
+	if q.Fidelity == Confirmed {
+		all = append(all, confirmed)
+	}
+	if !q.SkipCosts {
+		all = append(all, q)
+	}
+	return slices.CompactFunc(all, func(a, b Query) bool { return reflect.DeepEqual(a, b) })
+}
+
+// after returns the stage q, given the bracket of the previous stage, which may be nil. If that
+// found the limit between the shards, q cannot do without overviews.
+func (q Query) after(b *bracket) Query {
+	q.skipsOverview = q.skipsOverview && (b == nil || b.high == nil || !b.high.isOverview)
+	return q
 }
 
 // inParallel calls f for each index below n and returns the error with the lowest index.

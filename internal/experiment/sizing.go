@@ -107,7 +107,7 @@ const clearMiss = 1.06
 // search returns the bracket of the last stage. It is empty if an earlier stage was
 // interrupted.
 func (z *sizing) search(ctx context.Context, t trial) (b *bracket, err error) {
-	stages := z.query.stages()
+	stages := z.query.stages(&t)
 	keysDependOnSize := slices.ContainsFunc(t.strategy.Settings.Workloads, func(w scenario.Workload) bool { return w.Tags.PerPrimary > 0 })
 	if z.variesPrimaries && z.From < z.To && t.strategy.Settings.Cluster.HasSlots() && !keysDependOnSize {
 		if z.slotWork, err = z.measureSlots(ctx, t); err != nil {
@@ -120,8 +120,8 @@ func (z *sizing) search(ctx context.Context, t trial) (b *bracket, err error) {
 			miss = nil
 			continue // More requirements cannot help, but a longer run may.
 		}
-		b, err = z.searchStage(ctx, stage, i == 0, miss)
-		if err == nil && i == 0 && b.low == nil && !b.high.isIndivisible() {
+		b, err = z.searchStage(ctx, stage.after(b), i == 0, miss)
+		if err == nil && i == 0 && b.low == nil && !b.high.isIndivisible() && (b.high.pressure == 0 || t.anyWorkload(broadcasts)) {
 			b, err = z.searchSmaller(ctx, stage, b)
 		}
 		if err != nil && i < len(stages)-1 {
@@ -146,7 +146,7 @@ func (z *sizing) search(ctx context.Context, t trial) (b *bracket, err error) {
 func (z *sizing) searchStage(ctx context.Context, q Query, first bool, miss *probe) (*bracket, error) {
 	for {
 		b, from := newBracket(q, false), z.From
-		if first || q.isPartial {
+		if first || q.onlySnapshot {
 			b.step = 0.06
 		}
 		if z.tooSmall != nil {

@@ -28,6 +28,8 @@ func newBracket(q Query, first bool) *bracket {
 	}
 	if b.step = 0.9 * b.precision; first {
 		b.step = 0.2
+	} else if q.Coarse && q.Fidelity == Confirmed { // One step of bisection then closes the bracket.
+		b.step = 1.9 * b.precision
 	}
 	return b
 }
@@ -55,9 +57,9 @@ func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.Strategy
 		return nil, err
 	}
 	var b *bracket
-	stages := q.stages()
+	stages := q.stages(&t)
 	for i, stage := range stages {
-		if i > 0 && stage.Fidelity == stages[i-1].Fidelity {
+		if stage = stage.after(b); i > 0 && stage.Fidelity == stages[i-1].Fidelity {
 			b, err = s.tighten(ctx, stage, t, b)
 		} else {
 			b = newBracket(stage, i == 0)

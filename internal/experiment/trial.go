@@ -10,6 +10,7 @@ import (
 	"slices"
 	"sync"
 
+	"hotslot/internal/rules"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/client"
@@ -150,9 +151,8 @@ func (s *Searcher) simulate(ctx context.Context, t trial) (*outcome, error) {
 	case err != nil:
 		return nil, err
 	}
-	const eventsPerNode, operationsPerEvent = 500, 16 // The operations include those that a close-up leaves out.
 	s.mu.Lock()
-	s.effort += r.Simulated.Events + r.Simulated.Operations/operationsPerEvent + uint64(eventsPerNode*t.seeds*len(r.Strategies[0].Nodes))
+	s.effort += t.effort(r)
 	s.mu.Unlock()
 	o.strategy, o.verdict = &r.Strategies[0], result.Pass
 	o.limits, o.observed = r.Thresholds[:len(t.limits)], r.Thresholds[len(t.limits):]
@@ -169,12 +169,26 @@ func (s *Searcher) simulate(ctx context.Context, t trial) (*outcome, error) {
 	o.sustained = max(o.sustained, baselineLoad(o.strategy))
 	overloaded := o.strategy.Diagnosis.Has(result.Overloaded) || o.sustained > 1
 	// Requests to a failed node that clients have not noticed only look like overload.
-	unnoticed := t.strategy.Settings.AbandonWarmup && o.verdict == result.Fail && maxUtilization(o.strategy) < 0.9
+	unnoticed := t.strategy.Settings.AbandonWarmup && o.verdict == result.Fail && maxUtilization(o.strategy) < nearlySaturated
 	if overloaded && !unnoticed && !o.failsAtAnyLoad() {
 		o.verdict, o.failedLimit, o.measured = result.Fail, overloadLimit.Condition, nil
 	}
 	return o, nil
 }
+
+// effort returns the events of t's runs, plus the equivalent of setting up their nodes and keys and
+// of generating their operations, which include those that a close-up leaves out.
+func (t *trial) effort(r *result.Result) uint64 {
+	const eventsPerNode, keysPerEvent, operationsPerEvent = 300, 6, 24
+	setup := eventsPerNode * len(r.Strategies[0].Nodes)
+	for _, w := range t.strategy.Settings.Workloads {
+		setup += cmp.Or(w.Sample, w.Count) / keysPerEvent
+	}
+	return r.Simulated.Events + r.Simulated.Operations/operationsPerEvent + uint64(t.seeds*setup)
+}
+
+// nearlySaturated is the utilization below which a resource cannot be the cause of overload.
+const nearlySaturated = 0.9
 
 // An outcome is the result of a trial.
 type outcome struct {
@@ -188,6 +202,7 @@ type outcome struct {
 	load             float64            // multiple of the scenario's load
 	seconds          float64            // measured time
 	short            bool               // as in the trial
+	isOverview       bool               // an overview has decided the verdict
 	sustained        float64            // load on a node that can burst, as a multiple of what it can sustain
 
 	failure        *result.Failure // set if the trial measured the cluster after a failure
@@ -280,7 +295,11 @@ func (o *outcome) limit() result.CapacityLimit {
 	}
 	s := *o.strategy
 	if o.failure != nil && !o.failsAtAnyLoad() { // the fault is not the bottleneck, because the failover is over
-		s.Diagnostics = slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool { return d.Area == result.Topology })
+		if stale := s.Diagnostic(result.Failing, rules.StaleSlotMap); stale != nil && o.failedLimit.Quantity.Equal(errorLimit.Quantity) {
+			s.Diagnostics = []result.Diagnostic{*stale} // except for clients that have not noticed
+		} else {
+			s.Diagnostics = slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool { return d.Area == result.Topology })
+		}
 	}
 	cause := s.Cause()
 	l := result.CapacityLimit{SLO: o.failedLimit, Node: cmp.Or(cause.Name(result.NodeRef), busiestNode(&s).ID), Slot: -1,

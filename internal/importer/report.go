@@ -33,7 +33,7 @@ func (r *Report) FindHeadroom(ctx context.Context, opts experiment.Options) erro
 		return err
 	}
 	searcher := experiment.NewSearcher(func(string, ...string) (*scenario.Scenario, error) { return s, nil }, opts)
-	r.capacity, err = searcher.MaxThroughput(ctx, experiment.Query{Fidelity: experiment.Estimated, Coarse: true})
+	r.capacity, err = searcher.MaxThroughput(ctx, experiment.Query{Fidelity: experiment.Estimated, Coarse: true, SkipCosts: true})
 	return err
 }
 

@@ -44,8 +44,11 @@ type Config struct {
 	// full-length one.
 	StopAt sim.Time
 	// ShardWeights, if not nil, says how many shards each one stands for. It describes the
-	// workloads' [client.Sampling] to the code that measures the run, and does not affect the run.
+	// workloads' [client.Sampling] to the code that measures the run. The keys of a shard with
+	// weight 0 take no memory and are not actively expired.
 	ShardWeights []int
+	// AbandonWarmup is as in [metrics.Span].
+	AbandonWarmup bool
 
 	// Gossip enables the nodes' timers and the cluster bus. Failover and slot migration
 	// require it.
@@ -131,6 +134,7 @@ func (c *Config) span() metrics.Span {
 	if c.StopAt > 0 {
 		span = span.StopAt(c.StopAt)
 	}
+	span.AbandonWarmup = c.AbandonWarmup
 	return span.SplitAt(c.Cuts)
 }
 

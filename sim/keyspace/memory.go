@@ -96,7 +96,11 @@ func (db *DB) RebuildMemory() {
 // ShareMemory makes a replica share the memory accounting of its primary.
 func (db *DB) ShareMemory(primary *DB) { db.used = primary.used }
 
-// Fill loads the initial keys into the primaries, which must have maxmemory set. A primary
+// SetIdle turns off memory accounting and active expiry, for a node that gets no traffic and whose
+// state is of no interest. Call it before [Fill].
+func (db *DB) SetIdle() { db.used, db.Memory.Maxmemory, db.expiring.isOff = nil, 0, true }
+
+// Fill loads the initial keys into the primaries that have maxmemory set. A primary
 // that cannot hold all of its keys gets a random subset that fits. A value larger than
 // maxmemory is loaded anyway and stays until a command triggers its eviction, as if
 // maxmemory had just been lowered. The nodes slice is indexed by node ID and includes
@@ -108,7 +112,7 @@ func Fill(nodes []*DB, view *slots.Table) {
 			key := wire.Key(i)
 			slot := k.SlotOf(key)
 			db := nodes[view[slot]]
-			if (k.Index == nil || db.Has(slot, key)) && (k.ExpireAt == nil || k.ExpireAt[key] > 0) {
+			if db.used != nil && (k.Index == nil || db.Has(slot, key)) && (k.ExpireAt == nil || k.ExpireAt[key] > 0) {
 				f(view[slot], db, key)
 			}
 		}

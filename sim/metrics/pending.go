@@ -33,6 +33,9 @@ func MaxLatency(recorders []*Recorder) (longest time.Duration) {
 // Overdue reports whether unfinished operations that started in the given interval
 // have waited significantly longer than the given maximum latency.
 func (s *Span) Overdue(interval int, longest time.Duration) bool {
+	if s.AbandonWarmup { // The window may be shorter than a bucket, and even than the margin.
+		return s.To.Sub(s.bounds[interval+1]) > 2*longest+min(overdueMargin, s.To.Sub(s.From)/5)
+	}
 	return s.MinWait(interval) > longest+overdueMargin
 }
 

@@ -14,6 +14,10 @@ type Span struct {
 	From, To sim.Time      // measurement window; To is also the end of the run
 	Bucket   time.Duration // bucket width
 	bounds   []sim.Time    // start of each interval, followed by the end of the last one
+
+	// AbandonWarmup keeps the operations that start in the warm-up out of the measurement window.
+	// One that fails, never ends or ends too late counts in the interval in which it started.
+	AbandonWarmup bool
 }
 
 // maxBuckets limits the length of a time series, so that memory use does not grow with
@@ -38,7 +42,7 @@ func newSpan(from, to sim.Time, limit time.Duration) Span {
 			width /= 2
 		}
 	}
-	return Span{from, to, width, sim.EvenBounds(width, to)}
+	return Span{From: from, To: to, Bucket: width, bounds: sim.EvenBounds(width, to)}
 }
 
 // Buckets returns the number of buckets.
