@@ -89,7 +89,7 @@ func (r *reviewer) effectAt(ctx context.Context, best *candidate, end rangeEnd, 
 		allow := func(limit, short, full float64) float64 { return min(1, limit*max(1, 1.02*short/cmp.Or(full, 1))) }
 		q.MaxCPU, q.MaxNetwork = allow(q.MaxCPU, short.CPU, full.CPU), allow(q.MaxNetwork, short.Network, full.Network)
 	}
-	q.Set = slices.Concat(best.set, end.set)
+	q.Set, q.Coarse, q.SkipCosts = slices.Concat(best.set, end.set), true, true
 	check, err := r.searcher.Check(ctx, q)
 	if err != nil {
 		return effect{}, err
@@ -102,7 +102,7 @@ func (r *reviewer) effectAt(ctx context.Context, best *candidate, end rangeEnd, 
 		p.minShards = best.shards
 	}
 	sized := &candidate{}
-	if q.Coarse = true; resize {
+	if resize {
 		sized, err = r.size(ctx, p, experiment.Estimated, func(sizing *experiment.Query) { *sizing = q })
 	}
 	switch {

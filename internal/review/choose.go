@@ -17,6 +17,9 @@ const maxTested = 4
 // longer run and its failures have been tested. Either step can make a candidate worse than
 // another, which then goes through them in turn.
 func (r *reviewer) choose(ctx context.Context) error {
+	if err := r.startConfirming(ctx); err != nil {
+		return err
+	}
 	for tested := 0; ; tested++ {
 		slices.SortStableFunc(r.candidates, r.compare)
 		i := 0
@@ -49,6 +52,23 @@ func (r *reviewer) choose(ctx context.Context) error {
 			}
 		}
 	}
+}
+
+// startConfirming confirms today's maximum throughput. That takes one core, so it does the longer run of
+// the most promising candidate meanwhile.
+func (r *reviewer) startConfirming(ctx context.Context) error {
+	var today *result.StrategyCapacity
+	fidelity := r.limitFidelity()
+	err := inParallel(
+		func() (err error) { today, err = r.findLimit(ctx, r.noEvents, 1, fidelity, true); return err },
+		func() (err error) {
+			if first := slices.MinFunc(r.candidates, r.compare); first.passes() {
+				_, err = r.searcher.Check(ctx, r.atPeak(first.set, experiment.Confirmed))
+			}
+			return err
+		})
+	r.today.capacity = cmp.Or(today, r.today.capacity)
+	return err
 }
 
 func (r *reviewer) hasConfirmed() bool {

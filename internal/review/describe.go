@@ -335,6 +335,9 @@ func (r *reviewer) notes(best *candidate) []string {
 	if r.isCurtailed {
 		notes = append(notes, "The search reached its limit on simulated work before it had tried every option, so a better one may exist.")
 	}
+	if r.hasRoughLimit {
+		notes = append(notes, "The limit on simulated work left only short runs for the maximum throughput, which may be up to 15% too low.")
+	}
 	if r.settings.Node.Forks() {
 		notes = append(notes, "Snapshots are tested on their own, without the pause for the fork. The limit on CPU does not apply to that test, "+
 			"and the other figures are for the time between snapshots. The memory that copy-on-write takes is not checked.")

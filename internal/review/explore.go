@@ -68,7 +68,7 @@ func (r *reviewer) sizeOptions(ctx context.Context) error {
 			limit = nodeCost(best.settings, best.shards)
 			open = slices.DeleteFunc(open, func(o option) bool { return o.cost >= limit })
 		}
-		if len(open) == 0 || round > 0 && !r.canAfford(optionBudget) {
+		if len(open) == 0 || (round > 0 || limit > 0) && !r.canAfford(optionBudget) {
 			break
 		}
 		// The option that looks cheapest often fails. One on a proven machine sets a limit for the rest.

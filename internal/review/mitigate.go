@@ -45,7 +45,7 @@ func (r *reviewer) mitigate(ctx context.Context, base *candidate) (all []*candid
 			}
 			p.shards = r.today.shards
 			c, err := r.size(ctx, p, experiment.Estimated)
-			if err == nil && !c.passes() {
+			if err == nil && !c.passes() && r.canAfford(bottleneckBudget) {
 				err = r.findReach(ctx, c)
 			}
 			if err != nil {
@@ -55,7 +55,7 @@ func (r *reviewer) mitigate(ctx context.Context, base *candidate) (all []*candid
 			if c.passes() && !r.weakensConsistency(c) && r.compare(c, base) < 0 {
 				return all, nil // the plans are in order of their scores, so look no further
 			}
-			if !c.passes() && c.reach.Factor[0] > noticeable*cmp.Or(next, base).reach.Factor[0] {
+			if !c.passes() && maxLoadOf(c) > noticeable*cmp.Or(next, base).reach.Factor[0] {
 				next = c
 			}
 		}

@@ -190,7 +190,7 @@ func redundancy(c *scenario.Cluster) (steps []step) {
 // atPeak returns the question of whether the cluster with the given overrides meets the target.
 func (r *reviewer) atPeak(set []string, f experiment.Fidelity) experiment.Query {
 	return experiment.Query{Strategy: r.Strategy, Set: set, Load: r.Load, MaxCPU: margin * r.MaxCPU, MaxNetwork: margin * networkLimit,
-		Snapshot: true, Fidelity: f}
+		MaxMemory: r.memoryLimit, Snapshot: true, Fidelity: f}
 }
 
 // addFailure makes q ask whether the cluster also survives a failure.
@@ -322,9 +322,9 @@ func isLatency(l result.CapacityLimit) bool { return l.Measured != nil && l.Meas
 
 // findLimit returns the highest load at which the cluster with the given overrides meets the SLO
 // without headroom, or nil with an error. The search starts at the given load.
-func (r *reviewer) findLimit(ctx context.Context, set []string, start float64, f experiment.Fidelity) (*result.StrategyCapacity, error) {
-	isFinal := f == experiment.Confirmed
-	found, err := r.searcher.MaxThroughput(ctx, experiment.Query{Strategy: r.Strategy, Set: set, Load: start, Fidelity: f, Curve: isFinal, Coarse: isFinal})
+func (r *reviewer) findLimit(ctx context.Context, set []string, start float64, f experiment.Fidelity, curve bool) (*result.StrategyCapacity, error) {
+	found, err := r.searcher.MaxThroughput(ctx, experiment.Query{Strategy: r.Strategy, Set: set, Load: start, Fidelity: f, Curve: curve, SkipCosts: true,
+		Coarse: f == experiment.Confirmed})
 	if err != nil {
 		return nil, err
 	}
@@ -345,7 +345,8 @@ func (r *reviewer) findReach(ctx context.Context, c *candidate) error {
 		c.reach = r.today.capacity
 		return err
 	}
-	found, err := r.searcher.MaxThroughput(ctx, experiment.Query{Strategy: r.Strategy, Set: applied.set, Load: r.Load, Fidelity: experiment.Estimated, Coarse: true})
+	found, err := r.searcher.MaxThroughput(ctx, experiment.Query{Strategy: r.Strategy, Set: applied.set, Load: r.Load, Fidelity: experiment.Estimated,
+		Coarse: true, SkipCosts: true})
 	if err == nil {
 		c.reach = found
 	}

@@ -21,7 +21,6 @@ import (
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 
@@ -96,10 +95,10 @@ const networkLimit = 0.8
 // The budgets of the stages, as the [experiment.Searcher.Effort] since the start of the review. A million
 // takes one core a second or two.
 const (
-	bottleneckBudget = 12e6
-	optionBudget     = 18e6
-	assumptionBudget = 20e6
-	failureBudget    = 28e6
+	bottleneckBudget = 8e6
+	optionBudget     = 12e6
+	assumptionBudget = 15e6 // beyond it, the assumptions are only checked, and the limits only estimated
+	failureBudget    = 26e6
 
 	minSearchBudget = 2e6 // for a search for mitigations, once it has begun
 )
@@ -131,13 +130,14 @@ type reviewer struct {
 	memoryLimit float64
 
 	// The stages fill in the remaining fields.
-	today        *candidate
-	normal, peak *experiment.Check // today's cluster at today's load and at the peak
-	candidates   []*candidate
-	best         *candidate // nil until the failures have been tested
-	assumed      []result.Assumption
-	resharding   *result.ReshardingEstimate
-	isCurtailed  bool // some candidates were left out for lack of budget
+	today         *candidate
+	normal, peak  *experiment.Check // today's cluster at today's load and at the peak
+	candidates    []*candidate
+	best          *candidate // nil until the failures have been tested
+	assumed       []result.Assumption
+	resharding    *result.ReshardingEstimate
+	isCurtailed   bool // some candidates were left out for lack of budget
+	hasRoughLimit bool // a maximum throughput was not confirmed, for the same reason
 }
 
 func newReviewer(read experiment.Reader, o Options) (*reviewer, error) {
@@ -149,7 +149,7 @@ func newReviewer(read experiment.Reader, o Options) (*reviewer, error) {
 	o.Strategy, o.Load, o.MaxCPU = today.Name, cmp.Or(o.Load, 1), cmp.Or(o.MaxCPU, experiment.DefaultMaxCPU)
 	o.DataGrowth = cmp.Or(o.DataGrowth, 1)
 	r := &reviewer{Options: o, read: read, scenario: s, settings: &today.Settings}
-	r.searcher = experiment.NewSearcher(r.readWithLimits, o.Options)
+	r.searcher = experiment.NewSearcher(read, o.Options)
 	for _, e := range r.settings.Events {
 		if !e.When.Never() {
 			r.noEvents = append(r.noEvents, quote.TOMLKey("event", e.Name, "at")+"=never")
@@ -207,20 +207,6 @@ func (r *reviewer) growData(factor float64) (set []string) {
 	return set
 }
 
-// readWithLimits is like r.read, but adds the memory limit to the scenario's SLO.
-func (r *reviewer) readWithLimits(strategy string, set ...string) (*scenario.Scenario, error) {
-	s, err := r.read(strategy, set...)
-	if err != nil {
-		return nil, err
-	}
-	if r.memoryLimit > 0 && s.Strategies[0].Settings.Node.Maxmemory > 0 {
-		s.Limits = append(s.Limits, scenario.Threshold{Strategy: strategy, Condition: result.Condition{
-			Expr:     "memory.needed <= " + text.Percent(r.memoryLimit),
-			Quantity: result.Quantity{Metric: "memory.needed"}, Op: result.AtMost, Low: result.Number(r.memoryLimit)}})
-	}
-	return s, nil
-}
-
 // measureToday runs today's cluster at today's load and at the peak, and finds its limit.
 func (r *reviewer) measureToday(ctx context.Context) error {
 	normal := experiment.Query{Strategy: r.Strategy, Set: r.noEvents, Fidelity: experiment.Estimated}
@@ -229,7 +215,7 @@ func (r *reviewer) measureToday(ctx context.Context) error {
 		func() (err error) { r.normal, err = r.searcher.Check(ctx, normal); return err },
 		func() (err error) { r.peak, err = r.searcher.Check(ctx, peak); return err },
 		func() (err error) {
-			r.today.capacity, err = r.findLimit(ctx, r.noEvents, 1, experiment.Estimated)
+			r.today.capacity, err = r.findLimit(ctx, r.noEvents, 1, experiment.Estimated, false)
 			return err
 		})
 	if err != nil {
@@ -245,25 +231,35 @@ func (r *reviewer) measureToday(ctx context.Context) error {
 	return nil
 }
 
-// examine finds the limits of today's cluster and of the best candidate, and the way to get there.
+// limitFidelity returns the fidelity that the review can still afford for a maximum throughput.
+func (r *reviewer) limitFidelity() experiment.Fidelity {
+	if r.searcher.Effort() < assumptionBudget {
+		return experiment.Confirmed
+	}
+	r.hasRoughLimit = true
+	return experiment.Estimated
+}
+
+// examine finds the limits of the best candidate, and the way to get there.
 func (r *reviewer) examine(ctx context.Context) error {
-	best, resize := r.best, r.searcher.Effort() < assumptionBudget
-	var today *result.StrategyCapacity
-	err := inParallel(
-		func() (err error) { today, err = r.findLimit(ctx, r.noEvents, 1, experiment.Confirmed); return err },
+	best, fidelity := r.best, r.limitFidelity()
+	return inParallel(
 		func() (err error) {
-			if best.passes() && !slices.Equal(best.set, r.noEvents) {
+			switch {
+			case !best.passes():
+			case slices.Equal(best.set, r.noEvents):
+				best.capacity = r.today.capacity
+			default:
 				used := usageOf(best.peak.Strategy)
-				best.capacity, err = r.findLimit(ctx, best.set, r.Load/max(0.1, used.CPU, used.Network), experiment.Confirmed)
+				best.capacity, err = r.findLimit(ctx, best.set, r.Load/max(0.1, used.CPU, used.Network), fidelity, true)
 			}
 			return err
 		},
-		func() (err error) { r.assumed, err = r.assumptions(ctx, best, resize); return err },
+		func() (err error) {
+			r.assumed, err = r.assumptions(ctx, best, fidelity == experiment.Confirmed)
+			return err
+		},
 		func() (err error) { r.resharding, err = r.estimateResharding(ctx, best); return err })
-	if r.today.capacity = cmp.Or(today, r.today.capacity); best.passes() && slices.Equal(best.set, r.noEvents) {
-		best.capacity = r.today.capacity
-	}
-	return err
 }
 
 // report returns what the stages have found.
