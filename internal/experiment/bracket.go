@@ -23,6 +23,7 @@ type bracket struct {
 	// step is the least relative distance by which the next probe moves while one end is
 	// still unknown. It grows with every probe, in case the estimates are too cautious.
 	step      float64
+	mayJump   bool     // a search without an estimate may try the far end of its range
 	low, high *probe   // the highest pass and the lowest failure; nil until there is one
 	probes    []*probe // in the order in which they were added
 }

@@ -148,7 +148,7 @@ func capacityOf(t trial, b *bracket) *result.StrategyCapacity {
 		c.Factor[1], c.Limit, c.Failure = result.Number(p.load), p.limit(), p.failure
 		c.Limit.Value = p.value
 		if p.strategy != nil {
-			c.Rate[1], c.Memory = result.Number(p.strategy.Offered), p.strategy.Cost.MemoryNeeded
+			c.Rate[1], c.Memory = result.Number(cmp.Or(p.healthy, p.outcome).strategy.Offered), p.strategy.Cost.MemoryNeeded
 		}
 	}
 	if p := b.low; p != nil {
@@ -174,14 +174,16 @@ func capacityOf(t trial, b *bracket) *result.StrategyCapacity {
 func (s *Searcher) extendCurve(ctx context.Context, q Query, c *result.StrategyCapacity, n int,
 	next func(i int) (trial, int, error)) error {
 
-	q.Fidelity, q.skipsOverview = Estimated, true
+	q.Fidelity = Estimated
 	points := make([][]result.LoadPoint, n)
 	err := inParallel(n, func(i int) error {
 		t, value, err := next(i)
 		if err != nil {
 			return nil // a value that the scenario rejects only leaves a gap in the curve
 		}
-		o, err := s.evaluate(ctx, q, t)
+		own := q
+		own.skipsOverview = !t.couplesShards()
+		o, err := s.evaluate(ctx, own, t)
 		if err == nil && o.strategy != nil {
 			points[i] = []result.LoadPoint{o.point(value)}
 		}

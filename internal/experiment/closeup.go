@@ -65,17 +65,15 @@ func (s *Searcher) measureInParts(ctx context.Context, q Query, t trial) (*outco
 	if err != nil {
 		return nil, err
 	}
-	var whole *result.Strategy
+	var overview *outcome
 	if !q.skipsOverview && sample.weights != nil {
-		overview, err := s.overview(ctx, t, q.Fidelity)
-		if err != nil {
+		if overview, err = s.overview(ctx, t, q.Fidelity); err != nil {
 			return nil, err
 		} else if overview.strategy == nil || t.couplesShards() && overview.failsBetweenShards() {
 			decisive := *overview
 			decisive.isOverview = true
 			return &decisive, nil
 		}
-		whole = overview.strategy
 		if sample, err = s.sampleShards(ctx, t, shardRequest{shards: t.outliers(overview, sample.busiest)}); err != nil {
 			return nil, err
 		}
@@ -85,8 +83,8 @@ func (s *Searcher) measureInParts(ctx context.Context, q Query, t trial) (*outco
 		return o, err
 	}
 	both := *o
-	if whole != nil {
-		both.strategy, both.overview = t.withTotals(*o.strategy, whole), whole
+	if overview != nil {
+		both.strategy, both.overview = t.withTotals(*o.strategy, overview), overview.strategy
 	}
 	topology := t.strategy.Settings.Cluster.Topology()
 	for i := range o.strategy.Nodes {
@@ -97,8 +95,8 @@ func (s *Searcher) measureInParts(ctx context.Context, q Query, t trial) (*outco
 }
 
 // failsBetweenShards reports whether an overview fails for a reason that a close-up could miss.
-// Whether a node keeps up is better measured there, because a busy one takes longer than an
-// overview to reach its steady state.
+// Whether a node keeps up is better measured in a close-up, because a busy one takes longer
+// than an overview to reach its steady state.
 func (o *outcome) failsBetweenShards() bool {
 	const saturated = 0.98
 	if o.overloaded() {
@@ -108,12 +106,12 @@ func (o *outcome) failsBetweenShards() bool {
 }
 
 // withTotals returns the result of a close-up of t with the totals of its overview.
-func (t *trial) withTotals(s result.Strategy, overview *result.Strategy) *result.Strategy {
-	memory := s.Cost.MemoryNeeded
-	s.Cost, s.Client = overview.Cost, overview.Client
+func (t *trial) withTotals(s result.Strategy, overview *outcome) *result.Strategy {
+	memory, whole := s.Cost.MemoryNeeded, overview.strategy
+	s.Cost, s.Client = whole.Cost, whole.Client
 	s.Cost.MemoryNeeded = memory
-	if t.couplesShards() && overview.Latency.P99.Mean > s.Latency.P99.Mean {
-		s.Latency = overview.Latency
+	if t.couplesShards() && !overview.overloaded() && whole.Latency.P99.Mean > s.Latency.P99.Mean {
+		s.Latency = whole.Latency
 	}
 	return &s
 }

@@ -123,8 +123,8 @@ func (s *Searcher) withFailure(ctx context.Context, q Query, t trial, wait time.
 	nodes, _ := scenario.ParseSelector(q.Kill) // validated by checkKill
 	failing, sample, err := s.later(ctx, t, q.Fidelity, failureAt+wait, thinWork, max(t.horizon(), poolFillTime), shardsOf(nodes, healthy))
 	c := &failing.strategy.Settings
-	if canShrink := nodes.Kind == fault.AtBusiest || nodes.Kind == fault.AtZone; canShrink && sample.weights == nil && q.Fidelity != Exact {
-		shrink(c)
+	if canShrink := nodes.Kind == fault.AtBusiest || nodes.Kind == fault.AtZone; canShrink && sample.weights == nil && q.Fidelity != Exact && !t.isTimed() {
+		failing.shrink()
 	} else if canShrink && sample.weights != nil {
 		renumbered := dropIdleShards(c)
 		if nodes.Kind == fault.AtBusiest { // It must not be one that stands for others.
@@ -155,14 +155,17 @@ func gossipingShards(c *scenario.Cluster, perZone int) int {
 	return min(c.Primaries, max(maxGossipingNodes/(1+c.Replicas.Max())/zones, perZone)*zones)
 }
 
-// shrink reduces a cluster in which every shard has traffic to about maxGossipingNodes. It
-// reduces the load in proportion, and gives each node the memory for its additional keys.
-func shrink(s *scenario.Settings) {
-	if n := gossipingShards(&s.Cluster, 1); n < s.Cluster.Primaries && len(s.Cluster.Slots) == 0 {
-		*s = s.ScaleLoad(float64(n) / float64(s.Cluster.Primaries))
-		s.Sampling.Thinning = (s.Sampling.Thinning*n + s.Cluster.Primaries - 1) / s.Cluster.Primaries
-		s.Node.Maxmemory *= int64(s.Cluster.Primaries/n + 2)
-		s.Cluster.Primaries = n
+// shrink reduces a cluster in which every shard has traffic to about maxGossipingNodes, if it is
+// several times that large. It reduces the load in proportion, which understates that of a hot key,
+// and gives each node the memory for its additional keys.
+func (t *trial) shrink() {
+	const times = 3
+	s := &t.strategy.Settings
+	if n, real := gossipingShards(&s.Cluster, 1), s.Cluster.Primaries; times*n < real && len(s.Cluster.Slots) == 0 {
+		*s = s.ScaleLoad(float64(n) / float64(real))
+		s.Sampling.Thinning = (s.Sampling.Thinning*n + real - 1) / real
+		s.Node.Maxmemory *= int64(real/n + 2)
+		s.Cluster.Primaries, t.shrunkBy = n, float64(real)/float64(n)
 	}
 }
 
@@ -251,16 +254,22 @@ func (t *trial) summarizeFailure(o outcome, nodes string) *outcome {
 	}
 	var lateErrors, lateTotal float64 // in the last second of the wait
 	recovered, n := f.At+f.Outage, float64(f.Thinning)
+	whole, affected := max(1, t.shrunkBy), 1.0
+	if failureAction(nodes) == fault.DoCrashHost { // It hits as large a part of the real cluster.
+		affected = whole
+	}
+	f.LostWrites *= affected
 	for i, errors := range s.Series.Errors {
 		served, end := s.Series.Throughput[i], float64(float64(i+1)*f.Bucket)
 		if end > f.At+f.Observed {
 			break
 		}
-		f.Throughput, f.Errors = append(f.Throughput, served*n), append(f.Errors, errors*n)
+		failed := float64(errors * n * affected)
+		f.Throughput, f.Errors = append(f.Throughput, max(0, float64((served+errors)*n*whole)-failed)), append(f.Errors, failed)
 		if end <= f.At {
 			continue
 		}
-		f.FailedRequests += float64(errors * n * f.Bucket)
+		f.FailedRequests += float64(failed * f.Bucket)
 		if errors > maxErrors*(errors+served) || s.Series.P99[i] > float64(stallTime.Microseconds()) {
 			recovered = max(recovered, end)
 		}

@@ -58,7 +58,7 @@ func (s *Searcher) Runs() int {
 }
 
 // Effort returns the number of events in the runs that s has finished, plus an allowance for setting
-// up their nodes. It follows the time spent, but depends neither on the machine nor, between
+// them up. It follows the time spent, but depends neither on the machine nor, between
 // questions, on the order of the runs.
 func (s *Searcher) Effort() uint64 {
 	s.mu.Lock()
@@ -136,7 +136,8 @@ type Check struct {
 	// Strategy holds the metrics and diagnosis of the healthy cluster. It is nil if the run
 	// exceeded the simulator's limits. Callers share it and must not modify it.
 	Strategy *result.Strategy
-	// Nodes holds the usage of every node. In Strategy, only some of them may have had traffic.
+	// Nodes holds the usage of every node. In Strategy, only some of them may have had traffic,
+	// and with [Query.SkipCosts] that is true here too.
 	Nodes []result.Node
 	// Snapshot holds the metrics while the nodes write snapshots. It is nil unless the query asks
 	// for that, the scenario has snapshots, and the healthy cluster passes.
@@ -230,7 +231,7 @@ func (s *Searcher) evaluate(ctx context.Context, q Query, t trial) (*outcome, er
 
 // stages returns the queries that a search on t answers in turn, each starting from the answer to
 // the previous one. The cheap ones come first. A stage either has a higher fidelity than the
-// previous one, or only adds requirements.
+// previous one, or tests further requirements.
 func (q Query) stages(t *trial) []Query {
 	confirmed := q
 	confirmed.skipsOverview = true
@@ -249,7 +250,7 @@ func (q Query) stages(t *trial) []Query {
 	if q.Fidelity == Confirmed {
 		all = append(all, confirmed)
 	}
-	if !q.SkipCosts {
+	if !q.SkipCosts || t.couplesShards() {
 		all = append(all, q)
 	}
 	return slices.CompactFunc(all, func(a, b Query) bool { return reflect.DeepEqual(a, b) })

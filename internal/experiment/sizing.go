@@ -114,7 +114,7 @@ func (z *sizing) search(ctx context.Context, t trial) (b *bracket, err error) {
 			return new(bracket), err
 		}
 	}
-	var miss *probe // a failure that is not worth repeating with a longer run
+	var miss *probe // a failure that the next stage need not repeat
 	for i, stage := range stages {
 		if i > 0 && b.low == nil && stage.Fidelity == stages[i-1].Fidelity {
 			miss = nil
@@ -147,7 +147,7 @@ func (z *sizing) searchStage(ctx context.Context, q Query, first bool, miss *pro
 	for {
 		b, from := newBracket(q, false), z.From
 		if first || q.onlySnapshot {
-			b.step = 0.06
+			b.step, b.mayJump = 0.06, true
 		}
 		if z.tooSmall != nil {
 			from = z.tooSmall.value + 1
@@ -231,7 +231,7 @@ func (z *sizing) narrow(b *bracket, open []candidate, try func(candidate) (*prob
 		if i = slices.IndexFunc(open, func(c candidate) bool { return c.share <= next }); i < 0 {
 			i = len(open) - 1
 		}
-		if n := len(b.probes); b.low == nil && n > 1 && p.pressure == 0 && b.probes[n-2].pressure == 0 && !p.isNearlyIdle() {
+		if n := len(b.probes); b.mayJump && b.low == nil && n > 1 && p.pressure == 0 && b.probes[n-2].pressure == 0 && !p.isNearlyIdle() {
 			i = len(open) - 1 // Nothing says how far the answer is, so see first whether there is one.
 		}
 		for i > 0 && open[i].value > maxStep*p.value { // large clusters are slow to simulate

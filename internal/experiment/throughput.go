@@ -14,7 +14,7 @@ import (
 // The range of a search for the maximum throughput, as multiples of the scenario's load.
 const minLoad, maxLoad = 1.0 / 1024, 1024
 
-// Relative precision of a search with full runs and with short ones. [Query.Coarse] selects the next one.
+// Relative precision of a search with full runs and with short ones. [Query.Coarse] selects the next coarser precision.
 const fullPrecision, shortPrecision, coarsePrecision = 0.01, 0.025, 0.08
 
 // newBracket returns the bracket for one stage of a search. The first stage may start far

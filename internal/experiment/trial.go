@@ -27,6 +27,7 @@ type trial struct {
 	limits   []scenario.Threshold
 	observed []scenario.Threshold // evaluated too, but do not affect the verdict
 	short    bool                 // the run has been shortened, or covers only some shards
+	shrunkBy float64              // if not 0, the factor by which the cluster and its load are too small
 }
 
 // upperBound returns the threshold "metric op limit", where shown is the limit as text.
@@ -313,7 +314,11 @@ func (o *outcome) limit() result.CapacityLimit {
 // point returns the outcome as a point of the latency curve.
 func (o *outcome) point(value int) result.LoadPoint {
 	s, healthy := o.strategy, cmp.Or(o.healthy, o).strategy
-	return result.LoadPoint{Factor: o.load, Value: value, Offered: s.Offered, Rate: s.Throughput.Mean,
+	rate := s.Throughput.Mean
+	if s.Offered > 0 && s != healthy { // The failure may have been simulated with part of the load.
+		rate *= healthy.Offered / s.Offered
+	}
+	return result.LoadPoint{Factor: o.load, Value: value, Offered: healthy.Offered, Rate: rate,
 		P99: result.Number(s.Latency.P99.Mean), UtilizationMax: maxUtilization(s), Verdict: o.verdict,
 		HasProblem: len(healthy.Diagnosis.Problems) > 0}
 }

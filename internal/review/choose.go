@@ -59,6 +59,9 @@ func (r *reviewer) choose(ctx context.Context) error {
 func (r *reviewer) startConfirming(ctx context.Context) error {
 	var today *result.StrategyCapacity
 	fidelity := r.limitFidelity()
+	if fidelity == experiment.Estimated {
+		r.roughLimits = append(r.roughLimits, "today's cluster")
+	}
 	err := inParallel(
 		func() (err error) { today, err = r.findLimit(ctx, r.noEvents, 1, fidelity, true); return err },
 		func() (err error) {

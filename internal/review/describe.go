@@ -178,14 +178,15 @@ func (r *reviewer) sizingReason(c *candidate) string {
 
 // mitigationReason says why base is not good enough without another mitigation.
 func (r *reviewer) mitigationReason(base *candidate) string {
+	at := fmt.Sprintf("With %s at their maximum throughput", text.Plural(r.inProportion(base.plan).shards, "shard"))
 	intro := "Without this, no number of shards meets the target."
 	switch {
 	case !isSharded(&base.settings.Cluster):
-		intro = "Without this, a single primary misses the target."
+		intro, at = "Without this, a single primary misses the target.", "At the maximum throughput"
 	case base.passes():
 		intro = fmt.Sprintf("Without this, it takes %d shards to meet the target.", base.shards)
 	}
-	return intro + " " + r.bottleneck(base.reach, "At the maximum throughput of "+text.Plural(r.inProportion(base.plan).shards, "shard"))
+	return intro + " " + r.bottleneck(base.reach, at)
 }
 
 // rejection says why c is ruled out. It returns "" if c meets the target and is not known to
@@ -199,7 +200,7 @@ func (r *reviewer) rejection(c *candidate) string {
 	}
 	switch cluster := &c.settings.Cluster; {
 	case !c.passes() && r.tooSlowWhenIdle():
-		return "The latency objective is missed even at the lowest load, so more capacity cannot help. " + r.explain(r.today.capacity.Limit)
+		return "The latency objective is missed even at the lowest load, so more capacity cannot help. " + r.explain(r.today.reach.Limit)
 	case !c.passes() && isSharded(cluster) && c.mitigations == nil && r.hotSpotSaturates(c):
 		return "More shards do not help: at the peak, the hottest slot alone would saturate a node."
 	case !c.passes() && isSharded(cluster):
@@ -324,8 +325,8 @@ func (r *reviewer) notes(best *candidate) []string {
 	notes := []string{"All figures come from a simulation. Before you commit to a purchase, load-test one shard, or measure " +
 		"your nodes with simulate import."}
 	if check := cmp.Or(best.peak, r.normal); check.Shortened {
-		notes = append(notes, "To save time, each figure comes from a brief run of the whole cluster and, where it matters, a longer one of "+
-			"its busiest and some typical shards. Both have the real rate, with a load that varies held at its peak. The command below "+
+		notes = append(notes, "To save time, the limits are measured on the busiest shards and on a typical one, and the costs in a brief "+
+			"run of the whole cluster. Both have the real rate, with a load that varies held at its peak. The command below "+
 			"runs the scenario in full.")
 		if check.Horizon > 1.01*check.Seconds {
 			notes = append(notes, fmt.Sprintf("The runs measure only %s, although this scenario has effects that take about %s to show, such as "+
@@ -335,8 +336,9 @@ func (r *reviewer) notes(best *candidate) []string {
 	if r.isCurtailed {
 		notes = append(notes, "The search reached its limit on simulated work before it had tried every option, so a better one may exist.")
 	}
-	if r.hasRoughLimit {
-		notes = append(notes, "The limit on simulated work left only short runs for the maximum throughput, which may be up to 15% too low.")
+	if r.roughLimits != nil {
+		notes = append(notes, "The limit on simulated work left only short runs for the maximum throughput of "+text.List(r.roughLimits)+
+			", which may therefore be about 15% too low.")
 	}
 	if r.settings.Node.Forks() {
 		notes = append(notes, "Snapshots are tested on their own, without the pause for the fork. The limit on CPU does not apply to that test, "+

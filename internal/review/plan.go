@@ -287,7 +287,7 @@ func (r *reviewer) shardRange(p *candidate) experiment.Range {
 	// uneven for more shards to be the answer.
 	const times, atLeast = 3, 24
 	growth := max(r.Load, r.peak.Strategy.Cost.MemoryNeeded)
-	if most := float64(r.today.capacity.Factor[0]); most > 0 {
+	if most := float64(r.today.reach.Factor[0]); most > 0 {
 		growth = max(growth, r.Load/most)
 	}
 	// A plan with smaller nodes may already have more shards than that, so also allow for its own count.
@@ -300,11 +300,11 @@ func (r *reviewer) shardRange(p *candidate) experiment.Range {
 // hotSpotSaturates reports whether, at the peak, today's hottest key or slot would saturate
 // a node of c that served nothing else.
 func (r *reviewer) hotSpotSaturates(c *candidate) bool {
-	limit := r.today.capacity.Limit.Strategy
+	limit := r.today.reach.Limit.Strategy
 	if limit == nil || hotSpot(limit) == nil || usageOf(limit).CPU < 0.95 {
 		return false
 	}
-	most := float64(r.today.capacity.Factor[1]) * r.speed(c.settings) / r.speed(r.settings)
+	most := float64(r.today.reach.Factor[1]) * r.speed(c.settings) / r.speed(r.settings)
 	if c.settings.Client.ReadFrom != client.FromPrimary {
 		most *= float64(1+c.settings.Cluster.Replicas.Max()) / float64(1+r.settings.Cluster.Replicas.Max())
 	}
@@ -313,7 +313,7 @@ func (r *reviewer) hotSpotSaturates(c *candidate) bool {
 
 // tooSlowWhenIdle reports whether today's cluster misses a latency objective at any load.
 func (r *reviewer) tooSlowWhenIdle() bool {
-	c := r.today.capacity
+	c := r.today.reach
 	return c.NoLoadPasses() && isLatency(c.Limit)
 }
 
@@ -331,18 +331,18 @@ func (r *reviewer) findLimit(ctx context.Context, set []string, start float64, f
 	return found, nil
 }
 
-// inProportion returns p with no more shards than today's, grown with the load. Whatever makes a
+// inProportion returns p with no more shards than today's, grown with the load and the data. Whatever makes a
 // plan need more than that also shows at that size, which is faster to simulate.
 func (r *reviewer) inProportion(p plan) plan {
-	p.shards = min(p.shards, max(quorum, int(math.Ceil(float64(r.today.shards)*max(1, r.Load)))))
+	p.shards = min(p.shards, max(quorum, int(math.Ceil(float64(r.today.shards)*max(1, r.Load, r.peak.Strategy.Cost.MemoryNeeded/r.memoryLimit)))))
 	return p
 }
 
-// findReach finds the load up to which c gets, and the bottleneck that mitigations must remove there.
+// findReach finds c's approximate maximum throughput, and the bottleneck that mitigations must remove there.
 func (r *reviewer) findReach(ctx context.Context, c *candidate) error {
 	applied, err := r.resolve(r.inProportion(c.plan))
 	if err != nil || r.tooSlowWhenIdle() || slices.Equal(applied.set, r.noEvents) {
-		c.reach = r.today.capacity
+		c.reach = r.today.reach
 		return err
 	}
 	found, err := r.searcher.MaxThroughput(ctx, experiment.Query{Strategy: r.Strategy, Set: applied.set, Load: r.Load, Fidelity: experiment.Estimated,

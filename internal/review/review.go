@@ -130,14 +130,14 @@ type reviewer struct {
 	memoryLimit float64
 
 	// The stages fill in the remaining fields.
-	today         *candidate
-	normal, peak  *experiment.Check // today's cluster at today's load and at the peak
-	candidates    []*candidate
-	best          *candidate // nil until the failures have been tested
-	assumed       []result.Assumption
-	resharding    *result.ReshardingEstimate
-	isCurtailed   bool // some candidates were left out for lack of budget
-	hasRoughLimit bool // a maximum throughput was not confirmed, for the same reason
+	today        *candidate
+	normal, peak *experiment.Check // today's cluster at today's load and at the peak
+	candidates   []*candidate
+	best         *candidate // nil until the failures have been tested
+	assumed      []result.Assumption
+	resharding   *result.ReshardingEstimate
+	isCurtailed  bool     // some candidates were left out for lack of budget
+	roughLimits  []string // the clusters whose maximum throughput was not confirmed, for the same reason
 }
 
 func newReviewer(read experiment.Reader, o Options) (*reviewer, error) {
@@ -215,7 +215,8 @@ func (r *reviewer) measureToday(ctx context.Context) error {
 		func() (err error) { r.normal, err = r.searcher.Check(ctx, normal); return err },
 		func() (err error) { r.peak, err = r.searcher.Check(ctx, peak); return err },
 		func() (err error) {
-			r.today.capacity, err = r.findLimit(ctx, r.noEvents, 1, experiment.Estimated, false)
+			r.today.reach, err = r.findLimit(ctx, r.noEvents, 1, experiment.Estimated, false)
+			r.today.capacity = r.today.reach // until it is confirmed
 			return err
 		})
 	if err != nil {
@@ -236,7 +237,6 @@ func (r *reviewer) limitFidelity() experiment.Fidelity {
 	if r.searcher.Effort() < assumptionBudget {
 		return experiment.Confirmed
 	}
-	r.hasRoughLimit = true
 	return experiment.Estimated
 }
 
@@ -250,6 +250,9 @@ func (r *reviewer) examine(ctx context.Context) error {
 			case slices.Equal(best.set, r.noEvents):
 				best.capacity = r.today.capacity
 			default:
+				if fidelity == experiment.Estimated {
+					r.roughLimits = append(r.roughLimits, "the proposed cluster")
+				}
 				used := usageOf(best.peak.Strategy)
 				best.capacity, err = r.findLimit(ctx, best.set, r.Load/max(0.1, used.CPU, used.Network), fidelity, true)
 			}
