@@ -22,6 +22,7 @@ type Totals struct {
 
 	Misses, Expired, Evicted uint64 // keys
 	FullSyncs, Forks         uint64
+	Disconnected             uint64 // clients that exceeded their output buffer limit
 	LatestFork               time.Duration
 }
 

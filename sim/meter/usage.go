@@ -215,6 +215,7 @@ func (u *Usage) MarkImport() { u.importing = true }
 
 // RecordDisconnect counts a client closed for exceeding its output buffer limit.
 func (u *Usage) RecordDisconnect(at sim.Time) {
+	u.Total.Disconnected++
 	if u.meter.Measuring(at) {
 		u.Disconnected++
 	}

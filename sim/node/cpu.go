@@ -221,8 +221,11 @@ func (p *process) configSaveTime(at sim.Time) time.Duration {
 // long blocks that are already on the timeline.
 func (n *Node) CycleTime() time.Duration { return n.proc.cycleWork }
 
-// Block keeps the main thread busy for d, as a slow command would.
-func (n *Node) Block(now sim.Time, d time.Duration) { n.proc.injectStall(now, wire.EventBlock, d, 0) }
+// Block keeps the main thread busy for d, as a slow command would. The node's statistics show it as DEBUG.
+func (n *Node) Block(now sim.Time, d time.Duration) {
+	n.stats.recordEvent(now, d, "debug")
+	n.proc.injectStall(now, wire.EventBlock, d, 0)
+}
 
 // Stall blocks the main thread for d without using the CPU, as a major page fault would.
 func (n *Node) Stall(now sim.Time, d time.Duration) { n.proc.injectStall(now, wire.EventBlock, 0, d) }

@@ -34,7 +34,9 @@ func (n *Node) flushallCommand(at sim.Time, m *wire.Message) sim.Time {
 	flush := replication.Effect{Kind: replication.Flushed, FlushMode: wire.FlushMode(m.Part), Event: m.Arg}
 	repl.Feed(commandBytes, 0)
 	repl.RecordEffect(flush)
-	return n.flush(n.applyMigration(at, n.migrator.atomic.Cancel(at, wire.Flushed)), flush)
+	end := n.flush(n.applyMigration(at, n.migrator.atomic.Cancel(at, wire.Flushed)), flush)
+	n.stats.recordEvent(at, end.Sub(at), "flushall")
+	return end
 }
 
 // flush deletes all keys for FLUSHALL, on a primary or on a replica. Each node applies its own

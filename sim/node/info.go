@@ -136,5 +136,9 @@ func (n *Node) ConfigGet(patterns ...string) []any {
 	add("slowlog-log-slower-than", n.stats.slowlogAbove.Microseconds())
 	add("slowlog-max-len", slowlogMaxLen)
 	add("tcp-backlog", env.TCPBacklog)
+	if _, port := env.address(n.ID()); env.TLS {
+		add("port", 0)
+		add("tls-port", port)
+	}
 	return reply
 }

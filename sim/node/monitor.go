@@ -31,6 +31,7 @@ const monitorPrefixBytes = 45
 func (n *Node) AddMonitors(delta int) {
 	ms := &n.monitors
 	for ; delta > 0; delta-- {
+		n.stats.recordEvent(n.env.Sched.Now(), 0, "monitor")
 		c := new(monitor)
 		c.socket = newSocket(ms.proc, c, &n.env.monitorClass, uint64(len(ms.clients)))
 		ms.clients = append(ms.clients, c)

@@ -160,6 +160,16 @@ func (s *commandStats) countExecution(at sim.Time, m *wire.Message, work time.Du
 	}
 }
 
+// recordEvent counts and logs a command that an event of the scenario stands for. It does nothing if s is nil.
+func (s *commandStats) recordEvent(at sim.Time, took time.Duration, name string) {
+	if s == nil {
+		return
+	}
+	if s.count(at, s.named(name), took); s.isSlow(took) {
+		s.log(at, took, []any{strings.ToUpper(name)}, "127.0.0.1:0")
+	}
+}
+
 // recordReplicated counts a command that a replica has applied. It does nothing if s is nil. The
 // command keeps its name, whereas Redis rewrites some, such as BRPOP to RPOP.
 func (s *commandStats) recordReplicated(at sim.Time, e replication.Effect) {
@@ -196,11 +206,13 @@ func (s *commandStats) isSlow(took time.Duration) bool {
 }
 
 func (s *commandStats) logIfSlow(at sim.Time, m *wire.Message) {
-	if !s.isSlow(m.ExecTime) {
-		return
+	if p := s.db.proc; s.isSlow(m.ExecTime) {
+		s.log(at, m.ExecTime, slowlogArguments(p.arguments(m)), p.env.clientAddress(m))
 	}
-	p := s.db.proc
-	entry := slowlogEntry{s.nextSlowlogID, at, m.ExecTime, slowlogArguments(p.arguments(m)), p.env.clientAddress(m)}
+}
+
+func (s *commandStats) log(at sim.Time, took time.Duration, args []any, client string) {
+	entry := slowlogEntry{s.nextSlowlogID, at, took, args, client}
 	if s.slowlog = append(s.slowlog, entry); len(s.slowlog) > slowlogMaxLen {
 		s.slowlog = s.slowlog[1:]
 	}
