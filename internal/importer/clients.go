@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -32,6 +33,9 @@ func (d *Draft) writeClient(p *tomlWriter) {
 		p.setString("latency", "100us", "a guess, typical of a single data center")
 	}
 	p.mark(estimated)
+	if e.linkSpeed > 0 {
+		p.setString("node_bandwidth", formatNumber(e.linkSpeed/8, 6)+"MB/s", "ethtool; a cloud provider may allow less")
+	}
 	p.startTable("client")
 	if share := e.replicaReadShare(); share > minReplicaShare {
 		from := "any"
@@ -206,6 +210,15 @@ func (r *reader) parseLatencyLine(line []byte) error {
 		}
 		r.evidence.Pings = append(r.evidence.Pings, Ping{MeanUsec: parseCount(n[2]) * 1000, Count: parseCount(n[3])})
 	}
+	return nil
+}
+
+var linkSpeedLine = regexp.MustCompile(`^\s*Speed: (\d{1,7})Mb/s$`)
+
+// parseLinkSpeed parses the speed of a network interface in the output of ethtool. The slowest one counts.
+func (r *reader) parseLinkSpeed(line []byte) error {
+	speed := parseCount(string(linkSpeedLine.FindSubmatch(line)[1]))
+	r.evidence.linkSpeed = min(speed, cmp.Or(r.evidence.linkSpeed, speed))
 	return nil
 }
 

@@ -460,6 +460,10 @@ func (d *Draft) writeWorkload(p *tomlWriter, w *Workload) {
 		d.writeRate(p, w)
 		return
 	}
+	if protocol, added, taken := w.queueProtocol(); protocol != "" {
+		d.writeQueue(p, w, protocol, added, taken)
+		return
+	}
 	command := d.nameInScenario(w, sortedByValue(w.Calls)[0])
 	switch {
 	case w.Burst > 0:
@@ -515,6 +519,26 @@ func (d *Draft) writeWorkload(p *tomlWriter, w *Workload) {
 		p.setString("type", w.Type, "")
 	} else if w.StoredSize > w.ValueSize {
 		p.set("stored_size", strconv.Itoa(w.StoredSize), noteLimits("from the nodes' memory usage", w.StoredSize, 0, largestValue(maxStoredSize)))
+	}
+}
+
+// writeQueue writes a job queue. Servers do not show how many consumers it has, so they are as fast as
+// it takes to keep up or, if the real ones fell behind, to take as many jobs as those did.
+func (d *Draft) writeQueue(p *tomlWriter, w *Workload, protocol string, added, taken float64) {
+	const consumers, behind, busy = 10, 0.8, 0.1
+	p.setString("kind", "queue", "")
+	p.set("keys", quote.TOML(w.Keys), w.keyComment())
+	p.setString("protocol", protocol, "")
+	p.setString("rate", formatRate(added, 4), d.load.detail)
+	p.mark(d.load.basis)
+	seconds, comment := min(0.001, busy*consumers/added), "a guess; the real consumers keep up"
+	if span := d.Evidence.Recordings[0].span(); taken < behind*added && square(added-taken)*span > 9*added { // more than chance explains
+		seconds, comment = consumers/taken, "a guess, with which they take the measured "+text.Digits(taken, 3)+" jobs per second"
+	}
+	p.set("consumers", strconv.Itoa(consumers), "a guess")
+	p.setString("processing_time", formatMicros(seconds*1e6), comment)
+	if w.ValueSize > 0 {
+		p.set("value_size", strconv.Itoa(w.ValueSize), "mean size of recorded jobs")
 	}
 }
 

@@ -39,6 +39,7 @@ type Evidence struct {
 	benchmarks        []benchmark
 	layout            layout
 	cgroup            cgroup
+	linkSpeed         float64              // of a node's network interface in Mbit/s; 0 if unknown
 	failed            []*Node              // nodes that the cluster has marked as failed or suspects
 	slowLog           map[string]slowCalls // SLOWLOG entries, by command
 	scannedKeys       map[string]float64   // keys that redis-cli --bigkeys or a similar scan visited, by directory and prompt
@@ -366,9 +367,15 @@ func (e *Evidence) dropRestarts(servers []*Server) (kept []*Server) {
 			kept = append(kept, s)
 			continue
 		}
+		before, after := kept[i], s
+		if before.isRestartOf(after) {
+			before, after = after, before
+		}
 		if uptime(s) > uptime(kept[i]) {
 			kept[i], s = s, kept[i]
 		}
+		now := after.latest()
+		kept[i].lostData = after.Fields["role"] == "master" && now.has("used_memory") && 2*now.Numbers["keys"] < before.latest().Numbers["keys"]
 		e.note("%s and %s seem to be from one server that restarted in between, so only the former is used",
 			kept[i].latest().source, s.latest().source)
 	}
@@ -381,7 +388,8 @@ func (s *Server) isRestartOf(o *Server) bool {
 	const uptimeResolution = 1 // seconds
 	sameAddress := s.port != "" && s.port == o.port && s.hints[0] == o.hints[0] && (s.file == o.file || !namesAddress(s.file))
 	return s.started > 0 && o.started > 0 && s.labels == nil && sameAddress && !differ(s.Fields["role"], o.Fields["role"]) &&
-		s.started > o.started+uptimeResolution && !slices.ContainsFunc(o.Samples, func(x *Sample) bool { return x.At > s.started+uptimeResolution })
+		(s.started > o.started+uptimeResolution || differ(s.runID, o.runID) && s.Samples[0].At > o.Samples[0].At) &&
+		!slices.ContainsFunc(o.Samples, func(x *Sample) bool { return x.At > s.started+uptimeResolution })
 }
 
 // namesAddress reports whether a file is named after a node's address.

@@ -48,6 +48,7 @@ var formats = []format{
 	{name: "redis-cli --stat", starts: statLine.Match, continues: statLine.Match, parseLine: (*reader).parseStatLine},
 	{name: "redis.conf", starts: isConfigLine, continues: isConfigLine, parseLine: (*reader).parseConfigLine},
 	{name: "cpu.stat", starts: cpuStatField.Match, continues: cpuStatField.Match, parseLine: (*reader).parseCPUStatLine},
+	{name: "ethtool", starts: linkSpeedLine.Match, continues: linkSpeedLine.Match, parseLine: (*reader).parseLinkSpeed},
 	{name: "redis-cli --latency", starts: lineMatcher(`^(min: \d+, max: \d+, avg: [\d.]+ |\d+ \d+ \d+\.\d\d \d+$)`), continues: lineMatcher(`^$`),
 		parseLine: (*reader).parseLatencyLine},
 	{name: "error message", starts: lineMatcher(`^(\(error\) )?(NOAUTH|NOPERM|WRONGPASS|ERR|CLUSTERDOWN|LOADING|DENIED) |^Could not connect to |^Error: |^An error occurred |^Error from server |` +

@@ -46,6 +46,7 @@ type Server struct {
 
 	replicas    []string // addresses of the replicas that INFO lists
 	changedRole bool     // whether its samples show different roles
+	lostData    bool     // whether it restarted between samples as a primary with far fewer keys
 }
 
 // textFields lists the non-numeric INFO fields that are kept.
@@ -289,7 +290,7 @@ func (r *reader) setInfoNumber(name, value string) {
 	}
 	if name == "server_time_usec" || name == "uptime_in_seconds" {
 		sample.At = sample.Numbers["server_time_usec"] / 1e6
-		if up := sample.Numbers["uptime_in_seconds"]; up > 0 && sample.At > 0 {
+		if up, known := sample.Numbers["uptime_in_seconds"]; known && sample.At > 0 {
 			r.info.server.started = sample.At - up
 		}
 	}

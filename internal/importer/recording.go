@@ -23,18 +23,19 @@ type Recording struct {
 	ids            masker
 	startTime      time.Duration
 	endTime        time.Duration
-	commands       int                  // number of client commands that have a key
-	calls          map[string]int       // number of those commands, by command name
-	scriptedCalls  map[string]int       // commands called from scripts, by name
-	keys           map[string]*keyUsage // by key name
-	patterns       map[string]*pattern  // by pattern shape
-	slots          [slots.Count]int32   // commands per slot
-	writes         [slots.Count]int32   // write commands per slot
-	lastClient     []byte               // client of the previous command
-	lastTime       time.Duration        // time of the previous command
-	usesDatabases  bool                 // whether any command was for a database other than 0
-	malformedLines int                  // number of lines that could not be parsed
-	firstMalformed int                  // line number of the first of them
+	commands       int                   // number of client commands that have a key
+	calls          map[string]int        // number of those commands, by command name
+	scriptedCalls  map[string]int        // commands called from scripts, by name
+	keys           map[string]*keyUsage  // by key name
+	patterns       map[string]*pattern   // by pattern shape
+	slots          [slots.Count]int32    // commands per slot
+	writes         [slots.Count]int32    // write commands per slot
+	ticks          map[time.Duration]int // commands in each period of peakTick, by its start
+	lastClient     []byte                // client of the previous command
+	lastTime       time.Duration         // time of the previous command
+	usesDatabases  bool                  // whether any command was for a database other than 0
+	malformedLines int                   // number of lines that could not be parsed
+	firstMalformed int                   // line number of the first of them
 
 	node   *Node              // recorded node; nil if the recording spans several
 	weight float64            // ops/s that each recorded command represents
@@ -148,7 +149,7 @@ func (r *reader) parseRecordedLine(line []byte) error {
 	}
 	if t == nil {
 		t = &Recording{pos: r.position, ids: r.evidence.ids, calls: map[string]int{}, scriptedCalls: map[string]int{},
-			keys: map[string]*keyUsage{}, patterns: map[string]*pattern{}}
+			ticks: map[time.Duration]int{}, keys: map[string]*keyUsage{}, patterns: map[string]*pattern{}}
 		r.state = t
 		r.evidence.Recordings = append(r.evidence.Recordings, t)
 		if !isMonitor(line) {
@@ -187,6 +188,7 @@ func (t *Recording) add(line []byte, lineNumber int) {
 	}
 	t.endTime, t.lastTime = max(t.endTime, l.At), l.At
 	t.commands++
+	t.ticks[l.At.Truncate(peakTick)]++
 	t.calls[l.Name]++
 	name := t.ids.mask(string(l.Keys[0]))
 	slot := slots.Of(name)
@@ -301,6 +303,19 @@ func (t *Recording) dropPublishes() {
 // distribution over keys. A few lines show only what one client did at one moment.
 func (t *Recording) isSufficient() bool {
 	return t.commands >= minCalls && t.span() >= minRecordedSeconds
+}
+
+// peakTick is the resolution at which a recording shows peaks.
+const peakTick = 200 * time.Millisecond
+
+// peakRatio returns the highest rate in the recording as a multiple of the mean, less what chance explains.
+func (t *Recording) peakRatio() float64 {
+	most, all := 0, 1
+	for _, n := range t.ticks {
+		most, all = max(most, n), all+n
+	}
+	mean := float64(all) * min(1, peakTick.Seconds()/t.span())
+	return (float64(most) - 4*math.Sqrt(mean)) / mean
 }
 
 // span returns the length of the recording in seconds, and at least a millisecond.

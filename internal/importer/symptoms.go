@@ -11,6 +11,8 @@ import (
 	"hotslot/internal/rules"
 	"hotslot/reports/text"
 	"hotslot/result"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
 )
 
 // Severities of the importer's diagnostics. A problem that the scenario does not reproduce is
@@ -29,10 +31,35 @@ func (o *observations) add(rule result.Rule, severity result.Severity, format st
 
 // observe returns what the sources show about the real cluster, with acute problems first.
 func (d *Draft) observe() (o observations) {
-	for _, observe := range []func(*observations){d.failures, d.throttling, d.blockingCommands, d.slowLog, d.bigKeys, d.gauges, d.rates} {
+	for _, observe := range []func(*observations){d.outages, d.failures, d.throttling, d.blockingCommands, d.slowLog, d.bigKeys, d.gauges,
+		d.rates, d.extraWork, d.polling, d.peaks} {
 		observe(&o)
 	}
 	return o
+}
+
+// outages describes the causes of an outage that the sources show, other than a node that is down.
+func (d *Draft) outages(o *observations) {
+	e := d.Evidence
+	owners := slices.DeleteFunc(e.Primaries(), func(n *Node) bool { return n.slotCount() == 0 })
+	down := slices.DeleteFunc(slices.Clone(owners), func(n *Node) bool { return !n.Failed && !n.suspected })
+	rejects := func(l *Load) bool { return l.rateOf("errorstat_CLUSTERDOWN") > 0 }
+	switch {
+	case len(down) > 0 && 2*len(down) >= len(owners):
+		o.add(rules.NoQuorum, notReproduced, "%d of %d primaries are unreachable, which leaves no majority for a failover", len(down), len(owners))
+	case len(down) > 0 && slices.Contains(e.Config["cluster-replica-no-failover"], "yes"):
+		o.add(rules.FailoverBlocked, notReproduced, "%s is down, and cluster-replica-no-failover is set", d.label(down[0]))
+	case len(down) == 0 && e.hasTopology() && e.topologyErr == nil && e.unownedSlots() > 0 && e.anyLoad(rejects):
+		o.add(rules.SlotUnassigned, notReproduced, "no node claims %s", text.Plural(e.unownedSlots(), "slot"))
+	}
+	for _, n := range e.measuredNodes() {
+		if replica, _ := n.isReplica(); n.lostData {
+			o.add(rules.EmptyRestart, notReproduced, "%s restarted as a primary with far fewer keys, and its replicas copy that state", d.label(n))
+		} else if replica && n.changedRole && rejects(n.Load) {
+			o.add(rules.Partition, notReproduced, "%s returned CLUSTERDOWN and was replaced as a primary although it kept running, "+
+				"as after a partition or a long pause", d.label(n))
+		}
+	}
 }
 
 // failures describes failed nodes and disks, unserved slots and unfinished migrations.
@@ -107,6 +134,10 @@ func (d *Draft) throttling(o *observations) {
 	}
 }
 
+// slowCommandRules holds the rules for slow commands that are not the application's own work.
+var slowCommandRules = map[string]result.Rule{"migrate": rules.Migration, "flushall": rules.Flush, "flushdb": rules.Flush,
+	"cluster": rules.TopologyQueries, "debug": rules.Stall}
+
 // blockingCommands describes the commands that stall a node for long, whether or not the
 // scenario includes them.
 func (d *Draft) blockingCommands(o *observations) {
@@ -141,8 +172,7 @@ func (d *Draft) blockingCommands(o *observations) {
 		if i := slices.IndexFunc(d.Workloads, func(w Workload) bool { return slices.Contains(w.FullReads, entry.name) && w.realKey() != "" }); i >= 0 {
 			what += " " + text.Key(d.Workloads[i].realKey())
 		}
-		rule := map[string]result.Rule{"migrate": rules.Migration, "flushall": rules.Flush, "flushdb": rules.Flush}[entry.name]
-		o.add(cmp.Or(rule, rules.SlowCommand), severity, "%s blocks %s for %s per call%s", what, d.label(n), formatDuration(worst.Mean()), often)
+		o.add(cmp.Or(slowCommandRules[entry.name], rules.SlowCommand), severity, "%s blocks %s for %s per call%s", what, d.label(n), formatDuration(worst.Mean()), often)
 		listed++
 	}
 }
@@ -222,6 +252,9 @@ func (d *Draft) gauges(o *observations) {
 		{rules.MaxClients, "rejected_connections", 1, count("connection"), "%s has rejected %s since startup"},
 	} {
 		if n, value := d.Evidence.worstNode(g.field); value >= g.least {
+			if g.rule == rules.SlowReader && n.Load != nil && n.Load.publishes() > 0 && n.Load.BytesOut > n.Load.publishes()*largeBytes {
+				g.rule = rules.SlowSubscriber
+			}
 			o.add(g.rule, notReproduced, g.message, d.label(n), g.format(value))
 		}
 	}
@@ -253,7 +286,11 @@ func (d *Draft) rates(o *observations) {
 	for _, r := range errorRules {
 		report(r.rule, 0.01, r.code+" error", "%s returns %s", counter("errorstat_"+r.code))
 	}
-	report(rules.ConnectionStorm, materialShare, "connection", "%s accepts %s", counter("total_connections_received"))
+	if e := d.Evidence; e.hasTLSPort && e.lacksPlainPort {
+		report(rules.TLSHandshakes, 0.01, "TLS connection", "%s accepts %s", counter("total_connections_received"))
+	} else {
+		report(rules.ConnectionStorm, materialShare, "connection", "%s accepts %s", counter("total_connections_received"))
+	}
 	report(rules.Expiration, 0.5, "key", "%s expires %s", counter("expired_keys"))
 	report(rules.Eviction, materialShare, "key", "%s evicts %s", counter("evicted_keys"))
 
@@ -268,6 +305,66 @@ func (d *Draft) rates(o *observations) {
 			o.add(rules.TopologyQueries, notReproduced, "%s has answered %s CLUSTER commands at %s each, so clients probably reload the slot map too often",
 				d.label(n), text.Integer(math.Round(c.Calls*l.Seconds)), formatDuration(c.Mean()))
 		}
+	}
+}
+
+// extraWork names the likely use of CPU time that a node's commands do not explain.
+func (d *Draft) extraWork(o *observations) {
+	const minRatio, minWritesPerRead = 1.5, 3
+	for i, fit := range d.fit {
+		l := d.Evidence.Nodes[i].Load
+		switch {
+		case fit.CPU < max(minRatio*fit.SimulatedCPU, materialShare):
+		case l.publishes() > 0 && l.socketWrites > minWritesPerRead*l.Requests:
+			o.add(rules.FanOut, notReproduced, "%s writes to a socket %s times for each published message, so its channels have many subscribers",
+				fit.Address, text.Digits(l.socketWrites/l.publishes(), 2))
+			return
+		case l.last.Commands["monitor"].Calls > 0:
+			o.add(rules.Monitor, notReproduced, "%s uses more CPU than its commands explain, and a client has run MONITOR on it", fit.Address)
+			return
+		}
+	}
+}
+
+// publishes returns the messages that clients publish per second.
+func (l *Load) publishes() float64 { return l.Calls["publish"].Calls + l.Calls["spublish"].Calls }
+
+// polling describes the keys that get much of a node's calls, although those can rarely find anything: they
+// pop far more than is pushed, miss, or try a lock that is hardly ever released.
+func (d *Draft) polling(o *observations) {
+	const minShare, mostly = 0.25, 0.9
+	e := d.Evidence
+	for _, w := range d.Workloads {
+		if w.realKey() == "" || e.Owners()[w.slot()] == slots.None {
+			continue
+		}
+		l := e.Primaries()[e.Owners()[w.slot()]].Load
+		if l == nil || w.Rate() < max(minCalls, minShare*l.Rate()) {
+			continue
+		}
+		pops := w.rateOf(func(c wire.Command) bool { return c.Shrinks() && !c.Blocks() })
+		if pushes := (&Workload{Calls: d.offeredRates()}).rateOf(wire.Command.Adds); pops > mostly*w.Rate() && pushes < pops/2 || w.Calls["setnx"] > mostly*w.Rate() ||
+			l.misses > mostly*w.Rate() && l.hits < l.Rate()-mostly*w.Rate() {
+
+			o.add(rules.Polling, notReproduced, "%s gets %s, most of which cannot find anything, so clients probably poll it",
+				text.Key(w.realKey()), text.Rate.Number(w.Rate()))
+		}
+	}
+}
+
+// peaks describes the highest peak in a recording that keeps its node busy, unless the scenario has bursts.
+func (d *Draft) peaks(o *observations) {
+	const minRatio, busy = 1.3, 0.5
+	var worst *Recording
+	most := busy
+	for _, t := range d.Evidence.Recordings {
+		if t.node != nil && t.peakRatio() >= minRatio && t.peakRatio()*t.node.cpu() > most {
+			worst, most = t, t.peakRatio()*t.node.cpu()
+		}
+	}
+	if worst != nil && !slices.ContainsFunc(d.Workloads, func(w Workload) bool { return w.Burst > 0 }) {
+		o.add(rules.Burst, notReproduced, "%s briefly executes at least %s times its average number of commands, which alone takes %s of its CPU",
+			d.label(worst.node), text.Digits(worst.peakRatio(), 2), text.Percent(worst.node.cpu()))
 	}
 }
 

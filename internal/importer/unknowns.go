@@ -130,11 +130,11 @@ func (d *Draft) assessOthers() (all []assessment) {
 	add(d.CostsFitted && !d.isLoadGuessed() && !d.isCurrent(e.busiestNode().Load), "fit", unknown,
 		"no source shows the CPU usage under the recorded load, so the scenario was not checked against it", collectInfo)
 	add(d.sends(wire.Command.Publishes), "subscribers", unknown, "the scenario publishes messages, but has no subscribers", "")
-	add(d.sends(wire.Command.Blocks), "consumers", unknown, "blocking commands return at once, so no job waits for a consumer", "")
+	add(d.sends(wire.Command.Blocks), "consumers", unknown, "no source shows how many there are, or how long a job takes", "")
 	n, bytes := e.worstLoad((*Load).bytes)
-	if n != nil && e.layout.nodeType == "" && bytes > min(largeBytes*n.Load.Rate(), 50e6) {
+	if n != nil && e.layout.nodeType == "" && e.linkSpeed == 0 && bytes > min(max(1e6, largeBytes*n.Load.Rate()), 50e6) {
 		add(true, "bandwidth", unknown, fmt.Sprintf("%s transfers %s/s, and the scenario has no limit", d.label(n), text.Bytes.Short(bytes)),
-			"look up the machines' bandwidth, and set network.node_bandwidth")
+			"import the output of ethtool eth0, or set network.node_bandwidth")
 	}
 	add(slices.ContainsFunc(d.Workloads, func(w Workload) bool { return w.Elements > 0 && !e.BigKeys[w.Keys[0]].isLarge() }),
 		"collection sizes", estimated, "from the time that it takes to read them", "run redis-cli --bigkeys -i 0.01")

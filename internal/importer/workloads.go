@@ -45,6 +45,29 @@ type Workload struct {
 // Rate returns the workload's commands per second.
 func (w *Workload) Rate() float64 { return sum(w.Calls) }
 
+// rateOf returns the calls per second of the commands that have the given property.
+func (w *Workload) rateOf(property func(wire.Command) bool) float64 {
+	calls := maps.Clone(w.Calls)
+	maps.DeleteFunc(calls, func(name string, _ float64) bool { return !is(name, property) })
+	return sum(calls)
+}
+
+// queueProtocol returns the protocol of the job queue that w is, and how many jobs per second are added
+// and taken. It returns "" unless the calls of w are those of producers and blocking consumers.
+func (w *Workload) queueProtocol() (protocol string, added, taken float64) {
+	added, taken = w.rateOf(func(c wire.Command) bool { return c.Adds() && !c.Blocks() }), w.rateOf(wire.Command.Blocks)
+	switch c := w.Calls; {
+	case w.Source != sourceMonitor || w.realKey() == "" || w.Burst > 0 || added == 0 || added+taken+c["xack"] < dominantShare*w.Rate():
+	case c["blpop"]+c["brpop"] > 0:
+		protocol = "list"
+	case c["blmove"]+c["brpoplpush"] > 0:
+		protocol = "reliable-list"
+	case c["xreadgroup"] > 0:
+		protocol, taken = "stream", max(taken, c["xack"])
+	}
+	return protocol, added, taken
+}
+
 // period returns the seconds from one call or burst of w to the next.
 func (w *Workload) period() float64 { return text.Round(float64(max(1, w.Burst))/w.Rate(), 3) }
 

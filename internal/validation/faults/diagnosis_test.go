@@ -63,7 +63,9 @@ func TestJudge(t *testing.T) {
 // sources, the verdict may have caveats instead, but it must not be wrong without one.
 func TestRoundTrip(t *testing.T) {
 	kinds := tier.Pick([]string{"hash-tag"}, []string{Healthy, "hot-key-read", "hot-key-write", "hot-key-script", "warm-keys", "hash-tag", "warm-tags",
-		"big-value", "big-collection", "long-script", "keys-command", "overload", "uneven-slots", "burst", "out-of-memory", "maxclients", "kill"})
+		"big-value", "big-collection", "long-script", "keys-command", "overload", "uneven-slots", "burst", "out-of-memory", "maxclients", "kill",
+		"bandwidth-key", "tls-storm", "empty-restart", "no-quorum", "failover-forbidden", "lost-slots", "monitor", "flush", "hot-key-spike",
+		"hot-channel", "idle-polling", "few-consumers", "rare-refresh"})
 	for _, kind := range kinds {
 		for _, check := range tier.Pick([]Check{CheckImport}, []Check{CheckImport, CheckPartialImport}) {
 			board, err := Score(t.Context(), Options{Seed: 1, Seeds: 1, Kind: kind, Jobs: 1}, check)

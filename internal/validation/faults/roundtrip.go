@@ -38,11 +38,20 @@ func CheckPartialImport(ctx context.Context, c *Case) (Grade, error) {
 		return Grade{}, err
 	}
 	g := c.gradeImport(r)
-	if !isConfident(&r.Scenario.Evidence) {
+	if !isConfident(&r.Scenario.Evidence) || problemOf(&r.Strategies[0]).Rule == "" && slices.Contains(briefKinds, c.Kind) {
 		g.Miss = ""
 	}
 	return g, nil
 }
+
+// hiddenKinds are the faults that nothing in a server's output shows. Their cause is in the clients or
+// the network, or it leaves no trace. An import must not blame anything else for them.
+var hiddenKinds = strings.Fields(`sequential-batches small-pool client-cpu short-timeout instant-retries retry-storm crashing-clients stale-map
+	proxy database stampede client-bandwidth bandwidth-credits cross-zone packet-loss
+	stale-reads lagging-wait handover-pause sentinel-handover`)
+
+// briefKinds are the peaks that only MONITOR shows. A verdict without a problem says that it does not cover them.
+var briefKinds = strings.Fields("hot-key-spike rising-load on-off burst")
 
 // isConfident reports whether a verdict has no failed fit, no symptom and no guess that could change it.
 func isConfident(e *result.Evidence) bool {
@@ -61,6 +70,8 @@ func (c *Case) gradeImport(r *result.Result) (g Grade) {
 	isObserved := slices.ContainsFunc(e.Symptoms, func(s result.Symptom) bool { return slices.Contains(accepted, string(s.Rule)) })
 	switch {
 	case isObserved || slices.Contains(accepted, string(got.Rule)):
+	case got.Rule == "" && slices.Contains(hiddenKinds, c.Kind):
+		g.Skipped = true // The verdict says that it covers only the servers at their average load.
 	case got.Rule == "":
 		g.Miss = "finds no problem"
 	default:
@@ -149,6 +160,9 @@ func collect(ctx context.Context, s *scenario.Scenario, keep func() bool) (*impo
 		}
 		if limit := settings.Node.CPULimit; limit > 0 { // from the container, not from the server
 			fmt.Fprintf(&file, "$ cat cpu.max\n%.0f 100000\n", limit*100_000)
+		}
+		if limit := settings.Network.NodeBandwidth; limit > 0 && keep() { // likewise
+			fmt.Fprintf(&file, "$ ethtool eth0\n\tSpeed: %.0fMb/s\n", float64(limit)*8/1e6)
 		}
 		if err := e.ReadFrom(n.ID+"/dump.txt", strings.NewReader(file.String())); err != nil {
 			return nil, err
