@@ -69,10 +69,8 @@ func (s *Searcher) measureInParts(ctx context.Context, q Query, t trial) (*outco
 	if !q.skipsOverview && sample.weights != nil {
 		if overview, err = s.overview(ctx, t, q.Fidelity); err != nil {
 			return nil, err
-		} else if overview.strategy == nil || t.couplesShards() && overview.failsBetweenShards() {
-			decisive := *overview
-			decisive.isOverview = true
-			return &decisive, nil
+		} else if failed := t.failureBetweenShards(*overview); failed != nil {
+			return failed, nil
 		}
 		if sample, err = s.sampleShards(ctx, t, shardRequest{shards: t.outliers(overview, sample.busiest)}); err != nil {
 			return nil, err
@@ -94,15 +92,27 @@ func (s *Searcher) measureInParts(ctx context.Context, q Query, t trial) (*outco
 	return &both, nil
 }
 
-// failsBetweenShards reports whether an overview fails for a reason that a close-up could miss.
-// Whether a node keeps up is better measured in a close-up, because a busy one takes longer
-// than an overview to reach its steady state.
-func (o *outcome) failsBetweenShards() bool {
+// failureBetweenShards returns o, an overview of t, if it fails for a reason that a close-up could miss,
+// and otherwise nil. Whether nodes and consumers keep up is better measured in a close-up, because
+// they take longer than an overview to reach their steady state.
+func (t *trial) failureBetweenShards(o outcome) *outcome {
 	const saturated = 0.98
-	if o.overloaded() {
-		return o.strategy.Client.Utilization >= saturated || maxUtilization(o.strategy) < saturated && o.sustained <= 1
+	if o.isOverview = true; o.strategy == nil {
+		return &o
 	}
-	return !o.passed() && !o.failedLimit.Quantity.IsUtilization()
+	hasRoom := maxUtilization(o.strategy) < saturated
+	if o.overloaded() && (o.strategy.Client.Utilization >= saturated || hasRoom && t.strategy.Settings.Network.ClientBandwidth > 0) {
+		return &o
+	}
+	for i, l := range o.limits {
+		if l.Verdict == result.Fail && !l.Quantity.IsUtilization() && !l.Quantity.Equal(overloadLimit.Quantity) &&
+			t.couplesShards() && (hasRoom || !o.overloaded()) {
+
+			o.failedLimit, o.measured = l.Condition, &o.limits[i]
+			return &o
+		}
+	}
+	return nil
 }
 
 // withTotals returns the result of a close-up of t with the totals of its overview.

@@ -243,10 +243,13 @@ func (z *sizing) narrow(b *bracket, open []candidate, try func(candidate) (*prob
 
 // isStuck reports whether the last few values all failed for a reason that a larger one is
 // unlikely to fix: slots have no primary after a failure, or a limit is violated although
-// the cluster is nearly idle.
+// the cluster is nearly idle, or by operations that span the shards.
 func (b *bracket) isStuck() bool {
 	const attempts, noticeable = 3, 0.95
-	if b.low != nil || len(b.probes) < attempts {
+	const withoutQueueing = 0.6
+	if h := b.high; b.low == nil && h != nil && h.isOverview && h.strategy != nil && !h.outOfMemory() && maxUtilization(h.strategy) < withoutQueueing {
+		return true
+	} else if b.low != nil || len(b.probes) < attempts {
 		return false
 	}
 	recent := b.probes[len(b.probes)-attempts:]
