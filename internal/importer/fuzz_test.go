@@ -103,6 +103,7 @@ func formatSeeds() map[string]string {
 		"redis-cli --latency": "min: 0, max: 2, avg: 0.21 (97 samples)\n",
 		"error message":       "NOPERM this user has no permissions\n",
 		"warning message":     "Warning: Using a password\n",
+		"ethtool":             "Settings for eth0:\n\tSpeed: 10000Mb/s\n\tDuplex: Full\n",
 		"CLUSTER SHARDS":      "slots\n0\n8191\nnodes\nid\n" + id + "\nport\n6379\nip\n10.0.0.1\nrole\nmaster\n",
 		"CLUSTER SLOTS":       "0\n8191\n10.0.0.1\n6379\n" + id + "\nhostname\ncache-1\n",
 		"CLUSTER SLOT-STATS":  statsTTY,

@@ -160,6 +160,7 @@ func TestAdviceOnRealDumps(t *testing.T) {
 			"DEPENDS Unknown key skew: 127.0.0.1:7411", "If one key gets that load: the problem is a hot key",
 			"If keys in many slots get it: the problem is uneven load", "redis-cli monitor", "!TRY [^ ]*primaries", "!PROBLEM [^.]*unknown-key"}},
 		{"leaderboard", "node.costs.speed=0.025 capacity.slo=['p99<200ms'] duration=3s", []string{"PROBLEM [^.]*leaderboard:global", "!shards = |DEPENDS|evict"}},
+		{"bullmq bullmq-cgroup", "node.cpu_limit=0.07 duration=3s", []string{`PROBLEM [^.]*(slot 3728|\{emails\})`}},
 		{"big-hash", "capacity.slo=['p99.9<2ms']", []string{"ESTIMATED [^.]*collection sizes", "HGETALL on the key config:flags blocks", "WORKS (paged-reads|smaller-collections)"}},
 	} {
 		t.Run(tt.sources, func(t *testing.T) {

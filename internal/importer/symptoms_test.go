@@ -2,6 +2,8 @@ package importer
 
 import (
 	"fmt"
+	"hotslot/internal/rules"
+	"hotslot/result"
 	"regexp"
 	"strings"
 	"testing"
@@ -89,5 +91,27 @@ func TestIncompleteCommandstats(t *testing.T) {
 			[]string{"CPU costs unknown", "whether slow commands", "UNKNOWN-WRITE 100% - unknown", "!simulate capacity|simulate advise"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) { wantMatches(t, output(t, tt.text, false), tt.want...) })
+	}
+}
+
+// A queue whose consumers keep up must not grow, and one whose consumers fall behind must.
+func TestRecordedQueue(t *testing.T) {
+	for popEvery, want := range map[int]result.Rule{1: "", 3: rules.QueueBacklog} {
+		recording := "Settings for eth0:\n\tSpeed: 1000Mb/s\n"
+		for i := range 900 {
+			at := fmt.Sprintf("17900900%02d.%06d", 40+i/300, i%300*3000)
+			if recording += at + ` [0 10.0.0.9:5000] "lpush" "jobs" "x"` + "\n"; i%popEvery == 0 {
+				recording += at + ` [0 10.0.0.8:5000] "brpop" "jobs" "0"` + "\n"
+			}
+		}
+		r := &Report{draft: draftOf(t, recording)}
+		wantMatches(t, r.draft.String(), `kind = "queue"`, `node_bandwidth = "125MB/s"`)
+		var got result.Rule
+		if cause := r.runWith(t, "duration=3s").Strategies[0].Cause(); cause != nil && cause.Severity >= result.Warning {
+			got = cause.Rule
+		}
+		if got != want {
+			t.Errorf("with one BRPOP for every %d jobs, got %q, want %q", popEvery, got, want)
+		}
 	}
 }

@@ -220,7 +220,13 @@ func (t *thread) discountSockets() {
 func (t *thread) unthrottled() *thread {
 	const overMean = 2
 	runs := func(w *work) bool { return w.Category != meter.Throttled }
-	if t.s.Nodes[t.node].Quota < saturated || t.part(runs) > 1-slight || t.overMean() < overMean {
+	peers, used := t.peers(), 0.0
+	for _, i := range peers {
+		used += t.s.Nodes[i].Quota
+	}
+	// The node may execute more commands than its peers, or costlier ones.
+	standsOut := t.overMean() >= overMean || overMean*used <= float64(len(peers))
+	if t.s.Nodes[t.node].Quota < saturated || t.part(runs) > 1-slight || !standsOut {
 		return t
 	}
 	own := *t

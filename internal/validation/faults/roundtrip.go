@@ -46,7 +46,7 @@ func CheckPartialImport(ctx context.Context, c *Case) (Grade, error) {
 
 // hiddenKinds are the faults that nothing in a server's output shows. Their cause is in the clients or
 // the network, or it leaves no trace. An import must not blame anything else for them.
-var hiddenKinds = strings.Fields(`sequential-batches small-pool client-cpu short-timeout instant-retries retry-storm crashing-clients stale-map
+var hiddenKinds = strings.Fields(`sequential-batches small-pool client-cpu short-timeout instant-retries retry-storm crashing-clients stale-map cross-slot
 	proxy database stampede client-bandwidth bandwidth-credits cross-zone packet-loss
 	stale-reads lagging-wait handover-pause sentinel-handover`)
 
