@@ -113,6 +113,21 @@ func isClosedLoop(w *scenario.Workload) bool { return w.Workers > 0 && w.Consume
 // broadcasts reports whether w loads every node, wherever its keys are.
 func broadcasts(w *scenario.Workload) bool { return slices.Contains(w.Sent(), wire.PUBLISH) }
 
+// isNeverSampled reports whether a close-up needs all of w, because it loads every node or because its
+// consumers serve several shards.
+func isNeverSampled(w *scenario.Workload) bool { return broadcasts(w) || w.ConsumerProtocol() != nil }
+
+// consumerLoad returns the work that the busiest group of consumers is offered, as a multiple of what it
+// can do. A short run would not show a backlog that grows slowly.
+func (t *trial) consumerLoad() (most float64) {
+	for _, w := range t.strategy.Settings.Workloads {
+		if w.Kind == "queue" && w.Consumers > 0 && !w.FansOut() {
+			most = max(most, w.Rate*w.ProcessingTime.Mean().Seconds()/float64(w.Consumers))
+		}
+	}
+	return most
+}
+
 // peakRate returns the highest rate of w in ops/s. For bursts and recordings, it returns the
 // mean, and for a closed loop an upper bound.
 func peakRate(s *scenario.Settings, w *scenario.Workload) float64 {
@@ -166,7 +181,7 @@ func (t *trial) workRate(share float64) (sum float64) {
 	const leastShare = 0.02 // below this, generating the operations that are left out takes most of the time
 	s := &t.strategy.Settings
 	for i := range s.Workloads {
-		if w := &s.Workloads[i]; broadcasts(w) {
+		if w := &s.Workloads[i]; isNeverSampled(w) {
 			sum += workRate(s, w)
 		} else {
 			sum += float64(workRate(s, w) * max(share, leastShare))
@@ -239,7 +254,7 @@ func (t *trial) affordable(work, share float64) time.Duration {
 // snapshots, because it could not show their real frequency; see [Searcher.measureSnapshot].
 func (t trial) shortened(d time.Duration) trial {
 	s := &t.strategy.Settings
-	t.short, s.Node.Save, s.Node.RewritePercentage = true, "", 0
+	s.Sampling.IsShortened, s.Node.Save, s.Node.RewritePercentage = true, "", 0
 	if d >= s.Duration {
 		return t
 	}
@@ -280,7 +295,7 @@ func samplingOf(s *scenario.Settings, w *scenario.Workload, l workloads.Load) cl
 		cycle := float64(l.Workers*l.Pipeline) / cmp.Or(peakRate(s, w), 1)
 		out.ThinPause = scale(time.Second, cycle*float64(out.Thinning-1))
 	}
-	if weights := s.Sampling.ShardWeights; weights != nil && l.Arrivals != nil && !broadcasts(w) {
+	if weights := s.Sampling.ShardWeights; weights != nil && l.Arrivals != nil && !isNeverSampled(w) {
 		topology := s.Cluster.Topology()
 		for _, owner := range topology.Table() {
 			out.Weights = append(out.Weights, uint16(weights[owner]))

@@ -48,9 +48,6 @@ func withExactRates(s result.Strategy, all []scenario.Workload) *result.Strategy
 		offered += spec.Rate + spec.ReadRate
 		if w := s.Workload(spec.Name); w != nil && w.Offered > 0 {
 			factor := (spec.Rate + spec.ReadRate) / w.Offered
-			if w.Queue != nil && w.Queue.Offered > 0 { // Jobs are counted without weights.
-				w.Work *= w.Offered / w.Queue.Offered
-			}
 			w.Offered, w.Throughput, w.Work = w.Offered*factor, w.Throughput*factor, w.Work*factor
 		}
 	}

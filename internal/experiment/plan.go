@@ -383,6 +383,7 @@ func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl 
 		Placement: fault.Placement{Machines: s.Cluster.Machines, Zones: s.Cluster.Zones, Cores: s.Cluster.Cores,
 			Overrides: s.Cluster.Placement},
 		Keys: p.keys, Scripts: p.scripts(), ShardWeights: s.Sampling.ShardWeights, AbandonWarmup: s.AbandonWarmup,
+		UntypicalWarmup: s.Sampling.IsShortened,
 	}
 	c.Keys.Missing, c.Keys.ExpireAt = p.missingKeys(seed), p.expireAt(seed)
 	c.Cuts = append(measurement.BucketBoundaries(&c, p.quantities), cuts...)

@@ -105,3 +105,31 @@ workload.w = { kind = "keys", keys = "k:%d", count = 10_000, rate = "500k/s", mi
 		t.Errorf("violates %s with a P99 of %.0f µs, want a single round trip", c.Limit.SLO.Expr, c.Strategy.Latency.P99.Mean)
 	}
 }
+
+// The consumers of a split queue serve all of its shards, and a close-up has to account for that. The
+// totals must not depend on how the runs start.
+func TestSplitQueueInShortRuns(t *testing.T) {
+	t.Parallel()
+	s := newSearcher(`
+duration = "3s"
+cluster  = { primaries = 8, replicas = 1, zones = 3 }
+client   = { zones = [0, 1, 2] }
+workload.w    = { kind = "keys", keys = "k:%d", count = 10_000, rate = "40k/s", mix = { get = 1.0 } }
+workload.jobs = { preset = "sidekiq", rate = "500/s", shards = 16, consumers = 160, processing_time = "160ms" }
+`)
+	c, err := s.MaxThroughput(t.Context(), Query{Fidelity: Estimated, SkipCosts: true})
+	if err != nil || c.Factor[0] > 2 {
+		t.Errorf("got a maximum load of %v, %v; the consumers can take 2 times the jobs", c.Factor, err)
+	}
+	var transfer []float64
+	for _, f := range []Fidelity{Estimated, Exact} {
+		check, err := s.Check(t.Context(), Query{Fidelity: f, Set: []string{"seeds=1"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		transfer = append(transfer, check.Strategy.Cost.ZoneBytes)
+	}
+	if ratio := transfer[0] / transfer[1]; ratio < 0.9 || ratio > 1.1 {
+		t.Errorf("the cross-zone traffic is %.0f B/s in short runs, but %.0f B/s in a full one", transfer[0], transfer[1])
+	}
+}

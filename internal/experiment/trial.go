@@ -26,7 +26,6 @@ type trial struct {
 	seeds    int
 	limits   []scenario.Threshold
 	observed []scenario.Threshold // evaluated too, but do not affect the verdict
-	short    bool                 // the run has been shortened, or covers only some shards
 	shrunkBy float64              // if not 0, the factor by which the cluster and its load are too small
 }
 
@@ -104,7 +103,7 @@ func (t *trial) hasWorkers() bool {
 // key identifies everything that t's outcome depends on.
 func (t *trial) key() string {
 	h := sha256.New()
-	hashValue(h, reflect.ValueOf([]any{t.strategy.Name, t.strategy.Settings, t.scenario.Seed, t.seeds, t.limits, t.observed, t.load, t.short}))
+	hashValue(h, reflect.ValueOf([]any{t.strategy.Name, t.strategy.Settings, t.scenario.Seed, t.seeds, t.limits, t.observed, t.load}))
 	return string(h.Sum(nil))
 }
 
@@ -145,7 +144,7 @@ func (s *Searcher) simulate(ctx context.Context, t trial) (*outcome, error) {
 		}
 	}
 	r, err := runWith(ctx, &one, options, s.keyCache)
-	o := &outcome{verdict: result.Fail, load: t.load, seconds: t.strategy.Settings.Duration.Seconds(), short: t.short}
+	o := &outcome{verdict: result.Fail, load: t.load, seconds: t.strategy.Settings.Duration.Seconds(), short: t.strategy.Settings.Sampling.IsShortened}
 	switch {
 	case errors.Is(err, cluster.ErrTooLarge):
 		return o, nil
@@ -167,7 +166,9 @@ func (s *Searcher) simulate(ctx context.Context, t trial) (*outcome, error) {
 	if s := &t.strategy.Settings; s.Node.CPULimit > 0 && s.Duration < s.Node.CPUPeriod { // The quota is such a credit.
 		o.sustained = busiestNode(o.strategy).Utilization / s.Node.CPULimit
 	}
-	o.sustained = max(o.sustained, baselineLoad(o.strategy))
+	if o.sustained = max(o.sustained, baselineLoad(o.strategy)); o.short && !t.varies() {
+		o.sustained = max(o.sustained, t.consumerLoad())
+	}
 	overloaded := o.strategy.Diagnosis.Has(result.Overloaded) || o.sustained > 1
 	// Requests to a failed node that clients have not noticed only look like overload.
 	unnoticed := t.strategy.Settings.AbandonWarmup && o.verdict == result.Fail && maxUtilization(o.strategy) < nearlySaturated
@@ -202,9 +203,9 @@ type outcome struct {
 	limits, observed []result.Threshold // parallel to those of the trial
 	load             float64            // multiple of the scenario's load
 	seconds          float64            // measured time
-	short            bool               // as in the trial
+	short            bool               // the run has been shortened, or covers only some shards
 	isOverview       bool               // an overview has decided the verdict
-	sustained        float64            // load on a node that can burst, as a multiple of what it can sustain
+	sustained        float64            // load on a resource that can burst, as a multiple of what it can sustain
 
 	failure        *result.Failure // set if the trial measured the cluster after a failure
 	duringSnapshot bool            // the trial measured the cluster while its nodes wrote snapshots

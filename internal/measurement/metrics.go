@@ -170,12 +170,12 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 	{Name: "bytes.cross_zone", wholeRun: true, Unit: BytesPerSecond,
 		Description: "bytes per second sent between availability zones, including the warm-up",
 		value: func(q *query) float64 {
-			return float64(q.cl.Net.Hosts.CrossZoneBytes) / q.cl.Span.To.Sub(0).Seconds()
+			return float64(q.cl.Net.Hosts.CrossZoneBytes) / q.cl.Span.To.Sub(q.cl.Net.Hosts.CrossZoneFrom).Seconds()
 		}},
 	{Name: "bytes.cross_zone.clients", wholeRun: true, Unit: BytesPerSecond,
 		Description: "the part of bytes.cross_zone that clients and proxies send or receive, which excludes replication",
 		value: func(q *query) float64 {
-			return float64(q.cl.Net.Hosts.CrossZoneClientBytes) / q.cl.Span.To.Sub(0).Seconds()
+			return float64(q.cl.Net.Hosts.CrossZoneClientBytes) / q.cl.Span.To.Sub(q.cl.Net.Hosts.CrossZoneFrom).Seconds()
 		}},
 }), inGroup("Hot slots and keys", []Metric{
 	{Name: "slots.used", Description: "slots that received at least one command",

@@ -51,6 +51,7 @@ type Sampling struct {
 	ShardWeights []int         // number of shards that each shard stands for; nil means 1 for all
 	ThinUntil    time.Duration // time since the start of the run at which the full load begins
 	Thinning     int           // factor by which the load is divided until then
+	IsShortened  bool          // the run stands for a longer one, so its warm-up is not typical
 }
 
 // Cluster describes the deployment, which need not be a Redis Cluster.

@@ -49,6 +49,8 @@ type Config struct {
 	ShardWeights []int
 	// AbandonWarmup is as in [metrics.Span].
 	AbandonWarmup bool
+	// UntypicalWarmup leaves the warm-up out of the cross-zone traffic, which normally includes it.
+	UntypicalWarmup bool
 
 	// Gossip enables the nodes' timers and the cluster bus. Failover and slot migration
 	// require it.

@@ -12,6 +12,9 @@ import (
 // queue, each operation waits slightly longer than the one before.
 const overdueMargin = 100 * time.Millisecond
 
+// hangTime is the latency above which an operation of an abandoned warm-up is also shown as a timeout.
+const hangTime = time.Second
+
 // RecordPending records an operation that is still unfinished at the end of the run.
 func (r *Recorder) RecordPending(start sim.Time) { r.pending[r.intervalOf(start)]++ }
 
