@@ -161,8 +161,10 @@ func (d *Draft) writeHeader(p *tomlWriter) {
 # lists what was not measured. No source shows the following, so please check it:
 #  - If this is not the peak load, import a day of monitoring data, or use --load.
 #  - If nodes share machines, set cluster.machines and cluster.cores.
-#  - If nodes have a CPU limit, import cpu.max and cpu.stat, or set node.cpu_limit.
 `)
+	if d.Evidence.cgroup.quotaUsec == 0 {
+		p.WriteString("#  - If nodes have a CPU limit, import cpu.max and cpu.stat, or set node.cpu_limit.\n")
+	}
 	for _, difference := range d.differences {
 		fmt.Fprintf(p, "# %s\n", quote.Comment("Differs: "+difference+"."))
 	}

@@ -112,6 +112,9 @@ func (d *Draft) headroomGap() string {
 func (r *Report) describeHeadroom() string {
 	d, n := r.draft, r.draft.Evidence.busiestNode()
 	line := cmp.Or(d.headroomGap(), fmt.Sprintf("%s is the busiest node, at %s CPU", d.label(n), text.Percent(n.cpu())))
+	if limit := d.Evidence.cgroup.limit(); limit > 0 && limit < 1 && d.headroomGap() == "" {
+		line += ", which is " + text.Percent(n.cpu()/limit) + " of its limit"
+	}
 	if r.capacity == nil {
 		return line
 	}

@@ -86,6 +86,8 @@ func (b *bruteForce) checkProposed() {
 	p := b.review.Proposed
 	if c, ok := b.servesPeak(p.Settings); !ok {
 		b.Errorf("a full run misses the target: %q, memory %.3f", c.Limit.SLO.Expr, c.Strategy.Cost.MemoryNeeded)
+	} else if got, want := p.Monthly.TransferBytes, c.Strategy.Cost.Monthly.TransferBytes; math.Abs(got/want-1) > 0.1 {
+		b.Errorf("the cross-zone transfer is %.3g bytes, but %.3g in a full run", got, want)
 	}
 	for _, f := range p.Failures {
 		if got := b.survives(p.Settings, f.Kind); got != f.Survives() {

@@ -152,7 +152,15 @@ func (r *reviewer) effort(c *candidate) float64 {
 	return effort
 }
 
-// confirm checks a candidate again with a longer run, and adds shards if that fails. If
+// mayBeTooLarge reports whether a noticeably smaller size than that of c missed the target by no
+// more than the error of a short run.
+func (c *candidate) mayBeTooLarge() bool {
+	const nearMiss, fewShards = 1.06, 20
+	l := c.limit.Measured
+	return c.shards <= fewShards && l != nil && l.Quantity.IsUtilization() && l.Value < nearMiss*l.Limit
+}
+
+// confirm checks a candidate again with a longer run, and corrects its size if that differs. If
 // the result serves the peak, it tests its failures.
 func (r *reviewer) confirm(ctx context.Context, estimate *candidate) (*candidate, error) {
 	check, err := r.searcher.Check(ctx, r.atPeak(estimate.set, experiment.Confirmed))
@@ -160,9 +168,11 @@ func (r *reviewer) confirm(ctx context.Context, estimate *candidate) (*candidate
 		return nil, err
 	}
 	c := new(*estimate)
-	if c.peak = check; !check.Passed {
+	if c.peak = check; !check.Passed || c.mayBeTooLarge() {
 		p := c.plan
-		p.minShards, p.minShardsReason = p.shards, "" // Smaller sizes have already failed.
+		if !check.Passed {
+			p.minShards, p.minShardsReason = p.shards, "" // Smaller sizes have already failed.
+		}
 		if c, err = r.size(ctx, p, experiment.Confirmed); err != nil || !c.passes() {
 			return c, err
 		}

@@ -115,6 +115,9 @@ func (r *reviewer) changes(c *candidate) (all []result.Change) {
 	for _, m := range c.mitigations {
 		all = append(all, m.Change)
 	}
+	if wait := r.longerWait(c); wait != "" && all != nil {
+		all[0].TradeOff = strings.TrimPrefix(all[0].TradeOff+"; "+wait, "; ")
+	}
 	if resize := r.resize(c); resize != "" {
 		all = append(all, result.Change{Action: resize, Reason: r.sizingReason(c)})
 	}
@@ -130,6 +133,21 @@ func (r *reviewer) changes(c *candidate) (all []result.Change) {
 		all = append(all, s.Change)
 	}
 	return all
+}
+
+// longerWait returns a clause about the jobs that wait far longer in c than they do today, or "".
+func (r *reviewer) longerWait(c *candidate) string {
+	const times, leastMicros = 5, 20e3
+	for i := 0; c.passes() && i < len(c.peak.Strategy.Workloads); i++ {
+		w := &c.peak.Strategy.Workloads[i]
+		if today := r.normal.Strategy.Workload(w.Name); w.Queue != nil && today != nil && today.Queue != nil &&
+			w.Queue.WaitP99 > max(leastMicros, times*today.Queue.WaitP99) {
+
+			return fmt.Sprintf("unless you add consumers, the P99 wait of the jobs in %s rises from %s today to %s at the peak", w.Name,
+				text.Micros.Short(today.Queue.WaitP99), text.Micros.Short(w.Queue.WaitP99))
+		}
+	}
+	return ""
 }
 
 // resize returns the action that gives c its shards and machines, or "" if they are today's.
@@ -231,7 +249,7 @@ func (r *reviewer) bottleneck(c *result.StrategyCapacity, at string) string {
 	}
 	intro := ""
 	for _, w := range r.settings.Workloads {
-		if hot := hotSpot(c.Limit.Strategy); w.ConsumerProtocol() != nil && hot.Name(result.WorkloadRef) == w.Name {
+		if hot := hotSpot(c.Limit.Strategy); w.ConsumerProtocol() != nil && hot.Name(result.WorkloadRef) == w.Name && hot.Rule == c.Limit.Strategy.Cause().Rule {
 			intro = fmt.Sprintf("The bottleneck is the job queue in workload %s, because one primary serves all of a queue. ", w.Name)
 		}
 	}

@@ -218,3 +218,20 @@ func TestRunRejectsSweptCluster(t *testing.T) {
 		t.Errorf("error = %v, want an InputError", err)
 	}
 }
+
+// A review that has used up its budget says what it has left out.
+func TestExhaustedBudget(t *testing.T) {
+	r, err := newReviewer(readSmall(), Options{})
+	if err == nil {
+		err = r.measureToday(t.Context())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, budget := range []uint64{failureBudget, 1} {
+		affordable := r.canAfford(budget)
+		if notes := strings.Join(r.notes(r.today), " "); affordable != (budget > 1) || strings.Contains(notes, "a better one may exist") == affordable {
+			t.Errorf("with a budget of %d, got %v and the notes %q", budget, affordable, notes)
+		}
+	}
+}
