@@ -8,7 +8,7 @@ ACTIONLINT ?= $(call tool,actionlint,github.com/rhysd/actionlint/cmd/actionlint@
 
 FUZZTIME ?= 5m
 
-.PHONY: help build test test-slow race lint generate scenarios scoreboard advice-check review-time review-accuracy determinism page-test fuzz bench pgo snapshot e2e module-path
+.PHONY: help build test test-slow race lint generate scenarios scoreboard advice-check import-check review-time review-accuracy determinism page-test fuzz bench pgo snapshot e2e module-path
 
 help: ## List the targets
 	@sed -nE 's/^([a-z0-9-]+):.*## /\1\t/p' Makefile | expand -t 17
@@ -41,6 +41,10 @@ scoreboard: ## Score the answers to generated faults, as in: make scoreboard FLA
 
 advice-check: ## Compare advice with real servers (needs redis-server), as in: make advice-check FLAGS='-config advice/hot-*'
 	go run ./internal/cmd/measure -config advice $(FLAGS)
+
+import-check: ## Compare advice on live imports with real servers and libraries (needs redis-server and Node)
+	cd internal/cmd/measure/libraries && npm ci --no-audit --no-fund --ignore-scripts
+	go run ./internal/cmd/measure -config libraries $(FLAGS)
 
 review-time: ## Time the reviews of generated questions, as in: make review-time SEEDS=100-199
 	HOTSLOT_SLOW=1 HOTSLOT_SEEDS=$(or $(SEEDS),0-99) go test -v -count=1 -timeout 0 -run '^TestGeneratedQuestions$$' ./internal/review

@@ -24,12 +24,13 @@ type budget struct {
 	closeUp  float64 // for each shard in a run of some of them, up to budgetedShards
 	most     float64 // likewise, if the scenario has slow effects
 	horizon  float64 // the share of [trial.horizon] that such a run aims for
+	even     float64 // the busiest shard may stand for all if its work is at most this multiple of the mean
 	keys     int     // keys to simulate for each workload
 }
 
 var budgets = [...]budget{
-	Estimated: {overview: 12e3, closeUp: 16e3, most: 35e3, horizon: 0.4, keys: 30_000},
-	Confirmed: {overview: 80e3, closeUp: 70e3, most: 160e3, horizon: 1, keys: 120_000},
+	Estimated: {overview: 12e3, closeUp: 16e3, most: 35e3, horizon: 0.4, even: 1.08, keys: 30_000},
+	Confirmed: {overview: 80e3, closeUp: 55e3, most: 130e3, horizon: 1, even: 1, keys: 120_000},
 }
 
 // budgetedShards is the number of shards in a run above which they have to share their budgets.

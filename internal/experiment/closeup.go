@@ -58,7 +58,7 @@ func withExactRates(s result.Strategy, all []scenario.Workload) *result.Strategy
 
 // measureInParts judges t by a close-up and, unless q or the close-up makes that unnecessary, an overview.
 func (s *Searcher) measureInParts(ctx context.Context, q Query, t trial) (*outcome, error) {
-	sample, err := s.sampleShards(ctx, t, shardRequest{})
+	sample, err := s.sampleShards(ctx, t, q.Fidelity, shardRequest{})
 	if err != nil {
 		return nil, err
 	}
@@ -69,7 +69,7 @@ func (s *Searcher) measureInParts(ctx context.Context, q Query, t trial) (*outco
 		} else if failed := t.failureBetweenShards(*overview); failed != nil {
 			return failed, nil
 		}
-		if sample, err = s.sampleShards(ctx, t, shardRequest{shards: t.outliers(overview, sample.busiest)}); err != nil {
+		if sample, err = s.sampleShards(ctx, t, q.Fidelity, shardRequest{shards: t.outliers(overview, sample.busiest)}); err != nil {
 			return nil, err
 		}
 	}
@@ -205,9 +205,9 @@ type shardRequest struct {
 }
 
 // sampleShards chooses the shards for a close-up: the busiest, the home of each concentrated
-// workload, and typical ones for the rest. If the load is even, the busiest is typical too.
-func (s *Searcher) sampleShards(ctx context.Context, t trial, required shardRequest) (shardSample, error) {
-	const maxZones, even, maxShare = 3, 1.08, 0.7
+// workload, and typical ones for the rest. For an estimate, the busiest is typical too if the load is even.
+func (s *Searcher) sampleShards(ctx context.Context, t trial, f Fidelity, required shardRequest) (shardSample, error) {
+	const maxZones, maxShare = 3, 0.7
 	all, c := shardSample{share: 1}, &t.strategy.Settings.Cluster
 	if !t.canSampleShards() {
 		return all, nil
@@ -223,7 +223,7 @@ func (s *Searcher) sampleShards(ctx context.Context, t trial, required shardRequ
 	topology := c.Topology()
 	work, total := workByShard(slotWork, topology.Table(), c.Primaries)
 	sample := shardSample{weights: make([]int, c.Primaries), busiest: slices.Index(work, slices.Max(work))}
-	if required.busiest || float64(work[sample.busiest])*float64(c.Primaries) > even*float64(total) {
+	if required.busiest || float64(work[sample.busiest])*float64(c.Primaries) > budgets[f].even*float64(total) {
 		homes = append(homes, sample.busiest)
 	}
 	for _, shard := range slices.Concat(required.shards, homes) {
@@ -359,7 +359,7 @@ func (s *Searcher) later(ctx context.Context, t trial, f Fidelity, delay time.Du
 		return t.delayed(delay, math.Inf(1), 1), sample, nil
 	}
 	if !t.fits(Estimated) {
-		sample, err = s.sampleShards(ctx, t, required)
+		sample, err = s.sampleShards(ctx, t, f, required)
 	}
 	return t.closeUp(sample, f, horizon).delayed(delay, thinWork, sample.share), sample, err
 }

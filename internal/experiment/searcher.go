@@ -110,7 +110,7 @@ type Fidelity int
 
 const (
 	// Confirmed locates the answer with Estimated runs, and confirms it with runs of about
-	// 70,000 operations for each shard in the sample.
+	// 55,000 operations for each shard in the sample.
 	Confirmed Fidelity = iota
 	// Estimated uses runs of about 16,000 operations for each shard in the sample, and one seed. The
 	// answer is typically within 5% of the exact one.

@@ -253,7 +253,7 @@ func basisOf(f catalog.Figure) (basis result.Basis, source string) {
 func (r *reviewer) peakLoad(c *candidate) result.Assumption {
 	a := result.Assumption{Name: "Peak load", Value: text.Factor(r.Load) + " today's", Basis: result.Guessed, Source: "a forecast"}
 	if c.passes() && c.capacity != nil {
-		a.Effect = "The SLO holds up to " + text.Factor(float64(c.capacity.Factor[0])) + ", with no headroom left."
+		a.Effect = "The SLO holds up to " + text.Factor(maxLoad(c.capacity)) + ", with no headroom left."
 		if c.settings.Node.Forks() {
 			a.Effect += " That does not allow for snapshots."
 		}

@@ -3,6 +3,7 @@ package review
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -74,7 +75,7 @@ func (r *reviewer) addCapacity(out *result.Configuration, c *result.StrategyCapa
 	if c == nil {
 		return
 	}
-	out.MaxLoad, out.MaxThroughput, out.Curve = float64(c.Factor[0]), float64(c.Rate[0]), c.Curve
+	out.MaxLoad, out.MaxThroughput, out.Curve = maxLoad(c), float64(c.Rate[0]), c.Curve
 	// A short run completes a little more or less than it is offered, depending on the backlog
 	// at its start and end. Only the offered load corresponds to MaxLoad.
 	if !r.hasClosedLoop() {
@@ -83,6 +84,15 @@ func (r *reviewer) addCapacity(out *result.Configuration, c *result.StrategyCapa
 	if c.Limit.Strategy != nil {
 		out.Bottleneck = r.bottleneck(c, "At the maximum throughput")
 	}
+}
+
+// maxLoad returns the best estimate of the maximum load, which lies between the highest one that
+// passed and the lowest one that did not.
+func maxLoad(c *result.StrategyCapacity) float64 {
+	if low, high := float64(c.Factor[0]), float64(c.Factor[1]); low > 0 && text.Finite(high) {
+		return math.Sqrt(low * high)
+	}
+	return float64(c.Factor[0])
 }
 
 // sizedBy returns what keeps c from having fewer shards.

@@ -257,19 +257,21 @@ func (c *change) measure(ctx context.Context, o options) error {
 // playRound sends all operations of s, however long that takes, and adds the CPU seconds of each
 // server's main thread to used. It returns an error if an operation fails.
 func (s *setup) playRound(ctx context.Context, all *clients, used []float64) error {
-	addCPU := func(sign float64) error {
-		for i, server := range all.servers {
-			info, err := server.doWithRetry(ctx, "INFO cpu")
-			if err != nil {
-				return err
-			}
-			used[i] += sign * mainThreadCPU(info)
-		}
-		return nil
-	}
-	if err := addCPU(-1); err != nil {
+	if err := all.addCPU(ctx, used, -1); err != nil {
 		return err
 	}
 	s.play(ctx, all, time.Now())
-	return errors.Join(s.lastErr, ctx.Err(), addCPU(1))
+	return errors.Join(s.lastErr, ctx.Err(), all.addCPU(ctx, used, 1))
+}
+
+// addCPU adds the CPU seconds that each server's main thread has used so far to used, multiplied by sign.
+func (c *cluster) addCPU(ctx context.Context, used []float64, sign float64) error {
+	for i, server := range c.servers {
+		info, err := server.doWithRetry(ctx, "INFO cpu")
+		if err != nil {
+			return err
+		}
+		used[i] += sign * mainThreadCPU(info)
+	}
+	return nil
 }

@@ -26,6 +26,11 @@
 //
 //	chrt -f 10 make advice-check FLAGS='-with "chrt -f 20"'
 //
+// With -config libraries, it sends load through real client libraries, imports the live cluster,
+// and applies the first recommendation. It fails if that does not relieve the busiest node.
+//
+//	make import-check
+//
 // Servers that have to wait for the CPU fire their timers late. Keep the machine idle
 // while measuring and, as root, give the servers real-time priority with
 // -with "chrt -f 10".
@@ -47,14 +52,15 @@ import (
 
 // options holds the parsed flags.
 type options struct {
-	design   validation.Design
-	setups   []string      // mitigation scenarios to run instead of a design
-	commands bool          // measure the cost of commands instead
-	advice   adviceOptions // used if it has situations
-	trials   int
-	out      string   // output directory
-	port     int      // port of the first server
-	server   []string // command that starts a server, before the Redis options
+	design    validation.Design
+	setups    []string      // mitigation scenarios to run instead of a design
+	commands  bool          // measure the cost of commands instead
+	advice    adviceOptions // used if it has situations
+	libraries []string      // whose load to import instead
+	trials    int
+	out       string   // output directory
+	port      int      // port of the first server
+	server    []string // command that starts a server, before the Redis options
 }
 
 func main() {
@@ -67,6 +73,8 @@ func main() {
 		err = measureCommands(ctx, o)
 	case err == nil && len(o.advice.situations) > 0:
 		err = checkAdvice(ctx, o, os.Stdout)
+	case err == nil && len(o.libraries) > 0:
+		err = checkLibraries(ctx, o, os.Stdout)
 	case err == nil:
 		err = measure(ctx, o)
 	}
@@ -84,7 +92,8 @@ func parse(args []string) (o options, err error) {
 		"timeout in ms and an optional _stop suffix to pause instead of kill; or\n"+
 		"a scenario in scenarios/measured, such as split-4; or mitigations for all of those;\n"+
 		"or commands for the CPU time of each command; or advice to check the advice for\n"+
-		"all situations, or advice/PATTERNS for some, such as advice/hot-*,big-hash")
+		"all situations, or advice/PATTERNS for some, such as advice/hot-*,big-hash; or libraries to\n"+
+		"check the advice on live imports, or libraries/NAME for one library")
 	flags.IntVar(&o.trials, "trials", 60, "run `N` failovers on one cluster")
 	flags.IntVar(&o.advice.rounds, "rounds", 6, "advice: alternate `N` times between the clusters before and after a change")
 	flags.Float64Var(&o.advice.cpu, "cpu", 0.3, "advice: reduce the load until the simulated nodes use at most this many `CORES` in total")
@@ -96,9 +105,9 @@ func parse(args []string) (o options, err error) {
 	if err := flags.Parse(args); err != nil {
 		return o, err
 	}
-	o.setups, o.advice.situations = matchSetups(*config), matchSituations(*config)
+	o.setups, o.advice.situations, o.libraries = matchSetups(*config), matchSituations(*config), matchLibraries(*config)
 	design, ok := validation.ParseDesign(*config)
-	if o.commands = *config == "commands"; o.commands || len(o.setups) > 0 || len(o.advice.situations) > 0 {
+	if o.commands = *config == "commands"; o.commands || len(o.setups)+len(o.advice.situations)+len(o.libraries) > 0 {
 		design, ok = validation.Design{Primaries: 12, Replicas: 1}, true // check the port range against the largest setup
 	}
 	last := o.port + design.Primaries*(1+design.Replicas) - 1
