@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"hotslot/internal/scenario"
-	"hotslot/reports/text"
 )
 
 func (d *Draft) writeClient(p *tomlWriter) {
@@ -58,26 +57,15 @@ func (d *Draft) writeClient(p *tomlWriter) {
 		p.set("pipelined", "true", "nodes get several commands per socket read")
 		p.set("connections", "1", "a guess: pipelining clients usually open one connection per node")
 	}
-	if len(e.Clients) == 0 {
-		return
-	}
-	connections := 0
-	for _, n := range e.Clients {
-		connections += n
-	}
-	// A truncated list, or one taken at a quiet time, would make the clients the bottleneck.
-	const roundTripSeconds = 250e-6
-	if inFlight := d.rate() / float64(len(e.Primaries())) * roundTripSeconds; !d.isPipelined() && inFlight > float64(connections)/float64(2*e.ClientLists) {
-		return
-	}
-	const maxProcesses = 10_000
-	p.set("processes", strconv.Itoa(min(len(e.Clients), maxProcesses)),
-		noteLimits("CLIENT LIST: distinct client addresses and names", len(e.Clients), 0, maxProcesses))
-	if !d.isPipelined() {
-		p.set("connections", strconv.Itoa(max(1, int(math.Round(float64(connections)/float64(len(e.Clients)*e.ClientLists))))),
-			fmt.Sprintf("CLIENT LIST: %s to %s", text.Plural(connections, "connection"), text.Plural(e.ClientLists, "node")))
+	// The open connections say nothing about the size of a pool, which grows with the load.
+	if len(e.Clients) > 0 {
+		p.set("processes", strconv.Itoa(min(len(e.Clients), maxProcesses)),
+			noteLimits("CLIENT LIST: distinct client addresses and names", len(e.Clients), 0, maxProcesses))
 	}
 }
+
+// maxProcesses is the most client processes that an imported scenario has.
+const maxProcesses = 10_000
 
 // clientLibrary returns the simulator's profile for the client library with the most
 // connections, and the name and version that the library reports. It picks the
@@ -155,15 +143,6 @@ func (e *Evidence) roundTrip() float64 {
 	return sum / max(n, 1)
 }
 
-// A clientList is the parser state of one CLIENT LIST reply.
-type clientList struct {
-	ids map[string]bool
-
-	// repeated is set if the list starts with a known connection, and so is from a node that
-	// has been counted. A crash report lists the current client a second time.
-	repeated bool
-}
-
 // parseClientLine parses a line of CLIENT LIST output.
 func (r *reader) parseClientLine(line []byte) error {
 	fields := map[string]string{}
@@ -178,20 +157,7 @@ func (r *reader) parseClientLine(line []byte) error {
 		return nil
 	}
 	host := fields["addr"][:max(0, strings.LastIndexByte(fields["addr"], ':'))]
-	process := host + " " + fields["name"]
-	list, _ := r.state.(*clientList)
-	connection := fields["id"] + " " + fields["addr"] + " " + fields["name"]
-	if list == nil || list.ids[fields["id"]] { // a repeated ID means that another list was appended
-		list = &clientList{ids: map[string]bool{}, repeated: r.evidence.connections[connection]}
-		if r.state = list; !list.repeated {
-			r.evidence.ClientLists++
-		}
-	}
-	if list.ids[fields["id"]] = true; list.repeated {
-		return nil
-	}
-	r.evidence.connections[connection] = true
-	r.evidence.Clients[process]++
+	r.evidence.Clients[host+" "+fields["name"]]++
 	if library := fields["lib-name"]; library != "" {
 		r.evidence.Libraries[library+" "+fields["lib-ver"]]++
 	}

@@ -19,20 +19,19 @@ import (
 // Evidence is everything that the sources reveal about a cluster. Create it with
 // [NewEvidence], read the sources into it, and then call [Evidence.Resolve].
 type Evidence struct {
-	Nodes       []*Node // after Resolve: primaries ordered by first slot, then replicas
-	OpenSlots   []OpenSlot
-	Recordings  []*Recording
-	SlotStats   map[int]map[string]float64 // CLUSTER SLOT-STATS, by slot and field
-	HotKeys     []HotKey
-	BigKeys     map[string]BigKey   // by key name
-	SlowKeys    map[string]string   // command that SLOWLOG shows for each key
-	Config      map[string][]string // distinct values of each setting across nodes
-	Clients     map[string]int      // connection count of each client process
-	ClientLists int                 // number of CLIENT LIST replies that Clients is summed over
-	Libraries   map[string]int      // connection count of each client library
-	Pings       []Ping
-	Histogram   map[string]Calls // LATENCY HISTOGRAM totals of all nodes since startup, by command
-	Notes       []string         // warnings about the sources, for the user
+	Nodes      []*Node // after Resolve: primaries ordered by first slot, then replicas
+	OpenSlots  []OpenSlot
+	Recordings []*Recording
+	SlotStats  map[int]map[string]float64 // CLUSTER SLOT-STATS, by slot and field
+	HotKeys    []HotKey
+	BigKeys    map[string]BigKey   // by key name
+	SlowKeys   map[string]string   // command that SLOWLOG shows for each key
+	Config     map[string][]string // distinct values of each setting across nodes
+	Clients    map[string]int      // connection count of each client process
+	Libraries  map[string]int      // connection count of each client library
+	Pings      []Ping
+	Histogram  map[string]Calls // LATENCY HISTOGRAM totals of all nodes since startup, by command
+	Notes      []string         // warnings about the sources, for the user
 
 	calls             map[string]Calls // calls per second to simulate across all nodes, by command
 	ids               masker
@@ -52,7 +51,6 @@ type Evidence struct {
 	lacksPlainPort    bool                 // whether a node accepts no unencrypted TCP connections
 	topologyErr       error                // first malformed line of a topology
 	infos             []*infoReply
-	connections       map[string]bool // ID, address and name of each connection in CLIENT LIST
 	scrapes           map[scrapeKey]*infoReply
 	monitoredServers  map[string]*Server          // servers in Prometheus query results, by instance label
 	storedData        dataset                     // from MEMORY STATS
@@ -72,7 +70,7 @@ func NewEvidence() *Evidence {
 		Config: map[string][]string{}, slowLog: map[string]slowCalls{}, scannedKeys: map[string]float64{}, shardKeys: map[string]float64{},
 		Histogram: map[string]Calls{},
 		Clients:   map[string]int{}, Libraries: map[string]int{}, scrapes: map[scrapeKey]*infoReply{}, monitoredServers: map[string]*Server{},
-		ignoredSeries: map[string]float64{}, ids: masker{}, myself: map[string]string{}, connections: map[string]bool{}, cloudWatch: map[string]map[string]gauge{}}
+		ignoredSeries: map[string]float64{}, ids: masker{}, myself: map[string]string{}, cloudWatch: map[string]map[string]gauge{}}
 }
 
 // reject records why a source is unusable. That becomes an error if no other source

@@ -76,7 +76,7 @@ func TestRepeatedDataIsNotSummed(t *testing.T) {
 	if cpu := d.Evidence.Nodes[0].Load.CPU; cpu != 0.2 {
 		t.Errorf("CPU is %v, want 0.2", cpu)
 	}
-	wantContains(t, d.String(), "connections = 2 ")
+	wantContains(t, d.String(), "processes = 1 ")
 }
 
 // A scrape leads to the same report and scenario as the INFO reply that it was made from.
