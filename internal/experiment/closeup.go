@@ -63,7 +63,7 @@ func (s *Searcher) measureInParts(ctx context.Context, q Query, t trial) (*outco
 		return nil, err
 	}
 	var overview *outcome
-	if !q.skipsOverview && sample.weights != nil {
+	if !q.skipsOverview && sample.weights != nil && !(q.SkipCosts && t.hasCostlyOverview()) {
 		if overview, err = s.overview(ctx, t, q.Fidelity); err != nil {
 			return nil, err
 		} else if failed := t.failureBetweenShards(*overview); failed != nil {
@@ -138,6 +138,17 @@ func (s *Searcher) overview(ctx context.Context, t trial, f Fidelity) (*outcome,
 	return s.run(ctx, t)
 }
 
+// hasCostlyOverview reports whether even the shortest overview of t is far beyond its budget, and
+// the clients have no limits that only an overview would show.
+func (t *trial) hasCostlyOverview() bool {
+	return t.workRate(1)*t.affordable(0, 1).Seconds() > budgets[Confirmed].overview && !t.hasClientLimits()
+}
+
+func (t *trial) hasClientLimits() bool {
+	s := &t.strategy.Settings
+	return s.Client.CPUPerCommand.Mean() > 0 || s.Client.CPUPerValue > 0 || s.Network.ClientBandwidth > 0
+}
+
 // canSampleShards reports whether a shard gets the same requests if the others get none. It does
 // not if they pass through a cache or a proxy, or if each waits for the previous one.
 func (t *trial) canSampleShards() bool {
@@ -152,8 +163,7 @@ func (t *trial) canSampleShards() bool {
 // couplesShards reports whether an operation can be delayed by the traffic of other shards than
 // its own, which a close-up understates.
 func (t *trial) couplesShards() bool {
-	s := &t.strategy.Settings
-	return s.Client.CPUPerCommand.Mean() > 0 || s.Client.CPUPerValue > 0 || s.Network.ClientBandwidth > 0 ||
+	return t.hasClientLimits() ||
 		t.anyWorkload(func(w *scenario.Workload) bool {
 			return w.Kind == "batch" && !w.SameSlot || w.Copies > 1 || w.ReadRate > 0 && w.Shards > 1 || w.Subscribers > 0
 		})

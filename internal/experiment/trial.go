@@ -182,11 +182,13 @@ func (s *Searcher) simulate(ctx context.Context, t trial) (*outcome, error) {
 // of generating their operations, which include those that a close-up leaves out.
 func (t *trial) effort(r *result.Result) uint64 {
 	const eventsPerNode, keysPerEvent, operationsPerEvent = 300, 6, 24
-	setup := eventsPerNode * len(r.Strategies[0].Nodes)
+	const doublingNodes = 400 // Each event takes longer in a cluster that does not fit in the CPU's caches.
+	nodes := len(r.Strategies[0].Nodes)
+	setup := eventsPerNode * nodes
 	for _, w := range t.strategy.Settings.Workloads {
 		setup += cmp.Or(w.Sample, w.Count) / keysPerEvent
 	}
-	return r.Simulated.Events + r.Simulated.Operations/operationsPerEvent + uint64(t.seeds*setup)
+	return r.Simulated.Events*uint64(doublingNodes+nodes)/doublingNodes + r.Simulated.Operations/operationsPerEvent + uint64(t.seeds*setup)
 }
 
 // nearlySaturated is the utilization below which a resource cannot be the cause of overload.

@@ -366,7 +366,7 @@ func (r *reviewer) notes(best *candidate) []string {
 	}
 	if r.roughLimits != nil {
 		notes = append(notes, "The limit on simulated work left only short runs for the maximum throughput of "+text.List(r.roughLimits)+
-			", which may therefore be about 15% too low.")
+			", which is therefore rough and tends to be too low. To confirm it, use simulate capacity.")
 	}
 	if r.settings.Node.Forks() {
 		notes = append(notes, "Snapshots are tested on their own, without the pause for the fork. The limit on CPU does not apply to that test, "+

@@ -100,6 +100,7 @@ const (
 	assumptionBudget = 15e6 // beyond it, the assumptions are only checked, and the limits only estimated
 	failureBudget    = 26e6
 
+	limitBudget     = 5e6 // for the first stage, whose search for the maximum throughput takes three times as much to confirm
 	minSearchBudget = 2e6 // for a search for mitigations, once it has begun
 )
 
@@ -132,6 +133,7 @@ type reviewer struct {
 	// The stages fill in the remaining fields.
 	today        *candidate
 	normal, peak *experiment.Check // today's cluster at today's load and at the peak
+	firstEffort  uint64            // of the first stage
 	candidates   []*candidate
 	best         *candidate // nil until the failures have been tested
 	assumed      []result.Assumption
@@ -225,7 +227,7 @@ func (r *reviewer) measureToday(ctx context.Context) error {
 	if r.normal.Strategy == nil || r.peak.Strategy == nil {
 		return InputError("today's cluster is too large or too overloaded to simulate. Choose a shorter duration or a lower --load")
 	}
-	r.memoryLimit = defaultMemoryLimit
+	r.memoryLimit, r.firstEffort = defaultMemoryLimit, r.searcher.Effort()
 	if r.settings.Node.MaxmemoryPolicy != "noeviction" { // A cache may be as full as today, or evict as much.
 		r.memoryLimit = max(r.memoryLimit, math.Ceil(102*r.normal.Strategy.Cost.MemoryNeeded)/100)
 	}
@@ -234,7 +236,7 @@ func (r *reviewer) measureToday(ctx context.Context) error {
 
 // limitFidelity returns the fidelity that the review can still afford for a maximum throughput.
 func (r *reviewer) limitFidelity() experiment.Fidelity {
-	if r.searcher.Effort() < assumptionBudget {
+	if r.searcher.Effort() < assumptionBudget && r.firstEffort < limitBudget {
 		return experiment.Confirmed
 	}
 	return experiment.Estimated
@@ -242,7 +244,7 @@ func (r *reviewer) limitFidelity() experiment.Fidelity {
 
 // examine finds the limits of the best candidate, and the way to get there.
 func (r *reviewer) examine(ctx context.Context) error {
-	best, fidelity := r.best, r.limitFidelity()
+	best, fidelity, resize := r.best, r.limitFidelity(), r.searcher.Effort() < assumptionBudget
 	return inParallel(
 		func() (err error) {
 			switch {
@@ -259,7 +261,7 @@ func (r *reviewer) examine(ctx context.Context) error {
 			return err
 		},
 		func() (err error) {
-			r.assumed, err = r.assumptions(ctx, best, fidelity == experiment.Confirmed)
+			r.assumed, err = r.assumptions(ctx, best, resize)
 			return err
 		},
 		func() (err error) { r.resharding, err = r.estimateResharding(ctx, best); return err })
