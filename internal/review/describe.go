@@ -153,7 +153,7 @@ func (r *reviewer) longerWait(c *candidate) string {
 		if today := r.normal.Strategy.Workload(w.Name); w.Queue != nil && today != nil && today.Queue != nil &&
 			w.Queue.WaitP99 > max(leastMicros, times*today.Queue.WaitP99) {
 
-			return fmt.Sprintf("unless you add consumers, the P99 wait of the jobs in %s rises from %s today to %s at the peak", w.Name,
+			return fmt.Sprintf("unless you add consumers, the P99 wait in workload %s rises from %s today to %s at the peak", w.Name,
 				text.Micros.Short(today.Queue.WaitP99), text.Micros.Short(w.Queue.WaitP99))
 		}
 	}
