@@ -51,7 +51,7 @@ func TestNodeIdentity(t *testing.T) {
 		{"restart", busyCache.sample(6379, 9000) + restarted, []string{"restarted in between", "primaries = 1 ", `LOAD 5\.00k ops/s, the average over 2.5 hours`}},
 		{"two shards without run IDs", anonymous("a1", "9000") + anonymous("b2", "9100"), []string{"primaries = 2 ", "!counters over"}},
 		{"a client listed twice", info + "id=7 addr=10.0.0.9:1 flags=N\nid=8 addr=10.0.0.9:2 flags=N\nid=9 addr=10.0.0.9:3 flags=N\n" +
-			"------ CURRENT CLIENT INFO ------\nid=8 addr=10.0.0.9:2 flags=N\n", []string{"3 connections to 1 node"}},
+			"------ CURRENT CLIENT INFO ------\nid=8 addr=10.0.0.9:2 flags=N\n", []string{"processes = 1 ", "!connections = "}},
 	})
 }
 

@@ -168,10 +168,10 @@ func TestJSONAfterOtherOutput(t *testing.T) {
 // if there is no profile.
 func TestLibrary(t *testing.T) {
 	for library, want := range map[string]string{
-		"lib-name=go-redis(,go1.21.3) lib-ver=9.5.1":  `library     = "go-redis@9.7"`,
-		"lib-name=go-redis(,go1.24.0) lib-ver=9.11.0": `library     = "go-redis@9.7"`,
-		"lib-name=go-redis(,go1.26.0) lib-ver=9.30.0": `library     = "go-redis@9.23"`,
-		"lib-name=GlidePy lib-ver=2.1.0":              `library     = "valkey-glide@2.5"`,
+		"lib-name=go-redis(,go1.21.3) lib-ver=9.5.1":  `library   = "go-redis@9.7"`,
+		"lib-name=go-redis(,go1.24.0) lib-ver=9.11.0": `library   = "go-redis@9.7"`,
+		"lib-name=go-redis(,go1.26.0) lib-ver=9.30.0": `library   = "go-redis@9.23"`,
+		"lib-name=GlidePy lib-ver=2.1.0":              `library   = "valkey-glide@2.5"`,
 		"lib-name=hiredis-rb lib-ver=1":               "check client.library",
 		"lib-name= lib-ver=":                          "check client.library",
 	} {

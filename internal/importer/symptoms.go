@@ -310,15 +310,15 @@ func (d *Draft) rates(o *observations) {
 
 // extraWork describes work for other clients than the callers, which the scenario does not have.
 func (d *Draft) extraWork(o *observations) {
-	const busy, minRatio, minWritesPerRead = 0.3, 1.5, 3
+	const busy, minWritesPerRead = 0.3, 3
 	for i, fit := range d.fit {
 		l := d.Evidence.Nodes[i].Load
 		switch {
-		case fit.CPU >= busy && l.period == interval && l.last.Commands["monitor"].Calls > l.first.Commands["monitor"].Calls:
+		case fit.CPU < busy:
+		case l.period == interval && l.last.Commands["monitor"].Calls > l.first.Commands["monitor"].Calls:
 			o.add(rules.Monitor, notReproduced, "a client ran MONITOR on %s between the samples, which inflates its CPU time of %s",
 				fit.Address, text.Percent(fit.CPU))
 			return
-		case fit.CPU < max(minRatio*fit.SimulatedCPU, materialShare):
 		case l.publishes() > 0 && l.socketWrites > minWritesPerRead*l.Requests:
 			o.add(rules.FanOut, notReproduced, "%s writes to a socket %s times for each published message, so its channels have many subscribers",
 				fit.Address, text.Digits(l.socketWrites/l.publishes(), 2))
