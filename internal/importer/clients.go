@@ -57,7 +57,7 @@ func (d *Draft) writeClient(p *tomlWriter) {
 		p.set("pipelined", "true", "nodes get several commands per socket read")
 		p.set("connections", "1", "a guess: pipelining clients usually open one connection per node")
 	}
-	// The open connections say nothing about the size of a pool, which grows with the load.
+	// The pool size is left unset: pools grow on demand, so open connections do not show their limit.
 	if len(e.Clients) > 0 {
 		p.set("processes", strconv.Itoa(min(len(e.Clients), maxProcesses)),
 			noteLimits("CLIENT LIST: distinct client addresses and names", len(e.Clients), 0, maxProcesses))
@@ -157,7 +157,7 @@ func (r *reader) parseClientLine(line []byte) error {
 		return nil
 	}
 	host := fields["addr"][:max(0, strings.LastIndexByte(fields["addr"], ':'))]
-	r.evidence.Clients[host+" "+fields["name"]]++
+	r.evidence.Clients[host+" "+fields["name"]] = true
 	if library := fields["lib-name"]; library != "" {
 		r.evidence.Libraries[library+" "+fields["lib-ver"]]++
 	}

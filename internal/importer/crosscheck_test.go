@@ -50,8 +50,8 @@ func TestNodeIdentity(t *testing.T) {
 		{"two servers for myself", myself(twoShards, "1") + info + strings.ReplaceAll(info, "run_id:", "run_id:b"), []string{"cannot tell which node", "LOAD unknown"}},
 		{"restart", busyCache.sample(6379, 9000) + restarted, []string{"restarted in between", "primaries = 1 ", `LOAD 5\.00k ops/s, the average over 2.5 hours`}},
 		{"two shards without run IDs", anonymous("a1", "9000") + anonymous("b2", "9100"), []string{"primaries = 2 ", "!counters over"}},
-		{"a client listed twice", info + "id=7 addr=10.0.0.9:1 flags=N\nid=8 addr=10.0.0.9:2 flags=N\nid=9 addr=10.0.0.9:3 flags=N\n" +
-			"------ CURRENT CLIENT INFO ------\nid=8 addr=10.0.0.9:2 flags=N\n", []string{"processes = 1 ", "!connections = "}},
+		{"four connections from three processes", info + "id=6 addr=10.0.0.9:1 name=a flags=N\nid=7 addr=10.0.0.9:2 name=a flags=N\n" +
+			"id=8 addr=10.0.0.9:3 name=b flags=N\nid=9 addr=10.0.0.8:1 name=a flags=N\n", []string{"processes = 3 ", "!connections = "}},
 	})
 }
 

@@ -524,8 +524,9 @@ func (d *Draft) writeWorkload(p *tomlWriter, w *Workload) {
 	}
 }
 
-// writeQueue writes a job queue. Servers do not show how many consumers it has, so they are as fast as
-// it takes to keep up or, if the real ones fell behind, to take as many jobs as those did.
+// writeQueue writes w as a queue workload. Servers do not report the number of consumers, so it
+// assumes a fixed number and derives their speed: fast enough to keep up or, if the real consumers
+// fell behind, to take jobs at the measured rate.
 func (d *Draft) writeQueue(p *tomlWriter, w *Workload, protocol string, added, taken float64) {
 	const consumers, behind, busy = 10, 0.8, 0.1
 	p.setString("kind", "queue", "")

@@ -27,7 +27,7 @@ type Evidence struct {
 	BigKeys    map[string]BigKey   // by key name
 	SlowKeys   map[string]string   // command that SLOWLOG shows for each key
 	Config     map[string][]string // distinct values of each setting across nodes
-	Clients    map[string]int      // connection count of each client process
+	Clients    map[string]bool     // set of client processes, each as its host and name
 	Libraries  map[string]int      // connection count of each client library
 	Pings      []Ping
 	Histogram  map[string]Calls // LATENCY HISTOGRAM totals of all nodes since startup, by command
@@ -69,7 +69,7 @@ func NewEvidence() *Evidence {
 	return &Evidence{SlotStats: map[int]map[string]float64{}, BigKeys: map[string]BigKey{}, SlowKeys: map[string]string{},
 		Config: map[string][]string{}, slowLog: map[string]slowCalls{}, scannedKeys: map[string]float64{}, shardKeys: map[string]float64{},
 		Histogram: map[string]Calls{},
-		Clients:   map[string]int{}, Libraries: map[string]int{}, scrapes: map[scrapeKey]*infoReply{}, monitoredServers: map[string]*Server{},
+		Clients:   map[string]bool{}, Libraries: map[string]int{}, scrapes: map[scrapeKey]*infoReply{}, monitoredServers: map[string]*Server{},
 		ignoredSeries: map[string]float64{}, ids: masker{}, myself: map[string]string{}, cloudWatch: map[string]map[string]gauge{}}
 }
 

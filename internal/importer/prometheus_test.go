@@ -71,12 +71,10 @@ func TestRepeatedDataIsNotSummed(t *testing.T) {
 	query := `{"data":{"result":[` +
 		series("redis_cpu_user_main_thread_seconds_total", "", "redis", "10.0.0.1:6379", `[1797897600,"1"]`, `[1797897700,"21"]`) + "," +
 		series("redis_commands_total", "get", "redis", "10.0.0.1:6379", `[1797897600,"1"]`, `[1797897700,"101"]`) + "]}}\n"
-	const clients = "id=1 addr=10.0.0.9:1 name=a flags=N cmd=get\nid=2 addr=10.0.0.9:2 name=a flags=N cmd=get\n"
-	d := draftOf(t, query, query, clients+clients)
+	d := draftOf(t, query, query)
 	if cpu := d.Evidence.Nodes[0].Load.CPU; cpu != 0.2 {
 		t.Errorf("CPU is %v, want 0.2", cpu)
 	}
-	wantContains(t, d.String(), "processes = 1 ")
 }
 
 // A scrape leads to the same report and scenario as the INFO reply that it was made from.

@@ -38,7 +38,8 @@ func (d *Draft) observe() (o observations) {
 	return o
 }
 
-// outages describes the causes of an outage that the sources show, other than a node that is down.
+// outages adds to o the signs of an outage: a lost majority, a blocked failover, unassigned slots,
+// a restart without data or a partition. It does not report individual nodes that are down.
 func (d *Draft) outages(o *observations) {
 	e := d.Evidence
 	owners := slices.DeleteFunc(e.Primaries(), func(n *Node) bool { return n.slotCount() == 0 })
@@ -54,7 +55,7 @@ func (d *Draft) outages(o *observations) {
 	}
 	for _, n := range e.measuredNodes() {
 		if replica, _ := n.isReplica(); n.lostData {
-			o.add(rules.EmptyRestart, notReproduced, "%s restarted as a primary with far fewer keys, and its replicas copy that state", d.label(n))
+			o.add(rules.EmptyRestart, notReproduced, "%s restarted as a primary with far fewer keys, and any replica of it copies that state", d.label(n))
 		} else if replica && n.changedRole && rejects(n.Load) {
 			o.add(rules.Partition, notReproduced, "%s returned CLUSTERDOWN and was replaced as a primary although it kept running, "+
 				"as after a partition or a long pause", d.label(n))
@@ -308,7 +309,8 @@ func (d *Draft) rates(o *observations) {
 	}
 }
 
-// extraWork describes work for other clients than the callers, which the scenario does not have.
+// extraWork adds to o the work that busy nodes do for clients other than the caller of a command.
+// The scenario does not reproduce that work.
 func (d *Draft) extraWork(o *observations) {
 	const busy, minWritesPerRead = 0.3, 3
 	for i, fit := range d.fit {
@@ -330,8 +332,8 @@ func (d *Draft) extraWork(o *observations) {
 // publishes returns the messages that clients publish per second.
 func (l *Load) publishes() float64 { return l.Calls["publish"].Calls + l.Calls["spublish"].Calls }
 
-// polling describes the keys that get much of a node's calls, although those can rarely find anything: they
-// pop far more than is pushed, miss, or try a lock that is hardly ever released.
+// polling adds to o the keys that appear to be polled. Such a key gets a large share of its node's
+// calls, and most of them are pops without matching pushes, misses or attempts to take a lock.
 func (d *Draft) polling(o *observations) {
 	const minShare, mostly = 0.25, 0.9
 	e := d.Evidence
@@ -347,7 +349,7 @@ func (d *Draft) polling(o *observations) {
 		if pushes := (&Workload{Calls: d.offeredRates()}).rateOf(wire.Command.Adds); pops > mostly*w.Rate() && pushes < pops/2 || w.Calls["setnx"] > mostly*w.Rate() ||
 			l.misses > mostly*w.Rate() && l.hits < l.Rate()-mostly*w.Rate() {
 
-			o.add(rules.Polling, notReproduced, "%s gets %s, most of which cannot find anything, so clients probably poll it",
+			o.add(rules.Polling, notReproduced, "%s gets %s, mostly empty pops, misses or attempts to take a lock, so clients may be polling it",
 				text.Key(w.realKey()), text.Rate.Number(w.Rate()))
 		}
 	}

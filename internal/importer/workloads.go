@@ -52,8 +52,9 @@ func (w *Workload) rateOf(property func(wire.Command) bool) float64 {
 	return sum(calls)
 }
 
-// queueProtocol returns the protocol of the job queue that w is, and how many jobs per second are added
-// and taken. It returns "" unless the calls of w are those of producers and blocking consumers.
+// queueProtocol recognizes a job queue by the calls of its producers and blocking consumers.
+// It returns the queue's protocol and the number of jobs added and taken per second.
+// The protocol is "" if w is not a job queue.
 func (w *Workload) queueProtocol() (protocol string, added, taken float64) {
 	added, taken = w.rateOf(func(c wire.Command) bool { return c.Adds() && !c.Blocks() }), w.rateOf(wire.Command.Blocks)
 	switch c := w.Calls; {
