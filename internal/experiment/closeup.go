@@ -93,7 +93,6 @@ func (s *Searcher) measureInParts(ctx context.Context, q Query, t trial) (*outco
 // and otherwise nil. Whether nodes and consumers keep up is better measured in a close-up, because
 // they take longer than an overview to reach their steady state.
 func (t *trial) failureBetweenShards(o outcome) *outcome {
-	const saturated = 0.98
 	if o.isOverview = true; o.strategy == nil {
 		return &o
 	}
@@ -289,9 +288,9 @@ func (t *trial) zonesDiffer() bool {
 	return len(slices.Compact(distances)) > 1 || t.anyWorkload(func(w *scenario.Workload) bool { return w.Zone != nil })
 }
 
-// addTypicalShard lets one of a zone's shards stand for all of those that have no weight yet. It
-// is the busiest shard if that is among them, and otherwise the one whose work is closest to their
-// mean. Primaries are assigned to zones in turn.
+// addTypicalShard picks one shard to represent all the shards in the zone that have no weight yet.
+// It picks the busiest shard of the cluster if that is one of them, and otherwise the shard whose
+// work is closest to their mean. Shard i is in zone i%zones.
 func (s *shardSample) addTypicalShard(work []int64, zone, zones int) {
 	var others []int
 	var sum int64

@@ -155,17 +155,18 @@ func gossipingShards(c *scenario.Cluster, perZone int) int {
 	return min(c.Primaries, max(maxGossipingNodes/(1+c.Replicas.Max())/zones, perZone)*zones)
 }
 
-// shrink reduces a cluster in which every shard has traffic to about maxGossipingNodes, if it is
-// several times that large. It reduces the load in proportion, which understates that of a hot key,
-// and gives each node the memory for its additional keys.
+// shrink scales a large cluster down to about maxGossipingNodes nodes, so that its failover is
+// affordable to simulate. The load is scaled by the same factor, which preserves the mean load per
+// shard but understates the load of a hot key. Memory grows to hold the extra keys of each node.
+// Clusters with explicit slot ranges, and those that would shrink only a little, are left unchanged.
 func (t *trial) shrink() {
-	const times = 3
+	const minFactor = 3
 	s := &t.strategy.Settings
-	if n, real := gossipingShards(&s.Cluster, 1), s.Cluster.Primaries; times*n < real && len(s.Cluster.Slots) == 0 {
-		*s = s.ScaleLoad(float64(n) / float64(real))
-		s.Sampling.Thinning = (s.Sampling.Thinning*n + real - 1) / real
-		s.Node.Maxmemory *= int64(real/n + 2)
-		s.Cluster.Primaries, t.shrunkBy = n, float64(real)/float64(n)
+	if n, full := gossipingShards(&s.Cluster, 1), s.Cluster.Primaries; minFactor*n < full && len(s.Cluster.Slots) == 0 {
+		*s = s.ScaleLoad(float64(n) / float64(full))
+		s.Sampling.Thinning = (s.Sampling.Thinning*n + full - 1) / full
+		s.Node.Maxmemory *= int64(full/n + 2)
+		s.Cluster.Primaries, t.shrunkBy = n, float64(full)/float64(n)
 	}
 }
 
@@ -255,7 +256,7 @@ func (t *trial) summarizeFailure(o outcome, nodes string) *outcome {
 	var lateErrors, lateTotal float64 // in the last second of the wait
 	recovered, n := f.At+f.Outage, float64(f.Thinning)
 	whole, affected := max(1, t.shrunkBy), 1.0
-	if failureAction(nodes) == fault.DoCrashHost { // It hits as large a part of the real cluster.
+	if failureAction(nodes) == fault.DoCrashHost { // A zone is the same fraction of the cluster at any size.
 		affected = whole
 	}
 	f.LostWrites *= affected

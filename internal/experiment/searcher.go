@@ -256,8 +256,8 @@ func (q Query) stages(t *trial) []Query {
 	return slices.CompactFunc(all, func(a, b Query) bool { return reflect.DeepEqual(a, b) })
 }
 
-// after returns the stage q, given the bracket of the previous stage, which may be nil. If that
-// found the limit between the shards, q cannot do without overviews.
+// after returns q adjusted to follow a stage that ended with bracket b, which may be nil.
+// If an overview found that stage's limit, the returned query does not skip overviews.
 func (q Query) after(b *bracket) Query {
 	q.skipsOverview = q.skipsOverview && (b == nil || b.high == nil || !b.high.isOverview)
 	return q

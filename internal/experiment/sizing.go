@@ -101,8 +101,9 @@ func (z *sizing) prepare() (trial, error) {
 	return z.trial(z.start)
 }
 
-// clearMiss is the pressure above which the error of a short run cannot explain its failure.
-const clearMiss = 1.06
+// ClearMiss is the ratio of a measurement to its limit above which the error of a short run
+// cannot explain the failure.
+const ClearMiss = 1.06
 
 // search returns the bracket of the last stage. It is empty if an earlier stage was
 // interrupted.
@@ -131,10 +132,10 @@ func (z *sizing) search(ctx context.Context, t trial) (b *bracket, err error) {
 			return b, err
 		}
 		isStricter := i+1 < len(stages) && stages[i+1].Fidelity == stage.Fidelity
-		if z.start, miss = cmp.Or(b.low, b.high).value, nil; b.high != nil && (b.high.pressure > clearMiss || isStricter) {
+		if z.start, miss = cmp.Or(b.low, b.high).value, nil; b.high != nil && (b.high.pressure > ClearMiss || isStricter) {
 			miss = b.high
 		}
-		if b.low == nil && (b.high.pressure > clearMiss || b.isStuck()) {
+		if b.low == nil && (b.high.pressure > ClearMiss || b.isStuck()) {
 			break // no later stage can pass
 		}
 	}
@@ -223,7 +224,7 @@ func (z *sizing) narrow(b *bracket, open []candidate, try func(candidate) (*prob
 		// If even the best candidate is bound to fail, as it is with a hot slot, one that is
 		// nearly as good shows why, and may be much smaller.
 		next, best := b.next(), open[len(open)-1].share
-		if b.low == nil && p.pressure*best/p.at > clearMiss {
+		if b.low == nil && p.pressure*best/p.at > ClearMiss {
 			if next = 1.1 * best; p.at <= next {
 				break
 			}

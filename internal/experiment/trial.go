@@ -26,7 +26,7 @@ type trial struct {
 	seeds    int
 	limits   []scenario.Threshold
 	observed []scenario.Threshold // evaluated too, but do not affect the verdict
-	shrunkBy float64              // if not 0, the factor by which the cluster and its load are too small
+	shrunkBy float64              // factor by which shrink divided the cluster and its load; 0 if it did not
 }
 
 // upperBound returns the threshold "metric op limit", where shown is the limit as text.
@@ -207,7 +207,7 @@ type outcome struct {
 	seconds          float64            // measured time
 	short            bool               // the run has been shortened, or covers only some shards
 	isOverview       bool               // an overview has decided the verdict
-	sustained        float64            // load on a resource that can burst, as a multiple of what it can sustain
+	sustained        float64            // highest load on a burstable resource or on consumers, as a multiple of what they can sustain
 
 	failure        *result.Failure // set if the trial measured the cluster after a failure
 	duringSnapshot bool            // the trial measured the cluster while its nodes wrote snapshots
@@ -271,10 +271,12 @@ func baselineLoad(s *result.Strategy) (load float64) {
 	return load
 }
 
+// saturated is the utilization at which a resource is considered to have no capacity left.
+const saturated = 0.98
+
 // overloadRatio returns the offered load of the saturated nodes as a multiple of their
 // throughput. The other nodes keep up, so the whole shortfall belongs to these.
 func (o *outcome) overloadRatio() float64 {
-	const saturated = 0.98
 	var all, limited float64
 	s := o.strategy
 	for i, n := range s.Nodes {

@@ -54,8 +54,8 @@ func (r *reviewer) choose(ctx context.Context) error {
 	}
 }
 
-// startConfirming confirms today's maximum throughput. That takes one core, so it does the longer run of
-// the most promising candidate meanwhile.
+// startConfirming confirms the maximum throughput of the current cluster. That search uses one core,
+// so the longer run of the most promising candidate is done concurrently.
 func (r *reviewer) startConfirming(ctx context.Context) error {
 	var today *result.StrategyCapacity
 	fidelity := r.limitFidelity()
@@ -155,9 +155,9 @@ func (r *reviewer) effort(c *candidate) float64 {
 // mayBeTooLarge reports whether a noticeably smaller size than that of c missed the target by no
 // more than the error of a short run.
 func (c *candidate) mayBeTooLarge() bool {
-	const nearMiss, fewShards = 1.06, 20
+	const fewShards = 20
 	l := c.limit.Measured
-	return c.shards <= fewShards && l != nil && l.Quantity.IsUtilization() && l.Value < nearMiss*l.Limit
+	return c.shards <= fewShards && l != nil && l.Quantity.IsUtilization() && l.Value < experiment.ClearMiss*l.Limit
 }
 
 // confirm checks a candidate again with a longer run, and corrects its size if that differs. If
