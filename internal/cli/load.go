@@ -40,8 +40,8 @@ func readScenario(arg string, opts scenario.Options) (*scenario.Scenario, error)
 	return s, nil
 }
 
-// rereadScenario is like readScenario for the scenario s that arg has already been read as. It does not
-// see what has been written to the file since.
+// rereadScenario returns s, which was read from arg, with other options. It parses the text held
+// in s, so later changes to the file have no effect.
 func rereadScenario(arg string, s *scenario.Scenario, opts scenario.Options) (*scenario.Scenario, error) {
 	if _, ok := builtinFor(arg); ok {
 		return readScenario(arg, opts)

@@ -252,7 +252,8 @@ func (r *reviewer) bestAttempt(c *candidate) string {
 	return fmt.Sprintf("The best result was with %s. %s", text.Plural(c.shards, "shard"), r.explain(c.limit))
 }
 
-// bottleneck describes what limits the maximum throughput, which the phrase at names.
+// bottleneck describes what limits the maximum throughput c. The text refers to that load
+// with the phrase given in at.
 func (r *reviewer) bottleneck(c *result.StrategyCapacity, at string) string {
 	if c.NoLoadPasses() || c.Limit.Strategy == nil || !hasBottleneck(c.Limit.Strategy) {
 		return r.explain(c.Limit)

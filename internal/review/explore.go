@@ -71,7 +71,8 @@ func (r *reviewer) sizeOptions(ctx context.Context) error {
 		if len(open) == 0 || (round > 0 || limit > 0) && !r.canAfford(optionBudget) {
 			break
 		}
-		// The option that looks cheapest often fails. One on a proven machine sets a limit for the rest.
+		// The option with the lowest estimated cost often fails, so pair it with one on the base's
+		// machine type. That one is likely to pass, and its cost then bounds the remaining options.
 		if i := slices.IndexFunc(open, func(o option) bool { return o.nodeType == base.nodeType && o.cores == r.coresOf(base) }); round == 0 && i > 0 && limit > 0 {
 			open = []option{open[0], open[i]}
 		}
@@ -328,7 +329,7 @@ func (r *reviewer) estimate(base *candidate, p plan) (option, bool) {
 	const optimism = 0.95
 	p.shards = int(math.Ceil(optimism * max(need, memory)))
 	if base.passes() && sizedBy(base) == result.ByCPU && r.speed(to) <= r.speed(from) && to.Cluster.Replicas.Max() <= from.Cluster.Replicas.Max() {
-		p.shards = max(p.shards, base.shards) // An uneven load takes at least as many of them.
+		p.shards = max(p.shards, base.shards) // Nodes that are no faster cannot do with fewer shards.
 	}
 	if !isSharded(&to.Cluster) {
 		return option{p, nodeCost(to, 1), nodeCost(to, 1)}, p.shards <= 1

@@ -207,7 +207,7 @@ type candidate struct {
 	limit result.CapacityLimit // why it misses the target or, if it does not, why one shard fewer would
 
 	capacity  *result.StrategyCapacity // its maximum throughput; nil until it is known
-	reach     *result.StrategyCapacity // a coarse one, with [reviewer.inProportion]; nil unless findReach has finished
+	reach     *result.StrategyCapacity // coarse estimate of capacity; nil until findReach has finished
 	confirmed bool                     // peak is from a longer run, and the failures have been tested
 	failures  []result.FailureTest
 
@@ -338,7 +338,8 @@ func (r *reviewer) inProportion(p plan) plan {
 	return p
 }
 
-// findReach finds c's approximate maximum throughput, and the bottleneck that mitigations must remove there.
+// findReach sets c.reach to a coarse estimate of c's maximum throughput. The estimate includes the
+// bottleneck at that load, from which mitigations are chosen.
 func (r *reviewer) findReach(ctx context.Context, c *candidate) error {
 	applied, err := r.resolve(r.inProportion(c.plan))
 	if err != nil || r.tooSlowWhenIdle() || slices.Equal(applied.set, r.noEvents) {

@@ -29,7 +29,7 @@ type Hosts struct {
 	CrossZoneBytes int64
 	// CrossZoneClientBytes is the part of CrossZoneBytes that is not between two nodes.
 	CrossZoneClientBytes int64
-	// CrossZoneFrom is the time from which both are counted.
+	// CrossZoneFrom is the time at which CrossZoneBytes and CrossZoneClientBytes start counting.
 	CrossZoneFrom sim.Time
 
 	nodes, processes int

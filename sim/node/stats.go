@@ -160,7 +160,8 @@ func (s *commandStats) countExecution(at sim.Time, m *wire.Message, work time.Du
 	}
 }
 
-// recordEvent counts and logs a command that an event of the scenario stands for. It does nothing if s is nil.
+// recordEvent records a scenario event as a call of the named command, in the command statistics
+// and, if it is slow, in the slow log. It does nothing if s is nil.
 func (s *commandStats) recordEvent(at sim.Time, took time.Duration, name string) {
 	if s == nil {
 		return
