@@ -6,9 +6,12 @@ GOLANGCI_LINT ?= $(call tool,golangci-lint,github.com/golangci/golangci-lint/v2/
 GORELEASER ?= $(call tool,goreleaser,github.com/goreleaser/goreleaser/v2@v2.17.0)
 ACTIONLINT ?= $(call tool,actionlint,github.com/rhysd/actionlint/cmd/actionlint@v1.7.12)
 
+# $(call dev,NAME) builds a tool of the dev module and runs it in this directory.
+dev = go build -C dev -o ../bin/$(1) ./$(1) && bin/$(1)
+
 FUZZTIME ?= 5m
 
-.PHONY: help build test test-slow race lint generate scenarios scoreboard advice-check import-check review-time review-accuracy determinism page-test fuzz bench pgo snapshot e2e module-path
+.PHONY: help build test test-slow race lint generate scenarios validate swarm scoreboard realbench advice-check import-check review-time review-accuracy determinism page-test fuzz bench pgo snapshot e2e module-path
 
 help: ## List the targets
 	@sed -nE 's/^([a-z0-9-]+):.*## /\1\t/p' Makefile | expand -t 17
@@ -16,18 +19,22 @@ help: ## List the targets
 build: ## Build ./simulate
 	go build -o simulate ./cmd/simulate
 
-test: ## Run the quick tier of the Go tests
+test: ## Run the quick tier of the Go tests, including those of the developer tools
 	go test ./...
+	go test -C dev ./...
 
 test-slow: ## Run the quick and the slow tier of the Go tests in one pass
 	HOTSLOT_SLOW=1 go test -timeout 30m ./...
+	HOTSLOT_SLOW=1 go test -C dev -timeout 30m ./...
 
 race: ## Run the tests of concurrent code under the race detector
 	go test -race -vet=off -run '^Test(Run|Interrupted.*|Panic|SharedKeys|ReplayIsTheSameForAllRuns|CapacityInterrupted)$$' ./internal/experiment
 
 lint: ## Run golangci-lint and check go.mod
 	$(GOLANGCI_LINT) run
+	cd dev && $(GOLANGCI_LINT) run
 	go mod tidy -diff
+	go mod tidy -C dev -diff
 
 generate: ## Update the page bundle, the generated docs and the golden files
 	go generate ./reports/...
@@ -36,15 +43,24 @@ generate: ## Update the page bundle, the generated docs and the golden files
 scenarios: build ## Check the thresholds of every shipped scenario
 	.ci/run-scenarios ./simulate
 
+validate: ## Compare the simulator with measurements of real servers, as in: make validate FLAGS='-out out/validation'
+	$(call dev,validate) $(FLAGS)
+
+swarm: ## Check invariants on random scenarios, as in: make swarm FLAGS='-seeds 5000'
+	$(call dev,swarm) $(FLAGS)
+
 scoreboard: ## Score the answers to generated faults, as in: make scoreboard FLAGS='-seeds 1000 -shrink 3'
-	go run ./internal/cmd/faults $(FLAGS)
+	$(call dev,scoreboard) $(FLAGS)
+
+realbench: ## Measure real servers (needs redis-server), as in: make realbench FLAGS='-config commands'
+	$(call dev,realbench) $(FLAGS)
 
 advice-check: ## Compare advice with real servers (needs redis-server), as in: make advice-check FLAGS='-config advice/hot-*'
-	go run ./internal/cmd/measure -config advice $(FLAGS)
+	$(call dev,realbench) -config advice $(FLAGS)
 
 import-check: ## Compare advice on live imports with real servers and libraries (needs redis-server and Node)
-	cd internal/cmd/measure/libraries && npm ci --no-audit --no-fund --ignore-scripts
-	go run ./internal/cmd/measure -config libraries $(FLAGS)
+	cd dev/realbench/libraries && npm ci --no-audit --no-fund --ignore-scripts
+	$(call dev,realbench) -config libraries $(FLAGS)
 
 review-time: ## Time the reviews of generated questions, as in: make review-time SEEDS=100-199
 	HOTSLOT_SLOW=1 HOTSLOT_SEEDS=$(or $(SEEDS),0-99) go test -v -count=1 -timeout 0 -run '^TestGeneratedQuestions$$' ./internal/review
@@ -71,7 +87,7 @@ snapshot: ## Build a release binary for this machine as dist/simulate
 	$(GORELEASER) build --snapshot --clean --single-target --output dist/simulate
 
 e2e: snapshot ## Test the release binary and the CI integrations (needs redis-server)
-	HOTSLOT_RELEASE="$(CURDIR)/dist/simulate" ACTIONLINT="$(ACTIONLINT)" go test -tags e2e -count=1 ./internal/e2e
+	HOTSLOT_RELEASE="$(CURDIR)/dist/simulate" ACTIONLINT="$(ACTIONLINT)" go test -C dev -tags e2e -count=1 ./e2e
 
 module-path: ## Change the module path, as in: make module-path MODULE=HOST/OWNER/hotslot
 	.ci/set-module-path "$(MODULE)"

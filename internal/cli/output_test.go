@@ -45,7 +45,6 @@ func TestOutRefusesToReplaceOtherFiles(t *testing.T) {
 		"part-1-of-1.json": "run a.toml --shard 1/1 --out .",
 		"part-1-of-2.json": "capacity a.toml --shard 1/2 --out .",
 		"index.html":       "learn --out .",
-		"3x1_2000.png":     "validate --out .",
 	} {
 		inScratchDir(t)
 		write(t, ".", name, "mine")

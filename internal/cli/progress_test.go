@@ -14,7 +14,6 @@ func TestProgressOnlyOnTerminal(t *testing.T) {
 		{"run", file}, {"run", file, "--shard", "1/1", "--out", t.TempDir()},
 		{"capacity", file, "--strategy", "baseline", "--vary", "cluster.primaries=1..2"},
 		{"advise", file}, {"compare", file, file}, {"trace", file},
-		{"validate", "--experiment", "partition_A", "--trials", "1"},
 	} {
 		for _, live := range []bool{false, true} {
 			m := newMain()

@@ -75,7 +75,7 @@ Exit status:
 	addGroup("Work with results", m.compareCommand(), m.reportCommand(), m.mergeCommand())
 	addGroup("Practice with real tools", m.drillCommand(), m.serveCommand())
 	addGroup("Work with hash slots", m.slotCommand(), m.tagsCommand(), m.planCommand())
-	root.AddCommand(m.learnCommand(), m.validateCommand(), m.versionCommand())
+	root.AddCommand(m.learnCommand(), m.versionCommand())
 	root.InitDefaultCompletionCmd()
 	root.InitDefaultHelpCmd()
 	help, _, _ := root.Find([]string{"help"})

@@ -56,7 +56,7 @@ type Protocol struct {
 // protocols lists the built-in protocols.
 //
 // The script times of BullMQ 6.9 are the medians from INFO commandstats when each script
-// runs back to back on Redis 7.0.15 (internal/validation/data/bullmq.csv). The writes are
+// runs back to back on Redis 7.0.15 (dev/internal/validation/data/bullmq.csv). The writes are
 // those that MONITOR shows for a job with removeOnComplete.
 var protocols = []Protocol{
 	{Name: "list", Type: "list", Requests: [...]Request{Add: {Command: "lpush"}, Wait: {Command: "brpop"}}},

@@ -85,7 +85,7 @@ var namedCommands = [numNamed]commandInfo{
 // otherCommands describes the remaining commands.
 //
 // Base, Element and Level are fitted to testdata/costs.csv, which holds the CPU time of
-// each command as a multiple of a reference GET (go run ./internal/cmd/measure -config
+// each command as a multiple of a reference GET (dev/realbench -config
 // commands). The unit is chosen so that GET, SET, HGET, HSET, LPUSH and ZINCRBY match their
 // costs above on average. Commands that Redis 7.0.15 lacks were measured on Redis 8.8 or
 // Valkey 9.1. Key and Byte are those of similar commands above, except that Byte is

@@ -1,0 +1,224 @@
+//go:build unix
+
+package main
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"slices"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"hotslot/dev/internal/validation"
+	"hotslot/internal/advice"
+	"hotslot/internal/experiment"
+	"hotslot/internal/importer"
+	"hotslot/internal/scenario"
+	"hotslot/reports"
+	"hotslot/reports/doc"
+	"hotslot/result"
+)
+
+// loadScript sends the load of the libraries. Its path is relative to the root of the repository.
+const loadScript = "dev/realbench/libraries/load.js"
+
+// libraries lists the situations in loadScript, each named after its library.
+var libraries = []string{"rate-limiter-flexible", "connect-redis", "bullmq", "ioredis"}
+
+// matchLibraries returns the libraries that the -config flag selects, if any.
+func matchLibraries(config string) []string {
+	if name, ok := strings.CutPrefix(config, "libraries/"); ok && slices.Contains(libraries, name) {
+		return []string{name}
+	} else if config == "libraries" {
+		return libraries
+	}
+	return nil
+}
+
+// maxUsefulRatio is the share of its CPU time that the busiest node may keep after a change that helps.
+const maxUsefulRatio = 0.9
+
+// checkLibraries imports a live cluster under the load of each library, with and without MONITOR. It
+// applies each recommendation without a warning to a real cluster, and writes a table of the results. It returns an
+// error if one does not lower the CPU time of the busiest node.
+func checkLibraries(ctx context.Context, o options, out io.Writer) error {
+	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "LIBRARY\tMONITOR\tRECOMMENDATION\tMEASURED CPU\tRESULT")
+	var failures error
+	for _, library := range o.libraries {
+		monitors := []time.Duration{0, 2 * time.Second}
+		evidence := make([]*importer.Evidence, len(monitors))
+		err := underLoad(ctx, o, library, nil, func(*cluster) (err error) {
+			for i := 0; i < len(monitors) && err == nil; i++ {
+				evidence[i], err = importer.ReadSources(ctx, []string{"redis://" + address(o.port)}, nil,
+					importer.LiveOptions{Interval: sampleTime, Monitor: monitors[i]})
+			}
+			return err
+		})
+		for i := 0; i < len(monitors) && err == nil; i++ {
+			var row string
+			if row, err = checkImport(ctx, o, library, evidence[i]); errors.Is(err, errUseless) {
+				failures, err = errors.Join(failures, fmt.Errorf("%s: %w", library, err)), nil
+			}
+			fmt.Fprintf(table, "%s\t%t\t%s\n", library, monitors[i] > 0, row)
+		}
+		if err != nil {
+			return errors.Join(table.Flush(), fmt.Errorf("%s: %w", library, err))
+		}
+	}
+	return errors.Join(table.Flush(), failures)
+}
+
+var errUseless = errors.New("the recommendation does not help")
+
+// checkImport measures the first recommendation for an imported cluster, and returns the last cells
+// of a row of the table.
+func checkImport(ctx context.Context, o options, library string, e *importer.Evidence) (row string, err error) {
+	a, changed, err := adviseOn(ctx, e)
+	if err == nil {
+		err = reports.Advice(a, false).WriteText(os.Stderr, doc.Unwrapped, false)
+	}
+	switch {
+	case err != nil:
+		return "", err
+	case len(a.Result.Scenario.Evidence.Misfits()) > 0:
+		return "none, because the fit fails", nil
+	case changed == nil:
+		return "none that works", nil
+	}
+	// The speed of a shared core varies from second to second, so both clusters run at once.
+	var cpu cpuChange
+	err = underLoad(ctx, o, library, nil, func(before *cluster) error {
+		o.port += len(before.servers)
+		return underLoad(ctx, o, library, changed, func(after *cluster) (err error) {
+			cpu, err = busiestCPU(ctx, before, after)
+			return err
+		})
+	})
+	const cannotApply = 3 // as with I/O threads, which take effect only at a high load
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == cannotApply {
+		return changed.Name + "\t\tcannot be tested", nil
+	} else if err != nil {
+		return changed.Name, err
+	}
+	if row = fmt.Sprintf("%s\t%.1f%% to %.1f%%\t", changed.Name, 100*cpu[0], 100*cpu[1]); cpu.ratio() > maxUsefulRatio {
+		return row + "does not help", errUseless
+	}
+	return row + "ok", nil
+}
+
+// adviseOn does what the report of an import suggests: it asks for advice at a load somewhat above the
+// maximum. It also returns the strategy with the first recommendation, or nil if that is not said to work.
+func adviseOn(ctx context.Context, e *importer.Evidence) (*result.Advice, *scenario.Strategy, error) {
+	const beyondLimit = 1.2
+	run := experiment.NewRunner()
+	simulate := func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
+		return run(ctx, s, experiment.Options{})
+	}
+	draft, load := e.Draft(importer.Options{}), 1.0
+	if _, err := draft.Calibrate(ctx, simulate); err != nil {
+		return nil, nil, err
+	}
+	read := func(o scenario.Options) (*scenario.Scenario, error) {
+		if o.Load, o.Set = load, append(o.Set, "seeds=1", "duration=500ms", "warmup=100ms"); o.Strategies == nil {
+			o.Strategies = []string{"now"}
+		}
+		return scenario.Parse("imported.toml", []byte(draft.String()), o)
+	}
+	searcher := experiment.NewSearcher(func(string, ...string) (*scenario.Scenario, error) { return read(scenario.Options{}) }, experiment.Options{})
+	most, err := searcher.MaxThroughput(ctx, experiment.Query{Fidelity: experiment.Estimated, Coarse: true, SkipCosts: true})
+	if err != nil {
+		return nil, nil, err
+	}
+	load = beyondLimit * float64(most.Factor[1])
+	a, err := advice.Find(ctx, read, "now", simulate)
+	if err != nil || a.Recommended() == nil || a.Recommended()[0].Outcome != result.Works {
+		return a, nil, err
+	}
+	first := a.Recommended()[0]
+	s, err := read(scenario.Options{ExtraStrategies: first.Settings, Strategies: []string{first.Name}})
+	if err != nil {
+		return nil, nil, err
+	}
+	return a, &s.Strategies[0], nil
+}
+
+// underLoad starts a cluster and the load of a library, and calls f. Both have the changes of the
+// strategy, unless that is nil.
+func underLoad(ctx context.Context, o options, library string, changed *scenario.Strategy, f func(*cluster) error) error {
+	shape := scenario.Cluster{Primaries: 3, Replicas: []int{1}}
+	changes := map[string]any{}
+	if changed != nil {
+		shape = changed.Settings.Cluster
+		for _, c := range changed.Changes {
+			switch c.Path {
+			case "cluster.primaries", "cluster.replicas", "cluster.slots":
+			case "client.cache.ttl":
+				changes[c.Path] = changed.Settings.Client.Cache.TTL.Mean().Milliseconds()
+			default:
+				changes[c.Path] = c.Value
+			}
+		}
+	}
+	argument, err := json.Marshal(changes)
+	if err != nil {
+		return err
+	}
+	dir, err := os.MkdirTemp("", "measure")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	topology := shape.Topology()
+	o.design = validation.Design{Primaries: topology.Primaries, Replicas: topology.Replicas, Timeout: 4 * time.Second}
+	c, err := newCluster(ctx, o, topology.Table(), dir)
+	defer c.stop()
+	for i := 0; i < len(c.servers) && err == nil; i++ {
+		_, err = c.servers[i].doWithRetry(ctx, "CONFIG SET loglevel warning repl-ping-replica-period 1")
+	}
+	// A replica is listed only once it has received something, and clients do not look for it again.
+	for i := 0; i < len(c.servers) && err == nil; i++ {
+		err = c.servers[0].await(ctx, "CLUSTER SLOTS", c.servers[i].id)
+	}
+	if err != nil {
+		return err
+	}
+	node := exec.CommandContext(ctx, "node", loadScript, library, strconv.Itoa(o.port), string(argument))
+	node.Stderr = os.Stderr
+	output, err := node.StdoutPipe()
+	if err == nil {
+		err = node.Start()
+	}
+	if err != nil {
+		return err
+	}
+	if bufio.NewScanner(output).Scan() { // The load is running.
+		time.Sleep(time.Second)
+		err = f(c)
+	}
+	_ = node.Process.Kill() // it may have already exited
+	if exit := node.Wait(); node.ProcessState.Exited() {
+		return fmt.Errorf("%s: %w", loadScript, exit)
+	}
+	return err
+}
+
+// sampleTime is the time between two samples of the servers' counters.
+const sampleTime = 5 * time.Second
+
+// busiestCPU returns the highest utilization of a main thread in each cluster over the next sampleTime.
+func busiestCPU(ctx context.Context, before, after *cluster) (cpu cpuChange, err error) {
+	used := [2][]float64{make([]float64, len(before.servers)), make([]float64, len(after.servers))}
+	err = errors.Join(before.addCPU(ctx, used[0], -1), after.addCPU(ctx, used[1], -1))
+	time.Sleep(sampleTime)
+	err = errors.Join(err, before.addCPU(ctx, used[0], 1), after.addCPU(ctx, used[1], 1))
+	return cpuChange{slices.Max(used[0]) / sampleTime.Seconds(), slices.Max(used[1]) / sampleTime.Seconds()}, err
+}

@@ -1,0 +1,107 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"hotslot/internal/advice"
+	"hotslot/internal/experiment"
+	"hotslot/internal/scenario"
+	"hotslot/result"
+)
+
+// NoFixFound is the [Grade.Miss] of [CheckAdvice] if nothing is said to work although the case's own
+// cure does.
+const NoFixFound = "finds no fix"
+
+// CheckAdvice is a [Check] of the first suggestion. If that is said to work, CheckAdvice pastes it
+// into the file, and runs it three times as long with new seeds. It must then meet the SLO and
+// complete as much useful work as the original was asked for.
+func CheckAdvice(ctx context.Context, c *Case) (Grade, error) {
+	a, fix, err := advise(ctx, c)
+	if err != nil {
+		return Grade{}, err
+	}
+	g := Grade{Answer: summarize(a)}
+	if fix == nil {
+		curable, err := c.CureWorks(ctx)
+		if g.Skipped = !curable; curable {
+			g.Miss = NoFixFound
+		}
+		return g, err
+	}
+	s, err := scenario.Parse("case.toml", []byte(c.Text), scenario.Options{})
+	if err != nil {
+		return g, err
+	}
+	const longer, newSeed = 3, 7777
+	for seed := range uint64(2) {
+		r, err := Run(ctx, c.Text+"\n"+fix.Settings, scenario.Options{Seed: new(newSeed + seed), Duration: new(longer * s.Strategies[0].Settings.Duration)})
+		if err != nil {
+			return g, err
+		}
+		switch today, fixed := &r.Strategies[0], &r.Strategies[1]; {
+		case !c.MeetsSLO(fixed) && len(s.Limits) > 0:
+			g.Miss = "misses the SLO when rerun"
+		case fallsBehind(fixed) || fixed.Errors.Rate > 0.001:
+			g.Miss = "fails operations when rerun"
+		case c.Kind != "flush" && losesWork(fixed, today): // Misses are what a flush is for.
+			g.Miss = "does less useful work"
+		case !c.MeetsSLO(fixed):
+			g.Answer = "(misses an SLO that the file does not state) " + summarize(a)
+		}
+	}
+	return g, nil
+}
+
+// losesWork reports whether some workload gets at least 10% less out of each operation than it does
+// today, or a closed-loop workload gets that much less done. It ignores closed-loop workloads
+// in which at most 1% of the operations do useful work, such as polls of an empty queue.
+func losesWork(fixed, today *result.Strategy) bool {
+	return slices.ContainsFunc(today.Workloads, func(was result.Workload) bool {
+		w := fixed.Workload(was.Name)
+		if was.Offered == 0 {
+			return w.Work < 0.9*was.Work && was.Work > 0.01*was.Throughput
+		}
+		if was.Queue != nil { // Its work is that of the consumers, who may also finish jobs from the warm-up.
+			return w.Work < 0.9*min(was.Work, was.Offered)
+		}
+		return w.Work/w.Throughput*w.Offered < 0.9*was.Work/was.Throughput*was.Offered
+	})
+}
+
+// advise returns the advice for a case, and its first suggestion if that is said to work.
+func advise(ctx context.Context, c *Case) (*result.Advice, *result.Mitigation, error) {
+	read := func(o scenario.Options) (*scenario.Scenario, error) {
+		return scenario.Parse("case.toml", []byte(c.Text), o)
+	}
+	run := experiment.NewRunner()
+	a, err := advice.Find(ctx, read, "", func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
+		return run(ctx, s, experiment.Options{Jobs: 1})
+	})
+	switch {
+	case err != nil && !errors.Is(err, advice.ErrNoProblem):
+		return nil, nil, err
+	case a.Invalid != nil:
+		return nil, nil, fmt.Errorf("invalid mitigations: %s", strings.Join(a.Invalid, "; "))
+	}
+	if best := a.Recommended(); best != nil && best[0].Outcome == result.Works {
+		return a, &best[0], nil
+	}
+	return a, nil, nil
+}
+
+// summarize lists the mitigations with their outcomes, best first.
+func summarize(a *result.Advice) string {
+	var all []string
+	for _, m := range a.Mitigations {
+		all = append(all, m.Name+":"+string(m.Outcome))
+	}
+	for _, m := range a.Questions {
+		all = append(all, m.Name+"?")
+	}
+	return strings.Join(all, " ")
+}

@@ -1,0 +1,80 @@
+package main
+
+import (
+	"slices"
+	"testing"
+
+	"hotslot/internal/testutil/tier"
+	"hotslot/result"
+)
+
+// TestDiagnosis requires the first line of the verdict to be right for 98% of the faults and 99%
+// of the healthy clusters, and never to blame a decoy.
+func TestDiagnosis(t *testing.T) {
+	board, err := Score(t.Context(), Options{Seeds: tier.Pick(40, 5*len(cycle)), Jobs: 2}, CheckDiagnosis)
+	if err != nil {
+		t.Fatal(err)
+	}
+	healthy := slices.DeleteFunc(slices.Clone(board), func(e Entry) bool { return e.Kind != Healthy })
+	misses := board.Misses()
+	for _, e := range misses {
+		if t.Log(e); e.Miss == blamesDecoy {
+			t.Fail()
+		}
+	}
+	if wrong := len(healthy.Misses()); wrong > len(healthy)/100 || len(misses)-wrong > (len(board)-len(healthy))/50 {
+		t.Errorf("too many misses; to see one, run make scoreboard FLAGS='-seed SEED -seeds 1 -shrink 1'\n%v", board)
+	}
+}
+
+func TestJudge(t *testing.T) {
+	hot := &Case{Decoys: []Subject{key("b:1")}, Faults: []Fault{{Rules: []string{"hot-key"}, Culprits: []Culprit{{key("a:1")}, {key("a:2")}}}}}
+	cause := func(rule result.Rule, severity result.Severity, keys ...string) *result.Diagnostic {
+		d := &result.Diagnostic{Rule: rule, Severity: severity}
+		for _, k := range keys {
+			d.Subjects = append(d.Subjects, result.Ref{Kind: result.KeyRef, Name: k})
+		}
+		return d
+	}
+	for _, test := range []struct {
+		c          *Case
+		cause      *result.Diagnostic
+		line, want string
+	}{
+		{hot, cause("hot-key", result.Failing, "a:1", "a:2"), "PROBLEM a:1 and a:2.", ""},
+		{hot, cause("hot-key", result.Failing, "a:1", "a:2"), "PROBLEM a:1 and a:23.", "does not name key a:2"},
+		{hot, cause("hot-key", result.Failing, "a:2"), "PROBLEM a:1 and a:2.", "does not name key a:1"},
+		{hot, cause("hot-key", result.Failing, "a:1", "a:2"), "PROBLEM a:1 and a:2. B:1.", blamesDecoy},
+		{hot, cause("hot-key", result.Failing, "a:1", "a:2", "b:1"), "PROBLEM a:1 and a:2.", blamesDecoy},
+		{hot, cause("load", result.Failing, "a:1", "a:2"), "PROBLEM a:1 and a:2.", "leads with load"},
+		{hot, cause("hot-key", result.Minor, "a:1", "a:2"), "RESULT a:1 and a:2.", "finds no cause"},
+		{hot, nil, "PROBLEM", "finds no cause"},
+		{&Case{}, nil, "RESULT", ""},
+		{&Case{}, nil, "PROBLEM", "finds a problem"},
+		{&Case{}, cause("load", result.Warning), "RESULT", "finds a problem"},
+	} {
+		if got := test.c.judge(test.cause, test.line); got != test.want {
+			t.Errorf("%+v, %q: got %q, want %q", test.cause, test.line, got, test.want)
+		}
+	}
+}
+
+// The faults that a server's own statistics show survive a dump and an import. Without some of the
+// sources, the verdict may have caveats instead, but it must not be wrong without one.
+func TestRoundTrip(t *testing.T) {
+	kinds := tier.Pick([]string{"hash-tag"}, []string{Healthy, "hot-key-read", "hot-key-write", "hot-key-script", "warm-keys", "hash-tag", "warm-tags",
+		"big-value", "big-collection", "long-script", "keys-command", "overload", "uneven-slots", "burst", "out-of-memory", "maxclients", "kill",
+		"bandwidth-key", "tls-storm", "empty-restart", "no-quorum", "failover-forbidden", "lost-slots", "monitor", "flush", "hot-key-spike",
+		"hot-channel", "idle-polling", "few-consumers", "rare-refresh"})
+	for _, kind := range kinds {
+		for _, check := range tier.Pick([]Check{CheckImport}, []Check{CheckImport, CheckPartialImport}) {
+			board, err := Score(t.Context(), Options{Seed: 1, Seeds: 1, Kind: kind, Jobs: 1}, check)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, miss := range board.Misses() {
+				t.Error(miss)
+			}
+		}
+	}
+}

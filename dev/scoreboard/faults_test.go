@@ -1,0 +1,58 @@
+package main
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"hotslot/internal/testutil/tier"
+)
+
+func generate(t *testing.T, seed uint64, kind string) *Case {
+	t.Helper()
+	c, err := Generate(t.Context(), seed, kind)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func TestSeedDeterminesCase(t *testing.T) {
+	first, again, other := generate(t, 1, "hash-tag"), generate(t, 1, "hash-tag"), generate(t, 2, "hash-tag")
+	if first.String() != again.String() || first.Text == other.Text {
+		t.Errorf("seed 1 gave\n%v\nthen\n%v\nand seed 2 gave\n%v", first, again, other)
+	}
+	if _, err := Generate(t.Context(), 1, "gremlins"); err == nil {
+		t.Error("an unknown kind was accepted")
+	}
+}
+
+// A cure changes only what was planted, so a cure that works confirms the planted cause. A few
+// leave the cluster just short of its SLO.
+func TestCuresWork(t *testing.T) {
+	tier.Slow(t)
+	board, err := Score(t.Context(), Options{Seeds: len(cycle), Jobs: 2}, CheckCure)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if misses := board.Misses(); len(misses) > len(board)/20 {
+		t.Errorf("too many cures fail: %v", []Entry(misses))
+	}
+}
+
+func TestShrinkKeepsFaultAndMiss(t *testing.T) {
+	check := func(_ context.Context, c *Case) (Grade, error) {
+		if strings.Contains(c.Text, "version = ") {
+			return Grade{Miss: "names a version"}, nil
+		}
+		return Grade{}, nil
+	}
+	e, err := grade(t.Context(), 1, "cross-slot", check)
+	if err != nil {
+		t.Fatal(err)
+	}
+	small := e.Shrink(t.Context(), check).Text
+	if !strings.Contains(small, "version = ") || !strings.Contains(small, `kind = "batch"`) || strings.Count(small, "[workload.") != 1 {
+		t.Errorf("want only the version and the batch of\n%s\ngot\n%s", e.Text, small)
+	}
+}

@@ -1,0 +1,172 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"hotslot/internal/experiment"
+	"hotslot/internal/importer"
+	"hotslot/internal/quote"
+	"hotslot/internal/scenario"
+	"hotslot/reports"
+	"hotslot/result"
+	"hotslot/sim"
+	"hotslot/sim/cluster"
+	"hotslot/sim/fault"
+)
+
+// CheckImport is a [Check] of the importer. It dumps all that the case's nodes can report, imports
+// that, and runs the imported scenario. The verdict must have the diagnosis of the original, either as
+// its cause or as a symptom that it did not reproduce.
+func CheckImport(ctx context.Context, c *Case) (Grade, error) {
+	r, err := c.roundTrip(ctx, func() bool { return true })
+	if err != nil {
+		return Grade{}, err
+	}
+	return c.gradeImport(r), nil
+}
+
+// CheckPartialImport is like [CheckImport], but leaves out each source with a probability of 50%. It
+// fails only if the verdict is wrong and has no caveat other than estimates.
+func CheckPartialImport(ctx context.Context, c *Case) (Grade, error) {
+	draws := rng{Stream: sim.NewStream(c.Seed, "sources")}
+	r, err := c.roundTrip(ctx, func() bool { return draws.oneIn(2) })
+	if err != nil {
+		return Grade{}, err
+	}
+	g := c.gradeImport(r)
+	if !isConfident(&r.Scenario.Evidence) || problemOf(&r.Strategies[0]).Rule == "" && slices.Contains(briefKinds, c.Kind) {
+		g.Miss = ""
+	}
+	return g, nil
+}
+
+// hiddenKinds are the faults whose cause an import is not expected to find. It is in the clients or
+// the network, and servers show at most its effects. An import must not blame anything else for them.
+var hiddenKinds = strings.Fields(`sequential-batches small-pool client-cpu short-timeout instant-retries retry-storm crashing-clients stale-map cross-slot
+	proxy database stampede client-bandwidth bandwidth-credits cross-zone packet-loss
+	stale-reads lagging-wait handover-pause sentinel-handover`)
+
+// briefKinds are the peaks that only MONITOR shows. A verdict without a problem says that it does not cover them.
+var briefKinds = strings.Fields("hot-key-spike rising-load on-off burst")
+
+// isConfident reports whether a verdict has no failed fit, no symptom and no guess that could change it.
+func isConfident(e *result.Evidence) bool {
+	return len(e.Misfits())+len(e.Symptoms) == 0 && !slices.ContainsFunc(e.Inputs, func(in result.Input) bool {
+		return in.Basis == result.Unknown && (!in.IsAnswered() || in.Matters())
+	})
+}
+
+// gradeImport compares the diagnosis in r, the result of an import, with that of the case.
+func (c *Case) gradeImport(r *result.Result) (g Grade) {
+	want, got, e := problemOf(&c.Result.Strategies[0]), problemOf(&r.Strategies[0]), &r.Scenario.Evidence
+	accepted := []string{string(want.Rule)}
+	for _, f := range c.Faults {
+		accepted = append(accepted, f.Rules...)
+	}
+	isObserved := slices.ContainsFunc(e.Symptoms, func(s result.Symptom) bool { return slices.Contains(accepted, string(s.Rule)) })
+	switch {
+	case isObserved || slices.Contains(accepted, string(got.Rule)):
+	case got.Rule == "" && slices.Contains(hiddenKinds, c.Kind):
+		g.Skipped = true // The verdict says that it covers only the servers at their average load.
+	case got.Rule == "":
+		g.Miss = "finds no problem"
+	default:
+		g.Miss = "leads with " + string(got.Rule)
+	}
+	if g.Miss != "" && isConfident(e) {
+		g.Miss = "confidently " + g.Miss
+	}
+	g.Answer = fmt.Sprintf("original: %s\n    imported: %s", want.Message, got.Message)
+	for _, l := range reports.Caveats(e) {
+		g.Answer += "\n    " + l.Label + " " + l.Text
+	}
+	return g
+}
+
+// problemOf returns the diagnostic that leads the verdict on s, or the zero value if s has no problem.
+func problemOf(s *result.Strategy) result.Diagnostic {
+	if cause := s.Cause(); cause != nil && cause.Severity >= result.Warning {
+		return *cause
+	}
+	return result.Diagnostic{}
+}
+
+// roundTrip simulates the case, imports the dumps for which keep returns true, and returns the result
+// of the imported scenario. Like a user, it sets the SLO.
+func (c *Case) roundTrip(ctx context.Context, keep func() bool) (*result.Result, error) {
+	original, err := scenario.Parse("case.toml", []byte(c.Text), scenario.Options{})
+	if err != nil {
+		return nil, err
+	}
+	evidence, err := collect(ctx, original, keep)
+	if err != nil {
+		return nil, err
+	}
+	options := experiment.Options{Jobs: 1}
+	draft := evidence.Draft(importer.Options{})
+	if _, err := draft.Calibrate(ctx, func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
+		return experiment.Run(ctx, s, options)
+	}); err != nil {
+		return nil, err
+	}
+	slo := []string{"errors.rate < 0.1%"}
+	for _, l := range original.Limits {
+		if l.Quantity.IsOverall() && l.Quantity.IsLatency() {
+			slo = append(slo, l.Expr)
+		}
+	}
+	s, err := scenario.Parse("imported.toml", []byte(draft.String()),
+		scenario.Options{Strategies: []string{"now"}, Set: []string{"seeds=1", "capacity.slo=" + quote.TOML(slo)}})
+	if err != nil {
+		return nil, err
+	}
+	r, err := experiment.Run(ctx, s, options)
+	if err != nil {
+		return nil, err
+	}
+	return r, experiment.RunCases(ctx, s, r, options)
+}
+
+// collect runs s and reads what its nodes report, one file for each node. It always reads the last
+// INFO, and each other source only if keep returns true.
+func collect(ctx context.Context, s *scenario.Scenario, keep func() bool) (*importer.Evidence, error) {
+	settings := &s.Strategies[0].Settings
+	start, end := sim.Time(settings.Warmup), sim.Time(settings.Warmup+settings.Duration-time.Millisecond)
+	var dumps []cluster.Dump
+	add := func(at sim.Time, commands ...string) {
+		for _, command := range commands {
+			if command == "info all" && at == end || keep() {
+				dumps = append(dumps, cluster.Dump{At: at, Node: fault.Selector{Kind: fault.AtAll}, Command: command, For: end.Sub(start)})
+			}
+		}
+	}
+	add(start, "info all", "monitor")
+	add(end, "info all", "cluster nodes", "config get *", "slowlog get 128", "bigkeys", "cluster slot-stats orderby cpu-usec limit 100")
+	r, err := experiment.Run(ctx, s, experiment.Options{Jobs: 1, Dumps: dumps})
+	if err != nil {
+		return nil, err
+	}
+	e := importer.NewEvidence()
+	for _, n := range r.Strategies[0].Nodes {
+		var file strings.Builder
+		for _, d := range r.Dumps {
+			if d.Node == n.ID {
+				file.WriteString("$ redis-cli " + d.Command + "\n" + d.Text + "\n")
+			}
+		}
+		if limit := settings.Node.CPULimit; limit > 0 { // from the container, not from the server
+			fmt.Fprintf(&file, "$ cat cpu.max\n%.0f 100000\n", limit*100_000)
+		}
+		if limit := settings.Network.NodeBandwidth; limit > 0 && keep() { // likewise
+			fmt.Fprintf(&file, "$ ethtool eth0\n\tSpeed: %.0fMb/s\n", float64(limit)*8/1e6)
+		}
+		if err := e.ReadFrom(n.ID+"/dump.txt", strings.NewReader(file.String())); err != nil {
+			return nil, err
+		}
+	}
+	return e, e.Resolve()
+}

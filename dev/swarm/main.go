@@ -1,0 +1,149 @@
+// Swarm fuzzes the simulator. It generates random scenarios, runs them and checks
+// invariants: no operation is lost or counted twice, no node votes twice in an epoch, no
+// fraction exceeds 100%, and the diagnosis agrees with the metrics.
+//
+//	make swarm FLAGS='-seeds 10000'
+//
+// It prints how often each setting, event and rare state occurred. If any seed fails, it
+// also prints a shrunk scenario for each kind of failure and exits with status 4.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"runtime/debug"
+	"strings"
+	"syscall"
+	"time"
+
+	"hotslot/dev/internal/swarm"
+	"hotslot/internal/experiment"
+	"hotslot/internal/outdir"
+)
+
+func main() {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	status := run(ctx, os.Args[1:], os.Stdout, os.Stderr)
+	stop()
+	os.Exit(status)
+}
+
+// run runs the command and returns its exit status, using the same codes as simulate.
+func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+	fail := func(status int, what any) int {
+		fmt.Fprintln(stderr, "swarm:", what)
+		return status
+	}
+	var o swarm.Options
+	flags := flag.NewFlagSet("swarm", flag.ContinueOnError)
+	flags.SetOutput(stderr)
+	flags.IntVar(&o.Seeds, "seeds", 200, "`number` of scenarios to run")
+	flags.Uint64Var(&o.Seed, "seed", 1, "first seed")
+	flags.DurationVar(&o.Duration, "duration", 0, "simulated `time` per run (default: random)")
+	flags.BoolVar(&o.Twice, "twice", false, "run each seed twice, sequentially and in parallel, and compare the results")
+	flags.StringVar(&o.Match, "match", "", "run only the scenarios whose text matches this `regexp`, such as subscribers|consumers")
+	var shard experiment.Shard
+	flags.Func("shard", "run only part `K/N` of the seeds and save it in -out; auto takes K and N from the job array",
+		func(value string) (err error) { shard, err = experiment.ParseShard(value, os.Getenv); return err })
+	out := flags.String("out", "", "output `directory` for -shard")
+	parts := flags.String("merge", "", "merge and print the parts in this `directory`")
+	switch err := flags.Parse(args); {
+	case errors.Is(err, flag.ErrHelp):
+		return 0
+	case err != nil:
+		return 2
+	}
+	switch {
+	case o.Seeds < 1 || o.Duration < 0 || o.Duration > time.Hour || flags.NArg() > 0:
+		return fail(2, "-seeds must be at least 1, -duration must be from 0 to 1h, and arguments are not allowed")
+	case (shard.Count == 0) != (*out == ""), *parts != "" && flags.NFlag() > 1:
+		return fail(2, "-shard and -out must be used together, and -merge must be used alone")
+	case *parts != "":
+		all, err := merge(*parts)
+		if err != nil {
+			return fail(2, err)
+		}
+		return report(stdout, all)
+	case *out != "":
+		if err := shard.CheckOutput(outdir.Dir{Path: *out}); err != nil {
+			return fail(1, err)
+		}
+	}
+	all, err := swarm.Run(ctx, o, shard, func(f *swarm.Failure) { // report failures right away, since a long search may be interrupted
+		what, _, _ := strings.Cut(f.String(), "\n")
+		fmt.Fprintln(stderr, "swarm:", what)
+	})
+	if err != nil {
+		return fail(1, err)
+	}
+	status := report(stdout, all)
+	if ctx.Err() != nil {
+		return 130
+	}
+	if *out != "" {
+		if _, err := shard.Save(outdir.Dir{Path: *out}, part{shard, o, version(), all}); err != nil {
+			return fail(1, err)
+		}
+	}
+	return status
+}
+
+// report prints an outcome and returns its exit status.
+func report(w io.Writer, all swarm.Outcome) int {
+	fmt.Fprint(w, all.Tally.Text())
+	for _, f := range all.Failures {
+		fmt.Fprintf(w, "\n%v\n%s\n", f, f.Scenario)
+	}
+	if all.Failures != nil {
+		return 4
+	}
+	return 0
+}
+
+// A part is the saved outcome of one shard. Options and Version must match across all
+// parts.
+type part struct {
+	experiment.Shard
+	Options swarm.Options
+	Version string
+	Outcome swarm.Outcome
+}
+
+// version returns the module version of this build, if it is known.
+func version() string {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		return info.Main.Version
+	}
+	return ""
+}
+
+// merge combines the outcomes of all parts in dir.
+func merge(dir string) (all swarm.Outcome, err error) {
+	paths, err := experiment.FindParts(dir)
+	if err != nil {
+		return all, err
+	}
+	if paths == nil {
+		return all, fmt.Errorf("no parts in %s; create them with -shard 1/2 -out %[1]s", dir)
+	}
+	parts, shards, outcomes := make([]part, len(paths)), []experiment.Shard{}, []swarm.Outcome{}
+	for i, path := range paths {
+		p := &parts[i]
+		if err := experiment.LoadPart(path, p); err != nil {
+			return all, err
+		}
+		if p.Outcome.Tally == nil {
+			return all, fmt.Errorf("%s was not written by swarm", path)
+		}
+		if p.Options != parts[0].Options || p.Version != parts[0].Version {
+			return all, fmt.Errorf("%s and %s differ in flags or version; rerun one of them", paths[0], path)
+		}
+		shards, outcomes = append(shards, p.Shard), append(outcomes, p.Outcome)
+	}
+	return swarm.Merge(outcomes), experiment.CheckShards(shards)
+}
