@@ -10,6 +10,7 @@ import "embed"
 // It is exported only for cmd/simulate, and its contents may change at any time.
 //
 //go:embed go.mod go.sum
-//go:embed sim/*.go sim/*.s sim/*/*.go workloads/*.go workloads/*/*.go result/*.go reports/*.go reports/*/*.go
-//go:embed internal/*/*.go internal/catalog/*.toml internal/scenario/*.txt internal/scenario/*/*.go internal/cmd/engine/*.go
+//go:embed sim/*.go sim/*.s sim/*/*.go workloads/*.go workloads/*/*.go result/*.go reports/*.go reports/*/*.go reports/page/figure/*.go
+//go:embed internal/*/*.go internal/catalog/*.toml internal/scenario/*.txt internal/scenario/*/*.go
+//go:embed internal/lessons/figures/*.go internal/cmd/engine/*.go
 var EngineSource embed.FS

@@ -61,7 +61,7 @@ const (
 // A Rule is the name of a diagnostic rule, such as "hot-key".
 type Rule string
 
-// The rules that reports treat specially. Package rules defines all of them.
+// The rules that reports treat specially. Package diagnosis defines all of them.
 const (
 	MissedEvent Rule = "missed-event"  // a caveat
 	LongCycle   Rule = "long-cycle"    // a caveat

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/cli/proclimit"
 	"hotslot/internal/experiment"
-	"hotslot/internal/limits"
 	"hotslot/internal/scenario"
 )
 
@@ -55,7 +55,7 @@ func BenchmarkScale(b *testing.B) {
 }
 
 func TestMain(m *testing.M) {
-	limits.TuneRuntime()
+	proclimit.TuneRuntime()
 	m.Run()
 }
 

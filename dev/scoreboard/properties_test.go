@@ -90,14 +90,14 @@ func TestEditsChangeNothing(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			c := generate(t, uint64(500+i), kind)
-			several := run(t, "seeds = 4\n"+c.Text)
+			several := runText(t, "seeds = 4\n"+c.Text)
 			sameCause(t, "more seeds", c, several, nil)
 			for _, e := range edits {
 				file, pairs := e.apply(c.Text)
 				if file == c.Text {
 					continue
 				}
-				if r := run(t, file); e.exact {
+				if r := runText(t, file); e.exact {
 					identical(t, e.name, c.Result, r, pairs)
 				} else {
 					sameCause(t, e.name, c, r, pairs)
@@ -108,7 +108,7 @@ func TestEditsChangeNothing(t *testing.T) {
 	}
 }
 
-func run(t *testing.T, file string) *result.Result {
+func runText(t *testing.T, file string) *result.Result {
 	t.Helper()
 	r, err := Run(t.Context(), file, scenario.Options{})
 	if err != nil {

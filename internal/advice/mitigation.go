@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/rules"
+	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
@@ -90,15 +90,15 @@ func applicable(settings *scenario.Settings, s *result.Strategy) (all []Proposal
 // event may be to blame. A wrong suspect costs only time, because every mitigation is simulated.
 func suspects(s *result.Strategy) []result.Diagnostic {
 	least := result.Suspicious
-	if cause := s.Cause(); cause != nil && cause.Rule != rules.Unknown {
+	if cause := s.Cause(); cause != nil && cause.Rule != diagnosis.Unknown {
 		least = min(result.Warning, cause.Severity)
 	}
 	all := slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool {
-		return d.Severity < least && d.Rule != rules.Unknown || isAftermath(s, &d) ||
-			d.CausedBy == rules.Polling // Spreading wasted work over more nodes only makes room for more of it.
+		return d.Severity < least && d.Rule != diagnosis.Unknown || isAftermath(s, &d) ||
+			d.CausedBy == diagnosis.Polling // Spreading wasted work over more nodes only makes room for more of it.
 	})
 	if least == result.Suspicious && s.Utilization() > targetUtilization/2 && len(s.Accounting.Events) == 0 {
-		all = append(all, result.Diagnostic{Rule: rules.Load})
+		all = append(all, result.Diagnostic{Rule: diagnosis.Load})
 	}
 	return all
 }
@@ -107,9 +107,9 @@ func suspects(s *result.Strategy) []result.Diagnostic {
 // over other nodes can seem to cure the fault, merely by moving the keys out of its way.
 func isAftermath(s *result.Strategy, d *result.Diagnostic) bool {
 	brief := d.Period != result.Period{} && !d.Period.Ongoing
-	interrupted := s.Accounting.Fault != nil && s.Diagnosis.Has(result.Unavailable) || d.CausedBy == rules.Stall
+	interrupted := s.Accounting.Fault != nil && s.Diagnosis.Has(result.Unavailable) || d.CausedBy == diagnosis.Stall
 	return interrupted && (brief || d.Severity < result.Warning) &&
-		slices.Contains(causes{rules.Load, rules.Imbalance, rules.HotKey, rules.HotSlot, rules.Burst, rules.RetryStorm}, d.Rule)
+		slices.Contains(causes{diagnosis.Load, diagnosis.Imbalance, diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Burst, diagnosis.RetryStorm}, d.Rule)
 }
 
 // propose adapts m to the most important suspect for which its preconditions hold. Fixing a mere

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/rules"
+	"hotslot/internal/diagnosis"
 	"hotslot/result"
 	"hotslot/sim/slots"
 )
@@ -121,7 +121,7 @@ func (p *problem) balanceSlots() edit {
 	}
 	at := p.currentPlacement()
 	before, peak := at.owners, slices.Max(at.loads)
-	if p.is(rules.SlowCommand, rules.BigValues, rules.FanOut) && peak < targetUtilization {
+	if p.is(diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.FanOut) && peak < targetUtilization {
 		return edit{} // The calls block the node rather than load it, and would do so anywhere.
 	}
 	if at.separateHotSlots(); p.strength > 0 || slices.Max(at.loads) > worthwhile*peak {

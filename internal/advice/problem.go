@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/internal/diagnosis"
 	"hotslot/internal/quote"
-	"hotslot/internal/rules"
 	"hotslot/internal/scenario"
 	"hotslot/reports/text"
 	"hotslot/result"
@@ -136,7 +136,7 @@ const targetUtilization = 0.7
 // headroom in CPU and memory. It is at least 2.
 func (p *problem) scaleFactor() float64 {
 	needed := p.outcome.Cost.MemoryNeeded
-	if !p.is(rules.HotKey, rules.HotSlot) || len(p.outcome.Nodes) == 1 {
+	if !p.is(diagnosis.HotKey, diagnosis.HotSlot) || len(p.outcome.Nodes) == 1 {
 		needed = max(needed, p.outcome.Offered*(1-p.outcome.Errors.Rate)/max(1, p.outcome.Throughput.Mean))
 	}
 	return p.scaled(max(2, needed/targetUtilization), 2)

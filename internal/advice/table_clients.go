@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/rules"
+	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/result"
@@ -19,13 +19,13 @@ import (
 
 var topologyMitigations = []mitigation{{
 	name:   "cache-slot-map",
-	fixes:  causes{rules.TopologyQueries, rules.StaleSlotMap, rules.ConnectionStorm, rules.TLSHandshakes, rules.ClientCPU, rules.RoundTrips, rules.Partition},
+	fixes:  causes{diagnosis.TopologyQueries, diagnosis.StaleSlotMap, diagnosis.ConnectionStorm, diagnosis.TLSHandshakes, diagnosis.ClientCPU, diagnosis.RoundTrips, diagnosis.Partition},
 	when:   "clients load the slot map for every operation",
 	change: "keep the slot map between requests, for example with persistent connections",
 	apply:  func(p *problem) edit { return set("client.stateless", false).onlyIf(p.Client.Stateless) },
 }, {
 	name:     "topology-refresh",
-	fixes:    causes{rules.StaleSlotMap, rules.Redirects, rules.NodeDown},
+	fixes:    causes{diagnosis.StaleSlotMap, diagnosis.Redirects, diagnosis.NodeDown},
 	when:     "a cluster client does not reload its slot map promptly after MOVED, a lost connection or a timeout",
 	change:   "reload the slot map after redirections and errors, and periodically",
 	tradeOff: "the nodes answer more topology queries",
@@ -42,12 +42,12 @@ var topologyMitigations = []mitigation{{
 		e = e.andIf(c.RefreshMinInterval > time.Second, "client.refresh_min_interval", "1s").
 			andIf(c.RefreshInterval == 0 || c.RefreshInterval > interval, "client.refresh_interval", interval).
 			andIf(!c.CloseStaleConnections && c.Timeout == 0 && p.hangs(), "client.close_stale_connections", true)
-		return e.onlyIf(p.usesSlotMap() && !c.Stateless && (!p.is(rules.NodeDown) || p.isOnReplica())).
+		return e.onlyIf(p.usesSlotMap() && !c.Stateless && (!p.is(diagnosis.NodeDown) || p.isOnReplica())).
 			describe("reload the slot map after redirections and errors, and every %s", inWords(interval))
 	},
 }, {
 	name:   "subscribe-to-sentinels",
-	fixes:  causes{rules.StaleSlotMap, rules.SplitBrain, rules.ReplicationLag},
+	fixes:  causes{diagnosis.StaleSlotMap, diagnosis.SplitBrain, diagnosis.ReplicationLag},
 	when:   "clients of a Sentinel deployment do not listen for failovers",
 	change: "subscribe to the Sentinels' failover notifications",
 	apply: func(p *problem) edit {
@@ -55,7 +55,7 @@ var topologyMitigations = []mitigation{{
 	},
 }, {
 	name:     "throttled-refresh",
-	fixes:    causes{rules.TopologyQueries, rules.ClientCPU},
+	fixes:    causes{diagnosis.TopologyQueries, diagnosis.ClientCPU},
 	when:     "errors or redirections trigger more than one slot map reload per second",
 	change:   "reload the slot map at most once per second, and never concurrently",
 	tradeOff: "clients notice a failover up to one second later",
@@ -66,7 +66,7 @@ var topologyMitigations = []mitigation{{
 	},
 }, {
 	name:   "staggered-refresh",
-	fixes:  causes{rules.TopologyQueries},
+	fixes:  causes{diagnosis.TopologyQueries},
 	when:   "clients ask many nodes for the slot map, or all ask at the same time",
 	change: "ask at most three nodes for the slot map, and at different times in each process",
 	apply: func(p *problem) edit {
@@ -82,17 +82,17 @@ var topologyMitigations = []mitigation{{
 	},
 }, {
 	name:     "no-periodic-refresh",
-	fixes:    causes{rules.TopologyQueries, rules.ClientCPU},
+	fixes:    causes{diagnosis.TopologyQueries, diagnosis.ClientCPU},
 	when:     "clients reload the slot map on a timer",
 	change:   "reload the slot map after errors instead of periodically",
 	tradeOff: "clients do not notice new replicas until an error occurs",
 	apply: func(p *problem) edit {
 		return set("client.refresh_interval", "0s").and("client.refresh_on_error", true).
-			onlyIf(p.Client.RefreshInterval > 0 && (!p.is(rules.ClientCPU) || p.Client.CPUPerSlotMap > 0))
+			onlyIf(p.Client.RefreshInterval > 0 && (!p.is(diagnosis.ClientCPU) || p.Client.CPUPerSlotMap > 0))
 	},
 }, {
 	name:   "random-refresh-node",
-	fixes:  causes{rules.TopologyQueries, rules.StaleSlotMap},
+	fixes:  causes{diagnosis.TopologyQueries, diagnosis.StaleSlotMap},
 	when:   "clients always ask the same node for the slot map",
 	change: "ask a random node for the slot map",
 	apply: func(p *problem) edit {
@@ -100,7 +100,7 @@ var topologyMitigations = []mitigation{{
 	},
 }, {
 	name:   "asking-per-command",
-	fixes:  causes{rules.Migration, rules.StaleSlotMap},
+	fixes:  causes{diagnosis.Migration, diagnosis.StaleSlotMap},
 	when:   "clients send one ASKING for a whole pipeline",
 	change: "send ASKING before every redirected command",
 	apply: func(p *problem) edit {
@@ -108,7 +108,7 @@ var topologyMitigations = []mitigation{{
 	},
 }, {
 	name:   "upgrade-client",
-	fixes:  causes{rules.StaleSlotMap, rules.TopologyQueries},
+	fixes:  causes{diagnosis.StaleSlotMap, diagnosis.TopologyQueries},
 	when:   "a newer release of the client library has a profile",
 	change: "upgrade the client library",
 	apply: func(p *problem) edit {
@@ -125,11 +125,11 @@ var topologyMitigations = []mitigation{{
 }}
 
 // connectionCosts lists the causes that come from opening too many connections.
-var connectionCosts = causes{rules.ConnectionStorm, rules.TLSHandshakes, rules.MaxClients}
+var connectionCosts = causes{diagnosis.ConnectionStorm, diagnosis.TLSHandshakes, diagnosis.MaxClients}
 
 var connectionMitigations = []mitigation{{
 	name:     "reconnect-backoff",
-	fixes:    causes{rules.ConnectionStorm, rules.TLSHandshakes},
+	fixes:    causes{diagnosis.ConnectionStorm, diagnosis.TLSHandshakes},
 	when:     "clients reopen lost connections with little or no delay",
 	change:   "reconnect with exponential backoff and jitter",
 	tradeOff: "clients take longer to reconnect after a long outage",
@@ -156,7 +156,7 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:   "larger-pools",
-	fixes:  causes{rules.PoolExhausted},
+	fixes:  causes{diagnosis.PoolExhausted},
 	when:   "the connection pools have a limit",
 	change: "make the connection pools four times as large",
 	risk:   "larger pools open more connections at once after a failover or a stall",
@@ -167,7 +167,7 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:   "shared-connections",
-	fixes:  append(causes{rules.PoolExhausted}, connectionCosts...),
+	fixes:  append(causes{diagnosis.PoolExhausted}, connectionCosts...),
 	when:   "each connection carries one command at a time",
 	change: "multiplex all commands over one connection per node",
 	tradeOff: "the client library must support it, a slow reply delays those behind it, and blocking commands and WATCH " +
@@ -175,7 +175,7 @@ var connectionMitigations = []mitigation{{
 	risk: "the cost of reconnecting, including TLS handshakes, is not simulated for a shared connection, so this result is optimistic",
 	apply: func(p *problem) edit {
 		// Reopening a shared connection is free in the model, so it would hide a reconnection storm.
-		reconnects := len(p.Events) > 0 && p.has(rules.ConnectionStorm, rules.TLSHandshakes)
+		reconnects := len(p.Events) > 0 && p.has(diagnosis.ConnectionStorm, diagnosis.TLSHandshakes)
 		defaultPool := schema.Default[client.Config]().Pool
 		return set("client.pipelined", true).and("client.connections", 1).
 			andIf(p.Client.Pool != defaultPool, "client.pool", "").
@@ -183,7 +183,7 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:   "higher-maxclients",
-	fixes:  causes{rules.MaxClients},
+	fixes:  causes{diagnosis.MaxClients},
 	when:   "a node refuses connections",
 	change: "raise maxclients to four times its value",
 	risk:   "every connection takes memory and a file descriptor, and a connection leak only takes longer to show",
@@ -192,7 +192,7 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:     "retry-backoff",
-	fixes:    causes{rules.RetryStorm},
+	fixes:    causes{diagnosis.RetryStorm},
 	when:     "clients retry within 100 ms or without jitter",
 	change:   "retry at most twice, with exponential backoff and full jitter",
 	tradeOff: "a retried command takes longer, and fails after the second retry",
@@ -204,9 +204,9 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:  "longer-timeouts",
-	fixes: causes{rules.ShortTimeout, rules.RetryStorm},
-	eases: causes{rules.ConnectionStorm, rules.TLSHandshakes,
-		rules.Stall, rules.Fork, rules.Fsync, rules.SlowCommand, rules.Burst, rules.Migration, rules.WritePause, rules.CPUThrottling, rules.SlowNetwork},
+	fixes: causes{diagnosis.ShortTimeout, diagnosis.RetryStorm},
+	eases: causes{diagnosis.ConnectionStorm, diagnosis.TLSHandshakes,
+		diagnosis.Stall, diagnosis.Fork, diagnosis.Fsync, diagnosis.SlowCommand, diagnosis.Burst, diagnosis.Migration, diagnosis.WritePause, diagnosis.CPUThrottling, diagnosis.SlowNetwork},
 	when:   "commands or connection attempts time out",
 	change: "make the client's timeouts ten times as long",
 	risk:   "slow replies no longer show up as errors, and clients take longer to notice a dead node",
@@ -222,7 +222,7 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:     "client-timeout",
-	fixes:    causes{rules.StaleSlotMap, rules.NodeDown, rules.Partition},
+	fixes:    causes{diagnosis.StaleSlotMap, diagnosis.NodeDown, diagnosis.Partition},
 	when:     "commands hang because the client has no timeout",
 	change:   "time out commands after 1 s, and retry them",
 	tradeOff: "writes must be idempotent",
@@ -232,8 +232,8 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:     "fail-fast",
-	fixes:    causes{rules.PoolExhausted},
-	eases:    causes{rules.NodeDown, rules.Partition, rules.StaleSlotMap, rules.Stall},
+	fixes:    causes{diagnosis.PoolExhausted},
+	eases:    causes{diagnosis.NodeDown, diagnosis.Partition, diagnosis.StaleSlotMap, diagnosis.Stall},
 	when:     "commands wait at least 500 ms for a timeout, which blocks the application's workers or misses a latency SLO",
 	change:   "time out commands, connection attempts and waits for a connection after 100 ms, and retry at most once",
 	tradeOff: "the application must be able to respond without Redis",
@@ -251,7 +251,7 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:   "ecdsa-certificates",
-	fixes:  causes{rules.TLSHandshakes},
+	fixes:  causes{diagnosis.TLSHandshakes},
 	when:   "the nodes have RSA certificates",
 	change: "use ECDSA certificates, which make handshakes cheaper",
 	apply: func(p *problem) edit {
@@ -259,23 +259,23 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:     "no-proxy",
-	fixes:    causes{rules.Stall, rules.NodeDown, rules.NoReplica, rules.Partition},
-	eases:    causes{rules.Proxy},
+	fixes:    causes{diagnosis.Stall, diagnosis.NodeDown, diagnosis.NoReplica, diagnosis.Partition},
+	eases:    causes{diagnosis.Proxy},
 	when:     "clients reach a cluster through a proxy",
 	change:   "connect to the nodes directly instead of through the proxy",
 	tradeOff: "the application needs a cluster client",
 	apply: func(p *problem) edit {
-		return set("proxy.pods", 0).assumingIf(p.is(rules.Proxy), "the application can do without the proxy").onlyIf(p.Proxy.Pods > 0 && p.isCluster())
+		return set("proxy.pods", 0).assumingIf(p.is(diagnosis.Proxy), "the application can do without the proxy").onlyIf(p.Proxy.Pods > 0 && p.isCluster())
 	},
 }, {
 	name:   "even-proxy-connections",
-	fixes:  causes{rules.Proxy},
+	fixes:  causes{diagnosis.Proxy},
 	when:   "a proxy assigns connections to its workers at random",
 	change: "balance connections evenly across the proxy's workers",
 	apply:  func(p *problem) edit { return set("proxy.assign", "even").onlyIf(p.Proxy.Assign != "even") },
 }, {
 	name:   "more-proxies",
-	fixes:  causes{rules.Proxy},
+	fixes:  causes{diagnosis.Proxy},
 	when:   "the proxy is saturated",
 	change: "add proxy instances",
 	apply: func(p *problem) edit {
@@ -284,27 +284,27 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:     "more-processes",
-	fixes:    causes{rules.ClientCPU, rules.Bandwidth},
+	fixes:    causes{diagnosis.ClientCPU, diagnosis.Bandwidth},
 	when:     "the CPU or the network interface of the client processes is saturated",
 	change:   "run at least twice as many client processes",
 	tradeOff: "the nodes get more connections",
 	apply: func(p *problem) edit {
 		n := int(math.Ceil(p.scaleFactor() * float64(p.Client.Processes)))
-		return set("client.processes", n).onlyIf(n <= 10_000 && (p.is(rules.ClientCPU) || p.cause.Name(result.ClientRef) != "")).
+		return set("client.processes", n).onlyIf(n <= 10_000 && (p.is(diagnosis.ClientCPU) || p.cause.Name(result.ClientRef) != "")).
 			describe("spread the load over %d client processes", n)
 	},
 }}
 
 var cacheMitigations = []mitigation{{
 	name:     "warm-cache",
-	fixes:    causes{rules.Database},
+	fixes:    causes{diagnosis.Database},
 	when:     "the cache starts empty",
 	change:   "load the cache before it receives traffic",
 	tradeOff: "loading takes time and database capacity, which is not simulated",
 	apply:    func(p *problem) edit { return set("origin.warm", true).onlyIf(p.Origin.Enabled() && !p.Origin.Warm) },
 }, {
 	name:   "ttl-jitter",
-	fixes:  causes{rules.Database, rules.Expiration},
+	fixes:  causes{diagnosis.Database, diagnosis.Expiration},
 	when:   "many keys have the same TTL",
 	change: "vary each TTL at random by 25%",
 	apply: func(p *problem) edit {
@@ -318,19 +318,19 @@ var cacheMitigations = []mitigation{{
 	},
 }, {
 	name:     "request-coalescing",
-	fixes:    causes{rules.Database, rules.HotKey, rules.HotSlot, rules.Bandwidth, rules.BigValues},
+	fixes:    causes{diagnosis.Database, diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Bandwidth, diagnosis.BigValues},
 	when:     "the busy workload reads with GET; for big values, they must miss a local cache",
 	change:   "merge concurrent reads of the same key into one request in each process",
 	tradeOff: "a read can share a reply to a request that was sent before it, and so miss a recent write",
 	apply: func(p *problem) edit {
-		if (p.is(rules.Bandwidth) || p.is(rules.BigValues)) && p.Client.Cache.Entries == 0 {
+		if (p.is(diagnosis.Bandwidth) || p.is(diagnosis.BigValues)) && p.Client.Cache.Entries == 0 {
 			return edit{}
 		}
 		return set("client.cache.coalesce", "wait").onlyIf(isCacheable(p.culprit) && p.Client.Cache.Coalesce == "off")
 	},
 }, {
 	name:     "stampede-lock",
-	fixes:    causes{rules.Database},
+	fixes:    causes{diagnosis.Database},
 	when:     "any process that misses queries the database",
 	change:   "take a lock with SET NX before querying the database",
 	tradeOff: "if the holder of a lock dies, readers wait until the lock expires",
@@ -339,7 +339,7 @@ var cacheMitigations = []mitigation{{
 	},
 }, {
 	name:   "larger-database",
-	eases:  causes{rules.Database},
+	eases:  causes{diagnosis.Database},
 	when:   "cache misses saturate the database",
 	change: "let the database run more queries at once",
 	apply: func(p *problem) edit {
@@ -348,7 +348,7 @@ var cacheMitigations = []mitigation{{
 	},
 }, {
 	name:   "no-local-cache",
-	fixes:  causes{rules.StaleReads, rules.Tracking, rules.Load, rules.HotKey},
+	fixes:  causes{diagnosis.StaleReads, diagnosis.Tracking, diagnosis.Load, diagnosis.HotKey},
 	when:   "a local cache serves less than 20% of the reads of keys that change",
 	change: "turn off the local cache",
 	apply: func(p *problem) edit {
@@ -357,7 +357,7 @@ var cacheMitigations = []mitigation{{
 	},
 }, {
 	name:     "cache-invalidation",
-	fixes:    causes{rules.StaleReads},
+	fixes:    causes{diagnosis.StaleReads},
 	when:     "a local cache relies on expiry",
 	change:   "invalidate cached values with CLIENT TRACKING",
 	tradeOff: "the nodes keep a table of the keys that each client has read",
@@ -367,7 +367,7 @@ var cacheMitigations = []mitigation{{
 	},
 }, {
 	name:     "broadcast-invalidation",
-	fixes:    causes{rules.Tracking},
+	fixes:    causes{diagnosis.Tracking},
 	when:     "a local cache uses CLIENT TRACKING",
 	change:   "use the BCAST mode of CLIENT TRACKING",
 	tradeOff: "every client is notified of every write",
@@ -376,7 +376,7 @@ var cacheMitigations = []mitigation{{
 	},
 }, {
 	name:   "skip-syncing-replicas",
-	fixes:  causes{rules.StaleReads, rules.Loading, rules.ResyncLoop},
+	fixes:  causes{diagnosis.StaleReads, diagnosis.Loading, diagnosis.ResyncLoop},
 	when:   "clients read from replicas without checking that they are in sync",
 	change: "do not read from replicas that are still synchronizing",
 	apply: func(p *problem) edit {
@@ -385,16 +385,16 @@ var cacheMitigations = []mitigation{{
 	},
 }, {
 	name:     "primary-reads",
-	fixes:    causes{rules.StaleReads, rules.Loading, rules.NodeDown},
+	fixes:    causes{diagnosis.StaleReads, diagnosis.Loading, diagnosis.NodeDown},
 	when:     "clients read from replicas",
 	change:   "read only from primaries",
 	tradeOff: "the primaries serve all reads",
 	apply: func(p *problem) edit {
-		return set("client.read_from", "primary").onlyIf(p.Client.ReadFrom != client.FromPrimary && (!p.is(rules.NodeDown) || p.isOnReplica()))
+		return set("client.read_from", "primary").onlyIf(p.Client.ReadFrom != client.FromPrimary && (!p.is(diagnosis.NodeDown) || p.isOnReplica()))
 	},
 }, {
 	name:     "same-zone-reads",
-	fixes:    causes{rules.CrossZone, rules.SlowNetwork},
+	fixes:    causes{diagnosis.CrossZone, diagnosis.SlowNetwork},
 	when:     "reads cross availability zones, and there are replicas",
 	change:   "read from a node in the client's own zone",
 	tradeOff: "a read can miss a recent write; " + staleCaveat,

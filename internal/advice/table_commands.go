@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/rules"
+	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario"
 	"hotslot/internal/score"
 	"hotslot/reports/text"
@@ -24,11 +24,11 @@ import (
 const bigCollection = 1000
 
 // bigReads lists the causes that large replies can be behind.
-var bigReads = causes{rules.SlowCommand, rules.BigValues, rules.HotKey, rules.Bandwidth, rules.BandwidthCredits, rules.SlowReader, rules.ClientCPU}
+var bigReads = causes{diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.HotKey, diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.SlowReader, diagnosis.ClientCPU}
 
 var commandMitigations = []mitigation{{
 	name:   "no-monitor",
-	fixes:  causes{rules.Monitor, rules.Load, rules.SlowReader, rules.OutOfMemory},
+	fixes:  causes{diagnosis.Monitor, diagnosis.Load, diagnosis.SlowReader, diagnosis.OutOfMemory},
 	when:   "a client runs MONITOR",
 	change: "stop running MONITOR",
 	apply: func(p *problem) edit {
@@ -36,15 +36,15 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "slower-polling",
-	fixes:    causes{rules.Polling},
-	eases:    causes{rules.HotKey},
+	fixes:    causes{diagnosis.Polling},
+	eases:    causes{diagnosis.HotKey},
 	when:     "workers poll a lock, an empty list or a missing key",
 	change:   "pause for longer between polls, with jitter",
 	tradeOff: "a waiter takes longer to notice a change",
 	apply:    eachCulprit((*problem).slowerPolling),
 }, {
 	name:     "scan-instead-of-keys",
-	fixes:    causes{rules.SlowCommand},
+	fixes:    causes{diagnosis.SlowCommand},
 	when:     "a workload sends KEYS",
 	change:   "replace each KEYS with a full SCAN iteration",
 	tradeOff: "an iteration takes more CPU time in total, and can return a key twice or miss one that is added meanwhile",
@@ -56,7 +56,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "index-instead-of-keys",
-	fixes:    causes{rules.SlowCommand},
+	fixes:    causes{diagnosis.SlowCommand},
 	when:     "a workload sends KEYS, or does nothing but SCAN the keyspace",
 	assumes:  "you are looking for only a few keys",
 	change:   "keep their names in a set, and read that instead of searching all keys",
@@ -71,7 +71,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "shorter-commands",
-	fixes:    causes{rules.Stall, rules.FalseFailover},
+	fixes:    causes{diagnosis.Stall, diagnosis.FalseFailover},
 	when:     "an event runs one slow command",
 	change:   "break the slow command into short steps, for example by using SCAN instead of KEYS",
 	tradeOff: "other commands run between the steps, so this is not possible for a script that must be atomic",
@@ -89,7 +89,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "async-flush",
-	fixes:    causes{rules.Flush, rules.FalseFailover},
+	fixes:    causes{diagnosis.Flush, diagnosis.FalseFailover},
 	when:     "an event runs FLUSHALL without ASYNC",
 	change:   "use FLUSHALL ASYNC, which frees the keys in a background thread",
 	tradeOff: "the memory is released a little later",
@@ -100,7 +100,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "bounded-scripts",
-	fixes:    causes{rules.SlowCommand},
+	fixes:    causes{diagnosis.SlowCommand},
 	when:     "one call of a script takes several milliseconds",
 	change:   "limit the work that each call of the script does, and call it until the work is done",
 	tradeOff: "the job takes longer to finish",
@@ -108,7 +108,7 @@ var commandMitigations = []mitigation{{
 	apply:    eachCulprit((*problem).boundedScripts),
 }, {
 	name:     "lazy-free",
-	fixes:    causes{rules.SlowCommand, rules.Eviction},
+	fixes:    causes{diagnosis.SlowCommand, diagnosis.Eviction},
 	when:     "large collections are deleted or evicted",
 	change:   "free large values in a background thread (UNLINK, or the lazyfree settings)",
 	tradeOff: "the memory is released a little later",
@@ -124,7 +124,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "paged-reads",
-	fixes:    causes{rules.SlowCommand, rules.BigValues, rules.SlowReader},
+	fixes:    causes{diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.SlowReader},
 	when:     "a command reads thousands of elements or a whole collection, as HGETALL does",
 	change:   "read the collection in pages, with HSCAN, SSCAN or a range",
 	tradeOff: "other commands wait less, but the whole read takes longer and more CPU time, and is no longer a snapshot",
@@ -147,14 +147,14 @@ var commandMitigations = []mitigation{{
 	}),
 }, {
 	name:     "smaller-collections",
-	fixes:    causes{rules.SlowCommand, rules.BigValues, rules.Migration, rules.FalseFailover, rules.Bandwidth, rules.Rehashing},
+	fixes:    causes{diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.Migration, diagnosis.FalseFailover, diagnosis.Bandwidth, diagnosis.Rehashing},
 	when:     "a collection has at least 1,000 elements, and no script, atomic command or consumer depends on it",
 	change:   "split each big collection across at least 16 keys",
 	tradeOff: "reading or deleting a whole collection takes one command per key, and order and atomicity hold only within one key",
 	apply:    eachCulprit((*problem).smallerCollections),
 }, {
 	name:     "smaller-batches",
-	fixes:    causes{rules.SlowCommand, rules.Burst, rules.BigValues, rules.SlowReader, rules.Load},
+	fixes:    causes{diagnosis.SlowCommand, diagnosis.Burst, diagnosis.BigValues, diagnosis.SlowReader, diagnosis.Load},
 	when:     "a command such as MGET or DEL has more than 100 keys, or a pipeline more than 200 commands",
 	change:   "send at most 50 keys per command and 100 commands per pipeline",
 	tradeOff: "other commands run between the parts of a batch",
@@ -167,8 +167,8 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name: "spread-burst",
-	fixes: causes{rules.Burst, rules.HotKey, rules.HotSlot, rules.Imbalance, rules.Load, rules.SlowCommand, rules.BigValues, rules.Bandwidth,
-		rules.Expiration, rules.Eviction, rules.PoolExhausted, rules.CPUThrottling, rules.FanOut, rules.SlowSubscriber},
+	fixes: causes{diagnosis.Burst, diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.Load, diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.Bandwidth,
+		diagnosis.Expiration, diagnosis.Eviction, diagnosis.PoolExhausted, diagnosis.CPUThrottling, diagnosis.FanOut, diagnosis.SlowSubscriber},
 	when:     "a periodic job sends its operations all at once",
 	change:   "spread the job over its interval",
 	tradeOff: "the job takes longer to finish, and a surge that comes from users cannot be spread",
@@ -180,8 +180,8 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "compress-values",
-	fixes:    causes{rules.BigValues, rules.Bandwidth, rules.BandwidthCredits, rules.ClientCPU},
-	eases:    causes{rules.OutOfMemory, rules.Eviction, rules.EvictedData, rules.SlowReader, rules.ResyncLoop, rules.Replication},
+	fixes:    causes{diagnosis.BigValues, diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.ClientCPU},
+	eases:    causes{diagnosis.OutOfMemory, diagnosis.Eviction, diagnosis.EvictedData, diagnosis.SlowReader, diagnosis.ResyncLoop, diagnosis.Replication},
 	when:     "values have at least 1 KB, or clients spend CPU time on decoding them",
 	change:   "shrink the values to a half or a quarter of their size, with compression or a more compact encoding",
 	tradeOff: "not all data compresses this well, and compression costs client CPU, which is not simulated",
@@ -189,13 +189,13 @@ var commandMitigations = []mitigation{{
 		factor, decoding := int64(min(4, p.scaled(2, 2))), p.Client.CPUPerValue
 		return p.onCulpritKeys(func(w *scenario.Workload) edit { return shrinkValues(w, factor) }).
 			andIf(decoding > 0, "client.cpu_per_value", decoding/time.Duration(factor)).caveatIf(decoding > 0, "decoding is assumed to get faster in proportion").
-			assumingIf(p.is(rules.ClientCPU), "there is a more compact encoding that is also faster to decode").
-			onlyIf(meanValueSize(p.culprit) >= 1000 || decoding > 0 && p.is(rules.ClientCPU)).
+			assumingIf(p.is(diagnosis.ClientCPU), "there is a more compact encoding that is also faster to decode").
+			onlyIf(meanValueSize(p.culprit) >= 1000 || decoding > 0 && p.is(diagnosis.ClientCPU)).
 			describe("compress the values of %s to 1/%d of their size", p.culprit.Name, factor)
 	}),
 }, {
 	name:   "pipeline-per-node",
-	fixes:  causes{rules.RoundTrips, rules.SplitBatches, rules.Load, rules.Imbalance, rules.ClientCPU, rules.PoolExhausted, rules.ShortTimeout},
+	fixes:  causes{diagnosis.RoundTrips, diagnosis.SplitBatches, diagnosis.Load, diagnosis.Imbalance, diagnosis.ClientCPU, diagnosis.PoolExhausted, diagnosis.ShortTimeout},
 	when:   "a multi-key operation is sent as one request per slot",
 	change: "group the keys of a batch by node, and send one pipeline to each",
 	apply: func(p *problem) edit {
@@ -209,7 +209,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "deeper-pipelines",
-	fixes:    causes{rules.Load, rules.Imbalance},
+	fixes:    causes{diagnosis.Load, diagnosis.Imbalance},
 	when:     "closed-loop workers send fewer than 16 commands at a time",
 	change:   "pipeline 16 commands at a time",
 	tradeOff: "each command waits for the rest of its pipeline, and cannot depend on a reply from the same pipeline",
@@ -220,7 +220,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "set-with-ttl",
-	fixes:    causes{rules.MissingTTL, rules.RoundTrips, rules.SplitBatches, rules.Load},
+	fixes:    causes{diagnosis.MissingTTL, diagnosis.RoundTrips, diagnosis.SplitBatches, diagnosis.Load},
 	when:     "MSET is followed by an EXPIRE for each key",
 	change:   "write each key and its TTL with one SET EX",
 	tradeOff: "a reader can see some keys of a batch before the others are written",
@@ -231,7 +231,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "split-by-slot",
-	fixes:    causes{rules.CrossSlot},
+	fixes:    causes{diagnosis.CrossSlot},
 	when:     "a command such as MGET or DEL, but not a script, fails with CROSSSLOT",
 	change:   "send one command for each slot",
 	tradeOff: "the operation is no longer atomic",
@@ -240,7 +240,7 @@ var commandMitigations = []mitigation{{
 	}),
 }, {
 	name:     "common-hash-tag",
-	fixes:    causes{rules.CrossSlot, rules.RoundTrips, rules.SplitBatches},
+	fixes:    causes{diagnosis.CrossSlot, diagnosis.RoundTrips, diagnosis.SplitBatches},
 	when:     "an operation uses a fixed set of keys, or the keys of one entity, in different slots",
 	change:   "give the keys that are used together the same hash tag",
 	tradeOff: "the keys have to be renamed, and those with the same tag are served by one node",
@@ -255,7 +255,7 @@ var commandMitigations = []mitigation{{
 	}),
 }, {
 	name:     "grouped-hash-tags",
-	fixes:    causes{rules.RoundTrips, rules.SplitBatches, rules.CrossSlot},
+	fixes:    causes{diagnosis.RoundTrips, diagnosis.SplitBatches, diagnosis.CrossSlot},
 	when:     "a batch reads or writes keys in many slots",
 	assumes:  "the keys that are used together can be grouped in advance, such as by customer",
 	change:   "give each group a hash tag, so that a batch needs only one command",
@@ -271,7 +271,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "sharded-pubsub",
-	fixes:    causes{rules.FanOut, rules.ClusterBus, rules.Bandwidth, rules.Load, rules.Imbalance, rules.FalseFailover},
+	fixes:    causes{diagnosis.FanOut, diagnosis.ClusterBus, diagnosis.Bandwidth, diagnosis.Load, diagnosis.Imbalance, diagnosis.FalseFailover},
 	when:     "a cluster's clients send PUBLISH, which is forwarded to every node",
 	change:   "use SPUBLISH and SSUBSCRIBE, which keep a message within one shard",
 	tradeOff: "it needs Redis 7.0 or later, and does not support pattern subscriptions",
@@ -287,7 +287,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "split-channel",
-	fixes:    causes{rules.FanOut},
+	fixes:    causes{diagnosis.FanOut},
 	when:     "one sharded channel gets most of a node's messages",
 	change:   "split the hot channel into four per primary, publish each message to one of them, and subscribe to all",
 	tradeOff: "messages on different channels can arrive out of order",
@@ -299,7 +299,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:    "no-pattern-subscriptions",
-	fixes:   causes{rules.FanOut, rules.SlowCommand, rules.Load, rules.Imbalance, rules.HotKey},
+	fixes:   causes{diagnosis.FanOut, diagnosis.SlowCommand, diagnosis.Load, diagnosis.Imbalance, diagnosis.HotKey},
 	when:    "every published message is tested against PSUBSCRIBE patterns",
 	assumes: knownChannels,
 	change:  "subscribe to channels by name instead of by pattern",
@@ -308,7 +308,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:   "restore-consumers",
-	fixes:  causes{rules.GrowingCollection, rules.QueueBacklog, rules.OutOfMemory},
+	fixes:  causes{diagnosis.GrowingCollection, diagnosis.QueueBacklog, diagnosis.OutOfMemory},
 	when:   "a workload pops from a growing list, but stops or is slower than the producers",
 	change: "keep the consumers running, faster than jobs arrive, and alert on the length of the queue",
 	apply: func(p *problem) edit {
@@ -328,7 +328,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "more-consumers",
-	fixes:    causes{rules.QueueBacklog, rules.DroppedJobs, rules.OutOfMemory, rules.Eviction, rules.EvictedData},
+	fixes:    causes{diagnosis.QueueBacklog, diagnosis.DroppedJobs, diagnosis.OutOfMemory, diagnosis.Eviction, diagnosis.EvictedData},
 	when:     "the consumers of a queue are busy more than half of the time",
 	change:   "run enough consumers to keep up with the jobs",
 	tradeOff: "more jobs run at once, so they finish out of order and put more load on the services that they call",
@@ -371,13 +371,13 @@ func (p *problem) slowerPolling() edit {
 	w := p.culprit
 	rate := p.resultOf(w).Throughput / p.scaled(10, 4)
 	if w.Workers == 0 {
-		return p.onCulprit(set("rate", p.writtenRate(rate))).onlyIf(p.is(rules.Polling) && w.Rate > 0 && w.Steps == nil && w.PartOf == "").
+		return p.onCulprit(set("rate", p.writtenRate(rate))).onlyIf(p.is(diagnosis.Polling) && w.Rate > 0 && w.Steps == nil && w.PartOf == "").
 			describe("let %s poll about %.0f times per second", w.Name, rate)
 	}
 	pause := roundDuration(float64(w.Workers) / max(rate, 0.01))
 	return p.onCulprit(set("think_time", fmt.Sprintf("exponential(%v)", pause))).
-		assumingIf(!p.is(rules.Polling), "the workers of "+w.Name+" only wait for a change").
-		onlyIf(w.ConsumerProtocol() == nil && (p.is(rules.Polling) || w.ThinkTime.Mean() > 0 && w.Workers > numKeys(w) && readShare(w) == 1)).
+		assumingIf(!p.is(diagnosis.Polling), "the workers of "+w.Name+" only wait for a change").
+		onlyIf(w.ConsumerProtocol() == nil && (p.is(diagnosis.Polling) || w.ThinkTime.Mean() > 0 && w.Workers > numKeys(w) && readShare(w) == 1)).
 		describe("let the workers of %s pause for about %s between polls", w.Name, inWords(pause))
 }
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/rules"
+	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario"
 	"hotslot/reports/text"
 	"hotslot/result"
@@ -18,7 +18,7 @@ import (
 
 var failoverMitigations = []mitigation{{
 	name:   "rolling-handover",
-	fixes:  causes{rules.NodeDown, rules.EmptyRestart, rules.ReplicationLag, rules.Loading, rules.StaleSlotMap},
+	fixes:  causes{diagnosis.NodeDown, diagnosis.EmptyRestart, diagnosis.ReplicationLag, diagnosis.Loading, diagnosis.StaleSlotMap},
 	when:   "a rolling restart stops primaries while they serve traffic",
 	change: "fail over each primary to its replica before restarting it",
 	apply: func(p *problem) edit {
@@ -29,20 +29,20 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:     "handover",
-	fixes:    causes{rules.NodeDown, rules.EmptyRestart, rules.ReplicationLag, rules.Loading},
+	fixes:    causes{diagnosis.NodeDown, diagnosis.EmptyRestart, diagnosis.ReplicationLag, diagnosis.Loading},
 	when:     "a primary with a replica is stopped at a fixed time and restarted",
 	change:   "fail over to the replica before stopping the primary, and wait for that to finish",
 	tradeOff: "it does not help when a node crashes",
 	apply:    (*problem).handOver,
 }, {
 	name:   "spread-placement",
-	fixes:  causes{rules.NoQuorum, rules.NoReplica},
+	fixes:  causes{diagnosis.NoQuorum, diagnosis.NoReplica},
 	when:   "a zone or machine fails that holds half of the primaries, or a primary and all its replicas",
 	change: "spread the primaries evenly over at least three zones or machines, each replica apart from its primary",
 	apply:  (*problem).spreadPlacement,
 }, {
 	name:   "three-primaries",
-	fixes:  causes{rules.NoQuorum},
+	fixes:  causes{diagnosis.NoQuorum},
 	when:   "a cluster has fewer than three primaries, so one failure leaves no majority",
 	change: "run three primaries, each with a replica",
 	apply: func(p *problem) edit {
@@ -50,7 +50,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:   "sentinel-majority",
-	fixes:  causes{rules.NoQuorum},
+	fixes:  causes{diagnosis.NoQuorum},
 	when:   "there are fewer than three Sentinels, or the quorum is more than a majority",
 	change: "run at least three Sentinels, with a majority as the quorum",
 	apply: func(p *problem) edit {
@@ -59,7 +59,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:   "allow-failover",
-	fixes:  causes{rules.FailoverBlocked},
+	fixes:  causes{diagnosis.FailoverBlocked},
 	when:   "replicas are not allowed to start a failover",
 	change: "turn off cluster-replica-no-failover",
 	risk:   "a replica that was excluded on purpose, such as one in a remote data center, can become the primary",
@@ -68,7 +68,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:   "promote-stale-replicas",
-	fixes:  causes{rules.FailoverBlocked},
+	fixes:  causes{diagnosis.FailoverBlocked},
 	when:   "a replica's data is too old for it to be promoted",
 	change: "let a replica fail over however old its data is (cluster-replica-validity-factor 0)",
 	risk:   "the writes that the replica has missed are lost",
@@ -77,7 +77,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:   "replica-migration",
-	fixes:  causes{rules.NoReplica},
+	fixes:  causes{diagnosis.NoReplica},
 	when:   "a spare replica is not allowed to move to a primary that has none",
 	change: "let spare replicas migrate to primaries that have none",
 	apply: func(p *problem) edit {
@@ -88,7 +88,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:   "more-replicas",
-	fixes:  causes{rules.NoReplica, rules.TooFewReplicas, rules.FailoverBlocked},
+	fixes:  causes{diagnosis.NoReplica, diagnosis.TooFewReplicas, diagnosis.FailoverBlocked},
 	when:   "a shard runs out of replicas, and the fault would not hit a new one as well",
 	change: "add a replica to each primary",
 	apply: func(p *problem) edit {
@@ -108,8 +108,8 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:     "partial-coverage",
-	fixes:    causes{rules.NoReplica, rules.SlotUnassigned, rules.FailoverBlocked},
-	eases:    causes{rules.NodeDown, rules.Partition},
+	fixes:    causes{diagnosis.NoReplica, diagnosis.SlotUnassigned, diagnosis.FailoverBlocked},
+	eases:    causes{diagnosis.NodeDown, diagnosis.Partition},
 	when:     "healthy shards reply CLUSTERDOWN because some slots are not served",
 	change:   "keep serving the other slots when a shard is down (cluster-require-full-coverage no)",
 	tradeOff: "the application must tolerate some keys being unavailable",
@@ -118,7 +118,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:     "persistence",
-	fixes:    causes{rules.EmptyRestart, rules.NotPersisted},
+	fixes:    causes{diagnosis.EmptyRestart, diagnosis.NotPersisted},
 	when:     "a primary restarts without its data, or without its latest writes",
 	change:   "keep an append-only file on a persistent disk",
 	tradeOff: "the node has to load the file before it serves commands again",
@@ -130,7 +130,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:     "delayed-restart",
-	fixes:    causes{rules.EmptyRestart},
+	fixes:    causes{diagnosis.EmptyRestart},
 	when:     "a primary restarts empty before its replica has been promoted",
 	change:   "restart a primary only after its replica has been promoted",
 	tradeOff: "its keys are unavailable until the failover",
@@ -146,7 +146,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:     "longer-failure-timeout",
-	fixes:    causes{rules.FalseFailover},
+	fixes:    causes{diagnosis.FalseFailover},
 	when:     "a running primary is declared dead",
 	change:   "raise cluster-node-timeout, or Sentinel's down-after-milliseconds, to at least 15 s",
 	tradeOff: "a real failure takes longer to detect",
@@ -157,7 +157,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:   "min-replicas",
-	fixes:  causes{rules.SplitBrain, rules.ReplicationLag},
+	fixes:  causes{diagnosis.SplitBrain, diagnosis.ReplicationLag},
 	when:   "acknowledged writes are lost, and primaries accept writes without a replica",
 	change: "reject writes unless a replica is in sync (min-replicas-to-write 1)",
 	risk:   "a primary without a working replica rejects all writes, as after a failover in a shard with one replica",
@@ -167,7 +167,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:     "wait-for-replica",
-	fixes:    causes{rules.SplitBrain, rules.ReplicationLag, rules.NotPersisted},
+	fixes:    causes{diagnosis.SplitBrain, diagnosis.ReplicationLag, diagnosis.NotPersisted},
 	when:     "acknowledged writes are lost, and clients do not wait for replicas",
 	change:   "follow each write with WAIT 1",
 	tradeOff: "every write takes one more round trip",
@@ -180,7 +180,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:    "no-min-replicas",
-	fixes:   causes{rules.TooFewReplicas},
+	fixes:   causes{diagnosis.TooFewReplicas},
 	when:    "writes are rejected for lack of replicas",
 	assumes: "availability matters more than the last few writes",
 	change:  "accept writes without a replica (min-replicas-to-write 0)",
@@ -190,8 +190,8 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:   "shorter-failure-timeout",
-	fixes:  causes{rules.NodeDown, rules.Partition},
-	eases:  causes{rules.SplitBrain},
+	fixes:  causes{diagnosis.NodeDown, diagnosis.Partition},
+	eases:  causes{diagnosis.SplitBrain},
 	when:   "failures take more than 5 s to detect, or an SLO needs a faster failover",
 	change: "lower cluster-node-timeout, or Sentinel's down-after-milliseconds, to 5 s or less, but not below 1 s",
 	risk:   "any stall longer than the timeout, such as a slow command or a fork, causes a false failover, which can lose writes",
@@ -202,12 +202,12 @@ var failoverMitigations = []mitigation{{
 		if timeout <= to && !delayed && p.missesFailoverSLO() {
 			to = max(time.Second, timeout/2)
 		}
-		return set(setting, to).onlyIf(to < timeout && p.Cluster.Replicas.Max() > 0 && !p.has(rules.FalseFailover)).
+		return set(setting, to).onlyIf(to < timeout && p.Cluster.Replicas.Max() > 0 && !p.has(diagnosis.FalseFailover)).
 			describe("lower %s to %s", setting, inWords(to))
 	},
 }, {
 	name:   "takeover",
-	fixes:  causes{rules.NoQuorum, rules.FailoverBlocked},
+	fixes:  causes{diagnosis.NoQuorum, diagnosis.FailoverBlocked},
 	when:   "dead primaries have running replicas that cannot win an election",
 	change: "promote the replicas by hand with CLUSTER FAILOVER TAKEOVER",
 	risk:   "if a primary is only cut off, both nodes accept writes and those of one are lost",
@@ -219,8 +219,8 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:     "retries",
-	fixes:    causes{rules.InstantRetries, rules.NodeDown},
-	eases:    causes{rules.Partition, rules.NoQuorum, rules.FalseFailover, rules.Migration, rules.Loading, rules.StaleSlotMap, rules.WritePause, rules.Stall, rules.TooFewReplicas, rules.SlotUnassigned},
+	fixes:    causes{diagnosis.InstantRetries, diagnosis.NodeDown},
+	eases:    causes{diagnosis.Partition, diagnosis.NoQuorum, diagnosis.FalseFailover, diagnosis.Migration, diagnosis.Loading, diagnosis.StaleSlotMap, diagnosis.WritePause, diagnosis.Stall, diagnosis.TooFewReplicas, diagnosis.SlotUnassigned},
 	when:     "operations fail with errors that can be retried, and clients give up before a failover ends",
 	change:   "retry failed commands with backoff for about 40 s",
 	tradeOff: "writes must be idempotent",

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/rules"
+	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/client"
@@ -15,8 +15,8 @@ import (
 )
 
 // unevenUse lists the causes that a wide hash tag can be behind.
-var unevenUse = causes{rules.HotSlot, rules.HotKey, rules.Imbalance, rules.SlowCommand, rules.Burst, rules.BigValues, rules.Bandwidth,
-	rules.BandwidthCredits, rules.OutOfMemory, rules.Eviction}
+var unevenUse = causes{diagnosis.HotSlot, diagnosis.HotKey, diagnosis.Imbalance, diagnosis.SlowCommand, diagnosis.Burst, diagnosis.BigValues, diagnosis.Bandwidth,
+	diagnosis.BandwidthCredits, diagnosis.OutOfMemory, diagnosis.Eviction}
 
 var keyMitigations = []mitigation{{
 	name:     "remove-hash-tag",
@@ -72,7 +72,7 @@ var keyMitigations = []mitigation{{
 	}),
 }, {
 	name:   "even-slots",
-	fixes:  causes{rules.UnevenSlots, rules.Imbalance, rules.OutOfMemory, rules.Eviction, rules.Bandwidth},
+	fixes:  causes{diagnosis.UnevenSlots, diagnosis.Imbalance, diagnosis.OutOfMemory, diagnosis.Eviction, diagnosis.Bandwidth},
 	when:   "the primaries own different numbers of slots",
 	change: "give every primary the same number of slots",
 	apply: func(p *problem) edit {
@@ -80,20 +80,20 @@ var keyMitigations = []mitigation{{
 			onlyIf(len(p.Cluster.Slots) > 0).
 			plus(p.eachEvent(func(e *fault.Event) edit {
 				plans := e.Do == fault.DoRebalance || e.Do == fault.DoDrain || e.Do == fault.DoScaleOut
-				return set("planner", "fair").onlyIf(plans && p.is(rules.UnevenSlots, rules.Imbalance))
+				return set("planner", "fair").onlyIf(plans && p.is(diagnosis.UnevenSlots, diagnosis.Imbalance))
 			}))
 	},
 }, {
 	name:     "balance-slots",
-	fixes:    causes{rules.Imbalance, rules.HotKey, rules.HotSlot},
-	eases:    causes{rules.SlowCommand, rules.BigValues, rules.FanOut},
+	fixes:    causes{diagnosis.Imbalance, diagnosis.HotKey, diagnosis.HotSlot},
+	eases:    causes{diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.FanOut},
 	when:     "another placement of the slots would relieve the busiest primary, and no slot alone takes more than 70% of one",
 	change:   "move slots between primaries to even out their load",
 	tradeOff: "the placement has to be revisited when other keys become busy",
 	apply:    (*problem).balanceSlots,
 }, {
 	name:     "sharded-counter",
-	fixes:    causes{rules.HotKey, rules.HotSlot},
+	fixes:    causes{diagnosis.HotKey, diagnosis.HotSlot},
 	when:     "the hot key is a counter that is mostly written",
 	change:   "split the counter across 16 keys",
 	tradeOff: "a read has to sum all the keys, and INCR no longer returns the total, so it cannot assign IDs or enforce an exact limit",
@@ -106,7 +106,7 @@ var keyMitigations = []mitigation{{
 	}),
 }, {
 	name:     "more-queues",
-	fixes:    causes{rules.HotKey, rules.HotSlot, rules.SlowCommand, rules.Imbalance},
+	fixes:    causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.SlowCommand, diagnosis.Imbalance},
 	when:     "the busy keys are job queues, and there are fewer than four per primary",
 	change:   "split each queue into several, each with its own hash tag",
 	tradeOff: "jobs are no longer taken in one order",
@@ -127,8 +127,8 @@ var keyMitigations = []mitigation{{
 	},
 }, {
 	name:     "replica-reads",
-	fixes:    causes{rules.HotKey, rules.Load, rules.Imbalance, rules.Replication},
-	eases:    causes{rules.HotSlot, rules.Burst, rules.SlowCommand, rules.BigValues, rules.Bandwidth, rules.BandwidthCredits},
+	fixes:    causes{diagnosis.HotKey, diagnosis.Load, diagnosis.Imbalance, diagnosis.Replication},
+	eases:    causes{diagnosis.HotSlot, diagnosis.Burst, diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.Bandwidth, diagnosis.BandwidthCredits},
 	when:     "the busy workload is read-heavy, and some nodes of its shards serve no reads",
 	change:   "spread reads over the primary and the replicas of each shard",
 	tradeOff: "a read can miss a recent write; " + staleCaveat,
@@ -138,15 +138,15 @@ var keyMitigations = []mitigation{{
 	},
 }, {
 	name:     "local-cache",
-	fixes:    causes{rules.HotKey, rules.BigValues, rules.SlowCommand, rules.Bandwidth, rules.BandwidthCredits},
-	eases:    causes{rules.HotSlot, rules.Load, rules.Imbalance, rules.Burst},
+	fixes:    causes{diagnosis.HotKey, diagnosis.BigValues, diagnosis.SlowCommand, diagnosis.Bandwidth, diagnosis.BandwidthCredits},
+	eases:    causes{diagnosis.HotSlot, diagnosis.Load, diagnosis.Imbalance, diagnosis.Burst},
 	when:     "the busy workload reads whole values or ranges, some of its keys stand out, and the clients have no cache",
 	change:   "cache values in each client process",
 	tradeOff: "a read can return a value that is as old as the TTL; " + staleCaveat,
 	apply: func(p *problem) edit {
 		ttl := p.cacheTTL()
 		// With an even load, a cache would work only because scenarios have fewer keys than production.
-		isEven := p.is(rules.Load, rules.Imbalance, rules.Burst) && !isSkewed(p.culprit) && numKeys(p.culprit) > hottestKeys
+		isEven := p.is(diagnosis.Load, diagnosis.Imbalance, diagnosis.Burst) && !isSkewed(p.culprit) && numKeys(p.culprit) > hottestKeys
 		return set("client.cache.entries", 10_000).and("client.cache.ttl", ttl).
 			andIf(ttl >= time.Second, "client.cache.jitter", 0.5). // or all processes refill at once
 			andIf(p.strength > 0, "client.cache.coalesce", "wait").
@@ -155,8 +155,8 @@ var keyMitigations = []mitigation{{
 	},
 }, {
 	name:     "key-copies",
-	fixes:    causes{rules.HotKey},
-	eases:    causes{rules.BigValues, rules.Bandwidth},
+	fixes:    causes{diagnosis.HotKey},
+	eases:    causes{diagnosis.BigValues, diagnosis.Bandwidth},
 	when:     "a few keys are read-heavy, and every write replaces the whole value",
 	change:   "keep several copies of the hottest keys in different slots",
 	tradeOff: "a write has to update every copy, and the copies can briefly differ; " + staleCaveat,
@@ -174,14 +174,14 @@ var keyMitigations = []mitigation{{
 	}),
 }, {
 	name:     "split-key",
-	fixes:    causes{rules.HotKey, rules.HotSlot, rules.Imbalance, rules.OutOfMemory, rules.Eviction},
+	fixes:    causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.OutOfMemory, diagnosis.Eviction},
 	when:     "a few keys are written often or hold collections, and are not locks",
 	change:   "split the hottest keys into 16 keys each, in different slots",
 	tradeOff: "order and atomicity hold only within one key, and a read of the whole value has to visit all of them",
 	apply:    eachCulprit((*problem).splitKey),
 }, {
 	name:     "buffered-counter",
-	fixes:    causes{rules.HotKey, rules.HotSlot},
+	fixes:    causes{diagnosis.HotKey, diagnosis.HotSlot},
 	when:     "the hot key is a counter that is mostly written",
 	change:   "add up increments in each client process, and send the total every 10 ms",
 	tradeOff: "an increment no longer returns the total, so it cannot assign IDs or enforce an exact limit",
@@ -195,7 +195,7 @@ var keyMitigations = []mitigation{{
 	}),
 }, {
 	name:     "no-key-copies",
-	fixes:    causes{rules.Load, rules.Imbalance, rules.SplitBatches, rules.OutOfMemory},
+	fixes:    causes{diagnosis.Load, diagnosis.Imbalance, diagnosis.SplitBatches, diagnosis.OutOfMemory},
 	when:     "the busy workload keeps copies of its keys",
 	change:   "stop copying keys",
 	tradeOff: "a key that becomes hot again is served by one node",
@@ -217,7 +217,7 @@ const (
 func (p *problem) splitKey() edit {
 	w := p.culprit
 	all := w.Count <= hottestKeys
-	if p.is(rules.OutOfMemory, rules.Eviction) && (!all || w.Elements < bigCollection) {
+	if p.is(diagnosis.OutOfMemory, diagnosis.Eviction) && (!all || w.Elements < bigCollection) {
 		return edit{} // Only a few big collections can fill one node and not the others.
 	}
 	parts := int(p.scaled(16, 4))
@@ -233,7 +233,7 @@ func (p *problem) splitKey() edit {
 	return p.onCulpritKeys(func(w *scenario.Workload) edit { return splitInto(w, parts).andIf(!all, "sharded_keys", hottestKeys) }).
 		assumingIf(partial, "the data or the rate limit can be divided into independent parts").
 		onlyIf(!fixed && (readShare(w) < 0.8 || w.Elements > 0) && p.Cluster.Primaries > 1 &&
-			(all || isSkewed(w) && w.Kind == "keys" && w.Elements == 0 && p.is(rules.HotKey))).
+			(all || isSkewed(w) && w.Kind == "keys" && w.Elements == 0 && p.is(diagnosis.HotKey))).
 		describe("split %s into %d keys in different slots", p.hottestKeysName(), parts*max(1, w.Shards))
 }
 

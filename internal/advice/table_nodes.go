@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"hotslot/internal/catalog"
+	"hotslot/internal/diagnosis"
 	"hotslot/internal/quote"
-	"hotslot/internal/rules"
 	"hotslot/internal/scenario"
 	"hotslot/reports/text"
 	"hotslot/result"
@@ -22,7 +22,7 @@ import (
 
 var memoryMitigations = []mitigation{{
 	name:   "trim-streams",
-	fixes:  causes{rules.GrowingCollection, rules.OutOfMemory, rules.Eviction},
+	fixes:  causes{diagnosis.GrowingCollection, diagnosis.OutOfMemory, diagnosis.Eviction},
 	when:   "a stream has no maximum length, and its consumers keep up",
 	change: "trim streams with XADD MAXLEN",
 	risk:   "entries are deleted even if no consumer has read them",
@@ -37,7 +37,7 @@ var memoryMitigations = []mitigation{{
 	},
 }, {
 	name:    "trim-lists",
-	fixes:   causes{rules.GrowingCollection, rules.OutOfMemory, rules.Eviction},
+	fixes:   causes{diagnosis.GrowingCollection, diagnosis.OutOfMemory, diagnosis.Eviction},
 	when:    "a list is pushed to, but never popped or trimmed",
 	assumes: "only the newest elements of the list are needed",
 	change:  "cap it with LTRIM",
@@ -53,7 +53,7 @@ var memoryMitigations = []mitigation{{
 	},
 }, {
 	name:   "limit-output-buffers",
-	fixes:  causes{rules.SlowReader, rules.SlowSubscriber, rules.OutOfMemory, rules.Eviction},
+	fixes:  causes{diagnosis.SlowReader, diagnosis.SlowSubscriber, diagnosis.OutOfMemory, diagnosis.Eviction},
 	when:   "replies or messages for a slow client can fill the node's memory",
 	change: "disconnect clients whose output buffer grows large (client-output-buffer-limit)",
 	risk:   "a disconnected client loses the replies and messages that it has not read",
@@ -61,20 +61,20 @@ var memoryMitigations = []mitigation{{
 		n := &p.Node
 		limit := min(32<<20, cmp.Or(n.Maxmemory, math.MaxInt64)/20)
 		subscribers := p.anyWorkload(func(w *scenario.Workload) bool { return w.SlowSubscribers > 0 })
-		readers := p.is(rules.SlowReader) || p.Network.ClientBandwidth > 0
+		readers := p.is(diagnosis.SlowReader) || p.Network.ClientBandwidth > 0
 		return set("node.client_output_buffer_limit_pubsub", byteSize(limit)).onlyIf(subscribers && (n.HardBytes == 0 || n.HardBytes > limit)).
 			andIf(readers && n.Hard == 0, "node.client_output_buffer_limit_normal", byteSize(limit))
 	},
 }, {
 	name:   "larger-output-buffers",
-	fixes:  causes{rules.SlowReader, rules.SlowSubscriber},
+	fixes:  causes{diagnosis.SlowReader, diagnosis.SlowSubscriber},
 	when:   "clients are disconnected for exceeding their output buffer limit, and a larger buffer fits in maxmemory",
 	change: "raise client-output-buffer-limit to at least eight times its value",
 	risk:   "a client that never catches up uses that much more memory before it is disconnected",
 	apply: func(p *problem) edit {
 		n, factor := &p.Node, int64(p.scaled(8, 4))
 		path, hard, soft := "node.client_output_buffer_limit_normal", factor*n.Hard, factor*n.Soft
-		if p.is(rules.SlowSubscriber) {
+		if p.is(diagnosis.SlowSubscriber) {
 			path, hard, soft = "node.client_output_buffer_limit_pubsub", factor*n.HardBytes, factor*n.SoftBytes
 		}
 		return set(path, byteSize(hard)).andIf(soft > 0, path+"_soft", byteSize(soft)).
@@ -82,7 +82,7 @@ var memoryMitigations = []mitigation{{
 	},
 }, {
 	name:     "expire-keys",
-	fixes:    causes{rules.OutOfMemory, rules.Eviction},
+	fixes:    causes{diagnosis.OutOfMemory, diagnosis.Eviction},
 	when:     "new keys are written with no TTL",
 	assumes:  "new keys are needed only for a limited time",
 	change:   "give them a TTL that is short enough for them to fit in memory",
@@ -95,7 +95,7 @@ var memoryMitigations = []mitigation{{
 	}),
 }, {
 	name:     "protect-queues",
-	fixes:    causes{rules.EvictedData},
+	fixes:    causes{diagnosis.EvictedData},
 	when:     "the eviction policy may delete queues, streams or counters",
 	change:   "evict only keys that have a TTL (maxmemory-policy volatile-lru)",
 	tradeOff: "writes fail when no such key is left",
@@ -104,7 +104,7 @@ var memoryMitigations = []mitigation{{
 	},
 }, {
 	name:     "more-memory",
-	fixes:    causes{rules.OutOfMemory, rules.Eviction, rules.EvictedData},
+	fixes:    causes{diagnosis.OutOfMemory, diagnosis.Eviction, diagnosis.EvictedData},
 	when:     "maxmemory is set, and there is no node type",
 	change:   "give each node more memory",
 	tradeOff: "data that grows without bound fills it again",
@@ -114,7 +114,7 @@ var memoryMitigations = []mitigation{{
 	},
 }, {
 	name:    "eviction",
-	fixes:   causes{rules.OutOfMemory},
+	fixes:   causes{diagnosis.OutOfMemory},
 	when:    "writes are rejected, and some keys look like cache entries rather than queues, streams or counters",
 	assumes: "the keys are a cache that can be loaded again",
 	change:  "evict keys when memory is full",
@@ -174,7 +174,7 @@ func holdsOnlyCopy(w *scenario.Workload) bool {
 
 var persistenceMitigations = []mitigation{{
 	name:   "larger-replica-buffer",
-	fixes:  causes{rules.ResyncLoop},
+	fixes:  causes{diagnosis.ResyncLoop},
 	when:   "replicas have an output buffer limit",
 	change: "raise the replicas' client-output-buffer-limit to eight times its value",
 	risk:   "the primary needs that much spare memory during a full resynchronization",
@@ -185,7 +185,7 @@ var persistenceMitigations = []mitigation{{
 	},
 }, {
 	name:     "larger-backlog",
-	fixes:    causes{rules.ResyncLoop, rules.Fork, rules.Loading, rules.FalseFailover},
+	fixes:    causes{diagnosis.ResyncLoop, diagnosis.Fork, diagnosis.Loading, diagnosis.FalseFailover},
 	when:     "a replica needed a full resynchronization",
 	change:   "enlarge the replication backlog, so that replicas can resume after a disconnection",
 	tradeOff: "every node uses that much more memory",
@@ -196,7 +196,7 @@ var persistenceMitigations = []mitigation{{
 	},
 }, {
 	name:     "no-snapshots",
-	fixes:    causes{rules.Fork, rules.Fsync, rules.CPUThrottling, rules.CoreContention, rules.FalseFailover},
+	fixes:    causes{diagnosis.Fork, diagnosis.Fsync, diagnosis.CPUThrottling, diagnosis.CoreContention, diagnosis.FalseFailover},
 	when:     "primaries take periodic snapshots",
 	change:   "turn off periodic snapshots on the primaries",
 	tradeOff: "backups have to come from a replica, which is not simulated",
@@ -206,7 +206,7 @@ var persistenceMitigations = []mitigation{{
 	},
 }, {
 	name:     "fewer-aof-rewrites",
-	fixes:    causes{rules.Fork},
+	fixes:    causes{diagnosis.Fork},
 	when:     "the append-only file is rewritten automatically",
 	change:   "turn off automatic AOF rewrites, and run BGREWRITEAOF off-peak",
 	tradeOff: "the file grows until it is rewritten, and takes longer to load; the off-peak rewrite is not simulated",
@@ -216,7 +216,7 @@ var persistenceMitigations = []mitigation{{
 	},
 }, {
 	name:   "fsync-everysec",
-	fixes:  causes{rules.Fsync},
+	fixes:  causes{diagnosis.Fsync},
 	when:   "appendfsync is always",
 	change: "sync the append-only file once per second",
 	risk:   "a host crash can lose about one second of acknowledged writes",
@@ -225,7 +225,7 @@ var persistenceMitigations = []mitigation{{
 	},
 }, {
 	name:   "no-fsync-during-rewrite",
-	fixes:  causes{rules.Fsync},
+	fixes:  causes{diagnosis.Fsync},
 	when:   "the append-only file is synced while a snapshot is being written",
 	change: "do not sync the append-only file during a rewrite or snapshot",
 	risk:   "a host crash during a rewrite can lose up to 30 s of acknowledged writes",
@@ -235,7 +235,7 @@ var persistenceMitigations = []mitigation{{
 	},
 }, {
 	name:   "faster-disk",
-	fixes:  causes{rules.Fsync},
+	fixes:  causes{diagnosis.Fsync},
 	when:   "an fsync takes more than 2 ms",
 	change: "use a disk that syncs in 1 ms, such as a local SSD",
 	apply: func(p *problem) edit {
@@ -243,7 +243,7 @@ var persistenceMitigations = []mitigation{{
 	},
 }, {
 	name:   "smaller-nodes",
-	fixes:  causes{rules.Fork, rules.Loading, rules.ResyncLoop},
+	fixes:  causes{diagnosis.Fork, diagnosis.Loading, diagnosis.ResyncLoop},
 	when:   "each primary holds a large data set",
 	change: "divide the data among four times as many primaries",
 	apply: func(p *problem) edit {
@@ -256,7 +256,7 @@ var persistenceMitigations = []mitigation{{
 	},
 }, {
 	name:     "fewer-replicas",
-	fixes:    causes{rules.Replication, rules.FanOut, rules.ClusterBus, rules.Bandwidth, rules.BandwidthCredits},
+	fixes:    causes{diagnosis.Replication, diagnosis.FanOut, diagnosis.ClusterBus, diagnosis.Bandwidth, diagnosis.BandwidthCredits},
 	when:     "primaries have several replicas, and clients do not read from them",
 	change:   "keep one replica per primary",
 	tradeOff: "after a failover, the shard has no replica until the old primary returns",
@@ -268,7 +268,7 @@ var persistenceMitigations = []mitigation{{
 
 var migrationMitigations = []mitigation{{
 	name:     "gentler-migration",
-	fixes:    causes{rules.Migration, rules.Redirects, rules.Bandwidth, rules.FalseFailover},
+	fixes:    causes{diagnosis.Migration, diagnosis.Redirects, diagnosis.Bandwidth, diagnosis.FalseFailover},
 	when:     "slots are migrated key by key, in large batches or several at a time",
 	change:   "migrate one slot at a time, in batches of 10 keys",
 	tradeOff: "the migration takes longer",
@@ -279,7 +279,7 @@ var migrationMitigations = []mitigation{{
 	},
 }, {
 	name:     "atomic-migration",
-	fixes:    causes{rules.Migration, rules.SlowMigration, rules.Redirects, rules.FalseFailover},
+	fixes:    causes{diagnosis.Migration, diagnosis.SlowMigration, diagnosis.Redirects, diagnosis.FalseFailover},
 	when:     "slots are migrated key by key",
 	change:   "use atomic slot migration",
 	tradeOff: "it needs Valkey 9 or Redis 8.4, and pauses writes briefly",
@@ -292,7 +292,7 @@ var migrationMitigations = []mitigation{{
 	},
 }, {
 	name:     "larger-migration-batches",
-	fixes:    causes{rules.SlowMigration, rules.Migration},
+	fixes:    causes{diagnosis.SlowMigration, diagnosis.Migration},
 	when:     "slots are migrated key by key, in small batches",
 	change:   "migrate more keys per MIGRATE command",
 	tradeOff: "each command blocks both nodes for longer",
@@ -305,7 +305,7 @@ var migrationMitigations = []mitigation{{
 	},
 }, {
 	name:   "fix-slots",
-	fixes:  causes{rules.SlotUnassigned, rules.Migration},
+	fixes:  causes{diagnosis.SlotUnassigned, diagnosis.Migration},
 	when:   "a migration was interrupted, or slots were unassigned",
 	change: "run redis-cli --cluster fix",
 	risk:   "a slot whose owner is gone is assigned to another node without its keys",
@@ -326,14 +326,14 @@ func migratesKeys(e *fault.Event) bool {
 }
 
 // busyThread lists the causes that more main threads can absorb.
-var busyThread = causes{rules.HotKey, rules.HotSlot, rules.Imbalance, rules.Burst, rules.SlowCommand, rules.BigValues, rules.Expiration, rules.Replication, rules.FanOut, rules.RetryStorm, rules.SplitBatches}
+var busyThread = causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.Burst, diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.Expiration, diagnosis.Replication, diagnosis.FanOut, diagnosis.RetryStorm, diagnosis.SplitBatches}
 
 // protocolCauses lists the causes that can lie in a version's gossip or elections.
-var protocolCauses = causes{rules.NodeDown, rules.FailoverBlocked, rules.ClusterBus, rules.SlotUnassigned}
+var protocolCauses = causes{diagnosis.NodeDown, diagnosis.FailoverBlocked, diagnosis.ClusterBus, diagnosis.SlotUnassigned}
 
 var capacityMitigations = []mitigation{{
 	name:   "fewer-io-threads",
-	fixes:  causes{rules.CoreContention, rules.CPUThrottling},
+	fixes:  causes{diagnosis.CoreContention, diagnosis.CPUThrottling},
 	when:   "a node has more I/O threads than cores",
 	change: "run no more I/O threads than there are cores",
 	apply: func(p *problem) edit {
@@ -342,7 +342,7 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name:   "higher-cpu-limit",
-	fixes:  causes{rules.CPUThrottling},
+	fixes:  causes{diagnosis.CPUThrottling},
 	when:   "the node's container has a CPU limit",
 	change: "raise the CPU limit to one core per thread, plus one for background work",
 	apply: func(p *problem) edit {
@@ -353,14 +353,14 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name:     "larger-node",
-	fixes:    causes{rules.Bandwidth, rules.BandwidthCredits, rules.OutOfMemory, rules.Eviction, rules.CoreContention, rules.CPUThrottling},
+	fixes:    causes{diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.OutOfMemory, diagnosis.Eviction, diagnosis.CoreContention, diagnosis.CPUThrottling},
 	when:     "the scenario names a node type, and a larger one has more of the resource that ran out",
 	change:   "use the smallest node type that has enough of that resource",
 	tradeOff: "larger nodes cost more, and changing the node type replaces every node",
 	apply:    (*problem).largerNode,
 }, {
 	name:   "more-cores",
-	fixes:  causes{rules.CoreContention},
+	fixes:  causes{diagnosis.CoreContention},
 	when:   "nodes and their threads share the cores of a machine, and there is no node type",
 	change: "use machines with a core for every thread",
 	apply: func(p *problem) edit {
@@ -369,7 +369,7 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name:   "more-bandwidth",
-	fixes:  causes{rules.Bandwidth, rules.BandwidthCredits},
+	fixes:  causes{diagnosis.Bandwidth, diagnosis.BandwidthCredits},
 	when:   "the nodes' bandwidth is limited, and there is no node type",
 	change: "use nodes with a higher baseline bandwidth",
 	apply: func(p *problem) edit {
@@ -384,8 +384,8 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name:   "more-primaries",
-	fixes:  causes{rules.Load},
-	eases:  append(causes{rules.Bandwidth, rules.BandwidthCredits, rules.OutOfMemory, rules.Eviction}, busyThread...),
+	fixes:  causes{diagnosis.Load},
+	eases:  append(causes{diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.OutOfMemory, diagnosis.Eviction}, busyThread...),
 	when:   "the deployment is a cluster",
 	change: "add primaries, at least doubling their number",
 	apply: func(p *problem) edit {
@@ -394,8 +394,8 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name:     "cluster",
-	fixes:    causes{rules.Load, rules.Imbalance},
-	eases:    append(causes{rules.Bandwidth, rules.BandwidthCredits, rules.OutOfMemory, rules.Eviction, rules.NodeDown, rules.Loading}, busyThread...),
+	fixes:    causes{diagnosis.Load, diagnosis.Imbalance},
+	eases:    append(causes{diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.OutOfMemory, diagnosis.Eviction, diagnosis.NodeDown, diagnosis.Loading}, busyThread...),
 	when:     "there is a single primary, and no operation needs several keys in different slots",
 	change:   "move to a cluster",
 	tradeOff: "the application needs a cluster client, and the keys of a script, transaction or multi-key command must share a hash tag",
@@ -409,8 +409,8 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name:     "more-read-replicas",
-	fixes:    causes{rules.Load},
-	eases:    causes{rules.HotKey, rules.HotSlot, rules.Imbalance, rules.BigValues, rules.Bandwidth, rules.BandwidthCredits, rules.SlowCommand},
+	fixes:    causes{diagnosis.Load},
+	eases:    causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.BigValues, diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.SlowCommand},
 	when:     "the busy workload is read-heavy",
 	change:   "add replicas, and spread reads over them",
 	tradeOff: "a read can miss a recent write; " + staleCaveat,
@@ -424,8 +424,8 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name:     "io-threads",
-	fixes:    causes{rules.Load},
-	eases:    causes{rules.HotKey, rules.HotSlot, rules.Imbalance, rules.Burst, rules.BigValues, rules.FanOut},
+	fixes:    causes{diagnosis.Load},
+	eases:    causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.Burst, diagnosis.BigValues, diagnosis.FanOut},
 	when:     "the version has I/O threads, they are off, and each node has at least four cores",
 	change:   "use four I/O threads",
 	tradeOff: "each node needs four cores, and commands still run on one thread",
@@ -434,7 +434,7 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name:     "less-gossip",
-	fixes:    causes{rules.ClusterBus},
+	fixes:    causes{diagnosis.ClusterBus},
 	when:     "the node timeout is below one minute",
 	change:   "triple the node timeout, which reduces gossip",
 	tradeOff: "failovers take longer",
@@ -445,8 +445,8 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name:     "upgrade",
-	fixes:    append(causes{rules.WritePause, rules.Eviction}, protocolCauses...),
-	eases:    causes{rules.FanOut, rules.TopologyQueries, rules.Replication, rules.ResyncLoop, rules.Expiration, rules.Rehashing, rules.Loading, rules.Unknown},
+	fixes:    append(causes{diagnosis.WritePause, diagnosis.Eviction}, protocolCauses...),
+	eases:    causes{diagnosis.FanOut, diagnosis.TopologyQueries, diagnosis.Replication, diagnosis.ResyncLoop, diagnosis.Expiration, diagnosis.Rehashing, diagnosis.Loading, diagnosis.Unknown},
 	when:     "a newer version is modeled",
 	change:   "upgrade to the newest version of the same server",
 	tradeOff: "every node has to be restarted",
@@ -463,7 +463,7 @@ var capacityMitigations = []mitigation{{
 }, {
 	name:     "switch-to-valkey",
 	fixes:    protocolCauses,
-	eases:    causes{rules.Replication},
+	eases:    causes{diagnosis.Replication},
 	when:     "a cluster runs Redis, whose elections, gossip and replication differ from Valkey's",
 	change:   "switch to the newest version of Valkey",
 	tradeOff: "every node has to be replaced, and Valkey cannot load data written by Redis 7.4 or later",
@@ -489,7 +489,7 @@ func (p *problem) anySends(names string) bool {
 // ordinary failover, unless an SLO makes small gains matter.
 func (p *problem) isVersionDependent() bool {
 	timeout, _ := p.FailureTimeout()
-	ordinary := p.is(rules.NodeDown) && (p.outcome.Control == nil || p.outcome.Control.Longest.Mean < 1e6*maxFailoverTime(timeout).Seconds())
+	ordinary := p.is(diagnosis.NodeDown) && (p.outcome.Control == nil || p.outcome.Control.Longest.Mean < 1e6*maxFailoverTime(timeout).Seconds())
 	return !ordinary || p.missesFailoverSLO()
 }
 
@@ -524,9 +524,9 @@ func (p *problem) largerNode() edit {
 	}
 	amount := func(t *catalog.NodeType) float64 {
 		switch {
-		case p.is(rules.Bandwidth, rules.BandwidthCredits):
+		case p.is(diagnosis.Bandwidth, diagnosis.BandwidthCredits):
 			return float64(t.Bandwidth)
-		case p.is(rules.OutOfMemory, rules.Eviction):
+		case p.is(diagnosis.OutOfMemory, diagnosis.Eviction):
 			return float64(t.UsableMemory())
 		}
 		return cmp.Or(t.CPUBaseline, float64(t.Cores))
@@ -534,11 +534,11 @@ func (p *problem) largerNode() edit {
 	current, all := p.Node.Hardware, catalog.Builtin()
 	needed := 0.9 * p.scaleFactor() * amount(current) // the next size has roughly, not exactly, twice as much
 	for _, n := range p.outcome.Nodes {
-		if p.is(rules.Bandwidth, rules.BandwidthCredits) {
+		if p.is(diagnosis.Bandwidth, diagnosis.BandwidthCredits) {
 			needed = max(needed, n.BytesIn/0.8, n.BytesOut/0.8)
 		}
 	}
-	if p.is(rules.CPUThrottling) {
+	if p.is(diagnosis.CPUThrottling) {
 		needed = max(needed, 1)
 	}
 	for _, types := range []catalog.Catalog{all.Sizes(current), all.Alternatives(current, p.Cluster.Engine())} {

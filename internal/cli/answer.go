@@ -13,7 +13,7 @@ import (
 	"hotslot/reports/doc"
 	"hotslot/reports/page"
 	"hotslot/reports/plots"
-	"hotslot/reports/reviewdoc"
+	reviewreport "hotslot/reports/review"
 	"hotslot/result"
 )
 
@@ -32,7 +32,7 @@ var (
 	capacityAnswer = answerKind[result.Capacity]{"capacity.json", "report", always(reports.Capacity), nil, plots.ForCapacity, plots.CapacityNames}
 	adviceAnswer   = answerKind[result.Advice]{"advice.json", "report", reports.Advice, page.Advice, plots.ForAdvice, plots.AdviceNames}
 	changesAnswer  = answerKind[result.Changes]{"comparison.json", "report", always(reports.Changes), nil, plots.ForChanges, plots.ChangesNames}
-	reviewAnswer   = answerKind[result.Review]{"review.json", "review", reviewdoc.Document, nil, plots.ForReview, plots.ReviewNames}
+	reviewAnswer   = answerKind[result.Review]{"review.json", "review", reviewreport.Document, nil, plots.ForReview, plots.ReviewNames}
 )
 
 // always adapts a report that has no separate details.

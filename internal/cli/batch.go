@@ -10,7 +10,7 @@ import (
 
 	"hotslot/internal/experiment"
 	"hotslot/internal/outdir"
-	"hotslot/internal/request"
+	"hotslot/internal/runner"
 	"hotslot/internal/scenario"
 	"hotslot/reports/text"
 	"hotslot/result"
@@ -98,7 +98,7 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exitStatus
 	for _, note := range s.Notes() {
 		fmt.Fprintf(b.notes(), "%s: note: %s\n", file, text.Key(note))
 	}
-	req := &request.Request{File: file, Options: b.flags.Options, Record: b.writesHTML()}
+	req := &runner.Request{File: file, Options: b.flags.Options, Record: b.writesHTML()}
 	jobs, status := b.jobs(i)
 	if status != exitPassed {
 		return nil, status

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"hotslot/internal/experiment"
-	"hotslot/internal/request"
+	"hotslot/internal/runner"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/checker"
@@ -258,7 +258,7 @@ func TestInterruptedCommands(t *testing.T) {
 }
 
 // failOn returns a simulator that fails with err for one file and runs the others.
-func failOn(file string, err error) request.Simulator {
+func failOn(file string, err error) runner.Simulator {
 	return func(ctx context.Context, s *scenario.Scenario, opts experiment.Options) (*result.Result, error) {
 		if s.File == file {
 			return nil, err

@@ -8,14 +8,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/limits"
+	"hotslot/internal/cli/proclimit"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 )
 
 // addBudget defines the flags that limit time and memory.
-func (f flagSet) addBudget(b *limits.Budget) {
-	b.Memory = limits.DefaultMemory()
+func (f flagSet) addBudget(b *proclimit.Budget) {
+	b.Memory = proclimit.DefaultMemory()
 	f.add("max-time", "stop after this much wall-clock `TIME`, such as 10m", parseInto(&b.Time, schema.ParseDuration))
 	f.add("max-memory", "stop if memory use exceeds `SIZE`, such as 4GB (default: 80% of available memory)",
 		parseInto(&b.Memory, schema.ParseSize))
@@ -23,7 +23,7 @@ func (f flagSet) addBudget(b *limits.Budget) {
 
 // withBudget adds --max-time and --max-memory to cmd and enforces them.
 func (m *Main) withBudget(cmd *cobra.Command) *cobra.Command {
-	budget, run := new(limits.Budget), cmd.RunE
+	budget, run := new(proclimit.Budget), cmd.RunE
 	flagSet{cmd}.addBudget(budget)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		m.budget = *budget
@@ -41,14 +41,14 @@ func (m *Main) withBudget(cmd *cobra.Command) *cobra.Command {
 
 // fitJobs reduces the value of --jobs, which is 0 by default, to the number of runs
 // of s that fit in the budget at once. It returns an error if not even one fits.
-func fitJobs(b limits.Budget, jobs int, s *scenario.Scenario) (int, error) {
+func fitJobs(b proclimit.Budget, jobs int, s *scenario.Scenario) (int, error) {
 	return b.Jobs(cmp.Or(jobs, runtime.GOMAXPROCS(0)), s.EstimateMemory())
 }
 
 // reportStop returns the exit status for work that ctx cut short. If the cause was
 // --max-time or --max-memory, it says so, prefixed with subject.
 func (m *Main) reportStop(ctx context.Context, subject string) exitStatus {
-	if exceeded, ok := errors.AsType[*limits.ExceededError](context.Cause(ctx)); ok {
+	if exceeded, ok := errors.AsType[*proclimit.ExceededError](context.Cause(ctx)); ok {
 		m.warn("%s: %v", subject, exceeded)
 		if exceeded.OutOfMemory {
 			return exitInternal

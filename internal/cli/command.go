@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/cli/proclimit"
 	"hotslot/internal/importer"
-	"hotslot/internal/limits"
-	"hotslot/internal/request"
+	"hotslot/internal/runner"
 	"hotslot/reports"
 	"hotslot/reports/page"
 	"hotslot/reports/text"
@@ -26,7 +26,7 @@ type Main struct {
 	Env              func(name string) string // looks up an environment variable
 	Width            int                      // width of Stdout in columns, or 0 if it is not a terminal
 	StderrIsTerminal bool                     // whether Stderr is a terminal
-	Simulate         request.Simulator
+	Simulate         runner.Simulator
 	// CatchInterrupt returns a context that the first interrupt cancels, so that a partial
 	// result can be reported. If CatchInterrupt is nil, an interrupt kills the process.
 	CatchInterrupt func(context.Context) context.Context
@@ -39,7 +39,7 @@ type Main struct {
 	// which is the unfiltered Stderr.
 	terminal io.Writer
 
-	budget limits.Budget // set by the commands that use withBudget
+	budget proclimit.Budget // set by the commands that use withBudget
 }
 
 // interruptible returns a context that the first interrupt signal cancels.

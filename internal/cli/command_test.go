@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/collect"
 	"hotslot/internal/experiment"
-	"hotslot/internal/measurement"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
@@ -133,7 +133,7 @@ func TestSlotQuotesControlCharacters(t *testing.T) {
 
 func TestListHasEverything(t *testing.T) {
 	listed := call("list", "metrics", "--all").out
-	for _, m := range measurement.Metrics() {
+	for _, m := range collect.Metrics() {
 		contains(t, "metrics", listed, " "+m.Name+" ", m.Description)
 	}
 	listed = call("list", "settings", "--all").out

@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"hotslot/internal/catalog"
-	"hotslot/internal/measurement"
-	"hotslot/internal/rules"
+	"hotslot/internal/collect"
+	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/reports/text"
@@ -109,7 +109,7 @@ func topics() []topic {
 		{"commands", "Simulated commands and the Redis commands they stand for", rowsOf(commandRows, wholeRow), "recorded"},
 		{"metrics", "Metrics for thresholds", listMetrics, ""},
 		{"rules", "Diagnostic rules that produce findings",
-			rowsOf(rules.All, func(r *rules.Rule) []string { return []string{string(r.Name), r.Doc} }), ""},
+			rowsOf(diagnosis.All, func(r *diagnosis.Rule) []string { return []string{string(r.Name), r.Doc} }), ""},
 		{"actions", "Actions that events can perform", rowsOf(scenario.Actions, func(a scenario.Action) []string {
 			return []string{a.Name, a.Description + "; settings: " + strings.Join(a.Keys, ", ")}
 		}), "events"},
@@ -256,7 +256,7 @@ func nodeTypeRows() [][]string { return catalog.Builtin().Table() }
 
 // listMetrics lists the metrics that thresholds can use, by group.
 func listMetrics(sel selection) (sections []section, _ error) {
-	all := measurement.Metrics()
+	all := collect.Metrics()
 	for i, m := range all {
 		if i == 0 || m.Group != all[i-1].Group {
 			sections = append(sections, section{title: m.Group})
@@ -272,9 +272,9 @@ func listMetrics(sel selection) (sections []section, _ error) {
 }
 
 // describeMetric returns the description of m with its unit and selectors.
-func describeMetric(m *measurement.Metric) string {
+func describeMetric(m *collect.Metric) string {
 	about := m.Description
-	if m.Unit != measurement.Unitless {
+	if m.Unit != collect.Unitless {
 		about += ", in " + string(m.Unit)
 	}
 	var restrictions []string

@@ -16,9 +16,9 @@ import (
 
 	"golang.org/x/term"
 
+	"hotslot/internal/cli/proclimit"
 	"hotslot/internal/enginebuild"
 	"hotslot/internal/experiment"
-	"hotslot/internal/limits"
 	"hotslot/reports/page"
 )
 
@@ -26,7 +26,7 @@ import (
 // process and returns its exit status. The simulator in HTML reports is built
 // from engineSource; see package enginebuild.
 func Execute(engineSource fs.FS) int {
-	limits.TuneRuntime()
+	proclimit.TuneRuntime()
 	m := Main{
 		Stdin:            os.Stdin,
 		Stdout:           os.Stdout,

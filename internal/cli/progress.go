@@ -10,7 +10,7 @@ import (
 	"github.com/schollz/progressbar/v3"
 
 	"hotslot/internal/experiment"
-	"hotslot/internal/request"
+	"hotslot/internal/runner"
 	"hotslot/internal/scenario"
 	"hotslot/reports/text"
 	"hotslot/result"
@@ -40,7 +40,7 @@ func (m *Main) newProgress(title string, quiet bool) *progress {
 
 // simulateWithProgress returns m.Simulate with a progress bar during each call.
 // Repeated calls are numbered as rounds.
-func (m *Main) simulateWithProgress(title string, quiet bool) request.Simulator {
+func (m *Main) simulateWithProgress(title string, quiet bool) runner.Simulator {
 	p := m.newProgress(title, quiet)
 	return func(ctx context.Context, s *scenario.Scenario, opts experiment.Options) (*result.Result, error) {
 		var err error

@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"hotslot/internal/cli/proclimit"
 	"hotslot/internal/experiment"
-	"hotslot/internal/limits"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
@@ -20,7 +20,7 @@ import (
 type runFlags struct {
 	flagSet
 	scenario.Options
-	budget      limits.Budget
+	budget      proclimit.Budget
 	format      string
 	out, events string
 	dumps       []cluster.Dump

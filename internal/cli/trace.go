@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"hotslot/internal/experiment"
-	"hotslot/internal/request"
+	"hotslot/internal/runner"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/reports"
@@ -24,12 +24,12 @@ const (
 type traceFlags struct {
 	flagSet
 	scenario.Options
-	trace  request.Trace
+	trace  runner.Trace
 	format string
 }
 
 func (m *Main) traceCommand() *cobra.Command {
-	f := &traceFlags{Options: scenario.Options{Seeds: new(1)}, trace: request.Trace{Slowest: 3}}
+	f := &traceFlags{Options: scenario.Options{Seeds: new(1)}, trace: runner.Trace{Slowest: 3}}
 	f.cmd = &cobra.Command{
 		Use:   "trace SCENARIO",
 		Short: "Trace individual operations and a failover step by step",
@@ -75,9 +75,9 @@ func (m *Main) trace(ctx context.Context, file string, f *traceFlags) error {
 		}
 		return r, err
 	}
-	req := &request.Request{File: file, Options: f.Options, Trace: &f.trace}
+	req := &runner.Request{File: file, Options: f.Options, Trace: &f.trace}
 	stories, err := req.Stories(m.interruptible(ctx), loaded[0], simulate)
-	if errors.As(err, new(request.UsageError)) {
+	if errors.As(err, new(runner.UsageError)) {
 		return err
 	} else if err != nil {
 		return m.fail(err)

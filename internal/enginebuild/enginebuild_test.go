@@ -13,7 +13,7 @@ import (
 
 	"hotslot"
 	"hotslot/internal/experiment"
-	"hotslot/internal/request"
+	"hotslot/internal/runner"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 	"hotslot/reports/page"
@@ -115,7 +115,7 @@ func TestBuild(t *testing.T) {
 		t.Errorf("the second load did not use the cache (error: %v)", err)
 	}
 
-	req := &request.Request{File: s.File, Record: true}
+	req := &runner.Request{File: s.File, Record: true}
 	r, err := req.Run(t.Context(), s, experiment.Run, experiment.Options{})
 	if err != nil {
 		t.Fatal(err)

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/measurement"
-	"hotslot/internal/rules"
+	"hotslot/internal/collect"
+	"hotslot/internal/diagnosis"
 	"hotslot/result"
 )
 
@@ -28,7 +28,7 @@ func average(mean estimator, samples []*sample) (s result.Strategy) {
 	for _, one := range samples {
 		diagnostics = append(diagnostics, one.Diagnostics)
 	}
-	s.Diagnostics = rules.Merge(diagnostics)
+	s.Diagnostics = diagnosis.Merge(diagnostics)
 	combineAccounting(mean, &s.Accounting, samples)
 	if s.Control != nil {
 		s.Control.Marks = combineMarks(samples, s.Control.Marks)
@@ -38,7 +38,7 @@ func average(mean estimator, samples []*sample) (s result.Strategy) {
 	for i := range s.Nodes {
 		averageNode(&s.Nodes[i], i, samples)
 	}
-	s.Slots.Hottest = measurement.Hottest(s.Slots.Hottest)
+	s.Slots.Hottest = collect.Hottest(s.Slots.Hottest)
 	return s
 }
 

@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"hotslot/internal/rules"
+	"hotslot/internal/diagnosis"
 	"hotslot/result"
 )
 
@@ -139,7 +139,7 @@ func findingsWithout(s, other *result.Strategy) []result.Diagnostic {
 				slices.Contains(o.Subjects, d.Subjects[0]))
 		}
 		asBusy := func(n result.Node) bool {
-			return d.Rule == rules.CPUImbalance && n.ID == d.Name(result.NodeRef) && n.Utilization >= d.Values[result.Utilization]
+			return d.Rule == diagnosis.CPUImbalance && n.ID == d.Name(result.NodeRef) && n.Utilization >= d.Values[result.Utilization]
 		}
 		return d.Severity == result.Info || d.CausedBy != "" || slices.ContainsFunc(other.Diagnostics, same) || slices.ContainsFunc(other.Nodes, asBusy)
 	})

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/rules"
+	"hotslot/internal/diagnosis"
 	"hotslot/result"
 )
 
@@ -83,7 +83,7 @@ func TestCompareOtherLoads(t *testing.T) {
 			Runs:  []result.SeedMetrics{{Seed: 1, Throughput: served}, {Seed: 2, Throughput: served}},
 			Nodes: []result.Node{{ID: "primary 0", Role: "primary", Utilization: cpu}}, Diagnostics: findings}}}
 	}
-	busy := result.Diagnostic{Rule: rules.CPUImbalance, Severity: result.Suspicious,
+	busy := result.Diagnostic{Rule: diagnosis.CPUImbalance, Severity: result.Suspicious,
 		Subjects: []result.Ref{{Kind: result.NodeRef, Name: "primary 0"}}, Values: map[string]float64{result.Utilization: 0.92}}
 	for _, test := range []struct {
 		name       string
@@ -122,9 +122,9 @@ func TestCompareOutages(t *testing.T) {
 		return &result.Strategy{Runs: []result.SeedMetrics{{Seed: 1}}, Diagnostics: findings,
 			Control: &result.Control{Longest: result.One(outage)}}
 	}
-	down := of(28e6, result.Diagnostic{Rule: rules.NoReplica, Area: result.Topology, Severity: result.Failing, Weight: 0.3})
-	replaced := of(5e6, result.Diagnostic{Rule: rules.NodeDown, Area: result.Topology, Severity: result.Failing, Weight: 0.05},
-		result.Diagnostic{Rule: rules.Failover})
+	down := of(28e6, result.Diagnostic{Rule: diagnosis.NoReplica, Area: result.Topology, Severity: result.Failing, Weight: 0.3})
+	replaced := of(5e6, result.Diagnostic{Rule: diagnosis.NodeDown, Area: result.Topology, Severity: result.Failing, Weight: 0.05},
+		result.Diagnostic{Rule: diagnosis.Failover})
 	if c := compareStrategy(studentMean, down, replaced, 0.05); c.Fails() {
 		t.Errorf("after a shard that stays down: %+v", c)
 	}

@@ -22,8 +22,8 @@ import (
 	"slices"
 	"sync"
 
-	"hotslot/internal/measurement"
-	"hotslot/internal/rules"
+	"hotslot/internal/collect"
+	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario"
 	"hotslot/internal/score"
 	"hotslot/result"
@@ -63,7 +63,7 @@ func (s semaphore) acquire() (release func()) {
 
 // A Focus selects the commands whose slowest operations are recorded. The zero value
 // selects all commands.
-type Focus = measurement.Focus
+type Focus = collect.Focus
 
 // Run simulates every strategy of a scenario with every seed.
 //
@@ -193,7 +193,7 @@ func (e *experiment) prepare(ctx context.Context) error {
 func (e *experiment) requiredQuantities(strategy string) []result.Quantity {
 	var wanted []result.Quantity
 	add := func(name string, q result.Quantity) {
-		for _, q := range []result.Quantity{q, measurement.WorstCase(q)} {
+		for _, q := range []result.Quantity{q, collect.WorstCase(q)} {
 			if name == strategy && indexOf(wanted, q) < 0 {
 				wanted = append(wanted, q)
 			}
@@ -355,7 +355,7 @@ func (e *experiment) result(partial bool) *result.Result {
 		judged.IsLimit = slices.ContainsFunc(slosOf(s, t.Strategy), func(slo result.Condition) bool { return slo.Expr == t.Expr })
 		r.Thresholds = append(r.Thresholds, judged)
 	}
-	rules.Conclude(r)
+	diagnosis.Conclude(r)
 	score.Add(r)
 	return r
 }
@@ -427,7 +427,7 @@ func (e *experiment) samplesFor(seeds []int) [][]*sample {
 func (e *experiment) judge(t scenario.Threshold, paired [][]*sample) result.Threshold {
 	measured := e.judgeAsMeasured(t, paired)
 	undecided := !t.EachSeed && measured.Value < measured.Limit && !measured.Never &&
-		slices.Contains(e.values(t.Strategy, measurement.WorstCase(t.Quantity), paired), never)
+		slices.Contains(e.values(t.Strategy, collect.WorstCase(t.Quantity), paired), never)
 	for _, worst := range worstCases(t) {
 		undecided = undecided || measured.Verdict == result.Pass && e.judgeAsMeasured(worst, paired).Verdict != result.Pass
 	}

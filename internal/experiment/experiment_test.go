@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/measurement"
+	"hotslot/internal/collect"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
@@ -284,7 +284,7 @@ rate = "1/s"
 `} {
 		s := parse(t, text)
 		var wanted []result.Quantity
-		for _, m := range measurement.Metrics() {
+		for _, m := range collect.Metrics() {
 			q := result.Quantity{Metric: m.Name, Selector: map[string]string{}}
 			if m.RequiredSelector == "node" {
 				q.Selector["node"] = "primary 0"
@@ -309,8 +309,8 @@ rate = "1/s"
 			t.Fatal(err)
 		}
 		for i, v := range sample.values {
-			m, _ := measurement.FindMetric(wanted[i].Metric)
-			ofOperations := m.AcceptsWindow() && m.Unit == measurement.Micros || m.Name == "errors.rate"
+			m, _ := collect.FindMetric(wanted[i].Metric)
+			ofOperations := m.AcceptsWindow() && m.Unit == collect.Micros || m.Name == "errors.rate"
 			if math.IsInf(v, 0) && !canBeNever(wanted[i].Metric) || v < 0 ||
 				math.IsNaN(v) && !ofOperations && !m.IsRatio() {
 				t.Errorf("%v is %g", wanted[i], v)

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/rules"
+	"hotslot/internal/diagnosis"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
 	"hotslot/sim/fault"
@@ -141,7 +141,7 @@ node = "primary 0"
 		t.Run(test.name, func(t *testing.T) {
 			var got []string
 			for _, f := range run(t, parse(t, threeShards+test.events), Options{}).Strategies[0].Diagnostics {
-				if f.Rule != rules.StaleSlotMap && f.Rule != rules.StaleReads { // they follow any change of primary
+				if f.Rule != diagnosis.StaleSlotMap && f.Rule != diagnosis.StaleReads { // they follow any change of primary
 					got = append(got, string(f.Rule)+": "+numeral.ReplaceAllString(f.Message, "#"))
 				}
 			}

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/measurement"
-	"hotslot/internal/rules"
+	"hotslot/internal/collect"
+	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim"
@@ -44,7 +44,7 @@ type sample struct {
 type plan struct {
 	strategy   scenario.Strategy
 	costs      cost.Model
-	workloads  []measurement.Workload
+	workloads  []collect.Workload
 	keys       keyspace.Dataset  // the keys of all workloads
 	quantities []result.Quantity // quantities that thresholds need
 	slos       []result.Condition
@@ -91,7 +91,7 @@ func newPlan(s scenario.Strategy, wanted []result.Quantity, cache *workloads.Cac
 				p.addCollections(&s.Settings.Workloads[i], w.Keys().Len())
 			}
 		}
-		p.workloads = append(p.workloads, measurement.Workload{Workload: w, Spec: &s.Settings.Workloads[i].Spec,
+		p.workloads = append(p.workloads, collect.Workload{Workload: w, Spec: &s.Settings.Workloads[i].Spec,
 			First: base})
 	}
 	if !slices.ContainsFunc(p.keys.Elements, func(n uint32) bool { return n > 0 }) &&
@@ -191,7 +191,7 @@ func (p *plan) smallIntegers() (all []wire.Key) {
 func (p *plan) missingKeys(seed uint64) (keys []wire.Key) {
 	for i, w := range p.workloads {
 		spec := &p.strategy.Settings.Workloads[i]
-		if !spec.HasMissingKeys() || slices.IndexFunc(p.workloads, func(o measurement.Workload) bool {
+		if !spec.HasMissingKeys() || slices.IndexFunc(p.workloads, func(o collect.Workload) bool {
 			return o.First == w.First
 		}) < i {
 			continue // all keys exist, or an earlier workload owns them
@@ -259,7 +259,7 @@ func (p *plan) run(ctx context.Context, seed uint64, slos []result.Condition, o 
 	}
 	out := &sample{Strategy: *m.Strategy(), fingerprint: m.Fingerprint(), operations: m.Operations(),
 		events: m.Events(), dumps: m.Dumps()}
-	rules.Detect(m, &out.Strategy, slos)
+	diagnosis.Detect(m, &out.Strategy, slos)
 	if out.values, err = p.values(ctx, seed, m); err != nil {
 		return nil, err
 	}
@@ -282,7 +282,7 @@ func (p *plan) run(ctx context.Context, seed uint64, slos []result.Condition, o 
 // values returns the quantities that thresholds need. Most come directly from m. Some
 // metrics are not tracked per time window; for those, the run is repeated with
 // measurement limited to the window.
-func (p *plan) values(ctx context.Context, seed uint64, m *measurement.Run) ([]float64, error) {
+func (p *plan) values(ctx context.Context, seed uint64, m *collect.Run) ([]float64, error) {
 	values := make([]float64, len(p.quantities))
 	type window struct{ from, to sim.Time }
 	byWindow := map[window][]int{} // indexes into p.quantities
@@ -314,12 +314,12 @@ func (p *plan) storeWindowValues(ctx context.Context, seed uint64, from, to sim.
 	if err != nil {
 		return err
 	}
-	var before *measurement.Run
+	var before *collect.Run
 	for _, i := range wanted {
 		q := p.quantities[i]
 		q.Window = result.Window{}
 		values[i] = part.Value(q)
-		if metric, _ := measurement.FindMetric(q.Metric); !metric.IsCumulative() || from == 0 {
+		if metric, _ := collect.FindMetric(q.Metric); !metric.IsCumulative() || from == 0 {
 			continue
 		}
 		if before == nil {
@@ -333,7 +333,7 @@ func (p *plan) storeWindowValues(ctx context.Context, seed uint64, from, to sim.
 }
 
 // measureWindow simulates a run until to, and measures only the part after from.
-func (p *plan) measureWindow(ctx context.Context, seed uint64, from, to sim.Time) (*measurement.Run, error) {
+func (p *plan) measureWindow(ctx context.Context, seed uint64, from, to sim.Time) (*collect.Run, error) {
 	part := *p
 	s := &part.strategy.Settings
 	s.Warmup, s.Duration = time.Duration(from), s.Warmup+s.Duration-time.Duration(from)
@@ -345,20 +345,20 @@ func (p *plan) measureWindow(ctx context.Context, seed uint64, from, to sim.Time
 // window depends on an event whose time is not known in advance, such as an election,
 // measure repeats the run with boundaries added at that time.
 func (p *plan) measure(ctx context.Context, seed uint64, dumps []cluster.Dump, record *Focus) (
-	*measurement.Run, error) {
+	*collect.Run, error) {
 
 	var cuts []sim.Time
 	for {
 		cl, workloadOf := p.assemble(seed, dumps, cuts)
-		var recorder *measurement.Recorder
+		var recorder *collect.Recorder
 		if record != nil {
-			recorder = measurement.Record(cl, *record)
+			recorder = collect.Record(cl, *record)
 		}
 		err := p.drive(ctx, cl)
 		if err != nil && !errors.As(err, new(*checker.Violation)) {
 			return nil, err
 		}
-		m := measurement.New(p.strategy.Name, cl, p.workloads, workloadOf)
+		m := collect.New(p.strategy.Name, cl, p.workloads, workloadOf)
 		if err != nil { // the events so far help to explain the violation
 			return m, err
 		}
@@ -386,7 +386,7 @@ func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl 
 		UntypicalWarmup: s.Sampling.IsShortened,
 	}
 	c.Keys.Missing, c.Keys.ExpireAt = p.missingKeys(seed), p.expireAt(seed)
-	c.Cuts = append(measurement.BucketBoundaries(&c, p.quantities), cuts...)
+	c.Cuts = append(collect.BucketBoundaries(&c, p.quantities), cuts...)
 	splitter := &s.Client // the client or proxy that splits multi-key operations
 	if s.Proxy.Pods > 0 {
 		splitter = &s.Proxy.Config

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/rules"
+	"hotslot/internal/diagnosis"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
@@ -155,7 +155,7 @@ slow_subscribers = %[6]s
 		var got, want float64
 		for seed := range seeds {
 			s := runPubSub(t, "seed = %d\n%s", seed+1, scenario)
-			if d := s.Diagnostic(result.Info, rules.SlowSubscriber); d != nil {
+			if d := s.Diagnostic(result.Info, diagnosis.SlowSubscriber); d != nil {
 				got += d.Values["messages"] / float64(seeds)
 			}
 		}
@@ -240,7 +240,7 @@ subscriber_timeout = "1s"
 [thresholds]
 "*" = ["pubsub.lost %s", "pubsub.delivered from 5s to 6s in [5900/s, 6100/s]", "pubsub.lost from 5s to 6s == 0"]
 `, c.settings, c.command, c.lost)
-			found := s.Diagnostic(result.Info, rules.LostMessages) != nil
+			found := s.Diagnostic(result.Info, diagnosis.LostMessages) != nil
 			if found != (s.PubSub.Lost > 0) {
 				t.Errorf("%v messages lost, but findings are %v", s.PubSub.Lost, s.Diagnostics)
 			}

@@ -4,7 +4,7 @@ import (
 	"math"
 	"testing"
 
-	"hotslot/internal/rules"
+	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
@@ -80,7 +80,7 @@ keys  = "k:%d"
 count = 10_000
 rate  = "900k/s"
 `), Options{}).Strategies[0]
-	if b := s.Cause(); b == nil || b.Rule != rules.CoreContention || b.Values[result.Utilization] < 0.95 {
+	if b := s.Cause(); b == nil || b.Rule != diagnosis.CoreContention || b.Values[result.Utilization] < 0.95 {
 		t.Errorf("got %+v", b)
 	}
 }

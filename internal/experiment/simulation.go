@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"time"
 
-	"hotslot/internal/measurement"
-	"hotslot/internal/rules"
+	"hotslot/internal/collect"
+	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/cluster"
-	"hotslot/sim/metrics"
 	"hotslot/workloads"
 )
 
@@ -73,8 +73,8 @@ func (s *Simulation) Result(ctx context.Context) (*result.Strategy, error) {
 	}
 	run := s.measure()
 	outcome := run.Strategy()
-	rules.Detect(run, outcome, s.slos)
-	outcome.Diagnostics = rules.Merge([][]result.Diagnostic{outcome.Diagnostics})
+	diagnosis.Detect(run, outcome, s.slos)
+	outcome.Diagnostics = diagnosis.Merge([][]result.Diagnostic{outcome.Diagnostics})
 	outcome.Timeline = run.Timeline()
 	sortInFileOrder(outcome.Workloads, &s.strategy.Settings)
 	outcome.Fingerprint = combineFingerprints([]*sample{{fingerprint: run.Fingerprint()}})
@@ -93,8 +93,10 @@ func (s *Simulation) CountSlowerThan(workload string, limit time.Duration) (n ui
 }
 
 // SlowestOperation returns the longest time that an operation has taken so far to succeed or fail.
-func (s *Simulation) SlowestOperation() time.Duration { return metrics.MaxLatency(s.cluster.Recorders) }
+func (s *Simulation) SlowestOperation() time.Duration {
+	return clientstats.MaxLatency(s.cluster.Recorders)
+}
 
-func (s *Simulation) measure() *measurement.Run {
-	return measurement.New(s.plan.strategy.Name, s.cluster, s.plan.workloads, s.workloadOf)
+func (s *Simulation) measure() *collect.Run {
+	return collect.New(s.plan.strategy.Name, s.cluster, s.plan.workloads, s.workloadOf)
 }

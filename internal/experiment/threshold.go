@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"hotslot/internal/measurement"
+	"hotslot/internal/collect"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
@@ -25,7 +25,7 @@ var never, unknowable = math.Inf(1), math.Inf(-1)
 // every seed must then pass on its own, and the reported value is the mean of the other
 // seeds.
 func judge(mean estimator, t scenario.Threshold, values, reference []float64) result.Threshold {
-	metric, _ := measurement.FindMetric(t.Quantity.Metric)
+	metric, _ := collect.FindMetric(t.Quantity.Metric)
 	value, verdict, why := evaluate(mean, t, values, reference)
 	return result.Threshold{Strategy: t.Strategy, Condition: t.Condition, Line: t.Line, Unit: string(metric.Unit), Verdict: verdict, Reason: why,
 		Value: result.Number(value.Mean), CI95: [2]result.Number{result.Number(value.Low), result.Number(value.High)},
@@ -36,11 +36,11 @@ func judge(mean estimator, t scenario.Threshold, values, reference []float64) re
 // covers each side on which a larger value could make t fail.
 func worstCases(t scenario.Threshold) (all []scenario.Threshold) {
 	if left := t; t.EachSeed || !t.Op.IsGreater() {
-		left.Quantity = measurement.WorstCase(t.Quantity)
+		left.Quantity = collect.WorstCase(t.Quantity)
 		all = append(all, left)
 	}
 	if right, r := t, t.Reference; r != nil && (t.EachSeed || !t.Op.IsLess()) {
-		right.Reference = &result.Reference{Strategy: r.Strategy, Quantity: measurement.WorstCase(r.Quantity)}
+		right.Reference = &result.Reference{Strategy: r.Strategy, Quantity: collect.WorstCase(r.Quantity)}
 		all = append(all, right)
 	}
 	return all

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"sync"
 
-	"hotslot/internal/rules"
+	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/client"
@@ -301,7 +301,7 @@ func (o *outcome) limit() result.CapacityLimit {
 	}
 	s := *o.strategy
 	if o.failure != nil && !o.failsAtAnyLoad() { // the fault is not the bottleneck, because the failover is over
-		if stale := s.Diagnostic(result.Failing, rules.StaleSlotMap); stale != nil && o.failedLimit.Quantity.Equal(errorLimit.Quantity) {
+		if stale := s.Diagnostic(result.Failing, diagnosis.StaleSlotMap); stale != nil && o.failedLimit.Quantity.Equal(errorLimit.Quantity) {
 			s.Diagnostics = []result.Diagnostic{*stale} // except for clients that have not noticed
 		} else {
 			s.Diagnostics = slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool { return d.Area == result.Topology })

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/rules"
+	"hotslot/internal/diagnosis"
 	"hotslot/reports"
 	"hotslot/reports/doc"
 	"hotslot/reports/text"
@@ -226,7 +226,7 @@ func (d *Draft) hotSpot() result.Diagnostic {
 	line := "none: no slot gets 6% or more of all commands"
 	switch keys := d.assessKeys(); {
 	case hot.Key != "":
-		return result.Diagnostic{Rule: rules.HotKey, Message: fmt.Sprintf("%s (slot %d, %s): %s", text.Key(hot.Key), hot.Slot, owner, share)}
+		return result.Diagnostic{Rule: diagnosis.HotKey, Message: fmt.Sprintf("%s (slot %d, %s): %s", text.Key(hot.Key), hot.Slot, owner, share)}
 	case hot.Slot >= 0 && len(e.Recordings) == 0:
 		line = fmt.Sprintf("%d, %s: %s. To find its keys, %s", hot.Slot, owner, share, keys.remedy)
 	case hot.Slot >= 0:
@@ -236,5 +236,5 @@ func (d *Draft) hotSpot() result.Diagnostic {
 	case !e.CoversAllPrimaries():
 		line = "none on the recorded primaries. To check the rest, " + collectMonitor
 	}
-	return result.Diagnostic{Rule: rules.HotSlot, Message: line}
+	return result.Diagnostic{Rule: diagnosis.HotSlot, Message: line}
 }

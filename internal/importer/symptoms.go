@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/rules"
+	"hotslot/internal/diagnosis"
 	"hotslot/reports/text"
 	"hotslot/result"
 	"hotslot/sim/slots"
@@ -47,17 +47,17 @@ func (d *Draft) outages(o *observations) {
 	rejects := func(l *Load) bool { return l.rateOf("errorstat_CLUSTERDOWN") > 0 }
 	switch {
 	case len(down) > 0 && 2*len(down) >= len(owners):
-		o.add(rules.NoQuorum, notReproduced, "%d of %d primaries are unreachable, which leaves no majority for a failover", len(down), len(owners))
+		o.add(diagnosis.NoQuorum, notReproduced, "%d of %d primaries are unreachable, which leaves no majority for a failover", len(down), len(owners))
 	case len(down) > 0 && slices.Contains(e.Config["cluster-replica-no-failover"], "yes"):
-		o.add(rules.FailoverBlocked, notReproduced, "%s is down, and cluster-replica-no-failover is set", d.label(down[0]))
+		o.add(diagnosis.FailoverBlocked, notReproduced, "%s is down, and cluster-replica-no-failover is set", d.label(down[0]))
 	case len(down) == 0 && e.hasTopology() && e.topologyErr == nil && e.unownedSlots() > 0 && e.anyLoad(rejects):
-		o.add(rules.SlotUnassigned, notReproduced, "no node claims %s", text.Plural(e.unownedSlots(), "slot"))
+		o.add(diagnosis.SlotUnassigned, notReproduced, "no node claims %s", text.Plural(e.unownedSlots(), "slot"))
 	}
 	for _, n := range e.measuredNodes() {
 		if replica, _ := n.isReplica(); n.lostData {
-			o.add(rules.EmptyRestart, notReproduced, "%s restarted as a primary with far fewer keys, and any replica of it copies that state", d.label(n))
+			o.add(diagnosis.EmptyRestart, notReproduced, "%s restarted as a primary with far fewer keys, and any replica of it copies that state", d.label(n))
 		} else if replica && n.changedRole && rejects(n.Load) {
-			o.add(rules.Partition, notReproduced, "%s returned CLUSTERDOWN and was replaced as a primary although it kept running, "+
+			o.add(diagnosis.Partition, notReproduced, "%s returned CLUSTERDOWN and was replaced as a primary although it kept running, "+
 				"as after a partition or a long pause", d.label(n))
 		}
 	}
@@ -75,7 +75,7 @@ func (d *Draft) failures(o *observations) {
 			problem += ", so slots " + abbreviateList(strings.Fields(strings.Trim(fmt.Sprint(n.Slots), "[]"))) + " are not served"
 		}
 		if n.Failed && len(n.Slots) > 0 && !slices.ContainsFunc(e.Nodes, func(r *Node) bool { return r.PrimaryID == n.ID }) {
-			o.add(rules.NoReplica, notReproduced, "%s, and it has no replica", problem)
+			o.add(diagnosis.NoReplica, notReproduced, "%s, and it has no replica", problem)
 		} else {
 			problems = append(problems, problem)
 		}
@@ -96,18 +96,18 @@ func (d *Draft) failures(o *observations) {
 		problems = append(problems, "Sentinel considers the primary down")
 	}
 	if problems != nil {
-		o.add(rules.NodeDown, notReproduced, "%s", abbreviateList(problems))
+		o.add(diagnosis.NodeDown, notReproduced, "%s", abbreviateList(problems))
 	}
 	for _, s := range []struct{ field, failure string }{
 		{"rdb_last_bgsave_status", "the last snapshot of %s failed, so it rejects writes if it has save rules and stop-writes-on-bgsave-error is on"},
 		{"aof_last_write_status", "the last AOF write of %s failed, so it rejects writes"},
 	} {
 		if i := slices.IndexFunc(e.Nodes, func(n *Node) bool { return n.Server != nil && n.Fields[s.field] == "err" }); i >= 0 {
-			o.add(rules.NotPersisted, notReproduced, s.failure, d.label(e.Nodes[i]))
+			o.add(diagnosis.NotPersisted, notReproduced, s.failure, d.label(e.Nodes[i]))
 		}
 	}
 	for _, open := range e.OpenSlots {
-		o.add(rules.Migration, fact, "slot %d has an unfinished migration, so clients get ASK redirects. Finish it with redis-cli --cluster fix", open.Slot)
+		o.add(diagnosis.Migration, fact, "slot %d has an unfinished migration, so clients get ASK redirects. Finish it with redis-cli --cluster fix", open.Slot)
 	}
 }
 
@@ -122,22 +122,22 @@ func (d *Draft) throttling(o *observations) {
 	}
 	switch share, pause := c.throttling(); {
 	case share > 0:
-		o.add(rules.CPUThrottling, severity, "a node was throttled in %s of the periods in which it ran, for %s on average; %s",
+		o.add(diagnosis.CPUThrottling, severity, "a node was throttled in %s of the periods in which it ran, for %s on average; %s",
 			text.Percent(share), formatDuration(pause), limit)
 	case len(c.stats) > 0:
-		o.add(rules.CPUThrottling, fact, "never throttled; %s", limit)
+		o.add(diagnosis.CPUThrottling, fact, "never throttled; %s", limit)
 	case c.quotaUsec != 0:
-		o.add(rules.CPUThrottling, fact, "%s. To see whether it is reached, add the contents of cpu.stat", limit)
+		o.add(diagnosis.CPUThrottling, fact, "%s. To see whether it is reached, add the contents of cpu.stat", limit)
 	}
 	if n, ratio := d.Evidence.worstLoad(func(l *Load) float64 { return l.wallTimeRatio }); ratio > maxWallTimeRatio {
-		o.add(rules.CoreContention, notReproduced, "commands on %s took %s times as long as its thread ran, so it waits for a core or uses other threads",
+		o.add(diagnosis.CoreContention, notReproduced, "commands on %s took %s times as long as its thread ran, so it waits for a core or uses other threads",
 			d.label(n), text.Ratio(ratio))
 	}
 }
 
 // slowCommandRules holds the rules for slow commands that are not the application's own work.
-var slowCommandRules = map[string]result.Rule{"migrate": rules.Migration, "flushall": rules.Flush, "flushdb": rules.Flush,
-	"cluster": rules.TopologyQueries, "debug": rules.Stall}
+var slowCommandRules = map[string]result.Rule{"migrate": diagnosis.Migration, "flushall": diagnosis.Flush, "flushdb": diagnosis.Flush,
+	"cluster": diagnosis.TopologyQueries, "debug": diagnosis.Stall}
 
 // blockingCommands describes the commands that stall a node for long, whether or not the
 // scenario includes them.
@@ -173,7 +173,7 @@ func (d *Draft) blockingCommands(o *observations) {
 		if i := slices.IndexFunc(d.Workloads, func(w Workload) bool { return slices.Contains(w.FullReads, entry.name) && w.realKey() != "" }); i >= 0 {
 			what += " " + text.Key(d.Workloads[i].realKey())
 		}
-		o.add(cmp.Or(slowCommandRules[entry.name], rules.SlowCommand), severity, "%s blocks %s for %s per call%s", what, d.label(n), formatDuration(worst.Mean()), often)
+		o.add(cmp.Or(slowCommandRules[entry.name], diagnosis.SlowCommand), severity, "%s blocks %s for %s per call%s", what, d.label(n), formatDuration(worst.Mean()), often)
 		listed++
 	}
 }
@@ -197,7 +197,7 @@ func (d *Draft) slowLog(o *observations) {
 		parts = append(parts, fmt.Sprintf("%s took up to %s (%s in SLOWLOG)", what, formatDuration(calls.longestUsec), text.Plural(calls.count, "entry")))
 	}
 	if parts != nil {
-		o.add(rules.SlowCommand, notReproduced, "%s", abbreviateList(parts))
+		o.add(diagnosis.SlowCommand, notReproduced, "%s", abbreviateList(parts))
 	}
 }
 
@@ -222,7 +222,7 @@ func (d *Draft) bigKeys(o *observations) {
 		if k.Type == "string" {
 			size = text.Bytes.Short(float64(k.Size))
 		}
-		o.add(rules.BigKey, fact, "%s is a %s of %s. Reading it whole or moving it blocks its node", name, k.Type, size)
+		o.add(diagnosis.BigKey, fact, "%s is a %s of %s. Reading it whole or moving it blocks its node", name, k.Type, size)
 	}
 }
 
@@ -241,20 +241,20 @@ func (d *Draft) gauges(o *observations) {
 		format  func(float64) string
 		message string // formats the node and the value
 	}{
-		{rules.SlowReader, "client_recent_max_output_buffer", 32 << 20, text.Bytes.Short, "a client of %s had an output buffer of %s"},
-		{rules.SlowReader, "client_output_buffer_limit_disconnections", 1, count("client"), "%s has disconnected %s since startup for exceeding the output buffer limit"},
-		{rules.Fsync, "aof_delayed_fsync", 1, count("time"), "an AOF fsync on %s has taken more than 2 seconds, which can block the node, %s since startup"},
-		{rules.Fork, "latest_fork_usec", longForkUsec, formatDuration, "the last fork blocked %s for %s"},
-		{rules.ResyncLoop, syncingReplicas, 1, count("replica"), "%s has %s in the middle of a full sync"},
-		{rules.ResyncLoop, "sync_full", 10*max(1, replicas) + 1, text.Integer[float64], // allows for restarts
+		{diagnosis.SlowReader, "client_recent_max_output_buffer", 32 << 20, text.Bytes.Short, "a client of %s had an output buffer of %s"},
+		{diagnosis.SlowReader, "client_output_buffer_limit_disconnections", 1, count("client"), "%s has disconnected %s since startup for exceeding the output buffer limit"},
+		{diagnosis.Fsync, "aof_delayed_fsync", 1, count("time"), "an AOF fsync on %s has taken more than 2 seconds, which can block the node, %s since startup"},
+		{diagnosis.Fork, "latest_fork_usec", longForkUsec, formatDuration, "the last fork blocked %s for %s"},
+		{diagnosis.ResyncLoop, syncingReplicas, 1, count("replica"), "%s has %s in the middle of a full sync"},
+		{diagnosis.ResyncLoop, "sync_full", 10*max(1, replicas) + 1, text.Integer[float64], // allows for restarts
 			"%s has served %s full syncs since startup. Check repl-backlog-size and client-output-buffer-limit"},
-		{rules.ReplicationLag, replicaLag, 3, text.Span, "a replica of %s has not acknowledged its stream for %s"},
-		{rules.ReplicationLag, replicaBacklog, significantBytes, text.Bytes.Short, "a replica of %s is %s behind"},
-		{rules.MaxClients, "rejected_connections", 1, count("connection"), "%s has rejected %s since startup"},
+		{diagnosis.ReplicationLag, replicaLag, 3, text.Span, "a replica of %s has not acknowledged its stream for %s"},
+		{diagnosis.ReplicationLag, replicaBacklog, significantBytes, text.Bytes.Short, "a replica of %s is %s behind"},
+		{diagnosis.MaxClients, "rejected_connections", 1, count("connection"), "%s has rejected %s since startup"},
 	} {
 		if n, value := d.Evidence.worstNode(g.field); value >= g.least {
-			if g.rule == rules.SlowReader && n.Load != nil && n.Load.publishes() > 0 && n.Load.BytesOut > n.Load.publishes()*largeBytes {
-				g.rule = rules.SlowSubscriber
+			if g.rule == diagnosis.SlowReader && n.Load != nil && n.Load.publishes() > 0 && n.Load.BytesOut > n.Load.publishes()*largeBytes {
+				g.rule = diagnosis.SlowSubscriber
 			}
 			o.add(g.rule, notReproduced, g.message, d.label(n), g.format(value))
 		}
@@ -266,8 +266,8 @@ var errorRules = []struct {
 	code string
 	rule result.Rule
 }{
-	{"OOM", rules.OutOfMemory}, {"CLUSTERDOWN", rules.NodeDown}, {"NOREPLICAS", rules.TooFewReplicas}, {"LOADING", rules.Loading},
-	{"BUSY", rules.SlowCommand}, {"CROSSSLOT", rules.CrossSlot}, {"MOVED", rules.Redirects}, {"TRYAGAIN", rules.Migration},
+	{"OOM", diagnosis.OutOfMemory}, {"CLUSTERDOWN", diagnosis.NodeDown}, {"NOREPLICAS", diagnosis.TooFewReplicas}, {"LOADING", diagnosis.Loading},
+	{"BUSY", diagnosis.SlowCommand}, {"CROSSSLOT", diagnosis.CrossSlot}, {"MOVED", diagnosis.Redirects}, {"TRYAGAIN", diagnosis.Migration},
 }
 
 // rates describes the counters that grow too fast compared with a node's commands.
@@ -288,12 +288,12 @@ func (d *Draft) rates(o *observations) {
 		report(r.rule, 0.01, r.code+" error", "%s returns %s", counter("errorstat_"+r.code))
 	}
 	if e := d.Evidence; e.hasTLSPort && e.lacksPlainPort {
-		report(rules.TLSHandshakes, 0.01, "TLS connection", "%s accepts %s", counter("total_connections_received"))
+		report(diagnosis.TLSHandshakes, 0.01, "TLS connection", "%s accepts %s", counter("total_connections_received"))
 	} else {
-		report(rules.ConnectionStorm, materialShare, "connection", "%s accepts %s", counter("total_connections_received"))
+		report(diagnosis.ConnectionStorm, materialShare, "connection", "%s accepts %s", counter("total_connections_received"))
 	}
-	report(rules.Expiration, 0.5, "key", "%s expires %s", counter("expired_keys"))
-	report(rules.Eviction, materialShare, "key", "%s evicts %s", counter("evicted_keys"))
+	report(diagnosis.Expiration, 0.5, "key", "%s expires %s", counter("expired_keys"))
+	report(diagnosis.Eviction, materialShare, "key", "%s evicts %s", counter("evicted_keys"))
 
 	reloads := func(l *Load) (c Calls) {
 		if i := slices.IndexFunc(l.others, func(entry ledgerEntry) bool { return entry.name == "cluster" }); i >= 0 {
@@ -303,7 +303,7 @@ func (d *Draft) rates(o *observations) {
 	}
 	if n, usec := d.Evidence.worstLoad(func(l *Load) float64 { return reloads(l).Usec }); n != nil {
 		if l, c := n.Load, reloads(n.Load); usec > materialShare*cmp.Or(l.CPU*1e6, l.usec()) && c.Calls >= minRate && c.Calls*l.Seconds >= minCalls {
-			o.add(rules.TopologyQueries, notReproduced, "%s has answered %s CLUSTER commands at %s each, so clients probably reload the slot map too often",
+			o.add(diagnosis.TopologyQueries, notReproduced, "%s has answered %s CLUSTER commands at %s each, so clients probably reload the slot map too often",
 				d.label(n), text.Integer(math.Round(c.Calls*l.Seconds)), formatDuration(c.Mean()))
 		}
 	}
@@ -318,11 +318,11 @@ func (d *Draft) extraWork(o *observations) {
 		switch {
 		case fit.CPU < busy:
 		case l.period == interval && l.last.Commands["monitor"].Calls > l.first.Commands["monitor"].Calls:
-			o.add(rules.Monitor, notReproduced, "a client ran MONITOR on %s between the samples, which inflates its CPU time of %s",
+			o.add(diagnosis.Monitor, notReproduced, "a client ran MONITOR on %s between the samples, which inflates its CPU time of %s",
 				fit.Address, text.Percent(fit.CPU))
 			return
 		case l.publishes() > 0 && l.socketWrites > minWritesPerRead*l.Requests:
-			o.add(rules.FanOut, notReproduced, "%s writes to a socket %s times for each published message, so its channels have many subscribers",
+			o.add(diagnosis.FanOut, notReproduced, "%s writes to a socket %s times for each published message, so its channels have many subscribers",
 				fit.Address, text.Digits(l.socketWrites/l.publishes(), 2))
 			return
 		}
@@ -349,7 +349,7 @@ func (d *Draft) polling(o *observations) {
 		if pushes := (&Workload{Calls: d.offeredRates()}).rateOf(wire.Command.Adds); pops > mostly*w.Rate() && pushes < pops/2 || w.Calls["setnx"] > mostly*w.Rate() ||
 			l.misses > mostly*w.Rate() && l.hits < l.Rate()-mostly*w.Rate() {
 
-			o.add(rules.Polling, notReproduced, "%s gets %s, mostly empty pops, misses or attempts to take a lock, so clients may be polling it",
+			o.add(diagnosis.Polling, notReproduced, "%s gets %s, mostly empty pops, misses or attempts to take a lock, so clients may be polling it",
 				text.Key(w.realKey()), text.Rate.Number(w.Rate()))
 		}
 	}
@@ -366,7 +366,7 @@ func (d *Draft) peaks(o *observations) {
 		}
 	}
 	if worst != nil && !slices.ContainsFunc(d.Workloads, func(w Workload) bool { return w.Burst > 0 }) {
-		o.add(rules.Burst, notReproduced, "%s briefly executes at least %s times its average number of commands, which alone takes %s of its CPU",
+		o.add(diagnosis.Burst, notReproduced, "%s briefly executes at least %s times its average number of commands, which alone takes %s of its CPU",
 			d.label(worst.node), text.Digits(worst.peakRatio(), 2), text.Percent(worst.node.cpu()))
 	}
 }

@@ -2,7 +2,7 @@ package importer
 
 import (
 	"fmt"
-	"hotslot/internal/rules"
+	"hotslot/internal/diagnosis"
 	"hotslot/result"
 	"regexp"
 	"strings"
@@ -96,7 +96,7 @@ func TestIncompleteCommandstats(t *testing.T) {
 
 // A queue whose consumers keep up must not grow, and one whose consumers fall behind must.
 func TestRecordedQueue(t *testing.T) {
-	for popEvery, want := range map[int]result.Rule{1: "", 3: rules.QueueBacklog} {
+	for popEvery, want := range map[int]result.Rule{1: "", 3: diagnosis.QueueBacklog} {
 		recording := "Settings for eth0:\n\tSpeed: 1000Mb/s\n"
 		for i := range 900 {
 			at := fmt.Sprintf("17900900%02d.%06d", 40+i/300, i%300*3000)

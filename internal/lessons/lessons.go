@@ -30,7 +30,7 @@ import (
 	mdtext "github.com/yuin/goldmark/text"
 
 	"hotslot/internal/experiment"
-	"hotslot/internal/figures"
+	"hotslot/internal/lessons/figures"
 	"hotslot/reports/page"
 	"hotslot/scenarios"
 )

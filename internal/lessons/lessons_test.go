@@ -12,10 +12,10 @@ import (
 	"testing/fstest"
 
 	"hotslot/internal/drill"
-	"hotslot/internal/figures"
+	"hotslot/internal/lessons/figures"
 	"hotslot/internal/testutil/tier"
-	"hotslot/reports/figure"
 	"hotslot/reports/page"
+	"hotslot/reports/page/figure"
 )
 
 var builtinLessons = sync.OnceValues(func() ([]*page.Lesson, error) { return Build(context.Background(), Builtin(), nil) })

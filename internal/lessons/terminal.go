@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"hotslot/internal/experiment"
-	"hotslot/internal/figures"
+	"hotslot/internal/lessons/figures"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/reports/page"

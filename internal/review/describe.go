@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/rules"
+	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
 	"hotslot/reports/text"
@@ -271,7 +271,7 @@ func (r *reviewer) bottleneck(c *result.StrategyCapacity, at string) string {
 // type starts with almost none, so the time would not be that of a real node.
 func cause(c *result.StrategyCapacity) string {
 	s := c.Limit.Strategy
-	if s.Diagnostic(result.Degraded, rules.BandwidthCredits) != nil && slices.ContainsFunc(s.Nodes, func(n result.Node) bool { return n.BaselineLoad >= 1 }) {
+	if s.Diagnostic(result.Degraded, diagnosis.BandwidthCredits) != nil && slices.ContainsFunc(s.Nodes, func(n result.Node) bool { return n.BaselineLoad >= 1 }) {
 		return "The busiest node needs more than its baseline bandwidth, and can burst above it only for a limited time"
 	}
 	return reports.ExplainLimit(c)
@@ -401,5 +401,5 @@ func (r *reviewer) notes(best *candidate) []string {
 // for a limit.
 func hasBottleneck(s *result.Strategy) bool {
 	c := s.Cause()
-	return c != nil && c.Rule != rules.Unknown && (c.Rule != rules.Load || c.Severity > result.Degraded || s.Diagnosis.Has(result.NearLimit))
+	return c != nil && c.Rule != diagnosis.Unknown && (c.Rule != diagnosis.Load || c.Severity > result.Degraded || s.Diagnosis.Has(result.NearLimit))
 }

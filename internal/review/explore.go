@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"hotslot/internal/catalog"
+	"hotslot/internal/diagnosis"
 	"hotslot/internal/experiment"
-	"hotslot/internal/rules"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/client"
@@ -186,7 +186,7 @@ func addDistinct(all []*candidate, more ...*candidate) []*candidate {
 
 // hotSpot returns the hot key or slot that is a problem in s, or nil.
 func hotSpot(s *result.Strategy) *result.Diagnostic {
-	return cmp.Or(s.Diagnostic(result.Warning, rules.HotKey), s.Diagnostic(result.Warning, rules.HotSlot))
+	return cmp.Or(s.Diagnostic(result.Warning, diagnosis.HotKey), s.Diagnostic(result.Warning, diagnosis.HotSlot))
 }
 
 // weakensConsistency reports whether c serves stale reads or buffers writes, although

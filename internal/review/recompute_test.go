@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/reports/reviewdoc"
+	reviewreport "hotslot/reports/review"
 	"hotslot/result"
 )
 
@@ -35,7 +35,7 @@ func recompute(t *testing.T, r *result.Review) string {
 	if err := json.Unmarshal(data.Bytes(), a.Review); err != nil {
 		t.Fatal(err)
 	}
-	if err := reviewdoc.Document(r, true).WriteMarkdown(&markdown); err != nil {
+	if err := reviewreport.Document(r, true).WriteMarkdown(&markdown); err != nil {
 		t.Fatal(err)
 	}
 	plain := strings.NewReplacer(`\`, "", "**", "", "&lt;", "<", "&gt;", ">", "\u00a0", " ").Replace(markdown.String())

@@ -3,7 +3,7 @@
 //
 // The package simulates nothing itself. It asks an [experiment.Searcher] to size and test
 // candidate clusters, takes mitigations from package advice and node types from package
-// catalog, and chooses among the answers. Package reviewdoc writes the document.
+// catalog, and chooses among the answers. Package review writes the document.
 //
 // The time that a review takes is bounded, because the Searcher has a budget for each run, and
 // each stage starts further candidates only while it has a budget left.

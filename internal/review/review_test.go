@@ -13,7 +13,7 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 	"hotslot/reports/page"
-	"hotslot/reports/reviewdoc"
+	reviewreport "hotslot/reports/review"
 	"hotslot/result"
 )
 
@@ -85,7 +85,7 @@ func TestRun(t *testing.T) {
 				t.Fatal(err)
 			}
 			var markdown, html bytes.Buffer
-			d := reviewdoc.Document(r, true)
+			d := reviewreport.Document(r, true)
 			if err := errors.Join(d.WriteMarkdown(&markdown), page.Document(&html, d), result.Encode(new(bytes.Buffer), r)); err != nil {
 				t.Fatal(err)
 			}

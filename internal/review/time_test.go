@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/limits"
+	"hotslot/internal/cli/proclimit"
 	"hotslot/internal/testutil/tier"
 )
 
@@ -29,7 +29,7 @@ func usage(t *testing.T) (cpu time.Duration, memory int64) {
 // cores have in a minute. The test measures CPU time, which a busy machine distorts less.
 func TestGeneratedQuestions(t *testing.T) {
 	tier.Slow(t)
-	limits.TuneRuntime()
+	proclimit.TuneRuntime()
 	const maxMedian, maxCPU, maxMemory = 30 * time.Second, 120 * time.Second, 2e9
 	var times []time.Duration
 	for _, seed := range seeds(t, 2) {

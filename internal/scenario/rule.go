@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"hotslot/internal/measurement"
+	"hotslot/internal/collect"
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim/fault"
 )
@@ -20,7 +20,7 @@ func parseRule(text string) (*fault.Rule, error) {
 	p, r := thresholdParser{words: splitWords(text)}, new(fault.Rule)
 	for {
 		name := p.next()
-		metric, _ := measurement.FindMetric(name)
+		metric, _ := collect.FindMetric(name)
 		if err := schema.CheckChoice("trigger metric", name, fault.RuleMetrics()); err != nil {
 			return nil, err
 		}

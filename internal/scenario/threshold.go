@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/measurement"
+	"hotslot/internal/collect"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario/schema"
 	"hotslot/result"
@@ -149,12 +149,12 @@ func (p *thresholdParser) expect(word, example string) error {
 
 // quantity parses the optional selector and window that follow the metric name.
 func (p *thresholdParser) quantity(name string) (result.Quantity, error) {
-	metric, known := measurement.FindMetric(name)
+	metric, known := collect.FindMetric(name)
 	switch {
 	case name == "":
 		return result.Quantity{}, fmt.Errorf(`the threshold is empty. For example: "p99 < 10ms"`)
 	case !known:
-		hint := cmp.Or(metricHint(name), schema.Suggest(name, measurement.Names()), ". Run 'simulate list metrics --all' to see them all")
+		hint := cmp.Or(metricHint(name), schema.Suggest(name, collect.Names()), ". Run 'simulate list metrics --all' to see them all")
 		return result.Quantity{}, fmt.Errorf("unknown metric %q%s", name, hint)
 	}
 	q := result.Quantity{Metric: name}
@@ -173,7 +173,7 @@ func (p *thresholdParser) quantity(name string) (result.Quantity, error) {
 }
 
 // parseMetricSelector parses "{key:text, key:text}".
-func parseMetricSelector(text string, metric measurement.Metric) (map[string]string, error) {
+func parseMetricSelector(text string, metric collect.Metric) (map[string]string, error) {
 	if len(metric.Selectors) == 0 {
 		return nil, fmt.Errorf("%s does not take selectors. Remove %s", metric.Name, text)
 	}
@@ -200,7 +200,7 @@ func parseMetricSelector(text string, metric measurement.Metric) (map[string]str
 
 // comparison parses the operator and the right-hand side.
 func (p *thresholdParser) comparison(t *Threshold) (err error) {
-	metric, _ := measurement.FindMetric(t.Quantity.Metric)
+	metric, _ := collect.FindMetric(t.Quantity.Metric)
 	switch t.Op = result.Op(p.next()); t.Op {
 	case result.Less, result.AtMost, result.Greater, result.AtLeast, result.Equal, result.NotEqual:
 		if more := p.peek(); more != "" && strings.IndexByte("<>=!", more[0]) >= 0 {
@@ -289,7 +289,7 @@ func (p *thresholdParser) reference(t *Threshold, word string, in valueUnit) (er
 		ref.Strategy = t.Strategy
 	}
 	if !slices.Contains(p.strategies, ref.Strategy) {
-		if _, ok := measurement.FindMetric(word); ok {
+		if _, ok := collect.FindMetric(word); ok {
 			return fmt.Errorf("%s needs a strategy prefix. Write \"self.%s\" to refer to the same strategy", word, word)
 		}
 		return fmt.Errorf("unknown strategy %q%s", name, schema.Suggest(name, append([]string{selfName},
@@ -300,7 +300,7 @@ func (p *thresholdParser) reference(t *Threshold, word string, in valueUnit) (er
 			return err
 		}
 	}
-	if other, _ := measurement.FindMetric(ref.Quantity.Metric); valueUnit(other.Unit) != in {
+	if other, _ := collect.FindMetric(ref.Quantity.Metric); valueUnit(other.Unit) != in {
 		return fmt.Errorf("%s and %s have different units. Compare metrics of the same unit", t.Quantity.Metric,
 			ref.Quantity.Metric)
 	}
@@ -346,7 +346,7 @@ func parsePercent(word, example string) (float64, error) {
 }
 
 // window parses the optional time window of a quantity.
-func (p *thresholdParser) window(q *result.Quantity, metric measurement.Metric) (err error) {
+func (p *thresholdParser) window(q *result.Quantity, metric collect.Metric) (err error) {
 	word := p.peek()
 	if word != "after" && word != "before" && word != "from" && word != "during" {
 		return nil
@@ -402,21 +402,21 @@ func parseEdge(word string) (event string, d time.Duration, err error) {
 }
 
 // A valueUnit parses numbers in a metric's unit.
-type valueUnit measurement.Unit
+type valueUnit collect.Unit
 
 // units returns the accepted suffixes and their conversion factors to the metric's
 // unit.
 func (u valueUnit) units() map[string]float64 {
-	switch measurement.Unit(u) {
-	case measurement.Micros:
+	switch collect.Unit(u) {
+	case collect.Micros:
 		return map[string]float64{"ns": 1e-3, "us": 1, "µs": 1, "μs": 1, "ms": 1e3, "s": 1e6, "m": 60e6, "h": 3600e6}
-	case measurement.PerSecond:
+	case collect.PerSecond:
 		return map[string]float64{"": 1, "/s": 1, "k": 1e3, "k/s": 1e3, "M": 1e6, "M/s": 1e6}
-	case measurement.Share:
+	case collect.Share:
 		return map[string]float64{"%": 0.01}
-	case measurement.Bytes:
+	case collect.Bytes:
 		return withEmptySuffix(schema.SizeUnits)
-	case measurement.BytesPerSecond:
+	case collect.BytesPerSecond:
 		return withEmptySuffix(schema.BandwidthUnits)
 	}
 	return map[string]float64{"": 1, "k": 1e3, "M": 1e6}
@@ -434,13 +434,13 @@ func (u valueUnit) parse(text string) (result.Number, error) {
 	number, unit, ok := schema.SplitNumber(text)
 	factor, known := u.units()[unit]
 	switch {
-	case text == "never" && u == valueUnit(measurement.Micros):
+	case text == "never" && u == valueUnit(collect.Micros):
 		return result.Number(math.Inf(1)), nil
 	case text == "":
 		return 0, fmt.Errorf("a value is missing. For example: %q", u.example(10))
 	case ok && number == 0 && unit == "":
 		return 0, nil
-	case ok && unit == "" && u == valueUnit(measurement.Share):
+	case ok && unit == "" && u == valueUnit(collect.Share):
 		return 0, fmt.Errorf("%s has no unit. Write %s", text, suggestPercent(number))
 	case ok && unit == "" && !known:
 		return 0, fmt.Errorf("%s has no unit. Write %q", text, u.example(number))
@@ -454,23 +454,23 @@ func (u valueUnit) parse(text string) (result.Number, error) {
 // is ambiguous: 0.2 could mean 0.2% or 20%.
 func suggestPercent(number float64) string {
 	if number > 1 {
-		return quote.TOML(valueUnit(measurement.Share).example(number))
+		return quote.TOML(valueUnit(collect.Share).example(number))
 	}
-	return fmt.Sprintf("%q or %q", valueUnit(measurement.Share).example(number),
-		valueUnit(measurement.Share).example(math.Round(number*1e8)/1e6))
+	return fmt.Sprintf("%q or %q", valueUnit(collect.Share).example(number),
+		valueUnit(collect.Share).example(math.Round(number*1e8)/1e6))
 }
 
 // example formats a number in this unit.
 func (u valueUnit) example(number float64) string {
 	digits := strconv.FormatFloat(number, 'g', -1, 64)
-	switch measurement.Unit(u) {
-	case measurement.Micros:
+	switch collect.Unit(u) {
+	case collect.Micros:
 		return digits + "ms"
-	case measurement.PerSecond:
+	case collect.PerSecond:
 		return digits + "k/s"
-	case measurement.Bytes:
+	case collect.Bytes:
 		return digits + "KiB"
-	case measurement.BytesPerSecond:
+	case collect.BytesPerSecond:
 		return digits + "MB/s"
 	}
 	return digits + string(u)

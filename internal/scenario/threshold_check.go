@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/measurement"
-	"hotslot/internal/rules"
+	"hotslot/internal/collect"
+	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario/schema"
 	"hotslot/result"
 	"hotslot/sim/fault"
@@ -113,7 +113,7 @@ func (c *thresholdChecker) checkQuantity(at *value, q *result.Quantity, st *Stra
 	if c.isSkipped(st.Name) {
 		return
 	}
-	if cl := &st.Settings.Cluster; measurement.NeedsSlots(q.Metric) && !cl.HasSlots() {
+	if cl := &st.Settings.Cluster; collect.NeedsSlots(q.Metric) && !cl.HasSlots() {
 		c.fail(at, "strategy %s has no hash slots (cluster.kind = %q). Move the threshold to other strategies",
 			st.Name, cl.Kind)
 	}
@@ -129,7 +129,7 @@ func (c *thresholdChecker) checkQuantity(at *value, q *result.Quantity, st *Stra
 		{"node", func(s *Settings) []string { return selectableNodes(q.Metric, s) }},
 		{"kind", func(*Settings) []string { return selectableKinds(q.Metric) }},
 		{"reason", func(*Settings) []string { return selectableReasons(q.Metric) }},
-		{"rule", func(*Settings) []string { return rules.Names() }},
+		{"rule", func(*Settings) []string { return diagnosis.Names() }},
 	} {
 		name, used := q.Selector[selector.key]
 		if !used {
@@ -174,7 +174,7 @@ func earliestEnd(w *result.Window, events []fault.Event) time.Duration {
 func toolCommands() (names []string) {
 	for c := range wire.NumCommands {
 		if c.IsAdmin() {
-			names = append(names, measurement.ToolCommand(c))
+			names = append(names, collect.ToolCommand(c))
 		}
 	}
 	return names
@@ -221,8 +221,8 @@ func workloadNames(s *Settings) []string {
 // selectableNodes returns the values of the node selector for metric.
 func selectableNodes(metric string, s *Settings) []string {
 	names := nodeNames(s)
-	if m, _ := measurement.FindMetric(metric); slices.Contains(m.Selectors, "kind") {
-		names = append(names, measurement.AllPrimaries, measurement.AllReplicas)
+	if m, _ := collect.FindMetric(metric); slices.Contains(m.Selectors, "kind") {
+		names = append(names, collect.AllPrimaries, collect.AllReplicas)
 	}
 	return names
 }
@@ -286,9 +286,9 @@ func (t *Threshold) checkTrivial() error {
 	if t.Reference != nil || math.IsInf(float64(t.Low), 1) || t.EachSeed && t.SeedsHigh < 1 {
 		return nil // skip comparisons with a reference or "never", and those that must fail in some seeds
 	}
-	metric, _ := measurement.FindMetric(t.Quantity.Metric)
+	metric, _ := collect.FindMetric(t.Quantity.Metric)
 	lowest, highest := result.Number(0), result.Number(math.Inf(1))
-	if metric.Unit == measurement.Share {
+	if metric.Unit == collect.Share {
 		highest = 1
 	}
 	always, never := false, false

@@ -9,9 +9,9 @@ import (
 
 	"hotslot/reports/text"
 	"hotslot/sim"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/cluster"
 	"hotslot/sim/gateway"
-	"hotslot/sim/metrics"
 	"hotslot/sim/wire"
 )
 
@@ -40,15 +40,15 @@ func Clock(d time.Duration) string {
 // A statusMeter computes each second's Status from the run's totals, because the time series
 // of a long run is too coarse.
 type statusMeter struct {
-	next    sim.Time           // when the next sample is due
-	latency *metrics.Histogram // totals at the previous sample; nil before the first
+	next    sim.Time               // when the next sample is due
+	latency *clientstats.Histogram // totals at the previous sample; nil before the first
 	failed  uint64
 }
 
 func (m *statusMeter) sample(cl *cluster.Cluster) Status {
-	before, latency, failed := m.latency, metrics.NewHistogram(), uint64(0)
+	before, latency, failed := m.latency, clientstats.NewHistogram(), uint64(0)
 	if before == nil {
-		before = metrics.NewHistogram()
+		before = clientstats.NewHistogram()
 	}
 	for _, r := range cl.Recorders {
 		latency.Add(r.Latency)

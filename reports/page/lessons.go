@@ -5,7 +5,7 @@ import (
 	"html/template"
 	"io"
 
-	"hotslot/reports/figure"
+	"hotslot/reports/page/figure"
 )
 
 var (

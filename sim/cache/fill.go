@@ -2,7 +2,7 @@ package cache
 
 import (
 	"hotslot/sim"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/wire"
 )
 
@@ -13,9 +13,9 @@ import (
 // while the losers poll with GET and retry the lock after each miss.
 type fill struct {
 	req       Request
-	outcome   metrics.Outcome // result of the first GET, plus the commands sent since
-	serial    uint32          // distinguishes fills that reuse a slab entry; 0 if the entry is free
-	awaitedID wire.OpID       // command whose reply the fill is waiting for, or 0
+	outcome   clientstats.Outcome // result of the first GET, plus the commands sent since
+	serial    uint32              // distinguishes fills that reuse a slab entry; 0 if the entry is free
+	awaitedID wire.OpID           // command whose reply the fill is waiting for, or 0
 	holdsLock bool
 	polling   bool // another read holds the lock
 }
@@ -50,7 +50,7 @@ func (t *fillTable) remove(i uint32) fill {
 }
 
 // startFill starts a fill for a GET that has just missed in the cluster.
-func (l *Layer) startFill(req *Request, end *metrics.Outcome) {
+func (l *Layer) startFill(req *Request, end *clientstats.Outcome) {
 	i := l.fills.add(fill{req: *req, outcome: *end})
 	if l.db.cfg.LockTTL > 0 {
 		l.sendForFill(end.At, i, wire.SET)

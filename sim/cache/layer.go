@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/wire"
 )
 
@@ -12,8 +12,8 @@ import (
 type Request struct {
 	wire.Op
 	Process  uint16
-	Recorder *metrics.Recorder // recorder for the operation's workload
-	Token    sim.Ref           // reserved for the Backend
+	Recorder *clientstats.Recorder // recorder for the operation's workload
+	Token    sim.Ref               // reserved for the Backend
 
 	// Background marks a command that the Layer issued itself, and Flags holds
 	// the flags to send it with.
@@ -34,7 +34,7 @@ type Backend interface {
 	SendBackground(now sim.Time, req Request)
 	// Finish returns an operation's result to the application. The handle
 	// v.Copy is valid only during the call.
-	Finish(req Request, end *metrics.Outcome, v Value)
+	Finish(req Request, end *clientstats.Outcome, v Value)
 	// AppendKeys appends the keys of an operation to buf and returns the result.
 	AppendKeys(buf []wire.KeyRef, req Request) []wire.KeyRef
 	// UseCPU performs work of duration d on one of a process's cores and returns the
@@ -64,7 +64,7 @@ type Env struct {
 	Processes int
 	Keys      int // keys are numbered from 0 to Keys-1
 	Seed      uint64
-	Span      metrics.Span
+	Span      clientstats.Span
 }
 
 // A Layer holds the local caches, coalesced reads and write buffers of all
@@ -87,10 +87,10 @@ type Layer struct {
 	db         *database // nil without an Origin
 	fills      fillTable
 	buffers    bufferSet
-	background *metrics.Recorder
+	background *clientstats.Recorder
 
-	outcome metrics.Outcome // scratch space
-	keys    []wire.KeyRef   // scratch space
+	outcome clientstats.Outcome // scratch space
+	keys    []wire.KeyRef       // scratch space
 }
 
 // NewLayer returns a Layer. If cfg.Warm is set, every local cache starts out
@@ -98,7 +98,7 @@ type Layer struct {
 func NewLayer(cfg *Config, origin Origin, env Env) *Layer {
 	l := &Layer{cfg: cfg, env: env, flights: make([]singleFlight, env.Processes),
 		ttlDraws: sim.NewStream(env.Seed, "cache/lifetime"), fills: fillTable{pending: pendingCommands[uint32]{}},
-		buffers: newBufferSet(env.Keys), background: metrics.NewRecorder(env.Span)}
+		buffers: newBufferSet(env.Keys), background: clientstats.NewRecorder(env.Span)}
 	if origin.Enabled() {
 		l.db = newDatabase(origin, env.Seed, env.Span)
 	}
@@ -186,7 +186,7 @@ func (l *Layer) hit(now sim.Time, req *Request, copy uint32) {
 }
 
 // recordStaleness counts a read as stale if copy was overwritten before the read started.
-func (l *Layer) recordStaleness(r *metrics.Recorder, start, done sim.Time, copy uint32) {
+func (l *Layer) recordStaleness(r *clientstats.Recorder, start, done sim.Time, copy uint32) {
 	if overwritten := l.env.Copies.Missed(copy); overwritten <= start && r.Measuring(done) {
 		age := start.Sub(overwritten)
 		r.Measured.Stale++
@@ -197,7 +197,7 @@ func (l *Layer) recordStaleness(r *metrics.Recorder, start, done sim.Time, copy 
 
 // finishLocally finishes an operation that sent no command of its own.
 func (l *Layer) finishLocally(req *Request, start, done sim.Time, status wire.Status, v Value) {
-	l.outcome = metrics.Outcome{Start: start, At: done, Breakdown: metrics.Breakdown{Client: done.Sub(start)},
+	l.outcome = clientstats.Outcome{Start: start, At: done, Breakdown: clientstats.Breakdown{Client: done.Sub(start)},
 		Kind: req.Command.Kind(), Verdict: status}
 	l.env.Backend.Finish(*req, &l.outcome, v)
 }
@@ -218,7 +218,7 @@ func (l *Layer) Annotate(m *wire.Message) {
 //
 // Complete finishes the operation, unless it is a read that missed and must now
 // load its value from the Origin.
-func (l *Layer) Complete(req Request, end *metrics.Outcome, reply *wire.Message) {
+func (l *Layer) Complete(req Request, end *clientstats.Outcome, reply *wire.Message) {
 	var v Value
 	var sent sim.Time
 	if reply != nil && reply.Flags&wire.FlagCached != 0 && reply.Status == wire.OK {
@@ -240,7 +240,7 @@ func (l *Layer) Complete(req Request, end *metrics.Outcome, reply *wire.Message)
 
 // finishRead finishes a read and the reads coalesced with it, and caches the
 // value. The sent argument is the time at which the process asked for the value.
-func (l *Layer) finishRead(req *Request, end *metrics.Outcome, v Value, sent sim.Time) {
+func (l *Layer) finishRead(req *Request, end *clientstats.Outcome, v Value, sent sim.Time) {
 	now, status := end.At, end.Verdict
 	l.env.Backend.Finish(*req, end, v)
 	l.finishWaiters(now, req.Process, req.Key, status, v)

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/wire"
 )
 
@@ -18,7 +18,7 @@ const ms = time.Millisecond
 type harness struct {
 	*Layer
 	sched    *sim.Scheduler[wire.Message]
-	recorder *metrics.Recorder
+	recorder *clientstats.Recorder
 	buffer   Buffer
 
 	inFlight map[sim.Ref]Request
@@ -36,8 +36,8 @@ type harness struct {
 }
 
 func newHarness(cfg Config, origin Origin) *harness {
-	span := metrics.NewSpan(0, sim.Time(time.Second))
-	h := &harness{sched: sim.NewScheduler[wire.Message](), recorder: metrics.NewRecorder(span),
+	span := clientstats.NewSpan(0, sim.Time(time.Second))
+	h := &harness{sched: sim.NewScheduler[wire.Message](), recorder: clientstats.NewRecorder(span),
 		inFlight: map[sim.Ref]Request{}, stored: map[wire.Key]bool{}, copies: map[uint32]bool{}, overwritten: sim.Never}
 	for key := range wire.Key(10) {
 		h.stored[key] = !origin.Enabled()
@@ -81,7 +81,7 @@ func (h *harness) Wake(now sim.Time) {
 		}
 		delete(h.inFlight, ref)
 		h.execute(m)
-		h.Complete(req, &metrics.Outcome{Start: m.Sent, At: now, Verdict: m.Status, Commands: 1}, m)
+		h.Complete(req, &clientstats.Outcome{Start: m.Sent, At: now, Verdict: m.Status, Commands: 1}, m)
 		h.sched.Free(ref)
 	}
 }
@@ -110,7 +110,7 @@ func (h *harness) SendBackground(now sim.Time, req Request) {
 	h.send(now, req)
 }
 
-func (h *harness) Finish(req Request, end *metrics.Outcome, _ Value) {
+func (h *harness) Finish(req Request, end *clientstats.Outcome, _ Value) {
 	if !req.Background {
 		h.log = append(h.log, fmt.Sprintf("%v op%d %v", end.At, req.ID, end.Verdict))
 	}
@@ -142,7 +142,7 @@ func (h *harness) check(t *testing.T, want ...string) {
 	if len(h.copies) != h.CachedEntries() {
 		t.Errorf("%d copies are held for %d cache entries", len(h.copies), h.CachedEntries())
 	}
-	h.EachPending(func(_ *metrics.Recorder, start sim.Time) { t.Errorf("the read at %v never finished", start) })
+	h.EachPending(func(_ *clientstats.Recorder, start sim.Time) { t.Errorf("the read at %v never finished", start) })
 }
 
 func TestHitExpiryAndOwnWrite(t *testing.T) {

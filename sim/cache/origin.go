@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/wire"
 )
 
@@ -61,15 +61,15 @@ type database struct {
 	cfg         Origin
 	servers     serverPool
 	serviceTime *sim.Quantiles
-	recorder    *metrics.Recorder
+	recorder    *clientstats.Recorder
 	busy        []time.Duration // total busy time of all servers in each measured bucket
 	draws       struct{ service, ttl, latency sim.Stream }
 	watch       func(Query) // see Layer.WatchOrigin
 }
 
-func newDatabase(cfg Origin, seed uint64, span metrics.Span) *database {
+func newDatabase(cfg Origin, seed uint64, span clientstats.Span) *database {
 	db := &database{cfg: cfg, servers: make(serverPool, cfg.Concurrency), serviceTime: cfg.QueryTime.Quantiles(),
-		recorder: metrics.NewRecorder(span), busy: make([]time.Duration, span.Buckets())}
+		recorder: clientstats.NewRecorder(span), busy: make([]time.Duration, span.Buckets())}
 	db.draws.service = sim.NewStream(seed, "origin/work")
 	db.draws.ttl = sim.NewStream(seed, "origin/lifetime")
 	db.draws.latency = sim.NewStream(seed, "origin/way")
@@ -101,8 +101,8 @@ func (db *database) query(now sim.Time, id wire.OpID) sim.Time {
 	if db.watch != nil {
 		db.watch(Query{now, arrived, from, to, done})
 	}
-	db.recorder.End(&metrics.Outcome{Start: now, At: done, Kind: wire.ReadOp, Commands: 1, RoundTrips: 1,
-		Breakdown: metrics.Breakdown{Network: outbound + inbound, ServerWait: from.Sub(arrived), Execution: to.Sub(from)}})
+	db.recorder.End(&clientstats.Outcome{Start: now, At: done, Kind: wire.ReadOp, Commands: 1, RoundTrips: 1,
+		Breakdown: clientstats.Breakdown{Network: outbound + inbound, ServerWait: from.Sub(arrived), Execution: to.Sub(from)}})
 	return done
 }
 

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/wire"
 )
 
@@ -26,7 +26,7 @@ func (l *Layer) EachCached(f func(process int, key wire.Key)) {
 
 // EachPending calls f with the recorder and start time of every unfinished read
 // that the Layer has taken over, that is, every coalesced read and cache fill.
-func (l *Layer) EachPending(f func(r *metrics.Recorder, start sim.Time)) {
+func (l *Layer) EachPending(f func(r *clientstats.Recorder, start sim.Time)) {
 	if l == nil {
 		return
 	}
@@ -46,15 +46,15 @@ func (l *Layer) EachPending(f func(r *metrics.Recorder, start sim.Time)) {
 
 // BackgroundRecorders returns a slice holding the recorder for the Layer's own commands,
 // such as write-backs, locks and flushes. It returns nil for a nil Layer.
-func (l *Layer) BackgroundRecorders() []*metrics.Recorder {
+func (l *Layer) BackgroundRecorders() []*clientstats.Recorder {
 	if l == nil {
 		return nil
 	}
-	return []*metrics.Recorder{l.background}
+	return []*clientstats.Recorder{l.background}
 }
 
 // OriginRecorder returns the recorder for database queries, or nil if there is no database.
-func (l *Layer) OriginRecorder() *metrics.Recorder {
+func (l *Layer) OriginRecorder() *clientstats.Recorder {
 	if l == nil || l.db == nil {
 		return nil
 	}

@@ -15,11 +15,11 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/deployment"
 	"hotslot/sim/node"
 	"hotslot/sim/replication"
 	"hotslot/sim/sentinel"
 	"hotslot/sim/slots"
-	"hotslot/sim/system"
 	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
@@ -27,7 +27,7 @@ import (
 // A Checker observes one run. Call [Checker.Begin] before the run starts, and
 // [Checker.Finish] and [Checker.Check] after it ends.
 type Checker struct {
-	*system.System
+	*deployment.System
 	Settings
 	History  *WriteHistory
 	Timeline Timeline
@@ -57,7 +57,7 @@ type Settings struct {
 }
 
 // New returns a checker for s. The keys argument is the number of keys in the data set.
-func New(s *system.System, settings Settings, keys int) *Checker {
+func New(s *deployment.System, settings Settings, keys int) *Checker {
 	c := &Checker{System: s, Settings: settings, outages: newOutageMeter(s.Shape.Nodes()),
 		History: NewWriteHistory(s.Shape.PrimaryOf(), keys, s.Span.From, s.Span.To)}
 	c.History.NoFaults, c.History.CountOnly = settings.NoFaults, settings.PrimaryReadsOnly

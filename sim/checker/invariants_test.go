@@ -10,10 +10,10 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/checker"
 	"hotslot/sim/client"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/cluster"
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
-	"hotslot/sim/metrics"
 	"hotslot/sim/sentinel"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -82,10 +82,10 @@ func TestCheckDetectsCorruption(t *testing.T) {
 		{"vanished operation", busy, func(cl *cluster.Cluster) { cl.Recorders[0].Started++ }, "operations started"},
 		{"leaked message", busy, func(cl *cluster.Cluster) { cl.Sched.New() }, "messages are in use"},
 		{"negative latency", busy, func(cl *cluster.Cluster) {
-			cl.Recorders[0].Latency.Record(0, &metrics.Breakdown{Network: -1})
+			cl.Recorders[0].Latency.Record(0, &clientstats.Breakdown{Network: -1})
 		}, "negative time"},
 		{"Little's law", busy, func(cl *cluster.Cluster) {
-			cl.Recorders[0].Latency.Record(0, &metrics.Breakdown{Network: time.Hour})
+			cl.Recorders[0].Latency.Record(0, &clientstats.Breakdown{Network: time.Hour})
 		}, "latencies add up"},
 		{"utilization above 100%", busy, func(cl *cluster.Cluster) { cl.Nodes[1].Usage().Busy = time.Minute },
 			"primary 1 was busy for 1m0s"},

@@ -2,14 +2,14 @@ package client
 
 import (
 	"hotslot/sim"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/wire"
 )
 
 // abort fails k without waiting for its outstanding replies.
 func (c *Client) abort(now sim.Time, k *call, status wire.Status) {
 	c.closeConns(now, k)
-	c.end = metrics.Outcome{At: now, Verdict: status}
+	c.end = clientstats.Outcome{At: now, Verdict: status}
 	if k.batched {
 		c.end.Commands, c.end.RoundTrips = k.batch.result.Commands, k.batch.result.RoundTrips
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"hotslot/sim"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -15,16 +15,16 @@ type batch struct {
 	keys     []wire.KeyRef // grouped by part
 	sortKeys []uint64      // scratch space for sortBySlot
 
-	partsAnswered int32           // number of commands that have a final reply
-	result        metrics.Outcome // combined result of the answered commands
-	failedAt      sim.Time        // arrival time of the error in result
-	failedPart    int             // the first part that failed, or -1
+	partsAnswered int32               // number of commands that have a final reply
+	result        clientstats.Outcome // combined result of the answered commands
+	failedAt      sim.Time            // arrival time of the error in result
+	failedPart    int                 // the first part that failed, or -1
 
 	// With Batching.ThenExpire, the call first writes its keys and then expires them.
-	needsExpire bool            // the writes are in progress
-	expiring    bool            // the EXPIRE commands are in progress
-	keysWritten int             // keys written successfully
-	writeResult metrics.Outcome // result of the writes, once expiring is set
+	needsExpire bool                // the writes are in progress
+	expiring    bool                // the EXPIRE commands are in progress
+	keysWritten int                 // keys written successfully
+	writeResult clientstats.Outcome // result of the writes, once expiring is set
 
 	// A stateless client loads a slot map for each call.
 	slotMap slotMap
@@ -122,7 +122,7 @@ func (b *batch) sortBySlot(keys []wire.KeyRef) {
 //
 // Results are not merged in order of arrival, because a reply is usually
 // processed as soon as it leaves its node.
-func (b *batch) merge(command *metrics.Outcome, sequential bool) {
+func (b *batch) merge(command *clientstats.Outcome, sequential bool) {
 	r := &b.result
 	b.partsAnswered++
 	r.Commands += command.Commands
@@ -142,7 +142,7 @@ func (b *batch) merge(command *metrics.Outcome, sequential bool) {
 
 // advanceBatch merges the result of command m into k's batch and sends any
 // commands that were waiting for it. It reports whether the batch is complete.
-func (c *Client) advanceBatch(k *call, m *wire.Message, command *metrics.Outcome) (done bool) {
+func (c *Client) advanceBatch(k *call, m *wire.Message, command *clientstats.Outcome) (done bool) {
 	b, now := k.batch, command.At
 	if m.Status != wire.OK && b.failedPart < 0 {
 		b.failedPart = int(m.Part)

@@ -6,7 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -15,10 +15,10 @@ import (
 // which the replies are merged.
 func TestFirstErrorWins(t *testing.T) {
 	var b batch
-	b.merge(&metrics.Outcome{At: 30, Verdict: wire.ConnectionError}, false)
-	b.merge(&metrics.Outcome{At: 10, Verdict: wire.OK}, false)
-	b.merge(&metrics.Outcome{At: 20, Verdict: wire.ClusterDown}, false)
-	b.merge(&metrics.Outcome{At: 25, Verdict: wire.TryAgain}, false)
+	b.merge(&clientstats.Outcome{At: 30, Verdict: wire.ConnectionError}, false)
+	b.merge(&clientstats.Outcome{At: 10, Verdict: wire.OK}, false)
+	b.merge(&clientstats.Outcome{At: 20, Verdict: wire.ClusterDown}, false)
+	b.merge(&clientstats.Outcome{At: 25, Verdict: wire.TryAgain}, false)
 	if b.result.Verdict != wire.ClusterDown || b.result.At != 30 {
 		t.Errorf("batch ended with %v at %d, want CLUSTERDOWN at 30", b.result.Verdict, b.result.At)
 	}

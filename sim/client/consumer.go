@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/queue"
 	"hotslot/sim/wire"
 )
@@ -86,7 +86,7 @@ func (p *consumerPool) Wake(now sim.Time) {
 // Waiting for a job is not latency. The node leaves the time that a command was blocked
 // out of the reply's timestamps, and the operation is recorded as having started that
 // much later. A consumer that is still blocked has therefore not started any operation.
-func (p *consumerPool) finish(id wire.OpID, end *metrics.Outcome, reply *wire.Message) {
+func (p *consumerPool) finish(id wire.OpID, end *clientstats.Outcome, reply *wire.Message) {
 	group, recorder := p.gen.Queue, p.gen.recorder
 	i, step := group.Decode(id)
 	if step == queue.Wait { // Earlier attempts may have been blocked too.

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/wire"
 )
 
@@ -20,7 +20,7 @@ type Processors struct {
 	draws      sim.Stream
 	enabled    bool // at least one CPU cost is configured
 
-	span metrics.Span
+	span clientstats.Span
 	busy time.Duration // total for all cores, within span
 }
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/wire"
 )
 
@@ -13,7 +13,7 @@ import (
 // counts toward utilization.
 func TestProcessors(t *testing.T) {
 	p := newProcessors(&Config{Processes: 2, Cores: 2}, 1)
-	p.span = metrics.NewSpan(10, 20)
+	p.span = clientstats.NewSpan(10, 20)
 	for _, tt := range []struct {
 		process   uint16
 		now, want sim.Time

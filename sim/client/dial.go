@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/wire"
 )
 
@@ -28,7 +28,7 @@ type dialer struct {
 	lastSerial   uint32
 	attempts     map[uint64]uint64 // attempts so far by process and node; never iterated over
 	backoffDraws sim.Stream
-	recorder     *metrics.Recorder // nil until Client.SetSpan is called
+	recorder     *clientstats.Recorder // nil until Client.SetSpan is called
 }
 
 // Values of Message.Part in a MsgDialTimer timer.

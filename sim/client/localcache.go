@@ -5,13 +5,13 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/cache"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/wire"
 )
 
 // EnableCache puts a [cache.Layer] in front of the client. The origin argument describes
 // the database behind the cluster, and keys is the total number of keys.
-func (c *Client) EnableCache(copies cache.CopyTracker, keys int, span metrics.Span, origin cache.Origin) {
+func (c *Client) EnableCache(copies cache.CopyTracker, keys int, span clientstats.Span, origin cache.Origin) {
 	c.LocalCache = cache.NewLayer(&c.cfg.Cache, origin, cache.Env{Backend: cacheBackend{c}, Copies: copies,
 		Sched: c.sched, Actor: c.id, Processes: c.cfg.Processes, Keys: keys, Seed: c.seed, Span: span})
 	c.background = &generator{Workload: Workload{Name: "background", Number: wire.CacheWorkload},
@@ -43,7 +43,7 @@ func (b cacheBackend) SendBackground(now sim.Time, req cache.Request) {
 	b.client.start(now, &op)
 }
 
-func (b cacheBackend) Finish(req cache.Request, end *metrics.Outcome, v cache.Value) {
+func (b cacheBackend) Finish(req cache.Request, end *clientstats.Outcome, v cache.Value) {
 	op := b.operation(&req)
 	b.client.finish(&op, end, v)
 }

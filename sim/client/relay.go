@@ -3,7 +3,7 @@ package client
 import (
 	"hotslot/sim"
 	"hotslot/sim/cache"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/wire"
 )
 
@@ -14,7 +14,7 @@ type Balancer interface {
 	// AddProxyTime adjusts an outcome to include the time that the proxy spent and the
 	// commands that it sent. The outcome was computed from reply m as if the proxy were a
 	// node.
-	AddProxyTime(m *wire.Message, end *metrics.Outcome)
+	AddProxyTime(m *wire.Message, end *clientstats.Outcome)
 }
 
 // SetBalancer routes all connections through b. The client must have been created with exactly one node.
@@ -27,17 +27,17 @@ type Relay interface {
 	Keys(request sim.Ref, buf []wire.KeyRef) []wire.KeyRef
 	// Complete delivers the result of a request. The time end.At may be in the
 	// future, and v.Copy is valid only during the call.
-	Complete(request sim.Ref, end *metrics.Outcome, v cache.Value)
+	Complete(request sim.Ref, end *clientstats.Outcome, v cache.Value)
 }
 
 // RelayFor makes c the client that proxy r uses to reach the cluster. The apps argument is
 // the application client whose workloads the proxy serves. The batching function says how
 // to split each workload's requests. RelayFor returns c's recorders by workload number,
 // with nil for unused numbers.
-func (c *Client) RelayFor(r Relay, apps *Client, batching func(workload int) Batching) []*metrics.Recorder {
+func (c *Client) RelayFor(r Relay, apps *Client, batching func(workload int) Batching) []*clientstats.Recorder {
 	c.relay = r
 	c.shared.draws = sim.NewStream(c.seed, "relay/connection") // independent of the applications' choice
-	recorders := make([]*metrics.Recorder, len(apps.generators))
+	recorders := make([]*clientstats.Recorder, len(apps.generators))
 	for number, g := range apps.generators {
 		if g != nil {
 			recorders[number] = c.Add(Workload{Name: g.Name, Number: number, KeyLenDelta: g.KeyLenDelta,

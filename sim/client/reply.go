@@ -3,7 +3,7 @@ package client
 import (
 	"hotslot/sim"
 	"hotslot/sim/cache"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/wire"
 )
 
@@ -98,7 +98,7 @@ func (c *Client) completeCommand(at sim.Time, k *call, m *wire.Message) {
 }
 
 // measureCommand fills in an Outcome with the result and latency breakdown of reply m.
-func measureCommand(at sim.Time, m *wire.Message, end *metrics.Outcome) {
+func measureCommand(at sim.Time, m *wire.Message, end *clientstats.Outcome) {
 	end.At, end.Verdict = at, m.Status
 	end.Commands = uint32(m.Hops) + 1
 	end.RoundTrips = end.Commands
@@ -126,7 +126,7 @@ func (c *Client) leavePipeline(at sim.Time, k *call, m *wire.Message) {
 
 // endCall ends k with the given result. reply is the reply that completed it, or
 // nil if the process gave up.
-func (c *Client) endCall(k *call, end *metrics.Outcome, reply *wire.Message) {
+func (c *Client) endCall(k *call, end *clientstats.Outcome, reply *wire.Message) {
 	end.Start, end.Kind = k.start, k.op.Kind
 	if k.batched {
 		end.Commands += uint32(k.batch.lookups)
@@ -148,7 +148,7 @@ func (c *Client) endCall(k *call, end *metrics.Outcome, reply *wire.Message) {
 }
 
 // finish returns the result of op to the application and records it.
-func (c *Client) finish(op *operation, end *metrics.Outcome, v cache.Value) {
+func (c *Client) finish(op *operation, end *clientstats.Outcome, v cache.Value) {
 	if c.relay != nil {
 		c.relay.Complete(op.relayedRequest, end, v)
 	}

@@ -4,9 +4,9 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/cache"
 	"hotslot/sim/client"
+	"hotslot/sim/deployment"
 	"hotslot/sim/proxy"
 	"hotslot/sim/slots"
-	"hotslot/sim/system"
 	"hotslot/sim/wire"
 )
 
@@ -66,7 +66,7 @@ func (cl *Cluster) addProxyTimes() {
 }
 
 // topology answers clients' topology queries on behalf of nodes and Sentinels.
-type topology struct{ *system.System }
+type topology struct{ *deployment.System }
 
 // View returns the slot map as node sees it. If node is a Sentinel, every slot
 // maps to the primary that the Sentinel reports.

@@ -11,9 +11,9 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/checker"
 	"hotslot/sim/client"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/fault"
 	"hotslot/sim/keyspace"
-	"hotslot/sim/metrics"
 	"hotslot/sim/wire"
 )
 
@@ -71,9 +71,9 @@ func TestViolations(t *testing.T) {
 	}{
 		{"operations started", func(cl *Cluster) { cl.Recorders[0].Started++ }},
 		{"messages are in use", func(cl *Cluster) { cl.Sched.New() }},
-		{"negative time", func(cl *Cluster) { cl.Recorders[0].Latency.Record(0, &metrics.Breakdown{Network: -1}) }},
+		{"negative time", func(cl *Cluster) { cl.Recorders[0].Latency.Record(0, &clientstats.Breakdown{Network: -1}) }},
 		{"latencies add up", func(cl *Cluster) {
-			cl.Recorders[0].Latency.Record(0, &metrics.Breakdown{Network: time.Hour})
+			cl.Recorders[0].Latency.Record(0, &clientstats.Breakdown{Network: time.Hour})
 		}},
 		{"was busy for", func(cl *Cluster) { cl.Nodes[0].Usage().Busy = time.Second }},
 	} {

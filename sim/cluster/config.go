@@ -8,11 +8,11 @@ import (
 	"hotslot/sim/cache"
 	"hotslot/sim/checker"
 	"hotslot/sim/client"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/cost"
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
-	"hotslot/sim/metrics"
 	"hotslot/sim/network"
 	"hotslot/sim/node"
 	"hotslot/sim/proxy"
@@ -47,7 +47,7 @@ type Config struct {
 	// workloads' [client.Sampling] to the code that measures the run. The keys of a shard with
 	// weight 0 take no memory and are not actively expired.
 	ShardWeights []int
-	// AbandonWarmup is as in [metrics.Span].
+	// AbandonWarmup is as in [clientstats.Span].
 	AbandonWarmup bool
 	// UntypicalWarmup leaves the warm-up out of the cross-zone traffic, which normally includes it.
 	UntypicalWarmup bool
@@ -127,11 +127,11 @@ func (c *Config) rules() versions.Rules {
 
 // span returns the measured period and its bucket size. Runs with events use finer
 // buckets.
-func (c *Config) span() metrics.Span {
+func (c *Config) span() clientstats.Span {
 	from := sim.Time(c.Warmup)
-	span := metrics.NewSpan(from, from.Add(c.Duration))
+	span := clientstats.NewSpan(from, from.Add(c.Duration))
 	if c.hasEvents() {
-		span = metrics.NewFineSpan(from, from.Add(c.Duration))
+		span = clientstats.NewFineSpan(from, from.Add(c.Duration))
 	}
 	if c.StopAt > 0 {
 		span = span.StopAt(c.StopAt)

@@ -1,10 +1,10 @@
 package cluster
 
 import (
-	"hotslot/sim/output"
+	"hotslot/sim/deployment"
+	"hotslot/sim/outbuf"
 	"hotslot/sim/pubsub"
 	"hotslot/sim/slots"
-	"hotslot/sim/system"
 )
 
 // addSubscribers subscribes to the configured topics, if there are any.
@@ -40,13 +40,13 @@ func (cl *Cluster) Messages() (lost, pending int64) {
 }
 
 // subscriberView implements [pubsub.Cluster].
-type subscriberView struct{ sys *system.System }
+type subscriberView struct{ sys *deployment.System }
 
 // Awake reports whether the node's process is running and not paused.
 func (v subscriberView) Awake(node slots.Owner) bool { return v.sys.Nodes[node].Awake() }
 
 // Output returns the output buffers of the node's clients.
-func (v subscriberView) Output(node slots.Owner) *output.Buffers {
+func (v subscriberView) Output(node slots.Owner) *outbuf.Buffers {
 	return v.sys.Nodes[node].OutputBuffers()
 }
 

@@ -1,12 +1,12 @@
 package cluster
 
 import (
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/queue"
 )
 
 // newQueues returns the job queues of the workloads, or nil if no workload has consumers.
-func (c *Config) newQueues(span metrics.Span) *queue.Registry {
+func (c *Config) newQueues(span clientstats.Span) *queue.Registry {
 	r := new(queue.Registry)
 	for i := range c.Workloads {
 		if g := c.Workloads[i].Queue; g != nil {

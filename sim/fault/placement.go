@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/sim/deployment"
 	"hotslot/sim/slots"
-	"hotslot/sim/system"
 )
 
 // A Selector selects nodes, Sentinels, client processes or a proxy pod.
@@ -59,7 +59,7 @@ type PlacementOverride struct{ Nodes, At Selector }
 // A Map finds the machine and zone of each node in a system, and resolves
 // selectors to nodes.
 type Map struct {
-	*system.System
+	*deployment.System
 	Placement Placement
 }
 

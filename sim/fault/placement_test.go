@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"hotslot/sim/client"
-	"hotslot/sim/system"
+	"hotslot/sim/deployment"
 )
 
 // An override moves nodes to the given machine, or to the next machine in the given zone.
@@ -26,7 +26,7 @@ func TestPlacement(t *testing.T) {
 			[]int{1, 1, 1, 1, 0, 1}},
 		{Placement{Zones: 3}, []int{0, 1, 2, 3, 4, 5}, []int{0, 1, 2, 1, 2, 0}},
 	} {
-		m := Map{System: &system.System{Shape: client.Topology{Primaries: 3, Replicas: 1}}, Placement: tt.place}
+		m := Map{System: &deployment.System{Shape: client.Topology{Primaries: 3, Replicas: 1}}, Placement: tt.place}
 		var machines, zones []int
 		for id := range 6 {
 			machines, zones = append(machines, m.Machine(id)), append(zones, m.Zone(id))

@@ -4,7 +4,7 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
-	"hotslot/sim/meter"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -74,7 +74,7 @@ func (a *Admin) send(now sim.Time, command func(at sim.Time)) {
 // execute runs the command that m refers to. The caller must apply its gossip effects.
 func (a *Admin) execute(at sim.Time, m *wire.Message) sim.Time {
 	costs := a.proc.env.Costs
-	at = a.proc.spend(at, meter.Commands, costs.Read+costs.Commands[wire.PING].Base+costs.Write)
+	at = a.proc.spend(at, serverstats.Commands, costs.Read+costs.Commands[wire.PING].Base+costs.Write)
 	a.commands[m.Handle](at)
 	return at
 }
@@ -82,5 +82,5 @@ func (a *Admin) execute(at sim.Time, m *wire.Message) sim.Time {
 // retryLater rejects a command because the node is loading, and sends it again in 100 ms.
 func (a *Admin) retryLater(at sim.Time, m *wire.Message) sim.Time {
 	a.send(at.Add(cronPeriod), a.commands[m.Handle])
-	return a.proc.spend(at, meter.Commands, a.proc.env.Costs.Refuse)
+	return a.proc.spend(at, serverstats.Commands, a.proc.env.Costs.Refuse)
 }

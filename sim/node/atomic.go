@@ -2,8 +2,8 @@ package node
 
 import (
 	"hotslot/sim"
-	"hotslot/sim/meter"
 	"hotslot/sim/migration"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/wire"
 )
 
@@ -13,7 +13,7 @@ func (n *Node) IsExporting() bool { return n.migrator.atomic.Exporting() }
 // applyMigration charges the thread for a call to the atomic migration state machine
 // that ran during [start, end), and then applies the call's effects.
 func (n *Node) applyMigration(start, end sim.Time) sim.Time {
-	at := n.proc.spendUntil(start, meter.Migration, end)
+	at := n.proc.spendUntil(start, serverstats.Migration, end)
 	actions := n.migrator.atomic.Out
 	n.migrator.atomic.Out = nil // An action can call the state machine again.
 	for i := range actions {

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/meter"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -147,7 +147,7 @@ func (n *Node) handleClientsBlockedOnKeys(at sim.Time, m *wire.Message) sim.Time
 				if first {                                // Redis scans the blocked clients only once.
 					cost += costs.Queues.Wake(l.Len(), served.Command.AppliesTo("stream"), n.env.Rules.ReprocessesBlockedCommands)
 				}
-				at = n.proc.spend(at, meter.Commands, cost)
+				at = n.proc.spend(at, serverstats.Commands, cost)
 				served.ExecTime += cost
 				n.proc.usage.ExtendCommand(at, served, cost)
 

@@ -6,8 +6,8 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
-	"hotslot/sim/meter"
 	"hotslot/sim/replication"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -139,16 +139,16 @@ func (b *clusterBus) publish(at sim.Time, m *wire.Message, p *wire.Publication) 
 // charge spends the CPU time for the work that is tallied in out().
 func (b *clusterBus) charge(at sim.Time, extraDiskLatency time.Duration) sim.Time {
 	p, costs, out := b.proc, b.proc.env.Costs, b.out()
-	at = p.spend(at, meter.ClusterBus, time.Duration(out.Built+out.Received)*costs.BusMessage+
+	at = p.spend(at, serverstats.ClusterBus, time.Duration(out.Built+out.Received)*costs.BusMessage+
 		time.Duration(out.Entries+out.ReceivedEntries)*costs.GossipEntry+
 		costs.SendCopies(out.Copies, out.CopiedBytes)+costs.ReceiveCopies(out.ReceivedCopies, out.ReceivedBytes))
 	if out.Saved {
-		at = p.spend(at, meter.ClusterBus, p.configSaveTime(at)+extraDiskLatency)
+		at = p.spend(at, serverstats.ClusterBus, p.configSaveTime(at)+extraDiskLatency)
 	}
 	if out.ElidedPackets > 0 {
 		// These heartbeats are counted rather than simulated. Each is charged as one cycle that
 		// reads a packet and one that sends a packet.
-		at = p.spend(at, meter.EventLoop, time.Duration(2*out.ElidedPackets)*costs.Cycle)
+		at = p.spend(at, serverstats.EventLoop, time.Duration(2*out.ElidedPackets)*costs.Cycle)
 		p.usage.RecordPackets(at, out.ElidedPackets, out.ElidedBytes)
 	}
 	return at
@@ -160,7 +160,7 @@ func (b *clusterBus) applyLinkAction(at sim.Time, a *gossip.Action) sim.Time {
 	switch a.Kind {
 	case gossip.Connect:
 		p.usage.RecordConnect(at)
-		at = p.spend(at, meter.ClusterBus, p.env.Costs.Connect)
+		at = p.spend(at, serverstats.ClusterBus, p.env.Costs.Connect)
 		net.OpenBusLink(at, p.id, peer, a.Link, p.nextMessageID())
 	case gossip.Disconnect:
 		net.CloseBusLink(p.id, peer)

@@ -6,9 +6,9 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/host"
 	"hotslot/sim/keyspace"
-	"hotslot/sim/meter"
 	"hotslot/sim/migration"
 	"hotslot/sim/replication"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/wire"
 )
 
@@ -72,7 +72,7 @@ func (c *childProcess) fork(at sim.Time, bytes int64) sim.Time {
 	} else {
 		d = time.Duration(bytes>>20) * env.forkPerGiB.At(draw) >> 10
 	}
-	c.startedAt = p.spend(at, meter.Forks, d)
+	c.startedAt = p.spend(at, serverstats.Forks, d)
 	p.usage.Total.Forks++
 	p.usage.Total.LatestFork = d
 	p.reportBlock(at, c.startedAt, wire.BlockedByFork)
@@ -139,7 +139,7 @@ func (c *childProcess) copyOnWrite(at sim.Time, m *wire.Message, repl *replicati
 		bytes += c.copied.Write(k.Key, uint32(m.Size), released)
 	}
 	p.usage.CopyOnWriteMax = max(p.usage.CopyOnWriteMax, c.copied.PeakBytes())
-	return p.spend(at, meter.Forks, time.Duration(bytes*int64(p.env.Costs.CopyOnWrite)/keyspace.PageBytes))
+	return p.spend(at, serverstats.Forks, time.Duration(bytes*int64(p.env.Costs.CopyOnWrite)/keyspace.PageBytes))
 }
 
 // progress returns the fraction of the snapshot that the child has written.

@@ -5,7 +5,7 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/cost"
-	"hotslot/sim/meter"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/wire"
 )
 
@@ -30,7 +30,7 @@ func (n *Node) processCommand(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Me
 		m.Kind = wire.MsgReply
 		n.stats.recordRejection(m)
 		n.proc.usage.RecordRejection(at, m.Status)
-		return n.proc.spend(at, meter.Commands, m.ExecTime)
+		return n.proc.spend(at, serverstats.Commands, m.ExecTime)
 	}
 	if paused && m.Command.Writes() {
 		n.blocked.postpone(ref)
@@ -38,7 +38,7 @@ func (n *Node) processCommand(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Me
 		return at
 	}
 	m.ExecTime = n.commandCost(m)
-	if at = n.proc.spend(at, meter.Executing(m.Command), m.ExecTime); at > n.loop.limit {
+	if at = n.proc.spend(at, serverstats.Executing(m.Command), m.ExecTime); at > n.loop.limit {
 		n.loop.haltOn(ref, m)
 		return at.Add(-n.env.scriptOvertime(m)) // A script resumes at busy-reply-threshold.
 	}

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"hotslot/sim"
-	"hotslot/sim/meter"
 	"hotslot/sim/replication"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/wire"
 )
 
@@ -449,12 +449,12 @@ func (cs *connections) acceptTCPHandler(at sim.Time, c *readyConn) sim.Time {
 	cs.accepts++
 	p.usage.Total.Accepts++
 	cs.pendingAccepts--
-	at = p.spend(at, meter.Accepts, env.Costs.Accept)
+	at = p.spend(at, serverstats.Accepts, env.Costs.Accept)
 	if env.Net.Clients.Full(p.id) {
 		p.usage.Rejected++
 		p.refuse(at, dial.ref, dial.msg)
 	} else {
-		at = p.spend(at, meter.Handshakes, env.Costs.Handshake)
+		at = p.spend(at, serverstats.Handshakes, env.Costs.Handshake)
 		env.Net.AcceptClient(at, p.id, dial.ref, dial.msg)
 	}
 	return at
@@ -463,7 +463,7 @@ func (cs *connections) acceptTCPHandler(at sim.Time, c *readyConn) sim.Time {
 // clusterAcceptHandler accepts a connection from another node.
 func (cs *connections) clusterAcceptHandler(at sim.Time, m *wire.Message) sim.Time {
 	p, env := cs.proc, cs.proc.env
-	at = p.spend(at, meter.Accepts, env.Costs.Accept)
+	at = p.spend(at, serverstats.Accepts, env.Costs.Accept)
 	switch {
 	case m.Arrived < p.startedAt: // The connection was made before the process restarted.
 	case m.Flags&wire.FlagReplicaLink != 0 && env.Net.Clients.Full(p.id): // Replicas count toward maxclients.
@@ -471,7 +471,7 @@ func (cs *connections) clusterAcceptHandler(at sim.Time, m *wire.Message) sim.Ti
 		env.Net.Reset(at, m)
 	default:
 		cs.acceptedPeers = append(cs.acceptedPeers, m.From)
-		at = p.spend(at, meter.Handshakes, env.Costs.Handshake)
+		at = p.spend(at, serverstats.Handshakes, env.Costs.Handshake)
 	}
 	return at
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"hotslot/sim/cost"
-	"hotslot/sim/meter"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/wire"
 )
 
@@ -81,7 +81,7 @@ func TestListenBacklogAndAcceptLimit(t *testing.T) {
 	}
 	h.advance(2*oneWay + 10*time.Millisecond)
 	// Like Linux, the kernel queues one connection more than the backlog.
-	if got, want := h.nodes[0].Usage().Work(meter.Accepts), (backlog+1)*s.costs.Accept; got != want {
+	if got, want := h.nodes[0].Usage().Work(serverstats.Accepts), (backlog+1)*s.costs.Accept; got != want {
 		t.Errorf("accepting took %v, want %v", got, want)
 	}
 	h.checkNoLeaks()

@@ -5,7 +5,7 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/host"
-	"hotslot/sim/meter"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -13,7 +13,7 @@ import (
 // spend charges the main thread for CPU time d that starts at the given time, and returns
 // the time at which the work ends. That is later than at+d if the thread is throttled or
 // shares its core. All main-thread time is spent through this method or through waitOffCore.
-func (p *process) spend(at sim.Time, c meter.Category, d time.Duration) sim.Time {
+func (p *process) spend(at sim.Time, c serverstats.Category, d time.Duration) sim.Time {
 	if p.cpu != nil && !p.cpu.TryRun(at, d) {
 		return p.spendOnHost(at, c, d)
 	}
@@ -22,12 +22,12 @@ func (p *process) spend(at sim.Time, c meter.Category, d time.Duration) sim.Time
 }
 
 // spendOnHost is spend for a thread that a CPU limit or other threads can delay.
-func (p *process) spendOnHost(at sim.Time, c meter.Category, d time.Duration) sim.Time {
+func (p *process) spendOnHost(at sim.Time, c serverstats.Category, d time.Duration) sim.Time {
 	end, throttled := p.cpu.Run(at, d)
 	p.usage.AddWork(c, at, at.Add(d))
 	if at = at.Add(d); at < end {
-		p.addDelay(meter.CoreWait, at, end.Add(-throttled))
-		p.addDelay(meter.Throttled, end.Add(-throttled), end)
+		p.addDelay(serverstats.CoreWait, at, end.Add(-throttled))
+		p.addDelay(serverstats.Throttled, end.Add(-throttled), end)
 		p.offCore += throttled
 	}
 	return end
@@ -35,14 +35,14 @@ func (p *process) spendOnHost(at sim.Time, c meter.Category, d time.Duration) si
 
 // addDelay records that the host keeps the main thread from running during [from, to), in
 // the middle of a cycle.
-func (p *process) addDelay(c meter.Category, from, to sim.Time) {
+func (p *process) addDelay(c serverstats.Category, from, to sim.Time) {
 	p.usage.AddWork(c, from, to)
 	p.usage.Total.AddOffCPU(from, to)
 	p.delayed += to.Sub(from)
 }
 
 // waitOffCore blocks the main thread for d without using the CPU.
-func (p *process) waitOffCore(at sim.Time, c meter.Category, d time.Duration) sim.Time {
+func (p *process) waitOffCore(at sim.Time, c serverstats.Category, d time.Duration) sim.Time {
 	p.usage.AddWork(c, at, at.Add(d))
 	p.usage.Total.AddOffCPU(at, at.Add(d))
 	p.offCore += d
@@ -50,7 +50,7 @@ func (p *process) waitOffCore(at sim.Time, c meter.Category, d time.Duration) si
 }
 
 // spendUntil is like spend, for work whose end time is already known.
-func (p *process) spendUntil(at sim.Time, c meter.Category, end sim.Time) sim.Time {
+func (p *process) spendUntil(at sim.Time, c serverstats.Category, end sim.Time) sim.Time {
 	return p.spend(at, c, end.Sub(at))
 }
 
@@ -88,7 +88,7 @@ func (p *process) haltUntil(at sim.Time) {
 func (p *process) waitForCPU(now sim.Time, inMigrate bool) bool {
 	if resume := p.cpu.ThrottledUntil(now); resume > now {
 		if !inMigrate {
-			p.usage.AddWork(meter.Throttled, now, resume)
+			p.usage.AddWork(serverstats.Throttled, now, resume)
 			p.usage.AddBusy(now, resume)
 			p.usage.Total.AddOffCPU(now, resume)
 		}
@@ -172,7 +172,7 @@ func (p *process) recordCycle(now, end sim.Time, loop *eventLoop) {
 // reportActivity passes one piece of main-thread work to Meter.OnActivity, if it is set.
 func (p *process) reportActivity(end sim.Time, took time.Duration, cause int64, key wire.Key) {
 	if watch := p.env.Meter.OnActivity; watch != nil {
-		watch(p.id, meter.Activity{End: end, Took: took, Key: key, Cause: int32(cause)})
+		watch(p.id, serverstats.Activity{End: end, Took: took, Key: key, Cause: int32(cause)})
 	}
 }
 
@@ -206,7 +206,7 @@ func (p *process) injectStall(now sim.Time, kind wire.EventKind, onCore, offCore
 // runStall blocks the main thread as requested by injectStall.
 func (p *process) runStall(at sim.Time, m *wire.Message) sim.Time {
 	took := m.ExecTime + m.QueueTime
-	at = p.waitOffCore(p.spend(at, meter.InjectedStalls, m.ExecTime), meter.InjectedStalls, m.QueueTime)
+	at = p.waitOffCore(p.spend(at, serverstats.InjectedStalls, m.ExecTime), serverstats.InjectedStalls, m.QueueTime)
 	p.reportActivity(at, took, wire.BlockedByScenario, 0)
 	p.cycleWork -= took // injectStall has already put the stall on the timeline.
 	return at

@@ -8,7 +8,7 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/cost"
 	"hotslot/sim/host"
-	"hotslot/sim/meter"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/wire"
 )
 
@@ -22,10 +22,10 @@ func TestCostOfSet(t *testing.T) {
 	r := h.do(0, set)
 
 	stream := costs.Write + time.Duration(2*r.RequestBytes())
-	var want [meter.Categories]time.Duration
-	want[meter.EventLoop], want[meter.Reads], want[meter.Executing(wire.SET)] = costs.Cycle, costs.Read, 50_000
-	want[meter.Replication], want[meter.Writes] = costs.ReplicationFeed+2*stream, costs.Write
-	for c := range meter.Categories {
+	var want [serverstats.Categories]time.Duration
+	want[serverstats.EventLoop], want[serverstats.Reads], want[serverstats.Executing(wire.SET)] = costs.Cycle, costs.Read, 50_000
+	want[serverstats.Replication], want[serverstats.Writes] = costs.ReplicationFeed+2*stream, costs.Write
+	for c := range serverstats.Categories {
 		if got := h.nodes[0].Usage().Work(c); got != want[c] {
 			t.Errorf("primary's work in category %d = %v, want %v", c, got, want[c])
 		}
@@ -39,7 +39,7 @@ func TestCostOfSet(t *testing.T) {
 }
 
 func totalWork(n *Node) (sum time.Duration) {
-	for c := range meter.Categories {
+	for c := range serverstats.Categories {
 		sum += n.Usage().Work(c)
 	}
 	return sum
@@ -91,7 +91,7 @@ func TestUsageCoversMeasurementWindow(t *testing.T) {
 	costs := cost.Model{Cycle: time.Microsecond, Refuse: 2 * time.Microsecond}
 	costs.Commands[wire.GET].Base = 10 * time.Microsecond
 	s := bare(costs)
-	s.edit = func(env *Shared) { env.Meter = meter.New(5*us, 40*us, 10*time.Microsecond, 1) }
+	s.edit = func(env *Shared) { env.Meter = serverstats.New(5*us, 40*us, 10*time.Microsecond, 1) }
 	h := newHarness(t, s)
 	h.send(0, 0, wire.Message{Command: wire.GET, Slot: 7})     // runs from 0 to 11 µs
 	h.send(20*us, 0, wire.Message{Flags: wire.FlagCrossSlot})  // is rejected from 20 to 23 µs
@@ -108,10 +108,10 @@ func TestUsageCoversMeasurementWindow(t *testing.T) {
 	if want := []time.Duration{10_000, 1000, 3000, 5000}; !slices.Equal(u.Series, want) {
 		t.Errorf("Series = %v, want %v", u.Series, want)
 	}
-	if got, want := h.Meter.Slots()[7], (meter.SlotUsage{Commands: 1, Work: 6 * time.Microsecond}); got != want {
+	if got, want := h.Meter.Slots()[7], (serverstats.SlotUsage{Commands: 1, Work: 6 * time.Microsecond}); got != want {
 		t.Errorf("slot 7 usage = %+v, want %+v", got, want)
 	}
-	want := meter.CallUsage{Count: 1, TotalKeys: 1, ReplyBytes: 7 + 40, Work: 6 * time.Microsecond, Longest: 10 * time.Microsecond, Keys: 1}
+	want := serverstats.CallUsage{Count: 1, TotalKeys: 1, ReplyBytes: 7 + 40, Work: 6 * time.Microsecond, Longest: 10 * time.Microsecond, Keys: 1}
 	if got := u.Calls[wire.GET]; got != want {
 		t.Errorf("GET usage = %+v, want %+v", got, want)
 	}

@@ -5,7 +5,7 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/keyspace"
-	"hotslot/sim/meter"
+	"hotslot/sim/serverstats"
 )
 
 // cronPeriod is the interval between calls to serverCron (hz 10).
@@ -39,12 +39,12 @@ func (t *cronTimer) pollTimeout(start sim.Time, slack time.Duration) sim.Time {
 
 // serverCron runs the periodic work of a server, except for clusterCron.
 func (n *Node) serverCron(at sim.Time) sim.Time {
-	at = n.proc.spend(at, meter.Cron, n.env.Costs.Cron)
+	at = n.proc.spend(at, serverstats.Cron, n.env.Costs.Cron)
 	if at >= n.blocked.pause.until {
 		n.blocked.resumeWrites()
 	}
 	at = n.db.activeExpireCycle(at, keyspace.SlowCycle, n.router.view, n.router.shard)
-	at = n.proc.spend(at, meter.Cron, n.db.keys.Rehash())
+	at = n.proc.spend(at, serverstats.Cron, n.db.keys.Rehash())
 	n.out.buffers.EnforceLimits(at)
 	n.onKeys.redirectStranded(at, &n.router)
 	at = n.checkChildrenDone(at)
@@ -72,7 +72,7 @@ func (n *Node) clusterCron(at sim.Time) sim.Time {
 	if b.state == nil {
 		return at
 	}
-	at = n.proc.spend(at, meter.Cron, time.Duration(len(n.env.Gossip.Names))*n.env.Costs.CronPerNode)
+	at = n.proc.spend(at, serverstats.Cron, time.Duration(len(n.env.Gossip.Names))*n.env.Costs.CronPerNode)
 	for _, peer := range b.links.takeOverLimit() {
 		b.state.Overrun(at, peer, b.facts(), b.out())
 		at = n.applyGossip(at)

@@ -8,9 +8,9 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
-	"hotslot/sim/meter"
 	"hotslot/sim/migration"
 	"hotslot/sim/replication"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/versions"
 	"hotslot/sim/wire"
@@ -145,7 +145,7 @@ func (db *database) accessKeys(at sim.Time, m *wire.Message, hasChild bool) sim.
 	}
 	if keyed && db.keys.Elements != nil {
 		for _, k := range keys {
-			at = db.proc.spendUntil(at, meter.Expiration, db.expireIfNeeded(at, k.Key))
+			at = db.proc.spendUntil(at, serverstats.Expiration, db.expireIfNeeded(at, k.Key))
 		}
 	}
 	return at
@@ -358,7 +358,7 @@ func (db *database) dropSlots(at sim.Time, lost *gossip.Claim) sim.Time {
 	if p.env.Rules.Atomic == versions.AtomicPull { // A background thread frees the keys (asmTriggerBackgroundTrim).
 		return at
 	}
-	return p.spend(at, meter.Migration, time.Duration(dropped)*p.env.Costs.Commands[wire.DEL].Key)
+	return p.spend(at, serverstats.Migration, time.Duration(dropped)*p.env.Costs.Commands[wire.DEL].Key)
 }
 
 // snapshotBytes returns the size of an RDB file of the node's current data, including

@@ -6,9 +6,9 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/keyspace"
-	"hotslot/sim/meter"
 	"hotslot/sim/migration"
 	"hotslot/sim/replication"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/versions"
 	"hotslot/sim/wire"
@@ -87,7 +87,7 @@ func (db *database) activeExpireCycle(at sim.Time, limit time.Duration, view *sl
 		db.propagateDeletion(d)
 	}
 	db.proc.usage.Total.Expired += uint64(len(expired))
-	return db.proc.spendUntil(at, meter.Expiration, end)
+	return db.proc.spendUntil(at, serverstats.Expiration, end)
 }
 
 // makeRoom enforces maxmemory before command m runs. The buffers argument is the memory used by
@@ -126,7 +126,7 @@ func (db *database) performEvictions(at sim.Time, buffers int64) (end sim.Time, 
 		db.propagateDeletion(d)
 		db.proc.usage.RecordEviction(d.At, d.Key, d.Elements, d.Duration)
 	}
-	return db.proc.spendUntil(at, meter.Eviction, end), full
+	return db.proc.spendUntil(at, serverstats.Eviction, end), full
 }
 
 // evicting reports whether eviction hit its time limit and continues in the next cycle.

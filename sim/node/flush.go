@@ -5,8 +5,8 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/host"
-	"hotslot/sim/meter"
 	"hotslot/sim/replication"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -25,10 +25,10 @@ func (n *Node) flushallCommand(at sim.Time, m *wire.Message) sim.Time {
 	switch {
 	case !repl.Primary:
 		p.emit(at, wire.EventRefused, int64(wire.ReadOnlyReplica), 0)
-		return p.spend(at, meter.Commands, n.env.Costs.Refuse)
+		return p.spend(at, serverstats.Commands, n.env.Costs.Refuse)
 	case n.loop.whileBlocked || n.blocked.pause.active:
 		p.post(at.Add(cronPeriod), *m)
-		return p.spend(at, meter.Commands, n.env.Costs.Refuse)
+		return p.spend(at, serverstats.Commands, n.env.Costs.Refuse)
 	}
 	const commandBytes = int64(len("*1\r\n$8\r\nFLUSHALL\r\n"))
 	flush := replication.Effect{Kind: replication.Flushed, FlushMode: wire.FlushMode(m.Part), Event: m.Arg}
@@ -52,7 +52,7 @@ func (n *Node) flush(at sim.Time, e replication.Effect) sim.Time {
 	db.tracker.invalidateAll()
 	p.env.Observer.Happened(wire.Event{At: at, Kind: wire.EventFlush, Node: slots.Owner(p.id), About: slots.None,
 		A: keys, B: flag(lazy), C: int64(e.Event)})
-	end := p.free(at, meter.Flushes, work, lazy)
+	end := p.free(at, serverstats.Flushes, work, lazy)
 	p.reportBlock(at, end, wire.BlockedByFlush)
 	n.loop.haltIfPastLimit(end)
 	return end
@@ -67,7 +67,7 @@ func (db *database) flushCost() (keys int64, work time.Duration) {
 
 // free charges for freeing a data set, which takes CPU time d. If lazy is true, the main thread only
 // hands the data to a background thread (emptyDbAsync).
-func (p *process) free(at sim.Time, c meter.Category, d time.Duration, lazy bool) sim.Time {
+func (p *process) free(at sim.Time, c serverstats.Category, d time.Duration, lazy bool) sim.Time {
 	if lazy {
 		handoff := min(d, p.env.Costs.LazyFree)
 		p.runInBackground(at, host.LazyFree, d-handoff)

@@ -12,11 +12,11 @@ import (
 	"hotslot/sim/cost"
 	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
-	"hotslot/sim/meter"
 	"hotslot/sim/migration"
 	"hotslot/sim/network"
 	"hotslot/sim/replication"
 	"hotslot/sim/sentinel"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/versions"
 	"hotslot/sim/wire"
@@ -129,7 +129,7 @@ func newHarness(t testing.TB, s setup) *harness {
 	h.Shared = &Shared{
 		Config: &s.Config, Costs: &s.costs, Seed: s.seed, Timers: s.timers, WaitTimeout: s.waitTimeout,
 		Sched: sched, Net: network.New(sched, s.network, 1, servers+s.sentinels, 1), Processes: 1,
-		Meter: meter.New(0, h.end, time.Second, keyCount), Observer: h, Lists: keyLists(h.lists), Orders: h,
+		Meter: serverstats.New(0, h.end, time.Second, keyCount), Observer: h, Lists: keyLists(h.lists), Orders: h,
 	}
 	h.Net.Clients.Maxclients = s.Maxclients
 	if s.version != "" {

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/meter"
-	"hotslot/sim/output"
+	"hotslot/sim/outbuf"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
@@ -65,11 +65,11 @@ type ioThreads struct {
 	cpuCache  []wire.Key // direct-mapped cache of recently used keys, each stored as key+1
 
 	// The writes at the end of the current cycle.
-	replyCost time.Duration  // CPU time per reply that savings has moved from the command to the write
-	clocks    []sim.Time     // if the writes are fanned out: when each I/O thread is free
-	turn      int            // the thread that gets the next write; 0 is the main thread
-	joinAt    sim.Time       // when all threads have had a turn on a core
-	waitOn    meter.Category // the account that pays while the main thread waits for the others
+	replyCost time.Duration        // CPU time per reply that savings has moved from the command to the write
+	clocks    []sim.Time           // if the writes are fanned out: when each I/O thread is free
+	turn      int                  // the thread that gets the next write; 0 is the main thread
+	joinAt    sim.Time             // when all threads have had a turn on a core
+	waitOn    serverstats.Category // the account that pays while the main thread waits for the others
 }
 
 // An ioWorker is one I/O thread. Its fields describe its latest system call.
@@ -212,7 +212,7 @@ func (t *ioThreads) startSpinning(at sim.Time) sim.Time {
 // awaitTurns makes the main thread wait until end, a time that startSpinning returned.
 func (t *ioThreads) awaitTurns(at, end sim.Time) sim.Time {
 	if at < end {
-		t.proc.addDelay(meter.CoreWait, at, end)
+		t.proc.addDelay(serverstats.CoreWait, at, end)
 	}
 	return max(at, end)
 }
@@ -235,7 +235,7 @@ func (t *ioThreads) readInParallel(at sim.Time, ready []readyConn) sim.Time {
 		return at
 	}
 	perThread := (clients + env.threading.threads - 1) / env.threading.threads
-	return t.proc.spend(t.awaitTurns(at, t.startSpinning(at)), meter.Reads,
+	return t.proc.spend(t.awaitTurns(at, t.startSpinning(at)), serverstats.Reads,
 		time.Duration(clients)*env.Costs.IOThreadDispatch+time.Duration(perThread)*(env.Costs.Read+env.Costs.Parse))
 }
 
@@ -255,7 +255,7 @@ func (t *ioThreads) decrypt(at sim.Time, m *wire.Message) sim.Time {
 	if !t.proc.env.Costs.Encrypted {
 		return at
 	}
-	return t.proc.spend(at, meter.Reads, t.decryptCost(m))
+	return t.proc.spend(at, serverstats.Reads, t.decryptCost(m))
 }
 
 func (t *ioThreads) decryptCost(m *wire.Message) time.Duration {
@@ -315,7 +315,7 @@ func (t *ioThreads) cacheMisses(m *wire.Message) (misses int) {
 // beginWrites prepares for the writes at the end of a cycle. In fanOut mode, if there are
 // enough connections, the main thread first divides them among all threads
 // (handleClientsWithPendingWritesUsingThreads).
-func (t *ioThreads) beginWrites(at sim.Time, ready []readyConn, pending []*output.Buffer) sim.Time {
+func (t *ioThreads) beginWrites(at sim.Time, ready []readyConn, pending []*outbuf.Buffer) sim.Time {
 	p, env := t.proc, t.proc.env
 	if t.replyCost = 0; t.formatsReplies(ready) {
 		t.replyCost = env.Costs.Reply
@@ -326,7 +326,7 @@ func (t *ioThreads) beginWrites(at sim.Time, ready []readyConn, pending []*outpu
 	}
 	for i := range ready {
 		if ready[i].hasReplies() {
-			at = p.spend(at, meter.Writes, env.Costs.IOThreadDispatch)
+			at = p.spend(at, serverstats.Writes, env.Costs.IOThreadDispatch)
 		}
 	}
 	for _, b := range pending {
@@ -334,7 +334,7 @@ func (t *ioThreads) beginWrites(at sim.Time, ready []readyConn, pending []*outpu
 	}
 	// With too few cores, each thread writes when its turn comes, so the clients
 	// send their next requests while the main thread is still waiting.
-	t.joinAt, t.turn, t.waitOn = t.startSpinning(at), 0, meter.Writes
+	t.joinAt, t.turn, t.waitOn = t.startSpinning(at), 0, serverstats.Writes
 	for i := 1; i < env.threading.threads; i++ {
 		t.clocks = append(t.clocks, at.Add(t.joinAt.Sub(at)*time.Duration(i)/time.Duration(env.threading.threads)))
 	}
@@ -352,8 +352,8 @@ func (t *ioThreads) endWrites(at sim.Time) sim.Time {
 	return at
 }
 
-// Write implements [output.Threads]. Every write to a client goes through this method.
-func (t *ioThreads) Write(at sim.Time, class *output.Class, conn uint64, work time.Duration) (next, sent sim.Time, mainWork time.Duration) {
+// Write implements [outbuf.Threads]. Every write to a client goes through this method.
+func (t *ioThreads) Write(at sim.Time, class *outbuf.Class, conn uint64, work time.Duration) (next, sent sim.Time, mainWork time.Duration) {
 	p, env := t.proc, t.proc.env
 	p.usage.Total.Writes++
 	thread := 0

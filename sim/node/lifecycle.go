@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/meter"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -91,7 +91,7 @@ func (n *Node) Restart(now sim.Time, keepData bool) {
 	n.env.Net.ProcessStarted(n.ID())
 	firstStart := !n.EverStarted()
 	n.proc.start(now)
-	if n.proc.usage.Total = (meter.Totals{}); n.stats != nil {
+	if n.proc.usage.Total = (serverstats.Totals{}); n.stats != nil {
 		n.EnableCommandStats()
 	}
 	n.proc.emit(now, wire.EventRestart, flag(keepData), flag(firstStart))

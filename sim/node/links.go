@@ -5,7 +5,7 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/gossip"
-	"hotslot/sim/meter"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -83,7 +83,7 @@ func (q *linkQueues) clusterSendMessage(o *gossip.Outgoing) {
 // clusterWriteHandler sends the queued packets.
 func (q *linkQueues) clusterWriteHandler(at sim.Time) sim.Time {
 	if q.publishedLinks > 0 {
-		at = q.proc.spend(at, meter.ClusterBus, q.proc.env.Costs.LinkWrites(q.publishedLinks))
+		at = q.proc.spend(at, serverstats.ClusterBus, q.proc.env.Costs.LinkWrites(q.publishedLinks))
 		q.publishedLinks = 0
 	}
 	switch {
@@ -131,10 +131,10 @@ func (q *linkQueues) writeUpToLimit(at sim.Time) sim.Time {
 		}
 		for packet.merged > 0 && writable(link) {
 			link.written += q.sendMerged(at, &packet)
-			at = p.spend(at, meter.ClusterBus, copyCost)
+			at = p.spend(at, serverstats.ClusterBus, copyCost)
 		}
 		if packet.merged == 0 && writable(link) {
-			at = p.spend(at, meter.ClusterBus, copyCost)
+			at = p.spend(at, serverstats.ClusterBus, copyCost)
 			link.written += m.Size
 			q.send(at, packet.ref)
 			continue

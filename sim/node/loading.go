@@ -2,7 +2,7 @@ package node
 
 import (
 	"hotslot/sim"
-	"hotslot/sim/meter"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/wire"
 )
 
@@ -50,7 +50,7 @@ func (n *Node) rdbLoadProgressCallback(now sim.Time) {
 	if l.needsFlush {
 		l.needsFlush = false
 		_, work := n.db.flushCost()
-		at = p.free(at, meter.Loading, work, n.db.keys.Lazy(n.env.ReplicaLazyFlush))
+		at = p.free(at, serverstats.Loading, work, n.db.keys.Lazy(n.env.ReplicaLazyFlush))
 	} else {
 		if l.fromPrimary {
 			n.repl.state.KeepAlive(at)
@@ -60,7 +60,7 @@ func (n *Node) rdbLoadProgressCallback(now sim.Time) {
 		if finished = l.remaining == 0; finished {
 			n.finishLoading(at)
 		} else {
-			at = p.spend(at, meter.Loading, transferTime(l.nextChunk(), n.env.LoadRate))
+			at = p.spend(at, serverstats.Loading, transferTime(l.nextChunk(), n.env.LoadRate))
 		}
 	}
 	p.usage.AddBusy(now, at)

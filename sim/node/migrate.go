@@ -5,8 +5,8 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/keyspace"
-	"hotslot/sim/meter"
 	"hotslot/sim/migration"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -61,7 +61,7 @@ func (g *migrator) migrateCommand(at sim.Time, m *wire.Message, db *database) si
 		switch {
 		case !db.keys.Has(o.Slot, key):
 		case db.keys.KeyIsExpired(at, key):
-			at = p.spendUntil(at, meter.Expiration, db.expireIfNeeded(at, key))
+			at = p.spendUntil(at, serverstats.Expiration, db.expireIfNeeded(at, key))
 		default:
 			t.Keys = append(t.Keys, key)
 		}
@@ -88,7 +88,7 @@ func (g *migrator) migrateCommand(at sim.Time, m *wire.Message, db *database) si
 		bytes += restore.RequestBytes()
 		env.Net.ToNode(at, sim.ActorID(o.Node), ref, restore)
 	}
-	at = p.spend(at, meter.Migration, env.Costs.SocketWrite(bytes))
+	at = p.spend(at, serverstats.Migration, env.Costs.SocketWrite(bytes))
 	p.usage.RecordWrite(at, bytes, 0)
 	t.Begin(at, o)
 	return at
@@ -99,7 +99,7 @@ func (g *migrator) migrateGetSocket(at sim.Time, target slots.Owner) sim.Time {
 	conn, open := g.sockets.Get(at, target)
 	if !open {
 		conn = g.proc.env.Orders.NewConn()
-		at = g.proc.spend(at, meter.Migration, connectTime(g.proc, sim.ActorID(target)))
+		at = g.proc.spend(at, serverstats.Migration, connectTime(g.proc, sim.ActorID(target)))
 	}
 	g.sockets.Put(at, target, conn)
 	g.transfer.Conn = conn
@@ -133,7 +133,7 @@ func (g *migrator) finish(at sim.Time, m *wire.Message, db *database, stats *com
 	p := g.proc
 	since, o := g.transfer.Since, g.transfer.End()
 	waited := at.Sub(since)
-	p.usage.AddWork(meter.Migration, since, at)
+	p.usage.AddWork(serverstats.Migration, since, at)
 	p.usage.AddBusy(since, at)
 	p.usage.Total.AddOffCPU(since, at)
 	p.cycleWork += waited

@@ -5,20 +5,20 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/meter"
-	"hotslot/sim/output"
+	"hotslot/sim/outbuf"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/wire"
 )
 
 // monitors tracks the clients that are running MONITOR.
 type monitors struct {
 	proc    *process
-	buffers *output.Buffers
+	buffers *outbuf.Buffers
 	clients []*monitor
 }
 
 // A monitor is the connection of a client that is running MONITOR. It implements
-// [output.Conn]. The client itself is not simulated.
+// [outbuf.Conn]. The client itself is not simulated.
 type monitor struct {
 	socket
 	closed bool
@@ -51,7 +51,7 @@ func (ms *monitors) feed(at sim.Time, m *wire.Message) sim.Time {
 		ms.buffers.Add(at, &c.Buffer, monitorPrefixBytes+m.RequestBytes())
 	}
 	costs := ms.proc.env.Costs
-	return ms.proc.spend(at, meter.Monitors, costs.Monitor+time.Duration(len(ms.clients)-1)*costs.ExtraMonitor)
+	return ms.proc.spend(at, serverstats.Monitors, costs.Monitor+time.Duration(len(ms.clients)-1)*costs.ExtraMonitor)
 }
 
 // Send uses the node's bandwidth, which is all that limits the client.

@@ -2,7 +2,7 @@ package node
 
 import (
 	"hotslot/sim"
-	"hotslot/sim/meter"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/wire"
 )
 
@@ -27,7 +27,7 @@ func (o *outbox) add(m wire.Message) {
 func (o *outbox) flush(at sim.Time) sim.Time {
 	p := o.proc
 	for i, ref := range o.queue {
-		if at = p.spend(at, meter.Replication, p.env.Costs.Write); at > p.killAt {
+		if at = p.spend(at, serverstats.Replication, p.env.Costs.Write); at > p.killAt {
 			o.queue = o.queue[i:]
 			return at
 		}

@@ -11,7 +11,7 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/keyspace"
-	"hotslot/sim/meter"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/wire"
 )
 
@@ -125,7 +125,7 @@ func (d *disk) flushAppendOnlyFile(at sim.Time, db *database, child *childProces
 			at = d.wait(at, d.fsyncUntil.Sub(at))
 		}
 		work := env.Costs.StreamWrite(bytes) - env.Costs.Encryption(bytes) + time.Duration(db.dirty-d.aofDirty)*env.Costs.AOFAppend
-		at = d.proc.spend(at, meter.AppendOnlyFile, work)
+		at = d.proc.spend(at, serverstats.AppendOnlyFile, work)
 		d.aofOffset, d.aofDirty, d.postponedSince = db.repl.Offset, db.dirty, 0
 		d.aofSize += bytes
 		d.unsynced += bytes
@@ -147,7 +147,7 @@ func (d *disk) flushAppendOnlyFile(at sim.Time, db *database, child *childProces
 // wait blocks the main thread on the disk.
 func (d *disk) wait(at sim.Time, took time.Duration) sim.Time {
 	p := d.proc
-	end := p.waitOffCore(at, meter.AppendOnlyFile, took)
+	end := p.waitOffCore(at, serverstats.AppendOnlyFile, took)
 	p.reportBlock(at, end, wire.BlockedByFsync)
 	return end
 }

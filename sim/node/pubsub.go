@@ -2,7 +2,7 @@ package node
 
 import (
 	"hotslot/sim"
-	"hotslot/sim/meter"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -30,7 +30,7 @@ func (s *subscribers) publish(at sim.Time, m *wire.Message) (sim.Time, wire.Publ
 // deliver queues p for the node's subscribers.
 func (s *subscribers) deliver(at sim.Time, p *wire.Publication) sim.Time {
 	if hub := s.proc.env.PubSub; hub != nil {
-		return s.proc.spend(at, meter.FanOut, hub.Deliver(at, s.node(), p))
+		return s.proc.spend(at, serverstats.FanOut, hub.Deliver(at, s.node(), p))
 	}
 	return at
 }
@@ -43,8 +43,8 @@ func (s *subscribers) accept(at sim.Time) sim.Time {
 		return at
 	}
 	for range env.PubSub.TakeAccepts(s.node()) {
-		at = p.spend(at, meter.Accepts, env.Costs.Accept)
-		at = p.spend(at, meter.Handshakes, env.Costs.Handshake)
+		at = p.spend(at, serverstats.Accepts, env.Costs.Accept)
+		at = p.spend(at, serverstats.Handshakes, env.Costs.Handshake)
 	}
 	return at
 }

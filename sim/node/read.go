@@ -2,7 +2,7 @@ package node
 
 import (
 	"hotslot/sim"
-	"hotslot/sim/meter"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/wire"
 )
 
@@ -47,7 +47,7 @@ func (n *Node) readQueries(at sim.Time) sim.Time {
 // readQueryFromClient reads once from a client and processes the complete commands.
 func (n *Node) readQueryFromClient(at sim.Time, c *readyConn) sim.Time {
 	n.proc.usage.Total.Reads++
-	at = n.proc.spend(at, meter.Reads, n.io.readCost())
+	at = n.proc.spend(at, serverstats.Reads, n.io.readCost())
 	n.proc.usage.RecordQueryRead(at)
 	if c.msg == nil {
 		n.conns.beginRead(at, c)
@@ -72,7 +72,7 @@ func (n *Node) processInputBuffer(at sim.Time, c *readyConn) sim.Time {
 			return at
 		}
 		if buffered := n.conns.budget.buffered; buffered > 0 {
-			at = n.proc.spend(at, meter.Reads, n.env.Costs.BufferShift(buffered))
+			at = n.proc.spend(at, serverstats.Reads, n.env.Costs.BufferShift(buffered))
 		}
 	}
 }
@@ -100,7 +100,7 @@ func (n *Node) resumeCommand(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Mes
 	if n.conns.takeBlocked() || n.loop.halted || !isShared {
 		return at
 	}
-	at = n.proc.spend(at, meter.Reads, n.env.Costs.BufferShift(n.conns.budget.buffered))
+	at = n.proc.spend(at, serverstats.Reads, n.env.Costs.BufferShift(n.conns.budget.buffered))
 	return n.processInputBuffer(at, c)
 }
 
@@ -122,7 +122,7 @@ func (n *Node) readMessage(at sim.Time, c *readyConn) sim.Time {
 		return n.conns.acceptTCPHandler(at, c)
 	case wire.MsgOpened, wire.MsgRefused, wire.MsgClosed:
 		if m.Kind == wire.MsgOpened {
-			at = n.proc.spend(at, meter.Handshakes, n.env.Costs.Handshake)
+			at = n.proc.spend(at, serverstats.Handshakes, n.env.Costs.Handshake)
 		}
 		if m.Flags&wire.FlagReplicaLink != 0 {
 			if n.repl.handleLinkEvent(at, m) {
@@ -145,7 +145,7 @@ func (n *Node) readMessage(at sim.Time, c *readyConn) sim.Time {
 		if n.conns.deferIfJustAccepted(c) {
 			break
 		}
-		at = n.proc.spend(at, meter.Replication, n.env.Costs.Read+n.env.Costs.Refuse)
+		at = n.proc.spend(at, serverstats.Replication, n.env.Costs.Read+n.env.Costs.Refuse)
 		if n.repl.readFromReplica(at, m, n.loader.active) {
 			at = n.applyReplication(at)
 		}

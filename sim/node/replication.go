@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/meter"
 	"hotslot/sim/network"
 	"hotslot/sim/replication"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -50,7 +50,7 @@ func (r *replicator) sendControl(at sim.Time) sim.Time {
 			r.outbox.add(m)
 			continue
 		}
-		at = p.spend(at, meter.Replication, p.env.Costs.Connect)
+		at = p.spend(at, serverstats.Replication, p.env.Costs.Connect)
 		p.env.Net.OpenReplicaLink(at, p.id, sim.ActorID(m.To), m.Conn, p.nextMessageID())
 	}
 	return at
@@ -86,13 +86,13 @@ func (r *replicator) readFromReplica(at sim.Time, m *wire.Message, loading bool)
 // readFromPrimary handles a handshake reply or a chunk of a snapshot.
 func (r *replicator) readFromPrimary(at sim.Time, m *wire.Message) sim.Time {
 	p := r.proc
-	at = p.spend(at, meter.Replication, p.env.Costs.Read)
+	at = p.spend(at, serverstats.Replication, p.env.Costs.Read)
 	if m.Kind == wire.MsgSnapshot && r.state.IsCurrentLink(m.From, m.Conn) {
 		p.env.Net.ReplicaRead(at, p.id, m.Size)
 		p.usage.RecordRead(at, m.Size)
 		costs := p.env.Costs
 		toFile := costs.SocketWrite(m.Size) - costs.Encryption(m.Size)
-		at = p.spend(at, meter.Replication, costs.Decrypt(m.Size)+toFile)
+		at = p.spend(at, serverstats.Replication, costs.Decrypt(m.Size)+toFile)
 	}
 	r.state.HandleMessage(at, m)
 	return at
@@ -102,9 +102,9 @@ func (r *replicator) readFromPrimary(at sim.Time, m *wire.Message) sim.Time {
 // returns its effects. They are valid until the next call.
 func (r *replicator) beginApply(at sim.Time, m *wire.Message) (sim.Time, []replication.Effect) {
 	p := r.proc
-	at = p.spend(at, meter.Replication, p.env.Costs.Read+p.env.Costs.Decrypt(m.Size))
+	at = p.spend(at, serverstats.Replication, p.env.Costs.Read+p.env.Costs.Decrypt(m.Size))
 	p.usage.RecordRead(at, m.Size)
-	at = p.spend(at, meter.Replication, m.ExecTime)
+	at = p.spend(at, serverstats.Replication, m.ExecTime)
 	if p.env.Timers {
 		p.env.Net.ReplicaRead(at, p.id, m.Size)
 	}
@@ -115,7 +115,7 @@ func (r *replicator) beginApply(at sim.Time, m *wire.Message) (sim.Time, []repli
 // feed appends this cycle's writes to each replica's output buffer and writes what the
 // sockets accept.
 func (r *replicator) feed(at sim.Time) sim.Time {
-	at = r.proc.spend(at, meter.Replication, r.feedCost)
+	at = r.proc.spend(at, serverstats.Replication, r.feedCost)
 	r.feedCost = 0
 	written := r.state.TakePending()
 	for i := range r.state.Replicas {
@@ -151,7 +151,7 @@ func (r *replicator) writeToReplica(at sim.Time, i int) sim.Time {
 			at = r.sendSnapshotChunk(at, i, &m)
 			continue
 		}
-		at = p.spend(at, meter.Replication, env.Costs.StreamWrite(bytes))
+		at = p.spend(at, serverstats.Replication, env.Costs.StreamWrite(bytes))
 		r.state.MarkSent(at, i, &m)
 		ref, sent := env.Sched.New()
 		*sent = m
@@ -172,7 +172,7 @@ func (r *replicator) writeToReplica(at sim.Time, i int) sim.Time {
 func (r *replicator) sendSnapshotChunk(at sim.Time, i int, chunk *wire.Message) sim.Time {
 	p := r.proc
 	at = r.outbox.flush(at) // +FULLRESYNC must go first.
-	at = p.spend(at, meter.Replication, p.env.Costs.SocketWrite(chunk.Size))
+	at = p.spend(at, serverstats.Replication, p.env.Costs.SocketWrite(chunk.Size))
 	r.state.MarkSent(at, i, chunk)
 	ref, m := p.env.Sched.New()
 	*m = *chunk

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/meter"
 	"hotslot/sim/network"
-	"hotslot/sim/output"
+	"hotslot/sim/outbuf"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/wire"
 )
 
@@ -53,7 +53,7 @@ func (n *Node) handleClientsWithPendingWrites(at sim.Time) sim.Time {
 	}
 	if start := at; len(buffers.Pending()) > 0 {
 		if at = buffers.FlushPending(at); n.env.PubSub != nil {
-			n.proc.usage.RecordBlock(meter.FanOut, start, at)
+			n.proc.usage.RecordBlock(serverstats.FanOut, start, at)
 		}
 	}
 	if n.io.fannedOut() {
@@ -69,7 +69,7 @@ func (n *Node) bufferBytes() int64 {
 }
 
 // OutputBuffers returns the output buffers of the node's clients.
-func (n *Node) OutputBuffers() *output.Buffers { return &n.out.buffers }
+func (n *Node) OutputBuffers() *outbuf.Buffers { return &n.out.buffers }
 
 // A replyWriter writes replies to clients and buffers what does not fit in one write.
 type replyWriter struct {
@@ -77,7 +77,7 @@ type replyWriter struct {
 	conns *connections
 	io    *ioThreads
 
-	buffers    output.Buffers // of all clients, including subscribers, monitors and tracking connections
+	buffers    outbuf.Buffers // of all clients, including subscribers, monitors and tracking connections
 	queues     []*replyQueue  // connections with buffered replies
 	cycleBytes int64          // memory allocated for large replies in this cycle
 	orphans    []sim.Ref      // replies that would leave after an announced kill
@@ -161,7 +161,7 @@ func (w *replyWriter) eachBuffered(f func(sim.Ref)) {
 // It approximates TCP flow control. The socket buffers hold two half windows, and the sender
 // can start a third once the first has been delivered.
 type socket struct {
-	output.Buffer
+	outbuf.Buffer
 	proc        *process
 	formatting  time.Duration // CPU time that the next write spends on building its contents
 	filled      int64         // bytes written to the current half window
@@ -170,11 +170,11 @@ type socket struct {
 
 const halfWindow = network.SocketBufferBytes / 2
 
-func newSocket(p *process, conn output.Conn, class *output.Class, id uint64) socket {
-	return socket{Buffer: output.NewBuffer(conn, class, id), proc: p}
+func newSocket(p *process, conn outbuf.Conn, class *outbuf.Class, id uint64) socket {
+	return socket{Buffer: outbuf.NewBuffer(conn, class, id), proc: p}
 }
 
-// Prepare implements [output.Conn].
+// Prepare implements [outbuf.Conn].
 func (s *socket) Prepare(_ sim.Time, bytes int64) (int64, time.Duration) {
 	bytes = min(bytes, halfWindow)
 	work := s.proc.env.Costs.SocketWrite(bytes) + s.formatting
@@ -190,7 +190,7 @@ func (s *socket) fill(bytes int64, arrival sim.Time) {
 }
 
 // A replyQueue holds the replies that are waiting to be written to one connection. It
-// implements [output.Conn].
+// implements [outbuf.Conn].
 type replyQueue struct {
 	socket
 	writer  *replyWriter

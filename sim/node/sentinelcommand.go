@@ -5,9 +5,9 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/gossip"
-	"hotslot/sim/meter"
 	"hotslot/sim/replication"
 	"hotslot/sim/sentinel"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -20,24 +20,24 @@ func (n *Node) answerSentinel(at sim.Time, m *wire.Message) sim.Time {
 	p, costs := &n.proc, n.env.Costs
 	command := n.env.Sentinels.At(m.Handle)
 	p.usage.RecordRead(at, int64(command.Bytes()))
-	at = p.spend(at, meter.Reads, costs.Read)
+	at = p.spend(at, serverstats.Reads, costs.Read)
 	reply := sentinel.Message{Kind: sentinel.Pong}
 	switch {
 	case n.router.has(scriptBusy):
-		at = p.spend(at, meter.Commands, costs.Refuse)
+		at = p.spend(at, serverstats.Commands, costs.Refuse)
 		reply.Kind = sentinel.Busy
 	case command.Kind == sentinel.Ping:
-		at = p.spend(at, meter.Commands, costs.Commands[wire.PING].Base)
+		at = p.spend(at, serverstats.Commands, costs.Commands[wire.PING].Base)
 	case command.Kind == sentinel.InfoRequest:
-		at = p.spend(at, meter.Commands, infoCost)
+		at = p.spend(at, serverstats.Commands, infoCost)
 		reply = sentinel.Message{Kind: sentinel.InfoReply, Info: n.repl.sentinelInfo(at, n.router.shard)}
 	case command.Kind == sentinel.Hello:
-		at = p.spend(at, meter.Commands, costs.Commands[wire.PUBLISH].Base)
+		at = p.spend(at, serverstats.Commands, costs.Commands[wire.PUBLISH].Base)
 		n.outbox.publishHello(m.From, *command)
 		reply.Kind = sentinel.HelloReply
 	case command.Kind == sentinel.ReplicaOf:
 		configRewrite := p.configSaveTime(at)
-		return p.spend(n.replicaOf(at, command.Primary), meter.Commands, configRewrite)
+		return p.spend(n.replicaOf(at, command.Primary), serverstats.Commands, configRewrite)
 	}
 	n.outbox.addForSentinel(m.From, uint8(m.Conn), reply)
 	return at

@@ -11,14 +11,14 @@ import (
 	"hotslot/sim/gossip"
 	"hotslot/sim/host"
 	"hotslot/sim/keyspace"
-	"hotslot/sim/meter"
 	"hotslot/sim/migration"
 	"hotslot/sim/network"
-	"hotslot/sim/output"
+	"hotslot/sim/outbuf"
 	"hotslot/sim/pubsub"
 	"hotslot/sim/queue"
 	"hotslot/sim/replication"
 	"hotslot/sim/sentinel"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/versions"
 	"hotslot/sim/wire"
@@ -37,7 +37,7 @@ type Shared struct {
 
 	Sched    *sim.Scheduler[wire.Message]
 	Net      *network.Network
-	Meter    *meter.Meter
+	Meter    *serverstats.Meter
 	Observer Observer
 	Lists    KeyLister      // needed if there are multi-key commands
 	Orders   OrderSource    // needed if there are slot migrations
@@ -73,7 +73,7 @@ type Shared struct {
 	replicationEnv                          *replication.Env
 	atomicEnv                               *migration.AtomicEnv
 	threading                               threading
-	replyClass, monitorClass, trackingClass output.Class
+	replyClass, monitorClass, trackingClass outbuf.Class
 	savePoints                              []SavePoint
 	lag, fsync, forkStall, forkPerGiB       *sim.Quantiles
 
@@ -128,10 +128,10 @@ func (s *Shared) init() {
 	}
 	s.replicationEnv, s.atomicEnv = s.newReplicationEnv(), s.newAtomicEnv()
 	s.threading = newThreading(s.Config, &s.Rules)
-	normal := func(c meter.Category, pushed bool) output.Class {
-		return output.Class{Category: c, Pushed: pushed, Hard: s.Hard, Soft: s.Soft, SoftTime: s.SoftTime}
+	normal := func(c serverstats.Category, pushed bool) outbuf.Class {
+		return outbuf.Class{Category: c, Pushed: pushed, Hard: s.Hard, Soft: s.Soft, SoftTime: s.SoftTime}
 	}
-	s.replyClass, s.monitorClass, s.trackingClass = normal(meter.Writes, false), normal(meter.Monitors, true), normal(meter.Writes, true)
+	s.replyClass, s.monitorClass, s.trackingClass = normal(serverstats.Writes, false), normal(serverstats.Monitors, true), normal(serverstats.Writes, true)
 	s.monitorClass.Uncapped = !s.Rules.LimitsReplicaWrites // writeToClient treats a monitor as a replica.
 	s.savePoints, _ = ParseSave(s.Save)                    // The scenario loader has validated it.
 	s.lag, s.fsync = s.ReplicationLag.Quantiles(), s.FsyncLatency.Quantiles()

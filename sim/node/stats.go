@@ -7,14 +7,14 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/replication"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
 // commandStats holds the data for INFO commandstats, SLOWLOG, CLUSTER SLOT-STATS and MONITOR. Unlike
-// the counters in meter.Usage, it covers the warm-up and includes replicated commands.
+// the counters in serverstats.Usage, it covers the warm-up and includes replicated commands.
 type commandStats struct {
 	db *database
 
@@ -38,7 +38,7 @@ type commandStats struct {
 type callStats struct {
 	calls, rejected uint64
 	work            time.Duration
-	latency         *metrics.Histogram
+	latency         *clientstats.Histogram
 }
 
 // A processedAt is a sample for instantaneous_ops_per_sec.
@@ -70,13 +70,13 @@ const (
 // replica counts the commands of its primary only if that collects statistics too.
 func (n *Node) EnableCommandStats() {
 	n.stats = &commandStats{db: &n.db, byName: map[string]*callStats{}, slowlogAbove: slowlogThreshold}
-	n.stats.invalid.latency = metrics.NewHistogram()
+	n.stats.invalid.latency = clientstats.NewHistogram()
 	n.db.listsCommands = true
 }
 
 func (s *commandStats) named(name string) *callStats {
 	if s.byName[name] == nil {
-		s.byName[name] = &callStats{latency: metrics.NewHistogram()}
+		s.byName[name] = &callStats{latency: clientstats.NewHistogram()}
 	}
 	return s.byName[name]
 }
@@ -106,7 +106,7 @@ func (s *commandStats) count(at sim.Time, c *callStats, work time.Duration) {
 	s.processed++
 	c.calls++
 	c.work += work
-	c.latency.Record(work, new(metrics.Breakdown))
+	c.latency.Record(work, new(clientstats.Breakdown))
 }
 
 // opsPerSecond returns instantaneous_ops_per_sec, the mean over the last 1.6 seconds.

@@ -5,8 +5,8 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/keyspace"
-	"hotslot/sim/meter"
-	"hotslot/sim/output"
+	"hotslot/sim/outbuf"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/wire"
 )
 
@@ -37,7 +37,7 @@ const (
 type Tracker struct {
 	proc    *process
 	config  *Tracking
-	buffers *output.Buffers
+	buffers *outbuf.Buffers
 	conns   []*trackingConn // by client process; created by the first invalidation
 
 	keys    keyspace.RandomSet // keys that have readers
@@ -65,7 +65,7 @@ type invalidation struct {
 }
 
 // A trackingConn is the connection on which a client process receives invalidations. It
-// implements [output.Conn].
+// implements [outbuf.Conn].
 type trackingConn struct {
 	socket
 	tracker *Tracker
@@ -73,7 +73,7 @@ type trackingConn struct {
 }
 
 // newTracker returns the tracking table for p, or nil if tracking is off.
-func newTracker(p *process, buffers *output.Buffers) *Tracker {
+func newTracker(p *process, buffers *outbuf.Buffers) *Tracker {
 	config := p.env.Tracking
 	if config == nil {
 		return nil
@@ -114,7 +114,7 @@ func (t *Tracker) trackRead(at sim.Time, m *wire.Message) sim.Time {
 	if t == nil {
 		return at
 	}
-	return t.proc.spend(at, meter.Commands, t.remember(m.Process, m.Key))
+	return t.proc.spend(at, serverstats.Commands, t.remember(m.Process, m.Key))
 }
 
 // remember adds an entry to the table (trackingRememberKeys) and returns the CPU cost.

@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
+	"hotslot/sim/deployment"
 	"hotslot/sim/slots"
-	"hotslot/sim/system"
 )
 
 // The monitor refreshes at most once per [SampleInterval], and each sample covers the preceding
@@ -32,10 +32,10 @@ type Sample struct {
 
 // A Monitor provides the metrics that an operator would see on a dashboard.
 type Monitor struct {
-	*system.System
+	*deployment.System
 	latest       Sample
 	tick         sim.Time // time of the latest sample, in units of SampleInterval
-	sum          metrics.Window
+	sum          clientstats.Window
 	slotCommands slotCounts // per-slot command counts at the last slot sample
 	slotTick     sim.Time   // time of the last slot sample, in units of sampleWindow
 }
@@ -59,7 +59,7 @@ func (m *Monitor) sample(now sim.Time) {
 	first := max(0, min(last-1, int((now-sim.Time(sampleWindow)+bucket-1)/bucket)))
 	length := time.Duration(bucket) * time.Duration(last-first)
 	share := m.latest.SlotShareMax
-	m.latest, m.sum = Sample{SlotShareMax: share}, metrics.Window{}
+	m.latest, m.sum = Sample{SlotShareMax: share}, clientstats.Window{}
 	if length <= 0 {
 		return
 	}

@@ -16,10 +16,10 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/deployment"
 	"hotslot/sim/migration"
 	"hotslot/sim/node"
 	"hotslot/sim/slots"
-	"hotslot/sim/system"
 	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
@@ -27,7 +27,7 @@ import (
 // An Operator is the actor that runs redis-cli against the cluster. Each of its sessions
 // sends one command at a time over the network, like any other client.
 type Operator struct {
-	*system.System
+	*deployment.System
 	Rules       versions.Rules
 	Version     string // server version name, for error messages
 	Monitor     *Monitor

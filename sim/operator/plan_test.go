@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"hotslot/sim"
+	"hotslot/sim/deployment"
 	"hotslot/sim/migration"
 	"hotslot/sim/slots"
-	"hotslot/sim/system"
 )
 
 // Slots that the target already owns do not move.
@@ -36,7 +36,7 @@ func TestReshardToEach(t *testing.T) {
 // A migration runs only inside its low-traffic windows.
 func TestPaceHonorsWindows(t *testing.T) {
 	p := Pace{Windows: []Interval{{From: 10, To: 20}, {From: 30, To: 40}}}
-	monitor := &Monitor{System: new(system.System)}
+	monitor := &Monitor{System: new(deployment.System)}
 	for now, want := range map[sim.Time]bool{9: false, 10: true, 19: true, 20: false, 35: true} {
 		if got := p.allows(now, monitor); got != want {
 			t.Errorf("allows(%d) = %v, want %v", now, got, want)

@@ -18,7 +18,7 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/client"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/network"
 	"hotslot/sim/wire"
 )
@@ -30,13 +30,13 @@ type Proxy struct {
 	Applications *client.Client
 	// Recorders holds the recorders of the pods' cluster client, by workload
 	// number. Entries for unused numbers are nil.
-	Recorders []*metrics.Recorder
+	Recorders []*clientstats.Recorder
 
 	sched   *sim.Scheduler[wire.Message]
 	backend *client.Client   // the pods' cluster client
 	net     *network.Network // between the applications and the pods
 	copies  CopyTracker
-	span    metrics.Span
+	span    clientstats.Span
 
 	pods        []*pod
 	conns       []conn         // by connection ID
@@ -67,7 +67,7 @@ type conn struct {
 // applications' client from the apps configuration, and takes that client's
 // bandwidth limit from the links configuration.
 func New(sched *sim.Scheduler[wire.Message], c Config, apps client.Config, links network.Config, backend *client.Client,
-	copies CopyTracker, seed uint64, span metrics.Span) *Proxy {
+	copies CopyTracker, seed uint64, span clientstats.Span) *Proxy {
 
 	p := &Proxy{Config: c, sched: sched, backend: backend, copies: copies, span: span,
 		serviceTime: c.CPUPerRequest.Quantiles(), serviceDraws: sim.NewStream(seed, "proxy/time"),

@@ -8,7 +8,7 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/client"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/network"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -30,7 +30,7 @@ func newHarness(workers, cpus int) *harness {
 	sched, links, apps := sim.NewScheduler[wire.Message](), network.Config{}, client.Config{Processes: 1, Pipelined: true}
 	c := Config{Pods: 1, Workers: workers, Cores: cpus, CPUPerRequest: sim.Constant(2 * time.Millisecond), Assign: Even,
 		Config: client.Config{ReadFrom: client.FromPrimary, InitialSlotMap: client.SlotMapCurrent}}
-	backendConfig, span := c.ClientConfig(&apps), metrics.NewSpan(0, 100*ms)
+	backendConfig, span := c.ClientConfig(&apps), clientstats.NewSpan(0, 100*ms)
 	h := &harness{inner: network.New(sched, links, 1, 2, backendConfig.Processes)}
 	sched.Register(&node{h, 0, ms / 10})
 	sched.Register(&node{h, 1, 10 * ms})

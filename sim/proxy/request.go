@@ -5,7 +5,7 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/cache"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/wire"
 )
 
@@ -40,7 +40,7 @@ func (p *Proxy) Keys(request sim.Ref, buf []wire.KeyRef) []wire.KeyRef {
 
 // Complete implements [client.Relay]. It turns a request into its reply and
 // delivers that to the request's pod at time end.At.
-func (p *Proxy) Complete(request sim.Ref, end *metrics.Outcome, v cache.Value) {
+func (p *Proxy) Complete(request sim.Ref, end *clientstats.Outcome, v cache.Value) {
 	m, state := p.sched.At(request), p.request(request)
 	pd := p.pods[p.conns[m.Conn].pod]
 	pd.removeForwarded(state.forwardedIndex)
@@ -77,7 +77,7 @@ func (pd *pod) sendReply(now sim.Time, ref sim.Ref, m *wire.Message) {
 // AddProxyTime implements [client.Balancer]. It moves the time spent in the pod
 // and on redirects out of the outcome's network time, and replaces the
 // application's single command with the number of commands that the pod sent.
-func (p *Proxy) AddProxyTime(m *wire.Message, end *metrics.Outcome) {
+func (p *Proxy) AddProxyTime(m *wire.Message, end *clientstats.Outcome) {
 	state := p.request(m.Next)
 	end.Breakdown.Network -= state.proxyTime + state.redirectTime
 	end.Breakdown.Redirect += state.redirectTime

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/output"
+	"hotslot/sim/outbuf"
 	"hotslot/sim/slots"
 )
 
@@ -118,9 +118,9 @@ func (s *socket) add(arrival sim.Time, bytes int64) sim.Time {
 	return s.lastRead
 }
 
-// A conn is the connection between one subscriber and one node. It implements [output.Conn].
+// A conn is the connection between one subscriber and one node. It implements [outbuf.Conn].
 type conn struct {
-	output.Buffer
+	outbuf.Buffer
 	hub        *Hub
 	node       slots.Owner
 	group      *group

@@ -25,11 +25,11 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/cost"
-	"hotslot/sim/meter"
-	"hotslot/sim/metrics"
 	"hotslot/sim/network"
-	"hotslot/sim/output"
+	"hotslot/sim/outbuf"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -39,7 +39,7 @@ type Env struct {
 	Sched   *sim.Scheduler[wire.Message]
 	Net     *network.Network
 	Costs   *cost.Model
-	Meter   *meter.Meter
+	Meter   *serverstats.Meter
 	Cluster Cluster
 	Seed    uint64
 	Limit   Limit
@@ -61,7 +61,7 @@ type Cluster interface {
 	Owner(node slots.Owner, slot slots.Slot) slots.Owner
 
 	// Output returns the output buffers of the node's clients.
-	Output(node slots.Owner) *output.Buffers
+	Output(node slots.Owner) *outbuf.Buffers
 }
 
 // Stats counts the published messages by outcome. Each message counts once for
@@ -78,7 +78,7 @@ type Stats struct {
 
 	// Latency holds the time from when a publisher was due to send a message until a
 	// subscriber reads it, for messages that are read after the warm-up.
-	Latency metrics.Window
+	Latency clientstats.Window
 
 	Overflows     int64    // connections closed by client-output-buffer-limit
 	FirstOverflow Overflow // the first connection closed by the limit
@@ -97,7 +97,7 @@ type Hub struct {
 	Stats Stats
 
 	env      Env
-	class    output.Class
+	class    outbuf.Class
 	groups   []*group
 	servers  []server // by node
 	patterns int      // patterns on each node
@@ -116,7 +116,7 @@ func New(env Env, topics []Topic) *Hub {
 		random: sim.NewStream(env.Seed, "pubsub")}
 	h.id = env.Sched.Register(h)
 	skew := time.Duration(sim.Below(h.draw(), int(time.Second))) // offset of the servers' wall clock within its second
-	h.class = output.Class{Category: meter.FanOut, Pushed: true,
+	h.class = outbuf.Class{Category: serverstats.FanOut, Pushed: true,
 		Hard: env.Limit.HardBytes, Soft: env.Limit.SoftBytes, SoftTime: env.Limit.PubSubSoftTime,
 		Clock: func(at sim.Time) sim.Time { return at.Add(skew) / sim.Time(time.Second) * sim.Time(time.Second) }} // server.unixtime
 	for _, t := range topics {

@@ -4,14 +4,14 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/output"
+	"hotslot/sim/outbuf"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
 // A server is the state of one node's subscriber connections.
 type server struct {
-	buffers *output.Buffers
+	buffers *outbuf.Buffers
 	open    int // connections that have carried a message
 	accepts int // new connections that the node has yet to accept
 }
@@ -55,7 +55,7 @@ func (h *Hub) connect(node slots.Owner, g *group, subscriber int) *conn {
 	if n.conns[subscriber] == nil {
 		c := &conn{hub: h, node: node, group: g, subscriber: subscriber,
 			socket: socket{slow: subscriber < g.SlowSubscribers, rate: g.SlowRate}}
-		c.Buffer = output.NewBuffer(c, &h.class, uint64(subscriber))
+		c.Buffer = outbuf.NewBuffer(c, &h.class, uint64(subscriber))
 		n.conns[subscriber] = c
 		h.servers[node].open++
 	}

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/wire"
 )
 
@@ -19,14 +19,14 @@ type Backlog struct {
 
 	// Results for the measurement window.
 	Added, Taken uint64
-	Dropped      uint64             // jobs that a command deleted before they were taken; see [Backlog.Drop]
-	Waits        *metrics.Histogram // time from adding a job to taking it; see also [Backlog.Finish]
+	Dropped      uint64                 // jobs that a command deleted before they were taken; see [Backlog.Drop]
+	Waits        *clientstats.Histogram // time from adding a job to taking it; see also [Backlog.Finish]
 	MaxDepth     int
 
 	Depth   int   // number of jobs that are waiting now
 	Samples []int // values of Depth recorded by Sample
 
-	span    metrics.Span
+	span    clientstats.Span
 	group   *Group  // the first group that uses the backlog
 	queues  []jobs  // by key, or by consumer if the protocol fans out
 	longest []int   // by key, an upper bound on the length of a stream's queues
@@ -40,12 +40,12 @@ type jobs struct {
 	marker    bool
 }
 
-func newBacklog(g *Group, span metrics.Span) *Backlog {
+func newBacklog(g *Group, span clientstats.Span) *Backlog {
 	queues := g.Keys
 	if g.Protocol.FansOut {
 		queues = g.Consumers
 	}
-	return &Backlog{Stream: g.Protocol.UsesStream(), Waits: metrics.NewHistogram(), span: span, group: g,
+	return &Backlog{Stream: g.Protocol.UsesStream(), Waits: clientstats.NewHistogram(), span: span, group: g,
 		queues: make([]jobs, queues), longest: make([]int, g.Keys)}
 }
 
@@ -160,7 +160,7 @@ func (b *Backlog) secondsInWindow(from, to sim.Time) float64 {
 
 func (b *Backlog) recordWait(at, addedAt sim.Time) {
 	wait := max(time.Duration(0), at.Sub(addedAt)) // Nodes run ahead of the clock by different amounts.
-	b.Waits.Record(wait, &metrics.Breakdown{ServerWait: wait})
+	b.Waits.Record(wait, &clientstats.Breakdown{ServerWait: wait})
 }
 
 // SyncAll calls Sync for every queue. lengths is indexed by key.

@@ -3,7 +3,7 @@ package queue
 import (
 	"time"
 
-	"hotslot/sim/metrics"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/wire"
 )
 
@@ -52,7 +52,7 @@ type Registry struct {
 }
 
 // Add registers a group.
-func (r *Registry) Add(g *Group, span metrics.Span) {
+func (r *Registry) Add(g *Group, span clientstats.Span) {
 	r.groups[g.Workload] = g
 	if g.Producer != NoProducer {
 		r.groups[g.Producer] = g

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/measurement"
+	"hotslot/internal/collect"
 	"hotslot/reports"
 	"hotslot/reports/page"
 	"hotslot/result"
@@ -33,8 +33,8 @@ func check(r *result.Result) string {
 	}
 	for _, t := range r.Thresholds {
 		m := t.Quantity.Metric
-		metric, _ := measurement.FindMetric(m)
-		share := metric.Unit == measurement.Share && m != "memory.needed" // needed memory can exceed 100%
+		metric, _ := collect.FindMetric(m)
+		share := metric.Unit == collect.Share && m != "memory.needed" // needed memory can exceed 100%
 		if x := float64(t.Value); x < 0 || share && !t.Never && x > 1+epsilon {
 			return fmt.Sprintf("%s is %v", m, t.Value)
 		}

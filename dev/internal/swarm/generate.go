@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/measurement"
+	"hotslot/internal/collect"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/sim"
@@ -353,12 +353,12 @@ func randomTrigger(d *rng, table string) draft {
 // metrics' values in the result, where check can test their ranges.
 func randomThresholds(d *rng) draft {
 	var all draft
-	for _, m := range measurement.Metrics() {
+	for _, m := range collect.Metrics() {
 		if m.RequiredSelector != "" || !d.oneIn(10) {
 			continue
 		}
-		limit := map[measurement.Unit]string{measurement.Micros: "12.345ms", measurement.Share: "12.345%",
-			measurement.PerSecond: "12.345/s", measurement.Bytes: "12345B", measurement.BytesPerSecond: "12345B/s"}[m.Unit]
+		limit := map[collect.Unit]string{collect.Micros: "12.345ms", collect.Share: "12.345%",
+			collect.PerSecond: "12.345/s", collect.Bytes: "12345B", collect.BytesPerSecond: "12345B/s"}[m.Unit]
 		if limit == "" {
 			limit = "12.345"
 		}

@@ -10,9 +10,9 @@ import (
 	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/client"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/cluster"
 	"hotslot/sim/fault"
-	"hotslot/sim/metrics"
 	"hotslot/sim/node"
 	"hotslot/sim/wire"
 )
@@ -84,7 +84,7 @@ func checkDeterminism(t *testing.T, cl *cluster.Cluster, seed uint64) {
 
 // checkLatencies checks that no operation is faster than a network round trip, and that the
 // latency breakdown accounts for the whole latency.
-func checkLatencies(t *testing.T, cl *cluster.Cluster, r *metrics.Recorder) {
+func checkLatencies(t *testing.T, cl *cluster.Cluster, r *clientstats.Recorder) {
 	if r.Latency.Count() == 0 {
 		return
 	}
@@ -94,7 +94,7 @@ func checkLatencies(t *testing.T, cl *cluster.Cluster, r *metrics.Recorder) {
 	if cl.Config.Warmup > 0 {
 		return // the time series includes the warm-up, but the histogram does not
 	}
-	var all metrics.Window
+	var all clientstats.Window
 	for i := range r.Series {
 		all.Add(&r.Series[i])
 	}

@@ -2,7 +2,7 @@
 // program from simulate so that the command's dependencies do not add to the
 // size of every report. Package enginebuild compiles it to WebAssembly.
 //
-// Outside a browser, it reads one JSON [request.Request] from standard input and
+// Outside a browser, it reads one JSON [runner.Request] from standard input and
 // writes the same output as "simulate run --format json". This makes it possible
 // to check that WebAssembly and native builds produce identical results:
 //
@@ -17,11 +17,11 @@ import (
 	"os"
 
 	"hotslot/internal/experiment"
-	"hotslot/internal/figures"
-	"hotslot/internal/request"
+	"hotslot/internal/lessons/figures"
+	"hotslot/internal/runner"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
-	"hotslot/reports/figure"
+	"hotslot/reports/page/figure"
 	"hotslot/result"
 )
 
@@ -35,7 +35,7 @@ func main() {
 
 // writeResult runs the request read from in and writes its result to out.
 func writeResult(out io.Writer, in io.Reader) error {
-	req, err := decodeRequest[request.Request](in)
+	req, err := decodeRequest[runner.Request](in)
 	if err != nil {
 		return err
 	}
@@ -63,7 +63,7 @@ func decodeRequest[T any](in io.Reader) (*T, error) {
 // A pageRequest is a request from the page. If Figure is set, it asks for a view of a
 // lesson's figure, and File is the lesson's scenario.
 type pageRequest struct {
-	request.Request
+	runner.Request
 	Figure *figures.Request `json:"figure"`
 }
 
@@ -78,7 +78,7 @@ type response struct {
 }
 
 // respond runs the request read from in and returns a response as JSON.
-func respond(in io.Reader, simulate request.Simulator) []byte {
+func respond(in io.Reader, simulate runner.Simulator) []byte {
 	var resp response
 	if err := resp.fill(in, simulate); err != nil {
 		resp.Error = err.Error()
@@ -90,7 +90,7 @@ func respond(in io.Reader, simulate request.Simulator) []byte {
 	return data
 }
 
-func (resp *response) fill(in io.Reader, simulate request.Simulator) error {
+func (resp *response) fill(in io.Reader, simulate runner.Simulator) error {
 	req, err := decodeRequest[pageRequest](in)
 	if err != nil {
 		return err

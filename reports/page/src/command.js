@@ -1,4 +1,4 @@
-// Conversions between command lines and engine requests (see the Go package internal/request).
+// Conversions between command lines and engine requests (see the Go package internal/runner).
 
 /** Returns the arguments that produced a result: the scenario file, followed by any flags. */
 export const argumentsOf = ({ scenario }) => scenario.arguments ?? [scenario.file];

@@ -1,0 +1,252 @@
+package collect
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dustin/go-humanize/english"
+
+	"hotslot/result"
+	"hotslot/sim"
+	"hotslot/sim/checker"
+	"hotslot/sim/fault"
+	"hotslot/sim/operator"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// FailurePeriod returns the time from the first failed operation in t to the last, or the zero value if
+// there is none.
+func (r *Run) FailurePeriod(t checker.Tally) result.Period {
+	return result.Period{FromS: seconds(t.First), ToS: seconds(t.Last), Ongoing: r.isOngoing(t)}
+}
+
+// OutageSeconds returns the approximate time for which the causes in t made slots unavailable.
+func (r *Run) OutageSeconds(t checker.Tally) float64 {
+	return float64(t.Unavailable) * seconds(r.cl.Span.To) / float64(max(1, len(r.cl.BufferedWrites)))
+}
+
+// sumTallies sums the tallies of all nodes for the causes that match.
+func (r *Run) sumTallies(match func(checker.Cause) bool) (total checker.Tally) {
+	all := r.cl.Failures()
+	for i := range all {
+		for cause, t := range &all[i] {
+			if match(checker.Cause(cause)) {
+				total.Add(t)
+			}
+		}
+	}
+	return total
+}
+
+// isOngoing reports whether the failures in t seem to continue beyond the end of the run,
+// because the time since the last one is short or not unusual for the gaps between them.
+func (r *Run) isOngoing(t checker.Tally) bool {
+	const gaps = 5
+	quiet := r.cl.Span.To.Sub(t.Last)
+	pending := min(2*r.cl.Config.Client.Timeout, t.Last.Sub(t.First)/10) // the latest operations may not have timed out yet
+	return t.Failed > 0 && quiet <= max(pending, time.Duration(r.cl.Span.To)/100, gaps*t.Last.Sub(t.First)/time.Duration(t.Failed))
+}
+
+// eventRecords says what became of each scenario event, ignoring repeats.
+func (r *Run) eventRecords() (all []result.EventRecord) {
+	for i, at := range r.cl.Timeline.StartTimes {
+		e := &r.cl.Config.Events[i]
+		if e.IsRepeat {
+			continue
+		}
+		record := result.EventRecord{Event: e.Name}
+		if at != sim.Never {
+			record.Trigger = r.trigger(i)
+		}
+		// An alert that never fires is an outcome of the run, not a gap in it.
+		if r.WhyIncomplete(i) != "" && (at != sim.Never || e.When.Rule == nil) {
+			record.Unfinished = 1
+		}
+		all = append(all, record)
+	}
+	return all
+}
+
+// WhyIncomplete says why scenario event i never occurred, or how far it had got when the run ended. It
+// returns "" if the event is complete, or only waited for another one that never occurred.
+func (r *Run) WhyIncomplete(i int) string {
+	e := &r.cl.Config.Events[i]
+	if r.cl.Timeline.StartTimes[i] == sim.Never {
+		return r.timeline.whySkipped(&e.When)
+	}
+	if done, total := r.cl.Faults.RolloutProgress(i); done < total {
+		return fmt.Sprintf("%d of %d nodes had restarted and recovered when the run ended", done, total)
+	}
+	if !e.MovesSlots() {
+		return ""
+	}
+	all := r.cl.Operator.Migrations()
+	k := slices.IndexFunc(all, func(g *operator.Migration) bool { return g.Event == e.Name })
+	switch {
+	case k < 0:
+		return "no slot had moved when the run ended, because the new nodes were still joining"
+	case all[k].Ended == sim.Never:
+		return fmt.Sprintf("%d of %s had moved when the run ended", all[k].Moved, english.Plural(all[k].Slots, "slot", ""))
+	}
+	return ""
+}
+
+// trigger describes one or more scenario events that did the same thing at the same time.
+func (r *Run) trigger(events ...int) result.Trigger {
+	e := &r.cl.Config.Events[events[0]]
+	t := result.Trigger{Event: e.Name, Action: string(e.Do), AtS: seconds(r.cl.Timeline.StartTimes[events[0]]),
+		Varies: e.When.Until > e.When.At}
+	for _, i := range events {
+		t.Subjects = append(t.Subjects, r.Targets(i)...)
+	}
+	return t
+}
+
+// AllClients refers to all client processes.
+var AllClients = result.Ref{Kind: result.ClientRef, Name: "every client", ID: -1}
+
+// Targets returns what scenario event i acted on. A zone, machine, client or proxy is named as such,
+// and anything else by its nodes.
+func (r *Run) Targets(i int) (all []result.Ref) {
+	kinds := map[fault.SelectorKind]result.RefKind{fault.AtZone: result.ZoneRef, fault.AtMachine: result.MachineRef,
+		fault.AtClient: result.ClientRef, fault.AtProxy: result.ProxyRef}
+	e := &r.cl.Config.Events[i]
+	for _, s := range e.Nodes {
+		if kind, ok := kinds[s.Kind]; ok {
+			all = append(all, result.Ref{Kind: kind, Name: fmt.Sprint(kind, " ", s.I), ID: s.I})
+		} else if s.Kind == fault.AtClients {
+			all = append(all, AllClients)
+		}
+	}
+	if len(all) < len(e.Nodes) {
+		all = nil
+		for _, id := range r.cl.Timeline.Targets[i] {
+			all = append(all, r.nodeRef(id))
+		}
+	}
+	return all
+}
+
+func (r *Run) nodeRef(i int) result.Ref {
+	return result.Ref{Kind: result.NodeRef, Name: r.cl.NodeName(i), ID: i}
+}
+
+// faultActions lists the actions that take nodes out of service.
+var faultActions = []fault.Do{fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoRollingRestart, fault.DoFreeze, fault.DoPartition}
+
+// faults returns the scenario events that took nodes out of service, in order of time, and the
+// nodes that they hit.
+func (r *Run) faults() (events []int, hit map[int]bool) {
+	times, hit := r.cl.Timeline.StartTimes, map[int]bool{}
+	for i, at := range times {
+		if at != sim.Never && slices.Contains(faultActions, r.cl.Config.Events[i].Do) {
+			events = append(events, i)
+		}
+	}
+	slices.SortStableFunc(events, func(a, b int) int { return cmp.Compare(times[a], times[b]) })
+	events = slices.DeleteFunc(events, func(i int) bool {
+		targets := r.cl.Timeline.Targets[i]
+		endsFault := r.cl.Config.Events[i].Do == fault.DoRestart && len(targets) > 0 && hit[targets[0]]
+		for _, id := range targets {
+			hit[id] = true
+		}
+		return endsFault
+	})
+	// The story begins with the first fault that clients can notice, if there is one.
+	serves := func(id int) bool { return id >= len(r.cl.Nodes) || r.owners.wasPrimary[id] || r.nodes.commands(id) > 0 }
+	first := slices.IndexFunc(events, func(i int) bool { return slices.ContainsFunc(r.cl.Timeline.Targets[i], serves) })
+	if first > 0 {
+		events = slices.DeleteFunc(slices.Clone(events), func(i int) bool { return times[i] < times[events[first]] })
+	}
+	return events, hit
+}
+
+// faultStory summarizes what the faults of the run did. It returns nil if there were none.
+func (r *Run) faultStory(nodes []result.Node) *result.Fault {
+	events, hit := r.faults()
+	if len(events) == 0 {
+		return nil
+	}
+	times, all := r.cl.Timeline.StartTimes, r.cl.Config.Events
+	start, latest := times[events[0]], times[events[len(events)-1]]
+	first := slices.DeleteFunc(slices.Clone(events), func(i int) bool { return times[i] != start || all[i].Do != all[events[0]].Do })
+	f := &result.Fault{Trigger: r.trigger(first...), Others: len(events) - len(first)}
+	end, recovered := r.recovery(start)
+	failed := r.clients.all.failedIn(r.bucketStart(start), r.bucketStart(end).Add(r.cl.Span.Bucket), "")
+	f.Nodes, f.Recovered, f.RecoveryS = len(hit), recovered, end.Sub(start).Seconds()
+	f.UnrecoveredSeeds, f.Failed, f.LostWrites = int(indicator(!recovered)), float64(failed), r.clients.lostWrites()
+	f.FailedShare = min(1, ratio(f.Failed, r.operationsBetween(start, end)))
+	for _, e := range r.cl.Timeline.Events {
+		f.Failovers += indicator(e.Kind == wire.EventBecamePrimary && e.At >= start && e.About != slots.None && e.About != e.Node)
+	}
+	f.Unprotected = r.unprotectedPrimaries()
+	const minBuckets = 2
+	if after := int(time.Duration(max(end, latest, r.cl.Span.From))/r.cl.Span.Bucket) + 1; after+minBuckets <= r.cl.Span.Buckets() {
+		after += (r.cl.Span.Buckets() - after) / 2 // give backlogs time to drain
+		for i := range nodes {
+			if cpu := mean(nodes[i].CPU[after:]); cpu > f.CPUAfter && nodes[i].Commands > 0 {
+				f.CPUAfter, f.BusiestAfter = min(1, cpu), nodes[i].ID
+			}
+		}
+	}
+	return f
+}
+
+func (r *Run) bucketStart(at sim.Time) sim.Time { return at - at%sim.Time(r.cl.Span.Bucket) }
+
+// operationsBetween estimates the number of operations that started in [from, to). Like the error
+// rate, it leaves out those whose outcome is still open at the end of the run.
+func (r *Run) operationsBetween(from, to sim.Time) float64 {
+	begin, end := r.bucketStart(from), min(r.cl.Span.To, r.bucketStart(to).Add(r.cl.Span.Bucket))
+	started := float64(r.clients.all.started(begin, end)) * ratio(float64(to-from), float64(end-begin))
+	if to < r.cl.Span.To {
+		return started
+	}
+	succeeded := r.clients.all.window(begin, end)
+	decided := succeeded.Count() + r.clients.all.failedIn(begin, end, "") // the others may still succeed
+	return min(float64(decided), started)
+}
+
+// recovery returns when the last outage or failure that followed a fault at the given time was
+// over. If they continue, it returns the end of the run and false. Failures that the fault did
+// not cause directly count only if there were none before it, as with a reconnection storm.
+func (r *Run) recovery(start sim.Time) (end sim.Time, ok bool) {
+	var related [checker.NumCauses]bool
+	for c := range checker.NumCauses {
+		first := r.sumTallies(func(other checker.Cause) bool { return other == c }).First
+		related[c] = c.IsFault() || first >= start && start > r.cl.Span.From && c != checker.OutOfMemory && c != checker.CrossSlot
+	}
+	failures := r.sumTallies(func(c checker.Cause) bool { return related[c] })
+	end = max(start, failures.Last)
+	for _, o := range r.cl.Outage.Each {
+		end = max(end, o.To)
+	}
+	if end > r.cl.Span.To || r.isOngoing(failures) {
+		return r.cl.Span.To, false
+	}
+	return end, true
+}
+
+// unprotectedPrimaries returns the number of running primaries that own slots, have no running
+// replica, and belong to a shard that started out with one.
+func (r *Run) unprotectedPrimaries() (n int) {
+	replicated, protected := map[int]bool{}, map[slots.Owner]bool{}
+	for i, node := range r.cl.Nodes {
+		if shard, replica := r.cl.Shape.ShardOf(i); replica >= 0 {
+			replicated[shard] = true
+		}
+		if node.Awake() && role(r.cl, i) == "replica" {
+			protected[node.PrimaryOf()] = true
+		}
+	}
+	for i, node := range r.cl.Nodes {
+		shard, _ := r.cl.Shape.ShardOf(i)
+		if node.Awake() && replicated[shard] && !protected[slots.Owner(i)] && role(r.cl, i) == "primary" && r.owners.slotsOwned(i) > 0 {
+			n++
+		}
+	}
+	return n
+}

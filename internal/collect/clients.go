@@ -1,0 +1,222 @@
+package collect
+
+import (
+	"math"
+	"time"
+
+	"hotslot/result"
+	"hotslot/sim"
+	"hotslot/sim/clientstats"
+	"hotslot/sim/cluster"
+	"hotslot/sim/queue"
+	"hotslot/sim/wire"
+	"hotslot/workloads"
+)
+
+// clientStats holds the client-side measurements of a run: operations, connection
+// pools, local caches, the proxy and the origin database behind the cache.
+type clientStats struct {
+	cl        *cluster.Cluster
+	workloads []Workload
+	groups    []group // operations of each workload
+	all       group   // operations of all workloads
+}
+
+func newClientStats(cl *cluster.Cluster, all []Workload, workloadOf []int) *clientStats {
+	cs := &clientStats{cl: cl, workloads: all, groups: make([]group, len(all))}
+	cs.all.latency = clientstats.NewHistogram()
+	for i := range cs.groups {
+		cs.groups[i].latency = clientstats.NewHistogram()
+	}
+	for i, r := range cl.Recorders {
+		if g := cl.Config.Workloads[i].Queue; g != nil && g.Producer != queue.NoProducer {
+			continue // The operations of a queue workload are its jobs; see queueStats for the rest.
+		}
+		cs.groups[workloadOf[i]].add(r)
+		cs.all.add(r)
+	}
+	cs.all.addUnanswered()
+	for i := range cs.groups {
+		cs.groups[i].addUnanswered()
+	}
+	return cs
+}
+
+// of returns the operations of the named workload, or of all workloads if there is no such workload.
+func (cs *clientStats) of(name string) *group {
+	for i, w := range cs.workloads {
+		if w.Spec.Name == name {
+			return &cs.groups[i]
+		}
+	}
+	return &cs.all
+}
+
+// origin returns the recorder of the origin database, or an empty one if there is no
+// origin.
+func (cs *clientStats) origin() *clientstats.Recorder {
+	if r := cs.cl.Client.LocalCache.OriginRecorder(); r != nil {
+		return r
+	}
+	return clientstats.NewRecorder(cs.cl.Span)
+}
+
+// originBusySeconds returns the mean busy time per origin server in each bucket.
+func (cs *clientStats) originBusySeconds() (seconds []float64) {
+	for _, busy := range cs.cl.Client.LocalCache.OriginBusy() {
+		seconds = append(seconds, busy.Seconds()/float64(cs.cl.Config.Origin.Concurrency))
+	}
+	return seconds
+}
+
+// originPeak returns the origin's utilization in its busiest bucket.
+func (cs *clientStats) originPeak() float64 {
+	return largest(cs.originBusySeconds()) / cs.cl.Span.Bucket.Seconds()
+}
+
+// originRate returns the origin's reads per second in [from, to).
+func (cs *clientStats) originRate(from, to sim.Time) float64 {
+	return perSecond(startedIn(cs.cl.Client.LocalCache.OriginRecorder(), from, to), from, to)
+}
+
+func (cs *clientStats) proxyUtilization() (all []float64) {
+	if cs.cl.Proxy != nil {
+		for _, busy := range cs.cl.Proxy.WorkerBusyTimes() {
+			all = append(all, busy.Seconds()/measuredSeconds(cs.cl))
+		}
+	}
+	return all
+}
+
+// cachedBytes returns the total size of all local caches.
+func (cs *clientStats) cachedBytes() (sum float64) {
+	keys := &cs.cl.Config.Keys
+	cs.cl.Client.LocalCache.EachCached(func(_ int, key wire.Key) {
+		sum += float64(int64(keys.Values[key]) + keys.NameBytes(key))
+	})
+	return sum
+}
+
+// lostWrites returns the number of acknowledged writes that were lost, either by the
+// cluster or in a client crash.
+func (cs *clientStats) lostWrites() float64 {
+	_, lost := cs.cl.Client.LocalCache.BufferStats()
+	return float64(cs.cl.History.LostWrites + lost)
+}
+
+// samplerStats compares the clients' hot-key samplers with the actual traffic.
+type samplerStats struct{ share, maxError, recall float64 }
+
+func (cs *clientStats) samplerAccuracy() (s samplerStats) {
+	const topN = 10 // number of hot keys to compare
+	hottest, tenth := cs.cl.Client.Samplers.Hottest(topN)
+	for _, key := range hottest {
+		s.share, s.maxError = max(s.share, key.Estimated), max(s.maxError, math.Abs(key.Estimated-key.Actual))
+		s.recall += indicator(key.Actual >= tenth) / float64(len(hottest))
+	}
+	return s
+}
+
+// peakConnectRate returns the connection attempts per second in the busiest second of the
+// measured interval.
+func (cs *clientStats) peakConnectRate() float64 {
+	r, _ := cs.cl.Caller.DialStats()
+	if r == nil {
+		return 0
+	}
+	return peakRate(r, r.From, max(1, time.Second/r.Bucket)*r.Bucket)
+}
+
+// p99 returns the P99 latency of the operations that succeeded in [from, to), in
+// microseconds.
+func (cs *clientStats) p99(from, to sim.Time) result.Mean {
+	w := cs.all.window(from, to)
+	if w.Count() == 0 {
+		return result.One(math.NaN())
+	}
+	return result.One(micros(w.Quantile(0.99)))
+}
+
+// offeredLoad returns the rate at which g's open-loop workloads started operations, in
+// ops/s.
+func (cs *clientStats) offeredLoad(g *group) float64 {
+	n := 0.0
+	for _, r := range g.recorders {
+		if !r.ClosedLoop {
+			n += float64(r.Measured.Started)
+		}
+	}
+	return n / measuredSeconds(cs.cl)
+}
+
+// staleReads returns the number of stale values read. One MGET can return several.
+func (cs *clientStats) staleReads() float64 { return float64(cs.cl.History.Stale + cs.all.Stale) }
+
+func (cs *clientStats) meanStaleAge() float64 {
+	return ratio(micros(cs.cl.History.StaleAge+cs.all.StaleAge), cs.staleReads())
+}
+
+func (cs *clientStats) utilization() float64 { return cs.cl.Client.Processors.Utilization() }
+
+func (cs *clientStats) poolWaitRatio() float64 {
+	return ratio(float64(cs.all.PoolWaits), float64(cs.all.Borrows))
+}
+
+// connectRate returns the connection attempts per second in [from, to).
+func (cs *clientStats) connectRate(from, to sim.Time) float64 {
+	attempts, _ := cs.cl.Caller.DialStats()
+	return perSecond(startedIn(attempts, from, to), from, to)
+}
+
+// lostIncrements returns the number of acknowledged increments that are missing from the
+// named counter workload, or from all of them if name is empty.
+func (cs *clientStats) lostIncrements(name string) float64 {
+	lost := 0.0
+	for i, w := range cs.workloads {
+		if w.Spec.Kind != "counter" || name != "" && w.Spec.Name != name {
+			continue
+		}
+		increments := cs.groups[i].recorders[0]
+		executed := uint64(0)
+		for j := range cs.workloads[i].Keys().Len() {
+			key := cs.workloads[i].First + wire.Key(j)
+			buffered, lostHere := cs.cl.Client.LocalCache.FlushCounts(key)
+			executed += uint64(cs.cl.History.Writes[key]) - uint64(min(buffered, cs.cl.History.Writes[key]))
+			lost += float64(lostHere)
+		}
+		acknowledged := increments.Succeeded + increments.Late - cs.cl.Client.LocalCache.BufferedWrites(i*workloads.MaxLoads)
+		if acknowledged > executed {
+			lost += float64(acknowledged - executed)
+		}
+	}
+	return lost
+}
+
+func (cs *clientStats) series(buckets int) result.Series {
+	span := cs.cl.Span
+	s := result.Series{Bucket: span.Bucket.Seconds(),
+		FirstMeasured: int((time.Duration(span.From) + span.Bucket - 1) / span.Bucket)}
+	replies := make([]replySeries, len(cs.all.recorders))
+	for i, r := range cs.all.recorders {
+		replies[i] = newReplySeries(r, buckets)
+	}
+	for i := range buckets {
+		from := sim.Time(i) * sim.Time(span.Bucket)
+		to := min(from.Add(span.Bucket), span.To)
+		var w clientstats.Window
+		answered := 0.0
+		for _, f := range replies {
+			w.Add(f.windows[f.latencyBucket[i]])
+			answered += f.replies[i]
+		}
+		s.Throughput = append(s.Throughput, ratio(answered, to.Sub(from).Seconds()))
+		cs.all.eachUnanswered(from, to, w.Record)
+		s.P99 = append(s.P99, micros(w.Quantile(0.99)))
+		s.Errors = append(s.Errors, perSecond(cs.all.failedIn(from, to, ""), from, to))
+		a := cs.all.redirects(from, to)
+		s.Moved = append(s.Moved, perSecond(uint64(a.Moved), from, to))
+		s.Ask = append(s.Ask, perSecond(uint64(a.Ask), from, to))
+		s.TryAgain = append(s.TryAgain, perSecond(uint64(a.TryAgain), from, to))
+	}
+	return s
+}

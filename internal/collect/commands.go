@@ -1,0 +1,40 @@
+package collect
+
+import (
+	"time"
+
+	"hotslot/result"
+	"hotslot/sim/serverstats"
+	"hotslot/sim/wire"
+)
+
+// calls returns per-command statistics for node i, with evictions as an extra entry.
+func (r *Run) calls(i int) (all []result.Call) {
+	// Execution time is recorded in advance, so it includes work that a killed process never did.
+	var recorded time.Duration
+	for _, usage := range r.nodes.usage(i).Calls {
+		recorded += usage.Work
+	}
+	done := 1.0
+	if busy := r.nodes.usage(i).Busy; recorded > busy {
+		done = ratio(float64(busy), float64(recorded))
+	}
+	add := func(name string, usage *serverstats.CallUsage, keyed, internal bool) {
+		if usage.Count == 0 {
+			return
+		}
+		work := float64(done*usage.Work.Seconds()) + float64(usage.ReplyBytes*r.cl.Config.Costs.WriteByte)/1e12
+		call := result.Call{Command: name, Internal: internal, Rate: float64(usage.Count) / measuredSeconds(r.cl),
+			CPU: min(1, work/measuredSeconds(r.cl)), Longest: micros(usage.Longest)}
+		if keyed {
+			call.LongestKey = r.hot.slowestKey(i, usage)
+		}
+		all = append(all, call)
+	}
+	usage := r.nodes.usage(i)
+	for c := range usage.Calls {
+		add(r.cl.Config.Costs.CommandName(wire.Command(c)), &usage.Calls[c], wire.Command(c).HasKeys(), false)
+	}
+	add("eviction", &usage.Evictions, true, true)
+	return all
+}

@@ -1,0 +1,258 @@
+package collect
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"hotslot/result"
+	"hotslot/sim"
+	"hotslot/sim/fault"
+	"hotslot/sim/serverstats"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// Sentinel values for an event that never occurred, and for a window that is relative
+// to such an event.
+var never, unknownWindow = math.Inf(1), math.Inf(-1)
+
+// eventTime returns the time of the named scenario event, or of the first timeline event
+// of that kind.
+func (tl *timeline) eventTime(name string) (sim.Time, bool) {
+	for i := range tl.cl.Config.Events {
+		if tl.cl.Config.Events[i].Name == name {
+			at := tl.cl.Timeline.StartTimes[i]
+			return at, at != sim.Never
+		}
+	}
+	if kind, ok := wire.ParseEventKind(name); ok {
+		if e, ok := tl.cl.Timeline.First(kind, 0); ok {
+			return e.At, true
+		}
+	}
+	return 0, false
+}
+
+// referenceTime returns the time of the named event, or of the earliest scenario event if
+// name is empty.
+func (tl *timeline) referenceTime(name string) (sim.Time, bool) {
+	if name != "" {
+		return tl.eventTime(name)
+	}
+	first := sim.Never
+	for _, at := range tl.cl.Timeline.StartTimes {
+		first = min(first, at)
+	}
+	return first, first != sim.Never
+}
+
+// microsBetween returns the time between from and at in microseconds, or never if the event did
+// not happen.
+func microsBetween(from, at sim.Time, happened bool) float64 {
+	if !happened {
+		return never
+	}
+	return micros(at.Sub(from))
+}
+
+// eventStats summarizes the timeline events that a query selects.
+type eventStats struct {
+	count       int
+	first, last sim.Time      // sim.Never if there are no events
+	maxGap      time.Duration // longest interval between consecutive events on one node
+}
+
+func (q *query) eventStats() eventStats {
+	all := eventStats{first: sim.Never, last: sim.Never}
+	before := map[slots.Owner]sim.Time{}
+	q.eachEvent(func(e wire.Event) {
+		all.count++
+		all.first, all.last = min(all.first, e.At), e.At
+		if at, known := before[e.Node]; known {
+			all.maxGap = max(all.maxGap, e.At.Sub(at))
+		}
+		before[e.Node] = e.At
+	})
+	return all
+}
+
+// countEvents returns a function that counts timeline events of clusterKind, or of sentinelKind
+// if the servers are not in cluster mode.
+func countEvents(clusterKind, sentinelKind wire.EventKind) func(*query) float64 {
+	return func(q *query) float64 {
+		kind := clusterKind
+		if isSlotless(q.cl) {
+			kind = sentinelKind
+		}
+		q.Selector = map[string]string{"kind": kind.String(), "reason": q.Selector["reason"]}
+		return float64(q.eventStats().count)
+	}
+}
+
+// timeSinceEvent returns the microseconds from the selected event until at. The default is the
+// earliest scenario event.
+func (q *query) timeSinceEvent(at sim.Time) float64 {
+	from, ok := q.timeline.referenceTime(q.Selector["event"])
+	return microsBetween(from, at, ok && at != sim.Never)
+}
+
+// eachEvent calls f for each timeline event that q selects.
+func (q *query) eachEvent(f func(wire.Event)) {
+	from, to := sim.Time(0), sim.Never
+	if event := q.Selector["event"]; event != "" {
+		at, ok := q.timeline.referenceTime(event)
+		if !ok {
+			return
+		}
+		from = at
+	}
+	if q.HasWindow() {
+		from, to = max(from, q.from), q.to
+	}
+	kind, anyKind := wire.ParseEventKind(q.Selector["kind"])
+	matches := q.timeline.nodeFilter(q.Selector["node"])
+	reason := q.Selector["reason"]
+	for _, e := range q.cl.Timeline.Events {
+		if e.At < from || e.At >= to || anyKind && e.Kind != kind || !matches(e.Node) ||
+			reason != "" && e.Reason.String() != reason {
+			continue
+		}
+		f(e)
+	}
+}
+
+// nodeFilter returns a predicate for the node selector name, which is empty, a node name,
+// AllPrimaries or AllReplicas.
+func (tl *timeline) nodeFilter(name string) func(slots.Owner) bool {
+	primaries, original := slots.Owner(tl.cl.Shape.Primaries), slots.Owner(tl.cl.Shape.InitialNodes())
+	switch name {
+	case "":
+		return func(slots.Owner) bool { return true }
+	case AllPrimaries:
+		return func(node slots.Owner) bool { return node < primaries }
+	case AllReplicas:
+		return func(node slots.Owner) bool { return node >= primaries && node < original }
+	}
+	one, known := nodeByName(tl.cl, name)
+	return func(node slots.Owner) bool { return known && int(node) == one }
+}
+
+// longestOutage returns the longest period in which some slot was unavailable, in
+// microseconds. It returns never if the run ends during an outage.
+func (tl *timeline) longestOutage() float64 {
+	longest := 0.0
+	for _, s := range tl.cl.Outage.Each {
+		longest = max(longest, microsBetween(s.From, s.To, s.To != sim.Never))
+	}
+	return longest
+}
+
+// busUtilization returns the fraction of time that each node spent on the cluster bus. It
+// is capped at 1, since the last packets can run past the end of the run.
+func (q *query) busUtilization() []float64 {
+	return q.nodes.each(func(i int) float64 {
+		return min(1, q.nodes.usage(i).Work(serverstats.ClusterBus).Seconds()/measuredSeconds(q.cl))
+	})
+}
+
+// whySkipped explains why an event scheduled for w did not occur. It returns "" if the
+// event was disabled or depends on another skipped event.
+func (tl *timeline) whySkipped(w *fault.When) string {
+	const late = "it was scheduled after the end of the run"
+	happened := func(name string) (exists, occurred bool) {
+		i := slices.IndexFunc(tl.cl.Config.Events, func(e fault.Event) bool { return e.Name == name })
+		return i >= 0, i >= 0 && tl.cl.Timeline.StartTimes[i] != sim.Never
+	}
+	switch {
+	case w.Rule != nil && w.At == 0:
+		return "its condition was never met"
+	case w.Rule != nil:
+		return "its condition was never met, or was met too late for its delay"
+	case w.At == sim.Never:
+		return ""
+	case w.After == "":
+		return late
+	}
+	if exists, occurred := happened(w.After); occurred {
+		return late
+	} else if exists {
+		return ""
+	}
+	from := sim.Time(0)
+	if w.AfterEvent != "" {
+		if _, occurred := happened(w.AfterEvent); !occurred {
+			return ""
+		}
+		from, _ = tl.eventTime(w.AfterEvent)
+	}
+	kind, _ := wire.ParseEventKind(w.After)
+	if _, occurred := tl.cl.Timeline.First(kind, from); occurred {
+		return late
+	}
+	return fmt.Sprintf("it was waiting for %q, which never occurred", w.After)
+}
+
+// servingTime returns when a promoted replica started serving its slots, which requires
+// cluster_state:ok. i is the index of the promotion in the timeline.
+func (tl *timeline) servingTime(i int, promoted wire.Event) sim.Time {
+	up := true
+	for _, e := range tl.cl.Timeline.Events[:i] {
+		if e.Node == promoted.Node && (e.Kind == wire.EventStateFail || e.Kind == wire.EventStateOK) {
+			up = e.Kind == wire.EventStateOK
+		}
+	}
+	if up {
+		return promoted.At
+	}
+	for _, e := range tl.cl.Timeline.Events[i:] {
+		if e.Node == promoted.Node && e.Kind == wire.EventStateOK {
+			return e.At
+		}
+	}
+	return promoted.At
+}
+
+// eventEnd returns when the named scenario event, or the migration it started, ended.
+func (tl *timeline) eventEnd(name string) (sim.Time, bool) {
+	for _, g := range tl.cl.Operator.Migrations() {
+		if g.Event == name {
+			return g.Ended, g.Ended != sim.Never
+		}
+	}
+	at, started := tl.eventTime(name)
+	lasts := eventDuration(&tl.cl.Config, name)
+	return at.Add(lasts), started && lasts > 0
+}
+
+// windowBounds returns the start and end of w in this run. ok is false if w refers to an
+// event that did not occur.
+func (tl *timeline) windowBounds(w result.Window) (from, to sim.Time, ok bool) {
+	from, to, ok = resolveWindow(w, tl.eventTime)
+	if w.ToEnd {
+		at, over := tl.eventEnd(w.ToEvent)
+		if to = tl.cl.Span.To; over {
+			to = at
+		}
+	}
+	return max(0, from), min(to, tl.cl.Span.To), ok
+}
+
+// marks returns the times of the scenario's events and of the first election win.
+func (tl *timeline) marks() []result.Mark {
+	var marks []result.Mark
+	for i, at := range tl.cl.Timeline.StartTimes {
+		if at != sim.Never && !tl.cl.Config.Events[i].IsRepeat {
+			marks = append(marks, result.Mark{Name: tl.cl.Config.Events[i].Name, Seconds: seconds(at)})
+		}
+	}
+	for _, kind := range []wire.EventKind{wire.EventElectionWon, wire.EventElectedLeader} {
+		if e, ok := tl.cl.Timeline.First(kind, 0); ok {
+			marks = append(marks, result.Mark{Name: e.Kind.String(), Seconds: seconds(e.At)})
+		}
+	}
+	slices.SortStableFunc(marks, func(a, b result.Mark) int { return cmp.Compare(a.Seconds, b.Seconds) })
+	return marks
+}

@@ -1,0 +1,154 @@
+package collect
+
+import (
+	"slices"
+	"time"
+
+	"hotslot/result"
+	"hotslot/sim"
+	"hotslot/sim/cluster"
+	"hotslot/sim/serverstats"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// This file gives the diagnostic rules access to measurements that a [result.Strategy] leaves out.
+
+// Cluster returns the simulation, which has finished. The caller must not modify it.
+func (r *Run) Cluster() *cluster.Cluster { return r.cl }
+
+// Workloads returns the workloads, in the same order as in [Run.Strategy].
+func (r *Run) Workloads() []Workload { return r.clients.workloads }
+
+// Slowest returns the mean latency breakdown of the successful operations above a quantile, and their
+// number. It covers the named workload, or all workloads if the name is empty.
+func (r *Run) Slowest(workload string, quantile float64) (result.Breakdown, float64) {
+	sum, n := r.clients.of(workload).latency.Slowest(quantile)
+	return breakdown(sum, n), float64(n)
+}
+
+// FailedWith returns the number of operations that failed with a status.
+func (r *Run) FailedWith(status wire.Status) uint64 { return r.clients.all.failed(status.String()) }
+
+// LongestUnanswered returns the longest time that an operation without a reply has waited.
+func (r *Run) LongestUnanswered() (longest time.Duration) {
+	r.clients.all.eachUnanswered(0, sim.Never, func(waited time.Duration) { longest = max(longest, waited) })
+	return longest
+}
+
+// FanOut returns the number of commands that each read or write of workload i sends, whichever is
+// higher. If none succeeded, it estimates the number of slots in a batch from the first keys.
+func (r *Run) FanOut(i int) float64 {
+	g, w := &r.clients.groups[i], &r.clients.workloads[i]
+	if g.Ops[wire.ReadOp]+g.Ops[wire.WriteOp] > 0 || w.Spec.Kind != "batch" || w.Spec.SameSlot || isSlotless(r.cl) || g.Failed[wire.CrossSlot] > 0 {
+		return max(g.commandsPerOp(wire.ReadOp), g.commandsPerOp(wire.WriteOp))
+	}
+	all := w.Keys().Slots
+	return float64(len(slices.Compact(slices.Sorted(slices.Values(all[:min(len(all), w.Spec.Size)])))))
+}
+
+// MissRatio returns the share of key lookups that miss.
+func (r *Run) MissRatio() float64 {
+	return ratio(r.nodes.total(func(u *serverstats.Usage) float64 { return float64(u.Misses) }), sum(r.nodes.each(r.nodes.lookups)))
+}
+
+// PeakConnectRate returns the connection attempts in the busiest second.
+func (r *Run) PeakConnectRate() float64 { return r.clients.peakConnectRate() }
+
+// RejectedConnections returns the number of connections that node i rejected because of maxclients.
+func (r *Run) RejectedConnections(i int) float64 { return r.nodes.rejectedConns(i) }
+
+// GrowingWriteQueue returns the number of writes in the clients' buffers at the end of the run if it
+// keeps growing, and 0 otherwise.
+func (r *Run) GrowingWriteQueue() int { return r.clients.growingWriteQueue() }
+
+// OriginUtilization returns the utilization of the database behind the cache in each bucket, or nil if
+// there is no database.
+func (r *Run) OriginUtilization() (series []float64) {
+	busy := r.clients.originBusySeconds()
+	for _, seconds := range busy[:min(len(busy), r.cl.Span.Buckets())] {
+		series = append(series, seconds/r.cl.Span.Bucket.Seconds())
+	}
+	return series
+}
+
+// SlotsOwned returns the number of slots that node i owns at the end of the run.
+func (r *Run) SlotsOwned(i int) float64 { return r.owners.slotsOwned(i) }
+
+// KeysPerSlot returns the number of keys in each slot at the end of the run.
+func (r *Run) KeysPerSlot() []int { return r.keys.inSlot }
+
+// Exists reports whether a key exists at the end of the run.
+func (r *Run) Exists(key wire.Key) bool { return r.keys.exists(key) }
+
+// MissingKeys returns the number of keys that are on no node, although no client deleted them.
+func (r *Run) MissingKeys() int { return r.keys.locations().Missing }
+
+// HottestSlot returns the slot that received the most commands on a primary and its replicas, and its
+// share of their commands.
+func (r *Run) HottestSlot(primary int) (slots.Slot, float64) {
+	slot, commands := r.hot.hottestSlot(primary)
+	// During a handover, the slot's count can exceed the node's.
+	return slot, ratio(commands, max(commands, r.nodes.shardCommands(primary)))
+}
+
+// ServingTime returns when the replica that timeline event i promotes begins to serve clients.
+func (r *Run) ServingTime(i int) sim.Time { return r.timeline.servingTime(i, r.cl.Timeline.Events[i]) }
+
+// Refusal returns the error reply of a [wire.EventRefused].
+func (r *Run) Refusal(e wire.Event) string { return refusalText(e, nodeName(r.cl, e.About)) }
+
+// A Balance compares a primary with the other shards.
+type Balance struct {
+	Node             int
+	CommandsOverMean float64
+	Utilization      float64
+	Others           float64 // mean utilization of the other shards; equal to Utilization if there are none
+}
+
+// ComparePrimaries returns the balance of every node that was ever a primary.
+func (r *Run) ComparePrimaries() (all []Balance) {
+	readers, writers := r.busiestPerShard(false), r.busiestPerShard(true)
+	for i, primary := range r.owners.wasPrimary {
+		if !primary {
+			continue
+		}
+		peers := readers
+		if r.nodes.keyedCommands(i, true) > r.nodes.keyedCommands(i, false) {
+			peers = writers
+		}
+		b := Balance{Node: i, Utilization: r.nodes.utilization(i), Others: r.nodes.utilization(i)}
+		var commands, others []float64
+		for shard, peer := range peers {
+			if peer >= 0 {
+				if commands = append(commands, r.nodes.commands(peer)); shard != i {
+					others = append(others, r.nodes.utilization(peer))
+				}
+			}
+		}
+		if b.CommandsOverMean = ratio(r.nodes.commands(i), mean(commands)); others != nil {
+			b.Others = mean(others)
+		}
+		all = append(all, b)
+	}
+	return all
+}
+
+// busiestPerShard returns, for each primary, whichever of it and its replicas served the most reads or
+// writes, and -1 for all other nodes. This keeps a primary from looking busy merely because the other
+// primaries leave their reads to replicas.
+func (r *Run) busiestPerShard(writes bool) []int {
+	busiest := make([]int, len(r.cl.Nodes))
+	for i := range busiest {
+		if busiest[i] = -1; r.owners.wasPrimary[i] {
+			busiest[i] = i
+		}
+	}
+	for i, n := range r.cl.Nodes {
+		if primary := int(n.PrimaryOf()); busiest[i] < 0 && primary < len(busiest) && busiest[primary] >= 0 &&
+			r.nodes.keyedCommands(i, writes) > r.nodes.keyedCommands(busiest[primary], writes) {
+			busiest[primary] = i
+		}
+	}
+	return busiest
+}

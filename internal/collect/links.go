@@ -1,0 +1,94 @@
+package collect
+
+import (
+	"fmt"
+	"time"
+
+	"hotslot/result"
+	"hotslot/sim"
+	"hotslot/sim/serverstats"
+)
+
+// A Link is one direction of a network interface with limited bandwidth.
+type Link struct {
+	Host      result.Ref // a node or a client process
+	Replies   bool       // it carries replies rather than requests
+	Bandwidth float64    // in bytes per second
+	Share     float64    // approximate share of all operations that use it
+
+	// Utilization covers the whole run in equal steps. For a client, it is one mean value.
+	Utilization []float64
+}
+
+// Bytes returns the size of each of w's messages on l.
+func (l Link) Bytes(w *Work) float64 {
+	if l.Replies {
+		return float64(w.Out)
+	}
+	return float64(w.In)
+}
+
+// Links returns the links of the nodes and of the client processes.
+func (r *Run) Links() (all []Link) {
+	c, commands := &r.cl.Config, sum(r.nodes.each(r.nodes.commands))
+	for _, replies := range []bool{true, false} {
+		for i := range r.cl.Nodes {
+			if len(r.cl.NICSamples) > 0 {
+				all = append(all, Link{Host: r.nodeRef(i), Replies: replies, Bandwidth: float64(c.Network.NodeBandwidth),
+					Share: ratio(r.nodes.commands(i), commands), Utilization: r.nicSeries(i, replies)})
+			}
+		}
+		for process := 0; process < c.Client.Processes && c.Network.ClientBandwidth > 0 && r.cl.Proxy == nil; process++ {
+			busy, in := r.cl.Net.Hosts.BusyTime(sim.ActorID(r.cl.Shape.Hosts() + process))
+			if replies {
+				busy = in
+			}
+			all = append(all, Link{Host: result.Ref{Kind: result.ClientRef, Name: fmt.Sprint("client ", process), ID: process},
+				Replies: replies, Bandwidth: float64(c.Network.ClientBandwidth), Share: 1 / float64(c.Client.Processes),
+				Utilization: []float64{min(1, busy.Seconds()/measuredSeconds(r.cl))}})
+		}
+	}
+	return all
+}
+
+// nicSeries returns the utilization of one direction of node i's interface between samples.
+// The samples include transmissions that are still queued, so any excess is carried forward.
+func (r *Run) nicSeries(i int, outbound bool) []float64 {
+	width := time.Duration(r.cl.Span.To) / time.Duration(len(r.cl.NICSamples))
+	series, sent := make([]float64, len(r.cl.NICSamples)), time.Duration(0)
+	for k, all := range r.cl.NICSamples {
+		committed := all[i].In
+		if outbound {
+			committed = all[i].Out
+		}
+		measured := min(width, max(0, time.Duration(k+1)*width-time.Duration(r.cl.Span.From)))
+		used := min(measured, max(0, committed-sent))
+		series[k], sent = ratio(float64(used), float64(width)), sent+used
+	}
+	return series
+}
+
+// OtherTraffic returns the share of the traffic on a node's link that is neither a request nor a
+// reply, and the work that causes most of it.
+func (r *Run) OtherTraffic(l Link) (serverstats.Category, float64) {
+	usage, work := r.nodes.usage(l.Host.ID), r.Work(l.Host.ID)
+	total, bus, commands := float64(usage.BytesIn), 0.0, 0.0
+	if l.Replies {
+		total, bus = float64(usage.BytesOut), float64(usage.Bus.BytesOut)
+	} else if total < l.Bandwidth*mean(l.Utilization)*measuredSeconds(r.cl)/2 && usage.Work(serverstats.ClusterBus) > 0 {
+		bus = float64(l.Bandwidth*mean(l.Utilization)*measuredSeconds(r.cl)) - total // BytesIn leaves out the bus
+	}
+	for k := range work {
+		commands += float64(work[k].Count * l.Bytes(&work[k]))
+	}
+	other, cause := max(0, total-commands), serverstats.Replication
+	for _, c := range []serverstats.Category{serverstats.FanOut, serverstats.Migration, serverstats.Monitors} {
+		if usage.Work(c) > usage.Work(cause) {
+			cause = c
+		}
+	}
+	if bus > other {
+		cause, other = serverstats.ClusterBus, bus
+	}
+	return cause, ratio(other, max(total, commands)+bus)
+}

@@ -1,0 +1,167 @@
+package collect
+
+import (
+	"math"
+	"slices"
+
+	"hotslot/sim/cluster"
+	"hotslot/sim/wire"
+)
+
+// steadyGrowth returns the rate, per second, at which a sampled value grows at the end of the
+// run. It returns 0 unless the value rises throughout the second half of the measured interval
+// and is not leveling off.
+func steadyGrowth(cl *cluster.Cluster, samples []cluster.MemorySample, value func(cluster.MemorySample) int64) float64 {
+	const parts = 10
+	interval := seconds(cl.Span.To) / float64(len(samples))
+	size := len(samples) * int(1000-1000*int64(cl.Span.From)/int64(cl.Span.To)) / 1000 / parts
+	if size == 0 {
+		return 0
+	}
+	var sums [parts / 2]int64
+	for i, s := range samples[len(samples)-len(sums)*size:] {
+		sums[i/size] += value(s)
+	}
+	var step int64
+	for i := 1; i < len(sums); i++ {
+		if step = sums[i] - sums[i-1]; step <= 0 {
+			return 0
+		}
+	}
+	if average := (sums[len(sums)-1] - sums[0]) / int64(len(sums)-1); 2*step < average {
+		return 0
+	}
+	return float64(step) / float64(size*size) / interval
+}
+
+// memoryFullAt extrapolates when the data on node i reaches maxmemory, in seconds since the
+// start of the run. It returns 0 if the data is not growing, or stops growing before then
+// because the workloads run out of new keys or the keys expire.
+func (r *Run) memoryFullAt(i int) float64 {
+	free := float64(r.cl.Config.Node.Maxmemory) - r.nodes.memory(i)
+	if free <= 0 || r.nodes.isPrimary(i) == 0 || i >= len(r.cl.MemorySamples) {
+		return 0
+	}
+	rate := steadyGrowth(r.cl, r.cl.MemorySamples[i], func(s cluster.MemorySample) int64 { return s.Data })
+	if rate == 0 {
+		return 0
+	}
+	full := seconds(r.cl.Span.To) + free/rate
+	outlives := func(w Workload) bool { return w.Spec.TTL.IsZero() || w.Spec.TTL.Mean().Seconds() > full }
+	if !r.collectionsGrow() && r.unwrittenBytes(outlives)/sum(r.nodes.each(r.nodes.isPrimary)) < free {
+		return 0
+	}
+	return full
+}
+
+// BufferGrowth returns the rate, in bytes per second, at which the output buffers of node i grow
+// at the end of the run. It returns 0 if they are small.
+func (r *Run) BufferGrowth(i int) float64 {
+	if i >= len(r.cl.MemorySamples) {
+		return 0
+	}
+	samples := r.cl.MemorySamples[i]
+	if samples[len(samples)-1].Buffers < 1<<20 {
+		return 0
+	}
+	return steadyGrowth(r.cl, samples, func(s cluster.MemorySample) int64 { return s.Buffers })
+}
+
+// collectionsGrow reports whether the number of elements in collections is still growing at
+// the end of the run.
+func (r *Run) collectionsGrow() bool {
+	return finalLengthIfGrowing(r.cl, r.cl.ListElements, r.clients.all.Ops[wire.WriteOp]) > 0
+}
+
+// unwrittenBytes estimates the memory needed for the keys that do not exist at the end of the
+// run. It counts a key only if include is true for all workloads that use it.
+func (r *Run) unwrittenBytes(include func(Workload) bool) (bytes float64) {
+	const overhead = 64 // bytes for a key's name and metadata, roughly
+	all := r.clients.workloads
+	for i, w := range all {
+		if slices.IndexFunc(all, func(o Workload) bool { return o.First == w.First }) < i ||
+			slices.ContainsFunc(all, func(o Workload) bool { return o.First == w.First && !include(o) }) {
+			continue
+		}
+		for key := range w.Keys().Len() {
+			if !r.keys.exists(w.First + wire.Key(key)) {
+				bytes += float64(w.StoredBytes(key) + overhead)
+			}
+		}
+	}
+	return bytes
+}
+
+// DataGrew reports whether the data on node i grew during the run by more than 1%, and by more than
+// the final size of its buffers.
+func (r *Run) DataGrew(i int) bool {
+	if i >= len(r.cl.MemorySamples) {
+		return false
+	}
+	samples := r.cl.MemorySamples[i]
+	first, last := samples[0], samples[len(samples)-1]
+	return last.Data-first.Data > max(last.Buffers, last.Data/100)
+}
+
+// HasUnwrittenKeys reports whether a workload that writes without a TTL has keys that do not exist yet.
+func (r *Run) HasUnwrittenKeys() bool {
+	return r.unwrittenBytes(func(w Workload) bool {
+		return w.Spec.TTL.IsZero() && slices.ContainsFunc(w.Spec.Executed(), wire.Command.Writes)
+	}) > 0
+}
+
+// GrowingCollection returns the longest collection and its final number of elements. It reports whether
+// collections other than job queues grow without bound, and by more than they would by chance.
+func (r *Run) GrowingCollection() (key wire.Key, elements uint32, grows bool) {
+	if !r.collectionsGrow() || r.queues.growingJobs(r.cl) > 0 {
+		return 0, 0, false
+	}
+	n := r.cl.ListElements
+	key, elements = r.cl.Nodes[0].DB().LongestList()
+	capped := slices.ContainsFunc(r.clients.workloads, func(w Workload) bool {
+		return w.Spec.MaxLength > 0 && key >= w.First && int(key-w.First) < w.Keys().Len()
+	})
+	return key, elements, !capped && float64(n[len(n)-1]-slices.Min(n)) > 3*math.Sqrt(float64(r.clients.all.Ops[wire.WriteOp]))
+}
+
+// EvictedWithoutTTL returns a workload whose keys have no TTL but are missing at the end of the run, if
+// other keys have one and there is no database to reload them from. Otherwise it returns -1.
+func (r *Run) EvictedWithoutTTL() int {
+	all := r.clients.workloads
+	expires := func(w Workload) bool { return !w.Spec.TTL.IsZero() }
+	if r.cl.Config.Origin.Enabled() || !slices.ContainsFunc(all, expires) {
+		return -1
+	}
+	return slices.IndexFunc(all, func(w Workload) bool {
+		return r.unwrittenBytes(func(o Workload) bool { return o.First == w.First && !expires(o) }) > 0
+	})
+}
+
+// LargestDataSet returns the workload whose keys use the most memory at the end of the run, its share of
+// the memory that all keys use, and the mean size of its keys in bytes. It samples large keyspaces.
+func (r *Run) LargestDataSet() (workload int, share, meanBytes float64) {
+	const maxSamples = 10_000
+	var most, total float64
+	for i, w := range r.clients.workloads {
+		if slices.IndexFunc(r.clients.workloads, func(o Workload) bool { return o.First == w.First }) < i {
+			continue
+		}
+		var keys, bytes float64
+		step := w.Keys().Len()/maxSamples + 1
+		for k := 0; k < w.Keys().Len(); k += step {
+			if key := w.First + wire.Key(k); r.keys.exists(key) {
+				keys, bytes = keys+1, bytes+float64(r.cl.Nodes[0].DB().SizeOf(key))
+			}
+		}
+		size := float64(bytes * float64(step))
+		for _, sample := range r.cl.Keys.Samples {
+			if sample.First <= w.First && w.First < sample.End {
+				size = float64(size * sample.Weight)
+			}
+		}
+		if total += size; size > most {
+			workload, most, meanBytes = i, size, bytes/keys
+		}
+	}
+	return workload, ratio(most, total), meanBytes
+}

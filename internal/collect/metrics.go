@@ -1,0 +1,768 @@
+package collect
+
+import (
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"hotslot/result"
+	"hotslot/sim"
+	"hotslot/sim/clientstats"
+	"hotslot/sim/operator"
+	"hotslot/sim/serverstats"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// A Metric describes a measurement that thresholds can refer to by name.
+type Metric struct {
+	Name             string
+	Unit             Unit
+	Selectors        []string // selectors that the metric accepts
+	RequiredSelector string   // required selector, if any
+	Description      string   // one-line description
+	Group            string   // heading under which lists show the metric
+	Common           bool     // most users need the metric, so short lists include it
+
+	value       func(*query) float64 // value for the measured interval
+	windowValue func(*query) float64 // value for a window; nil if that needs a separate run
+
+	// denominator returns the denominator of a ratio or mean. If it is 0, the value is NaN.
+	denominator func(*query) float64
+
+	// truncated reports whether the end of the run cut the measurement short, which makes the
+	// value only a lower bound.
+	truncated func(*query) bool
+
+	wholeRun   bool // covers the whole run or the time since an event, and accepts no window
+	cumulative bool // accumulates from the start of the run, including the warm-up
+
+	timeline bool // counts timeline events
+}
+
+// AcceptsWindow reports whether the metric can be restricted to a time window.
+func (m *Metric) AcceptsWindow() bool { return !m.wholeRun }
+
+// IsCumulative reports whether the metric accumulates from the start of the run. Its value for a
+// window is the increase during that window.
+func (m *Metric) IsCumulative() bool { return m.cumulative }
+
+// IsRatio reports whether the metric is a ratio or mean, which is undefined if its
+// denominator is 0.
+func (m *Metric) IsRatio() bool { return m.denominator != nil }
+
+// Selector sets shared by several metrics.
+var (
+	byWorkload = []string{"workload"}
+	byNode     = []string{"node"}
+	byEvent    = []string{"event"}
+	byTimeline = []string{"kind", "node", "reason", "event"}
+)
+
+// table defines all metrics, in the order in which "simulate list metrics" prints them.
+var table = slices.Concat(inGroup("Throughput and latency", []Metric{
+	{Name: "throughput", Common: true, Unit: PerSecond, Selectors: byWorkload, Description: "successful operations per second",
+		value: func(q *query) float64 { return float64(q.ops.latency.Count()) / measuredSeconds(q.cl) },
+		windowValue: func(q *query) float64 {
+			w := q.ops.window(q.from, q.to)
+			return perSecond(w.Count(), q.from, q.to)
+		}},
+	{Name: "offered_load", Unit: PerSecond, Selectors: byWorkload,
+		Description: "offered load: operations per second started by open-loop workloads",
+		value: func(q *query) float64 {
+			return q.clients.offeredLoad(q.ops)
+		},
+		windowValue: func(q *query) float64 { return perSecond(q.ops.started(q.from, q.to), q.from, q.to) }},
+	{Name: "work", Unit: PerSecond, Selectors: byWorkload, value: usefulWork,
+		Description: "useful work per second: keys and elements read or written, or jobs taken; misses, retries and polls do not count"},
+	common(latencyMetric("mean", "mean latency", 1, meanLatency, (*clientstats.Window).Mean)),
+	common(quantileMetric("p50", 0.5, "50th percentile (median) latency")),
+	quantileMetric("p90", 0.9, "90th percentile latency"),
+	quantileMetric("p95", 0.95, "95th percentile latency"),
+	common(quantileMetric("p99", 0.99, "99th percentile latency")),
+	common(quantileMetric("p99.9", 0.999, "99.9th percentile latency")),
+	quantileMetric("p99.99", 0.9999, "99.99th percentile latency"),
+	common(latencyMetric("max", "maximum latency", 1, func(h *clientstats.Histogram) float64 { return micros(h.Max()) },
+		(*clientstats.Window).Max)),
+}), inGroup("Errors and redirections", []Metric{
+	{Name: "errors.rate", Common: true, Unit: Share, Selectors: []string{"kind", "workload"},
+		Description: "share of operations that failed or never completed",
+		value: func(q *query) float64 {
+			return float64(q.ops.failed(q.Selector["kind"])) / float64(q.ops.failed("")+q.ops.latency.Count())
+		},
+		windowValue: func(q *query) float64 {
+			w := q.ops.window(q.from, q.to)
+			return float64(q.ops.failedIn(q.from, q.to, q.Selector["kind"])) /
+				float64(q.ops.failedIn(q.from, q.to, "")+w.Count())
+		}},
+	{Name: "errors.count", Common: true, Selectors: []string{"kind", "workload"},
+		Description: "failed operations, optionally filtered by an error kind such as CLUSTERDOWN",
+		value:       func(q *query) float64 { return float64(q.ops.failed(q.Selector["kind"])) },
+		windowValue: func(q *query) float64 { return float64(q.ops.failedIn(q.from, q.to, q.Selector["kind"])) }},
+	{Name: "unanswered", Selectors: byWorkload, Description: "operations that never completed",
+		value: func(q *query) float64 { return float64(q.ops.Failed[wire.Unanswered]) }},
+	{Name: "crossslot.count", Description: "operations rejected with CROSSSLOT",
+		value: func(q *query) float64 { return float64(q.ops.Failed[wire.CrossSlot]) }},
+	{Name: "moved.count", Common: true, Selectors: byWorkload, Description: "MOVED replies",
+		value:       func(q *query) float64 { return float64(q.ops.Replies[wire.Moved]) },
+		windowValue: func(q *query) float64 { return float64(q.ops.redirects(q.from, q.to).Moved) }},
+	{Name: "ask.count", Selectors: byWorkload, Description: "ASK replies",
+		value:       func(q *query) float64 { return float64(q.ops.Replies[wire.Ask]) },
+		windowValue: func(q *query) float64 { return float64(q.ops.redirects(q.from, q.to).Ask) }},
+	{Name: "tryagain.count", Selectors: byWorkload, Description: "TRYAGAIN replies",
+		value:       func(q *query) float64 { return float64(q.ops.Replies[wire.TryAgain]) },
+		windowValue: func(q *query) float64 { return float64(q.ops.redirects(q.from, q.to).TryAgain) }},
+}), inGroup("Nodes and network", []Metric{
+	{Name: "node.utilization", Unit: Share, Selectors: byNode, RequiredSelector: "node",
+		Description: "a node's main-thread utilization, including time blocked on disk I/O",
+		value:       func(q *query) float64 { return q.nodes.utilization(q.node) }},
+	{Name: "node.utilization.max", Common: true, Unit: Share, Description: "main-thread utilization of the busiest primary",
+		value: func(q *query) float64 { return largest(q.owners.eachPrimary(q.nodes.utilization)) }},
+	{Name: "node.utilization.mean", Common: true, Unit: Share, Description: "mean main-thread utilization across primaries",
+		value: func(q *query) float64 { return mean(q.owners.eachPrimary(q.nodes.utilization)) }},
+	{Name: "node.utilization.min", Unit: Share, Description: "main-thread utilization of the least busy primary",
+		value: func(q *query) float64 { return smallest(q.owners.eachPrimary(q.nodes.utilization)) }},
+	{Name: "io_threads.utilization", Unit: Share, Description: "I/O thread utilization of the busiest node",
+		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.ioThreadUtilization)) }},
+	{Name: "replica.utilization.max", Common: true, Unit: Share, Description: "main-thread utilization of the busiest replica",
+		value: func(q *query) float64 { return largest(q.owners.eachReplica(q.nodes.utilization)) }},
+	{Name: "replica.utilization.mean", Unit: Share, Description: "mean main-thread utilization across replicas",
+		value: func(q *query) float64 { return mean(q.owners.eachReplica(q.nodes.utilization)) }},
+	{Name: "node.commands", Unit: PerSecond, Selectors: byNode, RequiredSelector: "node",
+		Description: "commands executed per second by a node",
+		value:       func(q *query) float64 { return q.nodes.commands(q.node) / measuredSeconds(q.cl) }},
+	{Name: "node.share.max", denominator: allCommands, Unit: Share,
+		Description: "share of all commands executed by the busiest node",
+		value: func(q *query) float64 {
+			return ratio(largest(q.nodes.each(q.nodes.commands)), sum(q.nodes.each(q.nodes.commands)))
+		}},
+	{Name: "node.max_over_mean", Common: true, denominator: func(q *query) float64 {
+		return sum(q.owners.eachPrimary(q.nodes.commands))
+	},
+		Description: "ratio of the busiest primary's command count to the mean across primaries",
+		value: func(q *query) float64 {
+			return ratio(largest(q.owners.eachPrimary(q.nodes.commands)), mean(q.owners.eachPrimary(q.nodes.commands)))
+		}},
+	{Name: "nodes.used", Description: "primaries that executed at least one command",
+		value: func(q *query) float64 {
+			return sum(q.owners.eachPrimary(func(i int) float64 { return indicator(q.nodes.commands(i) > 0) }))
+		}},
+	{Name: "nic.utilization.max", Common: true, Unit: Share, Description: "bandwidth utilization of the busiest NIC",
+		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.nicUtilization)) }},
+	{Name: "nic.baseline_load.max",
+		Description: "traffic of the busiest NIC as a multiple of network.node_bandwidth; above 1, it uses up burst credit",
+		value:       func(q *query) float64 { return largest(q.nodes.each(q.nodes.baselineLoad)) }},
+	{Name: "cores.utilization.max", Unit: Share, Description: "utilization of the cores of the busiest machine, by all threads",
+		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.coreUtilization)) }},
+	{Name: "cores.wait.max", Unit: Share, Description: "largest share of time that a main thread lost to other threads on its machine",
+		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.coreWait)) }},
+	{Name: "cpu_limit.utilization.max", Unit: Share, Description: "largest share of node.cpu_limit that a node used",
+		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.quotaUtilization)) }},
+	{Name: "throttled.periods", Common: true, Unit: Share,
+		Description: "share of CFS periods in which the most throttled node ran out of quota (nr_throttled / nr_periods)",
+		value:       func(q *query) float64 { return largest(q.nodes.each(q.nodes.throttledPeriods)) }},
+	{Name: "throttled.time", Unit: Share, Description: "share of time for which the CPU limit stopped the most throttled node",
+		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.throttledTime)) }},
+	{Name: "bytes.out", Unit: BytesPerSecond, Description: "total bytes per second sent by all nodes",
+		value: func(q *query) float64 { return sum(q.nodes.each(q.nodes.bytesOut)) / measuredSeconds(q.cl) }},
+
+	{Name: "bytes.cross_zone", wholeRun: true, Unit: BytesPerSecond,
+		Description: "bytes per second sent between availability zones, including the warm-up",
+		value: func(q *query) float64 {
+			return float64(q.cl.Net.Hosts.CrossZoneBytes) / q.cl.Span.To.Sub(q.cl.Net.Hosts.CrossZoneFrom).Seconds()
+		}},
+	{Name: "bytes.cross_zone.clients", wholeRun: true, Unit: BytesPerSecond,
+		Description: "the part of bytes.cross_zone that clients and proxies send or receive, which excludes replication",
+		value: func(q *query) float64 {
+			return float64(q.cl.Net.Hosts.CrossZoneClientBytes) / q.cl.Span.To.Sub(q.cl.Net.Hosts.CrossZoneFrom).Seconds()
+		}},
+}), inGroup("Hot slots and keys", []Metric{
+	{Name: "slots.used", Description: "slots that received at least one command",
+		value: func(q *query) float64 { return float64(q.hot.usedSlots()) }},
+	{Name: "slot.share.max", Common: true, denominator: allCommands, Unit: Share,
+		Description: "share of all commands that go to the hottest slot",
+		value: func(q *query) float64 {
+			return q.hot.maxSlotShare(func(usage *serverstats.SlotUsage) float64 { return float64(usage.Commands) })
+		}},
+	{Name: "slot.cpu_share.max", denominator: allCommands, Unit: Share,
+		Description: "share of total execution time spent on the most expensive slot",
+		value: func(q *query) float64 {
+			return q.hot.maxSlotShare(func(usage *serverstats.SlotUsage) float64 { return float64(usage.Work) })
+		}},
+	{Name: "slot.keys.max", Description: "keys in the largest slot at the end of the run",
+		value: func(q *query) float64 { return float64(slices.Max(q.keys.inSlot)) }},
+	{Name: "slot.keys.median", Description: "median number of keys per non-empty slot",
+		value: func(q *query) float64 { return float64(q.keys.medianPerSlot()) }},
+	{Name: "key.share.max", Common: true, denominator: allCommands, Unit: Share,
+		Description: "largest share of any node's commands that go to a single key, measured while the node owns the key's slot",
+		value:       func(q *query) float64 { return q.hot.maxKeyShare() }},
+}), inGroup("Stale reads and lost writes", []Metric{
+	{Name: "stale.rate", Common: true, denominator: allLookups, Unit: Share,
+		Description: "share of key reads that returned a stale value",
+		value:       func(q *query) float64 { return q.clients.staleReads() / allLookups(q) }},
+	{Name: "stale.count",
+		Description: "key reads that returned a stale value", value: func(q *query) float64 {
+			return q.clients.staleReads()
+		}},
+	{Name: "stale.age", denominator: func(q *query) float64 { return q.clients.staleReads() }, Unit: Micros,
+		Description: "mean age of the stale values that were read",
+		value:       func(q *query) float64 { return q.clients.meanStaleAge() }},
+	{Name: "stale.age.max", Unit: Micros, Description: "age of the oldest stale value read from a local cache",
+		value: func(q *query) float64 {
+			return micros(q.clients.all.StaleMax)
+		}},
+	{Name: "lost_writes", Common: true, cumulative: true, Description: "acknowledged writes that were lost",
+		value: func(q *query) float64 { return float64(q.cl.History.LostWrites) }},
+	{Name: "lost_keys", cumulative: true, Description: "keys with lost writes",
+		value: func(q *query) float64 { return float64(q.cl.History.LostKeys) }},
+	{Name: "counter.lost", cumulative: true, Selectors: byWorkload,
+		Description: "acknowledged increments missing from the counter",
+		value:       func(q *query) float64 { return q.clients.lostIncrements(q.Selector["workload"]) }},
+}), inGroup("Work and size", []Metric{
+	{Name: "commands.count", Description: "total commands executed by all nodes",
+		value: func(q *query) float64 { return sum(q.nodes.each(q.nodes.commands)) }},
+	{Name: "commands_per_op", denominator: successes, Selectors: byWorkload, Description: "commands per operation",
+		value: func(q *query) float64 {
+			return q.ops.perSuccess(q.ops.Commands[wire.ReadOp] + q.ops.Commands[wire.WriteOp])
+		}},
+	{Name: "commands_per_read", denominator: completedOps(wire.ReadOp), Selectors: byWorkload,
+		Description: "commands per read",
+		value:       func(q *query) float64 { return q.ops.commandsPerOp(wire.ReadOp) }},
+	{Name: "commands_per_write", denominator: completedOps(wire.WriteOp), Selectors: byWorkload,
+		Description: "commands per write",
+		value:       func(q *query) float64 { return q.ops.commandsPerOp(wire.WriteOp) }},
+	{Name: "round_trips_per_op", denominator: successes, Description: "sequential round trips per operation",
+		value: func(q *query) float64 {
+			return q.ops.perSuccess(q.ops.RoundTrips)
+		}},
+	{Name: "bytes_per_op", denominator: successes, Unit: Bytes,
+		Description: "request and reply bytes per operation; unknown if many operations fail",
+		value: func(q *query) float64 {
+			return q.run.bytesPerOp()
+		}},
+	{Name: "stored_keys",
+		Description: "keys stored on primaries at the end of the run, including hot-key copies and counter shards",
+		value:       func(q *query) float64 { return float64(q.keys.stored) }},
+	{Name: "machines", wholeRun: true, Description: "number of machines that host nodes",
+		value: func(q *query) float64 { return float64(q.nodes.machines()) }},
+}), inGroup("Clients and proxies", []Metric{
+	{Name: "topology.requests", Unit: PerSecond, Selectors: byNode,
+		Description: "topology requests (such as CLUSTER SLOTS) per second, summed over all nodes",
+		value:       func(q *query) float64 { return sum(q.eachSelectedNode(q.nodes.topologyRequests)) }},
+	{Name: "topology.requests.max", Unit: PerSecond,
+		Description: "highest rate of topology requests on any node",
+		value:       func(q *query) float64 { return largest(q.nodes.each(q.nodes.topologyRequests)) }},
+	{Name: "topology.nodes", Description: "nodes that received topology requests",
+		value: func(q *query) float64 {
+			return sum(q.nodes.each(func(i int) float64 { return indicator(q.nodes.topologyRequests(i) > 0) }))
+		}},
+	{Name: "topology.utilization.max", Unit: Share,
+		Description: "highest share of any node's CPU spent on topology requests",
+		value:       func(q *query) float64 { return largest(q.nodes.each(q.nodes.topologyCPU)) }},
+	{Name: "topology.utilization.mean", Unit: Share, Description: "mean share of node CPU spent on topology requests",
+		value: func(q *query) float64 { return mean(q.nodes.each(q.nodes.topologyCPU)) }},
+
+	{Name: "client.utilization", Unit: Share,
+		Description: "CPU utilization of the client processes",
+		value:       func(q *query) float64 { return q.clients.utilization() }},
+	{Name: "proxy.connections", Description: "highest number of connections from the proxy to any one node",
+		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.proxyConnections)) }},
+	{Name: "proxy.utilization.max", Unit: Share, Description: "utilization of the busiest proxy worker",
+		value: func(q *query) float64 { return largest(q.clients.proxyUtilization()) }},
+	{Name: "proxy.utilization.mean", Unit: Share, Description: "mean utilization across proxy workers",
+		value: func(q *query) float64 { return mean(q.clients.proxyUtilization()) }},
+	{Name: "client.pool_waits", denominator: func(q *query) float64 {
+		return float64(q.clients.all.Borrows)
+	}, Unit: Share,
+		Description: "share of commands that waited for a free connection",
+		value:       func(q *query) float64 { return q.clients.poolWaitRatio() }},
+	{Name: "client.connects", Unit: PerSecond, Description: "connection attempts per second",
+		value:       func(q *query) float64 { return q.clients.connectRate(q.cl.Span.From, q.cl.Span.To) },
+		windowValue: func(q *query) float64 { return q.clients.connectRate(q.from, q.to) }},
+	{Name: "client.connections", denominator: pooledConnections, wholeRun: true,
+		Description: "peak number of connections in the client pools", value: pooledConnections},
+	{Name: "latency.client", denominator: successes, Unit: Micros,
+		Description: "mean time per operation spent in the client, on CPU or waiting for a connection",
+		value:       func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().Client) }},
+	{Name: "latency.network", denominator: successes, Unit: Micros,
+		Description: "mean time per operation spent on the network",
+		value:       func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().Network) }},
+	{Name: "latency.queue", denominator: successes, Unit: Micros,
+		Description: "mean time per operation spent waiting for the node's main thread",
+		value:       func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().ServerWait) }},
+	{Name: "latency.execution", denominator: successes, Unit: Micros,
+		Description: "mean time per operation spent executing commands",
+		value:       func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().Execution) }},
+	{Name: "latency.redirect", denominator: successes, Unit: Micros,
+		Description: "mean time per operation spent on redirects and retries",
+		value:       func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().Redirect) }},
+	{Name: "latency.proxy", denominator: successes, Unit: Micros, Description: "mean time per operation spent in the proxy",
+		value: func(q *query) float64 {
+			return q.ops.meanMicros(q.ops.latency.Sum().Proxy)
+		}},
+	{Name: "retries", Description: "commands that clients retried",
+		value: func(q *query) float64 { return float64(q.clients.all.Retries) }},
+	{Name: "wait_timeouts", Description: "writes whose WAIT timed out before enough replicas acknowledged them",
+		value: func(q *query) float64 { return float64(q.clients.all.WaitTimeouts) }},
+	{Name: "sampler.share", wholeRun: true, Unit: Share,
+		Description: "the hottest key's share of traffic, as estimated by the client samplers",
+		value: func(q *query) float64 {
+			return q.clients.samplerAccuracy().share
+		}},
+	{Name: "sampler.error", wholeRun: true, Unit: Share,
+		Description: "largest error in the estimated traffic share of the samplers' top ten keys",
+		value:       func(q *query) float64 { return q.clients.samplerAccuracy().maxError }},
+	{Name: "sampler.recall", wholeRun: true, Unit: Share,
+		Description: "share of the samplers' top ten keys that really are among the ten hottest",
+		value: func(q *query) float64 {
+			return q.clients.samplerAccuracy().recall
+		}},
+}), inGroup("Diagnosis", []Metric{
+	{Name: "overloaded",
+		Description: "1 if latency or a write queue keeps growing, clients give up waiting, or the cluster stops serving requests; otherwise 0",
+		value: func(q *query) float64 {
+			return indicator(q.run.overloaded())
+		}},
+	{Name: "findings", wholeRun: true, Selectors: []string{"rule", "subject"},
+		Description: "number of diagnostics other than plain facts, or of those with a rule or subject",
+		value: func(q *query) float64 {
+			return q.run.countDiagnostics(result.Rule(q.Selector["rule"]), q.Selector["subject"])
+		}},
+}), inGroup("Failover", []Metric{
+	{Name: "failover.pfail", wholeRun: true, Unit: Micros, Selectors: byEvent,
+		Description: "time from the fault until the first node flags the failed node as PFAIL",
+		value:       timeUntilFirst(wire.EventPFAIL, wire.EventSDown)},
+	{Name: "failover.quorum", wholeRun: true, Unit: Micros, Selectors: byEvent,
+		Description: "time from the fault until a majority of primaries flag the failed node as PFAIL",
+		value:       timeUntil((*failover).quorum)},
+	{Name: "failover.fail", wholeRun: true, Unit: Micros, Selectors: byEvent,
+		Description: "time from the fault until the first node marks the failed node as FAIL",
+		value:       timeUntilFirst(wire.EventFAIL, wire.EventODown)},
+	{Name: "failover.scheduled", wholeRun: true, Unit: Micros, Selectors: byEvent,
+		Description: "time from the fault until a replica schedules an election",
+		value:       timeUntilFirst(wire.EventElectionScheduled, wire.EventTryFailover)},
+	{Name: "failover.election", wholeRun: true, Unit: Micros, Selectors: byEvent,
+		Description: "time from the fault until a replica starts an election",
+		value:       timeUntilFirst(wire.EventElectionStarted, wire.EventTryFailover)},
+	{Name: "failover.promoted", wholeRun: true, Unit: Micros, Selectors: byEvent,
+		Description: "time from the fault until a replica wins the election",
+		value:       timeUntilFirst(wire.EventElectionWon, wire.EventElectedLeader)},
+	{Name: "failover.converged", wholeRun: true, Unit: Micros, Selectors: byEvent,
+		Description: "time from the fault until every node knows the new primary", value: timeUntil((*failover).converged)},
+	{Name: "failover.recovered", Common: true, wholeRun: true, Unit: Micros, Selectors: byEvent,
+		Description: "time from the fault until all slots are served and every node reports cluster_state:ok; 0 if there was no outage",
+		value:       timeUntil((*failover).recovered)},
+
+	{Name: "outage.slot_seconds", truncated: endsInOutage, cumulative: true,
+		Description: "seconds of unavailability, summed over all slots",
+		value: func(q *query) float64 {
+			return q.cl.Outage.SlotTime.Seconds()
+		}},
+	{Name: "outage.slots", wholeRun: true, Description: "slots that were unavailable at any point in the run",
+		value: func(q *query) float64 { return float64(q.cl.Outage.Slots) }},
+	{Name: "outage.longest", Common: true, truncated: endsInOutage, wholeRun: true, Unit: Micros,
+		Description: "longest continuous outage of a single slot",
+		value: func(q *query) float64 {
+			return micros(q.cl.Outage.Longest)
+		}},
+	{Name: "recovery_time", wholeRun: true, Unit: Micros,
+		Description: `longest period in which any slot was unavailable; "never" if the run ends during an outage`,
+		value: func(q *query) float64 {
+			return q.timeline.longestOutage()
+		}},
+
+	eventCountMetric("elections", "elections started", wire.EventElectionStarted, wire.EventTryFailover),
+	eventCountMetric("elections.won", "elections won", wire.EventElectionWon, wire.EventElectedLeader),
+	common(eventCountMetric("promotions", "replicas promoted to primary, by election or manually",
+		wire.EventBecamePrimary, wire.EventBecamePrimary)),
+	eventCountMetric("votes.denied", "failover votes that were denied", wire.EventVoteRefused, wire.EventVoteRefused,
+		"reason"),
+	{Name: "timeline.count", timeline: true, Selectors: byTimeline,
+		Description: "number of timeline events, optionally filtered by a kind such as pfail",
+		value:       func(q *query) float64 { return float64(q.eventStats().count) },
+		windowValue: func(q *query) float64 { return float64(q.eventStats().count) }},
+	{Name: "timeline.first", wholeRun: true, Unit: Micros, Selectors: byTimeline, RequiredSelector: "kind",
+		Description: "time from a scenario event (by default the earliest) to the first timeline event of the given kind",
+		value:       func(q *query) float64 { return q.timeSinceEvent(q.eventStats().first) }},
+	{Name: "timeline.last", wholeRun: true, Unit: Micros, Selectors: byTimeline, RequiredSelector: "kind",
+		Description: "time from a scenario event (by default the earliest) to the last timeline event of the given kind",
+		value: func(q *query) float64 {
+			return q.timeSinceEvent(q.eventStats().last)
+		}},
+	{Name: "timeline.gap.max", wholeRun: true, Unit: Micros, Selectors: byTimeline, RequiredSelector: "kind",
+		Description: "longest interval between consecutive timeline events of the given kind on one node",
+		value: func(q *query) float64 {
+			if gap := q.eventStats().maxGap; gap > 0 {
+				return micros(gap)
+			}
+			return never
+		}},
+	{Name: "primaries.down", Description: "slot owners that are down at the end of the run",
+		value: func(q *query) float64 {
+			return float64(q.owners.deadOwners())
+		}},
+	{Name: "nodes.cluster_down", Description: "nodes that report cluster_state:fail at the end of the run",
+		value: func(q *query) float64 { return float64(q.nodes.clusterDownCount()) }},
+}), inGroup("Replication", []Metric{
+	common(eventCountMetric("full_resyncs", "full resynchronizations", wire.EventFullResync, wire.EventFullResync)),
+	eventCountMetric("partial_resyncs", "partial resynchronizations", wire.EventPartialResync, wire.EventPartialResync),
+	{Name: "replication.lag.max", Common: true, Unit: Bytes, Description: "maximum replication lag in bytes, sampled 256 times per run",
+		value: func(q *query) float64 {
+			return float64(q.cl.MaxLag)
+		}},
+}), inGroup("Cluster bus", []Metric{
+	{Name: "bus.bytes", Unit: BytesPerSecond, Selectors: byNode,
+		Description: "cluster bus bytes per second sent by a node; the mean across nodes if none is selected",
+		value: func(q *query) float64 {
+			return mean(q.eachSelectedNode(q.nodes.busBytes)) / measuredSeconds(q.cl)
+		}},
+	{Name: "bus.messages", Unit: PerSecond, Selectors: byNode,
+		Description: "cluster bus messages per second sent by a node; the mean across nodes if none is selected",
+		value: func(q *query) float64 {
+			return mean(q.eachSelectedNode(q.nodes.busMessages)) / measuredSeconds(q.cl)
+		}},
+	{Name: "bus.message_bytes", denominator: func(q *query) float64 { return sum(q.nodes.each(q.nodes.busMessages)) },
+		Unit: Bytes, Description: "mean size of a cluster bus message",
+		value: func(q *query) float64 {
+			return ratio(sum(q.nodes.each(q.nodes.busBytes)), sum(q.nodes.each(q.nodes.busMessages)))
+		}},
+	{Name: "bus.queue.max", Unit: Bytes, Selectors: byNode, Description: "peak send buffer size of any cluster bus link",
+		value: func(q *query) float64 {
+			return largest(q.eachSelectedNode(func(i int) float64 { return float64(q.nodes.usage(i).Bus.QueueMax) }))
+		}},
+	{Name: "bus.connects", Unit: PerSecond, Selectors: byNode,
+		Description: "cluster bus connection attempts per second, summed over all nodes",
+		value: func(q *query) float64 {
+			return sum(q.eachSelectedNode(func(i int) float64 {
+				return float64(q.nodes.usage(i).Bus.Connects)
+			})) / measuredSeconds(q.cl)
+		}},
+	{Name: "bus.utilization.max", Unit: Share,
+		Description: "highest share of any node's CPU spent on the cluster bus",
+		value: func(q *query) float64 {
+			return largest(q.busUtilization())
+		}},
+	{Name: "bus.utilization.mean", Unit: Share, Description: "mean share of node CPU spent on the cluster bus",
+		value: func(q *query) float64 {
+			return mean(q.busUtilization())
+		}},
+}), inGroup("Slot migration", []Metric{
+	{Name: "migration.duration", Common: true, wholeRun: true, Unit: Micros, Selectors: byEvent,
+		Description: `duration of a slot migration; "never" if it does not finish`,
+		value: func(q *query) float64 {
+			if all := q.eachMigration(migrationDuration); len(all) > 0 {
+				return largest(all)
+			}
+			return never
+		}},
+	{Name: "migration.slots", cumulative: true, Selectors: byEvent, Description: "migrated slots",
+		value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Moved) })},
+	{Name: "migration.keys", cumulative: true, Selectors: byEvent, Description: "migrated keys",
+		value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Keys) })},
+	{Name: "migration.bytes", cumulative: true, Unit: Bytes, Selectors: byEvent, Description: "bytes of migrated values",
+		value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Bytes) })},
+	{Name: "migration.round_trips", cumulative: true, Selectors: []string{"event", "command"},
+		Description: "round trips made by the migration tool and by MIGRATE",
+		value: func(q *query) float64 {
+			return sum(q.eachMigration(func(g *operator.Migration) float64 {
+				return roundTrips(g, q.Selector["command"])
+			}))
+		}},
+	{Name: "migration.failed", cumulative: true, Selectors: byEvent,
+		Description: "slot migrations that failed or never started",
+		value:       overMigrations(sum, migrationFailed)},
+	{Name: "migration.block.source", wholeRun: true, Unit: Micros, Selectors: byEvent,
+		Description: "longest time that a migration blocked the source",
+		value:       overMigrations(largest, longestSourceBlock)},
+	{Name: "migration.block.target", wholeRun: true, Unit: Micros,
+		Description: "longest time that a migration blocked the target",
+		value: func(q *query) float64 {
+			return q.nodes.longestRestore()
+		}},
+	{Name: "migration.pause", truncated: endsMidMigration, wholeRun: true, Unit: Micros, Selectors: byEvent,
+		Description: "longest write pause of an atomic slot migration",
+		value:       overMigrations(largest, func(g *operator.Migration) float64 { return micros(g.Pause) })},
+	{Name: "migration.buffer.max", wholeRun: true, Unit: Bytes, Selectors: byEvent,
+		Description: "peak size of the writes buffered during an atomic slot migration",
+		value:       overMigrations(largest, func(g *operator.Migration) float64 { return float64(g.PeakBuffered) })},
+	{Name: "migration.retries", cumulative: true, Selectors: byEvent, Description: "migrations that the target retried",
+		value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Retries) })},
+	{Name: "slots.open", Description: "open slots (migrating or importing) at the end of the run",
+		value: func(q *query) float64 { return float64(q.cl.OpenSlots()) }},
+	{Name: "node.slots", Selectors: byNode, RequiredSelector: "node", Description: "slots that a node owns at the end of the run",
+		value: func(q *query) float64 { return q.owners.slotsOwned(q.node) }},
+	{Name: "node.slots.max", Description: "highest number of slots owned by any primary at the end of the run",
+		value: func(q *query) float64 { return largest(q.owners.eachFinalPrimary(q.owners.slotsOwned)) }},
+	{Name: "node.slots.min", Description: "lowest number of slots owned by any primary at the end of the run",
+		value: func(q *query) float64 { return smallest(q.owners.eachFinalPrimary(q.owners.slotsOwned)) }},
+	{Name: "slots.uncovered", Description: "slots that no node serves at the end of the run",
+		value: func(q *query) float64 { return float64(q.cl.Outage.Uncovered) }},
+	{Name: "keys.duplicated",
+		Description: "keys in migrated slots that exist on more than one primary at the end of the run",
+		value:       func(q *query) float64 { return float64(q.keys.locations().Duplicated) }},
+	{Name: "keys.stranded",
+		Description: "keys in migrated slots that exist only on the wrong primary at the end of the run",
+		value:       func(q *query) float64 { return float64(q.keys.locations().Stranded) }},
+	{Name: "keys.missing", Selectors: []string{"reason"},
+		Description: "keys that are not on any running node at the end of the run, excluding deleted, evicted and expired keys",
+		value:       func(q *query) float64 { return q.keys.missing(q.Selector["reason"]) }},
+	{Name: "keys.without_expiry", cumulative: true, Description: "keys that should have a TTL but were left without one",
+		value: func(q *query) float64 { return float64(q.cl.Client.KeysWithoutTTL()) }},
+}), inGroup("Caching and buffering", []Metric{
+	{Name: "misses", Description: "reads of keys that do not exist (keyspace_misses)",
+		value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Misses) })},
+	{Name: "cache.hit_rate", Common: true, denominator: completedOps(wire.ReadOp), Unit: Share, Selectors: byWorkload,
+		Description: "hit ratio of the local caches",
+		value:       func(q *query) float64 { return ratio(float64(q.ops.Hits), float64(q.ops.Ops[wire.ReadOp])) }},
+	{Name: "cache.hits", Selectors: byWorkload, Description: "reads served by the local caches",
+		value: func(q *query) float64 { return float64(q.ops.Hits) }},
+	{Name: "cache.keys", Description: "entries in all local caches at the end of the run",
+		value: func(q *query) float64 { return float64(q.cl.Client.LocalCache.CachedEntries()) }},
+	{Name: "cache.bytes", Unit: Bytes, Description: "size of all local caches at the end of the run",
+		value: func(q *query) float64 { return q.clients.cachedBytes() }},
+	{Name: "coalesced.count", Selectors: byWorkload,
+		Description: "reads that shared the result of an identical read in flight (request coalescing)",
+		value: func(q *query) float64 {
+			return float64(q.ops.Coalesced)
+		}},
+	{Name: "buffer.age.max", truncated: endsWithBacklog, wholeRun: true, Unit: Micros,
+		Description: "longest time that a client buffered an acknowledged write",
+		value:       func(q *query) float64 { oldest, _ := q.cl.Client.LocalCache.BufferStats(); return micros(oldest) }},
+	{Name: "buffer.lost", cumulative: true, Description: "acknowledged writes lost when a client crashed",
+		value: func(q *query) float64 { _, lost := q.cl.Client.LocalCache.BufferStats(); return float64(lost) }},
+	{Name: "tracking.keys", Description: "keys in the tracking tables of all nodes at the end of the run",
+		value: func(q *query) float64 {
+			return sum(q.nodes.eachRunning(func(i int) float64 {
+				keys, _ := q.cl.Nodes[i].Tracker().Size()
+				return float64(keys)
+			}))
+		}},
+	{Name: "tracking.items",
+		Description: "(key, client) pairs in the tracking tables at the end of the run (tracking_total_items)",
+		value: func(q *query) float64 {
+			return sum(q.nodes.eachRunning(func(i int) float64 {
+				_, items := q.cl.Nodes[i].Tracker().Size()
+				return float64(items)
+			}))
+		}},
+	{Name: "invalidations", wholeRun: true, Unit: PerSecond,
+		Description: "invalidation messages per second, including the warm-up",
+		value: func(q *query) float64 {
+			return q.nodes.invalidations()
+		}},
+}), inGroup("Pub/Sub", []Metric{
+	{Name: "pubsub.delivered", Unit: PerSecond, Description: "messages per second that subscribers read, summed over all subscribers",
+		value: func(q *query) float64 { return float64(pubsubStats(q.cl).Delivered) / measuredSeconds(q.cl) }},
+	deliveryLatency("pubsub.p50", 0.5, "median time from publishing a message until a subscriber reads it"),
+	deliveryLatency("pubsub.p99", 0.99, "99th percentile of that delivery latency"),
+	deliveryLatency("pubsub.max", 1, "longest delivery latency"),
+	{Name: "pubsub.lost", cumulative: true, Description: "published messages that never reach a subscriber, counted once for each subscriber",
+		value: func(q *query) float64 { lost, _ := q.cl.Messages(); return float64(lost) }},
+	{Name: "pubsub.loss_rate", wholeRun: true, Unit: Share, Description: "the same, as a share of all messages, warm-up included",
+		denominator: func(q *query) float64 { return float64(pubsubStats(q.cl).Expected) },
+		value:       func(q *query) float64 { return lossRate(q.cl) }},
+	{Name: "pubsub.backlog", Description: "messages still on their way to a subscriber at the end of the run",
+		value: func(q *query) float64 { _, pending := q.cl.Messages(); return float64(pending) }},
+	{Name: "pubsub.disconnected", cumulative: true, Description: "subscriber connections closed by client-output-buffer-limit",
+		value: func(q *query) float64 { return float64(pubsubStats(q.cl).Overflows) }},
+}), inGroup("Origin database", []Metric{
+	{Name: "origin.rate", Unit: PerSecond, Description: "reads per second on the origin database behind the cache",
+		value:       func(q *query) float64 { return float64(q.clients.origin().Measured.Started) / measuredSeconds(q.cl) },
+		windowValue: func(q *query) float64 { return q.clients.originRate(q.from, q.to) }},
+	{Name: "origin.peak", Unit: PerSecond,
+		Description: "reads per second on the origin database in its busiest time bucket",
+		value:       func(q *query) float64 { return peakRate(q.clients.origin(), 0, q.clients.origin().Bucket) }},
+	{Name: "origin.utilization", Unit: Share, Description: "utilization of the origin database",
+		value: func(q *query) float64 { return sum(q.clients.originBusySeconds()) / measuredSeconds(q.cl) }},
+	{Name: "origin.mean", denominator: originReads, Unit: Micros,
+		Description: "mean latency of the origin database, including queueing",
+		value:       func(q *query) float64 { return meanLatency(q.clients.origin().Latency) }},
+	{Name: "origin.p99", denominator: originReads, Unit: Micros,
+		Description: "99th percentile latency of the origin database",
+		value:       func(q *query) float64 { return micros(q.clients.origin().Latency.Quantile(0.99)) }},
+	{Name: "origin.max", denominator: originReads, Unit: Micros, Description: "maximum latency of the origin database",
+		value: func(q *query) float64 { return micros(q.clients.origin().Latency.Max()) }},
+}), inGroup("Memory", []Metric{
+	{Name: "memory.max", Common: true, denominator: func(q *query) float64 {
+		return sum(q.nodes.eachRunning(q.nodes.isPrimary))
+	}, Unit: Bytes,
+		Description: "memory used for keys on the fullest primary at the end of the run; requires maxmemory",
+		value: func(q *query) float64 {
+			return largest(q.nodes.eachRunning(func(i int) float64 { return q.nodes.isPrimary(i) * q.nodes.memory(i) }))
+		}},
+	{Name: "memory.needed", Unit: Share, wholeRun: true,
+		Description: "memory needed for the initial keys on the fullest primary, as a share of maxmemory; above 100% they do not fit",
+		value:       func(q *query) float64 { return ratio(float64(q.cl.MemoryNeeded), float64(q.cl.Config.Node.Maxmemory)) }},
+	{Name: "evicted_keys", Common: true, Description: "evicted keys",
+		value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Evictions.Count) })},
+	{Name: "lfu.counter.max", Description: "highest LFU access counter at the end of the run",
+		value: func(q *query) float64 {
+			return largest(q.nodes.eachRunning(func(i int) float64 {
+				n := q.cl.Nodes[i]
+				return float64(n.DB().MaxLFUCounter(q.cl.Span.To, n.SlotMap(), slots.Owner(i)))
+			}))
+		}},
+	{Name: "list.length.max", wholeRun: true, Description: "peak length of the longest list",
+		value: func(q *query) float64 { _, longest := q.cl.Nodes[0].DB().ListStats(); return float64(longest) }},
+	{Name: "list.evicted", Description: "list elements lost to eviction; not included in lost_writes",
+		value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.EvictedElements) })},
+	{Name: "memory.cow.max", wholeRun: true, Unit: Bytes,
+		Description: "peak copy-on-write memory on any node while a forked child was running",
+		value: func(q *query) float64 {
+			return largest(q.nodes.each(func(i int) float64 { return float64(q.nodes.usage(i).CopyOnWriteMax) }))
+		}},
+	{Name: "output_buffers.max", wholeRun: true, Unit: Bytes,
+		Description: "peak total size of the client output buffers on any node",
+		value: func(q *query) float64 {
+			return largest(q.nodes.each(func(i int) float64 { return float64(q.nodes.usage(i).OutputBufferMax) }))
+		}},
+	{Name: "output_buffers.disconnected", Description: "clients disconnected by client-output-buffer-limit",
+		value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Disconnected) })},
+}), inGroup("Job queues", queueMetrics))
+
+// inGroup puts the metrics under the given heading and returns them.
+func inGroup(heading string, all []Metric) []Metric {
+	for i := range all {
+		all[i].Group = heading
+	}
+	return all
+}
+
+// common returns m marked as a common metric.
+func common(m Metric) Metric {
+	m.Common = true
+	return m
+}
+
+// overMigrations returns a metric function that merges value over the selected migrations.
+func overMigrations(merge func([]float64) float64, value func(*operator.Migration) float64) func(*query) float64 {
+	return func(q *query) float64 { return merge(q.eachMigration(value)) }
+}
+
+// sumUsage returns a metric function that sums value over all nodes.
+func sumUsage(value func(*serverstats.Usage) float64) func(*query) float64 {
+	return func(q *query) float64 { return q.nodes.total(value) }
+}
+
+// eventCountMetric returns a metric that counts timeline events of one kind.
+func eventCountMetric(name, description string, clusterKind, sentinelKind wire.EventKind, selectors ...string) Metric {
+	value := countEvents(clusterKind, sentinelKind)
+	return Metric{Name: name, timeline: true, Selectors: selectors, Description: description, value: value,
+		windowValue: value}
+}
+
+// quantileMetric returns the metric for latency quantile p.
+func quantileMetric(name string, p float64, description string) Metric {
+	return latencyMetric(name, description, p, func(h *clientstats.Histogram) float64 { return micros(h.Quantile(p)) },
+		func(w *clientstats.Window) time.Duration { return w.Quantile(p) })
+}
+
+// latencyMetric returns a latency metric that is determined by the fastest fraction p of the
+// operations. Unanswered operations count with the time they have waited so far. If most
+// operations fail, the value is the sentinel never, because the few successful operations
+// are not representative.
+func latencyMetric(name, description string, p float64, value func(*clientstats.Histogram) float64,
+	inWindow func(*clientstats.Window) time.Duration) Metric {
+
+	known := func(failed, all uint64, latency func() float64) float64 {
+		switch {
+		case all == 0:
+			return math.NaN()
+		case failed > all/2:
+			return never
+		}
+		return latency()
+	}
+	return Metric{Name: name, Unit: Micros, Selectors: byWorkload, Description: description,
+		truncated: func(q *query) bool {
+			answered, waiting := q.ops.latency.Count(), q.ops.Failed[wire.Unanswered]
+			if q.HasWindow() {
+				w := q.ops.window(q.from, q.to)
+				answered, waiting = w.Count(), q.ops.failedIn(q.from, q.to, wire.Unanswered.String())
+			}
+			return waiting > 0 && clientstats.Rank(p, answered+waiting) > answered
+		},
+		value: func(q *query) float64 {
+			failed := q.ops.failed("") - q.ops.Failed[wire.Unanswered]
+			all := q.ops.withUnanswered
+			return known(failed, failed+all.Count(), func() float64 { return value(all) })
+		},
+		windowValue: func(q *query) float64 {
+			w := q.ops.window(q.from, q.to)
+			q.ops.eachUnanswered(q.from, q.to, w.Record)
+			failed := q.ops.failedIn(q.from, q.to, "") - q.ops.failedIn(q.from, q.to, wire.Unanswered.String())
+			return known(failed, failed+w.Count(), func() float64 { return micros(inWindow(&w)) })
+		}}
+}
+
+func meanLatency(h *clientstats.Histogram) float64 {
+	return ratio(micros(h.Sum().Total()), float64(h.Count()))
+}
+
+// The following functions report whether the end of the run cut a measurement short.
+func endsInOutage(q *query) bool { return q.cl.Outage.Uncovered > 0 }
+
+func endsWithBacklog(q *query) bool { return q.clients.growingWriteQueue() > 0 }
+
+func endsMidMigration(q *query) bool {
+	return sum(q.eachMigration(func(g *operator.Migration) float64 { return indicator(g.Ended == sim.Never) })) > 0
+}
+
+// The following functions compute denominators and their terms.
+func allCommands(q *query) float64 { return sum(q.nodes.each(q.nodes.commands)) }
+
+func allLookups(q *query) float64 {
+	return sum(q.nodes.each(q.nodes.lookups)) + float64(q.clients.all.Hits+q.clients.all.Coalesced)
+}
+
+func pooledConnections(q *query) float64 { _, open := q.cl.Caller.DialStats(); return float64(open) }
+
+func originReads(q *query) float64 { return float64(q.clients.origin().Latency.Count()) }
+
+func successes(q *query) float64 { return float64(q.ops.latency.Count()) }
+
+func completedOps(kind wire.OpKind) func(*query) float64 {
+	return func(q *query) float64 { return float64(q.ops.Ops[kind]) }
+}
+
+// Metrics returns all metrics in display order.
+func Metrics() []Metric { return slices.Clone(table) }
+
+// Names returns the names of all metrics.
+func Names() []string {
+	var names []string
+	for _, m := range table {
+		names = append(names, m.Name)
+	}
+	return names
+}
+
+// FindMetric returns the metric with the given name, and reports whether it exists.
+func FindMetric(name string) (m Metric, ok bool) {
+	i := slices.IndexFunc(table, func(m Metric) bool { return m.Name == name })
+	if i < 0 {
+		return Metric{}, false
+	}
+	return table[i], true
+}
+
+// NeedsSlots reports whether the named metric concerns hash slots or their migration, and
+// therefore applies only in cluster mode.
+func NeedsSlots(name string) bool {
+	return slices.ContainsFunc([]string{"slot.", "slots.", "node.slots", "outage.slot", "migration."},
+		func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+}
+
+// A Unit is a metric's unit of measurement, written as the suffix of its values.
+type Unit string
+
+// Units of metrics.
+const (
+	Unitless       Unit = ""   // a count or a ratio
+	Micros         Unit = "us" // microseconds
+	PerSecond      Unit = "/s"
+	Share          Unit = "%" // a fraction from 0 to 1, displayed as a percentage
+	Bytes          Unit = "B"
+	BytesPerSecond Unit = "B/s"
+)

@@ -1,0 +1,222 @@
+package collect
+
+import (
+	"time"
+
+	"hotslot/sim/cluster"
+	"hotslot/sim/serverstats"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// nodeStats computes per-node measurements from the nodes' usage counters. Its
+// methods identify a node by its index in cl.Nodes.
+type nodeStats struct {
+	cl *cluster.Cluster
+}
+
+// usage returns the usage counters of node i.
+func (ns *nodeStats) usage(i int) *serverstats.Usage { return ns.cl.Nodes[i].Usage() }
+
+// utilization returns the main-thread utilization of node i, from 0 to 1.
+func (ns *nodeStats) utilization(i int) float64 {
+	return ns.usage(i).Busy.Seconds() / measuredSeconds(ns.cl)
+}
+
+// nicUtilization returns the utilization of node i's NIC in the busier direction.
+func (ns *nodeStats) nicUtilization(i int) float64 {
+	out, in := ns.cl.Net.Hosts.BusyTime(ns.cl.Nodes[i].ID())
+	return max(out, in).Seconds() / measuredSeconds(ns.cl)
+}
+
+// bytesOut returns the number of bytes that node i sent. With limited bandwidth, this can
+// differ from the number that it wrote to its sockets.
+func (ns *nodeStats) bytesOut(i int) float64 {
+	bandwidth, id, written := ns.cl.Config.Network.NodeBandwidth, ns.cl.Nodes[i].ID(), float64(ns.usage(i).BytesOut)
+	if bandwidth == 0 {
+		return written
+	}
+	out, _ := ns.cl.Net.Hosts.BaselineLoad(id)
+	sent := out * measuredSeconds(ns.cl) * float64(bandwidth)
+	if !ns.cl.Shape.Distribution.IsGrid() {
+		return sent
+	}
+	nicTotal := 0.0 // split the NIC's traffic among the member's threads
+	for _, n := range ns.cl.Nodes {
+		if ns.cl.Net.Hosts.SameNIC(id, n.ID()) {
+			nicTotal += float64(n.Usage().BytesOut)
+		}
+	}
+	return sent * ratio(written, nicTotal)
+}
+
+// each returns the result of value for every node.
+func (ns *nodeStats) each(value func(int) float64) []float64 {
+	x := make([]float64, len(ns.cl.Nodes))
+	for i := range x {
+		x[i] = value(i)
+	}
+	return x
+}
+
+// commands returns the number of commands that node i executed.
+func (ns *nodeStats) commands(i int) float64 { return float64(ns.usage(i).Commands) }
+
+// memory returns the memory that node i uses for data, in bytes.
+func (ns *nodeStats) memory(i int) float64 {
+	_, bytes := ns.cl.Nodes[i].DB().UsedMemory()
+	if bytes > 0 {
+		bytes += ns.cl.Config.Node.ExtraData
+	}
+	return float64(bytes)
+}
+
+// lookups returns the number of key lookups for reads on node i (keyspace_hits plus
+// keyspace_misses).
+func (ns *nodeStats) lookups(i int) (keys float64) {
+	for c := range wire.NumCommands {
+		if c.HasKeys() && !c.Publishes() && (!c.Writes() || c.Shrinks()) {
+			keys += float64(ns.usage(i).Calls[c].TotalKeys)
+		}
+	}
+	return keys
+}
+
+// topologyUsage returns the number of topology requests that node i executed, and their
+// total execution time.
+func (ns *nodeStats) topologyUsage(i int) (requests uint64, work time.Duration) {
+	for c := range wire.NumCommands {
+		if c.IsTopologyQuery() {
+			requests += ns.usage(i).Calls[c].Count
+			work += ns.usage(i).Calls[c].Work
+		}
+	}
+	return requests, work
+}
+
+func (ns *nodeStats) topologyRequests(i int) float64 {
+	requests, _ := ns.topologyUsage(i)
+	return float64(requests) / measuredSeconds(ns.cl)
+}
+
+func (ns *nodeStats) topologyCPU(i int) float64 {
+	_, work := ns.topologyUsage(i)
+	return work.Seconds() / measuredSeconds(ns.cl)
+}
+
+// proxyConnections returns the number of connections from the proxy to node i.
+func (ns *nodeStats) proxyConnections(i int) float64 {
+	if ns.cl.Proxy == nil {
+		return 0
+	}
+	return float64(ns.cl.Net.Clients.Used(ns.cl.Nodes[i].ID()))
+}
+
+// invalidations returns the CLIENT TRACKING invalidation messages per second over all
+// nodes, including the warm-up.
+func (ns *nodeStats) invalidations() float64 {
+	pushed := sum(ns.each(func(i int) float64 { return float64(ns.cl.Nodes[i].Tracker().Invalidations()) }))
+	return pushed / time.Duration(ns.cl.Span.To).Seconds()
+}
+
+// clusterDownCount returns the number of running nodes that report cluster_state:fail.
+func (ns *nodeStats) clusterDownCount() (n int) {
+	for _, node := range ns.cl.Nodes {
+		if s := node.GossipState(); s != nil && node.Up() && !s.OK() {
+			n++
+		}
+	}
+	return n
+}
+
+// busBytes and busMessages return the traffic that node i sent on the cluster bus.
+func (ns *nodeStats) busBytes(i int) float64 { return float64(ns.usage(i).Bus.BytesOut) }
+
+func (ns *nodeStats) busMessages(i int) float64 { return float64(ns.usage(i).Bus.Sent) }
+
+// shardCommands returns the number of commands executed by primary and by any of its
+// replicas that served reads. Per-slot counts include all of them.
+func (ns *nodeStats) shardCommands(primary int) (commands float64) {
+	for i, n := range ns.cl.Nodes {
+		if i == primary || int(n.PrimaryOf()) == primary && ns.keyedCommands(i, false) > 0 {
+			commands += ns.commands(i)
+		}
+	}
+	return commands
+}
+
+// rejectedConns returns the number of connections that node i rejected.
+func (ns *nodeStats) rejectedConns(i int) float64 {
+	return float64(ns.usage(i).Rejected + ns.cl.Net.Clients.Refused(ns.cl.Nodes[i].ID()))
+}
+
+// keyedCommands returns the number of reads or writes with keys that node executed.
+func (ns *nodeStats) keyedCommands(node int, writes bool) (count uint64) {
+	for c := range wire.NumCommands {
+		if c.HasKeys() && c.Writes() == writes {
+			count += ns.usage(node).Calls[c].Count
+		}
+	}
+	return count
+}
+
+// total sums value over the usage counters of all nodes.
+func (ns *nodeStats) total(value func(*serverstats.Usage) float64) float64 {
+	return sum(ns.each(func(i int) float64 { return value(ns.usage(i)) }))
+}
+
+// longestRestore returns the longest time that importing keys blocked any main thread, in
+// microseconds.
+func (ns *nodeStats) longestRestore() float64 {
+	return largest(ns.each(func(i int) float64 { return micros(ns.usage(i).LongestImport) }))
+}
+
+// role returns the role of node i at the end of the run, or at the time it died.
+func role(cl *cluster.Cluster, i int) string {
+	if cl.Nodes[i].PrimaryOf() == slots.Owner(i) {
+		return "primary"
+	}
+	return "replica"
+}
+
+// isPrimary returns 1 if node i's final role is primary, and 0 otherwise.
+func (ns *nodeStats) isPrimary(i int) float64 {
+	if role(ns.cl, i) == "primary" {
+		return 1
+	}
+	return 0
+}
+
+// eachRunning returns the result of value for every node that is running at the end of the
+// run.
+func (ns *nodeStats) eachRunning(value func(int) float64) []float64 {
+	var x []float64
+	for i, n := range ns.cl.Nodes {
+		if n.Up() {
+			x = append(x, value(i))
+		}
+	}
+	return x
+}
+
+// ioThreadUtilization returns the mean utilization of node i's I/O threads.
+func (ns *nodeStats) ioThreadUtilization(i int) float64 {
+	threads := float64(ns.cl.Config.Node.IOThreads - 1)
+	return ratio(ns.cl.Nodes[i].Usage().IOThreadBusy.Seconds(), measuredSeconds(ns.cl)*threads)
+}
+
+// machines returns the number of hosts used by the initial and added nodes.
+func (ns *nodeStats) machines() int {
+	nodes := ns.cl.Shape.InitialNodes()
+	added := map[slots.Owner]bool{}
+	for _, e := range ns.cl.Timeline.Events {
+		if e.Kind == wire.EventRestart && int(e.Node) >= nodes && int(e.Node) < len(ns.cl.Nodes) {
+			added[e.Node] = true
+		}
+	}
+	nodes += len(added)
+	if n := ns.cl.Config.Placement.Machines; n > 0 {
+		return min(n, nodes)
+	}
+	return nodes
+}

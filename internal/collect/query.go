@@ -1,0 +1,131 @@
+package collect
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"hotslot/result"
+	"hotslot/sim"
+	"hotslot/sim/cluster"
+	"hotslot/sim/serverstats"
+	"hotslot/sim/wire"
+)
+
+// A query holds everything that a metric function needs to evaluate a quantity.
+type query struct {
+	result.Quantity
+	run *Run
+
+	// The run's parts, repeated here to keep the metrics table short.
+	cl       *cluster.Cluster
+	clients  *clientStats
+	nodes    *nodeStats
+	owners   *ownership
+	keys     *keyStats
+	hot      *hotspots
+	timeline *timeline
+
+	ops      *group   // operations of the selected workload, or of all workloads
+	node     int      // selected node, or -1
+	from, to sim.Time // selected window
+}
+
+// Value evaluates a quantity in the unit of its metric. It returns NaN if there is nothing
+// to measure, +Inf for something that never happened, and -Inf for a window relative to an
+// event that never happened.
+//
+// Value panics if the metric is unknown, or if [Run.NeedsSeparateRun] reports that the quantity needs
+// a separate run.
+func (r *Run) Value(quantity result.Quantity) float64 {
+	metric, known := FindMetric(quantity.Metric)
+	if !known {
+		panic(fmt.Sprintf("measurement: unknown metric %q", quantity.Metric))
+	}
+	if isSlotless(r.cl) && NeedsSlots(quantity.Metric) {
+		return never
+	}
+	q := &query{Quantity: quantity, run: r, ops: r.clients.of(quantity.Selector["workload"]), node: -1, cl: r.cl,
+		clients: r.clients, nodes: r.nodes, owners: r.owners, keys: r.keys, hot: r.hot, timeline: r.timeline}
+	if name := quantity.Selector["node"]; name != "" {
+		if i, ok := nodeByName(r.cl, name); ok {
+			q.node = i
+		}
+	}
+	if !quantity.HasWindow() {
+		if metric.denominator != nil && metric.denominator(q) == 0 {
+			return math.NaN()
+		}
+		return q.bound(&metric, metric.value(q))
+	}
+	var happened bool
+	switch q.from, q.to, happened = r.timeline.windowBounds(quantity.Window); {
+	case !happened:
+		return unknownWindow
+	case q.from >= q.to:
+		return math.NaN() // the window lies outside the run
+	}
+	return q.bound(&metric, metric.windowValue(q))
+}
+
+// bound returns value, or never if q asks for an upper bound and the measurement was cut
+// short.
+func (q *query) bound(metric *Metric, value float64) float64 {
+	if q.WorstCase && metric.truncated(q) {
+		return never
+	}
+	return value
+}
+
+// NeedsSeparateRun reports whether a quantity needs a separate run that measures only its window, and
+// returns that window. This is the case for metrics that are not recorded as time series.
+func (r *Run) NeedsSeparateRun(quantity result.Quantity) (from, to sim.Time, ok bool) {
+	if metric, _ := FindMetric(quantity.Metric); !quantity.HasWindow() || metric.windowValue != nil {
+		return 0, 0, false
+	}
+	from, to, ok = r.timeline.windowBounds(quantity.Window)
+	return from, to, ok && from < to
+}
+
+// eachSelectedNode returns the result of value for the selected node, or for all nodes if
+// none is selected.
+func (q *query) eachSelectedNode(value func(int) float64) []float64 {
+	if q.node >= 0 {
+		return []float64{value(q.node)}
+	}
+	return q.nodes.each(value)
+}
+
+// bytesPerOp returns the bytes that nodes received and sent per successful operation. It
+// returns NaN if failures exceed 5% of the successes, because their traffic cannot be
+// separated out.
+func (r *Run) bytesPerOp() float64 {
+	const maxFailureRatio = 0.05
+	good, failed := float64(r.clients.all.latency.Count()), uint64(0)
+	for v, n := range r.clients.all.Failed {
+		if v := wire.Status(v); v != wire.PoolExhausted && v != wire.Unanswered {
+			failed += n
+		}
+	}
+	if float64(failed) > maxFailureRatio*good {
+		return math.NaN()
+	}
+	// On an overloaded node, some requests have been read but not yet answered.
+	executed := sum(r.nodes.each(func(i int) float64 {
+		return float64(r.nodes.keyedCommands(i, false) + r.nodes.keyedCommands(i, true))
+	}))
+	commands := float64(r.clients.all.Commands[wire.ReadOp] + r.clients.all.Commands[wire.WriteOp])
+	read := max(good, min(float64(r.clients.all.Started), ratio(good*executed, commands)))
+	in := r.nodes.total(func(usage *serverstats.Usage) float64 { return float64(usage.BytesIn) })
+	return ratio(in, read) + ratio(sum(r.nodes.each(r.nodes.bytesOut)), good)
+}
+
+// countDiagnostics returns the number of diagnostics that have the given rule and subject, where those
+// are not empty. A subject is a name, optionally preceded by its kind, as in "key user:42".
+func (r *Run) countDiagnostics(rule result.Rule, subject string) (n float64) {
+	isSubject := func(s result.Ref) bool { return subject == s.Name || subject == string(s.Kind)+" "+s.Name }
+	for _, d := range r.Diagnostics {
+		n += indicator((rule == d.Rule || rule == "" && d.Severity > result.Info) && (subject == "" || slices.ContainsFunc(d.Subjects, isSubject)))
+	}
+	return n
+}

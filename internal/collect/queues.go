@@ -1,0 +1,172 @@
+package collect
+
+import (
+	"slices"
+
+	"hotslot/sim/clientstats"
+	"hotslot/sim/cluster"
+	"hotslot/sim/queue"
+)
+
+// A consumerStats holds the measurements of one workload's consumers and of their queues.
+type consumerStats struct {
+	workload string
+	group    *queue.Group
+	backlog  *queue.Backlog
+	recorder *clientstats.Recorder
+	busy     float64 // share of time spent processing jobs
+}
+
+// queueStats holds the measurements of some or all consumers.
+type queueStats []consumerStats
+
+func newQueueStats(cl *cluster.Cluster) (all queueStats) {
+	for i := range cl.Config.Workloads {
+		if w := &cl.Config.Workloads[i]; w.Queue != nil {
+			all = append(all, consumerStats{workload: w.Name, group: w.Queue, backlog: cl.Queues.BacklogOf(w.Queue),
+				recorder: cl.Recorders[i], busy: cl.Client.ConsumerUtilization(w.Number)})
+		}
+	}
+	return all
+}
+
+// of returns the consumers of the named workload, or all consumers if name is empty.
+func (qs queueStats) of(name string) queueStats {
+	return slices.DeleteFunc(slices.Clone(qs), func(c consumerStats) bool { return name != "" && c.workload != name })
+}
+
+// each returns f for each distinct backlog. Several workloads can consume from one.
+func (qs queueStats) each(f func(*queue.Backlog) float64) (values []float64) {
+	for i, c := range qs {
+		if slices.IndexFunc(qs, func(o consumerStats) bool { return o.backlog == c.backlog }) == i {
+			values = append(values, f(c.backlog))
+		}
+	}
+	return values
+}
+
+// depths returns the number of waiting jobs over time, in the queues of which the named workload
+// is the first consumer. A queue that workloads share is thus counted once.
+func (qs queueStats) depths(workload string) (jobs []float64) {
+	const stride = 4 // a chart needs fewer points than there are samples
+	for i, c := range qs {
+		if c.workload != workload || slices.IndexFunc(qs, func(o consumerStats) bool { return o.backlog == c.backlog }) < i {
+			continue
+		}
+		if jobs == nil {
+			jobs = make([]float64, len(c.backlog.Samples)/stride)
+		}
+		for j := range jobs {
+			jobs[j] += float64(c.backlog.Samples[(j+1)*stride-1])
+		}
+	}
+	return jobs
+}
+
+// waits returns the wait times of all jobs.
+func (qs queueStats) waits() *clientstats.Histogram {
+	all := clientstats.NewHistogram()
+	qs.each(func(b *queue.Backlog) float64 { all.Add(b.Waits); return 0 })
+	return all
+}
+
+// utilization returns the share of time that the average consumer spends processing jobs.
+func (qs queueStats) utilization() float64 {
+	var busy, consumers float64
+	for _, c := range qs {
+		busy += float64(c.busy * float64(c.group.Consumers))
+		consumers += float64(c.group.Consumers)
+	}
+	return ratio(busy, consumers)
+}
+
+// errors returns the number of the consumers' requests that failed.
+func (qs queueStats) errors() (n float64) {
+	for _, c := range qs {
+		for _, failed := range c.recorder.Measured.Failed {
+			n += float64(failed)
+		}
+	}
+	return n
+}
+
+// growingJobs returns the number of jobs that end the run in backlogs that keep growing.
+// It ignores a backlog of a few jobs per consumer, which is normal fluctuation.
+func (qs queueStats) growingJobs(cl *cluster.Cluster) float64 {
+	const minJobsPerConsumer, minShare = 3, 0.02
+	return sum(qs.each(func(b *queue.Backlog) float64 {
+		consumers := 0
+		for _, c := range qs {
+			if c.backlog == b {
+				consumers += c.group.Consumers
+			}
+		}
+		jobs := finalLengthIfGrowing(cl, b.Samples, b.Added)
+		if jobs < minJobsPerConsumer*consumers && b.Taken > b.Added/2 || float64(jobs) < minShare*float64(b.Added) {
+			return 0
+		}
+		return float64(jobs)
+	}))
+}
+
+// Consumers summarizes one workload's consumers and their queues.
+type Consumers struct {
+	Workload     string
+	Taken, Added float64 // jobs per second
+	Busy         float64 // share of time spent processing jobs
+	Growing      float64 // jobs at the end of the run, if their number keeps growing
+	Dropped      uint64  // jobs that were trimmed or deleted unread
+}
+
+// Consumers returns an entry for each workload that has consumers.
+func (r *Run) Consumers() (all []Consumers) {
+	for i, c := range r.queues {
+		all = append(all, Consumers{Workload: c.workload, Busy: c.busy, Growing: r.queues[i : i+1].growingJobs(r.cl), Dropped: c.backlog.Dropped,
+			Taken: float64(c.backlog.Taken) / measuredSeconds(r.cl), Added: float64(c.backlog.Added) / measuredSeconds(r.cl)})
+	}
+	return all
+}
+
+// queueMetrics defines the metrics of job queues.
+var queueMetrics = []Metric{
+	queueMetric("queue.throughput", PerSecond, "jobs per second that consumers take", func(q *query, qs queueStats) float64 {
+		return sum(qs.each(func(b *queue.Backlog) float64 { return float64(b.Taken) })) / measuredSeconds(q.cl)
+	}),
+	queueMetric("queue.offered", PerSecond, "jobs per second that producers add, counted once for each group or reader that must take them",
+		func(q *query, qs queueStats) float64 {
+			return sum(qs.each(func(b *queue.Backlog) float64 { return float64(b.Added) })) / measuredSeconds(q.cl)
+		}),
+	queueMetric("queue.dropped", Unitless, "jobs that are trimmed or deleted before a consumer takes them", func(_ *query, qs queueStats) float64 {
+		return sum(qs.each(func(b *queue.Backlog) float64 { return float64(b.Dropped) }))
+	}),
+	queueMetric("queue.depth.mean", Unitless, "mean number of jobs that wait for a consumer",
+		func(_ *query, qs queueStats) float64 { return sum(qs.each((*queue.Backlog).MeanDepth)) }),
+	queueMetric("queue.depth.max", Unitless, "peak number of waiting jobs in the queues of one workload",
+		func(_ *query, qs queueStats) float64 {
+			return largest(qs.each(func(b *queue.Backlog) float64 { return float64(b.MaxDepth) }))
+		}),
+	waitMetric("mean", "mean time from adding a job until a consumer takes it or the run ends", meanLatency),
+	waitMetric("p50", "median of that wait", func(h *clientstats.Histogram) float64 { return micros(h.Quantile(0.5)) }),
+	common(waitMetric("p99", "99th percentile of the time that a job waits for a consumer",
+		func(h *clientstats.Histogram) float64 { return micros(h.Quantile(0.99)) })),
+	waitMetric("max", "longest such wait", func(h *clientstats.Histogram) float64 { return micros(h.Max()) }),
+	queueMetric("consumers.utilization", Share, "share of time that consumers spend processing jobs",
+		func(_ *query, qs queueStats) float64 { return qs.utilization() }),
+	queueMetric("consumers.errors", Unitless, "failed requests of consumers, each followed by a pause of 1 s",
+		func(_ *query, qs queueStats) float64 { return qs.errors() }),
+}
+
+// queueMetric returns a metric that is unknown if the selected workload has no consumers.
+func queueMetric(name string, unit Unit, description string, of func(*query, queueStats) float64) Metric {
+	selected := func(q *query) queueStats { return q.run.queues.of(q.Selector["workload"]) }
+	return Metric{Name: name, Unit: unit, Selectors: []string{"workload"}, Description: description,
+		value:       func(q *query) float64 { return of(q, selected(q)) },
+		denominator: func(q *query) float64 { return float64(len(selected(q))) }}
+}
+
+// waitMetric returns a statistic of the jobs' wait times, which is unknown if there are no jobs.
+func waitMetric(name, description string, of func(*clientstats.Histogram) float64) Metric {
+	m := queueMetric("queue.wait."+name, Micros, description, func(_ *query, qs queueStats) float64 { return of(qs.waits()) })
+	m.denominator = func(q *query) float64 { return float64(q.run.queues.of(q.Selector["workload"]).waits().Count()) }
+	return m
+}

@@ -1,0 +1,98 @@
+// Package collect turns a finished simulation into results: metric values, a
+// timeline and an optional detailed recording.
+//
+// [New] wraps a cluster in a [Run]. [Run.Value] evaluates a [result.Quantity], which is one of
+// the [Metrics] that thresholds can refer to, optionally restricted by selectors and a
+// time window. [Run.Strategy] returns the summary that reports are built from, and other
+// methods give package diagnosis its evidence. [Run.Timeline] describes cluster events, using
+// the log messages of Redis 7.0 (cluster.c, replication.c and sentinel.c) where they
+// exist. A [Recorder] captures queue lengths, example requests and cluster bus packets.
+//
+// The package covers one run with one seed. Package experiment combines seeds, compares
+// strategies and evaluates thresholds.
+package collect
+
+import (
+	"hotslot/result"
+	"hotslot/sim/cluster"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+	"hotslot/workloads"
+)
+
+const slotCount = slots.Count
+
+// A Run provides the measurements of one simulation. It is not safe for concurrent use.
+type Run struct {
+	strategy string
+	cl       *cluster.Cluster
+
+	clients  *clientStats
+	nodes    *nodeStats
+	owners   *ownership
+	keys     *keyStats
+	hot      *hotspots
+	timeline *timeline
+	queues   queueStats
+
+	workloadOf map[int]int    // index of the workload for each number in an operation's ID
+	work       map[int][]Work // cached results of Work
+
+	Diagnostics []result.Diagnostic // what the metric "findings" counts; the caller sets it
+	Recorder    *Recorder           // nil unless the run was recorded
+}
+
+// A Workload is one of a run's workloads, together with its specification.
+type Workload struct {
+	*workloads.Workload
+	Spec  *workloads.Spec
+	First wire.Key // ID of its first key; workloads with the same keys share IDs
+}
+
+// New returns the measurements of cl, which ran the named strategy. workloadOf[i] is the
+// index in all of the workload that cl.Recorders[i] belongs to.
+func New(strategy string, cl *cluster.Cluster, all []Workload, workloadOf []int) *Run {
+	nodes, owners := &nodeStats{cl}, newOwnership(cl)
+	byNumber := map[int]int{}
+	for i, w := range cl.Config.Workloads {
+		byNumber[w.Number] = workloadOf[i]
+	}
+	return &Run{
+		workloadOf: byNumber,
+		work:       map[int][]Work{},
+		strategy:   strategy,
+		cl:         cl,
+		clients:    newClientStats(cl, all, workloadOf),
+		nodes:      nodes,
+		owners:     owners,
+		keys:       newKeyStats(cl, owners),
+		hot:        newHotspots(cl, nodes, owners, all),
+		timeline:   &timeline{cl},
+		queues:     newQueueStats(cl),
+	}
+}
+
+// measuredSeconds returns the length of the measured interval, which excludes the warm-up.
+func measuredSeconds(cl *cluster.Cluster) float64 { return cl.Span.To.Sub(cl.Span.From).Seconds() }
+
+// nodeByName returns the ID of the node or Sentinel with the given name.
+func nodeByName(cl *cluster.Cluster, name string) (int, bool) {
+	for i := range cl.Shape.Hosts() {
+		if cl.NodeName(i) == name {
+			return i, true
+		}
+	}
+	return 0, false
+}
+
+// isSlotless reports whether the servers run without cluster mode, and so have no hash
+// slots.
+func isSlotless(cl *cluster.Cluster) bool { return cl.Shape.Distribution != slots.HashSlots }
+
+// nodeName returns the name of node, or "" for slots.None.
+func nodeName(cl *cluster.Cluster, node slots.Owner) string {
+	if node == slots.None {
+		return ""
+	}
+	return cl.NodeName(int(node))
+}

@@ -1,0 +1,26 @@
+package collect
+
+import "hotslot/sim/queue"
+
+// usefulWork returns the useful work per second of the selected workload, or the sum over all
+// workloads. See [workloads.Spec.WorkPerOp] for its unit.
+func usefulWork(q *query) (work float64) {
+	keysPerNode := ratio(float64(q.keys.stored), float64(q.cl.Shape.Primaries))
+	for i, w := range q.clients.workloads {
+		if name := q.Selector["workload"]; name != "" && name != w.Spec.Name {
+			continue
+		}
+		if consumers := q.run.queues.of(w.Spec.Name); len(consumers) > 0 {
+			work += sum(consumers.each(func(b *queue.Backlog) float64 { return float64(b.Taken) }))
+			continue
+		}
+		found := float64(q.clients.groups[i].latency.Count())
+		for _, load := range q.cl.Config.Workloads {
+			if load.Name == w.Spec.Name {
+				found -= float64(q.cl.Meter.MissesByWorkload[load.Number]) / w.Spec.KeysPerOp()
+			}
+		}
+		work += float64(max(0, found) * w.Spec.WorkPerOp(keysPerNode))
+	}
+	return work / measuredSeconds(q.cl)
+}

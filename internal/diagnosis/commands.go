@@ -1,0 +1,222 @@
+package diagnosis
+
+import (
+	"slices"
+	"time"
+
+	"hotslot/result"
+	"hotslot/sim/client"
+	"hotslot/sim/serverstats"
+	"hotslot/sim/wire"
+)
+
+// Rules about what the application's commands do.
+var (
+	SlowCommand = define(threadRule(Rule{Name: "slow-command", Title: "a slow command", Explains: []result.Rule{HotKey, HotSlot, Burst},
+		Doc:       "long calls, such as KEYS, a script or a command on a big collection, occupy a node",
+		Principle: singleThreaded + ", so a slow command delays all the others."}), eachThread(detectSlowCommands))
+
+	BigValues = define(threadRule(Rule{Name: "big-values", Title: "big values", Explains: []result.Rule{HotKey, HotSlot, Burst},
+		Doc:       "reading and writing large strings occupies a node",
+		Principle: singleThreaded + ", and copying a large value takes far longer than finding it."}), eachThread(detectBigValues))
+
+	Burst = define(threadRule(Rule{Name: "burst", Title: "a burst", Explains: []result.Rule{ConnectionStorm, TLSHandshakes, Replication},
+		Doc:       "a workload briefly sends more commands than a node can execute",
+		Principle: singleThreaded + ", so requests that arrive in a burst have to queue."}), eachThread(detectBursts))
+
+	SplitBatches = define(threadRule(Rule{Name: "split-batches", Title: "split batches", Metrics: []string{"commands_per_"},
+		Doc:       "each operation fans out to ten or more commands",
+		Principle: "One command can use only the keys of one hash slot, so the client splits a batch into many commands."}), detectSplitBatches)
+
+	Polling = define(threadRule(Rule{Name: "polling", Title: "polling", Explains: []result.Rule{HotKey, HotSlot, SlowCommand},
+		Doc:       "much of a node's time goes to clients that keep asking for a lock, or for a job from an empty queue",
+		Principle: "A client that polls uses the node's CPU even when it gets nothing."}), detectPolling)
+)
+
+// Costs of a command, as multiples of the cost of a small GET.
+const (
+	expensive = 5  // the command is slow if nothing else explains the load
+	verySlow  = 20 // the command is slow in any case
+)
+
+// bigValue is the size in bytes from which copying a value dominates the cost of a command.
+const bigValue = 10_000
+
+// highFanOut is the number of commands from which an operation counts as a batch.
+const highFanOut = 10
+
+// isBig reports whether w is a command that only the size of its values makes slow.
+func isBig(w *work) bool {
+	return w.IsRequest() && w.Command.Complexity() == wire.Constant && max(w.In, w.Out) >= bigValue
+}
+
+// costs reports whether w is a command that takes at least the given multiple of the time of a GET,
+// for a reason other than big values or waking up the event loop.
+func (p *pass) costs(w *work, factor float64) bool {
+	c := &p.cl.Config.Costs
+	return w.IsRequest() && !isBig(w) && max(w.Took, w.Each-c.Cycle).Seconds()*c.GetsPerSecond() >= factor
+}
+
+func (p *pass) isSlow(w *work) bool { return p.costs(w, verySlow) }
+
+// isBursty reports whether w is from a workload whose rate changes during the run.
+func (p *pass) isBursty(w *work) bool {
+	if w.Workload < 0 {
+		return false
+	}
+	s := p.Workloads()[w.Workload].Spec
+	return s.Kind == "burst" || s.Kind == "recorded" || len(s.Steps) > 0 || s.Ramp != nil || s.OnOff != nil
+}
+
+// isBatched reports whether w is from a workload whose operations each send many commands.
+func (p *pass) isBatched(w *work) bool { return w.Workload >= 0 && p.fanOut[w.Workload] >= highFanOut }
+
+// blameCommands reports each command whose matching calls stand out. The describe function continues
+// the message, given those calls.
+func (t *thread) blameCommands(match func(*work) bool, describe func(*finding, []work)) {
+	if !t.standsOut(t.weigh(match)) {
+		return
+	}
+	commands, _ := leaders(groupBy(matching(t.inside, match), workTime, byCommand))
+	for _, g := range commands {
+		calls := both(match, func(w *work) bool { return w.Command == g.id })
+		some, subjects, where := t.narrow(matching(t.inside, calls), workTime)
+		calls = both(calls, some)
+		name := t.cl.Config.Costs.CommandName(g.id)
+		f := t.blame(t.weigh(calls), calls, append(subjects, result.Ref{Kind: result.CommandRef, Name: name}), say("%s%s", name, where))
+		describe(f, matching(t.inside, calls))
+	}
+}
+
+// meanOf returns the mean of a measure per piece of work.
+func meanOf(all []work, measure func(*work) float64) float64 {
+	return total(all, anyWork, func(w *work) float64 { return float64(w.Count * measure(w)) }) / total(all, anyWork, workCount)
+}
+
+func callBytes(w *work) float64 { return float64(max(w.In, w.Out)) }
+
+func detectSlowCommands(t *thread) {
+	match := t.isSlow
+	if !t.standsOut(t.weigh(match)) && t.spots() == nil {
+		match = func(w *work) bool { return t.costs(w, expensive) }
+	}
+	t.blameCommands(match, func(f *finding, calls []work) {
+		each, bytes := meanOf(calls, func(w *work) float64 { return micros(w.Each) }), meanOf(calls, callBytes)
+		f.add(!f.blocks, "; each call takes %s", duration("call", each)).
+			add(bytes >= bigValue, either(f.blocks, "; each call moves %s", " and moves %s"), size("bytes", bytes))
+	})
+}
+
+func detectBigValues(t *thread) {
+	t.blameCommands(isBig, func(f *finding, calls []work) {
+		f.add(true, "; each call moves a big value of %s", size("bytes", meanOf(calls, callBytes))).coldCache(t.pass)
+	})
+}
+
+func detectBursts(t *thread) {
+	for _, g := range groupBy(t.inside, workTime, byWorkload) {
+		match := func(w *work) bool { return w.Workload == g.id && !w.Resent }
+		// A rate that rises for good is load, not a burst.
+		passes := t.episodic && !(len(t.periods) == 1 && t.period().Ongoing) || t.Workloads()[g.id].Spec.Kind == "burst"
+		weight := t.weigh(match)
+		if connects := t.weigh(isConnecting); t.episodic && weight >= dominant*(1-connects) && t.rises(match) {
+			weight = min(1, weight+connects) // a burst makes the pools grow
+		}
+		if t.isBursty(g.first) && passes && t.standsOut(weight) {
+			t.blame(weight, match, refs(t.workloadRef(g.id)), say("a burst from workload %s", t.workloadRef(g.id).Name))
+		}
+	}
+}
+
+func isConnecting(w *work) bool {
+	return w.Category == serverstats.Accepts || w.Category == serverstats.Handshakes
+}
+
+// rises reports whether the work that matches is at least twice as frequent in the busy periods as at
+// other times.
+func (t *thread) rises(match func(*work) bool) bool {
+	return total(t.inside, match, workCount)/t.timeIn() >= 2*total(t.outside, match, workCount)/(t.measured().Seconds()-t.timeIn())
+}
+
+func detectSplitBatches(p *pass) {
+	for i := range p.Workloads() {
+		ref, commands := p.workloadRef(i), count("commands", p.fanOut[i], "command")
+		if p.fanOut[i] < highFanOut {
+			continue
+		}
+		eachThread(func(t *thread) {
+			match := func(w *work) bool { return w.Workload == i && !t.isSlow(w) }
+			if weight := t.weigh(match); weight >= dominant && (t.episodic || t.isLoaded()) && t.spots() == nil {
+				t.blame(weight, match, refs(ref), say("workload %s, in which each operation fans out to %s,", ref.Name, commands))
+			}
+		})(p)
+		p.suspect(refs(ref), "commands_per_", "each operation in %s fans out to %s and waits for the slowest", ref.Name, commands)
+	}
+}
+
+// isPoll reports whether w asks for something that is not there: a job, a lock, or a key that many workers
+// wait for.
+func (p *pass) isPoll(w *work) bool {
+	if !w.IsRequest() || w.Workload < 0 {
+		return false
+	}
+	from := &p.Workloads()[w.Workload]
+	return p.polls[w.Workload] || w.Missed && !w.Command.Blocks() && (w.Command.Shrinks() || from.Spec.Workers > from.Keys().Len())
+}
+
+func detectPolling(p *pass) {
+	for _, t := range p.threads {
+		weight := t.weigh(p.isPoll)
+		wasteful := weight >= dominant && weight*t.busy >= notable
+		if !wasteful && !(t.isLoaded() && t.standsOut(weight)) {
+			continue
+		}
+		polls := matching(t.inside, p.isPoll)
+		some, subjects, where := p.narrow(polls, workTime)
+		f := t.blame(weight, both(p.isPoll, some), subjects, say("polling%s", where))
+		if polls[0].Missed {
+			f.add(true, "; the polls find nothing")
+		}
+		if senders := groupBy(polls, workTime, byWorkload); len(senders) > 0 && p.Workloads()[senders[0].id].Spec.Workers > 0 {
+			s := p.Workloads()[senders[0].id].Spec
+			path := "workload." + s.Name + ".think_time"
+			f.setting(true, path, "%s workers try again after %s (%s)", s.Workers, s.ThinkTime.Mean(), path)
+		}
+		if wasteful {
+			f.Severity = max(f.Severity, result.Warning)
+		}
+	}
+}
+
+// RoundTrips is the rule for operations that wait for many replies in turn.
+var RoundTrips = define(Rule{Name: "round-trips", Title: "sequential round trips", Area: result.Clients,
+	Explains: []result.Rule{SplitBatches}, Metrics: []string{"round_trips_per_op"},
+	Doc:       "an operation sends its commands one after another, and spends most of its time in the network",
+	Principle: "Each command that waits for the previous reply adds a round trip, however idle the nodes are."}, detectRoundTrips)
+
+func detectRoundTrips(p *pass) {
+	const few, many = 3, 10 // round trips that can explain a missed SLO, and that are a waste in any case
+	for i, w := range p.Workloads() {
+		ref := p.workloadRef(i)
+		trips := p.Value(result.Quantity{Metric: "round_trips_per_op", Selector: map[string]string{"workload": ref.Name}})
+		b, _ := p.Slowest(ref.Name, 0)
+		latency := b.Client + b.Network + b.Queue + b.Execution + b.Redirect + b.Proxy
+		if !(trips >= few || p.wanted() && trips >= 2) || p.fanOut[i] < 2 || b.Network < significant*latency {
+			continue
+		}
+		f := p.report(result.Info, refs(ref), "each operation in %s makes %s in sequence, and so takes %s",
+			ref.Name, count("round_trips", trips, "round trip"), duration("latency", latency))
+		sequential := slices.ContainsFunc(p.cl.Config.Workloads, func(c client.Workload) bool {
+			return c.Name == w.Spec.Name && c.Batch.Split == client.SplitSlotSequential
+		})
+		f.setting(sequential, "client.split", `with split = "%s", each command of a batch waits for the previous one`, client.SplitSlotSequential)
+		f.Weight = fraction(b.Network, latency)
+		if trips >= many && sequential {
+			f.Severity = result.Warning
+		}
+		// All of such an operation's time is multiplied, wherever it is spent.
+		if d := &p.delay; (d.workload == "" || d.workload == ref.Name) && time.Duration(latency*1e3) >= d.long() {
+			f.delay = d.parts.Network + d.parts.Execution
+		}
+	}
+}

@@ -1,0 +1,123 @@
+package diagnosis
+
+import (
+	"slices"
+
+	"hotslot/result"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// Rules of thumb about the keys. They are worth knowing even if they do no harm at this load.
+var (
+	OversizedSlot = define(Rule{Name: "oversized-slot", Title: "an oversized slot", Area: result.NodeMemory,
+		Doc: "a slot holds more than 100 times as many keys as the median slot"}, func(p *pass) {
+		p.eachFullSlot(func(subjects []result.Ref, what phrase, keys, median, _ int) {
+			if keys > oversized*median {
+				p.report(result.Suspicious, subjects, "%s, while the median slot has %s", what, median)
+			}
+		})
+	})
+
+	KeysInFewSlots = define(Rule{Name: "keys-in-few-slots", Title: "keys in few slots", Area: result.NodeMemory,
+		Doc: "all keys are in three or fewer slots"}, func(p *pass) {
+		p.eachFullSlot(func(subjects []result.Ref, what phrase, keys, median, used int) {
+			if keys <= oversized*median && used <= fewSlots {
+				p.report(result.Suspicious, subjects, "%s, which is %s of all keys", what, percent(result.Share, fraction(float64(keys), p.s.Cost.StoredKeys)))
+			}
+		})
+	})
+
+	BigKey = define(Rule{Name: "big-key", Title: "a big key", Area: result.NodeMemory,
+		Doc: "a value is at least 1 MiB or has at least 10,000 elements"}, detectBigKeys)
+
+	MissingKeys = define(Rule{Name: "missing-keys", Title: "missing keys", Area: result.Clients,
+		Doc: "at least 20% of reads are for keys that do not exist"}, func(p *pass) {
+		if share := p.MissRatio(); share >= notable {
+			p.report(result.Suspicious, nil, "%s of reads are misses", percent(result.Share, share))
+		}
+	})
+
+	ClientSampler = define(Rule{Name: "client-sampler", Title: "the sampled hot key", Area: result.Clients,
+		Doc: "the client samplers identify this key as the hottest"}, func(p *pass) {
+		hottest, _ := p.cl.Client.Samplers.Hottest(1)
+		for _, k := range hottest {
+			p.report(result.Info, refs(p.keyRef(k.Key)), "client sampling identifies %s as the hottest key, with an estimated %s of the traffic (actual: %s)",
+				p.keyRef(k.Key).Name, percent("estimate", k.Estimated), percent(result.Share, k.Actual))
+		}
+	})
+)
+
+const oversized, fewSlots = 100, 3
+
+// eachFullSlot calls f for the three slots with the most keys, if they have at least a thousand. It
+// passes the median number of keys in the slots that have any, and the number of those slots.
+func (p *pass) eachFullSlot(f func(subjects []result.Ref, what phrase, keys, median, used int)) {
+	const minKeys = 1000
+	perSlot := p.KeysPerSlot()
+	if p.s.Slotless || slices.Max(perSlot) < minKeys {
+		return
+	}
+	var used []slots.Slot
+	for slot, n := range perSlot {
+		if n > 0 {
+			used = append(used, slots.Slot(slot))
+		}
+	}
+	slices.SortStableFunc(used, func(a, b slots.Slot) int { return perSlot[b] - perSlot[a] })
+	for _, slot := range used[:min(fewSlots, len(used))] {
+		keys := count("keys", perSlot[slot], "key")
+		subjects, what := refs(slotRef(slot)), say("slot %s holds %s", slot, keys)
+		for i, w := range p.Workloads() {
+			if in := w.Keys().InSlot[slot]; in.Count > 0 {
+				if tag, ok := slots.Tag(w.Keys().Name(int(in.First))); ok {
+					subjects, what = refs(slotRef(slot), result.Ref{Kind: result.TagRef, Name: tag}, p.workloadRef(i)),
+						say("the hash tag {%s} puts %s in slot %s", tag, keys, slot)
+					break
+				}
+			}
+		}
+		if perSlot[slot] >= minKeys {
+			f(subjects, what, perSlot[slot], perSlot[used[len(used)/2]], len(used))
+		}
+	}
+}
+
+// The sizes from which a key is big. In practice, operators set the limit anywhere from 10 kB to 5 MB.
+const bigBytes, bigElements = 1 << 20, 10_000
+
+// bigKeyIn returns the only big key in a slot and its workload, or nil if there are none or several.
+func (p *pass) bigKeyIn(slot slots.Slot) (key []result.Ref) {
+	n := 0
+	for i, w := range p.Workloads() {
+		if in := w.Keys().InSlot[slot]; in.Count > 0 && (w.Spec.Elements >= bigElements || w.Spec.StoredBytes() >= bigBytes) {
+			n, key = n+int(in.Count), refs(p.keyRef(w.First+wire.Key(in.First)), p.workloadRef(i))
+		}
+	}
+	if n > 1 {
+		return nil
+	}
+	return key
+}
+
+// detectBigKeys names the first existing key of each workload with big values.
+func detectBigKeys(p *pass) {
+	for i, w := range p.Workloads() {
+		what := say("is %s", size("bytes", float64(w.Spec.StoredBytes())))
+		if w.Spec.Elements >= bigElements {
+			what = say("has %s", count("elements", w.Spec.Elements, "element"))
+		} else if w.Spec.StoredBytes() < bigBytes {
+			continue
+		}
+		n := w.Keys().Len()
+		for key := w.First; key < w.First+wire.Key(n); key++ {
+			if p.Exists(key) {
+				if n > 1 {
+					what = say("%s, like all %s in workload %s", what, count("keys", n, "key"), w.Spec.Name)
+				}
+				p.suspect(refs(p.keyRef(key), p.workloadRef(i)), "", "the value of %s %s", p.keyRef(key).Name, what)
+				break
+			}
+		}
+	}
+}

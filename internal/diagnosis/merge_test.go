@@ -1,0 +1,58 @@
+package diagnosis
+
+import (
+	"slices"
+	"testing"
+
+	"hotslot/result"
+)
+
+func draft(rule result.Rule, severity result.Severity, weight float64, format string, args ...any) result.Diagnostic {
+	return result.Diagnostic{Rule: rule, Severity: severity, Weight: weight, Seeds: 1, Draft: say(format, args...)}
+}
+
+func TestMergeMatchesByRuleAndAverages(t *testing.T) {
+	restart := func(node string, keys int, at float64) []result.Diagnostic {
+		return []result.Diagnostic{draft(EmptyRestart, result.DataLoss, 0.2, "%s loses %s at %s", node, count("keys", keys, "key"), duration("at", at))}
+	}
+	all := Merge([][]result.Diagnostic{restart("primary 2", 900, 1e6), restart("primary 0", 100, 1e6), restart("primary 0", 300, 3e6), nil})
+	if len(all) != 1 {
+		t.Fatalf("got %+v, want one diagnostic", all)
+	}
+	if d := all[0]; d.Message != "primary 0 loses 200 keys at about 2 s" || d.Seeds != 3 || d.Values["keys"] != 200 || d.Weight < 0.149 || d.Weight > 0.151 {
+		t.Errorf("got %+v", d)
+	}
+}
+
+func TestOrderIsSeverityThenCauseThenWeight(t *testing.T) {
+	symptom := draft(PoolExhausted, result.Failing, 0.9, "")
+	symptom.CausedBy = NodeDown
+	all := Merge([][]result.Diagnostic{{draft(Load, result.Warning, 1, ""), symptom, draft(Fork, result.Failing, 0.1, ""), draft(NodeDown, result.Failing, 0.3, "")}})
+	var got []result.Rule
+	for _, d := range all {
+		got = append(got, d.Rule)
+	}
+	if want := []result.Rule{NodeDown, Fork, PoolExhausted, Load}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+// A cause that few seeds have is kept only if it explains a problem in the means.
+func TestConcludeKeepsRareCausesOfProblems(t *testing.T) {
+	for errors, kept := range map[float64]int{0: 0, 0.05: 1} {
+		s := result.Strategy{Seeds: 5, Throughput: result.One(10), Errors: result.Errors{Rate: errors}}
+		s.Diagnostics = Merge([][]result.Diagnostic{{draft(NodeDown, result.Failing, 0.2, ""), draft(HotKey, result.Suspicious, 0, "")}, nil, nil, nil, nil})
+		r := &result.Result{Strategies: []result.Strategy{s}}
+		if Conclude(r); len(r.Strategies[0].Diagnostics) != kept {
+			t.Errorf("with an error rate of %v, got %+v, want %d diagnostics", errors, r.Strategies[0].Diagnostics, kept)
+		}
+	}
+}
+
+func TestRulesAreComplete(t *testing.T) {
+	for i, r := range All() {
+		if r.Title == "" || r.Doc == "" || i > 0 && All()[i-1].Name == r.Name {
+			t.Errorf("rule %s lacks a title or a description, or is defined twice", r.Name)
+		}
+	}
+}

@@ -1,0 +1,56 @@
+package diagnosis
+
+import (
+	"time"
+
+	"hotslot/result"
+	"hotslot/sim"
+	"hotslot/sim/wire"
+)
+
+// Rules about the run itself, which say how far its result can be trusted.
+var (
+	MissedEvent = define(Rule{Name: result.MissedEvent, Title: "a missed event",
+		Doc: "a scenario event never occurred, or had not finished when the run ended"}, func(p *pass) {
+		for i, at := range p.cl.Timeline.StartTimes {
+			if e, why := &p.cl.Config.Events[i], p.WhyIncomplete(i); why != "" && !e.IsRepeat {
+				p.report(result.Suspicious, refs(eventRef(e.Name)), "event %s %s: %s", e.Name, either(at == sim.Never, "never happened", "did not finish"), why)
+			}
+		}
+	})
+
+	// Replies count only when they are sent, at the end of a cycle.
+	LongCycle = define(Rule{Name: result.LongCycle, Title: "a long event loop cycle",
+		Doc: "one event loop cycle on an overloaded node spans at least a sixth of the run, so measured throughput is unreliable"}, func(p *pass) {
+		cycle := p.cl.LongCycle()
+		for _, e := range p.cl.Timeline.Events {
+			if e.Kind == wire.EventBlock && e.B == wire.BlockedByCycle {
+				cycle = max(cycle, time.Duration(e.A))
+			}
+		}
+		if cycle >= p.measured()/6 && p.s.OverloadedSeeds > 0 {
+			p.report(result.Info, nil, "one event loop cycle spans over a sixth of the run; use a longer run to compare throughput")
+		}
+	})
+
+	Unanswered = define(Rule{Name: "unanswered", Title: "unanswered operations", Area: result.Clients,
+		Doc: "operations are still waiting for a reply at the end of the run"}, func(p *pass) {
+		if c, n := &p.cl.Config.Client, p.FailedWith(wire.Unanswered); n > 0 {
+			p.report(result.Suspicious, nil, "the run ends with %s, after a wait of up to %s",
+				count("operations", n, "unanswered operation"), longest(p.LongestUnanswered())).
+				add(c.Deadline > 0, "; client.deadline would fail them after %s", c.Deadline).
+				add(c.Deadline == 0 && c.Timeout == 0, "; client.timeout is 0, so they never time out")
+		}
+	})
+
+	RejectedCommand = define(Rule{Name: "rejected-command", Title: "a rejected command", Area: result.Topology,
+		Doc: "a node rejected an administrative command"}, func(p *pass) {
+		const maxListed = 4
+		first := len(p.found)
+		for _, e := range p.cl.Timeline.Events {
+			if e.Kind == wire.EventRefused && len(p.found) < first+maxListed {
+				p.report(result.Suspicious, refs(p.nodeRef(int(e.Node))), "%s rejected a command: %s", p.name(int(e.Node)), p.Refusal(e))
+			}
+		}
+	})
+)

@@ -1,0 +1,223 @@
+package figures
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"hotslot/reports/page/figure"
+	"hotslot/reports/text"
+	"hotslot/result"
+	"hotslot/sim/slots"
+)
+
+// maxSliderSteps limits the number of positions of a slider.
+const maxSliderSteps = 100
+
+// readerWorkload is the name of the workload that sends the reader's request. Workloads
+// are numbered in alphabetical order, and a late name leaves the others' numbers as they were.
+const readerWorkload = "your-request"
+
+// A liveSpec holds the controls of a figure that are simulated in the browser.
+type liveSpec struct {
+	Slider       []sliderSpec
+	AddPrimaries int      `toml:"add_primaries"` // number of primaries that the reader can add
+	Move         []string // keys whose slots the reader can move
+	Send         []string // keys that the reader can request
+}
+
+// A sliderSpec gives a setting the values from Min to Max, each followed by Unit.
+type sliderSpec struct {
+	Label, Setting, Unit    string
+	Min, Max, Step, Initial int
+}
+
+// value returns the value of the setting at a position of the slider, starting at 0.
+func (s *sliderSpec) value(position int) string { return fmt.Sprint(s.Min+position*s.Step, s.Unit) }
+
+func (s *sliderSpec) initialPosition() int { return (s.Initial - s.Min) / s.Step }
+
+func (spec *liveSpec) isLive() bool {
+	return len(spec.Slider)+len(spec.Move)+len(spec.Send) > 0 || spec.AddPrimaries != 0
+}
+
+func (spec *figureSpec) checkLive() error {
+	switch {
+	case spec.isLive() && (spec.Type != "requests" && spec.Type != "load" || len(spec.Goal) > 0):
+		return errors.New("slider, add_primaries, move and send need a requests or load figure without a goal")
+	case len(spec.Send) > 0 && spec.Type != "requests":
+		return errors.New("send needs a requests figure")
+	case spec.AddPrimaries < 0:
+		return errors.New("add_primaries must not be negative")
+	}
+	for _, s := range spec.Slider {
+		switch {
+		case s.Label == "" || s.Setting == "" || s.Step <= 0 || s.Min >= s.Max:
+			return errors.New("a [[slider]] needs a label, a setting, a positive step, and a min that is less than its max")
+		case (s.Max-s.Min)/s.Step > maxSliderSteps:
+			return fmt.Errorf("slider %q has more than %d steps. Use a larger step", s.Label, maxSliderSteps)
+		case s.Initial < s.Min || s.Initial > s.Max || (s.Initial-s.Min)%s.Step != 0:
+			return fmt.Errorf("slider %q: initial must be one of the steps from %d to %d", s.Label, s.Min, s.Max)
+		}
+	}
+	return nil
+}
+
+// live describes the controls for the page. It returns nil if there are none.
+func (spec *liveSpec) live(source string) *figure.Live {
+	if !spec.isLive() {
+		return nil
+	}
+	live := &figure.Live{Source: source, Sliders: []figure.Control{}, MaxAdded: spec.AddPrimaries, Send: append([]string{}, spec.Send...)}
+	for _, s := range spec.Slider {
+		control := figure.Control{Label: s.Label, Default: s.initialPosition()}
+		for position := range 1 + (s.Max-s.Min)/s.Step {
+			control.Options = append(control.Options, formatSetting(s.value(position)))
+		}
+		live.Sliders = append(live.Sliders, control)
+	}
+	return live
+}
+
+// Changes are what a reader has done with the live controls of a figure. The zero value
+// leaves the figure as it was recorded.
+type Changes struct {
+	Sliders map[int]int    `json:"sliders"` // position by index of the slider, both starting at 0
+	Added   int            `json:"added"`   // number of primaries added
+	Owners  map[string]int `json:"owners"`  // for each moved key, the primary that owns its slot
+	Send    *Send          `json:"send"`
+}
+
+// A Send is a GET request that the reader sends.
+type Send struct {
+	Key    string  `json:"key"`
+	Micros float64 `json:"at_us"` // since the start of the run
+}
+
+// workload returns the TOML table of a workload that sends the request.
+func (s *Send) workload() string {
+	return fmt.Sprintf(`
+[workload.%s]
+kind    = "burst"
+command = "get"
+keys    = %q
+count   = 1
+size    = 1
+from    = "%.0fus"
+every   = "1h"
+`, readerWorkload, s.Key, s.Micros)
+}
+
+// A Request asks for a view that was not recorded. The browser engine receives it as JSON.
+type Request struct {
+	Source    string `json:"source"`    // as in [figure.Live]
+	Selection []int  `json:"selection"` // index of the selected option of each control
+	Changes
+}
+
+// View simulates a figure as the reader has changed it.
+func (b *Builder) View(req *Request) (*figure.View, error) {
+	spec, err := parseFigure(req.Source)
+	if err != nil {
+		return nil, err
+	}
+	selected := []optionSpec{{Variant: spec.Variant, Caption: spec.Caption}}
+	for i, c := range spec.Control {
+		options, err := c.options()
+		if err != nil {
+			return nil, err
+		}
+		if i >= len(req.Selection) || req.Selection[i] < 0 || req.Selection[i] >= len(options) {
+			return nil, fmt.Errorf("control %q has no such option", c.Label)
+		}
+		selected = combine(selected, options[req.Selection[i]:][:1])
+	}
+	if req.Send != nil { // A setting can change a workload, but cannot add one.
+		b = NewBuilder(b.ctx, b.dir, b.file, b.source+req.Send.workload(), b.simulator)
+	}
+	return b.view(spec, selected[0], &req.Changes, new(figure.Figure))
+}
+
+// apply returns v with the settings that express the changes other than c.Send, and
+// records the resulting primaries and slots in view.
+func (b *Builder) apply(spec *figureSpec, v Variant, c *Changes, view *figure.View) (Variant, error) {
+	if !spec.isLive() {
+		return v, nil
+	}
+	s, err := b.Load(v)
+	if err != nil {
+		return v, err
+	}
+	var set []string
+	for i, slider := range spec.Slider {
+		position, isMoved := c.Sliders[i]
+		if !isMoved {
+			position = slider.initialPosition()
+		}
+		set = append(set, slider.Setting+"="+slider.value(position))
+	}
+	cluster := &s.Strategies[0].Settings.Cluster
+	if view.Primaries = cluster.Primaries + max(0, c.Added); c.Added > 0 {
+		set = append(set, fmt.Sprint("cluster.primaries=", view.Primaries))
+	}
+	if len(spec.Move) > 0 {
+		if len(cluster.Slots) > 0 {
+			return v, errors.New("move needs evenly divided slots. Remove cluster.slots from the scenario")
+		}
+		table := *slots.Even(cluster.Primaries) // The added primaries start without slots.
+		for _, key := range spec.Move {
+			slot := slots.Of(key)
+			if owner, isMoved := c.Owners[key]; isMoved && 0 <= owner && owner < view.Primaries {
+				table[slot] = slots.Owner(owner)
+			}
+			view.Slots = append(view.Slots, figure.Slot{Key: key, Number: int(slot), Owner: int(table[slot])})
+		}
+		set = append(set, "cluster.slots="+formatSlots(&table, view.Primaries))
+	}
+	return v.with(Variant{Set: set}), nil
+}
+
+// formatSlots returns table as a value of the setting cluster.slots.
+func formatSlots(table *slots.Table, primaries int) string {
+	var lists []string
+	for primary := range primaries {
+		var ranges []string
+		for _, r := range slots.Ranges(table, slots.Owner(primary)) {
+			ranges = append(ranges, r.String())
+		}
+		if len(ranges) == 0 {
+			ranges = []string{"none"}
+		}
+		lists = append(lists, fmt.Sprintf("%q", strings.Join(ranges, ", ")))
+	}
+	return "[" + strings.Join(lists, ", ") + "]"
+}
+
+// describeSent says what happened to the reader's request.
+func describeSent(r *Run, send *Send) string {
+	const arrived, started, received = 1, 2, 5 // indexes in Times
+	subject := "Your GET " + send.Key
+	requests := r.Recording.Trace.Requests
+	i := slices.IndexFunc(requests, func(request result.TracedRequest) bool { return request.Workload == readerWorkload })
+	if i < 0 {
+		return subject + " has not left the client when the animation ends."
+	}
+	own := requests[i]
+	if len(own.Times) <= received {
+		return fmt.Sprintf("%s went to %s and got no reply.", subject, own.Node)
+	}
+	ahead := 0
+	for _, other := range requests {
+		if other.Node == own.Node && len(other.Times) > started &&
+			own.Times[arrived] < other.Times[started] && other.Times[started] < own.Times[started] {
+			ahead++
+		}
+	}
+	queue := "found no queue"
+	if ahead > 0 {
+		queue = "waited behind " + text.Plural(float64(ahead), "request")
+	}
+	return fmt.Sprintf("%s went to %s, %s, and took %s.", subject, own.Node, queue,
+		text.UnitOf("us").Short(own.Times[received]-send.Micros))
+}

@@ -1,0 +1,90 @@
+package figures
+
+import (
+	"math"
+	"slices"
+	"strings"
+	"testing"
+
+	"hotslot/internal/experiment"
+	"hotslot/reports/page/figure"
+)
+
+// The keys are in slot 11304, on primary 1. Each 1,000 ops/s takes 1% of a thread.
+const testScenario = `
+duration = "20ms"
+warmup   = "5ms"
+cluster  = { primaries = 2, gossip = false }
+node.costs = "round-100k"
+network.latency = "100us"
+
+[workload.a]
+kind     = "keys"
+keys     = "{acme}:%d"
+count    = 100
+rate     = "1k/s"
+arrivals = "constant"
+`
+
+const testFigure = `
+type = "requests"
+for  = "1ms"
+add_primaries = 1
+move = ["{acme}"]
+send = ["{acme}:1", "cart:1"]
+slider = [{ label = "Load", setting = "workload.a.rate", unit = "k/s", min = 20, max = 200, step = 20, initial = 40 }]
+`
+
+func changedView(t *testing.T, changes Changes) *figure.View {
+	t.Helper()
+	view, err := NewBuilder(t.Context(), nil, "a.toml", testScenario, experiment.Run).View(&Request{Source: testFigure, Changes: changes})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return view
+}
+
+func TestChanges(t *testing.T) {
+	for name, tt := range map[string]struct {
+		changes Changes
+		cpu     []float64
+	}{
+		"none":                {Changes{}, []float64{0, 0.4}},
+		"slider":              {Changes{Sliders: map[int]int{0: 3}}, []float64{0, 0.8}},
+		"empty new primary":   {Changes{Added: 1}, []float64{0, 0.4, 0}},
+		"move":                {Changes{Owners: map[string]int{"{acme}": 0}}, []float64{0.4, 0}},
+		"move to new primary": {Changes{Added: 1, Owners: map[string]int{"{acme}": 2}}, []float64{0, 0, 0.4}},
+		"owner was removed":   {Changes{Owners: map[string]int{"{acme}": 2}}, []float64{0, 0.4}},
+	} {
+		view := changedView(t, tt.changes)
+		if !slices.EqualFunc(view.Nodes, tt.cpu, func(n figure.NodeView, cpu float64) bool { return math.Abs(n.CPU-cpu) < 0.03 }) {
+			t.Errorf("%s: nodes are %v, want utilizations of %v", name, view.Nodes, tt.cpu)
+		}
+		if got, want := view.Slots[0].Owner, slices.Index(tt.cpu, slices.Max(tt.cpu)); got != want {
+			t.Errorf("%s: the slot is on primary %d, want %d", name, got, want)
+		}
+	}
+}
+
+func TestSend(t *testing.T) {
+	for key, want := range map[string]string{
+		"cart:1":   "went to primary 0, found no queue, and took 210 µs",
+		"{acme}:1": "went to primary 1, waited behind ",
+	} {
+		const sentAt = 500
+		view := changedView(t, Changes{Sliders: map[int]int{0: 9}, Send: &Send{Key: key, Micros: sentAt}})
+		if !strings.Contains(view.Sent, want) {
+			t.Errorf("got %q, want %q", view.Sent, want)
+		}
+		a, tick := view.Animation, 0
+		var times []float64
+		for _, r := range a.Requests {
+			if tick += r.Delays[0]; r.Kind == "own" {
+				times = append(times, a.From+a.Micros*float64(tick)/float64(a.Ticks))
+			}
+		}
+		if len(times) != 1 || math.Abs(times[0]-sentAt) > 1 {
+			t.Errorf("%s: the reader's requests are sent at %v µs, want one at %d µs", key, times, sentAt)
+		}
+	}
+}

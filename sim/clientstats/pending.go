@@ -1,0 +1,76 @@
+package clientstats
+
+import (
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/wire"
+)
+
+// overdueMargin is how much longer than the slowest finished operation a pending one
+// must have waited to count as unanswered. The margin is needed because, in a growing
+// queue, each operation waits slightly longer than the one before.
+const overdueMargin = 100 * time.Millisecond
+
+// hangTime is the latency above which an operation of an abandoned warm-up is also shown as a timeout.
+const hangTime = time.Second
+
+// RecordPending records an operation that is still unfinished at the end of the run.
+func (r *Recorder) RecordPending(start sim.Time) { r.pending[r.intervalOf(start)]++ }
+
+// Pending returns the number of operations that started in the given interval and were
+// unfinished at the end of the run.
+func (r *Recorder) Pending(interval int) uint64 { return uint64(r.pending[interval]) }
+
+func (r *Recorder) intervalOf(at sim.Time) int { return min(r.starts.Index(at), len(r.pending)-1) }
+
+// MaxLatency returns the highest latency of any failed operation, or of any operation that
+// succeeded within the measurement window.
+func MaxLatency(recorders []*Recorder) (longest time.Duration) {
+	for _, r := range recorders {
+		longest = max(longest, r.Latency.Max(), r.slowestFailure)
+	}
+	return longest
+}
+
+// Overdue reports whether unfinished operations that started in the given interval
+// have waited significantly longer than the given maximum latency.
+func (s *Span) Overdue(interval int, longest time.Duration) bool {
+	if s.AbandonWarmup { // The window may be shorter than a bucket, and even than the margin.
+		return s.To.Sub(s.bounds[interval+1]) > 2*longest+min(overdueMargin, s.To.Sub(s.From)/5)
+	}
+	return s.MinWait(interval) > longest+overdueMargin
+}
+
+// IsOverdue is like Overdue for an operation that started at the given time.
+func (s *Span) IsOverdue(start sim.Time, longest time.Duration) bool {
+	interval, _ := s.Between(start+1, s.To)
+	return s.Overdue(max(0, interval-1), longest)
+}
+
+// CountUnanswered counts overdue operations as failed with status wire.Unanswered, in the
+// interval in which they started. Call it at the end of the run with the result of
+// [MaxLatency] for all workloads.
+func (r *Recorder) CountUnanswered(longest time.Duration) {
+	for i, n := range r.pending {
+		if r.AbandonWarmup && r.bounds[i] < r.From {
+			r.Failures[i][wire.Timeout] += n
+			r.pending[i] = 0
+			continue
+		}
+		if !r.Overdue(i, longest) {
+			continue
+		}
+		r.Failures[i][wire.Unanswered] = n
+		r.Failed[wire.Unanswered] += uint64(n)
+		r.Measured.Failed[wire.Unanswered] += uint64(n)
+	}
+}
+
+// MinWait returns the minimum time that an unfinished operation from the given interval
+// has waited at the end of the run. It uses whole buckets, so the result does not
+// depend on SplitAt.
+func (s *Span) MinWait(interval int) time.Duration {
+	bucket := time.Duration(s.bounds[interval]) / s.Bucket
+	return max(0, time.Duration(s.To)-(bucket+1)*s.Bucket)
+}
