@@ -81,12 +81,12 @@ func NewContent(r *result.Result) *Content {
 		for _, g := range goals {
 			content.Goals = append(content.Goals, line(text.Clean(g.Title()), g.Readings[s.Name].Text))
 		}
-		if s.Recording != nil {
+		if s.Playback != nil {
 			content.Resources = resourceCharts(s)
-			for j := range s.Recording.Operations {
-				content.Requests = append(content.Requests, OperationStory(&s.Recording.Operations[j]))
+			for j := range s.Playback.Operations {
+				content.Requests = append(content.Requests, OperationStory(&s.Playback.Operations[j]))
 			}
-			content.Failover = FailoverStory(s.Recording)
+			content.Failover = FailoverStory(s.Playback)
 		}
 		c.Strategies = append(c.Strategies, content)
 	}
@@ -122,7 +122,7 @@ func NewAdviceContent(a *result.Advice) *Content {
 
 // chartData returns a copy of r reduced to what the page's charts need.
 //
-// If a strategy has a recording, the recorded seed's time series replace the
+// If a strategy has a playback, the recorded seed's time series replace the
 // means across seeds. Failovers finish at different times in different seeds,
 // so a mean would show errors continuing after the replica was promoted.
 func chartData(r *result.Result) *result.Result {
@@ -131,19 +131,19 @@ func chartData(r *result.Result) *result.Result {
 	for i := range reduced.Strategies {
 		s := &reduced.Strategies[i]
 		s.Nodes = slices.Clone(s.Nodes)
-		rec := s.Recording
-		s.Recording = nil
+		rec := s.Playback
+		s.Playback = nil
 		if rec != nil && len(rec.CPU) == len(s.Nodes) {
 			s.Series.Throughput, s.Series.Errors = rec.Throughput, rec.Errors
 			for j := range s.Nodes {
 				s.Nodes[j].CPU = rec.CPU[j]
 			}
-			s.Recording = &result.Recording{
+			s.Playback = &result.Playback{
 				P99: rec.P99, Queues: rec.Queues, Waits: rec.Waits, SlotCPU: rec.SlotCPU,
 				HotSlots: rec.HotSlots, Owners: rec.Owners, Knobs: rec.Knobs,
 			}
 			if len(rec.States) == len(s.Nodes) && len(rec.Zones) == len(s.Nodes) {
-				s.Recording.States, s.Recording.Zones = rec.States, rec.Zones
+				s.Playback.States, s.Playback.Zones = rec.States, rec.Zones
 			}
 		}
 		for j := range s.Nodes {

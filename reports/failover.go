@@ -18,9 +18,9 @@ const maxActors = 8
 // attributed to that failover.
 const failoverSettleTime = 1_000_000
 
-// A failoverBuilder builds the story of one node failure from a recording.
+// A failoverBuilder builds the story of one node failure from a playback.
 type failoverBuilder struct {
-	*result.Recording
+	*result.Playback
 	Story
 	failedNode   string
 	start        int64 // time of the fault, in microseconds since the start of the run
@@ -30,8 +30,8 @@ type failoverBuilder struct {
 
 // FailoverStory describes how the cluster handled a node failure. It returns a story
 // without steps if no node was suspected of failing.
-func FailoverStory(r *result.Recording) Story {
-	f := failoverBuilder{Recording: r, end: math.MaxInt64}
+func FailoverStory(r *result.Playback) Story {
+	f := failoverBuilder{Playback: r, end: math.MaxInt64}
 	// Prefer a node that was replaced, then one marked FAIL, then one only marked PFAIL.
 	for _, kind := range []string{"pfail", "fail", "election-won"} {
 		i := slices.IndexFunc(r.Events, func(e result.Event) bool {

@@ -34,8 +34,8 @@ func renderEveryFormat(t *testing.T, r *result.Result) {
 	t.Helper()
 	var stories []reports.Story
 	for _, s := range r.Strategies {
-		if s.Recording != nil {
-			stories = append(stories, reports.Stories(s.Recording, 3)...)
+		if s.Playback != nil {
+			stories = append(stories, reports.Stories(s.Playback, 3)...)
 		}
 	}
 	for _, chart := range plots.ForResult(r) {

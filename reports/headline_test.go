@@ -10,7 +10,7 @@ func TestHeadline(t *testing.T) {
 	lever := result.Knob{Path: "workload.views.shards", Instruction: "split views over %s keys", Value: 16}
 	ref := result.Strategy{Name: "now", Diagnosis: result.Diagnosis{Reference: "now", Outcome: result.HasProblem}}
 	fix := result.Strategy{Name: "fix", Changes: map[string]any{"client.retries": 3.0, "workload.views.shards": 16.0},
-		Recording: &result.Recording{Knobs: []result.Knob{lever}}, Diagnosis: result.Diagnosis{Reference: "now", Outcome: result.Works, Rank: 1}}
+		Playback: &result.Playback{Knobs: []result.Knob{lever}}, Diagnosis: result.Diagnosis{Reference: "now", Outcome: result.Works, Rank: 1}}
 	noHelp := result.Strategy{Name: "noHelp", Diagnosis: result.Diagnosis{Reference: "now", Outcome: result.NoHelp}}
 	for _, test := range []struct {
 		strategies []result.Strategy

@@ -92,8 +92,8 @@ func knobPhrase(to, from *result.Strategy, path string) string {
 // knobFor returns the knob for a setting, or the zero Knob if there is none.
 // A cache's "entries" setting maps to the knob that enables the cache.
 func knobFor(s *result.Strategy, path string) result.Knob {
-	if s.Recording != nil {
-		for _, l := range s.Recording.Knobs {
+	if s.Playback != nil {
+		for _, l := range s.Playback.Knobs {
 			if l.Path == strings.TrimSuffix(path, ".entries") {
 				return l
 			}

@@ -60,7 +60,7 @@ var chartTemplates = map[result.ResourceKind]ResourceChart{
 // direction of the network. All charts of a view show the same nodes.
 func resourceCharts(s *result.Strategy) (charts []ResourceChart) {
 	peaks := map[result.ResourceKind]float64{} // total use by the busiest node
-	for _, r := range s.Recording.Resources {
+	for _, r := range s.Playback.Resources {
 		for _, values := range r.Values {
 			peaks[r.Kind] = max(peaks[r.Kind], sumKnown(values))
 		}
@@ -70,7 +70,7 @@ func resourceCharts(s *result.Strategy) (charts []ResourceChart) {
 		skipped = result.ResourceOutbound
 	}
 	nodes := map[result.Area][]int{}
-	for _, r := range s.Recording.Resources {
+	for _, r := range s.Playback.Resources {
 		chart, ok := chartTemplates[r.Kind]
 		if !ok || r.Kind == skipped || len(r.Values) != len(s.Nodes) {
 			continue

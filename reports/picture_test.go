@@ -39,7 +39,7 @@ func TestResourceChartsLeadWithTheBlamedNode(t *testing.T) {
 	s := &result.Strategy{
 		Nodes:       []result.Node{{ID: "a"}, {ID: "b"}, {ID: "c"}, {ID: "d"}},
 		Diagnostics: []result.Diagnostic{{Area: result.Network, Severity: result.Failing, Subjects: []result.Ref{{Kind: result.NodeRef, Name: "b"}}}},
-		Recording: &result.Recording{Resources: []result.Resource{
+		Playback: &result.Playback{Resources: []result.Resource{
 			{Kind: result.ResourceOutbound, Limit: 10, Values: [][]result.Number{{1}, {1}, {1}, {1}}},
 			{Kind: result.ResourceInbound, Limit: 10, Values: [][]result.Number{{3}, {2}, {5}, {unknown, 9}}},
 		}},

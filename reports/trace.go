@@ -13,10 +13,10 @@ import (
 	"hotslot/result"
 )
 
-// Stories returns the stories in a recording: up to the given number of slowest
+// Stories returns the stories in a playback: up to the given number of slowest
 // operations, examples of redirected or rejected operations, and the failover if there
 // was one.
-func Stories(r *result.Recording, slowest int) (all []Story) {
+func Stories(r *result.Playback, slowest int) (all []Story) {
 	for i := range r.Operations {
 		o := &r.Operations[i]
 		if failedExample := o.Example && o.Hops[0].Reply != "OK"; i >= slowest && !failedExample {

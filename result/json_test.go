@@ -12,7 +12,7 @@ import (
 func TestJSONRoundTrip(t *testing.T) {
 	var r Result
 	fill(reflect.ValueOf(&r).Elem())
-	r.Schema, r.Events, r.Strategies[0].Recording.Trace = Schema, nil, nil
+	r.Schema, r.Events, r.Strategies[0].Playback.Trace = Schema, nil, nil
 	r.Strategies[0].Latency.P99 = Mean{Mean: math.NaN(), Low: math.Inf(-1), High: math.Inf(1), N: 2}
 	var first, second bytes.Buffer
 	if err := Write(&first, &r); err != nil {

@@ -78,7 +78,7 @@ type Scenario struct {
 	Evidence Evidence `json:"evidence,omitzero"` // zero unless the scenario was imported
 
 	// The remaining fields let the HTML report rerun the scenario. They are set only if
-	// the result has a [Recording].
+	// the result has a [Playback].
 	Text      string   `json:"text,omitempty"`      // content of the scenario file
 	Arguments []string `json:"arguments,omitempty"` // arguments to "simulate run"
 
@@ -167,7 +167,7 @@ type Strategy struct {
 	Members         int             `json:"members,omitzero"`              // data grid members; each of their threads counts as a primary
 	Accounting      Accounting      `json:"accounting"`
 	Diagnosis       Diagnosis       `json:"diagnosis" seeds:"first"`
-	Recording       *Recording      `json:"recording,omitempty" seeds:"some"`
+	Playback        *Playback       `json:"playback,omitempty" seeds:"some"`
 }
 
 // Latency summarizes a latency distribution. Latency is measured from the time an

@@ -128,7 +128,7 @@ func (s *Strategy) validate() error {
 		require(s.Name != "", "name is empty"),
 		require(s.Seeds > 0 || len(s.Timeline) == 0, "there is a timeline but no run"),
 		require(s.Control != nil || !s.Diagnosis.Has(Unavailable), "there is an outage but control_plane is null"),
-		require(s.Recording == nil || len(s.Recording.CPU) == len(s.Nodes), "recording.cpu and nodes differ in length"),
+		require(s.Playback == nil || len(s.Playback.CPU) == len(s.Nodes), "playback.cpu and nodes differ in length"),
 		inRange("throughput or offered_load", s.Throughput.Mean, s.Offered),
 		inRange("members", s.Members),
 	)

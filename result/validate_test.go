@@ -51,7 +51,7 @@ func TestReadRejectsInconsistentResults(t *testing.T) {
 		"cpu list of node":          func(_ *Result, s *Strategy) { s.Nodes[0].CPU = nil },
 		"no problems":               func(_ *Result, s *Strategy) { s.Diagnosis.Outcome = HasProblem },
 		"control_plane is null":     func(_ *Result, s *Strategy) { s.Diagnosis.Problems = []Problem{Unavailable} },
-		"no hops":                   func(_ *Result, s *Strategy) { s.Recording = &Recording{Operations: []Operation{{}}} },
+		"no hops":                   func(_ *Result, s *Strategy) { s.Playback = &Playback{Operations: []Operation{{}}} },
 	} {
 		r := validResult()
 		damage(r, &r.Strategies[0])

@@ -107,7 +107,7 @@ func (p *problem) failsWith(kind string) bool { return p.outcome.Errors.Kinds[ki
 func (p *problem) isCluster() bool { return p.Cluster.Kind == scenario.KindCluster }
 
 // server returns the behavior of the simulated server version.
-func (p *problem) server() versions.Rules {
+func (p *problem) server() versions.Behavior {
 	behavior, _, _ := versions.Lookup(p.Cluster.Version)
 	return behavior
 }

@@ -308,7 +308,7 @@ func (p *problem) handOver() (all edit) {
 	names, times := p.stoppedNodes()
 	for _, e := range p.Events {
 		at := time.Duration(e.When.At)
-		if !e.Restarts() || e.Do == fault.DoCrashHost || e.Do == fault.DoRollingRestart || e.When.Never() || e.When.After != "" || e.When.Rule != nil {
+		if !e.Restarts() || e.Do == fault.DoCrashHost || e.Do == fault.DoRollingRestart || e.When.Never() || e.When.After != "" || e.When.Alert != nil {
 			continue
 		}
 		var replicas []string

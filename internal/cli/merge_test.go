@@ -27,7 +27,7 @@ func TestMergeMatchesUnshardedRun(t *testing.T) {
 		}
 	}
 	if got := call("merge", parts, "--format", "html"); got.status != int(exitUsage) {
-		t.Errorf("a page without the recording, which no part has: exit status %d", got.status)
+		t.Errorf("a page without the playback, which no part has: exit status %d", got.status)
 	}
 	contains(t, "doubled", call("merge", parts, parts).err, "duplicate parts: 1, 2, 3, 4")
 	if err := os.Remove(filepath.Join(parts, "part-3-of-4.json")); err != nil {

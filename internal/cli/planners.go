@@ -27,12 +27,12 @@ With --planner fair, every share is exact to one slot, using the fewest moves.`,
 }
 
 func addRebalanceFlags(f flagSet, opts *plan.RebalanceOptions) {
-	opts.Planner = migration.RulesNames()[0]
+	opts.Planner = migration.AlgorithmNames()[0]
 	f.add("weight", "set a primary's weight, as `NODE=WEIGHT` (default 1; repeatable)", appendTo(&opts.Weights))
 	f.add("threshold", "allow a primary to deviate from its share by `PERCENT` (default 2, or 0 with --planner fair)",
 		parseOptional(&opts.Threshold, parsePercent))
 	f.addBool("use-empty", "also give slots to primaries that have none", &opts.UseEmpty)
-	f.addChoice("planner", "rebalancing `ALGORITHM`", &opts.Planner, migration.RulesNames())
+	f.addChoice("planner", "rebalancing `ALGORITHM`", &opts.Planner, migration.AlgorithmNames())
 }
 
 func (m *Main) reshardCommand() *cobra.Command {

@@ -62,7 +62,7 @@ func (r *Run) eventRecords() (all []result.EventRecord) {
 			record.Trigger = r.trigger(i)
 		}
 		// An alert that never fires is an outcome of the run, not a gap in it.
-		if r.WhyIncomplete(i) != "" && (at != sim.Never || e.When.Rule == nil) {
+		if r.WhyIncomplete(i) != "" && (at != sim.Never || e.When.Alert == nil) {
 			record.Unfinished = 1
 		}
 		all = append(all, record)

@@ -167,9 +167,9 @@ func (tl *timeline) whySkipped(w *fault.When) string {
 		return i >= 0, i >= 0 && tl.cl.Timeline.StartTimes[i] != sim.Never
 	}
 	switch {
-	case w.Rule != nil && w.At == 0:
+	case w.Alert != nil && w.At == 0:
 		return "its condition was never met"
-	case w.Rule != nil:
+	case w.Alert != nil:
 		return "its condition was never met, or was met too late for its delay"
 	case w.At == sim.Never:
 		return ""

@@ -13,7 +13,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Recorder captures details of a run while it executes. See [result.Recording].
+// A Recorder captures details of a run while it executes. See [result.Playback].
 type Recorder struct {
 	cl     *cluster.Cluster
 	queues [][]queueDelta // indexed by node and bucket
@@ -100,13 +100,13 @@ func (r *Recorder) count(node int, at sim.Time, n int64) *queueDelta {
 
 // Recording returns the data that r.Recorder captured, or nil if the run was not recorded.
 // Call it only once.
-func (r *Run) Recording() *result.Recording {
+func (r *Run) Recording() *result.Playback {
 	rec := r.Recorder
 	if rec == nil {
 		return nil
 	}
 	rec.countPending()
-	out := &result.Recording{P99: p99ByStart(r.cl), SlotCPU: slotLevels(r.cl), HotSlots: rec.slots.intervals(),
+	out := &result.Playback{P99: p99ByStart(r.cl), SlotCPU: slotLevels(r.cl), HotSlots: rec.slots.intervals(),
 		Owners: ownershipHistory(r.cl), Events: firstEvents(r.Lines()),
 		Operations: rec.calls.operations(), Packets: rec.bus.packets, KeyNotFound: rec.calls.key == noKey}
 	if rec.tracer != nil {

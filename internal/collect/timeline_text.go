@@ -195,7 +195,7 @@ func (tl *timeline) placeholder(name string, e wire.Event) string {
 	case "because":
 		return reasonSuffix(e.Reason)
 	case "paused":
-		if tl.cl.Rules.PausesReads {
+		if tl.cl.Behavior.PausesReads {
 			return "reads and writes"
 		}
 		return "writes"

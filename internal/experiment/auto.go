@@ -28,7 +28,7 @@ func (e *experiment) runSeeds(ctx context.Context) (overrun, err error) {
 		e.scenario = &s
 		err = e.runAll(ctx, from)
 		overrun = errors.Join(overrun, e.dropOverruns())
-		if err != nil || len(e.plans) == 0 {
+		if err != nil || len(e.specs) == 0 {
 			return overrun, err
 		}
 		if open := e.undecided(); len(open) == 0 || n == scenario.MaxAutoSeeds {
@@ -65,11 +65,11 @@ func (e *experiment) undecided() (open []string) {
 		}
 	}
 	baseline := e.scenario.Baseline()
-	for i, p := range e.plans {
+	for i, p := range e.specs {
 		if i == baseline {
 			continue
 		}
-		with := e.plans[baseline].strategy.Name
+		with := e.specs[baseline].strategy.Name
 		c := baselineRatios(e.estimator(), with, paired[i], paired[baseline])
 		for _, of := range []struct {
 			name  string

@@ -30,7 +30,7 @@ type Cache struct {
 }
 
 // key returns the cache key of a run.
-func (c *Cache) key(p *plan, seed uint64, first bool, record *Focus) string {
+func (c *Cache) key(p *runSpec, seed uint64, first bool, record *Focus) string {
 	h := sha256.New()
 	fmt.Fprintln(h, c.Program, seed, first)
 	hashValue(h, reflect.ValueOf(record))
@@ -90,7 +90,7 @@ func (c *Cache) path(key string) string { return filepath.Join(c.Dir, key+".json
 
 // load returns the cached run of p with the given key, or nil if the entry is
 // missing or damaged.
-func (c *Cache) load(key string, p *plan) *sample {
+func (c *Cache) load(key string, p *runSpec) *sample {
 	var r PartRun
 	data, err := readRegularFile(c.path(key))
 	if err != nil || unseal(entryKind(key), data, &r) != nil || len(r.Values) != len(p.quantities) {

@@ -9,7 +9,7 @@ import (
 )
 
 func TestCacheRejectsDamagedEntries(t *testing.T) {
-	c, p := &Cache{Dir: t.TempDir()}, new(plan)
+	c, p := &Cache{Dir: t.TempDir()}, new(runSpec)
 	c.save("a", &sample{operations: 4960})
 	if s := c.load("a", p); s == nil || s.operations != 4960 {
 		t.Fatalf("load returned %v for an intact entry", s)

@@ -408,7 +408,7 @@ func (s *Searcher) measureSlots(ctx context.Context, t trial) ([]int64, error) {
 }
 
 func (s *Searcher) runSlots(ctx context.Context, t trial) ([]int64, error) {
-	p, err := newPlanForSeed(t.strategy, t.scenario.Seed, nil, s.keyCache)
+	p, err := newRunSpecForSeed(t.strategy, t.scenario.Seed, nil, s.keyCache)
 	if err != nil {
 		return nil, err
 	}

@@ -110,7 +110,7 @@ func runWith(ctx context.Context, s *scenario.Scenario, opts Options, cache *wor
 	if err != nil && !errors.Is(err, context.Canceled) && !errors.Is(err, context.DeadlineExceeded) {
 		return nil, err
 	}
-	if len(e.plans) == 0 {
+	if len(e.specs) == 0 {
 		return nil, overrun
 	}
 	return e.result(err != nil), errors.Join(err, overrun)
@@ -145,7 +145,7 @@ type experiment struct {
 	scenario *scenario.Scenario
 	options  Options
 	keyCache *workloads.Cache
-	plans    []*plan     // one per strategy
+	specs    []*runSpec  // one per strategy
 	samples  [][]*sample // indexed by strategy and seed; nil for an unfinished run
 	shard    Shard       // selects the runs to simulate
 	overruns overruns
@@ -164,14 +164,14 @@ func slosOf(s *scenario.Scenario, strategy string) (all []result.Condition) {
 	return all
 }
 
-// prepare creates a plan for each strategy and builds its key tables. With a run cache,
+// prepare creates a runSpec for each strategy and builds its key tables. With a run cache,
 // the tables are built lazily because they may not be needed. The same goes for a run that
 // may have to wait for its turn, to save memory.
 func (e *experiment) prepare(ctx context.Context) error {
 	for _, s := range e.scenario.Strategies {
-		p := &plan{strategy: s, quantities: e.requiredQuantities(s.Name), slos: slosOf(e.scenario, s.Name)}
-		p.build = sync.OnceValues(func() (*plan, error) { return newPlan(s, p.quantities, e.keyCache) })
-		e.plans = append(e.plans, p)
+		p := &runSpec{strategy: s, quantities: e.requiredQuantities(s.Name), slos: slosOf(e.scenario, s.Name)}
+		p.build = sync.OnceValues(func() (*runSpec, error) { return newRunSpec(s, p.quantities, e.keyCache) })
+		e.specs = append(e.specs, p)
 		e.samples = append(e.samples, make([]*sample, e.scenario.Seeds))
 		if e.options.Cache != nil || e.options.running != nil {
 			continue
@@ -221,13 +221,13 @@ func (e *experiment) seed(i int) uint64 { return e.scenario.Seed + uint64(i) }
 func (e *experiment) runAll(ctx context.Context, from int) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	total := len(e.plans) * e.scenario.Seeds
+	total := len(e.specs) * e.scenario.Seeds
 	workers := e.options.Jobs
 	if workers <= 0 {
 		workers = runtime.GOMAXPROCS(0)
 	}
 	var mu sync.Mutex
-	next, done := from*len(e.plans), from*len(e.plans)
+	next, done := from*len(e.specs), from*len(e.specs)
 	take := func() (int, bool) {
 		mu.Lock()
 		defer mu.Unlock()
@@ -245,9 +245,9 @@ func (e *experiment) runAll(ctx context.Context, from int) error {
 	for range min(workers, total-done) {
 		wg.Go(func() {
 			for i, ok := take(); ok; i, ok = take() {
-				seed, strategy := i/len(e.plans), i%len(e.plans)
+				seed, strategy := i/len(e.specs), i%len(e.specs)
 				if e.shard.Has(i) && e.samples[strategy][seed] == nil && !e.overruns.has(strategy) {
-					s, err := e.runOne(ctx, e.plans[strategy], e.seed(seed))
+					s, err := e.runOne(ctx, e.specs[strategy], e.seed(seed))
 					if err != nil && !e.overruns.record(strategy, err) {
 						cancel(err)
 						return
@@ -266,7 +266,7 @@ func (e *experiment) runAll(ctx context.Context, from int) error {
 }
 
 // runOne simulates one run or loads it from the cache. A panic is returned as an error.
-func (e *experiment) runOne(ctx context.Context, p *plan, seed uint64) (*sample, error) {
+func (e *experiment) runOne(ctx context.Context, p *runSpec, seed uint64) (*sample, error) {
 	options, first := e.options, seed == e.seed(0)
 	cache, key := options.Cache, ""
 	if options.Events || first && options.Dumps != nil { // the cache stores neither events nor dumps
@@ -282,7 +282,7 @@ func (e *experiment) runOne(ctx context.Context, p *plan, seed uint64) (*sample,
 	s, err := interruptibly(ctx, func() (*sample, error) {
 		full, err := p.build()
 		if p.strategy.Settings.IsRandom() {
-			full, err = newPlanForSeed(p.strategy, seed, p.quantities, e.keyCache)
+			full, err = newRunSpecForSeed(p.strategy, seed, p.quantities, e.keyCache)
 		}
 		if err != nil {
 			return nil, err
@@ -319,7 +319,7 @@ func (e *experiment) result(partial bool) *result.Result {
 		r.Seeds = append(r.Seeds, e.seed(i))
 	}
 	paired := e.samplesFor(finished)
-	for i, p := range e.plans {
+	for i, p := range e.specs {
 		for _, sample := range paired[i] {
 			r.Simulated.Operations += sample.operations
 			r.Simulated.Events += sample.events
@@ -330,7 +330,7 @@ func (e *experiment) result(partial bool) *result.Result {
 		st := average(e.estimator(), paired[i])
 		sortInFileOrder(st.Workloads, &s.Strategies[i].Settings)
 		st.Name, st.Changes, st.Replaced = p.strategy.Name, map[string]any{}, p.strategy.Replaced
-		if rec := st.Recording; rec != nil { // remove the knobs for swept settings, which cannot be overridden
+		if rec := st.Playback; rec != nil { // remove the knobs for swept settings, which cannot be overridden
 			rec.Knobs = slices.DeleteFunc(rec.Knobs, func(l result.Knob) bool { return s.Sweeps(l.Path) })
 		}
 		st.Cost.Monthly = p.strategy.Settings.MonthlyCost(&st.Cost)
@@ -411,8 +411,8 @@ func (e *experiment) finishedSeeds() []int {
 
 // samplesFor returns each strategy's samples for the given seed indexes.
 func (e *experiment) samplesFor(seeds []int) [][]*sample {
-	paired := make([][]*sample, len(e.plans))
-	for i := range e.plans {
+	paired := make([][]*sample, len(e.specs))
+	for i := range e.specs {
 		for _, j := range seeds {
 			paired[i] = append(paired[i], e.samples[i][j])
 		}
@@ -449,11 +449,11 @@ func (e *experiment) judgeAsMeasured(t scenario.Threshold, paired [][]*sample) r
 
 // values returns a strategy's value of q for each seed.
 func (e *experiment) values(strategy string, q result.Quantity, paired [][]*sample) []float64 {
-	i := slices.IndexFunc(e.plans, func(p *plan) bool { return p.strategy.Name == strategy })
+	i := slices.IndexFunc(e.specs, func(p *runSpec) bool { return p.strategy.Name == strategy })
 	if i < 0 {
 		return nil // the strategy exceeded the simulator's limits
 	}
-	j := indexOf(e.plans[i].quantities, q)
+	j := indexOf(e.specs[i].quantities, q)
 	var values []float64
 	for _, s := range paired[i] {
 		values = append(values, s.values[j])

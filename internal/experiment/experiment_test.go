@@ -299,7 +299,7 @@ rate = "1/s"
 		if err := e.prepare(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		p, err := e.plans[0].build()
+		p, err := e.specs[0].build()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -332,7 +332,7 @@ func TestPanic(t *testing.T) {
 	if err := e.prepare(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	broken, err := e.plans[2].build()
+	broken, err := e.specs[2].build()
 	if err != nil {
 		t.Fatal(err)
 	}

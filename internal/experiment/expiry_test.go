@@ -30,7 +30,7 @@ rate = "20k/s"
 mix = { get = 0.9, setex = 0.1 }
 ttl = "1s"
 `, gossip, keys))
-		p, err := newPlan(s.Strategies[0], nil, workloads.NewCache())
+		p, err := newRunSpec(s.Strategies[0], nil, workloads.NewCache())
 		if err != nil {
 			t.Fatal(err)
 		}

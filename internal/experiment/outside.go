@@ -18,7 +18,7 @@ type Outside interface {
 
 // Assemble builds the cluster for the first strategy and seed of s. It calls o.Configure, but not o.Drive.
 func Assemble(s *scenario.Scenario, o Outside) (*cluster.Cluster, error) {
-	p, err := newPlanForSeed(s.Strategies[0], s.Seed, nil, workloads.NewCache())
+	p, err := newRunSpecForSeed(s.Strategies[0], s.Seed, nil, workloads.NewCache())
 	if err != nil {
 		return nil, err
 	}
@@ -26,14 +26,14 @@ func Assemble(s *scenario.Scenario, o Outside) (*cluster.Cluster, error) {
 	return cl, nil
 }
 
-func (p *plan) with(o Outside) *plan {
+func (p *runSpec) with(o Outside) *runSpec {
 	changed := *p
 	changed.outside = o
 	return &changed
 }
 
 // drive runs cl to its end.
-func (p *plan) drive(ctx context.Context, cl *cluster.Cluster) error {
+func (p *runSpec) drive(ctx context.Context, cl *cluster.Cluster) error {
 	if p.outside != nil {
 		if err := p.outside.Drive(ctx, cl); err != nil {
 			return err

@@ -51,17 +51,17 @@ func (o *overruns) first() error {
 func (e *experiment) dropOverruns() error {
 	s := *e.scenario
 	s.Strategies = nil
-	var plans []*plan
+	var specs []*runSpec
 	var samples [][]*sample
 	var all []error
-	for i := range e.plans {
+	for i := range e.specs {
 		if err := e.overruns.byStrategy[i]; err != nil {
 			all = append(all, err)
 			continue
 		}
 		s.Strategies = append(s.Strategies, e.scenario.Strategies[i])
-		plans, samples = append(plans, e.plans[i]), append(samples, e.samples[i])
+		specs, samples = append(specs, e.specs[i]), append(samples, e.samples[i])
 	}
-	e.scenario, e.plans, e.samples, e.overruns.byStrategy = &s, plans, samples, map[int]*RunError{}
+	e.scenario, e.specs, e.samples, e.overruns.byStrategy = &s, specs, samples, map[int]*RunError{}
 	return errors.Join(all...)
 }

@@ -71,7 +71,7 @@ func RunPart(ctx context.Context, s *scenario.Scenario, shard Shard, o Options) 
 				continue
 			}
 			run := r.toPartRun()
-			run.Strategy, run.Seed = e.plans[i].strategy.Name, seed
+			run.Strategy, run.Seed = e.specs[i].strategy.Name, seed
 			p.Runs = append(p.Runs, run)
 		}
 	}
@@ -84,7 +84,7 @@ func RunPart(ctx context.Context, s *scenario.Scenario, shard Shard, o Options) 
 func Merge(s *scenario.Scenario, parts []*Part) (*result.Result, error) {
 	e := &experiment{scenario: s}
 	for _, st := range s.Strategies {
-		e.plans = append(e.plans, &plan{strategy: st, quantities: e.requiredQuantities(st.Name)})
+		e.specs = append(e.specs, &runSpec{strategy: st, quantities: e.requiredQuantities(st.Name)})
 		e.samples = append(e.samples, make([]*sample, s.Seeds))
 	}
 	if err := checkParts(s, parts); err != nil {
@@ -93,8 +93,8 @@ func Merge(s *scenario.Scenario, parts []*Part) (*result.Result, error) {
 	for _, p := range parts {
 		for _, r := range p.Runs {
 			i := slices.IndexFunc(s.Strategies, func(st scenario.Strategy) bool { return st.Name == r.Strategy })
-			if i < 0 || r.Seed < 0 || r.Seed >= s.Seeds || len(r.Values) != len(e.plans[i].quantities) ||
-				!p.Has(r.Seed*len(e.plans)+i) || e.samples[i][r.Seed] != nil {
+			if i < 0 || r.Seed < 0 || r.Seed >= s.Seeds || len(r.Values) != len(e.specs[i].quantities) ||
+				!p.Has(r.Seed*len(e.specs)+i) || e.samples[i][r.Seed] != nil {
 				return nil, fmt.Errorf("part %d was run with different settings", p.Index)
 			}
 			e.samples[i][r.Seed] = r.sample()

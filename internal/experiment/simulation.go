@@ -19,7 +19,7 @@ import (
 // outcome does not depend on the step sizes. A Simulation is not safe for concurrent
 // use.
 type Simulation struct {
-	plan       *plan
+	runSpec    *runSpec
 	strategy   scenario.Strategy // the strategy as written, with its workloads in file order
 	slos       []result.Condition
 	cluster    *cluster.Cluster
@@ -29,13 +29,13 @@ type Simulation struct {
 
 // Start prepares a run of the named strategy. An empty name selects the first strategy.
 func Start(s *scenario.Scenario, strategy string, seed uint64) (*Simulation, error) {
-	for _, candidate := range s.Strategies {
-		if strategy == "" || candidate.Name == strategy {
-			p, err := newPlanForSeed(candidate, seed, nil, workloads.NewCache())
+	for _, sizeEstimate := range s.Strategies {
+		if strategy == "" || sizeEstimate.Name == strategy {
+			p, err := newRunSpecForSeed(sizeEstimate, seed, nil, workloads.NewCache())
 			if err != nil {
 				return nil, err
 			}
-			run := &Simulation{plan: p, strategy: candidate, slos: slosOf(s, candidate.Name)}
+			run := &Simulation{runSpec: p, strategy: sizeEstimate, slos: slosOf(s, sizeEstimate.Name)}
 			run.cluster, run.workloadOf = p.assemble(seed, nil, nil)
 			return run, nil
 		}
@@ -98,5 +98,5 @@ func (s *Simulation) SlowestOperation() time.Duration {
 }
 
 func (s *Simulation) measure() *collect.Run {
-	return collect.New(s.plan.strategy.Name, s.cluster, s.plan.workloads, s.workloadOf)
+	return collect.New(s.runSpec.strategy.Name, s.cluster, s.runSpec.workloads, s.workloadOf)
 }

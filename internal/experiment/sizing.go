@@ -69,9 +69,9 @@ type sizing struct {
 	tooSmall        *probe  // the largest value known to have too little memory; nil if there is none
 }
 
-// A candidate is a value of the setting, with the share of the total load that it is
+// A sizeEstimate is a value of the setting, with the share of the total load that it is
 // expected to put on the busiest node.
-type candidate struct {
+type sizeEstimate struct {
 	value int
 	share float64
 }
@@ -153,12 +153,12 @@ func (z *sizing) searchStage(ctx context.Context, q Query, first bool, miss *pro
 		if z.tooSmall != nil {
 			from = z.tooSmall.value + 1
 		}
-		open := candidates(from, z.To, z.slotWork)
+		open := sizes(from, z.To, z.slotWork)
 		if miss != nil && miss.value >= from {
 			b.add(miss)
-			open = slices.DeleteFunc(open, func(c candidate) bool { return c.value <= miss.value })
+			open = slices.DeleteFunc(open, func(c sizeEstimate) bool { return c.value <= miss.value })
 		}
-		err := z.narrow(b, open, func(c candidate) (*probe, error) { return z.probe(ctx, q, c) })
+		err := z.narrow(b, open, func(c sizeEstimate) (*probe, error) { return z.probe(ctx, q, c) })
 		if b.high == nil && z.tooSmall != nil {
 			b.add(z.tooSmall)
 			return b, err
@@ -169,7 +169,7 @@ func (z *sizing) searchStage(ctx context.Context, q Query, first bool, miss *pro
 		// Memory does not follow the CPU load, so find the values that fit and start over.
 		z.start = b.high.value
 		fit := newBracket(q, false)
-		err = z.narrow(fit, candidates(z.start, z.To, nil), func(c candidate) (*probe, error) { return z.probeMemory(ctx, q, c) })
+		err = z.narrow(fit, sizes(z.start, z.To, nil), func(c sizeEstimate) (*probe, error) { return z.probeMemory(ctx, q, c) })
 		if err != nil {
 			return new(bracket), err
 		}
@@ -180,28 +180,28 @@ func (z *sizing) searchStage(ctx context.Context, q Query, first bool, miss *pro
 	}
 }
 
-// candidates returns the values in a range that are worth trying, in increasing order and
+// sizes returns the values in a range that are worth trying, in increasing order and
 // with decreasing shares. Given the work of each slot, it omits a number of primaries if a
 // smaller one spreads that work at least as well.
-func candidates(from, to int, slotWork []int64) (all []candidate) {
+func sizes(from, to int, slotWork []int64) (all []sizeEstimate) {
 	if slotWork == nil {
 		for value := from; value < to; value += 1 + value/1000 {
-			all = append(all, candidate{value, 1 / float64(value)})
+			all = append(all, sizeEstimate{value, 1 / float64(value)})
 		}
-		return append(all, candidate{to, 1 / float64(to)})
+		return append(all, sizeEstimate{to, 1 / float64(to)})
 	}
 	for n := from; n <= to; n++ {
 		loads, total := workByShard(slotWork, slots.Even(n), n)
 		if share := float64(slices.Max(loads)) / float64(total); all == nil || share < all[len(all)-1].share {
-			all = append(all, candidate{n, share})
+			all = append(all, sizeEstimate{n, share})
 		}
 	}
 	return all
 }
 
-// narrow narrows b around the smallest of the open candidates that passes. It starts at the
+// narrow narrows b around the smallest of the open sizes that passes. It starts at the
 // largest one that does not exceed z.start, and stops early if one runs out of memory.
-func (z *sizing) narrow(b *bracket, open []candidate, try func(candidate) (*probe, error)) error {
+func (z *sizing) narrow(b *bracket, open []sizeEstimate, try func(sizeEstimate) (*probe, error)) error {
 	b.precision = max(b.precision, shortPrecision)
 	i := len(open) - 1
 	for i > 0 && open[i].value > z.start {
@@ -221,7 +221,7 @@ func (z *sizing) narrow(b *bracket, open []candidate, try func(candidate) (*prob
 			b.low != nil && b.high != nil && float64(b.low.value) <= float64(b.high.value)*(1+b.precision) {
 			break
 		}
-		// If even the best candidate is bound to fail, as it is with a hot slot, one that is
+		// If even the best size is bound to fail, as it is with a hot slot, one that is
 		// nearly as good shows why, and may be much smaller.
 		next, best := b.next(), open[len(open)-1].share
 		if b.low == nil && p.pressure*best/p.at > ClearMiss {
@@ -229,7 +229,7 @@ func (z *sizing) narrow(b *bracket, open []candidate, try func(candidate) (*prob
 				break
 			}
 		}
-		if i = slices.IndexFunc(open, func(c candidate) bool { return c.share <= next }); i < 0 {
+		if i = slices.IndexFunc(open, func(c sizeEstimate) bool { return c.share <= next }); i < 0 {
 			i = len(open) - 1
 		}
 		if n := len(b.probes); b.mayJump && b.low == nil && n > 1 && p.pressure == 0 && b.probes[n-2].pressure == 0 && !p.isNearlyIdle() {
@@ -268,8 +268,8 @@ func (b *bracket) isStuck() bool {
 
 func (o *outcome) isNearlyIdle() bool { return o.strategy != nil && maxUtilization(o.strategy) <= 0.25 }
 
-// probe simulates a candidate.
-func (z *sizing) probe(ctx context.Context, q Query, c candidate) (*probe, error) {
+// probe simulates a size.
+func (z *sizing) probe(ctx context.Context, q Query, c sizeEstimate) (*probe, error) {
 	t, err := z.trial(c.value)
 	if err != nil {
 		return nil, err
@@ -285,10 +285,10 @@ func (z *sizing) probe(ctx context.Context, q Query, c candidate) (*probe, error
 	return p, nil
 }
 
-// probeMemory is like probe, but a candidate passes if its keys fit in memory. That is known
+// probeMemory is like probe, but a size passes if its keys fit in memory. That is known
 // from the start of a run, so the run can be brief. It has the same seeds and keys as the run
 // of probe, because searchStage would never end if the two disagreed.
-func (z *sizing) probeMemory(ctx context.Context, q Query, c candidate) (*probe, error) {
+func (z *sizing) probeMemory(ctx context.Context, q Query, c sizeEstimate) (*probe, error) {
 	t, err := z.trial(c.value)
 	if err != nil {
 		return nil, err
@@ -314,7 +314,7 @@ func (z *sizing) searchSmaller(ctx context.Context, q Query, b *bracket) (*brack
 		return b, nil // growing helped, only not enough
 	}
 	for value := z.From; value < b.high.value; value *= 2 {
-		p, err := z.probe(ctx, q, candidate{value, 1 / float64(value)})
+		p, err := z.probe(ctx, q, sizeEstimate{value, 1 / float64(value)})
 		if err != nil {
 			return b, err
 		}

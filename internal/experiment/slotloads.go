@@ -27,7 +27,7 @@ func slotLoads(ctx context.Context, s *scenario.Scenario, strategy int, by opera
 	if c := &st.Settings.Cluster; !c.HasSlots() {
 		return nil, fmt.Errorf("strategy %s has no hash slots because its cluster kind is %q", st.Name, c.Kind)
 	}
-	p, err := newPlanForSeed(st, s.Seed, nil, workloads.NewCache())
+	p, err := newRunSpecForSeed(st, s.Seed, nil, workloads.NewCache())
 	if err != nil {
 		return nil, err
 	}

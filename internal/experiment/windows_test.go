@@ -94,7 +94,7 @@ node  = "replica 1.0"
 [thresholds]
 baseline = ["throughput %s > 0"]
 `, test.window))
-		p, err := newPlan(s.Strategies[0], []result.Quantity{s.Thresholds[0].Quantity}, workloads.NewCache())
+		p, err := newRunSpec(s.Strategies[0], []result.Quantity{s.Thresholds[0].Quantity}, workloads.NewCache())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -19,7 +19,7 @@ type RebalanceOptions struct {
 	Weights   []string // NODE=WEIGHT pairs; other primaries have weight 1
 	Threshold *float64 // tolerated imbalance in percent; nil means 2, or 0 for the fair planner
 	UseEmpty  bool     // include primaries that have no slots
-	Planner   string   // one of [migration.RulesNames]; "" means the first, which imitates redis-cli
+	Planner   string   // one of [migration.AlgorithmNames]; "" means the first, which imitates redis-cli
 }
 
 // Rebalance plans to give each primary a share of the slots proportional to its weight.
@@ -33,7 +33,7 @@ func (t *Topology) Rebalance(opts RebalanceOptions) (*Plan, error) {
 		return nil, err
 	}
 	reason := "all primaries are within " + formatDecimal(r.Threshold) + "% of their share (--threshold)"
-	if r.Threshold == 0 && r.Rules.Fair {
+	if r.Threshold == 0 && r.Algorithm.Fair {
 		reason = "each primary already has its share"
 	} else if r.Threshold == 0 {
 		reason = "redis-cli never moves slots when the threshold is 0"
@@ -162,20 +162,20 @@ func (t *Topology) Balance(percent float64) (*Plan, error) {
 }
 
 func (o RebalanceOptions) imitatesRedisCLI() bool {
-	return o.Planner == "" || o.Planner == migration.RulesNames()[0]
+	return o.Planner == "" || o.Planner == migration.AlgorithmNames()[0]
 }
 
 // resolve applies defaults and matches the weights to the primaries of t.
 func (o RebalanceOptions) resolve(t *Topology) (migration.RebalanceOptions, error) {
 	r := migration.RebalanceOptions{UseEmpty: o.UseEmpty}
-	name := cmp.Or(o.Planner, migration.RulesNames()[0])
-	if err := schema.CheckChoice("planner", name, migration.RulesNames()); err != nil {
+	name := cmp.Or(o.Planner, migration.AlgorithmNames()[0])
+	if err := schema.CheckChoice("planner", name, migration.AlgorithmNames()); err != nil {
 		return r, fmt.Errorf("--planner: %w", err)
 	}
-	r.Rules, _, _ = migration.LookupRules(name)
+	r.Algorithm, _, _ = migration.LookupAlgorithm(name)
 	if o.Threshold != nil {
 		r.Threshold = migration.DecimalOf(*o.Threshold)
-	} else if !r.Rules.Fair {
+	} else if !r.Algorithm.Fair {
 		r.Threshold = migration.DefaultThreshold
 	}
 	r.Weights = slices.Repeat([]migration.Decimal{migration.One}, len(t.cluster.Primaries))

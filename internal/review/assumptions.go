@@ -31,7 +31,7 @@ type rangeEnd struct {
 
 // assumptions lists the inputs of the review. If best meets the target, it also checks best
 // at the ends of each range and, if resize is set, finds the number of shards that it would take there.
-func (r *reviewer) assumptions(ctx context.Context, best *candidate, resize bool) ([]result.Assumption, error) {
+func (r *reviewer) assumptions(ctx context.Context, best *testedDesign, resize bool) ([]result.Assumption, error) {
 	all := slices.Concat([]assumption{r.cpuSpeed(best), enhancedIO(best)}, r.data(), r.traffic(), []assumption{r.latency(best), r.persistence()},
 		r.hardware(best), r.failover(best))
 	var tasks []func() error
@@ -71,7 +71,7 @@ type effect struct {
 	missesTarget bool
 }
 
-func (r *reviewer) effectAt(ctx context.Context, best *candidate, end rangeEnd, resize bool) (effect, error) {
+func (r *reviewer) effectAt(ctx context.Context, best *testedDesign, end rangeEnd, resize bool) (effect, error) {
 	if end.favorable && best.shards <= quorum {
 		return effect{}, nil
 	} else if end.favorable && !resize {
@@ -97,11 +97,11 @@ func (r *reviewer) effectAt(ctx context.Context, best *candidate, end rangeEnd, 
 	if check.Passed && !end.favorable {
 		return effect{}, nil
 	}
-	p := best.plan
+	p := best.design
 	if p.mayShrink = true; !check.Passed {
 		p.minShards = best.shards
 	}
-	sized := &candidate{}
+	sized := &testedDesign{}
 	if resize {
 		sized, err = r.size(ctx, p, experiment.Estimated, func(sizing *experiment.Query) { *sizing = q })
 	}
@@ -173,7 +173,7 @@ func (r *reviewer) stated(name, fallback string, paths ...string) assumption {
 // real one; see docs/design/trust.md.
 const measurementError = 0.15
 
-func (r *reviewer) cpuSpeed(c *candidate) assumption {
+func (r *reviewer) cpuSpeed(c *testedDesign) assumption {
 	node := &c.settings.Node
 	typical := *cmp.Or(node.Costs.Speed, new(1.0))
 	a := assumption{Assumption: result.Assumption{Basis: result.Guessed, Source: "the " + node.Costs.Profile + " cost profile"}}
@@ -215,7 +215,7 @@ func setIOSpeedup(speedup float64) string { return fmt.Sprintf("node.costs.io_sp
 
 // enhancedIO returns the assumption about the I/O speedup of c's node type. It has no name
 // if there is nothing to assume.
-func enhancedIO(c *candidate) (a assumption) {
+func enhancedIO(c *testedDesign) (a assumption) {
 	node := &c.settings.Node
 	switch io := node.IOSpeedup; {
 	case node.Hardware == nil:
@@ -250,7 +250,7 @@ func basisOf(f catalog.Figure) (basis result.Basis, source string) {
 }
 
 // peakLoad returns the assumption about the peak. It needs c's maximum throughput.
-func (r *reviewer) peakLoad(c *candidate) result.Assumption {
+func (r *reviewer) peakLoad(c *testedDesign) result.Assumption {
 	a := result.Assumption{Name: "Peak load", Value: text.Factor(r.Load) + " today's", Basis: result.Guessed, Source: "a forecast"}
 	if c.passes() && c.capacity != nil {
 		a.Effect = "The SLO holds up to " + text.Factor(maxLoad(c.capacity)) + ", with no headroom left."
@@ -382,7 +382,7 @@ func (r *reviewer) firstWritten(prefix string, keys []string) string {
 	return prefix + keys[0]
 }
 
-func (r *reviewer) latency(c *candidate) assumption {
+func (r *reviewer) latency(c *testedDesign) assumption {
 	a := r.stated("Network latency, one way", "100us", r.firstWritten("network.", []string{"latency", "zone_latency"}))
 	if c.settings.Cluster.Zones > 1 && r.settings.Cluster.Zones <= 1 {
 		a.Basis, a.Source = result.Guessed, "the new zones are assumed to add no latency"
@@ -410,7 +410,7 @@ func (r *reviewer) latency(c *candidate) assumption {
 }
 
 // hardware returns the assumptions about c's nodes, other than their speed.
-func (r *reviewer) hardware(c *candidate) (all []assumption) {
+func (r *reviewer) hardware(c *testedDesign) (all []assumption) {
 	figures := c.settings.NodeFigures()
 	if figures == nil {
 		for _, setting := range [][2]string{{"Usable memory", "node.maxmemory"}, {"Bandwidth", "network.node_bandwidth"}} {
@@ -445,7 +445,7 @@ func (r *reviewer) hardware(c *candidate) (all []assumption) {
 }
 
 // failover returns the assumptions that affect only the outcome of failures.
-func (r *reviewer) failover(c *candidate) []assumption {
+func (r *reviewer) failover(c *testedDesign) []assumption {
 	timeout, path := c.settings.FailureTimeout()
 	if !slices.ContainsFunc(c.failures, func(f result.FailureTest) bool { return f.Outcome != nil }) || path == "" {
 		return nil
@@ -465,7 +465,7 @@ func (r *reviewer) failover(c *candidate) []assumption {
 
 // fullCoverage returns the assumption about cluster-require-full-coverage. The ElastiCache
 // User Guide gives its default under "Engine specific parameters".
-func (r *reviewer) fullCoverage(c *candidate) assumption {
+func (r *reviewer) fullCoverage(c *testedDesign) assumption {
 	a := r.stated("Full slot coverage", "", "cluster.require_full_coverage")
 	a.Value, a.Effect = "not required", "Not varied. The other shards keep serving while one fails over."
 	if c.settings.Cluster.RequireFullCoverage {

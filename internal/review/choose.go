@@ -10,31 +10,31 @@ import (
 	"hotslot/result"
 )
 
-// maxTested is the most candidates whose failures a review tests, not counting their variants.
+// maxTested is the most designs whose failures a review tests, not counting their variants.
 const maxTested = 4
 
-// choose finds the best candidate. If that one serves the peak, it has been confirmed with a
-// longer run and its failures have been tested. Either step can make a candidate worse than
+// choose finds the best design. If that one serves the peak, it has been confirmed with a
+// longer run and its failures have been tested. Either step can make a design worse than
 // another, which then goes through them in turn.
 func (r *reviewer) choose(ctx context.Context) error {
 	if err := r.startConfirming(ctx); err != nil {
 		return err
 	}
 	for tested := 0; ; tested++ {
-		slices.SortStableFunc(r.candidates, r.compare)
+		slices.SortStableFunc(r.tested, r.compare)
 		i := 0
-		if first := r.candidates[0]; tested == maxTested || tested > 0 && !first.confirmed && r.hasConfirmed() && !r.canAfford(failureBudget) {
-			i = slices.IndexFunc(r.candidates, func(c *candidate) bool { return c.confirmed || !c.passes() })
+		if first := r.tested[0]; tested == maxTested || tested > 0 && !first.confirmed && r.hasConfirmed() && !r.canAfford(failureBudget) {
+			i = slices.IndexFunc(r.tested, func(c *testedDesign) bool { return c.confirmed || !c.passes() })
 		}
-		if best := r.candidates[i]; best.confirmed || !best.passes() {
+		if best := r.tested[i]; best.confirmed || !best.passes() {
 			r.best = best
 			return nil
 		}
-		c, err := r.confirm(ctx, r.candidates[0])
+		c, err := r.confirm(ctx, r.tested[0])
 		if err != nil {
 			return err
 		}
-		r.candidates = addDistinct([]*candidate{c}, r.candidates[1:]...)
+		r.tested = addDistinct([]*testedDesign{c}, r.tested[1:]...)
 		if !c.passes() || !c.redundant || !c.fragile() {
 			continue
 		}
@@ -43,10 +43,10 @@ func (r *reviewer) choose(ctx context.Context) error {
 			return err
 		}
 		if hardened != nil {
-			r.candidates = addDistinct([]*candidate{hardened}, r.candidates...)
+			r.tested = addDistinct([]*testedDesign{hardened}, r.tested...)
 		}
 		// Unless capacity is the reason, a failure that is fatal on one machine is fatal on the others.
-		for _, other := range r.candidates {
+		for _, other := range r.tested {
 			if !other.confirmed && !lacksCapacity(c.fatalFailure()) && other.replicas == c.replicas {
 				other.presumedFragile = true
 			}
@@ -55,7 +55,7 @@ func (r *reviewer) choose(ctx context.Context) error {
 }
 
 // startConfirming confirms the maximum throughput of the current cluster. That search uses one core,
-// so the longer run of the most promising candidate is done concurrently.
+// so the longer run of the most promising design is done concurrently.
 func (r *reviewer) startConfirming(ctx context.Context) error {
 	var today *result.StrategyCapacity
 	fidelity := r.limitFidelity()
@@ -65,7 +65,7 @@ func (r *reviewer) startConfirming(ctx context.Context) error {
 	err := inParallel(
 		func() (err error) { today, err = r.findLimit(ctx, r.noEvents, 1, fidelity, true); return err },
 		func() (err error) {
-			if first := slices.MinFunc(r.candidates, r.compare); first.passes() {
+			if first := slices.MinFunc(r.tested, r.compare); first.passes() {
 				_, err = r.searcher.Check(ctx, r.atPeak(first.set, experiment.Confirmed))
 			}
 			return err
@@ -75,11 +75,11 @@ func (r *reviewer) startConfirming(ctx context.Context) error {
 }
 
 func (r *reviewer) hasConfirmed() bool {
-	return slices.ContainsFunc(r.candidates, func(c *candidate) bool { return c.confirmed })
+	return slices.ContainsFunc(r.tested, func(c *testedDesign) bool { return c.confirmed })
 }
 
 // fatalFailure returns the first failure that c does not survive, or the zero value.
-func (c *candidate) fatalFailure() result.FailureTest {
+func (c *testedDesign) fatalFailure() result.FailureTest {
 	if i := slices.IndexFunc(c.failures, func(f result.FailureTest) bool { return !f.Survives() }); i >= 0 {
 		return c.failures[i]
 	}
@@ -96,9 +96,9 @@ func lacksCapacity(test result.FailureTest) bool {
 	return max(used.CPU, used.Network) > busy || used.ErrorRate == 0 && test.Outcome.Recovers
 }
 
-// compare orders candidates from best to worst. In order of importance, a candidate should
+// compare orders designs from best to worst. In order of importance, a design should
 // serve the peak, survive failures, fit the budget, and be cheap.
-func (r *reviewer) compare(a, b *candidate) int {
+func (r *reviewer) compare(a, b *testedDesign) int {
 	if !a.passes() || !b.passes() {
 		return cmp.Or(compareBools(!a.passes(), !b.passes()), cmp.Compare(maxLoadOf(b), maxLoadOf(a)))
 	}
@@ -115,24 +115,24 @@ func (r *reviewer) compare(a, b *candidate) int {
 		compareBools(r.weakensConsistency(a), r.weakensConsistency(b)), cmp.Compare(r.effort(a), r.effort(b)))
 }
 
-func maxLoadOf(c *candidate) result.Number {
+func maxLoadOf(c *testedDesign) result.Number {
 	if c.reach == nil {
 		return 0
 	}
 	return c.reach.Factor[0]
 }
 
-// monthlyCost returns the cost of a candidate that passes, or 0 if it is unknown.
-func monthlyCost(c *candidate) float64 {
+// monthlyCost returns the cost of a design that passes, or 0 if it is unknown.
+func monthlyCost(c *testedDesign) float64 {
 	total, _ := c.peak.Strategy.Cost.Monthly.Total()
 	return total
 }
 
-func (r *reviewer) overBudget(c *candidate) bool { return r.Budget > 0 && monthlyCost(c) > r.Budget }
+func (r *reviewer) overBudget(c *testedDesign) bool { return r.Budget > 0 && monthlyCost(c) > r.Budget }
 
 // effort returns the monthly cost of c, increased for the work of changing anything, and most of
 // all the application. Without prices, the number of nodes stands in for the cost.
-func (r *reviewer) effort(c *candidate) float64 {
+func (r *reviewer) effort(c *testedDesign) float64 {
 	const perMitigation, forAnyChange, forMachine = 1.2, 1.04, 1.01
 	effort := monthlyCost(c)
 	if !r.settings.Billing.Node.Known() {
@@ -154,22 +154,22 @@ func (r *reviewer) effort(c *candidate) float64 {
 
 // mayBeTooLarge reports whether a noticeably smaller size than that of c missed the target by no
 // more than the error of a short run.
-func (c *candidate) mayBeTooLarge() bool {
+func (c *testedDesign) mayBeTooLarge() bool {
 	const fewShards = 20
 	l := c.limit.Measured
 	return c.shards <= fewShards && l != nil && l.Quantity.IsUtilization() && l.Value < experiment.ClearMiss*l.Limit
 }
 
-// confirm checks a candidate again with a longer run, and corrects its size if that differs. If
+// confirm checks a design again with a longer run, and corrects its size if that differs. If
 // the result serves the peak, it tests its failures.
-func (r *reviewer) confirm(ctx context.Context, estimate *candidate) (*candidate, error) {
+func (r *reviewer) confirm(ctx context.Context, estimate *testedDesign) (*testedDesign, error) {
 	check, err := r.searcher.Check(ctx, r.atPeak(estimate.set, experiment.Confirmed))
 	if err != nil {
 		return nil, err
 	}
 	c := new(*estimate)
 	if c.peak = check; !check.Passed || c.mayBeTooLarge() {
-		p := c.plan
+		p := c.design
 		if !check.Passed {
 			p.minShards, p.minShardsReason = p.shards, "" // Smaller sizes have already failed.
 		}
@@ -191,7 +191,7 @@ var failedNodes = map[result.FailureKind]string{
 }
 
 // testFailure fills in the outcome of a failure of c.
-func (r *reviewer) testFailure(ctx context.Context, c *candidate, test *result.FailureTest) (err error) {
+func (r *reviewer) testFailure(ctx context.Context, c *testedDesign, test *result.FailureTest) (err error) {
 	switch cluster := &c.settings.Cluster; {
 	case test.Kind == result.ZoneFailure && cluster.Zones <= 1:
 		test.Reason = "All nodes are in one zone."
@@ -216,7 +216,7 @@ func (r *reviewer) testFailure(ctx context.Context, c *candidate, test *result.F
 // harden returns a confirmed variant of c that survives every failure, or nil if it finds
 // none. If requests keep failing after the failover, it tries mitigations such as client
 // timeouts. Otherwise the remaining nodes are too busy, so it adds shards.
-func (r *reviewer) harden(ctx context.Context, c *candidate) (*candidate, error) {
+func (r *reviewer) harden(ctx context.Context, c *testedDesign) (*testedDesign, error) {
 	for range c.failures {
 		test := c.fatalFailure()
 		if test.Outcome == nil || test.Outcome.After == nil || !r.canAfford(failureBudget) {
@@ -239,12 +239,12 @@ func (r *reviewer) harden(ctx context.Context, c *candidate) (*candidate, error)
 	return nil, nil
 }
 
-// remedy returns a variant of c's plan that passes the test in short runs, or nil.
-func (r *reviewer) remedy(ctx context.Context, c *candidate, test result.FailureTest) (*plan, error) {
+// remedy returns a variant of c's design that passes the test in short runs, or nil.
+func (r *reviewer) remedy(ctx context.Context, c *testedDesign, test result.FailureTest) (*design, error) {
 	kill := func(q *experiment.Query) { r.addFailure(q, test.Kind) }
 	reason := "Without this, the cluster does not survive the loss of a " + string(test.Kind) + ". " + test.Reason
 	if lacksCapacity(test) {
-		p := c.plan
+		p := c.design
 		p.minShards = c.shards
 		larger, err := r.size(ctx, p, experiment.Estimated, kill)
 		if err != nil {
@@ -252,7 +252,7 @@ func (r *reviewer) remedy(ctx context.Context, c *candidate, test result.Failure
 		}
 		if larger.passes() && larger.shards > c.shards {
 			larger.minShards, larger.minShardsReason = larger.shards, reason
-			return &larger.plan, nil
+			return &larger.design, nil
 		}
 	}
 	afterFailure := func(set []string) (*result.Failure, error) {
@@ -260,7 +260,7 @@ func (r *reviewer) remedy(ctx context.Context, c *candidate, test result.Failure
 		kill(&q)
 		return r.searcher.CheckFailure(ctx, q)
 	}
-	plans, err := r.search(c, reason, true, failureBudget, r.Load, func(set []string) (*result.Strategy, error) {
+	designs, err := r.search(c, reason, true, failureBudget, r.Load, func(set []string) (*result.Strategy, error) {
 		f, err := afterFailure(set)
 		if err != nil {
 			return nil, err
@@ -270,7 +270,7 @@ func (r *reviewer) remedy(ctx context.Context, c *candidate, test result.Failure
 	if err != nil {
 		return nil, err
 	}
-	for _, p := range plans {
+	for _, p := range designs {
 		applied, err := r.resolve(p)
 		if err != nil {
 			return nil, err

@@ -40,7 +40,7 @@ func (r *reviewer) current() result.Configuration {
 }
 
 // outline returns the part of a configuration that needs no run.
-func (r *reviewer) outline(c *candidate) result.Configuration {
+func (r *reviewer) outline(c *testedDesign) result.Configuration {
 	cluster, node := &c.settings.Cluster, &c.settings.Node
 	out := result.Configuration{NodeType: node.Type, Sharded: isSharded(cluster), Shards: cluster.Primaries,
 		Replicas: cluster.Replicas.Max(), Zones: max(1, cluster.Zones), Changes: r.changes(c), Settings: c.set, Failures: c.failures,
@@ -51,8 +51,8 @@ func (r *reviewer) outline(c *candidate) result.Configuration {
 	return out
 }
 
-// configuration converts a candidate for the report.
-func (r *reviewer) configuration(c *candidate) result.Configuration {
+// configuration converts a design for the report.
+func (r *reviewer) configuration(c *testedDesign) result.Configuration {
 	out := r.outline(c)
 	if out.Rejected = r.rejection(c); !c.passes() {
 		return out
@@ -96,7 +96,7 @@ func maxLoad(c *result.StrategyCapacity) float64 {
 }
 
 // sizedBy returns what keeps c from having fewer shards.
-func sizedBy(c *candidate) result.Constraint {
+func sizedBy(c *testedDesign) result.Constraint {
 	l, metric := c.limit, c.limit.SLO.Quantity.Metric
 	switch {
 	case c.shards == c.minShards && c.minShardsReason != "", l.Strategy == nil && c.shards == quorum && c.redundant:
@@ -121,7 +121,7 @@ func (r *reviewer) hasClosedLoop() bool {
 }
 
 // changes lists every difference between c and today's cluster.
-func (r *reviewer) changes(c *candidate) (all []result.Change) {
+func (r *reviewer) changes(c *testedDesign) (all []result.Change) {
 	for _, m := range c.mitigations {
 		all = append(all, m.Change)
 	}
@@ -146,7 +146,7 @@ func (r *reviewer) changes(c *candidate) (all []result.Change) {
 }
 
 // longerWait returns a clause about the jobs that wait far longer in c than they do today, or "".
-func (r *reviewer) longerWait(c *candidate) string {
+func (r *reviewer) longerWait(c *testedDesign) string {
 	const times, leastMicros = 5, 20e3
 	for i := 0; c.passes() && i < len(c.peak.Strategy.Workloads); i++ {
 		w := &c.peak.Strategy.Workloads[i]
@@ -161,7 +161,7 @@ func (r *reviewer) longerWait(c *candidate) string {
 }
 
 // resize returns the action that gives c its shards and machines, or "" if they are today's.
-func (r *reviewer) resize(c *candidate) string {
+func (r *reviewer) resize(c *testedDesign) string {
 	shards, machine := text.Plural(c.shards, "shard"), ""
 	if r.setMachine(c.machine) != nil {
 		machine = machineName(c.settings)
@@ -183,7 +183,7 @@ func machineName(s *scenario.Settings) string {
 }
 
 // sizingReason says why c has as many shards as it does.
-func (r *reviewer) sizingReason(c *candidate) string {
+func (r *reviewer) sizingReason(c *testedDesign) string {
 	today := fmt.Sprintf("Today's cluster has %s", text.Plural(r.today.shards, "shard"))
 	if r.setMachine(c.machine) != nil {
 		today += " of " + machineName(r.settings)
@@ -205,8 +205,8 @@ func (r *reviewer) sizingReason(c *candidate) string {
 }
 
 // mitigationReason says why base is not good enough without another mitigation.
-func (r *reviewer) mitigationReason(base *candidate) string {
-	at := fmt.Sprintf("With %s at their maximum throughput", text.Plural(r.inProportion(base.plan).shards, "shard"))
+func (r *reviewer) mitigationReason(base *testedDesign) string {
+	at := fmt.Sprintf("With %s at their maximum throughput", text.Plural(r.inProportion(base.design).shards, "shard"))
 	intro := "Without this, no number of shards meets the target."
 	switch {
 	case !isSharded(&base.settings.Cluster):
@@ -219,7 +219,7 @@ func (r *reviewer) mitigationReason(base *candidate) string {
 
 // rejection says why c is ruled out. It returns "" if c meets the target and is not known to
 // be fragile.
-func (r *reviewer) rejection(c *candidate) string {
+func (r *reviewer) rejection(c *testedDesign) string {
 	var fatal []string
 	for _, f := range c.failures {
 		if !f.Survives() {
@@ -247,8 +247,8 @@ func (r *reviewer) rejection(c *candidate) string {
 	return ""
 }
 
-// bestAttempt describes a candidate that misses the target with any number of shards.
-func (r *reviewer) bestAttempt(c *candidate) string {
+// bestAttempt describes a design that misses the target with any number of shards.
+func (r *reviewer) bestAttempt(c *testedDesign) string {
 	return fmt.Sprintf("The best result was with %s. %s", text.Plural(c.shards, "shard"), r.explain(c.limit))
 }
 
@@ -350,7 +350,7 @@ func (r *reviewer) operatingPoint(s *result.Strategy, violated result.CapacityLi
 }
 
 // notes says how the answer was obtained and what it does not cover.
-func (r *reviewer) notes(best *candidate) []string {
+func (r *reviewer) notes(best *testedDesign) []string {
 	notes := []string{"All figures come from a simulation. Before you commit to a purchase, load-test one shard, or measure " +
 		"your nodes with simulate import."}
 	if check := cmp.Or(best.peak, r.normal); check.Shortened {

@@ -28,7 +28,7 @@ const (
 
 // removeBottlenecks sizes today's cluster for the peak, first alone and then with mitigations.
 func (r *reviewer) removeBottlenecks(ctx context.Context) error {
-	p := plan{shards: r.today.shards, redundant: true}
+	p := design{shards: r.today.shards, redundant: true}
 	if cores := r.podCores(); cores != nil && r.settings.Node.Forks() && !r.peak.Passed {
 		p.cores = slices.Max(cores) // so that the CPU limit does not hide other bottlenecks
 	}
@@ -36,31 +36,31 @@ func (r *reviewer) removeBottlenecks(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.candidates = []*candidate{plain}
+	r.tested = []*testedDesign{plain}
 	all, err := r.mitigate(ctx, plain)
-	r.candidates = addDistinct(r.candidates, all...)
+	r.tested = addDistinct(r.tested, all...)
 	return err
 }
 
-// An option is a plan that has not been simulated, with an optimistic estimate of its cost.
+// An option is a design that has not been simulated, with an optimistic estimate of its cost.
 type option struct {
-	plan
+	design
 	cost     float64 // of its nodes, per hour; without prices, their number
 	perShard float64 // what each further shard adds to that
 }
 
-// sizeOptions adds the candidates with other machines, fewer replicas and fewer shards. It sizes
+// sizeOptions adds the designs with other machines, fewer replicas and fewer shards. It sizes
 // the cheapest-looking ones until no other could be cheaper than the best so far.
 func (r *reviewer) sizeOptions(ctx context.Context) error {
-	base := slices.MinFunc(r.candidates, r.compare)
-	var tried []plan
+	base := slices.MinFunc(r.tested, r.compare)
+	var tried []design
 	for round := range optionRounds {
-		best, limit := slices.MinFunc(r.candidates, r.compare), 0.0
+		best, limit := slices.MinFunc(r.tested, r.compare), 0.0
 		if round > 0 && (!best.passes() || best.fragile()) {
 			break
 		}
 		open := slices.DeleteFunc(r.options(base, best), func(o option) bool {
-			return slices.ContainsFunc(tried, func(p plan) bool {
+			return slices.ContainsFunc(tried, func(p design) bool {
 				return p.nodeType == o.nodeType && p.cores == o.cores && p.replicas == o.replicas
 			})
 		})
@@ -76,52 +76,52 @@ func (r *reviewer) sizeOptions(ctx context.Context) error {
 		if i := slices.IndexFunc(open, func(o option) bool { return o.nodeType == base.nodeType && o.cores == r.coresOf(base) }); round == 0 && i > 0 && limit > 0 {
 			open = []option{open[0], open[i]}
 		}
-		var plans []plan
+		var designs []design
 		for _, o := range open[:min(len(open), optionsPerRound)] {
 			if limit > 0 {
 				o.maxShards = o.shards + int(min(maxShards, (limit-o.cost)/o.perShard))
 			}
-			plans = append(plans, o.plan)
+			designs = append(designs, o.design)
 		}
-		tried = append(tried, plans...)
-		if err := r.sizeAll(ctx, plans); err != nil {
+		tried = append(tried, designs...)
+		if err := r.sizeAll(ctx, designs); err != nil {
 			return err
 		}
 	}
 	if r.searcher.Effort() >= optionBudget { // They are only for comparison.
 		return nil
 	}
-	return r.sizeAll(ctx, r.variants(base, slices.MinFunc(r.candidates, r.compare)))
+	return r.sizeAll(ctx, r.variants(base, slices.MinFunc(r.tested, r.compare)))
 }
 
-// variants returns the plans that a reader will ask about, whatever they cost: the best one with
+// variants returns the designs that a reader will ask about, whatever they cost: the best one with
 // today's machines, with today's replicas, without the added redundancy, and without its mitigations.
-func (r *reviewer) variants(base, best *candidate) (plans []plan) {
+func (r *reviewer) variants(base, best *testedDesign) (designs []design) {
 	if !best.passes() {
 		return nil
 	}
-	add := func(applies bool, change func(*plan)) {
-		if p := best.plan; applies {
+	add := func(applies bool, change func(*design)) {
+		if p := best.design; applies {
 			p.mayShrink, p.minShards = true, 0
 			change(&p)
-			plans = append(plans, p)
+			designs = append(designs, p)
 		}
 	}
-	add(true, func(p *plan) { p.machine, p.shards, p.maxShards = machine{}, base.shards, 2*base.shards })
-	add(best.replicas > 0, func(p *plan) { p.replicas = 0 })
-	add(best.redundancy != nil, func(p *plan) { p.redundant = false })
+	add(true, func(p *design) { p.machine, p.shards, p.maxShards = machine{}, base.shards, 2*base.shards })
+	add(best.replicas > 0, func(p *design) { p.replicas = 0 })
+	add(best.redundancy != nil, func(p *design) { p.redundant = false })
 	if machines := r.machines(); best.mitigations != nil && len(machines) > 0 && r.podCores() == nil { // A faster node may avoid them.
-		add(true, func(p *plan) { p.mitigations, p.machine = nil, r.fastest(machines) })
+		add(true, func(p *design) { p.mitigations, p.machine = nil, r.fastest(machines) })
 	}
-	return plans
+	return designs
 }
 
-// sizeAll sizes the plans and adds them to the candidates. It skips those that the scenario
+// sizeAll sizes the designs and adds them to the designs. It skips those that the scenario
 // rules out, and those that would need more than their maxShards.
-func (r *reviewer) sizeAll(ctx context.Context, plans []plan) error {
-	sized := make([]*candidate, len(plans))
+func (r *reviewer) sizeAll(ctx context.Context, designs []design) error {
+	sized := make([]*testedDesign, len(designs))
 	var tasks []func() error
-	for i, p := range plans {
+	for i, p := range designs {
 		tasks = append(tasks, func() error {
 			c, err := r.sizeWithPod(ctx, p)
 			if err == nil && (c.passes() || p.maxShards == 0) {
@@ -133,13 +133,13 @@ func (r *reviewer) sizeAll(ctx context.Context, plans []plan) error {
 		})
 	}
 	err := inParallel(tasks...)
-	r.candidates = addDistinct(r.candidates, slices.DeleteFunc(sized, func(c *candidate) bool { return c == nil })...)
+	r.tested = addDistinct(r.tested, slices.DeleteFunc(sized, func(c *testedDesign) bool { return c == nil })...)
 	return err
 }
 
 // sizeWithPod is like size, but also gives a pod the least memory that holds its data. The total
 // memory hardly depends on the number of shards, so the fewest shards are the cheapest.
-func (r *reviewer) sizeWithPod(ctx context.Context, p plan) (*candidate, error) {
+func (r *reviewer) sizeWithPod(ctx context.Context, p design) (*testedDesign, error) {
 	if p.cores == 0 || !r.variesPodMemory() {
 		return r.size(ctx, p, experiment.Estimated)
 	}
@@ -150,7 +150,7 @@ func (r *reviewer) sizeWithPod(ctx context.Context, p plan) (*candidate, error) 
 	}
 	fitted := new(*c)
 	fitted.memory = min(p.memory, podMemory(float64(p.memory)*c.peak.Strategy.Cost.MemoryNeeded/r.memoryLimit/margin))
-	if fitted.resolved, err = r.resolve(fitted.plan); err == nil {
+	if fitted.resolved, err = r.resolve(fitted.design); err == nil {
 		fitted.peak, err = r.searcher.Check(ctx, r.atPeak(fitted.set, experiment.Estimated))
 	}
 	if err != nil || !fitted.peak.Passed {
@@ -170,11 +170,11 @@ func (r *reviewer) largestPodMemory() int64 {
 // podMemory rounds a number of bytes up to whole GiB.
 func podMemory(bytes float64) int64 { return int64(max(1, math.Ceil(bytes/gib))) * gib }
 
-// addDistinct appends those candidates to all that differ from the ones already there. If one is the
+// addDistinct appends those designs to all that differ from the ones already there. If one is the
 // same but knows what sets its size, it takes the other's place.
-func addDistinct(all []*candidate, more ...*candidate) []*candidate {
+func addDistinct(all []*testedDesign, more ...*testedDesign) []*testedDesign {
 	for _, c := range more {
-		i := slices.IndexFunc(all, func(other *candidate) bool { return slices.Equal(other.set, c.set) })
+		i := slices.IndexFunc(all, func(other *testedDesign) bool { return slices.Equal(other.set, c.set) })
 		if i < 0 {
 			all = append(all, c)
 		} else if !all[i].confirmed && all[i].passes() && sizedBy(all[i]) == "" && c.passes() {
@@ -191,7 +191,7 @@ func hotSpot(s *result.Strategy) *result.Diagnostic {
 
 // weakensConsistency reports whether c serves stale reads or buffers writes, although
 // today's cluster does not.
-func (r *reviewer) weakensConsistency(c *candidate) bool {
+func (r *reviewer) weakensConsistency(c *testedDesign) bool {
 	today, cost := &r.normal.Strategy.Cost, &c.peak.Strategy.Cost
 	return cost.StaleRate > 0 && today.StaleRate == 0 || cost.Buffered > 0 && today.Buffered == 0
 }
@@ -213,7 +213,7 @@ func (r *reviewer) podCores() []float64 {
 }
 
 // coresOf returns the CPU limit of c as [reviewer.machines] would list it.
-func (r *reviewer) coresOf(c *candidate) float64 {
+func (r *reviewer) coresOf(c *testedDesign) float64 {
 	if r.podCores() == nil {
 		return 0
 	}
@@ -242,7 +242,7 @@ func (r *reviewer) machines() (all []machine) {
 // fastest returns the machine that serves the most commands. Of equally fast ones, it returns the smallest.
 func (r *reviewer) fastest(machines []machine) machine {
 	speed := func(m machine) float64 {
-		if applied, err := r.resolve(plan{machine: m, shards: r.today.shards}); err == nil {
+		if applied, err := r.resolve(design{machine: m, shards: r.today.shards}); err == nil {
 			return r.speed(applied.settings) + m.cores
 		}
 		return 0
@@ -256,10 +256,10 @@ func (r *reviewer) speed(s *scenario.Settings) float64 {
 	return float64(cmp.Or(model.GetsPerSecond, 1) * min(1, cmp.Or(s.Node.CPULimit, 1)))
 }
 
-// options returns the plan of base on every machine, with today's replicas and with the fewest that
+// options returns the design of base on every machine, with today's replicas and with the fewest that
 // survive a failure. The cheapest come first or, if base misses the target, the fastest machine does.
 // Their sizes are estimated from best, which has the same mitigations.
-func (r *reviewer) options(base, best *candidate) (all []option) {
+func (r *reviewer) options(base, best *testedDesign) (all []option) {
 	machines, replicas := r.machines(), []int{0}
 	fewest := 1 + r.settings.Node.MinReplicasToWrite
 	for _, w := range r.settings.Workloads {
@@ -276,7 +276,7 @@ func (r *reviewer) options(base, best *candidate) (all []option) {
 	}
 	for _, m := range machines {
 		for _, n := range replicas {
-			p := base.plan
+			p := base.design
 			p.machine, p.replicas, p.mayShrink, p.minShards = m, n, true, 0
 			if o, ok := r.estimate(best, p); ok && (m.nodeType == "" || r.settings.Billing.Node.Known() || !base.passes()) {
 				all = append(all, o)
@@ -293,7 +293,7 @@ func (r *reviewer) options(base, best *candidate) (all []option) {
 
 // estimate returns p with the fewest shards that could carry what base does, if the load were even.
 // It reports false if p is invalid or would be too large.
-func (r *reviewer) estimate(base *candidate, p plan) (option, bool) {
+func (r *reviewer) estimate(base *testedDesign, p design) (option, bool) {
 	if p.cores > 0 && r.variesPodMemory() {
 		p.memory = r.largestPodMemory()
 	}

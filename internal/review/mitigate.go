@@ -15,10 +15,10 @@ import (
 	"hotslot/result"
 )
 
-// mitigate returns base, followed by the candidates that add mitigations to it. It tries
+// mitigate returns base, followed by the designs that add mitigations to it. It tries
 // them if base misses the target, or needs more shards only because of a hot key or slot.
 // If a mitigation only exposes the next bottleneck, the next round builds on it.
-func (r *reviewer) mitigate(ctx context.Context, base *candidate) (all []*candidate, err error) {
+func (r *reviewer) mitigate(ctx context.Context, base *testedDesign) (all []*testedDesign, err error) {
 	all = append(all, base)
 	for round := range maxMitigations {
 		if base.passes() && (base.shards <= max(r.today.shards, quorum) || !isLopsided(base.peak.Nodes)) ||
@@ -34,12 +34,12 @@ func (r *reviewer) mitigate(ctx context.Context, base *candidate) (all []*candid
 		if saturated == nil || base.passes() && hotSpot(saturated) == nil {
 			break
 		}
-		plans, err := r.relieve(ctx, base)
+		designs, err := r.relieve(ctx, base)
 		if err != nil {
 			return nil, err
 		}
-		var next *candidate
-		for i, p := range plans {
+		var next *testedDesign
+		for i, p := range designs {
 			if i > 0 && !r.canAfford(bottleneckBudget) {
 				break
 			}
@@ -53,13 +53,13 @@ func (r *reviewer) mitigate(ctx context.Context, base *candidate) (all []*candid
 			}
 			all = addDistinct(all, c)
 			if c.passes() && !r.weakensConsistency(c) && r.compare(c, base) < 0 {
-				return all, nil // the plans are in order of their scores, so look no further
+				return all, nil // the designs are in order of their scores, so look no further
 			}
 			if !c.passes() && maxLoadOf(c) > noticeable*cmp.Or(next, base).reach.Factor[0] {
 				next = c
 			}
 		}
-		if base = next; next == nil || slices.ContainsFunc(all, (*candidate).passes) {
+		if base = next; next == nil || slices.ContainsFunc(all, (*testedDesign).passes) {
 			break
 		}
 	}
@@ -81,16 +81,16 @@ func isLopsided(nodes []result.Node) bool {
 	return standsOut(func(n *result.Node) float64 { return n.Commands }) || standsOut(func(n *result.Node) float64 { return max(n.Utilization, n.NIC) })
 }
 
-// relieve returns the best plans that remove the first bottleneck of base. It searches at a load
+// relieve returns the best designs that remove the first bottleneck of base. It searches at a load
 // somewhat above the limit of base, where later bottlenecks do not yet hide the effect.
-func (r *reviewer) relieve(ctx context.Context, base *candidate) ([]plan, error) {
+func (r *reviewer) relieve(ctx context.Context, base *testedDesign) ([]design, error) {
 	const beyondLimit = 1.25
 	load := r.Load
 	if !base.reach.NoLoadPasses() {
 		load = beyondLimit * float64(base.reach.Factor[0])
 	}
 	reduced := *base
-	reduced.plan = r.inProportion(base.plan)
+	reduced.design = r.inProportion(base.design)
 	return r.search(&reduced, r.mitigationReason(base), false, bottleneckBudget, load, func(set []string) (*result.Strategy, error) {
 		check, err := r.searcher.Check(ctx, experiment.Query{Strategy: r.Strategy, Set: set, Load: load, Fidelity: experiment.Estimated})
 		if err != nil {
@@ -100,14 +100,14 @@ func (r *reviewer) relieve(ctx context.Context, base *candidate) ([]plan, error)
 	})
 }
 
-// search returns the plans that add the best mitigations to base, as [advice.Explore] ranks them.
+// search returns the designs that add the best mitigations to base, as [advice.Explore] ranks them.
 // The simulate function runs the cluster with the given overrides at the given load, and may return
 // nil if that is too large. Unless allowRisk is set, mitigations that can do harm are left out.
-func (r *reviewer) search(base *candidate, reason string, allowRisk bool, budget uint64, load float64,
-	simulate func(set []string) (*result.Strategy, error)) (plans []plan, err error) {
+func (r *reviewer) search(base *testedDesign, reason string, allowRisk bool, budget uint64, load float64,
+	simulate func(set []string) (*result.Strategy, error)) (designs []design, err error) {
 
-	planOf := func(c *advice.Candidate) plan {
-		p := base.plan
+	designOf := func(c *advice.Candidate) design {
+		p := base.design
 		for _, proposal := range c.Proposals {
 			p = p.with(mitigationStep(proposal, reason))
 			if proposal.Settings[0].Path == "cluster.kind" {
@@ -118,7 +118,7 @@ func (r *reviewer) search(base *candidate, reason string, allowRisk bool, budget
 	}
 	original := &advice.Candidate{}
 	run := func(c *advice.Candidate) error {
-		applied, err := r.resolve(planOf(c))
+		applied, err := r.resolve(designOf(c))
 		if errors.As(err, new(scenario.Errors)) {
 			return nil // it conflicts with another setting
 		} else if err != nil {
@@ -151,9 +151,9 @@ func (r *reviewer) search(base *candidate, reason string, allowRisk bool, budget
 		return nil
 	}, func(p advice.Proposal) bool { return base.canUse(p) && (p.Risk == "" || allowRisk) })
 	for _, c := range advice.Best(all) {
-		plans = append(plans, planOf(c))
+		designs = append(designs, designOf(c))
 	}
-	return plans, err
+	return designs, err
 }
 
 // hardwareSettings are determined by the type of a managed node.
@@ -162,7 +162,7 @@ var hardwareSettings = []string{"node.maxmemory", "node.maxclients", "node.io_th
 
 // canUse reports whether p can be added to c. Questions cannot, and neither can operations, nor
 // mitigations that the review covers by sizing the cluster.
-func (c *candidate) canUse(p advice.Proposal) bool {
+func (c *testedDesign) canUse(p advice.Proposal) bool {
 	hardware := c.settings.Node.Hardware
 	if hardware != nil && hardware.Provider != catalog.Custom && slices.Contains(hardwareSettings, p.Settings[0].Path) ||
 		c.settings.Billing.Node.Known() && slices.Contains([]string{"node.maxmemory", "node.cpu_limit"}, p.Settings[0].Path) { // not free

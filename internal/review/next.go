@@ -15,7 +15,7 @@ import (
 
 // benchmarkCommands returns the commands that replace the estimate of c's CPU speed with a
 // measurement, or nil if it is one already.
-func (r *reviewer) benchmarkCommands(c *candidate) []string {
+func (r *reviewer) benchmarkCommands(c *testedDesign) []string {
 	if r.cpuSpeed(c).Basis == result.Measured {
 		return nil
 	}
@@ -44,7 +44,7 @@ event.move = { at = "0s", do = "move-slots", node = "primary 0", key = "{a}" }
 
 // estimateResharding simulates the migration of a typical slot, and scales its duration to all
 // that must move. It returns nil if none must, or if even one takes too long to simulate.
-func (r *reviewer) estimateResharding(ctx context.Context, c *candidate) (*result.ReshardingEstimate, error) {
+func (r *reviewer) estimateResharding(ctx context.Context, c *testedDesign) (*result.ReshardingEstimate, error) {
 	const maxKeys, maxBytes = 10_000, 100e6 // per slot
 	fewer, more := min(c.shards, r.today.shards), max(c.shards, r.today.shards)
 	if !c.passes() || fewer == more || !r.settings.Cluster.HasSlots() {

@@ -2,11 +2,11 @@
 // multiple of today's load, what does it cost, and which failures does it survive?
 //
 // The package simulates nothing itself. It asks an [experiment.Searcher] to size and test
-// candidate clusters, takes mitigations from package advice and node types from package
+// design clusters, takes mitigations from package advice and node types from package
 // catalog, and chooses among the answers. Package review writes the document.
 //
 // The time that a review takes is bounded, because the Searcher has a budget for each run, and
-// each stage starts further candidates only while it has a budget left.
+// each stage starts further designs only while it has a budget left.
 package review
 
 import (
@@ -126,19 +126,19 @@ type reviewer struct {
 	// whether an unrelated error happens to reload the slot map at the right moment.
 	idealClient []string
 
-	// memoryLimit caps memory.needed for candidates. Without it, a cluster that is too small
+	// memoryLimit caps memory.needed for designs. Without it, a cluster that is too small
 	// for the data would pass by evicting keys.
 	memoryLimit float64
 
 	// The stages fill in the remaining fields.
-	today        *candidate
+	today        *testedDesign
 	normal, peak *experiment.Check // today's cluster at today's load and at the peak
 	firstEffort  uint64            // of the first stage
-	candidates   []*candidate
-	best         *candidate // nil until the failures have been tested
+	tested       []*testedDesign
+	best         *testedDesign // nil until the failures have been tested
 	assumed      []result.Assumption
 	resharding   *result.ReshardingEstimate
-	isCurtailed  bool     // some candidates were left out for lack of budget
+	isCurtailed  bool     // some designs were left out for lack of budget
 	roughLimits  []string // the clusters whose maximum throughput was not confirmed, for the same reason
 }
 
@@ -158,7 +158,7 @@ func newReviewer(read experiment.Reader, o Options) (*reviewer, error) {
 		}
 	}
 	r.atTarget = slices.Concat(r.noEvents, r.growData(o.DataGrowth))
-	r.today = &candidate{plan: plan{shards: r.settings.Cluster.Primaries}, resolved: resolved{set: r.atTarget, settings: r.settings}}
+	r.today = &testedDesign{design: design{shards: r.settings.Cluster.Primaries}, resolved: resolved{set: r.atTarget, settings: r.settings}}
 	if c := &r.settings.Client; c.Library == "" && c.Timeout == 0 && c.RefreshInterval == 0 && r.settings.Cluster.Kind == scenario.KindCluster {
 		set := `client.refresh_interval="1s"`
 		if _, err := read(o.Strategy, set); err == nil { // it may not apply, as behind a proxy
@@ -242,7 +242,7 @@ func (r *reviewer) limitFidelity() experiment.Fidelity {
 	return experiment.Estimated
 }
 
-// examine finds the limits of the best candidate, and the way to get there.
+// examine finds the limits of the best design, and the way to get there.
 func (r *reviewer) examine(ctx context.Context) error {
 	best, fidelity, resize := r.best, r.limitFidelity(), r.searcher.Effort() < assumptionBudget
 	return inParallel(
@@ -283,7 +283,7 @@ func (r *reviewer) report() *result.Review {
 	if cmp.Or(best, r.today).settings.Network.NodeBandwidth > 0 {
 		out.Target.MaxNetwork = networkLimit
 	}
-	for _, c := range r.candidates {
+	for _, c := range r.tested {
 		if config := r.configuration(c); c == best && c.passes() {
 			out.Proposed = &config
 		} else {

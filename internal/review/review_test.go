@@ -116,7 +116,7 @@ func TestOtherNodeTypeHasItsOwnLimits(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, err := r.resolve(plan{machine: machine{nodeType: "cache.m7g.large"}, shards: 3})
+	got, err := r.resolve(design{machine: machine{nodeType: "cache.m7g.large"}, shards: 3})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -150,7 +150,7 @@ func TestBasisIsExplicit(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		a := r.cpuSpeed(&candidate{resolved: resolved{settings: r.settings}})
+		a := r.cpuSpeed(&testedDesign{resolved: resolved{settings: r.settings}})
 		if narrow := strings.HasPrefix(a.Range, "15%"); a.Basis != test.want || narrow != (test.want == result.Measured) {
 			t.Errorf("%q with %q: got %s, %s; want %s", test.after, test.set, a.Basis, a.Range, test.want)
 		}
@@ -178,7 +178,7 @@ func TestLatencyRangeFollowsScenario(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, err := r.read("", r.latency(&candidate{resolved: resolved{settings: r.settings}}).ends[0].set...)
+		s, err := r.read("", r.latency(&testedDesign{resolved: resolved{settings: r.settings}}).ends[0].set...)
 		if err != nil {
 			t.Fatal(err)
 		}

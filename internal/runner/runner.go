@@ -84,7 +84,7 @@ func (r *Request) Stories(ctx context.Context, s *scenario.Scenario, simulate Si
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", r.File, err)
 	}
-	rec := res.Strategies[0].Recording
+	rec := res.Strategies[0].Playback
 	if rec.KeyNotFound {
 		return nil, UsageError{fmt.Errorf("--key: no workload in %s uses the key %q", r.File, r.Trace.Key)}
 	}

@@ -93,7 +93,7 @@ func listChoices(topic string) (names []string) {
 	case "errors":
 		return client.RetryableErrorNames()
 	case "planners":
-		return migration.RulesNames()
+		return migration.AlgorithmNames()
 	case "loads":
 		for _, q := range operator.LoadMetrics() {
 			names = append(names, string(q))

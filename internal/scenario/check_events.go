@@ -124,7 +124,7 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 func (b *binder) checkTime(tree, t *value, s *Settings, e *fault.Event) {
 	flag := strings.HasPrefix(tree.at("duration").file, "--") || strings.HasPrefix(tree.at("warmup").file, "--")
 	end := s.Warmup + s.Duration
-	known := e.When.After == "" && e.When.Rule == nil && e.When.At != sim.Never
+	known := e.When.After == "" && e.When.Alert == nil && e.When.At != sim.Never
 	c := &e.Random
 	b.failIf(c.MaxCount > 0 && !t.has("every"), t.at("repeat"), `requires a repeat interval. Set every = "10s", for example`)
 	b.failIf(t.has("every") && c.Every.Mean() <= 0, t.at("every"), "the interval must be greater than 0")
@@ -232,7 +232,7 @@ func comesBefore(events []fault.Event, e, other *fault.Event) bool {
 	}
 	a, b := first.When, second.When
 	return a.At != sim.Never && b.At != sim.Never && a.After == b.After && a.AfterEvent == b.AfterEvent &&
-		a.Rule == b.Rule && max(a.At, a.Until)+delay <= b.At+wait
+		a.Alert == b.Alert && max(a.At, a.Until)+delay <= b.At+wait
 }
 
 // rootTrigger follows the "after" settings from e back to the first event in the chain. It

@@ -188,9 +188,9 @@ func (b *binder) when(v *value, t *eventTable) fault.When {
 	case t.After != "":
 		return fault.When{At: sim.Time(t.Delay.Mean()), After: t.After, AfterEvent: t.Of}
 	case t.When != "":
-		rule, err := parseRule(t.When)
+		alert, err := parseAlert(t.When)
 		b.failOnError(v.at("when"), err)
-		return fault.When{At: sim.Time(t.Delay.Mean()), Rule: rule}
+		return fault.When{At: sim.Time(t.Delay.Mean()), Alert: alert}
 	}
 	b.failIf(v.has("delay"), v.at("delay"), "has no effect without after. Remove it")
 	b.failIf(v.has("of"), v.at("of"), "has no effect without after. Remove it")
@@ -230,9 +230,9 @@ func (b *binder) migration(v *value, t *eventTable, e *fault.Event) {
 			`scale-out must target new nodes, such as "added 0" or "added 0 to 2"`)
 	}
 
-	rules, _, _ := migration.LookupRules(t.Planner)
+	algorithm, _, _ := migration.LookupAlgorithm(t.Planner)
 	e.Selection = operator.Selection{Count: t.Count, By: operator.LoadMetric(t.By), Tolerance: migration.DecimalOf(t.Tolerance),
-		Balancing: migration.RebalanceOptions{Rules: rules, Threshold: migration.DecimalOf(t.Threshold),
+		Balancing: migration.RebalanceOptions{Algorithm: algorithm, Threshold: migration.DecimalOf(t.Threshold),
 			UseEmpty: t.UseEmptyPrimaries || e.Do == fault.DoScaleOut}}
 	maxWeight := float64(migration.MaxDecimal / migration.One)
 	for _, name := range v.find("weights").table().keys {

@@ -181,10 +181,10 @@ tolerance = 0.05
 		move.Tool != tool || !reflect.DeepEqual(move.Pace, pace) {
 		t.Errorf("move-slots is %+v", *move)
 	}
-	rule := &fault.Rule{For: 2 * time.Second, Terms: []fault.Term{
+	rule := &fault.Alert{For: 2 * time.Second, Terms: []fault.Term{
 		{Metric: "node.utilization.max", Above: true, Limit: 0.8}, {Metric: "p99", Above: true, Limit: 5000}}}
 	weight := []fault.Weight{{Nodes: place(fault.AtPrimary, 0, 0), Weight: migration.One / 2}}
-	if !reflect.DeepEqual(grow.When, fault.When{At: at(time.Second), Rule: rule}) || !grow.Tool.Atomic ||
+	if !reflect.DeepEqual(grow.When, fault.When{At: at(time.Second), Alert: rule}) || !grow.Tool.Atomic ||
 		!reflect.DeepEqual(grow.Nodes, []fault.Selector{place(fault.AtAllAdded, 0, 1)}) ||
 		!reflect.DeepEqual(grow.Others, []fault.Selector{place(fault.AtAllAdded, 2, 3)}) ||
 		!reflect.DeepEqual(grow.Weights, weight) || fault.NumAddedNodes(events) != 4 {

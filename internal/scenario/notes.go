@@ -146,7 +146,7 @@ func isNonCounterCommand(c wire.Command) bool {
 func outlastsTimeout(e *fault.Event, timeout time.Duration) bool {
 	w := &e.When
 	return (e.Do == fault.DoKill || e.Do == fault.DoCrashHost) && (e.For == 0 || e.For > timeout) &&
-		w.After == "" && w.Rule == nil && w.At != sim.Never
+		w.After == "" && w.Alert == nil && w.At != sim.Never
 }
 
 // FailureTimeout returns how long a node may be unresponsive before it is suspected to

@@ -49,7 +49,7 @@ var clusterRequirements = []requirement{
 		func(u *usage) bool { return u.Cluster.GridMembers() == 0 }},
 	{"cluster.", "link_sendbuf_limit",
 		`without cluster.version = "redis-7.2" or later; for older versions, the kernel is assumed to accept every write`,
-		func(u *usage) bool { return u.rules().LimitsLinkWrites }},
+		func(u *usage) bool { return u.behavior().LimitsLinkWrites }},
 	{"cluster.", "allow_pubsubshard_when_down", `without cluster.version = "redis-7.0" or later`,
 		func(u *usage) bool { return !u.Cluster.olderThan("redis-7.0") }},
 }
@@ -61,9 +61,9 @@ var nodeRequirements = []requirement{
 	{"node.", "io_threads_do_reads prefetch_batch_max_size costs.io_thread_*", "without node.io_threads = 2 or more",
 		func(u *usage) bool { return u.Node.IOThreads > 1 }},
 	{"node.", "io_threads_do_reads", "in Redis 8 and Valkey, whose I/O threads always read. Remove it",
-		func(u *usage) bool { return !u.rules().IOThreadsOwnConnections }},
+		func(u *usage) bool { return !u.behavior().IOThreadsOwnConnections }},
 	{"node.", "prefetch_batch_max_size", `without cluster.version = "redis-8", "valkey-8.0" or later`,
-		func(u *usage) bool { return u.rules().IOThreadsOwnConnections }},
+		func(u *usage) bool { return u.behavior().IOThreadsOwnConnections }},
 	{"node.", "prefetch_batch_max_size", "without node.costs.memory_access, the memory stall that prefetching avoids",
 		func(u *usage) bool { costs, _ := u.Node.Costs.Resolve(); return costs.MemoryAccess > 0 }},
 
@@ -105,9 +105,9 @@ var nodeRequirements = []requirement{
 	{"node.", "slot_* cluster_slot_*", `without an event with tool = "atomic"`,
 		func(u *usage) bool { return u.anyEvent(func(e fault.Event) bool { return e.Tool.Atomic }) }},
 	{"node.", "slot_migration_*", `without cluster.version = "valkey-9" or later`,
-		func(u *usage) bool { return u.rules().Atomic == versions.AtomicPush }},
+		func(u *usage) bool { return u.behavior().Atomic == versions.AtomicPush }},
 	{"node.", "cluster_slot_*", `without cluster.version = "redis-8.4"`,
-		func(u *usage) bool { return u.rules().Atomic == versions.AtomicPull }},
+		func(u *usage) bool { return u.behavior().Atomic == versions.AtomicPull }},
 	{"node.costs.", "dump_element restore_element", "without an event that migrates slots",
 		func(u *usage) bool { return u.anyEvent(func(e fault.Event) bool { return migrates(e.Do) }) }},
 	{"node.costs.", "bus_message gossip_entry", withoutCluster, (*usage).hasSlots},
@@ -219,7 +219,7 @@ func (u *usage) anyEvent(f func(fault.Event) bool) bool { return slices.Contains
 func (u *usage) anyWorkload(f func(Workload) bool) bool { return slices.ContainsFunc(u.Workloads, f) }
 
 // rules returns the behavior of cluster.version.
-func (u *usage) rules() versions.Rules {
+func (u *usage) behavior() versions.Behavior {
 	rules, _, _ := versions.Lookup(u.Cluster.Version)
 	return rules
 }

@@ -164,7 +164,7 @@ func earliestEnd(w *result.Window, events []fault.Event) time.Duration {
 		return w.To
 	}
 	i := eventIndex(events, w.ToEvent)
-	if i < 0 || w.ToEnd || events[i].When.After != "" || events[i].When.Rule != nil || events[i].When.Never() {
+	if i < 0 || w.ToEnd || events[i].When.After != "" || events[i].When.Alert != nil || events[i].When.Never() {
 		return 0
 	}
 	return time.Duration(events[i].When.At) + w.To

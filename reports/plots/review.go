@@ -22,13 +22,13 @@ var (
 // has no data. Their names are in [ReviewNames].
 func ForReview(r *result.Review) []*Chart {
 	v := review{Review: result.Rounded(r), source: source(&r.Scenario, false, r.Model.Version)}
-	v.compared = []candidate{{&v.Current, "Today", gray}}
+	v.compared = []plottedOption{{&v.Current, "Today", gray}}
 	if v.Proposed != nil && len(v.Proposed.Changes) > 0 {
 		role := "Proposed"
 		if !v.Verdict.MeetsTarget() {
 			role = "Closest"
 		}
-		v.compared = append(v.compared, candidate{v.Proposed, role, blue})
+		v.compared = append(v.compared, plottedOption{v.Proposed, role, blue})
 	}
 	if p := v.Current.Peak; p != nil {
 		v.peak = p.Offered
@@ -40,20 +40,20 @@ func ForReview(r *result.Review) []*Chart {
 // A review is a capacity review, prepared for plotting.
 type review struct {
 	*result.Review
-	compared []candidate // today's cluster, followed by the proposed one if it differs
-	peak     float64     // offered load at the peak, or 0 for a closed loop
+	compared []plottedOption // today's cluster, followed by the proposed one if it differs
+	peak     float64         // offered load at the peak, or 0 for a closed loop
 	source   string
 }
 
-// A candidate is a configuration with its appearance in charts.
-type candidate struct {
+// A plottedOption is a configuration with its appearance in charts.
+type plottedOption struct {
 	*result.Configuration
 	role  string // "Today", "Proposed", "Closest", or empty for an alternative
 	color color.RGBA
 }
 
 // size formats the shards and replicas, as in "6 × cache.r7g.large, 1 replica".
-func (c candidate) size() string {
+func (c plottedOption) size() string {
 	shards := text.Plural(c.Shards, "shard")
 	if c.Machine() != "" {
 		shards = fmt.Sprintf("%d × %s", c.Shards, c.Machine())
@@ -66,13 +66,13 @@ func (v review) alternativesChart() *Chart {
 	all := slices.Clone(v.compared)
 	for i, c := range v.Alternatives {
 		if c.Peak != nil && c.Rejected == "" && len(c.Changes) > 0 {
-			all = append(all, candidate{&v.Alternatives[i], "", lightBlue})
+			all = append(all, plottedOption{&v.Alternatives[i], "", lightBlue})
 		}
 	}
-	if len(all) < 2 || slices.ContainsFunc(all, func(c candidate) bool { return !text.Finite(c.Cost()) }) {
+	if len(all) < 2 || slices.ContainsFunc(all, func(c plottedOption) bool { return !text.Finite(c.Cost()) }) {
 		return nil
 	}
-	cost := func(c candidate) string { return text.Cost(v.Currency, c.Cost(), c.ExcludesTransfer()) }
+	cost := func(c plottedOption) string { return text.Cost(v.Currency, c.Cost(), c.ExcludesTransfer()) }
 	title := "Today's cluster costs " + cost(all[0]) + " per month"
 	if all[1].role != "" {
 		title += ", and the " + text.Uncapitalize(all[1].role) + " one " + cost(all[1])

@@ -84,7 +84,7 @@ func (s strategy) forTimeline() strategy {
 	s.Strategy = new(*s.Strategy)
 	series := &s.Series
 	series.P99 = slices.Clone(series.P99)
-	if rec := s.Recording; rec != nil && len(rec.P99) == len(series.P99) {
+	if rec := s.Playback; rec != nil && len(rec.P99) == len(series.P99) {
 		series.Throughput, series.Errors = rec.Throughput, rec.Errors
 		for i, p99 := range rec.P99 {
 			if series.P99[i] = float64(p99); s.Errors.Rate == 0 && !s.Diagnosis.Has(result.Overloaded) && !text.Finite(float64(p99)) {
@@ -245,7 +245,7 @@ func (r *run) timelineNotes(timelines []timeline) (notes string) {
 	if slices.ContainsFunc(timelines, func(t timeline) bool { return len(t.times) > 0 && t.redirectShare(len(t.times)-1) > 0.01 }) {
 		notes += " At the end, over 1% of operations are still redirected, so P99 includes a second round trip."
 	}
-	switch recorded := timelines[0].Recording != nil; {
+	switch recorded := timelines[0].Playback != nil; {
 	case recorded && len(r.Seeds) > 1:
 		notes += " Lines are from the first seed's run, and P99 is by start time."
 	case recorded:

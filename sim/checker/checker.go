@@ -45,7 +45,7 @@ type Checker struct {
 // Settings holds the parts of a scenario that the checker depends on.
 type Settings struct {
 	Seed             uint64
-	Rules            versions.Rules
+	Behavior         versions.Behavior
 	Gossip           bool // the nodes run the cluster bus protocol
 	NodeTimeout      time.Duration
 	ReplTimeout      time.Duration

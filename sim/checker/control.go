@@ -220,7 +220,7 @@ func (c *Checker) mayDisagree(slot slots.Slot) bool {
 			}
 		}
 	}
-	return c.migrations.overlapped || !c.Rules.TracksUnclaimedSlots || !c.isClaimed(slot)
+	return c.migrations.overlapped || !c.Behavior.TracksUnclaimedSlots || !c.isClaimed(slot)
 }
 
 // isClaimed reports whether any awake node considers itself the owner of slot.

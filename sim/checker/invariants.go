@@ -133,7 +133,7 @@ func (c *Checker) checkKeys(undisturbed bool) string {
 	if lost := p.Losses[keyspace.NotLost] + p.Losses[keyspace.Migrated]; lost > 0 {
 		return fmt.Sprintf("%d keys are missing although no fault destroyed them", lost)
 	}
-	if !c.Rules.TracksUnclaimedSlots { // A stale UPDATE can take a migrated slot back, and its new owner then deletes the keys.
+	if !c.Behavior.TracksUnclaimedSlots { // A stale UPDATE can take a migrated slot back, and its new owner then deletes the keys.
 		p.Missing -= p.Losses[keyspace.Dropped]
 	}
 	if p.Duplicated+p.Stranded+p.Missing+c.OpenSlots() > 0 && undisturbed && !c.migrations.overlapped {

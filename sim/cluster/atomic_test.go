@@ -80,7 +80,7 @@ func articleConfig() Config {
 		{Name: "move", When: at(10)},
 		{Name: "add", When: at(1), Do: fault.DoAddNode, Nodes: selectNodes(fault.AtAdded, 0)},
 	}
-	c.Events[0].Selection.Balancing = migration.RebalanceOptions{Rules: migration.DefaultRules(),
+	c.Events[0].Selection.Balancing = migration.RebalanceOptions{Algorithm: migration.DefaultAlgorithm(),
 		Threshold: migration.DefaultThreshold, UseEmpty: true}
 	return c
 }

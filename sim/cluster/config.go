@@ -119,10 +119,10 @@ func (c *Config) assignsSlots() bool {
 	})
 }
 
-// rules returns the version-specific behavior for c.Version.
-func (c *Config) rules() versions.Rules {
-	rules, _, _ := versions.Lookup(c.Version)
-	return rules
+// behavior returns the version-specific behavior for c.Version.
+func (c *Config) behavior() versions.Behavior {
+	behavior, _, _ := versions.Lookup(c.Version)
+	return behavior
 }
 
 // span returns the measured period and its bucket size. Runs with events use finer
@@ -142,9 +142,9 @@ func (c *Config) span() clientstats.Span {
 
 // checkerSettings returns the part of the configuration that the checker needs.
 func (c *Config) checkerSettings() checker.Settings {
-	return checker.Settings{Seed: c.Seed, Rules: c.rules(), Gossip: c.Gossip && c.Topology.Distribution == slots.HashSlots,
+	return checker.Settings{Seed: c.Seed, Behavior: c.behavior(), Gossip: c.Gossip && c.Topology.Distribution == slots.HashSlots,
 		NodeTimeout: c.Control.NodeTimeout, ReplTimeout: c.Node.ReplTimeout, Sentinel: c.Sentinel, MigratesSlots: c.movesSlots(),
-		NoFaults: !c.hasEvents(), PrimaryReadsOnly: c.primaryReadsOnly(), Backlog: max(c.Node.ReplBacklogSize, c.rules().Backlog)}
+		NoFaults: !c.hasEvents(), PrimaryReadsOnly: c.primaryReadsOnly(), Backlog: max(c.Node.ReplBacklogSize, c.behavior().Backlog)}
 }
 
 // primaryReadsOnly reports whether every read is served by a primary that never changes,

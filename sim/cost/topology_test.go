@@ -35,11 +35,11 @@ func TestTopologyReply(t *testing.T) {
 			}
 			return x
 		}
-		rules, _, _ := versions.Lookup(row[0])
+		behavior, _, _ := versions.Lookup(row[0])
 		query, _ := wire.ParseCommand(row[4])
-		size := topologySize(int(number(1)), int(number(2)), int(number(3)), rules.ClusterSlotsOmitsEmpty)
-		bytes, cost := c.TopologyReply(query, &rules, size)
-		if rules.CachesClusterSlots && query == wire.ClusterSlots {
+		size := topologySize(int(number(1)), int(number(2)), int(number(3)), behavior.ClusterSlotsOmitsEmpty)
+		bytes, cost := c.TopologyReply(query, &behavior, size)
+		if behavior.CachesClusterSlots && query == wire.ClusterSlots {
 			cost = CachedTopologyReply(size.Nodes, bytes)
 		}
 		if got := float64(bytes) / number(5); got < 0.85 || got > 1.15 {

@@ -3,7 +3,7 @@
 // CLUSTER FAILOVER, and slot migrations.
 //
 // An [Event] describes an action, its targets and its trigger: a fixed or random time,
-// another event, or an alert [Rule]. Targets are given as [Selector] values and resolved
+// another event, or an [Alert]. Targets are given as [Selector] values and resolved
 // when the event starts, so an event can refer to the current primary of a slot.
 // [Occurrences] expands repeating events, and a [Schedule] executes them. The package
 // also assigns nodes to machines and availability zones (see [Placement]).
@@ -79,13 +79,13 @@ type When struct {
 	// set, timeline events count only once the scenario event with that name has started.
 	After      string
 	AfterEvent string
-	// Rule, if set, triggers the event when it fires. At is then the delay after it
+	// Alert, if set, triggers the event when it fires. At is then the delay after it
 	// fires.
-	Rule *Rule
+	Alert *Alert
 }
 
 // Never reports whether the event is never triggered.
-func (w *When) Never() bool { return w.At == sim.Never && w.After == "" && w.Rule == nil }
+func (w *When) Never() bool { return w.At == sim.Never && w.After == "" && w.Alert == nil }
 
 // Do identifies an event's action. Its values are the action names used in scenario
 // files.
@@ -167,7 +167,7 @@ func ScheduledAt(events []Event, seed uint64, name string) (at sim.Time, known b
 	delay := sim.Time(0)
 	for range events { // bounded, because the chain may contain a cycle
 		i := slices.IndexFunc(events, func(e Event) bool { return e.Name == name })
-		if i < 0 || events[i].When.Rule != nil {
+		if i < 0 || events[i].When.Alert != nil {
 			break
 		}
 		w := &events[i].When

@@ -37,7 +37,7 @@ func Occurrences(events []Event, seed uint64, end sim.Time) []Event {
 			offset = offset.Add(max(time.Nanosecond, every.At(draws.At(uint64(n)))))
 			next := e.draw(draws.Sub(n))
 			next.Name, next.Original, next.IsRepeat = fmt.Sprintf("%s#%d", e.Name, n+1), e.Name, true
-			if w := &next.When; w.After == "" && w.Rule == nil {
+			if w := &next.When; w.After == "" && w.Alert == nil {
 				w.At += offset
 				if w.Until > 0 {
 					w.Until += offset
@@ -63,7 +63,7 @@ func (e Event) draw(draws sim.Stream) Event {
 		return max(time.Nanosecond, d.Quantiles().At(draws.At(n)))
 	}
 	e.For, e.Duration = sample(e.Random.For, 0, e.For), sample(e.Random.Duration, 1, e.Duration)
-	if e.When.After != "" || e.When.Rule != nil {
+	if e.When.After != "" || e.When.Alert != nil {
 		e.When.At = sim.Time(sample(e.Random.Delay, 2, time.Duration(e.When.At)))
 	}
 	return e

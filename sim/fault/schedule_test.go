@@ -64,16 +64,16 @@ func TestEventsWait(t *testing.T) {
 	stall := func(when fault.When) fault.Event {
 		return fault.Event{Name: "stall", Do: fault.DoStall, Duration: time.Millisecond, Nodes: owner, When: when}
 	}
-	traffic := func(above bool) *fault.Rule {
-		return &fault.Rule{Terms: []fault.Term{{Metric: "throughput", Above: above, Limit: 1}}, For: 2 * time.Second}
+	traffic := func(above bool) *fault.Alert {
+		return &fault.Alert{Terms: []fault.Term{{Metric: "throughput", Above: above, Limit: 1}}, For: 2 * time.Second}
 	}
 	cl := run(t,
 		fault.Event{Name: "first", Do: fault.DoKill, Nodes: owner, When: fault.When{At: second}},
 		stall(fault.When{After: "first", At: 7 * second}),
 		stall(fault.When{After: "election-won", At: second}),
 		stall(fault.When{After: "partition"}),
-		stall(fault.When{Rule: traffic(false), At: 5 * second}),
-		stall(fault.When{Rule: traffic(true)}))
+		stall(fault.When{Alert: traffic(false), At: 5 * second}),
+		stall(fault.When{Alert: traffic(true)}))
 	won, _ := cl.Timeline.First(wire.EventElectionWon, 0)
 	want := []sim.Time{second, 8 * second, won.At + second, sim.Never, (7 * second).Add(operator.SampleInterval), sim.Never}
 	if !slices.Equal(cl.Faults.StartTimes, want) {

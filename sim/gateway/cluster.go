@@ -39,7 +39,7 @@ func slotStats(r *request) {
 	}
 	first, last, limit, metric, ok := slots.Slot(0), slots.Slot(slots.Count-1), slots.Count, -1, true
 	switch {
-	case !r.node.Shared().Rules.SlotStats:
+	case !r.node.Shared().Behavior.SlotStats:
 		r.fail("ERR unknown subcommand 'slot-stats'. Try CLUSTER HELP.")
 		return
 	case words[0] == "slotsrange" && len(words) == 3:

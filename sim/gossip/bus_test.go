@@ -107,8 +107,8 @@ func TestBytes(t *testing.T) {
 		{"valkey-8.0", Packet{Type: Publish, Payload: 100}, 124},
 		{"valkey-8.0", Packet{Type: PublishShard, Payload: 100}, 124},
 	} {
-		rules, _, _ := versions.Lookup(tt.version)
-		env := &Env{Rules: rules}
+		behavior, _, _ := versions.Lookup(tt.version)
+		env := &Env{Behavior: behavior}
 		if got := env.Bytes(&tt.packet); got != tt.want {
 			t.Errorf("%s: type %d has %d bytes, want %d", tt.version, tt.packet.Type, got, tt.want)
 		}

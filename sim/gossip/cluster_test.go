@@ -47,8 +47,8 @@ func TestClaimsMatchTable(t *testing.T) {
 // TestTableIsCopiedOnWrite checks that nodes share the layout's table until one of them
 // changes it.
 func TestTableIsCopiedOnWrite(t *testing.T) {
-	rules, _, _ := versions.Lookup("redis-7.0")
-	env := &Env{Config: config(5 * time.Second), Rules: rules, Names: make([]Name, 2)}
+	behavior, _, _ := versions.Lookup("redis-7.0")
+	env := &Env{Config: config(5 * time.Second), Behavior: behavior, Names: make([]Name, 2)}
 	layout := &Layout{Slots: slots.Even(2), PrimaryOf: []slots.Owner{0, 1}, Epochs: []uint64{1, 2}}
 	one, other := New(env, 0, layout), New(env, 1, layout)
 	view := one.Table()
@@ -71,8 +71,8 @@ func singleSlot(slot slots.Slot) slots.Range { return slots.Range{First: slot, L
 // importing slots in versions that protect them.
 func TestClaimOfImportedSlot(t *testing.T) {
 	for version, want := range map[string]int{"redis-7.0": 2, "valkey-9": 3} {
-		rules, _, _ := versions.Lookup(version)
-		env := &Env{Config: config(5 * time.Second), Rules: rules, Names: make([]Name, 3)}
+		behavior, _, _ := versions.Lookup(version)
+		env := &Env{Config: config(5 * time.Second), Behavior: behavior, Names: make([]Name, 3)}
 		s := New(env, 2, &Layout{Slots: slots.Even(3), PrimaryOf: []slots.Owner{0, 1, 2}, Epochs: []uint64{1, 2, 3}})
 		s.openSlots.put(1, 0, true)
 		claim := *s.claimOf(1)

@@ -23,7 +23,7 @@
 //
 // The code follows cluster.c in Redis 3.0 to 7.2, and cluster_legacy.c in Redis 8 and Valkey 8
 // and 9, function by function. A name in parentheses in a comment refers to the corresponding
-// function or field there. [versions.Rules] captures the differences between versions.
+// function or field there. [versions.Behavior] captures the differences between versions.
 //
 // # Limitations
 //

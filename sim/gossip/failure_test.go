@@ -11,9 +11,9 @@ import (
 // TestMajorityFlagsFAIL checks that an unresponsive node is flagged PFAIL, and then FAIL once
 // a majority of the primaries reports it.
 func TestMajorityFlagsFAIL(t *testing.T) {
-	rules, _, _ := versions.Lookup("redis-7.0")
+	behavior, _, _ := versions.Lookup("redis-7.0")
 	d := detector{}
-	d.nodes = newNodes(&Env{Config: config(5 * time.Second), Rules: rules, Names: make([]Name, 5)}, 0)
+	d.nodes = newNodes(&Env{Config: config(5 * time.Second), Behavior: behavior, Names: make([]Name, 5)}, 0)
 	d.out, d.table = new(Out), slots.SingleOwner(slots.None)
 	for node := range slots.Owner(5) {
 		d.addNode(node)

@@ -69,12 +69,12 @@ type failer interface {
 // newWorld returns a healthy cluster with the given number of replicas per primary, plus spare
 // nodes that have not joined it.
 func newWorld(t failer, version string, seed uint64, primaries, replicas, spare int, c Config) *world {
-	rules, _, ok := versions.Lookup(version)
+	behavior, _, ok := versions.Lookup(version)
 	if !ok {
 		t.Fatalf("unknown version %q", version)
 	}
 	n := primaries*(1+replicas) + spare
-	w := &world{env: &Env{Config: c, Rules: rules, Seed: seed}, facts: make([]ReplStatus, n), down: make([]bool, n),
+	w := &world{env: &Env{Config: c, Behavior: behavior, Seed: seed}, facts: make([]ReplStatus, n), down: make([]bool, n),
 		lost: make([]bool, n), frozen: make([]bool, n), inbox: make([][]event, n), side: make([]int, n),
 		delay: 100 * time.Microsecond, ticks: sim.NewStream(seed, "test/ticks"), ticked: make([]uint64, n)}
 	layout := &Layout{Slots: slots.Even(primaries), Epochs: make([]uint64, n)}

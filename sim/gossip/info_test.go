@@ -29,8 +29,8 @@ func sample(t *testing.T, name string) string {
 // fromSample builds the State of the node marked "myself" in a CLUSTER NODES reply.
 func fromSample(t *testing.T, text string) *State {
 	lines := strings.Split(strings.TrimSpace(text), "\n")
-	rules, _, _ := versions.Lookup("redis-7.0")
-	env := &Env{Config: schema.Default[Config](), Rules: rules}
+	behavior, _, _ := versions.Lookup("redis-7.0")
+	env := &Env{Config: schema.Default[Config](), Behavior: behavior}
 	layout := &Layout{Slots: new(slots.Table), Epochs: make([]uint64, len(lines))}
 	numbers, self := map[string]slots.Owner{"-": slots.None}, slots.None
 	for i, line := range lines {
@@ -143,7 +143,7 @@ func TestTopologySize(t *testing.T) {
 	for _, version := range []string{"redis-6.2", "redis-7.0"} {
 		rapid.Check(t, func(rt *rapid.T) {
 			s := fromSample(t, sample(t, "cluster_nodes.txt"))
-			s.env.Rules, _, _ = versions.Lookup(version)
+			s.env.Behavior, _, _ = versions.Lookup(version)
 			facts := ReplStatus{Offset: rapid.Uint64Range(0, 1).Draw(rt, "offset")}
 			var primaries []slots.Owner
 			for _, node := range s.roster {

@@ -15,7 +15,7 @@ type Name struct {
 // An Env holds the settings and resources shared by all States in a run.
 type Env struct {
 	Config
-	versions.Rules
+	versions.Behavior
 	Seed  uint64
 	Names []Name // indexed by node
 	Packets

@@ -37,10 +37,10 @@ func (db *DB) deleteInternal(from sim.Time, work time.Duration, key wire.Key) De
 // poolSize is the number of candidates in the eviction pool (EVPOOL_SIZE).
 const poolSize = 16
 
-// A candidate is an entry in the eviction pool. The one with the highest idle score is
+// An evictionPoolEntry is a key that may be evicted. The one with the highest idle score is
 // evicted first. Depending on the policy, the score reflects idle time, low access
 // frequency or early expiry.
-type candidate struct {
+type evictionPoolEntry struct {
 	valid bool
 	key   wire.Key
 	idle  uint64
@@ -121,10 +121,10 @@ func (db *DB) nextDraw() uint64 {
 // sample picks maxmemory-samples random keys and scores them. Picking and scoring are
 // separate loops so that the host CPU can overlap the cache misses. The result is valid
 // until the next call.
-func (db *DB) sample(at sim.Time, from *RandomSet) []candidate {
+func (db *DB) sample(at sim.Time, from *RandomSet) []evictionPoolEntry {
 	samples, policy := db.used.samples[:0], db.Memory.MaxmemoryPolicy
 	for range db.Memory.MaxmemorySamples {
-		samples = append(samples, candidate{valid: true, key: from.Draw(db.nextDraw())})
+		samples = append(samples, evictionPoolEntry{valid: true, key: from.Draw(db.nextDraw())})
 	}
 	db.used.samples = samples
 	lru, lfu := strings.HasSuffix(policy, "-lru"), strings.HasSuffix(policy, "-lfu")
@@ -144,7 +144,7 @@ func (db *DB) sample(at sim.Time, from *RandomSet) []candidate {
 // addCandidate inserts c into the pool, which is filled from the left and sorted with the
 // best victim last. If the pool is full, the worst candidate, which may be c, is dropped
 // (evictionPoolPopulate).
-func (u *usedMemory) addCandidate(c candidate) {
+func (u *usedMemory) addCandidate(c evictionPoolEntry) {
 	k := 0
 	for k < poolSize && u.pool[k].valid && u.pool[k].idle < c.idle {
 		k++

@@ -51,9 +51,9 @@ type usedMemory struct {
 	lists        map[wire.Key]int64 // bytes currently accounted for each list
 	inSlot       []int32            // number of keys in each slot; allocated on first use
 	slotOverhead int64              // total overhead of nonempty slots, in bytes
-	pool         [poolSize]candidate
-	samples      []candidate // scratch space
-	evicting     bool        // the last eviction pass hit its time limit
+	pool         [poolSize]evictionPoolEntry
+	samples      []evictionPoolEntry // scratch space
+	evicting     bool                // the last eviction pass hit its time limit
 	draws        uint64
 }
 

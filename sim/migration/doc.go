@@ -9,7 +9,7 @@
 // A planner takes a [Layout], which says who owns each slot, and returns a [Plan], an
 // ordered list of moves. [Reshard], [Rebalance], [Drain] and [DrainTo] work with slot
 // counts and reproduce the exact moves of redis-cli (clusterManagerCommandReshard and
-// clusterManagerCommandRebalance in redis-cli.c). [Rules] can instead select the behavior of
+// clusterManagerCommandRebalance in redis-cli.c). [Algorithm] can instead select the behavior of
 // redis-trib.rb in Redis 3 or 4, or a fair variant that has no rounding errors.
 //
 // [Hottest], [Isolate] and [Balance] work with the load on each slot, given as a

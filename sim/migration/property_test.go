@@ -44,10 +44,10 @@ func drawWeights(t *rapid.T, nodes int) []Decimal {
 
 // The fair rules give each node its share, rounded up or down, in the fewest possible
 // moves.
-func TestFairRulesAreExactAndMinimal(t *testing.T) {
+func TestFairAlgorithmIsExactAndMinimal(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := drawLayout(t)
-		r := RebalanceOptions{Rules: mustRules(t, "fair"), UseEmpty: true, Weights: drawWeights(t, len(l.Nodes))}
+		r := RebalanceOptions{Algorithm: mustAlgorithm(t, "fair"), UseEmpty: true, Weights: drawWeights(t, len(l.Nodes))}
 		p, err := Rebalance(l, r)
 		end := checkPlan(t, l, p, err)
 		total := Decimal(0)
@@ -94,11 +94,11 @@ func minMoves(counts []int, weights []Decimal, total Decimal) int {
 
 // With the rules of the real tools, a node never overshoots its share by more than the
 // rounding error, and redis-cli always brings a donor down to its share.
-func TestToolRulesApproachShares(t *testing.T) {
+func TestToolAlgorithmsApproachShares(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := drawLayout(t)
 		name := rapid.SampledFrom([]string{"redis-cli", "redis-trib-4", "redis-trib-3"}).Draw(t, "rules")
-		r := RebalanceOptions{Rules: mustRules(t, name), UseEmpty: rapid.Bool().Draw(t, "empty"),
+		r := RebalanceOptions{Algorithm: mustAlgorithm(t, name), UseEmpty: rapid.Bool().Draw(t, "empty"),
 			Weights: drawWeights(t, len(l.Nodes)), Threshold: Decimal(rapid.IntRange(0, 5).Draw(t, "threshold")) * One}
 		before, total := l.Counts(), Decimal(0)
 		for i, w := range r.Weights {
@@ -146,7 +146,7 @@ func TestDrainLeavesNothing(t *testing.T) {
 		}
 		nodes := rapid.SliceOfNDistinct(rapid.SampledFrom(l.Nodes), 1, len(l.Nodes)-1, rapid.ID).Draw(t, "nodes")
 		rules := rapid.SampledFrom([]string{"redis-cli", "fair"}).Draw(t, "rules")
-		p, err := Drain(l, nodes, RebalanceOptions{Rules: mustRules(t, rules), Threshold: DefaultThreshold, UseEmpty: true})
+		p, err := Drain(l, nodes, RebalanceOptions{Algorithm: mustAlgorithm(t, rules), Threshold: DefaultThreshold, UseEmpty: true})
 		most := 0
 		empty := func(node slots.Owner) bool { return !slices.Contains(l.Owners[:], node) }
 		if rules == "redis-cli" && slices.ContainsFunc(nodes, empty) {
@@ -206,9 +206,9 @@ func TestPlannersRejectInvalidInput(t *testing.T) {
 	unknownOwner.Owners[77] = 5
 	good := allOnFirst(3)
 	duplicate := &Layout{new(slots.Table), []slots.Owner{0, 0}}
-	defaults := RebalanceOptions{Rules: DefaultRules(), Threshold: DefaultThreshold}
+	defaults := RebalanceOptions{Algorithm: DefaultAlgorithm(), Threshold: DefaultThreshold}
 	with := func(weights ...Decimal) RebalanceOptions {
-		return RebalanceOptions{Rules: DefaultRules(), Weights: weights, UseEmpty: true}
+		return RebalanceOptions{Algorithm: DefaultAlgorithm(), Weights: weights, UseEmpty: true}
 	}
 	load := new(SlotUsage)
 	negative := new(SlotUsage)

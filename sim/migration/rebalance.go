@@ -11,13 +11,13 @@ import (
 
 // RebalanceOptions holds the options for [Rebalance] and [Drain].
 type RebalanceOptions struct {
-	Rules Rules
+	Algorithm Algorithm
 	// Weights holds each node's weight, from 0 to [MaxDecimal], in the order of
 	// Layout.Nodes. If nil, every node has weight [One].
 	Weights []Decimal
 	// Threshold is the percentage by which some node's share must differ from its current
 	// slot count before anything moves (--cluster-threshold). A threshold of 0 disables
-	// rebalancing in redis-cli, whereas the fair rules then correct any imbalance.
+	// rebalancing in redis-cli, whereas the fair algorithm then corrects any imbalance.
 	Threshold Decimal
 	// UseEmpty includes primaries that own no slots (--cluster-use-empty-masters).
 	UseEmpty bool
@@ -33,7 +33,7 @@ type participant struct {
 }
 
 // Rebalance plans the moves that redis-cli --cluster rebalance would make
-// (clusterManagerCommandRebalance), or those of the variant selected by r.Rules. Nodes with
+// (clusterManagerCommandRebalance), or those of the variant selected by r.Algorithm. Nodes with
 // equal imbalance keep their order in l.Nodes, because glibc's qsort is a stable merge
 // sort.
 //
@@ -47,15 +47,15 @@ func Rebalance(l *Layout, r RebalanceOptions) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	if r.Rules.Fair {
+	if r.Algorithm.Fair {
 		fairShares(participants)
 	} else {
-		r.Rules.setQuotas(participants)
+		r.Algorithm.setQuotas(participants)
 	}
 	if !slices.ContainsFunc(participants, r.exceedsThreshold) {
 		return &Plan{Outcome: Balanced}, nil
 	}
-	if !r.Rules.distributeRemainder(participants) {
+	if !r.Algorithm.distributeRemainder(participants) {
 		return &Plan{Outcome: InfiniteLoop}, nil
 	}
 	slices.SortStableFunc(participants, func(a, b participant) int { return cmp.Compare(a.balance, b.balance) })
@@ -94,7 +94,7 @@ func (r *RebalanceOptions) participants(l *Layout) ([]participant, error) {
 
 // setQuotas computes each participant's quota, rounded down, using the same floating-point
 // arithmetic as the real tool.
-func (r Rules) setQuotas(participants []participant) {
+func (r Algorithm) setQuotas(participants []participant) {
 	single, double := float32(0), float64(0)
 	for _, p := range participants {
 		single += float32(p.weight.float())
@@ -120,12 +120,12 @@ func (d Decimal) float() float64 { return float64(d) / float64(One) }
 func (r *RebalanceOptions) exceedsThreshold(p participant) bool {
 	switch {
 	case r.Threshold == 0:
-		return r.Rules.Fair
+		return r.Algorithm.Fair
 	case p.count == 0:
-		return p.quota > r.Rules.MaxEmptyQuota
+		return p.quota > r.Algorithm.MaxEmptyQuota
 	}
 	off := math.Abs(100 - 100*float64(p.quota)/float64(p.count))
-	if r.Rules.UseFloat64 {
+	if r.Algorithm.UseFloat64 {
 		return off > r.Threshold.float()
 	}
 	return float32(off) > float32(r.Threshold.float())
@@ -133,7 +133,7 @@ func (r *RebalanceOptions) exceedsThreshold(p participant) bool {
 
 // distributeRemainder hands out the slots left over by rounding down, one per eligible
 // participant per pass. It returns false if the real tool would loop forever.
-func (r Rules) distributeRemainder(participants []participant) bool {
+func (r Algorithm) distributeRemainder(participants []participant) bool {
 	left := 0
 	for _, p := range participants {
 		left += p.balance

@@ -33,9 +33,9 @@ func mustRebalance(t rapid.TB, l *Layout, r RebalanceOptions) (*Plan, *Layout) {
 	return p, end
 }
 
-func mustRules(t rapid.TB, name string) Rules {
+func mustAlgorithm(t rapid.TB, name string) Algorithm {
 	t.Helper()
-	r, _, ok := LookupRules(name)
+	r, _, ok := LookupAlgorithm(name)
 	if !ok {
 		t.Fatalf("unknown rules %q", name)
 	}
@@ -48,18 +48,18 @@ func mustRules(t rapid.TB, name string) Rules {
 func TestRebalance201Primaries(t *testing.T) {
 	one := allOnFirst(201)
 	_, trib := mustRebalance(t, one,
-		RebalanceOptions{Rules: mustRules(t, "redis-trib-3"), Threshold: DefaultThreshold, UseEmpty: true})
+		RebalanceOptions{Algorithm: mustAlgorithm(t, "redis-trib-3"), Threshold: DefaultThreshold, UseEmpty: true})
 	if got, want := trib.Counts(), append([]int{184}, slices.Repeat([]int{81}, 200)...); !slices.Equal(got, want) {
 		t.Errorf("redis-trib leaves %v, want 184 and 81", got)
 	}
 	noSecond := slices.Repeat([]Decimal{One}, 201)
 	noSecond[1] = 0
-	endless := RebalanceOptions{Rules: mustRules(t, "redis-trib-4"), Threshold: DefaultThreshold, Weights: noSecond}
+	endless := RebalanceOptions{Algorithm: mustAlgorithm(t, "redis-trib-4"), Threshold: DefaultThreshold, Weights: noSecond}
 	if p, _ := mustRebalance(t, trib, endless); p.Outcome != InfiniteLoop || len(p.Moves) > 0 {
 		t.Errorf("redis-trib with weight 0: %v and %d moves, want endless and none", p.Outcome, len(p.Moves))
 	}
 
-	fair := RebalanceOptions{Rules: mustRules(t, "fair"), UseEmpty: true}
+	fair := RebalanceOptions{Algorithm: mustAlgorithm(t, "fair"), UseEmpty: true}
 	p, even := mustRebalance(t, one, fair)
 	counts := even.Counts()
 	if least, most := slices.Min(counts), slices.Max(counts); least != 81 || most != 82 {
@@ -90,7 +90,7 @@ func TestRebalance201Primaries(t *testing.T) {
 // redis-trib.rb in Redis 3 left slot 12287 behind.
 func TestTribLeavesASlotBehind(t *testing.T) {
 	l := parseLayout(t, "N2 N3 N4", "0-1364 5461-6826 10923-12287", "12288-16383", "6827-10922", "1365-5460")
-	_, end := mustRebalance(t, l, RebalanceOptions{Rules: mustRules(t, "redis-trib-3"), Threshold: DefaultThreshold,
+	_, end := mustRebalance(t, l, RebalanceOptions{Algorithm: mustAlgorithm(t, "redis-trib-3"), Threshold: DefaultThreshold,
 		Weights: []Decimal{0, One, One, One}})
 	if got := slots.Ranges(end.Owners, 0); !slices.Equal(got, []slots.Range{{First: 12287, Last: 12287}}) {
 		t.Errorf("drained node keeps %v, want 12287", got)

@@ -103,14 +103,14 @@ func reshard(sources []slots.Owner, target slots.Owner, count int) func(*Layout)
 // rebalance returns a planner that uses the redis-cli rules. Weights are in layout order.
 func rebalance(threshold Decimal, useEmpty bool, weights ...Decimal) func(*Layout) (*Plan, error) {
 	return func(l *Layout) (*Plan, error) {
-		return Rebalance(l, RebalanceOptions{Rules: DefaultRules(), Weights: weights, Threshold: threshold,
+		return Rebalance(l, RebalanceOptions{Algorithm: DefaultAlgorithm(), Weights: weights, Threshold: threshold,
 			UseEmpty: useEmpty})
 	}
 }
 
 func drain(node slots.Owner) func(*Layout) (*Plan, error) {
 	return func(l *Layout) (*Plan, error) {
-		return Drain(l, []slots.Owner{node}, RebalanceOptions{Rules: DefaultRules(), Threshold: DefaultThreshold})
+		return Drain(l, []slots.Owner{node}, RebalanceOptions{Algorithm: DefaultAlgorithm(), Threshold: DefaultThreshold})
 	}
 }
 

@@ -145,7 +145,7 @@ func (n *Node) waitCommand(at sim.Time, c *readyConn, ref sim.Ref, timeout time.
 		deadline = at.Add(timeout)
 	}
 	n.blocked.addWaiter(ref, int(n.env.Sched.At(ref).Acks), deadline)
-	if n.env.Timers && n.env.Rules.GetAckBeforeUnblocking && n.conns.wasUnblocked(c) {
+	if n.env.Timers && n.env.Behavior.GetAckBeforeUnblocking && n.conns.wasUnblocked(c) {
 		n.blocked.ackRequestDeferred = true
 	} else {
 		n.repl.state.RequestAcks()

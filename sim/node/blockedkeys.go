@@ -82,7 +82,7 @@ func (b *blockedOnKeys) fail(at sim.Time, w *keyWaiter, status wire.Status, to s
 // (disconnectAllBlockedClients).
 func (b *blockedOnKeys) failAll(at sim.Time, primary slots.Owner) {
 	status := wire.Unblocked
-	if env := b.proc.env; env.Rules.RedirectsBlockedClients && !env.Standalone {
+	if env := b.proc.env; env.Behavior.RedirectsBlockedClients && !env.Standalone {
 		status = wire.Moved
 	}
 	b.waiters.each(func(w *keyWaiter) { b.fail(at, w, status, primary) })
@@ -145,7 +145,7 @@ func (n *Node) handleClientsBlockedOnKeys(at sim.Time, m *wire.Message) sim.Time
 				command := &costs.Commands[served.Command]
 				cost := command.Of(served) - command.Base // cost of transferring the value
 				if first {                                // Redis scans the blocked clients only once.
-					cost += costs.Queues.Wake(l.Len(), served.Command.AppliesTo("stream"), n.env.Rules.ReprocessesBlockedCommands)
+					cost += costs.Queues.Wake(l.Len(), served.Command.AppliesTo("stream"), n.env.Behavior.ReprocessesBlockedCommands)
 				}
 				at = n.proc.spend(at, serverstats.Commands, cost)
 				served.ExecTime += cost

@@ -127,7 +127,7 @@ func (b *clusterBus) publish(at sim.Time, m *wire.Message, p *wire.Publication) 
 		out.Send[0].Packet.Publication = *p // All copies share the packet.
 		b.links.publishedLinks = max(b.links.publishedLinks, len(out.Send))
 	}
-	if env.Rules.LimitsLinkWrites && len(out.Send) > 0 {
+	if env.Behavior.LimitsLinkWrites && len(out.Send) > 0 {
 		if b.links.congested() {
 			out.Copies, out.CopiedBytes = 0, 0 // The copies are charged when they are written.
 		}

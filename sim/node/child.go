@@ -132,7 +132,7 @@ func (c *childProcess) copyOnWrite(at sim.Time, m *wire.Message, repl *replicati
 	}
 	p := c.proc
 	bytes, released := int64(0), 0.0
-	if p.env.Rules.ChildFreesMemory { // The child releases the pages that it has written (dismissMemory).
+	if p.env.Behavior.ChildFreesMemory { // The child releases the pages that it has written (dismissMemory).
 		released = c.progress(at, repl)
 	}
 	for _, k := range p.keysOf(m) {

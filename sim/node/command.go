@@ -14,7 +14,7 @@ import (
 // applies the command's effects later.
 func (n *Node) processCommand(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message) sim.Time {
 	paused := n.blocked.pause.active
-	if paused && n.env.Rules.PausesReads {
+	if paused && n.env.Behavior.PausesReads {
 		n.blocked.postpone(ref)
 		n.conns.block(c)
 		return at

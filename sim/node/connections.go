@@ -140,7 +140,7 @@ func (cs *connections) prioritizeNodes(now sim.Time) {
 // pollPrimary moves unread messages from the primary to the ready list, up to the size of
 // one read.
 func (cs *connections) pollPrimary(repl *replication.State) {
-	for room := cs.proc.env.Rules.StreamRead; room > 0 && !cs.fromPrimary.empty(); {
+	for room := cs.proc.env.Behavior.StreamRead; room > 0 && !cs.fromPrimary.empty(); {
 		c := cs.fromPrimary.popFront()
 		cs.ready = append(cs.ready, c)
 		if c.msg.Kind == wire.MsgReplicate && repl.IsCurrentLink(c.msg.From, c.msg.Conn) {
@@ -321,7 +321,7 @@ func (cs *connections) endRead(at sim.Time, c *readyConn) {
 	conn := cs.get(c.conn)
 	conn.scheduled, conn.unblocked = !conn.queue.Empty(), false
 	if conn.scheduled {
-		if cs.proc.env.Rules.FillsQueryBuffer {
+		if cs.proc.env.Behavior.FillsQueryBuffer {
 			conn.buffer.filled(at)
 		}
 		cs.deferred = append(cs.deferred, readyConn{conn: c.conn})
@@ -425,7 +425,7 @@ func isFromPrimary(m *wire.Message) bool {
 // remainder goes back to the front of the unread queue.
 func (cs *connections) readStream(c *readyConn, head *wire.Message) *wire.Message {
 	m, env := c.msg, cs.proc.env
-	room := env.Rules.StreamRead - cs.streamBytes
+	room := env.Behavior.StreamRead - cs.streamBytes
 	cs.streamBytes += m.Size
 	if !env.Timers || m.Size <= room {
 		return m
@@ -442,7 +442,7 @@ func (cs *connections) acceptTCPHandler(at sim.Time, c *readyConn) sim.Time {
 	p, env := cs.proc, cs.proc.env
 	dial := *c
 	c.msg = nil
-	if cs.accepts == env.Rules.AcceptsPerCycle {
+	if cs.accepts == env.Behavior.AcceptsPerCycle {
 		cs.deferred = append(cs.deferred, dial)
 		return at
 	}

@@ -47,7 +47,7 @@ func TestStreamIsReadOncePerCycle(t *testing.T) {
 	s := standalone("redis-7.0")
 	s.replicas = 1
 	h := newHarness(t, s)
-	n, limit := h.nodes[1], uint64(h.Rules.StreamRead)
+	n, limit := h.nodes[1], uint64(h.Behavior.StreamRead)
 	n.readMessage(0, &readyConn{msg: &wire.Message{Kind: wire.MsgReplicate, Conn: 1, Size: size, Offset: size}})
 	n.readMessage(0, &readyConn{msg: &wire.Message{Kind: wire.MsgReplicate, Conn: 1, Size: 10, Offset: size + 10}})
 	if unread := n.conns.fromPrimary.all(); n.Offset() != limit || len(unread) != 2 || uint64(unread[0].msg.Size) != size-limit {
@@ -72,7 +72,7 @@ func TestListenBacklogAndAcceptLimit(t *testing.T) {
 	const dials, backlog = 30, 24
 	s := standalone("redis-7.0")
 	s.TCPBacklog, s.costs.Cycle, s.costs.Accept = backlog, time.Microsecond, 10*time.Microsecond
-	s.edit = func(env *Shared) { env.Rules.AcceptsPerCycle = 10 }
+	s.edit = func(env *Shared) { env.Behavior.AcceptsPerCycle = 10 }
 	h := newHarness(t, s)
 	for i := range uint64(dials) {
 		ref, m := h.Sched.New()

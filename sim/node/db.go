@@ -355,7 +355,7 @@ func (db *database) dropSlots(at sim.Time, lost *gossip.Claim) sim.Time {
 	if dropped > 0 {
 		p.emit(at, wire.EventKeysDropped, dropped, 0)
 	}
-	if p.env.Rules.Atomic == versions.AtomicPull { // A background thread frees the keys (asmTriggerBackgroundTrim).
+	if p.env.Behavior.Atomic == versions.AtomicPull { // A background thread frees the keys (asmTriggerBackgroundTrim).
 		return at
 	}
 	return p.spend(at, serverstats.Migration, time.Duration(dropped)*p.env.Costs.Commands[wire.DEL].Key)

@@ -39,7 +39,7 @@ func (db *database) setExpire(at sim.Time, m *wire.Message) (isLock bool) {
 // propagateExpire replicates the expiry time of a key or lock. Versions before 7.0 send
 // a relative TTL, which starts only when the replica applies it.
 func (db *database) propagateExpire(at sim.Time, kind replication.EffectKind, key wire.Key, expiry sim.Time) {
-	if db.proc.env.Rules.ReplicatesRelativeTTL && expiry > at && expiry < sim.Never {
+	if db.proc.env.Behavior.ReplicatesRelativeTTL && expiry > at && expiry < sim.Never {
 		expiry -= at
 	}
 	db.repl.RecordEffect(replication.Effect{Kind: kind, Key: key, Expiry: expiry})
@@ -48,7 +48,7 @@ func (db *database) propagateExpire(at sim.Time, kind replication.EffectKind, ke
 // applyExpire is the replica's side of propagateExpire.
 func (db *database) applyExpire(at sim.Time, e replication.Effect) {
 	expiry := e.Expiry
-	if db.proc.env.Rules.ReplicatesRelativeTTL && expiry > 0 && expiry < sim.Never {
+	if db.proc.env.Behavior.ReplicatesRelativeTTL && expiry > 0 && expiry < sim.Never {
 		expiry += at
 	}
 	if e.Kind == replication.LockExpires {
@@ -61,7 +61,7 @@ func (db *database) applyExpire(at sim.Time, e replication.Effect) {
 // mayExpire reports whether the node deletes expired keys. Replicas wait for a DEL from
 // their primary, and only old versions delete keys while writes are paused.
 func (db *database) mayExpire() bool {
-	return db.repl.Primary && (!db.pause.active || db.proc.env.Rules.ExpiresPaused)
+	return db.repl.Primary && (!db.pause.active || db.proc.env.Behavior.ExpiresPaused)
 }
 
 // expireIfNeeded deletes key if it has expired. It returns the time at which the
@@ -95,7 +95,7 @@ func (db *database) activeExpireCycle(at sim.Time, limit time.Duration, view *sl
 // be evicted, and wire.OK otherwise.
 func (db *database) makeRoom(at sim.Time, m *wire.Message, buffers int64) (sim.Time, wire.Status) {
 	isImport := m.Command == wire.SYNCSLOTS
-	if isImport && db.proc.env.Rules.Atomic == versions.AtomicPull { // isSafeToPerformEvictions in Redis 8.4
+	if isImport && db.proc.env.Behavior.Atomic == versions.AtomicPull { // isSafeToPerformEvictions in Redis 8.4
 		return at, wire.OK
 	}
 	if bytes := m.RequestBytes(); bytes >= bigArgBytes { // The argument is already in memory.

@@ -44,7 +44,7 @@ func (n *Node) flushallCommand(at sim.Time, m *wire.Message) sim.Time {
 func (n *Node) flush(at sim.Time, e replication.Effect) sim.Time {
 	p, db := &n.proc, &n.db
 	lazy := e.FlushMode == wire.FlushAsync || e.FlushMode == wire.FlushDefault && db.keys.Lazy(db.keys.Memory.LazyFlush) ||
-		n.env.Rules.FlushBlocksOnlyCaller
+		n.env.Behavior.FlushBlocksOnlyCaller
 	keys, work := db.flushCost()
 	db.keys.Flush(db.repl.Primary)
 	db.otherBytes = 0

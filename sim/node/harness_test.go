@@ -134,7 +134,7 @@ func newHarness(t testing.TB, s setup) *harness {
 	h.Net.Clients.Maxclients = s.Maxclients
 	if s.version != "" {
 		var ok bool
-		if h.Rules, _, ok = versions.Lookup(s.version); !ok {
+		if h.Behavior, _, ok = versions.Lookup(s.version); !ok {
 			t.Fatalf("unknown version %q", s.version)
 		}
 	}
@@ -174,7 +174,7 @@ func newHarness(t testing.TB, s setup) *harness {
 }
 
 func (h *harness) enableBus(shards, servers int) {
-	h.Gossip = &gossip.Env{Config: schema.Default[gossip.Config](), Rules: h.Rules, Seed: h.Seed}
+	h.Gossip = &gossip.Env{Config: schema.Default[gossip.Config](), Behavior: h.Behavior, Seed: h.Seed}
 	h.Gossip.NodeTimeout = time.Second
 	h.Layout = &gossip.Layout{Slots: slots.Even(shards), Epochs: make([]uint64, servers), Offset: replication.PingBytes}
 	for id := range servers {

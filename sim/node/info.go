@@ -55,7 +55,7 @@ func (n *Node) Info(now sim.Time, command string) string {
 		return "LOADING Redis is loading the dataset in memory\r\n"
 	case n.bus.state == nil:
 		return "ERR This instance has cluster support disabled\r\n"
-	case words[1] == "slot-stats" && !n.env.Rules.SlotStats:
+	case words[1] == "slot-stats" && !n.env.Behavior.SlotStats:
 		return "(error) ERR unknown subcommand 'slot-stats'. Try CLUSTER HELP.\n"
 	case words[1] == "slot-stats":
 		list := n.SlotStats()
@@ -129,7 +129,7 @@ func (n *Node) ConfigGet(patterns ...string) []any {
 	add("maxmemory-samples", env.MaxmemorySamples)
 	add("min-replicas-max-lag", int64(env.MinReplicasMaxLag/time.Second))
 	add("min-replicas-to-write", env.MinReplicasToWrite)
-	add("repl-backlog-size", cmp.Or(env.ReplBacklogSize, env.Rules.Backlog))
+	add("repl-backlog-size", cmp.Or(env.ReplBacklogSize, env.Behavior.Backlog))
 	add("repl-timeout", int64(env.ReplTimeout/time.Second))
 	add("replica-serve-stale-data", env.ReplicaServeStale)
 	add("save", env.Save)

@@ -184,7 +184,7 @@ func (w *infoWriter) totals() {
 	w.field("total_error_replies", errors)
 	w.field("total_reads_processed", t.Reads)
 	w.field("total_writes_processed", t.Writes)
-	if w.env.Rules.SlotStats { // Every version with CLUSTER SLOT-STATS also reports this field.
+	if w.env.Behavior.SlotStats { // Every version with CLUSTER SLOT-STATS also reports this field.
 		w.field("client_output_buffer_limit_disconnections", t.Disconnected)
 	}
 }

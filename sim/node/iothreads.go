@@ -37,11 +37,11 @@ type threading struct {
 	prefetchBatch int  // prefetch-batch-max-size; only for ownedConnections
 }
 
-func newThreading(c *Config, rules *versions.Rules) threading {
+func newThreading(c *Config, behavior *versions.Behavior) threading {
 	switch {
 	case c.IOThreads <= 1:
 		return threading{mode: singleThreaded, threads: 1}
-	case rules.IOThreadsOwnConnections:
+	case behavior.IOThreadsOwnConnections:
 		return threading{mode: ownedConnections, threads: c.IOThreads, prefetchBatch: c.PrefetchBatchMax}
 	}
 	return threading{mode: fanOut, threads: c.IOThreads, parallelReads: c.IOThreadsDoReads}
@@ -190,7 +190,7 @@ func (t *ioThreads) adjustSpinning(at sim.Time, connections int) {
 	p := t.proc
 	switch {
 	case p.cpu == nil:
-	case p.env.Rules.IOThreadsPoll:
+	case p.env.Behavior.IOThreadsPoll:
 		p.cpu.Spin(at, max(0, min(connections/eventsPerIOThread-1, len(t.workers))))
 	default:
 		p.cpu.Spin(at, 0)
@@ -365,7 +365,7 @@ func (t *ioThreads) Write(at sim.Time, class *outbuf.Class, conn uint64, work ti
 	case thread > 0:
 		next, sent = at, t.clocks[thread-1].Add(work)
 		t.clocks[thread-1] = sent
-	case t.workers != nil && (!class.Pushed || env.Rules.IOThreadsWriteToSubscribers):
+	case t.workers != nil && (!class.Pushed || env.Behavior.IOThreadsWriteToSubscribers):
 		mainWork = env.Costs.IOThreadHandoff
 		sent = t.run(at, at, conn, true, env.Costs.Write, work-env.Costs.Write)
 		next = p.spend(at, class.Category, mainWork)

@@ -84,7 +84,7 @@ func (n *Node) finishLoading(at sim.Time) {
 	if l.fromPrimary {
 		primary := repl.Adopt()
 		openSlots := n.db.loadSnapshot(l.total)
-		if n.env.Rules.OpenSlotsReplicate && n.bus.state != nil && n.db.keys.Index != nil {
+		if n.env.Behavior.OpenSlotsReplicate && n.bus.state != nil && n.db.keys.Index != nil {
 			n.bus.state.AdoptOpenSlots(at, openSlots)
 			n.router.clusterChanged()
 		}

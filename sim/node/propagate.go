@@ -18,7 +18,7 @@ func (db *database) Propagate(m *wire.Message, calls []wire.Call) {
 	var part replication.Part
 	changes := int64(m.Keys)
 	switch isLua := m.Command.IsLua(); {
-	case isLua && env.Rules.ReplicatesScripts:
+	case isLua && env.Behavior.ReplicatesScripts:
 		part = db.feed(m, m.ExecTime)
 	case len(calls) > 0:
 		part, changes = db.feedCalls(m, calls)

@@ -107,7 +107,7 @@ func (n *Node) resumeCommand(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Mes
 // readMessage dispatches a message that is not a client request.
 func (n *Node) readMessage(at sim.Time, c *readyConn) sim.Time {
 	m := c.msg
-	if n.conns.behindUnread(m) && n.conns.streamBytes >= n.env.Rules.StreamRead {
+	if n.conns.behindUnread(m) && n.conns.streamBytes >= n.env.Behavior.StreamRead {
 		n.conns.leaveUnread(c)
 		return at
 	}

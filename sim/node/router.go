@@ -90,7 +90,7 @@ func (r *router) check(m *wire.Message) wire.Status {
 		return wire.DownReadonly
 	case status != wire.OK && status != wire.ReadOnly: // MOVED, ASK or TRYAGAIN
 		return status
-	case r.has(tooFewReplicas) && writes && !(r.proc.env.Rules.ScriptsIgnoreMinReplicas && m.Command.IsLua()):
+	case r.has(tooFewReplicas) && writes && !(r.proc.env.Behavior.ScriptsIgnoreMinReplicas && m.Command.IsLua()):
 		return wire.NoReplicas
 	case status == wire.ReadOnly:
 		return status
@@ -181,7 +181,7 @@ func (r *router) checkOpenSlot(m *wire.Message, owner slots.Owner) (status wire.
 	}
 	switch {
 	case migrating && missing > 0:
-		if existing > 0 && r.proc.env.Rules.PartialKeysTryAgain {
+		if existing > 0 && r.proc.env.Behavior.PartialKeysTryAgain {
 			return wire.TryAgain, true
 		}
 		m.To = target

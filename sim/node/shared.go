@@ -28,9 +28,9 @@ import (
 // fields before creating the first node.
 type Shared struct {
 	*Config
-	Costs *cost.Model    // from Config.CostModel
-	Rules versions.Rules // behavior that depends on the server version
-	Seed  uint64
+	Costs    *cost.Model       // from Config.CostModel
+	Behavior versions.Behavior // behavior that depends on the server version
+	Seed     uint64
 
 	Version     string // name of the server version, for INFO
 	EpochMillis int64  // Unix time at which the run starts, for INFO, SLOWLOG and MONITOR; 0 means gossip.Epoch
@@ -127,13 +127,13 @@ func (s *Shared) init() {
 		return
 	}
 	s.replicationEnv, s.atomicEnv = s.newReplicationEnv(), s.newAtomicEnv()
-	s.threading = newThreading(s.Config, &s.Rules)
+	s.threading = newThreading(s.Config, &s.Behavior)
 	normal := func(c serverstats.Category, pushed bool) outbuf.Class {
 		return outbuf.Class{Category: c, Pushed: pushed, Hard: s.Hard, Soft: s.Soft, SoftTime: s.SoftTime}
 	}
 	s.replyClass, s.monitorClass, s.trackingClass = normal(serverstats.Writes, false), normal(serverstats.Monitors, true), normal(serverstats.Writes, true)
-	s.monitorClass.Uncapped = !s.Rules.LimitsReplicaWrites // writeToClient treats a monitor as a replica.
-	s.savePoints, _ = ParseSave(s.Save)                    // The scenario loader has validated it.
+	s.monitorClass.Uncapped = !s.Behavior.LimitsReplicaWrites // writeToClient treats a monitor as a replica.
+	s.savePoints, _ = ParseSave(s.Save)                       // The scenario loader has validated it.
 	s.lag, s.fsync = s.ReplicationLag.Quantiles(), s.FsyncLatency.Quantiles()
 	s.forkStall, s.forkPerGiB = s.ForkStall.Quantiles(), s.ForkPerGiB.Quantiles()
 	if s.Keys == nil {
@@ -145,16 +145,16 @@ func (s *Shared) newReplicationEnv() *replication.Env {
 	e := &replication.Env{
 		Timers: s.Timers, Seed: s.Seed, Address: s.address, MaxWriteBytes: math.MaxUint32,
 		PingPeriod: cmp.Or(s.PingPeriod, 10*time.Second),
-		Rules: replication.Rules{
-			Backlog: s.Rules.Backlog, DiskSync: s.Rules.DiskBasedSync,
-			ForgetsHistory: s.Rules.ForgetsHistory, LoadsHistory: s.Rules.LoadsHistory,
-			ForgetsReplDownSince:      s.Rules.ForgetsReplDownSince,
-			ConnectsInReplicationCron: s.Rules.ConnectsInReplicationCron,
+		Behavior: replication.Behavior{
+			Backlog: s.Behavior.Backlog, DiskSync: s.Behavior.DiskBasedSync,
+			ForgetsHistory: s.Behavior.ForgetsHistory, LoadsHistory: s.Behavior.LoadsHistory,
+			ForgetsReplDownSince:      s.Behavior.ForgetsReplDownSince,
+			ConnectsInReplicationCron: s.Behavior.ConnectsInReplicationCron,
 		},
 	}
 	if s.Timers {
 		e.Config, e.MaxWriteBytes = s.Replication.Config, 1<<20
-		if s.Rules.LimitsReplicaWrites && s.MaxWritePerCycle > 0 {
+		if s.Behavior.LimitsReplicaWrites && s.MaxWritePerCycle > 0 {
 			e.OneWritePerCycle, e.MaxWriteBytes = true, s.MaxWritePerCycle
 		}
 	}

@@ -28,7 +28,7 @@ import (
 // sends one command at a time over the network, like any other client.
 type Operator struct {
 	*deployment.System
-	Rules       versions.Rules
+	Behavior    versions.Behavior
 	Version     string // server version name, for error messages
 	Monitor     *Monitor
 	Pauses      sim.Stream       // random stream for Pace.Pause
@@ -81,7 +81,7 @@ func (o *Operator) NewConn() uint32 { return o.Caller.NewConn() }
 
 // start creates a job that executes plan, using up to t.Pace.Parallel sessions.
 func (o *Operator) start(now sim.Time, t *Task, plan *migration.Plan) {
-	if t.Tool.Atomic && o.Rules.Atomic == versions.NotAtomic {
+	if t.Tool.Atomic && o.Behavior.Atomic == versions.NotAtomic {
 		o.Refuse(now, t, o.Version+" does not support atomic slot migration")
 		return
 	}
@@ -168,7 +168,7 @@ func (o *Operator) startMove(now sim.Time, j *job, index int) {
 			return same
 		})
 		s.worker, s.Result = &s.atomic, &s.atomic.Result
-		s.atomic.Pull = o.Rules.Atomic == versions.AtomicPull
+		s.atomic.Pull = o.Behavior.Atomic == versions.AtomicPull
 		s.atomic.Start(ranges, next.Source, next.Target)
 	} else {
 		if j.moves[0].First++; next.First == next.Last {

@@ -23,7 +23,7 @@ import (
 // An Env holds the configuration and state shared by every [State] in a run.
 type Env struct {
 	Config
-	Rules
+	Behavior
 	// Timers indicates that nodes call Cron. Without timers, replicas stay in sync and send
 	// acknowledgments only on request.
 	Timers           bool
@@ -39,8 +39,8 @@ type Env struct {
 	states  []*State    // indexed by node ID
 }
 
-// Rules holds the replication behavior that varies between server versions.
-type Rules struct {
+// Behavior holds the replication behavior that varies between server versions.
+type Behavior struct {
 	Backlog                   int64 // default repl-backlog-size, in bytes
 	DiskSync                  bool  // full syncs are disk-based by default
 	ForgetsHistory            bool  // changing primaries forces a full sync (before Redis 4.0)

@@ -1,5 +1,5 @@
 // Package versions describes how the supported versions of Redis and Valkey differ. [Lookup]
-// returns the [Rules] of a version, which the other packages consult instead of comparing version
+// returns the [Behavior] of a version, which the other packages consult instead of comparing version
 // numbers. A name in parentheses in a comment refers to a function or field in the server's source.
 package versions
 
@@ -20,21 +20,21 @@ const (
 	secretBytes  = 48 // the cluster's internal secret
 )
 
-// A version is a release line, defined by its changes to the rules of the previous entry in
+// A version is a release line, defined by its changes to the behavior of the previous entry in
 // the table.
 type version struct {
 	name    string
-	release string // the release or commit that the rules were checked against
+	release string // the release or commit that the behavior was checked against
 	summary string
-	change  func(*Rules)
+	change  func(*Behavior)
 }
 
-// table lists the supported versions. Order matters, because each inherits the rules of the
+// table lists the supported versions. Order matters, because each inherits the behavior of the
 // previous entry.
 var table = []version{
 	{"redis-3.0rc1", "3.0.0-rc1", "three gossip entries per message, regardless of cluster size",
-		func(r *Rules) {
-			*r = Rules{PingsUnconnected: true, ThreeGossipEntries: true,
+		func(r *Behavior) {
+			*r = Behavior{PingsUnconnected: true, ThreeGossipEntries: true,
 				FixedElectionDelay: 500 * time.Millisecond, NeedsSlots: true, OneVotePerShard: true,
 				ImportProtected:      true,
 				ManualFailoverByCron: true, ForgetsHistory: true, ReplicatesScripts: true, DiskBasedSync: true, Backlog: mib,
@@ -46,67 +46,67 @@ var table = []version{
 				AcceptsPerCycle: 1000, EvictsWithoutTimeLimit: true, PausesReads: true, ExpiresPaused: true,
 				ScriptsIgnoreMinReplicas: true, GetAckBeforeUnblocking: true}
 		}},
-	{"redis-3.0", "3.0.7", "gossip covers 10% of the nodes per message and favors failing ones", func(r *Rules) {
+	{"redis-3.0", "3.0.7", "gossip covers 10% of the nodes per message and favors failing ones", func(r *Behavior) {
 		r.ThreeGossipEntries, r.PFAILBias = false, true
 		r.PromotedIsTarget, r.MigrationDelay = true, 5*time.Second
 	}},
 	{"redis-4.0", "4.0.14", "gossip carries all PFAIL nodes and pong times; partial resync after failover",
-		func(r *Rules) {
+		func(r *Behavior) {
 			r.PFAILBias, r.AllPFAILInPings, r.PongTimesFromGossip = false, true, true
 			r.FirstSlotIsTarget, r.ForgetsHistory = true, false
 			r.ExpiresPaused, r.LimitsReplicaWrites = false, false // since 3.2.10 and 4.0
 			r.ForgetsReplDownSince = false                        // since 4.0.11
 		}},
-	{"redis-5.0", "5.0.14", "any packet counts as a sign of life; script effects replication", func(r *Rules) {
+	{"redis-5.0", "5.0.14", "any packet counts as a sign of life; script effects replication", func(r *Behavior) {
 		r.DataReceivedCounts, r.GossipAddsNodes, r.ReplicatesScripts = true, true, false
 	}},
-	{"redis-6.0", "6.0.20", "replicas also broadcast FAIL; I/O threads", func(r *Rules) {
+	{"redis-6.0", "6.0.20", "replicas also broadcast FAIL; I/O threads", func(r *Behavior) {
 		r.PingsUnconnected, r.ReplicasBroadcastFAIL = false, true // ReplicasBroadcastFAIL since 6.0.6
 		r.IOThreads, r.ScriptsIgnoreMinReplicas, r.GetAckBeforeUnblocking = true, false, false
 	}},
-	{"redis-6.2", "6.2.16", "faster manual failover; replicas reconnect immediately", func(r *Rules) {
+	{"redis-6.2", "6.2.16", "faster manual failover; replicas reconnect immediately", func(r *Behavior) {
 		r.MigrationOption, r.BroadcastsAfterImport = true, true
 		r.ManualFailoverByCron, r.PauseOutlivesFailover, r.ConnectsInReplicationCron = false, true, false
 		r.NodesInOnePass, r.EvictsWithoutTimeLimit, r.PausesReads = true, false, false
 	}},
-	{"redis-7.0", "7.0.15", "writes resume after manual failover; diskless full resync by default", func(r *Rules) {
+	{"redis-7.0", "7.0.15", "writes resume after manual failover; diskless full resync by default", func(r *Behavior) {
 		r.TracksUnclaimedSlots, r.NoSubReplicas, r.PauseOutlivesFailover = true, true, false
 		r.PartialKeysTryAgain, r.DemotesWhenEmpty, r.SetSlotRefusesReplicas = true, true, true
 		r.LoadsHistory, r.DiskBasedSync, r.StreamRead = true, false, 32*kib // limited by the free space in the query buffer
 		r.SlotsInOnePass, r.ClusterSlotsOmitsEmpty, r.ReplicatesRelativeTTL = true, true, false
 		r.ChildFreesMemory, r.Memory.InCluster, r.FillsQueryBuffer = true, 16, true
 	}},
-	{"redis-7.2", "7.2.6", "shard IDs in pings; CLUSTER FORGET propagates", func(r *Rules) {
+	{"redis-7.2", "7.2.6", "shard IDs in pings; CLUSTER FORGET propagates", func(r *Behavior) {
 		r.LimitsLinkWrites, r.ReprocessesBlockedCommands = true, true
 		r.Memory.Set = 29 // set entries have no value field (redis#11595); measured on 7.2.11 and 7.4.7
 		r.PropagatesForget, r.SolePrimaryEscalatesPFAIL, r.ExtensionBytes = true, true, shardIDBytes
 	}},
-	{"redis-7.4", "7.4.1", "slots stay assigned during a failover; one hash table per slot", func(r *Rules) {
+	{"redis-7.4", "7.4.1", "slots stay assigned during a failover; one hash table per slot", func(r *Behavior) {
 		r.SkipsReceiver, r.SlotsFollowRole, r.NewPrimaryGetsSlots, r.PerSlotHashTables = true, true, true, true
 		r.AcceptsPerCycle, r.Memory.InCluster = 10, 8
 		r.FlushBlocksOnlyCaller = true // observed on an 8.8.0 primary and its replica
 	}},
-	{"redis-8", "commit 14dd59ab of April 2025, near 8.0.0", "each I/O thread owns its connections", func(r *Rules) {
+	{"redis-8", "commit 14dd59ab of April 2025, near 8.0.0", "each I/O thread owns its connections", func(r *Behavior) {
 		r.IOThreadsOwnConnections = true
 		r.ExtensionBytes += secretBytes
 		r.Memory.Slot = 2430 // 300 key size counters (redis#13592); measured on 8.6.2
 	}},
 	{"redis-8.2", "8.2.0, based on its release notes", "keys are embedded in their value objects; CLUSTER SLOT-STATS",
-		func(r *Rules) {
+		func(r *Behavior) {
 			r.SlotStats = true
 			r.Memory.Key, r.Memory.TTL, r.Memory.InCluster = 37, 24, 6 // redis#13806; measured on 8.6.2 and 8.8.0
 		}},
 	{"redis-8.4", "commit d25e582a of November 2025, near 8.4.0", "atomic slot migration, driven by the target",
-		func(r *Rules) { r.Atomic = AtomicPull }},
+		func(r *Behavior) { r.Atomic = AtomicPull }},
 	{"redis-8.6", "commit 3339b753 of February 2026, near 8.6.0",
 		"a promoted replica saves nodes.conf before announcing itself",
-		func(r *Rules) {
+		func(r *Behavior) {
 			r.LateBroadcast = true
 			r.Memory.Hash, r.Memory.ZSet = 29, 68 // measured on 8.6.2
 		}},
 	{"redis-8.8", "8.8.0 for memory use, otherwise the same as 8.6", "no per-slot key size histograms",
-		func(r *Rules) { r.Memory.Slot = 0 }},
-	{"valkey-8.0", "8.0.1", "only voting primaries report failures; rank ties broken by node ID; smaller PUBLISH header", func(r *Rules) {
+		func(r *Behavior) { r.Memory.Slot = 0 }},
+	{"valkey-8.0", "8.0.1", "only voting primaries report failures; rank ties broken by node ID; smaller PUBLISH header", func(r *Behavior) {
 		// Valkey was forked from Redis 7.2, so this also undoes some later Redis changes.
 		r.ExtensionBytes, r.NewPrimaryGetsSlots, r.LateBroadcast = shardIDBytes, false, false
 		r.IOThreadsWriteToSubscribers, r.IOThreadsPoll = true, true
@@ -118,7 +118,7 @@ var table = []version{
 		r.Backlog, r.LazyFlush, r.FlushBlocksOnlyCaller, r.SlotStats = 10*mib, true, false, true
 		r.Memory = MemoryOverhead{Key: 64, TTL: 40, InCluster: 8, Hash: 65, Set: 29, ZSet: 117}
 	}},
-	{"valkey-8.1", "8.1.7", "staggered elections across shards; faster escalation to FAIL", func(r *Rules) {
+	{"valkey-8.1", "8.1.7", "staggered elections across shards; faster escalation to FAIL", func(r *Behavior) {
 		r.MeetRepair, r.AnyNodeWithdrawsReport, r.PrimariesEscalatePFAIL = true, true, true
 		r.ShardRank, r.ConfigEpochResetsElection, r.OneVotePerShard, r.RefusedVoteSendsUpdate = true, true, false, true
 		r.IgnoresStalePrimary, r.LateBroadcast, r.ImmediateManualFailover = true, true, true
@@ -126,7 +126,7 @@ var table = []version{
 		// Measured on 9.0.3 and 9.1.
 		r.Memory = MemoryOverhead{Key: 33, TTL: 24, InCluster: 5, Hash: 22, Set: 22, ZSet: 68}
 	}},
-	{"valkey-9", "9.0.4", "election delay scales with the node timeout; atomic slot migration", func(r *Rules) {
+	{"valkey-9", "9.0.4", "election delay scales with the node timeout; atomic slot migration", func(r *Behavior) {
 		r.ReconnectBudget, r.DelayScalesWithTimeout, r.ImmediateElection = true, true, true
 		r.NoReportsAfterFAIL, r.ReportsBySecond, r.PongTimesOfHealthyOnly = true, true, true
 		r.Atomic = AtomicPush
@@ -135,10 +135,10 @@ var table = []version{
 		r.RedirectsBlockedClients = true // observed on 9.1.0
 	}},
 	{"valkey-9.1", "9.1.0", "the best replica skips the election delay",
-		func(r *Rules) { r.BestReplicaWithoutDelay = true }},
+		func(r *Behavior) { r.BestReplicaWithoutDelay = true }},
 	{"valkey-9.2", "9.2.0, based on the pull requests that changed elections (valkey#3833, #4654)",
 		"replicas are notified of refused votes",
-		func(r *Rules) { r.Nacks = true }},
+		func(r *Behavior) { r.Nacks = true }},
 }
 
 // Names returns the names of the supported versions: Redis first, then Valkey, each from
@@ -190,17 +190,17 @@ func parseRelease(number string) (major, minor int, ok bool) {
 	return major, minor, len(parts) <= 4
 }
 
-// Lookup returns the rules for the named version and a one-line description, which gives the
+// Lookup returns the behavior of the named version and a one-line description, which gives the
 // release they were checked against and its main changes. It reports false if name is not one
 // of [Names].
-func Lookup(name string) (r Rules, about string, ok bool) {
+func Lookup(name string) (r Behavior, about string, ok bool) {
 	for _, v := range table {
 		v.change(&r)
 		if v.name == name {
 			return r, v.release + ": " + v.summary, true
 		}
 	}
-	return Rules{}, "", false
+	return Behavior{}, "", false
 }
 
 // Release returns the product, "redis" or "valkey", and the version number that a server of the

@@ -73,7 +73,7 @@ func setMigration(d *rng, c *cluster.Config, e *fault.Event, added *int) {
 	}
 	e.Selection = operator.Selection{Count: 1 + d.below(100), Tolerance: migration.One / 10,
 		By:        pick(d, operator.LoadMetrics()...),
-		Balancing: migration.RebalanceOptions{Rules: migration.DefaultRules(), Threshold: migration.DefaultThreshold}}
+		Balancing: migration.RebalanceOptions{Algorithm: migration.DefaultAlgorithm(), Threshold: migration.DefaultThreshold}}
 	switch d.below(9) {
 	case 0, 1, 2: // a range of slots, usually including one with keys
 		first := slots.Slot(d.below(slots.Count))

@@ -20,7 +20,7 @@ const animationTicks = 3000
 const defaultPlayTime = 16 * time.Second
 
 func requestsView(spec *figureSpec, r *Run, view *figure.View) error {
-	trace := r.Recording.Trace
+	trace := r.Playback.Trace
 	switch {
 	case trace.Truncated:
 		return errors.New("too many requests to animate. Lower the load or use a shorter period")
@@ -130,7 +130,7 @@ func nodeNotes(r *Run, node string, tick func(float64) int) (notes []figure.Node
 		}
 	}
 	keys, hasKeys := 0, false
-	for _, t := range r.Recording.Trace.Transfers {
+	for _, t := range r.Playback.Trace.Transfers {
 		switch {
 		case t.Migration && t.From == node:
 			keys, hasKeys, changes = keys+1, true, append(changes, change{at: t.Arrived, keys: -1})

@@ -221,7 +221,7 @@ func round(x float64) float64 {
 }
 
 func hashView(_ *figureSpec, r *Run, view *figure.View) error {
-	view.Owners = slices.DeleteFunc(r.Recording.Owners, func(o result.Ownership) bool { return o.Seconds > 0 })
+	view.Owners = slices.DeleteFunc(r.Playback.Owners, func(o result.Ownership) bool { return o.Seconds > 0 })
 	if len(view.Owners) == 0 {
 		return errors.New("a hash figure needs a cluster that uses hash slots")
 	}
@@ -275,7 +275,7 @@ func timelineView(spec *figureSpec, r *Run, view *figure.View) error {
 func sequenceView(spec *figureSpec, r *Run, view *figure.View) error {
 	reply := cmp.Or(spec.Reply, "OK")
 	// The examples come last, and are easier to follow than the slowest operations.
-	for _, o := range slices.Backward(r.Recording.Operations) {
+	for _, o := range slices.Backward(r.Playback.Operations) {
 		if o.Hops[0].Reply == reply && len(o.Hops) <= 2 {
 			view.Story = new(reports.OperationStory(&o))
 			return nil
@@ -285,7 +285,7 @@ func sequenceView(spec *figureSpec, r *Run, view *figure.View) error {
 }
 
 func failoverView(_ *figureSpec, r *Run, view *figure.View) error {
-	story, events := reports.FailoverStory(r.Recording), r.Recording.Events
+	story, events := reports.FailoverStory(r.Playback), r.Playback.Events
 	crash := slices.IndexFunc(events, func(e result.Event) bool { return e.Kind == "kill" || e.Kind == "host-crash" })
 	if crash < 0 || len(story.Steps) == 0 {
 		return errors.New("a failover figure needs an event that kills a node, and enough time for the others to notice")

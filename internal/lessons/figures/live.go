@@ -198,7 +198,7 @@ func formatSlots(table *slots.Table, primaries int) string {
 func describeSent(r *Run, send *Send) string {
 	const arrived, started, received = 1, 2, 5 // indexes in Times
 	subject := "Your GET " + send.Key
-	requests := r.Recording.Trace.Requests
+	requests := r.Playback.Trace.Requests
 	i := slices.IndexFunc(requests, func(request result.TracedRequest) bool { return request.Workload == readerWorkload })
 	if i < 0 {
 		return subject + " has not left the client when the animation ends."

@@ -311,7 +311,7 @@ export function describeCluster(run, bucket, view) {
   const busiest = run.busiestNode(bucket);
   return [
     faults,
-    run.recording && el("b", {}, "Few requests wait at any node. "),
+    run.playback && el("b", {}, "Few requests wait at any node. "),
     busiest && `The busiest node is ${busiest.id}, at ${formatPercent(busiest.cpu[bucket])} CPU.`,
   ];
 }

@@ -34,7 +34,7 @@ export function controlsFor(run, allRuns) {
     values: LOAD_FACTORS,
     format: (factor) => (offered ? `${factor}× = ${formatRate(factor * offered)}` : `${factor}×`),
   };
-  const suggested = (run.recording?.controls ?? []).map((lever) =>
+  const suggested = (run.playback?.controls ?? []).map((lever) =>
     lever.on
       ? { ...lever, kind: "checkbox", values: [0, 1], toTOML: (checked) => (checked ? lever.on : lever.off) }
       : {

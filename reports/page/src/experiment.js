@@ -37,7 +37,7 @@ export class Experiment {
     const hasFailures =
       this.changes.has("kill") ||
       this.run.strategy.errors.rate > 0 ||
-      this.run.recording?.states?.some((history) => history.length > 1);
+      this.run.playback?.states?.some((history) => history.length > 1);
     return this.controls.filter(
       ({ path }) => hasFailures || this.changes.has(path) || !FAILURE_SETTINGS.includes(path),
     );

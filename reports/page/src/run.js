@@ -41,7 +41,7 @@ export class Run {
     this.label = strategy.name; // The name in chart legends.
     this.nodes = strategy.nodes;
     this.series = strategy.series;
-    this.recording = strategy.recording;
+    this.playback = strategy.playback;
     this.markers = strategy.control_plane?.markers ?? [];
 
     // A preview either stops early (slowdown is 1) or scales down the load and the speed of the
@@ -84,7 +84,7 @@ export class Run {
    * preview inflates service times, so its short latencies count as unknown.
    */
   p99Series() {
-    const values = (this.recording ?? this.series).p99_us;
+    const values = (this.playback ?? this.series).p99_us;
     return values.map((p99) => (this.slowdown > 1 && p99 < 200 * this.slowdown ? null : p99));
   }
 
@@ -102,8 +102,8 @@ export class Run {
    * so it is averaged with nearby buckets that are within a factor of two.
    */
   queueLength(node, bucket) {
-    if (!this.recording) return 0;
-    const lengths = this.recording.queues[node];
+    if (!this.playback) return 0;
+    const lengths = this.playback.queues[node];
     const current = lengths[bucket];
     return (
       this.slowdown * mean(around(lengths, bucket, 4).filter((n) => n >= current / 2 && n <= 2 * current))
@@ -112,8 +112,8 @@ export class Run {
 
   /** Returns the largest number of requests that were ever queued at one shard. */
   peakQueueLength() {
-    if (!this.recording) return 0;
-    const { queues } = this.recording;
+    if (!this.playback) return 0;
+    const { queues } = this.playback;
     const peaks = this.shards().map(({ primary, replicas }) =>
       Math.max(...queues[primary].map((n, bucket) => n + sum(replicas.map((node) => queues[node][bucket])))),
     );
@@ -125,13 +125,13 @@ export class Run {
    * run ended before the reply, the wait is estimated from the queue length and the service time.
    */
   queueWait(node, bucket) {
-    const measuredMs = this.recording.waits_ms[node][bucket];
+    const measuredMs = this.playback.waits_ms[node][bucket];
     if (measuredMs >= 0) return 1000 * measuredMs;
     const { commands_per_s: commandRate, cpu: load } = this.nodes[node];
     if (!commandRate) return 0;
     // Count only buckets with queued requests, since a replica also spends CPU on replication.
     const serving = load.filter(
-      (_, i) => i >= this.series.first_measured_bucket && this.recording.queues[node][i] > 0,
+      (_, i) => i >= this.series.first_measured_bucket && this.playback.queues[node][i] > 0,
     );
     const commands = this.slowdown * commandRate * this.measuredSeconds;
     const microsPerCommand = (1e6 * this.series.bucket_s * sum(serving)) / commands;
@@ -184,7 +184,7 @@ export class Run {
 
   /** Returns a node's initial state and its changes, as a list of result.StateChange. */
   stateHistory(node) {
-    return this.recording?.states?.[node] ?? [{ t_s: 0, state: this.nodes[node].role }];
+    return this.playback?.states?.[node] ?? [{ t_s: 0, state: this.nodes[node].role }];
   }
 
   /** Returns a node's result.NodeState at the given time. */
@@ -200,13 +200,13 @@ export class Run {
 
   /** Reports whether the run has the data for a reports.View. */
   hasView(view) {
-    if (view === "topology") return Boolean(this.recording?.states);
+    if (view === "topology") return Boolean(this.playback?.states);
     return view === "cpu" || this.resources.some((resource) => resource.view === view);
   }
 
   /** Returns {slot, cpu} for each slot that uses more than 2% of a main thread during a bucket. */
   hotSlots(bucket) {
-    const intervals = this.recording?.hot_slots ?? [[]];
+    const intervals = this.playback?.hot_slots ?? [[]];
     const seconds = this.secondsAt(bucket);
     const { owners } = this.slotOwners(seconds);
     const interval = Math.min(
@@ -235,7 +235,7 @@ export class Run {
 
   /** Returns the fraction of a main thread that each slot uses. It is empty if slots were not recorded. */
   slotCPU() {
-    this.#slotCPU ??= Float32Array.from(atob(this.recording?.slot_cpu ?? ""), (char) => {
+    this.#slotCPU ??= Float32Array.from(atob(this.playback?.slot_cpu ?? ""), (char) => {
       const level = char.charCodeAt(0);
       return level === 0 ? 0 : 2 ** (level - SLOT_LEVELS);
     });
@@ -247,7 +247,7 @@ export class Run {
    * is unassigned, and version counts the ownership changes so far.
    */
   slotOwners(seconds) {
-    const changes = this.recording?.owners ?? [];
+    const changes = this.playback?.owners ?? [];
     let version = 0;
     while (version < changes.length && changes[version].t_s <= seconds) version++;
     if (this.#slotOwners?.version !== version) {

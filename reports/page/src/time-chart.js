@@ -64,13 +64,13 @@ export const errorChart = (runs) => ({
 
 /** Returns the chart of P99 latency. */
 export function latencyChart(runs) {
-  const [{ recording, p99Threshold, series, slowdown }] = runs;
+  const [{ playback, p99Threshold, series, slowdown }] = runs;
   const hasErrors = series.errors.some(Boolean);
   return {
     title: "P99 latency",
-    note: recording && "by start time",
+    note: playback && "by start time",
     gapName:
-      recording && slowdown === 1 && (hasErrors ? "over 10% fail, or no reply" : "no reply, or no traffic"),
+      playback && slowdown === 1 && (hasErrors ? "over 10% fail, or no reply" : "no reply, or no traffic"),
     format: formatMicros,
     log: true,
     lines: runs.map((run) => ({

@@ -22,7 +22,7 @@ const changingNodes = (run) => [...run.nodes.keys()].filter((node) => run.stateH
 
 /** Returns {name, all, nodes} for each zone, where nodes is limited to the given ones. Both are in shard order. */
 function groupByZone(run, nodes) {
-  const zoneOf = (node) => run.recording?.zones?.[node] ?? 0;
+  const zoneOf = (node) => run.playback?.zones?.[node] ?? 0;
   const zones = [...new Set(run.nodes.map((_, node) => zoneOf(node)))].sort((a, b) => a - b);
   const ordered = run.shards().flatMap(({ primary, replicas }) => [primary, ...replicas]);
   return zones.map((zone) => ({

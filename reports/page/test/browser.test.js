@@ -224,7 +224,7 @@ test("follows a zone loss with the keyboard, and shows one error rate", async ()
   assert.equal(await page.evaluate(() => document.activeElement.id), "view-menu");
 });
 
-test("shows the CPU view for a saved result without a recording", async () => {
+test("shows the CPU view for a saved result without playback data", async () => {
   const json = run(simulate, ["run", "reports/page/test/views.toml", "--strategy=topology", "--format=json"]);
   writeFileSync(PAGES.saved[1], json);
   const page = await open("saved");

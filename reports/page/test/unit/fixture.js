@@ -18,7 +18,7 @@ export function sampleContent() {
       node("primary 1", [0.2, 0.2, 0.2, 1]),
       node("replica 0.0", [0, 0, 0, 0.5]),
     ],
-    recording: {
+    playback: {
       p99_us: [200, 200, null, 900],
       zones: [0, 1, 1],
       states: [

@@ -16,8 +16,8 @@ const (
 // DecimalOf returns the Decimal nearest to x.
 func DecimalOf(x float64) Decimal { return Decimal(math.Round(x * float64(One))) }
 
-// Rules captures the differences between rebalancing tools.
-type Rules struct {
+// Algorithm captures the differences between rebalancing tools.
+type Algorithm struct {
 	// Fair computes exact shares and gives every node its share rounded up or down. The
 	// other fields reproduce the behavior of real tools.
 	Fair bool
@@ -41,38 +41,38 @@ const (
 	ToNonDonors                   // to receiving nodes and to nodes exactly at their quota
 )
 
-var rules = []struct {
-	name  string
-	about string
-	rules Rules
+var algorithms = []struct {
+	name      string
+	about     string
+	algorithm Algorithm
 }{
 	{"redis-cli",
-		"the exact moves of redis-cli --cluster rebalance in Redis 7 and 8", Rules{Rounding: ToNonDonors, MaxEmptyQuota: 1}},
+		"the exact moves of redis-cli --cluster rebalance in Redis 7 and 8", Algorithm{Rounding: ToNonDonors, MaxEmptyQuota: 1}},
 	{"redis-trib-4", "redis-trib.rb rebalance in Redis 4, which can loop forever",
-		Rules{UseFloat64: true, Rounding: ToReceivers}},
+		Algorithm{UseFloat64: true, Rounding: ToReceivers}},
 	{"redis-trib-3", "redis-trib.rb rebalance in Redis 3, which can leave slots behind",
-		Rules{UseFloat64: true, Rounding: KeepRemainder}},
-	{"fair", "the fewest moves that leave equally weighted nodes within one slot of each other", Rules{Fair: true}},
+		Algorithm{UseFloat64: true, Rounding: KeepRemainder}},
+	{"fair", "the fewest moves that leave equally weighted nodes within one slot of each other", Algorithm{Fair: true}},
 }
 
-// DefaultRules returns the rules that redis-cli uses in Redis 7.
-func DefaultRules() Rules { return rules[0].rules }
+// DefaultAlgorithm returns the algorithm that redis-cli uses in Redis 7.
+func DefaultAlgorithm() Algorithm { return algorithms[0].algorithm }
 
-// LookupRules returns the named rules and a one-line description. It returns false if the name
+// LookupAlgorithm returns the named algorithm and a one-line description. It returns false if the name
 // is unknown.
-func LookupRules(name string) (r Rules, description string, ok bool) {
-	for _, known := range rules {
+func LookupAlgorithm(name string) (r Algorithm, description string, ok bool) {
+	for _, known := range algorithms {
 		if known.name == name {
-			return known.rules, known.about, true
+			return known.algorithm, known.about, true
 		}
 	}
-	return Rules{}, "", false
+	return Algorithm{}, "", false
 }
 
-// RulesNames returns the names accepted by [LookupRules].
-func RulesNames() []string {
+// AlgorithmNames returns the names accepted by [LookupAlgorithm].
+func AlgorithmNames() []string {
 	var names []string
-	for _, known := range rules {
+	for _, known := range algorithms {
 		names = append(names, known.name)
 	}
 	return names

@@ -31,7 +31,7 @@ import (
 // A sample is the outcome of one run: one strategy with one seed.
 type sample struct {
 	result.Strategy
-	values      []float64 // threshold metrics, in the order of plan.quantities
+	values      []float64 // threshold metrics, in the order of runSpec.quantities
 	fingerprint uint64
 	operations  uint64
 	events      uint64
@@ -39,27 +39,27 @@ type sample struct {
 	dumps       []result.Dump
 }
 
-// A plan is a strategy that is ready to run with any seed. Concurrent runs share it and
+// A runSpec is a strategy that is ready to run with any seed. Concurrent runs share it and
 // must not modify it.
-type plan struct {
+type runSpec struct {
 	strategy   scenario.Strategy
 	costs      cost.Model
 	workloads  []collect.Workload
 	keys       keyspace.Dataset  // the keys of all workloads
 	quantities []result.Quantity // quantities that thresholds need
 	slos       []result.Condition
-	outside    Outside               // may be nil
-	stopAt     sim.Time              // if nonzero, stop the run early at this time
-	build      func() (*plan, error) // returns this plan with its key tables, building them on first use
+	outside    Outside                  // may be nil
+	stopAt     sim.Time                 // if nonzero, stop the run early at this time
+	build      func() (*runSpec, error) // returns this runSpec with its key tables, building them on first use
 }
 
-// newPlan builds a strategy's key tables, reusing those in the cache.
-func newPlan(s scenario.Strategy, wanted []result.Quantity, cache *workloads.Cache) (*plan, error) {
+// newRunSpec builds a strategy's key tables, reusing those in the cache.
+func newRunSpec(s scenario.Strategy, wanted []result.Quantity, cache *workloads.Cache) (*runSpec, error) {
 	// Sort by name, so that the order of workloads in the file does not affect the result.
 	byName := func(x, y scenario.Workload) int { return strings.Compare(x.Name, y.Name) }
 	s.Settings.Workloads = slices.Clone(s.Settings.Workloads)
 	slices.SortStableFunc(s.Settings.Workloads, byName)
-	p := &plan{strategy: s, quantities: wanted,
+	p := &runSpec{strategy: s, quantities: wanted,
 		keys: keyspace.Dataset{SlotKeys: make([]int, slots.Count), SlotBytes: make([]int64, slots.Count)}}
 	p.keys.Names = p.keyName
 	var err error
@@ -107,7 +107,7 @@ func newPlan(s scenario.Strategy, wanted []result.Quantity, cache *workloads.Cac
 }
 
 // addCollections adds the types and lengths of a workload's n keys to the tables.
-func (p *plan) addCollections(w *scenario.Workload, n int) {
+func (p *runSpec) addCollections(w *scenario.Workload, n int) {
 	d, kind := &p.keys, keyspace.Type(max(0, slices.Index(keyspace.Types(), w.Type)))
 	d.Elements = append(d.Elements, slices.Repeat([]uint32{uint32(w.Elements)}, n)...)
 	d.Types = append(d.Types, slices.Repeat([]keyspace.Type{kind}, n)...)
@@ -116,7 +116,7 @@ func (p *plan) addCollections(w *scenario.Workload, n int) {
 
 // scripts returns the script of each workload. Like all CPU times, a measured time is
 // scaled by the speed of the cores.
-func (p *plan) scripts() (all []wire.Script) {
+func (p *runSpec) scripts() (all []wire.Script) {
 	speed := *cmp.Or(p.strategy.Settings.Node.Costs.Speed, new(1.0))
 	for _, w := range p.workloads {
 		script := w.Spec.Described()
@@ -127,7 +127,7 @@ func (p *plan) scripts() (all []wire.Script) {
 }
 
 // addKeys adds the slots and sizes of a workload's keys to the tables.
-func (p *plan) addKeys(w *workloads.Workload) {
+func (p *runSpec) addKeys(w *workloads.Workload) {
 	keys, d := w.Keys(), &p.keys
 	name := wire.KeyNameBytes(keys.NameBytes)
 	d.Slots = append(d.Slots, keys.Slots...)
@@ -153,15 +153,15 @@ func (p *plan) addKeys(w *workloads.Workload) {
 	}
 }
 
-// newPlanForSeed is like newPlan, but first draws the strategy's random settings from the
+// newRunSpecForSeed is like newRunSpec, but first draws the strategy's random settings from the
 // seed.
-func newPlanForSeed(s scenario.Strategy, seed uint64, wanted []result.Quantity, cache *workloads.Cache) (
-	p *plan, err error) {
+func newRunSpecForSeed(s scenario.Strategy, seed uint64, wanted []result.Quantity, cache *workloads.Cache) (
+	p *runSpec, err error) {
 
 	if s.Settings, err = s.Settings.Draw(seed); err != nil {
 		return nil, err
 	}
-	return newPlan(s, wanted, cache)
+	return newRunSpec(s, wanted, cache)
 }
 
 // sortInFileOrder sorts workload results into the order of the scenario file.
@@ -174,7 +174,7 @@ func sortInFileOrder(all []result.Workload, s *scenario.Settings) {
 
 // smallIntegers returns, for each key, its value plus 1 if the value is a small
 // integer, and 0 otherwise. It returns nil if no workload has such values.
-func (p *plan) smallIntegers() (all []wire.Key) {
+func (p *runSpec) smallIntegers() (all []wire.Key) {
 	for _, w := range p.workloads {
 		n := w.Spec.DistinctIntegers
 		if n > 0 && all == nil {
@@ -188,7 +188,7 @@ func (p *plan) smallIntegers() (all []wire.Key) {
 }
 
 // missingKeys returns the keys that do not exist at the start of a run.
-func (p *plan) missingKeys(seed uint64) (keys []wire.Key) {
+func (p *runSpec) missingKeys(seed uint64) (keys []wire.Key) {
 	for i, w := range p.workloads {
 		spec := &p.strategy.Settings.Workloads[i]
 		if !spec.HasMissingKeys() || slices.IndexFunc(p.workloads, func(o collect.Workload) bool {
@@ -209,7 +209,7 @@ func (p *plan) missingKeys(seed uint64) (keys []wire.Key) {
 
 // expireAt returns the initial expiration time of each key, or nil if no workload sets
 // a TTL.
-func (p *plan) expireAt(seed uint64) (ends []sim.Time) {
+func (p *runSpec) expireAt(seed uint64) (ends []sim.Time) {
 	for i, w := range p.workloads {
 		if !w.HasTTL() {
 			continue
@@ -223,7 +223,7 @@ func (p *plan) expireAt(seed uint64) (ends []sim.Time) {
 }
 
 // keyName returns a key's name.
-func (p *plan) keyName(k wire.Key) string {
+func (p *runSpec) keyName(k wire.Key) string {
 	for _, w := range p.workloads {
 		if k >= w.First && int(k-w.First) < w.Keys().Len() {
 			return w.Keys().Name(int(k - w.First))
@@ -233,7 +233,7 @@ func (p *plan) keyName(k wire.Key) string {
 }
 
 // counterKeys returns the keys of all counter workloads.
-func (p *plan) counterKeys() (keys []wire.Key) {
+func (p *runSpec) counterKeys() (keys []wire.Key) {
 	for _, w := range p.workloads {
 		for k := 0; w.Spec.Kind == "counter" && k < w.Keys().Len(); k++ {
 			keys = append(keys, w.First+wire.Key(k))
@@ -242,10 +242,10 @@ func (p *plan) counterKeys() (keys []wire.Key) {
 	return keys
 }
 
-// run simulates the plan with a seed. Only the first seed's run gets a timeline, dumps
-// and a recording. After an invariant violation, the returned sample holds only the
+// run simulates the runSpec with a seed. Only the first seed's run gets a timeline, dumps
+// and a playback. After an invariant violation, the returned sample holds only the
 // events, if they were requested.
-func (p *plan) run(ctx context.Context, seed uint64, slos []result.Condition, o Options, first bool) (*sample, error) {
+func (p *runSpec) run(ctx context.Context, seed uint64, slos []result.Condition, o Options, first bool) (*sample, error) {
 	if !first {
 		o.Dumps, o.Record = nil, nil
 	}
@@ -274,7 +274,7 @@ func (p *plan) run(ctx context.Context, seed uint64, slos []result.Condition, o 
 		for i := range out.Nodes {
 			r.CPU = append(r.CPU, slices.Clone(out.Nodes[i].CPU))
 		}
-		r.Knobs, out.Recording = knobs(&p.strategy.Settings), r
+		r.Knobs, out.Playback = knobs(&p.strategy.Settings), r
 	}
 	return out, nil
 }
@@ -282,7 +282,7 @@ func (p *plan) run(ctx context.Context, seed uint64, slos []result.Condition, o 
 // values returns the quantities that thresholds need. Most come directly from m. Some
 // metrics are not tracked per time window; for those, the run is repeated with
 // measurement limited to the window.
-func (p *plan) values(ctx context.Context, seed uint64, m *collect.Run) ([]float64, error) {
+func (p *runSpec) values(ctx context.Context, seed uint64, m *collect.Run) ([]float64, error) {
 	values := make([]float64, len(p.quantities))
 	type window struct{ from, to sim.Time }
 	byWindow := map[window][]int{} // indexes into p.quantities
@@ -309,7 +309,7 @@ func (p *plan) values(ctx context.Context, seed uint64, m *collect.Run) ([]float
 
 // storeWindowValues measures the quantities with the given indexes over one window and stores
 // them in values. For a cumulative metric, it stores the increase during the window.
-func (p *plan) storeWindowValues(ctx context.Context, seed uint64, from, to sim.Time, wanted []int, values []float64) error {
+func (p *runSpec) storeWindowValues(ctx context.Context, seed uint64, from, to sim.Time, wanted []int, values []float64) error {
 	part, err := p.measureWindow(ctx, seed, from, to)
 	if err != nil {
 		return err
@@ -333,7 +333,7 @@ func (p *plan) storeWindowValues(ctx context.Context, seed uint64, from, to sim.
 }
 
 // measureWindow simulates a run until to, and measures only the part after from.
-func (p *plan) measureWindow(ctx context.Context, seed uint64, from, to sim.Time) (*collect.Run, error) {
+func (p *runSpec) measureWindow(ctx context.Context, seed uint64, from, to sim.Time) (*collect.Run, error) {
 	part := *p
 	s := &part.strategy.Settings
 	s.Warmup, s.Duration = time.Duration(from), s.Warmup+s.Duration-time.Duration(from)
@@ -344,7 +344,7 @@ func (p *plan) measureWindow(ctx context.Context, seed uint64, from, to sim.Time
 // measure simulates a run. Threshold windows must fall on bucket boundaries. If a
 // window depends on an event whose time is not known in advance, such as an election,
 // measure repeats the run with boundaries added at that time.
-func (p *plan) measure(ctx context.Context, seed uint64, dumps []cluster.Dump, record *Focus) (
+func (p *runSpec) measure(ctx context.Context, seed uint64, dumps []cluster.Dump, record *Focus) (
 	*collect.Run, error) {
 
 	var cuts []sim.Time
@@ -371,7 +371,7 @@ func (p *plan) measure(ctx context.Context, seed uint64, dumps []cluster.Dump, r
 
 // assemble builds the cluster for a run, with extra bucket boundaries at cuts. It also
 // returns the workload index of each client demand.
-func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl *cluster.Cluster, workloadOf []int) {
+func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl *cluster.Cluster, workloadOf []int) {
 	s := &p.strategy.Settings
 	c := cluster.Config{
 		Seed: seed, Topology: s.Cluster.Topology(), Node: s.Node.Config, Costs: p.costs, Network: s.Network, Client: s.Client,
@@ -408,7 +408,7 @@ func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl 
 }
 
 // topics returns the channels that have subscribers or are tested against patterns.
-func (p *plan) topics() (topics []pubsub.Topic) {
+func (p *runSpec) topics() (topics []pubsub.Topic) {
 	for i, w := range p.workloads {
 		settings := &p.strategy.Settings.Workloads[i]
 		if settings.Subscribers == 0 && settings.Patterns == 0 {
@@ -427,7 +427,7 @@ func (p *plan) topics() (topics []pubsub.Topic) {
 // can be reached, or if epoll can return requests out of arrival order. The latter
 // happens when a worker's next request arrives while the node is still writing replies
 // to the others.
-func (p *plan) needsWorkerConnections() bool {
+func (p *runSpec) needsWorkerConnections() bool {
 	s := &p.strategy.Settings
 	const maxPairs = 250_000 // limits the memory used by node-pool pairs
 	if s.Cluster.Primaries*s.Cluster.Primaries > maxPairs/max(1, s.Client.Processes) {

@@ -9,19 +9,19 @@ import (
 	"hotslot/sim/fault"
 )
 
-// parseRule parses the condition in an event's when setting:
+// parseAlert parses the condition in an event's when setting:
 //
-//	rule = term { "and" term } [ "for" duration ] .
+//	alert = term { "and" term } [ "for" duration ] .
 //	term = metric ( "<" | ">" ) number .
 //
 // Metrics and numbers use the same syntax as in thresholds.
-func parseRule(text string) (*fault.Rule, error) {
+func parseAlert(text string) (*fault.Alert, error) {
 	const example = `"node.utilization.max > 80% and node.utilization.mean < 40% for 2s"`
-	p, r := thresholdParser{words: splitWords(text)}, new(fault.Rule)
+	p, r := thresholdParser{words: splitWords(text)}, new(fault.Alert)
 	for {
 		name := p.next()
 		metric, _ := collect.FindMetric(name)
-		if err := schema.CheckChoice("trigger metric", name, fault.RuleMetrics()); err != nil {
+		if err := schema.CheckChoice("trigger metric", name, fault.AlertMetrics()); err != nil {
 			return nil, err
 		}
 		op := p.next()

@@ -13,8 +13,8 @@ import (
 	"hotslot/sim/client"
 )
 
-// A plan is a set of changes to today's cluster.
-type plan struct {
+// A design is a set of changes to today's cluster.
+type design struct {
 	mitigations []step
 	machine         // the zero value is today's
 	replicas    int // per shard; 0 for today's
@@ -42,7 +42,7 @@ type step struct {
 }
 
 // with returns p with one more mitigation.
-func (p plan) with(mitigation step) plan {
+func (p design) with(mitigation step) design {
 	p.mitigations = append(slices.Clone(p.mitigations), mitigation)
 	return p
 }
@@ -59,15 +59,15 @@ func isSharded(c *scenario.Cluster) bool {
 	return c.Kind != scenario.KindStandalone && c.Kind != scenario.KindSentinel
 }
 
-// A resolved plan is a plan that has been applied to the scenario.
+// A resolved design is a design that has been applied to the scenario.
 type resolved struct {
 	set        []string // all overrides
-	redundancy []step   // the changes that plan.redundant stands for
+	redundancy []step   // the changes that design.redundant stands for
 	settings   *scenario.Settings
 }
 
 // resolve applies p to the scenario.
-func (r *reviewer) resolve(p plan) (resolved, error) {
+func (r *reviewer) resolve(p design) (resolved, error) {
 	out := resolved{set: slices.Clone(r.atTarget)}
 	load := func() error {
 		s, err := r.read(r.Strategy, out.set...)
@@ -198,12 +198,12 @@ func (r *reviewer) addFailure(q *experiment.Query, kind result.FailureKind) {
 	q.Kill, q.Set = failedNodes[kind], slices.Concat(r.idealClient, q.Set)
 }
 
-// A candidate is a plan that has been simulated at the peak.
-type candidate struct {
-	plan
+// A testedDesign is a design that has been simulated at the peak.
+type testedDesign struct {
+	design
 	resolved
 
-	peak  *experiment.Check    // nil if the plan misses the target
+	peak  *experiment.Check    // nil if the design misses the target
 	limit result.CapacityLimit // why it misses the target or, if it does not, why one shard fewer would
 
 	capacity  *result.StrategyCapacity // its maximum throughput; nil until it is known
@@ -211,13 +211,13 @@ type candidate struct {
 	confirmed bool                     // peak is from a longer run, and the failures have been tested
 	failures  []result.FailureTest
 
-	presumedFragile bool // not tested, because similar candidates did not survive
+	presumedFragile bool // not tested, because similar designs did not survive
 }
 
-func (c *candidate) passes() bool { return c.peak != nil }
+func (c *testedDesign) passes() bool { return c.peak != nil }
 
 // fragile reports whether c is known not to survive some failure.
-func (c *candidate) fragile() bool {
+func (c *testedDesign) fragile() bool {
 	cluster := &c.settings.Cluster
 	return c.presumedFragile || fewestReplicas(cluster) == 0 || cluster.Zones <= 1 || zoneHoldsHalf(cluster, c.shards) ||
 		slices.ContainsFunc(c.failures, func(f result.FailureTest) bool { return !f.Survives() })
@@ -226,7 +226,7 @@ func (c *candidate) fragile() bool {
 // size returns p with the fewest shards that meet the target, starting the search at
 // p.shards. If no number does, it returns p with the most promising one. The adjust
 // functions modify the question.
-func (r *reviewer) size(ctx context.Context, p plan, f experiment.Fidelity, adjust ...func(*experiment.Query)) (*candidate, error) {
+func (r *reviewer) size(ctx context.Context, p design, f experiment.Fidelity, adjust ...func(*experiment.Query)) (*testedDesign, error) {
 	applied, err := r.resolve(p)
 	if err != nil {
 		return nil, err
@@ -235,7 +235,7 @@ func (r *reviewer) size(ctx context.Context, p plan, f experiment.Fidelity, adju
 	for _, f := range adjust {
 		f(&q)
 	}
-	c, cluster := &candidate{plan: p, resolved: applied}, &applied.settings.Cluster
+	c, cluster := &testedDesign{design: p, resolved: applied}, &applied.settings.Cluster
 	passes := true
 	if isSharded(cluster) {
 		sizes, resized := r.shardRange(c), q
@@ -265,12 +265,12 @@ func (r *reviewer) size(ctx context.Context, p plan, f experiment.Fidelity, adju
 		return r.size(ctx, p, f, adjust...)
 	}
 	c.maxShards = 0 // Later searches must be free to add shards.
-	c.resolved, err = r.resolve(c.plan)
+	c.resolved, err = r.resolve(c.design)
 	return c, err
 }
 
 // shardRange returns the numbers of shards to consider for p.
-func (r *reviewer) shardRange(p *candidate) experiment.Range {
+func (r *reviewer) shardRange(p *testedDesign) experiment.Range {
 	today, c := r.settings.Cluster.Primaries, &p.settings.Cluster
 	from := today
 	if p.mayShrink {
@@ -290,7 +290,7 @@ func (r *reviewer) shardRange(p *candidate) experiment.Range {
 	if most := float64(r.today.reach.Factor[0]); most > 0 {
 		growth = max(growth, r.Load/most)
 	}
-	// A plan with smaller nodes may already have more shards than that, so also allow for its own count.
+	// A design with smaller nodes may already have more shards than that, so also allow for its own count.
 	to := int(min(maxShards, math.Ceil(times*max(growth*float64(today)/r.MaxCPU, float64(p.shards)))))
 	to = max(to, p.shards, atLeast)
 	to = min(to, cmp.Or(p.maxShards, to))
@@ -299,7 +299,7 @@ func (r *reviewer) shardRange(p *candidate) experiment.Range {
 
 // hotSpotSaturates reports whether, at the peak, today's hottest key or slot would saturate
 // a node of c that served nothing else.
-func (r *reviewer) hotSpotSaturates(c *candidate) bool {
+func (r *reviewer) hotSpotSaturates(c *testedDesign) bool {
 	limit := r.today.reach.Limit.Strategy
 	if limit == nil || hotSpot(limit) == nil || usageOf(limit).CPU < 0.95 {
 		return false
@@ -332,16 +332,16 @@ func (r *reviewer) findLimit(ctx context.Context, set []string, start float64, f
 }
 
 // inProportion returns p with no more shards than today's, grown with the load and the data. Whatever makes a
-// plan need more than that also shows at that size, which is faster to simulate.
-func (r *reviewer) inProportion(p plan) plan {
+// design need more than that also shows at that size, which is faster to simulate.
+func (r *reviewer) inProportion(p design) design {
 	p.shards = min(p.shards, max(quorum, int(math.Ceil(float64(r.today.shards)*max(1, r.Load, r.peak.Strategy.Cost.MemoryNeeded/r.memoryLimit)))))
 	return p
 }
 
 // findReach sets c.reach to a coarse estimate of c's maximum throughput. The estimate includes the
 // bottleneck at that load, from which mitigations are chosen.
-func (r *reviewer) findReach(ctx context.Context, c *candidate) error {
-	applied, err := r.resolve(r.inProportion(c.plan))
+func (r *reviewer) findReach(ctx context.Context, c *testedDesign) error {
+	applied, err := r.resolve(r.inProportion(c.design))
 	if err != nil || r.tooSlowWhenIdle() || slices.Equal(applied.set, r.noEvents) {
 		c.reach = r.today.reach
 		return err

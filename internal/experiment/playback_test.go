@@ -12,7 +12,7 @@ import (
 	"hotslot/result"
 )
 
-// record runs a scenario with and without a recording, checks that the runs are
+// record runs a scenario with and without a playback, checks that the runs are
 // identical, and returns the first strategy of the recorded one.
 func record(t *testing.T, text string) *result.Strategy {
 	t.Helper()
@@ -29,10 +29,10 @@ func record(t *testing.T, text string) *result.Strategy {
 		t.Fatal(err)
 	}
 	if got, want := with.Strategies[0].Fingerprint, without.Strategies[0].Fingerprint; got != want {
-		t.Errorf("recording changed the fingerprint to %s, want %s", got, want)
+		t.Errorf("playback changed the fingerprint to %s, want %s", got, want)
 	}
-	if without.Strategies[0].Recording != nil || with.Scenario.Text != text {
-		t.Error("got an unrequested recording, or a recording without the scenario text")
+	if without.Strategies[0].Playback != nil || with.Scenario.Text != text {
+		t.Error("got an unrequested playback, or a playback without the scenario text")
 	}
 	return &with.Strategies[0]
 }
@@ -51,12 +51,12 @@ costs = "round-100k"
 kind = "counter"
 key  = "hot"
 rate = "110k/s"`)
-	queue := s.Recording.Queues[0]
+	queue := s.Playback.Queues[0]
 	grown := (s.Offered - s.Nodes[0].Commands) * 2
 	if first, last := queue[1], queue[len(queue)-1]; last < 0.9*grown || last > 1.1*grown || first > last/10 {
 		t.Errorf("the queue grows from %v to %v, not to %v", first, last, grown)
 	}
-	slowest := s.Recording.Operations[0]
+	slowest := s.Playback.Operations[0]
 	hop := slowest.Hops[0]
 	if took := hop.Received - slowest.Issued; math.Abs(took-s.Latency.Max) > 1 {
 		t.Errorf("the slowest operation took %v µs, not %v", took, s.Latency.Max)
@@ -66,7 +66,7 @@ rate = "110k/s"`)
 		math.Abs(float64(b.Commands)/perMicro/(hop.Replied-hop.Arrived)-1) > 0.001 {
 		t.Errorf("the slowest operation waited %v µs behind %+v", hop.Replied-hop.Arrived, b)
 	}
-	p99, most := s.Recording.P99, result.Number(0)
+	p99, most := s.Playback.P99, result.Number(0)
 	for _, now := range p99[10:60] {
 		if now < 0.5*most {
 			t.Errorf("P99 falls from %v to %v while the queue grows", most, now)
@@ -105,7 +105,7 @@ node = "primary 0"`)
 		t.Fatalf("node %d has the counter, not the one that is killed", busy)
 	}
 	second := int(1 / s.Series.Bucket)
-	queue, p99 := s.Recording.Queues[0], s.Recording.P99
+	queue, p99 := s.Playback.Queues[0], s.Playback.P99
 	if first, last := queue[1], queue[second-1]; first > last/10 || last < 8000 {
 		t.Errorf("the queue grows from %v to %v until the node dies", first, last)
 	}
@@ -116,7 +116,7 @@ node = "primary 0"`)
 	}
 }
 
-// The recording identifies the cause of the slowest operation's delay, if there was a single
+// The playback identifies the cause of the slowest operation's delay, if there was a single
 // cause.
 func TestRecordedBlocks(t *testing.T) {
 	for _, test := range []struct {
@@ -141,10 +141,10 @@ kind = "keys"
 keys = "user:%d"
 rate = "1k/s"
 mix  = { set = 1 }`)
-		if longest := slices.Max(s.Recording.Waits[0]); float64(longest) < 0.9*test.took/1000 {
+		if longest := slices.Max(s.Playback.Waits[0]); float64(longest) < 0.9*test.took/1000 {
 			t.Errorf("%s: the longest wait is %d ms", test.name, longest)
 		}
-		ops := s.Recording.Operations
+		ops := s.Playback.Operations
 		i := slices.IndexFunc(ops, func(o result.Operation) bool { return o.Command == "SET" })
 		if b := ops[i].Hops[0].OtherWork; b == nil || b.Cause != test.by || math.Abs(b.CauseMicros/test.took-1) > 0.1 {
 			t.Errorf("%s: the slowest SET waited behind %+v, want %v µs of %s", test.name, b, test.took, test.by)
@@ -152,7 +152,7 @@ mix  = { set = 1 }`)
 	}
 }
 
-// The recording has the replies, packets and ownership changes needed to explain a
+// The playback has the replies, packets and ownership changes needed to explain a
 // failover and a migration.
 func TestRecordedEvents(t *testing.T) {
 	s := record(t, `
@@ -180,7 +180,7 @@ pause      = "10ms"
 at   = "3s"
 do   = "kill"
 node = "primary 0"`)
-	r := s.Recording
+	r := s.Playback
 	var replies, packets []string
 	for _, o := range r.Operations {
 		for _, h := range o.Hops {
@@ -227,7 +227,7 @@ func TestRecordedHotSlots(t *testing.T) {
 duration   = "1s"
 warmup     = "0s"
 node       = { costs = "round-100k" }
-workload.a = { kind = "counter", key = "a", rate = "100/s", steps = [{ at = "500ms", rate = "50k/s" }] }`).Recording.HotSlots
+workload.a = { kind = "counter", key = "a", rate = "100/s", steps = [{ at = "500ms", rate = "50k/s" }] }`).Playback.HotSlots
 	if late := hot[15]; len(hot[5]) > 0 || len(late) != 1 || late[0].Slot != 15495 || late[0].Share != 1 {
 		t.Errorf("hot slots: %v", hot)
 	}
@@ -249,7 +249,7 @@ rate = "100/s"
 [event]
 crash = { at = "1s", do = "crash-host", node = "primary 0" }
 cut   = { at = "6s", do = "partition", node = "replica 1.0", for = "200ms" }
-stall = { at = "7s", do = "stall", node = "primary 2", block_time = "300ms" }`).Recording
+stall = { at = "7s", do = "stall", node = "primary 2", block_time = "300ms" }`).Playback
 	if want := []int{0, 1, 2, 1, 2, 0}; !slices.Equal(r.Zones, want) {
 		t.Errorf("zones = %v, want %v", r.Zones, want)
 	}
@@ -289,7 +289,7 @@ kind       = "keys"
 keys       = "a:%d"
 count      = 1000
 rate       = "2k/s"
-value_size = "1000B"`).Recording
+value_size = "1000B"`).Playback
 	for _, test := range []struct {
 		kind             result.ResourceKind
 		from, to         int // samples, of which there are 128 per second

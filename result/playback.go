@@ -1,12 +1,12 @@
 package result
 
-// A Recording holds details of the first seed's run for visualization: queues, slot
+// A Playback holds details of the first seed's run for visualization: queues, slot
 // ownership, and the paths of individual operations and packets. A result has one only
 // if it was requested.
 //
 // Lists indexed by bucket use the buckets of [Series], and lists indexed by node follow
 // [Strategy.Nodes].
-type Recording struct {
+type Playback struct {
 	P99         []Number        `json:"p99_us"`     // P99 of the operations that started in each bucket; unknown if too many got no reply
 	Throughput  []float64       `json:"throughput"` // by bucket; unlike Series, not averaged over seeds
 	Errors      []float64       `json:"errors"`     // failed operations per second, by bucket
@@ -124,7 +124,7 @@ type Knob struct {
 	Off         string  `json:"off,omitempty"`  // for a switch, the setting's value when Value is 0
 }
 
-// SlotLevels is the highest level in [Recording.SlotCPU]. Level n means that the slot
+// SlotLevels is the highest level in [Playback.SlotCPU]. Level n means that the slot
 // uses up to 2^(n-SlotLevels) of a main thread, and level 0 that it uses none.
 const SlotLevels = 24
 
@@ -142,7 +142,7 @@ type Ownership struct {
 	Node    string  `json:"node"`
 }
 
-// An Event is one entry in the timeline of a [Recording]. Its fields are as in [RunEvent].
+// An Event is one entry in the timeline of a [Playback]. Its fields are as in [RunEvent].
 type Event struct {
 	Micros  int64            `json:"t_us"`
 	Node    string           `json:"node,omitempty"`

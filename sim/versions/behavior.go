@@ -2,9 +2,9 @@ package versions
 
 import "time"
 
-// Rules describes how a version of Redis or Valkey behaves, with one field for each difference
-// between versions. Use [Lookup] to get the rules for a specific version.
-type Rules struct {
+// Behavior describes how a version of Redis or Valkey behaves, with one field for each difference
+// between versions. Use [Lookup] to get the behavior of a specific version.
+type Behavior struct {
 	// Links and pings (clusterCron, clusterLinkConnectHandler).
 
 	// PingsUnconnected queues the first ping as soon as a link is created, instead of when it
