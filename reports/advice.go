@@ -19,7 +19,9 @@ func Advice(a *result.Advice, withDetails bool) *doc.Document {
 	d := Result(r, withDetails)
 	shown := slices.Concat(best, a.Questions)
 	if !withDetails {
-		d.Blocks = []doc.Block{{Lines: slices.Concat(Caveats(&r.Scenario.Evidence), problemLines(r, &r.Strategies[0]), adviceLines(a))}}
+		d.Blocks = []doc.Block{
+			{Lines: slices.Concat(Caveats(&r.Scenario.Evidence), problemLines(r, &r.Strategies[0]), adviceLines(a))},
+		}
 		shown = shown[:min(1, len(shown))]
 	}
 	d.Add(doc.Block{Lines: adviceStatus(a)})
@@ -56,10 +58,13 @@ func adviceLines(a *result.Advice) (lines []doc.Line) {
 		lines = append(lines, l)
 	}
 	var useless, partial, lesser []string
-	isPartOfBest := func(m result.Mitigation) bool { return best != nil && slices.Contains(best[0].Changes, m.Changes[0]) }
+	isPartOfBest := func(m result.Mitigation) bool {
+		return best != nil && slices.Contains(best[0].Changes, m.Changes[0])
+	}
 	for _, m := range a.Mitigations {
 		switch {
-		case m.Outcome == result.Postpones && best == nil && !slices.ContainsFunc(lines, func(l doc.Line) bool { return l.Label == "POSTPONES" }):
+		case m.Outcome == result.Postpones && best == nil &&
+			!slices.ContainsFunc(lines, func(l doc.Line) bool { return l.Label == "POSTPONES" }):
 			lines = append(lines, line("POSTPONES", m.Name+": "+describePostponement(strategyOf(a, m))+"."))
 		case len(m.Changes) > 1 || m.Recommended || isPartOfBest(m) || ref.Diagnosis.Outcome != result.HasProblem:
 		case m.Outcome == result.Helps && best != nil && best[0].Outcome == result.Works:
@@ -74,7 +79,8 @@ func adviceLines(a *result.Advice) (lines []doc.Line) {
 		lines = append(lines, line("PARTIAL FIX", text.List(partial)+": the problem shrinks, but remains."))
 	}
 	if lesser != nil {
-		lines = append(lines, line("DOES LESS", text.List(lesser)+": the problem shrinks, but so does the useful work."))
+		lines = append(lines,
+			line("DOES LESS", text.List(lesser)+": the problem shrinks, but so does the useful work."))
 	}
 	if useless != nil {
 		lines = append(lines, line("NO HELP", text.List(useless)+": tried, but the problem remains."))
@@ -94,13 +100,20 @@ func adviceStatus(a *result.Advice) []doc.Line {
 	best := a.Recommended()
 	switch {
 	case a.Partial:
-		return []doc.Line{line("PARTIAL", "The search was interrupted before all mitigations were tried and confirmed.")}
-	case a.Result.Strategies[0].Diagnosis.Outcome != result.HasProblem || best != nil && best[0].Outcome == result.Works:
+		return []doc.Line{
+			line("PARTIAL", "The search was interrupted before all mitigations were tried and confirmed."),
+		}
+	case a.Result.Strategies[0].Diagnosis.Outcome != result.HasProblem ||
+		best != nil && best[0].Outcome == result.Works:
 		return nil
 	case a.Result.Scenario.Evidence.IsAmbiguous():
-		return []doc.Line{line("NO FIX", "Nothing that was tried works in every case, so find out which one applies first.")}
+		return []doc.Line{
+			line("NO FIX", "Nothing that was tried works in every case, so find out which one applies first."),
+		}
 	case len(a.Mitigations)+len(a.Questions) == 0:
-		return []doc.Line{line("NO FIX", "There is no known mitigation for this problem. See the guides in docs/guides.")}
+		return []doc.Line{
+			line("NO FIX", "There is no known mitigation for this problem. See the guides in docs/guides."),
+		}
 	}
 	return []doc.Line{line("NO FIX", "Nothing that was tried solves the problem while doing the same work.")}
 }
@@ -121,7 +134,8 @@ func mitigationLines(a *result.Advice, m result.Mitigation) []doc.Line {
 		if m.Outcome == result.Helps {
 			name += " (partial fix)"
 		}
-		b.Lines[0], risks = line("TRY", name+": "+instruction(m)), slices.Concat(risks, measuredRisks(s, &a.Result.Strategies[0]))
+		b.Lines[0], risks = line("TRY", name+": "+instruction(m)),
+			slices.Concat(risks, measuredRisks(s, &a.Result.Strategies[0]))
 	}
 	if len(m.TradeOffs) > 0 {
 		b.Add("", "Trade-off: "+strings.Join(m.TradeOffs, "; ")+".")
@@ -133,7 +147,8 @@ func mitigationLines(a *result.Advice, m result.Mitigation) []doc.Line {
 		b.Add("MIGRATION", describeResharding(m.Migration))
 	}
 	if c := m.Confirmation; c != nil {
-		b.Add("CONFIRMED", fmt.Sprintf("The outcome is the same with %s, in runs of up to %s.", text.Plural(float64(c.Seeds), "new seed"), text.Seconds(c.LongestS)))
+		b.Add("CONFIRMED", fmt.Sprintf("The outcome is the same with %s, in runs of up to %s.",
+			text.Plural(float64(c.Seeds), "new seed"), text.Seconds(c.LongestS)))
 	}
 	return b.Lines
 }
@@ -145,7 +160,8 @@ func measuredRisks(s, ref *result.Strategy) (risks []string) {
 		risks = append(risks, "the share of operations that fail rises to "+text.Percent(s.Errors.Rate))
 	}
 	if s.Errors.Rate < ref.Errors.Rate && s.Latency.Max >= max(tooLateUs, noticeable*ref.Latency.Max) {
-		risks = append(risks, fmt.Sprintf("operations wait for up to %s instead of failing", formatLatency(s.Latency.Max)))
+		risks = append(risks,
+			fmt.Sprintf("operations wait for up to %s instead of failing", formatLatency(s.Latency.Max)))
 	}
 	return risks
 }

@@ -75,7 +75,8 @@ func capacitySections(c *result.Capacity) []doc.Block {
 	}
 	s.Add("SLO", limitList(c))
 	if c.Vary != "" {
-		s.Lines = append(s.Lines, line("LOAD", fmt.Sprintf("%gx the current load", c.Load)), line("ANSWER", sizingAnswer(c)))
+		s.Lines = append(s.Lines, line("LOAD", fmt.Sprintf("%gx the current load", c.Load)),
+			line("ANSWER", sizingAnswer(c)))
 	} else if answer := unmetAtAnyLoad(c); answer != "" {
 		s.Add("ANSWER", answer)
 	}
@@ -153,7 +154,8 @@ func describeRecovery(name string, f *result.Failure) string {
 	if f.Recovery > 0 {
 		outcome = "recovers after " + text.Seconds(f.Recovery)
 	}
-	return fmt.Sprintf("%s %s. %s, %s, and the busiest node is then at %s CPU.", name, outcome, failed, lost, text.Percent(f.CPU))
+	return fmt.Sprintf("%s %s. %s, %s, and the busiest node is then at %s CPU.",
+		name, outcome, failed, lost, text.Percent(f.CPU))
 }
 
 // limitList lists the SLOs. One that applies to only some strategies is followed by their names.
@@ -178,7 +180,8 @@ func limitList(c *result.Capacity) string {
 func unmetAtAnyLoad(c *result.Capacity) string {
 	var msg []string
 	for _, g := range groupUnmet(c, func(s *result.StrategyCapacity) string { return s.Limit.SLO.Expr }) {
-		msg = append(msg, fmt.Sprintf("With %s, even the lowest load violates %s.", text.List(g.names), cmp.Or(g.reason, "the SLO")))
+		msg = append(msg, fmt.Sprintf("With %s, even the lowest load violates %s.",
+			text.List(g.names), cmp.Or(g.reason, "the SLO")))
 	}
 	return strings.Join(msg, " ")
 }
@@ -228,7 +231,8 @@ func sizingAnswer(c *result.Capacity) string {
 		}
 	}
 	for _, g := range groupUnmet(c, unmetClause) {
-		msg = append(msg, fmt.Sprintf("With %s, no %s up to %d can handle %s%s.", text.List(g.names), what, c.To, load, g.reason))
+		msg = append(msg, fmt.Sprintf("With %s, no %s up to %d can handle %s%s.",
+			text.List(g.names), what, c.To, load, g.reason))
 	}
 	return strings.Join(msg, " ")
 }

@@ -16,12 +16,20 @@ func TestInterruptedCapacity(t *testing.T) {
 		high result.Number
 		want string
 	}{{unknown, "unknown"}, {0.5, "below 0.50x"}} {
-		c := &result.Capacity{Partial: true, Strategies: []result.StrategyCapacity{{Name: "a", Factor: [2]result.Number{0, test.high}}}}
+		c := &result.Capacity{
+			Partial:    true,
+			Strategies: []result.StrategyCapacity{{Name: "a", Factor: [2]result.Number{0, test.high}}},
+		}
 		if got, _ := capacityCells(c, &c.Strategies[0]); got != test.want {
 			t.Errorf("got %q, want %q", got, test.want)
 		}
 	}
-	c := &result.Capacity{Partial: true, Vary: "cluster.primaries", To: 64, Strategies: []result.StrategyCapacity{{Name: "a"}}}
+	c := &result.Capacity{
+		Partial:    true,
+		Vary:       "cluster.primaries",
+		To:         64,
+		Strategies: []result.StrategyCapacity{{Name: "a"}},
+	}
 	if got := sizingAnswer(c); got != "The search for a did not finish." {
 		t.Errorf("sizingAnswer = %q, want an unfinished search", got)
 	}
@@ -40,8 +48,10 @@ func TestLimitListNamesStrategies(t *testing.T) {
 }
 
 func TestExplainLimitNamesTheSetting(t *testing.T) {
-	s := &result.Strategy{Diagnostics: []result.Diagnostic{{Area: result.Topology, Severity: result.Failing, Message: "primary 0 is down",
-		Settings: []result.Contributor{{Message: "with client.timeout 0, commands wait forever"}}}}}
+	s := &result.Strategy{
+		Diagnostics: []result.Diagnostic{{Area: result.Topology, Severity: result.Failing, Message: "primary 0 is down",
+			Settings: []result.Contributor{{Message: "with client.timeout 0, commands wait forever"}}}},
+	}
 	const want = "Primary 0 is down. With client.timeout 0, commands wait forever"
 	if got := ExplainLimit(&result.StrategyCapacity{Limit: result.CapacityLimit{Strategy: s}}); got != want {
 		t.Errorf("ExplainLimit = %q, want %q", got, want)

@@ -17,11 +17,14 @@ import (
 func ExplainChanges(c *result.Changes) {
 	for i := range c.Strategies {
 		s := &c.Strategies[i]
-		worse := slices.ContainsFunc(s.Metrics, func(m result.MetricChange) bool { return m.Verdict == result.IsWorse && !isNoise(&m) })
+		worse := slices.ContainsFunc(s.Metrics, func(m result.MetricChange) bool {
+			return m.Verdict == result.IsWorse && !isNoise(&m)
+		})
 		if !worse || s.After == nil {
 			continue
 		}
-		if s.Reason = describeCause(s.After); s.Reason == "" || s.Reason == describeCause(s.Before) {
+		s.Reason = describeCause(s.After)
+		if s.Reason == "" || s.Reason == describeCause(s.Before) {
 			s.Reason = describeCostlierCommand(s.Before, s.After)
 		}
 	}
@@ -41,7 +44,8 @@ func describeCostlierCommand(before, after *result.Strategy) (description string
 		for _, call := range n.Calls {
 			if was := highest[call.Command]; call.CPU-was > growth {
 				growth = call.CPU - was
-				description = fmt.Sprintf("%s uses %s of the CPU of %s, up from %s.", call.Command, text.Percent(call.CPU), after.Label(n.ID), text.Percent(was))
+				description = fmt.Sprintf("%s uses %s of the CPU of %s, up from %s.",
+					call.Command, text.Percent(call.CPU), after.Label(n.ID), text.Percent(was))
 			}
 		}
 	}
@@ -70,7 +74,8 @@ func fixBlock(c *result.Changes) doc.Block {
 func changesSubtitle(c *result.Changes) string {
 	parts := slices.Compact([]string{titleOf(&c.After), c.After.File})
 	if c.Before.SimulatorVersion != c.After.SimulatorVersion {
-		parts = append(parts, fmt.Sprintf("hotslot changed from %s to %s, which may affect the results", c.Before.SimulatorVersion, c.After.SimulatorVersion))
+		parts = append(parts, fmt.Sprintf("hotslot changed from %s to %s, which may affect the results",
+			c.Before.SimulatorVersion, c.After.SimulatorVersion))
 	}
 	return strings.Join(append(parts, "tolerance: "+text.Percent(c.Tolerance)), " · ")
 }
@@ -79,8 +84,11 @@ func changesSubtitle(c *result.Changes) string {
 // important first.
 func changeNotes(c *result.Changes) []doc.Line {
 	found := notes(c, "NEW", func(s *result.StrategyChanges) []string { return findingTexts(s.NewFindings) })
-	causes := notes(c, "CAUSE", func(s *result.StrategyChanges) []string { return []string{strings.TrimSuffix(s.Reason, ".")} })
-	if c.BestFix() != nil && c.Fix.Result.Strategies[0].Cause() != nil { // The fix has proved its cause, which makes rules of thumb a distraction.
+	causes := notes(c, "CAUSE", func(s *result.StrategyChanges) []string {
+		return []string{strings.TrimSuffix(s.Reason, ".")}
+	})
+	if c.BestFix() != nil && c.Fix.Result.Strategies[0].Cause() != nil {
+		// The fix has proved its cause, which makes rules of thumb a distraction.
 		causes = []doc.Line{line("CAUSE", describeCause(&c.Fix.Result.Strategies[0]))}
 		found = notes(c, "NEW", func(s *result.StrategyChanges) []string {
 			return findingTexts(slices.DeleteFunc(slices.Clone(s.NewFindings), func(d result.Diagnostic) bool {
@@ -91,8 +99,12 @@ func changeNotes(c *result.Changes) []doc.Line {
 	lines := slices.Concat(
 		notes(c, "FAILED", func(s *result.StrategyChanges) []string { return describeThresholds(s.NewlyFailing) }),
 		found, causes,
-		notes(c, "STILL FAILING", func(s *result.StrategyChanges) []string { return describeThresholds(s.StillFailing) }),
-		notes(c, "INCONCLUSIVE", func(s *result.StrategyChanges) []string { return describeThresholds(s.Inconclusive) }),
+		notes(c, "STILL FAILING", func(s *result.StrategyChanges) []string {
+			return describeThresholds(s.StillFailing)
+		}),
+		notes(c, "INCONCLUSIVE", func(s *result.StrategyChanges) []string {
+			return describeThresholds(s.Inconclusive)
+		}),
 		changeWarnings(c),
 		notes(c, "LOAD", describeLoadChange),
 		notes(c, "RESOLVED", func(s *result.StrategyChanges) []string { return findingTexts(s.ResolvedFindings) }))
@@ -172,7 +184,8 @@ func metricsTable(c *result.Changes) text.Table {
 		}
 		for _, m := range s.Metrics {
 			if !isNoise(&m) {
-				t.Add(s.Name, metricLabel(m.Metric), formatMean(m.Metric, m.Unit, m.Before), formatMean(m.Metric, m.Unit, m.After),
+				t.Add(s.Name, metricLabel(m.Metric), formatMean(m.Metric, m.Unit, m.Before),
+					formatMean(m.Metric, m.Unit, m.After),
 					text.Change(float64(m.Change)), changeLabel(&m))
 			}
 		}
@@ -185,13 +198,22 @@ func metricsTable(c *result.Changes) text.Table {
 // neither is a large change that more seeds might confirm.
 func isNoise(m *result.MetricChange) bool {
 	change := math.Abs(float64(m.Change))
-	return m.Verdict == result.IsSame || m.WithinTolerance && change < 0.02 || m.Verdict == result.IsUnclear && change < 0.25
+	return m.Verdict == result.IsSame || m.WithinTolerance && change < 0.02 ||
+		m.Verdict == result.IsUnclear && change < 0.25
 }
 
 // metricLabel returns the display name of a compared metric.
 func metricLabel(metric string) string {
-	return cmp.Or(map[string]string{"p50": "P50", "p99": "P99", "errors.rate": "error rate", "lost_writes": "lost writes",
-		"node.utilization.max": "CPU of the busiest primary", "stale.rate": "stale reads", "outage.longest": "longest outage"}[metric], metric)
+	return cmp.Or(
+		map[string]string{
+			"p50":                  "P50",
+			"p99":                  "P99",
+			"errors.rate":          "error rate",
+			"lost_writes":          "lost writes",
+			"node.utilization.max": "CPU of the busiest primary",
+			"stale.rate":           "stale reads",
+			"outage.longest":       "longest outage",
+		}[metric], metric)
 }
 
 // formatMean formats the mean of a metric in its unit.

@@ -41,7 +41,8 @@ type StrategyContent struct {
 	Failover Story      `json:"failover"`
 	Goals    []doc.Line `json:"goals,omitempty"` // the name and value of each of the [Goals]
 
-	View      result.Area      `json:"view,omitempty"`  // the main picture; empty if the strategy has nothing to explain
+	// the main picture; empty if the strategy has nothing to explain
+	View      result.Area      `json:"view,omitempty"`
 	Fault     string           `json:"fault,omitempty"` // what failed, and how the cluster recovered
 	Thread    *ThreadBreakdown `json:"thread,omitempty"`
 	Resources []ResourceChart  `json:"resources,omitempty"`
@@ -94,7 +95,8 @@ func NewContent(r *result.Result) *Content {
 		c.ThresholdSummary = thresholdTally(r)
 	}
 	for _, s := range append([]doc.Block{thresholds(r, true), queues(r)}, details(r)...) {
-		if s.Table.DropEmpty(); len(s.Table.Rows) > 0 {
+		s.Table.DropEmpty()
+		if len(s.Table.Rows) > 0 {
 			c.Details = append(c.Details, doc.Block{Name: cmp.Or(s.Name, "thresholds"), Table: s.Table})
 		}
 	}
@@ -111,7 +113,8 @@ func NewAdviceContent(a *result.Advice) *Content {
 	if best != nil && best[0].Outcome == result.Works {
 		c.Headline = instruction(best[0])
 		if risks := best[0].Risks; len(risks) > 0 {
-			c.Verdict = slices.Insert(c.Verdict, min(2, len(c.Verdict)), line("RISK", sentence(strings.Join(risks, "; "))))
+			c.Verdict = slices.Insert(c.Verdict, min(2, len(c.Verdict)),
+				line("RISK", sentence(strings.Join(risks, "; "))))
 		}
 	}
 	if a.Partial {

@@ -84,7 +84,8 @@ func costSplit(m *result.MonthlyCost) string {
 	if m.Transfer == nil {
 		return split + ", plus " + transfer + " at an unknown price."
 	}
-	return fmt.Sprintf("%s, plus %s for %s at %s.", split, text.Money(m.Currency, *m.Transfer), transfer, m.TransferPrice)
+	return fmt.Sprintf("%s, plus %s for %s at %s.",
+		split, text.Money(m.Currency, *m.Transfer), transfer, m.TransferPrice)
 }
 
 // costAssumptions returns sentences that say where the prices come from, how traffic is
@@ -96,12 +97,15 @@ func costAssumptions(m *result.MonthlyCost) (notes []string) {
 	switch {
 	case m.TransferBytes == 0:
 	case m.PeakHours < hoursPerMonth && m.OffPeakLoad < 1:
-		notes = append(notes, fmt.Sprintf("Transfer assumes this load for %g hours per month and %s of it for the rest.",
-			m.PeakHours, cmp.Or(text.Percent(m.OffPeakLoad), "none")))
+		notes = append(notes,
+			fmt.Sprintf("Transfer assumes this load for %g hours per month and %s of it for the rest.",
+				m.PeakHours, cmp.Or(text.Percent(m.OffPeakLoad), "none")))
 	case m.PeakHours < hoursPerMonth:
-		notes = append(notes, "Transfer assumes this load all month. If the average is lower, set prices.off_peak_load.")
+		notes = append(notes,
+			"Transfer assumes this load all month. If the average is lower, set prices.off_peak_load.")
 	default:
-		notes = append(notes, "Transfer assumes this load all month. If it is a peak, set prices.peak_hours and prices.off_peak_load.")
+		notes = append(notes,
+			"Transfer assumes this load all month. If it is a peak, set prices.peak_hours and prices.off_peak_load.")
 	}
 	switch {
 	case m.Nodes == nil && m.NodeType != "":

@@ -15,7 +15,8 @@ import (
 // details returns the sections that follow the summary. Any of them may be empty.
 func details(r *result.Result) []doc.Block {
 	return []doc.Block{
-		breakdown(r), diagnostics(r), failovers(r), migrations(r), slotProblems(r), timeline(r), workloads(r), commands(r),
+		breakdown(r), diagnostics(r), failovers(r), migrations(r), slotProblems(r), timeline(r), workloads(r),
+		commands(r),
 		cpuBreakdown(r), errorCounts(r), failureBreakdown(r),
 		changedSettings(r),
 	}
@@ -39,7 +40,8 @@ func newDetail(name string, heads ...string) doc.Block {
 // breakdown splits the mean latency into its components, for all successful operations
 // and for the slowest 1%.
 func breakdown(r *result.Result) doc.Block {
-	s := newDetail("latency breakdown", "LATENCY BREAKDOWN", "OPERATIONS", "MEAN", "CLIENT WAIT", "NETWORK", "SERVER QUEUE",
+	s := newDetail("latency breakdown", "LATENCY BREAKDOWN", "OPERATIONS", "MEAN", "CLIENT WAIT", "NETWORK",
+		"SERVER QUEUE",
 		"EXECUTION", "REDIRECT", "PROXY")
 	for _, st := range r.Strategies {
 		name := st.Name
@@ -86,10 +88,14 @@ func slotProblems(r *result.Result) doc.Block {
 			if u.Count == 1 {
 				which = "slot " + u.Slots + " is"
 			}
-			all.add(s.Name, fmt.Sprintf("%s unavailable from %s until the end of the run", which, text.Seconds(u.Since)))
+			all.add(s.Name, fmt.Sprintf("%s unavailable from %s until the end of the run",
+				which, text.Seconds(u.Since)))
 		}
 		for _, a := range s.MisplacedKeys {
-			where := map[result.Misplacement]string{result.Missing: "lost", result.Duplicated: "on two primaries"}[a.Kind]
+			where := map[result.Misplacement]string{
+				result.Missing:    "lost",
+				result.Duplicated: "on two primaries",
+			}[a.Kind]
 			all.add(s.Name, fmt.Sprintf("%s %s: %s", text.Plural(a.Keys, "key"),
 				cmp.Or(where, "on a primary that does not own the slot"), a.Reason))
 		}
@@ -154,7 +160,8 @@ func failovers(r *result.Result) doc.Block {
 
 // migrations shows the size, duration and impact of each slot migration.
 func migrations(r *result.Result) doc.Block {
-	s := newDetail("migrations", "MIGRATION", "EVENT", "DURATION", "SLOTS", "KEYS", "BYTES", "ROUND TRIPS", "SOURCE BLOCKED",
+	s := newDetail("migrations", "MIGRATION", "EVENT", "DURATION", "SLOTS", "KEYS", "BYTES", "ROUND TRIPS",
+		"SOURCE BLOCKED",
 		"TARGET BLOCKED", "WRITES PAUSED", "P99 BEFORE", "P99 DURING")
 	known := func(m result.Mean) string {
 		if m.N == 0 {

@@ -40,10 +40,12 @@ func furtherLines(s *result.Strategy) []doc.Line {
 	// Next to a problem, the story of an unrelated fault would read like its cause.
 	isDueToFault := func(d result.Diagnostic) bool {
 		f := &s.Accounting.Fault.Trigger
-		return d.Trigger == f.Event || d.Area == result.Topology && d.Severity >= result.Minor && (len(d.Refs(result.EventRef)) == 0 ||
-			slices.Contains(d.Subjects, result.Ref{Kind: result.EventRef, Name: f.Event}))
+		return d.Trigger == f.Event ||
+			d.Area == result.Topology && d.Severity >= result.Minor && (len(d.Refs(result.EventRef)) == 0 ||
+				slices.Contains(d.Subjects, result.Ref{Kind: result.EventRef, Name: f.Event}))
 	}
-	if f := s.Accounting.Fault; f != nil && (len(s.Diagnosis.Problems) == 0 || slices.ContainsFunc(s.Diagnostics, isDueToFault)) {
+	if f := s.Accounting.Fault; f != nil &&
+		(len(s.Diagnosis.Problems) == 0 || slices.ContainsFunc(s.Diagnostics, isDueToFault)) {
 		story = append(story, line("FAULT", describeFault(s, f, text.Percent(f.FailedShare)+" of")))
 	}
 	cause := s.Cause()
@@ -65,14 +67,16 @@ func furtherLines(s *result.Strategy) []doc.Line {
 		settings = append(settings, line("SETTING", sentence(c.Message)))
 	}
 	first := func(lines []doc.Line) int { return min(1, len(lines)) }
-	all := slices.Concat(causes[:first(causes)], story, settings[:first(settings)], causes[first(causes):], settings[first(settings):])
+	all := slices.Concat(causes[:first(causes)], story, settings[:first(settings)], causes[first(causes):],
+		settings[first(settings):])
 	return all[:min(maxFurtherLines, len(all))]
 }
 
 // isFurtherCause reports whether d is a problem that adds something to the leading cause.
 func isFurtherCause(d, cause *result.Diagnostic) bool {
 	const negligible, saturated = 0.2, 0.9 // share of the leading cause's weight, and utilization
-	repeats := d.Rule == cause.Rule && (len(d.Subjects) == 0 || d.Subjects[0].Kind == result.NodeRef || slices.Contains(cause.Subjects, d.Subjects[0]))
+	repeats := d.Rule == cause.Rule &&
+		(len(d.Subjects) == 0 || d.Subjects[0].Kind == result.NodeRef || slices.Contains(cause.Subjects, d.Subjects[0]))
 	matters := d.Severity < cause.Severity || d.Area != cause.Area || d.Weight >= negligible*cause.Weight ||
 		d.Values[result.Utilization] >= saturated && d.Period == result.Period{}
 	return d.Severity >= result.Warning && d.CausedBy == "" && d.Area != "" && !repeats && matters
@@ -85,8 +89,10 @@ func diagnostics(r *result.Result) doc.Block {
 	for _, s := range baselineFirst(r) {
 		for i := range s.Diagnostics {
 			d := &s.Diagnostics[i]
-			isShown := d == s.Cause() && s.Name == s.Diagnosis.Reference || d.Rule == result.MissedEvent || d.Rule == result.LongCycle
-			isOrdinary := d.Severity == result.Info && d.Area == result.MainThread // the table of main thread time shows it
+			isShown := d == s.Cause() && s.Name == s.Diagnosis.Reference || d.Rule == result.MissedEvent ||
+				d.Rule == result.LongCycle
+				// the table of main thread time shows it
+			isOrdinary := d.Severity == result.Info && d.Area == result.MainThread
 			if !isShown && !isOrdinary {
 				all.add(s.Name, describeDiagnostic(s, d))
 			}
@@ -112,7 +118,8 @@ func remainingCause(s, ref *result.Strategy) string {
 	case was == nil:
 		return c.Message
 	}
-	if hot := c.Refs(result.SlotRef); len(hot) == 1 && c.Area == result.MainThread && slices.Contains(was.Subjects, hot[0]) && !isOnReplica(s, c) {
+	hot := c.Refs(result.SlotRef)
+	if len(hot) == 1 && c.Area == result.MainThread && slices.Contains(was.Subjects, hot[0]) && !isOnReplica(s, c) {
 		culprit, node := hot[0].Name, c.Name(result.NodeRef)
 		if key := c.Name(result.KeyRef); key != "" && key == was.Name(result.KeyRef) {
 			culprit = key
@@ -123,14 +130,17 @@ func remainingCause(s, ref *result.Strategy) string {
 		}
 		return msg
 	}
-	if c.Rule == was.Rule && (len(c.Subjects) == 0 || c.Subjects[0].Kind == result.NodeRef || slices.Contains(was.Subjects, c.Subjects[0])) {
+	if c.Rule == was.Rule &&
+		(len(c.Subjects) == 0 || c.Subjects[0].Kind == result.NodeRef || slices.Contains(was.Subjects, c.Subjects[0])) {
 		return "the cause is still " + c.Title
 	}
 	return c.Message
 }
 
 func isOnReplica(s *result.Strategy, d *result.Diagnostic) bool {
-	return slices.ContainsFunc(s.Nodes, func(n result.Node) bool { return n.ID == d.Name(result.NodeRef) && n.Role == "replica" })
+	return slices.ContainsFunc(s.Nodes, func(n result.Node) bool {
+		return n.ID == d.Name(result.NodeRef) && n.Role == "replica"
+	})
 }
 
 // triggerPhrases says what each scenario action does to its subject. The first phrase is for a
@@ -168,7 +178,8 @@ func triggerClause(s *result.Strategy, t *result.Trigger, nodes int) string {
 	if phrase != "" && subject != "" {
 		msg = fmt.Sprintf(phrase, subject)
 	}
-	if msg += " at " + text.Seconds(t.AtS); t.Varies {
+	msg += " at " + text.Seconds(t.AtS)
+	if t.Varies {
 		msg += " in the first run"
 	}
 	return msg
@@ -184,7 +195,8 @@ func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
 	var course string
 	switch took := text.Seconds(f.RecoveryS); {
 	case !f.Recovered && f.UnrecoveredSeeds < s.Seeds:
-		course = fmt.Sprintf("in %d of %d runs, service has not recovered when the run ends %s later", f.UnrecoveredSeeds, s.Seeds, took)
+		course = fmt.Sprintf("in %d of %d runs, service has not recovered when the run ends %s later",
+			f.UnrecoveredSeeds, s.Seeds, took)
 	case !f.Recovered:
 		course = "service has not recovered when the run ends " + took + " later"
 	case f.RecoveryS == 0:
@@ -208,7 +220,8 @@ func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
 		course += "; meanwhile, " + text.List(damage)
 	}
 	if f.BusiestAfter != "" && f.CPUAfter >= 0.05 {
-		after = append(after, fmt.Sprintf("the busiest node, %s, is at %s CPU", s.Label(f.BusiestAfter), text.Percent(f.CPUAfter)))
+		after = append(after,
+			fmt.Sprintf("the busiest node, %s, is at %s CPU", s.Label(f.BusiestAfter), text.Percent(f.CPUAfter)))
 	}
 	if f.Unprotected == 1 {
 		after = append(after, "1 primary has no replica")
@@ -258,7 +271,8 @@ func failureBreakdown(r *result.Result) doc.Block {
 		byOperations := func(a, b result.FailureCount) int { return cmp.Compare(b.Operations, a.Operations) }
 		for _, f := range slices.SortedStableFunc(slices.Values(s.Accounting.Failures), byOperations) {
 			if f.Operations > 0 {
-				out.Table.Add(name, f.Title, text.Percent(f.Operations/total), s.Label(f.Node), formatPeriod(f.Period), text.Percent(f.Retried/f.Operations))
+				out.Table.Add(name, f.Title, text.Percent(f.Operations/total), s.Label(f.Node), formatPeriod(f.Period),
+					text.Percent(f.Retried/f.Operations))
 				name = ""
 			}
 		}

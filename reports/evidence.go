@@ -54,7 +54,10 @@ func unknownLines(in result.Input) []doc.Line {
 	case !in.IsAnswered():
 		return []doc.Line{line("GUESS", unknown+" This answer holds only if "+names[0]+"."+remedy)}
 	case !in.Matters():
-		return []doc.Line{line("UNKNOWN", text.Capitalize(in.Name)+", but the answer is the same whether "+strings.Join(names, ", or ")+".")}
+		return []doc.Line{
+			line("UNKNOWN", text.Capitalize(in.Name)+", but the answer is the same whether "+
+				strings.Join(names, ", or ")+"."),
+		}
 	}
 	lines := []doc.Line{line("DEPENDS", unknown)}
 	for _, c := range in.Cases {
@@ -72,7 +75,8 @@ func unknownLines(in result.Input) []doc.Line {
 func describeAnswer(a result.Answer) string {
 	switch {
 	case a.MaxLoad > 0:
-		return fmt.Sprintf("%s handles %sx the load, limited by %s", a.Strategy, text.Ratio(a.MaxLoad), cmp.Or(a.Title, "its SLO"))
+		return fmt.Sprintf("%s handles %sx the load, limited by %s",
+			a.Strategy, text.Ratio(a.MaxLoad), cmp.Or(a.Title, "its SLO"))
 	case a.RequiredValue > 0:
 		return fmt.Sprintf("%s needs %d", a.Strategy, a.RequiredValue)
 	case a.Outcome == "":
@@ -105,7 +109,8 @@ func DescribeMisfit(e *result.Evidence) string {
 	if n.CPUFits() {
 		measured, simulated = text.Rate.Number(n.Ops), text.Rate.Number(n.SimulatedOps)
 	}
-	clause := fmt.Sprintf("the real %s was at %s, but the scenario puts it at %s", cmp.Or(n.Address, n.Node), measured, simulated)
+	clause := fmt.Sprintf("the real %s was at %s, but the scenario puts it at %s",
+		cmp.Or(n.Address, n.Node), measured, simulated)
 	if len(misfits) > 1 {
 		clause += ", and it misses " + text.Plural(len(misfits)-1, "other node")
 	}
@@ -114,7 +119,11 @@ func DescribeMisfit(e *result.Evidence) string {
 
 // FitTable returns a table of the measured and simulated load of each node.
 func FitTable(nodes []result.NodeFit) text.Table {
-	t := text.Table{Headers: []string{"NODE", "SCENARIO NAME", "CPU", "SIMULATED", "THROUGHPUT", "SIMULATED", "PER READ", "SIMULATED"}}
+	t := text.Table{
+		Headers: []string{
+			"NODE", "SCENARIO NAME", "CPU", "SIMULATED", "THROUGHPUT", "SIMULATED", "PER READ", "SIMULATED",
+		},
+	}
 	for _, n := range nodes {
 		row := []string{n.Address, n.Node}
 		add := func(measured, simulated float64, format func(float64) string, fits bool) {

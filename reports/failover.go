@@ -166,7 +166,8 @@ func (f *failoverBuilder) addDetection() {
 		if i == 0 {
 			meaning = "The node has not replied within the node timeout. PFAIL is only one node's view."
 		}
-		f.addStep(e.Micros, fmt.Sprintf("%s marks %s as PFAIL.", text.Capitalize(e.Node), f.failedNode), meaning, e.Node).Label = "PFAIL"
+		f.addStep(e.Micros, fmt.Sprintf("%s marks %s as PFAIL.", text.Capitalize(e.Node), f.failedNode), meaning,
+			e.Node).Label = "PFAIL"
 	}
 	fails := f.eventsOfKind("fail")
 	if len(fails) == 0 {
@@ -180,14 +181,16 @@ func (f *failoverBuilder) addDetection() {
 
 			from, to := slices.Index(f.Actors, p.From), slices.Index(f.Actors, p.To)
 			if from >= 0 && to >= 0 {
-				step := f.addStep(int64(p.Sent), fmt.Sprintf("%s reports the PFAIL in a %s.", text.Capitalize(p.From), p.Type),
+				step := f.addStep(int64(p.Sent),
+					fmt.Sprintf("%s reports the PFAIL in a %s.", text.Capitalize(p.From), p.Type),
 					"Failure reports spread through the gossip section of regular heartbeats.")
 				step.Arrows = []StoryArrow{{from, to, p.Type, p.Arrived - p.Sent}}
 			}
 			break
 		}
 	}
-	step := f.addStep(e.Micros, fmt.Sprintf("%s marks %s as FAIL and broadcasts this to all nodes.", text.Capitalize(e.Node), f.failedNode),
+	step := f.addStep(e.Micros,
+		fmt.Sprintf("%s marks %s as FAIL and broadcasts this to all nodes.", text.Capitalize(e.Node), f.failedNode),
 		"A majority of the primaries have reported it as failing.", e.Node)
 	f.addArrows(step, "FAIL", e.Node, "", e.Micros)
 	if down := f.eventsOfKind("state-fail"); len(down) > 0 {
@@ -200,14 +203,17 @@ func (f *failoverBuilder) addElection() {
 	if e := f.first("election-scheduled"); e != nil {
 		f.addStep(e.Micros, fmt.Sprintf("%s waits %s before requesting votes.", text.Capitalize(e.Node),
 			text.Micros.Number(float64(e.Numbers["delay_ms"])*1000)),
-			"The delay lets FAIL reach all nodes and gives the most up-to-date replica a head start.", e.Node).Label = "waits"
+			"The delay lets FAIL reach all nodes and gives the most up-to-date replica a head start.",
+			e.Node).Label = "waits"
 	}
 	for _, e := range f.eventsOfKind("election-started") {
 		if won := f.first("election-won"); won != nil && e.Micros > won.Micros {
 			break
 		}
-		step := f.addStep(e.Micros, fmt.Sprintf("%s starts an election in epoch %d.", text.Capitalize(e.Node), e.Numbers["epoch"]), "", e.Node)
-		if f.addArrows(step, "FAILOVER_AUTH_REQUEST", e.Node, "", e.Micros); step.Arrows != nil {
+		step := f.addStep(e.Micros,
+			fmt.Sprintf("%s starts an election in epoch %d.", text.Capitalize(e.Node), e.Numbers["epoch"]), "", e.Node)
+		f.addArrows(step, "FAILOVER_AUTH_REQUEST", e.Node, "", e.Micros)
+		if step.Arrows != nil {
 			step.Arrows[0].Label += fmt.Sprintf(", epoch %d", e.Numbers["epoch"])
 		}
 	}
@@ -227,7 +233,8 @@ func (f *failoverBuilder) addElection() {
 		f.Steps = append(f.Steps, votes)
 	}
 	f.addStep(e.Micros, fmt.Sprintf("%s has a majority and is promoted.", text.Capitalize(e.Node)),
-		"It claims the slots with a new, higher configEpoch, so all nodes accept it as the owner.", e.Node).Label = "promoted"
+		"It claims the slots with a new, higher configEpoch, so all nodes accept it as the owner.",
+		e.Node).Label = "promoted"
 }
 
 // addRecovery adds the final step: the cluster recovers, the failed node returns, or the
@@ -235,8 +242,10 @@ func (f *failoverBuilder) addElection() {
 func (f *failoverBuilder) addRecovery() {
 	won := f.eventsOfKind("election-won")
 	if len(won) == 0 {
-		if back := cmp.Or(f.first("fail-cleared"), f.first("pfail-cleared")); back != nil && back.Micros >= f.lastStepTime {
-			f.addStep(back.Micros, fmt.Sprintf("%s hears from %s again.", text.Capitalize(back.Node), f.failedNode), "No replica was promoted.", back.Node)
+		back := cmp.Or(f.first("fail-cleared"), f.first("pfail-cleared"))
+		if back != nil && back.Micros >= f.lastStepTime {
+			f.addStep(back.Micros, fmt.Sprintf("%s hears from %s again.", text.Capitalize(back.Node), f.failedNode),
+				"No replica was promoted.", back.Node)
 		} else {
 			f.addStep(f.lastStepTime, "No replica is promoted in its place before the run ends.", "")
 		}

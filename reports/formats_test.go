@@ -28,8 +28,15 @@ func TestCSV(t *testing.T) {
 }
 
 func TestEvents(t *testing.T) {
-	r := &result.Result{Scenario: result.Scenario{File: "a.toml"}, Events: []result.RunEvent{{Seed: 1, Strategy: "one",
-		Micros: 5, Node: "primary 0", Kind: "kill", Event: "k", Numbers: []result.EventValue{{Name: "epoch", Value: 4}}}}}
+	r := &result.Result{Scenario: result.Scenario{File: "a.toml"}, Events: []result.RunEvent{{
+		Seed:     1,
+		Strategy: "one",
+		Micros:   5,
+		Node:     "primary 0",
+		Kind:     "kill",
+		Event:    "k",
+		Numbers:  []result.EventValue{{Name: "epoch", Value: 4}},
+	}}}
 	const line = `"seed":1,"strategy":"one","t_us":5,"node":"primary 0","kind":"kill","peer":"","event":"k",` +
 		`"epoch":4}` + "\n"
 	var alone, several strings.Builder
@@ -83,7 +90,9 @@ func TestJUnitIsSanitized(t *testing.T) {
 }
 
 func TestSingleUnavailableSlot(t *testing.T) {
-	r := &result.Result{Strategies: []result.Strategy{{Name: "a", Uncovered: []result.Uncovered{{Slots: "7", Count: 1}}}}}
+	r := &result.Result{
+		Strategies: []result.Strategy{{Name: "a", Uncovered: []result.Uncovered{{Slots: "7", Count: 1}}}},
+	}
 	var b strings.Builder
 	if err := Text(&b, r, Style{Details: true}); err != nil || !strings.Contains(b.String(), "slot 7 is unavailable") {
 		t.Errorf("%v, wrote %q", err, b.String())

@@ -48,10 +48,12 @@ func renderEveryFormat(t *testing.T, r *result.Result) {
 		}
 	}
 	for format, render := range map[string]func(io.Writer) error{
-		"text":     func(w io.Writer) error { return reports.Text(w, r, reports.Style{Width: 60}) },
-		"details":  func(w io.Writer) error { return reports.Text(w, r, reports.Style{Details: true}) },
-		"dumps":    func(w io.Writer) error { return reports.Dumps(w, r) },
-		"markdown": func(w io.Writer) error { return reports.Batch([][]string{{"A"}}, []*result.Result{r}).WriteMarkdown(w) },
+		"text":    func(w io.Writer) error { return reports.Text(w, r, reports.Style{Width: 60}) },
+		"details": func(w io.Writer) error { return reports.Text(w, r, reports.Style{Details: true}) },
+		"dumps":   func(w io.Writer) error { return reports.Dumps(w, r) },
+		"markdown": func(w io.Writer) error {
+			return reports.Batch([][]string{{"A"}}, []*result.Result{r}).WriteMarkdown(w)
+		},
 		"csv":      func(w io.Writer) error { return reports.CSV(w, r) },
 		"junit":    func(w io.Writer) error { return reports.JUnit(w, r) },
 		"github":   func(w io.Writer) error { return reports.GitHub(w, "::error::"+r.Scenario.File, r) },
@@ -164,7 +166,9 @@ func TestHostileTextIsDefusedInEveryFormat(t *testing.T) {
 // rejected, or render safely in every format.
 func FuzzEditedResult(f *testing.F) {
 	saved := savedResults(f)
-	for i, replacement := range []string{`null`, `[]`, `{}`, `[{}]`, `""`, `"problem"`, `-1`, `0`, `1e308`, `1e-300`, `true`} {
+	for i, replacement := range []string{
+		`null`, `[]`, `{}`, `[{}]`, `""`, `"problem"`, `-1`, `0`, `1e308`, `1e-300`, `true`,
+	} {
 		f.Add(uint8(i), uint16(i*997), replacement)
 	}
 	f.Fuzz(func(t *testing.T, file uint8, index uint16, replacement string) {

@@ -45,13 +45,17 @@ func GitHubChanges(w io.Writer, path string, c *result.Changes) error {
 	changed := slices.DeleteFunc(slices.Clone(c.Settings), func(s result.SettingChange) bool { return s.Line == 0 })
 	if m := c.BestFix(); m != nil {
 		msg += "\nSuggested fix: " + instruction(*m) + "\n" + m.Settings
-		if fixed := slices.DeleteFunc(slices.Clone(changed), func(s result.SettingChange) bool { return !slices.Contains(m.Paths, s.Path) }); len(fixed) > 0 {
+		fixed := slices.DeleteFunc(slices.Clone(changed), func(s result.SettingChange) bool {
+			return !slices.Contains(m.Paths, s.Path)
+		})
+		if len(fixed) > 0 {
 			changed = fixed
 		}
 	}
 	var b strings.Builder
 	for _, s := range changed[:min(maxAnnotations, len(changed))] {
-		fmt.Fprintf(&b, "::error file=%s,line=%d,title=%s::%s\n", githubProperty(path), s.Line, githubProperty(s.Path+" changed"), githubText(msg))
+		fmt.Fprintf(&b, "::error file=%s,line=%d,title=%s::%s\n",
+			githubProperty(path), s.Line, githubProperty(s.Path+" changed"), githubText(msg))
 	}
 	_, err := io.WriteString(w, b.String())
 	return err

@@ -63,7 +63,9 @@ func (g *Goal) Title() string {
 
 // IsZero reports whether g has nothing to compare, because every value is zero or unknown.
 func (g *Goal) IsZero() bool {
-	return !slices.ContainsFunc(slices.Collect(maps.Values(g.Readings)), func(v Reading) bool { return v.Value.Mean > 0 })
+	return !slices.ContainsFunc(slices.Collect(maps.Values(g.Readings)), func(v Reading) bool {
+		return v.Value.Mean > 0
+	})
 }
 
 // thresholdQuantities returns the quantities that the thresholds name, other than the overall
@@ -72,9 +74,12 @@ func thresholdQuantities(r *result.Result) (all []result.Quantity) {
 	importance := func(t result.Threshold) int {
 		return slices.Index([]bool{t.Verdict == result.Fail, t.IsLimit, true}, true)
 	}
-	for _, t := range slices.SortedStableFunc(slices.Values(r.Thresholds), func(a, b result.Threshold) int { return importance(a) - importance(b) }) {
+	for _, t := range slices.SortedStableFunc(slices.Values(r.Thresholds), func(a, b result.Threshold) int {
+		return importance(a) - importance(b)
+	}) {
 		q := t.Quantity
-		if shown := q.IsOverall() && (q.Metric == "throughput" || q.Metric == "p99"); !shown && !slices.ContainsFunc(all, q.Equal) {
+		shown := q.IsOverall() && (q.Metric == "throughput" || q.Metric == "p99")
+		if !shown && !slices.ContainsFunc(all, q.Equal) {
 			all = append(all, q)
 		}
 	}
@@ -91,7 +96,8 @@ func thresholdGoal(r *result.Result, q result.Quantity) Goal {
 		g.Unit, g.IsTime = metricUnit(q.Metric, t.Unit), t.Unit == "us"
 		v := g.Readings[t.Strategy]
 		v.Value, v.Text, v.Fails = t.Mean(), formatValue(t), v.Fails || t.Verdict == result.Fail
-		if v.AtLeast = v.AtLeast || t.AtLeast; v.AtLeast {
+		v.AtLeast = v.AtLeast || t.AtLeast
+		if v.AtLeast {
 			v.Text = "over " + v.Text
 		}
 		if limit := float64(t.Limit); t.IsLimit && text.Finite(limit) {
@@ -118,7 +124,13 @@ func jobWait(r *result.Result) Goal {
 // Recovery returns the time from the first fault until every slot is served again and
 // operations no longer fail, for each strategy that has a fault and clients.
 func Recovery(r *result.Result) Goal {
-	g := Goal{ID: "recovery", Name: "the time until clients recover", Unit: text.Micros, IsTime: true, Readings: map[string]Reading{}}
+	g := Goal{
+		ID:       "recovery",
+		Name:     "the time until clients recover",
+		Unit:     text.Micros,
+		IsTime:   true,
+		Readings: map[string]Reading{},
+	}
 	for _, s := range r.Strategies {
 		if f := s.Accounting.Fault; f != nil && !s.Idle {
 			v := Reading{Value: result.One(f.RecoveryS * 1e6), Text: text.Seconds(f.RecoveryS), AtLeast: !f.Recovered}

@@ -57,7 +57,8 @@ func explainMechanism(s *result.Strategy) string {
 	case c == nil:
 		return ""
 	case s.Members > 0 && c.Area == result.MainThread:
-		return "Each key belongs to one partition, and each partition is served by one thread that executes one command at a time."
+		return "Each key belongs to one partition, and each partition is served by one thread that executes " +
+			"one command at a time."
 	default:
 		return c.Principle
 	}

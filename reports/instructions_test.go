@@ -12,10 +12,15 @@ func TestRemedyListsEveryChange(t *testing.T) {
 		Replaced: map[string]any{"client.timeout": "5s"},
 	}
 	to := &result.Strategy{
-		Changes:  map[string]any{"cluster.primaries": 18.0, "workload.a.keys": "acme:a:%d", "workload.b.keys": "acme:b:%d"},
+		Changes: map[string]any{
+			"cluster.primaries": 18.0,
+			"workload.a.keys":   "acme:a:%d",
+			"workload.b.keys":   "acme:b:%d",
+		},
 		Replaced: map[string]any{"workload.a.keys": "{acme}:a:%d", "workload.b.keys": "{acme}:b:%d"},
 	}
-	const want = `Remove the {acme} hash tag, set client.timeout = "5s", cluster.primaries = 18 and node.io_threads to its default.`
+	const want = `Remove the {acme} hash tag, set client.timeout = "5s", ` +
+		`cluster.primaries = 18 and node.io_threads to its default.`
 	if got := describeRemedy(to, from); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}

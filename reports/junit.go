@@ -83,7 +83,11 @@ func newSuite(r *result.Result) junitSuite {
 		s.Properties = append(s.Properties, junitProperty{"partial", partialWarning(r)})
 		s.Tests++
 		s.Errors++
-		s.Cases = append(s.Cases, junitCase{Class: s.Name, Name: "all runs finish", Error: &junitMessage{partialWarning(r)}})
+		s.Cases = append(s.Cases, junitCase{
+			Class: s.Name,
+			Name:  "all runs finish",
+			Error: &junitMessage{partialWarning(r)},
+		})
 	}
 	for _, l := range verdict(r) {
 		s.Output += strings.TrimSpace(text.Clean(l.Label+" "+l.Text)) + "\n"

@@ -47,13 +47,28 @@ type ChartLine struct {
 const maxChartLines = 3
 
 var chartTemplates = map[result.ResourceKind]ResourceChart{
-	result.ResourceMemory:    {View: result.NodeMemory, Title: "Memory used", Unit: "bytes", LimitName: "maxmemory"},
-	result.ResourceOutbound:  {View: result.Network, Title: "Outbound traffic", Unit: "bytes/s", LimitName: "bandwidth"},
-	result.ResourceInbound:   {View: result.Network, Title: "Inbound traffic", Unit: "bytes/s", LimitName: "bandwidth"},
-	result.ResourceCredit:    {View: result.Network, Title: "Burst credit left", Unit: "bytes"},
-	result.ResourceQuota:     {View: result.HostCPU, Title: "CPU used by the container", Unit: "cores", LimitName: "CPU limit"},
+	result.ResourceMemory: {View: result.NodeMemory, Title: "Memory used", Unit: "bytes", LimitName: "maxmemory"},
+	result.ResourceOutbound: {
+		View:      result.Network,
+		Title:     "Outbound traffic",
+		Unit:      "bytes/s",
+		LimitName: "bandwidth",
+	},
+	result.ResourceInbound: {View: result.Network, Title: "Inbound traffic", Unit: "bytes/s", LimitName: "bandwidth"},
+	result.ResourceCredit:  {View: result.Network, Title: "Burst credit left", Unit: "bytes"},
+	result.ResourceQuota: {
+		View:      result.HostCPU,
+		Title:     "CPU used by the container",
+		Unit:      "cores",
+		LimitName: "CPU limit",
+	},
 	result.ResourceThrottled: {View: result.HostCPU, Title: "Time throttled", Unit: "share"},
-	result.ResourceCores:     {View: result.HostCPU, Title: "CPU used on the node's machine", Unit: "cores", LimitName: "available"},
+	result.ResourceCores: {
+		View:      result.HostCPU,
+		Title:     "CPU used on the node's machine",
+		Unit:      "cores",
+		LimitName: "available",
+	},
 }
 
 // resourceCharts returns a chart for each recorded resource of s, except for the less busy

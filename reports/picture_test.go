@@ -24,7 +24,10 @@ func TestChooseView(t *testing.T) {
 		{"overload and a harmless fault", overloaded, result.MainThread, &result.Fault{}, result.MainThread},
 		{"overload after a failover", overloaded, result.MainThread, &result.Fault{Failovers: 4}, result.Topology},
 	} {
-		s := &result.Strategy{Diagnosis: result.Diagnosis{Problems: test.problems}, Accounting: result.Accounting{Fault: test.fault}}
+		s := &result.Strategy{
+			Diagnosis:  result.Diagnosis{Problems: test.problems},
+			Accounting: result.Accounting{Fault: test.fault},
+		}
 		if test.cause != "" {
 			s.Diagnostics = []result.Diagnostic{{Area: test.cause, Severity: result.Minor}}
 		}
@@ -37,8 +40,10 @@ func TestChooseView(t *testing.T) {
 func TestResourceChartsLeadWithTheBlamedNode(t *testing.T) {
 	unknown := result.Number(math.NaN())
 	s := &result.Strategy{
-		Nodes:       []result.Node{{ID: "a"}, {ID: "b"}, {ID: "c"}, {ID: "d"}},
-		Diagnostics: []result.Diagnostic{{Area: result.Network, Severity: result.Failing, Subjects: []result.Ref{{Kind: result.NodeRef, Name: "b"}}}},
+		Nodes: []result.Node{{ID: "a"}, {ID: "b"}, {ID: "c"}, {ID: "d"}},
+		Diagnostics: []result.Diagnostic{
+			{Area: result.Network, Severity: result.Failing, Subjects: []result.Ref{{Kind: result.NodeRef, Name: "b"}}},
+		},
 		Playback: &result.Playback{Resources: []result.Resource{
 			{Kind: result.ResourceOutbound, Limit: 10, Values: [][]result.Number{{1}, {1}, {1}, {1}}},
 			{Kind: result.ResourceInbound, Limit: 10, Values: [][]result.Number{{3}, {2}, {5}, {unknown, 9}}},

@@ -9,7 +9,8 @@ import (
 // queues shows the depth and the wait times of each strategy's job queues. It is empty
 // unless a workload has consumers.
 func queues(r *result.Result) doc.Block {
-	s := newDetail("job queues", "JOB QUEUES", "WORKLOAD", "JOBS TAKEN", "DROPPED", "DEPTH", "MAX DEPTH", "WAIT P50", "WAIT P99",
+	s := newDetail("job queues", "JOB QUEUES", "WORKLOAD", "JOBS TAKEN", "DROPPED", "DEPTH", "MAX DEPTH",
+		"WAIT P50", "WAIT P99",
 		"CONSUMERS BUSY", "CONSUMER ERRORS")
 	for _, st := range baselineFirst(r) {
 		name := st.Name
@@ -20,7 +21,8 @@ func queues(r *result.Result) doc.Block {
 					p50, p99 = "-", "-"
 				}
 				s.Table.Add(name, w.Name, text.Count.Number(q.Throughput)+"/s", text.Count.Number(q.Dropped),
-					text.Count.Number(q.DepthMean), text.Count.Number(q.DepthMax), p50, p99, text.Percent(q.Utilization),
+					text.Count.Number(q.DepthMean), text.Count.Number(q.DepthMax), p50, p99,
+					text.Percent(q.Utilization),
 					text.Count.Number(q.Errors))
 				name = ""
 			}

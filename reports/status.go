@@ -71,7 +71,8 @@ func changesStatus(c *result.Changes) (status, note string) {
 	harmful := func(kinds ...result.RefKind) func(*result.StrategyChanges) []string {
 		return func(s *result.StrategyChanges) []string {
 			return findingTexts(slices.DeleteFunc(slices.Clone(s.NewFindings), func(f result.Diagnostic) bool {
-				return !s.IsHarmful(f) || kinds != nil && !slices.ContainsFunc(kinds, func(k result.RefKind) bool { return f.Name(k) != "" })
+				return !s.IsHarmful(f) ||
+					kinds != nil && !slices.ContainsFunc(kinds, func(k result.RefKind) bool { return f.Name(k) != "" })
 			}))
 		}
 	}
@@ -81,14 +82,19 @@ func changesStatus(c *result.Changes) (status, note string) {
 		notes(c, "Failed", func(s *result.StrategyChanges) []string { return describeThresholds(s.NewlyFailing) }),
 		notes(c, "Failed", harmful()),
 		notes(c, "Failed", describeRegressions),
-		notes(c, "Still failing", func(s *result.StrategyChanges) []string { return describeThresholds(s.StillFailing) }),
-		notes(c, "Inconclusive", func(s *result.StrategyChanges) []string { return describeThresholds(s.Inconclusive) }))
+		notes(c, "Still failing", func(s *result.StrategyChanges) []string {
+			return describeThresholds(s.StillFailing)
+		}),
+		notes(c, "Inconclusive", func(s *result.StrategyChanges) []string {
+			return describeThresholds(s.Inconclusive)
+		}))
 	warnings := changeWarnings(c)
 	switch {
 	case len(candidates) > 0:
 		return candidates[0].Label + ": " + strings.TrimSuffix(candidates[0].Text, "."), candidates[0].Text
 	case len(warnings) > 0:
-		return "Passed with " + text.Plural(len(warnings), "warning") + ": " + strings.TrimSuffix(warnings[0].Text, "."), warnings[0].Text
+		return "Passed with " + text.Plural(len(warnings), "warning") + ": " +
+			strings.TrimSuffix(warnings[0].Text, "."), warnings[0].Text
 	case len(metricsTable(c).Rows) > 0:
 		return "Passed: no regression beyond the tolerance", ""
 	}
@@ -98,7 +104,10 @@ func changesStatus(c *result.Changes) (status, note string) {
 // describeRegressions describes the metrics that got worse by more than the tolerance. Lost
 // writes, outages and errors come before latency.
 func describeRegressions(s *result.StrategyChanges) (descriptions []string) {
-	for _, name := range []string{"lost_writes", "outage.longest", "errors.rate", "throughput", "stale.rate", "p99", "node.utilization.max", "p50"} {
+	for _, name := range []string{
+		"lost_writes", "outage.longest", "errors.rate", "throughput", "stale.rate", "p99",
+		"node.utilization.max", "p50",
+	} {
 		for _, m := range s.Metrics {
 			if m.Metric == name && !m.WithinTolerance {
 				descriptions = append(descriptions, fmt.Sprintf("%s went from %s to %s",
@@ -137,8 +146,10 @@ func changeWarnings(c *result.Changes) []doc.Line {
 		lines = append(lines, line(label, text.List(c.Removed)+": only in the first result, so no longer tested."))
 	}
 	if c.Duration[0] != c.Duration[1] || c.Warmup[0] != c.Warmup[1] {
-		lines = append(lines, line(label, fmt.Sprintf("the run length changed from %g s (%g s warm-up) to %g s (%g s warm-up), "+
-			"which skews the effect of faults and growing queues.", c.Duration[0], c.Warmup[0], c.Duration[1], c.Warmup[1])))
+		lines = append(lines,
+			line(label, fmt.Sprintf("the run length changed from %g s (%g s warm-up) to %g s (%g s warm-up), "+
+				"which skews the effect of faults and growing queues.", c.Duration[0], c.Warmup[0], c.Duration[1],
+				c.Warmup[1])))
 	}
 	return lines
 }
@@ -195,9 +206,11 @@ func describeWeakenedSetting(s result.SettingChange) string {
 	parent, key := path[len(path)-2], path[len(path)-1]
 	switch {
 	case parent == "cluster" && key == "zones" && max(is, 1) < was:
-		return fmt.Sprintf("availability zones drop from %d to %d, so a zone failure affects more nodes", was, max(is, 1))
+		return fmt.Sprintf("availability zones drop from %d to %d, so a zone failure affects more nodes",
+			was, max(is, 1))
 	case parent == "cluster" && key == "machines" && is > 0 && (was == 0 || is < was):
-		return fmt.Sprintf("the nodes now share %s, so a machine failure affects more of them", text.Plural(is, "machine"))
+		return fmt.Sprintf("the nodes now share %s, so a machine failure affects more of them",
+			text.Plural(is, "machine"))
 	case (key == "wait_replicas" || key == "min_replicas_to_write") && is < was:
 		return fmt.Sprintf("%s drops from %d to %d, so a failover can lose more writes", s.Path, was, is)
 	case slices.Contains(path, "event") && (key == "do" && s.After == "" || key == "at" && s.After == `""`):

@@ -74,14 +74,25 @@ const longWait = 100
 // must have at least one hop.
 func OperationStory(o *result.Operation) Story {
 	back := o.Hops[len(o.Hops)-1].Received
-	s := Story{Name: fmt.Sprintf("%s %s: %s", o.Command, text.Clean(o.Key), text.Micros.Number(back-o.Issued)), Actors: []string{client}}
+	s := Story{
+		Name:   fmt.Sprintf("%s %s: %s", o.Command, text.Clean(o.Key), text.Micros.Number(back-o.Issued)),
+		Actors: []string{client},
+	}
 	if wait := o.FirstSent - o.Issued; wait > shortWait {
-		s.Steps = append(s.Steps, StoryStep{Title: fmt.Sprintf("The command waits %s in the client.", text.Micros.Number(wait)),
-			Text: "It is waiting for a connection or for the client's CPU.", At: []int{0}, Duration: wait})
+		s.Steps = append(s.Steps, StoryStep{
+			Title:    fmt.Sprintf("The command waits %s in the client.", text.Micros.Number(wait)),
+			Text:     "It is waiting for a connection or for the client's CPU.",
+			At:       []int{0},
+			Duration: wait,
+		})
 	}
 	if first := &o.Hops[0]; first.Sent > o.FirstSent {
-		s.Steps = append(s.Steps, StoryStep{Micros: o.FirstSent - o.Issued, Title: "The client sends the command and gets no reply.",
-			Text: fmt.Sprintf("It retries after %s.", text.Micros.Number(first.Sent-o.FirstSent)), At: []int{0}})
+		s.Steps = append(s.Steps, StoryStep{
+			Micros: o.FirstSent - o.Issued,
+			Title:  "The client sends the command and gets no reply.",
+			Text:   fmt.Sprintf("It retries after %s.", text.Micros.Number(first.Sent-o.FirstSent)),
+			At:     []int{0},
+		})
 	}
 	var rejections []string
 	for i := range o.Hops {
@@ -165,7 +176,8 @@ func (s *Story) addHop(o *result.Operation, i int) {
 		s.actorIndex(h.Owner)
 		reply.Arrows[0].Label = fmt.Sprintf("ASK %d", o.Slot)
 		reply.Title = fmt.Sprintf("ASK: the key is no longer here. Slot %d is migrating to %s.", o.Slot, h.Owner)
-		reply.Text = "The client redirects only this command and keeps its slot map, because other keys may not have moved yet."
+		reply.Text = "The client redirects only this command and keeps its slot map, " +
+			"because other keys may not have moved yet."
 	case "TRYAGAIN":
 		reply.Title = "TRYAGAIN: some of the keys have migrated and others have not."
 		reply.Text = "The client waits briefly and retries."
@@ -176,7 +188,8 @@ func (s *Story) addHop(o *result.Operation, i int) {
 		reply.Title = h.Reply + ": the node rejects the command."
 		reply.Text = "The client retries."
 	}
-	if s.Steps = append(s.Steps, sent); h.Replied > h.Arrived {
+	s.Steps = append(s.Steps, sent)
+	if h.Replied > h.Arrived {
 		s.Steps = append(s.Steps, waits)
 	}
 	s.Steps = append(s.Steps, reply)

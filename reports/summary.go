@@ -65,7 +65,8 @@ func columns(r *result.Result, metrics []string) []column {
 		return slices.ContainsFunc(r.Strategies, func(s result.Strategy) bool { return is(&s) })
 	}
 	unavailable := anyStrategy(func(s *result.Strategy) bool {
-		return s.Diagnosis.Has(result.Unavailable) || len(s.Uncovered) > 0 // an ongoing outage counts even if it is short so far
+		// an ongoing outage counts even if it is short so far
+		return s.Diagnosis.Has(result.Unavailable) || len(s.Uncovered) > 0
 	})
 	busy := anyStrategy(func(s *result.Strategy) bool { return busiestNode(s).Utilization >= minNotableShare })
 	versus := ""
@@ -115,7 +116,9 @@ func columns(r *result.Result, metrics []string) []column {
 		all = append(all, column{strings.ToUpper(m), true,
 			func(s *result.Strategy) string { return thresholdValue(r, s.Name, m) }})
 	}
-	all = append(all, column{"MONTHLY COST", true, func(s *result.Strategy) string { return totalCost(s.Cost.Monthly) }})
+	all = append(all, column{"MONTHLY COST", true, func(s *result.Strategy) string {
+		return totalCost(s.Cost.Monthly)
+	}})
 	return append(all, column{"TRADE-OFFS", true, func(s *result.Strategy) string {
 		if s.Idle {
 			return tradeOffs(s)
@@ -134,7 +137,8 @@ func strategyTable(r *result.Result, all bool, metrics []string) text.Table {
 	shown := shownStrategies(r, all)
 	for _, s := range shown {
 		row := make([]string, len(t.Headers))
-		if row[0] = s.Name; s.Seeds == 0 {
+		row[0] = s.Name
+		if s.Seeds == 0 {
 			row[1] = "not run"
 		} else {
 			for i, c := range columns {
@@ -246,10 +250,13 @@ func migrationDuration(m result.Migration) string {
 
 // coveredMetrics lists the prefixes of metrics that the report already shows, so that
 // they need no extra column.
-var coveredMetrics = []string{"throughput", "offered_load", "overloaded", "p50", "p9", "mean", "max", "errors", "unanswered",
+var coveredMetrics = []string{
+	"throughput", "offered_load", "overloaded", "p50", "p9", "mean", "max", "errors", "unanswered",
 	"node.utilization", "outage", "migration", "lost_writes", "stale", "commands_per", "machines", "stored_keys",
-	"evicted_keys", "cache.bytes", "cache.hit_rate", "invalidations", "origin.rate", "findings", "crossslot", "failover.",
-	"queue.", "consumers."}
+	"evicted_keys", "cache.bytes", "cache.hit_rate", "invalidations", "origin.rate", "findings", "crossslot",
+	"failover.",
+	"queue.", "consumers.",
+}
 
 // maxExtraColumns limits the number of columns added for threshold metrics.
 const maxExtraColumns = 3

@@ -39,7 +39,8 @@ func SVG(w io.Writer, stories []Story) error {
 func (s *Story) draw(b *strings.Builder, top int) {
 	x := func(actor int) int { return svgLeft + actor*svgColumn + svgColumn/2 }
 	write := func(x, y int, style, msg string) {
-		fmt.Fprintf(b, "<text x=\"%d\" y=\"%d\" fill=\"#1b1b19\" %s>%s</text>\n", x, y, style, html.EscapeString(text.Clean(msg)))
+		fmt.Fprintf(b, "<text x=\"%d\" y=\"%d\" fill=\"#1b1b19\" %s>%s</text>\n",
+			x, y, style, html.EscapeString(text.Clean(msg)))
 	}
 	write(10, top+22, `font-weight="650" font-size="15"`, s.Name)
 	end := top + svgTop + len(s.Steps)*svgRow
@@ -54,7 +55,8 @@ func (s *Story) draw(b *strings.Builder, top int) {
 			fmt.Fprintf(b, "<circle cx=\"%d\" cy=\"%d\" r=\"4.5\" fill=\"#1b1b19\"/>\n", x(at), y)
 		}
 		for _, a := range step.Arrows {
-			fmt.Fprintf(b, "<path d=\"M%d %dL%d %d\" stroke=\"#1b1b19\" stroke-width=\"1.5\" marker-end=\"url(#head)\"/>\n", x(a.From), y-7,
+			fmt.Fprintf(b, "<path d=\"M%d %dL%d %d\" stroke=\"#1b1b19\" stroke-width=\"1.5\" "+
+				"marker-end=\"url(#head)\"/>\n", x(a.From), y-7,
 				x(a.To), y+9)
 			if a.Label != "" {
 				write((x(a.From)+x(a.To))/2, y-8, `text-anchor="middle" font-size="11"`, a.Label)

@@ -24,7 +24,10 @@ func thresholds(r *result.Result, all bool) doc.Block {
 	var rows [][]string
 	for _, t := range failuresFirst(r.Thresholds) {
 		if all || t.Verdict != result.Pass {
-			row := []string{verdictMark(t.Verdict), "", t.Expr, formatValue(t), text.UnitOf(t.Unit).Interval(t.Mean()), failureReason(r, t)}
+			row := []string{
+				verdictMark(t.Verdict), "", t.Expr, formatValue(t), text.UnitOf(t.Unit).Interval(t.Mean()),
+				failureReason(r, t),
+			}
 			key := strings.Join(row, "\n")
 			if strategiesByRow[key] == nil {
 				rows = append(rows, row)

@@ -102,8 +102,15 @@ func Perfetto(w io.Writer, stories []Story) error {
 		}
 		for _, step := range s.Steps {
 			at := func(actor int, duration float64) {
-				events = append(events, perfettoEvent{Name: step.Title, Phase: "X", Micros: step.Micros, Duration: max(1, duration),
-					Process: process, Thread: actor, Args: map[string]string{"meaning": step.Text}})
+				events = append(events, perfettoEvent{
+					Name:     step.Title,
+					Phase:    "X",
+					Micros:   step.Micros,
+					Duration: max(1, duration),
+					Process:  process,
+					Thread:   actor,
+					Args:     map[string]string{"meaning": step.Text},
+				})
 			}
 			for _, actor := range step.At {
 				at(actor, step.Duration)
@@ -114,9 +121,23 @@ func Perfetto(w io.Writer, stories []Story) error {
 				}
 				flow++
 				events = append(events,
-					perfettoEvent{Name: a.Label, Phase: "s", Micros: step.Micros, Process: process, Thread: a.From, ID: flow},
-					perfettoEvent{Name: a.Label, Phase: "f", Micros: step.Micros + a.Duration, Process: process, Thread: a.To, ID: flow,
-						Binding: "e"})
+					perfettoEvent{
+						Name:    a.Label,
+						Phase:   "s",
+						Micros:  step.Micros,
+						Process: process,
+						Thread:  a.From,
+						ID:      flow,
+					},
+					perfettoEvent{
+						Name:    a.Label,
+						Phase:   "f",
+						Micros:  step.Micros + a.Duration,
+						Process: process,
+						Thread:  a.To,
+						ID:      flow,
+						Binding: "e",
+					})
 			}
 		}
 	}

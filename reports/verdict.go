@@ -17,8 +17,15 @@ var outcomeLabels = []struct {
 	outcome result.Outcome
 	label   string
 }{
-	{result.LosesData, "LOSES DATA"}, {result.Helps, "PARTIAL FIX"}, {result.Postpones, "POSTPONES"}, {result.Better, "BETTER"},
-	{result.Similar, "SIMILAR"}, {result.DoesLess, "DOES LESS"}, {result.NoHelp, "NO HELP"}, {result.Worse, "WORSE"}, {result.NotComparable, "NOT COMPARABLE"},
+	{result.LosesData, "LOSES DATA"},
+	{result.Helps, "PARTIAL FIX"},
+	{result.Postpones, "POSTPONES"},
+	{result.Better, "BETTER"},
+	{result.Similar, "SIMILAR"},
+	{result.DoesLess, "DOES LESS"},
+	{result.NoHelp, "NO HELP"},
+	{result.Worse, "WORSE"},
+	{result.NotComparable, "NOT COMPARABLE"},
 }
 
 // verdict returns the lines at the top of a report. For each offered load, it describes
@@ -44,8 +51,10 @@ func verdict(r *result.Result) (lines []doc.Line) {
 				lines = append(lines, line(label, msg))
 			}
 		}
-		if slices.ContainsFunc(g, func(s *result.Strategy) bool { return s.Diagnosis.Outcome == result.NotComparable }) {
-			lines = append(lines, line("", "The injected fault or the measurement window is not the same as in "+ref.Name+"."))
+		if slices.ContainsFunc(g,
+			func(s *result.Strategy) bool { return s.Diagnosis.Outcome == result.NotComparable }) {
+			lines = append(lines,
+				line("", "The injected fault or the measurement window is not the same as in "+ref.Name+"."))
 		}
 	}
 	return slices.Concat(Caveats(&r.Scenario.Evidence), lines, caveats(r))
@@ -178,7 +187,8 @@ func describeProblem(s *result.Strategy) string {
 			msg += ", and " + describeFailures(s)
 		}
 	case result.Overloaded:
-		msg = fmt.Sprintf("%s serves only %s of the %s offered", s.Name, text.Rate.Mean(s.Throughput), text.Rate.Number(s.Offered))
+		msg = fmt.Sprintf("%s serves only %s of the %s offered",
+			s.Name, text.Rate.Mean(s.Throughput), text.Rate.Number(s.Offered))
 		if s.Throughput.Mean > (1-loadTolerance)*s.Offered {
 			msg = fmt.Sprintf("%s serves %s, but its latency keeps growing", s.Name, text.Rate.Mean(s.Throughput))
 		}
@@ -291,7 +301,8 @@ func outcomeLabel(s *result.Strategy) string {
 func describeFix(s, ref *result.Strategy) string {
 	msg := describePerformance(s)
 	if n := busiestNode(s); n.Utilization >= minNotableShare {
-		msg = strings.TrimSuffix(msg, ", no errors") + fmt.Sprintf(", %s at %s CPU", s.Label(n.ID), text.Percent(n.Utilization))
+		msg = strings.TrimSuffix(msg, ", no errors") +
+			fmt.Sprintf(", %s at %s CPU", s.Label(n.ID), text.Percent(n.Utilization))
 	}
 	if s.Control != nil && s.Control.Longest.Mean > 0 {
 		msg += ", outage " + longestOutage(s.Control)
@@ -300,7 +311,8 @@ func describeFix(s, ref *result.Strategy) string {
 	if was := ref.Latency.P99.Mean; was > 0 && s.Latency.P99.Mean >= p99TradeOffFactor*was {
 		costList = strings.TrimPrefix(costList+", P99 up from "+formatLatency(was), ", ")
 	}
-	if msg += "."; costList != "" { // a simulation cannot show that there are none
+	msg += "."
+	if costList != "" { // a simulation cannot show that there are none
 		msg += " Trade-offs: " + costList + "."
 	}
 	return msg
@@ -321,7 +333,8 @@ func workingLines(group []*result.Strategy) (lines []doc.Line) {
 	slices.SortStableFunc(all, func(a, b *result.Strategy) int { return a.Diagnosis.Rank - b.Diagnosis.Rank })
 	first := all[0]
 	lines = append(lines, line(outcomeLabel(first), describeFix(first, group[0])))
-	if phrases, settings := describeChanges(first, group[0]); len(phrases)+len(settings) > 1 { // a name can hide some of them
+	if phrases, settings := describeChanges(first, group[0]); len(phrases)+len(settings) > 1 {
+		// a name can hide some of them
 		lines = append(lines, line("", "All of its changes: "+describeRemedy(first, group[0])))
 	}
 	var also, limited []string
@@ -366,7 +379,9 @@ func remainingOutages(working []*result.Strategy) []doc.Line {
 	if names == nil {
 		return nil
 	}
-	return []doc.Line{line("", "There is still an outage with "+text.List(names)+", so the affected operations are delayed.")}
+	return []doc.Line{
+		line("", "There is still an outage with "+text.List(names)+", so the affected operations are delayed."),
+	}
 }
 
 // outcomeSentences describes the strategies that have the given outcome. Strategies with
@@ -403,7 +418,8 @@ func keyMetric(s, ref *result.Strategy) string {
 	}
 	switch s.Diagnosis.Outcome {
 	case result.Helps:
-		if ref.Diagnosis.Has(result.LostWrites) && s.Cost.LostWrites == 0 && s.Seeds > 1 { // in one run, that can be luck
+		if ref.Diagnosis.Has(result.LostWrites) && s.Cost.LostWrites == 0 && s.Seeds > 1 {
+			// in one run, that can be luck
 			return "no lost writes"
 		}
 		if s.Throughput.Mean >= 1.2*ref.Throughput.Mean && s.Client.Queued == 0 {
@@ -459,7 +475,8 @@ func explainOutcome(s, ref *result.Strategy) string {
 		return describeOutage(s)
 	case d.Has(result.LostMessages):
 		return describeLostMessages(s)
-	case d.Has(result.SilentFailure), (d.Has(result.NearLimit) || d.Has(result.Wasteful)) && ref.Diagnosis.Outcome == result.HasProblem,
+	case d.Has(result.SilentFailure),
+		(d.Has(result.NearLimit) || d.Has(result.Wasteful)) && ref.Diagnosis.Outcome == result.HasProblem,
 		hasNewCause && (d.Outcome == result.Worse || d.Outcome == result.Similar):
 		return remainingCause(s, ref)
 	case d.Has(result.MissesLimits) && ref.Diagnosis.Has(result.MissesLimits) && d.Outcome == result.Worse:

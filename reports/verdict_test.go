@@ -13,8 +13,13 @@ import (
 // The summary reports an event that never fired, whether or not there is a workload.
 func TestMissedEvents(t *testing.T) {
 	for _, idle := range []bool{false, true} {
-		r := &result.Result{Strategies: []result.Strategy{{Name: "a", Idle: idle, Seeds: 1, Diagnostics: []result.Diagnostic{
-			{Rule: result.MissedEvent, Seeds: 1, Message: "event kill never happened"}}}, {Name: "b", Idle: idle, Seeds: 1}}}
+		r := &result.Result{
+			Strategies: []result.Strategy{
+				{Name: "a", Idle: idle, Seeds: 1, Diagnostics: []result.Diagnostic{
+					{Rule: result.MissedEvent, Seeds: 1, Message: "event kill never happened"}}},
+				{Name: "b", Idle: idle, Seeds: 1},
+			},
+		}
 		var b strings.Builder
 		if err := Text(&b, r, Style{}); err != nil {
 			t.Fatal(err)
@@ -41,7 +46,9 @@ func TestDescribeLoad(t *testing.T) {
 // A primary that was only blocked by a fork is not listed as a failover.
 func TestNoFailover(t *testing.T) {
 	blocked, failed := &result.Control{Longest: result.One(480e3)}, &result.Control{PFAIL: result.One(2e6)}
-	r := &result.Result{Strategies: []result.Strategy{{Name: "blocked", Control: blocked}, {Name: "failed", Control: failed}}}
+	r := &result.Result{
+		Strategies: []result.Strategy{{Name: "blocked", Control: blocked}, {Name: "failed", Control: failed}},
+	}
 	if rows := failovers(r).Table.Rows; len(rows) != 1 || rows[0][0] != "failed" {
 		t.Errorf("got rows %q, want only the failed strategy", rows)
 	}
@@ -83,8 +90,10 @@ func TestRemainingCause(t *testing.T) {
 	key, slot := result.Ref{Kind: result.KeyRef, Name: "k"}, result.Ref{Kind: result.SlotRef, Name: "slot 7", ID: 7}
 	nightly := result.Ref{Kind: result.WorkloadRef, Name: "nightly"}
 	because := func(rule result.Rule, subjects ...result.Ref) *result.Strategy {
-		return &result.Strategy{Diagnostics: []result.Diagnostic{{Rule: rule, Title: "a " + string(rule), Area: result.MainThread,
-			Severity: result.Failing, Subjects: subjects, Message: "something new"}}}
+		return &result.Strategy{
+			Diagnostics: []result.Diagnostic{{Rule: rule, Title: "a " + string(rule), Area: result.MainThread,
+				Severity: result.Failing, Subjects: subjects, Message: "something new"}},
+		}
 	}
 	for want, pair := range map[string][2]*result.Strategy{
 		"k is still on one primary":      {because("hot-key", key, slot), because("hot-key", key, slot)},
@@ -102,10 +111,17 @@ func TestRemainingCause(t *testing.T) {
 func TestVerdictIsShort(t *testing.T) {
 	s := &result.Strategy{Diagnosis: result.Diagnosis{Problems: []result.Problem{result.Overloaded}}}
 	for _, message := range []string{"first", "second", "third"} {
-		s.Diagnostics = append(s.Diagnostics, result.Diagnostic{Rule: result.Rule(message), Area: result.Clients, Severity: result.Failing, Weight: 0.3, Message: message,
-			Settings: []result.Contributor{{Message: "a setting"}, {Message: "another"}}})
+		s.Diagnostics = append(s.Diagnostics, result.Diagnostic{
+			Rule:     result.Rule(message),
+			Area:     result.Clients,
+			Severity: result.Failing,
+			Weight:   0.3,
+			Message:  message,
+			Settings: []result.Contributor{{Message: "a setting"}, {Message: "another"}},
+		})
 	}
-	if got, want := furtherLines(s), []doc.Line{line("ALSO", "Second."), line("SETTING", "A setting.")}; !slices.Equal(got, want) {
+	got, want := furtherLines(s), []doc.Line{line("ALSO", "Second."), line("SETTING", "A setting.")}
+	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -113,12 +129,18 @@ func TestVerdictIsShort(t *testing.T) {
 // A strategy that only improved is not listed as a regression.
 func TestRegressionList(t *testing.T) {
 	c := &result.Changes{Verdict: result.Fail, Strategies: []result.StrategyChanges{
-		{Name: "quicker", Metrics: []result.MetricChange{{Metric: "p99", Unit: "us", Verdict: result.IsBetter, WithinTolerance: true}}},
+		{
+			Name: "quicker",
+			Metrics: []result.MetricChange{
+				{Metric: "p99", Unit: "us", Verdict: result.IsBetter, WithinTolerance: true},
+			},
+		},
 		{Name: "slower", Metrics: []result.MetricChange{{Metric: "p99", Unit: "us", Verdict: result.IsWorse}}},
 		{Name: "wider", NewFindings: []result.Diagnostic{{Message: "a slot holds all keys"}}},
 	}}
 	var b strings.Builder
-	if err := Changes(c).WriteText(&b, 0, false); err != nil || !strings.Contains(b.String(), "Failed: a slot holds all keys, with wider") {
+	err := Changes(c).WriteText(&b, 0, false)
+	if err != nil || !strings.Contains(b.String(), "Failed: a slot holds all keys, with wider") {
 		t.Errorf("%v, %s", err, b.String())
 	}
 }
@@ -148,7 +170,8 @@ func TestWorstSeed(t *testing.T) {
 }
 
 func TestDurationChangeIsReported(t *testing.T) {
-	if got, _ := changesStatus(&result.Changes{Duration: [2]float64{30, 15}}); !strings.Contains(got, "warning: the run length changed") {
+	got, _ := changesStatus(&result.Changes{Duration: [2]float64{30, 15}})
+	if !strings.Contains(got, "warning: the run length changed") {
 		t.Errorf("got %q", got)
 	}
 }
@@ -167,7 +190,8 @@ func TestHelpsWithLostWrites(t *testing.T) {
 
 // An event that never happened is reported as "never", not as "not measured".
 func TestNeverInJUnit(t *testing.T) {
-	if got := thresholdMessage(&result.Result{}, result.Threshold{Value: result.Number(math.NaN()), Never: true}); got != "never" {
+	got := thresholdMessage(&result.Result{}, result.Threshold{Value: result.Number(math.NaN()), Never: true})
+	if got != "never" {
 		t.Errorf("got %q", got)
 	}
 }
@@ -176,7 +200,10 @@ func TestNeverInJUnit(t *testing.T) {
 // latency.
 func TestWorseWithSharedSLOViolation(t *testing.T) {
 	var ref result.Strategy
-	ref.Diagnosis = result.Diagnosis{Problems: []result.Problem{result.MissesLimits}, MissedSLOs: []result.Condition{{Expr: "memory.max < 1MB"}}}
+	ref.Diagnosis = result.Diagnosis{
+		Problems:   []result.Problem{result.MissesLimits},
+		MissedSLOs: []result.Condition{{Expr: "memory.max < 1MB"}},
+	}
 	s := ref
 	s.Diagnosis.Outcome, s.Latency.P99 = result.Worse, result.One(950)
 	if got, want := explainOutcome(&s, &ref), "P99 950 µs, and still violates memory.max < 1MB"; got != want {

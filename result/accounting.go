@@ -63,7 +63,8 @@ type Trigger struct {
 	Action   string  `json:"action"`                           // what it does, such as "kill", "stall" or "scale-out"
 	Subjects []Ref   `json:"subjects,omitempty" seeds:"first"` // what it acts on
 	AtS      float64 `json:"at_s"`                             // time since the start of the run
-	Varies   bool    `json:"varies,omitzero"`                  // the time differs between seeds, and AtS is that of the first
+	// the time differs between seeds, and AtS is that of the first
+	Varies bool `json:"varies,omitzero"`
 }
 
 // A Fault tells the story of the faults in a run: what failed, for how long, whether the

@@ -33,13 +33,16 @@ type Mitigation struct {
 	Outcome  Outcome `json:"outcome"`  // the worst of all its runs
 	Settings string  `json:"settings"` // the strategy as TOML, ready to paste into the scenario
 
-	Paths       []string `json:"paths"`                // the settings that it changes, such as "cluster.primaries"
-	Changes     []string `json:"changes"`              // every change that it makes, as instructions such as "use 6 primaries"
-	TradeOffs   []string `json:"trade_offs"`           // what it costs beyond what the simulation measures
-	Risks       []string `json:"risks"`                // harm that it can do, such as losing writes or hiding an outage
-	Assumption  string   `json:"assumption,omitempty"` // what must be true of the application, such as "the keys may expire"
-	Recommended bool     `json:"recommended"`          // see [Advice.Recommended]
-	Generic     bool     `json:"generic"`              // it adds capacity or hides the symptom instead of removing a cause
+	Paths []string `json:"paths"` // the settings that it changes, such as "cluster.primaries"
+	// every change that it makes, as instructions such as "use 6 primaries"
+	Changes   []string `json:"changes"`
+	TradeOffs []string `json:"trade_offs"` // what it costs beyond what the simulation measures
+	Risks     []string `json:"risks"`      // harm that it can do, such as losing writes or hiding an outage
+	// what must be true of the application, such as "the keys may expire"
+	Assumption  string `json:"assumption,omitempty"`
+	Recommended bool   `json:"recommended"` // see [Advice.Recommended]
+	// it adds capacity or hides the symptom instead of removing a cause
+	Generic bool `json:"generic"`
 
 	Confirmation *Confirmation `json:"confirmation,omitempty"` // nil if it was run only once
 	Migration    *Resharding   `json:"migration,omitempty"`    // only for the best fix, if it moves slots

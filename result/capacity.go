@@ -9,24 +9,30 @@ const CapacitySchema = "hotslot.capacity/2"
 // strategy meets its limits. If Vary is set, it instead holds the smallest value of
 // that setting with which each strategy meets its limits at the given Load.
 type Capacity struct {
-	Schema        string             `json:"schema"`
-	Scenario      Scenario           `json:"scenario"`
-	Model         Model              `json:"model"`
-	Limits        []string           `json:"slo"` // the limits, as threshold expressions
-	Strategies    []StrategyCapacity `json:"strategies"`
-	Load          float64            `json:"load_factor,omitzero"`    // multiple of the scenario's offered load
-	Vary          string             `json:"vary,omitzero"`           // path of the setting that was varied
-	From          int                `json:"from,omitzero"`           // smallest allowed value of Vary
-	To            int                `json:"to,omitzero"`             // largest allowed value of Vary
-	MaxCPU        float64            `json:"max_cpu,omitzero"`        // limit on the busiest node's CPU that reserves headroom; 0 for none
-	Exact         bool               `json:"exact,omitzero"`          // the search took no shortcuts
-	Killed        string             `json:"killed_nodes,omitzero"`   // nodes killed before measuring, such as "busiest primary"
-	Currency      string             `json:"currency,omitzero"`       // empty if the scenario has no prices
-	Sampled       bool               `json:"sampled,omitzero"`        // some workload simulated only a sample of its keys
-	Runs          int                `json:"runs"`                    // number of runs that the search used
-	Partial       bool               `json:"partial"`                 // interrupted, so the intervals are wider than usual
-	RunCommand    string             `json:"run_command,omitzero"`    // command that runs a strategy at its highest load; may be empty
-	AdviseCommand string             `json:"advise_command,omitzero"` // command that looks for mitigations if no value of Vary is enough; may be empty
+	Schema     string             `json:"schema"`
+	Scenario   Scenario           `json:"scenario"`
+	Model      Model              `json:"model"`
+	Limits     []string           `json:"slo"` // the limits, as threshold expressions
+	Strategies []StrategyCapacity `json:"strategies"`
+	Load       float64            `json:"load_factor,omitzero"` // multiple of the scenario's offered load
+	Vary       string             `json:"vary,omitzero"`        // path of the setting that was varied
+	From       int                `json:"from,omitzero"`        // smallest allowed value of Vary
+	To         int                `json:"to,omitzero"`          // largest allowed value of Vary
+	// limit on the busiest node's CPU that reserves headroom; 0 for none
+	MaxCPU float64 `json:"max_cpu,omitzero"`
+	Exact  bool    `json:"exact,omitzero"` // the search took no shortcuts
+	// nodes killed before measuring, such as "busiest primary"
+	Killed   string `json:"killed_nodes,omitzero"`
+	Currency string `json:"currency,omitzero"` // empty if the scenario has no prices
+	// some workload simulated only a sample of its keys
+	Sampled bool `json:"sampled,omitzero"`
+	Runs    int  `json:"runs"` // number of runs that the search used
+	// interrupted, so the intervals are wider than usual
+	Partial bool `json:"partial"`
+	// command that runs a strategy at its highest load; may be empty
+	RunCommand string `json:"run_command,omitzero"`
+	// command that looks for mitigations if no value of Vary is enough; may be empty
+	AdviseCommand string `json:"advise_command,omitzero"`
 }
 
 // A StrategyCapacity is the capacity of one strategy.
@@ -35,18 +41,24 @@ type StrategyCapacity struct {
 	// Factor brackets the capacity, as multiples of the scenario's load. All limits hold
 	// at Factor[0], and one fails at Factor[1]. Factor[0] is 0 if no load passed, and
 	// Factor[1] is unknown if no load failed.
-	Factor        [2]Number     `json:"load_factor"`
-	Rate          [2]Number     `json:"ops_per_s"` // throughput at Factor[0] and offered load at Factor[1], in ops/s
-	Limit         CapacityLimit `json:"bottleneck"`
-	Curve         []LoadPoint   `json:"curve"`                   // sorted by load or value; points added only for plotting come from one short run
-	RequiredValue int           `json:"required_value,omitzero"` // with Vary, the smallest sufficient value; 0 if there is none
-	Outage        float64       `json:"outage_s,omitzero"`       // with Killed, the longest time that a slot had no primary, at the highest load
-	Memory        float64       `json:"memory_needed,omitzero"`  // share of maxmemory that the fullest primary needs
-	Cost          CapacityCost  `json:"cost"`                    // zero if nothing passed
-	CPU           float64       `json:"cpu,omitzero"`            // main thread utilization of the busiest node at the answer, before any failure
-	Failure       *Failure      `json:"failure,omitempty"`       // with Killed, the failure at the answer or, if there is none, at Limit
+	Factor [2]Number     `json:"load_factor"`
+	Rate   [2]Number     `json:"ops_per_s"` // throughput at Factor[0] and offered load at Factor[1], in ops/s
+	Limit  CapacityLimit `json:"bottleneck"`
+	// sorted by load or value; points added only for plotting come from one short run
+	Curve []LoadPoint `json:"curve"`
+	// with Vary, the smallest sufficient value; 0 if there is none
+	RequiredValue int `json:"required_value,omitzero"`
+	// with Killed, the longest time that a slot had no primary, at the highest load
+	Outage float64      `json:"outage_s,omitzero"`
+	Memory float64      `json:"memory_needed,omitzero"` // share of maxmemory that the fullest primary needs
+	Cost   CapacityCost `json:"cost"`                   // zero if nothing passed
+	// main thread utilization of the busiest node at the answer, before any failure
+	CPU float64 `json:"cpu,omitzero"`
+	// with Killed, the failure at the answer or, if there is none, at Limit
+	Failure *Failure `json:"failure,omitempty"`
 
-	Strategy *Strategy `json:"-"` // outcome at the answer, before any failure; nil if nothing passed or after decoding from JSON
+	// outcome at the answer, before any failure; nil if nothing passed or after decoding from JSON
+	Strategy *Strategy `json:"-"`
 
 	Limits   []Condition `json:"slo,omitempty"`         // the limits that apply to this strategy
 	P99Limit float64     `json:"p99_limit_us,omitzero"` // its strictest limit on the overall P99, or 0 for none
@@ -95,7 +107,8 @@ type LoadPoint struct {
 	P99            Number  `json:"p99_us"`
 	UtilizationMax float64 `json:"utilization_max"` // utilization of the busiest resource
 	Verdict        Verdict `json:"verdict"`
-	HasProblem     bool    `json:"has_problem,omitzero"` // the diagnosis finds a problem, which may be only a lack of headroom
+	// the diagnosis finds a problem, which may be only a lack of headroom
+	HasProblem bool `json:"has_problem,omitzero"`
 }
 
 // A CapacityCost is the cost of a strategy at its highest load.
@@ -133,8 +146,10 @@ type Failure struct {
 	Errors     []float64 `json:"errors"`
 	Bucket     float64   `json:"bucket_s"`
 	At         float64   `json:"at_s"`
-	Shards     int       `json:"simulated_shards"` // fewer than the cluster has, if it is too large to simulate for so long
-	Thinning   int       `json:"thinning"`         // factor by which the simulated load was divided during the failover; 1 for none
+	// fewer than the cluster has, if it is too large to simulate for so long
+	Shards int `json:"simulated_shards"`
+	// factor by which the simulated load was divided during the failover; 1 for none
+	Thinning int `json:"thinning"`
 
 	After *Strategy `json:"-"` // outcome after the failover; nil if the run was too large or after decoding from JSON
 }

@@ -14,13 +14,14 @@ type Changes struct {
 	Tolerance  float64           `json:"tolerance"`  // tolerated regression, such as 0.05 for 5%
 	Duration   [2]float64        `json:"duration_s"` // measured time of each run, before and after
 	Warmup     [2]float64        `json:"warmup_s"`
-	Strategies []StrategyChanges `json:"strategies"`       // strategies in both results
-	Added      []string          `json:"added"`            // strategies only in the second result
-	Removed    []string          `json:"removed"`          // strategies only in the first result
-	Verdict    Verdict           `json:"verdict"`          // Fail if StrategyChanges.Fails is true for any strategy
-	Settings   []SettingChange   `json:"settings"`         // empty if either result does not record its settings
-	Fix        *Advice           `json:"fix,omitempty"`    // advice for the first strategy that fails; nil if the second result was not run from a scenario
-	Partial    bool              `json:"partial,omitzero"` // either result is from an interrupted run
+	Strategies []StrategyChanges `json:"strategies"` // strategies in both results
+	Added      []string          `json:"added"`      // strategies only in the second result
+	Removed    []string          `json:"removed"`    // strategies only in the first result
+	Verdict    Verdict           `json:"verdict"`    // Fail if StrategyChanges.Fails is true for any strategy
+	Settings   []SettingChange   `json:"settings"`   // empty if either result does not record its settings
+	// advice for the first strategy that fails; nil if the second result was not run from a scenario
+	Fix     *Advice `json:"fix,omitempty"`
+	Partial bool    `json:"partial,omitzero"` // either result is from an interrupted run
 }
 
 // BestFix returns the first suggestion of c.Fix, or nil unless it works.
@@ -55,7 +56,8 @@ type StrategyChanges struct {
 	Metrics          []MetricChange `json:"metrics"`           // every compared metric, changed or not
 	NewFindings      []Diagnostic   `json:"new_findings"`      // findings only in the second result
 	ResolvedFindings []Diagnostic   `json:"resolved_findings"` // findings only in the first result
-	Reason           string         `json:"reason"`            // why a metric got worse; empty if none did or the cause is unknown
+	// why a metric got worse; empty if none did or the cause is unknown
+	Reason string `json:"reason"`
 
 	// Thresholds that do not pass in the second result are in StillFailing if they also failed
 	// in the first, and otherwise in NewlyFailing or Inconclusive.
@@ -80,7 +82,8 @@ func (s *StrategyChanges) Fails() bool {
 // rejected writes.
 func (s *StrategyChanges) IsHarmful(f Diagnostic) bool {
 	return !slices.ContainsFunc(s.ResolvedFindings, func(gone Diagnostic) bool {
-		return gone.Area == f.Area && gone.Severity > Warning && (gone.Severity > f.Severity || gone.Severity == f.Severity && gone.Weight > f.Weight)
+		return gone.Area == f.Area && gone.Severity > Warning &&
+			(gone.Severity > f.Severity || gone.Severity == f.Severity && gone.Weight > f.Weight)
 	})
 }
 

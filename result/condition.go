@@ -69,7 +69,8 @@ func (c Condition) IsUpperBound() bool {
 // Caps reports whether c is a fixed upper bound on one of the given metrics, for all
 // operations and the whole measured interval.
 func (c Condition) Caps(metrics ...string) bool {
-	return c.IsUpperBound() && c.Reference == nil && c.Quantity.IsOverall() && slices.Contains(metrics, c.Quantity.Metric)
+	return c.IsUpperBound() && c.Reference == nil && c.Quantity.IsOverall() &&
+		slices.Contains(metrics, c.Quantity.Metric)
 }
 
 // Implies reports whether c is known to be at least as strict as other. A fixed limit and a
@@ -126,8 +127,9 @@ func (c Condition) bounds() (low, high float64) {
 // A Quantity is a metric, optionally restricted to part of the cluster or workload and to
 // a time window.
 type Quantity struct {
-	Metric   string            `json:"metric"`             // as listed by "simulate list metrics"
-	Selector map[string]string `json:"selector,omitempty"` // for example {"workload": "page-views"} or {"node": "primary 0"}
+	Metric string `json:"metric"` // as listed by "simulate list metrics"
+	// for example {"workload": "page-views"} or {"node": "primary 0"}
+	Selector map[string]string `json:"selector,omitempty"`
 	Window   Window            `json:"window,omitzero"`
 
 	// WorstCase asks for +Inf instead of a value that the end of the run cut short. It is
@@ -137,7 +139,8 @@ type Quantity struct {
 
 // Equal reports whether q and other are the same quantity.
 func (q Quantity) Equal(other Quantity) bool {
-	return q.Metric == other.Metric && maps.Equal(q.Selector, other.Selector) && q.Window == other.Window && q.WorstCase == other.WorstCase
+	return q.Metric == other.Metric && maps.Equal(q.Selector, other.Selector) && q.Window == other.Window &&
+		q.WorstCase == other.WorstCase
 }
 
 // HasWindow reports whether q is restricted to a time window.
@@ -148,7 +151,8 @@ func (q Quantity) IsOverall() bool { return len(q.Selector) == 0 && !q.HasWindow
 
 // IsOutage reports whether q measures how long an outage or a step of a failover takes.
 func (q Quantity) IsOutage() bool {
-	return strings.HasPrefix(q.Metric, "outage.") || strings.HasPrefix(q.Metric, "failover.") || q.Metric == "recovery_time"
+	return strings.HasPrefix(q.Metric, "outage.") || strings.HasPrefix(q.Metric, "failover.") ||
+		q.Metric == "recovery_time"
 }
 
 // IsUtilization reports whether the metric is the share of a resource's capacity that is in use.

@@ -4,18 +4,26 @@ package result
 // PFAIL to Recovered are measured from the fault. If a step happened in only some runs, its
 // time is the mean over those N runs, and is unknown if N is 0.
 type Control struct {
-	PFAIL          Mean    `json:"pfail_us" metric:"failover.pfail"`                      // the first node flags PFAIL
-	Quorum         Mean    `json:"quorum_us" metric:"failover.quorum"`                    // a majority of primaries flags PFAIL
-	FAIL           Mean    `json:"fail_us" metric:"failover.fail"`                        // the first node flags FAIL
-	Scheduled      Mean    `json:"scheduled_us" metric:"failover.scheduled"`              // a replica schedules an election
-	Election       Mean    `json:"election_us" metric:"failover.election"`                // a replica starts an election
-	Promoted       Mean    `json:"promoted_us" metric:"failover.promoted"`                // a replica wins the election
-	Converged      Mean    `json:"converged_us" metric:"failover.converged"`              // every node knows the new owner
-	Recovered      Mean    `json:"recovered_us" metric:"failover.recovered"`              // all slots are served and every node reports ok
-	SlotSeconds    Mean    `json:"outage_slot_seconds" metric:"outage.slot_seconds"`      // unavailable time, summed over slots
-	Slots          Mean    `json:"outage_slots" metric:"outage.slots"`                    // slots that were unavailable at some time
-	Longest        Mean    `json:"outage_longest_us" metric:"outage.longest"`             // longest outage of one slot
-	Uncovered      float64 `json:"outage_slots_at_end,omitzero" metric:"slots.uncovered"` // slots still unavailable at the end; if any, Longest is a lower bound
+	PFAIL Mean `json:"pfail_us" metric:"failover.pfail"` // the first node flags PFAIL
+	// a majority of primaries flags PFAIL
+	Quorum Mean `json:"quorum_us" metric:"failover.quorum"`
+	FAIL   Mean `json:"fail_us" metric:"failover.fail"` // the first node flags FAIL
+	// a replica schedules an election
+	Scheduled Mean `json:"scheduled_us" metric:"failover.scheduled"`
+	// a replica starts an election
+	Election Mean `json:"election_us" metric:"failover.election"`
+	Promoted Mean `json:"promoted_us" metric:"failover.promoted"` // a replica wins the election
+	// every node knows the new owner
+	Converged Mean `json:"converged_us" metric:"failover.converged"`
+	// all slots are served and every node reports ok
+	Recovered Mean `json:"recovered_us" metric:"failover.recovered"`
+	// unavailable time, summed over slots
+	SlotSeconds Mean `json:"outage_slot_seconds" metric:"outage.slot_seconds"`
+	// slots that were unavailable at some time
+	Slots   Mean `json:"outage_slots" metric:"outage.slots"`
+	Longest Mean `json:"outage_longest_us" metric:"outage.longest"` // longest outage of one slot
+	// slots still unavailable at the end; if any, Longest is a lower bound
+	Uncovered      float64 `json:"outage_slots_at_end,omitzero" metric:"slots.uncovered"`
 	Recovery       Mean    `json:"recovery_us" metric:"recovery_time"`
 	Elections      Mean    `json:"elections" metric:"elections"`
 	ElectionsWon   Mean    `json:"elections_won" metric:"elections.won"`
@@ -42,13 +50,15 @@ type Step struct {
 	Until   float64 `json:"until_s"`       // time of the last occurrence
 	Since   Number  `json:"since_fault_s"` // time since the latest fault; unknown before the first fault
 	Kind    string  `json:"kind"`
-	Node    string  `json:"node"`    // node name if there is only one node, or up to three names for a fault; otherwise empty
-	Nodes   int     `json:"nodes"`   // number of distinct nodes
-	Times   int     `json:"count"`   // number of occurrences across all nodes
-	Omitted int     `json:"omitted"` // number of similar simultaneous steps that were omitted
-	Text    string  `json:"text"`
+	// node name if there is only one node, or up to three names for a fault; otherwise empty
+	Node    string `json:"node"`
+	Nodes   int    `json:"nodes"`   // number of distinct nodes
+	Times   int    `json:"count"`   // number of occurrences across all nodes
+	Omitted int    `json:"omitted"` // number of similar simultaneous steps that were omitted
+	Text    string `json:"text"`
 
-	AllNodes []string `json:"all_nodes,omitempty"` // names of the nodes that a fault hits, if there are too many for Node
+	// names of the nodes that a fault hits, if there are too many for Node
+	AllNodes []string `json:"all_nodes,omitempty"`
 }
 
 // A Migration is the outcome of one slot migration, averaged over the seeds in which it
@@ -104,14 +114,15 @@ type Threshold struct {
 	Value   Number    `json:"value"` // mean over seeds
 	Verdict Verdict   `json:"verdict"`
 	CI95    [2]Number `json:"ci95"`
-	Unit    string    `json:"unit"`              // "us", "/s", "%", "B", "B/s", or empty for a plain number
-	Reason  string    `json:"reason"`            // optional explanation, such as why the verdict is inconclusive
-	N       int       `json:"n"`                 // number of seeds in Value
-	Never   bool      `json:"never,omitzero"`    // the event never happened, so Value is unknown
-	AtLeast bool      `json:"at_least,omitzero"` // inconclusive because the run ended first, so Value is only a lower bound
-	Line    int       `json:"line,omitzero"`     // line in the scenario file
-	Limit   Number    `json:"limit"`             // what Value is compared with, in the same unit; unknown for "never"
-	IsLimit bool      `json:"is_slo,omitzero"`   // it is a service-level objective, such as "p99 < 5ms"
+	Unit    string    `json:"unit"`           // "us", "/s", "%", "B", "B/s", or empty for a plain number
+	Reason  string    `json:"reason"`         // optional explanation, such as why the verdict is inconclusive
+	N       int       `json:"n"`              // number of seeds in Value
+	Never   bool      `json:"never,omitzero"` // the event never happened, so Value is unknown
+	// inconclusive because the run ended first, so Value is only a lower bound
+	AtLeast bool   `json:"at_least,omitzero"`
+	Line    int    `json:"line,omitzero"`   // line in the scenario file
+	Limit   Number `json:"limit"`           // what Value is compared with, in the same unit; unknown for "never"
+	IsLimit bool   `json:"is_slo,omitzero"` // it is a service-level objective, such as "p99 < 5ms"
 }
 
 // Mean returns the measured value with its confidence interval.

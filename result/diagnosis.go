@@ -5,14 +5,16 @@ import "slices"
 // A Diagnosis describes a strategy's problems, whose causes are in [Strategy.Diagnostics], and how it compares with
 // its reference, which is the first strategy that has the same offered load.
 type Diagnosis struct {
-	Reference        string      `json:"reference"` // name of the reference, which may be this strategy
-	Outcome          Outcome     `json:"outcome"`
-	Rank             int         `json:"rank,omitzero"`   // place among the strategies with the same reference, including it; 1 is the best
-	Score            []int       `json:"score,omitempty"` // the sort key that determines Rank; lower is better
-	Problems         []Problem   `json:"problems"`        // most severe first
-	TradeOffs        []TradeOff  `json:"trade_offs"`      // trade-offs compared with the reference
-	Headroom         Headroom    `json:"headroom,omitzero"`
-	Shortfall        Shortfall   `json:"shortfall,omitzero"`          // zero unless the strategy does less useful work than the reference
+	Reference string  `json:"reference"` // name of the reference, which may be this strategy
+	Outcome   Outcome `json:"outcome"`
+	// place among the strategies with the same reference, including it; 1 is the best
+	Rank      int        `json:"rank,omitzero"`
+	Score     []int      `json:"score,omitempty"` // the sort key that determines Rank; lower is better
+	Problems  []Problem  `json:"problems"`        // most severe first
+	TradeOffs []TradeOff `json:"trade_offs"`      // trade-offs compared with the reference
+	Headroom  Headroom   `json:"headroom,omitzero"`
+	// zero unless the strategy does less useful work than the reference
+	Shortfall        Shortfall   `json:"shortfall,omitzero"`
 	FailingWorkloads []string    `json:"failing_workloads,omitempty"` // workloads in which most operations fail
 	MissedSLOs       []Condition `json:"missed_slos,omitempty"`       // scenario limits that the strategy misses
 
@@ -110,19 +112,22 @@ type Outcome string
 
 // Values of Outcome. A strategy that was not run has the empty outcome.
 const (
-	HasProblem    Outcome = "problem"        // it is the reference and has a problem
-	NoProblem     Outcome = "no-problem"     // it is the reference and has no problem
-	Works         Outcome = "works"          // solves the problem without adding another
-	LosesData     Outcome = "loses-data"     // solves or reduces the problem, but loses acknowledged writes
-	Helps         Outcome = "helps"          // reduces the problem noticeably
-	Postpones     Outcome = "postpones"      // the problem returns later, because memory use keeps growing
-	DoesLess      Outcome = "does-less"      // looks fine only because it completes less useful work; see [Workload.Work]
-	NoHelp        Outcome = "no-help"        // makes little difference
-	Worse         Outcome = "worse"          // worsens the problem or adds another
-	Better        Outcome = "better"         // no problem to fix, but P99 (or closed-loop throughput) is at least 1.2x better than the reference
+	HasProblem Outcome = "problem"    // it is the reference and has a problem
+	NoProblem  Outcome = "no-problem" // it is the reference and has no problem
+	Works      Outcome = "works"      // solves the problem without adding another
+	LosesData  Outcome = "loses-data" // solves or reduces the problem, but loses acknowledged writes
+	Helps      Outcome = "helps"      // reduces the problem noticeably
+	Postpones  Outcome = "postpones"  // the problem returns later, because memory use keeps growing
+	// looks fine only because it completes less useful work; see [Workload.Work]
+	DoesLess Outcome = "does-less"
+	NoHelp   Outcome = "no-help" // makes little difference
+	Worse    Outcome = "worse"   // worsens the problem or adds another
+	// no problem to fix, but P99 (or closed-loop throughput) is at least 1.2x better than the reference
+	Better        Outcome = "better"
 	Similar       Outcome = "similar"        // there is no problem and little difference
 	NotComparable Outcome = "not-comparable" // injects a different fault, so the two are not comparable
-	NotTested     Outcome = "not-tested"     // looks fine, but the run ended before an event did; see [Diagnosis.Untested]
+	// looks fine, but the run ended before an event did; see [Diagnosis.Untested]
+	NotTested Outcome = "not-tested"
 )
 
 // A Problem is something that is wrong with a strategy.
@@ -131,15 +136,17 @@ type Problem string
 // Values of Problem, most severe first.
 const (
 	NothingSucceeds Problem = "nothing-succeeds"
-	LostWrites      Problem = "lost-writes"    // acknowledged writes are lost
-	Overloaded      Problem = "overloaded"     // throughput is below the offered load, or latency keeps growing
-	OperationsFail  Problem = "errors"         // more than 0.1% of operations fail
-	Unavailable     Problem = "outage"         // some slots are unavailable for a second or more
-	LostMessages    Problem = "lost-messages"  // subscribers miss more than 0.1% of the published messages
-	SilentFailure   Problem = "silent-failure" // operations succeed, but a diagnostic shows harm, such as work that piles up
-	MissesLimits    Problem = "misses-slo"     // misses a scenario limit, such as "p99 < 5ms"
-	NearLimit       Problem = "near-limit"     // a resource is more than 90% utilized
-	Wasteful        Problem = "wasteful"       // nothing fails, but operations take far more time or work than they need
+	LostWrites      Problem = "lost-writes"   // acknowledged writes are lost
+	Overloaded      Problem = "overloaded"    // throughput is below the offered load, or latency keeps growing
+	OperationsFail  Problem = "errors"        // more than 0.1% of operations fail
+	Unavailable     Problem = "outage"        // some slots are unavailable for a second or more
+	LostMessages    Problem = "lost-messages" // subscribers miss more than 0.1% of the published messages
+	// operations succeed, but a diagnostic shows harm, such as work that piles up
+	SilentFailure Problem = "silent-failure"
+	MissesLimits  Problem = "misses-slo" // misses a scenario limit, such as "p99 < 5ms"
+	NearLimit     Problem = "near-limit" // a resource is more than 90% utilized
+	// nothing fails, but operations take far more time or work than they need
+	Wasteful Problem = "wasteful"
 )
 
 // A TradeOff is one trade-off of a strategy: a resource that it needs more of than its
@@ -155,24 +162,27 @@ type TradeOffKind string
 
 // Values of TradeOffKind. Each comment describes [TradeOff.Value].
 const (
-	Machines             TradeOffKind = "machines"               // additional machines; negative for fewer
-	Proxies              TradeOffKind = "proxies"                // additional proxies
-	IOThreads            TradeOffKind = "io-threads"             // additional I/O threads per node
-	ClientProcesses      TradeOffKind = "client-processes"       // additional client processes
-	CommandsPerOperation TradeOffKind = "commands-per-operation" // commands per operation, if higher than in the reference; likewise for the next two kinds
+	Machines        TradeOffKind = "machines"         // additional machines; negative for fewer
+	Proxies         TradeOffKind = "proxies"          // additional proxies
+	IOThreads       TradeOffKind = "io-threads"       // additional I/O threads per node
+	ClientProcesses TradeOffKind = "client-processes" // additional client processes
+	// commands per operation, if higher than in the reference; likewise for the next two kinds
+	CommandsPerOperation TradeOffKind = "commands-per-operation"
 	CommandsPerRead      TradeOffKind = "commands-per-read"
 	CommandsPerWrite     TradeOffKind = "commands-per-write"
-	StoredKeys           TradeOffKind = "stored-keys"     // multiple of the reference's key count
-	Memory               TradeOffKind = "memory"          // multiple of the reference's memory use on primaries, if maxmemory is set
-	LocalCache           TradeOffKind = "local-cache"     // bytes, summed over client processes
-	Invalidations        TradeOffKind = "invalidations"   // messages per second
-	DatabaseReads        TradeOffKind = "database-reads"  // reads per second
-	EvictedKeys          TradeOffKind = "evicted-keys"    // keys per second
-	StaleReads           TradeOffKind = "stale-reads"     // share of reads
-	LostDurability       TradeOffKind = "lost-durability" // decrease in Cost.Durability
-	BufferedWrites       TradeOffKind = "buffered-writes" // longest time that a client holds an acknowledged write, in µs
-	CrossSlotErrors      TradeOffKind = "crossslot-errors"
-	WritesLost           TradeOffKind = "lost-writes"
+	StoredKeys           TradeOffKind = "stored-keys" // multiple of the reference's key count
+	// multiple of the reference's memory use on primaries, if maxmemory is set
+	Memory         TradeOffKind = "memory"
+	LocalCache     TradeOffKind = "local-cache"     // bytes, summed over client processes
+	Invalidations  TradeOffKind = "invalidations"   // messages per second
+	DatabaseReads  TradeOffKind = "database-reads"  // reads per second
+	EvictedKeys    TradeOffKind = "evicted-keys"    // keys per second
+	StaleReads     TradeOffKind = "stale-reads"     // share of reads
+	LostDurability TradeOffKind = "lost-durability" // decrease in Cost.Durability
+	// longest time that a client holds an acknowledged write, in µs
+	BufferedWrites  TradeOffKind = "buffered-writes"
+	CrossSlotErrors TradeOffKind = "crossslot-errors"
+	WritesLost      TradeOffKind = "lost-writes"
 )
 
 // NoOperations reports whether no operation fell within the measured time, so that the

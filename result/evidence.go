@@ -32,7 +32,8 @@ const fitTolerance = 0.2
 // CPUFits reports whether the simulated CPU time is within 20% of the measured one, or within 1% of a
 // core, which is what an idle node may use. It returns true if there is no measurement.
 func (n NodeFit) CPUFits() bool {
-	return n.CPU == 0 || math.Abs(n.SimulatedCPU-n.CPU) <= fitTolerance*n.CPU || max(n.CPU, n.SimulatedCPU) < 0.02 && math.Abs(n.SimulatedCPU-n.CPU) <= 0.01
+	return n.CPU == 0 || math.Abs(n.SimulatedCPU-n.CPU) <= fitTolerance*n.CPU ||
+		max(n.CPU, n.SimulatedCPU) < 0.02 && math.Abs(n.SimulatedCPU-n.CPU) <= 0.01
 }
 
 // OpsFit reports whether the simulated throughput is within 20% of the measured one, or within
@@ -62,13 +63,15 @@ type Case struct {
 
 // An Answer is what a command concludes about one strategy in one [Case].
 type Answer struct {
-	Strategy      string   `json:"strategy"`
-	Outcome       Outcome  `json:"outcome,omitzero"`
-	Cause         Rule     `json:"cause,omitzero"`          // of the problem or, in a capacity search, of the first bottleneck
-	Title         string   `json:"title,omitzero"`          // of the cause, as in [Diagnostic]
-	Changes       []string `json:"changes,omitempty"`       // only for a mitigation; see [Mitigation.Changes]
-	MaxLoad       float64  `json:"max_load,omitzero"`       // from a capacity search, as a multiple of the scenario's load
-	RequiredValue int      `json:"required_value,omitzero"` // see [StrategyCapacity.RequiredValue]
+	Strategy string  `json:"strategy"`
+	Outcome  Outcome `json:"outcome,omitzero"`
+	// of the problem or, in a capacity search, of the first bottleneck
+	Cause   Rule     `json:"cause,omitzero"`
+	Title   string   `json:"title,omitzero"`    // of the cause, as in [Diagnostic]
+	Changes []string `json:"changes,omitempty"` // only for a mitigation; see [Mitigation.Changes]
+	// from a capacity search, as a multiple of the scenario's load
+	MaxLoad       float64 `json:"max_load,omitzero"`
+	RequiredValue int     `json:"required_value,omitzero"` // see [StrategyCapacity.RequiredValue]
 }
 
 // A Symptom is a problem that was observed on the real cluster.
@@ -81,7 +84,8 @@ type Symptom struct {
 func (r *Result) Answers() (all []Answer) {
 	for i := range r.Strategies {
 		s := &r.Strategies[i]
-		if slices.ContainsFunc(all, func(ref Answer) bool { return ref.Strategy == s.Diagnosis.Reference && ref.Outcome == NoProblem }) {
+		if slices.ContainsFunc(all,
+			func(ref Answer) bool { return ref.Strategy == s.Diagnosis.Reference && ref.Outcome == NoProblem }) {
 			continue
 		}
 		a := Answer{Strategy: s.Name, Outcome: s.Diagnosis.Outcome}
@@ -116,7 +120,8 @@ func (e *Evidence) AskEachCase(asWritten []Answer, ask func(set []string) ([]Ans
 	for i := range e.Inputs {
 		cases := slices.Clone(e.Inputs[i].Cases)
 		for j := range cases {
-			if cases[j].Answers = asWritten; len(cases[j].Set) == 0 {
+			cases[j].Answers = asWritten
+			if len(cases[j].Set) == 0 {
 				continue
 			}
 			if cases[j].Answers, err = ask(cases[j].Set); err != nil {
@@ -135,10 +140,13 @@ func (in Input) IsAnswered() bool { return len(in.Cases) > 0 && len(in.Cases[0].
 // other count as the same.
 func (in Input) Matters() bool {
 	same := func(a, b Answer) bool {
-		return a.Strategy == b.Strategy && a.Outcome == b.Outcome && a.Cause == b.Cause && a.RequiredValue == b.RequiredValue &&
+		return a.Strategy == b.Strategy && a.Outcome == b.Outcome && a.Cause == b.Cause &&
+			a.RequiredValue == b.RequiredValue &&
 			math.Abs(a.MaxLoad-b.MaxLoad) <= fitTolerance*a.MaxLoad
 	}
-	return slices.ContainsFunc(in.Cases, func(c Case) bool { return !slices.EqualFunc(c.Answers, in.Cases[0].Answers, same) })
+	return slices.ContainsFunc(in.Cases, func(c Case) bool {
+		return !slices.EqualFunc(c.Answers, in.Cases[0].Answers, same)
+	})
 }
 
 // IsAmbiguous reports whether the answer depends on an input that is unknown.

@@ -102,7 +102,8 @@ func TestArrayRoundTrip(t *testing.T) {
 	second := validResult()
 	second.Scenario.Title = "\u009b\u202e\x7f \\##[error] ##vso[task]"
 	written := encode(t, validResult(), second)
-	if strings.ContainsAny(written, "\u009b\u202e\x7f") || strings.Contains(written, "#[") || strings.Contains(written, "vso[") {
+	if strings.ContainsAny(written, "\u009b\u202e\x7f") || strings.Contains(written, "#[") ||
+		strings.Contains(written, "vso[") {
 		t.Errorf("the title is not escaped in %s", written)
 	}
 	results, err := ReadAll(strings.NewReader(written))

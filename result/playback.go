@@ -7,23 +7,27 @@ package result
 // Lists indexed by bucket use the buckets of [Series], and lists indexed by node follow
 // [Strategy.Nodes].
 type Playback struct {
-	P99         []Number        `json:"p99_us"`     // P99 of the operations that started in each bucket; unknown if too many got no reply
-	Throughput  []float64       `json:"throughput"` // by bucket; unlike Series, not averaged over seeds
-	Errors      []float64       `json:"errors"`     // failed operations per second, by bucket
-	CPU         [][]float64     `json:"cpu"`        // main thread utilization, by node and bucket
-	Queues      [][]float64     `json:"queues"`     // requests waiting or executing, by node and bucket
-	Waits       [][]int64       `json:"waits_ms"`   // longest wait of an arriving request, by node and bucket; -1 if unknown
-	SlotCPU     []byte          `json:"slot_cpu"`   // CPU level of each slot; see SlotLevels
-	HotSlots    [][]HotSlot     `json:"hot_slots"`  // one list for each of several equal periods of the run
-	Owners      []Ownership     `json:"owners"`     // slot ownership and its changes
-	Events      []Event         `json:"events"`     // the timeline, truncated if it is long
-	Operations  []Operation     `json:"operations"`
-	Packets     []Packet        `json:"packets"`             // cluster bus packets that carry new information; routine heartbeats are omitted
-	Zones       []int           `json:"zones"`               // availability zone, by node
-	States      [][]StateChange `json:"states"`              // by node: its initial state, followed by each change
-	Resources   []Resource      `json:"resources,omitempty"` // the resources that have a limit
-	Knobs       []Knob          `json:"controls"`
-	KeyNotFound bool            `json:"key_not_found,omitempty"` // no workload uses the key that Operations was filtered by
+	// P99 of the operations that started in each bucket; unknown if too many got no reply
+	P99        []Number    `json:"p99_us"`
+	Throughput []float64   `json:"throughput"` // by bucket; unlike Series, not averaged over seeds
+	Errors     []float64   `json:"errors"`     // failed operations per second, by bucket
+	CPU        [][]float64 `json:"cpu"`        // main thread utilization, by node and bucket
+	Queues     [][]float64 `json:"queues"`     // requests waiting or executing, by node and bucket
+	// longest wait of an arriving request, by node and bucket; -1 if unknown
+	Waits      [][]int64   `json:"waits_ms"`
+	SlotCPU    []byte      `json:"slot_cpu"`  // CPU level of each slot; see SlotLevels
+	HotSlots   [][]HotSlot `json:"hot_slots"` // one list for each of several equal periods of the run
+	Owners     []Ownership `json:"owners"`    // slot ownership and its changes
+	Events     []Event     `json:"events"`    // the timeline, truncated if it is long
+	Operations []Operation `json:"operations"`
+	// cluster bus packets that carry new information; routine heartbeats are omitted
+	Packets   []Packet        `json:"packets"`
+	Zones     []int           `json:"zones"`               // availability zone, by node
+	States    [][]StateChange `json:"states"`              // by node: its initial state, followed by each change
+	Resources []Resource      `json:"resources,omitempty"` // the resources that have a limit
+	Knobs     []Knob          `json:"controls"`
+	// no workload uses the key that Operations was filtered by
+	KeyNotFound bool `json:"key_not_found,omitempty"`
 
 	Trace *Trace `json:"-"` // nil unless it was requested; not saved
 }
@@ -167,11 +171,13 @@ type Operation struct {
 
 // A Hop is one attempt to execute a command at a node.
 type Hop struct {
-	Node      string     `json:"node"`
-	Sent      float64    `json:"sent_us"`
-	Arrived   float64    `json:"arrived_us"`
-	Execution float64    `json:"execution_us"`         // duration of the execution, which falls between Arrived and Replied
-	Replied   float64    `json:"replied_us"`           // when the reply left the node, at the end of the event loop iteration
+	Node    string  `json:"node"`
+	Sent    float64 `json:"sent_us"`
+	Arrived float64 `json:"arrived_us"`
+	// duration of the execution, which falls between Arrived and Replied
+	Execution float64 `json:"execution_us"`
+	// when the reply left the node, at the end of the event loop iteration
+	Replied   float64    `json:"replied_us"`
 	Received  float64    `json:"received_us"`          // when the reply reached the client
 	Reply     string     `json:"reply"`                // "OK", or an error such as "MOVED"
 	Owner     string     `json:"owner,omitempty"`      // the node that MOVED or ASK points to
@@ -182,10 +188,11 @@ type Hop struct {
 // OtherWork summarizes what else a main thread did between the arrival of a command and
 // its reply.
 type OtherWork struct {
-	Commands    int     `json:"commands"`          // commands completed; approximate above 4096
-	Key         string  `json:"key"`               // most frequent key among those commands
-	KeyShare    float64 `json:"key_share"`         // share of those commands that use Key
-	Cause       string  `json:"cause,omitempty"`   // the activity that took most of the time, such as "HGETALL of catalog"; may be empty
+	Commands int     `json:"commands"`  // commands completed; approximate above 4096
+	Key      string  `json:"key"`       // most frequent key among those commands
+	KeyShare float64 `json:"key_share"` // share of those commands that use Key
+	// the activity that took most of the time, such as "HGETALL of catalog"; may be empty
+	Cause       string  `json:"cause,omitempty"`
 	CauseMicros float64 `json:"cause_us,omitzero"` // time taken by Cause
 }
 

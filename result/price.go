@@ -16,7 +16,8 @@ type MonthlyCost struct {
 	TransferBytes float64 `json:"transfer_bytes"`          // billed cross-zone traffic per month
 	TransferPrice string  `json:"transfer_price,omitzero"` // such as "$0.01/GB"
 	PeakHours     float64 `json:"peak_hours"`              // hours per month at the simulated load
-	OffPeakLoad   float64 `json:"off_peak_load"`           // load in the other hours, as a fraction of the simulated load
+	// load in the other hours, as a fraction of the simulated load
+	OffPeakLoad float64 `json:"off_peak_load"`
 }
 
 // Total returns the sum of the known amounts, and whether all amounts are known. It

@@ -48,15 +48,17 @@ type Result struct {
 
 	Events []RunEvent `json:"-"` // events of every run, if requested; saved in a separate file
 
-	SlowMotion float64 `json:"slow_motion,omitzero"` // in a preview, the factor by which rates and queue lengths are scaled down
+	// in a preview, the factor by which rates and queue lengths are scaled down
+	SlowMotion float64 `json:"slow_motion,omitzero"`
 }
 
 // AutoSeeds explains the number of seeds when it was chosen automatically. Seeds are added
 // until every threshold and comparison is decided or the maximum is reached. The
 // confidence intervals account for this repeated testing.
 type AutoSeeds struct {
-	LastUndecided []string `json:"last_undecided"` // thresholds and comparisons that were undecided before the last seeds were added
-	Undecided     []string `json:"undecided"`      // those still undecided at the maximum number of seeds
+	// thresholds and comparisons that were undecided before the last seeds were added
+	LastUndecided []string `json:"last_undecided"`
+	Undecided     []string `json:"undecided"` // those still undecided at the maximum number of seeds
 }
 
 // A Scenario identifies the scenario file that was run.
@@ -82,8 +84,9 @@ type Scenario struct {
 	Text      string   `json:"text,omitempty"`      // content of the scenario file
 	Arguments []string `json:"arguments,omitempty"` // arguments to "simulate run"
 
-	Files        map[string]string `json:"files,omitempty"`         // content of the replayed traffic files, by path
-	OmittedFiles []string          `json:"omitted_files,omitempty"` // traffic files left out because they are too large or may contain user data
+	Files map[string]string `json:"files,omitempty"` // content of the replayed traffic files, by path
+	// traffic files left out because they are too large or may contain user data
+	OmittedFiles []string `json:"omitted_files,omitempty"`
 }
 
 // A Declaration identifies a strategy within its scenario.
@@ -101,17 +104,21 @@ type Setting struct {
 
 // A Model summarizes the cluster that the baseline strategy simulates.
 type Model struct {
-	Version       string  `json:"version"`
-	Kind          string  `json:"kind,omitempty"` // the cluster.kind setting; empty for Redis Cluster and data grids
-	Primaries     int     `json:"primaries"`
-	Members       int     `json:"members,omitzero"`              // data grid members; each of their threads counts as a primary
-	Replicas      int     `json:"replicas"`                      // replicas per primary; the largest number if ReplicasVary is set
-	ReplicasVary  bool    `json:"replicas_vary,omitempty"`       // some primaries have fewer replicas than others
-	Costs         string  `json:"cost_profile"`                  // name of the CPU cost profile
-	CostsChanged  bool    `json:"costs_changed"`                 // the scenario overrides part of the profile
-	Loopback      bool    `json:"costs_over_loopback,omitempty"` // the profile was measured over loopback, which is faster than a network
-	TLS           bool    `json:"tls,omitempty"`                 // connections are encrypted
-	GetsPerSecond float64 `json:"gets_per_s"`                    // maximum GET rate of one main thread; 0 if GET costs nothing
+	Version   string `json:"version"`
+	Kind      string `json:"kind,omitempty"` // the cluster.kind setting; empty for Redis Cluster and data grids
+	Primaries int    `json:"primaries"`
+	// data grid members; each of their threads counts as a primary
+	Members int `json:"members,omitzero"`
+	// replicas per primary; the largest number if ReplicasVary is set
+	Replicas     int    `json:"replicas"`
+	ReplicasVary bool   `json:"replicas_vary,omitempty"` // some primaries have fewer replicas than others
+	Costs        string `json:"cost_profile"`            // name of the CPU cost profile
+	CostsChanged bool   `json:"costs_changed"`           // the scenario overrides part of the profile
+	// the profile was measured over loopback, which is faster than a network
+	Loopback bool `json:"costs_over_loopback,omitempty"`
+	TLS      bool `json:"tls,omitempty"` // connections are encrypted
+	// maximum GET rate of one main thread; 0 if GET costs nothing
+	GetsPerSecond float64 `json:"gets_per_s"`
 }
 
 // Simulated holds totals over all runs.
@@ -133,41 +140,49 @@ type Dump struct {
 
 // A Strategy is the outcome of one strategy, combined over all seeds.
 type Strategy struct {
-	Name            string          `json:"name"`
-	Changes         map[string]any  `json:"changes"`                        // settings that the strategy overrides, by path
-	Replaced        map[string]any  `json:"replaced,omitempty"`             // the values that Changes overrides, where the scenario sets them
-	Throughput      Mean            `json:"throughput" metric:"throughput"` // successful operations per second
-	Latency         Latency         `json:"latency"`
-	Breakdown       Breakdowns      `json:"latency_breakdown"`
-	Errors          Errors          `json:"errors"`
-	Redirects       Redirects       `json:"redirects"`
-	Workloads       []Workload      `json:"workloads"`
-	Nodes           []Node          `json:"nodes"`
-	Slots           Slots           `json:"slots"`
-	Cost            Cost            `json:"cost"`
-	Diagnostics     []Diagnostic    `json:"diagnostics" seeds:"first"` // by severity, with causes before their symptoms, and then by weight
-	Series          Series          `json:"series"`
-	Fingerprint     string          `json:"fingerprint"` // hash of all runs, as 16 hexadecimal digits
-	Seeds           int             `json:"seeds_finished" seeds:"sum"`
-	Runs            []SeedMetrics   `json:"runs" seeds:"first"`                 // main metrics of each seed
-	Offered         float64         `json:"offered_load" metric:"offered_load"` // ops/s sent by open-loop workloads; 0 if there are none
-	Overloaded      bool            `json:"overloaded"`                         // more than half of the seeds were overloaded
-	OverloadedSeeds int             `json:"overloaded_seeds" seeds:"sum"`       // seeds in which latency or a queue grew until the run ended
-	Comparison      *Comparison     `json:"comparison"`                         // ratios to the baseline; nil for the baseline itself
-	Client          Client          `json:"client"`
-	Proxy           Proxy           `json:"proxy,omitzero"`                // zero if there is no proxy
-	PubSub          *PubSub         `json:"pubsub,omitempty"`              // nil if there are no subscribers
-	Control         *Control        `json:"control_plane"`                 // nil if there were no cluster events
-	Timeline        []Step          `json:"timeline" seeds:"first"`        // from the first seed's run
-	Migrations      []Migration     `json:"migrations" seeds:"by Event"`   // in order of start time
-	Uncovered       []Uncovered     `json:"uncovered_slots" seeds:"first"` // at the end of the first seed's run
-	MisplacedKeys   []MisplacedKeys `json:"misplaced_keys"`                // at the end of the run, summed over seeds
-	Idle            bool            `json:"idle,omitzero"`                 // the strategy has no workload
-	Slotless        bool            `json:"slotless,omitzero"`             // keys are not distributed by hash slot
-	Members         int             `json:"members,omitzero"`              // data grid members; each of their threads counts as a primary
-	Accounting      Accounting      `json:"accounting"`
-	Diagnosis       Diagnosis       `json:"diagnosis" seeds:"first"`
-	Playback        *Playback       `json:"playback,omitempty" seeds:"some"`
+	Name string `json:"name"`
+	// settings that the strategy overrides, by path
+	Changes map[string]any `json:"changes"`
+	// the values that Changes overrides, where the scenario sets them
+	Replaced   map[string]any `json:"replaced,omitempty"`
+	Throughput Mean           `json:"throughput" metric:"throughput"` // successful operations per second
+	Latency    Latency        `json:"latency"`
+	Breakdown  Breakdowns     `json:"latency_breakdown"`
+	Errors     Errors         `json:"errors"`
+	Redirects  Redirects      `json:"redirects"`
+	Workloads  []Workload     `json:"workloads"`
+	Nodes      []Node         `json:"nodes"`
+	Slots      Slots          `json:"slots"`
+	Cost       Cost           `json:"cost"`
+	// by severity, with causes before their symptoms, and then by weight
+	Diagnostics []Diagnostic  `json:"diagnostics" seeds:"first"`
+	Series      Series        `json:"series"`
+	Fingerprint string        `json:"fingerprint"` // hash of all runs, as 16 hexadecimal digits
+	Seeds       int           `json:"seeds_finished" seeds:"sum"`
+	Runs        []SeedMetrics `json:"runs" seeds:"first"` // main metrics of each seed
+	// ops/s sent by open-loop workloads; 0 if there are none
+	Offered float64 `json:"offered_load" metric:"offered_load"`
+	// more than half of the seeds were overloaded
+	Overloaded bool `json:"overloaded"`
+	// seeds in which latency or a queue grew until the run ended
+	OverloadedSeeds int `json:"overloaded_seeds" seeds:"sum"`
+	// ratios to the baseline; nil for the baseline itself
+	Comparison    *Comparison     `json:"comparison"`
+	Client        Client          `json:"client"`
+	Proxy         Proxy           `json:"proxy,omitzero"`                // zero if there is no proxy
+	PubSub        *PubSub         `json:"pubsub,omitempty"`              // nil if there are no subscribers
+	Control       *Control        `json:"control_plane"`                 // nil if there were no cluster events
+	Timeline      []Step          `json:"timeline" seeds:"first"`        // from the first seed's run
+	Migrations    []Migration     `json:"migrations" seeds:"by Event"`   // in order of start time
+	Uncovered     []Uncovered     `json:"uncovered_slots" seeds:"first"` // at the end of the first seed's run
+	MisplacedKeys []MisplacedKeys `json:"misplaced_keys"`                // at the end of the run, summed over seeds
+	Idle          bool            `json:"idle,omitzero"`                 // the strategy has no workload
+	Slotless      bool            `json:"slotless,omitzero"`             // keys are not distributed by hash slot
+	// data grid members; each of their threads counts as a primary
+	Members    int        `json:"members,omitzero"`
+	Accounting Accounting `json:"accounting"`
+	Diagnosis  Diagnosis  `json:"diagnosis" seeds:"first"`
+	Playback   *Playback  `json:"playback,omitempty" seeds:"some"`
 }
 
 // Latency summarizes a latency distribution. Latency is measured from the time an
@@ -199,9 +214,11 @@ type Breakdowns struct {
 
 // A Breakdown divides mean latency into parts that add up to it.
 type Breakdown struct {
-	Client    float64 `json:"client_us" metric:"latency.client"`        // waiting for a connection or for the client's CPU
-	Network   float64 `json:"network_us" metric:"latency.network"`      // in transit
-	Queue     float64 `json:"queue_us" metric:"latency.queue"`          // waiting for the main thread and for the end of its event loop iteration
+	// waiting for a connection or for the client's CPU
+	Client  float64 `json:"client_us" metric:"latency.client"`
+	Network float64 `json:"network_us" metric:"latency.network"` // in transit
+	// waiting for the main thread and for the end of its event loop iteration
+	Queue     float64 `json:"queue_us" metric:"latency.queue"`
 	Execution float64 `json:"execution_us" metric:"latency.execution"`  // executing the command
 	Redirect  float64 `json:"redirect_us" metric:"latency.redirect"`    // spent on redirects and retries
 	Proxy     float64 `json:"proxy_us,omitzero" metric:"latency.proxy"` // waiting for or being handled by the proxy
@@ -238,49 +255,61 @@ type Workload struct {
 
 // A Queue describes the consumers of a workload and the job queues that they serve.
 type Queue struct {
-	Throughput  float64   `json:"jobs_per_s" metric:"queue.throughput"`      // jobs that consumers take
-	Offered     float64   `json:"offered_jobs_per_s" metric:"queue.offered"` // jobs that producers add
-	Dropped     float64   `json:"dropped_jobs" metric:"queue.dropped"`       // jobs that are trimmed or deleted unread
-	DepthMean   float64   `json:"depth_mean" metric:"queue.depth.mean"`      // jobs waiting in all of the queues
-	DepthMax    float64   `json:"depth_max" metric:"queue.depth.max"`
-	Depths      []float64 `json:"depths,omitempty"`                    // at the end of equal periods of the run, including the warm-up
-	WaitP50     float64   `json:"wait_p50_us" metric:"queue.wait.p50"` // time from adding a job until a consumer takes it
-	WaitP99     float64   `json:"wait_p99_us" metric:"queue.wait.p99"`
-	Utilization float64   `json:"consumer_utilization" metric:"consumers.utilization"`
-	Errors      float64   `json:"consumer_errors" metric:"consumers.errors"`
+	Throughput float64 `json:"jobs_per_s" metric:"queue.throughput"`      // jobs that consumers take
+	Offered    float64 `json:"offered_jobs_per_s" metric:"queue.offered"` // jobs that producers add
+	Dropped    float64 `json:"dropped_jobs" metric:"queue.dropped"`       // jobs that are trimmed or deleted unread
+	DepthMean  float64 `json:"depth_mean" metric:"queue.depth.mean"`      // jobs waiting in all of the queues
+	DepthMax   float64 `json:"depth_max" metric:"queue.depth.max"`
+	// at the end of equal periods of the run, including the warm-up
+	Depths []float64 `json:"depths,omitempty"`
+	// time from adding a job until a consumer takes it
+	WaitP50     float64 `json:"wait_p50_us" metric:"queue.wait.p50"`
+	WaitP99     float64 `json:"wait_p99_us" metric:"queue.wait.p99"`
+	Utilization float64 `json:"consumer_utilization" metric:"consumers.utilization"`
+	Errors      float64 `json:"consumer_errors" metric:"consumers.errors"`
 }
 
 // A Node holds the resource usage of one node.
 type Node struct {
-	ID          string    `json:"id"`             // such as "primary 0" or "replica 0.1"
-	Label       string    `json:"label,omitzero"` // its name in the terms of a data grid; see [Strategy.Label]
-	Role        string    `json:"role"`           // "primary" or "replica", at the end of the run
-	Utilization float64   `json:"utilization"`    // main thread utilization
-	Commands    float64   `json:"commands_per_s"`
-	SocketReads float64   `json:"socket_reads_per_s,omitzero"` // reads from clients; a pipeline needs only one
-	QueueMean   float64   `json:"queue_mean"`                  // mean number of requests waiting or executing
-	BytesIn     float64   `json:"bytes_in_per_s"`
-	BytesOut    float64   `json:"bytes_out_per_s"`
-	NIC         float64   `json:"nic_utilization"`            // utilization of the busier direction; 0 if bandwidth is unlimited
-	Cores       float64   `json:"cores_utilization,omitzero"` // utilization of the machine's cores; 0 if they are unlimited
-	HottestKey  string    `json:"hottest_key"`
-	KeyShare    float64   `json:"hottest_key_share"`            // share of the node's commands that use HottestKey
-	CPU         []float64 `json:"cpu"`                          // main thread utilization in each bucket of the Series
-	Memory      float64   `json:"memory_bytes,omitzero"`        // memory used by keys at the end of the run; 0 if maxmemory is not set
-	LongestUs   float64   `json:"longest_block_us" seeds:"max"` // longest uninterrupted piece of work; 0 if all were under 50 µs
-	Calls       []Call    `json:"calls" seeds:"by Command"`     // sorted by CPU, highest first
+	ID          string  `json:"id"`             // such as "primary 0" or "replica 0.1"
+	Label       string  `json:"label,omitzero"` // its name in the terms of a data grid; see [Strategy.Label]
+	Role        string  `json:"role"`           // "primary" or "replica", at the end of the run
+	Utilization float64 `json:"utilization"`    // main thread utilization
+	Commands    float64 `json:"commands_per_s"`
+	SocketReads float64 `json:"socket_reads_per_s,omitzero"` // reads from clients; a pipeline needs only one
+	QueueMean   float64 `json:"queue_mean"`                  // mean number of requests waiting or executing
+	BytesIn     float64 `json:"bytes_in_per_s"`
+	BytesOut    float64 `json:"bytes_out_per_s"`
+	// utilization of the busier direction; 0 if bandwidth is unlimited
+	NIC float64 `json:"nic_utilization"`
+	// utilization of the machine's cores; 0 if they are unlimited
+	Cores      float64   `json:"cores_utilization,omitzero"`
+	HottestKey string    `json:"hottest_key"`
+	KeyShare   float64   `json:"hottest_key_share"` // share of the node's commands that use HottestKey
+	CPU        []float64 `json:"cpu"`               // main thread utilization in each bucket of the Series
+	// memory used by keys at the end of the run; 0 if maxmemory is not set
+	Memory float64 `json:"memory_bytes,omitzero"`
+	// longest uninterrupted piece of work; 0 if all were under 50 µs
+	LongestUs float64 `json:"longest_block_us" seeds:"max"`
+	Calls     []Call  `json:"calls" seeds:"by Command"` // sorted by CPU, highest first
 
 	// MemoryFullS is when the data will reach maxmemory if it keeps growing as it does at the end
 	// of the run, in seconds since the start of the run. It is 0 if the data fits or is not growing.
 	MemoryFullS float64 `json:"memory_full_s,omitzero" seeds:"max"`
-	BuffersGrow bool    `json:"buffers_grow,omitzero" seeds:"first"` // output buffers are still growing at the end of the run
+	// output buffers are still growing at the end of the run
+	BuffersGrow bool `json:"buffers_grow,omitzero" seeds:"first"`
 
 	// The remaining fields describe the limits of the host. They are 0 if the limit is not set.
-	CoreWait         float64 `json:"core_wait,omitzero"`               // share of time that the main thread lost to other threads on its machine
-	Quota            float64 `json:"cpu_limit_utilization,omitzero"`   // CPU time of all threads as a share of node.cpu_limit
-	ThrottledTime    float64 `json:"throttled_time,omitzero"`          // share of time for which the CPU limit stopped the node
-	ThrottledPeriods float64 `json:"throttled_periods,omitzero"`       // share of CFS periods in which the quota ran out
-	OtherThreads     float64 `json:"other_threads_cpu_share,omitzero"` // share of the CPU time that threads other than the main thread used
+	// share of time that the main thread lost to other threads on its machine
+	CoreWait float64 `json:"core_wait,omitzero"`
+	// CPU time of all threads as a share of node.cpu_limit
+	Quota float64 `json:"cpu_limit_utilization,omitzero"`
+	// share of time for which the CPU limit stopped the node
+	ThrottledTime float64 `json:"throttled_time,omitzero"`
+	// share of CFS periods in which the quota ran out
+	ThrottledPeriods float64 `json:"throttled_periods,omitzero"`
+	// share of the CPU time that threads other than the main thread used
+	OtherThreads float64 `json:"other_threads_cpu_share,omitzero"`
 	// BaselineLoad is the traffic in the busier direction as a multiple of the baseline
 	// bandwidth, for a node that can burst. A value above 1 is not sustainable.
 	BaselineLoad float64 `json:"baseline_bandwidth_load,omitzero"`
@@ -291,9 +320,10 @@ type Node struct {
 
 // A Call summarizes the calls of one command on a node.
 type Call struct {
-	Command    string  `json:"command"` // such as "HGETALL", or "eviction"
-	Rate       float64 `json:"calls_per_s"`
-	CPU        float64 `json:"cpu"`                    // main thread utilization from executing the command and writing its replies
+	Command string  `json:"command"` // such as "HGETALL", or "eviction"
+	Rate    float64 `json:"calls_per_s"`
+	// main thread utilization from executing the command and writing its replies
+	CPU        float64 `json:"cpu"`
 	Longest    float64 `json:"longest_us" seeds:"max"` // duration of the slowest call
 	LongestKey string  `json:"longest_key"`            // key of the slowest call; empty unless it had exactly one
 	Internal   bool    `json:"internal,omitzero"`      // not sent by a client
@@ -326,21 +356,29 @@ type Cost struct {
 	StaleAge        float64 `json:"stale_age_us" metric:"stale.age"`    // mean age of stale reads
 	Primaries       int     `json:"primaries"`
 	Machines        int     `json:"machines"`
-	StoredKeys      float64 `json:"stored_keys" metric:"stored_keys"`   // includes key copies and split counters, but not replicas
-	CrossSlot       float64 `json:"crossslot" metric:"crossslot.count"` // operations rejected with CROSSSLOT
-	CachedKeys      float64 `json:"cached_keys,omitzero" metric:"cache.keys"`
-	CachedBytes     float64 `json:"cached_bytes,omitzero" metric:"cache.bytes"`
-	Invalidations   float64 `json:"invalidations_per_s,omitzero" metric:"invalidations"`
-	OriginRate      float64 `json:"origin_reads_per_s,omitzero"` // reads that reach the database behind the cache
-	Evicted         float64 `json:"evicted_keys_per_s,omitzero"`
-	MemoryNeeded    float64 `json:"memory_needed,omitzero" metric:"memory.needed"`      // share of maxmemory that the fullest primary needs; above 1, the keys do not fit
-	IOThreads       int     `json:"io_threads,omitzero"`                                // per node, not counting the main thread
-	Durability      int     `json:"durability,omitzero"`                                // 0: no persistence; 1: snapshots; 2, 3, 4: AOF with appendfsync no, everysec, always
-	Buffered        float64 `json:"buffer_age_max_us,omitzero" metric:"buffer.age.max"` // longest time that a client buffered an acknowledged write
-	Proxies         int     `json:"proxies,omitzero"`
-	ZoneBytes       float64 `json:"cross_zone_bytes_per_s,omitzero" metric:"bytes.cross_zone"`                // traffic between availability zones
-	ClientZoneBytes float64 `json:"cross_zone_client_bytes_per_s,omitzero" metric:"bytes.cross_zone.clients"` // the part of ZoneBytes that is not between two nodes
-	PricePerMonth   float64 `json:"price_per_month,omitzero"`                                                 // Monthly.Total; 0 if the price of the nodes is unknown
+	// includes key copies and split counters, but not replicas
+	StoredKeys    float64 `json:"stored_keys" metric:"stored_keys"`
+	CrossSlot     float64 `json:"crossslot" metric:"crossslot.count"` // operations rejected with CROSSSLOT
+	CachedKeys    float64 `json:"cached_keys,omitzero" metric:"cache.keys"`
+	CachedBytes   float64 `json:"cached_bytes,omitzero" metric:"cache.bytes"`
+	Invalidations float64 `json:"invalidations_per_s,omitzero" metric:"invalidations"`
+	OriginRate    float64 `json:"origin_reads_per_s,omitzero"` // reads that reach the database behind the cache
+	Evicted       float64 `json:"evicted_keys_per_s,omitzero"`
+	// share of maxmemory that the fullest primary needs; above 1, the keys do not fit
+	MemoryNeeded float64 `json:"memory_needed,omitzero" metric:"memory.needed"`
+	// per node, not counting the main thread
+	IOThreads int `json:"io_threads,omitzero"`
+	// 0: no persistence; 1: snapshots; 2, 3, 4: AOF with appendfsync no, everysec, always
+	Durability int `json:"durability,omitzero"`
+	// longest time that a client buffered an acknowledged write
+	Buffered float64 `json:"buffer_age_max_us,omitzero" metric:"buffer.age.max"`
+	Proxies  int     `json:"proxies,omitzero"`
+	// traffic between availability zones
+	ZoneBytes float64 `json:"cross_zone_bytes_per_s,omitzero" metric:"bytes.cross_zone"`
+	// the part of ZoneBytes that is not between two nodes
+	ClientZoneBytes float64 `json:"cross_zone_client_bytes_per_s,omitzero" metric:"bytes.cross_zone.clients"`
+	// Monthly.Total; 0 if the price of the nodes is unknown
+	PricePerMonth float64 `json:"price_per_month,omitzero"`
 
 	Monthly *MonthlyCost `json:"monthly,omitzero"` // nil if the scenario has neither prices nor a node type
 }
@@ -348,14 +386,15 @@ type Cost struct {
 // A Series holds metrics over time, in equal buckets that start at the beginning of the
 // run and include the warm-up.
 type Series struct {
-	Bucket        float64   `json:"bucket_s" seeds:"first"` // bucket width
-	Throughput    []float64 `json:"throughput"`
-	P99           []float64 `json:"p99_us"` // 0 for a bucket without operations
-	Errors        []float64 `json:"errors"` // failed operations per second
-	Moved         []float64 `json:"moved"`  // MOVED replies per second; likewise for Ask and TryAgain
-	Ask           []float64 `json:"ask"`
-	TryAgain      []float64 `json:"tryagain"`
-	FirstMeasured int       `json:"first_measured_bucket"` // index of the first bucket that is entirely after the warm-up
+	Bucket     float64   `json:"bucket_s" seeds:"first"` // bucket width
+	Throughput []float64 `json:"throughput"`
+	P99        []float64 `json:"p99_us"` // 0 for a bucket without operations
+	Errors     []float64 `json:"errors"` // failed operations per second
+	Moved      []float64 `json:"moved"`  // MOVED replies per second; likewise for Ask and TryAgain
+	Ask        []float64 `json:"ask"`
+	TryAgain   []float64 `json:"tryagain"`
+	// index of the first bucket that is entirely after the warm-up
+	FirstMeasured int `json:"first_measured_bucket"`
 }
 
 // A Comparison holds the ratios of a strategy's metrics to the baseline's. Each is the
@@ -370,20 +409,27 @@ type Comparison struct {
 
 // A Client holds the resource usage of the application processes.
 type Client struct {
-	Processes   int     `json:"processes"`
-	Utilization float64 `json:"utilization" metric:"client.utilization"`         // CPU utilization; 0 if commands cost the client no CPU
-	PoolWaits   float64 `json:"pool_waits" metric:"client.pool_waits"`           // share of commands that waited for a free connection
-	Retries     float64 `json:"retries,omitzero"`                                // commands that were retried after an error or timeout
-	OriginPeak  float64 `json:"origin_utilization_max,omitzero"`                 // peak utilization of the database behind the cache
-	Queued      float64 `json:"queued_writes,omitzero"`                          // acknowledged writes left in growing queues at the end of the run
-	HitRate     float64 `json:"cache_hit_rate,omitzero" metric:"cache.hit_rate"` // share of reads served by a local cache
+	Processes int `json:"processes"`
+	// CPU utilization; 0 if commands cost the client no CPU
+	Utilization float64 `json:"utilization" metric:"client.utilization"`
+	// share of commands that waited for a free connection
+	PoolWaits float64 `json:"pool_waits" metric:"client.pool_waits"`
+	// commands that were retried after an error or timeout
+	Retries float64 `json:"retries,omitzero"`
+	// peak utilization of the database behind the cache
+	OriginPeak float64 `json:"origin_utilization_max,omitzero"`
+	// acknowledged writes left in growing queues at the end of the run
+	Queued float64 `json:"queued_writes,omitzero"`
+	// share of reads served by a local cache
+	HitRate float64 `json:"cache_hit_rate,omitzero" metric:"cache.hit_rate"`
 }
 
 // A Proxy holds the resource usage of the proxy between the clients and the cluster.
 type Proxy struct {
-	Pods            int     `json:"pods"`
-	Workers         int     `json:"workers"`                                         // worker threads per pod
-	Connections     float64 `json:"connections_per_node" metric:"proxy.connections"` // most connections to any one node
-	UtilizationMax  float64 `json:"utilization_max" metric:"proxy.utilization.max"`  // utilization of the busiest worker
+	Pods        int     `json:"pods"`
+	Workers     int     `json:"workers"`                                         // worker threads per pod
+	Connections float64 `json:"connections_per_node" metric:"proxy.connections"` // most connections to any one node
+	// utilization of the busiest worker
+	UtilizationMax  float64 `json:"utilization_max" metric:"proxy.utilization.max"`
 	UtilizationMean float64 `json:"utilization_mean" metric:"proxy.utilization.mean"`
 }

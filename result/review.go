@@ -44,14 +44,16 @@ type Review struct {
 
 // A ReviewTarget is what a configuration must achieve.
 type ReviewTarget struct {
-	Load       float64  `json:"load_factor"`               // the peak, as a multiple of today's load
-	DataGrowth float64  `json:"data_growth"`               // the amount of data at the peak, as a multiple of today's
-	SLO        []string `json:"slo"`                       // threshold expressions
-	P99Limit   float64  `json:"p99_limit_us,omitzero"`     // the strictest limit on the overall P99, or 0 for none
-	MaxCPU     float64  `json:"max_cpu"`                   // highest utilization allowed on any node at the peak
-	MaxNetwork float64  `json:"max_network,omitzero"`      // highest share of a node's baseline bandwidth; 0 if bandwidth is unlimited
-	MaxMemory  float64  `json:"max_memory,omitzero"`       // highest share of maxmemory that keys may need; 0 if memory is unlimited
-	Budget     float64  `json:"budget_per_month,omitzero"` // 0 for none
+	Load       float64  `json:"load_factor"`           // the peak, as a multiple of today's load
+	DataGrowth float64  `json:"data_growth"`           // the amount of data at the peak, as a multiple of today's
+	SLO        []string `json:"slo"`                   // threshold expressions
+	P99Limit   float64  `json:"p99_limit_us,omitzero"` // the strictest limit on the overall P99, or 0 for none
+	MaxCPU     float64  `json:"max_cpu"`               // highest utilization allowed on any node at the peak
+	// highest share of a node's baseline bandwidth; 0 if bandwidth is unlimited
+	MaxNetwork float64 `json:"max_network,omitzero"`
+	// highest share of maxmemory that keys may need; 0 if memory is unlimited
+	MaxMemory float64 `json:"max_memory,omitzero"`
+	Budget    float64 `json:"budget_per_month,omitzero"` // 0 for none
 }
 
 // A ReviewVerdict is the conclusion of a review.
@@ -62,9 +64,10 @@ const (
 	KeepCluster   ReviewVerdict = "keep"        // today's cluster meets the target
 	ChangeCluster ReviewVerdict = "change"      // the proposed changes meet the target, or save money
 	OverBudget    ReviewVerdict = "over-budget" // the target can be met, but not within the budget
-	Fragile       ReviewVerdict = "fragile"     // some cluster serves the peak, but none that was tried survives every failure
-	Infeasible    ReviewVerdict = "infeasible"  // nothing that was tried serves the peak
-	Incomplete    ReviewVerdict = "incomplete"  // the review was stopped before it had an answer
+	// some cluster serves the peak, but none that was tried survives every failure
+	Fragile    ReviewVerdict = "fragile"
+	Infeasible ReviewVerdict = "infeasible" // nothing that was tried serves the peak
+	Incomplete ReviewVerdict = "incomplete" // the review was stopped before it had an answer
 )
 
 // MeetsTarget reports whether v recommends a cluster.
@@ -100,7 +103,8 @@ type Configuration struct {
 	Normal *OperatingPoint `json:"at_current_load,omitempty"` // nil if not simulated; likewise for Peak
 	Peak   *OperatingPoint `json:"at_peak_load,omitempty"`
 
-	Snapshot *OperatingPoint `json:"during_snapshot,omitempty"` // at the peak; nil without snapshots, or if Peak already fails
+	// at the peak; nil without snapshots, or if Peak already fails
+	Snapshot *OperatingPoint `json:"during_snapshot,omitempty"`
 
 	// MaxLoad and MaxThroughput give the highest load that meets the SLO, without
 	// headroom. Both are 0 if there is none, or if it was not searched for.
@@ -109,9 +113,11 @@ type Configuration struct {
 	Bottleneck    string      `json:"bottleneck,omitzero"` // a sentence on what fails just above MaxLoad
 	Curve         []LoadPoint `json:"curve,omitempty"`     // sorted by load
 
-	Monthly     *MonthlyCost  `json:"monthly_cost,omitempty"`         // nil if the scenario has neither prices nor a node type
-	PeakMonthly *MonthlyCost  `json:"monthly_cost_at_peak,omitempty"` // for today's cluster, its cost with the traffic of the peak
-	Failures    []FailureTest `json:"failures,omitempty"`             // at the peak load; empty if not tested
+	// nil if the scenario has neither prices nor a node type
+	Monthly *MonthlyCost `json:"monthly_cost,omitempty"`
+	// for today's cluster, its cost with the traffic of the peak
+	PeakMonthly *MonthlyCost  `json:"monthly_cost_at_peak,omitempty"`
+	Failures    []FailureTest `json:"failures,omitempty"` // at the peak load; empty if not tested
 }
 
 // A Constraint is what sets the size of a cluster.

@@ -95,7 +95,8 @@ func (r *Result) validate() error {
 	err := cmp.Or(
 		require(len(r.Strategies) > 0, "there are no strategies"),
 		require(r.Baseline >= 0 && r.Baseline < len(r.Strategies), "baseline is not the index of a strategy"),
-		require(len(r.Seeds) == r.SeedsRequested || r.Partial && len(r.Seeds) < r.SeedsRequested, "seeds does not match seeds_requested"),
+		require(len(r.Seeds) == r.SeedsRequested || r.Partial && len(r.Seeds) < r.SeedsRequested,
+			"seeds does not match seeds_requested"),
 		inRange("duration_s or warmup_s", r.Duration, r.Warmup),
 	)
 	names := map[string]bool{}
@@ -141,7 +142,8 @@ func (m *Mean) validate() error {
 
 func (t *Threshold) validate() error {
 	m := t.Mean()
-	return cmp.Or(m.validate(), require(t.Expr != "", "expr is empty"), require(t.Quantity.Metric != "", "quantity.metric is empty"))
+	return cmp.Or(m.validate(), require(t.Expr != "", "expr is empty"),
+		require(t.Quantity.Metric != "", "quantity.metric is empty"))
 }
 
 func (l *Latency) validate() error {
@@ -165,7 +167,8 @@ func (f *SeedMetrics) validate() error {
 func (s *Series) validate() error {
 	n := len(s.Throughput)
 	for _, values := range [][]float64{s.Throughput, s.P99, s.Errors, s.Moved, s.Ask, s.TryAgain} {
-		if err := cmp.Or(require(len(values) == n, "the lists differ in length"), inRange("a value", values...)); err != nil {
+		err := cmp.Or(require(len(values) == n, "the lists differ in length"), inRange("a value", values...))
+		if err != nil {
 			return err
 		}
 	}
@@ -188,7 +191,8 @@ func (v Verdict) validate() error { return oneOf(v, Pass, Fail, Inconclusive) }
 func (w Misplacement) validate() error { return oneOf(w, Duplicated, Stranded, Missing) }
 
 func (o Outcome) validate() error {
-	return oneOf(o, "", HasProblem, NoProblem, Works, LosesData, Helps, Postpones, DoesLess, NoHelp, Worse, Better, Similar, NotComparable, NotTested)
+	return oneOf(o, "", HasProblem, NoProblem, Works, LosesData, Helps, Postpones, DoesLess, NoHelp, Worse, Better,
+		Similar, NotComparable, NotTested)
 }
 
 func (p Problem) validate() error {

@@ -17,11 +17,25 @@ func validResult() *Result {
 	zeros := []float64{0, 0}
 	return &Result{
 		Seeds: []uint64{1}, SeedsRequested: 1,
-		Thresholds: []Threshold{{Strategy: "a", Condition: Condition{Expr: "p99 < 1ms", Quantity: Quantity{Metric: "p99"}, Op: Less}, Verdict: Fail}},
+		Thresholds: []Threshold{
+			{
+				Strategy:  "a",
+				Condition: Condition{Expr: "p99 < 1ms", Quantity: Quantity{Metric: "p99"}, Op: Less},
+				Verdict:   Fail,
+			},
+		},
 		Strategies: []Strategy{{
 			Name: "a", Seeds: 1, Runs: []SeedMetrics{{Seed: 1}}, Throughput: One(4960),
-			Nodes:  []Node{{ID: "primary 0", CPU: zeros}},
-			Series: Series{Bucket: 1, Throughput: zeros, P99: zeros, Errors: zeros, Moved: zeros, Ask: zeros, TryAgain: zeros},
+			Nodes: []Node{{ID: "primary 0", CPU: zeros}},
+			Series: Series{
+				Bucket:     1,
+				Throughput: zeros,
+				P99:        zeros,
+				Errors:     zeros,
+				Moved:      zeros,
+				Ask:        zeros,
+				TryAgain:   zeros,
+			},
 		}},
 	}
 }
@@ -51,7 +65,9 @@ func TestReadRejectsInconsistentResults(t *testing.T) {
 		"cpu list of node":          func(_ *Result, s *Strategy) { s.Nodes[0].CPU = nil },
 		"no problems":               func(_ *Result, s *Strategy) { s.Diagnosis.Outcome = HasProblem },
 		"control_plane is null":     func(_ *Result, s *Strategy) { s.Diagnosis.Problems = []Problem{Unavailable} },
-		"no hops":                   func(_ *Result, s *Strategy) { s.Playback = &Playback{Operations: []Operation{{}}} },
+		"no hops": func(_ *Result, s *Strategy) {
+			s.Playback = &Playback{Operations: []Operation{{}}}
+		},
 	} {
 		r := validResult()
 		damage(r, &r.Strategies[0])

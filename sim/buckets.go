@@ -43,7 +43,9 @@ func (b *Buckets) find(t Time) {
 	if next >= len(b.bounds) || t < b.bounds[next-1] || t >= b.bounds[next] {
 		next, _ = slices.BinarySearch(b.bounds, t+1)
 	}
-	b.index, b.start, b.end = next-1, b.bounds[next-1], Never
+	b.index = next - 1
+	b.start = b.bounds[next-1]
+	b.end = Never
 	if next < len(b.bounds) {
 		b.end = b.bounds[next]
 	}

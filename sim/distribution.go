@@ -161,7 +161,9 @@ func (d Distribution) LengthBiased() func(draw uint64) time.Duration {
 		return func(uint64) time.Duration { return d.A }
 	}
 	const bits = 12
-	lengths, cumulative, total := d.Quantiles(), make([]float64, 1<<bits), 0.0
+	lengths := d.Quantiles()
+	cumulative := make([]float64, 1<<bits)
+	total := 0.0
 	for cell := range cumulative {
 		total += float64(lengths.At(uint64(2*cell+1) << (63 - bits)))
 		cumulative[cell] = total

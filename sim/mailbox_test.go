@@ -87,7 +87,9 @@ func checkMailbox(t *rapid.T, b *mailbox, sorted []event) {
 	}
 	var all []event
 	b.each(func(k event) { all = insertSorted(all, k) })
-	slices.SortFunc(all, func(a, b event) int { return cmp.Or(cmp.Compare(a.Due, b.Due), cmp.Compare(a.order, b.order)) })
+	slices.SortFunc(all, func(a, b event) int {
+		return cmp.Or(cmp.Compare(a.Due, b.Due), cmp.Compare(a.order, b.order))
+	})
 	if b.first() != first || !slices.Equal(all, sorted) {
 		t.Fatalf("first %v of %v; want %v", b.first(), all, sorted)
 	}
@@ -97,7 +99,8 @@ func TestTournamentAgainstLinearSearch(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var w tournament
 		var events []event
-		for n, at := range rapid.SliceOfN(rapid.IntRange(-5, 30), 30, 200).Draw(t, "due times; negative means add an actor") {
+		for n, at := range rapid.SliceOfN(rapid.IntRange(-5, 30), 30, 200).
+			Draw(t, "due times; negative means add an actor") {
 			if at < 0 || len(events) == 0 {
 				w.add()
 				events = append(events, never)

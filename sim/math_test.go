@@ -18,7 +18,8 @@ func TestLn(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		for _, x := range []float64{
 			rapid.Float64Range(0.5, 2).Draw(t, "near 1"),
-			math.Ldexp(rapid.Float64Range(1, 1.999).Draw(t, "fraction"), rapid.IntRange(-1022, 1023).Draw(t, "exponent")),
+			math.Ldexp(rapid.Float64Range(1, 1.999).Draw(t, "fraction"),
+				rapid.IntRange(-1022, 1023).Draw(t, "exponent")),
 		} {
 			if got, want := Ln(x), math.Log(x); relativeError(got, want) > 1e-15 {
 				t.Errorf("Ln(%v) = %v, want %v", x, got, want)

@@ -98,7 +98,8 @@ func (a *Arrivals) Times(times []sim.Time) {
 		n = a.fillPoisson(times)
 	}
 	for ; n < len(times); n++ {
-		if times[n] = sim.Never; n == 0 || times[n-1] != sim.Never {
+		times[n] = sim.Never
+		if n == 0 || times[n-1] != sim.Never {
 			times[n] = a.Next()
 		}
 	}
@@ -119,7 +120,9 @@ func (a *Arrivals) fillPoisson(times []sim.Time) int {
 		}
 		times[n], now, fraction = at, at, rest
 	}
-	a.now, a.fraction, a.n = now, fraction, first+uint64(n)
+	a.now = now
+	a.fraction = fraction
+	a.n = first + uint64(n)
 	return n
 }
 
@@ -176,7 +179,8 @@ var unitExponential = sync.OnceValues(func() (*sim.Quantiles, float64) {
 // tableMean returns the exact mean of a quantile table. The table is linear within each
 // cell, so a cell's mean is the value at its midpoint.
 func tableMean(table *sim.Quantiles) float64 {
-	const cells = 1024 // cells in each of the table's three levels; a level subdivides the last cell of the previous one
+	// cells in each of the table's three levels; a level subdivides the last cell of the previous one
+	const cells = 1024
 	mean := 0.0
 	from, width := uint64(0), uint64(1<<54)
 	for level := 1; level <= 3; level++ {

@@ -114,7 +114,10 @@ func TestProfiles(t *testing.T) {
 		spec    Spec
 		windows []window
 	}{
-		{"steps", Spec{Rate: 1000, Steps: []Step{{At: 2 * s, Rate: 5000}, {At: 3 * s, Rate: 0}, {At: 4 * s, Rate: 100}}},
+		{"steps", Spec{
+			Rate:  1000,
+			Steps: []Step{{At: 2 * s, Rate: 5000}, {At: 3 * s, Rate: 0}, {At: 4 * s, Rate: 100}},
+		},
 			[]window{{0, 2e9, 2000}, {2e9, 3e9, 5000}, {3e9, 4e9, 0}, {4e9, 6e9, 200}}},
 		{"steps in any order", Spec{Rate: 1000, Steps: []Step{{At: 3 * s, Rate: 0}, {At: s, Rate: 10}}},
 			[]window{{0, 1e9, 1000}, {1e9, 3e9, 20}, {3e9, 9e9, 0}}},
@@ -130,9 +133,14 @@ func TestProfiles(t *testing.T) {
 			[]window{{0, 1e9, 1000}, {1e9, 99e9, 0}}},
 		{"ramp", Spec{Rate: 0, Ramp: &Ramp{To: 1000, From: s, Over: sim.Constant(4 * s)}},
 			[]window{{0, 1e9, 0}, {1e9, 3e9, 500}, {3e9, 5e9, 1500}, {5e9, 6e9, 1000}}},
-		{"ramp down from a step", Spec{Rate: 10, Steps: []Step{{At: s, Rate: 1000}}, Ramp: &Ramp{To: 0, From: s, Over: sim.Constant(2 * s)}},
+		{"ramp down from a step",
+			Spec{Rate: 10, Steps: []Step{{At: s, Rate: 1000}}, Ramp: &Ramp{To: 0, From: s, Over: sim.Constant(2 * s)}},
 			[]window{{0, 1e9, 10}, {1e9, 3e9, 1000}, {3e9, 9e9, 0}}},
-		{"ramp cut short by a step", Spec{Rate: 1000, Steps: []Step{{At: 2 * s, Rate: 10}}, Ramp: &Ramp{To: 3000, From: s, Over: sim.Constant(2 * s)}},
+		{"ramp cut short by a step", Spec{
+			Rate:  1000,
+			Steps: []Step{{At: 2 * s, Rate: 10}},
+			Ramp:  &Ramp{To: 3000, From: s, Over: sim.Constant(2 * s)},
+		},
 			[]window{{0, 1e9, 1000}, {1e9, 2e9, 1500}, {2e9, 4e9, 20}}},
 		{"zero-length ramp", Spec{Rate: 1000, Ramp: &Ramp{To: 100, From: s}},
 			[]window{{0, 1e9, 1000}, {1e9, 2e9, 100}}},
@@ -198,8 +206,12 @@ func TestArrivalsAreOrdered(t *testing.T) {
 			Rate:     rate.Draw(t, "rate"),
 			Arrivals: rapid.SampledFrom([]string{"poisson", "constant"}).Draw(t, "arrivals"),
 			Steps:    []Step{{At: time.Duration(length.Draw(t, "step")), Rate: rate.Draw(t, "rate")}},
-			Ramp:     &Ramp{To: rate.Draw(t, "to"), From: time.Duration(length.Draw(t, "from")), Over: sim.Constant(time.Duration(length.Draw(t, "over")))},
-			OnOff:    onOff(time.Duration(length.Draw(t, "on")), time.Duration(length.Draw(t, "off"))),
+			Ramp: &Ramp{
+				To:   rate.Draw(t, "to"),
+				From: time.Duration(length.Draw(t, "from")),
+				Over: sim.Constant(time.Duration(length.Draw(t, "over"))),
+			},
+			OnOff: onOff(time.Duration(length.Draw(t, "on")), time.Duration(length.Draw(t, "off"))),
 		}
 		cycle := sim.Time(spec.OnOff.On.A + spec.OnOff.Off.A)
 		a := NewArrivals(spec, 1, 0)
@@ -207,7 +219,8 @@ func TestArrivalsAreOrdered(t *testing.T) {
 		for range 1000 {
 			at := a.Next()
 			if at < last || at != sim.Never && at%cycle >= sim.Time(spec.OnOff.On.A) {
-				t.Fatalf("operation at %d (previous at %d) is out of order or outside the on period, which is %d of every %d", at, last, spec.OnOff.On.A, cycle)
+				t.Fatalf("operation at %d (previous at %d) is out of order or outside the on period, "+
+					"which is %d of every %d", at, last, spec.OnOff.On.A, cycle)
 			}
 			last = at
 		}
@@ -233,7 +246,12 @@ func TestOnOffClock(t *testing.T) {
 
 func TestBurstsAtRandomIntervals(t *testing.T) {
 	const bursts = 2 * maxPeriods
-	a := NewArrivals(Spec{Kind: "burst", Size: 2, Every: sim.Exponential(time.Second), Over: sim.Exponential(time.Second)}, 1, 0)
+	a := NewArrivals(Spec{
+		Kind:  "burst",
+		Size:  2,
+		Every: sim.Exponential(time.Second),
+		Over:  sim.Exponential(time.Second),
+	}, 1, 0)
 	var start, last sim.Time
 	long := 0
 	for range bursts {
@@ -264,7 +282,13 @@ func TestBurstArrivals(t *testing.T) {
 		{&beginning, 0, []sim.Time{0, 0, 0, 10, 10, 10, 20}},
 		{&later, 9, []sim.Time{3, 6, 9, 13, 16, 19, 23}},
 	} {
-		a := NewArrivals(Spec{Kind: "burst", Size: 3, Every: sim.Constant(10), From: tt.from, Over: sim.Constant(tt.over)}, 1, 0)
+		a := NewArrivals(Spec{
+			Kind:  "burst",
+			Size:  3,
+			Every: sim.Constant(10),
+			From:  tt.from,
+			Over:  sim.Constant(tt.over),
+		}, 1, 0)
 		for n, want := range tt.want {
 			if got := a.Next(); got != want {
 				t.Errorf("from %v over %d: operation %d at %d, want %d", tt.from, tt.over, n, got, want)

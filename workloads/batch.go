@@ -144,7 +144,8 @@ func (s *batch) numberAt(i uint64) int {
 			number = s.sampler.number(s.draws.At(i | again<<52)) // i is below 2^52
 			continue
 		}
-		if number++; number == int(s.count) {
+		number++
+		if number == int(s.count) {
 			number = 0
 		}
 	}

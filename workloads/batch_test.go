@@ -128,8 +128,13 @@ func TestOperationStaysInOneSlot(t *testing.T) {
 		"same_slot":          tagged,
 		"same_slot in order": with(tagged, func(s *Spec) { s.Order, s.Count = "given", 33 }),
 		"sharded pattern":    with(script, func(s *Spec) { s.Shards = 8 }),
-		"sharded list":       with(script, func(s *Spec) { s.KeyPattern, s.KeyList, s.Size, s.Shards = "", []string{"{q}a", "{q}b"}, 2, 8 }),
-		"sharded key":        {Kind: "keys", KeyList: []string{"log"}, Mix: []Share{{"rpush", 1}}, Rate: 1, Shards: 8},
+		"sharded list": with(script, func(s *Spec) {
+			s.KeyPattern = ""
+			s.KeyList = []string{"{q}a", "{q}b"}
+			s.Size = 2
+			s.Shards = 8
+		}),
+		"sharded key": {Kind: "keys", KeyList: []string{"log"}, Mix: []Share{{"rpush", 1}}, Rate: 1, Shards: 8},
 	} {
 		source, used := build(t, spec).Loads(1, 0, 0)[0].Source, map[slots.Slot]bool{}
 		for n := range uint64(200) {

@@ -54,7 +54,14 @@ func BenchmarkOp(b *testing.B) {
 	}{
 		{"counter", Spec{Kind: "counter", Key: "page", Shards: 16}},
 		{"keys", Spec{Kind: "keys", KeyPattern: "key:%016d", Count: 100_000, Popularity: zipf, Mix: getSet}},
-		{"batch", Spec{Kind: "batch", KeyPattern: "key:%016d", Count: 100_000, Popularity: zipf, Command: "mget", Size: 10}},
+		{"batch", Spec{
+			Kind:       "batch",
+			KeyPattern: "key:%016d",
+			Count:      100_000,
+			Popularity: zipf,
+			Command:    "mget",
+			Size:       10,
+		}},
 	} {
 		b.Run(bench.name, func(b *testing.B) {
 			source := build(b, bench.spec).Loads(1, 0, 0)[0].Source

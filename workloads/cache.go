@@ -39,7 +39,13 @@ type recordingID struct {
 func (c *Cache) recordedKeys(r recordingID) *Keys {
 	return cached(c, c.files, r, func() *Keys {
 		names := r.Names()
-		return newKeys(naming{list: names, count: len(names), fields: []string{""}, copies: copies{perKey: 1}, division: r.Division})
+		return newKeys(naming{
+			list:     names,
+			count:    len(names),
+			fields:   []string{""},
+			copies:   copies{perKey: 1},
+			division: r.Division,
+		})
 	})
 }
 

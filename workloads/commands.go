@@ -73,7 +73,8 @@ func (s *Spec) ParseCall(text string) (wire.Call, error) {
 	case !ok:
 		return wire.Call{}, fmt.Errorf("unknown command %q", name)
 	case !c.HasKeys() || c.IsAdmin() || c.Publishes() || c.Complexity() == wire.Scripted:
-		return wire.Call{}, fmt.Errorf("%v is not modeled inside a script. Remove it, and set script_time to include its cost", c)
+		return wire.Call{},
+			fmt.Errorf("%v is not modeled inside a script. Remove it, and set script_time to include its cost", c)
 	}
 	call := wire.Call{Command: c, Count: s.CountOf(c)}
 	if counted {

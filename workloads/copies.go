@@ -45,7 +45,8 @@ func (c copies) indexRange(key int) (first, count int) {
 // key is the inverse of indexRange. It returns the key that index belongs to, which copy it
 // is, and the number of copies of that key.
 func (c copies) key(index int) (key, nth, count int) {
-	if key = index / c.perKey; key < c.copiedKeys {
+	key = index / c.perKey
+	if key < c.copiedKeys {
 		return key, index % c.perKey, c.perKey
 	}
 	return index - c.copiedKeys*(c.perKey-1), 0, 1

@@ -10,11 +10,12 @@ import (
 // precomputed, and their names are built only on demand. The table is immutable, so any
 // number of runs can share it.
 type Keys struct {
-	Slots      []slots.Slot // hash slot of each key
-	InSlot     []SlotKeys   // keys in each hash slot
-	NameBytes  int          // mean length of a key name
-	names      naming
-	blockSlots []slots.Slot // by block: the XOR mask that turns the slots of block 1 into its own; nil for small keyspaces
+	Slots     []slots.Slot // hash slot of each key
+	InSlot    []SlotKeys   // keys in each hash slot
+	NameBytes int          // mean length of a key name
+	names     naming
+	// by block: the XOR mask that turns the slots of block 1 into its own; nil for small keyspaces
+	blockSlots []slots.Slot
 }
 
 const (

@@ -66,7 +66,8 @@ func newKeyspace(o sourceBase, w *Workload) *keyspace {
 			op.Pages = uint16(pages)
 		}
 		k.templates = append(k.templates, op)
-		k.usesAll = append(k.usesAll, k.copies.sharded && SpansShards(c.command) || !k.copies.sharded && c.command.Writes())
+		k.usesAll = append(k.usesAll,
+			k.copies.sharded && SpansShards(c.command) || !k.copies.sharded && c.command.Writes())
 	}
 	if spec.WritePopularity != nil {
 		written := newNumbers(&o, *spec.WritePopularity, w.writePopularity, count)

@@ -63,7 +63,12 @@ func (s Spec) names(primaries int) (naming, error) {
 // given number of keys.
 func (s Spec) TypicalNameLength(count int64) int {
 	pattern, _ := parsePattern(s.KeyPattern) // Validate reports an invalid pattern
-	n := naming{pattern: pattern, tags: []string{strconv.Itoa(s.Tags.Count / 2)}, fields: []string{""}, copies: copies{perKey: 1}}
+	n := naming{
+		pattern: pattern,
+		tags:    []string{strconv.Itoa(s.Tags.Count / 2)},
+		fields:  []string{""},
+		copies:  copies{perKey: 1},
+	}
 	if len(s.Fields) > 0 {
 		n.fields[0] = s.Fields[0]
 	}
@@ -129,7 +134,8 @@ func parsePattern(pattern string) ([]part, error) {
 		}
 		p, n := parseVerb(after)
 		if n == 0 {
-			return nil, fmt.Errorf("key pattern %q: %% must be followed by d, t, f or %%, or by a zero-padded width as in %%016d",
+			return nil, fmt.Errorf(
+				"key pattern %q: %% must be followed by d, t, f or %%, or by a zero-padded width as in %%016d",
 				pattern)
 		}
 		parts = append(parts, p)

@@ -35,9 +35,16 @@ func Presets() []Preset {
 // memtier returns the traffic of memtier_benchmark 2 with its default options.
 func memtier() Preset {
 	const writes = 1.0 / 11 // --ratio 1:10
-	return Preset{"memtier", "memtier_benchmark's defaults: 1 SET per 10 GETs, 32 B, 10 million keys; its 200 connections are workers = 200",
-		Spec{Kind: "keys", KeyPattern: "memtier-%d", Count: 10_000_001, ValueSize: 32, Popularity: Popularity{Kind: "uniform"},
-			Mix: []Share{{"set", writes}, {"get", 1 - writes}}}}
+	return Preset{"memtier",
+		"memtier_benchmark's defaults: 1 SET per 10 GETs, 32 B, 10 million keys; its 200 connections are workers = 200",
+		Spec{
+			Kind:       "keys",
+			KeyPattern: "memtier-%d",
+			Count:      10_000_001,
+			ValueSize:  32,
+			Popularity: Popularity{Kind: "uniform"},
+			Mix:        []Share{{"set", writes}, {"get", 1 - writes}},
+		}}
 }
 
 // LookupPreset returns the preset with the given name and reports whether it exists.
@@ -61,7 +68,8 @@ func ycsb() []Preset {
 	zipf := Popularity{Kind: "scrambled-zipf", Theta: 0.99}
 	keys := func(read float64, popularity Popularity) Spec {
 		s := Spec{Kind: "keys", KeyPattern: "user%d", Count: 1000, ValueSize: 1000, Popularity: popularity}
-		if s.Mix = []Share{{"get", read}}; read < 1 {
+		s.Mix = []Share{{"get", read}}
+		if read < 1 {
 			s.Mix = append(s.Mix, Share{"set", 1 - read})
 		}
 		return s
@@ -97,7 +105,8 @@ func (c *twitterCluster) preset() Preset {
 			words = append(words, fmt.Sprintf("%s %.0f%%", twitterCommands[i], 100*share))
 		}
 	}
-	description := fmt.Sprintf("Twitter cluster %d: %s, %d B, %gk ops/s per instance", c.number, strings.Join(words, ", "),
+	description := fmt.Sprintf("Twitter cluster %d: %s, %d B, %gk ops/s per instance",
+		c.number, strings.Join(words, ", "),
 		c.value, c.kqps)
 	if c.alpha > 0 {
 		description += fmt.Sprintf(", Zipf %g", c.alpha)
@@ -111,9 +120,15 @@ func meta() []Preset {
 	var all []Preset
 	for i := range metaCaches {
 		m := &metaCaches[i]
-		all = append(all, Preset{"cachelib-" + m.name, "Meta: " + m.description, Spec{Kind: "keys",
-			KeyPattern: m.name + ":%d", Count: 1_000_000, ValueSize: m.meanBytes, ValueSizes: m.sizes,
-			Popularity: Popularity{Kind: "meta-" + m.name}, Mix: []Share{{"get", m.readShare}, {"set", 1 - m.readShare}}}})
+		all = append(all, Preset{"cachelib-" + m.name, "Meta: " + m.description, Spec{
+			Kind:       "keys",
+			KeyPattern: m.name + ":%d",
+			Count:      1_000_000,
+			ValueSize:  m.meanBytes,
+			ValueSizes: m.sizes,
+			Popularity: Popularity{Kind: "meta-" + m.name},
+			Mix:        []Share{{"get", m.readShare}, {"set", 1 - m.readShare}},
+		}})
 	}
 	return all
 }

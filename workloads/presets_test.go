@@ -70,7 +70,8 @@ func TestTwitter(t *testing.T) {
 		}
 	}
 	if writeHeavy < 18 || writeHeavy > 21 || maxAlpha != 2.6774 || above-below > 3 || below-above > 3 {
-		t.Errorf("got %d write-heavy clusters, maximum exponent %v, %d above the median and %d below", writeHeavy, maxAlpha,
+		t.Errorf("got %d write-heavy clusters, maximum exponent %v, %d above the median and %d below",
+			writeHeavy, maxAlpha,
 			above, below)
 	}
 }

@@ -49,7 +49,8 @@ func describeReplay(t *testing.T, spec Spec, limit int) string {
 		}
 		keys := load.Source.Keys(op, nil)
 		if int(op.Keys) != len(keys) || op.Keys == 1 && (wire.KeyRef{Key: op.Key, Slot: op.Slot}) != keys[0] {
-			t.Errorf("operation %d has key %d, slot %d and key count %d, but Keys returns %v", n, op.Key, op.Slot, op.Keys, keys)
+			t.Errorf("operation %d has key %d, slot %d and key count %d, but Keys returns %v",
+				n, op.Key, op.Slot, op.Keys, keys)
 		}
 		fmt.Fprintf(&b, "%v %v", time.Duration(at), op.Command)
 		for _, k := range keys {
@@ -122,7 +123,8 @@ func TestRecordedKeysFollowDistribution(t *testing.T) {
 		{slots.Modula, 1, []slots.Slot{0, 0, 0}},
 		{slots.HashSlots, 6, []slots.Slot{12182, 5061, 12182}},
 	} {
-		w, err := Build(Spec{Name: "w", Kind: "recorded", Recording: r, ValueSize: 50, Distribution: tt.by}, tt.primaries, cache)
+		w, err := Build(Spec{Name: "w", Kind: "recorded", Recording: r, ValueSize: 50, Distribution: tt.by},
+			tt.primaries, cache)
 		if err != nil {
 			t.Fatal(err)
 		}

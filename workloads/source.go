@@ -39,7 +39,10 @@ func (o *sourceBase) stream(name string) sim.Stream { return sim.NewStream(o.see
 func (o *sourceBase) initOp(op *wire.Op, n uint64, command wire.Command, keys int) {
 	op.ID = wire.NewOpID(o.load, n)
 	op.Command, op.Kind = command, command.Kind()
-	op.Keys, op.Key, op.Slot, op.Pages = uint16(keys), 0, 0, 0
+	op.Keys = uint16(keys)
+	op.Key = 0
+	op.Slot = 0
+	op.Pages = 0
 	op.ValueBytes, op.Count, op.TTL = o.valueBytes, 0, 0
 	if command.Complexity() == wire.Constant {
 		return

@@ -52,7 +52,14 @@ func everyKind() map[string]Spec {
 		"batch, fields": with(mget, func(s *Spec) {
 			s.KeyPattern, s.Fields, s.Size = "{u:%d}:%f", []string{"a", "b", "c"}, 3
 		}),
-		"burst": {Kind: "burst", KeyPattern: "{job}:%d", Count: 300, Command: "set", Size: 100, Every: sim.Constant(1e9)},
+		"burst": {
+			Kind:       "burst",
+			KeyPattern: "{job}:%d",
+			Count:      300,
+			Command:    "set",
+			Size:       100,
+			Every:      sim.Constant(1e9),
+		},
 	}
 }
 
@@ -382,7 +389,14 @@ func TestOpsMatchesOp(t *testing.T) {
 	for _, spec := range []Spec{
 		{Kind: "counter", Key: "views", Shards: 16, Rate: 1},
 		{Kind: "keys", KeyPattern: "key:%d", Count: 5000, Rate: 1, Mix: mix},
-		{Kind: "keys", KeyPattern: "key:%d", Count: 5000, Rate: 1, Mix: mix, Popularity: Popularity{Kind: "zipf", Theta: 1.2}},
+		{
+			Kind:       "keys",
+			KeyPattern: "key:%d",
+			Count:      5000,
+			Rate:       1,
+			Mix:        mix,
+			Popularity: Popularity{Kind: "zipf", Theta: 1.2},
+		},
 		{Kind: "keys", KeyPattern: "key:%d", Count: 2, Rate: 1, Mix: mix, Popularity: Popularity{Kind: "zipf"}},
 	} {
 		w, err := Build(spec, 3, NewCache())

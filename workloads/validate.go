@@ -80,7 +80,8 @@ func (s Spec) checkKeys() error {
 		case v.needed && !used:
 			errs = append(errs, fmt.Errorf("key pattern %q needs %%%c: %s", s.KeyPattern, v.verb, v.why))
 		case used && !v.needed && v.verb != 'd':
-			errs = append(errs, fmt.Errorf("key pattern %q uses %%%c, but no values are given for it", s.KeyPattern, v.verb))
+			errs = append(errs, fmt.Errorf("key pattern %q uses %%%c, but no values are given for it",
+				s.KeyPattern, v.verb))
 		}
 	}
 	if s.Tags.Count > 0 && s.Tags.Template != "" {
@@ -103,7 +104,8 @@ func (s Spec) checkCommands() error {
 			errs = append(errs, fmt.Errorf("%v takes no key", command))
 		}
 		if pages := s.PagesOf(command); ok && pages > 1 {
-			errs = append(errs, checkAtMost("pages, counting every shard and copy", product(pages, s.copies().perKey), MaxCommandsPerOp))
+			errs = append(errs, checkAtMost("pages, counting every shard and copy", product(pages, s.copies().perKey),
+				MaxCommandsPerOp))
 		}
 		errs = append(errs, checkRange("share of "+share.Command, share.Share, 0, 1))
 	}
@@ -122,7 +124,8 @@ func (s Spec) checkBatch() error {
 		errs = append(errs, fmt.Errorf("batch size %d is not a multiple of the number of fields (%d)", s.Size, fields))
 	}
 	if s.Copies > 1 {
-		errs = append(errs, checkAtMost("keys per batch, including copies", s.copies().total(max(s.Size, fields)), maxKeysPerOp))
+		errs = append(errs, checkAtMost("keys per batch, including copies", s.copies().total(max(s.Size, fields)),
+			maxKeysPerOp))
 	}
 	return errors.Join(append(errs, checkAtMost("keys per batch", s.Size, min(s.count()*fields, maxKeysPerOp)))...)
 }
@@ -202,7 +205,8 @@ func (s Spec) ValidateTags(primaries int) error {
 		tags = s.Tags.PerPrimary * primaries
 	}
 	if s.SameSlot && tags > 0 && s.count()/tags*max(1, len(s.Fields)) < s.Size {
-		return fmt.Errorf("with same_slot, each of the %d tags needs %d keys: raise count or use fewer tags", tags, s.Size)
+		return fmt.Errorf("with same_slot, each of the %d tags needs %d keys: raise count or use fewer tags",
+			tags, s.Size)
 	}
 	return nil
 }

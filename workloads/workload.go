@@ -171,7 +171,9 @@ func (w *Workload) Loads(seed uint64, first int, base wire.Key) []Load {
 func (w *Workload) newLoad(o sourceBase, source Source) Load {
 	l := Load{Name: w.spec.Name, Number: o.load, Source: w.withTTL(o, source)}
 	if w.spec.Workers > 0 && w.spec.Kind != burstKind {
-		l.Workers, l.ThinkTime, l.Pipeline = w.spec.Workers, w.spec.ThinkTime, max(1, w.spec.Pipeline)
+		l.Workers = w.spec.Workers
+		l.ThinkTime = w.spec.ThinkTime
+		l.Pipeline = max(1, w.spec.Pipeline)
 	} else {
 		l.Arrivals = NewArrivals(w.spec, o.seed, o.load)
 	}
@@ -182,5 +184,10 @@ func (w *Workload) newLoad(o sourceBase, source Source) Load {
 // fixed rate, regardless of how the increments are generated.
 func (w *Workload) counterReadLoad(o sourceBase) Load {
 	steady := Spec{Rate: w.spec.ReadRate, Arrivals: w.spec.Arrivals}
-	return Load{Name: w.spec.Name, Number: o.load, Source: &counterReads{o}, Arrivals: NewArrivals(steady, o.seed, o.load)}
+	return Load{
+		Name:     w.spec.Name,
+		Number:   o.load,
+		Source:   &counterReads{o},
+		Arrivals: NewArrivals(steady, o.seed, o.load),
+	}
 }

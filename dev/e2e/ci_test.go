@@ -74,7 +74,9 @@ func TestAction(t *testing.T) {
 				if step.Run == "" || step.If == "inputs.binary == ''" && inputs["binary"] != "" || status != 0 {
 					continue
 				}
-				env := []string{"GITHUB_ACTION_PATH=" + root(t), "RUNNER_TEMP=" + runnerTemp, "GITHUB_STEP_SUMMARY=" + summary}
+				env := []string{
+					"GITHUB_ACTION_PATH=" + root(t), "RUNNER_TEMP=" + runnerTemp, "GITHUB_STEP_SUMMARY=" + summary,
+				}
 				for name, value := range step.Env {
 					env = append(env, name+"="+strings.NewReplacer(expansions...).Replace(value))
 				}
@@ -84,7 +86,8 @@ func TestAction(t *testing.T) {
 				t.Errorf("exit status %d, want %d:\n%s", status, change.status, log)
 			}
 			wantMatch(t, summary, change.summary)
-			if change.name == "failed threshold" && !strings.Contains(log, "::error file=capacity plans/sessions.toml,line=10") {
+			if change.name == "failed threshold" &&
+				!strings.Contains(log, "::error file=capacity plans/sessions.toml,line=10") {
 				t.Errorf("the threshold has no annotation:\n%s", log)
 			}
 		})
@@ -110,14 +113,17 @@ func TestActionLint(t *testing.T) {
 		inputs[name] = map[string]string{"type": "string"}
 	}
 	inlined, err := yaml.Marshal(map[string]any{
-		"on":   map[string]any{"workflow_call": map[string]any{"inputs": inputs}},
-		"jobs": map[string]any{"job": map[string]any{"runs-on": "ubuntu-latest", "steps": a["runs"].(map[string]any)["steps"]}},
+		"on": map[string]any{"workflow_call": map[string]any{"inputs": inputs}},
+		"jobs": map[string]any{
+			"job": map[string]any{"runs-on": "ubuntu-latest", "steps": a["runs"].(map[string]any)["steps"]},
+		},
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
-	writeFile(t, dir, ".github/workflows/documented.yml", regexp.MustCompile(`OWNER/hotslot@\S+`).ReplaceAllString(documented, "./"))
+	writeFile(t, dir, ".github/workflows/documented.yml",
+		regexp.MustCompile(`OWNER/hotslot@\S+`).ReplaceAllString(documented, "./"))
 	writeFile(t, dir, ".github/workflows/inlined.yml", string(inlined))
 	mustShell(t, dir, `git init -q; cp "$ROOT/action.yml" .; ${ACTIONLINT:-actionlint}`, "ROOT="+root(t))
 }
@@ -169,7 +175,8 @@ func TestGitLabTemplate(t *testing.T) {
 // pullRequest returns a shallow clone of a repository whose last commit
 // changes the sessions scenario, and the hash of the commit before that.
 func pullRequest(t *testing.T, changed string) (dir, base string) {
-	const commit = `git add -A; git -c user.name=test -c user.email=test@example.com commit -qm test; git rev-parse HEAD`
+	const commit = `git add -A; git -c user.name=test -c user.email=test@example.com commit -qm test; ` +
+		`git rev-parse HEAD`
 	origin, dir := t.TempDir(), t.TempDir()
 	writeFile(t, origin, "capacity plans/sessions.toml", sessions)
 	base = strings.TrimSpace(mustShell(t, origin, "git init -q -b main; "+commit))
@@ -223,7 +230,8 @@ func readYAML(t *testing.T, name string, v any) {
 func writeFile(t *testing.T, dir, name, content string) {
 	t.Helper()
 	path := filepath.Join(dir, name)
-	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(content), 0o644)); err != nil {
+	err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(content), 0o644))
+	if err != nil {
 		t.Fatal(err)
 	}
 }

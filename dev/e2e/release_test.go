@@ -99,7 +99,8 @@ user importer on >importer-secret +info +cluster|nodes +config|get +client|list 
 		await cluster_state:ok cluster info
 		cli -r 1000 set key value`, port), "REDISCLI_AUTH=admin-secret")
 
-	out := runRelease(t, dir, fmt.Sprintf("import rediss://importer@127.0.0.1:%d --cacert cert.pem --interval 1s --out live.toml", port),
+	out := runRelease(t, dir,
+		fmt.Sprintf("import rediss://importer@127.0.0.1:%d --cacert cert.pem --interval 1s --out live.toml", port),
 		"REDISCLI_AUTH=importer-secret")
 	if strings.Contains(out, "importer-secret") {
 		t.Errorf("the output contains the password:\n%s", out)

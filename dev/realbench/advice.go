@@ -150,8 +150,15 @@ func predict(ctx context.Context, file string, cpu float64) ([]*change, error) {
 		if err := checkPlayable(after); err != nil {
 			return nil, err
 		}
-		c := &change{situation: strings.TrimSuffix(path.Base(file), ".toml"), strategy: after.Name, suggested: after.Name == first.Name}
-		pair := scenario.Options{ExtraStrategies: first.Settings, Strategies: []string{s.Strategies[0].Name, after.Name}}
+		c := &change{
+			situation: strings.TrimSuffix(path.Base(file), ".toml"),
+			strategy:  after.Name,
+			suggested: after.Name == first.Name,
+		}
+		pair := scenario.Options{
+			ExtraStrategies: first.Settings,
+			Strategies:      []string{s.Strategies[0].Name, after.Name},
+		}
 		if err := c.simulate(ctx, read, simulate, pair, cpu); err != nil {
 			return nil, err
 		}
@@ -161,8 +168,11 @@ func predict(ctx context.Context, file string, cpu float64) ([]*change, error) {
 }
 
 // playable matches the settings that the load generator applies to real servers.
-var playable = regexp.MustCompile(`^(cluster\.(primaries|replicas|slots)|client\.(read_from|split|cache\.(entries|ttl|jitter))|` +
-	`workload\.[^.]+\.(keys?|tags|same_slot|shards|sharded_keys|copies|copied_keys|elements|value_size|mix|counts|pages|split|flush_interval))\b`)
+var playable = regexp.MustCompile(
+	`^(cluster\.(primaries|replicas|slots)|client\.(read_from|split|cache\.(entries|ttl|jitter))|` +
+		`workload\.[^.]+\.(keys?|tags|same_slot|shards|sharded_keys|copies|copied_keys|elements|` +
+		`value_size|mix|counts|` +
+		`pages|split|flush_interval))\b`)
 
 // checkPlayable returns an error if a strategy has a setting that the load generator would ignore.
 func checkPlayable(s scenario.Strategy) error {
@@ -179,7 +189,9 @@ func checkPlayable(s scenario.Strategy) error {
 // One machine cannot both offer and serve a load that saturates a node, so the load is halved until
 // the nodes use at most cpu cores in total. A request costs more on a node that is often idle, so
 // the prediction must be made at the same load as the measurement.
-func (c *change) simulate(ctx context.Context, read advice.Reader, simulate advice.Simulator, pair scenario.Options, cpu float64) error {
+func (c *change) simulate(
+	ctx context.Context, read advice.Reader, simulate advice.Simulator, pair scenario.Options, cpu float64,
+) error {
 	const minLoad = 1.0 / 1024
 	for pair.Load = 1; pair.Load >= minLoad; pair.Load /= 2 {
 		s, err := read(pair)

@@ -157,7 +157,9 @@ func (p *process) dispatch(ctx context.Context, cmds []command, isRead bool, spl
 		i, known := servers[server]
 		if !known || split != client.SplitNode {
 			i = len(pipelines)
-			pipelines, servers[server], to = append(pipelines, nil), i, append(to, server)
+			pipelines = append(pipelines, nil)
+			servers[server] = i
+			to = append(to, server)
 		}
 		pipelines[i] = append(pipelines[i], m)
 	}
@@ -252,7 +254,8 @@ func (c *clients) appendRequest(request []byte, m command, asking bool) (_ []byt
 	}
 	if c.slowMotion {
 		sleep := fmt.Sprintf("DEBUG SLEEP %.6f", max(0, m.hold-c.overshoot).Seconds())
-		prefix, suffix = []string{"MULTI", sleep}, []string{"EXEC"} // MULTI skips the sleep if the command is redirected
+		// MULTI skips the sleep if the command is redirected
+		prefix, suffix = []string{"MULTI", sleep}, []string{"EXEC"}
 		if asking {
 			prefix, suffix = []string{sleep, "ASKING"}, []string{"PING"}
 		}

@@ -113,7 +113,8 @@ func (s *server) await(ctx context.Context, command, text string) error {
 			return ctx.Err()
 		}
 	}
-	return fmt.Errorf("port %d: %q did not appear in %s after %v", s.port, strings.TrimSpace(text), command, setupTimeout)
+	return fmt.Errorf("port %d: %q did not appear in %s after %v",
+		s.port, strings.TrimSpace(text), command, setupTimeout)
 }
 
 // primaries returns the servers that consider themselves primaries.

@@ -63,7 +63,8 @@ func commandCases() (all []commandCase) {
 			all = append(all, commandCase{valueType: c.valueType, words: c.words, size: c.size, count: largeCount})
 		}
 		scansString := slices.Contains([]string{"BITCOUNT", "BITOP", "DIGEST"}, c.words[0])
-		if scansString || c.valueType == "zset" && !slices.Contains(c.words, "KEY2") && !strings.HasPrefix(c.words[0], "ZDIFF") {
+		if scansString ||
+			c.valueType == "zset" && !slices.Contains(c.words, "KEY2") && !strings.HasPrefix(c.words[0], "ZDIFF") {
 			all = append(all, commandCase{valueType: c.valueType, words: c.words, size: largeSize, count: 1})
 		}
 	}
@@ -151,7 +152,8 @@ func (c commandCase) fill(key string) (all [][]string) {
 		}[c.valueType])
 	}
 	if c.valueType == "stream" {
-		all = append(all, []string{"XGROUP", "CREATE", key, "unread", "0"}, []string{"XGROUP", "CREATE", key, "pending", "0"},
+		all = append(all, []string{"XGROUP", "CREATE", key, "unread", "0"},
+			[]string{"XGROUP", "CREATE", key, "pending", "0"},
 			[]string{"XREADGROUP", "GROUP", "pending", "worker", "STREAMS", key, ">"})
 	}
 	return all
@@ -184,7 +186,8 @@ func (p *pipeline) do(commands ...[]string) (last string, err error) {
 	}
 	for range commands {
 		var failed error
-		if last, failed = readReply(p.replies); err == nil {
+		last, failed = readReply(p.replies)
+		if err == nil {
 			err = failed
 		}
 	}
@@ -253,7 +256,8 @@ func (p *pipeline) measure(c commandCase) (gets, replyBytes float64, err error) 
 		if each, replyBytes, err = p.time(batch, n); err != nil {
 			return 0, 0, err
 		}
-		if ratios = append(ratios, each/get); len(ratios) == 1 {
+		ratios = append(ratios, each/get)
+		if len(ratios) == 1 {
 			n = max(8, min(maxBatch, 2*maxBatch/c.count, int(target/max(each/2, 1e-7))))
 		}
 	}

@@ -109,7 +109,8 @@ func checkImport(ctx context.Context, o options, library string, e *importer.Evi
 	} else if err != nil {
 		return changed.Name, err
 	}
-	if row = fmt.Sprintf("%s\t%.1f%% to %.1f%%\t", changed.Name, 100*cpu[0], 100*cpu[1]); cpu.ratio() > maxUsefulRatio {
+	row = fmt.Sprintf("%s\t%.1f%% to %.1f%%\t", changed.Name, 100*cpu[0], 100*cpu[1])
+	if cpu.ratio() > maxUsefulRatio {
 		return row + "does not help", errUseless
 	}
 	return row + "ok", nil
@@ -128,13 +129,20 @@ func adviseOn(ctx context.Context, e *importer.Evidence) (*result.Advice, *scena
 		return nil, nil, err
 	}
 	read := func(o scenario.Options) (*scenario.Scenario, error) {
-		if o.Load, o.Set = load, append(o.Set, "seeds=1", "duration=500ms", "warmup=100ms"); o.Strategies == nil {
+		o.Load, o.Set = load, append(o.Set, "seeds=1", "duration=500ms", "warmup=100ms")
+		if o.Strategies == nil {
 			o.Strategies = []string{"now"}
 		}
 		return scenario.Parse("imported.toml", []byte(draft.String()), o)
 	}
-	searcher := experiment.NewSearcher(func(string, ...string) (*scenario.Scenario, error) { return read(scenario.Options{}) }, experiment.Options{})
-	most, err := searcher.MaxThroughput(ctx, experiment.Query{Fidelity: experiment.Estimated, Coarse: true, SkipCosts: true})
+	searcher := experiment.NewSearcher(func(string, ...string) (*scenario.Scenario, error) {
+		return read(scenario.Options{})
+	}, experiment.Options{})
+	most, err := searcher.MaxThroughput(ctx, experiment.Query{
+		Fidelity:  experiment.Estimated,
+		Coarse:    true,
+		SkipCosts: true,
+	})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -153,7 +161,9 @@ func adviseOn(ctx context.Context, e *importer.Evidence) (*result.Advice, *scena
 
 // underLoad starts a cluster and the load of a library, and calls f. Both have the changes of the
 // strategy, unless that is nil.
-func underLoad(ctx context.Context, o options, library string, changed *scenario.Strategy, f func(*cluster) error) error {
+func underLoad(
+	ctx context.Context, o options, library string, changed *scenario.Strategy, f func(*cluster) error,
+) error {
 	shape := scenario.Cluster{Primaries: 3, Replicas: []int{1}}
 	changes := map[string]any{}
 	if changed != nil {

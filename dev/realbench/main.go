@@ -88,16 +88,20 @@ func main() {
 // parse parses and validates the command-line arguments.
 func parse(args []string) (o options, err error) {
 	flags := flag.NewFlagSet("realbench", flag.ContinueOnError)
-	config := flags.String("config", "3x1_2000", "`NAME` of the experiment: PRIMARIESxREPLICAS_TIMEOUT, with the node\n"+
-		"timeout in ms and an optional _stop suffix to pause instead of kill; or\n"+
-		"a scenario in scenarios/measured, such as split-4; or mitigations for all of those;\n"+
-		"or commands for the CPU time of each command; or advice to check the advice for\n"+
-		"all situations, or advice/PATTERNS for some, such as advice/hot-*,big-hash; or libraries to\n"+
-		"check the advice on live imports, or libraries/NAME for one library")
+	config := flags.String("config", "3x1_2000",
+		"`NAME` of the experiment: PRIMARIESxREPLICAS_TIMEOUT, with the node\n"+
+			"timeout in ms and an optional _stop suffix to pause instead of kill; or\n"+
+			"a scenario in scenarios/measured, such as split-4; or mitigations for all of those;\n"+
+			"or commands for the CPU time of each command; or advice to check the advice for\n"+
+			"all situations, or advice/PATTERNS for some, such as advice/hot-*,big-hash; or libraries to\n"+
+			"check the advice on live imports, or libraries/NAME for one library")
 	flags.IntVar(&o.trials, "trials", 60, "run `N` failovers on one cluster")
-	flags.IntVar(&o.advice.rounds, "rounds", 6, "advice: alternate `N` times between the clusters before and after a change")
-	flags.Float64Var(&o.advice.cpu, "cpu", 0.3, "advice: reduce the load until the simulated nodes use at most this many `CORES` in total")
-	flags.Float64Var(&o.advice.tolerance, "tolerance", 0.25, "advice: largest acceptable relative `ERROR` of a predicted ratio")
+	flags.IntVar(&o.advice.rounds, "rounds", 6,
+		"advice: alternate `N` times between the clusters before and after a change")
+	flags.Float64Var(&o.advice.cpu, "cpu", 0.3,
+		"advice: reduce the load until the simulated nodes use at most this many `CORES` in total")
+	flags.Float64Var(&o.advice.tolerance, "tolerance", 0.25,
+		"advice: largest acceptable relative `ERROR` of a predicted ratio")
 	flags.StringVar(&o.out, "out", "measured", "append the results to files in `DIR`")
 	flags.IntVar(&o.port, "port", 7100, "`PORT` of the first server; the others use the following ports")
 	server := flags.String("server", "redis-server", "server `PROGRAM` to measure")
@@ -107,8 +111,10 @@ func parse(args []string) (o options, err error) {
 	}
 	o.setups, o.advice.situations, o.libraries = matchSetups(*config), matchSituations(*config), matchLibraries(*config)
 	design, ok := validation.ParseDesign(*config)
-	if o.commands = *config == "commands"; o.commands || len(o.setups)+len(o.advice.situations)+len(o.libraries) > 0 {
-		design, ok = validation.Design{Primaries: 12, Replicas: 1}, true // check the port range against the largest setup
+	o.commands = *config == "commands"
+	if o.commands || len(o.setups)+len(o.advice.situations)+len(o.libraries) > 0 {
+		// check the port range against the largest setup
+		design, ok = validation.Design{Primaries: 12, Replicas: 1}, true
 	}
 	last := o.port + design.Primaries*(1+design.Replicas) - 1
 	switch {

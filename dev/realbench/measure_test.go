@@ -118,7 +118,10 @@ func TestSetups(t *testing.T) {
 		}
 		refs := []wire.KeyRef{{Key: 1, Slot: 7}, {Key: 2, Slot: 8}, {Key: 3, Slot: 7}}
 		cost := s.costs.Commands[wire.MGET]
-		want := []command{{[]string{"MGET", "row:1", "row:3"}, cost.Base + cost.Key}, {[]string{"MGET", "row:2"}, cost.Base}}
+		want := []command{
+			{[]string{"MGET", "row:1", "row:3"}, cost.Base + cost.Key},
+			{[]string{"MGET", "row:2"}, cost.Base},
+		}
 		if got := s.traffic[0].commands(&wire.Op{Command: wire.MGET}, refs, cost, 0); !reflect.DeepEqual(got, want) {
 			t.Errorf("%v, want %v", got, want)
 		}
@@ -137,8 +140,12 @@ func TestReplies(t *testing.T) {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}
-	p := process{clients: &clients{cluster: &cluster{servers: []*server{{id: "a"}, {id: "b"}}}}, table: new(slots.Table)}
-	p.parseNodes("a 127.0.0.1:7100@17100 myself - 0 0 1 connected 0-99 101\nb 127.0.0.1:7101@17101 - - 0 0 2 connected 100\n")
+	p := process{
+		clients: &clients{cluster: &cluster{servers: []*server{{id: "a"}, {id: "b"}}}},
+		table:   new(slots.Table),
+	}
+	p.parseNodes("a 127.0.0.1:7100@17100 myself - 0 0 1 connected 0-99 101\n" +
+		"b 127.0.0.1:7101@17101 - - 0 0 2 connected 100\n")
 	if p.table[99] != 0 || p.table[100] != 1 || p.table[101] != 0 {
 		t.Errorf("slots 99 to 101 belong to %v", p.table[99:102])
 	}

@@ -147,7 +147,8 @@ func (s *setup) fill(all *clients, primary int) error {
 		}
 	}
 	p := pipeline{conn: conn, replies: conn.replies}
-	_, err = p.do(append(commands, []string{"WAIT", strconv.Itoa(all.Replicas), fmt.Sprint(setupTimeout.Milliseconds())})...)
+	_, err = p.do(append(commands,
+		[]string{"WAIT", strconv.Itoa(all.Replicas), fmt.Sprint(setupTimeout.Milliseconds())})...)
 	return err
 }
 

@@ -110,7 +110,8 @@ func appendRow(path string, header, row []string) error {
 		return err
 	}
 	var b bytes.Buffer
-	if err := errors.Join(csv.NewWriter(&b).WriteAll(append(rows, row)), os.MkdirAll(filepath.Dir(path), 0o777)); err != nil {
+	if err := errors.Join(csv.NewWriter(&b).WriteAll(append(rows, row)),
+		os.MkdirAll(filepath.Dir(path), 0o777)); err != nil {
 		return err
 	}
 	return outdir.Replace(path, b.Bytes())

@@ -31,7 +31,8 @@ func newWorkload(w *scenario.Workload, primaries int, cache *workloads.Cache) (*
 		return nil, err
 	}
 	if w.Workers > 0 || w.HasScript() || !slices.Contains([]string{"counter", "keys", "batch"}, w.Kind) {
-		return nil, errors.New("only counter, keys and batch workloads with a rate and without scripts can run on real servers")
+		return nil,
+			errors.New("only counter, keys and batch workloads with a rate and without scripts can run on real servers")
 	}
 	sent, valueBytes := w.Sent(), int(w.ValueSize)
 	data := commandCase{valueType: "string", size: max(1, w.Elements)}
@@ -45,7 +46,8 @@ func newWorkload(w *scenario.Workload, primaries int, cache *workloads.Cache) (*
 	data.value = strings.Repeat("0", max(1, valueBytes))
 	words := map[wire.Command][]string{}
 	for _, c := range sent {
-		if words[c] = templateOf(c); words[c] == nil || isCursor(c.String()) != (w.PagesOf(c) > 1) {
+		words[c] = templateOf(c)
+		if words[c] == nil || isCursor(c.String()) != (w.PagesOf(c) > 1) {
 			return nil, fmt.Errorf("the load generator cannot send %v as the scenario describes it", c)
 		}
 	}
@@ -55,7 +57,8 @@ func newWorkload(w *scenario.Workload, primaries int, cache *workloads.Cache) (*
 // templateOf returns the words of c for one key, or nil if they are not known.
 func templateOf(c wire.Command) []string {
 	for _, line := range templates() {
-		if line[1] == c.String() && len(line) > 2 && (line[2] == "KEY" || line[2] == "COUNTER") && !slices.Contains(line, "KEY2") {
+		if line[1] == c.String() && len(line) > 2 && (line[2] == "KEY" || line[2] == "COUNTER") &&
+			!slices.Contains(line, "KEY2") {
 			return line[1:]
 		}
 	}

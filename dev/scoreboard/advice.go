@@ -28,7 +28,8 @@ func CheckAdvice(ctx context.Context, c *Case) (Grade, error) {
 	g := Grade{Answer: summarize(a)}
 	if fix == nil {
 		curable, err := c.CureWorks(ctx)
-		if g.Skipped = !curable; curable {
+		g.Skipped = !curable
+		if curable {
 			g.Miss = NoFixFound
 		}
 		return g, err
@@ -39,7 +40,10 @@ func CheckAdvice(ctx context.Context, c *Case) (Grade, error) {
 	}
 	const longer, newSeed = 3, 7777
 	for seed := range uint64(2) {
-		r, err := Run(ctx, c.Text+"\n"+fix.Settings, scenario.Options{Seed: new(newSeed + seed), Duration: new(longer * s.Strategies[0].Settings.Duration)})
+		r, err := Run(ctx, c.Text+"\n"+fix.Settings, scenario.Options{
+			Seed:     new(newSeed + seed),
+			Duration: new(longer * s.Strategies[0].Settings.Duration),
+		})
 		if err != nil {
 			return g, err
 		}

@@ -28,6 +28,7 @@ func TestAdvice(t *testing.T) {
 		judged++
 	}
 	if refuted > 0.02*judged || unfixed > 0.05*judged || judged < float64(len(board))/2 {
-		t.Errorf("of %v cases, %v fixes do not hold and %v are not found:\n%v", judged, refuted, unfixed, board.Misses())
+		t.Errorf("of %v cases, %v fixes do not hold and %v are not found:\n%v",
+			judged, refuted, unfixed, board.Misses())
 	}
 }

@@ -22,8 +22,11 @@ var effectClaims = []claim{
 	{`no errors`, func(f *facts) []bounds { return f.assert(f.Errors.Rate == 0, "there are errors") }},
 	{`, # errors`, func(f *facts) []bounds { return is(f.Errors.Rate) }},
 	{`(?:today:|and) # of operations fail`, func(f *facts) []bounds { return is(f.Errors.Rate) }},
-	{`all operations fail`, func(f *facts) []bounds { return f.assert(f.Throughput.Mean == 0, "some operations succeed") }},
-	{`loses # acknowledged writes?`, func(f *facts) []bounds { return []bounds{about(f.Cost.LostWrites, 0.005)} }}, // three digits,
+	{`all operations fail`, func(f *facts) []bounds {
+		return f.assert(f.Throughput.Mean == 0, "some operations succeed")
+	}},
+	// three digits,
+	{`loses # acknowledged writes?`, func(f *facts) []bounds { return []bounds{about(f.Cost.LostWrites, 0.005)} }},
 	{`(?:unavailable for|outage) (?:≥ )?#`, func(f *facts) []bounds { return is(f.Control.Longest.Mean / 1e6) }},
 	{`subscribers miss # of the messages`, func(f *facts) []bounds { return is(f.PubSub.LossRate) }},
 	{`(?:violates|and) ~((?: \w+\})? < \S*[^ .,])`, func(f *facts) []bounds {
@@ -84,20 +87,27 @@ var threadClaims = []claim{
 		return []bounds{b, {0, f.end}}
 	}},
 	{`the same goes for # other nodes?`, func(f *facts) []bounds { return []bounds{{1, f.count(f.alike) - 1}} }},
-	{`keeps (?:all|# of the) # primaries at # CPU(?: or more)?(?: from # (?:to #|until the end))?`, func(f *facts) []bounds {
-		said, primaries := f.said, f.count(isPrimary)
-		if strings.Contains(f.phrase, "all") {
-			said = slices.Insert(slices.Clone(said), 0, primaries)
-		}
-		busy := f.count(func(n *result.Node) bool {
-			if len(said) > 3 {
-				return isPrimary(n) && f.mean(n.CPU, said[3], append(said, f.end)[4]) > said[2]-0.02
+	{`keeps (?:all|# of the) # primaries at # CPU(?: or more)?(?: from # (?:to #|until the end))?`,
+		func(f *facts) []bounds {
+			said, primaries := f.said, f.count(isPrimary)
+			if strings.Contains(f.phrase, "all") {
+				said = slices.Insert(slices.Clone(said), 0, primaries)
 			}
-			return isPrimary(n) && n.Utilization > said[2]-0.01
-		})
-		f.assert(busy >= said[0], "only %v primaries are that busy", busy)
-		return []bounds{{1, primaries}, {primaries, primaries}, {0.5, 1}, {0, f.end}, {0, f.end}}[len(said)-len(f.said):]
-	}},
+			busy := f.count(func(n *result.Node) bool {
+				if len(said) > 3 {
+					return isPrimary(n) && f.mean(n.CPU, said[3], append(said, f.end)[4]) > said[2]-0.02
+				}
+				return isPrimary(n) && n.Utilization > said[2]-0.01
+			})
+			f.assert(busy >= said[0], "only %v primaries are that busy", busy)
+			return []bounds{
+				{1, primaries},
+				{primaries, primaries},
+				{0.5, 1},
+				{0, f.end},
+				{0, f.end},
+			}[len(said)-len(f.said):]
+		}},
 	{`ordinary traffic`, func(f *facts) []bounds {
 		hot := f.count(func(n *result.Node) bool { return isSaturated(n) && n.KeyShare > 0.5 })
 		return f.assert(hot == 0, "one key gets most of the commands of a saturated node")
@@ -111,13 +121,19 @@ var threadClaims = []claim{
 		}
 		return is(float64(strings.Count(f.text, `"none"`)), f.count(isPrimary))
 	}},
-	{`executes # the mean number of commands`, func(f *facts) []bounds { return []bounds{about(f.metric("node.max_over_mean"), 0.05)} }},
-	{`no key, slot or command stands out`, func(f *facts) []bounds { return f.assert(f.node.KeyShare < 0.33, "%s does", f.node.HottestKey) }},
+	{`executes # the mean number of commands`, func(f *facts) []bounds {
+		return []bounds{about(f.metric("node.max_over_mean"), 0.05)}
+	}},
+	{`no key, slot or command stands out`, func(f *facts) []bounds {
+		return f.assert(f.node.KeyShare < 0.33, "%s does", f.node.HottestKey)
+	}},
 	{`each call takes #`, func(f *facts) []bounds {
 		c := f.call()
 		return []bounds{{0.5 * c.CPU / c.Rate, 1.1 * max(c.CPU/c.Rate, c.Longest/1e6)}}
 	}},
-	{`(?:\bmoves|big value of|, at) #(?: per call)?`, func(f *facts) []bounds { return []bounds{f.callBytes(f.culprit())} }},
+	{`(?:\bmoves|big value of|, at) #(?: per call)?`, func(f *facts) []bounds {
+		return []bounds{f.callBytes(f.culprit())}
+	}},
 	{`fans out to # commands`, func(f *facts) []bounds {
 		return []bounds{about(workloadIn(f.Strategy, f.culprit()).CommandsPerRead, 0.02)}
 	}},
@@ -207,7 +223,8 @@ func (f *facts) call() result.Call {
 func (f *facts) callBytes(w string) bounds {
 	const protocol = 40 // bytes per element, at most
 	size, elements := f.of(w, "value_size"), max(1, f.of(w, "elements"))
-	if m := regexp.MustCompile(`\[workload\.` + w + `\]\n(?:.+\n)*?counts = \{ \w+ = (\d+)`).FindStringSubmatch(f.text); m != nil {
+	m := regexp.MustCompile(`\[workload\.` + w + `\]\n(?:.+\n)*?counts = \{ \w+ = (\d+)`).FindStringSubmatch(f.text)
+	if m != nil {
 		elements, _ = parseQuantity(m[1])
 	}
 	if strings.Contains(f.before, "KEYS") || strings.Contains(f.before, "SCAN") {
@@ -231,13 +248,19 @@ var resourceClaims = []claim{
 		}
 		return []bounds{{0.9, 1}, {0, f.end}, {0, f.end}}
 	}},
-	{`interface of (?:@|client \d+), which is saturated for up to #`, func(f *facts) []bounds { return []bounds{{0, f.end}} }},
+	{`interface of (?:@|client \d+), which is saturated for up to #`, func(f *facts) []bounds {
+		return []bounds{{0, f.end}}
+	}},
 	{`interface of client \d+, which is # utilized(?: from # (?:to #|until the end))?`, func(f *facts) []bounds {
 		var out float64
 		for _, n := range f.Nodes {
 			out += n.BytesOut
 		}
-		return []bounds{{min(1, out/f.setting("client.processes")/f.setting("network.client_bandwidth")) - 0.1, 1}, {0, f.end}, {0, f.end}}
+		return []bounds{
+			{min(1, out/f.setting("client.processes")/f.setting("network.client_bandwidth")) - 0.1, 1},
+			{0, f.end},
+			{0, f.end},
+		}
 	}},
 	{`goes for # other interfaces?`, func(f *facts) []bounds {
 		if strings.Contains(f.before, "of client") {
@@ -258,7 +281,9 @@ var resourceClaims = []claim{
 		f.alike = func(n *result.Node) bool { return n.ThrottledPeriods > 0 }
 		return is(f.node.ThrottledPeriods)
 	}},
-	{`uses # of its CPU limit of #`, func(f *facts) []bounds { return is(min(1, f.node.Quota), f.setting("node.cpu_limit")) }},
+	{`uses # of its CPU limit of #`, func(f *facts) []bounds {
+		return is(min(1, f.node.Quota), f.setting("node.cpu_limit"))
+	}},
 	{`waits for a core for # of the time, on a machine whose cores are # utilized`, func(f *facts) []bounds {
 		f.alike = func(n *result.Node) bool { return n.CoreWait > 0.1 }
 		return is(f.node.CoreWait, f.node.Cores)
@@ -279,13 +304,18 @@ var resourceClaims = []claim{
 		}
 		return is(slices.Max(all))
 	}},
-	{`closes # connections?`, func(f *facts) []bounds { return []bounds{about(f.metric("output_buffers.disconnected"), 0.25)} }},
+	{`closes # connections?`, func(f *facts) []bounds {
+		return []bounds{about(f.metric("output_buffers.disconnected"), 0.25)}
+	}},
 	{`subscribers fall behind`, func(f *facts) []bounds {
 		return f.assert(strings.Contains(f.text, "slow_subscribers"), "no subscriber is slow")
 	}},
 	{`piles up on @ at #`, func(f *facts) []bounds {
 		w := f.culpritIn(f.before + f.after) // at the end of the run, its rate may be above the mean
-		return []bounds{{0.5 * f.metric("output_buffers.max") / f.end, 1.5 * f.callBytes(w).high * workloadIn(f.Strategy, w).Offered}}
+		return []bounds{
+			{0.5 * f.metric("output_buffers.max") / f.end,
+				1.5 * f.callBytes(w).high * workloadIn(f.Strategy, w).Offered},
+		}
 	}},
 	{`rejects # connections?`, func(f *facts) []bounds {
 		f.alike = isPrimary
@@ -296,7 +326,10 @@ var resourceClaims = []claim{
 			return []bounds{about(f.metric("origin.utilization"), 0.07)}
 		}
 		to := min(f.end, append(f.said, f.end)[2])
-		return []bounds{about(f.metric("origin.utilization from %s to %s", duration(f.said[1]), duration(0.99*to)), 0.07), {0, f.end}, {0, f.end}}
+		return []bounds{
+			about(f.metric("origin.utilization from %s to %s", duration(f.said[1]), duration(0.99*to)), 0.07),
+			{0, f.end}, {0, f.end},
+		}
 	}},
 	{`database, which is saturated for up to #`, func(f *facts) []bounds {
 		return []bounds{{0, f.end * truth(f.Client.OriginPeak > 0.9)}}
@@ -316,25 +349,35 @@ func (f *facts) shareOfFull(total float64) []bounds {
 var clientClaims = []claim{
 	{`client processes are at # CPU`, func(f *facts) []bounds { return is(f.Client.Utilization) }},
 	{`clients are at only # CPU`, func(f *facts) []bounds { return is(f.Client.Utilization) }},
-	{`# of the operations wait for a connection`, func(f *facts) []bounds { return []bounds{about(f.Client.PoolWaits, 0.05)} }},
+	{`# of the operations wait for a connection`, func(f *facts) []bounds {
+		return []bounds{about(f.Client.PoolWaits, 0.05)}
+	}},
 	{`# of their commands are redirected`, func(f *facts) []bounds {
-		return []bounds{about(f.Redirects.Moved/(f.Throughput.Mean*f.Cost.CommandsPerOp*(f.end-f.start)-f.Redirects.Moved), 0.1)}
+		return []bounds{
+			about(f.Redirects.Moved/(f.Throughput.Mean*f.Cost.CommandsPerOp*(f.end-f.start)-f.Redirects.Moved), 0.1),
+		}
 	}},
 	{`in ~ makes # round trips in sequence, and so takes #`, func(f *facts) []bounds {
 		w := workloadIn(f.Strategy, f.names[0])
 		return []bounds{about(w.CommandsPerRead, 0.05), {0.95 * w.Latency.P50 / 1e6, w.Latency.P99.Mean / 1e6}}
 	}},
-	{`# of reads return stale data, # old`, func(f *facts) []bounds { return is(f.Cost.StaleRate, f.Cost.StaleAge/1e6) }},
+	{`# of reads return stale data, # old`, func(f *facts) []bounds {
+		return is(f.Cost.StaleRate, f.Cost.StaleAge/1e6)
+	}},
 	{`consumers of ~ take # of # jobs[^,]*, and are # busy`, func(f *facts) []bounds {
 		q := workloadIn(f.Strategy, f.names[0]).Queue
 		return is(q.Throughput, q.Offered, q.Utilization)
 	}},
-	{`consumers of ~ are # busy`, func(f *facts) []bounds { return is(workloadIn(f.Strategy, f.names[0]).Queue.Utilization) }},
+	{`consumers of ~ are # busy`, func(f *facts) []bounds {
+		return is(workloadIn(f.Strategy, f.names[0]).Queue.Utilization)
+	}},
 	{`ends with # waiting jobs`, func(f *facts) []bounds {
 		peak := workloadIn(f.Strategy, f.culprit()).Queue.DepthMax // A short queue also shrinks by chance.
 		return []bounds{about(peak, max(0.1, 1/math.Sqrt(peak)))}
 	}},
-	{`removes # jobs that no consumer has read`, func(f *facts) []bounds { return []bounds{about(f.metric("queue.dropped"), 0.02)} }},
+	{`removes # jobs that no consumer has read`, func(f *facts) []bounds {
+		return []bounds{about(f.metric("queue.dropped"), 0.02)}
+	}},
 	{`# disconnections?`, func(f *facts) []bounds { return is(f.PubSub.Disconnected) }},
 	{`limit at #, after # messages`, func(f *facts) []bounds {
 		return []bounds{{0, f.end}, about(f.said[0]*workloadIn(f.Strategy, f.culprit()).Offered, 0.25)}
@@ -342,14 +385,18 @@ var clientClaims = []claim{
 	{`use up their retries within #`, func(f *facts) []bounds {
 		// An attempt takes at most a few round trips, including one for the slot map.
 		attempt := 4*f.Latency.P99.Mean/1e6 + f.setting("client.retry_backoff") + f.setting("client.cpu_per_slot_map")
-		return []bounds{{f.setting("client.retries") * f.setting("client.retry_backoff") / 2, (f.setting("client.retries") + 1) * attempt}}
+		return []bounds{
+			{f.setting("client.retries") * f.setting("client.retry_backoff") / 2,
+				(f.setting("client.retries") + 1) * attempt},
+		}
 	}},
 }
 
 var faultClaims = []claim{
 	{`^(?:FAULT|TRIGGER) .*? at #`, func(f *facts) []bounds {
 		f.faultTime = 0
-		for _, m := range regexp.MustCompile(`\[event\.(\w+)\]\n(?:.+\n)*?at = "([\d.]+)(m?s)"`).FindAllStringSubmatch(f.text, -1) {
+		for _, m := range regexp.MustCompile(`\[event\.(\w+)\]\n(?:.+\n)*?at = "([\d.]+)(m?s)"`).
+			FindAllStringSubmatch(f.text, -1) {
 			at, _ := parseQuantity(m[2] + " " + m[3])
 			isHarmless := slices.Contains(f.decoys, event(m[1])) && strings.HasPrefix(f.phrase, "TRIGGER")
 			if !isHarmless && math.Abs(at-f.said[0]) < math.Abs(f.faultTime-f.said[0]) {
@@ -362,25 +409,36 @@ var faultClaims = []claim{
 	{`pauses its clients for # during a manual failover at #`, func(f *facts) []bounds {
 		return []bounds{about(f.Latency.Max/1e6, 0.2), f.step("writes-paused")}
 	}},
-	{`crash in the middle of # operations?`, func(f *facts) []bounds { return []bounds{about(f.Errors.Kinds["CONNECTION"], 0.005)} }},
+	{`crash in the middle of # operations?`, func(f *facts) []bounds {
+		return []bounds{about(f.Errors.Kinds["CONNECTION"], 0.005)}
+	}},
 	{`\(WAIT\) that lag by #`, func(f *facts) []bounds { return is(f.settings.Node.ReplicationLag.Mean().Seconds()) }},
-	{`min-replicas-to-write #, a primary accepts writes even if no`, func(f *facts) []bounds { return is(float64(f.settings.Node.MinReplicasToWrite)) }},
+	{`min-replicas-to-write #, a primary accepts writes even if no`, func(f *facts) []bounds {
+		return is(float64(f.settings.Node.MinReplicasToWrite))
+	}},
 	{`the cluster loses # keys`, func(f *facts) []bounds { return []bounds{about(f.metric("keys.missing"), 0.1)} }},
 	{`every client`, func(f *facts) []bounds {
 		return f.assert(strings.Contains(f.text, `node = "clients"`), "some clients keep running")
 	}},
-	{`zone \d \(# nodes\)`, func(f *facts) []bounds { return is(f.count(func(n *result.Node) bool { return f.isDown(n.ID) })) }},
-	{`@ (?:is|are) (?:down|frozen)`, func(f *facts) []bounds { return f.assert(f.isDown(f.node.ID), "%s keeps running", f.node.ID) }},
+	{`zone \d \(# nodes\)`, func(f *facts) []bounds {
+		return is(f.count(func(n *result.Node) bool { return f.isDown(n.ID) }))
+	}},
+	{`@ (?:is|are) (?:down|frozen)`, func(f *facts) []bounds {
+		return f.assert(f.isDown(f.node.ID), "%s keeps running", f.node.ID)
+	}},
 	{`recovers after #`, func(f *facts) []bounds {
 		after := f.mean(f.Series.Errors, f.faultTime+f.said[0]+0.1, f.end)
 		f.assert(!(after > 0.001*f.Offered), "%v operations per second fail after the recovery", after)
 		return []bounds{{f.Control.Longest.Mean/1e6 - 0.1, f.end - f.faultTime}}
 	}},
 	{`not recovered when the run ends # later`, func(f *facts) []bounds {
-		f.assert(f.Control.Uncovered > 0 || failsAtEnd(f.Strategy) || f.Errors.Kinds[result.Unanswered] > 0, "the service has recovered")
+		f.assert(f.Control.Uncovered > 0 || failsAtEnd(f.Strategy) || f.Errors.Kinds[result.Unanswered] > 0,
+			"the service has recovered")
 		return is(f.end - f.faultTime)
 	}},
-	{`service is not interrupted`, func(f *facts) []bounds { return f.assert(!(orZero(f.Control).Longest.Mean > 0), "there is an outage") }},
+	{`service is not interrupted`, func(f *facts) []bounds {
+		return f.assert(!(orZero(f.Control).Longest.Mean > 0), "there is an outage")
+	}},
 	{`(?:with|despite) # failovers?`, func(f *facts) []bounds { return is(f.Control.Promotions.Mean) }},
 	{`meanwhile, # of operations fail`, func(f *facts) []bounds {
 		// Operations that are never answered count when they start, and others when they end.
@@ -388,14 +446,20 @@ var faultClaims = []claim{
 		return []bounds{about(min(1, f.Errors.Rate*(f.end-f.start)/window), 0.2)}
 	}},
 	{`hang for much longer, up to #`, func(f *facts) []bounds { return []bounds{{f.Latency.Max / 1e6, f.end}} }},
-	{`followed by # more faults?`, func(f *facts) []bounds { return []bounds{{1, float64(len(f.settings.Events) - 1)}} }},
+	{`followed by # more faults?`, func(f *facts) []bounds {
+		return []bounds{{1, float64(len(f.settings.Events) - 1)}}
+	}},
 	{`# primar(?:y has|ies have) no replica`, func(f *facts) []bounds { return is(f.unprotected()) }},
 	{`there is no running replica`, func(f *facts) []bounds {
 		shard := strings.TrimPrefix(strings.ToLower(nodeName.FindString(f.before)), "primary ")
-		running := f.count(func(n *result.Node) bool { return strings.HasPrefix(n.ID, "replica "+shard+".") && !f.isDown(n.ID) })
+		running := f.count(func(n *result.Node) bool {
+			return strings.HasPrefix(n.ID, "replica "+shard+".") && !f.isDown(n.ID)
+		})
 		return f.assert(running == 0, "a replica is running")
 	}},
-	{`@, which is no longer the primary`, func(f *facts) []bounds { return f.assert(f.Control.Promotions.Mean > 0, "no replica is promoted") }},
+	{`@, which is no longer the primary`, func(f *facts) []bounds {
+		return f.assert(f.Control.Promotions.Mean > 0, "no replica is promoted")
+	}},
 	{`zone ~ holds # of the # primaries`, func(f *facts) []bounds {
 		zone, _ := parseQuantity(f.names[0])
 		primaries := f.setting("cluster.primaries")
@@ -404,14 +468,23 @@ var faultClaims = []claim{
 	{`failover needs: only # of #`, func(f *facts) []bounds {
 		return is(f.count(func(n *result.Node) bool { return isPrimary(n) && !f.isDown(n.ID) }), f.count(isPrimary))
 	}},
-	{`no replica has taken over`, func(f *facts) []bounds { return f.assert(f.Control.Promotions.Mean == 0, "a replica is promoted") }},
-	{`some slots have no owner`, func(f *facts) []bounds { return f.assert(f.metric("slots.uncovered") > 0, "all slots are served") }},
+	{`no replica has taken over`, func(f *facts) []bounds {
+		return f.assert(f.Control.Promotions.Mean == 0, "a replica is promoted")
+	}},
+	{`some slots have no owner`, func(f *facts) []bounds {
+		return f.assert(f.metric("slots.uncovered") > 0, "all slots are served")
+	}},
 	{`needs # full resyncs`, func(f *facts) []bounds { return is(f.Control.FullResyncs.Mean) }},
-	{`(?:replaces|takes over from) @ at #`, func(f *facts) []bounds { return []bounds{f.step("election-won", "became-primary", "promoted-slave")} }},
+	{`(?:replaces|takes over from) @ at #`, func(f *facts) []bounds {
+		return []bounds{f.step("election-won", "became-primary", "promoted-slave")}
+	}},
 	{`it is blocked for #`, func(f *facts) []bounds { return []bounds{about(f.node.LongestUs/1e6, 0.01)} }},
-	{`# of # slots? had moved`, func(f *facts) []bounds { return []bounds{is(f.Migrations[0].Slots.Mean)[0], {1, slots.Count}} }},
+	{`# of # slots? had moved`, func(f *facts) []bounds {
+		return []bounds{is(f.Migrations[0].Slots.Mean)[0], {1, slots.Count}}
+	}},
 	{`(?:packet loss|a delay) of #`, func(f *facts) []bounds {
-		m := regexp.MustCompile(`do = "degrade-link"(?s:.*?)\n(?:loss|latency) = "?([\d.]+)(m?s)?`).FindStringSubmatch(f.text)
+		m := regexp.MustCompile(`do = "degrade-link"(?s:.*?)\n(?:loss|latency) = "?([\d.]+)(m?s)?`).
+			FindStringSubmatch(f.text)
 		v, _ := parseQuantity(m[1] + " " + m[2])
 		return is(v)
 	}},
@@ -436,7 +509,8 @@ func (f *facts) unprotected() (n float64) {
 		inShard := func(n *result.Node) bool {
 			return n.ID == primary(i) || strings.HasPrefix(n.ID, fmt.Sprintf("replica %d.", i))
 		}
-		n += truth(f.count(inShard) > 1 && f.count(func(n *result.Node) bool { return inShard(n) && !f.endsDown(n.ID) }) == 1)
+		n += truth(f.count(inShard) > 1 &&
+			f.count(func(n *result.Node) bool { return inShard(n) && !f.endsDown(n.ID) }) == 1)
 	}
 	return n
 }
@@ -465,10 +539,13 @@ var settingClaims = []claim{
 	quotes(`queries up to # nodes`, "client.refresh_sources"),
 	quotes(`# processes reloads the slot map every #`, "client.processes", "client.refresh_interval"),
 	quotes(`each node may use # cores?`, "node.cpu_limit"),
-	quotes(`min-replicas-to-write # and min-replicas-max-lag #`, "node.min_replicas_to_write", "node.min_replicas_max_lag"),
+	quotes(`min-replicas-to-write # and min-replicas-max-lag #`, "node.min_replicas_to_write",
+		"node.min_replicas_max_lag"),
 	quotes(`\(repl-backlog-size\) is #`, "node.repl_backlog_size"),
-	quotes(`for replicas is #(?: \(soft limit #)?`, "node.client_output_buffer_limit_replica", "node.client_output_buffer_limit_replica_soft"),
-	quotes(`for subscribers is #(?: \(soft limit #)?`, "node.client_output_buffer_limit_pubsub", "node.client_output_buffer_limit_pubsub_soft"),
+	quotes(`for replicas is #(?: \(soft limit #)?`, "node.client_output_buffer_limit_replica",
+		"node.client_output_buffer_limit_replica_soft"),
+	quotes(`for subscribers is #(?: \(soft limit #)?`, "node.client_output_buffer_limit_pubsub",
+		"node.client_output_buffer_limit_pubsub_soft"),
 	quotes(`for normal clients is #`, "node.client_output_buffer_limit_normal"),
 	{`# processes with # connections? each can open #`, func(f *facts) []bounds {
 		processes, each := f.setting("client.processes"), f.setting("client.connections")
@@ -479,7 +556,8 @@ var settingClaims = []claim{
 		return is(f.of(f.names[0], "workers"), f.of(f.names[0], "think_time"))
 	}},
 	{`takes # between zones and # within one`, func(f *facts) []bounds {
-		m := regexp.MustCompile(`between = "([\d.]+)(\w+)", within = "([\d.]+)(\w+)"`).FindStringSubmatch(strings.ReplaceAll(f.text, `us"`, `ns"`))
+		m := regexp.MustCompile(`between = "([\d.]+)(\w+)", within = "([\d.]+)(\w+)"`).
+			FindStringSubmatch(strings.ReplaceAll(f.text, `us"`, `ns"`))
 		between, _ := parseQuantity(m[1] + " " + strings.Replace(m[2], "n", "µ", 1))
 		within, _ := parseQuantity(m[3] + " " + strings.Replace(m[4], "n", "µ", 1))
 		return is(between, within)

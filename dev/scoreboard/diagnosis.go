@@ -35,7 +35,8 @@ func CheckVerdict(ctx context.Context, c *Case) (Grade, error) {
 		return g, err
 	}
 	for line := range strings.Lines(g.Answer) {
-		if strings.HasPrefix(line, "    ALSO") && slices.ContainsFunc(c.Decoys, func(s Subject) bool { return s.isIn(line) }) {
+		if strings.HasPrefix(line, "    ALSO") &&
+			slices.ContainsFunc(c.Decoys, func(s Subject) bool { return s.isIn(line) }) {
 			g.Miss = blamesDecoy
 		}
 	}

@@ -28,7 +28,10 @@ func TestDiagnosis(t *testing.T) {
 }
 
 func TestJudge(t *testing.T) {
-	hot := &Case{Decoys: []Subject{key("b:1")}, Faults: []Fault{{Rules: []string{"hot-key"}, Culprits: []Culprit{{key("a:1")}, {key("a:2")}}}}}
+	hot := &Case{
+		Decoys: []Subject{key("b:1")},
+		Faults: []Fault{{Rules: []string{"hot-key"}, Culprits: []Culprit{{key("a:1")}, {key("a:2")}}}},
+	}
 	cause := func(rule result.Rule, severity result.Severity, keys ...string) *result.Diagnostic {
 		d := &result.Diagnostic{Rule: rule, Severity: severity}
 		for _, k := range keys {
@@ -62,10 +65,13 @@ func TestJudge(t *testing.T) {
 // The faults that a server's own statistics show survive a dump and an import. Without some of the
 // sources, the verdict may have caveats instead, but it must not be wrong without one.
 func TestRoundTrip(t *testing.T) {
-	kinds := tier.Pick([]string{"hash-tag"}, []string{Healthy, "hot-key-read", "hot-key-write", "hot-key-script", "warm-keys", "hash-tag", "warm-tags",
-		"big-value", "big-collection", "long-script", "keys-command", "overload", "uneven-slots", "burst", "out-of-memory", "maxclients", "kill",
-		"bandwidth-key", "tls-storm", "empty-restart", "no-quorum", "failover-forbidden", "lost-slots", "monitor", "flush", "hot-key-spike",
-		"hot-channel", "idle-polling", "few-consumers", "rare-refresh"})
+	kinds := tier.Pick([]string{"hash-tag"},
+		[]string{Healthy, "hot-key-read", "hot-key-write", "hot-key-script", "warm-keys", "hash-tag", "warm-tags",
+			"big-value", "big-collection", "long-script", "keys-command", "overload", "uneven-slots", "burst",
+			"out-of-memory", "maxclients", "kill",
+			"bandwidth-key", "tls-storm", "empty-restart", "no-quorum", "failover-forbidden", "lost-slots", "monitor",
+			"flush", "hot-key-spike",
+			"hot-channel", "idle-polling", "few-consumers", "rare-refresh"})
 	for _, kind := range kinds {
 		for _, check := range tier.Pick([]Check{CheckImport}, []Check{CheckImport, CheckPartialImport}) {
 			board, err := Score(t.Context(), Options{Seed: 1, Seeds: 1, Kind: kind, Jobs: 1}, check)

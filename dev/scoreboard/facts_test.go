@@ -39,7 +39,9 @@ func TestFalseVerdictsAreCaught(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	lies := []string{"Ordinary traffic keeps all 5 primaries at 99% CPU or more.", "All nodes have 7 cats.", "today serves 1 ops/s."}
+	lies := []string{
+		"Ordinary traffic keeps all 5 primaries at 99% CPU or more.", "All nodes have 7 cats.", "today serves 1 ops/s.",
+	}
 	for _, at := range regexp.MustCompile(`\d+`).FindAllStringIndex(lines[0], -1) {
 		if !strings.ContainsAny(lines[0][at[0]-1:at[0]], ".P") { // not a decimal or a percentile
 			lies = append(lies, lines[0][:at[0]]+"3"+lines[0][at[0]:])
@@ -123,10 +125,12 @@ const (
 var (
 	nodeName = regexp.MustCompile(`(?i)` + nodePattern)
 	// notClaims matches the names and terms that contain digits or words such as "all".
-	notClaims = regexp.MustCompile(`(?i)` + nodePattern + `|(zone|client) \d+|\S*[a-z}]:\S+|\{\S+\}|\bP\d\d\b|\w+(-\w+)+`)
+	notClaims = regexp.MustCompile(`(?i)` + nodePattern +
+		`|(zone|client) \d+|\S*[a-z}]:\S+|\{\S+\}|\bP\d\d\b|\w+(-\w+)+`)
 	unchecked = regexp.MustCompile(`(?i)\d+|\b(all|no|none|every|never|nothing)\b`)
 	patterns  = func() (all []*regexp.Regexp) {
-		expand := strings.NewReplacer("#", `(?P<quantity>`+quantityPattern+`)`, "@", nodePattern, "~", `(?P<name>[^ ]*[^ ,;.)])`)
+		expand := strings.NewReplacer("#", `(?P<quantity>`+quantityPattern+`)`, "@", nodePattern, "~",
+			`(?P<name>[^ ]*[^ ,;.)])`)
 		for _, c := range claims {
 			all = append(all, regexp.MustCompile(`(?i)`+expand.Replace(c.pattern)))
 		}
@@ -188,7 +192,8 @@ func (f *facts) checkClaim(i int, line string, at []int) {
 	want := claims[i].check(f)
 	for j, said := range f.said {
 		b := want[j]
-		f.assert(said >= b.low-steps[j] && said <= b.high+steps[j], "in %q, number %d should be from %.4g to %.4g", f.phrase, j+1, b.low, b.high)
+		f.assert(said >= b.low-steps[j] && said <= b.high+steps[j], "in %q, number %d should be from %.4g to %.4g",
+			f.phrase, j+1, b.low, b.high)
 	}
 }
 
@@ -197,8 +202,22 @@ func parseQuantity(text string) (value, step float64) {
 	digits := strings.TrimRight(text, "kMGTBnµmsx%/ op")
 	value, _ = strconv.ParseFloat(strings.ReplaceAll(digits, ",", ""), 64)
 	unit := strings.TrimSpace(strings.NewReplacer("ops", "", "/s", "").Replace(text[len(digits):]))
-	scale := map[string]float64{"": 1, "x": 1, "%": 0.01, "k": 1e3, "M": 1e6, "ns": 1e-9, "µs": 1e-6, "ms": 1e-3, "s": 1,
-		"B": 1, "kB": 1e3, "MB": 1e6, "GB": 1e9, "TB": 1e12}[unit]
+	scale := map[string]float64{
+		"":   1,
+		"x":  1,
+		"%":  0.01,
+		"k":  1e3,
+		"M":  1e6,
+		"ns": 1e-9,
+		"µs": 1e-6,
+		"ms": 1e-3,
+		"s":  1,
+		"B":  1,
+		"kB": 1e3,
+		"MB": 1e6,
+		"GB": 1e9,
+		"TB": 1e12,
+	}[unit]
 	_, decimals, _ := strings.Cut(digits, ".")
 	step = 0.51 * math.Pow10(-len(decimals))
 	if unit != "" && unit != "%" || value == 0 { // trailing zeros are left out of three significant digits
@@ -271,7 +290,8 @@ func (f *facts) of(workload, path string) float64 {
 func (f *facts) culprit() string { return f.culpritIn(f.before) }
 
 func (f *facts) culpritIn(text string) string {
-	for _, m := range regexp.MustCompile(`(?s)\[workload\.(\w+)\].*?\nkeys? = \[?"([^"]+)"`).FindAllStringSubmatch(f.text, -1) {
+	for _, m := range regexp.MustCompile(`(?s)\[workload\.(\w+)\].*?\nkeys? = \[?"([^"]+)"`).
+		FindAllStringSubmatch(f.text, -1) {
 		tag, _, _ := strings.Cut(m[2], ":")
 		if workload(m[1]).isIn(text) || key(m[2]).isIn(text) || strings.Contains(text, "tag "+tag) ||
 			strings.HasSuffix(m[2], ":%d") && strings.Contains(text, " "+tag+":") {
@@ -313,7 +333,8 @@ func (f *facts) isDown(node string) bool {
 
 // endsDown reports whether the named node stops and does not come back.
 func (f *facts) endsDown(node string) bool {
-	return f.isDown(node) && !slices.ContainsFunc(f.Timeline, func(s result.Step) bool { return s.Kind == "restart" && s.Node == node })
+	return f.isDown(node) &&
+		!slices.ContainsFunc(f.Timeline, func(s result.Step) bool { return s.Kind == "restart" && s.Node == node })
 }
 
 func (f *facts) count(match func(*result.Node) bool) float64 {

@@ -92,7 +92,8 @@ func Kinds() []string {
 }
 
 // cycle lists the kinds of consecutive seeds.
-var cycle = slices.Concat(Kinds(), slices.Repeat([]string{Healthy}, len(kinds)/5), slices.Repeat([]string{TwoFaults}, len(kinds)/10))
+var cycle = slices.Concat(Kinds(), slices.Repeat([]string{Healthy}, len(kinds)/5),
+	slices.Repeat([]string{TwoFaults}, len(kinds)/10))
 
 // KindOf returns the kind that a seed has by default. Consecutive seeds cycle through all
 // kinds; about 16% are healthy and 8% have two faults.
@@ -122,7 +123,8 @@ func Generate(ctx context.Context, seed uint64, kind string) (*Case, error) {
 			return c, nil
 		}
 	}
-	return nil, fmt.Errorf("seed %d, %s: none of %d clusters was healthy without the fault and harmed by it", seed, kind, maxDraws)
+	return nil, fmt.Errorf("seed %d, %s: none of %d clusters was healthy without the fault and harmed by it",
+		seed, kind, maxDraws)
 }
 
 // choose returns the faults to plant in a case of the given kind.
@@ -146,13 +148,15 @@ func attempt(ctx context.Context, r *rng, name string) (*Case, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.healthy = &healthy.Strategies[0]; !isHealthy(s.healthy) {
+	s.healthy = &healthy.Strategies[0]
+	if !isHealthy(s.healthy) {
 		return nil, nil
 	}
 	s.setObjectives()
 	hideSLO := s.oneIn(4) && !slices.ContainsFunc(chosen, func(k kind) bool { return !k.obvious })
 	step := 1.7 // factor by which the severity rises while the fault does no harm
-	if s.mild = !hideSLO && len(chosen) == 1 && s.oneIn(3); s.mild {
+	s.mild = !hideSLO && len(chosen) == 1 && s.oneIn(3)
+	if s.mild {
 		s.severity, step = 0.5, 1.35
 	}
 	for range maxSeverities {
@@ -191,7 +195,9 @@ func (s *site) plant(chosen []kind, hideSLO bool) *Case {
 		}
 		s.set("capacity.slo", slo)
 	}
-	c.Text, c.Decoys, c.objectives = s.shuffled().String(), s.decoys, s.objectives
+	c.Text = s.shuffled().String()
+	c.Decoys = s.decoys
+	c.objectives = s.objectives
 	return c
 }
 

@@ -52,7 +52,8 @@ func TestShrinkKeepsFaultAndMiss(t *testing.T) {
 		t.Fatal(err)
 	}
 	small := e.Shrink(t.Context(), check).Text
-	if !strings.Contains(small, "version = ") || !strings.Contains(small, `kind = "batch"`) || strings.Count(small, "[workload.") != 1 {
+	if !strings.Contains(small, "version = ") || !strings.Contains(small, `kind = "batch"`) ||
+		strings.Count(small, "[workload.") != 1 {
 		t.Errorf("want only the version and the batch of\n%s\ngot\n%s", e.Text, small)
 	}
 }

@@ -114,12 +114,18 @@ var failureKinds = []kind{
 		prepare: all(failover, noEvents),
 		plant: func(s *site) Fault {
 			first := s.below(10_000)
-			s.addEvent(table{"do": "delslots", "node": "all", "slots": fmt.Sprint(first, "-", first+whole(s.between(10, 3000)))})
+			s.addEvent(table{
+				"do":    "delslots",
+				"node":  "all",
+				"slots": fmt.Sprint(first, "-", first+whole(s.between(10, 3000))),
+			})
 			return Fault{harms: failsWith("CLUSTERDOWN")}
 		}},
 	{name: "handover-pause", rules: "write-pause",
 		prepare: all(failover, noEvents, plainClient, func(s *site) {
-			s.version, s.seconds, s.threads = pick(s, "redis-5.0", "redis-6.0", "redis-6.2", "redis-7.2"), 14, 1
+			s.version = pick(s, "redis-5.0", "redis-6.0", "redis-6.2", "redis-7.2")
+			s.seconds = 14
+			s.threads = 1
 			s.set("client.timeout", "0s")
 			s.set("node.replication_lag", duration(s.between(0.5, 1.5)))
 		}),
@@ -128,7 +134,12 @@ var failureKinds = []kind{
 			return Fault{Culprits: blame(node(s.node())), harms: s.missesP99()}
 		}},
 	{name: "sentinel-handover", rules: "split-brain", obvious: true,
-		prepare: all(failover, noEvents, plainClient, func(s *site) { s.deployment, s.primaries, s.nodeTimeout, s.seconds = "sentinel", 1, 0, 20 }),
+		prepare: all(failover, noEvents, plainClient, func(s *site) {
+			s.deployment = "sentinel"
+			s.primaries = 1
+			s.nodeTimeout = 0
+			s.seconds = 20
+		}),
 		plant: func(s *site) Fault {
 			s.set("client.subscribe_to_sentinels", false)
 			s.addEvent(table{"do": "failover", "node": "sentinel 0"})
@@ -136,7 +147,10 @@ var failureKinds = []kind{
 		}},
 	{name: "slow-loading", rules: "loading", obvious: true,
 		prepare: all(failover, noEvents, func(s *site) {
-			s.deployment, s.primaries, s.nodeTimeout, s.seconds = pick(s, "sentinel", "standalone"), 1, 0, 12
+			s.deployment = pick(s, "sentinel", "standalone")
+			s.primaries = 1
+			s.nodeTimeout = 0
+			s.seconds = 12
 			s.setAll("node", table{"extra_data": byteSize(s.between(2e8, 4e8)), "load_rate": "50MB/s"})
 		}),
 		plant: func(s *site) Fault {
@@ -146,15 +160,29 @@ var failureKinds = []kind{
 	{name: "crashing-clients", rules: "client-crash", obvious: true, single: true,
 		prepare: all(fastNodes, plainClient, func(s *site) { s.latency = s.between(3e-3, 6e-3) }),
 		plant: func(s *site) Fault {
-			s.addWorkload(table{"kind": "batch", "command": "mset", "then_expire": true, "ttl": "1h", "keys": s.name() + ":%d", "count": 5000, "size": 3,
-				"rate": perSecond(s.rate / 2)})
+			s.addWorkload(table{
+				"kind":        "batch",
+				"command":     "mset",
+				"then_expire": true,
+				"ttl":         "1h",
+				"keys":        s.name() + ":%d",
+				"count":       5000,
+				"size":        3,
+				"rate":        perSecond(s.rate / 2),
+			})
 			s.addEvent(table{"do": "crash-client", "node": "clients", "every": duration(s.between(0.1, 0.3))})
 			return Fault{harms: failsWith("CONNECTION")}
 		}},
 	{name: "lagging-wait", rules: "replica-wait",
 		prepare: all(fastNodes, plainClient, noEvents, func(s *site) { s.replicas = max(1, s.replicas) }),
 		plant: func(s *site) Fault {
-			w := s.addWorkload(table{"keys": s.name() + ":%d", "count": 2000, "mix": table{"set": 1}, "wait_replicas": 1, "rate": perSecond(s.rate / 10)})
+			w := s.addWorkload(table{
+				"keys":          s.name() + ":%d",
+				"count":         2000,
+				"mix":           table{"set": 1},
+				"wait_replicas": 1,
+				"rate":          perSecond(s.rate / 10),
+			})
 			s.set("node.replication_lag", duration(s.between(3, 6)*s.p99()))
 			return Fault{Culprits: blame(workload(w)), harms: s.missesP99()}
 		}},
@@ -164,7 +192,8 @@ var failureKinds = []kind{
 			s.rate = s.between(0.3, 0.45) / s.getTime()
 		}),
 		plant: func(s *site) Fault {
-			s.set("node.costs.monitor", duration(s.between(1.1, 1.5)*s.severity*s.speed/nodeIn(s.healthy, s.node()).Commands))
+			s.set("node.costs.monitor",
+				duration(s.between(1.1, 1.5)*s.severity*s.speed/nodeIn(s.healthy, s.node()).Commands))
 			s.addEvent(table{"do": "monitor", "node": s.node()})
 			return Fault{Culprits: blame(node(s.node())), harms: s.missesP99()}
 		}},
@@ -176,7 +205,8 @@ var failureKinds = []kind{
 		plant: func(s *site) Fault {
 			s.addEvent(table{"do": "kill", "node": s.node()})
 			return Fault{harms: func(run *result.Strategy) bool {
-				return run.Control != nil && run.Control.Uncovered == 0 && run.Control.Promotions.Mean > 0 && failsAtEnd(run)
+				return run.Control != nil && run.Control.Uncovered == 0 && run.Control.Promotions.Mean > 0 &&
+					failsAtEnd(run)
 			}}
 		}},
 	{name: "slow-command", rules: "stall", single: true, pairs: true,
@@ -189,7 +219,11 @@ var failureKinds = []kind{
 	{name: "false-failover", rules: "false-failover stall", obvious: true,
 		prepare: failover,
 		plant: func(s *site) Fault {
-			name := s.addEvent(table{"do": "slow-command", "node": s.node(), "block_time": duration(2*s.nodeTimeout + 1.2)})
+			name := s.addEvent(table{
+				"do":         "slow-command",
+				"node":       s.node(),
+				"block_time": duration(2*s.nodeTimeout + 1.2),
+			})
 			return Fault{Culprits: blame(node(s.node()), event(name)), harms: failsOver}
 		}},
 	{name: "flush", rules: "flush", single: true,
@@ -201,7 +235,11 @@ var failureKinds = []kind{
 			keys := max(s.blockTime(), s.between(0.2, 0.4)*s.seconds) * s.speed / perKey * float64(s.primaries)
 			s.addWorkload(table{"keys": s.name() + ":%d", "count": whole(keys), "mix": table{"get": 1}, "rate": "10/s"})
 			name := s.addEvent(table{"do": "flushall", "node": s.node()})
-			return Fault{Culprits: blame(node(s.node()), event(name)), harms: s.missesP99(), cure: settings{{"event." + name + ".async", true}}}
+			return Fault{
+				Culprits: blame(node(s.node()), event(name)),
+				harms:    s.missesP99(),
+				cure:     settings{{"event." + name + ".async", true}},
+			}
 		}},
 	{name: "retry-storm", rules: "retry-storm", obvious: true,
 		prepare: all(plainClient, noThreads, func(s *site) {
@@ -218,10 +256,20 @@ var failureKinds = []kind{
 		prepare: all(failover, func(s *site) { s.seconds, s.rate, s.noEvents = 20, 200, true }),
 		plant: func(s *site) Fault {
 			replica, size := fmt.Sprintf("replica %d.0", s.victim), s.between(50e3, 100e3)
-			s.addWorkload(table{"keys": "{" + s.nameOn(s.victim, "-") + "}:%d", "count": 100, "mix": table{"set": 1}, "value_size": byteSize(size),
-				"rate": "100/s"})
-			s.setAll("node", table{"extra_data": "1GB", "snapshot_rate": "100MB/s", "repl_diskless_sync_delay": "0s", "repl_backlog_size": "1MB",
-				"client_output_buffer_limit_replica": byteSize(size * s.between(100, 200))})
+			s.addWorkload(table{
+				"keys":       "{" + s.nameOn(s.victim, "-") + "}:%d",
+				"count":      100,
+				"mix":        table{"set": 1},
+				"value_size": byteSize(size),
+				"rate":       "100/s",
+			})
+			s.setAll("node", table{
+				"extra_data":                         "1GB",
+				"snapshot_rate":                      "100MB/s",
+				"repl_diskless_sync_delay":           "0s",
+				"repl_backlog_size":                  "1MB",
+				"client_output_buffer_limit_replica": byteSize(size * s.between(100, 200)),
+			})
 			s.addEvent(table{"do": "disconnect-replica", "node": replica, "for": "1s"})
 			s.require("full_resyncs", "", 2)
 			return Fault{Culprits: blame(node(replica), node(s.node())), harms: s.objectives[2].isClearlyMissed}
@@ -237,9 +285,13 @@ var failureKinds = []kind{
 		prepare: all(fastNodes, func(s *site) { s.seconds, s.smallData, s.noEvents = 3, true, true }),
 		plant: func(s *site) Fault {
 			name := s.keyOn(s.victim)
-			s.addWorkload(table{"keys": []string{name}, "mix": table{"hget": 1}, "elements": whole(s.between(5e5, 1e6) * s.severity),
+			s.addWorkload(table{
+				"keys":       []string{name},
+				"mix":        table{"hget": 1},
+				"elements":   whole(s.between(5e5, 1e6) * s.severity),
 				"value_size": "20B",
-				"rate":       "5/s"})
+				"rate":       "5/s",
+			})
 			s.addEvent(table{"do": "move-slots", "key": name, "node": primary(s.bystander())})
 			return Fault{Culprits: blame(key(name)), harms: s.missesP99()}
 		}},
@@ -247,8 +299,14 @@ var failureKinds = []kind{
 		prepare: all(fastNodes, plainClient, noEvents, func(s *site) { s.seconds = 3 }),
 		plant: func(s *site) Fault {
 			tag := s.nameOn(s.victim, "-")
-			s.addWorkload(table{"kind": "batch", "command": pick(s, "eval", "mget"), "keys": "{" + tag + "}:%d", "size": pick(s, 2, 3),
-				"count": whole(s.between(1, 2) * s.severity / s.latency), "rate": perSecond(s.between(0.15, 0.3) * s.rate)})
+			s.addWorkload(table{
+				"kind":    "batch",
+				"command": pick(s, "eval", "mget"),
+				"keys":    "{" + tag + "}:%d",
+				"size":    pick(s, 2, 3),
+				"count":   whole(s.between(1, 2) * s.severity / s.latency),
+				"rate":    perSecond(s.between(0.15, 0.3) * s.rate),
+			})
 			move := s.addEvent(table{"do": "move-slots", "key": "{" + tag + "}", "node": primary(s.bystander())})
 			return Fault{Culprits: blame(event(move), Subject{"tag", tag}, slotOf(tag)), harms: failsWith("TRYAGAIN"),
 				cure: settings{{"event." + move + ".batch_size", 10_000}}}

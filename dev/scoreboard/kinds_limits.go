@@ -9,9 +9,16 @@ var limitKinds = []kind{
 	{name: "bandwidth-key", rules: "bandwidth", single: true, obvious: true,
 		prepare: fastNodes,
 		plant: func(s *site) Fault {
-			name, size, rate := s.keyOn(s.victim), s.between(50e3, 300e3), s.between(200, 600)
+			name := s.keyOn(s.victim)
+			size := s.between(50e3, 300e3)
+			rate := s.between(200, 600)
 			s.set("network.node_bandwidth", byteSize(size*rate/s.between(1.5, 2.5)/s.severity)+"/s")
-			s.addWorkload(table{"keys": []string{name}, "mix": table{"get": 1}, "value_size": byteSize(size), "rate": perSecond(rate)})
+			s.addWorkload(table{
+				"keys":       []string{name},
+				"mix":        table{"get": 1},
+				"value_size": byteSize(size),
+				"rate":       perSecond(rate),
+			})
 			s.addNeighbor(name, rate*s.between(2, 5))
 			return Fault{Culprits: blame(key(name)), harms: fillsLink(s.node()), cure: localCache}
 		}},
@@ -20,16 +27,31 @@ var limitKinds = []kind{
 		plant: func(s *site) Fault {
 			size, rate := s.between(20e3, 100e3), s.between(200, 500)
 			s.set("network.node_bandwidth", byteSize(size*rate/s.between(1.5, 2.5)/s.severity)+"/s")
-			s.addWorkload(table{"keys": s.name() + ":%d", "count": 5000, "mix": table{"get": 1}, "value_size": byteSize(size),
-				"rate": perSecond(rate * float64(s.primaries))})
-			return Fault{harms: fillsLink(s.node()), cure: settings{{"network.node_bandwidth", byteSize(4*size*rate) + "/s"}}}
+			s.addWorkload(table{
+				"keys":       s.name() + ":%d",
+				"count":      5000,
+				"mix":        table{"get": 1},
+				"value_size": byteSize(size),
+				"rate":       perSecond(rate * float64(s.primaries)),
+			})
+			return Fault{
+				harms: fillsLink(s.node()),
+				cure:  settings{{"network.node_bandwidth", byteSize(4*size*rate) + "/s"}},
+			}
 		}},
 	{name: "bandwidth-writes", rules: "bandwidth", obvious: true,
 		prepare: all(fastNodes, func(s *site) { s.replicas = 0 }),
 		plant: func(s *site) Fault {
-			name, size, rate := s.keyOn(s.victim), s.between(50e3, 300e3), s.between(200, 600)
+			name := s.keyOn(s.victim)
+			size := s.between(50e3, 300e3)
+			rate := s.between(200, 600)
 			s.set("network.node_bandwidth", byteSize(size*rate/s.between(1.5, 2.5)/s.severity)+"/s")
-			s.addWorkload(table{"keys": []string{name}, "mix": table{"set": 1}, "value_size": byteSize(size), "rate": perSecond(rate)})
+			s.addWorkload(table{
+				"keys":       []string{name},
+				"mix":        table{"set": 1},
+				"value_size": byteSize(size),
+				"rate":       perSecond(rate),
+			})
 			s.addNeighbor(name, rate*s.between(2, 5))
 			return Fault{Culprits: blame(key(name)), harms: fillsLink(s.node())}
 		}},
@@ -37,10 +59,18 @@ var limitKinds = []kind{
 		prepare: fastNodes,
 		plant: func(s *site) Fault {
 			size, rate := s.between(20e3, 100e3), s.between(200, 500)
-			s.setAll("network", table{"node_bandwidth": byteSize(size*rate/3) + "/s", "node_burst.bandwidth": byteSize(10*size*rate) + "/s",
-				"node_burst.credit": byteSize(size * rate * s.seconds * s.between(0.2, 0.35))})
-			s.addWorkload(table{"keys": s.name() + ":%d", "count": 5000, "mix": table{"get": 1}, "value_size": byteSize(size),
-				"rate": perSecond(rate * float64(s.primaries))})
+			s.setAll("network", table{
+				"node_bandwidth":       byteSize(size*rate/3) + "/s",
+				"node_burst.bandwidth": byteSize(10*size*rate) + "/s",
+				"node_burst.credit":    byteSize(size * rate * s.seconds * s.between(0.2, 0.35)),
+			})
+			s.addWorkload(table{
+				"keys":       s.name() + ":%d",
+				"count":      5000,
+				"mix":        table{"get": 1},
+				"value_size": byteSize(size),
+				"rate":       perSecond(rate * float64(s.primaries)),
+			})
 			return Fault{harms: s.missesP99()}
 		}},
 	{name: "client-bandwidth", rules: "bandwidth", obvious: true, single: true,
@@ -48,8 +78,13 @@ var limitKinds = []kind{
 		plant: func(s *site) Fault {
 			size, rate := s.between(20e3, 100e3), s.between(100, 200)
 			s.set("network.client_bandwidth", byteSize(size*rate/s.between(1.5, 2.5)/s.severity)+"/s")
-			s.addWorkload(table{"keys": s.name() + ":%d", "count": 5000, "mix": table{"get": 1}, "value_size": byteSize(size),
-				"rate": perSecond(rate * float64(s.processes))})
+			s.addWorkload(table{
+				"keys":       s.name() + ":%d",
+				"count":      5000,
+				"mix":        table{"get": 1},
+				"value_size": byteSize(size),
+				"rate":       perSecond(rate * float64(s.processes)),
+			})
 			return Fault{harms: fallsBehind}
 		}},
 	{name: "shared-cores", rules: "core-contention", obvious: true,
@@ -62,16 +97,21 @@ var limitKinds = []kind{
 			return Fault{harms: fallsBehind, cure: settings{{"cluster.cores", 32}}}
 		}},
 	{name: "proxy", rules: "proxy", obvious: true,
-		prepare: all(fastNodes, onlyKeys, plainClient, func(s *site) { s.setAll("proxy", table{"pods": 2, "workers": 1}) }),
+		prepare: all(fastNodes, onlyKeys, plainClient, func(s *site) {
+			s.setAll("proxy", table{"pods": 2, "workers": 1})
+		}),
 		plant: func(s *site) Fault {
 			s.set("proxy.cpu_per_request", duration(2*s.between(1.2, 1.8)*s.severity/s.healthy.Offered))
 			return Fault{cure: settings{{"proxy.pods", 16}},
-				harms: func(run *result.Strategy) bool { return run.Proxy.UtilizationMax > saturated && fallsBehind(run) }}
+				harms: func(run *result.Strategy) bool {
+					return run.Proxy.UtilizationMax > saturated && fallsBehind(run)
+				}}
 		}},
 	{name: "cpu-quota", rules: "cpu-throttling", single: true,
 		prepare: all(slowNodes, noThreads),
 		plant: func(s *site) Fault {
-			s.set("node.cpu_limit", round(max(0.002, nodeIn(s.healthy, s.node()).Utilization*s.between(0.3, 0.6)/s.severity)))
+			s.set("node.cpu_limit",
+				round(max(0.002, nodeIn(s.healthy, s.node()).Utilization*s.between(0.3, 0.6)/s.severity)))
 			return Fault{cure: settings{{"node.cpu_limit", 2}}, harms: func(run *result.Strategy) bool {
 				return countNodes(run, func(n *result.Node) bool { return n.ThrottledPeriods > 0.5 }) > 0
 			}}
@@ -87,14 +127,24 @@ var limitKinds = []kind{
 		plant: func(s *site) Fault {
 			cure := s.fillMemory(pick(s, "allkeys-lru", "allkeys-lfu", "allkeys-random"))
 			s.require("evicted_keys", "", 1)
-			return Fault{harms: func(run *result.Strategy) bool { return run.Cost.Evicted > 50 && run.Errors.Rate == 0 }, cure: cure}
+			return Fault{harms: func(run *result.Strategy) bool {
+				return run.Cost.Evicted > 50 && run.Errors.Rate == 0
+			}, cure: cure}
 		}},
 	{name: "one-node-full", rules: "out-of-memory", obvious: true,
 		prepare: all(fastNodes, smallData),
 		plant: func(s *site) Fault {
-			tag, rate, room := s.nameOn(s.victim, "-"), s.between(0.1, 0.2)*s.rate, 3*s.usedMemory()
-			s.addWorkload(table{"keys": "{" + tag + "}:%d", "count": 20_000, "prefill": 0, "mix": table{"set": 1}, "rate": perSecond(rate),
-				"value_size": byteSize(room / (rate * s.seconds * s.between(0.2, 0.4)))})
+			tag := s.nameOn(s.victim, "-")
+			rate := s.between(0.1, 0.2) * s.rate
+			room := 3 * s.usedMemory()
+			s.addWorkload(table{
+				"keys":       "{" + tag + "}:%d",
+				"count":      20_000,
+				"prefill":    0,
+				"mix":        table{"set": 1},
+				"rate":       perSecond(rate),
+				"value_size": byteSize(room / (rate * s.seconds * s.between(0.2, 0.4))),
+			})
 			s.setAll("node", table{"maxmemory": byteSize(s.usedMemory() + room), "maxmemory_policy": "noeviction"})
 			return Fault{Culprits: blame(node(s.node()), Subject{"tag", tag}), harms: failsWith("OOM")}
 		}},
@@ -105,7 +155,9 @@ var limitKinds = []kind{
 		}),
 		plant: func(s *site) Fault {
 			s.set("node.maxclients", whole(float64(s.processes)*s.between(0.4, 0.7)/s.severity))
-			return Fault{harms: func(run *result.Strategy) bool { return run.Errors.Rate > 0.01 }, cure: settings{{"node.maxclients", 10_000}}}
+			return Fault{harms: func(run *result.Strategy) bool {
+				return run.Errors.Rate > 0.01
+			}, cure: settings{{"node.maxclients", 10_000}}}
 		}},
 	{name: "output-buffers", rules: "slow-reader", obvious: true,
 		prepare: all(fastNodes, plainClient),
@@ -113,12 +165,21 @@ var limitKinds = []kind{
 			name, size := s.keyOn(s.victim), s.between(8e6, 20e6)
 			s.setAll("client", table{"connections": 1, "pipelined": true})
 			s.set("node.client_output_buffer_limit_normal", byteSize(size*s.between(0.2, 0.5)))
-			w := s.addWorkload(table{"keys": []string{name}, "mix": table{"get": 1}, "value_size": byteSize(size), "rate": perSecond(0.02 * s.rate)})
+			w := s.addWorkload(table{
+				"keys":       []string{name},
+				"mix":        table{"get": 1},
+				"value_size": byteSize(size),
+				"rate":       perSecond(0.02 * s.rate),
+			})
 			return Fault{Culprits: blame(key(name), workload(w), node(s.node())), harms: failsWith("CONNECTION")}
 		}},
 	{name: "database", rules: "database", single: true, obvious: true,
 		prepare: all(fastNodes, onlyKeys, func(s *site) {
-			s.setAll("origin", table{"concurrency": 500, "query_time": duration(s.between(4e-3, 10e-3)), "ttl": duration(s.between(0.5, 2))})
+			s.setAll("origin", table{
+				"concurrency": 500,
+				"query_time":  duration(s.between(4e-3, 10e-3)),
+				"ttl":         duration(s.between(0.5, 2)),
+			})
 		}),
 		plant: func(s *site) Fault {
 			busy := s.healthy.Client.OriginPeak * 500 // concurrent queries
@@ -129,29 +190,52 @@ var limitKinds = []kind{
 	{name: "stampede", rules: "database", single: true,
 		prepare: all(fastNodes, onlyKeys, func(s *site) { s.seconds = 3 }),
 		plant: func(s *site) Fault {
-			s.setAll("origin", table{"concurrency": whole(s.rate * 0.005 / 4), "query_time": "5ms", "ttl": "1.5s", "fill_time": "100ms"})
+			s.setAll("origin", table{
+				"concurrency": whole(s.rate * 0.005 / 4),
+				"query_time":  "5ms",
+				"ttl":         "1.5s",
+				"fill_time":   "100ms",
+			})
 			return Fault{harms: func(run *result.Strategy) bool { return run.Client.OriginPeak > saturated }}
 		}},
 	{name: "mass-expiry", rules: "expiration",
-		prepare: func(s *site) { s.speed, s.primaries, s.seconds = s.between(0.3, 1), 3, 3 },
+		prepare: func(s *site) {
+			s.speed = s.between(0.3, 1)
+			s.primaries = 3
+			s.seconds = 3
+		},
 		plant: func(s *site) Fault {
 			const keys = 12_000
 			s.set("node.costs.expire", duration(s.between(40e-6, 80e-6)*s.severity*s.speed))
-			s.addWorkload(table{"kind": "burst", "command": "setex", "keys": s.name() + ":%d", "count": keys, "size": keys, "prefill": 0, "ttl": "1s",
-				"from": "100ms", "over": "600ms", "every": "1m"})
+			s.addWorkload(table{
+				"kind":    "burst",
+				"command": "setex",
+				"keys":    s.name() + ":%d",
+				"count":   keys,
+				"size":    keys,
+				"prefill": 0,
+				"ttl":     "1s",
+				"from":    "100ms",
+				"over":    "600ms",
+				"every":   "1m",
+			})
 			return Fault{harms: s.missesP99()}
 		}},
 	{name: "tls-storm", rules: "tls-handshakes",
 		prepare: all(plainClient, noThreads, func(s *site) {
-			s.speed, s.processes, s.primaries, s.seconds, s.noEvents = s.between(0.3, 0.6), whole(s.between(30, 60)), 3, 3, true
+			s.speed, s.processes, s.primaries, s.seconds, s.noEvents = s.between(0.3, 0.6),
+				whole(s.between(30, 60)), 3, 3, true
 			s.set("node.tls", true)
 		}),
 		plant: func(s *site) Fault {
 			const handshake = 1.14e-3 // CPU seconds
 			storm := s.between(0.3, 0.6) * s.severity
 			s.set("warmup", duration(2*storm+0.2)) // the pools also fill at the start of the run
-			s.setAll("client", table{"connections": whole(storm * s.speed / handshake / float64(s.processes)), "pool.keep_open": true,
-				"pool.connect_timeout": "2s"})
+			s.setAll("client", table{
+				"connections":          whole(storm * s.speed / handshake / float64(s.processes)),
+				"pool.keep_open":       true,
+				"pool.connect_timeout": "2s",
+			})
 			s.addEvent(table{"do": "crash-client", "node": "clients", "at": duration(2*storm + 1)})
 			return Fault{harms: s.missesP99()}
 		}},
@@ -160,7 +244,11 @@ var limitKinds = []kind{
 		plant: func(s *site) Fault {
 			const perGiB = 0.01 // seconds
 			size := max(s.blockTime(), s.between(0.08, 0.25)) / perGiB * (1 << 30)
-			s.setAll("node", table{"save": "1 1", "extra_data": byteSize(size), "snapshot_rate": byteSize(4*size) + "/s"})
+			s.setAll("node", table{
+				"save":          "1 1",
+				"extra_data":    byteSize(size),
+				"snapshot_rate": byteSize(4*size) + "/s",
+			})
 			return Fault{harms: s.delays(s.node()), cure: settings{{"node.save", ""}}}
 		}},
 	{name: "slow-disk", rules: "fsync", single: true,
@@ -209,8 +297,14 @@ func (s *site) fillMemory(policy string) settings {
 	room := s.between(3, 6) * s.usedMemory() * primaries
 	size := room / (rate * s.seconds * s.between(0.2, 0.4)) * s.severity
 	count := 10 * rate * s.seconds
-	s.addWorkload(table{"keys": s.name() + ":%d", "count": whole(count), "prefill": 0, "mix": table{"set": 1}, "value_size": byteSize(size),
-		"rate": perSecond(rate)})
+	s.addWorkload(table{
+		"keys":       s.name() + ":%d",
+		"count":      whole(count),
+		"prefill":    0,
+		"mix":        table{"set": 1},
+		"value_size": byteSize(size),
+		"rate":       perSecond(rate),
+	})
 	s.setAll("node", table{"maxmemory": byteSize(s.usedMemory() + room/primaries), "maxmemory_policy": policy})
 	return settings{{"node.maxmemory", byteSize(2 * (s.usedMemory() + count*size/primaries))}}
 }

@@ -12,23 +12,39 @@ var loadKinds = []kind{
 		plant: func(s *site) Fault {
 			s.addTraffic(s.excess() * float64(s.primaries))
 			n := s.primaries
-			return Fault{cure: settings{{"cluster.primaries", whole(4 * s.severity * float64(n))}}, harms: func(run *result.Strategy) bool {
-				return countNodes(run, func(n *result.Node) bool { return n.Role == "primary" && isSaturated(n) }) == n && fallsBehind(run)
-			}}
+			return Fault{
+				cure: settings{{"cluster.primaries", whole(4 * s.severity * float64(n))}},
+				harms: func(run *result.Strategy) bool {
+					return countNodes(run, func(n *result.Node) bool {
+						return n.Role == "primary" &&
+							isSaturated(n)
+					}) == n && fallsBehind(run)
+				},
+			}
 		}},
 	{name: "rising-load", rules: "load burst", single: true,
 		prepare: all(fewSlowNodes, func(s *site) { s.seconds = 2 }),
 		plant: func(s *site) Fault {
 			peak := s.excess() * float64(s.primaries)
-			s.addWorkload(table{"keys": s.name() + ":%d", "count": 20_000, "mix": table{"get": 0.75, "set": 0.25}, "rate": perSecond(peak / 10),
-				"ramp": table{"to": perSecond(peak), "from": "0s", "over": duration(s.between(1, 2))}})
+			s.addWorkload(table{
+				"keys":  s.name() + ":%d",
+				"count": 20_000,
+				"mix":   table{"get": 0.75, "set": 0.25},
+				"rate":  perSecond(peak / 10),
+				"ramp":  table{"to": perSecond(peak), "from": "0s", "over": duration(s.between(1, 2))},
+			})
 			return Fault{harms: s.missesP99()}
 		}},
 	{name: "on-off", rules: "burst", single: true,
 		prepare: all(fewSlowNodes, func(s *site) { s.seconds = 2 }),
 		plant: func(s *site) Fault {
-			w := s.addWorkload(table{"keys": s.name() + ":%d", "count": 20_000, "mix": table{"set": 1},
-				"rate": perSecond(1.5 * s.excess() * float64(s.primaries)), "on_off": table{"on": duration(s.between(0.05, 0.1)), "off": "600ms"}})
+			w := s.addWorkload(table{
+				"keys":   s.name() + ":%d",
+				"count":  20_000,
+				"mix":    table{"set": 1},
+				"rate":   perSecond(1.5 * s.excess() * float64(s.primaries)),
+				"on_off": table{"on": duration(s.between(0.05, 0.1)), "off": "600ms"},
+			})
 			return Fault{Culprits: blame(workload(w)), harms: s.missesP99()}
 		}},
 	{name: "uneven-slots", rules: "uneven-slots", obvious: true,
@@ -42,7 +58,11 @@ var loadKinds = []kind{
 			weights[s.victim] = share
 			s.divideSlots(weights)
 			s.addTraffic(s.between(1.2, 1.4) * s.severity * s.peak() / share)
-			return Fault{Culprits: blame(node(s.node())), harms: s.overloads(s.node()), cure: settings{{"cluster.slots", ""}}}
+			return Fault{
+				Culprits: blame(node(s.node())),
+				harms:    s.overloads(s.node()),
+				cure:     settings{{"cluster.slots", ""}},
+			}
 		}},
 	{name: "empty-primaries", rules: "uneven-slots", obvious: true,
 		prepare: all(fewSlowNodes, func(s *site) { s.primaries = pick(s, 4, 5, 6) }),
@@ -60,21 +80,38 @@ var loadKinds = []kind{
 		plant: func(s *site) Fault {
 			every := s.seconds / pick(s, 2.0, 3)
 			size := min(s.blockTime(), 0.25*every*s.severity) * s.peak() * float64(s.primaries)
-			w := s.addWorkload(table{"kind": "burst", "keys": s.name() + ":%d", "count": whole(2 * size), "command": pick(s, "set", "get"),
-				"size": whole(size), "every": duration(every), "from": duration(s.warmup + every/4)})
-			return Fault{Culprits: blame(workload(w)), harms: s.missesP99(), cure: settings{{"workload." + w + ".over", duration(every)}}}
+			w := s.addWorkload(table{
+				"kind":    "burst",
+				"keys":    s.name() + ":%d",
+				"count":   whole(2 * size),
+				"command": pick(s, "set", "get"),
+				"size":    whole(size),
+				"every":   duration(every),
+				"from":    duration(s.warmup + every/4),
+			})
+			return Fault{
+				Culprits: blame(workload(w)),
+				harms:    s.missesP99(),
+				cure:     settings{{"workload." + w + ".over", duration(every)}},
+			}
 		}},
 	{name: "scan", rules: "slow-command", obvious: true, single: true,
 		prepare: all(fewSlowNodes, noThreads),
 		plant: func(s *site) Fault {
 			const perKey = 150e-9 // CPU seconds
-			w := s.addWorkload(table{"keys": s.name() + ":%d", "count": 30_000, "mix": table{"scan": 1}, "counts": table{"scan": 1000},
-				"rate": perSecond(s.between(1.5, 2) * s.severity * float64(s.primaries) * s.speed / (1000 * perKey))})
+			w := s.addWorkload(table{
+				"keys":   s.name() + ":%d",
+				"count":  30_000,
+				"mix":    table{"scan": 1},
+				"counts": table{"scan": 1000},
+				"rate":   perSecond(s.between(1.5, 2) * s.severity * float64(s.primaries) * s.speed / (1000 * perKey)),
+			})
 			return Fault{Culprits: blame(Subject{"command", "SCAN"}, workload(w)), harms: s.overloads(s.node())}
 		}},
 	{name: "broadcast", rules: "fan-out cluster-bus", obvious: true,
 		prepare: all(noThreads, plainClient, func(s *site) {
-			s.primaries, s.replicas, s.profile, s.speed, s.seconds = pick(s, 6, 8), 1, "network", s.between(0.003, 0.005), 1
+			s.primaries, s.replicas, s.profile, s.speed, s.seconds = pick(s, 6, 8), 1, "network",
+				s.between(0.003, 0.005), 1
 		}),
 		plant: func(s *site) Fault {
 			s.addWorkload(table{"keys": s.name() + ":%d", "count": 1000, "mix": table{"publish": 1}, "subscribers": 1,
@@ -86,8 +123,14 @@ var loadKinds = []kind{
 		plant: func(s *site) Fault {
 			const perKey = 60e-9 // CPU seconds
 			block := s.blockTime()
-			w := s.addWorkload(table{"keys": s.name() + ":%d", "count": whole(block * s.speed / perKey * float64(s.primaries)), "mix": table{"keys": 1},
-				"value_size": "10B", "rate": perSecond(max(3, 0.15*float64(s.primaries)/block)), "arrivals": "constant"})
+			w := s.addWorkload(table{
+				"keys":       s.name() + ":%d",
+				"count":      whole(block * s.speed / perKey * float64(s.primaries)),
+				"mix":        table{"keys": 1},
+				"value_size": "10B",
+				"rate":       perSecond(max(3, 0.15*float64(s.primaries)/block)),
+				"arrivals":   "constant",
+			})
 			return Fault{Culprits: blame(Subject{"command", "KEYS"}, workload(w)), harms: s.missesP99()}
 		}},
 }
@@ -100,8 +143,12 @@ func fewSlowNodes(s *site) {
 
 // addTraffic adds small commands on many keys at the given rate.
 func (s *site) addTraffic(rate float64) {
-	s.addWorkload(table{"keys": s.name() + ":%d", "count": whole(s.between(10_000, 40_000)), "mix": table{"get": 0.75, "set": 0.25},
-		"rate": perSecond(rate)})
+	s.addWorkload(table{
+		"keys":  s.name() + ":%d",
+		"count": whole(s.between(10_000, 40_000)),
+		"mix":   table{"get": 0.75, "set": 0.25},
+		"rate":  perSecond(rate),
+	})
 }
 
 // divideSlots gives each primary a range of slots. The weights must add up to 1.

@@ -54,7 +54,8 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	flags.IntVar(&o.Seeds, "seeds", 200, "`number` of cases")
 	flags.IntVar(&o.Jobs, "jobs", runtime.GOMAXPROCS(0), "`number` of cases to run at a time")
 	flags.StringVar(&o.Kind, "kind", "", "generate only this `kind` of case: "+strings.Join(Kinds(), ", "))
-	name := flags.String("check", "diagnosis", "`answer` to score: "+strings.Join(slices.Sorted(maps.Keys(checks)), ", "))
+	name := flags.String("check", "diagnosis",
+		"`answer` to score: "+strings.Join(slices.Sorted(maps.Keys(checks)), ", "))
 	shrink := flags.Int("shrink", 0, "print this `number` of misses as small scenario files")
 	verbose := flags.Bool("v", false, "also print the answers that are right")
 	printOnly := flags.Bool("print", false, "print the scenario file of the first seed instead of scoring it")

@@ -20,16 +20,24 @@ var metrics = map[string]struct {
 	read   func(*result.Strategy, *result.Workload) float64
 	format func(float64) string
 }{
-	"p50":            {func(_ *result.Strategy, w *result.Workload) float64 { return w.Latency.P50 / 1e6 }, duration},
-	"p99":            {func(_ *result.Strategy, w *result.Workload) float64 { return w.Latency.P99.Mean / 1e6 }, duration},
-	"errors.rate":    {func(_ *result.Strategy, w *result.Workload) float64 { return w.Errors.Rate }, percent},
-	"queue.wait.p99": {func(_ *result.Strategy, w *result.Workload) float64 { return orZero(w.Queue).WaitP99 / 1e6 }, duration},
-	"queue.dropped":  {func(_ *result.Strategy, w *result.Workload) float64 { return orZero(w.Queue).Dropped }, decimal},
-	"evicted_keys":   {func(s *result.Strategy, _ *result.Workload) float64 { return s.Cost.Evicted }, decimal},
-	"lost_writes":    {func(s *result.Strategy, _ *result.Workload) float64 { return s.Cost.LostWrites }, decimal},
-	"full_resyncs":   {func(s *result.Strategy, _ *result.Workload) float64 { return orZero(s.Control).FullResyncs.Mean }, decimal},
-	"stale.rate":     {func(s *result.Strategy, _ *result.Workload) float64 { return s.Cost.StaleRate }, percent},
-	"pubsub.lost":    {func(s *result.Strategy, _ *result.Workload) float64 { return orZero(s.PubSub).Lost }, decimal},
+	"p50": {func(_ *result.Strategy, w *result.Workload) float64 { return w.Latency.P50 / 1e6 }, duration},
+	"p99": {func(_ *result.Strategy, w *result.Workload) float64 {
+		return w.Latency.P99.Mean / 1e6
+	}, duration},
+	"errors.rate": {func(_ *result.Strategy, w *result.Workload) float64 { return w.Errors.Rate }, percent},
+	"queue.wait.p99": {func(_ *result.Strategy, w *result.Workload) float64 {
+		return orZero(w.Queue).WaitP99 / 1e6
+	}, duration},
+	"queue.dropped": {func(_ *result.Strategy, w *result.Workload) float64 {
+		return orZero(w.Queue).Dropped
+	}, decimal},
+	"evicted_keys": {func(s *result.Strategy, _ *result.Workload) float64 { return s.Cost.Evicted }, decimal},
+	"lost_writes":  {func(s *result.Strategy, _ *result.Workload) float64 { return s.Cost.LostWrites }, decimal},
+	"full_resyncs": {func(s *result.Strategy, _ *result.Workload) float64 {
+		return orZero(s.Control).FullResyncs.Mean
+	}, decimal},
+	"stale.rate":  {func(s *result.Strategy, _ *result.Workload) float64 { return s.Cost.StaleRate }, percent},
+	"pubsub.lost": {func(s *result.Strategy, _ *result.Workload) float64 { return orZero(s.PubSub).Lost }, decimal},
 }
 
 // orZero returns p, or a zero value if p is nil.

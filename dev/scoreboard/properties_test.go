@@ -51,7 +51,9 @@ func comment(file string) string {
 
 // rename gives each workload, event or strategy a name that contains a word from the reports.
 func rename(file, table string) (renamed string, pairs []string) {
-	words := []string{"utilization", "primary", "errors", "p99", "hot-key", "replica", "failover", "slot", "memory", "all", "queue"}
+	words := []string{
+		"utilization", "primary", "errors", "p99", "hot-key", "replica", "failover", "slot", "memory", "all", "queue",
+	}
 	for i, m := range regexp.MustCompile(`(?m)^\[`+table+`\.(\w+)\]`).FindAllStringSubmatch(file, -1) {
 		name := fmt.Sprintf("%s-%c-%s", words[(i+len(file))%len(words)], 'a'+i, words[0])
 		file, pairs = regexp.MustCompile(`\b`+m[1]+`\b`).ReplaceAllString(file, name), append(pairs, name, m[1])
@@ -163,7 +165,8 @@ func sameCause(t *testing.T, what string, c *Case, r *result.Result, pairs []str
 	other.Result = &renamed
 	want, _ := CheckDiagnosis(t.Context(), c)
 	if got, err := CheckDiagnosis(t.Context(), &other); err != nil || got.Miss != want.Miss {
-		t.Errorf("%s: seed %d: the verdict changes from\n    %s\nto (%s, %v)\n    %s", what, c.Seed, want.Answer, got.Miss, err, got.Answer)
+		t.Errorf("%s: seed %d: the verdict changes from\n    %s\nto (%s, %v)\n    %s",
+			what, c.Seed, want.Answer, got.Miss, err, got.Answer)
 	}
 }
 
@@ -232,5 +235,6 @@ slo = ["p99 < 20ms"]
 	edited, pairs := rename(reverse(file, false), "strategy")
 	sameJSON(t, "comments, order and strategy name", want, answers(comment(edited)), pairs)
 	selector := []string{"p99{workload: api-utilization}", "p99"}
-	sameJSON(t, "workload in the SLO", want[:3], answers(strings.Replace(file, selector[1], selector[0], 1))[:3], selector)
+	sameJSON(t, "workload in the SLO", want[:3],
+		answers(strings.Replace(file, selector[1], selector[0], 1))[:3], selector)
 }

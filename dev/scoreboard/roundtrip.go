@@ -38,7 +38,8 @@ func CheckPartialImport(ctx context.Context, c *Case) (Grade, error) {
 		return Grade{}, err
 	}
 	g := c.gradeImport(r)
-	if !isConfident(&r.Scenario.Evidence) || problemOf(&r.Strategies[0]).Rule == "" && slices.Contains(briefKinds, c.Kind) {
+	if !isConfident(&r.Scenario.Evidence) ||
+		problemOf(&r.Strategies[0]).Rule == "" && slices.Contains(briefKinds, c.Kind) {
 		g.Miss = ""
 	}
 	return g, nil
@@ -46,7 +47,8 @@ func CheckPartialImport(ctx context.Context, c *Case) (Grade, error) {
 
 // hiddenKinds are the faults whose cause an import is not expected to find. It is in the clients or
 // the network, and servers show at most its effects. An import must not blame anything else for them.
-var hiddenKinds = strings.Fields(`sequential-batches small-pool client-cpu short-timeout instant-retries retry-storm crashing-clients stale-map cross-slot
+var hiddenKinds = strings.Fields(
+	`sequential-batches small-pool client-cpu short-timeout instant-retries retry-storm crashing-clients stale-map cross-slot
 	proxy database stampede client-bandwidth bandwidth-credits cross-zone packet-loss
 	stale-reads lagging-wait handover-pause sentinel-handover`)
 
@@ -62,12 +64,16 @@ func isConfident(e *result.Evidence) bool {
 
 // gradeImport compares the diagnosis in r, the result of an import, with that of the case.
 func (c *Case) gradeImport(r *result.Result) (g Grade) {
-	want, got, e := problemOf(&c.Result.Strategies[0]), problemOf(&r.Strategies[0]), &r.Scenario.Evidence
+	want := problemOf(&c.Result.Strategies[0])
+	got := problemOf(&r.Strategies[0])
+	e := &r.Scenario.Evidence
 	accepted := []string{string(want.Rule)}
 	for _, f := range c.Faults {
 		accepted = append(accepted, f.Rules...)
 	}
-	isObserved := slices.ContainsFunc(e.Symptoms, func(s result.Symptom) bool { return slices.Contains(accepted, string(s.Rule)) })
+	isObserved := slices.ContainsFunc(e.Symptoms, func(s result.Symptom) bool {
+		return slices.Contains(accepted, string(s.Rule))
+	})
 	switch {
 	case isObserved || slices.Contains(accepted, string(got.Rule)):
 	case got.Rule == "" && slices.Contains(hiddenKinds, c.Kind):
@@ -140,12 +146,18 @@ func collect(ctx context.Context, s *scenario.Scenario, keep func() bool) (*impo
 	add := func(at sim.Time, commands ...string) {
 		for _, command := range commands {
 			if command == "info all" && at == end || keep() {
-				dumps = append(dumps, cluster.Dump{At: at, Node: fault.Selector{Kind: fault.AtAll}, Command: command, For: end.Sub(start)})
+				dumps = append(dumps, cluster.Dump{
+					At:      at,
+					Node:    fault.Selector{Kind: fault.AtAll},
+					Command: command,
+					For:     end.Sub(start),
+				})
 			}
 		}
 	}
 	add(start, "info all", "monitor")
-	add(end, "info all", "cluster nodes", "config get *", "slowlog get 128", "bigkeys", "cluster slot-stats orderby cpu-usec limit 100")
+	add(end, "info all", "cluster nodes", "config get *", "slowlog get 128", "bigkeys",
+		"cluster slot-stats orderby cpu-usec limit 100")
 	r, err := experiment.Run(ctx, s, experiment.Options{Jobs: 1, Dumps: dumps})
 	if err != nil {
 		return nil, err

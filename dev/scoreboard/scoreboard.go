@@ -59,7 +59,9 @@ func Score(ctx context.Context, o Options, check Check) (Scoreboard, error) {
 		})
 	}
 	wg.Wait()
-	return slices.DeleteFunc(board, func(e Entry) bool { return e.Case == nil }), cmp.Or(ctx.Err(), errors.Join(errs...))
+	return slices.DeleteFunc(board, func(e Entry) bool {
+		return e.Case == nil
+	}), cmp.Or(ctx.Err(), errors.Join(errs...))
 }
 
 func grade(ctx context.Context, seed uint64, kind string, check Check) (Entry, error) {
@@ -117,7 +119,8 @@ func (e Entry) Shrink(ctx context.Context, check Check) *Case {
 	small := *e.Case
 	small.Cure = ""
 	small.Text = swarm.Shrink(e.Text, func(text string) bool {
-		if slices.ContainsFunc(needed, func(s string) bool { return strings.Contains("\n"+e.Text, s) && !strings.Contains("\n"+text, s) }) {
+		if slices.ContainsFunc(needed,
+			func(s string) bool { return strings.Contains("\n"+e.Text, s) && !strings.Contains("\n"+text, s) }) {
 			return false
 		}
 		if strings.Count(text, "%d") > strings.Count(text, "\ncount = ") { // a family of one key would be a hot key
@@ -125,7 +128,8 @@ func (e Entry) Shrink(ctx context.Context, check Check) *Case {
 		}
 		c := small
 		r, err := Run(ctx, text, scenario.Options{})
-		if c.Text, c.Result = text, r; err != nil || !c.isTrueOf(&r.Strategies[0]) {
+		c.Text, c.Result = text, r
+		if err != nil || !c.isTrueOf(&r.Strategies[0]) {
 			return false
 		}
 		grade, err := check(ctx, &c)

@@ -41,15 +41,17 @@ type design struct {
 	warmup, seconds            float64
 	nodeTimeout                float64 // in seconds; 0 for the default
 	rate                       float64 // of the ordinary workloads together, in ops/s; 0 derives it from the speed
-	busy                       bool    // the ordinary workloads take about half of the nodes' time, instead of a quarter or less
-	largeValues                bool    // the ordinary workloads have few keys with large values, and a low rate
-	smallData                  bool    // the fault depends on the amount of data, so decoys must add little
-	onlyKeys                   bool    // a database or proxy rules out queues and channels
-	noEvents                   bool    // an event that is otherwise harmless could add to the fault
+	// the ordinary workloads take about half of the nodes' time, instead of a quarter or less
+	busy        bool
+	largeValues bool // the ordinary workloads have few keys with large values, and a low rate
+	smallData   bool // the fault depends on the amount of data, so decoys must add little
+	onlyKeys    bool // a database or proxy rules out queues and channels
+	noEvents    bool // an event that is otherwise harmless could add to the fault
 }
 
 // neutralNames are words that say nothing about a workload and do not occur in reports.
-var neutralNames = strings.Fields(`acorn alder amber aspen basil birch cedar clover coral daisy elm fern flint garnet ginger hazel heron
+var neutralNames = strings.Fields(
+	`acorn alder amber aspen basil birch cedar clover coral daisy elm fern flint garnet ginger hazel heron
 	holly indigo ivy jade juniper kelp larch lilac lotus maple marlin moss myrtle nutmeg oak olive onyx opal otter pearl pine plum
 	agate beryl bison crane dahlia egret falcon gecko hawthorn iris jasper koala lemur lynx mango nettle ocelot panda papaya quince
 	poppy quartz raven reed robin rowan sage sorrel spruce tansy thyme topaz tulip violet walnut willow wren yarrow`)
@@ -65,7 +67,8 @@ func newSite(r *rng, faults []kind) *site {
 	s := &site{rng: *r, names: slices.Clone(neutralNames), severity: 1}
 	shuffle(&s.rng, s.names)
 	s.design = design{
-		version: pick(s, "redis-6.2", "redis-7.0", "redis-7.2", "redis-7.4", "redis-8", "redis-8.4", "valkey-8.0", "valkey-8.1", "valkey-9"),
+		version: pick(s, "redis-6.2", "redis-7.0", "redis-7.2", "redis-7.4", "redis-8", "redis-8.4", "valkey-8.0",
+			"valkey-8.1", "valkey-9"),
 		library: pick(s, "", pick(s, pooledLibraries...), pick(s, multiplexedLibraries...)),
 		profile: pick(s, "network", "network", "round-100k"),
 
@@ -81,7 +84,9 @@ func newSite(r *rng, faults []kind) *site {
 		}
 	}
 	if len(faults) < 2 && !slices.ContainsFunc(faults, func(k kind) bool { return !k.single }) && s.oneIn(5) {
-		s.deployment, s.primaries, s.replicas = pick(s, "standalone", "sentinel"), 1, max(1, s.replicas)
+		s.deployment = pick(s, "standalone", "sentinel")
+		s.primaries = 1
+		s.replicas = max(1, s.replicas)
 	}
 	if len(faults) == 0 && s.oneIn(3) {
 		slowNodes(s)
@@ -189,9 +194,16 @@ func (s *site) addOrdinaryWorkloads() {
 		s.rate = min(s.between(0.03, 0.1)*float64(s.primaries)/s.getTime(), s.between(3000, 8000)/s.seconds)
 	}
 	for _, share := range pick(s, []float64{1}, []float64{0.7, 0.3}, []float64{0.6, 0.25, 0.15}) {
-		count, size, reads := s.between(2000, 20_000), s.between(30, 400), pick(s, 0.5, 0.75, 0.875)
-		t := table{"keys": s.name() + ":%d", "count": whole(count), "value_size": byteSize(size), "rate": perSecond(share * s.rate),
-			"mix": table{"get": reads, "set": 1 - reads}}
+		count := s.between(2000, 20_000)
+		size := s.between(30, 400)
+		reads := pick(s, 0.5, 0.75, 0.875)
+		t := table{
+			"keys":       s.name() + ":%d",
+			"count":      whole(count),
+			"value_size": byteSize(size),
+			"rate":       perSecond(share * s.rate),
+			"mix":        table{"get": reads, "set": 1 - reads},
+		}
 		if s.main != "" && s.oneIn(2) {
 			t["mix"], t["elements"], t["value_size"] = table{"hget": reads, "hset": 1 - reads}, 8, byteSize(size/8)
 		}
@@ -210,7 +222,8 @@ func (s *site) addOrdinaryWorkloads() {
 // isHealthy reports whether a run has no errors, ample headroom and no long delays.
 func isHealthy(run *result.Strategy) bool {
 	busy := countNodes(run, func(n *result.Node) bool { return n.Utilization > 0.75 || n.NIC > 0.6 })
-	return busy == 0 && run.Errors.Rate == 0 && run.Cost.LostWrites == 0 && !run.Overloaded && run.Latency.Max < 50*run.Latency.P99.Mean
+	return busy == 0 && run.Errors.Rate == 0 && run.Cost.LostWrites == 0 && !run.Overloaded &&
+		run.Latency.Max < 50*run.Latency.P99.Mean
 }
 
 // setObjectives sets an SLO that the healthy cluster meets with room to spare.

@@ -45,8 +45,10 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	flags.IntVar(&o.Seeds, "seeds", 200, "`number` of scenarios to run")
 	flags.Uint64Var(&o.Seed, "seed", 1, "first seed")
 	flags.DurationVar(&o.Duration, "duration", 0, "simulated `time` per run (default: random)")
-	flags.BoolVar(&o.Twice, "twice", false, "run each seed twice, sequentially and in parallel, and compare the results")
-	flags.StringVar(&o.Match, "match", "", "run only the scenarios whose text matches this `regexp`, such as subscribers|consumers")
+	flags.BoolVar(&o.Twice, "twice", false,
+		"run each seed twice, sequentially and in parallel, and compare the results")
+	flags.StringVar(&o.Match, "match", "",
+		"run only the scenarios whose text matches this `regexp`, such as subscribers|consumers")
 	var shard experiment.Shard
 	flags.Func("shard", "run only part `K/N` of the seeds and save it in -out; auto takes K and N from the job array",
 		func(value string) (err error) { shard, err = experiment.ParseShard(value, os.Getenv); return err })
@@ -74,7 +76,8 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 			return fail(1, err)
 		}
 	}
-	all, err := swarm.Run(ctx, o, shard, func(f *swarm.Failure) { // report failures right away, since a long search may be interrupted
+	all, err := swarm.Run(ctx, o, shard, func(f *swarm.Failure) {
+		// report failures right away, since a long search may be interrupted
 		what, _, _ := strings.Cut(f.String(), "\n")
 		fmt.Fprintln(stderr, "swarm:", what)
 	})
@@ -131,7 +134,9 @@ func merge(dir string) (all swarm.Outcome, err error) {
 	if paths == nil {
 		return all, fmt.Errorf("no parts in %s; create them with -shard 1/2 -out %[1]s", dir)
 	}
-	parts, shards, outcomes := make([]part, len(paths)), []experiment.Shard{}, []swarm.Outcome{}
+	parts := make([]part, len(paths))
+	shards := []experiment.Shard{}
+	outcomes := []swarm.Outcome{}
 	for i, path := range paths {
 		p := &parts[i]
 		if err := experiment.LoadPart(path, p); err != nil {

@@ -14,12 +14,15 @@ func TestSwarm(t *testing.T) {
 	if status != 0 || !strings.Contains(out, "scenarios  ") || !strings.Contains(out, "rare: split vote") {
 		t.Errorf("exit status %d:\n%s", status, out)
 	}
-	if status, out := call("-seeds", "6", "-match", "no such setting"); status != 0 || !strings.Contains(out, "skipped scenarios") {
+	if status, out := call("-seeds", "6", "-match", "no such setting"); status != 0 ||
+		!strings.Contains(out, "skipped scenarios") {
 		t.Errorf("-match: exit status %d:\n%s", status, out)
 	}
 	parts := t.TempDir()
 	for _, step := range []struct{ shard, seeds, want string }{
-		{"3/3", "6", "some of the 3 parts are missing: 1, 2"}, {"2/3", "1", "differ in flags"}, {"2/3", "6", "missing: 1"},
+		{"3/3", "6", "some of the 3 parts are missing: 1, 2"},
+		{"2/3", "1", "differ in flags"},
+		{"2/3", "6", "missing: 1"},
 	} {
 		call("-seeds", step.seeds, "-duration", "5s", "-shard", step.shard, "-out", parts)
 		if status, got := call("-merge", parts); status != 2 || !strings.Contains(got, step.want) {
@@ -33,7 +36,14 @@ func TestSwarm(t *testing.T) {
 	if status, out := call("--help"); status != 0 || !strings.Contains(out, "-twice") {
 		t.Errorf("--help: exit status %d:\n%s", status, out)
 	}
-	for _, args := range [][]string{{"-seeds", "0"}, {"-duration", "2h"}, {"all"}, {"-x"}, {"-shard", "1/2"}, {"-merge", "."}} {
+	for _, args := range [][]string{
+		{"-seeds", "0"},
+		{"-duration", "2h"},
+		{"all"},
+		{"-x"},
+		{"-shard", "1/2"},
+		{"-merge", "."},
+	} {
 		if status, out := call(args...); status != 2 {
 			t.Errorf("%v: exit status %d:\n%s", args, status, out)
 		}

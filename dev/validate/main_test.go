@@ -16,9 +16,11 @@ func TestRun(t *testing.T) {
 	t.Chdir(t.TempDir())
 	// A file's name identifies the experiment.
 	err := os.CopyFS(".", fstest.MapFS{
-		"mine/failover_4x1_1000_stop.csv": {Data: []byte(header + "1200,1200 1210 1300,1400,1450,700,2200,2201,2250\n")},
-		"mine/notes.csv":                  {Data: []byte("nothing\n")},
-		"empty/failover_3x1_1000.csv":     {Data: []byte(header)},
+		"mine/failover_4x1_1000_stop.csv": {
+			Data: []byte(header + "1200,1200 1210 1300,1400,1450,700,2200,2201,2250\n"),
+		},
+		"mine/notes.csv":              {Data: []byte("nothing\n")},
+		"empty/failover_3x1_1000.csv": {Data: []byte(header)},
 	})
 	if err != nil {
 		t.Fatal(err)

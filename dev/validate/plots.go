@@ -73,7 +73,16 @@ func render(canvas vg.CanvasWriterTo, page []validation.Comparison, rows int) ([
 	c := draw.New(canvas)
 	c.SetColor(color.White) // SVG is transparent otherwise, and unreadable on a dark page
 	c.Fill(c.Path())
-	tiles := draw.Tiles{Rows: rows, Cols: columns, PadX: 18, PadY: 18, PadLeft: 12, PadRight: 12, PadTop: 12, PadBottom: 12}
+	tiles := draw.Tiles{
+		Rows:      rows,
+		Cols:      columns,
+		PadX:      18,
+		PadY:      18,
+		PadLeft:   12,
+		PadRight:  12,
+		PadTop:    12,
+		PadBottom: 12,
+	}
 	for i := range page {
 		p, err := newPanel(&page[i])
 		if err != nil {

@@ -14,7 +14,14 @@ import (
 
 func TestWritePlots(t *testing.T) {
 	r := &validation.Report{Comparisons: []validation.Comparison{
-		{Set: "first", Quantity: "detection", Unit: "ms", Measured: []float64{1, 2, 3}, Simulated: []float64{1, 2, 3}, D: 0.25},
+		{
+			Set:       "first",
+			Quantity:  "detection",
+			Unit:      "ms",
+			Measured:  []float64{1, 2, 3},
+			Simulated: []float64{1, 2, 3},
+			D:         0.25,
+		},
 		{Set: "first", Quantity: "election", Measured: []float64{1, 2, 3}},
 		{Set: "second", Quantity: "recovery", Unit: "ms", Measured: []float64{1, 2, 3}, Simulated: []float64{11, 12}},
 	}}
@@ -23,7 +30,14 @@ func TestWritePlots(t *testing.T) {
 		t.Fatalf("writePlots = %q, %v, want an SVG and a PNG for each of two sets", paths, err)
 	}
 	for name, counts := range map[string]map[string]int{
-		"first.svg":  {">detection<": 1, ">election<": 1, ">recovery<": 0, "D = 0.250": 1, ">measured<": 2, ">simulated<": 1},
+		"first.svg": {
+			">detection<": 1,
+			">election<":  1,
+			">recovery<":  0,
+			"D = 0.250":   1,
+			">measured<":  2,
+			">simulated<": 1,
+		},
 		"second.png": {"\x89PNG": 1},
 	} {
 		data, err := os.ReadFile(filepath.Join(dir, name))

@@ -83,14 +83,16 @@ func (a *advisor) findProblem(strategy string) error {
 	}
 	a.declared = selected.Declared
 	first := selected.Baseline()
-	for _, st := range slices.Concat(selected.Strategies[first:first+1], selected.Strategies[:first], selected.Strategies[first+1:]) {
+	for _, st := range slices.Concat(selected.Strategies[first:first+1], selected.Strategies[:first],
+		selected.Strategies[first+1:]) {
 		c := &Candidate{Name: st.Name, inherited: patchOf(st.Changes)}
 		r, err := a.run(trial{}, c)
 		if err != nil {
 			return err
 		}
 		if hasProblem := len(c.Result.Diagnosis.Problems) > 0; hasProblem || a.original == nil {
-			if a.original, a.result = c, r; hasProblem {
+			a.original, a.result = c, r
+			if hasProblem {
 				break
 			}
 		}
@@ -191,7 +193,8 @@ func (a *advisor) run(t trial, all ...*Candidate) (*result.Result, error) {
 			st.Settings = st.Settings.ScaleLoad(t.load)
 		}
 		for _, slo := range a.missed {
-			if !slices.ContainsFunc(s.Thresholds, func(u scenario.Threshold) bool { return u.Strategy == st.Name && u.Expr == slo.Expr }) {
+			if !slices.ContainsFunc(s.Thresholds,
+				func(u scenario.Threshold) bool { return u.Strategy == st.Name && u.Expr == slo.Expr }) {
 				slo.Strategy = st.Name
 				s.Thresholds = append(s.Thresholds, slo)
 			}
@@ -211,8 +214,12 @@ func (a *advisor) run(t trial, all ...*Candidate) (*result.Result, error) {
 		if i := slices.IndexFunc(r.Strategies, func(st result.Strategy) bool { return st.Name == c.Name }); i >= 0 {
 			c.Result = &r.Strategies[i]
 			c.Result.Comparison = nil // The original strategy is not the baseline of every run.
-			c.Settings = &s.Strategies[slices.IndexFunc(s.Strategies, func(st scenario.Strategy) bool { return st.Name == c.Name })].Settings
-			c.slos = slices.DeleteFunc(slices.Clone(r.Thresholds), func(t result.Threshold) bool { return t.Strategy != c.Name })
+			c.Settings = &s.Strategies[slices.IndexFunc(s.Strategies, func(st scenario.Strategy) bool {
+				return st.Name == c.Name
+			})].Settings
+			c.slos = slices.DeleteFunc(slices.Clone(r.Thresholds), func(t result.Threshold) bool {
+				return t.Strategy != c.Name
+			})
 		}
 	}
 	return r, nil
@@ -220,7 +227,8 @@ func (a *advisor) run(t trial, all ...*Candidate) (*result.Result, error) {
 
 // evaluate scores the result of c against that of ref.
 func (a *advisor) evaluate(c, ref *Candidate) {
-	score.Evaluate(&result.Result{Duration: c.Settings.Duration.Seconds(), Thresholds: slices.Concat(c.slos, ref.slos)}, c.Result, ref.Result)
+	score.Evaluate(&result.Result{Duration: c.Settings.Duration.Seconds(), Thresholds: slices.Concat(c.slos, ref.slos)},
+		c.Result, ref.Result)
 }
 
 // report returns the advice, given the candidates from best to worst.

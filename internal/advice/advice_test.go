@@ -73,7 +73,9 @@ func (c adviceCase) check(t *testing.T, read Reader) *result.Advice {
 		failf("the first suggestion does not have the best rank")
 	}
 	for _, name := range strings.Fields(c.works + " " + c.never) {
-		works := slices.ContainsFunc(a.Mitigations, func(m result.Mitigation) bool { return succeeds(m) && includedIn(m)(name) })
+		works := slices.ContainsFunc(a.Mitigations, func(m result.Mitigation) bool {
+			return succeeds(m) && includedIn(m)(name)
+		})
 		asked := slices.ContainsFunc(a.Questions, func(m result.Mitigation) bool { return includedIn(m)(name) })
 		if slices.Contains(strings.Fields(c.never), name) && works {
 			failf("%s is said to work", name)
@@ -98,7 +100,9 @@ func summary(a *result.Advice) string {
 		all = append(all, "["+string(d.Rule)+"]")
 	}
 	for _, m := range a.Mitigations {
-		s := a.Result.Strategies[slices.IndexFunc(a.Result.Strategies, func(s result.Strategy) bool { return s.Name == m.Name })]
+		s := a.Result.Strategies[slices.IndexFunc(a.Result.Strategies, func(s result.Strategy) bool {
+			return s.Name == m.Name
+		})]
 		all = append(all, fmt.Sprint(m.Name, ":", m.Outcome, s.Diagnosis.Problems))
 	}
 	for _, m := range a.Questions {
@@ -133,10 +137,13 @@ func TestSettingsCanBePasted(t *testing.T) {
 		set      []string
 		fix, own string
 	}{
-		"a strategy with the mitigation's name": {hotCounter + "[strategy.today]\n[strategy.sharded-counter]\n", nil, "sharded-counter-advised", ""},
-		"a strategy with settings": {hotCounter + "[strategy.today]\nworkload.views.steps = [{ at = \"1ms\", rate = \"13k/s\" }]\n", nil,
+		"a strategy with the mitigation's name": {hotCounter + "[strategy.today]\n[strategy.sharded-counter]\n", nil,
+			"sharded-counter-advised", ""},
+		"a strategy with settings": {hotCounter +
+			"[strategy.today]\nworkload.views.steps = [{ at = \"1ms\", rate = \"13k/s\" }]\n", nil,
 			"sharded-counter", `steps = [{ at = "1ms", rate = "13k/s" }]`},
-		"a variant":   {hotCounter + "[vary]\nclient.connections = [4, 8]\n", nil, "sharded-counter", "client.connections = 4"},
+		"a variant": {hotCounter + "[vary]\nclient.connections = [4, 8]\n", nil, "sharded-counter",
+			"client.connections = 4"},
 		"an override": {hotCounter, []string{"workload.views.shards=1"}, "sharded-counter", "workload.views.shards"},
 	} {
 		a := adviceCase{works: "sharded-counter"}.check(t, func(o scenario.Options) (*scenario.Scenario, error) {
@@ -173,18 +180,20 @@ func TestRunAgreesWithAdvice(t *testing.T) {
 // A fix that holds only for the seed that the search used is not recommended.
 func TestLuckyFixIsRefuted(t *testing.T) {
 	simulate := simulator()
-	a, err := Find(t.Context(), reading(hotCounter), "", func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
-		for i := range s.Strategies {
-			if st := &s.Strategies[i]; st.Name == "sharded-counter" && s.Seed > freshSeeds {
-				st.Settings.Workloads[0].Shards = 1
+	a, err := Find(t.Context(), reading(hotCounter), "",
+		func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
+			for i := range s.Strategies {
+				if st := &s.Strategies[i]; st.Name == "sharded-counter" && s.Seed > freshSeeds {
+					st.Settings.Workloads[0].Shards = 1
+				}
 			}
-		}
-		return simulate(ctx, s)
-	})
+			return simulate(ctx, s)
+		})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if best := a.Recommended(); best == nil || slices.ContainsFunc(best, func(m result.Mitigation) bool { return m.Name == "sharded-counter" }) {
+	best := a.Recommended()
+	if best == nil || slices.ContainsFunc(best, func(m result.Mitigation) bool { return m.Name == "sharded-counter" }) {
 		t.Errorf("got %s", summary(a))
 	}
 }
@@ -194,12 +203,13 @@ func TestInterruptedSearch(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	simulate := simulator()
-	a, err := Find(ctx, reading(hotCounter), "", func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
-		if s.Seed > freshSeeds {
-			cancel()
-		}
-		return simulate(ctx, s)
-	})
+	a, err := Find(ctx, reading(hotCounter), "",
+		func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
+			if s.Seed > freshSeeds {
+				cancel()
+			}
+			return simulate(ctx, s)
+		})
 	if !errors.Is(err, context.Canceled) || a == nil || !a.Partial || a.Mitigations == nil || a.Recommended() != nil {
 		t.Errorf("got %+v, %v", a, err)
 	}

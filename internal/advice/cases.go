@@ -34,7 +34,9 @@ func Find(ctx context.Context, read Reader, strategy string, simulate Simulator)
 		} else if err != nil {
 			return nil, err
 		}
-		common = slices.DeleteFunc(common, func(m result.Mitigation) bool { return !worksIn(other, m) || changesGuess(a, m, set) })
+		common = slices.DeleteFunc(common, func(m result.Mitigation) bool {
+			return !worksIn(other, m) || changesGuess(a, m, set)
+		})
 		return answersOf(other), nil
 	})
 	switch {
@@ -46,7 +48,8 @@ func Find(ctx context.Context, read Reader, strategy string, simulate Simulator)
 	case e.IsAmbiguous():
 		a.Questions, common = nil, common[:min(len(common), maxShown)]
 		for i, m := range a.Mitigations {
-			a.Mitigations[i].Recommended = m.Outcome == result.Works && slices.ContainsFunc(common, func(c result.Mitigation) bool { return c.Name == m.Name })
+			a.Mitigations[i].Recommended = m.Outcome == result.Works &&
+				slices.ContainsFunc(common, func(c result.Mitigation) bool { return c.Name == m.Name })
 		}
 	}
 	return a, err
@@ -63,14 +66,18 @@ func answersOf(a *result.Advice) []result.Answer {
 
 // worksIn reports whether a strategy with the same settings as m works in a.
 func worksIn(a *result.Advice, m result.Mitigation) bool {
-	return slices.ContainsFunc(a.Mitigations, func(o result.Mitigation) bool { return o.Settings == m.Settings && o.Outcome == result.Works })
+	return slices.ContainsFunc(a.Mitigations, func(o result.Mitigation) bool {
+		return o.Settings == m.Settings && o.Outcome == result.Works
+	})
 }
 
 // changesGuess reports whether m changes a table that a case also sets. Such a mitigation is about
 // something that the scenario made up, such as a key, so users could not carry it out.
 func changesGuess(a *result.Advice, m result.Mitigation, set []string) bool {
 	table := func(path string) string { return path[:strings.LastIndexByte(path, '.')+1] }
-	s := a.Result.Strategies[slices.IndexFunc(a.Result.Strategies, func(s result.Strategy) bool { return s.Name == m.Name })]
+	s := a.Result.Strategies[slices.IndexFunc(a.Result.Strategies, func(s result.Strategy) bool {
+		return s.Name == m.Name
+	})]
 	for _, setting := range set {
 		path, _, _ := strings.Cut(setting, "=")
 		for changed := range s.Changes {

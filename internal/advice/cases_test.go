@@ -5,9 +5,10 @@ const (
 	second     = "duration = '1s'\nwarmup = '200ms'\n"
 	slowNodes  = second + "node.costs.speed = 0.05\n"
 	standalone = "cluster = { kind = 'standalone', primaries = 1 }\n"
-	light      = "workload.w = { kind = 'keys', keys = 'k:%d', count = 500, rate = '100/s', mix = { get = 0.8, set = 0.2 } }\n"
-	failover   = "duration = '90s'\ncluster.replicas = 1\ncluster.node_timeout = '2s'\n" + light
-	killed     = "event.e = { at = '3s', do = 'kill', node = 'primary 0' }\n"
+	light      = "workload.w = { kind = 'keys', keys = 'k:%d', count = 500, rate = '100/s', " +
+		"mix = { get = 0.8, set = 0.2 } }\n"
+	failover = "duration = '90s'\ncluster.replicas = 1\ncluster.node_timeout = '2s'\n" + light
+	killed   = "event.e = { at = '3s', do = 'kill', node = 'primary 0' }\n"
 )
 
 // smallCases show the mitigations that the shipped scenarios do not, and the traps in which a
@@ -16,10 +17,16 @@ var smallCases = map[string]adviceCase{
 	"counter": {works: "sharded-counter buffered-counter", never: "more-primaries", file: hotCounter},
 	"tag with a control character": {works: "remove-hash-tag", file: slowNodes +
 		`workload.w = { kind = "keys", keys = "{shop}\u0007:%d", count = 1000, rate = "12k/s", mix.set = 1 }`},
-	"tenant": {works: "remove-hash-tag", file: slowNodes + `workload.w = { kind = "keys", keys = "k:%d", count = 9000, rate = "12k/s", mix.set = 1 }
-workload.t = { part_of = "w", share = "80%", keys = "{acme}:%d" }`},
-	"copies with a writer": {works: "key-copies local-cache", file: slowNodes + `workload.read = { kind = "keys", keys = "flag", rate = "12k/s" }
-workload.write = { kind = "keys", keys = ["flag"], rate = "5/s", mix.set = 1 }`},
+	"tenant": {
+		works: "remove-hash-tag",
+		file: slowNodes + `workload.w = { kind = "keys", keys = "k:%d", count = 9000, rate = "12k/s", mix.set = 1 }
+workload.t = { part_of = "w", share = "80%", keys = "{acme}:%d" }`,
+	},
+	"copies with a writer": {
+		works: "key-copies local-cache",
+		file: slowNodes + `workload.read = { kind = "keys", keys = "flag", rate = "12k/s" }
+workload.write = { kind = "keys", keys = ["flag"], rate = "5/s", mix.set = 1 }`,
+	},
 	"lock": {noFix: true, never: "split-key", file: slowNodes + `cluster.version = "redis-5.0"
 workload.w = { kind = "keys", keys = "lock", rate = "14k/s", mix = { setnx = 0.5, del = 0.5 } }`},
 	"leaderboard": {works: "local-cache", never: "split-key", file: slowNodes + `[workload.w]
@@ -33,7 +40,11 @@ mix = { zrevrange = 0.99, zincrby = 0.01 }
 counts.zrevrange = 100`},
 	"busy queue": {works: "more-queues", file: second + `node.costs.speed = 0.03
 workload.jobs = { preset = "bullmq", rate = "200/s", consumers = 120, processing_time = "5ms" }`},
-	"few consumers": {works: "more-consumers", file: second + `workload.jobs = { preset = "bullmq", rate = "1k/s", consumers = 15, processing_time = "20ms" }`},
+	"few consumers": {
+		works: "more-consumers",
+		file: second +
+			`workload.jobs = { preset = "bullmq", rate = "1k/s", consumers = 15, processing_time = "20ms" }`,
+	},
 	"trimmed before it is read": {works: "more-consumers", file: `duration = "2s"
 workload.read = { kind = "keys", keys = "s", workers = 10, think_time = "50ms", mix.xreadgroup = 1 }
 workload.push = { kind = "keys", keys = "s", rate = "400/s", mix.xadd = 1, max_length = 20 }`},
@@ -45,8 +56,12 @@ workload.pop = { kind = "keys", keys = "q", type = "list", value_size = "2KB", r
 workload.poll = { kind = "keys", keys = "jobs", type = "list", workers = 100, think_time = "exponential(1ms)", mix.rpop = 1 }`},
 	"hot channel": {works: "split-channel", file: slowNodes +
 		`workload.w = { kind = "keys", keys = "news", rate = "600/s", mix.spublish = 1, subscribers = 50 }`},
-	"pattern subscriptions": {noFix: true, works: "no-pattern-subscriptions", file: standalone + second + `node.costs.speed = 0.2
-workload.w = { kind = "keys", keys = "news:%d", count = 100, rate = "2k/s", mix.publish = 1, subscribers = 1, subscribed_patterns = 5000 }`},
+	"pattern subscriptions": {
+		noFix: true,
+		works: "no-pattern-subscriptions",
+		file: standalone + second + `node.costs.speed = 0.2
+workload.w = { kind = "keys", keys = "news:%d", count = 100, rate = "2k/s", mix.publish = 1, subscribers = 1, subscribed_patterns = 5000 }`,
+	},
 
 	"KEYS": {works: "scan-instead-of-keys index-instead-of-keys", never: "cluster", file: standalone + `duration = "2s"
 capacity.slo = ["p99{workload: w} < 1ms"]
@@ -77,21 +92,32 @@ workload.del = { kind = "keys", keys = "s:%d", count = 40, type = "set", element
 capacity.slo = ["p99 < 5ms"]
 workload.w = { kind = "keys", keys = "k:%d", count = 900_000, rate = "500/s" }
 event.e = { at = "2s", do = "flushall", node = "primary 0" }`},
-	"huge pipelines": {works: "smaller-batches", file: standalone + slowNodes + `capacity.slo = ["p99{workload: w} < 5ms"]
+	"huge pipelines": {
+		works: "smaller-batches",
+		file: standalone + slowNodes + `capacity.slo = ["p99{workload: w} < 5ms"]
 workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "200/s" }
-workload.bulk = { kind = "keys", keys = "b:%d", count = 500, mix.set = 1, workers = 1, pipeline = 4000, think_time = "0s" }`},
-	"MGET across slots": {noFix: true, works: "grouped-hash-tags", file: second + `network.latency = "lognormal(200us, 1ms)"
+workload.bulk = { kind = "keys", keys = "b:%d", count = 500, mix.set = 1, workers = 1, pipeline = 4000, think_time = "0s" }`,
+	},
+	"MGET across slots": {
+		noFix: true,
+		works: "grouped-hash-tags",
+		file: second + `network.latency = "lognormal(200us, 1ms)"
 client.split = "per-node"
 cluster.primaries = 12
 capacity.slo = ["p50 < 600us"]
-workload.w = { kind = "batch", keys = "k:%d", count = 20_000, command = "mget", size = 40, rate = "200/s" }`},
+workload.w = { kind = "batch", keys = "k:%d", count = 20_000, command = "mget", size = 40, rate = "200/s" }`,
+	},
 
 	"new keys without a TTL": {noFix: true, works: "expire-keys eviction", file: standalone + `node.maxmemory = "2MB"
 workload.w = { kind = "keys", keys = "k:%d", count = 500_000, prefill = 0, value_size = "10KB", rate = "100/s", mix.set = 1 }`},
 	"new keys that fit in more memory": {works: "more-memory", generic: true, file: standalone + `node.maxmemory = "7MB"
 workload.w = { kind = "keys", keys = "k:%d", count = 1200, prefill = 0.3, value_size = "10KB", rate = "100/s", mix.set = 1 }`},
-	"keys that fit on a larger node": {works: "larger-node", generic: true, file: second + `node.type = "cache.t4g.micro"
-workload.w = { kind = "keys", keys = "k:%d", count = 3000, value_size = "500KB", rate = "10/s", mix.set = 1 }`},
+	"keys that fit on a larger node": {
+		works:   "larger-node",
+		generic: true,
+		file: second + `node.type = "cache.t4g.micro"
+workload.w = { kind = "keys", keys = "k:%d", count = 3000, value_size = "500KB", rate = "10/s", mix.set = 1 }`,
+	},
 	"untrimmed stream": {works: "trim-streams", never: "more-memory", file: standalone + `node.maxmemory = "3MB"
 workload.w = { kind = "queue", protocol = "stream", keys = "s", value_size = "4KB", rate = "100/s" }`},
 	"stream with a backlog": {works: "more-consumers", file: standalone + `node.maxmemory = "3MB"
@@ -111,15 +137,25 @@ value_size = "1MB"
 subscribers = 1
 slow_subscribers = 1
 slow_subscriber_rate = "100KB/s"`},
-	"subscriber that fills the node": {partial: true, works: "limit-output-buffers", file: standalone + light + `node.maxmemory = "20MB"
+	"subscriber that fills the node": {
+		partial: true,
+		works:   "limit-output-buffers",
+		file: standalone + light + `node.maxmemory = "20MB"
 node.client_output_buffer_limit_pubsub = 0
 node.client_output_buffer_limit_pubsub_soft = 0
-workload.c = { kind = "keys", keys = "c", mix.publish = 1, rate = "10/s", value_size = "500KB", subscribers = 1, slow_subscribers = 1, slow_subscriber_rate = "1KB/s" }`},
-	"reply above the buffer limit": {works: "larger-output-buffers", file: standalone + second + `node.client_output_buffer_limit_normal = "1MB"
-workload.w = { kind = "keys", keys = "doc", value_size = "12MB", rate = "10/s" }`},
+workload.c = { kind = "keys", keys = "c", mix.publish = 1, rate = "10/s", value_size = "500KB", subscribers = 1, slow_subscribers = 1, slow_subscriber_rate = "1KB/s" }`,
+	},
+	"reply above the buffer limit": {
+		works: "larger-output-buffers",
+		file: standalone + second + `node.client_output_buffer_limit_normal = "1MB"
+workload.w = { kind = "keys", keys = "doc", value_size = "12MB", rate = "10/s" }`,
+	},
 
-	"snapshots": {works: "no-snapshots smaller-nodes", file: "duration = '3s'\nwarmup = '200ms'\n" + light + `capacity.slo = ["max < 100ms"]
-node = { extra_data = "20GiB", save = "1 1" }`},
+	"snapshots": {
+		works: "no-snapshots smaller-nodes",
+		file: "duration = '3s'\nwarmup = '200ms'\n" + light + `capacity.slo = ["max < 100ms"]
+node = { extra_data = "20GiB", save = "1 1" }`,
+	},
 	"AOF rewrites": {works: "fewer-aof-rewrites", file: standalone + `duration = "4s"
 capacity.slo = ["max < 100ms"]
 node = { extra_data = "20GiB", appendonly = true, auto_aof_rewrite_min_size = "1MB", auto_aof_rewrite_percentage = 1 }
@@ -130,7 +166,11 @@ node = { appendonly = true, appendfsync = "always", fsync_latency = "10ms" }`},
 capacity.slo = ["p99 < 10ms"]
 node = { appendonly = true, appendfsync = "always", fsync_latency = "100us", save = "1 1", extra_data = "100MB", snapshot_rate = "10MB/s" }
 event.e = { at = "2s", do = "slow-disk", node = "primary 0", block_time = "50ms", for = "2s" }`},
-	"old client library": {works: "upgrade-client", partial: true, file: failover + killed + `client = { library = "lettuce@6.8", deadline = "500ms" }`},
+	"old client library": {
+		works:   "upgrade-client",
+		partial: true,
+		file:    failover + killed + `client = { library = "lettuce@6.8", deadline = "500ms" }`,
+	},
 	"many replicas": {works: "fewer-replicas more-bandwidth", generic: true, file: second + `cluster.replicas = 5
 network.node_bandwidth = "100Mbit/s"
 workload.w = { kind = "keys", keys = "k:%d", count = 500, value_size = "900B", rate = "9k/s", mix.set = 1 }`},
@@ -167,9 +207,12 @@ node.tls = true
 client = { processes = 40, connections = 10, pool = { keep_open = true, connect_timeout = "2s" } }
 workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "1k/s" }
 event.e = { at = "2s", do = "crash-client", node = "clients" }`},
-	"one node answers all topology queries": {works: "random-refresh-node no-periodic-refresh", file: slowNodes + light + `cluster.primaries = 6
+	"one node answers all topology queries": {
+		works: "random-refresh-node no-periodic-refresh",
+		file: slowNodes + light + `cluster.primaries = 6
 node.costs.slot_scan = "100us"
-client = { processes = 60, refresh_interval = "100ms", refresh_from = "first" }`},
+client = { processes = 60, refresh_interval = "100ms", refresh_from = "first" }`,
+	},
 	"cold cache": {works: "warm-cache larger-database", generic: true, file: `duration = "2s"
 warmup = "0s"
 capacity.slo = ["p99 < 50ms"]
@@ -183,10 +226,22 @@ workload.w = { kind = "keys", keys = "k", rate = "2k/s" }`},
 
 	"restart without persistence": {works: "persistence retries", file: standalone + light + `duration = "60s"
 event.e = { at = "3s", do = "kill", node = "primary 0", for = "2s" }`},
-	"restart before the failover": {works: "persistence delayed-restart", file: failover + `event.e = { at = "3s", do = "kill", node = "primary 0", for = "200ms" }`},
-	"two primaries":               {works: "three-primaries takeover", file: failover + killed + "cluster.primaries = 2"},
-	"slow failover":               {works: "shorter-failure-timeout", file: failover + killed + `capacity.slo = ["outage.longest < 3s"]`},
-	"failover forbidden":          {works: "allow-failover", file: failover + killed + "cluster.replica_no_failover = true"},
+	"restart before the failover": {
+		works: "persistence delayed-restart",
+		file:  failover + `event.e = { at = "3s", do = "kill", node = "primary 0", for = "200ms" }`,
+	},
+	"two primaries": {
+		works: "three-primaries takeover",
+		file:  failover + killed + "cluster.primaries = 2",
+	},
+	"slow failover": {
+		works: "shorter-failure-timeout",
+		file:  failover + killed + `capacity.slo = ["outage.longest < 3s"]`,
+	},
+	"failover forbidden": {
+		works: "allow-failover",
+		file:  failover + killed + "cluster.replica_no_failover = true",
+	},
 	"one Sentinel too few": {works: "sentinel-majority", file: light + killed + `duration = "90s"
 cluster = { kind = "sentinel", primaries = 1, replicas = 1, sentinels = 3, quorum = 3, down_after = "2s" }
 event.s = { at = "2s", do = "kill", node = "sentinel 0" }`},
@@ -199,13 +254,21 @@ event.e = { at = "2s", do = "rolling-restart", handover = false, downtime = "3s"
 client = { read_from = "replica", refresh_interval = "1m", refresh_on_error = false }
 event.e = { at = "2s", do = "kill", node = "replica 1.0" }
 ` + light},
-	"only replica of a primary that needs one": {works: "more-replicas no-min-replicas", file: failover + `node.min_replicas_to_write = 1
-event.e = { at = "2s", do = "kill", node = "replica 1.0" }`},
-	"workers that must not block": {works: "fail-fast", partial: true, generic: true, file: `cluster = { replicas = 1, node_timeout = "4s" }
+	"only replica of a primary that needs one": {
+		works: "more-replicas no-min-replicas",
+		file: failover + `node.min_replicas_to_write = 1
+event.e = { at = "2s", do = "kill", node = "replica 1.0" }`,
+	},
+	"workers that must not block": {
+		works:   "fail-fast",
+		partial: true,
+		generic: true,
+		file: `cluster = { replicas = 1, node_timeout = "4s" }
 capacity.slo = ["max < 500ms"]
 client = { timeout = "1s", retries = 2, retry_on = ["TIMEOUT"] }
 workload.w = { kind = "keys", keys = "k:%d", count = 200, workers = 10, think_time = "100ms" }
-event.e = { at = "2s", do = "crash-host", node = "primary 0" }`},
+event.e = { at = "2s", do = "crash-host", node = "primary 0" }`,
+	},
 	"large migration batches": {works: "gentler-migration", file: `duration = "2s"
 capacity.slo = ["max < 20ms"]
 workload.w = { kind = "keys", keys = "{a}:%d", count = 1000, value_size = "200KB", rate = "200/s" }

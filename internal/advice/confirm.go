@@ -94,7 +94,10 @@ func (a *advisor) confirm(all []*Candidate) error {
 		}
 	}
 	for _, c := range all {
-		c.confirmation = &result.Confirmation{Seeds: fresh.seeds, LongestS: max(settings.Duration, longest[c]).Seconds()}
+		c.confirmation = &result.Confirmation{
+			Seeds:    fresh.seeds,
+			LongestS: max(settings.Duration, longest[c]).Seconds(),
+		}
 	}
 	return nil
 }
@@ -125,7 +128,8 @@ func (a *advisor) rerun(t trial, all []*Candidate, isLast bool) (unfinished []*C
 			run.Result.Diagnosis.Untested = nil
 		}
 		a.evaluate(run, a.referenceFor(run, ref))
-		if order := score.CompareOutcomes(run.outcome(), c.outcome()); order > 0 || order == 0 && c.isDone() && !run.isDone() {
+		order := score.CompareOutcomes(run.outcome(), c.outcome())
+		if order > 0 || order == 0 && c.isDone() && !run.isDone() {
 			c.Result, c.Settings, c.slos = run.Result, run.Settings, run.slos
 		}
 		if isRunning && !isLast && c.helps() {
@@ -139,7 +143,8 @@ func (a *advisor) rerun(t trial, all []*Candidate, isLast bool) (unfinished []*C
 // trial, unless it was left out or the trial dilutes its problem.
 func (a *advisor) referenceFor(run, ref *Candidate) *Candidate {
 	was := &a.original.Result.Diagnosis
-	if s := ref.Result; s != nil && len(s.Diagnosis.MissedSLOs) >= len(was.MissedSLOs) && (was.Problems == nil || s.Diagnosis.Has(was.Problems[0])) {
+	if s := ref.Result; s != nil && len(s.Diagnosis.MissedSLOs) >= len(was.MissedSLOs) &&
+		(was.Problems == nil || s.Diagnosis.Has(was.Problems[0])) {
 		return ref
 	}
 	ref, s := new(*a.original), *a.original.Result
@@ -151,7 +156,9 @@ func (a *advisor) referenceFor(run, ref *Candidate) *Candidate {
 // hasRunningEvent reports whether the run ended during an event such as a migration. An event that
 // never began does not count, because the mitigation may have removed its trigger.
 func hasRunningEvent(s *result.Strategy) bool {
-	return slices.ContainsFunc(s.Accounting.Events, func(e result.EventRecord) bool { return e.Unfinished > 0 && e.Trigger.Action != "" })
+	return slices.ContainsFunc(s.Accounting.Events, func(e result.EventRecord) bool {
+		return e.Unfinished > 0 && e.Trigger.Action != ""
+	})
 }
 
 // measureMigration simulates the resharding that leads to the slot placement of c, if it has a new
@@ -164,7 +171,11 @@ func (a *advisor) measureMigration(c *Candidate) error {
 	if i < 0 || today.Cost.StoredKeys > maxKeys {
 		return nil
 	}
-	move := &Candidate{Name: c.Name, inherited: c.inherited, Proposals: []Proposal{{Settings: c.Proposals[i].migration}}}
+	move := &Candidate{
+		Name:      c.Name,
+		inherited: c.inherited,
+		Proposals: []Proposal{{Settings: c.Proposals[i].migration}},
+	}
 	for _, e := range a.original.Settings.Events {
 		move.inherited = move.inherited.merge(set("at", "never").under("event", e.Name).patch)
 	}
@@ -190,10 +201,15 @@ func (a *advisor) measureMigration(c *Candidate) error {
 
 // summarizeMigrations adds up the migrations of s, which run one after another.
 func summarizeMigrations(s *result.Strategy, t trial) *result.Resharding {
-	sum := &result.Resharding{Load: t.load, Finished: !hasRunningEvent(s), Errors: s.Errors.Rate * s.Throughput.Mean * t.duration.Seconds()}
+	sum := &result.Resharding{
+		Load:     t.load,
+		Finished: !hasRunningEvent(s),
+		Errors:   s.Errors.Rate * s.Throughput.Mean * t.duration.Seconds(),
+	}
 	for _, m := range s.Migrations {
 		sum.Slots, sum.Keys = sum.Slots+m.Slots.Mean, sum.Keys+m.Keys.Mean
-		if sum.Finished = sum.Finished && m.SeedsCompleted > 0; m.Duration.N > 0 {
+		sum.Finished = sum.Finished && m.SeedsCompleted > 0
+		if m.Duration.N > 0 {
 			sum.DurationUs += m.Duration.Mean
 		}
 		if m.P99During.N > 0 {

@@ -46,7 +46,8 @@ func (p patch) lines() (all []string) {
 
 // strategy returns the TOML table that defines a strategy with the settings of p.
 func (p patch) strategy(name string) string {
-	return strings.Join(slices.Concat([]string{"[" + quote.TOMLKey("strategy", name) + "]"}, p.lines(), []string{""}), "\n")
+	return strings.Join(slices.Concat([]string{"[" + quote.TOMLKey("strategy", name) + "]"}, p.lines(), []string{""}),
+		"\n")
 }
 
 // overrides reports whether p sets the path of s, a path inside it, or a table that contains it.

@@ -57,19 +57,21 @@ func usesKey(w *scenario.Workload, key string) bool {
 	if w.KeyPattern == "" {
 		return slices.ContainsFunc(keyNames(w), func(name string) bool { return slices.Contains(keys, name) })
 	}
-	pattern, err := regexp.Compile("^" + placeholder.ReplaceAllStringFunc(regexp.QuoteMeta(w.KeyPattern), func(verb string) string {
-		if strings.HasSuffix(verb, "d") {
-			return "[0-9]+"
-		}
-		return ".+"
-	}) + "$")
+	pattern, err := regexp.Compile("^" +
+		placeholder.ReplaceAllStringFunc(regexp.QuoteMeta(w.KeyPattern), func(verb string) string {
+			if strings.HasSuffix(verb, "d") {
+				return "[0-9]+"
+			}
+			return ".+"
+		}) + "$")
 	return err == nil && slices.ContainsFunc(keys, pattern.MatchString)
 }
 
 // sharesKeys reports whether a and b have keys in common.
 func sharesKeys(a, b *scenario.Workload) bool {
 	return a.Name == b.Name ||
-		slices.ContainsFunc(keyNames(a), func(name string) bool { return usesKey(b, name) || slices.Contains(keyNames(b), name) }) ||
+		slices.ContainsFunc(keyNames(a),
+			func(name string) bool { return usesKey(b, name) || slices.Contains(keyNames(b), name) }) ||
 		slices.ContainsFunc(keyNames(b), func(name string) bool { return usesKey(a, name) })
 }
 

@@ -109,12 +109,15 @@ func isAftermath(s *result.Strategy, d *result.Diagnostic) bool {
 	brief := d.Period != result.Period{} && !d.Period.Ongoing
 	interrupted := s.Accounting.Fault != nil && s.Diagnosis.Has(result.Unavailable) || d.CausedBy == diagnosis.Stall
 	return interrupted && (brief || d.Severity < result.Warning) &&
-		slices.Contains(causes{diagnosis.Load, diagnosis.Imbalance, diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Burst, diagnosis.RetryStorm}, d.Rule)
+		slices.Contains(causes{diagnosis.Load, diagnosis.Imbalance, diagnosis.HotKey, diagnosis.HotSlot,
+			diagnosis.Burst, diagnosis.RetryStorm}, d.Rule)
 }
 
 // propose adapts m to the most important suspect for which its preconditions hold. Fixing a mere
 // symptom counts as generic.
-func (m *mitigation) propose(settings *scenario.Settings, s *result.Strategy, suspects []result.Diagnostic) (Proposal, bool) {
+func (m *mitigation) propose(
+	settings *scenario.Settings, s *result.Strategy, suspects []result.Diagnostic,
+) (Proposal, bool) {
 	for _, addressed := range []causes{m.fixes, m.eases} {
 		for i := range suspects {
 			if cause := &suspects[i]; slices.Contains(addressed, cause.Rule) {
@@ -143,9 +146,15 @@ func (m *mitigation) adapt(p problem) (Proposal, bool) {
 	}
 	tradeOffs := slices.Compact(append([]string{m.tradeOff}, e.caveats...))
 	return Proposal{
-		Name: m.name, Description: cmp.Or(e.description, m.change), Settings: e.patch, Assumption: cmp.Or(e.assumption, m.assumes),
-		TradeOff: strings.TrimPrefix(strings.Join(tradeOffs, "; "), "; "), Risk: m.risk,
-		mitigation: m, problem: p, migration: e.migration,
+		Name:        m.name,
+		Description: cmp.Or(e.description, m.change),
+		Settings:    e.patch,
+		Assumption:  cmp.Or(e.assumption, m.assumes),
+		TradeOff:    strings.TrimPrefix(strings.Join(tradeOffs, "; "), "; "),
+		Risk:        m.risk,
+		mitigation:  m,
+		problem:     p,
+		migration:   e.migration,
 	}, true
 }
 

@@ -23,7 +23,8 @@ func demands(s *result.Strategy) []float64 {
 	}
 	all := make([]float64, len(s.Nodes))
 	for i, n := range s.Nodes {
-		if all[i] = n.Utilization; n.Utilization > saturated && served > 0 {
+		all[i] = n.Utilization
+		if n.Utilization > saturated && served > 0 {
 			all[i] *= 1 + max(0, s.Offered-s.Throughput.Mean)*max(1, s.Cost.CommandsPerOp)/served
 		}
 	}
@@ -56,7 +57,8 @@ func (p *problem) currentPlacement() *placement {
 	for _, hot := range s.Slots.Hottest {
 		owner := at.owners[hot.Slot]
 		n := &s.Nodes[owner]
-		if w := min(rest[owner], at.loads[owner]*max(hot.Share*commands/n.Commands, hot.CPU/n.Utilization)); w >= minHot {
+		w := min(rest[owner], at.loads[owner]*max(hot.Share*commands/n.Commands, hot.CPU/n.Utilization))
+		if w >= minHot {
 			at.hot, at.weight[hot.Slot], rest[owner] = append(at.hot, slots.Slot(hot.Slot)), w, rest[owner]-w
 		}
 	}
@@ -124,7 +126,8 @@ func (p *problem) balanceSlots() edit {
 	if p.is(diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.FanOut) && peak < targetUtilization {
 		return edit{} // The calls block the node rather than load it, and would do so anywhere.
 	}
-	if at.separateHotSlots(); p.strength > 0 || slices.Max(at.loads) > worthwhile*peak {
+	at.separateHotSlots()
+	if p.strength > 0 || slices.Max(at.loads) > worthwhile*peak {
 		at.levelOthers()
 	}
 	var ranges []string
@@ -134,11 +137,13 @@ func (p *problem) balanceSlots() edit {
 		owned := at.owners.Owned(slots.Owner(i))
 		ranges = append(ranges, cmp.Or(formatSlots(owned), "none"))
 		if gained := owned.Without(before.Owned(slots.Owner(i))); gained.Len() > 0 {
-			events = events.plus(p.migrationEvent(steps, set("do", "move-slots").and("slots", formatSlots(gained)).and("node", fmt.Sprint("primary ", i))))
+			events = events.plus(p.migrationEvent(steps,
+				set("do", "move-slots").and("slots", formatSlots(gained)).and("node", fmt.Sprint("primary ", i))))
 			moved, steps = moved+gained.Len(), steps+1
 		}
 	}
-	e := set("cluster.slots", ranges).reachedBy(events).describe("move %d slots from the busiest primaries to the others", moved)
+	e := set("cluster.slots", ranges).reachedBy(events).
+		describe("move %d slots from the busiest primaries to the others", moved)
 	if moved <= len(at.hot) {
 		var moves []string
 		for _, slot := range at.hot {
@@ -148,7 +153,8 @@ func (p *problem) balanceSlots() edit {
 		}
 		e = e.describe("move %s", strings.Join(moves, ", and "))
 	}
-	return e.onlyIf(slices.Max(at.loads) <= worthwhile*peak && (at.hot == nil || at.weight[at.hot[0]] <= targetUtilization))
+	return e.onlyIf(slices.Max(at.loads) <= worthwhile*peak &&
+		(at.hot == nil || at.weight[at.hot[0]] <= targetUtilization))
 }
 
 // formatSlots formats a set of slots as in "0-99, 5461".
@@ -163,5 +169,6 @@ func formatSlots(set *slots.Set) string {
 // migrationEvent returns step n of a resharding, counting from 0. The first step starts after the
 // warm-up, and each later one when the previous one ends.
 func (p *problem) migrationEvent(n int, action edit) edit {
-	return action.andIf(n == 0, "at", p.Warmup).andIf(n > 0, "after", fmt.Sprint("resharding-", n-1)).under("event", fmt.Sprint("resharding-", n))
+	return action.andIf(n == 0, "at", p.Warmup).andIf(n > 0, "after", fmt.Sprint("resharding-", n-1)).
+		under("event", fmt.Sprint("resharding-", n))
 }

@@ -63,11 +63,13 @@ func eachCulprit(apply func(*problem) edit) func(*problem) edit {
 		for _, w := range p.culprits() {
 			one := *p
 			one.culprit = w
-			if e := apply(&one); e.applies() && !all.patch.overrides(e.patch[0]) && (!all.applies() || e.assumption == all.assumption) {
+			e := apply(&one)
+			if e.applies() && !all.patch.overrides(e.patch[0]) && (!all.applies() || e.assumption == all.assumption) {
 				all, descriptions = all.plus(e), append(descriptions, e.description)
 			}
 		}
-		if descriptions = slices.Compact(descriptions); len(descriptions) > 2 {
+		descriptions = slices.Compact(descriptions)
+		if len(descriptions) > 2 {
 			return all.describe("%s, and do the same for %d more workloads", descriptions[0], len(descriptions)-1)
 		}
 		return all.describe("%s", strings.Join(descriptions, ", and "))
@@ -123,7 +125,8 @@ func (p *problem) olderThan(version string) bool {
 // migration only because nothing is left to migrate.
 func (p *problem) supports(e edit) bool {
 	main := e.patch[0].Path
-	if p.Cluster.GridMembers() > 0 && (main == "cluster.version" || strings.HasPrefix(main, "node.") && !strings.HasPrefix(main, "node.maxmemory")) {
+	if p.Cluster.GridMembers() > 0 &&
+		(main == "cluster.version" || strings.HasPrefix(main, "node.") && !strings.HasPrefix(main, "node.maxmemory")) {
 		return false
 	}
 	return !e.patch.overrides(Setting{Path: "cluster.slots"}) || !p.anyEvent((*fault.Event).MovesSlots)
@@ -150,7 +153,8 @@ func (p *problem) withPrimaries(n int) edit {
 	for i := range n - c.Primaries {
 		added = append(added, "added "+strconv.Itoa(i))
 	}
-	return set("cluster.primaries", n).andIf(len(c.Replicas) > 1, "cluster.replicas", c.Replicas.Max()).andIf(len(c.Slots) > 0, "cluster.slots", "").
+	return set("cluster.primaries", n).andIf(len(c.Replicas) > 1, "cluster.replicas", c.Replicas.Max()).
+		andIf(len(c.Slots) > 0, "cluster.slots", "").
 		reachedBy(p.migrationEvent(0, set("do", "scale-out").and("nodes", added)))
 }
 

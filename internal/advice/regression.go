@@ -14,7 +14,9 @@ import (
 // ForRegression is like [Find] for a strategy that got worse. Besides meeting the SLOs, a fix must
 // bring each metric that regressed back to near its earlier value. It returns nil if the strategy
 // then has no problem.
-func ForRegression(ctx context.Context, read Reader, changes *result.StrategyChanges, simulate Simulator) (*result.Advice, error) {
+func ForRegression(
+	ctx context.Context, read Reader, changes *result.StrategyChanges, simulate Simulator,
+) (*result.Advice, error) {
 	const near = 1.25
 	var goals []result.Condition
 	for _, m := range changes.Metrics {

@@ -23,11 +23,21 @@ var shippedCases = []adviceCase{
 	{file: "replica-reads", works: "more-primaries more-read-replicas", slo: "node.utilization.max < 20%"},
 	{file: "read-your-own-write", works: "primary-reads", strategy: "lag-3ms", slo: "stale.count == 0"},
 	{file: "stale-replica-reads", works: "primary-reads", strategy: "lag-50ms", slo: "stale.count == 0"},
-	{file: "hot-node-detection", works: "sharded-counter", strategy: "three-primaries", slo: "node.utilization.max < 80%"},
+	{
+		file:     "hot-node-detection",
+		works:    "sharded-counter",
+		strategy: "three-primaries",
+		slo:      "node.utilization.max < 80%",
+	},
 	{file: "key-counts-per-slot", works: "remove-hash-tag", slo: "slot.keys.max < 5000"},
 	{file: "move-the-hot-slot", works: "balance-slots"},
 	{file: "big-slot-migration", works: "atomic-migration", strategy: "batches-of-10", slo: "migration.duration < 10s"},
-	{file: "stale-slot-map", works: "topology-refresh", strategy: "no-topology-refresh", slo: "round_trips_per_op < 1.1"},
+	{
+		file:     "stale-slot-map",
+		works:    "topology-refresh",
+		strategy: "no-topology-refresh",
+		slo:      "round_trips_per_op < 1.1",
+	},
 	{file: "narrow-hash-tag", works: "narrow-hash-tag"},
 	{file: "batch-job-burst", works: "spread-burst"},
 	{file: "failover-in-alternatives", works: "handover retries"},
@@ -46,9 +56,19 @@ var shippedCases = []adviceCase{
 	{file: "leftover-mitigations", works: "no-local-cache", strategy: "cached", slo: "stale.count == 0"},
 	{file: "leftover-mitigations", works: "no-key-copies", strategy: "copies", slo: "commands_per_write < 2"},
 	{file: "hash-tags-for-batches", works: "common-hash-tag"},
-	{file: "chunking-before-grouping", works: "pipeline-per-node", strategy: "fixed-order", slo: "commands_per_op <= 3"},
+	{
+		file:     "chunking-before-grouping",
+		works:    "pipeline-per-node",
+		strategy: "fixed-order",
+		slo:      "commands_per_op <= 3",
+	},
 	{file: "group-by-node", works: "pipeline-per-node"},
-	{file: "batch-writes-with-ttl", works: "set-with-ttl", strategy: "mset-then-expire", slo: "keys.without_expiry == 0"},
+	{
+		file:     "batch-writes-with-ttl",
+		works:    "set-with-ttl",
+		strategy: "mset-then-expire",
+		slo:      "keys.without_expiry == 0",
+	},
 	{file: "value-encodings", works: "compress-values"},
 	{file: "node-timeout", partial: true, works: "shorter-failure-timeout"},
 	{file: "replica-validity-factor", works: "more-replicas retries"},
@@ -70,15 +90,32 @@ var shippedCases = []adviceCase{
 	{file: "pipeline-depth", first: "deeper-pipelines"},
 	{file: "pipeline-depth-measured", works: "deeper-pipelines"},
 	{file: "mget-split-by-slot", first: "pipeline-per-node", strategy: "sequential", slo: "p99 < 10ms"},
-	{file: "mget-per-slot-vs-per-node", first: "pipeline-per-node", strategy: "requests-per-slot", slo: "node.utilization.mean < 1%"},
+	{
+		file:     "mget-per-slot-vs-per-node",
+		first:    "pipeline-per-node",
+		strategy: "requests-per-slot",
+		slo:      "node.utilization.mean < 1%",
+	},
 	{file: "crossslot-on-one-shard", first: "split-by-slot"},
 	{file: "cluster-slots-cpu", first: "cache-slot-map"},
 	{file: "topology-refresh-storm", partial: true, first: "throttled-refresh", slo: "topology.requests < 2k/s"},
 	{file: "periodic-refresh-from-all-nodes", first: "staggered-refresh", works: "no-periodic-refresh"},
 	{file: "no-refresh-after-failover", first: "topology-refresh", works: "retries"},
-	{file: "partitioned-primary-advertises-slots", first: "wait-for-replica", works: "retries cache-slot-map", partial: true, strategy: "stateless",
-		slo: "errors.rate < 1%"}, // WAIT also prevents the lost writes
-	{file: "partitioned-primary-advertises-slots", first: "min-replicas wait-for-replica", works: "retries", partial: true, strategy: "stateless"},
+	{
+		file:     "partitioned-primary-advertises-slots",
+		first:    "wait-for-replica",
+		works:    "retries cache-slot-map",
+		partial:  true,
+		strategy: "stateless",
+		slo:      "errors.rate < 1%",
+	}, // WAIT also prevents the lost writes
+	{
+		file:     "partitioned-primary-advertises-slots",
+		first:    "min-replicas wait-for-replica",
+		works:    "retries",
+		partial:  true,
+		strategy: "stateless",
+	},
 	{file: "multi-key-ask-and-tryagain", first: "atomic-migration"},
 	{file: "asking-in-a-pipeline", first: "asking-per-command", strategy: "asking-once"},
 	{file: "big-key-migration-failover", first: "smaller-collections"},
@@ -90,9 +127,24 @@ var shippedCases = []adviceCase{
 	{file: "replica-data-too-old", partial: true, first: "promote-stale-replicas", strategy: "killed-after-70s"},
 	{file: "premature-election", partial: true, first: "shorter-failure-timeout", works: "upgrade", set: "seeds=5"},
 	{file: "election-delay", first: "shorter-failure-timeout", partial: true},
-	{file: "election-delay", first: "switch-to-valkey", strategy: "redis-1500ms", slo: "failover.election{event: fail} < 400ms"},
-	{file: "simultaneous-elections", works: "shorter-failure-timeout switch-to-valkey", slo: "outage.longest < 60s in every seed", set: "seeds=4"},
-	{file: "staggered-elections", works: "switch-to-valkey", slo: "outage.longest < 25s in every seed", set: "seeds=100"},
+	{
+		file:     "election-delay",
+		first:    "switch-to-valkey",
+		strategy: "redis-1500ms",
+		slo:      "failover.election{event: fail} < 400ms",
+	},
+	{
+		file:  "simultaneous-elections",
+		works: "shorter-failure-timeout switch-to-valkey",
+		slo:   "outage.longest < 60s in every seed",
+		set:   "seeds=4",
+	},
+	{
+		file:  "staggered-elections",
+		works: "switch-to-valkey",
+		slo:   "outage.longest < 25s in every seed",
+		set:   "seeds=100",
+	},
 	{file: "config-epoch-collision", first: "min-replicas", works: "retries"},
 	{file: "majority-of-primaries-lost", first: "takeover", works: "retries"},
 	{file: "full-sync-failover-loop", first: "larger-backlog"},
@@ -121,11 +173,23 @@ var shippedCases = []adviceCase{
 	{file: "io-threads-speedup", first: "io-threads", works: "deeper-pipelines"},
 	{file: "readers-starve-replication", first: "replica-reads", slo: "replication.lag.max < 2MB"},
 	{file: "value-exceeds-replica-buffer", first: "larger-replica-buffer", slo: "full_resyncs == 0"},
-	{file: "hung-node-behind-a-proxy", partial: true, first: "no-proxy", works: "more-replicas shorter-failure-timeout", strategy: "proxy", slo: "p50{workload: well} < 10ms"},
+	{
+		file:     "hung-node-behind-a-proxy",
+		partial:  true,
+		first:    "no-proxy",
+		works:    "more-replicas shorter-failure-timeout",
+		strategy: "proxy",
+		slo:      "p50{workload: well} < 10ms",
+	},
 	{file: "manual-failover-blocks-reads", first: "upgrade", slo: "max{workload: reads} < 100ms"},
 	{file: "big-value-mass-eviction", first: "upgrade", works: "more-memory", slo: "max{workload: site} < 100ms"},
 	{file: "scripts-bypass-min-replicas", first: "more-replicas"},
-	{file: "sentinel-failover-loses-writes", partial: true, first: "subscribe-to-sentinels", strategy: "not-subscribed"},
+	{
+		file:     "sentinel-failover-loses-writes",
+		partial:  true,
+		first:    "subscribe-to-sentinels",
+		strategy: "not-subscribed",
+	},
 	{file: "no-failover-while-loading", first: "cluster"},
 	{file: "tcp-retransmission-hang", partial: true, first: "client-timeout"},
 }
@@ -163,7 +227,8 @@ func TestShippedScenarios(t *testing.T) {
 					o.SLO = []string{c.slo}
 				}
 				path := "../../scenarios/" + c.file + ".toml"
-				if found, _ := filepath.Glob("../../scenarios/[ci]*/" + c.file + ".toml"); found != nil { // claims and incidents
+				if found, _ := filepath.Glob("../../scenarios/[ci]*/" + c.file + ".toml"); found != nil {
+					// claims and incidents
 					path = found[0]
 				}
 				return scenario.Read(path, o)

@@ -68,7 +68,8 @@ type search struct {
 func (s *search) extend(bases []*Candidate) (round []*Candidate, err error) {
 	for _, base := range bases {
 		for _, p := range applicable(base.Settings, base.Result) {
-			if c := s.combine(base.Proposals, p); s.usable(p) && s.mayAdd(base, p) && !slices.ContainsFunc(round, c.hasSameParts) {
+			c := s.combine(base.Proposals, p)
+			if s.usable(p) && s.mayAdd(base, p) && !slices.ContainsFunc(round, c.hasSameParts) {
 				round = append(round, c)
 			}
 		}
@@ -96,10 +97,12 @@ func (s *search) extend(bases []*Candidate) (round []*Candidate, err error) {
 // undo an earlier mitigation, or if it works on its own.
 func (s *search) mayAdd(base *Candidate, p Proposal) bool {
 	undoes := func(old Proposal) bool {
-		return old.Name == p.Name || patch(p.Settings).overrides(old.Settings[0]) || patch(old.Settings).overrides(p.Settings[0])
+		return old.Name == p.Name || patch(p.Settings).overrides(old.Settings[0]) ||
+			patch(old.Settings).overrides(p.Settings[0])
 	}
 	suffices := func(c *Candidate) bool { return len(c.Proposals) == 1 && c.Proposals[0].Name == p.Name && c.isDone() }
-	return base == s.original || p.Assumption == "" && !slices.ContainsFunc(base.Proposals, undoes) && !slices.ContainsFunc(s.tried, suffices)
+	return base == s.original ||
+		p.Assumption == "" && !slices.ContainsFunc(base.Proposals, undoes) && !slices.ContainsFunc(s.tried, suffices)
 }
 
 // combine returns the original strategy with the given mitigations.
@@ -131,7 +134,9 @@ func (s *search) try(all []*Candidate) ([]*Candidate, error) {
 
 // isDone reports whether some candidate removes the cause and leaves headroom.
 func (s *search) isDone() bool {
-	return slices.ContainsFunc(s.tried, func(c *Candidate) bool { return c.isDone() && !c.isGeneric() && !c.isQuestion() })
+	return slices.ContainsFunc(s.tried, func(c *Candidate) bool {
+		return c.isDone() && !c.isGeneric() && !c.isQuestion()
+	})
 }
 
 // basesAmong returns the candidates of a round that the next round should build on.
@@ -139,10 +144,12 @@ func (s *search) basesAmong(round []*Candidate) []*Candidate {
 	works := slices.ContainsFunc(s.tried, func(c *Candidate) bool { return c.isDone() && !c.isQuestion() })
 	bases := slices.DeleteFunc(slices.Clone(round), func(c *Candidate) bool {
 		return s.isDone() || c.isDone() || c.isQuestion() || works && c.isGeneric() || len(c.Proposals) == maxParts ||
-			!slices.Contains(s.tried, c) || !c.isPromising() || c.outcome() == result.Postpones && (c.isGeneric() || !c.removesCause())
+			!slices.Contains(s.tried, c) || !c.isPromising() ||
+			c.outcome() == result.Postpones && (c.isGeneric() || !c.removesCause())
 	})
 	slices.SortStableFunc(bases, func(a, b *Candidate) int {
-		return cmp.Or(falseFirst(a.isGeneric(), b.isGeneric()), falseFirst(!a.removesCause(), !b.removesCause()), score.Compare(a.Result, b.Result))
+		return cmp.Or(falseFirst(a.isGeneric(), b.isGeneric()), falseFirst(!a.removesCause(), !b.removesCause()),
+			score.Compare(a.Result, b.Result))
 	})
 	return bases[:min(len(bases), maxBases)]
 }
@@ -188,10 +195,13 @@ func (s *search) tryParts() error {
 // scores, fewer changes come first, and then the order of the table decides.
 func (s *search) ranked() []*Candidate {
 	all := slices.DeleteFunc(slices.Clone(s.tried), func(whole *Candidate) bool {
-		return slices.ContainsFunc(s.tried, func(part *Candidate) bool { return part != whole && part.isPartOf(whole) && !whole.improvesOn(part) })
+		return slices.ContainsFunc(s.tried, func(part *Candidate) bool {
+			return part != whole && part.isPartOf(whole) && !whole.improvesOn(part)
+		})
 	})
 	slices.SortStableFunc(all, func(a, b *Candidate) int {
-		return cmp.Or(score.Compare(a.Result, b.Result), len(a.Proposals)-len(b.Proposals), falseFirst(a.isGeneric(), b.isGeneric()),
+		return cmp.Or(score.Compare(a.Result, b.Result), len(a.Proposals)-len(b.Proposals),
+			falseFirst(a.isGeneric(), b.isGeneric()),
 			a.Proposals[0].row-b.Proposals[0].row)
 	})
 	return all

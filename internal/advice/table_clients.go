@@ -18,8 +18,9 @@ import (
 )
 
 var topologyMitigations = []mitigation{{
-	name:   "cache-slot-map",
-	fixes:  causes{diagnosis.TopologyQueries, diagnosis.StaleSlotMap, diagnosis.ConnectionStorm, diagnosis.TLSHandshakes, diagnosis.ClientCPU, diagnosis.RoundTrips, diagnosis.Partition},
+	name: "cache-slot-map",
+	fixes: causes{diagnosis.TopologyQueries, diagnosis.StaleSlotMap, diagnosis.ConnectionStorm,
+		diagnosis.TLSHandshakes, diagnosis.ClientCPU, diagnosis.RoundTrips, diagnosis.Partition},
 	when:   "clients load the slot map for every operation",
 	change: "keep the slot map between requests, for example with persistent connections",
 	apply:  func(p *problem) edit { return set("client.stateless", false).onlyIf(p.Client.Stateless) },
@@ -32,10 +33,12 @@ var topologyMitigations = []mitigation{{
 	apply: func(p *problem) (e edit) {
 		c := &p.Client
 		if c.RefreshOn == nil {
-			e = e.andIf(c.OnMoved == client.MovedIgnore, "client.on_moved", "refresh").andIf(!c.RefreshOnError, "client.refresh_on_error", true)
+			e = e.andIf(c.OnMoved == client.MovedIgnore, "client.on_moved", "refresh").
+				andIf(!c.RefreshOnError, "client.refresh_on_error", true)
 		}
 		for _, status := range []wire.Status{wire.Moved, wire.ConnectionError, wire.Timeout, wire.ClusterDown} {
-			prompt := c.RefreshOn == nil || c.RefreshOn[status].Nth == 1 && c.RefreshOn[status].Delay.Mean() <= time.Second
+			prompt := c.RefreshOn == nil ||
+				c.RefreshOn[status].Nth == 1 && c.RefreshOn[status].Delay.Mean() <= time.Second
 			e = e.andIf(!prompt, "client.refresh_on."+status.String(), "0s")
 		}
 		interval := p.affordableRefreshInterval()
@@ -51,7 +54,8 @@ var topologyMitigations = []mitigation{{
 	when:   "clients of a Sentinel deployment do not listen for failovers",
 	change: "subscribe to the Sentinels' failover notifications",
 	apply: func(p *problem) edit {
-		return set("client.subscribe_to_sentinels", true).onlyIf(p.Cluster.NumSentinels() > 0 && !p.Client.SubscribeToSentinels)
+		return set("client.subscribe_to_sentinels", true).
+			onlyIf(p.Cluster.NumSentinels() > 0 && !p.Client.SubscribeToSentinels)
 	},
 }, {
 	name:     "throttled-refresh",
@@ -61,8 +65,10 @@ var topologyMitigations = []mitigation{{
 	tradeOff: "clients notice a failover up to one second later",
 	apply: func(p *problem) edit {
 		c := &p.Client
-		return set("client.refresh_min_interval", "1s").andIf(c.RefreshConcurrently, "client.refresh_concurrently", false).
-			onlyIf(p.usesSlotMap() && !c.Stateless && c.RefreshMinInterval < time.Second && (len(p.Events) > 0 || p.outcome.Errors.Rate > 0))
+		return set("client.refresh_min_interval", "1s").
+			andIf(c.RefreshConcurrently, "client.refresh_concurrently", false).
+			onlyIf(p.usesSlotMap() && !c.Stateless && c.RefreshMinInterval < time.Second &&
+				(len(p.Events) > 0 || p.outcome.Errors.Rate > 0))
 	},
 }, {
 	name:   "staggered-refresh",
@@ -76,7 +82,8 @@ var topologyMitigations = []mitigation{{
 		case !c.RefreshSynchronized:
 			return fewer.describe("ask at most three nodes for the slot map").onlyIf(c.RefreshSources > 3)
 		case c.RefreshSources <= 3:
-			return set("client.refresh_synchronized", false).describe("reload the slot map at different times in each process")
+			return set("client.refresh_synchronized", false).
+				describe("reload the slot map at different times in each process")
 		}
 		return fewer.and("client.refresh_synchronized", false)
 	},
@@ -96,7 +103,8 @@ var topologyMitigations = []mitigation{{
 	when:   "clients always ask the same node for the slot map",
 	change: "ask a random node for the slot map",
 	apply: func(p *problem) edit {
-		return set("client.refresh_from", "random").onlyIf(p.usesSlotMap() && p.Client.RefreshFrom != client.RefreshFromAny)
+		return set("client.refresh_from", "random").
+			onlyIf(p.usesSlotMap() && p.Client.RefreshFrom != client.RefreshFromAny)
 	},
 }, {
 	name:   "asking-per-command",
@@ -119,7 +127,8 @@ var topologyMitigations = []mitigation{{
 			return edit{}
 		}
 		newest := all[i+1] // releases follow the library's name, newest first
-		isNewest := strings.HasPrefix(library+"@"+release+".", newest+".") || strings.HasPrefix(newest, library+"@"+release+".")
+		isNewest := strings.HasPrefix(library+"@"+release+".", newest+".") ||
+			strings.HasPrefix(newest, library+"@"+release+".")
 		return set("client.library", newest).onlyIf(!isNewest).describe("upgrade the client library to %s", newest)
 	},
 }}
@@ -136,11 +145,13 @@ var connectionMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		pool := &p.Client.Pool
 		if !pool.KeepOpen { // each command that finds no connection opens one at once
-			return set("client.pool.keep_open", true).and("client.pool.backoff", "500ms").and("client.pool.backoff_max", "10s").
+			return set("client.pool.keep_open", true).and("client.pool.backoff", "500ms").
+				and("client.pool.backoff_max", "10s").
 				onlyIf(pool.ConnectTimeout > 0 && p.Client.Connections > 0 && !p.Client.Pipelined).
 				describe("open connections in the background instead of on demand, with exponential backoff and jitter")
 		}
-		return set("client.pool.backoff_max", "1m").andIf(pool.Backoff < 50*time.Millisecond, "client.pool.backoff", "50ms").
+		return set("client.pool.backoff_max", "1m").
+			andIf(pool.Backoff < 50*time.Millisecond, "client.pool.backoff", "50ms").
 			onlyIf(pool.Backoff == 0 || pool.BackoffMax > 0 && pool.BackoffMax < 10*time.Second)
 	},
 }, {
@@ -170,9 +181,10 @@ var connectionMitigations = []mitigation{{
 	fixes:  append(causes{diagnosis.PoolExhausted}, connectionCosts...),
 	when:   "each connection carries one command at a time",
 	change: "multiplex all commands over one connection per node",
-	tradeOff: "the client library must support it, a slow reply delays those behind it, and blocking commands and WATCH " +
-		"need their own connections",
-	risk: "the cost of reconnecting, including TLS handshakes, is not simulated for a shared connection, so this result is optimistic",
+	tradeOff: "the client library must support it, a slow reply delays those behind it, " +
+		"and blocking commands and WATCH need their own connections",
+	risk: "the cost of reconnecting, including TLS handshakes, is not simulated for a shared connection, " +
+		"so this result is optimistic",
 	apply: func(p *problem) edit {
 		// Reopening a shared connection is free in the model, so it would hide a reconnection storm.
 		reconnects := len(p.Events) > 0 && p.has(diagnosis.ConnectionStorm, diagnosis.TLSHandshakes)
@@ -198,7 +210,8 @@ var connectionMitigations = []mitigation{{
 	tradeOff: "a retried command takes longer, and fails after the second retry",
 	apply: func(p *problem) edit {
 		c := &p.Client
-		return set("client.retry_backoff", "500ms").and("client.retry_backoff_max", "5s").and("client.retry_jitter", "full").
+		return set("client.retry_backoff", "500ms").and("client.retry_backoff_max", "5s").
+			and("client.retry_jitter", "full").
 			andIf(c.Retries > 2, "client.retries", 2).
 			onlyIf(c.Retries > 0 && (c.RetryBackoff < 100*time.Millisecond || c.RetryJitter == client.JitterNone))
 	},
@@ -206,7 +219,8 @@ var connectionMitigations = []mitigation{{
 	name:  "longer-timeouts",
 	fixes: causes{diagnosis.ShortTimeout, diagnosis.RetryStorm},
 	eases: causes{diagnosis.ConnectionStorm, diagnosis.TLSHandshakes,
-		diagnosis.Stall, diagnosis.Fork, diagnosis.Fsync, diagnosis.SlowCommand, diagnosis.Burst, diagnosis.Migration, diagnosis.WritePause, diagnosis.CPUThrottling, diagnosis.SlowNetwork},
+		diagnosis.Stall, diagnosis.Fork, diagnosis.Fsync, diagnosis.SlowCommand, diagnosis.Burst, diagnosis.Migration,
+		diagnosis.WritePause, diagnosis.CPUThrottling, diagnosis.SlowNetwork},
 	when:   "commands or connection attempts time out",
 	change: "make the client's timeouts ten times as long",
 	risk:   "slow replies no longer show up as errors, and clients take longer to notice a dead node",
@@ -228,16 +242,19 @@ var connectionMitigations = []mitigation{{
 	tradeOff: "writes must be idempotent",
 	risk:     "a write that timed out may have been executed, so a retry can apply it twice",
 	apply: func(p *problem) edit {
-		return set("client.timeout", "1s").plus(p.retryThroughOutage("TIMEOUT")).onlyIf(p.Client.Timeout == 0 && p.hangs())
+		return set("client.timeout", "1s").plus(p.retryThroughOutage("TIMEOUT")).
+			onlyIf(p.Client.Timeout == 0 && p.hangs())
 	},
 }, {
-	name:     "fail-fast",
-	fixes:    causes{diagnosis.PoolExhausted},
-	eases:    causes{diagnosis.NodeDown, diagnosis.Partition, diagnosis.StaleSlotMap, diagnosis.Stall},
-	when:     "commands wait at least 500 ms for a timeout, which blocks the application's workers or misses a latency SLO",
+	name:  "fail-fast",
+	fixes: causes{diagnosis.PoolExhausted},
+	eases: causes{diagnosis.NodeDown, diagnosis.Partition, diagnosis.StaleSlotMap, diagnosis.Stall},
+	when: "commands wait at least 500 ms for a timeout, which blocks the application's workers " +
+		"or misses a latency SLO",
 	change:   "time out commands, connection attempts and waits for a connection after 100 ms, and retry at most once",
 	tradeOff: "the application must be able to respond without Redis",
-	risk:     "a brief stall now fails commands, each timeout closes a connection that has to be reopened, and a retry can apply a write twice",
+	risk: "a brief stall now fails commands, each timeout closes a connection that has to be reopened, " +
+		"and a retry can apply a write twice",
 	apply: func(p *problem) edit {
 		c, d := &p.Client, &p.outcome.Diagnosis
 		const limit = 100 * time.Millisecond
@@ -265,7 +282,8 @@ var connectionMitigations = []mitigation{{
 	change:   "connect to the nodes directly instead of through the proxy",
 	tradeOff: "the application needs a cluster client",
 	apply: func(p *problem) edit {
-		return set("proxy.pods", 0).assumingIf(p.is(diagnosis.Proxy), "the application can do without the proxy").onlyIf(p.Proxy.Pods > 0 && p.isCluster())
+		return set("proxy.pods", 0).assumingIf(p.is(diagnosis.Proxy), "the application can do without the proxy").
+			onlyIf(p.Proxy.Pods > 0 && p.isCluster())
 	},
 }, {
 	name:   "even-proxy-connections",
@@ -290,7 +308,8 @@ var connectionMitigations = []mitigation{{
 	tradeOff: "the nodes get more connections",
 	apply: func(p *problem) edit {
 		n := int(math.Ceil(p.scaleFactor() * float64(p.Client.Processes)))
-		return set("client.processes", n).onlyIf(n <= 10_000 && (p.is(diagnosis.ClientCPU) || p.cause.Name(result.ClientRef) != "")).
+		return set("client.processes", n).
+			onlyIf(n <= 10_000 && (p.is(diagnosis.ClientCPU) || p.cause.Name(result.ClientRef) != "")).
 			describe("spread the load over %d client processes", n)
 	},
 }}
@@ -309,11 +328,13 @@ var cacheMitigations = []mitigation{{
 	change: "vary each TTL at random by 25%",
 	apply: func(p *problem) edit {
 		cache := &p.Client.Cache
-		return set("origin.jitter", 0.25).onlyIf(p.Origin.Enabled() && p.Origin.TTL.Mean() > 0 && p.Origin.Jitter < 0.1).
+		return set("origin.jitter", 0.25).
+			onlyIf(p.Origin.Enabled() && p.Origin.TTL.Mean() > 0 && p.Origin.Jitter < 0.1).
 			andIf(cache.Entries > 0 && cache.TTL.Mean() > 0 && cache.Jitter < 0.1, "client.cache.jitter", 0.25).
 			plus(p.eachWorkload(func(w *scenario.Workload) edit {
 				ttl := w.TTL.Mean()
-				return set("ttl", fmt.Sprintf("uniform(%v, %v)", ttl*3/4, ttl*5/4)).onlyIf(ttl > 0 && w.TTL == sim.Constant(ttl))
+				return set("ttl", fmt.Sprintf("uniform(%v, %v)", ttl*3/4, ttl*5/4)).
+					onlyIf(ttl > 0 && w.TTL == sim.Constant(ttl))
 			})).onlyIf(numKeys(p.culprit) > 1)
 	},
 }, {
@@ -335,7 +356,8 @@ var cacheMitigations = []mitigation{{
 	change:   "take a lock with SET NX before querying the database",
 	tradeOff: "if the holder of a lock dies, readers wait until the lock expires",
 	apply: func(p *problem) edit {
-		return set("origin.lock_ttl", max(time.Millisecond, (5*p.Origin.QueryTime.Mean()).Round(time.Millisecond))).onlyIf(p.Origin.Enabled() && p.Origin.LockTTL == 0)
+		return set("origin.lock_ttl", max(time.Millisecond, (5*p.Origin.QueryTime.Mean()).Round(time.Millisecond))).
+			onlyIf(p.Origin.Enabled() && p.Origin.LockTTL == 0)
 	},
 }, {
 	name:   "larger-database",
@@ -344,7 +366,8 @@ var cacheMitigations = []mitigation{{
 	change: "let the database run more queries at once",
 	apply: func(p *problem) edit {
 		n := int(p.scaled(4, 4)) * p.Origin.Concurrency
-		return set("origin.concurrency", n).onlyIf(p.Origin.Enabled()).describe("scale the database to %d concurrent queries", n)
+		return set("origin.concurrency", n).onlyIf(p.Origin.Enabled()).
+			describe("scale the database to %d concurrent queries", n)
 	},
 }, {
 	name:   "no-local-cache",
@@ -353,7 +376,8 @@ var cacheMitigations = []mitigation{{
 	change: "turn off the local cache",
 	apply: func(p *problem) edit {
 		written := p.outcome.Cost.StaleRate > 0 || p.outcome.Cost.Invalidations > 0
-		return set("client.cache.entries", 0).onlyIf(p.Client.Cache.Entries > 0 && written && p.outcome.Client.HitRate < 0.2)
+		return set("client.cache.entries", 0).
+			onlyIf(p.Client.Cache.Entries > 0 && written && p.outcome.Client.HitRate < 0.2)
 	},
 }, {
 	name:     "cache-invalidation",
@@ -390,7 +414,8 @@ var cacheMitigations = []mitigation{{
 	change:   "read only from primaries",
 	tradeOff: "the primaries serve all reads",
 	apply: func(p *problem) edit {
-		return set("client.read_from", "primary").onlyIf(p.Client.ReadFrom != client.FromPrimary && (!p.is(diagnosis.NodeDown) || p.isOnReplica()))
+		return set("client.read_from", "primary").
+			onlyIf(p.Client.ReadFrom != client.FromPrimary && (!p.is(diagnosis.NodeDown) || p.isOnReplica()))
 	},
 }, {
 	name:     "same-zone-reads",
@@ -400,7 +425,8 @@ var cacheMitigations = []mitigation{{
 	tradeOff: "a read can miss a recent write; " + staleCaveat,
 	apply: func(p *problem) edit {
 		return set("client.read_from", string(client.FromWholeZone)).
-			onlyIf(isReadHeavy(p.culprit) && p.Proxy.Pods == 0 && p.Cluster.Zones > 1 && p.Cluster.Replicas.Max() > 0 && p.Client.ReadFrom != client.FromWholeZone)
+			onlyIf(isReadHeavy(p.culprit) && p.Proxy.Pods == 0 && p.Cluster.Zones > 1 && p.Cluster.Replicas.Max() > 0 &&
+				p.Client.ReadFrom != client.FromWholeZone)
 	},
 }}
 
@@ -427,7 +453,9 @@ func (p *problem) retryThroughOutage(extra ...string) edit {
 	c := &p.Client
 	current := c.RetryOn
 	if len(current) == 0 {
-		current = slices.DeleteFunc(client.RetryableErrorNames(), func(kind string) bool { return kind == "TIMEOUT" || kind == "POOL" })
+		current = slices.DeleteFunc(client.RetryableErrorNames(), func(kind string) bool {
+			return kind == "TIMEOUT" || kind == "POOL"
+		})
 	}
 	wanted := slices.DeleteFunc(client.RetryableErrorNames(), func(kind string) bool {
 		duringFailover := kind == "CONNECTION" || kind == "CLUSTERDOWN" && p.isCluster()

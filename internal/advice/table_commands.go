@@ -24,7 +24,8 @@ import (
 const bigCollection = 1000
 
 // bigReads lists the causes that large replies can be behind.
-var bigReads = causes{diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.HotKey, diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.SlowReader, diagnosis.ClientCPU}
+var bigReads = causes{diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.HotKey, diagnosis.Bandwidth,
+	diagnosis.BandwidthCredits, diagnosis.SlowReader, diagnosis.ClientCPU}
 
 var commandMitigations = []mitigation{{
 	name:   "no-monitor",
@@ -43,14 +44,16 @@ var commandMitigations = []mitigation{{
 	tradeOff: "a waiter takes longer to notice a change",
 	apply:    eachCulprit((*problem).slowerPolling),
 }, {
-	name:     "scan-instead-of-keys",
-	fixes:    causes{diagnosis.SlowCommand},
-	when:     "a workload sends KEYS",
-	change:   "replace each KEYS with a full SCAN iteration",
-	tradeOff: "an iteration takes more CPU time in total, and can return a key twice or miss one that is added meanwhile",
+	name:   "scan-instead-of-keys",
+	fixes:  causes{diagnosis.SlowCommand},
+	when:   "a workload sends KEYS",
+	change: "replace each KEYS with a full SCAN iteration",
+	tradeOff: "an iteration takes more CPU time in total, and can return a key twice or miss one " +
+		"that is added meanwhile",
 	apply: func(p *problem) edit {
 		return p.eachWorkload(func(w *scenario.Workload) edit {
-			e, pages := replaceCommands(w, map[string]string{"keys": "scan"}), inPages(w, "scan", p.keysPerNode(), p.pageSize())
+			e := replaceCommands(w, map[string]string{"keys": "scan"})
+			pages := inPages(w, "scan", p.keysPerNode(), p.pageSize())
 			return e.plus(pages).onlyIf(e.applies() && pages.applies() && !sends(w, named("scan")))
 		})
 	},
@@ -78,7 +81,8 @@ var commandMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		return p.eachEvent(func(e *fault.Event) edit {
 			times := max(1, e.Random.MaxCount)
-			step := max(roundDuration(p.scaled(0.01, 0.25)), roundDuration(e.Duration.Seconds()*float64(times)/fault.MaxOccurrences))
+			step := max(roundDuration(p.scaled(0.01, 0.25)),
+				roundDuration(e.Duration.Seconds()*float64(times)/fault.MaxOccurrences))
 			steps := ceilDiv(int(e.Duration), int(step))
 			small := set("block_time", step).and("every", 2*step).and("repeat", min(fault.MaxOccurrences, steps*times))
 			if every := e.Random.Every.Mean(); every > 0 && e.Random.MaxCount == 0 { // the same work, evenly spread
@@ -95,7 +99,8 @@ var commandMitigations = []mitigation{{
 	tradeOff: "the memory is released a little later",
 	apply: func(p *problem) edit {
 		return p.eachEvent(func(e *fault.Event) edit {
-			return set("async", true).onlyIf(e.Do == fault.DoFlushAll && e.Flush != wire.FlushAsync && !p.olderThan("redis-4.0"))
+			return set("async", true).
+				onlyIf(e.Do == fault.DoFlushAll && e.Flush != wire.FlushAsync && !p.olderThan("redis-4.0"))
 		})
 	},
 }, {
@@ -104,8 +109,9 @@ var commandMitigations = []mitigation{{
 	when:     "one call of a script takes several milliseconds",
 	change:   "limit the work that each call of the script does, and call it until the work is done",
 	tradeOff: "the job takes longer to finish",
-	risk:     "each call is still atomic, but the whole job is not, so use this only for work such as cleanup that can stop at any point",
-	apply:    eachCulprit((*problem).boundedScripts),
+	risk: "each call is still atomic, but the whole job is not, so use this only for work such as cleanup that " +
+		"can stop at any point",
+	apply: eachCulprit((*problem).boundedScripts),
 }, {
 	name:     "lazy-free",
 	fixes:    causes{diagnosis.SlowCommand, diagnosis.Eviction},
@@ -114,20 +120,25 @@ var commandMitigations = []mitigation{{
 	tradeOff: "the memory is released a little later",
 	apply: func(p *problem) edit {
 		frees := p.anyWorkload(func(w *scenario.Workload) bool {
-			return w.Elements >= bigCollection && (p.outcome.Cost.Evicted > 0 || slices.ContainsFunc(w.Executed(), named("del")))
+			return w.Elements >= bigCollection &&
+				(p.outcome.Cost.Evicted > 0 || slices.ContainsFunc(w.Executed(), named("del")))
 		})
 		e := set("node.lazyfree_lazy_user_del", true)
 		if p.olderThan("redis-6.0") { // UNLINK is older than the setting
-			e = p.eachWorkload(func(w *scenario.Workload) edit { return replaceCommands(w, map[string]string{"del": "unlink"}) })
+			e = p.eachWorkload(func(w *scenario.Workload) edit {
+				return replaceCommands(w, map[string]string{"del": "unlink"})
+			})
 		}
-		return e.andIf(p.outcome.Cost.Evicted > 0, "node.lazyfree_lazy_eviction", true).onlyIf(frees && !p.olderThan("redis-4.0"))
+		return e.andIf(p.outcome.Cost.Evicted > 0, "node.lazyfree_lazy_eviction", true).
+			onlyIf(frees && !p.olderThan("redis-4.0"))
 	},
 }, {
-	name:     "paged-reads",
-	fixes:    causes{diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.SlowReader},
-	when:     "a command reads thousands of elements or a whole collection, as HGETALL does",
-	change:   "read the collection in pages, with HSCAN, SSCAN or a range",
-	tradeOff: "other commands wait less, but the whole read takes longer and more CPU time, and is no longer a snapshot",
+	name:   "paged-reads",
+	fixes:  causes{diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.SlowReader},
+	when:   "a command reads thousands of elements or a whole collection, as HGETALL does",
+	change: "read the collection in pages, with HSCAN, SSCAN or a range",
+	tradeOff: "other commands wait less, but the whole read takes longer and more CPU time, " +
+		"and is no longer a snapshot",
 	apply: eachCulprit(func(p *problem) edit {
 		return p.onCulprit(limitReads(p.culprit, "hscan", "sscan", func(command string, elements int) edit {
 			return inPages(p.culprit, command, elements, p.pageSize())
@@ -146,12 +157,14 @@ var commandMitigations = []mitigation{{
 		}))
 	}),
 }, {
-	name:     "smaller-collections",
-	fixes:    causes{diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.Migration, diagnosis.FalseFailover, diagnosis.Bandwidth, diagnosis.Rehashing},
-	when:     "a collection has at least 1,000 elements, and no script, atomic command or consumer depends on it",
-	change:   "split each big collection across at least 16 keys",
-	tradeOff: "reading or deleting a whole collection takes one command per key, and order and atomicity hold only within one key",
-	apply:    eachCulprit((*problem).smallerCollections),
+	name: "smaller-collections",
+	fixes: causes{diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.Migration, diagnosis.FalseFailover,
+		diagnosis.Bandwidth, diagnosis.Rehashing},
+	when:   "a collection has at least 1,000 elements, and no script, atomic command or consumer depends on it",
+	change: "split each big collection across at least 16 keys",
+	tradeOff: "reading or deleting a whole collection takes one command per key, " +
+		"and order and atomicity hold only within one key",
+	apply: eachCulprit((*problem).smallerCollections),
 }, {
 	name:     "smaller-batches",
 	fixes:    causes{diagnosis.SlowCommand, diagnosis.Burst, diagnosis.BigValues, diagnosis.SlowReader, diagnosis.Load},
@@ -161,14 +174,17 @@ var commandMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		return p.eachWorkload(func(w *scenario.Workload) edit {
 			chunk := *cmp.Or(w.ChunkSize, &p.Client.ChunkSize)
-			return set("chunk_size", 50).andIf(p.neverSplits(w), "split", "per-slot").onlyIf(w.Kind == "batch" && !isAtomic(w) && cmp.Or(chunk, w.Size) > 100).
+			return set("chunk_size", 50).andIf(p.neverSplits(w), "split", "per-slot").
+				onlyIf(w.Kind == "batch" && !isAtomic(w) && cmp.Or(chunk, w.Size) > 100).
 				andIf(w.Pipeline > 200, "pipeline", 100)
 		})
 	},
 }, {
 	name: "spread-burst",
-	fixes: causes{diagnosis.Burst, diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.Load, diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.Bandwidth,
-		diagnosis.Expiration, diagnosis.Eviction, diagnosis.PoolExhausted, diagnosis.CPUThrottling, diagnosis.FanOut, diagnosis.SlowSubscriber},
+	fixes: causes{diagnosis.Burst, diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.Load,
+		diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.Bandwidth,
+		diagnosis.Expiration, diagnosis.Eviction, diagnosis.PoolExhausted, diagnosis.CPUThrottling, diagnosis.FanOut,
+		diagnosis.SlowSubscriber},
 	when:     "a periodic job sends its operations all at once",
 	change:   "spread the job over its interval",
 	tradeOff: "the job takes longer to finish, and a surge that comes from users cannot be spread",
@@ -179,23 +195,26 @@ var commandMitigations = []mitigation{{
 		})
 	},
 }, {
-	name:     "compress-values",
-	fixes:    causes{diagnosis.BigValues, diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.ClientCPU},
-	eases:    causes{diagnosis.OutOfMemory, diagnosis.Eviction, diagnosis.EvictedData, diagnosis.SlowReader, diagnosis.ResyncLoop, diagnosis.Replication},
+	name:  "compress-values",
+	fixes: causes{diagnosis.BigValues, diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.ClientCPU},
+	eases: causes{diagnosis.OutOfMemory, diagnosis.Eviction, diagnosis.EvictedData, diagnosis.SlowReader,
+		diagnosis.ResyncLoop, diagnosis.Replication},
 	when:     "values have at least 1 KB, or clients spend CPU time on decoding them",
 	change:   "shrink the values to a half or a quarter of their size, with compression or a more compact encoding",
 	tradeOff: "not all data compresses this well, and compression costs client CPU, which is not simulated",
 	apply: eachCulprit(func(p *problem) edit {
 		factor, decoding := int64(min(4, p.scaled(2, 2))), p.Client.CPUPerValue
 		return p.onCulpritKeys(func(w *scenario.Workload) edit { return shrinkValues(w, factor) }).
-			andIf(decoding > 0, "client.cpu_per_value", decoding/time.Duration(factor)).caveatIf(decoding > 0, "decoding is assumed to get faster in proportion").
+			andIf(decoding > 0, "client.cpu_per_value", decoding/time.Duration(factor)).
+			caveatIf(decoding > 0, "decoding is assumed to get faster in proportion").
 			assumingIf(p.is(diagnosis.ClientCPU), "there is a more compact encoding that is also faster to decode").
 			onlyIf(meanValueSize(p.culprit) >= 1000 || decoding > 0 && p.is(diagnosis.ClientCPU)).
 			describe("compress the values of %s to 1/%d of their size", p.culprit.Name, factor)
 	}),
 }, {
-	name:   "pipeline-per-node",
-	fixes:  causes{diagnosis.RoundTrips, diagnosis.SplitBatches, diagnosis.Load, diagnosis.Imbalance, diagnosis.ClientCPU, diagnosis.PoolExhausted, diagnosis.ShortTimeout},
+	name: "pipeline-per-node",
+	fixes: causes{diagnosis.RoundTrips, diagnosis.SplitBatches, diagnosis.Load, diagnosis.Imbalance,
+		diagnosis.ClientCPU, diagnosis.PoolExhausted, diagnosis.ShortTimeout},
 	when:   "a multi-key operation is sent as one request per slot",
 	change: "group the keys of a batch by node, and send one pipeline to each",
 	apply: func(p *problem) edit {
@@ -203,7 +222,8 @@ var commandMitigations = []mitigation{{
 			split := cmp.Or(w.Split, p.Client.Split)
 			chunksFirst := *cmp.Or(w.ChunkFirst, &p.Client.ChunkFirst)
 			return set("split", "per-node").andIf(chunksFirst, "chunk_size", 0).
-				onlyIf(w.Kind == "batch" && w.Size > 1 && !isAtomic(w) && w.ConsumerProtocol() == nil && (split != client.SplitNode || chunksFirst) &&
+				onlyIf(w.Kind == "batch" && w.Size > 1 && !isAtomic(w) && w.ConsumerProtocol() == nil &&
+					(split != client.SplitNode || chunksFirst) &&
 					split != client.SplitNone)
 		})
 	},
@@ -251,7 +271,8 @@ var commandMitigations = []mitigation{{
 			rename = func(name string) string { return keyIndex.ReplaceAllString(withoutTags(name), "{$0}") }
 		}
 		return p.onCulpritKeys(func(w *scenario.Workload) edit { return renameKeys(w, rename) }).
-			onlyIf(batch.Kind == "batch" && batch.Size > 1 && (groupsByNumber(batch) || numKeys(batch) <= batch.Size)) // or one slot would get all keys
+			// or one slot would get all keys
+			onlyIf(batch.Kind == "batch" && batch.Size > 1 && (groupsByNumber(batch) || numKeys(batch) <= batch.Size))
 	}),
 }, {
 	name:     "grouped-hash-tags",
@@ -263,22 +284,28 @@ var commandMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		const perPrimary = 4
 		batch := p.culprit
-		listed := p.anyOnCulpritKeys(func(w *scenario.Workload) bool { return w.KeyPattern == "" }) // and so cannot take a tag from a template
+		// and so cannot take a tag from a template
+		listed := p.anyOnCulpritKeys(func(w *scenario.Workload) bool { return w.KeyPattern == "" })
 		return p.onCulpritKeys(func(w *scenario.Workload) edit {
-			return set("keys", "{%t}:"+w.KeyPattern).and("tags.template", "group-%d").and("tags.per_primary", perPrimary).andIf(w == batch, "same_slot", true)
-		}).onlyIf(p.isCluster() && batch.Kind == "batch" && batch.Size > 1 && !listed && !strings.Contains(batch.KeyPattern, "{") &&
-			!groupsByNumber(batch) && numKeys(batch) >= 4*perPrimary*p.Cluster.Primaries*batch.Size)
+			return set("keys", "{%t}:"+w.KeyPattern).and("tags.template", "group-%d").
+				and("tags.per_primary", perPrimary).andIf(w == batch, "same_slot", true)
+		}).
+			onlyIf(p.isCluster() && batch.Kind == "batch" && batch.Size > 1 && !listed &&
+				!strings.Contains(batch.KeyPattern, "{") &&
+				!groupsByNumber(batch) && numKeys(batch) >= 4*perPrimary*p.Cluster.Primaries*batch.Size)
 	},
 }, {
-	name:     "sharded-pubsub",
-	fixes:    causes{diagnosis.FanOut, diagnosis.ClusterBus, diagnosis.Bandwidth, diagnosis.Load, diagnosis.Imbalance, diagnosis.FalseFailover},
+	name: "sharded-pubsub",
+	fixes: causes{diagnosis.FanOut, diagnosis.ClusterBus, diagnosis.Bandwidth, diagnosis.Load, diagnosis.Imbalance,
+		diagnosis.FalseFailover},
 	when:     "a cluster's clients send PUBLISH, which is forwarded to every node",
 	change:   "use SPUBLISH and SSUBSCRIBE, which keep a message within one shard",
 	tradeOff: "it needs Redis 7.0 or later, and does not support pattern subscriptions",
 	apply: func(p *problem) edit {
 		e := p.eachWorkload(func(w *scenario.Workload) edit {
 			e := replaceCommands(w, map[string]string{"publish": "spublish"})
-			return e.andIf(e.applies() && w.Patterns > 0, "subscribed_patterns", 0).assumingIf(w.Patterns > 0, knownChannels)
+			return e.andIf(e.applies() && w.Patterns > 0, "subscribed_patterns", 0).
+				assumingIf(w.Patterns > 0, knownChannels)
 		})
 		if e.applies() && p.olderThan("redis-7.0") {
 			e = e.and("cluster.version", "redis-7.2").describe("upgrade to Redis 7.2, and use SPUBLISH and SSUBSCRIBE")
@@ -304,7 +331,9 @@ var commandMitigations = []mitigation{{
 	assumes: knownChannels,
 	change:  "subscribe to channels by name instead of by pattern",
 	apply: func(p *problem) edit {
-		return p.eachWorkload(func(w *scenario.Workload) edit { return set("subscribed_patterns", 0).onlyIf(w.Patterns > 0) })
+		return p.eachWorkload(func(w *scenario.Workload) edit {
+			return set("subscribed_patterns", 0).onlyIf(w.Patterns > 0)
+		})
 	},
 }, {
 	name:   "restore-consumers",
@@ -323,12 +352,14 @@ var commandMitigations = []mitigation{{
 			if pops < 0.5 || w.Workers > 0 || p.rateOf(w)*pops >= added {
 				return edit{}
 			}
-			return set("rate", p.writtenRate(max(w.Rate, added/pops/targetUtilization))).andIf(w.Steps != nil, "steps", []any{})
+			return set("rate", p.writtenRate(max(w.Rate, added/pops/targetUtilization))).
+				andIf(w.Steps != nil, "steps", []any{})
 		})
 	},
 }, {
-	name:     "more-consumers",
-	fixes:    causes{diagnosis.QueueBacklog, diagnosis.DroppedJobs, diagnosis.OutOfMemory, diagnosis.Eviction, diagnosis.EvictedData},
+	name: "more-consumers",
+	fixes: causes{diagnosis.QueueBacklog, diagnosis.DroppedJobs, diagnosis.OutOfMemory, diagnosis.Eviction,
+		diagnosis.EvictedData},
 	when:     "the consumers of a queue are busy more than half of the time",
 	change:   "run enough consumers to keep up with the jobs",
 	tradeOff: "more jobs run at once, so they finish out of order and put more load on the services that they call",
@@ -338,7 +369,8 @@ var commandMitigations = []mitigation{{
 			if q == nil || q.Utilization < 0.5 || w.FansOut() {
 				return edit{}
 			}
-			factor := int(p.scaled(min(100, max(2, math.Ceil(max(q.Offered, p.resultOf(w).Offered)/max(1, q.Throughput)/targetUtilization))), 2))
+			factor := int(p.scaled(min(100,
+				max(2, math.Ceil(max(q.Offered, p.resultOf(w).Offered)/max(1, q.Throughput)/targetUtilization))), 2))
 			if w.Kind == "queue" {
 				return set("consumers", min(100_000, factor*w.Consumers))
 			}
@@ -371,13 +403,15 @@ func (p *problem) slowerPolling() edit {
 	w := p.culprit
 	rate := p.resultOf(w).Throughput / p.scaled(10, 4)
 	if w.Workers == 0 {
-		return p.onCulprit(set("rate", p.writtenRate(rate))).onlyIf(p.is(diagnosis.Polling) && w.Rate > 0 && w.Steps == nil && w.PartOf == "").
+		return p.onCulprit(set("rate", p.writtenRate(rate))).
+			onlyIf(p.is(diagnosis.Polling) && w.Rate > 0 && w.Steps == nil && w.PartOf == "").
 			describe("let %s poll about %.0f times per second", w.Name, rate)
 	}
 	pause := roundDuration(float64(w.Workers) / max(rate, 0.01))
 	return p.onCulprit(set("think_time", fmt.Sprintf("exponential(%v)", pause))).
 		assumingIf(!p.is(diagnosis.Polling), "the workers of "+w.Name+" only wait for a change").
-		onlyIf(w.ConsumerProtocol() == nil && (p.is(diagnosis.Polling) || w.ThinkTime.Mean() > 0 && w.Workers > numKeys(w) && readShare(w) == 1)).
+		onlyIf(w.ConsumerProtocol() == nil &&
+			(p.is(diagnosis.Polling) || w.ThinkTime.Mean() > 0 && w.Workers > numKeys(w) && readShare(w) == 1)).
 		describe("let the workers of %s pause for about %s between polls", w.Name, inWords(pause))
 }
 
@@ -399,7 +433,8 @@ func limitReads(w *scenario.Workload, forHash, forSet string, limit func(command
 			elements = min(elements, w.Elements)
 		}
 		if limited := limit(name, elements); limited.applies() {
-			if e = e.plus(limited); name != nameOf(c) {
+			e = e.plus(limited)
+			if name != nameOf(c) {
 				replacements[nameOf(c)] = name
 			}
 		}
@@ -426,7 +461,8 @@ func (p *problem) smallerCollections() edit {
 	big := p.culprit
 	parts := min(maxShards/max(1, big.Shards), int(p.scaled(float64(max(16, big.Elements/10_000)), 4)))
 	fixed := p.anyOnCulpritKeys(func(w *scenario.Workload) bool {
-		return w.ConsumerProtocol() != nil || w.Kind == "batch" || w.Kind == "recorded" || w.Copies > 1 || w.Pages != nil || sends(w, isScript)
+		return w.ConsumerProtocol() != nil || w.Kind == "batch" || w.Kind == "recorded" || w.Copies > 1 ||
+			w.Pages != nil || sends(w, isScript)
 	})
 	if big.Elements < bigCollection || parts < 2 || parts*numKeys(big) > maxKeys || fixed {
 		return edit{}
@@ -442,7 +478,8 @@ func shrinkValues(w *scenario.Workload, factor int64) edit {
 	if w.ValueSizes != nil {
 		var sizes []any
 		for _, s := range w.ValueSizes {
-			sizes = append(sizes, set("bytes", s.Bytes/factor).andIf(s.BytesMax > 0, "bytes_max", s.BytesMax/factor).andIf(s.Weight > 0, "weight", s.Weight).patch)
+			sizes = append(sizes, set("bytes", s.Bytes/factor).andIf(s.BytesMax > 0, "bytes_max", s.BytesMax/factor).
+				andIf(s.Weight > 0, "weight", s.Weight).patch)
 		}
 		e = set("value_sizes", sizes)
 	}
@@ -471,7 +508,8 @@ func (p *problem) boundedScripts() edit {
 			script[i], divisible = fmt.Sprint(name, " ", ceilDiv(n, calls)), true
 		}
 	}
-	e := set("script", script).onlyIf(divisible).andIf(w.ScriptTime > 0, "script_time", w.ScriptTime/time.Duration(calls))
+	e := set("script", script).onlyIf(divisible).
+		andIf(w.ScriptTime > 0, "script_time", w.ScriptTime/time.Duration(calls))
 	for _, c := range w.Sent() {
 		e = e.andIf(e.applies() && isScript(c), "pages."+nameOf(c), calls)
 	}

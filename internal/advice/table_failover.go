@@ -17,8 +17,9 @@ import (
 )
 
 var failoverMitigations = []mitigation{{
-	name:   "rolling-handover",
-	fixes:  causes{diagnosis.NodeDown, diagnosis.EmptyRestart, diagnosis.ReplicationLag, diagnosis.Loading, diagnosis.StaleSlotMap},
+	name: "rolling-handover",
+	fixes: causes{diagnosis.NodeDown, diagnosis.EmptyRestart, diagnosis.ReplicationLag, diagnosis.Loading,
+		diagnosis.StaleSlotMap},
 	when:   "a rolling restart stops primaries while they serve traffic",
 	change: "fail over each primary to its replica before restarting it",
 	apply: func(p *problem) edit {
@@ -46,7 +47,8 @@ var failoverMitigations = []mitigation{{
 	when:   "a cluster has fewer than three primaries, so one failure leaves no majority",
 	change: "run three primaries, each with a replica",
 	apply: func(p *problem) edit {
-		return p.withPrimaries(3).andIf(p.Cluster.Replicas.Max() == 0, "cluster.replicas", 1).onlyIf(p.isCluster() && p.Cluster.Primaries < 3)
+		return p.withPrimaries(3).andIf(p.Cluster.Replicas.Max() == 0, "cluster.replicas", 1).
+			onlyIf(p.isCluster() && p.Cluster.Primaries < 3)
 	},
 }, {
 	name:   "sentinel-majority",
@@ -55,7 +57,8 @@ var failoverMitigations = []mitigation{{
 	change: "run at least three Sentinels, with a majority as the quorum",
 	apply: func(p *problem) edit {
 		n := p.Cluster.NumSentinels()
-		return set("cluster.sentinels", 3).onlyIf(n < 3).andIf(p.Cluster.Quorum > max(3, n)/2+1, "cluster.quorum", 0).onlyIf(n > 0)
+		return set("cluster.sentinels", 3).onlyIf(n < 3).andIf(p.Cluster.Quorum > max(3, n)/2+1, "cluster.quorum", 0).
+			onlyIf(n > 0)
 	},
 }, {
 	name:   "allow-failover",
@@ -73,7 +76,8 @@ var failoverMitigations = []mitigation{{
 	change: "let a replica fail over however old its data is (cluster-replica-validity-factor 0)",
 	risk:   "the writes that the replica has missed are lost",
 	apply: func(p *problem) edit {
-		return set("cluster.replica_validity_factor", 0).onlyIf(p.isCluster() && p.Cluster.ReplicaValidityFactor > 0 && !p.Cluster.ReplicaNoFailover)
+		return set("cluster.replica_validity_factor", 0).
+			onlyIf(p.isCluster() && p.Cluster.ReplicaValidityFactor > 0 && !p.Cluster.ReplicaNoFailover)
 	},
 }, {
 	name:   "replica-migration",
@@ -114,7 +118,8 @@ var failoverMitigations = []mitigation{{
 	change:   "keep serving the other slots when a shard is down (cluster-require-full-coverage no)",
 	tradeOff: "the application must tolerate some keys being unavailable",
 	apply: func(p *problem) edit {
-		return set("cluster.require_full_coverage", false).onlyIf(p.failsWith("CLUSTERDOWN") && p.Cluster.RequireFullCoverage)
+		return set("cluster.require_full_coverage", false).
+			onlyIf(p.failsWith("CLUSTERDOWN") && p.Cluster.RequireFullCoverage)
 	},
 }, {
 	name:     "persistence",
@@ -123,7 +128,8 @@ var failoverMitigations = []mitigation{{
 	change:   "keep an append-only file on a persistent disk",
 	tradeOff: "the node has to load the file before it serves commands again",
 	apply: func(p *problem) edit {
-		crashes := p.anyEvent(func(e *fault.Event) bool { return e.Do == fault.DoCrashHost }) // which loses the page cache
+		// which loses the page cache
+		crashes := p.anyEvent(func(e *fault.Event) bool { return e.Do == fault.DoCrashHost })
 		return set("node.appendonly", true).onlyIf(!p.Node.AppendOnly).
 			andIf(crashes && p.Node.AppendFsync != "always", "node.appendfsync", "always").
 			plus(p.eachEvent(func(e *fault.Event) edit { return set("keep_data", true).onlyIf(restartsEmpty(e)) }))
@@ -141,7 +147,8 @@ var failoverMitigations = []mitigation{{
 			if e.Do == fault.DoRollingRestart {
 				return set("downtime", wait).onlyIf(!e.Handover && !e.KeepData && e.Duration < wait)
 			}
-			return set("for", wait).andIf(e.Do == fault.DoRestart, "do", "kill").onlyIf(restartsEmpty(e) && e.For < wait)
+			return set("for", wait).andIf(e.Do == fault.DoRestart, "do", "kill").
+				onlyIf(restartsEmpty(e) && e.For < wait)
 		}).onlyIf(timeout > 0 && p.Cluster.Replicas.Max() > 0)
 	},
 }, {
@@ -153,7 +160,8 @@ var failoverMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		timeout, setting := p.failureTimeout()
 		longer := max(15*time.Second, 3*timeout)
-		return set(setting, longer).onlyIf(timeout > 0 && timeout <= 30*time.Second).describe("raise %s to %s", setting, inWords(longer))
+		return set(setting, longer).onlyIf(timeout > 0 && timeout <= 30*time.Second).
+			describe("raise %s to %s", setting, inWords(longer))
 	},
 }, {
 	name:   "min-replicas",
@@ -174,7 +182,9 @@ var failoverMitigations = []mitigation{{
 	risk:     "writes are not confirmed while a primary has no working replica",
 	apply: func(p *problem) edit {
 		e := p.eachWorkload(func(w *scenario.Workload) edit {
-			return set("wait_replicas", 1).onlyIf(w.WaitReplicas == 0 && w.FlushInterval == 0 && (w.Kind == "counter" || sends(w, wire.Command.Writes)))
+			return set("wait_replicas", 1).
+				onlyIf(w.WaitReplicas == 0 && w.FlushInterval == 0 &&
+					(w.Kind == "counter" || sends(w, wire.Command.Writes)))
 		})
 		return e.onlyIf(p.outcome.Cost.LostWrites > 0 && p.Cluster.Replicas.Max() > 0)
 	},
@@ -194,11 +204,14 @@ var failoverMitigations = []mitigation{{
 	eases:  causes{diagnosis.SplitBrain},
 	when:   "failures take more than 5 s to detect, or an SLO needs a faster failover",
 	change: "lower cluster-node-timeout, or Sentinel's down-after-milliseconds, to 5 s or less, but not below 1 s",
-	risk:   "any stall longer than the timeout, such as a slow command or a fork, causes a false failover, which can lose writes",
+	risk: "any stall longer than the timeout, such as a slow command or a fork, causes a false failover, " +
+		"which can lose writes",
 	apply: func(p *problem) edit {
 		timeout, setting := p.failureTimeout()
 		to := 5 * time.Second
-		delayed := slices.ContainsFunc(p.outcome.Runs, func(r result.SeedMetrics) bool { return r.Outage > 1e6*maxFailoverTime(timeout).Seconds() })
+		delayed := slices.ContainsFunc(p.outcome.Runs, func(r result.SeedMetrics) bool {
+			return r.Outage > 1e6*maxFailoverTime(timeout).Seconds()
+		})
 		if timeout <= to && !delayed && p.missesFailoverSLO() {
 			to = max(time.Second, timeout/2)
 		}
@@ -218,9 +231,11 @@ var failoverMitigations = []mitigation{{
 			onlyIf(p.isCluster() && replicas != nil && at < p.Warmup+p.Duration)
 	},
 }, {
-	name:     "retries",
-	fixes:    causes{diagnosis.InstantRetries, diagnosis.NodeDown},
-	eases:    causes{diagnosis.Partition, diagnosis.NoQuorum, diagnosis.FalseFailover, diagnosis.Migration, diagnosis.Loading, diagnosis.StaleSlotMap, diagnosis.WritePause, diagnosis.Stall, diagnosis.TooFewReplicas, diagnosis.SlotUnassigned},
+	name:  "retries",
+	fixes: causes{diagnosis.InstantRetries, diagnosis.NodeDown},
+	eases: causes{diagnosis.Partition, diagnosis.NoQuorum, diagnosis.FalseFailover, diagnosis.Migration,
+		diagnosis.Loading, diagnosis.StaleSlotMap, diagnosis.WritePause, diagnosis.Stall, diagnosis.TooFewReplicas,
+		diagnosis.SlotUnassigned},
 	when:     "operations fail with errors that can be retried, and clients give up before a failover ends",
 	change:   "retry failed commands with backoff for about 40 s",
 	tradeOff: "writes must be idempotent",
@@ -232,7 +247,9 @@ var failoverMitigations = []mitigation{{
 
 // missesFailoverSLO reports whether a missed SLO limits how long a failover may take.
 func (p *problem) missesFailoverSLO() bool {
-	return slices.ContainsFunc(p.outcome.Diagnosis.MissedSLOs, func(slo result.Condition) bool { return slo.Quantity.IsOutage() })
+	return slices.ContainsFunc(p.outcome.Diagnosis.MissedSLOs, func(slo result.Condition) bool {
+		return slo.Quantity.IsOutage()
+	})
 }
 
 // canHaveReplicas reports whether the kind of deployment supports replicas.
@@ -308,7 +325,8 @@ func (p *problem) handOver() (all edit) {
 	names, times := p.stoppedNodes()
 	for _, e := range p.Events {
 		at := time.Duration(e.When.At)
-		if !e.Restarts() || e.Do == fault.DoCrashHost || e.Do == fault.DoRollingRestart || e.When.Never() || e.When.After != "" || e.When.Alert != nil {
+		if !e.Restarts() || e.Do == fault.DoCrashHost || e.Do == fault.DoRollingRestart || e.When.Never() ||
+			e.When.After != "" || e.When.Alert != nil {
 			continue
 		}
 		var replicas []string
@@ -324,7 +342,8 @@ func (p *problem) handOver() (all edit) {
 			replicas = []string{"sentinel 0"}
 		}
 		all = all.plus(set("do", "failover").and("at", max(at/2, at-lead)).and("nodes", replicas).
-			under("event", "handover-before-"+e.Name).assumingIf(!e.RestartsCleanly(), "the restart is planned").onlyIf(replicas != nil))
+			under("event", "handover-before-"+e.Name).assumingIf(!e.RestartsCleanly(), "the restart is planned").
+			onlyIf(replicas != nil))
 	}
 	return all.onlyIf(p.canFailOver())
 }
@@ -353,7 +372,8 @@ func (p *problem) spreadPlacement() edit {
 		if p.isCluster() && (primaries < 3 || primaries == 4 && zones == 3) { // one zone would hold half of them
 			primaries = max(3, primaries+1)
 		}
-		e = e.andIf(zones > c.Zones, "cluster.zones", zones).andIf(c.Machines > 0 && c.Machines < zones, "cluster.machines", zones)
+		e = e.andIf(zones > c.Zones, "cluster.zones", zones).
+			andIf(c.Machines > 0 && c.Machines < zones, "cluster.machines", zones)
 		e, domains = e.caveatIf(true, "traffic between zones adds latency and cost"), fmt.Sprintf("%d zones", zones)
 	case fails(fault.AtMachine) && c.Machines > 0:
 		machines := max(3, c.Machines)

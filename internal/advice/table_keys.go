@@ -15,7 +15,8 @@ import (
 )
 
 // unevenUse lists the causes that a wide hash tag can be behind.
-var unevenUse = causes{diagnosis.HotSlot, diagnosis.HotKey, diagnosis.Imbalance, diagnosis.SlowCommand, diagnosis.Burst, diagnosis.BigValues, diagnosis.Bandwidth,
+var unevenUse = causes{diagnosis.HotSlot, diagnosis.HotKey, diagnosis.Imbalance, diagnosis.SlowCommand, diagnosis.Burst,
+	diagnosis.BigValues, diagnosis.Bandwidth,
 	diagnosis.BandwidthCredits, diagnosis.OutOfMemory, diagnosis.Eviction}
 
 var keyMitigations = []mitigation{{
@@ -28,7 +29,8 @@ var keyMitigations = []mitigation{{
 		tag, users := p.wideTag()
 		return p.eachWorkload(func(w *scenario.Workload) edit {
 			return renameKeys(w, func(name string) string { return strings.Replace(name, "{"+tag+"}", tag, 1) }).
-				andIf(w.SameSlot, "same_slot", false).andIf(p.neverSplits(w), "split", "per-node").onlyIf(slices.Contains(users, w))
+				andIf(w.SameSlot, "same_slot", false).andIf(p.neverSplits(w), "split", "per-node").
+				onlyIf(slices.Contains(users, w))
 		}).onlyIf(!slices.ContainsFunc(users, needsTag)).describe("remove the {%s} hash tag", tag)
 	}),
 }, {
@@ -49,11 +51,12 @@ var keyMitigations = []mitigation{{
 		}).describe("replace the {%s} hash tag with one tag per entity, {%[1]s:ID}", tag)
 	}),
 }, {
-	name:     "split-hash-tag",
-	fixes:    unevenUse,
-	when:     "many keys share a hash tag, and operations use several of them together",
-	change:   "divide the keys among three hash tags per primary, and keep each operation within one tag",
-	tradeOff: "a script or transaction can use the keys of only one tag, and a queue becomes several with no order between them",
+	name:   "split-hash-tag",
+	fixes:  unevenUse,
+	when:   "many keys share a hash tag, and operations use several of them together",
+	change: "divide the keys among three hash tags per primary, and keep each operation within one tag",
+	tradeOff: "a script or transaction can use the keys of only one tag, and a queue becomes several with " +
+		"no order between them",
 	apply: eachCulprit(func(p *problem) edit {
 		const perPrimary = 3
 		tag, users := p.wideTag()
@@ -71,12 +74,14 @@ var keyMitigations = []mitigation{{
 		}).describe("split the {%s} hash tag into %d tags, and keep each operation within one of them", tag, tags)
 	}),
 }, {
-	name:   "even-slots",
-	fixes:  causes{diagnosis.UnevenSlots, diagnosis.Imbalance, diagnosis.OutOfMemory, diagnosis.Eviction, diagnosis.Bandwidth},
+	name: "even-slots",
+	fixes: causes{diagnosis.UnevenSlots, diagnosis.Imbalance, diagnosis.OutOfMemory, diagnosis.Eviction,
+		diagnosis.Bandwidth},
 	when:   "the primaries own different numbers of slots",
 	change: "give every primary the same number of slots",
 	apply: func(p *problem) edit {
-		return set("cluster.slots", "").reachedBy(p.migrationEvent(0, set("do", "rebalance").and("use_empty_primaries", true))).
+		return set("cluster.slots", "").
+			reachedBy(p.migrationEvent(0, set("do", "rebalance").and("use_empty_primaries", true))).
 			onlyIf(len(p.Cluster.Slots) > 0).
 			plus(p.eachEvent(func(e *fault.Event) edit {
 				plans := e.Do == fault.DoRebalance || e.Do == fault.DoDrain || e.Do == fault.DoScaleOut
@@ -84,19 +89,21 @@ var keyMitigations = []mitigation{{
 			}))
 	},
 }, {
-	name:     "balance-slots",
-	fixes:    causes{diagnosis.Imbalance, diagnosis.HotKey, diagnosis.HotSlot},
-	eases:    causes{diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.FanOut},
-	when:     "another placement of the slots would relieve the busiest primary, and no slot alone takes more than 70% of one",
+	name:  "balance-slots",
+	fixes: causes{diagnosis.Imbalance, diagnosis.HotKey, diagnosis.HotSlot},
+	eases: causes{diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.FanOut},
+	when: "another placement of the slots would relieve the busiest primary, " +
+		"and no slot alone takes more than 70% of one",
 	change:   "move slots between primaries to even out their load",
 	tradeOff: "the placement has to be revisited when other keys become busy",
 	apply:    (*problem).balanceSlots,
 }, {
-	name:     "sharded-counter",
-	fixes:    causes{diagnosis.HotKey, diagnosis.HotSlot},
-	when:     "the hot key is a counter that is mostly written",
-	change:   "split the counter across 16 keys",
-	tradeOff: "a read has to sum all the keys, and INCR no longer returns the total, so it cannot assign IDs or enforce an exact limit",
+	name:   "sharded-counter",
+	fixes:  causes{diagnosis.HotKey, diagnosis.HotSlot},
+	when:   "the hot key is a counter that is mostly written",
+	change: "split the counter across 16 keys",
+	tradeOff: "a read has to sum all the keys, and INCR no longer returns the total, " +
+		"so it cannot assign IDs or enforce an exact limit",
 	apply: eachCulprit(func(p *problem) edit {
 		w := p.culprit
 		shards := int(p.scaled(16, 4)) * max(1, w.Shards)
@@ -126,9 +133,10 @@ var keyMitigations = []mitigation{{
 			describe("split each queue of %s into %d, each with its own hash tag", p.culprit.Name, shards)
 	},
 }, {
-	name:     "replica-reads",
-	fixes:    causes{diagnosis.HotKey, diagnosis.Load, diagnosis.Imbalance, diagnosis.Replication},
-	eases:    causes{diagnosis.HotSlot, diagnosis.Burst, diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.Bandwidth, diagnosis.BandwidthCredits},
+	name:  "replica-reads",
+	fixes: causes{diagnosis.HotKey, diagnosis.Load, diagnosis.Imbalance, diagnosis.Replication},
+	eases: causes{diagnosis.HotSlot, diagnosis.Burst, diagnosis.SlowCommand, diagnosis.BigValues,
+		diagnosis.Bandwidth, diagnosis.BandwidthCredits},
 	when:     "the busy workload is read-heavy, and some nodes of its shards serve no reads",
 	change:   "spread reads over the primary and the replicas of each shard",
 	tradeOff: "a read can miss a recent write; " + staleCaveat,
@@ -137,16 +145,19 @@ var keyMitigations = []mitigation{{
 		return p.readFromAllNodes().onlyIf(isReadHeavy(p.culprit) && p.Cluster.Replicas.Max() > 0)
 	},
 }, {
-	name:     "local-cache",
-	fixes:    causes{diagnosis.HotKey, diagnosis.BigValues, diagnosis.SlowCommand, diagnosis.Bandwidth, diagnosis.BandwidthCredits},
-	eases:    causes{diagnosis.HotSlot, diagnosis.Load, diagnosis.Imbalance, diagnosis.Burst},
-	when:     "the busy workload reads whole values or ranges, some of its keys stand out, and the clients have no cache",
+	name: "local-cache",
+	fixes: causes{diagnosis.HotKey, diagnosis.BigValues, diagnosis.SlowCommand, diagnosis.Bandwidth,
+		diagnosis.BandwidthCredits},
+	eases: causes{diagnosis.HotSlot, diagnosis.Load, diagnosis.Imbalance, diagnosis.Burst},
+	when: "the busy workload reads whole values or ranges, some of its keys stand out, " +
+		"and the clients have no cache",
 	change:   "cache values in each client process",
 	tradeOff: "a read can return a value that is as old as the TTL; " + staleCaveat,
 	apply: func(p *problem) edit {
 		ttl := p.cacheTTL()
 		// With an even load, a cache would work only because scenarios have fewer keys than production.
-		isEven := p.is(diagnosis.Load, diagnosis.Imbalance, diagnosis.Burst) && !isSkewed(p.culprit) && numKeys(p.culprit) > hottestKeys
+		isEven := p.is(diagnosis.Load, diagnosis.Imbalance, diagnosis.Burst) && !isSkewed(p.culprit) &&
+			numKeys(p.culprit) > hottestKeys
 		return set("client.cache.entries", 10_000).and("client.cache.ttl", ttl).
 			andIf(ttl >= time.Second, "client.cache.jitter", 0.5). // or all processes refill at once
 			andIf(p.strength > 0, "client.cache.coalesce", "wait").
@@ -164,17 +175,21 @@ var keyMitigations = []mitigation{{
 		w := p.culprit
 		copies, all := int(p.scaled(8, 3))*max(1, w.Copies), w.Count <= hottestKeys
 		fixed := p.anyOnCulpritKeys(func(w *scenario.Workload) bool {
-			return w.Kind != "keys" && w.Kind != "batch" || isAtomic(w) || w.Shards > 1 || w.ConsumerProtocol() != nil || w.Size*copies > maxShards ||
+			return w.Kind != "keys" && w.Kind != "batch" || isAtomic(w) || w.Shards > 1 ||
+				w.ConsumerProtocol() != nil || w.Size*copies > maxShards ||
 				w.StoredBytes() > maxCopiedBytes ||
 				slices.ContainsFunc(w.Executed(), updatesInPlace)
 		})
-		return p.onCulpritKeys(func(*scenario.Workload) edit { return set("copies", copies).andIf(!all, "copied_keys", hottestKeys) }).
+		return p.onCulpritKeys(func(*scenario.Workload) edit {
+			return set("copies", copies).andIf(!all, "copied_keys", hottestKeys)
+		}).
 			onlyIf(isReadHeavy(w) && !fixed && (all || isSkewed(w)) && p.Cluster.Primaries > 1).
 			describe("keep %d copies of %s, and read from a random one", copies, p.hottestKeysName())
 	}),
 }, {
-	name:     "split-key",
-	fixes:    causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.OutOfMemory, diagnosis.Eviction},
+	name: "split-key",
+	fixes: causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.OutOfMemory,
+		diagnosis.Eviction},
 	when:     "a few keys are written often or hold collections, and are not locks",
 	change:   "split the hottest keys into 16 keys each, in different slots",
 	tradeOff: "order and atomicity hold only within one key, and a read of the whole value has to visit all of them",
@@ -190,7 +205,8 @@ var keyMitigations = []mitigation{{
 		w, interval := p.culprit, roundDuration(p.scaled(0.01, 10))
 		increments := w.Kind == "counter" && readShare(w) < 0.5 || shareOf(w, named("incr incrby")) > 0.5
 		isPaced := w.Workers == 0 || w.ThinkTime.Mean() > 0
-		return p.onCulprit(set("flush_interval", interval)).onlyIf(increments && isPaced && w.FlushInterval == 0 && w.QueueRate == 0 && w.WaitReplicas == 0).
+		return p.onCulprit(set("flush_interval", interval)).
+			onlyIf(increments && isPaced && w.FlushInterval == 0 && w.QueueRate == 0 && w.WaitReplicas == 0).
 			describe("add up increments in each client process, and send the total every %s", inWords(interval))
 	}),
 }, {
@@ -225,12 +241,15 @@ func (p *problem) splitKey() edit {
 		parts = min(16, (1+p.strength)*p.Cluster.Primaries)
 	}
 	fixed := p.anyOnCulpritKeys(func(w *scenario.Workload) bool {
-		return w.ConsumerProtocol() != nil || w.Kind == "counter" || w.Kind == "recorded" || w.Copies > 1 || w.Polls() || parts*w.Shards > maxShards ||
+		return w.ConsumerProtocol() != nil || w.Kind == "counter" || w.Kind == "recorded" || w.Copies > 1 ||
+			w.Polls() || parts*w.Shards > maxShards ||
 			slices.ContainsFunc(w.Executed(), named("setnx keys scan publish spublish"))
 	})
 	// A script or a batch sees only one part, and only the application knows whether that will do.
 	partial := p.anyOnCulpritKeys(func(w *scenario.Workload) bool { return sends(w, isScript) || w.Kind == "batch" })
-	return p.onCulpritKeys(func(w *scenario.Workload) edit { return splitInto(w, parts).andIf(!all, "sharded_keys", hottestKeys) }).
+	return p.onCulpritKeys(func(w *scenario.Workload) edit {
+		return splitInto(w, parts).andIf(!all, "sharded_keys", hottestKeys)
+	}).
 		assumingIf(partial, "the data or the rate limit can be divided into independent parts").
 		onlyIf(!fixed && (readShare(w) < 0.8 || w.Elements > 0) && p.Cluster.Primaries > 1 &&
 			(all || isSkewed(w) && w.Kind == "keys" && w.Elements == 0 && p.is(diagnosis.HotKey))).
@@ -266,7 +285,8 @@ func (p *problem) hottestKeysName() string {
 
 // isSkewed reports whether the first keys of w are much more popular than the rest.
 func isSkewed(w *scenario.Workload) bool {
-	return !slices.Contains([]string{"", "uniform", "sequential", "latest", "scrambled-zipf", "gaussian"}, w.Popularity.Kind)
+	return !slices.Contains([]string{"", "uniform", "sequential", "latest", "scrambled-zipf", "gaussian"},
+		w.Popularity.Kind)
 }
 
 // mixesEntities reports whether an operation of w can use keys with different numbers.
@@ -275,20 +295,23 @@ func mixesEntities(w *scenario.Workload) bool { return !groupsByNumber(w) }
 // needsTag reports whether w relies on some of its keys being in the same slot. A script
 // with one key usually works on related keys as well.
 func needsTag(w *scenario.Workload) bool {
-	return isAtomic(w) || sends(w, isScript) || w.Kind == "batch" && w.Size > 1 && groupsByNumber(w) || w.Kind == "queue" && w.Protocol != "list"
+	return isAtomic(w) || sends(w, isScript) || w.Kind == "batch" && w.Size > 1 && groupsByNumber(w) ||
+		w.Kind == "queue" && w.Protocol != "list"
 }
 
 // neverSplits reports whether w sends multi-key commands as they are, even if their keys are
 // in different slots.
 func (p *problem) neverSplits(w *scenario.Workload) bool {
-	return w.Kind == "batch" && w.Size > 1 && (w.Split == client.SplitNone || w.Split == "" && p.Client.Split == client.SplitNone)
+	return w.Kind == "batch" && w.Size > 1 &&
+		(w.Split == client.SplitNone || w.Split == "" && p.Client.Split == client.SplitNone)
 }
 
 // cacheTTL returns the TTL for a local cache: 100 ms, or for a few keys, long enough for
 // each process to read each of them 20 times.
 func (p *problem) cacheTTL() time.Duration {
 	w, seconds := p.culprit, 0.1
-	if needed := 20 * float64(p.Client.Processes*numKeys(w)) / p.rateOf(w); numKeys(w) <= hottestKeys && needed > seconds {
+	needed := 20 * float64(p.Client.Processes*numKeys(w)) / p.rateOf(w)
+	if numKeys(w) <= hottestKeys && needed > seconds {
 		seconds = math.Ceil(needed)
 	}
 	if p.strength > 1 {

@@ -29,7 +29,9 @@ var memoryMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		return p.eachWorkload(func(w *scenario.Workload) edit {
 			length := p.lengthThatFits(w)
-			consumed := p.anyWorkload(func(other *scenario.Workload) bool { return sharesKeys(w, other) && other.ConsumerProtocol() != nil })
+			consumed := p.anyWorkload(func(other *scenario.Workload) bool {
+				return sharesKeys(w, other) && other.ConsumerProtocol() != nil
+			})
 			return set("max_length", length).assumingIf(!consumed, "only the newest entries of the stream are needed").
 				onlyIf(p.deepestBacklog(w) < float64(length)).
 				onlyIf(slices.ContainsFunc(w.Executed(), named("xadd")) && (w.MaxLength == 0 || w.MaxLength > 2*length))
@@ -48,8 +50,11 @@ var memoryMitigations = []mitigation{{
 		for _, s := range w.Mix {
 			mix = mix.and(quote.TOMLKey(s.Command), s.Share*(1-trims))
 		}
-		shrinks := p.anyOnCulpritKeys(func(w *scenario.Workload) bool { return slices.ContainsFunc(w.Executed(), wire.Command.Shrinks) })
-		return p.onCulprit(set("mix", mix.patch).and("counts.ltrim", p.lengthThatFits(w))).onlyIf(w.Kind == "keys" && sends(w, named("lpush rpush")) && !shrinks)
+		shrinks := p.anyOnCulpritKeys(func(w *scenario.Workload) bool {
+			return slices.ContainsFunc(w.Executed(), wire.Command.Shrinks)
+		})
+		return p.onCulprit(set("mix", mix.patch).and("counts.ltrim", p.lengthThatFits(w))).
+			onlyIf(w.Kind == "keys" && sends(w, named("lpush rpush")) && !shrinks)
 	},
 }, {
 	name:   "limit-output-buffers",
@@ -62,7 +67,8 @@ var memoryMitigations = []mitigation{{
 		limit := min(32<<20, cmp.Or(n.Maxmemory, math.MaxInt64)/20)
 		subscribers := p.anyWorkload(func(w *scenario.Workload) bool { return w.SlowSubscribers > 0 })
 		readers := p.is(diagnosis.SlowReader) || p.Network.ClientBandwidth > 0
-		return set("node.client_output_buffer_limit_pubsub", byteSize(limit)).onlyIf(subscribers && (n.HardBytes == 0 || n.HardBytes > limit)).
+		return set("node.client_output_buffer_limit_pubsub", byteSize(limit)).
+			onlyIf(subscribers && (n.HardBytes == 0 || n.HardBytes > limit)).
 			andIf(readers && n.Hard == 0, "node.client_output_buffer_limit_normal", byteSize(limit))
 	},
 }, {
@@ -73,9 +79,13 @@ var memoryMitigations = []mitigation{{
 	risk:   "a client that never catches up uses that much more memory before it is disconnected",
 	apply: func(p *problem) edit {
 		n, factor := &p.Node, int64(p.scaled(8, 4))
-		path, hard, soft := "node.client_output_buffer_limit_normal", factor*n.Hard, factor*n.Soft
+		path := "node.client_output_buffer_limit_normal"
+		hard := factor * n.Hard
+		soft := factor * n.Soft
 		if p.is(diagnosis.SlowSubscriber) {
-			path, hard, soft = "node.client_output_buffer_limit_pubsub", factor*n.HardBytes, factor*n.SoftBytes
+			path = "node.client_output_buffer_limit_pubsub"
+			hard = factor * n.HardBytes
+			soft = factor * n.SoftBytes
 		}
 		return set(path, byteSize(hard)).andIf(soft > 0, path+"_soft", byteSize(soft)).
 			onlyIf(hard > 0 && (n.Maxmemory == 0 || max(hard, soft) < n.Maxmemory) && hard <= 4<<30)
@@ -90,7 +100,8 @@ var memoryMitigations = []mitigation{{
 	risk:     "keys are deleted when their TTL ends, even if they are still needed",
 	apply: eachCulprit(func(p *problem) edit {
 		w, ttl := p.culprit, roundDuration(p.scaled(p.timeToFill().Seconds()/2, 0.5))
-		return p.onCulprit(set("ttl", ttl).plus(replaceCommands(w, map[string]string{"set": "setex", "mset": "setex"}))).
+		return p.onCulprit(set("ttl", ttl).
+			plus(replaceCommands(w, map[string]string{"set": "setex", "mset": "setex"}))).
 			onlyIf(shareOf(w, named("set setex psetex mset")) > 0 && w.HasMissingKeys() && w.TTL.IsZero() && ttl > 0)
 	}),
 }, {
@@ -109,8 +120,10 @@ var memoryMitigations = []mitigation{{
 	change:   "give each node more memory",
 	tradeOff: "data that grows without bound fills it again",
 	apply: func(p *problem) edit {
-		size := byteSize(roundUp(p.scaled(max(2, p.outcome.Cost.MemoryNeeded/targetUtilization), 4) * float64(p.Node.Maxmemory)))
-		return set("node.maxmemory", size).onlyIf(p.Node.Maxmemory > 0 && !p.hasNodeType()).describe("give each node %s of memory", text.Bytes.Short(float64(size)))
+		size := byteSize(roundUp(p.scaled(max(2, p.outcome.Cost.MemoryNeeded/targetUtilization), 4) *
+			float64(p.Node.Maxmemory)))
+		return set("node.maxmemory", size).onlyIf(p.Node.Maxmemory > 0 && !p.hasNodeType()).
+			describe("give each node %s of memory", text.Bytes.Short(float64(size)))
 	},
 }, {
 	name:    "eviction",
@@ -124,8 +137,10 @@ var memoryMitigations = []mitigation{{
 		if p.anyWorkload(holdsOnlyCopy) {
 			policy = "volatile-lru"
 		}
-		return set("node.maxmemory_policy", policy).assumingIf(policy == "volatile-lru", "the keys with a TTL are a cache that can be loaded again").
-			onlyIf(p.failsWith("OOM") && policy != p.Node.MaxmemoryPolicy && (expires || p.Origin.TTL.Mean() > 0 || policy == "allkeys-lru")).
+		return set("node.maxmemory_policy", policy).
+			assumingIf(policy == "volatile-lru", "the keys with a TTL are a cache that can be loaded again").
+			onlyIf(p.failsWith("OOM") && policy != p.Node.MaxmemoryPolicy &&
+				(expires || p.Origin.TTL.Mean() > 0 || policy == "allkeys-lru")).
 			describe("evict keys when memory is full (maxmemory-policy %s)", policy)
 	},
 }}
@@ -150,7 +165,8 @@ func (p *problem) lengthThatFits(w *scenario.Workload) int {
 
 // timeToFill returns how long the run lasts before writes fail for lack of memory.
 func (p *problem) timeToFill() time.Duration {
-	if i := slices.IndexFunc(p.outcome.Series.Errors, func(rate float64) bool { return rate > 0 }); i > 0 && p.failsWith("OOM") {
+	i := slices.IndexFunc(p.outcome.Series.Errors, func(rate float64) bool { return rate > 0 })
+	if i > 0 && p.failsWith("OOM") {
 		return time.Duration(float64(i) * p.outcome.Series.Bucket * float64(time.Second))
 	}
 	return p.Warmup + p.Duration
@@ -168,7 +184,8 @@ func (p *problem) deepestBacklog(w *scenario.Workload) (jobs float64) {
 
 // holdsOnlyCopy reports whether w's keys hold data that cannot be loaded again.
 func holdsOnlyCopy(w *scenario.Workload) bool {
-	return w.Kind == "counter" || w.Kind == "queue" || w.Type == "list" || w.Type == "stream" || sends(w, named("lpush rpush xadd")) ||
+	return w.Kind == "counter" || w.Kind == "queue" || w.Type == "list" || w.Type == "stream" ||
+		sends(w, named("lpush rpush xadd")) ||
 		w.Resizes() && w.Elements >= bigCollection && w.TTL.IsZero()
 }
 
@@ -181,7 +198,8 @@ var persistenceMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		n, factor := &p.Node, int64(p.scaled(8, 4))
 		return set("node.client_output_buffer_limit_replica", byteSize(factor*n.ReplicaBufferHard)).
-			and("node.client_output_buffer_limit_replica_soft", byteSize(factor*n.ReplicaBufferSoft)).onlyIf(n.ReplicaBufferHard+n.ReplicaBufferSoft > 0)
+			and("node.client_output_buffer_limit_replica_soft", byteSize(factor*n.ReplicaBufferSoft)).
+			onlyIf(n.ReplicaBufferHard+n.ReplicaBufferSoft > 0)
 	},
 }, {
 	name:     "larger-backlog",
@@ -191,18 +209,22 @@ var persistenceMitigations = []mitigation{{
 	tradeOff: "every node uses that much more memory",
 	apply: func(p *problem) edit {
 		megabytes := max(256, 4*p.Node.ReplBacklogSize/1e6)
-		return set("node.repl_backlog_size", byteSize(1e6*megabytes)).onlyIf(p.outcome.Control != nil && p.outcome.Control.FullResyncs.Mean > 0).
+		return set("node.repl_backlog_size", byteSize(1e6*megabytes)).
+			onlyIf(p.outcome.Control != nil && p.outcome.Control.FullResyncs.Mean > 0).
 			describe("enlarge the replication backlog to %d MB", megabytes)
 	},
 }, {
-	name:     "no-snapshots",
-	fixes:    causes{diagnosis.Fork, diagnosis.Fsync, diagnosis.CPUThrottling, diagnosis.CoreContention, diagnosis.FalseFailover},
+	name: "no-snapshots",
+	fixes: causes{diagnosis.Fork, diagnosis.Fsync, diagnosis.CPUThrottling, diagnosis.CoreContention,
+		diagnosis.FalseFailover},
 	when:     "primaries take periodic snapshots",
 	change:   "turn off periodic snapshots on the primaries",
 	tradeOff: "backups have to come from a replica, which is not simulated",
-	risk:     "without an append-only file, a primary that restarts before a failover loses all its data, and empties its replicas",
+	risk: "without an append-only file, a primary that restarts before a failover loses all its data, " +
+		"and empties its replicas",
 	apply: func(p *problem) edit {
-		return set("node.save", "").onlyIf(p.Node.Save != "").caveatIf(p.Cluster.Replicas.Max() == 0, "there is no replica yet, so add one first")
+		return set("node.save", "").onlyIf(p.Node.Save != "").
+			caveatIf(p.Cluster.Replicas.Max() == 0, "there is no replica yet, so add one first")
 	},
 }, {
 	name:     "fewer-aof-rewrites",
@@ -231,7 +253,8 @@ var persistenceMitigations = []mitigation{{
 	risk:   "a host crash during a rewrite can lose up to 30 s of acknowledged writes",
 	apply: func(p *problem) edit {
 		saves := slices.ContainsFunc(p.outcome.Timeline, func(s result.Step) bool { return s.Kind == "bgsave" })
-		return set("node.no_appendfsync_on_rewrite", true).onlyIf(saves && !p.Node.NoFsyncOnRewrite && p.Node.AppendFsync != "no")
+		return set("node.no_appendfsync_on_rewrite", true).
+			onlyIf(saves && !p.Node.NoFsyncOnRewrite && p.Node.AppendFsync != "no")
 	},
 }, {
 	name:   "faster-disk",
@@ -249,20 +272,25 @@ var persistenceMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		if !p.isCluster() {
 			return set("node.extra_data", byteSize(p.Node.ExtraData/8)).onlyIf(p.Node.ExtraData >= 1e9).
-				assumingIf(true, "the data can be pruned or divided among several instances").describe("keep an eighth of it on each instance")
+				assumingIf(true, "the data can be pruned or divided among several instances").
+				describe("keep an eighth of it on each instance")
 		}
-		return p.withPrimaries(4*p.Cluster.Primaries).and("node.extra_data", byteSize(p.Node.ExtraData/4)).reachedBy(edit{}).
+		return p.withPrimaries(4*p.Cluster.Primaries).and("node.extra_data", byteSize(p.Node.ExtraData/4)).
+			reachedBy(edit{}).
 			onlyIf(p.Node.ExtraData >= 1e9 && p.Cluster.Primaries <= 250)
 	},
 }, {
-	name:     "fewer-replicas",
-	fixes:    causes{diagnosis.Replication, diagnosis.FanOut, diagnosis.ClusterBus, diagnosis.Bandwidth, diagnosis.BandwidthCredits},
+	name: "fewer-replicas",
+	fixes: causes{diagnosis.Replication, diagnosis.FanOut, diagnosis.ClusterBus, diagnosis.Bandwidth,
+		diagnosis.BandwidthCredits},
 	when:     "primaries have several replicas, and clients do not read from them",
 	change:   "keep one replica per primary",
 	tradeOff: "after a failover, the shard has no replica until the old primary returns",
 	apply: func(p *problem) edit {
-		needed := p.Node.MinReplicasToWrite > 0 || p.anyWorkload(func(w *scenario.Workload) bool { return w.WaitReplicas > 0 })
-		return set("cluster.replicas", 1).onlyIf(p.Cluster.Replicas.Max() > 1 && p.Client.ReadFrom == client.FromPrimary && !needed)
+		needed := p.Node.MinReplicasToWrite > 0 ||
+			p.anyWorkload(func(w *scenario.Workload) bool { return w.WaitReplicas > 0 })
+		return set("cluster.replicas", 1).
+			onlyIf(p.Cluster.Replicas.Max() > 1 && p.Client.ReadFrom == client.FromPrimary && !needed)
 	},
 }}
 
@@ -274,7 +302,8 @@ var migrationMitigations = []mitigation{{
 	tradeOff: "the migration takes longer",
 	apply: func(p *problem) edit {
 		return p.eachEvent(func(e *fault.Event) edit {
-			return set("batch_size", 10).onlyIf(e.Tool.Batch > 10).andIf(e.Pace.Parallel > 1, "parallel", 1).onlyIf(migratesKeys(e))
+			return set("batch_size", 10).onlyIf(e.Tool.Batch > 10).andIf(e.Pace.Parallel > 1, "parallel", 1).
+				onlyIf(migratesKeys(e))
 		})
 	},
 }, {
@@ -326,10 +355,13 @@ func migratesKeys(e *fault.Event) bool {
 }
 
 // busyThread lists the causes that more main threads can absorb.
-var busyThread = causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.Burst, diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.Expiration, diagnosis.Replication, diagnosis.FanOut, diagnosis.RetryStorm, diagnosis.SplitBatches}
+var busyThread = causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.Burst,
+	diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.Expiration, diagnosis.Replication, diagnosis.FanOut,
+	diagnosis.RetryStorm, diagnosis.SplitBatches}
 
 // protocolCauses lists the causes that can lie in a version's gossip or elections.
-var protocolCauses = causes{diagnosis.NodeDown, diagnosis.FailoverBlocked, diagnosis.ClusterBus, diagnosis.SlotUnassigned}
+var protocolCauses = causes{diagnosis.NodeDown, diagnosis.FailoverBlocked, diagnosis.ClusterBus,
+	diagnosis.SlotUnassigned}
 
 var capacityMitigations = []mitigation{{
 	name:   "fewer-io-threads",
@@ -348,12 +380,14 @@ var capacityMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		cores := p.Node.IOThreads + 1
 		burstable := p.hasNodeType() && p.Node.Hardware.CPUBaseline > 0
-		return set("node.cpu_limit", cores).onlyIf(!burstable && p.Node.CPULimit > 0 && p.Node.CPULimit < float64(cores)).
+		return set("node.cpu_limit", cores).
+			onlyIf(!burstable && p.Node.CPULimit > 0 && p.Node.CPULimit < float64(cores)).
 			describe("raise the CPU limit to %d cores", cores)
 	},
 }, {
-	name:     "larger-node",
-	fixes:    causes{diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.OutOfMemory, diagnosis.Eviction, diagnosis.CoreContention, diagnosis.CPUThrottling},
+	name: "larger-node",
+	fixes: causes{diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.OutOfMemory, diagnosis.Eviction,
+		diagnosis.CoreContention, diagnosis.CPUThrottling},
 	when:     "the scenario names a node type, and a larger one has more of the resource that ran out",
 	change:   "use the smallest node type that has enough of that resource",
 	tradeOff: "larger nodes cost more, and changing the node type replaces every node",
@@ -365,7 +399,8 @@ var capacityMitigations = []mitigation{{
 	change: "use machines with a core for every thread",
 	apply: func(p *problem) edit {
 		cores := max(2*p.Cluster.Cores, p.nodesPerMachine()*p.Node.IOThreads+1)
-		return set("cluster.cores", cores).onlyIf(p.Cluster.Cores > 0 && !p.hasNodeType()).describe("use machines with %d cores", cores)
+		return set("cluster.cores", cores).onlyIf(p.Cluster.Cores > 0 && !p.hasNodeType()).
+			describe("use machines with %d cores", cores)
 	},
 }, {
 	name:   "more-bandwidth",
@@ -379,13 +414,16 @@ var capacityMitigations = []mitigation{{
 		}
 		megabits := roundUp(8 * peak * p.scaleFactor() / 1e6)
 		return set("network.node_bandwidth", fmt.Sprint(megabits, "Mbit/s")).
-			andIf(p.Network.NodeBurst.Bandwidth > 0 && 8*p.Network.NodeBurst.Bandwidth <= megabits*1e6, "network.node_burst", "").
-			onlyIf(p.Network.NodeBandwidth > 0 && !p.hasNodeType()).describe("use nodes with a baseline bandwidth of %d Mbit/s", megabits)
+			andIf(p.Network.NodeBurst.Bandwidth > 0 && 8*p.Network.NodeBurst.Bandwidth <= megabits*1e6,
+				"network.node_burst", "").
+			onlyIf(p.Network.NodeBandwidth > 0 && !p.hasNodeType()).
+			describe("use nodes with a baseline bandwidth of %d Mbit/s", megabits)
 	},
 }, {
-	name:   "more-primaries",
-	fixes:  causes{diagnosis.Load},
-	eases:  append(causes{diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.OutOfMemory, diagnosis.Eviction}, busyThread...),
+	name:  "more-primaries",
+	fixes: causes{diagnosis.Load},
+	eases: append(causes{diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.OutOfMemory, diagnosis.Eviction},
+		busyThread...),
 	when:   "the deployment is a cluster",
 	change: "add primaries, at least doubling their number",
 	apply: func(p *problem) edit {
@@ -393,12 +431,14 @@ var capacityMitigations = []mitigation{{
 		return p.withPrimaries(n).onlyIf(p.isCluster() && n > p.Cluster.Primaries).describe("use %d primaries", n)
 	},
 }, {
-	name:     "cluster",
-	fixes:    causes{diagnosis.Load, diagnosis.Imbalance},
-	eases:    append(causes{diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.OutOfMemory, diagnosis.Eviction, diagnosis.NodeDown, diagnosis.Loading}, busyThread...),
-	when:     "there is a single primary, and no operation needs several keys in different slots",
-	change:   "move to a cluster",
-	tradeOff: "the application needs a cluster client, and the keys of a script, transaction or multi-key command must share a hash tag",
+	name:  "cluster",
+	fixes: causes{diagnosis.Load, diagnosis.Imbalance},
+	eases: append(causes{diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.OutOfMemory, diagnosis.Eviction,
+		diagnosis.NodeDown, diagnosis.Loading}, busyThread...),
+	when:   "there is a single primary, and no operation needs several keys in different slots",
+	change: "move to a cluster",
+	tradeOff: "the application needs a cluster client, and the keys of a script, transaction or multi-key command " +
+		"must share a hash tag",
 	apply: func(p *problem) edit {
 		n := max(3, p.scaledPrimaries())
 		return set("cluster.kind", "cluster").and("cluster.primaries", n).
@@ -408,9 +448,10 @@ var capacityMitigations = []mitigation{{
 			describe("move to a cluster of %d primaries", n)
 	},
 }, {
-	name:     "more-read-replicas",
-	fixes:    causes{diagnosis.Load},
-	eases:    causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.BigValues, diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.SlowCommand},
+	name:  "more-read-replicas",
+	fixes: causes{diagnosis.Load},
+	eases: causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.BigValues, diagnosis.Bandwidth,
+		diagnosis.BandwidthCredits, diagnosis.SlowCommand},
 	when:     "the busy workload is read-heavy",
 	change:   "add replicas, and spread reads over them",
 	tradeOff: "a read can miss a recent write; " + staleCaveat,
@@ -423,9 +464,10 @@ var capacityMitigations = []mitigation{{
 			describe("give each primary %s, and spread reads over all nodes", text.Plural(float64(n), "replica"))
 	},
 }, {
-	name:     "io-threads",
-	fixes:    causes{diagnosis.Load},
-	eases:    causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.Burst, diagnosis.BigValues, diagnosis.FanOut},
+	name:  "io-threads",
+	fixes: causes{diagnosis.Load},
+	eases: causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.Burst, diagnosis.BigValues,
+		diagnosis.FanOut},
 	when:     "the version has I/O threads, they are off, and each node has at least four cores",
 	change:   "use four I/O threads",
 	tradeOff: "each node needs four cores, and commands still run on one thread",
@@ -444,9 +486,10 @@ var capacityMitigations = []mitigation{{
 			describe("raise the node timeout to %s, which reduces gossip", inWords(longer))
 	},
 }, {
-	name:     "upgrade",
-	fixes:    append(causes{diagnosis.WritePause, diagnosis.Eviction}, protocolCauses...),
-	eases:    causes{diagnosis.FanOut, diagnosis.TopologyQueries, diagnosis.Replication, diagnosis.ResyncLoop, diagnosis.Expiration, diagnosis.Rehashing, diagnosis.Loading, diagnosis.Unknown},
+	name:  "upgrade",
+	fixes: append(causes{diagnosis.WritePause, diagnosis.Eviction}, protocolCauses...),
+	eases: causes{diagnosis.FanOut, diagnosis.TopologyQueries, diagnosis.Replication, diagnosis.ResyncLoop,
+		diagnosis.Expiration, diagnosis.Rehashing, diagnosis.Loading, diagnosis.Unknown},
 	when:     "a newer version is modeled",
 	change:   "upgrade to the newest version of the same server",
 	tradeOff: "every node has to be restarted",
@@ -489,7 +532,8 @@ func (p *problem) anySends(names string) bool {
 // ordinary failover, unless an SLO makes small gains matter.
 func (p *problem) isVersionDependent() bool {
 	timeout, _ := p.FailureTimeout()
-	ordinary := p.is(diagnosis.NodeDown) && (p.outcome.Control == nil || p.outcome.Control.Longest.Mean < 1e6*maxFailoverTime(timeout).Seconds())
+	ordinary := p.is(diagnosis.NodeDown) &&
+		(p.outcome.Control == nil || p.outcome.Control.Longest.Mean < 1e6*maxFailoverTime(timeout).Seconds())
 	return !ordinary || p.missesFailoverSLO()
 }
 

@@ -18,7 +18,10 @@ func TestEveryMitigationIsShownToWork(t *testing.T) {
 	cases := slices.Concat(shippedCases, incidentCases, slices.Collect(maps.Values(smallCases)))
 	for _, topic := range table {
 		for _, m := range topic.rows {
-			if !slices.ContainsFunc(cases, func(c adviceCase) bool { return c.first == m.name || slices.Contains(strings.Fields(c.works), m.name) }) {
+			if !slices.ContainsFunc(cases, func(c adviceCase) bool {
+				return c.first == m.name ||
+					slices.Contains(strings.Fields(c.works), m.name)
+			}) {
 				t.Errorf("no test shows that %s works. Add a case to smallCases, or delete it", m.name)
 			}
 		}
@@ -61,7 +64,8 @@ func TestSmallCases(t *testing.T) {
 
 const referenceIntro = `# Mitigations
 
-This page lists the mitigations that ` + "`simulate advise`" + ` knows. It is generated from the table in internal/advice.
+This page lists the mitigations that ` + "`simulate advise`" +
+	` knows. It is generated from the table in internal/advice.
 [The guide](../guides/advice.md) explains how they are chosen and ranked.
 
 A mitigation is tried if the diagnosis finds one of its causes and its preconditions hold. It either *fixes* a cause or
@@ -80,9 +84,11 @@ func TestReferencePage(t *testing.T) {
 	}
 	page, seen := referenceIntro, map[string]bool{}
 	for _, topic := range table {
-		page += "\n## " + topic.title + "\n\n| Mitigation | Change | Causes | Tried if | Trade-offs |\n|---|---|---|---|---|\n"
+		page += "\n## " + topic.title +
+			"\n\n| Mitigation | Change | Causes | Tried if | Trade-offs |\n|---|---|---|---|---|\n"
 		for _, m := range topic.rows {
-			if seen[m.name] || strings.Contains(m.name, "-and-") || m.when == "" || m.change == "" || len(m.fixes)+len(m.eases) == 0 {
+			if seen[m.name] || strings.Contains(m.name, "-and-") || m.when == "" || m.change == "" ||
+				len(m.fixes)+len(m.eases) == 0 {
 				t.Errorf("%s is a duplicate, is named like a combination, or is incomplete", m.name)
 			}
 			seen[m.name] = true

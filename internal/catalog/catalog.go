@@ -162,7 +162,8 @@ func (c Catalog) Lookup(name string) (*NodeType, error) {
 	if t := c.Find(name); t != nil {
 		return t, nil
 	}
-	return nil, fmt.Errorf("unknown node type %q.%s Run 'simulate list node-types' to see them all, or define it in [node_types.%q]",
+	return nil, fmt.Errorf(
+		"unknown node type %q.%s Run 'simulate list node-types' to see them all, or define it in [node_types.%q]",
 		name, c.Suggest(name), name)
 }
 
@@ -176,7 +177,8 @@ func (c Catalog) Suggest(name string) string {
 		if t.Name == "cache."+strings.TrimPrefix(name, "db.") { // an EC2 or MemoryDB name
 			return fmt.Sprintf(" Did you mean %q?", t.Name)
 		}
-		if names = append(names, t.Name); slices.Contains(strings.Split(name, "."), t.Family) {
+		names = append(names, t.Name)
+		if slices.Contains(strings.Split(name, "."), t.Family) {
 			family, sizes = t.Family, append(sizes, t.Name)
 		}
 	}

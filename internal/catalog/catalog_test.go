@@ -14,7 +14,8 @@ import (
 // Every figure that is not unknown has a source, and every source has an address and a date.
 func TestFiguresHaveSources(t *testing.T) {
 	for key, s := range data().Sources {
-		if _, err := time.Parse(time.DateOnly, s.Date+s.Read); err != nil || s.Title == "" || !strings.HasPrefix(s.URL, "https://") {
+		_, err := time.Parse(time.DateOnly, s.Date+s.Read)
+		if err != nil || s.Title == "" || !strings.HasPrefix(s.URL, "https://") {
 			t.Errorf("source %s needs a title, a URL, and either date or read: %+v", key, s)
 		}
 	}
@@ -117,17 +118,21 @@ func TestReferencePage(t *testing.T) {
 	for _, p := range data().Providers {
 		writeProvider(&b, &p)
 	}
-	b.WriteString("\n## CPU speed\n\nSpeeds are relative to the [`network` cost profile](../design/costs.md). They are estimates: a simulation\n" +
+	b.WriteString("\n## CPU speed\n\nSpeeds are relative to the [`network` cost profile](../design/costs.md). " +
+		"They are estimates: a simulation\n" +
 		"uses the typical value, and a speed or CPU times in the scenario replace it.\n\n" +
 		"| Processor | Low | Typical | High | Derivation | Source |\n|---|--:|--:|--:|---|---|\n")
 	d := data()
 	for _, key := range slices.Sorted(maps.Keys(d.Processors)) {
 		s := d.speed(d.Processors[key])
-		fmt.Fprintf(&b, "| %s | %g | %g | %g | %s | %s |\n", s.Processor, s.Low, s.Typical, s.High, s.Derivation, link(s.Source))
+		fmt.Fprintf(&b, "| %s | %g | %g | %g | %s | %s |\n",
+			s.Processor, s.Low, s.Typical, s.High, s.Derivation, link(s.Source))
 	}
 	io := d.speed(d.EnhancedIO.estimate)
-	fmt.Fprintf(&b, "\n## Enhanced I/O\n\nTypes with enhanced I/O and at least %d vCPUs set `node.costs.io_speedup` to %s. This makes socket\n"+
-		"reads and writes cheaper, but not commands or scripts. Smaller types get no speedup, because we found no figure for them.\n\n"+
+	fmt.Fprintf(&b, "\n## Enhanced I/O\n\nTypes with enhanced I/O and at least %d vCPUs set `node.costs.io_speedup` "+
+		"to %s. This makes socket\n"+
+		"reads and writes cheaper, but not commands or scripts. Smaller types get no speedup, "+
+		"because we found no figure for them.\n\n"+
 		"%s\n\nSource: %s.\n", d.EnhancedIO.MinCores, io, io.Derivation, link(io.Source))
 	golden.File(t, "../../docs/reference/node-types.md", b.String())
 }
@@ -137,9 +142,11 @@ func writeProvider(b *strings.Builder, p *provider) {
 	first := types[0]
 	fmt.Fprintf(b, "\n## %s\n\n%.0f%% of the memory is reserved.", first.Provider, 100*first.ReservedMemory)
 	if p := first.TransferPrice; p.Known() {
-		fmt.Fprintf(b, " Prices are for %s. Cross-zone transfer costs %s. %s", p.Region, p.Format("GB"), p.TransferFigure(first.FreeReplication).Note)
+		fmt.Fprintf(b, " Prices are for %s. Cross-zone transfer costs %s. %s",
+			p.Region, p.Format("GB"), p.TransferFigure(first.FreeReplication).Note)
 	}
-	b.WriteString("\n\n| Type | vCPUs | Usable memory | Baseline bandwidth | Valkey | Redis OSS | Burst bandwidth | Connections | Processor | Enhanced I/O |\n" +
+	b.WriteString("\n\n| Type | vCPUs | Usable memory | Baseline bandwidth | Valkey | Redis OSS | Burst bandwidth | " +
+		"Connections | Processor | Enhanced I/O |\n" +
 		"|---|--:|--:|--:|--:|--:|--:|--:|---|---|\n")
 	var sources []string
 	for i, row := range types.Table()[1:] {
@@ -153,10 +160,18 @@ func writeProvider(b *strings.Builder, p *provider) {
 		if n.EnhancedIO {
 			enhanced = "yes"
 		}
-		fmt.Fprintf(b, "| `%s` | %s | %s | %d | %s | %s |\n", n.Name, strings.Join(row[1:6], " | "), burst, n.MaxClients, n.Speed.Processor, enhanced)
-		for figure, s := range map[string]Source{"vCPUs": n.Sources.Cores, "Memory": n.Sources.Memory,
-			"Reserved memory": n.Sources.ReservedMemory, "Bandwidth": n.Sources.Bandwidth, "Connections": n.Sources.MaxClients,
-			"Enhanced I/O": n.Sources.EnhancedIO, "Node prices": n.Prices[Valkey].Source, "Transfer price": n.TransferPrice.Source} {
+		fmt.Fprintf(b, "| `%s` | %s | %s | %d | %s | %s |\n",
+			n.Name, strings.Join(row[1:6], " | "), burst, n.MaxClients, n.Speed.Processor, enhanced)
+		for figure, s := range map[string]Source{
+			"vCPUs":           n.Sources.Cores,
+			"Memory":          n.Sources.Memory,
+			"Reserved memory": n.Sources.ReservedMemory,
+			"Bandwidth":       n.Sources.Bandwidth,
+			"Connections":     n.Sources.MaxClients,
+			"Enhanced I/O":    n.Sources.EnhancedIO,
+			"Node prices":     n.Prices[Valkey].Source,
+			"Transfer price":  n.TransferPrice.Source,
+		} {
 			if figure == "vCPUs" && s != data().Sources[p.Sources["cores"]] {
 				figure += " of " + n.Family
 			}

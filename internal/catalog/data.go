@@ -101,7 +101,12 @@ func (d *dataFile) nodeType(p *provider, f *family, s *size) *NodeType {
 		t.Prices[engine] = Price{Amount: amount, Currency: "$", Region: p.Region, Source: source("price")}
 	}
 	if p.TransferPrice > 0 {
-		t.TransferPrice = Price{Amount: p.TransferPrice, Currency: "$", Region: p.Region, Source: source("transfer_price")}
+		t.TransferPrice = Price{
+			Amount:   p.TransferPrice,
+			Currency: "$",
+			Region:   p.Region,
+			Source:   source("transfer_price"),
+		}
 	}
 	return t
 }

@@ -32,19 +32,24 @@ type Figure struct {
 func (t *NodeType) Figures(e Engine) []Figure {
 	cores := figure("vCPUs", "cluster.cores", strconv.Itoa(t.Cores), t.Cores > 0, t.Sources.Cores)
 	if t.CPUBaseline > 0 {
-		cores.Note = fmt.Sprintf("CPU credits are not simulated. The node is limited to its baseline of %g cores.", t.CPUBaseline)
+		cores.Note = fmt.Sprintf("CPU credits are not simulated. The node is limited to its baseline of %g cores.",
+			t.CPUBaseline)
 	}
 	memory := figure("Usable memory", "node.maxmemory", FormatMemory(t.UsableMemory()), t.Memory > 0, t.Sources.Memory)
 	if t.ReservedMemory > 0 {
-		memory.Note = fmt.Sprintf("The node has %s, of which %.0f%% is reserved by default.", FormatMemory(t.Memory), 100*t.ReservedMemory)
+		memory.Note = fmt.Sprintf("The node has %s, of which %.0f%% is reserved by default.",
+			FormatMemory(t.Memory), 100*t.ReservedMemory)
 	}
-	bandwidth := figure("Bandwidth", "network.node_bandwidth", FormatBandwidth(t.Bandwidth), t.Bandwidth > 0, t.Sources.Bandwidth)
+	bandwidth := figure("Bandwidth", "network.node_bandwidth", FormatBandwidth(t.Bandwidth), t.Bandwidth > 0,
+		t.Sources.Bandwidth)
 	if t.BurstBandwidth > 0 {
-		bandwidth.Note = fmt.Sprintf("The node can burst to %s, but sustained load is limited to this baseline.", FormatBandwidth(t.BurstBandwidth))
+		bandwidth.Note = fmt.Sprintf("The node can burst to %s, but sustained load is limited to this baseline.",
+			FormatBandwidth(t.BurstBandwidth))
 	}
 	threads := Figure{Name: "I/O threads", Setting: "node.io_threads", Value: "1", Basis: Guessed}
 	return []Figure{cores, t.Speed.Figure(), threads, memory, bandwidth,
-		figure("Connection limit", "node.maxclients", strconv.Itoa(t.MaxClients), t.MaxClients > 0, t.Sources.MaxClients),
+		figure("Connection limit", "node.maxclients", strconv.Itoa(t.MaxClients), t.MaxClients > 0,
+			t.Sources.MaxClients),
 		t.Prices[e].NodeFigure(e), t.TransferPrice.TransferFigure(t.FreeReplication)}
 }
 
@@ -61,7 +66,14 @@ func figure(name, setting, value string, known bool, source Source) Figure {
 
 // Figure returns s as a figure.
 func (s Speed) Figure() Figure {
-	return Figure{Name: "CPU speed", Setting: "node.costs.speed", Value: s.String(), Basis: s.Basis, Source: s.Source, Note: s.Derivation}
+	return Figure{
+		Name:    "CPU speed",
+		Setting: "node.costs.speed",
+		Value:   s.String(),
+		Basis:   s.Basis,
+		Source:  s.Source,
+		Note:    s.Derivation,
+	}
 }
 
 // String returns the typical speed and its range, such as "1 (0.75 to 1.25)".
@@ -129,9 +141,11 @@ func FormatBandwidth(bytesPerSecond int64) string {
 func (c Catalog) Table() [][]string {
 	rows := [][]string{{"TYPE", "VCPUS", "USABLE MEMORY", "BANDWIDTH", "VALKEY", "REDIS OSS", "REGION"}}
 	for _, t := range c {
-		row, region := []string{t.Name, strconv.Itoa(t.Cores), FormatMemory(t.UsableMemory()), FormatBandwidth(t.Bandwidth)}, "-"
+		row := []string{t.Name, strconv.Itoa(t.Cores), FormatMemory(t.UsableMemory()), FormatBandwidth(t.Bandwidth)}
+		region := "-"
 		for _, e := range []Engine{Valkey, Redis} {
-			if row = append(row, t.Prices[e].Format("h")); !t.Supports(e) {
+			row = append(row, t.Prices[e].Format("h"))
+			if !t.Supports(e) {
 				row[len(row)-1] = "-"
 			}
 			region = cmp.Or(t.Prices[e].Region, region)

@@ -46,7 +46,8 @@ depends on what the application needs is listed as a question.`,
 		ValidArgsFunction: completeScenarios,
 		RunE:              func(cmd *cobra.Command, args []string) error { return m.advise(cmd.Context(), args[0], f) },
 	}
-	f.addStrategy("improve the strategy with this `NAME` (default: the first one with a problem, starting with the baseline)",
+	f.addStrategy("improve the strategy with this `NAME` (default: the first one with a problem, "+
+		"starting with the baseline)",
 		storeIn(&f.strategy))
 	f.addSLO(&f.slos)
 	f.addLoad(&f.load)
@@ -109,10 +110,12 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 		func(t result.Threshold) bool { return t.AtLeast })
 	switch {
 	case open >= 0 && len(a.Recommended()) == 0:
-		m.warn("%s: the run ends before %s can be evaluated. Increase the duration", file, a.Result.Thresholds[open].Expr)
+		m.warn("%s: the run ends before %s can be evaluated. Increase the duration",
+			file, a.Result.Thresholds[open].Expr)
 	case errors.Is(err, advice.ErrNoProblem):
 		m.warn("%s: %v. To set a stricter target, add one such as --slo 'p99 < 1ms'. To find the headroom, run: %s",
-			file, err, commandLine(append([]string{"capacity", quote.FileArg(file)}, f.given("strategy", "slo", "set")...)...))
+			file, err,
+			commandLine(append([]string{"capacity", quote.FileArg(file)}, f.given("strategy", "slo", "set")...)...))
 	}
 	if err := adviceAnswer.deliver(m, to, a, a.Partial); err != nil {
 		return m.fail(err)

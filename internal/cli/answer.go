@@ -29,10 +29,14 @@ type answerKind[T any] struct {
 }
 
 var (
-	capacityAnswer = answerKind[result.Capacity]{"capacity.json", "report", always(reports.Capacity), nil, plots.ForCapacity, plots.CapacityNames}
-	adviceAnswer   = answerKind[result.Advice]{"advice.json", "report", reports.Advice, page.Advice, plots.ForAdvice, plots.AdviceNames}
-	changesAnswer  = answerKind[result.Changes]{"comparison.json", "report", always(reports.Changes), nil, plots.ForChanges, plots.ChangesNames}
-	reviewAnswer   = answerKind[result.Review]{"review.json", "review", reviewreport.Document, nil, plots.ForReview, plots.ReviewNames}
+	capacityAnswer = answerKind[result.Capacity]{"capacity.json", "report", always(reports.Capacity), nil,
+		plots.ForCapacity, plots.CapacityNames}
+	adviceAnswer = answerKind[result.Advice]{"advice.json", "report", reports.Advice, page.Advice, plots.ForAdvice,
+		plots.AdviceNames}
+	changesAnswer = answerKind[result.Changes]{"comparison.json", "report", always(reports.Changes), nil,
+		plots.ForChanges, plots.ChangesNames}
+	reviewAnswer = answerKind[result.Review]{"review.json", "review", reviewreport.Document, nil, plots.ForReview,
+		plots.ReviewNames}
 )
 
 // always adapts a report that has no separate details.

@@ -39,7 +39,8 @@ func (b *batch) run(ctx context.Context) error {
 	if b.writesHTML() && !b.flags.static && b.Engine != nil {
 		var err error
 		if out.engine, err = b.Engine(b.notes()); err != nil {
-			b.warn("the HTML report will not include the interactive simulator: %v (--static silences this warning)", err)
+			b.warn("the HTML report will not include the interactive simulator: %v (--static silences this warning)",
+				err)
 		}
 	}
 	status := exitPassed
@@ -165,7 +166,8 @@ func (b *batch) saveViolationTimeline(s *scenario.Scenario, err error) {
 // commandForSeeds returns the command line that reruns file with the given seeds.
 func (b *batch) commandForSeeds(file string, seed uint64, seeds int, flags ...string) string {
 	flags = append(flags, "--seed", strconv.FormatUint(seed, 10), "--seeds", strconv.Itoa(seeds))
-	return runCommandLine([]string{file}, append(flags, b.flags.given("duration", "load", "set", "allow-external-files")...)...)
+	return runCommandLine([]string{file},
+		append(flags, b.flags.given("duration", "load", "set", "allow-external-files")...)...)
 }
 
 // bugReportHint returns a request to report err, with the command line that reproduces it. It
@@ -175,7 +177,8 @@ func (b *batch) bugReportHint(file string, err error) string {
 	if !errors.As(err, &run) || errors.Is(err, cluster.ErrTooLarge) || errors.Is(err, cluster.ErrWorkload) {
 		return ""
 	}
-	hint := ". Please report this bug with the command: " + b.commandForSeeds(file, run.Seed, 1, "--strategy", run.Strategy)
+	hint := ". Please report this bug with the command: " +
+		b.commandForSeeds(file, run.Seed, 1, "--strategy", run.Strategy)
 	var fault *experiment.Panic
 	if errors.As(err, &fault) && b.Env("HOTSLOT_DEBUG") == "1" {
 		hint += "\n" + string(fault.Stack)

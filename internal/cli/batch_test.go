@@ -248,8 +248,13 @@ func TestInterruptedCommands(t *testing.T) {
 	file := write(t, t.TempDir(), "a.toml", tiny)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	for _, args := range [][]string{{"advise", file}, {"compare", file, file}, {"trace", file}, {"capacity", file, "--slo", "p99 < 5ms"},
-		{"import", "../importer/testdata"}} {
+	for _, args := range [][]string{
+		{"advise", file},
+		{"compare", file, file},
+		{"trace", file},
+		{"capacity", file, "--slo", "p99 < 5ms"},
+		{"import", "../importer/testdata"},
+	} {
 		got := newMain().call(ctx, args...)
 		if got.status != int(exitInterrupted) || strings.Contains(got.err, "context") {
 			t.Errorf("%s: exit status %d, %s", args[0], got.status, got.err)
@@ -320,7 +325,8 @@ func TestSomeStrategiesTooLarge(t *testing.T) {
 // internal error.
 func TestLimits(t *testing.T) {
 	file := write(t, t.TempDir(), "tiny.toml", tiny)
-	got := newMain().call(context.Background(), "run", file, "--seeds", "10000", "--duration", "1h", "--max-time", "50ms")
+	got := newMain().call(context.Background(), "run", file, "--seeds", "10000", "--duration", "1h",
+		"--max-time", "50ms")
 	if got.status != int(exitInterrupted) {
 		t.Errorf("--max-time: exit status %d", got.status)
 	}

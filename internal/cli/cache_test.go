@@ -42,14 +42,17 @@ func TestCache(t *testing.T) {
 	}
 	for i, path := range all {
 		text, _ := os.ReadFile(path)
-		spoiled := []string{"", string(text[:len(text)/2]), strings.Replace(string(text), `"mean":`, `"mean":1`, 1)}[i%3]
+		spoiled := []string{
+			"", string(text[:len(text)/2]), strings.Replace(string(text), `"mean":`, `"mean":1`, 1),
+		}[i%3]
 		if err := os.WriteFile(path, []byte(spoiled), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
 	check("broken files", "")
 	check("repaired", "4 of 4")
-	if got := call("run", file, "--cache", file); got.status != int(exitInternal) || !strings.Contains(got.err, "the cache: ") {
+	if got := call("run", file, "--cache", file); got.status != int(exitInternal) ||
+		!strings.Contains(got.err, "the cache: ") {
 		t.Errorf("a file as the cache: %+v", got)
 	}
 }

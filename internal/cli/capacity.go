@@ -57,15 +57,21 @@ at a reduced rate. Use --exact to turn these shortcuts off.`,
   simulate capacity hot-counter --strategy baseline --kill primary`,
 		Args:              argsBetween(1, 1),
 		ValidArgsFunction: completeScenarios,
-		RunE:              func(cmd *cobra.Command, args []string) error { return m.capacity(cmd.Context(), args[0], f) },
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return m.capacity(cmd.Context(), args[0], f)
+		},
 	}
 	f.addStrategy("test only the strategies with these comma-separated `NAMES`", appendList(&f.Strategies))
 	f.addSLO(&f.SLO)
-	f.addCompleted("vary", "find the smallest sufficient value of a setting, as `PATH=MIN..MAX`, such as cluster.primaries=3..64",
+	f.addCompleted("vary",
+		"find the smallest sufficient value of a setting, as `PATH=MIN..MAX`, such as cluster.primaries=3..64",
 		f.setVary, completeSettings)
-	f.add("load", "with --vary, multiply the offered load by `FACTOR` (default 1)", parseInto(&f.question.Load, parseFactor))
-	f.add("kill", "kill these `NODES` in each run: 'primary' for the busiest primary, or a selector such as 'zone 1'", f.setKill)
-	f.add("max-cpu", "keep every node at or below `PERCENT` CPU; 100% means no limit (default 70% with --vary cluster.primaries)", f.setMaxCPU)
+	f.add("load", "with --vary, multiply the offered load by `FACTOR` (default 1)",
+		parseInto(&f.question.Load, parseFactor))
+	f.add("kill", "kill these `NODES` in each run: 'primary' for the busiest primary, or a selector such as 'zone 1'",
+		f.setKill)
+	f.add("max-cpu", "keep every node at or below `PERCENT` CPU; 100% means no limit (default 70% with "+
+		"--vary cluster.primaries)", f.setMaxCPU)
 	f.addBool("exact", "simulate every run in full, which can take much longer", &f.question.Exact)
 	f.add("seeds", "run `N` seeds instead of the scenario's number", parseOptional(&f.Seeds, intBetween(1, noLimit)))
 	f.addSet(&f.Set)
@@ -85,7 +91,8 @@ func (f *capacityFlags) setVary(value string) error {
 	lo, err1 := strconv.Atoi(from)
 	hi, err2 := strconv.Atoi(to)
 	if !ok || err1 != nil || err2 != nil || lo < 1 || lo > hi {
-		return fmt.Errorf("invalid range %q: expected PATH=MIN..MAX with positive integers, such as cluster.primaries=3..64", value)
+		return fmt.Errorf("invalid range %q: expected PATH=MIN..MAX with positive integers, "+
+			"such as cluster.primaries=3..64", value)
 	}
 	f.question.Vary, f.question.From, f.question.To = path, lo, hi
 	return nil
@@ -97,7 +104,8 @@ func (f *capacityFlags) setMaxCPU(value string) error {
 	if err != nil || percent < 1 {
 		return fmt.Errorf("%q is not a percentage from 1 to 100, such as 70%%", value)
 	}
-	if f.question.MaxCPU = percent / 100; percent == 100 {
+	f.question.MaxCPU = percent / 100
+	if percent == 100 {
 		f.question.MaxCPU = 0
 	}
 	return nil
@@ -105,7 +113,9 @@ func (f *capacityFlags) setMaxCPU(value string) error {
 
 // limitsCPU reports whether the scenario has its own limit on the CPU of the busiest node.
 func limitsCPU(s *scenario.Scenario) bool {
-	return slices.ContainsFunc(s.Limits, func(l scenario.Threshold) bool { return l.Quantity.Metric == "node.utilization.max" })
+	return slices.ContainsFunc(s.Limits, func(l scenario.Threshold) bool {
+		return l.Quantity.Metric == "node.utilization.max"
+	})
 }
 
 // setKill parses the value of --kill.
@@ -132,7 +142,11 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	q, largest := &f.question, loaded[0]
 	if q.Vary != "" {
 		// Ignore errors here. The search will hit the same error and report it.
-		if s, err := readScenario(file, scenario.Options{Strategies: f.Strategies, Set: []string{fmt.Sprintf("%s=%d", q.Vary, q.To)}}); err == nil {
+		s, err := readScenario(file, scenario.Options{
+			Strategies: f.Strategies,
+			Set:        []string{fmt.Sprintf("%s=%d", q.Vary, q.To)},
+		})
+		if err == nil {
 			m.warnOfOverrides(file, s)
 			largest = s
 			if !f.has("max-cpu") && !limitsCPU(s) && q.Vary == experiment.Primaries {
@@ -150,8 +164,20 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 		return m.fail(err)
 	}
 	to := destination{format: f.format, out: f.out, inputs: inputFiles([]string{file}, loaded), quiet: f.quiet}
-	saved := savedPart{sourceVersion(), []string{file}, 0, f.Options, &experiment.Part{Hash: loaded[0].Hash, Shard: q.Shard,
-		Capacity: &result.Capacity{Load: q.Load, Vary: q.Vary, From: q.From, To: q.To, MaxCPU: q.MaxCPU, Killed: q.Kill, Exact: q.Exact}}}
+	saved := savedPart{sourceVersion(), []string{file}, 0, f.Options,
+		&experiment.Part{
+			Hash:  loaded[0].Hash,
+			Shard: q.Shard,
+			Capacity: &result.Capacity{
+				Load:   q.Load,
+				Vary:   q.Vary,
+				From:   q.From,
+				To:     q.To,
+				MaxCPU: q.MaxCPU,
+				Killed: q.Kill,
+				Exact:  q.Exact,
+			},
+		}}
 	if f.has("shard") {
 		if err := saved.checkOutput(outdir.Dir{Path: f.out}); err != nil {
 			return m.fail(fmt.Errorf("--out: %w", err))
@@ -159,7 +185,9 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	} else if err := capacityAnswer.check(to); err != nil {
 		return m.fail(err)
 	}
-	f.question.Read = func(strategy string, set ...string) (*scenario.Scenario, error) { return f.read(file, strategy, set) }
+	f.question.Read = func(strategy string, set ...string) (*scenario.Scenario, error) {
+		return f.read(file, strategy, set)
+	}
 	start := time.Now()
 	progress := m.newProgress(file, f.quiet)
 	f.question.Progress = progress.update
@@ -176,7 +204,8 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 		if c := f.question.Cache; c != nil {
 			cached = fmt.Sprintf(", %d of them from the cache", c.Hits.Load())
 		}
-		to.timing = fmt.Sprintf("%s: %d runs in %.1f s%s\n", text.Key(file), found.Runs, time.Since(start).Seconds(), cached)
+		to.timing = fmt.Sprintf("%s: %d runs in %.1f s%s\n",
+			text.Key(file), found.Runs, time.Since(start).Seconds(), cached)
 	}
 	reports.Explain(found)
 	switch {
@@ -260,7 +289,8 @@ func addNextSteps(c *result.Capacity, file string, o scenario.Options) {
 func pointToShow(s *result.StrategyCapacity) (result.LoadPoint, bool) {
 	const maxUtilization = 0.87 // leaves a margin, because some points come from short runs
 	for _, p := range slices.Backward(s.Curve) {
-		if p.Value == s.RequiredValue && p.Factor <= float64(s.Factor[0]) && p.Verdict == result.Pass && !p.HasProblem &&
+		if p.Value == s.RequiredValue && p.Factor <= float64(s.Factor[0]) && p.Verdict == result.Pass &&
+			!p.HasProblem &&
 			(p.UtilizationMax <= maxUtilization || p.Offered == 0) {
 
 			return p, true

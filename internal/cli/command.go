@@ -64,7 +64,8 @@ func (m *Main) Run(ctx context.Context, args []string) int {
 	cmd.SetArgs(append([]string{}, args...)) // never pass nil, which makes cobra read os.Args
 	err := m.recoverPanic(commandLine(withoutPasswords(args)...), func() (err error) {
 		if len(args) > 0 && filepath.Ext(args[0]) == scenarioExt {
-			return fmt.Errorf("%s is not a command. To run it: %s", args[0], commandLine(append([]string{"run"}, args...)...))
+			return fmt.Errorf("%s is not a command. To run it: %s",
+				args[0], commandLine(append([]string{"run"}, args...)...))
 		}
 		cmd, err = cmd.ExecuteContextC(ctx)
 		return err
@@ -98,7 +99,8 @@ type panicError struct {
 }
 
 func (p panicError) Error() string {
-	return fmt.Sprintf("internal error: %v. Please report this bug with the command: %s (set HOTSLOT_DEBUG=1 for a stack trace)",
+	return fmt.Sprintf("internal error: %v. Please report this bug with the command: "+
+		"%s (set HOTSLOT_DEBUG=1 for a stack trace)",
 		p.value, p.command)
 }
 

@@ -159,9 +159,13 @@ func TestShortListsFitOnAScreen(t *testing.T) {
 // Settings can be found by their name in redis.conf or by a word in their description.
 func TestListSettingsByKeyword(t *testing.T) {
 	for word, want := range map[string]string{
-		"cluster-node-timeout": "cluster.node_timeout ", "maxmemory-policy": "node.maxmemory_policy ",
-		"min-slaves-to-write": "node.min_replicas_to_write ", "cluster-use-empty-masters": "event.NAME.use_empty_primaries ",
-		"bgsave": "node.save ", "hash": "workload.NAME.type ", "Snapshot": "node.snapshot_rate ",
+		"cluster-node-timeout":      "cluster.node_timeout ",
+		"maxmemory-policy":          "node.maxmemory_policy ",
+		"min-slaves-to-write":       "node.min_replicas_to_write ",
+		"cluster-use-empty-masters": "event.NAME.use_empty_primaries ",
+		"bgsave":                    "node.save ",
+		"hash":                      "workload.NAME.type ",
+		"Snapshot":                  "node.snapshot_rate ",
 	} {
 		contains(t, word, call("list", "settings", word).out, want)
 	}

@@ -52,7 +52,8 @@ one slot. It is 2 if the results have no strategy in common.`,
 		Args: argsBetween(2, 2),
 		RunE: func(cmd *cobra.Command, files []string) error { return m.compare(cmd.Context(), files, f) },
 	}
-	f.add("max-regression", "fail if a metric gets worse by more than `PERCENT` (default 5%)", parseInto(&f.maxRegression, parsePercent))
+	f.add("max-regression", "fail if a metric gets worse by more than `PERCENT` (default 5%)",
+		parseInto(&f.maxRegression, parsePercent))
 	f.addFormat(&f.format, append(slices.Clone(answerFormats), githubFormat))
 	f.addOut(&f.out)
 	f.addCache(&f.cache)
@@ -98,19 +99,22 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 		if err != nil {
 			return m.fail(fmt.Errorf("%s: %w", file, err))
 		}
-		if both[i] = result.Rounded(r); i == 1 {
+		both[i] = result.Rounded(r)
+		if i == 1 {
 			after = loaded[0]
 		}
 	}
 	c := experiment.Compare(both[0], both[1], f.maxRegression/100)
 	if len(c.Strategies) == 0 {
-		return m.fail(inputError(fmt.Sprintf("%s (%s) and %s (%s) have no strategy in common. Strategies are matched by name",
-			files[0], strings.Join(c.Removed, ", "), files[1], strings.Join(c.Added, ", "))))
+		return m.fail(inputError(
+			fmt.Sprintf("%s (%s) and %s (%s) have no strategy in common. Strategies are matched by name",
+				files[0], strings.Join(c.Removed, ", "), files[1], strings.Join(c.Added, ", "))))
 	}
 	for _, s := range c.Strategies {
 		switch idle := slices.Index([]bool{s.Before.NoOperations(), s.After.NoOperations()}, true); {
 		case s.Before.NoOperations() && s.After.NoOperations():
-			m.warn("warning: strategy %s has no operations in either result, so throughput and latency are not compared", text.Key(s.Name))
+			m.warn("warning: strategy %s has no operations in either result, "+
+				"so throughput and latency are not compared", text.Key(s.Name))
 		case idle >= 0:
 			return m.fail(fmt.Errorf("%s: strategy %s: %w", files[idle], text.Key(s.Name), experiment.ErrNoOperations))
 		}
@@ -140,16 +144,19 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 
 // findFix searches for a fix for the first strategy of the scenario file that fails the comparison.
 // It returns nil if there is no such strategy.
-func (m *Main) findFix(ctx context.Context, file string, c *result.Changes, o experiment.Options, quiet bool) (*result.Advice, error) {
+func (m *Main) findFix(
+	ctx context.Context, file string, c *result.Changes, o experiment.Options, quiet bool,
+) (*result.Advice, error) {
 	i := slices.IndexFunc(c.Strategies, func(s result.StrategyChanges) bool { return s.Fails() })
 	if i < 0 {
 		return nil, nil
 	}
 	simulate := m.simulateWithProgress(file, quiet)
 	read := func(o scenario.Options) (*scenario.Scenario, error) { return readScenario(file, o) }
-	return advice.ForRegression(ctx, read, &c.Strategies[i], func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
-		return simulate(ctx, s, o)
-	})
+	return advice.ForRegression(ctx, read, &c.Strategies[i],
+		func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
+			return simulate(ctx, s, o)
+		})
 }
 
 // isScenarioArg reports whether arg names a scenario rather than a saved result.

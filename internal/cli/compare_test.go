@@ -21,7 +21,8 @@ func TestCompareAndReport(t *testing.T) {
 		t.Errorf("equal inputs: exit status %d, printed %s", got.status, got.out)
 	}
 	got = call("compare", saved, slower, "--format", "markdown")
-	contains(t, "a slower network", got.out, "## Failed: P", "| baseline | P50 |", `| network.latency | not set | "130us" |`)
+	contains(t, "a slower network", got.out, "## Failed: P", "| baseline | P50 |",
+		`| network.latency | not set | "130us" |`)
 	if got.status != int(exitFailed) {
 		t.Errorf("a slower network: exit status %d", got.status)
 	}
@@ -31,7 +32,8 @@ func TestCompareAndReport(t *testing.T) {
 	if again, want := call("report", saved), call("run", file, "--seeds", "3", "--seed", "5"); again.out != want.out {
 		t.Errorf("the report of a saved result is\n%s, that of the run\n%s", again.out, want.out)
 	}
-	if got := call("report", file); got.status != int(exitUsage) || !strings.Contains(got.err, "run FILE --format json") {
+	if got := call("report", file); got.status != int(exitUsage) ||
+		!strings.Contains(got.err, "run FILE --format json") {
 		t.Errorf("report of a scenario: %+v", got)
 	}
 }
@@ -54,7 +56,8 @@ func TestCompareReportsUnmatchedStrategies(t *testing.T) {
 	}
 	less := strings.Replace(tiny, `"3k/s"`, `"2k/s"`, 1)
 	got = call("compare", file, write(t, dir, "less.toml", less))
-	contains(t, "a lower load", got.out, "Passed: no regression beyond the tolerance", "the offered load changed", "follows offered load")
+	contains(t, "a lower load", got.out, "Passed: no regression beyond the tolerance", "the offered load changed",
+		"follows offered load")
 	if got.status != 0 || strings.Contains(got.out, "CAUSE") {
 		t.Errorf("a lower load: exit status %d, printed %s", got.status, got.out)
 	}
@@ -92,16 +95,20 @@ func TestPullRequestComment(t *testing.T) {
 		{"replicas = 1", "replicas = 0", exitPassed, "Passed with 1 warning: a primary no longer has a replica",
 			[]string{"| cluster.replicas | 1 | 0 |"}},
 		{"zones = 3", "zones = 2", exitPassed, "Passed with 1 warning: availability zones drop from 3 to 2", nil},
-		{"20ms", "2s", exitPassed, "Passed with 1 warning: the threshold p99 &lt; 20ms was loosened to p99 &lt; 2s", nil},
-		{"p99 < 20ms", "p99 <= 20ms", exitPassed, "Passed with 1 warning: the threshold p99 &lt; 20ms was loosened to p99 &lt;= 20ms", nil},
-		{`"errors.rate == 0", `, "", exitPassed, "Passed with 1 warning: the threshold errors.rate == 0 was removed", nil},
+		{"20ms", "2s", exitPassed,
+			"Passed with 1 warning: the threshold p99 &lt; 20ms was loosened to p99 &lt; 2s", nil},
+		{"p99 < 20ms", "p99 <= 20ms", exitPassed,
+			"Passed with 1 warning: the threshold p99 &lt; 20ms was loosened to p99 &lt;= 20ms", nil},
+		{`"errors.rate == 0", `, "", exitPassed,
+			"Passed with 1 warning: the threshold errors.rate == 0 was removed", nil},
 		{"p99 < 20ms", "p99<10ms", exitPassed, "Passed: no significant change", nil},
 		{"20ms", "20us", exitFailed, "Failed: p99 &lt; 20us is not met", nil},
 	} {
 		changed := write(t, dir, "changed.toml", strings.Replace(backend, test.old, test.new, 1))
 		got := call("compare", base, changed, "--format", "markdown")
 		if got.status != int(test.status) || !strings.HasPrefix(got.out, "## "+test.first) {
-			t.Errorf("%s to %s: exit status %d, want %d and %q:\n%s%s", test.old, test.new, got.status, test.status, test.first, got.out, got.err)
+			t.Errorf("%s to %s: exit status %d, want %d and %q:\n%s%s",
+				test.old, test.new, got.status, test.status, test.first, got.out, got.err)
 		}
 		contains(t, test.new, got.out, test.rest...)
 		if strings.Contains(got.out, "| throughput |") {

@@ -32,7 +32,8 @@ func TestConflictingInvocations(t *testing.T) {
 
 	saved := fileContent(t, "half.json")
 	write(t, ".", "bad.json", strings.Replace(saved, `"thresholds": []`,
-		`"thresholds": [{"strategy": "other", "expr": "p99 < 1ms", "quantity": {"metric": "p99"}, "op": "<", "verdict": "pass", "n": 1}]`, 1))
+		`"thresholds": [{"strategy": "other", "expr": "p99 < 1ms", "quantity": {"metric": "p99"}, "op": "<", `+
+			`"verdict": "pass", "n": 1}]`, 1))
 	contains(t, "report", wantStatus(t, exitUsage, "report bad.json").err, `unknown strategy "other"`)
 }
 

@@ -70,8 +70,9 @@ func TestScenariosInGuides(t *testing.T) {
 // Run it with -rewrite to regenerate the page.
 func TestCommandReference(t *testing.T) {
 	var page strings.Builder
-	page.WriteString("# Command reference\n\nThis page is generated from the output of `simulate help`. To update it, run\n" +
-		"`go test ./internal/cli -run TestCommandReference -rewrite`.\n\n")
+	page.WriteString(
+		"# Command reference\n\nThis page is generated from the output of `simulate help`. To update it, run\n" +
+			"`go test ./internal/cli -run TestCommandReference -rewrite`.\n\n")
 	anchor := func(file string) string { return "#" + strings.ReplaceAll(strings.TrimSuffix(file, ".md"), "_", "-") }
 	for _, cmd := range allCommands(newMain().rootCommand()) {
 		cmd.Long = "```text\n" + strings.TrimSpace(cmd.Long) + "\n```" // keep the layout

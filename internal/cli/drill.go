@@ -42,9 +42,11 @@ See 'simulate serve --help' for the commands that the nodes support.`,
 		ValidArgs: names,
 	}
 	f, seed := newSessionFlags(cmd), rand.Uint64N(1000)
-	f.add("seed", "choose the keys, the nodes and, without NAME, the drill with seed `N` instead of at random", parseInto(&seed, parseSeed))
+	f.add("seed", "choose the keys, the nodes and, without NAME, the drill with seed `N` instead of at random",
+		parseInto(&seed, parseSeed))
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		dir, name := drill.Builtin(), names[seed/7%uint64(len(names))] // The division keeps the variant independent of the drill.
+		// The division keeps the variant independent of the drill.
+		dir, name := drill.Builtin(), names[seed/7%uint64(len(names))]
 		if len(args) > 0 {
 			name = args[0]
 		}
@@ -135,13 +137,15 @@ func (c *drillConsole) answer(word string) {
 
 func (c *drillConsole) onSecond(s serve.Status) {
 	verdict, wasGood := "SLO met", c.goodSeconds > 0
-	if c.goodSeconds++; !c.MeetsSLO(s) {
+	c.goodSeconds++
+	if !c.MeetsSLO(s) {
 		verdict, c.goodSeconds = "SLO MISSED", 0
 		if s.Failed == 0 && s.MisplacedKeys > 0 {
 			verdict += ": " + text.Plural(s.MisplacedKeys, "key") + " lost or on the wrong node"
 		}
 	}
-	if c.last = s; s.At == time.Second || s.At%statusInterval == 0 || wasGood != (c.goodSeconds > 0) {
+	c.last = s
+	if s.At == time.Second || s.At%statusInterval == 0 || wasGood != (c.goodSeconds > 0) {
 		fmt.Fprintf(c.out, "%v  %s\n", s, verdict)
 	}
 	if c.goodSeconds == drill.RecoverySeconds {

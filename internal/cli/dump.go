@@ -21,7 +21,8 @@ func checkDumps(dumps []cluster.Dump, s *scenario.Scenario) error {
 	for _, d := range dumps {
 		why := ""
 		for i := range s.Strategies {
-			if why = dumpProblem(d, &s.Strategies[i].Settings); why == "" {
+			why = dumpProblem(d, &s.Strategies[i].Settings)
+			if why == "" {
 				break
 			}
 		}
@@ -47,7 +48,8 @@ func dumpProblem(d cluster.Dump, s *scenario.Settings) string {
 		return fmt.Sprintf("unknown node \"added %d\": the scenario's events add %s", d.Node.I, text.Plural(n, "node"))
 	}
 	if strings.HasPrefix(d.Command, "cluster ") && !s.Cluster.HasSlots() {
-		return fmt.Sprintf(`%q requires cluster mode, which this scenario does not use. Try "info replication"`, d.Command)
+		return fmt.Sprintf(`%q requires cluster mode, which this scenario does not use. Try "info replication"`,
+			d.Command)
 	}
 	return ""
 }
@@ -91,7 +93,8 @@ func (f *runFlags) addDump(value string) error {
 	var length time.Duration
 	if given["for"] != "" {
 		if length, err = time.ParseDuration(given["for"]); err != nil || length <= 0 || what != "monitor" {
-			return errors.New("for= takes a duration and applies only to monitor. Example: --dump 't=1s,node=all,what=monitor,for=200ms'")
+			return errors.New("for= takes a duration and applies only to monitor. Example: " +
+				"--dump 't=1s,node=all,what=monitor,for=200ms'")
 		}
 	}
 	f.dumps = append(f.dumps, cluster.Dump{At: sim.Time(at), Node: place, Command: what, For: length})

@@ -49,7 +49,9 @@ func (e exitStatus) String() string {
 
 // worseStatus returns the more severe of two exit statuses.
 func worseStatus(a, b exitStatus) exitStatus {
-	order := []exitStatus{exitViolation, exitInternal, exitUsage, exitInterrupted, exitFailed, exitInconclusive, exitPassed}
+	order := []exitStatus{
+		exitViolation, exitInternal, exitUsage, exitInterrupted, exitFailed, exitInconclusive, exitPassed,
+	}
 	return order[min(slices.Index(order, a), slices.Index(order, b))]
 }
 

@@ -130,7 +130,8 @@ func (f flagSet) addStrategy(usage string, set func(string) error) {
 }
 
 func (f flagSet) addSet(p *[]string) {
-	f.addCompleted("set", "override a setting in every strategy, as `PATH=VALUE`, such as cluster.primaries=6 (repeatable)",
+	f.addCompleted("set",
+		"override a setting in every strategy, as `PATH=VALUE`, such as cluster.primaries=6 (repeatable)",
 		appendTo(p), completeSettings)
 }
 

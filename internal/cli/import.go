@@ -68,7 +68,8 @@ For TLS, use rediss://HOST:PORT with --cacert, and --cert and --key for mutual T
 	f.add("out", "write the scenario to this new `FILE` instead of standard output", storeIn(&f.out))
 	f.add("interval", "wait this much `TIME` between the two INFO samples of a live cluster (default 30s)",
 		parseInto(&f.live.Interval, schema.ParseDuration))
-	f.add("monitor", "also run MONITOR on each primary of a live cluster for this much `TIME`; this finds hot keys but slows the node down",
+	f.add("monitor", "also run MONITOR on each primary of a live cluster for this much `TIME`; "+
+		"this finds hot keys but slows the node down",
 		parseInto(&f.live.Monitor, schema.ParseDuration))
 	f.addBool("anonymize", "replace node and key names; hot keys stay in the same slots", &f.draft.Anonymous)
 	f.addConnectionFlags()
@@ -80,7 +81,8 @@ func (f *importFlags) addConnectionFlags() {
 	opts := &f.live
 	f.add("timeout", "give up on a live node that does not respond within this `TIME` (default 5s)",
 		parseInto(&opts.Timeout, schema.ParseDuration))
-	f.add("cacert", "with rediss://, trust the CA certificates in this `FILE` instead of the system's", storeIn(&opts.TLS.CACert))
+	f.add("cacert", "with rediss://, trust the CA certificates in this `FILE` instead of the system's",
+		storeIn(&opts.TLS.CACert))
 	f.add("cert", "with rediss://, present the client certificate in this `FILE`", storeIn(&opts.TLS.Cert))
 	f.add("key", "with rediss://, read the client's private key from this `FILE`", storeIn(&opts.TLS.Key))
 	f.add("sni", "with rediss://, send this server `NAME` and expect it in certificates", storeIn(&opts.TLS.SNI))
@@ -122,7 +124,8 @@ func (m *Main) importCluster(ctx context.Context, sources []string, f *importFla
 	style := m.style()
 	style.Width = cmp.Or(style.Width, doc.Unwrapped)
 	if f.out == "" {
-		_ = report.Document("").WriteText(m.Stderr, doc.Unwrapped, false) // like a warning, it must not hold back the scenario
+		// like a warning, it must not hold back the scenario
+		_ = report.Document("").WriteText(m.Stderr, doc.Unwrapped, false)
 		return m.printData(draft.String())
 	}
 	if err := m.create(f.out, []byte(draft.String())); err != nil {
@@ -132,7 +135,9 @@ func (m *Main) importCluster(ctx context.Context, sources []string, f *importFla
 }
 
 // readSources reads dumps and live clusters, and prints any error.
-func (m *Main) readSources(ctx context.Context, sources []string, live importer.LiveOptions) (*importer.Evidence, error) {
+func (m *Main) readSources(
+	ctx context.Context, sources []string, live importer.LiveOptions,
+) (*importer.Evidence, error) {
 	live.OnWait = m.showWait
 	live.OnCommand = func(line string) { fmt.Fprintln(m.Stderr, line) }
 	if slices.ContainsFunc(sources, importer.IsLive) {

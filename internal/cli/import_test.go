@@ -23,7 +23,8 @@ func TestImport(t *testing.T) {
 	}{
 		{"hot-key", "HOT KEY      views:home (slot 9702, on 127.0.0.1:7002): 40%", "workload.views-home.shards=8",
 			[]float64{0.0847, 0.0992, 0.0793}, 158.7},
-		{"wide-tag", "HOT SLOT     10956, on 127.0.0.1:7003: 41%", "cluster.primaries=4", []float64{0.0347, 0.0344, 0.1154, 0.0346}, 173.1},
+		{"wide-tag", "HOT SLOT     10956, on 127.0.0.1:7003: 41%",
+			"cluster.primaries=4", []float64{0.0347, 0.0344, 0.1154, 0.0346}, 173.1},
 		{"batches-lua", "HOT SLOT     none", "client.chunk_size=10", []float64{0.0761, 0.0759, 0.0759}, 387.1},
 	} {
 		file := filepath.Join(t.TempDir(), "cluster.toml")
@@ -75,7 +76,8 @@ func TestImportToStandardOutput(t *testing.T) {
 func TestImportOfHotSlotWithoutOwner(t *testing.T) {
 	dir := t.TempDir()
 	text := strings.Repeat("1", 40) + " 10.0.0.1:6379@16379 master - 0 0 1 connected 0-99\n" +
-		strings.Repeat("1797982993.000000 [0 10.0.0.9:58776] \"GET\" \"views\"\n", 100) + "1797982994.000000 [0 10.0.0.9:58776] \"GET\" \"views\"\n"
+		strings.Repeat("1797982993.000000 [0 10.0.0.9:58776] \"GET\" \"views\"\n", 100) +
+		"1797982994.000000 [0 10.0.0.9:58776] \"GET\" \"views\"\n"
 	if err := os.WriteFile(filepath.Join(dir, "a"), []byte(text), 0o666); err != nil {
 		t.Fatal(err)
 	}
@@ -98,7 +100,10 @@ func TestImportIntoExistingFile(t *testing.T) {
 // plan accepts the same sources as import.
 func TestPlanOfDumps(t *testing.T) {
 	const dumps = "../importer/testdata/wide-tag"
-	for _, sources := range [][]string{{dumps}, {"--nodes", dumps + "/cluster-nodes.txt", "--slot-stats", dumps, "--by", "commands"}} {
+	for _, sources := range [][]string{
+		{dumps},
+		{"--nodes", dumps + "/cluster-nodes.txt", "--slot-stats", dumps, "--by", "commands"},
+	} {
 		got := call(append([]string{"plan", "balance"}, sources...)...)
 		contains(t, "the plan", got.out+got.err, "127.0.0.1:7003", "Slot 10956 alone has 4")
 	}

@@ -49,7 +49,8 @@ With --out, the page is written to a directory that any web server can host.`,
 				return m.learn(cmd.Context(), lessons.Builtin(), out)
 			}
 			if info, err := os.Stat(args[0]); err != nil || !info.IsDir() {
-				return fmt.Errorf("%s is not a directory. Run 'simulate learn' without arguments for the built-in lessons", args[0])
+				return fmt.Errorf("%s is not a directory. Run 'simulate learn' without arguments "+
+					"for the built-in lessons", args[0])
 			}
 			return m.learn(cmd.Context(), os.DirFS(args[0]), out)
 		},

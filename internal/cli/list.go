@@ -72,7 +72,8 @@ func formatSections(sections []section) string {
 			block += indent + line
 		}
 		lines = lines[len(s.rows):]
-		if block += s.note; block != "" {
+		block += s.note
+		if block != "" {
 			blocks = append(blocks, block)
 		}
 	}
@@ -81,8 +82,11 @@ func formatSections(sections []section) string {
 
 // moreNote returns the section that ends a short list and says how to see the rest.
 func moreNote(topic string, total int, example string) section {
-	return section{note: fmt.Sprintf("These are the common %s. Add --all to list all %d, or search them: simulate list %[1]s %[3]s\n",
-		topic, total, example)}
+	return section{
+		note: fmt.Sprintf("These are the common %s. Add --all to list all %d, or search them: "+
+			"simulate list %[1]s %[3]s\n",
+			topic, total, example),
+	}
 }
 
 func topics() []topic {
@@ -101,12 +105,17 @@ func topics() []topic {
 			return []string{name, about}
 		}), ""},
 		{"clusters", "Deployment types: Redis Cluster and its alternatives",
-			rowsOf(scenario.Kinds, func(k scenario.KindInfo) []string { return []string{string(k.Name), k.Description} }), ""},
+			rowsOf(scenario.Kinds, func(k scenario.KindInfo) []string {
+				return []string{string(k.Name), k.Description}
+			}), ""},
 		{"libraries", "Client libraries", rowsOf(scenario.Libraries, nameAlone), ""},
 		{"curves", "Key popularity distributions", rowsOf(workloads.Curves, nameAlone), ""},
 		{"presets", "Workload presets",
-			rowsOf(workloads.Presets, func(p workloads.Preset) []string { return []string{p.Name, p.Description} }), ""},
-		{"commands", "Simulated commands and the Redis commands they stand for", rowsOf(commandRows, wholeRow), "recorded"},
+			rowsOf(workloads.Presets, func(p workloads.Preset) []string {
+				return []string{p.Name, p.Description}
+			}), ""},
+		{"commands", "Simulated commands and the Redis commands they stand for", rowsOf(commandRows, wholeRow),
+			"recorded"},
 		{"metrics", "Metrics for thresholds", listMetrics, ""},
 		{"rules", "Diagnostic rules that produce findings",
 			rowsOf(diagnosis.All, func(r *diagnosis.Rule) []string { return []string{string(r.Name), r.Doc} }), ""},
@@ -236,7 +245,8 @@ func listScenarios(sel selection) (sections []section, _ error) {
 			if _, err := toml.DecodeFS(scenarios.FS, name+scenarioExt, &header); err != nil {
 				return nil, err
 			}
-			if count++; sel.includes(dir.Common, name, header.Title) {
+			count++
+			if sel.includes(dir.Common, name, header.Title) {
 				s.rows = append(s.rows, []string{name, header.Title})
 			}
 		}
@@ -312,7 +322,8 @@ func commandRows() [][]string {
 		case c.Publishes():
 			about = "publish"
 		}
-		if about += ", " + c.Complexity().String(); c.TakesCount() {
+		about += ", " + c.Complexity().String()
+		if c.TakesCount() {
 			about += fmt.Sprintf("; count %d by default", c.Count(0))
 		}
 		rows = append(rows, []string{name, about})

@@ -24,7 +24,9 @@ func listSettings(sel selection) ([]section, error) {
 	if sections := settingSections((*scenario.Setting).Text, named); sel.keyword != "" && sections != nil {
 		return sections, nil
 	}
-	sections := settingSections((*scenario.Setting).Text, func(s *scenario.Setting) bool { return sel.includes(s.Common, s.Path, s.Text()) })
+	sections := settingSections((*scenario.Setting).Text, func(s *scenario.Setting) bool {
+		return sel.includes(s.Common, s.Path, s.Text())
+	})
 	if sections == nil {
 		return nil, unknownSetting(sel.keyword)
 	}
@@ -32,7 +34,9 @@ func listSettings(sel selection) ([]section, error) {
 }
 
 // settingSections returns the wanted settings, with one section per TOML table.
-func settingSections(describe func(*scenario.Setting) string, wanted func(*scenario.Setting) bool) (sections []section) {
+func settingSections(
+	describe func(*scenario.Setting) string, wanted func(*scenario.Setting) bool,
+) (sections []section) {
 	for _, settings := range scenario.AllSettings() {
 		var rows [][]string
 		for _, s := range settings {

@@ -141,7 +141,8 @@ func TestProcess(t *testing.T) {
 func TestFirstSignalEndsTheRun(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	short, long := write(t, dir, "short.toml", tiny), write(t, dir, "long.toml", strings.Replace(tiny, "200ms", "1h", 1))
+	short := write(t, dir, "short.toml", tiny)
+	long := write(t, dir, "long.toml", strings.Replace(tiny, "200ms", "1h", 1))
 	command := process(t, "main", "run", short, long, "--static", "--out", dir)
 	if err := command.Start(); err != nil {
 		t.Fatal(err)

@@ -54,7 +54,8 @@ func (p *savedPart) checkOutput(dir outdir.Dir) error {
 	}
 	old, path := new(savedPart), p.Shard.Path(dir)
 	if experiment.LoadPart(path, old) == nil && old.Part != nil && old.invocationKey() != p.invocationKey() {
-		return inputError(path + " was written for another scenario or with other flags. Delete it, or choose another directory")
+		return inputError(path +
+			" was written for another scenario or with other flags. Delete it, or choose another directory")
 	}
 	return nil
 }
@@ -119,7 +120,8 @@ func readParts(dirs []string) (first *savedPart, parts [][]*experiment.Part, err
 	var paths []string
 	for _, dir := range dirs {
 		if info, err := os.Stat(dir); err == nil && !info.IsDir() {
-			return nil, nil, fmt.Errorf("%s is a file. Pass the directory that holds the parts: %s", dir, commandLine("merge", filepath.Dir(dir)))
+			return nil, nil, fmt.Errorf("%s is a file. Pass the directory that holds the parts: %s",
+				dir, commandLine("merge", filepath.Dir(dir)))
 		}
 		found, err := experiment.FindParts(dir)
 		if err != nil {
@@ -128,14 +130,16 @@ func readParts(dirs []string) (first *savedPart, parts [][]*experiment.Part, err
 		paths = append(paths, found...)
 	}
 	if paths == nil {
-		return nil, nil, fmt.Errorf("no partial results in %s. Create them with: simulate run FILE --shard 1/2 --out DIR", strings.Join(dirs, ", "))
+		return nil, nil, fmt.Errorf("no partial results in %s. Create them with: "+
+			"simulate run FILE --shard 1/2 --out DIR", strings.Join(dirs, ", "))
 	}
 	for _, path := range paths {
 		p := new(savedPart)
 		err := experiment.LoadPart(path, p)
 		switch {
 		case p.Version != "" && p.Version != sourceVersion():
-			return nil, nil, fmt.Errorf("%s was written by %s, but this is %s. Use the same version for every part and for merge", path, p.Version, sourceVersion())
+			return nil, nil, fmt.Errorf("%s was written by %s, but this is %s. "+
+				"Use the same version for every part and for merge", path, p.Version, sourceVersion())
 		case err != nil:
 			return nil, nil, err
 		case p.Part == nil || p.File < 0 || p.File >= len(p.Files):
@@ -143,12 +147,14 @@ func readParts(dirs []string) (first *savedPart, parts [][]*experiment.Part, err
 		case first == nil:
 			first, parts = p, make([][]*experiment.Part, len(p.Files))
 		case p.invocationKey() != first.invocationKey():
-			return nil, nil, fmt.Errorf("%s and %s were run with different files or flags. Only --shard may differ", paths[0], path)
+			return nil, nil, fmt.Errorf("%s and %s were run with different files or flags. Only --shard may differ",
+				paths[0], path)
 		}
 		parts[p.File] = append(parts[p.File], p.Part)
 	}
 	if i := slices.IndexFunc(parts, func(of []*experiment.Part) bool { return of == nil }); i >= 0 {
-		return nil, nil, fmt.Errorf("all parts of %s are missing. Pass the directory that was given to --out, or run the parts again", first.Files[i])
+		return nil, nil, fmt.Errorf("all parts of %s are missing. Pass the directory that was given to --out, "+
+			"or run the parts again", first.Files[i])
 	}
 	return first, parts, nil
 }
@@ -165,7 +171,8 @@ func (m *Main) merge(dirs []string, to destination) error {
 	case first.Capacity == nil:
 		return m.mergeRuns(first.Files, loaded, parts, to)
 	case !slices.Contains(answerFormats, to.format):
-		return fmt.Errorf("--format: capacity results do not support %s. Available: %s", to.format, strings.Join(answerFormats, ", "))
+		return fmt.Errorf("--format: capacity results do not support %s. Available: %s",
+			to.format, strings.Join(answerFormats, ", "))
 	}
 	found, err := experiment.MergeCapacity(loaded[0], parts[0])
 	if err != nil {

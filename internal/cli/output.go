@@ -67,11 +67,15 @@ func outputNames(outputs []output, charts []string) (names []string) {
 // results of a different command.
 func checkSameCommand(dir outdir.Dir, outputs []output) error {
 	for _, saved := range []struct{ file, command string }{
-		{resultFile, "run"}, {capacityAnswer.jsonFile, "capacity"}, {adviceAnswer.jsonFile, "advise"}, {changesAnswer.jsonFile, "compare"},
+		{resultFile, "run"},
+		{capacityAnswer.jsonFile, "capacity"},
+		{adviceAnswer.jsonFile, "advise"},
+		{changesAnswer.jsonFile, "compare"},
 		{reviewAnswer.jsonFile, "review"},
 	} {
 		if !slices.Contains(outputNames(outputs, nil), saved.file) && dir.Owns(saved.file) {
-			return inputError(fmt.Sprintf("%s holds the results of %q, which this command would delete. Choose another directory",
+			return inputError(fmt.Sprintf(
+				"%s holds the results of %q, which this command would delete. Choose another directory",
 				dir, commandLine(saved.command)))
 		}
 	}
@@ -178,7 +182,8 @@ func (b *batch) checkEventsFile() error {
 	inOut := false
 	for _, dir := range b.dirs {
 		inDir := samePath(filepath.Dir(events), dir.String())
-		if inDir && slices.Contains(reserved, filepath.Base(events)) || samePath(events, dir.String()) || samePath(events, dir.Path) {
+		if inDir && slices.Contains(reserved, filepath.Base(events)) || samePath(events, dir.String()) ||
+			samePath(events, dir.Path) {
 			return inputError(events + " is also written by --out. Choose another name")
 		}
 		inOut = inOut || inDir || samePath(filepath.Dir(events), dir.Path)
@@ -235,7 +240,8 @@ func (b *batch) checkOutputDirs() error {
 	for _, path := range saved {
 		replaced := func(dir outdir.Dir) bool { return sameFile(dir.String(), filepath.Dir(path)) }
 		if _, err := readResults(path); err == nil && !slices.ContainsFunc(b.dirs, replaced) {
-			return inputError(filepath.Dir(path) + " has results of another run. Delete them, or choose another directory")
+			return inputError(filepath.Dir(path) +
+				" has results of another run. Delete them, or choose another directory")
 		}
 	}
 	return nil
@@ -292,7 +298,8 @@ func (b *batch) saveEvents(results []*result.Result) error {
 	}
 	finished := len(results) == len(b.files) &&
 		!slices.ContainsFunc(results, func(r *result.Result) bool { return r == nil || r.Partial })
-	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Size() > 0 && !finished && b.violated == nil {
+	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Size() > 0 && !finished &&
+		b.violated == nil {
 		b.warn("the run did not finish, so %s was left unchanged", path)
 		return nil
 	}
@@ -300,7 +307,8 @@ func (b *batch) saveEvents(results []*result.Result) error {
 	var events bytes.Buffer
 	// The file may be in an output directory to which no result was written.
 	mkdirErr := os.MkdirAll(filepath.Dir(path), 0o777)
-	if err := errors.Join(mkdirErr, reports.Events(&events, results...), outdir.WriteFile(path, events.Bytes())); err != nil {
+	if err := errors.Join(mkdirErr, reports.Events(&events, results...),
+		outdir.WriteFile(path, events.Bytes())); err != nil {
 		return fmt.Errorf("--events: %w", err)
 	}
 	return nil

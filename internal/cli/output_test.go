@@ -137,7 +137,8 @@ func TestInterruptKeepsCompleteResults(t *testing.T) {
 	wantStatus(t, exitFailed, line)
 	write(t, ".", "events.jsonl", `{"seed":1,"strategy":"earlier","t_us":0}`)
 	snapshot := func() string {
-		return fileContent(t, "out/a/result.json") + fileContent(t, "out/b/result.json") + fileContent(t, "events.jsonl")
+		return fileContent(t, "out/a/result.json") + fileContent(t, "out/b/result.json") +
+			fileContent(t, "events.jsonl")
 	}
 	before := snapshot()
 	m, ctx := interrupted(4)
@@ -145,7 +146,8 @@ func TestInterruptKeepsCompleteResults(t *testing.T) {
 	if got.status != int(exitInterrupted) || snapshot() != before {
 		t.Errorf("exit status %d; files unchanged: %t", got.status, snapshot() == before)
 	}
-	contains(t, "warnings", got.err, "a.toml did not finish", "b.toml did not finish", "events.jsonl was left unchanged")
+	contains(t, "warnings", got.err, "a.toml did not finish", "b.toml did not finish",
+		"events.jsonl was left unchanged")
 }
 
 func TestDirectoryNamesAreNotPatterns(t *testing.T) {

@@ -62,16 +62,21 @@ func (m *Main) setUpPlanner(cmd *cobra.Command, compute planFunc) flagSet {
 	for _, q := range operator.LoadMetrics() {
 		quantities = append(quantities, string(q))
 	}
-	f.add("nodes", "read the layout from `SOURCE`: CLUSTER NODES output, a directory, redis://HOST:PORT, or - for standard input",
+	f.add("nodes",
+		"read the layout from `SOURCE`: CLUSTER NODES output, a directory, redis://HOST:PORT, or - for standard input",
 		storeIn(&f.nodes))
 	f.add("primaries", "start from `N` primaries, with slots assigned as by 'redis-cli --cluster create'",
 		parseInto(&f.input.Primaries, intBetween(1, plan.MaxPrimaries)))
-	f.add("slot-ranges", "add a primary that owns these `SLOTS`, such as 0-5460,7000 or none (repeatable)", appendTo(&f.input.SlotRanges))
-	f.add("empty-primaries", "add `N` primaries that own no slots", parseInto(&f.input.Empty, intBetween(0, plan.MaxPrimaries)))
-	f.addStrategy("use the scenario's strategy with this `NAME` instead of the baseline", appendTo(&f.scenario.Strategies))
+	f.add("slot-ranges", "add a primary that owns these `SLOTS`, such as 0-5460,7000 or none (repeatable)",
+		appendTo(&f.input.SlotRanges))
+	f.add("empty-primaries", "add `N` primaries that own no slots",
+		parseInto(&f.input.Empty, intBetween(0, plan.MaxPrimaries)))
+	f.addStrategy("use the scenario's strategy with this `NAME` instead of the baseline",
+		appendTo(&f.scenario.Strategies))
 	f.add("seed", "use seed `N` instead of the scenario's first seed", parseOptional(&f.scenario.Seed, parseSeed))
-	f.add("slot-stats", "read the load on each slot from `SOURCE`: CLUSTER SLOT-STATS or MONITOR output from all primaries, "+
-		"or lines of 'SLOT NUMBER'; - is standard input", storeIn(&f.slotStats))
+	f.add("slot-stats",
+		"read the load on each slot from `SOURCE`: CLUSTER SLOT-STATS or MONITOR output from all primaries, "+
+			"or lines of 'SLOT NUMBER'; - is standard input", storeIn(&f.slotStats))
 	f.addChoice("by", "`METRIC` that measures the load on a slot", &f.by, quantities)
 	f.addFormat(&f.format, []string{textFormat, jsonFormat, commandsFormat})
 	f.addChoice("tool", "`TOOL` that --format commands targets", &f.tool, plan.Tools())

@@ -53,7 +53,8 @@ PRIMARY          SLOTS  AFTER
 func TestPlanIsEndless(t *testing.T) {
 	args := []string{"plan", "rebalance", "--planner", "redis-trib-4", "--weight", "3=0",
 
-		"--slot-ranges", "0-5460", "--slot-ranges", "5461-10921", "--slot-ranges", "10922-16382", "--slot-ranges", "16383"}
+		"--slot-ranges", "0-5460", "--slot-ranges", "5461-10921", "--slot-ranges", "10922-16382",
+		"--slot-ranges", "16383"}
 	contains(t, "endless", call(args...).out, "redis-trib.rb would loop forever")
 	got := call(append(args, "--format", "commands")...).out
 	if strings.Contains(got, "redis-cli ") || !strings.HasPrefix(got, "# Redis 4's redis-trib.rb") {
@@ -70,7 +71,8 @@ func TestPlanReshardAndDrain(t *testing.T) {
 		"127.0.0.1:17201  5461   8192\n", "127.0.0.1:17203  5461   0\n")
 	contains(t, "drain to one", call("plan", "drain", "--primaries", "3", "--node", "primary 2", "--to", "0").out,
 		"1     primary 2  primary 0  5461   10923-16383\n")
-	contains(t, "drain of nothing", call("plan", "drain", "--primaries", "3", "--empty-primaries", "1", "--node", "3").out,
+	contains(t, "drain of nothing", call("plan", "drain", "--primaries", "3", "--empty-primaries", "1",
+		"--node", "3").out,
 		"No slots move: primary 3 has no slots.\n")
 }
 
@@ -133,7 +135,8 @@ func TestPlanStepsByPair(t *testing.T) {
 		fmt.Fprintf(&load, "%d,10\n", slot)
 	}
 	file := write(t, t.TempDir(), "load.csv", load.String())
-	contains(t, "balance", call("plan", "balance", "--primaries", "4", "--slot-stats", file).out, "The plan moves 6 of 16384 slots in 3 steps.",
+	contains(t, "balance", call("plan", "balance", "--primaries", "4", "--slot-stats", file).out,
+		"The plan moves 6 of 16384 slots in 3 steps.",
 		"1     primary 0  primary 1  2      25.0%  0 3\n")
 }
 
@@ -148,13 +151,15 @@ redis-cli --cluster reshard "${HOST[0]}:${PORT[0]}" --cluster-from "${ID[1]}" --
 }
 
 func TestPlanJSON(t *testing.T) {
-	contains(t, "JSON", call("plan", "rebalance", "--primaries", "3", "--format", "json").out, `"schema": "hotslot.plan/1"`, `"steps": []`)
+	contains(t, "JSON", call("plan", "rebalance", "--primaries", "3", "--format", "json").out,
+		`"schema": "hotslot.plan/1"`, `"steps": []`)
 }
 
 func TestPlanRejectsShellCodeInDump(t *testing.T) {
 	nodes := write(t, t.TempDir(), "nodes.txt", id1+" $(touch${IFS}x):1@2 myself,master - 0 0 1 connected 0-16383\n")
 	got := call("plan", "drain", "--nodes", nodes, "--node", "1", "--format", "commands")
-	if contains(t, "the error", got.err, "nodes.txt:1: ", "is not a valid host name"); got.status != int(exitUsage) || got.out != "" {
+	contains(t, "the error", got.err, "nodes.txt:1: ", "is not a valid host name")
+	if got.status != int(exitUsage) || got.out != "" {
 		t.Errorf("exit status %d, output %q", got.status, got.out)
 	}
 }

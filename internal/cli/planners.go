@@ -72,7 +72,8 @@ one primary takes them all.`,
 	}, func(t *plan.Topology) (*plan.Plan, error) { return t.Drain(node, to, opts) })
 	f.add("node", "drain this `NODE`", storeIn(&node))
 	f.add("to", "move all slots to this `NODE` (default: spread them over the other primaries)", func(s string) error {
-		if to = s; s == "" { // probably an unset shell variable
+		to = s
+		if s == "" { // probably an unset shell variable
 			return errors.New("the node name is empty")
 		}
 		return nil
@@ -135,6 +136,7 @@ measure load as CPU time, commands, bytes or keys.`,
 		Example: `  simulate plan balance hot-counter --by commands
   simulate plan balance --nodes nodes.txt --slot-stats stats.txt --by bytes --tolerance 5`,
 	}, func(t *plan.Topology) (*plan.Plan, error) { return t.Balance(tolerance) })
-	f.add("tolerance", "allow a primary to exceed the mean load by `PERCENT` (default 0)", parseInto(&tolerance, parsePercent))
+	f.add("tolerance", "allow a primary to exceed the mean load by `PERCENT` (default 0)",
+		parseInto(&tolerance, parsePercent))
 	return f.cmd
 }

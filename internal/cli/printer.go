@@ -73,7 +73,9 @@ func (p *printer) finish() error {
 	results := slices.DeleteFunc(slices.Clone(p.results), func(r *result.Result) bool { return r == nil })
 	switch {
 	case p.format == textFormat && len(p.files) > 1 && !p.dumps:
-		return p.print(p.rule(), func(w io.Writer) error { return reports.Batch(p.summary(), nil).WriteText(w, doc.Unwrapped, false) })
+		return p.print(p.rule(), func(w io.Writer) error {
+			return reports.Batch(p.summary(), nil).WriteText(w, doc.Unwrapped, false)
+		})
 	case p.format == markdownFormat && len(p.files) > 1:
 		return reports.Batch(p.summary(), results).WriteMarkdown(p.w)
 	case len(results) == 0:

@@ -88,7 +88,8 @@ func (p *progress) update(done, total int) {
 	if p.bar == nil || done <= p.done {
 		p.clear()
 		title := p.title
-		if p.round++; p.round > 1 {
+		p.round++
+		if p.round > 1 {
 			title = fmt.Sprintf("%s, round %d", title, p.round)
 		}
 		p.bar = progressbar.NewOptions(total,

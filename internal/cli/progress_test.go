@@ -47,7 +47,8 @@ func TestShowWait(t *testing.T) {
 		done := (&Main{StderrIsTerminal: true, terminal: &stderr}).showWait("sampling", 30*time.Second)
 		time.Sleep(10500 * time.Millisecond)
 		done()
-		if want := `sampling +33% .* \(10/30\) \[10s:20s\] *\r *\r$`; !regexp.MustCompile(want).MatchString(stderr.String()) {
+		want := `sampling +33% .* \(10/30\) \[10s:20s\] *\r *\r$`
+		if !regexp.MustCompile(want).MatchString(stderr.String()) {
 			t.Errorf("no match for %#q in %q", want, &stderr)
 		}
 	})

@@ -64,7 +64,8 @@ func (m *Main) report(args []string, to destination, details bool) error {
 		}
 	}
 	if to.format == htmlFormat && len(results) > 1 {
-		return fmt.Errorf("--format html supports only one result, but there are %d. Pass a single result", len(results))
+		return fmt.Errorf("--format html supports only one result, but there are %d. Pass a single result",
+			len(results))
 	}
 	status := exitPassed
 	for i, r := range results {

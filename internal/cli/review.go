@@ -53,9 +53,12 @@ it knows so far.`,
 	}
 	f.add("load", "plan for a peak of `FACTOR` times today's load (default 1)", parseInto(&f.Load, parseFactor))
 	f.add("data-growth", "plan for `FACTOR` times today's data (default 1)", parseInto(&f.DataGrowth, parseFactor))
-	f.add("max-cpu", "keep every node below this `PERCENT` of CPU at the peak (default 70%)", parseInto(&f.MaxCPU, parseUtilization))
-	f.add("budget", "spend at most `AMOUNT` per month, in the currency of the prices", parseInto(&f.Budget, parseAmount))
-	f.addStrategy("treat the strategy with this `NAME` as today's cluster (default: the baseline)", storeIn(&f.Strategy))
+	f.add("max-cpu", "keep every node below this `PERCENT` of CPU at the peak (default 70%)",
+		parseInto(&f.MaxCPU, parseUtilization))
+	f.add("budget", "spend at most `AMOUNT` per month, in the currency of the prices",
+		parseInto(&f.Budget, parseAmount))
+	f.addStrategy("treat the strategy with this `NAME` as today's cluster (default: the baseline)",
+		storeIn(&f.Strategy))
 	f.addSLO(&f.slos)
 	f.addSet(&f.set)
 	f.addFormat(&f.format, answerFormats)
@@ -118,7 +121,8 @@ func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {
 	start := time.Now()
 	if !f.quiet { // A bar would need the number of runs, which depends on what they find.
 		f.OnStage = func(name string, number, of int) {
-			fmt.Fprintf(m.Stderr, "%s: stage %d of %d, %s (%.0f s so far)\n", text.Key(file), number, of, name, time.Since(start).Seconds())
+			fmt.Fprintf(m.Stderr, "%s: stage %d of %d, %s (%.0f s so far)\n",
+				text.Key(file), number, of, name, time.Since(start).Seconds())
 		}
 	}
 	ctx = m.interruptible(ctx)

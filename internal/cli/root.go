@@ -59,7 +59,8 @@ Exit status:
 	root.SetOut(m.Stdout)
 	root.SetErr(m.Stderr)
 	root.SetVersionTemplate("{{.Version}}\n")
-	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", fmt.Sprint(".FlagUsagesWrapped ", helpWidth)))
+	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages",
+		fmt.Sprint(".FlagUsagesWrapped ", helpWidth)))
 	root.SetFlagErrorFunc(explainFlagError)
 	root.Flags().Bool("version", false, "print the version")
 
@@ -70,7 +71,8 @@ Exit status:
 			root.AddCommand(cmd)
 		}
 	}
-	addGroup("Run simulations", m.runCommand(), m.capacityCommand(), m.adviseCommand(), m.reviewCommand(), m.traceCommand())
+	addGroup("Run simulations", m.runCommand(), m.capacityCommand(), m.adviseCommand(), m.reviewCommand(),
+		m.traceCommand())
 	addGroup("Write scenarios", m.initCommand(), m.importCommand(), m.checkCommand(), m.listCommand())
 	addGroup("Work with results", m.compareCommand(), m.reportCommand(), m.mergeCommand())
 	addGroup("Practice with real tools", m.drillCommand(), m.serveCommand())

@@ -35,8 +35,10 @@ type runFlags struct {
 
 // outputFlags lists the flags that affect standard output, in the order in which the
 // "reproduce" line prints them.
-var outputFlags = []string{"strategy", "seed", "seeds", "duration", "load", "set", "allow-external-files", "format", "details",
-	"static", "dump"}
+var outputFlags = []string{
+	"strategy", "seed", "seeds", "duration", "load", "set", "allow-external-files", "format", "details",
+	"static", "dump",
+}
 
 func (m *Main) runCommand() *cobra.Command {
 	f := new(runFlags)
@@ -61,7 +63,8 @@ it again to quit immediately.`,
 	f.addStrategy("run only the strategies with these comma-separated `NAMES`", appendList(&f.Strategies))
 	f.add("seed", "start with seed `N` instead of the scenario's first seed", parseOptional(&f.Seed, parseSeed))
 	f.add("seeds", "run `N` seeds; 'auto' adds seeds until every threshold is decided", f.setSeeds)
-	f.add("duration", "measure for this much simulated `TIME`, such as 10s", parseOptional(&f.Duration, schema.ParseDuration))
+	f.add("duration", "measure for this much simulated `TIME`, such as 10s",
+		parseOptional(&f.Duration, schema.ParseDuration))
 	f.addLoad(&f.Load)
 	f.addSet(&f.Set)
 	f.addFormat(&f.format, formats)
@@ -82,7 +85,8 @@ it again to quit immediately.`,
 
 // setSeeds parses the value of --seeds: a number or "auto".
 func (f *runFlags) setSeeds(value string) error {
-	if f.AutoSeeds = value == "auto"; f.AutoSeeds {
+	f.AutoSeeds = value == "auto"
+	if f.AutoSeeds {
 		return nil
 	}
 	return parseOptional(&f.Seeds, intBetween(1, noLimit))(value)
@@ -100,7 +104,8 @@ func (m *Main) annotateErrors(files []string, opts scenario.Options) {
 			if e.File != file { // the error is in a flag or a recording
 				e.Line = 0
 			}
-			if err := reports.GitHubError(m.Stdout, file, e.Line, strings.TrimPrefix(e.Path+": "+e.Msg, ": ")); err != nil {
+			err := reports.GitHubError(m.Stdout, file, e.Line, strings.TrimPrefix(e.Path+": "+e.Msg, ": "))
+			if err != nil {
 				m.fail(err)
 			}
 		}

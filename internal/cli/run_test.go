@@ -173,9 +173,12 @@ func TestDump(t *testing.T) {
 		t.Errorf("with --quiet, stdout is %q, want %q", got.out, want)
 	}
 	for word, want := range map[string]string{
-		"t=1s,node=all": "what= is missing", "t=1,node=all,what=cluster info": "t=1 is not a duration",
-		"t=1s,node=prim 0,what=cluster info": `unknown target "prim 0"`, "t=1s,node=all,what=cluster infos": `Did you mean "cluster info"?`,
-		"t=1s,t=2s,node=all,what=cluster info": `repeated field "t=2s"`, "now": `repeated field "now"`,
+		"t=1s,node=all":                         "what= is missing",
+		"t=1,node=all,what=cluster info":        "t=1 is not a duration",
+		"t=1s,node=prim 0,what=cluster info":    `unknown target "prim 0"`,
+		"t=1s,node=all,what=cluster infos":      `Did you mean "cluster info"?`,
+		"t=1s,t=2s,node=all,what=cluster info":  `repeated field "t=2s"`,
+		"now":                                   `repeated field "now"`,
 		"t=7s,node=all,what=cluster info":       "t=7s is after the run ends at 6s, including the warm-up",
 		"t=1s,node=primary 3,what=cluster info": "primary 3 does not exist: the cluster has 3, numbered from 0",
 		"t=1s,node=added 0,what=cluster info":   `unknown node "added 0": the scenario's events add 0 nodes`,
@@ -191,7 +194,9 @@ func TestDump(t *testing.T) {
 }
 
 func TestWorseExit(t *testing.T) {
-	order := []exitStatus{exitViolation, exitInternal, exitUsage, exitInterrupted, exitFailed, exitInconclusive, exitPassed}
+	order := []exitStatus{
+		exitViolation, exitInternal, exitUsage, exitInterrupted, exitFailed, exitInconclusive, exitPassed,
+	}
 	for i, a := range order {
 		for j, b := range order {
 			if got, want := worseStatus(a, b), order[min(i, j)]; got != want {
@@ -375,7 +380,8 @@ func TestTerminal(t *testing.T) {
 func TestHTML(t *testing.T) {
 	dir := t.TempDir()
 	one := write(t, dir, "one.toml", tiny)
-	if got := call("run", one, one, "--format", "html"); got.status != int(exitUsage) || !strings.Contains(got.err, "--out DIR") {
+	if got := call("run", one, one, "--format", "html"); got.status != int(exitUsage) ||
+		!strings.Contains(got.err, "--out DIR") {
 		t.Errorf("two scenarios: %+v", got)
 	}
 	m := newMain()
@@ -383,7 +389,8 @@ func TestHTML(t *testing.T) {
 		return &page.Engine{Module: []byte("module"), Loader: "loader"}, nil
 	}
 	const module = `id="engine">D/Ws-Ch3<`
-	contains(t, "the page", m.call(t.Context(), "run", one, "--format", "html").out, "<title>A tiny counter", module, "loader</script>")
+	contains(t, "the page", m.call(t.Context(), "run", one, "--format", "html").out, "<title>A tiny counter", module,
+		"loader</script>")
 	if out := m.call(t.Context(), "run", one, "--format", "html", "--static").out; strings.Contains(out, module) {
 		t.Error("a static page has a simulator")
 	}

@@ -38,11 +38,14 @@ const statusInterval = 5 * time.Second
 func newSessionFlags(cmd *cobra.Command) *sessionFlags {
 	f := &sessionFlags{flagSet: flagSet{cmd}, options: serve.Options{Speed: 1}}
 	f.Gateway = gateway.Config{Host: "127.0.0.1", Port: 7000}
-	f.add("port", "listen on consecutive ports from `N`, one for each node (default 7000)", parseInto(&f.Gateway.Port, intBetween(1, 55_000)))
-	f.add("host", "listen on `IP` instead of 127.0.0.1; there is no authentication, so anyone who can reach it can control the simulation",
+	f.add("port", "listen on consecutive ports from `N`, one for each node (default 7000)",
+		parseInto(&f.Gateway.Port, intBetween(1, 55_000)))
+	f.add("host", "listen on `IP` instead of 127.0.0.1; there is no authentication, so anyone who can reach it can "+
+		"control the simulation",
 		func(s string) error {
 			if ip := net.ParseIP(s); ip == nil || ip.IsUnspecified() {
-				return fmt.Errorf("%q is not the IP address of a network interface, which the nodes need for their redirects", s)
+				return fmt.Errorf("%q is not the IP address of a network interface, "+
+					"which the nodes need for their redirects", s)
 			}
 			f.Gateway.Host = s
 			return nil
@@ -77,11 +80,13 @@ Supported commands:
 	f.Options.Duration = new(time.Hour)
 	f.addStrategy("serve the strategy with this `NAME`", appendList(&f.Options.Strategies))
 	f.add("seed", "use seed `N` instead of the scenario's first seed", parseOptional(&f.Options.Seed, parseSeed))
-	f.add("duration", "stop after this much simulated `TIME` (default 1h)", parseOptional(&f.Options.Duration, schema.ParseDuration))
+	f.add("duration", "stop after this much simulated `TIME` (default 1h)",
+		parseOptional(&f.Options.Duration, schema.ParseDuration))
 	f.addLoad(&f.Options.Load)
 	f.addSet(&f.Options.Set)
 	f.addBool("details", "print the whole report, including the timeline with your actions", &f.details)
-	f.add("replay", "instead of serving, repeat the session or drill in the log `FILE` and print its report", storeIn(&replay))
+	f.add("replay", "instead of serving, repeat the session or drill in the log `FILE` and print its report",
+		storeIn(&replay))
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if (replay == "") == (len(args) == 0) {
 			return errors.New("give either a scenario or --replay FILE")
@@ -134,7 +139,8 @@ func howToConnect(server *serve.Server, f *sessionFlags) string {
 	if f.has("host") {
 		host = " -h " + f.Gateway.Host
 	}
-	return fmt.Sprintf("The cluster has %s on ports %d to %d. Connect from another terminal:\n\n    redis-cli -c%s -p %[2]d\n",
+	return fmt.Sprintf("The cluster has %s on ports %d to %d. Connect from another terminal:\n\n"+
+		"    redis-cli -c%s -p %[2]d\n",
 		text.Plural(nodes, "node"), f.Gateway.Port, f.Gateway.Port+nodes-1, host)
 }
 
@@ -160,7 +166,8 @@ func (m *Main) runSession(ctx context.Context, f *sessionFlags, s *scenario.Scen
 	}
 	keepLog := false
 	defer func() {
-		if log.Close(); !keepLog {
+		log.Close()
+		if !keepLog {
 			os.Remove(log.Name())
 		}
 	}()
@@ -169,8 +176,8 @@ func (m *Main) runSession(ctx context.Context, f *sessionFlags, s *scenario.Scen
 	f.options.OnLag = func(lost time.Duration) {
 		if lost >= warnAt {
 			warnAt = 2 * lost
-			m.warn("warning: the simulation has fallen %.0f s behind the clock, so tools see lower rates than are simulated. "+
-				"Lower the load or --speed", lost.Seconds())
+			m.warn("warning: the simulation has fallen %.0f s behind the clock, so tools see lower rates than are "+
+				"simulated. Lower the load or --speed", lost.Seconds())
 		}
 	}
 	server, err := serve.Start(&f.Session, s, f.options)
@@ -210,7 +217,8 @@ func (m *Main) replay(ctx context.Context, file string, f *sessionFlags, printRe
 	}
 	if err == nil && f.out != "" {
 		var paths []string
-		paths, err = writeOutputs(outdir.Dir{Path: f.out, Inputs: []string{file}}, runOutputs(r, nil), plots.ForResult(r))
+		paths, err = writeOutputs(outdir.Dir{Path: f.out, Inputs: []string{file}}, runOutputs(r, nil),
+			plots.ForResult(r))
 		listFiles(m.Stderr, paths)
 	}
 	if err != nil {

@@ -24,11 +24,13 @@ func onFreePorts(t *testing.T, input string, args ...string) (got outcome) {
 }
 
 func TestServe(t *testing.T) {
-	file := write(t, t.TempDir(), "s.toml", "cluster.primaries = 3\nworkload.w = { kind = 'keys', keys = 'k:%d', count = 100, rate = '100/s' }")
+	file := write(t, t.TempDir(), "s.toml",
+		"cluster.primaries = 3\nworkload.w = { kind = 'keys', keys = 'k:%d', count = 100, rate = '100/s' }")
 	log := filepath.Join(t.TempDir(), "log.jsonl")
 	served := onFreePorts(t, "", "serve", file, "--duration", "6s", "--speed", "100", "--log", log)
 	contains(t, "notes", served.err, "redis-cli -c -p", "0:05  ")
-	if replayed := call("serve", "--replay", log); served.status != 0 || served.out == "" || replayed.out != served.out {
+	replayed := call("serve", "--replay", log)
+	if served.status != 0 || served.out == "" || replayed.out != served.out {
 		t.Errorf("the session printed\n%s%s\nand its replay\n%s%s", served.out, served.err, replayed.out, replayed.err)
 	}
 
@@ -38,7 +40,8 @@ func TestServe(t *testing.T) {
 	}
 	defer l.Close()
 	port := strconv.Itoa(l.Addr().(*net.TCPAddr).Port)
-	contains(t, "a busy port", call("serve", file, "--port", port).err, port+" is already in use. Choose other ports with --port")
+	contains(t, "a busy port", call("serve", file, "--port", port).err,
+		port+" is already in use. Choose other ports with --port")
 	contains(t, "an old log", call("serve", file, "--log", log).err, "already exists")
 	contains(t, "no cluster", call("serve", file, "--set", "cluster.gossip=false").err, "only a Redis Cluster")
 	contains(t, "not a log", call("serve", "--replay", file).err, "not written by --log")
@@ -56,7 +59,8 @@ func TestServeReportsLag(t *testing.T) {
 func TestDrill(t *testing.T) {
 	tier.Slow(t)
 	got := onFreePorts(t, "hint\nmenu\n2\n", "drill", "big-key", "--seed", "1", "--speed", "5")
-	contains(t, "the drill", got.out, "PAGE storefront", "Hint 1 of 3", "  2  Read single settings", "SLO met", "\nSOLVED after", "with 1 hint",
+	contains(t, "the drill", got.out, "PAGE storefront", "Hint 1 of 3", "  2  Read single settings", "SLO met",
+		"\nSOLVED after", "with 1 hint",
 		"Repeat this drill: simulate drill big-key --seed 1")
 	got = onFreePorts(t, "quit\n", "drill", "../drill/builtin/hash-tag.md")
 	contains(t, "giving up", got.out, "NOT SOLVED", "Nothing.")
@@ -75,7 +79,8 @@ workload.rest = { kind = "keys", keys = "product:%d", count = 1000, rate = "300/
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := call("import", "redis://"+servetest.Start(t, session, s, 1).Addresses()[0], "--interval", "2s", "--monitor", "1s")
+	got := call("import", "redis://"+servetest.Start(t, session, s, 1).Addresses()[0], "--interval", "2s",
+		"--monitor", "1s")
 	contains(t, "the import's report", strings.Join(strings.Fields(got.err), " "), "HOT KEY page:views")
 	contains(t, "the imported scenario", got.out, `"page:views"`)
 }

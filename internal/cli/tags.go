@@ -28,7 +28,8 @@ same tags.`,
 	flags := flagSet{cmd}
 	flags.add("template", "build tags from this `TEXT`, with %d in place of the number", storeIn(&template))
 	flags.addPrimaries(&primaries)
-	flags.add("per-primary", "find `N` tags for each primary (default 1)", parseInto(&perPrimary, intBetween(1, slots.Count)))
+	flags.add("per-primary", "find `N` tags for each primary (default 1)",
+		parseInto(&perPrimary, intBetween(1, slots.Count)))
 	flags.require("template")
 	return cmd
 }

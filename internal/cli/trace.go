@@ -48,11 +48,13 @@ failover. You can open the perfetto format at ui.perfetto.dev.`,
 	}
 	f.add("key", "trace only operations on this `KEY`", storeIn(&f.trace.Key))
 	f.add("slowest", "show the `N` slowest operations (default 3)", parseInto(&f.trace.Slowest, intBetween(0, 20)))
-	f.add("at", "trace operations that are in flight at this `TIME` or start just after it, such as 2s; the warm-up counts",
+	f.add("at",
+		"trace operations that are in flight at this `TIME` or start just after it, such as 2s; the warm-up counts",
 		parseInto(&f.trace.At, schema.ParseDuration))
 	f.addStrategy("run the strategy with this `NAME` instead of the baseline", appendTo(&f.Strategies))
 	f.add("seed", "use seed `N` instead of the scenario's first seed", parseOptional(&f.Seed, parseSeed))
-	f.add("duration", "measure for this much simulated `TIME`, such as 10s", parseOptional(&f.Duration, schema.ParseDuration))
+	f.add("duration", "measure for this much simulated `TIME`, such as 10s",
+		parseOptional(&f.Duration, schema.ParseDuration))
 	f.addLoad(&f.Load)
 	f.addSet(&f.Set)
 	f.addFormat(&f.format, []string{textFormat, jsonFormat, svgFormat, perfettoFormat})

@@ -39,8 +39,10 @@ node = "primary 0"
 func TestTrace(t *testing.T) {
 	file := write(t, t.TempDir(), "eventful.toml", eventful)
 	traced := call("trace", file, "--slowest", "1")
-	contains(t, "the trace", traced.out, "ASK: the key is no longer here. Slot 15997 is migrating to primary 0.", "sends ASKING and",
-		"MOVED: primary 0 owns slot 15997.", "Failover of primary 0", "marks primary 0 as PFAIL", "as FAIL and broadcasts",
+	contains(t, "the trace", traced.out, "ASK: the key is no longer here. Slot 15997 is migrating to primary 0.",
+		"sends ASKING and",
+		"MOVED: primary 0 owns slot 15997.", "Failover of primary 0", "marks primary 0 as PFAIL",
+		"as FAIL and broadcasts",
 		"Replica 0.0 has a majority and is promoted.", "all slots are available again")
 
 	drawn := xml.NewDecoder(strings.NewReader(call("trace", file, "--format", "svg").out))
@@ -76,7 +78,8 @@ func TestTraceOfFailures(t *testing.T) {
 	file := write(t, t.TempDir(), "eventful.toml", eventful)
 	slowest, _, _ := strings.Cut(call("trace", file, "--set", "client.retries=60").out, "\n")
 	contains(t, "the slowest operation", slowest, " s (CONNECTION")
-	contains(t, "an operation that fails", call("trace", file, "--set", "client.retries=0", "--at", "3.5s").out, "never succeeds")
+	contains(t, "an operation that fails", call("trace", file, "--set", "client.retries=0", "--at", "3.5s").out,
+		"never succeeds")
 	contains(t, "a quiet moment", call("trace", file, "--load", "0.01", "--at", "200ms").out, "The reply arrives")
 	contains(t, "a large cluster", call("trace", file, "--set", "cluster.primaries=60", "--format", "svg").out,
 		"is promoted.", "FAILOVER_AUTH_ACK")

@@ -46,8 +46,10 @@ func (r *Run) sumTallies(match func(checker.Cause) bool) (total checker.Tally) {
 func (r *Run) isOngoing(t checker.Tally) bool {
 	const gaps = 5
 	quiet := r.cl.Span.To.Sub(t.Last)
-	pending := min(2*r.cl.Config.Client.Timeout, t.Last.Sub(t.First)/10) // the latest operations may not have timed out yet
-	return t.Failed > 0 && quiet <= max(pending, time.Duration(r.cl.Span.To)/100, gaps*t.Last.Sub(t.First)/time.Duration(t.Failed))
+	// the latest operations may not have timed out yet
+	pending := min(2*r.cl.Config.Client.Timeout, t.Last.Sub(t.First)/10)
+	return t.Failed > 0 &&
+		quiet <= max(pending, time.Duration(r.cl.Span.To)/100, gaps*t.Last.Sub(t.First)/time.Duration(t.Failed))
 }
 
 // eventRecords says what became of each scenario event, ignoring repeats.
@@ -89,7 +91,8 @@ func (r *Run) WhyIncomplete(i int) string {
 	case k < 0:
 		return "no slot had moved when the run ended, because the new nodes were still joining"
 	case all[k].Ended == sim.Never:
-		return fmt.Sprintf("%d of %s had moved when the run ended", all[k].Moved, english.Plural(all[k].Slots, "slot", ""))
+		return fmt.Sprintf("%d of %s had moved when the run ended",
+			all[k].Moved, english.Plural(all[k].Slots, "slot", ""))
 	}
 	return ""
 }
@@ -135,7 +138,9 @@ func (r *Run) nodeRef(i int) result.Ref {
 }
 
 // faultActions lists the actions that take nodes out of service.
-var faultActions = []fault.Do{fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoRollingRestart, fault.DoFreeze, fault.DoPartition}
+var faultActions = []fault.Do{
+	fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoRollingRestart, fault.DoFreeze, fault.DoPartition,
+}
 
 // faults returns the scenario events that took nodes out of service, in order of time, and the
 // nodes that they hit.
@@ -172,7 +177,9 @@ func (r *Run) faultStory(nodes []result.Node) *result.Fault {
 	}
 	times, all := r.cl.Timeline.StartTimes, r.cl.Config.Events
 	start, latest := times[events[0]], times[events[len(events)-1]]
-	first := slices.DeleteFunc(slices.Clone(events), func(i int) bool { return times[i] != start || all[i].Do != all[events[0]].Do })
+	first := slices.DeleteFunc(slices.Clone(events), func(i int) bool {
+		return times[i] != start || all[i].Do != all[events[0]].Do
+	})
 	f := &result.Fault{Trigger: r.trigger(first...), Others: len(events) - len(first)}
 	end, recovered := r.recovery(start)
 	failed := r.clients.all.failedIn(r.bucketStart(start), r.bucketStart(end).Add(r.cl.Span.Bucket), "")
@@ -180,11 +187,13 @@ func (r *Run) faultStory(nodes []result.Node) *result.Fault {
 	f.UnrecoveredSeeds, f.Failed, f.LostWrites = int(indicator(!recovered)), float64(failed), r.clients.lostWrites()
 	f.FailedShare = min(1, ratio(f.Failed, r.operationsBetween(start, end)))
 	for _, e := range r.cl.Timeline.Events {
-		f.Failovers += indicator(e.Kind == wire.EventBecamePrimary && e.At >= start && e.About != slots.None && e.About != e.Node)
+		f.Failovers += indicator(e.Kind == wire.EventBecamePrimary && e.At >= start && e.About != slots.None &&
+			e.About != e.Node)
 	}
 	f.Unprotected = r.unprotectedPrimaries()
 	const minBuckets = 2
-	if after := int(time.Duration(max(end, latest, r.cl.Span.From))/r.cl.Span.Bucket) + 1; after+minBuckets <= r.cl.Span.Buckets() {
+	after := int(time.Duration(max(end, latest, r.cl.Span.From))/r.cl.Span.Bucket) + 1
+	if after+minBuckets <= r.cl.Span.Buckets() {
 		after += (r.cl.Span.Buckets() - after) / 2 // give backlogs time to drain
 		for i := range nodes {
 			if cpu := mean(nodes[i].CPU[after:]); cpu > f.CPUAfter && nodes[i].Commands > 0 {
@@ -217,7 +226,8 @@ func (r *Run) recovery(start sim.Time) (end sim.Time, ok bool) {
 	var related [checker.NumCauses]bool
 	for c := range checker.NumCauses {
 		first := r.sumTallies(func(other checker.Cause) bool { return other == c }).First
-		related[c] = c.IsFault() || first >= start && start > r.cl.Span.From && c != checker.OutOfMemory && c != checker.CrossSlot
+		related[c] = c.IsFault() ||
+			first >= start && start > r.cl.Span.From && c != checker.OutOfMemory && c != checker.CrossSlot
 	}
 	failures := r.sumTallies(func(c checker.Cause) bool { return related[c] })
 	end = max(start, failures.Last)
@@ -244,7 +254,8 @@ func (r *Run) unprotectedPrimaries() (n int) {
 	}
 	for i, node := range r.cl.Nodes {
 		shard, _ := r.cl.Shape.ShardOf(i)
-		if node.Awake() && replicated[shard] && !protected[slots.Owner(i)] && role(r.cl, i) == "primary" && r.owners.slotsOwned(i) > 0 {
+		if node.Awake() && replicated[shard] && !protected[slots.Owner(i)] && role(r.cl, i) == "primary" &&
+			r.owners.slotsOwned(i) > 0 {
 			n++
 		}
 	}

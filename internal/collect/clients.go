@@ -184,7 +184,8 @@ func (cs *clientStats) lostIncrements(name string) float64 {
 			executed += uint64(cs.cl.History.Writes[key]) - uint64(min(buffered, cs.cl.History.Writes[key]))
 			lost += float64(lostHere)
 		}
-		acknowledged := increments.Succeeded + increments.Late - cs.cl.Client.LocalCache.BufferedWrites(i*workloads.MaxLoads)
+		acknowledged := increments.Succeeded +
+			increments.Late - cs.cl.Client.LocalCache.BufferedWrites(i*workloads.MaxLoads)
 		if acknowledged > executed {
 			lost += float64(acknowledged - executed)
 		}

@@ -233,7 +233,8 @@ func (tl *timeline) windowBounds(w result.Window) (from, to sim.Time, ok bool) {
 	from, to, ok = resolveWindow(w, tl.eventTime)
 	if w.ToEnd {
 		at, over := tl.eventEnd(w.ToEvent)
-		if to = tl.cl.Span.To; over {
+		to = tl.cl.Span.To
+		if over {
 			to = at
 		}
 	}

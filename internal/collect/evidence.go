@@ -40,7 +40,8 @@ func (r *Run) LongestUnanswered() (longest time.Duration) {
 // higher. If none succeeded, it estimates the number of slots in a batch from the first keys.
 func (r *Run) FanOut(i int) float64 {
 	g, w := &r.clients.groups[i], &r.clients.workloads[i]
-	if g.Ops[wire.ReadOp]+g.Ops[wire.WriteOp] > 0 || w.Spec.Kind != "batch" || w.Spec.SameSlot || isSlotless(r.cl) || g.Failed[wire.CrossSlot] > 0 {
+	if g.Ops[wire.ReadOp]+g.Ops[wire.WriteOp] > 0 || w.Spec.Kind != "batch" || w.Spec.SameSlot || isSlotless(r.cl) ||
+		g.Failed[wire.CrossSlot] > 0 {
 		return max(g.commandsPerOp(wire.ReadOp), g.commandsPerOp(wire.WriteOp))
 	}
 	all := w.Keys().Slots
@@ -49,7 +50,9 @@ func (r *Run) FanOut(i int) float64 {
 
 // MissRatio returns the share of key lookups that miss.
 func (r *Run) MissRatio() float64 {
-	return ratio(r.nodes.total(func(u *serverstats.Usage) float64 { return float64(u.Misses) }), sum(r.nodes.each(r.nodes.lookups)))
+	return ratio(r.nodes.total(func(u *serverstats.Usage) float64 {
+		return float64(u.Misses)
+	}), sum(r.nodes.each(r.nodes.lookups)))
 }
 
 // PeakConnectRate returns the connection attempts in the busiest second.
@@ -121,12 +124,14 @@ func (r *Run) ComparePrimaries() (all []Balance) {
 		var commands, others []float64
 		for shard, peer := range peers {
 			if peer >= 0 {
-				if commands = append(commands, r.nodes.commands(peer)); shard != i {
+				commands = append(commands, r.nodes.commands(peer))
+				if shard != i {
 					others = append(others, r.nodes.utilization(peer))
 				}
 			}
 		}
-		if b.CommandsOverMean = ratio(r.nodes.commands(i), mean(commands)); others != nil {
+		b.CommandsOverMean = ratio(r.nodes.commands(i), mean(commands))
+		if others != nil {
 			b.Others = mean(others)
 		}
 		all = append(all, b)
@@ -140,7 +145,8 @@ func (r *Run) ComparePrimaries() (all []Balance) {
 func (r *Run) busiestPerShard(writes bool) []int {
 	busiest := make([]int, len(r.cl.Nodes))
 	for i := range busiest {
-		if busiest[i] = -1; r.owners.wasPrimary[i] {
+		busiest[i] = -1
+		if r.owners.wasPrimary[i] {
 			busiest[i] = i
 		}
 	}

@@ -173,7 +173,8 @@ func (f *failover) quorum() sim.Time {
 		switch {
 		case e.At < f.from || e.About != f.node || f.node == slots.None:
 		case e.Kind == wire.EventSDown, e.Kind == wire.EventPFAIL && int(e.Node) < voters:
-			if suspecting[e.Node] = true; len(suspecting) > voters/2 {
+			suspecting[e.Node] = true
+			if len(suspecting) > voters/2 {
 				return e.At
 			}
 		case e.Kind == wire.EventSDownCleared, e.Kind == wire.EventPFAILCleared:
@@ -225,7 +226,8 @@ func (f *failover) switched() sim.Time {
 	left := f.cl.Shape.Sentinels
 	for _, e := range f.cl.Timeline.Events {
 		if e.Kind == wire.EventSwitchPrimary && e.At >= f.from {
-			if left--; left == 0 {
+			left--
+			if left == 0 {
 				return e.At
 			}
 		}

@@ -27,7 +27,8 @@ func (ns *nodeStats) coreUtilization(i int) float64 {
 // coreWait returns the share of time that node i's main thread lost to other threads on
 // its machine.
 func (ns *nodeStats) coreWait(i int) float64 {
-	return min(1, (ns.hostUsage(i).RunQueueWait+ns.usage(i).Work(serverstats.CoreWait)).Seconds()/measuredSeconds(ns.cl))
+	return min(1, (ns.hostUsage(i).RunQueueWait+ns.usage(i).Work(serverstats.CoreWait)).Seconds()/
+		measuredSeconds(ns.cl))
 }
 
 // quotaUtilization returns the share of its CPU limit that node i used, or 0 if there is no
@@ -51,7 +52,8 @@ func (ns *nodeStats) throttledTime(i int) float64 {
 
 // throttledPeriods returns the share of CFS periods in which node i ran out of quota.
 func (ns *nodeStats) throttledPeriods(i int) float64 {
-	return min(1, float64(ns.hostUsage(i).ThrottledPeriods)*ns.cl.Config.Node.CPUPeriod.Seconds()/measuredSeconds(ns.cl))
+	return min(1, float64(ns.hostUsage(i).ThrottledPeriods)*ns.cl.Config.Node.CPUPeriod.Seconds()/
+		measuredSeconds(ns.cl))
 }
 
 // baselineLoad returns node i's traffic in the busier direction as a multiple of its

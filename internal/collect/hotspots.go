@@ -36,9 +36,11 @@ func (hs *hotspots) slowestKey(i int, usage *serverstats.CallUsage) string {
 	calls, hot := float64(usage.Count), &hs.onNode[i]
 	switch {
 	case usage.Keys != 1:
-	case usage.Longest.Seconds()*calls > outlierFactor*usage.Work.Seconds(), float64(hs.keyCommands(usage.Key)) > calls/2:
+	case usage.Longest.Seconds()*calls > outlierFactor*usage.Work.Seconds(),
+		float64(hs.keyCommands(usage.Key)) > calls/2:
 		return hs.cl.Config.Keys.Name(usage.Key)
-	case float64(hot.commands) > hs.nodes.commands(i)-float64(calls/2): // the key must account for most of the calls, even if it also got all the node's other commands
+	case float64(hot.commands) > hs.nodes.commands(i)-float64(calls/2):
+		// the key must account for most of the calls, even if it also got all the node's other commands
 		return hs.cl.Config.Keys.Name(hot.key)
 	}
 	return ""
@@ -55,7 +57,8 @@ func (hs *hotspots) hottestSlot(node int) (hottest slots.Slot, commands float64)
 	perSlot := map[slots.Slot]float64{} // commands per slot, over all of node's ownership periods
 	for _, t := range hs.periods {
 		if int(t.Node) == node && !hs.owners.unmoved[t.Slot] {
-			if perSlot[t.Slot] += float64(t.Commands); perSlot[t.Slot] > commands {
+			perSlot[t.Slot] += float64(t.Commands)
+			if perSlot[t.Slot] > commands {
 				hottest, commands = t.Slot, perSlot[t.Slot]
 			}
 		}
@@ -118,7 +121,9 @@ func (hs *hotspots) keyShareWhileOwned(i int) float64 {
 
 // maxSlotShare returns the largest share of any slot in the total of value.
 func (hs *hotspots) maxSlotShare(value func(*serverstats.SlotUsage) float64) float64 {
-	highest, all, table := 0.0, hs.slotTotals(), hs.cl.Meter.Slots()
+	highest := 0.0
+	all := hs.slotTotals()
+	table := hs.cl.Meter.Slots()
 	for i := range table {
 		highest = max(highest, value(&table[i]))
 	}
@@ -156,7 +161,8 @@ func (hs *hotspots) findHotKeys(all []Workload) {
 	for slot, n := range counts {
 		if node, ok := hs.owners.soleOwner(slot); ok && n > 1 && hs.periods == nil {
 			hot := &hs.onNode[node]
-			if hot.add(hs.inSlot[slot], n-1); hot.commands == n-1 {
+			hot.add(hs.inSlot[slot], n-1)
+			if hot.commands == n-1 {
 				hot.key = min(hot.key, hs.inSlot[slot])
 			}
 		}
@@ -175,9 +181,11 @@ func (hs *hotspots) addReplicaReads(onNode []hotKey) {
 	if hs.cl.Meter.ReplicaReads == nil {
 		return
 	}
-	shards, all := make([]slots.Owner, len(onNode)), make([]uint64, len(onNode)) // replica reads, by the shard's primary
+	// replica reads, by the shard's primary
+	shards, all := make([]slots.Owner, len(onNode)), make([]uint64, len(onNode))
 	for i := range shards {
-		if shards[i] = hs.owners.shardPrimary(i); shards[i] != slots.None {
+		shards[i] = hs.owners.shardPrimary(i)
+		if shards[i] != slots.None {
 			all[shards[i]] += hs.nodes.usage(i).ReplicaCommands
 		}
 	}
@@ -186,7 +194,9 @@ func (hs *hotspots) addReplicaReads(onNode []hotKey) {
 		if primary == slots.None || hs.nodes.usage(i).ReplicaCommands == 0 {
 			continue
 		}
-		h, key, among := &onNode[i], hot[primary].key, cmp.Or(hot[primary].nodeCommands, all[primary])
+		h := &onNode[i]
+		key := hot[primary].key
+		among := cmp.Or(hot[primary].nodeCommands, all[primary])
 		part := ratio(float64(hs.nodes.usage(i).ReplicaCommands), float64(all[primary]))
 		commands := uint64(part * float64(hot[primary].commands))
 		if h.key == key && h.nodeCommands > 0 {
@@ -234,7 +244,8 @@ func (s periodTotals) add(onNode []hotKey, node slots.Owner, period hotKey) {
 	sum.commands, sum.nodeCommands = sum.commands+period.commands, sum.nodeCommands+period.nodeCommands
 	s[id] = sum
 	hot := &onNode[node]
-	if hot.add(period.key, sum.commands); hot.key == period.key {
+	hot.add(period.key, sum.commands)
+	if hot.key == period.key {
 		hot.nodeCommands = sum.nodeCommands
 	}
 }

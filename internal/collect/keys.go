@@ -42,7 +42,8 @@ func (ks *keyStats) count() {
 		}
 		ks.inSlot[slot] = ks.cl.Nodes[owner].DB().CountKeysInSlot(slots.Slot(slot))
 		if state := ks.cl.Nodes[owner].GossipState(); state != nil {
-			if target, migrating := state.MigratingTo(slots.Slot(slot)); migrating { // the target has the remaining keys
+			if target, migrating := state.MigratingTo(slots.Slot(slot)); migrating {
+				// the target has the remaining keys
 				ks.inSlot[slot] += ks.cl.Nodes[target].DB().CountKeysInSlot(slots.Slot(slot))
 			}
 		}

@@ -34,18 +34,28 @@ func (r *Run) Links() (all []Link) {
 	for _, replies := range []bool{true, false} {
 		for i := range r.cl.Nodes {
 			if len(r.cl.NICSamples) > 0 {
-				all = append(all, Link{Host: r.nodeRef(i), Replies: replies, Bandwidth: float64(c.Network.NodeBandwidth),
-					Share: ratio(r.nodes.commands(i), commands), Utilization: r.nicSeries(i, replies)})
+				all = append(all, Link{
+					Host:        r.nodeRef(i),
+					Replies:     replies,
+					Bandwidth:   float64(c.Network.NodeBandwidth),
+					Share:       ratio(r.nodes.commands(i), commands),
+					Utilization: r.nicSeries(i, replies),
+				})
 			}
 		}
-		for process := 0; process < c.Client.Processes && c.Network.ClientBandwidth > 0 && r.cl.Proxy == nil; process++ {
+		for process := 0; process < c.Client.Processes && c.Network.ClientBandwidth > 0 &&
+			r.cl.Proxy == nil; process++ {
 			busy, in := r.cl.Net.Hosts.BusyTime(sim.ActorID(r.cl.Shape.Hosts() + process))
 			if replies {
 				busy = in
 			}
-			all = append(all, Link{Host: result.Ref{Kind: result.ClientRef, Name: fmt.Sprint("client ", process), ID: process},
-				Replies: replies, Bandwidth: float64(c.Network.ClientBandwidth), Share: 1 / float64(c.Client.Processes),
-				Utilization: []float64{min(1, busy.Seconds()/measuredSeconds(r.cl))}})
+			all = append(all, Link{
+				Host:        result.Ref{Kind: result.ClientRef, Name: fmt.Sprint("client ", process), ID: process},
+				Replies:     replies,
+				Bandwidth:   float64(c.Network.ClientBandwidth),
+				Share:       1 / float64(c.Client.Processes),
+				Utilization: []float64{min(1, busy.Seconds()/measuredSeconds(r.cl))},
+			})
 		}
 	}
 	return all
@@ -72,10 +82,13 @@ func (r *Run) nicSeries(i int, outbound bool) []float64 {
 // reply, and the work that causes most of it.
 func (r *Run) OtherTraffic(l Link) (serverstats.Category, float64) {
 	usage, work := r.nodes.usage(l.Host.ID), r.Work(l.Host.ID)
-	total, bus, commands := float64(usage.BytesIn), 0.0, 0.0
+	total := float64(usage.BytesIn)
+	bus := 0.0
+	commands := 0.0
 	if l.Replies {
 		total, bus = float64(usage.BytesOut), float64(usage.Bus.BytesOut)
-	} else if total < l.Bandwidth*mean(l.Utilization)*measuredSeconds(r.cl)/2 && usage.Work(serverstats.ClusterBus) > 0 {
+	} else if total < l.Bandwidth*mean(l.Utilization)*measuredSeconds(r.cl)/2 &&
+		usage.Work(serverstats.ClusterBus) > 0 {
 		bus = float64(l.Bandwidth*mean(l.Utilization)*measuredSeconds(r.cl)) - total // BytesIn leaves out the bus
 	}
 	for k := range work {

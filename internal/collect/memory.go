@@ -24,7 +24,8 @@ func steadyGrowth(cl *cluster.Cluster, samples []cluster.MemorySample, value fun
 	}
 	var step int64
 	for i := 1; i < len(sums); i++ {
-		if step = sums[i] - sums[i-1]; step <= 0 {
+		step = sums[i] - sums[i-1]
+		if step <= 0 {
 			return 0
 		}
 	}
@@ -121,7 +122,8 @@ func (r *Run) GrowingCollection() (key wire.Key, elements uint32, grows bool) {
 	capped := slices.ContainsFunc(r.clients.workloads, func(w Workload) bool {
 		return w.Spec.MaxLength > 0 && key >= w.First && int(key-w.First) < w.Keys().Len()
 	})
-	return key, elements, !capped && float64(n[len(n)-1]-slices.Min(n)) > 3*math.Sqrt(float64(r.clients.all.Ops[wire.WriteOp]))
+	return key, elements, !capped &&
+		float64(n[len(n)-1]-slices.Min(n)) > 3*math.Sqrt(float64(r.clients.all.Ops[wire.WriteOp]))
 }
 
 // EvictedWithoutTTL returns a workload whose keys have no TTL but are missing at the end of the run, if
@@ -159,7 +161,8 @@ func (r *Run) LargestDataSet() (workload int, share, meanBytes float64) {
 				size = float64(size * sample.Weight)
 			}
 		}
-		if total += size; size > most {
+		total += size
+		if size > most {
 			workload, most, meanBytes = i, size, bytes/keys
 		}
 	}

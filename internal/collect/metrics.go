@@ -62,20 +62,32 @@ var (
 
 // table defines all metrics, in the order in which "simulate list metrics" prints them.
 var table = slices.Concat(inGroup("Throughput and latency", []Metric{
-	{Name: "throughput", Common: true, Unit: PerSecond, Selectors: byWorkload, Description: "successful operations per second",
-		value: func(q *query) float64 { return float64(q.ops.latency.Count()) / measuredSeconds(q.cl) },
+	{
+		Name:        "throughput",
+		Common:      true,
+		Unit:        PerSecond,
+		Selectors:   byWorkload,
+		Description: "successful operations per second",
+		value:       func(q *query) float64 { return float64(q.ops.latency.Count()) / measuredSeconds(q.cl) },
 		windowValue: func(q *query) float64 {
 			w := q.ops.window(q.from, q.to)
 			return perSecond(w.Count(), q.from, q.to)
-		}},
+		},
+	},
 	{Name: "offered_load", Unit: PerSecond, Selectors: byWorkload,
 		Description: "offered load: operations per second started by open-loop workloads",
 		value: func(q *query) float64 {
 			return q.clients.offeredLoad(q.ops)
 		},
 		windowValue: func(q *query) float64 { return perSecond(q.ops.started(q.from, q.to), q.from, q.to) }},
-	{Name: "work", Unit: PerSecond, Selectors: byWorkload, value: usefulWork,
-		Description: "useful work per second: keys and elements read or written, or jobs taken; misses, retries and polls do not count"},
+	{
+		Name:      "work",
+		Unit:      PerSecond,
+		Selectors: byWorkload,
+		value:     usefulWork,
+		Description: "useful work per second: keys and elements read or written, or jobs taken; misses, " +
+			"retries and polls do not count",
+	},
 	common(latencyMetric("mean", "mean latency", 1, meanLatency, (*clientstats.Window).Mean)),
 	common(quantileMetric("p50", 0.5, "50th percentile (median) latency")),
 	quantileMetric("p90", 0.9, "90th percentile latency"),
@@ -117,16 +129,31 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 	{Name: "node.utilization", Unit: Share, Selectors: byNode, RequiredSelector: "node",
 		Description: "a node's main-thread utilization, including time blocked on disk I/O",
 		value:       func(q *query) float64 { return q.nodes.utilization(q.node) }},
-	{Name: "node.utilization.max", Common: true, Unit: Share, Description: "main-thread utilization of the busiest primary",
-		value: func(q *query) float64 { return largest(q.owners.eachPrimary(q.nodes.utilization)) }},
-	{Name: "node.utilization.mean", Common: true, Unit: Share, Description: "mean main-thread utilization across primaries",
-		value: func(q *query) float64 { return mean(q.owners.eachPrimary(q.nodes.utilization)) }},
+	{
+		Name:        "node.utilization.max",
+		Common:      true,
+		Unit:        Share,
+		Description: "main-thread utilization of the busiest primary",
+		value:       func(q *query) float64 { return largest(q.owners.eachPrimary(q.nodes.utilization)) },
+	},
+	{
+		Name:        "node.utilization.mean",
+		Common:      true,
+		Unit:        Share,
+		Description: "mean main-thread utilization across primaries",
+		value:       func(q *query) float64 { return mean(q.owners.eachPrimary(q.nodes.utilization)) },
+	},
 	{Name: "node.utilization.min", Unit: Share, Description: "main-thread utilization of the least busy primary",
 		value: func(q *query) float64 { return smallest(q.owners.eachPrimary(q.nodes.utilization)) }},
 	{Name: "io_threads.utilization", Unit: Share, Description: "I/O thread utilization of the busiest node",
 		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.ioThreadUtilization)) }},
-	{Name: "replica.utilization.max", Common: true, Unit: Share, Description: "main-thread utilization of the busiest replica",
-		value: func(q *query) float64 { return largest(q.owners.eachReplica(q.nodes.utilization)) }},
+	{
+		Name:        "replica.utilization.max",
+		Common:      true,
+		Unit:        Share,
+		Description: "main-thread utilization of the busiest replica",
+		value:       func(q *query) float64 { return largest(q.owners.eachReplica(q.nodes.utilization)) },
+	},
 	{Name: "replica.utilization.mean", Unit: Share, Description: "mean main-thread utilization across replicas",
 		value: func(q *query) float64 { return mean(q.owners.eachReplica(q.nodes.utilization)) }},
 	{Name: "node.commands", Unit: PerSecond, Selectors: byNode, RequiredSelector: "node",
@@ -150,20 +177,40 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		}},
 	{Name: "nic.utilization.max", Common: true, Unit: Share, Description: "bandwidth utilization of the busiest NIC",
 		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.nicUtilization)) }},
-	{Name: "nic.baseline_load.max",
-		Description: "traffic of the busiest NIC as a multiple of network.node_bandwidth; above 1, it uses up burst credit",
-		value:       func(q *query) float64 { return largest(q.nodes.each(q.nodes.baselineLoad)) }},
-	{Name: "cores.utilization.max", Unit: Share, Description: "utilization of the cores of the busiest machine, by all threads",
-		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.coreUtilization)) }},
-	{Name: "cores.wait.max", Unit: Share, Description: "largest share of time that a main thread lost to other threads on its machine",
-		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.coreWait)) }},
+	{
+		Name: "nic.baseline_load.max",
+		Description: "traffic of the busiest NIC as a multiple of network.node_bandwidth; above 1, " +
+			"it uses up burst credit",
+		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.baselineLoad)) },
+	},
+	{
+		Name:        "cores.utilization.max",
+		Unit:        Share,
+		Description: "utilization of the cores of the busiest machine, by all threads",
+		value:       func(q *query) float64 { return largest(q.nodes.each(q.nodes.coreUtilization)) },
+	},
+	{
+		Name:        "cores.wait.max",
+		Unit:        Share,
+		Description: "largest share of time that a main thread lost to other threads on its machine",
+		value:       func(q *query) float64 { return largest(q.nodes.each(q.nodes.coreWait)) },
+	},
 	{Name: "cpu_limit.utilization.max", Unit: Share, Description: "largest share of node.cpu_limit that a node used",
 		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.quotaUtilization)) }},
-	{Name: "throttled.periods", Common: true, Unit: Share,
-		Description: "share of CFS periods in which the most throttled node ran out of quota (nr_throttled / nr_periods)",
-		value:       func(q *query) float64 { return largest(q.nodes.each(q.nodes.throttledPeriods)) }},
-	{Name: "throttled.time", Unit: Share, Description: "share of time for which the CPU limit stopped the most throttled node",
-		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.throttledTime)) }},
+	{
+		Name:   "throttled.periods",
+		Common: true,
+		Unit:   Share,
+		Description: "share of CFS periods in which the most throttled node ran out of quota " +
+			"(nr_throttled / nr_periods)",
+		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.throttledPeriods)) },
+	},
+	{
+		Name:        "throttled.time",
+		Unit:        Share,
+		Description: "share of time for which the CPU limit stopped the most throttled node",
+		value:       func(q *query) float64 { return largest(q.nodes.each(q.nodes.throttledTime)) },
+	},
 	{Name: "bytes.out", Unit: BytesPerSecond, Description: "total bytes per second sent by all nodes",
 		value: func(q *query) float64 { return sum(q.nodes.each(q.nodes.bytesOut)) / measuredSeconds(q.cl) }},
 
@@ -172,11 +219,17 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		value: func(q *query) float64 {
 			return float64(q.cl.Net.Hosts.CrossZoneBytes) / q.cl.Span.To.Sub(q.cl.Net.Hosts.CrossZoneFrom).Seconds()
 		}},
-	{Name: "bytes.cross_zone.clients", wholeRun: true, Unit: BytesPerSecond,
-		Description: "the part of bytes.cross_zone that clients and proxies send or receive, which excludes replication",
+	{
+		Name:     "bytes.cross_zone.clients",
+		wholeRun: true,
+		Unit:     BytesPerSecond,
+		Description: "the part of bytes.cross_zone that clients and proxies send or receive, " +
+			"which excludes replication",
 		value: func(q *query) float64 {
-			return float64(q.cl.Net.Hosts.CrossZoneClientBytes) / q.cl.Span.To.Sub(q.cl.Net.Hosts.CrossZoneFrom).Seconds()
-		}},
+			return float64(q.cl.Net.Hosts.CrossZoneClientBytes) /
+				q.cl.Span.To.Sub(q.cl.Net.Hosts.CrossZoneFrom).Seconds()
+		},
+	},
 }), inGroup("Hot slots and keys", []Metric{
 	{Name: "slots.used", Description: "slots that received at least one command",
 		value: func(q *query) float64 { return float64(q.hot.usedSlots()) }},
@@ -194,9 +247,15 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		value: func(q *query) float64 { return float64(slices.Max(q.keys.inSlot)) }},
 	{Name: "slot.keys.median", Description: "median number of keys per non-empty slot",
 		value: func(q *query) float64 { return float64(q.keys.medianPerSlot()) }},
-	{Name: "key.share.max", Common: true, denominator: allCommands, Unit: Share,
-		Description: "largest share of any node's commands that go to a single key, measured while the node owns the key's slot",
-		value:       func(q *query) float64 { return q.hot.maxKeyShare() }},
+	{
+		Name:        "key.share.max",
+		Common:      true,
+		denominator: allCommands,
+		Unit:        Share,
+		Description: "largest share of any node's commands that go to a single key, " +
+			"measured while the node owns the key's slot",
+		value: func(q *query) float64 { return q.hot.maxKeyShare() },
+	},
 }), inGroup("Stale reads and lost writes", []Metric{
 	{Name: "stale.rate", Common: true, denominator: allLookups, Unit: Share,
 		Description: "share of key reads that returned a stale value",
@@ -297,10 +356,15 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 	{Name: "latency.redirect", denominator: successes, Unit: Micros,
 		Description: "mean time per operation spent on redirects and retries",
 		value:       func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().Redirect) }},
-	{Name: "latency.proxy", denominator: successes, Unit: Micros, Description: "mean time per operation spent in the proxy",
+	{
+		Name:        "latency.proxy",
+		denominator: successes,
+		Unit:        Micros,
+		Description: "mean time per operation spent in the proxy",
 		value: func(q *query) float64 {
 			return q.ops.meanMicros(q.ops.latency.Sum().Proxy)
-		}},
+		},
+	},
 	{Name: "retries", Description: "commands that clients retried",
 		value: func(q *query) float64 { return float64(q.clients.all.Retries) }},
 	{Name: "wait_timeouts", Description: "writes whose WAIT timed out before enough replicas acknowledged them",
@@ -319,11 +383,14 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 			return q.clients.samplerAccuracy().recall
 		}},
 }), inGroup("Diagnosis", []Metric{
-	{Name: "overloaded",
-		Description: "1 if latency or a write queue keeps growing, clients give up waiting, or the cluster stops serving requests; otherwise 0",
+	{
+		Name: "overloaded",
+		Description: "1 if latency or a write queue keeps growing, clients give up waiting, " +
+			"or the cluster stops serving requests; otherwise 0",
 		value: func(q *query) float64 {
 			return indicator(q.run.overloaded())
-		}},
+		},
+	},
 	{Name: "findings", wholeRun: true, Selectors: []string{"rule", "subject"},
 		Description: "number of diagnostics other than plain facts, or of those with a rule or subject",
 		value: func(q *query) float64 {
@@ -348,11 +415,24 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 	{Name: "failover.promoted", wholeRun: true, Unit: Micros, Selectors: byEvent,
 		Description: "time from the fault until a replica wins the election",
 		value:       timeUntilFirst(wire.EventElectionWon, wire.EventElectedLeader)},
-	{Name: "failover.converged", wholeRun: true, Unit: Micros, Selectors: byEvent,
-		Description: "time from the fault until every node knows the new primary", value: timeUntil((*failover).converged)},
-	{Name: "failover.recovered", Common: true, wholeRun: true, Unit: Micros, Selectors: byEvent,
-		Description: "time from the fault until all slots are served and every node reports cluster_state:ok; 0 if there was no outage",
-		value:       timeUntil((*failover).recovered)},
+	{
+		Name:        "failover.converged",
+		wholeRun:    true,
+		Unit:        Micros,
+		Selectors:   byEvent,
+		Description: "time from the fault until every node knows the new primary",
+		value:       timeUntil((*failover).converged),
+	},
+	{
+		Name:      "failover.recovered",
+		Common:    true,
+		wholeRun:  true,
+		Unit:      Micros,
+		Selectors: byEvent,
+		Description: "time from the fault until all slots are served and every node reports cluster_state:ok; " +
+			"0 if there was no outage",
+		value: timeUntil((*failover).recovered),
+	},
 
 	{Name: "outage.slot_seconds", truncated: endsInOutage, cumulative: true,
 		Description: "seconds of unavailability, summed over all slots",
@@ -382,14 +462,28 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		Description: "number of timeline events, optionally filtered by a kind such as pfail",
 		value:       func(q *query) float64 { return float64(q.eventStats().count) },
 		windowValue: func(q *query) float64 { return float64(q.eventStats().count) }},
-	{Name: "timeline.first", wholeRun: true, Unit: Micros, Selectors: byTimeline, RequiredSelector: "kind",
-		Description: "time from a scenario event (by default the earliest) to the first timeline event of the given kind",
-		value:       func(q *query) float64 { return q.timeSinceEvent(q.eventStats().first) }},
-	{Name: "timeline.last", wholeRun: true, Unit: Micros, Selectors: byTimeline, RequiredSelector: "kind",
-		Description: "time from a scenario event (by default the earliest) to the last timeline event of the given kind",
+	{
+		Name:             "timeline.first",
+		wholeRun:         true,
+		Unit:             Micros,
+		Selectors:        byTimeline,
+		RequiredSelector: "kind",
+		Description: "time from a scenario event (by default the earliest) to the first timeline " +
+			"event of the given kind",
+		value: func(q *query) float64 { return q.timeSinceEvent(q.eventStats().first) },
+	},
+	{
+		Name:             "timeline.last",
+		wholeRun:         true,
+		Unit:             Micros,
+		Selectors:        byTimeline,
+		RequiredSelector: "kind",
+		Description: "time from a scenario event (by default the earliest) to the last timeline " +
+			"event of the given kind",
 		value: func(q *query) float64 {
 			return q.timeSinceEvent(q.eventStats().last)
-		}},
+		},
+	},
 	{Name: "timeline.gap.max", wholeRun: true, Unit: Micros, Selectors: byTimeline, RequiredSelector: "kind",
 		Description: "longest interval between consecutive timeline events of the given kind on one node",
 		value: func(q *query) float64 {
@@ -407,10 +501,15 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 }), inGroup("Replication", []Metric{
 	common(eventCountMetric("full_resyncs", "full resynchronizations", wire.EventFullResync, wire.EventFullResync)),
 	eventCountMetric("partial_resyncs", "partial resynchronizations", wire.EventPartialResync, wire.EventPartialResync),
-	{Name: "replication.lag.max", Common: true, Unit: Bytes, Description: "maximum replication lag in bytes, sampled 256 times per run",
+	{
+		Name:        "replication.lag.max",
+		Common:      true,
+		Unit:        Bytes,
+		Description: "maximum replication lag in bytes, sampled 256 times per run",
 		value: func(q *query) float64 {
 			return float64(q.cl.MaxLag)
-		}},
+		},
+	},
 }), inGroup("Cluster bus", []Metric{
 	{Name: "bus.bytes", Unit: BytesPerSecond, Selectors: byNode,
 		Description: "cluster bus bytes per second sent by a node; the mean across nodes if none is selected",
@@ -427,10 +526,15 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		value: func(q *query) float64 {
 			return ratio(sum(q.nodes.each(q.nodes.busBytes)), sum(q.nodes.each(q.nodes.busMessages)))
 		}},
-	{Name: "bus.queue.max", Unit: Bytes, Selectors: byNode, Description: "peak send buffer size of any cluster bus link",
+	{
+		Name:        "bus.queue.max",
+		Unit:        Bytes,
+		Selectors:   byNode,
+		Description: "peak send buffer size of any cluster bus link",
 		value: func(q *query) float64 {
 			return largest(q.eachSelectedNode(func(i int) float64 { return float64(q.nodes.usage(i).Bus.QueueMax) }))
-		}},
+		},
+	},
 	{Name: "bus.connects", Unit: PerSecond, Selectors: byNode,
 		Description: "cluster bus connection attempts per second, summed over all nodes",
 		value: func(q *query) float64 {
@@ -460,8 +564,14 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Moved) })},
 	{Name: "migration.keys", cumulative: true, Selectors: byEvent, Description: "migrated keys",
 		value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Keys) })},
-	{Name: "migration.bytes", cumulative: true, Unit: Bytes, Selectors: byEvent, Description: "bytes of migrated values",
-		value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Bytes) })},
+	{
+		Name:        "migration.bytes",
+		cumulative:  true,
+		Unit:        Bytes,
+		Selectors:   byEvent,
+		Description: "bytes of migrated values",
+		value:       overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Bytes) }),
+	},
 	{Name: "migration.round_trips", cumulative: true, Selectors: []string{"event", "command"},
 		Description: "round trips made by the migration tool and by MIGRATE",
 		value: func(q *query) float64 {
@@ -490,8 +600,13 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Retries) })},
 	{Name: "slots.open", Description: "open slots (migrating or importing) at the end of the run",
 		value: func(q *query) float64 { return float64(q.cl.OpenSlots()) }},
-	{Name: "node.slots", Selectors: byNode, RequiredSelector: "node", Description: "slots that a node owns at the end of the run",
-		value: func(q *query) float64 { return q.owners.slotsOwned(q.node) }},
+	{
+		Name:             "node.slots",
+		Selectors:        byNode,
+		RequiredSelector: "node",
+		Description:      "slots that a node owns at the end of the run",
+		value:            func(q *query) float64 { return q.owners.slotsOwned(q.node) },
+	},
 	{Name: "node.slots.max", Description: "highest number of slots owned by any primary at the end of the run",
 		value: func(q *query) float64 { return largest(q.owners.eachFinalPrimary(q.owners.slotsOwned)) }},
 	{Name: "node.slots.min", Description: "lowest number of slots owned by any primary at the end of the run",
@@ -504,11 +619,19 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 	{Name: "keys.stranded",
 		Description: "keys in migrated slots that exist only on the wrong primary at the end of the run",
 		value:       func(q *query) float64 { return float64(q.keys.locations().Stranded) }},
-	{Name: "keys.missing", Selectors: []string{"reason"},
-		Description: "keys that are not on any running node at the end of the run, excluding deleted, evicted and expired keys",
-		value:       func(q *query) float64 { return q.keys.missing(q.Selector["reason"]) }},
-	{Name: "keys.without_expiry", cumulative: true, Description: "keys that should have a TTL but were left without one",
-		value: func(q *query) float64 { return float64(q.cl.Client.KeysWithoutTTL()) }},
+	{
+		Name:      "keys.missing",
+		Selectors: []string{"reason"},
+		Description: "keys that are not on any running node at the end of the run, excluding deleted, " +
+			"evicted and expired keys",
+		value: func(q *query) float64 { return q.keys.missing(q.Selector["reason"]) },
+	},
+	{
+		Name:        "keys.without_expiry",
+		cumulative:  true,
+		Description: "keys that should have a TTL but were left without one",
+		value:       func(q *query) float64 { return float64(q.cl.Client.KeysWithoutTTL()) },
+	},
 }), inGroup("Caching and buffering", []Metric{
 	{Name: "misses", Description: "reads of keys that do not exist (keyspace_misses)",
 		value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Misses) })},
@@ -528,7 +651,10 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		}},
 	{Name: "buffer.age.max", truncated: endsWithBacklog, wholeRun: true, Unit: Micros,
 		Description: "longest time that a client buffered an acknowledged write",
-		value:       func(q *query) float64 { oldest, _ := q.cl.Client.LocalCache.BufferStats(); return micros(oldest) }},
+		value: func(q *query) float64 {
+			oldest, _ := q.cl.Client.LocalCache.BufferStats()
+			return micros(oldest)
+		}},
 	{Name: "buffer.lost", cumulative: true, Description: "acknowledged writes lost when a client crashed",
 		value: func(q *query) float64 { _, lost := q.cl.Client.LocalCache.BufferStats(); return float64(lost) }},
 	{Name: "tracking.keys", Description: "keys in the tracking tables of all nodes at the end of the run",
@@ -552,23 +678,42 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 			return q.nodes.invalidations()
 		}},
 }), inGroup("Pub/Sub", []Metric{
-	{Name: "pubsub.delivered", Unit: PerSecond, Description: "messages per second that subscribers read, summed over all subscribers",
-		value: func(q *query) float64 { return float64(pubsubStats(q.cl).Delivered) / measuredSeconds(q.cl) }},
+	{
+		Name:        "pubsub.delivered",
+		Unit:        PerSecond,
+		Description: "messages per second that subscribers read, summed over all subscribers",
+		value:       func(q *query) float64 { return float64(pubsubStats(q.cl).Delivered) / measuredSeconds(q.cl) },
+	},
 	deliveryLatency("pubsub.p50", 0.5, "median time from publishing a message until a subscriber reads it"),
 	deliveryLatency("pubsub.p99", 0.99, "99th percentile of that delivery latency"),
 	deliveryLatency("pubsub.max", 1, "longest delivery latency"),
-	{Name: "pubsub.lost", cumulative: true, Description: "published messages that never reach a subscriber, counted once for each subscriber",
-		value: func(q *query) float64 { lost, _ := q.cl.Messages(); return float64(lost) }},
-	{Name: "pubsub.loss_rate", wholeRun: true, Unit: Share, Description: "the same, as a share of all messages, warm-up included",
+	{
+		Name:        "pubsub.lost",
+		cumulative:  true,
+		Description: "published messages that never reach a subscriber, counted once for each subscriber",
+		value:       func(q *query) float64 { lost, _ := q.cl.Messages(); return float64(lost) },
+	},
+	{
+		Name:        "pubsub.loss_rate",
+		wholeRun:    true,
+		Unit:        Share,
+		Description: "the same, as a share of all messages, warm-up included",
 		denominator: func(q *query) float64 { return float64(pubsubStats(q.cl).Expected) },
-		value:       func(q *query) float64 { return lossRate(q.cl) }},
+		value:       func(q *query) float64 { return lossRate(q.cl) },
+	},
 	{Name: "pubsub.backlog", Description: "messages still on their way to a subscriber at the end of the run",
 		value: func(q *query) float64 { _, pending := q.cl.Messages(); return float64(pending) }},
-	{Name: "pubsub.disconnected", cumulative: true, Description: "subscriber connections closed by client-output-buffer-limit",
-		value: func(q *query) float64 { return float64(pubsubStats(q.cl).Overflows) }},
+	{
+		Name:        "pubsub.disconnected",
+		cumulative:  true,
+		Description: "subscriber connections closed by client-output-buffer-limit",
+		value:       func(q *query) float64 { return float64(pubsubStats(q.cl).Overflows) },
+	},
 }), inGroup("Origin database", []Metric{
 	{Name: "origin.rate", Unit: PerSecond, Description: "reads per second on the origin database behind the cache",
-		value:       func(q *query) float64 { return float64(q.clients.origin().Measured.Started) / measuredSeconds(q.cl) },
+		value: func(q *query) float64 {
+			return float64(q.clients.origin().Measured.Started) / measuredSeconds(q.cl)
+		},
 		windowValue: func(q *query) float64 { return q.clients.originRate(q.from, q.to) }},
 	{Name: "origin.peak", Unit: PerSecond,
 		Description: "reads per second on the origin database in its busiest time bucket",
@@ -591,9 +736,16 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		value: func(q *query) float64 {
 			return largest(q.nodes.eachRunning(func(i int) float64 { return q.nodes.isPrimary(i) * q.nodes.memory(i) }))
 		}},
-	{Name: "memory.needed", Unit: Share, wholeRun: true,
-		Description: "memory needed for the initial keys on the fullest primary, as a share of maxmemory; above 100% they do not fit",
-		value:       func(q *query) float64 { return ratio(float64(q.cl.MemoryNeeded), float64(q.cl.Config.Node.Maxmemory)) }},
+	{
+		Name:     "memory.needed",
+		Unit:     Share,
+		wholeRun: true,
+		Description: "memory needed for the initial keys on the fullest primary, as a share of maxmemory; " +
+			"above 100% they do not fit",
+		value: func(q *query) float64 {
+			return ratio(float64(q.cl.MemoryNeeded), float64(q.cl.Config.Node.Maxmemory))
+		},
+	},
 	{Name: "evicted_keys", Common: true, Description: "evicted keys",
 		value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Evictions.Count) })},
 	{Name: "lfu.counter.max", Description: "highest LFU access counter at the end of the run",

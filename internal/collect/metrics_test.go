@@ -16,7 +16,8 @@ func TestReferencePage(t *testing.T) {
 	b.WriteString(`# Metrics
 
 These are the metrics that you can use in [thresholds](thresholds.md). ` + "`simulate list metrics`" + ` prints the
-common ones, which are bold here, and ` + "`--all`" + ` adds the rest. Without a selector, a metric covers the whole cluster and all
+common ones, which are bold here, and ` + "`--all`" +
+		` adds the rest. Without a selector, a metric covers the whole cluster and all
 workloads. You can restrict any metric to a time window, except those marked *whole run*.
 `)
 	heading := ""

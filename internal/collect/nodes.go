@@ -32,7 +32,9 @@ func (ns *nodeStats) nicUtilization(i int) float64 {
 // bytesOut returns the number of bytes that node i sent. With limited bandwidth, this can
 // differ from the number that it wrote to its sockets.
 func (ns *nodeStats) bytesOut(i int) float64 {
-	bandwidth, id, written := ns.cl.Config.Network.NodeBandwidth, ns.cl.Nodes[i].ID(), float64(ns.usage(i).BytesOut)
+	bandwidth := ns.cl.Config.Network.NodeBandwidth
+	id := ns.cl.Nodes[i].ID()
+	written := float64(ns.usage(i).BytesOut)
 	if bandwidth == 0 {
 		return written
 	}

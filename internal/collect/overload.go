@@ -75,7 +75,10 @@ func (r *Run) clientsGiveUp() bool {
 	first := int(time.Duration(last) / r.cl.Span.Bucket)
 	for i := range r.cl.Nodes {
 		busy := bucketShares(r.cl, r.nodes.usage(i).Series)[first:]
-		for _, c := range []serverstats.Category{serverstats.InjectedStalls, serverstats.Flushes, serverstats.Loading, serverstats.Forks} { // they end by themselves
+		for _, c := range []serverstats.Category{
+			serverstats.InjectedStalls, serverstats.Flushes, serverstats.Loading, serverstats.Forks,
+		} {
+			// they end by themselves
 			if a := r.nodes.usage(i).Accounts()[c]; a != nil {
 				for b, share := range bucketShares(r.cl, a.Series)[first:] {
 					busy[b] -= share

@@ -42,10 +42,14 @@ var workNames = map[serverstats.Category]string{
 	serverstats.Reads: "socket I/O", serverstats.Commands: "rejecting commands and serving blocked clients",
 	serverstats.Accepts: "setting up new connections", serverstats.Handshakes: "performing TLS handshakes",
 	serverstats.FanOut: "delivering published messages", serverstats.Monitors: "feeding MONITOR clients",
-	serverstats.Cron: "periodic work such as rehashing", serverstats.Expiration: "deleting expired keys", serverstats.Eviction: "evicting keys",
-	serverstats.Replication: "replication", serverstats.ClusterBus: "cluster bus traffic", serverstats.Migration: "migrating slots",
-	serverstats.AppendOnlyFile: "writing the append-only file to disk", serverstats.Forks: "forking for a snapshot", serverstats.Loading: "loading data",
-	serverstats.Flushes: "FLUSHALL", serverstats.InjectedStalls: "a stall", serverstats.Throttled: "throttling by the CPU limit", serverstats.CoreWait: "waiting for a core",
+	serverstats.Cron: "periodic work such as rehashing", serverstats.Expiration: "deleting expired keys",
+	serverstats.Eviction:    "evicting keys",
+	serverstats.Replication: "replication", serverstats.ClusterBus: "cluster bus traffic",
+	serverstats.Migration:      "migrating slots",
+	serverstats.AppendOnlyFile: "writing the append-only file to disk", serverstats.Forks: "forking for a snapshot",
+	serverstats.Loading: "loading data",
+	serverstats.Flushes: "FLUSHALL", serverstats.InjectedStalls: "a stall",
+	serverstats.Throttled: "throttling by the CPU limit", serverstats.CoreWait: "waiting for a core",
 }
 
 // WorkName returns a noun phrase for a [Work.Category].
@@ -78,19 +82,22 @@ func (r *Run) Work(i int) []Work {
 		return all
 	}
 	usage, span := r.nodes.usage(i), &r.cl.Span
-	sockets := float64(usage.Work(serverstats.EventLoop) + usage.Work(serverstats.Reads) + usage.Work(serverstats.Writes) + usage.Work(serverstats.Commands))
+	sockets := float64(usage.Work(serverstats.EventLoop) + usage.Work(serverstats.Reads) +
+		usage.Work(serverstats.Writes) + usage.Work(serverstats.Commands))
 	samples, counts := usage.Samples()
 	var replyBytes float64
 	for k, s := range samples {
 		replyBytes += float64(counts[k] * float64(s.Out))
 	}
 	// With I/O threads, the main thread pays less than the model's cost per byte.
-	perByte := min(float64(r.cl.Config.Costs.WriteByte)/1000, ratio(float64(usage.Work(serverstats.Writes)), replyBytes))
+	perByte := min(float64(r.cl.Config.Costs.WriteByte)/1000,
+		ratio(float64(usage.Work(serverstats.Writes)), replyBytes))
 	perCommand := ratio(sockets-float64(perByte*replyBytes), float64(usage.Commands))
 	all := make([]Work, len(samples))
 	for k, s := range samples {
 		w := Work{Sample: s, Category: r.classify(s.Category), Workload: -1, Each: s.Took, Count: counts[k]}
-		if w.Command, w.IsCommand = s.Category.Command(); w.IsCommand && s.In > 0 {
+		w.Command, w.IsCommand = s.Category.Command()
+		if w.IsCommand && s.In > 0 {
 			if w.Missed {
 				w.Out = 0
 			}
@@ -134,7 +141,8 @@ func (r *Run) Profile(i int, period result.Period) result.Profile {
 		if k < 0 {
 			k, p.Work = len(p.Work), append(p.Work, result.WorkShare{Name: name})
 		}
-		p.Work[k].Share, total, p.Sockets = p.Work[k].Share+spent, total+spent, p.Sockets+float64(spent*indicator(category == serverstats.Reads))
+		p.Work[k].Share, total, p.Sockets = p.Work[k].Share+spent, total+spent,
+			p.Sockets+float64(spent*indicator(category == serverstats.Reads))
 	}
 	for k := range p.Work {
 		p.Work[k].Share = ratio(p.Work[k].Share, total)

@@ -125,7 +125,8 @@ func (r *Run) bytesPerOp() float64 {
 func (r *Run) countDiagnostics(rule result.Rule, subject string) (n float64) {
 	isSubject := func(s result.Ref) bool { return subject == s.Name || subject == string(s.Kind)+" "+s.Name }
 	for _, d := range r.Diagnostics {
-		n += indicator((rule == d.Rule || rule == "" && d.Severity > result.Info) && (subject == "" || slices.ContainsFunc(d.Subjects, isSubject)))
+		n += indicator((rule == d.Rule || rule == "" && d.Severity > result.Info) &&
+			(subject == "" || slices.ContainsFunc(d.Subjects, isSubject)))
 	}
 	return n
 }

@@ -50,7 +50,8 @@ func (qs queueStats) each(f func(*queue.Backlog) float64) (values []float64) {
 func (qs queueStats) depths(workload string) (jobs []float64) {
 	const stride = 4 // a chart needs fewer points than there are samples
 	for i, c := range qs {
-		if c.workload != workload || slices.IndexFunc(qs, func(o consumerStats) bool { return o.backlog == c.backlog }) < i {
+		if c.workload != workload ||
+			slices.IndexFunc(qs, func(o consumerStats) bool { return o.backlog == c.backlog }) < i {
 			continue
 		}
 		if jobs == nil {
@@ -121,24 +122,33 @@ type Consumers struct {
 // Consumers returns an entry for each workload that has consumers.
 func (r *Run) Consumers() (all []Consumers) {
 	for i, c := range r.queues {
-		all = append(all, Consumers{Workload: c.workload, Busy: c.busy, Growing: r.queues[i : i+1].growingJobs(r.cl), Dropped: c.backlog.Dropped,
-			Taken: float64(c.backlog.Taken) / measuredSeconds(r.cl), Added: float64(c.backlog.Added) / measuredSeconds(r.cl)})
+		all = append(all, Consumers{
+			Workload: c.workload,
+			Busy:     c.busy,
+			Growing:  r.queues[i : i+1].growingJobs(r.cl),
+			Dropped:  c.backlog.Dropped,
+			Taken:    float64(c.backlog.Taken) / measuredSeconds(r.cl),
+			Added:    float64(c.backlog.Added) / measuredSeconds(r.cl),
+		})
 	}
 	return all
 }
 
 // queueMetrics defines the metrics of job queues.
 var queueMetrics = []Metric{
-	queueMetric("queue.throughput", PerSecond, "jobs per second that consumers take", func(q *query, qs queueStats) float64 {
-		return sum(qs.each(func(b *queue.Backlog) float64 { return float64(b.Taken) })) / measuredSeconds(q.cl)
-	}),
-	queueMetric("queue.offered", PerSecond, "jobs per second that producers add, counted once for each group or reader that must take them",
+	queueMetric("queue.throughput", PerSecond, "jobs per second that consumers take",
+		func(q *query, qs queueStats) float64 {
+			return sum(qs.each(func(b *queue.Backlog) float64 { return float64(b.Taken) })) / measuredSeconds(q.cl)
+		}),
+	queueMetric("queue.offered", PerSecond,
+		"jobs per second that producers add, counted once for each group or reader that must take them",
 		func(q *query, qs queueStats) float64 {
 			return sum(qs.each(func(b *queue.Backlog) float64 { return float64(b.Added) })) / measuredSeconds(q.cl)
 		}),
-	queueMetric("queue.dropped", Unitless, "jobs that are trimmed or deleted before a consumer takes them", func(_ *query, qs queueStats) float64 {
-		return sum(qs.each(func(b *queue.Backlog) float64 { return float64(b.Dropped) }))
-	}),
+	queueMetric("queue.dropped", Unitless, "jobs that are trimmed or deleted before a consumer takes them",
+		func(_ *query, qs queueStats) float64 {
+			return sum(qs.each(func(b *queue.Backlog) float64 { return float64(b.Dropped) }))
+		}),
 	queueMetric("queue.depth.mean", Unitless, "mean number of jobs that wait for a consumer",
 		func(_ *query, qs queueStats) float64 { return sum(qs.each((*queue.Backlog).MeanDepth)) }),
 	queueMetric("queue.depth.max", Unitless, "peak number of waiting jobs in the queues of one workload",
@@ -166,7 +176,9 @@ func queueMetric(name string, unit Unit, description string, of func(*query, que
 
 // waitMetric returns a statistic of the jobs' wait times, which is unknown if there are no jobs.
 func waitMetric(name, description string, of func(*clientstats.Histogram) float64) Metric {
-	m := queueMetric("queue.wait."+name, Micros, description, func(_ *query, qs queueStats) float64 { return of(qs.waits()) })
+	m := queueMetric("queue.wait."+name, Micros, description, func(_ *query, qs queueStats) float64 {
+		return of(qs.waits())
+	})
 	m.denominator = func(q *query) float64 { return float64(q.run.queues.of(q.Selector["workload"]).waits().Count()) }
 	return m
 }

@@ -40,7 +40,8 @@ func Record(cl *cluster.Cluster, focus Focus) *Recorder {
 	r := &Recorder{cl: cl, queues: make([][]queueDelta, len(cl.Nodes)), bus: newBusRecorder(cl),
 		slots: newSlotRecorder(cl.Span.To, len(cl.Nodes)), resources: newResourceRecorder(cl)}
 	for i := range r.queues {
-		r.queues[i] = make([]queueDelta, cl.Span.Buckets()+1) // the extra bucket collects times after the end of the run
+		// the extra bucket collects times after the end of the run
+		r.queues[i] = make([]queueDelta, cl.Span.Buckets()+1)
 	}
 	r.calls = newCallRecorder(cl, focus)
 	for _, recorder := range cl.Recorders {
@@ -118,12 +119,15 @@ func (r *Run) Recording() *result.Playback {
 	}
 	buckets := r.cl.Span.Buckets()
 	for _, node := range rec.queues {
-		queue, waits, before := make([]float64, buckets), make([]int64, buckets), int64(0)
+		queue := make([]float64, buckets)
+		waits := make([]int64, buckets)
+		before := int64(0)
 		for i := range queue {
 			mean := float64(before) + float64(node[i].netTime)/float64(r.cl.Span.Bucket)
 			queue[i] = max(0, math.Round(mean*10)/10)
 			before += node[i].netArrivals
-			if waits[i] = node[i].longest.Milliseconds(); node[i].unanswered {
+			waits[i] = node[i].longest.Milliseconds()
+			if node[i].unanswered {
 				waits[i] = -1
 			}
 		}
@@ -223,7 +227,8 @@ func firstEvents(lines []result.RunEvent) (all []result.Event) {
 		if strings.HasPrefix(usage.Kind, "slot-") || usage.Kind == wire.EventKeysMoved.String() {
 			continue
 		}
-		if seen[usage.Kind]++; seen[usage.Kind] > maxEventsPerKind {
+		seen[usage.Kind]++
+		if seen[usage.Kind] > maxEventsPerKind {
 			continue
 		}
 		e := result.Event{Micros: usage.Micros, Node: usage.Node, Kind: usage.Kind, Peer: usage.Peer,

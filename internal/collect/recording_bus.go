@@ -40,8 +40,10 @@ func newBusRecorder(cl *cluster.Cluster) busRecorder {
 }
 
 // packetTypes holds the CLUSTERMSG_TYPE_ names from cluster.h, without the prefix.
-var packetTypes = [gossip.NumTypes]string{"PING", "PONG", "MEET", "FAIL", "PUBLISH", "PUBLISHSHARD", "FAILOVER_AUTH_REQUEST",
-	"FAILOVER_AUTH_ACK", "UPDATE", "MFSTART", "FAILOVER_AUTH_NACK"}
+var packetTypes = [gossip.NumTypes]string{
+	"PING", "PONG", "MEET", "FAIL", "PUBLISH", "PUBLISHSHARD", "FAILOVER_AUTH_REQUEST",
+	"FAILOVER_AUTH_ACK", "UPDATE", "MFSTART", "FAILOVER_AUTH_NACK",
+}
 
 // sent records an outgoing packet if it is of interest.
 func (w *busRecorder) sent(depart, arrive sim.Time, to sim.ActorID, m *wire.Message) {

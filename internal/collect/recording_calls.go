@@ -28,8 +28,9 @@ type callRecorder struct {
 	retried        []call
 	seen           statusSet // reply statuses that already have an example
 	refused        map[commandID]refusals
-	older          map[commandID]refusals // previous contents of the refused map; discarded when that map fills up again
-	threads        []threadLog            // one per node
+	// previous contents of the refused map; discarded when that map fills up again
+	older   map[commandID]refusals
+	threads []threadLog // one per node
 }
 
 // A commandID identifies one command of an operation.
@@ -153,7 +154,8 @@ func (w *callRecorder) recordRetry(c call) {
 	if c.received < w.at {
 		return
 	}
-	if c.earlier = r.calls; r.calls == nil {
+	c.earlier = r.calls
+	if r.calls == nil {
 		r.kinds = 1 << anyFailure
 	}
 	if r.kinds&^w.seen != 0 {
@@ -210,13 +212,26 @@ func (w *callRecorder) operations() (all []result.Operation) {
 
 func (w *callRecorder) operation(c *call) result.Operation {
 	m := &c.m
-	o := result.Operation{Command: w.cl.Config.Costs.CommandName(m.Command), Key: w.cl.Config.Keys.Name(m.Key), Slot: int(m.Slot),
-		Process: int(m.Process), Issued: timeMicros(m.Start), FirstSent: timeMicros(m.FirstSent)}
+	o := result.Operation{
+		Command:   w.cl.Config.Costs.CommandName(m.Command),
+		Key:       w.cl.Config.Keys.Name(m.Key),
+		Slot:      int(m.Slot),
+		Process:   int(m.Process),
+		Issued:    timeMicros(m.Start),
+		FirstSent: timeMicros(m.FirstSent),
+	}
 	for _, h := range append(slices.Clone(c.earlier), *c) {
-		hop := result.Hop{Node: w.cl.NodeName(int(h.m.From)), Sent: timeMicros(h.m.Sent), Arrived: timeMicros(h.arrived),
-			Execution: micros(h.m.ExecTime), Replied: timeMicros(h.replied), Received: timeMicros(h.received),
-			Reply:  h.m.Status.String(),
-			Asking: h.m.Flags&wire.FlagAsking != 0, OtherWork: h.before}
+		hop := result.Hop{
+			Node:      w.cl.NodeName(int(h.m.From)),
+			Sent:      timeMicros(h.m.Sent),
+			Arrived:   timeMicros(h.arrived),
+			Execution: micros(h.m.ExecTime),
+			Replied:   timeMicros(h.replied),
+			Received:  timeMicros(h.received),
+			Reply:     h.m.Status.String(),
+			Asking:    h.m.Flags&wire.FlagAsking != 0,
+			OtherWork: h.before,
+		}
 		if h.m.Status == wire.Moved || h.m.Status == wire.Ask {
 			hop.Owner = nodeName(w.cl, slots.Owner(h.m.To))
 		}

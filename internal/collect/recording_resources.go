@@ -126,7 +126,8 @@ func (r *resourceRecorder) rate(most float64, counter func(*resourceSample) time
 		window = (8*window/period + 1) * period // several samples, to limit the error of interpolating
 	}
 	return func(node int) []float64 {
-		totals := append([]float64{0}, r.gauge(func(s *resourceSample) float64 { return counter(s).Seconds() })(node)...)
+		totals := append([]float64{0},
+			r.gauge(func(s *resourceSample) float64 { return counter(s).Seconds() })(node)...)
 		series := make([]float64, len(r.samples))
 		for k := range series {
 			series[k] = math.NaN()
@@ -146,8 +147,10 @@ func (r *Run) traffic(i int, inbound bool) []float64 {
 	series, before := r.nicSeries(i, !inbound), 0.0
 	for k, utilization := range series {
 		saved := rec.samples[k][i].saved[direction]
-		series[k] = (utilization + max(0, saved-before)/rec.interval().Seconds()) * float64(r.cl.Config.Network.NodeBandwidth)
-		if before = saved; !rec.isMeasured(float64(k - 1)) {
+		series[k] = (utilization + max(0, saved-before)/rec.interval().Seconds()) *
+			float64(r.cl.Config.Network.NodeBandwidth)
+		before = saved
+		if !rec.isMeasured(float64(k - 1)) {
 			series[k] = math.NaN()
 		}
 	}

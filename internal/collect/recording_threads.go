@@ -14,8 +14,9 @@ import (
 // queueing time. It keeps every recent command, and older ones at sampling rates of 1 in
 // 16, 256 and 4096, so it covers millions of commands.
 type threadLog struct {
-	levels  [4]ring[sample]
-	longest [4]serverstats.Activity    // slowest command at each level since its last sample was passed to the next level
+	levels [4]ring[sample]
+	// slowest command at each level since its last sample was passed to the next level
+	longest [4]serverstats.Activity
 	blocks  ring[serverstats.Activity] // tasks other than commands
 }
 
@@ -71,7 +72,8 @@ func (usage *threadLog) add(d serverstats.Activity) {
 		if s.longest.Took >= longest.Took {
 			*longest = s.longest
 		}
-		if r.add(s); r.next%perSample != 0 {
+		r.add(s)
+		if r.next%perSample != 0 {
 			return
 		}
 		s.longest, *longest = *longest, serverstats.Activity{}
@@ -121,14 +123,16 @@ func (usage *threadLog) workAhead(cl *cluster.Cluster, c *call) *result.OtherWor
 		}
 		own.End = s.longest.End
 		if !sawOwn && s.longest == own {
-			if sawOwn = true; level == 0 {
+			sawOwn = true
+			if level == 0 {
 				continue
 			}
 		} else {
 			spent(&s.longest)
 		}
 		n++
-		if keys[s.key]++; keys[s.key] > keys[top] || keys[s.key] == keys[top] && s.key < top {
+		keys[s.key]++
+		if keys[s.key] > keys[top] || keys[s.key] == keys[top] && s.key < top {
 			top = s.key
 		}
 	}

@@ -111,7 +111,8 @@ func (t *tracer) addTransfer(depart, arrive sim.Time, from, to sim.ActorID, migr
 
 func (t *tracer) onExecute(node sim.ActorID, end sim.Time, m *wire.Message) {
 	a := t.pending[attemptOf(m)]
-	if t.executed[node] = a; a != nil {
+	t.executed[node] = a
+	if a != nil {
 		a.Times = a.Times[:2] // A blocked command is executed again when it is unblocked.
 		a.reached(end.Add(-m.ExecTime), end)
 	}
@@ -135,8 +136,9 @@ func (t *tracer) onReply(depart, arrive sim.Time, m *wire.Message) {
 
 func (t *tracer) onQuery(q cache.Query) {
 	if q.Sent < t.to && q.Received >= t.from {
-		t.answered = append(t.answered, t.newAttempt(result.TracedRequest{Node: result.Database, Reply: wire.OK.String()},
-			q.Sent, q.Arrived, q.Started, q.Finished, q.Finished, q.Received))
+		t.answered = append(t.answered,
+			t.newAttempt(result.TracedRequest{Node: result.Database, Reply: wire.OK.String()},
+				q.Sent, q.Arrived, q.Started, q.Finished, q.Finished, q.Received))
 	}
 }
 

@@ -27,8 +27,12 @@ func (r *Run) Strategy() *result.Strategy {
 		Errors:  result.Errors{Kinds: errorKinds(&r.clients.all)},
 		Nodes:   r.nodeResults(),
 		Slots:   result.Slots{Hottest: r.hottestSlots()},
-		Client: result.Client{Processes: c.Client.Processes, OriginPeak: r.clients.originPeak(), Retries: float64(r.clients.all.Retries),
-			Queued: float64(r.clients.growingWriteQueue()) + r.queues.growingJobs(r.cl)},
+		Client: result.Client{
+			Processes:  c.Client.Processes,
+			OriginPeak: r.clients.originPeak(),
+			Retries:    float64(r.clients.all.Retries),
+			Queued:     float64(r.clients.growingWriteQueue()) + r.queues.growingJobs(r.cl),
+		},
 		Proxy:           result.Proxy{Pods: c.Proxy.Pods, Workers: c.Proxy.Workers},
 		Cost:            r.cost(),
 		Series:          r.clients.series(r.cl.Span.Buckets()),
@@ -113,7 +117,8 @@ func (r *Run) Fingerprint() uint64 {
 	}
 	for _, n := range r.cl.Nodes {
 		u := n.Usage()
-		fmt.Fprintln(h, n.Offset(), n.PrimaryOf(), u.Busy, u.Commands, u.ReplicaCommands, u.BytesIn, u.BytesOut, u.ResidenceTime,
+		fmt.Fprintln(h, n.Offset(), n.PrimaryOf(), u.Busy, u.Commands, u.ReplicaCommands, u.BytesIn, u.BytesOut,
+			u.ResidenceTime,
 			u.Bus)
 		for command, calls := range u.Calls {
 			if calls != (serverstats.CallUsage{}) {

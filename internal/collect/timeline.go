@@ -32,10 +32,17 @@ func eventArguments(e wire.Event) []result.EventValue {
 func (r *Run) Lines() []result.RunEvent {
 	lines := make([]result.RunEvent, 0, len(r.cl.Timeline.Events))
 	for _, e := range r.cl.Timeline.Events {
-		usage := result.RunEvent{Seed: r.cl.Seed, Strategy: r.strategy, Micros: int64(e.At / 1000), Kind: e.Kind.String(),
-			Node: nodeName(r.cl, e.Node), Peer: nodeName(r.cl, e.About), Event: r.timeline.scenarioEvent(e),
-			Reason:  e.Reason.String(),
-			Numbers: eventArguments(e)}
+		usage := result.RunEvent{
+			Seed:     r.cl.Seed,
+			Strategy: r.strategy,
+			Micros:   int64(e.At / 1000),
+			Kind:     e.Kind.String(),
+			Node:     nodeName(r.cl, e.Node),
+			Peer:     nodeName(r.cl, e.About),
+			Event:    r.timeline.scenarioEvent(e),
+			Reason:   e.Reason.String(),
+			Numbers:  eventArguments(e),
+		}
 		switch {
 		case e.Kind == wire.EventRefused:
 			usage.Reason = refusalText(e, usage.Peer)

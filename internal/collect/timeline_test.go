@@ -216,8 +216,14 @@ func TestFailoverTimesIgnoreUnrelatedEvents(t *testing.T) {
 		slices.SortStableFunc(events, func(a, b wire.Event) int { return int(a.At - b.At) })
 		m := runWithEvents(events...)
 		m.cl.Timeline.StartTimes = []sim.Time{at(1), at(5)}
-		for metric, want := range map[string]float64{"failover.pfail": 2.1, "failover.quorum": 2.4, "failover.fail": 2.5,
-			"failover.election": 3.3, "failover.promoted": 3.302, "failover.recovered": 3.305} {
+		for metric, want := range map[string]float64{
+			"failover.pfail":     2.1,
+			"failover.quorum":    2.4,
+			"failover.fail":      2.5,
+			"failover.election":  3.3,
+			"failover.promoted":  3.302,
+			"failover.recovered": 3.305,
+		} {
 			if got := m.Value(result.Quantity{Metric: metric}); math.Abs(got-want*1e6) > 0.5 {
 				t.Errorf("%s: %s = %v µs, want %v s", name, metric, got, want)
 			}
@@ -276,18 +282,40 @@ func TestTimelineMetrics(t *testing.T) {
 	}{
 		{result.Quantity{Metric: "timeline.count"}, 22},
 		{result.Quantity{Metric: "timeline.count", Selector: kind("pfail")}, 3},
-		{result.Quantity{Metric: "timeline.count", Selector: map[string]string{"kind": "pfail", "node": "primary 2"}}, 1},
-		{result.Quantity{Metric: "timeline.count", Selector: map[string]string{"kind": "pfail", "node": "replica 2.0"}}, 0},
+		{
+			result.Quantity{
+				Metric:   "timeline.count",
+				Selector: map[string]string{"kind": "pfail", "node": "primary 2"},
+			},
+			1,
+		},
+		{
+			result.Quantity{
+				Metric:   "timeline.count",
+				Selector: map[string]string{"kind": "pfail", "node": "replica 2.0"},
+			},
+			0,
+		},
 		{result.Quantity{Metric: "timeline.count", Selector: kind("pfail"), Window: around("", 7.15, 7.3)}, 1},
 		{result.Quantity{Metric: "timeline.count", Selector: kind("pfail"), Window: around("kill-a", 0, 2.15)}, 1},
 		{result.Quantity{Metric: "timeline.count", Window: around("kill-a", -5, 0)}, 0},
-		{result.Quantity{Metric: "timeline.count", Window: result.Window{FromEvent: "kill-a", ToEvent: "election-won"}}, 12},
-		{result.Quantity{Metric: "timeline.count", Selector: kind("pfail"), Window: around("late", 0, 1)}, unknownWindow},
+		{
+			result.Quantity{
+				Metric: "timeline.count",
+				Window: result.Window{FromEvent: "kill-a", ToEvent: "election-won"},
+			},
+			12,
+		},
+		{
+			result.Quantity{Metric: "timeline.count", Selector: kind("pfail"), Window: around("late", 0, 1)},
+			unknownWindow,
+		},
 		{result.Quantity{Metric: "timeline.first", Selector: kind("vote-granted")}, 3.301e6},
 		{result.Quantity{Metric: "timeline.last", Selector: kind("state-ok")}, 3.305e6},
 		{result.Quantity{Metric: "timeline.first", Selector: kind("epoch-collision")}, never},
 		{result.Quantity{Metric: "timeline.gap.max", Selector: kind("slot-owner")}, never},
-		{result.Quantity{Metric: "elections"}, 1}, {result.Quantity{Metric: "elections.won"}, 1}, {result.Quantity{Metric: "promotions"}, 1},
+		{result.Quantity{Metric: "elections"}, 1}, {result.Quantity{Metric: "elections.won"}, 1},
+		{result.Quantity{Metric: "promotions"}, 1},
 		{result.Quantity{Metric: "votes.denied"}, 0},
 	} {
 		if got := m.Value(test.of); got != test.want && math.Abs(got-test.want) > 0.5 {

@@ -15,25 +15,47 @@ import (
 
 // Rules about the clients and what stands between them and the nodes.
 var (
-	PoolExhausted = define(Rule{Name: "pool-exhausted", Title: "an exhausted connection pool", Area: result.Clients, Fallback: true,
-		Failures: []checker.Cause{checker.PoolExhausted}, Metrics: []string{"client.pool_waits"},
-		Doc:       "operations wait for a pooled connection, although the nodes keep up",
-		Principle: "A pooled connection carries one request at a time, so a pool serves at most one request per connection and round trip."},
+	PoolExhausted = define(Rule{
+		Name:     "pool-exhausted",
+		Title:    "an exhausted connection pool",
+		Area:     result.Clients,
+		Fallback: true,
+		Failures: []checker.Cause{checker.PoolExhausted},
+		Metrics:  []string{"client.pool_waits"},
+		Doc:      "operations wait for a pooled connection, although the nodes keep up",
+		Principle: "A pooled connection carries one request at a time, so a pool serves at most one request per " +
+			"connection and round trip.",
+	},
 		detectPoolExhausted)
 
-	MaxClients = define(Rule{Name: "maxclients", Title: "maxclients", Area: result.Clients, Failures: []checker.Cause{checker.MaxClients},
+	MaxClients = define(Rule{
+		Name:     "maxclients",
+		Title:    "maxclients",
+		Area:     result.Clients,
+		Failures: []checker.Cause{checker.MaxClients},
 		Explains: []result.Rule{PoolExhausted, ShortTimeout, Unknown, ConnectionStorm, TLSHandshakes},
-		Doc:      "a node rejects connections because it has reached maxclients"}, detectMaxClients)
+		Doc:      "a node rejects connections because it has reached maxclients",
+	}, detectMaxClients)
 
-	ClientCrash = define(Rule{Name: "client-crash", Title: "a client that crashes", Area: result.Clients, Failures: []checker.Cause{checker.ClientCrash},
-		Doc: "a client process stops while it has operations under way"}, func(p *pass) {
+	ClientCrash = define(Rule{
+		Name:     "client-crash",
+		Title:    "a client that crashes",
+		Area:     result.Clients,
+		Failures: []checker.Cause{checker.ClientCrash},
+		Doc:      "a client process stops while it has operations under way",
+	}, func(p *pass) {
 		if f := p.failures(); f.any() {
 			f.report(nil, "client processes crash in the middle of %s", count("failed", f.Failed, "operation"))
 		}
 	})
 
-	ClientCPU = define(Rule{Name: "client-cpu", Title: "client CPU", Area: result.Clients, Metrics: []string{"client.utilization"},
-		Doc: "the client processes are saturated, or operations wait for a busy one"}, detectClientCPU)
+	ClientCPU = define(Rule{
+		Name:    "client-cpu",
+		Title:   "client CPU",
+		Area:    result.Clients,
+		Metrics: []string{"client.utilization"},
+		Doc:     "the client processes are saturated, or operations wait for a busy one",
+	}, detectClientCPU)
 
 	Proxy = define(Rule{Name: "proxy", Title: "the proxy", Area: result.Clients, Metrics: []string{"proxy.utilization"},
 		Doc: "the proxy's workers are saturated"}, detectProxy)
@@ -41,21 +63,42 @@ var (
 	Database = define(Rule{Name: "database", Title: "the database", Area: result.Clients, Metrics: []string{"origin."},
 		Doc: "cache misses saturate the database behind the cache, as in a cache stampede"}, detectDatabase)
 
-	Redirects = define(Rule{Name: "redirects", Title: "redirects", Area: result.Clients, Metrics: []string{"moved."},
-		Explains:  []result.Rule{Load, Imbalance, TopologyQueries},
-		Doc:       "clients keep sending commands to the wrong node, and follow MOVED each time",
-		Principle: "A node answers a command for another node's slot with MOVED. A client that does not remember the answer needs two round trips."},
+	Redirects = define(Rule{
+		Name:     "redirects",
+		Title:    "redirects",
+		Area:     result.Clients,
+		Metrics:  []string{"moved."},
+		Explains: []result.Rule{Load, Imbalance, TopologyQueries},
+		Doc:      "clients keep sending commands to the wrong node, and follow MOVED each time",
+		Principle: "A node answers a command for another node's slot with MOVED. A client that does not remember the " +
+			"answer needs two round trips.",
+	},
 		detectRedirects)
 
-	CrossSlot = define(Rule{Name: "crossslot", Title: "keys in different slots", Area: result.Clients, Failures: []checker.Cause{checker.CrossSlot},
-		Metrics: []string{"crossslot."},
-		Doc:     "the keys of one command are in different slots"}, detectCrossSlot)
+	CrossSlot = define(Rule{
+		Name:     "crossslot",
+		Title:    "keys in different slots",
+		Area:     result.Clients,
+		Failures: []checker.Cause{checker.CrossSlot},
+		Metrics:  []string{"crossslot."},
+		Doc:      "the keys of one command are in different slots",
+	}, detectCrossSlot)
 
-	StaleReads = define(Rule{Name: "stale-reads", Title: "stale reads", Area: result.Clients, Metrics: []string{"stale."},
-		Doc: "replicas or local caches return outdated values"}, detectStaleReads)
+	StaleReads = define(Rule{
+		Name:    "stale-reads",
+		Title:   "stale reads",
+		Area:    result.Clients,
+		Metrics: []string{"stale."},
+		Doc:     "replicas or local caches return outdated values",
+	}, detectStaleReads)
 
-	Tracking = define(Rule{Name: "tracking", Title: "client tracking", Area: result.Clients, Metrics: []string{"tracking.", "invalidations"},
-		Doc: "CLIENT TRACKING takes more memory or sends more invalidations than an SLO allows"}, func(*pass) {})
+	Tracking = define(Rule{
+		Name:    "tracking",
+		Title:   "client tracking",
+		Area:    result.Clients,
+		Metrics: []string{"tracking.", "invalidations"},
+		Doc:     "CLIENT TRACKING takes more memory or sends more invalidations than an SLO allows",
+	}, func(*pass) {})
 )
 
 // clientWait returns the share of the delay that is spent in the client, for a rule that has evidence
@@ -82,10 +125,12 @@ func detectPoolExhausted(p *pass) {
 		count("connections", c.Connections, "connection")).waitsForever(p)
 	// A slow node or link holds on to the connections, and then has claimed the delay.
 	b, _ := p.Slowest(p.delay.workload, 0.99)
-	if inPool := b.Client >= b.Network+b.Queue || p.failures().Failed > 0; inPool && max(p.delay.explained, p.delay.located) < dominant {
+	inPool := b.Client >= b.Network+b.Queue || p.failures().Failed > 0
+	if inPool && max(p.delay.explained, p.delay.located) < dominant {
 		f.delay = min(p.delay.blind, 1-p.delay.explained)
 	}
-	if f.Weight = waits; f.delay < slight && !p.wanted() {
+	f.Weight = waits
+	if f.delay < slight && !p.wanted() {
 		p.found = p.found[:len(p.found)-1]
 	}
 }
@@ -104,7 +149,8 @@ func detectMaxClients(p *pass) {
 	c, limit := &p.cl.Config.Client, p.cl.Net.Clients.Limit()
 	f := p.failures().report(refs(p.nodeRef(i)), "%s rejects %s: max number of clients reached (maxclients is %s)%s",
 		p.name(i), count("rejected", rejected, "connection"), limit, others(similar)).
-		setting(c.Connections > 0, "client.connections", "%s processes with %s each can open %s connections to a node, and maxclients is %s",
+		setting(c.Connections > 0, "client.connections",
+			"%s processes with %s each can open %s connections to a node, and maxclients is %s",
 			c.Processes, count("connections", c.Connections, "connection"), c.Processes*c.Connections, limit)
 	f.Severity = max(f.Severity, result.Degraded)
 }
@@ -127,15 +173,18 @@ func detectClientCPU(p *pass) {
 	c, use := &p.cl.Config.Client, p.s.Client.Utilization
 	format, wait := "the client processes are at %s CPU", p.clientWait(use >= saturated)
 	if use < loaded {
-		format = "the slowest operations wait for a busy client process, although the clients are at only %s CPU on average"
+		format = "the slowest operations wait for a busy client process, " +
+			"although the clients are at only %s CPU on average"
 		// Only long pieces of work form a queue at a low utilization.
-		if c.CPUPerSlotMap < p.delay.long() && c.CPUPerValue == 0 && !slices.ContainsFunc(p.fanOut, func(n float64) bool { return n >= highFanOut }) {
+		if c.CPUPerSlotMap < p.delay.long() && c.CPUPerValue == 0 &&
+			!slices.ContainsFunc(p.fanOut, func(n float64) bool { return n >= highFanOut }) {
 			wait = 0
 		}
 	}
 	p.reportBusy(use, wait, format, percent(result.Utilization, use)).
 		setting(c.CPUPerSlotMap >= time.Millisecond && c.RefreshInterval > 0, "client.refresh_interval",
-			"each process reloads the slot map every %s (client.refresh_interval), and takes %s to parse it", c.RefreshInterval, c.CPUPerSlotMap)
+			"each process reloads the slot map every %s (client.refresh_interval), and takes %s to parse it",
+			c.RefreshInterval, c.CPUPerSlotMap)
 }
 
 func detectProxy(p *pass) {
@@ -147,7 +196,8 @@ func detectProxy(p *pass) {
 		wait = 0
 	}
 	p.reportBusy(most, wait, "the busiest proxy worker is at %s CPU", percent(result.Utilization, most)).
-		add(mean < (1-notable)*most, ", while the average is %s: connections are spread unevenly", percent("mean", mean))
+		add(mean < (1-notable)*most, ", while the average is %s: connections are spread unevenly",
+			percent("mean", mean))
 }
 
 func detectDatabase(p *pass) {
@@ -164,13 +214,16 @@ func detectDatabase(p *pass) {
 		wait = 0
 	}
 	f := p.reportBusy(whole, wait, "cache misses wait for the backing database, which is %s", s.state())
-	expires := slices.ContainsFunc(p.cl.Nodes, func(n *node.Node) bool { return n.Usage().Work(serverstats.Expiration) > 0 })
+	expires := slices.ContainsFunc(p.cl.Nodes, func(n *node.Node) bool {
+		return n.Usage().Work(serverstats.Expiration) > 0
+	})
 	evicts := p.s.Cost.Evicted > significant*p.s.Cost.OriginRate
 	f.Period = s.period
 	f.add(p.s.Accounting.Fault == nil && evicts, ", as cached keys are evicted").
 		add(p.s.Accounting.Fault == nil && !evicts && expires, ", as cached keys expire").
 		add(s.longest > 0 && s.share < dominant, " (a cache stampede)").
-		setting(p.cl.Config.Origin.LockTTL == 0, "origin.lock_ttl", "there is no lock (origin.lock_ttl), so concurrent misses on a key all query the database")
+		setting(p.cl.Config.Origin.LockTTL == 0, "origin.lock_ttl",
+			"there is no lock (origin.lock_ttl), so concurrent misses on a key all query the database")
 }
 
 func detectRedirects(p *pass) {
@@ -187,10 +240,14 @@ func detectRedirects(p *pass) {
 	if !persistent && !(p.delay.matters() && wait >= notable) && !p.wanted() {
 		return
 	}
-	f := p.report(result.Info, nil, "clients have a stale slot map, so %s of their commands are redirected with MOVED", percent(result.Share, share)).
-		setting(c.OnMoved == client.MovedIgnore, "client.on_moved", `with client.on_moved "%s", clients never update their slot map`, c.OnMoved).
-		setting(c.OnMoved == client.MovedPatch, "client.on_moved", `with client.on_moved "%s", each MOVED corrects only one slot in one process`, c.OnMoved)
-	if f.Weight, f.delay = share, wait; persistent {
+	f := p.report(result.Info, nil, "clients have a stale slot map, so %s of their commands are redirected with MOVED",
+		percent(result.Share, share)).
+		setting(c.OnMoved == client.MovedIgnore, "client.on_moved",
+			`with client.on_moved "%s", clients never update their slot map`, c.OnMoved).
+		setting(c.OnMoved == client.MovedPatch, "client.on_moved",
+			`with client.on_moved "%s", each MOVED corrects only one slot in one process`, c.OnMoved)
+	f.Weight, f.delay = share, wait
+	if persistent {
 		f.Severity = result.Warning
 	}
 }
@@ -203,32 +260,46 @@ func detectCrossSlot(p *pass) {
 		}
 	}
 	if f := p.failures(); f.Failed > 0 {
-		f.report(workloads, "multi-key commands in %s use keys in different slots, which a cluster rejects with CROSSSLOT", list(workloads, "workload"))
+		f.report(workloads, "multi-key commands in %s use keys in different slots, "+
+			"which a cluster rejects with CROSSSLOT", list(workloads, "workload"))
 	}
 }
 
 func detectStaleReads(p *pass) {
 	c, cost := &p.cl.Config.Client, &p.s.Cost
 	if cost.StaleRate > maxErrorRate || cost.StaleRate > 0 && p.wanted() {
-		p.report(result.Minor, nil, "%s of reads return stale data, %s old on average", percent(result.Share, cost.StaleRate), duration("age", cost.StaleAge)).
+		p.report(result.Minor, nil, "%s of reads return stale data, %s old on average",
+			percent(result.Share, cost.StaleRate), duration("age", cost.StaleAge)).
 			setting(c.ReadFrom != client.FromPrimary, "client.read_from",
 				`with client.read_from "%s", reads go to replicas, which lag behind their primaries`, c.ReadFrom).
 			setting(c.Cache.Entries > 0 && !c.Cache.Tracks(), "client.cache.invalidate",
-				"each process keeps cached values until they expire, even if another process changes them (client.cache.invalidate)")
+				"each process keeps cached values until they expire, even if another process changes them "+
+					"(client.cache.invalidate)")
 	}
 }
 
 // Rules about work that waits to be done.
 var (
-	QueueBacklog = define(Rule{Name: "queue-backlog", Title: "a queue backlog", Area: result.Clients, Metrics: []string{"queue.", "consumers."},
+	QueueBacklog = define(Rule{
+		Name:     "queue-backlog",
+		Title:    "a queue backlog",
+		Area:     result.Clients,
+		Metrics:  []string{"queue.", "consumers."},
 		Explains: []result.Rule{OutOfMemory},
-		Doc:      "consumers take fewer jobs than are added, or are so busy that jobs wait longer than an SLO allows"}, detectQueueBacklog)
+		Doc:      "consumers take fewer jobs than are added, or are so busy that jobs wait longer than an SLO allows",
+	}, detectQueueBacklog)
 
-	DroppedJobs = define(Rule{Name: "dropped-jobs", Title: "dropped jobs", Area: result.Clients, Metrics: []string{"queue.dropped"},
-		Doc: "jobs or stream entries are trimmed or deleted before a consumer reads them"}, func(p *pass) {
+	DroppedJobs = define(Rule{
+		Name:    "dropped-jobs",
+		Title:   "dropped jobs",
+		Area:    result.Clients,
+		Metrics: []string{"queue.dropped"},
+		Doc:     "jobs or stream entries are trimmed or deleted before a consumer reads them",
+	}, func(p *pass) {
 		for _, c := range p.Consumers() {
 			if c.Dropped > 0 {
-				p.report(result.DataLoss, consumerRefs(c), "trimming or deletion removes %s that no consumer has read: %s",
+				p.report(result.DataLoss, consumerRefs(c),
+					"trimming or deletion removes %s that no consumer has read: %s",
 					count("dropped", c.Dropped, "job"), pace(c))
 			}
 		}
@@ -238,7 +309,8 @@ var (
 		Doc: "the clients' write buffers keep growing until the end of the run"}, func(p *pass) {
 		if n := p.GrowingWriteQueue(); n > 0 {
 			oldest, _ := p.cl.Client.LocalCache.BufferStats()
-			p.report(result.Failing, nil, "writes pile up in the clients' buffers: the run ends with %s, and they wait for up to %s",
+			p.report(result.Failing, nil,
+				"writes pile up in the clients' buffers: the run ends with %s, and they wait for up to %s",
 				count("writes", n, "unsent write"), longest(oldest)).Weight = fraction(float64(n), p.started())
 		}
 	})
@@ -251,7 +323,8 @@ func consumerRefs(c collect.Consumers) []result.Ref {
 // pace compares the rates at which jobs are taken and added. It says how busy the consumers are only if
 // that can explain a difference.
 func pace(c collect.Consumers) phrase {
-	p := say("the consumers of %s take %s of %s per second", c.Workload, count("taken", c.Taken, ""), count("added", c.Added, "job"))
+	p := say("the consumers of %s take %s of %s per second",
+		c.Workload, count("taken", c.Taken, ""), count("added", c.Added, "job"))
 	if c.Busy >= loaded {
 		p = say("%s, and are %s busy", p, percent("busy", c.Busy))
 	}
@@ -263,10 +336,12 @@ func detectQueueBacklog(p *pass) {
 		var f *finding
 		switch {
 		case c.Growing > 0:
-			f = p.report(result.Failing, consumerRefs(c), "%s, so the run ends with %s", pace(c), count("jobs", c.Growing, "waiting job"))
+			f = p.report(result.Failing, consumerRefs(c), "%s, so the run ends with %s",
+				pace(c), count("jobs", c.Growing, "waiting job"))
 			f.Weight, f.SLOs = fraction(c.Growing, p.started()), p.missedOn("overloaded")
 		case c.Busy >= loaded && p.wanted():
-			f = p.report(result.Minor, consumerRefs(c), "the consumers of %s are %s busy, so jobs wait for a free one", c.Workload, percent("busy", c.Busy))
+			f = p.report(result.Minor, consumerRefs(c), "the consumers of %s are %s busy, so jobs wait for a free one",
+				c.Workload, percent("busy", c.Busy))
 			f.Weight = c.Busy
 		default:
 			continue

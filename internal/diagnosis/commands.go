@@ -12,25 +12,47 @@ import (
 
 // Rules about what the application's commands do.
 var (
-	SlowCommand = define(threadRule(Rule{Name: "slow-command", Title: "a slow command", Explains: []result.Rule{HotKey, HotSlot, Burst},
+	SlowCommand = define(threadRule(Rule{
+		Name:      "slow-command",
+		Title:     "a slow command",
+		Explains:  []result.Rule{HotKey, HotSlot, Burst},
 		Doc:       "long calls, such as KEYS, a script or a command on a big collection, occupy a node",
-		Principle: singleThreaded + ", so a slow command delays all the others."}), eachThread(detectSlowCommands))
+		Principle: singleThreaded + ", so a slow command delays all the others.",
+	}), eachThread(detectSlowCommands))
 
-	BigValues = define(threadRule(Rule{Name: "big-values", Title: "big values", Explains: []result.Rule{HotKey, HotSlot, Burst},
+	BigValues = define(threadRule(Rule{
+		Name:      "big-values",
+		Title:     "big values",
+		Explains:  []result.Rule{HotKey, HotSlot, Burst},
 		Doc:       "reading and writing large strings occupies a node",
-		Principle: singleThreaded + ", and copying a large value takes far longer than finding it."}), eachThread(detectBigValues))
+		Principle: singleThreaded + ", and copying a large value takes far longer than finding it.",
+	}), eachThread(detectBigValues))
 
-	Burst = define(threadRule(Rule{Name: "burst", Title: "a burst", Explains: []result.Rule{ConnectionStorm, TLSHandshakes, Replication},
+	Burst = define(threadRule(Rule{
+		Name:      "burst",
+		Title:     "a burst",
+		Explains:  []result.Rule{ConnectionStorm, TLSHandshakes, Replication},
 		Doc:       "a workload briefly sends more commands than a node can execute",
-		Principle: singleThreaded + ", so requests that arrive in a burst have to queue."}), eachThread(detectBursts))
+		Principle: singleThreaded + ", so requests that arrive in a burst have to queue.",
+	}), eachThread(detectBursts))
 
-	SplitBatches = define(threadRule(Rule{Name: "split-batches", Title: "split batches", Metrics: []string{"commands_per_"},
-		Doc:       "each operation fans out to ten or more commands",
-		Principle: "One command can use only the keys of one hash slot, so the client splits a batch into many commands."}), detectSplitBatches)
+	SplitBatches = define(threadRule(Rule{
+		Name:    "split-batches",
+		Title:   "split batches",
+		Metrics: []string{"commands_per_"},
+		Doc:     "each operation fans out to ten or more commands",
+		Principle: "One command can use only the keys of one hash slot, " +
+			"so the client splits a batch into many commands.",
+	}), detectSplitBatches)
 
-	Polling = define(threadRule(Rule{Name: "polling", Title: "polling", Explains: []result.Rule{HotKey, HotSlot, SlowCommand},
-		Doc:       "much of a node's time goes to clients that keep asking for a lock, or for a job from an empty queue",
-		Principle: "A client that polls uses the node's CPU even when it gets nothing."}), detectPolling)
+	Polling = define(threadRule(Rule{
+		Name:     "polling",
+		Title:    "polling",
+		Explains: []result.Rule{HotKey, HotSlot, SlowCommand},
+		Doc: "much of a node's time goes to clients that keep asking for a lock, " +
+			"or for a job from an empty queue",
+		Principle: "A client that polls uses the node's CPU even when it gets nothing.",
+	}), detectPolling)
 )
 
 // Costs of a command, as multiples of the cost of a small GET.
@@ -83,14 +105,16 @@ func (t *thread) blameCommands(match func(*work) bool, describe func(*finding, [
 		some, subjects, where := t.narrow(matching(t.inside, calls), workTime)
 		calls = both(calls, some)
 		name := t.cl.Config.Costs.CommandName(g.id)
-		f := t.blame(t.weigh(calls), calls, append(subjects, result.Ref{Kind: result.CommandRef, Name: name}), say("%s%s", name, where))
+		f := t.blame(t.weigh(calls), calls, append(subjects, result.Ref{Kind: result.CommandRef, Name: name}),
+			say("%s%s", name, where))
 		describe(f, matching(t.inside, calls))
 	}
 }
 
 // meanOf returns the mean of a measure per piece of work.
 func meanOf(all []work, measure func(*work) float64) float64 {
-	return total(all, anyWork, func(w *work) float64 { return float64(w.Count * measure(w)) }) / total(all, anyWork, workCount)
+	return total(all, anyWork, func(w *work) float64 { return float64(w.Count * measure(w)) }) /
+		total(all, anyWork, workCount)
 }
 
 func callBytes(w *work) float64 { return float64(max(w.In, w.Out)) }
@@ -135,7 +159,8 @@ func isConnecting(w *work) bool {
 // rises reports whether the work that matches is at least twice as frequent in the busy periods as at
 // other times.
 func (t *thread) rises(match func(*work) bool) bool {
-	return total(t.inside, match, workCount)/t.timeIn() >= 2*total(t.outside, match, workCount)/(t.measured().Seconds()-t.timeIn())
+	return total(t.inside, match, workCount)/t.timeIn() >= 2*total(t.outside, match, workCount)/
+		(t.measured().Seconds()-t.timeIn())
 }
 
 func detectSplitBatches(p *pass) {
@@ -147,10 +172,12 @@ func detectSplitBatches(p *pass) {
 		eachThread(func(t *thread) {
 			match := func(w *work) bool { return w.Workload == i && !t.isSlow(w) }
 			if weight := t.weigh(match); weight >= dominant && (t.episodic || t.isLoaded()) && t.spots() == nil {
-				t.blame(weight, match, refs(ref), say("workload %s, in which each operation fans out to %s,", ref.Name, commands))
+				t.blame(weight, match, refs(ref),
+					say("workload %s, in which each operation fans out to %s,", ref.Name, commands))
 			}
 		})(p)
-		p.suspect(refs(ref), "commands_per_", "each operation in %s fans out to %s and waits for the slowest", ref.Name, commands)
+		p.suspect(refs(ref), "commands_per_", "each operation in %s fans out to %s and waits for the slowest",
+			ref.Name, commands)
 	}
 }
 
@@ -161,7 +188,8 @@ func (p *pass) isPoll(w *work) bool {
 		return false
 	}
 	from := &p.Workloads()[w.Workload]
-	return p.polls[w.Workload] || w.Missed && !w.Command.Blocks() && (w.Command.Shrinks() || from.Spec.Workers > from.Keys().Len())
+	return p.polls[w.Workload] ||
+		w.Missed && !w.Command.Blocks() && (w.Command.Shrinks() || from.Spec.Workers > from.Keys().Len())
 }
 
 func detectPolling(p *pass) {
@@ -177,7 +205,8 @@ func detectPolling(p *pass) {
 		if polls[0].Missed {
 			f.add(true, "; the polls find nothing")
 		}
-		if senders := groupBy(polls, workTime, byWorkload); len(senders) > 0 && p.Workloads()[senders[0].id].Spec.Workers > 0 {
+		senders := groupBy(polls, workTime, byWorkload)
+		if len(senders) > 0 && p.Workloads()[senders[0].id].Spec.Workers > 0 {
 			s := p.Workloads()[senders[0].id].Spec
 			path := "workload." + s.Name + ".think_time"
 			f.setting(true, path, "%s workers try again after %s (%s)", s.Workers, s.ThinkTime.Mean(), path)
@@ -192,13 +221,17 @@ func detectPolling(p *pass) {
 var RoundTrips = define(Rule{Name: "round-trips", Title: "sequential round trips", Area: result.Clients,
 	Explains: []result.Rule{SplitBatches}, Metrics: []string{"round_trips_per_op"},
 	Doc:       "an operation sends its commands one after another, and spends most of its time in the network",
-	Principle: "Each command that waits for the previous reply adds a round trip, however idle the nodes are."}, detectRoundTrips)
+	Principle: "Each command that waits for the previous reply adds a round trip, however idle the nodes are."},
+	detectRoundTrips)
 
 func detectRoundTrips(p *pass) {
 	const few, many = 3, 10 // round trips that can explain a missed SLO, and that are a waste in any case
 	for i, w := range p.Workloads() {
 		ref := p.workloadRef(i)
-		trips := p.Value(result.Quantity{Metric: "round_trips_per_op", Selector: map[string]string{"workload": ref.Name}})
+		trips := p.Value(result.Quantity{
+			Metric:   "round_trips_per_op",
+			Selector: map[string]string{"workload": ref.Name},
+		})
 		b, _ := p.Slowest(ref.Name, 0)
 		latency := b.Client + b.Network + b.Queue + b.Execution + b.Redirect + b.Proxy
 		if !(trips >= few || p.wanted() && trips >= 2) || p.fanOut[i] < 2 || b.Network < significant*latency {
@@ -209,7 +242,8 @@ func detectRoundTrips(p *pass) {
 		sequential := slices.ContainsFunc(p.cl.Config.Workloads, func(c client.Workload) bool {
 			return c.Name == w.Spec.Name && c.Batch.Split == client.SplitSlotSequential
 		})
-		f.setting(sequential, "client.split", `with split = "%s", each command of a batch waits for the previous one`, client.SplitSlotSequential)
+		f.setting(sequential, "client.split", `with split = "%s", each command of a batch waits for the previous one`,
+			client.SplitSlotSequential)
 		f.Weight = fraction(b.Network, latency)
 		if trips >= many && sequential {
 			f.Severity = result.Warning

@@ -64,7 +64,8 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 	quantile := 0.99
 	tail := max(tailFactor*s.Latency.P50, minTail)
 	switch {
-	case slices.ContainsFunc(slos, func(c result.Condition) bool { return c.Quantity.IsLatency() }): // the SLOs say what is too slow
+	case slices.ContainsFunc(slos, func(c result.Condition) bool { return c.Quantity.IsLatency() }):
+		// the SLOs say what is too slow
 	case s.Latency.P99.Mean >= tail:
 		d.severity = result.Warning
 	case s.Latency.P999 >= tail:
@@ -77,7 +78,9 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 		}
 		d.severity, d.slos = result.Minor, append(d.slos, c.Expr)
 		if excess := p.Value(c.Quantity) / float64(c.Low); excess > worst {
-			worst, d.workload, quantile = excess, c.Quantity.Selector["workload"], slowestFrom[c.Quantity.Metric]
+			worst = excess
+			d.workload = c.Quantity.Selector["workload"]
+			quantile = slowestFrom[c.Quantity.Metric]
 			d.limit, d.tolerated = time.Duration(c.Low*1e3), float64(min(dominant, 1-quantile)*p.started())
 		}
 	}
@@ -94,7 +97,10 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 		d.slos = append(d.slos, p.missedOn("overloaded")...)
 	}
 	if failing == result.Failing {
-		d.severity, d.scale, d.workload, quantile = failing, min(1, lost+unserved), "", 0.99
+		d.severity = failing
+		d.scale = min(1, lost+unserved)
+		d.workload = ""
+		quantile = 0.99
 	}
 	d.parts, d.operations = p.Slowest(d.workload, quantile)
 	d.operations = max(d.operations, cmp.Or(float64(timeouts.Failed), float64(unserved*p.started())))
@@ -108,7 +114,16 @@ func (p *pass) hasNoLatency(c result.Condition) bool {
 }
 
 // slowestFrom gives, for each latency metric, the quantile from which operations determine its value.
-var slowestFrom = map[string]float64{"mean": 0, "p50": 0, "p90": 0.9, "p95": 0.95, "p99": 0.99, "p99.9": 0.999, "p99.99": 0.9999, "max": 1}
+var slowestFrom = map[string]float64{
+	"mean":   0,
+	"p50":    0,
+	"p90":    0.9,
+	"p95":    0.95,
+	"p99":    0.99,
+	"p99.9":  0.999,
+	"p99.99": 0.9999,
+	"max":    1,
+}
 
 // locate turns d.parts from microseconds into shares, and sets the latency and the blind share.
 func (p *pass) locate(d *delay, timeouts bool) {
@@ -123,7 +138,8 @@ func (p *pass) locate(d *delay, timeouts bool) {
 		// The slowest operations that succeed stand for those that fail only if they are nearly as slow.
 		c := &p.cl.Config.Client
 		limit := p.measured() / 200
-		if limits := slices.DeleteFunc([]time.Duration{c.Timeout, c.Deadline, c.Pool.WaitTimeout}, isZero); timeouts && len(limits) > 0 {
+		limits := slices.DeleteFunc([]time.Duration{c.Timeout, c.Deadline, c.Pool.WaitTimeout}, isZero)
+		if timeouts && len(limits) > 0 {
 			limit, d.blind = slices.Min(limits), 0.5
 		}
 		if timeouts && p.FailedWith(wire.Unanswered) > p.FailedWith(wire.Timeout)+p.FailedWith(wire.PoolExhausted) {
@@ -160,7 +176,8 @@ func (p *pass) coincides(from, to sim.Time) bool {
 	failed := slices.Max(p.s.Series.Errors[first:last+1]) > 0
 	rest := slices.Sorted(slices.Values(slices.Concat(series[:first], series[last+1:])))
 	const noticeable = 1.5
-	return (failed || peak >= micros(p.delay.long())) && (len(rest) == 0 || failed || peak >= noticeable*rest[len(rest)/2])
+	return (failed || peak >= micros(p.delay.long())) &&
+		(len(rest) == 0 || failed || peak >= noticeable*rest[len(rest)/2])
 }
 
 // measured returns the length of the measurement window.
@@ -173,9 +190,14 @@ func (p *pass) started() float64 {
 
 // Rules that describe a delay without a cause.
 var (
-	ShortTimeout = define(Rule{Name: "short-timeout", Title: "timeouts on a running node", Area: result.Clients, Fallback: true,
+	ShortTimeout = define(Rule{
+		Name:     "short-timeout",
+		Title:    "timeouts on a running node",
+		Area:     result.Clients,
+		Fallback: true,
 		Doc:      "replies miss the timeout although no resource is saturated",
-		Failures: []checker.Cause{checker.ServerSlow}}, detectShortTimeout)
+		Failures: []checker.Cause{checker.ServerSlow},
+	}, detectShortTimeout)
 
 	Unknown = define(Rule{Name: "unknown", Title: "an unknown cause", Fallback: true,
 		Doc:      "operations fail or are slow, and the measurements do not say why",
@@ -186,7 +208,8 @@ func detectShortTimeout(p *pass) {
 	c, latency := &p.cl.Config.Client, p.s.Latency.P90
 	limit, path := cmp.Or(c.Timeout, c.Deadline), either(c.Timeout > 0, "client.timeout", "client.deadline")
 	usuallySlow := latency >= micros(limit)/4 || p.s.Throughput.Mean == 0 && p.s.Accounting.Fault == nil
-	if max(p.delay.explained, p.delay.located) >= significant || p.tally(checker.ServerSlow).Failed == 0 || limit == 0 || !usuallySlow {
+	if max(p.delay.explained, p.delay.located) >= significant || p.tally(checker.ServerSlow).Failed == 0 ||
+		limit == 0 || !usuallySlow {
 		return
 	}
 	p.report(result.Info, nil, "the timeout of %s (%s) is too short", limit, path).
@@ -206,7 +229,10 @@ func detectUnknown(p *pass) {
 	f.delay = 1
 	b, _ := p.Slowest(d.workload, 0.99)
 	parts := []float64{b.Client, b.Network, b.Queue, b.Execution, b.Redirect, b.Proxy}
-	places := []string{"waiting in the client", "in the network", "waiting for a main thread", "executing", "on redirects and retries", "in the proxy"}
+	places := []string{
+		"waiting in the client", "in the network", "waiting for a main thread", "executing", "on redirects and retries",
+		"in the proxy",
+	}
 	i := slices.Index(parts, slices.Max(parts))
 	f.add(parts[i] > 0, "; the slowest 1% of the operations spend %s of their time %s",
 		percent(result.Share, parts[i]/(b.Client+b.Network+b.Queue+b.Execution+b.Redirect+b.Proxy)), places[i])

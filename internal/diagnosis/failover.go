@@ -19,7 +19,8 @@ import (
 func outageRule(r Rule, cause checker.Cause) Rule {
 	r.Area, r.Failures = result.Topology, []checker.Cause{cause}
 	r.Metrics = []string{"outage.", "failover.", "recovery_time"}
-	r.Explains = append(r.Explains, ReplicationLag, NotPersisted, PoolExhausted, ShortTimeout, Unknown, LostMessages, QueueBacklog, ClientBacklog)
+	r.Explains = append(r.Explains, ReplicationLag, NotPersisted, PoolExhausted, ShortTimeout, Unknown, LostMessages,
+		QueueBacklog, ClientBacklog)
 	return r
 }
 
@@ -40,16 +41,24 @@ var (
 	NoQuorum = define(outageRule(Rule{Name: "no-quorum", Title: "a missing quorum", Principle: failoverPrinciple,
 		Doc: "too few primaries or Sentinels are left to authorize a failover"}, checker.NoQuorum), detectNoQuorum)
 
-	FailoverBlocked = define(outageRule(Rule{Name: "failover-blocked", Title: "a blocked failover", Principle: failoverPrinciple,
-		Explains: []result.Rule{NodeDown},
-		Doc:      "a replica is running but does not take over, as when its data is too old"}, checker.FailoverBlocked), detectFailoverBlocked)
+	FailoverBlocked = define(
+		outageRule(Rule{Name: "failover-blocked", Title: "a blocked failover", Principle: failoverPrinciple,
+			Explains: []result.Rule{NodeDown},
+			Doc:      "a replica is running but does not take over, as when its data is too old"},
+			checker.FailoverBlocked),
+		detectFailoverBlocked)
 
-	Partition = define(outageRule(Rule{Name: "partition", Title: "a network partition", Explains: []result.Rule{SplitBrain, TooFewReplicas},
-		Doc: "a node is running, but the network cuts it off"}, checker.Partitioned), detectPartition)
+	Partition = define(outageRule(Rule{
+		Name:     "partition",
+		Title:    "a network partition",
+		Explains: []result.Rule{SplitBrain, TooFewReplicas},
+		Doc:      "a node is running, but the network cuts it off",
+	}, checker.Partitioned), detectPartition)
 
 	StaleSlotMap = define(Rule{Name: "stale-slot-map", Title: "a stale slot map", Area: result.Topology,
 		Failures: []checker.Cause{checker.StaleSlotMap}, Explains: []result.Rule{PoolExhausted, Unknown},
-		Doc: "operations fail because clients send them to the wrong node, although another serves the slot"}, detectStaleSlotMap)
+		Doc: "operations fail because clients send them to the wrong node, although another serves the slot"},
+		detectStaleSlotMap)
 
 	SlotUnassigned = define(outageRule(Rule{Name: "slot-unassigned", Title: "unassigned slots",
 		Doc: "no node claims some of the slots"}, checker.SlotUnassigned), func(p *pass) {
@@ -58,8 +67,13 @@ var (
 		}
 	})
 
-	Loading = define(Rule{Name: "loading", Title: "a node loading its data", Area: result.Topology, Failures: []checker.Cause{checker.Loading},
-		Doc: "a node cannot serve clients while it loads a snapshot"}, detectLoading)
+	Loading = define(Rule{
+		Name:     "loading",
+		Title:    "a node loading its data",
+		Area:     result.Topology,
+		Failures: []checker.Cause{checker.Loading},
+		Doc:      "a node cannot serve clients while it loads a snapshot",
+	}, detectLoading)
 
 	WritePause = define(outageRule(Rule{Name: "write-pause", Title: "a failover pause",
 		Doc: "a primary pauses its clients for a manual failover"}, checker.WritePause), detectWritePause)
@@ -74,10 +88,16 @@ var (
 		Explains: []result.Rule{ReplicationLag, Loading, Unknown, PoolExhausted},
 		Doc:      "a running primary answers so slowly that it is declared dead"}, detectFalseFailover)
 
-	InstantRetries = define(Rule{Name: "instant-retries", Title: "retries without a backoff", Area: result.Clients,
-		Explains:  []result.Rule{NodeDown},
-		Doc:       "clients use up their retries within milliseconds, although a failover would have let a later attempt succeed",
-		Principle: "A failover takes seconds, so retries help only if they are spread over that time.", Fallback: true}, detectInstantRetries)
+	InstantRetries = define(Rule{
+		Name:     "instant-retries",
+		Title:    "retries without a backoff",
+		Area:     result.Clients,
+		Explains: []result.Rule{NodeDown},
+		Doc: "clients use up their retries within milliseconds, although a failover would have let a " +
+			"later attempt succeed",
+		Principle: "A failover takes seconds, so retries help only if they are spread over that time.",
+		Fallback:  true,
+	}, detectInstantRetries)
 
 	Failover = define(Rule{Name: "failover", Title: "a failover", Area: result.Topology,
 		Doc: "a replica replaces a primary that is down, or does so on request"}, detectFailovers)
@@ -123,9 +143,11 @@ func (p *pass) harm(t tally) (float64, result.Severity) {
 	outage := p.OutageSeconds(t.Tally)
 	failed := fraction(float64(t.Failed), p.started())
 	share := max(failed, fraction(outage, p.measured().Seconds())/float64(p.cl.Shape.Primaries))
-	fails := p.s.Errors.Rate > maxErrorRate || slices.ContainsFunc(p.s.Workloads, func(w result.Workload) bool { return w.Errors.Rate >= dominant })
+	fails := p.s.Errors.Rate > maxErrorRate ||
+		slices.ContainsFunc(p.s.Workloads, func(w result.Workload) bool { return w.Errors.Rate >= dominant })
 	switch {
-	case failed > maxErrorRate, fails && failed >= slight*p.s.Errors.Rate && failed > 0, outage >= minOutage/2 && p.cl.Outage.Longest.Seconds() >= minOutage:
+	case failed > maxErrorRate, fails && failed >= slight*p.s.Errors.Rate && failed > 0,
+		outage >= minOutage/2 && p.cl.Outage.Longest.Seconds() >= minOutage:
 		return share, result.Failing
 	case t.any():
 		return share, result.Minor
@@ -153,8 +175,15 @@ func (t tally) report(subjects []result.Ref, format string, args ...any) *findin
 func (p *pass) failureCounts() (all []result.FailureCount) {
 	for _, r := range All() {
 		if t := p.tally(r.Failures...); t.any() {
-			all = append(all, result.FailureCount{Rule: r.Name, Title: r.Title, Operations: float64(t.Failed), Retried: float64(t.Retried),
-				OutageS: p.OutageSeconds(t.Tally), Node: t.nodes[0].Name, Period: p.FailurePeriod(t.Tally)})
+			all = append(all, result.FailureCount{
+				Rule:       r.Name,
+				Title:      r.Title,
+				Operations: float64(t.Failed),
+				Retried:    float64(t.Retried),
+				OutageS:    p.OutageSeconds(t.Tally),
+				Node:       t.nodes[0].Name,
+				Period:     p.FailurePeriod(t.Tally),
+			})
 		}
 	}
 	return all
@@ -178,8 +207,12 @@ func (p *pass) outage(cause checker.Cause, actions ...fault.Do) (outage, bool) {
 		if at == sim.Never || !slices.Contains(actions, e.Do) {
 			continue
 		}
-		hit := slices.ContainsFunc(o.nodes, func(n result.Ref) bool { return slices.Contains(p.cl.Timeline.Targets[i], n.ID) })
-		serves := slices.ContainsFunc(p.cl.Timeline.Targets[i], func(id int) bool { return id < len(p.s.Nodes) && p.s.Nodes[id].Commands > 0 })
+		hit := slices.ContainsFunc(o.nodes, func(n result.Ref) bool {
+			return slices.Contains(p.cl.Timeline.Targets[i], n.ID)
+		})
+		serves := slices.ContainsFunc(p.cl.Timeline.Targets[i], func(id int) bool {
+			return id < len(p.s.Nodes) && p.s.Nodes[id].Commands > 0
+		})
 		slows := serves && p.delay.matters() && p.endOf(i).Sub(at) >= p.delay.long() && p.coincides(at, p.endOf(i))
 		if hit || e.Do == fault.DoPartition && o.any() || slows && p.cl.Failures() == nil {
 			o.events = append(o.events, i)
@@ -188,7 +221,9 @@ func (p *pass) outage(cause checker.Cause, actions ...fault.Do) (outage, bool) {
 			}
 		}
 	}
-	slices.SortStableFunc(o.events, func(a, b int) int { return int(p.cl.Timeline.StartTimes[a] - p.cl.Timeline.StartTimes[b]) })
+	slices.SortStableFunc(o.events, func(a, b int) int {
+		return int(p.cl.Timeline.StartTimes[a] - p.cl.Timeline.StartTimes[b])
+	})
 	for _, i := range o.events {
 		o.targets = union(o.targets, p.Targets(i))
 	}
@@ -228,14 +263,16 @@ func (o outage) down() phrase {
 }
 
 func (f *finding) fullCoverage(p *pass) *finding {
-	return f.setting(p.cl.Config.Control.RequireFullCoverage && p.FailedWith(wire.ClusterDown) > 0 && !p.s.Slotless, "cluster.require_full_coverage",
+	return f.setting(p.cl.Config.Control.RequireFullCoverage && p.FailedWith(wire.ClusterDown) > 0 && !p.s.Slotless,
+		"cluster.require_full_coverage",
 		"with cluster-require-full-coverage yes, the healthy shards also reject commands while any slot is not served")
 }
 
 // failureTimeout returns how long a node must be unreachable to be considered down, with the setting
 // and its name in the server's configuration.
 func (p *pass) failureTimeout() (d time.Duration, path, name string) {
-	if d = collect.FailureTimeout(p.cl); len(p.cl.Sentinels) > 0 {
+	d = collect.FailureTimeout(p.cl)
+	if len(p.cl.Sentinels) > 0 {
 		return d, "cluster.down_after", "down-after-milliseconds"
 	}
 	return d, "cluster.node_timeout", "cluster-node-timeout"
@@ -268,17 +305,20 @@ func detectNodeDown(p *pass) {
 		course = "until " + either(len(o.targets) == 1, "it is", "they are") + " back"
 	case !replaced:
 		course = "until the end of the run, by which time " +
-			either(p.happened(wire.EventFAIL) || p.s.Slotless, "no replica has won an election", "a majority of primaries has not reported the failure")
+			either(p.happened(wire.EventFAIL) || p.s.Slotless, "no replica has won an election",
+				"a majority of primaries has not reported the failure")
 	}
 	timeout, path, name := p.failureTimeout()
 	f := o.report("%s, so operations %s %s", o.down(), either(o.Failed > 0, "fail", "wait"), course)
 	for _, i := range o.events {
 		if e := &p.cl.Config.Events[i]; e.Do == fault.DoRollingRestart && !e.Handover {
 			f.setting(true, "event."+e.Name+".handover",
-				"the rolling restart stops each primary in turn without first failing over to its replica (handover is false)")
+				"the rolling restart stops each primary in turn without first failing over to its "+
+					"replica (handover is false)")
 		}
 	}
-	f.setting(onReplica, "client.read_from", `with client.read_from "%s", a replica gets reads until the clients reload the slot map`, c.ReadFrom).
+	f.setting(onReplica, "client.read_from",
+		`with client.read_from "%s", a replica gets reads until the clients reload the slot map`, c.ReadFrom).
 		setting(!onReplica && (replaced || p.cl.Outage.Uncovered > 0), path,
 			"the failure timeout (%s) is %s, and no failover starts before it has passed", name, timeout).
 		fullCoverage(p).waitsForever(p)
@@ -307,13 +347,15 @@ func detectNoReplica(p *pass) {
 		replicas, together := 0, 0
 		for id := range p.cl.Shape.InitialNodes() {
 			if shard, replica := p.cl.Shape.ShardOf(id); shard == primary && replica >= 0 {
-				if replicas++; of(id) == of(primary) {
+				replicas++
+				if of(id) == of(primary) {
 					together++
 				}
 			}
 		}
 		if replicas > 0 && together == replicas {
-			f.setting(true, "cluster.placement", "%s shares %s %s with all of its replicas", p.name(primary), kind, of(primary))
+			f.setting(true, "cluster.placement", "%s shares %s %s with all of its replicas",
+				p.name(primary), kind, of(primary))
 		}
 	})
 	f.fullCoverage(p)
@@ -324,15 +366,19 @@ func detectNoQuorum(p *pass) {
 	if !o.any() {
 		return
 	}
-	sentinels, primaries, up := len(p.cl.Sentinels), p.cl.Shape.Primaries, 0
+	sentinels := len(p.cl.Sentinels)
+	primaries := p.cl.Shape.Primaries
+	up := 0
 	for i, n := range p.cl.Nodes {
 		if n.Awake() && p.SlotsOwned(i) > 0 {
 			up++
 		}
 	}
-	f := o.report("%s, and too few %s are left for the quorum that a failover needs", o.down(), either(sentinels > 0, "Sentinels", "primaries")).
+	f := o.report("%s, and too few %s are left for the quorum that a failover needs",
+		o.down(), either(sentinels > 0, "Sentinels", "primaries")).
 		add(sentinels == 0 && 2*up <= primaries, ": only %s of %s", up, primaries).
-		setting(sentinels > 0, "cluster.quorum", "a failover needs the quorum of %s and a majority of the %s Sentinels", p.cl.Config.Sentinel.Quorum, sentinels)
+		setting(sentinels > 0, "cluster.quorum", "a failover needs the quorum of %s and a majority of the %s Sentinels",
+			p.cl.Config.Sentinel.Quorum, sentinels)
 	p.domains(func(kind string, of func(int) int) {
 		at, n := of(o.nodes[0].ID), 0
 		for id := range primaries {
@@ -364,9 +410,11 @@ func detectFailoverBlocked(p *pass) {
 	}
 	o.report("%s, and the replica does not take over in time, because %s", o.down(), why).
 		setting(tooOld, "cluster.replica_validity_factor",
-			"with cluster-replica-validity-factor %s and cluster-node-timeout %s, the replica has been disconnected for too long to take over",
+			"with cluster-replica-validity-factor %s and cluster-node-timeout %s, the replica has been disconnected "+
+				"for too long to take over",
 			c.ReplicaValidityFactor, c.NodeTimeout).
-		setting(c.ReplicaNoFailover, "cluster.replica_no_failover", "with cluster-replica-no-failover yes, replicas never take over on their own").
+		setting(c.ReplicaNoFailover, "cluster.replica_no_failover",
+			"with cluster-replica-no-failover yes, replicas never take over on their own").
 		fullCoverage(p)
 }
 
@@ -385,25 +433,32 @@ func detectStaleSlotMap(p *pass) {
 	former := slices.DeleteFunc(slices.Clone(o.nodes), func(n result.Ref) bool {
 		return p.isPrimaryAt(n.ID, sim.Never) && p.cl.Nodes[n.ID].Up() && (p.s.Slotless || p.SlotsOwned(n.ID) > 0)
 	})
-	c, what := &p.cl.Config.Client, say("clients have a stale slot map, and give up before they find the node that serves the slot")
-	if o.nodes = former; p.s.Slotless && len(former) > 0 {
-		what = say("clients keep sending to %s, which is no longer the primary: they have not learned of the change", p.s.Describe(former))
+	c := &p.cl.Config.Client
+	what := say("clients have a stale slot map, and give up before they find the node that serves the slot")
+	o.nodes = former
+	if p.s.Slotless && len(former) > 0 {
+		what = say("clients keep sending to %s, which is no longer the primary: they have not learned of the change",
+			p.s.Describe(former))
 	} else if len(former) > 0 {
-		what = say("clients have a stale slot map and keep sending to %s, although another node serves the slots", p.s.Describe(former))
+		what = say("clients have a stale slot map and keep sending to %s, although another node serves the slots",
+			p.s.Describe(former))
 	}
 	periodic := p.s.Slotless || c.RefreshInterval > 0
 	o.report("%s", what).
 		setting(!periodic && c.RefreshOn != nil && c.RefreshOn[wire.Timeout].Nth == 0, "client.refresh_on",
-			"clients reload the slot map neither after timeouts (client.refresh_on) nor periodically (client.refresh_interval)").
+			"clients reload the slot map neither after timeouts (client.refresh_on) nor periodically "+
+				"(client.refresh_interval)").
 		setting(!periodic && c.RefreshOn == nil && !c.RefreshOnError, "client.refresh_on_error",
-			"clients reload the slot map neither after errors (client.refresh_on_error) nor periodically (client.refresh_interval)").
+			"clients reload the slot map neither after errors (client.refresh_on_error) nor periodically "+
+				"(client.refresh_interval)").
 		waitsForever(p)
 }
 
 func detectLoading(p *pass) {
 	if f := p.failures(); f.any() {
 		down := p.tally(checker.NodeDown, checker.NoReplica)
-		f.report(f.nodes, "%s rejects commands while it loads its data%s", p.name(f.nodes[0].ID), others(len(f.nodes)-1)).
+		f.report(f.nodes, "%s rejects commands while it loads its data%s",
+			p.name(f.nodes[0].ID), others(len(f.nodes)-1)).
 			dataSize(p).independent = f.Failed > down.Failed // The restart is then the lesser part of the outage.
 	} else {
 		onWork(serverstats.Loading, func(t *thread, f *finding) { f.dataSize(p) })(p)
@@ -415,7 +470,10 @@ func detectWritePause(p *pass) {
 	if !paused {
 		return
 	}
-	f, d, end, waits := p.failures(), &p.delay, min(sim.Time(e.A), p.cl.Span.To), 0.0
+	f := p.failures()
+	d := &p.delay
+	end := min(sim.Time(e.A), p.cl.Span.To)
+	waits := 0.0
 	for _, resumed := range p.cl.Timeline.Events { // Older versions let the pause expire instead.
 		if resumed.Kind == wire.EventWritesResumed && resumed.Node == e.Node && resumed.At >= e.At {
 			end = min(end, resumed.At)
@@ -453,7 +511,8 @@ func detectTooFewReplicas(p *pass) {
 	if f.any() {
 		f.report(f.nodes, "%s has fewer replicas in sync than its writes require", p.name(f.nodes[0].ID)).
 			setting(n.MinReplicasToWrite > 0, "node.min_replicas_to_write",
-				"with min-replicas-to-write %s and min-replicas-max-lag %s, a primary rejects writes when its replicas are down or behind",
+				"with min-replicas-to-write %s and min-replicas-max-lag %s, a primary rejects writes when its "+
+					"replicas are down or behind",
 				n.MinReplicasToWrite, n.MinReplicasMaxLag)
 	}
 }
@@ -515,12 +574,16 @@ func (p *pass) sentinelFailoverBefore(t sim.Time) bool {
 
 func detectFailovers(p *pass) {
 	const maxListed = 4
-	all := slices.DeleteFunc(slices.Clone(p.promotions), func(e promotion) bool { return !e.manual && !e.wasDown && !e.partitioned })
+	all := slices.DeleteFunc(slices.Clone(p.promotions), func(e promotion) bool {
+		return !e.manual && !e.wasDown && !e.partitioned
+	})
 	for _, e := range all[:min(maxListed, len(all))] {
 		old, replica := int(e.About), int(e.Node)
-		p.report(result.Info, refs(p.nodeRef(old), p.nodeRef(replica)), "%s takes over from %s at %s", p.name(replica), p.name(old), instant("at", e.At)).
+		p.report(result.Info, refs(p.nodeRef(old), p.nodeRef(replica)), "%s takes over from %s at %s",
+			p.name(replica), p.name(old), instant("at", e.At)).
 			add(e.manual && !e.wasDown, ", on request").
-			add(e.wasDown, ", and serves clients %s after the fault", duration("took", micros(p.ServingTime(e.index).Sub(e.last.At))))
+			add(e.wasDown, ", and serves clients %s after the fault",
+				duration("took", micros(p.ServingTime(e.index).Sub(e.last.At))))
 	}
 }
 
@@ -528,29 +591,36 @@ func detectFalseFailover(p *pass) {
 	timeout, path, name := p.failureTimeout()
 	failures := p.failures()
 	all := slices.DeleteFunc(slices.Clone(p.promotions), func(e promotion) bool {
-		return e.manual || e.wasDown || e.partitioned || e.last.Kind == wire.EventRestart || e.last.Kind == wire.EventResume
+		return e.manual || e.wasDown || e.partitioned || e.last.Kind == wire.EventRestart ||
+			e.last.Kind == wire.EventResume
 	})
 	var f *finding
 	switch {
 	case len(all) > 0:
 		e := all[0]
 		old, blocked := int(e.About), time.Duration(e.last.A)
-		f = failures.report(refs(p.nodeRef(old)), "%s replaces %s at %s, although it is still running", p.name(int(e.Node)), p.name(old), instant("at", e.At))
+		f = failures.report(refs(p.nodeRef(old)), "%s replaces %s at %s, although it is still running",
+			p.name(int(e.Node)), p.name(old), instant("at", e.At))
 		if (e.last.Kind == wire.EventBlock || e.last.Kind == wire.EventFork) && e.last.At.Add(blocked+timeout) > e.At {
 			f.add(true, ": it is blocked for %s", duration("blocked", micros(blocked)))
-			if event := p.eventOn(old, fault.DoStall, fault.DoSlowCommand, fault.DoFork, fault.DoFlushAll); event != nil {
-				f.add(true, " by event %s (%s)", event.Name, event.Do).Subjects = append(f.Subjects, eventRef(event.Name))
+			event := p.eventOn(old, fault.DoStall, fault.DoSlowCommand, fault.DoFork, fault.DoFlushAll)
+			if event != nil {
+				f.add(true, " by event %s (%s)",
+					event.Name, event.Do).Subjects = append(f.Subjects, eventRef(event.Name))
 			}
 		}
-		if f.Severity = max(f.Severity, result.Degraded); p.s.Cost.LostWrites > 0 { // they are lost needlessly
+		f.Severity = max(f.Severity, result.Degraded)
+		if p.s.Cost.LostWrites > 0 { // they are lost needlessly
 			f.Severity = result.DataLoss
 		}
 	case failures.any():
-		f = failures.report(failures.nodes, "%s is declared dead because it answers too slowly, although it is still running", p.name(failures.nodes[0].ID))
+		f = failures.report(failures.nodes, "%s is declared dead because it answers too slowly, "+
+			"although it is still running", p.name(failures.nodes[0].ID))
 	default:
 		return
 	}
-	f.setting(true, path, "the failure timeout (%s) is %s, so a primary that is unresponsive for longer than that is replaced", name, timeout)
+	f.setting(true, path, "the failure timeout (%s) is %s, so a primary that is unresponsive for longer "+
+		"than that is replaced", name, timeout)
 }
 
 func detectInstantRetries(p *pass) {
@@ -561,8 +631,10 @@ func detectInstantRetries(p *pass) {
 		return
 	}
 	if spent := o.RetryTime / time.Duration(o.Retried); spent < instant*time.Duration(max(1, c.Retries)) {
-		o.report("%s, and clients use up their retries within %s, long before the outage is over", o.down(), duration("retry_time", micros(spent))).
-			setting(true, "client.retry_backoff", "clients retry %s (client.retries), with a backoff of %s (client.retry_backoff)",
+		o.report("%s, and clients use up their retries within %s, long before the outage is over",
+			o.down(), duration("retry_time", micros(spent))).
+			setting(true, "client.retry_backoff",
+				"clients retry %s (client.retries), with a backoff of %s (client.retry_backoff)",
 				count("retries", c.Retries, "time"), c.RetryBackoff)
 	}
 }

@@ -23,7 +23,8 @@ var (
 		Doc: "all keys are in three or fewer slots"}, func(p *pass) {
 		p.eachFullSlot(func(subjects []result.Ref, what phrase, keys, median, used int) {
 			if keys <= oversized*median && used <= fewSlots {
-				p.report(result.Suspicious, subjects, "%s, which is %s of all keys", what, percent(result.Share, fraction(float64(keys), p.s.Cost.StoredKeys)))
+				p.report(result.Suspicious, subjects, "%s, which is %s of all keys",
+					what, percent(result.Share, fraction(float64(keys), p.s.Cost.StoredKeys)))
 			}
 		})
 	})
@@ -42,7 +43,8 @@ var (
 		Doc: "the client samplers identify this key as the hottest"}, func(p *pass) {
 		hottest, _ := p.cl.Client.Samplers.Hottest(1)
 		for _, k := range hottest {
-			p.report(result.Info, refs(p.keyRef(k.Key)), "client sampling identifies %s as the hottest key, with an estimated %s of the traffic (actual: %s)",
+			p.report(result.Info, refs(p.keyRef(k.Key)),
+				"client sampling identifies %s as the hottest key, with an estimated %s of the traffic (actual: %s)",
 				p.keyRef(k.Key).Name, percent("estimate", k.Estimated), percent(result.Share, k.Actual))
 		}
 	})
@@ -90,7 +92,8 @@ const bigBytes, bigElements = 1 << 20, 10_000
 func (p *pass) bigKeyIn(slot slots.Slot) (key []result.Ref) {
 	n := 0
 	for i, w := range p.Workloads() {
-		if in := w.Keys().InSlot[slot]; in.Count > 0 && (w.Spec.Elements >= bigElements || w.Spec.StoredBytes() >= bigBytes) {
+		in := w.Keys().InSlot[slot]
+		if in.Count > 0 && (w.Spec.Elements >= bigElements || w.Spec.StoredBytes() >= bigBytes) {
 			n, key = n+int(in.Count), refs(p.keyRef(w.First+wire.Key(in.First)), p.workloadRef(i))
 		}
 	}

@@ -18,33 +18,56 @@ var slowNodeSymptoms = []result.Rule{RetryStorm, QueueBacklog, ClientBacklog, Fa
 
 // threadRule completes a rule about what keeps a main thread busy.
 func threadRule(r Rule) Rule {
-	r.Area, r.Explains, r.Metrics = result.MainThread, slices.Concat(r.Explains, slowNodeSymptoms), slices.Concat(r.Metrics, cpuMetrics)
+	r.Area, r.Explains, r.Metrics = result.MainThread, slices.Concat(r.Explains, slowNodeSymptoms),
+		slices.Concat(r.Metrics, cpuMetrics)
 	return r
 }
 
 // Rules about where the application's commands go.
 var (
-	HotKey = define(threadRule(Rule{Name: "hot-key", Title: "a hot key", Explains: []result.Rule{Burst, CPUThrottling}, Metrics: []string{"key.share"},
-		Doc: "a few keys take much of a busy node's time or, on any node, one key receives more than 20% of the commands",
+	HotKey = define(threadRule(Rule{
+		Name:     "hot-key",
+		Title:    "a hot key",
+		Explains: []result.Rule{Burst, CPUThrottling},
+		Metrics:  []string{"key.share"},
+		Doc: "a few keys take much of a busy node's time or, on any node, " +
+			"one key receives more than 20% of the commands",
 		Principle: "Each key belongs to one hash slot, and each slot is served by one primary. " +
-			singleThreaded + ", so adding servers does not help a single hot key."}), detectHotKeys)
+			singleThreaded + ", so adding servers does not help a single hot key.",
+	}), detectHotKeys)
 
-	HotSlot = define(threadRule(Rule{Name: "hot-slot", Title: "a hot slot", Explains: []result.Rule{Burst, CPUThrottling}, Metrics: []string{"slot."},
-		Doc: "the keys of a few slots take much of a busy node's time, or one slot receives more than 20% of the commands on an unusually busy primary",
+	HotSlot = define(threadRule(Rule{
+		Name:     "hot-slot",
+		Title:    "a hot slot",
+		Explains: []result.Rule{Burst, CPUThrottling},
+		Metrics:  []string{"slot."},
+		Doc: "the keys of a few slots take much of a busy node's time, or one slot receives more than 20% of " +
+			"the commands on an unusually busy primary",
 		Principle: "All keys in a hash slot are served by the same primary. " +
-			singleThreaded + ", so adding servers does not help a single hot slot."}), detectHotSlots)
+			singleThreaded + ", so adding servers does not help a single hot slot.",
+	}), detectHotSlots)
 
-	UnevenSlots = define(threadRule(Rule{Name: "uneven-slots", Title: "unevenly divided slots", Metrics: []string{"node.slots"},
-		Doc:       "a busy primary owns more than its share of the slots",
-		Principle: "A primary serves the keys of the slots that it owns. A new primary owns none until slots are moved to it."}),
+	UnevenSlots = define(threadRule(Rule{
+		Name:    "uneven-slots",
+		Title:   "unevenly divided slots",
+		Metrics: []string{"node.slots"},
+		Doc:     "a busy primary owns more than its share of the slots",
+		Principle: "A primary serves the keys of the slots that it owns. " +
+			"A new primary owns none until slots are moved to it.",
+	}),
 		detectUnevenSlots)
 
 	Load = define(threadRule(Rule{Name: "load", Title: "too much load", Fallback: true,
 		Doc:       "ordinary commands keep the primaries about equally busy",
 		Principle: singleThreaded + ", which limits how many commands it can serve."}), detectLoad)
 
-	Imbalance = define(threadRule(Rule{Name: "imbalance", Title: "uneven load", Fallback: true, Metrics: []string{"node.share", "node.max_over_mean"},
-		Doc: "one node is much busier than its peers, but no key, slot or command stands out"}), detectImbalance)
+	Imbalance = define(threadRule(Rule{
+		Name:     "imbalance",
+		Title:    "uneven load",
+		Fallback: true,
+		Metrics:  []string{"node.share", "node.max_over_mean"},
+		Doc:      "one node is much busier than its peers, but no key, slot or command stands out",
+	}), detectImbalance)
 )
 
 // A spot is a slot, or without slots a key, that takes a large part of a thread's time.
@@ -78,16 +101,22 @@ func (t *thread) spots() (all []spot) {
 			continue
 		}
 		if keys := groupBy(samples, workTime, byKey); len(keys) > 0 && keys[0].amount > (dominant+slight)*g.amount {
-			s = spot{first: keys[0].first, isKey: true, match: func(w *work) bool { k, ok := byKey(w); return ok && k == keys[0].id }}
+			s = spot{first: keys[0].first, isKey: true, match: func(w *work) bool {
+				k, ok := byKey(w)
+				return ok && k == keys[0].id
+			}}
 		}
 		weight := t.weigh(s.match)
-		all, sum, largest = append(all, s), sum+weight, max(largest, weight)
+		all = append(all, s)
+		sum = sum + weight
+		largest = max(largest, weight)
 	}
 	needed := notable
 	if t.episodic || t.atQuota || t.isBalanced() {
 		needed = dominant
 	}
-	if even := !t.episodic && len(t.equals()) == len(t.peers()); !t.isLoaded() || sum < needed || even && largest < dominant {
+	even := !t.episodic && len(t.equals()) == len(t.peers())
+	if !t.isLoaded() || sum < needed || even && largest < dominant {
 		return nil
 	}
 	return all
@@ -108,8 +137,10 @@ func (t *thread) blameSpots(keys bool, describe func([]spot) ([]result.Ref, phra
 			subjects = union(subjects, refs(slotRef(s.first.Slot)))
 		}
 	}
-	t.blame(t.weigh(match), match, append(subjects, t.senders(matching(t.inside, match), workTime)...), culprit).coldCache(t.pass).
-		setting(t.atQuota, "node.cpu_limit", "each node may use %s (node.cpu_limit)", count("limit", t.cl.Config.Node.CPULimit, "core"))
+	t.blame(t.weigh(match), match, append(subjects, t.senders(matching(t.inside, match), workTime)...), culprit).
+		coldCache(t.pass).
+		setting(t.atQuota, "node.cpu_limit", "each node may use %s (node.cpu_limit)",
+			count("limit", t.cl.Config.Node.CPULimit, "core"))
 }
 
 func detectHotKeys(p *pass) {
@@ -131,7 +162,8 @@ func detectHotKeys(p *pass) {
 	for i, n := range p.s.Nodes {
 		if n.KeyShare > notable && n.KeyShare*n.Commands*p.measured().Seconds() >= minCommands {
 			p.suspect(refs(result.Ref{Kind: result.KeyRef, Name: n.HottestKey}, p.nodeRef(i)), "key.share",
-				"key %s receives %s of the commands on %s", n.HottestKey, percent("command_share", n.KeyShare), p.name(i))
+				"key %s receives %s of the commands on %s",
+				n.HottestKey, percent("command_share", n.KeyShare), p.name(i))
 		}
 	}
 }
@@ -156,7 +188,8 @@ func detectHotSlots(p *pass) {
 	})(p)
 	for _, i := range p.busyPrimaries() {
 		if slot, share := p.HottestSlot(i); share > notable {
-			p.suspect(refs(slotRef(slot), p.nodeRef(i)), "slot.", "slot %s receives %s of the commands in the shard of %s",
+			p.suspect(refs(slotRef(slot), p.nodeRef(i)), "slot.",
+				"slot %s receives %s of the commands in the shard of %s",
 				slot, percent("command_share", share), p.name(i))
 		}
 	}
@@ -220,8 +253,11 @@ func (t *thread) utilizationOf(i int) float64 {
 func (t *thread) equals() []int {
 	const tolerance = 0.15
 	return slices.DeleteFunc(t.peers(), func(i int) bool {
-		use, own, commands := t.utilizationOf(i), t.utilizationOf(t.node), t.s.Nodes[i].Commands/t.s.Nodes[t.node].Commands
-		return use < saturated && commands < 1-slight && (use < (1-tolerance)*own || commands < 1-notable) || use < loaded*own
+		use := t.utilizationOf(i)
+		own := t.utilizationOf(t.node)
+		commands := t.s.Nodes[i].Commands / t.s.Nodes[t.node].Commands
+		return use < saturated && commands < 1-slight && (use < (1-tolerance)*own || commands < 1-notable) ||
+			use < loaded*own
 	})
 }
 
@@ -254,7 +290,8 @@ func detectUnevenSlots(p *pass) {
 	var empty []result.Ref
 	for i, n := range p.s.Nodes {
 		if n.Role == "primary" && p.cl.Nodes[i].Up() {
-			if primaries++; p.SlotsOwned(i) == 0 {
+			primaries++
+			if p.SlotsOwned(i) == 0 {
 				empty = append(empty, p.nodeRef(i))
 			}
 		}
@@ -267,14 +304,17 @@ func detectUnevenSlots(p *pass) {
 		return
 	}
 	spots := t.spots()
-	spread := 1 - t.part(func(w *work) bool { return slices.ContainsFunc(spots, func(s spot) bool { return s.match(w) }) })
+	spread := 1 -
+		t.part(func(w *work) bool { return slices.ContainsFunc(spots, func(s spot) bool { return s.match(w) }) })
 	if spread < significant {
 		return
 	}
 	weight := float64(spread * excess / (1 + excess))
 	f := t.conclude(weight, nil, "")
-	f.add(len(empty) > 0, "%s of the %s primaries %s no slots (%s), so ", len(empty), primaries, either(len(empty) == 1, "owns", "own"), list(empty, "primary")).
-		add(true, "%s owns %s of the slots instead of %s, and ", p.name(primary), percent("slot_share", share), percent("even_share", 1/float64(primaries))).
+	f.add(len(empty) > 0, "%s of the %s primaries %s no slots (%s), so ",
+		len(empty), primaries, either(len(empty) == 1, "owns", "own"), list(empty, "primary")).
+		add(true, "%s owns %s of the slots instead of %s, and ",
+			p.name(primary), percent("slot_share", share), percent("even_share", 1/float64(primaries))).
 		add(primary != t.node, "%s ", p.name(t.node)).add(true, "is %s", t.state())
 	f.Subjects, f.delay = append(f.Subjects, empty...), float64(max(weight, notable)*p.everyThread())
 	t.claimed = max(t.claimed, significant)
@@ -292,7 +332,9 @@ func detectLoad(p *pass) {
 		return
 	}
 	role := p.s.Term(p.s.Nodes[t.node].Role)
-	equals, peers, least := t.equals(), t.peers(), 1.0
+	equals := t.equals()
+	peers := t.peers()
+	least := 1.0
 	for _, i := range equals {
 		least = min(least, t.utilizationOf(i))
 	}
@@ -312,10 +354,13 @@ func detectLoad(p *pass) {
 	c, writes := &p.cl.Config.Client, func(w *work) bool { return w.IsRequest() && w.Command.Writes() }
 	reads := 1 - fraction(total(t.inside, writes, workCount), total(t.inside, (*work).IsRequest, workCount))
 	sockets := t.profile().Sockets
-	f.setting(len(p.s.Nodes) > len(peers) && c.ReadFrom == client.FromPrimary && reads > 1-significant, "client.read_from",
-		"%s of the commands are reads, but the replicas serve none of them (client.read_from)", percent("reads", reads)).
+	f.setting(len(p.s.Nodes) > len(peers) && c.ReadFrom == client.FromPrimary && reads > 1-significant,
+		"client.read_from",
+		"%s of the commands are reads, but the replicas serve none of them (client.read_from)",
+		percent("reads", reads)).
 		setting(sockets > dominant && !c.Pipelined && p.s.Cost.CommandsPerOp < 2, "client.pipelined",
-			"%s of the busy time goes to socket I/O, and the clients do not share connections (client.pipelined)", percent("sockets", sockets)).
+			"%s of the busy time goes to socket I/O, and the clients do not share connections (client.pipelined)",
+			percent("sockets", sockets)).
 		readsOnReplicas(t)
 }
 
@@ -345,15 +390,18 @@ func detectImbalance(p *pass) {
 // readsOnReplicas names the read policy if it sends the load to a replica.
 func (f *finding) readsOnReplicas(t *thread) *finding {
 	from := t.cl.Config.Client.ReadFrom
-	return f.setting(from != client.FromPrimary && from != client.FromAny && t.s.Nodes[t.node].Role == "replica", "client.read_from",
+	return f.setting(from != client.FromPrimary && from != client.FromAny && t.s.Nodes[t.node].Role == "replica",
+		"client.read_from",
 		`with client.read_from "%s", reads are not spread over all nodes of a shard`, from)
 }
 
 // coldCache names the setting that makes every process fetch a popular key many times at once.
 func (f *finding) coldCache(p *pass) *finding {
 	c := &p.cl.Config.Client
-	return f.setting(c.Cache.Entries > 0 && c.Cache.Coalesce == "off" && len(f.Refs(result.KeyRef)) > 0, "client.cache.coalesce",
-		"while a local cache is cold, every concurrent miss in the %s processes fetches the key again (client.cache.coalesce is off)", c.Processes)
+	return f.setting(c.Cache.Entries > 0 && c.Cache.Coalesce == "off" && len(f.Refs(result.KeyRef)) > 0,
+		"client.cache.coalesce",
+		"while a local cache is cold, every concurrent miss in the %s processes fetches the key again "+
+			"(client.cache.coalesce is off)", c.Processes)
 }
 
 // Rules of thumb by which operators spot a hot node.
@@ -362,7 +410,8 @@ var (
 		Doc: "a primary executes more than three times as many commands as the average primary"}, func(p *pass) {
 		for _, b := range p.ComparePrimaries() {
 			if isHotNode(b) {
-				p.report(result.Suspicious, refs(p.nodeRef(b.Node)), "%s executes %s as many commands as the average %s",
+				p.report(result.Suspicious, refs(p.nodeRef(b.Node)),
+					"%s executes %s as many commands as the average %s",
 					p.name(b.Node), times("over_mean", b.CommandsOverMean), p.s.Term("primary"))
 			}
 		}

@@ -16,38 +16,82 @@ var memoryMetrics = []string{"memory.max", "memory.needed"}
 
 // Rules about memory.
 var (
-	OutOfMemory = define(Rule{Name: result.OutOfMemory, Title: "maxmemory", Area: result.NodeMemory, Failures: []checker.Cause{checker.OutOfMemory},
-		Metrics: memoryMetrics, Explains: []result.Rule{GrowingCollection},
-		Doc: "a node is at maxmemory and rejects writes, or its data will reach that limit"}, detectOutOfMemory)
+	OutOfMemory = define(Rule{
+		Name:     result.OutOfMemory,
+		Title:    "maxmemory",
+		Area:     result.NodeMemory,
+		Failures: []checker.Cause{checker.OutOfMemory},
+		Metrics:  memoryMetrics,
+		Explains: []result.Rule{GrowingCollection},
+		Doc:      "a node is at maxmemory and rejects writes, or its data will reach that limit",
+	}, detectOutOfMemory)
 
-	Eviction = define(Rule{Name: "eviction", Title: "eviction", Area: result.NodeMemory, Metrics: []string{"evicted_keys", "misses"},
+	Eviction = define(Rule{
+		Name:     "eviction",
+		Title:    "eviction",
+		Area:     result.NodeMemory,
+		Metrics:  []string{"evicted_keys", "misses"},
 		Explains: []result.Rule{MissingKeys, Database},
-		Doc:      "a node evicts keys to stay below maxmemory"}, detectEviction)
+		Doc:      "a node evicts keys to stay below maxmemory",
+	}, detectEviction)
 
-	EvictedData = define(Rule{Name: "evicted-data", Title: "evicted data", Area: result.NodeMemory, Metrics: []string{"list.evicted"},
+	EvictedData = define(Rule{
+		Name:     "evicted-data",
+		Title:    "evicted data",
+		Area:     result.NodeMemory,
+		Metrics:  []string{"list.evicted"},
 		Explains: []result.Rule{Eviction},
-		Doc:      "a node evicts lists, or keys without a TTL to make room for keys that have one"}, detectEvictedData)
+		Doc:      "a node evicts lists, or keys without a TTL to make room for keys that have one",
+	}, detectEvictedData)
 
-	GrowingCollection = define(Rule{Name: "growing-collection", Title: "a growing collection", Area: result.NodeMemory, Metrics: []string{"list.length"},
-		Doc: "lists or other collections keep growing until the end of the run"}, detectGrowingCollection)
+	GrowingCollection = define(Rule{
+		Name:    "growing-collection",
+		Title:   "a growing collection",
+		Area:    result.NodeMemory,
+		Metrics: []string{"list.length"},
+		Doc:     "lists or other collections keep growing until the end of the run",
+	}, detectGrowingCollection)
 
-	MissingTTL = define(Rule{Name: "missing-ttl", Title: "keys without a TTL", Area: result.NodeMemory, Metrics: []string{"keys.without_expiry"},
-		Doc: "more keys are left without a TTL than an SLO allows"}, func(*pass) {})
+	MissingTTL = define(Rule{
+		Name:    "missing-ttl",
+		Title:   "keys without a TTL",
+		Area:    result.NodeMemory,
+		Metrics: []string{"keys.without_expiry"},
+		Doc:     "more keys are left without a TTL than an SLO allows",
+	}, func(*pass) {})
 
-	SlowReader = define(Rule{Name: "slow-reader", Title: "full output buffers", Area: result.NodeMemory, Failures: []checker.Cause{checker.OutputLimit},
-		Metrics: []string{"output_buffers."}, Explains: []result.Rule{Eviction, EvictedData, OutOfMemory},
-		Doc: "replies accumulate in a node's output buffers, or exceed their limit"}, detectSlowReader)
+	SlowReader = define(Rule{
+		Name:     "slow-reader",
+		Title:    "full output buffers",
+		Area:     result.NodeMemory,
+		Failures: []checker.Cause{checker.OutputLimit},
+		Metrics:  []string{"output_buffers."},
+		Explains: []result.Rule{Eviction, EvictedData, OutOfMemory},
+		Doc:      "replies accumulate in a node's output buffers, or exceed their limit",
+	}, detectSlowReader)
 
-	SlowSubscriber = define(Rule{Name: "slow-subscriber", Title: "slow subscribers", Area: result.NodeMemory,
-		Metrics: []string{"pubsub.", "output_buffers."}, Explains: []result.Rule{Eviction, EvictedData, OutOfMemory, LostMessages},
-		Doc: "published messages accumulate in a node's output buffers, or exceed their limit"}, detectSlowSubscriber)
+	SlowSubscriber = define(Rule{
+		Name:     "slow-subscriber",
+		Title:    "slow subscribers",
+		Area:     result.NodeMemory,
+		Metrics:  []string{"pubsub.", "output_buffers."},
+		Explains: []result.Rule{Eviction, EvictedData, OutOfMemory, LostMessages},
+		Doc:      "published messages accumulate in a node's output buffers, or exceed their limit",
+	}, detectSlowSubscriber)
 
-	LostMessages = define(Rule{Name: "lost-messages", Title: "lost messages", Area: result.Clients, Metrics: []string{"pubsub.lo"},
-		Doc: "published messages never reach some of their subscribers"}, func(p *pass) {
+	LostMessages = define(Rule{
+		Name:    "lost-messages",
+		Title:   "lost messages",
+		Area:    result.Clients,
+		Metrics: []string{"pubsub.lo"},
+		Doc:     "published messages never reach some of their subscribers",
+	}, func(p *pass) {
 		if share := p.s.MessageLossRate(); share > 0 {
-			f := p.report(result.Minor, nil, "subscribers miss %s (%s) while they are disconnected or their node is cut off",
+			f := p.report(result.Minor, nil,
+				"subscribers miss %s (%s) while they are disconnected or their node is cut off",
 				count("lost", p.s.PubSub.Lost, "message"), percent(result.Share, share))
-			if f.Weight = share; share > maxErrorRate {
+			f.Weight = share
+			if share > maxErrorRate {
 				f.Severity = result.Failing
 			}
 		}
@@ -79,24 +123,28 @@ func (f *finding) describeData(p *pass, i int) *finding {
 	}
 	n := &p.cl.Config.Node
 	return f.add(next > 0 && p.s.Nodes[i].Memory > 2*next, "; no other primary holds more than %s", size("next", next)).
-		setting(true, "node.maxmemory", "the memory limit (maxmemory) is %s, and maxmemory-policy is %s", size("limit", float64(n.Maxmemory)), n.MaxmemoryPolicy)
+		setting(true, "node.maxmemory", "the memory limit (maxmemory) is %s, and maxmemory-policy is %s",
+			size("limit", float64(n.Maxmemory)), n.MaxmemoryPolicy)
 }
 
 func detectOutOfMemory(p *pass) {
 	const horizon = 24 * time.Hour // a short run says nothing about later times
 	i, rejected, _ := p.highest(func(i int) float64 { return float64(p.usage(i).OutOfMemory) })
 	if rejected > 0 {
-		f := p.failures().report(refs(p.nodeRef(i)), "%s reaches maxmemory and rejects %s with OOM%s", p.name(i), count("rejected", rejected, "write"),
+		f := p.failures().report(refs(p.nodeRef(i)), "%s reaches maxmemory and rejects %s with OOM%s",
+			p.name(i), count("rejected", rejected, "write"),
 			others(p.countNodes(func(u *serverstats.Usage) bool { return u.OutOfMemory > 0 })-1))
 		p.describeGrowth(f, i)
 		f.describeData(p, i).Severity = max(f.Severity, result.Degraded)
 	} else if n := p.s.FirstToFill(); n != nil && p.s.Cost.Evicted == 0 && n.MemoryFullS < horizon.Seconds() {
 		i = slices.IndexFunc(p.s.Nodes, func(o result.Node) bool { return o.ID == n.ID })
-		p.report(result.Minor, refs(p.nodeRef(i)), "the data on %s keeps growing, and at this rate it reaches maxmemory after %s",
+		p.report(result.Minor, refs(p.nodeRef(i)),
+			"the data on %s keeps growing, and at this rate it reaches maxmemory after %s",
 			p.name(i), roughly(n.MemoryFullS)).describeData(p, i)
 	} else if needed := p.s.Cost.MemoryNeeded; needed > 0 && len(p.missedOn(memoryMetrics...)) > 0 {
 		i, _, _ = p.highest(func(i int) float64 { return p.s.Nodes[i].Memory })
-		p.report(result.Minor, refs(p.nodeRef(i)), "the fullest primary needs %s", ofMaxmemory("needed", needed)).describeData(p, i)
+		p.report(result.Minor, refs(p.nodeRef(i)), "the fullest primary needs %s", ofMaxmemory("needed", needed)).
+			describeData(p, i)
 	}
 }
 
@@ -132,7 +180,8 @@ func (p *pass) describeGrowth(f *finding, i int) {
 func detectEviction(p *pass) {
 	onWork(serverstats.Eviction, func(t *thread, f *finding) {
 		if e := &p.usage(t.node).Evictions; e.Longest >= p.delay.long() && p.delay.matters() {
-			f.add(true, "; the slowest to free is %s", p.keyRef(e.Key).Name).Subjects = slices.Insert(f.Subjects, 0, p.keyRef(e.Key))
+			f.add(true, "; the slowest to free is %s",
+				p.keyRef(e.Key).Name).Subjects = slices.Insert(f.Subjects, 0, p.keyRef(e.Key))
 		}
 	})(p)
 	i, evicted, _ := p.highest(func(i int) float64 { return float64(p.usage(i).Evictions.Count) })
@@ -140,10 +189,12 @@ func detectEviction(p *pass) {
 		return
 	}
 	severity := result.Minor
-	if p.s.Cost.OriginRate > 0 && p.s.Cost.Evicted < significant*p.s.Cost.OriginRate { // the keys can be loaded again, and few are
+	if p.s.Cost.OriginRate > 0 && p.s.Cost.Evicted < significant*p.s.Cost.OriginRate {
+		// the keys can be loaded again, and few are
 		severity = result.Suspicious
 	}
-	p.report(severity, refs(p.nodeRef(i)), "%s reaches maxmemory and evicts %s%s", p.name(i), count("evicted", evicted, "key"),
+	p.report(severity, refs(p.nodeRef(i)), "%s reaches maxmemory and evicts %s%s",
+		p.name(i), count("evicted", evicted, "key"),
 		others(p.countNodes(func(u *serverstats.Usage) bool { return u.Evictions.Count > 0 })-1)).
 		describeData(p, i).Weight = fraction(p.s.Cost.Evicted*p.measured().Seconds(), p.started())
 }
@@ -159,11 +210,13 @@ func detectEvictedData(p *pass) {
 	}
 	var f *finding
 	if elements > 0 {
-		f = p.report(result.DataLoss, nil, "at maxmemory, the %s policy evicts lists along with other keys, so the cluster loses %s, including any queued jobs",
+		f = p.report(result.DataLoss, nil, "at maxmemory, the %s policy evicts lists along with other keys, "+
+			"so the cluster loses %s, including any queued jobs",
 			policy, count("elements", elements, "list element"))
 	} else if w := p.EvictedWithoutTTL(); w >= 0 {
-		f = p.report(result.DataLoss, refs(p.workloadRef(w)), "at maxmemory, the %s policy evicts the keys of workload %s, "+
-			"which have no TTL and no database to reload them from", policy, p.workloadRef(w).Name)
+		f = p.report(result.DataLoss, refs(p.workloadRef(w)),
+			"at maxmemory, the %s policy evicts the keys of workload %s, "+
+				"which have no TTL and no database to reload them from", policy, p.workloadRef(w).Name)
 	} else {
 		return
 	}
@@ -183,11 +236,15 @@ func detectGrowingCollection(p *pass) {
 	if !p.cl.Nodes[0].DB().IsList(key) {
 		why = "collections keep growing because more is added than trimmed or removed"
 	}
-	f := p.report(severity, refs(p.keyRef(key)), "%s: the longest, %s, ends the run with %s", why, p.keyRef(key).Name, count("elements", elements, "element"))
+	f := p.report(severity, refs(p.keyRef(key)), "%s: the longest, %s, ends the run with %s",
+		why, p.keyRef(key).Name, count("elements", elements, "element"))
 	for i, w := range p.Workloads() {
-		if steps := w.Spec.Steps; len(steps) > 0 && steps[len(steps)-1].Rate < w.Spec.Rate && slices.ContainsFunc(w.Spec.Executed(), wire.Command.Shrinks) {
+		steps := w.Spec.Steps
+		if len(steps) > 0 && steps[len(steps)-1].Rate < w.Spec.Rate &&
+			slices.ContainsFunc(w.Spec.Executed(), wire.Command.Shrinks) {
 			last := steps[len(steps)-1]
-			f.add(true, "; the consumers (workload %s) %s at %s", w.Spec.Name, either(last.Rate == 0, "stop", "slow down"), last.At)
+			f.add(true, "; the consumers (workload %s) %s at %s",
+				w.Spec.Name, either(last.Rate == 0, "stop", "slow down"), last.At)
 			f.Subjects = append(f.Subjects, p.workloadRef(i))
 		}
 	}
@@ -220,11 +277,13 @@ func (p *pass) reportBuffers(reason phrase) *finding {
 		if p.usage(i).Evictions.Count > 0 {
 			severity = result.DataLoss
 		}
-		return p.report(severity, refs(p.nodeRef(i)), "%s, so unsent output takes up to %s on %s, and leaves too little for the keys",
+		return p.report(severity, refs(p.nodeRef(i)),
+			"%s, so unsent output takes up to %s on %s, and leaves too little for the keys",
 			reason, ofMaxmemory("buffers", share), p.name(i))
 	}
 	if i, growth, _ := p.highest(p.BufferGrowth); growth > 0 {
-		return p.report(result.Degraded, refs(p.nodeRef(i)), "%s, so unsent output piles up on %s at %s", reason, p.name(i),
+		return p.report(result.Degraded, refs(p.nodeRef(i)), "%s, so unsent output piles up on %s at %s",
+			reason, p.name(i),
 			result.Span{Name: "growth", Unit: "B/s", Value: growth})
 	}
 	return nil
@@ -243,9 +302,10 @@ func (p *pass) buffersHoldMessages() bool {
 	var messages, replies float64
 	for i := range p.cl.Nodes {
 		replies += total(p.Work(i), func(w *work) bool { return w.Out >= bigValue || !slow }, replyBytes)
-		messages += total(p.Work(i), func(w *work) bool { return w.Workload >= 0 && w.Command.Publishes() }, func(w *work) float64 {
-			return float64(w.Count * float64(w.In*int64(p.audience(w.Workload).Subscribers)))
-		})
+		messages += total(p.Work(i), func(w *work) bool { return w.Workload >= 0 && w.Command.Publishes() },
+			func(w *work) float64 {
+				return float64(w.Count * float64(w.In*int64(p.audience(w.Workload).Subscribers)))
+			})
 	}
 	return messages >= replies
 }
@@ -259,7 +319,8 @@ func detectSlowReader(p *pass) {
 		f = p.reportBuffers(say("replies are produced faster than they can be delivered"))
 	}
 	if f == nil && closed > 0 {
-		f = p.failures().report(refs(p.nodeRef(i)), "%s closes %s for exceeding the output buffer limit", p.name(i), count("closed", closed, "connection"))
+		f = p.failures().report(refs(p.nodeRef(i)), "%s closes %s for exceeding the output buffer limit",
+			p.name(i), count("closed", closed, "connection"))
 		f.Severity = max(f.Severity, result.Degraded)
 	}
 	if f == nil {
@@ -267,11 +328,15 @@ func detectSlowReader(p *pass) {
 	}
 	if replies := matching(p.Work(f.Subjects[0].ID), (*work).IsRequest); len(replies) > 0 {
 		command := groupBy(replies, replyBytes, byCommand)[0].id
-		_, subjects, where := p.narrow(matching(replies, func(w *work) bool { return w.Command == command }), replyBytes)
-		f.add(true, "; the most reply bytes come from %s%s", p.cl.Config.Costs.CommandName(command), where).Subjects = append(subjects, f.Subjects...)
+		_, subjects, where := p.narrow(matching(replies, func(w *work) bool {
+			return w.Command == command
+		}), replyBytes)
+		f.add(true, "; the most reply bytes come from %s%s",
+			p.cl.Config.Costs.CommandName(command), where).Subjects = append(subjects, f.Subjects...)
 	}
 	limit := &p.cl.Config.Node.OutputLimit
-	f.setting(true, "node.client_output_buffer_limit_normal", "the client-output-buffer-limit for normal clients is %s", bufferLimit(limit.Hard, limit.Soft))
+	f.setting(true, "node.client_output_buffer_limit_normal", "the client-output-buffer-limit for normal clients is %s",
+		bufferLimit(limit.Hard, limit.Soft))
 }
 
 func detectSlowSubscriber(p *pass) {
@@ -294,12 +359,15 @@ func detectSlowSubscriber(p *pass) {
 	}
 	stats := &p.cl.PubSub.Stats
 	if first := &stats.FirstOverflow; f == nil && stats.Overflows > 0 {
-		f = p.report(result.Degraded, refs(p.nodeRef(int(first.Node))), "%s, which leads to %s; %s first enforces the %s client-output-buffer-limit at %s, after %s",
-			reason, count("disconnects", stats.Overflows, "disconnection"), p.name(int(first.Node)), either(first.Hard, "hard", "soft"),
+		f = p.report(result.Degraded, refs(p.nodeRef(int(first.Node))),
+			"%s, which leads to %s; %s first enforces the %s client-output-buffer-limit at %s, after %s",
+			reason, count("disconnects", stats.Overflows, "disconnection"), p.name(int(first.Node)),
+			either(first.Hard, "hard", "soft"),
 			instant("at", first.At), count("messages", int64(first.Messages), "message"))
 	}
 	if n := &p.cl.Config.Node; f != nil {
 		f.Subjects, f.independent = append(slow, f.Subjects...), len(slow) > 0
-		f.setting(true, "node.client_output_buffer_limit_pubsub", "the client-output-buffer-limit for subscribers is %s", bufferLimit(n.HardBytes, n.SoftBytes))
+		f.setting(true, "node.client_output_buffer_limit_pubsub",
+			"the client-output-buffer-limit for subscribers is %s", bufferLimit(n.HardBytes, n.SoftBytes))
 	}
 }

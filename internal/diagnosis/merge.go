@@ -24,7 +24,8 @@ func Merge(runs [][]result.Diagnostic) (merged []result.Diagnostic) {
 		ranks := map[result.Rule]int{}
 		for _, d := range run {
 			m := match{d.Rule, ranks[d.Rule]}
-			if ranks[d.Rule]++; groups[m] == nil {
+			ranks[d.Rule]++
+			if groups[m] == nil {
 				order = append(order, m)
 			}
 			groups[m] = append(groups[m], d)
@@ -52,13 +53,18 @@ func mergeOne(all []result.Diagnostic, runs int) result.Diagnostic {
 	}
 	var alike []result.Diagnostic
 	for _, d := range all {
-		same := slices.DeleteFunc(slices.Clone(all), func(o result.Diagnostic) bool { return !sameWording(d.Draft, o.Draft) })
+		same := slices.DeleteFunc(slices.Clone(all), func(o result.Diagnostic) bool {
+			return !sameWording(d.Draft, o.Draft)
+		})
 		if len(same) > len(alike) {
 			alike = same
 		}
 	}
 	d := alike[0]
-	d.Seeds, d.Severity, d.Weight, d.Values = len(all), all[(len(all)-1)/2].Severity, 0, map[string]float64{}
+	d.Seeds = len(all)
+	d.Severity = all[(len(all)-1)/2].Severity
+	d.Weight = 0
+	d.Values = map[string]float64{}
 	for _, o := range all {
 		d.SLOs = union(d.SLOs, o.SLOs)
 		d.Weight += o.Weight / float64(runs)
@@ -68,9 +74,12 @@ func mergeOne(all []result.Diagnostic, runs int) result.Diagnostic {
 		if span.Name != "" {
 			sum, lowest, highest := 0.0, span.Value, span.Value
 			for _, o := range alike {
-				sum, lowest, highest = sum+o.Draft[i].Value, min(lowest, o.Draft[i].Value), max(highest, o.Draft[i].Value)
+				sum = sum + o.Draft[i].Value
+				lowest = min(lowest, o.Draft[i].Value)
+				highest = max(highest, o.Draft[i].Value)
 			}
-			if span.Value = sum / float64(len(alike)); span.Max {
+			span.Value = sum / float64(len(alike))
+			if span.Max {
 				span.Value = highest
 			} else if span.Unit == "us" && highest-lowest > notable*span.Value { // a time reads as exact
 				message = append(message, result.Span{Text: "about "})
@@ -93,7 +102,8 @@ func sortDiagnostics(all []result.Diagnostic) { slices.SortStableFunc(all, compa
 // compareDiagnostics defines the order of diagnostics. A cause is at least as severe as its
 // symptoms, so it always precedes them.
 func compareDiagnostics(a, b result.Diagnostic) int {
-	return cmp.Or(cmp.Compare(b.Severity, a.Severity), compareBools(a.CausedBy != "", b.CausedBy != ""), cmp.Compare(b.Weight, a.Weight))
+	return cmp.Or(cmp.Compare(b.Severity, a.Severity), compareBools(a.CausedBy != "", b.CausedBy != ""),
+		cmp.Compare(b.Weight, a.Weight))
 }
 
 // Conclude lists the problems of every strategy in r that was run, and makes the diagnostics that
@@ -137,7 +147,8 @@ func conclude(s *result.Strategy, missed []result.Condition) {
 	}
 	for i := range s.Diagnostics {
 		x := &s.Diagnostics[i]
-		if x.SLOs = slices.DeleteFunc(x.SLOs, func(expr string) bool { return !d.Misses(result.Condition{Expr: expr}) }); len(x.SLOs) > 0 {
+		x.SLOs = slices.DeleteFunc(x.SLOs, func(expr string) bool { return !d.Misses(result.Condition{Expr: expr}) })
+		if len(x.SLOs) > 0 {
 			x.Severity = max(x.Severity, result.Degraded)
 		}
 	}
@@ -152,7 +163,8 @@ func conclude(s *result.Strategy, missed []result.Condition) {
 		}
 	}
 	add(result.SilentFailure, func(x result.Diagnostic) bool {
-		return x.Severity == result.DataLoss && !d.Has(result.LostWrites) || x.Severity >= result.Degraded && len(x.SLOs) == 0 && len(d.Problems) == 0
+		return x.Severity == result.DataLoss && !d.Has(result.LostWrites) ||
+			x.Severity >= result.Degraded && len(x.SLOs) == 0 && len(d.Problems) == 0
 	})
 	if len(missed) > 0 {
 		d.Problems = append(d.Problems, result.MissesLimits)

@@ -13,13 +13,20 @@ func draft(rule result.Rule, severity result.Severity, weight float64, format st
 
 func TestMergeMatchesByRuleAndAverages(t *testing.T) {
 	restart := func(node string, keys int, at float64) []result.Diagnostic {
-		return []result.Diagnostic{draft(EmptyRestart, result.DataLoss, 0.2, "%s loses %s at %s", node, count("keys", keys, "key"), duration("at", at))}
+		return []result.Diagnostic{
+			draft(EmptyRestart, result.DataLoss, 0.2, "%s loses %s at %s",
+				node, count("keys", keys, "key"), duration("at", at)),
+		}
 	}
-	all := Merge([][]result.Diagnostic{restart("primary 2", 900, 1e6), restart("primary 0", 100, 1e6), restart("primary 0", 300, 3e6), nil})
+	all := Merge([][]result.Diagnostic{
+		restart("primary 2", 900, 1e6), restart("primary 0", 100, 1e6), restart("primary 0", 300, 3e6), nil,
+	})
 	if len(all) != 1 {
 		t.Fatalf("got %+v, want one diagnostic", all)
 	}
-	if d := all[0]; d.Message != "primary 0 loses 200 keys at about 2 s" || d.Seeds != 3 || d.Values["keys"] != 200 || d.Weight < 0.149 || d.Weight > 0.151 {
+	d := all[0]
+	if d.Message != "primary 0 loses 200 keys at about 2 s" || d.Seeds != 3 || d.Values["keys"] != 200 ||
+		d.Weight < 0.149 || d.Weight > 0.151 {
 		t.Errorf("got %+v", d)
 	}
 }
@@ -27,7 +34,10 @@ func TestMergeMatchesByRuleAndAverages(t *testing.T) {
 func TestOrderIsSeverityThenCauseThenWeight(t *testing.T) {
 	symptom := draft(PoolExhausted, result.Failing, 0.9, "")
 	symptom.CausedBy = NodeDown
-	all := Merge([][]result.Diagnostic{{draft(Load, result.Warning, 1, ""), symptom, draft(Fork, result.Failing, 0.1, ""), draft(NodeDown, result.Failing, 0.3, "")}})
+	all := Merge([][]result.Diagnostic{
+		{draft(Load, result.Warning, 1, ""), symptom, draft(Fork, result.Failing, 0.1, ""),
+			draft(NodeDown, result.Failing, 0.3, "")},
+	})
 	var got []result.Rule
 	for _, d := range all {
 		got = append(got, d.Rule)
@@ -41,10 +51,17 @@ func TestOrderIsSeverityThenCauseThenWeight(t *testing.T) {
 func TestConcludeKeepsRareCausesOfProblems(t *testing.T) {
 	for errors, kept := range map[float64]int{0: 0, 0.05: 1} {
 		s := result.Strategy{Seeds: 5, Throughput: result.One(10), Errors: result.Errors{Rate: errors}}
-		s.Diagnostics = Merge([][]result.Diagnostic{{draft(NodeDown, result.Failing, 0.2, ""), draft(HotKey, result.Suspicious, 0, "")}, nil, nil, nil, nil})
+		s.Diagnostics = Merge([][]result.Diagnostic{
+			{draft(NodeDown, result.Failing, 0.2, ""), draft(HotKey, result.Suspicious, 0, "")},
+			nil,
+			nil,
+			nil,
+			nil,
+		})
 		r := &result.Result{Strategies: []result.Strategy{s}}
 		if Conclude(r); len(r.Strategies[0].Diagnostics) != kept {
-			t.Errorf("with an error rate of %v, got %+v, want %d diagnostics", errors, r.Strategies[0].Diagnostics, kept)
+			t.Errorf("with an error rate of %v, got %+v, want %d diagnostics",
+				errors, r.Strategies[0].Diagnostics, kept)
 		}
 	}
 }

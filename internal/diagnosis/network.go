@@ -14,21 +14,41 @@ import (
 
 // Rules about the network.
 var (
-	Bandwidth = define(Rule{Name: "bandwidth", Title: "bandwidth", Area: result.Network, Metrics: []string{"nic.", "bytes.out"},
+	Bandwidth = define(Rule{
+		Name:      "bandwidth",
+		Title:     "bandwidth",
+		Area:      result.Network,
+		Metrics:   []string{"nic.", "bytes.out"},
 		Explains:  append([]result.Rule{SlowReader, SlowSubscriber}, slowNodeSymptoms...),
 		Doc:       "the network interface of a node or client is saturated, or large replies wait for it",
-		Principle: "All replies of a node share one network interface, so small ones wait behind large ones."}, detectBandwidth)
+		Principle: "All replies of a node share one network interface, so small ones wait behind large ones.",
+	}, detectBandwidth)
 
-	BandwidthCredits = define(Rule{Name: "bandwidth-credits", Title: "exhausted bandwidth credits", Area: result.Network,
-		Explains: []result.Rule{Bandwidth}, Metrics: []string{"nic.baseline_load"},
-		Doc: "a node's traffic exceeds its baseline bandwidth, so its burst credits run out"}, detectCredits)
+	BandwidthCredits = define(Rule{
+		Name:     "bandwidth-credits",
+		Title:    "exhausted bandwidth credits",
+		Area:     result.Network,
+		Explains: []result.Rule{Bandwidth},
+		Metrics:  []string{"nic.baseline_load"},
+		Doc:      "a node's traffic exceeds its baseline bandwidth, so its burst credits run out",
+	}, detectCredits)
 
-	SlowNetwork = define(Rule{Name: "slow-network", Title: "a slow network", Area: result.Topology, Explains: slowNodeSymptoms,
-		Doc: "a link has added latency or packet loss"}, detectSlowNetwork)
+	SlowNetwork = define(Rule{
+		Name:     "slow-network",
+		Title:    "a slow network",
+		Area:     result.Topology,
+		Explains: slowNodeSymptoms,
+		Doc:      "a link has added latency or packet loss",
+	}, detectSlowNetwork)
 
-	CrossZone = define(Rule{Name: "cross-zone-traffic", Title: "traffic between zones", Area: result.Clients, Fallback: true,
-		Metrics: []string{"bytes.cross_zone"},
-		Doc:     "requests and replies travel between availability zones"}, detectCrossZone)
+	CrossZone = define(Rule{
+		Name:     "cross-zone-traffic",
+		Title:    "traffic between zones",
+		Area:     result.Clients,
+		Fallback: true,
+		Metrics:  []string{"bytes.cross_zone"},
+		Doc:      "requests and replies travel between availability zones",
+	}, detectCrossZone)
 )
 
 // A saturation says how busy a resource is while that matters.
@@ -47,7 +67,8 @@ func (p *pass) saturationOf(series []float64) (s saturation) {
 	var all, peaks, steps float64
 	var streak time.Duration
 	for i := first; i < len(series); i++ {
-		if all += series[i]; series[i] < saturated {
+		all += series[i]
+		if series[i] < saturated {
 			streak = 0
 			continue
 		}
@@ -55,13 +76,16 @@ func (p *pass) saturationOf(series []float64) (s saturation) {
 			s.period.FromS = (time.Duration(i) * width).Seconds()
 		}
 		s.period.ToS, s.period.Ongoing = (time.Duration(i+1) * width).Seconds(), i == len(series)-1
-		peaks, steps, streak = peaks+series[i], steps+1, streak+width
+		peaks = peaks + series[i]
+		steps = steps + 1
+		streak = streak + width
 		s.longest = max(s.longest, streak)
 	}
 	n := float64(len(series) - first)
 	s.share, s.utilization = steps/n, min(1, all/n)
 	// A peak stands for the resource only if it is continuous.
-	if span := s.period.ToS - s.period.FromS; s.utilization >= saturated-slight/2 || s.longest.Seconds() < dominant*span || s.longest < 3*width {
+	span := s.period.ToS - s.period.FromS
+	if s.utilization >= saturated-slight/2 || s.longest.Seconds() < dominant*span || s.longest < 3*width {
 		s.period = result.Period{}
 	} else {
 		s.utilization = min(1, peaks/steps)
@@ -115,7 +139,8 @@ func detectBandwidth(p *pass) {
 		return
 	}
 	subjects, source := p.describeTraffic(link, traffic)
-	f := p.report(severity, append(subjects, link.Host), "%s the network interface of %s, which is %s", source, p.s.Label(link.Host.Name), worst.state()).
+	f := p.report(severity, append(subjects, link.Host), "%s the network interface of %s, which is %s",
+		source, p.s.Label(link.Host.Name), worst.state()).
 		add(busy > 1, " (the same goes for %s)", count("other_links", busy-1, "other interface")).coldCache(p)
 	f.Weight, f.Period = worst.utilization, worst.period
 	if queues {
@@ -130,7 +155,8 @@ func (p *pass) traffic(l collect.Link, period result.Period) (all []work, larges
 		if l.Host.Kind == result.ClientRef || l.Host.ID == i {
 			all = append(all, matching(p.Work(i), func(w *work) bool {
 				at := w.At.Sub(0).Seconds() // the backlog of a period may have been executed before it
-				return w.IsCommand && (l.Host.Kind != result.ClientRef || int(w.Process) == l.Host.ID) && (period.ToS == 0 || at <= period.ToS) &&
+				return w.IsCommand && (l.Host.Kind != result.ClientRef || int(w.Process) == l.Host.ID) &&
+					(period.ToS == 0 || at <= period.ToS) &&
 					at >= period.FromS-p.cl.Span.Bucket.Seconds()
 			})...)
 		}
@@ -162,12 +188,14 @@ func (p *pass) describeTraffic(l collect.Link, traffic []work) ([]result.Ref, ph
 	calls, name := matching(traffic, both(match, some)), p.cl.Config.Costs.CommandName(commands[0].id)
 	return append(subjects, result.Ref{Kind: result.CommandRef, Name: name}),
 		say("%s%s, at %s per call, makes up %s of the %s bytes on", name, where, size("bytes", meanOf(calls, l.Bytes)),
-			percent(result.Share, total(calls, anyWork, bytes)/total(traffic, anyWork, bytes)), either(l.Replies, "reply", "request"))
+			percent(result.Share, total(calls, anyWork, bytes)/total(traffic, anyWork, bytes)),
+			either(l.Replies, "reply", "request"))
 }
 
 func detectCredits(p *pass) {
 	i, soonest, similar := p.highest(func(i int) float64 {
-		if n := &p.s.Nodes[i]; n.CreditRunsOutS > 0 && (n.BaselineLoad > 1 || n.CreditRunsOutS <= p.cl.Span.To.Sub(0).Seconds()) {
+		n := &p.s.Nodes[i]
+		if n.CreditRunsOutS > 0 && (n.BaselineLoad > 1 || n.CreditRunsOutS <= p.cl.Span.To.Sub(0).Seconds()) {
 			return 1 / n.CreditRunsOutS
 		}
 		return 0
@@ -177,7 +205,8 @@ func detectCredits(p *pass) {
 	}
 	n, host := &p.s.Nodes[i], refs(p.nodeRef(i))
 	if at := sim.Time(n.CreditRunsOutS * 1e9); at > p.cl.Span.To {
-		p.report(result.Degraded, host, "%s uses %s its baseline bandwidth, so at this rate its burst credits run out after %s%s",
+		p.report(result.Degraded, host,
+			"%s uses %s its baseline bandwidth, so at this rate its burst credits run out after %s%s",
 			p.name(i), times("baseline_load", n.BaselineLoad), roughly(n.CreditRunsOutS), others(similar))
 		return
 	}
@@ -187,7 +216,8 @@ func detectCredits(p *pass) {
 			subjects, source = f.Subjects, say(": %s", phrase(f.Draft))
 		}
 	}
-	p.report(result.Minor, union(subjects, host), "%s runs out of burst credits at %s%s", p.name(i), duration("at", n.CreditRunsOutS*1e6), source)
+	p.report(result.Minor, union(subjects, host), "%s runs out of burst credits at %s%s",
+		p.name(i), duration("at", n.CreditRunsOutS*1e6), source)
 }
 
 // roughly formats an extrapolated time in seconds.
@@ -218,7 +248,8 @@ func detectSlowNetwork(p *pass) {
 		} else if e.Loss > 0 {
 			what = loss
 		}
-		f := p.report(result.Info, append(refs(eventRef(e.Name)), targets...), "%s on the links of %s (event %s) slows operations down",
+		f := p.report(result.Info, append(refs(eventRef(e.Name)), targets...),
+			"%s on the links of %s (event %s) slows operations down",
 			what, p.s.Describe(targets), e.Name).timeout(p)
 		f.delay = p.delay.parts.Network + p.delay.blind
 	}
@@ -240,7 +271,8 @@ func detectCrossZone(p *pass) {
 	var crossing, all float64
 	for i, n := range p.cl.Nodes {
 		all += total(p.Work(i), (*work).IsRequest, workCount)
-		crossing += total(p.Work(i), func(w *work) bool { return w.IsRequest() && !p.cl.Net.Hosts.SameZone(n.ID(), int(w.Process)) }, workCount)
+		crossing += total(p.Work(i),
+			func(w *work) bool { return w.IsRequest() && !p.cl.Net.Hosts.SameZone(n.ID(), int(w.Process)) }, workCount)
 	}
 	share := fraction(crossing, all)
 	within, between := zones[0][0].Mean(), zones[0][1].Mean()
@@ -249,7 +281,8 @@ func detectCrossZone(p *pass) {
 		return
 	}
 	f := p.report(result.Info, nil, "%s of the requests cross availability zones", percent(result.Share, share)).
-		setting(between > within, "client.read_from", `a message takes %s between zones and %s within one, and client.read_from is "%s"`,
+		setting(between > within, "client.read_from",
+			`a message takes %s between zones and %s within one, and client.read_from is "%s"`,
 			between, within, fmt.Sprint(p.cl.Config.Client.ReadFrom))
 	f.Weight, f.delay = share, delay
 }

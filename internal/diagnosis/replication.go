@@ -15,46 +15,76 @@ var lossMetrics = []string{"lost_", "counter.lost", "keys.missing"}
 
 // Rules about lost writes and replicas that fall out of sync.
 var (
-	EmptyRestart = define(Rule{Name: "empty-restart", Title: "an empty restart", Area: result.Topology, Metrics: lossMetrics,
+	EmptyRestart = define(Rule{
+		Name:     "empty-restart",
+		Title:    "an empty restart",
+		Area:     result.Topology,
+		Metrics:  lossMetrics,
 		Explains: []result.Rule{NotPersisted, ReplicationLag, MissingKeys},
-		Doc:      "a primary restarts without its data before a replica can replace it"}, detectEmptyRestart)
+		Doc:      "a primary restarts without its data before a replica can replace it",
+	}, detectEmptyRestart)
 
-	ReplicationLag = define(Rule{Name: "replication-lag", Title: "replication lag", Area: result.Topology, Metrics: lossMetrics,
-		Doc: "a promoted replica lacks writes that had been acknowledged"}, func(p *pass) {
+	ReplicationLag = define(Rule{
+		Name:    "replication-lag",
+		Title:   "replication lag",
+		Area:    result.Topology,
+		Metrics: lossMetrics,
+		Doc:     "a promoted replica lacks writes that had been acknowledged",
+	}, func(p *pass) {
 		if all := p.promotions; p.cl.History.LostWrites > 0 && len(all) > 0 && !slices.ContainsFunc(all, isSplitBrain) {
-			p.reportLoss(refs(p.nodeRef(int(all[0].About))), "replication is asynchronous, so %s lacks the last writes of %s when it takes over",
+			p.reportLoss(refs(p.nodeRef(int(all[0].About))),
+				"replication is asynchronous, so %s lacks the last writes of %s when it takes over",
 				p.name(int(all[0].Node)), p.name(int(all[0].About)))
 		}
 	})
 
 	SplitBrain = define(Rule{Name: "split-brain", Title: "a split brain", Area: result.Topology, Metrics: lossMetrics,
-		Doc: "a primary that is cut off keeps accepting writes, which are discarded after the failover"}, func(p *pass) {
-		all := p.promotions
-		if i := slices.IndexFunc(all, isSplitBrain); i >= 0 && p.cl.History.LostWrites > 0 {
-			old := int(all[i].About)
-			p.reportLoss(refs(p.nodeRef(old)), "%s keeps accepting writes %s, and they are discarded after the failover (a split brain)",
-				p.name(old), either(all[i].unannounced, "until the Sentinels reconfigure it", "while a partition cuts it off")).
-				setting(p.cl.Config.Node.MinReplicasToWrite == 0, "node.min_replicas_to_write",
-					"with min-replicas-to-write 0, a primary accepts writes even if no replica receives them")
-		}
-	})
+		Doc: "a primary that is cut off keeps accepting writes, which are discarded after the failover"},
+		func(p *pass) {
+			all := p.promotions
+			if i := slices.IndexFunc(all, isSplitBrain); i >= 0 && p.cl.History.LostWrites > 0 {
+				old := int(all[i].About)
+				p.reportLoss(refs(p.nodeRef(old)),
+					"%s keeps accepting writes %s, and they are discarded after the failover (a split brain)",
+					p.name(old), either(all[i].unannounced, "until the Sentinels reconfigure it",
+						"while a partition cuts it off")).
+					setting(p.cl.Config.Node.MinReplicasToWrite == 0, "node.min_replicas_to_write",
+						"with min-replicas-to-write 0, a primary accepts writes even if no replica receives them")
+			}
+		})
 
-	NotPersisted = define(Rule{Name: "not-persisted", Title: "writes that were not persisted", Area: result.Topology, Metrics: lossMetrics,
-		Doc: "a node or client stops before acknowledged writes have reached a disk, a replica or the cluster"}, func(p *pass) {
+	NotPersisted = define(Rule{
+		Name:    "not-persisted",
+		Title:   "writes that were not persisted",
+		Area:    result.Topology,
+		Metrics: lossMetrics,
+		Doc:     "a node or client stops before acknowledged writes have reached a disk, a replica or the cluster",
+	}, func(p *pass) {
 		if _, lost := p.cl.Client.LocalCache.BufferStats(); lost > 0 {
 			p.reportLoss(nil, "a client process stops while it still holds buffered writes")
 		} else if story := p.s.Accounting.Fault; p.cl.History.LostWrites > 0 && story != nil && p.promotions == nil {
-			p.reportLoss(story.Trigger.Subjects, "the last writes to %s have reached neither a disk nor a replica when the fault occurs",
+			p.reportLoss(story.Trigger.Subjects,
+				"the last writes to %s have reached neither a disk nor a replica when the fault occurs",
 				p.s.Describe(story.Trigger.Subjects)).fsyncPolicy(p)
 		}
 	})
 
-	ReplicaWait = define(Rule{Name: "replica-wait", Title: "waiting for replicas", Area: result.Topology, Fallback: true,
-		Doc: "writes are followed by WAIT, and the replicas take long to acknowledge them"}, detectReplicaWait)
+	ReplicaWait = define(Rule{
+		Name:     "replica-wait",
+		Title:    "waiting for replicas",
+		Area:     result.Topology,
+		Fallback: true,
+		Doc:      "writes are followed by WAIT, and the replicas take long to acknowledge them",
+	}, detectReplicaWait)
 
-	ResyncLoop = define(Rule{Name: "resync-loop", Title: "a resync loop", Area: result.Topology, Metrics: []string{"full_resyncs"},
+	ResyncLoop = define(Rule{
+		Name:     "resync-loop",
+		Title:    "a resync loop",
+		Area:     result.Topology,
+		Metrics:  []string{"full_resyncs"},
 		Explains: []result.Rule{Fork, Loading, Replication, TooFewReplicas, StaleReads},
-		Doc:      "a replica needs three or more full resyncs"}, detectResyncLoop)
+		Doc:      "a replica needs three or more full resyncs",
+	}, detectResyncLoop)
 )
 
 func isSplitBrain(e promotion) bool {
@@ -79,13 +109,19 @@ func detectEmptyRestart(p *pass) {
 		switch i := int(e.Node); {
 		case e.Kind == wire.EventBecamePrimary && e.About != slots.None:
 			primary[e.About], primary[i] = false, true
-		case e.Kind == wire.EventRestart && e.A == 0 && e.B == 0 && primary[i] && (p.MissingKeys() > 0 || p.cl.History.LostWrites > 0):
-			replicated := slices.ContainsFunc(p.cl.Nodes, func(n *node.Node) bool { return n != p.cl.Nodes[i] && n.PrimaryOf() == e.Node })
-			f := p.report(result.DataLoss, refs(p.nodeRef(i)), "%s restarts empty at %s", p.name(i), instant("at", e.At)).
+		case e.Kind == wire.EventRestart && e.A == 0 && e.B == 0 && primary[i] &&
+			(p.MissingKeys() > 0 || p.cl.History.LostWrites > 0):
+			replicated := slices.ContainsFunc(p.cl.Nodes, func(n *node.Node) bool {
+				return n != p.cl.Nodes[i] && n.PrimaryOf() == e.Node
+			})
+			f := p.report(result.DataLoss, refs(p.nodeRef(i)), "%s restarts empty at %s",
+				p.name(i), instant("at", e.At)).
 				add(replicated, ", before a replica takes over, so its replicas must copy the empty data set").
 				add(p.MissingKeys() > 0, ": the cluster loses %s", count("keys", p.MissingKeys(), "key")).
-				setting(p.s.Cost.Durability == 0, "node.appendonly", "persistence is off (no save rule, appendonly no), so a node restarts without its data")
-			if event := p.eventOn(i, fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoRollingRestart); event != nil {
+				setting(p.s.Cost.Durability == 0, "node.appendonly",
+					"persistence is off (no save rule, appendonly no), so a node restarts without its data")
+			event := p.eventOn(i, fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoRollingRestart)
+			if event != nil {
 				f.Subjects = append(f.Subjects, eventRef(event.Name))
 			}
 			f.Weight = 1 / float64(p.cl.Shape.Primaries)
@@ -98,12 +134,14 @@ func detectReplicaWait(p *pass) {
 	d, lag := &p.delay, p.cl.Config.Node.ReplicationLag.Mean()
 	var writers []result.Ref
 	for i, w := range p.Workloads() {
-		if slices.ContainsFunc(p.cl.Config.Workloads, func(c client.Workload) bool { return c.Name == w.Spec.Name && c.Acks > 0 }) {
+		if slices.ContainsFunc(p.cl.Config.Workloads,
+			func(c client.Workload) bool { return c.Name == w.Spec.Name && c.Acks > 0 }) {
 			writers = append(writers, p.workloadRef(i))
 		}
 	}
 	if writers != nil && d.matters() && lag >= d.long() && d.explained < dominant {
-		p.report(result.Info, writers, "the writes of %s wait for replicas (WAIT) that lag by %s", list(writers, "workload"), lag).
+		p.report(result.Info, writers, "the writes of %s wait for replicas (WAIT) that lag by %s",
+			list(writers, "workload"), lag).
 			delay = min(d.parts.Queue, 1-d.explained)
 	}
 }
@@ -123,17 +161,21 @@ func detectResyncLoop(p *pass) {
 	if most < minResyncs {
 		return
 	}
-	n, overflows, timesOut := &p.cl.Config.Node, slices.Contains(breaks[i], wire.BufferLimit), slices.Contains(breaks[i], wire.ReplTimeout)
+	n := &p.cl.Config.Node
+	overflows := slices.Contains(breaks[i], wire.BufferLimit)
+	timesOut := slices.Contains(breaks[i], wire.ReplTimeout)
 	severity := result.Minor // repeated faults can require as many
 	if overflows || timesOut {
 		severity = result.Degraded
 	}
-	p.report(severity, refs(p.nodeRef(i)), "%s needs %s%s", p.name(i), count("resyncs", most, "full resync"), others(similar)).
+	p.report(severity, refs(p.nodeRef(i)), "%s needs %s%s",
+		p.name(i), count("resyncs", most, "full resync"), others(similar)).
 		add(overflows, ", because its replication buffer keeps exceeding client-output-buffer-limit").
 		add(timesOut && !overflows, ", because the link keeps exceeding repl-timeout").
 		setting(overflows, "node.client_output_buffer_limit_replica",
 			"the client-output-buffer-limit for replicas is %s", bufferLimit(n.ReplicaBufferHard, n.ReplicaBufferSoft)).
 		setting(timesOut, "node.repl_timeout", "the replication timeout (repl-timeout) is %s", n.ReplTimeout).
 		setting(p.s.Accounting.Fault == nil, "node.repl_backlog_size",
-			"the backlog (repl-backlog-size) is %s, and a replica that misses more than that needs a full resync", size("bytes", float64(n.ReplBacklogSize)))
+			"the backlog (repl-backlog-size) is %s, and a replica that misses more than that needs a full resync",
+			size("bytes", float64(n.ReplBacklogSize)))
 }

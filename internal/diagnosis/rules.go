@@ -132,7 +132,8 @@ func Detect(run *collect.Run, s *result.Strategy, slos []result.Condition) {
 	p := &pass{Run: run, cl: run.Cluster(), s: s}
 	for _, c := range slos {
 		if _, _, separate := run.NeedsSeparateRun(c.Quantity); !separate {
-			if value, limit := run.Value(c.Quantity), float64(c.Low); value > limit || value == limit && c.Op == result.Less {
+			value, limit := run.Value(c.Quantity), float64(c.Low)
+			if value > limit || value == limit && c.Op == result.Less {
 				p.missed = append(p.missed, c)
 			}
 		}
@@ -162,8 +163,11 @@ func Detect(run *collect.Run, s *result.Strategy, slos []result.Condition) {
 // report adds a finding of the running rule. The format and its arguments are as for [say].
 func (p *pass) report(severity result.Severity, subjects []result.Ref, format string, args ...any) *finding {
 	r := p.rule
-	f := &finding{rule: r, Diagnostic: result.Diagnostic{Rule: r.Name, Title: r.Title, Area: r.Area, Principle: r.Principle,
-		Severity: severity, Seeds: 1, Subjects: subjects, Draft: say(format, args...)}}
+	f := &finding{
+		rule: r,
+		Diagnostic: result.Diagnostic{Rule: r.Name, Title: r.Title, Area: r.Area, Principle: r.Principle,
+			Severity: severity, Seeds: 1, Subjects: subjects, Draft: say(format, args...)},
+	}
 	p.found = append(p.found, f)
 	return f
 }
@@ -211,7 +215,8 @@ func (p *pass) attribute(found []*finding) {
 // missedOn returns the missed SLOs whose metrics have one of the given prefixes.
 func (p *pass) missedOn(prefixes ...string) (exprs []string) {
 	for _, c := range p.missed {
-		if slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(c.Quantity.Metric, prefix) }) {
+		if slices.ContainsFunc(prefixes,
+			func(prefix string) bool { return strings.HasPrefix(c.Quantity.Metric, prefix) }) {
 			exprs = append(exprs, c.Expr)
 		}
 	}
@@ -224,7 +229,8 @@ func (p *pass) wanted() bool { return len(p.missedOn(p.rule.Metrics...)) > 0 }
 
 // coverLoss reports lost writes as having an unknown cause if no finding is severe enough to explain them.
 func (p *pass) coverLoss() {
-	if p.s.Cost.LostWrites > 0 && !slices.ContainsFunc(p.found, func(f *finding) bool { return f.Severity >= result.Failing }) {
+	if p.s.Cost.LostWrites > 0 &&
+		!slices.ContainsFunc(p.found, func(f *finding) bool { return f.Severity >= result.Failing }) {
 		p.rule = lookup(Unknown)
 		p.reportLoss(nil, "the cause of the lost writes is unknown")
 	}
@@ -237,8 +243,11 @@ func (p *pass) coverSLOs() {
 		if slices.ContainsFunc(p.found, func(f *finding) bool { return slices.Contains(f.SLOs, c.Expr) }) {
 			continue
 		}
-		owners := slices.DeleteFunc(slices.Clone(registry), func(r *Rule) bool { return !slices.Contains(p.missedOn(r.Metrics...), c.Expr) })
-		if p.rule = lookup(Unknown); len(owners) == 1 {
+		owners := slices.DeleteFunc(slices.Clone(registry), func(r *Rule) bool {
+			return !slices.Contains(p.missedOn(r.Metrics...), c.Expr)
+		})
+		p.rule = lookup(Unknown)
+		if len(owners) == 1 {
 			p.rule = owners[0]
 		}
 		metric, _ := collect.FindMetric(c.Quantity.Metric)
@@ -262,14 +271,16 @@ func (p *pass) linkSymptoms() {
 	for _, symptom := range p.found {
 		for _, c := range p.found {
 			harmful := c.Severity >= result.Minor || len(c.SLOs) > 0
-			if harmful && !symptom.independent && slices.Contains(c.rule.Explains, symptom.Rule) && related(c, symptom) &&
+			if harmful && !symptom.independent && slices.Contains(c.rule.Explains, symptom.Rule) &&
+				related(c, symptom) &&
 				(causeOf[symptom] == nil || compareDiagnostics(c.Diagnostic, causeOf[symptom].Diagnostic) < 0) {
 				causeOf[symptom] = c
 			}
 		}
 	}
 	for _, symptom := range p.found {
-		for c := causeOf[symptom]; c != nil; c = causeOf[c] { // Explains has no cycles, since it refers to earlier definitions
+		for c := causeOf[symptom]; c != nil; c = causeOf[c] {
+			// Explains has no cycles, since it refers to earlier definitions
 			symptom.CausedBy, c.SLOs = causeOf[symptom].Rule, union(c.SLOs, symptom.SLOs)
 			if symptom.Severity > c.Severity || symptom.Severity == c.Severity && symptom.Weight > c.Weight {
 				c.Severity, c.Weight = symptom.Severity, symptom.Weight
@@ -284,7 +295,8 @@ func related(a, b *finding) bool {
 	for _, kinds := range [][]result.RefKind{{result.KeyRef}, {result.SlotRef}, {result.NodeRef, result.ClientRef}} {
 		other := func(r result.Ref) bool { return !slices.Contains(kinds, r.Kind) }
 		x, y := slices.DeleteFunc(slices.Clone(a.Subjects), other), slices.DeleteFunc(slices.Clone(b.Subjects), other)
-		if len(x) > 0 && len(y) > 0 && !slices.ContainsFunc(x, func(r result.Ref) bool { return slices.Contains(y, r) }) {
+		if len(x) > 0 && len(y) > 0 &&
+			!slices.ContainsFunc(x, func(r result.Ref) bool { return slices.Contains(y, r) }) {
 			return false
 		}
 	}

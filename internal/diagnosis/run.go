@@ -14,14 +14,19 @@ var (
 		Doc: "a scenario event never occurred, or had not finished when the run ended"}, func(p *pass) {
 		for i, at := range p.cl.Timeline.StartTimes {
 			if e, why := &p.cl.Config.Events[i], p.WhyIncomplete(i); why != "" && !e.IsRepeat {
-				p.report(result.Suspicious, refs(eventRef(e.Name)), "event %s %s: %s", e.Name, either(at == sim.Never, "never happened", "did not finish"), why)
+				p.report(result.Suspicious, refs(eventRef(e.Name)), "event %s %s: %s",
+					e.Name, either(at == sim.Never, "never happened", "did not finish"), why)
 			}
 		}
 	})
 
 	// Replies count only when they are sent, at the end of a cycle.
-	LongCycle = define(Rule{Name: result.LongCycle, Title: "a long event loop cycle",
-		Doc: "one event loop cycle on an overloaded node spans at least a sixth of the run, so measured throughput is unreliable"}, func(p *pass) {
+	LongCycle = define(Rule{
+		Name:  result.LongCycle,
+		Title: "a long event loop cycle",
+		Doc: "one event loop cycle on an overloaded node spans at least a sixth of the run, " +
+			"so measured throughput is unreliable",
+	}, func(p *pass) {
 		cycle := p.cl.LongCycle()
 		for _, e := range p.cl.Timeline.Events {
 			if e.Kind == wire.EventBlock && e.B == wire.BlockedByCycle {
@@ -29,7 +34,8 @@ var (
 			}
 		}
 		if cycle >= p.measured()/6 && p.s.OverloadedSeeds > 0 {
-			p.report(result.Info, nil, "one event loop cycle spans over a sixth of the run; use a longer run to compare throughput")
+			p.report(result.Info, nil,
+				"one event loop cycle spans over a sixth of the run; use a longer run to compare throughput")
 		}
 	})
 
@@ -49,7 +55,8 @@ var (
 		first := len(p.found)
 		for _, e := range p.cl.Timeline.Events {
 			if e.Kind == wire.EventRefused && len(p.found) < first+maxListed {
-				p.report(result.Suspicious, refs(p.nodeRef(int(e.Node))), "%s rejected a command: %s", p.name(int(e.Node)), p.Refusal(e))
+				p.report(result.Suspicious, refs(p.nodeRef(int(e.Node))), "%s rejected a command: %s",
+					p.name(int(e.Node)), p.Refusal(e))
 			}
 		}
 	})

@@ -98,8 +98,12 @@ func (p *pass) threadsWithPeriods(long time.Duration) (all []*thread, caught flo
 		t := &thread{pass: p, node: i, busy: n.Utilization}
 		if p.delay.matters() {
 			t.periods = p.longPeriods(i, long)
-			io := slices.DeleteFunc(p.cl.Nodes[i].Usage().IOThreadBusyPeriods(), func(b serverstats.BusyPeriod) bool { return b.Length() < long })
-			if t.ioBound = n.Utilization < saturated && lengthOf(io) > 2*t.timeIn() && lengthOf(io) >= slight*p.measured().Seconds(); t.ioBound {
+			io := slices.DeleteFunc(p.cl.Nodes[i].Usage().IOThreadBusyPeriods(), func(b serverstats.BusyPeriod) bool {
+				return b.Length() < long
+			})
+			t.ioBound = n.Utilization < saturated && lengthOf(io) > 2*t.timeIn() &&
+				lengthOf(io) >= slight*p.measured().Seconds()
+			if t.ioBound {
 				t.periods = io
 			}
 		}
@@ -112,13 +116,17 @@ func (p *pass) threadsWithPeriods(long time.Duration) (all []*thread, caught flo
 			squares += float64(period.Length().Seconds() * min(period.Length(), p.delay.latency).Seconds())
 		}
 		if p.delay.matters() && t.busy >= saturated && served > 0 { // a closed loop or a pool leaves brief gaps
-			t.caught, squares = max(t.caught, float64(max(served, p.s.Offered-p.s.Throughput.Mean)*p.measured().Seconds())), 0
+			t.caught = max(t.caught, float64(max(served, p.s.Offered-p.s.Throughput.Mean)*p.measured().Seconds()))
+			squares = 0
 		}
-		if failures := p.cl.Failures(); failures != nil && t.caught+float64(len(t.periods)) > 0 { // they were never executed
-			t.caught = max(t.caught, min(float64(failures[i][checker.ServerSlow].Failed+failures[i][checker.PoolExhausted].Failed),
-				float64(t.timeIn()/p.measured().Seconds()*p.started())))
+		if failures := p.cl.Failures(); failures != nil && t.caught+float64(len(t.periods)) > 0 {
+			// they were never executed
+			t.caught = max(t.caught,
+				min(float64(failures[i][checker.ServerSlow].Failed+failures[i][checker.PoolExhausted].Failed),
+					float64(t.timeIn()/p.measured().Seconds()*p.started())))
 		}
-		if t.waiting = t.caught; squares > 0 {
+		t.waiting = t.caught
+		if squares > 0 {
 			t.waiting *= squares / t.timeIn() / p.delay.latency.Seconds()
 		}
 		all, caught = append(all, t), caught+t.caught
@@ -182,7 +190,9 @@ func (t *thread) load() {
 			t.periods = []serverstats.BusyPeriod{most}
 		}
 		for _, w := range all {
-			i, _ := slices.BinarySearchFunc(t.periods, w.At, func(b serverstats.BusyPeriod, at sim.Time) int { return cmp.Compare(b.To, at) })
+			i, _ := slices.BinarySearchFunc(t.periods, w.At, func(b serverstats.BusyPeriod, at sim.Time) int {
+				return cmp.Compare(b.To, at)
+			})
 			if i < len(t.periods) && t.periods[i].From <= w.At {
 				t.inside = append(t.inside, w)
 			} else {
@@ -192,9 +202,12 @@ func (t *thread) load() {
 		t.discountSockets()
 		t.episodic = true
 		// On a node whose usual work is also unusual, only the kind of work sets the periods apart.
-		kinds := groupBy(t.inside, workTime, func(w *work) (serverstats.Category, bool) { return w.Sample.Category, t.isUnusual(w) })
+		kinds := groupBy(t.inside, workTime, func(w *work) (serverstats.Category, bool) {
+			return w.Sample.Category, t.isUnusual(w)
+		})
 		isMainKind := func(w *work) bool { return len(kinds) > 0 && w.Sample.Category == kinds[0].id && t.isUnusual(w) }
-		t.episodic = t.setsApart(t.isUnusual) || t.setsApart(isMainKind) || t.weigh(t.isBursty) >= significant && t.rises(t.isBursty)
+		t.episodic = t.setsApart(t.isUnusual) || t.setsApart(isMainKind) ||
+			t.weigh(t.isBursty) >= significant && t.rises(t.isBursty)
 		// Otherwise the periods are chance, unless one of them is too long for that.
 		rest := total(t.outside, anyWork, workTime) / (whole - t.timeIn())
 		if t.episodic || rest < 1-significant && t.longestPeriod().Length().Seconds() >= slight*whole {
@@ -230,7 +243,9 @@ func (t *thread) unthrottled() *thread {
 		return t
 	}
 	own := *t
-	own.inside, own.outside, own.periods = matching(t.Work(t.node), runs), nil, nil
+	own.inside = matching(t.Work(t.node), runs)
+	own.outside = nil
+	own.periods = nil
 	own.episodic, own.atQuota = false, true
 	return &own
 }
@@ -248,7 +263,9 @@ func (t *thread) isUnusual(w *work) bool {
 }
 
 func (t *thread) longestPeriod() serverstats.BusyPeriod {
-	return slices.MaxFunc(t.periods, func(a, b serverstats.BusyPeriod) int { return cmp.Compare(a.Length(), b.Length()) })
+	return slices.MaxFunc(t.periods, func(a, b serverstats.BusyPeriod) int {
+		return cmp.Compare(a.Length(), b.Length())
+	})
 }
 
 // period returns the span of the busy periods, or the zero value if the profile covers the whole run.
@@ -257,7 +274,11 @@ func (t *thread) period() result.Period {
 		return result.Period{}
 	}
 	last := t.periods[len(t.periods)-1].To
-	return result.Period{FromS: t.periods[0].From.Sub(0).Seconds(), ToS: last.Sub(0).Seconds(), Ongoing: last >= t.cl.Span.To}
+	return result.Period{
+		FromS:   t.periods[0].From.Sub(0).Seconds(),
+		ToS:     last.Sub(0).Seconds(),
+		Ongoing: last >= t.cl.Span.To,
+	}
 }
 
 // profile returns the exact breakdown of the thread's time, for the report's details.
@@ -313,7 +334,9 @@ func groupBy[K cmp.Ordered](all []work, measure func(*work) float64, id func(*wo
 			groups[index[k]].amount += measure(&all[i])
 		}
 	}
-	slices.SortFunc(groups, func(a, b group[K]) int { return cmp.Or(cmp.Compare(b.amount, a.amount), cmp.Compare(a.id, b.id)) })
+	slices.SortFunc(groups, func(a, b group[K]) int {
+		return cmp.Or(cmp.Compare(b.amount, a.amount), cmp.Compare(a.id, b.id))
+	})
 	return groups
 }
 
@@ -358,9 +381,12 @@ func (t *thread) standsOut(weight float64) bool {
 // and the subjects identify it. If the running rule has already blamed the same subjects for as much on
 // another thread, blame adds this thread to that finding and returns a finding that is discarded.
 func (t *thread) blame(weight float64, match func(*work) bool, subjects []result.Ref, culprit phrase) *finding {
-	piece, start, isCommand := time.Duration(0), sim.Never, false
+	piece := time.Duration(0)
+	start := sim.Never
+	isCommand := false
 	for _, w := range matching(t.inside, match) {
-		if isCommand = isCommand || w.IsCommand; w.Each > piece {
+		isCommand = isCommand || w.IsCommand
+		if w.Each > piece {
 			piece, start = w.Each, w.End.Add(-w.Took)
 		}
 	}
@@ -373,7 +399,8 @@ func (t *thread) blame(weight float64, match func(*work) bool, subjects []result
 	}
 	for _, f := range t.found {
 		alike := f.blocks == blocks && amount >= (1-notable)*f.amount && amount <= (1+notable)*f.amount
-		if f.rule == t.rule && f.threads > 0 && alike && slices.Equal(f.Subjects[:len(f.Subjects)-f.threads], subjects) {
+		if f.rule == t.rule && f.threads > 0 && alike &&
+			slices.Equal(f.Subjects[:len(f.Subjects)-f.threads], subjects) {
 			t.claimed, f.delay = t.claimed+weight, f.delay+float64(t.share*weight)
 			f.Subjects, f.threads = append(f.Subjects, t.nodeRef(t.node)), f.threads+1
 			return new(finding)
@@ -387,9 +414,11 @@ func (t *thread) blame(weight float64, match func(*work) bool, subjects []result
 			f.add(true, " at %s", instant("from", start))
 		}
 	} else if t.atQuota {
-		f.add(true, " takes %s of the CPU time of %s, which is at its CPU limit", percent(result.Share, t.part(match)), t.name(t.node))
+		f.add(true, " takes %s of the CPU time of %s, which is at its CPU limit",
+			percent(result.Share, t.part(match)), t.name(t.node))
 	} else {
-		f.add(true, " takes %s of the busy time of %s, which is %s", percent(result.Share, t.part(match)), t.name(t.node), t.state())
+		f.add(true, " takes %s of the busy time of %s, which is %s",
+			percent(result.Share, t.part(match)), t.name(t.node), t.state())
 	}
 	return f
 }
@@ -433,7 +462,9 @@ func (t *thread) state() phrase {
 
 // isWaiting reports whether the thread can be off the CPU during w.
 func isWaiting(w *work) bool {
-	return slices.Contains([]serverstats.Category{serverstats.Throttled, serverstats.CoreWait, serverstats.AppendOnlyFile, serverstats.InjectedStalls}, w.Category)
+	return slices.Contains([]serverstats.Category{
+		serverstats.Throttled, serverstats.CoreWait, serverstats.AppendOnlyFile, serverstats.InjectedStalls,
+	}, w.Category)
 }
 
 // eachThread returns a detector that calls detect for each thread that is worth explaining: one that
@@ -475,13 +506,15 @@ func (p *pass) narrow(all []work, measure func(*work) float64) (func(*work) bool
 	} else if top := groupBy(all, measure, bySlot); len(top) > 0 && top[0].amount >= dominant*whole && !p.s.Slotless {
 		if tag, ok := slots.Tag(p.keyRef(top[0].first.Key).Name); ok {
 			match = func(w *work) bool { return w.HasKey() && w.Slot == top[0].id }
-			subjects, where = refs(result.Ref{Kind: result.TagRef, Name: tag}, slotRef(top[0].id)), say(" on keys with the hash tag {%s}", tag)
+			subjects, where = refs(result.Ref{Kind: result.TagRef, Name: tag}, slotRef(top[0].id)),
+				say(" on keys with the hash tag {%s}", tag)
 		}
 	}
 	senders := p.senders(matching(all, match), measure)
 	if len(senders) > 0 && where == nil {
 		where = say(" in %s %s", either(len(senders) == 1, "workload", "workloads"), list(senders, "workload"))
-		if top := groupBy(all, measure, byWorkload)[0]; len(senders) == 1 && top.first.HasKey() && p.Workloads()[top.id].Spec.KeyPattern != "" {
+		top := groupBy(all, measure, byWorkload)[0]
+		if len(senders) == 1 && top.first.HasKey() && p.Workloads()[top.id].Spec.KeyPattern != "" {
 			where = say(" on %s%s", p.Workloads()[top.id].Spec.KeyPattern, where)
 		}
 		match = func(w *work) bool { return w.Workload >= 0 && slices.Contains(senders, p.workloadRef(w.Workload)) }

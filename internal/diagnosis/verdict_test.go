@@ -35,7 +35,8 @@ func TestVerdicts(t *testing.T) {
 			cause := r.Strategies[0].Cause()
 			for _, m := range expectation.FindAllStringSubmatch(string(text), -1) {
 				says := strings.Contains(strings.ToLower(report), strings.ToLower(m[2]))
-				if m[1] == "Cause" && (cause == nil || string(cause.Rule) != m[2]) || m[1] == "Says" && !says || m[1] == "Never" && says {
+				if m[1] == "Cause" && (cause == nil || string(cause.Rule) != m[2]) || m[1] == "Says" && !says ||
+					m[1] == "Never" && says {
 					t.Errorf("%s is not met by the report:\n%s", m[0], report)
 				}
 			}
@@ -104,7 +105,8 @@ func checkSettings(t *testing.T, s *result.Strategy) {
 	for _, d := range s.Diagnostics {
 		for _, c := range d.Settings {
 			path := named.ReplaceAllString(c.Path, "$1.NAME")
-			if !slices.ContainsFunc(slices.Concat(scenario.AllSettings()...), func(s scenario.Setting) bool { return s.Path == path }) {
+			if !slices.ContainsFunc(slices.Concat(scenario.AllSettings()...),
+				func(s scenario.Setting) bool { return s.Path == path }) {
 				t.Errorf("%s names the unknown setting %s", d.Rule, c.Path)
 			}
 		}

@@ -23,11 +23,16 @@ var (
 	Rehashing = define(threadRule(Rule{Name: "rehashing", Title: "rehashing",
 		Doc: "resizing hash tables and other periodic tasks occupy a node"}), onWork(serverstats.Cron, nil))
 
-	Replication = define(threadRule(Rule{Name: "replication", Title: "replication", Metrics: []string{"replication.lag"},
-		Doc: "feeding replicas, or applying a primary's stream, occupies a node"}), onWork(serverstats.Replication, nil))
+	Replication = define(threadRule(Rule{
+		Name:    "replication",
+		Title:   "replication",
+		Metrics: []string{"replication.lag"},
+		Doc:     "feeding replicas, or applying a primary's stream, occupies a node",
+	}), onWork(serverstats.Replication, nil))
 
 	Monitor = define(threadRule(Rule{Name: "monitor", Title: "MONITOR",
-		Doc: "copying every command to MONITOR clients occupies a node"}), onWork(serverstats.Monitors, nil, fault.DoMonitor))
+		Doc: "copying every command to MONITOR clients occupies a node"}),
+		onWork(serverstats.Monitors, nil, fault.DoMonitor))
 
 	ClusterBus = define(threadRule(Rule{Name: "cluster-bus", Title: "the cluster bus", Metrics: []string{"bus."},
 		Doc: "gossip, and messages that PUBLISH copies to every node, occupy a node"}),
@@ -36,11 +41,17 @@ var (
 		}))
 
 	FanOut = define(threadRule(Rule{Name: "fan-out", Title: "pub/sub fan-out",
-		Doc: "delivering published messages to subscribers occupies a node"}), onWork(serverstats.FanOut, describeFanOut))
+		Doc: "delivering published messages to subscribers occupies a node"}),
+		onWork(serverstats.FanOut, describeFanOut))
 
-	Fork = define(threadRule(Rule{Name: "fork", Title: "forking", Metrics: []string{"memory.cow"},
-		Doc:       "forking for a snapshot blocks a node",
-		Principle: "A server forks to write a snapshot. Forking copies the page table, which blocks the server for about 10 ms per GiB of data."}),
+	Fork = define(threadRule(Rule{
+		Name:    "fork",
+		Title:   "forking",
+		Metrics: []string{"memory.cow"},
+		Doc:     "forking for a snapshot blocks a node",
+		Principle: "A server forks to write a snapshot. Forking copies the page table, " +
+			"which blocks the server for about 10 ms per GiB of data.",
+	}),
 		onWork(serverstats.Forks, func(t *thread, f *finding) { f.dataSize(t.pass) }, fault.DoFork))
 
 	Fsync = define(threadRule(Rule{Name: "fsync", Title: "the disk",
@@ -52,7 +63,8 @@ var (
 		Doc:       "a synchronous FLUSHALL blocks a node while it frees every key",
 		Principle: singleThreaded + ", and a synchronous flush frees every key before it replies."}),
 		onWork(serverstats.Flushes, func(_ *thread, f *finding) {
-			f.setting(true, "node.lazyfree_lazy_user_flush", "the flush is synchronous: it uses neither ASYNC nor lazyfree-lazy-user-flush")
+			f.setting(true, "node.lazyfree_lazy_user_flush",
+				"the flush is synchronous: it uses neither ASYNC nor lazyfree-lazy-user-flush")
 		}, fault.DoFlushAll))
 
 	// A failover that a stall sets off is also a matter of the failure timeout, so it is not listed
@@ -61,7 +73,8 @@ var (
 		Explains:  []result.Rule{RetryStorm, QueueBacklog, ClientBacklog, LostMessages},
 		Doc:       "a scenario event, such as a stall or a slow command, blocks a node",
 		Principle: singleThreaded + ", so all other commands wait while it is blocked."},
-		onWork(serverstats.InjectedStalls, func(t *thread, f *finding) { f.timeout(t.pass) }, fault.DoStall, fault.DoSlowCommand, fault.DoFork))
+		onWork(serverstats.InjectedStalls, func(t *thread, f *finding) { f.timeout(t.pass) }, fault.DoStall,
+			fault.DoSlowCommand, fault.DoFork))
 )
 
 // onWork returns a detector that blames one category of work wherever it stands out. If an event with
@@ -71,7 +84,8 @@ func onWork(c serverstats.Category, describe func(*thread, *finding), actions ..
 	return eachThread(func(t *thread) {
 		weight := t.weigh(match)
 		// Work that grows with the writes is only overhead, unless it dominates.
-		overhead := !t.episodic && (c == serverstats.Replication || c == serverstats.AppendOnlyFile) && weight < dominant
+		overhead := !t.episodic && (c == serverstats.Replication || c == serverstats.AppendOnlyFile) &&
+			weight < dominant
 		// Pools grow whenever a node is slow, so a few new connections are an effect, not a storm.
 		effect := c == serverstats.Accepts && t.part(match) < significant
 		if !t.standsOut(weight) || overhead || effect || !t.episodic && !t.isLoaded() {
@@ -94,7 +108,9 @@ func onWork(c serverstats.Category, describe func(*thread, *finding), actions ..
 func (p *pass) eventOn(node int, actions ...fault.Do) (found *fault.Event) {
 	for i, targets := range p.cl.Timeline.Targets {
 		e, direct := p.cl.Config.Events[i], slices.Contains(targets, node)
-		if slices.Contains(actions, e.Do) && (found == nil && slices.Contains(targets, p.primaryOf(node)) || direct && (found == nil || e.Duration > found.Duration)) {
+		if slices.Contains(actions, e.Do) &&
+			(found == nil && slices.Contains(targets, p.primaryOf(node)) ||
+				direct && (found == nil || e.Duration > found.Duration)) {
 			e.Name, found = cmp.Or(e.Original, e.Name), &e
 		}
 	}
@@ -115,7 +131,8 @@ func (p *pass) broadcasts() bool {
 func (p *pass) audience(i int) (sum pubsub.Config) {
 	for _, topic := range p.cl.Config.Topics {
 		if topic.First == p.Workloads()[i].First {
-			sum.Subscribers, sum.SlowSubscribers = sum.Subscribers+topic.Subscribers, sum.SlowSubscribers+topic.SlowSubscribers
+			sum.Subscribers = sum.Subscribers + topic.Subscribers
+			sum.SlowSubscribers = sum.SlowSubscribers + topic.SlowSubscribers
 		}
 	}
 	return sum
@@ -123,11 +140,14 @@ func (p *pass) audience(i int) (sum pubsub.Config) {
 
 // describeFanOut names the channel that gets most of the deliveries, if there is one.
 func describeFanOut(t *thread, f *finding) {
-	deliveries := func(w *work) float64 { return float64(w.Count * float64(max(1, t.audience(w.Workload).Subscribers))) }
+	deliveries := func(w *work) float64 {
+		return float64(w.Count * float64(max(1, t.audience(w.Workload).Subscribers)))
+	}
 	var published []work
 	for i := range t.cl.Nodes { // any node accepts PUBLISH, and passes it on
 		published = append(published, matching(t.Work(i), func(w *work) bool {
-			return w.IsCommand && w.Workload >= 0 && w.Command.Publishes() && (i == t.primaryOf(t.node) || w.Command == wire.PUBLISH)
+			return w.IsCommand && w.Workload >= 0 && w.Command.Publishes() &&
+				(i == t.primaryOf(t.node) || w.Command == wire.PUBLISH)
 		})...)
 	}
 	top := groupBy(published, deliveries, func(w *work) (wire.Key, bool) { return w.Key, true })
@@ -145,31 +165,48 @@ func describeFanOut(t *thread, f *finding) {
 func (f *finding) dataSize(p *pass) *finding {
 	extra := p.cl.Config.Node.ExtraData
 	return f.setting(extra >= 1e9, "node.extra_data",
-		"each primary holds at least %s of data, and the time to fork or load grows with that size", size("bytes", float64(extra)))
+		"each primary holds at least %s of data, and the time to fork or load grows with that size",
+		size("bytes", float64(extra)))
 }
 
 func (f *finding) fsyncPolicy(p *pass) *finding {
-	return f.setting(p.s.Cost.Durability > 1, "node.appendfsync", "the append-only file is synced with appendfsync %s", p.cl.Config.Node.AppendFsync)
+	return f.setting(p.s.Cost.Durability > 1, "node.appendfsync", "the append-only file is synced with appendfsync %s",
+		p.cl.Config.Node.AppendFsync)
 }
 
 func (f *finding) timeout(p *pass) *finding {
 	limit := p.cl.Config.Client.Timeout
-	return f.setting(limit > 0 && p.tally(checker.ServerSlow).Failed > 0, "client.timeout", "clients give up on a reply after %s (client.timeout)", limit)
+	return f.setting(limit > 0 && p.tally(checker.ServerSlow).Failed > 0, "client.timeout",
+		"clients give up on a reply after %s (client.timeout)", limit)
 }
 
 // Rules about the clients' reaction to trouble, which can outlast it.
 var (
-	ConnectionStorm = define(threadRule(Rule{Name: "connection-storm", Title: "a connection storm", Metrics: []string{"client.connect"},
-		Doc: "accepting connections occupies a node, or clients open them at a rate that would use 10% of one node's CPU"}), detectConnectionStorm)
+	ConnectionStorm = define(threadRule(Rule{
+		Name:    "connection-storm",
+		Title:   "a connection storm",
+		Metrics: []string{"client.connect"},
+		Doc: "accepting connections occupies a node, or clients open them at a rate that would use " +
+			"10% of one node's CPU",
+	}), detectConnectionStorm)
 
 	TLSHandshakes = define(threadRule(Rule{Name: "tls-handshakes", Title: "TLS handshakes",
 		Doc: "accepting TLS connections occupies a node"}), onWork(serverstats.Handshakes, describeStorm))
 
-	TopologyQueries = define(threadRule(Rule{Name: "topology-queries", Title: "topology queries", Metrics: []string{"topology."},
-		Doc: "answering CLUSTER SLOTS, SHARDS or NODES occupies a node, or operations wait for the answer"}), detectTopologyQueries)
+	TopologyQueries = define(threadRule(Rule{
+		Name:    "topology-queries",
+		Title:   "topology queries",
+		Metrics: []string{"topology."},
+		Doc:     "answering CLUSTER SLOTS, SHARDS or NODES occupies a node, or operations wait for the answer",
+	}), detectTopologyQueries)
 
-	RetryStorm = define(Rule{Name: "retry-storm", Title: "a retry storm", Area: result.MainThread, Metrics: []string{"retries"},
-		Doc: "a node spends its time on retries of commands that timed out"}, eachThread(detectRetryStorm))
+	RetryStorm = define(Rule{
+		Name:    "retry-storm",
+		Title:   "a retry storm",
+		Area:    result.MainThread,
+		Metrics: []string{"retries"},
+		Doc:     "a node spends its time on retries of commands that timed out",
+	}, eachThread(detectRetryStorm))
 )
 
 // describeStorm names the event that set off a storm: one that was in effect when it began, or a fault
@@ -186,7 +223,8 @@ func describeStorm(t *thread, f *finding) {
 		if slices.Contains(downActions, e.Do) || e.Do == fault.DoPartition || e.Do == fault.DoCrashClient {
 			lasts += 2 * collect.FailureTimeout(t.cl)
 		}
-		if start := periods[0].From; at <= start.Add(t.cl.Span.Bucket) && start <= at.Add(lasts) && lasts >= t.delay.long() {
+		start := periods[0].From
+		if at <= start.Add(t.cl.Span.Bucket) && start <= at.Add(lasts) && lasts >= t.delay.long() {
 			f.Trigger = e.Name
 		}
 	}
@@ -197,7 +235,8 @@ func detectConnectionStorm(p *pass) {
 	c := &p.cl.Config.Costs
 	each := c.Accept + c.Handshake + c.Read + c.Commands[wire.HELLO].Base + c.Write
 	if peak := p.PeakConnectRate(); peak*each.Seconds() >= slight {
-		p.suspect(refs(collect.AllClients), "client.connect", "clients open connections at up to %s, and a node can accept at most %s",
+		p.suspect(refs(collect.AllClients), "client.connect",
+			"clients open connections at up to %s, and a node can accept at most %s",
 			rate("connects", peak), rate("capacity", 1/each.Seconds()))
 	}
 }
@@ -205,19 +244,25 @@ func detectConnectionStorm(p *pass) {
 func detectTopologyQueries(p *pass) {
 	c := &p.cl.Config.Client
 	describe := func(f *finding) {
-		f.setting(c.Stateless, "client.stateless", "clients load the slot map before every operation (client.stateless)").
-			setting(c.RefreshFrom == "first", "client.refresh_from", "all clients ask the same node for the slot map (client.refresh_from)").
+		f.setting(c.Stateless, "client.stateless",
+			"clients load the slot map before every operation (client.stateless)").
+			setting(c.RefreshFrom == "first", "client.refresh_from",
+				"all clients ask the same node for the slot map (client.refresh_from)").
 			setting(c.RefreshConcurrently && c.RefreshMinInterval == 0 && !c.Stateless, "client.refresh_concurrently",
-				"every redirection or error can start another reload of the slot map (client.refresh_concurrently, client.refresh_min_interval)").
-			setting(c.RefreshSources > 1, "client.refresh_sources", "each reload of the slot map queries up to %s nodes (client.refresh_sources)", c.RefreshSources).
+				"every redirection or error can start another reload of the slot map (client.refresh_concurrently, "+
+					"client.refresh_min_interval)").
+			setting(c.RefreshSources > 1, "client.refresh_sources",
+				"each reload of the slot map queries up to %s nodes (client.refresh_sources)", c.RefreshSources).
 			setting(c.RefreshInterval > 0, "client.refresh_interval",
-				"each of the %s processes reloads the slot map every %s (client.refresh_interval)", c.Processes, c.RefreshInterval)
+				"each of the %s processes reloads the slot map every %s (client.refresh_interval)",
+				c.Processes, c.RefreshInterval)
 	}
 	match, first := func(w *work) bool { return w.IsCommand && w.Command.IsTopologyQuery() }, len(p.found)
 	eachThread(func(t *thread) {
 		if weight := t.weigh(match); t.standsOut(weight) && (t.episodic || t.isLoaded()) {
 			name := p.cl.Config.Costs.CommandName(groupBy(matching(t.inside, match), workTime, byCommand)[0].id)
-			f := t.blame(weight, match, refs(result.Ref{Kind: result.CommandRef, Name: name}), say("answering %s", name))
+			f := t.blame(weight, match, refs(result.Ref{Kind: result.CommandRef, Name: name}),
+				say("answering %s", name))
 			describe(f)
 			describeStorm(t, f)
 		}
@@ -252,26 +297,38 @@ func detectRetryStorm(t *thread) {
 	// they outlast or outweigh whatever set them off.
 	isTrigger := func(w *work) bool { return !w.IsRequest() && !isConnecting(w) }
 	outlasts := t.period().Ongoing || weight > t.weigh(isTrigger)
-	f.independent = t.keptUp() && outlasts && !slices.ContainsFunc(t.inside, func(w work) bool { return t.isBursty(&w) })
+	f.independent = t.keptUp() && outlasts &&
+		!slices.ContainsFunc(t.inside, func(w work) bool { return t.isBursty(&w) })
 	if !f.independent {
 		t.claimed = claimed
 	}
-	f.setting(true, "client.retries", "clients retry up to %s (client.retries), with a timeout of %s and a backoff of %s",
+	f.setting(true, "client.retries",
+		"clients retry up to %s (client.retries), with a timeout of %s and a backoff of %s",
 		count("retries", c.Retries, "time"), cmp.Or(c.Timeout, c.Deadline), c.RetryBackoff)
 	describeStorm(t, f)
 }
 
 // Rules about the host that runs a node.
 var (
-	CPUThrottling = define(Rule{Name: "cpu-throttling", Title: "CPU throttling", Area: result.HostCPU, Explains: slowNodeSymptoms,
-		Metrics: slices.Concat(cpuMetrics, []string{"cpu_limit.", "throttled."}),
-		Doc:     "a node uses up its container's CPU quota",
+	CPUThrottling = define(Rule{
+		Name:     "cpu-throttling",
+		Title:    "CPU throttling",
+		Area:     result.HostCPU,
+		Explains: slowNodeSymptoms,
+		Metrics:  slices.Concat(cpuMetrics, []string{"cpu_limit.", "throttled."}),
+		Doc:      "a node uses up its container's CPU quota",
 		Principle: "A container that has used its CPU quota is stopped until the next period begins, " +
-			"even if the machine has idle cores."}, detectThrottling)
+			"even if the machine has idle cores.",
+	}, detectThrottling)
 
-	CoreContention = define(Rule{Name: "core-contention", Title: "too few cores", Area: result.HostCPU, Explains: slowNodeSymptoms,
-		Metrics: slices.Concat(cpuMetrics, []string{"cores."}),
-		Doc:     "threads or nodes compete for too few cores"}, detectCoreContention)
+	CoreContention = define(Rule{
+		Name:     "core-contention",
+		Title:    "too few cores",
+		Area:     result.HostCPU,
+		Explains: slowNodeSymptoms,
+		Metrics:  slices.Concat(cpuMetrics, []string{"cores."}),
+		Doc:      "threads or nodes compete for too few cores",
+	}, detectCoreContention)
 )
 
 // withheld returns the share of the delay that is due to the host keeping threads from running. That is
@@ -311,22 +368,27 @@ func (p *pass) reportHost(node int, c serverstats.Category, nearLimit bool, form
 	}
 	n := &p.s.Nodes[node]
 	f := p.report(severity, refs(p.nodeRef(node)), format, args...).add(n.OtherThreads >= notable,
-		"; fork children, I/O threads or background threads use %s of its CPU time", percent("other_threads", n.OtherThreads))
+		"; fork children, I/O threads or background threads use %s of its CPU time",
+		percent("other_threads", n.OtherThreads))
 	f.Weight, f.delay = max(n.Quota, n.Cores), share
 	return f
 }
 
 func detectThrottling(p *pass) {
-	i, _, similar := p.highest(func(i int) float64 { return p.s.Nodes[i].ThrottledTime + float64(slight*p.s.Nodes[i].Quota) })
+	i, _, similar := p.highest(func(i int) float64 {
+		return p.s.Nodes[i].ThrottledTime + float64(slight*p.s.Nodes[i].Quota)
+	})
 	n, limit := &p.s.Nodes[i], p.cl.Config.Node.CPULimit
 	if limit == 0 {
 		return
 	}
 	state := say("uses %s of its CPU limit of %s", percent(result.Utilization, n.Quota), count("limit", limit, "core"))
 	if n.ThrottledPeriods > 0 {
-		state = say("is throttled in %s of CFS periods, and %s on average", percent("periods", n.ThrottledPeriods), state)
+		state = say("is throttled in %s of CFS periods, and %s on average",
+			percent("periods", n.ThrottledPeriods), state)
 	}
-	p.reportHost(i, serverstats.Throttled, n.Quota >= saturated || n.ThrottledPeriods >= slight, "%s %s%s", p.name(i), state, others(similar)).
+	p.reportHost(i, serverstats.Throttled, n.Quota >= saturated || n.ThrottledPeriods >= slight, "%s %s%s",
+		p.name(i), state, others(similar)).
 		independent = !p.threads[0].unthrottled().atQuota
 }
 
@@ -336,7 +398,8 @@ func detectCoreContention(p *pass) {
 	if n.CoreWait == 0 {
 		return
 	}
-	f := p.reportHost(i, serverstats.CoreWait, n.Cores >= saturated, "%s waits for a core for %s of the time, on a machine whose cores are %s utilized",
+	f := p.reportHost(i, serverstats.CoreWait, n.Cores >= saturated,
+		"%s waits for a core for %s of the time, on a machine whose cores are %s utilized",
 		p.name(i), percent("wait", n.CoreWait), percent(result.Utilization, n.Cores))
 	// A thread that waits for a core between two cycles is not busy, so its profile misses that wait.
 	if share := fraction(n.CoreWait, n.CoreWait+n.Utilization); n.Cores >= saturated && share >= notable {
@@ -347,12 +410,21 @@ func detectCoreContention(p *pass) {
 
 // Rules about moving slots.
 var (
-	Migration = define(threadRule(Rule{Name: "migration", Title: "slot migration", Failures: []checker.Cause{checker.Migrating},
-		Metrics: []string{"migration.block", "migration.failed", "ask.", "tryagain.", "slots.open"},
-		Doc:     "moving slots blocks a node, slows operations down, makes them fail or loses keys"}), detectMigration)
+	Migration = define(threadRule(Rule{
+		Name:     "migration",
+		Title:    "slot migration",
+		Failures: []checker.Cause{checker.Migrating},
+		Metrics:  []string{"migration.block", "migration.failed", "ask.", "tryagain.", "slots.open"},
+		Doc:      "moving slots blocks a node, slows operations down, makes them fail or loses keys",
+	}), detectMigration)
 
-	SlowMigration = define(Rule{Name: "slow-migration", Title: "a slow migration", Area: result.Topology, Metrics: []string{"migration.duration"},
-		Doc: "moving slots takes longer than an SLO allows"}, func(*pass) {})
+	SlowMigration = define(Rule{
+		Name:    "slow-migration",
+		Title:   "a slow migration",
+		Area:    result.Topology,
+		Metrics: []string{"migration.duration"},
+		Doc:     "moving slots takes longer than an SLO allows",
+	}, func(*pass) {})
 )
 
 func detectMigration(p *pass) {
@@ -368,11 +440,14 @@ func detectMigration(p *pass) {
 	eachThread(func(t *thread) {
 		if weight := t.weigh(match); t.standsOut(weight) {
 			var key []result.Ref
-			in := groupBy(t.inside, workTime, func(w *work) (slots.Slot, bool) { return w.Slot, w.IsCommand && match(w) })
+			in := groupBy(t.inside, workTime, func(w *work) (slots.Slot, bool) {
+				return w.Slot, w.IsCommand && match(w)
+			})
 			if len(in) > 0 && in[0].amount >= dominant*total(t.inside, match, workTime) {
 				key = p.bigKeyIn(in[0].id)
 			}
-			if f := t.blame(weight, match, slices.Concat(key, event), say("migrating slots (event %s)", m.Event)); key != nil {
+			f := t.blame(weight, match, slices.Concat(key, event), say("migrating slots (event %s)", m.Event))
+			if key != nil {
 				f.add(true, ", because of the big key %s (slot %s)", key[0].Name, in[0].id)
 			}
 		}

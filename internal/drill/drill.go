@@ -82,7 +82,8 @@ func Load(dir fs.FS, name string, seed uint64) (*Drill, error) {
 		pairs = append(pairs, old, d.Vary[old][seed%uint64(len(d.Vary[old]))])
 	}
 	vary := strings.NewReplacer(pairs...).Replace
-	d.Scenario, d.Page, d.Cause, d.ShortestPath = vary(string(settings)), vary(d.Page), vary(d.Cause), vary(d.ShortestPath)
+	d.Scenario, d.Page, d.Cause, d.ShortestPath = vary(string(settings)), vary(d.Page), vary(d.Cause),
+		vary(d.ShortestPath)
 	for i := range d.Hints {
 		d.Hints[i] = vary(d.Hints[i])
 	}
@@ -122,7 +123,9 @@ func parse(story string) (*Drill, error) {
 			return nil, fmt.Errorf(`the section "## %s" is missing`, title)
 		}
 	}
-	d.Page, d.Cause, d.ShortestPath = sections["Page"], sections["Cause"], sections["Shortest path"]
+	d.Page = sections["Page"]
+	d.Cause = sections["Cause"]
+	d.ShortestPath = sections["Shortest path"]
 	d.Hints = strings.Split("\n"+sections["Hints"], "\n- ")[1:]
 	return d, nil
 }
@@ -141,7 +144,8 @@ func (d *Drill) Prepare(session *serve.Session) (*scenario.Scenario, error) {
 			if !slices.ContainsFunc(s.Strategies[0].Settings.Workloads, func(w scenario.Workload) bool {
 				return w.Name == name && w.Workers == 0 && w.Kind != "queue"
 			}) {
-				return nil, fmt.Errorf("%s: the change %q needs an open-loop workload named %q", session.File, c.Text, name)
+				return nil, fmt.Errorf("%s: the change %q needs an open-loop workload named %q",
+					session.File, c.Text, name)
 			}
 		}
 	}

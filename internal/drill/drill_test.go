@@ -70,7 +70,8 @@ func (p *player) moveSlot(slot string, from, to int) {
 	source, target := p.run(from, "cluster myid"), p.run(to, "cluster myid")
 	p.run(to, "cluster setslot %s importing %s", slot, source)
 	p.run(from, "cluster setslot %s migrating %s", slot, target)
-	p.run(from, `migrate 127.0.0.1 %s "" 0 5000 keys %s`, p.Port(to), p.run(from, "cluster getkeysinslot %s 5000", slot))
+	p.run(from, `migrate 127.0.0.1 %s "" 0 5000 keys %s`,
+		p.Port(to), p.run(from, "cluster getkeysinslot %s 5000", slot))
 	p.run(to, "cluster setslot %s node %s", slot, target)
 	p.run(from, "cluster setslot %s node %s", slot, target)
 }
@@ -111,13 +112,19 @@ var solutions = map[string]struct {
 	investigate, wrong, right func(*player)
 	menu                      string
 }{
-	"hot-counter": {menu: "Split each counter into 16 keys in different", wrong: (*player).moveHottestSlot, investigate: func(p *player) {
-		node := p.busiest()
-		p.run(node, "config set maxmemory-policy allkeys-lfu")
-		p.Observe(1)
-		p.found(`hot key found with counter: \d+\s+keyname: "?([\w:]+)`, p.run(node, "--hotkeys"))
+	"hot-counter": {
+		menu:  "Split each counter into 16 keys in different",
+		wrong: (*player).moveHottestSlot,
+		investigate: func(p *player) {
+			node := p.busiest()
+			p.run(node, "config set maxmemory-policy allkeys-lfu")
+			p.Observe(1)
+			p.found(`hot key found with counter: \d+\s+keyname: "?([\w:]+)`, p.run(node, "--hotkeys"))
+		},
+	},
+	"hash-tag": {menu: "Make the user ID", wrong: (*player).moveHottestSlot, investigate: func(p *player) {
+		p.foundTag(p.busiest())
 	}},
-	"hash-tag": {menu: "Make the user ID", wrong: (*player).moveHottestSlot, investigate: func(p *player) { p.foundTag(p.busiest()) }},
 	"warm-slots": {
 		investigate: func(p *player) { p.foundTag(p.busiest()) },
 		wrong:       func(p *player) { p.run(0, "--cluster rebalance 127.0.0.1:%s", p.Port(0)) },
@@ -139,13 +146,15 @@ var solutions = map[string]struct {
 		investigate: func(p *player) { p.foundTag(p.highest("info commandstats", "cmdstat_set:calls=")) }},
 	"interrupted-reshard": {
 		investigate: func(p *player) {
-			if out, ok := p.CLI(p.cli, 0, "--cluster check 127.0.0.1:"+p.Port(0)); ok || !strings.Contains(out, "slots are open") {
+			out, ok := p.CLI(p.cli, 0, "--cluster check 127.0.0.1:"+p.Port(0))
+			if ok || !strings.Contains(out, "slots are open") {
 				p.t.Fatalf("--cluster check finds no open slot:\n%s", out)
 			}
 		},
 		wrong: func(p *player) {
 			for node := range 3 {
-				for _, m := range regexp.MustCompile(`\[(\d+)-[<>]`).FindAllStringSubmatch(p.run(node, "cluster nodes"), 1) {
+				for _, m := range regexp.MustCompile(`\[(\d+)-[<>]`).
+					FindAllStringSubmatch(p.run(node, "cluster nodes"), 1) {
 					p.run(node, "cluster setslot %s stable", m[1])
 				}
 			}
@@ -188,7 +197,9 @@ func TestSolve(t *testing.T) {
 				if s.right != nil {
 					s.right(p)
 				} else {
-					p.drill.Deploy(p.Server, slices.IndexFunc(p.drill.Changes, func(c Change) bool { return strings.HasPrefix(c.Text, s.menu) }))
+					p.drill.Deploy(p.Server, slices.IndexFunc(p.drill.Changes, func(c Change) bool {
+						return strings.HasPrefix(c.Text, s.menu)
+					}))
 				}
 				p.expect(true, "the right fix")
 				if p.Stop(); seed == 0 && (name == "big-key" || name == "interrupted-reshard") {

@@ -79,7 +79,11 @@ func TestLoadWithoutGo(t *testing.T) {
 func TestPruneCache(t *testing.T) {
 	dir := t.TempDir()
 	recent, expired := strings.Repeat("a", 64)+".zip", strings.Repeat("b", 64)+".zip"
-	for name, age := range map[string]time.Duration{recent: 0, expired: 2 * cacheLifetime, "notes.zip": 2 * cacheLifetime} {
+	for name, age := range map[string]time.Duration{
+		recent:      0,
+		expired:     2 * cacheLifetime,
+		"notes.zip": 2 * cacheLifetime,
+	} {
 		writeFile(t, filepath.Join(dir, name), nil)
 		if err := os.Chtimes(filepath.Join(dir, name), time.Time{}, time.Now().Add(-age)); err != nil {
 			t.Fatal(err)

@@ -76,7 +76,8 @@ func (e *experiment) undecided() (open []string) {
 			ratio result.Mean
 		}{{"throughput", c.Throughput}, {"p99", c.P99}} {
 			differs := of.ratio.Low > 1 || of.ratio.High < 1
-			if alike := of.ratio.Low > 1/(1+negligibleDifference) && of.ratio.High < 1+negligibleDifference; !differs && !alike && of.ratio.N > 0 {
+			alike := of.ratio.Low > 1/(1+negligibleDifference) && of.ratio.High < 1+negligibleDifference
+			if !differs && !alike && of.ratio.N > 0 {
 				open = append(open, fmt.Sprintf("%s of %s vs. %s", of.name, p.strategy.Name, with))
 			}
 		}

@@ -77,7 +77,9 @@ func TestAutoSeeds(t *testing.T) {
 	if again := run("19k/s", 5); !reflect.DeepEqual(result.Rounded(again), result.Rounded(hard)) {
 		t.Errorf("the result differs with five jobs: %+v, %d seeds", again.Auto, len(again.Seeds))
 	}
-	if none := run("20k/s", 3); len(none.Seeds) != scenario.MaxAutoSeeds || len(none.Auto.Undecided) != 1 || none.Thresholds[0].Verdict != result.Inconclusive {
+	none := run("20k/s", 3)
+	if len(none.Seeds) != scenario.MaxAutoSeeds || len(none.Auto.Undecided) != 1 ||
+		none.Thresholds[0].Verdict != result.Inconclusive {
 		t.Errorf("a value equal to the limit must stay undecided; got %d seeds: %+v", len(none.Seeds), none.Auto)
 	}
 }

@@ -51,7 +51,9 @@ func combineAccounting(mean estimator, a *result.Accounting, samples []*sample) 
 	a.Profile = worst.Accounting.Profile
 	a.AlwaysMissed = slices.DeleteFunc(slices.Clone(a.AlwaysMissed), func(c result.Condition) bool {
 		return slices.ContainsFunc(samples, func(s *sample) bool {
-			return !slices.ContainsFunc(s.Accounting.AlwaysMissed, func(o result.Condition) bool { return o.Expr == c.Expr })
+			return !slices.ContainsFunc(s.Accounting.AlwaysMissed, func(o result.Condition) bool {
+				return o.Expr == c.Expr
+			})
 		})
 	})
 	var faults []reflect.Value

@@ -68,7 +68,8 @@ func (b *bracket) next() float64 {
 	}
 	// Bisect if the estimates keep landing on the same side of the boundary.
 	const maxStreak = 4
-	stalled := n >= maxStreak && !slices.ContainsFunc(b.probes[n-maxStreak:], func(p *probe) bool { return p.passed != last.passed })
+	stalled := n >= maxStreak &&
+		!slices.ContainsFunc(b.probes[n-maxStreak:], func(p *probe) bool { return p.passed != last.passed })
 	if stalled || guess < b.low.at/(1+b.precision) || guess > b.high.at*(1+b.precision) {
 		return math.Sqrt(float64(b.low.at * b.high.at))
 	}

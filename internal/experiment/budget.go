@@ -69,12 +69,14 @@ func (t *trial) maxKeys(f Fidelity) int {
 	s := &t.strategy.Settings
 	// With other distributions, the size of the sample decides which keys are hot.
 	hotKeysAreFirst := !t.anyWorkload(func(w *scenario.Workload) bool {
-		return w.WritePopularity != nil || !slices.Contains([]string{"", "uniform", "zipf", "hot-key", "hot-set"}, w.Popularity.Kind)
+		return w.WritePopularity != nil ||
+			!slices.Contains([]string{"", "uniform", "zipf", "hot-key", "hot-set"}, w.Popularity.Kind)
 	})
 	switch {
 	case s.Origin.Enabled() || !hotKeysAreFirst || t.hasCache() && f == Confirmed:
 		return 1_000_000
-	case s.Cluster.Primaries > 40 || t.hasCache(): // enough for the keys to spread evenly, and to be read only once in a short run
+	case s.Cluster.Primaries > 40 || t.hasCache():
+		// enough for the keys to spread evenly, and to be read only once in a short run
 		return 4 * budgets[f].keys
 	}
 	return budgets[f].keys
@@ -262,7 +264,10 @@ func (t trial) shortened(d time.Duration) trial {
 	s.Workloads = slices.Clone(s.Workloads)
 	for i := range s.Workloads {
 		if w := &s.Workloads[i]; w.Rate > 0 || w.Steps != nil || w.Ramp != nil {
-			w.Rate, w.Steps, w.Ramp, w.OnOff = peakRate(s, w), nil, nil, nil
+			w.Rate = peakRate(s, w)
+			w.Steps = nil
+			w.Ramp = nil
+			w.OnOff = nil
 		}
 	}
 	// Filling the connection pools takes as long in a short run as in a long one, so it
@@ -282,7 +287,8 @@ func (t trial) delayed(d time.Duration, workRate, share float64) trial {
 	s.Warmup += d
 	s.Workloads = slices.Clone(s.Workloads)
 	for i := range s.Workloads {
-		if w := &s.Workloads[i]; !w.Every.IsZero() && thinning > 1 { // A burst is not thinned by spreading the bursts out.
+		if w := &s.Workloads[i]; !w.Every.IsZero() && thinning > 1 {
+			// A burst is not thinned by spreading the bursts out.
 			w.From = new(s.Warmup - d + d/time.Duration(thinning))
 		}
 	}

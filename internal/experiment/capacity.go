@@ -70,12 +70,29 @@ func searchCapacity(ctx context.Context, s *scenario.Scenario, o CapacityOptions
 		}
 		return o.Read(strategy, set...)
 	}, o.Options)
-	out := &result.Capacity{Schema: result.CapacitySchema, Model: modelOf(&s.Strategies[s.Baseline()].Settings),
-		Scenario: scenarioOf(s), Load: o.Load, Vary: o.Vary, From: o.From, To: o.To, MaxCPU: o.MaxCPU, Killed: o.Kill, Exact: o.Exact}
+	out := &result.Capacity{
+		Schema:   result.CapacitySchema,
+		Model:    modelOf(&s.Strategies[s.Baseline()].Settings),
+		Scenario: scenarioOf(s),
+		Load:     o.Load,
+		Vary:     o.Vary,
+		From:     o.From,
+		To:       o.To,
+		MaxCPU:   o.MaxCPU,
+		Killed:   o.Kill,
+		Exact:    o.Exact,
+	}
 	out.Currency = s.Currency()
 	var queries []Query
 	for i, strategy := range s.Strategies {
-		q := Query{Strategy: strategy.Name, Load: o.Load, MaxCPU: o.MaxCPU, Kill: o.Kill, Curve: true, Snapshot: !o.Exact}
+		q := Query{
+			Strategy: strategy.Name,
+			Load:     o.Load,
+			MaxCPU:   o.MaxCPU,
+			Kill:     o.Kill,
+			Curve:    true,
+			Snapshot: !o.Exact,
+		}
 		if o.Exact {
 			q.Fidelity = Exact
 		}
@@ -131,13 +148,22 @@ func partial(ctx context.Context, c *result.StrategyCapacity, err error) (*resul
 
 func capacityCost(s *result.Strategy) result.CapacityCost {
 	price, complete := s.Cost.Monthly.Total()
-	return result.CapacityCost{Machines: s.Cost.Machines, PricePerMonth: price, ExcludesTransfer: price > 0 && !complete}
+	return result.CapacityCost{
+		Machines:         s.Cost.Machines,
+		PricePerMonth:    price,
+		ExcludesTransfer: price > 0 && !complete,
+	}
 }
 
 // capacityOf summarizes the last stage of a search.
 func capacityOf(t trial, b *bracket) *result.StrategyCapacity {
 	unknown := [2]result.Number{0, result.Number(math.NaN())}
-	c := &result.StrategyCapacity{Name: t.strategy.Name, Limit: result.CapacityLimit{Slot: -1}, Factor: unknown, Rate: unknown}
+	c := &result.StrategyCapacity{
+		Name:   t.strategy.Name,
+		Limit:  result.CapacityLimit{Slot: -1},
+		Factor: unknown,
+		Rate:   unknown,
+	}
 	for _, l := range t.limits {
 		c.Limits = append(c.Limits, l.Condition)
 		if l.Caps("p99") && (c.P99Limit == 0 || float64(l.Low) < c.P99Limit) {
@@ -148,7 +174,8 @@ func capacityOf(t trial, b *bracket) *result.StrategyCapacity {
 		c.Factor[1], c.Limit, c.Failure = result.Number(p.load), p.limit(), p.failure
 		c.Limit.Value = p.value
 		if p.strategy != nil {
-			c.Rate[1], c.Memory = result.Number(cmp.Or(p.healthy, p.outcome).strategy.Offered), p.strategy.Cost.MemoryNeeded
+			c.Rate[1] = result.Number(cmp.Or(p.healthy, p.outcome).strategy.Offered)
+			c.Memory = p.strategy.Cost.MemoryNeeded
 		}
 	}
 	if p := b.low; p != nil {

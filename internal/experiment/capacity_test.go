@@ -60,12 +60,14 @@ slo = "p99 < 450us"
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := strings.Join(c.Limits, "; "); got != "p99 < 450us; node.utilization.max < 80%; errors.rate < 0.1%; overloaded == 0" {
+	got := strings.Join(c.Limits, "; ")
+	if got != "p99 < 450us; node.utilization.max < 80%; errors.rate < 0.1%; overloaded == 0" {
 		t.Errorf("keeps %s", got)
 	}
 	// The SLO limits are exceeded well before saturation, but the curve must still reach the
 	// knee.
-	if b := c.Strategies[0]; b.P99Limit != 450 || len(b.Limits) != 4 || len(b.Curve) < 10 || b.Curve[len(b.Curve)-1].UtilizationMax < 0.95 {
+	b := c.Strategies[0]
+	if b.P99Limit != 450 || len(b.Limits) != 4 || len(b.Curve) < 10 || b.Curve[len(b.Curve)-1].UtilizationMax < 0.95 {
 		t.Errorf("got a P99 limit of %v among %+v, and the curve %+v", b.P99Limit, b.Limits, b.Curve)
 	}
 	one := c.Strategies[0]
@@ -128,7 +130,9 @@ func TestCapacityInterruptedBeforeLoss(t *testing.T) {
 func TestSmallestCluster(t *testing.T) {
 	tier.Slow(t)
 	read := func(_ string, set ...string) (*scenario.Scenario, error) {
-		return scenario.Parse("f.toml", []byte(oneNode), scenario.Options{Set: append(set, "duration=100ms", "warmup=10ms")})
+		return scenario.Parse("f.toml", []byte(oneNode), scenario.Options{
+			Set: append(set, "duration=100ms", "warmup=10ms"),
+		})
 	}
 	s, err := read("baseline", "cluster.primaries=2")
 	if err != nil {
@@ -138,8 +142,13 @@ func TestSmallestCluster(t *testing.T) {
 		load float64
 		want int
 	}{{10, 3}, {40, 0}} {
-		c, err := Capacity(context.Background(), s, CapacityOptions{Load: test.load, Vary: "cluster.primaries", From: 1, To: 6,
-			Read: read})
+		c, err := Capacity(context.Background(), s, CapacityOptions{
+			Load: test.load,
+			Vary: "cluster.primaries",
+			From: 1,
+			To:   6,
+			Read: read,
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -153,7 +162,8 @@ func TestSmallestCluster(t *testing.T) {
 // replica has to serve the whole load alone.
 func TestCapacityAfterLoss(t *testing.T) {
 	tier.Slow(t)
-	text := strings.NewReplacer("primaries = 1", "primaries = 3\nreplicas = [1, 1, 1]\nnode_timeout = \"1s\"", "4s", "400ms",
+	text := strings.NewReplacer("primaries = 1", "primaries = 3\nreplicas = [1, 1, 1]\nnode_timeout = \"1s\"",
+		"4s", "400ms",
 		"get = 1.0", "get = 0.9, set = 0.1", `"k:%d"`, `"{hot}:%d"`).Replace(oneNode) + "[client]\nread_from = \"any\""
 	s := parse(t, text)
 	q := CapacityOptions{Read: func(name string, set ...string) (*scenario.Scenario, error) {
@@ -169,8 +179,10 @@ func TestCapacityAfterLoss(t *testing.T) {
 		t.Fatal(err)
 	}
 	a, b := after.Strategies[0], before.Strategies[0]
-	if !(b.Factor[0] > 5 && a.Factor[0] > 3.9 && a.Factor[1] < 4.1) || !(a.Outage > 0.2) || !strings.HasPrefix(a.Limit.Node, "replica") {
-		t.Errorf("carries %v times the load, and %v after a loss with an outage of %v s: %+v", b.Factor, a.Factor, a.Outage, a.Limit)
+	if !(b.Factor[0] > 5 && a.Factor[0] > 3.9 && a.Factor[1] < 4.1) || !(a.Outage > 0.2) ||
+		!strings.HasPrefix(a.Limit.Node, "replica") {
+		t.Errorf("carries %v times the load, and %v after a loss with an outage of %v s: %+v",
+			b.Factor, a.Factor, a.Outage, a.Limit)
 	}
 }
 
@@ -179,14 +191,22 @@ func TestCapacityAfterLoss(t *testing.T) {
 func TestClusterIsSizedForItsData(t *testing.T) {
 	for _, test := range [][2]string{{"20000", "2MB"}, {"2000000000", "200GB"}} {
 		read := func(_ string, set ...string) (*scenario.Scenario, error) {
-			return scenario.Parse("f.toml", []byte(oneNode), scenario.Options{Set: append(set, "duration=50ms", "warmup=0s",
-				"seeds=1", "workload.w.value_size=1000", "workload.w.count="+test[0], "node.maxmemory="+test[1])})
+			return scenario.Parse("f.toml", []byte(oneNode), scenario.Options{
+				Set: append(set, "duration=50ms", "warmup=0s",
+					"seeds=1", "workload.w.value_size=1000", "workload.w.count="+test[0], "node.maxmemory="+test[1]),
+			})
 		}
 		s, err := read("")
 		if err != nil {
 			t.Fatal(err)
 		}
-		c, err := Capacity(t.Context(), s, CapacityOptions{Load: 1, Vary: "cluster.primaries", From: 11, To: 13, Read: read})
+		c, err := Capacity(t.Context(), s, CapacityOptions{
+			Load: 1,
+			Vary: "cluster.primaries",
+			From: 11,
+			To:   13,
+			Read: read,
+		})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -28,7 +28,8 @@ import (
 
 // measure judges t within the budget of q's fidelity. The caller must not modify the outcome.
 func (s *Searcher) measure(ctx context.Context, q Query, t trial) (*outcome, error) {
-	if t = t.at(q.Fidelity); t.fits(q.Fidelity) {
+	t = t.at(q.Fidelity)
+	if t.fits(q.Fidelity) {
 		return s.run(ctx, t)
 	}
 	o, err := s.measureInParts(ctx, q, t)
@@ -48,7 +49,9 @@ func withExactRates(s result.Strategy, all []scenario.Workload) *result.Strategy
 		offered += spec.Rate + spec.ReadRate
 		if w := s.Workload(spec.Name); w != nil && w.Offered > 0 {
 			factor := (spec.Rate + spec.ReadRate) / w.Offered
-			w.Offered, w.Throughput, w.Work = w.Offered*factor, w.Throughput*factor, w.Work*factor
+			w.Offered = w.Offered * factor
+			w.Throughput = w.Throughput * factor
+			w.Work = w.Work * factor
 		}
 	}
 	factor, m := offered/s.Offered, &s.Throughput
@@ -69,7 +72,8 @@ func (s *Searcher) measureInParts(ctx context.Context, q Query, t trial) (*outco
 		} else if failed := t.failureBetweenShards(*overview); failed != nil {
 			return failed, nil
 		}
-		if sample, err = s.sampleShards(ctx, t, q.Fidelity, shardRequest{shards: t.outliers(overview, sample.busiest)}); err != nil {
+		sample, err = s.sampleShards(ctx, t, q.Fidelity, shardRequest{shards: t.outliers(overview, sample.busiest)})
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -93,11 +97,13 @@ func (s *Searcher) measureInParts(ctx context.Context, q Query, t trial) (*outco
 // and otherwise nil. Whether nodes and consumers keep up is better measured in a close-up, because
 // they take longer than an overview to reach their steady state.
 func (t *trial) failureBetweenShards(o outcome) *outcome {
-	if o.isOverview = true; o.strategy == nil {
+	o.isOverview = true
+	if o.strategy == nil {
 		return &o
 	}
 	hasRoom := maxUtilization(o.strategy) < saturated
-	if o.overloaded() && (o.strategy.Client.Utilization >= saturated || hasRoom && t.strategy.Settings.Network.ClientBandwidth > 0) {
+	if o.overloaded() &&
+		(o.strategy.Client.Utilization >= saturated || hasRoom && t.strategy.Settings.Network.ClientBandwidth > 0) {
 		return &o
 	}
 	for i, l := range o.limits {
@@ -164,7 +170,8 @@ func (t *trial) canSampleShards() bool {
 func (t *trial) couplesShards() bool {
 	return t.hasClientLimits() ||
 		t.anyWorkload(func(w *scenario.Workload) bool {
-			return w.Kind == "batch" && !w.SameSlot || w.Copies > 1 || w.ReadRate > 0 && w.Shards > 1 || w.Subscribers > 0
+			return w.Kind == "batch" && !w.SameSlot || w.Copies > 1 || w.ReadRate > 0 && w.Shards > 1 ||
+				w.Subscribers > 0
 		})
 }
 
@@ -323,7 +330,8 @@ func (s *Searcher) homeShards(t trial) (homes []int, err error) {
 		load, counts := w.Loads(t.scenario.Seed, 0, 0)[0], make([]int, c.Primaries)
 		for n := uint64(0); n < draws && load.Arrivals != nil; n++ {
 			var op wire.Op
-			if load.Source.Op(n, &op); op.Keys > 1 {
+			load.Source.Op(n, &op)
+			if op.Keys > 1 {
 				op.Slot = load.Source.Keys(op, nil)[0].Slot
 			}
 			counts[owners[op.Slot]]++
@@ -343,8 +351,11 @@ func (s *Searcher) measureSnapshot(ctx context.Context, t trial, f Fidelity) (*o
 		thinWork    = 5000                    // per second; enough for every node to get a write
 		periods     = 10
 	)
-	t.limits, t.observed, t.seeds = limitsOf(t.scenario, &t.strategy), nil, 1
-	t, _, err := s.later(ctx, t, f, untilForked, thinWork, max(t.horizon(), periods*t.strategy.Settings.Node.CPUPeriod), shardRequest{})
+	t.limits = limitsOf(t.scenario, &t.strategy)
+	t.observed = nil
+	t.seeds = 1
+	t, _, err := s.later(ctx, t, f, untilForked, thinWork, max(t.horizon(), periods*t.strategy.Settings.Node.CPUPeriod),
+		shardRequest{})
 	if err != nil {
 		return nil, err
 	}
@@ -360,8 +371,10 @@ func (s *Searcher) measureSnapshot(ctx context.Context, t trial, f Fidelity) (*o
 
 // later returns a close-up of t that is measured only after the given delay, along with its
 // shards. Until then, the load is thinned to the given work per second.
-func (s *Searcher) later(ctx context.Context, t trial, f Fidelity, delay time.Duration, thinWork float64, horizon time.Duration,
-	required shardRequest) (_ trial, sample shardSample, err error) {
+func (s *Searcher) later(
+	ctx context.Context, t trial, f Fidelity, delay time.Duration, thinWork float64, horizon time.Duration,
+	required shardRequest,
+) (_ trial, sample shardSample, err error) {
 
 	t, sample = t.at(f), shardSample{share: 1}
 	if f == Exact || t.isTimed() {
@@ -382,8 +395,13 @@ func (s *Searcher) measureSlots(ctx context.Context, t trial) ([]int64, error) {
 	// A higher rate takes more shards, and so more operations to tell them apart.
 	const seconds, least, most = 0.1, 50e3, 200e3
 	own, reference := &t.strategy.Settings, schema.Default[scenario.Settings]()
-	reference.Duration, reference.Warmup, reference.Workloads, reference.Origin = own.Duration, own.Warmup, t.unscaled, own.Origin
-	reference.Cluster.Version, reference.Cluster.Primaries, reference.Cluster.Gossip = own.Cluster.Version, primaries, false
+	reference.Duration = own.Duration
+	reference.Warmup = own.Warmup
+	reference.Workloads = t.unscaled
+	reference.Origin = own.Origin
+	reference.Cluster.Version = own.Cluster.Version
+	reference.Cluster.Primaries = primaries
+	reference.Cluster.Gossip = false
 	reference.Client, reference.Node.Costs = own.Client, own.Node.Costs
 	reference.Client.Zones, reference.Client.ReadFrom = nil, client.FromPrimary
 	reference.Node.Costs.Speed, reference.Node.Costs.IOSpeedup = new(speed), nil

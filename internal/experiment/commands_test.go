@@ -260,7 +260,8 @@ workload.w = { kind = "keys", keys = "k", rate = "1k/s", %s }`, profile, workloa
 		}
 		bare, one, two, five := cpu("mix = { incr = 1 }"), script(1), script(2), script(5)
 		if one <= bare || two <= one || math.Abs((five-one)/(two-one)-4) > 0.1 {
-			t.Errorf("%s: INCR takes %.2f µs, and scripts with 1, 2 and 5 of them %.2f, %.2f and %.2f µs", profile, bare, one, two, five)
+			t.Errorf("%s: INCR takes %.2f µs, and scripts with 1, 2 and 5 of them %.2f, %.2f and %.2f µs",
+				profile, bare, one, two, five)
 		}
 	}
 }
@@ -272,7 +273,8 @@ func TestLCSCost(t *testing.T) {
 	for size, gets := range map[int]float64{16: 1.5, 100: 18, 1000: 1500, 4000: 95_000} {
 		call := runCommands(t, fmt.Sprintf(`duration = "1s"
 cluster.primaries = 1
-workload.w = { kind = "keys", keys = "k", rate = "10/s", value_size = "%dB", mix = { lcs = 1 } }`, size)).Nodes[0].Calls[0]
+workload.w = { kind = "keys", keys = "k", rate = "10/s", value_size = "%dB", mix = { lcs = 1 } }`,
+			size)).Nodes[0].Calls[0]
 		if math.Abs(call.Longest/(gets*get)-1) > 0.25 {
 			t.Errorf("LCS of %d bytes takes %.1f µs, want %.1f µs", size, call.Longest, gets*get)
 		}

@@ -67,9 +67,17 @@ func perSeedMetrics(s *result.Strategy) []result.SeedMetrics {
 // the intervals account for that. The tolerance is the allowed regression, such
 // as 0.05 for 5%.
 func Compare(before, after *result.Result, tolerance float64) *result.Changes {
-	c := &result.Changes{Schema: result.ChangesSchema, Before: before.Scenario, After: after.Scenario, Tolerance: tolerance,
-		Duration: [2]float64{before.Duration, after.Duration}, Warmup: [2]float64{before.Warmup, after.Warmup},
-		Partial: before.Partial || after.Partial, Verdict: result.Pass, Settings: changedSettings(before.Scenario.Settings, after.Scenario.Settings)}
+	c := &result.Changes{
+		Schema:    result.ChangesSchema,
+		Before:    before.Scenario,
+		After:     after.Scenario,
+		Tolerance: tolerance,
+		Duration:  [2]float64{before.Duration, after.Duration},
+		Warmup:    [2]float64{before.Warmup, after.Warmup},
+		Partial:   before.Partial || after.Partial,
+		Verdict:   result.Pass,
+		Settings:  changedSettings(before.Scenario.Settings, after.Scenario.Settings),
+	}
 	mean := studentMean
 	if before.Auto != nil || after.Auto != nil {
 		mean = anytimeMean
@@ -135,20 +143,25 @@ func servesAll(s *result.Strategy) bool {
 func findingsWithout(s, other *result.Strategy) []result.Diagnostic {
 	return slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool {
 		same := func(o result.Diagnostic) bool {
-			return o.Rule == d.Rule && o.Severity > result.Info && (len(d.Subjects) == 0 || d.Subjects[0].Kind == result.NodeRef && d.Severity > result.Suspicious ||
-				slices.Contains(o.Subjects, d.Subjects[0]))
+			return o.Rule == d.Rule && o.Severity > result.Info &&
+				(len(d.Subjects) == 0 || d.Subjects[0].Kind == result.NodeRef && d.Severity > result.Suspicious ||
+					slices.Contains(o.Subjects, d.Subjects[0]))
 		}
 		asBusy := func(n result.Node) bool {
-			return d.Rule == diagnosis.CPUImbalance && n.ID == d.Name(result.NodeRef) && n.Utilization >= d.Values[result.Utilization]
+			return d.Rule == diagnosis.CPUImbalance && n.ID == d.Name(result.NodeRef) &&
+				n.Utilization >= d.Values[result.Utilization]
 		}
-		return d.Severity == result.Info || d.CausedBy != "" || slices.ContainsFunc(other.Diagnostics, same) || slices.ContainsFunc(other.Nodes, asBusy)
+		return d.Severity == result.Info || d.CausedBy != "" || slices.ContainsFunc(other.Diagnostics, same) ||
+			slices.ContainsFunc(other.Nodes, asBusy)
 	})
 }
 
 // compare compares one metric. With the same seeds, it uses the interval of the paired
 // differences. Otherwise the two intervals must not overlap for a change to count.
 func (m *comparedMetric) compare(mean estimator, old, cur []result.SeedMetrics, tolerance float64) result.MetricChange {
-	before, after, differences := m.values(old), m.values(cur), []float64(nil)
+	before := m.values(old)
+	after := m.values(cur)
+	differences := []float64(nil)
 	paired := len(old) == len(cur)
 	for i := range min(len(old), len(cur)) {
 		paired = paired && old[i].Seed == cur[i].Seed

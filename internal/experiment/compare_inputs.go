@@ -32,7 +32,9 @@ func changedSettings(before, after []result.Setting) (changes []result.SettingCh
 
 // thresholdsOf returns the thresholds of the named strategy.
 func thresholdsOf(r *result.Result, strategy string) []result.Threshold {
-	return slices.DeleteFunc(slices.Clone(r.Thresholds), func(t result.Threshold) bool { return t.Strategy != strategy })
+	return slices.DeleteFunc(slices.Clone(r.Thresholds), func(t result.Threshold) bool {
+		return t.Strategy != strategy
+	})
 }
 
 // compareThresholds records in c which thresholds no longer pass and which were loosened.

@@ -44,7 +44,12 @@ func TestCompareReportsNewFindings(t *testing.T) {
 func TestCompareSeedBySeed(t *testing.T) {
 	of := func(first uint64, values ...float64) (runs []result.SeedMetrics) {
 		for i, v := range values {
-			runs = append(runs, result.SeedMetrics{Seed: first + uint64(i), P99: v, Throughput: 1000 / v, CPU: v / 1000})
+			runs = append(runs, result.SeedMetrics{
+				Seed:       first + uint64(i),
+				P99:        v,
+				Throughput: 1000 / v,
+				CPU:        v / 1000,
+			})
 		}
 		return runs
 	}
@@ -79,12 +84,18 @@ func TestCompareSeedBySeed(t *testing.T) {
 // not a new finding.
 func TestCompareOtherLoads(t *testing.T) {
 	of := func(offered, served, cpu float64, findings ...result.Diagnostic) *result.Result {
-		return &result.Result{Strategies: []result.Strategy{{Name: "now", Offered: offered, Throughput: result.Mean{Mean: served},
-			Runs:  []result.SeedMetrics{{Seed: 1, Throughput: served}, {Seed: 2, Throughput: served}},
-			Nodes: []result.Node{{ID: "primary 0", Role: "primary", Utilization: cpu}}, Diagnostics: findings}}}
+		return &result.Result{
+			Strategies: []result.Strategy{{Name: "now", Offered: offered, Throughput: result.Mean{Mean: served},
+				Runs:  []result.SeedMetrics{{Seed: 1, Throughput: served}, {Seed: 2, Throughput: served}},
+				Nodes: []result.Node{{ID: "primary 0", Role: "primary", Utilization: cpu}}, Diagnostics: findings}},
+		}
 	}
-	busy := result.Diagnostic{Rule: diagnosis.CPUImbalance, Severity: result.Suspicious,
-		Subjects: []result.Ref{{Kind: result.NodeRef, Name: "primary 0"}}, Values: map[string]float64{result.Utilization: 0.92}}
+	busy := result.Diagnostic{
+		Rule:     diagnosis.CPUImbalance,
+		Severity: result.Suspicious,
+		Subjects: []result.Ref{{Kind: result.NodeRef, Name: "primary 0"}},
+		Values:   map[string]float64{result.Utilization: 0.92},
+	}
 	for _, test := range []struct {
 		name       string
 		was, is    *result.Result
@@ -100,7 +111,8 @@ func TestCompareOtherLoads(t *testing.T) {
 	} {
 		c := Compare(test.was, test.is, 0.05)
 		if got := c.Strategies[0].Metrics[0].Verdict; got != test.throughput || c.Verdict != test.verdict {
-			t.Errorf("%s: throughput is %s, and all %s; new: %v", test.name, got, c.Verdict, c.Strategies[0].NewFindings)
+			t.Errorf("%s: throughput is %s, and all %s; new: %v",
+				test.name, got, c.Verdict, c.Strategies[0].NewFindings)
 		}
 	}
 }
@@ -122,8 +134,18 @@ func TestCompareOutages(t *testing.T) {
 		return &result.Strategy{Runs: []result.SeedMetrics{{Seed: 1}}, Diagnostics: findings,
 			Control: &result.Control{Longest: result.One(outage)}}
 	}
-	down := of(28e6, result.Diagnostic{Rule: diagnosis.NoReplica, Area: result.Topology, Severity: result.Failing, Weight: 0.3})
-	replaced := of(5e6, result.Diagnostic{Rule: diagnosis.NodeDown, Area: result.Topology, Severity: result.Failing, Weight: 0.05},
+	down := of(28e6, result.Diagnostic{
+		Rule:     diagnosis.NoReplica,
+		Area:     result.Topology,
+		Severity: result.Failing,
+		Weight:   0.3,
+	})
+	replaced := of(5e6, result.Diagnostic{
+		Rule:     diagnosis.NodeDown,
+		Area:     result.Topology,
+		Severity: result.Failing,
+		Weight:   0.05,
+	},
 		result.Diagnostic{Rule: diagnosis.Failover})
 	if c := compareStrategy(studentMean, down, replaced, 0.05); c.Fails() {
 		t.Errorf("after a shard that stays down: %+v", c)

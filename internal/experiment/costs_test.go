@@ -74,7 +74,8 @@ func TestTLSCostOfGET(t *testing.T) {
 			continue
 		}
 		cpu := func(tls bool) float64 {
-			return cpuPerOp(runOneShard(t, fmt.Sprintf("duration = '50ms'\nnode = { costs = %q, tls = %v }", server, tls),
+			return cpuPerOp(runOneShard(t,
+				fmt.Sprintf("duration = '50ms'\nnode = { costs = %q, tls = %v }", server, tls),
 				"count = 100\nworkers = 1\n"+shape), 0)
 		}
 		label := fmt.Sprintf("%s bytes, pipeline %s", bytes, pipeline)
@@ -119,7 +120,8 @@ func TestTLSCostOfWrites(t *testing.T) {
 	cpu := func(tls bool, node int) float64 {
 		settings := fmt.Sprintf("duration = '200ms'\ncluster.replicas = 1\nnode = { appendonly = true, tls = %v, "+
 			"costs = { profile = 'redis-7.0.15', tls_connection = '0s', tls_byte_ns = 1 } }", tls)
-		return cpuPerOp(runOneShard(t, settings, "count = 100\nrate = '2k/s'\nmix = { set = 1 }\nvalue_size = '10KB'"), node)
+		return cpuPerOp(runOneShard(t, settings, "count = 100\nrate = '2k/s'\nmix = { set = 1 }\nvalue_size = '10KB'"),
+			node)
 	}
 	wantWithin(t, "primary", cpu(true, 0)-cpu(false, 0), 20, 0.1)
 	wantWithin(t, "replica", cpu(true, 1)-cpu(false, 1), 10, 0.1)
@@ -129,7 +131,8 @@ func TestTLSCostOfWrites(t *testing.T) {
 // cost of the network profile must then account for the rest.
 func TestCostFallsWithLoad(t *testing.T) {
 	for _, row := range costMeasurements(t, "load.csv") {
-		s := runOneShard(t, "duration = '500ms'\nnode.costs = { profile = 'network', event_loop = '5us', connection = '7.4us' }",
+		s := runOneShard(t,
+			"duration = '500ms'\nnode.costs = { profile = 'network', event_loop = '5us', connection = '7.4us' }",
 			fmt.Sprintf("count = 100\nrate = '%s/s'", row[0]))
 		wantWithin(t, row[0]+" ops/s", cpuPerOp(s, 0), costNumber(t, row[1]), 0.2)
 	}
@@ -158,8 +161,10 @@ func TestRoundProfile(t *testing.T) {
 		{"valkey-8.1", "io_threads = 2", "1KB", 7},
 		{"valkey-8.1", "io_threads = 8", "1KB", 3},
 	} {
-		s := runOneShard(t, fmt.Sprintf("duration = '200ms'\ncluster.version = %q\nnode = { costs = 'round-100k', %s }", test.version, test.node),
+		s := runOneShard(t, fmt.Sprintf("duration = '200ms'\ncluster.version = %q\nnode = { costs = 'round-100k', %s }",
+			test.version, test.node),
 			fmt.Sprintf("count = 100\nworkers = 200\nvalue_size = %q", test.size))
-		wantWithin(t, fmt.Sprint(test.version, ", ", test.node, ", ", test.size), 1e6/s.Throughput.Mean, test.wantMicros, 0.05)
+		wantWithin(t, fmt.Sprint(test.version, ", ", test.node, ", ", test.size), 1e6/s.Throughput.Mean,
+			test.wantMicros, 0.05)
 	}
 }

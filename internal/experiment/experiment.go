@@ -237,7 +237,8 @@ func (e *experiment) runAll(ctx context.Context, from int) error {
 	finish := func() {
 		mu.Lock()
 		defer mu.Unlock()
-		if done++; e.options.Progress != nil {
+		done++
+		if e.options.Progress != nil {
 			e.options.Progress(done, total)
 		}
 	}
@@ -329,7 +330,9 @@ func (e *experiment) result(partial bool) *result.Result {
 		}
 		st := average(e.estimator(), paired[i])
 		sortInFileOrder(st.Workloads, &s.Strategies[i].Settings)
-		st.Name, st.Changes, st.Replaced = p.strategy.Name, map[string]any{}, p.strategy.Replaced
+		st.Name = p.strategy.Name
+		st.Changes = map[string]any{}
+		st.Replaced = p.strategy.Replaced
 		if rec := st.Playback; rec != nil { // remove the knobs for swept settings, which cannot be overridden
 			rec.Knobs = slices.DeleteFunc(rec.Knobs, func(l result.Knob) bool { return s.Sweeps(l.Path) })
 		}
@@ -352,7 +355,9 @@ func (e *experiment) result(partial bool) *result.Result {
 	}
 	for _, t := range s.Thresholds {
 		judged := e.judge(t, paired)
-		judged.IsLimit = slices.ContainsFunc(slosOf(s, t.Strategy), func(slo result.Condition) bool { return slo.Expr == t.Expr })
+		judged.IsLimit = slices.ContainsFunc(slosOf(s, t.Strategy), func(slo result.Condition) bool {
+			return slo.Expr == t.Expr
+		})
 		r.Thresholds = append(r.Thresholds, judged)
 	}
 	diagnosis.Conclude(r)
@@ -362,8 +367,16 @@ func (e *experiment) result(partial bool) *result.Result {
 
 // scenarioOf identifies the scenario and the simulator version for a result.
 func scenarioOf(s *scenario.Scenario) result.Scenario {
-	return result.Scenario{Title: s.Title, File: s.File, Hash: s.Hash, Description: s.Description, SimulatorVersion: Version(),
-		Strategies: s.Declared, Settings: s.Inputs, Evidence: s.Basis.Evidence}
+	return result.Scenario{
+		Title:            s.Title,
+		File:             s.File,
+		Hash:             s.Hash,
+		Description:      s.Description,
+		SimulatorVersion: Version(),
+		Strategies:       s.Declared,
+		Settings:         s.Inputs,
+		Evidence:         s.Basis.Evidence,
+	}
 }
 
 // release is the version of a release build. It is set with the linker's -X flag.
@@ -429,7 +442,8 @@ func (e *experiment) judge(t scenario.Threshold, paired [][]*sample) result.Thre
 	undecided := !t.EachSeed && measured.Value < measured.Limit && !measured.Never &&
 		slices.Contains(e.values(t.Strategy, collect.WorstCase(t.Quantity), paired), never)
 	for _, worst := range worstCases(t) {
-		undecided = undecided || measured.Verdict == result.Pass && e.judgeAsMeasured(worst, paired).Verdict != result.Pass
+		undecided = undecided ||
+			measured.Verdict == result.Pass && e.judgeAsMeasured(worst, paired).Verdict != result.Pass
 	}
 	if undecided {
 		measured.Verdict, measured.AtLeast = result.Inconclusive, true

@@ -80,7 +80,8 @@ func (s *Searcher) checkKill(q Query, extra ...string) error {
 	if q.Kill == "" {
 		return nil
 	}
-	event := quote.TOMLf(`event.`+failureEvent+`={ at = "0s", do = %q, node = %q }`, string(failureAction(q.Kill)), q.Kill)
+	event := quote.TOMLf(`event.`+failureEvent+`={ at = "0s", do = %q, node = %q }`,
+		string(failureAction(q.Kill)), q.Kill)
 	_, err := s.newTrial(q, append(extra, event)...)
 	return err
 }
@@ -106,7 +107,8 @@ func (s *Searcher) measureFailure(ctx context.Context, q Query, t trial) (o *out
 		if err != nil {
 			return nil, err
 		}
-		if o = failing.summarizeFailure(*o, q.Kill); o.passed() || o.strategy == nil {
+		o = failing.summarizeFailure(*o, q.Kill)
+		if o.passed() || o.strategy == nil {
 			break
 		}
 	}
@@ -121,9 +123,11 @@ func (s *Searcher) withFailure(ctx context.Context, q Query, t trial, wait time.
 	healthy := &t.strategy.Settings
 	thinWork := min(max(float64(perProcess*healthy.Client.Processes), least), most) / wait.Seconds()
 	nodes, _ := scenario.ParseSelector(q.Kill) // validated by checkKill
-	failing, sample, err := s.later(ctx, t, q.Fidelity, failureAt+wait, thinWork, max(t.horizon(), poolFillTime), shardsOf(nodes, healthy))
+	failing, sample, err := s.later(ctx, t, q.Fidelity, failureAt+wait, thinWork, max(t.horizon(), poolFillTime),
+		shardsOf(nodes, healthy))
 	c := &failing.strategy.Settings
-	if canShrink := nodes.Kind == fault.AtBusiest || nodes.Kind == fault.AtZone; canShrink && sample.weights == nil && q.Fidelity != Exact && !t.isTimed() {
+	canShrink := nodes.Kind == fault.AtBusiest || nodes.Kind == fault.AtZone
+	if canShrink && sample.weights == nil && q.Fidelity != Exact && !t.isTimed() {
 		failing.shrink()
 	} else if canShrink && sample.weights != nil {
 		renumbered := dropIdleShards(c)
@@ -133,11 +137,14 @@ func (s *Searcher) withFailure(ctx context.Context, q Query, t trial, wait time.
 	}
 	c.Events = append(slices.Clone(c.Events), fault.Event{Name: failureEvent, When: fault.When{At: sim.Time(failureAt)},
 		Do: failureAction(q.Kill), Nodes: []fault.Selector{nodes}})
-	c.Client.Pool = healthy.Client.Pool                              // reconnecting is part of a failover, even in a short run
-	if c.Client.Pool.ConnectTimeout > 0 && c.Sampling.Thinning > 1 { // The thinned load has left the pools nearly empty.
+	// reconnecting is part of a failover, even in a short run
+	c.Client.Pool = healthy.Client.Pool
+	if c.Client.Pool.ConnectTimeout > 0 && c.Sampling.Thinning > 1 {
+		// The thinned load has left the pools nearly empty.
 		c.Warmup += poolFillTime
 	}
-	c.AbandonWarmup = !t.hasWorkers() // In an open loop, requests to a silent host hang without holding up the later ones.
+	// In an open loop, requests to a silent host hang without holding up the later ones.
+	c.AbandonWarmup = !t.hasWorkers()
 	return failing, err
 }
 
@@ -174,7 +181,9 @@ func (t *trial) shrink() {
 // number of each shard that has traffic. Those shards keep their slots and their zones. The other
 // primaries only vote and fail over, and divide the remaining slots among them.
 func dropIdleShards(s *scenario.Settings) (renumbered map[int]int) {
-	c, old, topology := &s.Cluster, s.Sampling.ShardWeights, s.Cluster.Topology()
+	c := &s.Cluster
+	old := s.Sampling.ShardWeights
+	topology := s.Cluster.Topology()
 	zones, renumbered := max(1, c.Zones), map[int]int{}
 	for shard, weight := range old {
 		if weight > 0 {
@@ -238,10 +247,18 @@ func shardsOf(nodes fault.Selector, s *scenario.Settings) (required shardRequest
 // failover. The outcome no longer passes if requests were still failing at the end of the wait.
 func (t *trial) summarizeFailure(o outcome, nodes string) *outcome {
 	sampling := &t.strategy.Settings.Sampling
-	f := &result.Failure{Nodes: nodes, Limit: result.CapacityLimit{Slot: -1}, At: failureAt.Seconds(), Thinning: sampling.Thinning,
-		Observed: (sampling.ThinUntil - failureAt).Seconds(), After: o.strategy, Shards: t.strategy.Settings.Cluster.Primaries}
+	f := &result.Failure{
+		Nodes:    nodes,
+		Limit:    result.CapacityLimit{Slot: -1},
+		At:       failureAt.Seconds(),
+		Thinning: sampling.Thinning,
+		Observed: (sampling.ThinUntil - failureAt).Seconds(),
+		After:    o.strategy,
+		Shards:   t.strategy.Settings.Cluster.Primaries,
+	}
 	s := o.strategy
-	if o.failure = f; s == nil {
+	o.failure = f
+	if s == nil {
 		return &o
 	}
 	f.CPU, f.P99, f.LostWrites = busiestNode(s).Utilization, result.Number(s.Latency.P99.Mean), s.Cost.LostWrites
@@ -266,7 +283,8 @@ func (t *trial) summarizeFailure(o outcome, nodes string) *outcome {
 			break
 		}
 		failed := float64(errors * n * affected)
-		f.Throughput, f.Errors = append(f.Throughput, max(0, float64((served+errors)*n*whole)-failed)), append(f.Errors, failed)
+		f.Throughput = append(f.Throughput, max(0, float64((served+errors)*n*whole)-failed))
+		f.Errors = append(f.Errors, failed)
 		if end <= f.At {
 			continue
 		}
@@ -279,14 +297,19 @@ func (t *trial) summarizeFailure(o outcome, nodes string) *outcome {
 		}
 	}
 	workersHang := t.hasWorkers() && s.Errors.Kinds[result.Unanswered] > 0
-	f.Recovers = len(s.Uncovered) == 0 && s.Errors.Rate < maxErrors && lateErrors <= maxErrors*lateTotal && !workersHang &&
+	f.Recovers = len(s.Uncovered) == 0 && s.Errors.Rate < maxErrors && lateErrors <= maxErrors*lateTotal &&
+		!workersHang &&
 		!s.Diagnosis.Has(result.Overloaded) && s.Latency.P99.Mean < float64(stallTime.Microseconds())
 	if f.Recovers {
 		f.Recovery = recovered - f.At
-	} else if o.passed() || o.overloaded() && maxUtilization(s) < nearlySaturated { // Requests that hang only look like overload.
-		o.verdict, o.failedLimit, o.measured = result.Fail, errorLimit.Condition, nil
+	} else if o.passed() || o.overloaded() && maxUtilization(s) < nearlySaturated {
+		// Requests that hang only look like overload.
+		o.verdict = result.Fail
+		o.failedLimit = errorLimit.Condition
+		o.measured = nil
 	}
-	if f.Survives = o.passed(); !f.Survives {
+	f.Survives = o.passed()
+	if !f.Survives {
 		f.Limit = o.limit()
 	}
 	return &o

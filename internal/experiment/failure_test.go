@@ -40,17 +40,26 @@ func TestCheckFailureWithoutRecovery(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
 	for name, q := range map[string]Query{
-		"no replica":  {Kill: BusiestPrimary, Set: []string{"cluster.replicas=0", "cluster.node_timeout=1s"}, Load: 0.1},
+		"no replica": {
+			Kill: BusiestPrimary,
+			Set:  []string{"cluster.replicas=0", "cluster.node_timeout=1s"},
+			Load: 0.1,
+		},
 		"no majority": {Kill: FirstZone, Set: []string{"cluster.primaries=4", "cluster.node_timeout=1s"}, Load: 0.1},
-		"too little capacity": {Kill: BusiestPrimary, Set: []string{"client.read_from=any", "cluster.node_timeout=1s", `workload.w.keys="{a}%d"`,
-			"node.costs.speed=0.1"}, Load: 0.14},
+		"too little capacity": {
+			Kill: BusiestPrimary,
+			Set: []string{"client.read_from=any", "cluster.node_timeout=1s", `workload.w.keys="{a}%d"`,
+				"node.costs.speed=0.1"},
+			Load: 0.14,
+		},
 	} {
 		f, err := newSearcher(threeZones).CheckFailure(t.Context(), q)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if f.Survives || f.Recovers || f.Recovery != 0 || f.Limit.SLO.Expr == "" {
-			t.Errorf("%s: got survives %v, recovers %v after %v s, limit %q", name, f.Survives, f.Recovers, f.Recovery, f.Limit.SLO.Expr)
+			t.Errorf("%s: got survives %v, recovers %v after %v s, limit %q",
+				name, f.Survives, f.Recovers, f.Recovery, f.Limit.SLO.Expr)
 		}
 	}
 	for _, kill := range []string{"zone 7", "client 0", "clients"} {
@@ -80,10 +89,12 @@ workload.w = { kind = "keys", keys = "k:%d", count = 100, workers = 4, think_tim
 		{"workers hang", FirstZone, "client.timeout=0s", false},
 		{"workers time out", FirstZone, "client.timeout=100ms", true},
 	} {
-		c, err := newSearcher(closedLoop).Size(t.Context(), Query{Kill: test.kill, Set: []string{test.set}}, Range{Primaries, 3, 3})
+		c, err := newSearcher(closedLoop).
+			Size(t.Context(), Query{Kill: test.kill, Set: []string{test.set}}, Range{Primaries, 3, 3})
 		if err != nil {
 			t.Errorf("%s: %v", test.name, err)
-		} else if f := c.Failure; f.Survives != test.survives || (c.RequiredValue > 0) != test.survives || (f.Recovery > 0) != test.survives {
+		} else if f := c.Failure; f.Survives != test.survives || (c.RequiredValue > 0) != test.survives ||
+			(f.Recovery > 0) != test.survives {
 			t.Errorf("%s: got %d primaries, survives %v after %v s (%s), want survives %v",
 				test.name, c.RequiredValue, f.Survives, f.Recovery, f.Limit.SLO.Expr, test.survives)
 		}
@@ -94,13 +105,18 @@ workload.w = { kind = "keys", keys = "k:%d", count = 100, workers = 4, think_tim
 func TestCheckFailureHonorsErrorSLO(t *testing.T) {
 	t.Parallel()
 	lossy := threeZones + `workload.bad = { kind = "batch", keys = "b:%d", count = 100, size = 8, rate = "900/s" }`
-	q := Query{Kill: BusiestPrimary, Load: 0.1, Set: []string{"client.split=none", "cluster.node_timeout=1s", "capacity.slo=errors.rate < 5%"}}
+	q := Query{
+		Kill: BusiestPrimary,
+		Load: 0.1,
+		Set:  []string{"client.split=none", "cluster.node_timeout=1s", "capacity.slo=errors.rate < 5%"},
+	}
 	f, err := newSearcher(lossy).CheckFailure(t.Context(), q)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !f.Survives || f.After.Errors.Rate < 0.005 {
-		t.Errorf("got survives %v (%s) with an error rate of %v, want true with about 0.01", f.Survives, f.Limit.SLO.Expr, f.After.Errors.Rate)
+		t.Errorf("got survives %v (%s) with an error rate of %v, want true with about 0.01",
+			f.Survives, f.Limit.SLO.Expr, f.After.Errors.Rate)
 	}
 }
 
@@ -108,7 +124,12 @@ func TestCheckFailureHonorsErrorSLO(t *testing.T) {
 func TestCheckFailureOfLargeCluster(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	q := Query{Kill: BusiestPrimary, Load: 30, Set: []string{"cluster.primaries=90", "cluster.node_timeout=2s"}, Fidelity: Estimated}
+	q := Query{
+		Kill:     BusiestPrimary,
+		Load:     30,
+		Set:      []string{"cluster.primaries=90", "cluster.node_timeout=2s"},
+		Fidelity: Estimated,
+	}
 	f, err := newSearcher(threeZones).CheckFailure(t.Context(), q)
 	if err != nil {
 		t.Fatal(err)

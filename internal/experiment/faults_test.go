@@ -102,7 +102,10 @@ nodes = ["primary 0", "replica 0.0"]
 at = "5s"
 do = "kill"
 nodes = ["primary 0", "primary 1"]
-`, []string{"no-quorum: primary 0 and primary 1 are down, and too few primaries are left for the quorum that a failover needs: only 1 of 3"}},
+`, []string{
+			"no-quorum: primary 0 and primary 1 are down, and too few primaries are left for the quorum that a " +
+				"failover needs: only 1 of 3",
+		}},
 		{"old data", `
 [event.cut]
 at = "1s"
@@ -113,8 +116,11 @@ for = "60s"
 at = "10s"
 do = "kill"
 node = "primary 0"
-`, []string{"failover-blocked: primary 0 is down, and the replica does not take over in time, because its data is too old",
-			"node-down: "}},
+`, []string{
+			"failover-blocked: primary 0 is down, and the replica does not take over in time, " +
+				"because its data is too old",
+			"node-down: ",
+		}},
 		{"told not to", `
 [event.kill]
 at = "5s"
@@ -122,26 +128,36 @@ do = "kill"
 node = "primary 0"
 [strategy.x.cluster]
 replica_no_failover = true
-`, []string{"failover-blocked: primary 0 is down, and the replica does not take over in time, because cluster-replica-no-failover is set",
-			"node-down: "}},
+`, []string{
+			"failover-blocked: primary 0 is down, and the replica does not take over in time, " +
+				"because cluster-replica-no-failover is set",
+			"node-down: ",
+		}},
 		{"no election yet", `
 [event.kill]
 at = "18.4s"
 do = "kill"
 node = "primary 0"
-`, []string{"node-down: primary 0 is down, so operations fail until the end of the run, by which time no replica has won an election"}},
+`, []string{
+			"node-down: primary 0 is down, so operations fail until the end of the run, " +
+				"by which time no replica has won an election",
+		}},
 		{"not failed yet", `
 [event.kill]
 at = "19.5s"
 do = "kill"
 node = "primary 0"
-`, []string{"node-down: primary 0 is down, so operations fail until the end of the run, by which time a majority of primaries has not reported"}},
+`, []string{
+			"node-down: primary 0 is down, so operations fail until the end of the run, " +
+				"by which time a majority of primaries has not reported",
+		}},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			var got []string
 			for _, f := range run(t, parse(t, threeShards+test.events), Options{}).Strategies[0].Diagnostics {
-				if f.Rule != diagnosis.StaleSlotMap && f.Rule != diagnosis.StaleReads { // they follow any change of primary
+				if f.Rule != diagnosis.StaleSlotMap && f.Rule != diagnosis.StaleReads {
+					// they follow any change of primary
 					got = append(got, string(f.Rule)+": "+numeral.ReplaceAllString(f.Message, "#"))
 				}
 			}

@@ -43,29 +43,37 @@ kind = "keys"
 		{"hot-slot", "slot 8914", quiet + "keys = [\"item:8\"]\nworkers = 100"},
 		{"hot-key", "item:8", quiet + "keys = [\"item:8\"]\nrate = \"5k/s\""},
 		{"hot-key", "", quiet + "keys = \"{item}:%d\"\ncount = 10\nrate = \"20k/s\""}, // a hot slot, but no hot key
-		{"oversized-slot", "slot 4129", quiet + even + "rate = \"1k/s\"\n[workload.v]\nkind = \"keys\"\nrate = \"1k/s\"\ncount = 5000\nkeys = \"{product:0}:%d\""},
+		{"oversized-slot", "slot 4129", quiet + even +
+			"rate = \"1k/s\"\n[workload.v]\nkind = \"keys\"\nrate = \"1k/s\"\ncount = 5000\nkeys = \"{product:0}:%d\""},
 		{"oversized-slot", "", quiet + even + "rate = \"1k/s\"\npopularity = \"hot-key(0.9)\""},
 		{"big-key", "report", quiet + "keys = [\"report\"]\nrate = \"20/s\"\nvalue_size = \"2MB\""},
-		{"big-key", "tags", quiet + "keys = [\"tags\"]\nrate = \"20/s\"\nvalue_size = \"8B\"\nelements = 20000\nmix = { hgetall = 1 }"},
+		{"big-key", "tags", quiet +
+			"keys = [\"tags\"]\nrate = \"20/s\"\nvalue_size = \"8B\"\nelements = 20000\nmix = { hgetall = 1 }"},
 		{"big-key", "", quiet + "keys = [\"report\"]\nrate = \"20k/s\"\nvalue_size = \"2KB\""}, // hot, but not big
 		{"split-batches", "w", batch + even + "size = 50"},
 		{"split-batches", "", batch + "keys = \"{product}:%d\"\ncount = 1000\nsize = 50"}, // one slot, one command
 		{"missing-keys", "none", quiet + even + "rate = \"20k/s\"\nmix = { get = 0.9, setex = 0.1 }\nttl = \"100ms\""},
 		{"missing-keys", "", quiet + even + "rate = \"20k/s\""},
-		{"connection-storm", "every client", quiet + even + "rate = \"20k/s\"\n[client]\nprocesses = 1000\nconnections = 2\n[client.pool]\nconnect_timeout = \"1s\""},
-		{"maxclients", "primary 3", quiet + even + "rate = \"20k/s\"\n[node]\nmaxclients = 20\n[client]\nprocesses = 100\nconnections = 2"},
-		{"maxclients", "", quiet + even + "rate = \"20k/s\"\n[node]\nmaxclients = 200\n[client]\nprocesses = 100\nconnections = 2"},
-		{"connection-storm", "", quiet + even + "rate = \"20k/s\"\n[client]\nprocesses = 10\nconnections = 2\n[client.pool]\nconnect_timeout = \"1s\""},
+		{"connection-storm", "every client", quiet + even +
+			"rate = \"20k/s\"\n[client]\nprocesses = 1000\nconnections = 2\n[client.pool]\nconnect_timeout = \"1s\""},
+		{"maxclients", "primary 3",
+			quiet + even + "rate = \"20k/s\"\n[node]\nmaxclients = 20\n[client]\nprocesses = 100\nconnections = 2"},
+		{"maxclients", "", quiet + even +
+			"rate = \"20k/s\"\n[node]\nmaxclients = 200\n[client]\nprocesses = 100\nconnections = 2"},
+		{"connection-storm", "", quiet + even +
+			"rate = \"20k/s\"\n[client]\nprocesses = 10\nconnections = 2\n[client.pool]\nconnect_timeout = \"1s\""},
 		{"eviction", "primary 0", memory + "[node]\nmaxmemory = \"1MB\"\nmaxmemory_policy = \"allkeys-lru\""},
 		{"eviction", "", memory + "[node]\nmaxmemory = \"100MB\"\nmaxmemory_policy = \"allkeys-lru\""},
 		{"out-of-memory", "primary 0", memory + "[node]\nmaxmemory = \"1MB\""},
 		{"out-of-memory", "", memory},
-		{"client-sampler", "product:0", quiet + even + "rate = \"20k/s\"\npopularity = \"zipf(0.99)\"\n[client.sampler]\ncounters = 50\nsample_ratio = 0.1"},
+		{"client-sampler", "product:0", quiet + even +
+			"rate = \"20k/s\"\npopularity = \"zipf(0.99)\"\n[client.sampler]\ncounters = 50\nsample_ratio = 0.1"},
 	} {
 		var subjects, all []string
 		for _, f := range run(t, parse(t, "title = \"x\"\n"+x.scenario), Options{}).Strategies[0].Diagnostics {
 			subject := "none"
-			if i := slices.IndexFunc(f.Subjects, func(r result.Ref) bool { return r.Name == x.subject }); len(f.Subjects) > 0 {
+			i := slices.IndexFunc(f.Subjects, func(r result.Ref) bool { return r.Name == x.subject })
+			if len(f.Subjects) > 0 {
 				subject = f.Subjects[max(0, i)].Name
 			}
 			all = append(all, string(f.Rule)+" "+subject)

@@ -42,8 +42,17 @@ func TestEventsWithoutGossip(t *testing.T) {
 // eventOf returns the TOML for an event that applies an action to a node, with all
 // required keys.
 func eventOf(act scenario.Action, node string) string {
-	values := map[string]string{"node": fmt.Sprintf("%q", node), "for": `"20ms"`, "block_time": `"20ms"`,
-		"policy": `"allkeys-lru"`, "feature": `"cache"`, "event": `"cut"`, "to": `"primary 1"`, "slots": `"0"`, "count": "9"}
+	values := map[string]string{
+		"node":       fmt.Sprintf("%q", node),
+		"for":        `"20ms"`,
+		"block_time": `"20ms"`,
+		"policy":     `"allkeys-lru"`,
+		"feature":    `"cache"`,
+		"event":      `"cut"`,
+		"to":         `"primary 1"`,
+		"slots":      `"0"`,
+		"count":      "9",
+	}
 	if act.Name == "scale-out" {
 		values["node"] = `"added 0"`
 	}

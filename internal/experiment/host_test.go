@@ -40,7 +40,8 @@ workload.steady = { kind = "keys", keys = "k:%d", count = 100, rate = "1k/s" }
 workload.unlink = { kind = "burst", keys = ["big"], type = "hash", elements = 1_000_000, command = "unlink", size = 1, from = "100ms", every = "1h" }
 `), Options{}).Strategies[0]
 	if n := s.Nodes[0]; n.ThrottledPeriods < 0.5 || s.Latency.Max < 45e3 || s.Latency.Max > 60e3 {
-		t.Errorf("%.0f%% of periods are throttled and the longest request takes %v µs, want at least half and about 50 ms",
+		t.Errorf("%.0f%% of periods are throttled and the longest request takes %v µs, "+
+			"want at least half and about 50 ms",
 			100*n.ThrottledPeriods, s.Latency.Max)
 	}
 }
@@ -55,7 +56,8 @@ workload.a = { kind = "keys", keys = "k:%d", count = 100, rate = "1k/s", value_s
 
 func TestShortRunReportsCreditExhaustion(t *testing.T) {
 	s := run(t, parse(t, burstingNode), Options{}).Strategies[0]
-	if n := s.Nodes[0]; n.CreditRunsOutS < 55 || n.CreditRunsOutS > 65 || n.BaselineLoad < 3 || n.BytesOut < 48e6 || n.BytesOut > 52e6 {
+	n := s.Nodes[0]
+	if n.CreditRunsOutS < 55 || n.CreditRunsOutS > 65 || n.BaselineLoad < 3 || n.BytesOut < 48e6 || n.BytesOut > 52e6 {
 		t.Errorf("the credit runs out after %v s at %v times the baseline and %v B/s, want about 60 s, 3.1 and 50 MB/s",
 			n.CreditRunsOutS, n.BaselineLoad, n.BytesOut)
 	}

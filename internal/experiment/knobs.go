@@ -16,7 +16,14 @@ func knobs(s *scenario.Settings) (all []result.Knob) {
 	for _, w := range s.Workloads {
 		path := "workload." + w.Name + "."
 		number := func(key, name, do string, value, low, high float64) {
-			all = append(all, result.Knob{Path: path + key, Name: name, Instruction: do, Value: value, Low: low, High: high})
+			all = append(all, result.Knob{
+				Path:        path + key,
+				Name:        name,
+				Instruction: do,
+				Value:       value,
+				Low:         low,
+				High:        high,
+			})
 		}
 		independent := len(s.Workloads) > 1 && w.PartOf == "" && !s.HasTenants(w.Name)
 		if w.Rate > 0 && independent { // the report already has a slider for total traffic
@@ -28,11 +35,14 @@ func knobs(s *scenario.Settings) (all []result.Knob) {
 		}
 		switch w.Kind {
 		case "counter":
-			number("shards", "Keys to split "+w.Key+" across", "split "+w.Key+" across %s keys", float64(w.Shards), 1, 64)
+			number("shards", "Keys to split "+w.Key+" across", "split "+w.Key+" across %s keys",
+				float64(w.Shards), 1, 64)
 		case "batch", "burst":
-			number("size", "Batch size of "+w.Name, "request %s keys per batch in "+w.Name, float64(w.Size), 1, 4*float64(w.Size))
+			number("size", "Batch size of "+w.Name, "request %s keys per batch in "+w.Name, float64(w.Size), 1,
+				4*float64(w.Size))
 		case "queue":
-			number("consumers", "Consumers in "+w.Name, "run %s consumers in "+w.Name, float64(w.Consumers), float64(w.Count),
+			number("consumers", "Consumers in "+w.Name, "run %s consumers in "+w.Name, float64(w.Consumers),
+				float64(w.Count),
 				4*float64(w.Consumers))
 			if strings.Contains(w.KeyPattern, "%d") {
 				number("count", "Queues in "+w.Name, "split "+w.Name+" across %s queues", float64(w.Count), 1,
@@ -40,15 +50,27 @@ func knobs(s *scenario.Settings) (all []result.Knob) {
 			}
 		case "keys":
 			if (w.Count <= maxKeysToCopy || w.Copies > 1) && w.ConsumerProtocol() == nil {
-				number("copies", "Copies of each key in "+w.Name, "keep %s copies of each key in "+w.Name, float64(w.Copies), 1, 16)
+				number("copies", "Copies of each key in "+w.Name, "keep %s copies of each key in "+w.Name,
+					float64(w.Copies), 1, 16)
 			}
 		}
 	}
 	if c := &s.Cluster; c.HasSlots() {
-		all = append(all, result.Knob{Path: "cluster.primaries", Name: "Primaries", Instruction: "use %s primaries", Value: float64(c.Primaries),
-			Low: 1, High: max(16, 2*float64(c.Primaries))},
-			result.Knob{Path: "cluster.replicas", Name: "Replicas per primary", Instruction: "give each primary %s replicas",
-				Value: float64(c.Replicas.Max()), High: 3},
+		all = append(all, result.Knob{
+			Path:        "cluster.primaries",
+			Name:        "Primaries",
+			Instruction: "use %s primaries",
+			Value:       float64(c.Primaries),
+			Low:         1,
+			High:        max(16, 2*float64(c.Primaries)),
+		},
+			result.Knob{
+				Path:        "cluster.replicas",
+				Name:        "Replicas per primary",
+				Instruction: "give each primary %s replicas",
+				Value:       float64(c.Replicas.Max()),
+				High:        3,
+			},
 			result.Knob{Path: "cluster.node_timeout", Name: "Node timeout", Instruction: "set the node timeout to %s s",
 				Value: c.NodeTimeout.Seconds(), Low: 1, High: 60, Unit: "s"})
 	}
@@ -56,7 +78,8 @@ func knobs(s *scenario.Settings) (all []result.Knob) {
 		toggle("client.retries", "Retry failed commands", "retry failed commands", s.Client.Retries > 0, "60", "0"),
 		toggle("client.read_from", "Read from replicas", "read from replicas", s.Client.ReadFrom != client.FromPrimary,
 			"any", "primary"),
-		toggle("client.cache", "Client-side cache (10,000 keys, 1 s TTL)", "add a client-side cache", s.Client.Cache.Entries > 0,
+		toggle("client.cache", "Client-side cache (10,000 keys, 1 s TTL)", "add a client-side cache",
+			s.Client.Cache.Entries > 0,
 			`{entries = 10_000, ttl = "1s"}`, "{entries = 0}"))
 }
 

@@ -50,7 +50,9 @@ func estimate(x []float64, factor func(n float64) float64) result.Mean {
 	if len(x) == 0 || slices.ContainsFunc(x, math.IsNaN) {
 		return result.One(math.NaN())
 	}
-	n, sum, squares := float64(len(x)), 0.0, 0.0
+	n := float64(len(x))
+	sum := 0.0
+	squares := 0.0
 	for _, v := range x {
 		sum += v
 	}

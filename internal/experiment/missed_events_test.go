@@ -65,7 +65,8 @@ grows = ["machines == 7", "findings{rule: missed-event} == 3"] # grow begins, bu
 		"event back never happened: it was scheduled after the end of the run",
 		`event repair never happened: it was waiting for "migration-failed", which never occurred`,
 	} {
-		if !slices.ContainsFunc(r.Strategies[0].Diagnostics, func(f result.Diagnostic) bool { return f.Message == text }) {
+		if !slices.ContainsFunc(r.Strategies[0].Diagnostics,
+			func(f result.Diagnostic) bool { return f.Message == text }) {
 			t.Errorf("no finding has the text %q: %+v", text, r.Strategies[0].Diagnostics)
 		}
 	}

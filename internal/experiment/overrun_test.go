@@ -15,7 +15,11 @@ import (
 // A strategy that exceeds the simulator's limits does not affect the others' results.
 func TestOverrunOfOneStrategy(t *testing.T) {
 	tier.Slow(t)
-	e := &experiment{scenario: parse(t, small), keyCache: workloads.NewCache(), overruns: overruns{byStrategy: map[int]*RunError{}}}
+	e := &experiment{
+		scenario: parse(t, small),
+		keyCache: workloads.NewCache(),
+		overruns: overruns{byStrategy: map[int]*RunError{}},
+	}
 	if err := e.prepare(t.Context()); err != nil {
 		t.Fatal(err)
 	}

@@ -29,7 +29,8 @@ const (
 		workload.w = { kind = "keys", keys = ["big"], value_size = "20MB", rate = "20/s", arrivals = "constant" }`
 
 	// slowSubscriber publishes 100 MB/s to a subscriber that never reads.
-	slowSubscriber = `workload.w = { kind = "keys", keys = ["channel"], mix = { publish = 1 }, value_size = "200KB", rate = "500/s", subscribers = 1, slow_subscribers = 1 }`
+	slowSubscriber = `workload.w = { kind = "keys", keys = ["channel"], mix = { publish = 1 }, value_size = "200KB", ` +
+		`rate = "500/s", subscribers = 1, slow_subscribers = 1 }`
 
 	// monitored sends 1 MB of commands to each of eight monitors every 10 ms, through a 200 MB/s NIC.
 	monitored = `network.node_bandwidth = "200MB/s"
@@ -43,34 +44,62 @@ const (
 		`
 
 	reads  = `workload.w = { kind = "keys", keys = ["k"], rate = "1k/s" }`
-	writes = `workload.w = { kind = "keys", keys = "k:%d", count = 100, mix = { set = 1 }, value_size = "10KB", rate = "1k/s", prefill = 0 }`
+	writes = `workload.w = { kind = "keys", keys = "k:%d", count = 100, mix = { set = 1 }, value_size = "10KB", ` +
+		`rate = "1k/s", prefill = 0 }`
 )
 
 var mechanisms = []mechanism{
-	{name: "output buffer hard limit", setup: slowReader, enable: `node.client_output_buffer_limit_normal = "16MB"`, direct: true,
-		off: []string{"output_buffers.max > 25MB", "output_buffers.disconnected == 0"},
-		on:  []string{"output_buffers.max < 21MB", "output_buffers.disconnected >= 2"}},
+	{
+		name:   "output buffer hard limit",
+		setup:  slowReader,
+		enable: `node.client_output_buffer_limit_normal = "16MB"`,
+		direct: true,
+		off:    []string{"output_buffers.max > 25MB", "output_buffers.disconnected == 0"},
+		on:     []string{"output_buffers.max < 21MB", "output_buffers.disconnected >= 2"},
+	},
 	{name: "output buffer soft limit", setup: slowReader, direct: true,
 		enable: `node.client_output_buffer_limit_normal_soft = "1MB"
 			node.client_output_buffer_limit_normal_soft_time = "10ms"`,
 		off: []string{"output_buffers.disconnected == 0"}, on: []string{"output_buffers.disconnected >= 1"}},
-	{name: "output buffer limit of a pipeline", enable: `node.client_output_buffer_limit_normal = "100KB"`, direct: true,
-		setup: `workload.w = { kind = "keys", keys = ["k"], value_size = "50KB", workers = 1, pipeline = 50, think_time = "50ms" }`,
-		off:   []string{"output_buffers.max > 100KB", "errors.count == 0"},
-		on:    []string{"output_buffers.disconnected >= 1", "errors.count{kind: CONNECTION} > 0"}},
+	{
+		name:   "output buffer limit of a pipeline",
+		enable: `node.client_output_buffer_limit_normal = "100KB"`,
+		direct: true,
+		setup: `workload.w = { kind = "keys", keys = ["k"], value_size = "50KB", workers = 1, pipeline = 50, ` +
+			`think_time = "50ms" }`,
+		off: []string{"output_buffers.max > 100KB", "errors.count == 0"},
+		on:  []string{"output_buffers.disconnected >= 1", "errors.count{kind: CONNECTION} > 0"},
+	},
 	{name: "replies count toward maxmemory", setup: cached + slowReader, direct: true,
 		enable: `node.maxmemory = "55MB"`, off: []string{"evicted_keys == 0"}, on: []string{"evicted_keys > 20"}},
-	{name: "subscriber limit", setup: slowSubscriber, enable: `node.client_output_buffer_limit_pubsub = "1MB"`, direct: true,
-		off: []string{"output_buffers.max > 15MB"}, on: []string{"pubsub.disconnected == 1", "output_buffers.max < 1.3MB"}},
+	{
+		name:   "subscriber limit",
+		setup:  slowSubscriber,
+		enable: `node.client_output_buffer_limit_pubsub = "1MB"`,
+		direct: true,
+		off:    []string{"output_buffers.max > 15MB"},
+		on:     []string{"pubsub.disconnected == 1", "output_buffers.max < 1.3MB"},
+	},
 	{name: "messages count toward maxmemory", setup: cached + slowSubscriber, direct: true,
 		enable: `node.maxmemory = "15MB"`, off: []string{"evicted_keys == 0"}, on: []string{"evicted_keys > 20"}},
-	{name: "fan-out", enable: `workload.w.subscribers = 20`, direct: true,
-		setup: `workload.w = { kind = "keys", keys = ["channel"], mix = { publish = 1 }, rate = "500/s", arrivals = "constant", subscribers = 1 }`,
-		off:   []string{"pubsub.delivered within 2% of 500/s"}, on: []string{"pubsub.delivered within 2% of 10k/s", "pubsub.lost == 0"}},
+	{
+		name:   "fan-out",
+		enable: `workload.w.subscribers = 20`,
+		direct: true,
+		setup: `workload.w = { kind = "keys", keys = ["channel"], mix = { publish = 1 }, rate = "500/s", ` +
+			`arrivals = "constant", subscribers = 1 }`,
+		off: []string{"pubsub.delivered within 2% of 500/s"},
+		on:  []string{"pubsub.delivered within 2% of 10k/s", "pubsub.lost == 0"},
+	},
 	{name: "MONITOR output is buffered", setup: monitored, enable: monitors,
 		off: []string{"output_buffers.max == 0"}, on: []string{"output_buffers.max > 20MB"}},
-	{name: "MONITOR output limit", setup: monitored + "\n" + monitors, enable: `node.client_output_buffer_limit_normal = "2MB"`,
-		off: []string{"output_buffers.disconnected == 0"}, on: []string{"output_buffers.disconnected >= 4"}},
+	{
+		name:   "MONITOR output limit",
+		setup:  monitored + "\n" + monitors,
+		enable: `node.client_output_buffer_limit_normal = "2MB"`,
+		off:    []string{"output_buffers.disconnected == 0"},
+		on:     []string{"output_buffers.disconnected >= 4"},
+	},
 	{name: "tracking", notIn: "redis-5.0", enable: `client.cache.invalidate = "tracking"`, direct: true,
 		setup: `client.cache = { entries = 10, ttl = "10s" }
 			workload.w = { kind = "keys", keys = ["k"], mix = { get = 0.95, set = 0.05 }, rate = "2k/s" }`,
@@ -86,41 +115,88 @@ var mechanisms = []mechanism{
 			node.costs.commands = { get = "1ms" }
 			client.connections = 30`,
 		off: []string{"errors.count == 0"}, on: []string{"errors.count > 10"}},
-	{name: "CPU quota", setup: reads + "\n" + `node.costs.commands = { get = "200us" }`, enable: `node.cpu_limit = "100m"`,
-		off: []string{"p99 < 5ms"}, on: []string{"throttled.periods > 50%", "p99 > 40ms", "throughput{workload: w} < 600/s"}},
-	{name: "CPU quota covers writes", enable: `node.cpu_limit = "100m"`,
+	{
+		name:   "CPU quota",
+		setup:  reads + "\n" + `node.costs.commands = { get = "200us" }`,
+		enable: `node.cpu_limit = "100m"`,
+		off:    []string{"p99 < 5ms"},
+		on:     []string{"throttled.periods > 50%", "p99 > 40ms", "throughput{workload: w} < 600/s"},
+	},
+	{
+		name:   "CPU quota covers writes",
+		enable: `node.cpu_limit = "100m"`,
 		setup: `workload.w = { kind = "keys", keys = ["k"], value_size = "1MB", rate = "200/s" }
 			node.costs.per_byte_ns = 2`,
-		off: []string{"throughput{workload: w} > 150/s"}, on: []string{"throttled.periods > 50%", "throughput{workload: w} < 100/s"}},
-	{name: "node bandwidth", setup: `workload.w = { kind = "keys", keys = ["k"], value_size = "10KB", rate = "1k/s" }`,
+		off: []string{"throughput{workload: w} > 150/s"},
+		on:  []string{"throttled.periods > 50%", "throughput{workload: w} < 100/s"},
+	},
+	{
+		name:   "node bandwidth",
+		setup:  `workload.w = { kind = "keys", keys = ["k"], value_size = "10KB", rate = "1k/s" }`,
 		enable: `network.node_bandwidth = "5MB/s"`,
-		off:    []string{"throughput{workload: w} > 800/s"}, on: []string{"throughput{workload: w} < 510/s", "nic.utilization.max > 90%"}},
+		off:    []string{"throughput{workload: w} > 800/s"},
+		on:     []string{"throughput{workload: w} < 510/s", "nic.utilization.max > 90%"},
+	},
 	{name: "TLS", enable: `node.tls = true`,
 		setup: `workload.w = { kind = "keys", keys = ["k"], value_size = "500KB", rate = "100/s" }`,
 		on:    []string{"p50{workload: w} > 1.1 * off"}},
-	{name: "expiry", enable: `workload.w.ttl = "20ms"`,
-		setup: `workload.w = { kind = "keys", keys = "k:%d", count = 100, mix = { setex = 0.5, get = 0.5 }, rate = "2k/s", ttl = "1h" }`,
-		off:   []string{"misses == 0"}, on: []string{"misses > 50"}},
-	{name: "blocking", enable: `workload.w.rate = "200/s"`, direct: true,
-		setup: `workload.w = { kind = "queue", keys = ["jobs"], rate = "0.001/s", arrivals = "constant", consumers = 4, block_timeout = "0s" }`,
-		off:   []string{"queue.throughput < 5/s"}, on: []string{"queue.throughput within 5% of 200/s", "queue.wait.max < 2ms"}},
-	{name: "busy script", enable: `node.busy_reply_threshold = "10ms"`,
-		setup: reads + "\n" + `workload.script = { kind = "keys", keys = ["k"], mix = { eval = 1 }, rate = "5/s", arrivals = "constant" }
+	{
+		name:   "expiry",
+		enable: `workload.w.ttl = "20ms"`,
+		setup: `workload.w = { kind = "keys", keys = "k:%d", count = 100, mix = { setex = 0.5, get = 0.5 }, ` +
+			`rate = "2k/s", ttl = "1h" }`,
+		off: []string{"misses == 0"},
+		on:  []string{"misses > 50"},
+	},
+	{
+		name:   "blocking",
+		enable: `workload.w.rate = "200/s"`,
+		direct: true,
+		setup: `workload.w = { kind = "queue", keys = ["jobs"], rate = "0.001/s", arrivals = "constant", ` +
+			`consumers = 4, block_timeout = "0s" }`,
+		off: []string{"queue.throughput < 5/s"},
+		on:  []string{"queue.throughput within 5% of 200/s", "queue.wait.max < 2ms"},
+	},
+	{
+		name:   "busy script",
+		enable: `node.busy_reply_threshold = "10ms"`,
+		setup: reads + "\n" +
+			`workload.script = { kind = "keys", keys = ["k"], mix = { eval = 1 }, rate = "5/s", arrivals = "constant" }
 			node.costs.commands = { eval = "50ms" }`,
-		direct: true, off: []string{"errors.count == 0"}, on: []string{"errors.count{kind: BUSY} > 20"}},
+		direct: true,
+		off:    []string{"errors.count == 0"},
+		on:     []string{"errors.count{kind: BUSY} > 20"},
+	},
 	{name: "fsync", setup: writes + "\nnode.appendonly = true", enable: `node.appendfsync = "always"`,
 		off: []string{"p50{workload: w} < 1ms"}, on: []string{"p50{workload: w} > 1ms"}},
-	{name: "WAIT", setup: writes + "\n" + `node.replication_lag = "5ms"`, enable: `workload.w.wait_replicas = 1`, replicas: true, direct: true,
-		off: []string{"p50{workload: w} < 1ms"}, on: []string{"p50{workload: w} > 5ms", "wait_timeouts == 0"}},
-	{name: "replica buffer limit", enable: `node.client_output_buffer_limit_replica = "2MB"`, replicas: true,
+	{
+		name:     "WAIT",
+		setup:    writes + "\n" + `node.replication_lag = "5ms"`,
+		enable:   `workload.w.wait_replicas = 1`,
+		replicas: true,
+		direct:   true,
+		off:      []string{"p50{workload: w} < 1ms"},
+		on:       []string{"p50{workload: w} > 5ms", "wait_timeouts == 0"},
+	},
+	{
+		name:     "replica buffer limit",
+		enable:   `node.client_output_buffer_limit_replica = "2MB"`,
+		replicas: true,
 		setup: `workload.w = { kind = "keys", keys = ["k"], mix = { set = 1 }, value_size = "200KB", rate = "500/s" }
 			node.repl_backlog_size = "1MB"
 			event.f = { at = "0s", do = "freeze", node = "replica of key k", for = "250ms" }`,
-		off: []string{"timeline.count{kind: replication-lost} == 0"}, on: []string{"timeline.count{kind: replication-lost} >= 1"}},
+		off: []string{"timeline.count{kind: replication-lost} == 0"},
+		on:  []string{"timeline.count{kind: replication-lost} >= 1"},
+	},
 	{name: "kill", setup: reads, enable: `event.k = { at = "150ms", do = "kill", node = "primary of key k" }`,
 		off: []string{"errors.count == 0"}, on: []string{"throughput{workload: w} < 0.65 * off"}},
-	{name: "freeze", setup: reads, enable: `event.f = { at = "100ms", do = "freeze", node = "primary of key k", for = "100ms" }`,
-		off: []string{"max < 5ms"}, on: []string{"max > 90ms", "errors.count == 0"}},
+	{
+		name:   "freeze",
+		setup:  reads,
+		enable: `event.f = { at = "100ms", do = "freeze", node = "primary of key k", for = "100ms" }`,
+		off:    []string{"max < 5ms"},
+		on:     []string{"max > 90ms", "errors.count == 0"},
+	},
 }
 
 // A server is a version family with one of its threading modes.
@@ -151,9 +227,10 @@ var deployments = map[string]string{
 
 // deployments returns the names of the deployments that support m.
 func (m *mechanism) deployments() []string {
-	return slices.DeleteFunc([]string{"cluster", "proxy", "standalone", "sentinel", "client-sharded"}, func(name string) bool {
-		return name == "proxy" && m.direct || name == "client-sharded" && m.replicas
-	})
+	return slices.DeleteFunc([]string{"cluster", "proxy", "standalone", "sentinel", "client-sharded"},
+		func(name string) bool {
+			return name == "proxy" && m.direct || name == "client-sharded" && m.replicas
+		})
 }
 
 // scenario returns a scenario that compares a server without and with m.
@@ -180,7 +257,8 @@ func (m *mechanism) scenario(s server, deployment string) string {
 		%s
 		[thresholds]
 		off = %s
-		on = %s`, s.version, threadings[s.threading], deployments[deployment], replicas, m.setup, m.enable, list(m.off), list(m.on))
+		on = %s`, s.version, threadings[s.threading], deployments[deployment], replicas, m.setup, m.enable,
+		list(m.off), list(m.on))
 }
 
 // check runs m on one server and deployment.

@@ -53,8 +53,13 @@ func (r *PartRun) sample() *sample {
 // RunPart simulates the runs that belong to a shard. If the number of seeds is
 // automatic, it covers the maximum number, because no shard can tell when to stop.
 func RunPart(ctx context.Context, s *scenario.Scenario, shard Shard, o Options) (*Part, error) {
-	e := &experiment{scenario: s, options: o, keyCache: workloads.NewCache(), overruns: overruns{byStrategy: map[int]*RunError{}},
-		shard: shard}
+	e := &experiment{
+		scenario: s,
+		options:  o,
+		keyCache: workloads.NewCache(),
+		overruns: overruns{byStrategy: map[int]*RunError{}},
+		shard:    shard,
+	}
 	if err := e.prepare(ctx); err != nil {
 		return nil, err
 	}
@@ -101,7 +106,8 @@ func Merge(s *scenario.Scenario, parts []*Part) (*result.Result, error) {
 		}
 	}
 	if len(e.finishedSeeds()) < s.Seeds {
-		return nil, fmt.Errorf("some of the %d seeds are missing because the parts were run with different settings", s.Seeds)
+		return nil, fmt.Errorf("some of the %d seeds are missing because the parts were run with different settings",
+			s.Seeds)
 	}
 	// Every run is finished, so this only finds the seed at which Run would have stopped.
 	_, err := e.runSeeds(context.Background())
@@ -128,7 +134,8 @@ func MergeCapacity(s *scenario.Scenario, parts []*Part) (*result.Capacity, error
 	for _, strategy := range s.Strategies {
 		c, ok := byName[strategy.Name]
 		if !ok {
-			return nil, fmt.Errorf("strategy %s is missing because the parts were run with different settings", strategy.Name)
+			return nil, fmt.Errorf("strategy %s is missing because the parts were run with different settings",
+				strategy.Name)
 		}
 		merged.Strategies = append(merged.Strategies, c)
 	}

@@ -126,7 +126,8 @@ func TestRecordedBlocks(t *testing.T) {
 		{"a fork", "node = { extra_data = \"20GiB\", save = \"1 1\" }", "forking for a snapshot", 200_000},
 		{"a disk", "node = { appendonly = true, appendfsync = \"always\", fsync_latency = \"20ms\" }",
 			"fsync of its append-only file", 40_000}, // the fsync in progress, plus the command's own
-		{"a command", "event.keys = { do = \"slow-command\", node = \"primary 0\", at = \"1s\", block_time = \"50ms\" }",
+		{"a command",
+			"event.keys = { do = \"slow-command\", node = \"primary 0\", at = \"1s\", block_time = \"50ms\" }",
 			"a scenario event", 50_000},
 		{"a large hash", "workload.big = { kind = \"keys\", keys = \"big\", type = \"hash\", elements = 500_000, " +
 			"mix = { hgetall = 1 }, rate = \"2/s\" }", "HGETALL on big", 184_000},
@@ -254,7 +255,8 @@ stall = { at = "7s", do = "stall", node = "primary 2", block_time = "300ms" }`).
 		t.Errorf("zones = %v, want %v", r.Zones, want)
 	}
 	for node, want := range []string{
-		"primary down", "primary", "primary stalled primary", "replica primary", "replica partitioned replica", "replica",
+		"primary down", "primary", "primary stalled primary", "replica primary",
+		"replica partitioned replica", "replica",
 	} {
 		var states []string
 		for _, change := range r.States[node] {
@@ -303,7 +305,9 @@ value_size = "1000B"`).Playback
 		{result.ResourceQuota, 20, 100, 1, 0.18, 0.25},
 		{result.ResourceThrottled, 20, 250, 0, 0, 0},
 	} {
-		resource := r.Resources[slices.IndexFunc(r.Resources, func(r result.Resource) bool { return r.Kind == test.kind })]
+		resource := r.Resources[slices.IndexFunc(r.Resources, func(r result.Resource) bool {
+			return r.Kind == test.kind
+		})]
 		mean := 0.0
 		for _, v := range resource.Values[0][test.from:test.to] {
 			mean += float64(v) / float64(test.to-test.from)

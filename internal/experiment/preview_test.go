@@ -54,8 +54,10 @@ at   = "1s"
 		name       string
 		fast, slow float64
 	}{
-		{"throughput", fast.Throughput.Mean, 10 * slow.Throughput.Mean}, {"P99", fast.Latency.P99.Mean, slow.Latency.P99.Mean},
-		{"errors", fast.Errors.Rate, slow.Errors.Rate}, {"outage", fast.Control.Longest.Mean, slow.Control.Longest.Mean},
+		{"throughput", fast.Throughput.Mean, 10 * slow.Throughput.Mean},
+		{"P99", fast.Latency.P99.Mean, slow.Latency.P99.Mean},
+		{"errors", fast.Errors.Rate, slow.Errors.Rate},
+		{"outage", fast.Control.Longest.Mean, slow.Control.Longest.Mean},
 	} {
 		if of.fast == 0 || math.Abs(of.slow/of.fast-1) > 0.15 {
 			t.Errorf("%s: %g, and in slow motion %g", of.name, of.fast, of.slow)

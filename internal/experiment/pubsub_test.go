@@ -82,7 +82,8 @@ keys = ["ch"]
 workers = 1
 pipeline = %s
 value_size = "%sB"
-%s`, 100*(200+row.number("min_us")*row.number("pipeline")), 2400*syscalls, 3550*syscalls, row["pipeline"], row["bytes"], workload)
+%s`, 100*(200+row.number("min_us")*row.number("pipeline")), 2400*syscalls, 3550*syscalls, row["pipeline"],
+		row["bytes"], workload)
 	return 1e6 * s.Nodes[0].Utilization / s.Nodes[0].Commands
 }
 
@@ -90,10 +91,13 @@ value_size = "%sB"
 // are scaled to the measuring machine by its unpipelined GET. Without that scaling, the
 // ratios hold between the cases that consist mostly of system calls.
 func TestFanOutCost(t *testing.T) {
-	rows := slices.DeleteFunc(readPubSubRows(t, "costs.csv"), func(r pubsubRow) bool { return r["server"] != "redis-7.0.15" })
+	rows := slices.DeleteFunc(readPubSubRows(t, "costs.csv"), func(r pubsubRow) bool {
+		return r["server"] != "redis-7.0.15"
+	})
 	find := func(name, n, bytes, pipeline string) pubsubRow {
 		return rows[slices.IndexFunc(rows, func(r pubsubRow) bool {
-			return r["case"] == name && r.number("n") == (pubsubRow{"n": n}).number("n") && r["bytes"] == bytes && r["pipeline"] == pipeline
+			return r["case"] == name && r.number("n") == (pubsubRow{"n": n}).number("n") && r["bytes"] == bytes &&
+				r["pipeline"] == pipeline
 		})]
 	}
 	get := find("GET", "0", "64", "1")
@@ -104,7 +108,8 @@ func TestFanOutCost(t *testing.T) {
 			continue
 		}
 		check := func(what string, got, want float64) {
-			t.Logf("%s, n=%s, %s B, pipeline %s: %s %.1f, measured %.1f", row["case"], row["n"], row["bytes"], row["pipeline"], what, got, want)
+			t.Logf("%s, n=%s, %s B, pipeline %s: %s %.1f, measured %.1f",
+				row["case"], row["n"], row["bytes"], row["pipeline"], what, got, want)
 			if math.Abs(got/want-1) > 0.25 {
 				t.Errorf("that differs by %+.0f%%", 100*(got/want-1))
 			}
@@ -112,7 +117,8 @@ func TestFanOutCost(t *testing.T) {
 		check("µs", commandCPU(t, row, syscalls), row.number("min_us"))
 		if row["pipeline"] == "1" && row["bytes"] == "64" {
 			none := find(row["case"], "0", row["bytes"], "1")
-			check("ratio to no subscribers", commandCPU(t, row, 1)/commandCPU(t, none, 1), row.number("min_us")/none.number("min_us"))
+			check("ratio to no subscribers", commandCPU(t, row, 1)/commandCPU(t, none, 1),
+				row.number("min_us")/none.number("min_us"))
 		}
 	}
 }
@@ -219,11 +225,15 @@ func TestLostMessages(t *testing.T) {
 		{"node restarts", "publish", `event.e = { do = "restart", ` + other + ` }`, "in [90, 110]"},
 		{"host crashes", "publish", `event.e = { do = "crash-host", ` + other + ` }`, "in [1090, 1210]"},
 		{"node pauses briefly", "publish", `event.e = { do = "freeze", for = "300ms", ` + other + ` }`, "== 0"},
-		{"slot moves", "spublish", `event.e = { do = "move-slots", at = "1s", key = "room", node = "primary 0" }`, "in [540, 660]"},
-		{"slot of a classic channel moves", "publish", `event.e = { do = "move-slots", at = "1s", key = "room", node = "primary 0" }`, "== 0"},
-		{"manual failover", "spublish", `event.e = { do = "failover", at = "1s", node = "replica of key room" }`, "in [500, 660]"},
+		{"slot moves", "spublish", `event.e = { do = "move-slots", at = "1s", key = "room", node = "primary 0" }`,
+			"in [540, 660]"},
+		{"slot of a classic channel moves", "publish",
+			`event.e = { do = "move-slots", at = "1s", key = "room", node = "primary 0" }`, "== 0"},
+		{"manual failover", "spublish", `event.e = { do = "failover", at = "1s", node = "replica of key room" }`,
+			"in [500, 660]"},
 		{"owner dies", "spublish", `event.e = { do = "kill", ` + owner + ` }`, "< 660"},
-		{"clients are cut off briefly", "spublish", `event.e = { do = "partition", for = "300ms", at = "1s", node = "client 1" }`, "== 0"},
+		{"clients are cut off briefly", "spublish",
+			`event.e = { do = "partition", for = "300ms", at = "1s", node = "client 1" }`, "== 0"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := runPubSub(t, `duration = "6s"
@@ -305,13 +315,15 @@ workload.w = { kind = "keys", keys = ["b"], workers = 1, pipeline = %s, value_si
 			row["n"], 2400*syscalls, 3550*syscalls, row["pipeline"], row["bytes"])
 		check := func(node int, column string) {
 			got, want := 1e6*s.Nodes[node].Utilization/s.Nodes[0].Commands, row.number(column)
-			t.Logf("%s B, pipeline %s: primary %d spends %.1f µs, measured %.1f", row["bytes"], row["pipeline"], node, got, want)
+			t.Logf("%s B, pipeline %s: primary %d spends %.1f µs, measured %.1f",
+				row["bytes"], row["pipeline"], node, got, want)
 			if math.Abs(got/want-1) > 0.25 {
 				t.Errorf("that differs by %+.0f%%", 100*(got/want-1))
 			}
 		}
 		check(0, "min_us")
-		if row["pipeline"] != "1" { // The measured receivers had a lower priority, so they never read one message at a time.
+		if row["pipeline"] != "1" {
+			// The measured receivers had a lower priority, so they never read one message at a time.
 			check(1, "other_node_median_us")
 		}
 	}

@@ -54,7 +54,8 @@ func TestIdleWorkersWaitInTheNode(t *testing.T) {
 // TestJobWaitMatchesErlangC compares with an M/M/4 queue at 75% utilization, in which the
 // mean wait is 0.509 service times and 1.53 jobs are waiting on average.
 func TestJobWaitMatchesErlangC(t *testing.T) {
-	for _, protocol := range tier.Pick([]string{"list"}, []string{"list", "reliable-list", "sorted-set", "stream", "bullmq"}) {
+	for _, protocol := range tier.Pick([]string{"list"},
+		[]string{"list", "reliable-list", "sorted-set", "stream", "bullmq"}) {
 		checkThresholds(t, jobQueue("1000s", protocol, `
 			rate = "30/s"
 			consumers = 4
@@ -122,9 +123,11 @@ func TestBlockTimeout(t *testing.T) {
 // TestBlockedConsumersThroughFailover follows real servers: after CLUSTER FAILOVER, Redis
 // 7.0.15 and 8.8.0 answered every blocked client with UNBLOCKED, and Valkey 9.1.0 with MOVED.
 func TestBlockedConsumersThroughFailover(t *testing.T) {
-	const planned, killed = `do = "failover"` + "\n" + `node = "replica of key {q0}"`, `do = "kill"` + "\n" + `node = "primary of key {q0}"`
+	const planned, killed = `do = "failover"` + "\n" + `node = "replica of key {q0}"`,
+		`do = "kill"` + "\n" + `node = "primary of key {q0}"`
 	for _, c := range []struct{ version, event, want string }{
-		{"redis-7.0", planned, `"errors.count{workload: pop, kind: UNBLOCKED} in [18, 20]", "queue.wait.max in [0.9s, 1.1s]"`},
+		{"redis-7.0", planned,
+			`"errors.count{workload: pop, kind: UNBLOCKED} in [18, 20]", "queue.wait.max in [0.9s, 1.1s]"`},
 		{"valkey-9.1", planned, `"errors.count == 0", "moved.count{workload: pop} >= 18", "queue.wait.max < 10ms"`},
 		{"redis-7.0", killed, `"errors.count{workload: pop, kind: CONNECTION} >= 20"`},
 	} {
@@ -286,7 +289,8 @@ func TestCPUPerJob(t *testing.T) {
 			keys = ["queue"]
 			value_size = "64B"
 			workers = %s
-			mix = { %s = 1 }`, server, profileConnection+loneGet[server]-profileGet, words[0], consumers, words[2])), Options{})
+			mix = { %s = 1 }`, server, profileConnection+loneGet[server]-profileGet, words[0], consumers, words[2])),
+			Options{})
 		busiest, idlest := 0.0, 1.0
 		for _, n := range r.Strategies[0].Nodes {
 			busiest, idlest = max(busiest, n.Utilization), min(idlest, n.Utilization)
@@ -326,7 +330,8 @@ func TestInvalidConsumers(t *testing.T) {
 		jobQueue("1s", "list", "rate = \"1/s\"\n[proxy]\npods = 1"):       "cannot pass through a proxy",
 		jobQueue("1s", "list", "rate = \"1/s\"\n[cluster]\ngossip=false"): "Set cluster.gossip = true",
 	} {
-		if _, err := scenario.Parse("test.toml", []byte(text), scenario.Options{}); err == nil || !strings.Contains(err.Error(), want) {
+		_, err := scenario.Parse("test.toml", []byte(text), scenario.Options{})
+		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got error %v, want one with %q, for:\n%s", err, want, text)
 		}
 	}
@@ -373,7 +378,8 @@ func TestXReadThroughFailoverAndMigration(t *testing.T) {
 			`"errors.count == 0", "moved.count{workload: tail} >= 10", "queue.wait.max < 1.1s"`},
 	} {
 		checkThresholds(t, streamReaders("6s", fmt.Sprintf(`%s
-			thresholds."*" = [%s, "queue.throughput within 1%% of 2k/s", "queue.wait.max from 6s to 7s < 1ms"]`, c.settings, c.want)))
+			thresholds."*" = [%s, "queue.throughput within 1%% of 2k/s", "queue.wait.max from 6s to 7s < 1ms"]`,
+			c.settings, c.want)))
 	}
 }
 

@@ -43,10 +43,13 @@ func (d *dice) scenario() string {
 			after := pick(d, "election-won", "fail", earlier, "state-ok", "full-resync")
 			when = fmt.Sprintf("after = %q\ndelay = \"%dms\"", after, d.below(3000))
 		}
-		what := pick(d, `do = "kill"`, `{ do = "kill", for = "3s" }`, `{ do = "crash-host", for = "2s" }`, `do = "restart"`,
+		what := pick(d, `do = "kill"`, `{ do = "kill", for = "3s" }`, `{ do = "crash-host", for = "2s" }`,
+			`do = "restart"`,
 			`{ do = "freeze", for = "4s" }`, `do = "resume"`, `{ do = "slow-command", block_time = "3s" }`,
-			`{ do = "stall", block_time = "2s" }`, `{ do = "fork", block_time = "300ms" }`, `{ do = "partition", for = "5s" }`,
-			`{ do = "partition", direction = "one-way" }`, `{ do = "degrade-link", latency = "20ms", loss = 0.2, for = "4s" }`,
+			`{ do = "stall", block_time = "2s" }`, `{ do = "fork", block_time = "300ms" }`,
+			`{ do = "partition", for = "5s" }`,
+			`{ do = "partition", direction = "one-way" }`,
+			`{ do = "degrade-link", latency = "20ms", loss = 0.2, for = "4s" }`,
 			`{ do = "disconnect-replica", for = "3s" }`, `{ do = "failover", mode = "force" }`, `do = "takeover"`,
 			`{ do = "add-node", to = "primary 0" }`, `{ do = "replicate", to = "primary 1" }`,
 			`{ do = "claim-slots", slots = "0-99", epoch = 9 }`)

@@ -245,7 +245,9 @@ func (p *runSpec) counterKeys() (keys []wire.Key) {
 // run simulates the runSpec with a seed. Only the first seed's run gets a timeline, dumps
 // and a playback. After an invariant violation, the returned sample holds only the
 // events, if they were requested.
-func (p *runSpec) run(ctx context.Context, seed uint64, slos []result.Condition, o Options, first bool) (*sample, error) {
+func (p *runSpec) run(
+	ctx context.Context, seed uint64, slos []result.Condition, o Options, first bool,
+) (*sample, error) {
 	if !first {
 		o.Dumps, o.Record = nil, nil
 	}
@@ -309,7 +311,9 @@ func (p *runSpec) values(ctx context.Context, seed uint64, m *collect.Run) ([]fl
 
 // storeWindowValues measures the quantities with the given indexes over one window and stores
 // them in values. For a cumulative metric, it stores the increase during the window.
-func (p *runSpec) storeWindowValues(ctx context.Context, seed uint64, from, to sim.Time, wanted []int, values []float64) error {
+func (p *runSpec) storeWindowValues(
+	ctx context.Context, seed uint64, from, to sim.Time, wanted []int, values []float64,
+) error {
 	part, err := p.measureWindow(ctx, seed, from, to)
 	if err != nil {
 		return err
@@ -362,7 +366,8 @@ func (p *runSpec) measure(ctx context.Context, seed uint64, dumps []cluster.Dump
 		if err != nil { // the events so far help to explain the violation
 			return m, err
 		}
-		if cuts = m.MissingBoundaries(p.quantities); len(cuts) == 0 {
+		cuts = m.MissingBoundaries(p.quantities)
+		if len(cuts) == 0 {
 			m.Recorder = recorder
 			return m, nil
 		}
@@ -374,9 +379,11 @@ func (p *runSpec) measure(ctx context.Context, seed uint64, dumps []cluster.Dump
 func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl *cluster.Cluster, workloadOf []int) {
 	s := &p.strategy.Settings
 	c := cluster.Config{
-		Seed: seed, Topology: s.Cluster.Topology(), Node: s.Node.Config, Costs: p.costs, Network: s.Network, Client: s.Client,
-		Proxy: s.Proxy, Origin: s.Origin,
-		Events: fault.Occurrences(s.Events, seed, sim.Time(s.Warmup+s.Duration)), Warmup: s.Warmup, Duration: s.Duration, StopAt: p.stopAt,
+		Seed: seed, Topology: s.Cluster.Topology(), Node: s.Node.Config, Costs: p.costs, Network: s.Network,
+		Client: s.Client,
+		Proxy:  s.Proxy, Origin: s.Origin,
+		Events: fault.Occurrences(s.Events, seed, sim.Time(s.Warmup+s.Duration)), Warmup: s.Warmup,
+		Duration: s.Duration, StopAt: p.stopAt,
 		Dumps:  dumps,
 		Gossip: s.Cluster.Gossip, Version: s.Cluster.Version, Control: s.Cluster.Config,
 		Sentinel: s.Cluster.SentinelConfig,
@@ -454,10 +461,20 @@ func extraKeyBytes(keys *workloads.Keys) int16 {
 // newDemand converts a workload's load to a client demand. The workload's batch settings
 // override those in c.
 func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.Workload {
-	d := client.Workload{Name: l.Name, Number: l.Number, Source: l.Source, Arrivals: l.Arrivals, Clump: w.Clump, Err: l.Err,
-		Workers: l.Workers, ThinkTime: l.ThinkTime, Pipeline: l.Pipeline, Queue: l.Queue,
+	d := client.Workload{
+		Name:      l.Name,
+		Number:    l.Number,
+		Source:    l.Source,
+		Arrivals:  l.Arrivals,
+		Clump:     w.Clump,
+		Err:       l.Err,
+		Workers:   l.Workers,
+		ThinkTime: l.ThinkTime,
+		Pipeline:  l.Pipeline,
+		Queue:     l.Queue,
 		Batch: client.Batching{Split: c.Split, ChunkSize: c.ChunkSize, ChunkFirst: c.ChunkFirst,
-			ThenExpire: w.ThenExpire}}
+			ThenExpire: w.ThenExpire},
+	}
 	if w.Split != "" {
 		d.Batch.Split = w.Split
 	}

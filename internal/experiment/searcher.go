@@ -145,7 +145,8 @@ type Check struct {
 
 	Seconds   float64 // measured time of each run
 	Shortened bool    // the scenario was too large to run as written
-	Horizon   float64 // seconds that the scenario's slowest effects need; Seconds is less if the budget did not allow that
+	// seconds that the scenario's slowest effects need; Seconds is less if the budget did not allow that
+	Horizon float64
 }
 
 // Check simulates the cluster at q.Load and reports whether it meets its limits. With the
@@ -162,8 +163,14 @@ func (s *Searcher) Check(ctx context.Context, q Query) (*Check, error) {
 		return nil, err
 	}
 	healthy := cmp.Or(o.healthy, o)
-	c := &Check{Passed: o.passed(), Limit: result.CapacityLimit{Slot: -1}, Strategy: healthy.strategy, Seconds: healthy.seconds,
-		Shortened: healthy.short, Horizon: t.horizon().Seconds()}
+	c := &Check{
+		Passed:    o.passed(),
+		Limit:     result.CapacityLimit{Slot: -1},
+		Strategy:  healthy.strategy,
+		Seconds:   healthy.seconds,
+		Shortened: healthy.short,
+		Horizon:   t.horizon().Seconds(),
+	}
 	if whole := cmp.Or(healthy.overview, healthy.strategy); whole != nil {
 		c.Nodes = whole.Nodes
 	}
@@ -189,7 +196,13 @@ func (s *Searcher) newTrial(q Query, extra ...string) (trial, error) {
 	}
 	own := *loaded
 	own.FixSeedCount()
-	t := trial{scenario: &own, strategy: own.Strategies[i], unscaled: own.Strategies[i].Settings.Workloads, seeds: own.Seeds, load: 1}
+	t := trial{
+		scenario: &own,
+		strategy: own.Strategies[i],
+		unscaled: own.Strategies[i].Settings.Workloads,
+		seeds:    own.Seeds,
+		load:     1,
+	}
 	t.limits = append(limitsOf(&own, &t.strategy), headroomLimits(&t.strategy.Settings, q.MaxCPU)...)
 	if n := &t.strategy.Settings.Network; q.MaxNetwork > 0 && n.NodeBandwidth > 0 {
 		metric := "nic.utilization.max"
@@ -199,7 +212,8 @@ func (s *Searcher) newTrial(q Query, extra ...string) (trial, error) {
 		t.limits = append(t.limits, upperBound(metric, "<=", q.MaxNetwork, fmt.Sprint(q.MaxNetwork)))
 	}
 	if q.MaxMemory > 0 && t.strategy.Settings.Node.Maxmemory > 0 { // A lack of memory is reported before its effects.
-		t.limits = slices.Insert(t.limits, 0, upperBound(memoryLimit.Quantity.Metric, "<=", q.MaxMemory, fmt.Sprintf("%.4g%%", 100*q.MaxMemory)))
+		t.limits = slices.Insert(t.limits, 0,
+			upperBound(memoryLimit.Quantity.Metric, "<=", q.MaxMemory, fmt.Sprintf("%.4g%%", 100*q.MaxMemory)))
 	}
 	for _, th := range own.Thresholds {
 		if th.Strategy == t.strategy.Name && th.IsLimit() && !hasWindow(th) {

@@ -36,12 +36,17 @@ func TestFastSearchAgreesWithExact(t *testing.T) {
 				loads[f] = float64(c.Factor[0])
 			}
 			off := func(f Fidelity) float64 { return 100 * (loads[f]/loads[Exact] - 1) }
-			t.Logf("maximum load %.4g: confirmed %+.1f%%, estimated %+.1f%%", loads[Exact], off(Confirmed), off(Estimated))
+			t.Logf("maximum load %.4g: confirmed %+.1f%%, estimated %+.1f%%",
+				loads[Exact], off(Confirmed), off(Estimated))
 			if !(math.Abs(off(Confirmed)) <= 5 && math.Abs(off(Estimated)) <= 5) {
-				t.Errorf("maximum load is %v, estimated as %v, want %v within 5%%", loads[Confirmed], loads[Estimated], loads[Exact])
+				t.Errorf("maximum load is %v, estimated as %v, want %v within 5%%",
+					loads[Confirmed], loads[Estimated], loads[Exact])
 			}
 
-			q := Query{Load: roundFactor(loads[Exact] * (0.4 + 0.5*r.Float64())), Kill: []string{BusiestPrimary, FirstZone}[r.IntN(2)]}
+			q := Query{
+				Load: roundFactor(loads[Exact] * (0.4 + 0.5*r.Float64())),
+				Kill: []string{BusiestPrimary, FirstZone}[r.IntN(2)],
+			}
 			fast, err := s.CheckFailure(t.Context(), q)
 			if err != nil {
 				t.Fatal(err)
@@ -51,11 +56,13 @@ func TestFastSearchAgreesWithExact(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			t.Logf("%s, thinned %vx: survives %v/%v, recovery %.1f/%.1f s, failed %.0f/%.0f, lost %.0f/%.0f, CPU %.2f/%.2f (fast/exact)",
+			t.Logf("%s, thinned %vx: survives %v/%v, recovery %.1f/%.1f s, failed %.0f/%.0f, lost %.0f/%.0f, "+
+				"CPU %.2f/%.2f (fast/exact)",
 				q.Kill, fast.Thinning, fast.Survives, exact.Survives, fast.Recovery, exact.Recovery,
 				fast.FailedRequests, exact.FailedRequests, fast.LostWrites, exact.LostWrites, fast.CPU, exact.CPU)
 			if fast.Survives != exact.Survives {
-				t.Errorf("Survives = %v (%s), want %v (%s)", fast.Survives, fast.Limit.SLO.Expr, exact.Survives, exact.Limit.SLO.Expr)
+				t.Errorf("Survives = %v (%s), want %v (%s)",
+					fast.Survives, fast.Limit.SLO.Expr, exact.Survives, exact.Limit.SLO.Expr)
 			}
 		})
 	}
@@ -80,9 +87,11 @@ count      = %s
 popularity = %q
 rate       = "100k/s"
 mix        = { get = 0.8, set = 0.2 }
-`, 3+r.IntN(3), pick("1", "1", "1", "1", "0"), pick(`"round-100k"`, `"network", speed = 0.5`), pick("10Gbit/s", "10Gbit/s", "80Mbit/s"),
+`, 3+r.IntN(3), pick("1", "1", "1", "1", "0"), pick(`"round-100k"`, `"network", speed = 0.5`),
+		pick("10Gbit/s", "10Gbit/s", "80Mbit/s"),
 		pick("primary", "primary", "any"),
-		pick(`timeout = "0s"`, `timeout = "200ms"`, `timeout = "500ms", retries = 3`, `library = "lettuce"`, `library = "go-redis"`),
+		pick(`timeout = "0s"`, `timeout = "200ms"`, `timeout = "500ms", retries = 3`, `library = "lettuce"`,
+			`library = "go-redis"`),
 		pick("p99 < 2ms", "p99 < 10ms", "mean < 1ms", "node.utilization.max < 80%"),
 		r.IntN(1000), pick("3000", "80_000", "400_000"), pick("uniform", "zipf(0.8)", "zipf(1.1)", "hot-key(0.3)"))
 }
@@ -102,7 +111,8 @@ workload.w = { kind = "keys", keys = "k:%d", count = 10_000, rate = "500k/s", mi
 		t.Fatal(err)
 	}
 	if !c.Passed {
-		t.Errorf("violates %s with a P99 of %.0f µs, want a single round trip", c.Limit.SLO.Expr, c.Strategy.Latency.P99.Mean)
+		t.Errorf("violates %s with a P99 of %.0f µs, want a single round trip",
+			c.Limit.SLO.Expr, c.Strategy.Latency.P99.Mean)
 	}
 }
 
@@ -130,6 +140,7 @@ workload.jobs = { preset = "sidekiq", rate = "500/s", shards = 16, consumers = 1
 		transfer = append(transfer, check.Strategy.Cost.ZoneBytes)
 	}
 	if ratio := transfer[0] / transfer[1]; ratio < 0.9 || ratio > 1.1 {
-		t.Errorf("the cross-zone traffic is %.0f B/s in short runs, but %.0f B/s in a full one", transfer[0], transfer[1])
+		t.Errorf("the cross-zone traffic is %.0f B/s in short runs, but %.0f B/s in a full one",
+			transfer[0], transfer[1])
 	}
 }

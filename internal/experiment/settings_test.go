@@ -144,7 +144,8 @@ func parseSettings(pairs []string) (*scenario.Scenario, error) {
 			tables = append(tables, "["+name+"]")
 		}
 	}
-	return scenario.Parse("testdata/settings/case.toml", []byte(strings.Join(tables, "\n")), scenario.Options{Set: pairs})
+	return scenario.Parse("testdata/settings/case.toml", []byte(strings.Join(tables, "\n")),
+		scenario.Options{Set: pairs})
 }
 
 var namedTable = regexp.MustCompile(`^(workload|strategy)\.\w+`)
@@ -162,7 +163,9 @@ func simulatedOutcome(t *testing.T, s *scenario.Scenario) (string, error) {
 		c := &st.Cost
 		c.Primaries, c.Machines, c.IOThreads, c.Durability, c.Proxies, c.Monthly = 0, 0, 0, 0, 0, nil
 		// Diagnostics may quote a setting, but they are all that client sampling produces.
-		st.Diagnostics = slices.DeleteFunc(st.Diagnostics, func(d result.Diagnostic) bool { return d.Rule != diagnosis.ClientSampler })
+		st.Diagnostics = slices.DeleteFunc(st.Diagnostics, func(d result.Diagnostic) bool {
+			return d.Rule != diagnosis.ClientSampler
+		})
 		for j := range st.Workloads {
 			st.Workloads[j].Offered = 0
 		}
@@ -204,7 +207,8 @@ func readSettingCases(t *testing.T) (cases, bases []settingCase) {
 			prefix, keys, _ := strings.Cut(strings.TrimSuffix(paths, "}"), "{")
 			for key := range strings.SplitSeq(keys, " ") {
 				s := lookupSetting(prefix + key)
-				c.line, c.unused, c.path, c.setting, c.value = i+1, kind == "-", prefix+key, s.Path, cmp.Or(value, otherValue(&s))
+				c.line, c.unused, c.path, c.setting, c.value = i+1, kind == "-", prefix+key, s.Path,
+					cmp.Or(value, otherValue(&s))
 				cases = append(cases, c)
 			}
 		default:

@@ -85,12 +85,14 @@ func ParseShard(value string, env func(string) string) (Shard, error) {
 	if index == "auto" {
 		i := slices.IndexFunc(jobArrays, func(a jobArray) bool { return env(a.indexVar) != "" })
 		if i < 0 {
-			return Shard{}, errors.New("no job array was detected in the environment. Specify the part explicitly, such as 3/20")
+			return Shard{},
+				errors.New("no job array was detected in the environment. Specify the part explicitly, such as 3/20")
 		}
 		a := jobArrays[i]
 		number, err := strconv.Atoi(env(a.indexVar))
 		if err != nil {
-			return Shard{}, fmt.Errorf("%s is %q, which is not a number. Specify the part explicitly, such as 3/20", a.indexVar, env(a.indexVar))
+			return Shard{}, fmt.Errorf("%s is %q, which is not a number. Specify the part explicitly, such as 3/20",
+				a.indexVar, env(a.indexVar))
 		}
 		// If the array is not as large as the count, only some parts are being
 		// rerun, and the array's first index is not that of part 1.
@@ -122,9 +124,11 @@ func CheckShards(shards []Shard) error {
 	var duplicated []int
 	for _, s := range shards {
 		if s.Count != total || s.Index < 1 || s.Index > s.Count {
-			return fmt.Errorf("part %d is from a run with %d parts, but others are from a run with %d. Delete the outdated parts", s.Index, s.Count, total)
+			return fmt.Errorf("part %d is from a run with %d parts, but others are from a run with %d. "+
+				"Delete the outdated parts", s.Index, s.Count, total)
 		}
-		if counts[s.Index]++; counts[s.Index] == 2 {
+		counts[s.Index]++
+		if counts[s.Index] == 2 {
 			duplicated = append(duplicated, s.Index)
 		}
 	}
@@ -136,7 +140,8 @@ func CheckShards(shards []Shard) error {
 	}
 	switch {
 	case missing != nil:
-		return fmt.Errorf("some of the %d parts are missing: %s. Run each of them, for example with --shard %d/%[1]d", total,
+		return fmt.Errorf("some of the %d parts are missing: %s. Run each of them, for example with --shard %d/%[1]d",
+			total,
 			listShards(missing, total-len(counts)), missing[0])
 	case duplicated != nil:
 		slices.Sort(duplicated)

@@ -109,7 +109,9 @@ const ClearMiss = 1.06
 // interrupted.
 func (z *sizing) search(ctx context.Context, t trial) (b *bracket, err error) {
 	stages := z.query.stages(&t)
-	keysDependOnSize := slices.ContainsFunc(t.strategy.Settings.Workloads, func(w scenario.Workload) bool { return w.Tags.PerPrimary > 0 })
+	keysDependOnSize := slices.ContainsFunc(t.strategy.Settings.Workloads, func(w scenario.Workload) bool {
+		return w.Tags.PerPrimary > 0
+	})
 	if z.variesPrimaries && z.From < z.To && t.strategy.Settings.Cluster.HasSlots() && !keysDependOnSize {
 		if z.slotWork, err = z.measureSlots(ctx, t); err != nil {
 			return new(bracket), err
@@ -122,7 +124,8 @@ func (z *sizing) search(ctx context.Context, t trial) (b *bracket, err error) {
 			continue // More requirements cannot help, but a longer run may.
 		}
 		b, err = z.searchStage(ctx, stage.after(b), i == 0, miss)
-		if err == nil && i == 0 && b.low == nil && !b.high.isIndivisible() && (b.high.pressure == 0 || t.anyWorkload(broadcasts)) {
+		if err == nil && i == 0 && b.low == nil && !b.high.isIndivisible() &&
+			(b.high.pressure == 0 || t.anyWorkload(broadcasts)) {
 			b, err = z.searchSmaller(ctx, stage, b)
 		}
 		if err != nil && i < len(stages)-1 {
@@ -132,7 +135,8 @@ func (z *sizing) search(ctx context.Context, t trial) (b *bracket, err error) {
 			return b, err
 		}
 		isStricter := i+1 < len(stages) && stages[i+1].Fidelity == stage.Fidelity
-		if z.start, miss = cmp.Or(b.low, b.high).value, nil; b.high != nil && (b.high.pressure > ClearMiss || isStricter) {
+		z.start, miss = cmp.Or(b.low, b.high).value, nil
+		if b.high != nil && (b.high.pressure > ClearMiss || isStricter) {
 			miss = b.high
 		}
 		if b.low == nil && (b.high.pressure > ClearMiss || b.isStuck()) {
@@ -169,7 +173,9 @@ func (z *sizing) searchStage(ctx context.Context, q Query, first bool, miss *pro
 		// Memory does not follow the CPU load, so find the values that fit and start over.
 		z.start = b.high.value
 		fit := newBracket(q, false)
-		err = z.narrow(fit, sizes(z.start, z.To, nil), func(c sizeEstimate) (*probe, error) { return z.probeMemory(ctx, q, c) })
+		err = z.narrow(fit, sizes(z.start, z.To, nil), func(c sizeEstimate) (*probe, error) {
+			return z.probeMemory(ctx, q, c)
+		})
 		if err != nil {
 			return new(bracket), err
 		}
@@ -212,7 +218,8 @@ func (z *sizing) narrow(b *bracket, open []sizeEstimate, try func(sizeEstimate) 
 		if err != nil {
 			return err
 		}
-		if b.add(p); p.passed {
+		b.add(p)
+		if p.passed {
 			open = open[:i]
 		} else {
 			open = open[i+1:]
@@ -225,14 +232,17 @@ func (z *sizing) narrow(b *bracket, open []sizeEstimate, try func(sizeEstimate) 
 		// nearly as good shows why, and may be much smaller.
 		next, best := b.next(), open[len(open)-1].share
 		if b.low == nil && p.pressure*best/p.at > ClearMiss {
-			if next = 1.1 * best; p.at <= next {
+			next = 1.1 * best
+			if p.at <= next {
 				break
 			}
 		}
-		if i = slices.IndexFunc(open, func(c sizeEstimate) bool { return c.share <= next }); i < 0 {
+		i = slices.IndexFunc(open, func(c sizeEstimate) bool { return c.share <= next })
+		if i < 0 {
 			i = len(open) - 1
 		}
-		if n := len(b.probes); b.mayJump && b.low == nil && n > 1 && p.pressure == 0 && b.probes[n-2].pressure == 0 && !p.isNearlyIdle() {
+		n := len(b.probes)
+		if b.mayJump && b.low == nil && n > 1 && p.pressure == 0 && b.probes[n-2].pressure == 0 && !p.isNearlyIdle() {
 			i = len(open) - 1 // Nothing says how far the answer is, so see first whether there is one.
 		}
 		for i > 0 && open[i].value > maxStep*p.value { // large clusters are slow to simulate
@@ -248,7 +258,9 @@ func (z *sizing) narrow(b *bracket, open []sizeEstimate, try func(sizeEstimate) 
 func (b *bracket) isStuck() bool {
 	const attempts, noticeable = 3, 0.95
 	const withoutQueueing = 0.6
-	if h := b.high; b.low == nil && h != nil && h.isOverview && h.strategy != nil && !h.outOfMemory() && maxUtilization(h.strategy) < withoutQueueing {
+	h := b.high
+	if b.low == nil && h != nil && h.isOverview && h.strategy != nil && !h.outOfMemory() &&
+		maxUtilization(h.strategy) < withoutQueueing {
 		return true
 	} else if b.low != nil || len(b.probes) < attempts {
 		return false
@@ -278,7 +290,14 @@ func (z *sizing) probe(ctx context.Context, q Query, c sizeEstimate) (*probe, er
 	if err != nil {
 		return nil, err
 	}
-	p := &probe{at: c.share, value: c.value, passed: o.passed(), pressure: o.pressure(), saturated: o.overloaded(), outcome: o}
+	p := &probe{
+		at:        c.share,
+		value:     c.value,
+		passed:    o.passed(),
+		pressure:  o.pressure(),
+		saturated: o.overloaded(),
+		outcome:   o,
+	}
 	if p.passed && p.pressure > 0 {
 		p.pressure = max(p.pressure, min(1, o.strategy.Cost.MemoryNeeded))
 	}
@@ -294,8 +313,12 @@ func (z *sizing) probeMemory(ctx context.Context, q Query, c sizeEstimate) (*pro
 		return nil, err
 	}
 	t = t.at(q.Fidelity)
-	t.limits = slices.DeleteFunc(t.limits, func(l scenario.Threshold) bool { return l.Quantity.Metric != memoryLimit.Quantity.Metric })
-	t.observed, t.strategy.Settings.Warmup, t.strategy.Settings.Duration = nil, 0, time.Millisecond
+	t.limits = slices.DeleteFunc(t.limits, func(l scenario.Threshold) bool {
+		return l.Quantity.Metric != memoryLimit.Quantity.Metric
+	})
+	t.observed = nil
+	t.strategy.Settings.Warmup = 0
+	t.strategy.Settings.Duration = time.Millisecond
 	o, err := z.run(ctx, t)
 	if err != nil {
 		return nil, err
@@ -319,7 +342,9 @@ func (z *sizing) searchSmaller(ctx context.Context, q Query, b *bracket) (*brack
 			return b, err
 		}
 		if p.passed {
-			z.start, z.To, z.slotWork = value, min(2*value, z.To), nil
+			z.start = value
+			z.To = min(2*value, z.To)
+			z.slotWork = nil
 			return z.searchStage(ctx, q, false, nil)
 		}
 	}
@@ -343,7 +368,8 @@ func (z *sizing) curveValues(b *bracket) (values []int) {
 	center := float64(cmp.Or(b.low, b.high).value)
 	for _, share := range []float64{0.5, 0.75, 1.25, 1.5, 2} {
 		value := min(max(int(math.Round(center*share)), z.From), z.To)
-		if !slices.Contains(values, value) && !slices.ContainsFunc(b.probes, func(p *probe) bool { return p.value == value }) {
+		if !slices.Contains(values, value) &&
+			!slices.ContainsFunc(b.probes, func(p *probe) bool { return p.value == value }) {
 			values = append(values, value)
 		}
 	}

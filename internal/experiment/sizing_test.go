@@ -66,7 +66,8 @@ func TestSizeGivesUpEarly(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := fmt.Sprint(c.RequiredValue, c.Cost, c.Limit.SLO.Expr, c.Limit.Key)
-		if want := fmt.Sprint(0, result.CapacityCost{}, test.limit, test.key); got != want || c.Limit.Value > 20 || s.Runs() > 10 {
+		want := fmt.Sprint(0, result.CapacityCost{}, test.limit, test.key)
+		if got != want || c.Limit.Value > 20 || s.Runs() > 10 {
 			t.Errorf("%v: got %s at %d primaries after %d runs, want %s", test.set, got, c.Limit.Value, s.Runs(), want)
 		}
 	}

@@ -27,9 +27,19 @@ var never, unknowable = math.Inf(1), math.Inf(-1)
 func judge(mean estimator, t scenario.Threshold, values, reference []float64) result.Threshold {
 	metric, _ := collect.FindMetric(t.Quantity.Metric)
 	value, verdict, why := evaluate(mean, t, values, reference)
-	return result.Threshold{Strategy: t.Strategy, Condition: t.Condition, Line: t.Line, Unit: string(metric.Unit), Verdict: verdict, Reason: why,
-		Value: result.Number(value.Mean), CI95: [2]result.Number{result.Number(value.Low), result.Number(value.High)},
-		N: value.N, Never: value.Mean == never, Limit: result.Number(limit(t, value.Mean, reference))}
+	return result.Threshold{
+		Strategy:  t.Strategy,
+		Condition: t.Condition,
+		Line:      t.Line,
+		Unit:      string(metric.Unit),
+		Verdict:   verdict,
+		Reason:    why,
+		Value:     result.Number(value.Mean),
+		CI95:      [2]result.Number{result.Number(value.Low), result.Number(value.High)},
+		N:         value.N,
+		Never:     value.Mean == never,
+		Limit:     result.Number(limit(t, value.Mean, reference)),
+	}
 }
 
 // worstCases returns variants of t in which one side is replaced by its upper bound. It
@@ -181,7 +191,8 @@ func compareInterval(mean estimator, t scenario.Threshold, values []float64, low
 		if t.Reference == nil {
 			tolerance *= math.Abs(low)
 		}
-		return verdictOf(m.Low >= low-tolerance && m.High <= low+tolerance, m.High < low-tolerance || m.Low > low+tolerance)
+		return verdictOf(m.Low >= low-tolerance && m.High <= low+tolerance,
+			m.High < low-tolerance || m.Low > low+tolerance)
 	}
 	equal := count(values, func(v float64) bool {
 		return v == low || !isNever(low) && math.Abs(v-low) <= 1e-9*max(1, math.Abs(low))

@@ -26,7 +26,8 @@ func newBracket(q Query, first bool) *bracket {
 	} else if q.Coarse || q.Fidelity == Estimated {
 		b.precision = shortPrecision
 	}
-	if b.step = 0.9 * b.precision; first {
+	b.step = 0.9 * b.precision
+	if first {
 		b.step = 0.2
 	} else if q.Coarse && q.Fidelity == Confirmed { // One step of bisection then closes the bracket.
 		b.step = 1.9 * b.precision
@@ -43,7 +44,8 @@ func newBracket(q Query, first bool) *bracket {
 // along with the context's error. It may also return [ErrUnlimited] or [ErrNoOperations].
 func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.StrategyCapacity, error) {
 	start := q.Load
-	if q.Load = 1; start == 0 {
+	q.Load = 1
+	if start == 0 {
 		start = 1
 	}
 	t, err := s.newTrial(q)
@@ -59,7 +61,8 @@ func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.Strategy
 	var b *bracket
 	stages := q.stages(&t)
 	for i, stage := range stages {
-		if stage = stage.after(b); i > 0 && stage.Fidelity == stages[i-1].Fidelity {
+		stage = stage.after(b)
+		if i > 0 && stage.Fidelity == stages[i-1].Fidelity {
 			b, err = s.tighten(ctx, stage, t, b)
 		} else {
 			b = newBracket(stage, i == 0)
@@ -71,7 +74,8 @@ func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.Strategy
 			}
 			return partial(ctx, capacityOf(t, b), err)
 		}
-		if start = b.probes[len(b.probes)-1].at; b.low != nil {
+		start = b.probes[len(b.probes)-1].at
+		if b.low != nil {
 			start = b.low.at
 		}
 	}
@@ -81,7 +85,9 @@ func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.Strategy
 	c := capacityOf(t, b)
 	if q.Curve && b.low != nil {
 		loads := curveLoads(b)
-		err = s.extendCurve(ctx, q, c, len(loads), func(i int) (trial, int, error) { return t.scaled(loads[i]), 0, nil })
+		err = s.extendCurve(ctx, q, c, len(loads), func(i int) (trial, int, error) {
+			return t.scaled(loads[i]), 0, nil
+		})
 	}
 	return partial(ctx, c, err)
 }
@@ -94,16 +100,23 @@ func (s *Searcher) searchLoad(ctx context.Context, q Query, t trial, b *bracket,
 			return err
 		}
 		// A run without operations has no verdict, so try a higher load.
-		p := &probe{at: load, passed: o.passed() || o.idle() && load >= 1, pressure: o.pressure(), saturated: o.overloaded(),
-			outcome: o}
+		p := &probe{
+			at:        load,
+			passed:    o.passed() || o.idle() && load >= 1,
+			pressure:  o.pressure(),
+			saturated: o.overloaded(),
+			outcome:   o,
+		}
 		if p.passed && first {
 			p.pressure = max(p.pressure, maxUtilization(o.strategy), 1.0/maxStep)
 		}
 		b.add(p)
-		if b.isNarrow() || p.passed && load >= maxLoad || !p.passed && load <= minLoad || b.low == nil && o.outOfMemory() {
+		if b.isNarrow() || p.passed && load >= maxLoad || !p.passed && load <= minLoad ||
+			b.low == nil && o.outOfMemory() {
 			return nil
 		}
-		if load = min(max(roundFactor(b.next()), minLoad), maxLoad); b.low == nil && o.failsAtAnyLoad() {
+		load = min(max(roundFactor(b.next()), minLoad), maxLoad)
+		if b.low == nil && o.failsAtAnyLoad() {
 			load = minLoad
 		}
 	}
@@ -149,12 +162,16 @@ func curveLoads(b *bracket) (loads []float64) {
 	for _, share := range []float64{0.25, 0.5, 0.75, 0.9} {
 		loads = append(loads, roundFactor(most*share))
 	}
-	if saturation := most / maxUtilization(b.low.strategy); saturation > 1.1*most && saturation <= min(4*most, maxLoad) {
+	saturation := most / maxUtilization(b.low.strategy)
+	if saturation > 1.1*most && saturation <= min(4*most, maxLoad) {
 		for _, share := range []float64{0.5, 0.8, 1} {
 			loads = append(loads, roundFactor(most+float64(share*(saturation-most))))
 		}
 	}
-	return slices.DeleteFunc(loads, func(load float64) bool { // The search has already tried some that are close enough.
-		return slices.ContainsFunc(b.probes, func(p *probe) bool { return math.Abs(p.at-load) <= 0.1*most && p.passed == (load < most) })
+	return slices.DeleteFunc(loads, func(load float64) bool {
+		// The search has already tried some that are close enough.
+		return slices.ContainsFunc(b.probes, func(p *probe) bool {
+			return math.Abs(p.at-load) <= 0.1*most && p.passed == (load < most)
+		})
 	})
 }

@@ -63,7 +63,8 @@ func limitsOf(s *scenario.Scenario, strategy *scenario.Strategy) (limits []scena
 // withDefaults appends each default limit, unless limits already has one on the same metric.
 func withDefaults(limits []scenario.Threshold, defaults ...scenario.Threshold) []scenario.Threshold {
 	for _, d := range defaults {
-		if !slices.ContainsFunc(limits, func(l scenario.Threshold) bool { return l.Quantity.Metric == d.Quantity.Metric }) {
+		if !slices.ContainsFunc(limits,
+			func(l scenario.Threshold) bool { return l.Quantity.Metric == d.Quantity.Metric }) {
 			limits = append(limits, d)
 		}
 	}
@@ -103,7 +104,9 @@ func (t *trial) hasWorkers() bool {
 // key identifies everything that t's outcome depends on.
 func (t *trial) key() string {
 	h := sha256.New()
-	hashValue(h, reflect.ValueOf([]any{t.strategy.Name, t.strategy.Settings, t.scenario.Seed, t.seeds, t.limits, t.observed, t.load}))
+	hashValue(h, reflect.ValueOf([]any{
+		t.strategy.Name, t.strategy.Settings, t.scenario.Seed, t.seeds, t.limits, t.observed, t.load,
+	}))
 	return string(h.Sum(nil))
 }
 
@@ -129,7 +132,8 @@ func (s *Searcher) run(ctx context.Context, t trial) (*outcome, error) {
 
 func (s *Searcher) simulate(ctx context.Context, t trial) (*outcome, error) {
 	one := *t.scenario
-	one.Seeds, one.Strategies, one.Thresholds = t.seeds, []scenario.Strategy{t.strategy}, slices.Concat(t.limits, t.observed)
+	one.Seeds, one.Strategies, one.Thresholds = t.seeds, []scenario.Strategy{t.strategy},
+		slices.Concat(t.limits, t.observed)
 	for i := range one.Thresholds {
 		one.Thresholds[i].Strategy = t.strategy.Name
 	}
@@ -144,7 +148,12 @@ func (s *Searcher) simulate(ctx context.Context, t trial) (*outcome, error) {
 		}
 	}
 	r, err := runWith(ctx, &one, options, s.keyCache)
-	o := &outcome{verdict: result.Fail, load: t.load, seconds: t.strategy.Settings.Duration.Seconds(), short: t.strategy.Settings.Sampling.IsShortened}
+	o := &outcome{
+		verdict: result.Fail,
+		load:    t.load,
+		seconds: t.strategy.Settings.Duration.Seconds(),
+		short:   t.strategy.Settings.Sampling.IsShortened,
+	}
 	switch {
 	case errors.Is(err, cluster.ErrTooLarge):
 		return o, nil
@@ -166,14 +175,18 @@ func (s *Searcher) simulate(ctx context.Context, t trial) (*outcome, error) {
 	if s := &t.strategy.Settings; s.Node.CPULimit > 0 && s.Duration < s.Node.CPUPeriod { // The quota is such a credit.
 		o.sustained = busiestNode(o.strategy).Utilization / s.Node.CPULimit
 	}
-	if o.sustained = max(o.sustained, baselineLoad(o.strategy)); o.short && !t.varies() {
+	o.sustained = max(o.sustained, baselineLoad(o.strategy))
+	if o.short && !t.varies() {
 		o.sustained = max(o.sustained, t.consumerLoad())
 	}
 	overloaded := o.strategy.Diagnosis.Has(result.Overloaded) || o.sustained > 1
 	// Requests to a failed node that clients have not noticed only look like overload.
-	unnoticed := t.strategy.Settings.AbandonWarmup && o.verdict == result.Fail && maxUtilization(o.strategy) < nearlySaturated
+	unnoticed := t.strategy.Settings.AbandonWarmup && o.verdict == result.Fail &&
+		maxUtilization(o.strategy) < nearlySaturated
 	if overloaded && !unnoticed && !o.failsAtAnyLoad() {
-		o.verdict, o.failedLimit, o.measured = result.Fail, overloadLimit.Condition, nil
+		o.verdict = result.Fail
+		o.failedLimit = overloadLimit.Condition
+		o.measured = nil
 	}
 	return o, nil
 }
@@ -188,7 +201,8 @@ func (t *trial) effort(r *result.Result) uint64 {
 	for _, w := range t.strategy.Settings.Workloads {
 		setup += cmp.Or(w.Sample, w.Count) / keysPerEvent
 	}
-	return r.Simulated.Events*uint64(doublingNodes+nodes)/doublingNodes + r.Simulated.Operations/operationsPerEvent + uint64(t.seeds*setup)
+	return r.Simulated.Events*uint64(doublingNodes+nodes)/doublingNodes + r.Simulated.Operations/operationsPerEvent +
+		uint64(t.seeds*setup)
 }
 
 // nearlySaturated is the utilization below which a resource cannot be the cause of overload.
@@ -207,7 +221,8 @@ type outcome struct {
 	seconds          float64            // measured time
 	short            bool               // the run has been shortened, or covers only some shards
 	isOverview       bool               // an overview has decided the verdict
-	sustained        float64            // highest load on a burstable resource or on consumers, as a multiple of what they can sustain
+	// highest load on a burstable resource or on consumers, as a multiple of what they can sustain
+	sustained float64
 
 	failure        *result.Failure // set if the trial measured the cluster after a failure
 	duringSnapshot bool            // the trial measured the cluster while its nodes wrote snapshots
@@ -249,7 +264,8 @@ func (o *outcome) pressure() float64 {
 	}
 	p := 0.0
 	for _, l := range o.limits {
-		if l.Limit > 0 && l.Value > 0 && (l.Quantity.IsUtilization() || o.outOfMemory() && l.Expr == o.failedLimit.Expr) {
+		if l.Limit > 0 && l.Value > 0 &&
+			(l.Quantity.IsUtilization() || o.outOfMemory() && l.Expr == o.failedLimit.Expr) {
 			p = max(p, float64(l.Value/l.Limit))
 		}
 	}
@@ -283,7 +299,8 @@ func (o *outcome) overloadRatio() float64 {
 		if o.nodeWeights != nil {
 			n.Commands *= o.nodeWeights[i]
 		}
-		if all += n.Commands; max(n.Utilization, n.NIC, n.Cores, n.Quota) >= saturated {
+		all += n.Commands
+		if max(n.Utilization, n.NIC, n.Cores, n.Quota) >= saturated {
 			limited += n.Commands
 		}
 	}
@@ -301,15 +318,25 @@ func (o *outcome) limit() result.CapacityLimit {
 	}
 	s := *o.strategy
 	if o.failure != nil && !o.failsAtAnyLoad() { // the fault is not the bottleneck, because the failover is over
-		if stale := s.Diagnostic(result.Failing, diagnosis.StaleSlotMap); stale != nil && o.failedLimit.Quantity.Equal(errorLimit.Quantity) {
+		stale := s.Diagnostic(result.Failing, diagnosis.StaleSlotMap)
+		if stale != nil && o.failedLimit.Quantity.Equal(errorLimit.Quantity) {
 			s.Diagnostics = []result.Diagnostic{*stale} // except for clients that have not noticed
 		} else {
-			s.Diagnostics = slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool { return d.Area == result.Topology })
+			s.Diagnostics = slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool {
+				return d.Area == result.Topology
+			})
 		}
 	}
 	cause := s.Cause()
-	l := result.CapacityLimit{SLO: o.failedLimit, Node: cmp.Or(cause.Name(result.NodeRef), busiestNode(&s).ID), Slot: -1,
-		Key: cause.Name(result.KeyRef), Strategy: &s, Measured: o.measured, DuringSnapshot: o.duringSnapshot}
+	l := result.CapacityLimit{
+		SLO:            o.failedLimit,
+		Node:           cmp.Or(cause.Name(result.NodeRef), busiestNode(&s).ID),
+		Slot:           -1,
+		Key:            cause.Name(result.KeyRef),
+		Strategy:       &s,
+		Measured:       o.measured,
+		DuringSnapshot: o.duringSnapshot,
+	}
 	if hot := cause.Refs(result.SlotRef); len(hot) == 1 {
 		l.Slot = hot[0].ID
 	}

@@ -46,7 +46,8 @@ mix = { set = 1 }
 %s
 `, tt.node, tt.event, tt.workload)), Options{}).Strategies[0]
 		i := slices.IndexFunc(s.Nodes, func(n result.Node) bool { return n.ID == tt.node })
-		if noticed := s.Cause().Name(result.NodeRef) == tt.node; noticed != tt.noticed || slices.Max(s.Nodes[i].CPU) < 0.9 {
+		noticed := s.Cause().Name(result.NodeRef) == tt.node
+		if noticed != tt.noticed || slices.Max(s.Nodes[i].CPU) < 0.9 {
 			t.Errorf("%s: the peak CPU is %.1f, and the cause is %+v", tt.name, slices.Max(s.Nodes[i].CPU), s.Cause())
 		}
 	}

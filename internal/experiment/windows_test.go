@@ -133,13 +133,15 @@ baseline = [%s]
 `
 	outcome := func(thresholds string) string {
 		var encoded strings.Builder
-		if err := result.Encode(&encoded, run(t, parse(t, fmt.Sprintf(scenario, thresholds)), Options{}).Strategies[0]); err != nil {
+		err := result.Encode(&encoded, run(t, parse(t, fmt.Sprintf(scenario, thresholds)), Options{}).Strategies[0])
+		if err != nil {
 			t.Fatal(err)
 		}
 		return encoded.String()
 	}
 	without := outcome("")
-	if with := outcome(`"p99 from 1234567us to lose > 0", "errors.count from fail to election-won > 0"`); with != without {
+	with := outcome(`"p99 from 1234567us to lose > 0", "errors.count from fail to election-won > 0"`)
+	if with != without {
 		t.Errorf("%s\n\nwithout thresholds:\n%s", with, without)
 	}
 }

@@ -19,19 +19,23 @@ keys = "k:%d"
 		work, commands float64 // per second, and per read
 		minLatencyUs   float64
 	}{
-		"whole hash":    {steady + "elements = 3000\nmix = { hgetall = 1 }", 300_000, 1, 200},
-		"split hash":    {steady + "elements = 300\nshards = 10\nmix = { hgetall = 1 }", 300_000, 10, 200},
-		"paged hash":    {steady + "elements = 3000\nmix = { hscan = 1 }\ncounts.hscan = 100\npages.hscan = 30", 300_000, 30, 30 * 200},
-		"one page":      {steady + "elements = 3000\nmix = { hscan = 1 }\ncounts.hscan = 100", 10_000, 1, 200},
-		"split top 100": {steady + "type = \"zset\"\nelements = 500\nshards = 16\nmix = { zrevrange = 1 }\ncounts.zrevrange = 100", 10_000, 16, 200},
-		"split member":  {steady + "elements = 300\nshards = 10\nmix = { hget = 1 }", 100, 1, 200},
-		"misses":        {steady + "count = 4\nprefill = 0", 0, 1, 200},
-		"lock waiters":  {"workers = 5\nthink_time = \"10ms\"\nmix = { exists = 1 }", 0, 1, 200},
+		"whole hash": {steady + "elements = 3000\nmix = { hgetall = 1 }", 300_000, 1, 200},
+		"split hash": {steady + "elements = 300\nshards = 10\nmix = { hgetall = 1 }", 300_000, 10, 200},
+		"paged hash": {steady + "elements = 3000\nmix = { hscan = 1 }\ncounts.hscan = 100\npages.hscan = 30",
+			300_000, 30, 30 * 200},
+		"one page": {steady + "elements = 3000\nmix = { hscan = 1 }\ncounts.hscan = 100", 10_000, 1, 200},
+		"split top 100": {steady + "type = \"zset\"\nelements = 500\nshards = 16\nmix = { zrevrange = 1 }\n" +
+			"counts.zrevrange = 100", 10_000, 16, 200},
+		"split member": {steady + "elements = 300\nshards = 10\nmix = { hget = 1 }", 100, 1, 200},
+		"misses":       {steady + "count = 4\nprefill = 0", 0, 1, 200},
+		"lock waiters": {"workers = 5\nthink_time = \"10ms\"\nmix = { exists = 1 }", 0, 1, 200},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := runCommands(t, common+c.workload).Workloads[0]
-			if w.Work < 0.98*c.work || w.Work > 1.02*c.work || w.CommandsPerRead != c.commands || w.Latency.P50 < c.minLatencyUs {
-				t.Errorf("got %.0f units of work per second, %v commands per read and a median latency of %.0f µs, want %.0f, %v and at least %.0f µs",
+			if w.Work < 0.98*c.work || w.Work > 1.02*c.work || w.CommandsPerRead != c.commands ||
+				w.Latency.P50 < c.minLatencyUs {
+				t.Errorf("got %.0f units of work per second, %v commands per read and a median latency of %.0f µs, "+
+					"want %.0f, %v and at least %.0f µs",
 					w.Work, w.CommandsPerRead, w.Latency.P50, c.work, c.commands, c.minLatencyUs)
 			}
 		})

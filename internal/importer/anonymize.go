@@ -46,7 +46,8 @@ func (d *Draft) anonymizeKeys() {
 		w.Keys = aliases
 	}
 	nameWorkloads(d.Workloads)
-	if d.HotSpot.Key = names.aliasOf(d.HotSpot.Key); d.HotSpot.Key != "" {
+	d.HotSpot.Key = names.aliasOf(d.HotSpot.Key)
+	if d.HotSpot.Key != "" {
 		d.HotSpot.Slot = int(slots.Of(d.HotSpot.Key))
 	}
 }
@@ -59,7 +60,8 @@ func (d *Draft) anonymizeKeys() {
 func patternAlias(pattern, name string, first int, owners *slots.Table) (best string) {
 	if tag, tagged := slots.Tag(pattern); tagged && !strings.Contains(tag, "%") {
 		for i := 0; ; i++ {
-			if best = replaceWords(pattern, fmt.Sprintf("%s-%d", name, i)); slots.Of(best) == slots.Of(pattern) {
+			best = replaceWords(pattern, fmt.Sprintf("%s-%d", name, i))
+			if slots.Of(best) == slots.Of(pattern) {
 				return best
 			}
 		}

@@ -14,11 +14,13 @@ import (
 func TestAnonymous(t *testing.T) {
 	var commands []string
 	for i := range 300 {
-		commands = append(commands, `"INCR" "views:home"`, `"INCR" "views:home"`, fmt.Sprintf(`"GET" "shop:{tenant:42}:doc:%d"`, i),
+		commands = append(commands, `"INCR" "views:home"`, `"INCR" "views:home"`,
+			fmt.Sprintf(`"GET" "shop:{tenant:42}:doc:%d"`, i),
 			fmt.Sprintf(`"GET" "user\n%%:%d:mail"`, i), fmt.Sprintf(`"MGET" "invoice:{%d}:a1" "invoice:{%[1]d}:a2"`, i),
 			fmt.Sprintf(`"MSET" "invoice:{%d}:a1" "x" "invoice:{%[1]d}:a2" "x"`, i), `"GET" "100% certain"`)
 	}
-	e, err := importTexts(t, strings.ReplaceAll(member("1", "", "0-8191")+member("2", "", "8192-16383"), ":6379@16379", ":6379@16379,cache-1.shop"),
+	e, err := importTexts(t, strings.ReplaceAll(member("1", "", "0-8191")+member("2", "", "8192-16383"), ":6379@16379",
+		":6379@16379,cache-1.shop"),
 		monitorOutput("1", commands...))
 	if err != nil {
 		t.Fatal(err)
@@ -28,7 +30,9 @@ func TestAnonymous(t *testing.T) {
 	if _, err := scenario.Parse("x", []byte(text), scenario.Options{}); err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
-	for _, secret := range []string{"views", "home", "tenant", "doc", "user", "mail", "invoice", "certain", "10.0.0", "cache", "shop"} {
+	for _, secret := range []string{
+		"views", "home", "tenant", "doc", "user", "mail", "invoice", "certain", "10.0.0", "cache", "shop",
+	} {
 		if strings.Contains(text, secret) {
 			t.Errorf("%q is in\n%s", secret, text)
 		}
@@ -51,7 +55,8 @@ func TestAnonymous(t *testing.T) {
 
 // The name that Sentinel has for a primary is not in an anonymized scenario either.
 func TestAnonymousSentinel(t *testing.T) {
-	e, err := importTexts(t, "master0:name=billing,status=ok,slaves=1,sentinels=3\nmaster1:name=search,status=ok,slaves=1,sentinels=3\n")
+	e, err := importTexts(t,
+		"master0:name=billing,status=ok,slaves=1,sentinels=3\nmaster1:name=search,status=ok,slaves=1,sentinels=3\n")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -73,7 +73,8 @@ func (d *Draft) assessTopology() assessment {
 	case e.layout.source != "":
 		a.detail = "the number of primaries is from " + e.layout.source + ", and the slots are spread evenly"
 	case forCluster != "":
-		a.basis, a.detail = unknown, "the sources show "+text.Plural(primaries, "shard")+" of a cluster that may have more"
+		a.basis, a.detail = unknown,
+			"the sources show "+text.Plural(primaries, "shard")+" of a cluster that may have more"
 	case primaries > 1:
 		a.detail = fmt.Sprintf("%d primaries are treated as the shards of one cluster", primaries)
 		a.remedy = "if they are unrelated, or one server before and after a restart, import them one at a time"
@@ -82,12 +83,16 @@ func (d *Draft) assessTopology() assessment {
 	case against != "":
 		a.detail, a.remedy = "a standalone server, since "+against, "run redis-cli info all"
 	case e.configLacksCluster():
-		a.basis, a.detail, a.remedy = unknown, "a standalone server is assumed, since "+noClusterInConfig, "run redis-cli info all"
+		a.basis = unknown
+		a.detail = "a standalone server is assumed, since " + noClusterInConfig
+		a.remedy = "run redis-cli info all"
 	default:
 		a.basis, a.detail = unknown, "one primary is assumed"
 	}
 	if a.basis == measured && len(d.conflicts) > 0 {
-		a.basis, a.detail, a.remedy = estimated, a.detail+", but the sources conflict", "collect all output at the same time, from one deployment"
+		a.basis = estimated
+		a.detail = a.detail + ", but the sources conflict"
+		a.remedy = "collect all output at the same time, from one deployment"
 	} else if a.basis == measured {
 		a.remedy = ""
 	}
@@ -125,7 +130,8 @@ func (d *Draft) assessLoad() assessment {
 	case weakest == untimed:
 		a.detail = "the output"
 		if len(nodes) > 1 {
-			a.detail += " of " + d.label(nodes[slices.IndexFunc(nodes, func(n *Node) bool { return n.Load.period == untimed })])
+			a.detail += " of " +
+				d.label(nodes[slices.IndexFunc(nodes, func(n *Node) bool { return n.Load.period == untimed })])
 		}
 		if e.anyLoad(func(l *Load) bool { return l.period == untimed && l.last.wasReset() }) {
 			a.detail += " follows a reset of the statistics"
@@ -141,7 +147,8 @@ func (d *Draft) assessLoad() assessment {
 	case weakest == instant:
 		a.basis, a.detail = estimated, "the rate at one moment, which may not be typical"
 	case weakest == sinceStartup:
-		a.basis, a.detail = estimated, "the average over "+text.Span(seconds)+" since startup, which may be far below the peak"
+		a.basis, a.detail = estimated,
+			"the average over "+text.Span(seconds)+" since startup, which may be far below the peak"
 	default:
 		a.basis, a.detail = measured, "from the nodes' counters over "+text.Span(seconds)
 	}
@@ -160,7 +167,9 @@ func (d *Draft) qualifyLoad(a *assessment, unmeasured int) {
 	}
 	switch primaries := len(e.Primaries()); {
 	case !e.CoversAllPrimaries() && e.hasSufficientRecording():
-		a.basis, a.detail, a.remedy = estimated, "recorded on some primaries and extrapolated to the rest", collectMonitor
+		a.basis = estimated
+		a.detail = "recorded on some primaries and extrapolated to the rest"
+		a.remedy = collectMonitor
 	case unmeasured > 0:
 		a.basis = estimated
 		if shown := e.shardsWithLoad(); shown < primaries {
@@ -185,9 +194,11 @@ func (d *Draft) qualifyLoad(a *assessment, unmeasured int) {
 	if ambiguous > materialShare {
 		a.basis, a.remedy = estimated, collectMonitor
 		if countsReads {
-			a.detail += "; " + text.Percent(ambiguous) + " of the calls are attributed to scripts, but could be pipelined instead"
+			a.detail += "; " + text.Percent(ambiguous) +
+				" of the calls are attributed to scripts, but could be pipelined instead"
 		} else {
-			a.detail += "; up to " + text.Percent(ambiguous) + " of the calls may come from scripts and be counted twice"
+			a.detail += "; up to " + text.Percent(ambiguous) +
+				" of the calls may come from scripts and be counted twice"
 		}
 	}
 }
@@ -195,7 +206,8 @@ func (d *Draft) qualifyLoad(a *assessment, unmeasured int) {
 // shardsWithLoad returns the number of shards in which any node has counters.
 func (e *Evidence) shardsWithLoad() int {
 	return len(slices.DeleteFunc(e.Primaries(), func(p *Node) bool {
-		return p.Load == nil && !slices.ContainsFunc(e.measuredNodes(), func(n *Node) bool { return n.PrimaryID == p.ID })
+		return p.Load == nil &&
+			!slices.ContainsFunc(e.measuredNodes(), func(n *Node) bool { return n.PrimaryID == p.ID })
 	}))
 }
 
@@ -205,7 +217,8 @@ func (e *Evidence) countNodes(replicas bool) (all, withLoad int) {
 		if n.Replica != replicas {
 			continue
 		}
-		if all++; n.Load != nil {
+		all++
+		if n.Load != nil {
 			withLoad++
 		}
 	}
@@ -232,14 +245,17 @@ func (e *Evidence) anyLoad(property func(*Load) bool) bool {
 
 // hasClientCalls reports whether any counters show calls that the workloads are built from.
 func (e *Evidence) hasClientCalls() bool {
-	return slices.ContainsFunc(e.Nodes, func(n *Node) bool { return n.Load != nil && n.Load.Rate() > 0 || len(e.unrecordedCalls(n).Calls) > 0 })
+	return slices.ContainsFunc(e.Nodes, func(n *Node) bool {
+		return n.Load != nil && n.Load.Rate() > 0 || len(e.unrecordedCalls(n).Calls) > 0
+	})
 }
 
 func (d *Draft) assessMix() assessment {
 	e, a := d.Evidence, assessment{figure: "commands", remedy: "run redis-cli info all, which includes commandstats"}
 	rates, calls := d.offeredRates(), 0.0
 	for _, n := range e.measuredNodes() {
-		calls += (n.Load.Rate() + n.Load.total(func(t treatment) bool { return t == replication }).Calls) * n.Load.Seconds
+		calls += (n.Load.Rate() + n.Load.total(func(t treatment) bool { return t == replication }).Calls) *
+			n.Load.Seconds
 	}
 	var declared []string
 	for _, name := range sortedByValue(rates) {
@@ -254,9 +270,11 @@ func (d *Draft) assessMix() assessment {
 			a.detail += ". Without keyspace_hits and keyspace_misses, reads are counted as writes"
 		}
 	case rates[unknownWork] > 0:
-		a.detail = "a node's calls cost much more than those of the others, and no source shows why. The scenario gives it slow unknown-work calls"
+		a.detail = "a node's calls cost much more than those of the others, and no source shows why. " +
+			"The scenario gives it slow unknown-work calls"
 	case unlisted > 0.01:
-		a.basis, a.detail = estimated, "commandstats lacks "+text.Percent(unlisted)+" of the calls, and may be truncated"
+		a.basis, a.detail = estimated,
+			"commandstats lacks "+text.Percent(unlisted)+" of the calls, and may be truncated"
 	case !e.hasSufficientRecording() && (calls < minCalls || !e.hasClientCalls()) && len(e.Histogram) == 0:
 		a.detail = fmt.Sprintf("the sources identify fewer than %d client commands", minCalls)
 	case len(declared) > 0:
@@ -266,13 +284,19 @@ func (d *Draft) assessMix() assessment {
 		a.basis, a.detail = estimated, "from LATENCY HISTOGRAM, which counts since startup"
 	case len(e.cloudWatch) > 0 && !e.hasSufficientRecording():
 		a.basis, a.detail = estimated, "CloudWatch shows only reads and writes, which run as GET and SET"
-	case !e.hasSufficientRecording() && e.anyLoad(func(l *Load) bool { return l.period == untimed && l.last.processed() == 0 }):
-		a.basis, a.detail = estimated, "commandstats may be truncated; total_commands_processed would show whether it is"
+	case !e.hasSufficientRecording() &&
+		e.anyLoad(func(l *Load) bool { return l.period == untimed && l.last.processed() == 0 }):
+		a.basis = estimated
+		a.detail = "commandstats may be truncated; total_commands_processed would show whether it is"
 		a.remedy = "save the whole output of redis-cli info all"
 	case !e.hasSufficientRecording() && e.anyLoad(func(l *Load) bool { return l.period != interval }):
-		a.basis, a.detail, a.remedy = estimated, "every call since startup is in the table of commands, but the mix may have changed", collectInfo
+		a.basis = estimated
+		a.detail = "every call since startup is in the table of commands, but the mix may have changed"
+		a.remedy = collectInfo
 	default:
-		a.basis, a.detail, a.remedy = measured, "every call is in the table of commands", ""
+		a.basis = measured
+		a.detail = "every call is in the table of commands"
+		a.remedy = ""
 	}
 	return a.limitedBy(d.trafficGap())
 }
@@ -294,22 +318,31 @@ func (d *Draft) assessCosts() assessment {
 	case !d.CostsFitted && speed > 0:
 		a.detail = benchmark
 	case !d.CostsFitted && e.anyLoad(func(l *Load) bool { return l.CPU > 0 }):
-		a.basis, a.detail, a.remedy = unknown, "no node served enough clients to show what a request costs", collectBusy
+		a.basis = unknown
+		a.detail = "no node served enough clients to show what a request costs"
+		a.remedy = collectBusy
 	case !d.CostsFitted:
 		a.basis, a.detail = unknown, "no source shows CPU time over a known period"
 		if benchmark != "" {
 			a.detail = benchmark
 		}
 	case e.anyLoad((*Load).isMostlyUnexplained):
-		a.basis, a.detail, a.remedy = unknown, "the commands explain less than half of a node's CPU time", collectBusy
-	case max(d.Costs.Commands[unknownRead], d.Costs.Commands[unknownWrite]) >= slowReadUsec && e.anyLoad((*Load).isMostlyUnidentified):
-		a.basis, a.detail = unknown, "the CPU time is too high for ordinary commands, and no source shows what else uses it"
+		a.basis = unknown
+		a.detail = "the commands explain less than half of a node's CPU time"
+		a.remedy = collectBusy
+	case max(d.Costs.Commands[unknownRead], d.Costs.Commands[unknownWrite]) >= slowReadUsec &&
+		e.anyLoad((*Load).isMostlyUnidentified):
+		a.basis = unknown
+		a.detail = "the CPU time is too high for ordinary commands, and no source shows what else uses it"
 	case e.anyLoad(func(l *Load) bool { return l.wallTimeRatio > maxWallTimeRatio }):
-		a.detail, a.remedy = fitted+" whose execution times are inflated", "import cpu.stat and cpu.max, and check for other load on the machines"
+		a.detail = fitted + " whose execution times are inflated"
+		a.remedy = "import cpu.stat and cpu.max, and check for other load on the machines"
 	case e.anyLoad(func(l *Load) bool { return l.last.Numbers["io_threads_active"] > 0 }):
-		a.detail, a.remedy = fitted+" with I/O threads, whose busy waiting counts as CPU time", "confirm the maximum throughput with a load test"
+		a.detail = fitted + " with I/O threads, whose busy waiting counts as CPU time"
+		a.remedy = "confirm the maximum throughput with a load test"
 	case e.anyLoad(func(l *Load) bool { return l.CPU > 0 && !l.last.hasMainThreadCPU() }):
-		a.detail, a.remedy = fitted+", from CPU time that includes background threads", "import a server with Redis 6.2 or later, which reports the main thread separately"
+		a.detail = fitted + ", from CPU time that includes background threads"
+		a.remedy = "import a server with Redis 6.2 or later, which reports the main thread separately"
 	case e.anyLoad(func(l *Load) bool { return l.period != interval }):
 		a.detail = fitted + ", from totals since startup"
 	default:
@@ -334,7 +367,8 @@ func (d *Draft) omissions() (all []string) {
 	var left Calls
 	for _, entry := range entries {
 		if entry.isLeftOut() {
-			if left = left.plus(entry.Calls); entry.significance(total) >= materialShare/10 {
+			left = left.plus(entry.Calls)
+			if entry.significance(total) >= materialShare/10 {
 				names = append(names, strings.ToUpper(entry.name))
 			}
 		}

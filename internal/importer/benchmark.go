@@ -80,10 +80,13 @@ func (r *reader) parseBenchmarkLine(line []byte) error {
 			case name == "command":
 				next.command, next.index = strings.ToLower(value), 0
 			case name == "seconds": // a first result, in case the output is cut off before the summary
-				next.rate, next.latencyUsec, next.index = next.requests/max(parseCount(value), 0.01), 0, len(e.benchmarks)+1
+				next.rate = next.requests / max(parseCount(value), 0.01)
+				next.latencyUsec = 0
+				next.index = len(e.benchmarks) + 1
 				e.benchmarks = append(e.benchmarks, *next)
 			case name == "rate":
-				if next.rate, next.latencyUsec = parseCount(value), 0; next.requests == 0 || next.index == 0 {
+				next.rate, next.latencyUsec = parseCount(value), 0
+				if next.requests == 0 || next.index == 0 {
 					next.index, e.benchmarks = len(e.benchmarks)+1, append(e.benchmarks, *next)
 				}
 				next.requests = 0
@@ -149,7 +152,8 @@ func (b *benchmark) speed(primaries int) (float64, error) {
 	}
 	nodes := max(1, b.primaries)
 	if b.primaries < 0 {
-		if nodes = float64(primaries); primaries == 0 {
+		nodes = float64(primaries)
+		if primaries == 0 {
 			return 0, fmt.Errorf("it ran against an unknown number of primaries")
 		}
 	}
@@ -159,14 +163,17 @@ func (b *benchmark) speed(primaries int) (float64, error) {
 	case b.latencyUsec > 0 && inFlight < minInFlight || clients*max(1, b.pipeline) < 2*minInFlight:
 		return 0, fmt.Errorf("the nodes had almost no requests waiting, so the benchmark client was the bottleneck")
 	case b.pipeline == 0 && (rate > maxUnpipelined || inFlight > 2*clients):
-		return 0, fmt.Errorf("%s suggests pipelining or many clients, and the output does not include the command line", text.Rate.Number(rate))
+		return 0, fmt.Errorf("%s suggests pipelining or many clients, and the output does not include the command line",
+			text.Rate.Number(rate))
 	}
 	m := wire.Message{Command: command, Keys: 1, Size: int64(min(cmp.Or(b.valueBytes, 3), maxValueSize))}
 	overhead := (typical.Read + typical.Write).Seconds() / max(1, b.pipeline)
-	speed := rate * (overhead + (typical.Commands[command].Of(&m) + typical.SocketWrite(m.ReplyBytes()) - typical.Write).Seconds())
+	speed := rate * (overhead +
+		(typical.Commands[command].Of(&m) + typical.SocketWrite(m.ReplyBytes()) - typical.Write).Seconds())
 	switch {
 	case speed < minSpeed:
-		return 0, fmt.Errorf("%s per node is so low that the network or the benchmark client was probably the bottleneck", text.Rate.Number(rate))
+		return 0, fmt.Errorf("%s per node is so low that the network or the benchmark client was "+
+			"probably the bottleneck", text.Rate.Number(rate))
 	case speed > maxSpeed:
 		return 0, fmt.Errorf("%s per node is more than one thread can serve", text.Rate.Number(rate))
 	}
@@ -188,7 +195,8 @@ func (e *Evidence) benchmarkSpeed() (speed float64, description string) {
 		case s > speed:
 			speed, description = s, "a benchmark reached "+text.Rate.Number(b.rate)
 			if b.pipeline > 1 {
-				description += fmt.Sprintf(" with pipelines of %.0f, a rate that does not hold for the scenario's unpipelined clients", b.pipeline)
+				description += fmt.Sprintf(" with pipelines of %.0f, a rate that does not hold for the "+
+					"scenario's unpipelined clients", b.pipeline)
 			}
 			description += "; the nodes may be faster if its client was the bottleneck"
 		}

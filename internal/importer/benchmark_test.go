@@ -14,7 +14,8 @@ func TestWithoutInfo(t *testing.T) {
 		"--csv": "Cluster has 2 master nodes:\n\nMaster 0: " + strings.Repeat("a", 40) + " 127.0.0.1:7001\n\n" +
 			`"test","rps","avg_latency_ms"` + "\n" + `"GET","50000.00","0.335"` + "\n",
 		"-q": "GET: 25000.00 requests per second, p50=0.207 msec\n",
-		"summary": "====== GET ======\n  100000 requests completed in 4.00 seconds\n  50 parallel clients\n\nSummary:\n" +
+		"summary": "====== GET ======\n  100000 requests completed in 4.00 seconds\n" +
+			"  50 parallel clients\n\nSummary:\n" +
 			"  throughput summary: 25000.00 requests per second\n",
 		"memtier": "{\n \"ALL STATS\": {\n \"Totals\": {\"Count\": 51001, \"Ops/sec\": 25000}}}\n",
 	} {

@@ -41,7 +41,8 @@ func (c *cgroup) throttling() (share, pauseUsec float64) {
 			first = nil
 		}
 		change := func(name string) float64 { return max(0, last[name]-first[name]) }
-		s, pause := min(1, change("nr_throttled")/max(1, change("nr_periods"))), change("throttled_usec")/max(1, change("nr_throttled"))
+		s := min(1, change("nr_throttled")/max(1, change("nr_periods")))
+		pause := change("throttled_usec") / max(1, change("nr_throttled"))
 		if s > share || s == share && pause > pauseUsec {
 			share, pauseUsec = s, pause
 		}

@@ -22,7 +22,8 @@ func (d *Draft) writeClient(p *tomlWriter) {
 		if d.socketsUseClientCPU() {
 			socketUsec, oneWay = 2*oneWay, 0
 		}
-		p.setString("latency", fmt.Sprintf("lognormal(%s, %s)", formatMicros(wakeupUsec+oneWay), formatMicros(wakeupP99Usec+oneWay)),
+		p.setString("latency",
+			fmt.Sprintf("lognormal(%s, %s)", formatMicros(wakeupUsec+oneWay), formatMicros(wakeupP99Usec+oneWay)),
 			"clients connect over loopback; these are typical values, not measured on this cluster")
 	} else if trip := e.roundTrip(); trip > 0 {
 		oneWay := max(1, (trip-d.Costs.Request)/2)
@@ -51,7 +52,8 @@ func (d *Draft) writeClient(p *tomlWriter) {
 		p.setString("library", profile, "CLIENT LIST: "+reported)
 	}
 	if socketUsec > 0 {
-		p.setString("cpu_per_command", formatMicros(socketUsec), "a guess: socket I/O time, estimated from the nodes on the same machine")
+		p.setString("cpu_per_command", formatMicros(socketUsec),
+			"a guess: socket I/O time, estimated from the nodes on the same machine")
 	}
 	if d.isPipelined() {
 		p.set("pipelined", "true", "nodes get several commands per socket read")
@@ -84,7 +86,8 @@ func (d *Draft) clientLibrary() (match, reported string) {
 	}
 	for _, profile := range scenario.Libraries() {
 		if library, release, ok := strings.Cut(profile, "@"); ok && library == name {
-			if match = profile; !isNewer(release, version) {
+			match = profile
+			if !isNewer(release, version) {
 				break
 			}
 		}
@@ -153,7 +156,8 @@ func (r *reader) parseClientLine(line []byte) error {
 	for _, name := range []string{"name", "lib-name", "lib-ver"} { // clients choose these
 		fields[name] = r.evidence.ids.mask(fields[name])
 	}
-	if flags := fields["flags"]; strings.ContainsAny(flags, "SMO") || fields["cmd"] == "client|list" || fields["addr"] == "" {
+	flags := fields["flags"]
+	if strings.ContainsAny(flags, "SMO") || fields["cmd"] == "client|list" || fields["addr"] == "" {
 		return nil
 	}
 	host := fields["addr"][:max(0, strings.LastIndexByte(fields["addr"], ':'))]
@@ -172,7 +176,8 @@ func (r *reader) parseLatencyLine(line []byte) error {
 	if n := decimalNumber.FindAllString(string(line), 4); len(n) == 4 {
 		const maxMillis = 60_000
 		if parseCount(n[2]) > maxMillis {
-			return fmt.Errorf("%v: a mean round trip of %s ms is not plausible. Run redis-cli --latency again", r.position, excerpt(n[2]))
+			return fmt.Errorf("%v: a mean round trip of %s ms is not plausible. Run redis-cli --latency again",
+				r.position, excerpt(n[2]))
 		}
 		r.evidence.Pings = append(r.evidence.Pings, Ping{MeanUsec: parseCount(n[2]) * 1000, Count: parseCount(n[3])})
 	}

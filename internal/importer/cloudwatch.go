@@ -46,7 +46,9 @@ func (g gauge) perMinute(at float64) float64 {
 
 // cloudWatchMetrics lists the ElastiCache metrics that the importer uses. The
 // latency metrics are means in microseconds.
-var cloudWatchMetrics = []string{"EngineCPUUtilization", "GetTypeCmds", "SetTypeCmds", "GetTypeCmdsLatency", "SetTypeCmdsLatency", "IsMaster"}
+var cloudWatchMetrics = []string{
+	"EngineCPUUtilization", "GetTypeCmds", "SetTypeCmds", "GetTypeCmdsLatency", "SetTypeCmdsLatency", "IsMaster",
+}
 
 // A metricDataResult is an element of MetricDataResults in the output of
 // get-metric-data.
@@ -87,7 +89,8 @@ func (r *reader) addCloudWatch(all []metricDataResult) {
 		for i, stamp := range series.Timestamps[:min(len(series.Timestamps), len(series.Values))] {
 			at, ok := unixTime(stamp)
 			if !ok {
-				r.evidence.reject(r.sectionStart, "CloudWatch: a timestamp is not in the form 2026-12-01T00:00:00Z. Run aws with --output json")
+				r.evidence.reject(r.sectionStart,
+					"CloudWatch: a timestamp is not in the form 2026-12-01T00:00:00Z. Run aws with --output json")
 				return
 			}
 			g.points = append(g.points, point{at, series.Values[i]})
@@ -122,7 +125,8 @@ func unixTime(stamp any) (float64, bool) {
 
 // gaugeLabel matches a default CloudWatch label, which consists of whatever differs
 // between the series: namespace, dimensions, metric, statistic and period.
-var gaugeLabel = regexp.MustCompile(`(?s)^(?:AWS/ElastiCache )?(.*?)(?: (Sum|Average|Maximum|Minimum|SampleCount|p9[\d.]+))?(?: (60|[1-9]\d+0))?$`)
+var gaugeLabel = regexp.MustCompile(
+	`(?s)^(?:AWS/ElastiCache )?(.*?)(?: (Sum|Average|Maximum|Minimum|SampleCount|p9[\d.]+))?(?: (60|[1-9]\d+0))?$`)
 
 // parseLabel returns the metric and node of s, and an empty gauge with its statistic
 // and period. The metric is "" if it is not one that the importer uses.
@@ -130,7 +134,8 @@ func (s metricDataResult) parseLabel() (metric, node string, g gauge) {
 	parts := gaugeLabel.FindStringSubmatch(s.Label)
 	g = gauge{statistic: parts[2], period: parseCount(parts[3])}
 	words := strings.FieldsFunc(parts[1], func(r rune) bool { return strings.ContainsRune(" ,()/:", r) })
-	if i := slices.Index(words, "0001"); i > 0 && shardOf(words[i-1]) != "" { // the CacheNodeId, which is the same for every node
+	if i := slices.Index(words, "0001"); i > 0 && shardOf(words[i-1]) != "" {
+		// the CacheNodeId, which is the same for every node
 		words = slices.Delete(words, i, i+1)
 	}
 	for i, word := range words {
@@ -157,7 +162,8 @@ func (e *Evidence) normalizeGauges(gauges map[string]gauge) (times []float64, pe
 		}
 	}
 	slices.Sort(times)
-	if times = slices.Compact(times); len(times) < 2 {
+	times = slices.Compact(times)
+	if len(times) < 2 {
 		return nil, 0
 	}
 	period = times[1] - times[0]
@@ -168,8 +174,10 @@ func (e *Evidence) normalizeGauges(gauges map[string]gauge) (times []float64, pe
 		g := gauges[metric]
 		g.period = cmp.Or(g.period, period)
 		if g.statistic == "" && strings.HasSuffix(metric, "Cmds") {
-			if g.statistic = "Sum"; g.period > 60 {
-				e.note("CloudWatch: GetTypeCmds and SetTypeCmds are assumed to be sums over %v. If you queried another statistic, query Sum instead",
+			g.statistic = "Sum"
+			if g.period > 60 {
+				e.note("CloudWatch: GetTypeCmds and SetTypeCmds are assumed to be sums over %v. "+
+					"If you queried another statistic, query Sum instead",
 					time.Duration(g.period)*time.Second)
 			}
 		} else if !g.yieldsMean() && g.period > 60 {
@@ -199,9 +207,11 @@ func (e *Evidence) convertCloudWatch() {
 		for i, at := range append(times, times[len(times)-1]+period) {
 			s := newSample()
 			s.At, s.FromMonitoring, s.source = at, true, "CloudWatch"
-			s.Numbers["used_cpu_user_main_thread"], s.Numbers["used_cpu_sys_main_thread"] = cpu, 0 // the metric includes both
+			// the metric includes both
+			s.Numbers["used_cpu_user_main_thread"], s.Numbers["used_cpu_sys_main_thread"] = cpu, 0
 			s.Commands["get"], s.Commands["set"] = reads, writes
-			if e.infos = append(e.infos, &infoReply{server: server, sample: s}); i == len(times) {
+			e.infos = append(e.infos, &infoReply{server: server, sample: s})
+			if i == len(times) {
 				break
 			}
 			value := func(metric string) float64 { return max(0, gauges[metric].perMinute(at)) }

@@ -25,7 +25,9 @@ func cloudWatch(label func(node, metric string) (id, label string)) string {
 	}
 	for _, node := range []string{"shop-0001-001", "shop-0001-002", "shop-0002-001", "shop-0002-002"} {
 		replica := strings.HasSuffix(node, "2")
-		for _, metric := range []string{"EngineCPUUtilization", "GetTypeCmds", "SetTypeCmds", "GetTypeCmdsLatency", "IsMaster"} {
+		for _, metric := range []string{
+			"EngineCPUUtilization", "GetTypeCmds", "SetTypeCmds", "GetTypeCmdsLatency", "IsMaster",
+		} {
 			r := result{StatusCode: "Complete"}
 			r.ID, r.Label = label(node, metric)
 			for step := 287; step >= 0; step-- {
@@ -36,12 +38,18 @@ func cloudWatch(label func(node, metric string) (id, label string)) string {
 				if step/12 == 12 {
 					rate = 5000
 				}
-				value := map[string]float64{"EngineCPUUtilization": rate / 250, "GetTypeCmds": rate * 240, "SetTypeCmds": rate * 60,
-					"GetTypeCmdsLatency": 3, "IsMaster": 1}[metric]
+				value := map[string]float64{
+					"EngineCPUUtilization": rate / 250,
+					"GetTypeCmds":          rate * 240,
+					"SetTypeCmds":          rate * 60,
+					"GetTypeCmdsLatency":   3,
+					"IsMaster":             1,
+				}[metric]
 				if replica && metric != "SetTypeCmds" {
 					value = 0
 				}
-				r.Timestamps = append(r.Timestamps, time.Unix(1797897600+300*int64(step), 0).UTC().Format("2006-01-02T15:04:05+00:00"))
+				r.Timestamps = append(r.Timestamps,
+					time.Unix(1797897600+300*int64(step), 0).UTC().Format("2006-01-02T15:04:05+00:00"))
 				r.Values = append(r.Values, value)
 			}
 			all.MetricDataResults = append(all.MetricDataResults, r)
@@ -63,7 +71,8 @@ func TestCloudWatch(t *testing.T) {
 		var got []string
 		for _, n := range e.Nodes {
 			l := n.Load
-			got = append(got, fmt.Sprintf("%s %v %.0f%% %.0f %.0f %.6g", n.Hostname, n.Replica, 100*l.CPU, l.Calls["get"].Calls, l.Calls["set"].Calls,
+			got = append(got, fmt.Sprintf("%s %v %.0f%% %.0f %.0f %.6g",
+				n.Hostname, n.Replica, 100*l.CPU, l.Calls["get"].Calls, l.Calls["set"].Calls,
 				l.Calls["get"].Mean()))
 		}
 		want := "shop-0001-001 false 20% 4000 1000 3, shop-0002-001 false 20% 4000 1000 3, " +
@@ -71,7 +80,8 @@ func TestCloudWatch(t *testing.T) {
 		if strings.Join(got, ", ") != want {
 			t.Errorf("%s: got %s\nwant %s", form, strings.Join(got, ", "), want)
 		}
-		if hist := e.history(); hist == nil || len(hist.Rates) != 24 || hist.Rates[12] != 10000 || hist.Rates[4] != 2000 {
+		hist := e.history()
+		if hist == nil || len(hist.Rates) != 24 || hist.Rates[12] != 10000 || hist.Rates[4] != 2000 {
 			t.Errorf("%s: the day is %+v", form, hist)
 		}
 	}
@@ -95,11 +105,15 @@ func TestCloudWatchQueryVariants(t *testing.T) {
 	for form, all := range map[string][]string{
 		"two statistics": {cpu, reads},
 		"the other two":  {series("EngineCPUUtilization Sum", both, 100), series("GetTypeCmds Average", both, 60_000)},
-		"also extremes":  {series("EngineCPUUtilization Maximum", both, 90), cpu, reads, series("GetTypeCmds Minimum", both, 1)},
-		"two periods":    {series("EngineCPUUtilization Average 300", both, 20), series("GetTypeCmds Sum 3600", "1796083200", 3_600_000)},
-		"two pages":      {cpu, reads, series("EngineCPUUtilization Average", earlier, 20), series("GetTypeCmds Sum", earlier, 300_000)},
-		"from Python":    {cpu, series("GetTypeCmds Sum", python, 300_000)},
-		"all dimensions": {series("AWS/ElastiCache shop-001 0001 EngineCPUUtilization", both, 20), series("shop-001 GetTypeCmds", both, 300_000)},
+		"also extremes": {series("EngineCPUUtilization Maximum", both, 90), cpu, reads,
+			series("GetTypeCmds Minimum", both, 1)},
+		"two periods": {series("EngineCPUUtilization Average 300", both, 20),
+			series("GetTypeCmds Sum 3600", "1796083200", 3_600_000)},
+		"two pages": {cpu, reads, series("EngineCPUUtilization Average", earlier, 20),
+			series("GetTypeCmds Sum", earlier, 300_000)},
+		"from Python": {cpu, series("GetTypeCmds Sum", python, 300_000)},
+		"all dimensions": {series("AWS/ElastiCache shop-001 0001 EngineCPUUtilization", both, 20),
+			series("shop-001 GetTypeCmds", both, 300_000)},
 	} {
 		e, err := importTexts(t, `{"MetricDataResults": [`+strings.Join(all, ",")+"]}")
 		if err != nil {

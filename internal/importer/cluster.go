@@ -66,9 +66,11 @@ func (e *Evidence) Cluster() (*Cluster, error) {
 	for _, n := range nodes {
 		switch {
 		case !isID(n.ID):
-			return nil, errors.New("no source lists the primaries and their slots. Add the output of redis-cli cluster nodes")
+			return nil,
+				errors.New("no source lists the primaries and their slots. Add the output of redis-cli cluster nodes")
 		case n.unreachable && len(n.Slots) > 0:
-			return nil, fmt.Errorf("%v: %s owns slots and is unreachable, so redis-cli would refuse to move slots", n.pos, n.Address())
+			return nil, fmt.Errorf("%v: %s owns slots and is unreachable, so redis-cli would refuse to move slots",
+				n.pos, n.Address())
 		case n.unreachable || n.Replica:
 			continue
 		}
@@ -81,8 +83,9 @@ func (e *Evidence) Cluster() (*Cluster, error) {
 		return nil, fmt.Errorf("%s: no primary found. Save the output of redis-cli cluster nodes", nodes[0].pos.file)
 	}
 	if len(e.OpenSlots) > 0 {
-		return nil, fmt.Errorf("%v: slot %d has an unfinished migration, so redis-cli would refuse to move slots. Run: %s",
-			nodes[0].pos, e.OpenSlots[0].Slot, quote.Command("redis-cli", "--cluster", "fix", nodes[0].Address()))
+		return nil,
+			fmt.Errorf("%v: slot %d has an unfinished migration, so redis-cli would refuse to move slots. Run: %s",
+				nodes[0].pos, e.OpenSlots[0].Slot, quote.Command("redis-cli", "--cluster", "fix", nodes[0].Address()))
 	}
 	return c, nil
 }
@@ -140,7 +143,8 @@ func (c *Cluster) Find(text string) (slots.Owner, error) {
 	case 0:
 		return 0, fmt.Errorf("unknown primary %q. Available: %s", text, abbreviateList(names))
 	}
-	return 0, fmt.Errorf("%q matches both %s and %s. Use a longer prefix of the node ID", text, c.Primaries[found[0]].Name,
+	return 0, fmt.Errorf("%q matches both %s and %s. Use a longer prefix of the node ID",
+		text, c.Primaries[found[0]].Name,
 		c.Primaries[found[1]].Name)
 }
 
@@ -154,7 +158,8 @@ func parseAddress(text string) (host string, port int, err error) {
 	if port, err = strconv.Atoi(address[colon+1:]); colon < 0 || err != nil || port < 0 || port > 65535 {
 		return "", 0, fmt.Errorf("%q is not HOST:PORT", excerpt(address))
 	}
-	if host = address[:colon]; host == "" {
+	host = address[:colon]
+	if host == "" {
 		host = "127.0.0.1"
 	}
 	return host, port, checkHost(host)

@@ -54,7 +54,8 @@ func TestClusterErrors(t *testing.T) {
 	}
 	good := nodesLine("a", "h:1@2", "myself,master", "connected 0-16383")
 	for want, text := range map[string]string{
-		"f:6: slot 100 has an unfinished migration, so redis-cli would refuse to move slots. Run: redis-cli --cluster fix 127.0.0.1:17202": string(text),
+		"f:6: slot 100 has an unfinished migration, so redis-cli would refuse to move slots. Run: " +
+			"redis-cli --cluster fix 127.0.0.1:17202": string(text),
 		"f: no primary found":                    nodesLine("a", "h:1@2", "myself,slave", "connected"),
 		"no cluster found":                       "ERR This instance has cluster support disabled\n",
 		"f:2: h:2 owns slots and is unreachable": good + nodesLine("b", "h:2@2", "master", "disconnected 5"),
@@ -106,7 +107,10 @@ func TestMalformedHostsAndIDsAreRejected(t *testing.T) {
 		"slots\n0\n16383\nnodes\nid\nBAD\nport\n1\nip\nh\n",
 		"S: " + id + " h:7000\n   replicates BAD\n",
 	}
-	for want, formats := range map[string][]string{"is not a valid host name": hostFormats, "is not a node ID": idFormats} {
+	for want, formats := range map[string][]string{
+		"is not a valid host name": hostFormats,
+		"is not a node ID":         idFormats,
+	} {
 		for _, format := range formats {
 			for _, bad := range []string{"$(touch${IFS}x)", "--eval", "a;b", "a`b`", "a'b", "a\x1b]0;b"} {
 				text := strings.Replace(format, "BAD", bad, 1)

@@ -60,7 +60,8 @@ func readsCollection(name string) bool {
 }
 
 // readVerb matches the names of module commands that, by convention, only read.
-var readVerb = regexp.MustCompile(`(?:\.(?:m?get|m?exists|m?(?:rev)?range|search|aggregate|info|count|card|type|ro_query|\w*len|\w*keys)|^vsim|-read)$`)
+var readVerb = regexp.MustCompile(`(?:\.(?:m?get|m?exists|m?(?:rev)?range|search|aggregate|info|count|card|type|` +
+	`ro_query|\w*len|\w*keys)|^vsim|-read)$`)
 
 // writes reports whether the named command may modify data. A command that is not
 // built in counts as a write unless its name suggests otherwise, because a wrongly

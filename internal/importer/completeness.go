@@ -17,21 +17,27 @@ type gap struct{ detail, remedy string }
 // limitedBy returns a, downgraded from measured to estimated if g is nonzero.
 func (a assessment) limitedBy(g gap) assessment {
 	if a.basis == measured && g.detail != "" {
-		a.basis, a.detail, a.remedy = estimated, a.detail+", but "+g.detail, g.remedy
+		a.basis = estimated
+		a.detail = a.detail + ", but " + g.detail
+		a.remedy = g.remedy
 	}
 	return a
 }
 
 // assessReplicas returns the evidence for the number of replicas of each primary.
 func (d *Draft) assessReplicas() assessment {
-	e, a := d.Evidence, assessment{figure: "replicas", basis: estimated, remedy: "run redis-cli info replication on each primary"}
+	e := d.Evidence
+	a := assessment{figure: "replicas", basis: estimated, remedy: "run redis-cli info replication on each primary"}
 	replicas, _ := e.countNodes(true)
 	count := text.Plural(replicas, "replica")
 	switch source := e.replicaCountSource(); {
 	case source != "":
-		a.basis, a.detail, a.remedy = measured, count+" according to "+source, ""
+		a.basis = measured
+		a.detail = count + " according to " + source
+		a.remedy = ""
 	case e.hasTopology():
-		a.detail, a.remedy = count+" in the list of nodes, but no other source confirms that the list is complete", "run redis-cli cluster info"
+		a.detail = count + " in the list of nodes, but no other source confirms that the list is complete"
+		a.remedy = "run redis-cli cluster info"
 	case replicas > 0:
 		a.detail = "at least " + count + ", but no source counts them all"
 	case slices.ContainsFunc(e.ledger(), func(entry ledgerEntry) bool { return entry.name == "replconf" }):
@@ -50,18 +56,22 @@ func (d *Draft) assessReplicas() assessment {
 func (e *Evidence) replicaCountSource() string {
 	counts, confirmed := e.replicaCounts(), 0
 	for i, p := range e.Primaries() {
-		if connected, known := p.latest().Numbers["connected_slaves"]; known && connected == float64(counts[i]) && p.Fields["role"] != "" {
+		connected, known := p.latest().Numbers["connected_slaves"]
+		if known && connected == float64(counts[i]) && p.Fields["role"] != "" {
 			confirmed++
 		}
 	}
-	listed := len(e.Nodes) + len(slices.DeleteFunc(slices.Clone(e.failed), func(n *Node) bool { return slices.Contains(e.Nodes, n) }))
+	listed := len(e.Nodes) +
+		len(slices.DeleteFunc(slices.Clone(e.failed), func(n *Node) bool { return slices.Contains(e.Nodes, n) }))
 	sorted := func(counts []int) []int { return slices.Sorted(slices.Values(counts)) }
 	switch {
 	case confirmed == len(counts):
 		return "INFO"
 	case e.layout.counted && slices.Equal(sorted(counts), sorted(e.layout.replicas)):
 		return e.layout.source
-	case e.hasTopology() && slices.ContainsFunc(e.infos, func(i *infoReply) bool { return i.sample.Numbers["cluster_known_nodes"] == float64(listed) }):
+	case e.hasTopology() &&
+		slices.ContainsFunc(e.infos,
+			func(i *infoReply) bool { return i.sample.Numbers["cluster_known_nodes"] == float64(listed) }):
 		return "the list of nodes and CLUSTER INFO"
 	}
 	return ""
@@ -98,9 +108,11 @@ func (d *Draft) trafficGap() gap {
 		switch l := n.Load; {
 		case l.period != interval: // a recording is used instead, or the figure is an estimate already
 		case n.name != "" && !e.hasBothCommandMetrics(n.name):
-			return gap{"CloudWatch shows only the reads or only the writes of " + d.label(n), "query both GetTypeCmds and SetTypeCmds"}
+			return gap{"CloudWatch shows only the reads or only the writes of " + d.label(n),
+				"query both GetTypeCmds and SetTypeCmds"}
 		case n.name == "" && !l.listsAll:
-			return gap{"commandstats of " + d.label(n) + " does not add up to total_commands_processed, or one of them is missing",
+			return gap{"commandstats of " + d.label(n) +
+				" does not add up to total_commands_processed, or one of them is missing",
 				"save the whole output of redis-cli info all"}
 		case l.ambiguousShare > 0 && (!l.countsReads || l.ambiguousShare > materialShare):
 			return gap{"it is unclear which calls come from scripts", collectMonitor}
@@ -118,7 +130,9 @@ func (d *Draft) costGap() gap {
 			missing = "the CPU time"
 		case !l.countsReads:
 			missing = "the number of socket reads"
-		case slices.ContainsFunc(l.entries(), func(c ledgerEntry) bool { return c.Usec == 0 && c.Calls.Calls*l.Seconds >= minCalls }):
+		case slices.ContainsFunc(l.entries(), func(c ledgerEntry) bool {
+			return c.Usec == 0 && c.Calls.Calls*l.Seconds >= minCalls
+		}):
 			missing = "the execution time of a command"
 		default:
 			continue

@@ -22,21 +22,28 @@ type serverSetting struct {
 // serverSettings lists the only parameters kept from CONFIG GET and redis.conf, which may
 // also contain passwords.
 var serverSettings = []serverSetting{
-	{"cluster-node-timeout", "", "ms"}, {"cluster-require-full-coverage", "", ""}, {"cluster-allow-reads-when-down", "no", ""},
-	{"cluster-migration-barrier", "1", ""}, {"cluster-replica-validity-factor", "10", ""}, {"cluster-replica-no-failover", "no", ""},
+	{"cluster-node-timeout", "", "ms"}, {"cluster-require-full-coverage", "", ""},
+	{"cluster-allow-reads-when-down", "no", ""},
+	{"cluster-migration-barrier", "1", ""}, {"cluster-replica-validity-factor", "10", ""},
+	{"cluster-replica-no-failover", "no", ""},
 	{"io-threads", "1", ""}, {"maxclients", "10000", ""}, {"busy-reply-threshold", "5000", "ms"},
 	{"maxmemory", "0", ""}, {"maxmemory-policy", "noeviction", ""}, {"maxmemory-samples", "5", ""},
 	{"repl-backlog-size", "", ""}, {"repl-timeout", "60", "s"}, {"min-replicas-to-write", "0", ""},
 	{"appendonly", "no", ""}, {"appendfsync", "everysec", ""}, {"io-threads-do-reads", "no", ""}, {"save", "", ""},
-	{"no-appendfsync-on-rewrite", "no", ""}, {"auto-aof-rewrite-percentage", "100", ""}, {"auto-aof-rewrite-min-size", "67108864", ""},
+	{"no-appendfsync-on-rewrite", "no", ""}, {"auto-aof-rewrite-percentage", "100", ""},
+	{"auto-aof-rewrite-min-size", "67108864", ""},
 	{"maxmemory-eviction-tenacity", "10", ""}, {"lazyfree-lazy-eviction", "", ""}, {"lazyfree-lazy-user-del", "", ""},
 	{"lazyfree-lazy-user-flush", "", ""},
 	{"repl-diskless-sync", "", ""}, {"repl-diskless-sync-delay", "5", "s"}, {"replica-lazy-flush", "", ""},
-	{"replica-serve-stale-data", "yes", ""}, {"min-replicas-max-lag", "10", "s"}, {"cluster-allow-replica-migration", "yes", ""},
+	{"replica-serve-stale-data", "yes", ""}, {"min-replicas-max-lag", "10", "s"},
+	{"cluster-allow-replica-migration", "yes", ""},
 	{"tcp-backlog", "511", ""},
-	{bufferLimit + "-normal", "0", ""}, {bufferLimit + "-normal-soft", "0", ""}, {bufferLimit + "-normal-soft-time", "0", "s"},
-	{bufferLimit + "-replica", "268435456", ""}, {bufferLimit + "-replica-soft", "67108864", ""}, {bufferLimit + "-replica-soft-time", "60", "s"},
-	{bufferLimit + "-pubsub", "33554432", ""}, {bufferLimit + "-pubsub-soft", "8388608", ""}, {bufferLimit + "-pubsub-soft-time", "60", "s"},
+	{bufferLimit + "-normal", "0", ""}, {bufferLimit + "-normal-soft", "0", ""},
+	{bufferLimit + "-normal-soft-time", "0", "s"},
+	{bufferLimit + "-replica", "268435456", ""}, {bufferLimit + "-replica-soft", "67108864", ""},
+	{bufferLimit + "-replica-soft-time", "60", "s"},
+	{bufferLimit + "-pubsub", "33554432", ""}, {bufferLimit + "-pubsub-soft", "8388608", ""},
+	{bufferLimit + "-pubsub-soft-time", "60", "s"},
 	{"cluster-enabled", "", ""}, // decides cluster.kind
 }
 
@@ -108,7 +115,8 @@ func splitConfigLine(line []byte) (name, value string) {
 // a file that may.
 func isConfigLine(line []byte) bool {
 	name, value := splitConfigLine(line)
-	return isValidSetting(name, value) || name == bufferLimit || portLine.Match(line) || replicaOfLine.Match(line) || includeLine.Match(line)
+	return isValidSetting(name, value) || name == bufferLimit || portLine.Match(line) || replicaOfLine.Match(line) ||
+		includeLine.Match(line)
 }
 
 // parseConfigLine parses a line of redis.conf. As in loadServerConfigFromString, each save
@@ -143,7 +151,15 @@ func (e *Evidence) configLacksCluster() bool {
 func expandUnit(value string) string {
 	value = strings.ToLower(value)
 	digits := strings.TrimRight(value, "kmgb")
-	unit := map[string]float64{"b": 1, "k": 1e3, "kb": 1 << 10, "m": 1e6, "mb": 1 << 20, "g": 1e9, "gb": 1 << 30}[value[len(digits):]]
+	unit := map[string]float64{
+		"b":  1,
+		"k":  1e3,
+		"kb": 1 << 10,
+		"m":  1e6,
+		"mb": 1 << 20,
+		"g":  1e9,
+		"gb": 1 << 30,
+	}[value[len(digits):]]
 	if unit == 0 || !isDigits(digits) {
 		return value
 	}
@@ -164,7 +180,8 @@ func (e *Evidence) addConfig(name, value string) {
 			}
 		}
 	}
-	if name = oldNames.Replace(name); isValidSetting(name, value) && !slices.Contains(e.Config[name], value) {
+	name = oldNames.Replace(name)
+	if isValidSetting(name, value) && !slices.Contains(e.Config[name], value) {
 		e.Config[name] = append(e.Config[name], value)
 	}
 }
@@ -198,15 +215,18 @@ func (d *Draft) chooseSettings() {
 		d.trySetting("cluster", entry{"zones", strconv.Itoa(l.zones), l.source})
 	}
 	if l.nodeType != "" && !d.trySetting("node", entry{"type", quote.TOML(l.nodeType), l.source}) {
-		e.note("the node type %s is not in the catalog for this server. Describe it in [node_types], and set node.type", l.nodeType)
+		e.note("the node type %s is not in the catalog for this server. Describe it in [node_types], and set node.type",
+			l.nodeType)
 	}
 	if e.hasTLSPort && e.lacksPlainPort {
 		d.trySetting("node", entry{"tls", "true", "the server accepts only TLS connections"})
 	} else if e.hasTLSPort {
 		e.note("the server accepts connections with and without TLS. Set node.tls if clients use it")
 	}
-	if _, evicted := e.worstNode("evicted_keys"); evicted > 0 && e.Config["maxmemory"] != nil && e.Config["maxmemory-policy"] == nil {
-		d.trySetting("node", entry{"maxmemory_policy", `"allkeys-lru"`, "a guess: keys have been evicted, but no source shows the policy"})
+	_, evicted := e.worstNode("evicted_keys")
+	if evicted > 0 && e.Config["maxmemory"] != nil && e.Config["maxmemory-policy"] == nil {
+		d.trySetting("node", entry{"maxmemory_policy", `"allkeys-lru"`,
+			"a guess: keys have been evicted, but no source shows the policy"})
 	}
 	if c := &e.cgroup; c.limit() > 0 {
 		cores := formatNumber(c.limit(), 4)
@@ -247,7 +267,8 @@ func (s serverSetting) toTOML(value string) (table string, l entry) {
 		value = quote.TOML(value)
 	}
 	name, isClusterSetting := strings.CutPrefix(strings.ReplaceAll(s.name, "-", "_"), "cluster_")
-	if table = "node"; isClusterSetting {
+	table = "node"
+	if isClusterSetting {
 		table = "cluster"
 	}
 	return table, entry{name, value, "from the server configuration"}

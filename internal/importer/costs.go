@@ -12,13 +12,15 @@ import (
 
 // Costs is the CPU cost model of a node's main thread, fitted to the measured nodes.
 type Costs struct {
-	Idle        float64            // fraction of a core used when there are no commands
-	Request     float64            // microseconds of event loop and kernel overhead per socket read, at the measured load
-	Commands    map[string]float64 // microseconds to execute each command with a single key, by its name in the scenario
-	Key         float64            // microseconds per additional key; 0 if unknown
-	Element     float64            // microseconds per collection element read; 0 if unknown
-	Byte        float64            // nanoseconds per byte of a value; 0 if values are too small to show it
-	FittedNodes int                // number of nodes that the fit is based on
+	Idle float64 // fraction of a core used when there are no commands
+	// microseconds of event loop and kernel overhead per socket read, at the measured load
+	Request float64
+	// microseconds to execute each command with a single key, by its name in the scenario
+	Commands    map[string]float64
+	Key         float64 // microseconds per additional key; 0 if unknown
+	Element     float64 // microseconds per collection element read; 0 if unknown
+	Byte        float64 // nanoseconds per byte of a value; 0 if values are too small to show it
+	FittedNodes int     // number of nodes that the fit is based on
 
 	// WakeUp is the cost of waking from a long sleep, as a multiple of the overhead
 	// of a request on a busy node (node.costs.wake_up).
@@ -73,8 +75,10 @@ func (c *Costs) overheadTerms(loads []*Load) []term {
 	request := term{value: &c.Request, sigma: math.MaxInt32, floor: minOverheadUsec}
 	perByte := term{value: &c.Byte, prior: byteNanos, floor: byteNanos / 2}
 	for _, l := range loads {
-		request.effect = append(request.effect, l.Requests/1e6*(1+c.WakeUp*coldness(l.CPU, l.Requests))/(1+c.WakeUp*c.coldness))
-		if perByte.effect = append(perByte.effect, l.bytes()/1e9); l.bytes() > largeBytes*l.Rate() {
+		request.effect = append(request.effect,
+			l.Requests/1e6*(1+c.WakeUp*coldness(l.CPU, l.Requests))/(1+c.WakeUp*c.coldness))
+		perByte.effect = append(perByte.effect, l.bytes()/1e9)
+		if l.bytes() > largeBytes*l.Rate() {
 			perByte.sigma = max(perByte.sigma, 2*byteNanos*l.slowness())
 		}
 	}
@@ -89,7 +93,8 @@ func (c *Costs) overheadTerms(loads []*Load) []term {
 func (d *Draft) commandTerms(loads []*Load) (all []term) {
 	const minShare, minScale = 0.25, 0.3
 	for _, name := range slices.Sorted(maps.Keys(d.Evidence.calls)) {
-		t, matters := term{value: cmp.Or(d.Costs.scales[name], new(1.0)), prior: 1, sigma: timeSigma, floor: minScale}, false
+		t := term{value: cmp.Or(d.Costs.scales[name], new(1.0)), prior: 1, sigma: timeSigma, floor: minScale}
+		matters := false
 		for _, l := range loads {
 			cpu := l.Calls[name].Calls * d.Evidence.meanUsec(name) / 1e6
 			t.effect, matters = append(t.effect, cpu), matters || cpu > minShare*l.CPU
@@ -121,10 +126,13 @@ func (d *Draft) estimateCosts() (c Costs, ok bool) {
 	for _, n := range d.Evidence.Nodes {
 		if l := n.Load; n.showsCosts() {
 			loads, overhead = append(loads, l), append(overhead, max(0, l.simulatedCPU()-l.usec()/1e6)-idleCPU)
-			cold, requests, ok = cold+l.Requests*coldness(l.CPU, l.Requests), requests+l.Requests, ok || l.CPU >= minCPU
+			cold = cold + l.Requests*coldness(l.CPU, l.Requests)
+			requests = requests + l.Requests
+			ok = ok || l.CPU >= minCPU
 		}
 	}
-	if d.setExecutionTimes(&c); !ok {
+	d.setExecutionTimes(&c)
+	if !ok {
 		return c, false
 	}
 	c.coldness, c.FittedNodes, c.scales = cold/max(1, requests), len(loads), map[string]*float64{}
@@ -134,10 +142,13 @@ func (d *Draft) estimateCosts() (c Costs, ok bool) {
 	}
 	// Nodes with different loads show how much of the overhead is waking up. If the
 	// loads are similar, the prior decides.
-	if fit(0); slices.ContainsFunc(d.Workloads, func(w Workload) bool { return w.Size > 1 }) {
+	fit(0)
+	if slices.ContainsFunc(d.Workloads, func(w Workload) bool { return w.Size > 1 }) {
 		return c, true // The overhead includes parsing many keys, which does not get cheaper.
 	}
-	limit, best, least := c.maxWakeUp(), 0.0, math.Inf(1)
+	limit := c.maxWakeUp()
+	best := 0.0
+	least := math.Inf(1)
 	for tenths := range int(10*limit) + 1 {
 		wakeUp := float64(tenths) / 10
 		if e := fit(wakeUp) + square((limit-wakeUp)/wakeUpSigma); e < least {
@@ -158,7 +169,8 @@ func (d *Draft) setExecutionTimes(c *Costs) {
 			rate, usec := w.Calls[name], e.meanUsec(name)
 			if usec > 0 && readsElements(d.Workloads, name) {
 				slowRate := fullReadRate(d.Workloads, name)
-				if usec = 1; e.calls[name].Calls > 2*slowRate { // assume that the other calls take the median time
+				usec = 1
+				if e.calls[name].Calls > 2*slowRate { // assume that the other calls take the median time
 					usec = min(cmp.Or(e.medianUsec(name), e.meanUsec("get"), 1), e.meanUsec(name))
 				}
 				if slices.Contains(w.FullReads, name) {
@@ -183,7 +195,9 @@ func (d *Draft) setExecutionTimes(c *Costs) {
 // readsElements reports whether the named command reads a large collection of known size
 // in any workload.
 func readsElements(work []Workload, name string) bool {
-	return slices.ContainsFunc(work, func(w Workload) bool { return w.Elements > 0 && slices.Contains(w.FullReads, name) })
+	return slices.ContainsFunc(work, func(w Workload) bool {
+		return w.Elements > 0 && slices.Contains(w.FullReads, name)
+	})
 }
 
 // extractPerKeyTime subtracts the time for additional keys from the batch commands
@@ -193,7 +207,8 @@ func extractPerKeyTime(usec map[string]float64, work []Workload) (key float64) {
 	calls, extraKeys := map[string]float64{}, map[string]float64{} // per second
 	for _, w := range work {
 		for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
-			if calls[name] += w.Calls[name]; w.Size > 1 && usec[name] > 0 {
+			calls[name] += w.Calls[name]
+			if w.Size > 1 && usec[name] > 0 {
 				extraKeys[name] += w.Calls[name] * float64(w.Size-1)
 			}
 		}

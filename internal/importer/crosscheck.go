@@ -54,9 +54,12 @@ func (d *Draft) findConflicts() (all []string) {
 		}
 	}
 	if distinct := slices.Compact(slices.Sorted(slices.Values(versions))); len(distinct) > 1 {
-		all = append(all, "the nodes run different versions: "+abbreviateList(distinct)+". The scenario is based on "+versions[0])
+		all = append(all, "the nodes run different versions: "+abbreviateList(distinct)+". The scenario is based on "+
+			versions[0])
 	}
-	for _, check := range []func(*Node) string{d.roleConflict, d.replicationConflict, d.sizeConflict, d.counterConflict} {
+	for _, check := range []func(*Node) string{
+		d.roleConflict, d.replicationConflict, d.sizeConflict, d.counterConflict,
+	} {
 		for _, n := range e.Nodes {
 			if n.Server == nil {
 				continue
@@ -77,7 +80,8 @@ func (d *Draft) roleConflict(n *Node) string {
 	case n.changedRole:
 		return d.label(n) + " changed its role between samples, so its counters mix client and replicated writes"
 	case known && replica != n.Replica:
-		return fmt.Sprintf("INFO shows %s as a %s, but the list of nodes shows a %s. The scenario follows the list, so it may misplace the writes",
+		return fmt.Sprintf("INFO shows %s as a %s, but the list of nodes shows a %s. The scenario follows the list, "+
+			"so it may misplace the writes",
 			d.label(n), roleName(replica), roleName(n.Replica))
 	}
 	return ""
@@ -87,9 +91,13 @@ func (d *Draft) roleConflict(n *Node) string {
 func (d *Draft) replicationConflict(n *Node) string {
 	e := d.Evidence
 	if !n.Replica {
-		count := len(slices.DeleteFunc(slices.Clone(e.Nodes), func(o *Node) bool { return !o.Replica || o.PrimaryID != n.ID }))
-		if connected, known := n.latest().Numbers["connected_slaves"]; known && min(connected, maxReplicas) != min(float64(count), maxReplicas) {
-			return fmt.Sprintf("INFO of %s shows %s, but other sources show %d", d.label(n), text.Plural(int64(connected), "connected replica"), count)
+		count := len(slices.DeleteFunc(slices.Clone(e.Nodes), func(o *Node) bool {
+			return !o.Replica || o.PrimaryID != n.ID
+		}))
+		connected, known := n.latest().Numbers["connected_slaves"]
+		if known && min(connected, maxReplicas) != min(float64(count), maxReplicas) {
+			return fmt.Sprintf("INFO of %s shows %s, but other sources show %d",
+				d.label(n), text.Plural(int64(connected), "connected replica"), count)
 		}
 		return ""
 	}
@@ -99,9 +107,11 @@ func (d *Draft) replicationConflict(n *Node) string {
 	}
 	named := slices.IndexFunc(e.Nodes, func(o *Node) bool { return o.Address() == n.primaryAddress() })
 	otherAddress := named >= 0 && e.Nodes[named].Address() != p.Address() && e.hasTopology()
-	otherHistory := p.Server != nil && n.Fields["master_link_status"] != "down" && differ(n.Fields["master_replid"], p.Fields["master_replid"])
+	otherHistory := p.Server != nil && n.Fields["master_link_status"] != "down" &&
+		differ(n.Fields["master_replid"], p.Fields["master_replid"])
 	if otherAddress || otherHistory {
-		return fmt.Sprintf("the scenario makes %s a replica of %s, but INFO shows that it follows another primary", d.label(n), d.label(p))
+		return fmt.Sprintf("the scenario makes %s a replica of %s, but INFO shows that it follows another primary",
+			d.label(n), d.label(p))
 	}
 	return ""
 }
@@ -110,7 +120,8 @@ func (d *Draft) replicationConflict(n *Node) string {
 func (d *Draft) sizeConflict(n *Node) string {
 	serving := len(slices.DeleteFunc(d.Evidence.Primaries(), func(p *Node) bool { return p.slotCount() == 0 }))
 	if size := n.latest().Numbers["cluster_size"]; size > 0 && size != float64(serving) {
-		return fmt.Sprintf("CLUSTER INFO shows %s with slots, but other sources show %d", text.Plural(int64(size), "primary"), serving)
+		return fmt.Sprintf("CLUSTER INFO shows %s with slots, but other sources show %d",
+			text.Plural(int64(size), "primary"), serving)
 	}
 	return ""
 }
@@ -121,8 +132,10 @@ func (d *Draft) counterConflict(n *Node) string {
 		return ""
 	}
 	l := n.Load
-	if listed := l.Rate() + l.total(func(treatment) bool { return true }).Calls; listed > 2*l.processed && listed*l.Seconds > minCalls {
-		return fmt.Sprintf("commandstats of %s counts %s times as many calls as total_commands_processed, so they may be from different servers or times",
+	listed := l.Rate() + l.total(func(treatment) bool { return true }).Calls
+	if listed > 2*l.processed && listed*l.Seconds > minCalls {
+		return fmt.Sprintf("commandstats of %s counts %s times as many calls as total_commands_processed, "+
+			"so they may be from different servers or times",
 			d.label(n), text.Digits(listed/l.processed, 2))
 	}
 	return ""
@@ -161,23 +174,28 @@ func (d *Draft) topologyDifferences(c *scenario.Cluster) (all []string) {
 	}
 	switch {
 	case nodes != len(e.Nodes):
-		all = append(all, fmt.Sprintf("the scenario has %s, but the sources show %d", text.Plural(nodes, "node"), len(e.Nodes)))
+		all = append(all, fmt.Sprintf("the scenario has %s, but the sources show %d",
+			text.Plural(nodes, "node"), len(e.Nodes)))
 	case l.source != "" && nodes != shown:
-		all = append(all, fmt.Sprintf("the scenario has %s, but %s shows %d", text.Plural(nodes, "node"), l.source, shown))
+		all = append(all, fmt.Sprintf("the scenario has %s, but %s shows %d",
+			text.Plural(nodes, "node"), l.source, shown))
 	}
 	return all
 }
 
 func (d *Draft) dataDifferences(s *scenario.Settings) (all []string) {
 	const keyOverhead = 100 // bytes; enough to compare within a factor of two
-	e, keys, bytes := d.Evidence, 0.0, float64(s.Node.ExtraData*int64(s.Cluster.Primaries))
+	e := d.Evidence
+	keys := 0.0
+	bytes := float64(s.Node.ExtraData * int64(s.Cluster.Primaries))
 	for _, w := range s.Workloads {
 		w.Sample = 0 // count all keys, including those that a sample stands for
 		count := float64(w.StoredKeys())
 		keys, bytes = keys+count, bytes+float64(count*float64(w.StoredBytes()+keyOverhead))
 	}
 	if count, _ := e.keyspaceSize(); count > 0 && isFarFrom(keys, float64(count)) {
-		all = append(all, fmt.Sprintf("the scenario has %s, but the sources show %s", text.Plural(int64(keys), "key"), text.Integer(float64(count))))
+		all = append(all, fmt.Sprintf("the scenario has %s, but the sources show %s",
+			text.Plural(int64(keys), "key"), text.Integer(float64(count))))
 	}
 	used, shards := 0.0, 0.0
 	for _, p := range e.Primaries() {
@@ -185,8 +203,10 @@ func (d *Draft) dataDifferences(s *scenario.Settings) (all []string) {
 			used, shards = used+memory, shards+1
 		}
 	}
-	if mean, simulated := used/max(1, shards), bytes/float64(s.Cluster.Primaries); mean > 0 && max(mean, simulated) >= significantBytes && isFarFrom(mean, simulated) {
-		all = append(all, fmt.Sprintf("the scenario stores about %s per primary, but the real ones use %s, which affects forks, full syncs and resharding",
+	mean, simulated := used/max(1, shards), bytes/float64(s.Cluster.Primaries)
+	if mean > 0 && max(mean, simulated) >= significantBytes && isFarFrom(mean, simulated) {
+		all = append(all, fmt.Sprintf("the scenario stores about %s per primary, but the real ones use %s, "+
+			"which affects forks, full syncs and resharding",
 			text.Bytes.Short(simulated), text.Bytes.Short(mean)))
 	}
 	hits, misses := 0.0, 0.0
@@ -196,7 +216,8 @@ func (d *Draft) dataDifferences(s *scenario.Settings) (all []string) {
 		}
 	}
 	if misses > max(hits, minRate) && !d.isLoadGuessed() {
-		line := "the scenario starts with all its keys present, but only " + text.Percent(hits/(hits+misses)) + " of the real lookups hit"
+		line := "the scenario starts with all its keys present, but only " + text.Percent(hits/(hits+misses)) +
+			" of the real lookups hit"
 		if slices.ContainsFunc(d.Workloads, func(w Workload) bool { return w.sizeOrigin == sizeFromOutput }) {
 			line += ". A value_size from output bytes is the mean reply, so the real values are larger"
 		}

@@ -37,14 +37,15 @@ type Draft struct {
 	settings    map[string][]entry // server settings, by TOML table
 	declared    map[string]string  // scenario names of the commands that are not built in
 	extraData   int64              // bytes on each primary that the workloads' keys do not account for
-	minVersion  string             // simulated version to use instead of the nodes' own; "" if theirs has all the commands
-	conflicts   []string           // where the sources contradict each other; see findConflicts
-	differences []string           // how the scenario departs from the sources; see findDifferences
-	fit         []result.NodeFit   // from the last simulation; see compareNodes
-	errorRate   float64            // share of the operations that failed in that simulation
-	topology    assessment         // how well the primaries and their slots are known
-	replicas    assessment         // how well the number of replicas is known
-	load        assessment         // how well the rate of commands is known
+	// simulated version to use instead of the nodes' own; "" if theirs has all the commands
+	minVersion  string
+	conflicts   []string         // where the sources contradict each other; see findConflicts
+	differences []string         // how the scenario departs from the sources; see findDifferences
+	fit         []result.NodeFit // from the last simulation; see compareNodes
+	errorRate   float64          // share of the operations that failed in that simulation
+	topology    assessment       // how well the primaries and their slots are known
+	replicas    assessment       // how well the number of replicas is known
+	load        assessment       // how well the rate of commands is known
 }
 
 // Draft estimates a scenario from the evidence, which must have been resolved. It
@@ -257,7 +258,8 @@ func (d *Draft) writeCluster(p *tomlWriter) {
 		p.set("sentinels", strconv.Itoa(e.layout.sentinels), "")
 	case scenario.KindStandalone:
 		_, why := e.clusterSigns()
-		p.setString("kind", string(kind), cmp.Or(why, noClusterInConfig)+`; change it to "sentinel" if anything fails this server over`)
+		p.setString("kind", string(kind),
+			cmp.Or(why, noClusterInConfig)+`; change it to "sentinel" if anything fails this server over`)
 	default:
 		p.set("primaries", strconv.Itoa(len(primaries)), d.topology.detail)
 		p.set("slots", "[", "")
@@ -270,7 +272,8 @@ func (d *Draft) writeCluster(p *tomlWriter) {
 	p.startTable("node")
 	p.entries = append(p.entries, d.settings["node"]...)
 	if d.extraData > 0 {
-		p.set("extra_data", strconv.FormatInt(d.extraData, 10), "INFO: memory in use that the workloads' keys do not account for")
+		p.set("extra_data", strconv.FormatInt(d.extraData, 10),
+			"INFO: memory in use that the workloads' keys do not account for")
 	}
 }
 
@@ -296,7 +299,10 @@ func (d *Draft) slotRanges() (all []string) {
 			empty = append(empty, slots.Owner(i))
 		}
 	}
-	table, last, unowned, assigned := d.Evidence.Owners(), slots.Owner(0), d.Evidence.unownedSlots(), 0
+	table := d.Evidence.Owners()
+	last := slots.Owner(0)
+	unowned := d.Evidence.unownedSlots()
+	assigned := 0
 	for slot, owner := range table {
 		if owner == slots.None && len(empty) > 0 {
 			table[slot] = empty[assigned*len(empty)/unowned]
@@ -368,27 +374,34 @@ func (d *Draft) writeCosts(p *tomlWriter) {
 	switch speed, benchmark := d.Evidence.benchmarkSpeed(); {
 	case d.CostsFitted:
 		p.setString("profile", cost.Loopback, "for the costs that INFO does not show")
-		p.setString("event_loop", formatMicros(c.busyRequest()*0.4), d.overheadSource()+": "+text.Digits(c.Request, 3)+" µs of overhead per socket read")
+		p.setString("event_loop", formatMicros(c.busyRequest()*0.4),
+			d.overheadSource()+": "+text.Digits(c.Request, 3)+" µs of overhead per socket read")
 		p.mark(d.assessCosts().basis)
-		p.setString("connection", formatMicros(c.busyRequest()*0.6), "the overhead is split 40:60 between event loop and connection, as on Redis 7.0.15")
+		p.setString("connection", formatMicros(c.busyRequest()*0.6),
+			"the overhead is split 40:60 between event loop and connection, as on Redis 7.0.15")
 		if c.WakeUp > 0 {
-			p.set("wake_up", strconv.FormatFloat(c.WakeUp, 'f', -1, 64), "an estimate: the rest of the overhead is waking from idle, which shrinks as the load rises")
+			p.set("wake_up", strconv.FormatFloat(c.WakeUp, 'f', -1, 64),
+				"an estimate: the rest of the overhead is waking from idle, which shrinks as the load rises")
 		}
-		p.setString("cron", formatMicros(c.Idle*1e5), fmt.Sprintf("mostly a typical value: an idle node uses %s%% of a core", text.Digits(100*c.Idle, 2)))
+		p.setString("cron", formatMicros(c.Idle*1e5),
+			fmt.Sprintf("mostly a typical value: an idle node uses %s%% of a core", text.Digits(100*c.Idle, 2)))
 	case speed > 0:
 		p.set("speed", formatNumber(speed, 3), benchmark)
 		p.mark(measured)
 	default:
-		p.setString("profile", cost.Network, "typical costs, because no source shows what a request costs on these nodes")
+		p.setString("profile", cost.Network,
+			"typical costs, because no source shows what a request costs on these nodes")
 	}
 	if c.Byte > 0 {
-		p.set("per_byte_ns", formatNumber(min(c.Byte, 1000), 3), "fitted to the CPU usage of the nodes with large values")
+		p.set("per_byte_ns", formatNumber(min(c.Byte, 1000), 3),
+			"fitted to the CPU usage of the nodes with large values")
 	}
 	if c.Key > 0 {
 		p.setString("extra_key", d.formatTime(c.Key), "INFO commandstats: time per additional key of a batch")
 	}
 	if c.Element > 0 {
-		p.setString("element", d.formatTime(c.Element), "INFO commandstats: time per element when a whole collection is read")
+		p.setString("element", d.formatTime(c.Element),
+			"INFO commandstats: time per element when a whole collection is read")
 		p.setString("uncached_element", d.formatTime(c.Element), "")
 	}
 	d.writeCommandTimes(p)
@@ -416,7 +429,9 @@ func (d *Draft) timeSource() string {
 
 // writeCommandTimes writes the execution time of each command.
 func (d *Draft) writeCommandTimes(p *tomlWriter) {
-	c, times, guessed := &d.Costs, map[string][]string{}, map[string][]string{} // by setting
+	c := &d.Costs
+	times := map[string][]string{}
+	guessed := map[string][]string{} // by setting
 	for _, name := range slices.Sorted(maps.Keys(c.Commands)) {
 		usec, setting := c.Commands[name], "commands"
 		switch {
@@ -479,7 +494,8 @@ func (d *Draft) writeWorkload(p *tomlWriter, w *Workload) {
 	default:
 		p.setString("kind", "keys", "")
 	}
-	if len(w.Keys) > 1 || w.hasLiteralKeys() && strings.Contains(w.Keys[0], "%") { // in a key pattern, % would start a placeholder
+	if len(w.Keys) > 1 || w.hasLiteralKeys() && strings.Contains(w.Keys[0], "%") {
+		// in a key pattern, % would start a placeholder
 		p.set("keys", quote.TOML(w.Keys), w.keyComment())
 	} else {
 		p.setString("keys", w.Keys[0], w.keyComment())
@@ -499,7 +515,8 @@ func (d *Draft) writeWorkload(p *tomlWriter, w *Workload) {
 		p.setString("popularity", w.Popularity, "fitted to how often keys repeat")
 		p.mark(d.assessKeys().basis)
 	}
-	if d.writeRate(p, w); w.Size == 1 && w.Burst == 0 {
+	d.writeRate(p, w)
+	if w.Size == 1 && w.Burst == 0 {
 		p.set("mix", "{ "+d.formatMix(w)+" }", d.mixComment(w))
 		p.mark(d.assessMix().basis)
 	}
@@ -520,7 +537,8 @@ func (d *Draft) writeWorkload(p *tomlWriter, w *Workload) {
 		p.set("elements", strconv.Itoa(w.Elements), comment)
 		p.setString("type", w.Type, "")
 	} else if w.StoredSize > w.ValueSize {
-		p.set("stored_size", strconv.Itoa(w.StoredSize), noteLimits("from the nodes' memory usage", w.StoredSize, 0, largestValue(maxStoredSize)))
+		p.set("stored_size", strconv.Itoa(w.StoredSize),
+			noteLimits("from the nodes' memory usage", w.StoredSize, 0, largestValue(maxStoredSize)))
 	}
 }
 
@@ -535,8 +553,10 @@ func (d *Draft) writeQueue(p *tomlWriter, w *Workload, protocol string, added, t
 	p.setString("rate", formatRate(added, 4), d.load.detail)
 	p.mark(d.load.basis)
 	seconds, comment := min(0.001, busy*consumers/added), "a guess; the real consumers keep up"
-	if span := d.Evidence.Recordings[0].span(); taken < behind*added && square(added-taken)*span > 9*added { // more than chance explains
-		seconds, comment = consumers/taken, "a guess, with which they take the measured "+text.Digits(taken, 3)+" jobs per second"
+	if span := d.Evidence.Recordings[0].span(); taken < behind*added && square(added-taken)*span > 9*added {
+		// more than chance explains
+		seconds, comment = consumers/taken, "a guess, with which they take the measured "+text.Digits(taken, 3)+
+			" jobs per second"
 	}
 	p.set("consumers", strconv.Itoa(consumers), "a guess")
 	p.setString("processing_time", formatMicros(seconds*1e6), comment)
@@ -574,7 +594,9 @@ func (d *Draft) mixComment(w *Workload) string {
 func (d *Draft) writeArguments(p *tomlWriter, w *Workload) {
 	var counts []string
 	var scripts Calls
-	setsTTL, readOnly, shares := false, false, d.mixShares(w)
+	setsTTL := false
+	readOnly := false
+	shares := d.mixShares(w)
 	for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
 		as := d.nameInScenario(w, name)
 		if shares[as] == 0 {
@@ -602,7 +624,8 @@ func (d *Draft) writeArguments(p *tomlWriter, w *Workload) {
 	}
 	calls := slices.DeleteFunc(d.Evidence.scriptCalls(), func(name string) bool { return readOnly && writes(name) })
 	if len(calls) > 0 {
-		p.set("script", quote.TOML(calls), fmt.Sprintf("an approximation: what an average script calls, rounded to whole calls and up to %d of each", maxRepeats))
+		p.set("script", quote.TOML(calls), fmt.Sprintf(
+			"an approximation: what an average script calls, rounded to whole calls and up to %d of each", maxRepeats))
 	}
 	if scripts.Usec > 0 {
 		p.setString("script_time", formatMicros(scripts.Mean()), d.timeSource())
@@ -632,7 +655,8 @@ func (d *Draft) writeRate(p *tomlWriter, w *Workload) {
 		if w.slot() < 0 {
 			usec /= float64(len(d.Evidence.Primaries()))
 		}
-		if p.setString("every", fmt.Sprint(w.period(), "s"), source); w.Clump <= 1 && usec < w.BurstSeconds*1e6/2 {
+		p.setString("every", fmt.Sprint(w.period(), "s"), source)
+		if w.Clump <= 1 && usec < w.BurstSeconds*1e6/2 {
 			p.setString("over", formatMicros(min(w.BurstSeconds, w.period())*1e6), "MONITOR")
 		}
 		return
@@ -642,7 +666,8 @@ func (d *Draft) writeRate(p *tomlWriter, w *Workload) {
 	if w.Periodic {
 		p.setString("arrivals", "constant", "a guess; it gives every run the measured number of these slow calls")
 	} else if w.Clump > 1 {
-		p.set("clump", formatNumber(w.Clump, 3), "commands that are sent together; fitted to the commands per socket read")
+		p.set("clump", formatNumber(w.Clump, 3),
+			"commands that are sent together; fitted to the commands per socket read")
 	}
 }
 
@@ -652,7 +677,10 @@ const mixUnits = 1_000_000
 // mixShares returns the share of each command of w in units of 1/mixUnits, by its name in
 // the scenario. The shares add up to mixUnits.
 func (d *Draft) mixShares(w *Workload) map[string]int {
-	names, shares, left, rate := sortedByValue(w.Calls), map[string]int{}, mixUnits, w.Rate()
+	names := sortedByValue(w.Calls)
+	shares := map[string]int{}
+	left := mixUnits
+	rate := w.Rate()
 	for _, name := range names {
 		n := int(math.Round(w.Calls[name] / rate * mixUnits))
 		shares[d.nameInScenario(w, name)] += n
@@ -668,7 +696,8 @@ func (d *Draft) formatMix(w *Workload) string {
 	shares := d.mixShares(w)
 	for _, name := range slices.Sorted(maps.Keys(shares)) {
 		if shares[name] > 0 {
-			all = append(all, quote.TOMLKey(name)+" = "+strconv.FormatFloat(float64(shares[name])/mixUnits, 'f', -1, 64))
+			all = append(all, quote.TOMLKey(name)+" = "+
+				strconv.FormatFloat(float64(shares[name])/mixUnits, 'f', -1, 64))
 		}
 	}
 	return strings.Join(all, ", ")

@@ -28,7 +28,8 @@ func infoPair(digit string, gets int) string {
 	text := ""
 	for i := range 2 {
 		text += fmt.Sprintf("10.0.0.%s:6379> info all\n# Server\nredis_version:7.0.15\nrun_id:%s\ntcp_port:6379\n"+
-			"server_time_usec:%d\nused_cpu_sys_main_thread:0 used_cpu_user_main_thread:%d\ncmdstat_get:calls=%d,usec=%d\n",
+			"server_time_usec:%d\nused_cpu_sys_main_thread:0 used_cpu_user_main_thread:%d\n"+
+			"cmdstat_get:calls=%d,usec=%d\n",
 			digit, digit, 1_797_982_993_000_000+i*10_000_000, 1+i, 1000+gets*i, 2000+2*gets*i)
 	}
 	return text
@@ -96,7 +97,8 @@ func TestManyModuleCommands(t *testing.T) {
 		info += fmt.Sprintf("cmdstat_mod.put%d:calls=1000,usec=%d\n", i, 1000*(i+1))
 	}
 	text := validScenario(t, member("1", "", "0-16383"), info)
-	wantContains(t, text, `custom_writes = { "mod.put3" = "4us",`, `"mod.put9" = "10us", unknown-write = "2us" }`, "unknown-write = 0.15")
+	wantContains(t, text, `custom_writes = { "mod.put3" = "4us",`, `"mod.put9" = "10us", unknown-write = "2us" }`,
+		"unknown-write = 0.15")
 }
 
 // Back-to-back commands from one client form a pipeline, of which each primary sees
@@ -106,7 +108,8 @@ func TestPipelines(t *testing.T) {
 	for _, digit := range []string{"1", "2"} {
 		text := "10.0.0." + digit + ":6379> monitor\n"
 		for i := range 400 { // ten at a time, 3 µs apart
-			text += fmt.Sprintf("1797982993.%06d [0 10.0.0.9:58776] \"GET\" \"product:%d\"\n", 2000*(i/10)+3*(i%10), i*7919%1000)
+			text += fmt.Sprintf("1797982993.%06d [0 10.0.0.9:58776] \"GET\" \"product:%d\"\n",
+				2000*(i/10)+3*(i%10), i*7919%1000)
 		}
 		texts = append(texts, text)
 	}
@@ -118,7 +121,8 @@ func TestPipelines(t *testing.T) {
 func TestSizesOfReplies(t *testing.T) {
 	info := strings.Replace(strings.Replace(infoPair("1", 1000), "cmdstat", "total_net_output_bytes:0\ncmdstat", 1),
 		":2\ncmdstat", ":2\ntotal_net_output_bytes:2007000\ncmdstat", 1)
-	text := validScenario(t, member("1", "", "0-16383"), info, monitorOutput("1", `"GET" "a:1"`, `"GET" "a:2"`, `"GET" "a:3"`))
+	text := validScenario(t, member("1", "", "0-16383"), info,
+		monitorOutput("1", `"GET" "a:1"`, `"GET" "a:2"`, `"GET" "a:3"`))
 	if !strings.Contains(text, "value_size = 2000 ") {
 		t.Errorf("wrong value_size in\n%s", text)
 	}
@@ -128,11 +132,13 @@ func TestSizesOfReplies(t *testing.T) {
 func TestNamesWithPercent(t *testing.T) {
 	nodes := member("1", "", "0-16383")
 	for _, key := range []string{"page:%2Fhome", "100%done", "%"} {
-		text := validScenario(t, nodes, monitorOutput("1", `"GET" "`+key+`"`, `"SET" "`+key+`" "x"`, `"GET" "user:1"`, `"GET" "user:2"`))
+		text := validScenario(t, nodes,
+			monitorOutput("1", `"GET" "`+key+`"`, `"SET" "`+key+`" "x"`, `"GET" "user:1"`, `"GET" "user:2"`))
 		if want := `= ["` + key + `"]`; !strings.Contains(text, want) {
 			t.Errorf("no %s in\n%s", want, text)
 		}
-		if text = validScenario(t, nodes, monitorOutput("1", `"INCR" "`+key+`"`)); !strings.Contains(text, `= "`+key+`"`) {
+		text = validScenario(t, nodes, monitorOutput("1", `"INCR" "`+key+`"`))
+		if !strings.Contains(text, `= "`+key+`"`) {
 			t.Errorf("no counter %s in\n%s", key, text)
 		}
 		validScenario(t, nodes, monitorOutput("1", `"GET" "`+key+`:1"`, `"GET" "`+key+`:2"`))
@@ -142,24 +148,30 @@ func TestNamesWithPercent(t *testing.T) {
 // Keys of a batch that share a slot still do so in the scenario, even if their names
 // differ in a word rather than a number.
 func TestBatchOfNames(t *testing.T) {
-	for pattern, command := range map[string]string{"{a}:name:%f": `"MGET" "{a}:name" "{a}:city"`, "{name}:%f": `"MGET" "name" "name"`,
-		"user:{%d}:name:%f": `"MGET" "user:{1}:name" "user:{1}:city"`} {
-		wantContains(t, validScenario(t, member("1", "", "0-16383"), monitorOutput("1", command, strings.ReplaceAll(command, "1", "2"))), `"`+pattern+`"`)
+	for pattern, command := range map[string]string{
+		"{a}:name:%f":       `"MGET" "{a}:name" "{a}:city"`,
+		"{name}:%f":         `"MGET" "name" "name"`,
+		"user:{%d}:name:%f": `"MGET" "user:{1}:name" "user:{1}:city"`,
+	} {
+		wantContains(t, validScenario(t, member("1", "", "0-16383"),
+			monitorOutput("1", command, strings.ReplaceAll(command, "1", "2"))), `"`+pattern+`"`)
 	}
 }
 
 // JSON is recognized anywhere in a file.
 func TestJSONAfterOtherOutput(t *testing.T) {
 	series := func(name, cmd string) string {
-		return fmt.Sprintf(`{"status":"success","data":{"result":[{"metric":{"__name__":%q,"cmd":%q,"instance":"10.0.0.1:6379"},`+
-			`"values":[[1797900000,"10"],[1797900100,"20"]]}]}}`+"\n", name, cmd)
+		return fmt.Sprintf(
+			`{"status":"success","data":{"result":[{"metric":{"__name__":%q,"cmd":%q,"instance":"10.0.0.1:6379"},`+
+				`"values":[[1797900000,"10"],[1797900100,"20"]]}]}}`+"\n", name, cmd)
 	}
 	e, err := importTexts(t, member("1", "", "0-16383")+"\n"+series("redis_cpu_user_main_thread_seconds_total", "")+
 		series("redis_commands_total", "get")+`["maxmemory", "1024000"]`+"\n")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if l := e.Nodes[0].Load; l == nil || l.CPU != 0.1 || l.Calls["get"].Calls != 0.1 || len(e.Config["maxmemory"]) != 1 {
+	l := e.Nodes[0].Load
+	if l == nil || l.CPU != 0.1 || l.Calls["get"].Calls != 0.1 || len(e.Config["maxmemory"]) != 1 {
 		t.Errorf("got %+v, settings %v", l, e.Config)
 	}
 }
@@ -175,13 +187,15 @@ func TestLibrary(t *testing.T) {
 		"lib-name=hiredis-rb lib-ver=1":               "check client.library",
 		"lib-name= lib-ver=":                          "check client.library",
 	} {
-		e, err := importTexts(t, member("1", "", "0-16383"), "id=7 addr=10.0.0.9:60780 name=shop flags=r cmd=get "+library+"\n"+
-			"id=8 addr=10.0.0.9:60781 name=shop flags=r cmd=get "+library+"\n")
+		e, err := importTexts(t, member("1", "", "0-16383"),
+			"id=7 addr=10.0.0.9:60780 name=shop flags=r cmd=get "+library+"\n"+
+				"id=8 addr=10.0.0.9:60781 name=shop flags=r cmd=get "+library+"\n")
 		if err != nil {
 			t.Fatal(err)
 		}
 		text := e.Draft(Options{}).String()
-		if _, err := scenario.Parse("x", []byte(text), scenario.Options{}); err != nil || !strings.Contains(text, want) ||
+		if _, err := scenario.Parse("x", []byte(text), scenario.Options{}); err != nil ||
+			!strings.Contains(text, want) ||
 			strings.Contains(text, "check client.library") != strings.HasPrefix(want, "check") {
 			t.Errorf("%s: %v, no %s in\n%s", library, err, want, text)
 		}
@@ -197,7 +211,8 @@ func TestHotKeyOrHashTag(t *testing.T) {
 		{`"EVALSHA" "abc" "2" "{q}wait" "{q}id"`, `"BRPOPLPUSH" "{q}wait" "{q}active" "5"`, ""},
 	} {
 		commands := slices.Repeat([]string{tt.first, tt.first, tt.second}, 200)
-		if hot := draftOf(t, monitorOutput("1", commands...)).HotSpot; hot.Key != tt.want || hot.Slot != int(slots.Of("q")) {
+		hot := draftOf(t, monitorOutput("1", commands...)).HotSpot
+		if hot.Key != tt.want || hot.Slot != int(slots.Of("q")) {
 			t.Errorf("%s and %s: got %+v, want the key %q", tt.first, tt.second, hot, tt.want)
 		}
 	}
@@ -265,15 +280,20 @@ func TestLargeCollectionAmongSmallOnes(t *testing.T) {
 		// Over ten seconds, 10,000 calls take 5 µs each and 100 take 3 ms each. The slow
 		// ones return 8,000 elements of 43 bytes.
 		info := func(at int) string {
-			return fmt.Sprintf("10.0.0.1:6379> info all\nredis_version:7.0.15\nserver_time_usec:%d\nused_cpu_sys_main_thread:0 used_cpu_user_main_thread:%v\n"+
-				"total_net_output_bytes:%d\ncmdstat_%[4]s:calls=%d,usec=%d\nlatency_percentiles_usec_%[4]s:p50=5.0,p99=3000.0\n",
-				1_797_982_993_000_000+at*10_000_000, 1+0.8*float64(at), 1+41_000_000*at, strings.ToLower(command), 1+10_100*at,
+			return fmt.Sprintf("10.0.0.1:6379> info all\nredis_version:7.0.15\nserver_time_usec:%d\n"+
+				"used_cpu_sys_main_thread:0 used_cpu_user_main_thread:%v\n"+
+				"total_net_output_bytes:%d\ncmdstat_%[4]s:calls=%d,usec=%d\n"+
+				"latency_percentiles_usec_%[4]s:p50=5.0,p99=3000.0\n",
+				1_797_982_993_000_000+at*10_000_000, 1+0.8*float64(at), 1+41_000_000*at, strings.ToLower(command),
+				1+10_100*at,
 				1+350_000*at)
 		}
 		text := validScenario(t, member("1", "", "0-16383"), info(0)+info(1), monitorOutput("1", commands...),
-			"# Scanning the entire keyspace to find biggest keys\n\nBiggest   "+kind+" found '\"catalog\"' has 8000 items\n")
+			"# Scanning the entire keyspace to find biggest keys\n\nBiggest   "+kind+
+				" found '\"catalog\"' has 8000 items\n")
 
-		wantContains(t, text, `element = "0.374us"`, "elements = 8000", "mix = { "+strings.ToLower(command)+" = 1 }", "value_size = 42",
+		wantContains(t, text, `element = "0.374us"`, "elements = 8000", "mix = { "+strings.ToLower(command)+" = 1 }",
+			"value_size = 42",
 			map[string]string{"hash": `hgetall = "5us"`, "list": "counts = { lrange = 8000 }"}[kind])
 	}
 }
@@ -283,8 +303,10 @@ func TestLargeCollectionAmongSmallOnes(t *testing.T) {
 func TestPipelining(t *testing.T) {
 	text := ""
 	for i := range 2 {
-		text += fmt.Sprintf("redis_version:7.0.15\nserver_time_usec:%d\nused_cpu_sys_main_thread:0 used_cpu_user_main_thread:%d\ntotal_reads_processed:%d\n"+
-			"cmdstat_get:calls=%d,usec=%d\n", 1_797_982_993_000_000+i*10_000_000, 1+i, 1+10_000*i, 1+100_000*i, 1+200_000*i)
+		text += fmt.Sprintf("redis_version:7.0.15\nserver_time_usec:%d\n"+
+			"used_cpu_sys_main_thread:0 used_cpu_user_main_thread:%d\ntotal_reads_processed:%d\n"+
+			"cmdstat_get:calls=%d,usec=%d\n", 1_797_982_993_000_000+i*10_000_000, 1+i, 1+10_000*i, 1+100_000*i,
+			1+200_000*i)
 	}
 	text = validScenario(t, member("1", "", "0-16383"), "10.0.0.1:6379> info all\n"+text)
 	wantContains(t, text, "pipelined = true", "78.5 µs of overhead per socket read", "connections = 1")
@@ -302,10 +324,12 @@ func draftOf(t *testing.T, texts ...string) *Draft {
 
 // An unsupported server setting produces a note, and the scenario stays valid.
 func TestSettings(t *testing.T) {
-	d := draftOf(t, member("1", "", "0-16383"), "maxmemory\n1024000\nmaxmemory-policy\nallkeys-new\nappendonly\nyes\nappendfsync\nno\n"+
-		"cluster-node-timeout\n5000\nio-threads\nhunter2\n")
+	d := draftOf(t, member("1", "", "0-16383"),
+		"maxmemory\n1024000\nmaxmemory-policy\nallkeys-new\nappendonly\nyes\nappendfsync\nno\n"+
+			"cluster-node-timeout\n5000\nio-threads\nhunter2\n")
 	text := d.String() + strings.Join(d.Evidence.Notes, "\n")
-	wantContains(t, text, "appendonly = true", `appendfsync = "no"`, `node_timeout = "5s"`, "maxmemory-policy allkeys-new is not simulated")
+	wantContains(t, text, "appendonly = true", `appendfsync = "no"`, `node_timeout = "5s"`,
+		"maxmemory-policy allkeys-new is not simulated")
 	if !isValidScenario(d.String()) || strings.Contains(text, "hunter2") {
 		t.Error(text)
 	}
@@ -317,10 +341,12 @@ func TestManyPatterns(t *testing.T) {
 	var text strings.Builder
 	letters := func(r rune) rune { return r - '0' + 'g' }
 	for i := range 3 * maxPatterns {
-		fmt.Fprintf(&text, "%.6f [0 10.0.0.9:1] \"GET\" \"%s:%[2]s:token\"\n", 1e9+float64(i)/1000, strings.Map(letters, fmt.Sprint(i)))
+		fmt.Fprintf(&text, "%.6f [0 10.0.0.9:1] \"GET\" \"%s:%[2]s:token\"\n",
+			1e9+float64(i)/1000, strings.Map(letters, fmt.Sprint(i)))
 	}
 	d := draftOf(t, text.String())
-	if n := len(d.Evidence.Recordings[0].patterns); n > 2*maxPatterns+1 || math.Abs(d.rate()-1000) > 1 || strings.Contains(d.String(), "token") {
+	n := len(d.Evidence.Recordings[0].patterns)
+	if n > 2*maxPatterns+1 || math.Abs(d.rate()-1000) > 1 || strings.Contains(d.String(), "token") {
 		t.Errorf("%d patterns, %v ops/s in\n%s", n, d.rate(), d)
 	}
 }
@@ -328,7 +354,8 @@ func TestManyPatterns(t *testing.T) {
 // A recording continues past a malformed line and past a multi-megabyte value.
 func TestUnusualLinesInRecording(t *testing.T) {
 	d := draftOf(t, monitorOutput("1", `"GET" "a"`+"\nnoise", `"SET" "a" "`+strings.Repeat("x", 2<<20)+`"`))
-	wantContains(t, d.String()+strings.Join(d.Evidence.Notes, "\n"), "value_size = 2097152", "0:3: not a valid recorded command")
+	wantContains(t, d.String()+strings.Join(d.Evidence.Notes, "\n"), "value_size = 2097152",
+		"0:3: not a valid recorded command")
 	if n := len(d.Evidence.Recordings); n != 1 {
 		t.Errorf("%d recordings", n)
 	}
@@ -354,7 +381,8 @@ func recordedRate(e *Evidence) float64 { return (&Draft{Workloads: e.Workloads()
 func TestConcurrentRecordings(t *testing.T) {
 	for from, want := range map[int]float64{0: 0.4, 100: 0.2} {
 		const log = "time,command,key\n%d,GET,a\n%d,GET,b\n"
-		d := draftOf(t, member("1", "", "0-8191")+member("2", "", "8192-16383"), fmt.Sprintf(log, 0, 10), fmt.Sprintf(log, from, from+10))
+		d := draftOf(t, member("1", "", "0-8191")+member("2", "", "8192-16383"), fmt.Sprintf(log, 0, 10),
+			fmt.Sprintf(log, from, from+10))
 		if rate := recordedRate(d.Evidence); math.Abs(rate-want) > 1e-9 {
 			t.Errorf("from %d s on: %v ops/s, want %v", from, rate, want)
 		}
@@ -364,23 +392,29 @@ func TestConcurrentRecordings(t *testing.T) {
 // Without MONITOR, the hot spot comes from HOTKEYS and similar commands, but only if
 // a key or slot stands out.
 func TestHotSpotWithoutMonitor(t *testing.T) {
-	const scan = "# Scanning the entire keyspace\nhot key found with counter: %d\tkeyname: \"b\"\nhot key found with counter: 20\tkeyname: \"c\"\n"
+	const scan = "# Scanning the entire keyspace\nhot key found with counter: %d\tkeyname: \"b\"\n" +
+		"hot key found with counter: 20\tkeyname: \"c\"\n"
 	nodes := member("1", "", "0-8191") + member("2", "", "8192-16383")
 	even, uneven := infoPair("1", 10_000)+infoPair("2", 10_000), infoPair("1", 30_000)+infoPair("2", 10_000)
 	for _, tt := range []struct{ nodes, info, tool, want string }{
 		{nodes, even, "key\nb\ndb\n0\nqps\n400\n", "20% on key b (slot 3300)"},
 		{nodes, even, `[{"key":"b","db":0,"qps":400},{"key":"c","db":0,"qps":9}]`, "20% on key b (slot 3300)"},
-		{nodes, even, "1) 1# \"key\" => \"b\"\n   2# \"db\" => (integer) 0\n   3# \"qps\" => (integer) 400\n", "20% on key b (slot 3300)"},
-		{nodes, even, "7\nkey-count\n1\ncpu-usec\n11000\n", ""}, // so little CPU time could be due to a single preemption
+		{nodes, even, "1) 1# \"key\" => \"b\"\n   2# \"db\" => (integer) 0\n   3# \"qps\" => (integer) 400\n",
+			"20% on key b (slot 3300)"},
+		// so little CPU time could be due to a single preemption
+		{nodes, even, "7\nkey-count\n1\ncpu-usec\n11000\n", ""},
 		{nodes, infoPair("1", 1e6) + infoPair("2", 1e6), "7\nkey-count\n1\ncpu-usec\n1001000\n", "25% in slot 7"},
-		{nodes, uneven, "tracking-active\n0\nall-commands-all-slots-us\n10\nby-cpu-time-us\nb\n9\n", "50% on key b (slot 3300)"},
+		{nodes, uneven, "tracking-active\n0\nall-commands-all-slots-us\n10\nby-cpu-time-us\nb\n9\n",
+			"50% on key b (slot 3300)"},
 		{nodes, uneven, fmt.Sprintf(scan, 160), "50% on key b (slot 3300)"},
 		{nodes, uneven, fmt.Sprintf(scan, 22), ""},
 		{nodes, "", fmt.Sprintf(scan, 160), "slot 3300 is hot"},
-		{strings.Replace(nodes, "8191", "8191 [7->-"+strings.Repeat("2", 40)+"]", 1), even + "cmdstat_asking:calls=4000,usec=1\n", "",
+		{strings.Replace(nodes, "8191", "8191 [7->-"+strings.Repeat("2", 40)+"]", 1),
+			even + "cmdstat_asking:calls=4000,usec=1\n", "",
 			"20% in slot 7"},
 	} {
-		if hot := draftOf(t, tt.nodes, tt.info, tt.tool).HotSpot; hot.Slot >= 0 && hot.String() != tt.want || hot.Slot < 0 && tt.want != "" {
+		hot := draftOf(t, tt.nodes, tt.info, tt.tool).HotSpot
+		if hot.Slot >= 0 && hot.String() != tt.want || hot.Slot < 0 && tt.want != "" {
 			t.Errorf("%q: got %v, want %s", tt.tool, hot, tt.want)
 		}
 	}
@@ -390,15 +424,18 @@ func TestHotSpotWithoutMonitor(t *testing.T) {
 // key taken from SLOWLOG.
 func TestRareSlowCommand(t *testing.T) {
 	for _, recorded := range []string{"", monitorOutput("1", `"GET" "a:1"`, `"GET" "a:2"`)} {
-		d := draftOf(t, member("1", "", "0-16383"), infoPair("1", 10_000)+"cmdstat_smembers:calls=2,usec=40000\n", recorded,
+		d := draftOf(t, member("1", "", "0-16383"),
+			infoPair("1", 10_000)+"cmdstat_smembers:calls=2,usec=40000\n", recorded,
 			"12\n1797982331\n20000\nSMEMBERS\nall:users\n10.0.0.9:1\n\n")
-		wantMatches(t, reportText(&Report{draft: d}, ""), "SLOW COMMAND SMEMBERS all:users blocks .* for 20 ms per call, once every 5 s")
+		wantMatches(t, reportText(&Report{draft: d}, ""),
+			"SLOW COMMAND SMEMBERS all:users blocks .* for 20 ms per call, once every 5 s")
 	}
 }
 
 // The hot key's share of the load is correct even if only the busiest primary was recorded.
 func TestOneRecording(t *testing.T) {
-	d := draftOf(t, readTestFile(t, "testdata/hot-key/cluster-nodes.txt"), readTestFile(t, "testdata/hot-key/monitor-7002.txt.gz"))
+	d := draftOf(t, readTestFile(t, "testdata/hot-key/cluster-nodes.txt"),
+		readTestFile(t, "testdata/hot-key/monitor-7002.txt.gz"))
 	if !similar(d.HotSpot.String(), "40% on key views:home (slot 9702)") || !d.Evidence.hasLocalClients() {
 		t.Errorf("got %v; clients are local: %v", d.HotSpot, d.Evidence.hasLocalClients())
 	}
@@ -410,7 +447,8 @@ func TestShortPeak(t *testing.T) {
 	for i := range 289 {
 		calls = append(calls, fmt.Sprintf(`[%d,"%d"]`, 1797897600+300*i, 300_000*(i+4*(i/150))))
 	}
-	d := draftOf(t, `{"data":{"result":[`+series("redis_commands_total", "get", "redis", "10.0.0.1:6379", calls...)+`]}}`)
+	d := draftOf(t, `{"data":{"result":[`+
+		series("redis_commands_total", "get", "redis", "10.0.0.1:6379", calls...)+`]}}`)
 	wantContains(t, d.String(), "5,000 ops/s", `{ at = "12s", rate = "1000/s" }`, `{ at = "13s", rate = "5000/s" }`)
 }
 
@@ -419,7 +457,8 @@ func TestShortPeak(t *testing.T) {
 func TestSocketsOfLocalClients(t *testing.T) {
 	const client = "id=1 addr=127.0.0.1:5000 name=%s flags=N cmd=get\n"
 	node, info := member("1", "", "0-16383"), infoPair("1", 10_000)
-	wantContains(t, validScenario(t, node, info, fmt.Sprintf(client+client, "a", "b")), `latency = "lognormal(10us, 70us)"`, `cpu_per_command = "64.3us"`)
+	wantContains(t, validScenario(t, node, info, fmt.Sprintf(client+client, "a", "b")),
+		`latency = "lognormal(10us, 70us)"`, `cpu_per_command = "64.3us"`)
 	one := validScenario(t, node, info, fmt.Sprintf(client+client, "a", "a"))
 	if wantContains(t, one, `latency = "lognormal(42.2us, 102us)"`); strings.Contains(one, "cpu_per_command") {
 		t.Errorf("a single client process would limit the throughput of\n%s", one)

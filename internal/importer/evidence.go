@@ -33,44 +33,60 @@ type Evidence struct {
 	Histogram  map[string]Calls // LATENCY HISTOGRAM totals of all nodes since startup, by command
 	Notes      []string         // warnings about the sources, for the user
 
-	calls             map[string]Calls // calls per second to simulate across all nodes, by command
-	ids               masker
-	benchmarks        []benchmark
-	layout            layout
-	cgroup            cgroup
-	linkSpeed         float64              // of a node's network interface in Mbit/s; 0 if unknown
-	failed            []*Node              // nodes that the cluster has marked as failed or suspects
-	slowLog           map[string]slowCalls // SLOWLOG entries, by command
-	scannedKeys       map[string]float64   // keys that redis-cli --bigkeys or a similar scan visited, by directory and prompt
-	shardKeys         map[string]float64   // key counts from redis-cli --cluster info, by node ID prefix
-	recognized        bool                 // whether any source had usable content
-	usesDatabases     bool                 // whether any database other than 0 is in use
-	hasConfigFile     bool                 // whether any settings are from redis.conf
-	hasReplicaOf      bool                 // whether a redis.conf is that of a replica
-	hasTLSPort        bool                 // whether a node accepts TLS connections
-	lacksPlainPort    bool                 // whether a node accepts no unencrypted TCP connections
-	topologyErr       error                // first malformed line of a topology
-	infos             []*infoReply
-	scrapes           map[scrapeKey]*infoReply
-	monitoredServers  map[string]*Server          // servers in Prometheus query results, by instance label
-	storedData        dataset                     // from MEMORY STATS
-	cloudWatch        map[string]map[string]gauge // by node and metric
-	myself            map[string]string           // ID of the node flagged "myself", by file name or prompt address; "" if there are several
-	slotTable         *migration.SlotUsage        // per-slot load from a table that the user wrote
-	slotTableErr      error                       // parse error in that table, reported only if the table is used
-	openSlotEnds      []OpenSlot                  // one entry for each side of a migration; From holds the node ID and To holds "migrating" or "importing"
-	unrecognizedFiles []string                    // files with no recognized content
-	ignoredSeries     map[string]float64          // metrics in query results that the importer has no use for
-	rejections        []string                    // reasons why sources could not be used
+	calls      map[string]Calls // calls per second to simulate across all nodes, by command
+	ids        masker
+	benchmarks []benchmark
+	layout     layout
+	cgroup     cgroup
+	linkSpeed  float64              // of a node's network interface in Mbit/s; 0 if unknown
+	failed     []*Node              // nodes that the cluster has marked as failed or suspects
+	slowLog    map[string]slowCalls // SLOWLOG entries, by command
+	// keys that redis-cli --bigkeys or a similar scan visited, by directory and prompt
+	scannedKeys      map[string]float64
+	shardKeys        map[string]float64 // key counts from redis-cli --cluster info, by node ID prefix
+	recognized       bool               // whether any source had usable content
+	usesDatabases    bool               // whether any database other than 0 is in use
+	hasConfigFile    bool               // whether any settings are from redis.conf
+	hasReplicaOf     bool               // whether a redis.conf is that of a replica
+	hasTLSPort       bool               // whether a node accepts TLS connections
+	lacksPlainPort   bool               // whether a node accepts no unencrypted TCP connections
+	topologyErr      error              // first malformed line of a topology
+	infos            []*infoReply
+	scrapes          map[scrapeKey]*infoReply
+	monitoredServers map[string]*Server          // servers in Prometheus query results, by instance label
+	storedData       dataset                     // from MEMORY STATS
+	cloudWatch       map[string]map[string]gauge // by node and metric
+	// ID of the node flagged "myself", by file name or prompt address; "" if there are several
+	myself       map[string]string
+	slotTable    *migration.SlotUsage // per-slot load from a table that the user wrote
+	slotTableErr error                // parse error in that table, reported only if the table is used
+	// one entry for each side of a migration; From holds the node ID and To holds "migrating" or "importing"
+	openSlotEnds      []OpenSlot
+	unrecognizedFiles []string           // files with no recognized content
+	ignoredSeries     map[string]float64 // metrics in query results that the importer has no use for
+	rejections        []string           // reasons why sources could not be used
 }
 
 // NewEvidence returns empty evidence.
 func NewEvidence() *Evidence {
-	return &Evidence{SlotStats: map[int]map[string]float64{}, BigKeys: map[string]BigKey{}, SlowKeys: map[string]string{},
-		Config: map[string][]string{}, slowLog: map[string]slowCalls{}, scannedKeys: map[string]float64{}, shardKeys: map[string]float64{},
-		Histogram: map[string]Calls{},
-		Clients:   map[string]bool{}, Libraries: map[string]int{}, scrapes: map[scrapeKey]*infoReply{}, monitoredServers: map[string]*Server{},
-		ignoredSeries: map[string]float64{}, ids: masker{}, myself: map[string]string{}, cloudWatch: map[string]map[string]gauge{}}
+	return &Evidence{
+		SlotStats:        map[int]map[string]float64{},
+		BigKeys:          map[string]BigKey{},
+		SlowKeys:         map[string]string{},
+		Config:           map[string][]string{},
+		slowLog:          map[string]slowCalls{},
+		scannedKeys:      map[string]float64{},
+		shardKeys:        map[string]float64{},
+		Histogram:        map[string]Calls{},
+		Clients:          map[string]bool{},
+		Libraries:        map[string]int{},
+		scrapes:          map[scrapeKey]*infoReply{},
+		monitoredServers: map[string]*Server{},
+		ignoredSeries:    map[string]float64{},
+		ids:              masker{},
+		myself:           map[string]string{},
+		cloudWatch:       map[string]map[string]gauge{},
+	}
 }
 
 // reject records why a source is unusable. That becomes an error if no other source
@@ -173,7 +189,8 @@ func (e *Evidence) isSentinel(s *Server) bool {
 	if cmp.Or(s.Fields["redis_mode"], s.Fields["server_mode"]) != "sentinel" {
 		return false
 	}
-	e.note("%s: this INFO is from a Sentinel, so its counters are not used. Run redis-cli info all on the primary", s.file)
+	e.note("%s: this INFO is from a Sentinel, so its counters are not used. Run redis-cli info all on the primary",
+		s.file)
 	return true
 }
 
@@ -181,12 +198,14 @@ func (e *Evidence) isSentinel(s *Server) bool {
 // topology does not list. If no node has slots, it spreads them evenly.
 func (e *Evidence) addUnlistedPrimaries() {
 	for _, n := range slices.Clone(e.Nodes) {
-		missing := e.byID(n.PrimaryID) == nil && !slices.ContainsFunc(e.failed, func(p *Node) bool { return p.ID == n.PrimaryID })
+		missing := e.byID(n.PrimaryID) == nil &&
+			!slices.ContainsFunc(e.failed, func(p *Node) bool { return p.ID == n.PrimaryID })
 		if n.Replica && (missing && n.PrimaryID != "" || len(e.Primaries()) == 0) {
 			n.PrimaryID = cmp.Or(n.PrimaryID, strings.Repeat("0", len(n.ID)))
 			e.Nodes = append(e.Nodes, &Node{ID: n.PrimaryID, Host: unknownHost})
-			e.topologyErr = cmp.Or(e.topologyErr, fmt.Errorf("%s: no primary found for %s. Save the complete output of redis-cli cluster nodes",
-				n.pos.file, n.Address()))
+			e.topologyErr = cmp.Or(e.topologyErr,
+				fmt.Errorf("%s: no primary found for %s. Save the complete output of redis-cli cluster nodes",
+					n.pos.file, n.Address()))
 		}
 	}
 	e.sortNodes()
@@ -205,11 +224,13 @@ func (e *Evidence) noteGaps(servers []*Server) {
 		e.note("ignored INFO values that are not numbers: %s", abbreviateList(names))
 	}
 	if names := sortedByValue(e.ignoredSeries); len(names) > 0 {
-		e.note("ignored %s that the import has no use for: %s", text.Plural(len(names), "metric"), abbreviateList(names))
+		e.note("ignored %s that the import has no use for: %s",
+			text.Plural(len(names), "metric"), abbreviateList(names))
 	}
 	if unknown := e.unownedSlots(); unknown > 0 {
-		e.note("%d slots have no known owner, so the scenario assigns them to primaries without slots or to the owner of the "+
-			"preceding slot. Either they are not served, or the output of redis-cli cluster nodes is incomplete", unknown)
+		e.note("%d slots have no known owner, so the scenario assigns them to primaries without slots or to the "+
+			"owner of the preceding slot. Either they are not served, "+
+			"or the output of redis-cli cluster nodes is incomplete", unknown)
 	}
 }
 
@@ -233,7 +254,8 @@ func (e *Evidence) noClusterError() error {
 	case len(e.unrecognizedFiles) > 0:
 		why = "no cluster found in " + abbreviateList(e.unrecognizedFiles)
 	}
-	return errors.New(why + ". Save the output of redis-cli cluster nodes, and two samples of redis-cli info all from each node")
+	return errors.New(why +
+		". Save the output of redis-cli cluster nodes, and two samples of redis-cli info all from each node")
 }
 
 // pairOpenSlots pairs the migrating and importing ends of open slots, which
@@ -248,7 +270,8 @@ func (e *Evidence) pairOpenSlots() {
 	}
 	for _, o := range e.openSlotEnds {
 		if !slices.ContainsFunc(e.OpenSlots, func(known OpenSlot) bool { return known.Slot == o.Slot }) {
-			e.note("slot %d is %s on only one node, which is not simulated. Repair it with redis-cli --cluster fix", o.Slot, o.To)
+			e.note("slot %d is %s on only one node, which is not simulated. Repair it with redis-cli --cluster fix",
+				o.Slot, o.To)
 		}
 	}
 }
@@ -335,7 +358,8 @@ func (s *Server) sameProcess(o *Server) bool {
 	switch {
 	case s.runID != "" && o.runID != "":
 		return s.runID == o.runID
-	case s.Fields["redis_mode"] == "sentinel" && o.Fields["role"] != "" || o.Fields["redis_mode"] == "sentinel" && s.Fields["role"] != "":
+	case s.Fields["redis_mode"] == "sentinel" && o.Fields["role"] != "" ||
+		o.Fields["redis_mode"] == "sentinel" && s.Fields["role"] != "":
 		return false
 	case s.node != nil && o.node != nil:
 		return s.node == o.node
@@ -346,7 +370,9 @@ func (s *Server) sameProcess(o *Server) bool {
 	}
 	isAddress := func(hint string) bool { return hint != s.file && hint != o.file && hint != "" }
 	if slices.ContainsFunc(s.hints, isAddress) && (slices.ContainsFunc(o.hints, isAddress) || s.name != "") {
-		return slices.ContainsFunc(s.hints, func(hint string) bool { return isAddress(hint) && slices.Contains(o.hints, hint) })
+		return slices.ContainsFunc(s.hints, func(hint string) bool {
+			return isAddress(hint) && slices.Contains(o.hints, hint)
+		})
 	}
 	return !differ(s.Fields["role"], o.Fields["role"]) && !differ(s.Fields["process_id"], o.Fields["process_id"]) &&
 		o.name == "" && (s.file == o.file || dirOf(s.file) == dirOf(o.file) && !namesAddress(s.file))
@@ -373,7 +399,8 @@ func (e *Evidence) dropRestarts(servers []*Server) (kept []*Server) {
 			kept[i], s = s, kept[i]
 		}
 		now := after.latest()
-		kept[i].lostData = after.Fields["role"] == "master" && now.has("used_memory") && 2*now.Numbers["keys"] < before.latest().Numbers["keys"]
+		kept[i].lostData = after.Fields["role"] == "master" && now.has("used_memory") &&
+			2*now.Numbers["keys"] < before.latest().Numbers["keys"]
 		e.note("%s and %s seem to be from one server that restarted in between, so only the former is used",
 			kept[i].latest().source, s.latest().source)
 	}
@@ -384,8 +411,10 @@ func (e *Evidence) dropRestarts(servers []*Server) (kept []*Server) {
 // sample.
 func (s *Server) isRestartOf(o *Server) bool {
 	const uptimeResolution = 1 // seconds
-	sameAddress := s.port != "" && s.port == o.port && s.hints[0] == o.hints[0] && (s.file == o.file || !namesAddress(s.file))
-	return s.started > 0 && o.started > 0 && s.labels == nil && sameAddress && !differ(s.Fields["role"], o.Fields["role"]) &&
+	sameAddress := s.port != "" && s.port == o.port && s.hints[0] == o.hints[0] &&
+		(s.file == o.file || !namesAddress(s.file))
+	return s.started > 0 && o.started > 0 && s.labels == nil && sameAddress &&
+		!differ(s.Fields["role"], o.Fields["role"]) &&
 		(s.started > o.started+uptimeResolution || differ(s.runID, o.runID) && s.Samples[0].At > o.Samples[0].At) &&
 		!slices.ContainsFunc(o.Samples, func(x *Sample) bool { return x.At > s.started+uptimeResolution })
 }
@@ -412,7 +441,9 @@ func (e *Evidence) matchServers(servers []*Server) {
 		func(s *Server, n *Node) bool { return s.port != "" && s.couldBe(n) || len(e.Nodes) == 1 },
 	} {
 		for _, s := range servers {
-			found := slices.DeleteFunc(slices.Clone(e.Nodes), func(n *Node) bool { return n.Server != nil || !matches(s, n) })
+			found := slices.DeleteFunc(slices.Clone(e.Nodes), func(n *Node) bool {
+				return n.Server != nil || !matches(s, n)
+			})
 			if len(found) == 1 && nodeOf(s) < 0 {
 				found[0].Server = s
 			}
@@ -425,12 +456,14 @@ func (e *Evidence) matchServers(servers []*Server) {
 			files = append(files, cmp.Or(s.name, s.file))
 		}
 		if queried != nil && queried.Server == nil && s.load(nil) != nil {
-			e.note("%s: CLUSTER NODES was run on the %s %s, but INFO seems to be from another node, or from before a failover",
+			e.note("%s: CLUSTER NODES was run on the %s %s, but INFO seems to be from another node, "+
+				"or from before a failover",
 				s.file, roleName(queried.Replica), queried.Address())
 		}
 	}
 	if len(files) > 0 {
-		e.note("%s: cannot tell which node this is from. Name the file after the node's address, such as 10.0.0.7:6379.txt",
+		e.note("%s: cannot tell which node this is from. Name the file after the node's address, "+
+			"such as 10.0.0.7:6379.txt",
 			abbreviateList(slices.Compact(files)))
 	}
 }
@@ -457,14 +490,16 @@ func (s *Server) hasAddressOf(n *Node) bool {
 		return strings.HasPrefix(n.Hostname, s.name+".")
 	}
 	return slices.ContainsFunc(s.hints, func(hint string) bool {
-		return containsAddress(hint, n.Address()) || containsAddress(hint, n.Hostname) || n.Host != "127.0.0.1" && containsAddress(hint, n.Host)
+		return containsAddress(hint, n.Address()) || containsAddress(hint, n.Hostname) ||
+			n.Host != "127.0.0.1" && containsAddress(hint, n.Host)
 	})
 }
 
 // replicatesLike reports whether s names the primary of n, or one of its replicas, as its own.
 func (e *Evidence) replicatesLike(s *Server, n *Node) bool {
 	return s.couldBe(n) && slices.ContainsFunc(e.Nodes, func(o *Node) bool {
-		return o.PrimaryID == n.ID && slices.Contains(s.replicas, o.Address()) || n.PrimaryID == o.ID && o.Address() == s.primaryAddress()
+		return o.PrimaryID == n.ID && slices.Contains(s.replicas, o.Address()) ||
+			n.PrimaryID == o.ID && o.Address() == s.primaryAddress()
 	})
 }
 
@@ -483,14 +518,17 @@ func (e *Evidence) wasQueried(s *Server, n *Node) bool {
 // before it and no letter or digit directly after it. It accepts "_" or "-" in place
 // of ":", as in file names.
 func containsAddress(text, address string) bool {
-	for _, form := range []string{address, strings.ReplaceAll(address, ":", "_"), strings.ReplaceAll(address, ":", "-")} {
+	for _, form := range []string{
+		address, strings.ReplaceAll(address, ":", "_"), strings.ReplaceAll(address, ":", "-"),
+	} {
 		for from := 0; form != ""; {
 			i := strings.Index(text[from:], form)
 			if i < 0 {
 				break
 			}
 			begins := from+i == 0 || !isDigits(text[from+i-1:from+i])
-			if from += i + len(form); begins && (from == len(text) || !isAlphanumeric(text[from])) {
+			from += i + len(form)
+			if begins && (from == len(text) || !isAlphanumeric(text[from])) {
 				return true
 			}
 		}
@@ -512,7 +550,8 @@ func checkClusterLabels(servers []*Server) error {
 			fewest = min(fewest, n)
 		}
 		if names := slices.Sorted(maps.Keys(groups)); len(names) > 1 && fewest > 1 {
-			return fmt.Errorf("%s: the metrics cover several clusters, according to the label %s: %s. Query just one, as in {%[2]s=%[4]q}",
+			return fmt.Errorf("%s: the metrics cover several clusters, according to the label %s: %s. "+
+				"Query just one, as in {%[2]s=%[4]q}",
 				servers[0].file, label, strings.Join(names, ", "), names[len(names)-1])
 		}
 	}

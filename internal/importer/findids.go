@@ -32,7 +32,8 @@ func replaceIDs(name string, replace func(id string) string) string {
 }
 
 // structuredID matches UUIDs and e-mail addresses, whose parts may look like words or numbers.
-var structuredID = regexp.MustCompile(`[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}|[\pL\pN_.%+'-]+(@|%40)([\pL\pN-]+\.)+\pL{2,}`)
+var structuredID = regexp.MustCompile(
+	`[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}|[\pL\pN_.%+'-]+(@|%40)([\pL\pN-]+\.)+\pL{2,}`)
 
 // firstID returns the bounds of the first ID in text, which are equal if there is none.
 func firstID(text string) (from, to int) {
@@ -41,7 +42,8 @@ func firstID(text string) (from, to int) {
 	}
 	if strings.ContainsAny(text, "@%") || strings.Count(text, "-") >= 4 { // the regular expression is slow
 		if at := structuredID.FindStringIndex(text); at != nil {
-			if from, to = firstRandomText(text[:at[0]]); from < to {
+			from, to = firstRandomText(text[:at[0]])
+			if from < to {
 				return from, to
 			}
 			return at[0], at[1]
@@ -64,12 +66,14 @@ func firstRandomText(text string) (from, to int) {
 	for i := 0; i < len(text); {
 		end := skip(text, i, isWordByte)
 		next := skip(text, end, func(c byte) bool { return !isWordByte(c) })
-		if score += randomness(text[i:end]); score < 0 {
+		score += randomness(text[i:end])
+		if score < 0 {
 			if to > 0 {
 				break
 			}
 			score, start = 0, end+1 // a word keeps one separator
-		} else if last := next - min(1, len(text)-next); score >= max(best, minRandomness) && last-start >= minIDLength {
+		} else if last := next - min(1, len(text)-next); score >= max(best, minRandomness) &&
+			last-start >= minIDLength {
 			best, from, to = score, start, last
 		}
 		i = next

@@ -8,7 +8,8 @@ import (
 )
 
 func TestReadableNamesAreKept(t *testing.T) {
-	names := strings.Fields(`user:1234:profile key:000000012345 bull:thumbnails:completed {acme}:leaderboard:2026-12-26T12:30
+	names := strings.Fields(
+		`user:1234:profile key:000000012345 bull:thumbnails:completed {acme}:leaderboard:2026-12-26T12:30
 		spring:session:sessions:expires getUserProfileById HTTPResponseCache XMLHttpRequest APIKeyRateLimit RATE_LIMIT_EXCEEDED
 		celery-task-meta-7 _kombu.binding.celeryev laravel_database_cache:users sidekiq:stat:processed:2026-12-26 rq:wip:default
 		views.decorators.cache.cache_page /api/v2/products/42/reviews?page=3&sort=price_desc thumb:1920x1080 oauth2client s3bucket

@@ -31,7 +31,8 @@ func (r *Report) findings() (b doc.Block) {
 	b.Lines = append(b.Lines, d.memory()...)
 	const flat = 1.05 // do not report a peak that is within 5% of the minimum
 	if hist := d.Evidence.history(); hist != nil && slices.Max(hist.Rates) > flat*slices.Min(hist.Rates) {
-		b.Add("DAILY LOAD", fmt.Sprintf("%s to %s, with the peak at %s. See the strategy daily-load", text.Rate.Number(slices.Min(hist.Rates)),
+		b.Add("DAILY LOAD", fmt.Sprintf("%s to %s, with the peak at %s. See the strategy daily-load",
+			text.Rate.Number(slices.Min(hist.Rates)),
 			text.Rate.Number(slices.Max(hist.Rates)), hist.Peak.Format("2006-01-02 15:04 UTC")))
 	}
 	for _, difference := range d.differences {
@@ -44,7 +45,8 @@ func (r *Report) findings() (b doc.Block) {
 // describeLoad describes the rate of client commands.
 func (d *Draft) describeLoad() string {
 	if d.isLoadGuessed() {
-		return fmt.Sprintf("unknown: %s. The scenario has a placeholder of %s", d.load.detail, text.Rate.Number(d.rate()))
+		return fmt.Sprintf("unknown: %s. The scenario has a placeholder of %s",
+			d.load.detail, text.Rate.Number(d.rate()))
 	}
 	e, line := d.Evidence, text.Rate.Number(d.rate())+", "+d.load.detail
 	inCluster := slices.ContainsFunc(e.Nodes, func(n *Node) bool { return n.mode() == "cluster" })
@@ -53,7 +55,8 @@ func (d *Draft) describeLoad() string {
 	}
 	for _, n := range d.Evidence.measuredNodes() {
 		if ratio := n.Load.currentRatio(); ratio > 1.1 || ratio < 0.9 || n.Load.isUnsteady() {
-			return fmt.Sprintf("%s. When INFO ran, %s was processing %s commands of all kinds per second, against an average of %s", line, d.label(n),
+			return fmt.Sprintf("%s. When INFO ran, %s was processing %s commands of all kinds per second, "+
+				"against an average of %s", line, d.label(n),
 				text.Digits(n.Load.last.Numbers["instantaneous_ops_per_sec"], 3), text.Digits(n.Load.processed, 3))
 		}
 	}
@@ -75,7 +78,8 @@ func (l *Load) currentRatio() float64 {
 func (l *Load) isUnsteady() bool {
 	const minCurrent = 100 // INFO samples this rate over only 1.6 seconds
 	current, known := l.last.Numbers["instantaneous_ops_per_sec"]
-	return l.period == interval && known && l.processed > 0 && max(current, l.processed) >= minCurrent && isFarFrom(current, l.processed)
+	return l.period == interval && known && l.processed > 0 && max(current, l.processed) >= minCurrent &&
+		isFarFrom(current, l.processed)
 }
 
 // headroomGap returns the reason why a capacity search would say nothing about the real cluster, or
@@ -156,8 +160,10 @@ func (d *Draft) memory() []doc.Line {
 		part := d.label(n) + " uses " + text.Bytes.Short(numbers["used_memory"])
 		if numbers["maxmemory"] > 0 {
 			part += ", " + text.Percent(numbers["used_memory"]/numbers["maxmemory"]) + " of maxmemory"
-		} else if share := numbers["used_memory"] / numbers["total_system_memory"]; numbers["total_system_memory"] > 0 && share > 0.5 {
-			if part += ", " + text.Percent(share) + " of the machine's memory"; n.latest().has("maxmemory") {
+		} else if share := numbers["used_memory"] /
+			numbers["total_system_memory"]; numbers["total_system_memory"] > 0 && share > 0.5 {
+			part += ", " + text.Percent(share) + " of the machine's memory"
+			if n.latest().has("maxmemory") {
 				part += ", with no maxmemory"
 			}
 		}
@@ -204,7 +210,8 @@ func (d *Draft) describeFit() string {
 	case len(omissions) > 0:
 		return "fails: the scenario leaves out " + strings.Join(omissions, ". It also leaves out ")
 	case d.errorRate > maxErrorRate:
-		return "fails: " + text.Percent(d.errorRate) + " of the simulated operations return errors. Use simulate run to see why"
+		return "fails: " + text.Percent(d.errorRate) +
+			" of the simulated operations return errors. Use simulate run to see why"
 	case misfit != "":
 		return "fails: " + misfit
 	case !d.CostsFitted || !slices.ContainsFunc(d.fit, func(n result.NodeFit) bool { return n.CPU > 0 }):
@@ -226,7 +233,10 @@ func (d *Draft) hotSpot() result.Diagnostic {
 	line := "none: no slot gets 6% or more of all commands"
 	switch keys := d.assessKeys(); {
 	case hot.Key != "":
-		return result.Diagnostic{Rule: diagnosis.HotKey, Message: fmt.Sprintf("%s (slot %d, %s): %s", text.Key(hot.Key), hot.Slot, owner, share)}
+		return result.Diagnostic{
+			Rule:    diagnosis.HotKey,
+			Message: fmt.Sprintf("%s (slot %d, %s): %s", text.Key(hot.Key), hot.Slot, owner, share),
+		}
 	case hot.Slot >= 0 && len(e.Recordings) == 0:
 		line = fmt.Sprintf("%d, %s: %s. To find its keys, %s", hot.Slot, owner, share, keys.remedy)
 	case hot.Slot >= 0:

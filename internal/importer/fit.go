@@ -70,7 +70,8 @@ func (d *Draft) compareNodes(sim *result.Strategy) (all []result.NodeFit) {
 	for i, n := range d.Evidence.Nodes {
 		fit := result.NodeFit{Node: d.simulatorName(i), Address: d.label(n)}
 		if l := n.Load; d.isCurrent(l) {
-			if fit.CPU, fit.Ops = l.CPU, l.Rate(); l.countsReads && l.Requests > 0 && !n.Replica {
+			fit.CPU, fit.Ops = l.CPU, l.Rate()
+			if l.countsReads && l.Requests > 0 && !n.Replica {
 				fit.PerRead = l.Rate() / l.Requests
 			}
 		}
@@ -105,7 +106,8 @@ func (d *Draft) correctCosts() bool {
 	for i, fit := range d.fit {
 		if n := d.Evidence.Nodes[i]; d.CostsFitted && fit.CPU > 0 && n.showsCosts() {
 			cpu := fit.SimulatedCPU
-			if fit.OpsFit() || cpu > 0.9 { // Leave out sampling noise, and count the demand that a saturated node drops.
+			if fit.OpsFit() || cpu > 0.9 {
+				// Leave out sampling noise, and count the demand that a saturated node drops.
 				cpu *= fit.Ops / max(fit.SimulatedOps, minRate)
 			}
 			gap := n.Load.simulatedCPU() - cpu
@@ -168,7 +170,9 @@ const pipeliningThreshold = 1.15
 // correctClumps adjusts how many commands of each workload arrive together, so that the nodes get
 // their measured commands per read. It returns false if they already do.
 func (d *Draft) correctClumps() bool {
-	e, targets, isOff := d.Evidence, map[*Node]float64{}, false
+	e := d.Evidence
+	targets := map[*Node]float64{}
+	isOff := false
 	for i, fit := range d.fit {
 		if n := e.Nodes[i]; fit.PerRead > 0 && fit.SimulatedPerRead > 0 && n.showsCosts() {
 			ratio := fit.SimulatedPerRead / max(1, fit.PerRead)
@@ -186,13 +190,16 @@ func (d *Draft) correctClumps() bool {
 			excess[n] = math.Log(d.expectedReads(n) / target)
 		}
 		for i := range d.Workloads {
-			w, change, all := &d.Workloads[i], 0.0, 1e-9
+			w := &d.Workloads[i]
+			change := 0.0
+			all := 1e-9
 			for _, n := range e.Primaries() {
 				reads := w.expectedReads(n)
 				change, all = change+reads*excess[n], all+reads
 			}
 			if w.Burst == 0 && !w.Periodic {
-				w.Clump = max(1, min(max(1, w.Clump)*math.Exp(change/all), max(w.Clump, limit), maxSeconds*w.Rate(), maxBatchSize))
+				w.Clump = max(1, min(max(1, w.Clump)*math.Exp(change/all), max(w.Clump, limit), maxSeconds*w.Rate(),
+					maxBatchSize))
 			}
 		}
 	}

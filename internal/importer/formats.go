@@ -31,40 +31,99 @@ type format struct {
 // fast path for it.
 var formats = []format{
 	{name: "MONITOR", starts: isMonitor, continues: isMonitor, parseLine: (*reader).parseRecordedLine},
-	{name: "CLUSTER NODES", starts: isNodesLine, continues: continuesNodes, parseLine: (*reader).parseNodesLine, isTopology: true},
+	{
+		name:       "CLUSTER NODES",
+		starts:     isNodesLine,
+		continues:  continuesNodes,
+		parseLine:  (*reader).parseNodesLine,
+		isTopology: true,
+	},
 	{name: "INFO", starts: hasInfoField, continues: continuesInfo, parseLine: (*reader).parseInfoLine},
-	{name: "redis_exporter", starts: lineMatcher(prometheusStart), continues: lineMatcher(prometheusLine), parseLine: (*reader).parseMetricLine},
-	{name: "CLIENT LIST", starts: lineMatcher(`^id=\d+ addr=`), continues: lineMatcher(`^(id=\d+ addr=|$)`), parseLine: (*reader).parseClientLine},
-	{name: "redis-cli --hotkeys, --bigkeys or --memkeys",
-		starts:    lineMatcher(`^(# Scanning the entire keyspace|Sampled \d+ keys in|Biggest +\w+ found |hot key found )`),
-		continues: lineMatcher(`^(#|-|\[\d|$|Sampled |Total |Biggest |hot key found|[\d.]+ (string|list|hash|set|zset|stream)s? )`),
-		parseLine: (*reader).parseScanLine},
-	{name: "redis-cli --cluster check", starts: lineMatcher(`^(\S+:\d+ \([0-9a-f]{8}\.\.\.\) -> |>>> Performing Cluster Check|[MS]: [0-9a-f]{40} |\[WARNING\] Node )`),
-		continues: lineMatcher(`^(\S+:\d+ \(|\[|>>>|[MS]: |slots:|replicates |\d+ additional|[\d.]+ keys per slot|$)`), parseLine: (*reader).parseCheckLine,
-		isTopology: true},
-	{name: "CSV of commands", starts: isCSVHeader, continues: func(line []byte) bool { return bytes.IndexByte(line, ',') >= 0 },
+	{
+		name:      "redis_exporter",
+		starts:    lineMatcher(prometheusStart),
+		continues: lineMatcher(prometheusLine),
+		parseLine: (*reader).parseMetricLine,
+	},
+	{
+		name:      "CLIENT LIST",
+		starts:    lineMatcher(`^id=\d+ addr=`),
+		continues: lineMatcher(`^(id=\d+ addr=|$)`),
+		parseLine: (*reader).parseClientLine,
+	},
+	{
+		name: "redis-cli --hotkeys, --bigkeys or --memkeys",
+		starts: lineMatcher(
+			`^(# Scanning the entire keyspace|Sampled \d+ keys in|Biggest +\w+ found |hot key found )`),
+		continues: lineMatcher(
+			`^(#|-|\[\d|$|Sampled |Total |Biggest |hot key found|[\d.]+ (string|list|hash|set|zset|stream)s? )`),
+		parseLine: (*reader).parseScanLine,
+	},
+	{
+		name: "redis-cli --cluster check",
+		starts: lineMatcher(
+			`^(\S+:\d+ \([0-9a-f]{8}\.\.\.\) -> |>>> Performing Cluster Check|[MS]: [0-9a-f]{40} |\[WARNING\] Node )`),
+		continues:  lineMatcher(`^(\S+:\d+ \(|\[|>>>|[MS]: |slots:|replicates |\d+ additional|[\d.]+ keys per slot|$)`),
+		parseLine:  (*reader).parseCheckLine,
+		isTopology: true,
+	},
+	{name: "CSV of commands", starts: isCSVHeader, continues: func(line []byte) bool {
+		return bytes.IndexByte(line, ',') >= 0
+	},
 		parseLine: (*reader).parseRecordedLine},
-	{name: "redis-benchmark", starts: isBenchmarkLine, continues: isBenchmarkLine, parseLine: (*reader).parseBenchmarkLine},
+	{
+		name:      "redis-benchmark",
+		starts:    isBenchmarkLine,
+		continues: isBenchmarkLine,
+		parseLine: (*reader).parseBenchmarkLine,
+	},
 	{name: "redis-cli --stat", starts: statLine.Match, continues: statLine.Match, parseLine: (*reader).parseStatLine},
 	{name: "redis.conf", starts: isConfigLine, continues: isConfigLine, parseLine: (*reader).parseConfigLine},
-	{name: "cpu.stat", starts: cpuStatField.Match, continues: cpuStatField.Match, parseLine: (*reader).parseCPUStatLine},
+	{
+		name:      "cpu.stat",
+		starts:    cpuStatField.Match,
+		continues: cpuStatField.Match,
+		parseLine: (*reader).parseCPUStatLine,
+	},
 	{name: "ethtool", starts: linkSpeedLine.Match, continues: linkSpeedLine.Match, parseLine: (*reader).parseLinkSpeed},
-	{name: "redis-cli --latency", starts: lineMatcher(`^(min: \d+, max: \d+, avg: [\d.]+ |\d+ \d+ \d+\.\d\d \d+$)`), continues: lineMatcher(`^$`),
-		parseLine: (*reader).parseLatencyLine},
-	{name: "error message", starts: lineMatcher(`^(\(error\) )?(NOAUTH|NOPERM|WRONGPASS|ERR|CLUSTERDOWN|LOADING|DENIED) |^Could not connect to |^Error: |^An error occurred |^Error from server |` +
-		`^TYPE returned an error`), continues: lineMatcher(`^$`), parseLine: (*reader).parseErrorLine, isMessage: true},
-	{name: "warning message", starts: lineMatcher(`^(Warning: |AUTH failed|OK$)`), continues: lineMatcher(`^$`), parseLine: (*reader).skipLine,
-		isMessage: true},
+	{
+		name:      "redis-cli --latency",
+		starts:    lineMatcher(`^(min: \d+, max: \d+, avg: [\d.]+ |\d+ \d+ \d+\.\d\d \d+$)`),
+		continues: lineMatcher(`^$`),
+		parseLine: (*reader).parseLatencyLine,
+	},
+	{
+		name: "error message",
+		starts: lineMatcher(`^(\(error\) )?(NOAUTH|NOPERM|WRONGPASS|ERR|CLUSTERDOWN|LOADING|DENIED) |^Could not ` +
+			`connect to |^Error: |^An error occurred |^Error from server |` +
+			`^TYPE returned an error`),
+		continues: lineMatcher(`^$`),
+		parseLine: (*reader).parseErrorLine,
+		isMessage: true,
+	},
+	{
+		name:      "warning message",
+		starts:    lineMatcher(`^(Warning: |AUTH failed|OK$)`),
+		continues: lineMatcher(`^$`),
+		parseLine: (*reader).skipLine,
+		isMessage: true,
+	},
 
 	{name: "CLUSTER SHARDS", matches: startsWith("slots"), parseReply: (*reader).parseShards, isTopology: true},
 	{name: "CLUSTER SLOTS", matches: isSlotsReply, parseReply: (*reader).parseSlotsReply, isTopology: true},
-	{name: "CLUSTER SLOT-STATS", matches: func(w []string) bool { return isDigits(w[0]) && len(w) > 2 && w[1] == "key-count" },
+	{name: "CLUSTER SLOT-STATS", matches: func(w []string) bool {
+		return isDigits(w[0]) && len(w) > 2 && w[1] == "key-count"
+	},
 		parseReply: (*reader).parseSlotStats},
 	{name: "HOTKEYS", matches: hasAnyOf("tracking-active", "by-cpu-time-us"), parseReply: (*reader).parseHotKeys},
-	{name: "Valkey HOTKEYS", matches: func(w []string) bool { return w[0] == "key" && hasAnyOf("qps")(w) }, parseReply: (*reader).parseValkeyHotKeys},
+	{name: "Valkey HOTKEYS", matches: func(w []string) bool {
+		return w[0] == "key" && hasAnyOf("qps")(w)
+	}, parseReply: (*reader).parseValkeyHotKeys},
 	{name: "LATENCY HISTOGRAM", matches: hasAnyOf("histogram_usec"), parseReply: (*reader).parseLatencyHistogram},
 	{name: "MEMORY STATS", matches: hasAnyOf("peak.allocated"), parseReply: (*reader).parseMemoryStats},
-	{name: "SENTINEL MASTERS", matches: func(w []string) bool { return w[0] == "name" && slices.Contains(w, "num-other-sentinels") },
+	{name: "SENTINEL MASTERS", matches: func(w []string) bool {
+		return w[0] == "name" && slices.Contains(w, "num-other-sentinels")
+	},
 		parseReply: (*reader).parseSentinelMasters},
 	{name: "SLOWLOG", matches: isSlowLog, parseReply: (*reader).parseSlowLog},
 	{name: "CONFIG GET", matches: isConfig, parseReply: (*reader).parseConfig},
@@ -114,7 +173,8 @@ func (r *reader) parseErrorLine(line []byte) error {
 	switch {
 	case code == "NOAUTH":
 		r.evidence.reject(r.position, "the server requires a password. Run redis-cli again with REDISCLI_AUTH set")
-	case code == "NOPERM", strings.HasPrefix(text, "An error occurred "), strings.HasPrefix(text, "Error from server "): // the last two are printed by aws and kubectl
+	case code == "NOPERM", strings.HasPrefix(text, "An error occurred "), strings.HasPrefix(text, "Error from server "):
+		// the last two are printed by aws and kubectl
 		r.evidence.reject(r.position, withoutIDs(text))
 	}
 	return nil
@@ -122,7 +182,8 @@ func (r *reader) parseErrorLine(line []byte) error {
 
 // ttyPrefix matches the numbering and type annotations that redis-cli puts before
 // reply elements on a terminal.
-var ttyPrefix = regexp.MustCompile(`^\s*(?:(?:\d+[)#~](?: |$)|=>|\(integer\)|\(double\)|\(true\)|\(empty array\)|\(empty list or set\))\s*)+`)
+var ttyPrefix = regexp.MustCompile(
+	`^\s*(?:(?:\d+[)#~](?: |$)|=>|\(integer\)|\(double\)|\(true\)|\(empty array\)|\(empty list or set\))\s*)+`)
 
 // replyElements returns the elements of a reply printed by redis-cli, without any
 // terminal formatting.
@@ -182,7 +243,8 @@ func (r *reader) rereadAsText(block []string, jsonErr error) {
 		text.handleLine([]byte(line))
 		text.line++
 	}
-	if text.endSection(); text.recognized {
+	text.endSection()
+	if text.recognized {
 		r.recognized = true
 	} else {
 		r.evidence.skip(nil, jsonErr)
@@ -197,7 +259,8 @@ func (r *reader) parseArrayReply(words []string) {
 		if k := &formats[i]; k.matches != nil && k.matches(words) {
 			known := len(r.evidence.Nodes)
 			err := k.parseReply(r, words)
-			if r.hasMessage = true; err != nil {
+			r.hasMessage = true
+			if err != nil {
 				r.evidence.skip(k, fmt.Errorf("%v: %s: %w", r.sectionStart, k.name, err))
 			}
 			r.recognized = r.recognized || err == nil || len(r.evidence.Nodes) > known
@@ -225,7 +288,8 @@ func (r *reader) parseJSON(text string) error {
 			if syntax := (*json.SyntaxError)(nil); errors.As(err, &syntax) {
 				text = text[:min(len(text), int(syntax.Offset))]
 			}
-			return fmt.Errorf("%s:%d: invalid or incomplete JSON: %w. Save it again", r.file, r.sectionStart.line+strings.Count(text, "\n"), err)
+			return fmt.Errorf("%s:%d: invalid or incomplete JSON: %w. Save it again",
+				r.file, r.sectionStart.line+strings.Count(text, "\n"), err)
 		}
 		rejections := len(r.evidence.rejections)
 		if r.parseMemtierJSON(document) || r.parseMonitoringJSON(document) || r.parseReplicationGroups(document) {

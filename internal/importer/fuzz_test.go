@@ -44,10 +44,16 @@ func readTestFile(t *testing.T, file string) string {
 // and contains no values.
 func TestAnyRecordingIsValid(t *testing.T) {
 	tier.Slow(t)
-	commands := []string{"GET K", "SET K V", "SET K V EX 5", "SET K V PX 1", "INCR K", "MGET K K K", "MSET K V K V", "DEL K K", "HGETALL K",
-		"LPUSH K V", "LTRIM K 0 9", "EVAL V 2 K K V", "EVAL V 0 V", "RENAME K K", "SMOVE K K V", "BLPOP K K 0", "EXPIRE K 9", "PUBLISH K V",
-		"SPUBLISH K V", "JSON.SET K . V", "XREAD STREAMS K K 0 0", "ZINCRBY K 1 V", "AUTH V", "SINTERSTORE K K K"}
-	parts := []string{"user", ":", "#", "#", "{#}", "{a}", "{", "}", "%", "%d", `\x00`, `\x01`, `\xff`, `\"`, "00#", "a#bcdef"}
+	commands := []string{
+		"GET K", "SET K V", "SET K V EX 5", "SET K V PX 1", "INCR K", "MGET K K K", "MSET K V K V", "DEL K K",
+		"HGETALL K",
+		"LPUSH K V", "LTRIM K 0 9", "EVAL V 2 K K V", "EVAL V 0 V", "RENAME K K", "SMOVE K K V", "BLPOP K K 0",
+		"EXPIRE K 9", "PUBLISH K V",
+		"SPUBLISH K V", "JSON.SET K . V", "XREAD STREAMS K K 0 0", "ZINCRBY K 1 V", "AUTH V", "SINTERSTORE K K K",
+	}
+	parts := []string{
+		"user", ":", "#", "#", "{#}", "{a}", "{", "}", "%", "%d", `\x00`, `\x01`, `\xff`, `\"`, "00#", "a#bcdef",
+	}
 	rapid.Check(t, func(t *rapid.T) {
 		text, at := member("1", "", "0-8191")+member("2", "", "8192-16383"), 0
 		for range rapid.IntRange(1, 4).Draw(t, "kinds") {
@@ -70,7 +76,8 @@ func TestAnyRecordingIsValid(t *testing.T) {
 		opts.Anonymous = rapid.IntRange(0, 19).Draw(t, "anonymous") == 15 // rarely, because it is slow
 		d := e.Draft(opts)
 		file := d.String()
-		if _, err := scenario.Parse("x", []byte(file), scenario.Options{}); err != nil || strings.Contains(file, "s3cr3t") {
+		if _, err := scenario.Parse("x", []byte(file), scenario.Options{}); err != nil ||
+			strings.Contains(file, "s3cr3t") {
 			t.Fatalf("%v\n%s", err, file)
 		}
 		if r := e.Recordings; len(r) > 0 && e.CoversAllPrimaries() &&
@@ -84,10 +91,13 @@ func TestAnyRecordingIsValid(t *testing.T) {
 func formatSeeds() map[string]string {
 	id := strings.Repeat("1", 40)
 	return map[string]string{
-		"MONITOR": monitorOutput("1", `"GET" "user:1"`, `"SET" "user:22" "x" "EX" "9"`, `"MGET" "{a}:1" "{a}:2"`, `"INCR" "views"`,
+		"MONITOR": monitorOutput("1", `"GET" "user:1"`, `"SET" "user:22" "x" "EX" "9"`, `"MGET" "{a}:1" "{a}:2"`,
+			`"INCR" "views"`,
 			`"HGETALL" "big"`, `"EVAL" "return" "1" "k"`),
-		"CLUSTER NODES":    member("1", "", "0-8191 [7->-"+strings.Repeat("2", 40)+"]") + member("2", "", "8192-16383") + member("3", "1", ""),
-		"INFO":             infoPair("1", 1000) + "cmdstat_hgetall:calls=2,usec=40000\nlatency_percentiles_usec_get:p50=1.0\ndb0:keys=5000\nmaxmemory:1000000\n",
+		"CLUSTER NODES": member("1", "", "0-8191 [7->-"+strings.Repeat("2", 40)+"]") +
+			member("2", "", "8192-16383") + member("3", "1", ""),
+		"INFO": infoPair("1", 1000) + "cmdstat_hgetall:calls=2,usec=40000\n" +
+			"latency_percentiles_usec_get:p50=1.0\ndb0:keys=5000\nmaxmemory:1000000\n",
 		"redis-cli --stat": "50 1.2M 3 0 900 (+0) 7\n50 1.2M 3 0 1800 (+900) 7\n",
 		"redis.conf":       "maxmemory 2gb\nappendonly yes\n",
 		"cpu.stat":         "nr_periods 100\nnr_throttled 20\nthrottled_usec 900000\n50000 100000\n",
@@ -119,8 +129,10 @@ func formatSeeds() map[string]string {
 		"slot table":   "slot,load\n7,45\n",
 		"memtier":      `{"ALL STATS":{"Totals":{"Ops/sec":25000}}}`,
 		"Prometheus query": `{"status":"success","data":{"result":[` +
-			series("redis_commands_total", "get", "redis", "10.0.0.1:6379", `[1797897600,"1"]`, `[1797899600,"9000"]`, `[1797901600,"90000"]`) + "]}}",
-		"CloudWatch": `{"MetricDataResults":[{"Id":"m","Label":"a-001 GetTypeCmds Sum","Timestamps":[1796082900,"2026-12-01T01:00:00Z"],"Values":[9000,70000]},` +
+			series("redis_commands_total", "get", "redis", "10.0.0.1:6379", `[1797897600,"1"]`, `[1797899600,"9000"]`,
+				`[1797901600,"90000"]`) + "]}}",
+		"CloudWatch": `{"MetricDataResults":[{"Id":"m","Label":"a-001 GetTypeCmds ` +
+			`Sum","Timestamps":[1796082900,"2026-12-01T01:00:00Z"],"Values":[9000,70000]},` +
 			`{"Id":"m","Label":"a-001 EngineCPUUtilization","Timestamps":[1796082900],"Values":[20]}]}`,
 	}
 }
@@ -179,7 +191,11 @@ func FuzzImport(f *testing.F) {
 func TestImplausibleNumbers(t *testing.T) {
 	const huge = "9999999999999999999"
 	seeds := formatSeeds()
-	for name, number := range map[string]string{"redis-benchmark": "2", "redis-cli --latency": "0.21", "Prometheus query": "90000"} {
+	for name, number := range map[string]string{
+		"redis-benchmark":     "2",
+		"redis-cli --latency": "0.21",
+		"Prometheus query":    "90000",
+	} {
 		text := strings.Replace(seeds[name], number, huge, 1)
 		e, err := importTexts(t, text, seeds["CLUSTER NODES"])
 		if err == nil && !isValidScenario(e.Draft(Options{}).String()) {

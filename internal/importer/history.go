@@ -11,9 +11,10 @@ import (
 // A loadHistory is the cluster's load over a period of two minutes or more, taken
 // from a monitoring system.
 type loadHistory struct {
-	From         time.Time
-	Step         time.Duration
-	Rates        []float64     // mean total ops/s on primaries in each step; the step containing the peak holds the peak rate instead
+	From time.Time
+	Step time.Duration
+	// mean total ops/s on primaries in each step; the step containing the peak holds the peak rate instead
+	Rates        []float64
 	Peak         time.Time     // start of the busiest interval
 	PeakDuration time.Duration // length of the busiest interval
 }
@@ -48,10 +49,14 @@ func (s *Sample) clientTotal() Calls {
 // data covers too short a period.
 func (e *Evidence) history() *loadHistory {
 	const maxSteps = 24
-	from, to, scrapes := math.Inf(1), 0.0, 0
+	from := math.Inf(1)
+	to := 0.0
+	scrapes := 0
 	for _, n := range e.Primaries() {
 		if h := n.Server.history(); len(h) > 1 {
-			from, to, scrapes = min(from, h[0].At), max(to, h[len(h)-1].At), max(scrapes, len(h))
+			from = min(from, h[0].At)
+			to = max(to, h[len(h)-1].At)
+			scrapes = max(scrapes, len(h))
 		}
 	}
 	if to-from < minHistorySeconds {
@@ -62,7 +67,8 @@ func (e *Evidence) history() *loadHistory {
 	window := min(len(fine), int(math.Ceil(min(shortest, (to-from)/maxSteps)*float64(len(fine))/(to-from))))
 	peak, highest, total := 0, 0.0, 0.0
 	for i, rate := range fine {
-		if total += rate; i >= window {
+		total += rate
+		if i >= window {
 			total -= fine[i-window]
 		}
 		if i >= window-1 && total > highest+1e-6 {
@@ -71,7 +77,12 @@ func (e *Evidence) history() *loadHistory {
 	}
 	whole := time.Duration((to - from) * float64(time.Second))
 	scrape := whole / time.Duration(len(fine))
-	d := &loadHistory{From: time.Unix(int64(from), 0).UTC(), Rates: rates, Step: whole / time.Duration(len(rates)), PeakDuration: time.Duration(window) * scrape}
+	d := &loadHistory{
+		From:         time.Unix(int64(from), 0).UTC(),
+		Rates:        rates,
+		Step:         whole / time.Duration(len(rates)),
+		PeakDuration: time.Duration(window) * scrape,
+	}
 	d.Peak = d.From.Add(time.Duration(peak) * scrape)
 	d.Rates[peak*len(rates)/len(fine)] = highest / float64(window) // the step's mean would hide a short burst
 	return d

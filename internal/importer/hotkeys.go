@@ -88,9 +88,10 @@ type BigKey struct {
 }
 
 var (
-	scanBiggest = regexp.MustCompile(`^Biggest +(string|hash|list|set|zset|stream) found (?:so far )?['"]+(.*?)['"]+ has (\d{1,9}) (\w+)`)
-	scanTotal   = regexp.MustCompile(`^Sampled (\d{1,12}) keys`)
-	scanHot     = regexp.MustCompile(`^hot key found with counter: (\d+)\s+keyname: "?(.*?)"?$`)
+	scanBiggest = regexp.MustCompile(
+		`^Biggest +(string|hash|list|set|zset|stream) found (?:so far )?['"]+(.*?)['"]+ has (\d{1,9}) (\w+)`)
+	scanTotal = regexp.MustCompile(`^Sampled (\d{1,12}) keys`)
+	scanHot   = regexp.MustCompile(`^hot key found with counter: (\d+)\s+keyname: "?(.*?)"?$`)
 )
 
 // parseScanLine parses a line of output from redis-cli --hotkeys, --bigkeys or
@@ -145,7 +146,8 @@ func (r *reader) parseSlowLog(words []string) error {
 			key = r.evidence.ids.mask(words[4])
 			r.evidence.SlowKeys[key] = name
 		}
-		if calls.count++; parseCount(words[2]) > calls.longestUsec {
+		calls.count++
+		if parseCount(words[2]) > calls.longestUsec {
 			calls.longestUsec, calls.key = parseCount(words[2]), key
 		}
 		r.evidence.slowLog[name] = calls

@@ -43,7 +43,9 @@ func (e *Evidence) HasSlotLoad() bool {
 // time in n's commandstats, even if every slot that is not listed has as much as the lowest one that
 // is. Valkey 9.1 leaves out the time of scripts.
 func (e *Evidence) undercountsSlots(n *Node) bool {
-	usec, lowest, listed := 0.0, math.Inf(1), 0
+	usec := 0.0
+	lowest := math.Inf(1)
+	listed := 0
 	for slot, stats := range e.SlotStats { // the times are integers, so map order cannot affect the sum
 		if t, found := stats["cpu-usec"]; found && n.owns(slot) {
 			usec, lowest, listed = usec+t, min(lowest, t), listed+1
@@ -80,7 +82,8 @@ func (d *Draft) findHotSpot() HotSpot {
 	}
 	for _, w := range d.Workloads {
 		if w.slot() >= 0 && !slices.Contains([]string{sourceMonitor, sourceInfo, sourceExcess}, w.Source) {
-			if rates[w.slot()] += w.Rate(); w.realKey() != "" {
+			rates[w.slot()] += w.Rate()
+			if w.realKey() != "" {
 				keys[w.Keys[0]] += w.Rate()
 			}
 		}
@@ -110,7 +113,8 @@ func (e *Evidence) reportedHotSpot() HotSpot {
 			}
 			return HotSpot{Slot: int(slots.Of(k.Name)), Key: k.Name}
 		}
-		if slot := e.hotSlot(n, 0.5); slot >= 0 { // be strict: without INFO, the listed slots may be a small part of the load
+		if slot := e.hotSlot(n, 0.5); slot >= 0 {
+			// be strict: without INFO, the listed slots may be a small part of the load
 			return HotSpot{Slot: slot}
 		}
 	}

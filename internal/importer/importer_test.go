@@ -88,21 +88,27 @@ func TestSingleFiles(t *testing.T) {
 		"bigkeys-alone":       {"BIG KEY ladder:all is a zset of 2,100,000", "count = 800000 "},
 		"commandstats-alone":  {"LOAD unknown", `at most 10\.8k ops/s`, `hgetall = "900us"`, `hgetall = 0\.1 `},
 		"dragonfly":           {"^error: .*Dragonfly with 8 threads, which is not simulated"},
-		"failed-primary":      {`NO REPLICA primary 192.0.2.12:6379 has failed, so slots 5461-10922 are not served, and it has no replica`, `NODE DOWN replica 192.0.2.15:6379`},
-		"host-colon":          {`LOAD 3\.00k`, "2 others .* left out", "!skipped"},
-		"hotkeys-cold":        {"HOT SLOT unknown", "!banner", "!is hot"},
-		"idle-node":           {"idle, with 7 client commands", "HEADROOM unknown", "!times this load", "!simulate capacity"},
-		"keys-blocks":         {"SLOW COMMAND KEYS .* 30 ms .* 30% of the time", `P99 (29|30)(\.\d)? ms`, `get = "2us"`, fits},
-		"log-prefix":          {`LOAD 2\.40k`, "at 4.0% CPU", "primaries = 1 "},
-		"many-keys":           {"40,000,000 keys", "94% of maxmemory", "count = 40000000 ", fits},
-		"module-as-get": {`custom_writes = \{ "json.set" = "40us"`, `"json.set" = 0\.6`, "SLOW COMMAND FT.SEARCH .* 45 ms",
+		"failed-primary": {`NO REPLICA primary 192.0.2.12:6379 has failed, so slots 5461-10922 are not served, ` +
+			`and it has no replica`, `NODE DOWN replica 192.0.2.15:6379`},
+		"host-colon":   {`LOAD 3\.00k`, "2 others .* left out", "!skipped"},
+		"hotkeys-cold": {"HOT SLOT unknown", "!banner", "!is hot"},
+		"idle-node": {"idle, with 7 client commands", "HEADROOM unknown", "!times this load",
+			"!simulate capacity"},
+		"keys-blocks": {"SLOW COMMAND KEYS .* 30 ms .* 30% of the time",
+			`P99 (29|30)(\.\d)? ms`, `get = "2us"`, fits},
+		"log-prefix": {`LOAD 2\.40k`, "at 4.0% CPU", "primaries = 1 "},
+		"many-keys":  {"40,000,000 keys", "94% of maxmemory", "count = 40000000 ", fits},
+		"module-as-get": {`custom_writes = \{ "json.set" = "40us"`, `"json.set" = 0\.6`,
+			"SLOW COMMAND FT.SEARCH .* 45 ms",
 			"not built in", fits},
 		"monitor-few-lines": {"LOAD unknown: 3 commands in 80 µs", "HOT SLOT unknown", "!HOT KEY"},
-		"plain-info":        {`LOAD 12\.0k`, "14,500", "at 45% CPU", "peak load unknown", "commands unknown", `!mix = \{ get`},
-		"publish-left-out":  {`LOAD 10\.0k`, `publish = 0\.9`, fits},
-		"replicas-in-info":  {"replicas = 2 "},
-		"scan-drops-llen":   {`LOAD 20\.5k`, "LLEN 98%", fits},
-		"script-counted-twice": {`LOAD 2\.10k`, "could be pipelined instead", `script = \[.*"xadd"`, `script_time = "60us"`,
+		"plain-info": {`LOAD 12\.0k`, "14,500", "at 45% CPU",
+			"peak load unknown", "commands unknown", `!mix = \{ get`},
+		"publish-left-out": {`LOAD 10\.0k`, `publish = 0\.9`, fits},
+		"replicas-in-info": {"replicas = 2 "},
+		"scan-drops-llen":  {`LOAD 20\.5k`, "LLEN 98%", fits},
+		"script-counted-twice": {`LOAD 2\.10k`, "could be pipelined instead", `script = \[.*"xadd"`,
+			`script_time = "60us"`,
 			"!pipelined = true", fits},
 		"slow-write-averaged": {"SLOW COMMAND ZUNIONSTORE .* 10% of the time", `P99 [345]\d\d ms`, `get = "3us"`, fits},
 		"stray-line":          {"primaries = 1 "},
@@ -133,14 +139,17 @@ func (a nodeActivity) sample(port int, uptime float64) string {
 	stats, total := "", 0.0
 	for _, name := range (&Load{Calls: a.commands}).names() {
 		c := a.commands[name]
-		stats += fmt.Sprintf("cmdstat_%s:calls=%.0f,usec=%.0f,usec_per_call=%.2f\n", name, c.Calls*uptime, c.Calls*c.Usec*uptime, c.Usec)
+		stats += fmt.Sprintf("cmdstat_%s:calls=%.0f,usec=%.0f,usec_per_call=%.2f\n",
+			name, c.Calls*uptime, c.Calls*c.Usec*uptime, c.Usec)
 		total += c.Calls
 	}
 	if a.reads == 0 {
 		a.reads = total
 	}
-	return fmt.Sprintf("# Server\nredis_version:7.0.15\nos:Linux 6.1 x86_64\nrun_id:%d\ntcp_port:%[1]d\nserver_time_usec:%.0f\nuptime_in_seconds:%.0f\n\n"+
-		"# Stats\ntotal_commands_processed:%.0f\ntotal_reads_processed:%.0f\n%s\n# CPU\nused_cpu_sys_main_thread:%.2f\n"+
+	return fmt.Sprintf("# Server\nredis_version:7.0.15\nos:Linux 6.1 x86_64\nrun_id:%d\ntcp_port:%[1]d\n"+
+		"server_time_usec:%.0f\nuptime_in_seconds:%.0f\n\n"+
+		"# Stats\ntotal_commands_processed:%.0f\ntotal_reads_processed:%.0f\n%s\n# CPU\n"+
+		"used_cpu_sys_main_thread:%.2f\n"+
 		"used_cpu_user_main_thread:%.2[7]f\n\n# Commandstats\n%[8]s\n# Keyspace\ndb0:keys=50000,expires=0,avg_ttl=0\n",
 		port, (1.79e9+uptime)*1e6, uptime, total*uptime, a.reads*uptime, a.extra, a.cpu*uptime/2, stats)
 }
@@ -151,7 +160,11 @@ func (a nodeActivity) samples(port int) string {
 }
 
 // busyCache is a node at 20% CPU that serves 5,000 ops/s.
-var busyCache = nodeActivity{cpu: 0.2, commands: map[string]Calls{"get": {4000, 2}, "set": {1000, 4}}, extra: "role:master\n"}
+var busyCache = nodeActivity{
+	cpu:      0.2,
+	commands: map[string]Calls{"get": {4000, 2}, "set": {1000, 4}},
+	extra:    "role:master\n",
+}
 
 // utilization imports text and returns each simulated node's CPU utilization at the given
 // multiple of the load.
@@ -188,7 +201,13 @@ func TestFourTimesTheLoad(t *testing.T) {
 		want float64
 	}{
 		{nodeActivity{cpu: 0.046, commands: map[string]Calls{"get": {840, 3}, "set": {60, 5}}}, 0.110},
-		{nodeActivity{cpu: 0.083, commands: map[string]Calls{"evalsha": {600, 45}, "brpoplpush": {300, 5}, "get": {204, 3}}}, 0.233},
+		{
+			nodeActivity{
+				cpu:      0.083,
+				commands: map[string]Calls{"evalsha": {600, 45}, "brpoplpush": {300, 5}, "get": {204, 3}},
+			},
+			0.233,
+		},
 	} {
 		got := utilization(t, tt.samples(6379), 4)[0]
 		if t.Logf("simulated %.3f, measured %.3f", got, tt.want); math.Abs(got/tt.want-1) > 0.2 {
@@ -200,9 +219,18 @@ func TestFourTimesTheLoad(t *testing.T) {
 // If replicas serve the reads, their CPU time determines the costs. A request costs much
 // more on the nearly idle primary.
 func TestReadsOnReplicas(t *testing.T) {
-	primary := nodeActivity{cpu: 0.012, commands: map[string]Calls{"set": {200, 4}}, extra: "role:master\nconnected_slaves:1\n"}
-	replica := nodeActivity{cpu: 0.2, commands: map[string]Calls{"get": {10_000, 2}, "set": {200, 3}}, extra: "role:slave\nmaster_port:7001\n"}
-	if got := utilization(t, primary.samples(7001)+replica.samples(7002), 1); len(got) != 2 || math.Abs(got[1]/0.2-1) > 0.1 {
+	primary := nodeActivity{
+		cpu:      0.012,
+		commands: map[string]Calls{"set": {200, 4}},
+		extra:    "role:master\nconnected_slaves:1\n",
+	}
+	replica := nodeActivity{
+		cpu:      0.2,
+		commands: map[string]Calls{"get": {10_000, 2}, "set": {200, 3}},
+		extra:    "role:slave\nmaster_port:7001\n",
+	}
+	got := utilization(t, primary.samples(7001)+replica.samples(7002), 1)
+	if len(got) != 2 || math.Abs(got[1]/0.2-1) > 0.1 {
 		t.Errorf("got CPU utilizations %.3f, want 0.2 on the replica", got)
 	}
 }

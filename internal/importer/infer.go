@@ -28,10 +28,12 @@ func (e *Evidence) catchAllWorkload() Workload {
 	case len(e.Recordings) > 0: // the recorded workloads already cover most keys
 		w.Count = 10 * minKeys
 	case count > 0:
-		if w.Count = max(count, 2); len(e.Primaries()) > 1 {
+		w.Count = max(count, 2)
+		if len(e.Primaries()) > 1 {
 			w.Count = max(count, minKeys)
 		}
-		if count >= minKeys || float64(count)*float64(bytes) >= significantBytes { // otherwise fixed overhead distorts the memory per key
+		if count >= minKeys || float64(count)*float64(bytes) >= significantBytes {
+			// otherwise fixed overhead distorts the memory per key
 			w.StoredSize = int(int64(bytes) * int64(count) / int64(w.Count))
 		}
 	}
@@ -49,7 +51,8 @@ const minExcess = 0.15
 func (e *Evidence) inferWorkloads(rest *Workload) (all []Workload) {
 	remaining := map[*Node]*Workload{}
 	for _, n := range e.Primaries() {
-		if len(e.Recordings) > 0 && (n.Load == nil || n.Load.period != interval) { // the counters are not of the recorded load
+		if len(e.Recordings) > 0 && (n.Load == nil || n.Load.period != interval) {
+			// the counters are not of the recorded load
 			continue
 		}
 		if w := e.unrecordedCalls(n); n.Load != nil || len(w.Calls) > 0 {
@@ -63,7 +66,8 @@ func (e *Evidence) inferWorkloads(rest *Workload) (all []Workload) {
 	}
 	for n, w := range remaining {
 		for name := range names {
-			if lowest, known := baseline[name]; n.slotCount() > 0 && (!known || w.Calls[name]/float64(n.slotCount()) < lowest) {
+			lowest, known := baseline[name]
+			if n.slotCount() > 0 && (!known || w.Calls[name]/float64(n.slotCount()) < lowest) {
 				baseline[name] = w.Calls[name] / float64(n.slotCount())
 			}
 		}
@@ -97,7 +101,8 @@ func (w *Workload) excessOver(baseline map[string]float64, n *Node) Workload {
 func (e *Evidence) extractHotKeys(n *Node, from *Workload, baseline map[string]float64) []Workload {
 	keys, source, share := e.busyKeys(n)
 	hot, all := from.excessOver(baseline, n), n.Load.Rate()
-	if hot.Rate() <= minExcess*all && len(e.Recordings) == 0 { // the baseline may itself include hot keys, or be from this node alone
+	if hot.Rate() <= minExcess*all && len(e.Recordings) == 0 {
+		// the baseline may itself include hot keys, or be from this node alone
 		hot = from.scaled(min(share, 1))
 	}
 	if hot.Rate() <= minExcess*all {
@@ -120,9 +125,16 @@ func (e *Evidence) extractSlowCommands(n *Node, from *Workload) (all []Workload)
 		if n.Load == nil || !n.Load.isSlow(name) || owner.slotCount() == 0 {
 			continue
 		}
-		w := Workload{Keys: []string{findKey(unknownKey+"-of-"+name, owner.owns)}, Source: sourceInfo, Count: 1, Size: 1,
-			Calls: map[string]float64{name: from.Calls[name]}, Periodic: n.Load.Calls[name].Mean() >= blockingUsec}
-		if delete(from.Calls, name); name == unknownWork {
+		w := Workload{
+			Keys:     []string{findKey(unknownKey+"-of-"+name, owner.owns)},
+			Source:   sourceInfo,
+			Count:    1,
+			Size:     1,
+			Calls:    map[string]float64{name: from.Calls[name]},
+			Periodic: n.Load.Calls[name].Mean() >= blockingUsec,
+		}
+		delete(from.Calls, name)
+		if name == unknownWork {
 			w.Source = sourceExcess
 		}
 		if !readsCollection(name) {
@@ -136,7 +148,8 @@ func (e *Evidence) extractSlowCommands(n *Node, from *Workload) (all []Workload)
 				break
 			}
 		}
-		for _, key := range slices.Sorted(maps.Keys(e.BigKeys)) { // assume that a command starts with its type's letter, like HGETALL for a hash
+		for _, key := range slices.Sorted(maps.Keys(e.BigKeys)) {
+			// assume that a command starts with its type's letter, like HGETALL for a hash
 			if big := e.BigKeys[key]; big.isLarge() && big.Type[0] == name[0] && owner.owns(int(slots.Of(key))) {
 				w.Keys[0], w.Source = key, "redis-cli --bigkeys"
 			}
@@ -155,7 +168,8 @@ func (e *Evidence) extractSlowCommands(n *Node, from *Workload) (all []Workload)
 // a large collection.
 func (l *Load) isSlow(name string) bool {
 	c := l.Calls[name]
-	return c.Calls < hotShare*l.Rate() && (name == unknownWork || c.Mean() >= blockingUsec || isLargeRead(name, c.Mean()))
+	return c.Calls < hotShare*l.Rate() &&
+		(name == unknownWork || c.Mean() >= blockingUsec || isLargeRead(name, c.Mean()))
 }
 
 // mergeSlowCommands combines the workloads of a slow command that runs on many nodes.
@@ -222,7 +236,8 @@ func (e *Evidence) extractOpenSlot(remaining map[*Node]*Workload, baseline map[s
 	}
 	o := e.OpenSlots[0]
 	source, target := e.byID(o.From), e.byID(o.To)
-	if remaining[target] == nil || target.Load == nil || remaining[target].Rate() == 0 || target.Load.Asking < remaining[target].Rate()/100 {
+	if remaining[target] == nil || target.Load == nil || remaining[target].Rate() == 0 ||
+		target.Load.Asking < remaining[target].Rate()/100 {
 		return nil
 	}
 	w := remaining[target].excessOver(baseline, target)
@@ -237,7 +252,9 @@ func (e *Evidence) extractOpenSlot(remaining map[*Node]*Workload, baseline map[s
 		w.add(more, 1)
 		from.add(more, -1)
 	}
-	w.Keys, w.Count, w.Source = []string{"{" + keyInSlot(o.Slot) + "}:%d"}, 1000, "synthetic keys in the migrating slot; the rate is estimated from ASKING calls in INFO"
+	w.Keys = []string{"{" + keyInSlot(o.Slot) + "}:%d"}
+	w.Count = 1000
+	w.Source = "synthetic keys in the migrating slot; the rate is estimated from ASKING calls in INFO"
 	return []Workload{w}
 }
 
@@ -322,7 +339,8 @@ func (e *Evidence) hotKey(n *Node) HotKey {
 		own = slices.DeleteFunc(own, n.Load.isSlowKey)
 	}
 	for _, k := range own {
-		if k.Share = cmp.Or(k.Share, k.Rate/max(rates, 1)); k.Share >= significantShare {
+		k.Share = cmp.Or(k.Share, k.Rate/max(rates, 1))
+		if k.Share >= significantShare {
 			return k
 		}
 	}

@@ -90,9 +90,11 @@ var otherServers = map[string]string{
 // log prefixes, lost line breaks, tables, and the dictionaries that client
 // libraries print.
 var (
-	infoField = regexp.MustCompile(`\b(` + strings.Join(slices.Concat(textFields, numericFields, slices.Sorted(maps.Keys(otherServers))), "|") +
+	infoField = regexp.MustCompile(`\b(` +
+		strings.Join(slices.Concat(textFields, numericFields, slices.Sorted(maps.Keys(otherServers))), "|") +
 		`|run_id|tcp_port|maxmemory_policy|ssl_enabled|` +
-		`(?:cmdstat|latency_percentiles_usec)_[\w.|-]+:?|errorstat_[A-Z]+|(?:db|master|listener)\d+)(["'\]*]*\s*(?::|=>|\|)[\s*]*["']?)`)
+		`(?:cmdstat|latency_percentiles_usec)_[\w.|-]+:?|errorstat_[A-Z]+|(?:db|master|listener)\d+)(["'\]*]*\s*(?::|` +
+		`=>|\|)[\s*]*["']?)`)
 	infoValue   = regexp.MustCompile(`^[\w.:-]+(,\d)?`)
 	infoPairs   = regexp.MustCompile(`([\w.]+)["']?\s*(?:=>|[=:])\s*["']?([\w.:-]+)`)
 	infoLine    = regexp.MustCompile(`^($|# ?\w+$|[a-z]\w*:\S*$)`)
@@ -118,7 +120,8 @@ func hasInfoField(line []byte) bool {
 }
 
 func continuesInfo(line []byte) bool {
-	return infoLine.Match(line) || replicaLine.Match(line) || syncState.Match(line) || !ttyPrefix.Match(line) && infoField.Match(line)
+	return infoLine.Match(line) || replicaLine.Match(line) || syncState.Match(line) ||
+		!ttyPrefix.Match(line) && infoField.Match(line)
 }
 
 // parseInfoLine parses the fields of INFO or CLUSTER INFO in a line.
@@ -131,7 +134,8 @@ func (r *reader) parseInfoLine(line []byte) (err error) {
 			end = matches[i+1][0]
 		}
 		name, verbatim := text[m[2]:m[3]], text[m[4]:m[5]] == ":"
-		if text[m[4]:m[5]] == "|" && slices.Contains(numericFields, name) && !infoNumber.MatchString(infoValue.FindString(text[m[1]:end])) {
+		if text[m[4]:m[5]] == "|" && slices.Contains(numericFields, name) &&
+			!infoNumber.MatchString(infoValue.FindString(text[m[1]:end])) {
 			continue // an alternative in a grep pattern
 		}
 		r.selectInfoReply(name, verbatim)
@@ -146,7 +150,8 @@ func (r *reader) parseInfoLine(line []byte) (err error) {
 		for _, m := range replicaLine.FindAllStringSubmatch(text, -1) {
 			r.info.server.replicas = append(r.info.server.replicas, m[1]+":"+m[2])
 			if n := r.info.sample.Numbers; parseCount(m[3]) > 0 {
-				n[replicaLag], n[replicaOffset] = max(n[replicaLag], parseCount(m[4])), min(cmp.Or(n[replicaOffset], math.Inf(1)), parseCount(m[3]))
+				n[replicaLag], n[replicaOffset] = max(n[replicaLag], parseCount(m[4])),
+					min(cmp.Or(n[replicaOffset], math.Inf(1)), parseCount(m[3]))
 			}
 		}
 	}
@@ -175,7 +180,8 @@ func (r *reader) selectInfoReply(name string, verbatim bool) {
 		current.interrupts.sample.cpu() == 0 && !current.seen["total_commands_processed"]:
 
 		r.info = current.interrupts
-		r.evidence.note("%v: assuming that this continues the INFO reply at %s, although another Replication section comes in between",
+		r.evidence.note("%v: assuming that this continues the INFO reply at %s, "+
+			"although another Replication section comes in between",
 			r.position, r.info.sample.source)
 	}
 }
@@ -198,18 +204,24 @@ func (e *Evidence) setText(s *Server, name, value string) {
 // parseInfoField parses one field. text starts with its value. mayBeCut is set
 // if the input ends there without a line break.
 func (r *reader) parseInfoField(name, text string, mayBeCut bool) error {
-	server, sample, value := r.info.server, r.info.sample, infoValue.FindString(text)
+	server := r.info.server
+	sample := r.info.sample
+	value := infoValue.FindString(text)
 	switch {
 	case mayBeCut && text == value && isMultiDigit(name) && !wholeNumber.MatchString(value):
-		return fmt.Errorf("%v: the input ends in %s without a line break, so digits may be missing", r.position, excerpt(name))
+		return fmt.Errorf("%v: the input ends in %s without a line break, so digits may be missing",
+			r.position, excerpt(name))
 	case strings.HasPrefix(name, "cmdstat_"):
 		fields := parsePairs(text)
-		if !isDigits(fields["calls"]) || !infoNumber.MatchString(fields["usec"]) || mayBeCut && !strings.Contains(text, "usec_per") {
+		if !isDigits(fields["calls"]) || !infoNumber.MatchString(fields["usec"]) ||
+			mayBeCut && !strings.Contains(text, "usec_per") {
 			return fmt.Errorf("%v: %s has no valid calls and usec fields", r.position, excerpt(name))
 		}
-		sample.Commands[r.evidence.ids.command(name[len("cmdstat_"):])] = Calls{parseCount(fields["calls"]), parseCount(fields["usec"])}
+		sample.Commands[r.evidence.ids.command(name[len("cmdstat_"):])] = Calls{parseCount(fields["calls"]),
+			parseCount(fields["usec"])}
 	case strings.HasPrefix(name, "latency_percentiles_usec_"):
-		sample.MedianUsec[r.evidence.ids.command(name[len("latency_percentiles_usec_"):])] = parseCount(parsePairs(text)["p50"])
+		sample.MedianUsec[r.evidence.ids.command(name[len("latency_percentiles_usec_"):])] = parseCount(
+			parsePairs(text)["p50"])
 	case strings.HasPrefix(name, "errorstat_"):
 		sample.Numbers[name] = parseCount(parsePairs(text)["count"])
 	case strings.HasPrefix(name, "db"):
@@ -221,13 +233,15 @@ func (r *reader) parseInfoField(name, text string, mayBeCut bool) error {
 		}
 	case strings.HasPrefix(name, "listener"): // INFO lists a TCP listener before a TLS one
 		kind := parsePairs(text)["name"]
-		if r.info.listensOnTCP = r.info.listensOnTCP || kind == "tcp"; kind == "tls" {
+		r.info.listensOnTCP = r.info.listensOnTCP || kind == "tcp"
+		if kind == "tls" {
 			r.evidence.hasTLSPort, r.evidence.lacksPlainPort = true, !r.info.listensOnTCP
 		}
 	case name == "ssl_enabled" && value == "yes": // ElastiCache
 		r.evidence.hasTLSPort, r.evidence.lacksPlainPort = true, true
 	case otherServers[name] != "":
-		if server.Fields["product"] = otherServers[name]; name == "thread_count" {
+		server.Fields["product"] = otherServers[name]
+		if name == "thread_count" {
 			sample.Numbers["server_threads"] = parseCount(value)
 		}
 	case name == "run_id" && strings.Trim(value, "0xX.") != "": // ElastiCache reports 0 for every node
@@ -245,7 +259,8 @@ func (r *reader) parseInfoField(name, text string, mayBeCut bool) error {
 	case slices.Contains(numericFields, name) && infoNumber.MatchString(value):
 		r.setInfoNumber(name, value)
 	case slices.Contains(numericFields, name):
-		if !infoNumber.MatchString(strings.TrimPrefix(value, "-")) { // some fields, such as rss_overhead_bytes, can be negative
+		if !infoNumber.MatchString(strings.TrimPrefix(value, "-")) {
+			// some fields, such as rss_overhead_bytes, can be negative
 			sample.invalid = append(sample.invalid, name)
 		}
 	case strings.HasPrefix(name, "master"):
@@ -253,7 +268,8 @@ func (r *reader) parseInfoField(name, text string, mayBeCut bool) error {
 			if !r.info.seen["role"] { // otherwise it has been pasted below the INFO of a primary or replica
 				server.Fields["redis_mode"] = "sentinel"
 			}
-			r.evidence.addMonitored(fields["name"], fields["status"] != "ok", fields["slaves"], parseCount(fields["sentinels"]))
+			r.evidence.addMonitored(fields["name"], fields["status"] != "ok", fields["slaves"],
+				parseCount(fields["sentinels"]))
 		}
 	}
 	return nil
@@ -377,7 +393,8 @@ func (s *Server) latest() *Sample {
 	}) {
 		maps.Copy(merged.Numbers, x.Numbers)
 		maps.Copy(merged.MedianUsec, x.MedianUsec)
-		if merged.source = x.source; len(x.Commands) > 0 {
+		merged.source = x.source
+		if len(x.Commands) > 0 {
 			merged.Commands = x.Commands
 		}
 	}

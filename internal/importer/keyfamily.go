@@ -18,9 +18,10 @@ import (
 type keyFamily struct {
 	*pattern
 	tally
-	wordCount    int                     // number of distinct words that wordMark stands for; 0 if the shape has none
-	rate         float64                 // ops/s, scaled to INFO and to the whole cluster
-	saturated    bool                    // whether a recorded node was so busy that it executed steady traffic in batches
+	wordCount int     // number of distinct words that wordMark stands for; 0 if the shape has none
+	rate      float64 // ops/s, scaled to INFO and to the whole cluster
+	// whether a recorded node was so busy that it executed steady traffic in batches
+	saturated    bool
 	span         float64                 // length of the recordings in seconds
 	coverage     float64                 // fraction of the keys that are on recorded primaries
 	uses         map[string]commandUsage // by command name
@@ -58,7 +59,14 @@ func (e *Evidence) families() []*keyFamily {
 func (t *Recording) newFamily(p *pattern) *keyFamily {
 	own := *p // merging families modifies their patterns
 	own.varies, own.maxValues, own.width = slices.Clone(p.varies), slices.Clone(p.maxValues), slices.Clone(p.width)
-	f := &keyFamily{pattern: &own, span: t.span(), saturated: t.node != nil && t.node.cpu() >= 0.9, tally: p.evictedKeys, uses: map[string]commandUsage{}, keys: map[string]float64{}}
+	f := &keyFamily{
+		pattern:   &own,
+		span:      t.span(),
+		saturated: t.node != nil && t.node.cpu() >= 0.9,
+		tally:     p.evictedKeys,
+		uses:      map[string]commandUsage{},
+		keys:      map[string]float64{},
+	}
 	for _, name := range slices.Sorted(maps.Keys(p.uses)) {
 		u := *p.uses[name]
 		seen := float64(u.calls) * t.weight
@@ -81,9 +89,19 @@ func (f *keyFamily) merge(other *keyFamily) {
 	}
 	for name, b := range other.uses {
 		a := f.uses[name]
-		f.uses[name] = commandUsage{calls: a.calls + b.calls, pipelinedCalls: a.pipelinedCalls + b.pipelinedCalls, keys: a.keys + b.keys, bytes: a.bytes + b.bytes,
-			elements: a.elements + b.elements, bursts: max(a.bursts, b.bursts), active: max(a.active, b.active),
-			ttlCalls: a.ttlCalls + b.ttlCalls, ttlSeconds: a.ttlSeconds + b.ttlSeconds, batchField: max(a.batchField, b.batchField), rate: a.rate + b.rate}
+		f.uses[name] = commandUsage{
+			calls:          a.calls + b.calls,
+			pipelinedCalls: a.pipelinedCalls + b.pipelinedCalls,
+			keys:           a.keys + b.keys,
+			bytes:          a.bytes + b.bytes,
+			elements:       a.elements + b.elements,
+			bursts:         max(a.bursts, b.bursts),
+			active:         max(a.active, b.active),
+			ttlCalls:       a.ttlCalls + b.ttlCalls,
+			ttlSeconds:     a.ttlSeconds + b.ttlSeconds,
+			batchField:     max(a.batchField, b.batchField),
+			rate:           a.rate + b.rate,
+		}
 	}
 	for key, rate := range other.keys {
 		f.keys[key] += rate
@@ -102,7 +120,8 @@ func (f *keyFamily) merge(other *keyFamily) {
 func (f *keyFamily) spansManySlots() bool {
 	in := map[slots.Slot]bool{}
 	for name := range f.keys {
-		if in[slots.Of(name)] = true; len(in) > 10 {
+		in[slots.Of(name)] = true
+		if len(in) > 10 {
 			return true
 		}
 	}
@@ -125,9 +144,11 @@ func (f *keyFamily) workloads(total float64, primaries int) (all []Workload) {
 		}
 		single.Counts[name] = int(math.Round(float64(u.elements) / float64(u.calls)))
 		size := min(int(math.Round(float64(u.keys)/float64(u.calls))), maxBatchSize)
-		if burst := float64(u.calls) / float64(u.bursts) / f.coverage; size == 1 && f.isBurst(u) && burst/rate <= maxBurstSeconds && is(name, wire.Command.HasKeys) {
+		burst := float64(u.calls) / float64(u.bursts) / f.coverage
+		if size == 1 && f.isBurst(u) && burst/rate <= maxBurstSeconds && is(name, wire.Command.HasKeys) {
 			b := single
-			b.Calls, b.Burst, b.BurstSeconds = map[string]float64{name: rate}, int(burst), u.active.Seconds()/float64(u.bursts)
+			b.Calls, b.Burst, b.BurstSeconds = map[string]float64{name: rate}, int(burst),
+				u.active.Seconds()/float64(u.bursts)
 			if 2*u.pipelinedCalls > u.calls {
 				b.Clump = burst
 			}
@@ -144,13 +165,17 @@ func (f *keyFamily) workloads(total float64, primaries int) (all []Workload) {
 			all = append(all, b)
 			continue
 		}
-		single.Calls[name], calls, pipelined = rate, calls+u.calls, pipelined+u.pipelinedCalls
+		single.Calls[name] = rate
+		calls = calls + u.calls
+		pipelined = pipelined + u.pipelinedCalls
 		if u.ttlCalls*2 > u.calls {
 			single.TTL = time.Duration(u.ttlSeconds / float64(u.ttlCalls) * float64(time.Second)).Round(time.Second)
 		}
 	}
 	if 3*pipelined > calls { // Calibrate refines this if INFO counts the socket reads.
-		if single.Clump = float64(calls) / float64(max(1, calls-pipelined)); f.spansManySlots() { // each primary sees only its part of a pipeline
+		single.Clump = float64(calls) / float64(max(1, calls-pipelined))
+		if f.spansManySlots() {
+			// each primary sees only its part of a pipeline
 			single.Clump *= float64(primaries)
 		}
 		single.Clump = min(single.Clump, maxBatchSize)
@@ -211,7 +236,8 @@ func (f *keyFamily) keyPattern(batchField int) (keys []string, count, tags int) 
 			pattern += "0"
 		}
 	}
-	if batchField > len(f.firstValues) { // the batch's keys differ by words, not numbers, so model them as numbered keys in one slot
+	if batchField > len(f.firstValues) {
+		// the batch's keys differ by words, not numbers, so model them as numbered keys in one slot
 		if _, tagged := slots.Tag(pattern); !tagged {
 			pattern = "{" + pattern + "}"
 		}
@@ -235,7 +261,8 @@ func (f *keyFamily) keyPattern(batchField int) (keys []string, count, tags int) 
 // numberVerb returns the verb for placeholder i: %d, or %0Nd if the numbers are
 // zero-padded.
 func (f *keyFamily) numberVerb(i int) string {
-	if f.width[i] > 1 && f.maxValues[i] < math.Pow10(f.width[i]-1)*9 && f.width[i] <= 20 && strings.HasPrefix(f.firstValues[i], "0") {
+	if f.width[i] > 1 && f.maxValues[i] < math.Pow10(f.width[i]-1)*9 && f.width[i] <= 20 &&
+		strings.HasPrefix(f.firstValues[i], "0") {
 		return fmt.Sprintf("%%0%dd", f.width[i])
 	}
 	return "%d"
@@ -283,7 +310,8 @@ func (f *keyFamily) popularity(count int) string {
 	if uniform := calls * calls / 2 / float64(count) / f.coverage; f.sameKeyPairs < 1.1*uniform+3*math.Sqrt(uniform) {
 		return "" // not distinguishable from uniform with this many samples
 	}
-	same := f.sumSquares / f.recordedRate / f.recordedRate * f.coverage // probability that two commands use the same key
+	// probability that two commands use the same key
+	same := f.sumSquares / f.recordedRate / f.recordedRate * f.coverage
 	low, high := 0.0, 3.0
 	for range 30 {
 		theta := (low + high) / 2
@@ -356,7 +384,9 @@ func (f *keyFamily) splitHotKeys(w Workload, all float64) []Workload {
 	if !strings.HasPrefix(w.Popularity, "scrambled") {
 		return []Workload{w}
 	}
-	hottest, used, left := []Workload(nil), f.recordedRate, 1.0
+	hottest := []Workload(nil)
+	used := f.recordedRate
+	left := 1.0
 	for _, name := range f.topKeys(5) {
 		share := f.keys[name] / used * f.coverage
 		if share*w.Rate() < 0.02*all {

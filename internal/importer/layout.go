@@ -51,7 +51,8 @@ func (l *layout) setSize(source string, primaries, replicas float64) {
 func (e *Evidence) addShard(id string, keys, replicas float64) {
 	const source = "redis-cli --cluster info"
 	_, known := e.shardKeys[id]
-	if e.shardKeys[id] = keys; !known && (e.layout.source == "" || e.layout.source == source) && len(e.shardKeys) <= maxPrimaries {
+	e.shardKeys[id] = keys
+	if !known && (e.layout.source == "" || e.layout.source == source) && len(e.shardKeys) <= maxPrimaries {
 		e.layout.source, e.layout.counted = source, true
 		e.layout.replicas = append(e.layout.replicas, int(min(replicas, maxReplicas)))
 	}
@@ -65,7 +66,10 @@ func (e *Evidence) addMonitored(name string, down bool, replicas string, sentine
 		l.others = true
 		return
 	}
-	l.source, l.monitored, l.down, l.sentinels = "", name, down, int(min(max(1, sentinels), maxSentinels))
+	l.source = ""
+	l.monitored = name
+	l.down = down
+	l.sentinels = int(min(max(1, sentinels), maxSentinels))
 	l.setSize("Sentinel", 1, parseCount(replicas))
 	l.counted = isDigits(replicas)
 }
@@ -74,7 +78,8 @@ func (e *Evidence) addMonitored(name string, down bool, replicas string, sentine
 func (r *reader) parseSentinelMasters(words []string) error {
 	fields := map[string]string{}
 	for i := 0; i+1 < len(words); i += 2 {
-		if fields[words[i]] = words[i+1]; words[i] == "num-other-sentinels" {
+		fields[words[i]] = words[i+1]
+		if words[i] == "num-other-sentinels" {
 			r.evidence.addMonitored(fields["name"], strings.Contains(fields["flags"], "_down"),
 				fields["num-slaves"], parseCount(words[i+1])+1)
 		}
@@ -106,10 +111,12 @@ func (r *reader) parseReplicationGroups(document []byte) bool {
 	}
 	switch groups := response.ReplicationGroups; {
 	case len(groups) > 1:
-		r.evidence.reject(r.sectionStart, fmt.Sprintf("this lists %d replication groups. Choose one, as with --replication-group-id %s",
-			len(groups), excerpt(groups[0].ReplicationGroupID)))
+		r.evidence.reject(r.sectionStart,
+			fmt.Sprintf("this lists %d replication groups. Choose one, as with --replication-group-id %s",
+				len(groups), excerpt(groups[0].ReplicationGroupID)))
 	case len(groups) == 0 || len(groups[0].NodeGroups) == 0 || len(groups[0].NodeGroups) > maxPrimaries:
-		r.evidence.reject(r.sectionStart, "this lists no replication group with shards. Check the region and --replication-group-id")
+		r.evidence.reject(r.sectionStart,
+			"this lists no replication group with shards. Check the region and --replication-group-id")
 	default:
 		r.evidence.addReplicationGroup(&groups[0])
 	}
@@ -119,7 +126,9 @@ func (r *reader) parseReplicationGroups(document []byte) bool {
 func (e *Evidence) addReplicationGroup(g *replicationGroup) {
 	l := layout{source: "describe-replication-groups", nodeType: nodeTypeName.FindString(withoutIDs(g.CacheNodeType))}
 	l.standalone, l.counted = g.ClusterEnabled != nil && !*g.ClusterEnabled, true
-	zones, ranges, singleZone := map[string]bool{}, []string(nil), 0
+	zones := map[string]bool{}
+	ranges := []string(nil)
+	singleZone := 0
 	for _, shard := range g.NodeGroups {
 		own := map[string]bool{}
 		for _, member := range shard.NodeGroupMembers {
@@ -136,11 +145,13 @@ func (e *Evidence) addReplicationGroup(g *replicationGroup) {
 			l.slots = append(l.slots, slots.Ranges(c.Owners, slots.Owner(i)))
 		}
 	}
-	if l.zones = len(zones); singleZone > 0 && l.zones > 1 {
-		e.note("%d of %d shards have all their nodes in one availability zone, but the scenario spreads them across zones. "+
-			"Set cluster.placement before you simulate the loss of a zone", singleZone, len(ranges))
+	l.zones = len(zones)
+	if singleZone > 0 && l.zones > 1 {
+		e.note("%d of %d shards have all their nodes in one availability zone, but the scenario spreads them across "+
+			"zones. Set cluster.placement before you simulate the loss of a zone", singleZone, len(ranges))
 	}
-	if e.layout = l; g.TransitEncryptionEnabled {
+	e.layout = l
+	if g.TransitEncryptionEnabled {
 		e.hasTLSPort, e.lacksPlainPort = true, true
 	}
 }
@@ -150,10 +161,12 @@ func (e *Evidence) addReplicationGroup(g *replicationGroup) {
 func (e *Evidence) inferNodes(servers []*Server) {
 	for _, s := range servers {
 		numbers := s.latest().Numbers
-		e.layout.setSize("CLUSTER INFO", numbers["cluster_size"], numbers["cluster_known_nodes"]-numbers["cluster_size"])
+		e.layout.setSize("CLUSTER INFO", numbers["cluster_size"],
+			numbers["cluster_known_nodes"]-numbers["cluster_size"])
 		replica, _ := s.isReplica()
 		if replica && s.Fields["role"] == "" {
-			e.note("%s: INFO lacks the role, but this server receives a replication stream, so it is treated as a replica", s.file)
+			e.note("%s: INFO lacks the role, but this server receives a replication stream, "+
+				"so it is treated as a replica", s.file)
 		}
 		n := e.addNode(replica)
 		n.Server, n.Port, n.pos.file = s, int(parseCount(s.port)), s.file
@@ -178,7 +191,8 @@ func (e *Evidence) inferNodes(servers []*Server) {
 	slices.SortStableFunc(primaries, func(a, b *Node) int { return cmp.Compare(a.Hostname, b.Hostname) })
 	even := slots.Even(len(primaries))
 	for i, p := range primaries {
-		if p.Slots = slots.Ranges(even, slots.Owner(i)); len(e.layout.slots) == len(primaries) {
+		p.Slots = slots.Ranges(even, slots.Owner(i))
+		if len(e.layout.slots) == len(primaries) {
 			p.Slots = e.layout.slots[i]
 		}
 		replicas, reported := p.latest().Numbers["connected_slaves"]
@@ -225,11 +239,14 @@ func (e *Evidence) scrapedPrimary() (found *Node) {
 // primaryOf returns the primary of a replica that is known only from its INFO output.
 // It adds the primary if there is no output from it.
 func (e *Evidence) primaryOf(replica *Node) *Node {
-	host, port, history := replica.Fields["master_host"], replica.Fields["master_port"], replica.Fields["master_replid"]
+	host := replica.Fields["master_host"]
+	port := replica.Fields["master_port"]
+	history := replica.Fields["master_replid"]
 	primaries := e.Primaries()
 	for _, matches := range []func(*Node) bool{
 		func(p *Node) bool { return p.Address() == host+":"+port },
-		func(p *Node) bool { return p.Server != nil && p.Host == host && p.port == port }, // p.Port may be that of an exporter
+		// p.Port may be that of an exporter
+		func(p *Node) bool { return p.Server != nil && p.Host == host && p.port == port },
 		func(p *Node) bool { return p.Server != nil && history != "" && p.Fields["master_replid"] == history },
 		func(p *Node) bool { return p.Server != nil && len(primaries) == 1 && replica.mode() != "cluster" },
 		func(p *Node) bool { return p.Host == unknownHost && fmt.Sprint(p.Port) == cmp.Or(port, "0") },
@@ -239,8 +256,8 @@ func (e *Evidence) primaryOf(replica *Node) *Node {
 		}
 	}
 	if p := e.scrapedPrimary(); p != nil && replica.labels != nil {
-		e.note("the metrics do not show which primary each replica belongs to, so the scenario spreads the replicas evenly. " +
-			"Add the output of redis-cli cluster nodes")
+		e.note("the metrics do not show which primary each replica belongs to, so the scenario spreads the replicas " +
+			"evenly. Add the output of redis-cli cluster nodes")
 		return p
 	}
 	p := e.addNode(false)

@@ -65,7 +65,8 @@ func (l *Load) move(name string, share float64, to treatment) {
 	if !found || share <= 0 {
 		return
 	}
-	if l.Calls[name] = c.scaledBy(1 - share); share >= 1-1e-9 {
+	l.Calls[name] = c.scaledBy(1 - share)
+	if share >= 1-1e-9 {
 		share = 1
 		delete(l.Calls, name)
 	}
@@ -179,11 +180,15 @@ func (l *Load) scripts() (sum Calls) {
 // if they run about as many.
 func (e *Evidence) callsPerScript() map[string]float64 {
 	nodes := slices.DeleteFunc(e.measuredNodes(), func(n *Node) bool { return n.Replica || n.Load.period != interval })
-	slices.SortStableFunc(nodes, func(a, b *Node) int { return cmp.Compare(a.Load.scripts().Calls, b.Load.scripts().Calls) })
+	slices.SortStableFunc(nodes, func(a, b *Node) int {
+		return cmp.Compare(a.Load.scripts().Calls, b.Load.scripts().Calls)
+	})
 	if len(nodes) < 2 || nodes[len(nodes)-1].Load.scripts().Calls <= 2*nodes[0].Load.scripts().Calls {
 		return nil
 	}
-	low, high, calls := nodes[0].Load, nodes[len(nodes)-1].Load, map[string]float64{}
+	low := nodes[0].Load
+	high := nodes[len(nodes)-1].Load
+	calls := map[string]float64{}
 	for name, c := range high.Calls {
 		calls[name] = max(0, c.Calls-low.Calls[name].Calls) / (high.scripts().Calls - low.scripts().Calls)
 	}
@@ -301,7 +306,8 @@ func (l *Load) accountForCPU() {
 		}
 		overhead = max(0, overhead-float64(each*unknown))
 	}
-	explained := min(overhead, l.slowness()*(maxOverheadUsec*max(requests, l.socketWrites, l.Rate())+maxByteUsec*l.bytes()))
+	explained := min(overhead,
+		l.slowness()*(maxOverheadUsec*max(requests, l.socketWrites, l.Rate())+maxByteUsec*l.bytes()))
 	l.unexplainedCPU = (overhead - explained) / 1e6
 	l.leftOutCPU = (leftUsec + explained*leftShare) / 1e6
 }
@@ -312,7 +318,8 @@ func (l *Load) slowness() float64 {
 	const usualUsec = 2.5
 	fastest := 0.0
 	for _, c := range l.entries() {
-		if c.Usec > 0 && c.Calls.Calls > l.Rate()/100 && isApplicationCommand(c.name) && is(c.name, func(c wire.Command) bool { return c.Complexity() == wire.Constant }) {
+		if c.Usec > 0 && c.Calls.Calls > l.Rate()/100 && isApplicationCommand(c.name) &&
+			is(c.name, func(c wire.Command) bool { return c.Complexity() == wire.Constant }) {
 			fastest = min(c.Mean(), cmp.Or(fastest, math.Inf(1)))
 		}
 	}
@@ -342,7 +349,9 @@ func (l *Load) simulatedCPU() float64 { return l.CPU - l.leftOutCPU - l.unexplai
 // that it gives rise to. Within each group, the most significant entries come first.
 func (e *Evidence) ledger() (all []ledgerEntry) {
 	add := func(entry ledgerEntry) {
-		i := slices.IndexFunc(all, func(o ledgerEntry) bool { return o.name == entry.name && o.treatment == entry.treatment })
+		i := slices.IndexFunc(all, func(o ledgerEntry) bool {
+			return o.name == entry.name && o.treatment == entry.treatment
+		})
 		if i < 0 {
 			all = append(all, entry)
 		} else {
@@ -383,7 +392,9 @@ func clientTotal(entries []ledgerEntry) (sum Calls) {
 // measuredUsec returns the execution time of the identified client load. It returns 0 if
 // so many calls are unidentified that shares of this time would mislead.
 func measuredUsec(entries []ledgerEntry) float64 {
-	named := clientTotal(slices.DeleteFunc(slices.Clone(entries), func(entry ledgerEntry) bool { return isUnidentified(entry.name) }))
+	named := clientTotal(slices.DeleteFunc(slices.Clone(entries), func(entry ledgerEntry) bool {
+		return isUnidentified(entry.name)
+	}))
 	if named.Calls < (1-materialShare)*clientTotal(entries).Calls {
 		return 0
 	}

@@ -138,7 +138,8 @@ func (s *session) sample(nodes []string) {
 			s.noteFailure(s.monitor(addr))
 		}
 	}
-	if nodes = s.queryAll(nodes, "INFO", "ALL"); len(nodes) == 0 {
+	nodes = s.queryAll(nodes, "INFO", "ALL")
+	if len(nodes) == 0 {
 		return
 	}
 	supporting := func(redisVersion, valkeyVersion string) []string {
@@ -204,7 +205,8 @@ func (s *session) noteFailure(err error) {
 func (s *session) queryAll(addrs []string, command ...string) (succeeded []string) {
 	for _, addr := range addrs {
 		err := s.query(addr, command...)
-		if s.noteFailure(err); err == nil {
+		s.noteFailure(err)
+		if err == nil {
 			succeeded = append(succeeded, addr)
 		}
 	}

@@ -76,8 +76,15 @@ func writeCertificate(t *testing.T, dnsNames ...string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	template := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "test"}, DNSNames: dnsNames,
-		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour), IsCA: true, BasicConstraintsValid: true}
+	template := &x509.Certificate{
+		SerialNumber:          big.NewInt(1),
+		Subject:               pkix.Name{CommonName: "test"},
+		DNSNames:              dnsNames,
+		NotBefore:             time.Now().Add(-time.Hour),
+		NotAfter:              time.Now().Add(time.Hour),
+		IsCA:                  true,
+		BasicConstraintsValid: true,
+	}
 	cert, certErr := x509.CreateCertificate(cryptorand.Reader, template, template, key.Public(), key)
 	der, keyErr := x509.MarshalPKCS8PrivateKey(key)
 	file := filepath.Join(t.TempDir(), "cert.pem")
@@ -149,7 +156,9 @@ func startCluster(t *testing.T, program, cert string) (nodes []*testNode) {
 	}
 	nodes[1].call("CLUSTER", "MEET", "127.0.0.1", nodes[0].port, nodes[0].busPort)
 	for _, n := range nodes {
-		eventually(t, "the cluster to form", func() bool { return strings.Contains(n.call("CLUSTER", "INFO"), "cluster_state:ok") })
+		eventually(t, "the cluster to form", func() bool {
+			return strings.Contains(n.call("CLUSTER", "INFO"), "cluster_state:ok")
+		})
 	}
 	return nodes
 }
@@ -206,11 +215,13 @@ func TestReadLive(t *testing.T) {
 				t.Errorf("want two samples of %s, both after MONITOR, got:\n%s", n.Address(), announced)
 			}
 		}
-		if opts.Monitor == 0 && (strings.Contains(announced, "MONITOR") || strings.Count(announced, "AUTH") != len(nodes)) {
+		if opts.Monitor == 0 &&
+			(strings.Contains(announced, "MONITOR") || strings.Count(announced, "AUTH") != len(nodes)) {
 			t.Errorf("want one connection per node and no MONITOR, got:\n%s", announced)
 		}
 		for _, n := range nodes {
-			stats := regexp.MustCompile(`cmdstat_(.+):calls=(\d+)`).FindAllStringSubmatch(n.call("INFO", "commandstats"), -1)
+			stats := regexp.MustCompile(`cmdstat_(.+):calls=(\d+)`).
+				FindAllStringSubmatch(n.call("INFO", "commandstats"), -1)
 			if len(stats) == 0 {
 				t.Errorf("%s has no statistics", n.port)
 			}
@@ -218,7 +229,8 @@ func TestReadLive(t *testing.T) {
 				name, received := strings.ToUpper(strings.ReplaceAll(m[1], "|", " ")), int(parseCount(m[2]))
 				want := strings.Count(announced, n.port+"> "+name)
 				if received != want && name != "INCR" && name != "CONFIG RESETSTAT" && (name != "PING" || want == 0) {
-					t.Errorf("%s received %s %d times, but the import announced:\n%s", n.port, name, received, announced)
+					t.Errorf("%s received %s %d times, but the import announced:\n%s",
+						n.port, name, received, announced)
 				}
 			}
 		}
@@ -232,7 +244,8 @@ func TestReadLiveWithTLSAndACL(t *testing.T) {
 		nodes := startCluster(t, program, cert)
 		for _, n := range nodes {
 			n.call("ACL", "SETUSER", "minimal", "on", ">"+password, "+info", "+cluster|nodes")
-			n.call("ACL", "SETUSER", "full", "on", ">"+password, "+info", "+cluster|nodes", "+ping", "+config|get", "+client|list", "+monitor")
+			n.call("ACL", "SETUSER", "full", "on", ">"+password, "+info", "+cluster|nodes", "+ping", "+config|get",
+				"+client|list", "+monitor")
 			n.call("ACL", "SETUSER", "full", "+cluster|slot-stats") // fails on versions without the command
 			n.call("ACL", "SETUSER", "full", "+hotkeys")            // likewise
 			n.call("ACL", "SETUSER", "denied", "on", ">"+password, "+info")
@@ -242,13 +255,18 @@ func TestReadLiveWithTLSAndACL(t *testing.T) {
 		mutual := TLSOptions{CACert: cert, Cert: cert, Key: cert}
 
 		for user, wantNotes := range map[string]bool{"minimal": true, "full": false} {
-			e, _, err := importLive(t, url(user), LiveOptions{TLS: mutual, Interval: 600 * time.Millisecond, Monitor: 800 * time.Millisecond})
+			e, _, err := importLive(t, url(user), LiveOptions{
+				TLS:      mutual,
+				Interval: 600 * time.Millisecond,
+				Monitor:  800 * time.Millisecond,
+			})
 			if err := errors.Join(err, e.Resolve()); err != nil {
 				t.Fatalf("%s: %v", user, err)
 			}
 			wantContains(t, e.Draft(Options{}).String(), "primaries = 2", "counters")
 			if wantNotes {
-				wantContains(t, strings.Join(e.Notes, "\n"), "needs +config|get", "needs +client|list", "needs +monitor", "needs +ping")
+				wantContains(t, strings.Join(e.Notes, "\n"), "needs +config|get", "needs +client|list",
+					"needs +monitor", "needs +ping")
 			} else if len(e.Notes) > 0 || len(e.Recordings) != 1 {
 				t.Errorf("%s: %d recordings, notes %q", user, len(e.Recordings), e.Notes)
 			}
@@ -259,7 +277,8 @@ func TestReadLiveWithTLSAndACL(t *testing.T) {
 			is   error
 			want string // "" if the import succeeds
 		}{
-			{url("minimal") + "?cacert=" + neturl.QueryEscape(cert) + "&cert=" + neturl.QueryEscape(cert), TLSOptions{}, nil, ""},
+			{url("minimal") + "?cacert=" + neturl.QueryEscape(cert) + "&cert=" + neturl.QueryEscape(cert),
+				TLSOptions{}, nil, ""},
 			{url("minimal"), TLSOptions{Cert: cert, Insecure: true}, nil, ""},
 			{url("denied"), mutual, ErrPermission, "needs +cluster|nodes"},
 			{url("nobody"), mutual, ErrAuth, "REDISCLI_AUTH"},
@@ -336,10 +355,12 @@ func bulk(s string) string { return fmt.Sprintf("$%d\r\n%s\r\n", len(s), s) }
 func TestReadLiveHotKeysAndUnreachableNodes(t *testing.T) {
 	dead := "127.0.0.1:" + freePort()
 	addr := fakeServer(t, nil, cannedReplies(map[string]string{
-		"CLUSTER NODES": bulk(nodesLine("1", "192.0.2.1:6379", "myself,master", "connected 0-8191") + nodesLine("2", dead, "master", "connected 8192-16383")),
-		"INFO":          bulk("redis_version:8.8.0\r\nrun_id:1\r\ntcp_port:6379\r\n"),
-		"HOTKEYS GET":   "*1\r\n*6\r\n+tracking-active\r\n:0\r\n+all-commands-all-slots-us\r\n:10\r\n+by-cpu-time-us\r\n*2\r\n+views\r\n:8\r\n",
-		"MONITOR":       "+OK\r\n+1797982993.000000 [0 10.0.0.9:58776] \"GET\" \"a\"\r\n",
+		"CLUSTER NODES": bulk(nodesLine("1", "192.0.2.1:6379", "myself,master", "connected 0-8191") +
+			nodesLine("2", dead, "master", "connected 8192-16383")),
+		"INFO": bulk("redis_version:8.8.0\r\nrun_id:1\r\ntcp_port:6379\r\n"),
+		"HOTKEYS GET": "*1\r\n*6\r\n+tracking-active\r\n:0\r\n+all-commands-all-slots-us\r\n:10\r\n" +
+			"+by-cpu-time-us\r\n*2\r\n+views\r\n:8\r\n",
+		"MONITOR": "+OK\r\n+1797982993.000000 [0 10.0.0.9:58776] \"GET\" \"a\"\r\n",
 	}))
 	e, announced, err := importLive(t, "redis://"+addr, LiveOptions{Monitor: 300 * time.Millisecond})
 	if err != nil || len(e.HotKeys) != 1 || len(e.Recordings) != 1 {
@@ -377,7 +398,8 @@ func TestReadLiveLeavesOtherHotKeySessionsAlone(t *testing.T) {
 		"INFO":          bulk("redis_version:8.8.0\r\n"),
 		"HOTKEYS START": "-ERR hotkey tracking session already in progress\r\n",
 	}))
-	if _, announced, err := importLive(t, "redis://"+addr, LiveOptions{}); err != nil || strings.Count(announced, "HOTKEYS") != 1 {
+	_, announced, err := importLive(t, "redis://"+addr, LiveOptions{})
+	if err != nil || strings.Count(announced, "HOTKEYS") != 1 {
 		t.Errorf("got %v after:\n%s", err, announced)
 	}
 }
@@ -407,7 +429,8 @@ func TestReadLivePasswordFromEnvironment(t *testing.T) {
 		}
 		return "-NOAUTH Authentication required.\r\n"
 	})
-	if _, _, err := importLive(t, "redis://alice@"+addr, LiveOptions{}); !errors.Is(err, ErrAuth) || <-received != "AUTH alice "+password {
+	_, _, err := importLive(t, "redis://alice@"+addr, LiveOptions{})
+	if !errors.Is(err, ErrAuth) || <-received != "AUTH alice "+password {
 		t.Errorf("got %v", err)
 	}
 }
@@ -430,7 +453,8 @@ func TestReadLiveVerifiesCertificateNames(t *testing.T) {
 
 func TestReadLiveErrors(t *testing.T) {
 	silent := fakeServer(t, nil, func(string) string { return "+" }) // never finishes its reply
-	if _, _, err := importLive(t, "redis://"+silent, LiveOptions{Timeout: 50 * time.Millisecond}); !errors.Is(err, ErrTimeout) {
+	if _, _, err := importLive(t, "redis://"+silent, LiveOptions{Timeout: 50 * time.Millisecond}); !errors.Is(err,
+		ErrTimeout) {
 		t.Errorf("got %v, want a timeout", err)
 	}
 	for url, want := range map[string]string{

@@ -70,7 +70,9 @@ func (s *Server) load(peak *loadHistory) *Load {
 	if s == nil {
 		return nil
 	}
-	samples := slices.SortedStableFunc(slices.Values(s.Samples), func(a, b *Sample) int { return cmp.Compare(a.At, b.At) })
+	samples := slices.SortedStableFunc(slices.Values(s.Samples), func(a, b *Sample) int {
+		return cmp.Compare(a.At, b.At)
+	})
 	for _, clock := range []struct{ from, to, minSeconds float64 }{
 		{1e9, 1e11, 0.5}, // Unix time, in microseconds
 		{1, 1e9, 10},     // uptime, in whole seconds
@@ -94,8 +96,10 @@ func loadFromTotals(s *Sample) *Load {
 	calls, current := max(s.processed(), sumCalls(s.Commands).Calls), s.Numbers["instantaneous_ops_per_sec"]
 	if calls == 0 && current > 0 {
 		s.Numbers["total_commands_processed"], calls = current, current
-		maps.DeleteFunc(s.Numbers, func(name string, _ float64) bool { // the other totals cover more than this one second
-			isCounter := strings.HasPrefix(name, "total_") && name != "total_system_memory" || name == "expired_keys" || strings.HasPrefix(name, "errorstat_")
+		maps.DeleteFunc(s.Numbers, func(name string, _ float64) bool {
+			// the other totals cover more than this one second
+			isCounter := strings.HasPrefix(name, "total_") && name != "total_system_memory" || name == "expired_keys" ||
+				strings.HasPrefix(name, "errorstat_")
 			return name == "uptime_in_seconds" || isCounter && name != "total_commands_processed"
 		})
 	}
@@ -109,7 +113,8 @@ func loadFromTotals(s *Sample) *Load {
 		seconds, p = calls/current, instant
 	}
 	l := loadFromDelta(newSample(), s, seconds)
-	if l.period = p; p != sinceStartup {
+	l.period = p
+	if p != sinceStartup {
 		l.CPU = 0
 	}
 	return l
@@ -207,14 +212,19 @@ func (s *Sample) cpu() float64 {
 func (s *Sample) follows(earlier *Sample) bool {
 	checked := s.processed() > 0 && earlier.processed() > 0 // then a missing command means truncated output
 	for name, c := range earlier.Commands {
-		if later, listed := s.Commands[name]; (listed || !checked) && isApplicationCommand(name) && later.Calls < c.Calls {
+		later, listed := s.Commands[name]
+		if (listed || !checked) && isApplicationCommand(name) && later.Calls < c.Calls {
 			return false
 		}
 	}
-	if len(earlier.Commands) > 0 && s.Commands[resetCommand].Calls > 0 && s.Commands[resetCommand] != earlier.Commands[resetCommand] {
+	if len(earlier.Commands) > 0 && s.Commands[resetCommand].Calls > 0 &&
+		s.Commands[resetCommand] != earlier.Commands[resetCommand] {
 		return false
 	}
-	for _, name := range []string{"total_connections_received", "total_net_input_bytes", "total_net_output_bytes", "keyspace_hits", "keyspace_misses"} {
+	for _, name := range []string{
+		"total_connections_received", "total_net_input_bytes", "total_net_output_bytes", "keyspace_hits",
+		"keyspace_misses",
+	} {
 		if later, listed := s.Numbers[name]; listed && later < earlier.Numbers[name] {
 			return false
 		}
@@ -228,11 +238,15 @@ func loadFromDelta(from, to *Sample, seconds float64) *Load {
 	sinceZero := len(from.Numbers)+len(from.Commands) == 0
 	l := &Load{Calls: map[string]Calls{}, Seconds: seconds, period: interval, first: from, last: to}
 	rateOf := l.rateOf
-	l.Requests, l.socketWrites, l.bytesIn = rateOf("total_reads_processed"), rateOf("total_writes_processed"), rateOf("total_net_input_bytes")
-	l.processed, l.hits, l.misses = rateOf("total_commands_processed"), rateOf("keyspace_hits"), rateOf("keyspace_misses")
+	l.Requests, l.socketWrites, l.bytesIn = rateOf("total_reads_processed"), rateOf("total_writes_processed"),
+		rateOf("total_net_input_bytes")
+	l.processed, l.hits, l.misses = rateOf("total_commands_processed"), rateOf("keyspace_hits"),
+		rateOf("keyspace_misses")
 	replicated := rateOf("total_net_repl_output_bytes")
-	if _, known := to.Numbers["total_net_repl_output_bytes"]; !known { // before Redis 7.0; the offset may predate the process
-		replicated = float64(to.Numbers["connected_slaves"] * min(rateOf("master_repl_offset"), rateOf("total_net_input_bytes")))
+	if _, known := to.Numbers["total_net_repl_output_bytes"]; !known {
+		// before Redis 7.0; the offset may predate the process
+		replicated = float64(to.Numbers["connected_slaves"] *
+			min(rateOf("master_repl_offset"), rateOf("total_net_input_bytes")))
 	}
 	l.BytesOut = max(0, rateOf("total_net_output_bytes")-replicated)
 	switch {
@@ -251,7 +265,8 @@ func loadFromDelta(from, to *Sample, seconds float64) *Load {
 	l.listsAll = l.processed > 0 && math.Abs(l.processed-l.Rate())*seconds <= countSlack && to.listsCommandsOf(from) &&
 		(len(from.Commands) > 0 || sinceZero)
 	l.addUnlisted(l.processed, l.hits+l.misses)
-	if l.countsReads = l.Requests > 0; !l.countsReads {
+	l.countsReads = l.Requests > 0
+	if !l.countsReads {
 		l.Requests = l.Rate()
 	}
 	return l
@@ -359,7 +374,8 @@ func (e *Evidence) nameUnlistedCalls(n *Node) {
 	if len(mix) == 0 || unlisted == 0 {
 		return
 	}
-	if delete(l.Calls, unknownRead); !n.Replica {
+	delete(l.Calls, unknownRead)
+	if !n.Replica {
 		delete(l.Calls, unknownWrite)
 	}
 	recorded := sum(mix)
@@ -399,22 +415,27 @@ func (e *Evidence) measureLoads() error {
 	}
 	e.calls = map[string]Calls{}
 	for _, n := range e.Nodes {
-		if n.Load = e.plausible(n.Server.load(hist)); n.Load == nil {
+		n.Load = e.plausible(n.Server.load(hist))
+		if n.Load == nil {
 			continue
 		}
 		if n.Load.CPU > 0 && !n.Load.last.hasSystemCPU() {
 			e.note("%s: the system CPU time is missing, so the CPU usage is understated", n.Load.last.source)
 		}
 		if n.Load.CPU == 1 && !n.Load.last.hasMainThreadCPU() {
-			e.note("%s: the process uses a core or more, including background threads. Its main thread is assumed to be at 100%%", n.Load.last.source)
+			e.note("%s: the process uses a core or more, including background threads. "+
+				"Its main thread is assumed to be at 100%%", n.Load.last.source)
 		}
 		if n.Load.period != interval && n.Load.last.wasReset() {
-			e.note("%s: the statistics have been reset, as by CONFIG RESETSTAT, so they cover an unknown part of the uptime", n.Load.last.source)
+			e.note("%s: the statistics have been reset, as by CONFIG RESETSTAT, "+
+				"so they cover an unknown part of the uptime", n.Load.last.source)
 		}
-		counted := max(n.countSamples(func(s *Sample) bool { return len(s.Commands) > 0 }), n.countSamples(func(s *Sample) bool { return s.processed() > 0 }))
+		counted := max(n.countSamples(func(s *Sample) bool {
+			return len(s.Commands) > 0
+		}), n.countSamples(func(s *Sample) bool { return s.processed() > 0 }))
 		if counted > 1 && n.Load.period != interval {
-			e.note("%s: using only one of %d INFO replies, because they have no clock, are too close in time, span a reset, "+
-				"or come from different servers without a run_id", n.Load.last.source, counted)
+			e.note("%s: using only one of %d INFO replies, because they have no clock, are too close in time, "+
+				"span a reset, or come from different servers without a run_id", n.Load.last.source, counted)
 		}
 		e.nameUnlistedCalls(n)
 	}
@@ -450,19 +471,22 @@ func (e *Evidence) plausible(l *Load) *Load {
 		return nil
 	}
 	if l.CPU > maxCores || l.Rate() > maxNodeRate {
-		e.note("%s: these counters imply %.3g ops/s at %.0f%% CPU, which is impossible, so they are ignored. Collect them again",
+		e.note("%s: these counters imply %.3g ops/s at %.0f%% CPU, which is impossible, "+
+			"so they are ignored. Collect them again",
 			l.last.source, l.Rate(), 100*l.CPU)
 		return nil
 	}
 	if l.CPU > 0 && l.CPU < idleCPU/10 && l.usec() > 2*l.CPU*1e6 {
-		e.note("%s: the CPU time is too low for these commands, so it is ignored. It may be that of a forked child, as in some crash reports",
+		e.note("%s: the CPU time is too low for these commands, so it is ignored. It may be that of a forked child, "+
+			"as in some crash reports",
 			l.last.source)
 		l.CPU = 0
 	}
 	const maxCallUsec, maxWallCores = 3600e6, 100 // a module's threads add their time to its commands
 	for _, name := range l.names() {
 		if c := l.Calls[name]; c.Mean() > maxCallUsec || l.period != untimed && c.Usec > maxWallCores*1e6 {
-			e.note("%s: the execution time of %s is impossible, so it is ignored. The server's clock may have jumped", l.last.source, name)
+			e.note("%s: the execution time of %s is impossible, so it is ignored. The server's clock may have jumped",
+				l.last.source, name)
 			l.Calls[name] = Calls{Calls: c.Calls}
 		}
 	}

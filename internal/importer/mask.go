@@ -36,7 +36,8 @@ func (m masker) mask(name string) string { return replaceIDs(name, m.standInFor)
 // command returns the name of a command in lowercase. It masks a secret name, such as
 // rename-command gives to CONFIG.
 func (m masker) command(name string) string {
-	if name = strings.ToLower(name); isBuiltIn(name) {
+	name = strings.ToLower(name)
+	if isBuiltIn(name) {
 		return name
 	}
 	return strings.ToLower(m.mask(name))

@@ -51,7 +51,8 @@ func (s *secrets) next() string {
 		s.text(hex, 12+s.IntN(53)),
 		"1"+s.text(digits, 9+s.IntN(10)),
 		strings.Join([]string{s.text(hex, 8), s.text(hex, 4), s.text(hex, 4), s.text(hex, 4), s.text(hex, 12)}, "-"),
-		s.pick("maria.santos", "li_wei", "john+news")+s.text(digits, s.IntN(3))+"@"+s.pick("example.com", "mail.example.co.uk"),
+		s.pick("maria.santos", "li_wei", "john+news")+s.text(digits, s.IntN(3))+"@"+
+			s.pick("example.com", "mail.example.co.uk"),
 		"eyJhbGciOiJIUzI1NiJ9."+claims+"."+s.text(base64URL, 43))
 	s.planted = append(s.planted, id)
 	return id
@@ -59,7 +60,8 @@ func (s *secrets) next() string {
 
 // key returns a key that contains a new secret.
 func (s *secrets) key() string {
-	return fmt.Sprintf(s.pick("%s", "sess:%s", "sess:{acme}:%s", "cart:{%s}:items", "{tenant-%s}", "token_%s_lock", "/users/%s/orders"), s.next())
+	return fmt.Sprintf(s.pick("%s", "sess:%s", "sess:{acme}:%s", "cart:{%s}:items", "{tenant-%s}", "token_%s_lock",
+		"/users/%s/orders"), s.next())
 }
 
 // checkAbsent fails the test if text contains a long fragment of any secret, in either case.
@@ -98,9 +100,19 @@ func (s *secrets) sourcesWithSecrets() []string {
 	s.planted = append(s.planted, renamed)
 	var commands []string
 	for i := range 30 {
-		for _, words := range [][]string{{"GET", hot}, {"INCR", hot}, {"SET", s.key(), s.next(), "EX", "60"}, {"HGETALL", big},
-			{"MGET", "{" + tag + "}:a", "{" + tag + "}:b"}, {"HSET", fmt.Sprintf("doc:%s:%d", tag, i), s.next(), s.next()},
-			{"PUBLISH", channel, s.next()}, {"EVAL", s.next(), "1", hot, s.next()}, {"AUTH", s.next()}, {renamed, tag}, {"JSON.GET", big}} {
+		for _, words := range [][]string{
+			{"GET", hot},
+			{"INCR", hot},
+			{"SET", s.key(), s.next(), "EX", "60"},
+			{"HGETALL", big},
+			{"MGET", "{" + tag + "}:a", "{" + tag + "}:b"},
+			{"HSET", fmt.Sprintf("doc:%s:%d", tag, i), s.next(), s.next()},
+			{"PUBLISH", channel, s.next()},
+			{"EVAL", s.next(), "1", hot, s.next()},
+			{"AUTH", s.next()},
+			{renamed, tag},
+			{"JSON.GET", big},
+		} {
 
 			commands = append(commands, `"`+strings.Join(words, `" "`)+`"`)
 		}
@@ -109,12 +121,15 @@ func (s *secrets) sourcesWithSecrets() []string {
 	return []string{
 		monitorOutput("1", commands...),
 		"time,command,key,size\n" + fmt.Sprintf("0,GET,%s,\n1,SET,%[1]s,100\n2,SET,%[1]s,%s\n", s.key(), s.next()),
-		fmt.Sprintf("12\n1797982331\n20000\nHGETALL\n%s\n10.0.0.9:1\n%s\n11\n1797982331\n20000\nSET\n%s\n%s\n10.0.0.9:1\n\n", big, s.next(), hot, s.next()),
+		fmt.Sprintf("12\n1797982331\n20000\nHGETALL\n%s\n10.0.0.9:1\n%s\n11\n1797982331\n20000\nSET\n"+
+			"%s\n%s\n10.0.0.9:1\n\n", big, s.next(), hot, s.next()),
 		fmt.Sprintf("hot key found with counter: 160\tkeyname: %q\n", hot),
-		fmt.Sprintf("Biggest   hash found '%q' has 80000 fields\nBiggest string found '%s' has 9000000 bytes\n", big, s.key()),
+		fmt.Sprintf("Biggest   hash found '%q' has 80000 fields\nBiggest string found '%s' has 9000000 bytes\n",
+			big, s.key()),
 		fmt.Sprintf("tracking-active\n0\nall-commands-all-slots-us\n10\nby-cpu-time-us\n%s\n9\n", hot),
 		fmt.Sprintf(`[{"key":%q,"db":0,"qps":400}]`, hot),
-		fmt.Sprintf("id=7 addr=10.0.0.9:60780 name=%s flags=N cmd=get user=%s lib-name=ioredis(%s) lib-ver=%s\n", s.next(), s.next(), s.next(), s.next()),
+		fmt.Sprintf("id=7 addr=10.0.0.9:60780 name=%s flags=N cmd=get user=%s lib-name=ioredis(%s) lib-ver=%s\n",
+			s.next(), s.next(), s.next(), s.next()),
 		fmt.Sprintf("NOPERM User %s has no permissions to access the '%s' key\n", s.next(), s.key()),
 		fmt.Sprintf(`{"status":"error","error":"no series matches %s"}`, s.key()),
 	}
@@ -138,7 +153,8 @@ func importOutput(texts ...string) (string, *Draft) {
 // No secret in a key, value, argument or client name reaches the scenario, the report, a note or
 // an error, whichever sources are combined.
 func TestNoSecretsInOutput(t *testing.T) {
-	counters := strings.ReplaceAll(infoPair("1", 10_000), "cmdstat_get:calls=11000,", "cmdstat_hgetall:calls=20,usec=400000\ncmdstat_get:calls=11000,")
+	counters := strings.ReplaceAll(infoPair("1", 10_000), "cmdstat_get:calls=11000,",
+		"cmdstat_hgetall:calls=20,usec=400000\ncmdstat_get:calls=11000,")
 	for seed := range tier.Pick(10, 300) {
 		s := newSecrets(seed)
 		sources := s.sourcesWithSecrets()
@@ -165,7 +181,8 @@ func TestNoSecretsInMessages(t *testing.T) {
 				text, d := importOutput(seeds[name][:at[0]] + secret + seeds[name][at[1]:])
 				namesNode := name == "CloudWatch" && strings.Contains("a-001", seeds[name][at[0]:at[1]])
 				isAddress := func(n *Node) bool { return strings.Contains(n.Host+n.Hostname, secret) }
-				if s.planted = []string{secret}; !namesNode && (d == nil || !slices.ContainsFunc(d.Evidence.Nodes, isAddress)) {
+				s.planted = []string{secret}
+				if !namesNode && (d == nil || !slices.ContainsFunc(d.Evidence.Nodes, isAddress)) {
 					s.checkAbsent(t, text)
 				}
 			}
@@ -180,7 +197,9 @@ func TestSessionKeys(t *testing.T) {
 	stray := `"GET" "sess:wrbh-` + s.text(base64URL, 27) + `"` // its ID starts like a word
 	commands := slices.Repeat([]string{stray}, 10)
 	for range 500 {
-		for _, key := range []string{"sess:" + s.text(base64URL, 32), "sess:{acme}:" + s.text(base64URL, 32), hot, hot} {
+		for _, key := range []string{
+			"sess:" + s.text(base64URL, 32), "sess:{acme}:" + s.text(base64URL, 32), hot, hot,
+		} {
 			commands = append(commands, `"GET" `+strconv.Quote(key))
 		}
 	}

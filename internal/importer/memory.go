@@ -61,8 +61,10 @@ func (e *Evidence) keyspaceSize() (count, valueBytes int) {
 	for _, p := range e.Primaries() {
 		if n := e.shardSample(p).Numbers; n["keys"] > 0 {
 			all.keys += n["keys"]
-			bytes := cmp.Or(max(0, n["used_memory"]-startupBytes-tableBytes*n["keys"]), n["used_memory_dataset"], min(1, n["used_memory"]))
-			all.bytes += min(bytes, cmp.Or(n["used_memory_dataset"], bytes)) // used_memory includes client and replication buffers
+			bytes := cmp.Or(max(0, n["used_memory"]-startupBytes-tableBytes*n["keys"]), n["used_memory_dataset"],
+				min(1, n["used_memory"]))
+			// used_memory includes client and replication buffers
+			all.bytes += min(bytes, cmp.Or(n["used_memory_dataset"], bytes))
 			covered += p.slotCount()
 		}
 	}
@@ -86,7 +88,9 @@ func (e *Evidence) extrapolatesKeys() bool {
 // given number of bytes, and at least 1.
 func largestValue(bytes int64) int {
 	const header = 10
-	tooLarge := sort.Search(int(max(0, bytes))+1, func(size int) bool { return keyspace.AllocSize(int64(size)) > bytes })
+	tooLarge := sort.Search(int(max(0, bytes))+1, func(size int) bool {
+		return keyspace.AllocSize(int64(size)) > bytes
+	})
 	return max(1, tooLarge-1-header)
 }
 

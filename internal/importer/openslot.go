@@ -28,7 +28,10 @@ func (d *Draft) partialMigrations() (all []partialMigration) {
 		if target < 0 {
 			continue
 		}
-		n, targetRate, slotRate, keys := e.Primaries()[target], 0.0, 0.0, 0
+		n := e.Primaries()[target]
+		targetRate := 0.0
+		slotRate := 0.0
+		keys := 0
 		for _, t := range e.Recordings {
 			if t.node == n {
 				targetRate += float64(t.slots[o.Slot]) * t.meanWeight()
@@ -64,7 +67,8 @@ func (d *Draft) writeOpenSlots(p *tomlWriter) {
 		p.setString("do", "move-slots", "CLUSTER NODES: this slot has an unfinished migration")
 		p.setString("node", fmt.Sprintf("primary %d", h.Target), "")
 		p.setString("slots", strconv.Itoa(h.Slot), "")
-		p.set("batch_size", strconv.Itoa(min(h.Moved, batchMax)), fmt.Sprintf("the target serves %.0f%% of the slot's commands", 100*h.Share))
+		p.set("batch_size", strconv.Itoa(min(h.Moved, batchMax)),
+			fmt.Sprintf("the target serves %.0f%% of the slot's commands", 100*h.Share))
 		p.setString("pause", "1h", "keeps the remaining keys on the source")
 	}
 }

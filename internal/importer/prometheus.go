@@ -164,11 +164,13 @@ func (e *Evidence) setMetric(i *infoReply, name string, labels map[string]string
 	case name == "redis_latest_fork_seconds":
 		i.sample.Numbers["latest_fork_usec"] = value * 1e6
 	case status.field != "":
-		if delete(i.server.Fields, status.field); value == 0 { // the last value of a series wins
+		delete(i.server.Fields, status.field)
+		if value == 0 { // the last value of a series wins
 			i.server.Fields[status.field] = status.failure
 		}
 		if labels["master_host"] != "" {
-			i.server.Fields["master_host"], i.server.Fields["master_port"] = labels["master_host"], labels["master_port"]
+			i.server.Fields["master_host"], i.server.Fields["master_port"] = labels["master_host"],
+				labels["master_port"]
 		}
 	case field == "keys":
 		i.sample.setKeys(labels["db"], value)
@@ -199,7 +201,8 @@ func (r *reader) parseMonitoringJSON(document []byte) bool {
 	}
 	for _, series := range response.Data.Result {
 		if len(series.Metric) > 0 && series.Metric["__name__"] == "" {
-			r.evidence.reject(r.sectionStart, `the series have no metric names, as happens with rate(). Query the raw counters: {__name__=~"redis_.+"}`)
+			r.evidence.reject(r.sectionStart, `the series have no metric names, as happens with rate(). `+
+				`Query the raw counters: {__name__=~"redis_.+"}`)
 			return true
 		}
 		for _, v := range append(series.Values, series.Value) {

@@ -28,7 +28,8 @@ func checkExporterLoad(t *testing.T, e *Evidence) {
 	t.Helper()
 	keys, _ := e.keyspaceSize()
 	l := e.Nodes[0].Load
-	got := fmt.Sprintf("%d node, %.0f GET, %.0f SET, %.2f CPU, %d keys", len(e.Nodes), l.Calls["get"].Calls, l.Calls["set"].Calls, l.CPU, keys)
+	got := fmt.Sprintf("%d node, %.0f GET, %.0f SET, %.2f CPU, %d keys",
+		len(e.Nodes), l.Calls["get"].Calls, l.Calls["set"].Calls, l.CPU, keys)
 	if want := "1 node, 10000 GET, 1000 SET, 0.20 CPU, 5000 keys"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
@@ -37,9 +38,10 @@ func checkExporterLoad(t *testing.T, e *Evidence) {
 // Two concatenated scrapes are two samples, in every syntax that the format allows.
 func TestPrometheusText(t *testing.T) {
 	for name, edit := range map[string]*strings.Replacer{
-		"plain":          strings.NewReplacer(),
-		"two spaces":     strings.NewReplacer(`"get"} `, `"get"}  `),
-		"tabs":           strings.NewReplacer(`"get"} `, "\"get\"}\t", "redis_uptime_in_seconds ", "redis_uptime_in_seconds\t"),
+		"plain":      strings.NewReplacer(),
+		"two spaces": strings.NewReplacer(`"get"} `, `"get"}  `),
+		"tabs": strings.NewReplacer(`"get"} `, "\"get\"}\t", "redis_uptime_in_seconds ",
+			"redis_uptime_in_seconds\t"),
 		"spaced labels":  strings.NewReplacer(`{cmd="get"}`, ` { cmd = "get" , }`),
 		"escaped label":  strings.NewReplacer(`{cmd="get"}`, `{note="} \" \\ redis-cli x",cmd="get"}`),
 		"quoted name":    strings.NewReplacer(`redis_commands_total{cmd="get"}`, `{"redis_commands_total",cmd="get"}`),
@@ -59,7 +61,9 @@ func TestPrometheusText(t *testing.T) {
 }
 
 func TestInvalidPrometheusTextNamesTheLine(t *testing.T) {
-	for _, line := range []string{`redis_commands_total{cmd="get} 5`, `redis_commands_total{cmd="get"} five`, "redis_comm"} {
+	for _, line := range []string{
+		`redis_commands_total{cmd="get} 5`, `redis_commands_total{cmd="get"} five`, "redis_comm",
+	} {
 		d := draftOf(t, "# TYPE redis_up gauge\n"+line+"\n"+exporterPage(0)+exporterPage(1))
 		wantContains(t, strings.Join(d.Evidence.Notes, "\n"), "0:2: invalid Prometheus text")
 		checkExporterLoad(t, d.Evidence)
@@ -69,8 +73,10 @@ func TestInvalidPrometheusTextNamesTheLine(t *testing.T) {
 // Saving the same data twice must not double the counters.
 func TestRepeatedDataIsNotSummed(t *testing.T) {
 	query := `{"data":{"result":[` +
-		series("redis_cpu_user_main_thread_seconds_total", "", "redis", "10.0.0.1:6379", `[1797897600,"1"]`, `[1797897700,"21"]`) + "," +
-		series("redis_commands_total", "get", "redis", "10.0.0.1:6379", `[1797897600,"1"]`, `[1797897700,"101"]`) + "]}}\n"
+		series("redis_cpu_user_main_thread_seconds_total", "", "redis", "10.0.0.1:6379", `[1797897600,"1"]`,
+			`[1797897700,"21"]`) + "," +
+		series("redis_commands_total", "get", "redis", "10.0.0.1:6379", `[1797897600,"1"]`, `[1797897700,"101"]`) +
+		"]}}\n"
 	d := draftOf(t, query, query)
 	if cpu := d.Evidence.Nodes[0].Load.CPU; cpu != 0.2 {
 		t.Errorf("CPU is %v, want 0.2", cpu)
@@ -113,9 +119,11 @@ func TestMetricsMatchInfo(t *testing.T) {
 // The instance label holds the exporter's address, by which no replica knows its primary.
 func TestScrapedReplicasFindTheirPrimaries(t *testing.T) {
 	scrape := func(host int, role, primary string) string {
-		page := fmt.Sprintf(`redis_instance_info{instance="10.0.0.%d:9121",role=%q,redis_mode="cluster",run_id="r%[1]d",tcp_port="6379"} 1`+"\n", host, role)
+		page := fmt.Sprintf(
+			`redis_instance_info{instance="10.0.0.%d:9121",role=%q,redis_mode="cluster",run_id="r%[1]d",tcp_port="6379"} 1`+"\n", host, role)
 		if primary != "" {
-			page += fmt.Sprintf(`redis_master_link_up{instance="10.0.0.%d:9121",master_host=%q,master_port="6379"} 1`+"\n", host, primary)
+			page += fmt.Sprintf(`redis_master_link_up{instance="10.0.0.%d:9121",master_host=%q,master_port="6379"} 1`+
+				"\n", host, primary)
 		}
 		return page
 	}

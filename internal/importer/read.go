@@ -120,7 +120,8 @@ func (e *Evidence) ReadFrom(file string, from io.Reader) error {
 	r.expectLimitFiles(filepath.Base(file))
 	for {
 		line, err := in.ReadSlice('\n')
-		if r.line++; !r.recognized && bytes.IndexByte(line, 0) >= 0 {
+		r.line++
+		if !r.recognized && bytes.IndexByte(line, 0) >= 0 {
 			e.reject(r.position, "this is not a text file. If it is an archive, extract it first")
 			return nil
 		}
@@ -138,13 +139,15 @@ func (e *Evidence) ReadFrom(file string, from io.Reader) error {
 			r.handleLine(line)
 		}
 		if r.blockSize > maxJSONSize {
-			return fmt.Errorf("%v: the JSON is longer than %d MiB. Query fewer metrics or use a longer step", r.sectionStart, maxJSONSize>>20)
+			return fmt.Errorf("%v: the JSON is longer than %d MiB. Query fewer metrics or use a longer step",
+				r.sectionStart, maxJSONSize>>20)
 		}
 		if err == io.EOF {
 			break
 		}
 	}
-	if r.endSection(); r.saveRules != nil {
+	r.endSection()
+	if r.saveRules != nil {
 		e.addConfig("save", strings.Join(r.saveRules, " "))
 	}
 	e.recognized = e.recognized || r.recognized
@@ -159,7 +162,8 @@ func (e *Evidence) ReadFrom(file string, from io.Reader) error {
 func readLongLine(in *bufio.Reader, first []byte) ([]byte, error) {
 	for line := bytes.Clone(first); len(line) <= maxJSONSize; {
 		more, err := in.ReadSlice('\n')
-		if line = append(line, more...); !errors.Is(err, bufio.ErrBufferFull) {
+		line = append(line, more...)
+		if !errors.Is(err, bufio.ErrBufferFull) {
 			return line, err
 		}
 	}
@@ -200,11 +204,14 @@ func (r *reader) handleText(line []byte) {
 	switch {
 	case isLimit:
 		r.recognized = true
-	case !r.notJSON && len(trimmed) > 0 && isJSON(trimmed) && (r.current == nil || !r.current.continues(trimmed)) && !r.inRawReply():
+	case !r.notJSON && len(trimmed) > 0 && isJSON(trimmed) && (r.current == nil || !r.current.continues(trimmed)) &&
+		!r.inRawReply():
 		r.handleJSONLine(line)
 	case separates:
 		r.endSection()
-		if r.address, r.recording, r.scrape = node, nil, (textScrape{}); hasInfoField(trimmed) { // the line breaks were lost
+		r.address, r.recording, r.scrape = node, nil, (textScrape{})
+		if hasInfoField(trimmed) {
+			// the line breaks were lost
 			r.handleRecord(trimmed)
 		}
 	case codeFence.Match(trimmed):
@@ -220,7 +227,8 @@ func (r *reader) handleText(line []byte) {
 		if r.current != nil {
 			r.endSection()
 		}
-		if r.appendToBlock(line); r.blockSize > maxReplySize { // too long for a reply; probably a log file
+		r.appendToBlock(line)
+		if r.blockSize > maxReplySize { // too long for a reply; probably a log file
 			r.endSection()
 		}
 	}
@@ -241,7 +249,8 @@ func (r *reader) handleRecord(line []byte) bool {
 	for i := range formats {
 		if k := &formats[i]; k.starts != nil && k.starts(line) {
 			r.endSection()
-			if r.current, r.sectionStart = k, r.position; i > 0 {
+			r.current, r.sectionStart = k, r.position
+			if i > 0 {
 				r.recording = nil
 			}
 			r.parseAs(k, line)
@@ -268,7 +277,8 @@ var logPrefix = regexp.MustCompile(`^\[[^\[\]{}"]*(\]\s*[^\s,\]]|:\d\d[^\[\]{}"]
 // as "[OK] All nodes agree".
 func isJSON(line []byte) bool {
 	return line[0] == '{' ||
-		line[0] == '[' && (len(line) == 1 || strings.IndexByte(` "{[-0123456789]`, line[1]) >= 0 && !logPrefix.Match(line))
+		line[0] == '[' &&
+			(len(line) == 1 || strings.IndexByte(` "{[-0123456789]`, line[1]) >= 0 && !logPrefix.Match(line))
 }
 
 // handleJSONLine buffers a line of JSON, and parses the document once its brackets
@@ -290,7 +300,8 @@ func (r *reader) handleJSONLine(line []byte) {
 			r.depth--
 		}
 	}
-	if r.appendToBlock(line); r.depth <= 0 {
+	r.appendToBlock(line)
+	if r.depth <= 0 {
 		r.endSection()
 	}
 }

@@ -84,9 +84,12 @@ func TestWorkloads(t *testing.T) {
 	}{
 		{"hot-key", []string{"product:%d zipf(0.8) 5108 GET 4602/s, SET 505.9/s", "views:home  3405 INCR 3405/s"},
 			"40% on key views:home (slot 9702)"},
-		{"wide-tag", []string{"doc:%d zipf(0.6) 3622 GET 2898/s, SET 724/s", "{tenant:42}:doc:%d  2586 GET 1814/s, SET 772.5/s"},
+		{"wide-tag", []string{
+			"doc:%d zipf(0.6) 3622 GET 2898/s, SET 724/s", "{tenant:42}:doc:%d  2586 GET 1814/s, SET 772.5/s",
+		},
 			"42% in slot 10956"},
-		{"batches-lua", []string{"flag:%d  1989 GET 1989/s", "limit:%d  892.9 EVALSHA 892.9/s", "rec:{%d}:%f  406.4 MGET 406.4/s",
+		{"batches-lua", []string{"flag:%d  1989 GET 1989/s", "limit:%d  892.9 EVALSHA 892.9/s",
+			"rec:{%d}:%f  406.4 MGET 406.4/s",
 			"rec:{%d}:%f  100.5 MSET 100.5/s"}, ""},
 	} {
 		e, err := importPath("testdata/" + tt.folder)
@@ -106,7 +109,8 @@ func TestWorkloads(t *testing.T) {
 				t.Errorf("%s: got  %s\nwant %s", tt.folder, got, tt.want[i])
 			}
 		}
-		if hot := e.Draft(Options{}).HotSpot; hot.Slot >= 0 && !similar(hot.String(), tt.hot) || hot.Slot < 0 && tt.hot != "" {
+		hot := e.Draft(Options{}).HotSpot
+		if hot.Slot >= 0 && !similar(hot.String(), tt.hot) || hot.Slot < 0 && tt.hot != "" {
 			t.Errorf("%s: the hottest is %v, want %s", tt.folder, hot, tt.hot)
 		}
 	}
@@ -139,11 +143,13 @@ func TestWithoutMonitor(t *testing.T) {
 		t.Errorf("got %+v", all)
 	}
 	e.HotKeys, e.SlotStats = nil, map[int]map[string]float64{9702: {"cpu-usec": 5000}, 9703: {"cpu-usec": 100}}
-	if hot := e.Draft(Options{}).HotSpot; hot.Key != "" || hot.Slot != 9702 || !similar(hot.String(), "40% in slot 9702") {
+	hot := e.Draft(Options{}).HotSpot
+	if hot.Key != "" || hot.Slot != 9702 || !similar(hot.String(), "40% in slot 9702") {
 		t.Errorf("with CLUSTER SLOT-STATS, the hot spot is %+v", hot)
 	}
 	e.SlotStats = nil
-	if all = e.Workloads(); len(all) != 2 || all[0].Source != sourceExcess || e.Owners()[slots.Of(all[0].Keys[0])] != 1 {
+	all = e.Workloads()
+	if len(all) != 2 || all[0].Source != sourceExcess || e.Owners()[slots.Of(all[0].Keys[0])] != 1 {
 		t.Errorf("got %+v", all)
 	}
 }
@@ -180,26 +186,33 @@ func TestMalformedSources(t *testing.T) {
 	id := strings.Repeat("a", 40)
 	for want, text := range map[string]string{
 		"no cluster found in 0. Save the output of redis-cli cluster nodes": "hello\n",
-		`0:2: "16384" is not a slot (0 to 16383)`:                           "\n" + id + " h:1@2 master - 0 0 1 connected 0-16384\n",
-		`0:1: slot range "9-3" is backward`:                                 id + " h:1@2 master - 0 0 1 connected 9-3\n",
-		"0:1: this CLUSTER NODES line is truncated":                         id + " h:1@2 mas",
-		`0:1: "99999" is not a slot`:                                        id + " h:1@2 master - 0 0 1 connected 9 [99999->-" + id + "]\n",
-		"0:2: 10.0.0.2:6379 claims slots that belong to 10.0.0.1:6379":      member("1", "", "0-5") + member("2", "", "5-9"),
-		"0:8: cmdstat_get has no valid calls":                               strings.Replace(infoPair("1", 10), "calls=1000", "calls=NaN", 1),
-		"0:11: these counters imply 1e+08 ops/s":                            infoPair("1", 1e9),
-		"0:1: this is not a text file. If it is an archive":                 "nodes.txt\x00\x00\x00",
-		"no cluster found: the sources describe no nodes":                   strings.Repeat(" ", 2<<20),
-		"0:3: invalid or incomplete JSON":                                   "{\n\"a\": 1,\n?\n}",
-		"0:1: invalid or incomplete JSON":                                   `{"status":"success","data":{"result":[`,
-		"0:1: CLUSTER SHARDS: a shard has no list of nodes":                 "slots\n0\n5\n",
-		"0:1: CLUSTER SLOTS: expected slots, found \"x\"":                   "0\n5\nh\n7001\n" + id + "\nx\n",
-		"0:1: CLUSTER SLOT-STATS: \"16384\" is not a slot":                  "16384\nkey-count\n3\n",
-		"0:1: the server requires a password. Run":                          "NOAUTH Authentication required.\n",
-		"0:1: An error occurred (ExpiredToken) when calling":                "An error occurred (ExpiredToken) when calling x\n",
-		"0:1: Prometheus returned an error: 1:3: parse error":               `{"status":"error","error":"1:3: parse error"}`,
-		"0:2: the query returned no series":                                 "\n" + `{"status":"success","data":{"result":[]}}`,
-		"0:1: the series have no metric names":                              `{"data":{"result":[{"metric":{"cmd":"get"},"values":[[1797897600,"1"]]}]}}`,
-		"0:1: CloudWatch returned no IsMaster data":                         `{"MetricDataResults":[{"Id":"m","Label":"IsMaster"}]}`,
+		`0:2: "16384" is not a slot (0 to 16383)`: "\n" + id +
+			" h:1@2 master - 0 0 1 connected 0-16384\n",
+		`0:1: slot range "9-3" is backward`: id +
+			" h:1@2 master - 0 0 1 connected 9-3\n",
+		"0:1: this CLUSTER NODES line is truncated": id + " h:1@2 mas",
+		`0:1: "99999" is not a slot`: id +
+			" h:1@2 master - 0 0 1 connected 9 [99999->-" + id + "]\n",
+		"0:2: 10.0.0.2:6379 claims slots that belong to 10.0.0.1:6379": member("1", "", "0-5") +
+			member("2", "", "5-9"),
+		"0:8: cmdstat_get has no valid calls": strings.Replace(infoPair("1", 10),
+			"calls=1000", "calls=NaN", 1),
+		"0:11: these counters imply 1e+08 ops/s":             infoPair("1", 1e9),
+		"0:1: this is not a text file. If it is an archive":  "nodes.txt\x00\x00\x00",
+		"no cluster found: the sources describe no nodes":    strings.Repeat(" ", 2<<20),
+		"0:3: invalid or incomplete JSON":                    "{\n\"a\": 1,\n?\n}",
+		"0:1: invalid or incomplete JSON":                    `{"status":"success","data":{"result":[`,
+		"0:1: CLUSTER SHARDS: a shard has no list of nodes":  "slots\n0\n5\n",
+		"0:1: CLUSTER SLOTS: expected slots, found \"x\"":    "0\n5\nh\n7001\n" + id + "\nx\n",
+		"0:1: CLUSTER SLOT-STATS: \"16384\" is not a slot":   "16384\nkey-count\n3\n",
+		"0:1: the server requires a password. Run":           "NOAUTH Authentication required.\n",
+		"0:1: An error occurred (ExpiredToken) when calling": "An error occurred (ExpiredToken) when calling x\n",
+		"0:1: Prometheus returned an error: 1:3: parse error": `{"status":"error","error":"1:3: ` +
+			`parse error"}`,
+		"0:2: the query returned no series": "\n" +
+			`{"status":"success","data":{"result":[]}}`,
+		"0:1: the series have no metric names":      `{"data":{"result":[{"metric":{"cmd":"get"},"values":[[1797897600,"1"]]}]}}`,
+		"0:1: CloudWatch returned no IsMaster data": `{"MetricDataResults":[{"Id":"m","Label":"IsMaster"}]}`,
 	} {
 		e, err := importTexts(t, "0\x00"+text)
 		got := fmt.Sprint(err)
@@ -221,13 +234,15 @@ func TestTTL(t *testing.T) {
 	nodes, _ := os.ReadFile("testdata/hot-key/cluster-nodes.txt")
 	lines := ""
 	for i := range 200 {
-		lines += fmt.Sprintf("1797982993.%06d [0 10.0.0.9:58776] \"SET\" \"session:%d\" \"x\" \"EX\" \"%d\"\n", 1000*i, i, 60+120*(i%2))
+		lines += fmt.Sprintf("1797982993.%06d [0 10.0.0.9:58776] \"SET\" \"session:%d\" \"x\" \"EX\" \"%d\"\n",
+			1000*i, i, 60+120*(i%2))
 	}
 	e, err := importTexts(t, string(nodes), lines)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if text := e.Draft(Options{}).String(); !strings.Contains(text, `ttl        = "2m0s"`) || !strings.Contains(text, "setex = 1") {
+	text := e.Draft(Options{}).String()
+	if !strings.Contains(text, `ttl        = "2m0s"`) || !strings.Contains(text, "setex = 1") {
 		t.Errorf("no TTL in\n%s", text)
 	}
 }
@@ -239,7 +254,8 @@ func TestOpenSlot(t *testing.T) {
 	recorded := func(port, from, until int) string {
 		text := fmt.Sprintf("127.0.0.1:%d> monitor\n", port)
 		for i := range 1000 {
-			text += fmt.Sprintf("1797982993.%06d [0 10.0.0.9:58776] \"GET\" \"{sale}:item:%d\"\n", 900*i, from+i%(until-from))
+			text += fmt.Sprintf("1797982993.%06d [0 10.0.0.9:58776] \"GET\" \"{sale}:item:%d\"\n",
+				900*i, from+i%(until-from))
 		}
 		return text
 	}
@@ -248,7 +264,8 @@ func TestOpenSlot(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := e.Draft(Options{}).String()
-	wantContains(t, text, "[event.open-slot-1974]", `node = "primary 1"`, "batch_size = 50 ", `event.open-slot-1974.at = "never"`)
+	wantContains(t, text, "[event.open-slot-1974]", `node = "primary 1"`, "batch_size = 50 ",
+		`event.open-slot-1974.at = "never"`)
 }
 
 // With a day of monitoring data, the baseline has the peak load and another strategy
@@ -268,16 +285,19 @@ func TestLoadHistory(t *testing.T) {
 		sum += 3600 * rate
 	}
 	series := func(name string, values []string) string {
-		return fmt.Sprintf(`{"metric":{"__name__":%q,"cmd":"get","instance":"redis://10.0.0.1:6379"},"values":[%s]}`, name,
+		return fmt.Sprintf(`{"metric":{"__name__":%q,"cmd":"get","instance":"redis://10.0.0.1:6379"},"values":[%s]}`,
+			name,
 			strings.Join(values, ","))
 	}
-	e, err := importTexts(t, `{"status":"success","data":{"result":[`+series("redis_cpu_user_main_thread_seconds_total", cpu)+",\n"+
-		series("redis_commands_total", calls)+`]}}`)
+	e, err := importTexts(t,
+		`{"status":"success","data":{"result":[`+series("redis_cpu_user_main_thread_seconds_total", cpu)+",\n"+
+			series("redis_commands_total", calls)+`]}}`)
 	if err != nil {
 		t.Fatal(err)
 	}
 	hist := e.history()
-	if hist == nil || len(hist.Rates) != 24 || hist.Rates[18] != 5000 || hist.Rates[3] != 1000 || hist.Step.Hours() != 1 {
+	if hist == nil || len(hist.Rates) != 24 || hist.Rates[18] != 5000 || hist.Rates[3] != 1000 ||
+		hist.Step.Hours() != 1 {
 		t.Fatalf("got %+v", hist)
 	}
 	if all := e.Workloads(); len(all) != 1 || all[0].Rate() != 5000 || e.Nodes[0].Load.CPU != 0.15 {
@@ -295,9 +315,11 @@ func TestMatchServersToNodes(t *testing.T) {
 		return strings.Repeat(digit, 40) + " " + address + "@16379 master - 0 0 1 connected " + slots + "\n"
 	}
 	info := func(run string) string { return "# Server\nredis_version:7.0.15\nrun_id:" + run + "\ntcp_port:6379\n" }
-	e, err := importTexts(t, line("a", "10.0.0.1:6379", "0-99")+line("b", "10.0.0.2:6379", "100-200")+line("c", "10.0.0.3:6379", "201-16383")+
+	e, err := importTexts(t, line("a", "10.0.0.1:6379", "0-99")+line("b", "10.0.0.2:6379", "100-200")+
+		line("c", "10.0.0.3:6379", "201-16383")+
 		line("d", "10.0.0.33:6379", ""),
-		"== 10.0.0.2:6379 ==\n"+info("two"), "10.0.0.33.txt\x00"+info("four"), "x\x00redis-cli -h 10.0.0.1 info\n"+info("one"),
+		"== 10.0.0.2:6379 ==\n"+info("two"), "10.0.0.33.txt\x00"+info("four"),
+		"x\x00redis-cli -h 10.0.0.1 info\n"+info("one"),
 		"y\x0010.0.0.3:6379> info\n"+info("three"))
 	if err != nil {
 		t.Fatal(err)
@@ -317,7 +339,8 @@ func TestMatchServersToNodes(t *testing.T) {
 func TestUTF16(t *testing.T) {
 	for _, order := range []binary.AppendByteOrder{binary.LittleEndian, binary.BigEndian} {
 		text := ""
-		for _, unit := range utf16.Encode([]rune("\ufeff🙂\n" + member("1", "", "0-8191") + member("2", "", "8192-16383"))) {
+		for _, unit := range utf16.Encode([]rune("\ufeff🙂\n" + member("1", "", "0-8191") +
+			member("2", "", "8192-16383"))) {
 			text += string(order.AppendUint16(nil, unit))
 		}
 		if e, err := importTexts(t, "a\x00"+text); err != nil || len(e.Nodes) != 2 || e.Nodes[1].Host != "10.0.0.2" {
@@ -336,7 +359,8 @@ func TestTwoClusters(t *testing.T) {
 		t.Error(err)
 	}
 	_, err := importTexts(t, one+two, "b\x00\n"+three)
-	if want := "b:2: 10.0.0.3:6379 is in a different cluster from 10.0.0.1:6379 in "; err == nil || !strings.HasPrefix(err.Error(), want) {
+	want := "b:2: 10.0.0.3:6379 is in a different cluster from 10.0.0.1:6379 in "
+	if err == nil || !strings.HasPrefix(err.Error(), want) {
 		t.Errorf("got %v, want %s", err, want)
 	}
 }
@@ -350,14 +374,16 @@ func TestTruncatedGzip(t *testing.T) {
 	w.Write(make([]byte, 1000))
 	w.Close()
 	e, err := importTexts(t, "a\x00"+packed.String()[:packed.Len()-20])
-	if err != nil || len(e.Nodes) != 1 || !strings.Contains(strings.Join(e.Notes, "\n"), "a:2: the compressed file is truncated") {
+	if err != nil || len(e.Nodes) != 1 ||
+		!strings.Contains(strings.Join(e.Notes, "\n"), "a:2: the compressed file is truncated") {
 		t.Errorf("%v; notes %q", err, e.Notes)
 	}
 }
 
 // series returns one series in the format of a Prometheus query result.
 func series(name, cmd, job, instance string, values ...string) string {
-	return fmt.Sprintf(`{"metric":{"__name__":%q,"cmd":%q,"job":%q,"instance":%q},"values":[%s]}`, name, cmd, job, instance,
+	return fmt.Sprintf(`{"metric":{"__name__":%q,"cmd":%q,"job":%q,"instance":%q},"values":[%s]}`,
+		name, cmd, job, instance,
 		strings.Join(values, ","))
 }
 
@@ -375,7 +401,8 @@ func TestHistoryWithGaps(t *testing.T) {
 		cpu = append(cpu, fmt.Sprintf(`[%d,"%v"]`, 1797897600+300*i, 30*since))
 		calls = append(calls, fmt.Sprintf(`[%d,"%v"]`, 1797897600+300*i, 300_000*since))
 	}
-	e, err := importTexts(t, `{"data":{"result":[`+series("redis_cpu_user_main_thread_seconds_total", "", "redis", "10.0.0.1:6379", cpu...)+","+
+	e, err := importTexts(t, `{"data":{"result":[`+
+		series("redis_cpu_user_main_thread_seconds_total", "", "redis", "10.0.0.1:6379", cpu...)+","+
 		series("redis_commands_total", "get", "redis", "10.0.0.1:6379", calls...)+`]}}`)
 	if err != nil {
 		t.Fatal(err)
@@ -394,11 +421,13 @@ func TestHistoryWithGaps(t *testing.T) {
 func TestSeveralJobs(t *testing.T) {
 	var all []string
 	for i := range 4 {
-		all = append(all, series("redis_commands_total", "get", []string{"cart", "shop"}[i/2], fmt.Sprintf("10.0.0.%d:6379", i),
+		all = append(all, series("redis_commands_total", "get", []string{"cart", "shop"}[i/2],
+			fmt.Sprintf("10.0.0.%d:6379", i),
 			`[1797897600,"1"]`, `[1797897900,"2"]`))
 	}
 	_, err := importTexts(t, "a\x00"+`{"data":{"result":[`+strings.Join(all, ",")+`]}}`)
-	if want := `the label job: cart, shop. Query just one, as in {job="shop"}`; err == nil || !strings.Contains(err.Error(), want) {
+	want := `the label job: cart, shop. Query just one, as in {job="shop"}`
+	if err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v, want %s", err, want)
 	}
 }

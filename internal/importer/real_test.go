@@ -70,11 +70,15 @@ func documentText(d *doc.Document) string {
 // Every node above 2% CPU is reproduced within 20%, and so are the commands per read of every primary.
 func TestRealDumps(t *testing.T) {
 	for name, want := range map[string][]string{
-		"valkey-scripts-slot-stats":         {"HOT SLOT unknown", `LOAD 2\.6\dk`, "7411 is the busiest", "7411 is busier than the other primaries"},
-		"leaderboard":                       {"HOT KEY leaderboard:global", `clump = 1\d`},
-		"big-hash":                          {"SLOW COMMAND HGETALL config:flags", "collection sizes estimated .* --bigkeys", `elements = \d+`},
-		"session-ids":                       {"HOT SLOT 11304", `keys = "sess:\{acme\}:%d"`, `7422 primary 2 \S+ \S+ 1\.69k ops/s 1\.[67]\dk`, "!%t"},
-		"bullmq bullmq-cgroup":              {`7401 primary 1 \S+ \S+ 199 ops/s`, "HOT SLOT 3728", `title = "3 primaries, 1,17\d ops/s`},
+		"valkey-scripts-slot-stats": {"HOT SLOT unknown", `LOAD 2\.6\dk`, "7411 is the busiest",
+			"7411 is busier than the other primaries"},
+		"leaderboard": {"HOT KEY leaderboard:global", `clump = 1\d`},
+		"big-hash": {"SLOW COMMAND HGETALL config:flags",
+			"collection sizes estimated .* --bigkeys", `elements = \d+`},
+		"session-ids": {"HOT SLOT 11304", `keys = "sess:\{acme\}:%d"`,
+			`7422 primary 2 \S+ \S+ 1\.69k ops/s 1\.[67]\dk`, "!%t"},
+		"bullmq bullmq-cgroup": {`7401 primary 1 \S+ \S+ 199 ops/s`, "HOT SLOT 3728",
+			`title = "3 primaries, 1,17\d ops/s`},
 		"pipeline-burst":                    {`kind = "burst" command = "set" size = 6000 `, `every = "3\.\d+s"`},
 		"cloudwatch-one-busy-shard.json.gz": {"commands unknown a node's calls cost much more"},
 	} {
@@ -84,7 +88,8 @@ func TestRealDumps(t *testing.T) {
 			}
 			r := importReal(t, strings.Fields(name)...)
 			for _, n := range r.draft.fit {
-				if n.CPU >= 0.02 && math.Abs(n.SimulatedCPU/n.CPU-1) > 0.2 || n.PerRead > 0 && math.Abs(n.SimulatedPerRead/n.PerRead-1) > 0.2 {
+				if n.CPU >= 0.02 && math.Abs(n.SimulatedCPU/n.CPU-1) > 0.2 ||
+					n.PerRead > 0 && math.Abs(n.SimulatedPerRead/n.PerRead-1) > 0.2 {
 					t.Errorf("the scenario does not reproduce %+v", n)
 				}
 			}
@@ -99,9 +104,12 @@ func TestTellingFacts(t *testing.T) {
 		"info-huge-output-buffer.txt":    {`SLOW READER .* output buffer of 1\.4 GB`, `rule = "slow-reader"`},
 		"commandstats-cluster-slots.txt": {"TOPOLOGY QUERIES .* 24,000,000 CLUSTER commands at 400 µs"},
 		"slowlog-queue-script.txt":       {"EVALSHA bull:thumbnails:completed took up to 74 ms"},
-		"prometheus-short-range.json.gz": {`LOAD 1\.[5-7]\dk`, "ignored 4 metrics .* redis_commands_failed_calls_total"},
+		"prometheus-short-range.json.gz": {`LOAD 1\.[5-7]\dk`,
+			"ignored 4 metrics .* redis_commands_failed_calls_total"},
 	} {
-		t.Run(name, func(t *testing.T) { wantMatches(t, output(t, readTestFile(t, "testdata/real/"+name), false), want...) })
+		t.Run(name, func(t *testing.T) {
+			wantMatches(t, output(t, readTestFile(t, "testdata/real/"+name), false), want...)
+		})
 	}
 }
 
@@ -128,7 +136,9 @@ func TestHeadroom(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, suggestion, _ := strings.Cut(reportText(r, ""), "--load ")
-	s, err := r.reader("duration=200ms", "warmup=50ms")(scenario.Options{Load: parseCount(strings.Fields(suggestion)[0])})
+	s, err := r.reader("duration=200ms", "warmup=50ms")(scenario.Options{
+		Load: parseCount(strings.Fields(suggestion)[0]),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -140,11 +150,13 @@ func TestHeadroom(t *testing.T) {
 func TestRealQuotas(t *testing.T) {
 	tier.Slow(t)
 	// The real cluster served all 1,600 ops/s, because a throttled node wakes up less often.
-	if got := importReal(t, "leaderboard").runWith(t, "node.cpu_limit=0.03").Strategies[0].Throughput.Mean; got < 0.9*1600 {
+	if got := importReal(t, "leaderboard").runWith(t, "node.cpu_limit=0.03").Strategies[0].Throughput.Mean; got < 0.9*
+		1600 {
 		t.Errorf("leaderboard: got %.0f ops/s", got)
 	}
 	// The real node was throttled in 7% of the periods.
-	if got := importReal(t, "pipeline-burst").runWith(t, "node.cpu_limit=0.05").Strategies[0].Nodes[1].ThrottledPeriods; got < 0.035 || got > 0.14 {
+	if got := importReal(t, "pipeline-burst").
+		runWith(t, "node.cpu_limit=0.05").Strategies[0].Nodes[1].ThrottledPeriods; got < 0.035 || got > 0.14 {
 		t.Errorf("pipeline-burst: throttled in %.3f of the periods", got)
 	}
 }
@@ -158,10 +170,15 @@ func TestAdviceOnRealDumps(t *testing.T) {
 	}{
 		{"valkey-scripts-slot-stats", "node.costs.speed=0.018 capacity.slo=['p99<400ms'] duration=3s", []string{
 			"DEPENDS Unknown key skew: 127.0.0.1:7411", "If one key gets that load: the problem is a hot key",
-			"If keys in many slots get it: the problem is uneven load", "redis-cli monitor", "!TRY [^ ]*primaries", "!PROBLEM [^.]*unknown-key"}},
-		{"leaderboard", "node.costs.speed=0.025 capacity.slo=['p99<200ms'] duration=3s", []string{"PROBLEM [^.]*leaderboard:global", "!shards = |DEPENDS|evict"}},
+			"If keys in many slots get it: the problem is uneven load", "redis-cli monitor", "!TRY [^ ]*primaries",
+			"!PROBLEM [^.]*unknown-key"}},
+		{"leaderboard", "node.costs.speed=0.025 capacity.slo=['p99<200ms'] duration=3s",
+			[]string{"PROBLEM [^.]*leaderboard:global", "!shards = |DEPENDS|evict"}},
 		{"bullmq bullmq-cgroup", "node.cpu_limit=0.07 duration=3s", []string{`PROBLEM [^.]*(slot 3728|\{emails\})`}},
-		{"big-hash", "capacity.slo=['p99.9<2ms']", []string{"ESTIMATED [^.]*collection sizes", "HGETALL on the key config:flags blocks", "WORKS (paged-reads|smaller-collections)"}},
+		{"big-hash", "capacity.slo=['p99.9<2ms']", []string{
+			"ESTIMATED [^.]*collection sizes", "HGETALL on the key config:flags blocks",
+			"WORKS (paged-reads|smaller-collections)",
+		}},
 	} {
 		t.Run(tt.sources, func(t *testing.T) {
 			r := importReal(t, strings.Fields(tt.sources)...)
@@ -180,7 +197,8 @@ func TestAdviceOnRealDumps(t *testing.T) {
 // Every command that answers a question starts with the caveats in [basis].
 func TestVerdictsCarryEvidence(t *testing.T) {
 	costly := nodeActivity{cpu: 0.6, commands: busyCache.commands, extra: "role:master\nrejected_connections:9\n"}
-	d := draftOf(t, member("1", "", "0-8191")+member("2", "", "8192-16383"), "10.0.0.1:6379> info all\n"+busyCache.samples(6379),
+	d := draftOf(t, member("1", "", "0-8191")+member("2", "", "8192-16383"),
+		"10.0.0.1:6379> info all\n"+busyCache.samples(6379),
 		"10.0.0.2:6379> info all\n"+strings.ReplaceAll(costly.samples(6379), "run_id:", "run_id:b"))
 	r, err := d.Calibrate(t.Context(), run)
 	if err != nil {
@@ -188,17 +206,21 @@ func TestVerdictsCarryEvidence(t *testing.T) {
 	}
 	found := r.runWith(t, "duration=100ms")
 	for _, report := range []*doc.Document{
-		reports.Result(found, false), reports.Advice(&result.Advice{Result: found}, false), reports.Capacity(&result.Capacity{Scenario: found.Scenario}),
+		reports.Result(found, false), reports.Advice(&result.Advice{Result: found}, false),
+		reports.Capacity(&result.Capacity{Scenario: found.Scenario}),
 	} {
-		wantMatches(t, documentText(report), "BAD FIT .* 10.0.0.2:6379 was at 60% CPU", "OBSERVED .* rejected 9 connections", "GUESS Unknown key skew")
+		wantMatches(t, documentText(report), "BAD FIT .* 10.0.0.2:6379 was at 60% CPU",
+			"OBSERVED .* rejected 9 connections", "GUESS Unknown key skew")
 	}
 }
 
 // A node whose calls are all left out has no commands per read.
 func TestNodeWithoutSimulatedCalls(t *testing.T) {
 	admin := nodeActivity{cpu: 0.3, commands: map[string]Calls{"cluster": {500, 400}}, extra: "role:master\n"}
-	wantMatches(t, output(t, member("1", "", "0-8191")+member("2", "", "8192-16383")+"10.0.0.1:6379> info all\n"+busyCache.samples(6379)+
-		"10.0.0.2:6379> info all\n"+strings.ReplaceAll(admin.samples(6379), "run_id:", "run_id:b"), false), "TOPOLOGY QUERIES", "!NaN")
+	wantMatches(t, output(t,
+		member("1", "", "0-8191")+member("2", "", "8192-16383")+"10.0.0.1:6379> info all\n"+busyCache.samples(6379)+
+			"10.0.0.2:6379> info all\n"+strings.ReplaceAll(admin.samples(6379), "run_id:", "run_id:b"), false),
+		"TOPOLOGY QUERIES", "!NaN")
 }
 
 // CPU time since startup cannot confirm a scenario whose load is from a recording.

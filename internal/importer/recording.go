@@ -129,7 +129,8 @@ func isMonitor(line []byte) bool {
 		return false
 	}
 	space := bytes.IndexByte(line[:min(len(line), 24)], ' ')
-	return space > 0 && len(line) > space+1 && line[space+1] == '[' && bytes.Contains(line[:min(len(line), 300)], []byte(`] "`))
+	return space > 0 && len(line) > space+1 && line[space+1] == '[' &&
+		bytes.Contains(line[:min(len(line), 300)], []byte(`] "`))
 }
 
 func isCSVHeader(line []byte) bool {
@@ -180,11 +181,13 @@ func (t *Recording) add(line []byte, lineNumber int) {
 	if t.commands == 0 || l.At < t.startTime {
 		t.startTime = l.At
 	}
-	const pipelineGap = 20 * time.Microsecond // commands this close together are pipelined, since no reply could arrive in between
+	// commands this close together are pipelined, since no reply could arrive in between
+	const pipelineGap = 20 * time.Microsecond
 	pipelined := (l.At-t.lastTime).Abs() < pipelineGap && len(l.Client) > 0 && bytes.Equal(l.Client, t.lastClient)
 	if !pipelined {
 		t.lastClient = append(t.lastClient[:0], l.Client...)
-		t.usesDatabases = t.usesDatabases || len(l.Client) > 0 && !bytes.HasPrefix(bytes.TrimLeft(l.Client, " ["), []byte("0 "))
+		t.usesDatabases = t.usesDatabases ||
+			len(l.Client) > 0 && !bytes.HasPrefix(bytes.TrimLeft(l.Client, " ["), []byte("0 "))
 	}
 	t.endTime, t.lastTime = max(t.endTime, l.At), l.At
 	t.commands++
@@ -201,10 +204,12 @@ func (t *Recording) add(line []byte, lineNumber int) {
 		}
 		t.keys[name] = k
 	}
-	if k.count++; len(l.Keys) > 1 {
+	k.count++
+	if len(l.Keys) > 1 {
 		k.shared++
 	}
-	if l.Command.Writes() || l.Command == wire.GET && l.Name != "get" && writes(l.Name) { // GET also stands for unknown commands
+	if l.Command.Writes() || l.Command == wire.GET && l.Name != "get" && writes(l.Name) {
+		// GET also stands for unknown commands
 		t.writes[slot]++
 		k.writes++
 	}
@@ -216,13 +221,15 @@ func (t *Recording) add(line []byte, lineNumber int) {
 		u = &commandUsage{}
 		k.uses[strings.Clone(l.Name)] = u
 	}
-	if u.calls++; pipelined {
+	u.calls++
+	if pipelined {
 		u.pipelinedCalls++
 	}
 	u.addTime(l.At)
 	u.keys += len(l.Keys)
 	u.bytes += l.ValueBytes
-	if u.elements++; l.Count > 1 && l.Count != wire.All {
+	u.elements++
+	if l.Count > 1 && l.Count != wire.All {
 		u.elements += int(min(l.Count, maxRangeElements)) - 1
 	}
 	if l.TTL > 0 && l.TTL < math.MaxInt64 { // MaxInt64 means PERSIST
@@ -264,7 +271,8 @@ func (t *Recording) dropWrites() {
 		t.slots[slot] -= t.writes[slot]
 	}
 	for name, k := range t.keys {
-		if k.count -= k.writes; k.count == 0 {
+		k.count -= k.writes
+		if k.count == 0 {
 			delete(t.keys, name)
 		}
 	}
@@ -290,7 +298,8 @@ func (t *Recording) dropPublishes() {
 	delete(t.calls, "publish")
 	for name, k := range t.keys {
 		t.slots[slots.Of(name)] -= int32(k.publishes)
-		if k.count, k.publishes = k.count-k.publishes, 0; k.count == 0 {
+		k.count, k.publishes = k.count-k.publishes, 0
+		if k.count == 0 {
 			delete(t.keys, name)
 		}
 	}
@@ -325,15 +334,23 @@ func (t *Recording) span() float64 { return max((t.endTime - t.startTime).Second
 // IDs.
 func (t *Recording) patternOf(key string) *pattern {
 	shape, values := shapeOf(key)
-	for i, prefix := range []string{key[:cmp.Or(strings.IndexByte(key, '}')+1, strings.IndexByte(key, ':')+1)], "key:"} {
+	for i, prefix := range []string{
+		key[:cmp.Or(strings.IndexByte(key, '}')+1, strings.IndexByte(key, ':')+1)], "key:",
+	} {
 		if len(t.patterns) >= (i+1)*maxPatterns && t.patterns[shape] == nil {
 			shape, values = quote.Comment(prefix)+placeholder, []string{"x" + strconv.Itoa(t.commands)}
 		}
 	}
 	p := t.patterns[shape]
 	if p == nil {
-		p = &pattern{shape: shape, firstValues: values, varies: make([]bool, len(values)), maxValues: make([]float64, len(values)),
-			width: make([]int, len(values)), uses: map[string]*commandUsage{}}
+		p = &pattern{
+			shape:       shape,
+			firstValues: values,
+			varies:      make([]bool, len(values)),
+			maxValues:   make([]float64, len(values)),
+			width:       make([]int, len(values)),
+			uses:        map[string]*commandUsage{},
+		}
 		for i, v := range values {
 			p.width[i] = len(v)
 		}

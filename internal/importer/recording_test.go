@@ -12,7 +12,8 @@ func BenchmarkMonitor(b *testing.B) {
 	var text strings.Builder
 	random := rand.New(rand.NewPCG(1, 2))
 	for i := range 200_000 {
-		fmt.Fprintf(&text, "1797982993.%06d [0 10.0.0.%d:58776] \"GET\" \"user:%d:profile\"\n", i, i%50, random.IntN(3_000_000))
+		fmt.Fprintf(&text, "1797982993.%06d [0 10.0.0.%d:58776] \"GET\" \"user:%d:profile\"\n",
+			i, i%50, random.IntN(3_000_000))
 	}
 	b.SetBytes(int64(text.Len()))
 	for b.Loop() {

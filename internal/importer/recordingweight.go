@@ -31,10 +31,12 @@ func (e *Evidence) weighRecordings() error {
 	}
 	e.dropUnroutedPublishes()
 	e.Recordings = slices.DeleteFunc(e.Recordings, func(t *Recording) bool { return t.commands == 0 })
-	if !e.hasSufficientRecording() && slices.ContainsFunc(e.infos, func(i *infoReply) bool { return i.sample.clientTotal().Calls > 0 }) &&
+	if !e.hasSufficientRecording() &&
+		slices.ContainsFunc(e.infos, func(i *infoReply) bool { return i.sample.clientTotal().Calls > 0 }) &&
 		len(e.Recordings) > 0 {
 
-		e.note("%s: the recording is too short to be representative, so the scenario uses only INFO. Record 10 seconds", e.Recordings[0].pos.file)
+		e.note("%s: the recording is too short to be representative, so the scenario uses only INFO. Record 10 seconds",
+			e.Recordings[0].pos.file)
 		e.Recordings = nil
 	}
 	if err := e.measureLoads(); err != nil {
@@ -43,7 +45,8 @@ func (e *Evidence) weighRecordings() error {
 	for _, t := range e.Recordings {
 		seconds, calls := 0.0, map[string]float64{}
 		if float64(t.commands) > maxNodeRate*t.span() {
-			return fmt.Errorf("%v: %d commands were recorded within %v. Check the unit of the timestamps", t.pos, t.commands, t.endTime-t.startTime)
+			return fmt.Errorf("%v: %d commands were recorded within %v. Check the unit of the timestamps",
+				t.pos, t.commands, t.endTime-t.startTime)
 		}
 		for _, other := range e.Recordings {
 			if other.node == t.node {
@@ -158,7 +161,8 @@ func isOnlyNodeIn(e *Evidence, n *Node, dir string) bool {
 
 // recordingsFor returns the recordings of n or, if there are none, all recordings.
 func (e *Evidence) recordingsFor(n *Node) []*Recording {
-	if own := slices.DeleteFunc(slices.Clone(e.Recordings), func(t *Recording) bool { return t.node != n }); len(own) > 0 {
+	own := slices.DeleteFunc(slices.Clone(e.Recordings), func(t *Recording) bool { return t.node != n })
+	if len(own) > 0 {
 		return own
 	}
 	return e.Recordings

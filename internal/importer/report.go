@@ -33,15 +33,23 @@ func (r *Report) FindHeadroom(ctx context.Context, opts experiment.Options) erro
 		return err
 	}
 	searcher := experiment.NewSearcher(func(string, ...string) (*scenario.Scenario, error) { return s, nil }, opts)
-	r.capacity, err = searcher.MaxThroughput(ctx, experiment.Query{Fidelity: experiment.Estimated, Coarse: true, SkipCosts: true})
+	r.capacity, err = searcher.MaxThroughput(ctx, experiment.Query{
+		Fidelity:  experiment.Estimated,
+		Coarse:    true,
+		SkipCosts: true,
+	})
 	return err
 }
 
 // Document returns the report. file is the name under which the scenario was saved, or ""
 // if it was not saved.
 func (r *Report) Document(file string) *doc.Document {
-	return &doc.Document{Blocks: []doc.Block{r.findings(), {Table: text.NewTable(r.evidenceRows())}, {Table: reports.FitTable(r.draft.fit)},
-		{Table: text.NewTable(r.ledgerRows())}, {Code: text.Columns(r.nextSteps(file))}}}
+	return &doc.Document{
+		Blocks: []doc.Block{
+			r.findings(), {Table: text.NewTable(r.evidenceRows())}, {Table: reports.FitTable(r.draft.fit)},
+			{Table: text.NewTable(r.ledgerRows())}, {Code: text.Columns(r.nextSteps(file))},
+		},
+	}
 }
 
 // evidenceRows returns a table of the scenario's inputs and the evidence for each.
@@ -93,7 +101,8 @@ func (r *Report) ledgerRows() [][]string {
 	var counts [len(treatmentNames)]int
 	for _, entry := range entries {
 		t := entry.treatment
-		if entry.name = strings.ToUpper(entry.name); entry.significance(total) >= negligible {
+		entry.name = strings.ToUpper(entry.name)
+		if entry.significance(total) >= negligible {
 			add(entry)
 		} else if counts[t]++; counts[t] == 1 {
 			minor[t] = entry
@@ -134,7 +143,8 @@ func (r *Report) nextSteps(file string) [][]string {
 		advise, purpose = append(advise, "--load", factor), "find mitigations for "+factor+" times the load"
 	}
 	return [][]string{
-		{"NEXT", quote.Command("simulate", "capacity", file, "--strategy", "now"), "# find the maximum throughput and the first bottleneck"},
+		{"NEXT", quote.Command("simulate", "capacity", file, "--strategy", "now"),
+			"# find the maximum throughput and the first bottleneck"},
 		{"NEXT", quote.Command(advise...), "# " + purpose},
 		{"NEXT", quote.Command("simulate", "run", file), "# compare the strategies in the file"},
 	}

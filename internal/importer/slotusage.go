@@ -32,14 +32,18 @@ func (e *Evidence) SlotUsage(field string) (*migration.SlotUsage, error) {
 	case recorded && e.CoversAllPrimaries():
 		return e.recordedUsage(field == "cpu-usec"), nil
 	case field == "cpu-usec" && slices.ContainsFunc(e.Primaries(), e.undercountsSlots):
-		return nil, errors.New("the cpu-usec in CLUSTER SLOT-STATS explains less than half of the time in commandstats, as happens " +
-			"with scripts on Valkey, so it may miss the hottest slots. Record 10 seconds of redis-cli monitor on each primary")
+		return nil, errors.New(
+			"the cpu-usec in CLUSTER SLOT-STATS explains less than half of the time in commandstats, as happens " +
+				"with scripts on Valkey, so it may miss the hottest slots. Record 10 seconds of redis-cli " +
+				"monitor on each primary")
 	case names[field]:
 		return usage, nil
 	case recorded:
-		return nil, errors.New("some primaries were not recorded. Record 10 seconds of redis-cli monitor on each primary")
+		return nil,
+			errors.New("some primaries were not recorded. Record 10 seconds of redis-cli monitor on each primary")
 	case len(names) == 0:
-		return nil, fmt.Errorf("no source reports %s per slot. Add CLUSTER SLOT-STATS or MONITOR output from each primary", field)
+		return nil, fmt.Errorf(
+			"no source reports %s per slot. Add CLUSTER SLOT-STATS or MONITOR output from each primary", field)
 	case len(names) == 1:
 		return nil, fmt.Errorf("this CLUSTER SLOT-STATS output has no %s. Set cluster-slot-stats-enabled yes", field)
 	}
@@ -50,7 +54,9 @@ func (e *Evidence) SlotUsage(field string) (*migration.SlotUsage, error) {
 // recordedUsage returns the recorded commands per minute for each slot or, if cpu is
 // set, the microseconds of CPU time per minute.
 func (e *Evidence) recordedUsage(cpu bool) *migration.SlotUsage {
-	usage, rates, perCommand := new(migration.SlotUsage), e.slotRates(), 1.0
+	usage := new(migration.SlotUsage)
+	rates := e.slotRates()
+	perCommand := 1.0
 	if cpu {
 		d := e.Draft(Options{})
 		perCommand = cmp.Or(d.Costs.Request, 10) // the default matches the round-100k cost profile
@@ -78,7 +84,8 @@ var slotRow = regexp.MustCompile(`^(\d{1,5})[ ,;\t]+(-?[\d.]+)\s*(#.*)?$`)
 func isSlotTable(lines []string) bool {
 	head := false
 	for _, line := range lines {
-		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
+		line = strings.TrimSpace(line)
+		if line == "" || line[0] == '#' {
 			continue
 		}
 		if slotRow.MatchString(line) || head || !strings.ContainsAny(line, " ,;\t") {

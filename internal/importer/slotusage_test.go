@@ -43,8 +43,9 @@ func TestSlotUsageErrors(t *testing.T) {
 		{"0,1.5\n", `f:1: "1.5" is not a non-negative integer`},
 		{"0,1\n0,1\n", "f:2: slot 0 occurs twice"},
 		{"7\nkey-count\n0\n", "this CLUSTER SLOT-STATS output has no cpu-usec. Set cluster-slot-stats-enabled yes"},
-		{strings.ReplaceAll(statsRaw, "cpu", "x"), "this server's CLUSTER SLOT-STATS output has key-count, network-bytes-in, " +
-			"x-usec, but no cpu-usec. Choose another"},
+		{strings.ReplaceAll(statsRaw, "cpu", "x"),
+			"this server's CLUSTER SLOT-STATS output has key-count, network-bytes-in, " +
+				"x-usec, but no cpu-usec. Choose another"},
 	} {
 		if _, err := usageOf(t, tt.text, "cpu-usec"); err == nil || !strings.Contains(err.Error(), tt.want) {
 			t.Errorf("%q: got error %v, want %s", tt.text, err, tt.want)

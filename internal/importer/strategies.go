@@ -57,7 +57,8 @@ func (d *Draft) writeHistoryStrategy(p *tomlWriter) {
 	p.startTable("strategy.daily-load")
 	p.setString("warmup", "1s", "")
 	p.setString("duration", (time.Duration(len(hist.Rates)) * time.Second).String(),
-		fmt.Sprintf("each second represents %s minutes, starting at %s", text.Digits(hist.Step.Minutes(), 3), hist.From.Format("2006-01-02 15:04 UTC")))
+		fmt.Sprintf("each second represents %s minutes, starting at %s",
+			text.Digits(hist.Step.Minutes(), 3), hist.From.Format("2006-01-02 15:04 UTC")))
 	for _, w := range slices.DeleteFunc(slices.Clone(d.Workloads), func(w Workload) bool { return w.Burst > 0 }) {
 		p.set(quote.TOMLKey("workload", w.Name, "steps"), "[", "")
 		for i, rate := range hist.Rates {

@@ -31,8 +31,10 @@ func (o *observations) add(rule result.Rule, severity result.Severity, format st
 
 // observe returns what the sources show about the real cluster, with acute problems first.
 func (d *Draft) observe() (o observations) {
-	for _, observe := range []func(*observations){d.outages, d.failures, d.throttling, d.blockingCommands, d.slowLog, d.bigKeys, d.gauges,
-		d.rates, d.extraWork, d.polling, d.peaks} {
+	for _, observe := range []func(*observations){
+		d.outages, d.failures, d.throttling, d.blockingCommands, d.slowLog, d.bigKeys, d.gauges,
+		d.rates, d.extraWork, d.polling, d.peaks,
+	} {
 		observe(&o)
 	}
 	return o
@@ -47,18 +49,22 @@ func (d *Draft) outages(o *observations) {
 	rejects := func(l *Load) bool { return l.rateOf("errorstat_CLUSTERDOWN") > 0 }
 	switch {
 	case len(down) > 0 && 2*len(down) >= len(owners):
-		o.add(diagnosis.NoQuorum, notReproduced, "%d of %d primaries are unreachable, which leaves no majority for a failover", len(down), len(owners))
+		o.add(diagnosis.NoQuorum, notReproduced,
+			"%d of %d primaries are unreachable, which leaves no majority for a failover", len(down), len(owners))
 	case len(down) > 0 && slices.Contains(e.Config["cluster-replica-no-failover"], "yes"):
-		o.add(diagnosis.FailoverBlocked, notReproduced, "%s is down, and cluster-replica-no-failover is set", d.label(down[0]))
+		o.add(diagnosis.FailoverBlocked, notReproduced, "%s is down, and cluster-replica-no-failover is set",
+			d.label(down[0]))
 	case len(down) == 0 && e.hasTopology() && e.topologyErr == nil && e.unownedSlots() > 0 && e.anyLoad(rejects):
 		o.add(diagnosis.SlotUnassigned, notReproduced, "no node claims %s", text.Plural(e.unownedSlots(), "slot"))
 	}
 	for _, n := range e.measuredNodes() {
 		if replica, _ := n.isReplica(); n.lostData {
-			o.add(diagnosis.EmptyRestart, notReproduced, "%s restarted as a primary with far fewer keys, and any replica of it copies that state", d.label(n))
+			o.add(diagnosis.EmptyRestart, notReproduced,
+				"%s restarted as a primary with far fewer keys, and any replica of it copies that state", d.label(n))
 		} else if replica && n.changedRole && rejects(n.Load) {
-			o.add(diagnosis.Partition, notReproduced, "%s returned CLUSTERDOWN and was replaced as a primary although it kept running, "+
-				"as after a partition or a long pause", d.label(n))
+			o.add(diagnosis.Partition, notReproduced,
+				"%s returned CLUSTERDOWN and was replaced as a primary although it kept running, "+
+					"as after a partition or a long pause", d.label(n))
 		}
 	}
 }
@@ -72,9 +78,11 @@ func (d *Draft) failures(o *observations) {
 		if !n.Failed {
 			problem = strings.Replace(problem, "has failed", "is suspected to have failed", 1)
 		} else if len(n.Slots) > 0 {
-			problem += ", so slots " + abbreviateList(strings.Fields(strings.Trim(fmt.Sprint(n.Slots), "[]"))) + " are not served"
+			problem += ", so slots " + abbreviateList(strings.Fields(strings.Trim(fmt.Sprint(n.Slots), "[]"))) +
+				" are not served"
 		}
-		if n.Failed && len(n.Slots) > 0 && !slices.ContainsFunc(e.Nodes, func(r *Node) bool { return r.PrimaryID == n.ID }) {
+		if n.Failed && len(n.Slots) > 0 &&
+			!slices.ContainsFunc(e.Nodes, func(r *Node) bool { return r.PrimaryID == n.ID }) {
 			o.add(diagnosis.NoReplica, notReproduced, "%s, and it has no replica", problem)
 		} else {
 			problems = append(problems, problem)
@@ -89,7 +97,8 @@ func (d *Draft) failures(o *observations) {
 	}
 	if slices.ContainsFunc(e.infos, func(i *infoReply) bool { return i.server.Fields["cluster_state"] == "fail" }) {
 		problems = append(problems, "CLUSTER INFO reports cluster_state:fail")
-	} else if slices.ContainsFunc(e.infos, func(i *infoReply) bool { return i.sample.Numbers["cluster_slots_fail"] > 0 }) {
+	} else if slices.ContainsFunc(e.infos,
+		func(i *infoReply) bool { return i.sample.Numbers["cluster_slots_fail"] > 0 }) {
 		problems = append(problems, "CLUSTER INFO reports slots whose primary has failed")
 	}
 	if e.layout.down {
@@ -99,22 +108,26 @@ func (d *Draft) failures(o *observations) {
 		o.add(diagnosis.NodeDown, notReproduced, "%s", abbreviateList(problems))
 	}
 	for _, s := range []struct{ field, failure string }{
-		{"rdb_last_bgsave_status", "the last snapshot of %s failed, so it rejects writes if it has save rules and stop-writes-on-bgsave-error is on"},
+		{"rdb_last_bgsave_status", "the last snapshot of %s failed, so it rejects writes if it has save rules and " +
+			"stop-writes-on-bgsave-error is on"},
 		{"aof_last_write_status", "the last AOF write of %s failed, so it rejects writes"},
 	} {
-		if i := slices.IndexFunc(e.Nodes, func(n *Node) bool { return n.Server != nil && n.Fields[s.field] == "err" }); i >= 0 {
+		i := slices.IndexFunc(e.Nodes, func(n *Node) bool { return n.Server != nil && n.Fields[s.field] == "err" })
+		if i >= 0 {
 			o.add(diagnosis.NotPersisted, notReproduced, s.failure, d.label(e.Nodes[i]))
 		}
 	}
 	for _, open := range e.OpenSlots {
-		o.add(diagnosis.Migration, fact, "slot %d has an unfinished migration, so clients get ASK redirects. Finish it with redis-cli --cluster fix", open.Slot)
+		o.add(diagnosis.Migration, fact, "slot %d has an unfinished migration, so clients get ASK redirects. "+
+			"Finish it with redis-cli --cluster fix", open.Slot)
 	}
 }
 
 // throttling describes the CPU limit, and signs that nodes had to wait for a core.
 func (d *Draft) throttling(o *observations) {
 	c := &d.Evidence.cgroup
-	severity, limit := notReproduced, "the limit is unknown, so the scenario has none. Add the contents of cpu.max or cpu.cfs_quota_us"
+	severity := notReproduced
+	limit := "the limit is unknown, so the scenario has none. Add the contents of cpu.max or cpu.cfs_quota_us"
 	if c.limit() > 0 {
 		severity, limit = fact, "the limit is "+text.Digits(c.limit(), 3)+" cores"+c.periodCaveat()
 	} else if c.quotaUsec < 0 {
@@ -122,7 +135,8 @@ func (d *Draft) throttling(o *observations) {
 	}
 	switch share, pause := c.throttling(); {
 	case share > 0:
-		o.add(diagnosis.CPUThrottling, severity, "a node was throttled in %s of the periods in which it ran, for %s on average; %s",
+		o.add(diagnosis.CPUThrottling, severity,
+			"a node was throttled in %s of the periods in which it ran, for %s on average; %s",
 			text.Percent(share), formatDuration(pause), limit)
 	case len(c.stats) > 0:
 		o.add(diagnosis.CPUThrottling, fact, "never throttled; %s", limit)
@@ -130,14 +144,20 @@ func (d *Draft) throttling(o *observations) {
 		o.add(diagnosis.CPUThrottling, fact, "%s. To see whether it is reached, add the contents of cpu.stat", limit)
 	}
 	if n, ratio := d.Evidence.worstLoad(func(l *Load) float64 { return l.wallTimeRatio }); ratio > maxWallTimeRatio {
-		o.add(diagnosis.CoreContention, notReproduced, "commands on %s took %s times as long as its thread ran, so it waits for a core or uses other threads",
+		o.add(diagnosis.CoreContention, notReproduced,
+			"commands on %s took %s times as long as its thread ran, so it waits for a core or uses other threads",
 			d.label(n), text.Ratio(ratio))
 	}
 }
 
 // slowCommandRules holds the rules for slow commands that are not the application's own work.
-var slowCommandRules = map[string]result.Rule{"migrate": diagnosis.Migration, "flushall": diagnosis.Flush, "flushdb": diagnosis.Flush,
-	"cluster": diagnosis.TopologyQueries, "debug": diagnosis.Stall}
+var slowCommandRules = map[string]result.Rule{
+	"migrate":  diagnosis.Migration,
+	"flushall": diagnosis.Flush,
+	"flushdb":  diagnosis.Flush,
+	"cluster":  diagnosis.TopologyQueries,
+	"debug":    diagnosis.Stall,
+}
 
 // blockingCommands describes the commands that stall a node for long, whether or not the
 // scenario includes them.
@@ -147,10 +167,13 @@ func (d *Draft) blockingCommands(o *observations) {
 		minBusyUsec  = 1000    // per second
 		minStallUsec = 100_000 // a stall this long matters however rare it is
 	)
-	worstOf, nodes, listed := map[string]ledgerEntry{}, map[string]*Node{}, 0
+	worstOf := map[string]ledgerEntry{}
+	nodes := map[string]*Node{}
+	listed := 0
 	for _, n := range d.Evidence.measuredNodes() {
 		for _, entry := range n.Load.entries() {
-			if entry.Mean() >= blockingUsec && entry.Usec > worstOf[entry.name].Usec && (entry.isClientLoad() || entry.treatment == inTransaction) {
+			if entry.Mean() >= blockingUsec && entry.Usec > worstOf[entry.name].Usec &&
+				(entry.isClientLoad() || entry.treatment == inTransaction) {
 				worstOf[entry.name], nodes[entry.name] = entry, n
 			}
 		}
@@ -159,9 +182,12 @@ func (d *Draft) blockingCommands(o *observations) {
 		return cmp.Or(cmp.Compare(b.Usec, a.Usec), cmp.Compare(a.name, b.name))
 	}) {
 		n, worst := nodes[entry.name], entry.Calls
-		minUsec, often := float64(minBusyUsec), fmt.Sprintf(", %s, which is %s of the time", formatFrequency(worst.Calls), text.Percent(min(1, worst.Usec/1e6)))
+		minUsec := float64(minBusyUsec)
+		often := fmt.Sprintf(", %s, which is %s of the time",
+			formatFrequency(worst.Calls), text.Percent(min(1, worst.Usec/1e6)))
 		if n.Load.period == untimed { // without rates, go by the share of the execution time
-			minUsec, often = n.Load.usec()/100, " ("+text.Plural(int64(math.Round(worst.Calls*n.Load.Seconds)), "call")+")"
+			minUsec, often = n.Load.usec()/100,
+				" ("+text.Plural(int64(math.Round(worst.Calls*n.Load.Seconds)), "call")+")"
 		}
 		if worst.Usec < minUsec && worst.Mean() < minStallUsec || listed == maxListed {
 			continue
@@ -170,10 +196,14 @@ func (d *Draft) blockingCommands(o *observations) {
 		if entry.treatment != simulated || worst.Calls < minSlowRate {
 			severity = notReproduced
 		}
-		if i := slices.IndexFunc(d.Workloads, func(w Workload) bool { return slices.Contains(w.FullReads, entry.name) && w.realKey() != "" }); i >= 0 {
+		i := slices.IndexFunc(d.Workloads, func(w Workload) bool {
+			return slices.Contains(w.FullReads, entry.name) && w.realKey() != ""
+		})
+		if i >= 0 {
 			what += " " + text.Key(d.Workloads[i].realKey())
 		}
-		o.add(cmp.Or(slowCommandRules[entry.name], diagnosis.SlowCommand), severity, "%s blocks %s for %s per call%s", what, d.label(n), formatDuration(worst.Mean()), often)
+		o.add(cmp.Or(slowCommandRules[entry.name], diagnosis.SlowCommand), severity, "%s blocks %s for %s per call%s",
+			what, d.label(n), formatDuration(worst.Mean()), often)
 		listed++
 	}
 }
@@ -194,7 +224,8 @@ func (d *Draft) slowLog(o *observations) {
 		if calls.key != "" && !d.Options.Anonymous {
 			what += " " + text.Key(calls.key)
 		}
-		parts = append(parts, fmt.Sprintf("%s took up to %s (%s in SLOWLOG)", what, formatDuration(calls.longestUsec), text.Plural(calls.count, "entry")))
+		parts = append(parts, fmt.Sprintf("%s took up to %s (%s in SLOWLOG)",
+			what, formatDuration(calls.longestUsec), text.Plural(calls.count, "entry")))
 	}
 	if parts != nil {
 		o.add(diagnosis.SlowCommand, notReproduced, "%s", abbreviateList(parts))
@@ -206,7 +237,8 @@ func (d *Draft) bigKeys(o *observations) {
 	const minListedElements, stringBytesPerElement, maxListed = 10_000, 100, 3
 	sizes := map[string]float64{}
 	for name, k := range d.Evidence.BigKeys {
-		if sizes[name] = float64(k.Size); k.Type == "string" {
+		sizes[name] = float64(k.Size)
+		if k.Type == "string" {
 			sizes[name] /= stringBytesPerElement
 		}
 	}
@@ -222,7 +254,8 @@ func (d *Draft) bigKeys(o *observations) {
 		if k.Type == "string" {
 			size = text.Bytes.Short(float64(k.Size))
 		}
-		o.add(diagnosis.BigKey, fact, "%s is a %s of %s. Reading it whole or moving it blocks its node", name, k.Type, size)
+		o.add(diagnosis.BigKey, fact, "%s is a %s of %s. Reading it whole or moving it blocks its node",
+			name, k.Type, size)
 	}
 }
 
@@ -241,9 +274,12 @@ func (d *Draft) gauges(o *observations) {
 		format  func(float64) string
 		message string // formats the node and the value
 	}{
-		{diagnosis.SlowReader, "client_recent_max_output_buffer", 32 << 20, text.Bytes.Short, "a client of %s had an output buffer of %s"},
-		{diagnosis.SlowReader, "client_output_buffer_limit_disconnections", 1, count("client"), "%s has disconnected %s since startup for exceeding the output buffer limit"},
-		{diagnosis.Fsync, "aof_delayed_fsync", 1, count("time"), "an AOF fsync on %s has taken more than 2 seconds, which can block the node, %s since startup"},
+		{diagnosis.SlowReader, "client_recent_max_output_buffer", 32 << 20, text.Bytes.Short,
+			"a client of %s had an output buffer of %s"},
+		{diagnosis.SlowReader, "client_output_buffer_limit_disconnections", 1, count("client"),
+			"%s has disconnected %s since startup for exceeding the output buffer limit"},
+		{diagnosis.Fsync, "aof_delayed_fsync", 1, count("time"),
+			"an AOF fsync on %s has taken more than 2 seconds, which can block the node, %s since startup"},
 		{diagnosis.Fork, "latest_fork_usec", longForkUsec, formatDuration, "the last fork blocked %s for %s"},
 		{diagnosis.ResyncLoop, syncingReplicas, 1, count("replica"), "%s has %s in the middle of a full sync"},
 		{diagnosis.ResyncLoop, "sync_full", 10*max(1, replicas) + 1, text.Integer[float64], // allows for restarts
@@ -253,7 +289,8 @@ func (d *Draft) gauges(o *observations) {
 		{diagnosis.MaxClients, "rejected_connections", 1, count("connection"), "%s has rejected %s since startup"},
 	} {
 		if n, value := d.Evidence.worstNode(g.field); value >= g.least {
-			if g.rule == diagnosis.SlowReader && n.Load != nil && n.Load.publishes() > 0 && n.Load.BytesOut > n.Load.publishes()*largeBytes {
+			if g.rule == diagnosis.SlowReader && n.Load != nil && n.Load.publishes() > 0 &&
+				n.Load.BytesOut > n.Load.publishes()*largeBytes {
 				g.rule = diagnosis.SlowSubscriber
 			}
 			o.add(g.rule, notReproduced, g.message, d.label(n), g.format(value))
@@ -266,8 +303,14 @@ var errorRules = []struct {
 	code string
 	rule result.Rule
 }{
-	{"OOM", diagnosis.OutOfMemory}, {"CLUSTERDOWN", diagnosis.NodeDown}, {"NOREPLICAS", diagnosis.TooFewReplicas}, {"LOADING", diagnosis.Loading},
-	{"BUSY", diagnosis.SlowCommand}, {"CROSSSLOT", diagnosis.CrossSlot}, {"MOVED", diagnosis.Redirects}, {"TRYAGAIN", diagnosis.Migration},
+	{"OOM", diagnosis.OutOfMemory},
+	{"CLUSTERDOWN", diagnosis.NodeDown},
+	{"NOREPLICAS", diagnosis.TooFewReplicas},
+	{"LOADING", diagnosis.Loading},
+	{"BUSY", diagnosis.SlowCommand},
+	{"CROSSSLOT", diagnosis.CrossSlot},
+	{"MOVED", diagnosis.Redirects},
+	{"TRYAGAIN", diagnosis.Migration},
 }
 
 // rates describes the counters that grow too fast compared with a node's commands.
@@ -279,7 +322,8 @@ func (d *Draft) rates(o *observations) {
 		}
 		often := text.Digits(worst, 3) + " " + noun + "s per second"
 		if n.Load.period < sinceStartup { // only the ratio of the counters is known
-			often = "one " + noun + " for every " + text.Digits(max(n.Load.processed, n.Load.Rate())/worst, 2) + " commands"
+			often = "one " + noun + " for every " +
+				text.Digits(max(n.Load.processed, n.Load.Rate())/worst, 2) + " commands"
 		}
 		o.add(rule, notReproduced, message, d.label(n), often)
 	}
@@ -290,7 +334,8 @@ func (d *Draft) rates(o *observations) {
 	if e := d.Evidence; e.hasTLSPort && e.lacksPlainPort {
 		report(diagnosis.TLSHandshakes, 0.01, "TLS connection", "%s accepts %s", counter("total_connections_received"))
 	} else {
-		report(diagnosis.ConnectionStorm, materialShare, "connection", "%s accepts %s", counter("total_connections_received"))
+		report(diagnosis.ConnectionStorm, materialShare, "connection", "%s accepts %s",
+			counter("total_connections_received"))
 	}
 	report(diagnosis.Expiration, 0.5, "key", "%s expires %s", counter("expired_keys"))
 	report(diagnosis.Eviction, materialShare, "key", "%s evicts %s", counter("evicted_keys"))
@@ -302,8 +347,10 @@ func (d *Draft) rates(o *observations) {
 		return c
 	}
 	if n, usec := d.Evidence.worstLoad(func(l *Load) float64 { return reloads(l).Usec }); n != nil {
-		if l, c := n.Load, reloads(n.Load); usec > materialShare*cmp.Or(l.CPU*1e6, l.usec()) && c.Calls >= minRate && c.Calls*l.Seconds >= minCalls {
-			o.add(diagnosis.TopologyQueries, notReproduced, "%s has answered %s CLUSTER commands at %s each, so clients probably reload the slot map too often",
+		l, c := n.Load, reloads(n.Load)
+		if usec > materialShare*cmp.Or(l.CPU*1e6, l.usec()) && c.Calls >= minRate && c.Calls*l.Seconds >= minCalls {
+			o.add(diagnosis.TopologyQueries, notReproduced,
+				"%s has answered %s CLUSTER commands at %s each, so clients probably reload the slot map too often",
 				d.label(n), text.Integer(math.Round(c.Calls*l.Seconds)), formatDuration(c.Mean()))
 		}
 	}
@@ -318,11 +365,13 @@ func (d *Draft) extraWork(o *observations) {
 		switch {
 		case fit.CPU < busy:
 		case l.period == interval && l.last.Commands["monitor"].Calls > l.first.Commands["monitor"].Calls:
-			o.add(diagnosis.Monitor, notReproduced, "a client ran MONITOR on %s between the samples, which inflates its CPU time of %s",
+			o.add(diagnosis.Monitor, notReproduced,
+				"a client ran MONITOR on %s between the samples, which inflates its CPU time of %s",
 				fit.Address, text.Percent(fit.CPU))
 			return
 		case l.publishes() > 0 && l.socketWrites > minWritesPerRead*l.Requests:
-			o.add(diagnosis.FanOut, notReproduced, "%s writes to a socket %s times for each published message, so its channels have many subscribers",
+			o.add(diagnosis.FanOut, notReproduced,
+				"%s writes to a socket %s times for each published message, so its channels have many subscribers",
 				fit.Address, text.Digits(l.socketWrites/l.publishes(), 2))
 			return
 		}
@@ -346,10 +395,12 @@ func (d *Draft) polling(o *observations) {
 			continue
 		}
 		pops := w.rateOf(func(c wire.Command) bool { return c.Shrinks() && !c.Blocks() })
-		if pushes := (&Workload{Calls: d.offeredRates()}).rateOf(wire.Command.Adds); pops > mostly*w.Rate() && pushes < pops/2 || w.Calls["setnx"] > mostly*w.Rate() ||
+		pushes := (&Workload{Calls: d.offeredRates()}).rateOf(wire.Command.Adds)
+		if pops > mostly*w.Rate() && pushes < pops/2 || w.Calls["setnx"] > mostly*w.Rate() ||
 			l.misses > mostly*w.Rate() && l.hits < l.Rate()-mostly*w.Rate() {
 
-			o.add(diagnosis.Polling, notReproduced, "%s gets %s, mostly empty pops, misses or attempts to take a lock, so clients may be polling it",
+			o.add(diagnosis.Polling, notReproduced,
+				"%s gets %s, mostly empty pops, misses or attempts to take a lock, so clients may be polling it",
 				text.Key(w.realKey()), text.Rate.Number(w.Rate()))
 		}
 	}
@@ -366,7 +417,8 @@ func (d *Draft) peaks(o *observations) {
 		}
 	}
 	if worst != nil && !slices.ContainsFunc(d.Workloads, func(w Workload) bool { return w.Burst > 0 }) {
-		o.add(diagnosis.Burst, notReproduced, "%s briefly executes at least %s times its average number of commands, which alone takes %s of its CPU",
+		o.add(diagnosis.Burst, notReproduced,
+			"%s briefly executes at least %s times its average number of commands, which alone takes %s of its CPU",
 			d.label(worst.node), text.Digits(worst.peakRatio(), 2), text.Percent(worst.node.cpu()))
 	}
 }

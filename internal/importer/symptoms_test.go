@@ -15,24 +15,32 @@ func TestSymptoms(t *testing.T) {
 		name, text string
 		want       []string
 	}{
-		{"healthy", with("latest_fork_usec:900\nconnected_slaves:2\nslave0:ip=10.0.0.2,port=6379,state=online\nsync_full:12\n" +
-			"rdb_last_bgsave_status:ok\nused_memory:2000000\nused_memory_rss:9000000\nevicted_keys:0\nrejected_connections:0\ntotal_connections_received:1800000\n"),
+		{"healthy",
+			with("latest_fork_usec:900\nconnected_slaves:2\nslave0:ip=10.0.0.2,port=6379,state=online\nsync_full:12\n" +
+				"rdb_last_bgsave_status:ok\nused_memory:2000000\nused_memory_rss:9000000\nevicted_keys:0\n" +
+				"rejected_connections:0\ntotal_connections_received:1800000\n"),
 			[]string{"!does not reproduce|resident|evicted|fork_stall"}},
 		{"long forks", with("latest_fork_usec:400000\ntotal_forks:300\n"),
 			[]string{"FORK .* 400 ms", `fork_stall = "400000us"`}},
-		{"syncing", with("connected_slaves:2\nslave0:ip=10.0.0.2,port=6379,state=send_bulk\nslave1:ip=10.0.0.3,port=6379,state=online\n"),
+		{"syncing", with("connected_slaves:2\nslave0:ip=10.0.0.2,port=6379,state=send_bulk\n" +
+			"slave1:ip=10.0.0.3,port=6379,state=online\n"),
 			[]string{"1 replica in the middle of a full sync"}},
 		{"sync loop", with("connected_slaves:1\nsync_full:1200\n"), []string{"1,200 full syncs"}},
 		{"connections", with("rejected_connections:31\ntotal_connections_received:81000000\n"),
 			[]string{"rejected 31 connections", "CONNECTION STORM .* 900 connections per second"}},
-		{"eviction", with("used_memory:900000000\nmaxmemory:900000000\nevicted_keys:52341\n"), []string{"100% of maxmemory; node-1 has evicted 52,341 keys"}},
-		{"fragmentation", with("used_memory:200000000\nused_memory_rss:700000000\n"), []string{"uses 200 MB, but 700 MB is resident"}},
-		{"failed writes", with("rdb_last_bgsave_status:err\naof_last_write_status:err\n"), []string{"NOT PERSISTED the last snapshot", "NOT PERSISTED the last AOF write"}},
-		{"lagging replica", with("connected_slaves:1\nslave0:ip=10.0.0.2,port=6379,state=online,offset=1000,lag=12\nmaster_repl_offset:700001000\n"),
+		{"eviction", with("used_memory:900000000\nmaxmemory:900000000\nevicted_keys:52341\n"),
+			[]string{"100% of maxmemory; node-1 has evicted 52,341 keys"}},
+		{"fragmentation", with("used_memory:200000000\nused_memory_rss:700000000\n"),
+			[]string{"uses 200 MB, but 700 MB is resident"}},
+		{"failed writes", with("rdb_last_bgsave_status:err\naof_last_write_status:err\n"),
+			[]string{"NOT PERSISTED the last snapshot", "NOT PERSISTED the last AOF write"}},
+		{"lagging replica", with("connected_slaves:1\nslave0:ip=10.0.0.2,port=6379,state=online,offset=1000,lag=12\n" +
+			"master_repl_offset:700001000\n"),
 			[]string{"REPLICATION LAG .* for 12 s", "is 700 MB behind"}},
 		{"error replies", with("errorstat_OOM:count=90000000\nerrorstat_MOVED:count=900\n"),
 			[]string{"OUT OF MEMORY node-1 returns 1,000 OOM errors per second", `rule = "out-of-memory"`, "!MOVED"}},
-		{"no maxmemory", with("used_memory:7000000000\ntotal_system_memory:8000000000\n"), []string{"88% of the machine's memory"}},
+		{"no maxmemory", with("used_memory:7000000000\ntotal_system_memory:8000000000\n"),
+			[]string{"88% of the machine's memory"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) { wantMatches(t, output(t, tt.text, false), tt.want...) })
 	}
@@ -54,7 +62,8 @@ func TestRecordingNamesUnlistedCalls(t *testing.T) {
 		fmt.Fprintf(&monitor, "1790090040.%06d [0 10.0.0.9:5000] "+command+"\n", 200*i, i)
 	}
 	for _, info := range []string{busyCache.samples(6379), busyCache.sample(6379, 90_000)} {
-		wantMatches(t, output(t, withoutCommandstats(info)+monitor.String(), false), `LOAD 5\.00k`, "GET 80%", "!UNKNOWN-|left out")
+		wantMatches(t, output(t, withoutCommandstats(info)+monitor.String(), false), `LOAD 5\.00k`, "GET 80%",
+			"!UNKNOWN-|left out")
 	}
 }
 
@@ -64,11 +73,14 @@ func TestPublishOnAnyNode(t *testing.T) {
 	text := member("1", "", "0-8191") + member("2", "", "8192-16383")
 	for i, tag := range []string{"b", "a"} {
 		address := fmt.Sprintf("10.0.0.%d:6379", i+1)
-		text += "== " + address + " ==\n" + strings.ReplaceAll(activity.samples(6379), "run_id:", "run_id:"+tag) + address + "> monitor\n"
+		text += "== " + address + " ==\n" + strings.ReplaceAll(activity.samples(6379), "run_id:", "run_id:"+tag) +
+			address + "> monitor\n"
 		for j := range 1000 {
 			command := `"publish" "news" "x"`
 			if j%5 < 3 {
-				command = fmt.Sprintf("%q %q", "get", findKey(fmt.Sprint("user:", j), func(slot int) bool { return slot/8192 == i }))
+				command = fmt.Sprintf("%q %q", "get", findKey(fmt.Sprint("user:", j), func(slot int) bool {
+					return slot/8192 == i
+				}))
 			}
 			text += fmt.Sprintf("1790090040.%06d [0 10.0.0.9:5000] %s\n", 1000*j, command)
 		}
@@ -82,13 +94,18 @@ func TestIncompleteCommandstats(t *testing.T) {
 		name, text string
 		want       []string
 	}{
-		{"no total", "cmdstat_get:calls=5000,usec=90000,usec_per_call=18\n", []string{"commands estimated commandstats may be truncated"}},
-		{"rare stall without a clock", "cmdstat_get:calls=90000000,usec=200000000,usec_per_call=2.22\ncmdstat_del:calls=900,usec=18000000,usec_per_call=20000\n",
+		{"no total", "cmdstat_get:calls=5000,usec=90000,usec_per_call=18\n",
+			[]string{"commands estimated commandstats may be truncated"}},
+		{"rare stall without a clock", "cmdstat_get:calls=90000000,usec=200000000,usec_per_call=2.22\n" +
+			"cmdstat_del:calls=900,usec=18000000,usec_per_call=20000\n",
 			[]string{`SLOW COMMAND DEL .* 20 ms per call \(900 calls\)\. The scenario does not reproduce`}},
-		{"idle and truncated", "uptime_in_seconds:100000\ntotal_commands_processed:8000000\nused_cpu_sys:500\nused_cpu_user:500\n" +
-			"cmdstat_get:calls=6000000,usec=18000000,usec_per_call=3\n", []string{"too close to idle", "!serves at most"}},
+		{"idle and truncated",
+			"uptime_in_seconds:100000\ntotal_commands_processed:8000000\nused_cpu_sys:500\nused_cpu_user:500\n" +
+				"cmdstat_get:calls=6000000,usec=18000000,usec_per_call=3\n",
+			[]string{"too close to idle", "!serves at most"}},
 		{"slow commands behind plain INFO", withoutCommandstats(slow.samples(6379)),
-			[]string{"CPU costs unknown", "whether slow commands", "UNKNOWN-WRITE 100% - unknown", "!simulate capacity|simulate advise"}},
+			[]string{"CPU costs unknown", "whether slow commands", "UNKNOWN-WRITE 100% - unknown",
+				"!simulate capacity|simulate advise"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) { wantMatches(t, output(t, tt.text, false), tt.want...) })
 	}
@@ -107,7 +124,8 @@ func TestRecordedQueue(t *testing.T) {
 		r := &Report{draft: draftOf(t, recording)}
 		wantMatches(t, r.draft.String(), `kind = "queue"`, `node_bandwidth = "125MB/s"`)
 		var got result.Rule
-		if cause := r.runWith(t, "duration=3s").Strategies[0].Cause(); cause != nil && cause.Severity >= result.Warning {
+		cause := r.runWith(t, "duration=3s").Strategies[0].Cause()
+		if cause != nil && cause.Severity >= result.Warning {
 			got = cause.Rule
 		}
 		if got != want {

@@ -51,8 +51,10 @@ func (p *tomlWriter) writeBasis(e result.Evidence) {
 	p.set("nodes", "[", "the fit at the time of the import")
 	for _, n := range e.Nodes {
 		round := func(x float64) string { return formatNumber(x, 4) }
-		p.set("", fmt.Sprintf("  { node = %s, address = %s, cpu = %s, simulated_cpu = %s, ops = %s, simulated_ops = %s, per_read = %s, simulated_per_read = %s },",
-			quote.TOML(n.Node), quote.TOML(n.Address), round(n.CPU), round(min(n.SimulatedCPU, 1)), round(n.Ops), round(n.SimulatedOps),
+		p.set("", fmt.Sprintf("  { node = %s, address = %s, cpu = %s, simulated_cpu = %s, ops = %s, "+
+			"simulated_ops = %s, per_read = %s, simulated_per_read = %s },",
+			quote.TOML(n.Node), quote.TOML(n.Address), round(n.CPU), round(min(n.SimulatedCPU, 1)), round(n.Ops),
+			round(n.SimulatedOps),
 			round(n.PerRead), round(n.SimulatedPerRead)), "")
 	}
 	p.set("", "]", "")

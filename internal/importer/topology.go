@@ -58,14 +58,17 @@ type OpenSlot struct {
 }
 
 var (
-	nodesPattern = regexp.MustCompile(`^(\S+) +(\S+) +(\S*(?:master|slave|handshake|noaddr|noflags)\S*) +(\S+) +\d+ +\d+ +\d+ +(\w+)(.*)$`)
-	fewerColumns = regexp.MustCompile(`^([0-9a-f]{40}) +(\S+) +((?:myself,)?(?:master|slave)\S*)(?: +(-|[0-9a-f]{40}))?(?: +((?:dis)?connected))?((?: +\d+-\d+)*)$`)
+	nodesPattern = regexp.MustCompile(
+		`^(\S+) +(\S+) +(\S*(?:master|slave|handshake|noaddr|noflags)\S*) +(\S+) +\d+ +\d+ +\d+ +(\w+)(.*)$`)
+	fewerColumns = regexp.MustCompile(`^([0-9a-f]{40}) +(\S+) +((?:myself,)?(?:master|slave)\S*)(?: ` +
+		`+(-|[0-9a-f]{40}))?(?: +((?:dis)?connected))?((?: +\d+-\d+)*)$`)
 	cutNodesLine = regexp.MustCompile(`^([0-9a-f]{8,39}$|[0-9a-f]{40} )`)
 	shortID      = regexp.MustCompile(`^[0-9a-f]{4,39}[.…*x]*$`)
 )
 
 func isNodesLine(line []byte) bool {
-	return len(line) > 41 && line[40] == ' ' && isID(string(line[:40])) && bytes.ContainsRune(line, ':') || nodesPattern.Match(line)
+	return len(line) > 41 && line[40] == ' ' && isID(string(line[:40])) && bytes.ContainsRune(line, ':') ||
+		nodesPattern.Match(line)
 }
 
 // repairNodesLine replaces the node IDs and the address in the fields of a CLUSTER NODES
@@ -92,7 +95,8 @@ func repairNodesLine(id, address, primary *string) error {
 func isCutNodesLine(line []byte) bool { return cutNodesLine.Match(line) && !isDigits(string(line)) }
 
 func continuesNodes(line []byte) bool {
-	return len(line) == 0 || isNodesLine(line) || isCutNodesLine(line) || bytes.HasPrefix(line, []byte("vars currentEpoch"))
+	return len(line) == 0 || isNodesLine(line) || isCutNodesLine(line) ||
+		bytes.HasPrefix(line, []byte("vars currentEpoch"))
 }
 
 // node returns the node with the given ID, adding it if it is new. It also records
@@ -107,7 +111,8 @@ func (r *reader) node(id string) *Node {
 	if first < 0 { // this is the first node, or the first was malformed
 		first, r.firstNodeID = i, id
 	}
-	if oldCluster, newCluster := r.evidence.Nodes[i].cluster, r.evidence.Nodes[first].cluster; oldCluster != newCluster {
+	oldCluster, newCluster := r.evidence.Nodes[i].cluster, r.evidence.Nodes[first].cluster
+	if oldCluster != newCluster {
 		for _, n := range r.evidence.Nodes {
 			if n.cluster == oldCluster {
 				n.cluster = newCluster
@@ -127,14 +132,17 @@ func (e *Evidence) checkSingleCluster() error {
 				switch other := owners[slot]; {
 				case other == nil || other == n:
 				case other.cluster != n.cluster:
-					return fmt.Errorf("%v: %s is in a different cluster from %s in %v. Import one cluster at a time", n.pos,
+					return fmt.Errorf("%v: %s is in a different cluster from %s in %v. Import one cluster at a time",
+						n.pos,
 						n.Address(), other.Address(), other.pos)
 				case n.unreachable || other.unreachable: // a stale claim from before a failover
 				default:
 					if n.pos.file == other.pos.file && e.topologyErr == nil {
-						e.topologyErr = fmt.Errorf("%v: slot %d already belongs to %s. Save redis-cli cluster nodes again", n.pos, slot, other.Address())
+						e.topologyErr = fmt.Errorf("%v: slot %d already belongs to %s. "+
+							"Save redis-cli cluster nodes again", n.pos, slot, other.Address())
 					}
-					e.note("%v: %s claims slots that belong to %s in %v. Collect all dumps at the same time", n.pos, n.Address(), other.Address(), other.pos)
+					e.note("%v: %s claims slots that belong to %s in %v. Collect all dumps at the same time",
+						n.pos, n.Address(), other.Address(), other.pos)
 				}
 				owners[slot] = n
 			}
@@ -149,8 +157,10 @@ func (r *reader) parseNodesLine(line []byte) error {
 	if m == nil && !isCutNodesLine(line) {
 		return nil
 	} else if m == nil {
-		err := fmt.Errorf("%v: this CLUSTER NODES line is truncated or malformed. Save redis-cli cluster nodes again", r.position)
-		if m = fewerColumns.FindStringSubmatch(string(line)); m == nil {
+		err := fmt.Errorf("%v: this CLUSTER NODES line is truncated or malformed. Save redis-cli cluster nodes again",
+			r.position)
+		m = fewerColumns.FindStringSubmatch(string(line))
+		if m == nil {
 			return err
 		}
 		r.evidence.topologyErr = cmp.Or(r.evidence.topologyErr, err)
@@ -338,7 +348,8 @@ func (r *reader) addMissingIDs(words []string) (all []string) {
 		if i > 0 && isDigits(word) && strings.Count(words[i-1], ".") > 1 { // a port
 			all = append(all, fmt.Sprintf("%.20x", sha256.Sum256([]byte(words[i-1]+":"+word))))
 			r.evidence.topologyErr = cmp.Or(r.evidence.topologyErr,
-				fmt.Errorf("%v: this CLUSTER SLOTS output has no node IDs. Save redis-cli cluster nodes instead", r.sectionStart))
+				fmt.Errorf("%v: this CLUSTER SLOTS output has no node IDs. Save redis-cli cluster nodes instead",
+					r.sectionStart))
 		}
 	}
 	return all
@@ -349,7 +360,8 @@ func isID(s string) bool { return len(s) == 40 && strings.Trim(s, "0123456789abc
 // parseSlotsReply parses a CLUSTER SLOTS reply. Each slot range is followed by its
 // primary and then its replicas.
 func (r *reader) parseSlotsReply(words []string) error {
-	words = slices.DeleteFunc(words, func(w string) bool { return w == "" }) // a node without a host name has an empty element
+	// a node without a host name has an empty element
+	words = slices.DeleteFunc(words, func(w string) bool { return w == "" })
 	if !slices.ContainsFunc(words, isID) {
 		words = r.addMissingIDs(words)
 	}
@@ -420,7 +432,11 @@ func (r *reader) parseCheckLine(line []byte) error {
 		i := slices.IndexFunc(r.evidence.Nodes, func(n *Node) bool { return n.Address() == m[1] })
 		for slot := range strings.SplitSeq(m[3], ",") {
 			if at, err := parseSlot(slot); err == nil && i >= 0 {
-				r.evidence.openSlotEnds = append(r.evidence.openSlotEnds, OpenSlot{Slot: at, From: r.evidence.Nodes[i].ID, To: m[2]})
+				r.evidence.openSlotEnds = append(r.evidence.openSlotEnds, OpenSlot{
+					Slot: at,
+					From: r.evidence.Nodes[i].ID,
+					To:   m[2],
+				})
 			}
 		}
 		return nil

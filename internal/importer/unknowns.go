@@ -33,7 +33,9 @@ func (d *Draft) assessKeys() assessment {
 	case slices.ContainsFunc(e.Recordings, func(t *Recording) bool { return isFarFrom(t.meanWeight(), t.weight) }):
 		a.detail = "from a recording with less than half or more than twice the rate that INFO shows"
 	case e.hasSufficientRecording() && e.CoversAllPrimaries():
-		a.basis, a.detail, a.remedy = measured, "from the recorded keys", ""
+		a.basis = measured
+		a.detail = "from the recorded keys"
+		a.remedy = ""
 	case e.hasSufficientRecording():
 		a.detail = "recorded on only some primaries"
 	case d.HotSpot.Slot >= 0:
@@ -43,10 +45,16 @@ func (d *Draft) assessKeys() assessment {
 	default:
 		a.basis, a.detail = unknown, "all keys are assumed to be equally popular"
 		a.remedy = d.keyRemedy(e.busiestNode(), false)
-		if rest := d.Workloads[len(d.Workloads)-1]; len(e.Primaries()) == 1 && rest.Count > 1 { // There is no other node to compare with.
+		if rest := d.Workloads[len(d.Workloads)-1]; len(e.Primaries()) == 1 && rest.Count > 1 {
+			// There is no other node to compare with.
 			a.detail = "no source shows which keys get the load"
 			a.cases = []result.Case{{Name: "all keys are equally popular"},
-				{Name: "one key gets the load", Set: []string{quote.TOMLKey("workload", rest.Name, "keys") + "=" + quote.TOML([]string{unknownKey})}}}
+				{
+					Name: "one key gets the load",
+					Set: []string{
+						quote.TOMLKey("workload", rest.Name, "keys") + "=" + quote.TOML([]string{unknownKey}),
+					},
+				}}
 		}
 	}
 	return a.limitedBy(d.nodeGap())
@@ -59,7 +67,8 @@ func (d *Draft) assessExcess(work []Workload) assessment {
 	e := d.Evidence
 	stored, _ := e.keyspaceSize()
 	count := min(max(minKeys, stored/len(e.Primaries())/10), maxKeys) // few enough not to fill the memory
-	oneSlot, manySlots := result.Case{Name: "many keys in one slot get it"}, result.Case{Name: "keys in many slots get it"}
+	oneSlot := result.Case{Name: "many keys in one slot get it"}
+	manySlots := result.Case{Name: "keys in many slots get it"}
 	owner := func(w Workload) *Node { return e.Primaries()[e.Owners()[w.slot()]] }
 	for _, w := range work {
 		set := func(c *result.Case, name string, value any) {
@@ -81,7 +90,8 @@ func (d *Draft) assessExcess(work []Workload) assessment {
 	w := slices.MaxFunc(work, func(a, b Workload) int { return int(a.Rate() - b.Rate()) })
 	a := assessment{figure: "key skew", basis: unknown, cases: []result.Case{{Name: "one key gets that load"}, oneSlot},
 		remedy: d.keyRemedy(owner(w), w.Source == sourceSlotStats)}
-	a.detail = fmt.Sprintf("%s is busier than the other primaries, and no source shows which keys cause that", d.label(owner(w)))
+	a.detail = fmt.Sprintf("%s is busier than the other primaries, and no source shows which keys cause that",
+		d.label(owner(w)))
 	if w.Source == sourceSlotStats {
 		a.detail = fmt.Sprintf("slot %d gets %s, and no source shows its keys", w.slot(), text.Rate.Number(w.Rate()))
 	}
@@ -122,34 +132,49 @@ func (d *Draft) assessOthers() (all []assessment) {
 	if known, _ := d.clientLibrary(); known == "" {
 		library = "client.library, "
 	}
-	add(d.conflicts != nil, "state", unknown, "the sources conflict, as "+strings.Join(d.conflicts, "; "), "collect all output at the same time")
-	add(omissions != nil, "work", unknown, "the scenario leaves out "+strings.Join(omissions, ". It also leaves out "), "")
-	add(d.errorRate > maxErrorRate, "errors", unknown, text.Percent(d.errorRate)+" of the simulated operations fail, but the real ones may not", "")
-	add(!d.isLoadGuessed() && !e.hasSufficientRecording() && e.anyLoad(func(l *Load) bool { return l.period == sinceStartup }),
+	add(d.conflicts != nil, "state", unknown, "the sources conflict, as "+strings.Join(d.conflicts, "; "),
+		"collect all output at the same time")
+	add(omissions != nil, "work", unknown,
+		"the scenario leaves out "+strings.Join(omissions, ". It also leaves out "), "")
+	add(d.errorRate > maxErrorRate, "errors", unknown,
+		text.Percent(d.errorRate)+" of the simulated operations fail, but the real ones may not", "")
+	add(!d.isLoadGuessed() && !e.hasSufficientRecording() &&
+		e.anyLoad(func(l *Load) bool { return l.period == sinceStartup }),
 		"peak load", unknown, "the scenario has the average since startup", collectBusy)
 	add(d.CostsFitted && !d.isLoadGuessed() && !d.isCurrent(e.busiestNode().Load), "fit", unknown,
-		"no source shows the CPU usage under the recorded load, so the scenario was not checked against it", collectInfo)
-	add(d.sends(wire.Command.Publishes), "subscribers", unknown, "the scenario publishes messages, but has no subscribers", "")
-	add(d.sends(wire.Command.Blocks), "consumers", unknown, "no source shows how many there are, or how long a job takes", "")
+		"no source shows the CPU usage under the recorded load, so the scenario was not checked against it",
+		collectInfo)
+	add(d.sends(wire.Command.Publishes), "subscribers", unknown,
+		"the scenario publishes messages, but has no subscribers", "")
+	add(d.sends(wire.Command.Blocks), "consumers", unknown,
+		"no source shows how many there are, or how long a job takes", "")
 	n, bytes := e.worstLoad((*Load).bytes)
-	if n != nil && e.layout.nodeType == "" && e.linkSpeed == 0 && bytes > min(max(1e6, largeBytes*n.Load.Rate()), 50e6) {
-		add(true, "bandwidth", unknown, fmt.Sprintf("%s transfers %s/s, and the scenario has no limit", d.label(n), text.Bytes.Short(bytes)),
+	if n != nil && e.layout.nodeType == "" && e.linkSpeed == 0 &&
+		bytes > min(max(1e6, largeBytes*n.Load.Rate()), 50e6) {
+		add(true, "bandwidth", unknown,
+			fmt.Sprintf("%s transfers %s/s, and the scenario has no limit", d.label(n), text.Bytes.Short(bytes)),
 			"import the output of ethtool eth0, or set network.node_bandwidth")
 	}
-	add(slices.ContainsFunc(d.Workloads, func(w Workload) bool { return w.Elements > 0 && !e.BigKeys[w.Keys[0]].isLarge() }),
+	add(slices.ContainsFunc(d.Workloads, func(w Workload) bool {
+		return w.Elements > 0 && !e.BigKeys[w.Keys[0]].isLarge()
+	}),
 		"collection sizes", estimated, "from the time that it takes to read them", "run redis-cli --bigkeys -i 0.01")
 	add(d.CostsFitted && c.WakeUp > 0 && e.busiestNode().cpu() < 0.5, "costs at higher loads", estimated,
-		fmt.Sprintf("the overhead per read is assumed to fall from %s to %s as nodes stop sleeping", formatDuration(c.Request), formatDuration(c.busyRequest())),
+		fmt.Sprintf("the overhead per read is assumed to fall from %s to %s as nodes stop sleeping",
+			formatDuration(c.Request), formatDuration(c.busyRequest())),
 		"import again at a higher load")
-	add(len(e.Pings) == 0, "network latency", estimated, "a typical value", "run redis-cli --latency on an application host")
-	add(true, "client settings", estimated, "servers do not show the clients' timeouts, retries, pool limits or CPU time",
+	add(len(e.Pings) == 0, "network latency", estimated, "a typical value",
+		"run redis-cli --latency on an application host")
+	add(true, "client settings", estimated,
+		"servers do not show the clients' timeouts, retries, pool limits or CPU time",
 		"check "+library+"client.connections and, for large replies, client.cpu_per_value")
 	return all
 }
 
 // sends reports whether the scenario has a command with the given property.
 func (d *Draft) sends(property func(wire.Command) bool) bool {
-	return !d.isLoadGuessed() && slices.ContainsFunc(sortedByValue(d.offeredRates()), func(name string) bool { return is(name, property) })
+	return !d.isLoadGuessed() &&
+		slices.ContainsFunc(sortedByValue(d.offeredRates()), func(name string) bool { return is(name, property) })
 }
 
 // largeBytes is the mean size of a request and its reply from which bytes cost more than commands.
@@ -160,11 +185,19 @@ const maxErrorRate = 0.001
 
 // summarize returns all that the scenario's [basis] table says about the sources.
 func (d *Draft) summarize() result.Evidence {
-	summary := result.Evidence{Nodes: slices.DeleteFunc(slices.Clone(d.fit), func(n result.NodeFit) bool { return n.CPU+n.Ops == 0 })}
+	summary := result.Evidence{Nodes: slices.DeleteFunc(slices.Clone(d.fit), func(n result.NodeFit) bool {
+		return n.CPU+n.Ops == 0
+	})}
 	for _, a := range append(d.assess(), d.assessOthers()...) {
 		if a.basis != measured {
 			summary.Inputs = append(summary.Inputs,
-				result.Input{Name: a.figure, Basis: result.Basis(a.basis.String()), Detail: a.detail, Remedy: a.remedy, Cases: a.cases})
+				result.Input{
+					Name:   a.figure,
+					Basis:  result.Basis(a.basis.String()),
+					Detail: a.detail,
+					Remedy: a.remedy,
+					Cases:  a.cases,
+				})
 		}
 	}
 	for _, o := range d.observe() {

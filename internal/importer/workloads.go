@@ -58,7 +58,8 @@ func (w *Workload) rateOf(property func(wire.Command) bool) float64 {
 func (w *Workload) queueProtocol() (protocol string, added, taken float64) {
 	added, taken = w.rateOf(func(c wire.Command) bool { return c.Adds() && !c.Blocks() }), w.rateOf(wire.Command.Blocks)
 	switch c := w.Calls; {
-	case w.Source != sourceMonitor || w.realKey() == "" || w.Burst > 0 || added == 0 || added+taken+c["xack"] < dominantShare*w.Rate():
+	case w.Source != sourceMonitor || w.realKey() == "" || w.Burst > 0 || added == 0 ||
+		added+taken+c["xack"] < dominantShare*w.Rate():
 	case c["blpop"]+c["brpop"] > 0:
 		protocol = "list"
 	case c["blmove"]+c["brpoplpush"] > 0:
@@ -96,7 +97,8 @@ func isLargeRead(name string, usec float64) bool {
 // to zero or below.
 func (w *Workload) add(calls map[string]float64, factor float64) {
 	for name, rate := range calls {
-		if w.Calls[name] += factor * rate; w.Calls[name] < 1e-9 {
+		w.Calls[name] += factor * rate
+		if w.Calls[name] < 1e-9 {
 			delete(w.Calls, name)
 		}
 	}
@@ -132,7 +134,8 @@ func (e *Evidence) Workloads() (all []Workload) {
 	}
 	all = mergeSlowCommands(all)
 	e.markFullReads(all)
-	if all = keepLargest(all, &rest); rest.Rate() > 0 {
+	all = keepLargest(all, &rest)
+	if rest.Rate() > 0 {
 		all = append(all, rest)
 	}
 	if len(all) == 0 {
@@ -150,9 +153,12 @@ func (e *Evidence) Workloads() (all []Workload) {
 
 // recordedWorkloads returns the workloads found in the recordings.
 func (e *Evidence) recordedWorkloads() (all []Workload) {
-	families, covered, total := e.families(), e.coverage(), 0.0
+	families := e.families()
+	covered := e.coverage()
+	total := 0.0
 	for _, f := range families {
-		if f.coverage = 1; covered < 0.999 && f.spansManySlots() {
+		f.coverage = 1
+		if covered < 0.999 && f.spansManySlots() {
 			f.coverage = covered
 		}
 		for _, name := range slices.Sorted(maps.Keys(f.uses)) {
@@ -182,7 +188,8 @@ func keepLargest(all []Workload, rest *Workload) []Workload {
 		if len(w.FullReads) > 0 || w.Periodic || w.Source == sourceExcess && w.Calls[unknownWork] > 0 {
 			return total + w.Rate()
 		}
-		commands := w.Rate() * float64(w.Size) * max(1, float64(w.ValueSize)/10_000) // 10 KB costs about as much as one command
+		// 10 KB costs about as much as one command
+		commands := w.Rate() * float64(w.Size) * max(1, float64(w.ValueSize)/10_000)
 		if standIn.MatchString(w.realKey()) {
 			return commands / 20 // unless it is hot, such a key is likely to be a stray member of a pattern
 		}
@@ -192,7 +199,8 @@ func keepLargest(all []Workload, rest *Workload) []Workload {
 		weights[i] = weight(w)
 	}
 	minWeight := total / 1000
-	if slices.Sort(weights); len(all) > maxWorkloads {
+	slices.Sort(weights)
+	if len(all) > maxWorkloads {
 		minWeight = max(minWeight, weights[len(all)-maxWorkloads-1])
 	}
 	return slices.DeleteFunc(all, func(w Workload) bool {
@@ -293,7 +301,8 @@ func (e *Evidence) estimateElements(all []Workload) {
 		w.Periodic = w.Periodic || len(w.FullReads) == len(w.Calls) && w.Burst == 0
 		for _, name := range w.FullReads {
 			if w.Elements == 0 {
-				w.Elements = int(min(max(minElements, e.outlierUsec(name, fullReadRate(all, name))/elementUsec), maxElements))
+				w.Elements = int(min(max(minElements, e.outlierUsec(name, fullReadRate(all, name))/elementUsec),
+					maxElements))
 				w.Type = "hash"
 				if c, _ := wire.ParseCommand(name); c.ValueType() != "any" {
 					w.Type = c.ValueType()
@@ -312,13 +321,19 @@ func (k BigKey) isLarge() bool { return k.Type != "string" && k.Size >= minEleme
 // If small collections are read, the bytes cannot be attributed, and the size stays
 // unknown.
 func (e *Evidence) estimateValueSizes(all []Workload) {
-	const header, assumedValue, writeReply = 7, 100, 5 // bytes of RESP framing, of an assumed value, and of the reply to a write
-	sent, values, elements, small := e.bytesToClients(), 0.0, 0.0, false
+	// bytes of RESP framing, of an assumed value, and of the reply to a write
+	const header, assumedValue, writeReply = 7, 100, 5
+	sent := e.bytesToClients()
+	values := 0.0
+	elements := 0.0
+	small := false
 	var unknown []*Workload
 	for i := range all {
 		w := &all[i]
 		if big := e.BigKeys[w.Keys[0]]; big.Type == "string" {
-			w.ValueSize, w.sizeOrigin, w.sizeSource = big.Size, sizeObserved, "redis-cli --bigkeys"
+			w.ValueSize = big.Size
+			w.sizeOrigin = sizeObserved
+			w.sizeSource = "redis-cli --bigkeys"
 		}
 		for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
 			keys := w.Calls[name] * float64(w.Size)
@@ -401,7 +416,8 @@ func (e *Evidence) checkSizeAgainstInput(w *Workload) {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
-		if calls += w.Calls[name]; name == unknownWrite || name == "set" || name == "setex" || name == "mset" {
+		calls += w.Calls[name]
+		if name == unknownWrite || name == "set" || name == "setex" || name == "mset" {
 			written += w.Calls[name]
 		}
 	}
@@ -414,7 +430,8 @@ func (e *Evidence) checkSizeAgainstInput(w *Workload) {
 	w.ValueSize = int(max(1, float64(reply*(1-share))+float64(share*received/allWrites)))
 	w.sizeOrigin, w.sizeSource = sizeGuessed, "a guess: the mean of replies and writes, which differ in size"
 	e.note("the value size is a guess. Output bytes suggest %s per read, but input bytes allow at most %s per write, "+
-		"so the output may come from pub/sub, monitoring or large collections", text.Bytes.Short(math.Floor(reply)), text.Bytes.Short(math.Floor(received/allWrites)))
+		"so the output may come from pub/sub, monitoring or large collections", text.Bytes.Short(math.Floor(reply)),
+		text.Bytes.Short(math.Floor(received/allWrites)))
 }
 
 // bytesToClients returns the bytes per second that all nodes send to clients. Like the
@@ -455,13 +472,21 @@ func (w *Workload) limitValueSize(bytesPerCall int) {
 	switch {
 	case w.StoredSize == 0 || w.ValueSize > 0 && w.ValueSize <= w.StoredSize:
 	case w.ValueSize == 0 && bytesPerCall > 0 && bytesPerCall < min(w.StoredSize, maxTransfer):
-		w.ValueSize, w.sizeOrigin, w.sizeSource = bytesPerCall, sizeGuessed, "an upper bound: the network traffic per command"
+		w.ValueSize = bytesPerCall
+		w.sizeOrigin = sizeGuessed
+		w.sizeSource = "an upper bound: the network traffic per command"
 	case w.ValueSize == 0 && w.StoredSize > maxTransfer:
-		w.ValueSize, w.sizeOrigin, w.sizeSource = maxTransfer, sizeGuessed, "a guess at how much of a key a command transfers"
+		w.ValueSize = maxTransfer
+		w.sizeOrigin = sizeGuessed
+		w.sizeSource = "a guess at how much of a key a command transfers"
 	case w.StoredSize < minKnown:
-		w.ValueSize, w.sizeOrigin, w.sizeSource = w.StoredSize, sizeGuessed, "a lower bound: overhead takes most of each key's memory, so values are under about 100 bytes"
+		w.ValueSize = w.StoredSize
+		w.sizeOrigin = sizeGuessed
+		w.sizeSource = "a lower bound: overhead takes most of each key's memory, so values are under about 100 bytes"
 	default:
-		w.ValueSize, w.sizeOrigin, w.sizeSource = w.StoredSize, sizeGuessed, "estimated from the nodes' memory usage"
+		w.ValueSize = w.StoredSize
+		w.sizeOrigin = sizeGuessed
+		w.sizeSource = "estimated from the nodes' memory usage"
 	}
 }
 
@@ -493,14 +518,16 @@ func nameWorkloads(all []Workload) {
 	for i := range all {
 		w := &all[i]
 		key := standIn.ReplaceAllString(w.Keys[0], "")
-		words := strings.FieldsFunc(strings.NewReplacer("%d", " ", "%t", " ", "%f", " ").Replace(key), func(r rune) bool {
-			return !(r < 128 && isAlphanumeric(byte(r)))
-		})
+		words := strings.FieldsFunc(strings.NewReplacer("%d", " ", "%t", " ", "%f", " ").Replace(key),
+			func(r rune) bool {
+				return !(r < 128 && isAlphanumeric(byte(r)))
+			})
 		base := strings.Join(words[:min(3, len(words))], "-")
 		if len(base) > 40 {
 			base = base[:40]
 		}
-		if base = cmp.Or(base, "keys"); w.Size > 1 || w.Burst > 0 {
+		base = cmp.Or(base, "keys")
+		if w.Size > 1 || w.Burst > 0 {
 			for command := range w.Calls {
 				base += "-" + command
 			}
@@ -523,7 +550,8 @@ func (w *Workload) isCounter() bool {
 
 // realKey returns w's only key, or "" if w has several keys or a synthetic one.
 func (w *Workload) realKey() string {
-	if len(w.Keys) > 1 || !w.hasLiteralKeys() || slices.Contains([]string{sourceSlotStats, sourceInfo, sourceExcess}, w.Source) {
+	if len(w.Keys) > 1 || !w.hasLiteralKeys() ||
+		slices.Contains([]string{sourceSlotStats, sourceInfo, sourceExcess}, w.Source) {
 		return ""
 	}
 	return w.Keys[0]

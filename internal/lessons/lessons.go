@@ -54,7 +54,8 @@ func (e *Error) Error() string { return fmt.Sprintf("%s:%d: %v", e.File, e.Line,
 func (e *Error) Unwrap() error { return e.Err }
 
 // ErrNoLessons is returned by [Build] for a directory without lessons.
-var ErrNoLessons = errors.New("found no lessons. A lesson is a file named like 01-counter.md, next to its scenario counter.toml")
+var ErrNoLessons = errors.New(
+	"found no lessons. A lesson is a file named like 01-counter.md, next to its scenario counter.toml")
 
 // fileName matches the name of a lesson's file and captures the lesson's ID.
 var fileName = regexp.MustCompile(`^\d+-([\w-]+)\.md$`)
@@ -82,20 +83,24 @@ func Build(ctx context.Context, dir fs.FS, progress func(done, total int)) ([]*p
 	if err != nil {
 		return nil, err
 	}
-	slices.SortStableFunc(entries, func(a, b fs.DirEntry) int { return cmp.Compare(number(a.Name()), number(b.Name())) })
+	slices.SortStableFunc(entries, func(a, b fs.DirEntry) int {
+		return cmp.Compare(number(a.Name()), number(b.Name()))
+	})
 	var builders []*builder
 	for _, entry := range entries {
 		match := fileName.FindStringSubmatch(entry.Name())
 		if match == nil {
 			if isMisnamedLesson(dir, entry.Name()) {
-				return nil, &Error{entry.Name(), 1, errors.New("a lesson's file name needs a number, a hyphen and its scenario's name, as in 01-counter.md")}
+				return nil, &Error{entry.Name(), 1, errors.New(
+					"a lesson's file name needs a number, a hyphen and its scenario's name, as in 01-counter.md")}
 			}
 			continue
 		}
 		if i := slices.IndexFunc(builders, func(b *builder) bool { return b.ID == match[1] }); i >= 0 {
 			return nil, &Error{match[0], 1, fmt.Errorf("%s has the same name. Rename one of them", builders[i].name)}
 		}
-		builders = append(builders, &builder{Lesson: &page.Lesson{ID: match[1], File: match[1] + ".toml"}, dir: dir, name: match[0]})
+		builders = append(builders,
+			&builder{Lesson: &page.Lesson{ID: match[1], File: match[1] + ".toml"}, dir: dir, name: match[0]})
 	}
 	if len(builders) == 0 {
 		return nil, ErrNoLessons
@@ -116,7 +121,8 @@ func Build(ctx context.Context, dir fs.FS, progress func(done, total int)) ([]*p
 			<-workers
 			mu.Lock()
 			defer mu.Unlock()
-			if done++; progress != nil {
+			done++
+			if progress != nil {
 				progress(done, len(builders))
 			}
 		})
@@ -276,7 +282,11 @@ func (b *builder) quiz(spec *quizSpec) (*page.Quiz, error) {
 		if c.Text == "" || c.Feedback == "" {
 			return nil, errors.New("each [[choice]] needs a text, and feedback that explains why it is right or wrong")
 		}
-		quiz.Choices = append(quiz.Choices, page.Choice{Text: render(c.Text), Feedback: render(c.Feedback), Correct: c.Correct})
+		quiz.Choices = append(quiz.Choices, page.Choice{
+			Text:     render(c.Text),
+			Feedback: render(c.Feedback),
+			Correct:  c.Correct,
+		})
 	}
 	if spec.Question == "" || !slices.ContainsFunc(quiz.Choices, func(c page.Choice) bool { return c.Correct }) {
 		return nil, errors.New("a quiz needs a question, and a [[choice]] with correct = true")

@@ -18,7 +18,9 @@ import (
 	"hotslot/reports/page/figure"
 )
 
-var builtinLessons = sync.OnceValues(func() ([]*page.Lesson, error) { return Build(context.Background(), Builtin(), nil) })
+var builtinLessons = sync.OnceValues(func() ([]*page.Lesson, error) {
+	return Build(context.Background(), Builtin(), nil)
+})
 
 // builtinFigure returns the figure with the given index in a built-in lesson.
 func builtinFigure(t *testing.T, id string, index int) *figure.Figure {
@@ -62,7 +64,8 @@ func TestAnimations(t *testing.T) {
 			return r.Kind == tt.what || r.Reply == tt.what || view.Nodes[r.Node].Name == tt.what
 		}) || slices.ContainsFunc(view.Animation.Transfers, func(t figure.Transfer) bool { return t.Kind == tt.what })
 		if got != tt.want {
-			t.Errorf("%s, figure %d, view %d: shows %s = %t, want %t", tt.lesson, tt.figure, tt.view, tt.what, got, tt.want)
+			t.Errorf("%s, figure %d, view %d: shows %s = %t, want %t",
+				tt.lesson, tt.figure, tt.view, tt.what, got, tt.want)
 		}
 	}
 }
@@ -109,7 +112,8 @@ func TestQueuesGrowQuickly(t *testing.T) {
 				}
 			}
 			if waiting < 10 {
-				t.Errorf("%s, figure %d: %d requests are waiting after three seconds, want at least 10", lesson, index, waiting)
+				t.Errorf("%s, figure %d: %d requests are waiting after three seconds, want at least 10",
+					lesson, index, waiting)
 			}
 		}
 	}
@@ -117,7 +121,10 @@ func TestQueuesGrowQuickly(t *testing.T) {
 
 func TestMigrationNotes(t *testing.T) {
 	nodes := builtinFigure(t, "moving", 0).Views[0].Nodes
-	for i, want := range [][]string{{"0 keys", "importing, 4 keys", "8 keys"}, {"8 keys", "migrating, 4 keys", "0 keys"}} {
+	for i, want := range [][]string{
+		{"0 keys", "importing, 4 keys", "8 keys"},
+		{"8 keys", "migrating, 4 keys", "0 keys"},
+	} {
 		var got []string
 		for _, note := range nodes[i].Notes {
 			got = append(got, note.Text)
@@ -143,7 +150,8 @@ func TestFailoverStates(t *testing.T) {
 // TestNoLiteralMeasurements checks that the built-in lessons get their measurements from
 // placeholders, which cannot disagree with the simulator.
 func TestNoLiteralMeasurements(t *testing.T) {
-	notProse := regexp.MustCompile("(?m)" + `^(for|from|play_for|at|set|values|goal|max|initial) +=.*$|set = \[.*\]|` + "`[^`\n]+`")
+	notProse := regexp.MustCompile("(?m)" + `^(for|from|play_for|at|set|values|goal|max|initial) +=.*$|set = \[.*\]|` +
+		"`[^`\n]+`")
 	measurement := regexp.MustCompile(`\d ?(%|[nuµm]?s\b|k\b|ops|/s|seconds?|times)|\d{3}`)
 	names, _ := fs.Glob(Builtin(), "*.md")
 	for _, name := range names {
@@ -196,7 +204,13 @@ func TestExercisesNameTheirDrills(t *testing.T) {
 
 func TestFileNames(t *testing.T) {
 	lesson, scenario := &fstest.MapFile{Data: []byte("# Title")}, &fstest.MapFile{Data: []byte(testScenario)}
-	dir := fstest.MapFS{"2-b.md": lesson, "10-a.md": lesson, "README.md": lesson, "a.toml": scenario, "b.toml": scenario}
+	dir := fstest.MapFS{
+		"2-b.md":    lesson,
+		"10-a.md":   lesson,
+		"README.md": lesson,
+		"a.toml":    scenario,
+		"b.toml":    scenario,
+	}
 	all, err := Build(t.Context(), dir, nil)
 	if err != nil || len(all) != 2 || all[0].ID != "b" {
 		t.Fatalf("got %v, %v, want lesson 2 followed by lesson 10", all, err)
@@ -229,7 +243,8 @@ network.latency = "1ms"
 `
 
 func buildLesson(t *testing.T, source string) (*page.Lesson, error) {
-	all, err := Build(t.Context(), fstest.MapFS{"1-a.md": {Data: []byte(source)}, "a.toml": {Data: []byte(testScenario)}}, nil)
+	all, err := Build(t.Context(),
+		fstest.MapFS{"1-a.md": {Data: []byte(source)}, "a.toml": {Data: []byte(testScenario)}}, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -243,13 +258,15 @@ func TestText(t *testing.T) {
 		"{{throughput\nfrom 20ms to 80ms}}":                             "<p>1k ops/s</p>",
 		"{{setting network.latency}}, {{far: setting network.latency}}": "<p>100 µs, 1 ms</p>",
 		"{{slot foo}} {{slot bar{foo}}}":                                "<p>12182 12182</p>",
-		"*a* <img src=x onerror=alert(1)> [b](javascript:alert%281%29)": `<p><em>a</em> <!-- raw HTML omitted --> <a href="">b</a></p>`,
+		"*a* <img src=x onerror=alert(1)> [b](javascript:alert%281%29)": `<p><em>a</em> <!-- raw HTML omitted ` +
+			`--> <a href="">b</a></p>`,
 	} {
 		lesson, err := buildLesson(t, "# Title\n\n"+source)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := strings.ReplaceAll(strings.TrimSpace(string(lesson.Steps[0].Blocks[0].Text)), "\u00a0", " "); got != want {
+		got := strings.ReplaceAll(strings.TrimSpace(string(lesson.Steps[0].Blocks[0].Text)), "\u00a0", " ")
+		if got != want {
 			t.Errorf("%q is rendered as %q, want %q", source, got, want)
 		}
 	}
@@ -284,7 +301,8 @@ func TestErrors(t *testing.T) {
 		{block("figure", "type = 'sequence'\nadd_primaries = 1"), "need a requests or load figure"},
 		{block("figure", "type = 'load'\nsend = ['a']"), "send needs a requests figure"},
 		{block("figure", "type = 'load'\n[[slider]]\nlabel = 'a'"), "a [[slider]] needs"},
-		{block("figure", "type = 'load'\nslider = [{label = 'a', setting = 'b', min = 1, max = 5, step = 2, initial = 2}]"), "initial must be"},
+		{block("figure", "type = 'load'\nslider = [{label = 'a', setting = 'b', min = 1, max = 5, "+
+			"step = 2, initial = 2}]"), "initial must be"},
 		{block("terminal", "command = 'flushall'"), "unknown command"},
 		{block("quiz", "question = 'a'\nchoice = [{text = 'b', feedback = 'c'}]"), "correct = true"},
 	} {

@@ -64,7 +64,11 @@ func (b *builder) terminal(spec *terminalSpec) (*page.Terminal, error) {
 		if spec.Head > 0 {
 			lines = lines[:min(spec.Head, len(lines))]
 		}
-		terminal.Calls = append(terminal.Calls, page.TerminalCall{Node: d.Node, Command: spec.commandLine(), Output: strings.Join(lines, "\n")})
+		terminal.Calls = append(terminal.Calls, page.TerminalCall{
+			Node:    d.Node,
+			Command: spec.commandLine(),
+			Output:  strings.Join(lines, "\n"),
+		})
 	}
 	return terminal, nil
 }

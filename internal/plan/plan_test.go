@@ -52,7 +52,8 @@ func TestJSON(t *testing.T) {
 			t.Errorf("got step %+v", s)
 		}
 	}
-	if p := got.Primaries[0]; moved != 5460 || load != 3 || p.ID != id || p.SlotsAfter != 1 || *p.LoadBefore != 63 || *p.LoadAfter != 60 {
+	if p := got.Primaries[0]; moved != 5460 || load != 3 || p.ID != id || p.SlotsAfter != 1 || *p.LoadBefore != 63 ||
+		*p.LoadAfter != 60 {
 		t.Errorf("%d slots with load %d move from %+v", moved, load, p)
 	}
 }
@@ -144,7 +145,8 @@ func TestSetSlotScriptLeavesNoKeysBehind(t *testing.T) {
 			}
 			out, err := cmd.CombinedOutput()
 			wantMoved := tt.want != "left open"
-			if !strings.Contains(string(out), tt.want) || strings.Contains(string(out), "handed over") != wantMoved || (err == nil) != wantMoved {
+			if !strings.Contains(string(out), tt.want) || strings.Contains(string(out), "handed over") != wantMoved ||
+				(err == nil) != wantMoved {
 				t.Errorf("got error %v and output %q, want %q", err, out, tt.want)
 			}
 		})

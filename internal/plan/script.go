@@ -60,13 +60,15 @@ func (p *Plan) Script(tool string) (string, error) {
 	case ToolSetSlot:
 		p.writeSetSlot(&b)
 	case ToolValkey9:
-		b.WriteString("# Each command starts a migration. Run CLUSTER GETSLOTMIGRATIONS on the same node to check its progress.\n")
+		b.WriteString("# Each command starts a migration. Run CLUSTER GETSLOTMIGRATIONS on the same node to " +
+			"check its progress.\n")
 		for _, s := range p.steps {
 			fmt.Fprintf(&b, "%s CLUSTER MIGRATESLOTS SLOTSRANGE %s NODE %s\n",
 				p.topology.shellCLI(s.source), s.rangeArgs(), p.topology.shellID(s.target))
 		}
 	case ToolRedis84:
-		b.WriteString("# Each command starts a migration. Run CLUSTER MIGRATION STATUS ALL on the same node to check its progress.\n")
+		b.WriteString("# Each command starts a migration. Run CLUSTER MIGRATION STATUS ALL on the same node to " +
+			"check its progress.\n")
 		for _, s := range p.steps {
 			fmt.Fprintf(&b, "%s CLUSTER MIGRATION IMPORT %s\n", p.topology.shellCLI(s.target), s.rangeArgs())
 		}
@@ -86,7 +88,8 @@ func (p *Plan) checkRedisCLI() error {
 		for slot := range slots.In(s.ranges...) {
 			for ; next < slot; next++ {
 				if owners[next] == s.source {
-					return fmt.Errorf("step %d moves specific slots, but redis-cli --cluster always moves the lowest-numbered ones", i+1)
+					return fmt.Errorf("step %d moves specific slots, but redis-cli --cluster always moves "+
+						"the lowest-numbered ones", i+1)
 				}
 			}
 			owners[slot] = s.target
@@ -146,7 +149,8 @@ move() { # SLOT FROM TO
 `
 
 func (p *Plan) writeSetSlot(b *strings.Builder) {
-	b.WriteString("# Run this with bash. It stops at a key whose name is empty or contains a newline or NUL byte." + moveFunction)
+	b.WriteString("# Run this with bash. It stops at a key whose name is empty or contains a newline or NUL byte." +
+		moveFunction)
 	for _, s := range p.steps {
 		for _, r := range s.ranges {
 			if r.First == r.Last {
@@ -209,7 +213,8 @@ func (t *Topology) writeNodeArrays(b *strings.Builder) {
 	for _, p := range t.cluster.Primaries {
 		hosts, ports, ids = append(hosts, p.Host), append(ports, strconv.Itoa(p.Port)), append(ids, p.ID)
 	}
-	fmt.Fprintf(b, "HOST=(%s)\nPORT=(%s)\nID=(%s)\n", quote.Command(hosts...), quote.Command(ports...), quote.Command(ids...))
+	fmt.Fprintf(b, "HOST=(%s)\nPORT=(%s)\nID=(%s)\n",
+		quote.Command(hosts...), quote.Command(ports...), quote.Command(ids...))
 }
 
 // shellAddress returns a shell word that expands to the host:port of a primary.

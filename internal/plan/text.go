@@ -51,7 +51,8 @@ func (p *Plan) summary() (lines []string) {
 	}
 	switch n := p.moves.Len(); {
 	case p.moves.Outcome == migration.InfiniteLoop:
-		add("Redis 4's redis-trib.rb would loop forever here, because no primary may take the slots left over after rounding.")
+		add("Redis 4's redis-trib.rb would loop forever here, because no primary may take the slots " +
+			"left over after rounding.")
 	case n == 0 && p.moves.Outcome != migration.Bottleneck:
 		add("No slots move: %s.", p.emptyReason)
 	case n == 0:
@@ -63,7 +64,8 @@ func (p *Plan) summary() (lines []string) {
 		}
 	}
 	if slot := p.moves.Slot; p.moves.Outcome == migration.Bottleneck {
-		add("Slot %d alone has %s of the load (%s). A primary's fair share is %s, so the slot's owner remains the bottleneck.",
+		add("Slot %d alone has %s of the load (%s). A primary's fair share is %s, "+
+			"so the slot's owner remains the bottleneck.",
 			slot, p.share(t.usage[slot]), t.quantity, formatPercent(1, int64(len(t.cluster.Primaries))))
 	}
 	return lines

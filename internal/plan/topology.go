@@ -79,7 +79,8 @@ func NewTopology(ctx context.Context, in Input) (*Topology, error) {
 		t.evidence = in.Scenario.Basis.Evidence
 		if i := slices.IndexFunc(t.evidence.Inputs, func(in result.Input) bool { return len(in.Cases) > 0 }); i >= 0 {
 			unknown := t.evidence.Inputs[i]
-			t.loadErr = fmt.Errorf("%s: the load on each slot is a guess: %s. To find out, %s", in.Scenario.File, unknown.Detail, unknown.Remedy)
+			t.loadErr = fmt.Errorf("%s: the load on each slot is a guess: %s. To find out, %s",
+				in.Scenario.File, unknown.Detail, unknown.Remedy)
 			return t, nil
 		}
 	}
@@ -95,7 +96,9 @@ func NewTopology(ctx context.Context, in Input) (*Topology, error) {
 
 // cluster returns the primaries and their slots.
 func (in *Input) cluster() (*importer.Cluster, error) {
-	hasCount, hasSlots, hasNodes := in.Primaries > 0, len(in.SlotRanges) > 0, in.Nodes != nil
+	hasCount := in.Primaries > 0
+	hasSlots := len(in.SlotRanges) > 0
+	hasNodes := in.Nodes != nil
 	switch {
 	case hasCount && hasSlots, hasCount && hasNodes, hasSlots && hasNodes:
 		return nil, errors.New("use only one of --primaries, --slot-ranges and --nodes")

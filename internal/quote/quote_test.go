@@ -9,7 +9,10 @@ import (
 	"github.com/BurntSushi/toml"
 )
 
-var hostile = []string{"", "plain", "a b", "it's", `"\`, "$(touch x)", "`x`", "a\nb = 1", "\a\v\x7f\u0085", "\xff", "=ls", "~", "a.b", "]\n"}
+var hostile = []string{
+	"", "plain", "a b", "it's", `"\`, "$(touch x)", "`x`", "a\nb = 1", "\a\v\x7f\u0085", "\xff", "=ls", "~",
+	"a.b", "]\n",
+}
 
 // Any text round-trips as a TOML key and as a value, and cannot break out of a comment.
 func FuzzTOML(f *testing.F) {

@@ -32,7 +32,8 @@ type rangeEnd struct {
 // assumptions lists the inputs of the review. If best meets the target, it also checks best
 // at the ends of each range and, if resize is set, finds the number of shards that it would take there.
 func (r *reviewer) assumptions(ctx context.Context, best *testedDesign, resize bool) ([]result.Assumption, error) {
-	all := slices.Concat([]assumption{r.cpuSpeed(best), enhancedIO(best)}, r.data(), r.traffic(), []assumption{r.latency(best), r.persistence()},
+	all := slices.Concat([]assumption{r.cpuSpeed(best), enhancedIO(best)}, r.data(), r.traffic(),
+		[]assumption{r.latency(best), r.persistence()},
 		r.hardware(best), r.failover(best))
 	var tasks []func() error
 	effects := make([][]effect, len(all))
@@ -42,7 +43,10 @@ func (r *reviewer) assumptions(ctx context.Context, best *testedDesign, resize b
 		}
 		effects[i] = make([]effect, len(a.ends))
 		for j, end := range a.ends {
-			tasks = append(tasks, func() (err error) { effects[i][j], err = r.effectAt(ctx, best, end, resize); return err })
+			tasks = append(tasks, func() (err error) {
+				effects[i][j], err = r.effectAt(ctx, best, end, resize)
+				return err
+			})
 		}
 	}
 	if err := inParallel(tasks...); err != nil {
@@ -89,7 +93,9 @@ func (r *reviewer) effectAt(ctx context.Context, best *testedDesign, end rangeEn
 		allow := func(limit, short, full float64) float64 { return min(1, limit*max(1, 1.02*short/cmp.Or(full, 1))) }
 		q.MaxCPU, q.MaxNetwork = allow(q.MaxCPU, short.CPU, full.CPU), allow(q.MaxNetwork, short.Network, full.Network)
 	}
-	q.Set, q.Coarse, q.SkipCosts = slices.Concat(best.set, end.set), true, true
+	q.Set = slices.Concat(best.set, end.set)
+	q.Coarse = true
+	q.SkipCosts = true
 	check, err := r.searcher.Check(ctx, q)
 	if err != nil {
 		return effect{}, err
@@ -98,7 +104,8 @@ func (r *reviewer) effectAt(ctx context.Context, best *testedDesign, end rangeEn
 		return effect{}, nil
 	}
 	p := best.design
-	if p.mayShrink = true; !check.Passed {
+	p.mayShrink = true
+	if !check.Passed {
 		p.minShards = best.shards
 	}
 	sized := &testedDesign{}
@@ -153,7 +160,8 @@ func (r *reviewer) stated(name, fallback string, paths ...string) assumption {
 		if !slices.Contains(values, w.Value) {
 			values = append(values, w.Value)
 		}
-		if measured = measured && w.Basis == result.Measured; ok {
+		measured = measured && w.Basis == result.Measured
+		if ok {
 			written++
 		}
 	}
@@ -163,7 +171,8 @@ func (r *reviewer) stated(name, fallback string, paths ...string) assumption {
 	if measured && a.Basis == result.Stated {
 		a.Basis, a.Source = result.Measured, "marked so in the scenario"
 	}
-	if a.Value = strings.Join(values, "; "); len(values) > 3 {
+	a.Value = strings.Join(values, "; ")
+	if len(values) > 3 {
 		a.Value = "differs by workload"
 	}
 	return a
@@ -176,7 +185,9 @@ const measurementError = 0.15
 func (r *reviewer) cpuSpeed(c *testedDesign) assumption {
 	node := &c.settings.Node
 	typical := *cmp.Or(node.Costs.Speed, new(1.0))
-	a := assumption{Assumption: result.Assumption{Basis: result.Guessed, Source: "the " + node.Costs.Profile + " cost profile"}}
+	a := assumption{
+		Assumption: result.Assumption{Basis: result.Guessed, Source: "the " + node.Costs.Profile + " cost profile"},
+	}
 	if node.Hardware != nil && node.Hardware.Speed.Basis == catalog.Specified {
 		a.Basis, a.Source = basisOf(node.Hardware.Speed.Figure())
 	}
@@ -224,8 +235,15 @@ func enhancedIO(c *testedDesign) (a assumption) {
 		a.Basis, a.Source = basisOf(io.Figure())
 		a.Range = text.Factor(io.Low) + " to " + text.Factor(io.High)
 		a.ends = []rangeEnd{
-			{condition: "If socket I/O runs at only " + text.Factor(io.Low) + " speed", set: []string{setIOSpeedup(io.Low)}},
-			{condition: "If socket I/O runs at " + text.Factor(io.High) + " speed", set: []string{setIOSpeedup(io.High)}, favorable: true},
+			{
+				condition: "If socket I/O runs at only " + text.Factor(io.Low) + " speed",
+				set:       []string{setIOSpeedup(io.Low)},
+			},
+			{
+				condition: "If socket I/O runs at " + text.Factor(io.High) + " speed",
+				set:       []string{setIOSpeedup(io.High)},
+				favorable: true,
+			},
 		}
 	case node.Hardware.EnhancedIO && io.Typical == 1 && node.IOThreads == 1 && node.Speed.Basis != catalog.Specified:
 		a.Assumption = result.Assumption{Name: "Enhanced I/O", Value: "no gain", Basis: result.Guessed,
@@ -251,7 +269,12 @@ func basisOf(f catalog.Figure) (basis result.Basis, source string) {
 
 // peakLoad returns the assumption about the peak. It needs c's maximum throughput.
 func (r *reviewer) peakLoad(c *testedDesign) result.Assumption {
-	a := result.Assumption{Name: "Peak load", Value: text.Factor(r.Load) + " today's", Basis: result.Guessed, Source: "a forecast"}
+	a := result.Assumption{
+		Name:   "Peak load",
+		Value:  text.Factor(r.Load) + " today's",
+		Basis:  result.Guessed,
+		Source: "a forecast",
+	}
 	if c.passes() && c.capacity != nil {
 		a.Effect = "The SLO holds up to " + text.Factor(maxLoad(c.capacity)) + ", with no headroom left."
 		if c.settings.Node.Forks() {
@@ -276,7 +299,14 @@ func (r *reviewer) data() (all []assumption) {
 			all = append(all, a)
 		}
 	}
-	growth := assumption{Assumption: result.Assumption{Name: "Data growth", Value: "none", Basis: result.Guessed, Source: "a default; see --data-growth"}}
+	growth := assumption{
+		Assumption: result.Assumption{
+			Name:   "Data growth",
+			Value:  "none",
+			Basis:  result.Guessed,
+			Source: "a default; see --data-growth",
+		},
+	}
 	if r.DataGrowth != 1 {
 		growth.Value, growth.Source = text.Factor(r.DataGrowth)+" today's", "a forecast"
 	}
@@ -312,7 +342,8 @@ func (r *reviewer) persistence() assumption {
 	case node.Forks():
 		a.Effect += " The SLO must also hold while a snapshot is being written."
 	case node.CPULimit > 0 && node.CPULimit < float64(node.IOThreads+1):
-		a.Effect += " A snapshot would compete with the clients for the CPU limit. If your nodes write any, set node.save."
+		a.Effect += " A snapshot would compete with the clients for the CPU limit. " +
+			"If your nodes write any, set node.save."
 	}
 	return a
 }
@@ -343,7 +374,8 @@ func (r *reviewer) traffic() (all []assumption) {
 		keys                               []string // the setting and its alternatives
 		value                              func(*scenario.Workload) string
 	}{
-		{"Value size", "100B", "up to 4 times as large", "If values are 4 times as large", []string{"value_size", "value_sizes"},
+		{"Value size", "100B", "up to 4 times as large", "If values are 4 times as large",
+			[]string{"value_size", "value_sizes"},
 			func(w *scenario.Workload) string { return fmt.Sprint(4 * w.ValueSize) }},
 		{"Command mix", "only reads", "up to 50% writes", "If half of the commands are writes", []string{"mix"},
 			func(*scenario.Workload) string { return "{ get = 0.5, set = 0.5 }" }},
@@ -354,8 +386,10 @@ func (r *reviewer) traffic() (all []assumption) {
 		for _, w := range keyed {
 			path := r.firstWritten("workload."+w.Name+".", setting.keys)
 			_, isSet := r.scenario.Written(r.Strategy, path)
-			guessed := !isSet || setting.keys[0] == "value_size" && w.ValueSize > 0 && r.stated("", "", path).Basis == result.Guessed
-			if paths = append(paths, path); guessed && w.Count > 1 {
+			guessed := !isSet ||
+				setting.keys[0] == "value_size" && w.ValueSize > 0 && r.stated("", "", path).Basis == result.Guessed
+			paths = append(paths, path)
+			if guessed && w.Count > 1 {
 				set = append(set, path+"="+setting.value(w))
 			}
 		}
@@ -363,7 +397,8 @@ func (r *reviewer) traffic() (all []assumption) {
 			break
 		}
 		a := r.stated(setting.name, setting.fallback, paths...)
-		if _, err := r.read(r.Strategy, set...); set != nil && err == nil { // the extreme may not suit the type of the keys
+		if _, err := r.read(r.Strategy, set...); set != nil && err == nil {
+			// the extreme may not suit the type of the keys
 			a.Range, a.ends = setting.extreme, []rangeEnd{{condition: setting.condition, set: set}}
 		}
 		all = append(all, a)
@@ -413,14 +448,18 @@ func (r *reviewer) latency(c *testedDesign) assumption {
 func (r *reviewer) hardware(c *testedDesign) (all []assumption) {
 	figures := c.settings.NodeFigures()
 	if figures == nil {
-		for _, setting := range [][2]string{{"Usable memory", "node.maxmemory"}, {"Bandwidth", "network.node_bandwidth"}} {
+		for _, setting := range [][2]string{
+			{"Usable memory", "node.maxmemory"},
+			{"Bandwidth", "network.node_bandwidth"},
+		} {
 			all = append(all, r.stated(setting[0], "unlimited", setting[1]))
 		}
 		if memory := c.settings.Node.Maxmemory; memory > 0 {
 			all[0].Value = catalog.FormatMemory(memory)
 		}
 		if node := &c.settings.Node; node.MemoryLimit > 0 && node.Maxmemory > 0 {
-			all[0].Value += ", or " + text.Percent(float64(node.Maxmemory)/float64(node.MemoryLimit)) + " of the pod's memory"
+			all[0].Value += ", or " + text.Percent(float64(node.Maxmemory)/float64(node.MemoryLimit)) +
+				" of the pod's memory"
 			if node.MemoryLimit != r.settings.Node.MemoryLimit {
 				all[0].Source = "the same share as today"
 			}
@@ -436,7 +475,8 @@ func (r *reviewer) hardware(c *testedDesign) (all []assumption) {
 			all = append(all, a)
 		}
 	}
-	if c.passes() && c.peak.Strategy.Cost.Monthly != nil && c.peak.Strategy.Cost.Monthly.TransferBytes > 0 && r.Load != 1 {
+	if c.passes() && c.peak.Strategy.Cost.Monthly != nil && c.peak.Strategy.Cost.Monthly.TransferBytes > 0 &&
+		r.Load != 1 {
 		a := r.stated("Hours per month at the peak", fmt.Sprint(scenario.HoursPerMonth), "prices.peak_hours")
 		a.Effect = "Changes only the cost of transfer."
 		all = append(all, a)
@@ -471,7 +511,8 @@ func (r *reviewer) fullCoverage(c *testedDesign) assumption {
 	if c.settings.Cluster.RequireFullCoverage {
 		a.Value, a.Effect = "required", "Not varied. The whole cluster briefly rejects commands during a failover."
 		if t := c.settings.Node.Hardware; t != nil && t.Provider == "ElastiCache" {
-			a.Effect += " ElastiCache does not require it by default. To match that, set cluster.require_full_coverage = false."
+			a.Effect += " ElastiCache does not require it by default. To match that, " +
+				"set cluster.require_full_coverage = false."
 		}
 	}
 	return a

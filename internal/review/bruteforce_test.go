@@ -60,12 +60,23 @@ func (b *bruteForce) check(q experiment.Query) *experiment.Check {
 // servesPeak reports whether the cluster with the given overrides meets the target while nothing fails.
 func (b *bruteForce) servesPeak(set []string) (*experiment.Check, bool) {
 	target := b.review.Target
-	c := b.check(experiment.Query{Set: set, Load: b.Load, MaxCPU: target.MaxCPU, MaxNetwork: target.MaxNetwork, Snapshot: true})
+	c := b.check(experiment.Query{
+		Set:        set,
+		Load:       b.Load,
+		MaxCPU:     target.MaxCPU,
+		MaxNetwork: target.MaxNetwork,
+		Snapshot:   true,
+	})
 	return c, c.Passed && c.Strategy.Cost.MemoryNeeded <= target.MaxMemory
 }
 
 func (b *bruteForce) survives(set []string, kind result.FailureKind) bool {
-	f, err := b.searcher.CheckFailure(b.Context(), experiment.Query{Set: set, Load: b.Load, Kill: failedNodes[kind], Fidelity: experiment.Exact})
+	f, err := b.searcher.CheckFailure(b.Context(), experiment.Query{
+		Set:      set,
+		Load:     b.Load,
+		Kill:     failedNodes[kind],
+		Fidelity: experiment.Exact,
+	})
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -102,7 +113,8 @@ func (b *bruteForce) checkCheaper() {
 	const mostShards = 40
 	limit := math.Inf(1)
 	if b.review.Verdict.MeetsTarget() {
-		if limit = b.review.Proposed.Cost() / 1.1; slices.ContainsFunc(b.review.Proposed.Changes, func(c result.Change) bool { return c.IsMitigation }) {
+		limit = b.review.Proposed.Cost() / 1.1
+		if slices.ContainsFunc(b.review.Proposed.Changes, func(c result.Change) bool { return c.IsMitigation }) {
 			limit *= 1.2
 		}
 	}
@@ -113,7 +125,8 @@ func (b *bruteForce) checkCheaper() {
 	for _, machine := range machines {
 		for replicas := 1; replicas <= b.review.Current.Replicas; replicas++ {
 			for shards := mostShards; shards >= 3; shards-- {
-				set := append(slices.Clone(b.review.Current.Settings), machine, fmt.Sprint("cluster.replicas=", replicas), fmt.Sprint("cluster.primaries=", shards))
+				set := append(slices.Clone(b.review.Current.Settings), machine,
+					fmt.Sprint("cluster.replicas=", replicas), fmt.Sprint("cluster.primaries=", shards))
 				set, cost := b.withMemory(set, shards)
 				if cost *= float64(shards * (1 + replicas)); cost > limit || set == nil {
 					continue
@@ -123,7 +136,8 @@ func (b *bruteForce) checkCheaper() {
 					b.Errorf("%q meets the target for %.0f", set, cost)
 					return
 				}
-				if math.IsInf(limit, 1) || !ok && c.Strategy != nil && (c.Limit.DuringSnapshot || meanCPU(c.Nodes) > b.review.Target.MaxCPU) {
+				if math.IsInf(limit, 1) ||
+					!ok && c.Strategy != nil && (c.Limit.DuringSnapshot || meanCPU(c.Nodes) > b.review.Target.MaxCPU) {
 					break // Fewer shards would be busier still.
 				}
 			}
@@ -139,7 +153,8 @@ func (b *bruteForce) withMemory(set []string, shards int) ([]string, float64) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	needed := today.Peak.Memory * float64(s.Strategies[0].Settings.Node.Maxmemory) * float64(today.Shards) / float64(shards) / target.MaxMemory
+	needed := today.Peak.Memory * float64(s.Strategies[0].Settings.Node.Maxmemory) * float64(today.Shards) /
+		float64(shards) / target.MaxMemory
 	gib := math.Ceil(needed / 0.75 / (1 << 30))
 	if today.NodeType == "" {
 		set = append(set, fmt.Sprintf("node.memory_limit=%.0fGiB", gib))

@@ -23,7 +23,8 @@ func (r *reviewer) choose(ctx context.Context) error {
 	for tested := 0; ; tested++ {
 		slices.SortStableFunc(r.tested, r.compare)
 		i := 0
-		if first := r.tested[0]; tested == maxTested || tested > 0 && !first.confirmed && r.hasConfirmed() && !r.canAfford(failureBudget) {
+		first := r.tested[0]
+		if tested == maxTested || tested > 0 && !first.confirmed && r.hasConfirmed() && !r.canAfford(failureBudget) {
 			i = slices.IndexFunc(r.tested, func(c *testedDesign) bool { return c.confirmed || !c.passes() })
 		}
 		if best := r.tested[i]; best.confirmed || !best.passes() {
@@ -136,7 +137,8 @@ func (r *reviewer) effort(c *testedDesign) float64 {
 	const perMitigation, forAnyChange, forMachine = 1.2, 1.04, 1.01
 	effort := monthlyCost(c)
 	if !r.settings.Billing.Node.Known() {
-		if effort = float64(c.peak.Strategy.Cost.Machines); c.nodeType != "" {
+		effort = float64(c.peak.Strategy.Cost.Machines)
+		if c.nodeType != "" {
 			return math.Inf(1) // it may cost anything
 		}
 	}
@@ -168,7 +170,8 @@ func (r *reviewer) confirm(ctx context.Context, estimate *testedDesign) (*tested
 		return nil, err
 	}
 	c := new(*estimate)
-	if c.peak = check; !check.Passed || c.mayBeTooLarge() {
+	c.peak = check
+	if !check.Passed || c.mayBeTooLarge() {
 		p := c.design
 		if !check.Passed {
 			p.minShards, p.minShardsReason = p.shards, "" // Smaller sizes have already failed.

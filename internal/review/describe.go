@@ -25,13 +25,15 @@ func (r *reviewer) current() result.Configuration {
 	out.Normal, out.Monthly = r.operatingPoint(r.normal.Strategy, r.normal.Limit), cost.Monthly
 	out.Nodes, out.Peak = cost.Machines, r.operatingPoint(r.peak.Strategy, r.peak.Limit)
 	if r.peak.Snapshot != nil {
-		out.Peak, out.Snapshot = r.operatingPoint(r.peak.Strategy, result.CapacityLimit{}), r.operatingPoint(r.peak.Snapshot, r.peak.Limit)
+		out.Peak, out.Snapshot = r.operatingPoint(r.peak.Strategy, result.CapacityLimit{}),
+			r.operatingPoint(r.peak.Snapshot, r.peak.Limit)
 	}
 	// The run at the peak would understate the traffic if the cluster cannot keep up.
 	cost.ZoneBytes, cost.ClientZoneBytes = cost.ZoneBytes*r.Load, cost.ClientZoneBytes*r.Load
 	out.PeakMonthly = new(r.settings.ScaleLoad(r.Load)).MonthlyCost(&cost)
 	r.addCapacity(&out, r.today.capacity)
-	if p := out.Peak; r.Load > out.MaxLoad && r.Load != 1 && out.Curve != nil { // show how far the throughput falls short
+	if p := out.Peak; r.Load > out.MaxLoad && r.Load != 1 && out.Curve != nil {
+		// show how far the throughput falls short
 		out.Curve = append(slices.Clone(out.Curve), result.LoadPoint{Factor: r.Load, Offered: p.Offered,
 			Rate: p.Throughput, P99: p.P99, UtilizationMax: p.CPU, Verdict: result.Fail})
 		slices.SortStableFunc(out.Curve, func(a, b result.LoadPoint) int { return cmp.Compare(a.Factor, b.Factor) })
@@ -42,9 +44,17 @@ func (r *reviewer) current() result.Configuration {
 // outline returns the part of a configuration that needs no run.
 func (r *reviewer) outline(c *testedDesign) result.Configuration {
 	cluster, node := &c.settings.Cluster, &c.settings.Node
-	out := result.Configuration{NodeType: node.Type, Sharded: isSharded(cluster), Shards: cluster.Primaries,
-		Replicas: cluster.Replicas.Max(), Zones: max(1, cluster.Zones), Changes: r.changes(c), Settings: c.set, Failures: c.failures,
-		RequiresFullCoverage: cluster.Kind == scenario.KindCluster && cluster.RequireFullCoverage}
+	out := result.Configuration{
+		NodeType:             node.Type,
+		Sharded:              isSharded(cluster),
+		Shards:               cluster.Primaries,
+		Replicas:             cluster.Replicas.Max(),
+		Zones:                max(1, cluster.Zones),
+		Changes:              r.changes(c),
+		Settings:             c.set,
+		Failures:             c.failures,
+		RequiresFullCoverage: cluster.Kind == scenario.KindCluster && cluster.RequireFullCoverage,
+	}
 	if node.Type == "" {
 		out.Cores, out.PodMemory = node.CPULimit, node.MemoryLimit
 	}
@@ -54,7 +64,8 @@ func (r *reviewer) outline(c *testedDesign) result.Configuration {
 // configuration converts a design for the report.
 func (r *reviewer) configuration(c *testedDesign) result.Configuration {
 	out := r.outline(c)
-	if out.Rejected = r.rejection(c); !c.passes() {
+	out.Rejected = r.rejection(c)
+	if !c.passes() {
 		return out
 	}
 	s := c.peak.Strategy
@@ -75,7 +86,9 @@ func (r *reviewer) addCapacity(out *result.Configuration, c *result.StrategyCapa
 	if c == nil {
 		return
 	}
-	out.MaxLoad, out.MaxThroughput, out.Curve = maxLoad(c), float64(c.Rate[0]), c.Curve
+	out.MaxLoad = maxLoad(c)
+	out.MaxThroughput = float64(c.Rate[0])
+	out.Curve = c.Curve
 	// A short run completes a little more or less than it is offered, depending on the backlog
 	// at its start and end. Only the offered load corresponds to MaxLoad.
 	if !r.hasClosedLoop() {
@@ -107,7 +120,8 @@ func sizedBy(c *testedDesign) result.Constraint {
 		return result.BySnapshots
 	case metric == "memory.needed":
 		return result.ByMemory
-	case strings.HasPrefix(metric, "nic."), metric == "overloaded" && usageOf(l.Strategy).Network > usageOf(l.Strategy).CPU:
+	case strings.HasPrefix(metric, "nic."),
+		metric == "overloaded" && usageOf(l.Strategy).Network > usageOf(l.Strategy).CPU:
 		return result.ByBandwidth
 	case l.SLO.Quantity.IsUtilization(), metric == "overloaded":
 		return result.ByCPU
@@ -117,7 +131,9 @@ func sizedBy(c *testedDesign) result.Constraint {
 
 // hasClosedLoop reports whether some of the throughput is not part of the offered load.
 func (r *reviewer) hasClosedLoop() bool {
-	return slices.ContainsFunc(r.settings.Workloads, func(w scenario.Workload) bool { return w.Workers > 0 && w.ConsumerProtocol() == nil })
+	return slices.ContainsFunc(r.settings.Workloads, func(w scenario.Workload) bool {
+		return w.Workers > 0 && w.ConsumerProtocol() == nil
+	})
 }
 
 // changes lists every difference between c and today's cluster.
@@ -132,10 +148,12 @@ func (r *reviewer) changes(c *testedDesign) (all []result.Change) {
 		all = append(all, result.Change{Action: resize, Reason: r.sizingReason(c)})
 	}
 	if today := r.settings.Cluster.Replicas.Max(); c.replicas > 0 {
-		change := result.Change{Action: fmt.Sprintf("keep %s per shard instead of %d", text.Plural(c.replicas, "replica"), today)}
+		change := result.Change{
+			Action: fmt.Sprintf("keep %s per shard instead of %d", text.Plural(c.replicas, "replica"), today),
+		}
 		if c.replicas == 1 {
-			change.TradeOff = "after one failure, a shard has no replica until the node is replaced, so a second failure in that time " +
-				"takes it down and can lose its data"
+			change.TradeOff = "after one failure, a shard has no replica until the node is replaced, " +
+				"so a second failure in that time takes it down and can lose its data"
 		}
 		all = append(all, change)
 	}
@@ -153,7 +171,8 @@ func (r *reviewer) longerWait(c *testedDesign) string {
 		if today := r.normal.Strategy.Workload(w.Name); w.Queue != nil && today != nil && today.Queue != nil &&
 			w.Queue.WaitP99 > max(leastMicros, times*today.Queue.WaitP99) {
 
-			return fmt.Sprintf("unless you add consumers, the P99 wait in workload %s rises from %s today to %s at the peak", w.Name,
+			return fmt.Sprintf("unless you add consumers, the P99 wait in workload %s rises from %s "+
+				"today to %s at the peak", w.Name,
 				text.Micros.Short(today.Queue.WaitP99), text.Micros.Short(w.Queue.WaitP99))
 		}
 	}
@@ -179,7 +198,11 @@ func (r *reviewer) resize(c *testedDesign) string {
 
 // machineName returns the node type or the pod size, or "" if s has neither.
 func machineName(s *scenario.Settings) string {
-	return (&result.Configuration{NodeType: s.Node.Type, Cores: s.Node.CPULimit, PodMemory: s.Node.MemoryLimit}).Machine()
+	return (&result.Configuration{
+		NodeType:  s.Node.Type,
+		Cores:     s.Node.CPULimit,
+		PodMemory: s.Node.MemoryLimit,
+	}).Machine()
 }
 
 // sizingReason says why c has as many shards as it does.
@@ -228,7 +251,8 @@ func (r *reviewer) rejection(c *testedDesign) string {
 	}
 	switch cluster := &c.settings.Cluster; {
 	case !c.passes() && r.tooSlowWhenIdle():
-		return "The latency objective is missed even at the lowest load, so more capacity cannot help. " + r.explain(r.today.reach.Limit)
+		return "The latency objective is missed even at the lowest load, so more capacity cannot help. " +
+			r.explain(r.today.reach.Limit)
 	case !c.passes() && isSharded(cluster) && c.mitigations == nil && r.hotSpotSaturates(c):
 		return "More shards do not help: at the peak, the hottest slot alone would saturate a node."
 	case !c.passes() && isSharded(cluster):
@@ -260,8 +284,11 @@ func (r *reviewer) bottleneck(c *result.StrategyCapacity, at string) string {
 	}
 	intro := ""
 	for _, w := range r.settings.Workloads {
-		if hot := hotSpot(c.Limit.Strategy); w.ConsumerProtocol() != nil && hot.Name(result.WorkloadRef) == w.Name && hot.Rule == c.Limit.Strategy.Cause().Rule {
-			intro = fmt.Sprintf("The bottleneck is the job queue in workload %s, because one primary serves all of a queue. ", w.Name)
+		hot := hotSpot(c.Limit.Strategy)
+		if w.ConsumerProtocol() != nil && hot.Name(result.WorkloadRef) == w.Name &&
+			hot.Rule == c.Limit.Strategy.Cause().Rule {
+			intro = fmt.Sprintf("The bottleneck is the job queue in workload %s, "+
+				"because one primary serves all of a queue. ", w.Name)
 		}
 	}
 	return intro + at + ", " + text.Uncapitalize(cause(c)) + "."
@@ -271,7 +298,8 @@ func (r *reviewer) bottleneck(c *result.StrategyCapacity, at string) string {
 // type starts with almost none, so the time would not be that of a real node.
 func cause(c *result.StrategyCapacity) string {
 	s := c.Limit.Strategy
-	if s.Diagnostic(result.Degraded, diagnosis.BandwidthCredits) != nil && slices.ContainsFunc(s.Nodes, func(n result.Node) bool { return n.BaselineLoad >= 1 }) {
+	if s.Diagnostic(result.Degraded, diagnosis.BandwidthCredits) != nil &&
+		slices.ContainsFunc(s.Nodes, func(n result.Node) bool { return n.BaselineLoad >= 1 }) {
 		return "The busiest node needs more than its baseline bandwidth, and can burst above it only for a limited time"
 	}
 	return reports.ExplainLimit(c)
@@ -313,15 +341,22 @@ func againstLimit(t *result.Threshold, of string, own float64) string {
 		limit = own
 	}
 	if text.Percent(max(value, limit)) == text.Percent(limit) {
-		return fmt.Sprintf("%s %s, which leaves no margin to the limit of %s.", text.Percent(value), of, text.Percent(limit))
+		return fmt.Sprintf("%s %s, which leaves no margin to the limit of %s.",
+			text.Percent(value), of, text.Percent(limit))
 	}
 	return fmt.Sprintf("%s %s, and the limit is %s.", text.Percent(value), of, text.Percent(limit))
 }
 
 // usageOf returns the metrics of a run.
 func usageOf(s *result.Strategy) *result.OperatingPoint {
-	p := &result.OperatingPoint{Offered: s.Offered, Throughput: s.Throughput.Mean, P99: result.Number(s.Latency.P99.Mean),
-		ErrorRate: s.Errors.Rate, Memory: s.Cost.MemoryNeeded, Overloaded: s.Diagnosis.Has(result.Overloaded)}
+	p := &result.OperatingPoint{
+		Offered:    s.Offered,
+		Throughput: s.Throughput.Mean,
+		P99:        result.Number(s.Latency.P99.Mean),
+		ErrorRate:  s.Errors.Rate,
+		Memory:     s.Cost.MemoryNeeded,
+		Overloaded: s.Diagnosis.Has(result.Overloaded),
+	}
 	for _, n := range s.Nodes {
 		p.CPU, p.Network = max(p.CPU, n.Utilization, n.Quota), max(p.Network, n.NIC, n.BaselineLoad)
 		writes := 0.0
@@ -351,40 +386,50 @@ func (r *reviewer) operatingPoint(s *result.Strategy, violated result.CapacityLi
 
 // notes says how the answer was obtained and what it does not cover.
 func (r *reviewer) notes(best *testedDesign) []string {
-	notes := []string{"All figures come from a simulation. Before you commit to a purchase, load-test one shard, or measure " +
-		"your nodes with simulate import."}
+	notes := []string{
+		"All figures come from a simulation. Before you commit to a purchase, load-test one shard, or measure " +
+			"your nodes with simulate import.",
+	}
 	if check := cmp.Or(best.peak, r.normal); check.Shortened {
-		notes = append(notes, "To save time, the limits are measured on the busiest shards and on a typical one, and the costs in a brief "+
-			"run of the whole cluster. Both have the real rate, with a load that varies held at its peak. The command below "+
-			"runs the scenario in full.")
+		notes = append(notes, "To save time, the limits are measured on the busiest shards and on a typical one, "+
+			"and the costs in a brief run of the whole cluster. Both have the real rate, "+
+			"with a load that varies held at its peak. The command below runs the scenario in full.")
 		if check.Horizon > 1.01*check.Seconds {
-			notes = append(notes, fmt.Sprintf("The runs measure only %s, although this scenario has effects that take about %s to show, such as "+
-				"bursts, rare commands or long jobs. Confirm the answer with the full run.", text.Seconds(check.Seconds), text.Seconds(check.Horizon)))
+			notes = append(notes, fmt.Sprintf(
+				"The runs measure only %s, although this scenario has effects that take about %s to show, such as "+
+					"bursts, rare commands or long jobs. Confirm the answer with the full run.",
+				text.Seconds(check.Seconds), text.Seconds(check.Horizon)))
 		}
 	}
 	if r.isCurtailed {
-		notes = append(notes, "The search reached its limit on simulated work before it had tried every option, so a better one may exist.")
+		notes = append(notes, "The search reached its limit on simulated work before it had tried every option, "+
+			"so a better one may exist.")
 	}
 	if r.roughLimits != nil {
-		notes = append(notes, "The limit on simulated work left only short runs for the maximum throughput of "+text.List(r.roughLimits)+
-			", which is therefore rough and tends to be too low. To confirm it, use simulate capacity.")
+		notes = append(notes,
+			"The limit on simulated work left only short runs for the maximum throughput of "+text.List(r.roughLimits)+
+				", which is therefore rough and tends to be too low. To confirm it, use simulate capacity.")
 	}
 	if r.settings.Node.Forks() {
-		notes = append(notes, "Snapshots are tested on their own, without the pause for the fork. The limit on CPU does not apply to that test, "+
-			"and the other figures are for the time between snapshots. The memory that copy-on-write takes is not checked.")
+		notes = append(notes, "Snapshots are tested on their own, without the pause for the fork. The limit on CPU "+
+			"does not apply to that test, and the other figures are for the time between snapshots. "+
+			"The memory that copy-on-write takes is not checked.")
 	}
 	if limit := best.settings.Node.CPULimit; limit > 0 {
-		notes = append(notes, fmt.Sprintf("CPU utilization is that of the main thread or of the CPU limit (%g cores), whichever is higher.", limit))
+		notes = append(notes, fmt.Sprintf(
+			"CPU utilization is that of the main thread or of the CPU limit (%g cores), whichever is higher.", limit))
 	}
 	if slices.ContainsFunc(best.failures, func(f result.FailureTest) bool { return f.Outcome != nil }) {
-		note := "Each failure is simulated with the open-source failover protocol. A managed service may fail over sooner, " +
-			"and also replaces the lost nodes. Clients are assumed to survive the loss of a zone."
-		if slices.ContainsFunc(best.failures, func(f result.FailureTest) bool { return f.Outcome != nil && f.Outcome.Thinning > 1 }) {
-			note += " During the failover, only part of the load is simulated, which understates the backlog that clients build up."
+		note := "Each failure is simulated with the open-source failover protocol. A managed service may fail over " +
+			"sooner, and also replaces the lost nodes. Clients are assumed to survive the loss of a zone."
+		if slices.ContainsFunc(best.failures,
+			func(f result.FailureTest) bool { return f.Outcome != nil && f.Outcome.Thinning > 1 }) {
+			note += " During the failover, only part of the load is simulated, " +
+				"which understates the backlog that clients build up."
 		}
 		if f := best.failures[0].Outcome; f != nil && f.Shards < best.shards {
-			note += fmt.Sprintf(" The failovers are simulated with %d of the shards. With more, the loss of a zone starts more elections "+
-				"at once, and some may have to be repeated.", f.Shards)
+			note += fmt.Sprintf(" The failovers are simulated with %d of the shards. With more, "+
+				"the loss of a zone starts more elections at once, and some may have to be repeated.", f.Shards)
 		}
 		notes = append(notes, note)
 	}
@@ -401,5 +446,6 @@ func (r *reviewer) notes(best *testedDesign) []string {
 // for a limit.
 func hasBottleneck(s *result.Strategy) bool {
 	c := s.Cause()
-	return c != nil && c.Rule != diagnosis.Unknown && (c.Rule != diagnosis.Load || c.Severity > result.Degraded || s.Diagnosis.Has(result.NearLimit))
+	return c != nil && c.Rule != diagnosis.Unknown &&
+		(c.Rule != diagnosis.Load || c.Severity > result.Degraded || s.Diagnosis.Has(result.NearLimit))
 }

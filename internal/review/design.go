@@ -126,7 +126,8 @@ func (r *reviewer) setMachine(m machine) (set []string) {
 	if m.memory > 0 && m.memory != today.MemoryLimit {
 		set = append(set, fmt.Sprintf("node.memory_limit=%dGiB", m.memory/gib))
 		if _, ok := r.scenario.Written(r.Strategy, "node.maxmemory"); ok { // Keep today's share for forks and buffers.
-			set = append(set, fmt.Sprintf("node.maxmemory=%.0f", float64(today.Maxmemory)/float64(today.MemoryLimit)*float64(m.memory)))
+			set = append(set, fmt.Sprintf("node.maxmemory=%.0f",
+				float64(today.Maxmemory)/float64(today.MemoryLimit)*float64(m.memory)))
 		}
 	}
 	return set
@@ -171,7 +172,8 @@ func redundancy(c *scenario.Cluster) (steps []step) {
 		}
 		if c.Kind == scenario.KindStandalone {
 			s.set = append(s.set, "cluster.kind="+string(scenario.KindSentinel))
-			s.Action, s.TradeOff = "add a replica with automatic failover", "it takes three Sentinels, unless a managed service does the failover"
+			s.Action = "add a replica with automatic failover"
+			s.TradeOff = "it takes three Sentinels, unless a managed service does the failover"
 		}
 		steps = append(steps, s)
 	}
@@ -189,8 +191,16 @@ func redundancy(c *scenario.Cluster) (steps []step) {
 
 // atPeak returns the question of whether the cluster with the given overrides meets the target.
 func (r *reviewer) atPeak(set []string, f experiment.Fidelity) experiment.Query {
-	return experiment.Query{Strategy: r.Strategy, Set: set, Load: r.Load, MaxCPU: margin * r.MaxCPU, MaxNetwork: margin * networkLimit,
-		MaxMemory: r.memoryLimit, Snapshot: true, Fidelity: f}
+	return experiment.Query{
+		Strategy:   r.Strategy,
+		Set:        set,
+		Load:       r.Load,
+		MaxCPU:     margin * r.MaxCPU,
+		MaxNetwork: margin * networkLimit,
+		MaxMemory:  r.memoryLimit,
+		Snapshot:   true,
+		Fidelity:   f,
+	}
 }
 
 // addFailure makes q ask whether the cluster also survives a failure.
@@ -219,14 +229,17 @@ func (c *testedDesign) passes() bool { return c.peak != nil }
 // fragile reports whether c is known not to survive some failure.
 func (c *testedDesign) fragile() bool {
 	cluster := &c.settings.Cluster
-	return c.presumedFragile || fewestReplicas(cluster) == 0 || cluster.Zones <= 1 || zoneHoldsHalf(cluster, c.shards) ||
+	return c.presumedFragile || fewestReplicas(cluster) == 0 || cluster.Zones <= 1 ||
+		zoneHoldsHalf(cluster, c.shards) ||
 		slices.ContainsFunc(c.failures, func(f result.FailureTest) bool { return !f.Survives() })
 }
 
 // size returns p with the fewest shards that meet the target, starting the search at
 // p.shards. If no number does, it returns p with the most promising one. The adjust
 // functions modify the question.
-func (r *reviewer) size(ctx context.Context, p design, f experiment.Fidelity, adjust ...func(*experiment.Query)) (*testedDesign, error) {
+func (r *reviewer) size(
+	ctx context.Context, p design, f experiment.Fidelity, adjust ...func(*experiment.Query),
+) (*testedDesign, error) {
 	applied, err := r.resolve(p)
 	if err != nil {
 		return nil, err
@@ -246,7 +259,9 @@ func (r *reviewer) size(ctx context.Context, p design, f experiment.Fidelity, ad
 		if err != nil {
 			return nil, err
 		}
-		c.shards, c.limit, passes = cmp.Or(found.RequiredValue, found.Limit.Value, p.shards), found.Limit, found.RequiredValue > 0
+		c.shards = cmp.Or(found.RequiredValue, found.Limit.Value, p.shards)
+		c.limit = found.Limit
+		passes = found.RequiredValue > 0
 		q.Set = append(slices.Clone(resized.Set), fmt.Sprint(experiment.Primaries, "=", c.shards))
 	}
 	if passes { // The search has already done these runs.
@@ -254,14 +269,16 @@ func (r *reviewer) size(ctx context.Context, p design, f experiment.Fidelity, ad
 		if err != nil {
 			return nil, err
 		}
-		if c.peak = check; !check.Passed {
+		c.peak = check
+		if !check.Passed {
 			c.peak, c.limit = nil, check.Limit
 		}
 	}
 	if c.passes() && p.redundant && zoneHoldsHalf(cluster, c.shards) {
 		p.shards, p.minShards, p.maxShards = c.shards+1, c.shards+1, 0
-		p.minShardsReason = fmt.Sprintf("With %d shards, one zone holds half of the primaries, so losing it leaves no majority "+
-			"to promote their replicas.", c.shards)
+		p.minShardsReason = fmt.Sprintf(
+			"With %d shards, one zone holds half of the primaries, so losing it leaves no majority "+
+				"to promote their replicas.", c.shards)
 		return r.size(ctx, p, f, adjust...)
 	}
 	c.maxShards = 0 // Later searches must be free to add shards.
@@ -322,9 +339,18 @@ func isLatency(l result.CapacityLimit) bool { return l.Measured != nil && l.Meas
 
 // findLimit returns the highest load at which the cluster with the given overrides meets the SLO
 // without headroom, or nil with an error. The search starts at the given load.
-func (r *reviewer) findLimit(ctx context.Context, set []string, start float64, f experiment.Fidelity, curve bool) (*result.StrategyCapacity, error) {
-	found, err := r.searcher.MaxThroughput(ctx, experiment.Query{Strategy: r.Strategy, Set: set, Load: start, Fidelity: f, Curve: curve, SkipCosts: true,
-		Coarse: f == experiment.Confirmed})
+func (r *reviewer) findLimit(
+	ctx context.Context, set []string, start float64, f experiment.Fidelity, curve bool,
+) (*result.StrategyCapacity, error) {
+	found, err := r.searcher.MaxThroughput(ctx, experiment.Query{
+		Strategy:  r.Strategy,
+		Set:       set,
+		Load:      start,
+		Fidelity:  f,
+		Curve:     curve,
+		SkipCosts: true,
+		Coarse:    f == experiment.Confirmed,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -334,7 +360,8 @@ func (r *reviewer) findLimit(ctx context.Context, set []string, start float64, f
 // inProportion returns p with no more shards than today's, grown with the load and the data. Whatever makes a
 // design need more than that also shows at that size, which is faster to simulate.
 func (r *reviewer) inProportion(p design) design {
-	p.shards = min(p.shards, max(quorum, int(math.Ceil(float64(r.today.shards)*max(1, r.Load, r.peak.Strategy.Cost.MemoryNeeded/r.memoryLimit)))))
+	p.shards = min(p.shards, max(quorum,
+		int(math.Ceil(float64(r.today.shards)*max(1, r.Load, r.peak.Strategy.Cost.MemoryNeeded/r.memoryLimit)))))
 	return p
 }
 
@@ -346,8 +373,14 @@ func (r *reviewer) findReach(ctx context.Context, c *testedDesign) error {
 		c.reach = r.today.reach
 		return err
 	}
-	found, err := r.searcher.MaxThroughput(ctx, experiment.Query{Strategy: r.Strategy, Set: applied.set, Load: r.Load, Fidelity: experiment.Estimated,
-		Coarse: true, SkipCosts: true})
+	found, err := r.searcher.MaxThroughput(ctx, experiment.Query{
+		Strategy:  r.Strategy,
+		Set:       applied.set,
+		Load:      r.Load,
+		Fidelity:  experiment.Estimated,
+		Coarse:    true,
+		SkipCosts: true,
+	})
 	if err == nil {
 		c.reach = found
 	}

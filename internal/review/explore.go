@@ -73,7 +73,10 @@ func (r *reviewer) sizeOptions(ctx context.Context) error {
 		}
 		// The option with the lowest estimated cost often fails, so pair it with one on the base's
 		// machine type. That one is likely to pass, and its cost then bounds the remaining options.
-		if i := slices.IndexFunc(open, func(o option) bool { return o.nodeType == base.nodeType && o.cores == r.coresOf(base) }); round == 0 && i > 0 && limit > 0 {
+		i := slices.IndexFunc(open, func(o option) bool {
+			return o.nodeType == base.nodeType && o.cores == r.coresOf(base)
+		})
+		if round == 0 && i > 0 && limit > 0 {
 			open = []option{open[0], open[i]}
 		}
 		var designs []design
@@ -110,7 +113,8 @@ func (r *reviewer) variants(base, best *testedDesign) (designs []design) {
 	add(true, func(p *design) { p.machine, p.shards, p.maxShards = machine{}, base.shards, 2*base.shards })
 	add(best.replicas > 0, func(p *design) { p.replicas = 0 })
 	add(best.redundancy != nil, func(p *design) { p.redundant = false })
-	if machines := r.machines(); best.mitigations != nil && len(machines) > 0 && r.podCores() == nil { // A faster node may avoid them.
+	if machines := r.machines(); best.mitigations != nil && len(machines) > 0 && r.podCores() == nil {
+		// A faster node may avoid them.
 		add(true, func(p *design) { p.mitigations, p.machine = nil, r.fastest(machines) })
 	}
 	return designs
@@ -225,7 +229,9 @@ func (r *reviewer) machines() (all []machine) {
 	for _, cores := range r.podCores() {
 		all = append(all, machine{cores: cores})
 	}
-	today, price, engine := r.settings.Node.Hardware, r.settings.Billing.Node, r.settings.Cluster.Engine()
+	today := r.settings.Node.Hardware
+	price := r.settings.Billing.Node
+	engine := r.settings.Cluster.Engine()
 	if today == nil {
 		return all
 	}
@@ -265,7 +271,8 @@ func (r *reviewer) options(base, best *testedDesign) (all []option) {
 	for _, w := range r.settings.Workloads {
 		fewest = max(fewest, 1+w.WaitReplicas)
 	}
-	if fewest < r.settings.Cluster.Replicas.Max() && base.settings.Cluster.Replicas.Max() == r.settings.Cluster.Replicas.Max() {
+	if fewest < r.settings.Cluster.Replicas.Max() &&
+		base.settings.Cluster.Replicas.Max() == r.settings.Cluster.Replicas.Max() {
 		replicas = []int{fewest, 0}
 	}
 	switch {
@@ -278,7 +285,8 @@ func (r *reviewer) options(base, best *testedDesign) (all []option) {
 		for _, n := range replicas {
 			p := base.design
 			p.machine, p.replicas, p.mayShrink, p.minShards = m, n, true, 0
-			if o, ok := r.estimate(best, p); ok && (m.nodeType == "" || r.settings.Billing.Node.Known() || !base.passes()) {
+			o, ok := r.estimate(best, p)
+			if ok && (m.nodeType == "" || r.settings.Billing.Node.Known() || !base.passes()) {
 				all = append(all, o)
 			}
 		}
@@ -301,7 +309,9 @@ func (r *reviewer) estimate(base *testedDesign, p design) (option, bool) {
 	if err != nil {
 		return option{}, false
 	}
-	from, to, run := base.settings, applied.settings, r.peak
+	from := base.settings
+	to := applied.settings
+	run := r.peak
 	if base.passes() {
 		run = base.peak
 	} else {
@@ -324,11 +334,13 @@ func (r *reviewer) estimate(base *testedDesign, p design) (option, bool) {
 	}
 	memory := 0.0 // in shards
 	if to.Node.Maxmemory > 0 {
-		memory = run.Strategy.Cost.MemoryNeeded / r.memoryLimit * shards * float64(from.Node.Maxmemory) / float64(to.Node.Maxmemory)
+		memory = run.Strategy.Cost.MemoryNeeded / r.memoryLimit * shards * float64(from.Node.Maxmemory) /
+			float64(to.Node.Maxmemory)
 	}
 	const optimism = 0.95
 	p.shards = int(math.Ceil(optimism * max(need, memory)))
-	if base.passes() && sizedBy(base) == result.ByCPU && r.speed(to) <= r.speed(from) && to.Cluster.Replicas.Max() <= from.Cluster.Replicas.Max() {
+	if base.passes() && sizedBy(base) == result.ByCPU && r.speed(to) <= r.speed(from) &&
+		to.Cluster.Replicas.Max() <= from.Cluster.Replicas.Max() {
 		p.shards = max(p.shards, base.shards) // Nodes that are no faster cannot do with fewer shards.
 	}
 	if !isSharded(&to.Cluster) {
@@ -340,7 +352,8 @@ func (r *reviewer) estimate(base *testedDesign, p design) (option, bool) {
 		shardMemory := float64(p.memory) / gib * to.Billing.Memory.Amount * float64(1+to.Cluster.Replicas.Max())
 		fixed, perShard = float64(memory*shardMemory), perShard-float64(shardMemory)
 	}
-	return option{p, fixed + float64(float64(p.shards)*perShard), max(perShard, math.SmallestNonzeroFloat32)}, p.shards <= maxShards
+	return option{p, fixed + float64(float64(p.shards)*perShard), max(perShard, math.SmallestNonzeroFloat32)},
+		p.shards <= maxShards
 }
 
 // nodeCost returns the hourly cost of the nodes of the given number of shards, or the number of

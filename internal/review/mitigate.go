@@ -59,7 +59,8 @@ func (r *reviewer) mitigate(ctx context.Context, base *testedDesign) (all []*tes
 				next = c
 			}
 		}
-		if base = next; next == nil || slices.ContainsFunc(all, (*testedDesign).passes) {
+		base = next
+		if next == nil || slices.ContainsFunc(all, (*testedDesign).passes) {
 			break
 		}
 	}
@@ -78,7 +79,8 @@ func isLopsided(nodes []result.Node) bool {
 		}
 		return most*float64(len(primaries)) > overMean*sum
 	}
-	return standsOut(func(n *result.Node) float64 { return n.Commands }) || standsOut(func(n *result.Node) float64 { return max(n.Utilization, n.NIC) })
+	return standsOut(func(n *result.Node) float64 { return n.Commands }) ||
+		standsOut(func(n *result.Node) float64 { return max(n.Utilization, n.NIC) })
 }
 
 // relieve returns the best designs that remove the first bottleneck of base. It searches at a load
@@ -91,13 +93,19 @@ func (r *reviewer) relieve(ctx context.Context, base *testedDesign) ([]design, e
 	}
 	reduced := *base
 	reduced.design = r.inProportion(base.design)
-	return r.search(&reduced, r.mitigationReason(base), false, bottleneckBudget, load, func(set []string) (*result.Strategy, error) {
-		check, err := r.searcher.Check(ctx, experiment.Query{Strategy: r.Strategy, Set: set, Load: load, Fidelity: experiment.Estimated})
-		if err != nil {
-			return nil, err
-		}
-		return check.Strategy, nil
-	})
+	return r.search(&reduced, r.mitigationReason(base), false, bottleneckBudget, load,
+		func(set []string) (*result.Strategy, error) {
+			check, err := r.searcher.Check(ctx, experiment.Query{
+				Strategy: r.Strategy,
+				Set:      set,
+				Load:     load,
+				Fidelity: experiment.Estimated,
+			})
+			if err != nil {
+				return nil, err
+			}
+			return check.Strategy, nil
+		})
 }
 
 // search returns the designs that add the best mitigations to base, as [advice.Explore] ranks them.
@@ -128,7 +136,8 @@ func (r *reviewer) search(base *testedDesign, reason string, allowRisk bool, bud
 		if s != nil {
 			c.Settings, c.Result = new(applied.settings.ScaleLoad(load)), new(*s)
 			c.Result.Name, c.Result.Changes = c.Name, c.Changes()
-			score.Evaluate(&result.Result{Duration: s.Series.Bucket * float64(len(s.Series.Throughput))}, c.Result, original.Result)
+			score.Evaluate(&result.Result{Duration: s.Series.Bucket * float64(len(s.Series.Throughput))}, c.Result,
+				original.Result)
 		}
 		return err
 	}
@@ -157,15 +166,20 @@ func (r *reviewer) search(base *testedDesign, reason string, allowRisk bool, bud
 }
 
 // hardwareSettings are determined by the type of a managed node.
-var hardwareSettings = []string{"node.maxmemory", "node.maxclients", "node.io_threads", "node.cpu_limit", "cluster.cores",
-	"network.node_bandwidth"}
+var hardwareSettings = []string{
+	"node.maxmemory", "node.maxclients", "node.io_threads", "node.cpu_limit", "cluster.cores",
+	"network.node_bandwidth",
+}
 
 // canUse reports whether p can be added to c. Questions cannot, and neither can operations, nor
 // mitigations that the review covers by sizing the cluster.
 func (c *testedDesign) canUse(p advice.Proposal) bool {
 	hardware := c.settings.Node.Hardware
-	if hardware != nil && hardware.Provider != catalog.Custom && slices.Contains(hardwareSettings, p.Settings[0].Path) ||
-		c.settings.Billing.Node.Known() && slices.Contains([]string{"node.maxmemory", "node.cpu_limit"}, p.Settings[0].Path) { // not free
+	if hardware != nil && hardware.Provider != catalog.Custom &&
+		slices.Contains(hardwareSettings, p.Settings[0].Path) ||
+		c.settings.Billing.Node.Known() &&
+			slices.Contains([]string{"node.maxmemory", "node.cpu_limit"}, p.Settings[0].Path) {
+		// not free
 		return false
 	}
 	return p.Assumption == "" && !slices.ContainsFunc(c.mitigations, func(m step) bool { return m.name == p.Name }) &&
@@ -177,7 +191,10 @@ func (c *testedDesign) canUse(p advice.Proposal) bool {
 
 // mitigationStep converts a proposal to a step. The review chooses the number of shards itself.
 func mitigationStep(p advice.Proposal, reason string) step {
-	s := step{name: p.Name, Change: result.Change{Action: p.Description, Reason: reason, TradeOff: p.TradeOff, IsMitigation: true}}
+	s := step{
+		name:   p.Name,
+		Change: result.Change{Action: p.Description, Reason: reason, TradeOff: p.TradeOff, IsMitigation: true},
+	}
 	if p.Risk != "" {
 		s.TradeOff = strings.TrimPrefix(s.TradeOff+"; "+p.Risk, "; ")
 	}

@@ -26,7 +26,8 @@ func (r *reviewer) benchmarkCommands(c *testedDesign) []string {
 		tls = " --tls"
 	}
 	return []string{
-		"memtier_benchmark --server=HOST --port=6379" + tls + " --threads=4 --clients=50 --pipeline=1 --ratio=1:10 --data-size=100 " +
+		"memtier_benchmark --server=HOST --port=6379" + tls +
+			" --threads=4 --clients=50 --pipeline=1 --ratio=1:10 --data-size=100 " +
 			"--key-maximum=100000 --test-time=60 --json-out-file=memtier.json",
 		"simulate import memtier.json --out measured.toml"}
 }
@@ -57,7 +58,8 @@ func (r *reviewer) estimateResharding(ctx context.Context, c *testedDesign) (*re
 	if between := r.settings.Network.ZoneLatency; len(between) > 1 {
 		latency = between[0][1].Mean()
 	}
-	s, err := scenario.Parse("resharding.toml", fmt.Appendf(nil, oneSlot, r.settings.Cluster.Version, more, latency, int(simulated), int(size)),
+	s, err := scenario.Parse("resharding.toml",
+		fmt.Appendf(nil, oneSlot, r.settings.Cluster.Version, more, latency, int(simulated), int(size)),
 		scenario.Options{})
 	if err != nil {
 		return nil, nil // as with values of more than 512 MiB

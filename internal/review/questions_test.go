@@ -125,18 +125,24 @@ prices = { core = "$25/month", memory = "$3.5/month" }`, pick(g, 0.5, 1, 2), g.s
 
 func (g *generator) workloads(small bool) {
 	popularity := pick(g, "uniform", "uniform", "zipf(0.8)", "zipf(1)")
-	g.add(popularity, `workload.app = { kind = "keys", keys = "app:%%d", rate = "%.0f/s", total_size = "%.0fMB", value_size = %d, `+
-		`popularity = %q, mix = { get = 0.8, set = 0.2 } }`,
+	g.add(popularity,
+		`workload.app = { kind = "keys", keys = "app:%%d", rate = "%.0f/s", total_size = "%.0fMB", value_size = %d, `+
+			`popularity = %q, mix = { get = 0.8, set = 0.2 } }`,
 		g.rate, float64(g.shards)*g.between(500, 5000), pick(g, 200, 500, 1000), popularity)
-	g.sometimes(4, "script", `workload.limiter = { kind = "keys", keys = "rl:%%d", count = 200_000, value_size = 8, ttl = "60s", `+
-		`rate = "%.0f/s", mix = { evalsha = 1 }, script = ["incr", "pexpire"] }`, g.rate/5)
-	g.sometimes(4, "queue", `workload.jobs = { preset = %q, rate = "%.0f/s", consumers = 400, processing_time = "exponential(20ms)" }`,
+	g.sometimes(4, "script",
+		`workload.limiter = { kind = "keys", keys = "rl:%%d", count = 200_000, value_size = 8, ttl = "60s", `+
+			`rate = "%.0f/s", mix = { evalsha = 1 }, script = ["incr", "pexpire"] }`, g.rate/5)
+	g.sometimes(4, "queue",
+		`workload.jobs = { preset = %q, rate = "%.0f/s", consumers = 400, processing_time = "exponential(20ms)" }`,
 		pick(g, "sidekiq", "bullmq"), g.speed*g.between(300, 2000))
-	g.sometimes(4, "batch", `workload.feed = { kind = "batch", keys = "feed:%%d", count = 100_000, size = 10, rate = "%.0f/s" }`, g.rate/50)
-	g.sometimes(5, "pub/sub", `workload.chat = { kind = "keys", keys = "room:%%d", count = 100, subscribers = 3, rate = "%.0f/s", mix = { %s = 1 } }`,
+	g.sometimes(4, "batch",
+		`workload.feed = { kind = "batch", keys = "feed:%%d", count = 100_000, size = 10, rate = "%.0f/s" }`, g.rate/50)
+	g.sometimes(5, "pub/sub", `workload.chat = { kind = "keys", keys = "room:%%d", count = 100, subscribers = 3, `+
+		`rate = "%.0f/s", mix = { %s = 1 } }`,
 		g.speed*g.between(200, 2000), pick(g, "publish", "spublish"))
 	if !small {
-		g.sometimes(6, "tenant", `workload.acme = { kind = "keys", keys = "{acme}:%%d", count = 100_000, rate = "%.0f/s", mix = { get = 1 } }`,
+		g.sometimes(6, "tenant", `workload.acme = { kind = "keys", keys = "{acme}:%%d", count = 100_000, `+
+			`rate = "%.0f/s", mix = { get = 1 } }`,
 			g.between(10e3, 80e3))
 	}
 }

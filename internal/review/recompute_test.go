@@ -61,10 +61,24 @@ func recompute(t *testing.T, r *result.Review) string {
 const number = `([-+]?\$?[\d,]*\.?\d+(?:%|[kM]? ops/s| [µm]?s\b| [kMGT]B|x)?)`
 
 func parse(s string) (value, tolerance float64) {
-	parts := regexp.MustCompile(`^([-+]?[\d]*\.?(\d*)) ?(.*)$`).FindStringSubmatch(strings.NewReplacer("$", "", ",", "").Replace(s))
+	parts := regexp.MustCompile(`^([-+]?[\d]*\.?(\d*)) ?(.*)$`).
+		FindStringSubmatch(strings.NewReplacer("$", "", ",", "").Replace(s))
 	value, _ = strconv.ParseFloat(parts[1], 64)
-	unit := map[string]float64{"": 1, "x": 1, "%": 0.01, "ops/s": 1, "k ops/s": 1e3, "M ops/s": 1e6, "µs": 1, "ms": 1e3, "s": 1e6,
-		"kB": 1e3, "MB": 1e6, "GB": 1e9, "TB": 1e12}[parts[3]]
+	unit := map[string]float64{
+		"":        1,
+		"x":       1,
+		"%":       0.01,
+		"ops/s":   1,
+		"k ops/s": 1e3,
+		"M ops/s": 1e6,
+		"µs":      1,
+		"ms":      1e3,
+		"s":       1e6,
+		"kB":      1e3,
+		"MB":      1e6,
+		"GB":      1e9,
+		"TB":      1e12,
+	}[parts[3]]
 	tolerance = 0.51 * math.Pow10(-len(parts[2])) * unit
 	if parts[3] != "%" && !strings.Contains(s, "$") { // These have three significant digits.
 		tolerance = max(tolerance, 0.005*value*unit)
@@ -129,16 +143,20 @@ func (a *audit) invariants() {
 			price *= 730
 		}
 		if c.Sharded && c.Nodes != c.Shards*(1+c.Replicas) || math.Abs(*m.Nodes-price*float64(c.Nodes)) > 1 {
-			a.Errorf("%d shards with %d replicas at %s have %d nodes for %g", c.Shards, c.Replicas, m.NodePrice, c.Nodes, *m.Nodes)
+			a.Errorf("%d shards with %d replicas at %s have %d nodes for %g",
+				c.Shards, c.Replicas, m.NodePrice, c.Nodes, *m.Nodes)
 		}
 		if m.TransferPrice != "" {
-			if price, _ = parse(strings.Split(m.TransferPrice, "/")[0]); math.Abs(*m.Transfer-price*m.TransferBytes/1e9) > 1 {
+			price, _ = parse(strings.Split(m.TransferPrice, "/")[0])
+			if math.Abs(*m.Transfer-price*m.TransferBytes/1e9) > 1 {
 				a.Errorf("%g bytes at %s cost %g", m.TransferBytes, m.TransferPrice, *m.Transfer)
 			}
 		}
 	}
-	if p, t := a.Proposed, a.Target; a.Verdict.MeetsTarget() && (len(p.Failures) != 2 || !p.Survives() || p.Peak.CPU > t.MaxCPU ||
-		p.Peak.Memory > t.MaxMemory || p.Peak.Network > t.MaxNetwork || t.P99Limit > 0 && float64(p.Peak.P99) > t.P99Limit ||
+	p, t := a.Proposed, a.Target
+	if a.Verdict.MeetsTarget() && (len(p.Failures) != 2 || !p.Survives() || p.Peak.CPU > t.MaxCPU ||
+		p.Peak.Memory > t.MaxMemory || p.Peak.Network > t.MaxNetwork ||
+		t.P99Limit > 0 && float64(p.Peak.P99) > t.P99Limit ||
 		t.Budget > 0 && p.Cost() > t.Budget || p.MaxLoad > 0 && p.MaxLoad < t.Load/1.03) {
 		a.Errorf("the verdict is %s, but %+v with %+v misses %+v", a.Verdict, p, p.Peak, t)
 	}
@@ -148,7 +166,8 @@ func (a *audit) invariants() {
 func (a *audit) dropQuoted() {
 	quoted := slices.Concat([]string{a.Obstacle}, a.Notes, a.Target.SLO)
 	for _, c := range append(slices.Clone(a.Alternatives), a.Current, *first(a.Proposed, &a.Current)) {
-		quoted = append(quoted, c.Bottleneck, c.Rejected, first(c.Peak, new(result.OperatingPoint)).Problem, first(c.Snapshot, new(result.OperatingPoint)).Problem)
+		quoted = append(quoted, c.Bottleneck, c.Rejected, first(c.Peak, new(result.OperatingPoint)).Problem,
+			first(c.Snapshot, new(result.OperatingPoint)).Problem)
 		for _, change := range c.Changes {
 			quoted = append(quoted, change.Reason, change.TradeOff)
 		}
@@ -158,7 +177,8 @@ func (a *audit) dropQuoted() {
 	}
 	for _, assumption := range a.Assumptions {
 		quoted = append(quoted, assumption.Effect)
-		a.rest = regexp.MustCompile(`(?m)^\| `+regexp.QuoteMeta(assumption.Name)+` \|.* \| \w+: .*$`).ReplaceAllString(a.rest, "")
+		a.rest = regexp.MustCompile(`(?m)^\| `+regexp.QuoteMeta(assumption.Name)+` \|.* \| \w+: .*$`).
+			ReplaceAllString(a.rest, "")
 	}
 	slices.SortFunc(quoted, func(x, y string) int { return len(y) - len(x) })
 	for _, s := range quoted {
@@ -166,7 +186,8 @@ func (a *audit) dropQuoted() {
 			a.rest = strings.ReplaceAll(a.rest, s, "")
 		}
 	}
-	a.rest = regexp.MustCompile("(?s)```.*?```|must save about 5% to justify any change, and 20% for|such as prices.machine = \\S+").ReplaceAllString(a.rest, "")
+	a.rest = regexp.MustCompile("(?s)```.*?```|must save about 5% to justify any change, "+
+		"and 20% for|such as prices.machine = \\S+").ReplaceAllString(a.rest, "")
 }
 
 func first[T any](p, otherwise *T) *T {
@@ -246,10 +267,12 @@ func (a *audit) options() {
 		a.claim("Costs # less than the recommendation", -difference)
 		var want []float64
 		for _, header := range strings.Split(strings.Trim(lines[0], "| "), " | ")[1:] {
-			want = append(want, map[string]float64{"Nodes": float64(c.Nodes), "Monthly cost": total(c.Monthly), "CPU": c.Peak.CPU,
-				"Memory": c.Peak.Memory}[header])
+			want = append(want,
+				map[string]float64{"Nodes": float64(c.Nodes), "Monthly cost": total(c.Monthly), "CPU": c.Peak.CPU,
+					"Memory": c.Peak.Memory}[header])
 		}
-		if over := a.Target.Budget > 0 && total(c.Monthly) > a.Target.Budget; strings.Contains(a.rest, "Over budget") != (over && c.Rejected == "") {
+		over := a.Target.Budget > 0 && total(c.Monthly) > a.Target.Budget
+		if strings.Contains(a.rest, "Over budget") != (over && c.Rejected == "") {
 			a.Errorf("%s: the budget is %g", a.rest, a.Target.Budget)
 		}
 		a.row(a.rest, want...)

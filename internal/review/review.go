@@ -100,7 +100,8 @@ const (
 	assumptionBudget = 15e6 // beyond it, the assumptions are only checked, and the limits only estimated
 	failureBudget    = 26e6
 
-	limitBudget     = 5e6 // for the first stage, whose search for the maximum throughput takes three times as much to confirm
+	// for the first stage, whose search for the maximum throughput takes three times as much to confirm
+	limitBudget     = 5e6
 	minSearchBudget = 2e6 // for a search for mitigations, once it has begun
 )
 
@@ -158,8 +159,12 @@ func newReviewer(read experiment.Reader, o Options) (*reviewer, error) {
 		}
 	}
 	r.atTarget = slices.Concat(r.noEvents, r.growData(o.DataGrowth))
-	r.today = &testedDesign{design: design{shards: r.settings.Cluster.Primaries}, resolved: resolved{set: r.atTarget, settings: r.settings}}
-	if c := &r.settings.Client; c.Library == "" && c.Timeout == 0 && c.RefreshInterval == 0 && r.settings.Cluster.Kind == scenario.KindCluster {
+	r.today = &testedDesign{
+		design:   design{shards: r.settings.Cluster.Primaries},
+		resolved: resolved{set: r.atTarget, settings: r.settings},
+	}
+	c := &r.settings.Client
+	if c.Library == "" && c.Timeout == 0 && c.RefreshInterval == 0 && r.settings.Cluster.Kind == scenario.KindCluster {
 		set := `client.refresh_interval="1s"`
 		if _, err := read(o.Strategy, set); err == nil { // it may not apply, as behind a proxy
 			r.idealClient = []string{set}
@@ -167,14 +172,17 @@ func newReviewer(read experiment.Reader, o Options) (*reviewer, error) {
 	}
 	switch {
 	case len(r.settings.Workloads) == 0:
-		return nil, InputError("the scenario has no workload to plan for. For an example, run: simulate init --from capacity-review")
+		return nil, InputError(
+			"the scenario has no workload to plan for. For an example, run: simulate init --from capacity-review")
 	case r.settings.Cluster.GridMembers() > 0:
-		return nil, InputError(fmt.Sprintf("a review covers only Redis and Valkey, not cluster.kind = %q. Use simulate capacity instead",
-			r.settings.Cluster.Kind))
+		return nil, InputError(
+			fmt.Sprintf("a review covers only Redis and Valkey, not cluster.kind = %q. Use simulate capacity instead",
+				r.settings.Cluster.Kind))
 	case s.Sweeps("cluster") || s.Sweeps("node"):
 		return nil, InputError("a review chooses the cluster and node settings itself. Remove them from [vary]")
 	case o.Budget > 0 && !r.settings.Billing.Node.Known():
-		return nil, InputError(`a budget needs a node price. Set node.type, or a price such as prices.machine = "$0.20/h"`)
+		return nil,
+			InputError(`a budget needs a node price. Set node.type, or a price such as prices.machine = "$0.20/h"`)
 	}
 	return r, nil
 }
@@ -212,7 +220,13 @@ func (r *reviewer) growData(factor float64) (set []string) {
 // measureToday runs today's cluster at today's load and at the peak, and finds its limit.
 func (r *reviewer) measureToday(ctx context.Context) error {
 	normal := experiment.Query{Strategy: r.Strategy, Set: r.noEvents, Fidelity: experiment.Estimated}
-	peak := experiment.Query{Strategy: r.Strategy, Set: r.atTarget, Load: r.Load, Snapshot: true, Fidelity: experiment.Estimated}
+	peak := experiment.Query{
+		Strategy: r.Strategy,
+		Set:      r.atTarget,
+		Load:     r.Load,
+		Snapshot: true,
+		Fidelity: experiment.Estimated,
+	}
 	err := inParallel(
 		func() (err error) { r.normal, err = r.searcher.Check(ctx, normal); return err },
 		func() (err error) { r.peak, err = r.searcher.Check(ctx, peak); return err },
@@ -225,7 +239,8 @@ func (r *reviewer) measureToday(ctx context.Context) error {
 		return err
 	}
 	if r.normal.Strategy == nil || r.peak.Strategy == nil {
-		return InputError("today's cluster is too large or too overloaded to simulate. Choose a shorter duration or a lower --load")
+		return InputError("today's cluster is too large or too overloaded to simulate. " +
+			"Choose a shorter duration or a lower --load")
 	}
 	r.memoryLimit, r.firstEffort = defaultMemoryLimit, r.searcher.Effort()
 	if r.settings.Node.MaxmemoryPolicy != "noeviction" { // A cache may be as full as today, or evict as much.
@@ -244,7 +259,9 @@ func (r *reviewer) limitFidelity() experiment.Fidelity {
 
 // examine finds the limits of the best design, and the way to get there.
 func (r *reviewer) examine(ctx context.Context) error {
-	best, fidelity, resize := r.best, r.limitFidelity(), r.searcher.Effort() < assumptionBudget
+	best := r.best
+	fidelity := r.limitFidelity()
+	resize := r.searcher.Effort() < assumptionBudget
 	return inParallel(
 		func() (err error) {
 			switch {
@@ -269,9 +286,17 @@ func (r *reviewer) examine(ctx context.Context) error {
 
 // report returns what the stages have found.
 func (r *reviewer) report() *result.Review {
-	out := &result.Review{Schema: result.ReviewSchema, Strategy: r.Strategy, Currency: r.settings.Billing.Currency(),
-		Verdict: result.Incomplete, Current: r.current(), Assumptions: r.assumed, Resharding: r.resharding, Runs: r.searcher.Runs(),
-		Target: result.ReviewTarget{Load: r.Load, DataGrowth: r.DataGrowth, MaxCPU: r.MaxCPU, Budget: r.Budget}}
+	out := &result.Review{
+		Schema:      result.ReviewSchema,
+		Strategy:    r.Strategy,
+		Currency:    r.settings.Billing.Currency(),
+		Verdict:     result.Incomplete,
+		Current:     r.current(),
+		Assumptions: r.assumed,
+		Resharding:  r.resharding,
+		Runs:        r.searcher.Runs(),
+		Target:      result.ReviewTarget{Load: r.Load, DataGrowth: r.DataGrowth, MaxCPU: r.MaxCPU, Budget: r.Budget},
+	}
 	out.Scenario, out.Model = experiment.Describe(r.scenario, r.settings)
 	if c := r.today.capacity; c != nil {
 		out.Target.P99Limit, out.Target.SLO = c.P99Limit, r.objectives()

@@ -48,11 +48,13 @@ func TestRun(t *testing.T) {
 		verdict result.ReviewVerdict
 		want    []string // in both formats
 	}{
-		{"sufficient", Options{}, nil, result.KeepCluster, []string{"3 shards.", "$600 per month", "survives the loss of a primary or of a zone",
-			"the whole cluster rejects commands", "Full slot coverage"}},
+		{"sufficient", Options{}, nil, result.KeepCluster,
+			[]string{"3 shards.", "$600 per month", "survives the loss of a primary or of a zone",
+				"the whole cluster rejects commands", "Full slot coverage"}},
 		{"many keys", Options{}, []string{"workload.app.count=20_000_000", "workload.app.mix={ get = 0.9, set = 0.1 }"},
 			result.KeepCluster, []string{"any not yet replicated"}},
-		{"growth", Options{Load: 4}, nil, result.ChangeCluster, []string{"Use 5 shards.", "$400 more", "With 4 shards, one zone holds half"}},
+		{"growth", Options{Load: 4}, nil, result.ChangeCluster,
+			[]string{"Use 5 shards.", "$400 more", "With 4 shards, one zone holds half"}},
 		{"over budget", Options{Load: 4, Budget: 300}, nil, result.OverBudget, []string{"within the budget of $300",
 			"the cheapest option survives"}},
 		{"no redundancy", Options{}, []string{"cluster.replicas=0", "cluster.zones=0"}, result.ChangeCluster,
@@ -62,18 +64,23 @@ func TestRun(t *testing.T) {
 		{"no failover", Options{}, []string{"cluster.kind=client-sharded", "cluster.replicas=0"}, result.Fragile,
 			[]string{"Nothing that was tried meets the target: no option is known to survive the loss of a primary"}},
 		{"too large", Options{}, []string{"cluster.primaries=9", "cluster.replicas=2"}, result.ChangeCluster,
-			[]string{"Save $2,100 per month (78%): use 3 shards and keep 1 replica per shard instead of 2.", "a second failure", "Going from 9 to 3 shards"}},
-		{"data growth", Options{DataGrowth: 3}, []string{"node.maxmemory=2.2MB", "workload.app.count=20000"}, result.ChangeCluster,
+			[]string{"Save $2,100 per month (78%): use 3 shards and keep 1 replica per shard instead of 2.",
+				"a second failure", "Going from 9 to 3 shards"}},
+		{"data growth", Options{DataGrowth: 3}, []string{"node.maxmemory=2.2MB", "workload.app.count=20000"},
+			result.ChangeCluster,
 			[]string{"and 3x the data", "Memory sets the number of shards", "With 20% more data"}},
 		{"hot slot", Options{Load: 2}, []string{`workload.app.keys="{acme}:%d"`}, result.ChangeCluster,
 			[]string{"hash tag", "hottest slot alone would saturate a node"}},
-		{"single server", Options{}, []string{"cluster={ kind = 'standalone', primaries = 1, replicas = 0, zones = 0, down_after = '1s' }"},
+		{"single server", Options{},
+			[]string{"cluster={ kind = 'standalone', primaries = 1, replicas = 0, zones = 0, down_after = '1s' }"},
 			result.ChangeCluster, []string{"Add a replica with automatic failover"}},
-		{"bandwidth", Options{}, []string{"workload.app.value_size=5000", `network.node_bandwidth="1.1MB/s"`}, result.ChangeCluster,
+		{"bandwidth", Options{}, []string{"workload.app.value_size=5000", `network.node_bandwidth="1.1MB/s"`},
+			result.ChangeCluster,
 			[]string{"Use 5 shards.", "80% of its bandwidth"}},
 		{"CPU limit", Options{}, []string{"node.cpu_limit=0.5", "node.costs.speed=0.008"}, result.KeepCluster,
 			[]string{"the busiest node at 5", "CPU limit (0.5 cores)", "no snapshots and no AOF", "set node.save"}},
-		{"impossible SLO", Options{}, []string{`capacity.slo=["p99 < 50us"]`, "cluster.gossip=false"}, result.Infeasible,
+		{"impossible SLO", Options{}, []string{`capacity.slo=["p99 < 50us"]`, "cluster.gossip=false"},
+			result.Infeasible,
 			[]string{"Nothing that was tried meets the target", "Even the fastest operation takes"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -86,7 +93,8 @@ func TestRun(t *testing.T) {
 			}
 			var markdown, html bytes.Buffer
 			d := reviewreport.Document(r, true)
-			if err := errors.Join(d.WriteMarkdown(&markdown), page.Document(&html, d), result.Encode(new(bytes.Buffer), r)); err != nil {
+			if err := errors.Join(d.WriteMarkdown(&markdown), page.Document(&html, d),
+				result.Encode(new(bytes.Buffer), r)); err != nil {
 				t.Fatal(err)
 			}
 			if r.Verdict != test.verdict {
@@ -112,7 +120,8 @@ func TestRun(t *testing.T) {
 }
 
 func TestOtherNodeTypeHasItsOwnLimits(t *testing.T) {
-	r, err := newReviewer(readSmall("node.type=cache.r7g.large", "node.maxmemory=12GB", "network.node_bandwidth=1GB/s"), Options{})
+	r, err := newReviewer(readSmall("node.type=cache.r7g.large", "node.maxmemory=12GB", "network.node_bandwidth=1GB/s"),
+		Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -122,7 +131,8 @@ func TestOtherNodeTypeHasItsOwnLimits(t *testing.T) {
 	}
 	s, want := got.settings, got.settings.Node.Hardware
 	if s.Node.Maxmemory != want.UsableMemory() || s.Network.NodeBandwidth != want.Bandwidth {
-		t.Errorf("maxmemory and bandwidth are %d and %d, want %d and %d", s.Node.Maxmemory, s.Network.NodeBandwidth, want.UsableMemory(), want.Bandwidth)
+		t.Errorf("maxmemory and bandwidth are %d and %d, want %d and %d",
+			s.Node.Maxmemory, s.Network.NodeBandwidth, want.UsableMemory(), want.Bandwidth)
 	}
 }
 
@@ -151,14 +161,17 @@ func TestBasisIsExplicit(t *testing.T) {
 			t.Fatal(err)
 		}
 		a := r.cpuSpeed(&testedDesign{resolved: resolved{settings: r.settings}})
-		if narrow := strings.HasPrefix(a.Range, "15%"); a.Basis != test.want || narrow != (test.want == result.Measured) {
+		narrow := strings.HasPrefix(a.Range, "15%")
+		if a.Basis != test.want || narrow != (test.want == result.Measured) {
 			t.Errorf("%q with %q: got %s, %s; want %s", test.after, test.set, a.Basis, a.Range, test.want)
 		}
 		if got := r.stated("", "", "node.costs.speed", "client.library").Basis; got != result.Guessed {
 			t.Errorf("%q: together with a default, the speed is %s, want guessed", test.after, got)
 		}
 	}
-	for _, basis := range []string{"basis.measured = ['node.costs.sped']", "basis = { measured = ['node'], guessed = ['node'] }"} {
+	for _, basis := range []string{
+		"basis.measured = ['node.costs.sped']", "basis = { measured = ['node'], guessed = ['node'] }",
+	} {
 		if _, err := scenario.Parse("small.toml", []byte(small+basis), scenario.Options{}); err == nil {
 			t.Errorf("%s is accepted", basis)
 		}
@@ -168,8 +181,10 @@ func TestBasisIsExplicit(t *testing.T) {
 func TestLatencyRangeFollowsScenario(t *testing.T) {
 	for setting, want := range map[string]time.Duration{
 		"": time.Millisecond,
-		`network.latency = { within = "1ms", between = "2ms" }` + "\nbasis.guessed = ['network.latency']":                                4 * time.Millisecond,
-		`network.zone_latency = [["1ms", "1ms", "3ms"], ["1ms", "1ms", "1ms"], ["3ms", "1ms", "1ms"]]` + "\nbasis.guessed = ['network']": 6 * time.Millisecond,
+		`network.latency = { within = "1ms", between = "2ms" }` +
+			"\nbasis.guessed = ['network.latency']": 4 * time.Millisecond,
+		`network.zone_latency = [["1ms", "1ms", "3ms"], ["1ms", "1ms", "1ms"], ["3ms", "1ms", "1ms"]]` +
+			"\nbasis.guessed = ['network']": 6 * time.Millisecond,
 	} {
 		file := strings.Replace(small, `network.latency = "100us"`, setting, 1)
 		r, err := newReviewer(func(_ string, set ...string) (*scenario.Scenario, error) {
@@ -207,7 +222,9 @@ func TestStoppedReview(t *testing.T) {
 			t.Fatalf("stage %d: got %v, %v; want a review and the context's error", stop, r, err)
 		}
 		markdown := recompute(t, r)
-		if tested := stop == 5; r.Verdict.MeetsTarget() != tested || (r.Proposed != nil) != tested || !strings.Contains(markdown, "The review did not finish") {
+		tested := stop == 5
+		if r.Verdict.MeetsTarget() != tested || (r.Proposed != nil) != tested ||
+			!strings.Contains(markdown, "The review did not finish") {
 			t.Errorf("stage %d: the verdict is %s in:\n%s", stop, r.Verdict, markdown)
 		}
 	}
@@ -230,7 +247,8 @@ func TestExhaustedBudget(t *testing.T) {
 	}
 	for _, budget := range []uint64{failureBudget, 1} {
 		affordable := r.canAfford(budget)
-		if notes := strings.Join(r.notes(r.today), " "); affordable != (budget > 1) || strings.Contains(notes, "a better one may exist") == affordable {
+		notes := strings.Join(r.notes(r.today), " ")
+		if affordable != (budget > 1) || strings.Contains(notes, "a better one may exist") == affordable {
 			t.Errorf("with a budget of %d, got %v and the notes %q", budget, affordable, notes)
 		}
 	}

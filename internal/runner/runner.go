@@ -51,7 +51,9 @@ type UsageError struct{ error }
 // Run simulates s, which must have been loaded from r.File with r.Options, and
 // which a preview modifies. Like [experiment.Run], it can return both a partial
 // result and an error.
-func (r *Request) Run(ctx context.Context, s *scenario.Scenario, simulate Simulator, opts experiment.Options) (*result.Result, error) {
+func (r *Request) Run(
+	ctx context.Context, s *scenario.Scenario, simulate Simulator, opts experiment.Options,
+) (*result.Result, error) {
 	if r.Record {
 		opts.Record = new(experiment.Focus)
 	}
@@ -78,7 +80,8 @@ func (r *Request) Stories(ctx context.Context, s *scenario.Scenario, simulate Si
 	s.Strategies, s.Thresholds = s.Strategies[s.Baseline():][:1], nil
 	settings := &s.Strategies[0].Settings
 	if end := settings.Warmup + settings.Duration; r.Trace.At > end {
-		return nil, UsageError{fmt.Errorf("--at: the run ends at %v, including the warm-up. Use a time before that instead of %v", end, r.Trace.At)}
+		return nil, UsageError{fmt.Errorf(
+			"--at: the run ends at %v, including the warm-up. Use a time before that instead of %v", end, r.Trace.At)}
 	}
 	res, err := simulate(ctx, s, experiment.Options{Record: &experiment.Focus{Key: r.Trace.Key, At: r.Trace.At}})
 	if err != nil {

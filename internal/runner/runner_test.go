@@ -15,7 +15,8 @@ func TestCommand(t *testing.T) {
 	for want, r := range map[string]Request{
 		"run a.toml":              {Record: true, Preview: 10},
 		"run a.toml --seeds auto": {Options: scenario.Options{AutoSeeds: true, Seeds: new(3)}},
-		"run a.toml --strategy x --strategy y --seed 0 --seeds 3 --duration 1m30s --load 1.5 --set k=v --allow-external-files": {
+		"run a.toml --strategy x --strategy y --seed 0 --seeds 3 --duration 1m30s --load 1.5 --set k=v " +
+			"--allow-external-files": {
 			Options: scenario.Options{
 				Strategies: []string{"x", "y"}, Seed: new(uint64(0)), Seeds: new(3), Duration: new(90 * time.Second),
 				Load: 1.5, Set: []string{"k=v"}, AllowExternalFiles: true,

@@ -20,7 +20,8 @@ type Action struct {
 const (
 	targetKeys    = "node nodes "
 	linkKeys      = targetKeys + "from for direction bus_only "
-	migrationKeys = " tool batch_size timeout reply_timeout replace parallel pause windows pause_above_rate pause_above_p99 stop_above_p99 on_error"
+	migrationKeys = " tool batch_size timeout reply_timeout replace parallel pause windows pause_above_rate " +
+		"pause_above_p99 stop_above_p99 on_error"
 )
 
 // Actions returns all actions. The caller must not modify the result.
@@ -34,11 +35,13 @@ var actions = sync.OnceValue(func() []Action {
 		row("kill", targetKeys+"for keep_data", "",
 			"kill the process (SIGKILL); with `for`, restart it after that time"),
 		row("crash-host", targetKeys+"for keep_data", "",
-			"crash the host, which goes silent without closing its connections; with `for`, restart it after that time"),
+			"crash the host, which goes silent without closing its connections; with `for`, "+
+				"restart it after that time"),
 		row("restart", targetKeys+"keep_data", "",
 			"shut down and restart the process; its data is lost unless persistence or `keep_data` is enabled"),
 		row("rolling-restart", targetKeys+"handover downtime pause keep_data", "",
-			"restart the nodes (by default all) one at a time, replicas first, and wait for each to be in sync before the next"),
+			"restart the nodes (by default all) one at a time, replicas first, "+
+				"and wait for each to be in sync before the next"),
 		row("freeze", targetKeys+"for", "",
 			"pause the process (SIGSTOP); with `for`, resume it after that time"),
 		row("resume", targetKeys, "",
@@ -46,7 +49,8 @@ var actions = sync.OnceValue(func() []Action {
 		row("slow-command", targetKeys+"block_time", `block_time = "3s"`,
 			"run one slow built-in command, such as KEYS, that takes `block_time`"),
 		row("flushall", targetKeys+"async", "",
-			"delete all keys of the target primaries and their replicas (FLUSHALL); unless it is `async`, it can block each for as long as freeing its keys takes"),
+			"delete all keys of the target primaries and their replicas (FLUSHALL); unless it is `async`, "+
+				"it can block each for as long as freeing its keys takes"),
 		row("stall", targetKeys+"block_time", `block_time = "3s"`,
 			"block the node's main thread for `block_time`"),
 		row("slow-disk", targetKeys+"for block_time", `block_time = "500ms"`,
@@ -54,7 +58,8 @@ var actions = sync.OnceValue(func() []Action {
 		row("fork", targetKeys+"block_time", `block_time = "200ms"`,
 			"fork the process, blocking it for `block_time`"),
 		row("partition", linkKeys, "",
-			"cut the network between the target nodes and those in `from` (by default all other nodes, but not clients)"),
+			"cut the network between the target nodes and those in `from` (by default all other nodes, "+
+				"but not clients)"),
 		row("degrade-link", linkKeys+"latency loss", "",
 			"add latency and packet loss between the target nodes and those in `from` (by default all other nodes)"),
 		row("heal", "event", `event = "cut"`,
@@ -66,7 +71,8 @@ var actions = sync.OnceValue(func() []Action {
 		row("replicate", targetKeys+"to", `to = "primary 0"`,
 			"make the target nodes replicas of the node in `to` (CLUSTER REPLICATE)"),
 		row("forget", targetKeys+"to", `to = "replica 0"`,
-			"make the target nodes forget the node in `to` (CLUSTER FORGET); gossip from other nodes restores it after a minute"),
+			"make the target nodes forget the node in `to` (CLUSTER FORGET); "+
+				"gossip from other nodes restores it after a minute"),
 		row("failover", targetKeys+"mode", "",
 			"run CLUSTER FAILOVER with the given `mode`, or SENTINEL FAILOVER if the target is a Sentinel"),
 		row("takeover", targetKeys, "",
@@ -80,7 +86,8 @@ var actions = sync.OnceValue(func() []Action {
 		row("move-slots", "node slots key"+migrationKeys, "",
 			"migrate `slots`, or the slot that contains `key`, to the target node"),
 		row("reshard", "node from count"+migrationKeys, "count = 4096",
-			"migrate `count` slots to the target node from those in `from`, or from all primaries (redis-cli --cluster reshard)"),
+			"migrate `count` slots to the target node from those in `from`, "+
+				"or from all primaries (redis-cli --cluster reshard)"),
 		row("rebalance", "weights threshold use_empty_primaries planner"+migrationKeys, "",
 			"even out the slots across primaries, as redis-cli --cluster rebalance or another `planner` would"),
 		row("drain", targetKeys+"to threshold planner"+migrationKeys, "",
@@ -121,7 +128,8 @@ func lookupAction(do fault.Do) Action {
 
 // hasSetting reports whether the action accepts the event setting key.
 func (a *Action) hasSetting(key string) bool {
-	return slices.Contains(a.Keys, key) || slices.Contains([]string{"at", "when", "after", "of", "delay", "every", "repeat", "do"}, key)
+	return slices.Contains(a.Keys, key) ||
+		slices.Contains([]string{"at", "when", "after", "of", "delay", "every", "repeat", "do"}, key)
 }
 
 // migrates reports whether an action migrates slots.

@@ -38,7 +38,8 @@ func parseAlert(text string) (*fault.Alert, error) {
 			continue
 		case "for":
 			if r.For, err = schema.ParseDuration(p.next()); strings.Contains(text, "(") {
-				return nil, fmt.Errorf(`%q: the duration after "for" must be fixed, such as "for 2s". Put the distribution in delay instead`, text)
+				return nil, fmt.Errorf(`%q: the duration after "for" must be fixed, such as "for 2s". `+
+					`Put the distribution in delay instead`, text)
 			} else if err != nil {
 				return nil, err
 			}

@@ -137,7 +137,8 @@ func (b *binder) table(v *value, target any, name string) {
 func (b *binder) set(v *value, field reflect.Value, s *schema.Setting) {
 	switch p := field.Addr().Interface().(type) {
 	case *time.Duration:
-		if s.Key == "duration" || s.Key == "warmup" { // time series are averaged across seeds, so all runs must be equally long
+		if s.Key == "duration" || s.Key == "warmup" {
+			// time series are averaged across seeds, so all runs must be equally long
 			b.failOnError(v, s.Set(field, v.data))
 		} else {
 			b.failOnError(v, s.Set(field, b.resolveDuration(v)))
@@ -346,7 +347,8 @@ func parseRefreshTrigger(text string) (trigger client.RefreshTrigger, err error)
 	if nth, counts := strings.CutPrefix(text, "every "); counts {
 		nth, trigger.PerCommand = strings.CutSuffix(nth, " of a command")
 		if trigger.Nth, err = strconv.Atoi(strings.TrimRight(nth, "stndrh")); err != nil || trigger.Nth < 1 {
-			return trigger, fmt.Errorf(`%q is not a valid frequency. For example: "every 10th" or "every 2nd of a command"`, text)
+			return trigger,
+				fmt.Errorf(`%q is not a valid frequency. For example: "every 10th" or "every 2nd of a command"`, text)
 		}
 		return trigger, nil
 	}
@@ -369,7 +371,8 @@ func (b *binder) network(v *value, c *network.Config) {
 		return
 	}
 	b.table(v.filter(func(key string) bool { return key != "latency" }), c, "network")
-	b.failIf(v.has("zone_latency"), v.at("zone_latency"), "cross-zone latency is set in both latency and zone_latency. Remove one of them")
+	b.failIf(v.has("zone_latency"), v.at("zone_latency"),
+		"cross-zone latency is set in both latency and zone_latency. Remove one of them")
 	var across zoneLatencies
 	b.table(latency, &across, "latency")
 	b.require(latency, "within", `"50us"`)

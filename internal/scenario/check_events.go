@@ -25,7 +25,9 @@ var (
 		fault.DoTakeover, fault.DoClaimSlots, fault.DoAddSlots, fault.DoDelSlots, fault.DoInterruptMigration}
 	sentinelActions = []fault.Do{fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoFreeze, fault.DoResume,
 		fault.DoPartition, fault.DoDegradeLink, fault.DoFailover}
-	outageActions = []fault.Do{fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoRollingRestart, fault.DoPartition}
+	outageActions = []fault.Do{
+		fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoRollingRestart, fault.DoPartition,
+	}
 )
 
 // isSentinel reports whether p selects only Sentinels.
@@ -92,7 +94,8 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 		`%s does not support atomic slot migration. Set cluster.version = "valkey-9" or "redis-8.4"`, c.Version)
 	b.failIf(!c.Gossip && !slices.Contains(actionsWithoutGossip, e.Do), do, needsGossip)
 	b.failIf(!c.Gossip && kills && c.Replicas.Max() > 0, do,
-		"this action requires the cluster bus when there are replicas. Set cluster.gossip = true, or cluster.replicas = 0")
+		"this action requires the cluster bus when there are replicas. Set cluster.gossip = true, "+
+			"or cluster.replicas = 0")
 	b.failIf(!c.HasSlots() && !failover && (slices.Contains(clusterOnlyActions, e.Do) || migrates(e.Do)), do,
 		`%q requires Redis Cluster, but cluster.kind is %q. Disable the event with at = "never"`, string(e.Do), c.Kind)
 	b.failIf(c.gridThreads > 0 && slices.Contains(outageActions, e.Do), do,
@@ -103,7 +106,8 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 		`a standalone server cannot fail over. Set cluster.kind = "sentinel", or handover = false`)
 	b.failIf(e.Do == fault.DoRollingRestart && t.has("every"), t.at("every"),
 		"a rolling restart already visits every node. To space out the restarts, set pause instead")
-	b.failIf(!c.HasSlots() && e.BusOnly, t.at("bus_only"), "cluster.kind = %q has no cluster bus. Set bus_only = false", c.Kind)
+	b.failIf(!c.HasSlots() && e.BusOnly, t.at("bus_only"), "cluster.kind = %q has no cluster bus. Set bus_only = false",
+		c.Kind)
 	b.failIf(sentinels && !slices.Contains(sentinelActions, e.Do), do,
 		`this action cannot target a Sentinel. Use another action, such as "kill"`)
 	b.failIf(failover && (!sentinels || !isSentinel(e.Nodes[0])), t.at("node"),
@@ -115,7 +119,8 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 		`this action cannot target a client. Use "crash-client", "partition" or "degrade-link"`)
 	b.failIf(clients && cuts && s.Proxy.Pods > 0, do,
 		`applications connect to the proxies, not to the nodes. Target a proxy instead, such as node = "proxy 0"`)
-	b.failIf(cuts && len(e.Others) > 0 && !nodes, do, `clients and proxies can only be cut off from nodes. Set from = "all"`)
+	b.failIf(cuts && len(e.Others) > 0 && !nodes, do,
+		`clients and proxies can only be cut off from nodes. Set from = "all"`)
 	b.failIf(e.MovesSlots() && itself, do, "the source and target are the same node. Choose different nodes")
 }
 
@@ -126,7 +131,8 @@ func (b *binder) checkTime(tree, t *value, s *Settings, e *fault.Event) {
 	end := s.Warmup + s.Duration
 	known := e.When.After == "" && e.When.Alert == nil && e.When.At != sim.Never
 	c := &e.Random
-	b.failIf(c.MaxCount > 0 && !t.has("every"), t.at("repeat"), `requires a repeat interval. Set every = "10s", for example`)
+	b.failIf(c.MaxCount > 0 && !t.has("every"), t.at("repeat"),
+		`requires a repeat interval. Set every = "10s", for example`)
 	b.failIf(t.has("every") && c.Every.Mean() <= 0, t.at("every"), "the interval must be greater than 0")
 	b.failIf(c.MaxCount == 0 && c.Every.Mean() > 0 && end/c.Every.Mean() > fault.MaxOccurrences, t.at("every"),
 		"the action would repeat more than %d times. Use a longer interval, or set repeat", fault.MaxOccurrences)
@@ -168,7 +174,8 @@ func (b *binder) checkTriggerCycles(t *value, events []fault.Event) {
 		for _, name := range cycle {
 			reported[name] = true
 		}
-		b.fail(t.at(events[i].Name).at("after"), `events wait for each other: %s. Give one of them a fixed time, such as at = "5s"`,
+		b.fail(t.at(events[i].Name).at("after"),
+			`events wait for each other: %s. Give one of them a fixed time, such as at = "5s"`,
 			strings.Join(append(cycle, cycle[0]), " -> "))
 	}
 }
@@ -185,7 +192,8 @@ func triggerCycle(events []fault.Event, name string) []string {
 		chain = append(chain, name)
 		// If the "after" setting names a timeline kind, the dependency is the event named by
 		// the "of" setting.
-		if name = events[i].When.After; eventIndex(events, name) < 0 {
+		name = events[i].When.After
+		if eventIndex(events, name) < 0 {
 			name = events[i].When.AfterEvent
 		}
 	}
@@ -213,7 +221,8 @@ func (b *binder) checkEndedEvent(t *value, events []fault.Event, e *fault.Event)
 		lasts, what = migrates(ended.Do), "an event that migrates slots"
 	}
 	b.failIf(!lasts, t.at("event"),
-		"event %s is a %q action, which %q cannot end. Name %s instead", ended.Name, string(ended.Do), string(e.Do), what)
+		"event %s is a %q action, which %q cannot end. Name %s instead",
+		ended.Name, string(ended.Do), string(e.Do), what)
 	late := t.at("at")
 	if late == t {
 		late = t.at("after")

@@ -18,7 +18,8 @@ func (b *binder) checkCPULimit(t *value, s *Settings) {
 		`allows %v of CPU time every %v, but Linux requires at least %v. Set cpu_limit = "%.0fm" or more`,
 		l.Quota(), l.CPUPeriod, host.MinQuota, math.Ceil(1000*float64(host.MinQuota)/float64(l.CPUPeriod)))
 	b.failIf(l.CPUBurst > l.Quota(), t.at("cpu_burst"),
-		"%v exceeds the quota of %v per period, which Linux does not allow. Set cpu_burst = %q or less", l.CPUBurst, l.Quota(), l.Quota())
+		"%v exceeds the quota of %v per period, which Linux does not allow. Set cpu_burst = %q or less",
+		l.CPUBurst, l.Quota(), l.Quota())
 	b.failIf(s.Cluster.GridMembers() > 0, t.at("cpu_limit"),
 		"CPU limits are not simulated for data grids. Remove this setting, and set cluster.cores instead")
 }

@@ -48,7 +48,8 @@ func (b *binder) check(tree *value, s *Settings) {
 func (b *binder) checkCluster(tree *value, s *Settings) {
 	c, t := &s.Cluster, tree.at("cluster")
 	b.failIf(len(c.Replicas) > 1 && len(c.Replicas) != c.Primaries && c.HasSlots(), t.at("replicas"),
-		"found %d replica counts for %d primaries. Give one count per primary, or a single count for all", len(c.Replicas), c.Primaries)
+		"found %d replica counts for %d primaries. Give one count per primary, or a single count for all",
+		len(c.Replicas), c.Primaries)
 	if len(c.Slots) > 0 && !b.hasErrors(t.at("slots")) {
 		_, err := c.Slots.Table()
 		b.failOnError(t.at("slots"), err)
@@ -82,10 +83,12 @@ func (b *binder) checkCluster(tree *value, s *Settings) {
 // Valkey versions that support them.
 var commandVersions = []struct{ redis, valkey, names string }{
 	{"redis-4.0", "valkey-8.0", "unlink"},
-	{"redis-5.0", "valkey-8.0", `xack xadd xclaim xdel xgroup xlen xpending xrange xread xreadgroup xrevrange xsetid xtrim
+	{"redis-5.0", "valkey-8.0",
+		`xack xadd xclaim xdel xgroup xlen xpending xrange xread xreadgroup xrevrange xsetid xtrim
 		zpopmin zpopmax bzpopmin bzpopmax`},
 	{"redis-6.0", "valkey-8.0", "bitfield_ro lpos"},
-	{"redis-6.2", "valkey-8.0", `blmove copy geosearch geosearchstore getdel getex hrandfield lmove smismember xautoclaim
+	{"redis-6.2", "valkey-8.0",
+		`blmove copy geosearch geosearchstore getdel getex hrandfield lmove smismember xautoclaim
 		zdiff zdiffstore zinter zmscore zrandmember zrangestore zunion`},
 	{"redis-7.0", "valkey-8.0", `blmpop bzmpop eval_ro evalsha_ro expiretime fcall fcall_ro lcs lmpop pexpiretime
 		sintercard sort_ro spublish zintercard zmpop`},
@@ -112,7 +115,8 @@ func minVersion(command, like string) string {
 // checkVersion rejects commands and settings that are newer than cluster.version.
 func (b *binder) checkVersion(tree *value, s *Settings) {
 	needs := func(version string, v *value) {
-		b.failIf(s.Cluster.olderThan(version), v, "not supported by %s. Set cluster.version = %q or later", s.Cluster.Version, version)
+		b.failIf(s.Cluster.olderThan(version), v, "not supported by %s. Set cluster.version = %q or later",
+			s.Cluster.Version, version)
 	}
 	since := func(version, path string, values ...any) {
 		if v := tree.find(path); v != nil && slices.Contains(values, v.data) {
@@ -144,7 +148,8 @@ func (b *binder) checkVersion(tree *value, s *Settings) {
 	}
 	const fixed = 5 * time.Second // CLUSTER_MF_TIMEOUT, made configurable by valkey#1690
 	if v := tree.find("cluster.manual_failover_timeout"); v != nil && s.Cluster.ManualFailoverTimeout != fixed {
-		b.failIf(s.Cluster.olderThan("valkey-8.1"), v, `the timeout is fixed at 5s in %s. Set cluster.version = "valkey-8.1" or later`,
+		b.failIf(s.Cluster.olderThan("valkey-8.1"), v,
+			`the timeout is fixed at 5s in %s. Set cluster.version = "valkey-8.1" or later`,
 			s.Cluster.Version)
 	}
 }
@@ -163,7 +168,9 @@ func (b *binder) checkNode(t *value, s *Settings) {
 	b.failIf((c.AppendOnly || c.Save != "") && !s.Cluster.Gossip, t.at("appendonly"), needsGossip)
 	_, err := node.ParseSave(c.Save)
 	b.failOnError(t.at("save"), err)
-	unreachable := func(limit int64) bool { return limit > 0 && (limit < c.MaxWritePerCycle || c.MaxWritePerCycle == 0) }
+	unreachable := func(limit int64) bool {
+		return limit > 0 && (limit < c.MaxWritePerCycle || c.MaxWritePerCycle == 0)
+	}
 	b.failIf(unreachable(c.Hard), t.at("client_output_buffer_limit_normal"),
 		"a limit below max_write_per_cycle is never reached. Raise the limit")
 	b.failIf(unreachable(c.Soft), t.at("client_output_buffer_limit_normal_soft"),
@@ -179,7 +186,8 @@ func (b *binder) checkClient(t *value, c *client.Config, s *Settings) {
 	zones, kind := max(1, s.Cluster.Zones), s.Cluster.Kind
 	b.failIf(c.ReadFrom.Zonal() && s.Cluster.Zones < 2, t.at("read_from"),
 		"%q requires multiple zones. Set cluster.zones = 2 or more", c.ReadFrom)
-	b.failIf(s.Cluster.HasSlots() && c.RefreshCommand == client.WithShards && s.Cluster.olderThan("redis-7.0"), t.at("refresh_command"),
+	b.failIf(s.Cluster.HasSlots() && c.RefreshCommand == client.WithShards && s.Cluster.olderThan("redis-7.0"),
+		t.at("refresh_command"),
 		"%s does not support CLUSTER SHARDS. Use %q", s.Cluster.Version, client.WithSlots)
 	replica := c.ReadFrom == client.FromReplica || c.ReadFrom == client.FromNearestReplica
 	b.failIf(replica && s.Cluster.Replicas.Max() == 0 && s.Cluster.HasSlots(), t.at("read_from"),
@@ -208,7 +216,8 @@ func (b *binder) checkClient(t *value, c *client.Config, s *Settings) {
 // checkPool validates a client's connection pool settings.
 func (b *binder) checkPool(t *value, c *client.Config) {
 	p := &c.Pool
-	b.failIf(c.Pipelined && c.Connections == 0, t.at("pipelined"), "requires a fixed number of connections. Set connections = 1 or more")
+	b.failIf(c.Pipelined && c.Connections == 0, t.at("pipelined"),
+		"requires a fixed number of connections. Set connections = 1 or more")
 	for _, setting := range []struct {
 		path   string
 		used   bool
@@ -240,7 +249,8 @@ func (b *binder) checkPool(t *value, c *client.Config) {
 func (b *binder) checkCache(t *value, c *client.Config) {
 	local, own := t.at("cache"), &c.Cache
 	for _, key := range []string{"ttl", "jitter", "policy", "warm", "stale_for", "invalidate"} {
-		b.failIf(local.has(key) && !local.has("entries"), local.at(key), "requires a cache size. Set entries = 10_000, for example")
+		b.failIf(local.has(key) && !local.has("entries"), local.at(key),
+			"requires a cache size. Set entries = 10_000, for example")
 	}
 	b.failIf(own.Jitter > 0 && !local.has("ttl") && own.Entries > 0, local.at("jitter"),
 		`requires a TTL. Set ttl = "30s", for example`)
@@ -270,7 +280,8 @@ func (b *binder) checkOrigin(t *value, s *Settings) {
 	}
 	b.failIf(o.Jitter > 0 && !t.has("ttl"), t.at("jitter"), `requires a TTL. Set ttl = "60s", for example`)
 	b.failIf(o.FillTime > 0 && !t.has("ttl"), t.at("fill_time"), `requires a TTL. Set ttl = "60s", for example`)
-	b.failIf(o.LockTTL > 0 && o.PollInterval < time.Millisecond, t.at("poll_interval"), `%v is out of range (at least 1ms)`, o.PollInterval)
+	b.failIf(o.LockTTL > 0 && o.PollInterval < time.Millisecond, t.at("poll_interval"),
+		`%v is out of range (at least 1ms)`, o.PollInterval)
 	b.failIf(len(s.Workloads) > 30, t.at("concurrency"),
 		"%d workloads exceed the limit of 30 for a scenario with an origin database", len(s.Workloads))
 }

@@ -31,9 +31,11 @@ func (b *binder) checkCommand(v *value, name string, custom map[string]wire.Comm
 	}
 	switch {
 	case strings.HasSuffix(name, "subscribe"):
-		b.fail(v, "%s cannot be used here. Set subscribers = 10, for example, in the workload that publishes", strings.ToUpper(name))
+		b.fail(v, "%s cannot be used here. Set subscribers = 10, for example, in the workload that publishes",
+			strings.ToUpper(name))
 	case name == "multi":
-		b.fail(v, `MULTI cannot be used here. A whole transaction is one "exec", with its commands in script = ["incr", "expire"]`)
+		b.fail(v, `MULTI cannot be used here. A whole transaction is one "exec", `+
+			`with its commands in script = ["incr", "expire"]`)
 	case known || slices.Contains(strings.Fields(wire.ServerCommands), name):
 		b.fail(v, "%s cannot be used here. See all commands with: simulate list commands", strings.ToUpper(name))
 	case slices.Contains(strings.Fields(wire.UnmodeledCommands), name):
@@ -53,8 +55,10 @@ func (b *binder) checkCustomCommands(costs *value) {
 		for i, name := range t.table().keys {
 			_, modeled := wire.ParseCommand(name)
 			b.failIf(modeled, t.get(name), "%s is built in. Set its time in node.costs.commands", strings.ToUpper(name))
-			b.failIf(slices.Contains(seen, strings.ToLower(name)), t.get(name), "it is declared twice. Remove one declaration")
-			b.failIf(i == wire.MaxCustom, t.get(name), "more than %d commands are declared. Combine similar ones", wire.MaxCustom)
+			b.failIf(slices.Contains(seen, strings.ToLower(name)), t.get(name),
+				"it is declared twice. Remove one declaration")
+			b.failIf(i == wire.MaxCustom, t.get(name), "more than %d commands are declared. Combine similar ones",
+				wire.MaxCustom)
 			seen = append(seen, strings.ToLower(name))
 		}
 	}
@@ -66,21 +70,27 @@ func (b *binder) checkCounts(t *value, w *Workload) {
 	for _, name := range t.find("counts").table().keys {
 		v := t.find("counts").get(name)
 		c, known := w.Lookup(name)
-		b.failIf(!known || !slices.Contains(executed, c), v, "the workload does not run %s. Remove it", strings.ToUpper(name))
-		b.failIf(!c.TakesCount(), v, "%s takes no count. See which commands do with: simulate list commands", strings.ToUpper(name))
+		b.failIf(!known || !slices.Contains(executed, c), v, "the workload does not run %s. Remove it",
+			strings.ToUpper(name))
+		b.failIf(!c.TakesCount(), v, "%s takes no count. See which commands do with: simulate list commands",
+			strings.ToUpper(name))
 		b.failIf(w.Counts[name] < 1 || w.Counts[name] > workloads.MaxCount, v,
 			"%d is out of range (1 to %d)", w.Counts[name], workloads.MaxCount)
 	}
 	for _, name := range t.find("pages").table().keys {
 		v := t.find("pages").get(name)
 		c, known := w.Lookup(name)
-		b.failIf(!known || !slices.Contains(w.Sent(), c), v, "the workload does not send %s. Remove it", strings.ToUpper(name))
+		b.failIf(!known || !slices.Contains(w.Sent(), c), v, "the workload does not send %s. Remove it",
+			strings.ToUpper(name))
 		b.failIf(!c.TakesCount() && !isScripted(c) || c.Blocks(), v,
-			"%s cannot be sent in pages. Use a script, or a command that takes a count, such as hscan", strings.ToUpper(name))
+			"%s cannot be sent in pages. Use a script, or a command that takes a count, such as hscan",
+			strings.ToUpper(name))
 		b.failIf(w.Pages[name] < 1 || w.Pages[name] > workloads.MaxCommandsPerOp, v,
 			"%d is out of range (1 to %d)", w.Pages[name], workloads.MaxCommandsPerOp)
 	}
-	capped := slices.ContainsFunc(executed, func(c wire.Command) bool { return c.Adds() && c.Complexity() == wire.Trimming })
+	capped := slices.ContainsFunc(executed, func(c wire.Command) bool {
+		return c.Adds() && c.Complexity() == wire.Trimming
+	})
 	hint := fmt.Sprintf("For XTRIM or LTRIM, write counts = { ltrim = %d }", w.MaxLength)
 	if w.Kind == "queue" {
 		hint = `Remove it, or set protocol = "stream"`
@@ -105,7 +115,8 @@ func (b *binder) checkScript(t *value, w *Workload) {
 		name, _, _ := strings.Cut(strings.TrimSpace(text), " ")
 		b.checkCommand(v, name, w.Custom, wire.Command.RoutedBySlot)
 		call, err := w.ParseCall(text)
-		if b.failOnError(v, err); err == nil && readOnly >= 0 {
+		b.failOnError(v, err)
+		if err == nil && readOnly >= 0 {
 			b.failIf(call.Command.Writes(), v, "%v may not write. Use evalsha or fcall", sent[readOnly])
 		}
 	}
@@ -131,10 +142,12 @@ func inferCollections(all []Workload, gossip bool) {
 				group, commands = append(group, other), append(commands, other.Executed()...)
 			}
 		}
-		plain := w.Type == "" && w.Elements == 0 && w.Prefill == nil && w.StoredSize == 0 && w.Kind == "keys" && w.Grows == nil
+		plain := w.Type == "" && w.Elements == 0 && w.Prefill == nil && w.StoredSize == 0 && w.Kind == "keys" &&
+			w.Grows == nil
 		for _, kind := range []string{keyspace.List.String(), keyspace.Stream.String()} {
 			if gossip && plain && slices.ContainsFunc(w.Executed(), ofType(kind, wire.Command.Adds)) &&
-				!slices.ContainsFunc(commands, func(c wire.Command) bool { return !c.AppliesTo(kind) && !isScripted(c) }) &&
+				!slices.ContainsFunc(commands,
+					func(c wire.Command) bool { return !c.AppliesTo(kind) && !isScripted(c) }) &&
 				!slices.ContainsFunc(group, func(o *Workload) bool { return o.Type != "" && o.Type != kind }) {
 
 				for _, o := range group {
@@ -185,24 +198,29 @@ const maxLCSBytes = 11_585
 // collectionNotes returns notes on collections whose size is not what workload i suggests.
 func (s *Settings) collectionNotes(i int) (notes []string) {
 	w := &s.Workloads[i]
-	owner := &s.Workloads[slices.IndexFunc(s.Workloads, func(o Workload) bool { return o.Name == w.Name || o.sameKeys(w) })]
+	owner := &s.Workloads[slices.IndexFunc(s.Workloads, func(o Workload) bool {
+		return o.Name == w.Name || o.sameKeys(w)
+	})]
 	note := func(format string, args ...any) {
 		notes = append(notes, "workload."+w.Name+": "+fmt.Sprintf(format, args...))
 	}
 	if w.Elements > 0 && w.Elements != owner.Elements {
-		note("its keys start with %d elements, not %d, because workload.%s uses them first. Set the same elements in both",
+		note("its keys start with %d elements, not %d, because workload.%s uses them first. "+
+			"Set the same elements in both",
 			owner.Elements, w.Elements, owner.Name)
 	}
 	executed := w.Executed()
 	visitsAll := func(c wire.Command) bool { return c.Complexity() == wire.Linear && c.ValueType() != "any" }
 	if j := slices.IndexFunc(executed, visitsAll); j >= 0 && owner.collectionType() == "" && w.ScriptTime == 0 {
-		note("the cost of %v depends on the size of the collection, which is assumed to be tiny. Set type = %q and elements",
+		note("the cost of %v depends on the size of the collection, which is assumed to be tiny. "+
+			"Set type = %q and elements",
 			executed[j], executed[j].ValueType())
 	}
 	for j := range i {
-		if o := &s.Workloads[j]; !o.sameKeys(w) && o.overlaps(w) && (o.collectionType() != "" || w.collectionType() != "") {
-			note("it does not share collections with workload.%s, although some keys have the same name. Give both the same "+
-				"keys and count", o.Name)
+		o := &s.Workloads[j]
+		if !o.sameKeys(w) && o.overlaps(w) && (o.collectionType() != "" || w.collectionType() != "") {
+			note("it does not share collections with workload.%s, although some keys have the same name. "+
+				"Give both the same keys and count", o.Name)
 		}
 	}
 	return notes
@@ -236,14 +254,16 @@ func (w *Workload) commandNotes() (notes []string) {
 		switch {
 		case (c.Shrinks() || c.Adds() && sequence) && kind != w.collectionType():
 			if !noted[kind] {
-				note("values keep their size, because %v works on a %s. Set type = %q to let them grow and shrink", c, kind, kind)
+				note("values keep their size, because %v works on a %s. Set type = %q to let them grow and shrink",
+					c, kind, kind)
 			}
 			noted[kind] = true
 		case w.Type != "" && c.HasKeys() && kind != "" && !c.AppliesTo(w.Type) && slices.Contains(w.Sent(), c):
-			note("%v works on a %s, so a real server would not run it on a %s. It is simulated anyway, and its cost may be "+
-				"wrong. Move it to a workload with its own keys", c, kind, w.Type)
+			note("%v works on a %s, so a real server would not run it on a %s. It is simulated anyway, "+
+				"and its cost may be wrong. Move it to a workload with its own keys", c, kind, w.Type)
 		case c.Complexity() == wire.Quadratic && w.ValueSize > maxLCSBytes:
-			note("a real server rejects %v on values above %d bytes. It is simulated as if it returned at once", c, maxLCSBytes)
+			note("a real server rejects %v on values above %d bytes. It is simulated as if it returned at once",
+				c, maxLCSBytes)
 		case w.CountOf(c) > 0 || !c.TakesCount():
 		case c.Complexity() == wire.Ranged:
 			note("%v reads %d elements by default. Set counts = { %s = %[2]d } to choose", c, c.Count(0), name)

@@ -22,12 +22,13 @@ func TestCommandErrors(t *testing.T) {
 		`grows = true`:             "applies only to",
 		`script = ["incr"]`:        "no command runs it",
 
-		"mix = { eval = 1 }\nscript = [\"zrange ten\"]":                                    "is not a command and its count",
-		"mix = { zadd = 1 }\n[workload.q]\nkind = \"queue\"\nkeys = \"k\"\nrate = \"1/s\"": "ZADD would fail with WRONGTYPE",
-		"mix = { eval = 1 }\nscript = [\"eval\"]":                                          "not modeled inside a script",
-		"mix = { eval_ro = 1 }\nscript = [\"incr\"]":                                       "EVAL_RO may not write",
-		"[node.costs]\ncustom_reads = { get = \"1us\" }":                                   "GET is built in",
-		"mix = { \"bf.add\" = 1 }\n[node.costs]\ncustom_writes.\"BF.ADD\" = \"1us\"":       "",
+		"mix = { eval = 1 }\nscript = [\"zrange ten\"]": "is not a command and its count",
+		"mix = { zadd = 1 }\n[workload.q]\nkind = \"queue\"\n" +
+			"keys = \"k\"\nrate = \"1/s\"": "ZADD would fail with WRONGTYPE",
+		"mix = { eval = 1 }\nscript = [\"eval\"]":                                    "not modeled inside a script",
+		"mix = { eval_ro = 1 }\nscript = [\"incr\"]":                                 "EVAL_RO may not write",
+		"[node.costs]\ncustom_reads = { get = \"1us\" }":                             "GET is built in",
+		"mix = { \"bf.add\" = 1 }\n[node.costs]\ncustom_writes.\"BF.ADD\" = \"1us\"": "",
 	} {
 		_, err := Parse("x.toml", []byte(workload+text+"\n"), Options{})
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
@@ -50,7 +51,8 @@ func TestCommandNotes(t *testing.T) {
 		{a + `rate = "1/s", value_size = "12KB", mix = { lcs = 1 } }`, "rejects LCS"},
 		{a + `workers = 1, mix = { xread = 1 } }` + b + readers + " }" + writer, ""},
 		{zset + b + `rate = "1/s", mix = { zunion = 1 } }`, ""},
-		{zset + b + `rate = "1/s", type = "zset", elements = 9, mix = { zcard = 1 } }`, "start with 50 elements, not 9"},
+		{zset + b + `rate = "1/s", type = "zset", elements = 9, mix = { zcard = 1 } }`,
+			"start with 50 elements, not 9"},
 		{zset + "\n" + `workload.b = { kind = "keys", keys = ["k", "l"], rate = "1/s" }`, "does not share collections"},
 		{a + readers + " }" + b + readers + " }", `Set consumer_group = "b"`},
 		{a + readers + " }" + b + readers + `, consumer_group = "b" }` + writer, ""},

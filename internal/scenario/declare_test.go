@@ -29,8 +29,16 @@ cluster.primaries = [3, 6]
 		t.Fatal(err)
 	}
 	want := []result.Declaration{
-		{Name: "swept-primaries-3", VariantOf: "swept", Varied: []result.Setting{{Path: "cluster.primaries", Value: "3"}}},
-		{Name: "swept-primaries-6", VariantOf: "swept", Varied: []result.Setting{{Path: "cluster.primaries", Value: "6"}}},
+		{
+			Name:      "swept-primaries-3",
+			VariantOf: "swept",
+			Varied:    []result.Setting{{Path: "cluster.primaries", Value: "3"}},
+		},
+		{
+			Name:      "swept-primaries-6",
+			VariantOf: "swept",
+			Varied:    []result.Setting{{Path: "cluster.primaries", Value: "6"}},
+		},
 		{Name: "fixed", VariantOf: "fixed"},
 	}
 	if diff := cmp.Diff(want, s.Declared); diff != "" {

@@ -160,7 +160,13 @@ func (t *eventTable) random() fault.Random {
 		}
 		return d
 	}
-	c := fault.Random{Delay: drawn(t.Delay), For: drawn(t.For), Duration: drawn(t.BlockTime), Every: t.Every, MaxCount: t.Repeat}
+	c := fault.Random{
+		Delay:    drawn(t.Delay),
+		For:      drawn(t.For),
+		Duration: drawn(t.BlockTime),
+		Every:    t.Every,
+		MaxCount: t.Repeat,
+	}
 	if t.Latency != (sim.Distribution{}) {
 		c.Duration = drawn(t.Latency)
 	}
@@ -178,7 +184,8 @@ func (b *binder) when(v *value, t *eventTable) fault.When {
 	switch {
 	case t.At == "never": // overrides after and when, so that a strategy can disable any event
 		return fault.When{At: sim.Never}
-	case given == 0 && !v.has("at") && !t.Every.IsZero() && !v.has("delay") && !v.has("of"): // a repeating event with no start time first fires after one interval
+	case given == 0 && !v.has("at") && !t.Every.IsZero() && !v.has("delay") && !v.has("of"):
+		// a repeating event with no start time first fires after one interval
 		return fault.When{At: sim.Time(t.Every.Mean())}
 	case given == 0:
 		b.failIf(isTable(v) && !v.has("at") && !v.has("after") && !v.has("when"), v,
@@ -231,9 +238,13 @@ func (b *binder) migration(v *value, t *eventTable, e *fault.Event) {
 	}
 
 	algorithm, _, _ := migration.LookupAlgorithm(t.Planner)
-	e.Selection = operator.Selection{Count: t.Count, By: operator.LoadMetric(t.By), Tolerance: migration.DecimalOf(t.Tolerance),
+	e.Selection = operator.Selection{
+		Count:     t.Count,
+		By:        operator.LoadMetric(t.By),
+		Tolerance: migration.DecimalOf(t.Tolerance),
 		Balancing: migration.RebalanceOptions{Algorithm: algorithm, Threshold: migration.DecimalOf(t.Threshold),
-			UseEmpty: t.UseEmptyPrimaries || e.Do == fault.DoScaleOut}}
+			UseEmpty: t.UseEmptyPrimaries || e.Do == fault.DoScaleOut},
+	}
 	maxWeight := float64(migration.MaxDecimal / migration.One)
 	for _, name := range v.find("weights").table().keys {
 		p, err := ParseSelector(name)
@@ -245,7 +256,10 @@ func (b *binder) migration(v *value, t *eventTable, e *fault.Event) {
 
 	e.Tool = migration.RedisCLI()
 	e.Tool.Minimal, e.Tool.Atomic = t.Tool == "minimal", t.Tool == "atomic"
-	e.Tool.Batch, e.Tool.Timeout, e.Tool.ReplyTimeout, e.Tool.Replace = t.BatchSize, t.Timeout, t.ReplyTimeout, t.Replace
+	e.Tool.Batch = t.BatchSize
+	e.Tool.Timeout = t.Timeout
+	e.Tool.ReplyTimeout = t.ReplyTimeout
+	e.Tool.Replace = t.Replace
 	e.Pace = operator.Pace{Parallel: t.Parallel, Pause: t.Pause, SkipFailed: t.OnError == "skip", Windows: t.Windows,
 		PauseAboveRate: t.PauseAboveRate, PauseAboveP99: t.PauseAboveP99, StopAboveP99: t.StopAboveP99}
 }

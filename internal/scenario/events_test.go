@@ -173,10 +173,21 @@ tolerance = 0.05
 	events := s.Strategies[0].Settings.Events
 	move, grow, drain, level := &events[0], &events[1], &events[2], &events[3]
 	tool := migration.RedisCLI()
-	tool.Minimal, tool.Batch, tool.Timeout, tool.ReplyTimeout, tool.Replace = true, 100, 5*time.Second, 7*time.Second, true
-	pace := operator.Pace{Parallel: 3, Pause: sim.Constant(10 * time.Millisecond), SkipFailed: true, PauseAboveRate: 100_000,
-		PauseAboveP99: 2 * time.Millisecond, StopAboveP99: 10 * time.Millisecond, Windows: []operator.Interval{{From: at(5 * time.Second), To: at(10 * time.Second)},
-			{From: at(20 * time.Second), To: at(30 * time.Second)}}}
+	tool.Minimal = true
+	tool.Batch = 100
+	tool.Timeout = 5 * time.Second
+	tool.ReplyTimeout = 7 * time.Second
+	tool.Replace = true
+	pace := operator.Pace{
+		Parallel:       3,
+		Pause:          sim.Constant(10 * time.Millisecond),
+		SkipFailed:     true,
+		PauseAboveRate: 100_000,
+		PauseAboveP99:  2 * time.Millisecond,
+		StopAboveP99:   10 * time.Millisecond,
+		Windows: []operator.Interval{{From: at(5 * time.Second), To: at(10 * time.Second)},
+			{From: at(20 * time.Second), To: at(30 * time.Second)}},
+	}
 	if !reflect.DeepEqual(move.Ranges, []slots.Range{{First: 0, Last: 99}, {First: 200, Last: 200}}) ||
 		move.Tool != tool || !reflect.DeepEqual(move.Pace, pace) {
 		t.Errorf("move-slots is %+v", *move)

@@ -122,7 +122,8 @@ thresholds.a = `
 		if _, err := parseThreshold(expr, "a", []string{"a", "b"}); err != nil {
 			return
 		}
-		if s, err := Parse("fuzz.toml", []byte(file+quote.TOML(expr)), Options{}); err == nil && len(s.Thresholds) != 1 {
+		if s, err := Parse("fuzz.toml", []byte(file+quote.TOML(expr)), Options{}); err == nil &&
+			len(s.Thresholds) != 1 {
 			t.Errorf("%q yields %d thresholds", expr, len(s.Thresholds))
 		}
 	})

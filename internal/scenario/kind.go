@@ -31,11 +31,14 @@ type KindInfo struct {
 func Kinds() []KindInfo {
 	return []KindInfo{
 		{KindCluster, "Redis Cluster: nodes own hash slots, redirect clients and fail over automatically"},
-		{KindStandalone, "one primary, regardless of cluster.primaries, and its replicas; no failover and no cross-slot restrictions"},
+		{KindStandalone, "one primary, regardless of cluster.primaries, and its replicas; " +
+			"no failover and no cross-slot restrictions"},
 		{KindSentinel, "one primary and its replicas, monitored by Sentinels; no cross-slot restrictions"},
-		{KindClientSharded, "cluster.primaries independent servers without replicas; clients shard the keys across them"},
+		{KindClientSharded,
+			"cluster.primaries independent servers without replicas; clients shard the keys across them"},
 		{KindHazelcast, "a Hazelcast data grid with cluster.primaries members, 271 partitions and one thread per core"},
-		{KindIgnite, "an Apache Ignite data grid with cluster.primaries nodes, 1024 partitions and at least 8 threads per node"},
+		{KindIgnite,
+			"an Apache Ignite data grid with cluster.primaries nodes, 1024 partitions and at least 8 threads per node"},
 	}
 }
 
@@ -46,8 +49,9 @@ const defaultGridCores = 4
 // grids describes the supported data grids. If syncs is set, a write waits for all
 // backups of its partition; otherwise it waits for none.
 var grids = map[Kind]struct {
-	by      slots.Distribution
-	threads int // minimum thread count; otherwise one per core (hazelcast.operation.thread.count, Ignite's striped pool)
+	by slots.Distribution
+	// minimum thread count; otherwise one per core (hazelcast.operation.thread.count, Ignite's striped pool)
+	threads int
 	syncs   bool
 }{
 	KindHazelcast: {slots.Hazelcast, 2, true}, // Hazelcast's default backups (backup-count) are synchronous

@@ -50,7 +50,8 @@ cores = 2
 		st := &s.Strategies[i]
 		c := &st.Settings.Cluster
 		if c.Primaries != want.primaries || c.Replicas.Of(0) != want.replicas || c.KeyDistribution() != want.by {
-			t.Errorf("%s: %d primaries with %d replicas, keys by %v", st.Name, c.Primaries, c.Replicas, c.KeyDistribution())
+			t.Errorf("%s: %d primaries with %d replicas, keys by %v",
+				st.Name, c.Primaries, c.Replicas, c.KeyDistribution())
 		}
 		if n := c.NumSentinels(); n != 0 && c.Kind != KindSentinel || n != 3 && c.Kind == KindSentinel {
 			t.Errorf("%s: %d Sentinels", st.Name, n)
@@ -62,22 +63,37 @@ func TestKindErrors(t *testing.T) {
 	const kind = "[cluster]\nkind = \"standalone\"\n[workload.a]\nkind = \"counter\"\nkey = \"a\"\nrate = \"1/s\"\n"
 	for text, want := range map[string]string{
 		"cluster.kind = \"sharding\"": `cluster.kind: unknown value "sharding". Available: cluster, standalone`,
-		kind + "[strategy.a]\ncluster.version = \"redis-5\"\nnode.lazyfree_lazy_user_del = true": `not supported by redis-5.0`,
-		"cluster.distribution = \"jump\"":                                                                                       `unknown value "jump"`,
-		kind + "[client]\ninitial_slot_map = \"shifted\"":                                                                       `client.initial_slot_map: cluster.kind = "standalone" has no hash slots`,
-		kind + "[event.e]\nat = \"1s\"\ndo = \"takeover\"\nnode = \"primary 0\"":                                                `event.e.do: "takeover" requires Redis Cluster`,
-		kind + "[event.e]\nat = \"1s\"\ndo = \"rebalance\"":                                                                     `event.e.do: "rebalance" requires Redis Cluster`,
-		kind + "[event.e]\nat = \"1s\"\ndo = \"partition\"\nnode = \"primary 0\"\nbus_only = true":                              `has no cluster bus`,
-		kind + "[thresholds]\n\"*\" = [\"slots.used == 1\"]":                                                                    `strategy baseline has no hash slots`,
-		"[cluster]\nkind = \"sentinel\"\nquorum = 4":                                                                            `cluster.quorum: 4 is out of range`,
-		kind + "[event.e]\nat = \"1s\"\ndo = \"kill\"\nnode = \"sentinel 0\"":                                                   `sentinel 0 does not exist`,
-		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\ndo = \"failover\"\nnode = \"primary 0\"":                          `SENTINEL FAILOVER must be sent to a Sentinel`,
-		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\ndo = \"failover\"\nmode = \"force\"\nnode = \"sentinel 0\"":       `does not take a mode`,
-		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\nblock_time = \"1s\"\ndo = \"slow-command\"\nnode = \"sentinels\"": `this action cannot target a Sentinel`,
-		"[cluster]\nkind = \"sentinel\"\n[client]\nconnections = 1\npool.lock_during_refresh = true":                            `client.pool.lock_during_refresh: does not apply with Sentinel`,
-		"[cluster]\nkind = \"client-sharded\"\n[client]\nsplit = \"none\"":                                                      `a command cannot span servers`,
-		"cluster.kind = \"ignite\"\n[event.e]\nat = \"1s\"\ndo = \"kill\"\nnode = \"primary 0\"":                                `failover is not simulated for cluster.kind = "ignite"`,
-		kind + "[event.e]\nat = \"never\"\ndo = \"rebalance\"\n[thresholds]\n\"*\" = [\"p99 < 1ms\"]":                           "",
+		kind + "[strategy.a]\ncluster.version = \"redis-5\"\n" +
+			"node.lazyfree_lazy_user_del = true": `not supported by redis-5.0`,
+		"cluster.distribution = \"jump\"": `unknown value "jump"`,
+		kind + "[client]\ninitial_slot_map = " +
+			"\"shifted\"": `client.initial_slot_map: cluster.kind = "standalone" has no hash slots`,
+		kind + "[event.e]\nat = \"1s\"\n" +
+			"do = \"takeover\"\nnode = \"primary 0\"": `event.e.do: "takeover" requires Redis Cluster`,
+		kind + "[event.e]\n" +
+			"at = \"1s\"\ndo = \"rebalance\"": `event.e.do: "rebalance" requires Redis Cluster`,
+		kind + "[event.e]\nat = \"1s\"\ndo = \"partition\"\n" +
+			"node = \"primary 0\"\nbus_only = true": `has no cluster bus`,
+		kind + "[thresholds]\n" +
+			"\"*\" = [\"slots.used == 1\"]": `strategy baseline has no hash slots`,
+		"[cluster]\n" +
+			"kind = \"sentinel\"\nquorum = 4": `cluster.quorum: 4 is out of range`,
+		kind + "[event.e]\nat = \"1s\"\ndo = \"kill\"\n" +
+			"node = \"sentinel 0\"": `sentinel 0 does not exist`,
+		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\ndo = \"failover\"\n" +
+			"node = \"primary 0\"": `SENTINEL FAILOVER must be sent to a Sentinel`,
+		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\ndo = \"failover\"\nmode = \"force\"\n" +
+			"node = \"sentinel 0\"": `does not take a mode`,
+		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\nblock_time = \"1s\"\n" +
+			"do = \"slow-command\"\nnode = \"sentinels\"": `this action cannot target a Sentinel`,
+		"[cluster]\nkind = \"sentinel\"\n[client]\nconnections = 1\n" +
+			"pool.lock_during_refresh = true": `client.pool.lock_during_refresh: does not apply with Sentinel`,
+		"[cluster]\nkind = \"client-sharded\"\n[client]\n" +
+			"split = \"none\"": `a command cannot span servers`,
+		"cluster.kind = \"ignite\"\n[event.e]\nat = \"1s\"\ndo = \"kill\"\nnode = " +
+			"\"primary 0\"": `failover is not simulated for cluster.kind = "ignite"`,
+		kind + "[event.e]\nat = \"never\"\ndo = \"rebalance\"\n[thresholds]\n" +
+			"\"*\" = [\"p99 < 1ms\"]": "",
 	} {
 		_, err := Parse("x", []byte(text+"\n"), Options{})
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
@@ -104,7 +120,8 @@ func TestRedisCommands(t *testing.T) {
 
 func TestCommandVersions(t *testing.T) {
 	for _, x := range []struct{ version, workload, want string }{
-		{"redis-3.0", `kind = "keys", mix = { XADD = 1 }`, `mix.XADD: not supported by redis-3.0. Set cluster.version = "redis-5.0"`},
+		{"redis-3.0", `kind = "keys", mix = { XADD = 1 }`,
+			`mix.XADD: not supported by redis-3.0. Set cluster.version = "redis-5.0"`},
 		{"redis-3.0", `kind = "batch", size = 2, command = "unlink"`, `w.command: not supported by redis-3.0`},
 		{"redis-7.4", `kind = "keys", mix = { hexpire = 1 }`, ""},
 		{"valkey-8.1", `kind = "keys", mix = { hexpire = 1 }`, `"valkey-9" or later`},

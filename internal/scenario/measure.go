@@ -22,7 +22,10 @@ func (s *Scenario) ParseThreshold(expr string) (Threshold, error) {
 func (s *Scenario) ParseMetric(expr string) (Threshold, error) {
 	p := thresholdParser{words: splitWords(expr)}
 	q, err := p.quantity(p.next())
-	t := Threshold{Strategy: s.Strategies[s.Baseline()].Name, Condition: result.Condition{Expr: expr, Quantity: q, Op: result.AtLeast}}
+	t := Threshold{
+		Strategy:  s.Strategies[s.Baseline()].Name,
+		Condition: result.Condition{Expr: expr, Quantity: q, Op: result.AtLeast},
+	}
 	if err != nil {
 		return t, err
 	}

@@ -45,13 +45,20 @@ func (l *loader) nodeTypes() catalog.Catalog {
 	all, tables := catalog.Builtin(), l.root.get("node_types")
 	for _, name := range tables.table().keys {
 		custom, v := l.scenario.NodeTypes[name], tables.get(name)
-		t := catalog.NodeType{Name: name, Provider: catalog.Custom, Family: catalog.Custom,
-			Engines: []catalog.Engine{catalog.Valkey, catalog.Redis}, Speed: catalog.DefaultSpeed(), IOSpeedup: catalog.ExactSpeed(1)}
+		t := catalog.NodeType{
+			Name:      name,
+			Provider:  catalog.Custom,
+			Family:    catalog.Custom,
+			Engines:   []catalog.Engine{catalog.Valkey, catalog.Redis},
+			Speed:     catalog.DefaultSpeed(),
+			IOSpeedup: catalog.ExactSpeed(1),
+		}
 		if builtin := all.Find(name); builtin != nil {
 			t = *builtin
 		} else if v.has("price") && len(v.table().keys) == 1 { // A price alone is probably meant for a built-in type.
 			hint := all.Suggest(name)
-			l.failIf(hint != "", v, "there is no such built-in node type.%s To define a new one, also set cores or memory", hint)
+			l.failIf(hint != "", v,
+				"there is no such built-in node type.%s To define a new one, also set cores or memory", hint)
 		}
 		custom.override(&t)
 		if price := l.price(v.at("price"), custom.Price, perHour); price.Known() {
@@ -103,9 +110,11 @@ func (b *binder) applyNodeType(tree *value, s *Settings) {
 		return
 	}
 	if e := c.Engine(); !t.Supports(e) && !b.hasErrors(tree.at("cluster.version")) {
-		b.fail(v, "%s is available only for %s, but cluster.version is %s. Change the version or the node type", t.Name, t.Engines[0], c.Version)
+		b.fail(v, "%s is available only for %s, but cluster.version is %s. Change the version or the node type",
+			t.Name, t.Engines[0], c.Version)
 	}
-	b.failIf(c.gridThreads > 0, v, "node types do not apply to cluster.kind = %q. Remove it, and set cluster.cores instead", c.Kind)
+	b.failIf(c.gridThreads > 0, v,
+		"node types do not apply to cluster.kind = %q. Remove it, and set cluster.cores instead", c.Kind)
 	b.failIf(c.gridThreads == 0 && c.Machines > 0, v,
 		"a node type gives each node its own machine, but cluster.machines is set. Remove one of the two")
 	s.Node.Type, s.Node.Hardware = t.Name, t
@@ -140,10 +149,12 @@ func (b *binder) applyNodeType(tree *value, s *Settings) {
 	if n.NodeBurst.Bandwidth > 0 && !tree.has("network.node_burst.credit") {
 		n.NodeBurst.Credit = max(1, n.NodeBandwidth/int64(time.Second/burstCredit))
 	}
-	if s.Node.Speed = b.speed(t, tree, s); s.Node.Speed.Typical != 1 || s.Node.Costs.Speed != nil {
+	s.Node.Speed = b.speed(t, tree, s)
+	if s.Node.Speed.Typical != 1 || s.Node.Costs.Speed != nil {
 		s.Node.Costs.Speed = new(s.Node.Speed.Typical)
 	}
-	if s.Node.IOSpeedup = b.ioSpeedup(t, tree, s); s.Node.IOSpeedup.Typical != 1 || s.Node.Costs.IOSpeedup != nil {
+	s.Node.IOSpeedup = b.ioSpeedup(t, tree, s)
+	if s.Node.IOSpeedup.Typical != 1 || s.Node.Costs.IOSpeedup != nil {
 		s.Node.Costs.IOSpeedup = new(s.Node.IOSpeedup.Typical)
 	}
 }
@@ -158,7 +169,8 @@ func (b *binder) applyMemoryLimit(tree *value, s *Settings) {
 	if !tree.has("node.maxmemory") && s.Cluster.Gossip { // Memory limits are simulated only with the nodes' timers.
 		n.Maxmemory = n.MemoryLimit / 4 * 3
 	}
-	b.failIf(n.Type == "" && n.Maxmemory > n.MemoryLimit, v, "is less than node.maxmemory, so the container would be killed. Raise it or lower maxmemory")
+	b.failIf(n.Type == "" && n.Maxmemory > n.MemoryLimit, v,
+		"is less than node.maxmemory, so the container would be killed. Raise it or lower maxmemory")
 }
 
 // typeIn returns the node type that tree names, or nil if there is none.
@@ -194,7 +206,9 @@ func (b *binder) measuredType(t *catalog.NodeType, tree *value, s *Settings) *ca
 // the catalog's estimate. If they describe another type, they are scaled by the ratio of
 // the two types' typical speeds.
 func (b *binder) speed(t *catalog.NodeType, tree *value, s *Settings) catalog.Speed {
-	own, from, to := *cmp.Or(s.Node.Costs.Speed, new(1.0)), b.measuredType(t, tree, s), t.Speed
+	own := *cmp.Or(s.Node.Costs.Speed, new(1.0))
+	from := b.measuredType(t, tree, s)
+	to := t.Speed
 	switch {
 	case from == nil:
 		return to
@@ -202,8 +216,11 @@ func (b *binder) speed(t *catalog.NodeType, tree *value, s *Settings) catalog.Sp
 		return catalog.ExactSpeed(own)
 	}
 	scale := own / from.Speed.Typical
-	to.Low, to.Typical, to.High = to.Low*scale, to.Typical*scale, to.High*scale
-	to.Derivation = fmt.Sprintf("Scaled from the CPU times that the scenario gives for %s. %s", from.Name, to.Derivation)
+	to.Low = to.Low * scale
+	to.Typical = to.Typical * scale
+	to.High = to.High * scale
+	to.Derivation = fmt.Sprintf("Scaled from the CPU times that the scenario gives for %s. %s",
+		from.Name, to.Derivation)
 	return to
 }
 
@@ -275,19 +292,25 @@ func (s *Settings) nodeTypeNotes() (notes []string) {
 		return nil
 	}
 	if speed := s.Node.Speed; speed.Basis != catalog.Specified {
-		notes = append(notes, fmt.Sprintf("node.type: the CPU speed is an estimate, and real nodes may be %.0f%% slower to %.0f%% faster. "+
-			"To measure it, use simulate import", 100*(1-speed.Low/speed.Typical), 100*(speed.High/speed.Typical-1)))
+		notes = append(notes, fmt.Sprintf(
+			"node.type: the CPU speed is an estimate, and real nodes may be %.0f%% slower to %.0f%% faster. "+
+				"To measure it, use simulate import", 100*(1-speed.Low/speed.Typical),
+			100*(speed.High/speed.Typical-1)))
 	}
 	if io := s.Node.IOSpeedup; io.Basis != catalog.Specified {
-		notes = append(notes, fmt.Sprintf("node.type: the effect of enhanced I/O is an estimate. Socket I/O is assumed to be %.3g times "+
-			"as fast, but may be from %.3g to %.3g. To change this, set node.costs.io_speedup", io.Typical, io.Low, io.High))
+		notes = append(notes,
+			fmt.Sprintf("node.type: the effect of enhanced I/O is an estimate. Socket I/O is assumed to be %.3g times "+
+				"as fast, but may be from %.3g to %.3g. To change this, set node.costs.io_speedup", io.Typical,
+				io.Low, io.High))
 	}
 	if t.CPUBaseline > 0 && s.Node.CPULimit == t.CPUBaseline {
-		notes = append(notes, fmt.Sprintf("node.type: CPU credits are not simulated, so %s is limited to its baseline of %g cores. "+
-			"Set node.cpu_limit = 0 to simulate a node that has credits left", t.Name, t.CPUBaseline))
+		notes = append(notes,
+			fmt.Sprintf("node.type: CPU credits are not simulated, so %s is limited to its baseline of %g cores. "+
+				"Set node.cpu_limit = 0 to simulate a node that has credits left", t.Name, t.CPUBaseline))
 	}
 	if t.Memory > 0 && !s.Cluster.Gossip {
-		notes = append(notes, "node.type: the memory limit is not simulated without the cluster bus. Set cluster.gossip = true")
+		notes = append(notes,
+			"node.type: the memory limit is not simulated without the cluster bus. Set cluster.gossip = true")
 	}
 	if t.Bandwidth == 0 && s.Network.NodeBandwidth == 0 {
 		notes = append(notes, fmt.Sprintf("node.type: the bandwidth of %s is unknown, so it is not limited. "+

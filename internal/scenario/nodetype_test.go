@@ -27,7 +27,8 @@ func checkSingleErrors(t *testing.T, messages map[string]string) {
 	t.Helper()
 	for text, want := range messages {
 		_, err := Parse("f.toml", []byte("cluster.gossip = true\n"+text), Options{})
-		if all, _ := errors.AsType[Errors](err); len(all) != 1 || all[0].Line == 0 || !strings.Contains(all[0].Msg, want) {
+		all, _ := errors.AsType[Errors](err)
+		if len(all) != 1 || all[0].Line == 0 || !strings.Contains(all[0].Msg, want) {
 			t.Errorf("%s\ngot %v\nwant one error with %q", text, err, want)
 		}
 	}
@@ -50,17 +51,23 @@ func TestNodeTypeSettings(t *testing.T) {
 	}{
 		{"type alone", r7gLarge, nil, large},
 		{"explicit settings win", r7gLarge + own, nil, hardware{3, 500, 1e9, 2e9, 0}},
-		{"0 removes a limit", r7gLarge + "node.maxmemory = 0\nnetwork.node_bandwidth = 0", nil, hardware{2, 65000, 0, 0, 0}},
-		{"a strategy's type has its own figures", r7gLarge + own + "strategy.up.node.type = 'cache.r7g.8xlarge'", nil, huge},
+		{"0 removes a limit", r7gLarge + "node.maxmemory = 0\nnetwork.node_bandwidth = 0", nil,
+			hardware{2, 65000, 0, 0, 0}},
+		{"a strategy's type has its own figures",
+			r7gLarge + own + "strategy.up.node.type = 'cache.r7g.8xlarge'", nil, huge},
 		{"so does a type from --set", r7gLarge + own, []string{"node.type=cache.r7g.8xlarge"}, huge},
-		{"unless the strategy overrides them", r7gLarge + "strategy.up.node = { type = 'cache.r7g.8xlarge', maxmemory = '1GB' }", nil,
+		{"unless the strategy overrides them",
+			r7gLarge + "strategy.up.node = { type = 'cache.r7g.8xlarge', maxmemory = '1GB' }", nil,
 			hardware{32, 65000, 1e9, 1_875_000_000, 0}},
 		{"unknown bandwidth", "node.type = 'highmem-medium'", nil, hardware{2, 32000, 10_400_000_000, 0, 0}},
-		{"custom type", "node.type = 'pod'\nnode_types.pod = { cores = 4, memory = '8GB', bandwidth = '8Gbit/s' }", nil, hardware{4, 0, 8e9, 1e9, 0}},
-		{"changed built-in type", r7gLarge + "node_types.'cache.r7g.large'.memory = '7GB'", nil, hardware{2, 65000, 7e9, 117_125_000, 1_562_500_000}},
+		{"custom type", "node.type = 'pod'\nnode_types.pod = { cores = 4, memory = '8GB', bandwidth = '8Gbit/s' }", nil,
+			hardware{4, 0, 8e9, 1e9, 0}},
+		{"changed built-in type", r7gLarge + "node_types.'cache.r7g.large'.memory = '7GB'", nil,
+			hardware{2, 65000, 7e9, 117_125_000, 1_562_500_000}},
 	} {
 		s := lastSettings(t, tt.text, tt.set...)
-		got := hardware{s.Cluster.Cores, s.Node.Maxclients, s.Node.Maxmemory, s.Network.NodeBandwidth, s.Network.NodeBurst.Bandwidth}
+		got := hardware{s.Cluster.Cores, s.Node.Maxclients, s.Node.Maxmemory, s.Network.NodeBandwidth,
+			s.Network.NodeBurst.Bandwidth}
 		if got != tt.want {
 			t.Errorf("%s: got %+v, want %+v", tt.name, got, tt.want)
 		}
@@ -79,7 +86,8 @@ func TestNodeTypeSpeed(t *testing.T) {
 		{r6g + "node.costs.speed = 2", 2, catalog.Specified},
 		{r6g + "node.costs = 'round-100k'", 1, catalog.Specified},
 		{r6g + "node.costs.connection = '3us'", 1, catalog.Specified},
-		{r6g + "node.costs.speed = 2\nstrategy.up.node.type = 'cache.m6g.xlarge'", 2, catalog.Specified}, // the same processor
+		// the same processor
+		{r6g + "node.costs.speed = 2\nstrategy.up.node.type = 'cache.m6g.xlarge'", 2, catalog.Specified},
 		{r6g + "node.costs.speed = 2\n" + toR7g, 2 / 0.88, catalog.Derived},
 		{r6g + toR7g + "strategy.up.node.costs.speed = 3", 3, catalog.Specified},
 	} {
@@ -135,13 +143,14 @@ func TestNodeFigures(t *testing.T) {
 
 func TestNodeTypeErrors(t *testing.T) {
 	checkSingleErrors(t, map[string]string{
-		"node.type = 'r7g.large'":                                 `Did you mean "cache.r7g.large"?`,
-		"node.instance_type = 'cache.r7g.large'":                  "Did you mean node.type?",
-		"node.type = 'cache.r8g.large'":                           "available only for Valkey",
-		r7gLarge + "cluster.machines = 2":                         "cluster.machines is set",
-		r7gLarge + "cluster.kind = 'hazelcast'":                   "do not apply",
-		r7gLarge + "node.extra_data = '20GB'":                     "must be less than maxmemory",
-		r7gLarge + "node.maxmemory = '100GB'":                     "100GB is more than the 13.1 GiB that a cache.r7g.large node has",
+		"node.type = 'r7g.large'":                `Did you mean "cache.r7g.large"?`,
+		"node.instance_type = 'cache.r7g.large'": "Did you mean node.type?",
+		"node.type = 'cache.r8g.large'":          "available only for Valkey",
+		r7gLarge + "cluster.machines = 2":        "cluster.machines is set",
+		r7gLarge + "cluster.kind = 'hazelcast'":  "do not apply",
+		r7gLarge + "node.extra_data = '20GB'":    "must be less than maxmemory",
+		r7gLarge + "node.maxmemory = '100GB'": "100GB is more than the 13.1 GiB that a " +
+			"cache.r7g.large node has",
 		"node_types.pod.price = '12'":                             "is not a price",
 		"node_types.pod.burst_bandwidth = '1Gbit/s'":              "baseline",
 		"node_types.'cache.r7g.lrage'.price = '$1/h'":             "The r7g types are",

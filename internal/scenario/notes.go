@@ -34,8 +34,9 @@ func (s *Scenario) Notes() []string {
 	}
 	const long = 10 * time.Minute
 	if cpu := s.EstimateCPU(); cpu > long {
-		texts = append(texts, fmt.Sprintf("seeds: the runs need about %s of CPU time in total. Use fewer seeds, a shorter "+
-			"duration, or --max-time", cpu.Round(time.Minute)))
+		texts = append(texts,
+			fmt.Sprintf("seeds: the runs need about %s of CPU time in total. Use fewer seeds, a shorter "+
+				"duration, or --max-time", cpu.Round(time.Minute)))
 	}
 	return append(texts, s.unusedSettingNotes()...)
 }
@@ -51,35 +52,43 @@ func (s *Settings) notes() (notes []string) {
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
 		if w.Sample > 0 && (w.TotalSize == 0 || s.countsMisses(w)) {
-			notes = append(notes, fmt.Sprintf("workload.%s.count: simulating a sample of %d out of %d keys. Memory and hot-key shares "+
-				"reflect all keys, and key counts are extrapolated. Expirations, misses and local cache hits reflect only the sample", w.Name, w.Sample, w.Count))
+			notes = append(notes,
+				fmt.Sprintf("workload.%s.count: simulating a sample of %d out of %d keys. Memory and hot-key shares "+
+					"reflect all keys, and key counts are extrapolated. Expirations, "+
+					"misses and local cache hits reflect only the sample", w.Name, w.Sample, w.Count))
 		}
 		// Allow a 1% shortfall, which may just be the gap after the last command.
 		if ends := w.ReplayEnd(); ends > 0 && ends < run-run/100 {
-			note("workload."+w.Name, "the recording ends after %v, and the workload is idle from then on. Set loop = true or shorten the duration", ends.Round(time.Millisecond))
+			note("workload."+w.Name, "the recording ends after %v, and the workload is idle from then on. "+
+				"Set loop = true or shorten the duration", ends.Round(time.Millisecond))
 		}
 		if ttl := w.TTL.Mean(); ttl >= run && w.PrefillRatio() == 0 {
 			note("workload."+w.Name+".ttl", "the TTL of %v is longer than the run, so no key expires", ttl)
 		}
 		if w.Kind == "keys" && w.Count == 1 && !slices.ContainsFunc(w.Sent(), isNonCounterCommand) {
-			notes = append(notes, fmt.Sprintf("workload.%s: a key that is only incremented or decremented can be sharded. Set kind = "+
-				"\"counter\" to use shards = 16 or have simulate advise try sharding", w.Name))
+			notes = append(notes,
+				fmt.Sprintf("workload.%s: a key that is only incremented or decremented can be sharded. Set kind = "+
+					"\"counter\" to use shards = 16 or have simulate advise try sharding", w.Name))
 		}
 		if w.SlowSubscribers > w.Subscribers {
-			notes = append(notes, fmt.Sprintf("workload.%s.slow_subscribers: %d is more than subscribers = %d, so all subscribers of a "+
-				"channel can be slow. It counts the slow processes across all channels", w.Name, w.SlowSubscribers, w.Subscribers))
+			notes = append(notes,
+				fmt.Sprintf("workload.%s.slow_subscribers: %d is more than subscribers = %d, so all subscribers of a "+
+					"channel can be slow. It counts the slow processes across all channels", w.Name, w.SlowSubscribers,
+					w.Subscribers))
 		}
 		notes = append(notes, w.commandNotes()...)
 		notes = append(notes, s.collectionNotes(i)...)
 		notes = append(notes, s.scriptTimeNotes(w)...)
 		if w.FlushInterval >= run {
-			note("workload."+w.Name+".flush_interval", "the interval is longer than the run, so the timer never flushes the buffer")
+			note("workload."+w.Name+".flush_interval",
+				"the interval is longer than the run, so the timer never flushes the buffer")
 		}
 	}
 	notes = append(notes, s.queueNotes()...)
 	if n := &s.Node; s.Cluster.GridMembers() > 0 && (n.AppendOnly || n.Save != "" || n.IOThreads > 1) {
-		notes = append(notes, fmt.Sprintf("node: appendonly, save and io_threads are Redis settings that %s does not have. Each of "+
-			"its threads is simulated as a Redis server with these settings", s.Cluster.Kind))
+		notes = append(notes,
+			fmt.Sprintf("node: appendonly, save and io_threads are Redis settings that %s does not have. Each of "+
+				"its threads is simulated as a Redis server with these settings", s.Cluster.Kind))
 	}
 	if c := &s.Client.Cache; c.Entries > 0 && !c.Tracks() && c.TTL.At(0) >= run {
 		note("client.cache.ttl", "the TTL of %v is longer than the run, so no entry expires", c.TTL)
@@ -113,12 +122,17 @@ func (s *Settings) scriptTimeNotes(w *Workload) []string {
 		return ok && c.IsLua()
 	}
 	if p := w.ConsumerProtocol(); p != nil && p.Has(queue.Claim) && timed(p.Command(queue.Claim)) {
-		return []string{fmt.Sprintf("workload.%s: the script time in node.costs.commands is added to every script of this "+
-			"queue. To slow down only another workload, set script_time there instead", w.Name)}
+		return []string{
+			fmt.Sprintf("workload.%s: the script time in node.costs.commands is added to every script of this "+
+				"queue. To slow down only another workload, set script_time there instead", w.Name),
+		}
 	}
 	if w.HasScript() && slices.ContainsFunc(w.Sent(), timed) {
-		return []string{fmt.Sprintf("workload.%s: the script time in node.costs.commands does not apply to a workload with "+
-			"script or script_time, except that a distribution still adds its variation. Remove it, and use script_time", w.Name)}
+		return []string{
+			fmt.Sprintf("workload.%s: the script time in node.costs.commands does not apply to a workload with "+
+				"script or script_time, except that a distribution still adds its variation. "+
+				"Remove it, and use script_time", w.Name),
+		}
 	}
 	return nil
 }
@@ -129,7 +143,8 @@ func (s *Settings) persistenceCaveat(e *fault.Event) string {
 	switch n := &s.Node; {
 	case !e.Restarts() || e.RestartsCleanly() || e.When.Never():
 	case !n.AppendOnly && n.Save != "":
-		return "the simulated node restarts empty, or with all its data if keep_data = true. A real node would load its last snapshot"
+		return "the simulated node restarts empty, or with all its data if keep_data = true. " +
+			"A real node would load its last snapshot"
 	case n.AppendOnly && n.AppendFsync != "always" && e.Do == fault.DoCrashHost && e.KeepData:
 		return "the simulated node restarts with all its data. A real node would lose the writes since its last fsync"
 	}

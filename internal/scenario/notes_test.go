@@ -23,29 +23,35 @@ func TestNotes(t *testing.T) {
 	const keys = "[workload.k]\nkind = \"keys\"\nkeys = \"k:%d\"\nrate = \"1/s\"\n"
 	const kill = "[event.kill]\ndo = \"kill\"\nnode = \"primary 0\"\n"
 	const whole = ". The run lasts 10s including warm-up"
-	const over = "workload.rec: the recording ends after 4s, and the workload is idle from then on. Set loop = true or shorten the duration" + whole
+	const over = "workload.rec: the recording ends after 4s, and the workload is idle from then on. " +
+		"Set loop = true or shorten the duration" + whole
 	const unseen = "event.kill: with cluster.node_timeout = 2s, the run ends before the failure is detected" + whole
 	for text, want := range map[string][]string{
 		played: {over},
-		kill + "at = \"1s\"\nfor = \"1s\"\n[node]\nsave = \"60 1\"\n": {"event.kill: the simulated node restarts empty, or with all its data if keep_data = true. A real node would load its last snapshot"},
-		played + "loop = true\n":                                            nil,
-		played + "speed = 0.4\n":                                            nil,
-		played + "rate = \"0.3/s\"\n":                                       nil,
-		played + "[strategy.a]\n[strategy.b]\nduration = \"3s\"\n":          {over + " (applies to a)"},
-		cached + "ttl = \"10s\"\n":                                          {"client.cache.ttl: the TTL of 10s is longer than the run, so no entry expires" + whole},
-		cached + "ttl = \"10s\"\ninvalidate = \"tracking\"\n":               nil,
-		cached + "ttl = \"9s\"\n":                                           nil,
-		"[network]\nlatency = \"5s\"\n":                                     {"network.latency: the mean round trip takes 10s, so no reply arrives" + whole},
-		keys + "mix = { setex = 1 }\nttl = \"10s\"\nprefill = 0\n":          {"workload.k.ttl: the TTL of 10s is longer than the run, so no key expires" + whole},
-		keys + "mix = { setex = 1 }\nttl = \"10s\"\n":                       nil,
-		keys + "mix = { lpush = 1 }\nelements = 3\n":                        {"workload.k: values keep their size, because LPUSH works on a list. Set type = \"list\" to let them grow and shrink"},
-		keys + "mix = { lpush = 1 }\ntype = \"list\"\n":                     nil,
-		keys + "mix = { hget = 1 }\nelements = 3\n":                         nil,
-		kill + "at = \"8s\"\n":                                              {unseen},
-		kill + "at = \"7900ms\"\n":                                          nil,
-		kill + "at = \"8s\"\nfor = \"1s\"\n":                                nil,
-		kill + "at = \"never\"\n":                                           nil,
-		kill + "at = \"8s\"\n[strategy.a]\ncluster.kind = \"standalone\"\n": {`cluster.node_timeout: has no effect without cluster.kind = "cluster"`},
+		kill + "at = \"1s\"\nfor = \"1s\"\n[node]\nsave = \"60 1\"\n": {"event.kill: the simulated node restarts " +
+			"empty, or with all its data if keep_data = true. A real node would load its last snapshot"},
+		played + "loop = true\n":                                   nil,
+		played + "speed = 0.4\n":                                   nil,
+		played + "rate = \"0.3/s\"\n":                              nil,
+		played + "[strategy.a]\n[strategy.b]\nduration = \"3s\"\n": {over + " (applies to a)"},
+		cached + "ttl = \"10s\"\n": {
+			"client.cache.ttl: the TTL of 10s is longer than the run, so no entry expires" + whole},
+		cached + "ttl = \"10s\"\ninvalidate = \"tracking\"\n": nil,
+		cached + "ttl = \"9s\"\n":                             nil,
+		"[network]\nlatency = \"5s\"\n":                       {"network.latency: the mean round trip takes 10s, so no reply arrives" + whole},
+		keys + "mix = { setex = 1 }\nttl = \"10s\"\nprefill = 0\n": {
+			"workload.k.ttl: the TTL of 10s is longer than the run, so no key expires" + whole},
+		keys + "mix = { setex = 1 }\nttl = \"10s\"\n": nil,
+		keys + "mix = { lpush = 1 }\nelements = 3\n": {"workload.k: values keep their size, " +
+			"because LPUSH works on a list. Set type = \"list\" to let them grow and shrink"},
+		keys + "mix = { lpush = 1 }\ntype = \"list\"\n": nil,
+		keys + "mix = { hget = 1 }\nelements = 3\n":     nil,
+		kill + "at = \"8s\"\n":                          {unseen},
+		kill + "at = \"7900ms\"\n":                      nil,
+		kill + "at = \"8s\"\nfor = \"1s\"\n":            nil,
+		kill + "at = \"never\"\n":                       nil,
+		kill + "at = \"8s\"\n[strategy.a]\n" +
+			"cluster.kind = \"standalone\"\n": {`cluster.node_timeout: has no effect without cluster.kind = "cluster"`},
 	} {
 		s, err := Parse(filepath.Join(folder, "notes.toml"), []byte(head+text), Options{})
 		if err != nil {
@@ -85,23 +91,27 @@ func TestSettingsWithoutEffect(t *testing.T) {
 	for _, test := range []struct{ setting, on string }{
 		{"client.read_from = \"any\"", "cluster.replicas = 1"},
 		{"proxy.workers = 2", "proxy.pods = 1"},
-		{"client.pool.backoff = \"1s\"", "client = { connections = 1, pool = { keep_open = true, connect_timeout = \"1s\" } }"},
+		{"client.pool.backoff = \"1s\"",
+			"client = { connections = 1, pool = { keep_open = true, connect_timeout = \"1s\" } }"},
 		{"cluster = { version = \"redis-7.0\", link_sendbuf_limit = \"1MB\" }", "cluster.version = \"redis-7.2\""},
 		{"cluster.sentinels = 5", "cluster.kind = \"sentinel\""},
-		{"cluster.version = \"redis-8\"\nnode = { io_threads = 2, prefetch_batch_max_size = 0, costs = \"redis-7.0.15\" }", "node.costs.memory_access = \"470ns\""},
+		{"cluster.version = \"redis-8\"\nnode = { io_threads = 2, prefetch_batch_max_size = 0, " +
+			"costs = \"redis-7.0.15\" }", "node.costs.memory_access = \"470ns\""},
 		{"node.tls_certificate = \"ecdsa-p256\"", "node.tls = true"},
 		{"node.costs.tls_handshake = \"1ms\"", "node.tls = true"},
 		{"node.costs.tls_connection = \"5us\"", "node.tls = true"},
 		{"node.costs.tls_byte_ns = 1", "node.tls = true"},
 		{"node.tls_auth_clients = true", "node.tls = true"},
 		{"node.maxmemory_policy = \"allkeys-lru\"", "node.maxmemory = \"1GB\""},
-		{"cluster = { version = \"redis-6.2\", allow_pubsubshard_when_down = false }", "cluster.version = \"redis-7.0\""},
+		{"cluster = { version = \"redis-6.2\", allow_pubsubshard_when_down = false }",
+			"cluster.version = \"redis-7.0\""},
 		{"cluster = { kind = \"ignite\", version = \"valkey-9\" }", "cluster.kind = \"cluster\""},
 		{"node.io_threads_do_reads = true", "node.io_threads = 4"},
 		{"node.lfu_log_factor = 3", "node.maxmemory_policy = \"allkeys-lfu\""},
 		{"node.lfu_decay_time = 3", "node.maxmemory_policy = \"allkeys-lfu\""},
 		{"node.cluster_slot_migration_write_pause_timeout = \"1s\"",
-			"cluster.version = \"redis-8.4\"\nevent.e = { at = \"1s\", do = \"drain\", node = \"primary 0\", tool = \"atomic\" }"},
+			"cluster.version = \"redis-8.4\"\nevent.e = { at = \"1s\", do = \"drain\", " +
+				"node = \"primary 0\", tool = \"atomic\" }"},
 	} {
 		const workload = "\n[workload.w]\nkind = \"counter\"\nkey = \"k\"\nrate = \"1/s\"\n[strategy.as-it-is]\n"
 		if notes := parse(t, test.setting+workload).Notes(); len(notes) != 1 {
@@ -152,7 +162,8 @@ func TestCacheWithoutGet(t *testing.T) {
 func TestRedisSettingsInDataGrid(t *testing.T) {
 	const file = "node.appendonly = true\n[workload.w]\nkind = \"counter\"\nkey = \"k\"\nrate = \"1/s\"\n" +
 		"[strategy.redis]\n[strategy.grid]\ncluster.kind = \"hazelcast\""
-	if notes := parse(t, file).Notes(); len(notes) != 1 || !strings.HasSuffix(notes[0], "these settings (applies to grid)") {
+	notes := parse(t, file).Notes()
+	if len(notes) != 1 || !strings.HasSuffix(notes[0], "these settings (applies to grid)") {
 		t.Errorf("got notes %q, want one for strategy grid", notes)
 	}
 }
@@ -184,7 +195,8 @@ func TestRequirementsNameSettings(t *testing.T) {
 	for _, r := range requirements {
 		for _, pattern := range strings.Fields(r.settings) {
 			one := requirement{prefix: r.prefix, settings: pattern}
-			if !slices.ContainsFunc(slices.Concat(AllSettings()...), func(s Setting) bool { return one.covers(s.Path) }) {
+			if !slices.ContainsFunc(slices.Concat(AllSettings()...),
+				func(s Setting) bool { return one.covers(s.Path) }) {
 				t.Errorf("%s%s matches no setting", r.prefix, pattern)
 			}
 		}

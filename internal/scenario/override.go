@@ -54,8 +54,9 @@ func (s *Scenario) Overrides() (warnings []string) {
 		strategies[o.path] = append(strategies[o.path], o.strategy)
 	}
 	for _, path := range paths {
-		warnings = append(warnings, fmt.Sprintf("the command line overrides %s, which these strategies set themselves: %s",
-			path, strings.Join(strategies[path], ", ")))
+		warnings = append(warnings,
+			fmt.Sprintf("the command line overrides %s, which these strategies set themselves: %s",
+				path, strings.Join(strategies[path], ", ")))
 	}
 	for _, path := range s.sweeps {
 		if s.scaled && strings.HasPrefix(path, "workload.") &&

@@ -24,7 +24,8 @@ func merge(base, patch *value) *value {
 	}
 	for _, key := range above.keys {
 		v := above.values[key]
-		if old := merged.values[key]; old != nil && key != "mix" { // a mix is replaced as a whole because it must sum to 1
+		if old := merged.values[key]; old != nil && key != "mix" {
+			// a mix is replaced as a whole because it must sum to 1
 			v = merge(old, v)
 		}
 		merged.set(key, v)
@@ -109,7 +110,10 @@ func (b *binder) checkPatch(patch, base *value) *value {
 			left.set(key, b.keepKnownNames(v, base.get(key), key))
 		case isSetting(key):
 			left.set(key, v)
-		case slices.Contains([]string{"title", "description", "seed", "seeds", "strategy", "thresholds", "capacity", "basis", "prices", "node_types", "vary"}, key):
+		case slices.Contains([]string{
+			"title", "description", "seed", "seeds", "strategy", "thresholds", "capacity", "basis", "prices",
+			"node_types", "vary",
+		}, key):
 			b.fail(v, "this is shared by all strategies and cannot be set in one. Move it to the top level")
 		default:
 			b.fail(v, "unknown setting%s", nearestSetting("", key, nil))

@@ -13,7 +13,9 @@ import (
 // parsePopularity parses a key popularity distribution such as "zipf(0.99)".
 func parsePopularity(text string) (workloads.Popularity, error) {
 	name, args, ok := schema.ParseCall(text)
-	p, numArgs, valid := workloads.Popularity{Kind: name}, 0, true
+	p := workloads.Popularity{Kind: name}
+	numArgs := 0
+	valid := true
 	numbers := make([]float64, max(2, len(args)))
 	for i, arg := range args {
 		x, err := strconv.ParseFloat(arg, 64)
@@ -25,11 +27,19 @@ func parsePopularity(text string) (workloads.Popularity, error) {
 	case "zipf", "scrambled-zipf", "latest":
 		p.Theta, numArgs, valid = first, 1, first <= 5 // above 5, one key gets nearly all traffic
 	case "hot-key":
-		p.Share, numArgs, valid = first, 1, first > 0 && first < 1
+		p.Share = first
+		numArgs = 1
+		valid = first > 0 && first < 1
 	case "hot-set":
-		p.Hot, p.Share, numArgs, valid = first, second, 2, first > 0 && first < 1 && second > 0 && second < 1
+		p.Hot = first
+		p.Share = second
+		numArgs = 2
+		valid = first > 0 && first < 1 && second > 0 && second < 1
 	case "gaussian":
-		p.Median, p.Stddev, numArgs, valid = first, second, 2, first <= 1 && second > 1e-6 && second < 1000
+		p.Median = first
+		p.Stddev = second
+		numArgs = 2
+		valid = first <= 1 && second > 1e-6 && second < 1000
 	case "sequential":
 		p.Repeat, numArgs = int(first), len(args)
 		valid = len(args) == 0 || len(args) == 1 && first == float64(p.Repeat) && p.Repeat >= 1 && p.Repeat <= 1_000_000
@@ -38,10 +48,12 @@ func parsePopularity(text string) (workloads.Popularity, error) {
 		ok = ok && slices.Contains(workloads.Curves(), name)
 	}
 	if !ok || !valid || len(args) != numArgs {
-		return p, fmt.Errorf(`%q is not a valid popularity distribution. Available: "uniform", "sequential", "zipf(0 to 5)", `+
-			`"scrambled-zipf(0 to 5)", "latest(0 to 5)", "hot-key(share of operations)", `+
-			`"hot-set(share of keys, share of operations)", "gaussian(median, deviation)" with both as fractions of the key count, `+
-			`and the measured curves %s`, text, strings.Join(workloads.Curves(), ", "))
+		return p, fmt.Errorf(
+			`%q is not a valid popularity distribution. Available: "uniform", "sequential", "zipf(0 to 5)", `+
+				`"scrambled-zipf(0 to 5)", "latest(0 to 5)", "hot-key(share of operations)", `+
+				`"hot-set(share of keys, share of operations)", "gaussian(median, `+
+				`deviation)" with both as fractions of the key count, `+
+				`and the measured curves %s`, text, strings.Join(workloads.Curves(), ", "))
 	}
 	return p, nil
 }

@@ -41,7 +41,8 @@ mix              = { get = 0.5, set = 0.5 }
 popularity       = "zipf(1)"
 write_popularity = "hot-key(0.6)"
 `).Strategies[0].Settings.Workloads[0]
-	if want := (workloads.Popularity{Kind: "hot-key", Share: 0.6}); w.WritePopularity == nil || *w.WritePopularity != want {
+	want := (workloads.Popularity{Kind: "hot-key", Share: 0.6})
+	if w.WritePopularity == nil || *w.WritePopularity != want {
 		t.Errorf("writes have %+v, want %+v", w.WritePopularity, want)
 	}
 }

@@ -42,7 +42,9 @@ func TestMemtierPreset(t *testing.T) {
 		w.Popularity.Kind != "uniform" || w.Mix[0].Command != "set" || math.Abs(w.Mix[0].Share-1.0/11) > 1e-12 {
 		t.Errorf("the defaults are %+v", w.Spec)
 	}
-	checkSingleErrors(t, map[string]string{`workload.a = { kind = "memtier", workers = 200 }`: `Set preset = "memtier"`})
+	checkSingleErrors(t, map[string]string{
+		`workload.a = { kind = "memtier", workers = 200 }`: `Set preset = "memtier"`,
+	})
 }
 
 // A list of keys replaces the key pattern of a preset.

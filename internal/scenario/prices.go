@@ -60,8 +60,13 @@ func (s *Settings) MonthlyCost(measured *result.Cost) *result.MonthlyCost {
 	if b.Currency() == "" && s.Node.Hardware == nil {
 		return nil
 	}
-	m := &result.MonthlyCost{Currency: b.Currency(), NodeType: s.Node.Type, Machines: measured.Machines, PeakHours: b.PeakHours,
-		OffPeakLoad: min(1, b.OffPeakLoad/s.LoadFactor())}
+	m := &result.MonthlyCost{
+		Currency:    b.Currency(),
+		NodeType:    s.Node.Type,
+		Machines:    measured.Machines,
+		PeakHours:   b.PeakHours,
+		OffPeakLoad: min(1, b.OffPeakLoad/s.LoadFactor()),
+	}
 	if b.Node.Known() {
 		m.NodePrice = b.Node.Format("h")
 		m.Nodes = new(math.Round(b.Node.Amount * HoursPerMonth * float64(measured.Machines)))
@@ -95,8 +100,10 @@ func (l *loader) prices() {
 	l.failIf(b.Memory.Known() && b.Memory.Currency != b.Core.Currency, t.at("memory"),
 		`requires a price per core in the same currency, such as core = "$25/month"`)
 	b.Node = cmp.Or(b.Node, b.Core)
-	l.failIf(b.Node.Known() && b.Transfer.Known() && b.Node.Currency != b.Transfer.Currency, t.at("cross_zone_transfer"),
-		"the prices are in different currencies, %s and %s. Use the same one for both", b.Node.Currency, b.Transfer.Currency)
+	l.failIf(b.Node.Known() && b.Transfer.Known() && b.Node.Currency != b.Transfer.Currency,
+		t.at("cross_zone_transfer"),
+		"the prices are in different currencies, %s and %s. Use the same one for both",
+		b.Node.Currency, b.Transfer.Currency)
 	l.failIf(t.has("off_peak_load") && !t.has("peak_hours"), t.at("off_peak_load"),
 		"has no effect while the peak lasts all month. Set peak_hours = 100, for example")
 	b.ownNodePrice = b.Node.Known()
@@ -117,11 +124,14 @@ func (b *binder) applyPrices(tree *value, s *Settings) {
 	s.Billing = b.billing
 	t := s.Node.Hardware
 	if p := &s.Billing; p.Core.Known() {
-		b.failIf(t != nil, tree.at("node.type"), "a node type has its own price, but prices.core is set. Remove one of the two")
-		b.failIf(t == nil && s.Node.CPULimit == 0, b.root.at("prices.core"), `requires the size of a pod. Set node.cpu_limit = "2", for example`)
+		b.failIf(t != nil, tree.at("node.type"),
+			"a node type has its own price, but prices.core is set. Remove one of the two")
+		b.failIf(t == nil && s.Node.CPULimit == 0, b.root.at("prices.core"),
+			`requires the size of a pod. Set node.cpu_limit = "2", for example`)
 		b.failIf(p.Memory.Known() && s.Node.MemoryLimit == 0, b.root.at("prices.memory"),
 			`requires the size of a pod. Set node.memory_limit = "8GiB", for example`)
-		p.Node.Amount = float64(p.Core.Amount*s.Node.CPULimit) + float64(p.Memory.Amount*float64(s.Node.MemoryLimit)/(1<<30))
+		p.Node.Amount = float64(p.Core.Amount*s.Node.CPULimit) +
+			float64(p.Memory.Amount*float64(s.Node.MemoryLimit)/(1<<30))
 	}
 	if t == nil {
 		return

@@ -24,11 +24,13 @@ func TestMonthlyCost(t *testing.T) {
 		{"no node price", `prices.cross_zone_transfer = "$0.01/GB"`, 1, unknown, 26.28},
 		{"peak without hours", own, 3, 6 * 146, 26.28},
 		{"short peak", own + "prices.peak_hours = 100", 3, 6 * 146, 0.036 * (100 + 630.0/3)},
-		{"quiet month", own + "prices.peak_hours = 100\nprices.off_peak_load = '60%'", 3, 6 * 146, 0.036 * (100 + 630*0.2)},
+		{"quiet month", own + "prices.peak_hours = 100\nprices.off_peak_load = '60%'", 3, 6 * 146,
+			0.036 * (100 + 630*0.2)},
 		{"Redis list price, free replication", r7g, 1, 6 * 730 * 0.219, 13.14},
 		{"Valkey list price", r7g + `cluster.version = "valkey-8"`, 1, 6 * 730 * 0.1752, 13.14},
 		{"own price for a type", r7g + `prices.machine = "$0.1/h"`, 1, 6 * 73, 13.14},
-		{"own price does not carry over", own + r7g + `strategy.up.node.type = "cache.r7g.xlarge"`, 1, 6 * 730 * 0.437, 13.14},
+		{"own price does not carry over", own + r7g + `strategy.up.node.type = "cache.r7g.xlarge"`, 1,
+			6 * 730 * 0.437, 13.14},
 		{"price in node_types", r7g + `node_types."cache.r7g.large".price = "$0.1/h"`, 1, 6 * 73, 13.14},
 		{"list price in another currency", r7g + `prices.machine = "100 EUR/month"`, 1, 600, unknown},
 		{"no list price", `node.type = "highmem-medium"`, 1, unknown, unknown},
@@ -41,7 +43,8 @@ func TestMonthlyCost(t *testing.T) {
 		m := s.Strategies[0].Settings.MonthlyCost(measured)
 		nodes, transfer := *cmp.Or(m.Nodes, new(float64(unknown))), *cmp.Or(m.Transfer, new(float64(unknown)))
 		if nodes != math.Round(tt.nodes) || transfer != math.Round(tt.transfer) {
-			t.Errorf("%s: nodes cost %v and transfer %v, want %v and %v", tt.name, nodes, transfer, tt.nodes, tt.transfer)
+			t.Errorf("%s: nodes cost %v and transfer %v, want %v and %v",
+				tt.name, nodes, transfer, tt.nodes, tt.transfer)
 		}
 	}
 }

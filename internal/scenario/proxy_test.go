@@ -62,10 +62,11 @@ func TestProxyErrors(t *testing.T) {
 		"[proxy]\npods = 1\nread_from = \"x\"":   "proxy.read_from: unknown value",
 		"[network]\nhop = \"1ms\"":               "network.hop: unknown setting",
 		"proxy.pods = 1\nclient.cache = { entries = 9, invalidate = \"tracking\" }": "nodes cannot track clients behind a proxy",
-		event("kill", "proxy 0"):                               `event.x.do: this action cannot target a proxy`,
-		event("crash-client", "proxy 1"):                       "proxy 1 does not exist",
-		event("partition", "client 0"):                         "applications connect to the proxies",
-		event("partition", "clients") + "\nfrom = \"proxy 0\"": "event.x.do: clients and proxies can only be cut off from nodes",
+		event("kill", "proxy 0"):         `event.x.do: this action cannot target a proxy`,
+		event("crash-client", "proxy 1"): "proxy 1 does not exist",
+		event("partition", "client 0"):   "applications connect to the proxies",
+		event("partition", "clients") +
+			"\nfrom = \"proxy 0\"": "event.x.do: clients and proxies can only be cut off from nodes",
 	} {
 		_, err := Parse("x", []byte("cluster.gossip = true\n"+text+"\n"), Options{})
 		if err == nil || !strings.Contains(err.Error(), want) {

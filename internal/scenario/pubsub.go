@@ -26,9 +26,12 @@ func (b *binder) checkSubscribers(t *value, w *Workload, s *Settings) {
 	b.failIf(subscribed && classic && c.HasSlots() && !c.Gossip, t.at("subscribers"), needsGossip)
 	b.failIf(subscribed && s.Proxy.Pods > 0, t.at("subscribers"),
 		"subscribers behind a proxy are not simulated. Remove subscribers or the proxy")
-	b.failIf(subscribed && c.KeyDistribution().IsGrid(), t.at("subscribers"), "the topics of a data grid are not simulated. Remove it")
-	b.failIf(w.Patterns > 0 && !classic, t.at("subscribed_patterns"), "only PUBLISH is tested against patterns. Set it to 0")
-	b.failIf(w.SlowSubscribers > 0 && !subscribed, t.at("slow_subscribers"), "needs subscribers. Set subscribers = 10, for example")
+	b.failIf(subscribed && c.KeyDistribution().IsGrid(), t.at("subscribers"),
+		"the topics of a data grid are not simulated. Remove it")
+	b.failIf(w.Patterns > 0 && !classic, t.at("subscribed_patterns"),
+		"only PUBLISH is tested against patterns. Set it to 0")
+	b.failIf(w.SlowSubscribers > 0 && !subscribed, t.at("slow_subscribers"),
+		"needs subscribers. Set subscribers = 10, for example")
 	b.failIf(t.has("slow_subscriber_rate") && !t.has("slow_subscribers"), t.at("slow_subscriber_rate"),
 		"needs slow_subscribers. Set slow_subscribers = 1, for example")
 	for _, key := range []string{"resubscribe_delay", "subscriber_timeout"} {

@@ -23,7 +23,8 @@ func (w *Workload) FansOut() bool { return w.hasConsumers() && w.ConsumerProtoco
 // mayAddJobs reports whether the workload can add elements to its keys. It is true if the
 // commands are unknown.
 func (w *Workload) mayAddJobs() bool {
-	return w.Kind == "queue" || !w.hasConsumers() && (len(w.Executed()) == 0 || slices.ContainsFunc(w.Executed(), wire.Command.Writes))
+	return w.Kind == "queue" ||
+		!w.hasConsumers() && (len(w.Executed()) == 0 || slices.ContainsFunc(w.Executed(), wire.Command.Writes))
 }
 
 // inDefaultGroup reports whether the workload reads a stream in a consumer group without a name.
@@ -66,12 +67,15 @@ func (b *binder) checkConsumers(t *value, w *Workload, s *Settings) {
 		"blocking commands cannot pass through a proxy that shares connections. Set proxy.pods = 0")
 	b.failIf(w.FansOut() && s.Client.ReadFrom != client.FromPrimary, t,
 		`readers that block on a replica are not modeled. Set client.read_from = "primary", or send XREAD at a rate`)
-	b.failIf(s.Origin.Enabled(), t, "with an origin database, every key is a cache entry and not a queue. Remove [origin]")
+	b.failIf(s.Origin.Enabled(), t,
+		"with an origin database, every key is a cache entry and not a queue. Remove [origin]")
 	b.failIf(len(s.Workloads) > maxWorkloadsWithConsumers, t,
 		"a scenario with consumers can have at most %d workloads", maxWorkloadsWithConsumers)
 	b.failIf(w.Sample > 0, t.at("count"), "%d queues are too many to simulate. Lower count", w.Count)
-	for _, key := range []string{"flush_interval", "queue_rate", "stored_size", "distinct_integers", "then_expire", "split",
-		"chunk_size", "chunk_first", "order", "value_sizes", "write_popularity"} {
+	for _, key := range []string{
+		"flush_interval", "queue_rate", "stored_size", "distinct_integers", "then_expire", "split",
+		"chunk_size", "chunk_first", "order", "value_sizes", "write_popularity",
+	} {
 		b.failIf(t.has(key), t.at(key), "has no effect on consumers. Remove it")
 	}
 	b.failIf(w.Kind != "queue" && t.has("popularity"), t.at("popularity"),
@@ -86,8 +90,9 @@ func (b *binder) checkProducer(t *value, w *Workload, s *Settings) {
 	}
 	want := s.Workloads[i].ConsumerProtocol().Type
 	if j := slices.IndexFunc(w.Sent(), func(c wire.Command) bool { return c.Adds() && !c.AppliesTo(want) }); j >= 0 {
-		b.fail(cmp.Or(t.find("mix"), t.at("command")), "%v would fail with WRONGTYPE, because the consumers of workload.%s "+
-			"need a %s. Use a command that adds to a %[3]s", w.Sent()[j], s.Workloads[i].Name, want)
+		b.fail(cmp.Or(t.find("mix"), t.at("command")),
+			"%v would fail with WRONGTYPE, because the consumers of workload.%s "+
+				"need a %s. Use a command that adds to a %[3]s", w.Sent()[j], s.Workloads[i].Name, want)
 	}
 }
 
@@ -99,8 +104,10 @@ func (s *Settings) queueNotes() (notes []string) {
 		fed := slices.ContainsFunc(s.Workloads, func(o Workload) bool { return o.sameKeys(w) && o.mayAddJobs() })
 		rival := slices.IndexFunc(s.Workloads[:i], func(o Workload) bool { return o.inDefaultGroup() && o.sameKeys(w) })
 		if rival >= 0 && w.inDefaultGroup() {
-			notes = append(notes, fmt.Sprintf("workload.%s: these consumers are in the same group as those of workload.%s, and "+
-				"compete for entries. Set consumer_group = %[1]q if both should receive every entry", w.Name, s.Workloads[rival].Name))
+			notes = append(notes,
+				fmt.Sprintf("workload.%s: these consumers are in the same group as those of workload.%s, and "+
+					"compete for entries. Set consumer_group = %[1]q if both should receive every entry", w.Name,
+					s.Workloads[rival].Name))
 		}
 		switch {
 		case blocks && !w.hasConsumers():

@@ -79,14 +79,17 @@ func (b *binder) randomDurations(tree *value) *randomDurations {
 		}
 		s := again.settings(tree)
 		for i := range again.errs {
-			again.errs[i].Msg += `. The distribution can produce this value, so narrow it, for example with "uniform(from, to)"`
+			again.errs[i].Msg += `. The distribution can produce this value, so narrow it, ` +
+				`for example with "uniform(from, to)"`
 		}
 		return s, again.errs
 	}
 	// Also try alternating between minimum and maximum, because adjacent values such as the
 	// times of rate steps must stay in order.
 	for _, ends := range [][2]int{{0, 0}, {1, 1}, {0, 1}, {1, 0}} {
-		_, b.errs = r.read(func(i int, l randomDuration) time.Duration { return l.quantile(ends[i%2] * (quantiles - 1)) })
+		_, b.errs = r.read(func(i int, l randomDuration) time.Duration {
+			return l.quantile(ends[i%2] * (quantiles - 1))
+		})
 		if len(b.errs) > 0 {
 			return nil
 		}
@@ -118,7 +121,8 @@ func (s Settings) Draw(seed uint64) (Settings, error) {
 
 // Longest returns the settings with every random duration at its maximum.
 func (s Settings) Longest() Settings {
-	s, _ = s.withDurations(func(_ int, l randomDuration) time.Duration { return l.quantile(quantiles - 1) }) // validated at load time
+	// validated at load time
+	s, _ = s.withDurations(func(_ int, l randomDuration) time.Duration { return l.quantile(quantiles - 1) })
 	return s
 }
 
@@ -165,7 +169,8 @@ func applyDiff(in, from, to reflect.Value) {
 // and giving its value for seed.
 func (r *randomDurations) notes(seed uint64) (notes []string) {
 	for i := 0; r != nil && i < len(r.all); i++ {
-		notes = append(notes, fmt.Sprintf("%s: drawn once per run (%v with seed %d). Run several seeds to see the effect of its variation",
+		notes = append(notes, fmt.Sprintf(
+			"%s: drawn once per run (%v with seed %d). Run several seeds to see the effect of its variation",
 			r.all[i].path, r.all[i].draw(seed), seed))
 	}
 	return notes

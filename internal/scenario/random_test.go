@@ -26,7 +26,10 @@ func TestRandomDurationsAreDrawn(t *testing.T) {
 	tier.Slow(t)
 	for _, setting := range slices.Concat(AllSettings()...) {
 		read := func(value any) (*Scenario, error) {
-			return Parse("f", []byte(randomScenario), Options{Load: 2, Set: []string{fmt.Sprintf("%s=%v", setting.Path, value)}})
+			return Parse("f", []byte(randomScenario), Options{
+				Load: 2,
+				Set:  []string{fmt.Sprintf("%s=%v", setting.Path, value)},
+			})
 		}
 		if setting.Type != "duration" || !strings.Contains(setting.Path, ".") {
 			continue
@@ -73,7 +76,8 @@ func TestInvalidRandomDurations(t *testing.T) {
 		"cluster.node_timeout=exponential(15s)": "out of range (from 100ms). The distribution can produce this value",
 		`workload.NAME.steps=[{at="uniform(1s, 3s)", rate="1/s"}, {at="uniform(2s, 4s)", rate="2/s"}]`: "The distribution can produce this value",
 	} {
-		if _, err := Parse("f", []byte(randomScenario), Options{Set: []string{set}}); !strings.Contains(fmt.Sprint(err), want) {
+		_, err := Parse("f", []byte(randomScenario), Options{Set: []string{set}})
+		if !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: %v, want %q", set, err, want)
 		}
 	}

@@ -19,16 +19,18 @@ import (
 // Options override the contents of a scenario file. They correspond to command-line flags.
 // The zero value of each field leaves the file's setting unchanged.
 type Options struct {
-	Set             []string       `json:"set"`         // path=value pairs, applied to the file and to every strategy
-	Strategies      []string       `json:"strategies"`  // names of the strategies to run
-	Seed            *uint64        `json:"seed,string"` // first seed
-	Seeds           *int           `json:"seeds"`       // number of seeds
-	Duration        *time.Duration `json:"duration_ns"` // simulated time to measure
-	AutoSeeds       bool           `json:"auto_seeds"`  // add seeds until every threshold is decided
-	Load            float64        `json:"load"`        // factor by which to multiply the offered load
-	SLO             []string       `json:"-"`           // limits to add to capacity.slo
-	Assume          []string       `json:"-"`           // like Set, but replaces only the file's shared settings; see [result.Case]
-	ExtraStrategies string         `json:"-"`           // TOML with additional strategies, to which [vary] and Set do not apply
+	Set        []string       `json:"set"`         // path=value pairs, applied to the file and to every strategy
+	Strategies []string       `json:"strategies"`  // names of the strategies to run
+	Seed       *uint64        `json:"seed,string"` // first seed
+	Seeds      *int           `json:"seeds"`       // number of seeds
+	Duration   *time.Duration `json:"duration_ns"` // simulated time to measure
+	AutoSeeds  bool           `json:"auto_seeds"`  // add seeds until every threshold is decided
+	Load       float64        `json:"load"`        // factor by which to multiply the offered load
+	SLO        []string       `json:"-"`           // limits to add to capacity.slo
+	// like Set, but replaces only the file's shared settings; see [result.Case]
+	Assume []string `json:"-"`
+	// TOML with additional strategies, to which [vary] and Set do not apply
+	ExtraStrategies string `json:"-"`
 
 	// AllowExternalFiles allows traffic recordings outside the scenario's directory. They are rejected by
 	// default so that an untrusted scenario cannot copy private files into a report.
@@ -67,7 +69,11 @@ func Parse(name string, data []byte, opts Options) (*Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := loader{binder: binder{shared: &shared{recordings: newRecordings(name, opts), file: root, root: root}}, scenario: &s, selected: opts.Strategies}
+	l := loader{
+		binder:   binder{shared: &shared{recordings: newRecordings(name, opts), file: root, root: root}},
+		scenario: &s,
+		selected: opts.Strategies,
+	}
 	l.extra = extra.at("strategy")
 	s.scaled = opts.Load > 0 && opts.Load != 1
 	l.applyOverrides(opts)
@@ -300,7 +306,8 @@ func (b *binder) settings(tree *value) Settings {
 	for i := range s.Events {
 		e := &s.Events[i]
 		t := tree.at("event").at(e.Name)
-		if e.Restarts() && !t.has("keep_data") { // a clean shutdown saves a snapshot if save points are set; a crash does not
+		if e.Restarts() && !t.has("keep_data") {
+			// a clean shutdown saves a snapshot if save points are set; a crash does not
 			e.KeepData = s.Node.AppendOnly || s.Node.Save != "" && e.RestartsCleanly()
 		}
 		if s.Cluster.Kind == KindStandalone && !t.has("handover") {

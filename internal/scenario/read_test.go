@@ -219,26 +219,50 @@ func TestBadOptions(t *testing.T) {
 		opts Options
 		want string
 	}{
-		{Options{Set: []string{"primaries"}}, `--set: "primaries" has no value. Use path=value, such as cluster.primaries=6`},
+		{
+			Options{Set: []string{"primaries"}},
+			`--set: "primaries" has no value. Use path=value, such as cluster.primaries=6`,
+		},
 		{Options{Set: []string{"cluster.replicas="}},
 			`--set: "cluster.replicas=" has no value. Use path=value, such as cluster.primaries=6`},
 		{Options{Set: []string{`cluster.replicas=""`}},
 			`--set: "cluster.replicas=\"\"" has no value. Use path=value, such as cluster.primaries=6`},
 		{Options{Set: []string{"a b=1"}}, `--set: "a b" is not a valid setting path. For example: cluster.primaries`},
-		{Options{Set: []string{"cluster.primary=6"}}, `--set: cluster.primary: unknown setting. Did you mean cluster.primaries?`},
+		{
+			Options{Set: []string{"cluster.primary=6"}},
+			`--set: cluster.primary: unknown setting. Did you mean cluster.primaries?`,
+		},
 		{Options{Set: []string{"workload.page-view.rate=1/s"}},
 			`--set: workload.page-view: unknown workload. Did you mean "page-views"?`},
 		{Options{Set: []string{"strategy.sufix-x16.seed=1"}},
 			`--set: strategy.sufix-x16: unknown strategy. Did you mean "suffix-x16"?`},
 		{Options{Set: []string{`workload.catalogue.steps=[{at = "1s", rate = 5}]`}},
 			`--set: workload.catalogue.steps[0].rate: 5 has no unit. Write "5/s"`},
-		{Options{Set: []string{"cluster.node_timeout=15000"}}, `--set: cluster.node_timeout: 15000 has no unit. Write "15000ms"`},
+		{
+			Options{Set: []string{"cluster.node_timeout=15000"}},
+			`--set: cluster.node_timeout: 15000 has no unit. Write "15000ms"`,
+		},
 		{Options{Set: []string{"client.timeout='3000'"}}, `--set: client.timeout: 3000 has no unit. Write "3000ms"`},
-		{Options{Set: []string{"workload.catalogue.ttl=1800"}}, `--set: workload.catalogue.ttl: 1800 has no unit. Write "1800s"`},
-		{Options{Set: []string{"network.latency=15"}}, `--set: network.latency: 15 has no unit. Write "15s", "15ms" or "15us"`},
-		{Options{Set: []string{"node.maxmemory=-1"}}, "--set: node.maxmemory: -1 is out of range (0 or 1KiB to 1024TiB)"},
-		{Options{Set: []string{"node.maxmemory=12gb"}}, `--set: node.maxmemory: "12gb" uses a redis.conf unit. Write "12GiB"`},
-		{Options{Set: []string{"node.maxmemory=500m"}}, `--set: node.maxmemory: "500m" uses a redis.conf unit. Write "500MB"`},
+		{
+			Options{Set: []string{"workload.catalogue.ttl=1800"}},
+			`--set: workload.catalogue.ttl: 1800 has no unit. Write "1800s"`,
+		},
+		{
+			Options{Set: []string{"network.latency=15"}},
+			`--set: network.latency: 15 has no unit. Write "15s", "15ms" or "15us"`,
+		},
+		{
+			Options{Set: []string{"node.maxmemory=-1"}},
+			"--set: node.maxmemory: -1 is out of range (0 or 1KiB to 1024TiB)",
+		},
+		{
+			Options{Set: []string{"node.maxmemory=12gb"}},
+			`--set: node.maxmemory: "12gb" uses a redis.conf unit. Write "12GiB"`,
+		},
+		{
+			Options{Set: []string{"node.maxmemory=500m"}},
+			`--set: node.maxmemory: "500m" uses a redis.conf unit. Write "500MB"`,
+		},
 		{Options{Set: []string{"cluster.maxmemory-policy=noeviction"}},
 			"--set: cluster.maxmemory-policy: unknown setting. Did you mean node.maxmemory_policy?"},
 		{Options{Set: []string{"cluster.cluster-node-timeout=15s"}},
@@ -247,8 +271,14 @@ func TestBadOptions(t *testing.T) {
 			"--set: cluster.replicas-per-shard: unknown setting. Did you mean cluster.replicas?"},
 		{Options{Set: []string{"client.socket_timeout=3s"}},
 			"--set: client.socket_timeout: unknown setting. Did you mean client.timeout?"},
-		{Options{Set: []string{"node.appendonly=yes"}}, `--set: node.appendonly: "yes" is not true or false. Write true`},
-		{Options{Set: []string{"event.x={at=5, do='kill', node='primary 0'}"}}, `--set: event.x.at: 5 has no unit. Write "5s"`},
+		{
+			Options{Set: []string{"node.appendonly=yes"}},
+			`--set: node.appendonly: "yes" is not true or false. Write true`,
+		},
+		{
+			Options{Set: []string{"event.x={at=5, do='kill', node='primary 0'}"}},
+			`--set: event.x.at: 5 has no unit. Write "5s"`,
+		},
 		{Options{Seeds: &zero}, "--seeds: seeds: 0 is out of range (1 to 10000)"},
 		{Options{Duration: &negative}, `--duration: duration: "-1s" is not a duration. For example: "10s" or "1.5ms"`},
 		{Options{Strategies: []string{"baselin"}}, `--strategy: unknown strategy "baselin". Did you mean "baseline"?`},

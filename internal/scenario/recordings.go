@@ -34,11 +34,17 @@ type recordingFile struct {
 }
 
 func newRecordings(scenario string, opts Options) *recordings {
-	return &recordings{dir: filepath.Dir(scenario), allowExternal: opts.AllowExternalFiles, fsys: opts.FS, cache: map[recordingKey]*recordingFile{}}
+	return &recordings{
+		dir:           filepath.Dir(scenario),
+		allowExternal: opts.AllowExternalFiles,
+		fsys:          opts.FS,
+		cache:         map[recordingKey]*recordingFile{},
+	}
 }
 
 // errExternalFile is returned for a recording outside the scenario's directory.
-var errExternalFile = errors.New("the file is outside the scenario's directory. Move it there, or pass --allow-external-files")
+var errExternalFile = errors.New(
+	"the file is outside the scenario's directory. Move it there, or pass --allow-external-files")
 
 // checkAllowed returns errExternalFile if path, after resolving symbolic links, is
 // outside the scenario's directory and external files are not allowed.

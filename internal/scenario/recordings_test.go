@@ -76,7 +76,8 @@ func TestRecorded(t *testing.T) {
 		{two, "", ""},
 		{two, "speed = 2\nfrom = \"500ms\"\nfor = \"1s\"\nloop = true\nformat = \"csv\"", ""},
 		{two, "rate = \"1k/s\"\nsteps = [{at = \"1s\", rate = \"2k/s\"}]", ""},
-		{two, "rate = \"1k/s\"\nspeed = 2", "a.toml:5: workload.sale.speed: speed has no effect because rate replaces the recording's timestamps"},
+		{two, "rate = \"1k/s\"\nspeed = 2",
+			"a.toml:5: workload.sale.speed: speed has no effect because rate replaces the recording's timestamps"},
 		{two, "arrivals = \"constant\"",
 			"a.toml:4: workload.sale.arrivals: has no effect without rate. Remove it"},
 		{two, "workers = 5", `a.toml:4: workload.sale.workers: does not apply to kind "recorded"`},
@@ -94,7 +95,8 @@ func TestRecorded(t *testing.T) {
 			t.Errorf("%s: got %v, want %s", tt.more, err, tt.want)
 		}
 	}
-	if _, err := parseWithRecording(t, two, strings.ReplaceAll(replayScenario, "sale.csv", "sail.csv"), Options{}); err == nil ||
+	if _, err := parseWithRecording(t, two, strings.ReplaceAll(replayScenario, "sale.csv", "sail.csv"),
+		Options{}); err == nil ||
 		!strings.HasPrefix(err.Error(), `a.toml:3: workload.sale.file: "sail.csv" does not exist in `) {
 		t.Errorf("missing file: unexpected result: %v", err)
 	}
@@ -104,8 +106,10 @@ func TestRecorded(t *testing.T) {
 // scenario's hash.
 func TestRecordingAffectsHash(t *testing.T) {
 	const one, other = "time,command,key\n1,get,a\n", "time,command,key\n1,get,b\n"
-	a, err1 := parseWithRecording(t, one, replayScenario+"[strategy.x]\n[strategy.y.workload.sale]\nspeed = 2", Options{})
-	b, err2 := parseWithRecording(t, other, replayScenario+"[strategy.x]\n[strategy.y.workload.sale]\nspeed = 2", Options{})
+	a, err1 := parseWithRecording(t, one,
+		replayScenario+"[strategy.x]\n[strategy.y.workload.sale]\nspeed = 2", Options{})
+	b, err2 := parseWithRecording(t, other,
+		replayScenario+"[strategy.x]\n[strategy.y.workload.sale]\nspeed = 2", Options{})
 	if err1 != nil || err2 != nil {
 		t.Fatal(err1, err2)
 	}
@@ -140,7 +144,8 @@ func TestExternalRecording(t *testing.T) {
 		if allowed != (err == nil) || err != nil && !strings.Contains(err.Error(), "outside the scenario's directory") {
 			t.Errorf("%s: %v", file, err)
 		}
-		if _, err := Parse(filepath.Join(inside, "a.toml"), []byte(text), Options{AllowExternalFiles: true}); err != nil {
+		if _, err := Parse(filepath.Join(inside, "a.toml"), []byte(text),
+			Options{AllowExternalFiles: true}); err != nil {
 			t.Errorf("%s is allowed: %v", file, err)
 		}
 	}

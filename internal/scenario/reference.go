@@ -16,10 +16,11 @@ import (
 
 // A Setting documents one setting of a scenario file.
 type Setting struct {
-	Path        string   // such as "client.cache.ttl"; NAME stands for a user-chosen name
-	Default     string   // in TOML syntax, or "" if there is no default
-	Range       string   // valid range such as "1 to 1000", or the choices; "" if unrestricted
-	Type        string   // "duration", "distribution", "bytes", "bytes/s", "/s", "share", "cores", "bool", "int", "float", "text" or ""
+	Path    string // such as "client.cache.ttl"; NAME stands for a user-chosen name
+	Default string // in TOML syntax, or "" if there is no default
+	Range   string // valid range such as "1 to 1000", or the choices; "" if unrestricted
+	// "duration", "distribution", "bytes", "bytes/s", "/s", "share", "cores", "bool", "int", "float", "text" or ""
+	Type        string
 	Choices     []string // valid values, or nil if the setting is not an enumeration
 	Only        []string // workload kinds or event actions that accept the setting; empty means all
 	Synonyms    []string // other names that users might try
@@ -75,12 +76,21 @@ var allSettings = sync.OnceValue(func() [][]Setting {
 	top = append(top,
 		Setting{Path: "strategy.NAME.*", Common: true,
 			Description: "overrides duration, warmup or any setting below for one strategy, using the same path"},
-		Setting{Path: "vary.*", Common: true,
-			Description: "list of values for any setting below, such as cluster.primaries = [3, 6]; every strategy runs with each value"},
-		Setting{Path: "thresholds.NAME", Common: true,
-			Description: `conditions that the named strategy must meet ("*" for all strategies), such as ["p99 < 2ms"]; see simulate list metrics`})
+		Setting{
+			Path:   "vary.*",
+			Common: true,
+			Description: "list of values for any setting below, such as cluster.primaries = [3, 6]; " +
+				"every strategy runs with each value",
+		},
+		Setting{
+			Path:   "thresholds.NAME",
+			Common: true,
+			Description: `conditions that the named strategy must meet ("*" for all strategies), ` +
+				`such as ["p99 < 2ms"]; see simulate list metrics`,
+		})
 	tables := [][]Setting{top}
-	for _, s := range append(schema.Settings(reflect.TypeFor[Scenario](), ""), schema.Settings(reflect.TypeFor[Settings](), "")...) {
+	for _, s := range append(schema.Settings(reflect.TypeFor[Scenario](), ""),
+		schema.Settings(reflect.TypeFor[Settings](), "")...) {
 		switch t := s.Field.Type; {
 		case t == reflect.TypeFor[[]Workload]():
 			tables = append(tables, describe("workload.NAME.", "", reflect.TypeFor[workloadTable]()))
@@ -105,9 +115,17 @@ func describe(path, name string, t reflect.Type) (all []Setting) {
 		}
 		shared := name == "proxy" && len(s.Field.Index) > 1 && s.Field.Tag.Get("about-proxy") == ""
 		if s.Tag("about") != "" && !shared {
-			all = append(all, Setting{Path: path + s.Key, Default: formatDefault(&s, path), Range: s.Tag("range"),
-				Type: settingType(&s), Choices: settingChoices(&s), Only: s.Words("only"), Synonyms: s.Words("also"), Description: s.Tag("about"),
-				Common: s.Tag("common") == "true" && name != "proxy"})
+			all = append(all, Setting{
+				Path:        path + s.Key,
+				Default:     formatDefault(&s, path),
+				Range:       s.Tag("range"),
+				Type:        settingType(&s),
+				Choices:     settingChoices(&s),
+				Only:        s.Words("only"),
+				Synonyms:    s.Words("also"),
+				Description: s.Tag("about"),
+				Common:      s.Tag("common") == "true" && name != "proxy",
+			})
 			last := &all[len(all)-1]
 			if choices := settingChoices(&s); len(choices) > 10 {
 				last.Range = "simulate list " + s.Tag("list")
@@ -123,8 +141,11 @@ func describe(path, name string, t reflect.Type) (all []Setting) {
 		}
 	}
 	if name == "proxy" {
-		all = append(all, Setting{Path: "proxy.*",
-			Description: "client settings that control how the proxy talks to the nodes, such as read_from, retries or cache"})
+		all = append(all, Setting{
+			Path: "proxy.*",
+			Description: "client settings that control how the proxy talks to the nodes, " +
+				"such as read_from, retries or cache",
+		})
 	}
 	return all
 }

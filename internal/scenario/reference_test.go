@@ -85,7 +85,8 @@ func TestSettingsPage(t *testing.T) {
 	var b strings.Builder
 	b.WriteString(`# Settings
 
-Most scenarios need only the common settings below, which ` + "`simulate list settings`" + ` also prints. The rest of this page
+Most scenarios need only the common settings below, which ` + "`simulate list settings`" +
+		` also prints. The rest of this page
 describes every setting, as ` + "`simulate list settings --all`" + ` does. NAME stands for a name that you choose.
 
 ## Common settings
@@ -166,7 +167,8 @@ func TestJSONSchema(t *testing.T) {
 
 // The actions reference page lists every action.
 func TestActionsPage(t *testing.T) {
-	page := "# Actions\n\nAn event's `do` setting names one of the actions below. `simulate list actions` prints the same\n" +
+	page := "# Actions\n\nAn event's `do` setting names one of the actions below. " +
+		"`simulate list actions` prints the same\n" +
 		"list. The [event settings](settings.md#event) control when an action runs and which nodes it targets.\n\n" +
 		"| Action | Description | Settings |\n|---|---|---|\n"
 	for _, a := range Actions() {

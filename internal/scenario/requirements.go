@@ -41,14 +41,16 @@ var clusterRequirements = []requirement{
 		func(u *usage) bool { return u.Cluster.Kind == KindClientSharded }},
 	{"cluster.", "replicas", `with cluster.kind = "client-sharded", whose servers have no replicas. Remove it`,
 		func(u *usage) bool { return u.Cluster.Kind != KindClientSharded }},
-	{"cluster.", "primaries", `on a standalone or Sentinel deployment, which has one primary. Set cluster.kind = "cluster" to shard`,
+	{"cluster.", "primaries",
+		`on a standalone or Sentinel deployment, which has one primary. Set cluster.kind = "cluster" to shard`,
 		func(u *usage) bool { return u.Cluster.Kind != KindStandalone && !u.usesSentinel() }},
 	{"cluster.", "slots", "unless it has one entry per primary. Add entries, or change cluster.primaries",
 		func(u *usage) bool { return len(u.Cluster.Slots) == u.Cluster.Primaries }},
 	{"cluster.", "version machines", "without a cluster.kind that runs Redis or Valkey",
 		func(u *usage) bool { return u.Cluster.GridMembers() == 0 }},
 	{"cluster.", "link_sendbuf_limit",
-		`without cluster.version = "redis-7.2" or later; for older versions, the kernel is assumed to accept every write`,
+		`without cluster.version = "redis-7.2" or later; for older versions, ` +
+			`the kernel is assumed to accept every write`,
 		func(u *usage) bool { return u.behavior().LimitsLinkWrites }},
 	{"cluster.", "allow_pubsubshard_when_down", `without cluster.version = "redis-7.0" or later`,
 		func(u *usage) bool { return !u.Cluster.olderThan("redis-7.0") }},
@@ -56,7 +58,9 @@ var clusterRequirements = []requirement{
 
 var nodeRequirements = []requirement{
 	{"node.", "tls_* costs.tls_*", "without node.tls = true", func(u *usage) bool { return u.Node.TLS }},
-	{"node.", "cpu_period cpu_burst", "without a limit in node.cpu_limit", func(u *usage) bool { return u.Node.CPULimit > 0 }},
+	{"node.", "cpu_period cpu_burst", "without a limit in node.cpu_limit", func(u *usage) bool {
+		return u.Node.CPULimit > 0
+	}},
 
 	{"node.", "io_threads_do_reads prefetch_batch_max_size costs.io_thread_*", "without node.io_threads = 2 or more",
 		func(u *usage) bool { return u.Node.IOThreads > 1 }},
@@ -67,8 +71,11 @@ var nodeRequirements = []requirement{
 	{"node.", "prefetch_batch_max_size", "without node.costs.memory_access, the memory stall that prefetching avoids",
 		func(u *usage) bool { costs, _ := u.Node.Costs.Resolve(); return costs.MemoryAccess > 0 }},
 
-	{"node.", "lfu_*", "without an LFU policy in node.maxmemory_policy", func(u *usage) bool { return u.usesPolicy("-lfu") }},
-	{"node.", "maxmemory_policy", "without a limit in node.maxmemory", // LFU policies count accesses even without a limit
+	{"node.", "lfu_*", "without an LFU policy in node.maxmemory_policy", func(u *usage) bool {
+		return u.usesPolicy("-lfu")
+	}},
+	// LFU policies count accesses even without a limit
+	{"node.", "maxmemory_policy", "without a limit in node.maxmemory",
 		func(u *usage) bool { return u.Node.Maxmemory > 0 || strings.HasSuffix(u.Node.MaxmemoryPolicy, "-lfu") }},
 	{"node.", "maxmemory_samples maxmemory_eviction_tenacity lazyfree_lazy_eviction costs.evict*",
 		"without a limit in node.maxmemory", func(u *usage) bool { return u.Node.Maxmemory > 0 }},
@@ -95,7 +102,8 @@ var nodeRequirements = []requirement{
 
 	{"node.", "*appendfsync* auto_aof_* costs.aof_append", "without node.appendonly = true",
 		func(u *usage) bool { return u.Node.AppendOnly }},
-	{"node.", "fork_* snapshot_rate fsync_latency costs.copy_on_write", "without node.save, node.appendonly or replicas",
+	{"node.", "fork_* snapshot_rate fsync_latency costs.copy_on_write",
+		"without node.save, node.appendonly or replicas",
 		func(u *usage) bool {
 			return u.Node.AppendOnly || u.Node.Save != "" || u.mayReplicate() || len(u.Events) > 0
 		}},
@@ -117,45 +125,59 @@ var nodeRequirements = []requirement{
 
 var clientRequirements = []requirement{
 	{"client.", `read_from initial_slot_map on_moved max_redirects asking refresh_* check_replicas when_disconnected
-		close_stale_connections subscribe_to_sentinels`, "behind a proxy, which routes the commands. Use the [proxy] table instead",
+		close_stale_connections subscribe_to_sentinels`,
+		"behind a proxy, which routes the commands. Use the [proxy] table instead",
 		func(u *usage) bool { return u.Proxy.Pods == 0 }},
 	{"client.", "stateless cpu_per_slot_map pool.connect_* pool.keep_open pool.backoff* pool.strands_waiters",
 		"behind a proxy, where clients have no slot map and connect instantly. Remove it, or set proxy.pods = 0",
 		func(u *usage) bool { return u.Proxy.Pods == 0 }},
 
 	{"client.", "max_redirects on_moved asking refresh_on_ask", withoutCluster, (*usage).hasSlots},
-	{"client.", "refresh_on_error refresh_command", "with Sentinel, whose clients always ask a Sentinel after an error. Remove it",
+	{"client.", "refresh_on_error refresh_command",
+		"with Sentinel, whose clients always ask a Sentinel after an error. Remove it",
 		func(u *usage) bool { return u.Cluster.NumSentinels() == 0 }},
-	{"client.", "refresh_* cpu_per_slot_map check_replicas close_stale_connections", `without cluster.kind = "cluster" or "sentinel"`,
+	{"client.", "refresh_* cpu_per_slot_map check_replicas close_stale_connections",
+		`without cluster.kind = "cluster" or "sentinel"`,
 		func(u *usage) bool {
 			return u.hasSlots() || u.usesSentinel() || u.Client.ReadFrom != client.FromPrimary && u.mayReplicate()
 		}},
 	{"client.", "subscribe_to_sentinels", withoutSentinel, (*usage).usesSentinel},
 	{"client.", "read_from check_replicas", withoutReplicas, (*usage).mayReplicate},
-	{"client.", "refresh_synchronized", "without client.refresh_interval", func(u *usage) bool { return u.Client.RefreshInterval > 0 }},
-	{"client.", "refresh_select", "without client.refresh_sources = 2 or more", func(u *usage) bool { return u.Client.RefreshSources > 1 }},
+	{"client.", "refresh_synchronized", "without client.refresh_interval", func(u *usage) bool {
+		return u.Client.RefreshInterval > 0
+	}},
+	{"client.", "refresh_select", "without client.refresh_sources = 2 or more", func(u *usage) bool {
+		return u.Client.RefreshSources > 1
+	}},
 
 	{"client.", "retry_on retry_delays retry_reads_only batch_retries", "without client.retries = 1 or more",
 		func(u *usage) bool { return u.Client.Retries > 0 }},
 	{"client.", "retry_backoff* retry_jitter", "without client.retries = 1 or more",
 		func(u *usage) bool { return u.Client.Retries > 0 || u.Client.WhenDisconnected != client.Connect }},
 	{"client.", "retries", beyondMaxAttempts, func(u *usage) bool { return u.allowsRepeats(u.Client.Retries) }},
-	{"client.", "max_redirects", beyondMaxAttempts, func(u *usage) bool { return u.allowsRepeats(u.Client.MaxRedirects) }},
+	{"client.", "max_redirects", beyondMaxAttempts, func(u *usage) bool {
+		return u.allowsRepeats(u.Client.MaxRedirects)
+	}},
 	{"client.", "retry_backoff", "beyond client.retry_backoff_max. Raise that too",
 		func(u *usage) bool {
 			return u.Client.RetryBackoffMax == 0 || u.Client.RetryBackoff <= u.Client.RetryBackoffMax
 		}},
 	{"client.", "pool.backoff", "without client.pool.keep_open = true or connect_retries",
 		func(u *usage) bool { return u.Client.Pool.KeepOpen || u.Client.Pool.ConnectRetries > 0 }},
-	{"client.", "pool.backoff_max", "without client.pool.keep_open = true", func(u *usage) bool { return u.Client.Pool.KeepOpen }},
+	{"client.", "pool.backoff_max", "without client.pool.keep_open = true", func(u *usage) bool {
+		return u.Client.Pool.KeepOpen
+	}},
 
-	{"client.", "cores", "without client.cpu_per_command, cpu_per_value, cpu_per_slot_map, a local cache or buffered writes",
+	{"client.", "cores",
+		"without client.cpu_per_command, cpu_per_value, cpu_per_slot_map, a local cache or buffered writes",
 		func(u *usage) bool {
 			c := &u.Client
 			buffers := func(w Workload) bool { return w.FlushInterval > 0 || w.QueueRate > 0 }
-			return !c.CPUPerCommand.IsZero() || c.CPUPerValue+c.CPUPerSlotMap > 0 || c.Cache.Entries > 0 || u.anyWorkload(buffers)
+			return !c.CPUPerCommand.IsZero() || c.CPUPerValue+c.CPUPerSlotMap > 0 || c.Cache.Entries > 0 ||
+				u.anyWorkload(buffers)
 		}},
-	{"client.", "wait_timeout", "without wait_replicas in a workload. To limit the wait for a connection, set client.pool.wait_timeout",
+	{"client.", "wait_timeout",
+		"without wait_replicas in a workload. To limit the wait for a connection, set client.pool.wait_timeout",
 		func(u *usage) bool { return u.anyWorkload(func(w Workload) bool { return w.WaitReplicas > 0 }) }},
 	{"client.", "split chunk_*", `without multi-key operations, such as those of a workload with kind = "batch"`,
 		func(u *usage) bool {
@@ -167,16 +189,20 @@ var clientRequirements = []requirement{
 
 	{"client.cache.", "*", "without GET, HGETALL, ZRANGE or a similar read in a workload; other reads bypass it",
 		func(u *usage) bool { return u.maySend(wire.Command.IsCacheable) }},
-	{"client.cache.", "ttl jitter policy warm cost stale_for invalidate tracking_*", "without client.cache.entries = 1 or more",
+	{"client.cache.", "ttl jitter policy warm cost stale_for invalidate tracking_*",
+		"without client.cache.entries = 1 or more",
 		func(u *usage) bool { return u.Client.Cache.Entries > 0 }},
-	{"client.cache.", "stale_for", `without client.cache.coalesce = "stale"`, func(u *usage) bool { return u.Client.Cache.Coalesce == "stale" }},
+	{"client.cache.", "stale_for", `without client.cache.coalesce = "stale"`, func(u *usage) bool {
+		return u.Client.Cache.Coalesce == "stale"
+	}},
 	{"client.cache.", "tracking_*", `without client.cache.invalidate = "tracking"`,
 		func(u *usage) bool { return u.Client.Cache.Invalidate == "tracking" }},
 	{"client.sampler.", "sample_ratio", "without client.sampler.counters = 1 or more",
 		func(u *usage) bool { return u.Client.Sampler.Counters > 0 }},
 }
 
-const beyondMaxAttempts = "beyond client.max_attempts, which counts the first attempt and may come from the library. Raise that too"
+const beyondMaxAttempts = "beyond client.max_attempts, which counts the first attempt and may come from the library. " +
+	"Raise that too"
 
 var otherRequirements = []requirement{
 	{"proxy.", "*", "without proxy.pods = 1 or more", func(u *usage) bool { return u.Proxy.Pods > 0 }},
@@ -185,20 +211,29 @@ var otherRequirements = []requirement{
 	{"origin.", "*", "without origin.concurrency = 1 or more", func(u *usage) bool { return u.Origin.Enabled() }},
 	{"origin.", "*", "without GET in a workload; other reads bypass it",
 		func(u *usage) bool { return u.maySend(func(c wire.Command) bool { return c == wire.GET }) }},
-	{"origin.", "poll_interval recheck", "without origin.lock_ttl", func(u *usage) bool { return u.Origin.LockTTL > 0 }},
+	{"origin.", "poll_interval recheck", "without origin.lock_ttl", func(u *usage) bool {
+		return u.Origin.LockTTL > 0
+	}},
 	{"origin.", "fill_time", "without origin.warm = true", func(u *usage) bool { return u.Origin.Warm }},
 
-	{"network.", "node_burst.credit", "without network.node_burst.bandwidth", func(u *usage) bool { return u.Network.NodeBurst.Bandwidth > 0 }},
+	{"network.", "node_burst.credit", "without network.node_burst.bandwidth", func(u *usage) bool {
+		return u.Network.NodeBurst.Bandwidth > 0
+	}},
 
-	{"prices.", "machine", "without node.type at the top level. To price the types that strategies choose, set node_types.NAME.price",
+	{"prices.", "machine",
+		"without node.type at the top level. To price the types that strategies choose, set node_types.NAME.price",
 		func(u *usage) bool { return u.Billing.ownNodePrice }},
 	{"prices.", "peak_hours", "without node.type or a price in prices.cross_zone_transfer",
 		func(u *usage) bool { return u.Billing.Currency() != "" || u.Node.Hardware != nil }},
-	{"prices.", "cross_zone_transfer", "without cluster.zones = 2 or more", func(u *usage) bool { return u.Cluster.Zones > 1 }},
+	{"prices.", "cross_zone_transfer", "without cluster.zones = 2 or more", func(u *usage) bool {
+		return u.Cluster.Zones > 1
+	}},
 
-	{"workload.NAME.", "write_popularity wait_replicas queue_rate flush_*", "on a workload that only reads. Add a write such as set or incr",
+	{"workload.NAME.", "write_popularity wait_replicas queue_rate flush_*",
+		"on a workload that only reads. Add a write such as set or incr",
 		func(u *usage) bool { return u.workload.hasConsumers() || u.workload.maySend(wire.Command.Writes) }},
-	{"workload.NAME.", "distinct_integers", "without an LFU policy and node.maxmemory = 0, under which shared integers share a counter",
+	{"workload.NAME.", "distinct_integers",
+		"without an LFU policy and node.maxmemory = 0, under which shared integers share a counter",
 		func(u *usage) bool { return u.usesPolicy("-lfu") && u.Node.Maxmemory == 0 }},
 	{"workload.NAME.", "chunk_first", "without chunk_size",
 		func(u *usage) bool { return u.Client.ChunkSize > 0 || u.workload.ChunkSize != nil }},

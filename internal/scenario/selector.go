@@ -58,8 +58,11 @@ func (b *binder) placement(v *value, all *[]fault.PlacementOverride) {
 		`%s is not a table. For example: { "primaries 0 to 2" = "zone 1" }`, schema.Describe(v.data))
 	*all = nil
 	for _, nodes := range v.table().keys {
-		text, where, before := "", v.get(nodes), len(b.errs)
-		if b.bind(where, &text); len(b.errs) > before {
+		text := ""
+		where := v.get(nodes)
+		before := len(b.errs)
+		b.bind(where, &text)
+		if len(b.errs) > before {
 			continue
 		}
 		who, err1 := ParseSelector(nodes)
@@ -67,7 +70,8 @@ func (b *binder) placement(v *value, all *[]fault.PlacementOverride) {
 		switch {
 		case err1 != nil || !isStatic(who):
 			b.fail(where,
-				`%q does not name a fixed set of nodes. Examples: "primary 0", "primaries 0 to 2", "replica 0.1", "added 0"`, nodes)
+				`%q does not name a fixed set of nodes. Examples: "primary 0", "primaries 0 to 2", `+
+					`"replica 0.1", "added 0"`, nodes)
 		case err2 != nil || at.Kind != fault.AtMachine && at.Kind != fault.AtZone:
 			b.fail(where, `%q is not a machine or a zone. Examples: "zone 1", "machine 3"`, text)
 		default:
@@ -100,7 +104,8 @@ func (s *Settings) MissingTarget(p fault.Selector) string {
 	case fault.AtPrimaries, fault.AtReplicas:
 		what, count, i = "primary", c.Primaries, p.J
 	case fault.AtReplica:
-		if what, count = "primary", c.Primaries; p.I < c.Primaries {
+		what, count = "primary", c.Primaries
+		if p.I < c.Primaries {
 			what, count, i, who = "replica", c.Replicas.Of(p.I), p.J, fmt.Sprintf("primary %d", p.I)
 		}
 	case fault.AtMachine:

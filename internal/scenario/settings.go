@@ -159,7 +159,8 @@ func (s Slots) Table() (*slots.Table, error) {
 	for primary, ranges := range s {
 		for slot := range slots.In(ranges...) {
 			if table[slot] != slots.None {
-				return nil, fmt.Errorf("slot %d is assigned to both primary %d and primary %d", slot, table[slot], primary)
+				return nil, fmt.Errorf("slot %d is assigned to both primary %d and primary %d",
+					slot, table[slot], primary)
 			}
 			table[slot] = slots.Owner(primary)
 		}
@@ -172,7 +173,12 @@ func (s Slots) Table() (*slots.Table, error) {
 
 // Topology returns the initial layout of the cluster. The settings must be valid.
 func (c *Cluster) Topology() client.Topology {
-	s := client.Topology{Primaries: c.Primaries, Replicas: c.Replicas.Of(0), Distribution: c.KeyDistribution(), Sentinels: c.NumSentinels()}
+	s := client.Topology{
+		Primaries:    c.Primaries,
+		Replicas:     c.Replicas.Of(0),
+		Distribution: c.KeyDistribution(),
+		Sentinels:    c.NumSentinels(),
+	}
 	if len(c.Slots) == c.Primaries && s.Distribution == slots.HashSlots {
 		s.Owners, _ = c.Slots.Table() // validated at load time
 	}

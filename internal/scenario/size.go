@@ -34,7 +34,8 @@ func (s *Settings) SampleAbove(keys int) {
 // machines have.
 func (b *binder) checkSize(tree *value, s *Settings) {
 	length := s.runTime()
-	b.failIf(length > maxRunTime || length < 0, tree.at("duration"), "the run lasts %v including warm-up, which exceeds the limit of 240h", length)
+	b.failIf(length > maxRunTime || length < 0, tree.at("duration"),
+		"the run lasts %v including warm-up, which exceeds the limit of 240h", length)
 	operations := s.operations()
 	b.failIf(operations > maxOperations, tree.at("duration"),
 		"%.0f billion operations exceed the limit of 10 billion. Shorten the run or lower the rates", operations/1e9)
@@ -42,7 +43,8 @@ func (b *binder) checkSize(tree *value, s *Settings) {
 		w := &s.Workloads[i]
 		b.failIf(w.Workers > 0 && w.ThinkTime.Mean() == 0 && (w.QueueRate > 0 || w.FlushInterval > 0),
 			tree.at("workload."+w.Name).at("workers"),
-			"buffered writes are acknowledged immediately, so workers without think time would write at an unbounded rate. Set rate or think_time")
+			"buffered writes are acknowledged immediately, so workers without think time would write at an unbounded "+
+				"rate. Set rate or think_time")
 	}
 	m := s.estimateMemory()
 	culprit, fewer := tree.at("workload"), "keys"
@@ -57,7 +59,8 @@ func (b *binder) checkSize(tree *value, s *Settings) {
 		culprit, fewer = tree.at("duration"), "operations than the cluster can serve, or shorten the run"
 	}
 	b.failIf(m.sum() > maxRunBytes, culprit,
-		"the simulation would need %.0f GB of memory, which exceeds the limit of %.0f GB. Use fewer %s", math.Ceil(m.sum()/1e9), maxRunBytes/1e9, fewer)
+		"the simulation would need %.0f GB of memory, which exceeds the limit of %.0f GB. Use fewer %s",
+		math.Ceil(m.sum()/1e9), maxRunBytes/1e9, fewer)
 }
 
 func (s *Settings) runTime() time.Duration { return s.Warmup + s.Duration }
@@ -157,7 +160,8 @@ func (s *Settings) waitingJobs(i int) float64 {
 		}
 		if p := o.ConsumerProtocol(); p != nil && (j == i || !w.FansOut() && !p.FansOut) {
 			each := float64(max(1, o.CountOf(p.Command(queue.Wait))))
-			taken += float64(each * (requests(o.Workers, o.ThinkTime.Mean()) + requests(o.Consumers, o.ProcessingTime.Mean())))
+			taken += float64(each *
+				(requests(o.Workers, o.ThinkTime.Mean()) + requests(o.Consumers, o.ProcessingTime.Mean())))
 		}
 		sent := float64(o.Rate*run) + requests(o.Workers, o.ThinkTime.Mean())
 		jobs := float64(sent * o.jobsPerOperation())

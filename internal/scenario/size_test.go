@@ -31,7 +31,9 @@ func TestMemoryLimit(t *testing.T) {
 func TestQueueMemoryLimit(t *testing.T) {
 	const text = "duration = \"100h\"\n[workload.w]\nkind = \"counter\"\nkey = \"k\"\nqueue_rate = \"10/s\"\n"
 	for load, want := range map[string]string{
-		"rate = \"1k/s\"": "", "rate = \"5k/s\"": "duration: the simulation would need 36 GB of memory", "workers = 10": "unbounded rate",
+		"rate = \"1k/s\"":                     "",
+		"rate = \"5k/s\"":                     "duration: the simulation would need 36 GB of memory",
+		"workers = 10":                        "unbounded rate",
 		"workers = 10\nthink_time = \"10ms\"": "",
 	} {
 		_, err := Parse("f", []byte(text+load), Options{})

@@ -40,7 +40,8 @@ func TestInvalidSlotAssignment(t *testing.T) {
 		`["0-99", 3]`:             "x:3: cluster.slots[1]: 3 is not a quoted string",
 		`{ a = "0-99", b = "1" }`: "x:3: cluster.slots: a table is not a quoted string",
 	} {
-		_, err := Parse("x", []byte("[cluster]\nprimaries = 2\nslots = "+list+"\n[workload.w]\nkind='counter'\nkey='a'\nrate='1/s'"), Options{})
+		_, err := Parse("x", []byte("[cluster]\nprimaries = 2\nslots = "+list+
+			"\n[workload.w]\nkind='counter'\nkey='a'\nrate='1/s'"), Options{})
 		if err == nil || !strings.HasPrefix(err.Error(), want) ||
 			strings.Contains(err.Error(), "\n") {
 			t.Errorf("%s: got %v, want %s", list, err, want)

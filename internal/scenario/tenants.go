@@ -51,7 +51,8 @@ func (b *binder) inheritWorkloads(tree *value) *value {
 func (b *binder) inheritWorkload(all *value, name string) *value {
 	own := all.get(name)
 	if !own.has("part_of") {
-		b.failIf(own.has("share"), own.at("share"), `requires part_of, the workload that this is a share of. Set part_of = "NAME"`)
+		b.failIf(own.has("share"), own.at("share"),
+			`requires part_of, the workload that this is a share of. Set part_of = "NAME"`)
 		return own
 	}
 	v, parent := own.get("part_of"), all.get(own.table().text("part_of"))
@@ -64,13 +65,15 @@ func (b *binder) inheritWorkload(all *value, name string) *value {
 		b.fail(v, "%s is itself a tenant. Name the workload that holds the total traffic", schema.Describe(v.data))
 		return nil
 	case slices.Contains(workloadKinds(), kind) && !slices.Contains(workloadSettings(kind), "part_of"):
-		b.fail(v, `%s is of kind %q. Only a workload of kind "keys" or "batch" can have tenants`, schema.Describe(v.data), kind)
+		b.fail(v, `%s is of kind %q. Only a workload of kind "keys" or "batch" can have tenants`,
+			schema.Describe(v.data), kind)
 		return nil
 	}
 	b.require(own, "share", `"25%"`)
 	b.require(own, "keys", `"{acme}:%d"`)
 	for _, key := range tenantLoadSettings {
-		b.failIf(own.has(key), own.at(key), "the tenant's share already determines its load. Remove %s, or remove part_of and share", key)
+		b.failIf(own.has(key), own.at(key),
+			"the tenant's share already determines its load. Remove %s, or remove part_of and share", key)
 	}
 	if b.hasErrors(own) {
 		return nil
@@ -109,7 +112,8 @@ const maxDerivedKeys = 1_000_000
 func (b *binder) countKeys(t *value, w *Workload, s *Settings) {
 	v := t.at("total_size")
 	b.failIf(t.has("count"), v, "count is also set. Remove one of the two")
-	b.failIf(w.KeyList != nil, v, `applies only to a key pattern such as keys = "product:%%d", not to a list. Remove it`)
+	b.failIf(w.KeyList != nil, v,
+		`applies only to a key pattern such as keys = "product:%%d", not to a list. Remove it`)
 	if b.hasErrors(v) {
 		return
 	}
@@ -120,7 +124,8 @@ func (b *binder) countKeys(t *value, w *Workload, s *Settings) {
 	each := s.bytesPerKey(w) * float64(max(1, len(w.Fields)))
 	count := math.Round(float64(w.TotalSize) / each)
 	b.failIf(count < 1, v, "is less than the %.0f bytes that one key uses. Raise it or lower value_size", each)
-	b.failIf(count > maxCount, v, "amounts to %.0f billion keys, which exceeds the limit of 100 billion. Lower it or raise value_size", count/1e9)
+	b.failIf(count > maxCount, v,
+		"amounts to %.0f billion keys, which exceeds the limit of 100 billion. Lower it or raise value_size", count/1e9)
 	w.Count = int(min(max(1, count), maxCount))
 }
 
@@ -131,13 +136,16 @@ func (l *loader) countKeysOf(base *value) {
 	if !slices.ContainsFunc(all.table().keys, func(name string) bool { return all.get(name).has("total_size") }) {
 		return
 	}
-	b, s, counts := binder{shared: l.shared}, schema.Default[Settings](), map[*value]int{}
+	b := binder{shared: l.shared}
+	s := schema.Default[Settings]()
+	counts := map[*value]int{}
 	tree := b.inheritWorkloads(dropResets(base))
 	b.table(tree, &s, "")
 	for i := range s.Workloads {
 		if w := &s.Workloads[i]; w.TotalSize > 0 {
 			t := tree.get("workload").get(w.Name)
-			if b.countKeys(t, w, &s); !b.hasErrors(t) {
+			b.countKeys(t, w, &s)
+			if !b.hasErrors(t) {
 				counts[t.get("total_size")] = w.Count
 			}
 		}
@@ -166,10 +174,15 @@ func (s *Settings) bytesPerKey(w *Workload) float64 {
 
 // splitOffTenants divides the load and the keys of whole between it and its tenants.
 func (b *binder) splitOffTenants(all *value, whole *Workload, s *Settings) {
-	share, count, size, tenantKeys := 0.0, whole.Count, whole.TotalSize, 0
+	share := 0.0
+	count := whole.Count
+	size := whole.TotalSize
+	tenantKeys := 0
 	setting, amount := "count", func(keys int) string { return text.Plural(float64(keys), "key") }
 	if size > 0 {
-		setting, amount = "total_size", func(keys int) string { return text.Bytes.Short(float64(size) * float64(keys) / float64(count)) }
+		setting, amount = "total_size", func(keys int) string {
+			return text.Bytes.Short(float64(size) * float64(keys) / float64(count))
+		}
 	}
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
@@ -180,10 +193,12 @@ func (b *binder) splitOffTenants(all *value, whole *Workload, s *Settings) {
 		b.failIf(w.KeyPattern != "" && w.KeyPattern == whole.KeyPattern, t.at("keys"),
 			"%s has the same keys. Give the tenant its own, such as \"%s:%%d\"", whole.Name, w.Name)
 		share += w.Fraction
-		b.failIf(share >= 1 && !b.hasErrors(t), t.at("share"), "the tenants of %s have %.4g%% of its traffic. Their shares must add up to less than 100%%",
+		b.failIf(share >= 1 && !b.hasErrors(t), t.at("share"),
+			"the tenants of %s have %.4g%% of its traffic. Their shares must add up to less than 100%%",
 			whole.Name, 100*share)
 		w.Spec = w.Scale(w.Fraction)
-		if !t.has("count") && !t.has("total_size") && w.KeyList == nil && strings.Contains(patternVerbs(w.KeyPattern), "d") {
+		if !t.has("count") && !t.has("total_size") && w.KeyList == nil &&
+			strings.Contains(patternVerbs(w.KeyPattern), "d") {
 			w.Count, w.TotalSize = max(1, int(float64(count)*w.Fraction)), int64(float64(size)*w.Fraction)
 		}
 		if whole.KeyList != nil {
@@ -195,7 +210,8 @@ func (b *binder) splitOffTenants(all *value, whole *Workload, s *Settings) {
 		}
 		whole.Count, tenantKeys = whole.Count-taken, tenantKeys+taken
 		b.failIf(whole.Count < 1 && share < 1 && !b.hasErrors(all), cmp.Or(t.get("total_size"), t.at("count")),
-			"the tenants of %s hold %s, but %[1]s has only %[3]s in total, including theirs. Lower this, or raise workload.%[1]s.%[4]s",
+			"the tenants of %s hold %s, but %[1]s has only %[3]s in total, including theirs. Lower this, "+
+				"or raise workload.%[1]s.%[4]s",
 			whole.Name, amount(tenantKeys), amount(count), setting)
 		whole.Count = max(1, whole.Count)
 	}
@@ -213,5 +229,6 @@ func (s *Settings) HasTenants(workload string) bool {
 // countsMisses reports whether the results for w depend on which individual keys exist or
 // are cached, which sampling distorts.
 func (s *Settings) countsMisses(w *Workload) bool {
-	return !w.TTL.IsZero() || w.HasMissingKeys() || s.Client.Cache.Enabled() || s.Proxy.Cache.Enabled() || s.Origin.Enabled()
+	return !w.TTL.IsZero() || w.HasMissingKeys() || s.Client.Cache.Enabled() || s.Proxy.Cache.Enabled() ||
+		s.Origin.Enabled()
 }

@@ -18,9 +18,12 @@ func TestTenants(t *testing.T) {
 		{"share of the data", appWorkload + size + acmeTenant + quarter, 75_000, 25_000},
 		{"own size", appWorkload + size + acmeTenant + quarter + "total_size = '5.36MB'", 90_000, 10_000},
 		{"own count", appWorkload + size + acmeTenant + quarter + "count = 10", 99_990, 10},
-		{"smaller values keep the count", appWorkload + size + acmeTenant + quarter + "[strategy.s.workload.app]\nvalue_size = '10B'", 75_000, 25_000},
-		{"a new size changes it", appWorkload + size + acmeTenant + quarter + "[strategy.s.workload.app]\ntotal_size = '107.2MB'", 150_000, 50_000},
-		{"so does a count", appWorkload + size + acmeTenant + quarter + "[strategy.s.workload.app]\ncount = 400", 300, 100},
+		{"smaller values keep the count", appWorkload + size + acmeTenant + quarter +
+			"[strategy.s.workload.app]\nvalue_size = '10B'", 75_000, 25_000},
+		{"a new size changes it", appWorkload + size + acmeTenant + quarter +
+			"[strategy.s.workload.app]\ntotal_size = '107.2MB'", 150_000, 50_000},
+		{"so does a count", appWorkload + size + acmeTenant + quarter + "[strategy.s.workload.app]\ncount = 400", 300,
+			100},
 	} {
 		s := lastSettings(t, tt.text)
 		app, acme := &s.Workloads[0], &s.Workloads[1]
@@ -28,7 +31,8 @@ func TestTenants(t *testing.T) {
 			t.Errorf("%s: %d and %d keys, want %d and %d", tt.name, app.Count, acme.Count, tt.appKeys, tt.acmeKeys)
 		}
 		if app.Rate != 75_000 || acme.Rate != 25_000 || acme.ValueSize != app.ValueSize {
-			t.Errorf("%s: rates are %v and %v, value sizes %d and %d", tt.name, app.Rate, acme.Rate, app.ValueSize, acme.ValueSize)
+			t.Errorf("%s: rates are %v and %v, value sizes %d and %d",
+				tt.name, app.Rate, acme.Rate, app.ValueSize, acme.ValueSize)
 		}
 	}
 }
@@ -37,15 +41,17 @@ func TestTenantErrors(t *testing.T) {
 	const app, acme = appWorkload + "total_size = '1GB'\n", acmeTenant + "share = '60%'\n"
 	checkSingleErrors(t, map[string]string{
 		app + "count = 10": "count is also set",
-		appWorkload + "total_size = '1KiB'\nelements = 100":                       "that one key uses",
-		appWorkload + "data_size = '40GB'":                                        "total_size",
-		"cluster.data_size = '40GB'":                                              "workload.NAME.total_size",
-		app + "share = '25%'":                                                     "requires part_of",
-		app + acmeTenant:                                                          "share is missing",
-		app + acmeTenant + "share = '100%'":                                       "out of range",
-		app + acme + "rate = '1k/s'":                                              "share already determines",
-		app + acme + "total_size = '2GB'":                                         "hold 2 GB, but app has only 1 GB in total",
-		appWorkload + "count = 1000\n" + acme + "count = 5000":                    "hold 5000 keys, but app has only 1000 keys in total",
+		appWorkload + "total_size = '1KiB'\nelements = 100": "that one key uses",
+		appWorkload + "data_size = '40GB'":                  "total_size",
+		"cluster.data_size = '40GB'":                        "workload.NAME.total_size",
+		app + "share = '25%'":                               "requires part_of",
+		app + acmeTenant:                                    "share is missing",
+		app + acmeTenant + "share = '100%'":                 "out of range",
+		app + acme + "rate = '1k/s'":                        "share already determines",
+		app + acme +
+			"total_size = '2GB'": "hold 2 GB, but app has only 1 GB in total",
+		appWorkload + "count = 1000\n" + acme +
+			"count = 5000": "hold 5000 keys, but app has only 1000 keys in total",
 		app + "mix = { gte = 1 }\n" + acme:                                        "gte",
 		app + "[workload.b]\npart_of = 'ap'\nshare = 0.1\nkeys = 'b:%d'":          `Did you mean "app"?`,
 		app + "[workload.b]\npart_of = 'app'\nshare = 0.1\nkeys = 'app:%d'":       "same keys",

@@ -154,7 +154,8 @@ func (p *thresholdParser) quantity(name string) (result.Quantity, error) {
 	case name == "":
 		return result.Quantity{}, fmt.Errorf(`the threshold is empty. For example: "p99 < 10ms"`)
 	case !known:
-		hint := cmp.Or(metricHint(name), schema.Suggest(name, collect.Names()), ". Run 'simulate list metrics --all' to see them all")
+		hint := cmp.Or(metricHint(name), schema.Suggest(name, collect.Names()),
+			". Run 'simulate list metrics --all' to see them all")
 		return result.Quantity{}, fmt.Errorf("unknown metric %q%s", name, hint)
 	}
 	q := result.Quantity{Metric: name}
@@ -255,7 +256,8 @@ func (p *thresholdParser) value(t *Threshold, in valueUnit) (err error) {
 	for p.peek() == "*" {
 		p.next()
 		factor, err := strconv.ParseFloat(word, 64)
-		if t.Factor *= factor; err != nil || !(factor > 0 && t.Factor > 0 && t.Factor < 1e12) {
+		t.Factor *= factor
+		if err != nil || !(factor > 0 && t.Factor > 0 && t.Factor < 1e12) {
 			return fmt.Errorf(`%q is not a factor. For example: "1.2 * baseline"`, word)
 		}
 		word = p.next()
@@ -352,7 +354,8 @@ func (p *thresholdParser) window(q *result.Quantity, metric collect.Metric) (err
 		return nil
 	}
 	if !metric.AcceptsWindow() {
-		return fmt.Errorf("%s describes an event or the whole run and does not take a time window. Remove the window", metric.Name)
+		return fmt.Errorf("%s describes an event or the whole run and does not take a time window. Remove the window",
+			metric.Name)
 	}
 	p.next()
 	w := &q.Window
@@ -371,7 +374,8 @@ func (p *thresholdParser) window(q *result.Quantity, metric collect.Metric) (err
 		if err == nil && length == 0 {
 			return fmt.Errorf("the window is empty. For example: %q", word+" "+w.FromEvent+" for 5s")
 		}
-		if w.To = length; word == "before" {
+		w.To = length
+		if word == "before" {
 			w.From, w.To = -length, 0
 		}
 		return err

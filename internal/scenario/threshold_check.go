@@ -153,7 +153,8 @@ func (c *thresholdChecker) checkQuantity(at *value, q *result.Quantity, st *Stra
 		c.fail(at, "unknown admin command %q%s", command, schema.Suggest(command, toolCommands()))
 	}
 	if end := st.Settings.Warmup + st.Settings.Duration; earliestEnd(&q.Window, st.Settings.Events) > end {
-		c.fail(at, "the window extends past the end of the %v run in strategy %s. Use an earlier end time", end, st.Name)
+		c.fail(at, "the window extends past the end of the %v run in strategy %s. Use an earlier end time",
+			end, st.Name)
 	}
 }
 
@@ -255,7 +256,8 @@ func (c *thresholdChecker) checkCycle(at *value, t Threshold) {
 	}
 	if chain := c.findPath(t.Reference.Strategy, t.Strategy, quantity, map[string]bool{}); chain != nil {
 		c.fail(at,
-			"the thresholds compare strategies in a cycle: %s -> %s. Remove one of the thresholds", t.Strategy, strings.Join(chain,
+			"the thresholds compare strategies in a cycle: %s -> %s. Remove one of the thresholds",
+			t.Strategy, strings.Join(chain,
 				" -> "))
 		return
 	}

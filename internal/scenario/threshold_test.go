@@ -24,8 +24,9 @@ func TestParseThreshold(t *testing.T) {
 		{"p99 != 0", result.Condition{Quantity: p99, Op: "!=", Factor: 1}},
 		{"p99.9 from 5s to 10s > 250us",
 			result.Condition{Quantity: result.Quantity{Metric: "p99.9", Window: window}, Op: ">", Low: 250, Factor: 1}},
-		{"throughput >= 120k/s", result.Condition{Quantity: result.Quantity{Metric: "throughput"}, Op: ">=", Low: 120_000,
-			Factor: 1}},
+		{"throughput >= 120k/s",
+			result.Condition{Quantity: result.Quantity{Metric: "throughput"}, Op: ">=", Low: 120_000,
+				Factor: 1}},
 		{"moved.count == 2k", result.Condition{Quantity: result.Quantity{Metric: "moved.count"}, Op: "==", Low: 2000,
 			Factor: 1}},
 		{"errors.rate < 90%", result.Condition{Quantity: result.Quantity{Metric: "errors.rate"}, Op: "<", Low: 0.9,
@@ -42,12 +43,33 @@ func TestParseThreshold(t *testing.T) {
 		{"p99 in [1ms, 2ms]", result.Condition{Quantity: p99, Op: "in", Low: 1000, High: 2000}},
 		{"p99 within 5% of 2ms", result.Condition{Quantity: p99, Op: "within", Low: 2000, Factor: 1, Tolerance: 0.05}},
 		{"p99 within 5% of 2 * b",
-			result.Condition{Quantity: p99, Op: "within", Factor: 2, Tolerance: 0.05, Reference: &result.Reference{Strategy: "b", Quantity: p99}}},
-		{"p99 < b", result.Condition{Quantity: p99, Op: "<", Factor: 1, Reference: &result.Reference{Strategy: "b", Quantity: p99}}},
+			result.Condition{
+				Quantity:  p99,
+				Op:        "within",
+				Factor:    2,
+				Tolerance: 0.05,
+				Reference: &result.Reference{Strategy: "b", Quantity: p99},
+			}},
+		{"p99 < b", result.Condition{
+			Quantity:  p99,
+			Op:        "<",
+			Factor:    1,
+			Reference: &result.Reference{Strategy: "b", Quantity: p99},
+		}},
 		{"p99 < 1.2*6-primaries",
-			result.Condition{Quantity: p99, Op: "<", Factor: 1.2, Reference: &result.Reference{Strategy: "6-primaries", Quantity: p99}}},
+			result.Condition{
+				Quantity:  p99,
+				Op:        "<",
+				Factor:    1.2,
+				Reference: &result.Reference{Strategy: "6-primaries", Quantity: p99},
+			}},
 		{"p99 < 10ms.max",
-			result.Condition{Quantity: p99, Op: "<", Factor: 1, Reference: &result.Reference{Strategy: "10ms", Quantity: maximum}}},
+			result.Condition{
+				Quantity:  p99,
+				Op:        "<",
+				Factor:    1,
+				Reference: &result.Reference{Strategy: "10ms", Quantity: maximum},
+			}},
 		{"p99{workload: w} < 2 * self.p99.9 from 5s to 10s", result.Condition{
 			Quantity: result.Quantity{Metric: "p99", Selector: map[string]string{"workload": "w"}}, Op: "<",
 			Factor:    2,
@@ -98,7 +120,8 @@ func TestTrivialThresholds(t *testing.T) {
 	}
 	for _, expr := range []string{
 		"p99 > 0", "p99 <= 0", "p99 in [0, 1ms]", "errors.rate < 100%", "errors.rate == 100%", "errors.rate >= 100%",
-		"errors.rate after kill for 5s == never", "failover.recovered < never", "errors.rate >= 0 in 0% to 50% of seeds",
+		"errors.rate after kill for 5s == never", "failover.recovered < never",
+		"errors.rate >= 0 in 0% to 50% of seeds",
 	} {
 		if _, err := parseThreshold(expr, "a", []string{"a"}); err != nil {
 			t.Errorf("%q: %v", expr, err)
@@ -187,7 +210,8 @@ func TestConditionImplies(t *testing.T) {
 	for _, test := range tests {
 		a, b := saved(test.a), saved(test.b)
 		if a.Implies(b) != test.forth || b.Implies(a) != test.andBack {
-			t.Errorf("%q implies %q: %v, and conversely: %v; want %v and %v", test.a, test.b, a.Implies(b), b.Implies(a), test.forth, test.andBack)
+			t.Errorf("%q implies %q: %v, and conversely: %v; want %v and %v",
+				test.a, test.b, a.Implies(b), b.Implies(a), test.forth, test.andBack)
 		}
 		if !a.Implies(a) || !b.Implies(b) {
 			t.Errorf("%q or %q does not imply itself", test.a, test.b)

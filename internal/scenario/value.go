@@ -73,7 +73,8 @@ func (v *value) get(key string) *value { return v.table().values[key] }
 func (v *value) find(path string) *value {
 	for key := range strings.SplitSeq(path, ".") {
 		key, index, _ := strings.Cut(key, "[")
-		if v = v.get(key); v == nil {
+		v = v.get(key)
+		if v == nil {
 			return nil
 		}
 		if i, err := strconv.Atoi(strings.TrimSuffix(index, "]")); err == nil {

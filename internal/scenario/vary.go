@@ -69,7 +69,8 @@ func (l *loader) declare() {
 	for _, s := range l.scenario.Strategies {
 		d := result.Declaration{Name: s.Name, VariantOf: origins[s.Name]}
 		for i, v := range l.swept[s.Name] {
-			if v == nil || i >= len(l.scenario.sweeps) { // the strategy sets this value itself, or its name is a duplicate
+			if v == nil || i >= len(l.scenario.sweeps) {
+				// the strategy sets this value itself, or its name is a duplicate
 				continue
 			}
 			text := fmt.Sprint(v.data)

@@ -33,11 +33,13 @@ func TestVary(t *testing.T) {
 		last.Settings.Workloads[0].Shards != 4 || len(last.Changes) != 3 {
 		t.Errorf("got %s: %+v", last.Name, last.Changes)
 	}
-	if s, err = Parse("f.toml", []byte(varied), Options{Strategies: []string{"split"}}); err != nil || len(s.Strategies) != 4 {
+	s, err = Parse("f.toml", []byte(varied), Options{Strategies: []string{"split"}})
+	if err != nil || len(s.Strategies) != 4 {
 		t.Errorf("strategy split alone: %+v, %v", s, err)
 	}
 	own := strings.Replace(varied, "[thresholds]", "[strategy.own]\ncluster.primaries = 4\n[thresholds]", 1)
-	if s, err = Parse("f.toml", []byte(own), Options{Strategies: []string{"own"}}); err != nil || len(s.Strategies) != 2 ||
+	s, err = Parse("f.toml", []byte(own), Options{Strategies: []string{"own"}})
+	if err != nil || len(s.Strategies) != 2 ||
 		s.Strategies[1].Name != "own-latency-1ms" || s.Strategies[1].Settings.Cluster.Primaries != 4 {
 		t.Errorf("a strategy with a value of its own: %+v, %v", s, err)
 	}
@@ -45,7 +47,8 @@ func TestVary(t *testing.T) {
 		"expected a non-empty list of values": "cluster.primaries = 3",
 		"is not a whole number":               "cluster.primaries = [3, 6.5]",
 		"Did you mean":                        "cluster.primarys = [3, 6]",
-		"exceed the limit":                    "cluster.primaries = [1, 2, 3, 4, 5, 6, 7, 8, 9]\nnode.io_threads = [1, 2, 3, 4, 5, 6, 7, 8]",
+		"exceed the limit": "cluster.primaries = [1, 2, 3, 4, 5, 6, 7, 8, 9]\n" +
+			"node.io_threads = [1, 2, 3, 4, 5, 6, 7, 8]",
 	} {
 		_, err := Parse("f.toml", []byte(strings.Replace(varied, "cluster.primaries = [3, 6]", bad, 1)), Options{})
 		if err == nil || !strings.Contains(err.Error(), want) {

@@ -82,7 +82,8 @@ func (b *binder) workload(name string, v *value) Workload {
 		w.KeyPattern, w.Count = "", len(list) // the list replaces a preset's pattern
 	}
 	b.failIf(slices.Contains(collectionTypes(), kind), v.at("kind"),
-		`%s is a value type, not a workload kind. Set kind = "keys", type = %q and elements = 1000, for example`, kind, kind)
+		`%s is a value type, not a workload kind. Set kind = "keys", type = %q and elements = 1000, for example`,
+		kind, kind)
 	_, isPreset := workloads.LookupPreset(kind)
 	b.failIf(isPreset, v.at("kind"), `%s is a preset, not a workload kind. Set preset = %q instead`, kind, kind)
 	if fields := v.get("fields"); fields != nil {
@@ -103,12 +104,18 @@ func (b *binder) workload(name string, v *value) Workload {
 
 // applyPreset copies the keys, value sizes and commands from preset.
 func (w *Workload) applyPreset(preset *workloads.Spec) {
-	w.Kind, w.KeyPattern, w.Count, w.Popularity = preset.Kind, preset.KeyPattern, preset.Count, preset.Popularity
-	if w.ValueSizes = preset.ValueSizes; w.ValueSizes == nil {
+	w.Kind = preset.Kind
+	w.KeyPattern = preset.KeyPattern
+	w.Count = preset.Count
+	w.Popularity = preset.Popularity
+	w.ValueSizes = preset.ValueSizes
+	if w.ValueSizes == nil {
 		w.ValueSize = preset.ValueSize
 	}
 	w.Command, w.Size, w.Order, w.Mix = preset.Command, preset.Size, preset.Order, preset.Mix
-	w.Protocol, w.Consumers, w.BlockTimeout = preset.Protocol, preset.Consumers, preset.BlockTimeout
+	w.Protocol = preset.Protocol
+	w.Consumers = preset.Consumers
+	w.BlockTimeout = preset.BlockTimeout
 }
 
 // checkWorkloads rejects workloads that are inconsistent with themselves, each other
@@ -150,7 +157,8 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 		b.checkWrites(t, w, s)
 		b.checkSubscribers(t, w, s)
 		inheritsErrors := w.PartOf != "" && b.hasErrors(all.at(w.PartOf))
-		if !b.hasErrors(t) && !inheritsErrors && (w.Kind != "recorded" || w.Recording != nil) { // package workloads does the remaining checks
+		if !b.hasErrors(t) && !inheritsErrors && (w.Kind != "recorded" || w.Recording != nil) {
+			// package workloads does the remaining checks
 			if err := cmp.Or(w.Validate(), w.ValidateTags(s.Cluster.Primaries)); err != nil {
 				b.fail(t, "%s", strings.ReplaceAll(err.Error(), "\n", "; "))
 			}
@@ -242,12 +250,16 @@ func (b *binder) checkKeys(t *value, w *Workload) {
 		}
 		return
 	}
-	keys, tags, verbs := t.at("keys"), t.at("tags"), patternVerbs(w.KeyPattern)
+	keys := t.at("keys")
+	tags := t.at("tags")
+	verbs := patternVerbs(w.KeyPattern)
 	for _, verb := range []byte(verbs) {
 		b.failIf(strings.IndexByte("dtf", verb) < 0, keys,
 			"unknown placeholder %%%c. Available: %%d (number), %%t (tag), %%f (field), %%%%", verb)
 	}
-	numbered, tagged, fielded := strings.Contains(verbs, "d"), strings.Contains(verbs, "t"), strings.Contains(verbs, "f")
+	numbered := strings.Contains(verbs, "d")
+	tagged := strings.Contains(verbs, "t")
+	fielded := strings.Contains(verbs, "f")
 	distinct := numbered || tagged && w.Tags.PerPrimary == 0 && w.Tags.Count >= w.Count
 	b.failIf(w.Count > 1 && !distinct, keys,
 		"the pattern does not give %d distinct key names. Add %%d for the key number", w.Count)
@@ -258,7 +270,8 @@ func (b *binder) checkKeys(t *value, w *Workload) {
 	b.failIf(!fielded && t.has("fields"), t.at("fields"),
 		"the key pattern has no %%f. Add it or remove fields")
 	if t.has("tags.template") || t.has("tags.per_primary") {
-		b.failIf(t.has("tags.count"), tags.at("count"), "template and per_primary are also set. Remove them or remove count")
+		b.failIf(t.has("tags.count"), tags.at("count"),
+			"template and per_primary are also set. Remove them or remove count")
 		b.require(tags, "template", `"t%d"`)
 		b.require(tags, "per_primary", "4")
 		b.failIf(tags.has("template") && patternVerbs(w.Tags.Template) != "d", tags.at("template"),
@@ -305,7 +318,8 @@ func (b *binder) checkOperation(t *value, w *Workload) {
 		b.failIf(w.Size == 0 && !t.has("size"), t, "size is missing. For example: size = 50")
 		available := w.Count * max(1, len(w.Fields))
 		b.failIf(w.Size > available && w.KeyList == nil, t.at("size"),
-			"each operation uses %d keys, but the workload has only %d. Set count = 100_000, for example", w.Size, available)
+			"each operation uses %d keys, but the workload has only %d. Set count = 100_000, for example",
+			w.Size, available)
 		b.failIf(w.Size > available && w.KeyList != nil, t.at("size"),
 			"each operation uses %d keys, but the workload has only %d. Lower size, or add keys", w.Size, available)
 		b.checkCommand(t.at("command"), w.Command, w.Custom, wire.Command.HasKeys)
@@ -326,7 +340,8 @@ func (b *binder) checkOperation(t *value, w *Workload) {
 		same := !c.Writes() || c.Deletes() || c.Overwrites() || c == wire.EXPIRE
 		b.failIf(w.Copies > 1 && !same, t.at("copies"), "%s would change each copy differently. Set copies = 1", c)
 	}
-	b.failIf(w.CopiedKeys > 0 && w.Copies <= 1, t.at("copied_keys"), "requires more than one copy. Set copies = 4, for example")
+	b.failIf(w.CopiedKeys > 0 && w.Copies <= 1, t.at("copied_keys"),
+		"requires more than one copy. Set copies = 4, for example")
 	scattered := slices.Contains([]string{"latest", "scrambled-zipf", "gaussian"}, w.Popularity.Kind)
 	b.failIf(w.CopiedKeys > 0 && w.Copies > 1 && scattered, t.at("copied_keys"),
 		"the first keys are not the hottest with %s popularity. Remove copied_keys, or use zipf", w.Popularity.Kind)
@@ -353,7 +368,8 @@ func (b *binder) checkWrites(t *value, w *Workload, s *Settings) {
 	c, buffered := &s.Cluster, w.FlushInterval > 0 || w.QueueRate > 0
 	b.failIf(w.FlushCount > 0 && !t.has("flush_interval"), t.at("flush_count"),
 		`requires a flush interval. Set flush_interval = "1s", for example`)
-	b.failIf(w.FlushInterval > 0 && w.QueueRate > 0, t.at("queue_rate"), "flush_interval is also set. Remove one of the two")
+	b.failIf(w.FlushInterval > 0 && w.QueueRate > 0, t.at("queue_rate"),
+		"flush_interval is also set. Remove one of the two")
 	b.failIf(buffered && w.WaitReplicas > 0, t.at("wait_replicas"),
 		"cannot be used with buffered writes, which are acknowledged before they are sent. Remove it")
 	addsReplica := func(e fault.Event) bool { return e.Do == fault.DoAddNode || e.Do == fault.DoReplicate }

@@ -26,7 +26,8 @@ func (l *loader) checkBasis() {
 	}{{"basis.measured", l.scenario.Basis.Measured}, {"basis.guessed", l.scenario.Basis.Guessed}} {
 		for _, path := range list.paths {
 			at := l.root.at(list.key)
-			l.failIf(!l.root.has(path) && !l.file.has(path), at, "the scenario does not set %q. Set it, or remove it from this list", path)
+			l.failIf(!l.root.has(path) && !l.file.has(path), at,
+				"the scenario does not set %q. Set it, or remove it from this list", path)
 			l.failIf(seen[path], at, "%q is listed twice in [basis]. Remove one", path)
 			seen[path] = true
 		}

@@ -37,7 +37,8 @@ func (c comparison) outcome() result.Outcome {
 // faceValue is like outcome, but does not ask how the measurements came about.
 func (c comparison) faceValue() result.Outcome {
 	d, was := &c.s.Diagnosis, &c.ref.Diagnosis
-	if slices.ContainsFunc(d.FailingWorkloads, func(name string) bool { return !slices.Contains(was.FailingWorkloads, name) }) {
+	if slices.ContainsFunc(d.FailingWorkloads,
+		func(name string) bool { return !slices.Contains(was.FailingWorkloads, name) }) {
 		return result.Worse
 	}
 	if len(was.Problems) == 0 {
@@ -74,25 +75,30 @@ func (c comparison) solves() bool {
 func (c comparison) tolerates(p result.Problem) bool {
 	s, was := c.s, &c.ref.Diagnosis
 	hasSLO := func(on func(result.Quantity) bool) bool { // The user has said how much is acceptable.
-		return len(was.MissedSLOs) > 0 && slices.ContainsFunc(c.slos(s), func(t result.Threshold) bool { return on(t.Quantity) })
+		return len(was.MissedSLOs) > 0 &&
+			slices.ContainsFunc(c.slos(s), func(t result.Threshold) bool { return on(t.Quantity) })
 	}
 	isErrors := func(q result.Quantity) bool { return strings.HasPrefix(q.Metric, "errors.") }
 	switch p {
 	case result.LostWrites:
 		return !was.Has(p)
 	case result.OperationsFail:
-		return was.Has(p) && s.Errors.Rate <= c.ref.Errors.Rate && (hasSLO(isErrors) || hasSLO(result.Quantity.IsOutage))
+		return was.Has(p) && s.Errors.Rate <= c.ref.Errors.Rate &&
+			(hasSLO(isErrors) || hasSLO(result.Quantity.IsOutage))
 	case result.SilentFailure: // a lesser harm that has nothing to do with the problem
 		cause := s.Cause()
-		return cause != nil && cause.Severity < result.DataLoss && c.ref.Diagnostic(result.Degraded, cause.Rule) != nil &&
+		return cause != nil && cause.Severity < result.DataLoss &&
+			c.ref.Diagnostic(result.Degraded, cause.Rule) != nil &&
 			c.ref.Cause().Rule != cause.Rule && was.Problems[0] != p
 	case result.NearLimit: // A busy event loop that keeps its queue short has capacity left.
 		return was.Problems[0] != p || isCongested(c.ref) && !isCongested(s)
 	case result.Wasteful: // Without an SLO, this is all that is left to show that the cause remains.
 		cause := c.ref.Cause()
-		return was.Problems[0] != p && (cause == nil || cause.Area == result.Topology || s.Diagnostic(result.Warning, cause.Rule) == nil)
+		return was.Problems[0] != p &&
+			(cause == nil || cause.Area == result.Topology || s.Diagnostic(result.Warning, cause.Rule) == nil)
 	case result.Unavailable:
-		return was.Has(p) && s.Control.Uncovered == 0 && (outage(s) <= noticeable*outage(c.ref) || was.Has(result.LostWrites)) &&
+		return was.Has(p) && s.Control.Uncovered == 0 &&
+			(outage(s) <= noticeable*outage(c.ref) || was.Has(result.LostWrites)) &&
 			(was.Problems[0] != p || hasSLO(result.Quantity.IsOutage))
 	}
 	return false
@@ -100,7 +106,9 @@ func (c comparison) tolerates(p result.Problem) bool {
 
 // slos returns the SLOs of s with their measured values.
 func (c comparison) slos(s *result.Strategy) []result.Threshold {
-	return slices.DeleteFunc(slices.Clone(c.r.Thresholds), func(t result.Threshold) bool { return t.Strategy != s.Name || !t.IsLimit })
+	return slices.DeleteFunc(slices.Clone(c.r.Thresholds), func(t result.Threshold) bool {
+		return t.Strategy != s.Name || !t.IsLimit
+	})
 }
 
 // unmetSLOs returns the number of SLOs that the strategy misses. If a failed threshold is the main
@@ -110,9 +118,12 @@ func (c comparison) unmetSLOs() int {
 	n := len(d.MissedSLOs)
 	for _, slo := range was.MissedSLOs {
 		has := func(s *result.Strategy, v result.Verdict) bool {
-			return slices.ContainsFunc(c.slos(s), func(t result.Threshold) bool { return t.Expr == slo.Expr && t.Verdict == v })
+			return slices.ContainsFunc(c.slos(s), func(t result.Threshold) bool {
+				return t.Expr == slo.Expr && t.Verdict == v
+			})
 		}
-		n += count(was.Problems[0] == result.MissesLimits && has(c.ref, result.Fail) && !has(c.s, result.Pass) && !d.Misses(slo))
+		n += count(was.Problems[0] == result.MissesLimits && has(c.ref, result.Fail) && !has(c.s, result.Pass) &&
+			!d.Misses(slo))
 	}
 	return n
 }
@@ -142,7 +153,10 @@ func (c comparison) harms() []harm {
 		lost = wasLost // the counts are within one standard error
 	}
 	unmet, wasUnmet := float64(c.unmetSLOs()), float64(len(ref.Diagnosis.MissedSLOs))
-	use, longest, unanswered, factor := c.sloUse(s), s.Latency.Max, s.Unanswered(), noticeable
+	use := c.sloUse(s)
+	longest := s.Latency.Max
+	unanswered := s.Unanswered()
+	factor := noticeable
 	if waiting(s) > loadTolerance || s.Diagnosis.Has(result.Overloaded) {
 		// The metrics leave out the operations that are still waiting. Their number is the difference
 		// between two large ones, so a small gain in throughput changes it a lot.
@@ -201,7 +215,8 @@ func (c comparison) served() float64 {
 // delivered returns the share of the acknowledged operations that do not merely accumulate in the
 // clients' write buffers.
 func delivered(s *result.Strategy) float64 {
-	if s.Client.Queued == 0 || slices.ContainsFunc(s.Workloads, func(w result.Workload) bool { return w.Queue != nil }) {
+	if s.Client.Queued == 0 ||
+		slices.ContainsFunc(s.Workloads, func(w result.Workload) bool { return w.Queue != nil }) {
 		return 1 // The useful work of a job queue already excludes its backlog.
 	}
 	return max(negligible, 1-s.Client.Queued/(s.Throughput.Mean*s.Series.Bucket*float64(len(s.Series.Throughput))))
@@ -247,11 +262,14 @@ func (c comparison) gain() float64 {
 // which would otherwise have outcome o. A migration that is merely slower always looks harmless.
 func (c comparison) endsTooEarly(o result.Outcome) bool {
 	d, was := &c.s.Diagnosis, &c.ref.Diagnosis
-	postponed := slices.ContainsFunc(d.Untested, func(event string) bool { return !slices.Contains(was.Untested, event) })
+	postponed := slices.ContainsFunc(d.Untested, func(event string) bool {
+		return !slices.Contains(was.Untested, event)
+	})
 	slower := slices.ContainsFunc(c.s.Migrations, func(m result.Migration) bool {
-		return slices.Contains(d.Untested, m.Event) && slices.ContainsFunc(c.ref.Migrations, func(old result.Migration) bool {
-			return old.Event == m.Event && noticeable*m.Keys.Mean < old.Keys.Mean
-		})
+		return slices.Contains(d.Untested, m.Event) &&
+			slices.ContainsFunc(c.ref.Migrations, func(old result.Migration) bool {
+				return old.Event == m.Event && noticeable*m.Keys.Mean < old.Keys.Mean
+			})
 	})
 	if o == result.Works {
 		return len(d.Untested) > 0 || was.Has(result.SilentFailure) && isResyncing(c.s) && isResyncing(c.ref)
@@ -281,5 +299,7 @@ func (c comparison) fillsMemory() bool {
 	}
 	wasFull := ref.Errors.Kinds["OOM"] > 0 || ref.Cost.Evicted > 0
 	return wasFull && (s.Errors.Kinds["OOM"] > 0 || s.FirstToFill() != nil && s.Cost.Evicted == 0) ||
-		buffersGrow(s) && (wasFull || buffersGrow(ref) || ref.MessageLossRate() > 0 || ref.Errors.Kinds["CONNECTION"] > 0) && waiting(s) == 0
+		buffersGrow(s) &&
+			(wasFull || buffersGrow(ref) || ref.MessageLossRate() > 0 || ref.Errors.Kinds["CONNECTION"] > 0) &&
+			waiting(s) == 0
 }

@@ -107,7 +107,8 @@ func Improves(s, other *result.Strategy, slos, otherSLOs []result.Threshold) boo
 	if o == result.Works || o == result.Better {
 		const leastRelief = 0.05 // of the utilization; near saturation, chance decides whether requests queue up
 		d, was := &s.Diagnosis, &other.Diagnosis
-		relieves := d.Headroom < was.Headroom && (d.Headroom == result.Ample || s.Utilization() < other.Utilization()-leastRelief)
+		relieves := d.Headroom < was.Headroom &&
+			(d.Headroom == result.Ample || s.Utilization() < other.Utilization()-leastRelief)
 		benefit := len(d.Score) - numCosts - 1 // without the step for saturation
 		order := slices.Compare(d.Score[:benefit], was.Score[:benefit])
 		return order < 0 || order == 0 && relieves
@@ -122,8 +123,11 @@ func Improves(s, other *result.Strategy, slos, otherSLOs []result.Threshold) boo
 }
 
 // outcomes lists all outcomes from best to worst.
-var outcomes = []result.Outcome{result.Works, result.Better, result.NoProblem, result.Similar, result.Helps, result.Postpones,
-	result.HasProblem, result.NoHelp, result.NotTested, result.DoesLess, result.NotComparable, result.LosesData, result.Worse}
+var outcomes = []result.Outcome{
+	result.Works, result.Better, result.NoProblem, result.Similar, result.Helps, result.Postpones,
+	result.HasProblem, result.NoHelp, result.NotTested, result.DoesLess, result.NotComparable, result.LosesData,
+	result.Worse,
+}
 
 // CompareOutcomes is a comparison function that sorts outcomes from best to worst.
 func CompareOutcomes(a, b result.Outcome) int {
@@ -197,7 +201,8 @@ func (c comparison) headroom() result.Headroom {
 func isCongested(s *result.Strategy) bool {
 	const harmlessUs, longQueue = 20_000, 10 // An M/M/1 queue has that mean length at 91%.
 	return s.Diagnosis.Has(result.NearLimit) &&
-		(s.Latency.Max >= harmlessUs || slices.ContainsFunc(s.Nodes, func(n result.Node) bool { return n.QueueMean > longQueue }))
+		(s.Latency.Max >= harmlessUs ||
+			slices.ContainsFunc(s.Nodes, func(n result.Node) bool { return n.QueueMean > longQueue }))
 }
 
 // numCosts is the number of entries at the end of a score that are costs.
@@ -207,7 +212,9 @@ const numCosts = 6
 func (c comparison) costs() [numCosts]int {
 	s, was := c.s, &c.ref.Cost
 	has := func(kinds ...result.TradeOffKind) bool {
-		return slices.ContainsFunc(s.Diagnosis.TradeOffs, func(t result.TradeOff) bool { return slices.Contains(kinds, t.Kind) })
+		return slices.ContainsFunc(s.Diagnosis.TradeOffs, func(t result.TradeOff) bool {
+			return slices.Contains(kinds, t.Kind)
+		})
 	}
 	fewerReplicas := len(s.Nodes)*was.Primaries < len(c.ref.Nodes)*s.Cost.Primaries
 	risks := count(s.Cost.Buffered > was.Buffered, has(result.LostDurability), fewerReplicas)
@@ -226,9 +233,13 @@ func (c comparison) costs() [numCosts]int {
 	}
 
 	concessions := count(c.changes(applicationSettings), s.Cost.StaleRate > max(negligible, noticeable*was.StaleRate),
-		has(result.CommandsPerOperation, result.CommandsPerRead, result.CommandsPerWrite, result.StoredKeys), c.keepsCause())
+		has(result.CommandsPerOperation, result.CommandsPerRead, result.CommandsPerWrite, result.StoredKeys),
+		c.keepsCause())
 	hides := c.keepsCause() && (s.Latency.Max >= TooLate || isCongested(s))
-	return [...]int{risks, int(s.Diagnosis.Headroom), count(hides), steps(spending, pricePrecision), concessions, -steps(1/spending, pricePrecision)}
+	return [...]int{
+		risks, int(s.Diagnosis.Headroom), count(hides), steps(spending, pricePrecision), concessions,
+		-steps(1/spending, pricePrecision),
+	}
 }
 
 // keepsCause reports whether the strategy only works around the cause of the reference's problem.
@@ -240,7 +251,9 @@ func (c comparison) keepsCause() bool {
 // Prefixes of the settings that take better hardware, and of those that take a change to the
 // application's code.
 var (
-	hardwareSettings = []string{"node.type", "node.maxmemory.", "node.fsync_latency", "node.costs.speed", "cluster.cores", "node.cpu_limit",
-		"network.node_bandwidth", "origin.concurrency"}
+	hardwareSettings = []string{
+		"node.type", "node.maxmemory.", "node.fsync_latency", "node.costs.speed", "cluster.cores", "node.cpu_limit",
+		"network.node_bandwidth", "origin.concurrency",
+	}
 	applicationSettings = []string{"workload.", "client.cache.", "origin.warm", "origin.lock_ttl", "origin.jitter"}
 )

@@ -73,7 +73,8 @@ func missesSLO(s *result.Strategy) {
 
 func killedAt(seconds float64) change {
 	return func(s *result.Strategy) {
-		s.Changes, s.Timeline = map[string]any{"event.kill.at": seconds}, []result.Step{{Kind: "kill", Seconds: seconds}}
+		s.Changes = map[string]any{"event.kill.at": seconds}
+		s.Timeline = []result.Step{{Kind: "kill", Seconds: seconds}}
 		s.Control = &result.Control{Marks: []result.Mark{{Name: "kill", Seconds: seconds}}}
 	}
 }
@@ -87,7 +88,9 @@ func TestOutcome(t *testing.T) {
 	}{
 		"solved":                 {hot, nil, result.Works},
 		"solved, near the limit": {hot, changes{busy(0.95)}, result.Works},
-		"solved, but writes are lost": {hot, changes{has(result.LostWrites), func(s *result.Strategy) { s.Cost.LostWrites = 3 }},
+		"solved, but writes are lost": {hot, changes{has(result.LostWrites), func(s *result.Strategy) {
+			s.Cost.LostWrites = 3
+		}},
 			result.LosesData},
 		"solved, but an SLO is missed": {hot, changes{missesSLO}, result.Helps},
 		"solved by skipping work that the reference could not do either": {hot,
@@ -98,39 +101,67 @@ func TestOutcome(t *testing.T) {
 		"most writes pile up in the clients": {hot, changes{has(result.Overloaded), func(s *result.Strategy) {
 			s.Client.Queued, s.Series = 0.6*s.Offered, result.Series{Bucket: 1, Throughput: []float64{s.Offered}}
 		}}, result.Worse},
-		"fewer errors":                       {failing, changes{serves(0.95, 0.05)}, result.Helps},
-		"more errors":                        {failing, changes{serves(0.5, 0.5)}, result.Worse},
-		"operations hang instead":            {failing, changes{serves(0.9, 0)}, result.Worse},
-		"hardly anything succeeds":           {changes{serves(0, 1)}, changes{serves(0.005, 0.99)}, result.NoHelp},
-		"less overload and fewer errors":     {changes{serves(0.765, 0.18)}, changes{serves(0.825, 0.13)}, result.Helps},
+		"fewer errors":             {failing, changes{serves(0.95, 0.05)}, result.Helps},
+		"more errors":              {failing, changes{serves(0.5, 0.5)}, result.Worse},
+		"operations hang instead":  {failing, changes{serves(0.9, 0)}, result.Worse},
+		"hardly anything succeeds": {changes{serves(0, 1)}, changes{serves(0.005, 0.99)}, result.NoHelp},
+		"less overload and fewer errors": {
+			changes{serves(0.765, 0.18)},
+			changes{serves(0.825, 0.13)},
+			result.Helps,
+		},
 		"fewer errors, but as much overload": {changes{serves(0.7, 0.1)}, changes{serves(0.69, 0.05)}, result.NoHelp},
 		"no errors in an outage":             {append(failing, down(0)), changes{down(0)}, result.Works},
 		"no errors yet in an ongoing outage": {append(failing, down(0)), changes{down(10)}, result.Helps},
 		"fewer errors, but one workload fails completely": {failing,
-			changes{serves(0.95, 0.05), func(s *result.Strategy) { s.Diagnosis.FailingWorkloads = []string{"nightly"} }}, result.Worse},
-		"memory fills up later": {changes{serves(0.9, 0.1), func(s *result.Strategy) { s.Errors.Kinds = map[string]float64{"OOM": 9} }},
+			changes{serves(0.95, 0.05), func(s *result.Strategy) {
+				s.Diagnosis.FailingWorkloads = []string{"nightly"}
+			}}, result.Worse},
+		"memory fills up later": {changes{serves(0.9, 0.1), func(s *result.Strategy) {
+			s.Errors.Kinds = map[string]float64{"OOM": 9}
+		}},
 			changes{func(s *result.Strategy) { s.Nodes[0].MemoryFullS = 60 }}, result.Postpones},
-		"a shorter burst":                       {changes{busy(0.95), p99(50_000)}, changes{busy(0.95), p99(5000)}, result.Helps},
-		"faster":                                {nil, changes{p99(100)}, result.Better},
-		"as fast":                               {nil, changes{p99(240)}, result.Similar},
-		"slower":                                {nil, changes{p99(1000)}, result.Worse},
-		"a new problem":                         {nil, changes{serves(0.95, 0.05)}, result.Worse},
-		"a missed SLO":                          {nil, changes{missesSLO}, result.Worse},
-		"an SLO that only the reference has":    {changes{missesSLO}, nil, result.NoHelp},
-		"different load":                        {hot, changes{func(s *result.Strategy) { s.Offered = 50_000 }}, result.NoProblem},
-		"different fault":                       {failing, changes{killedAt(5)}, result.NotComparable},
-		"fault in the warm-up":                  {changes{killedAt(5)}, changes{killedAt(5), func(s *result.Strategy) { s.Changes["warmup"] = "8s" }}, result.NotComparable},
-		"finishes what the reference does not":  {append(hot, unfinished), nil, result.Works},
-		"solved so far":                         {append(hot, unfinished), changes{unfinished}, result.NotTested},
-		"helps, but does not finish":            {hot, changes{serves(0.9, 0), unfinished}, result.NotTested},
-		"worse, and does not finish":            {hot, changes{serves(0.2, 0), unfinished}, result.Worse},
-		"helps, and gets as far":                {append(hot, unfinished, moved(100)), changes{serves(0.9, 0), unfinished, moved(100)}, result.Helps},
-		"helps only by migrating more slowly":   {append(hot, unfinished, moved(100)), changes{serves(0.9, 0), unfinished, moved(10)}, result.NotTested},
-		"faster only by reading fewer elements": {nil, changes{p99(100), func(s *result.Strategy) { s.Workloads[0].Work = 1000 }}, result.DoesLess},
+		"a shorter burst": {
+			changes{busy(0.95), p99(50_000)},
+			changes{busy(0.95), p99(5000)},
+			result.Helps,
+		},
+		"faster":                             {nil, changes{p99(100)}, result.Better},
+		"as fast":                            {nil, changes{p99(240)}, result.Similar},
+		"slower":                             {nil, changes{p99(1000)}, result.Worse},
+		"a new problem":                      {nil, changes{serves(0.95, 0.05)}, result.Worse},
+		"a missed SLO":                       {nil, changes{missesSLO}, result.Worse},
+		"an SLO that only the reference has": {changes{missesSLO}, nil, result.NoHelp},
+		"different load": {hot, changes{func(s *result.Strategy) {
+			s.Offered = 50_000
+		}}, result.NoProblem},
+		"different fault": {failing, changes{killedAt(5)}, result.NotComparable},
+		"fault in the warm-up": {changes{killedAt(5)}, changes{killedAt(5), func(s *result.Strategy) {
+			s.Changes["warmup"] = "8s"
+		}}, result.NotComparable},
+		"finishes what the reference does not": {append(hot, unfinished), nil, result.Works},
+		"solved so far":                        {append(hot, unfinished), changes{unfinished}, result.NotTested},
+		"helps, but does not finish":           {hot, changes{serves(0.9, 0), unfinished}, result.NotTested},
+		"worse, and does not finish":           {hot, changes{serves(0.2, 0), unfinished}, result.Worse},
+		"helps, and gets as far": {append(hot, unfinished, moved(100)),
+			changes{serves(0.9, 0), unfinished, moved(100)}, result.Helps},
+		"helps only by migrating more slowly": {append(hot, unfinished, moved(100)),
+			changes{serves(0.9, 0), unfinished, moved(10)}, result.NotTested},
+		"faster only by reading fewer elements": {nil, changes{p99(100), func(s *result.Strategy) {
+			s.Workloads[0].Work = 1000
+		}}, result.DoesLess},
 	} {
-		r := &result.Result{Duration: 10, Strategies: []result.Strategy{healthy("reference", test.ref...), healthy("x", test.s...)}}
+		r := &result.Result{
+			Duration:   10,
+			Strategies: []result.Strategy{healthy("reference", test.ref...), healthy("x", test.s...)},
+		}
 		for _, slo := range r.Strategies[0].Diagnosis.MissedSLOs {
-			r.Thresholds = append(r.Thresholds, result.Threshold{Strategy: "reference", Condition: slo, Verdict: result.Fail, IsLimit: true})
+			r.Thresholds = append(r.Thresholds, result.Threshold{
+				Strategy:  "reference",
+				Condition: slo,
+				Verdict:   result.Fail,
+				IsLimit:   true,
+			})
 		}
 		if Add(r); r.Strategies[1].Diagnosis.Outcome != test.want {
 			t.Errorf("%s: got %s, want %s", name, r.Strategies[1].Diagnosis.Outcome, test.want)

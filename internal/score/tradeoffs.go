@@ -29,7 +29,8 @@ func tradeOffs(s, ref *result.Strategy) []result.TradeOff {
 	// Queues exist only while they hold jobs, so their number at the end of a run means little.
 	hasQueues := slices.ContainsFunc(ref.Workloads, func(w result.Workload) bool { return w.Queue != nil })
 	// Keeping keys that ref loses, rejects or has yet to load is not a cost.
-	lost = lost || ref.Cost.Evicted > 0 || ref.Errors.Kinds["OOM"] > 0 || ref.Cost.OriginRate > noticeable*s.Cost.OriginRate
+	lost = lost || ref.Cost.Evicted > 0 || ref.Errors.Kinds["OOM"] > 0 ||
+		ref.Cost.OriginRate > noticeable*s.Cost.OriginRate
 	if ref.Cost.StoredKeys > 0 && !lost && !hasQueues {
 		add(result.StoredKeys, ifHigher(s.Cost.StoredKeys/ref.Cost.StoredKeys, 1))
 	}

@@ -57,7 +57,8 @@ func TestAvoidedEvictionsAreNotACost(t *testing.T) {
 }
 
 func TestLessDurabilityIsACost(t *testing.T) {
-	synced, unsynced := &result.Strategy{Cost: result.Cost{Durability: 3}}, &result.Strategy{Cost: result.Cost{Durability: 2}}
+	synced := &result.Strategy{Cost: result.Cost{Durability: 3}}
+	unsynced := &result.Strategy{Cost: result.Cost{Durability: 2}}
 	if got := tradeOffs(unsynced, synced); len(got) != 1 || got[0].Kind != result.LostDurability {
 		t.Errorf("weaker durability: got costs %v, want LostDurability", got)
 	}

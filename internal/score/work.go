@@ -17,7 +17,8 @@ func (c comparison) workloads() iter.Seq2[*result.Workload, *result.Workload] {
 	return func(yield func(w, was *result.Workload) bool) {
 		for i := range c.ref.Workloads {
 			was := &c.ref.Workloads[i]
-			if w := c.s.Workload(was.Name); w != nil && was.Throughput > 0 && was.Work > minYield*was.Throughput && !yield(w, was) {
+			w := c.s.Workload(was.Name)
+			if w != nil && was.Throughput > 0 && was.Work > minYield*was.Throughput && !yield(w, was) {
 				return
 			}
 		}
@@ -30,7 +31,8 @@ func (c comparison) workloads() iter.Seq2[*result.Workload, *result.Workload] {
 // For an open-loop workload, it compares the work that was asked for, so that an overloaded
 // reference does not lower the bar. Failed operations are a problem of their own.
 func (c comparison) shortfall() (worst result.Shortfall) {
-	if slices.ContainsFunc(c.ref.Accounting.Events, func(e result.EventRecord) bool { return e.Trigger.Action == "flushall" }) {
+	if slices.ContainsFunc(c.ref.Accounting.Events,
+		func(e result.EventRecord) bool { return e.Trigger.Action == "flushall" }) {
 		return worst // Misses are what a flush is for.
 	}
 	demand := func(w *result.Workload) float64 {
@@ -67,7 +69,8 @@ func haveSameLoad(a, b *result.Strategy) bool {
 // window than ref. Moving a fault into the warm-up, or running longer, lowers the error
 // rate without fixing anything.
 func windowDiffers(s, ref *result.Strategy) bool {
-	return !s.Idle && ref.Control != nil && len(ref.Control.Marks) > 0 && comparison{s: s, ref: ref}.changes([]string{"warmup", "duration"})
+	return !s.Idle && ref.Control != nil && len(ref.Control.Marks) > 0 &&
+		comparison{s: s, ref: ref}.changes([]string{"warmup", "duration"})
 }
 
 // faultsDiffer reports whether a and b have different settings for an event that injects

@@ -65,8 +65,11 @@ func TestAlerts(t *testing.T) {
 	t.Parallel()
 	// Slow nodes need few operations, so the simulation keeps up with the clock on a busy machine.
 	start := func(speed float64, text string) *servetest.Cluster {
-		session := &serve.Session{File: "alerts.toml", Text: "duration = '10m'\ncluster = { primaries = 3, replicas = 1 }\n" +
-			"node.costs = { profile = 'round-100k', speed = 0.01 }\n" + text}
+		session := &serve.Session{
+			File: "alerts.toml",
+			Text: "duration = '10m'\ncluster = { primaries = 3, replicas = 1 }\n" +
+				"node.costs = { profile = 'round-100k', speed = 0.01 }\n" + text,
+		}
 		s, err := session.Load()
 		if err != nil {
 			t.Fatal(err)
@@ -75,7 +78,8 @@ func TestAlerts(t *testing.T) {
 	}
 	hot := start(1, "workload.w = { kind = 'counter', key = 'views', rate = '950/s' }")
 	healthy := start(1, "workload.w = { kind = 'counter', key = 'views', rate = '950/s', shards = 16 }")
-	slow := start(1, "workload.w = { kind = 'keys', keys = ['h'], rate = '2/s', arrivals = 'constant', mix = { eval = 1 }, script_time = '300us' }")
+	slow := start(1, "workload.w = { kind = 'keys', keys = ['h'], rate = '2/s', arrivals = 'constant', "+
+		"mix = { eval = 1 }, script_time = '300us' }")
 	lost := start(0, "event.kill = { at = '1m', do = 'kill', node = 'primary 0' }")
 
 	rules, err := os.ReadFile("../../docs/examples/prometheus/alerts.yml")
@@ -83,7 +87,8 @@ func TestAlerts(t *testing.T) {
 		t.Fatal(err)
 	}
 	exporter, dir := startProgram(t, exporterProgram, "--redis.addr="), t.TempDir()
-	config := "global: { scrape_interval: 2s, scrape_timeout: 2s, evaluation_interval: 1s }\nrule_files: [alerts.yml]\nscrape_configs:\n"
+	config := "global: { scrape_interval: 2s, scrape_timeout: 2s, evaluation_interval: 1s }\n" +
+		"rule_files: [alerts.yml]\nscrape_configs:\n"
 	for job, c := range map[string]*servetest.Cluster{"hot": hot, "slow": slow, "healthy": healthy, "lost": lost} {
 		config += fmt.Sprintf(`  - job_name: %s
     metrics_path: /scrape
@@ -94,14 +99,18 @@ func TestAlerts(t *testing.T) {
       - { target_label: __address__, replacement: "%s" }
 `, job, `"`+strings.Join(c.Addresses()[:4], `", "`)+`"`, exporter)
 	}
-	for name, text := range map[string]string{"prometheus.yml": config,
-		"alerts.yml": strings.NewReplacer("[1m]", "[10s]", "for: 1m", "for: 3s", "for: 15s", "for: 3s").Replace(string(rules))} {
+	for name, text := range map[string]string{
+		"prometheus.yml": config,
+		"alerts.yml": strings.NewReplacer("[1m]", "[10s]", "for: 1m", "for: 3s", "for: 15s", "for: 3s").
+			Replace(string(rules)),
+	} {
 
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	prometheus := startProgram(t, "prometheus", "--config.file="+dir+"/prometheus.yml", "--storage.tsdb.path="+dir+"/data")
+	prometheus := startProgram(t, "prometheus", "--config.file="+dir+"/prometheus.yml",
+		"--storage.tsdb.path="+dir+"/data")
 	waitFor := func(what, expr string, want []string, labels ...string) {
 		var got []string
 		for end := time.Now().Add(2 * time.Minute); !slices.Equal(got, want); time.Sleep(500 * time.Millisecond) {
@@ -110,7 +119,8 @@ func TestAlerts(t *testing.T) {
 			}
 		}
 	}
-	waitFor("the first scrape", `redis_instance_info{job="lost"}`, slices.Sorted(slices.Values(lost.Addresses()[:4])), "instance")
+	waitFor("the first scrape", `redis_instance_info{job="lost"}`,
+		slices.Sorted(slices.Values(lost.Addresses()[:4])), "instance")
 	lost.Skip(61 * time.Second)
 	waitFor("alerts", `last_over_time(ALERTS{alertstate="firing"}[10m])`,
 		[]string{"hot RedisHotNode", "lost RedisPrimaryLost", "slow RedisSlowCommand"}, "job", "alertname")
@@ -125,7 +135,10 @@ func TestAlerts(t *testing.T) {
 	exported := query(prometheus, `last_over_time({job="healthy"}[10m])`, "__name__")
 	for text, want := range map[string]bool{simulated: true, missing: false} {
 		for _, word := range strings.Split(text, "`") {
-			has := slices.ContainsFunc(exported, func(name string) bool { ok, _ := filepath.Match(word, name); return ok })
+			has := slices.ContainsFunc(exported, func(name string) bool {
+				ok, _ := filepath.Match(word, name)
+				return ok
+			})
 			if strings.HasPrefix(word, "redis_") && !strings.Contains(word, " ") && has != want {
 				t.Errorf("%s is exported: %v, but the guide says otherwise", word, has)
 			}

@@ -50,7 +50,8 @@ func (s *Server) accept(node int, l net.Listener) {
 			continue
 		}
 		opened := false
-		if s.Do(func() { opened = s.open(node, socket) }); !opened {
+		s.Do(func() { opened = s.open(node, socket) })
+		if !opened {
 			refuse(socket, resp.Error("ERR max number of clients reached"))
 		}
 	}

@@ -21,11 +21,16 @@ func (c replyCounter) Closed(int)                {}
 // the run must keep the simulator's invariants. "@N" selects a node and lets time pass, and "idN" is a node's ID.
 func FuzzGateway(f *testing.F) {
 	for _, seed := range []string{
-		"set b 1 px 1\nget b\nmget b {b}1\nincr b\n@0\nttl b\ndel b k:1\nscan 0 match k* count 5 type hash\ninfo all\nmonitor\nhlen h\nmemory usage h\n",
-		"@1\ncluster setslot 3300 importing id0\n@0\nset b 1\ncluster setslot 3300 migrating id1\nmigrate x 2 b 0 10 replace keys b b\n" +
-			"cluster getkeysinslot 3300 9\ncluster setslot 3300 node id1\n@1\nasking\nget b\ncluster setslot 3300 node id1\n",
-		"@2\nreadonly\nget b\ncluster failover takeover\nmulti\ncluster delslots 1\ncluster addslots 1\ncluster bumpepoch\nexec\n",
-		"config set slowlog-log-slower-than 0\nconfig set maxmemory-policy allkeys-lfu\nobject freq b\nslowlog get -1\nlatency histogram\n" +
+		"set b 1 px 1\nget b\nmget b {b}1\nincr b\n@0\nttl b\ndel b k:1\nscan 0 match k* count 5 type hash\n" +
+			"info all\nmonitor\nhlen h\nmemory usage h\n",
+		"@1\ncluster setslot 3300 importing id0\n@0\nset b 1\ncluster setslot 3300 migrating id1\n" +
+			"migrate x 2 b 0 10 replace keys b b\n" +
+			"cluster getkeysinslot 3300 9\ncluster setslot 3300 node id1\n@1\nasking\nget b\n" +
+			"cluster setslot 3300 node id1\n",
+		"@2\nreadonly\nget b\ncluster failover takeover\nmulti\ncluster delslots 1\ncluster addslots 1\n" +
+			"cluster bumpepoch\nexec\n",
+		"config set slowlog-log-slower-than 0\nconfig set maxmemory-policy allkeys-lfu\nobject freq b\n" +
+			"slowlog get -1\nlatency histogram\n" +
 			"cluster slot-stats orderby key-count limit 1 asc\n*2\r\n$4\r\necho\r\n$1\r\n\xff\r\n",
 	} {
 		f.Add(seed)
@@ -58,7 +63,8 @@ workload.b = { kind = "keys", keys = ["h"], type = "hash", elements = 10, rate =
 			}
 			for i, arg := range args {
 				if len(arg) == 3 && arg[:2] == "id" {
-					args[i] = strings.Fields(strings.Split(cl.Nodes[0].GossipState().ClusterNodes(), "\n")[int(arg[2])%len(cl.Nodes)])[0]
+					args[i] = strings.Fields(
+						strings.Split(cl.Nodes[0].GossipState().ClusterNodes(), "\n")[int(arg[2])%len(cl.Nodes)])[0]
 				}
 			}
 			in.Kind, in.Args = gateway.Command, args

@@ -98,8 +98,15 @@ func newLogWriter(w io.Writer, s *Session) *logWriter {
 }
 
 func (l *logWriter) input(in gateway.Input) {
-	_ = l.encoder.Encode(record{At: in.At, Kind: in.Kind, Conn: in.Conn, Node: in.Node, Args: convert[byteString](in.Args),
-		Stop: in.Stop, Start: in.Start})
+	_ = l.encoder.Encode(record{
+		At:    in.At,
+		Kind:  in.Kind,
+		Conn:  in.Conn,
+		Node:  in.Node,
+		Args:  convert[byteString](in.Args),
+		Stop:  in.Stop,
+		Start: in.Start,
+	})
 }
 
 func (l *logWriter) finish(end record) error { return cmp.Or(l.encoder.Encode(end), l.buffer.Flush()) }
@@ -149,8 +156,15 @@ func (r *replayer) Drive(ctx context.Context, cl *cluster.Cluster) error {
 		if err := cmp.Or(ctx.Err(), r.inputs.Decode(&in)); err != nil {
 			return err
 		}
-		if err := r.gateway.Apply(gateway.Input{At: in.At, Kind: in.Kind, Conn: in.Conn, Node: in.Node, Args: convert[string](in.Args),
-			Stop: in.Stop, Start: in.Start}); err != nil {
+		if err := r.gateway.Apply(gateway.Input{
+			At:    in.At,
+			Kind:  in.Kind,
+			Conn:  in.Conn,
+			Node:  in.Node,
+			Args:  convert[string](in.Args),
+			Stop:  in.Stop,
+			Start: in.Start,
+		}); err != nil {
 
 			return err
 		}
@@ -158,7 +172,8 @@ func (r *replayer) Drive(ctx context.Context, cl *cluster.Cluster) error {
 			continue
 		}
 		if r.digest.end(cl).End != in.End {
-			return fmt.Errorf("%w: the run differs from the original. The log was edited, or written by another version", ErrBadLog)
+			return fmt.Errorf("%w: the run differs from the original. The log was edited, "+
+				"or written by another version", ErrBadLog)
 		}
 		r.actions = summarize(r.gateway, cl)
 		return nil
@@ -200,11 +215,18 @@ func Replay(ctx context.Context, log io.ReadSeeker) (*result.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	res.Duration, res.Simulated.Seconds = (time.Duration(r.end.At) - warmup).Seconds(), time.Duration(r.end.At).Seconds()
+	res.Duration, res.Simulated.Seconds = (time.Duration(r.end.At) - warmup).Seconds(),
+		time.Duration(r.end.At).Seconds()
 	timeline := &res.Strategies[0].Timeline
 	for _, a := range r.actions {
-		*timeline = append(*timeline, result.Step{Seconds: (warmup + a.From).Seconds(), Until: (warmup + a.To).Seconds(),
-			Since: result.Number(math.NaN()), Kind: "action", Times: 1, Text: "you: " + a.Text})
+		*timeline = append(*timeline, result.Step{
+			Seconds: (warmup + a.From).Seconds(),
+			Until:   (warmup + a.To).Seconds(),
+			Since:   result.Number(math.NaN()),
+			Kind:    "action",
+			Times:   1,
+			Text:    "you: " + a.Text,
+		})
 	}
 	slices.SortStableFunc(*timeline, func(a, b result.Step) int { return cmp.Compare(a.Seconds, b.Seconds) })
 	return res, nil

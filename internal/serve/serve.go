@@ -76,7 +76,8 @@ func Start(session *Session, s *scenario.Scenario, opts Options) (*Server, error
 	}
 	srv.gateway.Attach(srv.cl)
 	srv.listeners = make([]net.Listener, len(srv.cl.Nodes))
-	if srv.syncListeners(); srv.err == nil {
+	srv.syncListeners()
+	if srv.err == nil {
 		srv.err = srv.cl.RunUntil(srv.cl.Span.From)
 	}
 	if srv.err != nil {
@@ -102,12 +103,15 @@ func (s *Server) Actions() []Action { return summarize(s.gateway, s.cl) }
 // returns an error if the simulation fails or the log cannot be written.
 func (s *Server) Run(ctx context.Context) error {
 	const (
-		maxStep  = 2 * time.Millisecond // of simulated time between two looks at the clients
-		maxAhead = 2 * time.Millisecond // timers are too coarse for a round trip, so a command may run ahead of the clock
+		maxStep = 2 * time.Millisecond // of simulated time between two looks at the clients
+		// timers are too coarse for a round trip, so a command may run ahead of the clock
+		maxAhead = 2 * time.Millisecond
 		maxLag   = time.Second
 	)
 	defer s.shutDown()
-	origin, start, lost := s.now(), time.Now(), time.Duration(0)
+	origin := s.now()
+	start := time.Now()
+	lost := time.Duration(0)
 	tick := time.NewTicker(maxStep)
 	defer tick.Stop()
 	for s.err == nil && ctx.Err() == nil && s.now() < s.cl.Span.To {
@@ -188,7 +192,8 @@ func (s *Server) Change(description string, stop, start []string) {
 
 // apply logs an input and passes it to the simulation at the current time.
 func (s *Server) apply(in gateway.Input) {
-	if in.At = s.now(); s.err == nil {
+	in.At = s.now()
+	if s.err == nil {
 		s.log.input(in)
 		s.err = s.gateway.Apply(in)
 	}

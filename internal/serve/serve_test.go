@@ -26,7 +26,8 @@ func start(t *testing.T, primaries int, set ...string) *servetest.Cluster {
 warmup = "100ms"
 cluster = { primaries = %d, replicas = 1, version = "redis-7.0" }
 node.costs = { profile = "redis-7.0.15", speed = 0.1 }
-workload.shop = { kind = "keys", keys = "product:%%d", count = 2000, rate = "500/s", mix = { get = 0.8, set = 0.2 } }`, primaries)}
+workload.shop = { kind = "keys", keys = "product:%%d", count = 2000, rate = "500/s", mix = { get = 0.8, set = 0.2 } }`,
+		primaries)}
 	session.Options.Set = set
 	s, err := session.Load()
 	if err != nil {
@@ -95,7 +96,9 @@ func TestOperatorTools(t *testing.T) {
 		c.Observe(2)
 		run(3, "info replication", "role:master")
 		tool("check", "", "2001 keys in 3")
-		if timeline := replay(t, c); !strings.Contains(timeline, "you: CLUSTER SETSLOT, MIGRATE") || !strings.Contains(timeline, "you: CLUSTER FAILOVER on") {
+		timeline := replay(t, c)
+		if !strings.Contains(timeline, "you: CLUSTER SETSLOT, MIGRATE") ||
+			!strings.Contains(timeline, "you: CLUSTER FAILOVER on") {
 			t.Errorf("the timeline lacks the actions:\n%s", timeline)
 		}
 	})
@@ -143,7 +146,8 @@ func TestRepliesMatchRealServers(t *testing.T) {
 			command, exact := strings.CutPrefix(command, "=")
 			var got [2]string
 			for i, nodes := range clusters {
-				words := strings.Fields(strings.NewReplacer("PEER", nodes[1].Text("cluster myid"), "PORT", nodes[1].Port).Replace(command))
+				words := strings.Fields(strings.NewReplacer("PEER", nodes[1].Text("cluster myid"), "PORT",
+					nodes[1].Port).Replace(command))
 				reply, err := nodes[0].Do(words[0], redis.Args{}.AddFlat(words[1:])...)
 				if err != nil {
 					reply = err
@@ -162,9 +166,18 @@ func TestRepliesMatchRealServers(t *testing.T) {
 func TestUnsupportedCommands(t *testing.T) {
 	node := dial(t, start(t, 1), 0)
 	for _, tt := range [][2]string{
-		{"eval return 0", `unknown command "EVAL": the simulator supports`}, {"hello 3", "unknown command"}, {"multi", "OK"},
-		{"set a b", "only CLUSTER commands in a transaction"}, {"exec", "EXECABORT"}, {"set a b nx", "only the EX and PX options"},
-		{"set {a}1 x", "OK"}, {"set {a}2 x", "OK"}, {"set {a}3 x", "OK"}, {"set {a}4 x", "OK"}, {"set {a}5 x", "only 4 new keys"}, {"quit", "OK"},
+		{"eval return 0", `unknown command "EVAL": the simulator supports`},
+		{"hello 3", "unknown command"},
+		{"multi", "OK"},
+		{"set a b", "only CLUSTER commands in a transaction"},
+		{"exec", "EXECABORT"},
+		{"set a b nx", "only the EX and PX options"},
+		{"set {a}1 x", "OK"},
+		{"set {a}2 x", "OK"},
+		{"set {a}3 x", "OK"},
+		{"set {a}4 x", "OK"},
+		{"set {a}5 x", "only 4 new keys"},
+		{"quit", "OK"},
 	} {
 		if got := node.Text(tt[0]); !strings.Contains(got, tt[1]) {
 			t.Errorf("%s: got %q, want %q", tt[0], got, tt[1])

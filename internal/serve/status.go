@@ -28,7 +28,8 @@ func (s Status) ErrorRate() float64 { return float64(s.Failed) / float64(max(1, 
 
 // String returns a line such as "0:05  14,800 ops/s  P99 2.5 ms  errors 0%".
 func (s Status) String() string {
-	return fmt.Sprintf("%s  %s ops/s  P99 %s  errors %s", Clock(s.At), text.Integer(s.Succeeded), text.Seconds(s.P99.Seconds()),
+	return fmt.Sprintf("%s  %s ops/s  P99 %s  errors %s",
+		Clock(s.At), text.Integer(s.Succeeded), text.Seconds(s.P99.Seconds()),
 		text.Percent(s.ErrorRate()))
 }
 
@@ -46,7 +47,9 @@ type statusMeter struct {
 }
 
 func (m *statusMeter) sample(cl *cluster.Cluster) Status {
-	before, latency, failed := m.latency, clientstats.NewHistogram(), uint64(0)
+	before := m.latency
+	latency := clientstats.NewHistogram()
+	failed := uint64(0)
 	if before == nil {
 		before = clientstats.NewHistogram()
 	}
@@ -63,7 +66,9 @@ func (m *statusMeter) sample(cl *cluster.Cluster) Status {
 	}))
 	keys := cl.LocateKeys()
 	s.MisplacedKeys = keys.Stranded + keys.Missing
-	m.next, m.latency, m.failed = m.next.Add(time.Second), latency, failed
+	m.next = m.next.Add(time.Second)
+	m.latency = latency
+	m.failed = failed
 	return s
 }
 
@@ -83,7 +88,8 @@ func summarize(g *gateway.Gateway, cl *cluster.Cluster) (all []Action) {
 		var names []string
 		nodes := map[int]bool{}
 		for _, a := range rest[:n] {
-			if nodes[a.Node] = true; !slices.Contains(names, a.Name) {
+			nodes[a.Node] = true
+			if !slices.Contains(names, a.Name) {
 				names = append(names, a.Name)
 			}
 		}

@@ -13,9 +13,22 @@ import (
 func example() *Document {
 	d := &Document{Status: "Failed", Title: "Title", Aside: "a.toml", Subtitle: "3 primaries"}
 	d.Add(Block{}, Block{Paragraph: Line{Text: "About."}, TextOnly: true},
-		Block{Paragraph: Line{"Lead.", "<b>"}, Tone: Good, Items: []Line{{"One.", "More."}, {"", "Two."}}, Numbered: true},
-		Block{Lines: []Line{{"TRY", "a line that is too long to fit"}, {"", "next"}}, Code: "x = '```'\n", Language: "toml"},
-		Block{Name: "a_b", Folded: true, Table: text.Table{Headers: []string{"A", "EMPTY", "B"}, Rows: [][]string{{"1", "0", "2"}}}})
+		Block{
+			Paragraph: Line{"Lead.", "<b>"},
+			Tone:      Good,
+			Items:     []Line{{"One.", "More."}, {"", "Two."}},
+			Numbered:  true,
+		},
+		Block{
+			Lines:    []Line{{"TRY", "a line that is too long to fit"}, {"", "next"}},
+			Code:     "x = '```'\n",
+			Language: "toml",
+		},
+		Block{
+			Name:   "a_b",
+			Folded: true,
+			Table:  text.Table{Headers: []string{"A", "EMPTY", "B"}, Rows: [][]string{{"1", "0", "2"}}},
+		})
 	d.AddImage(&Image{File: "p99 (1).png", Alt: "a](x)\nwins"})
 	return d
 }

@@ -58,7 +58,8 @@ func (p *printer) header(d *Document) {
 
 // block writes b, separated from the preceding output by a blank line.
 func (p *printer) block(b *Block) {
-	if b.Image, b.Nested = nil, nil; b.IsEmpty() {
+	b.Image, b.Nested = nil, nil
+	if b.IsEmpty() {
 		return
 	}
 	if p.Len() > 0 {

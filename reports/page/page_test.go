@@ -140,7 +140,8 @@ func TestPolicyAllowsOnlyInlineScriptAndStyle(t *testing.T) {
 	}
 	for _, tag := range []string{"script", "style"} {
 		sum := sha256.Sum256([]byte(between(t, doc, "<"+tag+">", "</"+tag+">")))
-		if want := tag + "-src 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"; !strings.Contains(policy, want) {
+		want := tag + "-src 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
+		if !strings.Contains(policy, want) {
 			t.Errorf("policy %q does not contain %q", policy, want)
 		}
 	}

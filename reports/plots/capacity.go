@@ -104,7 +104,8 @@ func (s search) maxThroughputChart() *Chart {
 	} else if s.Partial {
 		title = "The search was interrupted before it found a capacity"
 	}
-	c := newChart("max-throughput", title, "Maximum throughput at which each strategy still meets its limits, with no headroom. Higher is better."+s.limitsNote())
+	c := newChart("max-throughput", title, "Maximum throughput at which each strategy still meets its limits, "+
+		"with no headroom. Higher is better."+s.limitsNote())
 	bars := newBarChart(rows, text.Rate)
 	bars.referenceName = "scenario's load"
 	bars.draw(c.figure)
@@ -130,18 +131,21 @@ func (s search) requiredChart() *Chart {
 			rows[i].value, rows[i].valueText = result.One(float64(c.RequiredValue)), fmt.Sprint(c.RequiredValue)
 			rows[i].note, rows[i].alert = text.Plural(c.Cost.Machines, "node"), false
 			if c.Cost.PricePerMonth > 0 {
-				rows[i].note += ", " + text.Cost(s.Currency, c.Cost.PricePerMonth, c.Cost.ExcludesTransfer) + " per month"
+				rows[i].note += ", " + text.Cost(s.Currency, c.Cost.PricePerMonth, c.Cost.ExcludesTransfer) +
+					" per month"
 			}
 		}
 	}
 	load := text.Factor(s.Load) + " the load"
 	title := fmt.Sprintf("No value of %s up to %d handles %s", s.Vary, s.To, load)
 	if winners, best := markWinners(rows, true); winners != nil {
-		title = fmt.Sprintf("%s %s with %s = %.0f", subject(winners, len(rows), "handles", "handle"), load, s.Vary, best)
+		title = fmt.Sprintf("%s %s with %s = %.0f",
+			subject(winners, len(rows), "handles", "handle"), load, s.Vary, best)
 	} else if s.Partial {
 		title = "The search was interrupted before it found a sufficient value"
 	}
-	c := newChart("required", title, "Smallest value of "+s.Vary+" at which each strategy meets its limits. Lower is better."+s.limitsNote())
+	c := newChart("required", title,
+		"Smallest value of "+s.Vary+" at which each strategy meets its limits. Lower is better."+s.limitsNote())
 	bars := newBarChart(rows, text.Rate)
 	bars.axis = wholeNumberAxis(plottedValues(rows))
 	bars.draw(c.figure)
@@ -183,7 +187,8 @@ func (s search) curves() []curve {
 			// single short run, whose verdict may disagree.
 			next := curvePoint{max(p.Offered, p.Rate), result.One(float64(p.P99)), p.Factor > float64(c.Factor[0])}
 			if s.Vary != "" {
-				next.x, next.failing = float64(p.Value), p.Verdict != result.Pass || c.RequiredValue == 0 || p.Value < c.RequiredValue
+				next.x = float64(p.Value)
+				next.failing = p.Verdict != result.Pass || c.RequiredValue == 0 || p.Value < c.RequiredValue
 			}
 			// The axis is the offered load, which near saturation exceeds the throughput.
 			if s.Vary == "" && out.answer > 0 && !next.failing {
@@ -204,8 +209,11 @@ func (s search) curvesChart(curves []curve) *Chart {
 	for _, c := range curves {
 		answers = append(answers, c.answer)
 	}
-	name, xTitle, x := "p99-vs-load", "Offered load (ops/s)", linearAxis(xs, 4, text.Compact.Short)
-	about := "P99 latency on a log scale as load increases. The vertical line marks the highest passing load; hollow points are beyond it."
+	name := "p99-vs-load"
+	xTitle := "Offered load (ops/s)"
+	x := linearAxis(xs, 4, text.Compact.Short)
+	about := "P99 latency on a log scale as load increases. The vertical line marks the highest passing load; " +
+		"hollow points are beyond it."
 	answer, format := "Capacity", text.Rate.Short
 	if s.Vary != "" {
 		name, xTitle, x = "p99-vs-setting", s.Vary, wholeNumberAxis(xs)
@@ -223,7 +231,8 @@ func (s search) curvesChart(curves []curve) *Chart {
 	case highest == 0:
 		title = "No measured point meets the limits"
 	case format(lowest) != format(highest):
-		title = fmt.Sprintf("%s ranges from %s (%s) to %s (%s)", answer, format(lowest), nameOf(lowest), format(highest), nameOf(highest))
+		title = fmt.Sprintf("%s ranges from %s (%s) to %s (%s)",
+			answer, format(lowest), nameOf(lowest), format(highest), nameOf(highest))
 	case slices.Contains(answers, 0):
 		title = fmt.Sprintf("%s is %s (%s)", answer, format(highest), nameOf(highest))
 	default:

@@ -14,12 +14,23 @@ func newCapacity() *result.Capacity {
 		var points []result.LoadPoint
 		for i, share := range []float64{0.5, 1, 1.01} {
 			load := 100e3 * factor * share
-			points = append(points, result.LoadPoint{Factor: factor * share, Offered: load, Rate: load, P99: result.Number(300 * math.Pow10(i))})
+			points = append(points, result.LoadPoint{
+				Factor:  factor * share,
+				Offered: load,
+				Rate:    load,
+				P99:     result.Number(300 * math.Pow10(i)),
+			})
 		}
 		return points
 	}
 	return &result.Capacity{Strategies: []result.StrategyCapacity{
-		{Name: "a", Factor: [2]result.Number{0.5, 0.505}, Rate: [2]result.Number{50e3}, Curve: curve(0.5), P99Limit: 5e3},
+		{
+			Name:     "a",
+			Factor:   [2]result.Number{0.5, 0.505},
+			Rate:     [2]result.Number{50e3},
+			Curve:    curve(0.5),
+			P99Limit: 5e3,
+		},
 		{Name: "b", Factor: [2]result.Number{2, 2.02}, Rate: [2]result.Number{200e3}, Curve: curve(2)},
 		{Name: "c"},
 	}}
@@ -35,7 +46,8 @@ func TestMaxThroughput(t *testing.T) {
 func TestP99VersusLoad(t *testing.T) {
 	c := findChart(t, ForCapacity(newCapacity()), "p99-vs-load")
 	checkTitle(t, c, "Capacity ranges from 50k ops/s (a) to 200k ops/s (b)")
-	if lines := findShapes(c, pen{red, 1.25, true}); len(lines) != 1 || lines[0].right > findLabel(t, c, "b").bounds.left {
+	lines := findShapes(c, pen{red, 1.25, true})
+	if len(lines) != 1 || lines[0].right > findLabel(t, c, "b").bounds.left {
 		t.Errorf("got threshold lines at %v, want one in the panel of a", lines)
 	}
 	if hollow := findShapes(c, pen{color: white}); len(hollow) != 2 {
@@ -58,7 +70,12 @@ func TestPassingPointsAreNotBeyondTheLine(t *testing.T) {
 func TestRequiredValue(t *testing.T) {
 	search := &result.Capacity{Vary: "cluster.primaries", Load: 3, To: 64, Strategies: []result.StrategyCapacity{
 		{Name: "a", Curve: []result.LoadPoint{{Value: 64, P99: 9e3, Verdict: result.Fail}}},
-		{Name: "b", RequiredValue: 12, Factor: [2]result.Number{3}, Curve: []result.LoadPoint{{Value: 12, P99: 900, Verdict: result.Pass}}},
+		{
+			Name:          "b",
+			RequiredValue: 12,
+			Factor:        [2]result.Number{3},
+			Curve:         []result.LoadPoint{{Value: 12, P99: 900, Verdict: result.Pass}},
+		},
 	}}
 	charts := ForCapacity(search)
 	c := findChart(t, charts, "required")

@@ -36,7 +36,8 @@ func ForChanges(c *result.Changes) []*Chart {
 	var charts []*Chart
 	for _, m := range comparedMetrics {
 		if chart := changeChart(c, m); chart != nil {
-			charts = append(charts, chart.finish(source(&c.After, false, text.Compact.Short(100*c.Tolerance)+"% worse is allowed")))
+			charts = append(charts,
+				chart.finish(source(&c.After, false, text.Compact.Short(100*c.Tolerance)+"% worse is allowed")))
 		}
 	}
 	return charts
@@ -57,7 +58,13 @@ func changeChart(c *result.Changes, m comparedMetric) *Chart {
 		mc := s.Metrics[at]
 		changes, byVerdict[mc.Verdict] = append(changes, mc), append(byVerdict[mc.Verdict], s.Name)
 		values = append(values, mc.Before.Mean, mc.Before.High, mc.After.Mean, mc.After.High)
-		rows = append(rows, row{name: s.Name, color: colors[i].Light, valueText: m.formatChange(mc), note: changeNote(mc), alert: !mc.WithinTolerance})
+		rows = append(rows, row{
+			name:      s.Name,
+			color:     colors[i].Light,
+			valueText: m.formatChange(mc),
+			note:      changeNote(mc),
+			alert:     !mc.WithinTolerance,
+		})
 	}
 	if len(rows) == 0 || !m.alwaysPlot && byVerdict[result.IsWorse] == nil && byVerdict[result.IsBetter] == nil {
 		return nil
@@ -67,7 +74,8 @@ func changeChart(c *result.Changes, m comparedMetric) *Chart {
 	plot := &rowChart{rows: rows, axis: linearAxis(values, 3, m.format)}
 	plot.mark = func(f *figure, i int, area box) {
 		middle, thickness := (area.top+area.bottom)/2, 0.36*(area.bottom-area.top)
-		plot.drawBar(f, tint(rows[i].color, 0.35), changes[i].Before, box{area.left, middle - thickness, area.right, middle})
+		plot.drawBar(f, tint(rows[i].color, 0.35), changes[i].Before,
+			box{area.left, middle - thickness, area.right, middle})
 		plot.drawBar(f, rows[i].color, changes[i].After, box{area.left, middle, area.right, middle + thickness})
 	}
 	if m.isLatency {
@@ -75,7 +83,8 @@ func changeChart(c *result.Changes, m comparedMetric) *Chart {
 		plot.mark = func(f *figure, i int, area box) {
 			before, after := changes[i].Before, changes[i].After
 			if isPositive(before.Mean) && isPositive(after.Mean) {
-				f.line(pen{color: tint(rows[i].color, 0.5), width: 3}, plot.at(before.Mean, area), plot.at(after.Mean, area))
+				f.line(pen{color: tint(rows[i].color, 0.5), width: 3}, plot.at(before.Mean, area),
+					plot.at(after.Mean, area))
 			}
 			if isPositive(before.Mean) {
 				f.ring(rows[i].color, plot.at(before.Mean, area), 6.5)

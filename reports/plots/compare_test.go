@@ -12,12 +12,14 @@ func TestChanges(t *testing.T) {
 		return result.MetricChange{Metric: metric, Before: result.One(before), After: result.One(after),
 			Change: result.Number(after/before - 1), Verdict: verdict, WithinTolerance: verdict != result.IsWorse}
 	}
-	charts := ForChanges(&result.Changes{Strategies: []result.StrategyChanges{{Name: "a", Metrics: []result.MetricChange{
-		change("throughput", 200e3, 100e3, result.IsWorse),
-		change("p99", 500, 500, result.IsSame),
-		change("p50", 200, 200, result.IsSame),
-		change("errors.rate", 0.02, 0, result.IsBetter),
-	}}}})
+	charts := ForChanges(&result.Changes{
+		Strategies: []result.StrategyChanges{{Name: "a", Metrics: []result.MetricChange{
+			change("throughput", 200e3, 100e3, result.IsWorse),
+			change("p99", 500, 500, result.IsSame),
+			change("p50", 200, 200, result.IsSame),
+			change("errors.rate", 0.02, 0, result.IsBetter),
+		}}},
+	})
 	if got, want := chartNames(charts), []string{"throughput", "p99", "errors"}; !slices.Equal(got, want) {
 		t.Errorf("got charts %q, want %q", got, want)
 	}

@@ -31,7 +31,9 @@ func newNodeSet(nodes []result.Node) nodeSet {
 		return set
 	}
 	slices.SortStableFunc(set.nodes, func(a, b result.Node) int { return cmp.Compare(a.Role, b.Role) })
-	set.busiest = slices.MaxFunc(set.nodes, func(a, b result.Node) int { return cmp.Compare(a.Utilization, b.Utilization) })
+	set.busiest = slices.MaxFunc(set.nodes, func(a, b result.Node) int {
+		return cmp.Compare(a.Utilization, b.Utilization)
+	})
 	var sum, count float64
 	for _, n := range nodes {
 		if n.Role == set.busiest.Role && n.ID != set.busiest.ID {
@@ -54,8 +56,16 @@ func (r *run) cpuChart() *Chart {
 	maxNodes, peak := 0, 0.0
 	for i, s := range r.strategies {
 		set := newNodeSet(s.Nodes)
-		sets[i], maxNodes, peak = set, max(maxNodes, len(s.Nodes)), max(peak, set.busiest.Utilization)
-		rows[i] = row{name: s.Name, winner: s.Name == r.winner, valueText: text.Percent(set.busiest.Utilization), note: set.busiest.ID, alert: isHot(set.busiest)}
+		sets[i] = set
+		maxNodes = max(maxNodes, len(s.Nodes))
+		peak = max(peak, set.busiest.Utilization)
+		rows[i] = row{
+			name:      s.Name,
+			winner:    s.Name == r.winner,
+			valueText: text.Percent(set.busiest.Utilization),
+			note:      set.busiest.ID,
+			alert:     isHot(set.busiest),
+		}
 		if s.Members > 0 {
 			rows[i].note = "busiest thread" // a data grid's "primaries" are the threads of its members
 		}
@@ -81,7 +91,8 @@ func (r *run) cpuChart() *Chart {
 // cpuTitle returns the chart's title. first holds the nodes of the first row.
 func (r *run) cpuTitle(rows []row, first nodeSet, peak float64) string {
 	if len(rows) == 1 && first.isSkewed {
-		return fmt.Sprintf("%s runs at %s CPU while its peers average %s", text.Capitalize(rows[0].note), text.Percent(peak),
+		return fmt.Sprintf("%s runs at %s CPU while its peers average %s",
+			text.Capitalize(rows[0].note), text.Percent(peak),
 			text.Percent(first.peerUtilization))
 	}
 	return r.title(r.goal("cpu", "the busiest node's CPU", text.Share, func(s strategy) result.Mean {

@@ -43,7 +43,8 @@ func curveValues(curves []curve) (xs, ys []float64) {
 func sharePanel(curves []curve) bool {
 	const maxCurves = 4
 	return len(curves) > 1 && len(curves) <= maxCurves &&
-		!slices.ContainsFunc(curves, func(c curve) bool { return c.markerX > 0 || c.thresholdY != curves[0].thresholdY })
+		!slices.ContainsFunc(curves,
+			func(c curve) bool { return c.markerX > 0 || c.thresholdY != curves[0].thresholdY })
 }
 
 // grayNote explains the gray lines that drawCurves draws, if any.
@@ -106,7 +107,8 @@ func drawCurves(f *figure, curves []curve, x, y axis, xTitle string) {
 		c.draw(f, p)
 		c.labelThreshold(f, p, curves[i:i+1])
 		if i+columns >= len(curves) { // the last panel of its column
-			f.text(tickStyle.fit(xTitle, p.right-p.left), tickStyle, point{(p.left + p.right) / 2, p.bottom + 26}, alignCenter)
+			f.text(tickStyle.fit(xTitle, p.right-p.left), tickStyle, point{(p.left + p.right) / 2, p.bottom + 26},
+				alignCenter)
 		}
 		if i%columns == columns-1 || i == len(curves)-1 {
 			f.height = p.bottom + 34

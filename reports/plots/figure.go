@@ -245,7 +245,8 @@ func (f *figure) line(p pen, points ...point) {
 }
 
 func (f *figure) rect(c color.RGBA, b box) {
-	f.line(pen{color: c}, point{b.left, b.top}, point{b.right, b.top}, point{b.right, b.bottom}, point{b.left, b.bottom})
+	f.line(pen{color: c}, point{b.left, b.top}, point{b.right, b.top}, point{b.right, b.bottom},
+		point{b.left, b.bottom})
 }
 
 func (f *figure) dot(c color.RGBA, at point, radius float64) {

@@ -31,7 +31,11 @@ func (r *run) p99() reports.Goal {
 	g := reports.Goal{ID: "p99", Name: "P99", Unit: text.Micros, IsTime: true, Readings: map[string]reports.Reading{}}
 	for _, s := range r.strategies {
 		if v := s.Latency.P99; isPositive(v.Mean) && !s.Diagnosis.Has(result.NothingSucceeds) {
-			g.Readings[s.Name] = reports.Reading{Value: v, Text: text.Micros.Short(v.Mean), Limit: p99Limit(r.Result, s.Name)}
+			g.Readings[s.Name] = reports.Reading{
+				Value: v,
+				Text:  text.Micros.Short(v.Mean),
+				Limit: p99Limit(r.Result, s.Name),
+			}
 		}
 	}
 	return g
@@ -97,7 +101,8 @@ func (r *run) goalChart(g reports.Goal) *Chart {
 	case "p99":
 		about = "P99 latency of all operations"
 	case "recovery":
-		title, about = r.recoveryTitle(g), "Time from the first fault until every slot is served and operations no longer fail"
+		title = r.recoveryTitle(g)
+		about = "Time from the first fault until every slot is served and operations no longer fail"
 	}
 	plot, scale := r.goalPlot(g)
 	c := newChart(g.ID, title, about+scale+"."+r.intervalNote())
@@ -109,13 +114,21 @@ func (r *run) goalChart(g reports.Goal) *Chart {
 func (r *run) goalPlot(g reports.Goal) (plot *rowChart, scale string) {
 	rows := make([]row, len(r.strategies))
 	for i, s := range r.strategies {
-		rows[i] = row{name: s.Name, color: s.color, winner: s.Name == r.winner, valueText: "no data", note: s.failure(), alert: true}
+		rows[i] = row{
+			name:      s.Name,
+			color:     s.color,
+			winner:    s.Name == r.winner,
+			valueText: "no data",
+			note:      s.failure(),
+			alert:     true,
+		}
 		if v, ok := g.Readings[s.Name]; ok {
 			rows[i].value, rows[i].valueText, rows[i].reference = v.Value, v.Text, v.Limit
 			rows[i].note, rows[i].alert = s.note(g, v)
 		}
 	}
-	if plot, scale = newBarChart(rows, g.Unit), ""; g.IsTime && g.ID != "recovery" {
+	plot, scale = newBarChart(rows, g.Unit), ""
+	if g.IsTime && g.ID != "recovery" {
 		plot, scale = newDotChart(rows), ", on a log scale"
 	}
 	plot.referenceName, plot.referenceColor = "threshold", red
@@ -157,11 +170,13 @@ func (r *run) recoveryTitle(g reports.Goal) string {
 	case stuck == nil:
 		return r.title(g)
 	case len(stuck) == 1 && len(r.strategies) == 1:
-		return "Clients have not recovered when the run ends, " + g.Unit.Short(g.Readings[stuck[0]].Value.Mean) + " after the fault"
+		return "Clients have not recovered when the run ends, " + g.Unit.Short(g.Readings[stuck[0]].Value.Mean) +
+			" after the fault"
 	case len(stuck) == len(r.strategies):
 		return "Clients have not recovered with any strategy when the run ends"
 	}
-	others := fmt.Sprintf("have not recovered with %d of %d strategies when the run ends", len(stuck), len(r.strategies))
+	others := fmt.Sprintf("have not recovered with %d of %d strategies when the run ends",
+		len(stuck), len(r.strategies))
 	if v, ok := g.Readings[r.winner]; ok && !v.AtLeast {
 		return fmt.Sprintf("%s, and clients recover after %s. They %s", r.lead, v.Text, others)
 	}
@@ -177,7 +192,9 @@ func (r *run) backlogChart() *Chart {
 		for _, w := range s.Workloads {
 			for i, jobs := range cmp.Or(w.Queue, new(result.Queue)).Depths {
 				if i == len(c.points) {
-					c.points = append(c.points, curvePoint{x: (r.Warmup + r.Duration) * float64(i+1) / float64(len(w.Queue.Depths))})
+					c.points = append(c.points, curvePoint{
+						x: (r.Warmup + r.Duration) * float64(i+1) / float64(len(w.Queue.Depths)),
+					})
 				}
 				c.points[i].y.Mean += jobs
 			}
@@ -192,9 +209,13 @@ func (r *run) backlogChart() *Chart {
 	if _, highest := extent(ys); highest < 1 {
 		return nil
 	}
-	g := r.goal("backlog", "the final backlog", text.Compact, func(s strategy) result.Mean { return result.One(final[s.Name]) })
-	c := newChart(g.ID, r.title(g), "Jobs that wait for a consumer, in all queues. A line that keeps rising means that the consumers "+
-		"do not keep up.")
-	drawCurves(c.figure, curves, linearAxis(xs, 6, text.Seconds), wholeNumberAxis(ys), "Time since the start of the run")
+	g := r.goal("backlog", "the final backlog", text.Compact, func(s strategy) result.Mean {
+		return result.One(final[s.Name])
+	})
+	c := newChart(g.ID, r.title(g),
+		"Jobs that wait for a consumer, in all queues. A line that keeps rising means that the consumers "+
+			"do not keep up.")
+	drawCurves(c.figure, curves, linearAxis(xs, 6, text.Seconds), wholeNumberAxis(ys),
+		"Time since the start of the run")
 	return c.finish(r.source)
 }

@@ -110,7 +110,8 @@ func (c *Chart) SVG() ([]byte, error) {
 	svg := strings.ReplaceAll(b.String(), family+";", family+",Arial,Helvetica,sans-serif;")
 	parts := strings.Split(svg, "<text ") // one per label; "<" within a label is escaped
 	for i, l := range c.figure.labels {
-		parts[i+1] = fmt.Sprintf(`textLength="%.1f" lengthAdjust="spacingAndGlyphs" %s`, l.style.width(l.text), parts[i+1])
+		parts[i+1] = fmt.Sprintf(`textLength="%.1f" lengthAdjust="spacingAndGlyphs" %s`,
+			l.style.width(l.text), parts[i+1])
 	}
 	title := "<title>" + html.EscapeString(c.Alt()) + "</title>\n"
 	svg = strings.Replace(strings.Join(parts, "<text "), "<g ", title+"<g ", 1)

@@ -203,7 +203,12 @@ func TestRender(t *testing.T) {
 // 20 strategies and 250 nodes in every kind of chart.
 func TestExtremeInput(t *testing.T) {
 	hostile := "</text><script>&\x00\x1b[2J\u202e\xff\uffff$x^2$\n" + strings.Repeat("W", 80)
-	for _, values := range [][]float64{{0}, {math.NaN()}, {math.Inf(1), 0, 1e-12, 250, 3e9, math.NaN(), -1}, {145e3, 2500}} {
+	for _, values := range [][]float64{
+		{0},
+		{math.NaN()},
+		{math.Inf(1), 0, 1e-12, 250, 3e9, math.NaN(), -1},
+		{145e3, 2500},
+	} {
 		r := newResult()
 		r.Partial, r.Scenario.File = true, hostile
 		search := &result.Capacity{Scenario: r.Scenario, Limits: []string{hostile}}
@@ -218,20 +223,37 @@ func TestExtremeInput(t *testing.T) {
 			s.Control = &result.Control{Longest: result.One(v)}
 			s.Accounting.Fault = &result.Fault{RecoveryS: v, Recovered: i%2 == 0}
 			s.Workloads = []result.Workload{{Queue: &result.Queue{WaitP99: w, Depths: []float64{v, w}}}}
-			r.Thresholds = append(r.Thresholds, result.Threshold{Strategy: name, Condition: below(hostile, nil), Value: result.Number(v),
-				Limit: result.Number(w), IsLimit: true})
+			r.Thresholds = append(r.Thresholds, result.Threshold{
+				Strategy:  name,
+				Condition: below(hostile, nil),
+				Value:     result.Number(v),
+				Limit:     result.Number(w),
+				IsLimit:   true,
+			})
 			s.Migrations = []result.Migration{{Start: result.One(v), Duration: result.One(w)}}
 			for e := range 30 {
 				s.Control.Marks = append(s.Control.Marks, result.Mark{Name: hostile, Seconds: float64(e*e*i) / 100})
 			}
 			r.Strategies = append(r.Strategies, s)
-			r.Thresholds = append(r.Thresholds, result.Threshold{Strategy: name, Condition: below("p99", nil), Limit: result.Number(v)})
-			r.Scenario.Strategies = append(r.Scenario.Strategies, result.Declaration{Name: name, VariantOf: fmt.Sprint(hostile, i/5),
-				Varied: []result.Setting{{Path: hostile, Value: fmt.Sprint(hostile, i%5)}}})
+			r.Thresholds = append(r.Thresholds, result.Threshold{
+				Strategy:  name,
+				Condition: below("p99", nil),
+				Limit:     result.Number(v),
+			})
+			r.Scenario.Strategies = append(r.Scenario.Strategies, result.Declaration{
+				Name:      name,
+				VariantOf: fmt.Sprint(hostile, i/5),
+				Varied:    []result.Setting{{Path: hostile, Value: fmt.Sprint(hostile, i%5)}},
+			})
 			advice.Mitigations = append(advice.Mitigations, result.Mitigation{Name: name})
-			search.Strategies = append(search.Strategies, result.StrategyCapacity{Name: name, RequiredValue: i, Limits: []result.Condition{{Expr: hostile}},
-				Factor: [2]result.Number{result.Number(i % 3), result.Number(w)}, Rate: [2]result.Number{result.Number(v)},
-				Curve: []result.LoadPoint{{Factor: 1, Value: i, Rate: v, P99: result.Number(w)}}})
+			search.Strategies = append(search.Strategies, result.StrategyCapacity{
+				Name:          name,
+				RequiredValue: i,
+				Limits:        []result.Condition{{Expr: hostile}},
+				Factor:        [2]result.Number{result.Number(i % 3), result.Number(w)},
+				Rate:          [2]result.Number{result.Number(v)},
+				Curve:         []result.LoadPoint{{Factor: 1, Value: i, Rate: v, P99: result.Number(w)}},
+			})
 			change := result.StrategyChanges{Name: name}
 			for _, m := range comparedMetrics {
 				change.Metrics = append(change.Metrics, result.MetricChange{Metric: m.key, Before: result.One(v),
@@ -241,7 +263,8 @@ func TestExtremeInput(t *testing.T) {
 		}
 		sizing := *search
 		sizing.Vary, sizing.Load = hostile, 2
-		for _, c := range slices.Concat(ForAdvice(advice), ForCapacity(search), ForCapacity(&sizing), ForChanges(changes)) {
+		for _, c := range slices.Concat(ForAdvice(advice), ForCapacity(search), ForCapacity(&sizing),
+			ForChanges(changes)) {
 			checkLayout(t, c)
 			if !slices.Contains(slices.Concat(AdviceNames, CapacityNames, ChangesNames), c.Name) {
 				t.Errorf("%q is missing from the lists of names", c.Name)

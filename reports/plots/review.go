@@ -77,7 +77,8 @@ func (v review) alternativesChart() *Chart {
 	if all[1].role != "" {
 		title += ", and the " + text.Uncapitalize(all[1].role) + " one " + cost(all[1])
 	}
-	chart := newChart("alternatives", title, "Monthly cost of today's cluster at today's load, and of each option that serves the peak.")
+	chart := newChart("alternatives", title,
+		"Monthly cost of today's cluster at today's load, and of each option that serves the peak.")
 	f, most := chart.figure, 1.0
 	for _, c := range all {
 		most = max(most, c.Cost())
@@ -119,7 +120,8 @@ func labelPoint(f *figure, name string, style textStyle, at point) bool {
 			align alignment
 		}{{1, alignLeft}, {-1, alignRight}} {
 			anchor := point{at.x + side.dx*(10+max(dy, -dy)/2), at.y + dy}
-			if end := anchor.x + side.dx*style.width(name); end > marginRight || end < marginLeft+52 || !f.tryText(name, style, anchor, side.align) {
+			end := anchor.x + side.dx*style.width(name)
+			if end > marginRight || end < marginLeft+52 || !f.tryText(name, style, anchor, side.align) {
 				continue
 			}
 			if dy != 0 {
@@ -158,7 +160,8 @@ func (v review) loadCurves(metric func(result.LoadPoint) float64) (curves []curv
 		out := curve{name: c.role, color: c.color}
 		for _, p := range c.Curve {
 			if y := metric(p); isPositive(y) {
-				out.points = append(out.points, curvePoint{cmp.Or(p.Offered, p.Rate), result.One(y), p.Factor > c.MaxLoad})
+				out.points = append(out.points,
+					curvePoint{cmp.Or(p.Offered, p.Rate), result.One(y), p.Factor > c.MaxLoad})
 			}
 		}
 		if len(out.points) > 1 {
@@ -171,7 +174,8 @@ func (v review) loadCurves(metric func(result.LoadPoint) float64) (curves []curv
 // drawLoadCurves draws curves in one panel, each labeled at its end.
 func (v review) drawLoadCurves(f *figure, curves []curve, y axis) panel {
 	xs, _ := curveValues(curves)
-	p := newPanel(f, 190, linearAxis([]float64{1.1 * max(slices.Max(xs), v.peak)}, 6, text.Compact.Short), y, "Offered load (ops/s)")
+	p := newPanel(f, 190, linearAxis([]float64{1.1 * max(slices.Max(xs), v.peak)}, 6, text.Compact.Short), y,
+		"Offered load (ops/s)")
 	v.drawPeak(f, p)
 	for _, c := range curves {
 		c.draw(f, p)
@@ -203,7 +207,8 @@ func (v review) throughputChart() *Chart {
 		title += ", and " + text.Rate.Short(v.Proposed.MaxThroughput) +
 			map[string]string{"Proposed": " as proposed", "Closest": " with the closest option"}[v.compared[1].role]
 	}
-	chart := newChart("throughput-vs-load", title, "Throughput in ops/s as the load increases. Hollow points miss the SLO.")
+	chart := newChart("throughput-vs-load", title,
+		"Throughput in ops/s as the load increases. Hollow points miss the SLO.")
 	_, ys := curveValues(curves)
 	v.drawLoadCurves(chart.figure, curves, linearAxis(ys, 5, text.Compact.Short))
 	return chart.finish(v.source)
@@ -216,11 +221,16 @@ func (v review) latencyChart() *Chart {
 	}
 	title := "P99 latency by load"
 	if last := v.compared[len(v.compared)-1]; last.Peak != nil && isPositive(float64(last.Peak.P99)) {
-		cluster := map[string]string{"Today": "today's cluster", "Proposed": "the proposed cluster", "Closest": "the closest option"}[last.role]
+		cluster := map[string]string{
+			"Today":    "today's cluster",
+			"Proposed": "the proposed cluster",
+			"Closest":  "the closest option",
+		}[last.role]
 		title = fmt.Sprintf("At the peak, %s has a P99 of %s", cluster, text.Micros.Short(float64(last.Peak.P99)))
 	}
-	chart := newChart("p99-vs-load", title, "P99 latency on a log scale as the load increases. Hollow points miss the SLO. "+
-		"Once a node is saturated, latency keeps growing for as long as the overload lasts.")
+	chart := newChart("p99-vs-load", title,
+		"P99 latency on a log scale as the load increases. Hollow points miss the SLO. "+
+			"Once a node is saturated, latency keeps growing for as long as the overload lasts.")
 	_, ys := curveValues(curves)
 	p := v.drawLoadCurves(chart.figure, curves, latencyAxis(append(ys, v.Target.P99Limit), 6))
 	if limit := v.Target.P99Limit; limit > 0 {
@@ -250,14 +260,19 @@ func (v review) failuresChart() *Chart {
 	if slices.ContainsFunc(tests, func(t result.FailureTest) bool { return !t.Outcome.Recovers }) {
 		title = "The cluster does not recover from every failure"
 	}
-	chart := newChart("failures", title, "Throughput in ops/s at the peak load. Requests that fail or hang are stacked on top in red.")
+	chart := newChart("failures", title,
+		"Throughput in ops/s at the peak load. Requests that fail or hang are stacked on top in red.")
 	f := chart.figure
 	const tickWidth, gap = 40, 20
 	width, top := (marginRight-marginLeft+gap)/float64(len(tests)), f.height+34
 	for i, t := range timelines {
 		left := marginLeft + float64(i)*width
 		x := linearAxis([]float64{t.duration}, 6, text.Seconds)
-		p := panel{box{left + tickWidth, top, left + width - gap, top + 130}, x, linearAxis([]float64{1.15 * typical}, 4, text.Compact.Short)}
+		p := panel{
+			box{left + tickWidth, top, left + width - gap, top + 130},
+			x,
+			linearAxis([]float64{1.15 * typical}, 4, text.Compact.Short),
+		}
 		f.text("Loss of a "+string(tests[i].Kind), nameStyle.withBold(true), point{p.left, top - 26}, alignLeft)
 		p.drawAxes(f, tickStyle)
 		t.drawRates(f, p)

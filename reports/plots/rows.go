@@ -42,7 +42,9 @@ func drawRowText(f *figure, rows []row, rowHeight float64) []box {
 	}
 	areas := make([]box, len(rows))
 	for i, r := range rows {
-		style, note, y := nameStyle.withBold(r.winner), noteStyle, f.height+rowHeight/2
+		style := nameStyle.withBold(r.winner)
+		note := noteStyle
+		y := f.height + rowHeight/2
 		if r.alert {
 			note.color = red
 		}
@@ -79,7 +81,12 @@ func plottedValues(rows []row) []float64 {
 
 // newBarChart returns a row chart with a linear axis.
 func newBarChart(rows []row, unit text.Unit) *rowChart {
-	c := &rowChart{rows: rows, axis: linearAxis(plottedValues(rows), 4, unit.Short), referenceColor: ink, referenceFormat: unit.Short}
+	c := &rowChart{
+		rows:            rows,
+		axis:            linearAxis(plottedValues(rows), 4, unit.Short),
+		referenceColor:  ink,
+		referenceFormat: unit.Short,
+	}
 	c.mark = func(f *figure, i int, area box) {
 		area.top, area.bottom = area.top+0.17*(area.bottom-area.top), area.bottom-0.17*(area.bottom-area.top)
 		c.drawBar(f, rows[i].color, rows[i].value, area)
@@ -90,7 +97,12 @@ func newBarChart(rows []row, unit text.Unit) *rowChart {
 // newDotChart returns a row chart of latencies. It uses dots because the length
 // of a bar means nothing on a logarithmic axis.
 func newDotChart(rows []row) *rowChart {
-	c := &rowChart{rows: rows, axis: latencyAxis(plottedValues(rows), 7), referenceColor: red, referenceFormat: text.Micros.Short}
+	c := &rowChart{
+		rows:            rows,
+		axis:            latencyAxis(plottedValues(rows), 7),
+		referenceColor:  red,
+		referenceFormat: text.Micros.Short,
+	}
 	c.mark = func(f *figure, i int, area box) {
 		if r := rows[i]; isPositive(r.value.Mean) {
 			at := c.at(r.value.Mean, area)
@@ -176,7 +188,8 @@ func withinFraction(a, b, fraction float64) bool { return math.Abs(a-b) <= fract
 // tie reports whether two means are within 2% of each other or have overlapping
 // confidence intervals.
 func tie(a, b result.Mean) bool {
-	return withinFraction(a.Mean, b.Mean, 0.02) || hasInterval(a) && hasInterval(b) && a.Low <= b.High && b.Low <= a.High
+	return withinFraction(a.Mean, b.Mean, 0.02) ||
+		hasInterval(a) && hasInterval(b) && a.Low <= b.High && b.Low <= a.High
 }
 
 // markWinners marks the rows that tie for the best positive value and returns their names

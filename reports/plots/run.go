@@ -65,7 +65,8 @@ func newRun(r *result.Result) *run {
 		}
 	}
 	improvements := []result.Outcome{result.Works, result.Better, result.Helps}
-	if best := r.Best(out.baseline); best != nil && slices.Contains(improvements, best.Diagnosis.Outcome) && !best.Diagnosis.Has(result.Overloaded) {
+	best := r.Best(out.baseline)
+	if best != nil && slices.Contains(improvements, best.Diagnosis.Outcome) && !best.Diagnosis.Has(result.Overloaded) {
 		out.winner, out.lead = best.Name, best.Name+" is best overall"
 		if best.Diagnosis.Outcome == result.Helps {
 			out.lead = best.Name + " is the best partial fix"
@@ -130,8 +131,16 @@ func (r *run) intervalNote() string {
 func (r *run) throughputRows() []row {
 	rows := make([]row, len(r.strategies))
 	for i, s := range r.strategies {
-		rows[i] = row{name: s.Name, color: s.color, winner: s.Name == r.winner, value: s.Throughput, reference: s.offeredLoad(),
-			valueText: text.Rate.Short(s.Throughput.Mean), note: s.failure(), alert: true}
+		rows[i] = row{
+			name:      s.Name,
+			color:     s.color,
+			winner:    s.Name == r.winner,
+			value:     s.Throughput,
+			reference: s.offeredLoad(),
+			valueText: text.Rate.Short(s.Throughput.Mean),
+			note:      s.failure(),
+			alert:     true,
+		}
 		switch served := s.Throughput.Mean / s.offeredLoad(); {
 		case s.Idle:
 			rows[i].note, rows[i].alert = "no workload", false
@@ -149,7 +158,8 @@ func (r *run) throughputRows() []row {
 
 func (r *run) throughputChart() *Chart {
 	rows := r.throughputRows()
-	c := newChart("throughput", r.throughputTitle(rows), "Successful operations per second. Higher is better."+r.intervalNote())
+	c := newChart("throughput", r.throughputTitle(rows),
+		"Successful operations per second. Higher is better."+r.intervalNote())
 	bars := newBarChart(rows, text.Rate)
 	bars.referenceName = "offered load"
 	bars.draw(c.figure)
@@ -211,7 +221,8 @@ var outcomeNotes = map[result.Outcome]string{
 func (r *run) mitigationsChart() *Chart {
 	g := append(slices.Clone(r.goals), r.p99())[0]
 	plot, scale := r.goalPlot(g)
-	if first := r.strategies[0]; first.offeredLoad() > 0 && first.Throughput.Mean < 0.98*first.Offered && g.ID != "recovery" {
+	first := r.strategies[0]
+	if first.offeredLoad() > 0 && first.Throughput.Mean < 0.98*first.Offered && g.ID != "recovery" {
 		g, plot, scale = r.throughput(), newBarChart(r.throughputRows(), text.Rate), ""
 		plot.referenceName = "offered load"
 	}

@@ -20,7 +20,9 @@ func best(s result.Strategy, outcome result.Outcome) result.Strategy {
 }
 
 func TestTitles(t *testing.T) {
-	slow, fast, faster := newStrategy("slow", 144e3, 450e3), newStrategy("fast", 180e3, 400), newStrategy("faster", 180e3, 300)
+	slow := newStrategy("slow", 144e3, 450e3)
+	fast := newStrategy("fast", 180e3, 400)
+	faster := newStrategy("faster", 180e3, 300)
 	closed := func(s result.Strategy) result.Strategy { s.Offered = 0; return s }
 	uncertain := func(s result.Strategy) result.Strategy {
 		s.Latency.P99.Low, s.Latency.P99.High, s.Latency.P99.N = 250, 450, 3
@@ -36,23 +38,28 @@ func TestTitles(t *testing.T) {
 		throughput, p99 string
 	}{
 		{"one winner", []result.Strategy{slow, best(fast, result.Works)},
-			"Only fast keeps up with the offered 180k ops/s", "fast is best overall, and P99 falls from 450 ms to 400 µs"},
+			"Only fast keeps up with the offered 180k ops/s",
+			"fast is best overall, and P99 falls from 450 ms to 400 µs"},
 		{"the winner need not be fastest", []result.Strategy{slow, best(fast, result.Works), faster},
-			"Only fast and faster keep up with the offered 180k ops/s", "fast is best overall, and P99 falls from 450 ms to 400 µs"},
+			"Only fast and faster keep up with the offered 180k ops/s",
+			"fast is best overall, and P99 falls from 450 ms to 400 µs"},
 		{"one strategy", []result.Strategy{slow},
 			"slow serves 80% of the offered 180k ops/s", "P99 is 450 ms"},
 		{"overlapping intervals tie", []result.Strategy{uncertain(fast), uncertain(faster)},
 			"Both strategies keep up with the offered 180k ops/s", "P99 is about 350 µs"},
 		{"failing fast does not win", []result.Strategy{failing(faster), best(fast, result.Works)},
-			"Only fast keeps up with the offered 180k ops/s", "fast is best overall, and P99 rises from 300 µs to 400 µs"},
+			"Only fast keeps up with the offered 180k ops/s",
+			"fast is best overall, and P99 rises from 300 µs to 400 µs"},
 		{"a growing queue does not win", []result.Strategy{slow, best(queueGrows, result.Helps)},
 			"No strategy keeps up with the offered 180k ops/s", "P99 ranges from 100 µs to 450 ms"},
 		{"a lighter load does not win", []result.Strategy{fast, faster, lighter},
 			"All 3 strategies keep up with the offered 180k ops/s", "P99 ranges from 100 µs to 400 µs"},
 		{"all fail", []result.Strategy{failing(slow), best(failing(newStrategy("b", 162e3, 300)), result.Helps)},
-			"No strategy keeps up with the offered 180k ops/s; at most 90% is served", "b is the best partial fix, and P99 falls from 450 ms to 300 µs"},
+			"No strategy keeps up with the offered 180k ops/s; at most 90% is served",
+			"b is the best partial fix, and P99 falls from 450 ms to 300 µs"},
 		{"closed loop", []result.Strategy{closed(slow), best(closed(fast), result.Better)},
-			"fast is best overall, and throughput rises from 144k ops/s to 180k ops/s", "fast is best overall, and P99 falls from 450 ms to 400 µs"},
+			"fast is best overall, and throughput rises from 144k ops/s to 180k ops/s",
+			"fast is best overall, and P99 falls from 450 ms to 400 µs"},
 		{"nothing succeeds", []result.Strategy{newStrategy("down", 0, 0)},
 			"No operation succeeds", "P99 is unknown, because no operation succeeds"},
 	} {
@@ -133,7 +140,8 @@ func TestTimeline(t *testing.T) {
 	for i := range overloaded.Series.P99 { // a growing queue, and replies in bursts
 		overloaded.Series.P99[i], overloaded.Series.Throughput[i] = float64(i+1)*5e3, float64(i%2)*288e3
 	}
-	if names := chartNames(ForResult(newResult(overloaded, newStrategy("steady", 180e3, 300)))); slices.Contains(names, "timeline") {
+	names := chartNames(ForResult(newResult(overloaded, newStrategy("steady", 180e3, 300))))
+	if slices.Contains(names, "timeline") {
 		t.Errorf("got charts %q for a constant load, want no timeline", names)
 	}
 
@@ -144,12 +152,17 @@ func TestTimeline(t *testing.T) {
 	failover := failing(newStrategy("failover", 180e3, 300))
 	failover.Series.Errors = make([]float64, 100)
 	failover.Series.Throughput[45], failover.Series.Errors[45] = 120e3, 60e3
-	failover.Control = &result.Control{Longest: result.One(6e6), Uncovered: 1, Marks: []result.Mark{{Name: "kill", Seconds: 4}}}
+	failover.Control = &result.Control{
+		Longest:   result.One(6e6),
+		Uncovered: 1,
+		Marks:     []result.Mark{{Name: "kill", Seconds: 4}},
+	}
 	failover.Accounting.Fault = &result.Fault{RecoveryS: 6}
 	c := findChart(t, ForResult(newResult(failover)), "timeline")
 	checkTitle(t, c, "Clients have not recovered when the run ends, 6 s after the fault")
 	findLabel(t, c, "slots down: over 6 s")
-	if shaded := findShapes(c, pen{color: gridGray}); len(shaded) != 2 { // the legend and the bucket in which a third fails
+	if shaded := findShapes(c, pen{color: gridGray}); len(shaded) != 2 {
+		// the legend and the bucket in which a third fails
 		t.Errorf("got %d shaded areas, want 2", len(shaded))
 	}
 	checkNear(t, "event line", findShapes(c, pen{gray, 0.6, true})[0].left, findLabel(t, c, "4 s").bounds.center().x)
@@ -166,9 +179,12 @@ func TestRecovery(t *testing.T) {
 	}
 	stuck, quick := after("stuck", 9, false), best(after("quick", 3, true), result.Works)
 	for want, strategies := range map[string][]result.Strategy{
-		"Clients have not recovered with any strategy when the run ends":                                                         {stuck, after("also-stuck", 9, false)},
-		"quick is best overall, and the time until clients recover falls from 8 s to 3 s":                                        {after("slow", 8, true), quick},
-		"quick is best overall, and clients recover after 3 s. They have not recovered with 1 of 2 strategies when the run ends": {stuck, quick},
+		"Clients have not recovered with any " +
+			"strategy when the run ends": {stuck, after("also-stuck", 9, false)},
+		"quick is best overall, and the time until clients recover " +
+			"falls from 8 s to 3 s": {after("slow", 8, true), quick},
+		"quick is best overall, and clients recover after 3 s. They have not recovered with 1 of 2 " +
+			"strategies when the run ends": {stuck, quick},
 	} {
 		charts := ForResult(newResult(strategies...))
 		checkTitle(t, findChart(t, charts, "recovery"), want)
@@ -186,7 +202,8 @@ func TestJobQueue(t *testing.T) {
 	checkTitle(t, findChart(t, charts, "wait"), "many is best overall, and P99 job wait falls from 3 s to 2 ms")
 	checkTitle(t, findChart(t, charts, "backlog"), "many is best overall, and the final backlog falls from 3k to 5")
 	for _, c := range charts {
-		if strings.Contains(c.Title, "few") || slices.ContainsFunc(c.figure.labels, func(l label) bool { return l.text == "few" && l.style.bold }) {
+		if strings.Contains(c.Title, "few") ||
+			slices.ContainsFunc(c.figure.labels, func(l label) bool { return l.text == "few" && l.style.bold }) {
 			t.Errorf("%s features the overloaded strategy: %s", c.Name, c.Title)
 		}
 	}
@@ -197,8 +214,16 @@ func TestThresholdsChooseCharts(t *testing.T) {
 	add := func(c result.Condition, unit string, limit float64, values ...float64) {
 		for i, v := range values {
 			verdict := map[bool]result.Verdict{true: result.Pass, false: result.Fail}[v < limit]
-			r.Thresholds = append(r.Thresholds, result.Threshold{Strategy: r.Strategies[i].Name, Condition: c, Unit: unit,
-				Value: result.Number(v), N: 1, Limit: result.Number(limit), IsLimit: true, Verdict: verdict})
+			r.Thresholds = append(r.Thresholds, result.Threshold{
+				Strategy:  r.Strategies[i].Name,
+				Condition: c,
+				Unit:      unit,
+				Value:     result.Number(v),
+				N:         1,
+				Limit:     result.Number(limit),
+				IsLimit:   true,
+				Verdict:   verdict,
+			})
 		}
 	}
 	add(below("errors.rate", nil), "%", 0.01, 0, 0)   // nothing to compare
@@ -207,7 +232,8 @@ func TestThresholdsChooseCharts(t *testing.T) {
 	add(below("p99", nil), "us", 1e3, 57e3, 300)      // has its own chart
 	add(below("p99", map[string]string{"workload": "web"}), "us", 2e3, 39e3, 200)
 	charts := ForResult(r)
-	if got, want := chartNames(charts), []string{"threshold-1", "threshold-2", "throughput", "p99"}; !slices.Equal(got, want) {
+	got, want := chartNames(charts), []string{"threshold-1", "threshold-2", "throughput", "p99"}
+	if !slices.Equal(got, want) {
 		t.Fatalf("got charts %q, want %q", got, want)
 	}
 	web := findChart(t, charts, "threshold-1")
@@ -242,8 +268,12 @@ func TestAdviceRanksMitigations(t *testing.T) {
 	for i, outcome := range []result.Outcome{result.HasProblem, result.NoHelp, result.Works, result.Works} {
 		r.Strategies[i].Diagnosis.Outcome = outcome
 	}
-	a := &result.Advice{Result: r, Mitigations: []result.Mitigation{{Name: "cheap"}, {Name: "costly"}, {Name: "useless"}}}
+	a := &result.Advice{
+		Result:      r,
+		Mitigations: []result.Mitigation{{Name: "cheap"}, {Name: "costly"}, {Name: "useless"}},
+	}
 	c := findChart(t, ForAdvice(a), "mitigations")
 	checkTitle(t, c, "cheap is the best of 2 mitigations that work")
-	checkNear(t, "rank of cheap", findLabel(t, c, "works, ranked #1").bounds.center().y, findShapes(c, fill(3))[0].center().y)
+	checkNear(t, "rank of cheap", findLabel(t, c, "works, ranked #1").bounds.center().y,
+		findShapes(c, fill(3))[0].center().y)
 }

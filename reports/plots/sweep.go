@@ -129,17 +129,25 @@ func (r *run) sweepChart(name string, sw sweep, g reports.Goal) *Chart {
 		}
 		slices.SortStableFunc(variants, func(a, b variant) int { return cmp.Compare(position(a), position(b)) })
 		limit := g.Readings[variants[0].Name].Limit
-		c := curve{name: group.name, color: group.variants[0].color, thresholdY: limit, thresholdText: g.Unit.Short(limit)}
+		c := curve{
+			name:          group.name,
+			color:         group.variants[0].color,
+			thresholdY:    limit,
+			thresholdText: g.Unit.Short(limit),
+		}
 		for _, v := range variants {
 			c.points = append(c.points, curvePoint{position(v), g.Readings[v.Name].Value, v.Diagnosis.Severe()})
-			if c.winner = c.winner || v.Name == r.winner; g.Readings[v.Name].Limit != limit {
+			c.winner = c.winner || v.Name == r.winner
+			if g.Readings[v.Name].Limit != limit {
 				c.thresholdY = 0
 			}
 		}
 		var finding string
 		var change float64
-		if c.note, finding, change = sw.trend(g, variants); change > largestChange {
-			if title, largestChange = g.Title()+" "+finding, change; len(sw.groups) > 1 {
+		c.note, finding, change = sw.trend(g, variants)
+		if change > largestChange {
+			title, largestChange = g.Title()+" "+finding, change
+			if len(sw.groups) > 1 {
 				title = "With " + group.name + ", " + g.Name + " " + finding
 			}
 		}
@@ -166,7 +174,9 @@ func (r *run) sweepChart(name string, sw sweep, g reports.Goal) *Chart {
 func (sw sweep) trend(g reports.Goal, variants []variant) (note, finding string, change float64) {
 	value := func(v variant) result.Mean { return g.Readings[v.Name].Value }
 	byValue := func(a, b variant) int { return cmp.Compare(value(a).Mean, value(b).Mean) }
-	from, to, verb := slices.MinFunc(variants, byValue), slices.MaxFunc(variants, byValue), "rises"
+	from := slices.MinFunc(variants, byValue)
+	to := slices.MaxFunc(variants, byValue)
+	verb := "rises"
 	low, high := value(from).Mean, value(to).Mean
 	if tie(value(from), value(to)) {
 		return "about " + g.Unit.Short((low+high)/2), "", 0

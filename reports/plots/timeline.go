@@ -56,11 +56,13 @@ func newTimeline(s strategy, first, steps int) timeline {
 			served += value(series.Throughput, i)
 			failed += value(series.Errors, i)
 			redirected += value(series.Moved, i) + value(series.Ask, i)
-			if p99 = max(p99, value(series.P99, i)); i < len(series.P99) && math.IsNaN(series.P99[i]) {
+			p99 = max(p99, value(series.P99, i))
+			if i < len(series.P99) && math.IsNaN(series.P99[i]) {
 				unknown++
 			}
 		}
-		t.redirects, t.unknownP99 = append(t.redirects, redirected/float64(end-start)), append(t.unknownP99, 2*unknown > end-start)
+		t.redirects = append(t.redirects, redirected/float64(end-start))
+		t.unknownP99 = append(t.unknownP99, 2*unknown > end-start)
 		t.times = append(t.times, float64(start+end)/2*series.Bucket)
 		t.throughput = append(t.throughput, served/float64(end-start))
 		t.attemptRate = append(t.attemptRate, (served+failed)/float64(end-start))
@@ -87,7 +89,8 @@ func (s strategy) forTimeline() strategy {
 	if rec := s.Playback; rec != nil && len(rec.P99) == len(series.P99) {
 		series.Throughput, series.Errors = rec.Throughput, rec.Errors
 		for i, p99 := range rec.P99 {
-			if series.P99[i] = float64(p99); s.Errors.Rate == 0 && !s.Diagnosis.Has(result.Overloaded) && !text.Finite(float64(p99)) {
+			series.P99[i] = float64(p99)
+			if s.Errors.Rate == 0 && !s.Diagnosis.Has(result.Overloaded) && !text.Finite(float64(p99)) {
 				series.P99[i] = 0 // there was no traffic
 			}
 		}
@@ -179,7 +182,8 @@ func (r *run) timelineChart() *Chart {
 		typical, peak = max(typical, quantile(t.attemptRate, 0.95)), max(peak, quantile(t.attemptRate, 1))
 	}
 	about := "Throughput and P99 latency over time, on the same vertical scales for every strategy."
-	if typical > 0 && peak > 2*typical { // clip the spike from a draining backlog, which would dwarf the rest of the chart
+	if typical > 0 && peak > 2*typical {
+		// clip the spike from a draining backlog, which would dwarf the rest of the chart
 		about += " Throughput spikes of up to " + text.Rate.Short(peak) + " are cut off."
 		peak = 1.5 * typical
 	}
@@ -204,10 +208,13 @@ func (r *run) timelineChart() *Chart {
 	legend("failed operations", tint(red, 0.75), 10, timeline.hasFailures)
 	legend("redirects", ink, 1, timeline.hasRedirects)
 	x = p99Left
-	legend("over 10% fail, or no reply", gridGray, 10, func(t timeline) bool { return slices.Contains(t.unknownP99, true) })
+	legend("over 10% fail, or no reply", gridGray, 10, func(t timeline) bool {
+		return slices.Contains(t.unknownP99, true)
+	})
 	f.height += 16
 	height := max(56, min(150, 300/float64(len(timelines))))
-	rateAxis, p99Axis := linearAxis([]float64{peak}, int(height/20), text.Compact.Short), latencyAxis(latencies, int(height/16))
+	rateAxis := linearAxis([]float64{peak}, int(height/20), text.Compact.Short)
+	p99Axis := latencyAxis(latencies, int(height/16))
 	recovery := reports.Recovery(r.Result)
 	for _, t := range timelines {
 		top := f.height + 16
@@ -242,7 +249,8 @@ func (r *run) timelineNotes(timelines []timeline) (notes string) {
 	if slices.ContainsFunc(timelines, func(t timeline) bool { return len(t.Migrations) > 0 }) {
 		notes += " A black bar marks a slot migration."
 	}
-	if slices.ContainsFunc(timelines, func(t timeline) bool { return len(t.times) > 0 && t.redirectShare(len(t.times)-1) > 0.01 }) {
+	if slices.ContainsFunc(timelines,
+		func(t timeline) bool { return len(t.times) > 0 && t.redirectShare(len(t.times)-1) > 0.01 }) {
 		notes += " At the end, over 1% of operations are still redirected, so P99 includes a second round trip."
 	}
 	switch recorded := timelines[0].Playback != nil; {
@@ -272,11 +280,17 @@ func (r *run) timelineTitle(timelines []timeline) string {
 			m := t.Migrations[0]
 			migration.Readings[t.Name] = reports.Reading{Value: m.Duration}
 			if m.SeedsCompleted < m.Seeds {
-				migration.Readings[t.Name] = reports.Reading{Value: result.One((t.duration - m.Start.Mean) * 1e6), AtLeast: true}
+				migration.Readings[t.Name] = reports.Reading{
+					Value:   result.One((t.duration - m.Start.Mean) * 1e6),
+					AtLeast: true,
+				}
 			}
 		}
 		if measured := newTimeline(t.strategy, t.Series.FirstMeasured, maxSteps); quantile(measured.p99, 1) > 0 {
-			peak.Readings[t.Name] = reports.Reading{Value: result.One(quantile(measured.p99, 1)), AtLeast: slices.Contains(measured.unknownP99, true)}
+			peak.Readings[t.Name] = reports.Reading{
+				Value:   result.One(quantile(measured.p99, 1)),
+				AtLeast: slices.Contains(measured.unknownP99, true),
+			}
 		}
 	}
 	if 2*len(migration.Readings) > len(timelines) && !migration.IsZero() {

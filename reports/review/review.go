@@ -154,7 +154,8 @@ func actions(c *result.Configuration) string {
 		all = append(all, change.Action)
 	}
 	// An action that is itself a list would run into the next one.
-	if slices.ContainsFunc(all, func(action string) bool { return strings.Contains(action, ", ") || strings.Contains(action, " and ") }) {
+	if slices.ContainsFunc(all,
+		func(action string) bool { return strings.Contains(action, ", ") || strings.Contains(action, " and ") }) {
 		return strings.Join(all, "; ")
 	}
 	return text.List(all)

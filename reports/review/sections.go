@@ -51,8 +51,8 @@ func (v *review) recommendation() section {
 	if v.Target.MaxNetwork > 0 {
 		limits = append(limits, text.Percent(v.Target.MaxNetwork)+" of its bandwidth")
 	}
-	target := fmt.Sprintf("At %s, each node may use at most %s. The cluster must also meet its service level objective (SLO), even after the "+
-		"loss of a primary or of a zone: %s.",
+	target := fmt.Sprintf("At %s, each node may use at most %s. The cluster must also meet its service level "+
+		"objective (SLO), even after the loss of a primary or of a zone: %s.",
 		v.targetLoad(), text.List(limits), text.List(v.Target.SLO))
 	if v.Target.Budget > 0 {
 		target += fmt.Sprintf(" The budget is %s per month.", v.money(v.Target.Budget))
@@ -123,7 +123,8 @@ func (v *review) today() section {
 		return s
 	}
 	if c.Normal.MeetsSLO && c.Normal.CPU*c.MaxLoad > 1.15 {
-		s.addText("That is more than the CPU utilization suggests, because a busier node serves more requests in each event loop",
+		s.addText("That is more than the CPU utilization suggests, because a busier node serves more "+
+			"requests in each event loop",
 			"iteration, and so spends less time on each.")
 	}
 	s.addLabeled("First bottleneck.", c.Bottleneck)
@@ -144,22 +145,29 @@ func (v *review) alternatives() section {
 	if len(all) == 0 {
 		return s
 	}
-	s.addText("Each option has as many shards as it needs to serve the peak. The cheapest one that survives the failures is recommended,",
+	s.addText("Each option has as many shards as it needs to serve the peak. The cheapest one that survives the "+
+		"failures is recommended,",
 		"but it must save about 5% to justify any change, and 20% for each change to the application.",
-		"The other options are estimates from short runs, and their failures are untested unless the table says otherwise.")
+		"The other options are estimates from short runs, and their failures are untested unless the "+
+			"table says otherwise.")
 	if v.Current.NodeType != "" {
 		s.addText("A larger node has more memory and bandwidth, but it still executes commands on one core.",
 			"Its other cores can take over only network I/O.")
-	} else if !slices.ContainsFunc(all, func(c result.Configuration) bool { return c.Machine() != v.Current.Machine() }) {
+	} else if !slices.ContainsFunc(all,
+		func(c result.Configuration) bool { return c.Machine() != v.Current.Machine() }) {
 		s.addText("Other sizes of node are compared only if the scenario sets node.type, or prices.core for pods.")
 	}
 	s.addChart(v.charts, "alternatives")
-	t := text.Table{Headers: []string{"Option", "Nodes", "Monthly cost", "CPU", "Memory", "Size set by", "Assessment"}, KeepColumns: 1}
+	t := text.Table{
+		Headers:     []string{"Option", "Nodes", "Monthly cost", "CPU", "Memory", "Size set by", "Assessment"},
+		KeepColumns: 1,
+	}
 	for i := range all {
 		c := &all[i]
 		nodes, cpu, memory, cost := "", "", "", ""
 		if c.Peak != nil {
-			nodes, cpu, memory = strconv.Itoa(c.Nodes), text.Percent(c.Peak.CPU), ifPositive(c.Peak.Memory, text.Percent)
+			nodes, cpu, memory = strconv.Itoa(c.Nodes), text.Percent(c.Peak.CPU),
+				ifPositive(c.Peak.Memory, text.Percent)
 			if text.Finite(c.Cost()) {
 				cost = text.Cost(v.Currency, c.Cost(), c.ExcludesTransfer())
 			}
@@ -195,7 +203,8 @@ func (v *review) cost() section {
 		return s
 	}
 	if !text.Finite(v.Proposed.Cost()) {
-		s.addText(v.costSummary(), `To see costs, set node.type or a price such as prices.machine = "$0.20/h" in the scenario.`)
+		s.addText(v.costSummary(),
+			`To see costs, set node.type or a price such as prices.machine = "$0.20/h" in the scenario.`)
 		return s
 	}
 	t, columns := text.Table{Headers: []string{"", "Today"}}, []*result.MonthlyCost{v.Current.Monthly}
@@ -203,7 +212,8 @@ func (v *review) cost() section {
 		t.Headers, columns = append(t.Headers, "Unchanged, with the peak"), append(columns, v.Current.PeakMonthly)
 	}
 	if v.changed() {
-		t.Headers, columns = append(t.Headers, v.proposedHeader(), "Change from today"), append(columns, v.Proposed.Monthly)
+		t.Headers = append(t.Headers, v.proposedHeader(), "Change from today")
+		columns = append(columns, v.Proposed.Monthly)
 	}
 	add := func(name string, amount func(*result.MonthlyCost) *float64) {
 		row, amounts := []string{name}, []float64{}
@@ -233,7 +243,8 @@ func (v *review) cost() section {
 		prices = " (list price for " + m.PriceList + ")"
 	}
 	_, name := v.subject()
-	s.addText(fmt.Sprintf("%s has %s at %s%s, running all month.", text.Capitalize(name), text.Plural(m.Machines, "node"), m.NodePrice, prices),
+	s.addText(fmt.Sprintf("%s has %s at %s%s, running all month.",
+		text.Capitalize(name), text.Plural(m.Machines, "node"), m.NodePrice, prices),
 		v.transferNote(m))
 	return s
 }
@@ -296,11 +307,19 @@ func (v *review) failures() section {
 		}
 		return "after " + seconds(f.Recovery)
 	})
-	add("Longest outage of a shard", text.Unknown, afterRecovery(func(f *result.Failure) string { return seconds(f.Outage) }))
-	add("Requests that fail or hang", text.Unknown, func(f *result.Failure) string { return approximately(f.FailedRequests) })
-	add("Acknowledged writes lost", text.Unknown, func(f *result.Failure) string { return lostWrites(f, c.Peak.Writes) })
+	add("Longest outage of a shard", text.Unknown, afterRecovery(func(f *result.Failure) string {
+		return seconds(f.Outage)
+	}))
+	add("Requests that fail or hang", text.Unknown, func(f *result.Failure) string {
+		return approximately(f.FailedRequests)
+	})
+	add("Acknowledged writes lost", text.Unknown, func(f *result.Failure) string {
+		return lostWrites(f, c.Peak.Writes)
+	})
 	add("CPU afterward, busiest node", text.Unknown, func(f *result.Failure) string { return text.Percent(f.CPU) })
-	add("P99 latency afterward", text.Unknown, afterRecovery(func(f *result.Failure) string { return orUnknown(f.P99, text.Micros.Short) }))
+	add("P99 latency afterward", text.Unknown, afterRecovery(func(f *result.Failure) string {
+		return orUnknown(f.P99, text.Micros.Short)
+	}))
 	s.add(doc.Block{Table: t})
 	for _, f := range c.Failures {
 		if f.Reason != "" {
@@ -318,15 +337,19 @@ func failureCaveats(c *result.Configuration) (all []doc.Block) {
 		return nil
 	}
 	if c.RequiresFullCoverage {
-		all = append(all, doc.Paragraph("Cluster-wide outage.", "From the moment that a primary is declared failed until a replica "+
-			"takes over, the whole cluster rejects commands, even for healthy shards. To avoid this, set cluster-require-full-coverage "+
-			"to no on the servers, and cluster.require_full_coverage = false in the scenario."))
+		all = append(all, doc.Paragraph("Cluster-wide outage.",
+			"From the moment that a primary is declared failed until a replica "+
+				"takes over, the whole cluster rejects commands, even for healthy shards. To avoid this, "+
+				"set cluster-require-full-coverage to no on the servers, and cluster.require_full_coverage = "+
+				"false in the scenario."))
 	}
 	if c.Peak.Writes > 0 {
-		all = append(all, doc.Paragraph("Lost writes.", fmt.Sprintf("Replication is asynchronous, so a failed primary loses the writes that "+
-			"have not left its host. The simulation does not model that delay, and cannot say how many there are. A primary executes "+
-			"up to %s writes per second at the peak, so multiply that by the replication lag that you measure.",
-			text.Count.Short(c.Peak.Writes))))
+		all = append(all, doc.Paragraph("Lost writes.",
+			fmt.Sprintf("Replication is asynchronous, so a failed primary loses the writes that "+
+				"have not left its host. The simulation does not model that delay, and cannot say how many there "+
+				"are. A primary executes up to %s writes per second at the peak, so multiply that by the replication "+
+				"lag that you measure.",
+				text.Count.Short(c.Peak.Writes))))
 	}
 	return all
 }
@@ -355,10 +378,14 @@ func (v *review) assumptions() section {
 	if len(v.Assumptions) == 0 {
 		return s
 	}
-	s.addText("A value is stated if the scenario sets it, and measured only if the scenario also says so. It is published if it",
+	s.addText("A value is stated if the scenario sets it, and measured only if the scenario also says so. "+
+		"It is published if it",
 		"comes from a vendor or a public benchmark, and guessed if it is a default or a forecast.",
 		"Each range was tested on its own, with all other values unchanged.")
-	t := text.Table{Headers: []string{"Assumption", "Value", "Basis", "Range", "Effect on the recommendation"}, KeepColumns: 3}
+	t := text.Table{
+		Headers:     []string{"Assumption", "Value", "Basis", "Range", "Effect on the recommendation"},
+		KeepColumns: 3,
+	}
 	for _, a := range v.Assumptions {
 		t.Add(a.Name, a.Value, text.Capitalize(string(a.Basis))+": "+a.Source, a.Range, a.Effect)
 	}
@@ -373,14 +400,17 @@ func (v *review) nextSteps() section {
 			strings.TrimPrefix("of the proposed kind ("+c.Machine()+")", "of the proposed kind ()"),
 			"without cluster mode, and run this from another machine in the same zone. The benchmark writes keys."))
 		s.add(doc.Block{Code: strings.Join(v.Benchmark, "\n")})
-		s.addText("Then copy node.costs.speed from measured.toml into your scenario along with that kind of node, list the setting in",
+		s.addText("Then copy node.costs.speed from measured.toml into your scenario along with that kind of node, "+
+			"list the setting in",
 			"basis.measured, and run the review again.")
 	}
 	if r := v.Resharding; r != nil {
-		s.addLabeled("Resharding.", fmt.Sprintf("Going from %d to %d shards moves at least %s, which hold %s of today's keys. With redis-cli, "+
-			"which moves one slot at a time, that takes about %s on an idle cluster, and longer under load. Atomic slot migration and "+
-			"managed services work differently, and may be faster.", v.Current.Shards, v.Proposed.Shards, text.Plural(r.Slots, "slot"),
-			approximately(r.Keys), text.Span(r.Seconds)))
+		s.addLabeled("Resharding.",
+			fmt.Sprintf("Going from %d to %d shards moves at least %s, which hold %s of today's keys. With redis-cli, "+
+				"which moves one slot at a time, that takes about %s on an idle cluster, and longer under load. "+
+				"Atomic slot migration and managed services work differently, and may be faster.", v.Current.Shards,
+				v.Proposed.Shards, text.Plural(r.Slots, "slot"),
+				approximately(r.Keys), text.Span(r.Seconds)))
 	}
 	return s
 }

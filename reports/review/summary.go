@@ -41,14 +41,17 @@ func (v *review) headline() string {
 		return "Keep today's cluster: " + size(&v.Current) + "."
 	case result.ChangeCluster:
 		if saving := v.Current.Cost() - v.Proposed.Cost(); saving > 0 {
-			return fmt.Sprintf("Save %s per month (%s): %s.", v.money(saving), text.Percent(saving/v.Current.Cost()), actions(v.Proposed))
+			return fmt.Sprintf("Save %s per month (%s): %s.",
+				v.money(saving), text.Percent(saving/v.Current.Cost()), actions(v.Proposed))
 		}
 		return text.Capitalize(actions(v.Proposed)) + "."
 	case result.OverBudget:
-		return fmt.Sprintf("Nothing that was tried meets the target at %s within the budget of %s per month.", v.targetLoad(), v.money(v.Target.Budget))
+		return fmt.Sprintf("Nothing that was tried meets the target at %s within the budget of %s per month.",
+			v.targetLoad(), v.money(v.Target.Budget))
 	case result.Fragile:
 		_, fatal := failuresByOutcome(v.Proposed)
-		return fmt.Sprintf("Nothing that was tried meets the target: no option is known to survive the loss of %s at %s.", fatal, v.targetLoad())
+		return fmt.Sprintf("Nothing that was tried meets the target: "+
+			"no option is known to survive the loss of %s at %s.", fatal, v.targetLoad())
 	case result.Incomplete:
 		return "There is no recommendation, because the review was stopped."
 	}
@@ -81,7 +84,8 @@ func (v *review) unfinished() string {
 		return ""
 	}
 	msg := "The review did not finish " + text.List(v.Unfinished) + "."
-	if i := slices.IndexFunc(v.Alternatives, func(c result.Configuration) bool { return c.Rejected == "" }); i >= 0 && v.Proposed == nil {
+	i := slices.IndexFunc(v.Alternatives, func(c result.Configuration) bool { return c.Rejected == "" })
+	if i >= 0 && v.Proposed == nil {
 		msg += " The cheapest option so far, which is neither confirmed nor tested for failures, is to " +
 			cmp.Or(actions(&v.Alternatives[i]), "keep today's cluster") + "."
 	}
@@ -107,7 +111,8 @@ func (v *review) sizeSummary() string {
 		sentences = append(sentences, "The fullest primary needs "+text.Percent(c.Peak.Memory)+" of its memory.")
 	}
 	if c.Snapshot != nil {
-		sentences = append(sentences, "While a snapshot is being written, P99 is "+orUnknown(c.Snapshot.P99, text.Micros.Short)+".")
+		sentences = append(sentences,
+			"While a snapshot is being written, P99 is "+orUnknown(c.Snapshot.P99, text.Micros.Short)+".")
 	}
 	return joinSentences(sentences...)
 }
@@ -156,7 +161,8 @@ func (v *review) costSummary() string {
 	now, then := v.Current.Cost(), c.Cost()
 	switch {
 	case !text.Finite(then) && c.Nodes != v.Current.Nodes:
-		return fmt.Sprintf("The cost is unknown, because no node price is known. The number of nodes goes from %d to %d.", v.Current.Nodes, c.Nodes)
+		return fmt.Sprintf("The cost is unknown, because no node price is known. "+
+			"The number of nodes goes from %d to %d.", v.Current.Nodes, c.Nodes)
 	case !text.Finite(then):
 		return "The cost is unknown, because no node price is known."
 	}
@@ -178,7 +184,8 @@ func (v *review) costSummary() string {
 	case m.Transfer == nil:
 		return msg + " This excludes cross-zone transfer, whose price is unknown."
 	case *m.Transfer > 0:
-		msg += fmt.Sprintf(" Nodes account for %s and cross-zone transfer for %s.", v.money(*m.Nodes), v.money(*m.Transfer))
+		msg += fmt.Sprintf(" Nodes account for %s and cross-zone transfer for %s.",
+			v.money(*m.Nodes), v.money(*m.Transfer))
 	}
 	if unchanged, _ := v.Current.PeakMonthly.Total(); v.changed() && unchanged > now {
 		msg += fmt.Sprintf(" The extra traffic would add %s even to today's cluster.", v.money(unchanged-now))
@@ -209,8 +216,9 @@ func (v *review) failureSummary() string {
 	}
 	survived, fatal := failuresByOutcome(c)
 	if survived != "" {
-		sentences = append(sentences, fmt.Sprintf("At the peak, %s survives the loss of %s, but service is disrupted for up to %s.",
-			name, survived, seconds(recovery)))
+		sentences = append(sentences,
+			fmt.Sprintf("At the peak, %s survives the loss of %s, but service is disrupted for up to %s.",
+				name, survived, seconds(recovery)))
 	}
 	if fatal != "" {
 		sentences = append(sentences, fmt.Sprintf("%s does not survive the loss of %s.", text.Capitalize(name), fatal))
@@ -223,7 +231,8 @@ func (v *review) confidence() string {
 	var sentences []string
 	for _, a := range v.Assumptions {
 		if a.Sensitive {
-			sentences = append(sentences, fmt.Sprintf("The answer depends on %s (%s). %s", text.Uncapitalize(a.Name), a.Basis, a.Effect))
+			sentences = append(sentences,
+				fmt.Sprintf("The answer depends on %s (%s). %s", text.Uncapitalize(a.Name), a.Basis, a.Effect))
 		}
 	}
 	if len(v.Assumptions) == 0 {

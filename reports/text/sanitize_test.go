@@ -12,7 +12,8 @@ func TestSanitizers(t *testing.T) {
 		in, want string
 	}{
 		{"Clean", Clean, "a\x1b[2J\n\u009b\u202eb\xff", "a [2J   b\ufffd"},
-		{"Clean", Clean, "x ##[error] ###vso[task] ##teamcity[y] ## z", "x # #[error] ## #vso[task] # #teamcity[y] ## z"},
+		{"Clean", Clean, "x ##[error] ###vso[task] ##teamcity[y] ## z",
+			"x # #[error] ## #vso[task] # #teamcity[y] ## z"},
 		{"Defuse", Defuse, "::a\n \u00a0::b\r\n\tc::d\r::e\n:::f", ": :a\n \u00a0: :b\r\n\tc::d ::e\n: ::f"},
 		{"Defuse", Defuse, "\x1b[1ma", " [1ma"},
 		{"DefuseColored", DefuseColored, "\x1b[1ma\x1b[0m\x1b[2J\n::b", "\x1b[1ma\x1b[0m [2J\n: :b"},
@@ -32,7 +33,9 @@ func TestShellQuote(t *testing.T) {
 	if err != nil {
 		t.Skip(err)
 	}
-	for _, word := range []string{"", "a.toml", "a b", "it's", "$(id)`id`*~", "=ls", "a\n::error::'; id; '\\", "\x1b[2J7\xff", "##[é"} {
+	for _, word := range []string{
+		"", "a.toml", "a b", "it's", "$(id)`id`*~", "=ls", "a\n::error::'; id; '\\", "\x1b[2J7\xff", "##[é",
+	} {
 		quoted := ShellQuote(word)
 		if Clean(quoted) != quoted {
 			t.Errorf("ShellQuote(%q) = %q, which is not safe to print", word, quoted)

@@ -56,7 +56,8 @@ func splitWord(s string, width int) (head, tail string) {
 	tail = s
 	for used, state := 0, -1; tail != ""; {
 		cluster, rest, w, next := uniseg.FirstGraphemeClusterInString(tail, state)
-		if used += w; used > width && head != "" {
+		used += w
+		if used > width && head != "" {
 			break
 		}
 		head, tail, state = head+cluster, rest, next

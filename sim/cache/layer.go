@@ -144,7 +144,8 @@ func (l *Layer) Intercept(now sim.Time, req Request, buffer *Buffer) bool {
 	}
 	var e *entry
 	if l.caching() {
-		if e = l.stores[req.Process].get(req.Key); e != nil && e.expires > now {
+		e = l.stores[req.Process].get(req.Key)
+		if e != nil && e.expires > now {
 			l.hit(now, &req, e.copy)
 			return true
 		}

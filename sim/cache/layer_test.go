@@ -193,7 +193,13 @@ func TestCoalescedReadsShareAnError(t *testing.T) {
 }
 
 func TestStampedeLock(t *testing.T) {
-	h := newHarness(Config{}, Origin{Concurrency: 1, QueryTime: sim.Constant(5 * ms), LockTTL: time.Second, PollInterval: 10 * ms, Recheck: true})
+	h := newHarness(Config{}, Origin{
+		Concurrency:  1,
+		QueryTime:    sim.Constant(5 * ms),
+		LockTTL:      time.Second,
+		PollInterval: 10 * ms,
+		Recheck:      true,
+	})
 	h.do(1*ms, wire.GET, 5)
 	h.do(1*ms, wire.GET, 5)
 	h.check(t, "1ms GET 5", "1ms GET 5", "2ms SET lock 5", "2ms SET lock 5",
@@ -222,7 +228,8 @@ func TestMergedIncrements(t *testing.T) {
 	h.Crash(h.sched.Now(), 0)
 	h.check(t, "1ms op0 OK", "2ms INCR 5", "2ms op1 OK", "4ms op2 OK")
 	if commands, lost := h.FlushCounts(5); commands != 1 || lost != 1 || h.BufferedWrites(0) != 3 {
-		t.Errorf("%d of %d writes lost and %d commands delivered, want 1 of 3 and 1", lost, h.BufferedWrites(0), commands)
+		t.Errorf("%d of %d writes lost and %d commands delivered, want 1 of 3 and 1",
+			lost, h.BufferedWrites(0), commands)
 	}
 }
 

@@ -101,8 +101,18 @@ func (db *database) query(now sim.Time, id wire.OpID) sim.Time {
 	if db.watch != nil {
 		db.watch(Query{now, arrived, from, to, done})
 	}
-	db.recorder.End(&clientstats.Outcome{Start: now, At: done, Kind: wire.ReadOp, Commands: 1, RoundTrips: 1,
-		Breakdown: clientstats.Breakdown{Network: outbound + inbound, ServerWait: from.Sub(arrived), Execution: to.Sub(from)}})
+	db.recorder.End(&clientstats.Outcome{
+		Start:      now,
+		At:         done,
+		Kind:       wire.ReadOp,
+		Commands:   1,
+		RoundTrips: 1,
+		Breakdown: clientstats.Breakdown{
+			Network:    outbound + inbound,
+			ServerWait: from.Sub(arrived),
+			Execution:  to.Sub(from),
+		},
+	})
 	return done
 }
 

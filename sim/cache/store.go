@@ -143,7 +143,8 @@ func (s *sketch) add(key wire.Key) {
 			*n++
 		}
 	}
-	if s.accesses++; s.accesses >= s.sampleSize {
+	s.accesses++
+	if s.accesses >= s.sampleSize {
 		s.accesses /= 2
 		for i := range s.counters {
 			s.counters[i] /= 2

@@ -111,7 +111,8 @@ func (c *Checker) hasForgottenNode() bool {
 	original := c.Nodes[:c.Shape.InitialNodes()]
 	for _, n := range original {
 		for id, other := range original {
-			if n != other && n.Awake() && other.Awake() && n.GossipState() != nil && !n.GossipState().Knows(slots.Owner(id)) {
+			if n != other && n.Awake() && other.Awake() && n.GossipState() != nil &&
+				!n.GossipState().Knows(slots.Owner(id)) {
 				return true
 			}
 		}

@@ -60,7 +60,9 @@ func (t *Tally) Add(other Tally) {
 		t.First = other.First
 	}
 	t.Last, t.Unavailable = max(t.Last, other.Last), t.Unavailable+other.Unavailable
-	t.Failed, t.Retried, t.RetryTime = t.Failed+other.Failed, t.Retried+other.Retried, t.RetryTime+other.RetryTime
+	t.Failed = t.Failed + other.Failed
+	t.Retried = t.Retried + other.Retried
+	t.RetryTime = t.RetryTime + other.RetryTime
 }
 
 // A blame is a cause and the node that it applies to.
@@ -187,7 +189,8 @@ func (t *failureTracker) observe(e wire.Event) {
 // explain returns the cause of f.
 func (t *failureTracker) explain(f *client.Failure) blame {
 	if f.Node == slots.None || t.Proxy != nil { // behind a proxy, the application does not choose the node
-		if f.Node = t.ownerOf(f.Slot); f.Node == slots.None {
+		f.Node = t.ownerOf(f.Slot)
+		if f.Node == slots.None {
 			return blame{SlotUnassigned, slots.None}
 		}
 	}
@@ -259,7 +262,8 @@ func (t *failureTracker) whyMisrouted(f *client.Failure) blame {
 		return t.whyUnserved(owner)
 	}
 	if owner != slots.None && f.Status == wire.Moved && t.Nodes[owner].GossipState() != nil {
-		if _, migrating := t.Nodes[owner].GossipState().MigratingTo(f.Slot); migrating { // ASK and MOVED send it back and forth
+		if _, migrating := t.Nodes[owner].GossipState().MigratingTo(f.Slot); migrating {
+			// ASK and MOVED send it back and forth
 			return blame{Migrating, owner}
 		}
 	}

@@ -139,8 +139,14 @@ func (r *trial) addMarker(node int, key wire.Key, copies []int, report func(offs
 	r.model.moved[key] = true
 	report(offset)
 	m.history.writes = append(m.history.writes, len(r.model.writes))
-	r.model.writes = append(r.model.writes, modelWrite{at: r.now, key: key, offset: offset, shard: m.shard, copied: true,
-		copies: copies})
+	r.model.writes = append(r.model.writes, modelWrite{
+		at:     r.now,
+		key:    key,
+		offset: offset,
+		shard:  m.shard,
+		copied: true,
+		copies: copies,
+	})
 	m.applied++
 }
 

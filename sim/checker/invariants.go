@@ -103,7 +103,8 @@ func (c *Checker) checkLittlesLaw() string {
 			continue // failed operations have no recorded latency
 		}
 		inFlight, latencies := float64(r.MeanInFlight()*span), r.Latency.Sum().Total().Seconds()
-		tolerance := float64(float64(r.InFlightAtStart())*r.Latency.Max().Seconds()) + float64(float64(r.InFlight())*span)
+		tolerance := float64(float64(r.InFlightAtStart())*r.Latency.Max().Seconds()) +
+			float64(float64(r.InFlight())*span)
 		if math.Abs(inFlight-latencies) > tolerance+float64(1e-6*latencies)+1e-9 {
 			return fmt.Sprintf("load %s: operations were in flight for %g s, but their latencies add up to %g s",
 				r.Name, inFlight, latencies)
@@ -133,7 +134,8 @@ func (c *Checker) checkKeys(undisturbed bool) string {
 	if lost := p.Losses[keyspace.NotLost] + p.Losses[keyspace.Migrated]; lost > 0 {
 		return fmt.Sprintf("%d keys are missing although no fault destroyed them", lost)
 	}
-	if !c.Behavior.TracksUnclaimedSlots { // A stale UPDATE can take a migrated slot back, and its new owner then deletes the keys.
+	if !c.Behavior.TracksUnclaimedSlots {
+		// A stale UPDATE can take a migrated slot back, and its new owner then deletes the keys.
 		p.Missing -= p.Losses[keyspace.Dropped]
 	}
 	if p.Duplicated+p.Stranded+p.Missing+c.OpenSlots() > 0 && undisturbed && !c.migrations.overlapped {

@@ -101,7 +101,9 @@ func TestCheckDetectsCorruption(t *testing.T) {
 		{"claimed slot is unknown", settled, func(cl *cluster.Cluster) {
 			cl.Nodes[1].GossipState().DelSlots(cl.Sched.Now(), slot5, new(gossip.ReplStatus), new(gossip.Out))
 		}, "slot 5 is owned by node 0"},
-		{"slot maps differ after a migration", migrated, func(cl *cluster.Cluster) { cl.Nodes[2].SlotMap()[testSlot] = 0 },
+		{"slot maps differ after a migration", migrated, func(cl *cluster.Cluster) {
+			cl.Nodes[2].SlotMap()[testSlot] = 0
+		},
 			"slot 100 is owned by node 1"},
 		{"duplicate configEpoch", settled, func(cl *cluster.Cluster) {
 			epoch := cl.Nodes[2].GossipState().ConfigEpoch()

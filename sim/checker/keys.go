@@ -10,10 +10,11 @@ import (
 
 // KeyPlacement counts the keys that are misplaced or missing at the end of a run.
 type KeyPlacement struct {
-	Duplicated int                         // keys of migrated slots that are on more than one primary
-	Stranded   int                         // keys in migrated slots that exist only on a primary that does not own the slot
-	Missing    int                         // keys that no running node has, excluding deleted, evicted and expired keys
-	Losses     [keyspace.NumLossCauses]int // missing keys, broken down by how the last copy was lost
+	Duplicated int // keys of migrated slots that are on more than one primary
+	// keys in migrated slots that exist only on a primary that does not own the slot
+	Stranded int
+	Missing  int                         // keys that no running node has, excluding deleted, evicted and expired keys
+	Losses   [keyspace.NumLossCauses]int // missing keys, broken down by how the last copy was lost
 }
 
 // LocateKeys counts the keys that are duplicated, stranded or missing.

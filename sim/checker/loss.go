@@ -53,7 +53,9 @@ func (d *dataset) erase() { d.position, d.following, d.streaming = position{}, n
 // partial or full resynchronization.
 func (wh *WriteHistory) Resynced(at sim.Time, node, from sim.ActorID) {
 	wh.now = at
-	d, source, snapshot := &wh.datasets[node], &wh.datasets[from], wh.snapshot(node)
+	d := &wh.datasets[node]
+	source := &wh.datasets[from]
+	snapshot := wh.snapshot(node)
 	pos, oldShard := commonPrefix(d.position, source.position), d.shard
 	if snapshot.shard != nil && snapshot.shard == source.shard {
 		pos = commonPrefix(snapshot.position, position{source.following, maxOffset})
@@ -90,7 +92,8 @@ func (wh *WriteHistory) Erased(at sim.Time, node sim.ActorID) {
 	case d.isPrimary:
 		authority := sh.authoritative
 		old.active = false
-		if wh.startHistory(sh, node, position{}, old.promotion); authority != old {
+		wh.startHistory(sh, node, position{}, old.promotion)
+		if authority != old {
 			sh.authoritative = authority
 		}
 	default:

@@ -63,7 +63,8 @@ func (m *outageMeter) isAffectedBy(e wire.Event) bool {
 		wire.EventLoaded, wire.EventBusy, wire.EventNotBusy:
 		return true
 	case wire.EventSlotOwner:
-		return e.About == e.Node || m.servedSlots[e.Node].HasAny(slots.Range{First: slots.Slot(e.A), Last: slots.Slot(e.B)})
+		return e.About == e.Node ||
+			m.servedSlots[e.Node].HasAny(slots.Range{First: slots.Slot(e.A), Last: slots.Slot(e.B)})
 	}
 	return false
 }
@@ -73,12 +74,14 @@ func (m *outageMeter) set(at sim.Time, node slots.Owner, served *slots.Set) {
 	m.at = max(m.at, at)
 	prev := &m.servedSlots[node]
 	for slot := range prev.Without(served).All {
-		if m.servers[slot]--; m.servers[slot] == 0 {
+		m.servers[slot]--
+		if m.servers[slot] == 0 {
 			m.markDown(slot)
 		}
 	}
 	for slot := range served.Without(prev).All {
-		if m.servers[slot]++; m.servers[slot] == 1 {
+		m.servers[slot]++
+		if m.servers[slot] == 1 {
 			m.markUp(slot)
 		}
 	}

@@ -37,7 +37,8 @@ func (wh *WriteHistory) retractLogged(p position, key wire.Key) (retracted, foun
 			}
 			continue
 		}
-		if found = true; w.acked == 1 {
+		found = true
+		if w.acked == 1 {
 			if w.isLost() && !wh.movedKeys.Has(key) {
 				wh.retractLost(p, key)
 			}

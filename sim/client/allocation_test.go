@@ -35,15 +35,22 @@ func TestAttemptsAllocateNothing(t *testing.T) {
 		"timeouts":  {Timeout: 250 * time.Microsecond, Retries: 2, RetryOn: []string{"TIMEOUT"}, Connections: 50},
 		"refreshes": {RefreshOnError: true, RefreshInterval: time.Millisecond},
 		"stateless": {Stateless: true, Retries: 1},
-		"cached":    {Cache: cache.Config{Entries: 10, TTL: sim.Constant(50 * time.Microsecond), Cost: time.Microsecond}},
+		"cached": {
+			Cache: cache.Config{Entries: 10, TTL: sim.Constant(50 * time.Microsecond), Cost: time.Microsecond},
+		},
 		"coalesced": {Cache: cache.Config{Coalesce: cache.CoalesceWait, Cost: time.Microsecond}},
 	} {
 		load := new(steadyLoad)
 		c.Processes, c.MaxRedirects, c.InitialSlotMap, c.OnMoved = 4, 5, client.SlotMapCurrent, client.MovedPatch
 		const length = time.Second // long enough for retransmissions, which take at least 200 ms
-		cl := cluster.New(cluster.Config{Topology: client.Topology{Primaries: 2, Replicas: 1}, Client: c, Keys: keyspace.Dataset{Count: 1},
-			Network: network.Config{Latency: sim.Constant(100 * time.Microsecond)}, Duration: length,
-			Workloads: []client.Workload{{Source: load, Arrivals: load}}})
+		cl := cluster.New(cluster.Config{
+			Topology:  client.Topology{Primaries: 2, Replicas: 1},
+			Client:    c,
+			Keys:      keyspace.Dataset{Count: 1},
+			Network:   network.Config{Latency: sim.Constant(100 * time.Microsecond)},
+			Duration:  length,
+			Workloads: []client.Workload{{Source: load, Arrivals: load}},
+		})
 		cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), &errorInjector{cl.Client})
 		if c.Timeout > 0 {
 			cl.Net.AddFault(network.Fault{A: network.Side{Nodes: []bool{true, true}},

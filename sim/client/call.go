@@ -145,7 +145,10 @@ func (t *callTable) add(now sim.Time, op *operation) *call {
 	if n := len(t.free); n > 0 {
 		sim.Prefetch(t.get(t.free[n-1]))
 	}
-	k.op, k.partsSent, k.live, k.batched = *op, 0, true, false
+	k.op = *op
+	k.partsSent = 0
+	k.live = true
+	k.batched = false
 	k.start, k.timeoutAt, k.deadline = now, sim.Never, sim.Never
 	k.parts, k.pipelines = k.parts[:0], k.pipelines[:0]
 	return k
@@ -158,7 +161,9 @@ func (t *callTable) grow() {
 		t.chunks = append(t.chunks, make([]call, callsPerChunk))
 	}
 	k := t.get(t.lastID)
-	k.id, k.parts, k.pipelines = t.lastID, k.inlinePart[:0], k.inlinePipeline[:0]
+	k.id = t.lastID
+	k.parts = k.inlinePart[:0]
+	k.pipelines = k.inlinePipeline[:0]
 	t.free = append(t.free, k.id)
 }
 

@@ -74,13 +74,20 @@ func configure(c *golden.Case) cluster.Config {
 		Network: network.Config{Latency: sim.Constant(c.Duration("one_way", 100*time.Microsecond)),
 			NodeBandwidth: int64(c.Int("bandwidth", 0))},
 		Client: client.Config{
-			Processes: c.Int("processes", 1), Cores: 1, Connections: c.Int("connections", 0), Pipelined: c.Int("pipelined", 0) == 1,
-			ReadFrom: client.ReadFrom(cmp.Or(c.String("read_from"), "primary")), Timeout: c.Duration("timeout", 0),
-			MaxRedirects: c.Int("max_redirects", 5), OnMoved: client.OnMoved(cmp.Or(c.String("on_moved"), "update-slot")),
+			Processes:      c.Int("processes", 1),
+			Cores:          1,
+			Connections:    c.Int("connections", 0),
+			Pipelined:      c.Int("pipelined", 0) == 1,
+			ReadFrom:       client.ReadFrom(cmp.Or(c.String("read_from"), "primary")),
+			Timeout:        c.Duration("timeout", 0),
+			MaxRedirects:   c.Int("max_redirects", 5),
+			OnMoved:        client.OnMoved(cmp.Or(c.String("on_moved"), "update-slot")),
 			InitialSlotMap: cmp.Or(c.String("slot_map"), client.SlotMapCurrent),
 			Split:          client.Split(cmp.Or(c.String("split"), "per-slot")),
-			ChunkSize:      c.Int("chunk", 0), ChunkFirst: c.Int("chunk_first", 0) == 1, CPUPerCommand: sim.Constant(c.Duration("cpu", 0)),
-			CPUPerSlotMap: c.Duration("cpu_slot_map", 0),
+			ChunkSize:      c.Int("chunk", 0),
+			ChunkFirst:     c.Int("chunk_first", 0) == 1,
+			CPUPerCommand:  sim.Constant(c.Duration("cpu", 0)),
+			CPUPerSlotMap:  c.Duration("cpu_slot_map", 0),
 		},
 		Keys: keyspace.Dataset{Count: slots.Count}, Duration: c.Duration("duration", time.Second),
 	}
@@ -269,7 +276,8 @@ func describe(m *wire.Message) string {
 	if m.ID.Workload() == wire.CacheWorkload {
 		who = "background"
 	}
-	if m.Command.Writes() && m.Flags&(wire.FlagLock|wire.FlagCached) == wire.FlagLock|wire.FlagCached && m.Kind == wire.MsgRequest {
+	if m.Command.Writes() && m.Flags&(wire.FlagLock|wire.FlagCached) == wire.FlagLock|wire.FlagCached &&
+		m.Kind == wire.MsgRequest {
 		who += " lock"
 	}
 	return fmt.Sprintf("%s  %v %d", who, m.Command, m.Slot)

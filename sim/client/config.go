@@ -161,10 +161,11 @@ type RefreshFrom string
 
 // Sources of the slot map.
 const (
-	RefreshFromAny        RefreshFrom = "random"      // a random node each time
-	RefreshFromFirst      RefreshFrom = "first"       // the same node for all processes
-	RefreshFromOwn        RefreshFrom = "per-process" // a fixed, randomly chosen node for each process
-	RefreshFromStartNodes RefreshFrom = "seed-nodes"  // the node that sent the redirect, or else the first seed node, even if it is down
+	RefreshFromAny   RefreshFrom = "random"      // a random node each time
+	RefreshFromFirst RefreshFrom = "first"       // the same node for all processes
+	RefreshFromOwn   RefreshFrom = "per-process" // a fixed, randomly chosen node for each process
+	// the node that sent the redirect, or else the first seed node, even if it is down
+	RefreshFromStartNodes RefreshFrom = "seed-nodes"
 )
 
 // RefreshSelect selects which slot map a process uses if it asks several nodes.

@@ -91,7 +91,8 @@ func (p *consumerPool) finish(id wire.OpID, end *clientstats.Outcome, reply *wir
 	i, step := group.Decode(id)
 	if step == queue.Wait { // Earlier attempts may have been blocked too.
 		end.Breakdown.Client, end.Breakdown.Redirect = 0, 0
-		if end.Start = end.At; end.Verdict == wire.OK {
+		end.Start = end.At
+		if end.Verdict == wire.OK {
 			end.Start = end.At.Add(-end.Breakdown.Total())
 		}
 	}

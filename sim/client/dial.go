@@ -115,7 +115,8 @@ func (ps *connPools) dialForWaiters(at sim.Time, process uint16, node sim.ActorI
 
 // startDial opens a connection that its pool already counts as open.
 func (ps *connPools) startDial(at sim.Time, d dial) {
-	if n := ps.cfg.Pool.ConnectRetries; n > 0 && ps.get(d.process, d.node).ensureOverflow().failedDials < max(1, ps.cfg.Connections) {
+	n := ps.cfg.Pool.ConnectRetries
+	if n > 0 && ps.get(d.process, d.node).ensureOverflow().failedDials < max(1, ps.cfg.Connections) {
 		d.retries = uint8(n)
 	}
 	ps.attemptDial(at, ps.dialer.dials.Add(d))

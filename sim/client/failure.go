@@ -46,7 +46,8 @@ func (c *Client) reportFailure(at sim.Time, k *call, status wire.Status, reply *
 func (c *Client) Unanswered(at sim.Time) iter.Seq[Failure] {
 	return func(yield func(Failure) bool) {
 		for k := range c.calls.live() {
-			if !k.op.background && k.op.gen.consumers == nil && !yield(k.failure(at, wire.Unanswered, k.pendingPart())) {
+			if !k.op.background && k.op.gen.consumers == nil &&
+				!yield(k.failure(at, wire.Unanswered, k.pendingPart())) {
 				return
 			}
 		}
@@ -71,7 +72,15 @@ func (k *call) pendingPart() int {
 // failure describes k and the part with the given index. A stateless client that is still
 // looking up the slot map has no parts.
 func (k *call) failure(at sim.Time, status wire.Status, index int) Failure {
-	f := Failure{Start: k.start, At: at, Status: status, Process: int(k.op.process), Slot: k.op.Slot, Node: slots.None, Sent: true}
+	f := Failure{
+		Start:   k.start,
+		At:      at,
+		Status:  status,
+		Process: int(k.op.process),
+		Slot:    k.op.Slot,
+		Node:    slots.None,
+		Sent:    true,
+	}
 	if k.op.Command.Writes() {
 		f.Acks = int(k.op.gen.Acks)
 	}

@@ -19,12 +19,22 @@ import (
 //	lock=TIME poll=TIME                 stampede lock
 //	crash=TIME                          crash of process 0
 func configureCache(c *golden.Case, config *cluster.Config) {
-	config.Client.Cache = cache.Config{Entries: c.Int("entries", 0), TTL: sim.Constant(c.Duration("ttl", 0)), Cost: time.Microsecond,
-		Coalesce: cache.Coalesce(cmp.Or(c.String("coalesce"), "off")), StaleFor: c.Duration("stale_for", 0),
-		Invalidate: cache.Invalidate(cmp.Or(c.String("invalidate"), "none"))}
+	config.Client.Cache = cache.Config{
+		Entries:    c.Int("entries", 0),
+		TTL:        sim.Constant(c.Duration("ttl", 0)),
+		Cost:       time.Microsecond,
+		Coalesce:   cache.Coalesce(cmp.Or(c.String("coalesce"), "off")),
+		StaleFor:   c.Duration("stale_for", 0),
+		Invalidate: cache.Invalidate(cmp.Or(c.String("invalidate"), "none")),
+	}
 	load := c.Duration("load", 5*time.Millisecond)
-	config.Origin = cache.Origin{Concurrency: c.Int("origin", 0), QueryTime: sim.Constant(load), Latency: sim.Constant(100 * time.Microsecond),
-		LockTTL: c.Duration("lock", 0), PollInterval: c.Duration("poll", 2*time.Millisecond)}
+	config.Origin = cache.Origin{
+		Concurrency:  c.Int("origin", 0),
+		QueryTime:    sim.Constant(load),
+		Latency:      sim.Constant(100 * time.Microsecond),
+		LockTTL:      c.Duration("lock", 0),
+		PollInterval: c.Duration("poll", 2*time.Millisecond),
+	}
 	if at := c.Duration("crash", 0); at > 0 {
 		config.Events = []fault.Event{{Name: "crash", Do: fault.DoCrashClient, When: fault.When{At: sim.Time(at)},
 			Nodes: []fault.Selector{{Kind: fault.AtClient}}}}

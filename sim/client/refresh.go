@@ -188,7 +188,8 @@ func (r *refresher) handleTimer(now sim.Time, m *wire.Message) {
 	case probeTag:
 		r.probe(now, m.Process)
 	case delayedTag:
-		if s.scheduled = false; !s.running && now >= s.lastQuery.Add(r.cfg.RefreshMinInterval) {
+		s.scheduled = false
+		if !s.running && now >= s.lastQuery.Add(r.cfg.RefreshMinInterval) {
 			r.startAfterError(now, m.Process, m.Status, m.From)
 		}
 	case periodicTag:
@@ -433,7 +434,8 @@ func (r *refresher) endRound(now sim.Time, process uint16) {
 	r.closeBorrowed(now, process)
 	switch {
 	case s.best.table == nil:
-		if s.sources.tried += s.round.size; s.sources.tried < max(1, s.sources.size) {
+		s.sources.tried += s.round.size
+		if s.sources.tried < max(1, s.sources.size) {
 			r.queryNextSources(now, process)
 		} else {
 			r.stop(now, process)

@@ -39,7 +39,11 @@ type retryPolicy struct {
 }
 
 func newRetryPolicy(cfg *Config, seed uint64) retryPolicy {
-	r := retryPolicy{cfg: cfg, draws: sim.NewStream(seed, "client/backoff"), batchRetryAt: make([]sim.Time, cfg.Processes)}
+	r := retryPolicy{
+		cfg:          cfg,
+		draws:        sim.NewStream(seed, "client/backoff"),
+		batchRetryAt: make([]sim.Time, cfg.Processes),
+	}
 	names := cfg.RetryOn
 	if len(names) == 0 {
 		names = slices.DeleteFunc(RetryableErrorNames(), func(name string) bool {

@@ -29,7 +29,8 @@ func TestBackoff(t *testing.T) {
 		}
 		if tolerance := (tt.wantMax - tt.wantMin) / 50; shortest < tt.wantMin || shortest > tt.wantMin+tolerance ||
 			longest > tt.wantMax || longest < tt.wantMax-tolerance {
-			t.Errorf("jitter %q, retry %d: %v to %v, want %v to %v", tt.jitter, tt.n, shortest, longest, tt.wantMin, tt.wantMax)
+			t.Errorf("jitter %q, retry %d: %v to %v, want %v to %v",
+				tt.jitter, tt.n, shortest, longest, tt.wantMin, tt.wantMax)
 		}
 	}
 }

@@ -47,7 +47,11 @@ func scripted(t *testing.T, ops ...string) client.Workload {
 
 // Spending 1 ms on a slot map every 10 ms keeps a process 10% busy.
 func TestSlotMapCPUTime(t *testing.T) {
-	cl := run(t, newCluster(client.Config{Processes: 4, RefreshInterval: 10 * time.Millisecond, CPUPerSlotMap: time.Millisecond}))
+	cl := run(t, newCluster(client.Config{
+		Processes:       4,
+		RefreshInterval: 10 * time.Millisecond,
+		CPUPerSlotMap:   time.Millisecond,
+	}))
 	if got := cl.Client.Processors.Utilization(); math.Abs(got-0.1) > 0.01 {
 		t.Errorf("utilization = %.3f, want 0.1", got)
 	}
@@ -92,7 +96,8 @@ func TestSamplers(t *testing.T) {
 	cl := run(t, newCluster(client.Config{Processes: 2, Sampler: cache.Sampler{Counters: 4, SampleRatio: 1}},
 		scripted(t, "1ms:get:7", "2ms:get:7", "3ms:get:9")))
 	hottest, share := cl.Client.Samplers.Hottest(1)
-	if want := (client.SampledKey{Key: 7, Estimated: 2.0 / 3, Actual: 2.0 / 3}); len(hottest) != 1 || hottest[0] != want || share != want.Actual {
+	want := (client.SampledKey{Key: 7, Estimated: 2.0 / 3, Actual: 2.0 / 3})
+	if len(hottest) != 1 || hottest[0] != want || share != want.Actual {
 		t.Errorf("Sampled(1) = %v, %v, want %v", hottest, share, want)
 	}
 }

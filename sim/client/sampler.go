@@ -34,7 +34,11 @@ func (c *Client) EnableSampling(keys int) {
 	if cfg.Counters == 0 || keys == 0 {
 		return
 	}
-	s := &Samplers{draws: sim.NewStream(c.seed, "client/sample"), exactCounts: make([]uint32, keys), threshold: math.MaxUint64}
+	s := &Samplers{
+		draws:       sim.NewStream(c.seed, "client/sample"),
+		exactCounts: make([]uint32, keys),
+		threshold:   math.MaxUint64,
+	}
 	if cfg.SampleRatio < 1 {
 		s.threshold = uint64(cfg.SampleRatio*(1<<53)) << 11
 	}
@@ -62,7 +66,9 @@ func (s *Samplers) Hottest(n int) (hottest []SampledKey, nthShare float64) {
 	if s == nil {
 		return nil, 0
 	}
-	estimates, sampled, total := make([]uint64, len(s.exactCounts)), uint64(0), uint64(0)
+	estimates := make([]uint64, len(s.exactCounts))
+	sampled := uint64(0)
+	total := uint64(0)
 	for _, top := range s.sketches {
 		for _, counter := range top.Counters() {
 			estimates[counter.Key] += counter.Count

@@ -89,7 +89,8 @@ func (c *Client) sendPipeline(now sim.Time, k *call) {
 	k.addPipeline(node)
 	head, first := c.nextCommand(now, k)
 	last := first
-	for int(k.partsSent) < len(k.parts) && k.parts[k.partsSent].node == node && k.op.gen.Batch.Split == SplitNode && !k.sequential() {
+	for int(k.partsSent) < len(k.parts) && k.parts[k.partsSent].node == node && k.op.gen.Batch.Split == SplitNode &&
+		!k.sequential() {
 		ref, m := c.nextCommand(now, k)
 		last.Next, last = ref, m
 	}
@@ -122,9 +123,15 @@ func (c *Client) encode(k *call, index uint16, ref sim.Ref, m *wire.Message) {
 	key := k.firstKey(p)
 	*m = wire.Message{} // a literal with values would be built on the stack and copied, which is slower
 	m.ID, m.Start, m.FirstSent = op.ID, p.start, p.firstSent
-	m.Command, m.Size, m.TTL, m.Flags = op.Command, int64(op.ValueBytes), op.TTL, op.flags
+	m.Command = op.Command
+	m.Size = int64(op.ValueBytes)
+	m.TTL = op.TTL
+	m.Flags = op.flags
 	m.Arg = op.Count
-	m.Key, m.Slot, m.Keys, m.KeyLenDelta = key.Key, key.Slot, p.endKey-p.firstKey, op.gen.KeyLenDelta
+	m.Key = key.Key
+	m.Slot = key.Slot
+	m.Keys = p.endKey - p.firstKey
+	m.KeyLenDelta = op.gen.KeyLenDelta
 	m.Process, m.Handle, m.Part, m.Hops, m.Next = op.process, k.id, index, p.hops, ref
 	if p.crossSlot {
 		m.Flags |= wire.FlagCrossSlot

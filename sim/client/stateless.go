@@ -77,7 +77,8 @@ func (c *Client) handleLookupReply(now sim.Time, ref sim.Ref, m *wire.Message) {
 // fails with the given error.
 func (c *Client) tryNextSeed(now sim.Time, k *call, tag uint16, err wire.Status, ref sim.Ref, m *wire.Message) {
 	l := k.lookup(tag)
-	if l.failures++; int(l.failures) < min(c.shape.Primaries, 255) {
+	l.failures++
+	if int(l.failures) < min(c.shape.Primaries, 255) {
 		c.sendLookup(now, k, tag, ref, m)
 		return
 	}

@@ -95,8 +95,10 @@ func TestHistogramOfOneValue(t *testing.T) {
 func TestHistogramEmpty(t *testing.T) {
 	h := NewHistogram()
 	sum, n := h.Slowest(0.5)
-	if h.Quantile(0.5) != 0 || h.Max() != 0 || h.Count() != 0 || h.Sum() != (Breakdown{}) || sum != (Breakdown{}) || n != 0 {
-		t.Errorf("empty histogram: P50 = %v, Max = %v, Sum = %v, Slowest = %v, %d", h.Quantile(0.5), h.Max(), h.Sum(), sum, n)
+	if h.Quantile(0.5) != 0 || h.Max() != 0 || h.Count() != 0 || h.Sum() != (Breakdown{}) ||
+		sum != (Breakdown{}) || n != 0 {
+		t.Errorf("empty histogram: P50 = %v, Max = %v, Sum = %v, Slowest = %v, %d",
+			h.Quantile(0.5), h.Max(), h.Sum(), sum, n)
 	}
 }
 

@@ -75,7 +75,9 @@ type Measured struct {
 func NewRecorder(s Span) *Recorder {
 	r := NewBeginRecorder(s)
 	intervals := r.Intervals()
-	r.Latency, r.Series, r.pending = NewHistogram(), make([]Window, intervals), make([]uint32, intervals)
+	r.Latency = NewHistogram()
+	r.Series = make([]Window, intervals)
+	r.pending = make([]uint32, intervals)
 	r.Failures, r.Redirections = make([]Failures, intervals), make([]Redirections, intervals)
 	r.ends, r.redirects = r.starts, r.starts
 	return r
@@ -149,7 +151,8 @@ func (r *Recorder) EndN(e *Outcome, n uint32) {
 		return
 	}
 	latency := e.At.Sub(e.Start)
-	if r.Succeeded += count; r.AbandonWarmup && e.Start < r.From && latency > hangTime {
+	r.Succeeded += count
+	if r.AbandonWarmup && e.Start < r.From && latency > hangTime {
 		r.Failures[r.intervalOf(e.Start)][wire.Timeout] += n
 	}
 	w := &r.Series[r.ends.Index(at)]

@@ -207,12 +207,22 @@ func TestMeasuredAdd(t *testing.T) {
 		Ops: [wire.NumOpKinds]uint64{4, 5}, Commands: [wire.NumOpKinds]uint64{6, 7}, RoundTrips: 8, PoolWaits: 9,
 	}
 	b := Measured{
-		Started: 10, Failed: [wire.NumStatuses]uint64{wire.Timeout: 20}, Replies: [wire.NumStatuses]uint64{wire.Moved: 30},
-		Ops: [wire.NumOpKinds]uint64{40, 50}, Commands: [wire.NumOpKinds]uint64{60, 70}, RoundTrips: 80, PoolWaits: 90,
+		Started:    10,
+		Failed:     [wire.NumStatuses]uint64{wire.Timeout: 20},
+		Replies:    [wire.NumStatuses]uint64{wire.Moved: 30},
+		Ops:        [wire.NumOpKinds]uint64{40, 50},
+		Commands:   [wire.NumOpKinds]uint64{60, 70},
+		RoundTrips: 80,
+		PoolWaits:  90,
 	}
 	want := Measured{
-		Started: 11, Failed: [wire.NumStatuses]uint64{wire.Timeout: 22}, Replies: [wire.NumStatuses]uint64{wire.Moved: 33},
-		Ops: [wire.NumOpKinds]uint64{44, 55}, Commands: [wire.NumOpKinds]uint64{66, 77}, RoundTrips: 88, PoolWaits: 99,
+		Started:    11,
+		Failed:     [wire.NumStatuses]uint64{wire.Timeout: 22},
+		Replies:    [wire.NumStatuses]uint64{wire.Moved: 33},
+		Ops:        [wire.NumOpKinds]uint64{44, 55},
+		Commands:   [wire.NumOpKinds]uint64{66, 77},
+		RoundTrips: 88,
+		PoolWaits:  99,
 	}
 	if a.Add(&b); a != want {
 		t.Errorf("sum = %+v, want %+v", a, want)

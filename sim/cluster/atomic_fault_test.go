@@ -46,17 +46,25 @@ func TestAtomicMigrationFaults(t *testing.T) {
 	}{
 		{"no fault", fault.DoResume, fault.AtPrimary, 0, true, true, wire.NoReason, false},
 		{"target restarts", fault.DoKill, fault.AtPrimary, 1, false, false, wire.ConnectionReset, false},
-		{"source restarts", fault.DoKill, fault.AtPrimary, 0, false, true, wire.NoReason, true}, // loses its migration state
+		// loses its migration state
+		{"source restarts", fault.DoKill, fault.AtPrimary, 0, false, true, wire.NoReason, true},
 		{"target fails over", fault.DoFailover, fault.AtReplica, 1, false, false, wire.PeerUnavailable, false},
 		{"source fails over", fault.DoFailover, fault.AtReplica, 0, false, true, wire.SlotsLost, true},
 		{"source freezes", fault.DoFreeze, fault.AtPrimary, 0, true, true, wire.NoReason, false},
 		{"target freezes", fault.DoFreeze, fault.AtPrimary, 1, true, true, wire.NoReason, false},
-		{"source and target are partitioned", fault.DoPartition, fault.AtPrimary, 0, false, true, wire.ReplTimeout, true},
+		{"source and target are partitioned", fault.DoPartition, fault.AtPrimary, 0, false, true,
+			wire.ReplTimeout, true},
 	} {
 		for _, version := range []string{"valkey-9", "redis-8.4"} {
 			c := atomicMigrationConfig(version, 100)
-			injected := fault.Event{Name: "trouble", When: at(2), Do: m.do, Nodes: selectNodes(m.to, m.i), KeepData: true,
-				For: 300 * time.Millisecond}
+			injected := fault.Event{
+				Name:     "trouble",
+				When:     at(2),
+				Do:       m.do,
+				Nodes:    selectNodes(m.to, m.i),
+				KeepData: true,
+				For:      300 * time.Millisecond,
+			}
 			c.Duration = 30 * time.Second
 			if m.do == fault.DoPartition {
 				injected.Others, injected.For = selectNodes(fault.AtPrimary, 1), 70*time.Second
@@ -78,14 +86,17 @@ func TestAtomicMigrationFaults(t *testing.T) {
 				wantDone = m.redisDone
 			}
 			if done := g.Moved == g.Slots; done != wantDone {
-				t.Errorf("%s, %s: unexpected outcome: moved %d of %d slots (reason %v)", version, m.name, g.Moved, g.Slots, g.Reason)
+				t.Errorf("%s, %s: unexpected outcome: moved %d of %d slots (reason %v)",
+					version, m.name, g.Moved, g.Slots, g.Reason)
 			}
 			bad := cl.OpenSlots() + cl.Outage.Uncovered + int(cl.History.LostWrites)
 			if p := cl.LocateKeys(); p != (checker.KeyPlacement{}) || bad > 0 {
-				t.Errorf("%s, %s: got misplaced keys %+v, %d open slots, %d lost writes, %d uncovered slots; want none", version, m.name, p,
+				t.Errorf("%s, %s: got misplaced keys %+v, %d open slots, %d lost writes, %d uncovered slots; want none",
+					version, m.name, p,
 					cl.OpenSlots(), cl.History.LostWrites, cl.Outage.Uncovered)
 			}
-			if isRedis := version == "redis-8.4"; !isRedis && g.Reason != m.reason || isRedis && (g.Retries > 0) != m.retries {
+			isRedis := version == "redis-8.4"
+			if !isRedis && g.Reason != m.reason || isRedis && (g.Retries > 0) != m.retries {
 				t.Errorf("%s, %s: unexpected reason %v or retry count %d", version, m.name, g.Reason, g.Retries)
 			}
 		}
@@ -106,7 +117,8 @@ func TestAtomicBufferLimit(t *testing.T) {
 		over := limit < buffered
 		if over != (g.Reason == wire.BufferLimit) || over != (g.Moved == 0) ||
 			!over && (g.PeakBuffered < 0.85*buffered || g.PeakBuffered > 1.15*buffered) {
-			t.Errorf("limit %d: unexpected outcome: moved %d slots, reason %v, peak buffer %d bytes", limit, g.Moved, g.Reason, g.PeakBuffered)
+			t.Errorf("limit %d: unexpected outcome: moved %d slots, reason %v, peak buffer %d bytes",
+				limit, g.Moved, g.Reason, g.PeakBuffered)
 		}
 		if p := cl.LocateKeys(); p != (checker.KeyPlacement{}) || cl.OpenSlots() > 0 {
 			t.Errorf("limit %d: want no open slots or misplaced keys, got %+v", limit, p)
@@ -126,7 +138,8 @@ func TestAtomicPause(t *testing.T) {
 		worst := cl.Recorders[1].Latency.Max()
 		if g.Moved != g.Slots || g.Pause <= 0 || g.Pause > 50*time.Millisecond || worst < g.Pause/2 ||
 			worst > g.Pause+10*time.Millisecond {
-			t.Errorf("%s: pause = %v, max latency on another slot = %v; want both similar and about 50ms at most", version, g.Pause, worst)
+			t.Errorf("%s: pause = %v, max latency on another slot = %v; want both similar and about 50ms at most",
+				version, g.Pause, worst)
 		}
 		if lost := cl.History.LostWrites; lost > 0 || cl.Recorders[1].Failed != [wire.NumStatuses]uint64{} {
 			t.Errorf("%s: got %d lost writes and errors %v, want none", version, lost, cl.Recorders[1].Failed)
@@ -158,7 +171,8 @@ func TestAtomicSourceMissesHandover(t *testing.T) {
 				t.Errorf("bus partitioned for %v: unexpected reason %v", x.partition, g.Reason)
 			}
 			if owner := cl.OwnerOf(4000); owner != 1 || cl.LocateKeys() != (checker.KeyPlacement{}) {
-				t.Errorf("%s, bus partitioned for %v: owner of slot 4000 = %d, misplaced keys = %+v; want 1 and none", version, x.partition, owner, cl.LocateKeys())
+				t.Errorf("%s, bus partitioned for %v: owner of slot 4000 = %d, misplaced keys = %+v; want 1 and none",
+					version, x.partition, owner, cl.LocateKeys())
 			}
 		}
 	}

@@ -40,8 +40,9 @@ func BenchmarkThreePrimaries(b *testing.B) {
 		{"jitter", network.Config{Latency: sim.Distribution{
 			Shape: sim.ShapeShifted, A: 50 * time.Microsecond, B: 50 * time.Microsecond}}, false, nil},
 		{"controlled", constant, true, nil},
-		{"moved", constant, true, []fault.Event{{Name: "move", Do: fault.DoMoveSlots, Nodes: selectNodes(fault.AtPrimary, 1),
-			Ranges: []slots.Range{{First: 0, Last: 0}}, Tool: migration.RedisCLI()}}},
+		{"moved", constant, true,
+			[]fault.Event{{Name: "move", Do: fault.DoMoveSlots, Nodes: selectNodes(fault.AtPrimary, 1),
+				Ranges: []slots.Range{{First: 0, Last: 0}}, Tool: migration.RedisCLI()}}},
 	} {
 		b.Run(bb.name, func(b *testing.B) {
 			config := threePrimaries(b, time.Duration(float64(b.N+1)/240e3*1e9)+time.Millisecond, bb.network)

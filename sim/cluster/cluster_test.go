@@ -105,7 +105,11 @@ func TestRunTooLarge(t *testing.T) {
 }
 
 func TestNodeName(t *testing.T) {
-	cl := New(Config{Topology: client.Topology{Primaries: 2, Replicas: 2}, Client: client.Config{Processes: 1}, Duration: 1})
+	cl := New(Config{
+		Topology: client.Topology{Primaries: 2, Replicas: 2},
+		Client:   client.Config{Processes: 1},
+		Duration: 1,
+	})
 	for id, want := range []string{
 		"primary 0", "primary 1", "replica 0.0", "replica 0.1", "replica 1.0", "replica 1.1",
 	} {

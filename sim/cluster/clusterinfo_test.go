@@ -18,12 +18,13 @@ import (
 // These patterns match a real server's CLUSTER INFO reply and one line of CLUSTER NODES.
 // See the samples in sim/gossip/testdata.
 var (
-	infoPattern = regexp.MustCompile(`^cluster_state:(ok|fail)\r\ncluster_slots_assigned:\d+\r\ncluster_slots_ok:\d+\r\n` +
-		`cluster_slots_pfail:\d+\r\ncluster_slots_fail:\d+\r\ncluster_known_nodes:\d+\r\ncluster_size:\d+\r\n` +
-		`cluster_current_epoch:\d+\r\ncluster_my_epoch:\d+\r\n` +
-		`(cluster_stats_messages_[a-z-]+_sent:[1-9]\d*\r\n)*cluster_stats_messages_sent:\d+\r\n` +
-		`(cluster_stats_messages_[a-z-]+_received:[1-9]\d*\r\n)*cluster_stats_messages_received:\d+\r\n` +
-		`total_cluster_links_buffer_limit_exceeded:0\r\n$`)
+	infoPattern = regexp.MustCompile(
+		`^cluster_state:(ok|fail)\r\ncluster_slots_assigned:\d+\r\ncluster_slots_ok:\d+\r\n` +
+			`cluster_slots_pfail:\d+\r\ncluster_slots_fail:\d+\r\ncluster_known_nodes:\d+\r\ncluster_size:\d+\r\n` +
+			`cluster_current_epoch:\d+\r\ncluster_my_epoch:\d+\r\n` +
+			`(cluster_stats_messages_[a-z-]+_sent:[1-9]\d*\r\n)*cluster_stats_messages_sent:\d+\r\n` +
+			`(cluster_stats_messages_[a-z-]+_received:[1-9]\d*\r\n)*cluster_stats_messages_received:\d+\r\n` +
+			`total_cluster_links_buffer_limit_exceeded:0\r\n$`)
 	nodeLinePattern = regexp.MustCompile(`^[0-9a-f]{40} [0-9.]+:\d+@\d+ ` +
 		`(myself,)?(master|slave)(,fail\?|,fail)?(,nofailover)? ` +
 		`(-|[0-9a-f]{40}) \d+ \d+ \d+ (connected|disconnected)( \d+(-\d+)?)*$`)
@@ -38,7 +39,13 @@ func TestClusterInfoIsConsistent(t *testing.T) {
 		c := idleConfig(seed, time.Second, 40*time.Second)
 		c.Events = []fault.Event{
 			{Name: "kill", When: at(3), Do: fault.DoKill, Nodes: selectNodes(fault.AtPrimary, 0), For: 8 * time.Second},
-			{Name: "cut", When: at(14), Do: fault.DoPartition, Nodes: selectNodes(fault.AtPrimary, 1), For: 6 * time.Second},
+			{
+				Name:  "cut",
+				When:  at(14),
+				Do:    fault.DoPartition,
+				Nodes: selectNodes(fault.AtPrimary, 1),
+				For:   6 * time.Second,
+			},
 			{Name: "take", When: at(25), Do: fault.DoDelSlots, Nodes: selectNodes(fault.AtAll, 0),
 				Ranges: []slots.Range{{First: 100, Last: 101}, {First: 9000, Last: 9000}}},
 			{Name: "give", When: at(28), Do: fault.DoAddSlots, Nodes: selectNodes(fault.AtPrimary, 2),
@@ -91,7 +98,8 @@ func checkReplies(info, nodes, ranges string) error {
 			}
 		}
 		if sum != numbers["stats_messages"+direction] {
-			return fmt.Errorf("got %d messages%s, but the per-type counts sum to %d", numbers["stats_messages"+direction], direction, sum)
+			return fmt.Errorf("got %d messages%s, but the per-type counts sum to %d",
+				numbers["stats_messages"+direction], direction, sum)
 		}
 	}
 	owned := map[string]int{} // slot counts by owner health
@@ -127,7 +135,8 @@ func checkReplies(info, nodes, ranges string) error {
 	assigned := owned["ok"] + owned["pfail"] + owned["fail"]
 	switch {
 	case myself != 1 || len(lines) != numbers["known_nodes"]:
-		return fmt.Errorf("CLUSTER NODES has %d lines, %d flagged myself; want 1 myself and %d lines", len(lines), myself, numbers["known_nodes"])
+		return fmt.Errorf("CLUSTER NODES has %d lines, %d flagged myself; want 1 myself and %d lines",
+			len(lines), myself, numbers["known_nodes"])
 	case assigned != numbers["slots_assigned"] || owned["ok"] != numbers["slots_ok"] ||
 		owned["pfail"] != numbers["slots_pfail"] || owned["fail"] != numbers["slots_fail"]:
 		return fmt.Errorf("CLUSTER NODES lists %d slots (%v), which disagrees with CLUSTER INFO", assigned, owned)

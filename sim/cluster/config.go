@@ -68,7 +68,8 @@ type Config struct {
 // cloneListSizes copies the list sizes, which the run modifies, so that the caller's data
 // set stays intact. Lists that do not exist yet start with no elements.
 func (c *Config) cloneListSizes() {
-	if c.Keys.Growing == nil && !slices.Contains(c.Keys.Types, keyspace.List) && !slices.Contains(c.Keys.Types, keyspace.Stream) {
+	if c.Keys.Growing == nil && !slices.Contains(c.Keys.Types, keyspace.List) &&
+		!slices.Contains(c.Keys.Types, keyspace.Stream) {
 		return
 	}
 	c.Keys.Elements, c.Keys.Values = slices.Clone(c.Keys.Elements), slices.Clone(c.Keys.Values)
@@ -109,7 +110,8 @@ func (c *Config) hasEvents() bool { return len(c.Events) > 0 || c.Outside }
 
 // movesSlots reports whether any event can migrate slots.
 func (c *Config) movesSlots() bool {
-	return c.Topology.Distribution == slots.HashSlots && (c.Outside || slices.ContainsFunc(c.Events, fault.Event.MovesSlots))
+	return c.Topology.Distribution == slots.HashSlots &&
+		(c.Outside || slices.ContainsFunc(c.Events, fault.Event.MovesSlots))
 }
 
 // assignsSlots reports whether any event can give a node slots without their keys.
@@ -142,9 +144,18 @@ func (c *Config) span() clientstats.Span {
 
 // checkerSettings returns the part of the configuration that the checker needs.
 func (c *Config) checkerSettings() checker.Settings {
-	return checker.Settings{Seed: c.Seed, Behavior: c.behavior(), Gossip: c.Gossip && c.Topology.Distribution == slots.HashSlots,
-		NodeTimeout: c.Control.NodeTimeout, ReplTimeout: c.Node.ReplTimeout, Sentinel: c.Sentinel, MigratesSlots: c.movesSlots(),
-		NoFaults: !c.hasEvents(), PrimaryReadsOnly: c.primaryReadsOnly(), Backlog: max(c.Node.ReplBacklogSize, c.behavior().Backlog)}
+	return checker.Settings{
+		Seed:             c.Seed,
+		Behavior:         c.behavior(),
+		Gossip:           c.Gossip && c.Topology.Distribution == slots.HashSlots,
+		NodeTimeout:      c.Control.NodeTimeout,
+		ReplTimeout:      c.Node.ReplTimeout,
+		Sentinel:         c.Sentinel,
+		MigratesSlots:    c.movesSlots(),
+		NoFaults:         !c.hasEvents(),
+		PrimaryReadsOnly: c.primaryReadsOnly(),
+		Backlog:          max(c.Node.ReplBacklogSize, c.behavior().Backlog),
+	}
 }
 
 // primaryReadsOnly reports whether every read is served by a primary that never changes,

@@ -126,11 +126,17 @@ func TestEmptyReplicaPromoted(t *testing.T) {
 // A standalone server that restarts empty also loses its keys, with or without Sentinels.
 func TestEmptyServer(t *testing.T) {
 	for _, sentinels := range []int{0, 3} {
-		cl := New(emptyRestartConfig(client.Topology{Primaries: 1, Replicas: 1, Sentinels: sentinels, Distribution: slots.Modula},
+		cl := New(emptyRestartConfig(client.Topology{
+			Primaries:    1,
+			Replicas:     1,
+			Sentinels:    sentinels,
+			Distribution: slots.Modula,
+		},
 			fault.AtPrimary, wire.GET, 0))
 		run(t, cl)
 		if misses, p := totalMisses(cl), cl.LocateKeys(); misses < 5000 || p.Missing != datasetKeys {
-			t.Errorf("%d Sentinels: got %d misses and %d missing keys; want at least 5000 and all keys", sentinels, misses, p.Missing)
+			t.Errorf("%d Sentinels: got %d misses and %d missing keys; want at least 5000 and all keys",
+				sentinels, misses, p.Missing)
 		}
 	}
 }
@@ -179,7 +185,8 @@ func TestRename(t *testing.T) {
 		persistent := expiry == sim.Never
 		for i, n := range cl.Nodes {
 			if old, renamed := n.DB().Has(0, 0), n.DB().Has(0, 1); old || renamed != persistent {
-				t.Errorf("expiry %v: node %d: unexpected keys: old name exists = %v, new name exists = %v", expiry, i, old, renamed)
+				t.Errorf("expiry %v: node %d: unexpected keys: old name exists = %v, new name exists = %v",
+					expiry, i, old, renamed)
 			}
 		}
 		load := cl.Nodes[0].Usage()

@@ -24,10 +24,14 @@ type Dump struct {
 
 // DumpCommands returns the supported introspection commands.
 func DumpCommands() []string {
-	return []string{"cluster info", "cluster nodes", "cluster slots", "cluster shards", "config get *", "info", "info all",
-		"info clients", "info commandstats", "info cpu", "info errorstats", "info keyspace", "info memory", "info replication",
-		"info stats", "monitor", "slowlog get", "slowlog get 128", "hotkeys", "bigkeys", "cluster slot-stats slotsrange 0 16383",
-		"cluster slot-stats orderby cpu-usec limit 10", "cluster slot-stats orderby cpu-usec limit 100"}
+	return []string{
+		"cluster info", "cluster nodes", "cluster slots", "cluster shards", "config get *", "info", "info all",
+		"info clients", "info commandstats", "info cpu", "info errorstats", "info keyspace", "info memory",
+		"info replication",
+		"info stats", "monitor", "slowlog get", "slowlog get 128", "hotkeys", "bigkeys",
+		"cluster slot-stats slotsrange 0 16383",
+		"cluster slot-stats orderby cpu-usec limit 10", "cluster slot-stats orderby cpu-usec limit 100",
+	}
 }
 
 // A DumpReply is one node's reply to a Dump.
@@ -66,7 +70,11 @@ func sortedByTime(dumps []Dump) []Dump {
 // the run.
 func (cl *Cluster) recordUnsentDumps() {
 	for _, d := range cl.pendingDumps {
-		cl.DumpReplies = append(cl.DumpReplies, DumpReply{Dump: d, Name: "(none)", Text: "no reply: the run has already ended\r\n"})
+		cl.DumpReplies = append(cl.DumpReplies, DumpReply{
+			Dump: d,
+			Name: "(none)",
+			Text: "no reply: the run has already ended\r\n",
+		})
 	}
 }
 

@@ -33,7 +33,14 @@ func dumpConfig(version string) (Config, int) {
 
 // dumpAtEnd runs c and returns the replies of all nodes to a command shortly before the end.
 func dumpAtEnd(t *testing.T, c Config, command string) (texts []string) {
-	c.Dumps = []Dump{{At: sim.Time(1900 * time.Millisecond), Node: fault.Selector{Kind: fault.AtAll}, Command: command, For: 10 * time.Millisecond}}
+	c.Dumps = []Dump{
+		{
+			At:      sim.Time(1900 * time.Millisecond),
+			Node:    fault.Selector{Kind: fault.AtAll},
+			Command: command,
+			For:     10 * time.Millisecond,
+		},
+	}
 	cl := New(c)
 	run(t, cl)
 	for _, d := range cl.DumpReplies {
@@ -59,10 +66,16 @@ func TestInfoCounters(t *testing.T) {
 		name string
 		want float64
 	}{
-		{shard, "total_commands_processed:", 1800}, {shard, "instantaneous_ops_per_sec:", 2000}, {shard, "keyspace_hits:", 900},
-		{shard, "cmdstat_set:calls=", 900}, {shard, "total_reads_processed:", 1800}, {shard, "total_writes_processed:", 2700},
-		{shard + 2, "total_commands_processed:", 900}, {shard + 2, "total_net_repl_input_bytes:", number(shard, "total_net_repl_output_bytes:")},
-		{shard, "db0:keys=", 1000 - number(1-shard, "db0:keys=")}, {shard + 2, "used_memory_dataset:", number(shard, "used_memory_dataset:")},
+		{shard, "total_commands_processed:", 1800},
+		{shard, "instantaneous_ops_per_sec:", 2000},
+		{shard, "keyspace_hits:", 900},
+		{shard, "cmdstat_set:calls=", 900},
+		{shard, "total_reads_processed:", 1800},
+		{shard, "total_writes_processed:", 2700},
+		{shard + 2, "total_commands_processed:", 900},
+		{shard + 2, "total_net_repl_input_bytes:", number(shard, "total_net_repl_output_bytes:")},
+		{shard, "db0:keys=", 1000 - number(1-shard, "db0:keys=")},
+		{shard + 2, "used_memory_dataset:", number(shard, "used_memory_dataset:")},
 	} {
 		if got := number(tt.node, tt.name); got < 0.99*tt.want || got > 1.01*tt.want || got == 0 {
 			t.Errorf("node %d: %s%v, want %v", tt.node, tt.name, got, tt.want)
@@ -72,7 +85,11 @@ func TestInfoCounters(t *testing.T) {
 	// The CPU time between two samples is the busy time that the meter has recorded.
 	c, _ = dumpConfig("redis-7.0")
 	for _, at := range []time.Duration{c.Warmup, c.Warmup + c.Duration} {
-		c.Dumps = append(c.Dumps, Dump{At: sim.Time(at), Node: fault.Selector{Kind: fault.AtPrimary, I: shard}, Command: "info cpu"})
+		c.Dumps = append(c.Dumps, Dump{
+			At:      sim.Time(at),
+			Node:    fault.Selector{Kind: fault.AtPrimary, I: shard},
+			Command: "info cpu",
+		})
 	}
 	cl := New(c)
 	run(t, cl)
@@ -89,7 +106,8 @@ func TestInfoCPUUnderLimit(t *testing.T) {
 	c.Node.CPULimit, c.Node.CPUPeriod = 0.02, 100*time.Millisecond
 	c.Costs.Commands[wire.SET].Base = 100 * time.Microsecond
 	seconds := 0.0
-	for _, m := range regexp.MustCompile(`used_cpu_(?:sys|user):([\d.]+)`).FindAllStringSubmatch(dumpAtEnd(t, c, "info cpu")[shard], -1) {
+	for _, m := range regexp.MustCompile(`used_cpu_(?:sys|user):([\d.]+)`).
+		FindAllStringSubmatch(dumpAtEnd(t, c, "info cpu")[shard], -1) {
 		x, _ := strconv.ParseFloat(m[1], 64)
 		seconds += x
 	}
@@ -106,7 +124,8 @@ var (
 
 // formatOf reduces a text to its format, by replacing IDs and numbers with placeholders.
 func formatOf(text string) string {
-	return numberPattern.ReplaceAllString(idPattern.ReplaceAllString(sizePattern.ReplaceAllString(text, "SIZE"), "ID"), "0")
+	return numberPattern.ReplaceAllString(idPattern.ReplaceAllString(sizePattern.ReplaceAllString(text, "SIZE"), "ID"),
+		"0")
 }
 
 // infoFormat returns the section, name and format of each field of a reply to INFO.
@@ -162,7 +181,9 @@ func TestDumpsMatchRealServers(t *testing.T) {
 			}
 		}
 
-		realserver.Eventually(t, "the write to replicate", func() bool { return strings.Contains(nodes[2].Text("info keyspace"), "db0") })
+		realserver.Eventually(t, "the write to replicate", func() bool {
+			return strings.Contains(nodes[2].Text("info keyspace"), "db0")
+		})
 		primary, replica := dump("info all")
 		for simulated, server := range map[string]*realserver.Server{primary: nodes[0], replica: nodes[2]} {
 			all := infoFormat(server.Text("info all"))
@@ -181,7 +202,8 @@ func TestDumpsMatchRealServers(t *testing.T) {
 		primary, _ = dump("config get *")
 		settings := regexp.MustCompile(`"(.*)"`).FindAllStringSubmatch(primary, -1)
 		for pair := range slices.Chunk(settings, 2) {
-			if got, want := "["+pair[0][1]+" "+pair[1][1]+"]", nodes[0].Text("config get "+pair[0][1]); formatOf(got) != formatOf(want) {
+			got, want := "["+pair[0][1]+" "+pair[1][1]+"]", nodes[0].Text("config get "+pair[0][1])
+			if formatOf(got) != formatOf(want) {
 				t.Errorf("CONFIG GET returns %s, and the real server %s", got, want)
 			}
 		}

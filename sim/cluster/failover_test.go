@@ -30,7 +30,8 @@ func TestProcessesShareCores(t *testing.T) {
 		busy += n.Usage().Busy
 	}
 	if len(conn.replyTimes) != sent || busy > 2*cl.Span.To.Sub(0) || busy < time.Second/2 {
-		t.Errorf("got %d of %d replies and %v of CPU time; want all replies and 0.5s to 6s", len(conn.replyTimes), sent, busy)
+		t.Errorf("got %d of %d replies and %v of CPU time; want all replies and 0.5s to 6s",
+			len(conn.replyTimes), sent, busy)
 	}
 }
 
@@ -153,7 +154,8 @@ func TestManualFailover(t *testing.T) {
 	}
 	run(t, cl)
 	if !cl.Nodes[3].Serving() || cl.Nodes[0].PrimaryOf() != 3 || len(conn.statuses) != 400 {
-		t.Fatalf("node 0 replicates node %d after %d replies; want node 3 and 400", cl.Nodes[0].PrimaryOf(), len(conn.statuses))
+		t.Fatalf("node 0 replicates node %d after %d replies; want node 3 and 400",
+			cl.Nodes[0].PrimaryOf(), len(conn.statuses))
 	}
 	moved := 0
 	for _, v := range conn.statuses {
@@ -246,7 +248,8 @@ func TestKillRestartsOriginalTarget(t *testing.T) {
 	won, _ := cl.Timeline.First(wire.EventElectionWon, 0)
 	restart, ok := cl.Timeline.First(wire.EventRestart, 0)
 	if !ok || restart.Node != kill.Node || won.Node == kill.Node {
-		t.Errorf("killed node %d, promoted node %d, restarted node %d (found: %v); want the killed node restarted", kill.Node, won.Node, restart.Node, ok)
+		t.Errorf("killed node %d, promoted node %d, restarted node %d (found: %v); want the killed node restarted",
+			kill.Node, won.Node, restart.Node, ok)
 	}
 	if _, twice := cl.Timeline.First(wire.EventKill, kill.At+1); twice {
 		t.Error("got a second kill, want only one")
@@ -267,8 +270,10 @@ func TestBlockedThreadIsAnOutage(t *testing.T) {
 		{fault.DoSlowCommand, 90 * time.Millisecond, 0},
 	} {
 		c := idleConfig(1, 15*time.Second, 10*time.Second)
-		c.Events = []fault.Event{{Name: "e", When: at(2), Do: x.do, Nodes: selectNodes(fault.AtPrimary, 0), For: x.length,
-			Duration: x.length}}
+		c.Events = []fault.Event{
+			{Name: "e", When: at(2), Do: x.do, Nodes: selectNodes(fault.AtPrimary, 0), For: x.length,
+				Duration: x.length},
+		}
 		cl := New(c)
 		run(t, cl)
 		if d := cl.Outage.Longest - x.outage; d < -time.Millisecond || d > 20*time.Millisecond {
@@ -285,13 +290,16 @@ func TestBlockedAtEndOfRun(t *testing.T) {
 		uncovered bool
 	}{{3 * time.Second, false}, {time.Hour, true}} {
 		c := idleConfig(1, 15*time.Second, 3*time.Second)
-		c.Events = []fault.Event{{Name: "e", When: at(2), Do: fault.DoSlowCommand, Nodes: selectNodes(fault.AtPrimary, 0),
-			For: x.length, Duration: x.length}}
+		c.Events = []fault.Event{
+			{Name: "e", When: at(2), Do: fault.DoSlowCommand, Nodes: selectNodes(fault.AtPrimary, 0),
+				For: x.length, Duration: x.length},
+		}
 		cl := New(c)
 		run(t, cl)
 		last := cl.Outage.Each[len(cl.Outage.Each)-1]
 		if uncovered := cl.Outage.Uncovered > 0; uncovered != x.uncovered || (last.To == sim.Never) != x.uncovered {
-			t.Errorf("blocked for %v: unexpected result: %d uncovered slots, last outage %v", x.length, cl.Outage.Uncovered, last)
+			t.Errorf("blocked for %v: unexpected result: %d uncovered slots, last outage %v",
+				x.length, cl.Outage.Uncovered, last)
 		}
 		if d := cl.Outage.Longest - x.length; !x.uncovered && (d < 0 || d > 20*time.Millisecond) {
 			t.Errorf("blocked for %v: longest outage = %v, want about the same", x.length, cl.Outage.Longest)
@@ -325,8 +333,14 @@ func TestKillIgnoresLateTakeover(t *testing.T) {
 	c := idleConfig(1, time.Second, 30*time.Second)
 	c.Events = []fault.Event{
 		{Name: "takeover", When: at(5), Do: fault.DoTakeover, Nodes: selectNodes(fault.AtReplica, 0)},
-		{Name: "kill", When: at(5.005), Do: fault.DoKill, Nodes: selectNodes(fault.AtPrimaryOfSlot, 0), For: 3 * time.Second,
-			KeepData: true},
+		{
+			Name:     "kill",
+			When:     at(5.005),
+			Do:       fault.DoKill,
+			Nodes:    selectNodes(fault.AtPrimaryOfSlot, 0),
+			For:      3 * time.Second,
+			KeepData: true,
+		},
 	}
 	cl := New(c)
 	run(t, cl)
@@ -344,8 +358,10 @@ func TestForget(t *testing.T) {
 	for version, comesBack := range map[string]bool{"redis-7.0": true, "redis-7.2": false} {
 		c := idleConfig(1, 2*time.Second, 100*time.Second)
 		c.Version = version
-		c.Events = []fault.Event{{Name: "forget", When: at(10), Do: fault.DoForget, Nodes: selectNodes(fault.AtPrimary, 1),
-			Others: selectNodes(fault.AtReplica, 0)}}
+		c.Events = []fault.Event{
+			{Name: "forget", When: at(10), Do: fault.DoForget, Nodes: selectNodes(fault.AtPrimary, 1),
+				Others: selectNodes(fault.AtReplica, 0)},
+		}
 		cl := New(c)
 		if err := cl.RunUntil(sim.Time(60 * time.Second)); err != nil || cl.Nodes[1].GossipState().Knows(3) {
 			t.Errorf("%s: the forgotten node returned too early, or RunUntil failed: %v", version, err)

@@ -56,7 +56,8 @@ func TestFix(t *testing.T) {
 					want = before.LocateKeys() // with no open slot, the tool cannot detect stranded keys
 				}
 				if p := after.LocateKeys(); p != want || after.OpenSlots() > 0 || after.Outage.Uncovered > 0 {
-					t.Errorf("after the fix: misplaced keys %+v, %d open slots, %d uncovered slots", p, after.OpenSlots(), after.Outage.Uncovered)
+					t.Errorf("after the fix: misplaced keys %+v, %d open slots, %d uncovered slots",
+						p, after.OpenSlots(), after.Outage.Uncovered)
 				}
 			})
 		}
@@ -74,7 +75,12 @@ func runInterrupted(t *testing.T, version string, m interruption, lanes int, fix
 	c.Version, c.Topology.Replicas = version, 1
 	c.Control.NodeTimeout = time.Second
 	c.Events[0].Pace = operator.Pace{Parallel: lanes, Pause: sim.Constant(2 * time.Millisecond)}
-	c.Events = append(c.Events, fault.Event{Name: "stop", When: at(1.15), Do: fault.DoInterruptMigration, EndsEvent: "move"})
+	c.Events = append(c.Events, fault.Event{
+		Name:      "stop",
+		When:      at(1.15),
+		Do:        fault.DoInterruptMigration,
+		EndsEvent: "move",
+	})
 	c.Events = append(c.Events, m.events...)
 	for i := range 3 {
 		if fix {
@@ -128,7 +134,12 @@ func TestSetslotWaitsForReplicas(t *testing.T) {
 	}{
 		{"redis-7.2", fault.DoFreeze, false}, {"valkey-8.0", fault.DoFreeze, true}, {"valkey-8.0", fault.DoKill, false},
 	} {
-		x := migrationSpec{slots: []slots.Range{{First: 4000, Last: 4000}}, keys: 10, value: 100, tool: migration.RedisCLI()}
+		x := migrationSpec{
+			slots: []slots.Range{{First: 4000, Last: 4000}},
+			keys:  10,
+			value: 100,
+			tool:  migration.RedisCLI(),
+		}
 		config := x.config()
 		config.Version, config.Topology.Replicas = c.version, 1
 		config.Events = append(config.Events, fault.Event{Name: "trouble", When: at(0.9), Do: c.do,
@@ -139,7 +150,8 @@ func TestSetslotWaitsForReplicas(t *testing.T) {
 		refused := m.Failures > 0 && m.FirstFailure.Status == wire.NoReplicas
 		took := m.Ended.Sub(m.Started)
 		if refused != c.refused || refused && !near(took, 2e6, 0.1) || m.Moved == 0 != refused {
-			t.Errorf("%s, %s: unexpected outcome: moved %d slots in %v, reply %v", c.version, c.do, m.Moved, took, m.FirstFailure.Status)
+			t.Errorf("%s, %s: unexpected outcome: moved %d slots in %v, reply %v",
+				c.version, c.do, m.Moved, took, m.FirstFailure.Status)
 		}
 		if p := cl.LocateKeys(); p != (checker.KeyPlacement{}) {
 			t.Errorf("%s, %s: misplaced keys = %+v, want none", c.version, c.do, p)

@@ -42,7 +42,13 @@ func workloadConfig(tb testing.TB, primaries int, specs ...workloads.Spec) Confi
 			tb.Fatal(err)
 		}
 		l := w.Loads(c.Seed, i*workloads.MaxLoads, wire.Key(c.Keys.Count))[0]
-		d := client.Workload{Number: l.Number, Source: l.Source, Workers: l.Workers, ThinkTime: l.ThinkTime, Pipeline: l.Pipeline}
+		d := client.Workload{
+			Number:    l.Number,
+			Source:    l.Source,
+			Workers:   l.Workers,
+			ThinkTime: l.ThinkTime,
+			Pipeline:  l.Pipeline,
+		}
 		if l.Arrivals != nil {
 			d.Arrivals = l.Arrivals
 		}
@@ -105,8 +111,12 @@ func (funcSource) Keys(_ wire.Op, keys []wire.KeyRef) []wire.KeyRef {
 // addClosedLoop adds a closed-loop workload whose operations are filled in by set. Each
 // worker pauses for think between operations.
 func addClosedLoop(c *Config, workers int, think time.Duration, set func(n uint64, op *wire.Op)) {
-	c.Workloads = append(c.Workloads, client.Workload{Number: len(c.Workloads), Source: funcSource{len(c.Workloads), set},
-		Workers: workers, ThinkTime: sim.Constant(think)})
+	c.Workloads = append(c.Workloads, client.Workload{
+		Number:    len(c.Workloads),
+		Source:    funcSource{len(c.Workloads), set},
+		Workers:   workers,
+		ThinkTime: sim.Constant(think),
+	})
 }
 
 // arrivalFunc adapts a function to the interface of an arrival process.

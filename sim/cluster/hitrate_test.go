@@ -107,7 +107,12 @@ func TestTwoLevelHitsMatchCheApproximation(t *testing.T) {
 		c.Warmup = time.Second
 		c.Client.Processes, c.Client.Cache.Entries = processes, entries
 		c.Network.Latency = sim.Constant(10 * time.Microsecond)
-		c.Origin = cache.Origin{Concurrency: 100, QueryTime: sim.Constant(10 * time.Microsecond), TTL: sim.Constant(ttl), Warm: true}
+		c.Origin = cache.Origin{
+			Concurrency: 100,
+			QueryTime:   sim.Constant(10 * time.Microsecond),
+			TTL:         sim.Constant(ttl),
+			Warm:        true,
+		}
 	})
 	run(t, cl)
 

@@ -24,7 +24,9 @@ func TestIdleGossipMatchesPacketLevel(t *testing.T) {
 		for counted := range 2 {
 			c := idleConfig(seed, 15*time.Second, 85*time.Second)
 			c.Workloads, c.Topology.Primaries = nil, 50
-			c.Events = []fault.Event{{Name: "kill", When: at(60), Do: fault.DoKill, Nodes: selectNodes(fault.AtPrimary, 7)}}
+			c.Events = []fault.Event{
+				{Name: "kill", When: at(60), Do: fault.DoKill, Nodes: selectNodes(fault.AtPrimary, 7)},
+			}
 			cl := New(c)
 			if counted == 0 {
 				cl.Net.Watch = func(sim.Time, sim.Time, sim.ActorID, *wire.Message) {}
@@ -52,7 +54,8 @@ func TestIdleGossipMatchesPacketLevel(t *testing.T) {
 		}
 	}
 	if events[1] > events[0]*9/10 {
-		t.Errorf("got %d scheduler events, want at least 10%% fewer than the %d of a packet-level run", events[1], events[0])
+		t.Errorf("got %d scheduler events, want at least 10%% fewer than the %d of a packet-level run",
+			events[1], events[0])
 	}
 	for i, name := range []string{"CPU time", "bytes", "PINGs", "time to PFAIL", "time to FAIL"} {
 		if ratio := means[1][i] / means[0][i]; math.Abs(ratio-1) > 0.1 {

@@ -54,7 +54,8 @@ func TestIOThreads(t *testing.T) {
 			want    float64 // ns per command
 		}{
 			{"redis-7.2", 1, false, singleThreaded},
-			{"redis-7.2", 4, false, singleThreaded - (float64(c.Write)+reply(command))*3/4 + float64(c.IOThreadDispatch)},
+			{"redis-7.2", 4, false,
+				singleThreaded - (float64(c.Write)+reply(command))*3/4 + float64(c.IOThreadDispatch)},
 			{"redis-7.2", 4, true,
 				singleThreaded - (float64(c.Read+c.Write+c.Parse)+reply(command))*3/4 + 2*float64(c.IOThreadDispatch)},
 			{"valkey-8.1", 2, false, max(main, ioThread)},

@@ -75,10 +75,11 @@ func TestHitRatioWithTTL(t *testing.T) {
 // brute-force search of all writes.
 func TestStaleCopiesAgainstBruteForce(t *testing.T) {
 	writes := map[wire.Key][]sim.Time{}
-	cl := newCacheCluster(t, workloads.Spec{Count: 20, Rate: 20_000, Mix: []workloads.Share{{Command: "get", Share: 0.98},
-		{Command: "set", Share: 0.02}}}, 3, time.Second, func(c *Config) {
-		c.Client.Cache.Entries, c.Client.Cache.TTL = 30, sim.Constant(100*time.Millisecond)
-	})
+	cl := newCacheCluster(t,
+		workloads.Spec{Count: 20, Rate: 20_000, Mix: []workloads.Share{{Command: "get", Share: 0.98},
+			{Command: "set", Share: 0.02}}}, 3, time.Second, func(c *Config) {
+			c.Client.Cache.Entries, c.Client.Cache.TTL = 30, sim.Constant(100*time.Millisecond)
+		})
 	spy := &historySpy{WriteHistory: cl.History, writes: writes, read: map[uint32]cachedRead{}, t: t, now: cl.Sched.Now}
 	// In this setup, a write executes within 0.2ms of reaching its node, and before any
 	// read that arrives later.
@@ -180,7 +181,8 @@ func randomCacheCluster(t *testing.T, seed uint64, set func(*Config)) *Cluster {
 			{Command: "get", Share: 0.8}, {Command: "set", Share: 0.1}, {Command: "incr", Share: 0.1}}}
 	return newCacheCluster(t, spec, seed, 400*time.Millisecond, func(c *Config) {
 		local := &c.Client.Cache
-		local.Entries, local.TTL, local.Jitter = 20*pick(3), sim.Constant(time.Duration(pick(3))*20*time.Millisecond), 0.3
+		local.Entries, local.TTL, local.Jitter = 20*pick(3),
+			sim.Constant(time.Duration(pick(3))*20*time.Millisecond), 0.3
 		local.Policy = []cache.Policy{cache.LRU, cache.TinyLFU}[pick(2)]
 		local.Coalesce = []cache.Coalesce{cache.CoalesceOff, cache.CoalesceWait, cache.CoalesceStale}[pick(3)]
 		local.StaleFor, local.Warm = 10*time.Millisecond, pick(2) == 1
@@ -193,7 +195,11 @@ func randomCacheCluster(t *testing.T, seed uint64, set func(*Config)) *Cluster {
 				PollInterval: 3 * time.Millisecond,
 				LockTTL:      time.Duration(pick(2)) * 20 * time.Millisecond, Recheck: pick(2) == 1}
 		}
-		c.Workloads[0].Buffer = []cache.Buffer{{}, {FlushInterval: 5 * time.Millisecond, FlushCount: pick(20)}, {Rate: 2000}}[pick(3)]
+		c.Workloads[0].Buffer = []cache.Buffer{
+			{},
+			{FlushInterval: 5 * time.Millisecond, FlushCount: pick(20)},
+			{Rate: 2000},
+		}[pick(3)]
 		if pick(3) == 0 {
 			c.Client.Timeout, c.Client.Retries, c.Client.RetryOn = 2*time.Millisecond, 2, []string{"TIMEOUT"}
 		}
@@ -232,10 +238,11 @@ func BenchmarkLocalHit(b *testing.B) {
 // flight. This includes values that were cached before the run started.
 func TestTrackingKeepsCopiesFresh(t *testing.T) {
 	for _, how := range []cache.Invalidate{cache.InvalidateTracking, cache.InvalidateBroadcast} {
-		cl := newCacheCluster(t, workloads.Spec{Count: 50, Rate: 50_000, Mix: []workloads.Share{{Command: "get", Share: 0.99},
-			{Command: "set", Share: 0.01}}}, 5, 2*time.Second, func(c *Config) {
-			c.Client.Cache.Entries, c.Client.Cache.Warm, c.Client.Cache.Invalidate = 50, true, how
-		})
+		cl := newCacheCluster(t,
+			workloads.Spec{Count: 50, Rate: 50_000, Mix: []workloads.Share{{Command: "get", Share: 0.99},
+				{Command: "set", Share: 0.01}}}, 5, 2*time.Second, func(c *Config) {
+				c.Client.Cache.Entries, c.Client.Cache.Warm, c.Client.Cache.Invalidate = 50, true, how
+			})
 		run(t, cl)
 		m := &cl.Recorders[0].Measured
 		if m.Stale == 0 || m.StaleMax > 700*time.Microsecond {

@@ -107,13 +107,16 @@ func TestMigrationAtMaxmemory(t *testing.T) {
 		c.Version, c.Duration = x.version, 2*time.Second
 		tool := migration.RedisCLI()
 		tool.Atomic = x.atomic
-		c.Events = []fault.Event{{Name: "move", When: at(0.25), Do: fault.DoMoveSlots, Nodes: selectNodes(fault.AtPrimary, 1),
-			Ranges: []slots.Range{{First: 0, Last: 500}}, Tool: tool}}
+		c.Events = []fault.Event{
+			{Name: "move", When: at(0.25), Do: fault.DoMoveSlots, Nodes: selectNodes(fault.AtPrimary, 1),
+				Ranges: []slots.Range{{First: 0, Last: 500}}, Tool: tool},
+		}
 		cl := New(c)
 		run(t, cl)
 		g := cl.Operator.Migrations()[0]
 		if fails := g.Moved < g.Slots; fails != x.fails || !fails && g.Keys == 0 {
-			t.Errorf("%s, %s: unexpected outcome: moved %d slots and %d keys, failure %+v", x.version, x.policy, g.Moved, g.Keys, g.FirstFailure)
+			t.Errorf("%s, %s: unexpected outcome: moved %d slots and %d keys, failure %+v",
+				x.version, x.policy, g.Moved, g.Keys, g.FirstFailure)
 		}
 		if a := g.FirstFailure; x.fails && !x.atomic && (!a.Remote || a.Status != wire.OutOfMemory) ||
 			x.fails && x.atomic && g.Reason != wire.NoMemory {
@@ -127,7 +130,8 @@ func TestMigrationAtMaxmemory(t *testing.T) {
 			}
 		}
 		if l := cl.History; l.LostWrites > 0 || cl.LocateKeys().Missing > 0 {
-			t.Errorf("%s, %s: got %d lost writes and key state %+v, want no losses", x.version, x.policy, l.LostWrites, cl.LocateKeys())
+			t.Errorf("%s, %s: got %d lost writes and key state %+v, want no losses",
+				x.version, x.policy, l.LostWrites, cl.LocateKeys())
 		}
 	}
 }

@@ -150,7 +150,8 @@ func TestDoubledTime(t *testing.T) {
 	longest := time.Duration(0)
 	for n := range min(len(once), len(twice)) {
 		if 2*once[n].latency() != twice[n].latency() {
-			t.Fatalf("operation %d took %v normally and %v with doubled times, want exactly twice as long", n, once[n].latency(), twice[n].latency())
+			t.Fatalf("operation %d took %v normally and %v with doubled times, want exactly twice as long",
+				n, once[n].latency(), twice[n].latency())
 		}
 		longest = max(longest, once[n].latency())
 	}

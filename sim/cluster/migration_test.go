@@ -116,7 +116,11 @@ func TestMigrationSpeed(t *testing.T) {
 	for _, row := range readMeasurements(t, "migration_speed.csv") {
 		tool := migration.RedisCLI()
 		tool.Batch = int(floatColumn(t, row, 3))
-		x := migrationSpec{slots: []slots.Range{{First: 4748, Last: 4748}}, keys: int(floatColumn(t, row, 1)), tool: tool}
+		x := migrationSpec{
+			slots: []slots.Range{{First: 4748, Last: 4748}},
+			keys:  int(floatColumn(t, row, 1)),
+			tool:  tool,
+		}
 		if row[2] != "" {
 			x.value = uint32(floatColumn(t, row, 2))
 		} else {
@@ -131,7 +135,8 @@ func TestMigrationSpeed(t *testing.T) {
 			t.Errorf("%s, batch size %d: took %v in total and %v per MIGRATE; want %ss and %sµs ± 25%%", row[0],
 				tool.Batch, wall, call, row[5], row[22])
 		}
-		if longest := cl.Nodes[1].Usage().LongestImport; x.elements > 0 && !near(longest, floatColumn(t, row, 23), 0.25) {
+		longest := cl.Nodes[1].Usage().LongestImport
+		if x.elements > 0 && !near(longest, floatColumn(t, row, 23), 0.25) {
 			t.Errorf("%s: longest RESTORE took %v, want %sµs ± 25%%", row[0], longest, row[23])
 		}
 		// A read of another key on the source waits for at most one MIGRATE plus any
@@ -155,12 +160,18 @@ func TestMigrateDurationBySize(t *testing.T) {
 		keys, took := int(floatColumn(t, row, 2)), floatColumn(t, row, 3)
 		tool := migration.RedisCLI()
 		tool.Batch = keys
-		x := migrationSpec{slots: []slots.Range{{First: 4748, Last: 4748}}, keys: 2 * keys, value: uint32(floatColumn(t, row, 0)),
-			elements: uint32(floatColumn(t, row, 1)), tool: tool}
+		x := migrationSpec{
+			slots:    []slots.Range{{First: 4748, Last: 4748}},
+			keys:     2 * keys,
+			value:    uint32(floatColumn(t, row, 0)),
+			elements: uint32(floatColumn(t, row, 1)),
+			tool:     tool,
+		}
 		m := runMigration(t, New(x.config()))
 		call := m.ExecTime[wire.MIGRATE] / time.Duration(m.Commands[wire.MIGRATE])
 		if !near(call, took, 0.45) {
-			t.Errorf("%d keys of %s bytes and %s fields: MIGRATE took %v, want %vµs ± 45%%", keys, row[0], row[1], call, took)
+			t.Errorf("%d keys of %s bytes and %s fields: MIGRATE took %v, want %vµs ± 45%%",
+				keys, row[0], row[1], call, took)
 		}
 	}
 }

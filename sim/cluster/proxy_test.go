@@ -20,8 +20,14 @@ import (
 
 // addProxy configures a proxy whose workers use the given CPU time per request.
 func addProxy(c *Config, pods, workers int, work time.Duration) *proxy.Config {
-	c.Proxy = proxy.Config{Pods: pods, Workers: workers, CPUPerRequest: sim.Constant(work), Latency: sim.Constant(100 * time.Microsecond),
-		Assign: proxy.Even, Config: c.Client}
+	c.Proxy = proxy.Config{
+		Pods:          pods,
+		Workers:       workers,
+		CPUPerRequest: sim.Constant(work),
+		Latency:       sim.Constant(100 * time.Microsecond),
+		Assign:        proxy.Even,
+		Config:        c.Client,
+	}
 	c.Proxy.Connections = 1
 	return &c.Proxy
 }
@@ -57,7 +63,8 @@ func TestProxyCapacity(t *testing.T) {
 func TestProxyQueueingDelay(t *testing.T) {
 	const service = 25 * time.Microsecond
 	for _, load := range []float64{0.1, 0.5, 0.7} {
-		cl := newCacheCluster(t, workloads.Spec{Count: 100, Rate: load / service.Seconds(), Mix: gets}, 1, 10*time.Second,
+		cl := newCacheCluster(t, workloads.Spec{Count: 100, Rate: load / service.Seconds(), Mix: gets}, 1,
+			10*time.Second,
 			func(c *Config) {
 				p := addProxy(c, 1, 1, 2*service)
 				p.Cache.Entries, p.Cache.Warm, p.Cache.Cost = 100, true, 0
@@ -115,7 +122,8 @@ func TestProxySplits(t *testing.T) {
 		t.Errorf("got %v commands per 20-key operation, want 19.5 to 20", per)
 	}
 	if multiKeyRequests < int(r.Succeeded) || r.Failed != [wire.NumStatuses]uint64{} {
-		t.Errorf("proxy received %d multi-key requests for %d operations, errors %v; want one each and no errors", multiKeyRequests, r.Succeeded,
+		t.Errorf("proxy received %d multi-key requests for %d operations, errors %v; want one each and no errors",
+			multiKeyRequests, r.Succeeded,
 			r.Failed)
 	}
 }
@@ -125,7 +133,9 @@ func TestProxySplits(t *testing.T) {
 func TestProxyCrash(t *testing.T) {
 	cl := newCacheCluster(t, workloads.Spec{Count: 100, Rate: 20_000, Mix: gets}, 1, time.Second, func(c *Config) {
 		addProxy(c, 2, 2, 20*time.Microsecond)
-		c.Events = []fault.Event{{Name: "crash", Do: fault.DoCrashClient, Nodes: selectNodes(fault.AtProxy, 1), When: at(0.5)}}
+		c.Events = []fault.Event{
+			{Name: "crash", Do: fault.DoCrashClient, Nodes: selectNodes(fault.AtProxy, 1), When: at(0.5)},
+		}
 		c.Keys.Values, c.Keys.SlotBytes = make([]uint32, c.Keys.Count), make([]int64, slots.Count)
 	})
 	run(t, cl)
@@ -179,7 +189,8 @@ func TestRandomProxyConfigs(t *testing.T) {
 		open := a.Recorders[0].InFlight() + a.Recorders[0].Late
 		cached := a.Client.LocalCache.CachedEntries() + a.Caller.LocalCache.CachedEntries()
 		if kept := a.History.LiveCopies(); kept < cached || uint64(kept) > uint64(cached)+2*open {
-			t.Errorf("seed %d: history tracks %d values for %d cache entries and %d pending operations", seed, kept, cached,
+			t.Errorf("seed %d: history tracks %d values for %d cache entries and %d pending operations",
+				seed, kept, cached,
 				open)
 		}
 	}

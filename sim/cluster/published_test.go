@@ -64,8 +64,14 @@ func TestPublishedElectionDelay(t *testing.T) {
 		scheduled, latest := 0, time.Duration(0)
 		for seed := range uint64(15) {
 			cl := runIdle(t, v.version, seed, 3, 2, v.timeout, 7*time.Second+2*v.timeout, primaryFault(fault.DoKill, 0),
-				fault.Event{Name: "behind", Do: fault.DoDisconnectReplica, Nodes: []fault.Selector{{Kind: fault.AtReplica,
-					I: 0, J: 0}}, When: fault.When{At: sim.Time(1500 * ms)}, For: time.Minute})
+				fault.Event{
+					Name: "behind",
+					Do:   fault.DoDisconnectReplica,
+					Nodes: []fault.Selector{{Kind: fault.AtReplica,
+						I: 0, J: 0}},
+					When: fault.When{At: sim.Time(1500 * ms)},
+					For:  time.Minute,
+				})
 			due := map[slots.Owner]sim.Time{}
 			for _, e := range cl.Timeline.Events {
 				switch e.Kind {
@@ -83,13 +89,15 @@ func TestPublishedElectionDelay(t *testing.T) {
 					ranks += int(e.B)
 				case wire.EventElectionStarted:
 					if late := e.At.Sub(due[e.Node]); late < -ms || late > 110*ms {
-						t.Errorf("%s, %v, seed %d: election started %v late, want at most one cron tick", v.version, v.timeout, seed, late)
+						t.Errorf("%s, %v, seed %d: election started %v late, want at most one cron tick",
+							v.version, v.timeout, seed, late)
 					}
 				}
 			}
 		}
 		if scheduled < 15 || latest < v.fixed*17/10 {
-			t.Errorf("%s, %v: got %d elections with max delay %v; want at least 15, spread over the delay range", v.version, v.timeout, scheduled, latest)
+			t.Errorf("%s, %v: got %d elections with max delay %v; want at least 15, spread over the delay range",
+				v.version, v.timeout, scheduled, latest)
 		}
 	}
 	if ranks < 20 {
@@ -106,11 +114,13 @@ func TestPublishedDetectionOf96Nodes(t *testing.T) {
 	tier.Slow(t)
 	const primaries = 48
 	for seed := range uint64(3) {
-		cl := runIdle(t, "redis-3.0", seed, primaries, 1, 5*time.Second, 20*time.Second, primaryFault(fault.DoCrashHost, 7))
+		cl := runIdle(t, "redis-3.0", seed, primaries, 1, 5*time.Second, 20*time.Second,
+			primaryFault(fault.DoCrashHost, 7))
 		within := func(who string, published time.Duration, count int, in func(slots.Owner) bool) {
 			got, n := lastEvent(cl, wire.EventFAIL, in)
 			if n != count || got < published*3/4 || got > published*5/4 {
-				t.Errorf("seed %d: %d %s marked the node as FAIL within %v; want all, in the published time ± 25%%", seed, n, who, got)
+				t.Errorf("seed %d: %d %s marked the node as FAIL within %v; want all, in the published time ± 25%%",
+					seed, n, who, got)
 			}
 		}
 		within("primaries", 9*time.Second, primaries-1, func(n slots.Owner) bool { return n < primaries })
@@ -160,7 +170,8 @@ func TestPublishedPrematureElection(t *testing.T) {
 		refused++
 		won := firstEventTime(t, cl, wire.EventElectionWon, 0).Sub(cl.Timeline.StartTimes[0])
 		if e.Reason != wire.PrimaryUp || won < 150*time.Second || won > 172*time.Second {
-			t.Errorf("seed %d: vote denied (%v), election won after %v; want denial for a live primary and 150s to 172s", seed, e.Reason, won)
+			t.Errorf("seed %d: vote denied (%v), election won after %v; "+
+				"want denial for a live primary and 150s to 172s", seed, e.Reason, won)
 		}
 	}
 	if 2*refused < seeds {
@@ -189,7 +200,8 @@ func TestPublishedEqualEpochs(t *testing.T) {
 		}
 		e, ok := cl.Timeline.First(wire.EventEpochCollision, 0)
 		if !ok || e.Node != promoted || e.A != 7 || e.At > sim.Time(9500*time.Millisecond) {
-			t.Errorf("seed %d: node %d took epoch %d at %v; want the smaller ID to take epoch 7 by 9.5s", seed, e.Node, e.A, e.At)
+			t.Errorf("seed %d: node %d took epoch %d at %v; want the smaller ID to take epoch 7 by 9.5s",
+				seed, e.Node, e.A, e.At)
 		}
 		if cl.Nodes[loser].PrimaryOf() != promoted {
 			t.Errorf("seed %d: node %d replicates node %d, want the winner", seed, loser, cl.Nodes[loser].PrimaryOf())

@@ -15,10 +15,19 @@ func (cl *Cluster) addSubscribers() {
 	}
 	shared := cl.Nodes[0].Shared()
 	cl.PubSub = pubsub.New(pubsub.Env{
-		Sched: cl.Sched, Net: cl.Net, Costs: &c.Costs, Meter: cl.Meter, Cluster: subscriberView{cl.System}, Seed: c.Seed,
-		Limit: c.Node.PubSubLimit, Processes: c.callerConfig().Processes,
-		Nodes: len(cl.Nodes), InitialNodes: c.Topology.InitialNodes(), Owners: c.Topology.Table(),
-		Broadcast: shared.Gossip != nil, Faults: c.hasEvents(),
+		Sched:        cl.Sched,
+		Net:          cl.Net,
+		Costs:        &c.Costs,
+		Meter:        cl.Meter,
+		Cluster:      subscriberView{cl.System},
+		Seed:         c.Seed,
+		Limit:        c.Node.PubSubLimit,
+		Processes:    c.callerConfig().Processes,
+		Nodes:        len(cl.Nodes),
+		InitialNodes: c.Topology.InitialNodes(),
+		Owners:       c.Topology.Table(),
+		Broadcast:    shared.Gossip != nil,
+		Faults:       c.hasEvents(),
 	}, c.Topics)
 	shared.PubSub = cl.PubSub
 }

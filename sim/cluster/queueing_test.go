@@ -103,7 +103,10 @@ func openLoads() []openLoad {
 		{"M/D/1", cost.Spec{Profile: "round-100k"}, set, 1},
 		{"M/M/1", cost.Spec{Profile: "round-100k", Distribution: "exponential"}, set, 2},
 		{"M/G/1", // 90% take 5 µs and 10% take 55 µs
-			cost.Spec{Profile: "round-100k", CommandTime: map[string]sim.Distribution{"set": {A: us(5)}, "incr": {A: us(55)}}},
+			cost.Spec{
+				Profile:     "round-100k",
+				CommandTime: map[string]sim.Distribution{"set": {A: us(5)}, "incr": {A: us(55)}},
+			},
 			[]workloads.Share{{Command: "set", Share: 0.9}, {Command: "incr", Share: 0.1}}, 0.9*0.25 + 0.1*30.25},
 	}
 }

@@ -361,7 +361,8 @@ func TestMemoryDoesNotGrow(t *testing.T) {
 		first, last := after(time.Second), after(c.Duration)
 		const slack = 64 << 10
 		if last > first+slack {
-			t.Errorf("%s: heap grew from %d KiB at 1s to %d KiB at 5s, want at most 64 KiB of growth", name, first>>10, last>>10)
+			t.Errorf("%s: heap grew from %d KiB at 1s to %d KiB at 5s, want at most 64 KiB of growth",
+				name, first>>10, last>>10)
 		}
 	}
 }

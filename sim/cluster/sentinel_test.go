@@ -46,12 +46,17 @@ func sentinelConfig(t *testing.T, seed uint64, length time.Duration, s sentinel.
 }
 
 func TestSentinelsReplaceThePrimary(t *testing.T) {
-	for name, do := range map[string]fault.Do{"killed": fault.DoKill, "lost": fault.DoCrashHost, "frozen": fault.DoFreeze} {
+	for name, do := range map[string]fault.Do{
+		"killed": fault.DoKill,
+		"lost":   fault.DoCrashHost,
+		"frozen": fault.DoFreeze,
+	} {
 		cl := runSentinels(t, 1, 200*time.Second, sentinel.Config{}, fault.Event{Name: "e", When: at(5), Do: do,
 			Nodes: selectNodes(fault.AtPrimary, 0), For: 10 * time.Second})
 		promoted := cl.OwnerOf(0)
 		if promoted == 0 || cl.Nodes[0].PrimaryOf() != promoted || !cl.Nodes[promoted].Serving() {
-			t.Errorf("%s: primary is node %d and node 0 replicates node %d; want node 0 to replicate a promoted replica", name, promoted, cl.Nodes[0].PrimaryOf())
+			t.Errorf("%s: primary is node %d and node 0 replicates node %d; "+
+				"want node 0 to replicate a promoted replica", name, promoted, cl.Nodes[0].PrimaryOf())
 		}
 		if n := countEvents(&cl.Timeline, wire.EventSwitchPrimary, 0); n != 3 {
 			t.Errorf("%s: %d Sentinels switched to the new primary, want 3", name, n)
@@ -76,7 +81,8 @@ func TestSentinelsNeedAMajority(t *testing.T) {
 	}
 	cl = runSentinels(t, 1, 60*time.Second, sentinel.Config{Quorum: 1}, events...)
 	l := &cl.Timeline
-	if n := countEvents(l, wire.EventFailoverAborted, wire.NotElected); n < 3 || countEvents(l, wire.EventBecamePrimary, 0) > 0 {
+	n := countEvents(l, wire.EventFailoverAborted, wire.NotElected)
+	if n < 3 || countEvents(l, wire.EventBecamePrimary, 0) > 0 {
 		t.Errorf("got %d aborted failovers, want at least 3 and no promotion", n)
 	}
 }
@@ -126,8 +132,10 @@ func TestSentinelTilts(t *testing.T) {
 // Random sequences of faults must not violate any invariant, including the checks for
 // recovery at the end of the run.
 func TestSentinelsRecover(t *testing.T) {
-	actions := []fault.Do{fault.DoKill, fault.DoCrashHost, fault.DoFreeze, fault.DoPartition, fault.DoRestart, fault.DoSlowCommand,
-		fault.DoDisconnectReplica}
+	actions := []fault.Do{
+		fault.DoKill, fault.DoCrashHost, fault.DoFreeze, fault.DoPartition, fault.DoRestart, fault.DoSlowCommand,
+		fault.DoDisconnectReplica,
+	}
 	places := []fault.Selector{{Kind: fault.AtPrimary}, {Kind: fault.AtReplica}, {Kind: fault.AtReplica, J: 1},
 		{Kind: fault.AtSentinel},
 		{Kind: fault.AtSentinel, I: 1}, {Kind: fault.AtPrimaryOfSlot}, {Kind: fault.AtSentinels},
@@ -143,7 +151,8 @@ func TestSentinelsRecover(t *testing.T) {
 				KeepData: draws.Sub(4).At(i)%2 == 0, Duration: 2 * time.Second}
 			events = append(events, e)
 		}
-		runSentinels(t, seed, 5*time.Minute, sentinel.Config{DownAfter: time.Duration(1+seed%2) * time.Second}, events...)
+		runSentinels(t, seed, 5*time.Minute,
+			sentinel.Config{DownAfter: time.Duration(1+seed%2) * time.Second}, events...)
 	}
 }
 
@@ -154,7 +163,8 @@ func TestSentinelFailover(t *testing.T) {
 	cl := runSentinels(t, 1, 60*time.Second, sentinel.Config{}, failover)
 	promoted := cl.OwnerOf(0)
 	if promoted == 0 || cl.Nodes[0].PrimaryOf() != promoted || countEvents(&cl.Timeline, wire.EventSDown, 0) > 0 {
-		t.Errorf("primary is node %d and node 0 replicates node %d; want a promoted replica and no SDOWN", promoted, cl.Nodes[0].PrimaryOf())
+		t.Errorf("primary is node %d and node 0 replicates node %d; want a promoted replica and no SDOWN",
+			promoted, cl.Nodes[0].PrimaryOf())
 	}
 	if n := countEvents(&cl.Timeline, wire.EventTryFailover, 0); n != 1 {
 		t.Errorf("started %d failovers, want 1", n)
@@ -172,8 +182,12 @@ func TestSentinelFailover(t *testing.T) {
 // are lost.
 func TestSentinelSubscriptionLimitsLostWrites(t *testing.T) {
 	for _, listens := range []bool{true, false} {
-		c := sentinelConfig(t, 1, 60*time.Second, sentinel.Config{}, fault.Event{Name: "e", When: at(20), Do: fault.DoFailover,
-			Nodes: selectNodes(fault.AtSentinel, 1)})
+		c := sentinelConfig(t, 1, 60*time.Second, sentinel.Config{}, fault.Event{
+			Name:  "e",
+			When:  at(20),
+			Do:    fault.DoFailover,
+			Nodes: selectNodes(fault.AtSentinel, 1),
+		})
 		c.Client.SubscribeToSentinels = listens
 		cl := New(c)
 		run(t, cl)

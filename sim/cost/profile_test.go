@@ -96,7 +96,8 @@ func TestReplicationCosts(t *testing.T) {
 			continue
 		}
 		set := wire.Message{Command: wire.SET, Keys: 1, Size: int64(size)}
-		got := withoutReplicas[size] + float64(c.ReplicationFeed) + replicas*float64(set.RequestBytes()*c.ReplicationByte)/1000
+		got := withoutReplicas[size] + float64(c.ReplicationFeed) +
+			replicas*float64(set.RequestBytes()*c.ReplicationByte)/1000
 		if got < 0.85*measured || got > 1.15*measured {
 			t.Errorf("SET of %v bytes with %v replicas takes %.0f ns, measured %v", size, replicas, got, measured)
 		}

@@ -84,12 +84,14 @@ func (s Spec) Resolve() (Model, error) {
 	override(&c.WakeUp, s.WakeUp)
 	s.resolveTLS(&c.TLS)
 	for _, x := range []struct{ to, from *time.Duration }{{&c.Cycle, s.EventLoop}, {&c.Cron, s.Cron},
-		{&c.CronPerNode, s.CronPerNode}, {&c.BusMessage, s.BusMessage}, {&c.GossipEntry, s.GossipEntry}, {&c.PublishSend, s.PublishSend},
+		{&c.CronPerNode, s.CronPerNode}, {&c.BusMessage, s.BusMessage}, {&c.GossipEntry, s.GossipEntry},
+		{&c.PublishSend, s.PublishSend},
 		{&c.PublishReceive, s.PublishReceive}, {&c.AOFAppend, s.AOFAppend}, {&c.CopyOnWrite, s.CopyOnWrite},
 		{&c.ReplicationFeed, s.ReplicationFeed}, {&c.Connect, s.BusConnect},
 		{&c.Accept, s.Accept}, {&c.Evict, s.Evict},
 		{&c.Expire, s.Expire}, {&c.Monitor, s.Monitor}, {&c.Parse, s.Parse},
-		{&c.MemoryAccess, s.MemoryAccess}, {&c.IOThreadHandoff, s.IOThreadHandoff}, {&c.IOThreadDispatch, s.IOThreadDispatch}, {&c.DumpElement, s.DumpElement},
+		{&c.MemoryAccess, s.MemoryAccess}, {&c.IOThreadHandoff, s.IOThreadHandoff},
+		{&c.IOThreadDispatch, s.IOThreadDispatch}, {&c.DumpElement, s.DumpElement},
 		{&c.Deliver, s.PublishDeliver},
 		{&c.RestoreElement, s.RestoreElement}} {
 		override(x.to, x.from)
@@ -166,7 +168,9 @@ func (s Spec) resolveCommands(c *Model) error {
 		if wire.Command(i).IsTopologyQuery() {
 			override(&cost.Scan, s.SlotScan)
 		} else if s.PerByte != nil {
-			cost.Byte, c.WriteByte, c.LargeByte = picoseconds(*s.PerByte), 0, 0
+			cost.Byte = picoseconds(*s.PerByte)
+			c.WriteByte = 0
+			c.LargeByte = 0
 		}
 	}
 	for name := range s.CommandTime {
@@ -224,7 +228,10 @@ func (s Spec) Custom() map[string]wire.Command {
 		return nil
 	}
 	all := map[string]wire.Command{}
-	for kind, times := range [...]map[string]sim.Distribution{wire.ReadOp: s.CustomReads, wire.WriteOp: s.CustomWrites} {
+	for kind, times := range [...]map[string]sim.Distribution{
+		wire.ReadOp:  s.CustomReads,
+		wire.WriteOp: s.CustomWrites,
+	} {
 		for i, name := range slices.Sorted(maps.Keys(times))[:min(len(times), wire.MaxCustom)] {
 			all[strings.ToLower(name)] = wire.Custom(wire.OpKind(kind), i)
 		}

@@ -11,8 +11,17 @@ import (
 func TestResolve(t *testing.T) {
 	us := func(n int) *time.Duration { d := time.Duration(n) * time.Microsecond; return &d }
 	bytes := 0.5
-	spec := Spec{Profile: "round-100k", EventLoop: us(1), Connection: us(3), Command: &sim.Distribution{A: *us(20)}, ExtraKey: us(4), PerByte: &bytes, SaveConfig: &sim.Distribution{A: *us(600)},
-		CommandTime: map[string]sim.Distribution{"eval": {A: time.Millisecond}}, Distribution: "exponential"}
+	spec := Spec{
+		Profile:      "round-100k",
+		EventLoop:    us(1),
+		Connection:   us(3),
+		Command:      &sim.Distribution{A: *us(20)},
+		ExtraKey:     us(4),
+		PerByte:      &bytes,
+		SaveConfig:   &sim.Distribution{A: *us(600)},
+		CommandTime:  map[string]sim.Distribution{"eval": {A: time.Millisecond}},
+		Distribution: "exponential",
+	}
 	c, err := spec.Resolve()
 	if err != nil {
 		t.Fatal(err)
@@ -29,7 +38,8 @@ func TestResolve(t *testing.T) {
 	twice := 2.0
 	spec.Speed = &twice
 	halved := wire.Cost{Base: *us(10), Key: *us(2), Byte: 250}
-	if fast, _ := spec.Resolve(); fast.Cycle != 500 || fast.Commands[wire.GET] != halved || fast.SaveConfig != c.SaveConfig ||
+	fast, _ := spec.Resolve()
+	if fast.Cycle != 500 || fast.Commands[wire.GET] != halved || fast.SaveConfig != c.SaveConfig ||
 		fast.Shape != c.Shape {
 
 		t.Errorf("on a core twice as fast, costs are %+v", fast)
@@ -53,7 +63,8 @@ func TestSlowDown(t *testing.T) {
 	spec := Spec{Profile: "redis-7.0.15"}
 	spec.SlowDown(10)
 	got, err := spec.Resolve()
-	if want := redis7015(); err != nil || got.Read != 10*want.Read || got.Cron != want.Cron || got.GossipEntry != want.GossipEntry {
+	want := redis7015()
+	if err != nil || got.Read != 10*want.Read || got.Cron != want.Cron || got.GossipEntry != want.GossipEntry {
 		t.Errorf("Read = %v, Cron = %v, BusEntry = %v, err = %v; want only Read to be 10 times slower",
 			got.Read, got.Cron, got.GossipEntry, err)
 	}

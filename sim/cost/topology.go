@@ -18,7 +18,9 @@ const (
 // TopologyReply returns the size and cost of the reply to CLUSTER SLOTS, SHARDS
 // or NODES. Older versions scan all slots once per node, and newer ones scan
 // them once in total.
-func (c *Model) TopologyReply(query wire.Command, r *versions.Behavior, size gossip.TopologySize) (bytes int, d time.Duration) {
+func (c *Model) TopologyReply(
+	query wire.Command, r *versions.Behavior, size gossip.TopologySize,
+) (bytes int, d time.Duration) {
 	passes := 1
 	switch query {
 	case wire.ClusterSlots:

@@ -30,8 +30,9 @@ type System struct {
 	Net       *network.Network
 	Nodes     []*node.Node // initial primaries, then their replicas, then nodes added later
 	Sentinels []*node.Sentinel
-	Client    *client.Client          // the application's client
-	Caller    *client.Client          // the client that connects to the nodes: the proxy's if there is one, otherwise Client
+	Client    *client.Client // the application's client
+	// the client that connects to the nodes: the proxy's if there is one, otherwise Client
+	Caller    *client.Client
 	Proxy     *proxy.Proxy            // nil without a proxy
 	Recorders []*clientstats.Recorder // one per workload
 	Meter     *serverstats.Meter
@@ -79,7 +80,8 @@ func (s *System) OwnerOf(slot slots.Slot) slots.Owner {
 	for id, n := range s.Nodes {
 		if n.Up() {
 			owner := min(int(n.SlotMap()[slot]), len(s.Nodes))
-			if votes[owner]++; owner == id {
+			votes[owner]++
+			if owner == id {
 				votes[owner] += len(s.Nodes)
 			}
 		}

@@ -93,10 +93,11 @@ type Do string
 
 // Supported actions.
 const (
-	DoKill              Do = "kill"               // kill the process (kill -9)
-	DoCrashHost         Do = "crash-host"         // crash the host, which goes silent without resetting connections
-	DoRestart           Do = "restart"            // restart the process
-	DoRollingRestart    Do = "rolling-restart"    // restart the targets one at a time, each after Event.Duration of downtime
+	DoKill      Do = "kill"       // kill the process (kill -9)
+	DoCrashHost Do = "crash-host" // crash the host, which goes silent without resetting connections
+	DoRestart   Do = "restart"    // restart the process
+	// restart the targets one at a time, each after Event.Duration of downtime
+	DoRollingRestart    Do = "rolling-restart"
 	DoFreeze            Do = "freeze"             // pause the process (SIGSTOP)
 	DoResume            Do = "resume"             // resume the process (SIGCONT)
 	DoSlowCommand       Do = "slow-command"       // run one slow command that lasts for Event.Duration
@@ -108,13 +109,15 @@ const (
 	DoDegradeLink       Do = "degrade-link"       // add latency and packet loss between Event.Nodes and Event.Others
 	DoDisconnectReplica Do = "disconnect-replica" // break a replica's link to its primary for the event's duration
 	DoAddNode           Do = "add-node"           // join an empty node (CLUSTER MEET), optionally as a replica
-	DoReplicate         Do = "replicate"          // CLUSTER REPLICATE: make the targets replicate the node in Event.Others
-	DoForget            Do = "forget"             // CLUSTER FORGET: make the targets forget the nodes in Event.Others
-	DoFailover          Do = "failover"           // CLUSTER FAILOVER with Event.Mode, or SENTINEL FAILOVER on a Sentinel
-	DoTakeover          Do = "takeover"           // CLUSTER FAILOVER TAKEOVER
-	DoAddSlots          Do = "addslots"           // CLUSTER ADDSLOTS for the slots in Event.Ranges
-	DoDelSlots          Do = "delslots"           // CLUSTER DELSLOTS for the slots in Event.Ranges
-	DoClaimSlots        Do = "claim-slots"        // claim slots with a given config epoch, without a vote
+	// CLUSTER REPLICATE: make the targets replicate the node in Event.Others
+	DoReplicate Do = "replicate"
+	DoForget    Do = "forget" // CLUSTER FORGET: make the targets forget the nodes in Event.Others
+	// CLUSTER FAILOVER with Event.Mode, or SENTINEL FAILOVER on a Sentinel
+	DoFailover   Do = "failover"
+	DoTakeover   Do = "takeover"    // CLUSTER FAILOVER TAKEOVER
+	DoAddSlots   Do = "addslots"    // CLUSTER ADDSLOTS for the slots in Event.Ranges
+	DoDelSlots   Do = "delslots"    // CLUSTER DELSLOTS for the slots in Event.Ranges
+	DoClaimSlots Do = "claim-slots" // claim slots with a given config epoch, without a vote
 
 	// Slot migrations. See operator.Method for what each one does.
 	DoMoveSlots    = Do(operator.MoveSlots)
@@ -135,7 +138,8 @@ const (
 	DoMonitor  Do = "monitor"          // attach a MONITOR client
 	DoPolicy   Do = "maxmemory-policy" // CONFIG SET maxmemory-policy to Event.Policy
 
-	DoInterruptMigration Do = "interrupt-migration" // stop the migration named by Event.EndsEvent, possibly leaving slots open
+	// stop the migration named by Event.EndsEvent, possibly leaving slots open
+	DoInterruptMigration Do = "interrupt-migration"
 )
 
 // MovesSlots reports whether the event can migrate slots.

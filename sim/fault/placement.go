@@ -117,7 +117,10 @@ func (m *Map) HostsAt(selectors []Selector) (ids []int) {
 	selectors = slices.Clone(selectors)
 	for i, p := range selectors {
 		if p.Key != "" { // key distribution depends on the kind of deployment
-			selectors[i].I = int(slots.Division{Primaries: m.Shape.Primaries, By: m.Shape.Distribution}.Finder().Of(p.Key))
+			selectors[i].I = int(slots.Division{
+				Primaries: m.Shape.Primaries,
+				By:        m.Shape.Distribution,
+			}.Finder().Of(p.Key))
 		}
 	}
 	for id := range m.Shape.Hosts() {

@@ -32,7 +32,8 @@ func TestPlacement(t *testing.T) {
 			machines, zones = append(machines, m.Machine(id)), append(zones, m.Zone(id))
 		}
 		if !slices.Equal(machines, tt.machines) || !slices.Equal(zones, tt.zones) {
-			t.Errorf("%+v: got machines %v and zones %v, want %v and %v", tt.place, machines, zones, tt.machines, tt.zones)
+			t.Errorf("%+v: got machines %v and zones %v, want %v and %v",
+				tt.place, machines, zones, tt.machines, tt.zones)
 		}
 	}
 }

@@ -119,7 +119,8 @@ func (s *Schedule) handOver(now sim.Time, r *rollout, id int) bool {
 
 // hasRecovered reports whether node id and all of its running replicas are ready.
 func (s *Schedule) hasRecovered(id int) bool {
-	return s.isReady(id) && !slices.ContainsFunc(s.replicasOf(id), func(replica int) bool { return !s.isReady(replica) })
+	return s.isReady(id) &&
+		!slices.ContainsFunc(s.replicasOf(id), func(replica int) bool { return !s.isReady(replica) })
 }
 
 // isReady reports whether node id is a primary that serves commands, or a replica that is

@@ -25,8 +25,10 @@ func TestRollingRestart(t *testing.T) {
 				stopped, lastStop = append(stopped, e.Node), e.At
 			}
 		}
-		if done, total := cl.Faults.RolloutProgress(0); done != 2 || total != 2 || !slices.Equal(stopped, []slots.Owner{3, 0}) {
-			t.Errorf("handover %v: stopped %v, and %d of %d recovered; want nodes 3 and 0", handover, stopped, done, total)
+		done, total := cl.Faults.RolloutProgress(0)
+		if done != 2 || total != 2 || !slices.Equal(stopped, []slots.Owner{3, 0}) {
+			t.Errorf("handover %v: stopped %v, and %d of %d recovered; want nodes 3 and 0",
+				handover, stopped, done, total)
 		}
 		if resync, ok := cl.Timeline.First(wire.EventPartialResync, 0); !ok || resync.At > lastStop {
 			t.Errorf("handover %v: the replica had not resumed replication when the primary stopped", handover)

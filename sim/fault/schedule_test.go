@@ -75,7 +75,9 @@ func TestEventsWait(t *testing.T) {
 		stall(fault.When{Alert: traffic(false), At: 5 * second}),
 		stall(fault.When{Alert: traffic(true)}))
 	won, _ := cl.Timeline.First(wire.EventElectionWon, 0)
-	want := []sim.Time{second, 8 * second, won.At + second, sim.Never, (7 * second).Add(operator.SampleInterval), sim.Never}
+	want := []sim.Time{
+		second, 8 * second, won.At + second, sim.Never, (7 * second).Add(operator.SampleInterval), sim.Never,
+	}
 	if !slices.Equal(cl.Faults.StartTimes, want) {
 		t.Errorf("start times = %v, want %v", cl.Faults.StartTimes, want)
 	}

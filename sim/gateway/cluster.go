@@ -37,7 +37,11 @@ func slotStats(r *request) {
 	if words[len(words)-1] == "desc" || !descending {
 		words = words[:len(words)-1]
 	}
-	first, last, limit, metric, ok := slots.Slot(0), slots.Slot(slots.Count-1), slots.Count, -1, true
+	first := slots.Slot(0)
+	last := slots.Slot(slots.Count - 1)
+	limit := slots.Count
+	metric := -1
+	ok := true
 	switch {
 	case !r.node.Shared().Behavior.SlotStats:
 		r.fail("ERR unknown subcommand 'slot-stats'. Try CLUSTER HELP.")
@@ -47,7 +51,8 @@ func slotStats(r *request) {
 			last, ok = r.slot(words[2])
 		}
 	case words[0] == "orderby" && (len(words) == 2 || len(words) == 4 && words[2] == "limit"):
-		if metric, limit = slices.Index(node.SlotMetrics[:], words[1]), 16; metric < 0 {
+		metric, limit = slices.Index(node.SlotMetrics[:], words[1]), 16
+		if metric < 0 {
 			r.fail("ERR Unrecognized sort metric for ORDERBY.")
 			return
 		} else if len(words) == 4 {
@@ -61,7 +66,9 @@ func slotStats(r *request) {
 	}
 	r.Command = wire.ClusterInfo
 	r.execute = func(sim.Time) any {
-		list := slices.DeleteFunc(r.node.SlotStats(), func(u node.SlotUsage) bool { return u.Slot < first || u.Slot > last })
+		list := slices.DeleteFunc(r.node.SlotStats(), func(u node.SlotUsage) bool {
+			return u.Slot < first || u.Slot > last
+		})
 		if metric >= 0 {
 			slices.SortStableFunc(list, func(a, b node.SlotUsage) int {
 				if descending {
@@ -83,7 +90,8 @@ func (r *request) asAdmin(c wire.Command, slot slots.Slot, result func() any) {
 		case got.Refusal != wire.Accepted:
 			return resp.Error(got.Refusal.Text(slot, r.g.nodeID(int(r.admin.Node))))
 		case got.Failed() && got.Remote:
-			return resp.Error("ERR Target instance replied with error: " + got.Status.Text(slot, r.g.Address(r.conn.node)))
+			return resp.Error("ERR Target instance replied with error: " +
+				got.Status.Text(slot, r.g.Address(r.conn.node)))
 		case got.Failed():
 			return resp.Error(got.Status.Text(slot, ""))
 		}
@@ -104,7 +112,8 @@ func getKeysInSlot(r *request) {
 	if ok {
 		r.admin.Count, ok = r.integer(r.args[3], 0, 1<<31-1)
 	}
-	if r.admin.Count = min(r.admin.Count, maxKeys); ok {
+	r.admin.Count = min(r.admin.Count, maxKeys)
+	if ok {
 		r.asAdmin(wire.GETKEYSINSLOT, slot, func() any {
 			names := []any{}
 			for _, key := range r.admin.Reply.Keys {
@@ -126,7 +135,8 @@ func setSlot(r *request) {
 		r.fail("ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP")
 		return
 	}
-	if r.admin.Action = actions[i]; r.admin.Action != wire.Stable {
+	r.admin.Action = actions[i]
+	if r.admin.Action != wire.Stable {
 		peer := slices.IndexFunc(r.g.cl.Nodes, func(n *node.Node) bool { return r.g.nodeID(int(n.ID())) == r.args[4] })
 		if peer < 0 {
 			r.fail("ERR I don't know about node %.60s", resp.Quote(r.args[4]))
@@ -157,7 +167,11 @@ func bumpEpoch(r *request) {
 }
 
 func failover(r *request) {
-	modes := map[string]gossip.FailoverMode{"": gossip.FailoverDefault, "force": gossip.FailoverForce, "takeover": gossip.FailoverTakeover}
+	modes := map[string]gossip.FailoverMode{
+		"":         gossip.FailoverDefault,
+		"force":    gossip.FailoverForce,
+		"takeover": gossip.FailoverTakeover,
+	}
 	mode, ok := modes[strings.Join(lowercase(r.args[2:]), " ")]
 	if !ok {
 		r.reply = errSyntax

@@ -55,16 +55,23 @@ var commands = map[string]command{
 	"client|getname": {2, clientName, false},
 	"multi":          {1, func(r *request) { r.conn.inMulti = true }, false},
 
-	"info":          {-1, info, false},
-	"monitor":       {1, monitor, true},
-	"config|get":    {-3, configGet, false},
-	"config|set":    {4, configSet, true},
-	"slowlog|get":   {-2, slowlogGet, false},
-	"slowlog|len":   {2, func(r *request) { r.execute = func(sim.Time) any { return int64(len(r.node.Slowlog(-1))) } }, false},
-	"slowlog|reset": {2, func(r *request) { r.execute = func(sim.Time) any { r.node.ResetSlowlog(); return resp.OK } }, false},
+	"info":        {-1, info, false},
+	"monitor":     {1, monitor, true},
+	"config|get":  {-3, configGet, false},
+	"config|set":  {4, configSet, true},
+	"slowlog|get": {-2, slowlogGet, false},
+	"slowlog|len": {2, func(r *request) {
+		r.execute = func(sim.Time) any { return int64(len(r.node.Slowlog(-1))) }
+	}, false},
+	"slowlog|reset": {2, func(r *request) {
+		r.execute = func(sim.Time) any { r.node.ResetSlowlog(); return resp.OK }
+	}, false},
 
-	"latency|histogram": {2, func(r *request) { r.execute = func(sim.Time) any { return r.node.LatencyHistogram() } }, false},
-	"latency|latest":    {2, func(r *request) { r.reply = []any{} }, false}, // The latency monitor is off, as it is by default.
+	"latency|histogram": {2, func(r *request) {
+		r.execute = func(sim.Time) any { return r.node.LatencyHistogram() }
+	}, false},
+	// The latency monitor is off, as it is by default.
+	"latency|latest": {2, func(r *request) { r.reply = []any{} }, false},
 
 	"cluster|info":            {2, topology, false},
 	"cluster|nodes":           {2, topology, false},
@@ -146,14 +153,15 @@ func (g *Gateway) newRequest(c *conn, args []string) *request {
 // prepare looks up the command and checks the number of its arguments.
 func (r *request) prepare() {
 	name := strings.ToLower(r.args[0])
-	if containers := []string{"client", "cluster", "config", "latency", "memory", "object", "slowlog"}; slices.Contains(containers, name) && len(r.args) > 1 {
+	containers := []string{"client", "cluster", "config", "latency", "memory", "object", "slowlog"}
+	if slices.Contains(containers, name) && len(r.args) > 1 {
 		name += "|" + strings.ToLower(r.args[1])
 	}
 	c, known := commands[name]
 	switch {
 	case !known || strings.Contains(r.args[0], "|"):
-		r.fail("ERR unknown command %.60s: the simulator supports inspection and operator commands, and simple reads and writes. "+
-			"See 'simulate serve --help'", resp.Quote(displayName(name)))
+		r.fail("ERR unknown command %.60s: the simulator supports inspection and operator commands, "+
+			"and simple reads and writes. See 'simulate serve --help'", resp.Quote(displayName(name)))
 	case len(r.args) != c.arity && (c.arity > 0 || len(r.args) < -c.arity):
 		r.fail("ERR wrong number of arguments for '%s' command", name)
 	default:
@@ -185,7 +193,8 @@ func lowercase(args []string) (words []string) {
 
 // ping implements PING and ECHO.
 func ping(r *request) {
-	if r.reply = resp.Status("PONG"); len(r.args) > 1 {
+	r.reply = resp.Status("PONG")
+	if len(r.args) > 1 {
 		r.reply = r.args[1]
 	}
 }
@@ -197,7 +206,8 @@ func selectDB(r *request) {
 }
 
 func clientName(r *request) {
-	if r.reply = nil; r.conn.name != "" {
+	r.reply = nil
+	if r.conn.name != "" {
 		r.reply = r.conn.name
 	}
 }

@@ -218,7 +218,8 @@ func (g *Gateway) send(r *request, serial uint32) {
 	now := g.cl.Sched.Now()
 	ref, m := g.cl.Sched.New()
 	*m = r.Message
-	m.ID, m.Part, m.Process = wire.NewOpID(wire.ControlWorkload, uint64(serial)), wire.OutsidePart, g.cl.Net.Hosts.ToolProcess()
+	m.ID, m.Part, m.Process = wire.NewOpID(wire.ControlWorkload, uint64(serial)), wire.OutsidePart,
+		g.cl.Net.Hosts.ToolProcess()
 	m.Start, m.FirstSent, m.Handle, m.Conn, m.Next = now, now, g.serial, r.conn.number, ref
 	g.cl.Net.ToNode(now, r.node.ID(), ref, m)
 }

@@ -33,16 +33,22 @@ type keyTable struct {
 func (t *keyTable) addSpareKeys(d *keyspace.Dataset) {
 	const perSlot = SpareKeysPerSlot + 1
 	const n = perSlot * slots.Count
-	*t = keyTable{firstSpare: wire.Key(d.Count), spareNames: map[wire.Key]string{}, byName: map[slots.Slot]map[string]wire.Key{}}
+	*t = keyTable{
+		firstSpare: wire.Key(d.Count),
+		spareNames: map[wire.Key]string{},
+		byName:     map[slots.Slot]map[string]wire.Key{},
+	}
 	if d.ExpireAt == nil {
 		d.ExpireAt = slices.Repeat([]sim.Time{sim.Never}, d.Count)
 	}
-	d.Slots, d.Missing, d.Values = slices.Clip(d.Slots), slices.Clip(d.Missing), slices.Concat(d.Values, make([]uint32, n))
+	d.Slots, d.Missing, d.Values = slices.Clip(d.Slots), slices.Clip(d.Missing),
+		slices.Concat(d.Values, make([]uint32, n))
 	for i := range n {
 		d.Slots, d.Missing = append(d.Slots, slots.Slot(i/perSlot)), append(d.Missing, t.firstSpare+wire.Key(i))
 	}
 	d.ExpireAt = slices.Concat(d.ExpireAt, make([]sim.Time, n))
-	d.Elements, d.Types, d.Growing, d.Integers = extend(d.Elements, n), extend(d.Types, n), extend(d.Growing, n), extend(d.Integers, n)
+	d.Elements, d.Types, d.Growing, d.Integers = extend(d.Elements, n), extend(d.Types, n), extend(d.Growing, n),
+		extend(d.Integers, n)
 	original := *d
 	d.Count += n
 	d.Names = func(key wire.Key) string {
@@ -102,7 +108,8 @@ func (r *request) withKeys(command string, names ...string) bool {
 			r.fail("ERR the simulator has room for only %d new keys in each slot", SpareKeysPerSlot)
 			return false
 		}
-		if r.keys = append(r.keys, k); k.Slot != r.keys[0].Slot {
+		r.keys = append(r.keys, k)
+		if k.Slot != r.keys[0].Slot {
 			r.Flags |= wire.FlagCrossSlot
 		}
 	}
@@ -145,20 +152,25 @@ func (r *request) onKey(command, name string, ifMissing any, reply func(at sim.T
 
 // filler returns a value of the given size, or an error if budget does not cover it.
 func filler(bytes uint32, budget *int64) any {
-	if *budget -= int64(bytes); *budget < 0 {
+	*budget -= int64(bytes)
+	if *budget < 0 {
 		return resp.Error("ERR the value is too large for the simulator to return. Use STRLEN")
 	}
 	return strings.Repeat("x", int(bytes))
 }
 
 func get(r *request) {
-	r.onKey("get", r.args[1], nil, func(_ sim.Time, db *keyspace.DB) any { return filler(db.Values[r.Key], new(int64(maxReplyBytes))) })
+	r.onKey("get", r.args[1], nil, func(_ sim.Time, db *keyspace.DB) any {
+		return filler(db.Values[r.Key], new(int64(maxReplyBytes)))
+	})
 }
 
 func mget(r *request) {
 	if r.withKeys("mget", r.args[1:]...) {
 		r.execute = func(at sim.Time) any {
-			db, values, budget := r.node.DB(), make([]any, len(r.keys)), int64(maxReplyBytes)
+			db := r.node.DB()
+			values := make([]any, len(r.keys))
+			budget := int64(maxReplyBytes)
 			for i, k := range r.keys {
 				if typeOf(db, at, k.Key) == "string" {
 					values[i] = filler(db.Values[k.Key], &budget)
@@ -179,7 +191,8 @@ func (r *request) writeString(command string, bytes int) {
 		return
 	}
 	if r.withKeys(command, r.args[1]) {
-		if r.Size = int64(bytes); r.Key != k.Key {
+		r.Size = int64(bytes)
+		if r.Key != k.Key {
 			db.Values[r.Key] = uint32(bytes)
 		}
 	}
@@ -224,7 +237,9 @@ func countKeys(r *request) {
 }
 
 func keyType(r *request) {
-	r.onKey("type", r.args[1], resp.Status("none"), func(at sim.Time, db *keyspace.DB) any { return resp.Status(typeOf(db, at, r.Key)) })
+	r.onKey("type", r.args[1], resp.Status("none"), func(at sim.Time, db *keyspace.DB) any {
+		return resp.Status(typeOf(db, at, r.Key))
+	})
 }
 
 // length implements STRLEN and the commands that count the elements of a collection.

@@ -50,7 +50,8 @@ func (cl *cluster) setOwner(r slots.Range, to slots.Owner) {
 	if from == slots.None {
 		cl.unassignedSlots -= n
 	} else {
-		if cl.peer[from].numSlots -= uint16(n); cl.peer[from].numSlots == 0 {
+		cl.peer[from].numSlots -= uint16(n)
+		if cl.peer[from].numSlots == 0 {
 			cl.unset(from, hasSlots)
 		}
 		cl.peer[from].claim = nil

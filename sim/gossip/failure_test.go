@@ -29,7 +29,8 @@ func TestMajorityFlagsFAIL(t *testing.T) {
 	if d.nowMs++; !d.flagPFAIL(silent) {
 		t.Error("node not flagged PFAIL after the node timeout")
 	}
-	for by := slots.Owner(1); by <= 2; by++ { // with this node's own report, that is two and then three of the five primaries
+	for by := slots.Owner(1); by <= 2; by++ {
+		// with this node's own report, that is two and then three of the five primaries
 		d.addReport(silent, by)
 		d.markFailingIfNeeded(silent)
 		if got, want := d.isFailed(silent), by == 2; got != want {

@@ -19,7 +19,9 @@ func (d *detector) readGossip(p *Packet, knownSender bool) {
 // the index of the first entry that must go through readEntry, or len(entries) if
 // there is none.
 func (d *detector) readPongs(entries []Entry) int {
-	latest, odd, pong := d.latestPong(), d.slowPath, d.pong
+	latest := d.latestPong()
+	odd := d.slowPath
+	pong := d.pong
 	for i := range entries {
 		e := &entries[i]
 		if e.Flags&(FAIL|PFAIL) != 0 || odd[e.Node/64]>>(e.Node%64)&1 != 0 {

@@ -74,9 +74,18 @@ func newWorld(t failer, version string, seed uint64, primaries, replicas, spare 
 		t.Fatalf("unknown version %q", version)
 	}
 	n := primaries*(1+replicas) + spare
-	w := &world{env: &Env{Config: c, Behavior: behavior, Seed: seed}, facts: make([]ReplStatus, n), down: make([]bool, n),
-		lost: make([]bool, n), frozen: make([]bool, n), inbox: make([][]event, n), side: make([]int, n),
-		delay: 100 * time.Microsecond, ticks: sim.NewStream(seed, "test/ticks"), ticked: make([]uint64, n)}
+	w := &world{
+		env:    &Env{Config: c, Behavior: behavior, Seed: seed},
+		facts:  make([]ReplStatus, n),
+		down:   make([]bool, n),
+		lost:   make([]bool, n),
+		frozen: make([]bool, n),
+		inbox:  make([][]event, n),
+		side:   make([]int, n),
+		delay:  100 * time.Microsecond,
+		ticks:  sim.NewStream(seed, "test/ticks"),
+		ticked: make([]uint64, n),
+	}
 	layout := &Layout{Slots: slots.Even(primaries), Epochs: make([]uint64, n)}
 	for i := range n {
 		var name Name

@@ -145,7 +145,8 @@ func (ns *nodes) mutableTimes(n slots.Owner) *nodeTimes {
 // in handshake, flagged PFAIL or FAIL, or has a pending ping or failure reports.
 func (ns *nodes) updateSlowPath(n slots.Owner) {
 	word, bit := &ns.slowPath[n/64], uint64(1)<<(n%64)
-	if *word &^= bit; ns.flags[n]&(known|Handshake|PFAIL|FAIL|pingPending|hasReports) != known {
+	*word &^= bit
+	if ns.flags[n]&(known|Handshake|PFAIL|FAIL|pingPending|hasReports) != known {
 		*word |= bit
 	}
 }
@@ -204,7 +205,8 @@ func (ns *nodes) setFlag(node slots.Owner, flag NodeFlags, on bool) {
 	case Handshake:
 		ns.handshakes.put(node, on)
 	case FAIL:
-		if ns.failedCount--; on {
+		ns.failedCount--
+		if on {
 			ns.failedCount += 2
 		}
 	}
@@ -259,7 +261,8 @@ func (ns *nodes) setRole(node, primaryID slots.Owner) {
 func (ns *nodes) removeReplica(node slots.Owner) {
 	primaryID := ns.peer[node].primary
 	if primaryID != slots.None && primaryID != node {
-		if ns.peer[primaryID].numReplicas--; ns.peer[primaryID].numReplicas == 0 {
+		ns.peer[primaryID].numReplicas--
+		if ns.peer[primaryID].numReplicas == 0 {
 			ns.unset(primaryID, MigrateTo)
 		}
 	}

@@ -27,7 +27,8 @@ func (s *Packets) Share(p *Packet) { p.refs++ }
 // Release decrements p's reference count and returns p to the pool when the count reaches
 // zero.
 func (s *Packets) Release(p *Packet) {
-	if p.refs--; p.refs == 0 {
+	p.refs--
+	if p.refs == 0 {
 		s.slab.Free(p.Number)
 	}
 }

@@ -73,11 +73,14 @@ func (ns *nodes) addReport(node, reporter slots.Owner) {
 		ns.updateSlowPath(node)
 	}
 	pos := r.bitPos[node] - 1
-	set, i, bit := pos/setSize, pos%setSize/32, uint32(1)<<(pos%32)
+	set := pos / setSize
+	i := pos % setSize / 32
+	bit := uint32(1) << (pos % 32)
 	current, known := (*reportBatch)(nil), false
 	for n := r.lastBatch[reporter]; n >= r.oldest && !known; {
 		w := r.batch(n)
-		if n = w.prev; w.set != set {
+		n = w.prev
+		if w.set != set {
 			continue
 		}
 		if w.at == at {
@@ -122,7 +125,8 @@ func (ns *nodes) removeReports(node slots.Owner) {
 func (ns *nodes) newBatch(reporter slots.Owner, set uint16, at millis) *reportBatch {
 	r := &ns.reports
 	n := r.next
-	if r.next++; n%pageSize == 0 {
+	r.next++
+	if n%pageSize == 0 {
 		if len(ns.env.freePages) == 0 {
 			ns.env.freePages = append(ns.env.freePages, new(page))
 		}
@@ -159,7 +163,8 @@ func (ns *nodes) removeReport(node, reporter slots.Owner) {
 // frees the position when the count reaches zero.
 func (ns *nodes) decrementReports(pos uint16) {
 	a := &ns.reports.subjects[pos]
-	if a.count--; a.count == 0 {
+	a.count--
+	if a.count == 0 {
 		ns.reports.bitPos[a.node] = 0
 		ns.unset(a.node, hasReports)
 		ns.updateSlowPath(a.node)

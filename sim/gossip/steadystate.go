@@ -48,7 +48,9 @@ func newSteadyState(nodes, entries int, interval millis, draws sim.Stream) *stea
 		}
 	}
 	for tick := 1; tick <= steadySeconds*ticksPerSecond; tick++ {
-		now, pings, mean := millis(tick*tickMillis), 0, &means[tick%ticksPerSecond]
+		now := millis(tick * tickMillis)
+		pings := 0
+		mean := &means[tick%ticksPerSecond]
 		for i, pong := range pongs {
 			draws := draws.Sub(i).Sub(tick)
 			heard := (entries**mean + int(draws.At(0)%steadyUnit)) / steadyUnit

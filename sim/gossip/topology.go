@@ -28,7 +28,8 @@ func (s *State) TopologySize(f *ReplStatus) TopologySize {
 			c.Primaries++
 			c.Ranges += runs
 			c.Listed += runs
-		} else if primaryID := s.peer[node].primary; primaryID != slots.None && s.ListsNode(wire.ClusterSlots, node, f) {
+		} else if primaryID := s.peer[node].primary; primaryID != slots.None &&
+			s.ListsNode(wire.ClusterSlots, node, f) {
 			c.Listed += s.rangeCounts[primaryID]
 		}
 	}
@@ -83,7 +84,9 @@ func (s *State) ClusterShards(f *ReplStatus) []any {
 
 // nodeDetails returns node's fields in the CLUSTER SHARDS reply (addNodeDetailsToShardReply).
 func (s *State) nodeDetails(node slots.Owner, f *ReplStatus) []any {
-	role, health, offset := "master", "online", s.offsetOf(node, f)
+	role := "master"
+	health := "online"
+	offset := s.offsetOf(node, f)
 	if !s.isPrimary(node) {
 		role = "replica"
 	}

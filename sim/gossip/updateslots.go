@@ -8,7 +8,8 @@ func (s *State) readSlots(p *Packet, wasPrimary bool) {
 	from := p.Sender
 	owner := from
 	if !s.isPrimary(from) {
-		if owner = s.peer[from].primary; owner == slots.None || s.env.ClaimsFromPrimariesOnly {
+		owner = s.peer[from].primary
+		if owner == slots.None || s.env.ClaimsFromPrimariesOnly {
 			return
 		}
 	}
@@ -68,7 +69,8 @@ func (cl *cluster) slotsWon(sender slots.Owner, epoch uint64, claim *Claim) (won
 	}
 	for w := range claim {
 		won[w] = claim[w] &^ theirs[w]
-		if cl.unclaimed[w] &^= claim[w] & theirs[w]; cl.env.TracksUnclaimedSlots {
+		cl.unclaimed[w] &^= claim[w] & theirs[w]
+		if cl.env.TracksUnclaimedSlots {
 			cl.unclaimed[w] |= theirs[w] &^ claim[w]
 		}
 	}

@@ -38,9 +38,11 @@ func TestQuota(t *testing.T) {
 		p := newProcess(NewMachine(0), 20*ms, test.burst)
 		end, throttled := p.Run(at(test.start), test.work)
 		if end != at(test.wantEnd) || throttled != test.wantThrottled {
-			t.Errorf("%s: Run = %v, %v; want %v, %v", test.name, end.Sub(0), throttled, test.wantEnd, test.wantThrottled)
+			t.Errorf("%s: Run = %v, %v; want %v, %v",
+				test.name, end.Sub(0), throttled, test.wantEnd, test.wantThrottled)
 		}
-		if u := p.Usage; u.CPU != test.work || u.Throttled != test.wantThrottled || u.ThrottledPeriods != test.wantPeriods {
+		u := p.Usage
+		if u.CPU != test.work || u.Throttled != test.wantThrottled || u.ThrottledPeriods != test.wantPeriods {
 			t.Errorf("%s: Usage = %+v", test.name, u)
 		}
 	}
@@ -90,7 +92,8 @@ func TestBackgroundThreadsShareCores(t *testing.T) {
 		end, _ := p.Run(0, 10*ms)
 		ran := time.Second - parent.Backlog(at(100*ms), Child)
 		if end != at(test.wantEnd) || !near(ran, test.wantRan) || !near(m.CPUTime(), 10*ms+test.wantRan) {
-			t.Errorf("%+v: the thread finishes at %v, the child ran for %v, and the total is %v", test, end.Sub(0), ran, m.CPUTime())
+			t.Errorf("%+v: the thread finishes at %v, the child ran for %v, and the total is %v",
+				test, end.Sub(0), ran, m.CPUTime())
 		}
 	}
 }
@@ -105,7 +108,8 @@ func TestForegroundThreadsQueueForCores(t *testing.T) {
 	p.HoldCore(0, at(3*ms))
 	p.WaitForCore(at(ms))
 	if got := p.WaitForCore(at(2 * ms)); got != at(3*ms) || p.Usage.RunQueueWait != 2*ms {
-		t.Errorf("the third thread gets a core at %v after waiting %v, want 3ms and 2ms", got.Sub(0), p.Usage.RunQueueWait)
+		t.Errorf("the third thread gets a core at %v after waiting %v, want 3ms and 2ms",
+			got.Sub(0), p.Usage.RunQueueWait)
 	}
 }
 

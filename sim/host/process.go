@@ -40,10 +40,11 @@ type Process struct {
 type Usage struct {
 	from, to sim.Time
 
-	CPU              time.Duration // CPU time of all threads (usage_usec in cpu.stat)
-	Background       time.Duration // part of CPU that background threads used
-	WhileSpinning    time.Duration // part of Background that went to work passed to [Process.RunSpinning]
-	RunQueueWait     time.Duration // time for which the main thread waited to start a cycle because all cores were taken
+	CPU           time.Duration // CPU time of all threads (usage_usec in cpu.stat)
+	Background    time.Duration // part of CPU that background threads used
+	WhileSpinning time.Duration // part of Background that went to work passed to [Process.RunSpinning]
+	// time for which the main thread waited to start a cycle because all cores were taken
+	RunQueueWait     time.Duration
 	Throttled        time.Duration // wall time for which the quota stopped the process
 	ThrottledPeriods int           // periods in which the quota ran out (nr_throttled)
 }
@@ -170,7 +171,8 @@ func (p *Process) charge(at sim.Time, d time.Duration, threads int) {
 func (p *Process) Advance(to sim.Time) {
 	for p.background > 0 && p.clock < to {
 		if p.quota != nil {
-			if p.clock = p.quota.acquire(p.clock, &p.Usage); p.clock >= to {
+			p.clock = p.quota.acquire(p.clock, &p.Usage)
+			if p.clock >= to {
 				break
 			}
 		}
@@ -199,7 +201,8 @@ func (p *Process) countBackground() {
 		}
 	}
 	p.machine.background += n - p.background
-	if p.background = n; n == 0 {
+	p.background = n
+	if n == 0 {
 		p.displaced = 0
 	}
 }
@@ -269,7 +272,9 @@ func (p *Process) SpinWait(at sim.Time) time.Duration {
 // Exit ends all threads. The next process starts with a full quota.
 func (p *Process) Exit(now sim.Time) {
 	p.Advance(now)
-	p.clock, p.backlog, p.spinning = now, [numJobs]time.Duration{}, 0
+	p.clock = now
+	p.backlog = [numJobs]time.Duration{}
+	p.spinning = 0
 	p.countBackground()
 	if p.quota != nil {
 		p.quota.reset(now)

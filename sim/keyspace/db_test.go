@@ -55,7 +55,8 @@ func newTwoShards(count int) (k *Keys, first, second, replica *DB) {
 // them.
 func TestDelete(t *testing.T) {
 	k, first, second, replica := newTwoShards(10)
-	if !first.Has(0, 4) || first.Has(1, 5) || !second.Has(1, 5) || first.CountKeysInSlot(0) != 5 || k.Index.Sparse() == false {
+	if !first.Has(0, 4) || first.Has(1, 5) || !second.Has(1, 5) || first.CountKeysInSlot(0) != 5 ||
+		k.Index.Sparse() == false {
 		t.Fatal("initial keys are not on the owners of their slots")
 	}
 	if got := first.Write(0, wire.DEL, 0, 4); got != Removed || !first.IsMissing(0, 4) || !k.Index.Gone(4) {
@@ -64,7 +65,8 @@ func TestDelete(t *testing.T) {
 	if got := first.Write(0, wire.DEL, 0, 4); got != Unchanged {
 		t.Errorf("second DEL returned change %d, want Unchanged", got)
 	}
-	if first.FirstDifferentSlot(replica) != 0 || replica.Put(4, false) != Removed || first.FirstDifferentSlot(replica) != slots.Count {
+	if first.FirstDifferentSlot(replica) != 0 || replica.Put(4, false) != Removed ||
+		first.FirstDifferentSlot(replica) != slots.Count {
 		t.Error("replica should differ from its primary only until it applies the DEL")
 	}
 	if first.Write(0, wire.EXPIRE, 0, 4) != Unchanged || first.Write(0, wire.SET, 0, 4) != Added || k.Index.Gone(4) {
@@ -84,7 +86,8 @@ func TestRename(t *testing.T) {
 		old, renamed := db.Rename(20, wire.KeyRef{Key: 0}, wire.KeyRef{Key: 2})
 		if ok := expires > 20; (old == Removed) != ok || (renamed == Added) != ok || db.Has(0, 2) != ok ||
 			ok && db.Expires.At[2] != expires {
-			t.Errorf("source expiry %v: got changes %d and %d, destination expiry %v", expires, old, renamed, db.Expires.At[2])
+			t.Errorf("source expiry %v: got changes %d and %d, destination expiry %v",
+				expires, old, renamed, db.Expires.At[2])
 		}
 	}
 }
@@ -99,7 +102,8 @@ func TestLoss(t *testing.T) {
 	first.Delete(4)
 	replica.Replace(first.Snapshot(), Replaced)
 	if k.Index.Loss(2) != Replaced || k.Index.Loss(4) != Replaced || k.Index.Loss(6) != NotLost || replica.Has(0, 4) {
-		t.Errorf("losses = %v, %v, %v; want replaced, replaced, untouched", k.Index.Loss(2), k.Index.Loss(4), k.Index.Loss(6))
+		t.Errorf("losses = %v, %v, %v; want replaced, replaced, untouched",
+			k.Index.Loss(2), k.Index.Loss(4), k.Index.Loss(6))
 	}
 	if replica.Replace(snapshot, Replaced); !replica.Has(0, 4) {
 		t.Error("snapshot was affected by a later change to the node")

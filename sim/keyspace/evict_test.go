@@ -47,8 +47,12 @@ func (c *cacheTrial) dbHitRate(policy string, samples int) float64 {
 	m := schema.Default[Memory]()
 	m.MaxmemoryPolicy, m.MaxmemorySamples = policy, samples
 	m.Maxmemory = int64(c.capacity) * (clusterOverhead.Key + stringBytes(100))
-	db := New(&Keys{Dataset: Dataset{Count: c.keys, Values: slices.Repeat([]uint32{100}, c.keys)}, Costs: new(Costs), Overhead: clusterOverhead,
-		Memory: m}, 0, 0)
+	db := New(&Keys{
+		Dataset:  Dataset{Count: c.keys, Values: slices.Repeat([]uint32{100}, c.keys)},
+		Costs:    new(Costs),
+		Overhead: clusterOverhead,
+		Memory:   m,
+	}, 0, 0)
 	drawn := uint64(0)
 	return c.hitRate(func(at sim.Time, key wire.Key) bool {
 		drawn++
@@ -68,7 +72,8 @@ func TestHitRatesMatchRedis(t *testing.T) {
 		c := cacheTrial{keys: int(x[1]), capacity: int(x[2]), rate: int(x[3]), warm: int(x[4]), measured: int(x[5])}
 		want := float64(x[6]) / float64(x[3]*x[5])
 		if got := c.dbHitRate(policies[i], int(x[0])); math.Abs(got-want) > 0.01 {
-			t.Errorf("%s with %d samples: hit rate %.2f%%, want %.2f%% as in Redis", policies[i], x[0], 100*got, 100*want)
+			t.Errorf("%s with %d samples: hit rate %.2f%%, want %.2f%% as in Redis",
+				policies[i], x[0], 100*got, 100*want)
 		}
 	}
 }

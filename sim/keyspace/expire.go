@@ -52,7 +52,13 @@ func (x *Expires) Clone() *Expires {
 	if x == nil {
 		return nil
 	}
-	return &Expires{At: slices.Clone(x.At), hasTTL: slices.Clone(x.hasTTL), width: x.width, locks: slices.Clone(x.locks), inSlot: x.inSlot}
+	return &Expires{
+		At:     slices.Clone(x.At),
+		hasTTL: slices.Clone(x.hasTTL),
+		width:  x.width,
+		locks:  slices.Clone(x.locks),
+		inSlot: x.inSlot,
+	}
 }
 
 // ExpiresOf returns the Expires shared by the nth replicas, or by the primaries if n is 0.
@@ -180,7 +186,8 @@ func (db *DB) expireBatch(at sim.Time, view *slots.Table, owner slots.Owner) (un
 	expires, x := db.Expires, &db.expiring
 	size := uint64(1) << expires.width
 	x.foundKeys = false
-	for skipped, end := 0, x.cursor+min(size, maxPositions); sampled < batchSize && skipped < maxSkipped && x.cursor < end; {
+	for skipped, end := 0, x.cursor+min(size, maxPositions); sampled < batchSize && skipped < maxSkipped &&
+		x.cursor < end; {
 		pos := x.cursor % size
 		if word := expires.hasTTL[pos/64] >> (pos % 64); word&1 == 0 {
 			x.cursor += min(uint64(bits.TrailingZeros64(word)), 64-pos%64, size-pos, end-x.cursor)

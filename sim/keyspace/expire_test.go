@@ -71,7 +71,8 @@ func TestExpireCycleTimeLimit(t *testing.T) {
 		cycles++
 	}
 	if own, others := x.remaining(); own > 0 || others != keys || cycles < 8 || cycles > 12 {
-		t.Errorf("after %d cycles, %d own and %d foreign keys remain; want 8 to 12 cycles that delete only own keys", cycles, own, others)
+		t.Errorf("after %d cycles, %d own and %d foreign keys remain; want 8 to 12 cycles that delete only own keys",
+			cycles, own, others)
 	}
 }
 

@@ -123,7 +123,8 @@ func (db *DB) add(at sim.Time, k wire.KeyRef, n uint32, bytes int64) {
 // remove removes up to n elements and returns their total size.
 func (db *DB) remove(key wire.Key, n uint32) (bytes int64) {
 	elements := db.Elements[key]
-	if n = min(n, elements); n == 0 {
+	n = min(n, elements)
+	if n == 0 {
 		return 0
 	}
 	removed := uint32(uint64(db.Values[key]) * uint64(n) / uint64(elements))

@@ -12,8 +12,13 @@ import (
 
 // newList returns a DB whose only key is a list.
 func newList(length int, element uint32) *DB {
-	k := &Keys{Overhead: clusterOverhead, Dataset: Dataset{Count: 1, Values: []uint32{element * uint32(length)}, Elements: []uint32{uint32(length)},
-		Types: []Type{List}}, Costs: new(Costs), Memory: Memory{Maxmemory: 1 << 20}}
+	k := &Keys{
+		Overhead: clusterOverhead,
+		Dataset: Dataset{Count: 1, Values: []uint32{element * uint32(length)}, Elements: []uint32{uint32(length)},
+			Types: []Type{List}},
+		Costs:  new(Costs),
+		Memory: Memory{Maxmemory: 1 << 20},
+	}
 	k.Index = NewIndex([]slots.Slot{0}, k.Values, slots.Even(1))
 	db := New(k, 0, 0)
 	if length == 0 {

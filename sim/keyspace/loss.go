@@ -66,7 +66,8 @@ func (db *DB) Replace(keys KeySet, l LossCause) {
 		return
 	}
 	for slot := range slots.Slot(slots.Count) {
-		if had.splitKeys(slot) == nil && keys.splitKeys(slot) == nil && had.primary == keys.primary || had.count(x, slot) == 0 {
+		if had.splitKeys(slot) == nil && keys.splitKeys(slot) == nil && had.primary == keys.primary ||
+			had.count(x, slot) == 0 {
 			continue
 		}
 		for rank, key := range x.KeysIn(slot) {

@@ -144,7 +144,8 @@ func Fill(nodes []*DB, view *slots.Table) {
 	fullRanks := make([]int, len(nodes)) // number of ranks that fit completely
 	for i, db := range nodes {
 		for sum := int64(0); fullRanks[i] < len(rankBytes[i]); fullRanks[i]++ {
-			if sum += rankBytes[i][fullRanks[i]]; sum > db.Memory.Maxmemory {
+			sum += rankBytes[i][fullRanks[i]]
+			if sum > db.Memory.Maxmemory {
 				break
 			}
 		}
@@ -225,7 +226,8 @@ func (db *DB) track(at sim.Time, key wire.Key) {
 
 // account adds key to u, updates its TTL status, and reports whether it is new.
 func (db *DB) account(u *usedMemory, key wire.Key) (added bool) {
-	if added = u.all.Add(key); added {
+	added = u.all.Add(key)
+	if added {
 		bytes := db.SizeOf(key)
 		u.bytes += bytes
 		db.countInSlot(u, key, 1)

@@ -20,7 +20,8 @@ func TestSizesMatchRedis(t *testing.T) {
 		}
 		got := clusterOverhead.collectionBytes(Type(kind), elements, elements*each)
 		if off := got*100/used - 100; off < -13 || off > 13 {
-			t.Errorf("%s with %d elements of %d bytes uses %d bytes, want about %d", names[i], elements, each, got, used)
+			t.Errorf("%s with %d elements of %d bytes uses %d bytes, want about %d",
+				names[i], elements, each, got, used)
 		}
 	}
 }

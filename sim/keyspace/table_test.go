@@ -21,7 +21,8 @@ func TestTableGrowsWithoutMaxmemory(t *testing.T) {
 	}
 	first.Restore(0, 3)
 	second.RemoveMigrated(3, true)
-	if first.table.pendingSteps == 0 || first.RehashStep() == 0 || second.table.pendingSteps != 0 || replica.table.pendingSteps != 0 {
+	if first.table.pendingSteps == 0 || first.RehashStep() == 0 || second.table.pendingSteps != 0 ||
+		replica.table.pendingSteps != 0 {
 		t.Fatal("want the target, and only the target, to be rehashing")
 	}
 	replica.Put(3, true)

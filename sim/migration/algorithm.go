@@ -47,7 +47,8 @@ var algorithms = []struct {
 	algorithm Algorithm
 }{
 	{"redis-cli",
-		"the exact moves of redis-cli --cluster rebalance in Redis 7 and 8", Algorithm{Rounding: ToNonDonors, MaxEmptyQuota: 1}},
+		"the exact moves of redis-cli --cluster rebalance in Redis 7 and 8",
+		Algorithm{Rounding: ToNonDonors, MaxEmptyQuota: 1}},
 	{"redis-trib-4", "redis-trib.rb rebalance in Redis 4, which can loop forever",
 		Algorithm{UseFloat64: true, Rounding: ToReceivers}},
 	{"redis-trib-3", "redis-trib.rb rebalance in Redis 3, which can leave slots behind",

@@ -100,7 +100,8 @@ func TestAtomicMigrationSucceeds(t *testing.T) {
 		if !slices.Equal(p.events, want) || task.State != Success || task.Streamed != 1000 || p.paused ||
 			p.source.Exporting() || !p.target.Idle() {
 
-			t.Errorf("%v: got events %v, state %v, %d bytes streamed, paused %v; want a completed migration", command, p.events, task.State,
+			t.Errorf("%v: got events %v, state %v, %d bytes streamed, paused %v; want a completed migration",
+				command, p.events, task.State,
 				task.Streamed, p.paused)
 		}
 	}
@@ -115,7 +116,8 @@ func TestAtomicSlotsLost(t *testing.T) {
 	p.now = p.source.BeforeSleep(p.now)
 	p.runActions(&p.source)
 	if task := p.source.Tasks[0]; task.State != Failed || task.Reason != wire.SlotsLost || p.source.Exporting() {
-		t.Errorf("got state %v, reason %v; want the export to fail because its slots were lost", task.State, task.Reason)
+		t.Errorf("got state %v, reason %v; want the export to fail because its slots were lost",
+			task.State, task.Reason)
 	}
 	if p.source.Exec(p.now, &o, true); o.Reply.Refusal != wire.NotOwner {
 		t.Errorf("exporting another node's slot: got %v, want NotOwner", o.Reply.Refusal)

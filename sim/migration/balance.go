@@ -73,7 +73,8 @@ func (s *usageByNode) balance(limit, keep int64) *Plan {
 	for _, slot := range removed {
 		target := s.idlest()
 		s.nodes[target] += s.usage[slot]
-		if s.nodeOf[slot] = target; target != source[slot] {
+		s.nodeOf[slot] = target
+		if target != source[slot] {
 			p.Moves = append(p.Moves, slotMove(slot, s.Nodes[source[slot]], s.Nodes[target]))
 		}
 	}

@@ -95,8 +95,12 @@ func (a *Atomic) startExport(now sim.Time, t *Task) sim.Time {
 
 // recordEvent adds a timeline event for x.
 func (a *Atomic) recordEvent(now sim.Time, x *Export, kind wire.EventKind, count int64) {
-	a.Out = append(a.Out, Action{Kind: RecordEvent, At: now, Event: wire.Event{At: now, Kind: kind, Node: slots.Owner(a.ID),
-		About: x.Task.Target, A: count, B: int64(x.Task.Number), C: int64(x.Task.Pause), Reason: x.Task.Reason}})
+	a.Out = append(a.Out, Action{
+		Kind: RecordEvent,
+		At:   now,
+		Event: wire.Event{At: now, Kind: kind, Node: slots.Owner(a.ID),
+			About: x.Task.Target, A: count, B: int64(x.Task.Number), C: int64(x.Task.Pause), Reason: x.Task.Reason},
+	})
 }
 
 // sendToTarget sends a CLUSTER SYNCSLOTS message and returns the time at which the write
@@ -162,9 +166,13 @@ func take(p *replication.Part, bytes int64) replication.Part {
 func (a *Atomic) tryPause(now sim.Time, x *Export) sim.Time {
 	t := x.Task
 	if t.State == WaitingToPause {
-		lag, maxLag, timeout := x.output.Bytes, a.SlotMaxFailoverRepl, a.MaxPause
+		lag := x.output.Bytes
+		maxLag := a.SlotMaxFailoverRepl
+		timeout := a.MaxPause
 		if t.Pull { // Redis 8.4 also counts bytes that the target has not applied yet
-			lag, maxLag, timeout = lag+x.inFlight, a.SlotHandoffMaxLag, a.SlotPauseTimeout
+			lag = lag + x.inFlight
+			maxLag = a.SlotHandoffMaxLag
+			timeout = a.SlotPauseTimeout
 		}
 		if maxLag >= 0 && lag > maxLag {
 			return now
@@ -254,8 +262,9 @@ func (a *Atomic) ExportCron(now sim.Time, x *Export) sim.Time {
 	case t.State == WaitingToSnapshot:
 		a.addAction(now, Fork, x)
 		return now
-	case !t.Pull && replication.ExceedsOutputLimit(now, x.output.Bytes, &x.softLimitSince, r.ReplicaBufferHard, r.ReplicaBufferSoft,
-		r.ReplicaBufferSoftTime):
+	case !t.Pull &&
+		replication.ExceedsOutputLimit(now, x.output.Bytes, &x.softLimitSince, r.ReplicaBufferHard, r.ReplicaBufferSoft,
+			r.ReplicaBufferSoftTime):
 		return a.fail(now, x, wire.BufferLimit)
 	}
 	if now.Sub(x.lastSend) >= keepaliveInterval && t.State > Connecting {
@@ -286,7 +295,8 @@ func (a *Atomic) NextChunkAt(x *Export) sim.Time {
 	if rate == 0 {
 		return x.pipeUpdatedAt.Add(1)
 	}
-	return x.pipeUpdatedAt.Add(time.Duration(missing/rate)*time.Second + time.Duration(missing%rate*int64(time.Second)/rate) + 1)
+	return x.pipeUpdatedAt.Add(time.Duration(missing/rate)*time.Second +
+		time.Duration(missing%rate*int64(time.Second)/rate) + 1)
 }
 
 // fillPipe accounts for the data that the child has written so far at the given

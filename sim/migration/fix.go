@@ -123,7 +123,8 @@ func (f *Fixer) HandleReply(cmd *AdminCommand) {
 // nextPrimary advances to the next primary, or acts on the replies once all primaries have
 // answered.
 func (f *Fixer) nextPrimary() {
-	if f.numQueried++; f.numQueried < len(f.Primaries) {
+	f.numQueried++
+	if f.numQueried < len(f.Primaries) {
 		return
 	}
 	f.numQueried = 0
@@ -139,7 +140,8 @@ func (f *Fixer) nextPrimary() {
 		for _, n := range b.counts {
 			b.holders += min(n, 1)
 		}
-		if f.current++; f.current == len(f.uncovered) {
+		f.current++
+		if f.current == len(f.uncovered) {
 			slices.SortStableFunc(f.uncovered, func(a, b uncoveredSlot) int {
 				return cmp.Compare(min(a.holders, 2), min(b.holders, 2))
 			})
@@ -223,7 +225,8 @@ func (f *Fixer) findBrokenSlots() {
 
 // nextOpen advances to the next open slot, or to the uncovered slots if none remain.
 func (f *Fixer) nextOpen() {
-	if f.stage = countingOpen; len(f.openSlots) == 0 {
+	f.stage = countingOpen
+	if len(f.openSlots) == 0 {
 		f.startCoverage()
 	}
 }
@@ -231,7 +234,8 @@ func (f *Fixer) nextOpen() {
 // startCoverage starts counting the keys in uncovered slots, or finishes if there are none.
 func (f *Fixer) startCoverage() {
 	f.steps = nil
-	if f.stage = countingUncovered; len(f.uncovered) == 0 {
+	f.stage = countingUncovered
+	if len(f.uncovered) == 0 {
 		f.stage = finished
 	}
 }
@@ -265,7 +269,8 @@ func (f *Fixer) finishSlot() {
 		f.nextOpen()
 		return
 	}
-	if f.current++; f.current == len(f.uncovered) {
+	f.current++
+	if f.current == len(f.uncovered) {
 		f.stage = finished
 		return
 	}
@@ -336,8 +341,12 @@ func (f *Fixer) primaryWithMostKeys() int {
 
 // addStep queues a command. The primary that receives it and the node that it names are
 // indexes into f.Primaries; node is -1 if the command names none.
-func (f *Fixer) addStep(command wire.Command, primary int, slot slots.Slot, action wire.SlotAction, node int) *repairStep {
-	t := repairStep{cmd: AdminCommand{Command: command, To: f.Primaries[primary], Slot: slot, Action: action, Node: slots.None}}
+func (f *Fixer) addStep(
+	command wire.Command, primary int, slot slots.Slot, action wire.SlotAction, node int,
+) *repairStep {
+	t := repairStep{
+		cmd: AdminCommand{Command: command, To: f.Primaries[primary], Slot: slot, Action: action, Node: slots.None},
+	}
 	if node >= 0 {
 		t.cmd.Node = f.Primaries[node]
 	}
@@ -365,7 +374,8 @@ func (f *Fixer) setOwner(slot slots.Slot, owner int) {
 func (f *Fixer) planClose(slot slots.Slot, s slotClaims) bool {
 	drop := func(ranges []int, i int) []int { return slices.DeleteFunc(ranges, func(x int) bool { return x == i }) }
 	if s.owner < 0 {
-		if s.owner = f.primaryWithMostKeys(); s.owner < 0 {
+		s.owner = f.primaryWithMostKeys()
+		if s.owner < 0 {
 			return false
 		}
 		f.setOwner(slot, s.owner)

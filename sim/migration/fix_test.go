@@ -51,7 +51,8 @@ func TestFixOpenSlot(t *testing.T) {
 	} {
 		f, sent := runFixer(tt.open)
 		if last := sent[len(sent)-1]; f.Fixed != 1 || last.Action != tt.action || last.Node != tt.owner {
-			t.Errorf("%s: fixed %d with %v %d, want 1 with %v %d", name, f.Fixed, last.Action, last.Node, tt.action, tt.owner)
+			t.Errorf("%s: fixed %d with %v %d, want 1 with %v %d",
+				name, f.Fixed, last.Action, last.Node, tt.action, tt.owner)
 		}
 	}
 }

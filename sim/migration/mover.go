@@ -92,14 +92,21 @@ func (m *Mover) StartKeysOnly(slot slots.Slot, source, target slots.Owner) {
 
 // Next stores the next command in cmd. It returns false when the move has finished or failed.
 func (m *Mover) Next(cmd *AdminCommand) bool {
-	*cmd = AdminCommand{Slot: m.Slot, Command: wire.SETSLOT, Keys: cmd.Keys[:0], Reply: AdminReply{Keys: cmd.Reply.Keys[:0]}}
+	*cmd = AdminCommand{
+		Slot:    m.Slot,
+		Command: wire.SETSLOT,
+		Keys:    cmd.Keys[:0],
+		Reply:   AdminReply{Keys: cmd.Reply.Keys[:0]},
+	}
 	switch m.step {
 	case importing:
 		cmd.To, cmd.Action, cmd.Node = m.Target, wire.Importing, m.Source
 	case migrating:
 		cmd.To, cmd.Action, cmd.Node = m.Source, wire.Migrating, m.Target
 	case listingKeys:
-		cmd.To, cmd.Command, cmd.Count = m.Source, wire.GETKEYSINSLOT, m.Batch
+		cmd.To = m.Source
+		cmd.Command = wire.GETKEYSINSLOT
+		cmd.Count = m.Batch
 		if m.Minimal {
 			cmd.Count++
 		}
@@ -108,11 +115,17 @@ func (m *Mover) Next(cmd *AdminCommand) bool {
 		cmd.Keys = append(cmd.Keys, m.keys...)
 		cmd.Replace, cmd.Timeout = m.Replace, m.Timeout
 	case assignTarget:
-		cmd.To, cmd.Action, cmd.Node = m.Target, wire.AssignToNode, m.Target
+		cmd.To = m.Target
+		cmd.Action = wire.AssignToNode
+		cmd.Node = m.Target
 	case assignSource:
-		cmd.To, cmd.Action, cmd.Node = m.Source, wire.AssignToNode, m.Target
+		cmd.To = m.Source
+		cmd.Action = wire.AssignToNode
+		cmd.Node = m.Target
 	case assignOthers:
-		cmd.To, cmd.Action, cmd.Node = m.Others[m.nextOther], wire.AssignToNode, m.Target
+		cmd.To = m.Others[m.nextOther]
+		cmd.Action = wire.AssignToNode
+		cmd.Node = m.Target
 	}
 	return !m.Done
 }
@@ -145,7 +158,8 @@ func (m *Mover) HandleReply(cmd *AdminCommand) {
 			m.step = done
 		}
 	case assignOthers:
-		if m.nextOther++; m.nextOther == len(m.Others) {
+		m.nextOther++
+		if m.nextOther == len(m.Others) {
 			m.step = done
 		}
 	default:

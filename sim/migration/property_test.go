@@ -47,7 +47,11 @@ func drawWeights(t *rapid.T, nodes int) []Decimal {
 func TestFairAlgorithmIsExactAndMinimal(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := drawLayout(t)
-		r := RebalanceOptions{Algorithm: mustAlgorithm(t, "fair"), UseEmpty: true, Weights: drawWeights(t, len(l.Nodes))}
+		r := RebalanceOptions{
+			Algorithm: mustAlgorithm(t, "fair"),
+			UseEmpty:  true,
+			Weights:   drawWeights(t, len(l.Nodes)),
+		}
 		p, err := Rebalance(l, r)
 		end := checkPlan(t, l, p, err)
 		total := Decimal(0)
@@ -146,7 +150,11 @@ func TestDrainLeavesNothing(t *testing.T) {
 		}
 		nodes := rapid.SliceOfNDistinct(rapid.SampledFrom(l.Nodes), 1, len(l.Nodes)-1, rapid.ID).Draw(t, "nodes")
 		rules := rapid.SampledFrom([]string{"redis-cli", "fair"}).Draw(t, "rules")
-		p, err := Drain(l, nodes, RebalanceOptions{Algorithm: mustAlgorithm(t, rules), Threshold: DefaultThreshold, UseEmpty: true})
+		p, err := Drain(l, nodes, RebalanceOptions{
+			Algorithm: mustAlgorithm(t, rules),
+			Threshold: DefaultThreshold,
+			UseEmpty:  true,
+		})
 		most := 0
 		empty := func(node slots.Owner) bool { return !slices.Contains(l.Owners[:], node) }
 		if rules == "redis-cli" && slices.ContainsFunc(nodes, empty) {
@@ -216,7 +224,9 @@ func TestPlannersRejectInvalidInput(t *testing.T) {
 	huge := new(SlotUsage)
 	huge[3], huge[4] = 1<<62, 1<<62
 	for name, plan := range map[string]func() (*Plan, error){
-		"no nodes":              func() (*Plan, error) { return Rebalance(&Layout{Owners: new(slots.Table)}, defaults) },
+		"no nodes": func() (*Plan, error) {
+			return Rebalance(&Layout{Owners: new(slots.Table)}, defaults)
+		},
 		"uncovered slot":        func() (*Plan, error) { return Rebalance(orphan, defaults) },
 		"unknown owner":         func() (*Plan, error) { return Rebalance(unknownOwner, defaults) },
 		"duplicate node":        func() (*Plan, error) { return Rebalance(duplicate, defaults) },

@@ -60,7 +60,8 @@ func Rebalance(l *Layout, r RebalanceOptions) (*Plan, error) {
 	}
 	slices.SortStableFunc(participants, func(a, b participant) int { return cmp.Compare(a.balance, b.balance) })
 	p := new(Plan)
-	if p.addBalancingMoves(*l.Owners, participants); len(p.Moves) == 0 {
+	p.addBalancingMoves(*l.Owners, participants)
+	if len(p.Moves) == 0 {
 		p.Outcome = Balanced
 	}
 	return p, nil

@@ -54,7 +54,11 @@ func TestRebalance201Primaries(t *testing.T) {
 	}
 	noSecond := slices.Repeat([]Decimal{One}, 201)
 	noSecond[1] = 0
-	endless := RebalanceOptions{Algorithm: mustAlgorithm(t, "redis-trib-4"), Threshold: DefaultThreshold, Weights: noSecond}
+	endless := RebalanceOptions{
+		Algorithm: mustAlgorithm(t, "redis-trib-4"),
+		Threshold: DefaultThreshold,
+		Weights:   noSecond,
+	}
 	if p, _ := mustRebalance(t, trib, endless); p.Outcome != InfiniteLoop || len(p.Moves) > 0 {
 		t.Errorf("redis-trib with weight 0: %v and %d moves, want endless and none", p.Outcome, len(p.Moves))
 	}
@@ -74,7 +78,8 @@ func TestRebalance201Primaries(t *testing.T) {
 		others := slices.Delete(end.Counts(), 1, 2)
 		least, most := slices.Min(others), slices.Max(others)
 		if got := end.Counts()[1]; got != 0 || most-least > 1 {
-			t.Errorf("drained node has %d slots, want 0; the others have %d to %d, want a spread of at most 1", got, least, most)
+			t.Errorf("drained node has %d slots, want 0; the others have %d to %d, want a spread of at most 1",
+				got, least, most)
 		}
 		surplus := 0
 		for i, before := range l.Counts() {
@@ -90,8 +95,11 @@ func TestRebalance201Primaries(t *testing.T) {
 // redis-trib.rb in Redis 3 left slot 12287 behind.
 func TestTribLeavesASlotBehind(t *testing.T) {
 	l := parseLayout(t, "N2 N3 N4", "0-1364 5461-6826 10923-12287", "12288-16383", "6827-10922", "1365-5460")
-	_, end := mustRebalance(t, l, RebalanceOptions{Algorithm: mustAlgorithm(t, "redis-trib-3"), Threshold: DefaultThreshold,
-		Weights: []Decimal{0, One, One, One}})
+	_, end := mustRebalance(t, l, RebalanceOptions{
+		Algorithm: mustAlgorithm(t, "redis-trib-3"),
+		Threshold: DefaultThreshold,
+		Weights:   []Decimal{0, One, One, One},
+	})
 	if got := slots.Ranges(end.Owners, 0); !slices.Equal(got, []slots.Range{{First: 12287, Last: 12287}}) {
 		t.Errorf("drained node keeps %v, want 12287", got)
 	}

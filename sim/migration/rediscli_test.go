@@ -110,7 +110,10 @@ func rebalance(threshold Decimal, useEmpty bool, weights ...Decimal) func(*Layou
 
 func drain(node slots.Owner) func(*Layout) (*Plan, error) {
 	return func(l *Layout) (*Plan, error) {
-		return Drain(l, []slots.Owner{node}, RebalanceOptions{Algorithm: DefaultAlgorithm(), Threshold: DefaultThreshold})
+		return Drain(l, []slots.Owner{node}, RebalanceOptions{
+			Algorithm: DefaultAlgorithm(),
+			Threshold: DefaultThreshold,
+		})
 	}
 }
 
@@ -150,9 +153,11 @@ func transcripts(t *testing.T) []transcript {
 			[]string{"1366 N2 N1", "1365 N3 N1"}},
 		{r4 + "b back to 1:1:1", parseLayout(t, "N1 N2 N3", "0-6826 10923-12287", "6827-10922", "12288-16383"),
 			rebalance(DefaultThreshold, false, One, One, One), []string{"1366 N1 N2", "1365 N1 N3"}},
-		{r4 + "c 1:2.5:1", parseLayout(t, "N1 N2 N3", "2731-6826 10923-12287", "0-1365 6827-10922", "1366-2730 12288-16383"),
+		{r4 + "c 1:2.5:1", parseLayout(t, "N1 N2 N3", "2731-6826 10923-12287", "0-1365 6827-10922",
+			"1366-2730 12288-16383"),
 			rebalance(DefaultThreshold, false, One, 5*One/2, One), []string{"1821 N3 N2", "1821 N1 N2"}},
-		{r5, parseLayout(t, "N1 N3 N2", "0-999", "1000-5999", "6000-16383"), defaults, []string{"4462 N3 N1", "461 N3 N2"}},
+		{r5, parseLayout(t, "N1 N3 N2", "0-999", "1000-5999", "6000-16383"), defaults,
+			[]string{"4462 N3 N1", "461 N3 N2"}},
 		{r6 + "a default threshold 2", parseLayout(t, "N3 N2 N1", "0-5299", "5300-10799", "10800-16383"), defaults,
 			[]string{"123 N3 N1", "39 N2 N1"}},
 		{r6 + "b threshold 5", parseLayout(t, "N3 N2 N1", balanced...), rebalance(5*One, false), nil},

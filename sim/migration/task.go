@@ -133,7 +133,9 @@ func (c *AtomicMover) Next(cmd *AdminCommand) bool {
 	keys, replyKeys := cmd.Keys[:0], cmd.Reply.Keys[:0]
 	*cmd = AdminCommand{Command: wire.MIGRATESLOTS, To: c.At.Source, Node: c.At.Target, Ranges: c.ranges}
 	if c.Pull {
-		cmd.Command, cmd.To, cmd.Node = wire.MIGRATIONIMPORT, c.At.Target, c.At.Source
+		cmd.Command = wire.MIGRATIONIMPORT
+		cmd.To = c.At.Target
+		cmd.Node = c.At.Source
 	}
 	if c.number > 0 {
 		cmd.Command, cmd.Count = wire.GETSLOTMIGRATIONS, c.number

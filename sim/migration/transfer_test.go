@@ -29,7 +29,8 @@ func TestTransfer(t *testing.T) {
 			}
 		}
 		if o := f.End(); o.Reply.Status != x.want || !slices.Equal(o.Reply.Keys, x.moved) || f.Waiting() {
-			t.Errorf("%v: got %v, moved %v; want %v, moved %v", x.answers, o.Reply.Status, o.Reply.Keys, x.want, x.moved)
+			t.Errorf("%v: got %v, moved %v; want %v, moved %v",
+				x.answers, o.Reply.Status, o.Reply.Keys, x.want, x.moved)
 		}
 	}
 }

@@ -125,21 +125,34 @@ func TestPlansByLoad(t *testing.T) {
 		want  []Move
 	}{
 		"moves the lightest sufficient slot": {[][]int64{{60, 30, 12}, {50}},
-			func(l *Layout, load *SlotUsage) (*Plan, error) { return Balance(l, load, 0) }, []Move{{slots.Range{First: 1, Last: 1}, 0, 1}}},
+			func(l *Layout, load *SlotUsage) (*Plan, error) {
+				return Balance(l, load, 0)
+			}, []Move{{slots.Range{First: 1, Last: 1}, 0, 1}}},
 		// Moving the slot with load 6 would leave the other node at 7.
 		"keeps an oversized slot in place": {[][]int64{{6, 1, 1, 1}, {1}},
 			func(l *Layout, load *SlotUsage) (*Plan, error) { return Balance(l, load, 0) },
-			[]Move{{slots.Range{First: 1, Last: 1}, 0, 1}, {slots.Range{First: 2, Last: 2}, 0, 1}, {slots.Range{First: 3, Last: 3}, 0, 1}}},
+			[]Move{
+				{slots.Range{First: 1, Last: 1}, 0, 1},
+				{slots.Range{First: 2, Last: 2}, 0, 1},
+				{slots.Range{First: 3, Last: 3}, 0, 1},
+			}},
 		"does not just relocate the bottleneck": {[][]int64{{500, 4}, {3}},
 			func(l *Layout, load *SlotUsage) (*Plan, error) { return Hottest(l, load, 1) }, nil},
 		"skips a gain below 1%": {[][]int64{{500, 1, 1, 1}, {3}},
 			func(l *Layout, load *SlotUsage) (*Plan, error) { return Balance(l, load, 0) }, nil},
 		"leaves negligible slots in place": {[][]int64{{5000, 900, 4, 4, 4}, {300}},
-			func(l *Layout, load *SlotUsage) (*Plan, error) { return Balance(l, load, 0) }, []Move{{slots.Range{First: 1, Last: 1}, 0, 1}}},
+			func(l *Layout, load *SlotUsage) (*Plan, error) {
+				return Balance(l, load, 0)
+			}, []Move{{slots.Range{First: 1, Last: 1}, 0, 1}}},
 		// Node 1 ends up busiest, and slot 0 would qualify for a second move, to node 3.
 		"moves each slot at most once": {[][]int64{{3, 3, 3, 3, 3, 3, 3}, {}, {4}, {10, 9}},
 			func(l *Layout, load *SlotUsage) (*Plan, error) { return Hottest(l, load, 9) },
-			[]Move{{slots.Range{First: 0, Last: 0}, 0, 1}, {slots.Range{First: 3000, Last: 3000}, 3, 1}, {slots.Range{First: 1, Last: 1}, 0, 2}, {slots.Range{First: 2, Last: 2}, 0, 2}}},
+			[]Move{
+				{slots.Range{First: 0, Last: 0}, 0, 1},
+				{slots.Range{First: 3000, Last: 3000}, 3, 1},
+				{slots.Range{First: 1, Last: 1}, 0, 2},
+				{slots.Range{First: 2, Last: 2}, 0, 2},
+			}},
 	} {
 		l, load := layoutWithLoads(tt.loads...)
 		if p, err := tt.plan(l, load); err != nil || !slices.Equal(p.Moves, tt.want) {

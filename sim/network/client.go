@@ -62,7 +62,8 @@ func (c *Clients) Refused(node sim.ActorID) uint64 { return c.nodes[node].refuse
 // markUsed records that a connection has carried a request to a node.
 func (c *Clients) markUsed(node sim.ActorID, conn uint32) {
 	const batchSize = 128
-	if c.pendingUses = append(c.pendingUses, connUse{node, conn}); len(c.pendingUses) == batchSize {
+	c.pendingUses = append(c.pendingUses, connUse{node, conn})
+	if len(c.pendingUses) == batchSize {
 		c.flushUsed()
 	}
 }
@@ -144,7 +145,9 @@ func (n *Network) AcceptClient(at sim.Time, node sim.ActorID, ref sim.Ref, m *wi
 	n.Clients.Add(node)
 	from, to := n.Hosts.requester(m), host(node)
 	sent := m.Arrived.Add(n.oneWay(m, backward, to, from))
-	m.Kind, m.Sent, m.Next = wire.MsgRequest, sent, ref
+	m.Kind = wire.MsgRequest
+	m.Sent = sent
+	m.Next = ref
 	n.sched.Post(max(at, sent.Add(n.oneWay(m, forward, from, to))), n.endpoints.ingress[node], ref)
 }
 
@@ -178,7 +181,11 @@ func (n *Network) RejectIfFull(depart sim.Time, node sim.ActorID, ref sim.Ref, m
 
 // failRequest turns a request for node into a connection error.
 func failRequest(m *wire.Message, node sim.ActorID) {
-	m.Kind, m.Status, m.From, m.QueueTime, m.ExecTime = wire.MsgReply, wire.ConnectionError, node, 0, 0
+	m.Kind = wire.MsgReply
+	m.Status = wire.ConnectionError
+	m.From = node
+	m.QueueTime = 0
+	m.ExecTime = 0
 }
 
 // closeClients closes the client connections of a node and notifies the Dialer.

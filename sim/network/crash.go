@@ -90,7 +90,10 @@ func (n *Network) releaseReply(now sim.Time, ref sim.Ref, m *wire.Message, reply
 		return
 	}
 	node := m.From
-	m.Kind, m.From, m.QueueTime, m.ExecTime = wire.MsgRequest, n.endpoints.client, 0, 0
+	m.Kind = wire.MsgRequest
+	m.From = n.endpoints.client
+	m.QueueTime = 0
+	m.ExecTime = 0
 	m.Flags |= wire.FlagAckedByHost
 	n.Bounce(now, node, ref, m)
 }

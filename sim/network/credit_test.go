@@ -60,7 +60,11 @@ func TestCreditIsExtrapolated(t *testing.T) {
 
 func TestSendableWithCredit(t *testing.T) {
 	c := burstingHosts(time.Minute).nics[0]
-	for deadline, want := range map[time.Duration]int64{100 * time.Millisecond: 1e6, 2 * time.Second: 11e6, 11 * time.Second: 20e6} {
+	for deadline, want := range map[time.Duration]int64{
+		100 * time.Millisecond: 1e6,
+		2 * time.Second:        11e6,
+		11 * time.Second:       20e6,
+	} {
 		if got, all := c.sendableBy(sim.Time(deadline), 0, 20e6); got != want || all != (want == 20e6) {
 			t.Errorf("sendableBy(%v) = %d, %v; want %d", deadline, got, all, want)
 		}

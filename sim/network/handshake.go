@@ -179,7 +179,9 @@ func (n *Network) Reset(at sim.Time, m *wire.Message) {
 
 // sendReset sends a MsgClosed to the other end of a link, if that end is running and
 // reachable. The flags are FlagReplicaLink for a replication link and 0 for a bus link.
-func (n *Network) sendReset(at sim.Time, from, to sim.ActorID, generation uint32, flags wire.Flags, reason wire.Reason) {
+func (n *Network) sendReset(
+	at sim.Time, from, to sim.ActorID, generation uint32, flags wire.Flags, reason wire.Reason,
+) {
 	if n.processDown[to] || n.faults.blocks(host(from), host(to), flags&wire.FlagReplicaLink == 0) {
 		return
 	}

@@ -124,7 +124,10 @@ func TestSendSetsSenderAndKind(t *testing.T) {
 		sent sim.Time
 	}{
 		{func(ref sim.Ref, m *wire.Message) { r.ToNode(5, 0, ref, m) }, 2, wire.MsgRequest, 5},
-		{func(ref sim.Ref, m *wire.Message) { m.Kind = wire.MsgReply; r.ToClient(6, 1, ref, m, 5) }, 1, wire.MsgReply, 0},
+		{func(ref sim.Ref, m *wire.Message) {
+			m.Kind = wire.MsgReply
+			r.ToClient(6, 1, ref, m, 5)
+		}, 1, wire.MsgReply, 0},
 		{func(ref sim.Ref, m *wire.Message) { r.SendStream(7, 0, 0, 1, ref, m) }, 0, wire.MsgReplicate, 0},
 	} {
 		ref, m := r.message(0, 0)
@@ -286,7 +289,8 @@ func TestLatencyIsIndependentOfOtherTraffic(t *testing.T) {
 		return r.last
 	}
 	if arrival(0, 1) != arrival(5, 1) || arrival(0, 1) == arrival(0, 2) {
-		t.Errorf("arrival at %v alone, %v with other traffic and %v for a different operation", arrival(0, 1), arrival(5, 1), arrival(0, 2))
+		t.Errorf("arrival at %v alone, %v with other traffic and %v for a different operation",
+			arrival(0, 1), arrival(5, 1), arrival(0, 2))
 	}
 }
 

@@ -102,7 +102,13 @@ func (n *Network) ReplicaRead(at sim.Time, replica sim.ActorID, bytes int64) {
 // reported as for OpenBusLink, in messages with FlagReplicaLink.
 func (n *Network) OpenReplicaLink(depart sim.Time, replica, primary sim.ActorID, generation uint32, id wire.OpID) {
 	n.Replicas.links[replica] = replicaLink{primary: primary, generation: generation, state: synSent}
-	n.connect(depart, wire.Message{From: replica, To: ownerOf(primary), Conn: generation, ID: id, Flags: wire.FlagReplicaLink})
+	n.connect(depart, wire.Message{
+		From:  replica,
+		To:    ownerOf(primary),
+		Conn:  generation,
+		ID:    id,
+		Flags: wire.FlagReplicaLink,
+	})
 }
 
 // CloseReplicaLink closes a replica's link, if it still has the given generation. The
@@ -142,7 +148,9 @@ func (n *Network) transmitReplication(depart sim.Time, ref sim.Ref, m *wire.Mess
 
 // SendStream sends m.Size bytes of the replication stream from a primary to a replica.
 // The lag is added to the network latency.
-func (n *Network) SendStream(depart sim.Time, lag time.Duration, primary, replica sim.ActorID, ref sim.Ref, m *wire.Message) {
+func (n *Network) SendStream(
+	depart sim.Time, lag time.Duration, primary, replica sim.ActorID, ref sim.Ref, m *wire.Message,
+) {
 	m.Kind, m.From = wire.MsgReplicate, primary
 	if n.faults.everFaulted {
 		m.To = ownerOf(replica)

@@ -82,7 +82,9 @@ func (n *Network) RouteVia(node, actor sim.ActorID) { n.endpoints.ingress[node] 
 
 // ToNode sends request m from the process named by m.Process to a node.
 func (n *Network) ToNode(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {
-	m.Kind, m.From, m.Sent = wire.MsgRequest, n.endpoints.client, depart
+	m.Kind = wire.MsgRequest
+	m.From = n.endpoints.client
+	m.Sent = depart
 	if n.faults.everFaulted {
 		m.To = ownerOf(node)
 		if n.intercept(depart, ref, m) {
@@ -101,7 +103,8 @@ func (n *Network) transmitRequest(depart sim.Time, node sim.ActorID, ref sim.Ref
 		arrive = n.transmit(depart, from, to, latency, m.RequestBytes())
 	} else {
 		n.Clients.markUsed(node, m.Conn)
-		arrive = n.transmitInOrder(newConnKey(clientConn, to, m.Conn, forward), depart, from, to, latency, m.RequestBytes())
+		arrive = n.transmitInOrder(newConnKey(clientConn, to, m.Conn, forward), depart, from, to, latency,
+			m.RequestBytes())
 	}
 	if n.Watch != nil {
 		n.Watch(depart, arrive, node, m)
@@ -189,7 +192,9 @@ func (n *Network) deliverReply(depart, arrive sim.Time, ref sim.Ref, m *wire.Mes
 // truncateReply returns how many bytes of a reply leave the node before the client times
 // out and closes the connection; the kernel discards the rest. If the reply is cut short,
 // closedAt is the time of the close. Otherwise it is 0.
-func (n *Network) truncateReply(depart sim.Time, node host, m *wire.Message, bytes int64) (sent int64, closedAt sim.Time) {
+func (n *Network) truncateReply(
+	depart sim.Time, node host, m *wire.Message, bytes int64,
+) (sent int64, closedAt sim.Time) {
 	if n.Hosts.unlimitedBandwidth || !n.canTimeOut(m) {
 		return bytes, 0
 	}

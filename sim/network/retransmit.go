@@ -121,7 +121,8 @@ func (n *Network) retransmit(now sim.Time, ref sim.Ref, m *wire.Message) {
 // leaveBackoff decrements the number of messages waiting on timer b and stores b
 // as the timer for conn.
 func (n *Network) leaveBackoff(conn connKey, b backoff) {
-	if b.messages--; b.messages == 0 {
+	b.messages--
+	if b.messages == 0 {
 		delete(n.backoffs, conn)
 	} else {
 		n.backoffs[conn] = b

@@ -28,7 +28,8 @@ func (n *Node) AddTap(t *Tap) { n.stats.taps = append(n.stats.taps, t) }
 
 // feedTaps reports command m and the commands inside it (replicationFeedMonitors).
 func (s *commandStats) feedTaps(at sim.Time, m *wire.Message) {
-	if s.taps = slices.DeleteFunc(s.taps, func(t *Tap) bool { return at >= t.Until }); len(s.taps) == 0 {
+	s.taps = slices.DeleteFunc(s.taps, func(t *Tap) bool { return at >= t.Until })
+	if len(s.taps) == 0 {
 		return
 	}
 	p := s.db.proc
@@ -127,7 +128,8 @@ func (s *Shared) spell(m *wire.Message, keys []string) []string {
 		if m.Command.Writes() {
 			args = append(args, "group", "group", "consumer")
 		}
-		if args = append(args, "count", strconv.Itoa(int(m.Command.Count(m.Arg)))); m.MayBlock() {
+		args = append(args, "count", strconv.Itoa(int(m.Command.Count(m.Arg))))
+		if m.MayBlock() {
 			args = append(args, "block", blockingTimeout(m, time.Millisecond))
 		}
 		return append(args, "streams", keys[0], ">")

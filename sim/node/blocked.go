@@ -155,19 +155,20 @@ func (n *Node) waitCommand(at sim.Time, c *readyConn, ref sim.Ref, timeout time.
 
 // processClientsWaitingReplicas queues the replies to clients whose WAIT is over.
 func (n *Node) processClientsWaitingReplicas(at sim.Time) sim.Time {
-	return n.blocked.releaseWaiters(at, n.env.Sched, n.repl.state, func(at sim.Time, ref sim.Ref, m *wire.Message) sim.Time {
-		if m.Command == wire.SETSLOT {
-			if o := n.env.Orders.Command(m); m.Flags&wire.FlagUnreplicated != 0 {
-				m.Status, o.Reply.Status = wire.NoReplicas, wire.NoReplicas
-			} else {
-				n.bus.setSlot(at, o, &n.db.keys)
-				at = n.applyGossip(at)
+	return n.blocked.releaseWaiters(at, n.env.Sched, n.repl.state,
+		func(at sim.Time, ref sim.Ref, m *wire.Message) sim.Time {
+			if m.Command == wire.SETSLOT {
+				if o := n.env.Orders.Command(m); m.Flags&wire.FlagUnreplicated != 0 {
+					m.Status, o.Reply.Status = wire.NoReplicas, wire.NoReplicas
+				} else {
+					n.bus.setSlot(at, o, &n.db.keys)
+					at = n.applyGossip(at)
+				}
 			}
-		}
-		n.conns.ready = append(n.conns.ready, n.conns.reattach(ref, m))
-		n.conns.unblock(m)
-		return at
-	})
+			n.conns.ready = append(n.conns.ready, n.conns.reattach(ref, m))
+			n.conns.unblock(m)
+			return at
+		})
 }
 
 // processUnblockedClients processes the commands that were postponed by a pause. They

@@ -41,7 +41,8 @@ func (b *blockedOnKeys) firstReady(at sim.Time, m *wire.Message) (key wire.Key, 
 func (b *blockedOnKeys) blockingCost(m *wire.Message) (mean time.Duration, blocks bool) {
 	env := b.proc.env
 	_, available := b.firstReady(env.Sched.Now(), m)
-	if m.Arg = min(m.Arg, uint32(max(1, available))); available > 0 {
+	m.Arg = min(m.Arg, uint32(max(1, available)))
+	if available > 0 {
 		return 0, false
 	}
 	// The cost of the value is charged when the client is served.
@@ -145,14 +146,16 @@ func (n *Node) handleClientsBlockedOnKeys(at sim.Time, m *wire.Message) sim.Time
 				command := &costs.Commands[served.Command]
 				cost := command.Of(served) - command.Base // cost of transferring the value
 				if first {                                // Redis scans the blocked clients only once.
-					cost += costs.Queues.Wake(l.Len(), served.Command.AppliesTo("stream"), n.env.Behavior.ReprocessesBlockedCommands)
+					cost += costs.Queues.Wake(l.Len(), served.Command.AppliesTo("stream"),
+						n.env.Behavior.ReprocessesBlockedCommands)
 				}
 				at = n.proc.spend(at, serverstats.Commands, cost)
 				served.ExecTime += cost
 				n.proc.usage.ExtendCommand(at, served, cost)
 
 				c := readyConn{msg: served, ref: w.ref}
-				if at = n.execute(at, &c, w.ref, served); c.msg != nil { // unless it blocks in WAIT
+				at = n.execute(at, &c, w.ref, served)
+				if c.msg != nil { // unless it blocks in WAIT
 					b.replies = append(b.replies, w.ref)
 				}
 			}
@@ -167,7 +170,9 @@ func (n *Node) handleClientsBlockedOnKeys(at sim.Time, m *wire.Message) sim.Time
 func (b *blockedOnKeys) handleTimeouts(at sim.Time) {
 	for _, w := range b.waiters.timedOut(at) {
 		m := b.unblock(at, w)
-		m.Kind, m.Flags, m.Keys = wire.MsgReply, m.Flags|wire.FlagNil, 1
+		m.Kind = wire.MsgReply
+		m.Flags = m.Flags | wire.FlagNil
+		m.Keys = 1
 		b.replies = append(b.replies, w.ref)
 	}
 }

@@ -32,8 +32,10 @@ func TestBlockingCommand(t *testing.T) {
 		pop := h.send(0, 0, wire.Message{Command: brpop, TTL: tt.timeout})
 		h.send(sim.Time(pushAt), 0, wire.Message{Command: wire.LPUSH, Size: 10})
 		r := h.await(pop)
-		if took, gotValue := r.at.Sub(0), r.Flags&wire.FlagNil == 0; took < tt.from || took > tt.to || gotValue != tt.getsAValue {
-			t.Errorf("%s: reply after %v, with a value: %t; want %v to %v, %t", tt.name, took, gotValue, tt.from, tt.to, tt.getsAValue)
+		took, gotValue := r.at.Sub(0), r.Flags&wire.FlagNil == 0
+		if took < tt.from || took > tt.to || gotValue != tt.getsAValue {
+			t.Errorf("%s: reply after %v, with a value: %t; want %v to %v, %t",
+				tt.name, took, gotValue, tt.from, tt.to, tt.getsAValue)
 		}
 	}
 }

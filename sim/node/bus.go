@@ -138,7 +138,9 @@ func (b *clusterBus) publish(at sim.Time, m *wire.Message, p *wire.Publication) 
 
 // charge spends the CPU time for the work that is tallied in out().
 func (b *clusterBus) charge(at sim.Time, extraDiskLatency time.Duration) sim.Time {
-	p, costs, out := b.proc, b.proc.env.Costs, b.out()
+	p := b.proc
+	costs := b.proc.env.Costs
+	out := b.out()
 	at = p.spend(at, serverstats.ClusterBus, time.Duration(out.Built+out.Received)*costs.BusMessage+
 		time.Duration(out.Entries+out.ReceivedEntries)*costs.GossipEntry+
 		costs.SendCopies(out.Copies, out.CopiedBytes)+costs.ReceiveCopies(out.ReceivedCopies, out.ReceivedBytes))
@@ -156,7 +158,9 @@ func (b *clusterBus) charge(at sim.Time, extraDiskLatency time.Duration) sim.Tim
 
 // applyLinkAction opens or closes a link.
 func (b *clusterBus) applyLinkAction(at sim.Time, a *gossip.Action) sim.Time {
-	p, net, peer := b.proc, b.proc.env.Net, sim.ActorID(a.Node)
+	p := b.proc
+	net := b.proc.env.Net
+	peer := sim.ActorID(a.Node)
 	switch a.Kind {
 	case gossip.Connect:
 		p.usage.RecordConnect(at)

@@ -33,8 +33,12 @@ func (db *database) Calls(m *wire.Message) []wire.Call {
 // on the script's first key.
 func (db *database) callMessage(m *wire.Message, call wire.Call) (sub wire.Message, onKey bool) {
 	sub = *m
-	sub.Command, sub.Arg, sub.Size, sub.Keys = call.Command, call.Count, int64(call.ValueBytes), 1
-	if sub.Flags &^= wire.FlagAsking; !call.Command.SetsTTL() {
+	sub.Command = call.Command
+	sub.Arg = call.Count
+	sub.Size = int64(call.ValueBytes)
+	sub.Keys = 1
+	sub.Flags &^= wire.FlagAsking
+	if !call.Command.SetsTTL() {
 		sub.TTL = 0
 	}
 	value, isCollection := db.keys.CollectionAt(m.Key)

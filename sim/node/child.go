@@ -52,7 +52,9 @@ func (c *childProcess) start(job childJob) {
 }
 
 func (c *childProcess) kill() {
-	c.active, c.pipeBlocked, c.copied = false, false, keyspace.CopyOnWrite{}
+	c.active = false
+	c.pipeBlocked = false
+	c.copied = keyspace.CopyOnWrite{}
 	if cpu := c.proc.cpu; cpu != nil {
 		cpu.Cancel(host.Child)
 	}
@@ -165,7 +167,9 @@ func (n *Node) fork(at sim.Time, bytes int64) sim.Time {
 
 // startBgsaveForReplication forks a child that writes a snapshot for the replicas.
 func (n *Node) startBgsaveForReplication(at sim.Time) sim.Time {
-	c, repl, bytes := &n.child, n.repl.state, n.db.snapshotBytes()
+	c := &n.child
+	repl := n.repl.state
+	bytes := n.db.snapshotBytes()
 	c.start(syncReplicas)
 	c.snapshot = n.db.takeSnapshot(n.bus.state)
 	repl.Forked(at, bytes)

@@ -38,7 +38,8 @@ func (n *Node) processCommand(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Me
 		return at
 	}
 	m.ExecTime = n.commandCost(m)
-	if at = n.proc.spend(at, serverstats.Executing(m.Command), m.ExecTime); at > n.loop.limit {
+	at = n.proc.spend(at, serverstats.Executing(m.Command), m.ExecTime)
+	if at > n.loop.limit {
 		n.loop.haltOn(ref, m)
 		return at.Add(-n.env.scriptOvertime(m)) // A script resumes at busy-reply-threshold.
 	}
@@ -89,7 +90,8 @@ func (n *Node) execute(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message) 
 		n.env.Queues.Deliver(at, m)
 	case m.Command.Publishes():
 		var p wire.Publication
-		if at, p = n.subs.publish(at, m); n.bus.publish(at, m, &p) {
+		at, p = n.subs.publish(at, m)
+		if n.bus.publish(at, m, &p) {
 			at = n.applyGossip(at)
 		}
 	case m.Command.HasKeys():
@@ -126,7 +128,8 @@ func (n *Node) commandCost(m *wire.Message) time.Duration {
 	if m.MayBlock() {
 		mean, priced = n.onKeys.blockingCost(m)
 	} else if n.env.Queues != nil {
-		if mean, priced = n.env.Queues.ScriptTime(n.env.Sched.Now(), m, &n.db); priced {
+		mean, priced = n.env.Queues.ScriptTime(n.env.Sched.Now(), m, &n.db)
+		if priced {
 			mean = n.db.baseCost(m) + costs.Queues.Script(mean)
 		}
 	}

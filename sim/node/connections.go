@@ -151,12 +151,16 @@ func (cs *connections) pollPrimary(repl *replication.State) {
 
 // listReady appends the connections that have data by now to the ready list.
 func (cs *connections) listReady(now sim.Time) {
-	cs.acceptedPeers, cs.accepts, cs.streamBytes = cs.acceptedPeers[:0], 0, 0
+	cs.acceptedPeers = cs.acceptedPeers[:0]
+	cs.accepts = 0
+	cs.streamBytes = 0
 	first := len(cs.ready)
 	if len(cs.deferred) > 0 {
 		cs.ready, cs.deferred = append(cs.ready, cs.deferred...), cs.deferred[:0]
 	}
-	i, queue, limit := 0, cs.inbox.queue, cs.proc.env.pollSize()
+	i := 0
+	queue := cs.inbox.queue
+	limit := cs.proc.env.pollSize()
 	for ; len(cs.ready) < limit && i < len(queue) && queue[i].Due <= now; i++ {
 		if i+prefetchDistance < len(queue) {
 			sim.Prefetch(cs.proc.env.Sched.At(queue[i+prefetchDistance].Ref()))
@@ -175,7 +179,8 @@ func (cs *connections) receive(d sim.Delivery) {
 	if m.Sent < cs.proc.connsClosedAt && cs.handleInKernel(d.Ref(), m) {
 		return
 	}
-	if !isRequest || env.threading.mode != ownedConnections { // Otherwise an I/O thread has already set the arrival time.
+	if !isRequest || env.threading.mode != ownedConnections {
+		// Otherwise an I/O thread has already set the arrival time.
 		m.Arrived = d.Due
 	}
 	switch {
@@ -412,7 +417,8 @@ func (cs *connections) behindUnread(m *wire.Message) bool {
 // replication link.
 func isFromPrimary(m *wire.Message) bool {
 	switch m.Kind {
-	case wire.MsgReplicate, wire.MsgHandshakeOK, wire.MsgNotReady, wire.MsgContinue, wire.MsgFullResync, wire.MsgSnapshot, wire.MsgPrimaryKeepalive:
+	case wire.MsgReplicate, wire.MsgHandshakeOK, wire.MsgNotReady, wire.MsgContinue, wire.MsgFullResync,
+		wire.MsgSnapshot, wire.MsgPrimaryKeepalive:
 		return true
 	case wire.MsgClosed:
 		return m.Flags&wire.FlagReplicaLink != 0

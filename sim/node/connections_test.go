@@ -50,7 +50,8 @@ func TestStreamIsReadOncePerCycle(t *testing.T) {
 	n, limit := h.nodes[1], uint64(h.Behavior.StreamRead)
 	n.readMessage(0, &readyConn{msg: &wire.Message{Kind: wire.MsgReplicate, Conn: 1, Size: size, Offset: size}})
 	n.readMessage(0, &readyConn{msg: &wire.Message{Kind: wire.MsgReplicate, Conn: 1, Size: 10, Offset: size + 10}})
-	if unread := n.conns.fromPrimary.all(); n.Offset() != limit || len(unread) != 2 || uint64(unread[0].msg.Size) != size-limit {
+	unread := n.conns.fromPrimary.all()
+	if n.Offset() != limit || len(unread) != 2 || uint64(unread[0].msg.Size) != size-limit {
 		t.Errorf("offset = %d with %d unread messages, want %d with 2", n.Offset(), len(unread), limit)
 	}
 }

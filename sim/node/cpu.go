@@ -25,7 +25,8 @@ func (p *process) spend(at sim.Time, c serverstats.Category, d time.Duration) si
 func (p *process) spendOnHost(at sim.Time, c serverstats.Category, d time.Duration) sim.Time {
 	end, throttled := p.cpu.Run(at, d)
 	p.usage.AddWork(c, at, at.Add(d))
-	if at = at.Add(d); at < end {
+	at = at.Add(d)
+	if at < end {
 		p.addDelay(serverstats.CoreWait, at, end.Add(-throttled))
 		p.addDelay(serverstats.Throttled, end.Add(-throttled), end)
 		p.offCore += throttled

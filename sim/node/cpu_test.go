@@ -23,7 +23,8 @@ func TestCostOfSet(t *testing.T) {
 
 	stream := costs.Write + time.Duration(2*r.RequestBytes())
 	var want [serverstats.Categories]time.Duration
-	want[serverstats.EventLoop], want[serverstats.Reads], want[serverstats.Executing(wire.SET)] = costs.Cycle, costs.Read, 50_000
+	want[serverstats.EventLoop], want[serverstats.Reads], want[serverstats.Executing(wire.SET)] = costs.Cycle,
+		costs.Read, 50_000
 	want[serverstats.Replication], want[serverstats.Writes] = costs.ReplicationFeed+2*stream, costs.Write
 	for c := range serverstats.Categories {
 		if got := h.nodes[0].Usage().Work(c); got != want[c] {
@@ -111,7 +112,14 @@ func TestUsageCoversMeasurementWindow(t *testing.T) {
 	if got, want := h.Meter.Slots()[7], (serverstats.SlotUsage{Commands: 1, Work: 6 * time.Microsecond}); got != want {
 		t.Errorf("slot 7 usage = %+v, want %+v", got, want)
 	}
-	want := serverstats.CallUsage{Count: 1, TotalKeys: 1, ReplyBytes: 7 + 40, Work: 6 * time.Microsecond, Longest: 10 * time.Microsecond, Keys: 1}
+	want := serverstats.CallUsage{
+		Count:      1,
+		TotalKeys:  1,
+		ReplyBytes: 7 + 40,
+		Work:       6 * time.Microsecond,
+		Longest:    10 * time.Microsecond,
+		Keys:       1,
+	}
 	if got := u.Calls[wire.GET]; got != want {
 		t.Errorf("GET usage = %+v, want %+v", got, want)
 	}

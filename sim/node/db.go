@@ -271,7 +271,11 @@ func (db *database) propagateChange(key wire.Key, change keyspace.Change) {
 	if db.keys.Resizes(key) {
 		elements, bytes := db.keys.Elements[key], db.keys.Values[key]
 		db.keys.SetListSize(key, keyspace.ListSize{Elements: elements, Bytes: bytes})
-		db.repl.RecordEffect(replication.Effect{Kind: replication.ListResized, Key: key, Size: [2]uint32{elements, bytes}})
+		db.repl.RecordEffect(replication.Effect{
+			Kind: replication.ListResized,
+			Key:  key,
+			Size: [2]uint32{elements, bytes},
+		})
 	}
 	switch change {
 	case keyspace.Added:

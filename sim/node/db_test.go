@@ -25,7 +25,8 @@ func TestMissingKeys(t *testing.T) {
 		}
 		r := h.do(node, wire.Message{Command: wire.MGET, Size: valueBytes, Flags: wire.FlagReadonly}, 1, 2)
 		if misses := h.nodes[node].Usage().Misses; r.Size != valueBytes/2 || misses != 2 {
-			t.Errorf("node %d: MGET returns %d bytes per key, misses = %d; want %d, 2", node, r.Size, misses, valueBytes/2)
+			t.Errorf("node %d: MGET returns %d bytes per key, misses = %d; want %d, 2",
+				node, r.Size, misses, valueBytes/2)
 		}
 	}
 }
@@ -33,7 +34,8 @@ func TestMissingKeys(t *testing.T) {
 func TestPopFromMissingListIsNotReplicated(t *testing.T) {
 	h := newHarness(t, standalone("redis-7.0").withCollection(keyspace.List, 0))
 	h.nodes[0].DB().Delete(0)
-	if r := h.do(0, wire.Message{Command: wire.LPOP, Size: 1000}); r.Flags&wire.FlagNil == 0 || h.nodes[0].Offset() != 0 {
+	r := h.do(0, wire.Message{Command: wire.LPOP, Size: 1000})
+	if r.Flags&wire.FlagNil == 0 || h.nodes[0].Offset() != 0 {
 		t.Errorf("flags = %b, offset = %d; want a nil reply and offset 0", r.Flags, h.nodes[0].Offset())
 	}
 }
@@ -61,7 +63,8 @@ func TestBigKeyCosts(t *testing.T) {
 		{wire.HSET, nil, false},
 	} {
 		h := newHarness(t, clustered("redis-7.0", 0).withCollection(keyspace.Hash, 100_000))
-		if r := h.expect(wire.OK, 0, wire.Message{Command: tt.command}, tt.keys...); (r.ExecTime > 10*time.Millisecond) != tt.slow {
+		r := h.expect(wire.OK, 0, wire.Message{Command: tt.command}, tt.keys...)
+		if (r.ExecTime > 10*time.Millisecond) != tt.slow {
 			t.Errorf("%v %v takes %v, want slow = %v", tt.command, tt.keys, r.ExecTime, tt.slow)
 		}
 	}

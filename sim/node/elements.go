@@ -38,7 +38,8 @@ func (db *database) linearCost(m *wire.Message) time.Duration {
 	}
 	for _, k := range db.proc.keysOf(m) {
 		value, _ := db.keys.CollectionAt(k.Key)
-		mean += time.Duration(value.Elements)*costs.Commands[m.Command].Element + costs.UncachedCost(value.Type, value.Elements)
+		mean += time.Duration(value.Elements)*costs.Commands[m.Command].Element +
+			costs.UncachedCost(value.Type, value.Elements)
 	}
 	return mean
 }
@@ -71,7 +72,8 @@ func (db *database) countedCost(m *wire.Message, value keyspace.Collection, isCo
 	}
 	switch {
 	case isCollection && (class == wire.Ranged || m.Command.ReturnsValues() || m.Command.Removes()):
-		if n = min(n, value.Elements); m.Command.ReturnsValues() {
+		n = min(n, value.Elements)
+		if m.Command.ReturnsValues() {
 			m.Size = int64(uint64(value.Bytes) * uint64(n) / uint64(max(1, value.Elements)))
 		}
 	case n == wire.All:

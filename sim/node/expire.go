@@ -29,7 +29,8 @@ func (db *database) setExpire(at sim.Time, m *wire.Message) (isLock bool) {
 	}
 	for _, k := range db.proc.keysOf(m) {
 		old := x.At[k.Key]
-		if x.SetExpire(at, m, k.Key); x.At[k.Key] != old {
+		x.SetExpire(at, m, k.Key)
+		if x.At[k.Key] != old {
 			db.propagateExpire(at, replication.KeyExpires, k.Key, x.At[k.Key])
 		}
 	}

@@ -43,7 +43,8 @@ func (n *Node) flushallCommand(at sim.Time, m *wire.Message) sim.Time {
 // lazyfree-lazy-user-flush setting to a command that has neither SYNC nor ASYNC.
 func (n *Node) flush(at sim.Time, e replication.Effect) sim.Time {
 	p, db := &n.proc, &n.db
-	lazy := e.FlushMode == wire.FlushAsync || e.FlushMode == wire.FlushDefault && db.keys.Lazy(db.keys.Memory.LazyFlush) ||
+	lazy := e.FlushMode == wire.FlushAsync ||
+		e.FlushMode == wire.FlushDefault && db.keys.Lazy(db.keys.Memory.LazyFlush) ||
 		n.env.Behavior.FlushBlocksOnlyCaller
 	keys, work := db.flushCost()
 	db.keys.Flush(db.repl.Primary)

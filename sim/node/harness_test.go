@@ -372,7 +372,8 @@ func (h *harness) Happened(e wire.Event) {
 }
 
 func (h *harness) Applied(node sim.ActorID, offset uint64) {
-	h.applied = append(h.applied, logLine{h.Sched.Now(), fmt.Sprintf("replica %d applies up to offset %d", node, offset)})
+	h.applied = append(h.applied,
+		logLine{h.Sched.Now(), fmt.Sprintf("replica %d applies up to offset %d", node, offset)})
 }
 
 func (h *harness) Unacknowledged(node sim.ActorID, _ wire.Key, offset uint64) {

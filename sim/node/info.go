@@ -32,7 +32,9 @@ import (
 // If the cluster bus is not simulated, CLUSTER commands return the same error as a
 // standalone server.
 func (n *Node) Info(now sim.Time, command string) string {
-	keys, view, self := &n.db.keys, n.router.view, slots.Owner(n.ID())
+	keys := &n.db.keys
+	view := n.router.view
+	self := slots.Owner(n.ID())
 	words := strings.Fields(command)
 	limit, err := strconv.Atoi(words[len(words)-1])
 	if err != nil {
@@ -118,7 +120,8 @@ func (n *Node) ConfigGet(patterns ...string) []any {
 		add("cluster-replica-validity-factor", g.ReplicaValidityFactor)
 		add("cluster-require-full-coverage", g.RequireFullCoverage)
 	}
-	if slices.Contains(patterns, "cluster-databases") { // valkey-cli 9 aborts a reshard without it, whatever the server's version.
+	if slices.Contains(patterns, "cluster-databases") {
+		// valkey-cli 9 aborts a reshard without it, whatever the server's version.
 		add("cluster-databases", 1)
 	}
 	add("databases", 1)

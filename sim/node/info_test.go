@@ -33,7 +33,8 @@ func TestInfo(t *testing.T) {
 			t.Errorf("%s does not contain %q:\n%.500s", tt[0], tt[1], got)
 		}
 	}
-	if got := newHarness(t, standalone("redis-7.0")).nodes[0].Info(0, "cluster info"); !strings.Contains(got, "disabled") {
+	if got := newHarness(t, standalone("redis-7.0")).nodes[0].Info(0, "cluster info"); !strings.Contains(got,
+		"disabled") {
 		t.Errorf("CLUSTER INFO on a standalone server = %q", got)
 	}
 }

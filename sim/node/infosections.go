@@ -50,7 +50,8 @@ func (n *Node) InfoSections(now sim.Time, names ...string) string {
 	w := &infoWriter{Node: n, now: now}
 	has := func(name string) bool { return slices.Contains(names, name) }
 	for _, s := range infoSections {
-		if has(strings.ToLower(s.title)) || has("all") || has("everything") || s.isDefault && (has("default") || len(names) == 0) {
+		if has(strings.ToLower(s.title)) || has("all") || has("everything") ||
+			s.isDefault && (has("default") || len(names) == 0) {
 			if w.text.Len() > 0 {
 				w.text.WriteString("\r\n")
 			}
@@ -235,7 +236,8 @@ func (w *infoWriter) latencyStats() {
 	for _, name := range slices.Sorted(maps.Keys(w.stats.byName)) {
 		if h := w.stats.byName[name].latency; h.Count() > 0 {
 			usec := func(p float64) float64 { return float64(h.Quantile(p)) / 1e3 }
-			w.field("latency_percentiles_usec_"+name, fmt.Sprintf("p50=%.3f,p99=%.3f,p99.9=%.3f", usec(0.5), usec(0.99), usec(0.999)))
+			w.field("latency_percentiles_usec_"+name,
+				fmt.Sprintf("p50=%.3f,p99=%.3f,p99.9=%.3f", usec(0.5), usec(0.99), usec(0.999)))
 		}
 	}
 }

@@ -108,7 +108,9 @@ const ioLookahead = 200 * time.Microsecond
 
 // Wake reads requests from the network and passes them to the main thread.
 func (t *ioThreads) Wake(now sim.Time) {
-	p, sched, costs := t.proc, t.proc.env.Sched, t.proc.env.Costs
+	p := t.proc
+	sched := t.proc.env.Sched
+	costs := t.proc.env.Costs
 	constrained := p.cpu != nil && p.cpu.Constrained() && p.up()
 	if constrained {
 		if ready := p.cpu.NextCore(p.cpu.ThrottledUntil(now)); ready > now {
@@ -157,7 +159,9 @@ func (t *ioThreads) run(now, readyAt sim.Time, conn uint64, writing bool, syscal
 		work += syscall
 		w.start = start
 	}
-	w.end, w.conn, w.writing = t.spend(start, worker, work), conn, writing
+	w.end = t.spend(start, worker, work)
+	w.conn = conn
+	w.writing = writing
 	return w.end
 }
 
@@ -231,7 +235,8 @@ func (t *ioThreads) readInParallel(at sim.Time, ready []readyConn) sim.Time {
 			clients++
 		}
 	}
-	if t.preparsed = env.threading.fansOut(clients); !t.preparsed {
+	t.preparsed = env.threading.fansOut(clients)
+	if !t.preparsed {
 		return at
 	}
 	perThread := (clients + env.threading.threads - 1) / env.threading.threads
@@ -281,7 +286,8 @@ func (t *ioThreads) savings(m *wire.Message, conns *connections) time.Duration {
 	if t.formatsReplies(conns.ready) {
 		d += env.Costs.Reply
 	}
-	if batch := min(env.threading.prefetchBatch, len(conns.ready)); batch > 1 && m.Command.HasKeys() && env.Costs.MemoryAccess > 0 {
+	batch := min(env.threading.prefetchBatch, len(conns.ready))
+	if batch > 1 && m.Command.HasKeys() && env.Costs.MemoryAccess > 0 {
 		stall := env.Costs.MemoryAccess * time.Duration(t.cacheMisses(m))
 		d += stall - stall/time.Duration(batch)
 	}
@@ -317,7 +323,8 @@ func (t *ioThreads) cacheMisses(m *wire.Message) (misses int) {
 // (handleClientsWithPendingWritesUsingThreads).
 func (t *ioThreads) beginWrites(at sim.Time, ready []readyConn, pending []*outbuf.Buffer) sim.Time {
 	p, env := t.proc, t.proc.env
-	if t.replyCost = 0; t.formatsReplies(ready) {
+	t.replyCost = 0
+	if t.formatsReplies(ready) {
 		t.replyCost = env.Costs.Reply
 	}
 	if !env.threading.fansOut(len(ready) + len(pending)) {
@@ -334,7 +341,9 @@ func (t *ioThreads) beginWrites(at sim.Time, ready []readyConn, pending []*outbu
 	}
 	// With too few cores, each thread writes when its turn comes, so the clients
 	// send their next requests while the main thread is still waiting.
-	t.joinAt, t.turn, t.waitOn = t.startSpinning(at), 0, serverstats.Writes
+	t.joinAt = t.startSpinning(at)
+	t.turn = 0
+	t.waitOn = serverstats.Writes
 	for i := 1; i < env.threading.threads; i++ {
 		t.clocks = append(t.clocks, at.Add(t.joinAt.Sub(at)*time.Duration(i)/time.Duration(env.threading.threads)))
 	}
@@ -353,12 +362,16 @@ func (t *ioThreads) endWrites(at sim.Time) sim.Time {
 }
 
 // Write implements [outbuf.Threads]. Every write to a client goes through this method.
-func (t *ioThreads) Write(at sim.Time, class *outbuf.Class, conn uint64, work time.Duration) (next, sent sim.Time, mainWork time.Duration) {
+func (t *ioThreads) Write(
+	at sim.Time, class *outbuf.Class, conn uint64, work time.Duration,
+) (next, sent sim.Time, mainWork time.Duration) {
 	p, env := t.proc, t.proc.env
 	p.usage.Total.Writes++
 	thread := 0
 	if t.fannedOut() { // The connections are assigned in round-robin order.
-		thread, t.turn, t.waitOn = t.turn, (t.turn+1)%env.threading.threads, class.Category
+		thread = t.turn
+		t.turn = (t.turn + 1) % env.threading.threads
+		t.waitOn = class.Category
 		mainWork = env.Costs.IOThreadDispatch
 	}
 	switch {

@@ -91,7 +91,8 @@ func (n *Node) Restart(now sim.Time, keepData bool) {
 	n.env.Net.ProcessStarted(n.ID())
 	firstStart := !n.EverStarted()
 	n.proc.start(now)
-	if n.proc.usage.Total = (serverstats.Totals{}); n.stats != nil {
+	n.proc.usage.Total = (serverstats.Totals{})
+	if n.stats != nil {
 		n.EnableCommandStats()
 	}
 	n.proc.emit(now, wire.EventRestart, flag(keepData), flag(firstStart))
@@ -152,7 +153,9 @@ func (n *Node) Resume(now sim.Time) {
 // remain until Restart decides whether they survive.
 func (n *Node) clearMemory(now sim.Time) {
 	n.eachMessage(func(ref sim.Ref) { n.proc.discard(now, ref) })
-	n.loop, n.script, n.blocked = newEventLoop(), busyScript{}, blockedClients{}
+	n.loop = newEventLoop()
+	n.script = busyScript{}
+	n.blocked = blockedClients{}
 	n.monitors.clients, n.loader = nil, loader{}
 	n.onKeys.reset()
 	n.conns.reset()

@@ -35,7 +35,8 @@ func TestRandomFaults(t *testing.T) {
 			resyncs += h.resyncs
 		})
 	}
-	if resets, busy := statuses[wire.ConnectionError], statuses[wire.BusyScript]; resets < 100 || busy < 1000 || resyncs < 100 {
+	resets, busy := statuses[wire.ConnectionError], statuses[wire.BusyScript]
+	if resets < 100 || busy < 1000 || resyncs < 100 {
 		t.Errorf("the faults caused only %d resets, %d BUSY errors and %d resyncs", resets, busy, resyncs)
 	}
 }

@@ -26,7 +26,8 @@ func (l *loader) ignores(m *wire.Message) bool {
 	if !l.active || l.fromPrimary {
 		return false
 	}
-	return m.Kind == wire.MsgBus || (m.Kind == wire.MsgAccept || m.Kind == wire.MsgClosed) && m.Flags&wire.FlagReplicaLink == 0
+	return m.Kind == wire.MsgBus ||
+		(m.Kind == wire.MsgAccept || m.Kind == wire.MsgClosed) && m.Flags&wire.FlagReplicaLink == 0
 }
 
 // nextChunk consumes the next chunk of the snapshot and returns its size.
@@ -57,7 +58,8 @@ func (n *Node) rdbLoadProgressCallback(now sim.Time) {
 			n.applyReplication(at)
 		}
 		at = n.processEventsWhileBlocked(at)
-		if finished = l.remaining == 0; finished {
+		finished = l.remaining == 0
+		if finished {
 			n.finishLoading(at)
 		} else {
 			at = p.spend(at, serverstats.Loading, transferTime(l.nextChunk(), n.env.LoadRate))

@@ -23,7 +23,8 @@ func (h *harness) openSlot(source, target int) {
 // setSlot runs CLUSTER SETSLOT for slot 0 and checks that it succeeds.
 func (h *harness) setSlot(node int, action wire.SlotAction, other int) {
 	h.t.Helper()
-	if a := h.order(node, migration.AdminCommand{Command: wire.SETSLOT, Action: action, Node: slots.Owner(other)}); a.Failed() {
+	a := h.order(node, migration.AdminCommand{Command: wire.SETSLOT, Action: action, Node: slots.Owner(other)})
+	if a.Failed() {
 		h.t.Fatalf("SETSLOT %v on node %d failed: %+v", action, node, a)
 	}
 }
@@ -94,7 +95,13 @@ func TestMigrateErrors(t *testing.T) {
 		{replace: true, want: wire.OK},
 		{want: wire.NoKey},
 	} {
-		o := migration.AdminCommand{Command: wire.MIGRATE, Node: 1, Keys: []wire.Key{7}, Copy: step.copy, Replace: step.replace}
+		o := migration.AdminCommand{
+			Command: wire.MIGRATE,
+			Node:    1,
+			Keys:    []wire.Key{7},
+			Copy:    step.copy,
+			Replace: step.replace,
+		}
 		if got := h.order(0, o).Status; got != step.want {
 			t.Errorf("%+v: MIGRATE returned %v", step, got)
 		}

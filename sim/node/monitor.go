@@ -44,7 +44,8 @@ func (n *Node) AddMonitors(delta int) {
 
 // feed formats command m for the monitors (replicationFeedMonitors).
 func (ms *monitors) feed(at sim.Time, m *wire.Message) sim.Time {
-	if ms.clients = slices.DeleteFunc(ms.clients, func(c *monitor) bool { return c.closed }); len(ms.clients) == 0 {
+	ms.clients = slices.DeleteFunc(ms.clients, func(c *monitor) bool { return c.closed })
+	if len(ms.clients) == 0 {
 		return at
 	}
 	for _, c := range ms.clients {

@@ -27,7 +27,8 @@ func (o *outbox) add(m wire.Message) {
 func (o *outbox) flush(at sim.Time) sim.Time {
 	p := o.proc
 	for i, ref := range o.queue {
-		if at = p.spend(at, serverstats.Replication, p.env.Costs.Write); at > p.killAt {
+		at = p.spend(at, serverstats.Replication, p.env.Costs.Write)
+		if at > p.killAt {
 			o.queue = o.queue[i:]
 			return at
 		}

@@ -124,7 +124,8 @@ func (d *disk) flushAppendOnlyFile(at sim.Time, db *database, child *childProces
 			d.lastFsync = at // Redis counts this as the start of another fsync.
 			at = d.wait(at, d.fsyncUntil.Sub(at))
 		}
-		work := env.Costs.StreamWrite(bytes) - env.Costs.Encryption(bytes) + time.Duration(db.dirty-d.aofDirty)*env.Costs.AOFAppend
+		work := env.Costs.StreamWrite(bytes) - env.Costs.Encryption(bytes) +
+			time.Duration(db.dirty-d.aofDirty)*env.Costs.AOFAppend
 		at = d.proc.spend(at, serverstats.AppendOnlyFile, work)
 		d.aofOffset, d.aofDirty, d.postponedSince = db.repl.Offset, db.dirty, 0
 		d.aofSize += bytes
@@ -183,7 +184,8 @@ func (d *disk) nextJob(at sim.Time, db *database) (job childJob, due bool) {
 		d.aofSize += d.aofBaseSize
 	}
 	growth := d.aofSize*100/d.aofBaseSize - 100
-	return rewriteAOF, env.RewritePercentage > 0 && d.aofSize > env.RewriteMinSize && growth >= int64(env.RewritePercentage)
+	return rewriteAOF, env.RewritePercentage > 0 && d.aofSize > env.RewriteMinSize &&
+		growth >= int64(env.RewritePercentage)
 }
 
 // beginSave records the start of a job that writes a file of the given size

@@ -43,7 +43,9 @@ func (db *database) feedCalls(m *wire.Message, calls []wire.Call) (all replicati
 		if call.Command.Writes() {
 			sub, onKey := db.callMessage(m, call)
 			part := db.feed(&sub, min(db.callCost(&sub, onKey), m.ExecTime-all.Work))
-			all.Bytes, all.Work, writes = all.Bytes+part.Bytes, all.Work+part.Work, writes+1
+			all.Bytes = all.Bytes + part.Bytes
+			all.Work = all.Work + part.Work
+			writes = writes + 1
 		}
 	}
 	if writes > 1 {

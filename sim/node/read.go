@@ -12,7 +12,8 @@ func (n *Node) readQueries(at sim.Time) sim.Time {
 	l, cs := &n.loop, &n.conns
 	if m := l.pending; m != nil {
 		l.pending = nil
-		if at = n.resumeCommand(at, &cs.ready[l.next], l.pendingRef, m); l.halted {
+		at = n.resumeCommand(at, &cs.ready[l.next], l.pendingRef, m)
+		if l.halted {
 			return at
 		}
 		l.next++
@@ -153,7 +154,8 @@ func (n *Node) readMessage(at sim.Time, c *readyConn) sim.Time {
 		return n.replicaWritable(at, m)
 	case wire.MsgSyncSlotsReply:
 		end, export := n.migrator.atomic.HandleReply(at, m)
-		if at = n.applyMigration(at, end); export != nil {
+		at = n.applyMigration(at, end)
+		if export != nil {
 			at = n.sendSlotSnapshot(at, export)
 		}
 	case wire.MsgChildProgress:

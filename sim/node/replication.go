@@ -131,7 +131,9 @@ func (r *replicator) feed(at sim.Time) sim.Time {
 // writeToReplica writes the snapshot file or the stream to replica i until there is
 // nothing left or its socket is full (sendBulkToSlave, writeToClient).
 func (r *replicator) writeToReplica(at sim.Time, i int) sim.Time {
-	p, env, replica := r.proc, r.proc.env, r.state.Replicas[i].ID
+	p := r.proc
+	env := r.proc.env
+	replica := r.state.Replicas[i].ID
 	for written := int64(0); ; {
 		m, ok := r.state.Next(i)
 		if !ok {
@@ -344,7 +346,8 @@ func (n *Node) CutReplication(now sim.Time, d time.Duration) {
 		About: slots.Owner(n.repl.state.Link.Primary)})
 	state := n.repl.state
 	wasOpen := state.Break(at, at.Add(d))
-	if at = n.applyReplication(at); wasOpen && n.Awake() && !n.loader.active {
+	at = n.applyReplication(at)
+	if wasOpen && n.Awake() && !n.loader.active {
 		// The reset takes half a round trip to reach the replica, and its SYN the other half.
 		at = at.Add(n.env.Net.RoundTrip(n.ID(), state.Link.Primary, wire.NewOpID(wire.NodeWorkload, uint64(n.ID()))))
 		state.Reconnect(at)

@@ -16,7 +16,8 @@ func TestCycleWithOver4GiBIsReplicated(t *testing.T) {
 		h.send(0, 0, wire.Message{Command: wire.SET, Size: 512 << 20})
 	}
 	h.run()
-	if primary, replica := h.nodes[0].Usage().BytesIn, h.nodes[1].Usage().BytesIn; primary < 5<<30 || replica != primary {
+	primary, replica := h.nodes[0].Usage().BytesIn, h.nodes[1].Usage().BytesIn
+	if primary < 5<<30 || replica != primary {
 		t.Errorf("the primary read %d bytes and its replica %d", primary, replica)
 	}
 }
@@ -30,9 +31,11 @@ func TestDisklessSyncIsLimitedByNetwork(t *testing.T) {
 	h.nodes[1].Restart(0, false)
 	h.advance(3 * time.Second)
 	if child := &h.nodes[0].child; !child.active || h.nodes[1].InSync() {
-		t.Errorf("after 3s: child active = %v, replica in sync = %v; want true, false", child.active, h.nodes[1].InSync())
+		t.Errorf("after 3s: child active = %v, replica in sync = %v; want true, false",
+			child.active, h.nodes[1].InSync())
 	}
 	if h.run(); !h.nodes[1].InSync() || h.count(wire.EventFullResync) != 1 {
-		t.Errorf("in sync = %v after %d full resyncs, want true after 1", h.nodes[1].InSync(), h.count(wire.EventFullResync))
+		t.Errorf("in sync = %v after %d full resyncs, want true after 1",
+			h.nodes[1].InSync(), h.count(wire.EventFullResync))
 	}
 }

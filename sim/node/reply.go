@@ -28,7 +28,8 @@ func (n *Node) handleClientsWithPendingWrites(at sim.Time) sim.Time {
 	at = n.outbox.flush(at)
 	firstWriter := -1
 	if repl := n.repl.state; repl.HasPending() || repl.CatchUp {
-		if firstWriter = n.conns.firstWriter(); repl.CatchUp || firstWriter < 0 {
+		firstWriter = n.conns.firstWriter()
+		if repl.CatchUp || firstWriter < 0 {
 			repl.CatchUp, firstWriter = false, -1
 			at = n.feedReplicas(at)
 		}
@@ -46,13 +47,15 @@ func (n *Node) handleClientsWithPendingWrites(at sim.Time) sim.Time {
 		if i == firstWriter {
 			at = n.feedReplicas(at)
 		}
-		if at = n.out.writeToClient(at, &ready[i]); at > n.loop.limit && !n.io.fannedOut() {
+		at = n.out.writeToClient(at, &ready[i])
+		if at > n.loop.limit && !n.io.fannedOut() {
 			n.loop.halted, n.conns.ready = true, ready[:i]
 			return at
 		}
 	}
 	if start := at; len(buffers.Pending()) > 0 {
-		if at = buffers.FlushPending(at); n.env.PubSub != nil {
+		at = buffers.FlushPending(at)
+		if n.env.PubSub != nil {
 			n.proc.usage.RecordBlock(serverstats.FanOut, start, at)
 		}
 	}
@@ -184,8 +187,11 @@ func (s *socket) Prepare(_ sim.Time, bytes int64) (int64, time.Duration) {
 
 // fill records a write whose last byte is delivered at the given time.
 func (s *socket) fill(bytes int64, arrival sim.Time) {
-	if s.filled += bytes; s.filled >= halfWindow {
-		s.filled, s.WritableAt, s.lastArrival = 0, max(s.WritableAt, s.lastArrival), arrival
+	s.filled += bytes
+	if s.filled >= halfWindow {
+		s.filled = 0
+		s.WritableAt = max(s.WritableAt, s.lastArrival)
+		s.lastArrival = arrival
 	}
 }
 
@@ -217,7 +223,8 @@ func (q *replyQueue) Send(at sim.Time, bytes int64, _ time.Duration) {
 		left, q.written = left-rest, 0
 		arrival = p.sendReply(at, q.replies.Pop(p.env.Sched), m, rest)
 	}
-	if q.fill(bytes, arrival); q.replies.Empty() {
+	q.fill(bytes, arrival)
+	if q.replies.Empty() {
 		q.writer.remove(q)
 	}
 }

@@ -41,7 +41,8 @@ func TestOutputBufferLimit(t *testing.T) {
 		{"below hard limit", OutputLimit{Hard: size + 1000}, wire.OK},
 		{"above hard limit", OutputLimit{Hard: size}, wire.ConnectionError},
 		{"briefly above soft limit", OutputLimit{Soft: 4 << 20, SoftTime: 3 * time.Second}, wire.OK},
-		{"above soft limit for too long", OutputLimit{Soft: 4 << 20, SoftTime: 300 * time.Millisecond}, wire.ConnectionError},
+		{"above soft limit for too long", OutputLimit{Soft: 4 << 20, SoftTime: 300 * time.Millisecond},
+			wire.ConnectionError},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := standalone("redis-7.0")

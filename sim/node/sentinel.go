@@ -84,7 +84,10 @@ func (s *Sentinel) receive(now sim.Time, ref sim.Ref, m *wire.Message) {
 		net.Bounce(now, s.ID(), ref, m)
 		return
 	case m.Kind == wire.MsgRequest: // SENTINEL GET-MASTER-ADDR-BY-NAME
-		m.Kind, m.QueueTime, m.ExecTime, m.Size = wire.MsgReply, 0, 0, wire.AddressBytes
+		m.Kind = wire.MsgReply
+		m.QueueTime = 0
+		m.ExecTime = 0
+		m.Size = wire.AddressBytes
 		if connClosed {
 			m.Status = wire.ConnectionError
 		}

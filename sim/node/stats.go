@@ -166,7 +166,8 @@ func (s *commandStats) recordEvent(at sim.Time, took time.Duration, name string)
 	if s == nil {
 		return
 	}
-	if s.count(at, s.named(name), took); s.isSlow(took) {
+	s.count(at, s.named(name), took)
+	if s.isSlow(took) {
 		s.log(at, took, []any{strings.ToUpper(name)}, "127.0.0.1:0")
 	}
 }
@@ -214,7 +215,8 @@ func (s *commandStats) logIfSlow(at sim.Time, m *wire.Message) {
 
 func (s *commandStats) log(at sim.Time, took time.Duration, args []any, client string) {
 	entry := slowlogEntry{s.nextSlowlogID, at, took, args, client}
-	if s.slowlog = append(s.slowlog, entry); len(s.slowlog) > slowlogMaxLen {
+	s.slowlog = append(s.slowlog, entry)
+	if len(s.slowlog) > slowlogMaxLen {
 		s.slowlog = s.slowlog[1:]
 	}
 	s.nextSlowlogID++

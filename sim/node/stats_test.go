@@ -20,7 +20,8 @@ func TestSlowlogExtendCall(t *testing.T) {
 		s.recordCall(0, m, 0)
 		m.ExecTime += wait
 		s.extendCall(0, m, wait)
-		if len(s.slowlog) != 1 || s.slowlog[0].took != work+wait || s.of(wire.MIGRATE).work != work+wait || s.nextSlowlogID != 1 {
+		if len(s.slowlog) != 1 || s.slowlog[0].took != work+wait || s.of(wire.MIGRATE).work != work+wait ||
+			s.nextSlowlogID != 1 {
 			t.Errorf("work = %v, wait = %v: slowlog = %+v", work, wait, s.slowlog)
 		}
 	}

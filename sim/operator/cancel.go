@@ -9,7 +9,8 @@ import (
 // timeOut stops the job of a session whose command has timed out.
 func (o *Operator) timeOut(now sim.Time, s *session) {
 	j := s.job
-	if j.Failures++; j.Failures == 1 {
+	j.Failures++
+	if j.Failures == 1 {
 		j.FirstFailure = migration.AdminReply{Status: wire.Timeout}
 	}
 	j.At, j.Stopped, j.moves = s.At, true, nil
@@ -21,7 +22,9 @@ func (o *Operator) timeOut(now sim.Time, s *session) {
 func (o *Operator) Interrupt(now sim.Time, event string) {
 	for _, s := range o.sessions {
 		if s.job != nil && s.job.Event == event {
-			s.job.Stopped, s.job.StopReason, s.job.moves = true, "it was interrupted", nil
+			s.job.Stopped = true
+			s.job.StopReason = "it was interrupted"
+			s.job.moves = nil
 			o.cancel(now, s)
 		}
 	}
@@ -30,7 +33,8 @@ func (o *Operator) Interrupt(now sim.Time, event string) {
 // cancel detaches s from its job. If a command is in flight, the session is not reused
 // until the reply arrives.
 func (o *Operator) cancel(now sim.Time, s *session) {
-	if s.pauseSeq = 0; s.inFlightSeq != 0 {
+	s.pauseSeq = 0
+	if s.inFlightSeq != 0 {
 		s.canceled = s.job
 	}
 	o.leave(now, s)

@@ -97,7 +97,8 @@ func (p *Pace) allows(now sim.Time, m *Monitor) bool {
 		inWindow = inWindow || span.From <= now && now < span.To
 	}
 	sample := m.Current(now)
-	return inWindow && (p.PauseAboveRate == 0 || sample.Throughput < p.PauseAboveRate) && (p.PauseAboveP99 == 0 || sample.P99 <= p.PauseAboveP99)
+	return inWindow && (p.PauseAboveRate == 0 || sample.Throughput < p.PauseAboveRate) &&
+		(p.PauseAboveP99 == 0 || sample.P99 <= p.PauseAboveP99)
 }
 
 // Migrations returns a record of every task, in start order. It returns nil if o is nil.

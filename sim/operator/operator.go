@@ -111,7 +111,9 @@ func (o *Operator) fix(now sim.Time, t *Task) {
 	o.recordStart(now, j)
 	index := o.freeSession()
 	s := o.sessions[index]
-	s.job, s.worker, s.Result = j, j.fixer, &j.fixer.Result
+	s.job = j
+	s.worker = j.fixer
+	s.Result = &j.fixer.Result
 	j.sessions++
 	o.send(now, index)
 }
@@ -171,10 +173,13 @@ func (o *Operator) startMove(now sim.Time, j *job, index int) {
 		s.atomic.Pull = o.Behavior.Atomic == versions.AtomicPull
 		s.atomic.Start(ranges, next.Source, next.Target)
 	} else {
-		if j.moves[0].First++; next.First == next.Last {
+		j.moves[0].First++
+		if next.First == next.Last {
 			j.moves = j.moves[1:]
 		}
-		s.worker, s.Result, s.mover.Tool = &s.mover, &s.mover.Result, j.tool
+		s.worker = &s.mover
+		s.Result = &s.mover.Result
+		s.mover.Tool = j.tool
 		s.mover.Start(next.First, next.Source, next.Target, o.others(next.Source, next.Target))
 	}
 	o.proceed(now, index)
@@ -259,7 +264,8 @@ func (o *Operator) setTimer(at sim.Time, index int, seq uint64) {
 func (o *Operator) leave(now sim.Time, s *session) {
 	j := s.job
 	s.job = nil
-	if j.sessions--; j.sessions == 0 {
+	j.sessions--
+	if j.sessions == 0 {
 		o.finishJob(now, j)
 	}
 }
@@ -296,7 +302,8 @@ func (o *Operator) handleTimer(now sim.Time, index int, seq uint64) {
 func (o *Operator) handleReply(now sim.Time, m *wire.Message) {
 	index := int(m.Handle) - 1
 	s := o.sessions[index]
-	if s.inFlightSeq = 0; s.canceled != nil {
+	s.inFlightSeq = 0
+	if s.canceled != nil {
 		s.canceled.recordExecTime(m)
 		s.canceled, s.conns[s.cmd.To] = nil, 0
 		return
@@ -339,18 +346,24 @@ func (o *Operator) finishMove(now sim.Time, index int) {
 		}
 	case &s.atomic:
 		t := &s.atomic.Status
-		j.PeakBuffered, j.Fork, j.Pause = max(j.PeakBuffered, t.PeakBuffered), max(j.Fork, t.Fork), max(j.Pause, t.Pause)
+		j.PeakBuffered = max(j.PeakBuffered, t.PeakBuffered)
+		j.Fork = max(j.Fork, t.Fork)
+		j.Pause = max(j.Pause, t.Pause)
 		j.Retries, j.Reason, moved = j.Retries+t.Retries, t.Reason, s.atomic.Len()
 	default:
-		j.Moved, j.Unfixed, moved = j.fixer.Fixed, j.fixer.Unfixed, 0
+		j.Moved = j.fixer.Fixed
+		j.Unfixed = j.fixer.Unfixed
+		moved = 0
 	}
 	if !s.Failed {
 		j.Moved += moved
 	} else {
-		if j.Failures++; j.Failures == 1 {
+		j.Failures++
+		if j.Failures == 1 {
 			j.FirstFailure = s.Failure
 		}
-		if j.At = s.At; !j.pace.SkipFailed {
+		j.At = s.At
+		if !j.pace.SkipFailed {
 			j.Stopped, j.moves = true, nil
 		}
 	}

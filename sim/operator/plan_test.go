@@ -28,7 +28,8 @@ func TestReshardToEach(t *testing.T) {
 	}
 	for _, m := range plan.Moves {
 		if m.Source > 2 || m.Target < 3 {
-			t.Errorf("slots %d-%d move from node %d to %d, want from an old node to a new one", m.First, m.Last, m.Source, m.Target)
+			t.Errorf("slots %d-%d move from node %d to %d, want from an old node to a new one",
+				m.First, m.Last, m.Source, m.Target)
 		}
 	}
 }

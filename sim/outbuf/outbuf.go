@@ -102,7 +102,8 @@ func (s *Buffers) Pending() []*Buffer { return s.pending }
 // Add appends bytes to b, to be written at the end of the cycle. It closes the connection
 // if that takes b over its limit.
 func (s *Buffers) Add(at sim.Time, b *Buffer, bytes int64) {
-	if s.grow(at, b, bytes); !b.listed {
+	s.grow(at, b, bytes)
+	if !b.listed {
 		b.listed, s.pending = true, append(s.pending, b)
 	}
 }
@@ -110,7 +111,8 @@ func (s *Buffers) Add(at sim.Time, b *Buffer, bytes int64) {
 // AddAndWrite is like Add, but writes at once unless b is already due to be written.
 // It returns when the main thread can continue.
 func (s *Buffers) AddAndWrite(at sim.Time, b *Buffer, bytes int64) sim.Time {
-	if s.grow(at, b, bytes); b.listed {
+	s.grow(at, b, bytes)
+	if b.listed {
 		return at
 	}
 	return s.write(at, b)
@@ -177,7 +179,8 @@ func (s *Buffers) write(at sim.Time, b *Buffer) sim.Time {
 	var bytes int64
 	var work time.Duration
 	if b.bytes > 0 && b.WritableAt <= at {
-		if bytes = b.bytes; !b.class.Uncapped {
+		bytes = b.bytes
+		if !b.class.Uncapped {
 			bytes = min(bytes, s.MaxWrite)
 		}
 		bytes, work = b.conn.Prepare(at, bytes)
@@ -185,7 +188,8 @@ func (s *Buffers) write(at sim.Time, b *Buffer) sim.Time {
 	if bytes > 0 {
 		var sent sim.Time
 		at, sent, work = s.Threads.Write(at, b.class, b.id, work)
-		if b.WritableAt = sent; sent != sim.Never { // A connection has one write in progress at a time.
+		b.WritableAt = sent
+		if sent != sim.Never { // A connection has one write in progress at a time.
 			b.bytes -= bytes
 			s.bytes -= bytes
 			b.conn.Send(sent, bytes, work)

@@ -37,7 +37,9 @@ const (
 // application processes in apps.
 func (c *Config) ClientConfig(apps *client.Config) client.Config {
 	cfg := c.Config
-	cfg.Processes, cfg.Cores, cfg.Pipelined = c.Pods*c.Workers, 1, true
+	cfg.Processes = c.Pods * c.Workers
+	cfg.Cores = 1
+	cfg.Pipelined = true
 	cfg.Zones = nil
 	for process := range cfg.Processes {
 		cfg.Zones = append(cfg.Zones, apps.Zone(process/c.Workers*apps.Processes/c.Pods))
@@ -48,7 +50,9 @@ func (c *Config) ClientConfig(apps *client.Config) client.Config {
 // appClientConfig adapts the applications' client configuration to a proxy. The
 // applications no longer deal with slots, and their connections open instantly.
 func appClientConfig(c client.Config) client.Config {
-	c.ReadFrom, c.InitialSlotMap, c.OnMoved = client.FromPrimary, client.SlotMapCurrent, client.MovedIgnore
+	c.ReadFrom = client.FromPrimary
+	c.InitialSlotMap = client.SlotMapCurrent
+	c.OnMoved = client.MovedIgnore
 	c.MaxRedirects, c.RefreshOnError, c.RefreshInterval, c.Stateless = 0, false, 0, false
 	c.RefreshOn, c.WhenDisconnected, c.CloseStaleConnections = nil, client.Connect, false
 	c.Pool.ConnectTimeout, c.Pool.KeepOpen, c.Pool.StrandsWaiters = 0, false, false

@@ -159,7 +159,10 @@ func (pd *pod) resetConn(now sim.Time, ref sim.Ref, m *wire.Message) {
 	if m.Kind == wire.MsgReply && m.Status == wire.OK && m.Command.IsCacheable() && m.Flags&wire.FlagCached != 0 {
 		pd.proxy.copies.Forget(m.CopyID)
 	}
-	m.Kind, m.Status, m.QueueTime, m.ExecTime = wire.MsgReply, wire.ConnectionError, 0, 0
+	m.Kind = wire.MsgReply
+	m.Status = wire.ConnectionError
+	m.QueueTime = 0
+	m.ExecTime = 0
 	*pd.proxy.request(ref) = requestState{arrived: now}
 	pd.sendReply(now, ref, m)
 }

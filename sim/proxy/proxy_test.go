@@ -27,7 +27,9 @@ type harness struct {
 }
 
 func newHarness(workers, cpus int) *harness {
-	sched, links, apps := sim.NewScheduler[wire.Message](), network.Config{}, client.Config{Processes: 1, Pipelined: true}
+	sched := sim.NewScheduler[wire.Message]()
+	links := network.Config{}
+	apps := client.Config{Processes: 1, Pipelined: true}
 	c := Config{Pods: 1, Workers: workers, Cores: cpus, CPUPerRequest: sim.Constant(2 * time.Millisecond), Assign: Even,
 		Config: client.Config{ReadFrom: client.FromPrimary, InitialSlotMap: client.SlotMapCurrent}}
 	backendConfig, span := c.ClientConfig(&apps), clientstats.NewSpan(0, 100*ms)

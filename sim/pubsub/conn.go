@@ -109,7 +109,8 @@ func (s *socket) add(arrival sim.Time, bytes int64) sim.Time {
 	} else {
 		s.segments.Push(segment{s.lastRead, bytes})
 	}
-	if s.unread += bytes; s.unread >= socketBytes {
+	s.unread += bytes
+	if s.unread >= socketBytes {
 		for i, left := s.segments.Head(), s.unread; left > writableBytes; i++ {
 			left -= s.segments.At(i).bytes
 			s.writableAt = s.segments.At(i).readAt

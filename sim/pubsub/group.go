@@ -84,7 +84,8 @@ func (g *group) eachReceiver(node slots.Owner, p *wire.Publication, f func(subsc
 		if homes[subscriber] == node {
 			f(subscriber)
 		}
-		if subscriber++; subscriber == g.pool {
+		subscriber++
+		if subscriber == g.pool {
 			subscriber = 0
 		}
 	}

@@ -118,7 +118,8 @@ func New(env Env, topics []Topic) *Hub {
 	skew := time.Duration(sim.Below(h.draw(), int(time.Second))) // offset of the servers' wall clock within its second
 	h.class = outbuf.Class{Category: serverstats.FanOut, Pushed: true,
 		Hard: env.Limit.HardBytes, Soft: env.Limit.SoftBytes, SoftTime: env.Limit.PubSubSoftTime,
-		Clock: func(at sim.Time) sim.Time { return at.Add(skew) / sim.Time(time.Second) * sim.Time(time.Second) }} // server.unixtime
+		// server.unixtime
+		Clock: func(at sim.Time) sim.Time { return at.Add(skew) / sim.Time(time.Second) * sim.Time(time.Second) }}
 	for _, t := range topics {
 		if t.Command == wire.PUBLISH {
 			h.patterns += t.Patterns

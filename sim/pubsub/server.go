@@ -65,7 +65,8 @@ func (h *Hub) connect(node slots.Owner, g *group, subscriber int) *conn {
 // Close disconnects the subscriber, which notices once it has read what is in its socket.
 func (c *conn) Close(at sim.Time) {
 	h := c.hub
-	if h.Stats.Overflows++; h.Stats.Overflows == 1 {
+	h.Stats.Overflows++
+	if h.Stats.Overflows == 1 {
 		h.Stats.FirstOverflow = Overflow{at, c.node, c.accepted, h.class.Hard > 0 && c.Bytes() >= h.class.Hard}
 	}
 	h.Stats.Discarded += c.queue.messages

@@ -123,7 +123,8 @@ func (b *Backlog) Sync(at sim.Time, key wire.Key, length int) {
 // counts the waiting jobs that the command deleted.
 func (b *Backlog) Drop(at sim.Time, key wire.Key, length int) {
 	before := b.Depth
-	if b.Sync(at, key, length); b.Depth < before && b.measuring(at) {
+	b.Sync(at, key, length)
+	if b.Depth < before && b.measuring(at) {
 		b.Dropped += uint64(before - b.Depth)
 	}
 }

@@ -13,7 +13,8 @@ func seconds(n int) sim.Time { return sim.Time(time.Duration(n) * time.Second) }
 
 // testBacklog returns a backlog for key 5 that is measured from 10 s to 20 s.
 func testBacklog(protocol string) *Backlog {
-	return newBacklog(&Group{Protocol: LookupProtocol(protocol), FirstKey: 5, Keys: 1}, clientstats.NewSpan(seconds(10), seconds(20)))
+	return newBacklog(&Group{Protocol: LookupProtocol(protocol), FirstKey: 5, Keys: 1},
+		clientstats.NewSpan(seconds(10), seconds(20)))
 }
 
 func TestBacklogMeasuresOnlyItsWindow(t *testing.T) {
@@ -31,7 +32,8 @@ func TestBacklogMeasuresOnlyItsWindow(t *testing.T) {
 			b.Added, b.Taken, b.MaxDepth, b.Depth, b.MeanDepth())
 	}
 	if b.Waits.Count() != 2 || b.Waits.Max() != 9*time.Second {
-		t.Errorf("%d waits of up to %v, want 2 of up to 9s, including the job that is left", b.Waits.Count(), b.Waits.Max())
+		t.Errorf("%d waits of up to %v, want 2 of up to 9s, including the job that is left",
+			b.Waits.Count(), b.Waits.Max())
 	}
 }
 
@@ -44,7 +46,8 @@ func TestBacklogSync(t *testing.T) {
 		b.Add(seconds(11), 5)
 		b.Add(seconds(12), 5)
 		if b.Sync(seconds(13), 5, c.stored); b.Len(0, 5) != c.want || b.Depth != c.want {
-			t.Errorf("%s with %d elements: length %d, depth %d, want %d", c.protocol, c.stored, b.Len(0, 5), b.Depth, c.want)
+			t.Errorf("%s with %d elements: length %d, depth %d, want %d",
+				c.protocol, c.stored, b.Len(0, 5), b.Depth, c.want)
 		}
 		want := map[string]time.Duration{"list": 3 * time.Second, "stream": 2 * time.Second}[c.protocol]
 		if b.Take(seconds(14), 0, 5); c.stored == 1 && b.Waits.Max() != want {

@@ -47,7 +47,8 @@ func (r *Registry) Available(at sim.Time, id wire.OpID, k wire.KeyRef, s Store) 
 	length, found := s.Length(at, k)
 	switch {
 	case b != nil && r.groups[id.Workload()].Protocol.UsesMarker():
-		if b.Sync(at, k.Key, length); b.queue(k.Key).marker {
+		b.Sync(at, k.Key, length)
+		if b.queue(k.Key).marker {
 			return 1
 		}
 	case b != nil:
@@ -162,7 +163,8 @@ func (r *Registry) writeStep(at sim.Time, m *wire.Message, g *Group, step Step, 
 		q.marker = true
 		calls = slices.Concat(calls, p.Fetch.Calls)
 	case p.TakesJob(step):
-		if m.Flags |= wire.FlagNil; step == Claim {
+		m.Flags |= wire.FlagNil
+		if step == Claim {
 			return false
 		}
 	case step == Wait:

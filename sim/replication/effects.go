@@ -55,7 +55,8 @@ func (s *State) RecordEffect(e Effect) {
 	e.offset = s.Offset
 	h := s.currentEffectLog()
 	if len(h.list) == cap(h.list) {
-		if applied := h.countUpTo(s.trimOffset()); applied > len(h.list)/2 { // compact only if it frees over half, to amortize the copy
+		if applied := h.countUpTo(s.trimOffset()); applied > len(h.list)/2 {
+			// compact only if it frees over half, to amortize the copy
 			h.list = slices.Delete(h.list, 0, applied)
 		}
 	}

@@ -41,7 +41,9 @@ func (s *State) Info(now sim.Time) string {
 	active, first, length := 0, uint64(0), uint64(0)
 	if h.hasBacklog {
 		oldest := h.oldest(s.Offset, s.backlogSize())
-		active, first, length = 1, oldest+1, s.Offset-oldest
+		active = 1
+		first = oldest + 1
+		length = s.Offset - oldest
 	}
 	line("repl_backlog_active:%d", active)
 	line("repl_backlog_size:%d", s.backlogSize())

@@ -50,7 +50,14 @@ func (s *State) syncCommand(now sim.Time, m *wire.Message) {
 		}
 	}
 	s.sweep()
-	r := Replica{ID: m.From, conn: m.Conn, ackedAt: now, requestedAt: now, bufferedOffset: m.Offset, softLimitSince: sim.Never}
+	r := Replica{
+		ID:             m.From,
+		conn:           m.Conn,
+		ackedAt:        now,
+		requestedAt:    now,
+		bufferedOffset: m.Offset,
+		softLimitSince: sim.Never,
+	}
 	reason, ok := s.history.canPartialResync(m.Handle, m.Offset, s.Offset, s.backlogSize())
 	if !ok {
 		r.reason = reason

@@ -262,7 +262,8 @@ func (s *State) Loaded(now sim.Time) {
 // its own replicas.
 func (s *State) Apply(now sim.Time, m *wire.Message) {
 	s.Link.LastIO = now
-	if s.Offset = m.Offset; len(s.Replicas) > 0 {
+	s.Offset = m.Offset
+	if len(s.Replicas) > 0 {
 		s.pending.Bytes += m.Size
 		s.pending.Work += m.ExecTime
 	}

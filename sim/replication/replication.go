@@ -112,7 +112,9 @@ func (s *State) Join(primary *State) {
 	const conn = 1
 	primary.history.createBacklog(primary.Offset)
 	primary.Replicas = append(primary.Replicas, Replica{ID: s.id, conn: conn, state: online, softLimitSince: sim.Never})
-	s.Primary, s.Offset, s.history = false, primary.Offset, primary.history
+	s.Primary = false
+	s.Offset = primary.Offset
+	s.history = primary.history
 	s.Link = Link{Primary: primary.id, conn: conn, state: connected}
 }
 

@@ -280,7 +280,11 @@ func describe(m *wire.Message) string {
 	case wire.MsgClosed:
 		return fmt.Sprintf("closed: %v", wire.Reason(m.Part))
 	}
-	names := map[wire.Kind]string{wire.MsgHandshakeOK: "OK", wire.MsgNotReady: "NOMASTERLINK", wire.MsgPrimaryKeepalive: "newline"}
+	names := map[wire.Kind]string{
+		wire.MsgHandshakeOK:      "OK",
+		wire.MsgNotReady:         "NOMASTERLINK",
+		wire.MsgPrimaryKeepalive: "newline",
+	}
 	return names[m.Kind]
 }
 

@@ -74,12 +74,19 @@ func (s *State) Forked(now sim.Time, bytes int64) {
 // sendFullResync sends +FULLRESYNC to r (replicationSetupSlaveForFullResync). The snapshot
 // size is announced only for a disk-based sync.
 func (s *State) sendFullResync(now sim.Time, r *Replica) {
-	r.state, r.snapshotOffset, r.snapshotLeft = waitEnd, s.snapshot.baseOffset, s.snapshot.bytes
+	r.state = waitEnd
+	r.snapshotOffset = s.snapshot.baseOffset
+	r.snapshotLeft = s.snapshot.bytes
 	size := s.snapshot.bytes
 	if s.Diskless() {
 		size = 0
 	}
-	s.send(r.ID, r.conn, wire.Message{Kind: wire.MsgFullResync, Handle: s.history.id, Offset: r.snapshotOffset, Size: size})
+	s.send(r.ID, r.conn, wire.Message{
+		Kind:   wire.MsgFullResync,
+		Handle: s.history.id,
+		Offset: r.snapshotOffset,
+		Size:   size,
+	})
 	s.recordEvent(now, wire.EventFullResync, r.ID, s.id, r.reason, s.snapshot.bytes)
 }
 

@@ -25,9 +25,19 @@ func TestMatch(t *testing.T) {
 		pattern, s string
 		want       bool
 	}{
-		{"*", "", true}, {"", "a", false}, {"a*", "a/b", true}, {"*b*c", "abbbc", true}, {"*b*c", "abcd", false},
-		{"a?c", "abc", true}, {"a?c", "ac", false}, {"[a-c]x", "bx", true}, {"[^a-c]x", "bx", false}, {"[xy", "y", true},
-		{`\*`, "*", true}, {`\*`, "a", false}, {"{t}:*", "{t}:1", true},
+		{"*", "", true},
+		{"", "a", false},
+		{"a*", "a/b", true},
+		{"*b*c", "abbbc", true},
+		{"*b*c", "abcd", false},
+		{"a?c", "abc", true},
+		{"a?c", "ac", false},
+		{"[a-c]x", "bx", true},
+		{"[^a-c]x", "bx", false},
+		{"[xy", "y", true},
+		{`\*`, "*", true},
+		{`\*`, "a", false},
+		{"{t}:*", "{t}:1", true},
 	} {
 		if got := Match(tt.pattern, tt.s); got != tt.want {
 			t.Errorf("Match(%q, %q) = %v", tt.pattern, tt.s, got)

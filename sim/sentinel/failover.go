@@ -93,7 +93,8 @@ func (s *State) continueFailover() {
 			s.abort(wire.NotElected)
 		}
 	case selectReplica:
-		if f.promoted = s.chooseReplica(); f.promoted == slots.None {
+		f.promoted = s.chooseReplica()
+		if f.promoted == slots.None {
 			s.abort(wire.NoGoodReplica)
 			return
 		}

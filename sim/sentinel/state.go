@@ -121,7 +121,9 @@ func New(env *Env, self slots.Owner) *State {
 func (s *State) Restart(now sim.Time) {
 	s.now = now - now%sim.Time(time.Millisecond)
 	s.primary = s.Primary()
-	s.odown, s.leader, s.failover = false, slots.None, failover{startTime: longAgo, promoted: slots.None}
+	s.odown = false
+	s.leader = slots.None
+	s.failover = failover{startTime: longAgo, promoted: slots.None}
 	s.lastTick, s.tiltStart = s.now, sim.Never
 	for node := range s.peers {
 		s.peers[node] = s.newInstance(slots.Owner(node))

@@ -27,7 +27,8 @@ func NewCounts(keys int) Counts { return Counts{low: make([]uint8, keys), high: 
 
 // Add increments the count of key.
 func (c *Counts) Add(key wire.Key) {
-	if c.pending = append(c.pending, key); len(c.pending) == batchSize {
+	c.pending = append(c.pending, key)
+	if len(c.pending) == batchSize {
 		c.flush()
 	}
 }
@@ -81,7 +82,8 @@ func newSlotCounts() slotCounts { return slotCounts{usage: make([]SlotUsage, slo
 
 // add counts a command with the given execution time.
 func (c *slotCounts) add(slot slots.Slot, work time.Duration) {
-	if c.pending = append(c.pending, slotCommand{slot, work}); len(c.pending) == batchSize {
+	c.pending = append(c.pending, slotCommand{slot, work})
+	if len(c.pending) == batchSize {
 		c.flush()
 	}
 }

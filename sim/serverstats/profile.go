@@ -83,7 +83,8 @@ func (u *Usage) Samples() (all []Sample, counts []float64) {
 // sampleCommand offers command m, which finished executing at the given time, to the sampler.
 func (u *Usage) sampleCommand(at sim.Time, m *wire.Message) {
 	weight := m.ExecTime + u.meter.RequestCost + time.Duration(m.Size*int64(m.Keys)*u.meter.ByteCost>>10)
-	if u.sampler.current = u.sampler.selects(weight); u.sampler.current {
+	u.sampler.current = u.sampler.selects(weight)
+	if u.sampler.current {
 		u.addCommandSample(at, m, weight)
 	}
 }
@@ -133,13 +134,15 @@ type busyTracker struct {
 // add records that the thread is busy during [from, to), by which time it has executed the given
 // number of commands.
 func (t *busyTracker) add(from, to sim.Time, commands uint64) {
-	if t.credit -= 9 * max(0, from.Sub(t.last)); t.credit < 0 {
+	t.credit -= 9 * max(0, from.Sub(t.last))
+	if t.credit < 0 {
 		if t.to.Sub(t.from) >= t.shortest {
 			t.close()
 		}
 		t.from, t.first, t.credit, t.peak = from, t.done, 0, 0
 	}
-	if t.credit += to.Sub(from); t.credit >= t.peak {
+	t.credit += to.Sub(from)
+	if t.credit >= t.peak {
 		t.to, t.peak = to, t.credit
 	}
 	t.last, t.done = to, commands
@@ -175,7 +178,8 @@ func (u *Usage) IOThreadBusyPeriods() []BusyPeriod { return u.periodsOf(&u.ioBus
 
 func (u *Usage) periodsOf(t *busyTracker) (all []BusyPeriod) {
 	for _, p := range append(slices.Clip(t.periods), t.open()) {
-		if p.From, p.To = max(p.From, u.meter.From), min(p.To, u.meter.To); p.From < p.To {
+		p.From, p.To = max(p.From, u.meter.From), min(p.To, u.meter.To)
+		if p.From < p.To {
 			all = append(all, p)
 		}
 	}

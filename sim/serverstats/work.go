@@ -92,7 +92,8 @@ func (u *Usage) postWork(c Category, from, to sim.Time) {
 	if c >= firstCommand && from < m.To && to >= m.To { // RecordCommand misses a command that outlasts the run.
 		u.sampleWork(c, from, to)
 	}
-	if from, to = max(from, m.From), min(to, m.To); from >= to {
+	from, to = max(from, m.From), min(to, m.To)
+	if from >= to {
 		return
 	}
 	u.spread(u.account(c).Series, from, to, 1)

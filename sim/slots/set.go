@@ -69,7 +69,8 @@ func (s *Set) Put(r Range, in bool) {
 	for w := r.First / 64; w <= r.Last/64; w++ {
 		first, last := max(r.First, 64*w)%64, min(r.Last, 64*w+63)%64
 		mask := uint64(math.MaxUint64) >> (63 - last + first) << first
-		if s[w] &^= mask; in {
+		s[w] &^= mask
+		if in {
 			s[w] |= mask
 		}
 	}

@@ -37,7 +37,8 @@ var table = []version{
 			*r = Behavior{PingsUnconnected: true, ThreeGossipEntries: true,
 				FixedElectionDelay: 500 * time.Millisecond, NeedsSlots: true, OneVotePerShard: true,
 				ImportProtected:      true,
-				ManualFailoverByCron: true, ForgetsHistory: true, ReplicatesScripts: true, DiskBasedSync: true, Backlog: mib,
+				ManualFailoverByCron: true, ForgetsHistory: true, ReplicatesScripts: true, DiskBasedSync: true,
+				Backlog:    mib,
 				StreamRead: 16 * kib, LimitsReplicaWrites: true, ForgetsReplDownSince: true,
 				ConnectsInReplicationCron: true, ReplicatesRelativeTTL: true,
 				// Memory use was measured on 7.0.15, except for the slot-to-keys radix tree,
@@ -72,7 +73,8 @@ var table = []version{
 	{"redis-7.0", "7.0.15", "writes resume after manual failover; diskless full resync by default", func(r *Behavior) {
 		r.TracksUnclaimedSlots, r.NoSubReplicas, r.PauseOutlivesFailover = true, true, false
 		r.PartialKeysTryAgain, r.DemotesWhenEmpty, r.SetSlotRefusesReplicas = true, true, true
-		r.LoadsHistory, r.DiskBasedSync, r.StreamRead = true, false, 32*kib // limited by the free space in the query buffer
+		// limited by the free space in the query buffer
+		r.LoadsHistory, r.DiskBasedSync, r.StreamRead = true, false, 32*kib
 		r.SlotsInOnePass, r.ClusterSlotsOmitsEmpty, r.ReplicatesRelativeTTL = true, true, false
 		r.ChildFreesMemory, r.Memory.InCluster, r.FillsQueryBuffer = true, 16, true
 	}},
@@ -106,7 +108,8 @@ var table = []version{
 		}},
 	{"redis-8.8", "8.8.0 for memory use, otherwise the same as 8.6", "no per-slot key size histograms",
 		func(r *Behavior) { r.Memory.Slot = 0 }},
-	{"valkey-8.0", "8.0.1", "only voting primaries report failures; rank ties broken by node ID; smaller PUBLISH header", func(r *Behavior) {
+	{"valkey-8.0", "8.0.1", "only voting primaries report failures; rank ties broken by node ID; " +
+		"smaller PUBLISH header", func(r *Behavior) {
 		// Valkey was forked from Redis 7.2, so this also undoes some later Redis changes.
 		r.ExtensionBytes, r.NewPrimaryGetsSlots, r.LateBroadcast = shardIDBytes, false, false
 		r.IOThreadsWriteToSubscribers, r.IOThreadsPoll = true, true
@@ -208,7 +211,8 @@ func Lookup(name string) (r Behavior, about string, ok bool) {
 func Release(name string) (product, number string) {
 	product, number, _ = strings.Cut(name, "-")
 	for _, v := range table {
-		if checked := strings.TrimSuffix(strings.Fields(v.release)[0], ","); v.name == name && strings.HasPrefix(checked, number) {
+		checked := strings.TrimSuffix(strings.Fields(v.release)[0], ",")
+		if v.name == name && strings.HasPrefix(checked, number) {
 			return product, checked
 		}
 	}

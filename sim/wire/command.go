@@ -218,7 +218,8 @@ func (c Command) ReadsAll() bool { return c.Complexity() == Linear && c.ReturnsV
 // IsCacheable reports whether a local cache can keep the reply to c under its key alone, which holds
 // for GET and for reads of a whole collection or of a range of ranks, such as the top 100.
 func (c Command) IsCacheable() bool {
-	return c == GET || !c.Writes() && !c.IsMultiKey() && (c.ReadsAll() || c.Syntax().Count == CountRange && c.ReturnsValues())
+	return c == GET ||
+		!c.Writes() && !c.IsMultiKey() && (c.ReadsAll() || c.Syntax().Count == CountRange && c.ReturnsValues())
 }
 
 // ReturnsValues reports whether the reply contains stored values.

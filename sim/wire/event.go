@@ -41,19 +41,22 @@ type EventKind uint8
 // uses. Durations and times are in nanoseconds unless another unit is given.
 const (
 	// Faults and actions injected by the scenario.
-	EventKill           EventKind = iota // the process exits; A: 1 for a clean shutdown
-	EventHostCrash                       // the host crashes
-	EventRestart                         // the process starts; A: 1 if it kept its data; B: 1 for its first start
-	EventPause                           // the process is paused
-	EventResume                          // the paused process continues
-	EventBlock                           // the main thread is blocked; A: duration; B: cause (see BlockedBy); C: key of the command
-	EventPartition                       // A: index of the scenario event; B: 1 if it separates nodes and not only clients
-	EventHeal                            // A: index of the scenario event
-	EventLinkChange                      // latency or loss is added; A and B as for EventPartition
-	EventReplicationCut                  // About: the primary
-	EventDisk                            // A: time added to each fsync from now on, or 0 to restore the disk
-	EventFlush                           // FLUSHALL; A: keys deleted; B: 1 if a background thread frees them; C: index of the scenario event
-	EventFork                            // A: how long the fork blocks the main thread
+	EventKill      EventKind = iota // the process exits; A: 1 for a clean shutdown
+	EventHostCrash                  // the host crashes
+	EventRestart                    // the process starts; A: 1 if it kept its data; B: 1 for its first start
+	EventPause                      // the process is paused
+	EventResume                     // the paused process continues
+	// the main thread is blocked; A: duration; B: cause (see BlockedBy); C: key of the command
+	EventBlock
+	// A: index of the scenario event; B: 1 if it separates nodes and not only clients
+	EventPartition
+	EventHeal           // A: index of the scenario event
+	EventLinkChange     // latency or loss is added; A and B as for EventPartition
+	EventReplicationCut // About: the primary
+	EventDisk           // A: time added to each fsync from now on, or 0 to restore the disk
+	// FLUSHALL; A: keys deleted; B: 1 if a background thread frees them; C: index of the scenario event
+	EventFlush
+	EventFork // A: how long the fork blocks the main thread
 
 	// Failure detection and cluster state.
 	EventPFAIL        // About: the node suspected of having failed
@@ -70,7 +73,8 @@ const (
 	EventElectionExpired   // A: epoch
 	EventNoElection        // a replica of a failed primary cannot start an election; Reason: why
 	EventVoteGranted       // About: the candidate; A: epoch
-	EventVoteRefused       // About: the candidate; A: epoch; Reason; for StaleSlots, B and C: the candidate's and the slot's configEpoch
+	// About: the candidate; A: epoch; Reason; for StaleSlots, B and C: the candidate's and the slot's configEpoch
+	EventVoteRefused
 	EventElectionWon       // A: epoch; B: votes received
 	EventEpochCollision    // About: the other primary; A: the new epoch
 	EventBecamePrimary     // About: the primary it replaces, if any; A: configEpoch
@@ -143,8 +147,9 @@ const (
 )
 
 var eventNames = [NumEventKinds]string{
-	EventKill: "kill", EventHostCrash: "host-crash", EventRestart: "restart", EventPause: "pause", EventResume: "resume",
-	EventBlock: "block", EventPartition: "partition", EventHeal: "heal", EventLinkChange: "link-degraded",
+	EventKill: "kill", EventHostCrash: "host-crash", EventRestart: "restart", EventPause: "pause",
+	EventResume: "resume",
+	EventBlock:  "block", EventPartition: "partition", EventHeal: "heal", EventLinkChange: "link-degraded",
 	EventReplicationCut: "replication-cut", EventDisk: "disk", EventFlush: "flush", EventFork: "fork",
 	EventPFAIL: "pfail", EventPFAILCleared: "pfail-cleared", EventFAIL: "fail", EventFAILCleared: "fail-cleared",
 	EventStateFail: "state-fail", EventStateOK: "state-ok",
@@ -159,15 +164,17 @@ var eventNames = [NumEventKinds]string{
 	EventRefused:         "refused",
 	EventReplicationLost: "replication-lost", EventPartialResync: "partial-resync",
 	EventFullResync: "full-resync", EventSynced: "synced", EventWriteLost: "write-lost",
-	EventLoaded: "loaded", EventSaving: "bgsave", EventSaved: "bgsave-done", EventBusy: "busy", EventNotBusy: "not-busy", EventKeysDropped: "keys-dropped", EventSlotMigrating: "slot-migrating",
+	EventLoaded: "loaded", EventSaving: "bgsave", EventSaved: "bgsave-done", EventBusy: "busy",
+	EventNotBusy: "not-busy", EventKeysDropped: "keys-dropped", EventSlotMigrating: "slot-migrating",
 	EventSlotImporting: "slot-importing", EventSlotStable: "slot-stable", EventKeysMoved: "keys-moved",
 	EventMigrationStarted: "migration-started", EventMigrationDone: "migration-done",
 	EventMigrationFailed: "migration-failed",
 	EventAtomicStarted:   "atomic-started", EventAtomicSnapshot: "atomic-snapshot",
 	EventAtomicStreaming: "atomic-streaming", EventAtomicPaused: "atomic-paused", EventAtomicDone: "atomic-done",
 	EventAtomicFailed: "atomic-failed",
-	EventSDown:        "sdown", EventSDownCleared: "sdown-cleared", EventODown: "odown", EventODownCleared: "odown-cleared",
-	EventNewEpoch: "new-epoch", EventTryFailover: "try-failover", EventVoteForLeader: "vote-for-leader",
+	EventSDown:        "sdown", EventSDownCleared: "sdown-cleared", EventODown: "odown",
+	EventODownCleared: "odown-cleared",
+	EventNewEpoch:     "new-epoch", EventTryFailover: "try-failover", EventVoteForLeader: "vote-for-leader",
 	EventElectedLeader: "elected-leader", EventSelectedReplica: "selected-slave",
 	EventPromotedReplica: "promoted-slave", EventReconfSent: "slave-reconf-sent",
 	EventReconfInProgress: "slave-reconf-inprog", EventReconfDone: "slave-reconf-done",

@@ -48,8 +48,9 @@ const (
 
 	// Replication and atomic slot migration.
 
-	MsgHandshake        // replica to primary: one step of the handshake before PSYNC; Part is the step number
-	MsgPsync            // replica to primary: PSYNC; Handle is the replication ID (0 for a full resync) and Offset the position
+	MsgHandshake // replica to primary: one step of the handshake before PSYNC; Part is the step number
+	// replica to primary: PSYNC; Handle is the replication ID (0 for a full resync) and Offset the position
+	MsgPsync
 	MsgHandshakeOK      // primary to replica: the handshake step numbered in Part succeeded
 	MsgNotReady         // primary to replica: -LOADING or -NOMASTERLINK
 	MsgContinue         // primary to replica: +CONTINUE, with the replication ID in Handle

@@ -39,8 +39,10 @@ const (
 
 var statusCodes = [NumStatuses]string{OK: "OK", Moved: "MOVED", Ask: "ASK", TryAgain: "TRYAGAIN",
 	CrossSlot: "CROSSSLOT", ClusterDown: "CLUSTERDOWN", SlotNotServed: "CLUSTERDOWN", DownReadonly: "CLUSTERDOWN",
-	ReadOnly: "READONLY", PrimaryDown: "MASTERDOWN", Loading: "LOADING", BusyScript: "BUSY", NoReplicas: "NOREPLICAS", OutOfMemory: "OOM",
-	BusyKey: "BUSYKEY", IOError: "IOERR", NoKey: "NOKEY", Unblocked: "UNBLOCKED", ConnectionError: "CONNECTION", Timeout: "TIMEOUT", PoolExhausted: "POOL",
+	ReadOnly: "READONLY", PrimaryDown: "MASTERDOWN", Loading: "LOADING", BusyScript: "BUSY", NoReplicas: "NOREPLICAS",
+	OutOfMemory: "OOM",
+	BusyKey:     "BUSYKEY", IOError: "IOERR", NoKey: "NOKEY", Unblocked: "UNBLOCKED", ConnectionError: "CONNECTION",
+	Timeout: "TIMEOUT", PoolExhausted: "POOL",
 	Unanswered: "UNANSWERED"}
 
 // String returns "OK", the Redis error code, or a similar code for a client-side failure.

@@ -31,7 +31,8 @@ func TestBytes(t *testing.T) {
 		{Message{Command: GET, Keys: 1, Size: 100}, 13 + 27},
 		{Message{Command: SET, Keys: 1, Size: 100}, 13 + 27 + 107},
 		{Message{Command: MSET, Keys: 3, Size: 100}, 14 + 3*(27+107)},
-		{Message{Command: GET, Keys: 1, KeyLenDelta: 2 - TypicalKeyLen}, 21 + 1}, // a 2-byte key; the length prefix is still counted as two digits
+		// a 2-byte key; the length prefix is still counted as two digits
+		{Message{Command: GET, Keys: 1, KeyLenDelta: 2 - TypicalKeyLen}, 21 + 1},
 		{Message{Command: PING}, 14},
 		{Message{Kind: MsgReply, Command: GET, Keys: 1, Size: 100}, 107},
 		{Message{Kind: MsgReply, Command: MGET, Keys: 3, Size: 100}, 3 * 107},

@@ -95,7 +95,8 @@ func (p *csv) parse(line []byte, e *entry) error {
 	if err := p.parseTTL(e); err != nil {
 		return err
 	}
-	if e.keys = append(e.keys[:0], p.fields[keyColumn]); c.isMultiKey() {
+	e.keys = append(e.keys[:0], p.fields[keyColumn])
+	if c.isMultiKey() {
 		e.keys = appendWords(p.fields[keyColumn], e.keys[:0])
 	}
 	if len(e.keys) == 0 || len(e.keys[0]) == 0 {
@@ -116,7 +117,8 @@ func (p *csv) parseTTL(e *entry) error {
 	if !ok || len(after) > 0 {
 		return fmt.Errorf("invalid ttl %q; write seconds, such as 60", text)
 	}
-	if e.ttl = ttl; ttl > 0 && e.as == wire.SET {
+	e.ttl = ttl
+	if ttl > 0 && e.as == wire.SET {
 		e.as = wire.SETEX
 	}
 	return nil
@@ -126,13 +128,17 @@ func (p *csv) parseTTL(e *entry) error {
 func (p *csv) split(line []byte) error {
 	p.fields[sizeColumn], p.fields[ttlColumn] = nil, nil
 	for i, c := range p.columns {
-		field, after, more := line, []byte(nil), false
+		field := line
+		after := []byte(nil)
+		more := false
 		if len(line) > 0 && line[0] == '"' {
 			var end int
-			if field, end = unquoteField(line[1:]); end < 0 {
+			field, end = unquoteField(line[1:])
+			if end < 0 {
 				return errors.New("missing closing quote")
 			}
-			if after = line[end+2:]; len(after) > 0 {
+			after = line[end+2:]
+			if len(after) > 0 {
 				if after[0] != ',' {
 					return errors.New("a closing quote must be followed by a comma")
 				}
@@ -144,7 +150,8 @@ func (p *csv) split(line []byte) error {
 		if c != otherColumn {
 			p.fields[c] = field
 		}
-		if line = after; !more && i+1 < len(p.columns) {
+		line = after
+		if !more && i+1 < len(p.columns) {
 			return fmt.Errorf("found %d values for %d columns", i+1, len(p.columns))
 		} else if more && i+1 == len(p.columns) {
 			return fmt.Errorf("found more values than the %d columns; quote any key that contains a comma",

@@ -73,7 +73,8 @@ func (f *errorList) add(e *Error) bool {
 		f.lines = append(f.lines, e)
 		return e.Line > 0 && len(f.lines) < maxLineErrors
 	}
-	if f.counts[e.unknown]++; f.counts[e.unknown] == 1 {
+	f.counts[e.unknown]++
+	if f.counts[e.unknown] == 1 {
 		f.unknown = append(f.unknown, e)
 	}
 	return true

@@ -55,7 +55,8 @@ func (p *monitor) parseArgs(e *entry) error {
 		return nil
 	}
 	var end int
-	if e.keys, end = c.findKeys(args, e.keys[:0]); end == 0 {
+	e.keys, end = c.findKeys(args, e.keys[:0])
+	if end == 0 {
 		return errors.New("the command " + strconv.Quote(string(name)) + " has too few arguments")
 	}
 	if len(e.keys) == 0 { // a script with no keys
@@ -66,7 +67,8 @@ func (p *monitor) parseArgs(e *entry) error {
 	if c.Value != wire.ValueStored {
 		e.value = uint32(c.valueBytes(args, end) / len(e.keys))
 	}
-	if e.ttl = commandTTL(name, args, e.at); e.ttl > 0 && c.As == wire.SET {
+	e.ttl = commandTTL(name, args, e.at)
+	if e.ttl > 0 && c.As == wire.SET {
 		e.as = wire.SETEX
 	}
 	return nil
@@ -83,12 +85,14 @@ func unquote(line []byte, args [][]byte) ([][]byte, bool) {
 		}
 		arg := line[:end]
 		if bytes.IndexByte(arg, '\\') >= 0 {
-			if arg, end = unescape(line); end < 0 {
+			arg, end = unescape(line)
+			if end < 0 {
 				return args, false
 			}
 		}
 		args = append(args, arg)
-		if line = line[end+1:]; len(line) > 0 {
+		line = line[end+1:]
+		if len(line) > 0 {
 			if line[0] != ' ' {
 				return args, false
 			}

@@ -58,7 +58,9 @@ func (p *Player) Next() bool {
 		}
 		p.Keys = append(p.Keys, key)
 	}
-	p.ValueBytes, p.Count, p.TTL = p.valueSize(e), e.count, e.ttl
+	p.ValueBytes = p.valueSize(e)
+	p.Count = e.count
+	p.TTL = e.ttl
 	return true
 }
 

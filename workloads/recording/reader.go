@@ -112,7 +112,8 @@ func parseSeconds(text []byte) (d time.Duration, after []byte, ok bool) {
 	const maxSeconds = math.MaxInt64/int64(time.Second) - 1
 	i, whole := 0, int64(0)
 	for ; i < len(text) && '0' <= text[i] && text[i] <= '9'; i++ {
-		if whole = 10*whole + int64(text[i]-'0'); whole > maxSeconds {
+		whole = 10*whole + int64(text[i]-'0')
+		if whole > maxSeconds {
 			return 0, text, false
 		}
 	}

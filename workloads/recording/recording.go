@@ -90,7 +90,9 @@ func (r *Recording) InitialSize(key int) (bytes uint32, known bool) {
 // the file's contents are returned as [*Error] or [Errors].
 //
 // The custom map holds the commands that the scenario declares, by lowercase name.
-func Read(path string, format Format, substitutes map[string]string, custom map[string]wire.Command) (*Recording, error) {
+func Read(
+	path string, format Format, substitutes map[string]string, custom map[string]wire.Command,
+) (*Recording, error) {
 	return ReadFS(localFS{}, path, format, substitutes, custom)
 }
 
@@ -112,7 +114,9 @@ func (r *Recording) ReadAll(limit int64) ([]byte, error) {
 
 // ReadFS is like [Read] but reads from fsys, whose files must implement
 // [io.ReaderAt].
-func ReadFS(fsys fs.FS, path string, format Format, substitutes map[string]string, custom map[string]wire.Command) (*Recording, error) {
+func ReadFS(
+	fsys fs.FS, path string, format Format, substitutes map[string]string, custom map[string]wire.Command,
+) (*Recording, error) {
 	info, err := fs.Stat(fsys, path)
 	if err != nil {
 		return nil, err
@@ -202,7 +206,8 @@ func (r *Recording) scan() error {
 	}
 	in.sum.Sum(r.Hash[:0])
 	r.Length, r.Truncated = in.last, in.truncated
-	if r.Omitted = in.number - r.Commands; in.hasHeader {
+	r.Omitted = in.number - r.Commands
+	if in.hasHeader {
 		r.Omitted--
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.known)) {

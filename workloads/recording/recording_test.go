@@ -83,7 +83,8 @@ func TestRealMonitorOutput(t *testing.T) {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
 	if len(r.Substitutions) > 0 || r.Commands != 25 || r.Omitted != 7 || r.Format != Monitor {
-		t.Errorf("got substitutions %v, %d commands, %d omitted lines, format %s", r.Substitutions, r.Commands, r.Omitted, r.Format)
+		t.Errorf("got substitutions %v, %d commands, %d omitted lines, format %s",
+			r.Substitutions, r.Commands, r.Omitted, r.Format)
 	}
 }
 
@@ -160,7 +161,8 @@ func TestErrors(t *testing.T) {
 		{head + "1,get,a\n2,jump,a\n", `3: unknown commands: "jump" (1x); write commands = { "jump" = "skip" } in`},
 		{head + "soon,get,a\n", `2: invalid time "soon"; write seconds, such as 12.25`},
 		{head + "1800000000000,get,a\n", `2: invalid time "1800000000000"`},
-		{head + "1,get,a\n0.5,get,a\n", `3: the timestamp is 500ms earlier than the previous one; sort the lines by time`},
+		{head + "1,get,a\n0.5,get,a\n",
+			`3: the timestamp is 500ms earlier than the previous one; sort the lines by time`},
 		{head + "1,get\n", `2: found 2 values for 3 columns`},
 		{head + "1,get,a,b\n", `2: found more values than the 3 columns; quote any key`},
 		{head + "1,get,\n", `2: missing key`},

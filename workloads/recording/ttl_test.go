@@ -36,7 +36,8 @@ func TestTTLs(t *testing.T) {
 	if !slices.Equal(got, want) || !r.HasTTL {
 		t.Errorf("got %v, want %v", got, want)
 	}
-	r, err = Read(writeFile(t, "time,command,key,ttl\n1,set,a,60\n1,set,a,0\n1,get,a,60\n1,expire,a,0.5\n"), "", nil, nil)
+	r, err = Read(writeFile(t, "time,command,key,ttl\n1,set,a,60\n1,set,a,0\n1,get,a,60\n1,expire,a,0.5\n"),
+		"", nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -94,7 +94,9 @@ func (w *chaosTap) TryComplete(at sim.Time, m *wire.Message) bool {
 	}
 	draw := w.draws.At(uint64(at)<<8 ^ m.DrawIndex())
 	if sim.Below(draw, 1000) < w.errorRate {
-		verdicts := []wire.Status{wire.ClusterDown, wire.ConnectionError, wire.TryAgain, wire.Loading, wire.DownReadonly}
+		verdicts := []wire.Status{
+			wire.ClusterDown, wire.ConnectionError, wire.TryAgain, wire.Loading, wire.DownReadonly,
+		}
 		m.Status = verdicts[sim.Mix(draw)%uint64(len(verdicts))]
 		view, primaries := w.cl.Nodes[m.From].SlotMap(), uint64(w.cl.Shape.Primaries)
 		first := sim.Mix(draw+1) % (slots.Count - 100)

@@ -44,18 +44,26 @@ func check(r *result.Result) string {
 
 // checkShares checks that every fraction is between 0 and 1.
 func checkShares(s *result.Strategy) string {
-	shares := map[string]float64{"errors": s.Errors.Rate, "stale reads": s.Cost.StaleRate, "clients": s.Client.Utilization,
-		"pool waits": s.Client.PoolWaits, "hit rate": s.Client.HitRate, "proxy": s.Proxy.UtilizationMax}
+	shares := map[string]float64{
+		"errors":      s.Errors.Rate,
+		"stale reads": s.Cost.StaleRate,
+		"clients":     s.Client.Utilization,
+		"pool waits":  s.Client.PoolWaits,
+		"hit rate":    s.Client.HitRate,
+		"proxy":       s.Proxy.UtilizationMax,
+	}
 	for _, n := range s.Nodes {
 		shares[n.ID], shares["NIC of "+n.ID], shares["hottest key of "+n.ID] = n.Utilization, n.NIC, n.KeyShare
-		shares["cores of "+n.ID], shares["core wait of "+n.ID], shares["CPU limit of "+n.ID] = n.Cores, n.CoreWait, n.Quota
+		shares["cores of "+n.ID], shares["core wait of "+n.ID], shares["CPU limit of "+n.ID] = n.Cores,
+			n.CoreWait, n.Quota
 		shares["throttled time of "+n.ID], shares["throttled periods of "+n.ID] = n.ThrottledTime, n.ThrottledPeriods
 		calls := 0.0
 		for _, c := range n.Calls {
 			calls += c.CPU
 		}
 		if calls > n.Utilization+0.01+epsilon && calls > 1.01 {
-			return fmt.Sprintf("commands use %.3[2]f of the CPU of %[1]s, but its utilization is %.3[3]f", n.ID, calls, n.Utilization)
+			return fmt.Sprintf("commands use %.3[2]f of the CPU of %[1]s, but its utilization is %.3[3]f",
+				n.ID, calls, n.Utilization)
 		}
 		shares["peak CPU of "+n.ID] = slices.Max(append(n.CPU, 0))
 	}
@@ -64,8 +72,10 @@ func checkShares(s *result.Strategy) string {
 		shares[name], shares["CPU of "+name], shares["hottest key of "+name] = slot.Share, slot.CPUShare, slot.KeyShare
 	}
 	for _, d := range s.Diagnostics {
-		shares["weight of "+string(d.Rule)], shares["utilization in "+string(d.Rule)] = d.Weight, d.Values[result.Utilization]
-		shares["share in "+string(d.Rule)], shares["command share in "+string(d.Rule)] = d.Values[result.Share], d.Values["command_share"]
+		shares["weight of "+string(d.Rule)], shares["utilization in "+string(d.Rule)] = d.Weight,
+			d.Values[result.Utilization]
+		shares["share in "+string(d.Rule)], shares["command share in "+string(d.Rule)] = d.Values[result.Share],
+			d.Values["command_share"]
 	}
 	var problems []string
 	for name, share := range shares {
@@ -85,7 +95,8 @@ func checkTotals(s *result.Strategy) string {
 	}
 	differ := func(x, y float64) bool { return math.Abs(x-y) > epsilon*(x+1) }
 	if differ(throughput, s.Throughput.Mean) || differ(offered, s.Offered) {
-		return fmt.Sprintf("workloads add up to %g of %g ops/s offered, but the totals are %g of %g", throughput, offered, s.Throughput.Mean,
+		return fmt.Sprintf("workloads add up to %g of %g ops/s offered, but the totals are %g of %g",
+			throughput, offered, s.Throughput.Mean,
 			s.Offered)
 	}
 	return ""
@@ -159,9 +170,12 @@ func checkReports(r *result.Result) string {
 	bare.Thresholds = nil // a threshold can be missed by more than 100%
 	var text, details strings.Builder
 	for name, err := range map[string]error{
-		"text": reports.Text(&text, &bare, reports.Style{}), "details": reports.Text(&details, r, reports.Style{Details: true}),
-		"markdown": reports.Markdown(io.Discard, r), "csv": reports.CSV(io.Discard, r), "junit": reports.JUnit(io.Discard, r),
-		"html": page.Report(io.Discard, r, nil),
+		"text":     reports.Text(&text, &bare, reports.Style{}),
+		"details":  reports.Text(&details, r, reports.Style{Details: true}),
+		"markdown": reports.Markdown(io.Discard, r),
+		"csv":      reports.CSV(io.Discard, r),
+		"junit":    reports.JUnit(io.Discard, r),
+		"html":     page.Report(io.Discard, r, nil),
 	} {
 		if err != nil {
 			return fmt.Sprintf("%s: %v", name, err)
@@ -174,7 +188,8 @@ func checkReports(r *result.Result) string {
 	}
 	for _, share := range percentage.FindAllString(text.String(), -1) {
 		percent := 0.0
-		if fmt.Sscanf(share, "%f", &percent); percent > 100 {
+		fmt.Sscanf(share, "%f", &percent)
+		if percent > 100 {
 			return "a report shows " + share
 		}
 	}

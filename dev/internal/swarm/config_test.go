@@ -189,10 +189,13 @@ func clientConfig(d *rng) client.Config {
 		Processes: 1 + d.below(4), Cores: 1 + d.below(2), Connections: d.below(4), Pipelined: d.oneIn(3),
 		Timeout:  pick(d, 0, 20*ms, 200*ms, time.Second),
 		ReadFrom: pick(d, client.FromPrimary, client.FromReplica, client.FromAny), MaxRedirects: pick(d, 0, 1, 5, 5),
-		OnMoved: pick(d, client.MovedPatch, client.MovedRefresh, client.MovedIgnore), InitialSlotMap: client.SlotMapCurrent,
-		Retries: pick(d, 0, 0, 1, 3, 10), RetryBackoff: pick(d, 0, ms, 50*ms), RetryBackoffMax: pick(d, 0, 500*ms),
-		RefreshOnError: !d.oneIn(3), RefreshMinInterval: pick(d, 0, 100*ms), RefreshInterval: pick(d, 0, 0, time.Second),
-		Stateless: d.oneIn(8), WaitTimeout: pick(d, 10*ms, 500*ms),
+		OnMoved:        pick(d, client.MovedPatch, client.MovedRefresh, client.MovedIgnore),
+		InitialSlotMap: client.SlotMapCurrent,
+		Retries:        pick(d, 0, 0, 1, 3, 10), RetryBackoff: pick(d, 0, ms, 50*ms),
+		RetryBackoffMax: pick(d, 0, 500*ms),
+		RefreshOnError:  !d.oneIn(3), RefreshMinInterval: pick(d, 0, 100*ms),
+		RefreshInterval: pick(d, 0, 0, time.Second),
+		Stateless:       d.oneIn(8), WaitTimeout: pick(d, 10*ms, 500*ms),
 	}
 	return c
 }

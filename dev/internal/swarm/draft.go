@@ -29,7 +29,8 @@ func (d draft) String() string {
 			tables = append(tables, s.table)
 		}
 	}
-	slices.SortStableFunc(tables, func(x, y string) int { return len(strings.Fields(x)) - len(strings.Fields(y)) }) // top-level settings first
+	// top-level settings first
+	slices.SortStableFunc(tables, func(x, y string) int { return len(strings.Fields(x)) - len(strings.Fields(y)) })
 	for _, table := range tables {
 		if table != "" {
 			fmt.Fprintf(&b, "\n[%s]\n", table)

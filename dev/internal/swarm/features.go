@@ -92,7 +92,8 @@ var features = []feature{
 		network.node_burst.credit = "200KB"
 		workload.traffic.value_size = "2KB"` + traffic},
 	{"output buffer", "output_buffers.max > 0B", slowReader},
-	{"output buffer limit", "output_buffers.disconnected > 0", `node.client_output_buffer_limit_normal = "100KB" | "16MB"
+	{"output buffer limit", "output_buffers.disconnected > 0",
+		`node.client_output_buffer_limit_normal = "100KB" | "16MB"
 		node.client_output_buffer_limit_normal_soft = "100KB"
 		node.client_output_buffer_limit_normal_soft_time = "100ms"` + slowReader},
 	{"subscriber limit", "pubsub.disconnected > 0", `node.client_output_buffer_limit_pubsub = "1MB"
@@ -108,7 +109,8 @@ var features = []feature{
 		cluster.cores = 0 | 2
 		node.io_threads = 2 | 3
 		node.io_threads_do_reads = true | false` + bursts},
-	{"I/O threads of Redis 8 and Valkey", "io_threads.utilization > 0%", `cluster.version = "redis-8" | "valkey-8.0" | "valkey-9"
+	{"I/O threads of Redis 8 and Valkey", "io_threads.utilization > 0%",
+		`cluster.version = "redis-8" | "valkey-8.0" | "valkey-9"
 		cluster.cores = 0 | 2
 		node.io_threads = 2 | 3` + bursts},
 	{"Sentinel failover", "timeline.count{kind: switch-master} > 0", `cluster.kind = "sentinel"

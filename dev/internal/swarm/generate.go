@@ -54,8 +54,9 @@ func randomDraft(seed uint64) draft {
 		{"cluster", "replicas", fmt.Sprint(pick(d, 0, 1, 1, 2, 3))},
 		{"cluster", "node_timeout", pick(d, `"300ms"`, `"500ms"`, `"1s"`)}}
 	if d.oneIn(5) {
-		all = append(all, setting{"cluster", "kind", quote.TOML(pick(d, "standalone", "sentinel", "client-sharded", "hazelcast",
-			"ignite"))}, setting{"cluster", "down_after", `"1s"`})
+		all = append(all, setting{"cluster", "kind",
+			quote.TOML(pick(d, "standalone", "sentinel", "client-sharded", "hazelcast",
+				"ignite"))}, setting{"cluster", "down_after", `"1s"`})
 	}
 	all = all.set(globalSettings(d)...)
 	workloads := pick(d, 0, 1, 1, 2, 3)
@@ -95,7 +96,8 @@ func randomDraft(seed uint64) draft {
 		}
 	}
 	if !slices.ContainsFunc(all, func(s setting) bool { return strings.HasPrefix(s.table, "workload") }) && !stormy {
-		all = all.set(setting{"", "duration", `"40s"`}) // An idle cluster is cheap, so run long enough to check convergence.
+		// An idle cluster is cheap, so run long enough to check convergence.
+		all = all.set(setting{"", "duration", `"40s"`})
 	}
 	return all
 }
@@ -105,7 +107,9 @@ func globalSettings(d *rng) (all draft) {
 	excluded := []string{"cluster.kind", "cluster.primaries", "cluster.replicas"} // chosen by randomDraft
 	for _, s := range settingsWithPrefix("") {
 		table, key, _ := strings.Cut(s.Path, ".")
-		single := slices.Contains([]string{"cluster", "node", "client", "network", "proxy", "origin", "prices", "basis"}, table)
+		single := slices.Contains([]string{
+			"cluster", "node", "client", "network", "proxy", "origin", "prices", "basis",
+		}, table)
 		odds := map[string]int{"cluster.version": 1, "client.library": 5}[s.Path]
 		if single && !slices.Contains(excluded, s.Path) && d.oneIn(cmp.Or(odds, 25)) {
 			all = all.withRandomValue(d, table, key, &s)
@@ -164,7 +168,8 @@ func randomWorkload(d *rng, table string) draft {
 	case "counter":
 		all = append(all, setting{table, "key", quote.TOML(pick(d, "views", "{a}views"))})
 	case "burst":
-		all = append(all, setting{table, "every", pick(d, `"200ms"`, `"1s"`)}, setting{table, "size", pick(d, "10", "500")})
+		all = append(all, setting{table, "every", pick(d, `"200ms"`, `"1s"`)},
+			setting{table, "size", pick(d, "10", "500")})
 	case "batch":
 		all = append(all, setting{table, "size", pick(d, "2", "5", "20")})
 	}
@@ -172,7 +177,8 @@ func randomWorkload(d *rng, table string) draft {
 	if kind == "keys" && d.oneIn(3) {
 		all, drawn = append(all, randomCommands(d, table)...), append([]string{"type", "elements"}, drawn...)
 	} else if kind == "keys" && d.oneIn(2) {
-		one, two := pick(d, "get", "hgetall", "lpop", "mget"), pick(d, "set", "setex", "incr", "del", "lpush", "expire", "eval")
+		one := pick(d, "get", "hgetall", "lpop", "mget")
+		two := pick(d, "set", "setex", "incr", "del", "lpush", "expire", "eval")
 		all = append(all, setting{table, "mix", fmt.Sprintf("{ %s = 0.7, %s = 0.3 }", one, two)})
 	}
 	switch {
@@ -185,8 +191,10 @@ func randomWorkload(d *rng, table string) draft {
 	}
 	for _, s := range settingsWithPrefix("workload.NAME.") {
 		key := strings.TrimPrefix(s.Path, "workload.NAME.")
-		excluded := []string{"kind", "key", "keys", "count", "size", "every", "mix", "rate", "workers", "think_time", "preset",
-			"tags.count", "tags.template", "tags.per_primary", "block_timeout"}
+		excluded := []string{
+			"kind", "key", "keys", "count", "size", "every", "mix", "rate", "workers", "think_time", "preset",
+			"tags.count", "tags.template", "tags.per_primary", "block_timeout",
+		}
 		excluded = append(excluded, drawn...)
 		if (s.Only == nil || slices.Contains(s.Only, kind)) && !slices.Contains(excluded, key) && d.oneIn(12) {
 			all = all.withRandomValue(d, table, key, &s)
@@ -205,8 +213,11 @@ func randomWorkload(d *rng, table string) draft {
 // presetOrRecording returns a workload that uses a preset or replays the recording.
 func presetOrRecording(d *rng, table string) draft {
 	if d.oneIn(2) {
-		return draft{{table, "preset", randomValue(d, &settingsWithPrefix("workload.NAME.preset")[0])}, {table, "count", "1000"},
-			{table, "rate", d.rate(1000)}}
+		return draft{
+			{table, "preset", randomValue(d, &settingsWithPrefix("workload.NAME.preset")[0])},
+			{table, "count", "1000"},
+			{table, "rate", d.rate(1000)},
+		}
 	}
 	all := draft{{table, "kind", `"recorded"`}, {table, "file", quote.TOML(recordingName)}, {table, "loop", "true"}}
 	for _, s := range settingsWithPrefix("workload.NAME.") {
@@ -220,14 +231,24 @@ func presetOrRecording(d *rng, table string) draft {
 // storm returns faults in quick succession, along with write traffic and slot migrations,
 // so that elections overlap with other elections, migrations and full resyncs.
 func storm(d *rng) draft {
-	all := draft{{"cluster", "primaries", pick(d, "3", "3", "5")}, {"cluster", "replicas", pick(d, "1", "2", "3")},
+	all := draft{
+		{"cluster", "primaries", pick(d, "3", "3", "5")},
+		{"cluster", "replicas", pick(d, "1", "2", "3")},
 		{"cluster", "node_timeout", pick(d, `"300ms"`, `"500ms"`)},
-		{"node", "appendonly", pick(d, "true", "false")}, {"node", "save", pick(d, `"1 1"`, `"3 100 1 5000"`, `""`)},
-		{"workload.storm", "kind", `"batch"`}, {"workload.storm", "keys", `"{s}%d"`}, {"workload.storm", "count", "500"},
-		{"workload.storm", "size", "3"}, {"workload.storm", "command", quote.TOML(pick(d, "mget", "mset"))},
+		{"node", "appendonly", pick(d, "true", "false")},
+		{"node", "save", pick(d, `"1 1"`, `"3 100 1 5000"`, `""`)},
+		{"workload.storm", "kind", `"batch"`},
+		{"workload.storm", "keys", `"{s}%d"`},
+		{"workload.storm", "count", "500"},
+		{"workload.storm", "size", "3"},
+		{"workload.storm", "command", quote.TOML(pick(d, "mget", "mset"))},
 		{"workload.storm", "rate", `"200/s"`},
-		{"workload.writes", "kind", `"keys"`}, {"workload.writes", "keys", `"w%d"`}, {"workload.writes", "count", "3000"},
-		{"workload.writes", "mix", "{ set = 1.0 }"}, {"workload.writes", "rate", `"300/s"`}}
+		{"workload.writes", "kind", `"keys"`},
+		{"workload.writes", "keys", `"w%d"`},
+		{"workload.writes", "count", "3000"},
+		{"workload.writes", "mix", "{ set = 1.0 }"},
+		{"workload.writes", "rate", `"300/s"`},
+	}
 	if d.oneIn(3) { // high latency lets messages cross in flight
 		all = append(all, setting{"network", "latency", pick(d, `"20ms"`, `"exponential(20ms)"`)})
 	}
@@ -240,7 +261,8 @@ func storm(d *rng) draft {
 			"cut-replication", "restart"); do {
 		case "move-slots":
 			all = append(all, setting{table, "do", quote.TOML(do)}, setting{table, "node", quote.TOML(primary)},
-				setting{table, "key", `"{s}1"`}, setting{table, "batch_size", "1"}, setting{table, "pause", pick(d, `"1ms"`, `"20ms"`, `"20ms"`)})
+				setting{table, "key", `"{s}1"`}, setting{table, "batch_size", "1"},
+				setting{table, "pause", pick(d, `"1ms"`, `"20ms"`, `"20ms"`)})
 		case "failover", "takeover", "cut-replication":
 			all = append(all, setting{table, "do", quote.TOML(do)},
 				setting{table, "node", quote.TOML(strings.Replace(primary, "primary", "replica", 1) + ".0")})
@@ -295,7 +317,8 @@ func randomEvent(d *rng, table string) draft {
 	if needed != "" {
 		all = append(all, setting{table, needed, example})
 	}
-	place := pick(d, "primary 0", "primary 1", "replica 0.0", "replica 1.0", "primary of slot 7", "replica of slot 9000",
+	place := pick(d, "primary 0", "primary 1", "replica 0.0", "replica 1.0", "primary of slot 7",
+		"replica of slot 9000",
 		"primary of key k:0", "machine 1", "all", "clients", "proxy 0", "sentinel 0")
 	switch {
 	case a.Name == "add-node" || a.Name == "scale-out":
@@ -312,7 +335,8 @@ func randomEvent(d *rng, table string) draft {
 		if key == "for" { // give most faults a finite duration
 			odds = 2
 		}
-		if slices.Contains(a.Keys, key) && key != needed && !slices.Contains([]string{"node", "nodes", "slots", "key"}, key) &&
+		if slices.Contains(a.Keys, key) && key != needed &&
+			!slices.Contains([]string{"node", "nodes", "slots", "key"}, key) &&
 			d.oneIn(odds) {
 			all = all.withRandomValue(d, table, key, &s)
 		}

@@ -62,8 +62,13 @@ func randomTool(d *rng, version string) migration.Tool {
 
 // randomPace returns random migration pacing.
 func randomPace(d *rng) operator.Pace {
-	return operator.Pace{Parallel: pick(d, 1, 1, 2, 5), Pause: sim.Constant(pick(d, 0, 5*time.Millisecond, 100*time.Millisecond)),
-		SkipFailed: d.oneIn(2), PauseAboveP99: pick(d, 0, 0, 10*time.Millisecond), StopAboveP99: pick(d, 0, 0, 0, 100*time.Millisecond)}
+	return operator.Pace{
+		Parallel:      pick(d, 1, 1, 2, 5),
+		Pause:         sim.Constant(pick(d, 0, 5*time.Millisecond, 100*time.Millisecond)),
+		SkipFailed:    d.oneIn(2),
+		PauseAboveP99: pick(d, 0, 0, 10*time.Millisecond),
+		StopAboveP99:  pick(d, 0, 0, 0, 100*time.Millisecond),
+	}
 }
 
 // setMigration gives e a random migration action.
@@ -71,9 +76,15 @@ func setMigration(d *rng, c *cluster.Config, e *fault.Event, added *int) {
 	primary := func() []fault.Selector {
 		return []fault.Selector{{Kind: fault.AtPrimary, I: d.below(c.Topology.Primaries)}}
 	}
-	e.Selection = operator.Selection{Count: 1 + d.below(100), Tolerance: migration.One / 10,
+	e.Selection = operator.Selection{
+		Count:     1 + d.below(100),
+		Tolerance: migration.One / 10,
 		By:        pick(d, operator.LoadMetrics()...),
-		Balancing: migration.RebalanceOptions{Algorithm: migration.DefaultAlgorithm(), Threshold: migration.DefaultThreshold}}
+		Balancing: migration.RebalanceOptions{
+			Algorithm: migration.DefaultAlgorithm(),
+			Threshold: migration.DefaultThreshold,
+		},
+	}
 	switch d.below(9) {
 	case 0, 1, 2: // a range of slots, usually including one with keys
 		first := slots.Slot(d.below(slots.Count))
@@ -111,7 +122,8 @@ func faultDuring(d *rng, c *cluster.Config, move *fault.Event, at time.Duration)
 	if len(move.Ranges) > 0 {
 		slot = int(move.Ranges[0].First)
 	}
-	e.Nodes = []fault.Selector{{Kind: fault.AtPrimaryOfSlot, I: slot}} // the source before the migration, the target after it
+	// the source before the migration, the target after it
+	e.Nodes = []fault.Selector{{Kind: fault.AtPrimaryOfSlot, I: slot}}
 	if len(move.Nodes) > 0 && d.oneIn(2) {
 		e.Nodes = move.Nodes
 	}

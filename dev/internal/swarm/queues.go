@@ -27,8 +27,10 @@ func randomQueue(d *rng) (all draft) {
 			"processing_time", processing, "block_timeout", timeout)
 		for _, s := range settingsWithPrefix("workload.NAME.") {
 			key := strings.TrimPrefix(s.Path, "workload.NAME.")
-			optional := []string{"popularity", "steps", "arrivals", "value_size", "elements", "prefill", "wait_replicas", "zone",
-				"max_length"}
+			optional := []string{
+				"popularity", "steps", "arrivals", "value_size", "elements", "prefill", "wait_replicas", "zone",
+				"max_length",
+			}
 			if key == "protocol" && style == 1 || slices.Contains(optional, key) && d.oneIn(8) {
 				all = all.withRandomValue(d, table, key, &s)
 			}
@@ -55,10 +57,12 @@ func randomQueue(d *rng) (all draft) {
 		pop = append(pop, "counts", "{ xreadgroup = 5 }")
 	}
 	if commands[1] == "xreadgroup" && d.oneIn(2) {
-		add("workload.audit", "kind", `"keys"`, "mix", "{ xreadgroup = 1 }", "workers", consumers, "consumer_group", `"audit"`)
+		add("workload.audit", "kind", `"keys"`, "mix", "{ xreadgroup = 1 }", "workers", consumers,
+			"consumer_group", `"audit"`)
 	}
 	if commands[0] == "xadd" && d.oneIn(2) {
-		add("workload.tail", "kind", `"keys"`, "mix", "{ xread = 1 }", "workers", "4", "think_time", processing, "block_timeout", timeout)
+		add("workload.tail", "kind", `"keys"`, "mix", "{ xread = 1 }", "workers", "4", "think_time", processing,
+			"block_timeout", timeout)
 	}
 	add("workload.pop", append(pop, "workers", consumers, "think_time", processing, "block_timeout", timeout)...)
 	return all

@@ -25,7 +25,8 @@ func shrink(d draft, fails func(draft) bool) draft {
 	attempts := 0
 	try := func(match func(*setting) bool) {
 		smaller := d.without(match)
-		if attempts++; attempts <= maxShrinkAttempts && len(smaller) < len(d) && fails(smaller) {
+		attempts++
+		if attempts <= maxShrinkAttempts && len(smaller) < len(d) && fails(smaller) {
 			d = smaller
 		}
 	}

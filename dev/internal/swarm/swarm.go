@@ -103,7 +103,8 @@ func Run(ctx context.Context, o Options, shard experiment.Shard, found func(*Fai
 				if ctx.Err() != nil {
 					return
 				}
-				if outcome.Tally.merge(tally); f != nil {
+				outcome.Tally.merge(tally)
+				if f != nil {
 					outcome.Failures = append(outcome.Failures, f)
 					found(f)
 				}
@@ -146,7 +147,8 @@ func (o *Options) run(ctx context.Context, seed uint64, match *regexp.Regexp) (T
 	case errors.Is(err, cluster.ErrTooLarge):
 		return Tally{"scenarios": 1, "scenarios that exceeded the queue limit": 1}, nil
 	case err != nil:
-		return Tally{"scenarios": 1, "failures: " + signature(err.Error()): 1}, &Failure{Seed: seed, Message: err.Error()}
+		return Tally{"scenarios": 1, "failures: " + signature(err.Error()): 1},
+			&Failure{Seed: seed, Message: err.Error()}
 	}
 	t := newTally(d, r)
 	t["checksum of all results"] = int(sum)
@@ -177,7 +179,8 @@ func (o *Options) simulate(ctx context.Context, s *scenario.Scenario) (r *result
 		if err := result.Write(h, r); err != nil {
 			return nil, 0, err
 		}
-		if sum = h.Sum32(); jobs == 1 && sum != before {
+		sum = h.Sum32()
+		if jobs == 1 && sum != before {
 			return nil, 0, errors.New("two runs gave different results")
 		}
 		if !o.Twice {
@@ -204,7 +207,8 @@ func (o *Options) shrink(ctx context.Context, f *Failure) string {
 		return err != nil && signature(err.Error()) == sig
 	}).String()
 	if ctx.Err() != nil {
-		return fmt.Sprintf("# Interrupted before it was shrunk. To shrink it, run with: -seed %d -seeds 1\n%s", f.Seed, file)
+		return fmt.Sprintf("# Interrupted before it was shrunk. To shrink it, run with: -seed %d -seeds 1\n%s",
+			f.Seed, file)
 	}
 	return file
 }

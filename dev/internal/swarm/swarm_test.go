@@ -94,7 +94,9 @@ func TestRegressions(t *testing.T) {
 }
 
 func TestMergeKeepsTheFirstFailureOfEachKind(t *testing.T) {
-	late, early, other := &Failure{Seed: 9, Message: "node 1 failed"}, &Failure{Seed: 2, Message: "node 7 failed"}, &Failure{Seed: 5, Message: "panic"}
+	late := &Failure{Seed: 9, Message: "node 1 failed"}
+	early := &Failure{Seed: 2, Message: "node 7 failed"}
+	other := &Failure{Seed: 5, Message: "panic"}
 	got := Merge([]Outcome{{Tally{"a": 1}, []*Failure{other, late}}, {Tally{"a": 2}, []*Failure{early}}})
 	if want := (Outcome{Tally{"a": 3}, []*Failure{early, other}}); !reflect.DeepEqual(got, want) {
 		t.Errorf("%v, want %v", got, want)
@@ -152,10 +154,19 @@ func TestCheck(t *testing.T) {
 	for want, change := range map[string]func(*result.Strategy){
 		"stale reads: 20 is not between 0 and 1": func(s *result.Strategy) { s.Cost.StaleRate = 20 },
 		"percentiles are out of order":           func(s *result.Strategy) { s.Latency.P50 = 3 },
-		"workloads add up to 5 of":               func(s *result.Strategy) { s.Workloads = []result.Workload{{Throughput: 5}} },
-		"diagnosis reports no problem":           func(s *result.Strategy) { s.Errors.Rate, s.Throughput.Mean = 0.5, 0 },
-		"primary 0: 1.3 is not between 0 and 1":  func(s *result.Strategy) { s.Nodes = []result.Node{{ID: "primary 0", Utilization: 1.3}} },
-		"hot-slot: 2 is not between 0 and 1":     func(s *result.Strategy) { s.Diagnostics = []result.Diagnostic{{Rule: "hot-slot", Weight: 2}} },
+		"workloads add up to 5 of": func(s *result.Strategy) {
+			s.Workloads = []result.Workload{{Throughput: 5}}
+		},
+		"diagnosis reports no problem": func(s *result.Strategy) {
+			s.Errors.Rate = 0.5
+			s.Throughput.Mean = 0
+		},
+		"primary 0: 1.3 is not between 0 and 1": func(s *result.Strategy) {
+			s.Nodes = []result.Node{{ID: "primary 0", Utilization: 1.3}}
+		},
+		"hot-slot: 2 is not between 0 and 1": func(s *result.Strategy) {
+			s.Diagnostics = []result.Diagnostic{{Rule: "hot-slot", Weight: 2}}
+		},
 	} {
 		s := ok
 		change(&s)

@@ -45,12 +45,14 @@ func newTally(d draft, r *result.Result) Tally {
 			continue
 		}
 		t["feature: "+f.name] = 0
-		if slices.ContainsFunc(r.Thresholds, func(th result.Threshold) bool { return th.Expr == f.effect && th.Verdict == result.Pass }) {
+		if slices.ContainsFunc(r.Thresholds,
+			func(th result.Threshold) bool { return th.Expr == f.effect && th.Verdict == result.Pass }) {
 			t["feature: "+f.name] = 1
 		}
 	}
 	for _, s := range d {
-		if table, _, _ := strings.Cut(s.table, "."); s.key != "" && table != thresholdsTable && table != "strategy" && table != "" {
+		table, _, _ := strings.Cut(s.table, ".")
+		if s.key != "" && table != thresholdsTable && table != "strategy" && table != "" {
 			t["setting: "+table+"."+s.key]++
 		}
 		if s.key == "do" {
@@ -86,7 +88,9 @@ func splitRuns(lines []result.RunEvent) (runs [][]result.RunEvent) {
 // addRun counts the events and rare states of one run.
 func (t Tally) addRun(lines []result.RunEvent) {
 	votes := map[int64]string{} // the candidate that received the latest vote in each epoch
-	migrations, partitions, failed := 0, 0, map[string]bool{}
+	migrations := 0
+	partitions := 0
+	failed := map[string]bool{}
 	for _, l := range lines {
 		t["event: "+l.Kind]++
 		switch l.Kind {

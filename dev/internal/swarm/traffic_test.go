@@ -43,7 +43,8 @@ func TestTraffic(t *testing.T) {
 		}
 	}
 	if done < 30_000 || failed < 10_000 || waits < 10_000 {
-		t.Errorf("too little coverage: %d operations succeeded, %d failed and %d waited for a connection", done, failed, waits)
+		t.Errorf("too little coverage: %d operations succeeded, %d failed and %d waited for a connection",
+			done, failed, waits)
 	}
 }
 
@@ -78,7 +79,8 @@ func checkDeterminism(t *testing.T, cl *cluster.Cluster, seed uint64) {
 		t.Fatal(err)
 	}
 	if cl.Sched.Fingerprint() != again.Sched.Fingerprint() || !reflect.DeepEqual(cl.Recorders, again.Recorders) {
-		t.Errorf("fingerprint is %x in the first run and %x in the second", cl.Sched.Fingerprint(), again.Sched.Fingerprint())
+		t.Errorf("fingerprint is %x in the first run and %x in the second",
+			cl.Sched.Fingerprint(), again.Sched.Fingerprint())
 	}
 }
 
@@ -197,7 +199,8 @@ func checkWorkers(t *testing.T, cl *cluster.Cluster, w *trafficTap) {
 	each := func(f func(r round, trip trip)) {
 		for _, trips := range w.trips {
 			for _, trip := range trips {
-				if trip.op.Workload() < len(cl.Config.Workloads) && cl.Config.Workloads[trip.op.Workload()].Workers > 0 {
+				if trip.op.Workload() < len(cl.Config.Workloads) &&
+					cl.Config.Workloads[trip.op.Workload()].Workers > 0 {
 					f(roundOf(trip.op), trip)
 				}
 			}

@@ -28,8 +28,9 @@ var examples = map[string][]string{
 	"client.refresh_interval":    {`"0s"`, `"50ms"`, `"1s"`}, // every process refreshes this often
 	"client.initial_slot_map":    {`"shifted"`, `"primaries:2"`},
 	"client.retry_delays":        {`{ CLUSTERDOWN = "250ms" }`, `{ TRYAGAIN = "exponential(1ms)", CONNECTION = "1s" }`},
-	"client.refresh_on":          {`{}`, `{ MOVED = "every 10th", TIMEOUT = "every 2nd of a command" }`, `{ ASK = "0s", CONNECTION = "1s" }`},
-	"client.zones":               {"[0, 1]"},
+	"client.refresh_on": {`{}`, `{ MOVED = "every 10th", TIMEOUT = "every 2nd of a command" }`,
+		`{ ASK = "0s", CONNECTION = "1s" }`},
+	"client.zones": {"[0, 1]"},
 
 	"node.slot_migration_max_failover_repl_bytes": {"-1", `"1KB"`},
 

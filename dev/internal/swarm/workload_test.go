@@ -14,7 +14,9 @@ func addWorkloads(d *rng, c *cluster.Config) {
 	const ms = time.Millisecond
 	for number := range 1 + d.below(2) {
 		demand := client.Workload{
-			Number: number, Name: "swarm", Source: source{d.Sub(number), number, c.Keys.Count, pick[uint32](d, 0, 100, 20_000)},
+			Number: number,
+			Name:   "swarm",
+			Source: source{d.Sub(number), number, c.Keys.Count, pick[uint32](d, 0, 100, 20_000)},
 			Batch: client.Batching{Split: pick(d, client.SplitNone, client.SplitSlot, client.SplitSlotSequential,
 				client.SplitNode), ChunkSize: d.below(4), ChunkFirst: d.oneIn(2)},
 			Acks: pick[uint8](d, 0, 0, 0, 1, 2),

@@ -61,7 +61,8 @@ func (d bullmqData) settings(c bullmqCase) []string {
 	}
 	speed := perScript("warm-reference", bullmqCase{queues: 1}) / perScript("reference", c)
 	idle := d.sum("cpu_us", "idle", bullmqCase{}, -1) / d.sum("seconds", "idle", bullmqCase{}, -1)
-	wakeup := (d.sum("cpu_us", "get", c, -1) - float64(idle*d.sum("seconds", "get", c, -1))) / d.sum("reads", "get", c, -1)
+	wakeup := (d.sum("cpu_us", "get", c, -1) - float64(idle*d.sum("seconds", "get", c, -1))) /
+		d.sum("reads", "get", c, -1)
 
 	profile, _, _ := cost.Profile("redis-7.0.15")
 	scale := wakeup * 1000 * speed / float64(profile.Cycle+profile.Read+profile.Write)
@@ -101,17 +102,27 @@ func compareBullMQ(ctx context.Context, data Data, _ int, r *Report) error {
 		}
 		got, scripts := &result.Strategies[0], 0.0
 		for i, n := range got.Nodes[:bullmqNodes] {
-			r.Checks = append(r.Checks, Check{Set: name, Quantity: "CPU of " + n.ID + ", %",
-				Measured: d.sum("cpu_us", "jobs", c, i) / d.sum("seconds", "jobs", c, i) / 1e4, Simulated: 100 * n.Utilization,
-				Tolerance: cpuTolerance, AbsTolerance: idleCPUTolerance})
+			r.Checks = append(r.Checks, Check{
+				Set:          name,
+				Quantity:     "CPU of " + n.ID + ", %",
+				Measured:     d.sum("cpu_us", "jobs", c, i) / d.sum("seconds", "jobs", c, i) / 1e4,
+				Simulated:    100 * n.Utilization,
+				Tolerance:    cpuTolerance,
+				AbsTolerance: idleCPUTolerance,
+			})
 			for _, call := range n.Calls {
 				if call.Command == "EVALSHA" {
 					scripts += call.Rate
 				}
 			}
 		}
-		r.Checks = append(r.Checks, Check{Set: name, Quantity: "scripts per job", Tolerance: cpuTolerance,
-			Measured: d.sum("scripts", "jobs", c, -1) / d.sum("ops", "jobs", c, 0), Simulated: scripts / got.Throughput.Mean})
+		r.Checks = append(r.Checks, Check{
+			Set:       name,
+			Quantity:  "scripts per job",
+			Tolerance: cpuTolerance,
+			Measured:  d.sum("scripts", "jobs", c, -1) / d.sum("ops", "jobs", c, 0),
+			Simulated: scripts / got.Throughput.Mean,
+		})
 	}
 	return t.err
 }

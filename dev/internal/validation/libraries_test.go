@@ -19,7 +19,8 @@ func checkGuide(t *testing.T, r *Report) {
 		t.Fatal(err)
 	}
 	rows := map[string]string{}
-	for _, row := range regexp.MustCompile(`(?m)^\| (?:(?:killed|frozen) \| )?\S+@\S+ \|`).FindAllStringIndex(string(guide), -1) {
+	for _, row := range regexp.MustCompile(`(?m)^\| (?:(?:killed|frozen) \| )?\S+@\S+ \|`).
+		FindAllStringIndex(string(guide), -1) {
 		name, rest := string(guide[row[0]:row[1]]), string(guide[row[1]:])
 		rows[name], _, _ = strings.Cut(rest, "\n")
 	}
@@ -41,7 +42,8 @@ func checkGuide(t *testing.T, r *Report) {
 		cell := append(strings.Split(rows[name], "|"), "", "", "", "")[column]
 		if _, err := fmt.Sscanf(strings.ReplaceAll(cell, ",", " "), "%g %g", &measured, &simulated); err != nil ||
 			measured != c.Measured || math.Abs(simulated-c.Simulated) > max(c.AbsTolerance, 0.15*c.Simulated) {
-			t.Errorf("docs/design/trust.md has %q for %s, %s; want %.4g, %.4g", cell, name, metric, c.Measured, c.Simulated)
+			t.Errorf("docs/design/trust.md has %q for %s, %s; want %.4g, %.4g",
+				cell, name, metric, c.Measured, c.Simulated)
 		}
 	}
 }

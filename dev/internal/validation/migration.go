@@ -32,7 +32,9 @@ func compareMigrations(ctx context.Context, data Data, trials int, r *Report) er
 		failed := t.number(row, "t_replica_fail_ms")
 		observed = append(observed, replicaMigration{failed, t.number(row, "t_migrate_log_ms") - failed})
 	}
-	simulated, err := parallelMap(trials, func(i int) (replicaMigration, error) { return runMigrationTrial(ctx, uint64(i)+1) })
+	simulated, err := parallelMap(trials, func(i int) (replicaMigration, error) {
+		return runMigrationTrial(ctx, uint64(i)+1)
+	})
 	if err != nil {
 		return err
 	}

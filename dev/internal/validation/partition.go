@@ -68,7 +68,8 @@ func comparePartitions(ctx context.Context, data Data, trials int, r *Report) er
 			}
 			observed = append(observed, x)
 		}
-		r.Comparisons = append(r.Comparisons, compare(partitionSet, q.name, q.unit, observed, collect(simulated, q.value)))
+		r.Comparisons = append(r.Comparisons,
+			compare(partitionSet, q.name, q.unit, observed, collect(simulated, q.value)))
 	}
 	checkLosses(t, simulated, r)
 	return t.err
@@ -106,9 +107,18 @@ func runPartitionTrial(ctx context.Context, seed uint64) (partition, error) {
 	}
 	c.Keys.Count, c.Keys.SlotBytes = len(c.Keys.Slots), make([]int64, slots.Count)
 	for i, key := range []int{isolated, (isolated + 1) % c.Topology.Primaries} {
-		c.Workloads = append(c.Workloads, client.Workload{Number: i, Name: "writer", Workers: 1, Pipeline: 1,
-			ThinkTime: sim.Distribution{Shape: sim.ShapeUniform, A: writerThinkTime, B: writerThinkTime + time.Millisecond},
-			Source:    writer{load: i, key: wire.Key(key), slot: c.Keys.Slots[key]}})
+		c.Workloads = append(c.Workloads, client.Workload{
+			Number:   i,
+			Name:     "writer",
+			Workers:  1,
+			Pipeline: 1,
+			ThinkTime: sim.Distribution{
+				Shape: sim.ShapeUniform,
+				A:     writerThinkTime,
+				B:     writerThinkTime + time.Millisecond,
+			},
+			Source: writer{load: i, key: wire.Key(key), slot: c.Keys.Slots[key]},
+		})
 	}
 	cl := cluster.New(c)
 	var done [2]uint64 // writes completed by the start and by the end of the partition

@@ -46,9 +46,11 @@ const quotaScriptTime = "475us"
 
 // quotaMisses lists the cases whose P99 is outside the tolerance, with the likely reasons.
 var quotaMisses = map[string]string{
-	"get 6000/s 20/100":            "nothing is throttled, and the machine's jitter has a longer tail than its P50 and P90 suggest",
-	"get 14500/s 20/100 pipelined": "the simulated core has a constant speed, whereas the real P99 comes from the slowest periods",
-	"get 3000/s 100/100 bgsave":    "the real child lost time to other processes, which kept it just within the quota",
+	"get 6000/s 20/100": "nothing is throttled, and the machine's jitter has a longer tail than " +
+		"its P50 and P90 suggest",
+	"get 14500/s 20/100 pipelined": "the simulated core has a constant speed, " +
+		"whereas the real P99 comes from the slowest periods",
+	"get 3000/s 100/100 bgsave": "the real child lost time to other processes, which kept it just within the quota",
 }
 
 // A quotaCase is one configuration of the experiment. Times are in milliseconds.
@@ -92,8 +94,9 @@ func (c quotaCase) name() string {
 
 // scenario returns the scenario for c, except for BGSAVE and the measurement window.
 func (c quotaCase) scenario() string {
-	text := quotaBase + fmt.Sprintf("node.cpu_limit = %g\nnode.cpu_period = '%gms'\nnode.cpu_burst = '%gms'\nclient.pipelined = %t\n",
-		c.quota/c.period, c.period, c.burst, c.pipelined)
+	text := quotaBase +
+		fmt.Sprintf("node.cpu_limit = %g\nnode.cpu_period = '%gms'\nnode.cpu_burst = '%gms'\nclient.pipelined = %t\n",
+			c.quota/c.period, c.period, c.burst, c.pipelined)
 	command, keys := "get", "keys = 'k:%d', count = 100, value_size = '100B'"
 	if c.script {
 		command, keys = "evalsha_ro", keys+", script_time = '"+quotaScriptTime+"'"
@@ -104,7 +107,8 @@ func (c quotaCase) scenario() string {
 	}
 	text += fmt.Sprintf("workload.steady = { kind = 'keys', %s, mix = { %s = 1 }, %s }\n", keys, command, load)
 	if c.spike > 0 {
-		text += fmt.Sprintf("workload.spike = { kind = 'burst', %s, command = %q, size = %.0f, every = '530ms', from = '400ms' }\n",
+		text += fmt.Sprintf("workload.spike = { kind = 'burst', %s, command = %q, size = %.0f, "+
+			"every = '530ms', from = '400ms' }\n",
 			keys, command, c.spike)
 	}
 	return text
@@ -163,7 +167,9 @@ func compareQuota(ctx context.Context, data Data, _ int, r *Report) error {
 		measured := func(column string) []float64 {
 			return collect(rows[c], func(row int) float64 { return t.number(row, column) })
 		}
-		childCPU, fork, seconds := median(measured("child_cpu_ms")), median(measured("fork_ms")), median(measured("seconds"))
+		childCPU := median(measured("child_cpu_ms"))
+		fork := median(measured("fork_ms"))
+		seconds := median(measured("seconds"))
 		if t.err != nil {
 			break
 		}
@@ -177,9 +183,17 @@ func compareQuota(ctx context.Context, data Data, _ int, r *Report) error {
 		if err != nil {
 			return fmt.Errorf("%s: %w", c.name(), err)
 		}
-		check := func(quantity, column string, tolerance float64, simulated func(*result.Result, *result.Strategy) float64) Check {
-			return Check{Set: c.name(), Quantity: quantity, Tolerance: tolerance, Measured: median(measured(column)),
-				Simulated: median(collect(runs, func(r *result.Result) float64 { return simulated(r, &r.Strategies[0]) }))}
+		check := func(quantity, column string, tolerance float64, simulated func(*result.Result,
+			*result.Strategy) float64) Check {
+			return Check{
+				Set:       c.name(),
+				Quantity:  quantity,
+				Tolerance: tolerance,
+				Measured:  median(measured(column)),
+				Simulated: median(collect(runs, func(r *result.Result) float64 {
+					return simulated(r, &r.Strategies[0])
+				})),
+			}
 		}
 		if c.quota == 0 { // Without a quota, the P99 reflects noise on the machine.
 			r.Checks = append(r.Checks, check("CPU per operation, µs (fitted)", "cpu_us_per_op", cpuTolerance,
@@ -195,7 +209,9 @@ func compareQuota(ctx context.Context, data Data, _ int, r *Report) error {
 			}
 			continue
 		}
-		p99 := check("P99, ms", "p99_ms", quotaLatencyTolerance, func(_ *result.Result, s *result.Strategy) float64 { return s.Latency.P99.Mean / 1e3 })
+		p99 := check("P99, ms", "p99_ms", quotaLatencyTolerance, func(_ *result.Result, s *result.Strategy) float64 {
+			return s.Latency.P99.Mean / 1e3
+		})
 		p99.KnownCause = quotaMisses[c.name()]
 		p99.Low, p99.High = slices.Min(measured("p99_ms")), slices.Max(measured("p99_ms"))
 		r.Checks = append(r.Checks, check("throughput, ops/s", "done_per_s", quotaThroughputTolerance,

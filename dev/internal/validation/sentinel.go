@@ -112,7 +112,12 @@ func (d sentinelDesign) config(seed uint64, downtimes []float64) cluster.Config 
 	c := loopbackConfig(seed, client.Topology{Primaries: 1, Replicas: 2, Distribution: slots.Modula, Sentinels: 3}, 0,
 		SettleTime+time.Duration(len(downtimes))*sentinelTrialInterval)
 	c.Costs.SaveConfig = sim.Constant(sentinelSaveTime)
-	c.Sentinel = sentinel.Config{Quorum: 2, DownAfter: d.downAfter, FailoverTimeout: sentinelFailoverTimeout, ParallelSyncs: 1}
+	c.Sentinel = sentinel.Config{
+		Quorum:          2,
+		DownAfter:       d.downAfter,
+		FailoverTimeout: sentinelFailoverTimeout,
+		ParallelSyncs:   1,
+	}
 	for i, ms := range downtimes {
 		at := sim.Time(SettleTime + time.Duration(i)*sentinelTrialInterval)
 		c.Events = append(c.Events, fault.Event{Name: fmt.Sprint("trial ", i), Do: d.action,
@@ -136,7 +141,8 @@ func (p sentinelPhase) values(t *checker.Timeline) (all []float64) {
 			case p.afterReturn && (e.Kind == wire.EventRestart || e.Kind == wire.EventResume):
 				start = e.At
 			case e.Kind == p.kind:
-				if n++; n == p.nth {
+				n++
+				if n == p.nth {
 					all = append(all, float64(e.At.Sub(start))/1e6)
 				}
 			}

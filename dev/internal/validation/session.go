@@ -139,7 +139,8 @@ func (w *observer) handleEvent(e *wire.Event) {
 	case wire.EventStateFail:
 		w.downCount++
 	case wire.EventStateOK:
-		if w.downCount--; w.downCount == 0 && w.Trial[Won] >= 0 {
+		w.downCount--
+		if w.downCount == 0 && w.Trial[Won] >= 0 {
 			w.recordFirst(AllOK, e)
 		}
 	}
@@ -152,7 +153,8 @@ func (w *observer) handlePFAIL(e *wire.Event) {
 	}
 	w.recordFirst(FirstPFAIL, e)
 	if w.isPrimary[e.Node] {
-		if w.pfailCount++; w.pfailCount == w.quorum() {
+		w.pfailCount++
+		if w.pfailCount == w.quorum() {
 			w.recordFirst(QuorumPFAIL, e)
 		}
 	}

@@ -28,7 +28,11 @@ const staleUpdateSet = "stale_update"
 var staleUpdateMoves = []struct {
 	to    int
 	slots []slots.Slot
-}{{0, []slots.Slot{11370, 14457, 15799}}, {1, []slots.Slot{11116, 11829, 11930, 12000}}, {2, []slots.Slot{5545, 5703, 10826}}}
+}{
+	{0, []slots.Slot{11370, 14457, 15799}},
+	{1, []slots.Slot{11116, 11829, 11930, 12000}},
+	{2, []slots.Slot{5545, 5703, 10826}},
+}
 
 // compareStaleUpdates compares how often keys are lost, and how many. Only the totals of a few runs
 // were recorded, so each value must be within two standard errors of a mean of that many runs.
@@ -43,7 +47,9 @@ func compareStaleUpdates(ctx context.Context, data Data, trials int, r *Report) 
 		if _, _, ok := versions.Lookup(version); !ok {
 			return fmt.Errorf("%s: row %d: %q is not a supported release, such as redis-7.0.15", t.file, row+1, release)
 		}
-		lost, err := parallelMap(trials, func(i int) (float64, error) { return runStaleUpdateTrial(ctx, version, uint64(i)+1) })
+		lost, err := parallelMap(trials, func(i int) (float64, error) {
+			return runStaleUpdateTrial(ctx, version, uint64(i)+1)
+		})
 		if err != nil {
 			return err
 		}
@@ -52,7 +58,9 @@ func compareStaleUpdates(ctx context.Context, data Data, trials int, r *Report) 
 			r.Checks = append(r.Checks, Check{Set: staleUpdateSet + " " + release, Quantity: quantity,
 				Measured: t.number(row, column) / runs, Simulated: mean, AbsTolerance: 2 * deviation / math.Sqrt(runs)})
 		}
-		check("share of runs that lose keys", "runs_with_loss", collect(lost, func(keys float64) float64 { return min(keys, 1) }))
+		check("share of runs that lose keys", "runs_with_loss", collect(lost, func(keys float64) float64 {
+			return min(keys, 1)
+		}))
 		check("keys lost per run", "keys_lost", lost)
 	}
 	return t.err
@@ -64,11 +72,19 @@ func runStaleUpdateTrial(ctx context.Context, version string, seed uint64) (floa
 	c := loopbackConfig(seed, client.Topology{Primaries: 3, Replicas: 2}, timeout, 20*time.Second)
 	c.Version = version
 	for i, move := range staleUpdateMoves {
-		e := fault.Event{Name: fmt.Sprint("move ", i), Do: fault.DoMoveSlots, Tool: migration.RedisCLI(), Pace: operator.Pace{Parallel: 1},
-			When: fault.When{At: sim.Time(time.Second + time.Duration(i)*gap)}, Nodes: []fault.Selector{{Kind: fault.AtPrimary, I: move.to}}}
+		e := fault.Event{
+			Name:  fmt.Sprint("move ", i),
+			Do:    fault.DoMoveSlots,
+			Tool:  migration.RedisCLI(),
+			Pace:  operator.Pace{Parallel: 1},
+			When:  fault.When{At: sim.Time(time.Second + time.Duration(i)*gap)},
+			Nodes: []fault.Selector{{Kind: fault.AtPrimary, I: move.to}},
+		}
 		for _, slot := range move.slots {
 			e.Ranges = append(e.Ranges, slots.Range{First: slot, Last: slot})
-			c.Keys.Slots, c.Keys.Values, c.Keys.Count = append(c.Keys.Slots, slot), append(c.Keys.Values, 32), c.Keys.Count+1
+			c.Keys.Slots = append(c.Keys.Slots, slot)
+			c.Keys.Values = append(c.Keys.Values, 32)
+			c.Keys.Count = c.Keys.Count + 1
 		}
 		c.Events = append(c.Events, e)
 	}

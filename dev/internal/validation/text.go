@@ -15,8 +15,10 @@ func (r *Report) Text() string {
 	last := ""
 	for i := range r.Comparisons {
 		c := &r.Comparisons[i]
-		fmt.Fprintf(&b, "%-19s%-23s%6d%8d%11s%11s%8.3f%9.4f  %s\n", blankIfRepeated(c.Set, &last), c.Quantity, len(c.Measured),
-			len(c.Simulated), formatValue(median(c.Measured), c.Unit), formatValue(median(c.Simulated), c.Unit), c.D, c.P,
+		fmt.Fprintf(&b, "%-19s%-23s%6d%8d%11s%11s%8.3f%9.4f  %s\n",
+			blankIfRepeated(c.Set, &last), c.Quantity, len(c.Measured),
+			len(c.Simulated), formatValue(median(c.Measured), c.Unit),
+			formatValue(median(c.Simulated), c.Unit), c.D, c.P,
 			verdict(c.Rejected()))
 	}
 	if len(r.Checks) > 0 {
@@ -25,7 +27,8 @@ func (r *Report) Text() string {
 	}
 	for i := range r.Checks {
 		c := &r.Checks[i]
-		fmt.Fprintf(&b, "%-30s%-34s%11.2f%11.2f%10s  %s\n", blankIfRepeated(c.Set, &last), c.Quantity, c.Measured, c.Simulated,
+		fmt.Fprintf(&b, "%-30s%-34s%11.2f%11.2f%10s  %s\n",
+			blankIfRepeated(c.Set, &last), c.Quantity, c.Measured, c.Simulated,
 			c.relativeError(), c.verdict())
 	}
 	all := len(r.Comparisons) + len(r.Checks)

@@ -25,7 +25,8 @@ func TestAgainstRealServers(t *testing.T) {
 	if got := len(r.knownDifferences()); got != len(quotaMisses) {
 		t.Errorf("%d known differences remain, but %d are listed", got, len(quotaMisses))
 	}
-	comparisons, checks := len(Shipped().Designs())*int(Phases)+2*len(sentinelPhases)-1+9, 5+2*23+137+24+60+4 // 137 for client libraries, 24 for BullMQ, 60 for CPU quotas, 4 for stale UPDATEs
+	// 137 for client libraries, 24 for BullMQ, 60 for CPU quotas, 4 for stale UPDATEs
+	comparisons, checks := len(Shipped().Designs())*int(Phases)+2*len(sentinelPhases)-1+9, 5+2*23+137+24+60+4
 	if len(r.Comparisons) != comparisons || len(r.Checks) != checks {
 		t.Errorf("unexpected totals: %d comparisons and %d checks", len(r.Comparisons), len(r.Checks))
 	}
@@ -185,7 +186,8 @@ func TestBusCosts(t *testing.T) {
 	for what, cost := range map[string]time.Duration{"cron": costs.Cron, "cron per other node": costs.CronPerNode,
 		"message": costs.BusMessage, "entry read": costs.GossipEntry, "connect and be refused": costs.Connect} {
 		if us := float64(cost) / 1e3; us < lowest[what] || us > highest[what] {
-			t.Errorf("%s costs %v µs, want within the measured range of %v to %v", what, us, lowest[what], highest[what])
+			t.Errorf("%s costs %v µs, want within the measured range of %v to %v",
+				what, us, lowest[what], highest[what])
 		}
 	}
 }

@@ -100,7 +100,8 @@ func (resp *response) fill(in io.Reader, simulate runner.Simulator) error {
 		if err != nil {
 			return err
 		}
-		resp.View, err = figures.NewBuilder(context.Background(), nil, req.File, string(source), simulate).View(req.Figure)
+		resp.View, err = figures.NewBuilder(context.Background(), nil, req.File, string(source), simulate).
+			View(req.Figure)
 		return err
 	}
 	resp.Args = req.Command()

@@ -35,7 +35,8 @@ func writeScenario(t *testing.T) {
 func TestWriteResult(t *testing.T) {
 	writeScenario(t)
 	var out bytes.Buffer
-	if err := writeResult(&out, strings.NewReader(`{"file": "tiny.toml", "seed": "18446744073709551000", "load": 2}`)); err != nil {
+	if err := writeResult(&out,
+		strings.NewReader(`{"file": "tiny.toml", "seed": "18446744073709551000", "load": 2}`)); err != nil {
 		t.Fatal(err)
 	}
 	var got struct {
@@ -57,12 +58,15 @@ func TestWriteResult(t *testing.T) {
 func TestRespond(t *testing.T) {
 	writeScenario(t)
 	for _, test := range []struct{ request, args, field, contains string }{
-		{`{"file": "tiny.toml", "record": true, "seeds": 1}`, "run tiny.toml --seeds 1", "content", `"arguments":["tiny.toml"`},
+		{`{"file": "tiny.toml", "record": true, "seeds": 1}`, "run tiny.toml --seeds 1", "content",
+			`"arguments":["tiny.toml"`},
 		{`{"file": "tiny.toml", "preview": 2}`, "run tiny.toml", "content", `"slow_motion":2`},
-		{`{"file": "tiny.toml", "seeds": 1, "trace": {"slowest": 1}}`, "trace tiny.toml --slowest 1", "stories", `"steps"`},
+		{`{"file": "tiny.toml", "seeds": 1, "trace": {"slowest": 1}}`, "trace tiny.toml --slowest 1",
+			"stories", `"steps"`},
 		{`{"file": "tiny.toml", "trace": {"key": "b"}}`, "trace tiny.toml --key b --slowest 0", "error", "no workload"},
 		{`{"file": "tiny.toml", "set": ["nope=1"]}`, "run tiny.toml --set nope=1", "error", "nope"},
-		{`{"file": "tiny.toml", "figure": {"source": "type = 'load'\nadd_primaries = 1", "added": 1}}`, "", "view", `"primary 3"`},
+		{`{"file": "tiny.toml", "figure": {"source": "type = 'load'\nadd_primaries = 1", "added": 1}}`, "", "view",
+			`"primary 3"`},
 		{`{"fiel": "tiny.toml"}`, "", "error", "fiel"},
 	} {
 		data := respond(strings.NewReader(test.request), experiment.Run)
@@ -110,7 +114,8 @@ func wasmDependencies(t *testing.T) (packages []goPackage) {
 
 // Every HTML report includes the engine, so large dependencies must stay out of it.
 func TestNoHeavyDependencies(t *testing.T) {
-	heavy := regexp.MustCompile(`^(net|net/http|(text|html)/template)$|spf13/|gonum.org/v1/plot|redigo|go-redis|valkey-go|/internal/(importer|cli)$`)
+	heavy := regexp.MustCompile(`^(net|net/http|(text|html)/template)$|spf13/|gonum.org/v1/plot|redigo|go-redis|` +
+		`valkey-go|/internal/(importer|cli)$`)
 	for _, p := range wasmDependencies(t) {
 		if heavy.MatchString(p.ImportPath) {
 			t.Errorf("the engine depends on %s", p.ImportPath)

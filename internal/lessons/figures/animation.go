@@ -34,7 +34,11 @@ func requestsView(spec *figureSpec, r *Run, view *figure.View) error {
 	for _, n := range r.Nodes {
 		names = append(names, n.ID)
 		if len(spec.Nodes) == 0 || slices.Contains(spec.Nodes, n.ID) {
-			view.Nodes = append(view.Nodes, figure.NodeView{Name: n.ID, CPU: n.Utilization, Notes: nodeNotes(r, n.ID, tick)})
+			view.Nodes = append(view.Nodes, figure.NodeView{
+				Name:  n.ID,
+				CPU:   n.Utilization,
+				Notes: nodeNotes(r, n.ID, tick),
+			})
 		}
 	}
 	for _, name := range spec.Nodes {
@@ -49,25 +53,43 @@ func requestsView(spec *figureSpec, r *Run, view *figure.View) error {
 		return slices.IndexFunc(view.Nodes, func(n figure.NodeView) bool { return n.Name == name })
 	}
 
-	a := &figure.Animation{Ticks: animationTicks, From: trace.From, Micros: micros, Seconds: cmp.Or(spec.PlayFor, defaultPlayTime).Seconds(),
-		Requests: []figure.Request{}, Timeout: tick(trace.From + float64(r.settings.Client.Timeout.Microseconds()))}
+	a := &figure.Animation{
+		Ticks:    animationTicks,
+		From:     trace.From,
+		Micros:   micros,
+		Seconds:  cmp.Or(spec.PlayFor, defaultPlayTime).Seconds(),
+		Requests: []figure.Request{},
+		Timeout:  tick(trace.From + float64(r.settings.Client.Timeout.Microseconds())),
+	}
 	lastSent := 0
 	for _, traced := range trace.Requests {
 		if index(traced.Node) < 0 {
 			continue
 		}
-		request := figure.Request{Node: index(traced.Node), Command: traced.Command, Kind: requestKind(&traced), Reply: replyKind(&traced)}
+		request := figure.Request{
+			Node:    index(traced.Node),
+			Command: traced.Command,
+			Kind:    requestKind(&traced),
+			Reply:   replyKind(&traced),
+		}
 		previous := lastSent
 		for _, at := range traced.Times {
 			request.Delays = append(request.Delays, tick(at)-previous)
-			if previous = tick(at); previous > animationTicks && len(request.Delays) > 2 {
+			previous = tick(at)
+			if previous > animationTicks && len(request.Delays) > 2 {
 				break // The later stages are never shown.
 			}
 		}
 		a.Requests, lastSent = append(a.Requests, request), tick(traced.Times[0])
 	}
 	for _, t := range trace.Transfers {
-		transfer := figure.Transfer{From: index(t.From), To: index(t.To), Kind: "replication", Sent: tick(t.Sent), Arrived: tick(t.Arrived)}
+		transfer := figure.Transfer{
+			From:    index(t.From),
+			To:      index(t.To),
+			Kind:    "replication",
+			Sent:    tick(t.Sent),
+			Arrived: tick(t.Arrived),
+		}
 		if t.Migration {
 			transfer.Kind = "migration"
 		}
@@ -142,7 +164,8 @@ func nodeNotes(r *Run, node string, tick func(float64) int) (notes []figure.Node
 
 	state := ""
 	for _, c := range slices.Insert(changes, 0, change{}) {
-		if keys += c.keys; c.state != nil {
+		keys += c.keys
+		if c.state != nil {
 			state = *c.state
 		}
 		note := figure.NodeNote{Tick: max(0, tick(c.at)), Text: state}

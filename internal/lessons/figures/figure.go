@@ -80,7 +80,8 @@ func (spec *figureSpec) check() error {
 	case spec.Type == "requests" && (spec.For <= 0 || spec.From < 0 || spec.PlayFor < 0):
 		return errors.New(`a requests figure needs the period to animate, such as from = "0s" and for = "1ms"`)
 	case spec.Type == "curve" && (len(spec.Control) == 0 || !strings.Contains(spec.Metric, ": ")):
-		return errors.New(`a curve needs a [[control]] for its x axis and a metric, such as metric = "P99 latency: p99"`)
+		return errors.New(`a curve needs a [[control]] for its x axis and a metric, ` +
+			`such as metric = "P99 latency: p99"`)
 	case spec.Type != "curve" && spec.Metric != "":
 		return errors.New("only a curve has a metric. Use stats to show numbers in other figures")
 	case spec.Type == "timeline" && len(spec.Series) == 0:
@@ -122,8 +123,10 @@ func (b *Builder) Figure(source string) (*figure.Figure, error) {
 			control.Options = append(control.Options, label)
 		}
 		f.Controls = append(f.Controls, control)
-		if combinations = combine(combinations, options); len(combinations) > maxViews {
-			return nil, fmt.Errorf("the controls have more than %d combinations. Remove some of their options", maxViews)
+		combinations = combine(combinations, options)
+		if len(combinations) > maxViews {
+			return nil, fmt.Errorf("the controls have more than %d combinations. Remove some of their options",
+				maxViews)
 		}
 	}
 	for _, o := range combinations {
@@ -145,7 +148,8 @@ func (c *controlSpec) options() ([]optionSpec, error) {
 	}
 	switch {
 	case c.Label == "" || len(options) < 2 || (c.Setting == "") != (len(c.Values) == 0):
-		return nil, errors.New("a [[control]] needs a label, and either a setting with two or more values or two or more [[control.option]] tables")
+		return nil, errors.New("a [[control]] needs a label, and either a setting with two or more values or two or " +
+			"more [[control.option]] tables")
 	case slices.ContainsFunc(options, func(o optionSpec) bool { return o.Label == "" }):
 		return nil, fmt.Errorf("control %q: each option needs a label", c.Label)
 	case c.Default < 0 || c.Default > len(options):
@@ -193,9 +197,12 @@ func (b *Builder) view(spec *figureSpec, o optionSpec, changes *Changes, f *figu
 		view.Sent = describeSent(r, changes.Send)
 	}
 	if f.IsGoal {
-		view.Works = !slices.ContainsFunc(r.Thresholds[len(metrics):], func(t result.Threshold) bool { return t.Verdict != result.Pass })
+		view.Works = !slices.ContainsFunc(r.Thresholds[len(metrics):], func(t result.Threshold) bool {
+			return t.Verdict != result.Pass
+		})
 		if view.Works != o.Works {
-			return nil, fmt.Errorf("option %q has works = %t, but the simulation shows the opposite. Change the option or the goal", o.Label, o.Works)
+			return nil, fmt.Errorf("option %q has works = %t, but the simulation shows the opposite. "+
+				"Change the option or the goal", o.Label, o.Works)
 		}
 	}
 	if view.Caption, err = b.Fill(strings.TrimSpace(o.Caption), o.Variant, nil); err != nil {
@@ -288,7 +295,8 @@ func failoverView(_ *figureSpec, r *Run, view *figure.View) error {
 	story, events := reports.FailoverStory(r.Playback), r.Playback.Events
 	crash := slices.IndexFunc(events, func(e result.Event) bool { return e.Kind == "kill" || e.Kind == "host-crash" })
 	if crash < 0 || len(story.Steps) == 0 {
-		return errors.New("a failover figure needs an event that kills a node, and enough time for the others to notice")
+		return errors.New("a failover figure needs an event that kills a node, " +
+			"and enough time for the others to notice")
 	}
 	view.Story, events = &story, events[crash:]
 	start := events[0].Micros

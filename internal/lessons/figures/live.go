@@ -54,7 +54,8 @@ func (spec *figureSpec) checkLive() error {
 	for _, s := range spec.Slider {
 		switch {
 		case s.Label == "" || s.Setting == "" || s.Step <= 0 || s.Min >= s.Max:
-			return errors.New("a [[slider]] needs a label, a setting, a positive step, and a min that is less than its max")
+			return errors.New("a [[slider]] needs a label, a setting, a positive step, " +
+				"and a min that is less than its max")
 		case (s.Max-s.Min)/s.Step > maxSliderSteps:
 			return fmt.Errorf("slider %q has more than %d steps. Use a larger step", s.Label, maxSliderSteps)
 		case s.Initial < s.Min || s.Initial > s.Max || (s.Initial-s.Min)%s.Step != 0:
@@ -69,7 +70,12 @@ func (spec *liveSpec) live(source string) *figure.Live {
 	if !spec.isLive() {
 		return nil
 	}
-	live := &figure.Live{Source: source, Sliders: []figure.Control{}, MaxAdded: spec.AddPrimaries, Send: append([]string{}, spec.Send...)}
+	live := &figure.Live{
+		Source:   source,
+		Sliders:  []figure.Control{},
+		MaxAdded: spec.AddPrimaries,
+		Send:     append([]string{}, spec.Send...),
+	}
 	for _, s := range spec.Slider {
 		control := figure.Control{Label: s.Label, Default: s.initialPosition()}
 		for position := range 1 + (s.Max-s.Min)/s.Step {
@@ -158,7 +164,8 @@ func (b *Builder) apply(spec *figureSpec, v Variant, c *Changes, view *figure.Vi
 		set = append(set, slider.Setting+"="+slider.value(position))
 	}
 	cluster := &s.Strategies[0].Settings.Cluster
-	if view.Primaries = cluster.Primaries + max(0, c.Added); c.Added > 0 {
+	view.Primaries = cluster.Primaries + max(0, c.Added)
+	if c.Added > 0 {
 		set = append(set, fmt.Sprint("cluster.primaries=", view.Primaries))
 	}
 	if len(spec.Move) > 0 {
@@ -199,7 +206,9 @@ func describeSent(r *Run, send *Send) string {
 	const arrived, started, received = 1, 2, 5 // indexes in Times
 	subject := "Your GET " + send.Key
 	requests := r.Playback.Trace.Requests
-	i := slices.IndexFunc(requests, func(request result.TracedRequest) bool { return request.Workload == readerWorkload })
+	i := slices.IndexFunc(requests, func(request result.TracedRequest) bool {
+		return request.Workload == readerWorkload
+	})
 	if i < 0 {
 		return subject + " has not left the client when the animation ends."
 	}

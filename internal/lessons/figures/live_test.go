@@ -37,7 +37,8 @@ slider = [{ label = "Load", setting = "workload.a.rate", unit = "k/s", min = 20,
 
 func changedView(t *testing.T, changes Changes) *figure.View {
 	t.Helper()
-	view, err := NewBuilder(t.Context(), nil, "a.toml", testScenario, experiment.Run).View(&Request{Source: testFigure, Changes: changes})
+	view, err := NewBuilder(t.Context(), nil, "a.toml", testScenario, experiment.Run).
+		View(&Request{Source: testFigure, Changes: changes})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,7 +58,8 @@ func TestChanges(t *testing.T) {
 		"owner was removed":   {Changes{Owners: map[string]int{"{acme}": 2}}, []float64{0, 0.4}},
 	} {
 		view := changedView(t, tt.changes)
-		if !slices.EqualFunc(view.Nodes, tt.cpu, func(n figure.NodeView, cpu float64) bool { return math.Abs(n.CPU-cpu) < 0.03 }) {
+		if !slices.EqualFunc(view.Nodes, tt.cpu,
+			func(n figure.NodeView, cpu float64) bool { return math.Abs(n.CPU-cpu) < 0.03 }) {
 			t.Errorf("%s: nodes are %v, want utilizations of %v", name, view.Nodes, tt.cpu)
 		}
 		if got, want := view.Slots[0].Owner, slices.Index(tt.cpu, slices.Max(tt.cpu)); got != want {

@@ -153,7 +153,8 @@ func (b *Builder) Fill(s string, v Variant, escape func(string) string) (string,
 			value = b.values[key]
 		}
 		firstErr = cmp.Or(firstErr, err)
-		if value = strings.ReplaceAll(value, " ", "\u00a0"); escape != nil {
+		value = strings.ReplaceAll(value, " ", "\u00a0")
+		if escape != nil {
 			return escape(value)
 		}
 		return value

@@ -78,7 +78,8 @@ func Settings(table reflect.Type, name string) []Setting {
 			continue
 		}
 		s := Setting{Field: field, tags: parseTags(string(field.Tag)), table: name}
-		if s.Key = s.Tag("toml"); s.Key != "" && s.Key != "-" {
+		s.Key = s.Tag("toml")
+		if s.Key != "" && s.Key != "-" {
 			all = append(all, s)
 		}
 	}
@@ -203,7 +204,8 @@ func (s *Setting) read(field reflect.Value, data any) error {
 			return readText(s, field.Addr().Interface().(*float64), data, ParseShare, "%")
 		}
 	}
-	if bare := s.Tag("bare"); bare != "" && IsNumber(data) { // a string setting that usually holds a duration, such as an event's "at"
+	if bare := s.Tag("bare"); bare != "" && IsNumber(data) {
+		// a string setting that usually holds a duration, such as an event's "at"
 		return missingUnit(data, bare)
 	}
 	return readScalar(field, data)
@@ -219,7 +221,8 @@ func readText[T any](s *Setting, target *T, data any, parse func(string) (T, err
 			*target = parsed
 			return nil
 		}
-		if data = literal(text); data == text {
+		data = literal(text)
+		if data == text {
 			return err
 		}
 	}

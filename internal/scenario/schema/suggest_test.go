@@ -7,7 +7,12 @@ func TestDistance(t *testing.T) {
 		a, b string
 		want int
 	}{
-		{"rate", "rate", 0}, {"rte", "rate", 1}, {"raet", "rate", 1}, {"rates", "rate", 1}, {"", "ab", 2}, {"sitting", "kitten", 3},
+		{"rate", "rate", 0},
+		{"rte", "rate", 1},
+		{"raet", "rate", 1},
+		{"rates", "rate", 1},
+		{"", "ab", 2},
+		{"sitting", "kitten", 3},
 	} {
 		if got := distance(test.a, test.b, 5); got != test.want {
 			t.Errorf("%q to %q: got %d, want %d", test.a, test.b, got, test.want)

@@ -67,7 +67,8 @@ func ParseDuration(text string) (time.Duration, error) {
 		return 0, fmt.Errorf(`%q: the largest supported unit is hours. Write "%gh"`, text, 24*days)
 	}
 	if name, _, called := strings.Cut(text, "("); called && shapes[name] != sim.ShapeConstant {
-		return 0, fmt.Errorf(`%s(…) is not allowed here, because all runs must cover the same period. Use a fixed duration such as "10s"`, name)
+		return 0, fmt.Errorf(`%s(…) is not allowed here, because all runs must cover the same period. `+
+			`Use a fixed duration such as "10s"`, name)
 	}
 	if err != nil || d < 0 {
 		return 0, fmt.Errorf(`%q is not a duration. For example: "10s" or "1.5ms"`, text)
@@ -99,18 +100,23 @@ func ParseRate(text string) (float64, error) {
 
 // ParseShare parses a percentage such as "88%" and returns it as a fraction.
 func ParseShare(text string) (float64, error) {
-	return parseAmount(text, map[string]float64{"%": 0.01}, math.Inf(1), `percentage or fraction. For example: "5%" or 0.05`)
+	return parseAmount(text, map[string]float64{"%": 0.01}, math.Inf(1),
+		`percentage or fraction. For example: "5%" or 0.05`)
 }
 
 // ParseCores parses a Kubernetes CPU quantity such as "500m" or "2" and returns it in
 // cores.
 func ParseCores(text string) (float64, error) {
-	millicores, err := parseAmount(text, map[string]float64{"": 1000, "m": 1}, math.Inf(1), `number of cores. For example: "500m", 0.5 or 2`)
+	millicores, err := parseAmount(text, map[string]float64{"": 1000, "m": 1}, math.Inf(1),
+		`number of cores. For example: "500m", 0.5 or 2`)
 	return millicores / 1000, err
 }
 
 var shapes = map[string]sim.Shape{
-	"exponential": sim.ShapeExponential, "uniform": sim.ShapeUniform, "lognormal": sim.ShapeLognormal, "shifted": sim.ShapeShifted,
+	"exponential": sim.ShapeExponential,
+	"uniform":     sim.ShapeUniform,
+	"lognormal":   sim.ShapeLognormal,
+	"shifted":     sim.ShapeShifted,
 }
 
 // ParseDistribution parses a constant duration or a distribution such as "uniform(1ms,

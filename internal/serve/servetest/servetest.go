@@ -33,7 +33,9 @@ type Cluster struct {
 func Start(t *testing.T, session *serve.Session, s *scenario.Scenario, speed float64) *Cluster {
 	t.Helper()
 	c := &Cluster{t: t}
-	opts := serve.Options{Speed: speed, Log: &c.Log, OnSecond: func(s serve.Status) { c.statuses = append(c.statuses, s) }}
+	opts := serve.Options{Speed: speed, Log: &c.Log, OnSecond: func(s serve.Status) {
+		c.statuses = append(c.statuses, s)
+	}}
 	for c.Server == nil {
 		var err error
 		c.port, _ = strconv.Atoi(realserver.FreePort())

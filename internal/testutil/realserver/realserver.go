@@ -83,7 +83,8 @@ func Eventually(t *testing.T, what string, done func() bool) {
 func (p Program) Start(t *testing.T, args ...string) *Server {
 	t.Helper()
 	s := &Server{Port: FreePort()}
-	cmd := exec.Command(p.Server, append([]string{"--bind", "127.0.0.1", "--port", s.Port, "--save", "", "--dir", t.TempDir()}, args...)...)
+	cmd := exec.Command(p.Server,
+		append([]string{"--bind", "127.0.0.1", "--port", s.Port, "--save", "", "--dir", t.TempDir()}, args...)...)
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -123,7 +124,8 @@ func (p Program) StartCluster(t *testing.T) (nodes []*Server) {
 			args = append(args, "--cluster-slot-stats-enabled", "yes")
 		}
 		n := p.Start(t, args...)
-		if nodes = append(nodes, n); i < 2 {
+		nodes = append(nodes, n)
+		if i < 2 {
 			n.Text(fmt.Sprintf("cluster addslotsrange %d %d", 8192*i, 8192*i+8191))
 		}
 		if i == 0 {
@@ -132,8 +134,12 @@ func (p Program) StartCluster(t *testing.T) (nodes []*Server) {
 			n.Text("cluster meet 127.0.0.1 " + nodes[0].Port + " " + firstBusPort)
 		}
 	}
-	Eventually(t, "the replica to join", func() bool { return nodes[2].Text("cluster replicate "+nodes[0].Text("cluster myid")) == "OK" })
-	Eventually(t, "the replica to sync", func() bool { return strings.Contains(nodes[2].Text("info replication"), "link_status:up") })
+	Eventually(t, "the replica to join", func() bool {
+		return nodes[2].Text("cluster replicate "+nodes[0].Text("cluster myid")) == "OK"
+	})
+	Eventually(t, "the replica to sync", func() bool {
+		return strings.Contains(nodes[2].Text("info replication"), "link_status:up")
+	})
 	for _, n := range nodes {
 		Eventually(t, "the cluster to form", func() bool {
 			shards := n.Text("cluster shards")
