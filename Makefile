@@ -28,7 +28,8 @@ test-slow: ## Run the quick and the slow tier of the Go tests in one pass
 	HOTSLOT_SLOW=1 go test -C dev -timeout 30m ./...
 
 race: ## Run the tests of concurrent code under the race detector
-	go test -race -vet=off -run '^Test(Run|Interrupted.*|Panic|SharedKeys|ReplayIsTheSameForAllRuns|CapacityInterrupted)$$' ./internal/experiment
+	go test -race -vet=off -run '^Test(Run|Interrupted.*|Panic|SharedKeys|ReplayIsTheSameForAllRuns|CapacityInterrupted)$$' \
+		./internal/experiment ./internal/capacity
 
 lint: ## Run golangci-lint and check go.mod
 	$(GOLANGCI_LINT) run

@@ -158,3 +158,12 @@ type EventValue struct {
 	Name  string
 	Value int64
 }
+
+// LongestOutage returns the longest time that a slot was unavailable, in microseconds, as a mean over
+// the seeds. It is 0 if there was no outage, and c may then be nil.
+func (c *Control) LongestOutage() float64 {
+	if c == nil || c.Longest.N == 0 {
+		return 0
+	}
+	return c.Longest.Mean
+}

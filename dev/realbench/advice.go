@@ -128,7 +128,7 @@ func predict(ctx context.Context, file string, cpu float64) ([]*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	run := experiment.NewRunner()
+	run := experiment.NewSession(0).Run
 	read := func(o scenario.Options) (*scenario.Scenario, error) { return scenario.Parse(file, text, o) }
 	simulate := func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
 		return run(ctx, s, experiment.Options{})

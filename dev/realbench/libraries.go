@@ -19,6 +19,7 @@ import (
 
 	"hotslot/dev/internal/validation"
 	"hotslot/internal/advice"
+	"hotslot/internal/capacity"
 	"hotslot/internal/experiment"
 	"hotslot/internal/importer"
 	"hotslot/internal/scenario"
@@ -120,7 +121,7 @@ func checkImport(ctx context.Context, o options, library string, e *importer.Evi
 // maximum. It also returns the strategy with the first recommendation, or nil if that is not said to work.
 func adviseOn(ctx context.Context, e *importer.Evidence) (*result.Advice, *scenario.Strategy, error) {
 	const beyondLimit = 1.2
-	run := experiment.NewRunner()
+	run := experiment.NewSession(0).Run
 	simulate := func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
 		return run(ctx, s, experiment.Options{})
 	}
@@ -135,11 +136,11 @@ func adviseOn(ctx context.Context, e *importer.Evidence) (*result.Advice, *scena
 		}
 		return scenario.Parse("imported.toml", []byte(draft.String()), o)
 	}
-	searcher := experiment.NewSearcher(func(string, ...string) (*scenario.Scenario, error) {
+	searcher := capacity.NewSearcher(func(string, ...string) (*scenario.Scenario, error) {
 		return read(scenario.Options{})
 	}, experiment.Options{})
-	most, err := searcher.MaxThroughput(ctx, experiment.Query{
-		Fidelity:  experiment.Estimated,
+	most, err := searcher.MaxThroughput(ctx, capacity.Query{
+		Fidelity:  capacity.Estimated,
 		Coarse:    true,
 		SkipCosts: true,
 	})

@@ -82,7 +82,7 @@ func advise(ctx context.Context, c *Case) (*result.Advice, *result.Mitigation, e
 	read := func(o scenario.Options) (*scenario.Scenario, error) {
 		return scenario.Parse("case.toml", []byte(c.Text), o)
 	}
-	run := experiment.NewRunner()
+	run := experiment.NewSession(0).Run
 	a, err := advice.Find(ctx, read, "", func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
 		return run(ctx, s, experiment.Options{Jobs: 1})
 	})

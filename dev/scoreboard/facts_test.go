@@ -15,6 +15,7 @@ import (
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
+	"hotslot/internal/threshold"
 	"hotslot/result"
 	"hotslot/sim"
 )
@@ -245,7 +246,7 @@ func (f *facts) metric(format string, args ...any) float64 {
 		panic(err)
 	}
 	t.Strategy = f.Name
-	s.Thresholds = []scenario.Threshold{t}
+	s.Thresholds = []threshold.Threshold{t}
 	r, err := experiment.Run(f.ctx, s, experiment.Options{Jobs: 1})
 	if err != nil {
 		panic(err)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/capacity"
 	"hotslot/internal/experiment"
 	"hotslot/internal/review"
 	"hotslot/internal/scenario"
@@ -225,7 +226,7 @@ slo = ["p99 < 20ms"]
 		if err != nil {
 			t.Fatal(err)
 		}
-		c, err := experiment.NewSearcher(read, experiment.Options{}).MaxThroughput(t.Context(), experiment.Query{})
+		c, err := capacity.NewSearcher(read, experiment.Options{}).MaxThroughput(t.Context(), capacity.Query{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -20,6 +20,7 @@ import (
 
 	"hotslot/internal/scenario"
 	"hotslot/internal/score"
+	"hotslot/internal/threshold"
 	"hotslot/result"
 	"hotslot/sim/cluster"
 )
@@ -63,10 +64,10 @@ type advisor struct {
 	simulate Simulator
 	declared []result.Declaration // strategies of the file, whose names candidates must avoid
 
-	original *Candidate           // the strategy that has the problem
-	result   *result.Result       // its runs
-	missed   []scenario.Threshold // the SLOs that it misses, which may have been set for it alone
-	invalid  []string             // see [result.Advice.Invalid]
+	original *Candidate            // the strategy that has the problem
+	result   *result.Result        // its runs
+	missed   []threshold.Threshold // the SLOs that it misses, which may have been set for it alone
+	invalid  []string              // see [result.Advice.Invalid]
 }
 
 // findProblem runs the named strategy, or else all of them one at a time, baseline first, and
@@ -98,7 +99,7 @@ func (a *advisor) findProblem(strategy string) error {
 		}
 	}
 	s := a.original.Result
-	a.missed = slices.DeleteFunc(slices.Clone(selected.Limits), func(t scenario.Threshold) bool {
+	a.missed = slices.DeleteFunc(slices.Clone(selected.Limits), func(t threshold.Threshold) bool {
 		return t.Strategy != s.Name || !s.Diagnosis.Misses(t.Condition)
 	})
 	if len(s.Diagnosis.Problems) == 0 && (s.Cause() == nil || len(s.Diagnosis.Untested) > 0) {
@@ -194,7 +195,7 @@ func (a *advisor) run(t trial, all ...*Candidate) (*result.Result, error) {
 		}
 		for _, slo := range a.missed {
 			if !slices.ContainsFunc(s.Thresholds,
-				func(u scenario.Threshold) bool { return u.Strategy == st.Name && u.Expr == slo.Expr }) {
+				func(u threshold.Threshold) bool { return u.Strategy == st.Name && u.Expr == slo.Expr }) {
 				slo.Strategy = st.Name
 				s.Thresholds = append(s.Thresholds, slo)
 			}

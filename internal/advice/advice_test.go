@@ -112,7 +112,7 @@ func summary(a *result.Advice) string {
 }
 
 func simulator() Simulator {
-	run := experiment.NewRunner()
+	run := experiment.NewSession(0).Run
 	return func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
 		return run(ctx, s, experiment.Options{})
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/threshold"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
@@ -34,7 +35,7 @@ func ForRegression(
 		s.Limits = slices.Clone(s.Limits)
 		for _, st := range s.Strategies {
 			for _, goal := range goals {
-				s.Limits = append(s.Limits, scenario.Threshold{Strategy: st.Name, Condition: goal})
+				s.Limits = append(s.Limits, threshold.Threshold{Strategy: st.Name, Condition: goal})
 			}
 		}
 		return s, nil

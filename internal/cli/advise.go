@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"hotslot/internal/advice"
+	"hotslot/internal/capacity"
 	"hotslot/internal/experiment"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
@@ -102,7 +103,7 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 		return statusForError(err)
 	}
 	if errors.Is(err, advice.ErrNoProblem) && idleStrategies(loaded[0], a.Result) != nil {
-		return m.fail(fmt.Errorf("%s: strategy %s: %w", file, a.Result.Strategies[0].Name, experiment.ErrNoOperations))
+		return m.fail(fmt.Errorf("%s: strategy %s: %w", file, a.Result.Strategies[0].Name, capacity.ErrNoOperations))
 	}
 	to.timing = fmt.Sprintf("%s: tried %s in %.1f s\n", text.Key(file),
 		english.Plural(len(a.Mitigations), "mitigation", ""), time.Since(start).Seconds())

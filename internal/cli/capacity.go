@@ -12,10 +12,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"hotslot/internal/capacity"
 	"hotslot/internal/experiment"
 	"hotslot/internal/outdir"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
+	"hotslot/internal/threshold"
 	"hotslot/reports"
 	"hotslot/reports/text"
 	"hotslot/result"
@@ -25,7 +27,7 @@ import (
 type capacityFlags struct {
 	flagSet
 	scenario.Options
-	question experiment.CapacityOptions
+	question capacity.Options
 	format   string
 	quiet    bool
 	cache    string
@@ -33,7 +35,7 @@ type capacityFlags struct {
 }
 
 func (m *Main) capacityCommand() *cobra.Command {
-	f := &capacityFlags{question: experiment.CapacityOptions{Load: 1}}
+	f := &capacityFlags{question: capacity.Options{Load: 1}}
 	f.cmd = &cobra.Command{
 		Use:   "capacity SCENARIO",
 		Short: "Find the maximum throughput of each strategy",
@@ -113,7 +115,7 @@ func (f *capacityFlags) setMaxCPU(value string) error {
 
 // limitsCPU reports whether the scenario has its own limit on the CPU of the busiest node.
 func limitsCPU(s *scenario.Scenario) bool {
-	return slices.ContainsFunc(s.Limits, func(l scenario.Threshold) bool {
+	return slices.ContainsFunc(s.Limits, func(l threshold.Threshold) bool {
 		return l.Quantity.Metric == "node.utilization.max"
 	})
 }
@@ -121,7 +123,7 @@ func limitsCPU(s *scenario.Scenario) bool {
 // setKill parses the value of --kill.
 func (f *capacityFlags) setKill(value string) error {
 	if value == "primary" {
-		value = experiment.BusiestPrimary
+		value = capacity.BusiestPrimary
 	}
 	f.question.Kill = value
 	_, err := scenario.ParseSelector(value)
@@ -149,8 +151,8 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 		if err == nil {
 			m.warnOfOverrides(file, s)
 			largest = s
-			if !f.has("max-cpu") && !limitsCPU(s) && q.Vary == experiment.Primaries {
-				q.MaxCPU = experiment.DefaultMaxCPU
+			if !f.has("max-cpu") && !limitsCPU(s) && q.Vary == capacity.Primaries {
+				q.MaxCPU = capacity.DefaultMaxCPU
 			}
 		}
 	}
@@ -191,9 +193,9 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	start := time.Now()
 	progress := m.newProgress(file, f.quiet)
 	f.question.Progress = progress.update
-	found, err := experiment.Capacity(m.interruptible(ctx), loaded[0], f.question)
+	found, err := capacity.Search(m.interruptible(ctx), loaded[0], f.question)
 	progress.clear()
-	if errors.Is(err, experiment.ErrUnlimited) {
+	if errors.Is(err, capacity.ErrUnlimited) {
 		err = inputError(err.Error())
 	}
 	if found == nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"hotslot/internal/advice"
+	"hotslot/internal/capacity"
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
@@ -116,7 +117,7 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 			m.warn("warning: strategy %s has no operations in either result, "+
 				"so throughput and latency are not compared", text.Key(s.Name))
 		case idle >= 0:
-			return m.fail(fmt.Errorf("%s: strategy %s: %w", files[idle], text.Key(s.Name), experiment.ErrNoOperations))
+			return m.fail(fmt.Errorf("%s: strategy %s: %w", files[idle], text.Key(s.Name), capacity.ErrNoOperations))
 		}
 	}
 	reports.ExplainChanges(c)

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"hotslot/internal/experiment"
+	"hotslot/internal/capacity"
 	"hotslot/internal/outdir"
 	"hotslot/internal/scenario"
 	"hotslot/result"
@@ -63,7 +63,7 @@ func statusForError(err error) exitStatus {
 	case errors.As(err, &violation):
 		return exitViolation
 	case errors.As(err, &invalid), errors.As(err, new(inputError)), errors.As(err, new(*outdir.ConflictError)),
-		errors.Is(err, experiment.ErrNoOperations):
+		errors.Is(err, capacity.ErrNoOperations):
 		return exitUsage
 	case errors.Is(err, context.Canceled):
 		return exitInterrupted

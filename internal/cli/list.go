@@ -14,6 +14,7 @@ import (
 	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/threshold"
 	"hotslot/reports/text"
 	"hotslot/scenarios"
 	"hotslot/sim/cost"
@@ -122,7 +123,7 @@ func topics() []topic {
 		{"actions", "Actions that events can perform", rowsOf(scenario.Actions, func(a scenario.Action) []string {
 			return []string{a.Name, a.Description + "; settings: " + strings.Join(a.Keys, ", ")}
 		}), "events"},
-		{"timeline", "Event types in the timeline", rowsOf(scenario.EventKinds, nameAlone), "kinds"},
+		{"timeline", "Event types in the timeline", rowsOf(threshold.EventKinds, nameAlone), "kinds"},
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/dustin/go-humanize/english"
 
-	"hotslot/internal/experiment"
+	"hotslot/internal/capacity"
 	"hotslot/internal/importer"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
@@ -171,7 +171,7 @@ func idleStrategies(s *scenario.Scenario, r *result.Result) (names []string) {
 func (m *Main) warnIfIdle(file string, s *scenario.Scenario, r *result.Result) {
 	if idle := idleStrategies(s, r); idle != nil {
 		m.warn("warning: %s: %s %s: %v", file, english.PluralWord(len(idle), "strategy", ""),
-			strings.Join(idle, ", "), experiment.ErrNoOperations)
+			strings.Join(idle, ", "), capacity.ErrNoOperations)
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/experiment"
+	"hotslot/internal/capacity"
 	"hotslot/internal/review"
 	"hotslot/internal/scenario"
 	"hotslot/reports/text"
@@ -129,7 +129,7 @@ func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {
 	r, err := review.Run(ctx, read, f.Options)
 	switch {
 	case r != nil:
-	case errors.Is(err, experiment.ErrUnlimited), errors.As(err, new(review.InputError)):
+	case errors.Is(err, capacity.ErrUnlimited), errors.As(err, new(review.InputError)):
 		return m.fail(inputError(file + ": " + err.Error()))
 	case err != nil:
 		return m.fail(fmt.Errorf("%s: %w", file, err))

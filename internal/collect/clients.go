@@ -82,7 +82,7 @@ func (cs *clientStats) originRate(from, to sim.Time) float64 {
 func (cs *clientStats) proxyUtilization() (all []float64) {
 	if cs.cl.Proxy != nil {
 		for _, busy := range cs.cl.Proxy.WorkerBusyTimes() {
-			all = append(all, busy.Seconds()/measuredSeconds(cs.cl))
+			all = append(all, busy.Seconds()/MeasuredSeconds(cs.cl))
 		}
 	}
 	return all
@@ -146,7 +146,7 @@ func (cs *clientStats) offeredLoad(g *group) float64 {
 			n += float64(r.Measured.Started)
 		}
 	}
-	return n / measuredSeconds(cs.cl)
+	return n / MeasuredSeconds(cs.cl)
 }
 
 // staleReads returns the number of stale values read. One MGET can return several.

@@ -24,8 +24,8 @@ func (r *Run) calls(i int) (all []result.Call) {
 			return
 		}
 		work := float64(done*usage.Work.Seconds()) + float64(usage.ReplyBytes*r.cl.Config.Costs.WriteByte)/1e12
-		call := result.Call{Command: name, Internal: internal, Rate: float64(usage.Count) / measuredSeconds(r.cl),
-			CPU: min(1, work/measuredSeconds(r.cl)), Longest: micros(usage.Longest)}
+		call := result.Call{Command: name, Internal: internal, Rate: float64(usage.Count) / MeasuredSeconds(r.cl),
+			CPU: min(1, work/MeasuredSeconds(r.cl)), Longest: micros(usage.Longest)}
 		if keyed {
 			call.LongestKey = r.hot.slowestKey(i, usage)
 		}

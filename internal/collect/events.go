@@ -84,7 +84,7 @@ func (q *query) eventStats() eventStats {
 func countEvents(clusterKind, sentinelKind wire.EventKind) func(*query) float64 {
 	return func(q *query) float64 {
 		kind := clusterKind
-		if isSlotless(q.cl) {
+		if IsSlotless(q.cl) {
 			kind = sentinelKind
 		}
 		q.Selector = map[string]string{"kind": kind.String(), "reason": q.Selector["reason"]}
@@ -154,7 +154,7 @@ func (tl *timeline) longestOutage() float64 {
 // is capped at 1, since the last packets can run past the end of the run.
 func (q *query) busUtilization() []float64 {
 	return q.nodes.each(func(i int) float64 {
-		return min(1, q.nodes.usage(i).Work(serverstats.ClusterBus).Seconds()/measuredSeconds(q.cl))
+		return min(1, q.nodes.usage(i).Work(serverstats.ClusterBus).Seconds()/MeasuredSeconds(q.cl))
 	})
 }
 

@@ -40,7 +40,7 @@ func (r *Run) LongestUnanswered() (longest time.Duration) {
 // higher. If none succeeded, it estimates the number of slots in a batch from the first keys.
 func (r *Run) FanOut(i int) float64 {
 	g, w := &r.clients.groups[i], &r.clients.workloads[i]
-	if g.Ops[wire.ReadOp]+g.Ops[wire.WriteOp] > 0 || w.Spec.Kind != "batch" || w.Spec.SameSlot || isSlotless(r.cl) ||
+	if g.Ops[wire.ReadOp]+g.Ops[wire.WriteOp] > 0 || w.Spec.Kind != "batch" || w.Spec.SameSlot || IsSlotless(r.cl) ||
 		g.Failed[wire.CrossSlot] > 0 {
 		return max(g.commandsPerOp(wire.ReadOp), g.commandsPerOp(wire.WriteOp))
 	}
@@ -99,7 +99,7 @@ func (r *Run) HottestSlot(primary int) (slots.Slot, float64) {
 func (r *Run) ServingTime(i int) sim.Time { return r.timeline.servingTime(i, r.cl.Timeline.Events[i]) }
 
 // Refusal returns the error reply of a [wire.EventRefused].
-func (r *Run) Refusal(e wire.Event) string { return refusalText(e, nodeName(r.cl, e.About)) }
+func (r *Run) Refusal(e wire.Event) string { return refusalText(e, NodeName(r.cl, e.About)) }
 
 // A Balance compares a primary with the other shards.
 type Balance struct {

@@ -1,13 +1,14 @@
 package collect
 
 import (
+	"hotslot/sim/cluster"
 	"hotslot/sim/host"
 	"hotslot/sim/serverstats"
 )
 
-// hostUsage returns the CPU counters of node i. They are zero if nothing limits its CPU.
-func (ns *nodeStats) hostUsage(i int) host.Usage {
-	if cpu := ns.cl.Nodes[i].CPU(); cpu != nil {
+// HostUsage returns the CPU counters of node i. They are zero if nothing limits its CPU.
+func HostUsage(cl *cluster.Cluster, i int) host.Usage {
+	if cpu := cl.Nodes[i].CPU(); cpu != nil {
 		return cpu.Usage
 	}
 	return host.Usage{}
@@ -21,39 +22,39 @@ func (ns *nodeStats) coreUtilization(i int) float64 {
 		return 0
 	}
 	m := cpu.Machine()
-	return min(1, ratio(m.CPUTime().Seconds(), measuredSeconds(ns.cl)*float64(m.Cores())))
+	return min(1, ratio(m.CPUTime().Seconds(), MeasuredSeconds(ns.cl)*float64(m.Cores())))
 }
 
 // coreWait returns the share of time that node i's main thread lost to other threads on
 // its machine.
 func (ns *nodeStats) coreWait(i int) float64 {
-	return min(1, (ns.hostUsage(i).RunQueueWait+ns.usage(i).Work(serverstats.CoreWait)).Seconds()/
-		measuredSeconds(ns.cl))
+	return min(1, (HostUsage(ns.cl, i).RunQueueWait+ns.usage(i).Work(serverstats.CoreWait)).Seconds()/
+		MeasuredSeconds(ns.cl))
 }
 
 // quotaUtilization returns the share of its CPU limit that node i used, or 0 if there is no
 // limit. A window that cuts through a period can contain slightly more than its share of
 // the quota, so the result is capped at 1.
 func (ns *nodeStats) quotaUtilization(i int) float64 {
-	return min(1, ratio(ns.hostUsage(i).CPU.Seconds(), measuredSeconds(ns.cl)*ns.cl.Config.Node.CPULimit))
+	return min(1, ratio(HostUsage(ns.cl, i).CPU.Seconds(), MeasuredSeconds(ns.cl)*ns.cl.Config.Node.CPULimit))
 }
 
 // otherThreads returns the share of node i's CPU time that was used by threads other than the
 // main thread, or 0 if nothing limits its CPU.
 func (ns *nodeStats) otherThreads(i int) float64 {
-	u := ns.hostUsage(i)
+	u := HostUsage(ns.cl, i)
 	return min(1, ratio((u.Background+ns.usage(i).IOThreadBusy-u.WhileSpinning).Seconds(), u.CPU.Seconds()))
 }
 
 // throttledTime returns the share of time for which the CPU limit stopped node i.
 func (ns *nodeStats) throttledTime(i int) float64 {
-	return min(1, ns.hostUsage(i).Throttled.Seconds()/measuredSeconds(ns.cl))
+	return min(1, HostUsage(ns.cl, i).Throttled.Seconds()/MeasuredSeconds(ns.cl))
 }
 
 // throttledPeriods returns the share of CFS periods in which node i ran out of quota.
 func (ns *nodeStats) throttledPeriods(i int) float64 {
-	return min(1, float64(ns.hostUsage(i).ThrottledPeriods)*ns.cl.Config.Node.CPUPeriod.Seconds()/
-		measuredSeconds(ns.cl))
+	return min(1, float64(HostUsage(ns.cl, i).ThrottledPeriods)*ns.cl.Config.Node.CPUPeriod.Seconds()/
+		MeasuredSeconds(ns.cl))
 }
 
 // baselineLoad returns node i's traffic in the busier direction as a multiple of its

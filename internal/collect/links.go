@@ -6,6 +6,7 @@ import (
 
 	"hotslot/result"
 	"hotslot/sim"
+	"hotslot/sim/cluster"
 	"hotslot/sim/serverstats"
 )
 
@@ -39,7 +40,7 @@ func (r *Run) Links() (all []Link) {
 					Replies:     replies,
 					Bandwidth:   float64(c.Network.NodeBandwidth),
 					Share:       ratio(r.nodes.commands(i), commands),
-					Utilization: r.nicSeries(i, replies),
+					Utilization: NICSeries(r.cl, i, replies),
 				})
 			}
 		}
@@ -54,28 +55,11 @@ func (r *Run) Links() (all []Link) {
 				Replies:     replies,
 				Bandwidth:   float64(c.Network.ClientBandwidth),
 				Share:       1 / float64(c.Client.Processes),
-				Utilization: []float64{min(1, busy.Seconds()/measuredSeconds(r.cl))},
+				Utilization: []float64{min(1, busy.Seconds()/MeasuredSeconds(r.cl))},
 			})
 		}
 	}
 	return all
-}
-
-// nicSeries returns the utilization of one direction of node i's interface between samples.
-// The samples include transmissions that are still queued, so any excess is carried forward.
-func (r *Run) nicSeries(i int, outbound bool) []float64 {
-	width := time.Duration(r.cl.Span.To) / time.Duration(len(r.cl.NICSamples))
-	series, sent := make([]float64, len(r.cl.NICSamples)), time.Duration(0)
-	for k, all := range r.cl.NICSamples {
-		committed := all[i].In
-		if outbound {
-			committed = all[i].Out
-		}
-		measured := min(width, max(0, time.Duration(k+1)*width-time.Duration(r.cl.Span.From)))
-		used := min(measured, max(0, committed-sent))
-		series[k], sent = ratio(float64(used), float64(width)), sent+used
-	}
-	return series
 }
 
 // OtherTraffic returns the share of the traffic on a node's link that is neither a request nor a
@@ -87,9 +71,9 @@ func (r *Run) OtherTraffic(l Link) (serverstats.Category, float64) {
 	commands := 0.0
 	if l.Replies {
 		total, bus = float64(usage.BytesOut), float64(usage.Bus.BytesOut)
-	} else if total < l.Bandwidth*mean(l.Utilization)*measuredSeconds(r.cl)/2 &&
+	} else if total < l.Bandwidth*mean(l.Utilization)*MeasuredSeconds(r.cl)/2 &&
 		usage.Work(serverstats.ClusterBus) > 0 {
-		bus = float64(l.Bandwidth*mean(l.Utilization)*measuredSeconds(r.cl)) - total // BytesIn leaves out the bus
+		bus = float64(l.Bandwidth*mean(l.Utilization)*MeasuredSeconds(r.cl)) - total // BytesIn leaves out the bus
 	}
 	for k := range work {
 		commands += float64(work[k].Count * l.Bytes(&work[k]))
@@ -104,4 +88,21 @@ func (r *Run) OtherTraffic(l Link) (serverstats.Category, float64) {
 		cause, other = serverstats.ClusterBus, bus
 	}
 	return cause, ratio(other, max(total, commands)+bus)
+}
+
+// NICSeries returns the utilization of one direction of node i's interface between samples.
+// The samples include transmissions that are still queued, so any excess is carried forward.
+func NICSeries(cl *cluster.Cluster, i int, outbound bool) []float64 {
+	width := time.Duration(cl.Span.To) / time.Duration(len(cl.NICSamples))
+	series, sent := make([]float64, len(cl.NICSamples)), time.Duration(0)
+	for k, all := range cl.NICSamples {
+		committed := all[i].In
+		if outbound {
+			committed = all[i].Out
+		}
+		measured := min(width, max(0, time.Duration(k+1)*width-time.Duration(cl.Span.From)))
+		used := min(measured, max(0, committed-sent))
+		series[k], sent = ratio(float64(used), float64(width)), sent+used
+	}
+	return series
 }

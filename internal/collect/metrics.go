@@ -68,7 +68,7 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		Unit:        PerSecond,
 		Selectors:   byWorkload,
 		Description: "successful operations per second",
-		value:       func(q *query) float64 { return float64(q.ops.latency.Count()) / measuredSeconds(q.cl) },
+		value:       func(q *query) float64 { return float64(q.ops.latency.Count()) / MeasuredSeconds(q.cl) },
 		windowValue: func(q *query) float64 {
 			w := q.ops.window(q.from, q.to)
 			return perSecond(w.Count(), q.from, q.to)
@@ -158,7 +158,7 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		value: func(q *query) float64 { return mean(q.owners.eachReplica(q.nodes.utilization)) }},
 	{Name: "node.commands", Unit: PerSecond, Selectors: byNode, RequiredSelector: "node",
 		Description: "commands executed per second by a node",
-		value:       func(q *query) float64 { return q.nodes.commands(q.node) / measuredSeconds(q.cl) }},
+		value:       func(q *query) float64 { return q.nodes.commands(q.node) / MeasuredSeconds(q.cl) }},
 	{Name: "node.share.max", denominator: allCommands, Unit: Share,
 		Description: "share of all commands executed by the busiest node",
 		value: func(q *query) float64 {
@@ -212,7 +212,7 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		value:       func(q *query) float64 { return largest(q.nodes.each(q.nodes.throttledTime)) },
 	},
 	{Name: "bytes.out", Unit: BytesPerSecond, Description: "total bytes per second sent by all nodes",
-		value: func(q *query) float64 { return sum(q.nodes.each(q.nodes.bytesOut)) / measuredSeconds(q.cl) }},
+		value: func(q *query) float64 { return sum(q.nodes.each(q.nodes.bytesOut)) / MeasuredSeconds(q.cl) }},
 
 	{Name: "bytes.cross_zone", wholeRun: true, Unit: BytesPerSecond,
 		Description: "bytes per second sent between availability zones, including the warm-up",
@@ -514,12 +514,12 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 	{Name: "bus.bytes", Unit: BytesPerSecond, Selectors: byNode,
 		Description: "cluster bus bytes per second sent by a node; the mean across nodes if none is selected",
 		value: func(q *query) float64 {
-			return mean(q.eachSelectedNode(q.nodes.busBytes)) / measuredSeconds(q.cl)
+			return mean(q.eachSelectedNode(q.nodes.busBytes)) / MeasuredSeconds(q.cl)
 		}},
 	{Name: "bus.messages", Unit: PerSecond, Selectors: byNode,
 		Description: "cluster bus messages per second sent by a node; the mean across nodes if none is selected",
 		value: func(q *query) float64 {
-			return mean(q.eachSelectedNode(q.nodes.busMessages)) / measuredSeconds(q.cl)
+			return mean(q.eachSelectedNode(q.nodes.busMessages)) / MeasuredSeconds(q.cl)
 		}},
 	{Name: "bus.message_bytes", denominator: func(q *query) float64 { return sum(q.nodes.each(q.nodes.busMessages)) },
 		Unit: Bytes, Description: "mean size of a cluster bus message",
@@ -540,7 +540,7 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		value: func(q *query) float64 {
 			return sum(q.eachSelectedNode(func(i int) float64 {
 				return float64(q.nodes.usage(i).Bus.Connects)
-			})) / measuredSeconds(q.cl)
+			})) / MeasuredSeconds(q.cl)
 		}},
 	{Name: "bus.utilization.max", Unit: Share,
 		Description: "highest share of any node's CPU spent on the cluster bus",
@@ -682,7 +682,7 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		Name:        "pubsub.delivered",
 		Unit:        PerSecond,
 		Description: "messages per second that subscribers read, summed over all subscribers",
-		value:       func(q *query) float64 { return float64(pubsubStats(q.cl).Delivered) / measuredSeconds(q.cl) },
+		value:       func(q *query) float64 { return float64(pubsubStats(q.cl).Delivered) / MeasuredSeconds(q.cl) },
 	},
 	deliveryLatency("pubsub.p50", 0.5, "median time from publishing a message until a subscriber reads it"),
 	deliveryLatency("pubsub.p99", 0.99, "99th percentile of that delivery latency"),
@@ -712,14 +712,14 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 }), inGroup("Origin database", []Metric{
 	{Name: "origin.rate", Unit: PerSecond, Description: "reads per second on the origin database behind the cache",
 		value: func(q *query) float64 {
-			return float64(q.clients.origin().Measured.Started) / measuredSeconds(q.cl)
+			return float64(q.clients.origin().Measured.Started) / MeasuredSeconds(q.cl)
 		},
 		windowValue: func(q *query) float64 { return q.clients.originRate(q.from, q.to) }},
 	{Name: "origin.peak", Unit: PerSecond,
 		Description: "reads per second on the origin database in its busiest time bucket",
 		value:       func(q *query) float64 { return peakRate(q.clients.origin(), 0, q.clients.origin().Bucket) }},
 	{Name: "origin.utilization", Unit: Share, Description: "utilization of the origin database",
-		value: func(q *query) float64 { return sum(q.clients.originBusySeconds()) / measuredSeconds(q.cl) }},
+		value: func(q *query) float64 { return sum(q.clients.originBusySeconds()) / MeasuredSeconds(q.cl) }},
 	{Name: "origin.mean", denominator: originReads, Unit: Micros,
 		Description: "mean latency of the origin database, including queueing",
 		value:       func(q *query) float64 { return meanLatency(q.clients.origin().Latency) }},

@@ -13,7 +13,7 @@ import (
 
 // uncoveredSlots returns the slots that no node serves at the end of the run.
 func uncoveredSlots(cl *cluster.Cluster) (all []result.Uncovered) {
-	if isSlotless(cl) {
+	if IsSlotless(cl) {
 		return nil
 	}
 	for _, b := range cl.Outage.Unserved {

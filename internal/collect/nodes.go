@@ -20,13 +20,13 @@ func (ns *nodeStats) usage(i int) *serverstats.Usage { return ns.cl.Nodes[i].Usa
 
 // utilization returns the main-thread utilization of node i, from 0 to 1.
 func (ns *nodeStats) utilization(i int) float64 {
-	return ns.usage(i).Busy.Seconds() / measuredSeconds(ns.cl)
+	return ns.usage(i).Busy.Seconds() / MeasuredSeconds(ns.cl)
 }
 
 // nicUtilization returns the utilization of node i's NIC in the busier direction.
 func (ns *nodeStats) nicUtilization(i int) float64 {
 	out, in := ns.cl.Net.Hosts.BusyTime(ns.cl.Nodes[i].ID())
-	return max(out, in).Seconds() / measuredSeconds(ns.cl)
+	return max(out, in).Seconds() / MeasuredSeconds(ns.cl)
 }
 
 // bytesOut returns the number of bytes that node i sent. With limited bandwidth, this can
@@ -39,7 +39,7 @@ func (ns *nodeStats) bytesOut(i int) float64 {
 		return written
 	}
 	out, _ := ns.cl.Net.Hosts.BaselineLoad(id)
-	sent := out * measuredSeconds(ns.cl) * float64(bandwidth)
+	sent := out * MeasuredSeconds(ns.cl) * float64(bandwidth)
 	if !ns.cl.Shape.Distribution.IsGrid() {
 		return sent
 	}
@@ -64,11 +64,13 @@ func (ns *nodeStats) each(value func(int) float64) []float64 {
 // commands returns the number of commands that node i executed.
 func (ns *nodeStats) commands(i int) float64 { return float64(ns.usage(i).Commands) }
 
-// memory returns the memory that node i uses for data, in bytes.
-func (ns *nodeStats) memory(i int) float64 {
-	_, bytes := ns.cl.Nodes[i].DB().UsedMemory()
+func (ns *nodeStats) memory(i int) float64 { return DataBytes(ns.cl, i) }
+
+// DataBytes returns the memory that node i uses for data, in bytes.
+func DataBytes(cl *cluster.Cluster, i int) float64 {
+	_, bytes := cl.Nodes[i].DB().UsedMemory()
 	if bytes > 0 {
-		bytes += ns.cl.Config.Node.ExtraData
+		bytes += cl.Config.Node.ExtraData
 	}
 	return float64(bytes)
 }
@@ -98,12 +100,12 @@ func (ns *nodeStats) topologyUsage(i int) (requests uint64, work time.Duration) 
 
 func (ns *nodeStats) topologyRequests(i int) float64 {
 	requests, _ := ns.topologyUsage(i)
-	return float64(requests) / measuredSeconds(ns.cl)
+	return float64(requests) / MeasuredSeconds(ns.cl)
 }
 
 func (ns *nodeStats) topologyCPU(i int) float64 {
 	_, work := ns.topologyUsage(i)
-	return work.Seconds() / measuredSeconds(ns.cl)
+	return work.Seconds() / MeasuredSeconds(ns.cl)
 }
 
 // proxyConnections returns the number of connections from the proxy to node i.
@@ -204,7 +206,7 @@ func (ns *nodeStats) eachRunning(value func(int) float64) []float64 {
 // ioThreadUtilization returns the mean utilization of node i's I/O threads.
 func (ns *nodeStats) ioThreadUtilization(i int) float64 {
 	threads := float64(ns.cl.Config.Node.IOThreads - 1)
-	return ratio(ns.cl.Nodes[i].Usage().IOThreadBusy.Seconds(), measuredSeconds(ns.cl)*threads)
+	return ratio(ns.cl.Nodes[i].Usage().IOThreadBusy.Seconds(), MeasuredSeconds(ns.cl)*threads)
 }
 
 // machines returns the number of hosts used by the initial and added nodes.

@@ -33,7 +33,7 @@ func newOwnership(cl *cluster.Cluster) *ownership {
 		switch e.Kind {
 		case wire.EventBecamePrimary:
 			o.wasPrimary[e.Node] = true
-			if isSlotless(cl) { // the new primary takes over all keys
+			if IsSlotless(cl) { // the new primary takes over all keys
 				clear(o.unmoved)
 			}
 		case wire.EventSlotOwner:
@@ -83,7 +83,7 @@ func (o *ownership) shardPrimary(i int) slots.Owner {
 }
 
 // ownerName returns the name of slot's final owner, or "" if it has none.
-func (o *ownership) ownerName(slot int) string { return nodeName(o.cl, o.final[slot]) }
+func (o *ownership) ownerName(slot int) string { return NodeName(o.cl, o.final[slot]) }
 
 // eachPrimary returns the result of value for every node that was ever a primary.
 // eachReplica does the same for all other nodes.

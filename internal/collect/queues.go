@@ -127,8 +127,8 @@ func (r *Run) Consumers() (all []Consumers) {
 			Busy:     c.busy,
 			Growing:  r.queues[i : i+1].growingJobs(r.cl),
 			Dropped:  c.backlog.Dropped,
-			Taken:    float64(c.backlog.Taken) / measuredSeconds(r.cl),
-			Added:    float64(c.backlog.Added) / measuredSeconds(r.cl),
+			Taken:    float64(c.backlog.Taken) / MeasuredSeconds(r.cl),
+			Added:    float64(c.backlog.Added) / MeasuredSeconds(r.cl),
 		})
 	}
 	return all
@@ -138,12 +138,12 @@ func (r *Run) Consumers() (all []Consumers) {
 var queueMetrics = []Metric{
 	queueMetric("queue.throughput", PerSecond, "jobs per second that consumers take",
 		func(q *query, qs queueStats) float64 {
-			return sum(qs.each(func(b *queue.Backlog) float64 { return float64(b.Taken) })) / measuredSeconds(q.cl)
+			return sum(qs.each(func(b *queue.Backlog) float64 { return float64(b.Taken) })) / MeasuredSeconds(q.cl)
 		}),
 	queueMetric("queue.offered", PerSecond,
 		"jobs per second that producers add, counted once for each group or reader that must take them",
 		func(q *query, qs queueStats) float64 {
-			return sum(qs.each(func(b *queue.Backlog) float64 { return float64(b.Added) })) / measuredSeconds(q.cl)
+			return sum(qs.each(func(b *queue.Backlog) float64 { return float64(b.Added) })) / MeasuredSeconds(q.cl)
 		}),
 	queueMetric("queue.dropped", Unitless, "jobs that are trimmed or deleted before a consumer takes them",
 		func(_ *query, qs queueStats) float64 {

@@ -1,12 +1,12 @@
-// Package collect turns a finished simulation into results: metric values, a
-// timeline and an optional detailed recording.
+// Package collect turns a finished simulation into results: metric values, evidence
+// for the diagnosis, and a timeline.
 //
 // [New] wraps a cluster in a [Run]. [Run.Value] evaluates a [result.Quantity], which is one of
 // the [Metrics] that thresholds can refer to, optionally restricted by selectors and a
 // time window. [Run.Strategy] returns the summary that reports are built from, and other
 // methods give package diagnosis its evidence. [Run.Timeline] describes cluster events, using
 // the log messages of Redis 7.0 (cluster.c, replication.c and sentinel.c) where they
-// exist. A [Recorder] captures queue lengths, example requests and cluster bus packets.
+// exist.
 //
 // The package covers one run with one seed. Package experiment combines seeds, compares
 // strategies and evaluates thresholds.
@@ -39,7 +39,6 @@ type Run struct {
 	work       map[int][]Work // cached results of Work
 
 	Diagnostics []result.Diagnostic // what the metric "findings" counts; the caller sets it
-	Recorder    *Recorder           // nil unless the run was recorded
 }
 
 // A Workload is one of a run's workloads, together with its specification.
@@ -72,8 +71,8 @@ func New(strategy string, cl *cluster.Cluster, all []Workload, workloadOf []int)
 	}
 }
 
-// measuredSeconds returns the length of the measured interval, which excludes the warm-up.
-func measuredSeconds(cl *cluster.Cluster) float64 { return cl.Span.To.Sub(cl.Span.From).Seconds() }
+// MeasuredSeconds returns the length of the measured interval, which excludes the warm-up.
+func MeasuredSeconds(cl *cluster.Cluster) float64 { return cl.Span.To.Sub(cl.Span.From).Seconds() }
 
 // nodeByName returns the ID of the node or Sentinel with the given name.
 func nodeByName(cl *cluster.Cluster, name string) (int, bool) {
@@ -85,12 +84,12 @@ func nodeByName(cl *cluster.Cluster, name string) (int, bool) {
 	return 0, false
 }
 
-// isSlotless reports whether the servers run without cluster mode, and so have no hash
+// IsSlotless reports whether the servers run without cluster mode, and so have no hash
 // slots.
-func isSlotless(cl *cluster.Cluster) bool { return cl.Shape.Distribution != slots.HashSlots }
+func IsSlotless(cl *cluster.Cluster) bool { return cl.Shape.Distribution != slots.HashSlots }
 
-// nodeName returns the name of node, or "" for slots.None.
-func nodeName(cl *cluster.Cluster, node slots.Owner) string {
+// NodeName returns the name of node, or "" for slots.None.
+func NodeName(cl *cluster.Cluster, node slots.Owner) string {
 	if node == slots.None {
 		return ""
 	}

@@ -42,7 +42,7 @@ func (r *Run) Strategy() *result.Strategy {
 		Uncovered:       uncoveredSlots(r.cl),
 		MisplacedKeys:   r.keys.misplaced(),
 		Idle:            len(r.clients.groups) == 0,
-		Slotless:        isSlotless(r.cl),
+		Slotless:        IsSlotless(r.cl),
 	}
 	if c.Topology.Distribution.IsGrid() {
 		s.Members = c.Placement.Machines
@@ -191,11 +191,11 @@ func (r *Run) nodeResults() []result.Node {
 		usage := r.nodes.usage(i)
 		n := result.Node{
 			ID: r.cl.NodeName(i), Role: role(r.cl, i), Utilization: r.nodes.utilization(i),
-			Commands:    r.nodes.commands(i) / measuredSeconds(r.cl),
-			SocketReads: float64(usage.QueryReads) / measuredSeconds(r.cl),
-			QueueMean:   usage.ResidenceTime.Seconds() / measuredSeconds(r.cl),
-			BytesIn:     float64(usage.BytesIn) / measuredSeconds(r.cl),
-			BytesOut:    r.nodes.bytesOut(i) / measuredSeconds(r.cl), NIC: r.nodes.nicUtilization(i),
+			Commands:    r.nodes.commands(i) / MeasuredSeconds(r.cl),
+			SocketReads: float64(usage.QueryReads) / MeasuredSeconds(r.cl),
+			QueueMean:   usage.ResidenceTime.Seconds() / MeasuredSeconds(r.cl),
+			BytesIn:     float64(usage.BytesIn) / MeasuredSeconds(r.cl),
+			BytesOut:    r.nodes.bytesOut(i) / MeasuredSeconds(r.cl), NIC: r.nodes.nicUtilization(i),
 			Cores: r.nodes.coreUtilization(i), CoreWait: r.nodes.coreWait(i), Quota: r.nodes.quotaUtilization(i),
 			ThrottledTime: r.nodes.throttledTime(i), ThrottledPeriods: r.nodes.throttledPeriods(i),
 			OtherThreads: r.nodes.otherThreads(i), CreditRunsOutS: r.nodes.creditRunsOutAt(i),
@@ -235,7 +235,7 @@ func (r *Run) gridLabel(i int) string {
 
 func (r *Run) hottestSlots() []result.Slot {
 	var hot []result.Slot
-	if isSlotless(r.cl) {
+	if IsSlotless(r.cl) {
 		return hot
 	}
 	total := r.hot.slotTotals()
@@ -247,7 +247,7 @@ func (r *Run) hottestSlots() []result.Slot {
 			Slot:     slot,
 			Share:    ratio(float64(usage.Commands), float64(total.Commands)),
 			CPUShare: ratio(float64(usage.Work), float64(total.Work)),
-			CPU:      usage.Work.Seconds() / measuredSeconds(r.cl),
+			CPU:      usage.Work.Seconds() / MeasuredSeconds(r.cl),
 		}
 		if len(hot) < maxHotSlots || compareSlots(s, hot[maxHotSlots-1]) < 0 {
 			hot = Hottest(append(hot, s))
@@ -292,7 +292,7 @@ func (r *Run) cost() result.Cost {
 		OriginRate: r.clients.originRate(r.cl.Span.From, r.cl.Span.To),
 		Evicted: r.nodes.total(func(usage *serverstats.Usage) float64 {
 			return float64(usage.Evictions.Count)
-		}) / measuredSeconds(r.cl),
+		}) / MeasuredSeconds(r.cl),
 	}
 }
 

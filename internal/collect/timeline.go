@@ -37,8 +37,8 @@ func (r *Run) Lines() []result.RunEvent {
 			Strategy: r.strategy,
 			Micros:   int64(e.At / 1000),
 			Kind:     e.Kind.String(),
-			Node:     nodeName(r.cl, e.Node),
-			Peer:     nodeName(r.cl, e.About),
+			Node:     NodeName(r.cl, e.Node),
+			Peer:     NodeName(r.cl, e.About),
 			Event:    r.timeline.scenarioEvent(e),
 			Reason:   e.Reason.String(),
 			Numbers:  eventArguments(e),
@@ -47,7 +47,7 @@ func (r *Run) Lines() []result.RunEvent {
 		case e.Kind == wire.EventRefused:
 			usage.Reason = refusalText(e, usage.Peer)
 		case e.Kind == wire.EventBlock && e.B != wire.BlockedByScenario:
-			usage.Reason = blockedBy(r.cl, e.B, wire.Key(e.C))
+			usage.Reason = BlockedBy(r.cl, e.B, wire.Key(e.C))
 		}
 		lines = append(lines, usage)
 	}

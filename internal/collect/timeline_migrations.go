@@ -37,7 +37,7 @@ func (tl *timeline) migrationErrorReply(g *operator.Migration) string {
 	text := a.Status.String()
 	switch {
 	case a.Refusal != wire.Accepted:
-		text = a.Refusal.Text(g.At.First, nodeName(tl.cl, g.At.Target))
+		text = a.Refusal.Text(g.At.First, NodeName(tl.cl, g.At.Target))
 	case a.Status == wire.ConnectionError:
 		text = "the connection to a node was closed"
 	case a.Status == wire.Timeout:
@@ -47,7 +47,7 @@ func (tl *timeline) migrationErrorReply(g *operator.Migration) string {
 	case a.Remote:
 		text = fmt.Sprintf("ERR Target instance replied with error: %s", a.Status)
 	}
-	source, which := nodeName(tl.cl, g.At.Source), fmt.Sprintf("slot %d", g.At.First)
+	source, which := NodeName(tl.cl, g.At.Source), fmt.Sprintf("slot %d", g.At.First)
 	switch {
 	case g.At.Last < g.At.First:
 		return fmt.Sprintf("%s: %s", source, text)
@@ -56,12 +56,12 @@ func (tl *timeline) migrationErrorReply(g *operator.Migration) string {
 	case g.At.Target == g.At.Source:
 		return fmt.Sprintf("%s at %s: %s", which, source, text)
 	}
-	return fmt.Sprintf("%s from %s to %s: %s", which, source, nodeName(tl.cl, g.At.Target), text)
+	return fmt.Sprintf("%s from %s to %s: %s", which, source, NodeName(tl.cl, g.At.Target), text)
 }
 
 // slotsText describes a step in which a series of slots is opened, closed or emptied.
 func (tl *timeline) slotsText(s *step) string {
-	about := nodeName(tl.cl, s.first.About)
+	about := NodeName(tl.cl, s.first.About)
 	switch s.first.Kind {
 	case wire.EventSlotMigrating:
 		return fmt.Sprintf("CLUSTER SETSLOT %s MIGRATING to %s", formatRanges(s.slots), about)

@@ -185,7 +185,7 @@ func (tl *timeline) resultStep(s *step) result.Step {
 	if n := len(s.nodes); n == 1 || isFault(s.first.Kind) {
 		var names []string
 		for _, node := range s.nodes {
-			names = append(names, nodeName(tl.cl, node))
+			names = append(names, NodeName(tl.cl, node))
 		}
 		if n > maxListedNodes {
 			out.AllNodes, names = names, nil
@@ -225,5 +225,5 @@ func (tl *timeline) ownersText(s *step) string {
 	if s.first.About == slots.None {
 		return fmt.Sprintf("slots %s have no owner", text)
 	}
-	return fmt.Sprintf("slots %s belong to %s, configEpoch %d", text, nodeName(tl.cl, s.first.About), s.first.C)
+	return fmt.Sprintf("slots %s belong to %s, configEpoch %d", text, NodeName(tl.cl, s.first.About), s.first.C)
 }

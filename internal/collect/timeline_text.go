@@ -124,10 +124,10 @@ var reasonTexts = [wire.NumReasons]string{
 func (tl *timeline) text(e wire.Event) string {
 	switch {
 	case e.Kind == wire.EventRefused:
-		return "rejects a command: " + refusalText(e, nodeName(tl.cl, e.About))
+		return "rejects a command: " + refusalText(e, NodeName(tl.cl, e.About))
 	case e.Kind == wire.EventBlock && e.B != wire.BlockedByScenario:
 		return fmt.Sprintf("is blocked for %s by %s", text.Micros.Short(micros(time.Duration(e.A))),
-			blockedBy(tl.cl, e.B, wire.Key(e.C)))
+			BlockedBy(tl.cl, e.B, wire.Key(e.C)))
 	}
 	return strings.TrimSpace(tl.expand(tl.template(e), e))
 }
@@ -146,8 +146,8 @@ func (tl *timeline) template(e wire.Event) string {
 		{wire.EventFAIL, e.A == 0, "FAIL message received about {about}"},
 		{wire.EventFAILCleared, e.Reason == wire.NoTakeover,
 			"Clear FAIL state for node {about}: is reachable again and nobody is serving its slots after some time."},
-		{wire.EventBecamePrimary, isSlotless(tl.cl), "MASTER MODE enabled, replacing {about}"},
-		{wire.EventBecameReplica, isSlotless(tl.cl), "REPLICAOF {about} enabled"},
+		{wire.EventBecamePrimary, IsSlotless(tl.cl), "MASTER MODE enabled, replacing {about}"},
+		{wire.EventBecameReplica, IsSlotless(tl.cl), "REPLICAOF {about} enabled"},
 		{wire.EventManualFailover, e.A == int64(gossip.FailoverForce), "Forced failover user request accepted."},
 		{wire.EventManualFailover, e.A == int64(gossip.FailoverTakeover),
 			"Taking over the master user request accepted."},
@@ -183,9 +183,9 @@ func (tl *timeline) expand(template string, e wire.Event) string {
 func (tl *timeline) placeholder(name string, e wire.Event) string {
 	switch name {
 	case "about":
-		return nodeName(tl.cl, e.About)
+		return NodeName(tl.cl, e.About)
 	case "of":
-		return strings.TrimSuffix(" of "+nodeName(tl.cl, e.About), " of ")
+		return strings.TrimSuffix(" of "+NodeName(tl.cl, e.About), " of ")
 	case "event":
 		return tl.scenarioEvent(e)
 	case "failure":
@@ -209,7 +209,7 @@ func (tl *timeline) placeholder(name string, e wire.Event) string {
 	case "ms":
 		return fmt.Sprint(time.Duration(n).Milliseconds())
 	case "node":
-		return nodeName(tl.cl, slots.Owner(n))
+		return NodeName(tl.cl, slots.Owner(n))
 	default:
 		return english.Plural(int(n), unit, "")
 	}
@@ -222,9 +222,9 @@ func reasonSuffix(r wire.Reason) string {
 	return fmt.Sprintf(" (%s)", r)
 }
 
-// blockedBy describes what blocked a node. by is the B argument of an EventBlock, and key
+// BlockedBy describes what blocked a node. by is the B argument of an EventBlock, and key
 // is the command's key, if any.
-func blockedBy(cl *cluster.Cluster, by int64, key wire.Key) string {
+func BlockedBy(cl *cluster.Cluster, by int64, key wire.Key) string {
 	c, ok := wire.BlockedBy(by)
 	switch {
 	case by == wire.BlockedByScenario:

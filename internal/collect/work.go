@@ -22,5 +22,5 @@ func usefulWork(q *query) (work float64) {
 		}
 		work += float64(max(0, found) * w.Spec.WorkPerOp(keysPerNode))
 	}
-	return work / measuredSeconds(q.cl)
+	return work / MeasuredSeconds(q.cl)
 }

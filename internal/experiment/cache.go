@@ -31,12 +31,14 @@ type Cache struct {
 
 // key returns the cache key of a run.
 func (c *Cache) key(p *runSpec, seed uint64, first bool, record *Focus) string {
+	return Hash(c.Program, seed, first, record, p.strategy.Settings, p.quantities, p.slos)
+}
+
+// Hash returns 32 hexadecimal digits that identify the values and everything that they refer to.
+// It is the same in every process.
+func Hash(values ...any) string {
 	h := sha256.New()
-	fmt.Fprintln(h, c.Program, seed, first)
-	hashValue(h, reflect.ValueOf(record))
-	hashValue(h, reflect.ValueOf(p.strategy.Settings))
-	hashValue(h, reflect.ValueOf(p.quantities))
-	hashValue(h, reflect.ValueOf(p.slos))
+	hashValue(h, reflect.ValueOf(values))
 	return hex.EncodeToString(h.Sum(nil)[:16])
 }
 

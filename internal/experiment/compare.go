@@ -30,8 +30,16 @@ var comparedMetrics = []comparedMetric{
 
 // seedMetrics extracts the main metrics from one seed's run.
 func seedMetrics(seed uint64, s *result.Strategy) result.SeedMetrics {
-	f := result.SeedMetrics{Seed: seed, Throughput: s.Throughput.Mean, P50: s.Latency.P50, P99: s.Latency.P99.Mean,
-		Errors: s.Errors.Rate, LostWrites: s.Cost.LostWrites, StaleRate: s.Cost.StaleRate, Outage: longestOutage(s)}
+	f := result.SeedMetrics{
+		Seed:       seed,
+		Throughput: s.Throughput.Mean,
+		P50:        s.Latency.P50,
+		P99:        s.Latency.P99.Mean,
+		Errors:     s.Errors.Rate,
+		LostWrites: s.Cost.LostWrites,
+		StaleRate:  s.Cost.StaleRate,
+		Outage:     s.Control.LongestOutage(),
+	}
 	for _, n := range s.Nodes {
 		if n.Role == "primary" {
 			f.CPU = max(f.CPU, n.Utilization)
@@ -40,21 +48,13 @@ func seedMetrics(seed uint64, s *result.Strategy) result.SeedMetrics {
 	return f
 }
 
-// longestOutage returns the longest time that a slot was unavailable, in microseconds.
-func longestOutage(s *result.Strategy) float64 {
-	if s.Control == nil || s.Control.Longest.N == 0 {
-		return 0
-	}
-	return s.Control.Longest.Mean
-}
-
 // perSeedMetrics returns the metrics of each seed. If a saved result has no per-seed outages,
 // the mean outage is used for every seed.
 func perSeedMetrics(s *result.Strategy) []result.SeedMetrics {
 	runs := slices.Clone(s.Runs)
 	if !slices.ContainsFunc(runs, func(f result.SeedMetrics) bool { return f.Outage > 0 }) {
 		for i := range runs {
-			runs[i].Outage = longestOutage(s)
+			runs[i].Outage = s.Control.LongestOutage()
 		}
 	}
 	return runs

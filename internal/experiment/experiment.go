@@ -1,10 +1,10 @@
 // Package experiment runs scenarios and draws statistical conclusions from them.
 //
 // [Run] simulates every strategy with every seed, in parallel, combines the runs into
-// means with confidence intervals, and evaluates the thresholds. A [Searcher] finds
-// the highest load or smallest cluster that meets a scenario's limits, and [Compare] finds the
+// means with confidence intervals, and evaluates the thresholds. [Compare] finds the
 // differences between two results. A [Cache] avoids repeating runs, and [RunPart] and
-// [Merge] split the work across machines.
+// [Merge] split the work across machines. Every run simulates the settings that it is given;
+// searches and their shortcuts are in package capacity.
 //
 // All strategies use the same seeds, so comparisons are paired by seed. Results do not
 // depend on the number of cores. The cluster model itself is in package sim and its
@@ -24,12 +24,13 @@ import (
 
 	"hotslot/internal/collect"
 	"hotslot/internal/diagnosis"
+	"hotslot/internal/playback"
 	"hotslot/internal/scenario"
 	"hotslot/internal/score"
+	"hotslot/internal/threshold"
 	"hotslot/result"
 	"hotslot/sim/cluster"
 	"hotslot/sim/cost"
-	"hotslot/workloads"
 )
 
 // Options control how a scenario is run and what is recorded. They do not change the
@@ -45,25 +46,11 @@ type Options struct {
 	Dumps    []cluster.Dump // introspection commands to send in the first seed's run
 	Record   *Focus         // if not nil, record the first seed's run for visualization
 	Cache    *Cache         // if not nil, reuse and store finished runs
-
-	running semaphore // if not nil, limits the concurrent runs of several experiments
-}
-
-// A semaphore limits concurrency to its capacity. A nil semaphore has no limit.
-type semaphore chan struct{}
-
-// acquire waits for a free slot and returns the function that releases it.
-func (s semaphore) acquire() (release func()) {
-	if s == nil {
-		return func() {}
-	}
-	s <- struct{}{}
-	return func() { <-s }
 }
 
 // A Focus selects the commands whose slowest operations are recorded. The zero value
 // selects all commands.
-type Focus = collect.Focus
+type Focus = playback.Focus
 
 // Run simulates every strategy of a scenario with every seed.
 //
@@ -72,7 +59,7 @@ type Focus = collect.Focus
 // result of the others, along with an error that wraps [cluster.ErrTooLarge]. For any
 // other error, the result is nil.
 func Run(ctx context.Context, s *scenario.Scenario, opts Options) (*result.Result, error) {
-	return runWith(ctx, s, opts, workloads.NewCache())
+	return NewSession(0).Run(ctx, s, opts)
 }
 
 // RunCases runs the other cases of the unknown inputs of s, and adds the outcomes to the evidence in
@@ -89,31 +76,6 @@ func RunCases(ctx context.Context, s *scenario.Scenario, r *result.Result, opts 
 		}
 		return r.Answers(), nil
 	})
-}
-
-// NewRunner returns a function like [Run] that reuses key tables between calls.
-// Building those tables can take longer than a short run.
-func NewRunner() func(context.Context, *scenario.Scenario, Options) (*result.Result, error) {
-	cache := workloads.NewCache()
-	return func(ctx context.Context, s *scenario.Scenario, opts Options) (*result.Result, error) {
-		return runWith(ctx, s, opts, cache)
-	}
-}
-
-// runWith is like [Run] but takes key tables from a shared cache.
-func runWith(ctx context.Context, s *scenario.Scenario, opts Options, cache *workloads.Cache) (*result.Result, error) {
-	e := &experiment{scenario: s, options: opts, keyCache: cache, overruns: overruns{byStrategy: map[int]*RunError{}}}
-	if err := e.prepare(ctx); err != nil {
-		return nil, err
-	}
-	overrun, err := e.runSeeds(ctx)
-	if err != nil && !errors.Is(err, context.Canceled) && !errors.Is(err, context.DeadlineExceeded) {
-		return nil, err
-	}
-	if len(e.specs) == 0 {
-		return nil, overrun
-	}
-	return e.result(err != nil), errors.Join(err, overrun)
 }
 
 // A RunError identifies the run that failed. Err is typically a [*checker.Violation], a
@@ -144,7 +106,7 @@ func (p *Panic) Error() string { return fmt.Sprintf("internal error: %v", p.Valu
 type experiment struct {
 	scenario *scenario.Scenario
 	options  Options
-	keyCache *workloads.Cache
+	session  *Session
 	specs    []*runSpec  // one per strategy
 	samples  [][]*sample // indexed by strategy and seed; nil for an unfinished run
 	shard    Shard       // selects the runs to simulate
@@ -170,10 +132,10 @@ func slosOf(s *scenario.Scenario, strategy string) (all []result.Condition) {
 func (e *experiment) prepare(ctx context.Context) error {
 	for _, s := range e.scenario.Strategies {
 		p := &runSpec{strategy: s, quantities: e.requiredQuantities(s.Name), slos: slosOf(e.scenario, s.Name)}
-		p.build = sync.OnceValues(func() (*runSpec, error) { return newRunSpec(s, p.quantities, e.keyCache) })
+		p.build = sync.OnceValues(func() (*runSpec, error) { return newRunSpec(s, p.quantities, e.session.Keys) })
 		e.specs = append(e.specs, p)
 		e.samples = append(e.samples, make([]*sample, e.scenario.Seeds))
-		if e.options.Cache != nil || e.options.running != nil {
+		if e.options.Cache != nil || e.session.running != nil {
 			continue
 		}
 		_, err := interruptibly(ctx, p.build)
@@ -279,11 +241,11 @@ func (e *experiment) runOne(ctx context.Context, p *runSpec, seed uint64) (*samp
 			return s, nil
 		}
 	}
-	defer options.running.acquire()()
+	defer e.session.running.acquire()()
 	s, err := interruptibly(ctx, func() (*sample, error) {
 		full, err := p.build()
 		if p.strategy.Settings.IsRandom() {
-			full, err = newRunSpecForSeed(p.strategy, seed, p.quantities, e.keyCache)
+			full, err = newRunSpecForSeed(p.strategy, seed, p.quantities, e.session.Keys)
 		}
 		if err != nil {
 			return nil, err
@@ -437,7 +399,7 @@ func (e *experiment) samplesFor(seeds []int) [][]*sample {
 //
 // A value is only a lower bound if the run ended first, as with an outage that is still
 // in progress. The verdict is then inconclusive if a larger value could change it.
-func (e *experiment) judge(t scenario.Threshold, paired [][]*sample) result.Threshold {
+func (e *experiment) judge(t threshold.Threshold, paired [][]*sample) result.Threshold {
 	measured := e.judgeAsMeasured(t, paired)
 	undecided := !t.EachSeed && measured.Value < measured.Limit && !measured.Never &&
 		slices.Contains(e.values(t.Strategy, collect.WorstCase(t.Quantity), paired), never)
@@ -453,7 +415,7 @@ func (e *experiment) judge(t scenario.Threshold, paired [][]*sample) result.Thre
 }
 
 // judgeAsMeasured evaluates a threshold without regard to lower bounds.
-func (e *experiment) judgeAsMeasured(t scenario.Threshold, paired [][]*sample) result.Threshold {
+func (e *experiment) judgeAsMeasured(t threshold.Threshold, paired [][]*sample) result.Threshold {
 	values := e.values(t.Strategy, t.Quantity, paired)
 	if t.Reference == nil {
 		return judge(e.estimator(), t, values, nil)

@@ -15,8 +15,8 @@ import (
 	"hotslot/internal/collect"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
+	"hotslot/internal/threshold"
 	"hotslot/result"
-	"hotslot/workloads"
 )
 
 // small has a counter that overloads one node, and strategies that change the workload
@@ -221,7 +221,7 @@ func TestJudge(t *testing.T) {
 		{"nothing finished", result.Condition{Op: "<", Low: 1}, nil, nil, result.Inconclusive},
 	} {
 		tt.threshold.Quantity = quantity
-		got := judge(studentMean, scenario.Threshold{Condition: tt.threshold}, tt.values, tt.reference)
+		got := judge(studentMean, threshold.Threshold{Condition: tt.threshold}, tt.values, tt.reference)
 		if got.Verdict != tt.want {
 			t.Errorf("%s: %s (%s)", tt.name, got.Verdict, got.Reason)
 		}
@@ -320,7 +320,7 @@ func TestNever(t *testing.T) {
 		{result.Condition{Quantity: at, Op: "==", Factor: 1, Reference: reference}, []float64{never, never},
 			[]float64{never, never}, result.Pass, "", never},
 	} {
-		got := judge(studentMean, scenario.Threshold{Condition: tt.threshold}, tt.values, tt.reference)
+		got := judge(studentMean, threshold.Threshold{Condition: tt.threshold}, tt.values, tt.reference)
 		if got.Verdict != tt.want || got.Reason != tt.why || float64(got.Value) != tt.value {
 			t.Errorf("%s %s of %v against %v: %s, %v (%q)", tt.threshold.Quantity, tt.threshold.Op, tt.values,
 				tt.reference, got.Verdict, float64(got.Value), got.Reason)
@@ -351,7 +351,7 @@ rate = "1/s"
 				wanted = append(wanted, q)
 			}
 		}
-		e := &experiment{scenario: s, keyCache: workloads.NewCache()}
+		e := &experiment{scenario: s, session: NewSession(0)}
 		if err := e.prepare(t.Context()); err != nil {
 			t.Fatal(err)
 		}
@@ -384,7 +384,7 @@ func canBeNever(metric string) bool {
 
 // A panic ends the experiment with an error that identifies the run.
 func TestPanic(t *testing.T) {
-	e := &experiment{scenario: parse(t, small), keyCache: workloads.NewCache()}
+	e := &experiment{scenario: parse(t, small), session: NewSession(0)}
 	if err := e.prepare(t.Context()); err != nil {
 		t.Fatal(err)
 	}

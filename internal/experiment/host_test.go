@@ -65,13 +65,3 @@ func TestShortRunReportsCreditExhaustion(t *testing.T) {
 		t.Errorf("the problems are %v and the causes are %+v, want unsustainable bandwidth", d.Problems, s.Diagnostics)
 	}
 }
-
-func TestCapacityIsLimitedByBaselineBandwidth(t *testing.T) {
-	c, err := Capacity(t.Context(), parse(t, burstingNode), CapacityOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if rate := c.Strategies[0].Rate[0]; rate < 290 || rate > 335 {
-		t.Errorf("the maximum throughput is %v ops/s, want about 320", rate)
-	}
-}

@@ -9,7 +9,6 @@ import (
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 	"hotslot/sim/cluster"
-	"hotslot/workloads"
 )
 
 // A strategy that exceeds the simulator's limits does not affect the others' results.
@@ -17,7 +16,7 @@ func TestOverrunOfOneStrategy(t *testing.T) {
 	tier.Slow(t)
 	e := &experiment{
 		scenario: parse(t, small),
-		keyCache: workloads.NewCache(),
+		session:  NewSession(0),
 		overruns: overruns{byStrategy: map[int]*RunError{}},
 	}
 	if err := e.prepare(t.Context()); err != nil {

@@ -8,7 +8,6 @@ import (
 
 	"hotslot/internal/scenario"
 	"hotslot/result"
-	"hotslot/workloads"
 )
 
 // A Part is the output of one shard: either some runs of an experiment or the
@@ -56,7 +55,7 @@ func RunPart(ctx context.Context, s *scenario.Scenario, shard Shard, o Options) 
 	e := &experiment{
 		scenario: s,
 		options:  o,
-		keyCache: workloads.NewCache(),
+		session:  NewSession(0),
 		overruns: overruns{byStrategy: map[int]*RunError{}},
 		shard:    shard,
 	}

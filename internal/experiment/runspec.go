@@ -11,6 +11,7 @@ import (
 
 	"hotslot/internal/collect"
 	"hotslot/internal/diagnosis"
+	"hotslot/internal/playback"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim"
@@ -252,7 +253,7 @@ func (p *runSpec) run(
 		o.Dumps, o.Record = nil, nil
 	}
 	p = p.with(o.Outside)
-	m, err := p.measure(ctx, seed, o.Dumps, o.Record)
+	m, recorder, err := p.measure(ctx, seed, o.Dumps, o.Record)
 	if err != nil {
 		if m != nil && o.Events {
 			return &sample{lines: m.Lines()}, err
@@ -271,7 +272,8 @@ func (p *runSpec) run(
 	if first {
 		out.Timeline = m.Timeline()
 	}
-	if r := m.Recording(); r != nil {
+	if recorder != nil {
+		r := recorder.Finish(m.Lines())
 		r.Throughput, r.Errors = slices.Clone(out.Series.Throughput), slices.Clone(out.Series.Errors)
 		for i := range out.Nodes {
 			r.CPU = append(r.CPU, slices.Clone(out.Nodes[i].CPU))
@@ -342,34 +344,34 @@ func (p *runSpec) measureWindow(ctx context.Context, seed uint64, from, to sim.T
 	s := &part.strategy.Settings
 	s.Warmup, s.Duration = time.Duration(from), s.Warmup+s.Duration-time.Duration(from)
 	part.quantities, part.stopAt = nil, to
-	return part.measure(ctx, seed, nil, nil)
+	m, _, err := part.measure(ctx, seed, nil, nil)
+	return m, err
 }
 
 // measure simulates a run. Threshold windows must fall on bucket boundaries. If a
 // window depends on an event whose time is not known in advance, such as an election,
-// measure repeats the run with boundaries added at that time.
-func (p *runSpec) measure(ctx context.Context, seed uint64, dumps []cluster.Dump, record *Focus) (
-	*collect.Run, error) {
-
+// measure repeats the run with boundaries added at that time. The recorder is nil if record is.
+func (p *runSpec) measure(
+	ctx context.Context, seed uint64, dumps []cluster.Dump, record *Focus,
+) (*collect.Run, *playback.Recorder, error) {
 	var cuts []sim.Time
 	for {
 		cl, workloadOf := p.assemble(seed, dumps, cuts)
-		var recorder *collect.Recorder
+		var recorder *playback.Recorder
 		if record != nil {
-			recorder = collect.Record(cl, *record)
+			recorder = playback.Record(cl, *record)
 		}
 		err := p.drive(ctx, cl)
 		if err != nil && !errors.As(err, new(*checker.Violation)) {
-			return nil, err
+			return nil, nil, err
 		}
 		m := collect.New(p.strategy.Name, cl, p.workloads, workloadOf)
 		if err != nil { // the events so far help to explain the violation
-			return m, err
+			return m, nil, err
 		}
 		cuts = m.MissingBoundaries(p.quantities)
 		if len(cuts) == 0 {
-			m.Recorder = recorder
-			return m, nil
+			return m, recorder, nil
 		}
 	}
 }
@@ -493,4 +495,20 @@ func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.W
 		d.Zoned, d.Zone = true, *w.Zone
 	}
 	return d
+}
+
+// samplingOf returns the part of s.Sampling that applies to the load l of workload w.
+func samplingOf(s *scenario.Settings, w *scenario.Workload, l workloads.Load) client.Sampling {
+	out := client.Sampling{ThinUntil: sim.Time(s.Sampling.ThinUntil), Thinning: s.Sampling.Thinning}
+	if l.Workers > 0 && out.Thinning > 1 {
+		cycle := float64(l.Workers*l.Pipeline) / cmp.Or(s.PeakRate(w), 1)
+		out.ThinPause = time.Duration(float64(time.Second) * (cycle * float64(out.Thinning-1)))
+	}
+	if weights := s.Sampling.ShardWeights; weights != nil && l.Arrivals != nil && !w.IsNeverSampled() {
+		topology := s.Cluster.Topology()
+		for _, owner := range topology.Table() {
+			out.Weights = append(out.Weights, uint16(weights[owner]))
+		}
+	}
+	return out
 }

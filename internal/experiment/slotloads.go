@@ -46,14 +46,14 @@ func slotLoads(ctx context.Context, s *scenario.Scenario, strategy int, by opera
 			load[p.keys.Slots[key]] -= int64(p.keys.Values[key]) + p.keys.NameBytes(key)
 		}
 	default:
-		cl, _ := p.assemble(s.Seed, nil, nil)
-		if err := cl.Run(ctx); err != nil {
-			return nil, &RunError{Strategy: p.strategy.Name, Seed: s.Seed, Err: err}
+		usage, err := p.slotUsage(ctx, s.Seed)
+		if err != nil {
+			return nil, err
 		}
 		for slot := range load {
-			load[slot] = int64(cl.Meter.Slots()[slot].Work)
+			load[slot] = int64(usage[slot].Work)
 			if by == operator.ByCommands {
-				load[slot] = int64(cl.Meter.Slots()[slot].Commands)
+				load[slot] = int64(usage[slot].Commands)
 			}
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"hotslot/internal/collect"
-	"hotslot/internal/scenario"
+	"hotslot/internal/threshold"
 	"hotslot/result"
 )
 
@@ -24,7 +24,7 @@ var never, unknowable = math.Inf(1), math.Inf(-1)
 // per-seed differences. If an event never happened in some seed, there is no mean:
 // every seed must then pass on its own, and the reported value is the mean of the other
 // seeds.
-func judge(mean estimator, t scenario.Threshold, values, reference []float64) result.Threshold {
+func judge(mean estimator, t threshold.Threshold, values, reference []float64) result.Threshold {
 	metric, _ := collect.FindMetric(t.Quantity.Metric)
 	value, verdict, why := evaluate(mean, t, values, reference)
 	return result.Threshold{
@@ -44,7 +44,7 @@ func judge(mean estimator, t scenario.Threshold, values, reference []float64) re
 
 // worstCases returns variants of t in which one side is replaced by its upper bound. It
 // covers each side on which a larger value could make t fail.
-func worstCases(t scenario.Threshold) (all []scenario.Threshold) {
+func worstCases(t threshold.Threshold) (all []threshold.Threshold) {
 	if left := t; t.EachSeed || !t.Op.IsGreater() {
 		left.Quantity = collect.WorstCase(t.Quantity)
 		all = append(all, left)
@@ -58,7 +58,7 @@ func worstCases(t scenario.Threshold) (all []scenario.Threshold) {
 
 // limit returns the value that a threshold is compared with. For a range, it is the end
 // nearer to value.
-func limit(t scenario.Threshold, value float64, reference []float64) float64 {
+func limit(t threshold.Threshold, value float64, reference []float64) float64 {
 	switch {
 	case t.Reference != nil:
 		return t.Factor * studentMean(reference).Mean
@@ -69,7 +69,7 @@ func limit(t scenario.Threshold, value float64, reference []float64) float64 {
 }
 
 // evaluate returns the measured value, the verdict and an optional explanation.
-func evaluate(mean estimator, t scenario.Threshold, values, reference []float64) (result.Mean, result.Verdict,
+func evaluate(mean estimator, t threshold.Threshold, values, reference []float64) (result.Mean, result.Verdict,
 	string) {
 
 	value, why := mean(values), ""
@@ -127,7 +127,7 @@ func finiteMean(mean estimator, values []float64) result.Mean {
 
 // explainNever returns a note giving the number of seeds in which an event
 // never happened.
-func explainNever(t scenario.Threshold, nevers, seeds int) string {
+func explainNever(t threshold.Threshold, nevers, seeds int) string {
 	what := ""
 	for _, event := range []string{t.Quantity.Window.FromEvent, t.Quantity.Window.ToEvent} {
 		if event != "" {
@@ -145,7 +145,7 @@ func explainNever(t scenario.Threshold, nevers, seeds int) string {
 
 // differences returns each seed's value minus its limit, which is the scaled reference.
 // The caller compares the differences with 0.
-func differences(t scenario.Threshold, values, reference []float64) []float64 {
+func differences(t threshold.Threshold, values, reference []float64) []float64 {
 	d := make([]float64, len(values))
 	for i := range d {
 		limit := float64(t.Factor * reference[i])
@@ -173,7 +173,7 @@ func difference(a, b float64) float64 {
 
 // compareInterval compares the confidence interval of the mean with the limit low, or with
 // the range from low to high.
-func compareInterval(mean estimator, t scenario.Threshold, values []float64, low, high float64) result.Verdict {
+func compareInterval(mean estimator, t threshold.Threshold, values []float64, low, high float64) result.Verdict {
 	m := mean(values)
 	switch t.Op {
 	case result.Less:
@@ -207,7 +207,7 @@ func compareInterval(mean estimator, t scenario.Threshold, values []float64, low
 
 // compareEachSeed compares each seed's value with the limit. All seeds must pass, unless
 // the threshold specifies the share that must.
-func compareEachSeed(t scenario.Threshold, values []float64, low, high float64) result.Verdict {
+func compareEachSeed(t threshold.Threshold, values []float64, low, high float64) result.Verdict {
 	holds := 0
 	for i, v := range values {
 		if v == unknowable { // satisfies only "== never" and ">= never"

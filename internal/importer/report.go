@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"hotslot/internal/capacity"
 	"hotslot/internal/experiment"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
@@ -32,9 +33,9 @@ func (r *Report) FindHeadroom(ctx context.Context, opts experiment.Options) erro
 	if err != nil {
 		return err
 	}
-	searcher := experiment.NewSearcher(func(string, ...string) (*scenario.Scenario, error) { return s, nil }, opts)
-	r.capacity, err = searcher.MaxThroughput(ctx, experiment.Query{
-		Fidelity:  experiment.Estimated,
+	searcher := capacity.NewSearcher(func(string, ...string) (*scenario.Scenario, error) { return s, nil }, opts)
+	r.capacity, err = searcher.MaxThroughput(ctx, capacity.Query{
+		Fidelity:  capacity.Estimated,
 		Coarse:    true,
 		SkipCosts: true,
 	})

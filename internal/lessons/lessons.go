@@ -155,7 +155,7 @@ func (b *builder) build(ctx context.Context) (err error) {
 		return &Error{b.name, 1, fmt.Errorf("cannot read the lesson's scenario: %w", err)}
 	}
 	b.Scenario = string(scenario)
-	b.runs = figures.NewBuilder(ctx, b.dir, b.File, b.Scenario, experiment.NewRunner())
+	b.runs = figures.NewBuilder(ctx, b.dir, b.File, b.Scenario, experiment.NewSession(0).Run)
 	if _, err := b.runs.Load(figures.Variant{}); err != nil {
 		return err
 	}

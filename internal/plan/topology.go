@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"hotslot/internal/capacity"
 	"hotslot/internal/experiment"
 	"hotslot/internal/importer"
 	"hotslot/internal/scenario"
@@ -143,7 +144,7 @@ func (in *Input) usage(ctx context.Context, by operator.LoadMetric) (*migration.
 		}
 		hasTraffic := len(in.Scenario.Strategies[in.Scenario.Baseline()].Settings.Workloads) > 0
 		if hasTraffic && (by == operator.ByCPU || by == operator.ByCommands) && *usage == (migration.SlotUsage{}) {
-			return nil, fmt.Errorf("%s: %w", in.Scenario.File, experiment.ErrNoOperations)
+			return nil, fmt.Errorf("%s: %w", in.Scenario.File, capacity.ErrNoOperations)
 		}
 		return usage, nil
 	case in.Nodes != nil && (in.By != "" || in.Nodes.HasSlotLoad() && in.Nodes.CoversAllPrimaries()):

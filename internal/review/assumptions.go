@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/internal/capacity"
 	"hotslot/internal/catalog"
 	"hotslot/internal/experiment"
 	"hotslot/internal/quote"
@@ -81,7 +82,7 @@ func (r *reviewer) effectAt(ctx context.Context, best *testedDesign, end rangeEn
 	} else if end.favorable && !resize {
 		return effect{text: end.condition + ", fewer shards may be enough."}, nil
 	}
-	q := r.atPeak(best.set, experiment.Estimated)
+	q := r.atPeak(best.set, capacity.Estimated)
 	usual, err := r.searcher.Check(ctx, q)
 	if err != nil {
 		return effect{}, err
@@ -110,7 +111,7 @@ func (r *reviewer) effectAt(ctx context.Context, best *testedDesign, end rangeEn
 	}
 	sized := &testedDesign{}
 	if resize {
-		sized, err = r.size(ctx, p, experiment.Estimated, func(sizing *experiment.Query) { *sizing = q })
+		sized, err = r.size(ctx, p, capacity.Estimated, func(sizing *capacity.Query) { *sizing = q })
 	}
 	switch {
 	case err != nil:

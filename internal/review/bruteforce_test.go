@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"hotslot/internal/capacity"
 	"hotslot/internal/experiment"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
@@ -16,7 +17,7 @@ type bruteForce struct {
 	*testing.T
 	*question
 	review   *result.Review
-	searcher *experiment.Searcher
+	searcher *capacity.Searcher
 }
 
 // The recommended cluster meets the target in a full run and has the same survival verdicts there.
@@ -32,7 +33,7 @@ func TestAgainstBruteForce(t *testing.T) {
 				t.Fatalf("%v\n%s", err, q.text)
 			}
 			markdown := recompute(t, r)
-			b := &bruteForce{t, q, r, experiment.NewSearcher(q.read, experiment.Options{})}
+			b := &bruteForce{t, q, r, capacity.NewSearcher(q.read, experiment.Options{})}
 			b.checkMaxThroughput()
 			if p := r.Proposed; p != nil {
 				t.Logf("%v: %s %q for %.0f", q, r.Verdict, p.Settings, p.Cost())
@@ -48,8 +49,8 @@ func TestAgainstBruteForce(t *testing.T) {
 	}
 }
 
-func (b *bruteForce) check(q experiment.Query) *experiment.Check {
-	q.Fidelity = experiment.Exact
+func (b *bruteForce) check(q capacity.Query) *capacity.Check {
+	q.Fidelity = capacity.Exact
 	c, err := b.searcher.Check(b.Context(), q)
 	if err != nil {
 		b.Fatal(err)
@@ -58,9 +59,9 @@ func (b *bruteForce) check(q experiment.Query) *experiment.Check {
 }
 
 // servesPeak reports whether the cluster with the given overrides meets the target while nothing fails.
-func (b *bruteForce) servesPeak(set []string) (*experiment.Check, bool) {
+func (b *bruteForce) servesPeak(set []string) (*capacity.Check, bool) {
 	target := b.review.Target
-	c := b.check(experiment.Query{
+	c := b.check(capacity.Query{
 		Set:        set,
 		Load:       b.Load,
 		MaxCPU:     target.MaxCPU,
@@ -71,11 +72,11 @@ func (b *bruteForce) servesPeak(set []string) (*experiment.Check, bool) {
 }
 
 func (b *bruteForce) survives(set []string, kind result.FailureKind) bool {
-	f, err := b.searcher.CheckFailure(b.Context(), experiment.Query{
+	f, err := b.searcher.CheckFailure(b.Context(), capacity.Query{
 		Set:      set,
 		Load:     b.Load,
 		Kill:     failedNodes[kind],
-		Fidelity: experiment.Exact,
+		Fidelity: capacity.Exact,
 	})
 	if err != nil {
 		b.Fatal(err)
@@ -85,10 +86,10 @@ func (b *bruteForce) survives(set []string, kind result.FailureKind) bool {
 
 func (b *bruteForce) checkMaxThroughput() {
 	most := b.review.Current.MaxLoad
-	if most > 0 && !b.check(experiment.Query{Load: most / 1.05}).Passed {
+	if most > 0 && !b.check(capacity.Query{Load: most / 1.05}).Passed {
 		b.Errorf("the maximum load of %g is more than 5%% too high", most)
 	}
-	if b.check(experiment.Query{Load: max(0.05, most/0.95)}).Passed {
+	if b.check(capacity.Query{Load: max(0.05, most/0.95)}).Passed {
 		b.Errorf("the maximum load of %g is more than 5%% too low", most)
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"hotslot/internal/experiment"
+	"hotslot/internal/capacity"
 	"hotslot/result"
 )
 
@@ -60,14 +60,14 @@ func (r *reviewer) choose(ctx context.Context) error {
 func (r *reviewer) startConfirming(ctx context.Context) error {
 	var today *result.StrategyCapacity
 	fidelity := r.limitFidelity()
-	if fidelity == experiment.Estimated {
+	if fidelity == capacity.Estimated {
 		r.roughLimits = append(r.roughLimits, "today's cluster")
 	}
 	err := inParallel(
 		func() (err error) { today, err = r.findLimit(ctx, r.noEvents, 1, fidelity, true); return err },
 		func() (err error) {
 			if first := slices.MinFunc(r.tested, r.compare); first.passes() {
-				_, err = r.searcher.Check(ctx, r.atPeak(first.set, experiment.Confirmed))
+				_, err = r.searcher.Check(ctx, r.atPeak(first.set, capacity.Confirmed))
 			}
 			return err
 		})
@@ -159,13 +159,13 @@ func (r *reviewer) effort(c *testedDesign) float64 {
 func (c *testedDesign) mayBeTooLarge() bool {
 	const fewShards = 20
 	l := c.limit.Measured
-	return c.shards <= fewShards && l != nil && l.Quantity.IsUtilization() && l.Value < experiment.ClearMiss*l.Limit
+	return c.shards <= fewShards && l != nil && l.Quantity.IsUtilization() && l.Value < capacity.ClearMiss*l.Limit
 }
 
 // confirm checks a design again with a longer run, and corrects its size if that differs. If
 // the result serves the peak, it tests its failures.
 func (r *reviewer) confirm(ctx context.Context, estimate *testedDesign) (*testedDesign, error) {
-	check, err := r.searcher.Check(ctx, r.atPeak(estimate.set, experiment.Confirmed))
+	check, err := r.searcher.Check(ctx, r.atPeak(estimate.set, capacity.Confirmed))
 	if err != nil {
 		return nil, err
 	}
@@ -176,7 +176,7 @@ func (r *reviewer) confirm(ctx context.Context, estimate *testedDesign) (*tested
 		if !check.Passed {
 			p.minShards, p.minShardsReason = p.shards, "" // Smaller sizes have already failed.
 		}
-		if c, err = r.size(ctx, p, experiment.Confirmed); err != nil || !c.passes() {
+		if c, err = r.size(ctx, p, capacity.Confirmed); err != nil || !c.passes() {
 			return c, err
 		}
 	}
@@ -189,8 +189,8 @@ func (r *reviewer) confirm(ctx context.Context, estimate *testedDesign) (*tested
 
 // failedNodes maps each kind of failure to the nodes that fail.
 var failedNodes = map[result.FailureKind]string{
-	result.PrimaryFailure: experiment.BusiestPrimary,
-	result.ZoneFailure:    experiment.FirstZone,
+	result.PrimaryFailure: capacity.BusiestPrimary,
+	result.ZoneFailure:    capacity.FirstZone,
 }
 
 // testFailure fills in the outcome of a failure of c.
@@ -201,7 +201,7 @@ func (r *reviewer) testFailure(ctx context.Context, c *testedDesign, test *resul
 	case fewestReplicas(cluster) == 0:
 		test.Reason = "A primary without a replica stays down until it is restarted, and may lose its data."
 	default:
-		q := r.atPeak(c.set, experiment.Estimated)
+		q := r.atPeak(c.set, capacity.Estimated)
 		r.addFailure(&q, test.Kind)
 		if test.Outcome, err = r.searcher.CheckFailure(ctx, q); err != nil {
 			return err
@@ -229,7 +229,7 @@ func (r *reviewer) harden(ctx context.Context, c *testedDesign) (*testedDesign, 
 		if p == nil || err != nil {
 			return nil, err
 		}
-		if c, err = r.size(ctx, *p, experiment.Estimated); err != nil || !c.passes() {
+		if c, err = r.size(ctx, *p, capacity.Estimated); err != nil || !c.passes() {
 			return nil, err
 		}
 		if c, err = r.confirm(ctx, c); err != nil || !c.passes() {
@@ -244,12 +244,12 @@ func (r *reviewer) harden(ctx context.Context, c *testedDesign) (*testedDesign, 
 
 // remedy returns a variant of c's design that passes the test in short runs, or nil.
 func (r *reviewer) remedy(ctx context.Context, c *testedDesign, test result.FailureTest) (*design, error) {
-	kill := func(q *experiment.Query) { r.addFailure(q, test.Kind) }
+	kill := func(q *capacity.Query) { r.addFailure(q, test.Kind) }
 	reason := "Without this, the cluster does not survive the loss of a " + string(test.Kind) + ". " + test.Reason
 	if lacksCapacity(test) {
 		p := c.design
 		p.minShards = c.shards
-		larger, err := r.size(ctx, p, experiment.Estimated, kill)
+		larger, err := r.size(ctx, p, capacity.Estimated, kill)
 		if err != nil {
 			return nil, err
 		}
@@ -259,7 +259,7 @@ func (r *reviewer) remedy(ctx context.Context, c *testedDesign, test result.Fail
 		}
 	}
 	afterFailure := func(set []string) (*result.Failure, error) {
-		q := r.atPeak(set, experiment.Estimated)
+		q := r.atPeak(set, capacity.Estimated)
 		kill(&q)
 		return r.searcher.CheckFailure(ctx, q)
 	}

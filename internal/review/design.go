@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"hotslot/internal/experiment"
+	"hotslot/internal/capacity"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/client"
@@ -97,7 +97,7 @@ func (r *reviewer) resolve(p design) (resolved, error) {
 		out.set = append(out.set, s.set...)
 	}
 	if isSharded(c) && p.shards != c.Primaries {
-		out.set = append(out.set, fmt.Sprint(experiment.Primaries, "=", p.shards))
+		out.set = append(out.set, fmt.Sprint(capacity.Primaries, "=", p.shards))
 	}
 	return out, load()
 }
@@ -190,8 +190,8 @@ func redundancy(c *scenario.Cluster) (steps []step) {
 }
 
 // atPeak returns the question of whether the cluster with the given overrides meets the target.
-func (r *reviewer) atPeak(set []string, f experiment.Fidelity) experiment.Query {
-	return experiment.Query{
+func (r *reviewer) atPeak(set []string, f capacity.Fidelity) capacity.Query {
+	return capacity.Query{
 		Strategy:   r.Strategy,
 		Set:        set,
 		Load:       r.Load,
@@ -204,7 +204,7 @@ func (r *reviewer) atPeak(set []string, f experiment.Fidelity) experiment.Query 
 }
 
 // addFailure makes q ask whether the cluster also survives a failure.
-func (r *reviewer) addFailure(q *experiment.Query, kind result.FailureKind) {
+func (r *reviewer) addFailure(q *capacity.Query, kind result.FailureKind) {
 	q.Kill, q.Set = failedNodes[kind], slices.Concat(r.idealClient, q.Set)
 }
 
@@ -213,7 +213,7 @@ type testedDesign struct {
 	design
 	resolved
 
-	peak  *experiment.Check    // nil if the design misses the target
+	peak  *capacity.Check      // nil if the design misses the target
 	limit result.CapacityLimit // why it misses the target or, if it does not, why one shard fewer would
 
 	capacity  *result.StrategyCapacity // its maximum throughput; nil until it is known
@@ -238,7 +238,7 @@ func (c *testedDesign) fragile() bool {
 // p.shards. If no number does, it returns p with the most promising one. The adjust
 // functions modify the question.
 func (r *reviewer) size(
-	ctx context.Context, p design, f experiment.Fidelity, adjust ...func(*experiment.Query),
+	ctx context.Context, p design, f capacity.Fidelity, adjust ...func(*capacity.Query),
 ) (*testedDesign, error) {
 	applied, err := r.resolve(p)
 	if err != nil {
@@ -262,7 +262,7 @@ func (r *reviewer) size(
 		c.shards = cmp.Or(found.RequiredValue, found.Limit.Value, p.shards)
 		c.limit = found.Limit
 		passes = found.RequiredValue > 0
-		q.Set = append(slices.Clone(resized.Set), fmt.Sprint(experiment.Primaries, "=", c.shards))
+		q.Set = append(slices.Clone(resized.Set), fmt.Sprint(capacity.Primaries, "=", c.shards))
 	}
 	if passes { // The search has already done these runs.
 		check, err := r.searcher.Check(ctx, q)
@@ -287,7 +287,7 @@ func (r *reviewer) size(
 }
 
 // shardRange returns the numbers of shards to consider for p.
-func (r *reviewer) shardRange(p *testedDesign) experiment.Range {
+func (r *reviewer) shardRange(p *testedDesign) capacity.Range {
 	today, c := r.settings.Cluster.Primaries, &p.settings.Cluster
 	from := today
 	if p.mayShrink {
@@ -298,7 +298,7 @@ func (r *reviewer) shardRange(p *testedDesign) experiment.Range {
 	}
 	from = max(from, p.minShards)
 	if p.mitigations == nil && r.hotSpotSaturates(p) || r.tooSlowWhenIdle() { // no number of shards can help
-		return experiment.Range{Path: experiment.Primaries, From: max(from, today), To: max(from, today)}
+		return capacity.Range{Path: capacity.Primaries, From: max(from, today), To: max(from, today)}
 	}
 	// If several times the proportional number of shards is not enough, the load is too
 	// uneven for more shards to be the answer.
@@ -311,7 +311,7 @@ func (r *reviewer) shardRange(p *testedDesign) experiment.Range {
 	to := int(min(maxShards, math.Ceil(times*max(growth*float64(today)/r.MaxCPU, float64(p.shards)))))
 	to = max(to, p.shards, atLeast)
 	to = min(to, cmp.Or(p.maxShards, to))
-	return experiment.Range{Path: experiment.Primaries, From: from, To: max(to, from)}
+	return capacity.Range{Path: capacity.Primaries, From: from, To: max(to, from)}
 }
 
 // hotSpotSaturates reports whether, at the peak, today's hottest key or slot would saturate
@@ -340,16 +340,16 @@ func isLatency(l result.CapacityLimit) bool { return l.Measured != nil && l.Meas
 // findLimit returns the highest load at which the cluster with the given overrides meets the SLO
 // without headroom, or nil with an error. The search starts at the given load.
 func (r *reviewer) findLimit(
-	ctx context.Context, set []string, start float64, f experiment.Fidelity, curve bool,
+	ctx context.Context, set []string, start float64, f capacity.Fidelity, curve bool,
 ) (*result.StrategyCapacity, error) {
-	found, err := r.searcher.MaxThroughput(ctx, experiment.Query{
+	found, err := r.searcher.MaxThroughput(ctx, capacity.Query{
 		Strategy:  r.Strategy,
 		Set:       set,
 		Load:      start,
 		Fidelity:  f,
 		Curve:     curve,
 		SkipCosts: true,
-		Coarse:    f == experiment.Confirmed,
+		Coarse:    f == capacity.Confirmed,
 	})
 	if err != nil {
 		return nil, err
@@ -373,11 +373,11 @@ func (r *reviewer) findReach(ctx context.Context, c *testedDesign) error {
 		c.reach = r.today.reach
 		return err
 	}
-	found, err := r.searcher.MaxThroughput(ctx, experiment.Query{
+	found, err := r.searcher.MaxThroughput(ctx, capacity.Query{
 		Strategy:  r.Strategy,
 		Set:       applied.set,
 		Load:      r.Load,
-		Fidelity:  experiment.Estimated,
+		Fidelity:  capacity.Estimated,
 		Coarse:    true,
 		SkipCosts: true,
 	})

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"hotslot/internal/capacity"
 	"hotslot/internal/catalog"
 	"hotslot/internal/diagnosis"
 	"hotslot/internal/experiment"
@@ -32,7 +33,7 @@ func (r *reviewer) removeBottlenecks(ctx context.Context) error {
 	if cores := r.podCores(); cores != nil && r.settings.Node.Forks() && !r.peak.Passed {
 		p.cores = slices.Max(cores) // so that the CPU limit does not hide other bottlenecks
 	}
-	plain, err := r.size(ctx, p, experiment.Estimated)
+	plain, err := r.size(ctx, p, capacity.Estimated)
 	if err != nil {
 		return err
 	}
@@ -145,17 +146,17 @@ func (r *reviewer) sizeAll(ctx context.Context, designs []design) error {
 // memory hardly depends on the number of shards, so the fewest shards are the cheapest.
 func (r *reviewer) sizeWithPod(ctx context.Context, p design) (*testedDesign, error) {
 	if p.cores == 0 || !r.variesPodMemory() {
-		return r.size(ctx, p, experiment.Estimated)
+		return r.size(ctx, p, capacity.Estimated)
 	}
 	p.memory = r.largestPodMemory()
-	c, err := r.size(ctx, p, experiment.Estimated)
+	c, err := r.size(ctx, p, capacity.Estimated)
 	if err != nil || !c.passes() {
 		return c, err
 	}
 	fitted := new(*c)
 	fitted.memory = min(p.memory, podMemory(float64(p.memory)*c.peak.Strategy.Cost.MemoryNeeded/r.memoryLimit/margin))
 	if fitted.resolved, err = r.resolve(fitted.design); err == nil {
-		fitted.peak, err = r.searcher.Check(ctx, r.atPeak(fitted.set, experiment.Estimated))
+		fitted.peak, err = r.searcher.Check(ctx, r.atPeak(fitted.set, capacity.Estimated))
 	}
 	if err != nil || !fitted.peak.Passed {
 		return c, err

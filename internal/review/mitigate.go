@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"hotslot/internal/advice"
+	"hotslot/internal/capacity"
 	"hotslot/internal/catalog"
-	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/internal/score"
 	"hotslot/result"
@@ -44,7 +44,7 @@ func (r *reviewer) mitigate(ctx context.Context, base *testedDesign) (all []*tes
 				break
 			}
 			p.shards = r.today.shards
-			c, err := r.size(ctx, p, experiment.Estimated)
+			c, err := r.size(ctx, p, capacity.Estimated)
 			if err == nil && !c.passes() && r.canAfford(bottleneckBudget) {
 				err = r.findReach(ctx, c)
 			}
@@ -95,11 +95,11 @@ func (r *reviewer) relieve(ctx context.Context, base *testedDesign) ([]design, e
 	reduced.design = r.inProportion(base.design)
 	return r.search(&reduced, r.mitigationReason(base), false, bottleneckBudget, load,
 		func(set []string) (*result.Strategy, error) {
-			check, err := r.searcher.Check(ctx, experiment.Query{
+			check, err := r.searcher.Check(ctx, capacity.Query{
 				Strategy: r.Strategy,
 				Set:      set,
 				Load:     load,
-				Fidelity: experiment.Estimated,
+				Fidelity: capacity.Estimated,
 			})
 			if err != nil {
 				return nil, err
@@ -184,7 +184,7 @@ func (c *testedDesign) canUse(p advice.Proposal) bool {
 	}
 	return p.Assumption == "" && !slices.ContainsFunc(c.mitigations, func(m step) bool { return m.name == p.Name }) &&
 		!slices.ContainsFunc(p.Settings, func(s advice.Setting) bool {
-			resizes := s.Path == experiment.Primaries && isSharded(&c.settings.Cluster) || s.Path == "node.type"
+			resizes := s.Path == capacity.Primaries && isSharded(&c.settings.Cluster) || s.Path == "node.type"
 			return resizes || s.Path == "cluster.slots" && s.Value() != `""` || strings.HasPrefix(s.Path, "event.")
 		})
 }
@@ -199,7 +199,7 @@ func mitigationStep(p advice.Proposal, reason string) step {
 		s.TradeOff = strings.TrimPrefix(s.TradeOff+"; "+p.Risk, "; ")
 	}
 	for _, setting := range p.Settings {
-		if setting.Path == experiment.Primaries {
+		if setting.Path == capacity.Primaries {
 			s.Action = "move to a sharded cluster"
 		} else {
 			s.set = append(s.set, setting.Path+"="+setting.Value())

@@ -1,7 +1,7 @@
 // Package review answers the question of a capacity review: which cluster should serve a
 // multiple of today's load, what does it cost, and which failures does it survive?
 //
-// The package simulates nothing itself. It asks an [experiment.Searcher] to size and test
+// The package simulates nothing itself. It asks an [capacity.Searcher] to size and test
 // design clusters, takes mitigations from package advice and node types from package
 // catalog, and chooses among the answers. Package review writes the document.
 //
@@ -17,6 +17,7 @@ import (
 	"slices"
 	"sync"
 
+	"hotslot/internal/capacity"
 	"hotslot/internal/experiment"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
@@ -30,7 +31,7 @@ type Options struct {
 	Strategy   string  // the strategy that describes today's cluster; empty selects the baseline
 	Load       float64 // the peak, as a multiple of today's load; 0 means 1
 	DataGrowth float64 // the amount of data at the peak, as a multiple of today's; 0 means 1
-	MaxCPU     float64 // highest utilization of any node at the peak; 0 means [experiment.DefaultMaxCPU]
+	MaxCPU     float64 // highest utilization of any node at the peak; 0 means [capacity.DefaultMaxCPU]
 	Budget     float64 // highest monthly cost; 0 means no limit
 
 	// OnStage, if not nil, is called as each stage of the review begins. The first has the number 1.
@@ -44,9 +45,9 @@ func (e InputError) Error() string { return string(e) }
 
 // Run reviews the scenario that read loads. It is not an error if nothing meets the target;
 // the review's verdict says so. Run returns an [InputError] for a scenario that it cannot
-// review, and otherwise the errors of [experiment.Searcher]. If ctx is canceled, it returns
+// review, and otherwise the errors of [capacity.Searcher]. If ctx is canceled, it returns
 // what it knows so far, along with the context's error.
-func Run(ctx context.Context, read experiment.Reader, o Options) (*result.Review, error) {
+func Run(ctx context.Context, read capacity.Reader, o Options) (*result.Review, error) {
 	r, err := newReviewer(read, o)
 	if err != nil {
 		return nil, err
@@ -92,7 +93,7 @@ const margin = 0.985
 // rest is for bursts and for the full sync of a replaced replica.
 const networkLimit = 0.8
 
-// The budgets of the stages, as the [experiment.Searcher.Effort] since the start of the review. A million
+// The budgets of the stages, as the [capacity.Searcher.Effort] since the start of the review. A million
 // takes one core a second or two.
 const (
 	bottleneckBudget = 8e6
@@ -116,8 +117,8 @@ func (r *reviewer) canAfford(budget uint64) bool {
 // A reviewer holds the state of one review.
 type reviewer struct {
 	Options
-	read     experiment.Reader
-	searcher *experiment.Searcher
+	read     capacity.Reader
+	searcher *capacity.Searcher
 	scenario *scenario.Scenario // as the user wrote it
 	settings *scenario.Settings // of today's cluster
 	noEvents []string           // overrides that turn off the scenario's events
@@ -133,8 +134,8 @@ type reviewer struct {
 
 	// The stages fill in the remaining fields.
 	today        *testedDesign
-	normal, peak *experiment.Check // today's cluster at today's load and at the peak
-	firstEffort  uint64            // of the first stage
+	normal, peak *capacity.Check // today's cluster at today's load and at the peak
+	firstEffort  uint64          // of the first stage
 	tested       []*testedDesign
 	best         *testedDesign // nil until the failures have been tested
 	assumed      []result.Assumption
@@ -143,16 +144,16 @@ type reviewer struct {
 	roughLimits  []string // the clusters whose maximum throughput was not confirmed, for the same reason
 }
 
-func newReviewer(read experiment.Reader, o Options) (*reviewer, error) {
+func newReviewer(read capacity.Reader, o Options) (*reviewer, error) {
 	s, err := read(o.Strategy)
 	if err != nil {
 		return nil, err
 	}
 	today := &s.Strategies[s.Baseline()]
-	o.Strategy, o.Load, o.MaxCPU = today.Name, cmp.Or(o.Load, 1), cmp.Or(o.MaxCPU, experiment.DefaultMaxCPU)
+	o.Strategy, o.Load, o.MaxCPU = today.Name, cmp.Or(o.Load, 1), cmp.Or(o.MaxCPU, capacity.DefaultMaxCPU)
 	o.DataGrowth = cmp.Or(o.DataGrowth, 1)
 	r := &reviewer{Options: o, read: read, scenario: s, settings: &today.Settings}
-	r.searcher = experiment.NewSearcher(read, o.Options)
+	r.searcher = capacity.NewSearcher(read, o.Options)
 	for _, e := range r.settings.Events {
 		if !e.When.Never() {
 			r.noEvents = append(r.noEvents, quote.TOMLKey("event", e.Name, "at")+"=never")
@@ -219,19 +220,19 @@ func (r *reviewer) growData(factor float64) (set []string) {
 
 // measureToday runs today's cluster at today's load and at the peak, and finds its limit.
 func (r *reviewer) measureToday(ctx context.Context) error {
-	normal := experiment.Query{Strategy: r.Strategy, Set: r.noEvents, Fidelity: experiment.Estimated}
-	peak := experiment.Query{
+	normal := capacity.Query{Strategy: r.Strategy, Set: r.noEvents, Fidelity: capacity.Estimated}
+	peak := capacity.Query{
 		Strategy: r.Strategy,
 		Set:      r.atTarget,
 		Load:     r.Load,
 		Snapshot: true,
-		Fidelity: experiment.Estimated,
+		Fidelity: capacity.Estimated,
 	}
 	err := inParallel(
 		func() (err error) { r.normal, err = r.searcher.Check(ctx, normal); return err },
 		func() (err error) { r.peak, err = r.searcher.Check(ctx, peak); return err },
 		func() (err error) {
-			r.today.reach, err = r.findLimit(ctx, r.noEvents, 1, experiment.Estimated, false)
+			r.today.reach, err = r.findLimit(ctx, r.noEvents, 1, capacity.Estimated, false)
 			r.today.capacity = r.today.reach // until it is confirmed
 			return err
 		})
@@ -250,11 +251,11 @@ func (r *reviewer) measureToday(ctx context.Context) error {
 }
 
 // limitFidelity returns the fidelity that the review can still afford for a maximum throughput.
-func (r *reviewer) limitFidelity() experiment.Fidelity {
+func (r *reviewer) limitFidelity() capacity.Fidelity {
 	if r.searcher.Effort() < assumptionBudget && r.firstEffort < limitBudget {
-		return experiment.Confirmed
+		return capacity.Confirmed
 	}
-	return experiment.Estimated
+	return capacity.Estimated
 }
 
 // examine finds the limits of the best design, and the way to get there.
@@ -269,7 +270,7 @@ func (r *reviewer) examine(ctx context.Context) error {
 			case slices.Equal(best.set, r.noEvents):
 				best.capacity = r.today.capacity
 			default:
-				if fidelity == experiment.Estimated {
+				if fidelity == capacity.Estimated {
 					r.roughLimits = append(r.roughLimits, "the proposed cluster")
 				}
 				used := usageOf(best.peak.Strategy)

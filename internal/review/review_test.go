@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/experiment"
+	"hotslot/internal/capacity"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 	"hotslot/reports/page"
@@ -30,7 +30,7 @@ network.latency = "100us"
 workload.app = { kind = "keys", keys = "app:%d", count = 5000, rate = "600/s", popularity = "uniform", value_size = 100, mix = { get = 1 } }
 `
 
-func readSmall(overrides ...string) experiment.Reader {
+func readSmall(overrides ...string) capacity.Reader {
 	return func(_ string, set ...string) (*scenario.Scenario, error) {
 		return scenario.Parse("small.toml", []byte(small), scenario.Options{Set: slices.Concat(overrides, set)})
 	}

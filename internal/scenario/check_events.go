@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/threshold"
 	"hotslot/sim"
 	"hotslot/sim/fault"
 	"hotslot/sim/versions"
@@ -44,7 +45,7 @@ func (b *binder) checkEvents(tree *value, s *Settings) {
 	all := tree.at("event")
 	b.checkTriggerCycles(all, s.Events)
 	names := slices.Sorted(maps.Keys(tree.find("event").table().values)) // includes events that failed to decode
-	known := append(slices.Clone(names), EventKinds()...)
+	known := append(slices.Clone(names), threshold.EventKinds()...)
 	for i := range s.Events {
 		e := &s.Events[i]
 		t := all.at(e.Name)

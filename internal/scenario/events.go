@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/threshold"
 	"hotslot/sim"
 	"hotslot/sim/cache"
 	"hotslot/sim/fault"
@@ -195,7 +196,7 @@ func (b *binder) when(v *value, t *eventTable) fault.When {
 	case t.After != "":
 		return fault.When{At: sim.Time(t.Delay.Mean()), After: t.After, AfterEvent: t.Of}
 	case t.When != "":
-		alert, err := parseAlert(t.When)
+		alert, err := threshold.ParseAlert(t.When)
 		b.failOnError(v.at("when"), err)
 		return fault.When{At: sim.Time(t.Delay.Mean()), Alert: alert}
 	}
@@ -294,22 +295,4 @@ func parseInterval(text string) (operator.Interval, error) {
 		return operator.Interval{}, fmt.Errorf(`%q is not an interval. For example: "5s-10s"`, text)
 	}
 	return operator.Interval{From: sim.Time(a), To: sim.Time(z)}, nil
-}
-
-// EventKinds returns the names of all kinds of timeline entries.
-func EventKinds() []string {
-	var kinds []string
-	for k := range wire.NumEventKinds {
-		kinds = append(kinds, k.String())
-	}
-	return kinds
-}
-
-// Reasons returns the names of all reasons that a timeline entry can have.
-func Reasons() []string {
-	var reasons []string
-	for r := wire.NoReason + 1; r < wire.NumReasons; r++ {
-		reasons = append(reasons, r.String())
-	}
-	return reasons
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/BurntSushi/toml"
 
 	"hotslot/internal/quote"
+	"hotslot/internal/threshold"
 	"hotslot/scenarios"
 )
 
@@ -119,7 +120,7 @@ thresholds.a = `
 		f.Fatal(err)
 	}
 	f.Fuzz(func(t *testing.T, expr string) {
-		if _, err := parseThreshold(expr, "a", []string{"a", "b"}); err != nil {
+		if _, err := threshold.Parse(expr, "a", []string{"a", "b"}); err != nil {
 			return
 		}
 		if s, err := Parse("fuzz.toml", []byte(file+quote.TOML(expr)), Options{}); err == nil &&

@@ -14,6 +14,7 @@ import (
 
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/threshold"
 )
 
 // Options override the contents of a scenario file. They correspond to command-line flags.
@@ -230,7 +231,7 @@ func (l *loader) strategies() {
 	for _, name := range patches.table().keys {
 		patch := patches.get(name)
 		l.checkName(patch, name)
-		l.failIf(name == selfName, patch, "this name is reserved for use in thresholds. Rename the strategy")
+		l.failIf(name == threshold.Self, patch, "this name is reserved for use in thresholds. Rename the strategy")
 		for _, e := range l.strategy(name, base, l.checkPatch(patch, base)) {
 			if strings.HasPrefix(e.Path, "strategy.") {
 				l.errs = append(l.errs, e)
@@ -334,7 +335,7 @@ func (l *loader) selectStrategies(names []string) {
 		l.failOnError(&value{file: "--strategy"}, schema.CheckChoice("strategy", name, known))
 	}
 	s.Strategies = slices.DeleteFunc(s.Strategies, func(st Strategy) bool { return !slices.Contains(names, st.Name) })
-	dropped := func(t Threshold) bool {
+	dropped := func(t threshold.Threshold) bool {
 		return !slices.Contains(names, t.Strategy) ||
 			t.Reference != nil && !slices.Contains(names, t.Reference.Strategy)
 	}

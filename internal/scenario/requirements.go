@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/threshold"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
 	"hotslot/sim/versions"
@@ -241,7 +242,9 @@ var otherRequirements = []requirement{
 	{"event.NAME.", "batch_size timeout replace", `with tool = "atomic", which does not use MIGRATE. Remove it`,
 		func(u *usage) bool { return !u.event.Tool.Atomic }},
 	{"event.NAME.", "of", `unless after names a timeline entry type. See simulate list timeline`,
-		func(u *usage) bool { return u.event.When.Never() || slices.Contains(EventKinds(), u.event.When.After) }},
+		func(u *usage) bool {
+			return u.event.When.Never() || slices.Contains(threshold.EventKinds(), u.event.When.After)
+		}},
 	{"event.NAME.", "keep_data", `on a node that stays down. Set for = "10s", for example, to restart it`,
 		func(u *usage) bool { return u.event.Restarts() }},
 }

@@ -19,6 +19,7 @@ import (
 	"slices"
 
 	"hotslot/internal/catalog"
+	"hotslot/internal/threshold"
 	"hotslot/result"
 )
 
@@ -39,8 +40,8 @@ type Scenario struct {
 	Prices      Prices                    `toml:"prices"`
 	NodeTypes   map[string]CustomNodeType `toml:"node_types"`
 	Catalog     catalog.Catalog           // built-in node types and NodeTypes
-	Thresholds  []Threshold               // in file order, with "*" expanded for each strategy
-	Limits      []Threshold               // capacity.slo for each strategy; defaults to the load-sensitive thresholds
+	Thresholds  []threshold.Threshold     // in file order, with "*" expanded for each strategy
+	Limits      []threshold.Threshold     // capacity.slo for each strategy; defaults to the load-sensitive thresholds
 
 	// Declared lists every strategy, including those that were not selected to run.
 	Declared []result.Declaration
@@ -92,11 +93,4 @@ type Strategy struct {
 type Change struct {
 	Path  string // such as "workload.page-views.shards"
 	Value any    // bool, int64, float64, string, or a list of them as []any
-}
-
-// A Threshold is a condition that a strategy passes or fails.
-type Threshold struct {
-	Strategy string // strategy that the threshold applies to
-	Line     int    // line in the scenario file, or 0 if from the command line
-	result.Condition
 }

@@ -18,7 +18,7 @@ func serveBrowser() {
 	if onReady.Type() != js.TypeFunction {
 		return
 	}
-	simulate := experiment.NewRunner()
+	simulate := experiment.NewSession(0).Run
 	onReady.Invoke(js.FuncOf(func(_ js.Value, args []js.Value) any {
 		request, callback := args[0].String(), args[1]
 		// File access needs the JavaScript event loop, which is blocked until

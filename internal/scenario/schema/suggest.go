@@ -89,3 +89,15 @@ func distance(a, b string, limit int) int {
 	}
 	return above[len(b)]
 }
+
+// ExpandHints turns a table whose keys are space-separated lists of guesses
+// into one with an entry for each guess.
+func ExpandHints(groups map[string]string) map[string]string {
+	hints := map[string]string{}
+	for guesses, hint := range groups {
+		for guess := range strings.FieldsSeq(guesses) {
+			hints[guess] = hint
+		}
+	}
+	return hints
+}

@@ -1,13 +1,20 @@
-package collect
+package playback
 
 import (
 	"math"
 	"time"
 
+	"hotslot/internal/collect"
 	"hotslot/result"
 	"hotslot/sim/cluster"
 	"hotslot/sim/host"
 	"hotslot/sim/node"
+)
+
+// The directions of a network interface.
+const (
+	outbound = iota
+	inbound
 )
 
 // A resourceSample holds one node's resource counters at one time.
@@ -21,7 +28,7 @@ type resourceSample struct {
 
 // A resourceRecorder samples the resources that have a limit.
 type resourceRecorder struct {
-	nodeStats
+	cl      *cluster.Cluster
 	samples [][]resourceSample // by sample and node
 }
 
@@ -31,17 +38,18 @@ func newResourceRecorder(cl *cluster.Cluster) *resourceRecorder {
 	if cl.Config.Node.Maxmemory == 0 && cl.Config.Network.NodeBandwidth == 0 && cl.Nodes[0].CPU() == nil {
 		return nil
 	}
-	r := &resourceRecorder{nodeStats: nodeStats{cl}}
+	r := &resourceRecorder{cl: cl}
 	cl.OnSample = r.sample
 	return r
 }
 
 func (r *resourceRecorder) sample() {
-	hosts, window := &r.cl.Net.Hosts, measuredSeconds(r.cl)
+	hosts, window := &r.cl.Net.Hosts, collect.MeasuredSeconds(r.cl)
 	samples := make([]resourceSample, len(r.cl.Nodes))
 	for i, n := range r.cl.Nodes {
 		s := &samples[i]
-		s.memory, s.cpu = r.memory(i)+float64(node.BufferBytes(n)), r.hostUsage(i)
+		s.memory = collect.DataBytes(r.cl, i) + float64(node.BufferBytes(n))
+		s.cpu = collect.HostUsage(r.cl, i)
 		if !n.Up() {
 			s.memory = math.NaN()
 		}
@@ -56,13 +64,12 @@ func (r *resourceRecorder) sample() {
 	r.samples = append(r.samples, samples)
 }
 
-// resources returns the history of each limited resource. The Recorder of r must have sampled
-// the whole run.
-func (r *Run) resources() (all []result.Resource) {
-	rec, config := r.Recorder.resources, &r.cl.Config
-	if rec == nil || len(rec.samples) == 0 {
+// histories returns the history of each limited resource. r must have sampled the whole run, or be nil.
+func (r *resourceRecorder) histories() (all []result.Resource) {
+	if r == nil || len(r.samples) == 0 {
 		return nil
 	}
+	config := &r.cl.Config
 	add := func(kind result.ResourceKind, limit float64, series func(node int) []float64) {
 		resource := result.Resource{Kind: kind, Limit: limit, Values: make([][]result.Number, len(r.cl.Nodes))}
 		for i := range resource.Values {
@@ -73,24 +80,24 @@ func (r *Run) resources() (all []result.Resource) {
 		all = append(all, resource)
 	}
 	if limit := config.Node.Maxmemory; limit > 0 {
-		add(result.ResourceMemory, float64(limit), rec.gauge(func(s *resourceSample) float64 { return s.memory }))
+		add(result.ResourceMemory, float64(limit), r.gauge(func(s *resourceSample) float64 { return s.memory }))
 	}
 	if limit := config.Network.NodeBandwidth; limit > 0 {
-		add(result.ResourceOutbound, float64(limit), func(i int) []float64 { return r.traffic(i, false) })
-		add(result.ResourceInbound, float64(limit), func(i int) []float64 { return r.traffic(i, true) })
+		add(result.ResourceOutbound, float64(limit), func(i int) []float64 { return r.traffic(i, outbound) })
+		add(result.ResourceInbound, float64(limit), func(i int) []float64 { return r.traffic(i, inbound) })
 		if burst := config.Network.NodeBurst; burst.Bandwidth > limit && burst.Credit > 0 {
-			add(result.ResourceCredit, 0, rec.gauge(func(s *resourceSample) float64 { return s.credit }))
+			add(result.ResourceCredit, 0, r.gauge(func(s *resourceSample) float64 { return s.credit }))
 		}
 	}
 	if limit := config.Node.CPULimit; limit > 0 {
 		// A window that cuts through a period can contain more than its share of the quota.
 		most := limit + config.Node.CPUBurst.Seconds()/config.Node.CPUPeriod.Seconds()
-		add(result.ResourceQuota, limit, rec.rate(most, func(s *resourceSample) time.Duration { return s.cpu.CPU }))
-		add(result.ResourceThrottled, 0, rec.rate(1, func(s *resourceSample) time.Duration { return s.cpu.Throttled }))
+		add(result.ResourceQuota, limit, r.rate(most, func(s *resourceSample) time.Duration { return s.cpu.CPU }))
+		add(result.ResourceThrottled, 0, r.rate(1, func(s *resourceSample) time.Duration { return s.cpu.Throttled }))
 	}
 	if cpu := r.cl.Nodes[0].CPU(); cpu != nil && cpu.Machine().Cores() > 0 {
 		cores := float64(cpu.Machine().Cores())
-		add(result.ResourceCores, cores, rec.rate(cores, func(s *resourceSample) time.Duration { return s.machineCPU }))
+		add(result.ResourceCores, cores, r.rate(cores, func(s *resourceSample) time.Duration { return s.machineCPU }))
 	}
 	return all
 }
@@ -142,15 +149,14 @@ func (r *resourceRecorder) rate(most float64, counter func(*resourceSample) time
 }
 
 // traffic returns the bytes per second that node i sent or received between samples.
-func (r *Run) traffic(i int, inbound bool) []float64 {
-	rec, direction := r.Recorder.resources, int(indicator(inbound))
-	series, before := r.nicSeries(i, !inbound), 0.0
+func (r *resourceRecorder) traffic(i, direction int) []float64 {
+	series, before := collect.NICSeries(r.cl, i, direction == outbound), 0.0
 	for k, utilization := range series {
-		saved := rec.samples[k][i].saved[direction]
-		series[k] = (utilization + max(0, saved-before)/rec.interval().Seconds()) *
+		saved := r.samples[k][i].saved[direction]
+		series[k] = (utilization + max(0, saved-before)/r.interval().Seconds()) *
 			float64(r.cl.Config.Network.NodeBandwidth)
 		before = saved
-		if !rec.isMeasured(float64(k - 1)) {
+		if !r.isMeasured(float64(k - 1)) {
 			series[k] = math.NaN()
 		}
 	}

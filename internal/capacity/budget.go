@@ -1,17 +1,12 @@
-package experiment
+package capacity
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"time"
 
 	"hotslot/internal/scenario"
-	"hotslot/sim"
-	"hotslot/sim/client"
 	"hotslot/sim/fault"
-	"hotslot/sim/wire"
-	"hotslot/workloads"
 )
 
 // This file fits a run into a budget. The length of a run is computed from the settings before
@@ -110,16 +105,6 @@ func (t *trial) anyWorkload(f func(*scenario.Workload) bool) bool {
 	return slices.ContainsFunc(t.strategy.Settings.Workloads, func(w scenario.Workload) bool { return f(&w) })
 }
 
-// isClosedLoop reports whether w has workers that add load of their own, unlike consumers.
-func isClosedLoop(w *scenario.Workload) bool { return w.Workers > 0 && w.ConsumerProtocol() == nil }
-
-// broadcasts reports whether w loads every node, wherever its keys are.
-func broadcasts(w *scenario.Workload) bool { return slices.Contains(w.Sent(), wire.PUBLISH) }
-
-// isNeverSampled reports whether a close-up needs all of w, because it loads every node or because its
-// consumers serve several shards.
-func isNeverSampled(w *scenario.Workload) bool { return broadcasts(w) || w.ConsumerProtocol() != nil }
-
 // consumerLoad returns the work that the busiest group of consumers is offered, as a multiple of what it
 // can do. A short run would not show a backlog that grows slowly.
 func (t *trial) consumerLoad() (most float64) {
@@ -129,34 +114,6 @@ func (t *trial) consumerLoad() (most float64) {
 		}
 	}
 	return most
-}
-
-// peakRate returns the highest rate of w in ops/s. For bursts and recordings, it returns the
-// mean, and for a closed loop an upper bound.
-func peakRate(s *scenario.Settings, w *scenario.Workload) float64 {
-	switch {
-	case isClosedLoop(w):
-		costs, _ := s.Node.CostModel() // checked when the scenario was loaded
-		cycle := max(time.Microsecond, w.ThinkTime.Mean()+2*s.Network.MinLatency())
-		pipeline := float64(max(1, w.Pipeline))
-		return min(float64(w.Workers)/cycle.Seconds(), float64(numNodes(s)*costs.GetsPerSecond())) * pipeline
-	case !w.Every.IsZero():
-		return float64(w.Size) / w.Every.Mean().Seconds()
-	case w.Recording != nil && w.Rate == 0:
-		return w.ReplayedCommands(s.Warmup+s.Duration) / (s.Warmup + s.Duration).Seconds()
-	}
-	rate := w.Rate
-	for _, step := range w.Steps {
-		rate = max(rate, step.Rate)
-	}
-	if w.Ramp != nil {
-		rate = max(rate, w.Ramp.To)
-	}
-	return rate
-}
-
-func numNodes(s *scenario.Settings) float64 {
-	return float64(s.Cluster.Primaries * (1 + s.Cluster.Replicas.Max()))
 }
 
 // workRate returns the work that w causes per simulated second.
@@ -173,10 +130,10 @@ func workRate(s *scenario.Settings, w *scenario.Workload) float64 {
 		each *= perJob
 	}
 	each += float64(perMessage * float64(w.Subscribers+w.Copies-1))
-	if broadcasts(w) {
-		each += float64(perMessage * numNodes(s))
+	if w.Broadcasts() {
+		each += float64(perMessage * float64(s.Cluster.MaxNodes()))
 	}
-	return float64(peakRate(s, w)*each) + float64(w.ReadRate*float64(w.Shards))
+	return float64(s.PeakRate(w)*each) + float64(w.ReadRate*float64(w.Shards))
 }
 
 // workRate returns the work per simulated second if the given share of the traffic is simulated.
@@ -184,7 +141,7 @@ func (t *trial) workRate(share float64) (sum float64) {
 	const leastShare = 0.02 // below this, generating the operations that are left out takes most of the time
 	s := &t.strategy.Settings
 	for i := range s.Workloads {
-		if w := &s.Workloads[i]; isNeverSampled(w) {
+		if w := &s.Workloads[i]; w.IsNeverSampled() {
 			sum += workRate(s, w)
 		} else {
 			sum += float64(workRate(s, w) * max(share, leastShare))
@@ -264,7 +221,7 @@ func (t trial) shortened(d time.Duration) trial {
 	s.Workloads = slices.Clone(s.Workloads)
 	for i := range s.Workloads {
 		if w := &s.Workloads[i]; w.Rate > 0 || w.Steps != nil || w.Ramp != nil {
-			w.Rate = peakRate(s, w)
+			w.Rate = s.PeakRate(w)
 			w.Steps = nil
 			w.Ramp = nil
 			w.OnOff = nil
@@ -293,20 +250,4 @@ func (t trial) delayed(d time.Duration, workRate, share float64) trial {
 		}
 	}
 	return t
-}
-
-// samplingOf returns the part of s.Sampling that applies to the load l of workload w.
-func samplingOf(s *scenario.Settings, w *scenario.Workload, l workloads.Load) client.Sampling {
-	out := client.Sampling{ThinUntil: sim.Time(s.Sampling.ThinUntil), Thinning: s.Sampling.Thinning}
-	if l.Workers > 0 && out.Thinning > 1 {
-		cycle := float64(l.Workers*l.Pipeline) / cmp.Or(peakRate(s, w), 1)
-		out.ThinPause = scale(time.Second, cycle*float64(out.Thinning-1))
-	}
-	if weights := s.Sampling.ShardWeights; weights != nil && l.Arrivals != nil && !isNeverSampled(w) {
-		topology := s.Cluster.Topology()
-		for _, owner := range topology.Table() {
-			out.Weights = append(out.Weights, uint16(weights[owner]))
-		}
-	}
-	return out
 }

@@ -1,4 +1,4 @@
-package experiment
+package capacity
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 )
@@ -31,7 +32,7 @@ mix   = { get = 1.0 }
 `
 
 func TestCapacityOfOneThread(t *testing.T) {
-	c, err := Capacity(context.Background(), parse(t, oneNode), CapacityOptions{})
+	c, err := Search(context.Background(), parseScenario(t, oneNode), Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,7 +57,7 @@ slo = "p99 < 450us"
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := Capacity(context.Background(), s, CapacityOptions{})
+	c, err := Search(context.Background(), s, Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,12 +79,12 @@ slo = "p99 < 450us"
 }
 
 func TestCapacityWithoutAnswer(t *testing.T) {
-	s := parse(t, strings.Replace(oneNode, `rate  = "25k/s"`, "workers = 3", 1))
-	if _, err := Capacity(context.Background(), s, CapacityOptions{}); !errors.Is(err, ErrUnlimited) {
+	s := parseScenario(t, strings.Replace(oneNode, `rate  = "25k/s"`, "workers = 3", 1))
+	if _, err := Search(context.Background(), s, Options{}); !errors.Is(err, ErrUnlimited) {
 		t.Errorf("closed load without a limit: %v", err)
 	}
-	s = parse(t, strings.Replace(oneNode, "4s", "100ms", 1)+"[thresholds]\n\"*\" = \"p50 < 50us\"")
-	c, err := Capacity(context.Background(), s, CapacityOptions{})
+	s = parseScenario(t, strings.Replace(oneNode, "4s", "100ms", 1)+"[thresholds]\n\"*\" = \"p50 < 50us\"")
+	c, err := Search(context.Background(), s, Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +96,7 @@ func TestCapacityWithoutAnswer(t *testing.T) {
 func TestCapacityInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	runs := 0
-	c, err := Capacity(ctx, parse(t, oneNode), CapacityOptions{Options: Options{Progress: func(int, int) {
+	c, err := Search(ctx, parseScenario(t, oneNode), Options{Options: experiment.Options{Progress: func(int, int) {
 		if runs++; runs == 3 {
 			cancel()
 		}
@@ -110,7 +111,7 @@ func TestCapacityInterrupted(t *testing.T) {
 func TestCapacityInterruptedBeforeLoss(t *testing.T) {
 	text := strings.Replace(oneNode, "4s", "100ms", 1)
 	ctx, cancel := context.WithCancel(context.Background())
-	q := CapacityOptions{Kill: BusiestPrimary, Options: Options{Progress: func(done, _ int) {
+	q := Options{Kill: BusiestPrimary, Options: experiment.Options{Progress: func(done, _ int) {
 		if done == 4 { // by now some loads have passed on the healthy cluster
 			cancel()
 		}
@@ -118,7 +119,7 @@ func TestCapacityInterruptedBeforeLoss(t *testing.T) {
 	q.Read = func(_ string, set ...string) (*scenario.Scenario, error) {
 		return scenario.Parse("f.toml", []byte(text), scenario.Options{Set: set})
 	}
-	c, err := Capacity(ctx, parse(t, text), q)
+	c, err := Search(ctx, parseScenario(t, text), q)
 	if !errors.Is(err, context.Canceled) || c == nil {
 		t.Fatalf("got %+v, %v", c, err)
 	}
@@ -142,7 +143,7 @@ func TestSmallestCluster(t *testing.T) {
 		load float64
 		want int
 	}{{10, 3}, {40, 0}} {
-		c, err := Capacity(context.Background(), s, CapacityOptions{
+		c, err := Search(context.Background(), s, Options{
 			Load: test.load,
 			Vary: "cluster.primaries",
 			From: 1,
@@ -165,16 +166,16 @@ func TestCapacityAfterLoss(t *testing.T) {
 	text := strings.NewReplacer("primaries = 1", "primaries = 3\nreplicas = [1, 1, 1]\nnode_timeout = \"1s\"",
 		"4s", "400ms",
 		"get = 1.0", "get = 0.9, set = 0.1", `"k:%d"`, `"{hot}:%d"`).Replace(oneNode) + "[client]\nread_from = \"any\""
-	s := parse(t, text)
-	q := CapacityOptions{Read: func(name string, set ...string) (*scenario.Scenario, error) {
+	s := parseScenario(t, text)
+	q := Options{Read: func(name string, set ...string) (*scenario.Scenario, error) {
 		return scenario.Parse("f.toml", []byte(text), scenario.Options{Set: set, Strategies: []string{name}})
 	}}
-	before, err := Capacity(context.Background(), s, q)
+	before, err := Search(context.Background(), s, q)
 	if err != nil {
 		t.Fatal(err)
 	}
 	q.Kill = "busiest primary"
-	after, err := Capacity(context.Background(), s, q)
+	after, err := Search(context.Background(), s, q)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -200,7 +201,7 @@ func TestClusterIsSizedForItsData(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c, err := Capacity(t.Context(), s, CapacityOptions{
+		c, err := Search(t.Context(), s, Options{
 			Load: 1,
 			Vary: "cluster.primaries",
 			From: 11,
@@ -221,7 +222,7 @@ func TestCapacityIgnoresWorkloadNames(t *testing.T) {
 	tier.Slow(t)
 	file := strings.NewReplacer("4s", "1s", "workload.w", "workload.api-utilization").Replace(oneNode)
 	search := func(slo string) string {
-		c, err := Capacity(context.Background(), parse(t, file+"[capacity]\nslo = '"+slo+"'\n"), CapacityOptions{})
+		c, err := Search(context.Background(), parseScenario(t, file+"[capacity]\nslo = '"+slo+"'\n"), Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -231,4 +232,30 @@ func TestCapacityIgnoresWorkloadNames(t *testing.T) {
 	if overall, named := search("p99 < 300us"), search("p99{workload: api-utilization} < 300us"); overall != named {
 		t.Errorf("got %s, but %s if the SLO names the workload", overall, named)
 	}
+}
+
+func TestCapacityIsLimitedByBaselineBandwidth(t *testing.T) {
+	// burstingNode sends 50 MB/s with a baseline of 16 MB/s, so its credit lasts for a minute.
+	const burstingNode = `
+duration = "2s"
+cluster.primaries = 1
+network = { node_bandwidth = "16MB/s", node_burst = { bandwidth = "5Gbit/s", credit = "2040MB" } }
+workload.a = { kind = "keys", keys = "k:%d", count = 100, rate = "1k/s", value_size = "50KB" }
+`
+	c, err := Search(t.Context(), parseScenario(t, burstingNode), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if rate := c.Strategies[0].Rate[0]; rate < 290 || rate > 335 {
+		t.Errorf("the maximum throughput is %v ops/s, want about 320", rate)
+	}
+}
+
+func parseScenario(t *testing.T, text string) *scenario.Scenario {
+	t.Helper()
+	s, err := scenario.Parse("small.toml", []byte(text), scenario.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
 }

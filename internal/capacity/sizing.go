@@ -1,4 +1,4 @@
-package experiment
+package capacity
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/threshold"
 	"hotslot/result"
 	"hotslot/sim/slots"
 )
@@ -125,7 +126,7 @@ func (z *sizing) search(ctx context.Context, t trial) (b *bracket, err error) {
 		}
 		b, err = z.searchStage(ctx, stage.after(b), i == 0, miss)
 		if err == nil && i == 0 && b.low == nil && !b.high.isIndivisible() &&
-			(b.high.pressure == 0 || t.anyWorkload(broadcasts)) {
+			(b.high.pressure == 0 || t.anyWorkload((*scenario.Workload).Broadcasts)) {
 			b, err = z.searchSmaller(ctx, stage, b)
 		}
 		if err != nil && i < len(stages)-1 {
@@ -313,7 +314,7 @@ func (z *sizing) probeMemory(ctx context.Context, q Query, c sizeEstimate) (*pro
 		return nil, err
 	}
 	t = t.at(q.Fidelity)
-	t.limits = slices.DeleteFunc(t.limits, func(l scenario.Threshold) bool {
+	t.limits = slices.DeleteFunc(t.limits, func(l threshold.Threshold) bool {
 		return l.Quantity.Metric != memoryLimit.Quantity.Metric
 	})
 	t.observed = nil

@@ -1,4 +1,4 @@
-package experiment
+package capacity
 
 import (
 	"context"
@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	"hotslot/internal/scenario"
+	"hotslot/internal/threshold"
 	"hotslot/result"
 )
 
@@ -52,7 +52,7 @@ func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.Strategy
 	if err != nil {
 		return nil, err
 	}
-	if !slices.ContainsFunc(t.limits, func(l scenario.Threshold) bool { return l.Expr != memoryLimit.Expr }) {
+	if !slices.ContainsFunc(t.limits, func(l threshold.Threshold) bool { return l.Expr != memoryLimit.Expr }) {
 		return nil, ErrUnlimited
 	}
 	if err := s.checkKill(q); err != nil {

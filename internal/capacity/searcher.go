@@ -1,4 +1,4 @@
-package experiment
+package capacity
 
 import (
 	"cmp"
@@ -10,9 +10,9 @@ import (
 	"slices"
 	"sync"
 
+	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
-	"hotslot/workloads"
 )
 
 // A Searcher answers capacity questions about a scenario: how much load a cluster
@@ -23,9 +23,9 @@ import (
 // runs one simulation after another, so ask several at once to use more cores. Answers do
 // not depend on the order of the questions or the number of cores.
 type Searcher struct {
-	read     Reader
-	options  Options
-	keyCache *workloads.Cache
+	read    Reader
+	options experiment.Options
+	session *experiment.Session
 
 	mu                sync.Mutex
 	trials            map[string]func() (*outcome, error) // by trial.key
@@ -41,12 +41,11 @@ type Reader func(strategy string, set ...string) (*scenario.Scenario, error)
 // NewSearcher returns a Searcher for the scenario that read loads. The total that it
 // passes to o.Progress is the number of runs started so far, because a search cannot know
 // in advance how many it needs.
-func NewSearcher(read Reader, o Options) *Searcher {
+func NewSearcher(read Reader, o experiment.Options) *Searcher {
 	if o.Jobs <= 0 {
 		o.Jobs = runtime.GOMAXPROCS(0)
 	}
-	o.running = make(chan struct{}, o.Jobs)
-	return &Searcher{read: read, options: o, keyCache: workloads.NewCache(),
+	return &Searcher{read: read, options: o, session: experiment.NewSession(o.Jobs),
 		trials: map[string]func() (*outcome, error){}, slotWork: map[string]func() ([]int64, error){}}
 }
 

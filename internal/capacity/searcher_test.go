@@ -1,4 +1,4 @@
-package experiment
+package capacity
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 )
@@ -14,7 +15,7 @@ import (
 func newSearcher(text string) *Searcher {
 	return NewSearcher(func(_ string, set ...string) (*scenario.Scenario, error) {
 		return scenario.Parse("f.toml", []byte(text), scenario.Options{Set: set})
-	}, Options{})
+	}, experiment.Options{})
 }
 
 // The shortcuts change the maximum throughput by at most 5%, and never change whether a

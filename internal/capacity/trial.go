@@ -1,17 +1,17 @@
-package experiment
+package capacity
 
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 	"sync"
 
 	"hotslot/internal/diagnosis"
+	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/threshold"
 	"hotslot/result"
 	"hotslot/sim/client"
 	"hotslot/sim/cluster"
@@ -24,14 +24,14 @@ type trial struct {
 	load     float64             // multiple of the scenario's load; already applied to strategy
 	unscaled []scenario.Workload // the workloads at the scenario's load
 	seeds    int
-	limits   []scenario.Threshold
-	observed []scenario.Threshold // evaluated too, but do not affect the verdict
-	shrunkBy float64              // factor by which shrink divided the cluster and its load; 0 if it did not
+	limits   []threshold.Threshold
+	observed []threshold.Threshold // evaluated too, but do not affect the verdict
+	shrunkBy float64               // factor by which shrink divided the cluster and its load; 0 if it did not
 }
 
 // upperBound returns the threshold "metric op limit", where shown is the limit as text.
-func upperBound(metric string, op result.Op, limit float64, shown string) scenario.Threshold {
-	return scenario.Threshold{Condition: result.Condition{Expr: fmt.Sprint(metric, " ", op, " ", shown),
+func upperBound(metric string, op result.Op, limit float64, shown string) threshold.Threshold {
+	return threshold.Threshold{Condition: result.Condition{Expr: fmt.Sprint(metric, " ", op, " ", shown),
 		Quantity: result.Quantity{Metric: metric}, Op: op, Low: result.Number(limit)}}
 }
 
@@ -45,7 +45,7 @@ var (
 
 // limitsOf returns a strategy's limits: those in the scenario, and the implicit ones
 // that apply.
-func limitsOf(s *scenario.Scenario, strategy *scenario.Strategy) (limits []scenario.Threshold) {
+func limitsOf(s *scenario.Scenario, strategy *scenario.Strategy) (limits []threshold.Threshold) {
 	if n := &strategy.Settings.Node; n.Maxmemory > 0 && n.MaxmemoryPolicy == "noeviction" {
 		limits = append(limits, memoryLimit)
 	}
@@ -61,10 +61,10 @@ func limitsOf(s *scenario.Scenario, strategy *scenario.Strategy) (limits []scena
 }
 
 // withDefaults appends each default limit, unless limits already has one on the same metric.
-func withDefaults(limits []scenario.Threshold, defaults ...scenario.Threshold) []scenario.Threshold {
+func withDefaults(limits []threshold.Threshold, defaults ...threshold.Threshold) []threshold.Threshold {
 	for _, d := range defaults {
 		if !slices.ContainsFunc(limits,
-			func(l scenario.Threshold) bool { return l.Quantity.Metric == d.Quantity.Metric }) {
+			func(l threshold.Threshold) bool { return l.Quantity.Metric == d.Quantity.Metric }) {
 			limits = append(limits, d)
 		}
 	}
@@ -73,12 +73,12 @@ func withDefaults(limits []scenario.Threshold, defaults ...scenario.Threshold) [
 
 // headroomLimits returns the limits that keep the nodes that serve clients at or below
 // maxCPU. There are none if maxCPU is 0.
-func headroomLimits(s *scenario.Settings, maxCPU float64) []scenario.Threshold {
+func headroomLimits(s *scenario.Settings, maxCPU float64) []threshold.Threshold {
 	if maxCPU == 0 {
 		return nil
 	}
 	shown := fmt.Sprintf("%.4g%%", 100*maxCPU)
-	limits := []scenario.Threshold{upperBound("node.utilization.max", "<=", maxCPU, shown)}
+	limits := []threshold.Threshold{upperBound("node.utilization.max", "<=", maxCPU, shown)}
 	if s.Client.ReadFrom != client.FromPrimary && s.Cluster.Replicas.Max() > 0 {
 		limits = append(limits, upperBound("replica.utilization.max", "<=", maxCPU, shown))
 	}
@@ -88,7 +88,7 @@ func headroomLimits(s *scenario.Settings, maxCPU float64) []scenario.Threshold {
 	return limits
 }
 
-func hasWindow(t scenario.Threshold) bool { return t.Quantity.HasWindow() }
+func hasWindow(t threshold.Threshold) bool { return t.Quantity.HasWindow() }
 
 // scaled returns t with its load multiplied by factor.
 func (t trial) scaled(factor float64) trial {
@@ -103,11 +103,7 @@ func (t *trial) hasWorkers() bool {
 
 // key identifies everything that t's outcome depends on.
 func (t *trial) key() string {
-	h := sha256.New()
-	hashValue(h, reflect.ValueOf([]any{
-		t.strategy.Name, t.strategy.Settings, t.scenario.Seed, t.seeds, t.limits, t.observed, t.load,
-	}))
-	return string(h.Sum(nil))
+	return experiment.Hash(t.strategy.Name, t.strategy.Settings, t.scenario.Seed, t.seeds, t.limits, t.observed, t.load)
 }
 
 // run returns the outcome of a trial, simulating it unless an equal one has been run.
@@ -147,7 +143,7 @@ func (s *Searcher) simulate(ctx context.Context, t trial) (*outcome, error) {
 			s.options.Progress(s.finished, s.started)
 		}
 	}
-	r, err := runWith(ctx, &one, options, s.keyCache)
+	r, err := s.session.Run(ctx, &one, options)
 	o := &outcome{
 		verdict: result.Fail,
 		load:    t.load,

@@ -1,10 +1,15 @@
-package collect
+// Package playback captures the details of one run that the HTML report and the lessons animate: queue
+// lengths, example requests, cluster bus packets, slot ownership and resource use.
+//
+// [Record] attaches a [Recorder] to a cluster before it starts. Recording never changes the run.
+package playback
 
 import (
 	"math"
 	"strings"
 	"time"
 
+	"hotslot/internal/collect"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/clientstats"
@@ -34,8 +39,8 @@ type queueDelta struct {
 	unanswered bool          // some of the arrivals were never answered
 }
 
-// Record attaches a Recorder to cl, which must not have started. After the run, assign it
-// to [Run.Recorder].
+// Record attaches a Recorder to cl, which must not have started. After the run, call
+// [Recorder.Finish].
 func Record(cl *cluster.Cluster, focus Focus) *Recorder {
 	r := &Recorder{cl: cl, queues: make([][]queueDelta, len(cl.Nodes)), bus: newBusRecorder(cl),
 		slots: newSlotRecorder(cl.Span.To, len(cl.Nodes)), resources: newResourceRecorder(cl)}
@@ -99,26 +104,21 @@ func (r *Recorder) count(node int, at sim.Time, n int64) *queueDelta {
 	return p
 }
 
-// Recording returns the data that r.Recorder captured, or nil if the run was not recorded.
-// Call it only once.
-func (r *Run) Recording() *result.Playback {
-	rec := r.Recorder
-	if rec == nil {
-		return nil
+// Finish returns the data that r captured, given the events of the finished run. Call it only once.
+func (r *Recorder) Finish(events []result.RunEvent) *result.Playback {
+	r.countPending()
+	out := &result.Playback{P99: p99ByStart(r.cl), SlotCPU: slotLevels(r.cl), HotSlots: r.slots.intervals(),
+		Owners: ownershipHistory(r.cl), Events: firstEvents(events),
+		Operations: r.calls.operations(), Packets: r.bus.packets, KeyNotFound: r.calls.key == noKey}
+	if r.tracer != nil {
+		out.Trace = r.tracer.finish()
 	}
-	rec.countPending()
-	out := &result.Playback{P99: p99ByStart(r.cl), SlotCPU: slotLevels(r.cl), HotSlots: rec.slots.intervals(),
-		Owners: ownershipHistory(r.cl), Events: firstEvents(r.Lines()),
-		Operations: rec.calls.operations(), Packets: rec.bus.packets, KeyNotFound: rec.calls.key == noKey}
-	if rec.tracer != nil {
-		out.Trace = rec.tracer.finish()
-	}
-	out.States, out.Resources = stateHistories(r.cl), r.resources()
+	out.States, out.Resources = stateHistories(r.cl), r.resources.histories()
 	for _, n := range r.cl.Nodes {
 		out.Zones = append(out.Zones, r.cl.Net.Hosts.Zone(n.ID()))
 	}
 	buckets := r.cl.Span.Buckets()
-	for _, node := range rec.queues {
+	for _, node := range r.queues {
 		queue := make([]float64, buckets)
 		waits := make([]int64, buckets)
 		before := int64(0)
@@ -184,7 +184,7 @@ func p99ByStart(cl *cluster.Cluster) []result.Number {
 		failed := float64(started) - float64(ended.Count()+pending)
 		if float64(pending) < maxPendingShare*float64(pending+ended.Count()) &&
 			failed <= maxFailedShare*float64(started) {
-			all[i] = result.Number(micros(ended.Quantile(0.99)))
+			all[i] = result.Number(toMicros(ended.Quantile(0.99)))
 		}
 	}
 	return all
@@ -193,17 +193,22 @@ func p99ByStart(cl *cluster.Cluster) []result.Number {
 // ownershipHistory returns the initial slot assignment followed by each change of owner. A
 // change counts from when the new owner claims the slots.
 func ownershipHistory(cl *cluster.Cluster) (all []result.Ownership) {
-	if isSlotless(cl) {
+	if collect.IsSlotless(cl) {
 		return nil
 	}
 	for r, owner := range cl.Shape.Table().All {
-		all = append(all, result.Ownership{First: int(r.First), Last: int(r.Last), Node: nodeName(cl, owner)})
+		all = append(all, result.Ownership{First: int(r.First), Last: int(r.Last), Node: collect.NodeName(cl, owner)})
 	}
 	for _, e := range cl.Timeline.Events {
 		if e.Kind != wire.EventSlotOwner || e.About != e.Node {
 			continue
 		}
-		next := result.Ownership{Seconds: seconds(e.At), First: int(e.A), Last: int(e.B), Node: nodeName(cl, e.Node)}
+		next := result.Ownership{
+			Seconds: e.At.Sub(0).Seconds(),
+			First:   int(e.A),
+			Last:    int(e.B),
+			Node:    collect.NodeName(cl, e.Node),
+		}
 		last := &all[len(all)-1]
 		if last.Node == next.Node && last.Last+1 == next.First && last.Seconds > 0 &&
 			next.Seconds-last.Seconds < cl.Span.Bucket.Seconds() {
@@ -223,17 +228,17 @@ const maxEventsPerKind = 300
 // ownershipHistory covers.
 func firstEvents(lines []result.RunEvent) (all []result.Event) {
 	seen := map[string]int{}
-	for _, usage := range lines {
-		if strings.HasPrefix(usage.Kind, "slot-") || usage.Kind == wire.EventKeysMoved.String() {
+	for _, line := range lines {
+		if strings.HasPrefix(line.Kind, "slot-") || line.Kind == wire.EventKeysMoved.String() {
 			continue
 		}
-		seen[usage.Kind]++
-		if seen[usage.Kind] > maxEventsPerKind {
+		seen[line.Kind]++
+		if seen[line.Kind] > maxEventsPerKind {
 			continue
 		}
-		e := result.Event{Micros: usage.Micros, Node: usage.Node, Kind: usage.Kind, Peer: usage.Peer,
-			Reason: usage.Reason}
-		for _, n := range usage.Numbers {
+		e := result.Event{Micros: line.Micros, Node: line.Node, Kind: line.Kind, Peer: line.Peer,
+			Reason: line.Reason}
+		for _, n := range line.Numbers {
 			if e.Numbers == nil {
 				e.Numbers = map[string]int64{}
 			}
@@ -243,3 +248,6 @@ func firstEvents(lines []result.RunEvent) (all []result.Event) {
 	}
 	return all
 }
+
+// toMicros converts d to microseconds.
+func toMicros(d time.Duration) float64 { return float64(d) / 1e3 }

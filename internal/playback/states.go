@@ -1,4 +1,4 @@
-package collect
+package playback
 
 import (
 	"cmp"
@@ -75,7 +75,7 @@ func stateHistories(cl *cluster.Cluster) [][]result.StateChange {
 				continue // skip states that last no time
 			}
 			if state := c.state(); state != history[len(history)-1].State && e.At < cl.Span.To {
-				history = append(history, result.StateChange{Seconds: seconds(e.At), State: state})
+				history = append(history, result.StateChange{Seconds: e.At.Sub(0).Seconds(), State: state})
 			}
 		}
 		histories[id] = history

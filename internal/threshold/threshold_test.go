@@ -1,4 +1,4 @@
-package scenario
+package threshold
 
 import (
 	"encoding/json"
@@ -85,7 +85,7 @@ func TestParseThreshold(t *testing.T) {
 			names = strategies[:3] // otherwise "10ms" would be the name of a strategy
 		}
 		test.want.Expr = test.expr
-		got, err := parseThreshold(test.expr, "a", names)
+		got, err := Parse(test.expr, "a", names)
 		if err != nil || !reflect.DeepEqual(got, Threshold{Strategy: "a", Condition: test.want}) {
 			t.Errorf("%s:\ngot  %+v, %v\nwant %+v", test.expr, got, err, test.want)
 		}
@@ -100,7 +100,7 @@ func TestParseBadThreshold(t *testing.T) {
 		"p99 within 200% of b", "p99 < *", "p99 < 2 *", "p99 < 0 * b", "p99 < NaN * b", "p99 < b.", "p99 < b.p98",
 		"p99 < self.p99{node:x}", "p99 < 1e9ms", "p99 < -", "p99 = 1ms", "p99 ! 1ms", "p99 < [", "throughput < 5%",
 	} {
-		if _, err := parseThreshold(expr, "a", []string{"a", "b"}); err == nil {
+		if _, err := Parse(expr, "a", []string{"a", "b"}); err == nil {
 			t.Errorf("%q was accepted, want an error", expr)
 		}
 	}
@@ -114,7 +114,7 @@ func TestTrivialThresholds(t *testing.T) {
 		"errors.rate == 101%", "errors.rate in [0, 100%]", "errors.rate in [101%, 102%]", "p99 after kill for 0s < 1ms",
 		"p99 < -1ms in every seed",
 	} {
-		if _, err := parseThreshold(expr, "a", []string{"a"}); err == nil {
+		if _, err := Parse(expr, "a", []string{"a"}); err == nil {
 			t.Errorf("%q was accepted, want an error", expr)
 		}
 	}
@@ -123,7 +123,7 @@ func TestTrivialThresholds(t *testing.T) {
 		"errors.rate after kill for 5s == never", "failover.recovered < never",
 		"errors.rate >= 0 in 0% to 50% of seeds",
 	} {
-		if _, err := parseThreshold(expr, "a", []string{"a"}); err != nil {
+		if _, err := Parse(expr, "a", []string{"a"}); err != nil {
 			t.Errorf("%q: %v", expr, err)
 		}
 	}
@@ -131,42 +131,11 @@ func TestTrivialThresholds(t *testing.T) {
 
 func TestQuantityRoundTrip(t *testing.T) {
 	for _, text := range []string{"p99", "p99{workload:w}", "errors.count{kind:ASK, workload:w}", "p99 from 5s to 9s"} {
-		th, err := parseThreshold(text+" == 0", "a", []string{"a"})
+		th, err := Parse(text+" == 0", "a", []string{"a"})
 		if got := th.Quantity.String(); err != nil || got != text {
 			t.Errorf("got %q, %v; want %q", got, err, text)
 		}
 	}
-}
-
-// A "*" threshold is not applied to the strategy that it compares with.
-func TestWildcardThresholds(t *testing.T) {
-	s := load(t, Options{})
-	var compared []string
-	for _, th := range s.Thresholds {
-		if th.Expr == "throughput >= 0.9 * baseline" {
-			compared = append(compared, th.Strategy)
-		}
-	}
-	if want := []string{"suffix-x16", "six-primaries", "closed"}; !reflect.DeepEqual(compared, want) {
-		t.Errorf("got %v, want %v", compared, want)
-	}
-}
-
-// NIC utilization is undefined without a bandwidth. Reporting 0 would make any limit
-// pass.
-func TestNICMetricRequiresBandwidth(t *testing.T) {
-	var s Settings
-	if missingSetting("nic.utilization.max", &s) == "" {
-		t.Error("the NIC threshold was accepted without a bandwidth")
-	}
-	if s.Network.NodeBandwidth = 1e9; missingSetting("nic.utilization.max", &s) != "" {
-		t.Error("the NIC threshold was rejected despite a bandwidth")
-	}
-}
-
-func parseThreshold(expr, strategy string, strategies []string) (Threshold, error) {
-	p := thresholdParser{strategies: strategies}
-	return p.parse(expr, strategy)
 }
 
 func TestConditionImplies(t *testing.T) {
@@ -200,7 +169,7 @@ func TestConditionImplies(t *testing.T) {
 	}
 	// The conditions are compared as compare sees them, after they were saved.
 	saved := func(expr string) (c result.Condition) {
-		parsed, err := parseThreshold(expr, "a", []string{"a", "b", "c"})
+		parsed, err := Parse(expr, "a", []string{"a", "b", "c"})
 		data, encodeErr := json.Marshal(parsed.Condition)
 		if err := errors.Join(err, encodeErr, json.Unmarshal(data, &c)); err != nil {
 			t.Fatalf("%s: %v", expr, err)

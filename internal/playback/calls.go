@@ -1,4 +1,4 @@
-package collect
+package playback
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/collect"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
@@ -67,13 +68,13 @@ const (
 	anyFailure   = wire.ConnectionError
 )
 
-// A Focus restricts the example commands in a recording. The zero value allows all
+// A Focus restricts the example commands in a playback. The zero value allows all
 // commands.
 type Focus struct {
 	Key string        // only commands for this key
 	At  time.Duration // only commands in flight at this time, plus the next one to start
 
-	// If TraceFor is positive, the recording includes a [result.Trace] of that length. It
+	// If TraceFor is positive, the playback includes a [result.Trace] of that length. It
 	// begins with the first request that is sent at or after TraceFrom.
 	TraceFrom, TraceFor time.Duration
 }
@@ -225,7 +226,7 @@ func (w *callRecorder) operation(c *call) result.Operation {
 			Node:      w.cl.NodeName(int(h.m.From)),
 			Sent:      timeMicros(h.m.Sent),
 			Arrived:   timeMicros(h.arrived),
-			Execution: micros(h.m.ExecTime),
+			Execution: toMicros(h.m.ExecTime),
 			Replied:   timeMicros(h.replied),
 			Received:  timeMicros(h.received),
 			Reply:     h.m.Status.String(),
@@ -233,11 +234,11 @@ func (w *callRecorder) operation(c *call) result.Operation {
 			OtherWork: h.before,
 		}
 		if h.m.Status == wire.Moved || h.m.Status == wire.Ask {
-			hop.Owner = nodeName(w.cl, slots.Owner(h.m.To))
+			hop.Owner = collect.NodeName(w.cl, slots.Owner(h.m.To))
 		}
 		o.Hops = append(o.Hops, hop)
 	}
 	return o
 }
 
-func timeMicros(at sim.Time) float64 { return micros(time.Duration(at)) }
+func timeMicros(at sim.Time) float64 { return toMicros(time.Duration(at)) }

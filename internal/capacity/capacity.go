@@ -1,4 +1,9 @@
-package experiment
+// Package capacity searches for the highest load that a cluster handles, and for the smallest cluster that
+// handles a load.
+//
+// Its answers are approximate. To afford many runs, a [Searcher] shortens them, simulates a sample of the keys and
+// shards, and thins the load during a failover; see [Fidelity]. Package experiment takes none of these shortcuts.
+package capacity
 
 import (
 	"cmp"
@@ -6,34 +11,35 @@ import (
 	"math"
 	"slices"
 
+	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
 
-// A CapacityOptions configures a capacity search. By default the search varies the load. If
+// Options configure a capacity search. By default the search varies the load. If
 // Vary is set, it keeps the load fixed and looks for the smallest sufficient value of
 // that setting.
-type CapacityOptions struct {
-	Options
-	Load   float64 // with Vary, the load as a multiple of the scenario's
-	Vary   string  // path of an integer setting, such as "cluster.primaries"
-	From   int     // smallest value to try
-	To     int     // largest value to try
-	MaxCPU float64 // see [Query]
-	Kill   string  // see [Query]
-	Exact  bool    // take no shortcuts; see [Exact]
-	Shard  Shard   // selects the strategies to search
-	Read   Reader  // reloads the scenario; required if Vary or Kill is set
+type Options struct {
+	experiment.Options
+	Load   float64          // with Vary, the load as a multiple of the scenario's
+	Vary   string           // path of an integer setting, such as "cluster.primaries"
+	From   int              // smallest value to try
+	To     int              // largest value to try
+	MaxCPU float64          // see [Query]
+	Kill   string           // see [Query]
+	Exact  bool             // take no shortcuts; see [Exact]
+	Shard  experiment.Shard // selects the strategies to search
+	Read   Reader           // reloads the scenario; required if Vary or Kill is set
 }
 
-// Capacity runs [Searcher.MaxThroughput] or, if o.Vary is set, [Searcher.Size] for each
+// Search runs [Searcher.MaxThroughput] or, if o.Vary is set, [Searcher.Size] for each
 // strategy of a scenario. If ctx is canceled, it returns what it has found so far, marked
 // as partial, along with the context's error.
 //
 // It repeats the search for each case of the scenario's unknown inputs, unless o.Shard is set.
-func Capacity(ctx context.Context, s *scenario.Scenario, o CapacityOptions) (*result.Capacity, error) {
+func Search(ctx context.Context, s *scenario.Scenario, o Options) (*result.Capacity, error) {
 	c, err := searchCapacity(ctx, s, o)
-	if err != nil || o.Shard != (Shard{}) {
+	if err != nil || o.Shard != (experiment.Shard{}) {
 		return c, err
 	}
 	err = c.Scenario.Evidence.AskEachCase(c.Answers(), func(set []string) ([]result.Answer, error) {
@@ -62,8 +68,8 @@ func Capacity(ctx context.Context, s *scenario.Scenario, o CapacityOptions) (*re
 	return c, err
 }
 
-// searchCapacity is [Capacity] for one case.
-func searchCapacity(ctx context.Context, s *scenario.Scenario, o CapacityOptions) (*result.Capacity, error) {
+// searchCapacity is [Search] for one case.
+func searchCapacity(ctx context.Context, s *scenario.Scenario, o Options) (*result.Capacity, error) {
 	searcher := NewSearcher(func(strategy string, set ...string) (*scenario.Scenario, error) {
 		if len(set) == 0 {
 			return s, nil
@@ -71,17 +77,16 @@ func searchCapacity(ctx context.Context, s *scenario.Scenario, o CapacityOptions
 		return o.Read(strategy, set...)
 	}, o.Options)
 	out := &result.Capacity{
-		Schema:   result.CapacitySchema,
-		Model:    modelOf(&s.Strategies[s.Baseline()].Settings),
-		Scenario: scenarioOf(s),
-		Load:     o.Load,
-		Vary:     o.Vary,
-		From:     o.From,
-		To:       o.To,
-		MaxCPU:   o.MaxCPU,
-		Killed:   o.Kill,
-		Exact:    o.Exact,
+		Schema: result.CapacitySchema,
+		Load:   o.Load,
+		Vary:   o.Vary,
+		From:   o.From,
+		To:     o.To,
+		MaxCPU: o.MaxCPU,
+		Killed: o.Kill,
+		Exact:  o.Exact,
 	}
+	out.Scenario, out.Model = experiment.Describe(s, &s.Strategies[s.Baseline()].Settings)
 	out.Currency = s.Currency()
 	var queries []Query
 	for i, strategy := range s.Strategies {

@@ -1,6 +1,7 @@
-package collect
+package playback
 
 import (
+	"hotslot/internal/collect"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
@@ -66,11 +67,11 @@ func (w *busRecorder) sent(depart, arrive sim.Time, to sim.ActorID, m *wire.Mess
 			s := suspicion{m.From, to, e}
 			if e.Flags != 0 && !w.seen[s] {
 				w.seen[s] = true
-				w.add(depart, arrive, to, m, p.Type, nodeName(w.cl, e.Node), e.Flags)
+				w.add(depart, arrive, to, m, p.Type, collect.NodeName(w.cl, e.Node), e.Flags)
 			}
 		}
 	default:
-		w.add(depart, arrive, to, m, p.Type, nodeName(w.cl, p.About), 0)
+		w.add(depart, arrive, to, m, p.Type, collect.NodeName(w.cl, p.About), 0)
 	}
 }
 

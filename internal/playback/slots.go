@@ -1,9 +1,10 @@
-package collect
+package playback
 
 import (
 	"math"
 	"time"
 
+	"hotslot/internal/collect"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
@@ -37,7 +38,7 @@ const (
 
 func newSlotRecorder(end sim.Time, nodes int) slotRecorder {
 	length := end/numIntervals + 1
-	return slotRecorder{length: time.Duration(length), until: length, slots: make([]slotWork, slotCount),
+	return slotRecorder{length: time.Duration(length), until: length, slots: make([]slotWork, slots.Count),
 		nodes: make([]time.Duration, nodes)}
 }
 
@@ -80,9 +81,9 @@ func (w *slotRecorder) intervals() [][]result.HotSlot {
 // slotLevels returns each slot's CPU usage on a logarithmic scale. See
 // [result.SlotLevels].
 func slotLevels(cl *cluster.Cluster) []byte {
-	levels := make([]byte, slotCount)
+	levels := make([]byte, slots.Count)
 	for slot := range levels {
-		if work := cl.Meter.Slots()[slot].Work.Seconds() / measuredSeconds(cl); work > 0 {
+		if work := cl.Meter.Slots()[slot].Work.Seconds() / collect.MeasuredSeconds(cl); work > 0 {
 			_, exponent := math.Frexp(work)
 			levels[slot] = byte(max(1, result.SlotLevels+exponent))
 		}

@@ -1,4 +1,4 @@
-package experiment
+package capacity
 
 import (
 	"context"
@@ -262,7 +262,7 @@ func (t *trial) summarizeFailure(o outcome, nodes string) *outcome {
 		return &o
 	}
 	f.CPU, f.P99, f.LostWrites = busiestNode(s).Utilization, result.Number(s.Latency.P99.Mean), s.Cost.LostWrites
-	f.Bucket, f.Outage = s.Series.Bucket, longestOutage(s)/1e6
+	f.Bucket, f.Outage = s.Series.Bucket, s.Control.LongestOutage()/1e6
 
 	maxErrors := float64(errorLimit.Low)
 	for _, l := range t.limits {

@@ -1,4 +1,4 @@
-package experiment
+package capacity
 
 import (
 	"cmp"
@@ -161,7 +161,7 @@ func (t *trial) canSampleShards() bool {
 	return s.Cluster.HasSlots() && s.Cluster.Primaries > 1 && s.Cluster.Machines == 0 && s.Proxy.Pods == 0 &&
 		!t.hasCache() && !t.isTimed() &&
 		!t.anyWorkload(func(w *scenario.Workload) bool {
-			return isClosedLoop(w) || w.Recording != nil || w.FlushInterval > 0 || w.FlushCount > 0 || w.QueueRate > 0
+			return w.IsClosedLoop() || w.Recording != nil || w.FlushInterval > 0 || w.FlushCount > 0 || w.QueueRate > 0
 		})
 }
 
@@ -323,7 +323,7 @@ func (s *Searcher) homeShards(t trial) (homes []int, err error) {
 	topology := c.Topology()
 	owners := topology.Table()
 	for _, spec := range t.strategy.Settings.Workloads {
-		w, err := workloads.Build(spec.Spec, c.Primaries, s.keyCache)
+		w, err := workloads.Build(spec.Spec, c.Primaries, s.session.Keys)
 		if err != nil {
 			return nil, err
 		}
@@ -415,10 +415,7 @@ func (s *Searcher) measureSlots(ctx context.Context, t trial) ([]int64, error) {
 	s.mu.Lock()
 	measure, ok := s.slotWork[key]
 	if !ok {
-		measure = sync.OnceValues(func() ([]int64, error) {
-			defer s.options.running.acquire()()
-			return interruptibly(ctx, func() ([]int64, error) { return s.runSlots(ctx, t) })
-		})
+		measure = sync.OnceValues(func() ([]int64, error) { return s.runSlots(ctx, t) })
 		s.slotWork[key] = measure
 	}
 	s.mu.Unlock()
@@ -426,20 +423,16 @@ func (s *Searcher) measureSlots(ctx context.Context, t trial) ([]int64, error) {
 }
 
 func (s *Searcher) runSlots(ctx context.Context, t trial) ([]int64, error) {
-	p, err := newRunSpecForSeed(t.strategy, t.scenario.Seed, nil, s.keyCache)
-	if err != nil {
-		return nil, err
-	}
-	cl, _ := p.assemble(t.scenario.Seed, nil, nil)
-	if err := cl.Run(ctx); errors.Is(err, cluster.ErrTooLarge) {
+	usage, err := s.session.SlotUsage(ctx, t.strategy, t.scenario.Seed)
+	if errors.Is(err, cluster.ErrTooLarge) {
 		return nil, nil
 	} else if err != nil {
-		return nil, &RunError{Strategy: t.strategy.Name, Seed: t.scenario.Seed, Err: err}
+		return nil, err
 	}
+	costs, _ := t.strategy.Settings.Node.CostModel() // checked when the scenario was loaded
 	work := make([]int64, slots.Count)
 	for slot := range work {
-		usage := &cl.Meter.Slots()[slot]
-		work[slot] = int64(usage.Work) + int64(usage.Commands)*int64(p.costs.Read+p.costs.Write)
+		work[slot] = int64(usage[slot].Work) + int64(usage[slot].Commands)*int64(costs.Read+costs.Write)
 	}
 	if slices.Max(work) == 0 {
 		return nil, nil

@@ -1,4 +1,4 @@
-package scenario
+package threshold
 
 import (
 	"fmt"
@@ -9,15 +9,15 @@ import (
 	"hotslot/sim/fault"
 )
 
-// parseAlert parses the condition in an event's when setting:
+// ParseAlert parses the condition in an event's when setting:
 //
 //	alert = term { "and" term } [ "for" duration ] .
 //	term = metric ( "<" | ">" ) number .
 //
 // Metrics and numbers use the same syntax as in thresholds.
-func parseAlert(text string) (*fault.Alert, error) {
+func ParseAlert(text string) (*fault.Alert, error) {
 	const example = `"node.utilization.max > 80% and node.utilization.mean < 40% for 2s"`
-	p, r := thresholdParser{words: splitWords(text)}, new(fault.Alert)
+	p, r := parser{words: splitWords(text)}, new(fault.Alert)
 	for {
 		name := p.next()
 		metric, _ := collect.FindMetric(name)

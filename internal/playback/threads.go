@@ -1,8 +1,9 @@
-package collect
+package playback
 
 import (
 	"time"
 
+	"hotslot/internal/collect"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
@@ -147,7 +148,7 @@ func (usage *threadLog) workAhead(cl *cluster.Cluster, c *call) *result.OtherWor
 	for _, t := range order {
 		if took[t] > longest {
 			longest = took[t]
-			b.Cause, b.CauseMicros = blockedBy(cl, int64(t.by), t.key), micros(longest)
+			b.Cause, b.CauseMicros = collect.BlockedBy(cl, int64(t.by), t.key), toMicros(longest)
 		}
 	}
 	if n == 0 && b.Cause == "" {

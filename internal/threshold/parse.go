@@ -1,4 +1,4 @@
-package scenario
+package threshold
 
 import (
 	"cmp"
@@ -17,10 +17,10 @@ import (
 	"hotslot/result"
 )
 
-// selfName is how a threshold refers to its own strategy.
-const selfName = "self"
+// Self is how a threshold refers to its own strategy.
+const Self = "self"
 
-// A thresholdParser parses threshold expressions, which have this grammar:
+// A parser parses threshold expressions, which have this grammar:
 //
 //	threshold = quantity ( op value | "in" "[" number "," number "]"
 //	                     | "within" percent "of" value ) [ seeds ] .
@@ -39,14 +39,25 @@ const selfName = "self"
 // A reference without a quantity uses the quantity on the left-hand side. A window is
 // relative to the start of the run, a scenario event or a kind of timeline entry. A
 // "during" window lasts until the event's effect ends.
-type thresholdParser struct {
+type parser struct {
 	words      []string
 	strategies []string // valid strategy names
 }
 
-// parse parses expr as a threshold for the given strategy.
-func (p *thresholdParser) parse(expr, strategy string) (Threshold, error) {
-	p.words = splitWords(expr)
+// ParseQuantity parses the left-hand side of a threshold, such as "p99{workload: carts} from 1s to 2s".
+func ParseQuantity(expr string) (result.Quantity, error) {
+	p := parser{words: splitWords(expr)}
+	q, err := p.quantity(p.next())
+	if rest := p.peek(); err == nil && rest != "" {
+		err = fmt.Errorf("unexpected %q after the metric. Remove it", rest)
+	}
+	return q, err
+}
+
+// Parse parses expr as a threshold for the given strategy. It may refer to any of the
+// named strategies. The error says what to write instead.
+func Parse(expr, strategy string, strategies []string) (Threshold, error) {
+	p := parser{words: splitWords(expr), strategies: strategies}
 	t := Threshold{Strategy: strategy, Condition: result.Condition{Expr: expr}}
 	var err error
 	if t.Quantity, err = p.quantity(p.next()); err != nil {
@@ -123,7 +134,7 @@ func bracedLength(expr string) int {
 }
 
 // peek returns the next word without consuming it, or "" at the end.
-func (p *thresholdParser) peek() string {
+func (p *parser) peek() string {
 	if len(p.words) == 0 {
 		return ""
 	}
@@ -131,7 +142,7 @@ func (p *thresholdParser) peek() string {
 }
 
 // next consumes and returns the next word.
-func (p *thresholdParser) next() string {
+func (p *parser) next() string {
 	word := p.peek()
 	if word != "" {
 		p.words = p.words[1:]
@@ -140,7 +151,7 @@ func (p *thresholdParser) next() string {
 }
 
 // expect consumes the next word and returns an error if it is not word.
-func (p *thresholdParser) expect(word, example string) error {
+func (p *parser) expect(word, example string) error {
 	if got := p.next(); got != word {
 		return fmt.Errorf("expected %q, as in %q", word, example)
 	}
@@ -148,7 +159,7 @@ func (p *thresholdParser) expect(word, example string) error {
 }
 
 // quantity parses the optional selector and window that follow the metric name.
-func (p *thresholdParser) quantity(name string) (result.Quantity, error) {
+func (p *parser) quantity(name string) (result.Quantity, error) {
 	metric, known := collect.FindMetric(name)
 	switch {
 	case name == "":
@@ -200,7 +211,7 @@ func parseMetricSelector(text string, metric collect.Metric) (map[string]string,
 }
 
 // comparison parses the operator and the right-hand side.
-func (p *thresholdParser) comparison(t *Threshold) (err error) {
+func (p *parser) comparison(t *Threshold) (err error) {
 	metric, _ := collect.FindMetric(t.Quantity.Metric)
 	switch t.Op = result.Op(p.next()); t.Op {
 	case result.Less, result.AtMost, result.Greater, result.AtLeast, result.Equal, result.NotEqual:
@@ -228,7 +239,7 @@ func (p *thresholdParser) comparison(t *Threshold) (err error) {
 }
 
 // interval parses "[low, high]".
-func (p *thresholdParser) interval(t *Threshold, in valueUnit) (err error) {
+func (p *parser) interval(t *Threshold, in valueUnit) (err error) {
 	const example = "in [1ms, 2ms]"
 	if err = p.expect("[", example); err != nil {
 		return err
@@ -249,7 +260,7 @@ func (p *thresholdParser) interval(t *Threshold, in valueUnit) (err error) {
 }
 
 // value parses a number, or a reference with its factor.
-func (p *thresholdParser) value(t *Threshold, in valueUnit) (err error) {
+func (p *parser) value(t *Threshold, in valueUnit) (err error) {
 	word := p.next()
 	t.Factor = 1
 	factors := p.peek() == "*"
@@ -275,7 +286,7 @@ func (p *thresholdParser) value(t *Threshold, in valueUnit) (err error) {
 
 // isReference reports whether word refers to a strategy. A word that starts with a
 // digit is a number unless a strategy has that name.
-func (p *thresholdParser) isReference(word string) bool {
+func (p *parser) isReference(word string) bool {
 	name, _, _ := strings.Cut(word, ".")
 	if word == "never" && !slices.Contains(p.strategies, word) {
 		return false
@@ -284,17 +295,17 @@ func (p *thresholdParser) isReference(word string) bool {
 }
 
 // reference parses a reference to a quantity of a strategy.
-func (p *thresholdParser) reference(t *Threshold, word string, in valueUnit) (err error) {
+func (p *parser) reference(t *Threshold, word string, in valueUnit) (err error) {
 	name, metric, named := strings.Cut(word, ".")
 	ref := result.Reference{Strategy: name, Quantity: t.Quantity}
-	if name == selfName {
+	if name == Self {
 		ref.Strategy = t.Strategy
 	}
 	if !slices.Contains(p.strategies, ref.Strategy) {
 		if _, ok := collect.FindMetric(word); ok {
 			return fmt.Errorf("%s needs a strategy prefix. Write \"self.%s\" to refer to the same strategy", word, word)
 		}
-		return fmt.Errorf("unknown strategy %q%s", name, schema.Suggest(name, append([]string{selfName},
+		return fmt.Errorf("unknown strategy %q%s", name, schema.Suggest(name, append([]string{Self},
 			p.strategies...)))
 	}
 	if named {
@@ -311,7 +322,7 @@ func (p *thresholdParser) reference(t *Threshold, word string, in valueUnit) (er
 }
 
 // seeds parses the optional "in every seed" or "in N% of seeds" clause.
-func (p *thresholdParser) seeds(t *Threshold) error {
+func (p *parser) seeds(t *Threshold) error {
 	const example = `"in every seed" or "in 95% of seeds"`
 	if p.peek() != "in" {
 		return nil
@@ -348,7 +359,7 @@ func parsePercent(word, example string) (float64, error) {
 }
 
 // window parses the optional time window of a quantity.
-func (p *thresholdParser) window(q *result.Quantity, metric collect.Metric) (err error) {
+func (p *parser) window(q *result.Quantity, metric collect.Metric) (err error) {
 	word := p.peek()
 	if word != "after" && word != "before" && word != "from" && word != "during" {
 		return nil

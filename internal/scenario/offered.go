@@ -1,0 +1,46 @@
+package scenario
+
+import (
+	"slices"
+	"time"
+
+	"hotslot/sim/wire"
+)
+
+// IsClosedLoop reports whether w has workers that add load of their own, unlike consumers.
+func (w *Workload) IsClosedLoop() bool { return w.Workers > 0 && w.ConsumerProtocol() == nil }
+
+// Broadcasts reports whether w loads every node, wherever its keys are.
+func (w *Workload) Broadcasts() bool { return slices.Contains(w.Sent(), wire.PUBLISH) }
+
+// IsNeverSampled reports whether a run of only some shards needs all of w, because it loads every node or
+// because its consumers serve several shards. See [Sampling].
+func (w *Workload) IsNeverSampled() bool { return w.Broadcasts() || w.ConsumerProtocol() != nil }
+
+// PeakRate returns the highest rate of w in ops/s. For bursts and recordings, it returns the
+// mean, and for a closed loop an upper bound.
+func (s *Settings) PeakRate(w *Workload) float64 {
+	switch {
+	case w.IsClosedLoop():
+		costs, _ := s.Node.CostModel() // checked when the scenario was loaded
+		cycle := max(time.Microsecond, w.ThinkTime.Mean()+2*s.Network.MinLatency())
+		pipeline := float64(max(1, w.Pipeline))
+		return min(float64(w.Workers)/cycle.Seconds(), float64(float64(s.Cluster.MaxNodes())*costs.GetsPerSecond())) *
+			pipeline
+	case !w.Every.IsZero():
+		return float64(w.Size) / w.Every.Mean().Seconds()
+	case w.Recording != nil && w.Rate == 0:
+		return w.ReplayedCommands(s.Warmup+s.Duration) / (s.Warmup + s.Duration).Seconds()
+	}
+	rate := w.Rate
+	for _, step := range w.Steps {
+		rate = max(rate, step.Rate)
+	}
+	if w.Ramp != nil {
+		rate = max(rate, w.Ramp.To)
+	}
+	return rate
+}
+
+// MaxNodes returns the number of nodes that c would start with if every shard had the most replicas that any has.
+func (c *Cluster) MaxNodes() int { return c.Primaries * (1 + c.Replicas.Max()) }
