@@ -32,7 +32,7 @@ func ExampleRun() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	res, err := hotslot.Run(context.Background(), scenario, nil)
+	res, err := hotslot.Run(context.Background(), scenario, hotslot.RunOptions{})
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -6,8 +6,14 @@
 // compare all of its strategies, or [Start] to step through a single run. The
 // same scenario and seed give the same result on every machine.
 //
-// Package [hotslot/result] defines the results, and the packages under
-// [hotslot/reports] format them. The command-line tool is [hotslot/cmd/simulate].
+// Package [hotslot/result] defines the results, and package [hotslot/reports]
+// formats them. The command-line tool is [hotslot/cmd/simulate].
+//
+// # Stability
+//
+// This package, result and reports are the stable API: after the first release,
+// the changelog announces any incompatible change to them. All other packages,
+// including sim, workloads and those below reports, may change at any time.
 package hotslot
 
 import (
@@ -59,14 +65,23 @@ func (s *Scenario) Strategies() []string {
 	return names
 }
 
-// Run simulates every strategy with every seed, using all CPU cores, and
-// compares the strategies. If progress is not nil, it is called after each run
-// with the number of finished runs and the total.
+// RunOptions control how [Run] does its work. They never change the result. The
+// zero value uses all CPU cores and reports no progress.
+type RunOptions struct {
+	// Jobs is the number of runs to simulate at a time. If it is 0 or less, there
+	// is one per core.
+	Jobs int
+	// Progress, if not nil, is called after each run with the number of finished
+	// runs and the total. It is called by one goroutine at a time.
+	Progress func(finished, total int)
+}
+
+// Run simulates every strategy with every seed, and compares the strategies.
 //
 // If ctx is canceled, Run returns the context's error together with the results
 // of the finished runs, marked as partial.
-func Run(ctx context.Context, s *Scenario, progress func(finished, total int)) (*result.Result, error) {
-	return experiment.Run(ctx, s.parsed, experiment.Options{Progress: progress})
+func Run(ctx context.Context, s *Scenario, opts RunOptions) (*result.Result, error) {
+	return experiment.Run(ctx, s.parsed, experiment.Options{Jobs: opts.Jobs, Progress: opts.Progress})
 }
 
 // A Simulation is a single run of one strategy with one seed, which the caller
@@ -98,12 +113,6 @@ func (s *Simulation) Step(until time.Duration) (more bool, err error) { return s
 
 // Observe returns the metrics so far and the events since the previous call.
 func (s *Simulation) Observe() result.Observation { return s.run.Observe() }
-
-// Slower returns how many of the named workload's successful operations so far
-// took longer than limit. It returns 0 if there is no such workload.
-func (s *Simulation) Slower(workload string, limit time.Duration) uint64 {
-	return s.run.CountSlowerThan(workload, limit)
-}
 
 // Result simulates the rest of the run and returns its outcome. It returns an
 // error if ctx is canceled or the run fails, for example because it exceeds the

@@ -32,7 +32,19 @@ func TestSimulation(t *testing.T) {
 	if res, err := run.Result(t.Context()); err != nil || res.Name != "sharded" {
 		t.Fatalf("Result() = %+v, %v; want the sharded strategy", res, err)
 	}
-	if fast, slow := run.Slower("likes", time.Microsecond), run.Slower("likes", time.Second); fast == 0 || slow != 0 {
-		t.Errorf("%d operations over 1µs and %d over 1s, want some and none", fast, slow)
+}
+
+func TestRunReportsProgress(t *testing.T) {
+	s, err := hotslot.Parse("likes.toml", []byte(likes), "duration=10ms", "seeds=2")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got [][2]int
+	progress := func(finished, total int) { got = append(got, [2]int{finished, total}) }
+	if _, err := hotslot.Run(t.Context(), s, hotslot.RunOptions{Jobs: 1, Progress: progress}); err != nil {
+		t.Fatal(err)
+	}
+	if want := [][2]int{{1, 4}, {2, 4}, {3, 4}, {4, 4}}; !slices.Equal(got, want) {
+		t.Errorf("progress = %v, want %v", got, want)
 	}
 }

@@ -1,16 +1,26 @@
 package hotslot
 
-import "embed"
+import (
+	"embed"
+	"io/fs"
 
-// EngineSource holds the source code of the simulator that runs inside HTML
+	"hotslot/internal/enginesource"
+)
+
+// engineSource holds the source code of the simulator that runs inside HTML
 // reports. The simulate command compiles it to WebAssembly on first use, which
 // guarantees that a report's what-if controls run the same code as the command
-// that wrote the report. Programs that do not refer to it do not include it.
-//
-// It is exported only for cmd/simulate, and its contents may change at any time.
+// that wrote the report.
 //
 //go:embed go.mod go.sum
-//go:embed sim/*.go sim/*.s sim/*/*.go workloads/*.go workloads/*/*.go result/*.go reports/*.go reports/*/*.go reports/page/figure/*.go
+//go:embed sim/*.go sim/*.s sim/*/*.go workloads/*.go workloads/*/*.go result/*.go
+//go:embed reports/*.go reports/*/*.go reports/page/figure/*.go
 //go:embed internal/*/*.go internal/catalog/*.toml internal/scenario/*.txt internal/scenario/*/*.go
 //go:embed internal/lessons/figures/*.go internal/cmd/engine/*.go
-var EngineSource embed.FS
+var engineSource embed.FS
+
+type sourceProvider struct{}
+
+func (sourceProvider) EngineSource() fs.FS { return engineSource }
+
+func init() { enginesource.Provider = sourceProvider{} }

@@ -1,7 +1,9 @@
 // Package result defines the outcome of a scenario as plain data, and its JSON
 // encoding, hotslot.result/2. Every report is rendered from a [Result], so a saved
-// result can be reported again without a new run. The package also defines the outputs
-// of the capacity search, the advisor and the comparison of two results.
+// result can be reported again without a new run.
+//
+// [Capacity], [Review], [Advice] and [Changes] are not part of the stable Go API, and no
+// public function computes them. They describe the JSON files that the simulate command writes.
 //
 // Keys may be added to a schema. Renaming or removing a key, or changing its meaning,
 // requires a new schema name.

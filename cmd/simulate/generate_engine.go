@@ -8,12 +8,13 @@ import (
 	"log"
 	"os"
 
-	"hotslot"
+	_ "hotslot" // provides the engine's source code
 	"hotslot/internal/enginebuild"
+	"hotslot/internal/enginesource"
 )
 
 func main() {
-	archive, err := enginebuild.Build(hotslot.EngineSource)
+	archive, err := enginebuild.Build(enginesource.Provider.EngineSource())
 	if err != nil {
 		log.Fatal(err)
 	}

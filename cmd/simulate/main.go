@@ -12,12 +12,13 @@ package main
 import (
 	"os"
 
-	"hotslot"
+	_ "hotslot" // provides the engine's source code
 	"hotslot/internal/cli"
+	"hotslot/internal/enginesource"
 )
 
 //go:generate go run generate_engine.go
 
 func main() {
-	os.Exit(cli.Execute(hotslot.EngineSource))
+	os.Exit(cli.Execute(enginesource.Provider.EngineSource()))
 }

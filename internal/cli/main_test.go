@@ -14,7 +14,8 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"hotslot"
+	_ "hotslot" // provides the engine's source code
+	"hotslot/internal/enginesource"
 	"hotslot/internal/experiment"
 )
 
@@ -95,7 +96,7 @@ const asProcess = "SIMULATE_PROCESS"
 func TestMain(m *testing.M) {
 	switch os.Getenv(asProcess) {
 	case "main":
-		os.Exit(Execute(hotslot.EngineSource))
+		os.Exit(Execute(enginesource.Provider.EngineSource()))
 	case "stubborn": // keeps running after the first signal
 		ctx := catchInterrupt(context.Background())
 		fmt.Println("ready")
@@ -103,7 +104,7 @@ func TestMain(m *testing.M) {
 		fmt.Println("canceled")
 		select {}
 	}
-	testscript.Main(m, map[string]func(){"simulate": func() { os.Exit(Execute(hotslot.EngineSource)) }})
+	testscript.Main(m, map[string]func(){"simulate": func() { os.Exit(Execute(enginesource.Provider.EngineSource())) }})
 }
 
 // process returns a command that runs the test binary in the given role; see

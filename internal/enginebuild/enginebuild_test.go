@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -11,7 +12,8 @@ import (
 	"testing/fstest"
 	"time"
 
-	"hotslot"
+	_ "hotslot" // provides the engine's source code
+	"hotslot/internal/enginesource"
 	"hotslot/internal/experiment"
 	"hotslot/internal/runner"
 	"hotslot/internal/scenario"
@@ -104,17 +106,17 @@ func TestBuild(t *testing.T) {
 
 	// A module in the current directory must not affect the build.
 	t.Chdir(t.TempDir())
-	goMod, _ := hotslot.EngineSource.ReadFile("go.mod")
+	goMod, _ := fs.ReadFile(enginesource.Provider.EngineSource(), "go.mod")
 	writeFile(t, "go.mod", goMod)
 	writeFile(t, "internal/cmd/engine/main.go", []byte("does not compile"))
 	cacheDir := t.TempDir()
-	engine, err := load(hotslot.EngineSource, nil, cacheDir, io.Discard)
+	engine, err := load(enginesource.Provider.EngineSource(), nil, cacheDir, io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	t.Setenv("PATH", "")
-	cached, err := load(hotslot.EngineSource, nil, cacheDir, io.Discard)
+	cached, err := load(enginesource.Provider.EngineSource(), nil, cacheDir, io.Discard)
 	if err != nil || !bytes.Equal(cached.Module, engine.Module) {
 		t.Errorf("the second load did not use the cache (error: %v)", err)
 	}

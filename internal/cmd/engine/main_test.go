@@ -14,7 +14,8 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot"
+	_ "hotslot" // provides the engine's source code
+	"hotslot/internal/enginesource"
 	"hotslot/internal/experiment"
 )
 
@@ -133,7 +134,8 @@ func TestEngineSourceIsComplete(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, name := range slices.Concat(p.GoFiles, p.EmbedFiles) {
-			if _, err := fs.Stat(hotslot.EngineSource, path.Join(filepath.ToSlash(dir), name)); err != nil {
+			_, err := fs.Stat(enginesource.Provider.EngineSource(), path.Join(filepath.ToSlash(dir), name))
+			if err != nil {
 				t.Errorf("%v; add it to the embed patterns in source.go", err)
 			}
 		}
