@@ -4,7 +4,12 @@ run:
   build-tags: [e2e]
 
 formatters:
-  enable: [gofmt]
+  enable: [gofmt, golines]
+  settings:
+    golines:
+      max-len: 120
+      tab-len: 4
+      reformat-tags: false
 
 linters:
   default: none
@@ -14,12 +19,14 @@ linters:
     - funlen
     - govet
     - ineffassign
+    - lll
     - misspell
     - revive
     - staticcheck
     - unused
   settings:
-    # Imports run one way; see docs/design/architecture.md.
+    # "make lint" also checks the import order in docs/design/architecture.md. These rules forbid
+    # imports that the order alone would allow.
     depguard:
       rules:
         simulator:
@@ -65,11 +72,10 @@ linters:
             - { pkg: hotslot/internal, desc: reports are rendered from a result alone }
             - { pkg: hotslot/sim, desc: reports are rendered from a result alone }
             - { pkg: hotslot/workloads, desc: reports are rendered from a result alone }
-        cli:
-          files: ["**/internal/**", "!**/internal/cli/**", "!$test"]
+        product:
+          files: ["$all", "!**/dev/**"]
           deny:
-            - { pkg: hotslot/internal/cli, desc: only cmd/simulate imports the CLI }
-            - { pkg: hotslot$, desc: the public API wraps the internal packages }
+            - { pkg: hotslot/dev, desc: the product does not depend on the developer tools }
     forbidigo:
       forbid:
         - pattern: ^time\.(Now|Since|Until|Sleep|After|AfterFunc|Tick|NewTicker|NewTimer)$
@@ -79,6 +85,9 @@ linters:
     funlen:
       lines: 80
       statements: -1
+    lll:
+      line-length: 120
+      tab-width: 4
     misspell:
       locale: US
     staticcheck:
@@ -93,6 +102,8 @@ linters:
     rules:
       - path-except: ^(sim|workloads)/
         linters: [forbidigo]
+      - source: '[` ]toml:"' # Go cannot wrap a struct tag, and a setting's tag holds its description
+        linters: [lll]
       - path: _test\.go$
         linters: [forbidigo, funlen, misspell] # tests contain deliberate typos
 

@@ -11,7 +11,7 @@ dev = go build -C dev -o ../bin/$(1) ./$(1) && bin/$(1)
 
 FUZZTIME ?= 5m
 
-.PHONY: help build test test-slow race lint generate scenarios validate swarm scoreboard realbench advice-check import-check review-time review-accuracy determinism page-test fuzz bench pgo snapshot e2e module-path
+.PHONY: help build test test-slow race fmt lint generate scenarios validate swarm scoreboard realbench advice-check import-check review-time review-accuracy determinism page-test fuzz bench pgo snapshot e2e module-path
 
 help: ## List the targets
 	@sed -nE 's/^([a-z0-9-]+):.*## /\1\t/p' Makefile | expand -t 17
@@ -31,7 +31,12 @@ race: ## Run the tests of concurrent code under the race detector
 	go test -race -vet=off -run '^Test(Run|Interrupted.*|Panic|SharedKeys|ReplayIsTheSameForAllRuns|CapacityInterrupted)$$' \
 		./internal/experiment ./internal/capacity
 
-lint: ## Run golangci-lint and check go.mod
+fmt: ## Format the Go code, and wrap its lines at 120 columns
+	$(GOLANGCI_LINT) fmt
+	cd dev && $(GOLANGCI_LINT) fmt
+
+lint: ## Run golangci-lint, and check the import order and go.mod
+	$(call dev,importorder) docs/design/architecture.md
 	$(GOLANGCI_LINT) run
 	cd dev && $(GOLANGCI_LINT) run
 	go mod tidy -diff
