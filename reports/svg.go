@@ -18,9 +18,11 @@ const (
 	svgTop    = 60
 )
 
-const svgHead = `<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" font-family="system-ui, sans-serif" font-size="13">
+const svgHead = `<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" font-family="system-ui, ` +
+	`sans-serif" font-size="13">
 <rect width="100%%" height="100%%" fill="#fcfbf8"/>
-<defs><marker id="head" viewBox="0 0 10 10" refX="10" refY="5" markerWidth="8" markerHeight="8" orient="auto"><path d="M0 1L10 5L0 9" fill="none" stroke="#1b1b19" stroke-width="1.5"/></marker></defs>
+<defs><marker id="head" viewBox="0 0 10 10" refX="10" refY="5" markerWidth="8" markerHeight="8" ` +
+	`orient="auto"><path d="M0 1L10 5L0 9" fill="none" stroke="#1b1b19" stroke-width="1.5"/></marker></defs>
 `
 
 // SVG draws stories as sequence diagrams, one below the other.

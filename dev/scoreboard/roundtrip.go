@@ -48,7 +48,8 @@ func CheckPartialImport(ctx context.Context, c *Case) (Grade, error) {
 // hiddenKinds are the faults whose cause an import is not expected to find. It is in the clients or
 // the network, and servers show at most its effects. An import must not blame anything else for them.
 var hiddenKinds = strings.Fields(
-	`sequential-batches small-pool client-cpu short-timeout instant-retries retry-storm crashing-clients stale-map cross-slot
+	`sequential-batches small-pool client-cpu short-timeout instant-retries retry-storm crashing-clients
+	stale-map cross-slot
 	proxy database stampede client-bandwidth bandwidth-credits cross-zone packet-loss
 	stale-reads lagging-wait handover-pause sentinel-handover`)
 

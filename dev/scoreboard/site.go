@@ -52,8 +52,10 @@ type design struct {
 // neutralNames are words that say nothing about a workload and do not occur in reports.
 var neutralNames = strings.Fields(
 	`acorn alder amber aspen basil birch cedar clover coral daisy elm fern flint garnet ginger hazel heron
-	holly indigo ivy jade juniper kelp larch lilac lotus maple marlin moss myrtle nutmeg oak olive onyx opal otter pearl pine plum
-	agate beryl bison crane dahlia egret falcon gecko hawthorn iris jasper koala lemur lynx mango nettle ocelot panda papaya quince
+	holly indigo ivy jade juniper kelp larch lilac lotus maple marlin moss myrtle nutmeg oak olive onyx opal
+	otter pearl pine plum
+	agate beryl bison crane dahlia egret falcon gecko hawthorn iris jasper koala lemur lynx mango nettle ocelot
+	panda papaya quince
 	poppy quartz raven reed robin rowan sage sorrel spruce tansy thyme topaz tulip violet walnut willow wren yarrow`)
 
 // Client libraries, by whether they send all requests over one connection per node.

@@ -51,16 +51,19 @@ workload.push = { kind = "keys", keys = "s", rate = "400/s", mix.xadd = 1, max_l
 	"consumers that stop": {works: "restore-consumers", file: standalone + `duration = "6s"
 node.maxmemory = "2MB"
 workload.push = { kind = "keys", keys = "q", type = "list", value_size = "2KB", rate = "300/s", mix.lpush = 1 }
-workload.pop = { kind = "keys", keys = "q", type = "list", value_size = "2KB", rate = "400/s", steps = [{ at = "1s", rate = "0/s" }], mix.rpop = 1 }`},
+workload.pop = { kind = "keys", keys = "q", type = "list", value_size = "2KB", rate = "400/s",
+	steps = [{ at = "1s", rate = "0/s" }], mix.rpop = 1 }`},
 	"polling": {works: "slower-polling", file: slowNodes + light + `capacity.slo = ["p99{workload: w} < 3ms"]
-workload.poll = { kind = "keys", keys = "jobs", type = "list", workers = 100, think_time = "exponential(1ms)", mix.rpop = 1 }`},
+workload.poll = { kind = "keys", keys = "jobs", type = "list", workers = 100, think_time = "exponential(1ms)",
+	mix.rpop = 1 }`},
 	"hot channel": {works: "split-channel", file: slowNodes +
 		`workload.w = { kind = "keys", keys = "news", rate = "600/s", mix.spublish = 1, subscribers = 50 }`},
 	"pattern subscriptions": {
 		noFix: true,
 		works: "no-pattern-subscriptions",
 		file: standalone + second + `node.costs.speed = 0.2
-workload.w = { kind = "keys", keys = "news:%d", count = 100, rate = "2k/s", mix.publish = 1, subscribers = 1, subscribed_patterns = 5000 }`,
+workload.w = { kind = "keys", keys = "news:%d", count = 100, rate = "2k/s", mix.publish = 1, subscribers = 1,
+	subscribed_patterns = 5000 }`,
 	},
 
 	"KEYS": {works: "scan-instead-of-keys index-instead-of-keys", never: "cluster", file: standalone + `duration = "2s"
@@ -87,7 +90,8 @@ every = "1h"`},
 cluster = { kind = "standalone", primaries = 1, version = "redis-4.0" }
 capacity.slo = ["p99 < 5ms"]
 workload.w = { kind = "keys", keys = "k:%d", count = 200, rate = "500/s" }
-workload.del = { kind = "keys", keys = "s:%d", count = 40, type = "set", elements = 300_000, value_size = "24B", rate = "2/s", mix.del = 1 }`},
+workload.del = { kind = "keys", keys = "s:%d", count = 40, type = "set", elements = 300_000, value_size = "24B",
+	rate = "2/s", mix.del = 1 }`},
 	"flush": {works: "async-flush", file: `duration = "3s"
 capacity.slo = ["p99 < 5ms"]
 workload.w = { kind = "keys", keys = "k:%d", count = 900_000, rate = "500/s" }
@@ -96,7 +100,8 @@ event.e = { at = "2s", do = "flushall", node = "primary 0" }`},
 		works: "smaller-batches",
 		file: standalone + slowNodes + `capacity.slo = ["p99{workload: w} < 5ms"]
 workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "200/s" }
-workload.bulk = { kind = "keys", keys = "b:%d", count = 500, mix.set = 1, workers = 1, pipeline = 4000, think_time = "0s" }`,
+workload.bulk = { kind = "keys", keys = "b:%d", count = 500, mix.set = 1, workers = 1, pipeline = 4000,
+	think_time = "0s" }`,
 	},
 	"MGET across slots": {
 		noFix: true,
@@ -109,9 +114,11 @@ workload.w = { kind = "batch", keys = "k:%d", count = 20_000, command = "mget", 
 	},
 
 	"new keys without a TTL": {noFix: true, works: "expire-keys eviction", file: standalone + `node.maxmemory = "2MB"
-workload.w = { kind = "keys", keys = "k:%d", count = 500_000, prefill = 0, value_size = "10KB", rate = "100/s", mix.set = 1 }`},
+workload.w = { kind = "keys", keys = "k:%d", count = 500_000, prefill = 0, value_size = "10KB", rate = "100/s",
+	mix.set = 1 }`},
 	"new keys that fit in more memory": {works: "more-memory", generic: true, file: standalone + `node.maxmemory = "7MB"
-workload.w = { kind = "keys", keys = "k:%d", count = 1200, prefill = 0.3, value_size = "10KB", rate = "100/s", mix.set = 1 }`},
+workload.w = { kind = "keys", keys = "k:%d", count = 1200, prefill = 0.3, value_size = "10KB", rate = "100/s",
+	mix.set = 1 }`},
 	"keys that fit on a larger node": {
 		works:   "larger-node",
 		generic: true,
@@ -121,13 +128,16 @@ workload.w = { kind = "keys", keys = "k:%d", count = 3000, value_size = "500KB",
 	"untrimmed stream": {works: "trim-streams", never: "more-memory", file: standalone + `node.maxmemory = "3MB"
 workload.w = { kind = "queue", protocol = "stream", keys = "s", value_size = "4KB", rate = "100/s" }`},
 	"stream with a backlog": {works: "more-consumers", file: standalone + `node.maxmemory = "3MB"
-workload.w = { kind = "queue", protocol = "stream", keys = "s", value_size = "4KB", rate = "100/s", consumers = 1, processing_time = "100ms" }`},
+workload.w = { kind = "queue", protocol = "stream", keys = "s", value_size = "4KB", rate = "100/s",
+	consumers = 1, processing_time = "100ms" }`},
 	"untrimmed list": {noFix: true, works: "trim-lists", file: standalone + `node.maxmemory = "2MB"
 workload.w = { kind = "keys", keys = "log", type = "list", value_size = "4KB", rate = "200/s", mix.lpush = 1 }`},
 	"evicted jobs": {works: "protect-queues", file: standalone + `duration = "4s"
 node = { maxmemory = "1MB", maxmemory_policy = "allkeys-random" }
-workload.cache = { kind = "keys", keys = "c:%d", count = 500_000, prefill = 0, value_size = "5KB", ttl = "1h", rate = "500/s", mix.setex = 1 }
-workload.jobs = { kind = "keys", keys = "q:%d", count = 20, type = "list", elements = 20, rate = "20/s", mix.llen = 1 }`},
+workload.cache = { kind = "keys", keys = "c:%d", count = 500_000, prefill = 0, value_size = "5KB", ttl = "1h",
+	rate = "500/s", mix.setex = 1 }
+workload.jobs = { kind = "keys", keys = "q:%d", count = 20, type = "list", elements = 20, rate = "20/s",
+	mix.llen = 1 }`},
 	"subscriber that never catches up": {noFix: true, never: "larger-output-buffers", file: standalone + `[workload.w]
 kind = "keys"
 keys = "news"
@@ -143,7 +153,8 @@ slow_subscriber_rate = "100KB/s"`},
 		file: standalone + light + `node.maxmemory = "20MB"
 node.client_output_buffer_limit_pubsub = 0
 node.client_output_buffer_limit_pubsub_soft = 0
-workload.c = { kind = "keys", keys = "c", mix.publish = 1, rate = "10/s", value_size = "500KB", subscribers = 1, slow_subscribers = 1, slow_subscriber_rate = "1KB/s" }`,
+workload.c = { kind = "keys", keys = "c", mix.publish = 1, rate = "10/s", value_size = "500KB", subscribers = 1,
+	slow_subscribers = 1, slow_subscriber_rate = "1KB/s" }`,
 	},
 	"reply above the buffer limit": {
 		works: "larger-output-buffers",
@@ -164,7 +175,8 @@ workload.w = { kind = "keys", keys = "k:%d", count = 10, value_size = "1MB", rat
 node = { appendonly = true, appendfsync = "always", fsync_latency = "10ms" }`},
 	"disk that is busy with a snapshot": {works: "no-fsync-during-rewrite", file: standalone + light + `duration = "4s"
 capacity.slo = ["p99 < 10ms"]
-node = { appendonly = true, appendfsync = "always", fsync_latency = "100us", save = "1 1", extra_data = "100MB", snapshot_rate = "10MB/s" }
+node = { appendonly = true, appendfsync = "always", fsync_latency = "100us", save = "1 1", extra_data = "100MB",
+	snapshot_rate = "10MB/s" }
 event.e = { at = "2s", do = "slow-disk", node = "primary 0", block_time = "50ms", for = "2s" }`},
 	"old client library": {
 		works:   "upgrade-client",

@@ -70,7 +70,8 @@ This page lists the mitigations that ` + "`simulate advise`" +
 
 A mitigation is tried if the diagnosis finds one of its causes and its preconditions hold. It either *fixes* a cause or
 only *eases* it, by adding capacity or hiding the symptom. Where several score the same, the first one listed here is
-recommended first. The numbers are starting points, which the search raises if they fall short. A change that begins with
+recommended first. The numbers are starting points, which the search raises if they fall short. A change that ` +
+	`begins with
 "If" depends on what the application needs, so it is listed as a question and is never recommended.
 `
 

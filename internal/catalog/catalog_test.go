@@ -101,7 +101,8 @@ func TestAlternatives(t *testing.T) {
 const pageIntroduction = `# Node types
 
 This page lists the values of 'node.type' and the source of each figure. 'simulate list node-types' prints a shorter
-list. To use a type, override its figures or add your own, see [Describe a managed cluster](../guides/managed-cluster.md).
+list. To use a type, override its figures or add your own, see [Describe a managed ` +
+	`cluster](../guides/managed-cluster.md).
 
 A figure for which we found no source is unknown. An unknown limit is not simulated, and an unknown price is reported
 as such. Prices are on-demand list prices per node, and change over time, so check them before you buy.

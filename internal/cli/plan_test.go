@@ -80,7 +80,8 @@ func TestPlanReshardAndDrain(t *testing.T) {
 func TestPlanHottest(t *testing.T) {
 	file := write(t, t.TempDir(), "x.toml", tiny)
 	expect(t, `No slots move.
-Slot 12699 alone has 100.0% of the load (cpu). A primary's fair share is 50.0%, so the slot's owner remains the bottleneck.
+Slot 12699 alone has 100.0% of the load (cpu). A primary's fair share is 50.0%, so the slot's owner remains the `+
+		`bottleneck.
 
 PRIMARY    SLOTS  AFTER  LOAD    AFTER
 primary 0  8192   8192   0.0%    0.0%
@@ -88,7 +89,8 @@ primary 1  8192   8192   100.0%  100.0%
 `, "plan", "hottest", file)
 	expect(t, `The plan moves 8191 of 16384 slots in 1 step.
 Busiest primary: primary 1 100.0% -> primary 1 100.0% of the load (keys).
-Slot 12699 alone has 100.0% of the load (keys). A primary's fair share is 50.0%, so the slot's owner remains the bottleneck.
+Slot 12699 alone has 100.0% of the load (keys). A primary's fair share is 50.0%, so the slot's owner remains `+
+		`the bottleneck.
 
 STEP  FROM       TO         SLOTS  LOAD  RANGES
 1     primary 1  primary 0  8191   0.0%  8192-12698 12700-16383

@@ -284,7 +284,8 @@ workload.w = { kind = "keys", keys = "k", rate = "10/s", value_size = "%dB", mix
 // A job counts as taken however it is popped, but not if it is trimmed.
 func TestJobsTakenInTransactions(t *testing.T) {
 	runCommands(t, `duration = "1s"
-workload.jobs = { kind = "queue", keys = ["q"], rate = "1k/s", arrivals = "constant", consumers = 1, processing_time = "10ms" }
+workload.jobs = { kind = "queue", keys = ["q"], rate = "1k/s", arrivals = "constant", consumers = 1,
+	processing_time = "10ms" }
 workload.other = { kind = "keys", keys = ["q"], rate = "2k/s", mix = { exec = 1 }, script = ["rpop", "incr"] }
 [strategy.exec]
 [strategy.lua]
@@ -301,8 +302,10 @@ trim = ["queue.throughput within 5% of 100/s", "queue.depth.max < 20"]`)
 func TestConsumerGroups(t *testing.T) {
 	runCommands(t, `duration = "2s"
 cluster.replicas = 1
-workload.fast = { kind = "queue", protocol = "stream", keys = ["events"], rate = "1k/s", arrivals = "constant", consumers = 4 }
-workload.slow = { kind = "keys", keys = ["events"], workers = 2, mix = { xreadgroup = 1 }, think_time = "10ms", consumer_group = "b" }
+workload.fast = { kind = "queue", protocol = "stream", keys = ["events"], rate = "1k/s", arrivals = "constant",
+	consumers = 4 }
+workload.slow = { kind = "keys", keys = ["events"], workers = 2, mix = { xreadgroup = 1 }, think_time = "10ms",
+	consumer_group = "b" }
 [strategy.two-groups]
 [strategy.one-group]
 workload.slow.consumer_group = ""

@@ -37,7 +37,8 @@ warmup   = "0s"
 cluster.kind   = "standalone"
 node.cpu_limit = "500m"
 workload.steady = { kind = "keys", keys = "k:%d", count = 100, rate = "1k/s" }
-workload.unlink = { kind = "burst", keys = ["big"], type = "hash", elements = 1_000_000, command = "unlink", size = 1, from = "100ms", every = "1h" }
+workload.unlink = { kind = "burst", keys = ["big"], type = "hash", elements = 1_000_000, command = "unlink",
+	size = 1, from = "100ms", every = "1h" }
 `), Options{}).Strategies[0]
 	if n := s.Nodes[0]; n.ThrottledPeriods < 0.5 || s.Latency.Max < 45e3 || s.Latency.Max > 60e3 {
 		t.Errorf("%.0f%% of periods are throttled and the longest request takes %v µs, "+

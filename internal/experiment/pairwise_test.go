@@ -34,7 +34,8 @@ const (
 
 	// monitored sends 1 MB of commands to each of eight monitors every 10 ms, through a 200 MB/s NIC.
 	monitored = `network.node_bandwidth = "200MB/s"
-		workload.w = { kind = "keys", keys = ["k"], mix = { set = 1 }, value_size = "1MB", rate = "100/s", arrivals = "constant" }`
+		workload.w = { kind = "keys", keys = ["k"], mix = { set = 1 }, value_size = "1MB", rate = "100/s",
+			arrivals = "constant" }`
 	monitors = `event.m = { at = "0s", every = "1ms", repeat = 8, do = "monitor", node = "primary of key k" }`
 
 	// cached stores 2 MB of keys that can be evicted, with plenty of memory to spare.

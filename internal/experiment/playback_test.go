@@ -228,7 +228,8 @@ func TestRecordedHotSlots(t *testing.T) {
 duration   = "1s"
 warmup     = "0s"
 node       = { costs = "round-100k" }
-workload.a = { kind = "counter", key = "a", rate = "100/s", steps = [{ at = "500ms", rate = "50k/s" }] }`).Playback.HotSlots
+workload.a = { kind = "counter", key = "a", rate = "100/s", steps = [{ at = "500ms",
+	rate = "50k/s" }] }`).Playback.HotSlots
 	if late := hot[15]; len(hot[5]) > 0 || len(late) != 1 || late[0].Slot != 15495 || late[0].Share != 1 {
 		t.Errorf("hot slots: %v", hot)
 	}

@@ -263,7 +263,8 @@ func TestSubscribersFollowSentinels(t *testing.T) {
 	runPubSub(t, `duration = "8s"
 cluster = { kind = "sentinel", primaries = 1, replicas = 1, down_after = "1s" }
 event.e = { do = "kill", at = "1s", node = "primary 0" }
-workload.w = { kind = "keys", keys = ["room"], mix = { publish = 1 }, rate = "1k/s", arrivals = "constant", subscribers = 6 }
+workload.w = { kind = "keys", keys = ["room"], mix = { publish = 1 }, rate = "1k/s", arrivals = "constant",
+	subscribers = 6 }
 thresholds."*" = ["pubsub.delivered from 7s to 8s in [5900/s, 6100/s]"]
 `)
 }
@@ -294,7 +295,8 @@ slow_subscriber_rate = "4MB/s"
 func TestCongestedBusLosesNoMessages(t *testing.T) {
 	runPubSub(t, `duration = "1s"
 client.processes = 30
-workload.w = { kind = "burst", keys = "room:%%d", count = 30, command = "publish", size = 5000, from = "10ms", every = "10s", subscribers = 1 }
+workload.w = { kind = "burst", keys = "room:%%d", count = 30, command = "publish", size = 5000, from = "10ms",
+	every = "10s", subscribers = 1 }
 thresholds."*" = ["bus.queue.max > 100KB", "pubsub.lost == 0", "pubsub.delivered == 5000/s"]
 `)
 }

@@ -64,7 +64,8 @@ func TestJobWaitMatchesErlangC(t *testing.T) {
 			latency = "1us"
 			[thresholds]
 			"*" = ["queue.wait.mean within 15% of 50.9ms", "queue.depth.mean within 15% of 1.53", "overloaded == 0",
-				"consumers.utilization within 3% of 75%", "queue.throughput within 3% of 30/s", "throughput within 3% of 30/s"]`))
+				"consumers.utilization within 3% of 75%", "queue.throughput within 3% of 30/s",
+					"throughput within 3% of 30/s"]`))
 	}
 }
 
@@ -117,7 +118,8 @@ func TestBlockTimeout(t *testing.T) {
 		[client]
 		timeout = "200ms"
 		[thresholds]
-		"*" = ["commands.count in [900, 1000]", "consumers.errors == 0", "unanswered == 0", "queue.throughput == 0/s"]`))
+		"*" = ["commands.count in [900, 1000]", "consumers.errors == 0", "unanswered == 0",
+			"queue.throughput == 0/s"]`))
 }
 
 // TestBlockedConsumersThroughFailover follows real servers: after CLUSTER FAILOVER, Redis
@@ -342,7 +344,8 @@ func TestInvalidConsumers(t *testing.T) {
 func streamReaders(duration, more string) string {
 	return `
 		duration = "` + duration + `"
-		workload.push = { kind = "keys", keys = "{q}%d", count = 2, rate = "200/s", arrivals = "constant", mix = { xadd = 1 } }
+		workload.push = { kind = "keys", keys = "{q}%d", count = 2, rate = "200/s", arrivals = "constant",
+			mix = { xadd = 1 } }
 		workload.tail = { kind = "keys", keys = "{q}%d", count = 2, workers = 20, mix = { xread = 1 } }
 		` + more
 }

@@ -47,7 +47,8 @@ all-are-dead    = ["failover.recovered == never", "recovery_time == never"]
 half-open       = ["failover.recovered == never", "recovery_time == never", "nodes.cluster_down == 0"]
 alone           = ["failover.recovered == never", "recovery_time == never"]
 all-come-back   = ["failover.recovered in [3s, 8s]", "failover.recovered{event: again} in [0s, 5s]"]
-replaced        = ["failover.recovered in [1.5s, 4s]", "failover.recovered >= self.failover.converged", "recovery_time <= self.failover.recovered"]
+replaced        = ["failover.recovered in [1.5s, 4s]", "failover.recovered >= self.failover.converged",
+	"recovery_time <= self.failover.recovered"]
 nothing-happens = ["failover.recovered == 0", "failover.promoted == never"]
 `), Options{})
 	for _, th := range r.Thresholds {

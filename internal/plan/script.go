@@ -137,13 +137,16 @@ move() { # SLOT FROM TO
     node "$2" MIGRATE "${HOST[$3]}" "${PORT[$3]}" "" 0 60000 KEYS "${keys[@]}"
   done
   if [ "$(node "$2" CLUSTER COUNTKEYSINSLOT "$1")" != 0 ]; then
-    echo "Slot $1 may still have keys on its source, so it was left open. To finish moving it, run redis-cli --cluster fix." >&2
+    echo "Slot $1 may still have keys on its source, so it was left open." \
+      "To finish moving it, run redis-cli --cluster fix." >&2
     exit 1
   fi
   node "$3" CLUSTER SETSLOT "$1" NODE "${ID[$3]}"
   node "$2" CLUSTER SETSLOT "$1" NODE "${ID[$3]}" || true
   for other in "${!ID[@]}"; do
-    if [ "$other" != "$2" ] && [ "$other" != "$3" ]; then node "$other" CLUSTER SETSLOT "$1" NODE "${ID[$3]}" || true; fi
+    if [ "$other" != "$2" ] && [ "$other" != "$3" ]; then
+      node "$other" CLUSTER SETSLOT "$1" NODE "${ID[$3]}" || true
+    fi
   done
 }
 `

@@ -27,7 +27,8 @@ node.costs = { profile = "round-100k", speed = 0.01 }
 prices.machine = "$100/month"
 capacity.slo = ["p99 < 100ms"]
 network.latency = "100us"
-workload.app = { kind = "keys", keys = "app:%d", count = 5000, rate = "600/s", popularity = "uniform", value_size = 100, mix = { get = 1 } }
+workload.app = { kind = "keys", keys = "app:%d", count = 5000, rate = "600/s", popularity = "uniform",
+	value_size = 100, mix = { get = 1 } }
 `
 
 func readSmall(overrides ...string) capacity.Reader {

@@ -16,9 +16,10 @@ var settingHints = schema.ExpandHints(map[string]string{
 	"data data_size dataset dataset_size total_size total_data": "workload.NAME.total_size",
 	"tenant tenants tenant_share":                               "a workload with part_of and share",
 	"az azs availability_zones":                                 "cluster.zones",
-	"lua script scripts eval":                                   "workload.NAME.mix = { eval = 1 } or node.costs.commands.eval",
-	"slo sla":                                                   "capacity.slo",
-	"faults failures chaos":                                     "event.NAME",
+	"lua script scripts eval": "workload.NAME.mix = { " +
+		"eval = 1 } or node.costs.commands.eval",
+	"slo sla":               "capacity.slo",
+	"faults failures chaos": "event.NAME",
 })
 
 var actionHints = schema.ExpandHints(map[string]string{

@@ -38,7 +38,9 @@ func TestNotes(t *testing.T) {
 			"client.cache.ttl: the TTL of 10s is longer than the run, so no entry expires" + whole},
 		cached + "ttl = \"10s\"\ninvalidate = \"tracking\"\n": nil,
 		cached + "ttl = \"9s\"\n":                             nil,
-		"[network]\nlatency = \"5s\"\n":                       {"network.latency: the mean round trip takes 10s, so no reply arrives" + whole},
+		"[network]\nlatency = \"5s\"\n": {
+			"network.latency: the mean round trip takes 10s, so no reply arrives" + whole,
+		},
 		keys + "mix = { setex = 1 }\nttl = \"10s\"\nprefill = 0\n": {
 			"workload.k.ttl: the TTL of 10s is longer than the run, so no key expires" + whole},
 		keys + "mix = { setex = 1 }\nttl = \"10s\"\n": nil,

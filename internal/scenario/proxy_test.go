@@ -61,7 +61,8 @@ func TestProxyErrors(t *testing.T) {
 		"[proxy]\npods = 1\nlibrary = \"jedis\"": "proxy.library: unknown setting. Did you mean client.library",
 		"[proxy]\npods = 1\nread_from = \"x\"":   "proxy.read_from: unknown value",
 		"[network]\nhop = \"1ms\"":               "network.hop: unknown setting",
-		"proxy.pods = 1\nclient.cache = { entries = 9, invalidate = \"tracking\" }": "nodes cannot track clients behind a proxy",
+		"proxy.pods = 1\nclient.cache = { entries = 9, invalidate = \"tracking\" }": "nodes cannot track " +
+			"clients behind a proxy",
 		event("kill", "proxy 0"):         `event.x.do: this action cannot target a proxy`,
 		event("crash-client", "proxy 1"): "proxy 1 does not exist",
 		event("partition", "client 0"):   "applications connect to the proxies",

@@ -482,7 +482,8 @@ var aliases = map[string]Command{
 // ServerCommands lists the commands that manage a server, a connection or a subscription.
 // They put no load on any key, so workloads do not send them and recordings skip them.
 const ServerCommands = `acl asking auth bgrewriteaof bgsave client cluster clusterscan command commandlog config dbsize
-	debug discard echo failover flushall flushdb function hello hotkeys info lastsave latency lolwut memory migrate module
+	debug discard echo failover flushall flushdb function hello hotkeys info lastsave latency lolwut memory
+	migrate module
 	monitor move multi object pfdebug pfselftest ping psubscribe psync pubsub punsubscribe quit readonly readwrite
 	replconf replicaof reset restore-asking role save script select shutdown slaveof slowlog ssubscribe subscribe
 	sunsubscribe swapdb sync time trimslots unsubscribe unwatch wait waitaof watch xcfgset xidmprecord xinfo`
@@ -490,5 +491,6 @@ const ServerCommands = `acl asking auth bgrewriteaof bgsave client cluster clust
 // UnmodeledCommands lists the built-in commands whose cost is not modeled: those of the
 // array and vector set types. A scenario declares them like module commands; see [Custom].
 const UnmodeledCommands = `arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget
-	armset arnext arop arring arscan arseek arset vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange
+	armset arnext arop arring arscan arseek arset vadd vcard vdim vemb vgetattr vinfo vismember vlinks
+	vrandmember vrange
 	vrem vsetattr vsim`

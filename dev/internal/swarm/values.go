@@ -41,10 +41,12 @@ var examples = map[string][]string{
 	"workload.NAME.popularity":       {`"zipf(0.99)"`, `"hot-key(0.6)"`, `"meta-kvcache"`},
 	"workload.NAME.write_popularity": {`"zipf(2)"`, `"uniform"`},
 	"workload.NAME.steps":            {`[{ at = "200ms", rate = "0/s" }, { at = "400ms", rate = "1k/s" }]`},
-	"workload.NAME.value_sizes":      {`[{ bytes = "10B", bytes_max = "1KB", weight = 9 }, { bytes = "1MB", weight = 1 }]`},
-	"workload.NAME.format":           {`"csv"`},
-	"workload.NAME.commands":         {`{ get = "hgetall", del = "skip" }`},
-	"workload.NAME.for":              {`"30ms"`, `"1s"`},
+	"workload.NAME.value_sizes": {
+		`[{ bytes = "10B", bytes_max = "1KB", weight = 9 }, { bytes = "1MB", weight = 1 }]`,
+	},
+	"workload.NAME.format":   {`"csv"`},
+	"workload.NAME.commands": {`{ get = "hgetall", del = "skip" }`},
+	"workload.NAME.for":      {`"30ms"`, `"1s"`},
 
 	"event.NAME.when":     {`"node.utilization.max > 1% for 200ms"`, `"throughput > 10/s"`},
 	"event.NAME.after":    {`"e0"`, `"pfail"`, `"election-started"`, `"election-won"`},
