@@ -4,7 +4,6 @@ import (
 	"math"
 	"math/bits"
 	"sync"
-	"time"
 
 	"hotslot/sim"
 )
@@ -31,7 +30,6 @@ type Arrivals struct {
 	clump      float64        // mean number of operations that start together; see [Spec.Clump]
 	profile    profile
 	onOff      periods
-	burst      burst // replaces the rate profile if burst.size > 0
 }
 
 // Increments are fixed-point numbers; the constant named "one" represents 1.0. Gaps
@@ -48,11 +46,6 @@ const (
 func NewArrivals(spec Spec, seed uint64, load int) *Arrivals {
 	a := &Arrivals{draws: sim.NewStream(seed, "load/arrivals").Sub(load), clump: spec.Clump}
 	lengths := sim.NewStream(seed, "load/periods").Sub(load)
-	if spec.Kind == burstKind {
-		a.burst = burst{uint64(spec.Size), spec.fromOr(spec.Every.Mean()), newPeriods(spec.Every, spec.Over, lengths,
-			func(every, over time.Duration) (_, _ time.Duration) { return min(over, every), every })}
-		return a
-	}
 	mean := 1.0
 	if spec.Arrivals != constantArrivals {
 		a.increments, mean = unitExponential()
@@ -65,11 +58,6 @@ func NewArrivals(spec Spec, seed uint64, load int) *Arrivals {
 
 // Next returns the start time of the next operation, or [sim.Never] if there are no more.
 func (a *Arrivals) Next() sim.Time {
-	if a.burst.size > 0 {
-		at := a.burst.at(a.n)
-		a.n++
-		return at
-	}
 	increment := uint64(one)
 	if a.increments != nil {
 		increment = uint64(a.increments.At(a.draws.At(a.n)))
@@ -195,21 +183,4 @@ func tableMean(table *sim.Quantiles) float64 {
 		width /= cells
 	}
 	return mean
-}
-
-// A burst starts a fixed number of operations in each period, either all at once or spread
-// evenly over the active part of the period. The from field is the start of the first
-// burst.
-type burst struct {
-	size    uint64
-	from    time.Duration
-	periods periods
-}
-
-// at returns the start time of operation n.
-func (b *burst) at(n uint64) sim.Time {
-	begin, over := b.periods.nth(n / b.size)
-	hi, lo := bits.Mul64(n%b.size, uint64(over))
-	spread, _ := bits.Div64(hi, lo, b.size)
-	return begin.Add(min(b.from+time.Duration(spread), sim.Never.Sub(begin)))
 }

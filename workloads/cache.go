@@ -37,16 +37,7 @@ type recordingID struct {
 
 // recordedKeys returns the key table for a recording.
 func (c *Cache) recordedKeys(r recordingID) *Keys {
-	return cached(c, c.files, r, func() *Keys {
-		names := r.Names()
-		return newKeys(naming{
-			list:     names,
-			count:    len(names),
-			fields:   []string{""},
-			copies:   copies{perKey: 1},
-			division: r.Division,
-		})
-	})
+	return cached(c, c.files, r, func() *Keys { return newKeys(listedNames(r.Names(), r.Division)) })
 }
 
 // zipfTable returns the table for a Zipf distribution.

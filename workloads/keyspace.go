@@ -50,7 +50,7 @@ func newKeyspace(o sourceBase, w *Workload) *keyspace {
 	count := spec.count() * max(1, len(spec.Fields))
 	k := &keyspace{
 		sourceBase: o,
-		numbers:    newNumbers(&o, spec.popularity(), w.popularity, count),
+		numbers:    newNumbers(&o, spec.Popularity, w.popularity, count),
 		sizes:      w.sizes,
 		mix:        mix,
 		fields:     max(1, len(spec.Fields)),

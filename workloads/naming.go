@@ -38,10 +38,6 @@ const maxWidth = 20
 // names returns the naming scheme of s. The number of primaries matters only for tag
 // templates, whose tags are chosen to spread evenly over the slot ranges of a new cluster.
 func (s Spec) names(primaries int) (naming, error) {
-	if s.Kind == counterKind {
-		shards := shardNames(s.Key, s.shards(), s.SameSlot)
-		return naming{list: shards, count: len(shards), fields: []string{""}, copies: copies{perKey: 1}}, nil
-	}
 	n := naming{list: s.KeyList, count: s.count(), fields: s.Fields, copies: s.copies()}
 	if s.Sample > 0 {
 		n.fullCount = s.Count
@@ -57,6 +53,11 @@ func (s Spec) names(primaries int) (naming, error) {
 		return naming{}, err
 	}
 	return n, nil
+}
+
+// listedNames returns the naming scheme of keys that have literal names and no copies.
+func listedNames(list []string, division slots.Division) naming {
+	return naming{list: list, count: len(list), fields: []string{""}, copies: copies{perKey: 1}, division: division}
 }
 
 // TypicalNameLength returns the approximate length of a key name if the workload has the
@@ -93,32 +94,6 @@ func (t Tags) names(primaries int) ([]string, error) {
 		names[i] = found[i].Tag
 	}
 	return names, nil
-}
-
-// shardNames returns the keys of a sharded counter. With one shard that is the key itself;
-// otherwise shard i has the suffix ":i".
-//
-// A hash tag would put all shards in one slot, so its braces are removed unless sameSlot
-// is set. With sameSlot, a key that has no tag is wrapped in braces.
-func shardNames(key string, shards int, sameSlot bool) []string {
-	if shards == 1 {
-		return []string{key}
-	}
-	if _, tagged := slots.Tag(key); sameSlot && !tagged {
-		key = "{" + key + "}"
-	}
-	for !sameSlot {
-		tag, tagged := slots.Tag(key)
-		if !tagged {
-			break
-		}
-		key = strings.Replace(key, "{"+tag+"}", tag, 1)
-	}
-	names := make([]string, shards)
-	for i := range names {
-		names[i] = key + ":" + strconv.Itoa(i)
-	}
-	return names
 }
 
 // parsePattern splits a key pattern into parts.

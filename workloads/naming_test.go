@@ -197,11 +197,11 @@ func TestParsePatternErrors(t *testing.T) {
 
 func mustNames(t *testing.T, spec Spec) naming {
 	t.Helper()
-	names, err := spec.names(3)
-	if err != nil {
+	w := &Workload{spec: spec}
+	if err := spec.Kind.Info().prepare(w, 3, NewCache()); err != nil {
 		t.Fatal(err)
 	}
-	return names
+	return w.keys.names
 }
 
 func distinct(s []slots.Slot) int {

@@ -179,8 +179,8 @@ func slope(shares [len(curveKeys)]float64, i int) float64 {
 	return (shares[i] - shares[i-1]) / (curveKeys[i] - curveKeys[i-1])
 }
 
-// kinds returns a selection of popularities whose samplers are monotonic.
-func kinds() []Popularity {
+// popularities returns a selection of popularities whose samplers are monotonic.
+func popularities() []Popularity {
 	list := []Popularity{
 		{Kind: "uniform"},
 		{Kind: "zipf", Theta: 0.99},
@@ -197,7 +197,7 @@ func kinds() []Popularity {
 func TestSamplersAreMonotonicAndInRange(t *testing.T) {
 	cache := NewCache()
 	rapid.Check(t, func(t *rapid.T) {
-		p := rapid.SampledFrom(kinds()).Draw(t, "popularity")
+		p := rapid.SampledFrom(popularities()).Draw(t, "popularity")
 		count := rapid.SampledFrom([]int{1, 2, 3, 10, 1000, 65_536, 1_000_000}).Draw(t, "count")
 		s := p.sampler(count, cache)
 		a, b := rapid.Uint64().Draw(t, "a"), rapid.Uint64().Draw(t, "b")
@@ -279,7 +279,7 @@ func TestScrambledZipf(t *testing.T) {
 }
 
 func TestTinyCounts(t *testing.T) {
-	for _, p := range append(kinds(),
+	for _, p := range append(popularities(),
 		Popularity{Kind: "latest", Theta: 1},
 		Popularity{Kind: "scrambled-zipf", Theta: 1},
 		Popularity{Kind: "hot-key", Share: 0},
@@ -295,7 +295,7 @@ func TestTinyCounts(t *testing.T) {
 }
 
 func TestPopularityCheck(t *testing.T) {
-	for _, p := range append(kinds(), Popularity{}, Popularity{Kind: "sequential"}) {
+	for _, p := range append(popularities(), Popularity{}, Popularity{Kind: "sequential"}) {
 		if err := p.check(); err != nil {
 			t.Errorf("%v: %v", p, err)
 		}

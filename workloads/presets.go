@@ -38,7 +38,7 @@ func memtier() Preset {
 	return Preset{"memtier",
 		"memtier_benchmark's defaults: 1 SET per 10 GETs, 32 B, 10 million keys; its 200 connections are workers = 200",
 		Spec{
-			Kind:       "keys",
+			Kind:       KindKeys,
 			KeyPattern: "memtier-%d",
 			Count:      10_000_001,
 			ValueSize:  32,
@@ -67,15 +67,23 @@ var presetNames = sync.OnceValue(func() (names []string) {
 func ycsb() []Preset {
 	zipf := Popularity{Kind: "scrambled-zipf", Theta: 0.99}
 	keys := func(read float64, popularity Popularity) Spec {
-		s := Spec{Kind: "keys", KeyPattern: "user%d", Count: 1000, ValueSize: 1000, Popularity: popularity}
+		s := Spec{Kind: KindKeys, KeyPattern: "user%d", Count: 1000, ValueSize: 1000, Popularity: popularity}
 		s.Mix = []Share{{"get", read}}
 		if read < 1 {
 			s.Mix = append(s.Mix, Share{"set", 1 - read})
 		}
 		return s
 	}
-	scans := Spec{Kind: "batch", KeyPattern: "user%d", Count: 1000, ValueSize: 1000, Popularity: zipf, Command: "mget",
-		Size: 50, Order: "given"}
+	scans := Spec{
+		Kind:       KindBatch,
+		KeyPattern: "user%d",
+		Count:      1000,
+		ValueSize:  1000,
+		Popularity: zipf,
+		Command:    "mget",
+		Size:       50,
+		Order:      "given",
+	}
 	return []Preset{
 		{"ycsb-a", "YCSB A: 50% reads, 50% updates", keys(0.5, zipf)},
 		{"ycsb-b", "YCSB B: 95% reads", keys(0.95, zipf)},
@@ -89,7 +97,7 @@ func ycsb() []Preset {
 // preset returns the workload of cluster c. It assumes one million keys, because the real
 // number was not published.
 func (c *twitterCluster) preset() Preset {
-	s := Spec{Kind: "keys", KeyPattern: "twitter:" + strconv.Itoa(c.number) + ":%d", Count: 1_000_000,
+	s := Spec{Kind: KindKeys, KeyPattern: "twitter:" + strconv.Itoa(c.number) + ":%d", Count: 1_000_000,
 		ValueSize: int64(c.value), Popularity: Popularity{Kind: "zipf", Theta: c.alpha}}
 	if c.alpha <= 0 {
 		s.Popularity = Popularity{Kind: "uniform"}
@@ -121,7 +129,7 @@ func meta() []Preset {
 	for i := range metaCaches {
 		m := &metaCaches[i]
 		all = append(all, Preset{"cachelib-" + m.name, "Meta: " + m.description, Spec{
-			Kind:       "keys",
+			Kind:       KindKeys,
 			KeyPattern: m.name + ":%d",
 			Count:      1_000_000,
 			ValueSize:  m.meanBytes,

@@ -7,21 +7,9 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/queue"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 	"hotslot/workloads/recording"
-)
-
-// Values of Spec.Kind.
-const (
-	counterKind = "counter"
-	keysKind    = "keys"
-	batchKind   = "batch"
-	burstKind   = "burst"
-	queueKind   = "queue"
-
-	recordedKind = "recorded"
 )
 
 // Values of Spec.Arrivals.
@@ -31,85 +19,85 @@ const (
 )
 
 // A Spec describes one workload. It corresponds to a [workload.NAME] table in a scenario
-// file, and the struct tags document each setting and the kinds of workload that it applies
-// to.
+// file, and the struct tags document each setting. [KindInfo.Settings] lists those that a
+// kind of workload accepts.
 type Spec struct {
 	Name string
-	Kind string `toml:"kind" common:"true" choices:"counter, keys, batch, burst, queue, recorded" about:"type of workload"`
+	Kind Kind `toml:"kind" common:"true" list:"workloads" about:"type of workload; see simulate list workloads"`
 
 	// Key is the key of a counter. Other kinds name their keys with KeyPattern, in which %d
 	// is the key number from 0 to Count-1 (%016d pads it to 16 digits), %t is the tag, %f
 	// is the field and %% is a percent sign. KeyList replaces the pattern with a list of
 	// literal names.
-	Key        string     `toml:"key" common:"true" only:"counter" about:"name of the counter's key, such as \"page:view:count\""`
-	KeyPattern string     `toml:"keys" common:"true" only:"keys, batch, burst, queue" about:"key name template, such as \"product:%d\", where %d is a number, %t a tag and %f a field; or a list of key names"`
+	Key        string     `toml:"key" common:"true" about:"name of the counter's key, such as \"page:view:count\""`
+	KeyPattern string     `toml:"keys" common:"true" about:"key name template, such as \"product:%d\", where %d is a number, %t a tag and %f a field; or a list of key names"`
 	KeyList    []string   // set if the keys setting is a list
-	Count      int        `toml:"count" common:"true" default:"1" range:"1 to 100000000000" only:"keys, batch, burst, queue" about:"number of values for %d, which runs from 0 to count-1; above 50 million keys, only a sample is simulated"`
+	Count      int        `toml:"count" common:"true" default:"1" range:"1 to 100000000000" about:"number of values for %d, which runs from 0 to count-1; above 50 million keys, only a sample is simulated"`
 	Sample     int        // how many of the Count keys to simulate; 0 simulates all of them
-	Fields     []string   `toml:"fields" only:"keys, batch, burst" about:"values for %f, such as [\"name\", \"price\"]; every key number is combined with every field"`
-	Tags       Tags       `toml:"tags" only:"keys, batch, burst, queue" about:"values for %t: a number of tags, or a table of the settings below"`
-	Popularity Popularity `toml:"popularity" common:"true" only:"keys, batch, queue" about:"key popularity distribution: \"uniform\" (the default), \"zipf(0.99)\", \"hot-key(0.6)\", or a name from simulate list curves"`
+	Fields     []string   `toml:"fields" about:"values for %f, such as [\"name\", \"price\"]; every key number is combined with every field"`
+	Tags       Tags       `toml:"tags" about:"values for %t: a number of tags, or a table of the settings below"`
+	Popularity Popularity `toml:"popularity" common:"true" about:"key popularity distribution: \"uniform\" (the default), \"zipf(0.99)\", \"hot-key(0.6)\", or a name from simulate list curves"`
 	// Distribution is the method that maps keys to primaries. It comes from the cluster's settings.
 	Distribution    slots.Distribution
-	WritePopularity *Popularity `toml:"write_popularity" only:"keys" about:"key popularity distribution for writes; defaults to popularity"`
+	WritePopularity *Popularity `toml:"write_popularity" about:"key popularity distribution for writes; defaults to popularity"`
 
-	Rate      float64          `toml:"rate" common:"true" unit:"/s" range-recorded:"above 0" only:"counter, keys, batch, recorded, queue" also:"qps, ops, rps" about:"offered load of an open-loop workload, such as \"120k/s\"; set either rate or workers"`
-	Arrivals  string           `toml:"arrivals" default:"poisson" choices:"poisson, constant" only:"counter, keys, batch, recorded, queue" about:"with rate, whether operations arrive at random (poisson) or at fixed intervals"`
-	Steps     []Step           `toml:"steps" only:"counter, keys, batch, recorded, queue" about:"scheduled changes to rate, such as [{ at = \"5s\", rate = \"10k/s\" }]"`
-	Ramp      *Ramp            `toml:"ramp" only:"counter, keys, batch, recorded, queue" about:"linear change from rate to another rate"`
-	Clump     float64          `toml:"clump" default:"1" range:"1 to 4096" only:"counter, keys, batch" about:"with rate, mean number of operations that one process starts at the same instant; with client.pipelined, they share socket reads"`
-	OnOff     *OnOff           `toml:"on_off" only:"counter, keys, batch, recorded, queue" about:"alternates between periods of traffic at rate and idle periods"`
-	Workers   int              `toml:"workers" common:"true" range:"1 to 1000000" only:"counter, keys, batch" about:"number of closed-loop clients, each of which waits for a reply before its next operation; set either workers or rate"`
-	ThinkTime sim.Distribution `toml:"think_time" only:"counter, keys, batch" about:"how long a worker pauses after each reply; can be a distribution"`
-	Pipeline  int              `toml:"pipeline" default:"1" range:"1 to 4096" only:"counter, keys, batch" about:"number of commands that a worker sends at once"`
+	Rate      float64          `toml:"rate" common:"true" unit:"/s" range-recorded:"above 0" also:"qps, ops, rps" about:"offered load of an open-loop workload, such as \"120k/s\"; set either rate or workers"`
+	Arrivals  string           `toml:"arrivals" default:"poisson" choices:"poisson, constant" about:"with rate, whether operations arrive at random (poisson) or at fixed intervals"`
+	Steps     []Step           `toml:"steps" about:"scheduled changes to rate, such as [{ at = \"5s\", rate = \"10k/s\" }]"`
+	Ramp      *Ramp            `toml:"ramp" about:"linear change from rate to another rate"`
+	Clump     float64          `toml:"clump" default:"1" range:"1 to 4096" about:"with rate, mean number of operations that one process starts at the same instant; with client.pipelined, they share socket reads"`
+	OnOff     *OnOff           `toml:"on_off" about:"alternates between periods of traffic at rate and idle periods"`
+	Workers   int              `toml:"workers" common:"true" range:"1 to 1000000" about:"number of closed-loop clients, each of which waits for a reply before its next operation; set either workers or rate"`
+	ThinkTime sim.Distribution `toml:"think_time" about:"how long a worker pauses after each reply; can be a distribution"`
+	Pipeline  int              `toml:"pipeline" default:"1" range:"1 to 4096" about:"number of commands that a worker sends at once"`
 
-	Mix              []Share          `toml:"mix" common:"true" only:"keys" about:"fraction of operations for each command, adding up to 1, such as { get = 0.9, set = 0.1 }; see simulate list commands"`
-	ReadRate         float64          `toml:"read_rate" unit:"/s" only:"counter" about:"rate at which the counter's total is read, such as \"10/s\""`
+	Mix              []Share          `toml:"mix" common:"true" about:"fraction of operations for each command, adding up to 1, such as { get = 0.9, set = 0.1 }; see simulate list commands"`
+	ReadRate         float64          `toml:"read_rate" unit:"/s" about:"rate at which the counter's total is read, such as \"10/s\""`
 	ValueSize        int64            `toml:"value_size" common:"true" default:"100B" unit:"bytes" range:"0 to 512MiB" about:"size of each value or, for collections, of each element"`
-	ValueSizes       []SizeShare      `toml:"value_sizes" only:"keys" about:"weighted value sizes, such as [{ bytes = \"100B\", bytes_max = \"1KB\", weight = 9 }]"`
+	ValueSizes       []SizeShare      `toml:"value_sizes" about:"weighted value sizes, such as [{ bytes = \"100B\", bytes_max = \"1KB\", weight = 9 }]"`
 	StoredSize       int64            `toml:"stored_size" unit:"bytes" range:"0 to 4294966272" about:"total stored size of each key, for commands that read or write only part of the value"`
 	Elements         int              `toml:"elements" range:"0 to 4294967295" about:"makes each key a collection with this many elements, under 4 GiB in total; 0 means a string"`
 	Type             string           `toml:"type" choices:"hash, list, set, zset, stream" about:"collection type, hash by default; lists and streams always grow and shrink, and may start empty"`
 	Grows            *bool            `toml:"grows" about:"whether writes add new members to a hash, set or zset; by default, only if it starts empty or a command removes members"`
 	DistinctIntegers int              `toml:"distinct_integers" range:"0 to 10000" about:"makes values integers with this many distinct values, so that nodes can use shared integer objects"`
-	TTL              sim.Distribution `toml:"ttl" common:"true" only:"keys, batch, burst, recorded" bare:"s" about:"TTL applied by SETEX, EXPIRE and scripts; by default, keys do not expire during the run; can be a distribution"`
-	Command          string           `toml:"command" default-batch:"mget" default-burst:"set" only:"batch, burst" about:"command that each operation runs, such as \"mset\" or \"del\"; a burst can also use \"publish\""`
-	Size             int              `toml:"size" range-batch:"1 to 4096" range-burst:"1 to 200000000" only:"batch, burst" about:"batch: keys per operation; burst: operations per burst"`
-	Order            string           `toml:"order" default-batch:"random" choices:"random, given, shuffled" only:"batch" about:"how a batch picks its keys: by popularity (random), consecutively (given), or consecutively and then shuffled (shuffled)"`
+	TTL              sim.Distribution `toml:"ttl" common:"true" bare:"s" about:"TTL applied by SETEX, EXPIRE and scripts; by default, keys do not expire during the run; can be a distribution"`
+	Command          string           `toml:"command" default-batch:"mget" default-burst:"set" about:"command that each operation runs, such as \"mset\" or \"del\"; a burst can also use \"publish\""`
+	Size             int              `toml:"size" range-batch:"1 to 4096" range-burst:"1 to 200000000" about:"batch: keys per operation; burst: operations per burst"`
+	Order            string           `toml:"order" default-batch:"random" choices:"random, given, shuffled" about:"how a batch picks its keys: by popularity (random), consecutively (given), or consecutively and then shuffled (shuffled)"`
 
-	Counts     map[string]int `toml:"counts" only:"keys, batch, burst" about:"number of elements that a command reads, adds, removes, or keeps when it trims, such as { zrevrange = 10 }"`
-	Pages      map[string]int `toml:"pages" only:"keys, burst" about:"number of times that an operation sends a command, one after another, such as { hscan = 30 }; its latency covers all of them"`
-	MaxLength  int            `toml:"max_length" range:"0 to 1000000000" only:"keys, batch, burst, queue" also:"maxlen" about:"number of entries to which XADD trims its stream (MAXLEN); 0 means no limit"`
-	Script     []string       `toml:"script" only:"keys, batch, burst" also:"transaction, lua" about:"commands that EVAL, EVALSHA, FCALL or EXEC runs, each with an optional count, such as [\"zadd\", \"zrange 10\"]"`
-	ScriptTime time.Duration  `toml:"script_time" range:"0s to 1h" only:"keys, batch, burst" about:"measured execution time of the script or transaction; by default, the sum of its commands"`
+	Counts     map[string]int `toml:"counts" about:"number of elements that a command reads, adds, removes, or keeps when it trims, such as { zrevrange = 10 }"`
+	Pages      map[string]int `toml:"pages" about:"number of times that an operation sends a command, one after another, such as { hscan = 30 }; its latency covers all of them"`
+	MaxLength  int            `toml:"max_length" range:"0 to 1000000000" also:"maxlen" about:"number of entries to which XADD trims its stream (MAXLEN); 0 means no limit"`
+	Script     []string       `toml:"script" also:"transaction, lua" about:"commands that EVAL, EVALSHA, FCALL or EXEC runs, each with an optional count, such as [\"zadd\", \"zrange 10\"]"`
+	ScriptTime time.Duration  `toml:"script_time" range:"0s to 1h" about:"measured execution time of the script or transaction; by default, the sum of its commands"`
 	// Custom holds the commands that the scenario declares, by lowercase name.
 	Custom map[string]wire.Command
 
-	Every sim.Distribution `toml:"every" range:"above 0" only:"burst" about:"interval between bursts; can be a distribution"`
-	Over  sim.Distribution `toml:"over" only:"burst" about:"time over which each burst is spread; by default, its operations arrive all at once; can be a distribution"`
+	Every sim.Distribution `toml:"every" range:"above 0" about:"interval between bursts; can be a distribution"`
+	Over  sim.Distribution `toml:"over" about:"time over which each burst is spread; by default, its operations arrive all at once; can be a distribution"`
 
-	Protocol       string           `toml:"protocol" default-queue:"list" choices:"list, reliable-list, sorted-set, stream, bullmq" only:"queue" about:"commands that add, take and finish a job; the default, list, uses LPUSH and BRPOP"`
-	Consumers      int              `toml:"consumers" default-queue:"10" range:"1 to 100000" only:"queue" about:"number of consumers, 10 by default, divided evenly among the queues; each processes one job at a time"`
-	ProcessingTime sim.Distribution `toml:"processing_time" only:"queue" about:"time that a consumer needs for each job; can be a distribution"`
-	BlockTimeout   time.Duration    `toml:"block_timeout" only:"keys, batch, queue" about:"timeout of a consumer's blocking command, after which the consumer sends it again; 0 means no timeout"`
-	ConsumerGroup  string           `toml:"consumer_group" only:"keys, batch, queue" about:"name of the consumers' group on a stream; each group receives every entry, and consumers in one group compete"`
+	Protocol       string           `toml:"protocol" default-queue:"list" choices:"list, reliable-list, sorted-set, stream, bullmq" about:"commands that add, take and finish a job; the default, list, uses LPUSH and BRPOP"`
+	Consumers      int              `toml:"consumers" default-queue:"10" range:"1 to 100000" about:"number of consumers, 10 by default, divided evenly among the queues; each processes one job at a time"`
+	ProcessingTime sim.Distribution `toml:"processing_time" about:"time that a consumer needs for each job; can be a distribution"`
+	BlockTimeout   time.Duration    `toml:"block_timeout" about:"timeout of a consumer's blocking command, after which the consumer sends it again; 0 means no timeout"`
+	ConsumerGroup  string           `toml:"consumer_group" about:"name of the consumers' group on a stream; each group receives every entry, and consumers in one group compete"`
 
 	// Recording is the parsed and validated content of File. Its commands are replayed at
 	// their recorded times, or at Rate if that is set.
 	Recording *recording.Recording
-	File      string            `toml:"file" only:"recorded" about:"file of commands captured from a real server, relative to the scenario's directory"`
-	Format    recording.Format  `toml:"format" choices:"monitor, csv" only:"recorded" about:"file format, either redis-cli monitor output or CSV; detected automatically by default"`
-	Commands  map[string]string `toml:"commands" only:"recorded" about:"maps unknown commands to simulated ones or to \"skip\", such as { \"json.get\" = \"get\", \"bf.add\" = \"skip\" }"`
-	Speed     float64           `toml:"speed" range:"0.000001 to 1000000" only:"recorded" about:"replay speed, 1 by default; 2 replays twice as fast as recorded"`
-	From      *time.Duration    `toml:"from" only:"burst, recorded" about:"burst: time of the first burst (default: after one interval); recorded: offset into the recording at which the replay starts"`
-	For       time.Duration     `toml:"for" range:"above 0" only:"recorded" about:"length of the recording to replay; by default, the rest of the file"`
-	Loop      bool              `toml:"loop" only:"recorded" about:"restart the replay when it ends"`
+	File      string            `toml:"file" about:"file of commands captured from a real server, relative to the scenario's directory"`
+	Format    recording.Format  `toml:"format" choices:"monitor, csv" about:"file format, either redis-cli monitor output or CSV; detected automatically by default"`
+	Commands  map[string]string `toml:"commands" about:"maps unknown commands to simulated ones or to \"skip\", such as { \"json.get\" = \"get\", \"bf.add\" = \"skip\" }"`
+	Speed     float64           `toml:"speed" range:"0.000001 to 1000000" about:"replay speed, 1 by default; 2 replays twice as fast as recorded"`
+	From      *time.Duration    `toml:"from" about:"burst: time of the first burst (default: after one interval); recorded: offset into the recording at which the replay starts"`
+	For       time.Duration     `toml:"for" range:"above 0" about:"length of the recording to replay; by default, the rest of the file"`
+	Loop      bool              `toml:"loop" about:"restart the replay when it ends"`
 
-	Shards      int  `toml:"shards" common:"true" default:"1" range:"1 to 4096" only:"counter, keys, batch, burst, queue" about:"number of keys in different slots that each key is split across; a read of the whole value visits all of them"`
-	ShardedKeys int  `toml:"sharded_keys" range:"0 to 50000000" only:"keys, queue" about:"shard only this many keys, which are the hottest with zipf, hot-set and hot-key popularity; 0 shards all keys"`
-	SameSlot    bool `toml:"same_slot" only:"counter, batch" about:"keep an operation's keys in one slot: a counter's shards get the same hash tag, and a batch picks keys with the same %t"`
-	Copies      int  `toml:"copies" default:"1" range:"1 to 4096" only:"keys, batch" about:"number of copies of each key; a read uses one copy and a write updates all of them"`
-	CopiedKeys  int  `toml:"copied_keys" range:"0 to 50000000" only:"keys, batch" about:"copy only this many keys, which are the hottest with zipf, hot-set and hot-key popularity; 0 copies all keys"`
+	Shards      int  `toml:"shards" common:"true" default:"1" range:"1 to 4096" about:"number of keys in different slots that each key is split across; a read of the whole value visits all of them"`
+	ShardedKeys int  `toml:"sharded_keys" range:"0 to 50000000" about:"shard only this many keys, which are the hottest with zipf, hot-set and hot-key popularity; 0 shards all keys"`
+	SameSlot    bool `toml:"same_slot" about:"keep an operation's keys in one slot: a counter's shards get the same hash tag, and a batch picks keys with the same %t"`
+	Copies      int  `toml:"copies" default:"1" range:"1 to 4096" about:"number of copies of each key; a read uses one copy and a write updates all of them"`
+	CopiedKeys  int  `toml:"copied_keys" range:"0 to 50000000" about:"copy only this many keys, which are the hottest with zipf, hot-set and hot-key popularity; 0 copies all keys"`
 }
 
 // StoredBytes returns the size of a key's stored value in bytes.
@@ -132,19 +120,15 @@ func (s Spec) Scale(factor float64) Spec {
 		ramp.To *= factor
 		s.Ramp = &ramp
 	}
-	scale := func(n int) int { return max(1, int(math.Round(float64(n)*factor))) }
 	if s.Workers > 0 && s.ConsumerProtocol() == nil { // Consumers add no load of their own.
-		s.Workers = scale(s.Workers)
+		s.Workers = scaleCount(s.Workers, factor)
 	}
-	if s.Kind == burstKind {
-		s.Size = scale(s.Size)
-	}
-	if s.Kind == recordedKind && s.Rate == 0 {
-		s.Speed = s.speed() * factor
-		s.Loop = s.Loop || factor > 1 // a faster replay would otherwise end early
-	}
+	s.Kind.Info().scale(&s, factor)
 	return s
 }
+
+// scaleCount returns n times factor, rounded to a whole number that is at least 1.
+func scaleCount(n int, factor float64) int { return max(1, int(math.Round(float64(n)*factor))) }
 
 // Tags defines the values of %t in a key pattern. Key number i gets tag i modulo the number
 // of tags.
@@ -222,14 +206,6 @@ func (s Spec) division(primaries int) slots.Division {
 	return slots.Division{Primaries: primaries, By: s.Distribution}
 }
 
-// popularity returns the key popularity. Bursts always access keys sequentially.
-func (s Spec) popularity() Popularity {
-	if s.Kind == burstKind {
-		return Popularity{Kind: "sequential"}
-	}
-	return s.Popularity
-}
-
 // writePopularity returns the key popularity for writes.
 func (s Spec) writePopularity() Popularity {
 	if s.WritePopularity == nil {
@@ -240,16 +216,4 @@ func (s Spec) writePopularity() Popularity {
 
 // shares returns the command mix. It returns nil for counters and recordings, whose
 // commands are not configurable.
-func (s Spec) shares() []Share {
-	switch s.Kind {
-	case keysKind:
-		return s.Mix
-	case batchKind, burstKind:
-		return []Share{{s.Command, 1}}
-	case queueKind:
-		if p := queue.LookupProtocol(s.Protocol); p != nil {
-			return []Share{{p.Requests[queue.Add].Command, 1}}
-		}
-	}
-	return nil
-}
+func (s *Spec) shares() []Share { return s.Kind.Info().shares(s) }

@@ -17,32 +17,16 @@ const (
 
 // Validate returns the errors in s that can be found without knowing the cluster, joined
 // with [errors.Join]. It is cheap, because it builds no tables.
-func (s Spec) Validate() error {
-	switch s.Kind {
-	case counterKind:
-		return errors.Join(s.checkCounter(), s.checkRates())
-	case keysKind:
-		return errors.Join(s.checkKeys(), s.checkCommands(), s.Popularity.check(), s.writePopularity().check(),
-			s.checkSizes(), checkAtMost("copies", s.Copies, maxKeysPerOp), s.checkRates(), s.checkConsumers())
-	case batchKind:
-		return errors.Join(s.checkKeys(), s.checkCommands(), s.Popularity.check(),
-			s.checkBatch(), s.checkRates(), s.checkConsumers())
-	case queueKind:
-		return errors.Join(s.checkKeys(), s.Popularity.check(), s.checkRates(), s.checkConsumers())
-	case burstKind:
-		return errors.Join(s.checkKeys(), s.checkCommands(), s.checkBurst())
-	case recordedKind:
-		return errors.Join(s.checkRecorded(), s.checkRates())
-	}
-	return fmt.Errorf("unknown workload kind %q", s.Kind)
+func (s Spec) Validate() error { return s.Kind.Info().validate(&s) }
+
+// A SettingError is an error from [Spec.Validate] that changing one setting would fix. The scenario
+// loader reports the first one at that setting's line, even if the workload has other errors.
+type SettingError struct {
+	Setting string // key in the [workload.NAME] table
+	Msg     string // what is wrong, and what to write instead
 }
 
-func (s Spec) checkCounter() error {
-	if s.Key == "" {
-		return errors.New("a counter needs a key")
-	}
-	return checkAtMost("shards", s.shards(), maxKeysPerOp)
-}
+func (e *SettingError) Error() string { return e.Setting + ": " + e.Msg }
 
 // checkKeys checks that the key pattern gives every key a unique name and that each of its
 // verbs has values.
@@ -110,38 +94,6 @@ func (s Spec) checkCommands() error {
 		errs = append(errs, checkRange("share of "+share.Command, share.Share, 0, 1))
 	}
 	return errors.Join(errs...)
-}
-
-func (s Spec) checkBatch() error {
-	var errs []error
-	fields := max(1, len(s.Fields))
-	switch s.Order {
-	case "", orderRandom, orderGiven, orderShuffled:
-	default:
-		errs = append(errs, fmt.Errorf("unknown batch order %q", s.Order))
-	}
-	if s.Size < 0 || s.Size%fields != 0 {
-		errs = append(errs, fmt.Errorf("batch size %d is not a multiple of the number of fields (%d)", s.Size, fields))
-	}
-	if s.Copies > 1 {
-		errs = append(errs, checkAtMost("keys per batch, including copies", s.copies().total(max(s.Size, fields)),
-			maxKeysPerOp))
-	}
-	return errors.Join(append(errs, checkAtMost("keys per batch", s.Size, min(s.count()*fields, maxKeysPerOp)))...)
-}
-
-func (s Spec) checkBurst() error {
-	switch {
-	case s.Size < 1:
-		return fmt.Errorf("burst size is %d: must be at least 1", s.Size)
-	case s.Every.Mean() <= 0:
-		return fmt.Errorf("burst interval is %v: must be above 0", s.Every)
-	case s.Over.Mean() < 0 || s.Over.Mean() > s.Every.Mean():
-		return fmt.Errorf("burst duration is %v: must be from 0 to the burst interval of %v", s.Over, s.Every)
-	case s.Copies > 1:
-		return errors.New("bursts do not support copies")
-	}
-	return nil
 }
 
 // checkRates validates the settings of the arrival process.

@@ -50,7 +50,8 @@ func TestInvalidSpecs(t *testing.T) {
 		{products, func(s *Spec) { s.Popularity.Theta = 6 }, []string{"zipf exponent is 6"}},
 
 		{mget, func(s *Spec) { s.Order, s.Size = "sorted", 2000 },
-			[]string{`order "sorted"`, "2000 keys per batch"}},
+			[]string{`order "sorted"`, "size: each operation uses 2000 keys, but the workload has only 1000"}},
+		{mget, func(s *Spec) { s.Count, s.Size = 100_000, 70_000 }, []string{"70000 keys per batch"}},
 		{mget, func(s *Spec) { s.KeyPattern, s.Fields, s.Size = "%d%f", []string{"a", "b"}, 3 },
 			[]string{"not a multiple"}},
 		{mget, func(s *Spec) { s.Size, s.Copies = 1000, 70 },
@@ -58,7 +59,8 @@ func TestInvalidSpecs(t *testing.T) {
 
 		{burst, func(s *Spec) { s.Size = 0 }, []string{"burst size is 0"}},
 		{burst, func(s *Spec) { s.Every.A = 0 }, []string{"interval is 0s"}},
-		{burst, func(s *Spec) { s.Over.A = 2e9 }, []string{"duration is 2s"}},
+		{burst, func(s *Spec) { s.Over.A = 2e9 }, []string{"over: 2s is longer than the burst interval"}},
+		{burst, func(s *Spec) { s.Over.A = -1 }, []string{"duration is -1ns"}},
 		{burst, func(s *Spec) { s.Copies = 2 }, []string{"do not support copies"}},
 	} {
 		spec := with(tt.spec, tt.change)

@@ -37,11 +37,20 @@ func SpansShards(c wire.Command) bool {
 // PagesOf returns how many times in a row an operation sends c. It is at least 1.
 func (s *Spec) PagesOf(c wire.Command) int { return max(1, s.valueFor(s.Pages, c)) }
 
+// BatchSize returns the number of distinct keys in an operation, not counting shards and copies. It
+// is 1 unless the kind is [KindInfo.Batched].
+func (s *Spec) BatchSize() int {
+	if s.Kind.Info().Batched {
+		return max(1, s.Size)
+	}
+	return 1
+}
+
 // KeysPerOp returns the mean number of keys that an operation uses, counting every shard that it
 // visits but only one copy.
 func (s *Spec) KeysPerOp() float64 {
-	if s.Kind == batchKind {
-		return float64(max(1, s.Size))
+	if s.Kind.Info().Batched {
+		return float64(s.BatchSize())
 	}
 	return s.meanOverMix(func(c wire.Command) float64 {
 		if SpansShards(c) && s.ShardedKeys == 0 {
@@ -61,11 +70,8 @@ func (s *Spec) WorkPerOp(keysPerNode float64) float64 {
 	if s.Polls() {
 		return 0
 	}
-	keys, elements := 1.0, float64(s.Elements)*float64(s.shards())
-	if s.Kind == batchKind {
-		keys = s.KeysPerOp()
-	}
-	return keys * s.meanOverMix(func(c wire.Command) float64 {
+	elements := float64(s.Elements) * float64(s.shards())
+	return float64(s.BatchSize()) * s.meanOverMix(func(c wire.Command) float64 {
 		requested := float64(c.Count(s.CountOf(c))) * float64(s.PagesOf(c))
 		switch {
 		case c.Complexity() == wire.PerKey:
@@ -87,7 +93,7 @@ func (s *Spec) WorkPerOp(keysPerNode float64) float64 {
 // their keys, test one with a command such as SETNX, pause, and try again. Their attempts are a
 // cost and not useful work. A script counts if it starts with such a test.
 func (s *Spec) Polls() bool {
-	if s.Kind != keysKind || s.Workers <= s.count() || s.ThinkTime.Mean() == 0 {
+	if !s.Kind.Accepts("mix") || s.Workers <= s.count() || s.ThinkTime.Mean() == 0 {
 		return false
 	}
 	sent := s.Sent()

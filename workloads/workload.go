@@ -14,13 +14,8 @@
 //
 // # Kinds of workload
 //
-//   - counter: INCR on one key, or on a random shard of it, with optional reads of the
-//     total.
-//   - keys: single-key operations with a configurable popularity and command mix.
-//   - batch: multi-key operations such as MGET.
-//   - burst: periodic spikes of operations, as a batch job produces.
-//   - queue: producers that add jobs, and consumers that block until there is one.
-//   - recorded: a replay of traffic captured from a real server; see package [recording].
+// The [Kind] of a workload determines which settings it accepts and which operations it
+// generates. [Kinds] lists them.
 //
 // # Key popularity
 //
@@ -89,29 +84,12 @@ func Build(spec Spec, primaries int, cache *Cache) (*Workload, error) {
 	if err := cmp.Or(spec.Validate(), spec.ValidateTags(primaries)); err != nil {
 		return nil, err
 	}
-	division := spec.division(primaries)
-	var ttl *sim.Quantiles
+	w := &Workload{spec: spec}
 	if spec.TTL != (sim.Distribution{}) {
-		ttl = spec.TTL.Quantiles()
+		w.ttl = spec.TTL.Quantiles()
 	}
-	if spec.Kind == recordedKind {
-		return &Workload{spec: spec, keys: cache.recordedKeys(recordingID{spec.Recording, division}), ttl: ttl}, nil
-	}
-	names, err := spec.names(primaries)
-	if err != nil {
+	if err := spec.Kind.Info().prepare(w, primaries, cache); err != nil {
 		return nil, err
-	}
-	names.division = division
-	w := &Workload{
-		spec:       spec,
-		keys:       cache.namedKeys(names),
-		popularity: spec.sampler(spec.popularity(), cache),
-		mix:        newMix(&spec),
-		sizes:      newSizes(spec),
-		ttl:        ttl,
-	}
-	if spec.WritePopularity != nil {
-		w.writePopularity = spec.sampler(*spec.WritePopularity, cache)
 	}
 	return w, nil
 }
@@ -140,37 +118,24 @@ func (w *Workload) StoredBytes(key int) int64 {
 // is the run-wide ID of the workload's first key. If the workload describes a script, its
 // operations refer to it by the number first/MaxLoads + 1.
 func (w *Workload) Loads(seed uint64, first int, base wire.Key) []Load {
-	o := sourceBase{seed: seed, load: first, firstKey: base,
-		keys: w.keys, valueBytes: uint32(w.spec.ValueSize),
-		spec: &w.spec}
-	if w.spec.Kind != queueKind && w.spec.ConsumerProtocol() != nil {
+	o := sourceBase{
+		seed:       seed,
+		load:       first,
+		firstKey:   base,
+		keys:       w.keys,
+		valueBytes: uint32(w.spec.ValueSize),
+		spec:       &w.spec,
+	}
+	if w.spec.blockingWorkers().protocol != nil {
 		return []Load{w.consumerLoad(o, queue.NoProducer)}
 	}
-	switch w.spec.Kind {
-	case queueKind:
-		producers := w.newLoad(o, newKeyspace(o, w))
-		o.load++
-		return []Load{producers, w.consumerLoad(o, producers.Number)}
-	case counterKind:
-		loads := []Load{w.newLoad(o, newCounterWrites(o))}
-		if w.spec.ReadRate > 0 {
-			o.load++
-			loads = append(loads, w.counterReadLoad(o))
-		}
-		return loads
-	case batchKind:
-		return []Load{w.newLoad(o, newBatch(o, w.spec, w.mix[0].command, w.popularity))}
-	case recordedKind:
-		r := newReplay(o, w.spec)
-		return []Load{{Name: w.spec.Name, Number: o.load, Source: w.withTTL(o, r), Arrivals: r, Err: r.Err}}
-	}
-	return []Load{w.newLoad(o, newKeyspace(o, w))}
+	return w.spec.Kind.Info().loads(w, o)
 }
 
 // newLoad returns an open-loop or closed-loop load for source, as the spec requires.
 func (w *Workload) newLoad(o sourceBase, source Source) Load {
-	l := Load{Name: w.spec.Name, Number: o.load, Source: w.withTTL(o, source)}
-	if w.spec.Workers > 0 && w.spec.Kind != burstKind {
+	l := w.scheduledLoad(o, source, nil)
+	if w.spec.Workers > 0 {
 		l.Workers = w.spec.Workers
 		l.ThinkTime = w.spec.ThinkTime
 		l.Pipeline = max(1, w.spec.Pipeline)
@@ -180,14 +145,7 @@ func (w *Workload) newLoad(o sourceBase, source Source) Load {
 	return l
 }
 
-// counterReadLoad returns the load that reads a counter. It is always open loop with a
-// fixed rate, regardless of how the increments are generated.
-func (w *Workload) counterReadLoad(o sourceBase) Load {
-	steady := Spec{Rate: w.spec.ReadRate, Arrivals: w.spec.Arrivals}
-	return Load{
-		Name:     w.spec.Name,
-		Number:   o.load,
-		Source:   &counterReads{o},
-		Arrivals: NewArrivals(steady, o.seed, o.load),
-	}
+// scheduledLoad returns a load whose operations come from source and start at the given times.
+func (w *Workload) scheduledLoad(o sourceBase, source Source, times Schedule) Load {
+	return Load{Name: w.spec.Name, Number: o.load, Source: w.withTTL(o, source), Arrivals: times}
 }

@@ -30,7 +30,8 @@ func newWorkload(w *scenario.Workload, primaries int, cache *workloads.Cache) (*
 	if err != nil {
 		return nil, err
 	}
-	if w.Workers > 0 || w.HasScript() || !slices.Contains([]string{"counter", "keys", "batch"}, w.Kind) {
+	supported := []workloads.Kind{workloads.KindCounter, workloads.KindKeys, workloads.KindBatch}
+	if w.Workers > 0 || w.HasScript() || !slices.Contains(supported, w.Kind) {
 		return nil,
 			errors.New("only counter, keys and batch workloads with a rate and without scripts can run on real servers")
 	}
@@ -40,7 +41,7 @@ func newWorkload(w *scenario.Workload, primaries int, cache *workloads.Cache) (*
 		data.valueType = cmp.Or(w.Type, "hash")
 		valueBytes -= len(data.member(0))
 	}
-	if w.Kind == "counter" {
+	if w.Kind == workloads.KindCounter {
 		sent, valueBytes = []wire.Command{wire.INCR, wire.GET, wire.MGET}, 1
 	}
 	data.value = strings.Repeat("0", max(1, valueBytes))

@@ -110,7 +110,7 @@ func withoutTags(name string) string { return strings.NewReplacer("{", "", "}", 
 // groupsByNumber reports whether w has a key pattern, and each of its operations uses keys
 // with the same number.
 func groupsByNumber(w *scenario.Workload) bool {
-	return w.Count > 1 && w.KeyPattern != "" && (w.Kind != "batch" || w.Size <= max(1, len(w.Fields)))
+	return w.Count > 1 && w.KeyPattern != "" && w.BatchSize() <= max(1, len(w.Fields))
 }
 
 // hasTag reports whether a key or key pattern has the given hash tag.

@@ -221,12 +221,12 @@ func (p *problem) anyEvent(f func(*fault.Event) bool) bool {
 // readShare returns the share of w's operations that a replica could serve.
 func readShare(w *scenario.Workload) float64 {
 	switch w.Kind {
-	case "counter":
+	case workloads.KindCounter:
 		if w.Workers > 0 || w.ReadRate == 0 {
 			return 0
 		}
 		return w.ReadRate / (w.ReadRate + w.Rate)
-	case "recorded":
+	case workloads.KindRecorded:
 		return 1 // unknown, so let the simulation decide
 	}
 	return shareOf(w, func(c wire.Command) bool { return !c.Writes() && !c.Publishes() })
@@ -241,9 +241,9 @@ func isCacheable(w *scenario.Workload) bool {
 	return isReadHeavy(w) && (w.Sent() == nil || sends(w, wire.Command.IsCacheable))
 }
 
-// mixOf returns the commands of a keys, batch or burst workload with their shares.
+// mixOf returns the commands that w's settings name, with their shares.
 func mixOf(w *scenario.Workload) []workloads.Share {
-	if w.Kind == "batch" || w.Kind == "burst" {
+	if w.Kind.Accepts("command") {
 		return []workloads.Share{{Command: w.Command, Share: 1}}
 	}
 	return w.Mix
@@ -277,7 +277,7 @@ func isScript(c wire.Command) bool { return c.Complexity() == wire.Scripted }
 // isAtomic reports whether an operation of w uses several keys and would mean something
 // else if it were split into several commands.
 func isAtomic(w *scenario.Workload) bool {
-	return w.Kind == "batch" && w.Size > 1 && (sends(w, wire.Command.IsMultiKey) || sends(w, isScript)) &&
+	return w.BatchSize() > 1 && (sends(w, wire.Command.IsMultiKey) || sends(w, isScript)) &&
 		!sends(w, named("mget mset del unlink exists touch"))
 }
 
@@ -298,7 +298,7 @@ func replaceCommands(w *scenario.Workload, replacements map[string]string) edit 
 	switch {
 	case !changed:
 		return edit{}
-	case w.Kind == "keys":
+	case w.Kind.Accepts("mix"):
 		return set("mix", mix)
 	}
 	return set("command", mix[0].Path)
@@ -309,7 +309,7 @@ func replaceCommands(w *scenario.Workload, replacements map[string]string) edit 
 func inPages(w *scenario.Workload, command string, elements, size int) edit {
 	size = max(size, ceilDiv(elements, workloads.MaxCommandsPerOp/max(1, w.Shards, w.Copies)))
 	return set("counts."+command, size).and("pages."+command, ceilDiv(elements, size)).
-		onlyIf(elements > size && (w.Kind == "keys" || w.Kind == "burst") && w.ConsumerProtocol() == nil)
+		onlyIf(elements > size && w.Kind.Accepts("pages") && w.ConsumerProtocol() == nil)
 }
 
 func ceilDiv(a, b int) int { return (a + b - 1) / b }

@@ -175,7 +175,7 @@ var commandMitigations = []mitigation{{
 		return p.eachWorkload(func(w *scenario.Workload) edit {
 			chunk := *cmp.Or(w.ChunkSize, &p.Client.ChunkSize)
 			return set("chunk_size", 50).andIf(p.neverSplits(w), "split", "per-slot").
-				onlyIf(w.Kind == "batch" && !isAtomic(w) && cmp.Or(chunk, w.Size) > 100).
+				onlyIf(w.Kind.Info().Batched && !isAtomic(w) && cmp.Or(chunk, w.Size) > 100).
 				andIf(w.Pipeline > 200, "pipeline", 100)
 		})
 	},
@@ -191,7 +191,7 @@ var commandMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		return p.eachWorkload(func(w *scenario.Workload) edit {
 			over := p.timeForBurst(w)
-			return set("over", over).onlyIf(w.Kind == "burst" && w.Size > 1 && 2*w.Over.Mean() < over)
+			return set("over", over).onlyIf(w.Kind.Info().Periodic && w.Size > 1 && 2*w.Over.Mean() < over)
 		})
 	},
 }, {
@@ -222,7 +222,7 @@ var commandMitigations = []mitigation{{
 			split := cmp.Or(w.Split, p.Client.Split)
 			chunksFirst := *cmp.Or(w.ChunkFirst, &p.Client.ChunkFirst)
 			return set("split", "per-node").andIf(chunksFirst, "chunk_size", 0).
-				onlyIf(w.Kind == "batch" && w.Size > 1 && !isAtomic(w) && w.ConsumerProtocol() == nil &&
+				onlyIf(w.BatchSize() > 1 && !isAtomic(w) && w.ConsumerProtocol() == nil &&
 					(split != client.SplitNode || chunksFirst) &&
 					split != client.SplitNone)
 		})
@@ -272,7 +272,7 @@ var commandMitigations = []mitigation{{
 		}
 		return p.onCulpritKeys(func(w *scenario.Workload) edit { return renameKeys(w, rename) }).
 			// or one slot would get all keys
-			onlyIf(batch.Kind == "batch" && batch.Size > 1 && (groupsByNumber(batch) || numKeys(batch) <= batch.Size))
+			onlyIf(batch.BatchSize() > 1 && (groupsByNumber(batch) || numKeys(batch) <= batch.Size))
 	}),
 }, {
 	name:     "grouped-hash-tags",
@@ -290,7 +290,7 @@ var commandMitigations = []mitigation{{
 			return set("keys", "{%t}:"+w.KeyPattern).and("tags.template", "group-%d").
 				and("tags.per_primary", perPrimary).andIf(w == batch, "same_slot", true)
 		}).
-			onlyIf(p.isCluster() && batch.Kind == "batch" && batch.Size > 1 && !listed &&
+			onlyIf(p.isCluster() && batch.BatchSize() > 1 && !listed &&
 				!strings.Contains(batch.KeyPattern, "{") &&
 				!groupsByNumber(batch) && numKeys(batch) >= 4*perPrimary*p.Cluster.Primaries*batch.Size)
 	},
@@ -371,7 +371,7 @@ var commandMitigations = []mitigation{{
 			}
 			factor := int(p.scaled(min(100,
 				max(2, math.Ceil(max(q.Offered, p.resultOf(w).Offered)/max(1, q.Throughput)/targetUtilization))), 2))
-			if w.Kind == "queue" {
+			if w.Kind.Info().HasConsumers {
 				return set("consumers", min(100_000, factor*w.Consumers))
 			}
 			return set("workers", min(1_000_000, factor*w.Workers))
@@ -461,7 +461,7 @@ func (p *problem) smallerCollections() edit {
 	big := p.culprit
 	parts := min(maxShards/max(1, big.Shards), int(p.scaled(float64(max(16, big.Elements/10_000)), 4)))
 	fixed := p.anyOnCulpritKeys(func(w *scenario.Workload) bool {
-		return w.ConsumerProtocol() != nil || w.Kind == "batch" || w.Kind == "recorded" || w.Copies > 1 ||
+		return w.ConsumerProtocol() != nil || w.Kind.Info().Batched || !w.Kind.Accepts("shards") || w.Copies > 1 ||
 			w.Pages != nil || sends(w, isScript)
 	})
 	if big.Elements < bigCollection || parts < 2 || parts*numKeys(big) > maxKeys || fixed {
@@ -498,7 +498,7 @@ func (p *problem) boundedScripts() edit {
 		}
 	}
 	calls := min(workloads.MaxCommandsPerOp/max(1, w.Shards), int(longest/p.scaled(5000, 0.25)))
-	if calls < 2 || w.Kind == "batch" || w.Pages != nil {
+	if calls < 2 || w.Kind.Info().Batched || w.Pages != nil {
 		return edit{}
 	}
 	script, divisible := slices.Clone(w.Script), false

@@ -14,6 +14,7 @@ import (
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
 	"hotslot/sim/wire"
+	"hotslot/workloads"
 )
 
 var failoverMitigations = []mitigation{{
@@ -184,7 +185,7 @@ var failoverMitigations = []mitigation{{
 		e := p.eachWorkload(func(w *scenario.Workload) edit {
 			return set("wait_replicas", 1).
 				onlyIf(w.WaitReplicas == 0 && w.FlushInterval == 0 &&
-					(w.Kind == "counter" || sends(w, wire.Command.Writes)))
+					(w.Kind == workloads.KindCounter || sends(w, wire.Command.Writes)))
 		})
 		return e.onlyIf(p.outcome.Cost.LostWrites > 0 && p.Cluster.Replicas.Max() > 0)
 	},

@@ -62,7 +62,7 @@ var keyMitigations = []mitigation{{
 		tag, users := p.wideTag()
 		tags := perPrimary * p.Cluster.Primaries
 		tooFewKeys := func(w *scenario.Workload) bool {
-			return w.KeyPattern == "" || w.Count < tags || w.Kind == "batch" && numKeys(w) < 4*tags*w.Size
+			return w.KeyPattern == "" || w.Count < tags || w.Kind.Info().Batched && numKeys(w) < 4*tags*w.Size
 		}
 		if slices.ContainsFunc(users, tooFewKeys) || !slices.ContainsFunc(users, mixesEntities) {
 			return edit{}
@@ -70,7 +70,7 @@ var keyMitigations = []mitigation{{
 		return p.eachWorkload(func(w *scenario.Workload) edit {
 			return set("keys", strings.Replace(w.KeyPattern, "{"+tag+"}", "{%t}", 1)).
 				and("tags.template", placeholder.ReplaceAllString(tag, "")+"-%d").and("tags.per_primary", perPrimary).
-				andIf(w.Kind == "batch", "same_slot", true).onlyIf(slices.Contains(users, w))
+				andIf(w.Kind.Info().Batched, "same_slot", true).onlyIf(slices.Contains(users, w))
 		}).describe("split the {%s} hash tag into %d tags, and keep each operation within one of them", tag, tags)
 	}),
 }, {
@@ -108,7 +108,8 @@ var keyMitigations = []mitigation{{
 		w := p.culprit
 		shards := int(p.scaled(16, 4)) * max(1, w.Shards)
 		return p.onCulprit(set("shards", shards).andIf(w.SameSlot, "same_slot", false)).
-			onlyIf(w.Kind == "counter" && readShare(w) < 0.5 && shards <= maxShards && p.Cluster.Primaries > 1).
+			onlyIf(w.Kind == workloads.KindCounter && readShare(w) < 0.5 && shards <= maxShards &&
+				p.Cluster.Primaries > 1).
 			describe("split %s across %d keys", w.Key, shards)
 	}),
 }, {
@@ -121,7 +122,7 @@ var keyMitigations = []mitigation{{
 		consumers := 0
 		for i := range p.Workloads {
 			if w := &p.Workloads[i]; w.ConsumerProtocol() != nil && sharesKeys(w, p.culprit) {
-				if w.FansOut() || w.Kind == "batch" { // Each reader would get only a part of the entries.
+				if w.FansOut() || w.Kind.Info().Batched { // Each reader would get only a part of the entries.
 					return edit{}
 				}
 				consumers = max(w.Consumers, w.Workers)
@@ -175,7 +176,7 @@ var keyMitigations = []mitigation{{
 		w := p.culprit
 		copies, all := int(p.scaled(8, 3))*max(1, w.Copies), w.Count <= hottestKeys
 		fixed := p.anyOnCulpritKeys(func(w *scenario.Workload) bool {
-			return w.Kind != "keys" && w.Kind != "batch" || isAtomic(w) || w.Shards > 1 ||
+			return !w.Kind.Accepts("copies") || isAtomic(w) || w.Shards > 1 ||
 				w.ConsumerProtocol() != nil || w.Size*copies > maxShards ||
 				w.StoredBytes() > maxCopiedBytes ||
 				slices.ContainsFunc(w.Executed(), updatesInPlace)
@@ -203,7 +204,7 @@ var keyMitigations = []mitigation{{
 	risk:     "a client that crashes loses the increments in its buffer",
 	apply: eachCulprit(func(p *problem) edit {
 		w, interval := p.culprit, roundDuration(p.scaled(0.01, 10))
-		increments := w.Kind == "counter" && readShare(w) < 0.5 || shareOf(w, named("incr incrby")) > 0.5
+		increments := w.Kind == workloads.KindCounter && readShare(w) < 0.5 || shareOf(w, named("incr incrby")) > 0.5
 		isPaced := w.Workers == 0 || w.ThinkTime.Mean() > 0
 		return p.onCulprit(set("flush_interval", interval)).
 			onlyIf(increments && isPaced && w.FlushInterval == 0 && w.QueueRate == 0 && w.WaitReplicas == 0).
@@ -241,18 +242,20 @@ func (p *problem) splitKey() edit {
 		parts = min(16, (1+p.strength)*p.Cluster.Primaries)
 	}
 	fixed := p.anyOnCulpritKeys(func(w *scenario.Workload) bool {
-		return w.ConsumerProtocol() != nil || w.Kind == "counter" || w.Kind == "recorded" || w.Copies > 1 ||
+		return w.ConsumerProtocol() != nil || !w.Kind.Accepts("keys") || w.Copies > 1 ||
 			w.Polls() || parts*w.Shards > maxShards ||
 			slices.ContainsFunc(w.Executed(), named("setnx keys scan publish spublish"))
 	})
 	// A script or a batch sees only one part, and only the application knows whether that will do.
-	partial := p.anyOnCulpritKeys(func(w *scenario.Workload) bool { return sends(w, isScript) || w.Kind == "batch" })
+	partial := p.anyOnCulpritKeys(func(w *scenario.Workload) bool {
+		return sends(w, isScript) || w.Kind.Info().Batched
+	})
 	return p.onCulpritKeys(func(w *scenario.Workload) edit {
 		return splitInto(w, parts).andIf(!all, "sharded_keys", hottestKeys)
 	}).
 		assumingIf(partial, "the data or the rate limit can be divided into independent parts").
 		onlyIf(!fixed && (readShare(w) < 0.8 || w.Elements > 0) && p.Cluster.Primaries > 1 &&
-			(all || isSkewed(w) && w.Kind == "keys" && w.Elements == 0 && p.is(diagnosis.HotKey))).
+			(all || isSkewed(w) && w.Kind.Accepts("sharded_keys") && w.Elements == 0 && p.is(diagnosis.HotKey))).
 		describe("split %s into %d keys in different slots", p.hottestKeysName(), parts*max(1, w.Shards))
 }
 
@@ -295,14 +298,14 @@ func mixesEntities(w *scenario.Workload) bool { return !groupsByNumber(w) }
 // needsTag reports whether w relies on some of its keys being in the same slot. A script
 // with one key usually works on related keys as well.
 func needsTag(w *scenario.Workload) bool {
-	return isAtomic(w) || sends(w, isScript) || w.Kind == "batch" && w.Size > 1 && groupsByNumber(w) ||
-		w.Kind == "queue" && w.Protocol != "list"
+	return isAtomic(w) || sends(w, isScript) || w.BatchSize() > 1 && groupsByNumber(w) ||
+		w.Kind.Accepts("protocol") && w.Protocol != "list"
 }
 
 // neverSplits reports whether w sends multi-key commands as they are, even if their keys are
 // in different slots.
 func (p *problem) neverSplits(w *scenario.Workload) bool {
-	return w.Kind == "batch" && w.Size > 1 &&
+	return w.BatchSize() > 1 &&
 		(w.Split == client.SplitNone || w.Split == "" && p.Client.Split == client.SplitNone)
 }
 

@@ -54,7 +54,7 @@ var memoryMitigations = []mitigation{{
 			return slices.ContainsFunc(w.Executed(), wire.Command.Shrinks)
 		})
 		return p.onCulprit(set("mix", mix.patch).and("counts.ltrim", p.lengthThatFits(w))).
-			onlyIf(w.Kind == "keys" && sends(w, named("lpush rpush")) && !shrinks)
+			onlyIf(w.Kind.Accepts("mix") && sends(w, named("lpush rpush")) && !shrinks)
 	},
 }, {
 	name:   "limit-output-buffers",
@@ -184,7 +184,7 @@ func (p *problem) deepestBacklog(w *scenario.Workload) (jobs float64) {
 
 // holdsOnlyCopy reports whether w's keys hold data that cannot be loaded again.
 func holdsOnlyCopy(w *scenario.Workload) bool {
-	return w.Kind == "counter" || w.Kind == "queue" || w.Type == "list" || w.Type == "stream" ||
+	return w.Kind.Info().HoldsState || w.Type == "list" || w.Type == "stream" ||
 		sends(w, named("lpush rpush xadd")) ||
 		w.Resizes() && w.Elements >= bigCollection && w.TTL.IsZero()
 }

@@ -109,7 +109,7 @@ func (t *trial) anyWorkload(f func(*scenario.Workload) bool) bool {
 // can do. A short run would not show a backlog that grows slowly.
 func (t *trial) consumerLoad() (most float64) {
 	for _, w := range t.strategy.Settings.Workloads {
-		if w.Kind == "queue" && w.Consumers > 0 && !w.FansOut() {
+		if w.Kind.Info().HasConsumers && w.Consumers > 0 && !w.FansOut() {
 			most = max(most, w.Rate*w.ProcessingTime.Mean().Seconds()/float64(w.Consumers))
 		}
 	}
@@ -119,10 +119,7 @@ func (t *trial) consumerLoad() (most float64) {
 // workRate returns the work that w causes per simulated second.
 func workRate(s *scenario.Settings, w *scenario.Workload) float64 {
 	const perJob, perMessage = 3, 0.3
-	each := 1.0
-	if w.Kind == "batch" {
-		each = float64(w.Size)
-	}
+	each := float64(w.BatchSize())
 	for _, pages := range w.Pages {
 		each = max(each, float64(pages))
 	}

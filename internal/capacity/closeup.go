@@ -170,7 +170,7 @@ func (t *trial) canSampleShards() bool {
 func (t *trial) couplesShards() bool {
 	return t.hasClientLimits() ||
 		t.anyWorkload(func(w *scenario.Workload) bool {
-			return w.Kind == "batch" && !w.SameSlot || w.Copies > 1 || w.ReadRate > 0 && w.Shards > 1 ||
+			return w.Kind.Info().Batched && !w.SameSlot || w.Copies > 1 || w.ReadRate > 0 && w.Shards > 1 ||
 				w.Subscribers > 0
 		})
 }

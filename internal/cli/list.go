@@ -111,6 +111,9 @@ func topics() []topic {
 			}), ""},
 		{"libraries", "Client libraries", rowsOf(scenario.Libraries, nameAlone), ""},
 		{"curves", "Key popularity distributions", rowsOf(workloads.Curves, nameAlone), ""},
+		{"workloads", "Kinds of workload", rowsOf(workloads.Kinds, func(k workloads.KindInfo) []string {
+			return []string{string(k.Name), k.Description}
+		}), ""},
 		{"presets", "Workload presets",
 			rowsOf(workloads.Presets, func(p workloads.Preset) []string {
 				return []string{p.Name, p.Description}

@@ -173,7 +173,7 @@ func (cs *clientStats) connectRate(from, to sim.Time) float64 {
 func (cs *clientStats) lostIncrements(name string) float64 {
 	lost := 0.0
 	for i, w := range cs.workloads {
-		if w.Spec.Kind != "counter" || name != "" && w.Spec.Name != name {
+		if w.Spec.Kind != workloads.KindCounter || name != "" && w.Spec.Name != name {
 			continue
 		}
 		increments := cs.groups[i].recorders[0]

@@ -40,8 +40,8 @@ func (r *Run) LongestUnanswered() (longest time.Duration) {
 // higher. If none succeeded, it estimates the number of slots in a batch from the first keys.
 func (r *Run) FanOut(i int) float64 {
 	g, w := &r.clients.groups[i], &r.clients.workloads[i]
-	if g.Ops[wire.ReadOp]+g.Ops[wire.WriteOp] > 0 || w.Spec.Kind != "batch" || w.Spec.SameSlot || IsSlotless(r.cl) ||
-		g.Failed[wire.CrossSlot] > 0 {
+	spansSlots := w.Spec.Kind.Info().Batched && !w.Spec.SameSlot && !IsSlotless(r.cl)
+	if g.Ops[wire.ReadOp]+g.Ops[wire.WriteOp] > 0 || !spansSlots || g.Failed[wire.CrossSlot] > 0 {
 		return max(g.commandsPerOp(wire.ReadOp), g.commandsPerOp(wire.WriteOp))
 	}
 	all := w.Keys().Slots

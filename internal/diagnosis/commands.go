@@ -87,7 +87,7 @@ func (p *pass) isBursty(w *work) bool {
 		return false
 	}
 	s := p.Workloads()[w.Workload].Spec
-	return s.Kind == "burst" || s.Kind == "recorded" || len(s.Steps) > 0 || s.Ramp != nil || s.OnOff != nil
+	return s.Kind.Info().Periodic || s.Recording != nil || len(s.Steps) > 0 || s.Ramp != nil || s.OnOff != nil
 }
 
 // isBatched reports whether w is from a workload whose operations each send many commands.
@@ -140,8 +140,9 @@ func detectBigValues(t *thread) {
 func detectBursts(t *thread) {
 	for _, g := range groupBy(t.inside, workTime, byWorkload) {
 		match := func(w *work) bool { return w.Workload == g.id && !w.Resent }
+		periodic := t.Workloads()[g.id].Spec.Kind.Info().Periodic
 		// A rate that rises for good is load, not a burst.
-		passes := t.episodic && !(len(t.periods) == 1 && t.period().Ongoing) || t.Workloads()[g.id].Spec.Kind == "burst"
+		passes := t.episodic && !(len(t.periods) == 1 && t.period().Ongoing) || periodic
 		weight := t.weigh(match)
 		if connects := t.weigh(isConnecting); t.episodic && weight >= dominant*(1-connects) && t.rises(match) {
 			weight = min(1, weight+connects) // a burst makes the pools grow

@@ -142,7 +142,7 @@ func (d *Drill) Prepare(session *serve.Session) (*scenario.Scenario, error) {
 		session.Gateway.Standby = append(session.Gateway.Standby, c.Start...)
 		for _, name := range slices.Concat(c.Stop, c.Start) {
 			if !slices.ContainsFunc(s.Strategies[0].Settings.Workloads, func(w scenario.Workload) bool {
-				return w.Name == name && w.Workers == 0 && w.Kind != "queue"
+				return w.Name == name && w.Workers == 0 && !w.Kind.Info().HasConsumers
 			}) {
 				return nil, fmt.Errorf("%s: the change %q needs an open-loop workload named %q",
 					session.File, c.Text, name)

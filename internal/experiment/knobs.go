@@ -6,6 +6,7 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/client"
+	"hotslot/workloads"
 )
 
 // maxKeysToCopy is the largest key count for which copying every key is worth offering.
@@ -33,14 +34,14 @@ func knobs(s *scenario.Settings) (all []result.Knob) {
 		if w.Workers > 0 && independent {
 			number("workers", "Workers in "+w.Name, "", float64(w.Workers), 1, 4*float64(w.Workers))
 		}
-		switch w.Kind {
-		case "counter":
+		switch {
+		case w.Kind == workloads.KindCounter:
 			number("shards", "Keys to split "+w.Key+" across", "split "+w.Key+" across %s keys",
 				float64(w.Shards), 1, 64)
-		case "batch", "burst":
+		case w.Kind.Accepts("size"):
 			number("size", "Batch size of "+w.Name, "request %s keys per batch in "+w.Name, float64(w.Size), 1,
 				4*float64(w.Size))
-		case "queue":
+		case w.Kind.Info().HasConsumers:
 			number("consumers", "Consumers in "+w.Name, "run %s consumers in "+w.Name, float64(w.Consumers),
 				float64(w.Count),
 				4*float64(w.Consumers))
@@ -48,7 +49,7 @@ func knobs(s *scenario.Settings) (all []result.Knob) {
 				number("count", "Queues in "+w.Name, "split "+w.Name+" across %s queues", float64(w.Count), 1,
 					float64(max(w.Count, min(w.Consumers, 64))))
 			}
-		case "keys":
+		case w.Kind.Accepts("copies"):
 			if (w.Count <= maxKeysToCopy || w.Copies > 1) && w.ConsumerProtocol() == nil {
 				number("copies", "Copies of each key in "+w.Name, "keep %s copies of each key in "+w.Name,
 					float64(w.Copies), 1, 16)

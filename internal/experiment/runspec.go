@@ -236,7 +236,7 @@ func (p *runSpec) keyName(k wire.Key) string {
 // counterKeys returns the keys of all counter workloads.
 func (p *runSpec) counterKeys() (keys []wire.Key) {
 	for _, w := range p.workloads {
-		for k := 0; w.Spec.Kind == "counter" && k < w.Keys().Len(); k++ {
+		for k := 0; w.Spec.Kind == workloads.KindCounter && k < w.Keys().Len(); k++ {
 			keys = append(keys, w.First+wire.Key(k))
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
+	"hotslot/workloads"
 )
 
 // A serverSetting is a server configuration parameter that scenarios also have.
@@ -244,7 +245,7 @@ func (d *Draft) trySetting(table string, l entry) bool {
 	before, p := d.settings[table], new(tomlWriter)
 	d.settings[table] = append(before, l)
 	p.startTable("workload.any")
-	p.setString("kind", "counter", "")
+	p.setString("kind", string(workloads.KindCounter), "")
 	p.setString("key", "any", "")
 	p.setString("rate", "1/s", "")
 	d.writeCluster(p)

@@ -18,6 +18,7 @@ import (
 	"hotslot/sim/slots"
 	"hotslot/sim/versions"
 	"hotslot/sim/wire"
+	"hotslot/workloads"
 )
 
 // Options configure [Evidence.Draft].
@@ -472,7 +473,7 @@ func (d *Draft) formatTime(usec float64) string {
 func (d *Draft) writeWorkload(p *tomlWriter, w *Workload) {
 	p.startTable(quote.TOMLKey("workload", w.Name))
 	if w.isCounter() {
-		p.setString("kind", "counter", "")
+		p.setString("kind", string(workloads.KindCounter), "")
 		p.setString("key", w.Keys[0], w.keyComment())
 		d.writeRate(p, w)
 		return
@@ -484,15 +485,15 @@ func (d *Draft) writeWorkload(p *tomlWriter, w *Workload) {
 	command := d.nameInScenario(w, sortedByValue(w.Calls)[0])
 	switch {
 	case w.Burst > 0:
-		p.setString("kind", "burst", "")
+		p.setString("kind", string(workloads.KindBurst), "")
 		p.setString("command", command, "")
 		p.set("size", strconv.Itoa(w.Burst), "MONITOR: commands per burst")
 	case w.Size > 1:
-		p.setString("kind", "batch", "")
+		p.setString("kind", string(workloads.KindBatch), "")
 		p.setString("command", command, "")
 		p.set("size", strconv.Itoa(w.Size), noteLimits("keys per batch", w.Size, 0, maxBatchSize))
 	default:
-		p.setString("kind", "keys", "")
+		p.setString("kind", string(workloads.KindKeys), "")
 	}
 	if len(w.Keys) > 1 || w.hasLiteralKeys() && strings.Contains(w.Keys[0], "%") {
 		// in a key pattern, % would start a placeholder
@@ -547,7 +548,7 @@ func (d *Draft) writeWorkload(p *tomlWriter, w *Workload) {
 // fell behind, to take jobs at the measured rate.
 func (d *Draft) writeQueue(p *tomlWriter, w *Workload, protocol string, added, taken float64) {
 	const consumers, behind, busy = 10, 0.8, 0.1
-	p.setString("kind", "queue", "")
+	p.setString("kind", string(workloads.KindQueue), "")
 	p.set("keys", quote.TOML(w.Keys), w.keyComment())
 	p.setString("protocol", protocol, "")
 	p.setString("rate", formatRate(added, 4), d.load.detail)

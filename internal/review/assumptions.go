@@ -15,6 +15,7 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/reports/text"
 	"hotslot/result"
+	"hotslot/workloads"
 )
 
 // An assumption is a row of the report, with the ends of its range.
@@ -355,7 +356,7 @@ func (r *reviewer) traffic() (all []assumption) {
 	var rates []string
 	for i := range r.settings.Workloads {
 		w := &r.settings.Workloads[i]
-		if w.Kind == "keys" && w.PartOf == "" {
+		if w.Kind == workloads.KindKeys && w.PartOf == "" {
 			keyed = append(keyed, w)
 		}
 		if w.Rate > 0 && w.PartOf == "" {

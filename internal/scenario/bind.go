@@ -99,6 +99,8 @@ func listChoices(topic string) (names []string) {
 			names = append(names, string(q))
 		}
 		return names
+	case "workloads":
+		return workloadKinds("kind")
 	case "presets":
 		for _, p := range workloads.Presets() {
 			names = append(names, p.Name)

@@ -92,7 +92,7 @@ func (b *binder) checkCounts(t *value, w *Workload) {
 		return c.Adds() && c.Complexity() == wire.Trimming
 	})
 	hint := fmt.Sprintf("For XTRIM or LTRIM, write counts = { ltrim = %d }", w.MaxLength)
-	if w.Kind == "queue" {
+	if w.Kind.Accepts("protocol") {
 		hint = `Remove it, or set protocol = "stream"`
 	}
 	b.failIf(w.MaxLength > 0 && !capped, t.at("max_length"), "only XADD takes it. %s", hint)
@@ -121,7 +121,7 @@ func (b *binder) checkScript(t *value, w *Workload) {
 		}
 	}
 	b.failIf(w.ValueSizes != nil, at, "the values of a script have one size. Replace value_sizes with value_size")
-	if w.Kind == "batch" {
+	if w.Kind.Info().Batched {
 		b.failIf(w.Split != "" && w.Split != client.SplitNone, t.at("split"),
 			"a script is atomic, so its keys cannot be split. Remove split, and give the keys one hash tag")
 		w.Split = client.SplitNone
@@ -142,8 +142,8 @@ func inferCollections(all []Workload, gossip bool) {
 				group, commands = append(group, other), append(commands, other.Executed()...)
 			}
 		}
-		plain := w.Type == "" && w.Elements == 0 && w.Prefill == nil && w.StoredSize == 0 && w.Kind == "keys" &&
-			w.Grows == nil
+		plain := w.Type == "" && w.Elements == 0 && w.Prefill == nil && w.StoredSize == 0 && w.Grows == nil &&
+			w.Kind.Accepts("mix")
 		for _, kind := range []string{keyspace.List.String(), keyspace.Stream.String()} {
 			if gossip && plain && slices.ContainsFunc(w.Executed(), ofType(kind, wire.Command.Adds)) &&
 				!slices.ContainsFunc(commands,

@@ -65,7 +65,7 @@ func (s *Settings) notes() (notes []string) {
 		if ttl := w.TTL.Mean(); ttl >= run && w.PrefillRatio() == 0 {
 			note("workload."+w.Name+".ttl", "the TTL of %v is longer than the run, so no key expires", ttl)
 		}
-		if w.Kind == "keys" && w.Count == 1 && !slices.ContainsFunc(w.Sent(), isNonCounterCommand) {
+		if w.Kind.Accepts("mix") && w.Count == 1 && !slices.ContainsFunc(w.Sent(), isNonCounterCommand) {
 			notes = append(notes,
 				fmt.Sprintf("workload.%s: a key that is only incremented or decremented can be sharded. Set kind = "+
 					"\"counter\" to use shards = 16 or have simulate advise try sharding", w.Name))

@@ -6,6 +6,7 @@ import (
 
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim/fault"
+	"hotslot/workloads"
 )
 
 // merge returns base with patch applied. Tables are merged key by key, and other
@@ -74,9 +75,10 @@ func superseded(key string, patch *table) bool {
 			}
 		}
 	}
-	kind, action := patch.text("kind"), lookupAction(fault.Do(patch.text("do")))
+	kind := workloads.Kind(patch.text("kind"))
+	action := lookupAction(fault.Do(patch.text("do")))
 	return supersededByKeys(key, patch.values["keys"]) ||
-		slices.Contains(workloadKinds(), kind) && !slices.Contains(workloadSettings(kind), key) ||
+		kind.IsValid() && !kind.Accepts(key) ||
 		action.Name != "" && !action.hasSetting(key)
 }
 

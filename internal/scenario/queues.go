@@ -23,7 +23,7 @@ func (w *Workload) FansOut() bool { return w.hasConsumers() && w.ConsumerProtoco
 // mayAddJobs reports whether the workload can add elements to its keys. It is true if the
 // commands are unknown.
 func (w *Workload) mayAddJobs() bool {
-	return w.Kind == "queue" ||
+	return w.Kind.Info().HasConsumers ||
 		!w.hasConsumers() && (len(w.Executed()) == 0 || slices.ContainsFunc(w.Executed(), wire.Command.Writes))
 }
 
@@ -78,7 +78,7 @@ func (b *binder) checkConsumers(t *value, w *Workload, s *Settings) {
 	} {
 		b.failIf(t.has(key), t.at(key), "has no effect on consumers. Remove it")
 	}
-	b.failIf(w.Kind != "queue" && t.has("popularity"), t.at("popularity"),
+	b.failIf(!w.Kind.Info().HasConsumers && t.has("popularity"), t.at("popularity"),
 		"each consumer stays with its queue. Set popularity on the workload that adds the jobs")
 }
 

@@ -103,7 +103,8 @@ func (r *recordings) hash(scenario []byte) string {
 
 // readRecording loads w's recording and reports any errors in it.
 func (b *binder) readRecording(t *value, w *Workload) {
-	b.require(t, "file", `"monitor.txt"`)
+	b.failIf(t.has("rate") && t.has("speed"), t.at("speed"),
+		"speed has no effect because rate replaces the recording's timestamps. Remove speed or rate")
 	for _, name := range t.find("commands").table().keys {
 		b.failIf(!recording.IsValidSubstitute(w.Commands[name]), t.find("commands").get(name),
 			`unknown command %q. Use "skip" or a command from 'simulate list commands'`, w.Commands[name])

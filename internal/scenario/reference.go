@@ -12,6 +12,7 @@ import (
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
 	"hotslot/sim/fault"
+	"hotslot/workloads"
 )
 
 // A Setting documents one setting of a scenario file.
@@ -121,7 +122,6 @@ func describe(path, name string, t reflect.Type) (all []Setting) {
 				Range:       s.Tag("range"),
 				Type:        settingType(&s),
 				Choices:     settingChoices(&s),
-				Only:        s.Words("only"),
 				Synonyms:    s.Words("also"),
 				Description: s.Tag("about"),
 				Common:      s.Tag("common") == "true" && name != "proxy",
@@ -131,6 +131,9 @@ func describe(path, name string, t reflect.Type) (all []Setting) {
 				last.Range = "simulate list " + s.Tag("list")
 			} else if choices != nil {
 				last.Range = strings.Join(choices, ", ")
+			}
+			if kinds := workloadKinds(s.Key); path == "workload.NAME." && len(kinds) < len(workloads.Kinds()) {
+				last.Only = kinds
 			}
 			if path == "event.NAME." {
 				last.Only = actionsWith(s.Key)

@@ -11,6 +11,7 @@ import (
 
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/testutil/golden"
+	"hotslot/workloads"
 )
 
 // Every setting has a one-line description, a parsable range and choices, and a valid
@@ -23,7 +24,7 @@ func TestSchema(t *testing.T) {
 		}
 		seen[s.Path] = true
 	}
-	for _, kind := range append(workloadKinds(), "proxy", "client") {
+	for _, kind := range append(workloadKinds("kind"), "proxy", "client") {
 		for _, table := range []reflect.Type{reflect.TypeFor[Settings](), reflect.TypeFor[Scenario](),
 			reflect.TypeFor[workloadTable](), reflect.TypeFor[eventTable]()} {
 			checkTags(t, table, kind)
@@ -43,11 +44,6 @@ func checkTags(t *testing.T, table reflect.Type, name string) {
 		}
 		if s.Tag("about") == "" && s.Key != "workload" && s.Key != "event" {
 			t.Errorf("%s in %v has no description", s.Key, table)
-		}
-		for _, kind := range s.Words("only") {
-			if !slices.Contains(workloadKinds(), kind) {
-				t.Errorf("%s is only for %q, which is not a workload kind", s.Key, kind)
-			}
 		}
 		if text := s.Tag("default"); text != "" {
 			root, err := parseValue("x", s.Key+" = "+formatDefault(&s, ""))
@@ -131,6 +127,20 @@ Editors with a TOML language server can complete and validate settings using a J
 			fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", s.Path, s.Default, values,
 				strings.ReplaceAll(s.Text(), "|", `\|`))
 		}
+	}
+	b.WriteString("\n## Kinds of workload\n\nEvery kind also accepts the workload settings that no row mentions.\n\n" +
+		"| Kind | Description | Required settings | Other settings |\n|---|---|---|---|\n")
+	for _, k := range workloads.Kinds() {
+		var required, other []string
+		for _, s := range workloadSettings(k.Name) {
+			if k.Required[s.Key] != "" {
+				required = append(required, "`"+s.Key+"`")
+			} else if k.Name.Accepts(s.Key) && len(workloadKinds(s.Key)) < len(workloads.Kinds()) {
+				other = append(other, "`"+s.Key+"`")
+			}
+		}
+		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", k.Name, k.Description,
+			strings.Join(required, ", "), strings.Join(other, ", "))
 	}
 	golden.File(t, "../../docs/reference/settings.md", b.String())
 }

@@ -183,7 +183,9 @@ var clientRequirements = []requirement{
 		func(u *usage) bool { return u.anyWorkload(func(w Workload) bool { return w.WaitReplicas > 0 }) }},
 	{"client.", "split chunk_*", `without multi-key operations, such as those of a workload with kind = "batch"`,
 		func(u *usage) bool {
-			return u.anyWorkload(func(w Workload) bool { return w.Copies > 1 || w.Kind != "keys" && w.Kind != "burst" })
+			return u.anyWorkload(func(w Workload) bool {
+				return w.Copies > 1 || w.Kind.Accepts("split") || w.Kind.Info().HasConsumers
+			})
 		}},
 	{"client.", "chunk_first", "without client.chunk_size", func(u *usage) bool {
 		return u.Client.ChunkSize > 0 || u.anyWorkload(func(w Workload) bool { return w.ChunkSize != nil })

@@ -86,10 +86,10 @@ type Workload struct {
 	workloads.Spec
 	SubscriberConfig
 	Portion
-	Split      client.Split `toml:"split" choices:"none, per-slot, per-slot-sequential, per-node" only:"counter, batch, recorded" about:"overrides client.split for this workload"`
-	ChunkSize  *int         `toml:"chunk_size" range:"0 to 4096" only:"counter, batch, recorded" about:"overrides client.chunk_size for this workload"`
-	ChunkFirst *bool        `toml:"chunk_first" only:"counter, batch, recorded" about:"overrides client.chunk_first for this workload"`
-	ThenExpire bool         `toml:"then_expire" only:"batch" about:"follow each MSET with an EXPIRE for every key"`
+	Split      client.Split `toml:"split" choices:"none, per-slot, per-slot-sequential, per-node" about:"overrides client.split for this workload"`
+	ChunkSize  *int         `toml:"chunk_size" range:"0 to 4096" about:"overrides client.chunk_size for this workload"`
+	ChunkFirst *bool        `toml:"chunk_first" about:"overrides client.chunk_first for this workload"`
+	ThenExpire bool         `toml:"then_expire" about:"follow each MSET with an EXPIRE for every key"`
 
 	Prefill *float64 `toml:"prefill" unit:"share" range:"0 to 1" about:"fraction of the workload's keys that exist at the start; all by default"`
 

@@ -178,7 +178,7 @@ func (s *Settings) waitingJobs(i int) float64 {
 
 // jobsPerOperation returns the most elements that one operation of w adds to a queue.
 func (w *Workload) jobsPerOperation() (most float64) {
-	if w.Kind == "queue" {
+	if w.Kind.Info().HasConsumers {
 		return 1
 	}
 	adds := func(c wire.Command, count uint32) float64 {

@@ -12,14 +12,15 @@ import (
 	"hotslot/sim/fault"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/versions"
+	"hotslot/workloads"
 )
 
 // Portion holds the settings that size a workload by totals instead of by key counts and
 // separate rates. The loader has already applied them to the workload's count and rate.
 type Portion struct {
-	TotalSize int64   `toml:"total_size" common:"true" unit:"bytes" range:"1KiB to 1024TiB" only:"keys, batch" about:"memory that the keys use on all primaries together, such as \"40GB\"; an alternative to count"`
-	PartOf    string  `toml:"part_of" only:"keys, batch" also:"tenant_of, parent" about:"makes this workload one tenant of the named workload, whose other settings it inherits; needs its own keys and a share"`
-	Fraction  float64 `toml:"share" unit:"share" range:"above 0 to below 1" only:"keys, batch" about:"with part_of, the tenant's share of the traffic, such as \"25%\", and of the data unless it sets total_size or count"`
+	TotalSize int64   `toml:"total_size" common:"true" unit:"bytes" range:"1KiB to 1024TiB" about:"memory that the keys use on all primaries together, such as \"40GB\"; an alternative to count"`
+	PartOf    string  `toml:"part_of" also:"tenant_of, parent" about:"makes this workload one tenant of the named workload, whose other settings it inherits; needs its own keys and a share"`
+	Fraction  float64 `toml:"share" unit:"share" range:"above 0 to below 1" about:"with part_of, the tenant's share of the traffic, such as \"25%\", and of the data unless it sets total_size or count"`
 }
 
 // The settings that a tenant does not inherit, because they identify or count its keys, and
@@ -32,17 +33,17 @@ var (
 // inheritWorkloads returns tree with each tenant's table completed by the settings that it
 // inherits. It drops tenants with errors, to avoid reporting every setting as missing.
 func (b *binder) inheritWorkloads(tree *value) *value {
-	all, workloads := tree.get("workload"), newTable()
+	all, completed := tree.get("workload"), newTable()
 	if len(all.table().keys) == 0 {
 		return tree
 	}
 	for _, name := range all.table().keys {
 		if t := b.inheritWorkload(all, name); t != nil {
-			workloads.set(name, t)
+			completed.set(name, t)
 		}
 	}
 	tree = tree.filter(func(string) bool { return true })
-	tree.table().set("workload", all.with(workloads))
+	tree.table().set("workload", all.with(completed))
 	return tree
 }
 
@@ -56,7 +57,7 @@ func (b *binder) inheritWorkload(all *value, name string) *value {
 		return own
 	}
 	v, parent := own.get("part_of"), all.get(own.table().text("part_of"))
-	switch kind := parent.table().text("kind"); {
+	switch kind := workloads.Kind(parent.table().text("kind")); {
 	case parent == nil:
 		others := slices.DeleteFunc(slices.Clone(all.table().keys), func(key string) bool { return key == name })
 		b.fail(v, "unknown workload %s%s", schema.Describe(v.data), schema.Suggest(own.table().text("part_of"), others))
@@ -64,9 +65,9 @@ func (b *binder) inheritWorkload(all *value, name string) *value {
 	case parent.has("part_of"):
 		b.fail(v, "%s is itself a tenant. Name the workload that holds the total traffic", schema.Describe(v.data))
 		return nil
-	case slices.Contains(workloadKinds(), kind) && !slices.Contains(workloadSettings(kind), "part_of"):
-		b.fail(v, `%s is of kind %q. Only a workload of kind "keys" or "batch" can have tenants`,
-			schema.Describe(v.data), kind)
+	case kind.IsValid() && !kind.Accepts("part_of"):
+		b.fail(v, `%s is of kind %q. Only a workload of kind "%s" can have tenants`,
+			schema.Describe(v.data), kind, strings.Join(workloadKinds("part_of"), `" or "`))
 		return nil
 	}
 	b.require(own, "share", `"25%"`)

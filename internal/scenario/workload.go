@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"cmp"
+	"errors"
 	"math"
 	"reflect"
 	"slices"
@@ -31,21 +32,20 @@ type workloadTable struct {
 	Preset string `toml:"preset" list:"presets" about:"predefined workload, such as a YCSB workload; an alternative to kind"`
 }
 
-// workloadSettings returns the settings that a workload of the given kind accepts, or
-// all workload settings if kind is "".
-func workloadSettings(kind string) (keys []string) {
-	for _, s := range schema.Settings(reflect.TypeFor[workloadTable](), kind) {
-		if only := s.Words("only"); kind == "" || only == nil || slices.Contains(only, kind) {
-			keys = append(keys, s.Key)
-		}
-	}
-	return keys
+// workloadSettings returns the settings of a [workload.NAME] table, with the defaults and ranges of
+// the given kind. It includes those that the kind does not accept.
+func workloadSettings(kind workloads.Kind) []schema.Setting {
+	return schema.Settings(reflect.TypeFor[workloadTable](), string(kind))
 }
 
-// workloadKinds returns the valid values of a workload's kind setting.
-func workloadKinds() []string {
-	kind, _ := reflect.TypeFor[workloads.Spec]().FieldByName("Kind")
-	return strings.Split(kind.Tag.Get("choices"), ", ")
+// workloadKinds returns the names of the kinds of workload that accept a setting.
+func workloadKinds(setting string) (names []string) {
+	for _, k := range workloads.Kinds() {
+		if k.Name.Accepts(setting) {
+			names = append(names, string(k.Name))
+		}
+	}
+	return names
 }
 
 // collectionTypes returns the valid values of a workload's type setting.
@@ -68,8 +68,9 @@ func (b *binder) workloads(v *value, all *[]Workload) {
 func (b *binder) workload(name string, v *value) Workload {
 	t := v.table()
 	preset, _ := workloads.LookupPreset(t.text("preset"))
-	kind := cmp.Or(t.text("kind"), preset.Spec.Kind)
-	w := schema.DefaultFor[workloadTable](kind)
+	kindName := cmp.Or(t.text("kind"), string(preset.Spec.Kind))
+	kind := workloads.Kind(kindName)
+	w := schema.DefaultFor[workloadTable](kindName)
 	w.Name = name
 	if t.values["value_size"] != nil {
 		preset.Spec.ValueSizes = nil
@@ -81,22 +82,21 @@ func (b *binder) workload(name string, v *value) Workload {
 		b.bind(t.values["keys"], &w.KeyList)
 		w.KeyPattern, w.Count = "", len(list) // the list replaces a preset's pattern
 	}
-	b.failIf(slices.Contains(collectionTypes(), kind), v.at("kind"),
+	b.failIf(slices.Contains(collectionTypes(), kindName), v.at("kind"),
 		`%s is a value type, not a workload kind. Set kind = "keys", type = %q and elements = 1000, for example`,
 		kind, kind)
-	_, isPreset := workloads.LookupPreset(kind)
+	_, isPreset := workloads.LookupPreset(kindName)
 	b.failIf(isPreset, v.at("kind"), `%s is a preset, not a workload kind. Set preset = %q instead`, kind, kind)
 	if fields := v.get("fields"); fields != nil {
 		n, ok := fields.data.(int64)
 		b.failIf(ok, fields, "%d is not a list of names. To give each key that many fields, set elements = %d", n, n)
 	}
-	known, allowed := workloadSettings(""), workloadSettings(kind)
 	b.table(v.filter(func(key string) bool {
-		other := slices.Contains(workloadKinds(), kind) && slices.Contains(known, key) && !slices.Contains(allowed, key)
+		other := kind.IsValid() && !kind.Accepts(key) && workloadKinds(key) != nil
 		b.failIf(other, v.get(key), "does not apply to kind %q. Remove it", kind)
 		return !other && (key != "keys" || w.KeyList == nil)
-	}), &w, kind)
-	if kind == "keys" && w.Mix == nil {
+	}), &w, kindName)
+	if kind.Accepts("mix") && w.Mix == nil {
 		w.Mix = []workloads.Share{{Command: "get", Share: 1}}
 	}
 	return w.Workload
@@ -134,22 +134,20 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 		w := &s.Workloads[i]
 		t := all.get(w.Name)
 		b.checkName(t, w.Name)
-		if !isTable(t) || !slices.Contains(workloadKinds(), w.Kind) {
+		if !isTable(t) || !w.Kind.IsValid() {
 			b.failIf(isTable(t) && w.Kind == "", t,
-				"kind is missing. Available: %s", strings.Join(workloadKinds(), ", "))
+				"kind is missing. Available: %s", strings.Join(workloadKinds("kind"), ", "))
 			continue
 		}
 		b.checkValues(t, w)
-		b.checkLoad(t, w)
-		switch w.Kind {
-		case "counter":
-			b.failIf(w.Key == "", t.at("key"), `key is missing. For example: key = "page:view:count"`)
-		case "recorded":
+		b.checkKind(t, w)
+		if w.Kind.Accepts("rate") {
+			b.checkLoad(t, w)
+		}
+		if w.Kind.Accepts("file") {
 			b.readRecording(t, w)
-		case "queue":
-			b.checkKeys(t, w)
-			b.checkCounts(t, w)
-		default:
+		}
+		if w.Kind.Accepts("keys") {
 			b.checkKeys(t, w)
 			b.checkOperation(t, w)
 		}
@@ -157,7 +155,8 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 		b.checkWrites(t, w, s)
 		b.checkSubscribers(t, w, s)
 		inheritsErrors := w.PartOf != "" && b.hasErrors(all.at(w.PartOf))
-		if !b.hasErrors(t) && !inheritsErrors && (w.Kind != "recorded" || w.Recording != nil) {
+		unreadable := w.Kind.Accepts("file") && w.Recording == nil
+		if !b.hasErrors(t) && !inheritsErrors && !unreadable {
 			// package workloads does the remaining checks
 			if err := cmp.Or(w.Validate(), w.ValidateTags(s.Cluster.Primaries)); err != nil {
 				b.fail(t, "%s", strings.ReplaceAll(err.Error(), "\n", "; "))
@@ -169,6 +168,21 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 				(w.Type != other.Type || w.Elements != other.Elements || w.Resizes() != other.Resizes()), t,
 				"%s has the same keys, but a different type or number of elements. Make them match", other.Name)
 		}
+	}
+}
+
+// checkKind reports the settings that w's kind requires or objects to. A preset can provide a
+// required setting.
+func (b *binder) checkKind(t *value, w *Workload) {
+	fields := reflect.ValueOf(workloadTable{Workload: *w})
+	required := w.Kind.Info().Required
+	for _, s := range workloadSettings(w.Kind) {
+		if required[s.Key] != "" && fields.FieldByIndex(s.Field.Index).IsZero() {
+			b.require(t, s.Key, required[s.Key])
+		}
+	}
+	if err, ok := errors.AsType[*workloads.SettingError](w.Validate()); ok {
+		b.fail(t.at(err.Setting), "%s", err.Msg)
 	}
 }
 
@@ -201,16 +215,7 @@ var (
 func (b *binder) checkLoad(t *value, w *Workload) {
 	closed, open := w.Workers > 0, t.has("rate") || w.Rate > 0
 	switch {
-	case w.Kind == "burst":
-		b.require(t, "every", `"1s"`)
-		b.failIf(w.Over.Mean() > w.Every.Mean() && !w.Every.IsZero(), t.at("over"),
-			"%v is longer than the burst interval (every). Use at most %v", w.Over, w.Every)
-		return
-	case w.Kind == "recorded":
-		b.failIf(open && t.has("speed"), t.at("speed"),
-			"speed has no effect because rate replaces the recording's timestamps. Remove speed or rate")
-	case w.Kind == "queue":
-		b.require(t, "rate", `"1k/s"`)
+	case !w.Kind.Accepts("workers"): // The kind either requires a rate or can do without one.
 	case open && (closed || t.has("workers")):
 		b.fail(t.at("workers"), "rate is also set. Remove one of the two")
 	case !open && !closed && !t.has("workers"):
@@ -302,33 +307,18 @@ func patternVerbs(pattern string) string {
 // checkOperation rejects unknown commands and commands that conflict with the
 // workload's other settings.
 func (b *binder) checkOperation(t *value, w *Workload) {
-	before := len(b.errs)
-	switch w.Kind {
-	case "keys":
-		sum := 0.0
-		for _, share := range w.Mix {
-			v := t.at(joinPath("mix", share.Command))
-			b.checkCommand(v, share.Command, w.Custom, wire.Command.RoutedBySlot)
-			b.failIf(!(share.Share >= 0 && share.Share <= 1), v, "%v is out of range (0 to 1)", share.Share)
-			sum += share.Share
-		}
-		b.failIf(len(b.errs) == before && math.Abs(sum-1) > 1e-9, t.at("mix"),
-			"the shares add up to %.6g instead of 1", sum)
-	case "batch":
-		b.failIf(w.Size == 0 && !t.has("size"), t, "size is missing. For example: size = 50")
-		available := w.Count * max(1, len(w.Fields))
-		b.failIf(w.Size > available && w.KeyList == nil, t.at("size"),
-			"each operation uses %d keys, but the workload has only %d. Set count = 100_000, for example",
-			w.Size, available)
-		b.failIf(w.Size > available && w.KeyList != nil, t.at("size"),
-			"each operation uses %d keys, but the workload has only %d. Lower size, or add keys", w.Size, available)
-		b.checkCommand(t.at("command"), w.Command, w.Custom, wire.Command.HasKeys)
-		b.failIf(w.ThenExpire && w.Command != "mset", t.at("then_expire"),
-			`then_expire does not apply to %s. Set command = "mset"`, w.Command)
-	case "burst":
-		b.require(t, "size", "1000")
-		b.checkCommand(t.at("command"), w.Command, w.Custom, wire.Command.RoutedBySlot)
+	if w.Kind.Accepts("mix") {
+		b.checkMix(t, w)
 	}
+	if w.Kind.Accepts("command") {
+		fits := wire.Command.RoutedBySlot
+		if w.Kind.Info().Batched {
+			fits = wire.Command.HasKeys
+		}
+		b.checkCommand(t.at("command"), w.Command, w.Custom, fits)
+	}
+	b.failIf(w.ThenExpire && w.Command != "mset", t.at("then_expire"),
+		`then_expire does not apply to %s. Set command = "mset"`, w.Command)
 	if b.hasErrors(t) {
 		return
 	}
@@ -347,13 +337,27 @@ func (b *binder) checkOperation(t *value, w *Workload) {
 		"the first keys are not the hottest with %s popularity. Remove copied_keys, or use zipf", w.Popularity.Kind)
 	b.failIf(w.TTL != (sim.Distribution{}) && !expires, t.at("ttl"),
 		`no command sets a TTL. Use "setex" instead of "set", or then_expire = true with "mset"`)
-	b.failIf(w.Kind == "batch" && w.Size*w.Copies > maxKeysPerOp, t.at("copies"),
+	b.failIf(w.BatchSize()*w.Copies > maxKeysPerOp, t.at("copies"),
 		"%d keys per operation exceed the limit of %d. Lower size or copies", w.Size*w.Copies, maxKeysPerOp)
+}
+
+// checkMix rejects unknown commands, and shares that do not add up to 1.
+func (b *binder) checkMix(t *value, w *Workload) {
+	before := len(b.errs)
+	sum := 0.0
+	for _, share := range w.Mix {
+		v := t.at(joinPath("mix", share.Command))
+		b.checkCommand(v, share.Command, w.Custom, wire.Command.RoutedBySlot)
+		b.failIf(!(share.Share >= 0 && share.Share <= 1), v, "%v is out of range (0 to 1)", share.Share)
+		sum += share.Share
+	}
+	b.failIf(len(b.errs) == before && math.Abs(sum-1) > 1e-9, t.at("mix"),
+		"the shares add up to %.6g instead of 1", sum)
 }
 
 // commands returns the names of the commands that the workload sends.
 func (w *Workload) commands() (names []string) {
-	if w.Kind != "keys" {
+	if !w.Kind.Accepts("mix") {
 		return []string{w.Command}
 	}
 	for _, share := range w.Mix {
@@ -396,8 +400,7 @@ func processZones(c *client.Config) (zones []int) {
 
 // sameKeys reports whether two workloads have the same keys.
 func (w *Workload) sameKeys(other *Workload) bool {
-	named := func(w *Workload) bool { return w.Kind != "counter" && w.Kind != "recorded" }
-	return named(w) && named(other) && w.KeyPattern == other.KeyPattern &&
+	return w.Kind.Accepts("keys") && other.Kind.Accepts("keys") && w.KeyPattern == other.KeyPattern &&
 		slices.Equal(w.KeyList, other.KeyList) && w.Count == other.Count &&
 		slices.Equal(w.Fields, other.Fields) && w.Tags == other.Tags && w.Shards == other.Shards &&
 		w.ShardedKeys == other.ShardedKeys

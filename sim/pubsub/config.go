@@ -11,12 +11,12 @@ import (
 // Config holds the subscriber settings of a workload. The about tag of each field
 // describes it.
 type Config struct {
-	Subscribers       int              `toml:"subscribers" range:"0 to 100000" only:"keys, burst" about:"client processes that subscribe to each channel that the workload sends PUBLISH or SPUBLISH to"`
-	Patterns          int              `toml:"subscribed_patterns" range:"0 to 1000000" only:"keys, burst" about:"distinct PSUBSCRIBE patterns on each node; every PUBLISH is tested against all of them, and matches none"`
-	SlowSubscribers   int              `toml:"slow_subscribers" range:"0 to 100000" only:"keys, burst" about:"subscribing processes that read at only slow_subscriber_rate"`
-	SlowRate          int64            `toml:"slow_subscriber_rate" unit:"bytes/s" only:"keys, burst" about:"speed at which a slow subscriber reads each of its connections, such as \"1MB/s\"; 0: it never reads"`
-	ResubscribeDelay  sim.Distribution `toml:"resubscribe_delay" default:"100ms" only:"keys, burst" about:"time from losing a subscription to each attempt to subscribe again, or a distribution"`
-	SubscriberTimeout time.Duration    `toml:"subscriber_timeout" default:"5s" only:"keys, burst" about:"time after which a subscriber leaves a node that does not answer its pings; 0: it never pings"`
+	Subscribers       int              `toml:"subscribers" range:"0 to 100000" about:"client processes that subscribe to each channel that the workload sends PUBLISH or SPUBLISH to"`
+	Patterns          int              `toml:"subscribed_patterns" range:"0 to 1000000" about:"distinct PSUBSCRIBE patterns on each node; every PUBLISH is tested against all of them, and matches none"`
+	SlowSubscribers   int              `toml:"slow_subscribers" range:"0 to 100000" about:"subscribing processes that read at only slow_subscriber_rate"`
+	SlowRate          int64            `toml:"slow_subscriber_rate" unit:"bytes/s" about:"speed at which a slow subscriber reads each of its connections, such as \"1MB/s\"; 0: it never reads"`
+	ResubscribeDelay  sim.Distribution `toml:"resubscribe_delay" default:"100ms" about:"time from losing a subscription to each attempt to subscribe again, or a distribution"`
+	SubscriberTimeout time.Duration    `toml:"subscriber_timeout" default:"5s" about:"time after which a subscriber leaves a node that does not answer its pings; 0: it never pings"`
 }
 
 // Pool returns the number of distinct subscribers, given the number of client processes.

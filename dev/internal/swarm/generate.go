@@ -3,6 +3,7 @@ package swarm
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/sim"
+	"hotslot/workloads"
 )
 
 // An rng is a sequential random number generator for one seed.
@@ -59,8 +61,8 @@ func randomDraft(seed uint64) draft {
 				"ignite"))}, setting{"cluster", "down_after", `"1s"`})
 	}
 	all = all.set(globalSettings(d)...)
-	workloads := pick(d, 0, 1, 1, 2, 3)
-	for i := range workloads {
+	numWorkloads := pick(d, 0, 1, 1, 2, 3)
+	for i := range numWorkloads {
 		all = append(all, randomWorkload(d, fmt.Sprintf("workload.w%d", i))...)
 	}
 	for i := range d.below(7) {
@@ -81,13 +83,13 @@ func randomDraft(seed uint64) draft {
 		}
 	}
 	all = append(all, randomThresholds(d)...)
-	if workloads > 0 && d.oneIn(4) {
+	if numWorkloads > 0 && d.oneIn(4) {
 		all = all.set(publishers(d, "workload.chat")...)
 	}
-	if workloads > 0 && d.oneIn(6) {
+	if numWorkloads > 0 && d.oneIn(6) {
 		all = append(all, presetOrRecording(d, "workload.given")...)
 	}
-	if workloads > 0 && d.oneIn(3) {
+	if numWorkloads > 0 && d.oneIn(3) {
 		all = append(all, randomQueue(d)...)
 	}
 	for _, f := range features { // These come last, so that nothing overrides their settings.
@@ -159,31 +161,44 @@ func randomValue(d *rng, s *scenario.Setting) string {
 	return ""
 }
 
+// workloadKinds returns the kinds that randomWorkload draws from, repeating the most common one.
+// It includes every kind that has no generator of its own.
+func workloadKinds() []workloads.Kind {
+	all := slices.Repeat([]workloads.Kind{workloads.KindKeys}, 4)
+	covered := []workloads.Kind{workloads.KindKeys, workloads.KindQueue, workloads.KindRecorded}
+	for _, k := range workloads.Kinds() {
+		if !slices.Contains(covered, k.Name) {
+			all = append(all, k.Name)
+		}
+	}
+	return all
+}
+
 // randomWorkload returns a workload of a random kind.
 func randomWorkload(d *rng, table string) draft {
-	kind := pick(d, "keys", "keys", "keys", "keys", "counter", "batch", "burst")
+	kind := pick(d, workloadKinds()...)
 	count := fmt.Sprint(pick(d, 1, 10, 1000, 20_000))
-	all := draft{{table, "kind", quote.TOML(kind)}}
+	all := draft{{table, "kind", quote.TOML(string(kind))}}
 	switch kind {
-	case "counter":
+	case workloads.KindCounter:
 		all = append(all, setting{table, "key", quote.TOML(pick(d, "views", "{a}views"))})
-	case "burst":
+	case workloads.KindBurst:
 		all = append(all, setting{table, "every", pick(d, `"200ms"`, `"1s"`)},
 			setting{table, "size", pick(d, "10", "500")})
-	case "batch":
+	case workloads.KindBatch:
 		all = append(all, setting{table, "size", pick(d, "2", "5", "20")})
 	}
 	drawn := commandSettings
-	if kind == "keys" && d.oneIn(3) {
+	if kind.Accepts("mix") && d.oneIn(3) {
 		all, drawn = append(all, randomCommands(d, table)...), append([]string{"type", "elements"}, drawn...)
-	} else if kind == "keys" && d.oneIn(2) {
+	} else if kind.Accepts("mix") && d.oneIn(2) {
 		one := pick(d, "get", "hgetall", "lpop", "mget")
 		two := pick(d, "set", "setex", "incr", "del", "lpush", "expire", "eval")
 		all = append(all, setting{table, "mix", fmt.Sprintf("{ %s = 0.7, %s = 0.3 }", one, two)})
 	}
 	switch {
-	case kind == "burst":
-	case d.oneIn(3):
+	case !kind.Accepts("rate"):
+	case kind.Accepts("workers") && d.oneIn(3):
 		all = append(all, setting{table, "workers", pick(d, "1", "10", "40")},
 			setting{table, "think_time", pick(d, `"20ms"`, `"exponential(50ms)"`)})
 	default:
@@ -196,11 +211,17 @@ func randomWorkload(d *rng, table string) draft {
 			"tags.count", "tags.template", "tags.per_primary", "block_timeout",
 		}
 		excluded = append(excluded, drawn...)
-		if (s.Only == nil || slices.Contains(s.Only, kind)) && !slices.Contains(excluded, key) && d.oneIn(12) {
+		if (s.Only == nil || slices.Contains(s.Only, string(kind))) && !slices.Contains(excluded, key) && d.oneIn(12) {
 			all = all.withRandomValue(d, table, key, &s)
 		}
 	}
-	if kind == "counter" {
+	required := kind.Info().Required
+	for _, key := range slices.Sorted(maps.Keys(required)) {
+		if !slices.ContainsFunc(all, func(s setting) bool { return s.key == key }) {
+			all = append(all, setting{table, key, required[key]})
+		}
+	}
+	if !kind.Accepts("keys") {
 		return all
 	}
 	keys := pick(d, "k:%d", "{a}%d", "{q%d}x")
@@ -221,7 +242,7 @@ func presetOrRecording(d *rng, table string) draft {
 	}
 	all := draft{{table, "kind", `"recorded"`}, {table, "file", quote.TOML(recordingName)}, {table, "loop", "true"}}
 	for _, s := range settingsWithPrefix("workload.NAME.") {
-		if slices.Contains(s.Only, "recorded") && d.oneIn(6) {
+		if slices.Contains(s.Only, string(workloads.KindRecorded)) && d.oneIn(6) {
 			all = all.withRandomValue(d, table, strings.TrimPrefix(s.Path, "workload.NAME."), &s)
 		}
 	}

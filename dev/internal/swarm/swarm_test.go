@@ -2,6 +2,8 @@ package swarm
 
 import (
 	"context"
+	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -12,6 +14,7 @@ import (
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 	"hotslot/sim"
+	"hotslot/workloads"
 )
 
 // TestRun checks that the first seeds pass and that they reach interesting states.
@@ -130,6 +133,23 @@ func TestRecordingsAndPresetsAreValid(t *testing.T) {
 	}
 	if !strings.Contains(all.String(), recordingName) || !strings.Contains(all.String(), "preset") {
 		t.Error(all.String())
+	}
+}
+
+// The swarm simulates every kind of workload. It drops invalid workloads silently, so a kind that needs
+// more than its required settings needs a case in randomWorkload.
+func TestEveryWorkloadKindIsDrawn(t *testing.T) {
+	missing := map[string]workloads.Kind{}
+	for _, k := range workloads.Kinds() {
+		missing[fmt.Sprintf("kind = %q", k.Name)] = k.Name
+	}
+	for seed := uint64(0); seed < 200 && len(missing) > 0; seed++ {
+		valid, _, _ := randomDraft(seed).repair(".")
+		text := valid.String()
+		maps.DeleteFunc(missing, func(line string, _ workloads.Kind) bool { return strings.Contains(text, line) })
+	}
+	for _, kind := range missing {
+		t.Errorf("no scenario has a valid workload of kind %q", kind)
 	}
 }
 

@@ -9,7 +9,6 @@
 //	range    "1 to 10", "from 10ms", "above 0", "0 to below 1" or "0 or 1KiB to 1GiB"
 //	choices  valid values
 //	list     "simulate list" topic that provides the valid values
-//	only     workload kinds that accept the setting
 //	also     synonyms, used to suggest the setting for an unknown name
 //	common   "true" if most users need the setting, so that short lists include it
 //	about    one-line description; short lists show only the part before the first ";"

@@ -11,6 +11,55 @@ import (
 	"hotslot/workloads/recording"
 )
 
+// KindRecorded replays [Spec.Recording].
+const KindRecorded Kind = "recorded"
+
+var recordedInfo = KindInfo{
+	Name:        KindRecorded,
+	Description: "a replay of traffic captured from a real server",
+	Settings:    settings(rateSettings, splitSettings, "file format commands speed from for loop ttl"),
+	Required:    map[string]string{"file": `"monitor.txt"`},
+	behavior:    recordedKind{},
+}
+
+type recordedKind struct{ defaults }
+
+func (recordedKind) validate(s *Spec) error {
+	r := s.Recording
+	switch {
+	case r == nil:
+		return errors.New("no recording was given")
+	case s.Speed < 0 || s.Speed > 1e6:
+		return fmt.Errorf("speed is %v: must be above 0 and at most a million", s.Speed)
+	case s.fromOr(0) < 0 || s.fromOr(0) > r.Length:
+		return fmt.Errorf("from = %v is outside the recording, which is %v long", s.fromOr(0), r.Length)
+	case s.For < 0:
+		return fmt.Errorf("for is %v: must be above 0", s.For)
+	case s.Loop && s.Rate == 0 && s.loopLength() == 0:
+		return errors.New("all commands in the recording have the same timestamp, so loop requires a rate")
+	}
+	return s.checkRates()
+}
+
+func (recordedKind) scale(s *Spec, factor float64) {
+	if s.Rate == 0 {
+		s.Speed = s.speed() * factor
+		s.Loop = s.Loop || factor > 1 // a faster replay would otherwise end early
+	}
+}
+
+func (recordedKind) prepare(w *Workload, primaries int, cache *Cache) error {
+	w.keys = cache.recordedKeys(recordingID{w.spec.Recording, w.spec.division(primaries)})
+	return nil
+}
+
+func (recordedKind) loads(w *Workload, o sourceBase) []Load {
+	r := newReplay(o, w.spec)
+	load := w.scheduledLoad(o, r, r)
+	load.Err = r.Err
+	return []Load{load}
+}
+
 // A replay is the [Source] and [Schedule] for a recording, or for a time range within one.
 // Unlike other sources it is sequential: Op and Keys always describe the command that the
 // last call to Next advanced to.
@@ -141,22 +190,4 @@ func (s Spec) ReplayEnd() time.Duration {
 		length = min(length, s.For)
 	}
 	return time.Duration(float64(length) / s.speed())
-}
-
-// checkRecorded validates the replay settings.
-func (s Spec) checkRecorded() error {
-	r := s.Recording
-	switch {
-	case r == nil:
-		return errors.New("no recording was given")
-	case s.Speed < 0 || s.Speed > 1e6:
-		return fmt.Errorf("speed is %v: must be above 0 and at most a million", s.Speed)
-	case s.fromOr(0) < 0 || s.fromOr(0) > r.Length:
-		return fmt.Errorf("from = %v is outside the recording, which is %v long", s.fromOr(0), r.Length)
-	case s.For < 0:
-		return fmt.Errorf("for is %v: must be above 0", s.For)
-	case s.Loop && s.Rate == 0 && s.loopLength() == 0:
-		return errors.New("all commands in the recording have the same timestamp, so loop requires a rate")
-	}
-	return nil
 }

@@ -1,9 +1,61 @@
 package workloads
 
 import (
+	"errors"
+	"fmt"
+
 	"hotslot/sim"
 	"hotslot/sim/wire"
 )
+
+// KindBatch sends [Spec.Command] with [Spec.Size] keys in each operation.
+const KindBatch Kind = "batch"
+
+var batchInfo = KindInfo{
+	Name:        KindBatch,
+	Description: "multi-key operations such as MGET",
+	Settings: settings(patternSettings, rateSettings, workerSettings, commandSettings, blockingSettings,
+		splitSettings, copySettings, tenantSettings,
+		"command size order fields popularity same_slot then_expire clump"),
+	Required: map[string]string{"size": "50"},
+	Batched:  true,
+	behavior: batchKind{},
+}
+
+type batchKind struct{ defaults }
+
+func (batchKind) validate(s *Spec) error {
+	errs := []error{s.checkKeys(), s.checkCommands(), s.Popularity.check(), s.checkRates(), s.checkConsumers(),
+		checkAtMost("keys per batch", s.Size, maxKeysPerOp)}
+	switch s.Order {
+	case "", orderRandom, orderGiven, orderShuffled:
+	default:
+		errs = append(errs, fmt.Errorf("unknown batch order %q", s.Order))
+	}
+	fields := max(1, len(s.Fields))
+	if s.Size < 0 || s.Size%fields != 0 {
+		errs = append(errs, fmt.Errorf("batch size %d is not a multiple of the number of fields (%d)", s.Size, fields))
+	}
+	if s.Copies > 1 {
+		copied := s.copies().total(max(s.Size, fields))
+		errs = append(errs, checkAtMost("keys per batch, including copies", copied, maxKeysPerOp))
+	}
+	if available := product(s.count(), fields); s.Size > available {
+		remedy := "Set count = 100_000, for example"
+		if s.KeyList != nil {
+			remedy = "Lower size, or add keys"
+		}
+		errs = append(errs, &SettingError{"size",
+			fmt.Sprintf("each operation uses %d keys, but the workload has only %d. %s", s.Size, available, remedy)})
+	}
+	return errors.Join(errs...)
+}
+
+func (batchKind) shares(s *Spec) []Share { return []Share{{s.Command, 1}} }
+
+func (batchKind) loads(w *Workload, o sourceBase) []Load {
+	return []Load{w.newLoad(o, newBatch(o, w.spec, w.mix[0].command, w.popularity))}
+}
 
 // A batch is a [Source] of multi-key operations. Each operation picks distinct key numbers
 // (values of %d in the key pattern) and accesses every field of each. If keys have copies,

@@ -1,0 +1,147 @@
+package workloads
+
+import (
+	"errors"
+	"strconv"
+	"strings"
+
+	"hotslot/sim"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// KindCounter increments [Spec.Key] or one of its shards, and reads the total at [Spec.ReadRate].
+const KindCounter Kind = "counter"
+
+var counterInfo = KindInfo{
+	Name:        KindCounter,
+	Description: "INCR on one key, or on a random shard of it, with optional reads of the total",
+	Settings:    settings(rateSettings, workerSettings, splitSettings, "key read_rate shards same_slot clump"),
+	Required:    map[string]string{"key": `"page:view:count"`},
+	HoldsState:  true,
+	behavior:    counterKind{},
+}
+
+type counterKind struct{ defaults }
+
+func (counterKind) validate(s *Spec) error {
+	if s.Key == "" {
+		return errors.New("a counter needs a key")
+	}
+	return errors.Join(checkAtMost("shards", s.shards(), maxKeysPerOp), s.checkRates())
+}
+
+func (counterKind) prepare(w *Workload, primaries int, cache *Cache) error {
+	s := &w.spec
+	w.keys = cache.namedKeys(listedNames(shardNames(s.Key, s.shards(), s.SameSlot), s.division(primaries)))
+	return nil
+}
+
+// loads returns the increments and the reads. The reads are always open loop with a fixed rate,
+// regardless of how the increments are generated.
+func (counterKind) loads(w *Workload, o sourceBase) []Load {
+	loads := []Load{w.newLoad(o, newCounterWrites(o))}
+	if w.spec.ReadRate > 0 {
+		o.load++
+		steady := Spec{Rate: w.spec.ReadRate, Arrivals: w.spec.Arrivals}
+		loads = append(loads, w.scheduledLoad(o, &counterReads{o}, NewArrivals(steady, o.seed, o.load)))
+	}
+	return loads
+}
+
+// counterWrites is the [Source] of a counter's INCR commands. Each goes to a shard chosen
+// uniformly at random.
+type counterWrites struct {
+	sourceBase
+	shard sim.Stream
+	op    wire.Op // template for all operations
+}
+
+func newCounterWrites(o sourceBase) *counterWrites {
+	s := &counterWrites{sourceBase: o, shard: o.stream("workload/shard")}
+	s.initOp(&s.op, 0, wire.INCR, 1)
+	return s
+}
+
+func (s *counterWrites) Op(n uint64, op *wire.Op) {
+	*op = s.op
+	op.ID |= wire.OpID(n)
+	s.setKey(op, s.shardAt(n))
+}
+
+// Ops fills ops with consecutive operations, starting with operation n.
+//
+//go:noinline
+func (s *counterWrites) Ops(n uint64, ops []wire.Op) {
+	first := s.op
+	first.ID |= wire.OpID(n)
+	s.setKey(&first, 0)
+	for i := range ops {
+		ops[i] = first
+		ops[i].ID += wire.OpID(i)
+	}
+	if shards, draws := s.keys.Slots, s.shard; len(shards) > 1 {
+		for i := range ops {
+			shard := sim.Below(draws.At(n+uint64(i)), len(shards))
+			ops[i].Key, ops[i].Slot = first.Key+wire.Key(shard), shards[shard]
+		}
+	}
+}
+
+func (s *counterWrites) Keys(op wire.Op, buf []wire.KeyRef) []wire.KeyRef {
+	return append(buf, s.keyRef(s.shardAt(opNumber(op.ID))))
+}
+
+// shardAt returns the shard that operation n increments.
+func (s *counterWrites) shardAt(n uint64) int {
+	if s.keys.Len() == 1 {
+		return 0
+	}
+	return sim.Below(s.shard.At(n), s.keys.Len())
+}
+
+// counterReads is the [Source] of a counter's reads: a GET of its key or, if the counter is
+// sharded, an MGET of all its shards.
+type counterReads struct{ sourceBase }
+
+func (s *counterReads) Op(n uint64, op *wire.Op) {
+	if s.keys.Len() > 1 {
+		s.initOp(op, n, wire.MGET, s.keys.Len())
+		return
+	}
+	s.initOp(op, n, wire.GET, 1)
+	s.setKey(op, 0)
+}
+
+func (s *counterReads) Keys(_ wire.Op, buf []wire.KeyRef) []wire.KeyRef {
+	for i := range s.keys.Slots {
+		buf = append(buf, s.keyRef(i))
+	}
+	return buf
+}
+
+// shardNames returns the keys of a sharded counter. With one shard that is the key itself;
+// otherwise shard i has the suffix ":i".
+//
+// A hash tag would put all shards in one slot, so its braces are removed unless sameSlot
+// is set. With sameSlot, a key that has no tag is wrapped in braces.
+func shardNames(key string, shards int, sameSlot bool) []string {
+	if shards == 1 {
+		return []string{key}
+	}
+	if _, tagged := slots.Tag(key); sameSlot && !tagged {
+		key = "{" + key + "}"
+	}
+	for !sameSlot {
+		tag, tagged := slots.Tag(key)
+		if !tagged {
+			break
+		}
+		key = strings.Replace(key, "{"+tag+"}", tag, 1)
+	}
+	names := make([]string, shards)
+	for i := range names {
+		names[i] = key + ":" + strconv.Itoa(i)
+	}
+	return names
+}

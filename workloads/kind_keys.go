@@ -1,0 +1,24 @@
+package workloads
+
+import "errors"
+
+// KindKeys sends single-key commands from [Spec.Mix] to keys that are drawn by [Spec.Popularity].
+const KindKeys Kind = "keys"
+
+var keysInfo = KindInfo{
+	Name:        KindKeys,
+	Description: "single-key operations with a configurable popularity and command mix",
+	Settings: settings(patternSettings, rateSettings, workerSettings, commandSettings, blockingSettings,
+		copySettings, tenantSettings, subscriberSettings,
+		"mix pages fields popularity write_popularity value_sizes sharded_keys clump"),
+	behavior: keysKind{},
+}
+
+type keysKind struct{ defaults }
+
+func (keysKind) validate(s *Spec) error {
+	return errors.Join(s.checkKeys(), s.checkCommands(), s.Popularity.check(), s.writePopularity().check(),
+		s.checkSizes(), checkAtMost("copies", s.Copies, maxKeysPerOp), s.checkRates(), s.checkConsumers())
+}
+
+func (keysKind) shares(s *Spec) []Share { return s.Mix }
