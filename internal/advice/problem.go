@@ -241,17 +241,9 @@ func isCacheable(w *scenario.Workload) bool {
 	return isReadHeavy(w) && (w.Sent() == nil || sends(w, wire.Command.IsCacheable))
 }
 
-// mixOf returns the commands that w's settings name, with their shares.
-func mixOf(w *scenario.Workload) []workloads.Share {
-	if w.Kind.Accepts("command") {
-		return []workloads.Share{{Command: w.Command, Share: 1}}
-	}
-	return w.Mix
-}
-
 // shareOf returns the share of w's operations whose command satisfies f.
 func shareOf(w *scenario.Workload, f func(wire.Command) bool) (share float64) {
-	for _, s := range mixOf(w) {
+	for _, s := range w.NamedCommands() {
 		if c, ok := w.Lookup(s.Command); ok && f(c) {
 			share += s.Share
 		}
@@ -286,7 +278,7 @@ func isAtomic(w *scenario.Workload) bool {
 func replaceCommands(w *scenario.Workload, replacements map[string]string) edit {
 	var mix patch
 	changed := false
-	for _, s := range mixOf(w) {
+	for _, s := range w.NamedCommands() {
 		name, ok := replacements[strings.ToLower(s.Command)]
 		name, changed = quote.TOMLKey(cmp.Or(name, s.Command)), changed || ok
 		if i := slices.IndexFunc(mix, func(entry Setting) bool { return entry.Path == name }); i >= 0 {

@@ -125,8 +125,9 @@ func (b *binder) checkVersion(tree *value, s *Settings) {
 	}
 	for _, w := range s.Workloads {
 		t := tree.at("workload").get(w.Name)
-		for _, name := range w.commands() {
-			needs(minVersion(name, s.Cluster.Version), cmp.Or(t.find(joinPath("mix", name)), t.at("command")))
+		for _, share := range w.NamedCommands() {
+			at := cmp.Or(t.find(joinPath("mix", share.Command)), t.at("command"))
+			needs(minVersion(share.Command, s.Cluster.Version), at)
 		}
 	}
 	since("redis-4.0", "node.maxmemory_policy", "allkeys-lfu", "volatile-lfu")

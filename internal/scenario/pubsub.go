@@ -9,8 +9,8 @@ import (
 
 // PublishCommands returns which of PUBLISH and SPUBLISH the workload sends.
 func (w *Workload) PublishCommands() (commands []wire.Command) {
-	for _, name := range w.commands() {
-		if c, ok := wire.ParseCommand(name); ok && c.Publishes() && !slices.Contains(commands, c) {
+	for _, c := range w.Sent() {
+		if c.Publishes() && !slices.Contains(commands, c) {
 			commands = append(commands, c)
 		}
 	}

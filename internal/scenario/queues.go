@@ -8,6 +8,7 @@ import (
 	"hotslot/sim/client"
 	"hotslot/sim/queue"
 	"hotslot/sim/wire"
+	"hotslot/workloads"
 )
 
 // maxWorkloadsWithConsumers keeps the workload numbers of consumers below those that the
@@ -100,7 +101,9 @@ func (b *binder) checkProducer(t *value, w *Workload, s *Settings) {
 func (s *Settings) queueNotes() (notes []string) {
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
-		blocks := slices.ContainsFunc(w.commands(), func(name string) bool { return queue.ForCommand(name) != nil })
+		blocks := slices.ContainsFunc(w.NamedCommands(), func(share workloads.Share) bool {
+			return queue.ForCommand(share.Command) != nil
+		})
 		fed := slices.ContainsFunc(s.Workloads, func(o Workload) bool { return o.sameKeys(w) && o.mayAddJobs() })
 		rival := slices.IndexFunc(s.Workloads[:i], func(o Workload) bool { return o.inDefaultGroup() && o.sameKeys(w) })
 		if rival >= 0 && w.inDefaultGroup() {

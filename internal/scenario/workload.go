@@ -12,6 +12,7 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
+	"hotslot/sim/keyspace"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
@@ -48,12 +49,6 @@ func workloadKinds(setting string) (names []string) {
 	return names
 }
 
-// collectionTypes returns the valid values of a workload's type setting.
-func collectionTypes() []string {
-	t, _ := reflect.TypeFor[workloads.Spec]().FieldByName("Type")
-	return strings.Split(t.Tag.Get("choices"), ", ")
-}
-
 // workloads decodes each workload on top of the defaults for its kind.
 func (b *binder) workloads(v *value, all *[]Workload) {
 	b.failIf(!isTable(v), v, "%s is not a table. Define each one as [workload.NAME]", schema.Describe(v.data))
@@ -82,7 +77,7 @@ func (b *binder) workload(name string, v *value) Workload {
 		b.bind(t.values["keys"], &w.KeyList)
 		w.KeyPattern, w.Count = "", len(list) // the list replaces a preset's pattern
 	}
-	b.failIf(slices.Contains(collectionTypes(), kindName), v.at("kind"),
+	b.failIf(slices.Contains(keyspace.Types(), kindName), v.at("kind"),
 		`%s is a value type, not a workload kind. Set kind = "keys", type = %q and elements = 1000, for example`,
 		kind, kind)
 	_, isPreset := workloads.LookupPreset(kindName)
@@ -355,15 +350,13 @@ func (b *binder) checkMix(t *value, w *Workload) {
 		"the shares add up to %.6g instead of 1", sum)
 }
 
-// commands returns the names of the commands that the workload sends.
-func (w *Workload) commands() (names []string) {
-	if !w.Kind.Accepts("mix") {
-		return []string{w.Command}
+// NamedCommands returns the commands that the mix or command setting names, with their shares. It
+// returns nil if the kind of workload chooses the commands itself.
+func (w *Workload) NamedCommands() []workloads.Share {
+	if w.Kind.Accepts("command") {
+		return []workloads.Share{{Command: w.Command, Share: 1}}
 	}
-	for _, share := range w.Mix {
-		names = append(names, share.Command)
-	}
-	return names
+	return w.Mix
 }
 
 // checkWrites validates write buffering and WAIT, and checks that the cluster and
