@@ -73,6 +73,9 @@ func losesWork(fixed, today *result.Strategy) bool {
 		if was.Queue != nil { // Its work is that of the consumers, who may also finish jobs from the warm-up.
 			return w.Work < 0.9*min(was.Work, was.Offered)
 		}
+		if w.Throughput == 0 {
+			return was.Work > 0
+		}
 		return w.Work/w.Throughput*w.Offered < 0.9*was.Work/was.Throughput*was.Offered
 	})
 }

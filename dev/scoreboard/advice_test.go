@@ -5,7 +5,19 @@ import (
 	"testing"
 
 	"hotslot/internal/testutil/tier"
+	"hotslot/result"
 )
+
+func TestLosesWork(t *testing.T) {
+	serving := func(rate float64) *result.Strategy {
+		return &result.Strategy{Workloads: []result.Workload{{Name: "w", Offered: rate, Throughput: rate, Work: rate}}}
+	}
+	for rate, want := range map[float64]bool{1000: false, 10: true, 0: true} {
+		if got := losesWork(serving(rate), serving(1000)); got != want {
+			t.Errorf("losesWork with %v of 1000 ops/s = %v, want %v", rate, got, want)
+		}
+	}
+}
 
 // At least 98% of the fixes that are said to work still do when they are rerun, and a fix is found
 // for at least 95% of the faults that have one.
