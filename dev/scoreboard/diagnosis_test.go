@@ -1,9 +1,13 @@
 package main
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
+	"hotslot/internal/diagnosis"
+	"hotslot/internal/testutil/published"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
@@ -25,6 +29,24 @@ func TestDiagnosis(t *testing.T) {
 	if wrong := len(healthy.Misses()); wrong > len(healthy)/100 || len(misses)-wrong > (len(board)-len(healthy))/50 {
 		t.Errorf("too many misses; to see one, run make scoreboard FLAGS='-seed SEED -seeds 1 -shrink 1'\n%v", board)
 	}
+}
+
+// The score says nothing about a rule that no kind of fault accepts as its diagnosis, so the
+// documentation must list those rules.
+func TestPublishedCoverage(t *testing.T) {
+	var expected, uncovered []string
+	for _, k := range kinds {
+		expected = append(expected, strings.Fields(k.rules)...)
+	}
+	rules := diagnosis.Names()
+	for _, rule := range rules {
+		if !slices.Contains(expected, rule) {
+			uncovered = append(uncovered, "`"+rule+"`")
+		}
+	}
+	published.Check(t, "../../docs/design/trust.md",
+		fmt.Sprintf("Of the %d rules, these %d are never the expected answer: %s.",
+			len(rules), len(uncovered), strings.Join(uncovered, ", ")))
 }
 
 func TestJudge(t *testing.T) {

@@ -180,8 +180,8 @@ func (r *reviewer) stated(name, fallback string, paths ...string) assumption {
 	return a
 }
 
-// measurementError is how far the simulated CPU time of a calibrated node can be from the
-// real one; see docs/design/trust.md.
+// measurementError is how far the simulated CPU time of a node can be from the real one for
+// the traffic that it was calibrated with. Other traffic has larger errors; see docs/design/trust.md.
 const measurementError = 0.15
 
 func (r *reviewer) cpuSpeed(c *testedDesign) assumption {

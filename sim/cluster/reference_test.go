@@ -1,125 +1,18 @@
 package cluster
 
 import (
-	"encoding/csv"
-	"fmt"
 	"math"
-	"os"
 	"runtime"
-	"strconv"
 	"testing"
 	"time"
 
 	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/client"
-	"hotslot/sim/cost"
 	"hotslot/sim/network"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
-
-// A benchmarkRow is one redis-benchmark measurement of redis-server 7.0.15.
-type benchmarkRow struct {
-	command                  string
-	clients, pipeline, value int
-	minCPU, maxCPU           float64 // server CPU per command in µs, min and max of two passes
-	bestCPU                  float64 // user plus system CPU per command in the faster pass
-}
-
-func readBenchmarkRows(t *testing.T) []benchmarkRow {
-	t.Helper()
-	f, err := os.Open("../cost/testdata/redis-7.0.15/bench_single.csv")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	rows, err := csv.NewReader(f).ReadAll()
-	if err != nil {
-		t.Fatal(err)
-	}
-	column := map[string]int{}
-	for i, name := range rows[0] {
-		column[name] = i
-	}
-	var all []benchmarkRow
-	for _, row := range rows[1:] {
-		number := func(name string) float64 {
-			x, err := strconv.ParseFloat(row[column[name]], 64)
-			if err != nil {
-				t.Fatal(err)
-			}
-			return x
-		}
-		all = append(all, benchmarkRow{
-			command: row[column["cmd"]], clients: int(number("clients")), pipeline: int(number("pipeline")),
-			value:  int(number("value_bytes")),
-			minCPU: number("server_cpu_us_per_cmd_min"), maxCPU: number("server_cpu_us_per_cmd_max"),
-			bestCPU: number("server_cpu_user_us") + number("server_cpu_sys_us"),
-		})
-	}
-	return all
-}
-
-// cpuPerCommand simulates m's workload and returns the server CPU per command in µs.
-func (m benchmarkRow) cpuPerCommand(t *testing.T) float64 {
-	t.Helper()
-	spec := workloads.Spec{
-		Kind: "keys", KeyPattern: "key:%016d", Count: 1000, Mix: []workloads.Share{{Command: m.command, Share: 1}},
-		Workers: m.clients, Pipeline: m.pipeline, ValueSize: int64(m.value),
-	}
-	if m.command == "MGET" || m.command == "MSET" {
-		spec.Kind, spec.Mix, spec.Command, spec.Size, spec.KeyPattern = "batch", nil, m.command, 10, "{k}:%d"
-	}
-	c := workloadConfig(t, 1, spec)
-	c.Costs, _, _ = cost.Profile("redis-7.0.15")
-	c.Network.Latency = sim.Constant(20 * time.Microsecond)
-	c.Warmup, c.Duration = 10*time.Millisecond, 60*time.Millisecond
-	cl := New(c)
-	run(t, cl)
-	l := cl.Nodes[0].Usage()
-	return float64(l.Busy) / float64(l.Commands) / 1e3
-}
-
-// relativeError returns the signed distance of x from [lo, hi], relative to the nearer
-// bound.
-func relativeError(x, lo, hi float64) float64 {
-	switch {
-	case x < lo:
-		return x/lo - 1
-	case x > hi:
-		return x/hi - 1
-	}
-	return 0
-}
-
-// TestServerCPU compares the redis-7.0.15 cost profile with measured CPU usage. The rows
-// it was fitted to (values up to 1000 bytes, with 50 clients or one unpipelined client)
-// must be within 15% of the measured range. Other rows are only logged.
-func TestServerCPU(t *testing.T) {
-	tier.Slow(t)
-	rows, worst := 0, 0.0
-	for _, m := range readBenchmarkRows(t) {
-		x := m.cpuPerCommand(t)
-		d := relativeError(x, m.minCPU, m.maxCPU)
-		row := fmt.Sprintf("%5s of %5d bytes, %3d clients, pipeline %2d: %7.3f µs, measured %7.3f to %7.3f, "+
-			"%+.0f %%; better pass %7.3f, %+.0f %%",
-			m.command, m.value, m.clients, m.pipeline, x, m.minCPU, m.maxCPU, 100*d, m.bestCPU, 100*(x/m.bestCPU-1))
-		if fitted := m.clients == 50 || m.clients == 1 && m.pipeline == 1; !fitted || m.value > 1000 {
-			t.Log("not fitted: ", row)
-			continue
-		}
-		t.Log("fitted:     ", row)
-		rows++
-		worst = max(worst, math.Abs(d))
-		if math.Abs(d) > 0.15 {
-			t.Error(row)
-		}
-	}
-	if t.Logf("%d rows fitted, the worst is %.0f %% off", rows, 100*worst); rows != 48 {
-		t.Errorf("compared %d rows with the profile, want 48", rows)
-	}
-}
 
 // TestCapacity checks that a saturated round-100k node serves 100k ops/s for any simple
 // command. The measured period can cut through a cycle of up to 50 commands, which is

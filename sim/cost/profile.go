@@ -55,9 +55,9 @@ func IsLoopback(name string) bool { return profiles[name].loopback }
 // and 16 separate the cost of a connection from the cost of a command, values
 // of 3 to 1,000 bytes give the cost per byte, and a single connection gives
 // the cost of an event loop iteration. Every fitted row is within 12% of the
-// range of its two measurements. Two cases were not fitted: 10,000-byte
-// values, which cost less per byte, and 200 connections, where a command costs
-// up to 40% more than the model, perhaps because of cache misses.
+// range of its two measurements. The other rows have larger errors, which
+// docs/design/trust.md lists: 10,000-byte values cost less per byte, and with 200
+// connections the model is up to 40% too low, perhaps because of cache misses.
 //
 // Eviction was measured with 16-byte keys and values of 100 to 100,000 bytes
 // by halving maxmemory: 1.4 µs per key with allkeys-random, and 2.3 and 2.9 µs

@@ -22,6 +22,7 @@ func TestAgainstRealServers(t *testing.T) {
 		t.Errorf("the simulator disagrees with the measurements:\n%s", r.Text())
 	}
 	checkGuide(t, r)
+	checkPublishedMitigations(t, r)
 	if got := len(r.knownDifferences()); got != len(quotaMisses) {
 		t.Errorf("%d known differences remain, but %d are listed", got, len(quotaMisses))
 	}
