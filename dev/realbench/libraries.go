@@ -22,6 +22,8 @@ import (
 	"hotslot/internal/capacity"
 	"hotslot/internal/experiment"
 	"hotslot/internal/importer"
+	"hotslot/internal/importer/evidence"
+	"hotslot/internal/importer/fit"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
 	"hotslot/reports/doc"
@@ -56,17 +58,17 @@ func checkLibraries(ctx context.Context, o options, out io.Writer) error {
 	var failures error
 	for _, library := range o.libraries {
 		monitors := []time.Duration{0, 2 * time.Second}
-		evidence := make([]*importer.Evidence, len(monitors))
+		samples := make([]*evidence.Evidence, len(monitors))
 		err := underLoad(ctx, o, library, nil, func(*cluster) (err error) {
 			for i := 0; i < len(monitors) && err == nil; i++ {
-				evidence[i], err = importer.ReadSources(ctx, []string{"redis://" + address(o.port)}, nil,
-					importer.LiveOptions{Interval: sampleTime, Monitor: monitors[i]})
+				samples[i], err = evidence.ReadSources(ctx, []string{"redis://" + address(o.port)}, nil,
+					evidence.LiveOptions{Interval: sampleTime, Monitor: monitors[i]})
 			}
 			return err
 		})
 		for i := 0; i < len(monitors) && err == nil; i++ {
 			var row string
-			if row, err = checkImport(ctx, o, library, evidence[i]); errors.Is(err, errUseless) {
+			if row, err = checkImport(ctx, o, library, samples[i]); errors.Is(err, errUseless) {
 				failures, err = errors.Join(failures, fmt.Errorf("%s: %w", library, err)), nil
 			}
 			fmt.Fprintf(table, "%s\t%t\t%s\n", library, monitors[i] > 0, row)
@@ -82,7 +84,7 @@ var errUseless = errors.New("the recommendation does not help")
 
 // checkImport measures the first recommendation for an imported cluster, and returns the last cells
 // of a row of the table.
-func checkImport(ctx context.Context, o options, library string, e *importer.Evidence) (row string, err error) {
+func checkImport(ctx context.Context, o options, library string, e *evidence.Evidence) (row string, err error) {
 	a, changed, err := adviseOn(ctx, e)
 	if err == nil {
 		err = reports.Advice(a, false).WriteText(os.Stderr, doc.Unwrapped, false)
@@ -119,14 +121,14 @@ func checkImport(ctx context.Context, o options, library string, e *importer.Evi
 
 // adviseOn does what the report of an import suggests: it asks for advice at a load somewhat above the
 // maximum. It also returns the strategy with the first recommendation, or nil if that is not said to work.
-func adviseOn(ctx context.Context, e *importer.Evidence) (*result.Advice, *scenario.Strategy, error) {
+func adviseOn(ctx context.Context, e *evidence.Evidence) (*result.Advice, *scenario.Strategy, error) {
 	const beyondLimit = 1.2
 	run := experiment.NewSession(0).Run
 	simulate := func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
 		return run(ctx, s, experiment.Options{})
 	}
-	draft, load := e.Draft(importer.Options{}), 1.0
-	if _, err := draft.Calibrate(ctx, simulate); err != nil {
+	draft, load := importer.NewDraft(e, importer.Options{}), 1.0
+	if _, err := fit.Calibrate(ctx, draft, simulate); err != nil {
 		return nil, nil, err
 	}
 	read := func(o scenario.Options) (*scenario.Scenario, error) {

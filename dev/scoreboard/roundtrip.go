@@ -9,6 +9,8 @@ import (
 
 	"hotslot/internal/experiment"
 	"hotslot/internal/importer"
+	"hotslot/internal/importer/evidence"
+	"hotslot/internal/importer/fit"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
@@ -109,13 +111,13 @@ func (c *Case) roundTrip(ctx context.Context, keep func() bool) (*result.Result,
 	if err != nil {
 		return nil, err
 	}
-	evidence, err := collect(ctx, original, keep)
+	e, err := collect(ctx, original, keep)
 	if err != nil {
 		return nil, err
 	}
 	options := experiment.Options{Jobs: 1}
-	draft := evidence.Draft(importer.Options{})
-	if _, err := draft.Calibrate(ctx, func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
+	draft := importer.NewDraft(e, importer.Options{})
+	if _, err := fit.Calibrate(ctx, draft, func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
 		return experiment.Run(ctx, s, options)
 	}); err != nil {
 		return nil, err
@@ -140,7 +142,7 @@ func (c *Case) roundTrip(ctx context.Context, keep func() bool) (*result.Result,
 
 // collect runs s and reads what its nodes report, one file for each node. It always reads the last
 // INFO, and each other source only if keep returns true.
-func collect(ctx context.Context, s *scenario.Scenario, keep func() bool) (*importer.Evidence, error) {
+func collect(ctx context.Context, s *scenario.Scenario, keep func() bool) (*evidence.Evidence, error) {
 	settings := &s.Strategies[0].Settings
 	start, end := sim.Time(settings.Warmup), sim.Time(settings.Warmup+settings.Duration-time.Millisecond)
 	var dumps []cluster.Dump
@@ -163,7 +165,7 @@ func collect(ctx context.Context, s *scenario.Scenario, keep func() bool) (*impo
 	if err != nil {
 		return nil, err
 	}
-	e := importer.NewEvidence()
+	e := evidence.New()
 	for _, n := range r.Strategies[0].Nodes {
 		var file strings.Builder
 		for _, d := range r.Dumps {

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"hotslot/internal/cli/proclimit"
-	"hotslot/internal/importer"
+	"hotslot/internal/importer/evidence"
 	"hotslot/internal/runner"
 	"hotslot/reports"
 	"hotslot/reports/page"
@@ -87,7 +87,7 @@ func (m *Main) Run(ctx context.Context, args []string) int {
 func withoutPasswords(args []string) []string {
 	shown := slices.Clone(args)
 	for i := range shown {
-		shown[i] = importer.WithoutPassword(shown[i])
+		shown[i] = evidence.WithoutPassword(shown[i])
 	}
 	return shown
 }

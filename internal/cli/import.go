@@ -13,6 +13,8 @@ import (
 
 	"hotslot/internal/experiment"
 	"hotslot/internal/importer"
+	"hotslot/internal/importer/evidence"
+	"hotslot/internal/importer/fit"
 	"hotslot/internal/outdir"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
@@ -25,12 +27,12 @@ import (
 type importFlags struct {
 	flagSet
 	draft importer.Options
-	live  importer.LiveOptions
+	live  evidence.LiveOptions
 	out   string
 }
 
 func (m *Main) importCommand() *cobra.Command {
-	f := &importFlags{live: importer.LiveOptions{Interval: 30 * time.Second}}
+	f := &importFlags{live: evidence.LiveOptions{Interval: 30 * time.Second}}
 	f.cmd = &cobra.Command{
 		Use:   "import SOURCE...",
 		Short: "Create a scenario from a real cluster or its diagnostic output",
@@ -99,23 +101,23 @@ func (m *Main) importCluster(ctx context.Context, sources []string, f *importFla
 		}
 	}
 	for _, name := range []string{"interval", "monitor", "timeout", "cacert", "cert", "key", "sni", "insecure"} {
-		if f.has(name) && !slices.ContainsFunc(sources, importer.IsLive) {
+		if f.has(name) && !slices.ContainsFunc(sources, evidence.IsLive) {
 			return fmt.Errorf("--%s requires a live cluster, such as redis://10.0.0.7:6379", name)
 		}
 	}
-	evidence, err := m.readSources(ctx, sources, f.live)
+	e, err := m.readSources(ctx, sources, f.live)
 	if err != nil {
 		return err
 	}
-	draft := evidence.Draft(f.draft)
+	draft := importer.NewDraft(e, f.draft)
 	simulate := m.simulateWithProgress("calibrating", false)
-	report, err := draft.Calibrate(ctx, func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
+	report, err := fit.Calibrate(ctx, draft, func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
 		return simulate(ctx, s, experiment.Options{})
 	})
 	if err == nil {
 		err = report.FindHeadroom(ctx, experiment.Options{})
 	}
-	for _, note := range evidence.Notes { // calibration may add to them
+	for _, note := range e.Notes { // calibration may add to them
 		m.warn("%s", text.Clean(note))
 	}
 	if err != nil {
@@ -136,15 +138,15 @@ func (m *Main) importCluster(ctx context.Context, sources []string, f *importFla
 
 // readSources reads dumps and live clusters, and prints any error.
 func (m *Main) readSources(
-	ctx context.Context, sources []string, live importer.LiveOptions,
-) (*importer.Evidence, error) {
+	ctx context.Context, sources []string, live evidence.LiveOptions,
+) (*evidence.Evidence, error) {
 	live.OnWait = m.showWait
 	live.OnCommand = func(line string) { fmt.Fprintln(m.Stderr, line) }
-	if slices.ContainsFunc(sources, importer.IsLive) {
+	if slices.ContainsFunc(sources, evidence.IsLive) {
 		// Reading files does not check ctx, so only a live import traps Ctrl-C.
 		ctx = m.interruptible(ctx)
 	}
-	evidence, err := importer.ReadSources(ctx, sources, m.Stdin, live)
+	e, err := evidence.ReadSources(ctx, sources, m.Stdin, live)
 	switch {
 	case ctx.Err() != nil:
 		return nil, exitInterrupted
@@ -152,5 +154,5 @@ func (m *Main) readSources(
 		m.warn("%s", text.Clean(err.Error()))
 		return nil, exitUsage
 	}
-	return evidence, nil
+	return e, nil
 }

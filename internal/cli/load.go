@@ -13,7 +13,7 @@ import (
 	"github.com/dustin/go-humanize/english"
 
 	"hotslot/internal/capacity"
-	"hotslot/internal/importer"
+	"hotslot/internal/importer/evidence"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/result"
@@ -119,7 +119,7 @@ func isClusterNodes(file string) bool {
 		return false
 	}
 	data, err := os.ReadFile(file)
-	e := importer.NewEvidence()
+	e := evidence.New()
 	return err == nil && e.ReadFrom("", bytes.NewReader(data)) == nil && len(e.Nodes) > 0
 }
 

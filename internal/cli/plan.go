@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"hotslot/internal/importer"
+	"hotslot/internal/importer/evidence"
 	"hotslot/internal/plan"
 	"hotslot/internal/scenario"
 	"hotslot/sim/operator"
@@ -146,12 +147,13 @@ func (m *Main) readPlanInput(ctx context.Context, f *planFlags, args []string) e
 	if len(sources) == 0 {
 		return nil
 	}
-	evidence, err := m.readSources(ctx, sources, importer.LiveOptions{Interval: time.Second})
+	e, err := m.readSources(ctx, sources, evidence.LiveOptions{Interval: time.Second})
+	f.input.RecordedCPU = importer.RecordedCPU
 	if f.nodes != "" {
-		f.input.Nodes = evidence
+		f.input.Nodes = e
 	}
 	if f.slotStats != "" {
-		f.input.Load = evidence
+		f.input.Load = e
 	}
 	return err
 }
@@ -160,5 +162,5 @@ func (m *Main) readPlanInput(ctx context.Context, f *planFlags, args []string) e
 // directory of dumps, rather than a scenario.
 func isClusterSource(arg string) bool {
 	info, err := os.Stat(arg)
-	return importer.IsLive(arg) || err == nil && info.IsDir()
+	return evidence.IsLive(arg) || err == nil && info.IsDir()
 }

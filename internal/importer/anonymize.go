@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"hotslot/internal/importer/evidence"
 	"hotslot/sim/slots"
 )
 
@@ -25,7 +26,7 @@ var (
 // For other patterns, each primary keeps about the same share of the most popular
 // keys.
 func (d *Draft) anonymizeKeys() {
-	owners, names := d.Evidence.Owners(), keyAliases{}
+	owners, names := d.Owners(), keyAliases{}
 	for i := range d.Workloads {
 		w := &d.Workloads[i]
 		aliases := make([]string, len(w.Keys))
@@ -105,7 +106,7 @@ func replaceWords(pattern, name string) string {
 	pattern = strings.ReplaceAll(pattern, "%%", "_")
 	var b strings.Builder
 	word := func(text string) {
-		if text == "" || len(text) == 1 && !isAlphanumeric(text[0]) {
+		if text == "" || len(text) == 1 && !evidence.IsAlphanumeric(text[0]) {
 			b.WriteString(text)
 			return
 		}

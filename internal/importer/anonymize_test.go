@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/dumps"
 	"hotslot/sim/slots"
 )
 
@@ -19,13 +20,14 @@ func TestAnonymous(t *testing.T) {
 			fmt.Sprintf(`"GET" "user\n%%:%d:mail"`, i), fmt.Sprintf(`"MGET" "invoice:{%d}:a1" "invoice:{%[1]d}:a2"`, i),
 			fmt.Sprintf(`"MSET" "invoice:{%d}:a1" "x" "invoice:{%[1]d}:a2" "x"`, i), `"GET" "100% certain"`)
 	}
-	e, err := importTexts(t, strings.ReplaceAll(member("1", "", "0-8191")+member("2", "", "8192-16383"), ":6379@16379",
-		":6379@16379,cache-1.shop"),
-		monitorOutput("1", commands...))
+	e, err := importTexts(t,
+		strings.ReplaceAll(dumps.Member("1", "", "0-8191")+dumps.Member("2", "", "8192-16383"), ":6379@16379",
+			":6379@16379,cache-1.shop"),
+		dumps.MonitorOutput("1", commands...))
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := e.Draft(Options{Anonymous: true})
+	d := NewDraft(e, Options{Anonymous: true})
 	text := d.String()
 	if _, err := scenario.Parse("x", []byte(text), scenario.Options{}); err != nil {
 		t.Fatalf("%v\n%s", err, text)
@@ -60,5 +62,5 @@ func TestAnonymousSentinel(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantMatches(t, e.Draft(Options{Anonymous: true}).String(), "Sentinel monitors several", "!billing")
+	dumps.WantMatches(t, NewDraft(e, Options{Anonymous: true}).String(), "Sentinel monitors several", "!billing")
 }

@@ -5,39 +5,33 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/importer/evidence"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
 
-// A basis says how much evidence backs a figure. The report states nothing that depends
+// A Basis says how much evidence backs a figure. The report states nothing that depends
 // on an unknown figure, and qualifies what depends on an estimated one.
-type basis int
+type Basis int
 
+// The bases, from weakest to strongest.
 const (
-	unknown basis = iota
-	estimated
-	measured
+	Unknown Basis = iota
+	Estimated
+	Measured
 )
 
-func (b basis) String() string { return [...]string{"unknown", "estimated", "measured"}[b] }
+// String returns the name of b in a scenario's [Basis] table.
+func (b Basis) String() string { return [...]string{"unknown", "estimated", "measured"}[b] }
 
-// An assessment describes the evidence for one input of the scenario.
-type assessment struct {
-	figure string
-	basis
-	detail string        // where the figure comes from, or why it is unknown
-	remedy string        // what to collect for a better figure; "" if it is measured
-	cases  []result.Case // extremes that fit the evidence; nil if there are no known bounds
+// An Assessment describes the evidence for one input of the scenario.
+type Assessment struct {
+	Input string // such as "load" or "CPU costs"
+	Basis
+	Detail string        // where the figure comes from, or why it is unknown
+	Remedy string        // what to collect for a better figure; "" if it is measured
+	Cases  []result.Case // extremes that fit the evidence; nil if there are no known bounds
 }
-
-// The least evidence from which the importer draws conclusions.
-const (
-	minCalls           = 100          // for a command mix or a rate
-	minRate            = 1            // ops/s below which a node counts as idle
-	minRecordedSeconds = 0.5          // for a rate from MONITOR
-	minUptimeSeconds   = 60           // before that, counters mostly show the startup
-	minCPU             = 10 * idleCPU // below that, CPU time is mostly timers and monitoring
-)
 
 // Commands that the report recommends.
 const (
@@ -47,112 +41,117 @@ const (
 	collectNodes   = "run redis-cli cluster nodes"
 )
 
-// isLoadGuessed reports whether the scenario's rate is a placeholder.
-func (d *Draft) isLoadGuessed() bool { return d.load.basis == unknown }
+// IsLoadGuessed reports whether the scenario's rate is a placeholder.
+func (d *Draft) IsLoadGuessed() bool { return d.load.Basis == Unknown }
 
-// assess returns the evidence for each input of the scenario.
-func (d *Draft) assess() []assessment {
-	return []assessment{d.topology, d.replicas, d.load, d.assessMix(), d.assessCosts(), d.assessKeys()}
+// Inputs returns the evidence for the main inputs of the scenario, followed by any other inputs that
+// are not measured.
+func (d *Draft) Inputs() []Assessment { return append(d.assess(), d.assessOthers()...) }
+
+// assess returns the evidence for each main input of the scenario.
+func (d *Draft) assess() []Assessment {
+	return []Assessment{d.topology, d.replicas, d.load, d.assessMix(), d.AssessCosts(), d.AssessKeys()}
 }
 
 // noClusterInConfig is the reason shown when a standalone server is assumed from redis.conf alone.
 const noClusterInConfig = "redis.conf does not set cluster-enabled"
 
 // assessTopology returns the evidence for the kind of deployment and the owner of each slot.
-func (d *Draft) assessTopology() assessment {
-	e := d.Evidence
-	a := assessment{figure: "topology", basis: estimated, remedy: collectNodes}
-	forCluster, against := e.clusterSigns()
-	switch primaries := len(e.Primaries()); {
-	case e.hasTopology() && e.topologyErr == nil && e.unownedSlots() == 0:
-		a.basis, a.detail = measured, "from the cluster's list of nodes"
-	case e.hasTopology():
-		a.detail = "from a list of nodes that is incomplete, edited or inconsistent"
-	case e.layout.slots != nil || e.layout.sentinels > 0 || e.layout.standalone:
-		a.basis, a.detail = measured, "from "+e.layout.source
-	case e.layout.source != "":
-		a.detail = "the number of primaries is from " + e.layout.source + ", and the slots are spread evenly"
+func (d *Draft) assessTopology() Assessment {
+	a := Assessment{Input: "topology", Basis: Estimated, Remedy: collectNodes}
+	forCluster, against := d.ClusterSigns()
+	switch primaries := len(d.Primaries()); {
+	case d.HasTopology() && d.TopologyErr == nil && d.UnownedSlots() == 0:
+		a.Basis, a.Detail = Measured, "from the cluster's list of nodes"
+	case d.HasTopology():
+		a.Detail = "from a list of nodes that is incomplete, edited or inconsistent"
+	case d.Layout.Slots != nil || d.Layout.Sentinels > 0 || d.Layout.Standalone:
+		a.Basis, a.Detail = Measured, "from "+d.Layout.Source
+	case d.Layout.Source != "":
+		a.Detail = "the number of primaries is from " + d.Layout.Source + ", and the slots are spread evenly"
 	case forCluster != "":
-		a.basis, a.detail = unknown,
+		a.Basis, a.Detail = Unknown,
 			"the sources show "+text.Plural(primaries, "shard")+" of a cluster that may have more"
 	case primaries > 1:
-		a.detail = fmt.Sprintf("%d primaries are treated as the shards of one cluster", primaries)
-		a.remedy = "if they are unrelated, or one server before and after a restart, import them one at a time"
-	case against != "" && slices.ContainsFunc(e.Nodes, func(n *Node) bool { return n.mode() == "standalone" }):
-		a.basis, a.detail = measured, "a standalone server"
+		a.Detail = fmt.Sprintf("%d primaries are treated as the shards of one cluster", primaries)
+		a.Remedy = "if they are unrelated, or one server before and after a restart, import them one at a time"
+	case against != "" && slices.ContainsFunc(d.Nodes, func(n *evidence.Node) bool { return n.Mode() == "standalone" }):
+		a.Basis, a.Detail = Measured, "a standalone server"
 	case against != "":
-		a.detail, a.remedy = "a standalone server, since "+against, "run redis-cli info all"
-	case e.configLacksCluster():
-		a.basis = unknown
-		a.detail = "a standalone server is assumed, since " + noClusterInConfig
-		a.remedy = "run redis-cli info all"
+		a.Detail, a.Remedy = "a standalone server, since "+against, "run redis-cli info all"
+	case d.ConfigLacksCluster():
+		a.Basis = Unknown
+		a.Detail = "a standalone server is assumed, since " + noClusterInConfig
+		a.Remedy = "run redis-cli info all"
 	default:
-		a.basis, a.detail = unknown, "one primary is assumed"
+		a.Basis, a.Detail = Unknown, "one primary is assumed"
 	}
-	if a.basis == measured && len(d.conflicts) > 0 {
-		a.basis = estimated
-		a.detail = a.detail + ", but the sources conflict"
-		a.remedy = "collect all output at the same time, from one deployment"
-	} else if a.basis == measured {
-		a.remedy = ""
+	if a.Basis == Measured && len(d.Conflicts) > 0 {
+		a.Basis = Estimated
+		a.Detail = a.Detail + ", but the sources conflict"
+		a.Remedy = "collect all output at the same time, from one deployment"
+	} else if a.Basis == Measured {
+		a.Remedy = ""
 	}
 	return a
 }
 
 // assessLoad returns the evidence for the rate of d.Workloads.
-func (d *Draft) assessLoad() assessment {
-	e := d.Evidence
-	a := assessment{figure: "load", remedy: collectInfo}
-	nodes := e.measuredNodes()
-	weakest, seconds, unmeasured := interval, 0.0, 0
+func (d *Draft) assessLoad() Assessment {
+	a := Assessment{Input: "load", Remedy: collectInfo}
+	nodes := d.MeasuredNodes()
+	weakest := evidence.Interval
+	seconds := 0.0
+	unmeasured := 0
 	for _, n := range nodes {
-		weakest, seconds = min(weakest, n.Load.period), max(seconds, n.Load.Seconds)
+		weakest, seconds = min(weakest, n.Load.Period), max(seconds, n.Load.Seconds)
 	}
-	for _, n := range e.Primaries() {
-		if n.Load == nil && n.slotCount() > 0 {
+	for _, n := range d.Primaries() {
+		if n.Load == nil && n.SlotCount() > 0 {
 			unmeasured++
 		}
 	}
 	calls := d.rate() * seconds
 	switch {
-	case e.hasSufficientRecording() && (len(nodes) == 0 || weakest != interval):
-		a.basis, a.detail = measured, "counted in a recording of "+text.Span(e.Recordings[0].span())
+	case d.HasSufficientRecording() && (len(nodes) == 0 || weakest != evidence.Interval):
+		a.Basis, a.Detail = Measured, "counted in a recording of "+text.Span(d.Recordings[0].Span())
 		unmeasured = 0
-	case len(nodes) == 0 && len(e.Recordings) > 0:
-		t := e.Recordings[0]
-		a.detail = text.Plural(t.commands, "command")
-		if t.endTime > t.startTime {
-			a.detail += " in " + text.Span((t.endTime - t.startTime).Seconds())
+	case len(nodes) == 0 && len(d.Recordings) > 0:
+		t := d.Recordings[0]
+		a.Detail = text.Plural(t.Commands, "command")
+		if t.EndTime > t.StartTime {
+			a.Detail += " in " + text.Span((t.EndTime - t.StartTime).Seconds())
 		}
-		a.detail += " is too small a sample"
+		a.Detail += " is too small a sample"
 	case len(nodes) == 0:
-		a.detail = "no source counts commands"
-	case weakest == untimed:
-		a.detail = "the output"
+		a.Detail = "no source counts commands"
+	case weakest == evidence.Untimed:
+		a.Detail = "the output"
 		if len(nodes) > 1 {
-			a.detail += " of " +
-				d.label(nodes[slices.IndexFunc(nodes, func(n *Node) bool { return n.Load.period == untimed })])
+			a.Detail += " of " +
+				d.Label(nodes[slices.IndexFunc(nodes,
+					func(n *evidence.Node) bool { return n.Load.Period == evidence.Untimed })])
 		}
-		if e.anyLoad(func(l *Load) bool { return l.period == untimed && l.last.wasReset() }) {
-			a.detail += " follows a reset of the statistics"
+		if d.AnyLoad(func(l *evidence.Load) bool { return l.Period == evidence.Untimed && l.Last.WasReset() }) {
+			a.Detail += " follows a reset of the statistics"
 		} else {
-			a.detail += " lacks uptime_in_seconds"
+			a.Detail += " lacks uptime_in_seconds"
 		}
-		a.detail += ", so the counters cannot be converted to rates"
-	case !e.hasClientCalls():
-		a.detail, a.remedy = "no client commands to simulate in "+text.Span(seconds), collectBusy
-	case weakest != instant && (calls < minCalls || d.rate() < minRate):
-		a.detail = fmt.Sprintf("idle, with %s client commands in %s", text.Digits(calls, 3), text.Span(seconds))
-		a.remedy = collectBusy
-	case weakest == instant:
-		a.basis, a.detail = estimated, "the rate at one moment, which may not be typical"
-	case weakest == sinceStartup:
-		a.basis, a.detail = estimated,
+		a.Detail += ", so the counters cannot be converted to rates"
+	case !d.hasClientCalls():
+		a.Detail, a.Remedy = "no client commands to simulate in "+text.Span(seconds), collectBusy
+	case weakest != evidence.Instant && (calls < evidence.MinCalls || d.rate() < evidence.MinRate):
+		a.Detail = fmt.Sprintf("idle, with %s client commands in %s", text.Digits(calls, 3), text.Span(seconds))
+		a.Remedy = collectBusy
+	case weakest == evidence.Instant:
+		a.Basis, a.Detail = Estimated, "the rate at one moment, which may not be typical"
+	case weakest == evidence.SinceStartup:
+		a.Basis, a.Detail = Estimated,
 			"the average over "+text.Span(seconds)+" since startup, which may be far below the peak"
 	default:
-		a.basis, a.detail = measured, "from the nodes' counters over "+text.Span(seconds)
+		a.Basis, a.Detail = Measured, "from the nodes' counters over "+text.Span(seconds)
 	}
-	if a.basis != unknown {
+	if a.Basis != Unknown {
 		d.qualifyLoad(&a, unmeasured)
 	}
 	return a.limitedBy(d.trafficGap())
@@ -160,60 +159,60 @@ func (d *Draft) assessLoad() assessment {
 
 // qualifyLoad lowers a, the assessment of a known load, if it is extrapolated to the given
 // number of primaries without counters or may include calls from scripts.
-func (d *Draft) qualifyLoad(a *assessment, unmeasured int) {
-	e, ambiguous, countsReads := d.Evidence, 0.0, true
-	for _, n := range e.measuredNodes() {
-		ambiguous, countsReads = max(ambiguous, n.Load.ambiguousShare), countsReads && n.Load.countsReads
+func (d *Draft) qualifyLoad(a *Assessment, unmeasured int) {
+	ambiguous, countsReads := 0.0, true
+	for _, n := range d.MeasuredNodes() {
+		ambiguous, countsReads = max(ambiguous, n.Load.AmbiguousShare), countsReads && n.Load.CountsReads
 	}
-	switch primaries := len(e.Primaries()); {
-	case !e.CoversAllPrimaries() && e.hasSufficientRecording():
-		a.basis = estimated
-		a.detail = "recorded on some primaries and extrapolated to the rest"
-		a.remedy = collectMonitor
+	switch primaries := len(d.Primaries()); {
+	case !d.CoversAllPrimaries() && d.HasSufficientRecording():
+		a.Basis = Estimated
+		a.Detail = "recorded on some primaries and extrapolated to the rest"
+		a.Remedy = collectMonitor
 	case unmeasured > 0:
-		a.basis = estimated
-		if shown := e.shardsWithLoad(); shown < primaries {
-			a.detail += fmt.Sprintf("; extrapolated from %d of %d primaries", shown, primaries)
+		a.Basis = Estimated
+		if shown := d.shardsWithLoad(); shown < primaries {
+			a.Detail += fmt.Sprintf("; extrapolated from %d of %d primaries", shown, primaries)
 		}
 		if unmeasured == primaries {
-			a.detail += "; only replicas were measured, so reads on primaries are missing"
-		} else if primaries-unmeasured < e.shardsWithLoad() {
-			a.detail += "; some shards were measured only on replicas, so reads on their primaries are missing"
+			a.Detail += "; only replicas were measured, so reads on primaries are missing"
+		} else if primaries-unmeasured < d.shardsWithLoad() {
+			a.Detail += "; some shards were measured only on replicas, so reads on their primaries are missing"
 		}
-	case a.basis == measured:
-		a.remedy = ""
+	case a.Basis == Measured:
+		a.Remedy = ""
 	}
-	switch replicas, shown := e.countNodes(true); {
-	case shown == 0 && replicas > 0 && !e.hasSufficientRecording():
-		a.basis, a.remedy = estimated, collectInfo
-		a.detail += "; replicas are assumed to serve no reads"
-	case e.extrapolatesReplicas():
-		a.basis, a.remedy = estimated, collectInfo
-		a.detail += fmt.Sprintf("; reads extrapolated from %d of %d replicas", shown, replicas)
+	switch replicas, shown := d.countNodes(true); {
+	case shown == 0 && replicas > 0 && !d.HasSufficientRecording():
+		a.Basis, a.Remedy = Estimated, collectInfo
+		a.Detail += "; replicas are assumed to serve no reads"
+	case d.extrapolatesReplicas():
+		a.Basis, a.Remedy = Estimated, collectInfo
+		a.Detail += fmt.Sprintf("; reads extrapolated from %d of %d replicas", shown, replicas)
 	}
-	if ambiguous > materialShare {
-		a.basis, a.remedy = estimated, collectMonitor
+	if ambiguous > evidence.MaterialShare {
+		a.Basis, a.Remedy = Estimated, collectMonitor
 		if countsReads {
-			a.detail += "; " + text.Percent(ambiguous) +
+			a.Detail += "; " + text.Percent(ambiguous) +
 				" of the calls are attributed to scripts, but could be pipelined instead"
 		} else {
-			a.detail += "; up to " + text.Percent(ambiguous) +
+			a.Detail += "; up to " + text.Percent(ambiguous) +
 				" of the calls may come from scripts and be counted twice"
 		}
 	}
 }
 
 // shardsWithLoad returns the number of shards in which any node has counters.
-func (e *Evidence) shardsWithLoad() int {
-	return len(slices.DeleteFunc(e.Primaries(), func(p *Node) bool {
+func (d *Draft) shardsWithLoad() int {
+	return len(slices.DeleteFunc(d.Primaries(), func(p *evidence.Node) bool {
 		return p.Load == nil &&
-			!slices.ContainsFunc(e.measuredNodes(), func(n *Node) bool { return n.PrimaryID == p.ID })
+			!slices.ContainsFunc(d.MeasuredNodes(), func(n *evidence.Node) bool { return n.PrimaryID == p.ID })
 	}))
 }
 
 // countNodes returns the number of replicas or of primaries, and how many of them have counters.
-func (e *Evidence) countNodes(replicas bool) (all, withLoad int) {
-	for _, n := range e.Nodes {
+func (d *Draft) countNodes(replicas bool) (all, withLoad int) {
+	for _, n := range d.Nodes {
 		if n.Replica != replicas {
 			continue
 		}
@@ -227,82 +226,78 @@ func (e *Evidence) countNodes(replicas bool) (all, withLoad int) {
 
 // extrapolation returns the factor that scales the load of the measured replicas, or of the
 // measured primaries, to all of them.
-func (e *Evidence) extrapolation(replicas bool) float64 {
-	all, withLoad := e.countNodes(replicas)
+func (d *Draft) extrapolation(replicas bool) float64 {
+	all, withLoad := d.countNodes(replicas)
 	return float64(all) / float64(max(1, withLoad))
 }
 
 // extrapolatesReplicas reports whether replicas without counters are assumed to serve as
 // many reads as the others.
-func (e *Evidence) extrapolatesReplicas() bool {
-	return len(e.Recordings) == 0 && e.extrapolation(true) > 1 && e.replicaReadShare() > minReplicaShare
-}
-
-// anyLoad reports whether the load of any node has the given property.
-func (e *Evidence) anyLoad(property func(*Load) bool) bool {
-	return slices.ContainsFunc(e.measuredNodes(), func(n *Node) bool { return property(n.Load) })
+func (d *Draft) extrapolatesReplicas() bool {
+	return len(d.Recordings) == 0 && d.extrapolation(true) > 1 && d.replicaReadShare() > minReplicaShare
 }
 
 // hasClientCalls reports whether any counters show calls that the workloads are built from.
-func (e *Evidence) hasClientCalls() bool {
-	return slices.ContainsFunc(e.Nodes, func(n *Node) bool {
-		return n.Load != nil && n.Load.Rate() > 0 || len(e.unrecordedCalls(n).Calls) > 0
+func (d *Draft) hasClientCalls() bool {
+	return slices.ContainsFunc(d.Nodes, func(n *evidence.Node) bool {
+		return n.Load != nil && n.Load.Rate() > 0 || len(d.unrecordedCalls(n).Calls) > 0
 	})
 }
 
-func (d *Draft) assessMix() assessment {
-	e, a := d.Evidence, assessment{figure: "commands", remedy: "run redis-cli info all, which includes commandstats"}
-	rates, calls := d.offeredRates(), 0.0
-	for _, n := range e.measuredNodes() {
-		calls += (n.Load.Rate() + n.Load.total(func(t treatment) bool { return t == replication }).Calls) *
+func (d *Draft) assessMix() Assessment {
+	a := Assessment{Input: "commands", Remedy: "run redis-cli info all, which includes commandstats"}
+	rates, calls := d.OfferedRates(), 0.0
+	for _, n := range d.MeasuredNodes() {
+		calls += (n.Load.Rate() +
+			n.Load.Total(func(t evidence.Treatment) bool { return t == evidence.Replication }).Calls) *
 			n.Load.Seconds
 	}
 	var declared []string
-	for _, name := range sortedByValue(rates) {
-		if !isBuiltIn(name) && !isUnidentified(name) && commandName.MatchString(name) {
+	for _, name := range evidence.SortedByValue(rates) {
+		if !evidence.IsBuiltIn(name) && !evidence.IsUnidentified(name) && commandName.MatchString(name) {
 			declared = append(declared, strings.ToUpper(name))
 		}
 	}
-	switch unlisted := (rates[unknownRead] + rates[unknownWrite]) / d.rate(); {
+	switch unlisted := (rates[evidence.UnknownRead] + rates[evidence.UnknownWrite]) / d.rate(); {
 	case unlisted > 0.99:
-		a.detail = "INFO counts the calls but does not name them, and may include those of scripts and monitoring"
-		if e.anyLoad(func(l *Load) bool { return !l.last.has("keyspace_hits", "keyspace_misses") }) {
-			a.detail += ". Without keyspace_hits and keyspace_misses, reads are counted as writes"
+		a.Detail = "INFO counts the calls but does not name them, and may include those of scripts and monitoring"
+		if d.AnyLoad(func(l *evidence.Load) bool { return !l.Last.Has("keyspace_hits", "keyspace_misses") }) {
+			a.Detail += ". Without keyspace_hits and keyspace_misses, reads are counted as writes"
 		}
-	case rates[unknownWork] > 0:
-		a.detail = "a node's calls cost much more than those of the others, and no source shows why. " +
+	case rates[evidence.UnknownWork] > 0:
+		a.Detail = "a node's calls cost much more than those of the others, and no source shows why. " +
 			"The scenario gives it slow unknown-work calls"
 	case unlisted > 0.01:
-		a.basis, a.detail = estimated,
+		a.Basis, a.Detail = Estimated,
 			"commandstats lacks "+text.Percent(unlisted)+" of the calls, and may be truncated"
-	case !e.hasSufficientRecording() && (calls < minCalls || !e.hasClientCalls()) && len(e.Histogram) == 0:
-		a.detail = fmt.Sprintf("the sources identify fewer than %d client commands", minCalls)
+	case !d.HasSufficientRecording() && (calls < evidence.MinCalls || !d.hasClientCalls()) && len(d.Histogram) == 0:
+		a.Detail = fmt.Sprintf("the sources identify fewer than %d client commands", evidence.MinCalls)
 	case len(declared) > 0:
-		a.basis, a.remedy = estimated, "check node.costs.custom_reads and custom_writes"
-		a.detail = "not built in, and declared as reads or writes by their names: " + abbreviateList(declared)
-	case len(e.measuredNodes()) == 0 && !e.hasSufficientRecording():
-		a.basis, a.detail = estimated, "from LATENCY HISTOGRAM, which counts since startup"
-	case len(e.cloudWatch) > 0 && !e.hasSufficientRecording():
-		a.basis, a.detail = estimated, "CloudWatch shows only reads and writes, which run as GET and SET"
-	case !e.hasSufficientRecording() &&
-		e.anyLoad(func(l *Load) bool { return l.period == untimed && l.last.processed() == 0 }):
-		a.basis = estimated
-		a.detail = "commandstats may be truncated; total_commands_processed would show whether it is"
-		a.remedy = "save the whole output of redis-cli info all"
-	case !e.hasSufficientRecording() && e.anyLoad(func(l *Load) bool { return l.period != interval }):
-		a.basis = estimated
-		a.detail = "every call since startup is in the table of commands, but the mix may have changed"
-		a.remedy = collectInfo
+		a.Basis, a.Remedy = Estimated, "check node.costs.custom_reads and custom_writes"
+		a.Detail = "not built in, and declared as reads or writes by their names: " + evidence.AbbreviateList(declared)
+	case len(d.MeasuredNodes()) == 0 && !d.HasSufficientRecording():
+		a.Basis, a.Detail = Estimated, "from LATENCY HISTOGRAM, which counts since startup"
+	case d.HasCloudWatchMetrics() && !d.HasSufficientRecording():
+		a.Basis, a.Detail = Estimated, "CloudWatch shows only reads and writes, which run as GET and SET"
+	case !d.HasSufficientRecording() &&
+		d.AnyLoad(func(l *evidence.Load) bool { return l.Period == evidence.Untimed && l.Last.Processed() == 0 }):
+		a.Basis = Estimated
+		a.Detail = "commandstats may be truncated; total_commands_processed would show whether it is"
+		a.Remedy = "save the whole output of redis-cli info all"
+	case !d.HasSufficientRecording() && d.AnyLoad(func(l *evidence.Load) bool { return l.Period != evidence.Interval }):
+		a.Basis = Estimated
+		a.Detail = "every call since startup is in the table of commands, but the mix may have changed"
+		a.Remedy = collectInfo
 	default:
-		a.basis = measured
-		a.detail = "every call is in the table of commands"
-		a.remedy = ""
+		a.Basis = Measured
+		a.Detail = "every call is in the table of commands"
+		a.Remedy = ""
 	}
 	return a.limitedBy(d.trafficGap())
 }
 
-// offeredRates returns the ops/s of each command in the workloads.
-func (d *Draft) offeredRates() map[string]float64 {
+// OfferedRates returns the ops/s of each command in the workloads.
+func (d *Draft) OfferedRates() map[string]float64 {
 	all := Workload{Calls: map[string]float64{}}
 	for _, w := range d.Workloads {
 		all.add(w.Calls, 1)
@@ -310,87 +305,83 @@ func (d *Draft) offeredRates() map[string]float64 {
 	return all.Calls
 }
 
-func (d *Draft) assessCosts() assessment {
-	e, a := d.Evidence, assessment{figure: "CPU costs", basis: estimated, remedy: collectInfo}
-	speed, benchmark := e.benchmarkSpeed()
+// AssessCosts returns the evidence for the CPU costs.
+func (d *Draft) AssessCosts() Assessment {
+	a := Assessment{Input: "CPU costs", Basis: Estimated, Remedy: collectInfo}
+	speed, benchmark := d.BenchmarkSpeed()
 	fitted := "fitted to " + text.Plural(d.Costs.FittedNodes, "node")
 	switch {
 	case !d.CostsFitted && speed > 0:
-		a.detail = benchmark
-	case !d.CostsFitted && e.anyLoad(func(l *Load) bool { return l.CPU > 0 }):
-		a.basis = unknown
-		a.detail = "no node served enough clients to show what a request costs"
-		a.remedy = collectBusy
+		a.Detail = benchmark
+	case !d.CostsFitted && d.AnyLoad(func(l *evidence.Load) bool { return l.CPU > 0 }):
+		a.Basis = Unknown
+		a.Detail = "no node served enough clients to show what a request costs"
+		a.Remedy = collectBusy
 	case !d.CostsFitted:
-		a.basis, a.detail = unknown, "no source shows CPU time over a known period"
+		a.Basis, a.Detail = Unknown, "no source shows CPU time over a known period"
 		if benchmark != "" {
-			a.detail = benchmark
+			a.Detail = benchmark
 		}
-	case e.anyLoad((*Load).isMostlyUnexplained):
-		a.basis = unknown
-		a.detail = "the commands explain less than half of a node's CPU time"
-		a.remedy = collectBusy
-	case max(d.Costs.Commands[unknownRead], d.Costs.Commands[unknownWrite]) >= slowReadUsec &&
-		e.anyLoad((*Load).isMostlyUnidentified):
-		a.basis = unknown
-		a.detail = "the CPU time is too high for ordinary commands, and no source shows what else uses it"
-	case e.anyLoad(func(l *Load) bool { return l.wallTimeRatio > maxWallTimeRatio }):
-		a.detail = fitted + " whose execution times are inflated"
-		a.remedy = "import cpu.stat and cpu.max, and check for other load on the machines"
-	case e.anyLoad(func(l *Load) bool { return l.last.Numbers["io_threads_active"] > 0 }):
-		a.detail = fitted + " with I/O threads, whose busy waiting counts as CPU time"
-		a.remedy = "confirm the maximum throughput with a load test"
-	case e.anyLoad(func(l *Load) bool { return l.CPU > 0 && !l.last.hasMainThreadCPU() }):
-		a.detail = fitted + ", from CPU time that includes background threads"
-		a.remedy = "import a server with Redis 6.2 or later, which reports the main thread separately"
-	case e.anyLoad(func(l *Load) bool { return l.period != interval }):
-		a.detail = fitted + ", from totals since startup"
+	case d.AnyLoad((*evidence.Load).IsMostlyUnexplained):
+		a.Basis = Unknown
+		a.Detail = "the commands explain less than half of a node's CPU time"
+		a.Remedy = collectBusy
+	case max(d.Costs.Commands[evidence.UnknownRead], d.Costs.Commands[evidence.UnknownWrite]) >= slowReadUsec &&
+		d.AnyLoad((*evidence.Load).IsMostlyUnidentified):
+		a.Basis = Unknown
+		a.Detail = "the CPU time is too high for ordinary commands, and no source shows what else uses it"
+	case d.AnyLoad(func(l *evidence.Load) bool { return l.WallTimeRatio > MaxWallTimeRatio }):
+		a.Detail = fitted + " whose execution times are inflated"
+		a.Remedy = "import cpu.stat and cpu.max, and check for other load on the machines"
+	case d.AnyLoad(func(l *evidence.Load) bool { return l.Last.Numbers["io_threads_active"] > 0 }):
+		a.Detail = fitted + " with I/O threads, whose busy waiting counts as CPU time"
+		a.Remedy = "confirm the maximum throughput with a load test"
+	case d.AnyLoad(func(l *evidence.Load) bool { return l.CPU > 0 && !l.Last.HasMainThreadCPU() }):
+		a.Detail = fitted + ", from CPU time that includes background threads"
+		a.Remedy = "import a server with Redis 6.2 or later, which reports the main thread separately"
+	case d.AnyLoad(func(l *evidence.Load) bool { return l.Period != evidence.Interval }):
+		a.Detail = fitted + ", from totals since startup"
 	default:
-		a.basis, a.detail, a.remedy = measured, fitted, ""
+		a.Basis, a.Detail, a.Remedy = Measured, fitted, ""
 	}
 	return a.limitedBy(d.trafficGap()).limitedBy(d.costGap())
 }
 
-// materialShare is the fraction of a node's work, or of its calls, from which an omission
-// or an ambiguity changes the conclusions.
-const materialShare = 0.1
+// MaxWallTimeRatio is how far execution time may exceed CPU time before the report says so.
+const MaxWallTimeRatio = 1.2
 
-// maxWallTimeRatio is how far execution time may exceed CPU time before the report says so.
-const maxWallTimeRatio = 1.2
-
-// omissions describes the measured work that the scenario leaves out, if it matters.
-func (d *Draft) omissions() (all []string) {
-	e := d.Evidence
-	entries := e.ledger()
-	total := clientTotal(entries)
+// Omissions describes the measured work that the scenario leaves out, if it matters.
+func (d *Draft) Omissions() (all []string) {
+	entries := d.Ledger()
+	total := evidence.ClientTotal(entries)
 	var names []string
-	var left Calls
+	var left evidence.Calls
 	for _, entry := range entries {
-		if entry.isLeftOut() {
-			left = left.plus(entry.Calls)
-			if entry.significance(total) >= materialShare/10 {
-				names = append(names, strings.ToUpper(entry.name))
+		if entry.IsLeftOut() {
+			left = left.Plus(entry.Calls)
+			if entry.Significance(total) >= evidence.MaterialShare/10 {
+				names = append(names, strings.ToUpper(entry.Name))
 			}
 		}
 	}
 	// Execution time is a small part of the CPU time, so use the latter if it is known.
-	matters, unexplained := !d.CostsFitted && left.significance(total) > materialShare, 0.0
-	for _, n := range e.measuredNodes() {
-		if l := n.Load; l.CPU >= minCPU {
-			matters = matters || l.leftOutCPU > materialShare*l.CPU
-			unexplained = max(unexplained, l.unexplainedCPU/l.CPU)
+	matters, unexplained := !d.CostsFitted && left.Significance(total) > evidence.MaterialShare, 0.0
+	for _, n := range d.MeasuredNodes() {
+		if l := n.Load; l.CPU >= evidence.MinCPU {
+			matters = matters || l.LeftOutCPU > evidence.MaterialShare*l.CPU
+			unexplained = max(unexplained, l.UnexplainedCPU/l.CPU)
 		}
 	}
 	if matters {
 		share := text.Percent(left.Calls/total.Calls) + " of the calls"
-		if usec := measuredUsec(entries); usec > 0 {
+		if usec := evidence.MeasuredUsec(entries); usec > 0 {
 			share += " and " + text.Percent(left.Usec/usec) + " of the execution time"
 		}
-		all = append(all, strings.TrimSuffix(share+" ("+abbreviateList(names)+")", " ()"))
+		all = append(all, strings.TrimSuffix(share+" ("+evidence.AbbreviateList(names)+")", " ()"))
 	}
-	if unexplained > materialShare {
+	if unexplained > evidence.MaterialShare {
 		line := "up to " + text.Percent(unexplained) + " of a node's CPU time, which no command explains"
-		if e.anyLoad(func(l *Load) bool { return l.unidentified() > 0 }) {
+		if d.AnyLoad(func(l *evidence.Load) bool { return l.Unidentified() > 0 }) {
 			line += " at an ordinary cost. Commandstats would show whether slow commands such as KEYS use it"
 		}
 		all = append(all, line)

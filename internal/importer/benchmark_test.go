@@ -3,6 +3,8 @@ package importer
 import (
 	"strings"
 	"testing"
+
+	"hotslot/internal/testutil/dumps"
 )
 
 // Without INFO, a benchmark gives the CPU speed, LATENCY HISTOGRAM gives the
@@ -19,9 +21,10 @@ func TestWithoutInfo(t *testing.T) {
 			"  throughput summary: 25000.00 requests per second\n",
 		"memtier": "{\n \"ALL STATS\": {\n \"Totals\": {\"Count\": 51001, \"Ops/sec\": 25000}}}\n",
 	} {
-		scenario := validScenario(t, member("1", "", "0-16383"), text, histogram, "peak.allocated\n8706056\ndb.0\n"+
-			"overhead.hashtable.main\n881512\n"+
-			"db.dict.rehashing.count\n0\nkeys.count\n10000\nkeys.bytes-per-key\n505\ndataset.bytes\n5000000\n")
-		wantContains(t, scenario, "speed = 0.13", "count = 10000", "value_size = 438", "GET 522/s, SET 478/s")
+		scenario := validScenario(t, dumps.Member("1", "", "0-16383"), text, histogram,
+			"peak.allocated\n8706056\ndb.0\n"+
+				"overhead.hashtable.main\n881512\n"+
+				"db.dict.rehashing.count\n0\nkeys.count\n10000\nkeys.bytes-per-key\n505\ndataset.bytes\n5000000\n")
+		dumps.WantContains(t, scenario, "speed = 0.13", "count = 10000", "value_size = 438", "GET 522/s, SET 478/s")
 	}
 }

@@ -2,75 +2,17 @@ package importer
 
 import (
 	"cmp"
-	"maps"
+	"math"
 	"regexp"
 	"slices"
-	"strings"
 
+	"hotslot/internal/importer/evidence"
 	"hotslot/sim/wire"
 )
 
-// Names under which a scenario declares calls that no source identifies, and
-// commands beyond the number that a scenario can declare.
-const (
-	unknownRead  = "unknown-read"
-	unknownWrite = "unknown-write"
-	unknownWork  = "unknown-work" // stands for whatever makes one node's calls costlier; see attributeExcessCPU
-)
-
-// serverCommands lists the commands that manage a server or a connection. A
-// server counts stray HTTP requests as "host:" and "post".
-var serverCommands = append(strings.Fields(wire.ServerCommands), "exec", "host:", "post", "sentinel", "syncslots")
-
-// isApplicationCommand reports whether the named command works on keys or channels,
-// as opposed to administration, replication or connection handling.
-func isApplicationCommand(name string) bool {
-	name = parentCommand(name)
-	c, builtIn := wire.ParseCommand(name)
-	return !slices.Contains(serverCommands, name) && (!builtIn || c.RoutedBySlot() && !c.IsAdmin())
-}
-
-// parentCommand strips the subcommand from name, turning "xgroup|create" into
-// "xgroup".
-func parentCommand(name string) string {
-	name, _, _ = strings.Cut(name, "|")
-	return name
-}
-
-// is reports whether the named command is built in and has the given property.
-func is(name string, property func(wire.Command) bool) bool {
-	c, builtIn := wire.ParseCommand(name)
-	return builtIn && property(c)
-}
-
-func isBuiltIn(name string) bool { return is(name, func(wire.Command) bool { return true }) }
-
-func isScript(name string) bool { return is(name, wire.Command.IsLua) }
-
 // isRange reports whether the named command reads as many elements as its arguments ask for.
 func isRange(name string) bool {
-	return is(name, func(c wire.Command) bool { return c.Complexity() == wire.Ranged })
-}
-
-// readsCollection reports whether the named command can return a whole collection.
-func readsCollection(name string) bool {
-	return is(name, func(c wire.Command) bool {
-		return c.ReadsAll() || c.Complexity() == wire.Ranged && c.ReturnsValues() && c.ValueType() != "hash"
-	})
-}
-
-// readVerb matches the names of module commands that, by convention, only read.
-var readVerb = regexp.MustCompile(`(?:\.(?:m?get|m?exists|m?(?:rev)?range|search|aggregate|info|count|card|type|` +
-	`ro_query|\w*len|\w*keys)|^vsim|-read)$`)
-
-// writes reports whether the named command may modify data. A command that is not
-// built in counts as a write unless its name suggests otherwise, because a wrongly
-// assumed read would make replicas look like a way to scale it.
-func writes(name string) bool {
-	if c, builtIn := wire.ParseCommand(name); builtIn {
-		return c.Writes()
-	}
-	return !readVerb.MatchString(name)
+	return evidence.CommandIs(name, func(c wire.Command) bool { return c.Complexity() == wire.Ranged })
 }
 
 // commandName matches the names that a scenario can declare.
@@ -78,20 +20,20 @@ var commandName = regexp.MustCompile(`^[a-z_][\w.-]{0,40}$`)
 
 // declareCommands returns the name in the scenario for each command of the workloads
 // that is not built in. The commands that take the most time keep their own names.
-func (e *Evidence) declareCommands(work []Workload) map[string]string {
+func (d *Draft) declareCommands(work []Workload) map[string]string {
 	usec := map[string]float64{}
 	for _, w := range work {
 		for name, rate := range w.Calls {
-			if !isBuiltIn(name) {
-				usec[name] += rate * max(1, e.meanUsec(name))
+			if !evidence.IsBuiltIn(name) {
+				usec[name] += rate * max(1, d.meanUsec(name))
 			}
 		}
 	}
 	declared, count := map[string]string{}, map[string]int{}
-	for _, name := range sortedByValue(usec) {
-		fallback := unknownRead
-		if writes(name) {
-			fallback = unknownWrite
+	for _, name := range evidence.SortedByValue(usec) {
+		fallback := evidence.UnknownRead
+		if evidence.Writes(name) {
+			fallback = evidence.UnknownWrite
 		}
 		declared[name] = fallback
 		if name != fallback && count[fallback] < wire.MaxCustom-1 && commandName.MatchString(name) {
@@ -110,9 +52,47 @@ func (d *Draft) nameInScenario(w *Workload, name string) string {
 	return cmp.Or(d.declared[name], name)
 }
 
-// sortedByValue returns the keys of m in order of decreasing value, then by name.
-func sortedByValue(m map[string]float64) []string {
-	return slices.SortedFunc(maps.Keys(m), func(a, b string) int {
-		return cmp.Or(cmp.Compare(m[b], m[a]), strings.Compare(a, b))
-	})
+// recordedCalls returns the number of calls of each command in the recordings.
+func (d *Draft) recordedCalls() (all []evidence.LedgerEntry) {
+	for _, as := range []evidence.Treatment{evidence.Simulated, evidence.InScript} {
+		counts := map[string]float64{}
+		for _, t := range d.Recordings {
+			for name, n := range map[evidence.Treatment]map[string]int{
+				evidence.Simulated: t.Calls,
+				evidence.InScript:  t.ScriptedCalls,
+			}[as] {
+				counts[name] += float64(n)
+			}
+		}
+		for _, name := range evidence.SortedByValue(counts) {
+			calls := evidence.Calls{Calls: counts[name]}
+			all = append(all, evidence.LedgerEntry{Name: name, Treatment: as, Calls: calls})
+		}
+	}
+	return all
+}
+
+// maxRepeats is the maximum number of calls to one command in a generated script.
+const maxRepeats = 10
+
+// scriptCalls returns the commands that an average script calls, in the syntax of a
+// workload's script setting. It omits those that fewer than half of the scripts call.
+func (d *Draft) scriptCalls() (calls []string) {
+	entries, scripts := d.Ledger(), 0.0
+	if len(entries) == 0 {
+		entries = d.recordedCalls()
+	}
+	for _, entry := range entries {
+		if evidence.IsScript(entry.Name) {
+			scripts += entry.Calls.Calls
+		}
+	}
+	modeled := func(c wire.Command) bool { return c.HasKeys() && !c.Publishes() && c.Complexity() != wire.Scripted }
+	for _, entry := range entries {
+		if entry.Treatment == evidence.InScript && scripts > 0 && evidence.CommandIs(entry.Name, modeled) {
+			times := int(min(math.Round(entry.Calls.Calls/scripts), maxRepeats))
+			calls = append(calls, slices.Repeat([]string{entry.Name}, times)...)
+		}
+	}
+	return calls
 }

@@ -5,9 +5,9 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"time"
 
-	"hotslot/sim/cost"
+	"hotslot/internal/importer/evidence"
+	"hotslot/sim/migration"
 )
 
 // Costs is the CPU cost model of a node's main thread, fitted to the measured nodes.
@@ -33,36 +33,20 @@ type Costs struct {
 // busyRequest returns the microseconds of overhead per request on a node that never sleeps.
 func (c *Costs) busyRequest() float64 { return c.Request / (1 + c.WakeUp*c.coldness) }
 
-// typical is the cost model that the wake-up cost of an imported node is taken from.
-var typical, _, _ = cost.Profile(cost.Network)
-
-// typicalOverhead returns the microseconds per request outside of its command on a
-// typical node that never sleeps.
-func typicalOverhead() float64 { return (typical.Cycle + typical.Read + typical.Write).Seconds() * 1e6 }
-
-// coldness returns the fraction of the wake-up cost that a request pays on a node with
-// the given CPU utilization and requests per second.
-func coldness(cpu, requests float64) float64 {
-	return typical.Coldness(time.Duration((1 - cpu) / max(1, requests) * float64(time.Second)))
-}
-
 // maxWakeUp returns the largest plausible wake-up cost: that of a typical node, or less
 // if a busy node would otherwise have less overhead than a typical one.
 func (c *Costs) maxWakeUp() float64 {
-	floor := typicalOverhead()
+	floor := evidence.TypicalOverhead()
 	if c.Request <= floor || c.coldness <= 0 {
 		return 0
 	}
-	return min(typical.WakeUp, (c.Request/floor-1)/c.coldness)
+	return min(evidence.TypicalCosts.WakeUp, (c.Request/floor-1)/c.coldness)
 }
 
-// Priors for the fit. An idle node's timers use 0.13% to 0.18% of a core (measured
-// on Redis 7.0, Redis 8.8 and Valkey 9.1); the simulator adds the cluster bus on
-// top. Lightly loaded nodes spend more per command, which an unconstrained fit would
+// Priors for the fit. Lightly loaded nodes spend more per command, which an unconstrained fit would
 // attribute to a larger idle cost. That would be wrong, because the simulator
 // charges idle cost as ten blocking bursts per second.
 const (
-	idleCPU     = 0.0015
 	idleSigma   = 0.0007
 	wakeUpSigma = 2   // machines differ widely in what waking up costs
 	timeSigma   = 0.3 // usec_per_call includes cold caches and time off the CPU
@@ -70,19 +54,19 @@ const (
 
 // overheadTerms returns the cost per socket read and the idle cost. A read costs more on a node that
 // sleeps longer. If values are large, it also returns the cost per byte.
-func (c *Costs) overheadTerms(loads []*Load) []term {
+func (c *Costs) overheadTerms(loads []*evidence.Load) []term {
 	const byteNanos = 0.25 // measured on Redis 7.0.15
-	request := term{value: &c.Request, sigma: math.MaxInt32, floor: minOverheadUsec}
+	request := term{value: &c.Request, sigma: math.MaxInt32, floor: evidence.MinOverheadUsec}
 	perByte := term{value: &c.Byte, prior: byteNanos, floor: byteNanos / 2}
 	for _, l := range loads {
 		request.effect = append(request.effect,
-			l.Requests/1e6*(1+c.WakeUp*coldness(l.CPU, l.Requests))/(1+c.WakeUp*c.coldness))
-		perByte.effect = append(perByte.effect, l.bytes()/1e9)
-		if l.bytes() > largeBytes*l.Rate() {
-			perByte.sigma = max(perByte.sigma, 2*byteNanos*l.slowness())
+			l.Requests/1e6*(1+c.WakeUp*evidence.Coldness(l.CPU, l.Requests))/(1+c.WakeUp*c.coldness))
+		perByte.effect = append(perByte.effect, l.Bytes()/1e9)
+		if l.Bytes() > largeBytes*l.Rate() {
+			perByte.sigma = max(perByte.sigma, 2*byteNanos*l.Slowness())
 		}
 	}
-	terms := []term{request, {&c.Idle, slices.Repeat([]float64{1}, len(loads)), idleCPU, idleSigma, 0}}
+	terms := []term{request, {&c.Idle, slices.Repeat([]float64{1}, len(loads)), evidence.IdleCPU, idleSigma, 0}}
 	if perByte.sigma > 0 {
 		return append(terms, perByte)
 	}
@@ -90,13 +74,13 @@ func (c *Costs) overheadTerms(loads []*Load) []term {
 }
 
 // commandTerms returns a factor on the execution time of each command that takes much of a node's time.
-func (d *Draft) commandTerms(loads []*Load) (all []term) {
+func (d *Draft) commandTerms(loads []*evidence.Load) (all []term) {
 	const minShare, minScale = 0.25, 0.3
-	for _, name := range slices.Sorted(maps.Keys(d.Evidence.calls)) {
+	for _, name := range slices.Sorted(maps.Keys(d.Calls)) {
 		t := term{value: cmp.Or(d.Costs.scales[name], new(1.0)), prior: 1, sigma: timeSigma, floor: minScale}
 		matters := false
 		for _, l := range loads {
-			cpu := l.Calls[name].Calls * d.Evidence.meanUsec(name) / 1e6
+			cpu := l.Calls[name].Calls * d.meanUsec(name) / 1e6
 			t.effect, matters = append(t.effect, cpu), matters || cpu > minShare*l.CPU
 		}
 		if matters {
@@ -109,26 +93,18 @@ func (d *Draft) commandTerms(loads []*Load) (all []term) {
 // scale returns the factor by which the fit has changed the time of the named command.
 func (c *Costs) scale(name string) float64 { return *cmp.Or(c.scales[name], new(1.0)) }
 
-// showsCosts reports whether n served enough client commands for its CPU time to show
-// what they cost. A replica that only applies writes never sends a reply, so it does not.
-func (n *Node) showsCosts() bool {
-	l := n.Load
-	return l != nil && l.CPU > 0 && l.Rate()*l.Seconds >= minCalls && l.Rate() >= minRate &&
-		l.Rate() >= l.total(func(t treatment) bool { return t == replication }).Calls
-}
-
 // estimateCosts fits the cost model to the INFO counters of all nodes that serve
 // clients. It returns false if none of them is busy enough to show its costs.
 func (d *Draft) estimateCosts() (c Costs, ok bool) {
-	var loads []*Load
+	var loads []*evidence.Load
 	var overhead []float64
 	cold, requests := 0.0, 0.0
-	for _, n := range d.Evidence.Nodes {
-		if l := n.Load; n.showsCosts() {
-			loads, overhead = append(loads, l), append(overhead, max(0, l.simulatedCPU()-l.usec()/1e6)-idleCPU)
-			cold = cold + l.Requests*coldness(l.CPU, l.Requests)
+	for _, n := range d.Nodes {
+		if l := n.Load; n.ShowsCosts() {
+			loads, overhead = append(loads, l), append(overhead, max(0, l.SimulatedCPU()-l.Usec()/1e6)-evidence.IdleCPU)
+			cold = cold + l.Requests*evidence.Coldness(l.CPU, l.Requests)
 			requests = requests + l.Requests
-			ok = ok || l.CPU >= minCPU
+			ok = ok || l.CPU >= evidence.MinCPU
 		}
 	}
 	d.setExecutionTimes(&c)
@@ -137,7 +113,10 @@ func (d *Draft) estimateCosts() (c Costs, ok bool) {
 	}
 	c.coldness, c.FittedNodes, c.scales = cold/max(1, requests), len(loads), map[string]*float64{}
 	fit := func(wakeUp float64) (squaredError float64) {
-		c.WakeUp, c.Request, c.Byte, c.Idle = wakeUp, 0, 0, idleCPU
+		c.WakeUp = wakeUp
+		c.Request = 0
+		c.Byte = 0
+		c.Idle = evidence.IdleCPU
 		return solve(loads, overhead, c.overheadTerms(loads))
 	}
 	// Nodes with different loads show how much of the overhead is waking up. If the
@@ -162,29 +141,32 @@ func (d *Draft) estimateCosts() (c Costs, ok bool) {
 // setExecutionTimes sets the execution time of each command from its usec_per_call, and
 // the times for each additional key of a batch and each element of a large collection.
 func (d *Draft) setExecutionTimes(c *Costs) {
-	e, all := d.Evidence, map[string]Calls{}
-	var elements Calls // read in full, per second
+	all := map[string]evidence.Calls{}
+	var elements evidence.Calls // read in full, per second
 	for _, w := range d.Workloads {
 		for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
-			rate, usec := w.Calls[name], e.meanUsec(name)
+			rate, usec := w.Calls[name], d.meanUsec(name)
 			if usec > 0 && readsElements(d.Workloads, name) {
 				slowRate := fullReadRate(d.Workloads, name)
 				usec = 1
-				if e.calls[name].Calls > 2*slowRate { // assume that the other calls take the median time
-					usec = min(cmp.Or(e.medianUsec(name), e.meanUsec("get"), 1), e.meanUsec(name))
+				if d.Calls[name].Calls > 2*slowRate { // assume that the other calls take the median time
+					usec = min(cmp.Or(d.medianUsec(name), d.meanUsec("get"), 1), d.meanUsec(name))
 				}
 				if slices.Contains(w.FullReads, name) {
-					extra := max(0, e.calls[name].Usec-usec*e.calls[name].Calls) * rate / slowRate
-					elements = elements.plus(Calls{rate * float64(w.Elements), extra * c.scale(name)})
+					extra := max(0, d.Calls[name].Usec-usec*d.Calls[name].Calls) * rate / slowRate
+					elements = elements.Plus(evidence.Calls{
+						Calls: rate * float64(w.Elements),
+						Usec:  extra * c.scale(name),
+					})
 				}
 			}
 			as := d.nameInScenario(&w, name)
-			all[as] = all[as].plus(Calls{rate, rate * usec * c.scale(name)})
+			all[as] = all[as].Plus(evidence.Calls{Calls: rate, Usec: rate * usec * c.scale(name)})
 		}
 	}
 	c.Commands = map[string]float64{}
-	for _, name := range e.scriptCalls() { // Replicas execute these one by one.
-		c.Commands[name] = e.meanUsec(name)
+	for _, name := range d.scriptCalls() { // Replicas execute these one by one.
+		c.Commands[name] = d.meanUsec(name)
 	}
 	for name, calls := range all {
 		c.Commands[name] = calls.Mean()
@@ -250,16 +232,16 @@ func fullReadRate(work []Workload, name string) (calls float64) {
 // outlierUsec returns the microseconds per call for a slow subset of the named
 // command, given the subset's rate and assuming that all other calls take the median
 // time.
-func (e *Evidence) outlierUsec(name string, calls float64) float64 {
-	all := e.calls[name]
-	return (all.Usec - max(0, all.Calls-calls)*e.medianUsec(name)) / calls
+func (d *Draft) outlierUsec(name string, calls float64) float64 {
+	all := d.Calls[name]
+	return (all.Usec - max(0, all.Calls-calls)*d.medianUsec(name)) / calls
 }
 
 // medianUsec returns the median execution time of the named command, averaged over
 // the nodes that report it, or 0 if none does.
-func (e *Evidence) medianUsec(name string) float64 {
+func (d *Draft) medianUsec(name string) float64 {
 	sum, n := 0.0, 0.0
-	for _, node := range e.Nodes {
+	for _, node := range d.Nodes {
 		if node.Server == nil || len(node.Samples) == 0 {
 			continue
 		}
@@ -273,17 +255,45 @@ func (e *Evidence) medianUsec(name string) float64 {
 
 // meanUsec returns the mean execution time of the named command across all nodes, or 0
 // if it is unknown.
-func (e *Evidence) meanUsec(name string) float64 {
-	calls := cmp.Or(e.calls[name], e.Histogram[name])
+func (d *Draft) meanUsec(name string) float64 {
+	calls := cmp.Or(d.Calls[name], d.Histogram[name])
 	if calls.Calls > 0 {
 		return calls.Mean()
 	}
-	for _, n := range e.measuredNodes() { // only replicas may have counted it
-		for _, entry := range n.Load.others {
-			if entry.name == name && entry.treatment == replication {
-				calls = calls.plus(entry.Calls)
+	for _, n := range d.MeasuredNodes() { // only replicas may have counted it
+		for _, entry := range n.Load.Others {
+			if entry.Name == name && entry.Treatment == evidence.Replication {
+				calls = calls.Plus(entry.Calls)
 			}
 		}
 	}
 	return calls.Mean()
+}
+
+// RecordedCPU estimates the microseconds of CPU time per minute that each slot takes, from the
+// recordings in e and the costs of a draft. It is an [evidence.CPUEstimator].
+func RecordedCPU(e *evidence.Evidence) *migration.SlotUsage {
+	usage := new(migration.SlotUsage)
+	d := NewDraft(e, Options{})
+	perCommand := cmp.Or(d.Costs.Request, 10) // the default matches the round-100k cost profile
+	for _, w := range d.Workloads {
+		for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
+			if usec := w.Calls[name] * d.modeledUsec(&w, name); w.Slot() >= 0 {
+				usage[w.Slot()] += int64(60 * usec)
+			} else {
+				perCommand += usec / d.rate()
+			}
+		}
+	}
+	for slot, rate := range e.SlotRates() {
+		usage[slot] += int64(60 * rate * perCommand)
+	}
+	return usage
+}
+
+// AdjustCosts changes d.Costs so that they add gaps[i], a fraction of a core, to the CPU utilization
+// of the node with loads[i], as far as that is plausible. d.CostsFitted must be true.
+func (d *Draft) AdjustCosts(loads []*evidence.Load, gaps []float64) {
+	solve(loads, gaps, append(d.Costs.overheadTerms(loads), d.commandTerms(loads)...))
+	d.setExecutionTimes(&d.Costs)
 }

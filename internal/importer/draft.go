@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/internal/importer/evidence"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/reports/text"
@@ -21,39 +22,42 @@ import (
 	"hotslot/workloads"
 )
 
-// Options configure [Evidence.Draft].
+// Options configure [NewDraft].
 type Options struct {
 	Anonymous bool // replace the names of nodes and keys
 }
 
-// A Draft is an imported scenario whose costs can still be adjusted by
-// [Draft.Calibrate].
+// A Draft is an imported scenario that calibration can still adjust.
 type Draft struct {
-	Evidence    *Evidence
-	Workloads   []Workload
+	*evidence.Evidence // what the draft is based on
+
+	Options     Options
+	Workloads   []Workload // the offered load; never empty
 	Costs       Costs
 	CostsFitted bool // whether Costs comes from CPU measurements; if not, the scenario uses a generic profile
-	Options     Options
 	HotSpot     HotSpot
-	settings    map[string][]entry // server settings, by TOML table
-	declared    map[string]string  // scenario names of the commands that are not built in
-	extraData   int64              // bytes on each primary that the workloads' keys do not account for
+	Conflicts   []string // where the sources contradict each other
+	Differences []string // how the scenario departs from the sources; see [Draft.FindDifferences]
+
+	// Calibration sets these from its last simulation.
+	Fit       []result.NodeFit // in the order of Nodes; nil if the load is a placeholder
+	ErrorRate float64          // share of the operations that failed
+
+	settings  map[string][]entry // server settings, by TOML table
+	declared  map[string]string  // scenario names of the commands that are not built in
+	extraData int64              // bytes on each primary that the workloads' keys do not account for
 	// simulated version to use instead of the nodes' own; "" if theirs has all the commands
-	minVersion  string
-	conflicts   []string         // where the sources contradict each other; see findConflicts
-	differences []string         // how the scenario departs from the sources; see findDifferences
-	fit         []result.NodeFit // from the last simulation; see compareNodes
-	errorRate   float64          // share of the operations that failed in that simulation
-	topology    assessment       // how well the primaries and their slots are known
-	replicas    assessment       // how well the number of replicas is known
-	load        assessment       // how well the rate of commands is known
+	minVersion string
+	topology   Assessment // how well the primaries and their slots are known
+	replicas   Assessment // how well the number of replicas is known
+	load       Assessment // how well the rate of commands is known
 }
 
-// Draft estimates a scenario from the evidence, which must have been resolved. It
+// NewDraft estimates a scenario from the evidence, which must have been resolved. It
 // may add to e.Notes.
-func (e *Evidence) Draft(opts Options) *Draft {
-	d := e.estimate(opts)
-	if d.isLoadGuessed() {
+func NewDraft(e *evidence.Evidence, opts Options) *Draft {
+	d := estimate(e, opts)
+	if d.IsLoadGuessed() {
 		d.usePlaceholderLoad()
 	}
 	d.HotSpot = d.findHotSpot()
@@ -62,14 +66,16 @@ func (e *Evidence) Draft(opts Options) *Draft {
 	if opts.Anonymous {
 		d.anonymizeKeys()
 	}
-	d.differences = d.findDifferences()
+	d.FindDifferences()
 	return d
 }
 
 // estimate returns a draft that has only the workloads and their costs.
-func (e *Evidence) estimate(opts Options) *Draft {
-	d := &Draft{Evidence: e, Workloads: e.Workloads(), Options: opts}
-	d.declared, d.conflicts = e.declareCommands(d.Workloads), d.findConflicts()
+func estimate(e *evidence.Evidence, opts Options) *Draft {
+	d := &Draft{Evidence: e, Options: opts}
+	d.Workloads = d.estimateWorkloads()
+	d.declared = d.declareCommands(d.Workloads)
+	d.Conflicts = d.findConflicts()
 	d.topology = d.assessTopology()
 	d.replicas = d.assessReplicas()
 	d.load = d.assessLoad()
@@ -77,14 +83,11 @@ func (e *Evidence) estimate(opts Options) *Draft {
 	return d
 }
 
-// placeholderRate is the ops/s of a scenario whose real load is unknown.
-const placeholderRate = 1000
-
-// usePlaceholderLoad scales the workloads to placeholderRate, or to less if the commands
+// usePlaceholderLoad scales the workloads to the placeholder rate, or to less if the commands
 // are so slow that a node would be busy.
 func (d *Draft) usePlaceholderLoad() {
 	const maxBusyUsec = 300_000
-	factor := min(placeholderRate/d.rate(), maxBusyUsec/max(d.executionUsec(), 1e-9))
+	factor := min(evidence.PlaceholderRate/d.rate(), maxBusyUsec/max(d.executionUsec(), 1e-9))
 	for i, w := range d.Workloads {
 		d.Workloads[i] = w.scaled(factor)
 	}
@@ -103,14 +106,14 @@ func (d *Draft) executionUsec(except ...string) (usec float64) {
 	return usec
 }
 
-// label returns the name of n for comments and reports: its host name, its
+// Label returns the name of n for comments and reports: its host name, its
 // address, or a pseudonym.
-func (d *Draft) label(n *Node) string {
+func (d *Draft) Label(n *evidence.Node) string {
 	switch {
-	case d.Options.Anonymous || n.Port == 0 || n.Host == unknownHost:
-		return "node-" + strconv.Itoa(1+slices.Index(slices.Concat(d.Evidence.Nodes, d.Evidence.failed), n))
+	case d.Options.Anonymous || n.Port == 0 || n.Host == evidence.UnknownHost:
+		return "node-" + strconv.Itoa(1+slices.Index(slices.Concat(d.Nodes, d.FailedNodes), n))
 	case n.Hostname == "" || n.Hostname == "?":
-	case slices.ContainsFunc(d.Evidence.Nodes, func(o *Node) bool { return o != n && o.Hostname == n.Hostname }):
+	case slices.ContainsFunc(d.Nodes, func(o *evidence.Node) bool { return o != n && o.Hostname == n.Hostname }):
 		return n.Hostname + ":" + strconv.Itoa(n.Port)
 	default:
 		return n.Hostname
@@ -118,15 +121,15 @@ func (d *Draft) label(n *Node) string {
 	return n.Address()
 }
 
-// simulatorName returns the simulator's name for node i, such as "primary 0" or
+// SimulatorName returns the simulator's name for node i, such as "primary 0" or
 // "replica 0.1".
-func (d *Draft) simulatorName(i int) string {
-	nodes := d.Evidence.Nodes
-	n, primaries := nodes[i], d.Evidence.Primaries()
+func (d *Draft) SimulatorName(i int) string {
+	nodes := d.Nodes
+	n, primaries := nodes[i], d.Primaries()
 	if !n.Replica {
 		return fmt.Sprintf("primary %d", slices.Index(primaries, n))
 	}
-	primary, nth := slices.IndexFunc(primaries, func(p *Node) bool { return p.ID == n.PrimaryID }), 0
+	primary, nth := slices.IndexFunc(primaries, func(p *evidence.Node) bool { return p.ID == n.PrimaryID }), 0
 	for _, other := range nodes[:i] {
 		if other.Replica && other.PrimaryID == n.PrimaryID {
 			nth++
@@ -164,10 +167,10 @@ func (d *Draft) writeHeader(p *tomlWriter) {
 #  - If this is not the peak load, import a day of monitoring data, or use --load.
 #  - If nodes share machines, set cluster.machines and cluster.cores.
 `)
-	if d.Evidence.cgroup.quotaUsec == 0 {
+	if d.Cgroup.QuotaUsec == 0 {
 		p.WriteString("#  - If nodes have a CPU limit, import cpu.max and cpu.stat, or set node.cpu_limit.\n")
 	}
-	for _, difference := range d.differences {
+	for _, difference := range d.Differences {
 		fmt.Fprintf(p, "# %s\n", quote.Comment("Differs: "+difference+"."))
 	}
 	p.WriteByte('\n')
@@ -180,10 +183,10 @@ func (d *Draft) writeHeader(p *tomlWriter) {
 // title returns the scenario's title.
 func (d *Draft) title() string {
 	load := text.Digits(d.rate(), 4) + " ops/s"
-	if d.isLoadGuessed() {
+	if d.IsLoadGuessed() {
 		load = "placeholder load"
 	}
-	parts := []string{text.Plural(len(d.Evidence.Primaries()), "primary"), load}
+	parts := []string{text.Plural(len(d.Primaries()), "primary"), load}
 	if d.HotSpot.Slot >= 0 {
 		parts = append(parts, d.HotSpot.String())
 	}
@@ -208,11 +211,11 @@ func (d *Draft) runDuration() time.Duration {
 	seconds := min(maxSeconds, max(2, math.Floor(max(20_000, 1000*clump)/max(d.rate(), 1))))
 	period, most := 0.0, 0.0
 	for _, w := range d.Workloads {
-		if w.Burst == 0 && (!w.Periodic || w.Rate() < minSlowRate) {
+		if w.Burst == 0 && (!w.Periodic || w.Rate() < evidence.MinSlowRate) {
 			continue
 		}
 		seconds = max(seconds, w.period())
-		if usec := w.Rate() * (1 + d.modeledUsec(&w, sortedByValue(w.Calls)[0])); usec > most {
+		if usec := w.Rate() * (1 + d.modeledUsec(&w, evidence.SortedByValue(w.Calls)[0])); usec > most {
 			period, most = w.period(), usec
 		}
 	}
@@ -224,13 +227,12 @@ func (d *Draft) runDuration() time.Duration {
 
 // kind returns the type of deployment. It is a cluster unless the sources show otherwise.
 func (d *Draft) kind() scenario.Kind {
-	e := d.Evidence
-	switch forCluster, against := e.clusterSigns(); {
-	case len(e.Primaries()) > 1 || e.hasTopology():
+	switch forCluster, against := d.ClusterSigns(); {
+	case len(d.Primaries()) > 1 || d.HasTopology():
 		return scenario.KindCluster
-	case e.layout.sentinels > 0:
+	case d.Layout.Sentinels > 0:
 		return scenario.KindSentinel
-	case forCluster == "" && (against != "" || e.configLacksCluster()):
+	case forCluster == "" && (against != "" || d.ConfigLacksCluster()):
 		return scenario.KindStandalone
 	}
 	return scenario.KindCluster
@@ -238,8 +240,7 @@ func (d *Draft) kind() scenario.Kind {
 
 // writeCluster writes the topology and the server settings.
 func (d *Draft) writeCluster(p *tomlWriter) {
-	e := d.Evidence
-	primaries := e.Primaries()
+	primaries := d.Primaries()
 	p.startTable("cluster")
 	if version, reported := d.version(); d.minVersion != "" {
 		p.setString("version", d.minVersion, "the first version that has all the commands")
@@ -250,22 +251,22 @@ func (d *Draft) writeCluster(p *tomlWriter) {
 		}
 		p.setString("version", version, comment)
 	}
-	if replicas := e.replicaCounts(); slices.Max(replicas) > 0 {
+	if replicas := d.ReplicaCounts(); slices.Max(replicas) > 0 {
 		p.set("replicas", formatCounts(replicas), "")
 	}
 	switch kind := d.kind(); kind {
 	case scenario.KindSentinel:
 		p.setString("kind", string(kind), "")
-		p.set("sentinels", strconv.Itoa(e.layout.sentinels), "")
+		p.set("sentinels", strconv.Itoa(d.Layout.Sentinels), "")
 	case scenario.KindStandalone:
-		_, why := e.clusterSigns()
+		_, why := d.ClusterSigns()
 		p.setString("kind", string(kind),
 			cmp.Or(why, noClusterInConfig)+`; change it to "sentinel" if anything fails this server over`)
 	default:
-		p.set("primaries", strconv.Itoa(len(primaries)), d.topology.detail)
+		p.set("primaries", strconv.Itoa(len(primaries)), d.topology.Detail)
 		p.set("slots", "[", "")
 		for i, ranges := range d.slotRanges() {
-			p.set("", "  "+quote.TOML(ranges)+",", fmt.Sprintf("primary %d: %s", i, d.label(primaries[i])))
+			p.set("", "  "+quote.TOML(ranges)+",", fmt.Sprintf("primary %d: %s", i, d.Label(primaries[i])))
 		}
 		p.set("", "]", "")
 	}
@@ -278,31 +279,19 @@ func (d *Draft) writeCluster(p *tomlWriter) {
 	}
 }
 
-// replicaCounts returns the number of replicas of each primary.
-func (e *Evidence) replicaCounts() []int {
-	primaries := e.Primaries()
-	all := make([]int, len(primaries))
-	for _, n := range e.Nodes {
-		if i := slices.IndexFunc(primaries, func(p *Node) bool { return n.Replica && p.ID == n.PrimaryID }); i >= 0 {
-			all[i] = min(all[i]+1, maxReplicas)
-		}
-	}
-	return all
-}
-
 // slotRanges returns each primary's slots in scenario syntax. A scenario needs an
 // owner for every slot. Slots with an unknown owner are divided among the primaries
 // without slots, or else go to the owner of the preceding slot.
 func (d *Draft) slotRanges() (all []string) {
 	var empty []slots.Owner
-	for i, n := range d.Evidence.Primaries() {
-		if n.slotCount() == 0 {
+	for i, n := range d.Primaries() {
+		if n.SlotCount() == 0 {
 			empty = append(empty, slots.Owner(i))
 		}
 	}
-	table := d.Evidence.Owners()
+	table := d.Owners()
 	last := slots.Owner(0)
-	unowned := d.Evidence.unownedSlots()
+	unowned := d.UnownedSlots()
 	assigned := 0
 	for slot, owner := range table {
 		if owner == slots.None && len(empty) > 0 {
@@ -313,7 +302,7 @@ func (d *Draft) slotRanges() (all []string) {
 		}
 		last = table[slot]
 	}
-	for i := range d.Evidence.Primaries() {
+	for i := range d.Primaries() {
 		ranges := strings.Trim(fmt.Sprint(slots.Ranges(table, slots.Owner(i))), "[]")
 		all = append(all, cmp.Or(strings.ReplaceAll(ranges, " ", ", "), "none"))
 	}
@@ -324,13 +313,14 @@ func (d *Draft) slotRanges() (all []string) {
 // version, or else the oldest one. It also returns the version that the nodes
 // report.
 func (d *Draft) version() (match, reported string) {
-	for _, n := range d.Evidence.Nodes {
-		product, version := n.version()
+	for _, n := range d.Nodes {
+		product, version := n.Version()
 		if version == "" {
 			continue
 		}
 		for _, v := range versions.Names() {
-			if number, ok := strings.CutPrefix(v, product+"-"); ok && (match == "" || !isNewer(number, version)) {
+			number, ok := strings.CutPrefix(v, product+"-")
+			if ok && (match == "" || !evidence.IsNewer(number, version)) {
 				match = v
 			}
 		}
@@ -356,28 +346,16 @@ func (d *Draft) raiseVersion() {
 	d.minVersion = ""
 }
 
-// isNewer reports whether version a, such as "8.4", is newer than b, such as
-// "8.2.1". It compares only the components that both have.
-func isNewer(a, b string) bool {
-	x, y := strings.Split(a, "."), strings.Split(b, ".")
-	for i := range min(len(x), len(y)) {
-		if c := cmp.Compare(parseCount(x[i]), parseCount(y[i])); c != 0 {
-			return c > 0
-		}
-	}
-	return false
-}
-
 // writeCosts writes the CPU cost model.
 func (d *Draft) writeCosts(p *tomlWriter) {
 	c := &d.Costs
 	p.startTable("node.costs")
-	switch speed, benchmark := d.Evidence.benchmarkSpeed(); {
+	switch speed, benchmark := d.BenchmarkSpeed(); {
 	case d.CostsFitted:
 		p.setString("profile", cost.Loopback, "for the costs that INFO does not show")
 		p.setString("event_loop", formatMicros(c.busyRequest()*0.4),
 			d.overheadSource()+": "+text.Digits(c.Request, 3)+" µs of overhead per socket read")
-		p.mark(d.assessCosts().basis)
+		p.mark(d.AssessCosts().Basis)
 		p.setString("connection", formatMicros(c.busyRequest()*0.6),
 			"the overhead is split 40:60 between event loop and connection, as on Redis 7.0.15")
 		if c.WakeUp > 0 {
@@ -388,7 +366,7 @@ func (d *Draft) writeCosts(p *tomlWriter) {
 			fmt.Sprintf("mostly a typical value: an idle node uses %s%% of a core", text.Digits(100*c.Idle, 2)))
 	case speed > 0:
 		p.set("speed", formatNumber(speed, 3), benchmark)
-		p.mark(measured)
+		p.mark(Measured)
 	default:
 		p.setString("profile", cost.Network,
 			"typical costs, because no source shows what a request costs on these nodes")
@@ -410,19 +388,19 @@ func (d *Draft) writeCosts(p *tomlWriter) {
 
 // overheadSource returns a comment that says where the overhead per request comes from.
 func (d *Draft) overheadSource() string {
-	switch e := d.Evidence; {
-	case e.anyLoad(func(l *Load) bool { return l.unexplainedCPU > materialShare*l.CPU }):
+	switch {
+	case d.AnyLoad(func(l *evidence.Load) bool { return l.UnexplainedCPU > evidence.MaterialShare*l.CPU }):
 		return "capped at a plausible value, which leaves some CPU usage unexplained"
-	case e.anyLoad((*Load).isMostlyUnidentified):
+	case d.AnyLoad((*evidence.Load).IsMostlyUnidentified):
 		return "a guess at the part of the CPU usage that is not spent in commands"
 	}
 	fitted := "fitted to the CPU usage of " + text.Plural(d.Costs.FittedNodes, "node")
-	return noteLimits(fitted, d.Costs.Request, minOverheadUsec, math.Inf(1))
+	return noteLimits(fitted, d.Costs.Request, evidence.MinOverheadUsec, math.Inf(1))
 }
 
 // timeSource returns a comment that says where execution times come from.
 func (d *Draft) timeSource() string {
-	if len(d.Costs.scales) > 0 || d.Evidence.anyLoad(func(l *Load) bool { return l.wallTimeRatio > 0 }) {
+	if len(d.Costs.scales) > 0 || d.AnyLoad(func(l *evidence.Load) bool { return l.WallTimeRatio > 0 }) {
 		return "INFO commandstats: usec_per_call, adjusted to the CPU time"
 	}
 	return "INFO commandstats: usec_per_call"
@@ -436,15 +414,15 @@ func (d *Draft) writeCommandTimes(p *tomlWriter) {
 	for _, name := range slices.Sorted(maps.Keys(c.Commands)) {
 		usec, setting := c.Commands[name], "commands"
 		switch {
-		case !isBuiltIn(name) && writes(name):
-			setting, usec = "custom_writes", cmp.Or(usec, defaultCommandUsec)
-		case !isBuiltIn(name):
-			setting, usec = "custom_reads", cmp.Or(usec, defaultCommandUsec)
-		case usec == 0 || isScript(name) || isRange(name) && readsElements(d.Workloads, name):
+		case !evidence.IsBuiltIn(name) && evidence.Writes(name):
+			setting, usec = "custom_writes", cmp.Or(usec, evidence.DefaultCommandUsec)
+		case !evidence.IsBuiltIn(name):
+			setting, usec = "custom_reads", cmp.Or(usec, evidence.DefaultCommandUsec)
+		case usec == 0 || evidence.IsScript(name) || isRange(name) && readsElements(d.Workloads, name):
 			continue // the time is unknown, or given by script_time, or by the number of elements
 		}
 		inBatch := slices.ContainsFunc(d.Workloads, func(w Workload) bool { return w.Size > 1 && w.Calls[name] > 0 })
-		if c.Commands[name] == 0 || isUnidentified(name) || inBatch || readsElements(d.Workloads, name) {
+		if c.Commands[name] == 0 || evidence.IsUnidentified(name) || inBatch || readsElements(d.Workloads, name) {
 			guessed[setting] = append(guessed[setting], name)
 		}
 		times[setting] = append(times[setting], quote.TOMLKey(name)+" = "+quote.TOML(d.formatTime(usec)))
@@ -455,7 +433,7 @@ func (d *Draft) writeCommandTimes(p *tomlWriter) {
 			comment = "commands that are not built in or not identified; whether they write is a guess"
 		}
 		if names := guessed[setting]; names != nil {
-			comment += "; the base time of " + abbreviateList(names) + " is not measured"
+			comment += "; the base time of " + evidence.AbbreviateList(names) + " is not measured"
 		}
 		p.set(setting, "{ "+strings.Join(times[setting], ", ")+" }", comment)
 	}
@@ -464,7 +442,7 @@ func (d *Draft) writeCommandTimes(p *tomlWriter) {
 // formatTime formats a measured execution time for node.costs. The speed from a benchmark
 // divides every time there, so it is compensated for.
 func (d *Draft) formatTime(usec float64) string {
-	if speed, _ := d.Evidence.benchmarkSpeed(); speed > 0 && !d.CostsFitted {
+	if speed, _ := d.BenchmarkSpeed(); speed > 0 && !d.CostsFitted {
 		usec *= speed
 	}
 	return formatMicros(usec)
@@ -482,7 +460,7 @@ func (d *Draft) writeWorkload(p *tomlWriter, w *Workload) {
 		d.writeQueue(p, w, protocol, added, taken)
 		return
 	}
-	command := d.nameInScenario(w, sortedByValue(w.Calls)[0])
+	command := d.nameInScenario(w, evidence.SortedByValue(w.Calls)[0])
 	switch {
 	case w.Burst > 0:
 		p.setString("kind", string(workloads.KindBurst), "")
@@ -491,7 +469,7 @@ func (d *Draft) writeWorkload(p *tomlWriter, w *Workload) {
 	case w.Size > 1:
 		p.setString("kind", string(workloads.KindBatch), "")
 		p.setString("command", command, "")
-		p.set("size", strconv.Itoa(w.Size), noteLimits("keys per batch", w.Size, 0, maxBatchSize))
+		p.set("size", strconv.Itoa(w.Size), noteLimits("keys per batch", w.Size, 0, MaxBatchSize))
 	default:
 		p.setString("kind", string(workloads.KindKeys), "")
 	}
@@ -514,12 +492,12 @@ func (d *Draft) writeWorkload(p *tomlWriter, w *Workload) {
 	}
 	if w.Popularity != "" {
 		p.setString("popularity", w.Popularity, "fitted to how often keys repeat")
-		p.mark(d.assessKeys().basis)
+		p.mark(d.AssessKeys().Basis)
 	}
 	d.writeRate(p, w)
 	if w.Size == 1 && w.Burst == 0 {
 		p.set("mix", "{ "+d.formatMix(w)+" }", d.mixComment(w))
-		p.mark(d.assessMix().basis)
+		p.mark(d.assessMix().Basis)
 	}
 	d.writeArguments(p, w)
 	if w.ValueSize > 0 {
@@ -532,7 +510,7 @@ func (d *Draft) writeWorkload(p *tomlWriter, w *Workload) {
 	}
 	if w.Elements > 0 {
 		comment := noteLimits("estimated from the execution time", w.Elements, minElements, maxElements)
-		if slices.Contains(slices.Collect(maps.Values(d.Evidence.BigKeys)), BigKey{w.Type, w.Elements}) {
+		if slices.Contains(slices.Collect(maps.Values(d.BigKeys)), evidence.BigKey{Type: w.Type, Size: w.Elements}) {
 			comment = "redis-cli --bigkeys"
 		}
 		p.set("elements", strconv.Itoa(w.Elements), comment)
@@ -551,10 +529,10 @@ func (d *Draft) writeQueue(p *tomlWriter, w *Workload, protocol string, added, t
 	p.setString("kind", string(workloads.KindQueue), "")
 	p.set("keys", quote.TOML(w.Keys), w.keyComment())
 	p.setString("protocol", protocol, "")
-	p.setString("rate", formatRate(added, 4), d.load.detail)
-	p.mark(d.load.basis)
+	p.setString("rate", formatRate(added, 4), d.load.Detail)
+	p.mark(d.load.Basis)
 	seconds, comment := min(0.001, busy*consumers/added), "a guess; the real consumers keep up"
-	if span := d.Evidence.Recordings[0].span(); taken < behind*added && square(added-taken)*span > 9*added {
+	if span := d.Recordings[0].Span(); taken < behind*added && square(added-taken)*span > 9*added {
 		// more than chance explains
 		seconds, comment = consumers/taken, "a guess, with which they take the measured "+text.Digits(taken, 3)+
 			" jobs per second"
@@ -567,24 +545,24 @@ func (d *Draft) writeQueue(p *tomlWriter, w *Workload, protocol string, added, t
 }
 
 // countSource returns a comment that says where the number of keys of w comes from, and its basis.
-func (d *Draft) countSource(w *Workload) (string, basis) {
-	switch known, _ := d.Evidence.keyspaceSize(); {
+func (d *Draft) countSource(w *Workload) (string, Basis) {
+	switch known, _ := d.keyspaceSize(); {
 	case w.Source == sourceMonitor:
-		return noteLimits("estimated from the recorded keys", w.Count, 0, maxKeys), estimated
+		return noteLimits("estimated from the recorded keys", w.Count, 0, maxKeys), Estimated
 	case known != w.Count:
-		return "a guess", unknown
-	case d.Evidence.extrapolatesKeys():
-		return "an estimate, since INFO does not show every primary", estimated
+		return "a guess", Unknown
+	case d.ExtrapolatesKeys():
+		return "an estimate, since INFO does not show every primary", Estimated
 	}
-	return "total key count from INFO, MEMORY STATS or a key scan", measured
+	return "total key count from INFO, MEMORY STATS or a key scan", Measured
 }
 
 // mixComment lists the rate of each command in w, and says so if the rates are not measured.
 func (d *Draft) mixComment(w *Workload) string {
 	switch {
-	case d.assessMix().basis == unknown:
+	case d.assessMix().Basis == Unknown:
 		return "a guess: " + formatCalls(w)
-	case d.isLoadGuessed():
+	case d.IsLoadGuessed():
 		return "at the placeholder load: " + formatCalls(w)
 	}
 	return formatCalls(w)
@@ -594,7 +572,7 @@ func (d *Draft) mixComment(w *Workload) string {
 // the TTL, and the script.
 func (d *Draft) writeArguments(p *tomlWriter, w *Workload) {
 	var counts []string
-	var scripts Calls
+	var scripts evidence.Calls
 	setsTTL := false
 	readOnly := false
 	shares := d.mixShares(w)
@@ -603,15 +581,15 @@ func (d *Draft) writeArguments(p *tomlWriter, w *Workload) {
 		if shares[as] == 0 {
 			continue
 		}
-		setsTTL = setsTTL || is(as, wire.Command.SetsTTL)
+		setsTTL = setsTTL || evidence.CommandIs(as, wire.Command.SetsTTL)
 		switch {
 		case isRange(name) && slices.Contains(w.FullReads, name) && w.Elements > 0:
 			counts = append(counts, fmt.Sprintf("%s = %d", name, w.Elements))
 		case isRange(name):
 			counts = append(counts, fmt.Sprintf("%s = %d", name, max(1, w.Counts[name])))
-		case isScript(name):
-			scripts = scripts.plus(Calls{1, d.Costs.Commands[name]}.scaledBy(w.Calls[name]))
-			readOnly = readOnly || !writes(name)
+		case evidence.IsScript(name):
+			scripts = scripts.Plus(evidence.Calls{Calls: 1, Usec: d.Costs.Commands[name]}.ScaledBy(w.Calls[name]))
+			readOnly = readOnly || !evidence.Writes(name)
 		}
 	}
 	if len(counts) > 0 {
@@ -623,7 +601,7 @@ func (d *Draft) writeArguments(p *tomlWriter, w *Workload) {
 	if scripts.Calls == 0 {
 		return
 	}
-	calls := slices.DeleteFunc(d.Evidence.scriptCalls(), func(name string) bool { return readOnly && writes(name) })
+	calls := slices.DeleteFunc(d.scriptCalls(), func(name string) bool { return readOnly && evidence.Writes(name) })
 	if len(calls) > 0 {
 		p.set("script", quote.TOML(calls), fmt.Sprintf(
 			"an approximation: what an average script calls, rounded to whole calls and up to %d of each", maxRepeats))
@@ -636,7 +614,7 @@ func (d *Draft) writeArguments(p *tomlWriter, w *Workload) {
 // formatCalls lists the rate of each command in w, most frequent first.
 func formatCalls(w *Workload) string {
 	var all []string
-	for _, name := range sortedByValue(w.Calls) {
+	for _, name := range evidence.SortedByValue(w.Calls) {
 		if w.Calls[name] > 0 {
 			all = append(all, fmt.Sprintf("%s %s/s", strings.ToUpper(name), text.Digits(w.Calls[name], 3)))
 		}
@@ -646,15 +624,15 @@ func formatCalls(w *Workload) string {
 
 // writeRate writes when the commands of w arrive.
 func (d *Draft) writeRate(p *tomlWriter, w *Workload) {
-	source := d.load.detail
-	if d.isLoadGuessed() {
+	source := d.load.Detail
+	if d.IsLoadGuessed() {
 		source = "a placeholder"
 	}
 	if w.Burst > 0 {
 		// MONITOR shows when commands ran. If they kept the nodes busy, they may have arrived all at once.
-		usec := float64(w.Burst) * (d.modeledUsec(w, sortedByValue(w.Calls)[0]) + d.Costs.busyRequest())
-		if w.slot() < 0 {
-			usec /= float64(len(d.Evidence.Primaries()))
+		usec := float64(w.Burst) * (d.modeledUsec(w, evidence.SortedByValue(w.Calls)[0]) + d.Costs.busyRequest())
+		if w.Slot() < 0 {
+			usec /= float64(len(d.Primaries()))
 		}
 		p.setString("every", fmt.Sprint(w.period(), "s"), source)
 		if w.Clump <= 1 && usec < w.BurstSeconds*1e6/2 {
@@ -663,7 +641,7 @@ func (d *Draft) writeRate(p *tomlWriter, w *Workload) {
 		return
 	}
 	p.setString("rate", formatRate(w.Rate(), 4), source)
-	p.mark(d.load.basis)
+	p.mark(d.load.Basis)
 	if w.Periodic {
 		p.setString("arrivals", "constant", "a guess; it gives every run the measured number of these slow calls")
 	} else if w.Clump > 1 {
@@ -678,7 +656,7 @@ const mixUnits = 1_000_000
 // mixShares returns the share of each command of w in units of 1/mixUnits, by its name in
 // the scenario. The shares add up to mixUnits.
 func (d *Draft) mixShares(w *Workload) map[string]int {
-	names := sortedByValue(w.Calls)
+	names := evidence.SortedByValue(w.Calls)
 	shares := map[string]int{}
 	left := mixUnits
 	rate := w.Rate()
@@ -702,4 +680,26 @@ func (d *Draft) formatMix(w *Workload) string {
 		}
 	}
 	return strings.Join(all, ", ")
+}
+
+// Scenario loads the strategy "now", with at most the given number of keys in each workload.
+// An error means that the importer has a bug.
+func (d *Draft) Scenario(keyLimit int) (*scenario.Scenario, error) {
+	s, err := scenario.Parse("imported.toml", []byte(d.format(keyLimit)), scenario.Options{Strategies: []string{"now"}})
+	if err != nil {
+		return nil, fmt.Errorf("internal error: the generated scenario is invalid: %w", err)
+	}
+	return s, nil
+}
+
+// isValidScenario reports whether the scenario loader accepts text.
+func isValidScenario(text string) bool {
+	_, err := scenario.Parse("imported.toml", []byte(text), scenario.Options{})
+	return err == nil
+}
+
+// IsCurrent reports whether l is the load that the scenario models. A long-term average is not, if
+// there is a recording.
+func (d *Draft) IsCurrent(l *evidence.Load) bool {
+	return l != nil && (l.Period == evidence.Interval || l.Period != evidence.Untimed && !d.HasSufficientRecording())
 }

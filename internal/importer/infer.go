@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"hotslot/internal/importer/evidence"
 	"hotslot/sim/slots"
 )
 
@@ -20,16 +21,16 @@ const (
 
 // catchAllWorkload returns a workload, with no calls yet, that stands for all keys
 // not modeled individually.
-func (e *Evidence) catchAllWorkload() Workload {
+func (d *Draft) catchAllWorkload() Workload {
 	w := Workload{Keys: []string{"other:%d"}, Count: 100_000, Calls: map[string]float64{}, Size: 1,
 		Source: "represents all rare or unknown keys"}
 	const minKeys = 1000 // enough to spread evenly over several primaries
-	switch count, bytes := e.keyspaceSize(); {
-	case len(e.Recordings) > 0: // the recorded workloads already cover most keys
+	switch count, bytes := d.keyspaceSize(); {
+	case len(d.Recordings) > 0: // the recorded workloads already cover most keys
 		w.Count = 10 * minKeys
 	case count > 0:
 		w.Count = max(count, 2)
-		if len(e.Primaries()) > 1 {
+		if len(d.Primaries()) > 1 {
 			w.Count = max(count, minKeys)
 		}
 		if count >= minKeys || float64(count)*float64(bytes) >= significantBytes {
@@ -48,15 +49,15 @@ const minExcess = 0.15
 // recording shows. If a primary has more calls per slot than the others, the excess is
 // attributed to its hot key or slot, or else to synthetic keys on that primary. All
 // remaining calls are added to rest.
-func (e *Evidence) inferWorkloads(rest *Workload) (all []Workload) {
-	remaining := map[*Node]*Workload{}
-	for _, n := range e.Primaries() {
-		if len(e.Recordings) > 0 && (n.Load == nil || n.Load.period != interval) {
+func (d *Draft) inferWorkloads(rest *Workload) (all []Workload) {
+	remaining := map[*evidence.Node]*Workload{}
+	for _, n := range d.Primaries() {
+		if len(d.Recordings) > 0 && (n.Load == nil || n.Load.Period != evidence.Interval) {
 			// the counters are not of the recorded load
 			continue
 		}
-		if w := e.unrecordedCalls(n); n.Load != nil || len(w.Calls) > 0 {
-			all, remaining[n] = append(all, e.extractSlowCommands(n, &w)...), &w
+		if w := d.unrecordedCalls(n); n.Load != nil || len(w.Calls) > 0 {
+			all, remaining[n] = append(all, d.extractSlowCommands(n, &w)...), &w
 		}
 	}
 	baseline := map[string]float64{} // lowest ops/s per slot on any primary, by command
@@ -67,20 +68,20 @@ func (e *Evidence) inferWorkloads(rest *Workload) (all []Workload) {
 	for n, w := range remaining {
 		for name := range names {
 			lowest, known := baseline[name]
-			if n.slotCount() > 0 && (!known || w.Calls[name]/float64(n.slotCount()) < lowest) {
-				baseline[name] = w.Calls[name] / float64(n.slotCount())
+			if n.SlotCount() > 0 && (!known || w.Calls[name]/float64(n.SlotCount()) < lowest) {
+				baseline[name] = w.Calls[name] / float64(n.SlotCount())
 			}
 		}
 	}
-	all = append(all, e.extractOpenSlot(remaining, baseline)...)
-	for _, n := range e.Primaries() {
+	all = append(all, d.extractOpenSlot(remaining, baseline)...)
+	for _, n := range d.Primaries() {
 		w := remaining[n]
 		if w == nil {
-			rest.add(baseline, float64(n.slotCount()))
+			rest.add(baseline, float64(n.SlotCount()))
 			continue
 		}
-		if n.slotCount() > 0 && n.Load != nil { // a primary without slots has no keys to attribute load to
-			all = append(all, e.extractHotKeys(n, w, baseline)...)
+		if n.SlotCount() > 0 && n.Load != nil { // a primary without slots has no keys to attribute load to
+			all = append(all, d.extractHotKeys(n, w, baseline)...)
 		}
 		rest.add(w.Calls, 1)
 	}
@@ -89,19 +90,19 @@ func (e *Evidence) inferWorkloads(rest *Workload) (all []Workload) {
 
 // excessOver returns the calls of w that clearly exceed what n would get from the
 // per-slot baseline.
-func (w *Workload) excessOver(baseline map[string]float64, n *Node) Workload {
+func (w *Workload) excessOver(baseline map[string]float64, n *evidence.Node) Workload {
 	more, all := w.scaled(1), w.Rate()
-	more.add(baseline, -float64(n.slotCount()))
+	more.add(baseline, -float64(n.SlotCount()))
 	maps.DeleteFunc(more.Calls, func(_ string, rate float64) bool { return rate < 0.03*all })
 	return more
 }
 
 // extractHotKeys moves the calls for n's hot keys out of from and returns them as a
 // workload. baseline is the ops/s of an ordinary slot, by command.
-func (e *Evidence) extractHotKeys(n *Node, from *Workload, baseline map[string]float64) []Workload {
-	keys, source, share := e.busyKeys(n)
+func (d *Draft) extractHotKeys(n *evidence.Node, from *Workload, baseline map[string]float64) []Workload {
+	keys, source, share := d.busyKeys(n)
 	hot, all := from.excessOver(baseline, n), n.Load.Rate()
-	if hot.Rate() <= minExcess*all && len(e.Recordings) == 0 {
+	if hot.Rate() <= minExcess*all && len(d.Recordings) == 0 {
 		// the baseline may itself include hot keys, or be from this node alone
 		hot = from.scaled(min(share, 1))
 	}
@@ -116,46 +117,46 @@ func (e *Evidence) extractHotKeys(n *Node, from *Workload, baseline map[string]f
 // extractSlowCommands moves rare, slow commands out of from, so that they stay rare and
 // slow on the node that runs them. It returns one workload per command, each for a
 // single key in n's shard.
-func (e *Evidence) extractSlowCommands(n *Node, from *Workload) (all []Workload) {
+func (d *Draft) extractSlowCommands(n *evidence.Node, from *Workload) (all []Workload) {
 	owner := n
 	if n.Replica {
-		owner = cmp.Or(e.byID(n.PrimaryID), n)
+		owner = cmp.Or(d.NodeByID(n.PrimaryID), n)
 	}
 	for _, name := range slices.Sorted(maps.Keys(from.Calls)) {
-		if n.Load == nil || !n.Load.isSlow(name) || owner.slotCount() == 0 {
+		if n.Load == nil || !isSlow(n.Load, name) || owner.SlotCount() == 0 {
 			continue
 		}
 		w := Workload{
-			Keys:     []string{findKey(unknownKey+"-of-"+name, owner.owns)},
+			Keys:     []string{findKey(unknownKey+"-of-"+name, owner.Owns)},
 			Source:   sourceInfo,
 			Count:    1,
 			Size:     1,
 			Calls:    map[string]float64{name: from.Calls[name]},
-			Periodic: n.Load.Calls[name].Mean() >= blockingUsec,
+			Periodic: n.Load.Calls[name].Mean() >= evidence.BlockingUsec,
 		}
 		delete(from.Calls, name)
-		if name == unknownWork {
+		if name == evidence.UnknownWork {
 			w.Source = sourceExcess
 		}
-		if !readsCollection(name) {
+		if !evidence.ReadsCollection(name) {
 			all = append(all, w)
 			continue
 		}
 		w.FullReads = []string{name}
-		for _, k := range e.HotKeys {
-			if owner.owns(int(slots.Of(k.Name))) && n.Load.isSlowKey(k) {
+		for _, k := range d.HotKeys {
+			if owner.Owns(int(slots.Of(k.Name))) && isSlowKey(n.Load, k) {
 				w.Keys[0], w.Source = k.Name, k.Tool
 				break
 			}
 		}
-		for _, key := range slices.Sorted(maps.Keys(e.BigKeys)) {
+		for _, key := range slices.Sorted(maps.Keys(d.BigKeys)) {
 			// assume that a command starts with its type's letter, like HGETALL for a hash
-			if big := e.BigKeys[key]; big.isLarge() && big.Type[0] == name[0] && owner.owns(int(slots.Of(key))) {
+			if big := d.BigKeys[key]; isLargeKey(big) && big.Type[0] == name[0] && owner.Owns(int(slots.Of(key))) {
 				w.Keys[0], w.Source = key, "redis-cli --bigkeys"
 			}
 		}
-		for _, key := range slices.Sorted(maps.Keys(e.SlowKeys)) {
-			if e.SlowKeys[key] == name && owner.owns(int(slots.Of(key))) && !e.BigKeys[w.Keys[0]].isLarge() {
+		for _, key := range slices.Sorted(maps.Keys(d.SlowKeys)) {
+			if d.SlowKeys[key] == name && owner.Owns(int(slots.Of(key))) && !isLargeKey(d.BigKeys[w.Keys[0]]) {
 				w.Keys[0], w.Source = key, "SLOWLOG"
 			}
 		}
@@ -166,17 +167,17 @@ func (e *Evidence) extractSlowCommands(n *Node, from *Workload) (all []Workload)
 
 // isSlow reports whether the named command is rare, and either blocks its node or reads
 // a large collection.
-func (l *Load) isSlow(name string) bool {
+func isSlow(l *evidence.Load, name string) bool {
 	c := l.Calls[name]
 	return c.Calls < hotShare*l.Rate() &&
-		(name == unknownWork || c.Mean() >= blockingUsec || isLargeRead(name, c.Mean()))
+		(name == evidence.UnknownWork || c.Mean() >= evidence.BlockingUsec || isLargeRead(name, c.Mean()))
 }
 
 // mergeSlowCommands combines the workloads of a slow command that runs on many nodes.
 func mergeSlowCommands(all []Workload) (merged []Workload) {
 	const maxSeparate = 4
 	command := func(w Workload) string { // "" unless w is from extractSlowCommands
-		if name := sortedByValue(w.Calls); w.Source == sourceInfo && (w.Periodic || len(w.FullReads) > 0) {
+		if name := evidence.SortedByValue(w.Calls); w.Source == sourceInfo && (w.Periodic || len(w.FullReads) > 0) {
 			return name[0]
 		}
 		return ""
@@ -200,10 +201,10 @@ func mergeSlowCommands(all []Workload) (merged []Workload) {
 
 // slowShare returns the largest fraction of the execution time taken by any one
 // slow command.
-func (l *Load) slowShare() (share float64) {
+func slowShare(l *evidence.Load) (share float64) {
 	for name, c := range l.Calls {
-		if l.isSlow(name) {
-			share = max(share, c.Usec/l.usec())
+		if isSlow(l, name) {
+			share = max(share, c.Usec/l.Usec())
 		}
 	}
 	return share
@@ -211,17 +212,17 @@ func (l *Load) slowShare() (share float64) {
 
 // isSlowKey reports whether k's share of the execution time matches that of a slow
 // read command. If so, k is a big key rather than a hot one.
-func (l *Load) isSlowKey(k HotKey) bool {
-	slow := l.slowShare()
+func isSlowKey(l *evidence.Load, k evidence.HotKey) bool {
+	slow := slowShare(l)
 	return slow >= significantShare && math.Abs(k.Share-slow) < slow/4
 }
 
 // shareOfCalls converts a share of the execution time to a share of the calls. It
 // returns 0 if a few calls could account for the time. Servers measure wall-clock
 // time, so a single preemption can add milliseconds.
-func (l *Load) shareOfCalls(share float64) float64 {
+func shareOfCalls(l *evidence.Load, share float64) float64 {
 	const maxPreemption = 100_000 // longest plausible preemption, in microseconds
-	if l.slowShare() >= significantShare || share*l.usec()*l.Seconds < maxPreemption {
+	if slowShare(l) >= significantShare || share*l.Usec()*l.Seconds < maxPreemption {
 		return 0
 	}
 	return share
@@ -230,12 +231,12 @@ func (l *Load) shareOfCalls(share float64) float64 {
 // extractOpenSlot moves the calls for a migrating slot out of the remaining calls of
 // its source and target. The target counts one ASKING per such call, and the source
 // shows an excess of the same commands.
-func (e *Evidence) extractOpenSlot(remaining map[*Node]*Workload, baseline map[string]float64) []Workload {
-	if len(e.OpenSlots) != 1 || len(e.Recordings) > 0 { // ASKING does not identify the slot
+func (d *Draft) extractOpenSlot(remaining map[*evidence.Node]*Workload, baseline map[string]float64) []Workload {
+	if len(d.OpenSlots) != 1 || len(d.Recordings) > 0 { // ASKING does not identify the slot
 		return nil
 	}
-	o := e.OpenSlots[0]
-	source, target := e.byID(o.From), e.byID(o.To)
+	o := d.OpenSlots[0]
+	source, target := d.NodeByID(o.From), d.NodeByID(o.To)
 	if remaining[target] == nil || target.Load == nil || remaining[target].Rate() == 0 ||
 		target.Load.Asking < remaining[target].Rate()/100 {
 		return nil
@@ -246,7 +247,7 @@ func (e *Evidence) extractOpenSlot(remaining map[*Node]*Workload, baseline map[s
 	}
 	w = w.scaled(min(1, target.Load.Asking/w.Rate()))
 	remaining[target].add(w.Calls, -1)
-	if from := remaining[source]; from != nil && e.hotKey(source).Tool == "" {
+	if from := remaining[source]; from != nil && d.hotKey(source).Tool == "" {
 		more := from.excessOver(baseline, source).Calls
 		maps.DeleteFunc(more, func(name string, _ float64) bool { return w.Calls[name] == 0 })
 		w.add(more, 1)
@@ -263,23 +264,22 @@ func (e *Evidence) extractOpenSlot(remaining map[*Node]*Workload, baseline map[s
 const (
 	maxKeys       = 10_000_000      // per pattern in a recording
 	maxStoredKeys = 100_000_000_000 // the simulator samples large keyspaces
-	maxValueSize  = 1 << 20
 	maxStoredSize = 1 << 30
-	maxBatchSize  = 4096 // the largest that a scenario allows
 	minElements   = 1000 // of a collection that counts as large
 	maxElements   = 10_000_000
 )
 
 // commandMix divides rate among commands in the proportions of LATENCY HISTOGRAM.
 // Without it, it assumes 90% GET and 10% SET.
-func (e *Evidence) commandMix(rate float64) map[string]float64 {
+func (d *Draft) commandMix(rate float64) map[string]float64 {
 	mix := map[string]float64{}
-	for name, c := range e.Histogram {
-		if isApplicationCommand(name) && c.Calls > 0 { // the counts are integers, so map order cannot affect the sums
-			mix[parentCommand(name)] += c.Calls
+	for name, c := range d.Histogram {
+		if evidence.IsApplicationCommand(name) && c.Calls > 0 {
+			// the counts are integers, so map order cannot affect the sums
+			mix[evidence.ParentCommand(name)] += c.Calls
 		}
 	}
-	all := sum(mix)
+	all := evidence.Sum(mix)
 	if all == 0 {
 		return map[string]float64{"get": 0.9 * rate, "set": 0.1 * rate}
 	}
@@ -291,23 +291,23 @@ func (e *Evidence) commandMix(rate float64) map[string]float64 {
 
 // busyKeys returns keys to attribute n's extra load to, the source of that
 // information, and the keys' share of n's commands, or 0 if that is unknown.
-func (e *Evidence) busyKeys(n *Node) (keys []string, source string, share float64) {
-	if k := e.hotKey(n); k.Rate > 0 {
-		return e.keysAround(k), k.Tool, k.Share
+func (d *Draft) busyKeys(n *evidence.Node) (keys []string, source string, share float64) {
+	if k := d.hotKey(n); k.Rate > 0 {
+		return d.keysAround(k), k.Tool, k.Share
 	} else if k.Tool != "" {
-		return e.keysAround(k), k.Tool, n.Load.shareOfCalls(k.Share)
+		return d.keysAround(k), k.Tool, shareOfCalls(n.Load, k.Share)
 	}
-	if slot := e.hotSlot(n, significantShare); slot >= 0 {
-		return []string{keyInSlot(slot)}, sourceSlotStats, n.Load.shareOfCalls(e.slotShare(n, slot))
+	if slot := d.hotSlot(n, significantShare); slot >= 0 {
+		return []string{keyInSlot(slot)}, sourceSlotStats, shareOfCalls(n.Load, d.slotShare(n, slot))
 	}
-	return []string{findKey(unknownKey, n.owns)}, sourceExcess, 0
+	return []string{findKey(unknownKey, n.Owns)}, sourceExcess, 0
 }
 
 // keysAround returns the name of k, followed by the other reported keys in its slot
 // unless k dominates them.
-func (e *Evidence) keysAround(k HotKey) []string {
+func (d *Draft) keysAround(k evidence.HotKey) []string {
 	names, others := []string{k.Name}, 0.0
-	for _, o := range e.HotKeys {
+	for _, o := range d.HotKeys {
 		if slots.Of(o.Name) == slots.Of(k.Name) && !slices.Contains(names, o.Name) {
 			names, others = append(names, o.Name), others+cmp.Or(o.Rate, o.Share)
 		}
@@ -328,15 +328,17 @@ const significantShare = 0.1
 
 // hotKey returns the reported key that stands out on n, or the zero HotKey if none
 // does. Being listed first is not enough, since the tools always list some keys.
-func (e *Evidence) hotKey(n *Node) HotKey {
-	own := slices.DeleteFunc(slices.Clone(e.HotKeys), func(k HotKey) bool { return !n.owns(int(slots.Of(k.Name))) })
+func (d *Draft) hotKey(n *evidence.Node) evidence.HotKey {
+	own := slices.DeleteFunc(slices.Clone(d.HotKeys), func(k evidence.HotKey) bool {
+		return !n.Owns(int(slots.Of(k.Name)))
+	})
 	rates := 0.0
 	for _, k := range own {
 		rates += k.Rate
 	}
 	if n.Load != nil {
 		rates = n.Load.Rate()
-		own = slices.DeleteFunc(own, n.Load.isSlowKey)
+		own = slices.DeleteFunc(own, func(k evidence.HotKey) bool { return isSlowKey(n.Load, k) })
 	}
 	for _, k := range own {
 		k.Share = cmp.Or(k.Share, k.Rate/max(rates, 1))
@@ -345,28 +347,28 @@ func (e *Evidence) hotKey(n *Node) HotKey {
 		}
 	}
 	for _, k := range own {
-		near := func(o HotKey) bool { return o.Name != k.Name && 1.5*o.Counter > k.Counter }
+		near := func(o evidence.HotKey) bool { return o.Name != k.Name && 1.5*o.Counter > k.Counter }
 		if k.Counter >= minHotCounter && !slices.ContainsFunc(own, near) {
 			return k
 		}
 	}
-	return HotKey{}
+	return evidence.HotKey{}
 }
 
 // hotSlot returns n's busiest slot if its share of the load in CLUSTER SLOT-STATS
 // exceeds minShare. It returns -1 otherwise, or if that output is unreliable.
-func (e *Evidence) hotSlot(n *Node, minShare float64) int {
-	if e.undercountsSlots(n) {
+func (d *Draft) hotSlot(n *evidence.Node, minShare float64) int {
+	if d.UndercountsSlots(n) {
 		return -1
 	}
-	own := slices.DeleteFunc(slices.Sorted(maps.Keys(e.SlotStats)), func(slot int) bool { return !n.owns(slot) })
+	own := slices.DeleteFunc(slices.Sorted(maps.Keys(d.SlotStats)), func(slot int) bool { return !n.Owns(slot) })
 	hot, maxShare, usec, bytes := -1, minShare, 0.0, 0.0
 	for _, slot := range own {
-		usec += e.SlotStats[slot]["cpu-usec"]
-		bytes += e.SlotStats[slot]["network-bytes-in"]
+		usec += d.SlotStats[slot]["cpu-usec"]
+		bytes += d.SlotStats[slot]["network-bytes-in"]
 	}
 	for _, slot := range own {
-		if share := e.shareOfTotals(slot, usec, bytes); share > maxShare {
+		if share := d.shareOfTotals(slot, usec, bytes); share > maxShare {
 			hot, maxShare = slot, share
 		}
 	}
@@ -375,15 +377,15 @@ func (e *Evidence) hotSlot(n *Node, minShare float64) int {
 
 // slotShare returns the slot's share of n's commands. It uses INFO totals since
 // startup, because CLUSTER SLOT-STATS is cumulative too.
-func (e *Evidence) slotShare(n *Node, slot int) float64 {
-	return e.shareOfTotals(slot, n.Load.last.clientTotal().Usec, n.Load.last.Numbers["total_net_input_bytes"])
+func (d *Draft) slotShare(n *evidence.Node, slot int) float64 {
+	return d.shareOfTotals(slot, n.Load.Last.ClientTotal().Usec, n.Load.Last.Numbers["total_net_input_bytes"])
 }
 
 // shareOfTotals estimates the slot's share of the commands from its shares of usec,
 // the total execution time, and bytes, the total request size. It returns the lower
 // of the two, since a big key inflates the time and big values inflate the bytes.
-func (e *Evidence) shareOfTotals(slot int, usec, bytes float64) float64 {
-	stats := e.SlotStats[slot]
+func (d *Draft) shareOfTotals(slot int, usec, bytes float64) float64 {
+	stats := d.SlotStats[slot]
 	switch {
 	case usec == 0:
 		return 0

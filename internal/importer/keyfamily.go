@@ -10,116 +10,23 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/internal/importer/evidence"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
-// A keyFamily is the set of keys that share a pattern, merged across all recordings.
+// A keyFamily is a recorded family of keys, extrapolated to the whole cluster.
 type keyFamily struct {
-	*pattern
-	tally
-	wordCount int     // number of distinct words that wordMark stands for; 0 if the shape has none
-	rate      float64 // ops/s, scaled to INFO and to the whole cluster
-	// whether a recorded node was so busy that it executed steady traffic in batches
-	saturated    bool
-	span         float64                 // length of the recordings in seconds
-	coverage     float64                 // fraction of the keys that are on recorded primaries
-	uses         map[string]commandUsage // by command name
-	keys         map[string]float64      // recorded ops/s of each key
-	recordedRate float64                 // recorded ops/s of all keys
-	sumSquares   float64                 // unbiased estimate of the sum of the squared per-key rates
-}
-
-// families merges the key patterns of all recordings.
-func (e *Evidence) families() []*keyFamily {
-	all := map[string]*keyFamily{}
-	for _, t := range e.Recordings {
-		found := map[string]*keyFamily{}
-		for shape, p := range t.patterns {
-			found[shape] = t.newFamily(p)
-		}
-		for name, k := range t.keys {
-			found[k.shape].keys[name] = float64(k.count) * t.weight
-			found[k.shape].tally.add(k.count)
-		}
-		for shape, f := range found {
-			f.sumSquares = 2 * f.sameKeyPairs * t.weight * t.weight
-			if known := all[shape]; known != nil {
-				known.merge(f)
-			} else {
-				all[shape] = f
-			}
-		}
-	}
-	byShape := func(a, b *keyFamily) int { return strings.Compare(a.shape, b.shape) }
-	return mergeByWord(slices.SortedFunc(maps.Values(all), byShape))
-}
-
-// newFamily returns the family for p, without the per-key counts.
-func (t *Recording) newFamily(p *pattern) *keyFamily {
-	own := *p // merging families modifies their patterns
-	own.varies, own.maxValues, own.width = slices.Clone(p.varies), slices.Clone(p.maxValues), slices.Clone(p.width)
-	f := &keyFamily{
-		pattern:   &own,
-		span:      t.span(),
-		saturated: t.node != nil && t.node.cpu() >= 0.9,
-		tally:     p.evictedKeys,
-		uses:      map[string]commandUsage{},
-		keys:      map[string]float64{},
-	}
-	for _, name := range slices.Sorted(maps.Keys(p.uses)) {
-		u := *p.uses[name]
-		seen := float64(u.calls) * t.weight
-		u.rate = seen * cmp.Or(t.scales[name], 1)
-		f.recordedRate += seen
-		f.uses[name] = u
-	}
-	return f
-}
-
-// merge adds the counts of other, which must have the same number of placeholders,
-// to f.
-func (f *keyFamily) merge(other *keyFamily) {
-	for i := range other.firstValues {
-		f.varies[i] = f.varies[i] || other.varies[i] || other.firstValues[i] != f.firstValues[i]
-		f.maxValues[i] = max(f.maxValues[i], other.maxValues[i])
-		if f.width[i] != other.width[i] {
-			f.width[i] = -1
-		}
-	}
-	for name, b := range other.uses {
-		a := f.uses[name]
-		f.uses[name] = commandUsage{
-			calls:          a.calls + b.calls,
-			pipelinedCalls: a.pipelinedCalls + b.pipelinedCalls,
-			keys:           a.keys + b.keys,
-			bytes:          a.bytes + b.bytes,
-			elements:       a.elements + b.elements,
-			bursts:         max(a.bursts, b.bursts),
-			active:         max(a.active, b.active),
-			ttlCalls:       a.ttlCalls + b.ttlCalls,
-			ttlSeconds:     a.ttlSeconds + b.ttlSeconds,
-			batchField:     max(a.batchField, b.batchField),
-			rate:           a.rate + b.rate,
-		}
-	}
-	for key, rate := range other.keys {
-		f.keys[key] += rate
-	}
-	f.saturated = f.saturated || other.saturated
-	f.recordedRate += other.recordedRate
-	f.sumSquares += other.sumSquares
-	f.distinctKeys += other.distinctKeys
-	f.keysUsedOnce += other.keysUsedOnce
-	f.keysUsedTwice += other.keysUsedTwice
-	f.sameKeyPairs += other.sameKeyPairs
+	*evidence.KeyFamily
+	rate     float64 // ops/s, scaled to INFO and to the whole cluster
+	coverage float64 // fraction of the keys that are on recorded primaries
 }
 
 // spansManySlots reports whether the keys are in so many slots that unrecorded
 // primaries must hold some of them too.
 func (f *keyFamily) spansManySlots() bool {
 	in := map[slots.Slot]bool{}
-	for name := range f.keys {
+	for name := range f.Keys {
 		in[slots.Of(name)] = true
 		if len(in) > 10 {
 			return true
@@ -136,40 +43,41 @@ func (f *keyFamily) workloads(total float64, primaries int) (all []Workload) {
 	single.Keys, single.Count, single.Tags = f.keyPattern(0)
 	single.Popularity = f.popularity(single.Count)
 	written, bytes, calls, pipelined := 0, 0, 0, 0
-	for _, name := range slices.Sorted(maps.Keys(f.uses)) {
-		u, rate := f.uses[name], f.uses[name].rate
-		if u.bytes > 0 {
-			written += u.calls
-			bytes += u.bytes
+	for _, name := range slices.Sorted(maps.Keys(f.Uses)) {
+		u, rate := f.Uses[name], f.Uses[name].Rate
+		if u.Bytes > 0 {
+			written += u.Calls
+			bytes += u.Bytes
 		}
-		single.Counts[name] = int(math.Round(float64(u.elements) / float64(u.calls)))
-		size := min(int(math.Round(float64(u.keys)/float64(u.calls))), maxBatchSize)
-		burst := float64(u.calls) / float64(u.bursts) / f.coverage
-		if size == 1 && f.isBurst(u) && burst/rate <= maxBurstSeconds && is(name, wire.Command.HasKeys) {
+		single.Counts[name] = int(math.Round(float64(u.Elements) / float64(u.Calls)))
+		size := min(int(math.Round(float64(u.Keys)/float64(u.Calls))), MaxBatchSize)
+		burst := float64(u.Calls) / float64(u.Bursts) / f.coverage
+		if size == 1 && f.isBurst(u) && burst/rate <= maxBurstSeconds &&
+			evidence.CommandIs(name, wire.Command.HasKeys) {
 			b := single
 			b.Calls, b.Burst, b.BurstSeconds = map[string]float64{name: rate}, int(burst),
-				u.active.Seconds()/float64(u.bursts)
-			if 2*u.pipelinedCalls > u.calls {
+				u.Active.Seconds()/float64(u.Bursts)
+			if 2*u.PipelinedCalls > u.Calls {
 				b.Clump = burst
 			}
 			all = append(all, b)
 			continue
 		}
-		if size > 1 && is(name, isSplittable) {
+		if size > 1 && evidence.CommandIs(name, isSplittable) {
 			b := Workload{Calls: map[string]float64{name: rate}, Size: size, Fields: size, Source: sourceMonitor}
-			b.Keys, b.Count, b.Tags = f.keyPattern(u.batchField)
+			b.Keys, b.Count, b.Tags = f.keyPattern(u.BatchField)
 			b.Popularity = f.popularity(b.Count)
-			if u.bytes > 0 {
-				b.ValueSize = u.bytes / u.calls
+			if u.Bytes > 0 {
+				b.ValueSize = u.Bytes / u.Calls
 			}
 			all = append(all, b)
 			continue
 		}
 		single.Calls[name] = rate
-		calls = calls + u.calls
-		pipelined = pipelined + u.pipelinedCalls
-		if u.ttlCalls*2 > u.calls {
-			single.TTL = time.Duration(u.ttlSeconds / float64(u.ttlCalls) * float64(time.Second)).Round(time.Second)
+		calls = calls + u.Calls
+		pipelined = pipelined + u.PipelinedCalls
+		if u.TtlCalls*2 > u.Calls {
+			single.TTL = time.Duration(u.TtlSeconds / float64(u.TtlCalls) * float64(time.Second)).Round(time.Second)
 		}
 	}
 	if 3*pipelined > calls { // Calibrate refines this if INFO counts the socket reads.
@@ -178,7 +86,7 @@ func (f *keyFamily) workloads(total float64, primaries int) (all []Workload) {
 			// each primary sees only its part of a pipeline
 			single.Clump *= float64(primaries)
 		}
-		single.Clump = min(single.Clump, maxBatchSize)
+		single.Clump = min(single.Clump, MaxBatchSize)
 	}
 	if written > 0 {
 		single.ValueSize = bytes / written
@@ -196,8 +104,9 @@ func (f *keyFamily) workloads(total float64, primaries int) (all []Workload) {
 const maxBurstSeconds = 60
 
 // isBurst reports whether many calls come at once, with pauses that take most of the time.
-func (f *keyFamily) isBurst(u commandUsage) bool {
-	return !f.saturated && u.calls >= minCalls*u.bursts && f.span >= minRecordedSeconds && u.active.Seconds() < f.span/3
+func (f *keyFamily) isBurst(u evidence.CommandUsage) bool {
+	return !f.Saturated && u.Calls >= evidence.MinCalls*u.Bursts && f.Span >= evidence.MinRecordedSeconds &&
+		u.Active.Seconds() < f.Span/3
 }
 
 // isSplittable reports whether c is a batch of independent keys, like MGET. The keys of
@@ -209,24 +118,24 @@ func isSplittable(c wire.Command) bool {
 
 // keyPattern returns the family's pattern in scenario syntax, the number of keys
 // and, if two placeholders vary, the number of tags. batchField has the same meaning
-// as in commandUsage.
+// as in [evidence.CommandUsage].
 func (f *keyFamily) keyPattern(batchField int) (keys []string, count, tags int) {
 	pattern, count := "", 1
-	parts := strings.Split(f.shape, placeholder)
+	parts := strings.Split(f.Shape, evidence.ValueMark)
 	numberIndex := -1
-	for i := range f.varies { // %d is the last varying placeholder that is constant within a batch
-		if f.varies[i] && i != batchField-1 {
+	for i := range f.Varies { // %d is the last varying placeholder that is constant within a batch
+		if f.Varies[i] && i != batchField-1 {
 			numberIndex = i
 		}
 	}
 	for i, text := range parts {
 		pattern += strings.ReplaceAll(text, "%", "%%")
 		switch {
-		case i == len(f.firstValues):
+		case i == len(f.FirstValues):
 		case i == batchField-1:
 			pattern += "%f"
-		case !f.varies[i]:
-			pattern += f.firstValues[i]
+		case !f.Varies[i]:
+			pattern += f.FirstValues[i]
 		case i == numberIndex:
 			pattern += f.numberVerb(i)
 		case !strings.Contains(pattern, "%t"):
@@ -236,7 +145,7 @@ func (f *keyFamily) keyPattern(batchField int) (keys []string, count, tags int) 
 			pattern += "0"
 		}
 	}
-	if batchField > len(f.firstValues) {
+	if batchField > len(f.FirstValues) {
 		// the batch's keys differ by words, not numbers, so model them as numbered keys in one slot
 		if _, tagged := slots.Tag(pattern); !tagged {
 			pattern = "{" + pattern + "}"
@@ -244,10 +153,10 @@ func (f *keyFamily) keyPattern(batchField int) (keys []string, count, tags int) 
 		pattern += ":%f"
 	}
 	switch {
-	case f.wordCount > 0 && numberIndex < 0:
-		pattern, count = strings.Replace(pattern, wordMark, "%d", 1), f.wordCount
-	case f.wordCount > 0 && tags == 0:
-		pattern, tags = strings.Replace(pattern, wordMark, "%t", 1), f.wordCount
+	case f.WordCount > 0 && numberIndex < 0:
+		pattern, count = strings.Replace(pattern, evidence.WordMark, "%d", 1), f.WordCount
+	case f.WordCount > 0 && tags == 0:
+		pattern, tags = strings.Replace(pattern, evidence.WordMark, "%t", 1), f.WordCount
 	}
 	if numberIndex >= 0 {
 		count = f.estimateCount(numberIndex, max(1, tags), batchField > 0)
@@ -255,15 +164,15 @@ func (f *keyFamily) keyPattern(batchField int) (keys []string, count, tags int) 
 	if count == 1 && tags == 0 && batchField == 0 {
 		pattern = strings.ReplaceAll(pattern, "%%", "%") // a literal key needs no escaping
 	}
-	return []string{strings.ReplaceAll(pattern, wordMark, "x")}, count, tags
+	return []string{strings.ReplaceAll(pattern, evidence.WordMark, "x")}, count, tags
 }
 
 // numberVerb returns the verb for placeholder i: %d, or %0Nd if the numbers are
 // zero-padded.
 func (f *keyFamily) numberVerb(i int) string {
-	if f.width[i] > 1 && f.maxValues[i] < math.Pow10(f.width[i]-1)*9 && f.width[i] <= 20 &&
-		strings.HasPrefix(f.firstValues[i], "0") {
-		return fmt.Sprintf("%%0%dd", f.width[i])
+	if f.Width[i] > 1 && f.MaxValues[i] < math.Pow10(f.Width[i]-1)*9 && f.Width[i] <= 20 &&
+		strings.HasPrefix(f.FirstValues[i], "0") {
+		return fmt.Sprintf("%%0%dd", f.Width[i])
 	}
 	return "%d"
 }
@@ -273,12 +182,12 @@ func (f *keyFamily) numberVerb(i int) string {
 // it uses the Chao1 estimator, which is based on how many keys were seen once and
 // twice.
 func (f *keyFamily) estimateCount(i, tags int, grouped bool) int {
-	seen := f.distinctKeys
-	if f.keysUsedOnce > 0 && !grouped {
-		seen += f.keysUsedOnce * (f.keysUsedOnce - 1) / 2 / (f.keysUsedTwice + 1)
+	seen := f.DistinctKeys
+	if f.KeysUsedOnce > 0 && !grouped {
+		seen += f.KeysUsedOnce * (f.KeysUsedOnce - 1) / 2 / (f.KeysUsedTwice + 1)
 	}
 	seen /= f.coverage
-	n := (f.maxValues[i] + 1) * float64(tags)
+	n := (f.MaxValues[i] + 1) * float64(tags)
 	if n > 3*seen+10 || grouped && n > 100*seen {
 		n = seen
 	}
@@ -288,8 +197,8 @@ func (f *keyFamily) estimateCount(i, tags int, grouped bool) int {
 // distinctValues returns the number of distinct values seen in placeholder i.
 func (f *keyFamily) distinctValues(i int) int {
 	seen := map[string]bool{}
-	for name := range f.keys {
-		if _, values := shapeOf(name); i < len(values) {
+	for name := range f.Keys {
+		if _, values := evidence.ShapeOf(name); i < len(values) {
 			seen[values[i]] = true
 		}
 	}
@@ -300,18 +209,18 @@ func (f *keyFamily) distinctValues(i int) int {
 // commands hit the same key as often as in the recordings. It returns "" for a uniform
 // distribution.
 func (f *keyFamily) popularity(count int) string {
-	if count < 2 || f.recordedRate == 0 {
+	if count < 2 || f.RecordedRate == 0 {
 		return ""
 	}
 	calls := 0.0
-	for _, u := range f.uses {
-		calls += float64(u.calls)
+	for _, u := range f.Uses {
+		calls += float64(u.Calls)
 	}
-	if uniform := calls * calls / 2 / float64(count) / f.coverage; f.sameKeyPairs < 1.1*uniform+3*math.Sqrt(uniform) {
+	if uniform := calls * calls / 2 / float64(count) / f.coverage; f.SameKeyPairs < 1.1*uniform+3*math.Sqrt(uniform) {
 		return "" // not distinguishable from uniform with this many samples
 	}
 	// probability that two commands use the same key
-	same := f.sumSquares / f.recordedRate / f.recordedRate * f.coverage
+	same := f.SumSquares / f.RecordedRate / f.RecordedRate * f.coverage
 	low, high := 0.0, 3.0
 	for range 30 {
 		theta := (low + high) / 2
@@ -353,8 +262,8 @@ func harmonic(s float64, n int) (sum float64) {
 
 // topKeys returns the n most frequently used keys.
 func (f *keyFamily) topKeys(n int) []string {
-	names := slices.SortedFunc(maps.Keys(f.keys), func(a, b string) int {
-		return cmp.Or(cmp.Compare(f.keys[b], f.keys[a]), strings.Compare(a, b))
+	names := slices.SortedFunc(maps.Keys(f.Keys), func(a, b string) int {
+		return cmp.Or(cmp.Compare(f.Keys[b], f.Keys[a]), strings.Compare(a, b))
 	})
 	return names[:min(n, len(names))]
 }
@@ -363,12 +272,12 @@ func (f *keyFamily) topKeys(n int) []string {
 // 10, which suggests that popularity follows the numbering.
 func (f *keyFamily) haveLowNumbers(top []string) bool {
 	for _, name := range top {
-		_, values := shapeOf(name)
-		if len(values) != len(f.varies) {
+		_, values := evidence.ShapeOf(name)
+		if len(values) != len(f.Varies) {
 			return false
 		}
 		for i, v := range values {
-			if n, err := strconv.Atoi(v); f.varies[i] && (err != nil || n > 10) {
+			if n, err := strconv.Atoi(v); f.Varies[i] && (err != nil || n > 10) {
 				return false
 			}
 		}
@@ -385,18 +294,18 @@ func (f *keyFamily) splitHotKeys(w Workload, all float64) []Workload {
 		return []Workload{w}
 	}
 	hottest := []Workload(nil)
-	used := f.recordedRate
+	used := f.RecordedRate
 	left := 1.0
 	for _, name := range f.topKeys(5) {
-		share := f.keys[name] / used * f.coverage
+		share := f.Keys[name] / used * f.coverage
 		if share*w.Rate() < 0.02*all {
 			break
 		}
 		hot := w.scaled(share)
 		hot.Keys, hot.Count, hot.Tags, hot.Popularity = []string{name}, 1, 0, ""
-		f.sumSquares -= f.keys[name] * f.keys[name]
-		f.recordedRate -= f.keys[name]
-		delete(f.keys, name)
+		f.SumSquares -= f.Keys[name] * f.Keys[name]
+		f.RecordedRate -= f.Keys[name]
+		delete(f.Keys, name)
 		left -= share
 		hottest = append(hottest, hot)
 	}

@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"strconv"
+
+	"hotslot/internal/importer/evidence"
 )
 
 // A partialMigration is a busy open slot that has some of its keys on the target.
@@ -22,26 +24,25 @@ func (h partialMigration) eventName() string { return "open-slot-" + strconv.Ito
 // source redirects commands for keys it no longer has, so the target's share of the
 // commands estimates the share of keys that have moved.
 func (d *Draft) partialMigrations() (all []partialMigration) {
-	e := d.Evidence
-	for _, o := range e.OpenSlots {
-		target := slices.IndexFunc(e.Primaries(), func(n *Node) bool { return n.ID == o.To })
+	for _, o := range d.OpenSlots {
+		target := slices.IndexFunc(d.Primaries(), func(n *evidence.Node) bool { return n.ID == o.To })
 		if target < 0 {
 			continue
 		}
-		n := e.Primaries()[target]
+		n := d.Primaries()[target]
 		targetRate := 0.0
 		slotRate := 0.0
 		keys := 0
-		for _, t := range e.Recordings {
-			if t.node == n {
-				targetRate += float64(t.slots[o.Slot]) * t.meanWeight()
+		for _, t := range d.Recordings {
+			if t.Node == n {
+				targetRate += float64(t.Slots[o.Slot]) * t.MeanWeight()
 			}
 		}
-		if targetRate == 0 && n.Load != nil && len(e.OpenSlots) == 1 {
+		if targetRate == 0 && n.Load != nil && len(d.OpenSlots) == 1 {
 			targetRate = n.Load.Asking
 		}
 		for _, w := range d.Workloads {
-			if w.slot() == o.Slot {
+			if w.Slot() == o.Slot {
 				keys += w.Count
 				slotRate += w.Rate()
 			}

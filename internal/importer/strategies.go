@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/importer/evidence"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/reports/text"
@@ -18,8 +19,8 @@ func (d *Draft) writeStrategies(p *tomlWriter) {
 	p.startTable("")
 	p.WriteString("\n[strategy.now]\n")
 	d.writeHistoryStrategy(p)
-	primaries := d.Evidence.Primaries()
-	if d.kind() != scenario.KindCluster || len(primaries) == maxPrimaries {
+	primaries := d.Primaries()
+	if d.kind() != scenario.KindCluster || len(primaries) == evidence.MaxPrimaries {
 		return
 	}
 	p.startTable("strategy.one-more-primary")
@@ -27,7 +28,7 @@ func (d *Draft) writeStrategies(p *tomlWriter) {
 	if n := int64(len(primaries)); d.extraData > 0 {
 		p.set("node.extra_data", fmt.Sprint(d.extraData*n/(n+1)), "the same data on more primaries")
 	}
-	if replicas := d.Evidence.replicaCounts(); slices.Min(replicas) < slices.Max(replicas) {
+	if replicas := d.ReplicaCounts(); slices.Min(replicas) < slices.Max(replicas) {
 		p.set("cluster.replicas", fmt.Sprint(slices.Max(replicas)), "per primary; some currently have fewer")
 	}
 	if fewest, most := slotCountRange(primaries); most > fewest+fewest/10 {
@@ -49,7 +50,7 @@ func (d *Draft) writeStrategies(p *tomlWriter) {
 // writeHistoryStrategy writes a strategy that replays the monitored load,
 // compressing each step into one second.
 func (d *Draft) writeHistoryStrategy(p *tomlWriter) {
-	hist := d.Evidence.history()
+	hist := d.History()
 	if hist == nil {
 		return
 	}
@@ -71,10 +72,10 @@ func (d *Draft) writeHistoryStrategy(p *tomlWriter) {
 
 // slotCountRange returns the smallest and largest number of slots that any of the
 // primaries owns.
-func slotCountRange(primaries []*Node) (fewest, most int) {
+func slotCountRange(primaries []*evidence.Node) (fewest, most int) {
 	var owned []int
 	for _, n := range primaries {
-		owned = append(owned, n.slotCount())
+		owned = append(owned, n.SlotCount())
 	}
 	return slices.Min(owned), slices.Max(owned)
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"hotslot/internal/diagnosis"
+	"hotslot/internal/importer/evidence"
 	"hotslot/reports/text"
 	"hotslot/result"
 	"hotslot/sim/slots"
@@ -16,7 +17,7 @@ import (
 )
 
 // Severities of the importer's diagnostics. A problem that the scenario does not reproduce is
-// written to its [basis] table, so that no verdict can overlook it.
+// written to its [Basis] table, so that no verdict can overlook it.
 const (
 	fact          = result.Info
 	notReproduced = result.Warning
@@ -32,7 +33,7 @@ func (o *observations) add(rule result.Rule, severity result.Severity, format st
 // observe returns what the sources show about the real cluster, with acute problems first.
 func (d *Draft) observe() (o observations) {
 	for _, observe := range []func(*observations){
-		d.outages, d.failures, d.throttling, d.blockingCommands, d.slowLog, d.bigKeys, d.gauges,
+		d.outages, d.failures, d.throttling, d.blockingCommands, d.slowLogEntries, d.bigKeys, d.gauges,
 		d.rates, d.extraWork, d.polling, d.peaks,
 	} {
 		observe(&o)
@@ -43,81 +44,81 @@ func (d *Draft) observe() (o observations) {
 // outages adds to o the signs of an outage: a lost majority, a blocked failover, unassigned slots,
 // a restart without data or a partition. It does not report individual nodes that are down.
 func (d *Draft) outages(o *observations) {
-	e := d.Evidence
-	owners := slices.DeleteFunc(e.Primaries(), func(n *Node) bool { return n.slotCount() == 0 })
-	down := slices.DeleteFunc(slices.Clone(owners), func(n *Node) bool { return !n.Failed && !n.suspected })
-	rejects := func(l *Load) bool { return l.rateOf("errorstat_CLUSTERDOWN") > 0 }
+	owners := slices.DeleteFunc(d.Primaries(), func(n *evidence.Node) bool { return n.SlotCount() == 0 })
+	down := slices.DeleteFunc(slices.Clone(owners), func(n *evidence.Node) bool { return !n.Failed && !n.Suspected })
+	rejects := func(l *evidence.Load) bool { return l.RateOf("errorstat_CLUSTERDOWN") > 0 }
 	switch {
 	case len(down) > 0 && 2*len(down) >= len(owners):
 		o.add(diagnosis.NoQuorum, notReproduced,
 			"%d of %d primaries are unreachable, which leaves no majority for a failover", len(down), len(owners))
-	case len(down) > 0 && slices.Contains(e.Config["cluster-replica-no-failover"], "yes"):
+	case len(down) > 0 && slices.Contains(d.Config["cluster-replica-no-failover"], "yes"):
 		o.add(diagnosis.FailoverBlocked, notReproduced, "%s is down, and cluster-replica-no-failover is set",
-			d.label(down[0]))
-	case len(down) == 0 && e.hasTopology() && e.topologyErr == nil && e.unownedSlots() > 0 && e.anyLoad(rejects):
-		o.add(diagnosis.SlotUnassigned, notReproduced, "no node claims %s", text.Plural(e.unownedSlots(), "slot"))
+			d.Label(down[0]))
+	case len(down) == 0 && d.HasTopology() && d.TopologyErr == nil && d.UnownedSlots() > 0 && d.AnyLoad(rejects):
+		o.add(diagnosis.SlotUnassigned, notReproduced, "no node claims %s", text.Plural(d.UnownedSlots(), "slot"))
 	}
-	for _, n := range e.measuredNodes() {
-		if replica, _ := n.isReplica(); n.lostData {
+	for _, n := range d.MeasuredNodes() {
+		if replica, _ := n.IsReplica(); n.LostData {
 			o.add(diagnosis.EmptyRestart, notReproduced,
-				"%s restarted as a primary with far fewer keys, and any replica of it copies that state", d.label(n))
-		} else if replica && n.changedRole && rejects(n.Load) {
+				"%s restarted as a primary with far fewer keys, and any replica of it copies that state", d.Label(n))
+		} else if replica && n.ChangedRole && rejects(n.Load) {
 			o.add(diagnosis.Partition, notReproduced,
 				"%s returned CLUSTERDOWN and was replaced as a primary although it kept running, "+
-					"as after a partition or a long pause", d.label(n))
+					"as after a partition or a long pause", d.Label(n))
 		}
 	}
 }
 
 // failures describes failed nodes and disks, unserved slots and unfinished migrations.
 func (d *Draft) failures(o *observations) {
-	e := d.Evidence
 	var problems []string
-	for _, n := range e.failed {
-		problem := roleName(n.Replica) + " " + d.label(n) + " has failed"
+	for _, n := range d.FailedNodes {
+		problem := evidence.RoleName(n.Replica) + " " + d.Label(n) + " has failed"
 		if !n.Failed {
 			problem = strings.Replace(problem, "has failed", "is suspected to have failed", 1)
 		} else if len(n.Slots) > 0 {
-			problem += ", so slots " + abbreviateList(strings.Fields(strings.Trim(fmt.Sprint(n.Slots), "[]"))) +
+			problem += ", so slots " +
+				evidence.AbbreviateList(strings.Fields(strings.Trim(fmt.Sprint(n.Slots), "[]"))) +
 				" are not served"
 		}
 		if n.Failed && len(n.Slots) > 0 &&
-			!slices.ContainsFunc(e.Nodes, func(r *Node) bool { return r.PrimaryID == n.ID }) {
+			!slices.ContainsFunc(d.Nodes, func(r *evidence.Node) bool { return r.PrimaryID == n.ID }) {
 			o.add(diagnosis.NoReplica, notReproduced, "%s, and it has no replica", problem)
 		} else {
 			problems = append(problems, problem)
 		}
 	}
-	for _, n := range e.Nodes {
+	for _, n := range d.Nodes {
 		if n.Server != nil && n.Fields["master_link_status"] == "down" {
-			problems = append(problems, "replica "+d.label(n)+" has lost the link to its primary")
-		} else if n.Server != nil && n.changedRole {
-			problems = append(problems, d.label(n)+" changed its role between samples, as in a failover")
+			problems = append(problems, "replica "+d.Label(n)+" has lost the link to its primary")
+		} else if n.Server != nil && n.ChangedRole {
+			problems = append(problems, d.Label(n)+" changed its role between samples, as in a failover")
 		}
 	}
-	if slices.ContainsFunc(e.infos, func(i *infoReply) bool { return i.server.Fields["cluster_state"] == "fail" }) {
+	if d.ReportsClusterDown() {
 		problems = append(problems, "CLUSTER INFO reports cluster_state:fail")
-	} else if slices.ContainsFunc(e.infos,
-		func(i *infoReply) bool { return i.sample.Numbers["cluster_slots_fail"] > 0 }) {
+	} else if slices.ContainsFunc(d.Readings("cluster_slots_fail"), func(count float64) bool { return count > 0 }) {
 		problems = append(problems, "CLUSTER INFO reports slots whose primary has failed")
 	}
-	if e.layout.down {
+	if d.Layout.Down {
 		problems = append(problems, "Sentinel considers the primary down")
 	}
 	if problems != nil {
-		o.add(diagnosis.NodeDown, notReproduced, "%s", abbreviateList(problems))
+		o.add(diagnosis.NodeDown, notReproduced, "%s", evidence.AbbreviateList(problems))
 	}
 	for _, s := range []struct{ field, failure string }{
 		{"rdb_last_bgsave_status", "the last snapshot of %s failed, so it rejects writes if it has save rules and " +
 			"stop-writes-on-bgsave-error is on"},
 		{"aof_last_write_status", "the last AOF write of %s failed, so it rejects writes"},
 	} {
-		i := slices.IndexFunc(e.Nodes, func(n *Node) bool { return n.Server != nil && n.Fields[s.field] == "err" })
+		i := slices.IndexFunc(d.Nodes, func(n *evidence.Node) bool {
+			return n.Server != nil && n.Fields[s.field] == "err"
+		})
 		if i >= 0 {
-			o.add(diagnosis.NotPersisted, notReproduced, s.failure, d.label(e.Nodes[i]))
+			o.add(diagnosis.NotPersisted, notReproduced, s.failure, d.Label(d.Nodes[i]))
 		}
 	}
-	for _, open := range e.OpenSlots {
+	for _, open := range d.OpenSlots {
 		o.add(diagnosis.Migration, fact, "slot %d has an unfinished migration, so clients get ASK redirects. "+
 			"Finish it with redis-cli --cluster fix", open.Slot)
 	}
@@ -125,28 +126,28 @@ func (d *Draft) failures(o *observations) {
 
 // throttling describes the CPU limit, and signs that nodes had to wait for a core.
 func (d *Draft) throttling(o *observations) {
-	c := &d.Evidence.cgroup
+	c := &d.Cgroup
 	severity := notReproduced
 	limit := "the limit is unknown, so the scenario has none. Add the contents of cpu.max or cpu.cfs_quota_us"
-	if c.limit() > 0 {
-		severity, limit = fact, "the limit is "+text.Digits(c.limit(), 3)+" cores"+c.periodCaveat()
-	} else if c.quotaUsec < 0 {
+	if c.Limit() > 0 {
+		severity, limit = fact, "the limit is "+text.Digits(c.Limit(), 3)+" cores"+periodCaveat(c)
+	} else if c.QuotaUsec < 0 {
 		severity, limit = fact, "there is no limit now"
 	}
-	switch share, pause := c.throttling(); {
+	switch share, pause := c.Throttling(); {
 	case share > 0:
 		o.add(diagnosis.CPUThrottling, severity,
 			"a node was throttled in %s of the periods in which it ran, for %s on average; %s",
-			text.Percent(share), formatDuration(pause), limit)
-	case len(c.stats) > 0:
+			text.Percent(share), FormatDuration(pause), limit)
+	case len(c.Stats) > 0:
 		o.add(diagnosis.CPUThrottling, fact, "never throttled; %s", limit)
-	case c.quotaUsec != 0:
+	case c.QuotaUsec != 0:
 		o.add(diagnosis.CPUThrottling, fact, "%s. To see whether it is reached, add the contents of cpu.stat", limit)
 	}
-	if n, ratio := d.Evidence.worstLoad(func(l *Load) float64 { return l.wallTimeRatio }); ratio > maxWallTimeRatio {
+	if n, ratio := d.WorstLoad(func(l *evidence.Load) float64 { return l.WallTimeRatio }); ratio > MaxWallTimeRatio {
 		o.add(diagnosis.CoreContention, notReproduced,
 			"commands on %s took %s times as long as its thread ran, so it waits for a core or uses other threads",
-			d.label(n), text.Ratio(ratio))
+			d.Label(n), text.Ratio(ratio))
 	}
 }
 
@@ -167,68 +168,68 @@ func (d *Draft) blockingCommands(o *observations) {
 		minBusyUsec  = 1000    // per second
 		minStallUsec = 100_000 // a stall this long matters however rare it is
 	)
-	worstOf := map[string]ledgerEntry{}
-	nodes := map[string]*Node{}
+	worstOf := map[string]evidence.LedgerEntry{}
+	nodes := map[string]*evidence.Node{}
 	listed := 0
-	for _, n := range d.Evidence.measuredNodes() {
-		for _, entry := range n.Load.entries() {
-			if entry.Mean() >= blockingUsec && entry.Usec > worstOf[entry.name].Usec &&
-				(entry.isClientLoad() || entry.treatment == inTransaction) {
-				worstOf[entry.name], nodes[entry.name] = entry, n
+	for _, n := range d.MeasuredNodes() {
+		for _, entry := range n.Load.Entries() {
+			if entry.Mean() >= evidence.BlockingUsec && entry.Usec > worstOf[entry.Name].Usec &&
+				(entry.IsClientLoad() || entry.Treatment == evidence.InTransaction) {
+				worstOf[entry.Name], nodes[entry.Name] = entry, n
 			}
 		}
 	}
-	for _, entry := range slices.SortedFunc(maps.Values(worstOf), func(a, b ledgerEntry) int {
-		return cmp.Or(cmp.Compare(b.Usec, a.Usec), cmp.Compare(a.name, b.name))
+	for _, entry := range slices.SortedFunc(maps.Values(worstOf), func(a, b evidence.LedgerEntry) int {
+		return cmp.Or(cmp.Compare(b.Usec, a.Usec), cmp.Compare(a.Name, b.Name))
 	}) {
-		n, worst := nodes[entry.name], entry.Calls
+		n, worst := nodes[entry.Name], entry.Calls
 		minUsec := float64(minBusyUsec)
 		often := fmt.Sprintf(", %s, which is %s of the time",
 			formatFrequency(worst.Calls), text.Percent(min(1, worst.Usec/1e6)))
-		if n.Load.period == untimed { // without rates, go by the share of the execution time
-			minUsec, often = n.Load.usec()/100,
+		if n.Load.Period == evidence.Untimed { // without rates, go by the share of the execution time
+			minUsec, often = n.Load.Usec()/100,
 				" ("+text.Plural(int64(math.Round(worst.Calls*n.Load.Seconds)), "call")+")"
 		}
 		if worst.Usec < minUsec && worst.Mean() < minStallUsec || listed == maxListed {
 			continue
 		}
-		severity, what := fact, strings.ToUpper(entry.name)
-		if entry.treatment != simulated || worst.Calls < minSlowRate {
+		severity, what := fact, strings.ToUpper(entry.Name)
+		if entry.Treatment != evidence.Simulated || worst.Calls < evidence.MinSlowRate {
 			severity = notReproduced
 		}
 		i := slices.IndexFunc(d.Workloads, func(w Workload) bool {
-			return slices.Contains(w.FullReads, entry.name) && w.realKey() != ""
+			return slices.Contains(w.FullReads, entry.Name) && w.realKey() != ""
 		})
 		if i >= 0 {
 			what += " " + text.Key(d.Workloads[i].realKey())
 		}
-		o.add(cmp.Or(slowCommandRules[entry.name], diagnosis.SlowCommand), severity, "%s blocks %s for %s per call%s",
-			what, d.label(n), formatDuration(worst.Mean()), often)
+		o.add(cmp.Or(slowCommandRules[entry.Name], diagnosis.SlowCommand), severity, "%s blocks %s for %s per call%s",
+			what, d.Label(n), FormatDuration(worst.Mean()), often)
 		listed++
 	}
 }
 
-// slowLog describes the commands in SLOWLOG that are far slower than their mean time, which is all
+// slowLogEntries describes the commands in SLOWLOG that are far slower than their mean time, which is all
 // that the scenario has.
-func (d *Draft) slowLog(o *observations) {
+func (d *Draft) slowLogEntries(o *observations) {
 	const minUsec = 10_000 // the default of slowlog-log-slower-than
-	e, longest := d.Evidence, map[string]float64{}
-	for name, calls := range e.slowLog {
-		if calls.longestUsec >= max(minUsec, 2*e.meanUsec(name)) {
-			longest[name] = calls.longestUsec
+	longest := map[string]float64{}
+	for name, calls := range d.SlowLog {
+		if calls.LongestUsec >= max(minUsec, 2*d.meanUsec(name)) {
+			longest[name] = calls.LongestUsec
 		}
 	}
 	var parts []string
-	for _, name := range sortedByValue(longest) {
-		calls, what := e.slowLog[name], strings.ToUpper(name)
-		if calls.key != "" && !d.Options.Anonymous {
-			what += " " + text.Key(calls.key)
+	for _, name := range evidence.SortedByValue(longest) {
+		calls, what := d.SlowLog[name], strings.ToUpper(name)
+		if calls.Key != "" && !d.Options.Anonymous {
+			what += " " + text.Key(calls.Key)
 		}
 		parts = append(parts, fmt.Sprintf("%s took up to %s (%s in SLOWLOG)",
-			what, formatDuration(calls.longestUsec), text.Plural(calls.count, "entry")))
+			what, FormatDuration(calls.LongestUsec), text.Plural(calls.Count, "entry")))
 	}
 	if parts != nil {
-		o.add(diagnosis.SlowCommand, notReproduced, "%s", abbreviateList(parts))
+		o.add(diagnosis.SlowCommand, notReproduced, "%s", evidence.AbbreviateList(parts))
 	}
 }
 
@@ -236,17 +237,17 @@ func (d *Draft) slowLog(o *observations) {
 func (d *Draft) bigKeys(o *observations) {
 	const minListedElements, stringBytesPerElement, maxListed = 10_000, 100, 3
 	sizes := map[string]float64{}
-	for name, k := range d.Evidence.BigKeys {
+	for name, k := range d.BigKeys {
 		sizes[name] = float64(k.Size)
 		if k.Type == "string" {
 			sizes[name] /= stringBytesPerElement
 		}
 	}
-	for i, key := range sortedByValue(sizes) {
+	for i, key := range evidence.SortedByValue(sizes) {
 		if sizes[key] < minListedElements || i == maxListed {
 			break
 		}
-		k, name := d.Evidence.BigKeys[key], text.Key(key)
+		k, name := d.BigKeys[key], text.Key(key)
 		if d.Options.Anonymous {
 			name = "one key"
 		}
@@ -266,7 +267,7 @@ const longForkUsec = 10_000
 // worst node.
 func (d *Draft) gauges(o *observations) {
 	count := func(noun string) func(float64) string { return func(n float64) string { return text.Plural(n, noun) } }
-	_, replicas := d.Evidence.worstNode("connected_slaves")
+	_, replicas := d.worstNode("connected_slaves")
 	for _, g := range []struct {
 		rule    result.Rule
 		field   string
@@ -280,20 +281,22 @@ func (d *Draft) gauges(o *observations) {
 			"%s has disconnected %s since startup for exceeding the output buffer limit"},
 		{diagnosis.Fsync, "aof_delayed_fsync", 1, count("time"),
 			"an AOF fsync on %s has taken more than 2 seconds, which can block the node, %s since startup"},
-		{diagnosis.Fork, "latest_fork_usec", longForkUsec, formatDuration, "the last fork blocked %s for %s"},
-		{diagnosis.ResyncLoop, syncingReplicas, 1, count("replica"), "%s has %s in the middle of a full sync"},
+		{diagnosis.Fork, "latest_fork_usec", longForkUsec, FormatDuration, "the last fork blocked %s for %s"},
+		{diagnosis.ResyncLoop, evidence.SyncingReplicas, 1, count("replica"), "%s has %s in the middle of a full sync"},
 		{diagnosis.ResyncLoop, "sync_full", 10*max(1, replicas) + 1, text.Integer[float64], // allows for restarts
 			"%s has served %s full syncs since startup. Check repl-backlog-size and client-output-buffer-limit"},
-		{diagnosis.ReplicationLag, replicaLag, 3, text.Span, "a replica of %s has not acknowledged its stream for %s"},
-		{diagnosis.ReplicationLag, replicaBacklog, significantBytes, text.Bytes.Short, "a replica of %s is %s behind"},
+		{diagnosis.ReplicationLag, evidence.ReplicaLag, 3, text.Span,
+			"a replica of %s has not acknowledged its stream for %s"},
+		{diagnosis.ReplicationLag, evidence.ReplicaBacklog, significantBytes, text.Bytes.Short,
+			"a replica of %s is %s behind"},
 		{diagnosis.MaxClients, "rejected_connections", 1, count("connection"), "%s has rejected %s since startup"},
 	} {
-		if n, value := d.Evidence.worstNode(g.field); value >= g.least {
-			if g.rule == diagnosis.SlowReader && n.Load != nil && n.Load.publishes() > 0 &&
-				n.Load.BytesOut > n.Load.publishes()*largeBytes {
+		if n, value := d.worstNode(g.field); value >= g.least {
+			if g.rule == diagnosis.SlowReader && n.Load != nil && publishRate(n.Load) > 0 &&
+				n.Load.BytesOut > publishRate(n.Load)*largeBytes {
 				g.rule = diagnosis.SlowSubscriber
 			}
-			o.add(g.rule, notReproduced, g.message, d.label(n), g.format(value))
+			o.add(g.rule, notReproduced, g.message, d.Label(n), g.format(value))
 		}
 	}
 }
@@ -315,43 +318,47 @@ var errorRules = []struct {
 
 // rates describes the counters that grow too fast compared with a node's commands.
 func (d *Draft) rates(o *observations) {
-	report := func(rule result.Rule, minShare float64, noun, message string, rate func(*Load) float64) {
-		n, worst := d.Evidence.worstLoad(rate)
-		if n == nil || worst < minShare*n.Load.Rate() || worst*n.Load.Seconds < minCalls {
+	report := func(rule result.Rule, minShare float64, noun, message string, rate func(*evidence.Load) float64) {
+		n, worst := d.WorstLoad(rate)
+		if n == nil || worst < minShare*n.Load.Rate() || worst*n.Load.Seconds < evidence.MinCalls {
 			return
 		}
 		often := text.Digits(worst, 3) + " " + noun + "s per second"
-		if n.Load.period < sinceStartup { // only the ratio of the counters is known
+		if n.Load.Period < evidence.SinceStartup { // only the ratio of the counters is known
 			often = "one " + noun + " for every " +
-				text.Digits(max(n.Load.processed, n.Load.Rate())/worst, 2) + " commands"
+				text.Digits(max(n.Load.Processed, n.Load.Rate())/worst, 2) + " commands"
 		}
-		o.add(rule, notReproduced, message, d.label(n), often)
+		o.add(rule, notReproduced, message, d.Label(n), often)
 	}
-	counter := func(field string) func(*Load) float64 { return func(l *Load) float64 { return l.rateOf(field) } }
+	counter := func(field string) func(*evidence.Load) float64 {
+		return func(l *evidence.Load) float64 { return l.RateOf(field) }
+	}
 	for _, r := range errorRules {
 		report(r.rule, 0.01, r.code+" error", "%s returns %s", counter("errorstat_"+r.code))
 	}
-	if e := d.Evidence; e.hasTLSPort && e.lacksPlainPort {
+	if d.HasTLSPort && d.LacksPlainPort {
 		report(diagnosis.TLSHandshakes, 0.01, "TLS connection", "%s accepts %s", counter("total_connections_received"))
 	} else {
-		report(diagnosis.ConnectionStorm, materialShare, "connection", "%s accepts %s",
+		report(diagnosis.ConnectionStorm, evidence.MaterialShare, "connection", "%s accepts %s",
 			counter("total_connections_received"))
 	}
 	report(diagnosis.Expiration, 0.5, "key", "%s expires %s", counter("expired_keys"))
-	report(diagnosis.Eviction, materialShare, "key", "%s evicts %s", counter("evicted_keys"))
+	report(diagnosis.Eviction, evidence.MaterialShare, "key", "%s evicts %s", counter("evicted_keys"))
 
-	reloads := func(l *Load) (c Calls) {
-		if i := slices.IndexFunc(l.others, func(entry ledgerEntry) bool { return entry.name == "cluster" }); i >= 0 {
-			c = l.others[i].Calls
+	reloads := func(l *evidence.Load) (c evidence.Calls) {
+		i := slices.IndexFunc(l.Others, func(entry evidence.LedgerEntry) bool { return entry.Name == "cluster" })
+		if i >= 0 {
+			c = l.Others[i].Calls
 		}
 		return c
 	}
-	if n, usec := d.Evidence.worstLoad(func(l *Load) float64 { return reloads(l).Usec }); n != nil {
+	if n, usec := d.WorstLoad(func(l *evidence.Load) float64 { return reloads(l).Usec }); n != nil {
 		l, c := n.Load, reloads(n.Load)
-		if usec > materialShare*cmp.Or(l.CPU*1e6, l.usec()) && c.Calls >= minRate && c.Calls*l.Seconds >= minCalls {
+		if usec > evidence.MaterialShare*cmp.Or(l.CPU*1e6, l.Usec()) && c.Calls >= evidence.MinRate &&
+			c.Calls*l.Seconds >= evidence.MinCalls {
 			o.add(diagnosis.TopologyQueries, notReproduced,
 				"%s has answered %s CLUSTER commands at %s each, so clients probably reload the slot map too often",
-				d.label(n), text.Integer(math.Round(c.Calls*l.Seconds)), formatDuration(c.Mean()))
+				d.Label(n), text.Integer(math.Round(c.Calls*l.Seconds)), FormatDuration(c.Mean()))
 		}
 	}
 }
@@ -360,44 +367,45 @@ func (d *Draft) rates(o *observations) {
 // The scenario does not reproduce that work.
 func (d *Draft) extraWork(o *observations) {
 	const busy, minWritesPerRead = 0.3, 3
-	for i, fit := range d.fit {
-		l := d.Evidence.Nodes[i].Load
+	for i, fit := range d.Fit {
+		l := d.Nodes[i].Load
 		switch {
 		case fit.CPU < busy:
-		case l.period == interval && l.last.Commands["monitor"].Calls > l.first.Commands["monitor"].Calls:
+		case l.Period == evidence.Interval && l.Last.Commands["monitor"].Calls > l.First.Commands["monitor"].Calls:
 			o.add(diagnosis.Monitor, notReproduced,
 				"a client ran MONITOR on %s between the samples, which inflates its CPU time of %s",
 				fit.Address, text.Percent(fit.CPU))
 			return
-		case l.publishes() > 0 && l.socketWrites > minWritesPerRead*l.Requests:
+		case publishRate(l) > 0 && l.SocketWrites > minWritesPerRead*l.Requests:
 			o.add(diagnosis.FanOut, notReproduced,
 				"%s writes to a socket %s times for each published message, so its channels have many subscribers",
-				fit.Address, text.Digits(l.socketWrites/l.publishes(), 2))
+				fit.Address, text.Digits(l.SocketWrites/publishRate(l), 2))
 			return
 		}
 	}
 }
 
-// publishes returns the messages that clients publish per second.
-func (l *Load) publishes() float64 { return l.Calls["publish"].Calls + l.Calls["spublish"].Calls }
+// publishRate returns the messages that clients publish per second.
+func publishRate(l *evidence.Load) float64 {
+	return l.Calls["publish"].Calls + l.Calls["spublish"].Calls
+}
 
 // polling adds to o the keys that appear to be polled. Such a key gets a large share of its node's
 // calls, and most of them are pops without matching pushes, misses or attempts to take a lock.
 func (d *Draft) polling(o *observations) {
 	const minShare, mostly = 0.25, 0.9
-	e := d.Evidence
 	for _, w := range d.Workloads {
-		if w.realKey() == "" || e.Owners()[w.slot()] == slots.None {
+		if w.realKey() == "" || d.Owners()[w.Slot()] == slots.None {
 			continue
 		}
-		l := e.Primaries()[e.Owners()[w.slot()]].Load
-		if l == nil || w.Rate() < max(minCalls, minShare*l.Rate()) {
+		l := d.Primaries()[d.Owners()[w.Slot()]].Load
+		if l == nil || w.Rate() < max(evidence.MinCalls, minShare*l.Rate()) {
 			continue
 		}
 		pops := w.rateOf(func(c wire.Command) bool { return c.Shrinks() && !c.Blocks() })
-		pushes := (&Workload{Calls: d.offeredRates()}).rateOf(wire.Command.Adds)
+		pushes := (&Workload{Calls: d.OfferedRates()}).rateOf(wire.Command.Adds)
 		if pops > mostly*w.Rate() && pushes < pops/2 || w.Calls["setnx"] > mostly*w.Rate() ||
-			l.misses > mostly*w.Rate() && l.hits < l.Rate()-mostly*w.Rate() {
+			l.Misses > mostly*w.Rate() && l.Hits < l.Rate()-mostly*w.Rate() {
 
 			o.add(diagnosis.Polling, notReproduced,
 				"%s gets %s, mostly empty pops, misses or attempts to take a lock, so clients may be polling it",
@@ -409,47 +417,27 @@ func (d *Draft) polling(o *observations) {
 // peaks describes the highest peak in a recording that keeps its node busy, unless the scenario has bursts.
 func (d *Draft) peaks(o *observations) {
 	const minRatio, busy = 1.3, 0.5
-	var worst *Recording
+	var worst *evidence.Recording
 	most := busy
-	for _, t := range d.Evidence.Recordings {
-		if t.node != nil && t.peakRatio() >= minRatio && t.peakRatio()*t.node.cpu() > most {
-			worst, most = t, t.peakRatio()*t.node.cpu()
+	for _, t := range d.Recordings {
+		if t.Node != nil && t.PeakRatio() >= minRatio && t.PeakRatio()*t.Node.CPU() > most {
+			worst, most = t, t.PeakRatio()*t.Node.CPU()
 		}
 	}
 	if worst != nil && !slices.ContainsFunc(d.Workloads, func(w Workload) bool { return w.Burst > 0 }) {
 		o.add(diagnosis.Burst, notReproduced,
 			"%s briefly executes at least %s times its average number of commands, which alone takes %s of its CPU",
-			d.label(worst.node), text.Digits(worst.peakRatio(), 2), text.Percent(worst.node.cpu()))
+			d.Label(worst.Node), text.Digits(worst.PeakRatio(), 2), text.Percent(worst.Node.CPU()))
 	}
 }
 
 // worstNode returns the node with the largest value of an INFO field, and that value. The
 // value is 0 if no source shows the field.
-func (e *Evidence) worstNode(field string) (*Node, float64) {
-	value := func(n *Node) float64 { return n.latest().Numbers[field] }
-	n := slices.MaxFunc(e.Nodes, func(a, b *Node) int { return cmp.Compare(value(a), value(b)) })
+func (d *Draft) worstNode(field string) (*evidence.Node, float64) {
+	value := func(n *evidence.Node) float64 { return n.Latest().Numbers[field] }
+	n := slices.MaxFunc(d.Nodes, func(a, b *evidence.Node) int { return cmp.Compare(value(a), value(b)) })
 	return n, value(n)
 }
-
-// worstLoad returns the node whose load has the largest value, and that value. The node is nil if
-// no value is positive.
-func (e *Evidence) worstLoad(value func(*Load) float64) (worst *Node, most float64) {
-	for _, n := range e.measuredNodes() {
-		if v := value(n.Load); v > most {
-			worst, most = n, v
-		}
-	}
-	return worst, most
-}
-
-// busiestNode returns the node with the highest CPU utilization, or else the first one.
-func (e *Evidence) busiestNode() *Node {
-	n, _ := e.worstLoad(func(l *Load) float64 { return l.CPU })
-	return cmp.Or(n, e.Nodes[0])
-}
-
-// cpu returns the CPU utilization of n, or 0 if it is unknown.
-func (n *Node) cpu() float64 { return cmp.Or(n.Load, new(Load)).CPU }
 
 // formatFrequency formats a rate per second, or its inverse if it is below one.
 func formatFrequency(rate float64) string {

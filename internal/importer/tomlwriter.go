@@ -19,7 +19,7 @@ type tomlWriter struct {
 	tableName string  // current table
 	entries   []entry // buffered entries of the current table
 
-	measured, guessed []string // paths for the [basis] table
+	measured, guessed []string // paths for the [Basis] table
 }
 
 // An entry is one line of a table. The continuation lines of a multi-line value have
@@ -35,9 +35,9 @@ func (p *tomlWriter) set(name, value, comment string) {
 func (p *tomlWriter) setString(name, value, comment string) { p.set(name, quote.TOML(value), comment) }
 
 // mark records the basis of the last entry. An estimate counts as a guess.
-func (p *tomlWriter) mark(b basis) {
+func (p *tomlWriter) mark(b Basis) {
 	list := &p.guessed
-	if b == measured {
+	if b == Measured {
 		list = &p.measured
 	}
 	*list = append(*list, p.tableName+"."+p.entries[len(p.entries)-1].name)
@@ -146,15 +146,6 @@ func formatFieldNames(n int) string {
 // formatMicros formats usec as a scenario duration with three significant digits.
 func formatMicros(usec float64) string {
 	return formatNumber(usec, 3) + "us"
-}
-
-// abbreviateList joins the first few names with commas.
-func abbreviateList(names []string) string {
-	const maxNames = 5
-	if len(names) > maxNames {
-		return strings.Join(names[:maxNames], ", ") + ", …"
-	}
-	return strings.Join(names, ", ")
 }
 
 // noteLimits returns the comment for a value that has been clamped to the given range. source

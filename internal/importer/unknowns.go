@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"hotslot/internal/importer/evidence"
 	"hotslot/internal/quote"
 	"hotslot/reports/text"
 	"hotslot/result"
@@ -16,9 +17,9 @@ import (
 // unknownKey starts the name of every key that the importer makes up.
 const unknownKey = "unknown-key"
 
-// assessKeys returns the evidence for how the load is spread over the keys.
-func (d *Draft) assessKeys() assessment {
-	e, a := d.Evidence, assessment{figure: "key skew", basis: estimated, remedy: collectMonitor}
+// AssessKeys returns the evidence for how the load is spread over the keys.
+func (d *Draft) AssessKeys() Assessment {
+	a := Assessment{Input: "key skew", Basis: Estimated, Remedy: collectMonitor}
 	var unexplained []Workload
 	for _, w := range d.Workloads {
 		if w.Source == sourceExcess || w.Source == sourceSlotStats {
@@ -26,29 +27,31 @@ func (d *Draft) assessKeys() assessment {
 		}
 	}
 	switch {
-	case d.isLoadGuessed() && !e.hasSufficientRecording():
-		a.basis, a.detail = unknown, "all keys are assumed to be equally popular"
+	case d.IsLoadGuessed() && !d.HasSufficientRecording():
+		a.Basis, a.Detail = Unknown, "all keys are assumed to be equally popular"
 	case unexplained != nil:
 		return d.assessExcess(unexplained)
-	case slices.ContainsFunc(e.Recordings, func(t *Recording) bool { return isFarFrom(t.meanWeight(), t.weight) }):
-		a.detail = "from a recording with less than half or more than twice the rate that INFO shows"
-	case e.hasSufficientRecording() && e.CoversAllPrimaries():
-		a.basis = measured
-		a.detail = "from the recorded keys"
-		a.remedy = ""
-	case e.hasSufficientRecording():
-		a.detail = "recorded on only some primaries"
+	case slices.ContainsFunc(d.Recordings, func(t *evidence.Recording) bool {
+		return isFarFrom(t.MeanWeight(), t.Weight)
+	}):
+		a.Detail = "from a recording with less than half or more than twice the rate that INFO shows"
+	case d.HasSufficientRecording() && d.CoversAllPrimaries():
+		a.Basis = Measured
+		a.Detail = "from the recorded keys"
+		a.Remedy = ""
+	case d.HasSufficientRecording():
+		a.Detail = "recorded on only some primaries"
 	case d.HotSpot.Slot >= 0:
-		a.detail = "only the hottest key or slot is known"
-	case e.HasSlotLoad():
-		a.detail = "no slot stands out in CLUSTER SLOT-STATS"
+		a.Detail = "only the hottest key or slot is known"
+	case d.HasSlotLoad():
+		a.Detail = "no slot stands out in CLUSTER SLOT-STATS"
 	default:
-		a.basis, a.detail = unknown, "all keys are assumed to be equally popular"
-		a.remedy = d.keyRemedy(e.busiestNode(), false)
-		if rest := d.Workloads[len(d.Workloads)-1]; len(e.Primaries()) == 1 && rest.Count > 1 {
+		a.Basis, a.Detail = Unknown, "all keys are assumed to be equally popular"
+		a.Remedy = d.keyRemedy(d.BusiestNode(), false)
+		if rest := d.Workloads[len(d.Workloads)-1]; len(d.Primaries()) == 1 && rest.Count > 1 {
 			// There is no other node to compare with.
-			a.detail = "no source shows which keys get the load"
-			a.cases = []result.Case{{Name: "all keys are equally popular"},
+			a.Detail = "no source shows which keys get the load"
+			a.Cases = []result.Case{{Name: "all keys are equally popular"},
 				{
 					Name: "one key gets the load",
 					Set: []string{
@@ -62,14 +65,13 @@ func (d *Draft) assessKeys() assessment {
 
 // assessExcess returns the extremes that explain the given workloads, each of which is load that one
 // primary has and the others lack. The scenario is written for the worst of them, a single key.
-func (d *Draft) assessExcess(work []Workload) assessment {
+func (d *Draft) assessExcess(work []Workload) Assessment {
 	const spreadKeys, minKeys, maxKeys = 100, 6400, 100_000
-	e := d.Evidence
-	stored, _ := e.keyspaceSize()
-	count := min(max(minKeys, stored/len(e.Primaries())/10), maxKeys) // few enough not to fill the memory
+	stored, _ := d.keyspaceSize()
+	count := min(max(minKeys, stored/len(d.Primaries())/10), maxKeys) // few enough not to fill the memory
 	oneSlot := result.Case{Name: "many keys in one slot get it"}
 	manySlots := result.Case{Name: "keys in many slots get it"}
-	owner := func(w Workload) *Node { return e.Primaries()[e.Owners()[w.slot()]] }
+	owner := func(w Workload) *evidence.Node { return d.Primaries()[d.Owners()[w.Slot()]] }
 	for _, w := range work {
 		set := func(c *result.Case, name string, value any) {
 			c.Set = append(c.Set, quote.TOMLKey("workload", w.Name, name)+"="+quote.TOML(value))
@@ -81,91 +83,91 @@ func (d *Draft) assessExcess(work []Workload) assessment {
 		}
 		var own []string
 		for i, n := 0, owner(w); len(own) < spreadKeys; i++ {
-			if key := unknownKey + "-" + strconv.Itoa(i); n.owns(int(slots.Of(key))) {
+			if key := unknownKey + "-" + strconv.Itoa(i); n.Owns(int(slots.Of(key))) {
 				own = append(own, key)
 			}
 		}
 		set(&manySlots, "keys", own)
 	}
 	w := slices.MaxFunc(work, func(a, b Workload) int { return int(a.Rate() - b.Rate()) })
-	a := assessment{figure: "key skew", basis: unknown, cases: []result.Case{{Name: "one key gets that load"}, oneSlot},
-		remedy: d.keyRemedy(owner(w), w.Source == sourceSlotStats)}
-	a.detail = fmt.Sprintf("%s is busier than the other primaries, and no source shows which keys cause that",
-		d.label(owner(w)))
+	a := Assessment{Input: "key skew", Basis: Unknown, Cases: []result.Case{{Name: "one key gets that load"}, oneSlot},
+		Remedy: d.keyRemedy(owner(w), w.Source == sourceSlotStats)}
+	a.Detail = fmt.Sprintf("%s is busier than the other primaries, and no source shows which keys cause that",
+		d.Label(owner(w)))
 	if w.Source == sourceSlotStats {
-		a.detail = fmt.Sprintf("slot %d gets %s, and no source shows its keys", w.slot(), text.Rate.Number(w.Rate()))
+		a.Detail = fmt.Sprintf("slot %d gets %s, and no source shows its keys", w.Slot(), text.Rate.Number(w.Rate()))
 	}
 	if manySlots.Set != nil {
-		a.cases = append(a.cases, manySlots)
+		a.Cases = append(a.Cases, manySlots)
 	}
 	return a
 }
 
 // keyRemedy returns the safest way to find the busiest keys of n.
-func (d *Draft) keyRemedy(n *Node, slotKnown bool) string {
-	product, version := n.version()
+func (d *Draft) keyRemedy(n *evidence.Node, slotKnown bool) string {
+	product, version := n.Version()
 	atLeast := func(redis, valkey string) bool {
-		return version != "" && !isNewer(map[string]string{"redis": redis, "valkey": valkey}[product], version)
+		return version != "" && !evidence.IsNewer(map[string]string{"redis": redis, "valkey": valkey}[product], version)
 	}
 	remedy := "record 2 seconds of redis-cli monitor, which slows the node down"
-	switch policy := d.Evidence.Config["maxmemory-policy"]; {
+	switch policy := d.Config["maxmemory-policy"]; {
 	case atLeast("8.6", "9.2"):
-		return "import from the live cluster, which asks " + d.label(n) + " with HOTKEYS"
-	case len(policy) > 0 && strings.HasSuffix(policy[0], "-lfu") && len(d.Evidence.HotKeys) == 0:
+		return "import from the live cluster, which asks " + d.Label(n) + " with HOTKEYS"
+	case len(policy) > 0 && strings.HasSuffix(policy[0], "-lfu") && len(d.HotKeys) == 0:
 		remedy = "run redis-cli --hotkeys -i 0.01"
-	case atLeast("8.2", "8.0") && n.mode() == "cluster" && !slotKnown && len(d.Evidence.SlotStats) == 0:
+	case atLeast("8.2", "8.0") && n.Mode() == "cluster" && !slotKnown && len(d.SlotStats) == 0:
 		remedy = "set cluster-slot-stats-enabled yes and run redis-cli cluster slot-stats orderby cpu-usec limit 100"
 	}
-	return "on " + d.label(n) + ", " + remedy + ", and import that too"
+	return "on " + d.Label(n) + ", " + remedy + ", and import that too"
 }
 
 // assessOthers returns the inputs that a scenario needs but servers know little about, and the
 // reasons to doubt the scenario as a whole.
-func (d *Draft) assessOthers() (all []assessment) {
-	e, c := d.Evidence, &d.Costs
-	add := func(applies bool, figure string, b basis, detail, remedy string) {
+func (d *Draft) assessOthers() (all []Assessment) {
+	c := &d.Costs
+	add := func(applies bool, figure string, b Basis, detail, remedy string) {
 		if applies {
-			all = append(all, assessment{figure: figure, basis: b, detail: detail, remedy: remedy})
+			all = append(all, Assessment{Input: figure, Basis: b, Detail: detail, Remedy: remedy})
 		}
 	}
-	omissions, library := d.omissions(), ""
+	omissions, library := d.Omissions(), ""
 	if known, _ := d.clientLibrary(); known == "" {
 		library = "client.library, "
 	}
-	add(d.conflicts != nil, "state", unknown, "the sources conflict, as "+strings.Join(d.conflicts, "; "),
+	add(d.Conflicts != nil, "state", Unknown, "the sources conflict, as "+strings.Join(d.Conflicts, "; "),
 		"collect all output at the same time")
-	add(omissions != nil, "work", unknown,
+	add(omissions != nil, "work", Unknown,
 		"the scenario leaves out "+strings.Join(omissions, ". It also leaves out "), "")
-	add(d.errorRate > maxErrorRate, "errors", unknown,
-		text.Percent(d.errorRate)+" of the simulated operations fail, but the real ones may not", "")
-	add(!d.isLoadGuessed() && !e.hasSufficientRecording() &&
-		e.anyLoad(func(l *Load) bool { return l.period == sinceStartup }),
-		"peak load", unknown, "the scenario has the average since startup", collectBusy)
-	add(d.CostsFitted && !d.isLoadGuessed() && !d.isCurrent(e.busiestNode().Load), "fit", unknown,
+	add(d.ErrorRate > MaxErrorRate, "errors", Unknown,
+		text.Percent(d.ErrorRate)+" of the simulated operations fail, but the real ones may not", "")
+	add(!d.IsLoadGuessed() && !d.HasSufficientRecording() &&
+		d.AnyLoad(func(l *evidence.Load) bool { return l.Period == evidence.SinceStartup }),
+		"peak load", Unknown, "the scenario has the average since startup", collectBusy)
+	add(d.CostsFitted && !d.IsLoadGuessed() && !d.IsCurrent(d.BusiestNode().Load), "fit", Unknown,
 		"no source shows the CPU usage under the recorded load, so the scenario was not checked against it",
 		collectInfo)
-	add(d.sends(wire.Command.Publishes), "subscribers", unknown,
+	add(d.sends(wire.Command.Publishes), "subscribers", Unknown,
 		"the scenario publishes messages, but has no subscribers", "")
-	add(d.sends(wire.Command.Blocks), "consumers", unknown,
+	add(d.sends(wire.Command.Blocks), "consumers", Unknown,
 		"no source shows how many there are, or how long a job takes", "")
-	n, bytes := e.worstLoad((*Load).bytes)
-	if n != nil && e.layout.nodeType == "" && e.linkSpeed == 0 &&
+	n, bytes := d.WorstLoad((*evidence.Load).Bytes)
+	if n != nil && d.Layout.NodeType == "" && d.LinkSpeed == 0 &&
 		bytes > min(max(1e6, largeBytes*n.Load.Rate()), 50e6) {
-		add(true, "bandwidth", unknown,
-			fmt.Sprintf("%s transfers %s/s, and the scenario has no limit", d.label(n), text.Bytes.Short(bytes)),
+		add(true, "bandwidth", Unknown,
+			fmt.Sprintf("%s transfers %s/s, and the scenario has no limit", d.Label(n), text.Bytes.Short(bytes)),
 			"import the output of ethtool eth0, or set network.node_bandwidth")
 	}
 	add(slices.ContainsFunc(d.Workloads, func(w Workload) bool {
-		return w.Elements > 0 && !e.BigKeys[w.Keys[0]].isLarge()
+		return w.Elements > 0 && !isLargeKey(d.BigKeys[w.Keys[0]])
 	}),
-		"collection sizes", estimated, "from the time that it takes to read them", "run redis-cli --bigkeys -i 0.01")
-	add(d.CostsFitted && c.WakeUp > 0 && e.busiestNode().cpu() < 0.5, "costs at higher loads", estimated,
+		"collection sizes", Estimated, "from the time that it takes to read them", "run redis-cli --bigkeys -i 0.01")
+	add(d.CostsFitted && c.WakeUp > 0 && d.BusiestNode().CPU() < 0.5, "costs at higher loads", Estimated,
 		fmt.Sprintf("the overhead per read is assumed to fall from %s to %s as nodes stop sleeping",
-			formatDuration(c.Request), formatDuration(c.busyRequest())),
+			FormatDuration(c.Request), FormatDuration(c.busyRequest())),
 		"import again at a higher load")
-	add(len(e.Pings) == 0, "network latency", estimated, "a typical value",
+	add(len(d.Pings) == 0, "network latency", Estimated, "a typical value",
 		"run redis-cli --latency on an application host")
-	add(true, "client settings", estimated,
+	add(true, "client settings", Estimated,
 		"servers do not show the clients' timeouts, retries, pool limits or CPU time",
 		"check "+library+"client.connections and, for large replies, client.cpu_per_value")
 	return all
@@ -173,30 +175,31 @@ func (d *Draft) assessOthers() (all []assessment) {
 
 // sends reports whether the scenario has a command with the given property.
 func (d *Draft) sends(property func(wire.Command) bool) bool {
-	return !d.isLoadGuessed() &&
-		slices.ContainsFunc(sortedByValue(d.offeredRates()), func(name string) bool { return is(name, property) })
+	return !d.IsLoadGuessed() &&
+		slices.ContainsFunc(evidence.SortedByValue(d.OfferedRates()),
+			func(name string) bool { return evidence.CommandIs(name, property) })
 }
 
 // largeBytes is the mean size of a request and its reply from which bytes cost more than commands.
 const largeBytes = 8 << 10
 
-// maxErrorRate is the highest share of failed operations that is not a problem.
-const maxErrorRate = 0.001
+// MaxErrorRate is the highest share of failed operations that is not a problem.
+const MaxErrorRate = 0.001
 
-// summarize returns all that the scenario's [basis] table says about the sources.
+// summarize returns all that the scenario's [Basis] table says about the sources.
 func (d *Draft) summarize() result.Evidence {
-	summary := result.Evidence{Nodes: slices.DeleteFunc(slices.Clone(d.fit), func(n result.NodeFit) bool {
+	summary := result.Evidence{Nodes: slices.DeleteFunc(slices.Clone(d.Fit), func(n result.NodeFit) bool {
 		return n.CPU+n.Ops == 0
 	})}
-	for _, a := range append(d.assess(), d.assessOthers()...) {
-		if a.basis != measured {
+	for _, a := range d.Inputs() {
+		if a.Basis != Measured {
 			summary.Inputs = append(summary.Inputs,
 				result.Input{
-					Name:   a.figure,
-					Basis:  result.Basis(a.basis.String()),
-					Detail: a.detail,
-					Remedy: a.remedy,
-					Cases:  a.cases,
+					Name:   a.Input,
+					Basis:  result.Basis(a.Basis.String()),
+					Detail: a.Detail,
+					Remedy: a.Remedy,
+					Cases:  a.Cases,
 				})
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"hotslot/internal/importer/evidence"
 	"hotslot/reports/text"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -43,13 +44,13 @@ type Workload struct {
 }
 
 // Rate returns the workload's commands per second.
-func (w *Workload) Rate() float64 { return sum(w.Calls) }
+func (w *Workload) Rate() float64 { return evidence.Sum(w.Calls) }
 
 // rateOf returns the calls per second of the commands that have the given property.
 func (w *Workload) rateOf(property func(wire.Command) bool) float64 {
 	calls := maps.Clone(w.Calls)
-	maps.DeleteFunc(calls, func(name string, _ float64) bool { return !is(name, property) })
-	return sum(calls)
+	maps.DeleteFunc(calls, func(name string, _ float64) bool { return !evidence.CommandIs(name, property) })
+	return evidence.Sum(calls)
 }
 
 // queueProtocol recognizes a job queue by the calls of its producers and blocking consumers.
@@ -90,7 +91,7 @@ const slowReadUsec = 100
 // isLargeRead reports whether the named command, given its execution time, reads a
 // large collection.
 func isLargeRead(name string, usec float64) bool {
-	return readsCollection(name) && usec >= slowReadUsec
+	return evidence.ReadsCollection(name) && usec >= slowReadUsec
 }
 
 // add adds calls, multiplied by factor, to w. It removes commands whose rate drops
@@ -104,8 +105,8 @@ func (w *Workload) add(calls map[string]float64, factor float64) {
 	}
 }
 
-// slot returns the slot that holds all of w's keys, or -1 if they may be in several.
-func (w *Workload) slot() int {
+// Slot returns the slot that holds all of w's keys, or -1 if they may be in several.
+func (w *Workload) Slot() int {
 	slot := slots.Of(w.Keys[0])
 	if tag, tagged := slots.Tag(w.Keys[0]); !w.hasLiteralKeys() && (!tagged || strings.Contains(tag, "%")) ||
 		slices.ContainsFunc(w.Keys, func(key string) bool { return slots.Of(key) != slot }) {
@@ -115,35 +116,35 @@ func (w *Workload) slot() int {
 	return int(slot)
 }
 
-// Workloads estimates the offered load from the recordings, and the calls that they
+// estimateWorkloads estimates the offered load from the recordings, and the calls that they
 // lack from the command counters and hot-key reports. It always returns at
 // least one workload, which is a guess if no source shows any commands.
-func (e *Evidence) Workloads() (all []Workload) {
-	rest := e.catchAllWorkload()
-	all = append(e.recordedWorkloads(), e.inferWorkloads(&rest)...)
+func (d *Draft) estimateWorkloads() (all []Workload) {
+	rest := d.catchAllWorkload()
+	all = append(d.recordedWorkloads(), d.inferWorkloads(&rest)...)
 	scale := 1.0
-	if e.extrapolatesReplicas() {
-		scale = e.extrapolation(true)
+	if d.extrapolatesReplicas() {
+		scale = d.extrapolation(true)
 	}
-	for _, n := range e.Nodes {
+	for _, n := range d.Nodes {
 		if n.Replica {
-			w := e.unrecordedCalls(n)
-			all = append(all, e.extractSlowCommands(n, &w)...)
+			w := d.unrecordedCalls(n)
+			all = append(all, d.extractSlowCommands(n, &w)...)
 			rest.add(w.Calls, scale)
 		}
 	}
 	all = mergeSlowCommands(all)
-	e.markFullReads(all)
+	d.markFullReads(all)
 	all = keepLargest(all, &rest)
 	if rest.Rate() > 0 {
 		all = append(all, rest)
 	}
 	if len(all) == 0 {
-		rest.Calls = e.commandMix(placeholderRate)
+		rest.Calls = d.commandMix(evidence.PlaceholderRate)
 		all = append(all, rest)
 	}
-	e.estimateElements(all)
-	e.estimateValueSizes(all)
+	d.estimateElements(all)
+	d.estimateValueSizes(all)
 	for i := range all {
 		all[i].replaceBinaryKey()
 	}
@@ -152,26 +153,27 @@ func (e *Evidence) Workloads() (all []Workload) {
 }
 
 // recordedWorkloads returns the workloads found in the recordings.
-func (e *Evidence) recordedWorkloads() (all []Workload) {
-	families := e.families()
-	covered := e.coverage()
+func (d *Draft) recordedWorkloads() (all []Workload) {
+	var families []*keyFamily
+	covered := d.Coverage()
 	total := 0.0
-	for _, f := range families {
-		f.coverage = 1
+	for _, recorded := range d.Families() {
+		f := &keyFamily{KeyFamily: recorded, coverage: 1}
+		families = append(families, f)
 		if covered < 0.999 && f.spansManySlots() {
 			f.coverage = covered
 		}
-		for _, name := range slices.Sorted(maps.Keys(f.uses)) {
-			u := f.uses[name]
-			u.rate /= f.coverage
-			f.uses[name] = u
-			f.rate += u.rate
+		for _, name := range slices.Sorted(maps.Keys(f.Uses)) {
+			u := f.Uses[name]
+			u.Rate /= f.coverage
+			f.Uses[name] = u
+			f.rate += u.Rate
 		}
 		total += f.rate
 	}
 	slices.SortStableFunc(families, func(a, b *keyFamily) int { return cmp.Compare(b.rate, a.rate) })
 	for _, f := range families {
-		all = append(all, f.workloads(total, len(e.Primaries()))...)
+		all = append(all, f.workloads(total, len(d.Primaries()))...)
 	}
 	return all
 }
@@ -185,12 +187,12 @@ func keepLargest(all []Workload, rest *Workload) []Workload {
 		total += w.Rate()
 	}
 	weight := func(w Workload) float64 {
-		if len(w.FullReads) > 0 || w.Periodic || w.Source == sourceExcess && w.Calls[unknownWork] > 0 {
+		if len(w.FullReads) > 0 || w.Periodic || w.Source == sourceExcess && w.Calls[evidence.UnknownWork] > 0 {
 			return total + w.Rate()
 		}
 		// 10 KB costs about as much as one command
 		commands := w.Rate() * float64(w.Size) * max(1, float64(w.ValueSize)/10_000)
-		if standIn.MatchString(w.realKey()) {
+		if evidence.StandIn.MatchString(w.realKey()) {
 			return commands / 20 // unless it is hot, such a key is likely to be a stray member of a pattern
 		}
 		return commands
@@ -215,7 +217,7 @@ func keepLargest(all []Workload, rest *Workload) []Workload {
 // replaceBinaryKey replaces a key that is empty or not valid UTF-8, since a scenario
 // cannot hold it.
 func (w *Workload) replaceBinaryKey() {
-	key, slot := w.Keys[0], w.slot()
+	key, slot := w.Keys[0], w.Slot()
 	switch {
 	case key != "" && utf8.ValidString(key):
 	case w.hasLiteralKeys():
@@ -228,65 +230,48 @@ func (w *Workload) replaceBinaryKey() {
 
 // unrecordedCalls returns the calls in n's INFO counters that no recording accounts
 // for. For a primary without counters, it returns the writes that a replica received.
-func (e *Evidence) unrecordedCalls(n *Node) Workload {
+func (d *Draft) unrecordedCalls(n *evidence.Node) Workload {
 	w := Workload{Calls: map[string]float64{}, Count: 1, Size: 1}
 	if n.Load == nil {
-		i := slices.IndexFunc(e.Nodes, func(r *Node) bool { return r.Replica && r.PrimaryID == n.ID && r.Load != nil })
+		i := slices.IndexFunc(d.Nodes, func(r *evidence.Node) bool {
+			return r.Replica && r.PrimaryID == n.ID && r.Load != nil
+		})
 		if i < 0 {
 			return w
 		}
-		for _, entry := range e.Nodes[i].Load.others {
-			if entry.treatment == replication && isApplicationCommand(entry.name) {
-				w.Calls[entry.name] = entry.Calls.Calls
+		for _, entry := range d.Nodes[i].Load.Others {
+			if entry.Treatment == evidence.Replication && evidence.IsApplicationCommand(entry.Name) {
+				w.Calls[entry.Name] = entry.Calls.Calls
 			}
 		}
 		return w
 	}
-	own := n.Replica || slices.ContainsFunc(e.Recordings, func(t *Recording) bool { return t.node == n })
+	own := n.Replica || slices.ContainsFunc(d.Recordings, func(t *evidence.Recording) bool { return t.Node == n })
 	for name, c := range n.Load.Calls {
-		recorded := func(t *Recording) bool { return t.calls[name] > 0 && (t.node == n || t.node == nil || !own) }
-		if !slices.ContainsFunc(e.Recordings, recorded) {
+		recorded := func(t *evidence.Recording) bool {
+			return t.Calls[name] > 0 && (t.Node == n || t.Node == nil || !own)
+		}
+		if !slices.ContainsFunc(d.Recordings, recorded) {
 			w.Calls[name] = c.Calls
 		}
 	}
 	return w
 }
 
-// coverage returns the fraction of slots whose primary was recorded, is idle, or is
-// unknown.
-func (e *Evidence) coverage() float64 {
-	owners, missing := e.Owners(), 0
-	var seen [slots.Count + 1]int
-	commands := 0
-	for _, t := range e.Recordings {
-		commands += t.commands
-		for slot, n := range t.slots {
-			seen[min(int(owners[slot]), slots.Count)] += int(n)
-		}
-	}
-	for i, n := range e.Primaries() {
-		idle := n.Load != nil && n.Load.Rate() < 1
-		if seen[i]*1000 <= commands && !idle { // a few commands may have been misrouted to a recorded node
-			missing += n.slotCount()
-		}
-	}
-	return max(float64(slots.Count-missing), 1) / slots.Count
-}
-
 // markFullReads finds the commands of each workload that read a large collection in
 // full. Such a call blocks its node even if most calls of the same command are fast.
-func (e *Evidence) markFullReads(all []Workload) {
+func (d *Draft) markFullReads(all []Workload) {
 	for i := range all {
 		w := &all[i]
-		big := e.BigKeys[w.Keys[0]]
+		big := d.BigKeys[w.Keys[0]]
 		for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
-			slow := w.hasLiteralKeys() && isLargeRead(name, e.meanUsec(name)) ||
-				e.SlowKeys[w.Keys[0]] == name && e.outlierUsec(name, w.Calls[name]) > slowReadUsec
-			if (slow || big.isLarge() && e.readsInFull(name, w.Calls[name])) && !slices.Contains(w.FullReads, name) {
+			slow := w.hasLiteralKeys() && isLargeRead(name, d.meanUsec(name)) ||
+				d.SlowKeys[w.Keys[0]] == name && d.outlierUsec(name, w.Calls[name]) > slowReadUsec
+			if (slow || isLargeKey(big) && d.readsInFull(name, w.Calls[name])) && !slices.Contains(w.FullReads, name) {
 				w.FullReads = append(w.FullReads, name)
 			}
 		}
-		if len(w.FullReads) > 0 && big.isLarge() {
+		if len(w.FullReads) > 0 && isLargeKey(big) {
 			w.Elements, w.Type = big.Size, big.Type
 		}
 	}
@@ -294,14 +279,14 @@ func (e *Evidence) markFullReads(all []Workload) {
 
 // estimateElements gives a size to large collections that no source has measured, and makes
 // their reads periodic so that every run has the measured number.
-func (e *Evidence) estimateElements(all []Workload) {
+func (d *Draft) estimateElements(all []Workload) {
 	const elementUsec = 0.13 // HGETALL on Redis 7.0.15
 	for i := range all {
 		w := &all[i]
 		w.Periodic = w.Periodic || len(w.FullReads) == len(w.Calls) && w.Burst == 0
 		for _, name := range w.FullReads {
 			if w.Elements == 0 {
-				w.Elements = int(min(max(minElements, e.outlierUsec(name, fullReadRate(all, name))/elementUsec),
+				w.Elements = int(min(max(minElements, d.outlierUsec(name, fullReadRate(all, name))/elementUsec),
 					maxElements))
 				w.Type = "hash"
 				if c, _ := wire.ParseCommand(name); c.ValueType() != "any" {
@@ -312,25 +297,25 @@ func (e *Evidence) estimateElements(all []Workload) {
 	}
 }
 
-// isLarge reports whether k is a collection big enough to be slow to read.
-func (k BigKey) isLarge() bool { return k.Type != "string" && k.Size >= minElements }
+// isLargeKey reports whether k is a collection big enough to be slow to read.
+func isLargeKey(k evidence.BigKey) bool { return k.Type != "string" && k.Size >= minElements }
 
 // estimateValueSizes estimates the size of values that were read but never written
 // in a recording. It attributes to them the output bytes that other replies do not
 // explain. If large collections are read, those bytes go to their elements instead.
 // If small collections are read, the bytes cannot be attributed, and the size stays
 // unknown.
-func (e *Evidence) estimateValueSizes(all []Workload) {
+func (d *Draft) estimateValueSizes(all []Workload) {
 	// bytes of RESP framing, of an assumed value, and of the reply to a write
 	const header, assumedValue, writeReply = 7, 100, 5
-	sent := e.bytesToClients()
+	sent := d.bytesToClients()
 	values := 0.0
 	elements := 0.0
 	small := false
 	var unknown []*Workload
 	for i := range all {
 		w := &all[i]
-		if big := e.BigKeys[w.Keys[0]]; big.Type == "string" {
+		if big := d.BigKeys[w.Keys[0]]; big.Type == "string" {
 			w.ValueSize = big.Size
 			w.sizeOrigin = sizeObserved
 			w.sizeSource = "redis-cli --bigkeys"
@@ -343,13 +328,14 @@ func (e *Evidence) estimateValueSizes(all []Workload) {
 			switch {
 			case slices.Contains(w.FullReads, name) && w.Elements > 0:
 				elements += w.Calls[name] * float64(w.Elements)
-			case writes(name) || isBuiltIn(name) && !is(name, wire.Command.ReturnsValues):
+			case evidence.Writes(name) ||
+				evidence.IsBuiltIn(name) && !evidence.CommandIs(name, wire.Command.ReturnsValues):
 				sent -= w.Calls[name] * writeReply
-			case w.ValueSize == 0 && (name == "get" || name == "mget" || name == unknownRead):
+			case w.ValueSize == 0 && (name == "get" || name == "mget" || name == evidence.UnknownRead):
 				values += keys
 				unknown = append(unknown, w)
 			default:
-				small = small || readsCollection(name)
+				small = small || evidence.ReadsCollection(name)
 				sent -= keys * float64(cmp.Or(w.ValueSize, assumedValue)+header)
 			}
 		}
@@ -364,12 +350,12 @@ func (e *Evidence) estimateValueSizes(all []Workload) {
 	}
 	if elements == 0 && !small && sent > 0 {
 		for _, w := range unknown {
-			w.setSizeFromOutput(sent/values-header, maxValueSize)
-			e.checkSizeAgainstInput(w)
+			w.setSizeFromOutput(sent/values-header, evidence.MaxValueSize)
+			d.checkSizeAgainstInput(w)
 		}
 	}
 	for i := range all {
-		all[i].limitValueSize(e.bytesPerCall())
+		all[i].limitValueSize(d.bytesPerCall())
 	}
 }
 
@@ -378,7 +364,7 @@ func (w *Workload) keyComment() string {
 	if w.wasBinary {
 		return w.Source + "; replaces a binary key in the same slot"
 	}
-	if slices.ContainsFunc(w.Keys, standIn.MatchString) {
+	if slices.ContainsFunc(w.Keys, evidence.StandIn.MatchString) {
 		return w.Source + "; an ID is masked, and the slot is unchanged"
 	}
 	return w.Source
@@ -393,11 +379,11 @@ const (
 	sizeGuessed
 )
 
-func (o sizeOrigin) basis() basis {
+func (o sizeOrigin) basis() Basis {
 	if o == sizeObserved {
-		return measured
+		return Measured
 	}
-	return estimated
+	return Estimated
 }
 
 // setSizeFromOutput sets the value size of w to bytes, clamped to the range [1, limit].
@@ -408,16 +394,16 @@ func (w *Workload) setSizeFromOutput(bytes float64, limit int) {
 
 // checkSizeAgainstInput lowers a value size that comes from output bytes if clients cannot have sent
 // values that large. Reads and writes share one size, so it becomes the mean of the two.
-func (e *Evidence) checkSizeAgainstInput(w *Workload) {
+func (d *Draft) checkSizeAgainstInput(w *Workload) {
 	var received, calls, written float64
-	for _, n := range e.measuredNodes() {
+	for _, n := range d.MeasuredNodes() {
 		if !n.Replica {
-			received += float64(n.Load.bytesIn * e.extrapolation(false))
+			received += float64(n.Load.BytesIn * d.extrapolation(false))
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
 		calls += w.Calls[name]
-		if name == unknownWrite || name == "set" || name == "setex" || name == "mset" {
+		if name == evidence.UnknownWrite || name == "set" || name == "setex" || name == "mset" {
 			written += w.Calls[name]
 		}
 	}
@@ -429,19 +415,20 @@ func (e *Evidence) checkSizeAgainstInput(w *Workload) {
 	share := written / calls
 	w.ValueSize = int(max(1, float64(reply*(1-share))+float64(share*received/allWrites)))
 	w.sizeOrigin, w.sizeSource = sizeGuessed, "a guess: the mean of replies and writes, which differ in size"
-	e.note("the value size is a guess. Output bytes suggest %s per read, but input bytes allow at most %s per write, "+
-		"so the output may come from pub/sub, monitoring or large collections", text.Bytes.Short(math.Floor(reply)),
+	d.AddNote(
+		"the value size is a guess. Output bytes suggest %s per read, but input bytes allow at most %s per write, "+
+			"so the output may come from pub/sub, monitoring or large collections", text.Bytes.Short(math.Floor(reply)),
 		text.Bytes.Short(math.Floor(received/allWrites)))
 }
 
 // bytesToClients returns the bytes per second that all nodes send to clients. Like the
 // workloads' rates, it is extrapolated to the nodes without counters.
-func (e *Evidence) bytesToClients() (sent float64) {
-	for _, n := range e.measuredNodes() {
+func (d *Draft) bytesToClients() (sent float64) {
+	for _, n := range d.MeasuredNodes() {
 		switch {
-		case !n.Replica || e.extrapolatesReplicas():
-			sent += float64(n.Load.BytesOut * e.extrapolation(n.Replica))
-		case e.replicaReadShare() > minReplicaShare:
+		case !n.Replica || d.extrapolatesReplicas():
+			sent += float64(n.Load.BytesOut * d.extrapolation(n.Replica))
+		case d.replicaReadShare() > minReplicaShare:
 			sent += n.Load.BytesOut
 		}
 	}
@@ -449,17 +436,17 @@ func (e *Evidence) bytesToClients() (sent float64) {
 }
 
 // bytesPerCall returns the mean size of a request and its reply, or 0 if it is unknown.
-func (e *Evidence) bytesPerCall() int {
+func (d *Draft) bytesPerCall() int {
 	bytes, calls := 0.0, 0.0
-	for _, n := range e.measuredNodes() {
-		if l := n.Load; !n.Replica && l.bytesIn > 0 && l.last.has("total_net_output_bytes") {
-			bytes, calls = bytes+l.bytesIn+l.BytesOut, calls+l.Rate()
+	for _, n := range d.MeasuredNodes() {
+		if l := n.Load; !n.Replica && l.BytesIn > 0 && l.Last.Has("total_net_output_bytes") {
+			bytes, calls = bytes+l.BytesIn+l.BytesOut, calls+l.Rate()
 		}
 	}
 	if calls == 0 {
 		return 0
 	}
-	return int(min(bytes/calls, maxValueSize))
+	return int(min(bytes/calls, evidence.MaxValueSize))
 }
 
 // limitValueSize makes the values of w no larger than the memory that its keys take.
@@ -493,23 +480,14 @@ func (w *Workload) limitValueSize(bytesPerCall int) {
 // readsInFull reports whether the named command, called on a large collection at
 // the given rate, reads the whole collection. For range commands this depends on
 // the arguments, so it is inferred from the execution time.
-func (e *Evidence) readsInFull(name string, calls float64) bool {
+func (d *Draft) readsInFull(name string, calls float64) bool {
 	switch name {
 	case "hgetall", "hkeys", "hvals", "smembers":
 		return true
 	case "lrange", "zrange", "zrevrange", "zrangebyscore", "zrevrangebyscore":
-		return e.medianUsec(name) > 0 && e.outlierUsec(name, calls) > slowReadUsec
+		return d.medianUsec(name) > 0 && d.outlierUsec(name, calls) > slowReadUsec
 	}
 	return false
-}
-
-// sum adds up the rates in key order, so that the floating-point result is
-// deterministic.
-func sum(rates map[string]float64) (all float64) {
-	for _, name := range slices.Sorted(maps.Keys(rates)) {
-		all += rates[name]
-	}
-	return all
 }
 
 // nameWorkloads gives each workload a unique name based on the words in its keys.
@@ -517,10 +495,10 @@ func nameWorkloads(all []Workload) {
 	taken := map[string]bool{}
 	for i := range all {
 		w := &all[i]
-		key := standIn.ReplaceAllString(w.Keys[0], "")
+		key := evidence.StandIn.ReplaceAllString(w.Keys[0], "")
 		words := strings.FieldsFunc(strings.NewReplacer("%d", " ", "%t", " ", "%f", " ").Replace(key),
 			func(r rune) bool {
-				return !(r < 128 && isAlphanumeric(byte(r)))
+				return !(r < 128 && evidence.IsAlphanumeric(byte(r)))
 			})
 		base := strings.Join(words[:min(3, len(words))], "-")
 		if len(base) > 40 {
@@ -556,3 +534,6 @@ func (w *Workload) realKey() string {
 	}
 	return w.Keys[0]
 }
+
+// MaxBatchSize is the largest batch or clump that a scenario allows.
+const MaxBatchSize = 4096

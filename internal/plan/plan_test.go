@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/importer"
+	"hotslot/internal/importer/evidence"
 	"hotslot/sim/migration"
 )
 
@@ -18,7 +18,7 @@ func threeNodes(t *testing.T) *Topology {
 	dump := strings.Repeat("a", 40) + " 10.0.0.1:6379@16379 myself,master - 0 0 1 connected 0-5460\n" +
 		strings.Repeat("b", 40) + " 10.0.0.2:6379@16379 master - 0 0 2 connected 5461-10922\n" +
 		strings.Repeat("c", 40) + " 10.0.0.3:6379@16379 master - 0 0 3 connected 10923-16383\n"
-	e, err := importer.ReadSources(t.Context(), []string{"-"}, strings.NewReader(dump), importer.LiveOptions{})
+	e, err := evidence.ReadSources(t.Context(), []string{"-"}, strings.NewReader(dump), evidence.LiveOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}

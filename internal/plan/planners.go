@@ -47,7 +47,7 @@ func (t *Topology) Rebalance(opts RebalanceOptions) (*Plan, error) {
 
 // Reshard plans to move count slots to the primary to, as redis-cli --cluster
 // reshard does. The sources are the primaries in from, or all the others if from
-// is empty or "all". Primaries are named as for [importer.Cluster.Find].
+// is empty or "all". Primaries are named as for [evidence.Cluster.Find].
 func (t *Topology) Reshard(from []string, to string, count int) (*Plan, error) {
 	target, err := t.find("--to", to)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 
 	"hotslot/internal/capacity"
 	"hotslot/internal/experiment"
-	"hotslot/internal/importer"
+	"hotslot/internal/importer/evidence"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/migration"
@@ -26,20 +26,23 @@ const MaxPrimaries = 1000
 type Input struct {
 	Primaries  int                // number of primaries, with slots assigned as by redis-cli --cluster create
 	SlotRanges []string           // slots of each primary, such as "0-5460,7000" or "none"
-	Nodes      *importer.Evidence // a real cluster
+	Nodes      *evidence.Evidence // a real cluster
 	Empty      int                // additional primaries without slots; not allowed with Nodes
 
 	// The per-slot load comes from Load if it is set, otherwise from a run of
 	// Scenario's baseline strategy, otherwise from Nodes if that includes it.
-	Load     *importer.Evidence
+	Load     *evidence.Evidence
 	Scenario *scenario.Scenario
 	By       operator.LoadMetric // what to count as load; "" means CPU time
+
+	// RecordedCPU converts recorded commands to CPU time. It is required if Load or Nodes has recordings.
+	RecordedCPU evidence.CPUEstimator
 }
 
 // A Topology is a cluster in which every slot has an owner, with the load on
 // each slot if that is known.
 type Topology struct {
-	cluster  *importer.Cluster
+	cluster  *evidence.Cluster
 	layout   *migration.Layout
 	usage    *migration.SlotUsage // nil if unknown
 	quantity operator.LoadMetric  // what usage counts
@@ -89,14 +92,14 @@ func NewTopology(ctx context.Context, in Input) (*Topology, error) {
 		return nil, err
 	}
 	if t.usage == nil && in.Nodes != nil && len(in.Nodes.SlotStats) > 0 {
-		_, err := in.Nodes.SlotUsage(slotStatsFields[t.quantity])
+		_, err := in.Nodes.SlotUsage(slotStatsFields[t.quantity], in.RecordedCPU)
 		t.loadErr = cmp.Or(err, errNoLoad)
 	}
 	return t, nil
 }
 
 // cluster returns the primaries and their slots.
-func (in *Input) cluster() (*importer.Cluster, error) {
+func (in *Input) cluster() (*evidence.Cluster, error) {
 	hasCount := in.Primaries > 0
 	hasSlots := len(in.SlotRanges) > 0
 	hasNodes := in.Nodes != nil
@@ -104,11 +107,11 @@ func (in *Input) cluster() (*importer.Cluster, error) {
 	case hasCount && hasSlots, hasCount && hasNodes, hasSlots && hasNodes:
 		return nil, errors.New("use only one of --primaries, --slot-ranges and --nodes")
 	case hasCount:
-		c := importer.NewCluster(in.Primaries)
+		c := evidence.NewCluster(in.Primaries)
 		c.Owners = slots.Even(in.Primaries)
 		return c, nil
 	case hasSlots:
-		c, err := importer.ParseSlots(in.SlotRanges)
+		c, err := evidence.ParseSlots(in.SlotRanges)
 		if err != nil {
 			return nil, fmt.Errorf("--slot-ranges: %w", err)
 		}
@@ -119,14 +122,14 @@ func (in *Input) cluster() (*importer.Cluster, error) {
 		return in.Nodes.Cluster()
 	case in.Scenario != nil:
 		shape := in.Scenario.Strategies[in.Scenario.Baseline()].Settings.Cluster.Topology()
-		c := importer.NewCluster(shape.Primaries)
+		c := evidence.NewCluster(shape.Primaries)
 		c.Owners = shape.Table()
 		return c, nil
 	}
 	return nil, errors.New("no cluster specified. Pass a scenario file, --nodes, --primaries or --slot-ranges")
 }
 
-// slotStatsFields maps each quantity to its field for [importer.Evidence.SlotUsage].
+// slotStatsFields maps each quantity to its field for [evidence.Evidence.SlotUsage].
 var slotStatsFields = map[operator.LoadMetric]string{
 	operator.ByCPU: "cpu-usec", operator.ByBytes: "memory-bytes", operator.ByKeys: "key-count",
 	operator.ByCommands: "commands",
@@ -136,7 +139,7 @@ var slotStatsFields = map[operator.LoadMetric]string{
 func (in *Input) usage(ctx context.Context, by operator.LoadMetric) (*migration.SlotUsage, error) {
 	switch {
 	case in.Load != nil:
-		return in.Load.SlotUsage(slotStatsFields[by])
+		return in.Load.SlotUsage(slotStatsFields[by], in.RecordedCPU)
 	case in.Scenario != nil:
 		usage, err := experiment.SlotLoads(ctx, in.Scenario, in.Scenario.Baseline(), by)
 		if err := cmp.Or(ctx.Err(), err); err != nil {
@@ -148,7 +151,7 @@ func (in *Input) usage(ctx context.Context, by operator.LoadMetric) (*migration.
 		}
 		return usage, nil
 	case in.Nodes != nil && (in.By != "" || in.Nodes.HasSlotLoad() && in.Nodes.CoversAllPrimaries()):
-		return in.Nodes.SlotUsage(slotStatsFields[by])
+		return in.Nodes.SlotUsage(slotStatsFields[by], in.RecordedCPU)
 	case in.By != "":
 		return nil, errors.New("--by requires a scenario file or --slot-stats")
 	}

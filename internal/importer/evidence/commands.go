@@ -1,0 +1,87 @@
+package evidence
+
+import (
+	"cmp"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"hotslot/sim/wire"
+)
+
+// Names under which a scenario declares calls that no source identifies, and
+// commands beyond the number that a scenario can declare.
+const (
+	UnknownRead  = "unknown-read"
+	UnknownWrite = "unknown-write"
+	UnknownWork  = "unknown-work" // stands for whatever makes one node's calls costlier; see attributeExcessCPU
+)
+
+// serverCommands lists the commands that manage a server or a connection. A
+// server counts stray HTTP requests as "host:" and "post".
+var serverCommands = append(strings.Fields(wire.ServerCommands), "exec", "host:", "post", "sentinel", "syncslots")
+
+// IsApplicationCommand reports whether the named command works on keys or channels,
+// as opposed to administration, replication or connection handling.
+func IsApplicationCommand(name string) bool {
+	name = ParentCommand(name)
+	c, builtIn := wire.ParseCommand(name)
+	return !slices.Contains(serverCommands, name) && (!builtIn || c.RoutedBySlot() && !c.IsAdmin())
+}
+
+// ParentCommand strips the subcommand from name, turning "xgroup|create" into
+// "xgroup".
+func ParentCommand(name string) string {
+	name, _, _ = strings.Cut(name, "|")
+	return name
+}
+
+// CommandIs reports whether the named command is built in and has the given property.
+func CommandIs(name string, property func(wire.Command) bool) bool {
+	c, builtIn := wire.ParseCommand(name)
+	return builtIn && property(c)
+}
+
+// IsScript reports whether the named command runs a Lua script or function.
+func IsScript(name string) bool { return CommandIs(name, wire.Command.IsLua) }
+
+// ReadsCollection reports whether the named command can return a whole collection.
+func ReadsCollection(name string) bool {
+	return CommandIs(name, func(c wire.Command) bool {
+		return c.ReadsAll() || c.Complexity() == wire.Ranged && c.ReturnsValues() && c.ValueType() != "hash"
+	})
+}
+
+// readVerb matches the names of module commands that, by convention, only read.
+var readVerb = regexp.MustCompile(`(?:\.(?:m?get|m?exists|m?(?:rev)?range|search|aggregate|info|count|card|type|` +
+	`ro_query|\w*len|\w*keys)|^vsim|-read)$`)
+
+// Writes reports whether the named command may modify data. A command that is not
+// built in counts as a write unless its name suggests otherwise, because a wrongly
+// assumed read would make replicas look like a way to scale it.
+func Writes(name string) bool {
+	if c, builtIn := wire.ParseCommand(name); builtIn {
+		return c.Writes()
+	}
+	return !readVerb.MatchString(name)
+}
+
+// SortedByValue returns the keys of m in order of decreasing value, then by name.
+func SortedByValue(m map[string]float64) []string {
+	return slices.SortedFunc(maps.Keys(m), func(a, b string) int {
+		return cmp.Or(cmp.Compare(m[b], m[a]), strings.Compare(a, b))
+	})
+}
+
+// Sum adds up the rates in key order, so that the floating-point result is
+// deterministic.
+func Sum(rates map[string]float64) (all float64) {
+	for _, name := range slices.Sorted(maps.Keys(rates)) {
+		all += rates[name]
+	}
+	return all
+}
+
+// IsBuiltIn reports whether the simulator knows the named command.
+func IsBuiltIn(name string) bool { return CommandIs(name, func(wire.Command) bool { return true }) }

@@ -1,0 +1,182 @@
+package evidence
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// A ServerSetting is a server configuration parameter that scenarios also have.
+type ServerSetting struct {
+	Name         string // as in redis.conf
+	DefaultValue string // omitted from the scenario; "" means always write the setting
+	Unit         string // "ms" or "s" for a duration, otherwise ""
+}
+
+// ServerSettings lists the only parameters kept from CONFIG GET and redis.conf, which may
+// also contain passwords.
+var ServerSettings = []ServerSetting{
+	{"cluster-node-timeout", "", "ms"}, {"cluster-require-full-coverage", "", ""},
+	{"cluster-allow-reads-when-down", "no", ""},
+	{"cluster-migration-barrier", "1", ""}, {"cluster-replica-validity-factor", "10", ""},
+	{"cluster-replica-no-failover", "no", ""},
+	{"io-threads", "1", ""}, {"maxclients", "10000", ""}, {"busy-reply-threshold", "5000", "ms"},
+	{"maxmemory", "0", ""}, {"maxmemory-policy", "noeviction", ""}, {"maxmemory-samples", "5", ""},
+	{"repl-backlog-size", "", ""}, {"repl-timeout", "60", "s"}, {"min-replicas-to-write", "0", ""},
+	{"appendonly", "no", ""}, {"appendfsync", "everysec", ""}, {"io-threads-do-reads", "no", ""}, {"save", "", ""},
+	{"no-appendfsync-on-rewrite", "no", ""}, {"auto-aof-rewrite-percentage", "100", ""},
+	{"auto-aof-rewrite-min-size", "67108864", ""},
+	{"maxmemory-eviction-tenacity", "10", ""}, {"lazyfree-lazy-eviction", "", ""}, {"lazyfree-lazy-user-del", "", ""},
+	{"lazyfree-lazy-user-flush", "", ""},
+	{"repl-diskless-sync", "", ""}, {"repl-diskless-sync-delay", "5", "s"}, {"replica-lazy-flush", "", ""},
+	{"replica-serve-stale-data", "yes", ""}, {"min-replicas-max-lag", "10", "s"},
+	{"cluster-allow-replica-migration", "yes", ""},
+	{"tcp-backlog", "511", ""},
+	{bufferLimit + "-normal", "0", ""}, {bufferLimit + "-normal-soft", "0", ""},
+	{bufferLimit + "-normal-soft-time", "0", "s"},
+	{bufferLimit + "-replica", "268435456", ""}, {bufferLimit + "-replica-soft", "67108864", ""},
+	{bufferLimit + "-replica-soft-time", "60", "s"},
+	{bufferLimit + "-pubsub", "33554432", ""}, {bufferLimit + "-pubsub-soft", "8388608", ""},
+	{bufferLimit + "-pubsub-soft-time", "60", "s"},
+	{"cluster-enabled", "", ""}, // decides cluster.kind
+}
+
+// bufferLimit is a parameter that has three values for each class of clients. Scenarios have a
+// setting for each value.
+const bufferLimit = "client-output-buffer-limit"
+
+var bufferLimitValues = regexp.MustCompile(`(normal|slave|replica|pubsub)\s+(\w+)\s+(\w+)\s+(\d+)`)
+
+// oldNames replaces the names that settings had before Redis 5.0 and 7.0.
+var oldNames = strings.NewReplacer("slave", "replica", "lua-time-limit", "busy-reply-threshold")
+
+func isSetting(name string) bool {
+	name = oldNames.Replace(name)
+	return slices.ContainsFunc(ServerSettings, func(s ServerSetting) bool { return s.Name == name })
+}
+
+// isConfig reports whether w looks like a CONFIG GET reply.
+func isConfig(w []string) bool {
+	for i := 0; i < len(w); i += 2 {
+		isProse := w[i] == "save" && (i+1 == len(w) || !saveRules.MatchString(w[i+1]))
+		if isSetting(w[i]) && !isProse || w[i] == bufferLimit || w[i] == "requirepass" || w[i] == "masterauth" {
+			return true
+		}
+	}
+	return false
+}
+
+// settingValue matches every legal value of the kept settings. It prevents a
+// password from being taken for a value when a file is damaged.
+var settingValue = regexp.MustCompile(`^(\d{1,15}|yes|no|always|everysec|noeviction|(allkeys|volatile)-[a-z]+)$`)
+
+// saveRules matches the value of the setting save: pairs of seconds and changes, or nothing.
+var saveRules = regexp.MustCompile(`^(\d{1,9} \d{1,9}( \d{1,9} \d{1,9})*)?$`)
+
+func isValidSetting(name, value string) bool {
+	if name == "save" {
+		return saveRules.MatchString(value)
+	}
+	return isSetting(name) && settingValue.MatchString(value)
+}
+
+// parseConfig parses a CONFIG GET reply. Pasting may drop empty values, so names are
+// not assumed to be at even positions.
+func (r *reader) parseConfig(words []string) error {
+	for i, value := range words[1:] {
+		r.evidence.addConfig(words[i], value)
+	}
+	return nil
+}
+
+var (
+	configLine    = regexp.MustCompile(`^([a-z-]+)[ \t]+["']?([\w-]*(?:[ \t]+\d+(?i:[kmg]b?)?)*)["']?[ \t]*(?:#.*)?$`)
+	portLine      = regexp.MustCompile(`^(port[ \t]+0|tls-port[ \t]+\d+)\b`)
+	replicaOfLine = regexp.MustCompile(`^(replicaof|slaveof)[ \t]+\S+[ \t]+\d+[ \t]*(#.*)?$`)
+	includeLine   = regexp.MustCompile(`^include[ \t]+\S+\.conf["']?[ \t]*$`)
+)
+
+// splitConfigLine returns the name and value in a line of redis.conf, or empty strings.
+func splitConfigLine(line []byte) (name, value string) {
+	m := configLine.FindSubmatch(line)
+	if m == nil {
+		return "", ""
+	}
+	return string(m[1]), expandUnit(strings.Join(strings.Fields(string(m[2])), " "))
+}
+
+// isConfigLine reports whether line is a line of redis.conf that affects the scenario, or includes
+// a file that may.
+func isConfigLine(line []byte) bool {
+	name, value := splitConfigLine(line)
+	return isValidSetting(name, value) || name == bufferLimit || portLine.Match(line) || replicaOfLine.Match(line) ||
+		includeLine.Match(line)
+}
+
+// parseConfigLine parses a line of redis.conf. As in loadServerConfigFromString, each save
+// line adds to the rules, and an empty one clears them.
+func (r *reader) parseConfigLine(line []byte) error {
+	r.evidence.hasConfigFile = true
+	switch name, value := splitConfigLine(line); {
+	case includeLine.Match(line):
+		r.evidence.AddNote("%s includes another file, whose settings are missing unless you import it too", r.file)
+	case replicaOfLine.Match(line):
+		r.evidence.hasReplicaOf = true
+	case name != "save":
+		r.evidence.addConfig(name, value)
+	case value == "":
+		r.saveRules = []string{}
+	case !slices.Contains(r.saveRules, value):
+		r.saveRules = append(r.saveRules, value)
+	}
+	return nil
+}
+
+// ConfigLacksCluster reports whether there is a redis.conf, and no setting is about cluster
+// mode. That mode is off by default, but the file may be an excerpt.
+func (e *Evidence) ConfigLacksCluster() bool {
+	return e.hasConfigFile && !slices.ContainsFunc(ServerSettings, func(s ServerSetting) bool {
+		return strings.HasPrefix(s.Name, "cluster-") && len(e.Config[s.Name]) > 0
+	})
+}
+
+// expandUnit converts a size such as "2gb" to bytes, as memtoull does. It returns any
+// other value in lowercase.
+func expandUnit(value string) string {
+	value = strings.ToLower(value)
+	digits := strings.TrimRight(value, "kmgb")
+	unit := map[string]float64{
+		"b":  1,
+		"k":  1e3,
+		"kb": 1 << 10,
+		"m":  1e6,
+		"mb": 1 << 20,
+		"g":  1e9,
+		"gb": 1 << 30,
+	}[value[len(digits):]]
+	if unit == 0 || !isDigits(digits) {
+		return value
+	}
+	return strconv.FormatFloat(parseCount(digits)*unit, 'f', 0, 64)
+}
+
+// addConfig records a value that some node has for a setting.
+func (e *Evidence) addConfig(name, value string) {
+	switch name {
+	case "port":
+		e.LacksPlainPort = e.LacksPlainPort || value == "0"
+	case "tls-port":
+		e.HasTLSPort = e.HasTLSPort || parseCount(value) > 0
+	case bufferLimit:
+		for _, m := range bufferLimitValues.FindAllStringSubmatch(value, -1) {
+			for i, suffix := range []string{"", "-soft", "-soft-time"} {
+				e.addConfig(name+"-"+m[1]+suffix, expandUnit(m[2+i]))
+			}
+		}
+	}
+	name = oldNames.Replace(name)
+	if isValidSetting(name, value) && !slices.Contains(e.Config[name], value) {
+		e.Config[name] = append(e.Config[name], value)
+	}
+}

@@ -1,0 +1,45 @@
+package evidence
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"hotslot/internal/testutil/dumps"
+)
+
+func TestEveryFormatHasAFuzzSeed(t *testing.T) {
+	seeds := dumps.FormatSeeds()
+	for _, k := range formats {
+		if seeds[k.name] == "" {
+			t.Errorf("no seed for %s", k.name)
+		}
+	}
+	for name, seed := range seeds {
+		if e := New(); e.ReadFrom("a", strings.NewReader(seed)) != nil || len(e.unrecognizedFiles) > 0 {
+			t.Errorf("the seed for %s is not recognized", name)
+		}
+	}
+}
+
+// FuzzCluster checks that no input yields a primary with a malformed host or ID.
+func FuzzCluster(f *testing.F) {
+	dumps.Fuzz(f, func(t *testing.T, texts []string) {
+		e := New()
+		for i, text := range texts {
+			if e.ReadFrom(fmt.Sprint("input", i), strings.NewReader(text)) != nil {
+				return
+			}
+		}
+		if e.Resolve() != nil {
+			return
+		}
+		if c, err := e.Cluster(); err == nil {
+			for _, p := range c.Primaries {
+				if checkHost(p.Host) != nil || !isID(p.ID) {
+					t.Errorf("malformed primary %+v", p)
+				}
+			}
+		}
+	})
+}

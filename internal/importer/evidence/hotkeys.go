@@ -1,0 +1,175 @@
+package evidence
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// parseSlotStats parses a CLUSTER SLOT-STATS reply, in which each slot number is
+// followed by field names and values.
+func (r *reader) parseSlotStats(words []string) error {
+	slot := -1
+	for i := 0; i < len(words); {
+		if isDigits(words[i]) {
+			at, err := parseSlot(words[i])
+			if err != nil {
+				return err
+			}
+			slot = at
+			i++
+			continue
+		}
+		if i+1 < len(words) && slot >= 0 {
+			s := r.evidence.SlotStats[slot]
+			if s == nil {
+				s = map[string]float64{}
+				r.evidence.SlotStats[slot] = s
+			}
+			s[words[i]] = parseCount(words[i+1])
+		}
+		i += 2
+	}
+	return nil
+}
+
+// A HotKey is a key reported by HOTKEYS or redis-cli --hotkeys.
+type HotKey struct {
+	Name    string
+	Share   float64 // fraction of its node's execution time; 0 if unknown
+	Rate    float64 // ops/s; 0 if unknown
+	Counter float64 // LFU counter, which grows roughly with the square root of the access count
+	Tool    string  // command that reported the key
+}
+
+func (e *Evidence) addHotKey(k HotKey) {
+	k.Name = e.ids.mask(k.Name)
+	e.HotKeys = append(e.HotKeys, k)
+}
+
+// parseHotKeys parses a Redis HOTKEYS GET reply, which lists keys by CPU time.
+func (r *reader) parseHotKeys(words []string) error {
+	all := 0.0
+	for i := 0; i+1 < len(words); i++ {
+		switch words[i] {
+		case "all-commands-all-slots-us":
+			all = parseCount(words[i+1])
+		case "by-cpu-time-us":
+			for i++; i+1 < len(words) && isDigits(words[i+1]); i += 2 {
+				if all > 0 && len(r.evidence.HotKeys) < 10_000 {
+					r.evidence.addHotKey(HotKey{Name: words[i], Share: parseCount(words[i+1]) / all, Tool: "HOTKEYS"})
+				}
+			}
+			return nil
+		}
+	}
+	return nil
+}
+
+// parseValkeyHotKeys parses a Valkey HOTKEYS GET reply, which has the fields key, db
+// and qps for each key.
+func (r *reader) parseValkeyHotKeys(words []string) error {
+	for i := 0; i+1 < len(words); i += 2 {
+		switch words[i] {
+		case "key":
+			r.evidence.addHotKey(HotKey{Name: words[i+1], Tool: "HOTKEYS"})
+		case "qps":
+			r.evidence.HotKeys[len(r.evidence.HotKeys)-1].Rate = parseCount(words[i+1])
+		}
+	}
+	return nil
+}
+
+// A BigKey is a key that redis-cli --bigkeys reported as the largest of its type on
+// a node.
+type BigKey struct {
+	Type string
+	Size int // bytes for a string, elements for any other type
+}
+
+var (
+	scanBiggest = regexp.MustCompile(
+		`^Biggest +(string|hash|list|set|zset|stream) found (?:so far )?['"]+(.*?)['"]+ has (\d{1,9}) (\w+)`)
+	scanTotal = regexp.MustCompile(`^Sampled (\d{1,12}) keys`)
+	scanHot   = regexp.MustCompile(`^hot key found with counter: (\d+)\s+keyname: "?(.*?)"?$`)
+)
+
+// parseScanLine parses a line of output from redis-cli --hotkeys, --bigkeys or
+// --memkeys.
+func (r *reader) parseScanLine(line []byte) error {
+	text := string(line)
+	if m := scanTotal.FindStringSubmatch(text); m != nil {
+		r.evidence.scannedKeys[dirOf(r.file)+" "+r.address] = parseCount(m[1]) // the three tools scan the same keys
+	}
+	if m := scanHot.FindStringSubmatch(text); m != nil {
+		r.evidence.addHotKey(HotKey{Name: unescape(m[2]), Counter: parseCount(m[1]), Tool: "redis-cli --hotkeys"})
+	}
+	if m := scanBiggest.FindStringSubmatch(text); m != nil && (m[4] == "bytes") == (m[1] == "string") {
+		r.evidence.BigKeys[r.evidence.ids.mask(unescape(m[2]))] = BigKey{m[1], int(parseCount(m[3]))}
+	}
+	return nil
+}
+
+// unescape decodes a key that redis-cli printed with escape sequences.
+func unescape(key string) string {
+	if text, err := strconv.Unquote(`"` + key + `"`); err == nil {
+		return text
+	}
+	return key
+}
+
+// isSlowLog reports whether w starts like a SLOWLOG GET reply: an entry ID, a
+// timestamp, a duration and a command.
+func isSlowLog(w []string) bool {
+	return len(w) > 3 && isDigits(w[0]) && isDigits(w[1]) && len(w[1]) == 10 && isDigits(w[2]) && !isDigits(w[3])
+}
+
+// SlowCalls summarizes the SLOWLOG entries of one command.
+type SlowCalls struct {
+	Count       int     // number of entries
+	LongestUsec float64 // execution time of the longest call
+	Key         string  // first key of the longest call; "" if it is unknown
+}
+
+// parseSlowLog extracts the commands, times and first keys from a SLOWLOG GET reply. It ignores all
+// other arguments, since they may be user data.
+func (r *reader) parseSlowLog(words []string) error {
+	for ; len(words) > 3; words = words[1:] {
+		name := strings.ToLower(words[3])
+		if !isSlowLog(words) || IsApplicationCommand(name) && !IsBuiltIn(name) && !moduleCommand.MatchString(name) {
+			continue
+		}
+		calls, key := r.evidence.SlowLog[name], ""
+		if IsScript(name) && len(words) > 6 && parseCount(words[5]) > 0 {
+			key = r.evidence.ids.mask(words[6])
+		} else if ReadsCollection(name) && len(words) > 4 {
+			key = r.evidence.ids.mask(words[4])
+			r.evidence.SlowKeys[key] = name
+		}
+		calls.Count++
+		if parseCount(words[2]) > calls.LongestUsec {
+			calls.LongestUsec, calls.Key = parseCount(words[2]), key
+		}
+		r.evidence.SlowLog[name] = calls
+	}
+	return nil
+}
+
+var moduleCommand = regexp.MustCompile(`^[a-z]{1,10}\.[a-z_]{1,20}$`)
+
+// parseLatencyHistogram parses a LATENCY HISTOGRAM reply. For each command it holds
+// the name, the number of calls, and cumulative counts for buckets of 1, 2, 4, ...
+// microseconds.
+func (r *reader) parseLatencyHistogram(words []string) error {
+	for i := 0; i+3 < len(words) && words[i+1] == "calls"; {
+		name, calls := r.evidence.ids.command(words[i]), parseCount(words[i+2])
+		usec, previousCount, lowerBound := 0.0, 0.0, 0.0
+		for i += 4; i+1 < len(words) && isDigits(words[i]); i += 2 {
+			upperBound := parseCount(words[i])
+			usec += (parseCount(words[i+1]) - previousCount) * (lowerBound + upperBound) / 2
+			previousCount, lowerBound = parseCount(words[i+1]), upperBound
+		}
+		r.evidence.Histogram[name] = r.evidence.Histogram[name].Plus(Calls{calls, usec})
+	}
+	return nil
+}

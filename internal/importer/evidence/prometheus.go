@@ -1,0 +1,225 @@
+package evidence
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+
+	"github.com/prometheus/common/expfmt"
+	"github.com/prometheus/common/model"
+)
+
+// infoFieldByMetric maps redis_exporter metrics to the INFO fields they come from.
+var infoFieldByMetric = map[string]string{
+	"redis_cpu_sys_main_thread_seconds_total":  "used_cpu_sys_main_thread",
+	"redis_cpu_user_main_thread_seconds_total": "used_cpu_user_main_thread",
+	"redis_cpu_sys_seconds_total":              "used_cpu_sys",
+	"redis_cpu_user_seconds_total":             "used_cpu_user",
+	"redis_net_input_bytes_total":              "total_net_input_bytes",
+	"redis_net_output_bytes_total":             "total_net_output_bytes",
+	"redis_uptime_in_seconds":                  "uptime_in_seconds",
+	"redis_total_reads_processed":              "total_reads_processed",
+	"redis_memory_used_dataset_bytes":          "used_memory_dataset",
+	"redis_db_keys":                            "keys",
+	"redis_commands_processed_total":           "total_commands_processed",
+	"redis_connections_received_total":         "total_connections_received",
+	"redis_rejected_connections_total":         "rejected_connections",
+	"redis_keyspace_hits_total":                "keyspace_hits",
+	"redis_keyspace_misses_total":              "keyspace_misses",
+	"redis_evicted_keys_total":                 "evicted_keys",
+	"redis_net_repl_output_bytes_total":        "total_net_repl_output_bytes",
+	"redis_total_writes_processed":             "total_writes_processed",
+	"redis_memory_used_bytes":                  "used_memory",
+	"redis_memory_used_rss_bytes":              "used_memory_rss",
+	"redis_memory_max_bytes":                   "maxmemory",
+	"redis_total_system_memory_bytes":          "total_system_memory",
+	"redis_connected_slaves":                   "connected_slaves",
+	"redis_replica_resyncs_full":               "sync_full",
+	"redis_aof_enabled":                        "aof_enabled",
+	"redis_io_threads_active":                  "io_threads_active",
+	"redis_server_threads_total":               "server_threads",
+	"redis_cluster_enabled":                    "cluster_enabled",
+	"redis_cluster_size":                       "cluster_size",
+	"redis_cluster_known_nodes":                "cluster_known_nodes",
+	"redis_cluster_slots_fail":                 "cluster_slots_fail",
+}
+
+// statusMetrics maps the metrics that are 1 for a healthy server to their INFO
+// fields, and to the value that the field has when the metric is 0.
+var statusMetrics = map[string]struct{ field, failure string }{
+	"redis_master_link_up":         {"master_link_status", "down"},
+	"redis_cluster_state":          {"cluster_state", "fail"},
+	"redis_rdb_last_bgsave_status": {"rdb_last_bgsave_status", "err"},
+	"redis_aof_last_write_status":  {"aof_last_write_status", "err"},
+}
+
+// These patterns only recognize lines as Prometheus text. expfmt parses them.
+const (
+	prometheusStart = `^(#[ \t]*(HELP|TYPE)[ \t]|redis_\w+[ \t{])`
+	prometheusLine  = `^(#|$|redis_\w*($|[ \t{])|[a-zA-Z_:][\w:]*([ \t]*\{|[ \t]+[-+\d.NnIi])|\{"[^"]*"[ \t]*[,}])`
+)
+
+// A textScrape tracks the current scrape in a file of Prometheus text.
+type textScrape struct {
+	line int                // line number at which the scrape starts
+	seen map[seriesKey]bool // series read so far
+}
+
+// A seriesKey identifies a Prometheus time series.
+type seriesKey struct {
+	name   string
+	labels uint64 // hash of the labels
+}
+
+// A scrapeKey identifies the metrics of one server at one instant: by position
+// for the text format, and by time for query results.
+type scrapeKey struct {
+	file     string
+	line     int
+	instance string
+	at       float64
+}
+
+// parseMetricLine parses one line of the Prometheus text format. A series that
+// occurs a second time starts a new scrape, so scrapes may be concatenated.
+func (r *reader) parseMetricLine(line []byte) error {
+	if !bytes.HasPrefix(bytes.TrimPrefix(line, []byte(`{"`)), []byte("redis_")) {
+		return nil // a comment, or a metric of the exporter's own process
+	}
+	parser := expfmt.NewTextParser(model.UTF8Validation)
+	families, err := parser.TextToMetricFamilies(io.MultiReader(bytes.NewReader(line), strings.NewReader("\n")))
+	if err != nil {
+		if parseErr := (expfmt.ParseError{}); errors.As(err, &parseErr) {
+			err = errors.New(withoutIDs(parseErr.Msg)) // drop the parser's line number, which is always 1
+		}
+		return fmt.Errorf("%v: invalid Prometheus text: %w. Save the exporter's /metrics page again", r.position, err)
+	}
+	for name, family := range families { // one line holds one sample
+		sample, labels := family.GetMetric()[0], map[string]string{}
+		for _, label := range sample.GetLabel() {
+			labels[label.GetName()] = label.GetValue()
+		}
+		series := seriesKey{name, model.LabelsToSignature(labels)}
+		if r.scrape.seen == nil || r.scrape.seen[series] {
+			r.scrape = textScrape{r.line, map[seriesKey]bool{}}
+		}
+		r.scrape.seen[series] = true
+		r.addMetric(name, labels, 0, sanitizeCount(sample.GetUntyped().GetValue()))
+	}
+	return nil
+}
+
+// addMetric records one value of a redis_exporter metric. at is its Unix time,
+// or 0 for the text format, where the server's uptime serves as the clock.
+func (r *reader) addMetric(name string, labels map[string]string, at, value float64) {
+	instance := labels["instance"]
+	key := scrapeKey{file: r.file, line: r.scrape.line, instance: instance}
+	if at > 0 {
+		key = scrapeKey{instance: instance, at: at}
+	}
+	i := r.evidence.scrapes[key]
+	if i == nil {
+		server := r.evidence.monitoredServers[instance]
+		if server == nil || at == 0 {
+			server = &Server{Fields: map[string]string{}, file: r.file, labels: labels,
+				hints: []string{r.address, instance, r.file}}
+		}
+		if at > 0 { // treat an instance as one server even across restarts
+			r.evidence.monitoredServers[instance] = server
+		}
+		i = &infoReply{server: server, sample: newSample()}
+		i.sample.At, i.sample.FromMonitoring, i.sample.source = at, at > 0, r.position.String()
+		r.evidence.scrapes[key] = i
+		r.evidence.infos = append(r.evidence.infos, i)
+	}
+	r.evidence.setMetric(i, name, labels, value)
+}
+
+// setMetric stores a metric in i as the INFO field that it comes from.
+func (e *Evidence) setMetric(i *infoReply, name string, labels map[string]string, value float64) {
+	command := e.ids.command(labels["cmd"])
+	switch field, status := infoFieldByMetric[name], statusMetrics[name]; {
+	case name == "redis_commands_total":
+		c := i.sample.Commands[command]
+		c.Calls = value
+		i.sample.Commands[command] = c
+	case name == "redis_commands_duration_seconds_total":
+		c := i.sample.Commands[command]
+		c.Usec = value * 1e6
+		i.sample.Commands[command] = c
+	case name == "redis_instance_info":
+		for _, field := range textFields {
+			if labels[field] != "" {
+				e.setText(i.server, field, labels[field])
+			}
+		}
+		i.server.port, i.server.runID = labels["tcp_port"], labels["run_id"]
+		if policy := labels["maxmemory_policy"]; policy != "" {
+			e.addConfig("maxmemory-policy", policy)
+		}
+	case name == "redis_latest_fork_seconds":
+		i.sample.Numbers["latest_fork_usec"] = value * 1e6
+	case status.field != "":
+		delete(i.server.Fields, status.field)
+		if value == 0 { // the last value of a series wins
+			i.server.Fields[status.field] = status.failure
+		}
+		if labels["master_host"] != "" {
+			i.server.Fields["master_host"], i.server.Fields["master_port"] = labels["master_host"],
+				labels["master_port"]
+		}
+	case field == "keys":
+		i.sample.setKeys(labels["db"], value)
+	case field != "":
+		i.sample.Numbers[field] = value
+		e.addInfoConfig(field, strconv.FormatFloat(value, 'f', -1, 64))
+	case i.sample.FromMonitoring:
+		e.ignoredSeries[withoutIDs(name)] = 1
+	}
+}
+
+// parseMonitoringJSON parses the response to a Prometheus query or to
+// CloudWatch's get-metric-data. It returns false for any other JSON.
+func (r *reader) parseMonitoringJSON(document []byte) bool {
+	var response struct {
+		Status, Error string
+		Data          struct {
+			Result []struct {
+				Metric map[string]string
+				Value  [2]any
+				Values [][2]any
+			}
+		}
+		MetricDataResults []metricDataResult
+	}
+	if json.Unmarshal(document, &response) != nil {
+		return false
+	}
+	for _, series := range response.Data.Result {
+		if len(series.Metric) > 0 && series.Metric["__name__"] == "" {
+			r.evidence.reject(r.sectionStart, `the series have no metric names, as happens with rate(). `+
+				`Query the raw counters: {__name__=~"redis_.+"}`)
+			return true
+		}
+		for _, v := range append(series.Values, series.Value) {
+			at, _ := v[0].(float64)
+			text, _ := v[1].(string)
+			if at > 0 && text != "NaN" {
+				r.addMetric(series.Metric["__name__"], series.Metric, at, parseCount(text))
+			}
+		}
+	}
+	r.addCloudWatch(response.MetricDataResults)
+	found := len(response.Data.Result) + len(response.MetricDataResults)
+	switch {
+	case response.Status == "error":
+		r.evidence.reject(r.sectionStart, "Prometheus returned an error: "+withoutIDs(response.Error))
+	case response.Status == "success" && found == 0:
+		r.evidence.reject(r.sectionStart, "the query returned no series. Check its labels and time range")
+	}
+	return found > 0 || response.Status != ""
+}

@@ -1,0 +1,115 @@
+package fit
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"hotslot/internal/importer"
+	"hotslot/internal/importer/evidence"
+	"hotslot/reports"
+	"hotslot/reports/doc"
+	"hotslot/reports/text"
+	"hotslot/result"
+)
+
+// findings returns the lines at the top of the report.
+func (r *Report) findings() (b doc.Block) {
+	d := r.draft
+	for _, conflict := range d.Conflicts {
+		b.Add("CONFLICT", conflict)
+	}
+	for _, o := range d.Diagnostics() {
+		if o.Severity >= result.Warning {
+			o.Message += ". The scenario does not reproduce this"
+		}
+		b.Add(strings.ToUpper(strings.ReplaceAll(string(o.Rule), "-", " ")), o.Message)
+	}
+	b.Add("LOAD", d.DescribeLoad())
+	b.Add("HEADROOM", r.describeHeadroom())
+	if memory := d.DescribeMemory(); memory != "" {
+		b.Add("MEMORY", memory)
+	}
+	const flat = 1.05 // do not report a peak that is within 5% of the minimum
+	if hist := d.History(); hist != nil && slices.Max(hist.Rates) > flat*slices.Min(hist.Rates) {
+		b.Add("DAILY LOAD", fmt.Sprintf("%s to %s, with the peak at %s. See the strategy daily-load",
+			text.Rate.Number(slices.Min(hist.Rates)),
+			text.Rate.Number(slices.Max(hist.Rates)), hist.Peak.Format("2006-01-02 15:04 UTC")))
+	}
+	for _, difference := range d.Differences {
+		b.Add("DIFFERS", difference)
+	}
+	b.Add("FIT", describeFit(d))
+	return b
+}
+
+// headroomGap returns the reason why a capacity search would say nothing about the real cluster, or
+// "" if there is none.
+func headroomGap(d *importer.Draft) string {
+	n := d.BusiestNode()
+	l, usage := n.Load, fmt.Sprintf("%s is at %s CPU", d.Label(n), text.Percent(n.CPU()))
+	saturated := 0.9 * min(1, cmp.Or(d.Cgroup.Limit(), 1))
+	throttled, _ := d.Cgroup.Throttling()
+	switch {
+	case n.CPU() == 0 || !d.IsCurrent(l):
+		return "unknown: no source shows how much CPU the load uses" + d.ThroughputBound()
+	case l.Period == evidence.SinceStartup && l.Seconds < evidence.MinUptimeSeconds:
+		return fmt.Sprintf("unknown: %s had been running for only %s", d.Label(n), text.Span(l.Seconds))
+	case l.Last.Numbers["io_threads_active"] > 0 && l.CPU >= saturated/2:
+		return "unknown: " + usage + ", but with I/O threads that includes busy waiting"
+	case l.CPU >= saturated:
+		return "none: " + usage + ". The offered load may be higher than the measured throughput"
+	case l.CPU < evidence.MinCPU:
+		return "unknown: " + usage + ", which is too close to idle to extrapolate from" + d.ThroughputBound()
+	case d.IsLoadGuessed():
+		return "unknown: " + usage + ", but the load is unknown" + d.ThroughputBound()
+	case !d.CostsFitted:
+		return "unknown: " + usage + ", but it mostly applies replicated writes or serves no clients"
+	case l.WallTimeRatio > importer.MaxWallTimeRatio || throttled > evidence.MaterialShare && d.Cgroup.Limit() == 0:
+		return "unknown: " + usage + ", but it may not get a whole core"
+	case d.Omissions() != nil || len((&result.Evidence{Nodes: d.Fit}).Misfits()) > 0:
+		return "unknown: " + usage + ", but the fit fails"
+	}
+	return ""
+}
+
+// describeHeadroom describes how much more load the cluster can take.
+func (r *Report) describeHeadroom() string {
+	d, n := r.draft, r.draft.Evidence.BusiestNode()
+	line := cmp.Or(headroomGap(d), fmt.Sprintf("%s is the busiest node, at %s CPU", d.Label(n), text.Percent(n.CPU())))
+	if limit := d.Cgroup.Limit(); limit > 0 && limit < 1 && headroomGap(d) == "" {
+		line += ", which is " + text.Percent(n.CPU()/limit) + " of its limit"
+	}
+	if r.capacity == nil {
+		return line
+	}
+	limit := text.Ratio(float64(r.capacity.Factor[0])) + " times this load"
+	switch {
+	case r.capacity.NoLoadPasses():
+		return line + ". The scenario misses its example SLO at any load"
+	case d.AssessKeys().Basis == importer.Unknown:
+		limit += ", if the keys are as it assumes"
+	case n.Load.Period == evidence.SinceStartup:
+		limit += ", which is an average, so there is less headroom at the peak"
+	}
+	return line + ". The scenario meets its example SLO up to " + limit
+}
+
+// describeFit describes whether the simulation agrees with the measurements.
+func describeFit(d *importer.Draft) string {
+	switch omissions, misfit := d.Omissions(), reports.DescribeMisfit(&result.Evidence{Nodes: d.Fit}); {
+	case d.IsLoadGuessed():
+		return "unknown: the scenario's load is a placeholder"
+	case len(omissions) > 0:
+		return "fails: the scenario leaves out " + strings.Join(omissions, ". It also leaves out ")
+	case d.ErrorRate > importer.MaxErrorRate:
+		return "fails: " + text.Percent(d.ErrorRate) +
+			" of the simulated operations return errors. Use simulate run to see why"
+	case misfit != "":
+		return "fails: " + misfit
+	case !d.CostsFitted || !slices.ContainsFunc(d.Fit, func(n result.NodeFit) bool { return n.CPU > 0 }):
+		return "unknown: the scenario's CPU costs are not measured"
+	}
+	return "simulated CPU is within 20% of measured CPU on every busy node"
+}

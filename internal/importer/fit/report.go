@@ -1,0 +1,163 @@
+package fit
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+
+	"hotslot/internal/capacity"
+	"hotslot/internal/experiment"
+	"hotslot/internal/importer"
+	"hotslot/internal/importer/evidence"
+	"hotslot/internal/quote"
+	"hotslot/internal/scenario"
+	"hotslot/reports"
+	"hotslot/reports/doc"
+	"hotslot/reports/text"
+	"hotslot/result"
+)
+
+// A Report summarizes an import: what was found, how well the scenario fits the
+// measurements, and which commands to run next.
+type Report struct {
+	draft    *importer.Draft
+	capacity *result.StrategyCapacity // nil unless FindHeadroom has searched for it
+}
+
+// FindHeadroom runs a short capacity search, unless the evidence is too weak to extrapolate from. The
+// report then states the headroom, and suggests a load at which to look for mitigations.
+func (r *Report) FindHeadroom(ctx context.Context, opts experiment.Options) error {
+	if headroomGap(r.draft) != "" {
+		return nil
+	}
+	s, err := r.draft.Scenario(math.MaxInt)
+	if err != nil {
+		return err
+	}
+	searcher := capacity.NewSearcher(func(string, ...string) (*scenario.Scenario, error) { return s, nil }, opts)
+	r.capacity, err = searcher.MaxThroughput(ctx, capacity.Query{
+		Fidelity:  capacity.Estimated,
+		Coarse:    true,
+		SkipCosts: true,
+	})
+	return err
+}
+
+// Document returns the report. file is the name under which the scenario was saved, or ""
+// if it was not saved.
+func (r *Report) Document(file string) *doc.Document {
+	return &doc.Document{
+		Blocks: []doc.Block{
+			r.findings(), {Table: text.NewTable(r.evidenceRows())}, {Table: reports.FitTable(r.draft.Fit)},
+			{Table: text.NewTable(r.ledgerRows())}, {Code: text.Columns(r.nextSteps(file))},
+		},
+	}
+}
+
+// evidenceRows returns a table of the scenario's inputs and the evidence for each.
+func (r *Report) evidenceRows() [][]string {
+	rows := [][]string{{"INPUT", "BASIS", "SOURCE"}}
+	for _, a := range r.draft.Inputs() {
+		rows = append(rows, []string{a.Input, a.Basis.String(), a.Detail})
+		if a.Remedy != "" {
+			rows = append(rows, []string{"", "", "→ " + a.Remedy})
+		}
+	}
+	return rows
+}
+
+// ledgerRows returns a table of all counted calls and what the scenario does with them.
+// Negligible entries are combined into one row for each treatment.
+func (r *Report) ledgerRows() [][]string {
+	d, entries := r.draft, r.draft.Evidence.Ledger()
+	if len(d.MeasuredNodes()) == 0 && !d.IsLoadGuessed() { // only recordings
+		rates := d.OfferedRates()
+		for _, name := range evidence.SortedByValue(rates) {
+			calls := evidence.Calls{Calls: rates[name]}
+			entries = append(entries, evidence.LedgerEntry{Name: name, Treatment: evidence.Simulated, Calls: calls})
+		}
+	}
+	if len(entries) == 0 {
+		return nil
+	}
+	const negligible = 0.001
+	total, usec := evidence.ClientTotal(entries), evidence.MeasuredUsec(entries)
+	timed := !d.AnyLoad(func(l *evidence.Load) bool { return l.Period == evidence.Untimed })
+	rows := [][]string{{"COMMAND", "CALLS", "TIME", "PER CALL", "RATE", "TREATMENT"}}
+	add := func(entry evidence.LedgerEntry) {
+		row := []string{
+			entry.Name, "-", "-", importer.FormatDuration(entry.Mean()), "unknown", entry.Treatment.String(),
+		}
+		if entry.IsClientLoad() {
+			row[1] = text.Percent(entry.Calls.Calls / total.Calls)
+		}
+		if entry.IsClientLoad() && usec > 0 {
+			row[2] = text.Percent(entry.Usec / usec)
+		}
+		if entry.Treatment == evidence.Simulated && evidence.IsUnidentified(strings.ToLower(entry.Name)) {
+			row[2], row[3], row[5] = "-", "unknown", "simulated; its share and cost are guesses"
+		}
+		if timed {
+			row[4] = formatOpsRate(entry.Calls.Calls)
+		}
+		rows = append(rows, row)
+	}
+	var minor [evidence.NumTreatments]evidence.LedgerEntry
+	var counts [evidence.NumTreatments]int
+	for _, entry := range entries {
+		t := entry.Treatment
+		entry.Name = strings.ToUpper(entry.Name)
+		if entry.Significance(total) >= negligible {
+			add(entry)
+			continue
+		}
+		counts[t]++
+		if counts[t] == 1 {
+			minor[t] = entry
+		} else {
+			minor[t].Name = fmt.Sprintf("%d others", counts[t])
+			minor[t].Calls = minor[t].Plus(entry.Calls)
+		}
+	}
+	for _, entry := range minor {
+		if entry.Name != "" {
+			add(entry)
+		}
+	}
+	return rows
+}
+
+// formatOpsRate formats a rate in ops/s without meaningless digits.
+func formatOpsRate(rate float64) string {
+	if rate > 0 && rate < 0.01 {
+		return "< 0.01 ops/s"
+	}
+	return text.Rate.Number(rate)
+}
+
+// nextSteps suggests commands that work on the scenario without editing it. It does not
+// suggest extrapolating from a load or costs that are unknown.
+func (r *Report) nextSteps(file string) [][]string {
+	file = quote.FileArg(cmp.Or(file, "FILE.toml"))
+	if r.draft.IsLoadGuessed() || r.draft.AssessCosts().Basis == importer.Unknown {
+		return [][]string{
+			{"NEXT", "simulate import redis://HOST:PORT", "# or add the output that the table of inputs asks for"},
+			{"NEXT", quote.Command("simulate", "run", file), "# the results depend on guesses for the unknown inputs"},
+		}
+	}
+	advise, purpose := []string{"simulate", "advise", file}, "find the cheapest mitigation"
+	if c := r.capacity; c != nil && c.Factor[0] >= 1 && text.Finite(float64(c.Factor[1])) {
+		const margin = 1.2 // enough for a problem to show in every run
+		factor := strconv.FormatFloat(text.Round(margin*float64(c.Factor[1]), 2), 'f', -1, 64)
+		advise, purpose = append(advise, "--load", factor), "find mitigations for "+factor+" times the load"
+	}
+	return [][]string{
+		{"NEXT", quote.Command("simulate", "capacity", file, "--strategy", "now"),
+			"# find the maximum throughput and the first bottleneck"},
+		{"NEXT", quote.Command(advise...), "# " + purpose},
+		{"NEXT", quote.Command("simulate", "run", file), "# compare the strategies in the file"},
+	}
+}
