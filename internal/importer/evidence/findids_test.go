@@ -10,13 +10,16 @@ import (
 func TestReadableNamesAreKept(t *testing.T) {
 	names := strings.Fields(
 		`user:1234:profile key:000000012345 bull:thumbnails:completed {acme}:leaderboard:2026-12-26T12:30
-		spring:session:sessions:expires getUserProfileById HTTPResponseCache XMLHttpRequest APIKeyRateLimit RATE_LIMIT_EXCEEDED
-		celery-task-meta-7 _kombu.binding.celeryev laravel_database_cache:users sidekiq:stat:processed:2026-12-26 rq:wip:default
-		views.decorators.cache.cache_page /api/v2/products/42/reviews?page=3&sort=price_desc thumb:1920x1080 oauth2client s3bucket
-		ec2instance k8s-prod-us-east-1a i18n:zh-CN:msgs sha256sum utf8mb4 x86_64 order20261226 SKU123456789 2026Q4 cfg_jwt_tmp_mgr
-		internationalization usersessioncache leaderboardweeklyglobal warenkorb:benutzereinstellungen yonghu:dingdanxiangqing
-		корзина:пользователь 用户:购物车 ratelimit:203.0.113.7 page:%2Fhome lodash@4.17.21 go-redis(,go1.24.2) GlidePy
-		com.example.billing.InvoiceService::findAllByCustomerId __keyspace@0__:orders asynq:{default}:pending iPhone15ProMax
+		spring:session:sessions:expires getUserProfileById HTTPResponseCache XMLHttpRequest APIKeyRateLimit
+		RATE_LIMIT_EXCEEDED celery-task-meta-7 _kombu.binding.celeryev laravel_database_cache:users
+		sidekiq:stat:processed:2026-12-26 rq:wip:default views.decorators.cache.cache_page
+		/api/v2/products/42/reviews?page=3&sort=price_desc thumb:1920x1080 oauth2client s3bucket ec2instance
+		k8s-prod-us-east-1a i18n:zh-CN:msgs sha256sum utf8mb4 x86_64 order20261226 SKU123456789 2026Q4
+		cfg_jwt_tmp_mgr internationalization usersessioncache leaderboardweeklyglobal
+		warenkorb:benutzereinstellungen yonghu:dingdanxiangqing корзина:пользователь 用户:购物车
+		ratelimit:203.0.113.7 page:%2Fhome lodash@4.17.21 go-redis(,go1.24.2) GlidePy
+		com.example.billing.InvoiceService::findAllByCustomerId __keyspace@0__:orders asynq:{default}:pending
+		iPhone15ProMax
 		georadiusbymember_ro bf.mexists cms.initbydim tdigest.byrevrank zrangebylex hpexpiretime`)
 	for _, name := range append(names, wire.Names()...) {
 		if got := withoutIDs(name); got != name {

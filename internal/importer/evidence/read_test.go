@@ -101,7 +101,8 @@ func TestMalformedSources(t *testing.T) {
 			`parse error"}`,
 		"0:2: the query returned no series": "\n" +
 			`{"status":"success","data":{"result":[]}}`,
-		"0:1: the series have no metric names":      `{"data":{"result":[{"metric":{"cmd":"get"},"values":[[1797897600,"1"]]}]}}`,
+		"0:1: the series have no metric names": `{"data":{"result":[{"metric":{"cmd":"get"},` +
+			`"values":[[1797897600,"1"]]}]}}`,
 		"0:1: CloudWatch returned no IsMaster data": `{"MetricDataResults":[{"Id":"m","Label":"IsMaster"}]}`,
 	} {
 		e, err := importTexts(t, "0\x00"+text)

@@ -119,8 +119,8 @@ func TestMetricsMatchInfo(t *testing.T) {
 // The instance label holds the exporter's address, by which no replica knows its primary.
 func TestScrapedReplicasFindTheirPrimaries(t *testing.T) {
 	scrape := func(host int, role, primary string) string {
-		page := fmt.Sprintf(
-			`redis_instance_info{instance="10.0.0.%d:9121",role=%q,redis_mode="cluster",run_id="r%[1]d",tcp_port="6379"} 1`+"\n", host, role)
+		page := fmt.Sprintf(`redis_instance_info{instance="10.0.0.%d:9121",role=%q,redis_mode="cluster",`+
+			`run_id="r%[1]d",tcp_port="6379"} 1`+"\n", host, role)
 		if primary != "" {
 			page += fmt.Sprintf(`redis_master_link_up{instance="10.0.0.%d:9121",master_host=%q,master_port="6379"} 1`+
 				"\n", host, primary)

@@ -75,7 +75,8 @@ redis_uptime_in_seconds %d
 const ReplicationGroupJSON = `{"ReplicationGroups": [{"ReplicationGroupId": "shop", "CacheNodeType": "cache.r7g.large",
   "TransitEncryptionEnabled": true, "NodeGroups": [
     {"Slots": "0-9999", "NodeGroupMembers": [{"PreferredAvailabilityZone": "a"}, {"PreferredAvailabilityZone": "b"}]},
-    {"Slots": "10000-16383", "NodeGroupMembers": [{"PreferredAvailabilityZone": "b"}, {"PreferredAvailabilityZone": "c"}]}]}]}
+    {"Slots": "10000-16383",
+     "NodeGroupMembers": [{"PreferredAvailabilityZone": "b"}, {"PreferredAvailabilityZone": "c"}]}]}]}
 `
 
 // CLUSTER SLOT-STATS replies as redis-cli prints them to a file, to a terminal, and
