@@ -143,40 +143,16 @@ func isOnReplica(s *result.Strategy, d *result.Diagnostic) bool {
 	})
 }
 
-// triggerPhrases says what each scenario action does to its subject. The first phrase is for a
-// singular subject and the second for a plural one.
-var triggerPhrases = map[string][2]string{
-	"kill":               {"%s is killed", "%s are killed"},
-	"crash-host":         {"%s is lost", "%s are lost"},
-	"restart":            {"%s restarts", "%s restart"},
-	"rolling-restart":    {"a rolling restart of %s begins"},
-	"freeze":             {"%s freezes", "%s freeze"},
-	"partition":          {"%s is cut off", "%s are cut off"},
-	"stall":              {"%s stalls", "%s stall"},
-	"slow-command":       {"a slow command blocks %s"},
-	"flushall":           {"%s is flushed", "%s are flushed"},
-	"fork":               {"%s forks", "%s fork"},
-	"slow-disk":          {"the disk of %s slows down"},
-	"degrade-link":       {"the links of %s degrade"},
-	"disconnect-replica": {"%s loses its replication link", "%s lose their replication links"},
-	"crash-client":       {"%s restarts", "%s restart"},
-	"monitor":            {"MONITOR is attached to %s"},
-	"failover":           {"a manual failover to %s begins"},
-}
-
 // triggerClause says what happened and when. If nodes is positive, it is the number of nodes in
 // the subject.
 func triggerClause(s *result.Strategy, t *result.Trigger, nodes int) string {
-	subject, phrases := s.Describe(t.Subjects), triggerPhrases[t.Action]
-	phrase := phrases[0]
-	if len(t.Subjects) > 1 {
-		phrase = cmp.Or(phrases[1], phrase)
-	} else if len(t.Subjects) == 1 && t.Subjects[0].Kind != result.NodeRef && nodes > 0 {
+	subject := s.Describe(t.Subjects)
+	if len(t.Subjects) == 1 && t.Subjects[0].Kind != result.NodeRef && nodes > 0 {
 		subject += " (" + text.Plural(float64(nodes), "node") + ")"
 	}
 	msg := fmt.Sprintf("event %s (%s) begins", t.Event, t.Action)
-	if phrase != "" && subject != "" {
-		msg = fmt.Sprintf(phrase, subject)
+	if t.Phrase != "" && subject != "" {
+		msg = strings.Replace(t.Phrase, "%s", subject, 1)
 	}
 	msg += " at " + text.Seconds(t.AtS)
 	if t.Varies {

@@ -65,6 +65,13 @@ type Trigger struct {
 	AtS      float64 `json:"at_s"`                             // time since the start of the run
 	// the time differs between seeds, and AtS is that of the first
 	Varies bool `json:"varies,omitzero"`
+
+	// IsFault reports whether the event injects a failure or determines how long one lasts, as opposed
+	// to being an operator's choice. Strategies that differ in such an event are not comparable.
+	IsFault     bool `json:"is_fault,omitzero"`
+	DeletesKeys bool `json:"deletes_keys,omitzero"` // it deletes keys on purpose, so misses are expected
+	// Phrase says what happens, with %s in place of the subjects, as in "%s is killed". It may be empty.
+	Phrase string `json:"phrase,omitempty"`
 }
 
 // A Fault tells the story of the faults in a run: what failed, for how long, whether the

@@ -343,7 +343,7 @@ func (p *problem) handOver() (all edit) {
 			replicas = []string{"sentinel 0"}
 		}
 		all = all.plus(set("do", "failover").and("at", max(at/2, at-lead)).and("nodes", replicas).
-			under("event", "handover-before-"+e.Name).assumingIf(!e.RestartsCleanly(), "the restart is planned").
+			under("event", "handover-before-"+e.Name).assumingIf(!e.Do.Has(fault.ShutsDown), "the restart is planned").
 			onlyIf(replicas != nil))
 	}
 	return all.onlyIf(p.canFailOver())

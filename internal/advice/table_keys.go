@@ -84,7 +84,7 @@ var keyMitigations = []mitigation{{
 			reachedBy(p.migrationEvent(0, set("do", "rebalance").and("use_empty_primaries", true))).
 			onlyIf(len(p.Cluster.Slots) > 0).
 			plus(p.eachEvent(func(e *fault.Event) edit {
-				plans := e.Do == fault.DoRebalance || e.Do == fault.DoDrain || e.Do == fault.DoScaleOut
+				plans := slices.Contains(e.Do.Action().Settings, "planner")
 				return set("planner", "fair").onlyIf(plans && p.is(diagnosis.UnevenSlots, diagnosis.Imbalance))
 			}))
 	},

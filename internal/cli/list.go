@@ -18,6 +18,7 @@ import (
 	"hotslot/reports/text"
 	"hotslot/scenarios"
 	"hotslot/sim/cost"
+	"hotslot/sim/fault"
 	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
@@ -123,8 +124,8 @@ func topics() []topic {
 		{"metrics", "Metrics for thresholds", listMetrics, ""},
 		{"rules", "Diagnostic rules that produce findings",
 			rowsOf(diagnosis.All, func(r *diagnosis.Rule) []string { return []string{string(r.Name), r.Doc} }), ""},
-		{"actions", "Actions that events can perform", rowsOf(scenario.Actions, func(a scenario.Action) []string {
-			return []string{a.Name, a.Description + "; settings: " + strings.Join(a.Keys, ", ")}
+		{"actions", "Actions that events can perform", rowsOf(fault.Actions, func(a fault.Action) []string {
+			return []string{string(a.Do), a.Description + "; settings: " + strings.Join(a.Settings, ", ")}
 		}), "events"},
 		{"timeline", "Event types in the timeline", rowsOf(threshold.EventKinds, nameAlone), "kinds"},
 	}

@@ -101,9 +101,14 @@ func (r *Run) WhyIncomplete(i int) string {
 func (r *Run) trigger(events ...int) result.Trigger {
 	e := &r.cl.Config.Events[events[0]]
 	t := result.Trigger{Event: e.Name, Action: string(e.Do), AtS: seconds(r.cl.Timeline.StartTimes[events[0]]),
-		Varies: e.When.Until > e.When.At}
+		Varies: e.When.Until > e.When.At, IsFault: e.Do.Has(fault.Fault), DeletesKeys: e.Do.Has(fault.DeletesKeys)}
 	for _, i := range events {
 		t.Subjects = append(t.Subjects, r.Targets(i)...)
+	}
+	action := e.Do.Action()
+	t.Phrase = action.Phrase
+	if len(t.Subjects) > 1 {
+		t.Phrase = cmp.Or(action.PluralPhrase, action.Phrase)
 	}
 	return t
 }
@@ -137,17 +142,12 @@ func (r *Run) nodeRef(i int) result.Ref {
 	return result.Ref{Kind: result.NodeRef, Name: r.cl.NodeName(i), ID: i}
 }
 
-// faultActions lists the actions that take nodes out of service.
-var faultActions = []fault.Do{
-	fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoRollingRestart, fault.DoFreeze, fault.DoPartition,
-}
-
 // faults returns the scenario events that took nodes out of service, in order of time, and the
 // nodes that they hit.
 func (r *Run) faults() (events []int, hit map[int]bool) {
 	times, hit := r.cl.Timeline.StartTimes, map[int]bool{}
 	for i, at := range times {
-		if at != sim.Never && slices.Contains(faultActions, r.cl.Config.Events[i].Do) {
+		if at != sim.Never && r.cl.Config.Events[i].Do.Has(fault.CausesOutage) {
 			events = append(events, i)
 		}
 	}

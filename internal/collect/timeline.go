@@ -12,7 +12,7 @@ import (
 
 // eventArguments returns the named numeric arguments of e.
 func eventArguments(e wire.Event) []result.EventValue {
-	names := strings.Fields(eventFormats[e.Kind].numbers)
+	names := strings.Fields(e.Kind.Format().Arguments)
 	if len(names) == 0 {
 		return nil
 	}

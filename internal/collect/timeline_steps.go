@@ -104,13 +104,13 @@ func (s *step) addNode(node slots.Owner) {
 
 // add appends e to a matching step, or starts a new one.
 func (f *stepBuilder) add(e wire.Event) {
-	if isFault(e.Kind) {
+	if e.Kind.IsInjected() {
 		f.fault = e.At
 	}
 	key := stepKey(e)
 	s := f.open[key]
 	switch {
-	case s == nil, isFault(e.Kind) && e.At != s.last, e.At.Sub(s.last) > f.maxGap,
+	case s == nil, e.Kind.IsInjected() && e.At != s.last, e.At.Sub(s.last) > f.maxGap,
 		toggles(e.Kind) && s.nodeSet[e.Node]: // the node has changed state in between
 		s = &step{first: e, fault: f.fault, nodeSet: map[slots.Owner]bool{}}
 		f.open[key] = s
@@ -159,9 +159,6 @@ func stepKey(e wire.Event) wire.Event {
 	return key
 }
 
-// isFault reports whether events of kind k are injected faults.
-func isFault(k wire.EventKind) bool { return k <= wire.EventFork }
-
 // toggles reports whether a node can repeat an event of kind k only after the opposite
 // event.
 func toggles(k wire.EventKind) bool {
@@ -182,7 +179,7 @@ func (tl *timeline) resultStep(s *step) result.Step {
 	if s.fault >= 0 {
 		out.Since = result.Number(s.first.At.Sub(s.fault).Seconds())
 	}
-	if n := len(s.nodes); n == 1 || isFault(s.first.Kind) {
+	if n := len(s.nodes); n == 1 || s.first.Kind.IsInjected() {
 		var names []string
 		for _, node := range s.nodes {
 			names = append(names, NodeName(tl.cl, node))

@@ -16,97 +16,6 @@ import (
 	"hotslot/sim/wire"
 )
 
-// eventFormats gives, for each event kind, the names of the arguments A, B and C ("_"
-// skips one) and a text template. Protocol events use the log messages of Redis 7.0
-// (cluster.c, replication.c, sentinel.c), with node names instead of IDs. See
-// timeline.placeholder for the template syntax.
-var eventFormats = [wire.NumEventKinds]struct{ numbers, text string }{
-	// Injected faults.
-	wire.EventKill:           {"", "is killed"},
-	wire.EventHostCrash:      {"", "goes down with its host"},
-	wire.EventRestart:        {"kept_data", "is restarted without its data"},
-	wire.EventPause:          {"", "is paused"},
-	wire.EventResume:         {"", "is resumed"},
-	wire.EventBlock:          {"length_ns", "is blocked for {A ns}"},
-	wire.EventDisk:           {"longer_ns", "fsync latency increases by {A ns}"},
-	wire.EventFlush:          {"keys lazy", "deletes {A} keys for FLUSHALL"},
-	wire.EventFork:           {"length_ns", "forks and is blocked for {A ns}"},
-	wire.EventPartition:      {"", "partition {event} starts"},
-	wire.EventHeal:           {"", "{event} ends"},
-	wire.EventLinkChange:     {"", "link degradation {event} starts"},
-	wire.EventReplicationCut: {"", "its replication link to {about} is cut"},
-
-	// Failure detection and roles.
-	wire.EventMeet:            {"", "meets {about}"},
-	wire.EventPFAIL:           {"", "*** NODE {about} possibly failing"},
-	wire.EventPFAILCleared:    {"", "{about} is reachable again"},
-	wire.EventFAIL:            {"reports", "Marking node {about} as failing (quorum reached)."},
-	wire.EventFAILCleared:     {"", "Clear FAIL state for node {about}: replica is reachable again."},
-	wire.EventStateFail:       {"", "Cluster state changed: fail{because}"},
-	wire.EventStateOK:         {"", "Cluster state changed: ok"},
-	wire.EventEpochCollision:  {"epoch", "WARNING: configEpoch collision with node {about}. configEpoch set to {A}"},
-	wire.EventReplicaMigrated: {"", "Migrating to orphaned master {about}"},
-	wire.EventBecamePrimary:   {"config_epoch", "configEpoch set to {A}; serves the slots{of}"},
-	wire.EventBecameReplica:   {"", "Reconfiguring myself as a replica of {about}"},
-
-	// Elections and manual failovers.
-	wire.EventElectionScheduled: {"delay_ms rank offset",
-		"Start of election delayed for {A} milliseconds (rank #{B}, offset {C})."},
-	wire.EventElectionDelayed:   {"added_ms rank", "Replica rank updated to #{B}, added {A} milliseconds of delay."},
-	wire.EventElectionStarted:   {"epoch", "Starting a failover election for epoch {A}."},
-	wire.EventElectionExpired:   {"epoch", "Currently unable to failover: Failover attempt expired."},
-	wire.EventElectionWon:       {"epoch", "Failover election won: I'm the new master."},
-	wire.EventNoElection:        {"age_ms", "Currently unable to failover: {reason}"},
-	wire.EventVoteGranted:       {"epoch", "Failover auth granted to {about} for epoch {A}"},
-	wire.EventVoteRefused:       {"epoch claimed_epoch slot_epoch", "Failover auth denied to {about}: {reason}"},
-	wire.EventManualFailover:    {"mode", "Manual failover user request accepted."},
-	wire.EventManualFailoverEnd: {"", "Manual failover ended: {reason}"},
-	wire.EventWritesPaused:      {"until_ns", "pauses {paused} for a failover"},
-	wire.EventWritesResumed:     {"", "resumes {paused}"},
-
-	// Replication, persistence and scripts.
-	wire.EventReplicationLost: {"", "Connection with master lost.{because}"},
-	wire.EventPartialResync:   {"bytes", "Successful partial resynchronization with master {about}, {A} bytes."},
-	wire.EventFullResync:      {"bytes", "Full resync from master {about}, {A} bytes{because}"},
-	wire.EventSynced:          {"offset", "MASTER <-> REPLICA sync: Finished with success"},
-	wire.EventWriteLost:       {"writes keys", "loses {A acknowledged write} to {B key}"},
-	wire.EventLoaded:          {"bytes", "DB loaded from disk: {A} bytes"},
-	wire.EventSaving:          {"bytes rewrites_aof", "Background saving started"},
-	wire.EventSaved:           {"copied_bytes rewrites_aof", "Background saving terminated with success"},
-	wire.EventBusy:            {"after_ns", "Slow script detected: still in execution after {A ms} milliseconds."},
-	wire.EventNotBusy:         {"", "the slow script has finished"},
-
-	// Slot migration. Per-slot events have no template; see slotsText and ownersText.
-	wire.EventSlotOwner:        {"first last config_epoch", ""},
-	wire.EventSlotMigrating:    {"first last", ""},
-	wire.EventSlotImporting:    {"first last", ""},
-	wire.EventSlotStable:       {"first last", ""},
-	wire.EventKeysMoved:        {"keys bytes slot", ""},
-	wire.EventKeysDropped:      {"keys", "deletes {A key} in slots that it no longer owns"},
-	wire.EventMigrationStarted: {"slots", "{event} starts migrating {A slot}"},
-	wire.EventMigrationDone:    {"slots keys", "{event} finished: migrated {A slot} and {B key}"},
-	wire.EventMigrationFailed:  {"slots keys", "{event} failed after {A slot}: {failure}"},
-	wire.EventAtomicStarted:    {"slots task", "starts exporting {A slot} to {about}"},
-	wire.EventAtomicSnapshot:   {"bytes task", "forks to snapshot the slots ({A} bytes)"},
-	wire.EventAtomicStreaming:  {"waiting task", "snapshot sent; {A} bytes of writes are buffered"},
-	wire.EventAtomicPaused:     {"_ task", "pauses writes"},
-	wire.EventAtomicDone: {"keys task paused_ns",
-		"slot ownership transferred with {A key}; writes were paused for {C ns}"},
-	wire.EventAtomicFailed: {"_ task", "the export to {about} failed{because}"},
-
-	// Sentinel. Kinds without a template are logged as "+" followed by their name.
-	wire.EventSDownCleared:    {"", "-sdown {about}"},
-	wire.EventODown:           {"sentinels quorum", "+odown {about} #quorum {A}/{B}"},
-	wire.EventODownCleared:    {"", "-odown {about}"},
-	wire.EventTiltEnd:         {"", "-tilt {about}"},
-	wire.EventNewEpoch:        {"epoch", "+new-epoch {A}"},
-	wire.EventVoteForLeader:   {"epoch", "+vote-for-leader {about} {A}"},
-	wire.EventElectedLeader:   {"epoch", ""},
-	wire.EventPromotedReplica: {"config_epoch", ""},
-	wire.EventSwitchPrimary:   {"_ config_epoch", "+switch-master {A node} {about}"},
-	wire.EventFailoverAborted: {"", "-failover-abort-{reason} {about}"},
-}
-
 // reasonTexts holds the log messages for why a replica cannot start an election
 // (clusterLogCantFailover) and why a vote is denied (clusterSendFailoverAuthIfNeeded).
 var reasonTexts = [wire.NumReasons]string{
@@ -163,9 +72,9 @@ func (tl *timeline) template(e wire.Event) string {
 		}
 	}
 	if e.Kind >= wire.EventSDown {
-		return cmp.Or(eventFormats[e.Kind].text, "+"+e.Kind.String()+" {about}")
+		return cmp.Or(e.Kind.Format().Text, "+"+e.Kind.String()+" {about}")
 	}
-	return cmp.Or(eventFormats[e.Kind].text, e.Kind.String()+"{of}{because}")
+	return cmp.Or(e.Kind.Format().Text, e.Kind.String()+"{of}{because}")
 }
 
 // expand replaces each {placeholder} in template with its value for e.

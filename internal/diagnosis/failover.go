@@ -197,14 +197,14 @@ type outage struct {
 	delay   float64      // share of the delay
 }
 
-// outage returns the failures that have a cause, and the events with the given actions that hit their
+// outage returns the failures that have a cause, and the events with any of the traits that hit their
 // nodes. If no operation failed, it is an event that coincides with the slow operations. It returns
 // false if there is neither.
-func (p *pass) outage(cause checker.Cause, actions ...fault.Do) (outage, bool) {
+func (p *pass) outage(cause checker.Cause, traits fault.Traits) (outage, bool) {
 	o := outage{tally: p.tally(cause)}
 	for i, at := range p.cl.Timeline.StartTimes {
 		e := &p.cl.Config.Events[i]
-		if at == sim.Never || !slices.Contains(actions, e.Do) {
+		if at == sim.Never || !e.Do.Has(traits) {
 			continue
 		}
 		hit := slices.ContainsFunc(o.nodes, func(n result.Ref) bool {
@@ -214,7 +214,7 @@ func (p *pass) outage(cause checker.Cause, actions ...fault.Do) (outage, bool) {
 			return id < len(p.s.Nodes) && p.s.Nodes[id].Commands > 0
 		})
 		slows := serves && p.delay.matters() && p.endOf(i).Sub(at) >= p.delay.long() && p.coincides(at, p.endOf(i))
-		if hit || e.Do == fault.DoPartition && o.any() || slows && p.cl.Failures() == nil {
+		if hit || e.Do.Has(fault.Partitions) && o.any() || slows && p.cl.Failures() == nil {
 			o.events = append(o.events, i)
 			if slows {
 				o.delay = max(0, 1-p.everyThread())
@@ -232,9 +232,6 @@ func (p *pass) outage(cause checker.Cause, actions ...fault.Do) (outage, bool) {
 	}
 	return o, o.any() || o.delay > 0
 }
-
-// downActions are the actions that stop a node.
-var downActions = []fault.Do{fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoRollingRestart, fault.DoFreeze}
 
 // report adds a finding about the outage.
 func (o outage) report(format string, args ...any) *finding {
@@ -290,7 +287,7 @@ func (p *pass) isDown(r result.Ref) bool {
 }
 
 func detectNodeDown(p *pass) {
-	o, ok := p.outage(checker.NodeDown, downActions...)
+	o, ok := p.outage(checker.NodeDown, fault.StopsNodes)
 	if !ok {
 		return
 	}
@@ -337,7 +334,7 @@ func (p *pass) domains(f func(kind string, of func(node int) int)) {
 }
 
 func detectNoReplica(p *pass) {
-	o, _ := p.outage(checker.NoReplica, downActions...)
+	o, _ := p.outage(checker.NoReplica, fault.StopsNodes)
 	if !o.any() {
 		return
 	}
@@ -362,7 +359,7 @@ func detectNoReplica(p *pass) {
 }
 
 func detectNoQuorum(p *pass) {
-	o, _ := p.outage(checker.NoQuorum, downActions...)
+	o, _ := p.outage(checker.NoQuorum, fault.StopsNodes)
 	if !o.any() {
 		return
 	}
@@ -392,7 +389,7 @@ func detectNoQuorum(p *pass) {
 }
 
 func detectFailoverBlocked(p *pass) {
-	o, _ := p.outage(checker.FailoverBlocked, downActions...)
+	o, _ := p.outage(checker.FailoverBlocked, fault.StopsNodes)
 	if !o.any() {
 		return
 	}
@@ -419,13 +416,13 @@ func detectFailoverBlocked(p *pass) {
 }
 
 func detectPartition(p *pass) {
-	if o, ok := p.outage(checker.Partitioned, fault.DoPartition); ok {
+	if o, ok := p.outage(checker.Partitioned, fault.Partitions); ok {
 		o.report("a network partition cuts off %s", p.s.Describe(o.targets)).waitsForever(p)
 	}
 }
 
 func detectStaleSlotMap(p *pass) {
-	o, _ := p.outage(checker.StaleSlotMap, append(downActions, fault.DoPartition)...)
+	o, _ := p.outage(checker.StaleSlotMap, fault.CausesOutage)
 	if !o.any() {
 		return
 	}
@@ -603,7 +600,7 @@ func detectFalseFailover(p *pass) {
 			p.name(int(e.Node)), p.name(old), instant("at", e.At))
 		if (e.last.Kind == wire.EventBlock || e.last.Kind == wire.EventFork) && e.last.At.Add(blocked+timeout) > e.At {
 			f.add(true, ": it is blocked for %s", duration("blocked", micros(blocked)))
-			event := p.eventOn(old, fault.DoStall, fault.DoSlowCommand, fault.DoFork, fault.DoFlushAll)
+			event := p.eventOn(old, fault.ActionsWith(fault.Blocks)...)
 			if event != nil {
 				f.add(true, " by event %s (%s)",
 					event.Name, event.Do).Subjects = append(f.Subjects, eventRef(event.Name))
@@ -626,7 +623,7 @@ func detectFalseFailover(p *pass) {
 func detectInstantRetries(p *pass) {
 	const instant = 5 * time.Millisecond // per retry, less than the smallest backoff that libraries have by default
 	c := &p.cl.Config.Client
-	o, _ := p.outage(checker.NodeDown, downActions...)
+	o, _ := p.outage(checker.NodeDown, fault.StopsNodes)
 	if o.Retried == 0 || 2*o.Retried < o.Failed || p.cl.Outage.Uncovered > 0 || c.RetryBackoff >= instant {
 		return
 	}

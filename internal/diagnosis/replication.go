@@ -120,7 +120,7 @@ func detectEmptyRestart(p *pass) {
 				add(p.MissingKeys() > 0, ": the cluster loses %s", count("keys", p.MissingKeys(), "key")).
 				setting(p.s.Cost.Durability == 0, "node.appendonly",
 					"persistence is off (no save rule, appendonly no), so a node restarts without its data")
-			event := p.eventOn(i, fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoRollingRestart)
+			event := p.eventOn(i, fault.ActionsWith(fault.Terminates)...)
 			if event != nil {
 				f.Subjects = append(f.Subjects, eventRef(event.Name))
 			}

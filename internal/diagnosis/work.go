@@ -220,7 +220,7 @@ func describeStorm(t *thread, f *finding) {
 	for i, at := range t.cl.Timeline.StartTimes {
 		e := &t.cl.Config.Events[i]
 		lasts := e.For + e.Duration
-		if slices.Contains(downActions, e.Do) || e.Do == fault.DoPartition || e.Do == fault.DoCrashClient {
+		if e.Do.Has(fault.CausesOutage) || e.Do == fault.DoCrashClient {
 			lasts += 2 * collect.FailureTimeout(t.cl)
 		}
 		start := periods[0].From

@@ -7,13 +7,14 @@ import (
 	"testing"
 
 	"hotslot/internal/scenario"
+	"hotslot/sim/fault"
 )
 
 // With gossip off, every action either works or is rejected with advice to turn gossip
 // on.
 func TestEventsWithoutGossip(t *testing.T) {
-	ran := map[string]int{}
-	for _, act := range scenario.Actions() {
+	ran := map[fault.Do]int{}
+	for _, act := range fault.Actions() {
 		for _, at := range []struct {
 			node     string
 			replicas int
@@ -28,7 +29,7 @@ func TestEventsWithoutGossip(t *testing.T) {
 				}
 				continue
 			}
-			ran[act.Name]++
+			ran[act.Do]++
 			if _, err := Run(t.Context(), s, Options{Jobs: 1}); err != nil {
 				t.Errorf("%s\n%v", text, err)
 			}
@@ -41,7 +42,7 @@ func TestEventsWithoutGossip(t *testing.T) {
 
 // eventOf returns the TOML for an event that applies an action to a node, with all
 // required keys.
-func eventOf(act scenario.Action, node string) string {
+func eventOf(act fault.Action, node string) string {
 	values := map[string]string{
 		"node":       fmt.Sprintf("%q", node),
 		"for":        `"20ms"`,
@@ -53,16 +54,19 @@ func eventOf(act scenario.Action, node string) string {
 		"slots":      `"0"`,
 		"count":      "9",
 	}
-	if act.Name == "scale-out" {
+	if act.Do == "scale-out" {
 		values["node"] = `"added 0"`
 	}
-	text := fmt.Sprintf("[event.k]\nat = \"50ms\"\ndo = %q\n", act.Name)
-	for _, key := range act.Keys {
+	text := fmt.Sprintf("[event.k]\nat = \"50ms\"\ndo = %q\n", act.Do)
+	for _, key := range act.Settings {
 		if values[key] != "" {
 			text += key + " = " + values[key] + "\n"
 		}
 	}
-	if slices.Contains(act.Keys, "event") {
+	if key, _, _ := strings.Cut(act.Example, " "); key != "" && values[key] == "" {
+		text += act.Example + "\n"
+	}
+	if slices.Contains(act.Settings, "event") {
 		text += fmt.Sprintf("[event.cut]\nat = \"20ms\"\ndo = \"partition\"\nnode = %q\n", node)
 	}
 	return text

@@ -15,22 +15,6 @@ import (
 
 const needsGossip = "requires the cluster bus. Set cluster.gossip = true"
 
-// These lists hold, in order, the actions that work without the cluster bus, those other
-// than migrations that require Redis Cluster, those that can target a Sentinel, and those
-// that make a node unreachable.
-var (
-	actionsWithoutGossip = []fault.Do{fault.DoSlowCommand, fault.DoStall, fault.DoFork, fault.DoFreeze, fault.DoResume,
-		fault.DoPartition, fault.DoHeal, fault.DoDegradeLink, fault.DoKill, fault.DoCrashHost,
-		fault.DoCrashClient, fault.DoDisable, fault.DoEnable, fault.DoMonitor, fault.DoPolicy}
-	clusterOnlyActions = []fault.Do{fault.DoAddNode, fault.DoReplicate, fault.DoForget, fault.DoFailover,
-		fault.DoTakeover, fault.DoClaimSlots, fault.DoAddSlots, fault.DoDelSlots, fault.DoInterruptMigration}
-	sentinelActions = []fault.Do{fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoFreeze, fault.DoResume,
-		fault.DoPartition, fault.DoDegradeLink, fault.DoFailover}
-	outageActions = []fault.Do{
-		fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoRollingRestart, fault.DoPartition,
-	}
-)
-
 // isSentinel reports whether p selects only Sentinels.
 func isSentinel(p fault.Selector) bool {
 	return p.Kind == fault.AtSentinel || p.Kind == fault.AtSentinels
@@ -73,8 +57,7 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 	rules, _, _ := versions.Lookup(c.Version)
 	sentinels := slices.ContainsFunc(e.Nodes, isSentinel)
 	failover := e.Do == fault.DoFailover && c.Kind == KindSentinel // SENTINEL FAILOVER
-	cuts := e.Do == fault.DoPartition || e.Do == fault.DoDegradeLink
-	kills := e.Do == fault.DoKill || e.Do == fault.DoCrashHost
+	cuts := e.Do.Has(fault.AffectsLinks)
 	var proxies, clients, nodes, itself bool
 	for _, p := range slices.Concat(e.Nodes, e.Others) {
 		switch p.Kind {
@@ -93,13 +76,13 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 
 	b.failIf(e.Tool.Atomic && rules.Atomic == versions.NotAtomic, t.at("tool"),
 		`%s does not support atomic slot migration. Set cluster.version = "valkey-9" or "redis-8.4"`, c.Version)
-	b.failIf(!c.Gossip && !slices.Contains(actionsWithoutGossip, e.Do), do, needsGossip)
-	b.failIf(!c.Gossip && kills && c.Replicas.Max() > 0, do,
+	b.failIf(!c.Gossip && !e.Do.Has(fault.WithoutGossip), do, needsGossip)
+	b.failIf(!c.Gossip && e.Do.Has(fault.Crashes) && c.Replicas.Max() > 0, do,
 		"this action requires the cluster bus when there are replicas. Set cluster.gossip = true, "+
 			"or cluster.replicas = 0")
-	b.failIf(!c.HasSlots() && !failover && (slices.Contains(clusterOnlyActions, e.Do) || migrates(e.Do)), do,
+	b.failIf(!c.HasSlots() && !failover && e.Do.Has(fault.ClusterOnly), do,
 		`%q requires Redis Cluster, but cluster.kind is %q. Disable the event with at = "never"`, string(e.Do), c.Kind)
-	b.failIf(c.gridThreads > 0 && slices.Contains(outageActions, e.Do), do,
+	b.failIf(c.gridThreads > 0 && e.Do.Has(fault.Terminates|fault.Partitions), do,
 		`failover is not simulated for cluster.kind = %q. Disable the event with at = "never"`, c.Kind)
 	b.failIf(e.Handover && t.has("handover") && c.Replicas.Max() == 0, t.at("handover"),
 		"there is no replica to hand over to. Set cluster.replicas = 1 or more, or handover = false")
@@ -109,14 +92,14 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 		"a rolling restart already visits every node. To space out the restarts, set pause instead")
 	b.failIf(!c.HasSlots() && e.BusOnly, t.at("bus_only"), "cluster.kind = %q has no cluster bus. Set bus_only = false",
 		c.Kind)
-	b.failIf(sentinels && !slices.Contains(sentinelActions, e.Do), do,
+	b.failIf(sentinels && !e.Do.Has(fault.TargetsSentinels), do,
 		`this action cannot target a Sentinel. Use another action, such as "kill"`)
 	b.failIf(failover && (!sentinels || !isSentinel(e.Nodes[0])), t.at("node"),
 		`SENTINEL FAILOVER must be sent to a Sentinel. Set node = "sentinel 0"`)
 	b.failIf(failover && t.has("mode"), t.at("mode"), "SENTINEL FAILOVER does not take a mode. Remove this setting")
-	b.failIf(proxies && !cuts && e.Do != fault.DoCrashClient, do,
+	b.failIf(proxies && !e.Do.Has(fault.TargetsClients), do,
 		`this action cannot target a proxy. Use "crash-client", "partition" or "degrade-link"`)
-	b.failIf(slices.ContainsFunc(e.Nodes, isClient) && !cuts && e.Do != fault.DoCrashClient, do,
+	b.failIf(slices.ContainsFunc(e.Nodes, isClient) && !e.Do.Has(fault.TargetsClients), do,
 		`this action cannot target a client. Use "crash-client", "partition" or "degrade-link"`)
 	b.failIf(clients && cuts && s.Proxy.Pods > 0, do,
 		`applications connect to the proxies, not to the nodes. Target a proxy instead, such as node = "proxy 0"`)
@@ -217,9 +200,9 @@ func (b *binder) checkEndedEvent(t *value, events []fault.Event, e *fault.Event)
 		return
 	}
 	ended := &events[i]
-	lasts, what := ended.Do == fault.DoPartition || ended.Do == fault.DoDegradeLink, "a partition or degrade-link event"
+	lasts, what := ended.Do.Has(fault.AffectsLinks), "a partition or degrade-link event"
 	if e.Do == fault.DoInterruptMigration {
-		lasts, what = migrates(ended.Do), "an event that migrates slots"
+		lasts, what = ended.Do.Has(fault.Migrates), "an event that migrates slots"
 	}
 	b.failIf(!lasts, t.at("event"),
 		"event %s is a %q action, which %q cannot end. Name %s instead",

@@ -38,19 +38,15 @@ type eventTable struct {
 	For       sim.Distribution `toml:"for" common:"true" also:"duration, length" range:"above 0" about:"how long the action lasts (default: the rest of the run); for kill and crash-host, the time until restart; can be a distribution"`
 	BlockTime sim.Distribution `toml:"block_time" about:"how long the node is blocked; for slow-disk, the time added to each fsync; can be a distribution"`
 	Latency   sim.Distribution `toml:"latency" about:"added one-way latency; a distribution is sampled once each time the event occurs"`
-	Loss      float64          `toml:"loss" unit:"share" range:"0 to below 1" about:"fraction of messages that are dropped"`
 	Direction string           `toml:"direction" default:"both" choices:"both, one-way" about:"which traffic is affected; \"one-way\" affects only traffic that the target nodes send to the other side"`
-	BusOnly   bool             `toml:"bus_only" about:"affect only the cluster bus, leaving client and replication traffic intact"`
-	KeepData  bool             `toml:"keep_data" about:"restart with the data intact; defaults to true with node.appendonly and, after a clean shutdown, with node.save"`
 	Handover  bool             `toml:"handover" default:"true" about:"fail over to a replica before stopping a primary; if false, primaries are stopped while they serve traffic"`
 	Downtime  sim.Distribution `toml:"downtime" default:"1s" range:"0s to 24h" about:"time from each node's shutdown until it starts again, before loading and resyncing; a distribution is sampled once per event"`
 	Mode      string           `toml:"mode" default:"default" choices:"default, force, takeover" about:"CLUSTER FAILOVER option to use"`
-	Slots     []slots.Range    `toml:"slots" about:"hash slots to act on, such as \"0-5460\" or \"7, 12-20\""`
-	Epoch     uint64           `toml:"epoch" about:"configEpoch with which to claim the slots; a node that already has a higher one keeps it"`
-	Event     string           `toml:"event" about:"name of the event to end"`
 	Async     *bool            `toml:"async" about:"true sends FLUSHALL ASYNC and false FLUSHALL SYNC; by default node.lazyfree_lazy_user_flush decides"`
-	Policy    string           `toml:"policy" list:"policies" about:"eviction policy to switch to"`
 	Feature   string           `toml:"feature" choices:"cache, coalescing, buffer" about:"client feature to turn on or off in all processes"`
+
+	// The tagged fields of the event are the settings that need no conversion.
+	fault.Event
 
 	Key               string             `toml:"key" about:"selects the slot that contains this key; an alternative to slots"`
 	Count             int                `toml:"count" range:"1 to 16384" about:"number of slots to migrate: in total for reshard, per new node for scale-out, at most for move-hot-slots"`
@@ -100,7 +96,8 @@ func (b *binder) event(name string, v *value) fault.Event {
 	b.checkName(v, name)
 	t := schema.Default[eventTable]()
 	b.table(v, &t, "")
-	a, rolling := lookupAction(fault.Do(t.Do)), fault.Do(t.Do) == fault.DoRollingRestart
+	a := fault.Do(t.Do).Action()
+	rolling := a.Do == fault.DoRollingRestart
 	if rolling && t.Node == nil && t.Nodes == nil {
 		t.Node = []fault.Selector{{Kind: fault.AtAll}}
 	}
@@ -108,22 +105,24 @@ func (b *binder) event(name string, v *value) fault.Event {
 	case !isTable(v):
 	case t.Do == "":
 		b.fail(v, `do is missing. For example: do = "kill"`)
-	case a.Name == "":
+	case a.Do == "":
 		b.failOnError(v.at("do"), unknownAction(t.Do))
 	default:
 		for _, key := range v.table().keys {
-			b.failIf(!a.hasSetting(key), v.get(key), "does not apply to action %q. Remove it", t.Do)
+			b.failIf(!acceptsSetting(a, key), v.get(key), "does not apply to action %q. Remove it", t.Do)
 		}
 		needed, _, _ := strings.Cut(a.Example, " ")
 		b.failIf(needed != "" && !v.has(needed), v, "%s is missing. For example: %s", needed, a.Example)
-		b.failIf(a.hasSetting("node") && t.Node == nil && t.Nodes == nil && len(b.errs) == before, v,
+		b.failIf(acceptsSetting(a, "node") && t.Node == nil && t.Nodes == nil && len(b.errs) == before, v,
 			`node is missing. For example: node = "primary 0"`)
 	}
-	e := fault.Event{Name: name, Do: fault.Do(t.Do), When: b.when(v, &t),
-		Nodes: append(t.Node, t.Nodes...), Others: slices.Concat(t.From, t.To, t.Replicas),
-		For: t.For.Mean(), Duration: t.BlockTime.Mean() + t.Latency.Mean(), Random: t.random(),
-		Loss: t.Loss, OneWay: t.Direction == "one-way", BusOnly: t.BusOnly,
-		KeepData: t.KeepData, Ranges: t.Slots, Epoch: t.Epoch, EndsEvent: t.Event, Policy: t.Policy}
+	e := t.Event
+	e.Name, e.Do = name, a.Do
+	e.When = b.when(v, &t)
+	e.Nodes, e.Others = append(t.Node, t.Nodes...), slices.Concat(t.From, t.To, t.Replicas)
+	e.For, e.Duration = t.For.Mean(), t.BlockTime.Mean()+t.Latency.Mean()
+	e.Random = t.random()
+	e.OneWay = t.Direction == "one-way"
 	switch t.Mode {
 	case "force":
 		e.Mode = gossip.FailoverForce
@@ -147,7 +146,7 @@ func (b *binder) event(name string, v *value) fault.Event {
 		e.Handover, e.Duration, e.Pace.Pause = t.Handover, t.Downtime.Mean(), t.Pause
 		e.Random.Duration = t.Downtime
 	}
-	if migrates(e.Do) {
+	if e.Do.Has(fault.Migrates) {
 		b.migration(v, &t, &e)
 	}
 	return e
@@ -223,9 +222,8 @@ func (b *binder) when(v *value, t *eventTable) fault.When {
 
 // migration decodes the slot selection, tool and pacing of a migration event.
 func (b *binder) migration(v *value, t *eventTable, e *fault.Event) {
-	a := lookupAction(e.Do)
-	b.failIf(t.Key != "" && t.Slots != nil, v.at("key"), "slots is also set. Remove one of the two")
-	b.failIf(a.hasSetting("key") && t.Key == "" && !v.has("slots"), v,
+	b.failIf(t.Key != "" && t.Ranges != nil, v.at("key"), "slots is also set. Remove one of the two")
+	b.failIf(acceptsSetting(e.Do.Action(), "key") && t.Key == "" && !v.has("slots"), v,
 		`slots is missing. For example: slots = "0-5460" or key = "user:1"`)
 	if t.Key != "" {
 		e.Ranges = []slots.Range{{First: slots.Of(t.Key), Last: slots.Of(t.Key)}}

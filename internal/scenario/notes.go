@@ -141,7 +141,7 @@ func (s *Settings) scriptTimeNotes(w *Workload) []string {
 // files that lack the latest writes. It returns "" if there is no difference.
 func (s *Settings) persistenceCaveat(e *fault.Event) string {
 	switch n := &s.Node; {
-	case !e.Restarts() || e.RestartsCleanly() || e.When.Never():
+	case !e.Restarts() || e.Do.Has(fault.ShutsDown) || e.When.Never():
 	case !n.AppendOnly && n.Save != "":
 		return "the simulated node restarts empty, or with all its data if keep_data = true. " +
 			"A real node would load its last snapshot"
@@ -160,7 +160,7 @@ func isNonCounterCommand(c wire.Command) bool {
 // longer than timeout.
 func outlastsTimeout(e *fault.Event, timeout time.Duration) bool {
 	w := &e.When
-	return (e.Do == fault.DoKill || e.Do == fault.DoCrashHost) && (e.For == 0 || e.For > timeout) &&
+	return e.Do.Has(fault.Crashes) && (e.For == 0 || e.For > timeout) &&
 		w.After == "" && w.Alert == nil && w.At != sim.Never
 }
 

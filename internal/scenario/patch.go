@@ -76,10 +76,10 @@ func superseded(key string, patch *table) bool {
 		}
 	}
 	kind := workloads.Kind(patch.text("kind"))
-	action := lookupAction(fault.Do(patch.text("do")))
+	action := fault.Do(patch.text("do")).Action()
 	return supersededByKeys(key, patch.values["keys"]) ||
 		kind.IsValid() && !kind.Accepts(key) ||
-		action.Name != "" && !action.hasSetting(key)
+		action.Do != "" && !acceptsSetting(action, key)
 }
 
 // supersededByKeys reports whether a new value for keys makes the setting key

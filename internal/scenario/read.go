@@ -15,6 +15,7 @@ import (
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/threshold"
+	"hotslot/sim/fault"
 )
 
 // Options override the contents of a scenario file. They correspond to command-line flags.
@@ -309,7 +310,7 @@ func (b *binder) settings(tree *value) Settings {
 		t := tree.at("event").at(e.Name)
 		if e.Restarts() && !t.has("keep_data") {
 			// a clean shutdown saves a snapshot if save points are set; a crash does not
-			e.KeepData = s.Node.AppendOnly || s.Node.Save != "" && e.RestartsCleanly()
+			e.KeepData = s.Node.AppendOnly || s.Node.Save != "" && e.Do.Has(fault.ShutsDown)
 		}
 		if s.Cluster.Kind == KindStandalone && !t.has("handover") {
 			e.Handover = false

@@ -190,9 +190,9 @@ func settingChoices(s *schema.Setting) []string {
 // actionsWith returns the actions that accept the event setting key, or nil if the
 // setting is common to all actions.
 func actionsWith(key string) (names []string) {
-	for _, a := range Actions() {
-		if slices.Contains(a.Keys, key) {
-			names = append(names, a.Name)
+	for _, a := range fault.Actions() {
+		if slices.Contains(a.Settings, key) {
+			names = append(names, string(a.Do))
 		}
 	}
 	return names

@@ -11,6 +11,7 @@ import (
 
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/testutil/golden"
+	"hotslot/sim/fault"
 	"hotslot/workloads"
 )
 
@@ -61,14 +62,14 @@ func checkTags(t *testing.T, table reflect.Type, name string) {
 
 // Every action has a description and refers only to existing settings.
 func TestActions(t *testing.T) {
-	for _, a := range Actions() {
-		if a.Description == "" || len(a.Keys) == 0 {
-			t.Errorf("%q has no description", a.Name)
+	for _, a := range fault.Actions() {
+		if a.Description == "" || len(a.Settings) == 0 {
+			t.Errorf("%q has no description", a.Do)
 		}
-		for _, key := range a.Keys {
+		for _, key := range a.Settings {
 			known := func(s schema.Setting) bool { return s.Key == key }
 			if !slices.ContainsFunc(schema.Settings(reflect.TypeFor[eventTable](), ""), known) {
-				t.Errorf("%q has %s, which is not an event setting", a.Name, key)
+				t.Errorf("%q has %s, which is not an event setting", a.Do, key)
 			}
 		}
 	}
@@ -180,9 +181,16 @@ func TestActionsPage(t *testing.T) {
 	page := "# Actions\n\nAn event's `do` setting names one of the actions below. " +
 		"`simulate list actions` prints the same\n" +
 		"list. The [event settings](settings.md#event) control when an action runs and which nodes it targets.\n\n" +
-		"| Action | Description | Settings |\n|---|---|---|\n"
-	for _, a := range Actions() {
-		page += fmt.Sprintf("| `%s` | %s | %s |\n", a.Name, a.Description, strings.Join(a.Keys, ", "))
+		"A fault injects a failure or determines how long one lasts. A strategy that changes a fault is\n" +
+		"`NOT COMPARABLE` with one that does not. The other actions are operations, " +
+		"which strategies are free to change.\n\n" +
+		"| Action | Fault | Description | Settings |\n|---|---|---|---|\n"
+	for _, a := range fault.Actions() {
+		isFault := "no"
+		if a.Do.Has(fault.Fault) {
+			isFault = "yes"
+		}
+		page += fmt.Sprintf("| `%s` | %s | %s | %s |\n", a.Do, isFault, a.Description, strings.Join(a.Settings, ", "))
 	}
 	golden.File(t, "../../docs/reference/actions.md", page)
 }

@@ -119,7 +119,7 @@ var nodeRequirements = []requirement{
 	{"node.", "cluster_slot_*", `without cluster.version = "redis-8.4"`,
 		func(u *usage) bool { return u.behavior().Atomic == versions.AtomicPull }},
 	{"node.costs.", "dump_element restore_element", "without an event that migrates slots",
-		func(u *usage) bool { return u.anyEvent(func(e fault.Event) bool { return migrates(e.Do) }) }},
+		func(u *usage) bool { return u.anyEvent(func(e fault.Event) bool { return e.Do.Has(fault.Migrates) }) }},
 	{"node.costs.", "bus_message gossip_entry", withoutCluster, (*usage).hasSlots},
 	{"node.costs.", "*monitor", `without an event with do = "monitor"`,
 		func(u *usage) bool { return u.anyEvent(func(e fault.Event) bool { return e.Do == fault.DoMonitor }) }},
@@ -269,7 +269,7 @@ func (u *usage) behavior() versions.Behavior {
 // migration counts, because a primary that loses its last slot becomes a replica.
 func (u *usage) mayReplicate() bool {
 	return u.Cluster.Replicas.Max() > 0 ||
-		u.anyEvent(func(e fault.Event) bool { return migrates(e.Do) || slices.Contains(clusterOnlyActions, e.Do) })
+		u.anyEvent(func(e fault.Event) bool { return e.Do.Has(fault.ClusterOnly) })
 }
 
 // usesPolicy reports whether an eviction policy with part in its name is active at some

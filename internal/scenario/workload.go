@@ -369,7 +369,7 @@ func (b *binder) checkWrites(t *value, w *Workload, s *Settings) {
 		"flush_interval is also set. Remove one of the two")
 	b.failIf(buffered && w.WaitReplicas > 0, t.at("wait_replicas"),
 		"cannot be used with buffered writes, which are acknowledged before they are sent. Remove it")
-	addsReplica := func(e fault.Event) bool { return e.Do == fault.DoAddNode || e.Do == fault.DoReplicate }
+	addsReplica := func(e fault.Event) bool { return e.Do.Has(fault.AddsReplicas) }
 	b.failIf(w.WaitReplicas > c.Replicas.Max() && s.Client.WaitTimeout == 0 &&
 		(c.Kind == KindStandalone || c.Kind == KindClientSharded || !slices.ContainsFunc(s.Events, addsReplica)),
 		t.at("wait_replicas"),

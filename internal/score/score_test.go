@@ -74,7 +74,7 @@ func missesSLO(s *result.Strategy) {
 func killedAt(seconds float64) change {
 	return func(s *result.Strategy) {
 		s.Changes = map[string]any{"event.kill.at": seconds}
-		s.Timeline = []result.Step{{Kind: "kill", Seconds: seconds}}
+		s.Accounting.Events = []result.EventRecord{{Event: "kill", Trigger: result.Trigger{IsFault: true}}}
 		s.Control = &result.Control{Marks: []result.Mark{{Name: "kill", Seconds: seconds}}}
 	}
 }

@@ -31,8 +31,7 @@ func (c comparison) workloads() iter.Seq2[*result.Workload, *result.Workload] {
 // For an open-loop workload, it compares the work that was asked for, so that an overloaded
 // reference does not lower the bar. Failed operations are a problem of their own.
 func (c comparison) shortfall() (worst result.Shortfall) {
-	if slices.ContainsFunc(c.ref.Accounting.Events,
-		func(e result.EventRecord) bool { return e.Trigger.Action == "flushall" }) {
+	if slices.ContainsFunc(c.ref.Accounting.Events, func(e result.EventRecord) bool { return e.Trigger.DeletesKeys }) {
 		return worst // Misses are what a flush is for.
 	}
 	demand := func(w *result.Workload) float64 {
@@ -76,21 +75,10 @@ func windowDiffers(s, ref *result.Strategy) bool {
 // faultsDiffer reports whether a and b have different settings for an event that injects
 // a fault in either of them.
 func faultsDiffer(a, b *result.Strategy) bool {
-	kinds := []string{"kill", "host-crash", "pause", "partition", "link-degraded", "replication-cut", "block", "fork"}
-	for _, s := range []*result.Strategy{a, b} {
-		if s.Control == nil {
-			continue
-		}
-		for _, mark := range s.Control.Marks { // Marks and steps both come from the first seed's run.
-			isFault := slices.ContainsFunc(s.Timeline, func(step result.Step) bool {
-				return slices.Contains(kinds, step.Kind) && math.Abs(step.Seconds-mark.Seconds) < 0.001
-			})
-			if isFault && (comparison{s: a, ref: b}).changes([]string{"event." + mark.Name + "."}) {
-				return true
-			}
-		}
-	}
-	return false
+	events := slices.Concat(a.Accounting.Events, b.Accounting.Events)
+	return slices.ContainsFunc(events, func(e result.EventRecord) bool {
+		return e.Trigger.IsFault && comparison{s: a, ref: b}.changes([]string{"event." + e.Event + "."})
+	})
 }
 
 // changes reports whether the strategy and its reference differ in a setting whose path, followed

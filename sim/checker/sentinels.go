@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/wire"
 )
 
 // checkSentinels checks that all Sentinels agree on the primary and that all other servers
@@ -52,7 +51,7 @@ func (c *Checker) sentinelSettleTime() time.Duration {
 // lastFault returns the time of the last process or network fault.
 func (c *Checker) lastFault() (last sim.Time) {
 	for _, e := range c.Timeline.Events {
-		if e.Kind <= wire.EventFork {
+		if e.Kind.IsInjected() {
 			last = max(last, e.At)
 		}
 	}

@@ -116,9 +116,7 @@ func (c *Config) movesSlots() bool {
 
 // assignsSlots reports whether any event can give a node slots without their keys.
 func (c *Config) assignsSlots() bool {
-	return c.Outside || slices.ContainsFunc(c.Events, func(e fault.Event) bool {
-		return e.Do == fault.DoClaimSlots || e.Do == fault.DoAddSlots
-	})
+	return c.Outside || slices.ContainsFunc(c.Events, func(e fault.Event) bool { return e.Do.Has(fault.AssignsSlots) })
 }
 
 // behavior returns the version-specific behavior for c.Version.

@@ -2,55 +2,46 @@ package fault
 
 import (
 	"hotslot/sim"
-	"hotslot/sim/gossip"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
-// sendAdminCommand sends e's administrative command to a node or Sentinel. If the process
-// is down, it records a rejected command in the timeline instead.
-func (s *Schedule) sendAdminCommand(now sim.Time, id int, e *Event) {
-	switch {
-	case e.Do != DoAddNode && !s.processOf(id).Up():
-		s.Observer.Happened(wire.Event{At: now, Kind: wire.EventRefused, Node: slots.Owner(id), About: slots.None,
-			A: int64(wire.NodeNotRunning)})
-	case id >= len(s.Nodes): // Sentinels support only SENTINEL FAILOVER
-		s.Sentinels[id-len(s.Nodes)].Failover(now)
-	default:
-		s.runAdminCommand(now, id, e)
+// adminCommand returns a function that sends an administrative command to each node or Sentinel that an
+// event selects. If the process is down, it records a rejected command in the timeline instead.
+func adminCommand(send func(target)) func(target) {
+	return func(t target) {
+		for _, id := range t.s.HostsAt(t.Nodes) {
+			switch host := t.on(id); {
+			case !host.process.Up():
+				t.s.Observer.Happened(wire.Event{At: t.now, Kind: wire.EventRefused, Node: slots.Owner(id),
+					About: slots.None, A: int64(wire.NodeNotRunning)})
+			case host.node == nil: // Sentinels support only SENTINEL FAILOVER
+				t.s.Sentinels[id-len(t.s.Nodes)].Failover(t.now)
+			default:
+				send(host)
+			}
+		}
 	}
 }
 
-// runAdminCommand runs e's administrative command on node id.
-func (s *Schedule) runAdminCommand(now sim.Time, id int, e *Event) {
-	n := s.Nodes[id]
-	other := slots.None
-	if others := s.NodesAt(e.Others); len(others) > 0 {
-		other = slots.Owner(others[0])
+// other returns the first node that Others selects, or slots.None if there is none.
+func (t target) other() slots.Owner {
+	if others := t.s.owners(t.Others); len(others) > 0 {
+		return others[0]
 	}
-	switch e.Do {
-	case DoFailover:
-		n.Admin().Failover(now, e.Mode)
-	case DoTakeover:
-		n.Admin().Failover(now, gossip.FailoverTakeover)
-	case DoAddNode:
-		n.Restart(now, false)
-		if peer := s.anyPrimary(id); peer != slots.None {
-			n.Admin().Meet(now, peer)
-		}
-		if other != slots.None {
-			n.Admin().Replicate(now, other)
-		}
-	case DoReplicate:
-		n.Admin().Replicate(now, other)
-	case DoForget:
-		n.Admin().Forget(now, other)
-	case DoClaimSlots:
-		n.Admin().Claim(now, e.Ranges, e.Epoch)
-	case DoAddSlots:
-		n.Admin().AddSlots(now, e.Ranges)
-	case DoDelSlots:
-		n.Admin().DelSlots(now, e.Ranges)
+	return slots.None
+}
+
+// addNode starts an empty node and joins it to the cluster (CLUSTER MEET). Unless primary is slots.None,
+// the node becomes its replica.
+func (s *Schedule) addNode(now sim.Time, id int, primary slots.Owner) {
+	n := s.Nodes[id]
+	n.Restart(now, false)
+	if peer := s.anyPrimary(id); peer != slots.None {
+		n.Admin().Meet(now, peer)
+	}
+	if primary != slots.None {
+		n.Admin().Replicate(now, primary)
 	}
 }
 

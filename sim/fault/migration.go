@@ -14,25 +14,31 @@ import (
 // (clusterManagerWaitForClusterJoin).
 const joinPoll = time.Second
 
-// moveSlots starts the slot migration of the given event.
-func (s *Schedule) moveSlots(now sim.Time, event int) {
-	e := &s.Events[event]
-	t := &operator.Task{Event: e.Name, Number: event, Method: operator.Method(e.Do), Tool: e.Tool, Pace: e.Pace,
-		Selection: e.Selection, Nodes: s.owners(e.Nodes), Others: s.owners(e.Others), Ranges: e.Ranges}
-	t.WeightOf = func(node slots.Owner) migration.Decimal {
+// moveSlots starts the event's slot migration.
+func (t target) moveSlots() {
+	task := &operator.Task{Event: t.Name, Number: t.index, Method: operator.Method(t.Do), Tool: t.Tool, Pace: t.Pace,
+		Selection: t.Selection, Nodes: t.s.owners(t.Nodes), Others: t.s.owners(t.Others), Ranges: t.Ranges}
+	task.WeightOf = func(node slots.Owner) migration.Decimal {
 		weight := migration.One
-		for _, w := range e.Weights {
-			if s.matches(w.Nodes, int(node)) {
+		for _, w := range t.Weights {
+			if t.s.matches(w.Nodes, int(node)) {
 				weight = w.Weight
 			}
 		}
 		return weight
 	}
-	if len(e.Nodes) > 0 && len(t.Nodes) == 0 || len(e.Others) > 0 && len(t.Others) == 0 {
-		s.Operator.Refuse(now, t, "no node matches the selector")
+	if len(t.Nodes) > 0 && len(task.Nodes) == 0 || len(t.Others) > 0 && len(task.Others) == 0 {
+		t.s.Operator.Refuse(t.now, task, "no node matches the selector")
 		return
 	}
-	s.Operator.Start(now, t)
+	t.s.Operator.Start(t.now, task)
+}
+
+// interruptMigration stops the migration named by EndsEvent.
+func (t target) interruptMigration() {
+	if t.s.Operator != nil {
+		t.s.Operator.Interrupt(t.now, t.EndsEvent)
+	}
 }
 
 // owners is like NodesAt but returns the IDs as slots.Owner values.
@@ -41,6 +47,14 @@ func (s *Schedule) owners(selectors []Selector) (owners []slots.Owner) {
 		owners = append(owners, slots.Owner(id))
 	}
 	return owners
+}
+
+// startScaleOut adds the event's new primaries and replicas to the cluster.
+func (t target) startScaleOut() {
+	for _, id := range t.s.NodesAt(slices.Concat(t.Nodes, t.Others)) {
+		t.s.addNode(t.now, id, slots.None)
+	}
+	t.s.add(step{t.now.Add(joinPoll), t.index, stepScaleOut})
 }
 
 // continueScaleOut advances a scale-out event. It waits for the new nodes to join the
@@ -66,5 +80,5 @@ func (s *Schedule) continueScaleOut(now sim.Time, event int) {
 		s.add(step{now.Add(joinPoll), event, stepScaleOut})
 		return
 	}
-	s.moveSlots(now, event)
+	s.target(now, event).moveSlots()
 }

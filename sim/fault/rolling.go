@@ -47,19 +47,19 @@ func (s *Schedule) RolloutProgress(event int) (done, total int) {
 	return 0, 0
 }
 
-// startRollout starts a rolling restart of the given nodes. Replicas go first, so that each
+// startRollout starts a rolling restart of the event's targets. Replicas go first, so that each
 // shard fails over at most once.
-func (s *Schedule) startRollout(now sim.Time, event int, ids []int) {
+func (t target) startRollout() {
 	r := &rollout{handoverAt: sim.Never}
 	for _, primaries := range []bool{false, true} {
-		for _, id := range ids {
-			if s.Nodes[id].EverStarted() && s.isPrimary(id) == primaries {
+		for _, id := range t.s.Targets[t.index] {
+			if t.s.Nodes[id].EverStarted() && t.s.isPrimary(id) == primaries {
 				r.nodes = append(r.nodes, id)
 			}
 		}
 	}
-	s.rollouts[event] = r
-	s.continueRollout(now, event)
+	t.s.rollouts[t.index] = r
+	t.s.continueRollout(t.now, t.index)
 }
 
 // continueRollout takes the next step of a rolling restart and schedules the one after it.
@@ -81,7 +81,8 @@ func (s *Schedule) continueRollout(now sim.Time, event int) {
 		r.phase, wait = phaseStart, e.Duration
 	case phaseStart:
 		if !n.Up() { // Another event may have started it.
-			s.controlProcess(now, id, &Event{Do: DoRestart, KeepData: e.KeepData})
+			n.Restart(now, e.KeepData)
+			s.Observer.Occupied(now, sim.ActorID(id))
 		}
 		r.phase = phaseRecover
 	case phaseRecover:

@@ -43,12 +43,6 @@ const (
 	Fix       Method = "cluster-fix"    // redis-cli --cluster fix
 )
 
-// IsMethod reports whether name is a valid [Method].
-func IsMethod(name string) bool {
-	return slices.Contains([]Method{MoveSlots, Reshard, Rebalance, Drain, ScaleOut, Hottest, Isolate, Balance, Fix},
-		Method(name))
-}
-
 // A Selection holds the planning parameters of a [Task]. Each method uses only some of
 // them.
 type Selection struct {

@@ -146,51 +146,134 @@ const (
 	NumEventKinds // the number of kinds
 )
 
-var eventNames = [NumEventKinds]string{
-	EventKill: "kill", EventHostCrash: "host-crash", EventRestart: "restart", EventPause: "pause",
-	EventResume: "resume",
-	EventBlock:  "block", EventPartition: "partition", EventHeal: "heal", EventLinkChange: "link-degraded",
-	EventReplicationCut: "replication-cut", EventDisk: "disk", EventFlush: "flush", EventFork: "fork",
-	EventPFAIL: "pfail", EventPFAILCleared: "pfail-cleared", EventFAIL: "fail", EventFAILCleared: "fail-cleared",
-	EventStateFail: "state-fail", EventStateOK: "state-ok",
-	EventElectionScheduled: "election-scheduled", EventElectionDelayed: "election-delayed",
-	EventElectionStarted: "election-started", EventElectionExpired: "election-expired",
-	EventNoElection: "no-election", EventVoteGranted: "vote-granted", EventVoteRefused: "vote-denied",
-	EventElectionWon: "election-won", EventEpochCollision: "epoch-collision",
-	EventBecamePrimary: "became-primary", EventBecameReplica: "became-replica",
-	EventReplicaMigrated: "replica-migrated", EventSlotOwner: "slot-owner",
-	EventManualFailover: "manual-failover", EventManualFailoverEnd: "manual-failover-end",
-	EventWritesPaused: "writes-paused", EventWritesResumed: "writes-resumed", EventMeet: "meet",
-	EventRefused:         "refused",
-	EventReplicationLost: "replication-lost", EventPartialResync: "partial-resync",
-	EventFullResync: "full-resync", EventSynced: "synced", EventWriteLost: "write-lost",
-	EventLoaded: "loaded", EventSaving: "bgsave", EventSaved: "bgsave-done", EventBusy: "busy",
-	EventNotBusy: "not-busy", EventKeysDropped: "keys-dropped", EventSlotMigrating: "slot-migrating",
-	EventSlotImporting: "slot-importing", EventSlotStable: "slot-stable", EventKeysMoved: "keys-moved",
-	EventMigrationStarted: "migration-started", EventMigrationDone: "migration-done",
-	EventMigrationFailed: "migration-failed",
-	EventAtomicStarted:   "atomic-started", EventAtomicSnapshot: "atomic-snapshot",
-	EventAtomicStreaming: "atomic-streaming", EventAtomicPaused: "atomic-paused", EventAtomicDone: "atomic-done",
-	EventAtomicFailed: "atomic-failed",
-	EventSDown:        "sdown", EventSDownCleared: "sdown-cleared", EventODown: "odown",
-	EventODownCleared: "odown-cleared",
-	EventNewEpoch:     "new-epoch", EventTryFailover: "try-failover", EventVoteForLeader: "vote-for-leader",
-	EventElectedLeader: "elected-leader", EventSelectedReplica: "selected-slave",
-	EventPromotedReplica: "promoted-slave", EventReconfSent: "slave-reconf-sent",
-	EventReconfInProgress: "slave-reconf-inprog", EventReconfDone: "slave-reconf-done",
-	EventFailoverEnd: "failover-end", EventFailoverAborted: "failover-abort", EventSwitchPrimary: "switch-master",
-	EventConvertToReplica: "convert-to-slave", EventFixReplicaConfig: "fix-slave-config", EventTilt: "tilt",
-	EventTiltEnd: "tilt-over",
+// An EventFormat says how the events of one kind appear in a timeline.
+type EventFormat struct {
+	Name      string // name of the kind in timelines, triggers and thresholds
+	Arguments string // names of the arguments A, B and C, separated by spaces; "_" skips one
+	// Text is a template for the event's description. {about} stands for the other node, and {A}, {B} and
+	// {C} for the arguments. An argument may be followed by a format, as in {A ns}, {A ms} and {A node}, or
+	// by a noun to pluralize, as in {A key}. Package collect defines these and the other placeholders.
+	Text string
 }
 
+// eventFormats holds the format of each kind. Protocol events use the log messages of Redis 7.0
+// (cluster.c, replication.c, sentinel.c), with node names instead of IDs.
+var eventFormats = [NumEventKinds]EventFormat{
+	// Injected faults.
+	EventKill:           {"kill", "", "is killed"},
+	EventHostCrash:      {"host-crash", "", "goes down with its host"},
+	EventRestart:        {"restart", "kept_data", "is restarted without its data"},
+	EventPause:          {"pause", "", "is paused"},
+	EventResume:         {"resume", "", "is resumed"},
+	EventBlock:          {"block", "length_ns", "is blocked for {A ns}"},
+	EventDisk:           {"disk", "longer_ns", "fsync latency increases by {A ns}"},
+	EventFlush:          {"flush", "keys lazy", "deletes {A} keys for FLUSHALL"},
+	EventFork:           {"fork", "length_ns", "forks and is blocked for {A ns}"},
+	EventPartition:      {"partition", "", "partition {event} starts"},
+	EventHeal:           {"heal", "", "{event} ends"},
+	EventLinkChange:     {"link-degraded", "", "link degradation {event} starts"},
+	EventReplicationCut: {"replication-cut", "", "its replication link to {about} is cut"},
+
+	// Failure detection and roles.
+	EventMeet:         {"meet", "", "meets {about}"},
+	EventPFAIL:        {"pfail", "", "*** NODE {about} possibly failing"},
+	EventPFAILCleared: {"pfail-cleared", "", "{about} is reachable again"},
+	EventFAIL:         {"fail", "reports", "Marking node {about} as failing (quorum reached)."},
+	EventFAILCleared:  {"fail-cleared", "", "Clear FAIL state for node {about}: replica is reachable again."},
+	EventStateFail:    {"state-fail", "", "Cluster state changed: fail{because}"},
+	EventStateOK:      {"state-ok", "", "Cluster state changed: ok"},
+	EventEpochCollision: {"epoch-collision", "epoch",
+		"WARNING: configEpoch collision with node {about}. configEpoch set to {A}"},
+	EventReplicaMigrated: {"replica-migrated", "", "Migrating to orphaned master {about}"},
+	EventBecamePrimary:   {"became-primary", "config_epoch", "configEpoch set to {A}; serves the slots{of}"},
+	EventBecameReplica:   {"became-replica", "", "Reconfiguring myself as a replica of {about}"},
+
+	// Elections and manual failovers.
+	EventElectionScheduled: {"election-scheduled", "delay_ms rank offset",
+		"Start of election delayed for {A} milliseconds (rank #{B}, offset {C})."},
+	EventElectionDelayed: {"election-delayed", "added_ms rank",
+		"Replica rank updated to #{B}, added {A} milliseconds of delay."},
+	EventElectionStarted: {"election-started", "epoch", "Starting a failover election for epoch {A}."},
+	EventElectionExpired: {"election-expired", "epoch", "Currently unable to failover: Failover attempt expired."},
+	EventElectionWon:     {"election-won", "epoch", "Failover election won: I'm the new master."},
+	EventNoElection:      {"no-election", "age_ms", "Currently unable to failover: {reason}"},
+	EventVoteGranted:     {"vote-granted", "epoch", "Failover auth granted to {about} for epoch {A}"},
+	EventVoteRefused: {"vote-denied", "epoch claimed_epoch slot_epoch",
+		"Failover auth denied to {about}: {reason}"},
+	EventManualFailover:    {"manual-failover", "mode", "Manual failover user request accepted."},
+	EventManualFailoverEnd: {"manual-failover-end", "", "Manual failover ended: {reason}"},
+	EventWritesPaused:      {"writes-paused", "until_ns", "pauses {paused} for a failover"},
+	EventWritesResumed:     {"writes-resumed", "", "resumes {paused}"},
+	EventRefused:           {Name: "refused"},
+
+	// Replication, persistence and scripts.
+	EventReplicationLost: {"replication-lost", "", "Connection with master lost.{because}"},
+	EventPartialResync: {"partial-resync", "bytes",
+		"Successful partial resynchronization with master {about}, {A} bytes."},
+	EventFullResync: {"full-resync", "bytes", "Full resync from master {about}, {A} bytes{because}"},
+	EventSynced:     {"synced", "offset", "MASTER <-> REPLICA sync: Finished with success"},
+	EventWriteLost:  {"write-lost", "writes keys", "loses {A acknowledged write} to {B key}"},
+	EventLoaded:     {"loaded", "bytes", "DB loaded from disk: {A} bytes"},
+	EventSaving:     {"bgsave", "bytes rewrites_aof", "Background saving started"},
+	EventSaved:      {"bgsave-done", "copied_bytes rewrites_aof", "Background saving terminated with success"},
+	EventBusy:       {"busy", "after_ns", "Slow script detected: still in execution after {A ms} milliseconds."},
+	EventNotBusy:    {"not-busy", "", "the slow script has finished"},
+
+	// Slot migration. Per-slot events have no template, because a step lists many slots at once.
+	EventSlotOwner:        {"slot-owner", "first last config_epoch", ""},
+	EventSlotMigrating:    {"slot-migrating", "first last", ""},
+	EventSlotImporting:    {"slot-importing", "first last", ""},
+	EventSlotStable:       {"slot-stable", "first last", ""},
+	EventKeysMoved:        {"keys-moved", "keys bytes slot", ""},
+	EventKeysDropped:      {"keys-dropped", "keys", "deletes {A key} in slots that it no longer owns"},
+	EventMigrationStarted: {"migration-started", "slots", "{event} starts migrating {A slot}"},
+	EventMigrationDone:    {"migration-done", "slots keys", "{event} finished: migrated {A slot} and {B key}"},
+	EventMigrationFailed:  {"migration-failed", "slots keys", "{event} failed after {A slot}: {failure}"},
+	EventAtomicStarted:    {"atomic-started", "slots task", "starts exporting {A slot} to {about}"},
+	EventAtomicSnapshot:   {"atomic-snapshot", "bytes task", "forks to snapshot the slots ({A} bytes)"},
+	EventAtomicStreaming:  {"atomic-streaming", "waiting task", "snapshot sent; {A} bytes of writes are buffered"},
+	EventAtomicPaused:     {"atomic-paused", "_ task", "pauses writes"},
+	EventAtomicDone: {"atomic-done", "keys task paused_ns",
+		"slot ownership transferred with {A key}; writes were paused for {C ns}"},
+	EventAtomicFailed: {"atomic-failed", "_ task", "the export to {about} failed{because}"},
+
+	// Sentinel. Kinds without a template are logged as "+" followed by their name.
+	EventSDownCleared:     {"sdown-cleared", "", "-sdown {about}"},
+	EventODown:            {"odown", "sentinels quorum", "+odown {about} #quorum {A}/{B}"},
+	EventODownCleared:     {"odown-cleared", "", "-odown {about}"},
+	EventTiltEnd:          {"tilt-over", "", "-tilt {about}"},
+	EventNewEpoch:         {"new-epoch", "epoch", "+new-epoch {A}"},
+	EventVoteForLeader:    {"vote-for-leader", "epoch", "+vote-for-leader {about} {A}"},
+	EventElectedLeader:    {"elected-leader", "epoch", ""},
+	EventPromotedReplica:  {"promoted-slave", "config_epoch", ""},
+	EventSwitchPrimary:    {"switch-master", "_ config_epoch", "+switch-master {A node} {about}"},
+	EventFailoverAborted:  {"failover-abort", "", "-failover-abort-{reason} {about}"},
+	EventSDown:            {Name: "sdown"},
+	EventTryFailover:      {Name: "try-failover"},
+	EventSelectedReplica:  {Name: "selected-slave"},
+	EventReconfSent:       {Name: "slave-reconf-sent"},
+	EventReconfInProgress: {Name: "slave-reconf-inprog"},
+	EventReconfDone:       {Name: "slave-reconf-done"},
+	EventFailoverEnd:      {Name: "failover-end"},
+	EventConvertToReplica: {Name: "convert-to-slave"},
+	EventFixReplicaConfig: {Name: "fix-slave-config"},
+	EventTilt:             {Name: "tilt"},
+}
+
+// Format returns how events of the kind appear in a timeline.
+func (k EventKind) Format() EventFormat { return eventFormats[k] }
+
 // String returns the name of the kind as it appears in timelines and thresholds.
-func (k EventKind) String() string { return eventNames[k] }
+func (k EventKind) String() string { return eventFormats[k].Name }
+
+// IsInjected reports whether the kind is in the first group, the faults and actions injected by the scenario.
+func (k EventKind) IsInjected() bool { return k < EventPFAIL }
 
 // ParseEventKind returns the kind with the given name.
 func ParseEventKind(name string) (EventKind, bool) {
-	for k, n := range eventNames {
-		if n == name {
-			return EventKind(k), true
+	for k := range NumEventKinds {
+		if k.String() == name {
+			return k, true
 		}
 	}
 	return 0, false

@@ -11,6 +11,7 @@ import (
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/sim"
+	"hotslot/sim/fault"
 	"hotslot/workloads"
 )
 
@@ -325,15 +326,15 @@ func settingsWithPrefix(prefix string) (all []scenario.Setting) {
 
 // randomEvent returns an event with a random action.
 func randomEvent(d *rng, table string) draft {
-	a := pick(d, scenario.Actions()...)
+	a := pick(d, fault.Actions()...)
 	if d.oneIn(3) { // favor the actions that find the most bugs
-		for _, b := range scenario.Actions() {
-			if b.Name == pick(d, "kill", "freeze", "partition", "failover", "move-slots") {
+		for _, b := range fault.Actions() {
+			if b.Do == pick(d, fault.DoKill, fault.DoFreeze, fault.DoPartition, fault.DoFailover, fault.DoMoveSlots) {
 				a = b
 			}
 		}
 	}
-	all := append(randomTrigger(d, table), setting{table, "do", quote.TOML(a.Name)})
+	all := append(randomTrigger(d, table), setting{table, "do", quote.TOML(string(a.Do))})
 	needed, example, _ := strings.Cut(a.Example, " = ")
 	if needed != "" {
 		all = append(all, setting{table, needed, example})
@@ -342,12 +343,12 @@ func randomEvent(d *rng, table string) draft {
 		"replica of slot 9000",
 		"primary of key k:0", "machine 1", "all", "clients", "proxy 0", "sentinel 0")
 	switch {
-	case a.Name == "add-node" || a.Name == "scale-out":
+	case a.Do == fault.DoAddNode || a.Do == fault.DoScaleOut:
 		place = "added 0"
-	case slices.Contains(a.Keys, "slots") && slices.Contains(a.Keys, "batch_size"):
+	case slices.Contains(a.Settings, "slots") && a.Do.Has(fault.Migrates):
 		all = append(all, setting{table, "slots", pick(d, `"0-20"`, `"5000-5600"`, `"7"`)})
 	}
-	if slices.Contains(a.Keys, "node") {
+	if slices.Contains(a.Settings, "node") {
 		all = append(all, setting{table, "node", quote.TOML(place)})
 	}
 	for _, s := range settingsWithPrefix("event.NAME.") {
@@ -356,17 +357,17 @@ func randomEvent(d *rng, table string) draft {
 		if key == "for" { // give most faults a finite duration
 			odds = 2
 		}
-		if slices.Contains(a.Keys, key) && key != needed &&
+		if slices.Contains(a.Settings, key) && key != needed &&
 			!slices.Contains([]string{"node", "nodes", "slots", "key"}, key) &&
 			d.oneIn(odds) {
 			all = all.withRandomValue(d, table, key, &s)
 		}
 	}
-	if a.Name == "forget" {
+	if a.Do == fault.DoForget {
 		all = all.set(setting{table, "to", pick(d, examples["event.NAME.to"]...)})
 	}
-	if end := pick(d, "heal", "interrupt-migration", "", ""); end == "heal" && slices.Contains(a.Keys, "direction") ||
-		end == "interrupt-migration" && slices.Contains(a.Keys, "tool") {
+	if end := pick(d, "heal", "interrupt-migration", "", ""); end == "heal" && a.Do.Has(fault.AffectsLinks) ||
+		end == "interrupt-migration" && slices.Contains(a.Settings, "tool") {
 		name, next := quote.TOML(strings.TrimPrefix(table, "event.")), table+"-ends"
 		all = append(all, draft{{next, "do", quote.TOML(end)}, {next, "event", name}, {next, "after", name},
 			{next, "delay", `"exponential(300ms)"`}}...)
