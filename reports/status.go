@@ -159,7 +159,7 @@ func describeLostRedundancy(s *result.StrategyChanges) (descriptions []string) {
 	if s.Before == nil || s.After == nil {
 		return nil
 	}
-	switch was, is := fewestReplicas(s.Before), fewestReplicas(s.After); {
+	switch was, is := s.Before.Cost.Replicas, s.After.Cost.Replicas; {
 	case is < was && is == 0:
 		descriptions = append(descriptions, "a primary no longer has a replica, so it cannot fail over")
 	case is < was:
@@ -172,26 +172,6 @@ func describeLostRedundancy(s *result.StrategyChanges) (descriptions []string) {
 		descriptions = append(descriptions, "persistence is weaker, so a crash loses more writes")
 	}
 	return descriptions
-}
-
-// fewestReplicas returns the lowest number of replicas that any primary starts with.
-func fewestReplicas(s *result.Strategy) int {
-	var counts []int
-	for _, primary := range s.Nodes {
-		if shard, ok := strings.CutPrefix(primary.ID, "primary "); ok {
-			n := 0
-			for _, replica := range s.Nodes {
-				if strings.HasPrefix(replica.ID, "replica "+shard+".") {
-					n++
-				}
-			}
-			counts = append(counts, n)
-		}
-	}
-	if counts == nil {
-		return 0
-	}
-	return slices.Min(counts)
 }
 
 // describeWeakenedSetting gives the consequence of a change that reduces redundancy or stops

@@ -146,16 +146,20 @@ type Strategy struct {
 	// settings that the strategy overrides, by path
 	Changes map[string]any `json:"changes"`
 	// the values that Changes overrides, where the scenario sets them
-	Replaced   map[string]any `json:"replaced,omitempty"`
-	Throughput Mean           `json:"throughput" metric:"throughput"` // successful operations per second
-	Latency    Latency        `json:"latency"`
-	Breakdown  Breakdowns     `json:"latency_breakdown"`
-	Errors     Errors         `json:"errors"`
-	Redirects  Redirects      `json:"redirects"`
-	Workloads  []Workload     `json:"workloads"`
-	Nodes      []Node         `json:"nodes"`
-	Slots      Slots          `json:"slots"`
-	Cost       Cost           `json:"cost"`
+	Replaced map[string]any `json:"replaced,omitempty"`
+	// what it takes to make each of the Changes, by path
+	Takes map[string]Means `json:"takes,omitempty"`
+	// the resources of the machines, with the Changes applied
+	Hardware   Hardware   `json:"hardware,omitempty"`
+	Throughput Mean       `json:"throughput" metric:"throughput"` // successful operations per second
+	Latency    Latency    `json:"latency"`
+	Breakdown  Breakdowns `json:"latency_breakdown"`
+	Errors     Errors     `json:"errors"`
+	Redirects  Redirects  `json:"redirects"`
+	Workloads  []Workload `json:"workloads"`
+	Nodes      []Node     `json:"nodes"`
+	Slots      Slots      `json:"slots"`
+	Cost       Cost       `json:"cost"`
 	// by severity, with causes before their symptoms, and then by weight
 	Diagnostics []Diagnostic  `json:"diagnostics" seeds:"first"`
 	Series      Series        `json:"series"`
@@ -357,6 +361,7 @@ type Cost struct {
 	BytesPerOp      Number  `json:"bytes_per_op" metric:"bytes_per_op"` // requests and replies
 	StaleAge        float64 `json:"stale_age_us" metric:"stale.age"`    // mean age of stale reads
 	Primaries       int     `json:"primaries"`
+	Replicas        int     `json:"replicas,omitzero"` // lowest number of replicas that any primary starts with
 	Machines        int     `json:"machines"`
 	// includes key copies and split counters, but not replicas
 	StoredKeys    float64 `json:"stored_keys" metric:"stored_keys"`

@@ -47,7 +47,7 @@ type Spec struct {
 	Ramp      *Ramp            `toml:"ramp" about:"linear change from rate to another rate"`
 	Clump     float64          `toml:"clump" default:"1" range:"1 to 4096" about:"with rate, mean number of operations that one process starts at the same instant; with client.pipelined, they share socket reads"`
 	OnOff     *OnOff           `toml:"on_off" about:"alternates between periods of traffic at rate and idle periods"`
-	Workers   int              `toml:"workers" common:"true" range:"1 to 1000000" about:"number of closed-loop clients, each of which waits for a reply before its next operation; set either workers or rate"`
+	Workers   int              `toml:"workers" takes:"workers" common:"true" range:"1 to 1000000" about:"number of closed-loop clients, each of which waits for a reply before its next operation; set either workers or rate"`
 	ThinkTime sim.Distribution `toml:"think_time" about:"how long a worker pauses after each reply; can be a distribution"`
 	Pipeline  int              `toml:"pipeline" default:"1" range:"1 to 4096" about:"number of commands that a worker sends at once"`
 

@@ -125,8 +125,7 @@ func (p *problem) olderThan(version string) bool {
 // migration only because nothing is left to migrate.
 func (p *problem) supports(e edit) bool {
 	main := e.patch[0].Path
-	if p.Cluster.GridMembers() > 0 &&
-		(main == "cluster.version" || strings.HasPrefix(main, "node.") && !strings.HasPrefix(main, "node.maxmemory")) {
+	if p.Cluster.GridMembers() > 0 && scenario.Tag(main, "grid") == "false" {
 		return false
 	}
 	return !e.patch.overrides(Setting{Path: "cluster.slots"}) || !p.anyEvent((*fault.Event).MovesSlots)

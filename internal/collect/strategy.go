@@ -285,7 +285,10 @@ func Hottest(all []result.Slot) []result.Slot {
 
 func (r *Run) cost() result.Cost {
 	return result.Cost{
-		Primaries: r.cl.Shape.Primaries, Machines: r.nodes.machines(), Proxies: r.cl.Config.Proxy.Pods,
+		Primaries:  r.cl.Shape.Primaries,
+		Replicas:   r.cl.Shape.Replicas,
+		Machines:   r.nodes.machines(),
+		Proxies:    r.cl.Config.Proxy.Pods,
 		IOThreads:  r.cl.Config.Node.IOThreads - 1,
 		Durability: r.cl.Config.Node.Durability(),
 		LostWrites: r.clients.lostWrites(),

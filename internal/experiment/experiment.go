@@ -293,7 +293,6 @@ func (e *experiment) result(partial bool) *result.Result {
 		st := average(e.estimator(), paired[i])
 		sortInFileOrder(st.Workloads, &s.Strategies[i].Settings)
 		st.Name = p.strategy.Name
-		st.Changes = map[string]any{}
 		st.Replaced = p.strategy.Replaced
 		if rec := st.Playback; rec != nil { // remove the knobs for swept settings, which cannot be overridden
 			rec.Knobs = slices.DeleteFunc(rec.Knobs, func(l result.Knob) bool { return s.Sweeps(l.Path) })
@@ -304,9 +303,11 @@ func (e *experiment) result(partial bool) *result.Result {
 		for k, j := range finished {
 			st.Runs = append(st.Runs, seedMetrics(e.seed(j), &paired[i][k].Strategy))
 		}
+		changes := map[string]any{}
 		for _, c := range p.strategy.Changes {
-			st.Changes[c.Path] = c.Value
+			changes[c.Path] = c.Value
 		}
+		p.strategy.Settings.RecordChanges(&st, changes)
 		r.Strategies = append(r.Strategies, st)
 	}
 	for i := range r.Strategies {

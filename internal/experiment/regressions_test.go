@@ -26,6 +26,20 @@ func TestRegressions(t *testing.T) {
 	})
 }
 
+// Larger nodes count as more expensive, and smaller ones do not.
+func TestCostOfHardware(t *testing.T) {
+	s, err := scenario.Read("testdata/smaller-nodes.toml", scenario.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := map[string]int{"six-small": 1, "eight-large": 2, "six-larger": 3, "baseline": 4}
+	for _, st := range run(t, s, Options{}).Strategies {
+		if st.Diagnosis.Rank != want[st.Name] {
+			t.Errorf("%s has rank %d, want %d; score %v", st.Name, st.Diagnosis.Rank, want[st.Name], st.Diagnosis.Score)
+		}
+	}
+}
+
 // The order of workloads in the file does not affect their operations.
 func TestOrderOfWorkloads(t *testing.T) {
 	const a, b = "[workload.a]\nkind = \"keys\"\nkeys = \"a:%d\"\ncount = 100\nrate = \"1k/s\"\n",

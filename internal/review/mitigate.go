@@ -135,7 +135,8 @@ func (r *reviewer) search(base *testedDesign, reason string, allowRisk bool, bud
 		s, err := simulate(applied.set)
 		if s != nil {
 			c.Settings, c.Result = new(applied.settings.ScaleLoad(load)), new(*s)
-			c.Result.Name, c.Result.Changes = c.Name, c.Changes()
+			c.Result.Name = c.Name
+			c.Settings.RecordChanges(c.Result, c.Changes())
 			score.Evaluate(&result.Result{Duration: s.Series.Bucket * float64(len(s.Series.Throughput))}, c.Result,
 				original.Result)
 		}
@@ -165,27 +166,20 @@ func (r *reviewer) search(base *testedDesign, reason string, allowRisk bool, bud
 	return designs, err
 }
 
-// hardwareSettings are determined by the type of a managed node.
-var hardwareSettings = []string{
-	"node.maxmemory", "node.maxclients", "node.io_threads", "node.cpu_limit", "cluster.cores",
-	"network.node_bandwidth",
-}
-
 // canUse reports whether p can be added to c. Questions cannot, and neither can operations, nor
 // mitigations that the review covers by sizing the cluster.
 func (c *testedDesign) canUse(p advice.Proposal) bool {
 	hardware := c.settings.Node.Hardware
-	if hardware != nil && hardware.Provider != catalog.Custom &&
-		slices.Contains(hardwareSettings, p.Settings[0].Path) ||
-		c.settings.Billing.Node.Known() &&
-			slices.Contains([]string{"node.maxmemory", "node.cpu_limit"}, p.Settings[0].Path) {
-		// not free
+	isManaged := hardware != nil && hardware.Provider != catalog.Custom
+	fixed := scenario.Tag(p.Settings[0].Path, "fixed")
+	if isManaged && fixed != "" || c.settings.Billing.Node.Known() && fixed == "by price" {
 		return false
 	}
 	return p.Assumption == "" && !slices.ContainsFunc(c.mitigations, func(m step) bool { return m.name == p.Name }) &&
 		!slices.ContainsFunc(p.Settings, func(s advice.Setting) bool {
 			resizes := s.Path == capacity.Primaries && isSharded(&c.settings.Cluster) || s.Path == "node.type"
-			return resizes || s.Path == "cluster.slots" && s.Value() != `""` || strings.HasPrefix(s.Path, "event.")
+			movesSlots := s.Path == "cluster.slots" && s.Value() != `""`
+			return resizes || movesSlots || scenario.Takes(s.Path) == result.TakesEvent
 		})
 }
 

@@ -21,17 +21,17 @@ import (
 // Settings holds everything that defines a run except its seed: the scenario's tables
 // with a strategy's patch and all defaults applied.
 type Settings struct {
-	Duration  time.Duration  `toml:"duration" common:"true" default:"10s" range:"above 0" about:"simulated time to measure; duration and warmup together may not exceed 240h"`
-	Warmup    time.Duration  `toml:"warmup" common:"true" default:"1s" about:"simulated time to run before measurement starts"`
-	Cluster   Cluster        `toml:"cluster"`
-	Node      Node           `toml:"node"`
-	Network   network.Config `toml:"network"`
-	Client    client.Config  `toml:"client"`
-	Proxy     proxy.Config   `toml:"proxy"`
-	Origin    cache.Origin   `toml:"origin"`
-	Workloads []Workload     `toml:"workload"` // in file order
+	Duration  time.Duration  `toml:"duration" takes:"measurement" common:"true" default:"10s" range:"above 0" about:"simulated time to measure; duration and warmup together may not exceed 240h"`
+	Warmup    time.Duration  `toml:"warmup" takes:"measurement" common:"true" default:"1s" about:"simulated time to run before measurement starts"`
+	Cluster   Cluster        `toml:"cluster" takes:"deployment"`
+	Node      Node           `toml:"node" grid:"false" takes:"deployment"`
+	Network   network.Config `toml:"network" takes:"environment"`
+	Client    client.Config  `toml:"client" takes:"client"`
+	Proxy     proxy.Config   `toml:"proxy" takes:"deployment"`
+	Origin    cache.Origin   `toml:"origin" takes:"environment"`
+	Workloads []Workload     `toml:"workload" takes:"application"` // in file order
 
-	Events []fault.Event `toml:"event"` // in file order
+	Events []fault.Event `toml:"event" takes:"event"` // in file order
 
 	// AbandonWarmup excludes the requests that were sent in the warm-up from the results. It is for
 	// runs that measure the state after a failure, and cannot be set in a file.
@@ -59,14 +59,14 @@ type Cluster struct {
 	Kind         Kind   `toml:"kind" default:"cluster" list:"clusters" about:"deployment type; see simulate list clusters"`
 	Distribution string `toml:"distribution" default:"ketama" choices:"ketama, modula" about:"client-sharded: hashing scheme with which clients assign keys to servers"`
 
-	Version   string   `toml:"version" common:"true" default:"redis-7.2" list:"versions" about:"Redis or Valkey version to simulate"`
+	Version   string   `toml:"version" grid:"false" common:"true" default:"redis-7.2" list:"versions" about:"Redis or Valkey version to simulate"`
 	Primaries int      `toml:"primaries" common:"true" default:"3" range:"1 to 1000" also:"nodes, shards, masters" about:"number of primaries"`
 	Replicas  Replicas `toml:"replicas" common:"true" range:"0 to 10" also:"replicas_per_shard" about:"replicas per primary, or a list with a count for each primary, such as [1, 1, 2]"`
 	Slots     Slots    `toml:"slots" about:"hash slots of each primary, such as [\"0-99, 5461-16383\", \"100-5460\", \"none\"]; divided evenly by default"`
 	Gossip    bool     `toml:"gossip" default:"true" also:"bus, failover" about:"whether nodes run the cluster bus and fail over; if false, replicas are always in sync and are never promoted"`
 	Machines  int      `toml:"machines" range:"0 to 10000" also:"hosts" about:"number of machines that the nodes share; 0 gives each node its own"`
 	Zones     int      `toml:"zones" common:"true" range:"0 to 250" about:"number of availability zones that the machines are spread across; 0 means a single zone"`
-	Cores     int      `toml:"cores" range:"0 to 1024" also:"cpu, cpus" about:"cores per machine (per node unless machines is set), shared by main threads, I/O threads and fork children; 0 means no limit"`
+	Cores     int      `toml:"cores" takes:"hardware" fixed:"by service" range:"0 to 1024" also:"cpu, cpus" about:"cores per machine (per node unless machines is set), shared by main threads, I/O threads and fork children; 0 means no limit"`
 
 	Placement []fault.PlacementOverride `toml:"placement" about:"assigns specific nodes to machines or zones, such as { \"primaries 0 to 2\" = \"zone 1\" }"`
 	gossip.Config

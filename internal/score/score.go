@@ -18,7 +18,7 @@
 //  5. A lack of headroom. A fix is marginal if a resource is more than 85% utilized, or if a metric is
 //     within 10% of its SLO.
 //  6. Hiding the cause, so that operations still queue up at times, or wait for a second or more.
-//  7. Money: the price if it is known, and otherwise more machines, threads or hardware.
+//  7. Money: the price if it is known, and otherwise more machines or threads, or better hardware.
 //  8. Concessions, which count one each: changing the application, stale reads, extra commands or
 //     keys, and leaving the cause in place.
 //  9. Savings.
@@ -225,14 +225,15 @@ func (c comparison) costs() [numCosts]int {
 	if priced {
 		spending = s.Cost.PricePerMonth / was.PricePerMonth
 	}
-	if c.changes(hardwareSettings) && !(priced && c.changes([]string{"node.type"})) {
+	priceCoversHardware := priced && c.changes("node.type")
+	if s.Hardware.Exceeds(c.ref.Hardware) && !priceCoversHardware {
 		spending *= 1.5
 	}
 	if has(result.IOThreads, result.ClientProcesses) {
 		spending *= 1.25
 	}
 
-	concessions := count(c.changes(applicationSettings), s.Cost.StaleRate > max(negligible, noticeable*was.StaleRate),
+	concessions := count(c.takes(result.TakesApplication), s.Cost.StaleRate > max(negligible, noticeable*was.StaleRate),
 		has(result.CommandsPerOperation, result.CommandsPerRead, result.CommandsPerWrite, result.StoredKeys),
 		c.keepsCause())
 	hides := c.keepsCause() && (s.Latency.Max >= TooLate || isCongested(s))
@@ -247,13 +248,3 @@ func (c comparison) keepsCause() bool {
 	cause := c.ref.Cause()
 	return cause != nil && c.s.Diagnostic(result.Suspicious, cause.Rule) != nil
 }
-
-// Prefixes of the settings that take better hardware, and of those that take a change to the
-// application's code.
-var (
-	hardwareSettings = []string{
-		"node.type", "node.maxmemory.", "node.fsync_latency", "node.costs.speed", "cluster.cores", "node.cpu_limit",
-		"network.node_bandwidth", "origin.concurrency",
-	}
-	applicationSettings = []string{"workload.", "client.cache.", "origin.warm", "origin.lock_ttl", "origin.jitter"}
-)

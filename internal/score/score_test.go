@@ -10,7 +10,8 @@ import (
 // healthy returns a strategy that serves all of 100k ops/s, after applying the changes to it.
 func healthy(name string, changes ...func(*result.Strategy)) result.Strategy {
 	s := result.Strategy{Name: name, Seeds: 1, Offered: 100_000, Throughput: result.One(100_000),
-		Nodes: []result.Node{{Utilization: 0.3}}, Cost: result.Cost{Machines: 3},
+		Hardware: result.Hardware{"node.maxmemory": 8e9},
+		Nodes:    []result.Node{{Utilization: 0.3}}, Cost: result.Cost{Machines: 3},
 		Workloads: []result.Workload{{Name: "w", Offered: 100_000, Throughput: 100_000, Work: 100_000}}}
 	s.Latency.P99 = result.One(216)
 	for _, change := range changes {
@@ -56,8 +57,15 @@ func busy(utilization float64) change {
 	}
 }
 
-func sets(path string) change {
-	return func(s *result.Strategy) { s.Changes = map[string]any{path: 1} }
+func sets(path string, takes result.Means) change {
+	return func(s *result.Strategy) {
+		s.Changes = map[string]any{path: 1}
+		s.Takes = map[string]result.Means{path: takes}
+	}
+}
+
+func memory(gb float64) change {
+	return func(s *result.Strategy) { s.Hardware = result.Hardware{"node.maxmemory": gb * 1e9} }
 }
 
 func unfinished(s *result.Strategy) { s.Diagnosis.Untested = []string{"move"} }
@@ -138,6 +146,7 @@ func TestOutcome(t *testing.T) {
 		"different fault": {failing, changes{killedAt(5)}, result.NotComparable},
 		"fault in the warm-up": {changes{killedAt(5)}, changes{killedAt(5), func(s *result.Strategy) {
 			s.Changes["warmup"] = "8s"
+			s.Takes = map[string]result.Means{"warmup": result.TakesMeasurement}
 		}}, result.NotComparable},
 		"finishes what the reference does not": {append(hot, unfinished), nil, result.Works},
 		"solved so far":                        {append(hot, unfinished), changes{unfinished}, result.NotTested},
@@ -174,10 +183,10 @@ func TestRank(t *testing.T) {
 	stale := func(s *result.Strategy) { s.Cost.StaleRate = 0.1 }
 	order := []result.Strategy{
 		healthy("one setting"),
-		healthy("code", sets("workload.w.shards")),
-		healthy("code and stale reads", sets("client.cache.entries"), stale),
+		healthy("code", sets("workload.w.shards", result.TakesApplication)),
+		healthy("code and stale reads", sets("client.cache.entries", result.TakesApplication), stale),
 		healthy("threads", func(s *result.Strategy) { s.Cost.IOThreads = 3 }),
-		healthy("larger nodes", sets("node.maxmemory")),
+		healthy("larger nodes", memory(16)),
 		healthy("twice the machines", func(s *result.Strategy) { s.Cost.Machines = 6 }),
 		healthy("marginal", busy(0.88)),
 		healthy("buffered writes", func(s *result.Strategy) { s.Cost.Buffered = 1000 }),

@@ -34,7 +34,7 @@ func tradeOffs(s, ref *result.Strategy) []result.TradeOff {
 	if ref.Cost.StoredKeys > 0 && !lost && !hasQueues {
 		add(result.StoredKeys, ifHigher(s.Cost.StoredKeys/ref.Cost.StoredKeys, 1))
 	}
-	if was := primaryMemory(ref); was > 0 && (comparison{s: s, ref: ref}).changes([]string{"node.maxmemory"}) {
+	if was := primaryMemory(ref); was > 0 && (comparison{s: s, ref: ref}).changes("node.maxmemory") {
 		add(result.Memory, ifHigher(primaryMemory(s)/was, 1))
 	}
 	add(result.LocalCache, s.Cost.CachedBytes)

@@ -1,7 +1,6 @@
 package score
 
 import (
-	"fmt"
 	"iter"
 	"math"
 	"slices"
@@ -45,7 +44,7 @@ func (c comparison) shortfall() (worst result.Shortfall) {
 		samples := min(was.Work, was.Throughput) * c.r.Duration
 		noise := min(0.5, standardErrors/math.Sqrt(samples))
 		done := demand(w) / demand(was)
-		if w.Offered > 0 && was.Offered > 0 && c.changes([]string{"workload." + w.Name + ".over."}) {
+		if w.Offered > 0 && was.Offered > 0 && c.changes("workload."+w.Name+".over") {
 			done *= was.Offered / w.Offered // The run ends in the middle of a burst that has been spread out.
 		}
 		if done < 1-tolerance-noise && (worst.Workload == "" || done < worst.Share) && w.Throughput > 0 {
@@ -59,9 +58,7 @@ func (c comparison) shortfall() (worst result.Shortfall) {
 // closed-loop workers.
 func haveSameLoad(a, b *result.Strategy) bool {
 	return math.Abs(a.Offered-b.Offered) <= loadTolerance*max(a.Offered, b.Offered) &&
-		!differ(a, b, func(path string) bool {
-			return strings.HasPrefix(path, "workload.") && strings.HasSuffix(path, ".workers")
-		})
+		!comparison{s: a, ref: b}.takes(result.TakesWorkers)
 }
 
 // windowDiffers reports whether the scenario has events and s measures a different time
@@ -69,7 +66,7 @@ func haveSameLoad(a, b *result.Strategy) bool {
 // rate without fixing anything.
 func windowDiffers(s, ref *result.Strategy) bool {
 	return !s.Idle && ref.Control != nil && len(ref.Control.Marks) > 0 &&
-		comparison{s: s, ref: ref}.changes([]string{"warmup", "duration"})
+		comparison{s: s, ref: ref}.takes(result.TakesMeasurement)
 }
 
 // faultsDiffer reports whether a and b have different settings for an event that injects
@@ -77,26 +74,18 @@ func windowDiffers(s, ref *result.Strategy) bool {
 func faultsDiffer(a, b *result.Strategy) bool {
 	events := slices.Concat(a.Accounting.Events, b.Accounting.Events)
 	return slices.ContainsFunc(events, func(e result.EventRecord) bool {
-		return e.Trigger.IsFault && comparison{s: a, ref: b}.changes([]string{"event." + e.Event + "."})
+		return e.Trigger.IsFault && comparison{s: a, ref: b}.changes("event."+e.Event)
 	})
 }
 
-// changes reports whether the strategy and its reference differ in a setting whose path, followed
-// by a dot, has one of the given prefixes.
-func (c comparison) changes(prefixes []string) bool {
-	return differ(c.s, c.ref, func(path string) bool {
-		return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(path+".", prefix) })
+// changes reports whether the strategy and its reference differ in the setting or table at path.
+func (c comparison) changes(path string) bool {
+	return c.s.DiffersFrom(c.ref, func(changed string, _ result.Means) bool {
+		return strings.HasPrefix(changed+".", path+".")
 	})
 }
 
-// differ reports whether a and b disagree on a setting whose path matches.
-func differ(a, b *result.Strategy, matches func(path string) bool) bool {
-	for _, changes := range []map[string]any{a.Changes, b.Changes} {
-		for path := range changes {
-			if matches(path) && fmt.Sprint(a.Changes[path]) != fmt.Sprint(b.Changes[path]) {
-				return true
-			}
-		}
-	}
-	return false
+// takes reports whether the strategy and its reference differ in a setting that takes the given means.
+func (c comparison) takes(means result.Means) bool {
+	return c.s.DiffersFrom(c.ref, func(_ string, takes result.Means) bool { return takes == means })
 }

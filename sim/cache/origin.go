@@ -12,19 +12,19 @@ import (
 // cluster, the process loads the value from the database, returns it to the
 // application and writes it back to the cluster with a TTL.
 type Origin struct {
-	Concurrency int              `toml:"concurrency" range:"0 to 10000" about:"number of queries that the database behind the cache runs concurrently; 0 means there is no database"`
+	Concurrency int              `toml:"concurrency" takes:"hardware" range:"0 to 10000" about:"number of queries that the database behind the cache runs concurrently; 0 means there is no database"`
 	QueryTime   sim.Distribution `toml:"query_time" default:"5ms" about:"time that the database takes to load one value; can be a distribution"`
 	Latency     sim.Distribution `toml:"latency" default:"100us" about:"one-way latency between client processes and the database; can be a distribution"`
 
-	TTL    sim.Distribution `toml:"ttl" default:"0s" bare:"s" about:"TTL of the values that clients load from the database into the cluster; 0 means no expiry; can be a distribution"`
-	Jitter float64          `toml:"jitter" unit:"share" range:"0 to 1" about:"random variation of the TTL, as a fraction of the TTL"`
+	TTL    sim.Distribution `toml:"ttl" takes:"application" default:"0s" bare:"s" about:"TTL of the values that clients load from the database into the cluster; 0 means no expiry; can be a distribution"`
+	Jitter float64          `toml:"jitter" takes:"application" unit:"share" range:"0 to 1" about:"random variation of the TTL, as a fraction of the TTL"`
 
-	Warm     bool          `toml:"warm" default:"true" about:"start with all values already in the cluster, each with a random part of its TTL remaining"`
+	Warm     bool          `toml:"warm" takes:"application" default:"true" about:"start with all values already in the cluster, each with a random part of its TTL remaining"`
 	FillTime time.Duration `toml:"fill_time" about:"with warm, TTLs start at random times within this period from the start of the run; 0 models a long-running cache"`
 
-	LockTTL      time.Duration `toml:"lock_ttl" bare:"ms" about:"TTL of the stampede lock (SET NX PX) that a process takes before it queries the database; 0 disables locking"`
-	PollInterval time.Duration `toml:"poll_interval" default:"50ms" about:"how often processes that did not get the lock check whether the value has arrived"`
-	Recheck      bool          `toml:"recheck" about:"after taking the lock, check the cluster again before querying the database"`
+	LockTTL      time.Duration `toml:"lock_ttl" takes:"application" bare:"ms" about:"TTL of the stampede lock (SET NX PX) that a process takes before it queries the database; 0 disables locking"`
+	PollInterval time.Duration `toml:"poll_interval" takes:"application" default:"50ms" about:"how often processes that did not get the lock check whether the value has arrived"`
+	Recheck      bool          `toml:"recheck" takes:"application" about:"after taking the lock, check the cluster again before querying the database"`
 }
 
 // Enabled reports whether a database is configured.

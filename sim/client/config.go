@@ -29,7 +29,7 @@ type Config struct {
 	CPUPerCommand  sim.Distribution `toml:"cpu_per_command" toml-proxy:"-" about:"client CPU time to send a command and read its reply; can be a distribution"`
 	CPUPerValue    time.Duration    `toml:"cpu_per_value" toml-proxy:"-" about:"client CPU time to encode or decode one value, or one element when a whole collection is read"`
 	CPUPerSlotMap  time.Duration    `toml:"cpu_per_slot_map" toml-proxy:"-" about:"client CPU time to parse a slot map"`
-	Cores          int              `toml:"cores" default:"1" range:"1 to 1024" toml-proxy:"-" about:"CPU cores per process"`
+	Cores          int              `toml:"cores" takes:"hardware" default:"1" range:"1 to 1024" toml-proxy:"-" about:"CPU cores per process"`
 
 	Retries         int           `toml:"retries" common:"true" range:"0 to 1000" about:"maximum number of times that a failed command is retried"`
 	RetryOn         []string      `toml:"retry_on" list:"errors" about:"errors that trigger a retry, such as [\"TIMEOUT\"]; by default, all except TIMEOUT and POOL"`
@@ -68,7 +68,7 @@ type Config struct {
 	Zones []int `toml:"zones" toml-proxy:"-" about:"availability zones assigned to the processes round-robin, such as [0, 1]; by default all are in zone 0"`
 
 	Pool    Pool          `toml:"pool" toml-proxy:"-"`
-	Cache   cache.Config  `toml:"cache"`
+	Cache   cache.Config  `toml:"cache" takes:"application" takes-proxy:"deployment"`
 	Sampler cache.Sampler `toml:"sampler"`
 }
 

@@ -19,7 +19,7 @@ import (
 // overrides for it. A nil field keeps the value from the profile.
 type Spec struct {
 	Profile          string                      `toml:"profile" common:"true" default:"network" list:"profiles" about:"cost profile that supplies the default CPU times; node.costs = \"round-100k\" is shorthand for this setting"`
-	Speed            *float64                    `toml:"speed" range:"0.001 to 1000" about:"core speed relative to the machine on which the CPU times were measured; 2 halves all CPU times"`
+	Speed            *float64                    `toml:"speed" takes:"hardware" range:"0.001 to 1000" about:"core speed relative to the machine on which the CPU times were measured; 2 halves all CPU times"`
 	IOSpeedup        *float64                    `toml:"io_speedup" range:"0.01 to 100" about:"factor by which socket reads and writes cost the main thread less, as with ElastiCache's enhanced I/O; 2 halves their CPU time"`
 	EventLoop        *time.Duration              `toml:"event_loop" about:"CPU time per event loop cycle"`
 	WakeUp           *float64                    `toml:"wake_up" range:"0 to 100" about:"added CPU time after a long sleep, when CPU caches are cold, as a multiple of event_loop plus connection"`

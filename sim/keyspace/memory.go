@@ -11,10 +11,10 @@ import (
 
 // Memory holds the memory limit and eviction settings, named as in redis.conf.
 type Memory struct {
-	Maxmemory        int64  `toml:"maxmemory" common:"true" unit:"bytes" range:"0 or 1KiB to 1024TiB" also:"memory" about:"memory limit for keys and output buffers; 0 means no limit (maxmemory)"`
-	MaxmemoryPolicy  string `toml:"maxmemory_policy" common:"true" default:"noeviction" list:"policies" about:"which keys to evict when memory is full; with noeviction, writes fail instead (maxmemory-policy)"`
-	MaxmemorySamples int    `toml:"maxmemory_samples" default:"5" range:"1 to 64" about:"number of keys sampled for each eviction (maxmemory-samples)"`
-	EvictionTenacity int    `toml:"maxmemory_eviction_tenacity" default:"10" range:"0 to 100" about:"higher values let eviction delay commands for longer; 100 means no limit; since Redis 6.2 (maxmemory-eviction-tenacity)"`
+	Maxmemory        int64  `toml:"maxmemory" grid:"true" takes:"hardware" fixed:"by price" common:"true" unit:"bytes" range:"0 or 1KiB to 1024TiB" also:"memory" about:"memory limit for keys and output buffers; 0 means no limit (maxmemory)"`
+	MaxmemoryPolicy  string `toml:"maxmemory_policy" grid:"true" common:"true" default:"noeviction" list:"policies" about:"which keys to evict when memory is full; with noeviction, writes fail instead (maxmemory-policy)"`
+	MaxmemorySamples int    `toml:"maxmemory_samples" grid:"true" default:"5" range:"1 to 64" about:"number of keys sampled for each eviction (maxmemory-samples)"`
+	EvictionTenacity int    `toml:"maxmemory_eviction_tenacity" grid:"true" default:"10" range:"0 to 100" about:"higher values let eviction delay commands for longer; 100 means no limit; since Redis 6.2 (maxmemory-eviction-tenacity)"`
 	LazyEviction     *bool  `toml:"lazyfree_lazy_eviction" about:"free evicted collections in a background thread; the default depends on the version (lazyfree-lazy-eviction)"`
 	LazyDel          *bool  `toml:"lazyfree_lazy_user_del" about:"make DEL behave like UNLINK; the default depends on the version (lazyfree-lazy-user-del)"`
 	LazyFlush        *bool  `toml:"lazyfree_lazy_user_flush" about:"make FLUSHALL behave like FLUSHALL ASYNC; the default depends on the version (lazyfree-lazy-user-flush)"`

@@ -19,12 +19,12 @@ import (
 // Config holds the settings of a server process. The about tag of each field describes
 // it and, where there is one, names the corresponding redis.conf directive.
 type Config struct {
-	Costs              cost.Spec        `toml:"costs" about:"CPU cost model: a profile name, or a table of the settings below"`
-	ReplicationLag     sim.Distribution `toml:"replication_lag" about:"replication delay in addition to the network latency; can be a distribution"`
+	Costs              cost.Spec        `toml:"costs" takes:"environment" about:"CPU cost model: a profile name, or a table of the settings below"`
+	ReplicationLag     sim.Distribution `toml:"replication_lag" takes:"environment" about:"replication delay in addition to the network latency; can be a distribution"`
 	MaxWritePerCycle   int64            `toml:"max_write_per_cycle" default:"64KiB" unit:"bytes" about:"maximum bytes written to one connection per event loop cycle; 0 means no limit (NET_MAX_WRITES_PER_EVENT)"`
-	Maxclients         int              `toml:"maxclients" range:"0 to 1000000" about:"client connection limit; 0 means 10000, but open-loop load without client.connections then waits instead of failing (maxclients)"`
+	Maxclients         int              `toml:"maxclients" fixed:"by service" range:"0 to 1000000" about:"client connection limit; 0 means 10000, but open-loop load without client.connections then waits instead of failing (maxclients)"`
 	MaxConnsPerCycle   int              `toml:"max_connections_per_cycle" range:"0 to 1000000" about:"maximum connections served per event loop cycle; 0 means the size of the event loop's table, maxclients + 128"`
-	IOThreads          int              `toml:"io_threads" common:"true" default:"1" range:"1 to 256" also:"threads" about:"number of I/O threads, including the main thread; since Redis 6.0 (io-threads)"`
+	IOThreads          int              `toml:"io_threads" fixed:"by service" common:"true" default:"1" range:"1 to 256" also:"threads" about:"number of I/O threads, including the main thread; since Redis 6.0 (io-threads)"`
 	IOThreadsDoReads   bool             `toml:"io_threads_do_reads" about:"Redis 6 and 7: use I/O threads for reads as well as writes (io-threads-do-reads)"`
 	PrefetchBatchMax   int              `toml:"prefetch_batch_max_size" default:"16" range:"0 to 128" about:"maximum keys prefetched together when I/O threads are enabled; since Redis 8 and Valkey 8 (prefetch-batch-max-size)"`
 	TLS                bool             `toml:"tls" also:"ssl, encryption" about:"use TLS for clients, replication and the cluster bus (tls-port, tls-replication, tls-cluster)"`
@@ -46,12 +46,12 @@ type Replication struct {
 	replication.Config
 	ReplicaLazyFlush *bool `toml:"replica_lazy_flush" about:"free a replica's old data in a background thread; the default depends on the version (replica-lazy-flush)"`
 
-	ExtraData    int64            `toml:"extra_data" unit:"bytes" about:"bytes of data on each primary in addition to the workloads' keys; this data is never evicted"`
-	ForkStall    sim.Distribution `toml:"fork_stall" about:"how long a fork blocks the node; 0 derives it from fork_per_gib; can be a distribution"`
-	ForkPerGiB   sim.Distribution `toml:"fork_per_gib" default:"10ms" about:"how long a fork blocks the node per GiB of data; can be a distribution"`
-	SnapshotRate int64            `toml:"snapshot_rate" default:"200MiB/s" unit:"bytes/s" about:"rate at which a snapshot is written; 0 means no limit"`
-	LoadRate     int64            `toml:"load_rate" default:"250MiB/s" unit:"bytes/s" about:"rate at which a replica loads a snapshot; 0 means no limit"`
-	FlushRate    int64            `toml:"flush_rate" default:"2GiB/s" unit:"bytes/s" about:"rate at which a node frees its data for FLUSHALL or before loading a snapshot, in addition to a CPU time per key; 0 means no limit"`
+	ExtraData    int64            `toml:"extra_data" takes:"environment" unit:"bytes" about:"bytes of data on each primary in addition to the workloads' keys; this data is never evicted"`
+	ForkStall    sim.Distribution `toml:"fork_stall" takes:"environment" about:"how long a fork blocks the node; 0 derives it from fork_per_gib; can be a distribution"`
+	ForkPerGiB   sim.Distribution `toml:"fork_per_gib" takes:"environment" default:"10ms" about:"how long a fork blocks the node per GiB of data; can be a distribution"`
+	SnapshotRate int64            `toml:"snapshot_rate" takes:"environment" default:"200MiB/s" unit:"bytes/s" about:"rate at which a snapshot is written; 0 means no limit"`
+	LoadRate     int64            `toml:"load_rate" takes:"environment" default:"250MiB/s" unit:"bytes/s" about:"rate at which a replica loads a snapshot; 0 means no limit"`
+	FlushRate    int64            `toml:"flush_rate" takes:"environment" default:"2GiB/s" unit:"bytes/s" about:"rate at which a node frees its data for FLUSHALL or before loading a snapshot, in addition to a CPU time per key; 0 means no limit"`
 
 	migration.AtomicConfig
 }
@@ -75,7 +75,7 @@ type Persistence struct {
 	NoFsyncOnRewrite  bool             `toml:"no_appendfsync_on_rewrite" about:"do not sync the AOF while a snapshot is being written (no-appendfsync-on-rewrite)"`
 	RewritePercentage int              `toml:"auto_aof_rewrite_percentage" default:"100" range:"0 to 1000000" about:"percentage of AOF growth that triggers a rewrite; 0 disables automatic rewrites (auto-aof-rewrite-percentage)"`
 	RewriteMinSize    int64            `toml:"auto_aof_rewrite_min_size" default:"64MiB" unit:"bytes" about:"minimum AOF size for an automatic rewrite (auto-aof-rewrite-min-size)"`
-	FsyncLatency      sim.Distribution `toml:"fsync_latency" default:"1ms" also:"disk" about:"time that the disk takes for one fsync; can be a distribution"`
+	FsyncLatency      sim.Distribution `toml:"fsync_latency" takes:"hardware" default:"1ms" also:"disk" about:"time that the disk takes for one fsync; can be a distribution"`
 }
 
 // Durability ranks the settings by how well they protect writes from a power failure: 0 for no

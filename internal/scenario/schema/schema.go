@@ -11,6 +11,12 @@
 //	list     "simulate list" topic that provides the valid values
 //	also     synonyms, used to suggest the setting for an unknown name
 //	common   "true" if most users need the setting, so that short lists include it
+//	takes    what it takes to change the setting: a value of result.Means. A setting without
+//	         this tag inherits it from its table, except that "hardware" must be its own. A
+//	         hardware setting is a size, a speed or a latency, and 0 means no limit
+//	fixed    "by service" if a managed service derives the setting from the node type, and
+//	         "by price" if, in addition, the price of any node holds only for the given value
+//	grid     "false" if advice for a data grid must not change the setting; inherited like takes
 //	about    one-line description; short lists show only the part before the first ";"
 //
 // A suffixed tag overrides the plain one in a specific context. For example,

@@ -1,0 +1,83 @@
+package scenario
+
+import (
+	"cmp"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"hotslot/internal/scenario/schema"
+	"hotslot/result"
+	"hotslot/sim"
+)
+
+// Tag returns the named struct tag of the setting at path, such as "workload.cart.steps[0].rate".
+// A setting without the tag inherits it from the closest table around it. Tag returns "" if none
+// has it. Package schema lists the tags.
+func Tag(path, tag string) (value string) {
+	table, name := reflect.TypeFor[Settings](), ""
+	for keys := strings.Split(path, "."); len(keys) > 0 && table.Kind() == reflect.Struct; keys = keys[1:] {
+		key, _, isElement := strings.Cut(keys[0], "[")
+		settings := schema.Settings(table, name)
+		i := slices.IndexFunc(settings, func(s schema.Setting) bool { return s.Key == key })
+		if i < 0 {
+			break
+		}
+		value = cmp.Or(settings[i].Tag(tag), value)
+		table, name = settings[i].Field.Type, key
+		if table.Kind() == reflect.Slice && !isElement && len(keys) > 1 {
+			keys = keys[1:] // the name of a workload or an event
+		}
+		if table.Kind() == reflect.Slice || table.Kind() == reflect.Pointer {
+			table = table.Elem()
+		}
+	}
+	return value
+}
+
+// Takes returns what it takes to change the setting at path.
+func Takes(path string) result.Means { return result.Means(Tag(path, "takes")) }
+
+// RecordChanges stores a strategy's changes in its result, along with what each of them takes and
+// the hardware that they lead to. The changes must already have been applied to s.
+func (s *Settings) RecordChanges(in *result.Strategy, changes map[string]any) {
+	in.Changes = changes
+	in.Takes = map[string]result.Means{}
+	for path := range changes {
+		in.Takes[path] = Takes(path)
+	}
+	in.Hardware = result.Hardware{}
+	addHardware(in.Hardware, reflect.ValueOf(*s), "", "")
+}
+
+// addHardware adds the limited resources in the named table at path to h.
+func addHardware(h result.Hardware, table reflect.Value, path, name string) {
+	for _, s := range schema.Settings(table.Type(), name) {
+		field := table.FieldByIndex(s.Field.Index)
+		switch {
+		case schema.IsTable(field.Type()):
+			addHardware(h, field, joinPath(path, s.Key), s.Key)
+		case result.Means(s.Tag("takes")) == result.TakesHardware && amountOf(field) > 0:
+			h[joinPath(path, s.Key)] = amountOf(field)
+		}
+	}
+}
+
+// amountOf returns the size or speed that a hardware setting stands for, or 0 if there is no limit.
+// It also returns 0 for a node type, which has already been applied to the other settings.
+func amountOf(setting reflect.Value) float64 {
+	switch v := setting.Interface().(type) {
+	case int, int64:
+		return float64(setting.Int())
+	case float64:
+		return v
+	case *float64: // a factor
+		return *cmp.Or(v, new(1.0))
+	case sim.Distribution: // the time of one operation
+		if v.Mean() > 0 {
+			return float64(time.Second) / float64(v.Mean())
+		}
+	}
+	return 0
+}

@@ -1,0 +1,52 @@
+package result
+
+import "reflect"
+
+// A Means says what it takes to change a setting in a real deployment.
+type Means string
+
+// Values of Means.
+const (
+	// TakesHardware is for the size and speed of a machine. More of either costs money.
+	TakesHardware Means = "hardware"
+	// TakesDeployment is for the number, layout and configuration of servers and proxies.
+	TakesDeployment Means = "deployment"
+	// TakesClient is for the choice and configuration of the client library.
+	TakesClient Means = "client"
+	// TakesApplication is for settings that take a change to the application's code.
+	TakesApplication Means = "application"
+	// TakesWorkers is for the number of closed-loop workers, which determines their load.
+	TakesWorkers Means = "workers"
+	// TakesEnvironment is for facts that an operator cannot choose, such as the network latency.
+	TakesEnvironment Means = "environment"
+	// TakesEvent is for the faults and operations that happen during a run.
+	TakesEvent Means = "event"
+	// TakesMeasurement is for the part of a run that is measured.
+	TakesMeasurement Means = "measurement"
+)
+
+// DiffersFrom reports whether s and other disagree on a setting for which matches returns true.
+func (s *Strategy) DiffersFrom(other *Strategy, matches func(path string, takes Means) bool) bool {
+	for _, changed := range []*Strategy{s, other} {
+		for path := range changed.Changes {
+			if matches(path, changed.Takes[path]) && !reflect.DeepEqual(s.Changes[path], other.Changes[path]) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// Hardware holds the size or speed of each resource of the machines, by the path of its setting.
+// More is always better. A resource without a limit has no entry.
+type Hardware map[string]float64
+
+// Exceeds reports whether h has more of any resource than other.
+func (h Hardware) Exceeds(other Hardware) bool {
+	for path, limit := range other {
+		if amount, isLimited := h[path]; !isLimited || amount > limit {
+			return true
+		}
+	}
+	return false
+}
