@@ -227,7 +227,7 @@ func formatMean(metric, unit string, m result.Mean) string {
 // metricUnit returns the display unit for a metric. Throughput and offered load are shown
 // in ops/s, and other rates as plain events per second.
 func metricUnit(metric, unit string) text.Unit {
-	if unit == "/s" && (strings.HasPrefix(metric, "throughput") || strings.HasPrefix(metric, "offered")) {
+	if metric == "throughput" || metric == "offered_load" {
 		return text.Rate
 	}
 	return text.UnitOf(unit)

@@ -248,14 +248,18 @@ func migrationDuration(m result.Migration) string {
 	return fmt.Sprintf("%s (%d of %d seeds)", text.Micros.Mean(m.Duration), m.SeedsCompleted, m.Seeds)
 }
 
-// coveredMetrics lists the prefixes of metrics that the report already shows, so that
+// coveredMetrics lists metrics that the report already shows, so that
 // they need no extra column.
 var coveredMetrics = []string{
-	"throughput", "offered_load", "overloaded", "p50", "p9", "mean", "max", "errors", "unanswered",
-	"node.utilization", "outage", "migration", "lost_writes", "stale", "commands_per", "machines", "stored_keys",
-	"evicted_keys", "cache.bytes", "cache.hit_rate", "invalidations", "origin.rate", "findings", "crossslot",
-	"failover.",
-	"queue.", "consumers.",
+	"throughput", "offered_load", "commands_per_op", "commands_per_read", "commands_per_write", "machines",
+	"stored_keys", "lost_writes", "evicted_keys", "cache.bytes", "cache.hit_rate", "invalidations", "origin.rate",
+	"crossslot.count", "outage.longest", "outage.slots", "outage.slot_seconds", "failover.recovered",
+}
+
+// coveredTopics is like coveredMetrics for all metrics about a topic.
+var coveredTopics = []result.Topic{
+	result.AboutLatency, result.AboutErrors, result.AboutOverload, result.AboutNodeCPU,
+	result.AboutFailover, result.AboutMigration, result.AboutStaleness, result.AboutDiagnosis, result.AboutQueues,
 }
 
 // maxExtraColumns limits the number of columns added for threshold metrics.
@@ -269,8 +273,8 @@ func extraMetrics(r *result.Result) (metrics []string) {
 	var order []string
 	for _, t := range r.Thresholds {
 		m := t.Quantity.Metric
-		if !t.Quantity.IsOverall() || slices.ContainsFunc(coveredMetrics,
-			func(begin string) bool { return strings.HasPrefix(m, begin) }) {
+		isCovered := slices.Contains(coveredMetrics, m) || slices.Contains(coveredTopics, t.Quantity.Topic)
+		if isCovered || !t.Quantity.IsOverall() {
 			continue
 		}
 		if values[m] == nil {

@@ -125,9 +125,12 @@ func (c Condition) bounds() (low, high float64) {
 }
 
 // A Quantity is a metric, optionally restricted to part of the cluster or workload and to
-// a time window.
+// a time window. Topic and IsUtilization follow from the metric.
 type Quantity struct {
 	Metric string `json:"metric"` // as listed by "simulate list metrics"
+	Topic  Topic  `json:"topic,omitzero"`
+	// the metric is the share of a resource's capacity that is in use
+	IsUtilization bool `json:"is_utilization,omitzero"`
 	// for example {"workload": "page-views"} or {"node": "primary 0"}
 	Selector map[string]string `json:"selector,omitempty"`
 	Window   Window            `json:"window,omitzero"`
@@ -150,21 +153,11 @@ func (q Quantity) HasWindow() bool { return q.Window != Window{} }
 func (q Quantity) IsOverall() bool { return len(q.Selector) == 0 && !q.HasWindow() }
 
 // IsOutage reports whether q measures how long an outage or a step of a failover takes.
-func (q Quantity) IsOutage() bool {
-	return strings.HasPrefix(q.Metric, "outage.") || strings.HasPrefix(q.Metric, "failover.") ||
-		q.Metric == "recovery_time"
-}
-
-// IsUtilization reports whether the metric is the share of a resource's capacity that is in use.
-func (q Quantity) IsUtilization() bool {
-	return slices.Contains(strings.Split(q.Metric, "."), "utilization") || q.Metric == "nic.baseline_load.max"
-}
+func (q Quantity) IsOutage() bool { return q.Topic == AboutOutage || q.Topic == AboutFailover }
 
 // IsLatency reports whether the metric is a quantile, the mean or the maximum of the
 // operations' latency.
-func (q Quantity) IsLatency() bool {
-	return slices.Contains([]string{"p50", "p90", "p95", "p99", "p99.9", "p99.99", "mean", "max"}, q.Metric)
-}
+func (q Quantity) IsLatency() bool { return q.Topic == AboutLatency }
 
 // String formats q in threshold syntax.
 func (q Quantity) String() string {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"hotslot/internal/collect"
 	"hotslot/internal/scenario"
 	"hotslot/internal/threshold"
 	"hotslot/reports/text"
@@ -24,7 +25,7 @@ func ForRegression(
 		if !m.WithinTolerance && m.After.Mean > m.Before.Mean {
 			limit := min(near*m.Before.Mean, (m.Before.Mean+m.After.Mean)/2)
 			goals = append(goals, result.Condition{Expr: fmt.Sprint(m.Metric, " <= ", text.UnitOf(m.Unit).Short(limit)),
-				Quantity: result.Quantity{Metric: m.Metric}, Op: result.AtMost, Low: result.Number(limit)})
+				Quantity: collect.QuantityOf(m.Metric), Op: result.AtMost, Low: result.Number(limit)})
 		}
 	}
 	a, err := Find(ctx, func(o scenario.Options) (*scenario.Scenario, error) {

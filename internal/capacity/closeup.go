@@ -107,7 +107,7 @@ func (t *trial) failureBetweenShards(o outcome) *outcome {
 		return &o
 	}
 	for i, l := range o.limits {
-		if l.Verdict == result.Fail && !l.Quantity.IsUtilization() && !l.Quantity.Equal(overloadLimit.Quantity) &&
+		if l.Verdict == result.Fail && !l.Quantity.IsUtilization && !l.Quantity.Equal(overloadLimit.Quantity) &&
 			t.couplesShards() && (hasRoom || !o.overloaded()) {
 
 			o.failedLimit, o.measured = l.Condition, &o.limits[i]

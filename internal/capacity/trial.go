@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"hotslot/internal/collect"
 	"hotslot/internal/diagnosis"
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
@@ -32,7 +33,7 @@ type trial struct {
 // upperBound returns the threshold "metric op limit", where shown is the limit as text.
 func upperBound(metric string, op result.Op, limit float64, shown string) threshold.Threshold {
 	return threshold.Threshold{Condition: result.Condition{Expr: fmt.Sprint(metric, " ", op, " ", shown),
-		Quantity: result.Quantity{Metric: metric}, Op: op, Low: result.Number(limit)}}
+		Quantity: collect.QuantityOf(metric), Op: op, Low: result.Number(limit)}}
 }
 
 // The implicit limits. The first two apply to an open-loop load, and the third to nodes
@@ -261,7 +262,7 @@ func (o *outcome) pressure() float64 {
 	p := 0.0
 	for _, l := range o.limits {
 		if l.Limit > 0 && l.Value > 0 &&
-			(l.Quantity.IsUtilization() || o.outOfMemory() && l.Expr == o.failedLimit.Expr) {
+			(l.Quantity.IsUtilization || o.outOfMemory() && l.Expr == o.failedLimit.Expr) {
 			p = max(p, float64(l.Value/l.Limit))
 		}
 	}

@@ -3,7 +3,6 @@ package collect
 import (
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"hotslot/result"
@@ -24,6 +23,13 @@ type Metric struct {
 	Description      string   // one-line description
 	Group            string   // heading under which lists show the metric
 	Common           bool     // most users need the metric, so short lists include it
+
+	Topic result.Topic // what the metric is about
+	// RisesWithLoad says that the metric worsens as the load increases. An upper bound on it is an SLO.
+	RisesWithLoad bool
+
+	isUtilization bool // the share of a resource's capacity that is in use
+	countsSlots   bool // needs hash slots although its topic does not
 
 	value       func(*query) float64 // value for the measured interval
 	windowValue func(*query) float64 // value for a window; nil if that needs a separate run
@@ -52,6 +58,12 @@ func (m *Metric) IsCumulative() bool { return m.cumulative }
 // denominator is 0.
 func (m *Metric) IsRatio() bool { return m.denominator != nil }
 
+// NeedsSlots reports whether the metric concerns hash slots or their migration, and
+// therefore applies only in cluster mode.
+func (m *Metric) NeedsSlots() bool {
+	return m.Topic == result.AboutSlots || m.Topic == result.AboutMigration || m.countsSlots
+}
+
 // Selector sets shared by several metrics.
 var (
 	byWorkload = []string{"workload"}
@@ -61,7 +73,7 @@ var (
 )
 
 // table defines all metrics, in the order in which "simulate list metrics" prints them.
-var table = slices.Concat(inGroup("Throughput and latency", []Metric{
+var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutThroughput, []Metric{
 	{
 		Name:        "throughput",
 		Common:      true,
@@ -88,6 +100,7 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		Description: "useful work per second: keys and elements read or written, or jobs taken; misses, " +
 			"retries and polls do not count",
 	},
+}), about(result.AboutLatency, []Metric{
 	common(latencyMetric("mean", "mean latency", 1, meanLatency, (*clientstats.Window).Mean)),
 	common(quantileMetric("p50", 0.5, "50th percentile (median) latency")),
 	quantileMetric("p90", 0.9, "90th percentile latency"),
@@ -97,8 +110,8 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 	quantileMetric("p99.99", 0.9999, "99.99th percentile latency"),
 	common(latencyMetric("max", "maximum latency", 1, func(h *clientstats.Histogram) float64 { return micros(h.Max()) },
 		(*clientstats.Window).Max)),
-}), inGroup("Errors and redirections", []Metric{
-	{Name: "errors.rate", Common: true, Unit: Share, Selectors: []string{"kind", "workload"},
+})), inGroup("Errors and redirections", about(result.AboutErrors, []Metric{
+	{Name: "errors.rate", RisesWithLoad: true, Common: true, Unit: Share, Selectors: []string{"kind", "workload"},
 		Description: "share of operations that failed or never completed",
 		value: func(q *query) float64 {
 			return float64(q.ops.failed(q.Selector["kind"])) / float64(q.ops.failed("")+q.ops.latency.Count())
@@ -108,12 +121,14 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 			return float64(q.ops.failedIn(q.from, q.to, q.Selector["kind"])) /
 				float64(q.ops.failedIn(q.from, q.to, "")+w.Count())
 		}},
-	{Name: "errors.count", Common: true, Selectors: []string{"kind", "workload"},
+	{Name: "errors.count", RisesWithLoad: true, Common: true, Selectors: []string{"kind", "workload"},
 		Description: "failed operations, optionally filtered by an error kind such as CLUSTERDOWN",
 		value:       func(q *query) float64 { return float64(q.ops.failed(q.Selector["kind"])) },
 		windowValue: func(q *query) float64 { return float64(q.ops.failedIn(q.from, q.to, q.Selector["kind"])) }},
-	{Name: "unanswered", Selectors: byWorkload, Description: "operations that never completed",
+}), about(result.AboutOverload, []Metric{
+	{Name: "unanswered", RisesWithLoad: true, Selectors: byWorkload, Description: "operations that never completed",
 		value: func(q *query) float64 { return float64(q.ops.Failed[wire.Unanswered]) }},
+}), about(result.AboutRedirects, []Metric{
 	{Name: "crossslot.count", Description: "operations rejected with CROSSSLOT",
 		value: func(q *query) float64 { return float64(q.ops.Failed[wire.CrossSlot]) }},
 	{Name: "moved.count", Common: true, Selectors: byWorkload, Description: "MOVED replies",
@@ -125,37 +140,32 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 	{Name: "tryagain.count", Selectors: byWorkload, Description: "TRYAGAIN replies",
 		value:       func(q *query) float64 { return float64(q.ops.Replies[wire.TryAgain]) },
 		windowValue: func(q *query) float64 { return float64(q.ops.redirects(q.from, q.to).TryAgain) }},
-}), inGroup("Nodes and network", []Metric{
-	{Name: "node.utilization", Unit: Share, Selectors: byNode, RequiredSelector: "node",
-		Description: "a node's main-thread utilization, including time blocked on disk I/O",
-		value:       func(q *query) float64 { return q.nodes.utilization(q.node) }},
+})), inGroup("Nodes and network", about(result.AboutNodeCPU, []Metric{
 	{
-		Name:        "node.utilization.max",
-		Common:      true,
-		Unit:        Share,
-		Description: "main-thread utilization of the busiest primary",
-		value:       func(q *query) float64 { return largest(q.owners.eachPrimary(q.nodes.utilization)) },
+		Name:             "node.utilization",
+		RisesWithLoad:    true,
+		isUtilization:    true,
+		Unit:             Share,
+		Selectors:        byNode,
+		RequiredSelector: "node",
+		Description:      "a node's main-thread utilization, including time blocked on disk I/O",
+		value:            func(q *query) float64 { return q.nodes.utilization(q.node) },
 	},
-	{
-		Name:        "node.utilization.mean",
-		Common:      true,
-		Unit:        Share,
-		Description: "mean main-thread utilization across primaries",
-		value:       func(q *query) float64 { return mean(q.owners.eachPrimary(q.nodes.utilization)) },
-	},
-	{Name: "node.utilization.min", Unit: Share, Description: "main-thread utilization of the least busy primary",
-		value: func(q *query) float64 { return smallest(q.owners.eachPrimary(q.nodes.utilization)) }},
-	{Name: "io_threads.utilization", Unit: Share, Description: "I/O thread utilization of the busiest node",
-		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.ioThreadUtilization)) }},
-	{
-		Name:        "replica.utilization.max",
-		Common:      true,
-		Unit:        Share,
-		Description: "main-thread utilization of the busiest replica",
-		value:       func(q *query) float64 { return largest(q.owners.eachReplica(q.nodes.utilization)) },
-	},
-	{Name: "replica.utilization.mean", Unit: Share, Description: "mean main-thread utilization across replicas",
-		value: func(q *query) float64 { return mean(q.owners.eachReplica(q.nodes.utilization)) }},
+	common(rising(utilizationMetric("node.utilization.max", "main-thread utilization of the busiest primary",
+		func(q *query) float64 { return largest(q.owners.eachPrimary(q.nodes.utilization)) }))),
+	common(rising(utilizationMetric("node.utilization.mean", "mean main-thread utilization across primaries",
+		func(q *query) float64 { return mean(q.owners.eachPrimary(q.nodes.utilization)) }))),
+	rising(utilizationMetric("node.utilization.min", "main-thread utilization of the least busy primary",
+		func(q *query) float64 { return smallest(q.owners.eachPrimary(q.nodes.utilization)) })),
+}), about(result.AboutIOThreads, []Metric{
+	rising(utilizationMetric("io_threads.utilization", "I/O thread utilization of the busiest node",
+		func(q *query) float64 { return largest(q.nodes.each(q.nodes.ioThreadUtilization)) })),
+}), about(result.AboutReplicas, []Metric{
+	common(rising(utilizationMetric("replica.utilization.max", "main-thread utilization of the busiest replica",
+		func(q *query) float64 { return largest(q.owners.eachReplica(q.nodes.utilization)) }))),
+	rising(utilizationMetric("replica.utilization.mean", "mean main-thread utilization across replicas",
+		func(q *query) float64 { return mean(q.owners.eachReplica(q.nodes.utilization)) })),
+}), about(result.AboutBalance, []Metric{
 	{Name: "node.commands", Unit: PerSecond, Selectors: byNode, RequiredSelector: "node",
 		Description: "commands executed per second by a node",
 		value:       func(q *query) float64 { return q.nodes.commands(q.node) / MeasuredSeconds(q.cl) }},
@@ -175,28 +185,29 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		value: func(q *query) float64 {
 			return sum(q.owners.eachPrimary(func(i int) float64 { return indicator(q.nodes.commands(i) > 0) }))
 		}},
-	{Name: "nic.utilization.max", Common: true, Unit: Share, Description: "bandwidth utilization of the busiest NIC",
-		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.nicUtilization)) }},
+}), about(result.AboutBandwidth, []Metric{
+	common(rising(utilizationMetric("nic.utilization.max", "bandwidth utilization of the busiest NIC",
+		func(q *query) float64 { return largest(q.nodes.each(q.nodes.nicUtilization)) }))),
 	{
-		Name: "nic.baseline_load.max",
+		Name:          "nic.baseline_load.max",
+		isUtilization: true,
 		Description: "traffic of the busiest NIC as a multiple of network.node_bandwidth; above 1, " +
 			"it uses up burst credit",
 		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.baselineLoad)) },
 	},
-	{
-		Name:        "cores.utilization.max",
-		Unit:        Share,
-		Description: "utilization of the cores of the busiest machine, by all threads",
-		value:       func(q *query) float64 { return largest(q.nodes.each(q.nodes.coreUtilization)) },
-	},
+}), about(result.AboutCores, []Metric{
+	utilizationMetric("cores.utilization.max", "utilization of the cores of the busiest machine, by all threads",
+		func(q *query) float64 { return largest(q.nodes.each(q.nodes.coreUtilization)) }),
 	{
 		Name:        "cores.wait.max",
 		Unit:        Share,
 		Description: "largest share of time that a main thread lost to other threads on its machine",
 		value:       func(q *query) float64 { return largest(q.nodes.each(q.nodes.coreWait)) },
 	},
-	{Name: "cpu_limit.utilization.max", Unit: Share, Description: "largest share of node.cpu_limit that a node used",
-		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.quotaUtilization)) }},
+}), about(result.AboutCPULimit, []Metric{
+	utilizationMetric("cpu_limit.utilization.max", "largest share of node.cpu_limit that a node used",
+		func(q *query) float64 { return largest(q.nodes.each(q.nodes.quotaUtilization)) }),
+}), about(result.AboutThrottling, []Metric{
 	{
 		Name:   "throttled.periods",
 		Common: true,
@@ -211,9 +222,9 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		Description: "share of time for which the CPU limit stopped the most throttled node",
 		value:       func(q *query) float64 { return largest(q.nodes.each(q.nodes.throttledTime)) },
 	},
+}), about(result.AboutTraffic, []Metric{
 	{Name: "bytes.out", Unit: BytesPerSecond, Description: "total bytes per second sent by all nodes",
 		value: func(q *query) float64 { return sum(q.nodes.each(q.nodes.bytesOut)) / MeasuredSeconds(q.cl) }},
-
 	{Name: "bytes.cross_zone", wholeRun: true, Unit: BytesPerSecond,
 		Description: "bytes per second sent between availability zones, including the warm-up",
 		value: func(q *query) float64 {
@@ -230,7 +241,7 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 				q.cl.Span.To.Sub(q.cl.Net.Hosts.CrossZoneFrom).Seconds()
 		},
 	},
-}), inGroup("Hot slots and keys", []Metric{
+})), inGroup("Hot slots and keys", about(result.AboutSlots, []Metric{
 	{Name: "slots.used", Description: "slots that received at least one command",
 		value: func(q *query) float64 { return float64(q.hot.usedSlots()) }},
 	{Name: "slot.share.max", Common: true, denominator: allCommands, Unit: Share,
@@ -247,6 +258,7 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		value: func(q *query) float64 { return float64(slices.Max(q.keys.inSlot)) }},
 	{Name: "slot.keys.median", Description: "median number of keys per non-empty slot",
 		value: func(q *query) float64 { return float64(q.keys.medianPerSlot()) }},
+}), about(result.AboutKeys, []Metric{
 	{
 		Name:        "key.share.max",
 		Common:      true,
@@ -256,29 +268,34 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 			"measured while the node owns the key's slot",
 		value: func(q *query) float64 { return q.hot.maxKeyShare() },
 	},
-}), inGroup("Stale reads and lost writes", []Metric{
-	{Name: "stale.rate", Common: true, denominator: allLookups, Unit: Share,
+})), inGroup("Stale reads and lost writes", about(result.AboutStaleness, []Metric{
+	{Name: "stale.rate", RisesWithLoad: true, Common: true, denominator: allLookups, Unit: Share,
 		Description: "share of key reads that returned a stale value",
 		value:       func(q *query) float64 { return q.clients.staleReads() / allLookups(q) }},
-	{Name: "stale.count",
+	{Name: "stale.count", RisesWithLoad: true,
 		Description: "key reads that returned a stale value", value: func(q *query) float64 {
 			return q.clients.staleReads()
 		}},
-	{Name: "stale.age", denominator: func(q *query) float64 { return q.clients.staleReads() }, Unit: Micros,
+	{Name: "stale.age", RisesWithLoad: true, denominator: func(q *query) float64 {
+		return q.clients.staleReads()
+	}, Unit: Micros,
 		Description: "mean age of the stale values that were read",
 		value:       func(q *query) float64 { return q.clients.meanStaleAge() }},
-	{Name: "stale.age.max", Unit: Micros, Description: "age of the oldest stale value read from a local cache",
+	{Name: "stale.age.max", RisesWithLoad: true, Unit: Micros,
+		Description: "age of the oldest stale value read from a local cache",
 		value: func(q *query) float64 {
 			return micros(q.clients.all.StaleMax)
 		}},
-	{Name: "lost_writes", Common: true, cumulative: true, Description: "acknowledged writes that were lost",
-		value: func(q *query) float64 { return float64(q.cl.History.LostWrites) }},
-	{Name: "lost_keys", cumulative: true, Description: "keys with lost writes",
+}), about(result.AboutDataLoss, []Metric{
+	{Name: "lost_writes", RisesWithLoad: true, Common: true, cumulative: true,
+		Description: "acknowledged writes that were lost",
+		value:       func(q *query) float64 { return float64(q.cl.History.LostWrites) }},
+	{Name: "lost_keys", RisesWithLoad: true, cumulative: true, Description: "keys with lost writes",
 		value: func(q *query) float64 { return float64(q.cl.History.LostKeys) }},
-	{Name: "counter.lost", cumulative: true, Selectors: byWorkload,
+	{Name: "counter.lost", RisesWithLoad: true, cumulative: true, Selectors: byWorkload,
 		Description: "acknowledged increments missing from the counter",
 		value:       func(q *query) float64 { return q.clients.lostIncrements(q.Selector["workload"]) }},
-}), inGroup("Work and size", []Metric{
+})), inGroup("Work and size", about(result.AboutOverhead, []Metric{
 	{Name: "commands.count", Description: "total commands executed by all nodes",
 		value: func(q *query) float64 { return sum(q.nodes.each(q.nodes.commands)) }},
 	{Name: "commands_per_op", denominator: successes, Selectors: byWorkload, Description: "commands per operation",
@@ -305,7 +322,7 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		value:       func(q *query) float64 { return float64(q.keys.stored) }},
 	{Name: "machines", wholeRun: true, Description: "number of machines that host nodes",
 		value: func(q *query) float64 { return float64(q.nodes.machines()) }},
-}), inGroup("Clients and proxies", []Metric{
+})), inGroup("Clients and proxies", about(result.AboutRefresh, []Metric{
 	{Name: "topology.requests", Unit: PerSecond, Selectors: byNode,
 		Description: "topology requests (such as CLUSTER SLOTS) per second, summed over all nodes",
 		value:       func(q *query) float64 { return sum(q.eachSelectedNode(q.nodes.topologyRequests)) }},
@@ -316,22 +333,22 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		value: func(q *query) float64 {
 			return sum(q.nodes.each(func(i int) float64 { return indicator(q.nodes.topologyRequests(i) > 0) }))
 		}},
-	{Name: "topology.utilization.max", Unit: Share,
-		Description: "highest share of any node's CPU spent on topology requests",
-		value:       func(q *query) float64 { return largest(q.nodes.each(q.nodes.topologyCPU)) }},
-	{Name: "topology.utilization.mean", Unit: Share, Description: "mean share of node CPU spent on topology requests",
-		value: func(q *query) float64 { return mean(q.nodes.each(q.nodes.topologyCPU)) }},
-
-	{Name: "client.utilization", Unit: Share,
-		Description: "CPU utilization of the client processes",
-		value:       func(q *query) float64 { return q.clients.utilization() }},
+	utilizationMetric("topology.utilization.max", "highest share of any node's CPU spent on topology requests",
+		func(q *query) float64 { return largest(q.nodes.each(q.nodes.topologyCPU)) }),
+	utilizationMetric("topology.utilization.mean", "mean share of node CPU spent on topology requests",
+		func(q *query) float64 { return mean(q.nodes.each(q.nodes.topologyCPU)) }),
+}), about(result.AboutClients, []Metric{
+	rising(utilizationMetric("client.utilization", "CPU utilization of the client processes",
+		func(q *query) float64 { return q.clients.utilization() })),
+}), about(result.AboutProxy, []Metric{
 	{Name: "proxy.connections", Description: "highest number of connections from the proxy to any one node",
 		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.proxyConnections)) }},
-	{Name: "proxy.utilization.max", Unit: Share, Description: "utilization of the busiest proxy worker",
-		value: func(q *query) float64 { return largest(q.clients.proxyUtilization()) }},
-	{Name: "proxy.utilization.mean", Unit: Share, Description: "mean utilization across proxy workers",
-		value: func(q *query) float64 { return mean(q.clients.proxyUtilization()) }},
-	{Name: "client.pool_waits", denominator: func(q *query) float64 {
+	rising(utilizationMetric("proxy.utilization.max", "utilization of the busiest proxy worker",
+		func(q *query) float64 { return largest(q.clients.proxyUtilization()) })),
+	rising(utilizationMetric("proxy.utilization.mean", "mean utilization across proxy workers",
+		func(q *query) float64 { return mean(q.clients.proxyUtilization()) })),
+}), about(result.AboutClients, []Metric{
+	{Name: "client.pool_waits", RisesWithLoad: true, denominator: func(q *query) float64 {
 		return float64(q.clients.all.Borrows)
 	}, Unit: Share,
 		Description: "share of commands that waited for a free connection",
@@ -341,34 +358,23 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		windowValue: func(q *query) float64 { return q.clients.connectRate(q.from, q.to) }},
 	{Name: "client.connections", denominator: pooledConnections, wholeRun: true,
 		Description: "peak number of connections in the client pools", value: pooledConnections},
-	{Name: "latency.client", denominator: successes, Unit: Micros,
-		Description: "mean time per operation spent in the client, on CPU or waiting for a connection",
-		value:       func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().Client) }},
-	{Name: "latency.network", denominator: successes, Unit: Micros,
-		Description: "mean time per operation spent on the network",
-		value:       func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().Network) }},
-	{Name: "latency.queue", denominator: successes, Unit: Micros,
-		Description: "mean time per operation spent waiting for the node's main thread",
-		value:       func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().ServerWait) }},
-	{Name: "latency.execution", denominator: successes, Unit: Micros,
-		Description: "mean time per operation spent executing commands",
-		value:       func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().Execution) }},
-	{Name: "latency.redirect", denominator: successes, Unit: Micros,
-		Description: "mean time per operation spent on redirects and retries",
-		value:       func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().Redirect) }},
-	{
-		Name:        "latency.proxy",
-		denominator: successes,
-		Unit:        Micros,
-		Description: "mean time per operation spent in the proxy",
-		value: func(q *query) float64 {
-			return q.ops.meanMicros(q.ops.latency.Sum().Proxy)
-		},
-	},
+	breakdownMetric("latency.client", "mean time per operation spent in the client, on CPU or waiting for a connection",
+		func(b clientstats.Breakdown) time.Duration { return b.Client }),
+	breakdownMetric("latency.network", "mean time per operation spent on the network",
+		func(b clientstats.Breakdown) time.Duration { return b.Network }),
+	breakdownMetric("latency.queue", "mean time per operation spent waiting for the node's main thread",
+		func(b clientstats.Breakdown) time.Duration { return b.ServerWait }),
+	breakdownMetric("latency.execution", "mean time per operation spent executing commands",
+		func(b clientstats.Breakdown) time.Duration { return b.Execution }),
+	breakdownMetric("latency.redirect", "mean time per operation spent on redirects and retries",
+		func(b clientstats.Breakdown) time.Duration { return b.Redirect }),
+	breakdownMetric("latency.proxy", "mean time per operation spent in the proxy",
+		func(b clientstats.Breakdown) time.Duration { return b.Proxy }),
 	{Name: "retries", Description: "commands that clients retried",
 		value: func(q *query) float64 { return float64(q.clients.all.Retries) }},
 	{Name: "wait_timeouts", Description: "writes whose WAIT timed out before enough replicas acknowledged them",
 		value: func(q *query) float64 { return float64(q.clients.all.WaitTimeouts) }},
+}), about(result.AboutSampler, []Metric{
 	{Name: "sampler.share", wholeRun: true, Unit: Share,
 		Description: "the hottest key's share of traffic, as estimated by the client samplers",
 		value: func(q *query) float64 {
@@ -382,76 +388,68 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		value: func(q *query) float64 {
 			return q.clients.samplerAccuracy().recall
 		}},
-}), inGroup("Diagnosis", []Metric{
+})), inGroup("Diagnosis", about(result.AboutOverload, []Metric{
 	{
-		Name: "overloaded",
+		Name:          "overloaded",
+		RisesWithLoad: true,
 		Description: "1 if latency or a write queue keeps growing, clients give up waiting, " +
 			"or the cluster stops serving requests; otherwise 0",
 		value: func(q *query) float64 {
 			return indicator(q.run.overloaded())
 		},
 	},
+}), about(result.AboutDiagnosis, []Metric{
 	{Name: "findings", wholeRun: true, Selectors: []string{"rule", "subject"},
 		Description: "number of diagnostics other than plain facts, or of those with a rule or subject",
 		value: func(q *query) float64 {
 			return q.run.countDiagnostics(result.Rule(q.Selector["rule"]), q.Selector["subject"])
 		}},
-}), inGroup("Failover", []Metric{
-	{Name: "failover.pfail", wholeRun: true, Unit: Micros, Selectors: byEvent,
-		Description: "time from the fault until the first node flags the failed node as PFAIL",
-		value:       timeUntilFirst(wire.EventPFAIL, wire.EventSDown)},
-	{Name: "failover.quorum", wholeRun: true, Unit: Micros, Selectors: byEvent,
-		Description: "time from the fault until a majority of primaries flag the failed node as PFAIL",
-		value:       timeUntil((*failover).quorum)},
-	{Name: "failover.fail", wholeRun: true, Unit: Micros, Selectors: byEvent,
-		Description: "time from the fault until the first node marks the failed node as FAIL",
-		value:       timeUntilFirst(wire.EventFAIL, wire.EventODown)},
-	{Name: "failover.scheduled", wholeRun: true, Unit: Micros, Selectors: byEvent,
-		Description: "time from the fault until a replica schedules an election",
-		value:       timeUntilFirst(wire.EventElectionScheduled, wire.EventTryFailover)},
-	{Name: "failover.election", wholeRun: true, Unit: Micros, Selectors: byEvent,
-		Description: "time from the fault until a replica starts an election",
-		value:       timeUntilFirst(wire.EventElectionStarted, wire.EventTryFailover)},
-	{Name: "failover.promoted", wholeRun: true, Unit: Micros, Selectors: byEvent,
-		Description: "time from the fault until a replica wins the election",
-		value:       timeUntilFirst(wire.EventElectionWon, wire.EventElectedLeader)},
-	{
-		Name:        "failover.converged",
-		wholeRun:    true,
-		Unit:        Micros,
-		Selectors:   byEvent,
-		Description: "time from the fault until every node knows the new primary",
-		value:       timeUntil((*failover).converged),
-	},
-	{
-		Name:      "failover.recovered",
-		Common:    true,
-		wholeRun:  true,
-		Unit:      Micros,
-		Selectors: byEvent,
-		Description: "time from the fault until all slots are served and every node reports cluster_state:ok; " +
+})), inGroup("Failover", about(result.AboutFailover, []Metric{
+	failoverMetric("failover.pfail",
+		"time from the fault until the first node flags the failed node as PFAIL",
+		timeUntilFirst(wire.EventPFAIL, wire.EventSDown)),
+	failoverMetric("failover.quorum",
+		"time from the fault until a majority of primaries flag the failed node as PFAIL",
+		timeUntil((*failover).quorum)),
+	failoverMetric("failover.fail",
+		"time from the fault until the first node marks the failed node as FAIL",
+		timeUntilFirst(wire.EventFAIL, wire.EventODown)),
+	failoverMetric("failover.scheduled",
+		"time from the fault until a replica schedules an election",
+		timeUntilFirst(wire.EventElectionScheduled, wire.EventTryFailover)),
+	failoverMetric("failover.election",
+		"time from the fault until a replica starts an election",
+		timeUntilFirst(wire.EventElectionStarted, wire.EventTryFailover)),
+	failoverMetric("failover.promoted",
+		"time from the fault until a replica wins the election",
+		timeUntilFirst(wire.EventElectionWon, wire.EventElectedLeader)),
+	failoverMetric("failover.converged",
+		"time from the fault until every node knows the new primary",
+		timeUntil((*failover).converged)),
+}), about(result.AboutOutage, []Metric{
+	common(failoverMetric("failover.recovered",
+		"time from the fault until all slots are served and every node reports cluster_state:ok; "+
 			"0 if there was no outage",
-		value: timeUntil((*failover).recovered),
-	},
-
-	{Name: "outage.slot_seconds", truncated: endsInOutage, cumulative: true,
+		timeUntil((*failover).recovered))),
+	{Name: "outage.slot_seconds", RisesWithLoad: true, countsSlots: true, truncated: endsInOutage, cumulative: true,
 		Description: "seconds of unavailability, summed over all slots",
 		value: func(q *query) float64 {
 			return q.cl.Outage.SlotTime.Seconds()
 		}},
-	{Name: "outage.slots", wholeRun: true, Description: "slots that were unavailable at any point in the run",
-		value: func(q *query) float64 { return float64(q.cl.Outage.Slots) }},
-	{Name: "outage.longest", Common: true, truncated: endsInOutage, wholeRun: true, Unit: Micros,
+	{Name: "outage.slots", RisesWithLoad: true, countsSlots: true, wholeRun: true,
+		Description: "slots that were unavailable at any point in the run",
+		value:       func(q *query) float64 { return float64(q.cl.Outage.Slots) }},
+	{Name: "outage.longest", RisesWithLoad: true, Common: true, truncated: endsInOutage, wholeRun: true, Unit: Micros,
 		Description: "longest continuous outage of a single slot",
 		value: func(q *query) float64 {
 			return micros(q.cl.Outage.Longest)
 		}},
-	{Name: "recovery_time", wholeRun: true, Unit: Micros,
+	{Name: "recovery_time", RisesWithLoad: true, wholeRun: true, Unit: Micros,
 		Description: `longest period in which any slot was unavailable; "never" if the run ends during an outage`,
 		value: func(q *query) float64 {
 			return q.timeline.longestOutage()
 		}},
-
+}), about(result.AboutControl, []Metric{
 	eventCountMetric("elections", "elections started", wire.EventElectionStarted, wire.EventTryFailover),
 	eventCountMetric("elections.won", "elections won", wire.EventElectionWon, wire.EventElectedLeader),
 	common(eventCountMetric("promotions", "replicas promoted to primary, by election or manually",
@@ -498,9 +496,10 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		}},
 	{Name: "nodes.cluster_down", Description: "nodes that report cluster_state:fail at the end of the run",
 		value: func(q *query) float64 { return float64(q.nodes.clusterDownCount()) }},
-}), inGroup("Replication", []Metric{
+})), inGroup("Replication", about(result.AboutControl, []Metric{
 	common(eventCountMetric("full_resyncs", "full resynchronizations", wire.EventFullResync, wire.EventFullResync)),
 	eventCountMetric("partial_resyncs", "partial resynchronizations", wire.EventPartialResync, wire.EventPartialResync),
+}), about(result.AboutReplicas, []Metric{
 	{
 		Name:        "replication.lag.max",
 		Common:      true,
@@ -510,7 +509,7 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 			return float64(q.cl.MaxLag)
 		},
 	},
-}), inGroup("Cluster bus", []Metric{
+})), inGroup("Cluster bus", about(result.AboutBus, []Metric{
 	{Name: "bus.bytes", Unit: BytesPerSecond, Selectors: byNode,
 		Description: "cluster bus bytes per second sent by a node; the mean across nodes if none is selected",
 		value: func(q *query) float64 {
@@ -542,16 +541,15 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 				return float64(q.nodes.usage(i).Bus.Connects)
 			})) / MeasuredSeconds(q.cl)
 		}},
-	{Name: "bus.utilization.max", Unit: Share,
-		Description: "highest share of any node's CPU spent on the cluster bus",
-		value: func(q *query) float64 {
+	utilizationMetric("bus.utilization.max", "highest share of any node's CPU spent on the cluster bus",
+		func(q *query) float64 {
 			return largest(q.busUtilization())
-		}},
-	{Name: "bus.utilization.mean", Unit: Share, Description: "mean share of node CPU spent on the cluster bus",
-		value: func(q *query) float64 {
+		}),
+	utilizationMetric("bus.utilization.mean", "mean share of node CPU spent on the cluster bus",
+		func(q *query) float64 {
 			return mean(q.busUtilization())
-		}},
-}), inGroup("Slot migration", []Metric{
+		}),
+})), inGroup("Slot migration", about(result.AboutMigration, []Metric{
 	{Name: "migration.duration", Common: true, wholeRun: true, Unit: Micros, Selectors: byEvent,
 		Description: `duration of a slot migration; "never" if it does not finish`,
 		value: func(q *query) float64 {
@@ -598,6 +596,7 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		value:       overMigrations(largest, func(g *operator.Migration) float64 { return float64(g.PeakBuffered) })},
 	{Name: "migration.retries", cumulative: true, Selectors: byEvent, Description: "migrations that the target retried",
 		value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Retries) })},
+}), about(result.AboutSlots, []Metric{
 	{Name: "slots.open", Description: "open slots (migrating or importing) at the end of the run",
 		value: func(q *query) float64 { return float64(q.cl.OpenSlots()) }},
 	{
@@ -613,6 +612,7 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		value: func(q *query) float64 { return smallest(q.owners.eachFinalPrimary(q.owners.slotsOwned)) }},
 	{Name: "slots.uncovered", Description: "slots that no node serves at the end of the run",
 		value: func(q *query) float64 { return float64(q.cl.Outage.Uncovered) }},
+}), about(result.AboutKeys, []Metric{
 	{Name: "keys.duplicated",
 		Description: "keys in migrated slots that exist on more than one primary at the end of the run",
 		value:       func(q *query) float64 { return float64(q.keys.locations().Duplicated) }},
@@ -632,7 +632,7 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		Description: "keys that should have a TTL but were left without one",
 		value:       func(q *query) float64 { return float64(q.cl.Client.KeysWithoutTTL()) },
 	},
-}), inGroup("Caching and buffering", []Metric{
+})), inGroup("Caching and buffering", about(result.AboutCaching, []Metric{
 	{Name: "misses", Description: "reads of keys that do not exist (keyspace_misses)",
 		value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Misses) })},
 	{Name: "cache.hit_rate", Common: true, denominator: completedOps(wire.ReadOp), Unit: Share, Selectors: byWorkload,
@@ -677,7 +677,7 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		value: func(q *query) float64 {
 			return q.nodes.invalidations()
 		}},
-}), inGroup("Pub/Sub", []Metric{
+})), inGroup("Pub/Sub", about(result.AboutPubSub, []Metric{
 	{
 		Name:        "pubsub.delivered",
 		Unit:        PerSecond,
@@ -688,48 +688,54 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 	deliveryLatency("pubsub.p99", 0.99, "99th percentile of that delivery latency"),
 	deliveryLatency("pubsub.max", 1, "longest delivery latency"),
 	{
-		Name:        "pubsub.lost",
-		cumulative:  true,
-		Description: "published messages that never reach a subscriber, counted once for each subscriber",
-		value:       func(q *query) float64 { lost, _ := q.cl.Messages(); return float64(lost) },
+		Name:          "pubsub.lost",
+		RisesWithLoad: true,
+		cumulative:    true,
+		Description:   "published messages that never reach a subscriber, counted once for each subscriber",
+		value:         func(q *query) float64 { lost, _ := q.cl.Messages(); return float64(lost) },
 	},
 	{
-		Name:        "pubsub.loss_rate",
-		wholeRun:    true,
-		Unit:        Share,
-		Description: "the same, as a share of all messages, warm-up included",
-		denominator: func(q *query) float64 { return float64(pubsubStats(q.cl).Expected) },
-		value:       func(q *query) float64 { return lossRate(q.cl) },
+		Name:          "pubsub.loss_rate",
+		RisesWithLoad: true,
+		wholeRun:      true,
+		Unit:          Share,
+		Description:   "the same, as a share of all messages, warm-up included",
+		denominator:   func(q *query) float64 { return float64(pubsubStats(q.cl).Expected) },
+		value:         func(q *query) float64 { return lossRate(q.cl) },
 	},
-	{Name: "pubsub.backlog", Description: "messages still on their way to a subscriber at the end of the run",
-		value: func(q *query) float64 { _, pending := q.cl.Messages(); return float64(pending) }},
+	{Name: "pubsub.backlog", RisesWithLoad: true,
+		Description: "messages still on their way to a subscriber at the end of the run",
+		value:       func(q *query) float64 { _, pending := q.cl.Messages(); return float64(pending) }},
 	{
-		Name:        "pubsub.disconnected",
-		cumulative:  true,
-		Description: "subscriber connections closed by client-output-buffer-limit",
-		value:       func(q *query) float64 { return float64(pubsubStats(q.cl).Overflows) },
+		Name:          "pubsub.disconnected",
+		RisesWithLoad: true,
+		cumulative:    true,
+		Description:   "subscriber connections closed by client-output-buffer-limit",
+		value:         func(q *query) float64 { return float64(pubsubStats(q.cl).Overflows) },
 	},
-}), inGroup("Origin database", []Metric{
-	{Name: "origin.rate", Unit: PerSecond, Description: "reads per second on the origin database behind the cache",
+})), inGroup("Origin database", about(result.AboutOrigin, []Metric{
+	{Name: "origin.rate", RisesWithLoad: true, Unit: PerSecond,
+		Description: "reads per second on the origin database behind the cache",
 		value: func(q *query) float64 {
 			return float64(q.clients.origin().Measured.Started) / MeasuredSeconds(q.cl)
 		},
 		windowValue: func(q *query) float64 { return q.clients.originRate(q.from, q.to) }},
-	{Name: "origin.peak", Unit: PerSecond,
+	{Name: "origin.peak", RisesWithLoad: true, Unit: PerSecond,
 		Description: "reads per second on the origin database in its busiest time bucket",
 		value:       func(q *query) float64 { return peakRate(q.clients.origin(), 0, q.clients.origin().Bucket) }},
-	{Name: "origin.utilization", Unit: Share, Description: "utilization of the origin database",
-		value: func(q *query) float64 { return sum(q.clients.originBusySeconds()) / MeasuredSeconds(q.cl) }},
-	{Name: "origin.mean", denominator: originReads, Unit: Micros,
+	rising(utilizationMetric("origin.utilization", "utilization of the origin database",
+		func(q *query) float64 { return sum(q.clients.originBusySeconds()) / MeasuredSeconds(q.cl) })),
+	{Name: "origin.mean", RisesWithLoad: true, denominator: originReads, Unit: Micros,
 		Description: "mean latency of the origin database, including queueing",
 		value:       func(q *query) float64 { return meanLatency(q.clients.origin().Latency) }},
-	{Name: "origin.p99", denominator: originReads, Unit: Micros,
+	{Name: "origin.p99", RisesWithLoad: true, denominator: originReads, Unit: Micros,
 		Description: "99th percentile latency of the origin database",
 		value:       func(q *query) float64 { return micros(q.clients.origin().Latency.Quantile(0.99)) }},
-	{Name: "origin.max", denominator: originReads, Unit: Micros, Description: "maximum latency of the origin database",
-		value: func(q *query) float64 { return micros(q.clients.origin().Latency.Max()) }},
-}), inGroup("Memory", []Metric{
-	{Name: "memory.max", Common: true, denominator: func(q *query) float64 {
+	{Name: "origin.max", RisesWithLoad: true, denominator: originReads, Unit: Micros,
+		Description: "maximum latency of the origin database",
+		value:       func(q *query) float64 { return micros(q.clients.origin().Latency.Max()) }},
+})), inGroup("Memory", about(result.AboutMemory, []Metric{
+	{Name: "memory.max", RisesWithLoad: true, Common: true, denominator: func(q *query) float64 {
 		return sum(q.nodes.eachRunning(q.nodes.isPrimary))
 	}, Unit: Bytes,
 		Description: "memory used for keys on the fullest primary at the end of the run; requires maxmemory",
@@ -737,16 +743,18 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 			return largest(q.nodes.eachRunning(func(i int) float64 { return q.nodes.isPrimary(i) * q.nodes.memory(i) }))
 		}},
 	{
-		Name:     "memory.needed",
-		Unit:     Share,
-		wholeRun: true,
+		Name:          "memory.needed",
+		RisesWithLoad: true,
+		Unit:          Share,
+		wholeRun:      true,
 		Description: "memory needed for the initial keys on the fullest primary, as a share of maxmemory; " +
 			"above 100% they do not fit",
 		value: func(q *query) float64 {
 			return ratio(float64(q.cl.MemoryNeeded), float64(q.cl.Config.Node.Maxmemory))
 		},
 	},
-	{Name: "evicted_keys", Common: true, Description: "evicted keys",
+}), about(result.AboutKeys, []Metric{
+	{Name: "evicted_keys", RisesWithLoad: true, Common: true, Description: "evicted keys",
 		value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Evictions.Count) })},
 	{Name: "lfu.counter.max", Description: "highest LFU access counter at the end of the run",
 		value: func(q *query) float64 {
@@ -759,32 +767,65 @@ var table = slices.Concat(inGroup("Throughput and latency", []Metric{
 		value: func(q *query) float64 { _, longest := q.cl.Nodes[0].DB().ListStats(); return float64(longest) }},
 	{Name: "list.evicted", Description: "list elements lost to eviction; not included in lost_writes",
 		value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.EvictedElements) })},
+}), about(result.AboutBuffers, []Metric{
 	{Name: "memory.cow.max", wholeRun: true, Unit: Bytes,
 		Description: "peak copy-on-write memory on any node while a forked child was running",
 		value: func(q *query) float64 {
 			return largest(q.nodes.each(func(i int) float64 { return float64(q.nodes.usage(i).CopyOnWriteMax) }))
 		}},
-	{Name: "output_buffers.max", wholeRun: true, Unit: Bytes,
+	{Name: "output_buffers.max", RisesWithLoad: true, wholeRun: true, Unit: Bytes,
 		Description: "peak total size of the client output buffers on any node",
 		value: func(q *query) float64 {
 			return largest(q.nodes.each(func(i int) float64 { return float64(q.nodes.usage(i).OutputBufferMax) }))
 		}},
-	{Name: "output_buffers.disconnected", Description: "clients disconnected by client-output-buffer-limit",
-		value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Disconnected) })},
-}), inGroup("Job queues", queueMetrics))
+	{Name: "output_buffers.disconnected", RisesWithLoad: true,
+		Description: "clients disconnected by client-output-buffer-limit",
+		value:       sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Disconnected) })},
+})), inGroup("Job queues", about(result.AboutQueues, queueMetrics)))
 
-// inGroup puts the metrics under the given heading and returns them.
-func inGroup(heading string, all []Metric) []Metric {
+// inGroup returns the metrics of all topics under the given heading.
+func inGroup(heading string, topics ...[]Metric) []Metric {
+	all := slices.Concat(topics...)
 	for i := range all {
 		all[i].Group = heading
 	}
 	return all
 }
 
+// about gives the metrics a topic and returns them.
+func about(topic result.Topic, all []Metric) []Metric {
+	for i := range all {
+		all[i].Topic = topic
+	}
+	return all
+}
+
+// rising returns m marked as a metric that rises with the load.
+func rising(m Metric) Metric {
+	m.RisesWithLoad = true
+	return m
+}
+
 // common returns m marked as a common metric.
 func common(m Metric) Metric {
 	m.Common = true
 	return m
+}
+
+// utilizationMetric returns a metric for the share of a resource's capacity that is in use.
+func utilizationMetric(name, description string, value func(*query) float64) Metric {
+	return Metric{Name: name, Unit: Share, isUtilization: true, Description: description, value: value}
+}
+
+// failoverMetric returns a metric for the time from a fault until a step of the recovery.
+func failoverMetric(name, description string, value func(*query) float64) Metric {
+	return Metric{Name: name, wholeRun: true, Unit: Micros, Selectors: byEvent, Description: description, value: value}
+}
+
+// breakdownMetric returns a metric for the mean of one part of the operations' latency.
+func breakdownMetric(name, description string, part func(clientstats.Breakdown) time.Duration) Metric {
+	return Metric{Name: name, denominator: successes, Unit: Micros, Description: description,
+		value: func(q *query) float64 { return q.ops.meanMicros(part(q.ops.latency.Sum())) }}
 }
 
 // overMigrations returns a metric function that merges value over the selected migrations.
@@ -826,7 +867,7 @@ func latencyMetric(name, description string, p float64, value func(*clientstats.
 		}
 		return latency()
 	}
-	return Metric{Name: name, Unit: Micros, Selectors: byWorkload, Description: description,
+	return Metric{Name: name, RisesWithLoad: true, Unit: Micros, Selectors: byWorkload, Description: description,
 		truncated: func(q *query) bool {
 			answered, waiting := q.ops.latency.Count(), q.ops.Failed[wire.Unanswered]
 			if q.HasWindow() {
@@ -899,11 +940,20 @@ func FindMetric(name string) (m Metric, ok bool) {
 	return table[i], true
 }
 
-// NeedsSlots reports whether the named metric concerns hash slots or their migration, and
-// therefore applies only in cluster mode.
-func NeedsSlots(name string) bool {
-	return slices.ContainsFunc([]string{"slot.", "slots.", "node.slots", "outage.slot", "migration."},
-		func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+// NamesAbout returns the names of the metrics with one of the given topics.
+func NamesAbout(topics ...result.Topic) (names []string) {
+	for _, m := range table {
+		if slices.Contains(topics, m.Topic) {
+			names = append(names, m.Name)
+		}
+	}
+	return names
+}
+
+// QuantityOf returns the named metric as a quantity without a selector or a window.
+func QuantityOf(name string) result.Quantity {
+	m, _ := FindMetric(name)
+	return result.Quantity{Metric: name, Topic: m.Topic, IsUtilization: m.isUtilization}
 }
 
 // A Unit is a metric's unit of measurement, written as the suffix of its values.

@@ -10,6 +10,14 @@ import (
 	"hotslot/internal/testutil/golden"
 )
 
+func TestEveryMetricHasTopic(t *testing.T) {
+	for _, m := range collect.Metrics() {
+		if collect.QuantityOf(m.Name).Topic == "" {
+			t.Errorf("%s has no topic", m.Name)
+		}
+	}
+}
+
 // The reference page is generated from the tables of metrics and rules.
 func TestReferencePage(t *testing.T) {
 	var b strings.Builder

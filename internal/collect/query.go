@@ -42,7 +42,7 @@ func (r *Run) Value(quantity result.Quantity) float64 {
 	if !known {
 		panic(fmt.Sprintf("measurement: unknown metric %q", quantity.Metric))
 	}
-	if IsSlotless(r.cl) && NeedsSlots(quantity.Metric) {
+	if IsSlotless(r.cl) && metric.NeedsSlots() {
 		return never
 	}
 	q := &query{Quantity: quantity, run: r, ops: r.clients.of(quantity.Selector["workload"]), node: -1, cl: r.cl,

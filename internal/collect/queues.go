@@ -149,21 +149,20 @@ var queueMetrics = []Metric{
 		func(_ *query, qs queueStats) float64 {
 			return sum(qs.each(func(b *queue.Backlog) float64 { return float64(b.Dropped) }))
 		}),
-	queueMetric("queue.depth.mean", Unitless, "mean number of jobs that wait for a consumer",
-		func(_ *query, qs queueStats) float64 { return sum(qs.each((*queue.Backlog).MeanDepth)) }),
-	queueMetric("queue.depth.max", Unitless, "peak number of waiting jobs in the queues of one workload",
+	rising(queueMetric("queue.depth.mean", Unitless, "mean number of jobs that wait for a consumer",
+		func(_ *query, qs queueStats) float64 { return sum(qs.each((*queue.Backlog).MeanDepth)) })),
+	rising(queueMetric("queue.depth.max", Unitless, "peak number of waiting jobs in the queues of one workload",
 		func(_ *query, qs queueStats) float64 {
 			return largest(qs.each(func(b *queue.Backlog) float64 { return float64(b.MaxDepth) }))
-		}),
+		})),
 	waitMetric("mean", "mean time from adding a job until a consumer takes it or the run ends", meanLatency),
 	waitMetric("p50", "median of that wait", func(h *clientstats.Histogram) float64 { return micros(h.Quantile(0.5)) }),
 	common(waitMetric("p99", "99th percentile of the time that a job waits for a consumer",
 		func(h *clientstats.Histogram) float64 { return micros(h.Quantile(0.99)) })),
 	waitMetric("max", "longest such wait", func(h *clientstats.Histogram) float64 { return micros(h.Max()) }),
-	queueMetric("consumers.utilization", Share, "share of time that consumers spend processing jobs",
-		func(_ *query, qs queueStats) float64 { return qs.utilization() }),
-	queueMetric("consumers.errors", Unitless, "failed requests of consumers, each followed by a pause of 1 s",
-		func(_ *query, qs queueStats) float64 { return qs.errors() }),
+	consumerUtilization(),
+	rising(queueMetric("consumers.errors", Unitless, "failed requests of consumers, each followed by a pause of 1 s",
+		func(_ *query, qs queueStats) float64 { return qs.errors() })),
 }
 
 // queueMetric returns a metric that is unknown if the selected workload has no consumers.
@@ -180,5 +179,13 @@ func waitMetric(name, description string, of func(*clientstats.Histogram) float6
 		return of(qs.waits())
 	})
 	m.denominator = func(q *query) float64 { return float64(q.run.queues.of(q.Selector["workload"]).waits().Count()) }
-	return m
+	return rising(m)
+}
+
+// consumerUtilization returns the metric for the utilization of the consumers.
+func consumerUtilization() Metric {
+	m := queueMetric("consumers.utilization", Share, "share of time that consumers spend processing jobs",
+		func(_ *query, qs queueStats) float64 { return qs.utilization() })
+	m.isUtilization = true
+	return rising(m)
 }

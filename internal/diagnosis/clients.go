@@ -57,17 +57,27 @@ var (
 		Doc:     "the client processes are saturated, or operations wait for a busy one",
 	}, detectClientCPU)
 
-	Proxy = define(Rule{Name: "proxy", Title: "the proxy", Area: result.Clients, Metrics: []string{"proxy.utilization"},
-		Doc: "the proxy's workers are saturated"}, detectProxy)
+	Proxy = define(Rule{
+		Name:    "proxy",
+		Title:   "the proxy",
+		Area:    result.Clients,
+		Metrics: []string{"proxy.utilization.max", "proxy.utilization.mean"},
+		Doc:     "the proxy's workers are saturated",
+	}, detectProxy)
 
-	Database = define(Rule{Name: "database", Title: "the database", Area: result.Clients, Metrics: []string{"origin."},
-		Doc: "cache misses saturate the database behind the cache, as in a cache stampede"}, detectDatabase)
+	Database = define(Rule{
+		Name:    "database",
+		Title:   "the database",
+		Area:    result.Clients,
+		Metrics: collect.NamesAbout(result.AboutOrigin),
+		Doc:     "cache misses saturate the database behind the cache, as in a cache stampede",
+	}, detectDatabase)
 
 	Redirects = define(Rule{
 		Name:     "redirects",
 		Title:    "redirects",
 		Area:     result.Clients,
-		Metrics:  []string{"moved."},
+		Metrics:  []string{"moved.count"},
 		Explains: []result.Rule{Load, Imbalance, TopologyQueries},
 		Doc:      "clients keep sending commands to the wrong node, and follow MOVED each time",
 		Principle: "A node answers a command for another node's slot with MOVED. A client that does not remember the " +
@@ -80,7 +90,7 @@ var (
 		Title:    "keys in different slots",
 		Area:     result.Clients,
 		Failures: []checker.Cause{checker.CrossSlot},
-		Metrics:  []string{"crossslot."},
+		Metrics:  []string{"crossslot.count"},
 		Doc:      "the keys of one command are in different slots",
 	}, detectCrossSlot)
 
@@ -88,7 +98,7 @@ var (
 		Name:    "stale-reads",
 		Title:   "stale reads",
 		Area:    result.Clients,
-		Metrics: []string{"stale."},
+		Metrics: collect.NamesAbout(result.AboutStaleness),
 		Doc:     "replicas or local caches return outdated values",
 	}, detectStaleReads)
 
@@ -96,7 +106,7 @@ var (
 		Name:    "tracking",
 		Title:   "client tracking",
 		Area:    result.Clients,
-		Metrics: []string{"tracking.", "invalidations"},
+		Metrics: []string{"tracking.keys", "tracking.items", "invalidations"},
 		Doc:     "CLIENT TRACKING takes more memory or sends more invalidations than an SLO allows",
 	}, func(*pass) {})
 )
@@ -284,7 +294,7 @@ var (
 		Name:     "queue-backlog",
 		Title:    "a queue backlog",
 		Area:     result.Clients,
-		Metrics:  []string{"queue.", "consumers."},
+		Metrics:  collect.NamesAbout(result.AboutQueues),
 		Explains: []result.Rule{OutOfMemory},
 		Doc:      "consumers take fewer jobs than are added, or are so busy that jobs wait longer than an SLO allows",
 	}, detectQueueBacklog)

@@ -10,6 +10,8 @@ import (
 	"hotslot/sim/wire"
 )
 
+var fanOutMetrics = []string{"commands_per_op", "commands_per_read", "commands_per_write"}
+
 // Rules about what the application's commands do.
 var (
 	SlowCommand = define(threadRule(Rule{
@@ -39,7 +41,7 @@ var (
 	SplitBatches = define(threadRule(Rule{
 		Name:    "split-batches",
 		Title:   "split batches",
-		Metrics: []string{"commands_per_"},
+		Metrics: fanOutMetrics,
 		Doc:     "each operation fans out to ten or more commands",
 		Principle: "One command can use only the keys of one hash slot, " +
 			"so the client splits a batch into many commands.",
@@ -177,7 +179,7 @@ func detectSplitBatches(p *pass) {
 					say("workload %s, in which each operation fans out to %s,", ref.Name, commands))
 			}
 		})(p)
-		p.suspect(refs(ref), "commands_per_", "each operation in %s fans out to %s and waits for the slowest",
+		p.suspect(refs(ref), fanOutMetrics, "each operation in %s fans out to %s and waits for the slowest",
 			ref.Name, commands)
 	}
 }

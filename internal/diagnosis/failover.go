@@ -18,7 +18,7 @@ import (
 // outageRule completes a rule about slots that are not served.
 func outageRule(r Rule, cause checker.Cause) Rule {
 	r.Area, r.Failures = result.Topology, []checker.Cause{cause}
-	r.Metrics = []string{"outage.", "failover.", "recovery_time"}
+	r.Metrics = collect.NamesAbout(result.AboutOutage, result.AboutFailover)
 	r.Explains = append(r.Explains, ReplicationLag, NotPersisted, PoolExhausted, ShortTimeout, Unknown, LostMessages,
 		QueueBacklog, ClientBacklog)
 	return r
@@ -84,7 +84,7 @@ var (
 		Doc:      "a primary has fewer replicas than min-replicas-to-write or WAIT requires"}, detectTooFewReplicas)
 
 	FalseFailover = define(Rule{Name: "false-failover", Title: "a false failover", Area: result.Topology,
-		Failures: []checker.Cause{checker.FalseFailover}, Metrics: []string{"promotions", "elections"},
+		Failures: []checker.Cause{checker.FalseFailover}, Metrics: []string{"promotions", "elections", "elections.won"},
 		Explains: []result.Rule{ReplicationLag, Loading, Unknown, PoolExhausted},
 		Doc:      "a running primary answers so slowly that it is declared dead"}, detectFalseFailover)
 
@@ -104,7 +104,7 @@ var (
 )
 
 // errorMetrics are the metrics that failed operations make worse.
-var errorMetrics = []string{"errors.", "unanswered"}
+var errorMetrics = append(collect.NamesAbout(result.AboutErrors), "unanswered")
 
 // A tally sums the failed operations and outages that have some causes.
 type tally struct {

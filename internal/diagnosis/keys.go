@@ -118,7 +118,7 @@ func detectBigKeys(p *pass) {
 				if n > 1 {
 					what = say("%s, like all %s in workload %s", what, count("keys", n, "key"), w.Spec.Name)
 				}
-				p.suspect(refs(p.keyRef(key), p.workloadRef(i)), "", "the value of %s %s", p.keyRef(key).Name, what)
+				p.suspect(refs(p.keyRef(key), p.workloadRef(i)), nil, "the value of %s %s", p.keyRef(key).Name, what)
 				break
 			}
 		}

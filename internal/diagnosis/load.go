@@ -11,6 +11,10 @@ import (
 	"hotslot/sim/slots"
 )
 
+var hotKeyMetrics = []string{"key.share.max"}
+
+var hotSlotMetrics = []string{"slot.share.max", "slot.cpu_share.max", "slot.keys.max", "slot.keys.median"}
+
 const singleThreaded = "A primary executes one command at a time"
 
 // slowNodeSymptoms are the effects of a node that answers too slowly.
@@ -29,7 +33,7 @@ var (
 		Name:     "hot-key",
 		Title:    "a hot key",
 		Explains: []result.Rule{Burst, CPUThrottling},
-		Metrics:  []string{"key.share"},
+		Metrics:  hotKeyMetrics,
 		Doc: "a few keys take much of a busy node's time or, on any node, " +
 			"one key receives more than 20% of the commands",
 		Principle: "Each key belongs to one hash slot, and each slot is served by one primary. " +
@@ -40,7 +44,7 @@ var (
 		Name:     "hot-slot",
 		Title:    "a hot slot",
 		Explains: []result.Rule{Burst, CPUThrottling},
-		Metrics:  []string{"slot."},
+		Metrics:  hotSlotMetrics,
 		Doc: "the keys of a few slots take much of a busy node's time, or one slot receives more than 20% of " +
 			"the commands on an unusually busy primary",
 		Principle: "All keys in a hash slot are served by the same primary. " +
@@ -50,7 +54,7 @@ var (
 	UnevenSlots = define(threadRule(Rule{
 		Name:    "uneven-slots",
 		Title:   "unevenly divided slots",
-		Metrics: []string{"node.slots"},
+		Metrics: []string{"node.slots", "node.slots.max", "node.slots.min"},
 		Doc:     "a busy primary owns more than its share of the slots",
 		Principle: "A primary serves the keys of the slots that it owns. " +
 			"A new primary owns none until slots are moved to it.",
@@ -65,7 +69,7 @@ var (
 		Name:     "imbalance",
 		Title:    "uneven load",
 		Fallback: true,
-		Metrics:  []string{"node.share", "node.max_over_mean"},
+		Metrics:  []string{"node.share.max", "node.max_over_mean"},
 		Doc:      "one node is much busier than its peers, but no key, slot or command stands out",
 	}), detectImbalance)
 )
@@ -161,7 +165,7 @@ func detectHotKeys(p *pass) {
 	const minCommands = 1000
 	for i, n := range p.s.Nodes {
 		if n.KeyShare > notable && n.KeyShare*n.Commands*p.measured().Seconds() >= minCommands {
-			p.suspect(refs(result.Ref{Kind: result.KeyRef, Name: n.HottestKey}, p.nodeRef(i)), "key.share",
+			p.suspect(refs(result.Ref{Kind: result.KeyRef, Name: n.HottestKey}, p.nodeRef(i)), hotKeyMetrics,
 				"key %s receives %s of the commands on %s",
 				n.HottestKey, percent("command_share", n.KeyShare), p.name(i))
 		}
@@ -188,7 +192,7 @@ func detectHotSlots(p *pass) {
 	})(p)
 	for _, i := range p.busyPrimaries() {
 		if slot, share := p.HottestSlot(i); share > notable {
-			p.suspect(refs(slotRef(slot), p.nodeRef(i)), "slot.",
+			p.suspect(refs(slotRef(slot), p.nodeRef(i)), hotSlotMetrics,
 				"slot %s receives %s of the commands in the shard of %s",
 				slot, percent("command_share", share), p.name(i))
 		}
@@ -196,15 +200,16 @@ func detectHotSlots(p *pass) {
 }
 
 // suspect reports that the run matches a rule of thumb, unless the running rule already names the
-// first subject. The finding explains missed SLOs only if one of them is on the given metric.
-func (p *pass) suspect(subjects []result.Ref, metric, format string, args ...any) {
+// first subject. The finding explains missed SLOs only if one of them is on the given metrics.
+func (p *pass) suspect(subjects []result.Ref, metrics []string, format string, args ...any) {
 	for _, f := range p.found {
 		if f.rule == p.rule && slices.Contains(f.Subjects, subjects[0]) {
 			f.Severity = max(f.Severity, result.Suspicious)
 			return
 		}
 	}
-	if f := p.report(result.Suspicious, subjects, format, args...); metric != "" && len(p.missedOn(metric)) > 0 {
+	f := p.report(result.Suspicious, subjects, format, args...)
+	if len(p.missedOn(metrics...)) > 0 {
 		f.Weight = slight
 	}
 }

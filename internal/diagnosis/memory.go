@@ -12,7 +12,9 @@ import (
 	"hotslot/sim/wire"
 )
 
-var memoryMetrics = []string{"memory.max", "memory.needed"}
+var memoryMetrics = collect.NamesAbout(result.AboutMemory)
+
+var outputBufferMetrics = []string{"output_buffers.max", "output_buffers.disconnected"}
 
 // Rules about memory.
 var (
@@ -48,7 +50,7 @@ var (
 		Name:    "growing-collection",
 		Title:   "a growing collection",
 		Area:    result.NodeMemory,
-		Metrics: []string{"list.length"},
+		Metrics: []string{"list.length.max"},
 		Doc:     "lists or other collections keep growing until the end of the run",
 	}, detectGrowingCollection)
 
@@ -65,7 +67,7 @@ var (
 		Title:    "full output buffers",
 		Area:     result.NodeMemory,
 		Failures: []checker.Cause{checker.OutputLimit},
-		Metrics:  []string{"output_buffers."},
+		Metrics:  outputBufferMetrics,
 		Explains: []result.Rule{Eviction, EvictedData, OutOfMemory},
 		Doc:      "replies accumulate in a node's output buffers, or exceed their limit",
 	}, detectSlowReader)
@@ -74,7 +76,7 @@ var (
 		Name:     "slow-subscriber",
 		Title:    "slow subscribers",
 		Area:     result.NodeMemory,
-		Metrics:  []string{"pubsub.", "output_buffers."},
+		Metrics:  slices.Concat(collect.NamesAbout(result.AboutPubSub), outputBufferMetrics),
 		Explains: []result.Rule{Eviction, EvictedData, OutOfMemory, LostMessages},
 		Doc:      "published messages accumulate in a node's output buffers, or exceed their limit",
 	}, detectSlowSubscriber)
@@ -83,7 +85,7 @@ var (
 		Name:    "lost-messages",
 		Title:   "lost messages",
 		Area:    result.Clients,
-		Metrics: []string{"pubsub.lo"},
+		Metrics: []string{"pubsub.lost", "pubsub.loss_rate"},
 		Doc:     "published messages never reach some of their subscribers",
 	}, func(p *pass) {
 		if share := p.s.MessageLossRate(); share > 0 {

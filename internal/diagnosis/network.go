@@ -18,7 +18,7 @@ var (
 		Name:      "bandwidth",
 		Title:     "bandwidth",
 		Area:      result.Network,
-		Metrics:   []string{"nic.", "bytes.out"},
+		Metrics:   append(collect.NamesAbout(result.AboutBandwidth), "bytes.out"),
 		Explains:  append([]result.Rule{SlowReader, SlowSubscriber}, slowNodeSymptoms...),
 		Doc:       "the network interface of a node or client is saturated, or large replies wait for it",
 		Principle: "All replies of a node share one network interface, so small ones wait behind large ones.",
@@ -29,7 +29,7 @@ var (
 		Title:    "exhausted bandwidth credits",
 		Area:     result.Network,
 		Explains: []result.Rule{Bandwidth},
-		Metrics:  []string{"nic.baseline_load"},
+		Metrics:  []string{"nic.baseline_load.max"},
 		Doc:      "a node's traffic exceeds its baseline bandwidth, so its burst credits run out",
 	}, detectCredits)
 
@@ -46,7 +46,7 @@ var (
 		Title:    "traffic between zones",
 		Area:     result.Clients,
 		Fallback: true,
-		Metrics:  []string{"bytes.cross_zone"},
+		Metrics:  []string{"bytes.cross_zone", "bytes.cross_zone.clients"},
 		Doc:      "requests and replies travel between availability zones",
 	}, detectCrossZone)
 )

@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"slices"
 
+	"hotslot/internal/collect"
 	"hotslot/result"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
@@ -11,7 +12,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-var lossMetrics = []string{"lost_", "counter.lost", "keys.missing"}
+var lossMetrics = append(collect.NamesAbout(result.AboutDataLoss), "keys.missing")
 
 // Rules about lost writes and replicas that fall out of sync.
 var (

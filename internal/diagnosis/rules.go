@@ -14,7 +14,6 @@ package diagnosis
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"hotslot/internal/collect"
 	"hotslot/reports/text"
@@ -37,7 +36,7 @@ type Rule struct {
 	// about different things. A cause takes on the severity, weight and SLOs of its symptoms.
 	Explains []result.Rule
 
-	// Metrics holds prefixes of the metrics that the problem makes worse. A diagnostic explains
+	// Metrics holds the names of the metrics that the problem makes worse. A diagnostic explains
 	// the missed SLOs on them. SLOs on latency and errors are attributed by [delay] and [tally] instead.
 	Metrics []string
 
@@ -212,11 +211,10 @@ func (p *pass) attribute(found []*finding) {
 	}
 }
 
-// missedOn returns the missed SLOs whose metrics have one of the given prefixes.
-func (p *pass) missedOn(prefixes ...string) (exprs []string) {
+// missedOn returns the missed SLOs on the named metrics.
+func (p *pass) missedOn(metrics ...string) (exprs []string) {
 	for _, c := range p.missed {
-		if slices.ContainsFunc(prefixes,
-			func(prefix string) bool { return strings.HasPrefix(c.Quantity.Metric, prefix) }) {
+		if slices.Contains(metrics, c.Quantity.Metric) {
 			exprs = append(exprs, c.Expr)
 		}
 	}

@@ -15,6 +15,8 @@ import (
 	"hotslot/sim/wire"
 )
 
+var connectionMetrics = []string{"client.connects", "client.connections"}
+
 // Rules about a main thread's work other than the application's commands.
 var (
 	Expiration = define(threadRule(Rule{Name: "expiration", Title: "expiration",
@@ -26,7 +28,7 @@ var (
 	Replication = define(threadRule(Rule{
 		Name:    "replication",
 		Title:   "replication",
-		Metrics: []string{"replication.lag"},
+		Metrics: []string{"replication.lag.max"},
 		Doc:     "feeding replicas, or applying a primary's stream, occupies a node",
 	}), onWork(serverstats.Replication, nil))
 
@@ -34,8 +36,12 @@ var (
 		Doc: "copying every command to MONITOR clients occupies a node"}),
 		onWork(serverstats.Monitors, nil, fault.DoMonitor))
 
-	ClusterBus = define(threadRule(Rule{Name: "cluster-bus", Title: "the cluster bus", Metrics: []string{"bus."},
-		Doc: "gossip, and messages that PUBLISH copies to every node, occupy a node"}),
+	ClusterBus = define(threadRule(Rule{
+		Name:    "cluster-bus",
+		Title:   "the cluster bus",
+		Metrics: collect.NamesAbout(result.AboutBus),
+		Doc:     "gossip, and messages that PUBLISH copies to every node, occupy a node",
+	}),
 		onWork(serverstats.ClusterBus, func(t *thread, f *finding) {
 			f.add(t.broadcasts(), "; the bus copies every PUBLISH to every node")
 		}))
@@ -47,7 +53,7 @@ var (
 	Fork = define(threadRule(Rule{
 		Name:    "fork",
 		Title:   "forking",
-		Metrics: []string{"memory.cow"},
+		Metrics: []string{"memory.cow.max"},
 		Doc:     "forking for a snapshot blocks a node",
 		Principle: "A server forks to write a snapshot. Forking copies the page table, " +
 			"which blocks the server for about 10 ms per GiB of data.",
@@ -185,7 +191,7 @@ var (
 	ConnectionStorm = define(threadRule(Rule{
 		Name:    "connection-storm",
 		Title:   "a connection storm",
-		Metrics: []string{"client.connect"},
+		Metrics: connectionMetrics,
 		Doc: "accepting connections occupies a node, or clients open them at a rate that would use " +
 			"10% of one node's CPU",
 	}), detectConnectionStorm)
@@ -196,7 +202,7 @@ var (
 	TopologyQueries = define(threadRule(Rule{
 		Name:    "topology-queries",
 		Title:   "topology queries",
-		Metrics: []string{"topology."},
+		Metrics: collect.NamesAbout(result.AboutRefresh),
 		Doc:     "answering CLUSTER SLOTS, SHARDS or NODES occupies a node, or operations wait for the answer",
 	}), detectTopologyQueries)
 
@@ -235,7 +241,7 @@ func detectConnectionStorm(p *pass) {
 	c := &p.cl.Config.Costs
 	each := c.Accept + c.Handshake + c.Read + c.Commands[wire.HELLO].Base + c.Write
 	if peak := p.PeakConnectRate(); peak*each.Seconds() >= slight {
-		p.suspect(refs(collect.AllClients), "client.connect",
+		p.suspect(refs(collect.AllClients), connectionMetrics,
 			"clients open connections at up to %s, and a node can accept at most %s",
 			rate("connects", peak), rate("capacity", 1/each.Seconds()))
 	}
@@ -315,7 +321,7 @@ var (
 		Title:    "CPU throttling",
 		Area:     result.HostCPU,
 		Explains: slowNodeSymptoms,
-		Metrics:  slices.Concat(cpuMetrics, []string{"cpu_limit.", "throttled."}),
+		Metrics:  slices.Concat(cpuMetrics, collect.NamesAbout(result.AboutCPULimit, result.AboutThrottling)),
 		Doc:      "a node uses up its container's CPU quota",
 		Principle: "A container that has used its CPU quota is stopped until the next period begins, " +
 			"even if the machine has idle cores.",
@@ -326,7 +332,7 @@ var (
 		Title:    "too few cores",
 		Area:     result.HostCPU,
 		Explains: slowNodeSymptoms,
-		Metrics:  slices.Concat(cpuMetrics, []string{"cores."}),
+		Metrics:  slices.Concat(cpuMetrics, collect.NamesAbout(result.AboutCores)),
 		Doc:      "threads or nodes compete for too few cores",
 	}, detectCoreContention)
 )
@@ -414,8 +420,11 @@ var (
 		Name:     "migration",
 		Title:    "slot migration",
 		Failures: []checker.Cause{checker.Migrating},
-		Metrics:  []string{"migration.block", "migration.failed", "ask.", "tryagain.", "slots.open"},
-		Doc:      "moving slots blocks a node, slows operations down, makes them fail or loses keys",
+		Metrics: []string{
+			"migration.block.source", "migration.block.target", "migration.failed", "ask.count", "tryagain.count",
+			"slots.open",
+		},
+		Doc: "moving slots blocks a node, slows operations down, makes them fail or loses keys",
 	}), detectMigration)
 
 	SlowMigration = define(Rule{

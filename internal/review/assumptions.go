@@ -123,12 +123,12 @@ func (r *reviewer) effectAt(ctx context.Context, best *testedDesign, end rangeEn
 		return effect{}, nil
 	}
 	problem := "the cluster misses the SLO"
-	switch metric := check.Limit.SLO.Quantity.Metric; {
-	case strings.HasPrefix(metric, "nic."):
+	switch q := check.Limit.SLO.Quantity; {
+	case q.Topic == result.AboutBandwidth:
 		problem = "the nodes run short of bandwidth"
-	case strings.Contains(metric, "utilization.max"):
+	case isBusiestCPU(q):
 		problem = "the busiest node reaches " + text.Percent(usageOf(check.Strategy).CPU) + " CPU"
-	case metric == "memory.needed":
+	case q.Metric == "memory.needed":
 		problem = "the fullest primary needs " + text.Percent(usageOf(check.Strategy).Memory) + " of its memory"
 	case check.Limit.DuringSnapshot:
 		problem += " during snapshots"

@@ -159,7 +159,7 @@ func (r *reviewer) effort(c *testedDesign) float64 {
 func (c *testedDesign) mayBeTooLarge() bool {
 	const fewShards = 20
 	l := c.limit.Measured
-	return c.shards <= fewShards && l != nil && l.Quantity.IsUtilization() && l.Value < capacity.ClearMiss*l.Limit
+	return c.shards <= fewShards && l != nil && l.Quantity.IsUtilization && l.Value < capacity.ClearMiss*l.Limit
 }
 
 // confirm checks a design again with a longer run, and corrects its size if that differs. If

@@ -120,10 +120,10 @@ func sizedBy(c *testedDesign) result.Constraint {
 		return result.BySnapshots
 	case metric == "memory.needed":
 		return result.ByMemory
-	case strings.HasPrefix(metric, "nic."),
+	case l.SLO.Quantity.Topic == result.AboutBandwidth,
 		metric == "overloaded" && usageOf(l.Strategy).Network > usageOf(l.Strategy).CPU:
 		return result.ByBandwidth
-	case l.SLO.Quantity.IsUtilization(), metric == "overloaded":
+	case l.SLO.Quantity.IsUtilization, metric == "overloaded":
 		return result.ByCPU
 	}
 	return result.BySLO
@@ -317,9 +317,9 @@ func (r *reviewer) explain(l result.CapacityLimit) string {
 	cause := cause(&result.StrategyCapacity{Limit: l})
 	metric := l.SLO.Quantity.Metric
 	switch {
-	case strings.HasPrefix(metric, "nic.") && l.Measured != nil:
+	case l.SLO.Quantity.Topic == result.AboutBandwidth && l.Measured != nil:
 		return "The busiest node uses " + againstLimit(l.Measured, "of its bandwidth", networkLimit)
-	case strings.HasSuffix(metric, "utilization.max") && l.Measured != nil && !hasBottleneck(l.Strategy):
+	case isBusiestCPU(l.SLO.Quantity) && l.Measured != nil && !hasBottleneck(l.Strategy):
 		return "The busiest node is at " + againstLimit(l.Measured, "CPU", r.MaxCPU)
 	case metric == "memory.needed" && l.Measured != nil:
 		return "The fullest primary needs " + againstLimit(l.Measured, "of its memory", r.memoryLimit)
@@ -327,10 +327,17 @@ func (r *reviewer) explain(l result.CapacityLimit) string {
 		return "Requests queue up faster than they are served."
 	case cause == "":
 		return "The cluster violates " + l.SLO.Expr + "."
-	case len(l.Strategy.Uncovered) > 0, metric == "overloaded", strings.HasSuffix(metric, "utilization.max"):
+	case len(l.Strategy.Uncovered) > 0, metric == "overloaded", isBusiestCPU(l.SLO.Quantity):
 		return cause + "."
 	}
 	return "The cluster violates " + l.SLO.Expr + ". " + cause + "."
+}
+
+// isBusiestCPU reports whether q is the CPU utilization of the busiest node.
+func isBusiestCPU(q result.Quantity) bool {
+	return slices.Contains([]string{
+		"node.utilization.max", "replica.utilization.max", "cpu_limit.utilization.max", "cores.utilization.max",
+	}, q.Metric)
 }
 
 // againstLimit completes a sentence on a share that misses a limit. If that is the review's own

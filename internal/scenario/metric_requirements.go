@@ -2,41 +2,36 @@ package scenario
 
 import (
 	"slices"
-	"strings"
+
+	"hotslot/result"
 )
 
-// missingSetting returns the setting that s needs for metric to be measurable, or ""
-// if nothing is missing. Metrics that are legitimately zero without a feature, such as
-// most counts, have no requirement.
-func missingSetting(metric string, s *Settings) string {
-	if metric == "failover.recovered" { // meaningful for every kind of deployment
-		return ""
-	}
+// missingSetting returns the setting that s needs for the metrics about a topic to be measurable,
+// or "" if nothing is missing. Metrics that are legitimately zero without a feature, such
+// as most counts, have no requirement.
+func missingSetting(topic result.Topic, s *Settings) string {
 	for _, req := range []struct {
-		metrics   string // metric name prefix
+		topic     result.Topic
 		available bool
 		setting   string
 	}{
-		{"memory.needed", s.Node.Maxmemory > 0, `node.maxmemory = "1GB"`},
-		{"memory.max", s.Node.Maxmemory > 0, `node.maxmemory = "1GB"`},
-		{"nic.", s.Network.NodeBandwidth > 0, `network.node_bandwidth = "10Gbit/s"`},
-		{"cores.", s.Cluster.Cores > 0, "cluster.cores = 1 or more"},
-		{"cpu_limit.", hasCPULimit(s), `node.cpu_limit = "500m"`},
-		{"pubsub.", slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.Subscribers > 0 }),
+		{result.AboutMemory, s.Node.Maxmemory > 0, `node.maxmemory = "1GB"`},
+		{result.AboutBandwidth, s.Network.NodeBandwidth > 0, `network.node_bandwidth = "10Gbit/s"`},
+		{result.AboutCores, s.Cluster.Cores > 0, "cluster.cores = 1 or more"},
+		{result.AboutCPULimit, hasCPULimit(s), `node.cpu_limit = "500m"`},
+		{result.AboutPubSub, slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.Subscribers > 0 }),
 			"subscribers = 1 or more in a workload"},
-		{"proxy.", s.Proxy.Pods > 0, "proxy.pods = 1 or more"},
-		{"origin.", s.Origin.Enabled(), "origin.concurrency = 1 or more"},
-		{"sampler.", s.Client.Sampler.Counters > 0, "client.sampler.counters = 100"},
-		{"queue.", s.hasConsumers(), `a workload with kind = "queue"`},
-		{"consumers.", s.hasConsumers(), `a workload with kind = "queue"`},
-		{"replica.", s.Cluster.Replicas.Max() > 0, "cluster.replicas = 1 or more"},
-		{"replication.", s.Cluster.Replicas.Max() > 0, "cluster.replicas = 1 or more"},
-		{"bus.", s.Cluster.HasSlots(), `cluster.kind = "cluster"`},
-		{"bus.", s.Cluster.Gossip, "cluster.gossip = true"},
-		{"failover.", s.Cluster.HasSlots() || s.Cluster.Kind == KindSentinel, `cluster.kind = "cluster"`},
-		{"failover.", s.Cluster.Gossip, "cluster.gossip = true"},
+		{result.AboutProxy, s.Proxy.Pods > 0, "proxy.pods = 1 or more"},
+		{result.AboutOrigin, s.Origin.Enabled(), "origin.concurrency = 1 or more"},
+		{result.AboutSampler, s.Client.Sampler.Counters > 0, "client.sampler.counters = 100"},
+		{result.AboutQueues, s.hasConsumers(), `a workload with kind = "queue"`},
+		{result.AboutReplicas, s.Cluster.Replicas.Max() > 0, "cluster.replicas = 1 or more"},
+		{result.AboutBus, s.Cluster.HasSlots(), `cluster.kind = "cluster"`},
+		{result.AboutBus, s.Cluster.Gossip, "cluster.gossip = true"},
+		{result.AboutFailover, s.Cluster.HasSlots() || s.Cluster.Kind == KindSentinel, `cluster.kind = "cluster"`},
+		{result.AboutFailover, s.Cluster.Gossip, "cluster.gossip = true"},
 	} {
-		if strings.HasPrefix(metric, req.metrics) && !req.available {
+		if topic == req.topic && !req.available {
 			return req.setting
 		}
 	}

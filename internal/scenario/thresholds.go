@@ -108,11 +108,12 @@ func (c *thresholdChecker) checkQuantity(at *value, q *result.Quantity, st *Stra
 	if c.isSkipped(st.Name) {
 		return
 	}
-	if cl := &st.Settings.Cluster; collect.NeedsSlots(q.Metric) && !cl.HasSlots() {
+	metric, _ := collect.FindMetric(q.Metric)
+	if cl := &st.Settings.Cluster; metric.NeedsSlots() && !cl.HasSlots() {
 		c.fail(at, "strategy %s has no hash slots (cluster.kind = %q). Move the threshold to other strategies",
 			st.Name, cl.Kind)
 	}
-	if missing := missingSetting(q.Metric, &st.Settings); missing != "" {
+	if missing := missingSetting(q.Topic, &st.Settings); missing != "" {
 		c.fail(at, "%s is not measured in strategy %s. Set %s, or move the threshold to other strategies",
 			q.Metric, st.Name, missing)
 	}

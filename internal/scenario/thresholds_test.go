@@ -3,6 +3,8 @@ package scenario
 import (
 	"reflect"
 	"testing"
+
+	"hotslot/internal/collect"
 )
 
 // A "*" threshold is not applied to the strategy that it compares with.
@@ -22,11 +24,12 @@ func TestWildcardThresholds(t *testing.T) {
 // NIC utilization is undefined without a bandwidth. Reporting 0 would make any limit
 // pass.
 func TestNICMetricRequiresBandwidth(t *testing.T) {
+	topic := collect.QuantityOf("nic.utilization.max").Topic
 	var s Settings
-	if missingSetting("nic.utilization.max", &s) == "" {
+	if missingSetting(topic, &s) == "" {
 		t.Error("the NIC threshold was accepted without a bandwidth")
 	}
-	if s.Network.NodeBandwidth = 1e9; missingSetting("nic.utilization.max", &s) != "" {
+	if s.Network.NodeBandwidth = 1e9; missingSetting(topic, &s) != "" {
 		t.Error("the NIC threshold was rejected despite a bandwidth")
 	}
 }

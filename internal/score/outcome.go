@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"hotslot/result"
 )
@@ -78,7 +77,7 @@ func (c comparison) tolerates(p result.Problem) bool {
 		return len(was.MissedSLOs) > 0 &&
 			slices.ContainsFunc(c.slos(s), func(t result.Threshold) bool { return on(t.Quantity) })
 	}
-	isErrors := func(q result.Quantity) bool { return strings.HasPrefix(q.Metric, "errors.") }
+	isErrors := func(q result.Quantity) bool { return q.Topic == result.AboutErrors }
 	switch p {
 	case result.LostWrites:
 		return !was.Has(p)

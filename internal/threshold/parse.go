@@ -169,7 +169,7 @@ func (p *parser) quantity(name string) (result.Quantity, error) {
 			". Run 'simulate list metrics --all' to see them all")
 		return result.Quantity{}, fmt.Errorf("unknown metric %q%s", name, hint)
 	}
-	q := result.Quantity{Metric: name}
+	q := collect.QuantityOf(name)
 	if strings.HasPrefix(p.peek(), "{") {
 		var err error
 		if q.Selector, err = parseMetricSelector(p.next(), metric); err != nil {

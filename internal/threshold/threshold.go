@@ -8,8 +8,6 @@ package threshold
 import (
 	"fmt"
 	"math"
-	"slices"
-	"strings"
 
 	"hotslot/internal/collect"
 	"hotslot/result"
@@ -24,18 +22,9 @@ type Threshold struct {
 
 // IsLimit reports whether t is a fixed upper bound on a metric that worsens with load.
 func (t *Threshold) IsLimit() bool {
-	return t.IsUpperBound() && t.Reference == nil &&
-		slices.ContainsFunc(loadSensitiveMetrics,
-			func(begin string) bool { return strings.HasPrefix(t.Quantity.Metric, begin) })
+	metric, _ := collect.FindMetric(t.Quantity.Metric)
+	return t.IsUpperBound() && t.Reference == nil && metric.RisesWithLoad
 }
-
-// loadSensitiveMetrics lists name prefixes of the metrics that worsen as load
-// increases.
-var loadSensitiveMetrics = strings.Fields(
-	`p50 p9 mean max errors. unanswered overloaded lost_ counter.lost stale. node.utilization
-	replica.utilization io_threads.utilization client.utilization client.pool_waits proxy.utilization nic.utilization
-	memory.max memory.needed evicted_keys output_buffers. origin. outage. recovery_time queue.wait. queue.depth. consumers.
-	pubsub.p pubsub.max pubsub.lo pubsub.backlog pubsub.disconnected`)
 
 // checkTrivial returns an error if t always passes or always fails, given that no
 // metric is negative and no percentage exceeds 100%.

@@ -12,8 +12,8 @@ import (
 
 func TestParseThreshold(t *testing.T) {
 	strategies := []string{"a", "b", "6-primaries", "10ms"}
-	p99 := result.Quantity{Metric: "p99"}
-	maximum := result.Quantity{Metric: "max"}
+	p99 := result.Quantity{Metric: "p99", Topic: result.AboutLatency}
+	maximum := result.Quantity{Metric: "max", Topic: result.AboutLatency}
 	window := result.Window{From: 5 * time.Second, To: 10 * time.Second}
 	tests := []struct {
 		expr string
@@ -23,22 +23,48 @@ func TestParseThreshold(t *testing.T) {
 		{"p99<=1.5s", result.Condition{Quantity: p99, Op: "<=", Low: 1_500_000, Factor: 1}},
 		{"p99 != 0", result.Condition{Quantity: p99, Op: "!=", Factor: 1}},
 		{"p99.9 from 5s to 10s > 250us",
-			result.Condition{Quantity: result.Quantity{Metric: "p99.9", Window: window}, Op: ">", Low: 250, Factor: 1}},
+			result.Condition{
+				Quantity: result.Quantity{Metric: "p99.9", Topic: result.AboutLatency, Window: window},
+				Op:       ">",
+				Low:      250,
+				Factor:   1,
+			}},
 		{"throughput >= 120k/s",
-			result.Condition{Quantity: result.Quantity{Metric: "throughput"}, Op: ">=", Low: 120_000,
-				Factor: 1}},
-		{"moved.count == 2k", result.Condition{Quantity: result.Quantity{Metric: "moved.count"}, Op: "==", Low: 2000,
-			Factor: 1}},
-		{"errors.rate < 90%", result.Condition{Quantity: result.Quantity{Metric: "errors.rate"}, Op: "<", Low: 0.9,
-			Factor: 1}},
-		{"bytes_per_op < 2KiB", result.Condition{Quantity: result.Quantity{Metric: "bytes_per_op"}, Op: "<", Low: 2048,
-			Factor: 1}},
-		{"bytes.out < 8Mbit/s", result.Condition{Quantity: result.Quantity{Metric: "bytes.out"}, Op: "<", Low: 1e6,
-			Factor: 1}},
+			result.Condition{
+				Quantity: result.Quantity{Metric: "throughput", Topic: result.AboutThroughput},
+				Op:       ">=",
+				Low:      120_000,
+				Factor:   1,
+			}},
+		{"moved.count == 2k", result.Condition{
+			Quantity: result.Quantity{Metric: "moved.count", Topic: result.AboutRedirects},
+			Op:       "==",
+			Low:      2000,
+			Factor:   1,
+		}},
+		{"errors.rate < 90%", result.Condition{
+			Quantity: result.Quantity{Metric: "errors.rate", Topic: result.AboutErrors},
+			Op:       "<",
+			Low:      0.9,
+			Factor:   1,
+		}},
+		{"bytes_per_op < 2KiB", result.Condition{
+			Quantity: result.Quantity{Metric: "bytes_per_op", Topic: result.AboutOverhead},
+			Op:       "<",
+			Low:      2048,
+			Factor:   1,
+		}},
+		{"bytes.out < 8Mbit/s", result.Condition{
+			Quantity: result.Quantity{Metric: "bytes.out", Topic: result.AboutTraffic},
+			Op:       "<",
+			Low:      1e6,
+			Factor:   1,
+		}},
 		{"p99 < 370 µs", result.Condition{Quantity: p99, Op: "<", Low: 370, Factor: 1}}, // as printed in reports
-		{"moved.count < 1,230,000", result.Condition{Quantity: result.Quantity{Metric: "moved.count"}, Op: "<",
-			Low:    1_230_000,
-			Factor: 1}},
+		{"moved.count < 1,230,000",
+			result.Condition{Quantity: result.Quantity{Metric: "moved.count", Topic: result.AboutRedirects}, Op: "<",
+				Low:    1_230_000,
+				Factor: 1}},
 		{"p99 in [1 ms,100 ms]", result.Condition{Quantity: p99, Op: "in", Low: 1000, High: 100_000}},
 		{"p99 in [1ms, 2ms]", result.Condition{Quantity: p99, Op: "in", Low: 1000, High: 2000}},
 		{"p99 within 5% of 2ms", result.Condition{Quantity: p99, Op: "within", Low: 2000, Factor: 1, Tolerance: 0.05}},
@@ -71,13 +97,28 @@ func TestParseThreshold(t *testing.T) {
 				Reference: &result.Reference{Strategy: "10ms", Quantity: maximum},
 			}},
 		{"p99{workload: w} < 2 * self.p99.9 from 5s to 10s", result.Condition{
-			Quantity: result.Quantity{Metric: "p99", Selector: map[string]string{"workload": "w"}}, Op: "<",
-			Factor:    2,
-			Reference: &result.Reference{Strategy: "a", Quantity: result.Quantity{Metric: "p99.9", Window: window}}}},
+			Quantity: result.Quantity{
+				Metric:   "p99",
+				Topic:    result.AboutLatency,
+				Selector: map[string]string{"workload": "w"},
+			},
+			Op:     "<",
+			Factor: 2,
+			Reference: &result.Reference{
+				Strategy: "a",
+				Quantity: result.Quantity{Metric: "p99.9", Topic: result.AboutLatency, Window: window},
+			},
+		}},
 		{"errors.count{kind:MOVED, workload:w} == 0", result.Condition{
-			Quantity: result.Quantity{Metric: "errors.count", Selector: map[string]string{"kind": "MOVED",
-				"workload": "w"}},
-			Op: "==", Factor: 1}},
+			Quantity: result.Quantity{
+				Metric: "errors.count",
+				Topic:  result.AboutErrors,
+				Selector: map[string]string{"kind": "MOVED",
+					"workload": "w"},
+			},
+			Op:     "==",
+			Factor: 1,
+		}},
 	}
 	for _, test := range tests {
 		names := strategies
