@@ -57,6 +57,10 @@ type TracedRequest struct {
 	// stages that the request did not reach.
 	Times []float64
 
+	// Backlog is the number of other requests that were waiting in the clients for a connection
+	// to Node when this one was sent.
+	Backlog int
+
 	Write  bool // the command is a write
 	Resent bool // an earlier attempt failed or was redirected
 	Miss   bool // the key did not exist

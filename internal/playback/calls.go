@@ -77,6 +77,7 @@ type Focus struct {
 	// If TraceFor is positive, the playback includes a [result.Trace] of that length. It
 	// begins with the first request that is sent at or after TraceFrom.
 	TraceFrom, TraceFor time.Duration
+	TraceWorkload       string // a workload whose requests are traced even if they are sent after that period
 }
 
 // Special values of callRecorder.key: no key filter, and a filter for a key that does not

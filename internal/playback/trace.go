@@ -21,6 +21,7 @@ type tracer struct {
 	cl       *cluster.Cluster
 	from, to sim.Time // to is sim.Never until the period has begun
 	length   time.Duration
+	followed string // see Focus.TraceWorkload
 	trace    result.Trace
 
 	pending  map[attemptID]*tracedAttempt
@@ -50,7 +51,7 @@ func (a *tracedAttempt) reached(times ...sim.Time) {
 
 // newTracer attaches a tracer to cl. The caller must pass network messages to onMessage.
 func newTracer(cl *cluster.Cluster, f Focus) *tracer {
-	t := &tracer{cl: cl, from: sim.Time(f.TraceFrom), to: sim.Never, length: f.TraceFor,
+	t := &tracer{cl: cl, from: sim.Time(f.TraceFrom), to: sim.Never, length: f.TraceFor, followed: f.TraceWorkload,
 		pending: map[attemptID]*tracedAttempt{}, executed: make([]*tracedAttempt, len(cl.Nodes))}
 	cl.Meter.OnExecute = t.onExecute
 	cl.Client.LocalCache.WatchOrigin(t.onQuery)
@@ -75,13 +76,14 @@ func (t *tracer) onMessage(depart, arrive sim.Time, to sim.ActorID, m *wire.Mess
 	case m.Kind != wire.MsgRequest:
 	case m.Command == wire.RESTORE && m.Process > hosts.ToolProcess():
 		t.addTransfer(depart, arrive, hosts.NodeOf(m), to, true)
-	case depart < t.to && m.Command.IsApplication() && m.Process < hosts.ToolProcess():
+	case depart >= t.to && (t.followed == "" || t.workloadOf(m) != t.followed):
+	case m.Command.IsApplication() && m.Process < hosts.ToolProcess():
 		if t.to == sim.Never && depart >= t.from {
 			t.from, t.to = depart, depart.Add(t.length)
 		}
 		t.pending[attemptOf(m)] = t.newAttempt(result.TracedRequest{Node: t.cl.NodeName(int(to)),
 			Command: t.cl.Config.Costs.CommandName(m.Command), Write: m.Command.Writes(),
-			Workload: t.workloadOf(m), Resent: m.Hops > 0}, depart, arrive)
+			Workload: t.workloadOf(m), Resent: m.Hops > 0, Backlog: t.cl.Caller.Backlog(to)}, depart, arrive)
 	}
 }
 

@@ -311,6 +311,17 @@ func (ps *connPools) renumber(process uint16) {
 	}
 }
 
+// Backlog returns the number of commands, counting a pipeline as one, that are waiting in all processes for
+// an idle connection to a node.
+func (c *Client) Backlog(node sim.ActorID) (n int) {
+	for _, p := range c.pools.byNode[node] {
+		if p.overflow != nil {
+			n += p.overflow.waiters.Len()
+		}
+	}
+	return n
+}
+
 // eachWaiting calls f for every chain of commands that is waiting for an idle or new connection.
 func (ps *connPools) eachWaiting(f func(head sim.Ref)) {
 	for _, row := range ps.byNode {

@@ -71,6 +71,7 @@ func requestsView(spec *figureSpec, r *Run, view *figure.View) error {
 			Command: traced.Command,
 			Kind:    requestKind(&traced),
 			Reply:   replyKind(&traced),
+			Backlog: traced.Backlog,
 		}
 		previous := lastSent
 		for _, at := range traced.Times {

@@ -183,7 +183,8 @@ func (b *Builder) view(spec *figureSpec, o optionSpec, changes *Changes, f *figu
 	}
 	opts := experiment.Options{Events: spec.Type == "requests"}
 	if !slices.Contains([]string{"load", "curve", "timeline"}, spec.Type) {
-		opts.Record = &experiment.Focus{TraceFrom: spec.From, TraceFor: spec.For}
+		opts.Record = &experiment.Focus{TraceFrom: cmp.Or(changes.From, spec.From), TraceFor: spec.For,
+			TraceWorkload: readerWorkload}
 	}
 	r, err := b.Simulate(o.Variant, opts, metrics, spec.Goal)
 	if err != nil {

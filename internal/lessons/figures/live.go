@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"hotslot/reports/page/figure"
 	"hotslot/reports/text"
@@ -31,6 +32,10 @@ type liveSpec struct {
 type sliderSpec struct {
 	Label, Setting, Unit    string
 	Min, Max, Step, Initial int
+
+	// Steps, if set, is the setting that schedules changes to the rate in Setting. The slider then
+	// changes the rate at the moment shown, so the reader sees what happens to an existing queue.
+	Steps string
 }
 
 // value returns the value of the setting at a position of the slider, starting at 0.
@@ -56,6 +61,8 @@ func (spec *figureSpec) checkLive() error {
 		case s.Label == "" || s.Setting == "" || s.Step <= 0 || s.Min >= s.Max:
 			return errors.New("a [[slider]] needs a label, a setting, a positive step, " +
 				"and a min that is less than its max")
+		case s.Steps != "" && (len(spec.Slider) > 1 || spec.Type != "requests"):
+			return errors.New("steps needs a requests figure with one slider")
 		case (s.Max-s.Min)/s.Step > maxSliderSteps:
 			return fmt.Errorf("slider %q has more than %d steps. Use a larger step", s.Label, maxSliderSteps)
 		case s.Initial < s.Min || s.Initial > s.Max || (s.Initial-s.Min)%s.Step != 0:
@@ -82,6 +89,7 @@ func (spec *liveSpec) live(source string) *figure.Live {
 			control.Options = append(control.Options, formatSetting(s.value(position)))
 		}
 		live.Sliders = append(live.Sliders, control)
+		live.Stepped = s.Steps != ""
 	}
 	return live
 }
@@ -92,7 +100,16 @@ type Changes struct {
 	Sliders map[int]int    `json:"sliders"` // position by index of the slider, both starting at 0
 	Added   int            `json:"added"`   // number of primaries added
 	Owners  map[string]int `json:"owners"`  // for each moved key, the primary that owns its slot
+	Steps   []Step         `json:"steps"`   // moves of a slider that has steps, in chronological order
 	Send    *Send          `json:"send"`
+
+	From time.Duration `json:"from_ns"` // if not 0, the time at which the animation begins
+}
+
+// A Step is a move of a slider during the run.
+type Step struct {
+	At       time.Duration `json:"at_ns"`
+	Position int           `json:"position"`
 }
 
 // A Send is a GET request that the reader sends.
@@ -162,6 +179,13 @@ func (b *Builder) apply(spec *figureSpec, v Variant, c *Changes, view *figure.Vi
 			position = slider.initialPosition()
 		}
 		set = append(set, slider.Setting+"="+slider.value(position))
+		var steps []string
+		for _, step := range c.Steps {
+			steps = append(steps, fmt.Sprintf("{ at = '%dns', rate = %q }", step.At, slider.value(step.Position)))
+		}
+		if steps != nil {
+			set = append(set, slider.Steps+"=["+strings.Join(steps, ", ")+"]")
+		}
 	}
 	cluster := &s.Strategies[0].Settings.Cluster
 	view.Primaries = cluster.Primaries + max(0, c.Added)
@@ -203,28 +227,36 @@ func formatSlots(table *slots.Table, primaries int) string {
 
 // describeSent says what happened to the reader's request.
 func describeSent(r *Run, send *Send) string {
-	const arrived, started, received = 1, 2, 5 // indexes in Times
+	const sent, arrived, started, received = 0, 1, 2, 5 // indexes in Times
 	subject := "Your GET " + send.Key
 	requests := r.Playback.Trace.Requests
 	i := slices.IndexFunc(requests, func(request result.TracedRequest) bool {
 		return request.Workload == readerWorkload
 	})
 	if i < 0 {
-		return subject + " has not left the client when the animation ends."
+		return subject + " is still waiting in the client when the run ends."
 	}
 	own := requests[i]
 	if len(own.Times) <= received {
 		return fmt.Sprintf("%s went to %s and got no reply.", subject, own.Node)
 	}
-	ahead := 0
+	ahead, backlog := 0, 0
 	for _, other := range requests {
-		if other.Node == own.Node && len(other.Times) > started &&
+		if other.Node != own.Node {
+			continue
+		}
+		if other.Times[sent] <= send.Micros {
+			backlog = other.Backlog
+		}
+		if len(other.Times) > started &&
 			own.Times[arrived] < other.Times[started] && other.Times[started] < own.Times[started] {
 			ahead++
 		}
 	}
 	queue := "found no queue"
-	if ahead > 0 {
+	if backlog > 0 {
+		queue = "joined a queue of " + text.Integer(backlog)
+	} else if ahead > 0 {
 		queue = "waited behind " + text.Plural(float64(ahead), "request")
 	}
 	return fmt.Sprintf("%s went to %s, %s, and took %s.", subject, own.Node, queue,

@@ -2,9 +2,11 @@ package figures
 
 import (
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"hotslot/internal/experiment"
 	"hotslot/reports/page/figure"
@@ -87,6 +89,54 @@ func TestSend(t *testing.T) {
 		}
 		if len(times) != 1 || math.Abs(times[0]-sentAt) > 1 {
 			t.Errorf("%s: the reader's requests are sent at %v µs, want one at %d µs", key, times, sentAt)
+		}
+	}
+}
+
+// With 100 connections in all, an overloaded node's queue is in the clients.
+func TestBacklog(t *testing.T) {
+	const source = `
+type = "requests"
+from = "10ms"
+for  = "1ms"
+send = ["{acme}:1"]
+set  = ["client.processes=5", "client.connections=20", "duration=40ms"]
+[[slider]]
+label   = "Load"
+setting = "workload.a.rate"
+steps   = "workload.a.steps"
+unit    = "k/s"
+min     = 50
+max     = 150
+step    = 100
+initial = 150
+`
+	const from = 12 * time.Millisecond
+	for name, tt := range map[string]struct {
+		steps  []Step
+		growth int // in the millisecond shown
+	}{"overloaded": {nil, 50}, "draining": {[]Step{{At: from, Position: 0}}, -50}} {
+		changes := Changes{From: from, Steps: tt.steps, Send: &Send{Key: "{acme}:1", Micros: 12_000}}
+		view, err := NewBuilder(t.Context(), nil, "a.toml", testScenario, experiment.Run).
+			View(&Request{Source: source, Changes: changes})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var backlog []int
+		tick := 0
+		for _, r := range view.Animation.Requests {
+			tick += r.Delays[0]
+			if 0 <= tick && tick <= view.Animation.Ticks {
+				backlog = append(backlog, r.Backlog)
+			}
+		}
+		// 12 ms at 50k ops/s too many, less the 100 requests that have a connection.
+		first, growth := float64(backlog[0]), float64(backlog[len(backlog)-1]-backlog[0])
+		if math.Abs(first-500) > 60 || math.Abs(growth-float64(tt.growth)) > 45 {
+			t.Errorf("%s: the backlog starts at %g and grows by %g, want 500 and %d", name, first, growth, tt.growth)
+		}
+		if !regexp.MustCompile(`joined a queue of \d{3}, and took [5-7]\.\d+ ms`).MatchString(view.Sent) {
+			t.Errorf("%s: %s", name, view.Sent)
 		}
 	}
 }

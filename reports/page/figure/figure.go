@@ -27,6 +27,7 @@ type Figure struct {
 type Live struct {
 	Source   string    `json:"source"`    // the figure's TOML block, which the engine needs
 	Sliders  []Control `json:"sliders"`   // their options are in increasing order
+	Stepped  bool      `json:"stepped"`   // the slider changes the run from the moment shown, not from its start
 	MaxAdded int       `json:"max_added"` // number of primaries that the reader can add
 	Send     []string  `json:"send"`      // keys that the reader can request
 }
@@ -102,6 +103,8 @@ type Request struct {
 	Command string `json:"command"`
 	Kind    string `json:"kind"`  // "read", "write", "resent", "query" or "own" for the reader's
 	Reply   string `json:"reply"` // "reply", "stale", "miss", "MOVED", "ASK" or "error"
+
+	Backlog int `json:"backlog,omitempty"` // as in [result.TracedRequest]
 
 	// Delays holds the ticks between consecutive stages. The first is the time since the
 	// previous request was sent.

@@ -24,8 +24,8 @@ async function compile() {
   };
 }
 
-/** Compiles the engine unless that has begun. Calling it early shortens the first request. */
-export function prepareEngine() {
+/** Compiles the engine unless that has begun. */
+function prepareEngine() {
   compiled ??= compile();
   return compiled;
 }

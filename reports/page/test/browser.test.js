@@ -8,7 +8,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { gunzipSync } from "node:zlib";
 import axeCore from "axe-core";
 import { chromium } from "playwright-core";
-import { checkLayout, completeLesson } from "./lessons.js";
+import { checkLayout, completeLesson, timeControls } from "./lessons.js";
 
 // These tests generate pages with the simulate command and use them in Chromium. See ../README.md.
 
@@ -506,15 +506,83 @@ test("the reader can drag the load and send a request", async () => {
     return figure.locator(".sent").innerText();
   };
   await figure.getByLabel("Simulated time").fill("100");
-  assert.match(await send("cart:2"), /went to primary 2, waited behind \d\d+ requests/);
+  assert.match(
+    await send("cart:2"),
+    /went to primary 2, joined a queue of [\d,]{4,}, and took [4-6]\d\.\d\sms/,
+  );
+  await figure.getByLabel("Simulated time").fill("200");
+  assert.equal(await figure.locator(".picture > div .marker.own").count(), 1); // It is still waiting.
   assert.match(await send("cart:1"), /went to primary 0, found no queue, and took 2\d\d\sµs/);
-  await figure.getByLabel("Simulated time").fill("110");
+  await figure.getByLabel("Simulated time").fill("5");
   assert.equal(await figure.locator(".picture > div .marker.own").count(), 1);
 
   const slider = figure.getByLabel("Offered load");
   for (const position of ["9", "6", "3"]) await slider.fill(position); // Only the last one counts.
   assert.equal(await slider.getAttribute("aria-valuetext"), "40k ops/s");
   assert.ok(Math.abs((await statAfterChange(figure, "Throughput")) - 40) < 2);
+});
+
+/** Moves an animation to a position from 0 to 200, and returns the number of requests that wait. */
+async function queueAt(figure, position) {
+  await figure.getByLabel("Simulated time").fill(String(position));
+  const description = await figure.locator(".transport [role=status]").textContent();
+  return [...description.matchAll(/(\d+) wait/g)].reduce((sum, [, count]) => sum + Number(count), 0);
+}
+
+test("a queue that keeps growing does not start over", async () => {
+  const page = await open("lessons");
+  const figure = page.locator("[data-lesson=incident] figure").first();
+  const [early, late] = [await queueAt(figure, 1), await queueAt(figure, 199)];
+  assert.ok(early > 1000 && late > early + 100, `${early} requests wait at first, and ${late} at the end`);
+  await figure.getByRole("button", { name: "Play", exact: true }).click();
+  await figure.getByRole("button", { name: "Continue" }).click();
+  await statAfterChange(figure, "Average CPU");
+  assert.equal(await figure.locator(".transport [role=status]").textContent(), "");
+  assert.ok((await queueAt(figure, 199)) > late + 100);
+});
+
+test("lowering the load drains the queue that is there", async () => {
+  const page = await open("lessons", { fragment: "#thread/1", reducedMotion: "reduce" });
+  const figure = page.locator("[data-lesson=thread] figure").nth(1);
+  const before = await queueAt(figure, 150);
+  await figure.getByLabel("Offered load").fill("1");
+  assert.ok(Math.abs((await statAfterChange(figure, "Throughput")) - 20) < 2);
+  const after = await queueAt(figure, 0);
+  assert.ok(before > 80 && Math.abs(after - before) < 10, `the queue jumps from ${before} to ${after}`);
+  assert.ok((await queueAt(figure, 200)) < 5);
+});
+
+test("each control of the first four lessons responds within 200 ms", async () => {
+  // The best of three attempts counts, so that a busy machine does not fail the test.
+  const best = new Map();
+  const tooSlow = () => [...best].filter(([, millis]) => millis > 200);
+  for (let attempt = 0; attempt === 0 || (attempt < 3 && tooSlow().length > 0); attempt++) {
+    const page = await open("lessons", { reducedMotion: "reduce" });
+    await page.evaluate(() => {
+      Worker.prototype.postMessage = () => {}; // The feedback must not depend on the engine.
+    });
+    for (const id of ["incident", "tags", "thread", "counter"]) {
+      const article = page.locator(`article[data-lesson=${id}]`);
+      for (const [name, millis] of await article.evaluate(timeControls))
+        best.set(`${id}: ${name}`, Math.min(millis ?? Infinity, best.get(`${id}: ${name}`) ?? Infinity));
+      await article.locator("[rel=next]").press("Enter");
+      await article.waitFor({ state: "hidden" });
+    }
+    await page.context().close();
+  }
+  assert.ok(best.size > 60, `only ${best.size} controls were found`);
+  assert.deepEqual(tooSlow(), []);
+});
+
+test("the first lesson opens with its task, and the keyboard can skip to it", async () => {
+  const page = await open("lessons", { viewport: { width: 1280, height: 800 }, reducedMotion: "reduce" });
+  const article = page.locator("[data-lesson=incident]");
+  const figure = article.locator("figure").first();
+  const task = await article.getByText("Load each of the three carts").boundingBox();
+  const numbers = await figure.locator(".stats").boundingBox();
+  assert.ok(task.y < (await figure.boundingBox()).y && numbers.y + numbers.height <= 800);
+  for (const key of ["Tab", "Enter", "Tab"]) await page.keyboard.press(key);
+  assert.equal(await page.locator(":focus").innerText(), "GET cart:1");
 });
 
 test("the reader can fix hot slots by adding a primary and moving them", async () => {

@@ -110,3 +110,42 @@ export async function checkLayout(article) {
   }
   return [...new Set(problems)];
 }
+
+/**
+ * Uses every control of a lesson. Unlike the functions above, it returns a name for each and the
+ * milliseconds until the next frame, or null if that frame looks the same as the one before.
+ */
+export async function timeControls(article) {
+  const nextFrame = () => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+  const times = [];
+  for (const [i, part] of article.querySelectorAll("figure, .quiz").entries()) {
+    const appearance = () => {
+      const shown = [
+        ...part.querySelectorAll("p, label, dd, svg, .clock, .chain, .toggle, [aria-pressed=true]"),
+      ];
+      return shown.flatMap((element) => (element.checkVisibility() ? [element.innerHTML] : [])).join();
+    };
+    // Going backward leaves an option that is selected at first until another has been.
+    const controls = [...part.querySelectorAll("button, input, select")].reverse();
+    for (const [j, control] of controls.entries()) {
+      if (control.ariaPressed === "true") continue;
+      control.scrollIntoView({ block: "center" });
+      await nextFrame();
+      const name = `${i}.${j} ${control.ariaLabel ?? (control.textContent || control.type)}`;
+      const [before, start] = [appearance(), performance.now()];
+      if (control.matches("input")) {
+        const middle = Math.floor(control.max / 2);
+        const position = control.valueAsNumber === middle ? middle - 1 : middle;
+        control.value = control.type === "range" ? position : `x${control.value}`;
+        control.dispatchEvent(new Event("input", { bubbles: true }));
+      } else {
+        control.click();
+      }
+      const hasChanged = appearance() !== before;
+      await nextFrame();
+      times.push([name, hasChanged ? performance.now() - start : null]);
+      if (control.textContent === "Pause") control.click();
+    }
+  }
+  return times;
+}

@@ -1,5 +1,5 @@
 import { byId, el, setChildren } from "../dom.js";
-import { Engine, hasEngine, prepareEngine } from "../engine.js";
+import { Engine, hasEngine } from "../engine.js";
 import { isDark, systemDarkMode } from "../theme.js";
 import { Figure } from "./figure.js";
 
@@ -10,6 +10,7 @@ export class Course {
   #figures = []; // The figures of each lesson that has been opened.
   #current = -1;
   #engine = new Engine({ interruptible: false });
+  #isEngineWarm = false;
   #simulations = Promise.resolve(); // Settles when the figures' requests to the engine are done.
   #wide = matchMedia("(min-width: 68rem)"); // Must match lessons.css.
 
@@ -22,6 +23,7 @@ export class Course {
       document.documentElement.dataset.theme = isDark() ? "light" : "dark";
       labelThemeButton();
     };
+    byId("skip").onclick = () => this.#articles[this.#current].querySelector("h1").focus();
     systemDarkMode.addEventListener("change", labelThemeButton);
     labelThemeButton();
 
@@ -105,7 +107,12 @@ export class Course {
 
     const onSolved = () => revealSpoilers(article);
     const simulate = hasEngine() && ((figure) => this.#simulate({ file, figure }, { [file]: scenario }));
-    if (simulate && figures?.some(({ live }) => live)) prepareEngine();
+    // The engine's first run is several times slower than later ones, so get it over with.
+    const firstLive = figures?.find(({ live }) => live);
+    if (simulate && firstLive && !this.#isEngineWarm) {
+      this.#isEngineWarm = true;
+      simulate({ source: firstLive.live.source, selection: firstLive.controls.map(() => 0) });
+    }
     const elements = article.querySelectorAll("figure");
     return (figures ?? []).map(
       (data, i) => new Figure(elements[i], data, `${id}-${i}`, { onSolved, simulate }),

@@ -40,7 +40,9 @@ export class Figure {
   #live; // Undefined if the figure has only recorded views.
   #liveView; // The latest view that the engine has returned.
   #playback;
-  #pending; // Set if there are changes whose simulation has not begun.
+  #isPending = false; // There are changes whose simulation has not begun.
+  #isSimulating = false;
+  #busy = el("p", { class: "busy-note", hidden: true }, "Simulating…");
   #error = el("p", { class: "feedback bad", role: "alert", hidden: true });
   #stats = el("dl", { class: "stats" });
   #caption = el("p", { class: "figure-caption" });
@@ -54,7 +56,7 @@ export class Figure {
     this.#simulate = simulate;
     if (data.live && simulate) {
       const now = () => this.#playback.hold();
-      this.#live = new LiveControls(data.live, id, now, (restart) => this.#update(restart));
+      this.#live = new LiveControls(data.live, id, data.views[0].animation, now, () => this.#update());
     }
     this.#data = data;
     this.#onSolved = onSolved;
@@ -77,22 +79,20 @@ export class Figure {
       ),
       // The outcome of a fix belongs next to its button, because a phone cannot show both it and the picture.
       data.is_goal && el("div", { role: "status" }, this.#caption),
-      this.#live?.above,
+      this.#live?.element,
       this.#error,
-      picture,
-      this.#live?.below,
+      el("div", { class: "stage" }, picture, this.#busy),
       el("div", { role: "status" }, this.#stats, !data.is_goal && this.#caption),
     );
     this.#drawPicture = PICTURES[data.type](picture, data, id);
     this.draw();
+    if (this.#live && this.#playback) this.#playback.onContinue = () => this.#live.continue();
   }
 
   /** Draws the selected view at the current width. */
   draw(changed = false) {
     const view = this.#view;
-    for (const [control, buttons] of this.#buttons.entries())
-      for (const [option, button] of buttons.entries())
-        button.ariaPressed = option === this.#selection[control];
+    this.#showSelection();
     this.#playback = this.#drawPicture(view, changed);
     this.#live?.show(view);
     setChildren(
@@ -104,6 +104,17 @@ export class Figure {
     setChildren(this.#caption, isGoal && el("b", {}, view.works ? "Fixed. " : "Not fixed. "), view.caption);
   }
 
+  #showSelection() {
+    for (const [control, buttons] of this.#buttons.entries())
+      for (const [option, button] of buttons.entries())
+        button.ariaPressed = option === this.#selection[control];
+  }
+
+  #setBusy(isBusy) {
+    this.#element.ariaBusy = isBusy;
+    this.#busy.hidden = !isBusy;
+  }
+
   get #view() {
     if (this.#liveView) return this.#liveView;
     const { controls, views } = this.#data;
@@ -112,10 +123,14 @@ export class Figure {
 
   #select(control, option) {
     this.#selection[control] = option;
+    this.#live?.rewind();
     if (this.#live?.changes) {
-      this.#update(true);
+      this.#showSelection();
+      this.#update();
       return;
     }
+    this.#liveView = undefined;
+    if (this.#live) this.#setBusy(false);
     this.draw(true);
     if (this.#view.works) this.#onSolved();
   }
@@ -124,21 +139,27 @@ export class Figure {
    * Simulates the figure with the reader's changes, and then draws it. The changes that the reader
    * makes in the meantime are combined into one more simulation.
    */
-  async #update(restart) {
-    this.#pending = { restart };
-    if (this.#element.ariaBusy === "true") return;
-    this.#element.ariaBusy = true;
-    while (this.#pending) {
-      const update = this.#pending;
-      this.#pending = undefined;
-      const request = { source: this.#data.live.source, selection: this.#selection, ...this.#live.changes };
+  async #update() {
+    this.#isPending = true;
+    this.#setBusy(true);
+    if (this.#isSimulating) return;
+    this.#isSimulating = true;
+    while (this.#isPending && this.#live.changes) {
+      this.#isPending = false;
+      const { changes } = this.#live;
+      const request = { source: this.#data.live.source, selection: this.#selection, ...changes };
       const { view, error } = await this.#simulate(request);
+      if (this.#isPending || !this.#live.changes) continue; // The reader has moved on.
       this.#error.hidden = !error;
       this.#error.textContent = error ?? "";
-      this.#liveView = view ?? this.#liveView;
-      this.draw(update.restart);
-      if (!update.restart) this.#playback.resume();
+      if (view) {
+        const start = this.#data.views[0].animation?.from_us;
+        const elapsed = changes.from_ns ? Math.max(0, view.animation.from_us - start) : undefined;
+        this.#liveView = { ...view, elapsed, added: changes.added };
+      }
+      this.draw(true);
     }
-    this.#element.ariaBusy = false;
+    this.#isSimulating = false;
+    this.#setBusy(false);
   }
 }

@@ -1,19 +1,28 @@
 import { el, setChildren } from "../dom.js";
 
+// How many animations' worth of the run the reader can watch in a row. After that, it starts over.
+const MAX_ANIMATIONS = 6;
+
 /**
  * The controls of a figure whose outcome is simulated in the browser: sliders, buttons that add
  * primaries, menus that move slots, and buttons that send a request.
+ *
+ * Most changes apply to the whole run, and restart the animation. A request, or a move of a stepped
+ * slider, happens at the moment shown, and the animation continues from there.
  */
 export class LiveControls {
-  /** What the reader has changed, as a figures.Changes. It is undefined until the first change. */
-  changes;
+  /** The controls, which the caller adds to the document. */
+  element;
 
-  /** The controls that belong above the picture and below it. The caller adds them to the document. */
-  above;
-  below;
-
+  #settings = {}; // The changes that apply to the whole run.
+  #steps = [];
+  #moment = {}; // Where the animation continues, and the request that is sent then.
   #id;
   #maxAdded;
+  #basePrimaries;
+  #isStepped;
+  #recorded;
+  #now;
   #onChange;
   #count = el("output");
   #add = el("button", { type: "button", onclick: () => this.#addPrimaries(1) }, "Add a primary");
@@ -24,15 +33,20 @@ export class LiveControls {
   /**
    * @param {object} live a figure.Live
    * @param {string} id a unique prefix for element IDs
-   * @param {() => number} now returns the simulated time that the picture shows, in microseconds
-   * @param {(restart: boolean) => void} onChange is called after each change, with whether the
-   *   animation should start over
+   * @param {object} [recorded] the figure's first recorded animation
+   * @param {() => number} now pauses the picture and returns its simulated time, in microseconds
+   * @param {() => void} onChange is called after each change
    */
-  constructor({ sliders, max_added: maxAdded, send }, id, now, onChange) {
+  constructor({ sliders, stepped, max_added: maxAdded, send }, id, recorded, now, onChange) {
     this.#id = id;
     this.#maxAdded = maxAdded;
+    this.#isStepped = stepped;
+    this.#recorded = recorded;
+    this.#now = now;
     this.#onChange = onChange;
-    this.above = el(
+    const sendButton = (key) =>
+      el("button", { type: "button", onclick: () => this.#send(key) }, `GET ${key}`);
+    this.element = el(
       "div",
       { class: "live" },
       sliders.map((slider, i) => this.#slider(slider, i)),
@@ -45,28 +59,38 @@ export class LiveControls {
           this.#remove,
         ),
       this.#slots,
-    );
-    const sendButton = (key) => {
-      const onclick = () => this.#change({ send: { key, at_us: Math.ceil(now()) } }, false);
-      return el("button", { type: "button", onclick }, `GET ${key}`);
-    };
-    this.below =
       send.length > 0 &&
-      el(
-        "div",
-        { class: "live send" },
-        el("fieldset", { class: "row" }, el("legend", {}, "Send a request"), send.map(sendButton)),
-        this.#sent,
-      );
+        el(
+          "div",
+          { class: "send" },
+          el("fieldset", { class: "row" }, el("legend", {}, "Send a request"), send.map(sendButton)),
+          this.#sent,
+        ),
+    );
+  }
+
+  /** What the reader has changed, as a figures.Changes. It is undefined if a recorded view will do. */
+  get changes() {
+    const changes = { ...this.#settings, ...this.#moment };
+    if (this.#steps.length > 0) changes.steps = this.#steps;
+    return Object.keys(changes).length > 0 ? changes : undefined;
+  }
+
+  /** Makes the next animation begin where the recorded one does. */
+  rewind() {
+    this.#moment = {};
+  }
+
+  /** Makes the animation go on from the moment shown. */
+  continue() {
+    this.#holdMoment();
+    this.#onChange();
   }
 
   /** Updates the controls for the view that the figure shows. */
-  show({ primaries, slots = [], sent }) {
-    const added = this.changes?.added ?? 0;
-    this.#count.textContent = primaries;
-    // Unlike disabled, ariaDisabled lets a button keep the keyboard focus.
-    this.#add.ariaDisabled = added === this.#maxAdded;
-    this.#remove.ariaDisabled = added === 0;
+  show({ primaries, slots = [], sent, added = 0 }) {
+    this.#basePrimaries = primaries - added;
+    this.#showPrimaries();
     this.#sent.textContent = sent ?? "";
     setChildren(
       this.#slots,
@@ -74,14 +98,59 @@ export class LiveControls {
     );
   }
 
-  #change(changes, restart = true) {
-    this.changes = { ...this.changes, ...changes };
-    this.#onChange(restart);
+  #showPrimaries() {
+    const added = this.#settings.added ?? 0;
+    this.#count.textContent = this.#basePrimaries + added;
+    // Unlike disabled, ariaDisabled lets a button keep the keyboard focus.
+    this.#add.ariaDisabled = added === this.#maxAdded;
+    this.#remove.ariaDisabled = added === 0;
+  }
+
+  #change(settings) {
+    Object.assign(this.#settings, settings);
+    this.rewind();
+    this.#onChange();
+  }
+
+  /** Makes the next animation begin at the moment shown, and returns that in whole microseconds. */
+  #holdMoment() {
+    const { from_us: start, us } = this.#recorded;
+    const now = this.#now();
+    const at = Math.max(1, Math.ceil(now < start + MAX_ANIMATIONS * us ? now : start));
+    this.#moment = { from_ns: 1000 * at };
+    // After a jump back, the slider's latest position applies from then on.
+    const latest = this.#steps.at(-1);
+    if (latest?.at_ns > 1000 * at) this.#addStep(latest.position);
+    return at;
+  }
+
+  #addStep(position) {
+    const at = this.#moment.from_ns;
+    this.#steps = [...this.#steps.filter((step) => step.at_ns < at), { at_ns: at, position }];
+  }
+
+  #send(key) {
+    const at = this.#holdMoment();
+    this.#moment.send = { key, at_us: at };
+    this.#sent.textContent = `Sending GET ${key}…`;
+    this.#onChange();
+  }
+
+  #moveSlider(index, position) {
+    if (!this.#isStepped) {
+      this.#change({ sliders: { ...this.#settings.sliders, [index]: position } });
+      return;
+    }
+    this.#holdMoment();
+    this.#addStep(position);
+    this.#onChange();
   }
 
   #addPrimaries(count) {
-    const added = (this.changes?.added ?? 0) + count;
-    if (added >= 0 && added <= this.#maxAdded) this.#change({ added });
+    const added = (this.#settings.added ?? 0) + count;
+    if (added < 0 || added > this.#maxAdded) return;
+    this.#change({ added });
+    this.#showPrimaries();
   }
 
   #slider({ label, options, default: initial }, index) {
@@ -95,7 +164,7 @@ export class LiveControls {
       oninput: () => {
         value.textContent = options[input.value];
         input.ariaValueText = options[input.value];
-        this.#change({ sliders: { ...this.changes?.sliders, [index]: input.valueAsNumber } });
+        this.#moveSlider(index, input.valueAsNumber);
       },
     });
     return el("div", { class: "slider" }, el("label", { for: input.id }, `${label}: `, value), input);
@@ -106,7 +175,7 @@ export class LiveControls {
       "select",
       {
         id: `${this.#id}-slot-${index}`,
-        onchange: () => this.#change({ owners: { ...this.changes?.owners, [key]: menu.selectedIndex } }),
+        onchange: () => this.#change({ owners: { ...this.#settings.owners, [key]: menu.selectedIndex } }),
       },
       Array.from({ length: primaries }, (_, i) => el("option", { selected: i === owner }, `primary ${i}`)),
     );

@@ -2,7 +2,6 @@ import { el } from "../dom.js";
 import { prefersReducedMotion } from "../theme.js";
 
 const SLIDER_STEPS = 200;
-const LATEST_HOLD = 0.8; // A request that is sent later than this could not be followed.
 const END_PAUSE_SECONDS = 2; // How long the last frame stays before the animation repeats.
 
 /**
@@ -10,6 +9,9 @@ const END_PAUSE_SECONDS = 2; // How long the last frame stays before the animati
  * is on screen, unless the reader has paused it or prefers reduced motion.
  */
 export class Playback {
+  /** If set, the reader can continue an animation that has ended, instead of replaying it. */
+  onContinue;
+
   #animation;
   #position = 0; // Above 1 during the pause at the end.
   #playing = !prefersReducedMotion();
@@ -18,7 +20,7 @@ export class Playback {
   #toggle = el("button", {
     type: "button",
     class: "toggle",
-    onclick: () => this.#setPlaying(!this.#playing),
+    onclick: () => this.#togglePlaying(),
   });
   #clock = el("span", { class: "clock" });
   #announcement = el("span", { class: "visually-hidden", role: "status" });
@@ -57,6 +59,7 @@ export class Playback {
    *
    * @param {object} animation
    * @param {number} animation.seconds the time it takes to play
+   * @param {boolean} [animation.once] whether to stop at the end instead of repeating
    * @param {number[]} animation.stops the positions that the step buttons visit, in increasing order
    * @param {number} animation.poster the position to show instead of playing, for reduced motion
    * @param {(position: number) => string} animation.draw draws a frame and returns the time to display
@@ -70,24 +73,35 @@ export class Playback {
       this.#position = this.#playing ? 0 : animation.poster;
     }
     this.#animation = animation;
+    this.#announcement.textContent = ""; // It described the previous animation.
     this.#setPlaying(this.#playing);
     this.#draw();
   }
 
-  /** Pauses so that a request can be added, and returns its simulated time in microseconds. */
+  /** Pauses so that the run can be changed, and returns the simulated time shown, in microseconds. */
   hold() {
-    this.#seek(this.#position > LATEST_HOLD ? 1 - LATEST_HOLD : this.#position);
-    return this.#animation.time(this.#position);
+    this.#setPlaying(false);
+    return this.#animation.time(Math.min(1, this.#position));
   }
 
-  /** Plays on from the current position, unless the reader prefers reduced motion. */
-  resume() {
-    this.#setPlaying(!prefersReducedMotion());
+  get #hasEnded() {
+    return this.#animation.once && this.#position >= 1;
+  }
+
+  #togglePlaying() {
+    if (this.#hasEnded && this.onContinue) {
+      this.onContinue();
+      return;
+    }
+    if (this.#hasEnded) this.#position = 0;
+    this.#setPlaying(!this.#playing);
   }
 
   #setPlaying(playing) {
-    this.#playing = playing;
-    this.#toggle.textContent = playing ? "Pause" : "Play";
+    this.#playing = playing && !this.#hasEnded;
+    if (this.#hasEnded) this.#toggle.textContent = this.onContinue ? "Continue" : "Replay";
+    else this.#toggle.textContent = playing ? "Pause" : "Play";
+    if (playing) this.#announcement.textContent = "";
     this.#schedule();
   }
 
@@ -100,8 +114,8 @@ export class Playback {
   }
 
   #seek(position) {
-    this.#setPlaying(false);
     this.#position = position;
+    this.#setPlaying(false);
     this.#draw();
     this.#announcement.textContent = this.#animation.describe(position);
   }
@@ -114,10 +128,11 @@ export class Playback {
       const { seconds } = this.#animation;
       // Limit the step, so that the animation does not jump after the tab was in the background.
       this.#position += Math.min(0.25, (now - (previous ?? now)) / 1000) / seconds;
-      if (this.#position > 1 + END_PAUSE_SECONDS / seconds) this.#position = 0;
+      if (!this.#animation.once && this.#position > 1 + END_PAUSE_SECONDS / seconds) this.#position = 0;
       previous = now;
       this.#draw();
-      this.#frameRequest = requestAnimationFrame(frame);
+      if (this.#hasEnded) this.#setPlaying(false);
+      else this.#frameRequest = requestAnimationFrame(frame);
     };
     this.#frameRequest = requestAnimationFrame(frame);
   }

@@ -2,12 +2,13 @@ import { el, setChildren } from "../dom.js";
 import { formatMicros } from "../format.js";
 import { SATURATED } from "../run.js";
 import { linePath } from "../scales.js";
-import { chartWidth, line, svg, text } from "../svg.js";
+import { chartWidth, label, line, svg, text } from "../svg.js";
 import { clamp } from "../util.js";
 import { Playback } from "./playback.js";
 
 const NETWORK_SHARE = 0.75; // The part of a flight that is drawn outside the node.
 const SHUFFLE_TICKS = 20; // Time that a queue takes to move up by one place.
+const LONG_QUEUE = 15; // An animation that begins or ends with a queue this long does not repeat.
 const DATABASE = "database";
 const STAGES = ["sent", "arrived", "started", "finished", "replied", "received"];
 
@@ -37,7 +38,8 @@ export function requestsPicture(container) {
   const playback = new Playback(stage);
   setChildren(container, stage, legend, playback.element);
 
-  return ({ nodes, animation }, changed) => {
+  // If the view continues an earlier one, elapsed is the simulated time that has been shown so far.
+  return ({ nodes, animation, elapsed }, changed) => {
     const requests = decodeRequests(animation);
     // Stop soon after the last reply, without changing the speed.
     const ticks = Math.min(animation.ticks, 100 + Math.max(0, ...requests.map(({ received }) => received)));
@@ -52,12 +54,14 @@ export function requestsPicture(container) {
       received,
     ]);
     const stops = [...new Set([0, ticks, ...events.filter((tick) => tick > 0 && tick < ticks)])];
-    const clock = (position) => formatMicros(position * us);
+    const clock = (position) => formatMicros((elapsed ?? 0) + position * us);
     playback.load(
       {
         seconds,
+        // Repeating would make the queue seem to empty or to fill in an instant.
+        once: Math.max(scene.longestQueue(0), scene.longestQueue(ticks)) >= LONG_QUEUE,
         stops: stops.sort((a, b) => a - b).map((tick) => tick / ticks),
-        poster: posterTick(requests, ticks) / ticks,
+        poster: elapsed === undefined ? posterTick(requests, ticks) / ticks : 0,
         time: (position) => animation.from_us + position * us,
         draw(position) {
           scene.draw(position * ticks + 1e-6); // Rounding must not put a stop before its event.
@@ -81,6 +85,7 @@ function decodeRequests({ requests, timeout }) {
       request[stage] = tick;
     }
     lastSent = request.sent;
+    request.backlog ??= 0;
     request.abandoned = timeout > 0 && request.kind !== "query" ? request.sent + timeout : Infinity;
     return request;
   });
@@ -129,6 +134,20 @@ function legendEntries(requests, { ticks, transfers = [] }) {
     );
 }
 
+/** Returns the number of requests that wait in the clients for a connection to a row's node. */
+function backlogOf(row, tick) {
+  return row.bySent.findLast(({ sent }) => sent <= tick)?.backlog ?? 0;
+}
+
+/** Returns how many of a node's requests are ahead when a request joins the queue, and when its reply does. */
+function placesOf(request, requests) {
+  const count = (isAhead) => requests.filter((other) => other !== request && isAhead(other)).length;
+  return [
+    count(({ arrived, started }) => arrived <= request.arrived && started > request.arrived),
+    count(({ finished, replied }) => finished < request.finished && replied > request.finished),
+  ];
+}
+
 /**
  * The drawing: the clients on the left, and a row for each node. Requests enter a row along its
  * upper lane, queue for the thread at its right end, and leave along its lower lane.
@@ -143,6 +162,8 @@ class Scene {
   #pitch; // Distance between neighbors in a queue.
   #x;
   #clientY;
+  #clients;
+  #backlogLabels;
 
   constructor(width, nodes, requests, transfers) {
     const narrow = width < 520;
@@ -170,6 +191,7 @@ class Scene {
       row.requests = requests
         .filter((request) => request.node === i)
         .sort((a, b) => a.started - b.started || 0);
+      row.bySent = requests.filter((request) => request.node === i);
       row.thread = el("rect", {
         x: x.thread - 20,
         y: middle - spread - 10,
@@ -180,15 +202,6 @@ class Scene {
       row.note = text(right - 10, y + 18, "", node.cpu > SATURATED ? "hot-text strong" : "muted", "end");
       row.inOverflow = text(x.node + 6, row.inY + 4, "", "hot-text strong overflow");
       row.outOverflow = text(x.node + 6, row.outY + 4, "", "muted overflow");
-      for (const request of row.requests) {
-        const others = row.requests.filter((other) => other !== request);
-        request.placeIn = others.filter(
-          (o) => o.arrived <= request.arrived && o.started > request.arrived,
-        ).length;
-        request.placeOut = others.filter(
-          (o) => o.finished < request.finished && o.replied > request.finished,
-        ).length;
-      }
       return row;
     });
 
@@ -199,12 +212,22 @@ class Scene {
           text(0, 0, "clients", "name", "middle"),
         )
       : text(x.client / 2, this.#clientY + 5, "clients", "name", "middle");
+    this.#clients = el("rect", { x: 1, y: this.#clientY - 40, width: x.client, height: 80, rx: 8 });
+    this.#backlogLabels = [61, 46].map((above) =>
+      label(2, this.#clientY - above, "", "hot-text strong backlog"),
+    );
     this.element = svg(
       width,
       height + 2,
       `Requests travel from the clients to ${nodes.map(({ name }) => name).join(", ")}. Use the step buttons to hear what happens.`,
       text((x.client + x.node) / 2, 14, "network", "muted", "middle"),
-      text((x.node + x.thread) / 2 - 10, 14, "queue", "muted", "middle"),
+      text(
+        (x.node + x.thread) / 2 - 14,
+        14,
+        narrow ? "queue, replies" : "queue above, replies below",
+        "muted",
+        "middle",
+      ),
       text(x.thread, 14, "thread", "muted", "middle"),
       this.#rows.map((row) => [
         line(x.client, this.#clientY - 12, x.node, row.inY, "wire"),
@@ -219,21 +242,31 @@ class Scene {
       ),
       this.#layer,
       this.#rows.map((row) => [row.inOverflow, row.outOverflow]),
-      el("rect", { x: 1, y: this.#clientY - 40, width: x.client, height: 80, rx: 8, class: "box" }),
+      this.#clients,
+      this.#backlogLabels,
       clientLabel,
     );
   }
 
+  /** Returns the most requests that wait for one node at a tick, either there or in the clients. */
+  longestQueue(tick) {
+    const waiting = (row) => row.requests.filter((r) => r.arrived <= tick && tick < r.started).length;
+    return Math.max(...this.#rows.map((row) => waiting(row) + backlogOf(row, tick)));
+  }
+
   /** Describes the state of each node at a tick. */
   describe(tick) {
-    const describeRow = ({ node, requests }) => {
+    const describeRow = (row) => {
+      const { node, requests } = row;
+      const backlog = backlogOf(row, tick);
+      const inClients = backlog > 0 ? ` Another ${backlog} wait for it in the clients.` : "";
       const count = (from, to) => requests.filter((r) => r[from] <= tick && tick < r[to]).length;
       const replies = requests
         .filter((r) => r.finished <= tick && tick < r.received)
         .map((r) => KINDS[r.reply][1]);
       const returning =
         replies.length > 0 ? `, ${replies.length} returning (${[...new Set(replies)].join(", ")})` : "";
-      return `${node.name} has ${count("sent", "arrived")} on the way, ${count("arrived", "started")} waiting, ${count("started", "finished")} executing${returning}.`;
+      return `${node.name} has ${count("sent", "arrived")} on the way, ${count("arrived", "started")} waiting, ${count("started", "finished")} executing${returning}.${inClients}`;
     };
     return this.#rows.map(describeRow).join(" ");
   }
@@ -250,6 +283,10 @@ class Scene {
       this.#markers.set(item, shown);
     };
     for (const row of this.#rows) this.#drawRow(row, tick, place);
+    const backlog = this.#rows.reduce((sum, row) => sum + backlogOf(row, tick), 0);
+    this.#backlogLabels[0].textContent = backlog > 0 ? backlog.toLocaleString("en-US") : "";
+    this.#backlogLabels[1].textContent = backlog > 0 ? "waiting" : "";
+    this.#clients.setAttribute("class", backlog > 0 ? "box used" : "box");
     for (const transfer of this.#transfers) {
       const { kind, sent, arrived } = transfer;
       if (tick < sent || tick >= arrived) continue;
@@ -289,9 +326,12 @@ class Scene {
 
     let [waiting, shuffle, buffered, executing, arrivals] = [0, 0, 0, 0, 0];
     for (const request of row.requests) {
-      const { sent, arrived, started, finished, replied, received, placeIn, placeOut } = request;
+      const { sent, arrived, started, finished, replied, received } = request;
       if (tick >= arrived) arrivals++;
+      if (tick < sent && request.kind === "own") place(request, "own", [x.client, this.#clientY - 28]);
       if (tick < sent || tick >= received) continue;
+      request.places ??= placesOf(request, row.requests);
+      const [placeIn, placeOut] = request.places;
       const isReply = tick >= finished && request.kind !== "own";
       const kind = tick >= request.abandoned ? "abandoned" : isReply ? request.reply : request.kind;
       const endX = (wait, index) => (wait > 0 || isDatabase ? laneX(index) : x.thread);
