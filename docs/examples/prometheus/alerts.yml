@@ -9,6 +9,7 @@ groups:
       - alert: RedisHotNode
         expr: |
           instance:redis_main_thread_cpu:rate > 0.8
+          and on (instance) redis_instance_info{role="master"}
           and instance:redis_main_thread_cpu:rate > on (job) group_left
             1.5 * avg by (job) (instance:redis_main_thread_cpu:rate and on (instance) redis_instance_info{role="master"})
         for: 1m
