@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,9 +32,6 @@ type sessionFlags struct {
 	log, out string
 	details  bool
 }
-
-// statusInterval is the simulated time between two status lines.
-const statusInterval = 5 * time.Second
 
 func newSessionFlags(cmd *cobra.Command) *sessionFlags {
 	f := &sessionFlags{flagSet: flagSet{cmd}, options: serve.Options{Speed: 1}}
@@ -66,7 +64,7 @@ the simulated load, cost CPU time, and change the simulated cluster. Press Ctrl-
 to stop and get the report; --details adds the timeline with your actions.
 
 This is not a test server for applications. Values are filler, each slot has room
-for ` + strconv.Itoa(gateway.SpareKeysPerSlot) + ` new keys, and there are no scripts, transactions, pub/sub or RESP3.
+for ` + strconv.Itoa(gateway.SpareKeysPerSlot) + ` new keys, and there are no scripts, transactions or pub/sub.
 
 Supported commands:
 ` + commandList(),
@@ -91,7 +89,12 @@ Supported commands:
 		if (replay == "") == (len(args) == 0) {
 			return errors.New("give either a scenario or --replay FILE")
 		} else if replay != "" {
-			return m.replay(cmd.Context(), replay, f, true)
+			log, err := os.Open(replay)
+			if err != nil {
+				return inputError(err.Error())
+			}
+			defer log.Close()
+			return m.replay(cmd.Context(), log, f, true)
 		}
 		return m.serve(cmd.Context(), args[0], f)
 	}
@@ -124,7 +127,7 @@ func (m *Main) serve(ctx context.Context, file string, f *sessionFlags) error {
 		return err
 	}
 	f.options.OnSecond = func(s serve.Status) {
-		if s.At%statusInterval == 0 {
+		if s.At%serve.StatusInterval == 0 {
 			fmt.Fprintln(m.Stderr, s)
 		}
 	}
@@ -158,16 +161,20 @@ func (m *Main) runSession(ctx context.Context, f *sessionFlags, s *scenario.Scen
 	var err error
 	if f.log == "" {
 		log, err = os.CreateTemp("", "hotslot-*.jsonl")
-	} else if log, err = os.OpenFile(f.log, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666); errors.Is(err, os.ErrExist) {
-		return fmt.Errorf("--log: %s already exists. Choose another name", f.log)
+	} else {
+		log, err = os.OpenFile(f.log, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o666)
 	}
-	if err != nil {
+	if errors.Is(err, os.ErrExist) {
+		return fmt.Errorf("--log: %s already exists. Choose another name", f.log)
+	} else if err != nil {
 		return m.fail(err)
 	}
+	// Where an open file can be removed, that leaves nothing behind even if a signal kills the process.
+	isRemoved := f.log == "" && os.Remove(log.Name()) == nil
 	keepLog := false
 	defer func() {
 		log.Close()
-		if !keepLog {
+		if !keepLog && !isRemoved {
 			os.Remove(log.Name())
 		}
 	}()
@@ -187,8 +194,9 @@ func (m *Main) runSession(ctx context.Context, f *sessionFlags, s *scenario.Scen
 		return m.fail(err)
 	}
 	keepLog = f.log != ""
-	if err := run(m.interruptible(ctx), server); errors.As(err, new(*serve.PortError)) { // The log is complete.
-		m.warn("warning: the session has ended, because a node cannot restart: %v", err)
+	err = run(m.interruptible(ctx), server)
+	if errors.As(err, new(*serve.PortError)) || errors.Is(err, serve.ErrLogFull) { // The log is complete.
+		m.warn("warning: the session has ended early: %v", err)
 	} else if err != nil {
 		return m.fail(err)
 	}
@@ -196,32 +204,30 @@ func (m *Main) runSession(ctx context.Context, f *sessionFlags, s *scenario.Scen
 		return nil
 	}
 	fmt.Fprintln(m.Stderr, "replaying the session for its report; press Ctrl-C to skip that")
-	return m.replay(ctx, log.Name(), f, printReport)
+	return m.replay(ctx, log, f, printReport)
 }
 
 // replay repeats the session in a log. It writes the report to --out, if that is set.
-func (m *Main) replay(ctx context.Context, file string, f *sessionFlags, printReport bool) error {
-	log, err := os.Open(file)
-	if err != nil {
-		return inputError(err.Error())
+func (m *Main) replay(ctx context.Context, log *os.File, f *sessionFlags, printReport bool) error {
+	r, replayErr := serve.Replay(ctx, log)
+	if errors.Is(replayErr, serve.ErrBadLog) {
+		return inputError(log.Name() + ": " + replayErr.Error())
+	} else if r == nil {
+		return m.fail(replayErr)
 	}
-	defer log.Close()
-	r, err := serve.Replay(ctx, log)
-	if errors.Is(err, serve.ErrBadLog) {
-		return inputError(file + ": " + err.Error())
-	}
-	if err == nil && printReport {
+	var err error
+	if printReport {
 		style := m.style()
 		style.Details, style.Saved = f.details, f.out != ""
 		err = reports.Text(m.Stdout, r, style)
 	}
 	if err == nil && f.out != "" {
 		var paths []string
-		paths, err = writeOutputs(outdir.Dir{Path: f.out, Inputs: []string{file}}, runOutputs(r, nil),
+		paths, err = writeOutputs(outdir.Dir{Path: f.out, Inputs: []string{log.Name()}}, runOutputs(r, nil),
 			plots.ForResult(r))
 		listFiles(m.Stderr, paths)
 	}
-	if err != nil {
+	if err := cmp.Or(err, replayErr); err != nil { // A violated invariant does not cost the report.
 		return m.fail(err)
 	}
 	return nil

@@ -1,15 +1,17 @@
 package cli
 
 import (
+	"context"
 	"net"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"strings"
 	"testing"
 
 	"hotslot/internal/serve"
-	"hotslot/internal/serve/servetest"
 	"hotslot/internal/testutil/realserver"
+	"hotslot/internal/testutil/servetest"
 	"hotslot/internal/testutil/tier"
 )
 
@@ -58,9 +60,11 @@ func TestServeReportsLag(t *testing.T) {
 
 func TestDrill(t *testing.T) {
 	tier.Slow(t)
-	got := onFreePorts(t, "hint\nmenu\n2\n", "drill", "big-key", "--seed", "1", "--speed", "5")
-	contains(t, "the drill", got.out, "PAGE storefront", "Hint 1 of 3", "  2  Read single settings", "SLO met",
-		"\nSOLVED after", "with 1 hint",
+	got := onFreePorts(t, "hint\nmenu\nread-fields\nreload-less price:rules\nREAD-FIELDS \"price:rules\"\n", "drill",
+		"big-key", "--seed", "1", "--speed", "5")
+	contains(t, "the drill", got.out, "PAGE storefront", "Hint 1 of 3", "  read-fields KEY ",
+		"Nothing was deployed", "SLO met",
+		"\nSOLVED after", "with 1 hint and 1 wrong deployment.",
 		"Repeat this drill: simulate drill big-key --seed 1")
 	got = onFreePorts(t, "quit\n", "drill", "../drill/builtin/hash-tag.md")
 	contains(t, "giving up", got.out, "NOT SOLVED", "Nothing.")
@@ -83,4 +87,23 @@ workload.rest = { kind = "keys", keys = "product:%d", count = 1000, rate = "300/
 		"--monitor", "1s")
 	contains(t, "the import's report", strings.Join(strings.Fields(got.err), " "), "HOT KEY page:views")
 	contains(t, "the imported scenario", got.out, `"page:views"`)
+}
+
+// The temporary log is gone while the session still runs, so even killing the process leaves nothing behind.
+func TestServeLeavesNoLog(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("an open file cannot be removed")
+	}
+	file := write(t, t.TempDir(), "s.toml", "workload.w = { kind = 'counter', key = 'a', rate = '100/s' }")
+	temp := t.TempDir()
+	t.Setenv("TMPDIR", temp)
+	m, left := newMain(), []string{"the session did not start"}
+	m.CatchInterrupt = func(ctx context.Context) context.Context {
+		left, _ = filepath.Glob(filepath.Join(temp, "*"))
+		return ctx
+	}
+	got := m.call(t.Context(), "serve", file, "--duration", "1s", "--speed", "100", "--port", realserver.FreePort())
+	if got.status != 0 || got.out == "" || len(left) > 0 {
+		t.Errorf("status %d, and %q in the temporary directory:\n%s", got.status, left, got.err)
+	}
 }

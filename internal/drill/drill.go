@@ -52,12 +52,46 @@ type Drill struct {
 	Scenario                  string   `toml:"-"` // contents of the scenario file
 }
 
-// A Change is a change to the application that the user can choose from the menu. It replaces some
-// workloads with others, which send nothing until then.
+// A MenuEntry is a change that the player can deploy. All drills share one menu, so that it does not
+// give away the cause.
+type MenuEntry struct {
+	Name   string
+	Target string // what the player must name, such as "KEY"; empty if nothing
+	Text   string
+
+	// Set holds settings that the entry needs in every scenario, as for the --set flag. Start names
+	// the events among them that it starts.
+	Set, Start []string
+}
+
+//go:embed menu.toml
+var menuFile string
+
+// Menu lists the changes that the player can deploy.
+var Menu = func() []MenuEntry {
+	var file struct{ Entry []MenuEntry }
+	if _, err := toml.Decode(menuFile, &file); err != nil {
+		panic(err)
+	}
+	return file.Entry
+}()
+
+// menuEntry returns the entry with the given name, or nil if there is none.
+func menuEntry(name string) *MenuEntry {
+	if i := slices.IndexFunc(Menu, func(e MenuEntry) bool { return e.Name == name }); i >= 0 {
+		return &Menu[i]
+	}
+	return nil
+}
+
+// A Change is the effect of a menu entry on a drill. It replaces some workloads with others, which send
+// nothing until then. An entry has no effect on a target that the drill does not list.
 type Change struct {
-	Text  string   `toml:"text"`
-	Stop  []string `toml:"stop"`
-	Start []string `toml:"start"`
+	Do     string   `toml:"do"`     // name of the MenuEntry
+	Target string   `toml:"target"` // a key or hash tag, which stands for its slot
+	Stop   []string `toml:"stop"`
+	Start  []string `toml:"start"`
+	Right  bool     `toml:"right"` // it is part of a solution, and does not count as a wrong deployment
 }
 
 // RecoverySeconds is how long the SLO must be met for a drill to be solved.
@@ -88,7 +122,7 @@ func Load(dir fs.FS, name string, seed uint64) (*Drill, error) {
 		d.Hints[i] = vary(d.Hints[i])
 	}
 	for i := range d.Changes {
-		d.Changes[i].Text = vary(d.Changes[i].Text)
+		d.Changes[i].Target = vary(d.Changes[i].Target)
 	}
 	return d, nil
 }
@@ -131,44 +165,36 @@ func parse(story string) (*Drill, error) {
 }
 
 // Prepare fills in the scenario of session and loads it. It returns an error if the scenario is
-// invalid, or if a change names a workload that it cannot stop or start.
+// invalid, or if a change is not on the menu or names a workload that it cannot stop or start.
 func (d *Drill) Prepare(session *serve.Session) (*scenario.Scenario, error) {
 	session.Text = d.Scenario
+	for _, entry := range Menu {
+		session.Options.Set = append(session.Options.Set, entry.Set...)
+	}
 	s, err := session.Load()
 	if err != nil {
 		return nil, err
 	}
 	for _, c := range d.Changes {
+		if menuEntry(c.Do) == nil {
+			return nil, fmt.Errorf(`%s: the change %q is not on the menu. Type "menu" in any drill to see it`,
+				session.File, c.Do)
+		}
 		session.Gateway.Standby = append(session.Gateway.Standby, c.Start...)
 		for _, name := range slices.Concat(c.Stop, c.Start) {
 			if !slices.ContainsFunc(s.Strategies[0].Settings.Workloads, func(w scenario.Workload) bool {
 				return w.Name == name && w.Workers == 0 && !w.Kind.Info().HasConsumers
 			}) {
 				return nil, fmt.Errorf("%s: the change %q needs an open-loop workload named %q",
-					session.File, c.Text, name)
+					session.File, c.Do, name)
 			}
 		}
 	}
 	return s, nil
 }
 
-// Deploy applies change i of the menu, which counts from 0. It first undoes all other changes, so
-// that one of them is in effect at a time.
-func (d *Drill) Deploy(server *serve.Server, i int) {
-	chosen := d.Changes[i]
-	stop, start := slices.Clone(chosen.Stop), slices.Clone(chosen.Start)
-	for _, c := range d.Changes {
-		stop = append(stop, c.Start...)
-		for _, name := range c.Stop {
-			if !slices.Contains(chosen.Stop, name) {
-				start = append(start, name)
-			}
-		}
-	}
-	server.Change(chosen.Text, stop, start)
-}
-
-// MeetsSLO reports whether one second was good enough. Losing keys is not a way to meet the SLO.
+// MeetsSLO reports whether one second was good enough. Hiding keys from the application is not a way
+// to meet the SLO.
 func (d *Drill) MeetsSLO(s serve.Status) bool {
 	return s.Succeeded > 0 && s.P99 <= d.P99 && s.ErrorRate() <= d.ErrorRate && s.MisplacedKeys == 0
 }

@@ -9,20 +9,29 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+	"time"
 
+	"github.com/gomodule/redigo/redis"
+
+	"hotslot/internal/scenario"
 	"hotslot/internal/serve"
-	"hotslot/internal/serve/servetest"
 	"hotslot/internal/testutil/realserver"
+	"hotslot/internal/testutil/servetest"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
+	"hotslot/sim/slots"
 )
 
-// A player works on a drill with a real client. It knows only what the client and the menu show.
+// A player works on a drill with a real client. It knows only what the client and the game show.
 type player struct {
 	*servetest.Cluster
-	t     *testing.T
-	drill *Drill
-	cli   string
+	t    *testing.T
+	game *Game
+	cli  string
+
+	screen bytes.Buffer
+	isOver bool   // the game has asked to stop
+	target string // the key, tag or slot that the player has found
 }
 
 func play(t *testing.T, name string, seed uint64) *player {
@@ -36,7 +45,46 @@ func play(t *testing.T, name string, seed uint64) *player {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &player{Cluster: servetest.Start(t, session, s, 0), t: t, drill: d}
+	p := &player{Cluster: servetest.Start(t, session, s, 0), t: t}
+	p.game = &Game{Drill: d, Server: p.Server, Out: &p.screen, Stop: func() { p.isOver = true }}
+	return p
+}
+
+// playWithCLI is like play, and gives each variant another of the real clients.
+func playWithCLI(t *testing.T, name string, seed uint64) *player {
+	programs := realserver.Programs(t)
+	p := play(t, name, seed)
+	p.cli = programs[int(seed)%len(programs)].CLI
+	p.expectMissed("nothing")
+	return p
+}
+
+// wait lets some seconds pass, unless the game ends first, and returns the last one.
+func (p *player) wait(seconds int) (last serve.Status) {
+	for ; seconds > 0 && !p.isOver; seconds-- {
+		last = p.Observe(1)[0]
+		p.game.OnSecond(last)
+	}
+	return last
+}
+
+// expectMissed waits for things to settle, and checks that the SLO is not met.
+func (p *player) expectMissed(after string) {
+	p.t.Helper()
+	if s := p.wait(2); p.game.MeetsSLO(s) {
+		p.t.Fatalf("the SLO is met after %s: %v", after, s)
+	}
+}
+
+// expectResult gives the game time to end, and checks that the screen then matches a pattern.
+func (p *player) expectResult(pattern string) {
+	p.t.Helper()
+	p.wait(RecoverySeconds + 2)
+	p.Stop()
+	p.game.Debrief("")
+	if !regexp.MustCompile(pattern).Match(p.screen.Bytes()) {
+		p.t.Fatalf("the screen does not match %s:\n%s", pattern, &p.screen)
+	}
 }
 
 func (p *player) run(node int, format string, args ...any) string {
@@ -48,22 +96,71 @@ func (p *player) run(node int, format string, args ...any) string {
 	return out
 }
 
-// highest returns the primary with the highest number after a prefix in its reply to a command.
-func (p *player) highest(command, prefix string) int {
-	var values []float64
-	for node := range 3 {
-		m := append(regexp.MustCompile(prefix+`([\d.]+)`).FindStringSubmatch(p.run(node, "%s", command)), "", "")
-		x, _ := strconv.ParseFloat(m[1], 64)
-		values = append(values, x)
+// outlier returns the primary for which measure is highest. A signal is clear only if that is at least
+// three times as high as for the others.
+func (p *player) outlier(measure func(node int) float64) int {
+	p.t.Helper()
+	values := []float64{measure(0), measure(1), measure(2)}
+	if sorted := slices.Sorted(slices.Values(values)); sorted[2] <= 3*sorted[1] {
+		p.t.Fatalf("no primary stands out: %v", values)
 	}
 	return slices.Index(values, slices.Max(values))
 }
 
+// highest returns the outlier of the number that follows a prefix in the reply to a command.
+func (p *player) highest(command, prefix string) int {
+	p.t.Helper()
+	return p.outlier(func(node int) float64 {
+		m := append(regexp.MustCompile(prefix+`([\d.]+)`).FindStringSubmatch(p.run(node, "%s", command)), "", "")
+		x, _ := strconv.ParseFloat(m[1], 64)
+		return x
+	})
+}
+
 func (p *player) busiest() int { return p.highest("info stats", "instantaneous_ops_per_sec:") }
 
-// hotSlot returns the slot with the given rank on a node, counting from 0.
-func (p *player) hotSlot(node, rank int) string {
-	return strings.Fields(p.run(node, "cluster slot-stats orderby cpu-usec limit 5"))[9*rank]
+// maxLatency is like redis-cli --latency for over a second, but on the simulated clock. It returns microseconds.
+func (p *player) maxLatency(node int) (longest float64) {
+	conn, err := redis.Dial("tcp", p.Addresses()[node])
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	defer conn.Close()
+	now := func() float64 {
+		parts, err := redis.Float64s(conn.Do("time"))
+		if err != nil {
+			p.t.Fatal(err)
+		}
+		return 1e6*parts[0] + parts[1]
+	}
+	const pause = 10 * time.Millisecond
+	for start, last := now(), 0.0; last < start+1.1e6; {
+		before := now()
+		p.Skip(pause)
+		last = now()
+		longest = max(longest, last-before-float64(pause.Microseconds()))
+	}
+	return longest
+}
+
+// hotSlots turns on a node's slot statistics, and returns its five hottest slots.
+func (p *player) hotSlots(node int) (hottest []string) {
+	p.run(node, "config set cluster-slot-stats-enabled yes")
+	p.Skip(time.Second)
+	for entry := range slices.Chunk(strings.Fields(p.run(node, "cluster slot-stats orderby cpu-usec limit 5")), 9) {
+		hottest = append(hottest, entry[0])
+	}
+	return hottest
+}
+
+// shell runs the line of the shortest path that contains a word, while simulated time passes. The placeholders are
+// pairs of names and values.
+func (p *player) shell(word string, placeholders ...string) string {
+	p.t.Helper()
+	lines := commandLines(p.game.ShortestPath)
+	line := lines[slices.IndexFunc(lines, func(line string) bool { return strings.Contains(line, word) })]
+	defer repeatUntilStopped(func() { p.Skip(5 * time.Millisecond) })()
+	return runShell(p.t, p.cli, line, placeholders...)
 }
 
 func (p *player) moveSlot(slot string, from, to int) {
@@ -78,134 +175,271 @@ func (p *player) moveSlot(slot string, from, to int) {
 
 func (p *player) moveHottestSlot() {
 	node := p.busiest()
-	p.moveSlot(p.hotSlot(node, 0), node, (node+1)%3)
+	p.moveSlot(p.hotSlots(node)[0], node, (node+1)%3)
 }
 
-// found checks that the debrief names what the player has found.
+// found checks that the debrief names what the player has found, and makes that the target.
 func (p *player) found(pattern, output string) {
 	p.t.Helper()
-	if m := regexp.MustCompile(pattern).FindStringSubmatch(output); m == nil || !strings.Contains(p.drill.Cause, m[1]) {
-		p.t.Fatalf("%s matches %q, which is not part of the cause:\n%s\n%.1000s", pattern, m, p.drill.Cause, output)
+	m := regexp.MustCompile(pattern).FindStringSubmatch(output)
+	if m == nil || !strings.Contains(p.game.Cause, m[1]) {
+		p.t.Fatalf("%s matches %q, which is not part of the cause:\n%s\n%.1000s", pattern, m, p.game.Cause, output)
 	}
+	p.target = m[1]
 }
 
-func (p *player) foundTag(node int) {
-	p.found(`(\{\w+\})`, p.run(node, "cluster getkeysinslot %s 20", p.hotSlot(node, 0)))
+const tagPattern = `(\{\w+\})`
+
+// findHotTag follows both ways to a hot slot: the one for Redis 7, and slot statistics.
+func (p *player) findHotTag() {
+	node := p.busiest()
+	p.found(tagPattern, p.shell("monitor", "PORT", p.Port(node)))
+	p.found(tagPattern, p.run(node, "cluster getkeysinslot %s 20", p.hotSlots(node)[0]))
 }
 
-// expect waits for things to settle, and checks whether the drill counts as solved.
-func (p *player) expect(solved bool, after string) {
-	p.t.Helper()
-	p.Observe(1)
-	seconds := p.Observe(1)
-	if solved {
-		seconds = append(seconds, p.Observe(RecoverySeconds-1)...)
+// openSlot returns the slot that is being migrated, with its source and its target.
+func (p *player) openSlot() (slot string, source, target int) {
+	for node := range 3 {
+		if m := regexp.MustCompile(`\[(\d+)-([<>])`).FindStringSubmatch(p.run(node, "cluster nodes")); m == nil {
+			continue
+		} else if slot = m[1]; m[2] == ">" {
+			source = node
+		} else {
+			target = node
+		}
 	}
-	if slices.ContainsFunc(seconds, func(s serve.Status) bool { return p.drill.MeetsSLO(s) != solved }) {
-		p.t.Fatalf("after %s, meeting the SLO should be %v: %v", after, solved, seconds)
-	}
+	return slot, source, target
 }
 
-// solutions holds, for each drill, the investigation, a plausible wrong fix with redis-cli, and the right fix,
-// which is either the start of a menu entry or a function. All other menu entries must fail.
-var solutions = map[string]struct {
-	investigate, wrong, right func(*player)
-	menu                      string
-}{
+func deploy(entry string) func(*player) {
+	return func(p *player) { p.game.Enter(entry + " " + p.target) }
+}
+
+// solutions holds, for each drill, the investigation that its hints describe, a plausible wrong fix with redis-cli,
+// and the right fix.
+var solutions = map[string]struct{ investigate, wrong, right func(*player) }{
 	"hot-counter": {
-		menu:  "Split each counter into 16 keys in different",
-		wrong: (*player).moveHottestSlot,
 		investigate: func(p *player) {
 			node := p.busiest()
+			p.Expect(p.cli, node, "info commandstats", "cmdstat_incr")
 			p.run(node, "config set maxmemory-policy allkeys-lfu")
-			p.Observe(1)
+			p.Skip(time.Second)
 			p.found(`hot key found with counter: \d+\s+keyname: "?([\w:]+)`, p.run(node, "--hotkeys"))
+			p.Expect(p.cli, node, "object encoding "+p.target, "int")
 		},
+		wrong: (*player).moveHottestSlot,
+		right: deploy("split"),
 	},
-	"hash-tag": {menu: "Make the user ID", wrong: (*player).moveHottestSlot, investigate: func(p *player) {
-		p.foundTag(p.busiest())
-	}},
+	"hash-tag": {investigate: (*player).findHotTag, wrong: (*player).moveHottestSlot, right: deploy("tag-per-user")},
 	"warm-slots": {
-		investigate: func(p *player) { p.foundTag(p.busiest()) },
+		investigate: (*player).findHotTag,
 		wrong:       func(p *player) { p.run(0, "--cluster rebalance 127.0.0.1:%s", p.Port(0)) },
 		right: func(p *player) {
 			node := p.busiest()
-			p.moveSlot(p.hotSlot(node, 0), node, (node+1)%3)
-			p.moveSlot(p.hotSlot(node, 0), node, (node+2)%3)
+			warm := p.hotSlots(node)
+			p.moveSlot(warm[0], node, (node+1)%3)
+			p.moveSlot(warm[1], node, (node+2)%3)
 		},
 	},
-	"big-key": {menu: "Read single settings",
+	"big-key": {
 		investigate: func(p *player) {
 			node := p.highest("slowlog len", "")
 			p.found(`hgetall\s+(\S+)`, p.run(node, "slowlog get 1"))
 			p.found(`Biggest +hash found ['"]+([\w:]+)`, p.run(node, "--bigkeys"))
+			p.Expect(p.cli, node, "object encoding "+p.target, "hashtable")
 		},
 		wrong: func(p *player) { p.run(3+p.highest("slowlog len", ""), "cluster failover") },
+		right: deploy("read-fields"),
 	},
-	"batch-burst": {menu: "Make the background job spread", wrong: (*player).moveHottestSlot,
-		investigate: func(p *player) { p.foundTag(p.highest("info commandstats", "cmdstat_set:calls=")) }},
+	"batch-burst": {
+		investigate: func(p *player) {
+			node := p.outlier(p.maxLatency)
+			if micros := p.maxLatency(node); micros < 50_000 {
+				p.t.Errorf("the burst delays a command by only %.0f µs", micros)
+			}
+			counts := p.shell("client list", "PORT", p.Port(node))
+			job := regexp.MustCompile(`\b\d{3,} addr=(\S+)`).FindAllStringSubmatch(counts, -1)
+			if len(job) != 1 {
+				p.t.Fatalf("no address stands out:\n%s", counts)
+			}
+			p.found(tagPattern, p.shell("monitor", "PORT", p.Port(node), "HOST", job[0][1]))
+		},
+		wrong: func(p *player) {
+			node := p.highest("info clients", "connected_clients:")
+			p.moveSlot(p.hotSlots(node)[0], node, (node+1)%3)
+		},
+		right: deploy("pace"),
+	},
 	"interrupted-reshard": {
 		investigate: func(p *player) {
+			p.highest("info errorstats", "errorstat_ASK:count=")
 			out, ok := p.CLI(p.cli, 0, "--cluster check 127.0.0.1:"+p.Port(0))
 			if ok || !strings.Contains(out, "slots are open") {
 				p.t.Fatalf("--cluster check finds no open slot:\n%s", out)
 			}
 		},
 		wrong: func(p *player) {
-			for node := range 3 {
-				for _, m := range regexp.MustCompile(`\[(\d+)-[<>]`).
-					FindAllStringSubmatch(p.run(node, "cluster nodes"), 1) {
-					p.run(node, "cluster setslot %s stable", m[1])
-				}
-			}
+			slot, source, target := p.openSlot()
+			p.run(source, "cluster setslot %s stable", slot)
+			p.run(target, "cluster setslot %s stable", slot)
 		},
 		right: func(p *player) { p.run(0, "--cluster fix 127.0.0.1:%s --cluster-yes", p.Port(0)) },
 	},
 }
 
-// Each variant of each drill is played with one of the real clients. The first variant also gets the wrong fixes.
+// Each variant of each drill is played with one of the real clients. The first variant also gets the wrong fix.
 func TestSolve(t *testing.T) {
 	tier.Slow(t)
-	programs := realserver.Programs(t)
 	for _, name := range Names(Builtin()) {
 		for seed := range uint64(3) {
 			t.Run(fmt.Sprint(name, "/", seed), func(t *testing.T) {
 				t.Parallel()
 				s := solutions[name]
-				start := func() *player {
-					p := play(t, name, seed)
-					p.cli = programs[int(seed)%len(programs)].CLI
-					p.expect(false, "nothing")
-					return p
-				}
-				p := start()
-				for i, c := range p.drill.Changes {
-					if seed == 0 && (s.menu == "" || !strings.HasPrefix(c.Text, s.menu)) {
-						p.drill.Deploy(p.Server, i)
-						p.expect(false, c.Text)
-					}
-				}
 				if seed == 0 {
-					p.Stop()
-					p = start()
+					p := playWithCLI(t, name, seed)
 					s.wrong(p)
-					p.expect(false, "the wrong fix")
+					p.expectMissed("the wrong fix")
 					p.Stop()
-					p = start()
 				}
+				p := playWithCLI(t, name, seed)
 				s.investigate(p)
-				if s.right != nil {
-					s.right(p)
-				} else {
-					p.drill.Deploy(p.Server, slices.IndexFunc(p.drill.Changes, func(c Change) bool {
-						return strings.HasPrefix(c.Text, s.menu)
-					}))
-				}
-				p.expect(true, "the right fix")
-				if p.Stop(); seed == 0 && (name == "big-key" || name == "interrupted-reshard") {
+				s.right(p)
+				p.expectResult(`\nSOLVED after .* 0 wrong deployments`)
+				if seed == 0 && (name == "big-key" || name == "interrupted-reshard") {
 					checkReplay(t, p.Log.Bytes())
 				}
 			})
+		}
+	}
+}
+
+// Each of these shortcuts brings latency and errors back within the SLO, at the cost of data.
+func TestDestructiveShortcuts(t *testing.T) {
+	tier.Slow(t)
+	const lost = `\nSLO met, but NOT SOLVED .*\n`
+	for name, tt := range map[string]struct {
+		drill    string
+		shortcut func(*player)
+		want     string
+	}{
+		"take a slot without MIGRATE": {"warm-slots", func(p *player) {
+			source := p.busiest()
+			for i, slot := range p.hotSlots(source)[:2] {
+				target := (source + 1 + i) % 3
+				p.run(target, "cluster setslot %s importing %s", slot, p.run(source, "cluster myid"))
+				p.run(target, "cluster setslot %s node %s", slot, p.run(target, "cluster myid"))
+			}
+		}, lost + "You lost 100 keys"},
+		"reassign a slot with ADDSLOTS": {"warm-slots", func(p *player) {
+			source := p.busiest()
+			for i, slot := range p.hotSlots(source)[:2] {
+				for node := range 6 {
+					p.run(node, "cluster delslots %s", slot)
+				}
+				p.run((source+1+i)%3, "cluster addslots %s", slot)
+			}
+			p.wait(8) // for the heartbeats
+		}, `(?s)keys on the wrong node.*\nNOT SOLVED`},
+		"delete stranded keys": {"interrupted-reshard", func(p *player) {
+			slot, source, target := p.openSlot()
+			p.run(source, "cluster setslot %s stable", slot)
+			runShell(p.t, p.cli, `redis-cli -p PORT cluster getkeysinslot SLOT 2000 |
+				while read key; do echo asking; echo "del $key"; done | redis-cli -p PORT`,
+				"PORT", p.Port(target), "SLOT", slot)
+			p.run(target, "cluster setslot %s stable", slot)
+		}, lost + `You deleted or overwrote \d{3} keys`},
+		"delete the big key": {"big-key", func(p *player) { p.run(0, "-c unlink geo:regions") },
+			lost + "You deleted or overwrote 1 key "},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := playWithCLI(t, tt.drill, 0)
+			tt.shortcut(p)
+			p.expectResult(tt.want)
+		})
+	}
+}
+
+// Without a diagnosis, no entry of the menu has an effect. With the right target, only the right entry works,
+// and finding it by trying the others does not count.
+func TestGuessing(t *testing.T) {
+	for _, name := range tier.Pick([]string{"big-key"}, Names(Builtin())) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := play(t, name, 0)
+			for i, entry := range Menu {
+				for _, line := range []string{
+					strconv.Itoa(i + 1), entry.Name, entry.Name + " product:1", entry.Name + " 0",
+				} {
+					p.game.Enter(line)
+				}
+			}
+			p.expectMissed("the whole menu")
+			var fix Change
+			for _, c := range p.game.Changes {
+				if c.Right {
+					fix = c
+				} else {
+					p.game.Enter(c.Do + " " + c.Target)
+					p.expectMissed(c.Do)
+				}
+			}
+			if fix.Target == "" { // The fix is not on the menu.
+				p.expectResult(`\nNOT SOLVED`)
+				return
+			}
+			p.game.Enter(fmt.Sprint(fix.Do, " ", slots.Of(fix.Target)))
+			p.expectResult(`\nSLO met, but NOT SOLVED .* \d\d wrong deployments.\nYou tried changes`)
+		})
+	}
+}
+
+func TestAddPrimary(t *testing.T) {
+	tier.Slow(t)
+	t.Parallel()
+	p := playWithCLI(t, "warm-slots", 0)
+	p.game.Enter("add-primary")
+	p.wait(6) // All nodes have to learn of it.
+	p.expectMissed("adding a primary")
+	node := p.busiest()
+	for _, slot := range p.hotSlots(node)[:2] {
+		p.moveSlot(slot, node, 6)
+	}
+	p.game.Enter("add-primary") // This must not restart the node.
+	p.Expect(p.cli, 6, "dbsize", "10")
+	p.expectResult(`\nSOLVED after .* 0 wrong deployments`)
+	checkReplay(t, p.Log.Bytes())
+}
+
+// A drill starts with the same keys as its scenario has without the workloads of its changes.
+func TestUndeployedKeysDoNotExist(t *testing.T) {
+	tier.Slow(t)
+	countKeys := func(c *servetest.Cluster) (keys int) {
+		for _, address := range c.Addresses()[:3] {
+			conn, err := redis.Dial("tcp", address)
+			if err != nil {
+				t.Fatal(err)
+			}
+			n, _ := redis.Int(conn.Do("dbsize"))
+			keys += n
+			conn.Close()
+		}
+		c.Stop()
+		return keys
+	}
+	for _, name := range Names(Builtin()) {
+		p := play(t, name, 0)
+		session := &serve.Session{File: name + ".toml"}
+		s, err := p.game.Prepare(session)
+		if err != nil {
+			t.Fatal(err)
+		}
+		settings := &s.Strategies[0].Settings
+		settings.Workloads = slices.DeleteFunc(settings.Workloads, func(w scenario.Workload) bool {
+			return slices.Contains(session.Gateway.Standby, w.Name)
+		})
+		if got, want := countKeys(p.Cluster), countKeys(servetest.Start(t, session, s, 0)); got != want || got == 0 {
+			t.Errorf("%s starts with %d keys, want %d", name, got, want)
 		}
 	}
 }

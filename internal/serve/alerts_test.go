@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"hotslot/internal/serve"
-	"hotslot/internal/serve/servetest"
 	"hotslot/internal/testutil/realserver"
+	"hotslot/internal/testutil/servetest"
 	"hotslot/internal/testutil/tier"
 )
 
@@ -97,7 +97,7 @@ func TestAlerts(t *testing.T) {
       - { source_labels: [__address__], target_label: __param_target }
       - { source_labels: [__address__], target_label: instance }
       - { target_label: __address__, replacement: "%s" }
-`, job, `"`+strings.Join(c.Addresses()[:4], `", "`)+`"`, exporter)
+`, job, `"`+strings.Join(c.Addresses(), `", "`)+`"`, exporter)
 	}
 	for name, text := range map[string]string{
 		"prometheus.yml": config,
@@ -120,10 +120,14 @@ func TestAlerts(t *testing.T) {
 		}
 	}
 	waitFor("the first scrape", `redis_instance_info{job="lost"}`,
-		slices.Sorted(slices.Values(lost.Addresses()[:4])), "instance")
+		slices.Sorted(slices.Values(lost.Addresses())), "instance")
 	lost.Skip(61 * time.Second)
 	waitFor("alerts", `last_over_time(ALERTS{alertstate="firing"}[10m])`,
 		[]string{"hot RedisHotNode", "lost RedisPrimaryLost", "slow RedisSlowCommand"}, "job", "alertname")
+	paged := query(prometheus, `last_over_time(ALERTS{alertname="RedisHotNode"}[10m])`, "instance")
+	if len(paged) != 1 {
+		t.Errorf("RedisHotNode is active for %q, want only the hot primary and not its replica", paged)
+	}
 
 	// The guide lists the metrics that dashboards can rely on.
 	guide, err := os.ReadFile("../../docs/guides/alerts.md")

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"strings"
@@ -60,7 +61,7 @@ func (s *Server) accept(node int, l net.Listener) {
 // refuse sends a last reply and closes the socket.
 func refuse(socket net.Conn, reply any) {
 	_ = socket.SetWriteDeadline(time.Now().Add(time.Second))
-	_, _ = socket.Write(encode(nil, reply)) // The client may be gone.
+	_, _ = socket.Write(encode(nil, reply, 2)) // The client may be gone.
 	socket.Close()
 }
 
@@ -84,7 +85,7 @@ func (s *Server) open(node int, socket net.Conn) bool {
 		}
 		s.post(func() {
 			if last != nil && s.conns[c.id] != nil {
-				c.send(encode(nil, last))
+				c.send(encode(nil, last, 2))
 			}
 			s.drop(c)
 			s.apply(gateway.Input{Kind: gateway.Close, Conn: c.id})
@@ -116,7 +117,7 @@ func (c *conn) reserve() bool {
 // connection, or nil.
 func (s *Server) read(c *conn) (last any) {
 	return readCommands(c.socket, func(args []string) bool {
-		return c.reserve() && s.post(func() { s.apply(gateway.Input{Kind: gateway.Command, Conn: c.id, Args: args}) })
+		return c.reserve() && s.post(func() { s.apply(gateway.NewCommand(c.id, args)) })
 	})
 }
 
@@ -203,17 +204,17 @@ func (c *conn) write() {
 // output implements [gateway.Output] for real connections.
 type output struct{ *Server }
 
-func (o output) Reply(id int, reply any) {
-	if c := o.send(id, reply); c != nil {
+func (o output) Reply(id int, reply any, protocol int) {
+	if c := o.send(id, reply, protocol); c != nil {
 		<-c.inFlight
 	}
 }
 
-func (o output) Push(id int, line resp.Status) { o.send(id, line) }
+func (o output) Push(id int, line resp.Status) { o.send(id, line, 2) }
 
 // send returns the connection if it is still open. The gateway learns of a dropped one from its reader.
-func (o output) send(id int, reply any) *conn {
-	data, c := o.digest.add(reply), o.conns[id]
+func (o output) send(id int, reply any, protocol int) *conn {
+	data, c := o.digest.add(reply, protocol), o.conns[id]
 	if c != nil && !c.send(data) {
 		o.drop(c)
 	}
@@ -226,10 +227,13 @@ func (o output) Closed(id int) {
 	}
 }
 
-// encode appends a reply of package resp to b in RESP2.
-func encode(b []byte, reply any) []byte {
+// encode appends a reply of package resp to b in RESP2 or RESP3.
+func encode(b []byte, reply any, protocol int) []byte {
 	switch reply := reply.(type) {
 	case nil:
+		if protocol == 3 {
+			return append(b, "_\r\n"...)
+		}
 		return redcon.AppendNull(b)
 	case resp.Status:
 		return redcon.AppendString(b, string(reply))
@@ -237,12 +241,20 @@ func encode(b []byte, reply any) []byte {
 		return redcon.AppendError(b, string(reply))
 	case int64:
 		return redcon.AppendInt(b, reply)
-	case []any:
-		b = redcon.AppendArray(b, len(reply))
-		for _, element := range reply {
-			b = encode(b, element)
+	case resp.Map:
+		if protocol == 3 {
+			return encodeAll(fmt.Appendf(b, "%%%d\r\n", len(reply)/2), reply, protocol)
 		}
-		return b
+		return encode(b, []any(reply), protocol)
+	case []any:
+		return encodeAll(redcon.AppendArray(b, len(reply)), reply, protocol)
 	}
 	return redcon.AppendBulkString(b, reply.(string))
+}
+
+func encodeAll(b []byte, elements []any, protocol int) []byte {
+	for _, element := range elements {
+		b = encode(b, element, protocol)
+	}
+	return b
 }

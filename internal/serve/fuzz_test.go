@@ -13,9 +13,12 @@ import (
 // replyCounter counts the replies on each connection.
 type replyCounter map[int]int
 
-func (c replyCounter) Reply(conn int, reply any) { c[conn]++; encode(nil, reply) }
-func (c replyCounter) Push(int, resp.Status)     {}
-func (c replyCounter) Closed(int)                {}
+func (c replyCounter) Reply(conn int, reply any, protocol int) {
+	c[conn]++
+	encode(nil, reply, protocol)
+}
+func (c replyCounter) Push(int, resp.Status) {}
+func (c replyCounter) Closed(int)            {}
 
 // FuzzGateway sends arbitrary bytes through the parser to a small cluster. Every command must get one reply, and
 // the run must keep the simulator's invariants. "@N" selects a node and lets time pass, and "idN" is a node's ID.

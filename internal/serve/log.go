@@ -49,14 +49,9 @@ func (s *Session) Load() (*scenario.Scenario, error) {
 }
 
 type record struct {
-	At    sim.Time     `json:"t_ns"`
-	Kind  gateway.Kind `json:"kind,omitempty"`
-	Conn  int          `json:"conn,omitempty"`
-	Node  int          `json:"node,omitempty"`
-	Args  []byteString `json:"args,omitempty"`
-	Stop  []string     `json:"stop,omitempty"`
-	Start []string     `json:"start,omitempty"`
-	End   string       `json:"end,omitempty"` // checksum of the run and of all replies
+	gateway.Input
+	Words []byteString `json:"args,omitempty"` // Input.Args
+	End   string       `json:"end,omitempty"`  // checksum of the run and of all replies
 }
 
 // A byteString is written with one character per byte, because an argument need not be valid UTF-8.
@@ -85,31 +80,23 @@ func convert[To, From ~string](list []From) (converted []To) {
 	return converted
 }
 
+// MaxLogBytes is the size of the log at which a session ends.
+const MaxLogBytes = 256 << 20
+
+// ErrLogFull is the error with which a session ends at [MaxLogBytes]. Its log can still be replayed.
+var ErrLogFull = errors.New("the log of outside commands has reached its limit of 256 MiB")
+
 type logWriter struct {
-	buffer  *bufio.Writer // keeps the first write error until it is flushed
-	encoder *json.Encoder
+	buffer *bufio.Writer // keeps the first write error until it is flushed
+	bytes  int
 }
 
-func newLogWriter(w io.Writer, s *Session) *logWriter {
-	l := &logWriter{buffer: bufio.NewWriter(w)}
-	l.encoder = json.NewEncoder(l.buffer)
-	_ = l.encoder.Encode(s)
-	return l
+// write appends a Session or a record.
+func (l *logWriter) write(value any) {
+	line, _ := json.Marshal(value) // Neither type can fail.
+	_, _ = l.buffer.Write(append(line, '\n'))
+	l.bytes += len(line) + 1
 }
-
-func (l *logWriter) input(in gateway.Input) {
-	_ = l.encoder.Encode(record{
-		At:    in.At,
-		Kind:  in.Kind,
-		Conn:  in.Conn,
-		Node:  in.Node,
-		Args:  convert[byteString](in.Args),
-		Stop:  in.Stop,
-		Start: in.Start,
-	})
-}
-
-func (l *logWriter) finish(end record) error { return cmp.Or(l.encoder.Encode(end), l.buffer.Flush()) }
 
 // A digest is a checksum of the replies that the gateway has sent.
 type digest struct {
@@ -118,14 +105,17 @@ type digest struct {
 }
 
 // add returns the encoded reply, which is valid until the next call.
-func (d *digest) add(reply any) []byte {
-	d.scratch = encode(d.scratch[:0], reply)
+func (d *digest) add(reply any, protocol int) []byte {
+	d.scratch = encode(d.scratch[:0], reply, protocol)
 	d.sum = crc32.Update(d.sum, crc32.IEEETable, d.scratch)
 	return d.scratch
 }
 
 func (d *digest) end(cl *cluster.Cluster) record {
-	return record{At: cl.Sched.Now(), End: fmt.Sprintf("%016x%08x", cl.Sched.Fingerprint(), d.sum)}
+	return record{
+		Input: gateway.Input{At: cl.Sched.Now()},
+		End:   fmt.Sprintf("%016x%08x", cl.Sched.Fingerprint(), d.sum),
+	}
 }
 
 // ErrBadLog is wrapped by the errors that Replay returns for a log that it cannot use.
@@ -138,15 +128,18 @@ type replayer struct {
 	inputs  *json.Decoder
 	end     record
 	actions []Action
+
+	violation error // the invariant that the run has violated, if any
 }
 
-func (r *replayer) Reply(_ int, reply any)       { r.digest.add(reply) }
-func (r *replayer) Push(_ int, line resp.Status) { r.digest.add(line) }
-func (r *replayer) Closed(int)                   {}
+func (r *replayer) Reply(_ int, reply any, protocol int) { r.digest.add(reply, protocol) }
+func (r *replayer) Push(_ int, line resp.Status)         { r.digest.add(line, 2) }
+func (r *replayer) Closed(int)                           {}
 
 func (r *replayer) Configure(c *cluster.Config) {
 	r.gateway.Configure(c)
 	c.StopAt = r.end.At
+	c.OnViolation = func(err error) { r.violation = err }
 }
 
 func (r *replayer) Drive(ctx context.Context, cl *cluster.Cluster) error {
@@ -156,16 +149,8 @@ func (r *replayer) Drive(ctx context.Context, cl *cluster.Cluster) error {
 		if err := cmp.Or(ctx.Err(), r.inputs.Decode(&in)); err != nil {
 			return err
 		}
-		if err := r.gateway.Apply(gateway.Input{
-			At:    in.At,
-			Kind:  in.Kind,
-			Conn:  in.Conn,
-			Node:  in.Node,
-			Args:  convert[string](in.Args),
-			Stop:  in.Stop,
-			Start: in.Start,
-		}); err != nil {
-
+		in.Args = convert[string](in.Words)
+		if err := r.gateway.Apply(in.Input); err != nil {
 			return err
 		}
 		if in.End == "" {
@@ -181,7 +166,8 @@ func (r *replayer) Drive(ctx context.Context, cl *cluster.Cluster) error {
 }
 
 // Replay repeats the session in a log as fast as possible and returns its result, with the user's actions
-// on the timeline. It verifies that the run and every reply are the same as in the session.
+// on the timeline. It verifies that the run and every reply are the same as in the session. If the run
+// violates an invariant of the simulator, Replay returns both the result and the violation.
 //
 // Traffic recordings are read from next to the scenario's original path, and never from elsewhere.
 func Replay(ctx context.Context, log io.ReadSeeker) (*result.Result, error) {
@@ -229,5 +215,5 @@ func Replay(ctx context.Context, log io.ReadSeeker) (*result.Result, error) {
 		})
 	}
 	slices.SortStableFunc(*timeline, func(a, b result.Step) int { return cmp.Compare(a.Seconds, b.Seconds) })
-	return res, nil
+	return res, r.violation
 }

@@ -6,6 +6,8 @@
 package serve
 
 import (
+	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,6 +20,7 @@ import (
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/sim"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/cluster"
 	"hotslot/sim/gateway"
 )
@@ -38,7 +41,7 @@ type Server struct {
 	opts      Options
 	cl        *cluster.Cluster
 	gateway   *gateway.Gateway
-	log       *logWriter
+	log       logWriter
 	digest    digest
 	meter     statusMeter
 	listeners []net.Listener // by node; nil while its process is down
@@ -84,14 +87,19 @@ func Start(session *Session, s *scenario.Scenario, opts Options) (*Server, error
 		srv.shutDown()
 		return nil, srv.err
 	}
-	srv.meter.next, srv.log = srv.cl.Span.From.Add(time.Second), newLogWriter(opts.Log, session)
+	srv.meter = statusMeter{next: srv.cl.Span.From.Add(time.Second), latency: clientstats.NewHistogram(),
+		initialLoss: lossOf(srv.gateway, srv.cl)}
+	srv.log.buffer = bufio.NewWriter(opts.Log)
+	srv.log.write(session)
 	return srv, nil
 }
 
-// Addresses returns the address of each node, starting with the primaries.
+// Addresses returns the address of each node that has been started, beginning with the primaries.
 func (s *Server) Addresses() (all []string) {
-	for node := range s.cl.Nodes {
-		all = append(all, s.gateway.Address(node))
+	for node, n := range s.cl.Nodes {
+		if n.EverStarted() {
+			all = append(all, s.gateway.Address(node))
+		}
 	}
 	return all
 }
@@ -100,7 +108,8 @@ func (s *Server) Addresses() (all []string) {
 func (s *Server) Actions() []Action { return summarize(s.gateway, s.cl) }
 
 // Run serves clients until ctx is canceled or the scenario ends, and then closes all connections. It
-// returns an error if the simulation fails or the log cannot be written.
+// returns an error if the simulation fails or the log cannot be written. After a [*PortError] or
+// [ErrLogFull], the log is complete.
 func (s *Server) Run(ctx context.Context) error {
 	const (
 		maxStep = 2 * time.Millisecond // of simulated time between two looks at the clients
@@ -141,7 +150,8 @@ func (s *Server) Run(ctx context.Context) error {
 			}
 		}
 	}
-	return errors.Join(s.err, s.log.finish(s.digest.end(s.cl)))
+	s.log.write(s.digest.end(s.cl))
+	return cmp.Or(s.log.buffer.Flush(), s.err)
 }
 
 func (s *Server) now() sim.Time { return s.cl.Sched.Now() }
@@ -151,7 +161,7 @@ func (s *Server) advance(to sim.Time) {
 	for to = min(to, s.cl.Span.To); s.err == nil && s.now() < to; {
 		s.err = s.cl.RunUntil(min(to, s.meter.next))
 		if s.now() == s.meter.next {
-			if status := s.meter.sample(s.cl); s.opts.OnSecond != nil {
+			if status := s.meter.sample(s.gateway, s.cl); s.opts.OnSecond != nil {
 				s.opts.OnSecond(status)
 			}
 		}
@@ -183,7 +193,8 @@ func (s *Server) Do(f func()) {
 // Skip simulates the given time as fast as possible. It is meant for a Speed of 0.
 func (s *Server) Skip(d time.Duration) { s.Do(func() { s.advance(s.now().Add(d)) }) }
 
-// Change stops and starts workloads, as a deployment of the application would.
+// Change stops and starts workloads, as a deployment of the application would. It also starts the events
+// that start names.
 func (s *Server) Change(description string, stop, start []string) {
 	s.Do(func() {
 		s.apply(gateway.Input{Kind: gateway.Change, Args: []string{description}, Stop: stop, Start: start})
@@ -193,8 +204,11 @@ func (s *Server) Change(description string, stop, start []string) {
 // apply logs an input and passes it to the simulation at the current time.
 func (s *Server) apply(in gateway.Input) {
 	in.At = s.now()
+	if s.err == nil && s.log.bytes >= MaxLogBytes {
+		s.err = ErrLogFull
+	}
 	if s.err == nil {
-		s.log.input(in)
+		s.log.write(record{Input: in, Words: convert[byteString](in.Args)})
 		s.err = s.gateway.Apply(in)
 	}
 }

@@ -20,8 +20,24 @@ type Status struct {
 	At                time.Duration // simulated time since the warm-up
 	Succeeded, Failed uint64        // operations
 	P99               time.Duration // of the successful operations
-	MisplacedKeys     int           // keys that are lost, or on a node that does not own their slot
+	MisplacedKeys     int           // keys with a copy on a primary that does not own their slot
+	Loss              Loss          // since the warm-up
 }
+
+// A Loss counts the application's keys whose data is gone, by cause. A key counts even if the
+// application has written it again.
+type Loss struct {
+	Deleted      int // deleted or overwritten by an outside client
+	Dropped      int // deleted by a primary that lost their slot
+	Unreplicated int // with acknowledged writes that a failover or restart discarded
+}
+
+func lossOf(g *gateway.Gateway, cl *cluster.Cluster) Loss {
+	return Loss{g.DeletedKeys, g.DroppedKeys, int(cl.History.LostKeys)}
+}
+
+// StatusInterval is the simulated time between two status lines.
+const StatusInterval = 5 * time.Second
 
 // ErrorRate returns the fraction of operations that failed.
 func (s Status) ErrorRate() float64 { return float64(s.Failed) / float64(max(1, s.Succeeded+s.Failed)) }
@@ -42,17 +58,16 @@ func Clock(d time.Duration) string {
 // of a long run is too coarse.
 type statusMeter struct {
 	next    sim.Time               // when the next sample is due
-	latency *clientstats.Histogram // totals at the previous sample; nil before the first
+	latency *clientstats.Histogram // totals at the previous sample
 	failed  uint64
+
+	initialLoss Loss // at the end of the warm-up
 }
 
-func (m *statusMeter) sample(cl *cluster.Cluster) Status {
+func (m *statusMeter) sample(g *gateway.Gateway, cl *cluster.Cluster) Status {
 	before := m.latency
 	latency := clientstats.NewHistogram()
 	failed := uint64(0)
-	if before == nil {
-		before = clientstats.NewHistogram()
-	}
 	for _, r := range cl.Recorders {
 		latency.Add(r.Latency)
 		for status := range wire.NumStatuses {
@@ -65,7 +80,10 @@ func (m *statusMeter) sample(cl *cluster.Cluster) Status {
 		return latency.CountAbove(limit)-before.CountAbove(limit) <= s.Succeeded/100
 	}))
 	keys := cl.LocateKeys()
-	s.MisplacedKeys = keys.Stranded + keys.Missing
+	s.MisplacedKeys = keys.Stranded + keys.Duplicated
+	s.Loss = lossOf(g, cl)
+	s.Loss.Dropped -= m.initialLoss.Dropped
+	s.Loss.Unreplicated -= m.initialLoss.Unreplicated
 	m.next = m.next.Add(time.Second)
 	m.latency = latency
 	m.failed = failed

@@ -63,6 +63,9 @@ type Config struct {
 	Dumps     []Dump
 	Outside   bool          // clients outside the simulation may send commands; see package gateway
 	Scripts   []wire.Script // see [wire.Op.Count]
+
+	// OnViolation, if not nil, receives a violated invariant, which then does not fail the run.
+	OnViolation func(error)
 }
 
 // cloneListSizes copies the list sizes, which the run modifies, so that the caller's data

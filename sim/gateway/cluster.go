@@ -52,7 +52,7 @@ func slotStats(r *request) {
 		}
 	case words[0] == "orderby" && (len(words) == 2 || len(words) == 4 && words[2] == "limit"):
 		metric, limit = slices.Index(node.SlotMetrics[:], words[1]), 16
-		if metric < 0 {
+		if metric < 0 || metric > 0 && !r.node.SlotStatsEnabled() {
 			r.fail("ERR Unrecognized sort metric for ORDERBY.")
 			return
 		} else if len(words) == 4 {
@@ -77,7 +77,7 @@ func slotStats(r *request) {
 				return cmp.Compare(a.Metrics[metric], b.Metrics[metric])
 			})
 		}
-		return node.SlotStatsReply(list[:min(len(list), limit)])
+		return r.node.SlotStatsReply(list[:min(len(list), limit)])
 	}
 }
 
@@ -149,8 +149,11 @@ func setSlot(r *request) {
 
 // assignSlot implements CLUSTER ADDSLOTS and DELSLOTS for one slot.
 func assignSlot(r *request) {
-	if slot, ok := r.slot(r.args[2]); ok {
-		c, _ := wire.ParseCommand(displayName(r.name))
+	c, _ := wire.ParseCommand(displayName(r.name))
+	if c == wire.ADDSLOTS && !r.node.GossipState().IsPrimary() {
+		r.fail("ERR the simulator cannot assign a slot to a replica")
+	} else if slot, ok := r.slot(r.args[2]); ok {
+		r.g.cl.Index.MarkMoved(slot) // Its keys may be left on the old owner.
 		r.asAdmin(c, slot, replyOK)
 	}
 }

@@ -17,77 +17,98 @@ import (
 
 // A command is one row of the command table.
 type command struct {
-	arity    int            // number of words, including the name; -n means at least n
-	prepare  func(*request) // chooses the simulated command and the way to compute the reply
-	isAction bool           // see Action
+	arity   int            // number of words, including the name; -n means at least n
+	prepare func(*request) // chooses the simulated command and the way to compute the reply
+	flags   flags
 }
+
+// flags holds the properties of a command.
+type flags uint8
+
+const (
+	keyed  flags = 1 << iota // its first argument is a key
+	action                   // see Action
+)
 
 // commands holds the supported commands, named as in INFO commandstats. One that the model
 // lacks travels as a command of similar cost, which is PING by default.
 var commands = map[string]command{
-	"get":          {2, get, false},
-	"mget":         {-2, mget, false},
-	"set":          {-3, set, false},
-	"incr":         {2, incr, false},
-	"del":          {-2, countKeys, true},
-	"unlink":       {-2, countKeys, true},
-	"exists":       {-2, countKeys, false},
-	"type":         {2, keyType, false},
-	"ttl":          {2, ttl, false},
-	"strlen":       {2, length, false},
-	"hlen":         {2, length, false},
-	"llen":         {2, length, false},
-	"scard":        {2, length, false},
-	"zcard":        {2, length, false},
-	"xlen":         {2, length, false},
-	"memory|usage": {-3, memoryUsage, false},
-	"object|freq":  {3, objectFreq, false},
-	"dbsize":       {1, dbsize, false},
-	"scan":         {-2, scan, false},
+	"get":             {2, get, keyed},
+	"mget":            {-2, mget, keyed},
+	"set":             {-3, set, keyed},
+	"incr":            {2, incr, keyed},
+	"del":             {-2, countKeys, keyed | action},
+	"unlink":          {-2, countKeys, keyed | action},
+	"exists":          {-2, countKeys, keyed},
+	"type":            {2, keyType, keyed},
+	"ttl":             {2, ttl, keyed},
+	"strlen":          {2, length, keyed},
+	"hlen":            {2, length, keyed},
+	"llen":            {2, length, keyed},
+	"scard":           {2, length, keyed},
+	"zcard":           {2, length, keyed},
+	"xlen":            {2, length, keyed},
+	"memory|usage":    {-3, memoryUsage, keyed},
+	"object|freq":     {3, objectFreq, keyed},
+	"object|encoding": {3, objectEncoding, keyed},
+	"dbsize":          {1, dbsize, 0},
+	"scan":            {-2, scan, 0},
 
-	"ping":           {-1, ping, false},
-	"echo":           {2, ping, false},
-	"select":         {2, selectDB, false},
-	"asking":         {1, func(r *request) { r.conn.asking = true }, false},
-	"readonly":       {1, func(r *request) { r.conn.readonly = true }, false},
-	"readwrite":      {1, func(r *request) { r.conn.readonly = false }, false},
-	"client|setname": {3, func(r *request) { r.conn.name = r.args[2] }, false},
-	"client|getname": {2, clientName, false},
-	"multi":          {1, func(r *request) { r.conn.inMulti = true }, false},
+	"ping":           {-1, ping, 0},
+	"echo":           {2, ping, 0},
+	"select":         {2, selectDB, 0},
+	"asking":         {1, func(r *request) { r.conn.asking = true }, 0},
+	"readonly":       {1, func(r *request) { r.conn.readonly = true }, 0},
+	"readwrite":      {1, func(r *request) { r.conn.readonly = false }, 0},
+	"client|setname": {3, func(r *request) { r.conn.name = r.args[2] }, 0},
+	"client|getname": {2, clientName, 0},
+	"client|setinfo": {4, func(*request) {}, 0},
+	"client|id":      {2, func(r *request) { r.finish = func() any { return int64(r.clientID) } }, 0},
+	"client|list":    {2, clientList, 0},
+	"hello":          {-1, hello, 0},
+	"command":        {1, func(r *request) { r.reply = commandReply }, 0},
+	"multi":          {1, func(r *request) { r.conn.inMulti = true }, 0},
+	"exec":           {1, withoutMulti, 0},
+	"discard":        {1, withoutMulti, 0},
 
-	"info":        {-1, info, false},
-	"monitor":     {1, monitor, true},
-	"config|get":  {-3, configGet, false},
-	"config|set":  {4, configSet, true},
-	"slowlog|get": {-2, slowlogGet, false},
+	"info":       {-1, info, 0},
+	"role":       {1, func(r *request) { r.execute = func(sim.Time) any { return r.node.Role() } }, 0},
+	"time":       {1, func(r *request) { r.execute = func(at sim.Time) any { return r.node.Time(at) } }, 0},
+	"monitor":    {1, monitor, action},
+	"config|get": {-3, configGet, 0},
+	"config|set": {4, configSet, action},
+	"config|resetstat": {2, func(r *request) {
+		r.execute = func(sim.Time) any { r.node.ResetStats(); return resp.OK }
+	}, action},
+	"slowlog|get": {-2, slowlogGet, 0},
 	"slowlog|len": {2, func(r *request) {
 		r.execute = func(sim.Time) any { return int64(len(r.node.Slowlog(-1))) }
-	}, false},
+	}, 0},
 	"slowlog|reset": {2, func(r *request) {
 		r.execute = func(sim.Time) any { r.node.ResetSlowlog(); return resp.OK }
-	}, false},
+	}, 0},
 
-	"latency|histogram": {2, func(r *request) {
-		r.execute = func(sim.Time) any { return r.node.LatencyHistogram() }
-	}, false},
+	"latency|histogram": {-2, func(r *request) {
+		r.execute = func(sim.Time) any { return r.node.LatencyHistogram(lowercase(r.args[2:])...) }
+	}, 0},
 	// The latency monitor is off, as it is by default.
-	"latency|latest": {2, func(r *request) { r.reply = []any{} }, false},
+	"latency|latest": {2, func(r *request) { r.reply = []any{} }, 0},
 
-	"cluster|info":            {2, topology, false},
-	"cluster|nodes":           {2, topology, false},
-	"cluster|slots":           {2, topology, false},
-	"cluster|shards":          {2, topology, false},
-	"cluster|myid":            {2, func(r *request) { r.reply = r.g.nodeID(r.conn.node) }, false},
-	"cluster|keyslot":         {3, keyslot, false},
-	"cluster|slot-stats":      {-4, slotStats, false},
-	"cluster|countkeysinslot": {3, countKeysInSlot, false},
-	"cluster|getkeysinslot":   {4, getKeysInSlot, false},
-	"cluster|setslot":         {-4, setSlot, true},
-	"cluster|addslots":        {3, assignSlot, true},
-	"cluster|delslots":        {3, assignSlot, true},
-	"cluster|bumpepoch":       {2, bumpEpoch, true},
-	"cluster|failover":        {-2, failover, true},
-	"migrate":                 {-6, migrate, true},
+	"cluster|info":            {2, topology, 0},
+	"cluster|nodes":           {2, topology, 0},
+	"cluster|slots":           {2, topology, 0},
+	"cluster|shards":          {2, topology, 0},
+	"cluster|myid":            {2, func(r *request) { r.reply = r.g.nodeID(r.conn.node) }, 0},
+	"cluster|keyslot":         {3, keyslot, 0},
+	"cluster|slot-stats":      {-4, slotStats, 0},
+	"cluster|countkeysinslot": {3, countKeysInSlot, 0},
+	"cluster|getkeysinslot":   {4, getKeysInSlot, 0},
+	"cluster|setslot":         {-4, setSlot, action},
+	"cluster|addslots":        {3, assignSlot, action},
+	"cluster|delslots":        {3, assignSlot, action},
+	"cluster|bumpepoch":       {2, bumpEpoch, action},
+	"cluster|failover":        {-2, failover, action},
+	"migrate":                 {-6, migrate, action},
 }
 
 // Commands returns the names of the supported commands, such as "CLUSTER NODES", in order.
@@ -97,6 +118,40 @@ func Commands() (names []string) {
 	}
 	return names
 }
+
+// commandReply is the reply to COMMAND, from which client libraries learn where a command has its keys.
+var commandReply []any
+
+func init() {
+	subcommands := map[string][]any{} // by the name of the command
+	for _, name := range slices.Sorted(maps.Keys(commands)) {
+		if container, _, isSubcommand := strings.Cut(name, "|"); isSubcommand {
+			subcommands[container] = append(subcommands[container], commands[name].info(name, nil))
+		} else {
+			commandReply = append(commandReply, commands[name].info(name, nil))
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(subcommands)) {
+		commandReply = append(commandReply, command{arity: -2}.info(name, subcommands[name]))
+	}
+}
+
+// info returns the entry of c in the reply to COMMAND, without flags, ACL categories, tips and key specifications.
+func (c command) info(name string, subcommands []any) []any {
+	var first, last, step int64
+	if c.flags&keyed != 0 {
+		first = int64(1 + strings.Count(name, "|"))
+		last, step = first, 1
+		if simulated, known := wire.ParseCommand(name); known && simulated.IsMultiKey() {
+			last = -1
+		}
+	}
+	none := []any{}
+	return []any{name, int64(c.arity), none, first, last, step, none, none, none, subcommands}
+}
+
+// statName is the inverse of displayName.
+func statName(name string) string { return strings.ToLower(strings.ReplaceAll(name, " ", "|")) }
 
 func displayName(name string) string { return strings.ToUpper(strings.ReplaceAll(name, "|", " ")) }
 
@@ -153,7 +208,7 @@ func (g *Gateway) newRequest(c *conn, args []string) *request {
 // prepare looks up the command and checks the number of its arguments.
 func (r *request) prepare() {
 	name := strings.ToLower(r.args[0])
-	containers := []string{"client", "cluster", "config", "latency", "memory", "object", "slowlog"}
+	containers := []string{"client", "cluster", "command", "config", "latency", "memory", "object", "slowlog"}
 	if slices.Contains(containers, name) && len(r.args) > 1 {
 		name += "|" + strings.ToLower(r.args[1])
 	}
@@ -205,12 +260,7 @@ func selectDB(r *request) {
 	}
 }
 
-func clientName(r *request) {
-	r.reply = nil
-	if r.conn.name != "" {
-		r.reply = r.conn.name
-	}
-}
+func withoutMulti(r *request) { r.fail("ERR %s without MULTI", displayName(r.name)) }
 
 func info(r *request) {
 	r.Command = wire.InfoReplica
@@ -246,8 +296,12 @@ func configSet(r *request) {
 				return resp.OK
 			}
 		}
+	case words[0] == "cluster-slot-stats-enabled" && r.node.Shared().Behavior.SlotStats &&
+		(words[1] == "yes" || words[1] == "no"):
+		r.execute = func(sim.Time) any { r.node.SetSlotStatsEnabled(words[1] == "yes"); return resp.OK }
 	default:
-		r.fail("ERR the simulator can set only maxmemory-policy and slowlog-log-slower-than")
+		r.fail("ERR the simulator can set only maxmemory-policy, slowlog-log-slower-than and, in the versions " +
+			"that have it, cluster-slot-stats-enabled to yes or no")
 	}
 }
 

@@ -9,10 +9,12 @@
 package gateway
 
 import (
+	"cmp"
 	"encoding/hex"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"hotslot/sim"
 	"hotslot/sim/cluster"
@@ -32,13 +34,28 @@ type Config struct {
 
 // An Input is something that happens outside the simulation.
 type Input struct {
-	At   sim.Time
-	Kind Kind
-	Conn int      // the caller's number for the connection, which must not be reused
-	Node int      // for Open
-	Args []string // for Command, its name and arguments; for Change, a description
+	At   sim.Time `json:"t_ns"`
+	Kind Kind     `json:"kind,omitempty"`
+	Conn int      `json:"conn,omitempty"` // the caller's number for the connection, which must not be reused
+	Node int      `json:"node,omitempty"` // for Open
+	Args []string `json:"-"`              // for Command, its name and arguments; for Change, a description
 
-	Stop, Start []string // for Change, the names of workloads
+	// ValueBytes, if not 0, is the length of the value of a SET command, which Args then leaves empty.
+	ValueBytes int `json:"value_bytes,omitempty"`
+
+	// For Change, the names of workloads. Start can also name events.
+	Stop  []string `json:"stop,omitempty"`
+	Start []string `json:"start,omitempty"`
+}
+
+// NewCommand returns the Input for a command, which takes over args. It keeps only the length of a value,
+// because values are not stored.
+func NewCommand(conn int, args []string) Input {
+	in := Input{Kind: Command, Conn: conn, Args: args}
+	if len(args) > 2 && strings.EqualFold(args[0], "set") {
+		in.ValueBytes, args[2] = len(args[2]), ""
+	}
+	return in
 }
 
 // Kind is the type of an Input.
@@ -54,8 +71,9 @@ const (
 
 // An Output receives what the nodes send to outside clients.
 type Output interface {
-	// Reply is called once for each command, in order, with one of the types of package resp.
-	Reply(conn int, reply any)
+	// Reply is called once for each command, in order, with one of the types of package resp. The
+	// protocol is the version of RESP that the client has chosen, 2 or 3.
+	Reply(conn int, reply any, protocol int)
 	// Push is called for each line of MONITOR output.
 	Push(conn int, line resp.Status)
 	// Closed is called when a node has closed a connection. Its remaining commands get no reply.
@@ -74,15 +92,23 @@ type Gateway struct {
 	Config
 	Actions []Action
 
+	// DeletedKeys counts the application's keys that outside clients have deleted or overwritten.
+	DeletedKeys int
+	// DroppedKeys counts the keys that primaries have deleted because they lost the keys' slots.
+	DroppedKeys int
+
 	cl       *cluster.Cluster
 	out      Output
 	id       sim.ActorID
 	keys     keyTable
 	conns    map[int]*conn
-	idle     [][]uint32          // connection numbers that can be reused, by node
-	crashed  []bool              // by node: its host is down
-	requests map[uint32]*request // in flight, by Message.Handle
+	clients  map[clientKey]*client // all open connections that have sent a command
+	idle     [][]uint32            // connection numbers that can be reused, by node
+	crashed  []bool                // by node: its host is down
+	requests map[uint32]*request   // in flight, by Message.Handle
 	serial   uint32
+
+	lastClient int // the latest ID in CLIENT LIST
 }
 
 // A conn is an outside client's connection to a node.
@@ -93,6 +119,7 @@ type conn struct {
 	closed   bool
 
 	name             string
+	protocol         int
 	readonly, asking bool
 	monitor          *node.Tap
 
@@ -112,6 +139,8 @@ type request struct {
 	keys  []wire.KeyRef
 	admin migration.AdminCommand
 
+	clientID int // the connection's ID in CLIENT LIST, once the node has executed the command
+
 	reply   any
 	execute func(at sim.Time) any // if not nil, computes the reply when the node executes the command
 	finish  func() any            // if not nil, computes it when the node's reply arrives
@@ -121,7 +150,8 @@ type request struct {
 // New returns a gateway. Call Configure with the configuration of a cluster that has hash slots and
 // a cluster bus, and then Attach with the cluster.
 func New(c Config, out Output) *Gateway {
-	return &Gateway{Config: c, out: out, conns: map[int]*conn{}, requests: map[uint32]*request{}}
+	return &Gateway{Config: c, out: out, conns: map[int]*conn{}, clients: map[clientKey]*client{},
+		requests: map[uint32]*request{}}
 }
 
 // Configure prepares c for outside commands, and adds keys that they can create.
@@ -165,9 +195,10 @@ func (g *Gateway) Apply(in Input) error {
 	case in.Kind == Change && len(in.Args) == 1:
 		g.cl.Client.SetStopped(in.Stop, true)
 		g.cl.Client.SetStopped(in.Start, false)
+		g.cl.Faults.Start(in.Start)
 		g.Actions = append(g.Actions, Action{g.cl.Sched.Now(), -1, in.Args[0]})
 	case in.Kind == Open && c == nil && in.Node >= 0 && in.Node < len(g.cl.Nodes):
-		c = &conn{id: in.Conn, node: in.Node}
+		c = &conn{id: in.Conn, node: in.Node, protocol: 2}
 		if idle := g.idle[c.node]; len(idle) > 0 {
 			c.number, g.idle[c.node] = idle[len(idle)-1], idle[:len(idle)-1]
 		} else {
@@ -175,6 +206,9 @@ func (g *Gateway) Apply(in Input) error {
 		}
 		g.conns[c.id] = c
 	case in.Kind == Command && c != nil && len(in.Args) > 0:
+		if in.ValueBytes > 0 && len(in.Args) > 2 {
+			in.Args[2] = strings.Repeat("x", min(in.ValueBytes, maxReplyBytes))
+		}
 		g.submit(c, in.Args)
 	case in.Kind == Close && c != nil:
 		g.close(c)
@@ -185,6 +219,7 @@ func (g *Gateway) Apply(in Input) error {
 func (g *Gateway) close(c *conn) {
 	c.closed = true
 	delete(g.conns, c.id)
+	delete(g.clients, clientKey{number: c.number})
 	if c.inFlight == 0 {
 		g.idle[c.node] = append(g.idle[c.node], c.number)
 	}
@@ -194,13 +229,18 @@ func (g *Gateway) close(c *conn) {
 	}
 }
 
-// onEvent closes the connections of a process that has ended.
+// onEvent closes the connections of a process that has ended, and counts dropped keys.
 func (g *Gateway) onEvent(e wire.Event) {
 	switch e.Kind {
+	case wire.EventKeysDropped:
+		if g.cl.Nodes[e.Node].GossipState().IsPrimary() {
+			g.DroppedKeys += int(e.A)
+		}
 	case wire.EventHostCrash:
 		g.crashed[e.Node] = true
 	case wire.EventKill, wire.EventRestart:
 		g.crashed[e.Node] = false
+		maps.DeleteFunc(g.clients, func(_ clientKey, c *client) bool { return c.node == int(e.Node) })
 		for _, id := range slices.Sorted(maps.Keys(g.conns)) {
 			if c := g.conns[id]; c.node == int(e.Node) {
 				g.close(c)
@@ -249,14 +289,14 @@ func (g *Gateway) deliver(r *request, m *wire.Message) {
 	case r.finish != nil:
 		r.reply = r.finish()
 	}
-	if _, failed := r.reply.(resp.Error); !failed && commands[r.name].isAction {
+	if _, failed := r.reply.(resp.Error); !failed && commands[r.name].flags&action != 0 {
 		g.Actions = append(g.Actions, Action{g.cl.Sched.Now(), r.conn.node, displayName(r.name)})
 	}
 	if r.results != nil {
 		*r.results = append(*r.results, r.reply)
 		return
 	}
-	g.out.Reply(r.conn.id, r.reply)
+	g.out.Reply(r.conn.id, r.reply, r.conn.protocol)
 }
 
 func (g *Gateway) nodeID(node int) string {
@@ -290,8 +330,24 @@ func (h hooks) Describe(m *wire.Message) (name string, args []string) {
 	return r.name, r.args
 }
 
-func (h hooks) Execute(at sim.Time, m *wire.Message) {
-	if r := h.g.requests[m.Handle]; r.execute != nil {
+func (h hooks) Execute(at sim.Time, node sim.ActorID, m *wire.Message) {
+	if m.Command == wire.INCR || m.Command.Overwrites() {
+		h.g.keys.counters.Put(m.Key, m.Command == wire.INCR)
+	}
+	if !m.IsOutside() {
+		h.g.recordCommand(at, int(node), m).command = h.g.cl.Config.Costs.CommandName(m.Command)
+		return
+	}
+	r := h.g.requests[m.Handle]
+	if !r.conn.closed {
+		c := h.g.recordCommand(at, int(node), m)
+		c.name, c.command = r.conn.name, cmp.Or(r.name, "null")
+		r.clientID = c.id
+	}
+	if m.Command.Deletes() || m.Command.Overwrites() {
+		r.countDeletedKeys(at)
+	}
+	if r.execute != nil {
 		r.reply = r.execute(at)
 	}
 }

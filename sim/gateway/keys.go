@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -28,6 +29,7 @@ type keyTable struct {
 	firstSpare wire.Key
 	spareNames map[wire.Key]string
 	byName     map[slots.Slot]map[string]wire.Key // filled in on the first use of a slot
+	counters   sim.Bitset[wire.Key]               // keys whose latest write was INCR
 }
 
 func (t *keyTable) addSpareKeys(d *keyspace.Dataset) {
@@ -236,6 +238,15 @@ func countKeys(r *request) {
 	}
 }
 
+// countDeletedKeys counts the application's keys that r is about to delete or overwrite.
+func (r *request) countDeletedKeys(at sim.Time) {
+	for _, k := range r.keys {
+		if k.Key < r.g.keys.firstSpare && typeOf(r.node.DB(), at, k.Key) != "none" {
+			r.g.DeletedKeys++
+		}
+	}
+}
+
 func keyType(r *request) {
 	r.onKey("type", r.args[1], resp.Status("none"), func(at sim.Time, db *keyspace.DB) any {
 		return resp.Status(typeOf(db, at, r.Key))
@@ -274,6 +285,15 @@ func objectFreq(r *request) {
 	})
 }
 
+func objectEncoding(r *request) {
+	r.onKey("type", r.args[2], nil, func(_ sim.Time, db *keyspace.DB) any {
+		if r.g.keys.counters.Has(r.Key) {
+			return "int"
+		}
+		return db.Encoding(r.Key)
+	})
+}
+
 func dbsize(r *request) {
 	r.execute = func(at sim.Time) any { return r.node.DB().Census(at, r.node.SlotMap(), r.node.PrimaryOf()).Keys }
 }
@@ -287,7 +307,7 @@ func scan(r *request) {
 		switch name := strings.ToLower(option[0]); {
 		case !ok:
 		case len(option) == 2 && name == "count":
-			count, ok = r.integer(option[1], 1, 1<<31-1)
+			count, ok = r.integer(option[1], 1, math.MaxInt)
 		case len(option) == 2 && name == "match" && len(option[1]) <= maxPatternBytes:
 			pattern = option[1]
 		case len(option) == 2 && name == "type":

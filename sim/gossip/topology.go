@@ -3,6 +3,7 @@ package gossip
 import (
 	"slices"
 
+	"hotslot/sim/resp"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -53,7 +54,7 @@ func (s *State) ClusterSlots(f *ReplStatus) []any {
 			for i, node := range s.shardOf(owner) {
 				if i == 0 || s.ListsNode(wire.ClusterSlots, node, f) {
 					name := &s.env.Names[node]
-					entry = append(entry, []any{name.Host, int64(name.Port), s.id(node), []any{}})
+					entry = append(entry, []any{name.Host, int64(name.Port), s.id(node), resp.Map{}})
 				}
 			}
 			reply = append(reply, entry)
@@ -62,7 +63,7 @@ func (s *State) ClusterSlots(f *ReplStatus) []any {
 	return reply
 }
 
-// ClusterShards returns the RESP2 reply to CLUSTER SHARDS in Redis 7.0 format (clusterReplyShards),
+// ClusterShards returns the reply to CLUSTER SHARDS in Redis 7.0 format (clusterReplyShards),
 // with the types of package resp.
 func (s *State) ClusterShards(f *ReplStatus) []any {
 	reply := []any{}
@@ -77,13 +78,13 @@ func (s *State) ClusterShards(f *ReplStatus) []any {
 		for _, node := range s.shardOf(primary) {
 			nodes = append(nodes, s.nodeDetails(node, f))
 		}
-		reply = append(reply, []any{"slots", bounds, "nodes", nodes})
+		reply = append(reply, resp.Map{"slots", bounds, "nodes", nodes})
 	}
 	return reply
 }
 
 // nodeDetails returns node's fields in the CLUSTER SHARDS reply (addNodeDetailsToShardReply).
-func (s *State) nodeDetails(node slots.Owner, f *ReplStatus) []any {
+func (s *State) nodeDetails(node slots.Owner, f *ReplStatus) resp.Map {
 	role := "master"
 	health := "online"
 	offset := s.offsetOf(node, f)
@@ -97,7 +98,7 @@ func (s *State) nodeDetails(node slots.Owner, f *ReplStatus) []any {
 		health = "loading"
 	}
 	name := &s.env.Names[node]
-	return []any{"id", s.id(node), "port", int64(name.Port), "ip", name.Host, "endpoint", name.Host,
+	return resp.Map{"id", s.id(node), "port", int64(name.Port), "ip", name.Host, "endpoint", name.Host,
 		"role", role, "replication-offset", int64(offset), "health", health}
 }
 

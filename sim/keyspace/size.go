@@ -80,17 +80,36 @@ type listpackEncoding struct{ maxEntries, entryOverhead int64 }
 
 var listpackEncodings = [numTypes]listpackEncoding{Hash: {512, 8}, List: {0, 3}, ZSet: {128, 8}}
 
+// fits reports whether a collection with the given element count and total element size is a listpack.
+func (e *listpackEncoding) fits(elements, bytes int64) bool {
+	const maxValue = 64
+	return elements <= e.maxEntries && bytes <= maxValue*elements
+}
+
+// Encoding returns the reply to OBJECT ENCODING for a key that exists and is not an integer. As in
+// Redis 7.0, lists and sets are never listpacks.
+func (db *DB) Encoding(key wire.Key) string {
+	c, isCollection := db.CollectionAt(key)
+	switch {
+	case !isCollection && db.Values[key] <= embstrLimit:
+		return "embstr"
+	case !isCollection:
+		return "raw"
+	case listpackEncodings[c.Type].fits(int64(c.Elements), int64(c.Bytes)):
+		return "listpack"
+	}
+	return [numTypes]string{"hashtable", "quicklist", "hashtable", "skiplist", "stream"}[c.Type]
+}
+
 // collectionBytes returns the memory used by a collection with the given element count and
 // total element size.
 func (h *Overhead) collectionBytes(kind Type, elements, bytes int64) int64 {
-	const maxValue = 64
 	if kind == Stream {
 		// An entry has an ID and flags, and its listpack is rounded up to a size class. In
 		// Redis 7.0.15, entries of 16, 64, 250 and 1,000 bytes took 36, 85, 295 and 1,096.
 		return bytes + bytes/10 + 18*elements
 	}
-	o := &listpackEncodings[kind]
-	if elements <= o.maxEntries && bytes <= maxValue*elements {
+	if o := &listpackEncodings[kind]; o.fits(elements, bytes) {
 		return bytes + elements*o.entryOverhead
 	}
 	return bytes + elements*h.Element[kind]

@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,7 +34,7 @@ func (s *commandStats) feedTaps(at sim.Time, m *wire.Message) {
 		return
 	}
 	p := s.db.proc
-	client, micros := p.env.clientAddress(m), p.env.unixMicros(at)
+	client, micros := ClientAddress(m).String(), p.env.unixMicros(at)
 	feed := func(args ...string) {
 		line := fmt.Appendf(nil, "%d.%06d [0 %s]", micros/1e6, micros%1e6, client)
 		for _, arg := range args {
@@ -79,13 +80,14 @@ func slowlogArguments(args []string) (short []any) {
 // if the scenario does not limit them.
 const privateConnsPerProcess = 16
 
-// clientAddress returns the host and port from which m appears to come.
-func (s *Shared) clientAddress(m *wire.Message) string {
+// ClientAddress returns the host and port from which m appears to come.
+func ClientAddress(m *wire.Message) netip.AddrPort {
 	conn := uint64(m.Conn)
 	if conn == 0 {
 		conn = sim.Mix(uint64(m.ID)) % privateConnsPerProcess
 	}
-	return fmt.Sprintf("10.255.%d.%d:%d", m.Process/250, m.Process%250+1, 32_768+conn%28_000)
+	host := netip.AddrFrom4([4]byte{10, 255, byte(m.Process / 250), byte(m.Process%250 + 1)})
+	return netip.AddrPortFrom(host, uint16(32_768+conn%28_000))
 }
 
 // arguments returns the name and arguments of command m.

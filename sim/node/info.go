@@ -66,7 +66,7 @@ func (n *Node) Info(now sim.Time, command string) string {
 			slices.SortStableFunc(list, func(a, b SlotUsage) int { return cmp.Compare(b.Metrics[cpu], a.Metrics[cpu]) })
 			list = list[:min(len(list), limit)]
 		}
-		return resp.Format(SlotStatsReply(list))
+		return resp.Format(n.SlotStatsReply(list))
 	}
 	query, ok := wire.ParseCommand(command)
 	if !ok {
@@ -99,8 +99,8 @@ func (n *Node) Topology(query wire.Command) any {
 
 // ConfigGet returns the reply to CONFIG GET with the given lowercase patterns. It knows only the
 // main settings of the model, and requires [Node.EnableCommandStats].
-func (n *Node) ConfigGet(patterns ...string) []any {
-	reply, env := []any{}, n.env
+func (n *Node) ConfigGet(patterns ...string) resp.Map {
+	reply, env := resp.Map{}, n.env
 	add := func(name string, value any) {
 		if on, isBool := value.(bool); isBool {
 			value = [...]string{"no", "yes"}[flag(on)]
@@ -119,6 +119,9 @@ func (n *Node) ConfigGet(patterns ...string) []any {
 		add("cluster-replica-no-failover", g.ReplicaNoFailover)
 		add("cluster-replica-validity-factor", g.ReplicaValidityFactor)
 		add("cluster-require-full-coverage", g.RequireFullCoverage)
+	}
+	if env.Behavior.SlotStats && env.Outside != nil {
+		add("cluster-slot-stats-enabled", n.SlotStatsEnabled())
 	}
 	if slices.Contains(patterns, "cluster-databases") {
 		// valkey-cli 9 aborts a reshard without it, whatever the server's version.
@@ -144,4 +147,13 @@ func (n *Node) ConfigGet(patterns ...string) []any {
 		add("tls-port", port)
 	}
 	return reply
+}
+
+// Role returns the reply to ROLE.
+func (n *Node) Role() []any { return n.repl.state.Role() }
+
+// Time returns the reply to TIME.
+func (n *Node) Time(now sim.Time) []any {
+	micros := n.env.unixMicros(now)
+	return []any{fmt.Sprint(micros / 1e6), fmt.Sprint(micros % 1e6)}
 }

@@ -162,31 +162,32 @@ func (w *infoWriter) persistence() {
 }
 
 func (w *infoWriter) totals() {
-	t, s := &w.proc.usage.Total, w.stats
+	s := w.stats
+	t, base := &w.proc.usage.Total, &s.totalsAtReset
 	errors := uint64(0)
 	for _, n := range s.errors {
 		errors += n
 	}
-	w.field("total_connections_received", max(t.Accepts, uint64(w.connectedClients())))
+	w.field("total_connections_received", max(t.Accepts-base.Accepts, uint64(w.connectedClients())))
 	w.field("total_commands_processed", s.processed)
 	w.field("instantaneous_ops_per_sec", s.opsPerSecond(w.now))
-	w.field("total_net_input_bytes", t.BytesIn)
-	w.field("total_net_output_bytes", t.BytesOut)
-	w.field("total_net_repl_input_bytes", t.ReplBytesIn)
-	w.field("total_net_repl_output_bytes", t.ReplBytesOut)
-	w.field("rejected_connections", w.proc.usage.Rejected+w.env.Net.Clients.Refused(w.ID()))
-	w.field("sync_full", t.FullSyncs)
-	w.field("expired_keys", t.Expired)
-	w.field("evicted_keys", t.Evicted)
-	w.field("keyspace_hits", s.lookups-min(s.lookups, t.Misses))
-	w.field("keyspace_misses", t.Misses)
+	w.field("total_net_input_bytes", t.BytesIn-base.BytesIn)
+	w.field("total_net_output_bytes", t.BytesOut-base.BytesOut)
+	w.field("total_net_repl_input_bytes", t.ReplBytesIn-base.ReplBytesIn)
+	w.field("total_net_repl_output_bytes", t.ReplBytesOut-base.ReplBytesOut)
+	w.field("rejected_connections", w.rejectedConnections()-s.rejectedAtReset)
+	w.field("sync_full", t.FullSyncs-base.FullSyncs)
+	w.field("expired_keys", t.Expired-base.Expired)
+	w.field("evicted_keys", t.Evicted-base.Evicted)
+	w.field("keyspace_hits", s.lookups-min(s.lookups, t.Misses-base.Misses))
+	w.field("keyspace_misses", t.Misses-base.Misses)
 	w.field("latest_fork_usec", t.LatestFork.Microseconds())
-	w.field("total_forks", t.Forks)
+	w.field("total_forks", t.Forks-base.Forks)
 	w.field("total_error_replies", errors)
-	w.field("total_reads_processed", t.Reads)
-	w.field("total_writes_processed", t.Writes)
+	w.field("total_reads_processed", t.Reads-base.Reads)
+	w.field("total_writes_processed", t.Writes-base.Writes)
 	if w.env.Behavior.SlotStats { // Every version with CLUSTER SLOT-STATS also reports this field.
-		w.field("client_output_buffer_limit_disconnections", t.Disconnected)
+		w.field("client_output_buffer_limit_disconnections", t.Disconnected-base.Disconnected)
 	}
 }
 

@@ -107,8 +107,8 @@ type Outside interface {
 	// empty if the command is invalid.
 	Describe(m *wire.Message) (name string, args []string)
 
-	// Execute is called when a node executes m, before m has any effect.
-	Execute(at sim.Time, m *wire.Message)
+	// Execute is called when a node executes any client's command m, before m has any effect.
+	Execute(at sim.Time, node sim.ActorID, m *wire.Message)
 }
 
 // A payload stands in for the contents of the messages that nodes exchange.

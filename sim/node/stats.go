@@ -9,6 +9,8 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/clientstats"
 	"hotslot/sim/replication"
+	"hotslot/sim/resp"
+	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -26,12 +28,17 @@ type commandStats struct {
 	lookups   uint64 // keys that read commands have looked up
 	history   []processedAt
 
+	// The values of the node's other counters at the latest CONFIG RESETSTAT.
+	totalsAtReset   serverstats.Totals
+	rejectedAtReset uint64
+
 	usesPrivateConns bool // a client has sent a command without a connection number
 
 	slowlog       []slowlogEntry // oldest first
 	slowlogAbove  time.Duration  // slowlog-log-slower-than; negative disables the log
 	nextSlowlogID int64
 	slots         [slots.Count]slotStats
+	slotStatsOn   bool // CONFIG SET has turned on cluster-slot-stats-enabled
 	taps          []*Tap
 }
 
@@ -74,6 +81,24 @@ func (n *Node) EnableCommandStats() {
 	n.db.listsCommands = true
 }
 
+// ResetStats implements CONFIG RESETSTAT (resetServerStats). It keeps the slow log and the CPU times.
+func (n *Node) ResetStats() {
+	s := n.stats
+	clear(s.byName)
+	clear(s.byCommand[:])
+	clear(s.errors[:])
+	clear(s.slots[:])
+	s.processed, s.lookups, s.history = 0, 0, nil
+	n.proc.usage.Total.LatestFork = 0
+	s.totalsAtReset = n.proc.usage.Total
+	s.rejectedAtReset = n.rejectedConnections()
+}
+
+// rejectedConnections returns the number of connections that the node has rejected because of maxclients.
+func (n *Node) rejectedConnections() uint64 {
+	return n.proc.usage.Rejected + n.env.Net.Clients.Refused(n.ID())
+}
+
 func (s *commandStats) named(name string) *callStats {
 	if s.byName[name] == nil {
 		s.byName[name] = &callStats{latency: clientstats.NewHistogram()}
@@ -106,7 +131,7 @@ func (s *commandStats) count(at sim.Time, c *callStats, work time.Duration) {
 	s.processed++
 	c.calls++
 	c.work += work
-	c.latency.Record(work, new(clientstats.Breakdown))
+	c.latency.Record(work, &clientstats.Breakdown{Execution: work})
 }
 
 // opsPerSecond returns instantaneous_ops_per_sec, the mean over the last 1.6 seconds.
@@ -122,8 +147,8 @@ func (s *commandStats) opsPerSecond(now sim.Time) uint64 {
 // recordCall counts an executed command on a node with the given number of replicas. Like Redis,
 // it counts the commands inside a script or transaction both on their own and as part of m.
 func (s *commandStats) recordCall(at sim.Time, m *wire.Message, replicas int) {
-	if m.IsOutside() {
-		s.db.proc.env.Outside.Execute(at, m)
+	if p := s.db.proc; p.env.Outside != nil {
+		p.env.Outside.Execute(at, p.id, m)
 	}
 	s.usesPrivateConns = s.usesPrivateConns || m.Conn == 0
 	if m.Flags&wire.FlagAsking != 0 && !m.IsOutside() {
@@ -209,7 +234,7 @@ func (s *commandStats) isSlow(took time.Duration) bool {
 
 func (s *commandStats) logIfSlow(at sim.Time, m *wire.Message) {
 	if p := s.db.proc; s.isSlow(m.ExecTime) {
-		s.log(at, m.ExecTime, slowlogArguments(p.arguments(m)), p.env.clientAddress(m))
+		s.log(at, m.ExecTime, slowlogArguments(p.arguments(m)), ClientAddress(m).String())
 	}
 }
 
@@ -241,18 +266,19 @@ func (n *Node) ResetSlowlog() { n.stats.slowlog = nil }
 func (n *Node) SetSlowlogThreshold(d time.Duration) { n.stats.slowlogAbove = d }
 
 // LatencyHistogram returns the reply to LATENCY HISTOGRAM: for each command, the number of calls that took
-// up to 1, 2, 4 and more microseconds. It leaves out the limits that add no calls.
-func (n *Node) LatencyHistogram() []any {
-	reply := []any{}
+// up to 1, 2, 4 and more microseconds. It leaves out the limits that add no calls. If any lowercase names
+// are given, it lists only those commands.
+func (n *Node) LatencyHistogram(names ...string) resp.Map {
+	reply := resp.Map{}
 	for _, name := range slices.Sorted(maps.Keys(n.stats.byName)) {
-		h, buckets := n.stats.byName[name].latency, []any{}
+		h, buckets := n.stats.byName[name].latency, resp.Map{}
 		for limit, listed := time.Microsecond, uint64(0); listed < h.Count(); limit *= 2 {
 			if calls := h.Count() - h.CountAbove(limit); calls > listed {
 				buckets, listed = append(buckets, limit.Microseconds(), int64(calls)), calls
 			}
 		}
-		if h.Count() > 0 {
-			reply = append(reply, name, []any{"calls", int64(h.Count()), "histogram_usec", buckets})
+		if h.Count() > 0 && (len(names) == 0 || slices.Contains(names, name)) {
+			reply = append(reply, name, resp.Map{"calls", int64(h.Count()), "histogram_usec", buckets})
 		}
 	}
 	return reply
@@ -267,6 +293,18 @@ type SlotUsage struct {
 // SlotMetrics holds the names of the metrics of CLUSTER SLOT-STATS, in the order of the reply.
 var SlotMetrics = [...]string{"key-count", "cpu-usec", "network-bytes-in", "network-bytes-out"}
 
+// SlotStatsEnabled returns cluster-slot-stats-enabled, without which a node reports only key-count. For
+// outside clients it is off at first, as on a real server. Dumps always have all metrics.
+func (n *Node) SlotStatsEnabled() bool { return n.stats.slotStatsOn || n.env.Outside == nil }
+
+// SetSlotStatsEnabled sets cluster-slot-stats-enabled. The metrics start at 0 when it is turned on.
+func (n *Node) SetSlotStatsEnabled(on bool) {
+	if !n.stats.slotStatsOn {
+		clear(n.stats.slots[:])
+	}
+	n.stats.slotStatsOn = on
+}
+
 // SlotStats returns the usage of each slot of the node's shard, in slot order.
 func (n *Node) SlotStats() (all []SlotUsage) {
 	keyCounts := make([]int64, slots.Count)
@@ -279,12 +317,14 @@ func (n *Node) SlotStats() (all []SlotUsage) {
 }
 
 // SlotStatsReply returns the reply to CLUSTER SLOT-STATS that lists the given slots.
-func SlotStatsReply(list []SlotUsage) []any {
+func (n *Node) SlotStatsReply(list []SlotUsage) []any {
 	reply := []any{}
 	for _, u := range list {
-		var fields []any
+		var fields resp.Map
 		for i, name := range SlotMetrics {
-			fields = append(fields, name, u.Metrics[i])
+			if i == 0 || n.SlotStatsEnabled() {
+				fields = append(fields, name, u.Metrics[i])
+			}
 		}
 		reply = append(reply, []any{int64(u.Slot), fields})
 	}

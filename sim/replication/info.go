@@ -90,6 +90,29 @@ func (s *State) infoReplica(now sim.Time, line func(string, ...any)) {
 	line("replica_announced:1")
 }
 
+// Role returns the reply to ROLE (roleCommand), with the types of package resp.
+func (s *State) Role() []any {
+	if !s.Primary {
+		host, port := s.Address(s.Link.Primary)
+		offset := int64(-1)
+		if s.InSync() {
+			offset = int64(s.Offset)
+		}
+		return []any{"slave", host, int64(port), linkStateNames[s.Link.state], offset}
+	}
+	replicas := []any{}
+	for i := range s.Replicas {
+		if r := &s.Replicas[i]; r.state == online {
+			host, port := s.Address(r.ID)
+			replicas = append(replicas, []any{host, fmt.Sprint(port), fmt.Sprint(r.ackedOffset)})
+		}
+	}
+	return []any{"master", int64(s.Offset), replicas}
+}
+
+// linkStateNames is indexed by linkState.
+var linkStateNames = [...]string{"none", "connect", "connecting", "handshake", "sync", "connected"}
+
 var stateNames = [...]string{waitStart: "wait_bgsave", waitEnd: "wait_bgsave", sendBulk: "send_bulk", online: "online"}
 
 // formatID returns the 40-digit hexadecimal form of a replication ID.

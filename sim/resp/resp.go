@@ -1,7 +1,7 @@
 // Package resp describes the replies of a server and prints them as redis-cli does.
 // It does not implement the wire protocol.
 //
-// A reply has one of the types of RESP2:
+// A reply has one of these types:
 //
 //	nil       null
 //	Status    simple string
@@ -9,9 +9,11 @@
 //	int64     integer
 //	string    bulk string
 //	[]any     array of replies
+//	Map       map in RESP3, and array in RESP2
 package resp
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -25,6 +27,9 @@ const OK = Status("OK")
 
 // An Error is an error reply. Its first word is the error code, such as ERR or MOVED.
 type Error string
+
+// A Map holds names and values in alternation. This package prints it as the array that it is in RESP2.
+type Map []any
 
 // Format returns a reply as redis-cli prints it on a terminal (cliFormatReplyTTY).
 func Format(reply any) string {
@@ -43,6 +48,8 @@ func format(b *strings.Builder, reply any, indent string) {
 		fmt.Fprintf(b, "(integer) %d\n", reply)
 	case string:
 		b.WriteString(Quote(reply) + "\n")
+	case Map:
+		format(b, []any(reply), indent)
 	case []any:
 		if len(reply) == 0 {
 			b.WriteString("(empty array)\n")
@@ -63,18 +70,19 @@ func format(b *strings.Builder, reply any, indent string) {
 // FormatRaw returns a reply as redis-cli --raw prints it (cliFormatReplyRaw): one value per
 // line, with an empty line for a null or an empty array.
 func FormatRaw(reply any) string {
-	array, isArray := reply.([]any)
-	switch {
-	case reply == nil || isArray && len(array) == 0:
+	switch reply := reply.(type) {
+	case nil:
 		return "\n"
-	case !isArray:
-		return fmt.Sprintln(reply)
+	case Map:
+		return FormatRaw([]any(reply))
+	case []any:
+		var b strings.Builder
+		for _, element := range reply {
+			b.WriteString(FormatRaw(element))
+		}
+		return cmp.Or(b.String(), "\n")
 	}
-	var b strings.Builder
-	for _, element := range array {
-		b.WriteString(FormatRaw(element))
-	}
-	return b.String()
+	return fmt.Sprintln(reply)
 }
 
 // Quote returns s in double quotes, with all but printable ASCII characters escaped (sdscatrepr).

@@ -111,19 +111,31 @@ func (s *Server) Text(command string) string {
 	return fmt.Sprintf("%s", reply)
 }
 
-// StartCluster starts two primaries with half of the slots each, followed by a replica of the first.
-// Slot statistics are enabled in the versions that have them.
-func (p Program) StartCluster(t *testing.T) (nodes []*Server) {
+// HasSlotStats reports whether the program's version has CLUSTER SLOT-STATS.
+func (p Program) HasSlotStats() bool {
+	rules, _, _ := versions.Lookup(p.Version)
+	return rules.SlotStats
+}
+
+// StartCluster is like StartDefaultCluster, but enables slot statistics in the versions that have them.
+func (p Program) StartCluster(t *testing.T) []*Server {
+	t.Helper()
+	if p.HasSlotStats() {
+		return p.StartDefaultCluster(t, "--cluster-slot-stats-enabled", "yes")
+	}
+	return p.StartDefaultCluster(t)
+}
+
+// StartDefaultCluster starts two primaries with half of the slots each, followed by a replica of the first.
+// Apart from the given arguments, they differ from the defaults only in their addresses and timers.
+func (p Program) StartDefaultCluster(t *testing.T, extra ...string) (nodes []*Server) {
 	t.Helper()
 	var firstBusPort string
 	for i := range 3 {
 		busPort := FreePort()
 		args := []string{"--cluster-enabled", "yes", "--cluster-port", busPort, "--repl-diskless-sync-delay", "0",
 			"--cluster-announce-ip", "127.0.0.1", "--repl-ping-replica-period", "1", "--cluster-node-timeout", "4000"}
-		if rules, _, _ := versions.Lookup(p.Version); rules.SlotStats {
-			args = append(args, "--cluster-slot-stats-enabled", "yes")
-		}
-		n := p.Start(t, args...)
+		n := p.Start(t, append(args, extra...)...)
 		nodes = append(nodes, n)
 		if i < 2 {
 			n.Text(fmt.Sprintf("cluster addslotsrange %d %d", 8192*i, 8192*i+8191))
