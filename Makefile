@@ -11,7 +11,7 @@ dev = go build -C dev -o ../bin/$(1) ./$(1) && bin/$(1)
 
 FUZZTIME ?= 5m
 
-.PHONY: help build test test-slow race fmt lint generate scenarios validate swarm scoreboard realbench advice-check import-check review-time review-accuracy determinism page-test fuzz bench pgo snapshot e2e module-path
+.PHONY: help build test test-slow race fmt lint generate scenarios validate swarm scoreboard realbench advice-check import-check client-check review-time review-accuracy determinism page-test fuzz bench pgo snapshot e2e module-path
 
 help: ## List the targets
 	@sed -nE 's/^([a-z0-9-]+):.*## /\1\t/p' Makefile | expand -t 17
@@ -68,6 +68,10 @@ import-check: ## Compare advice on live imports with real servers and libraries 
 	cd dev/realbench/libraries && npm ci --no-audit --no-fund --ignore-scripts
 	$(call dev,realbench) -config libraries $(FLAGS)
 
+client-check: ## Connect real client libraries to a served cluster (needs Node, and redis-py in PYTHON or python3)
+	cd dev/e2e/clients && npm ci --no-audit --no-fund --ignore-scripts
+	go test -C dev -tags e2e -count=1 -run '^TestClientLibraries$$' ./e2e
+
 review-time: ## Time the reviews of generated questions, as in: make review-time SEEDS=100-199
 	HOTSLOT_SLOW=1 HOTSLOT_SEEDS=$(or $(SEEDS),0-99) go test -v -count=1 -timeout 0 -run '^TestGeneratedQuestions$$' ./internal/review
 
@@ -93,7 +97,7 @@ snapshot: ## Build a release binary for this machine as dist/simulate
 	$(GORELEASER) build --snapshot --clean --single-target --output dist/simulate
 
 e2e: snapshot ## Test the release binary and the CI integrations (needs redis-server)
-	HOTSLOT_RELEASE="$(CURDIR)/dist/simulate" ACTIONLINT="$(ACTIONLINT)" go test -C dev -tags e2e -count=1 ./e2e
+	HOTSLOT_RELEASE="$(CURDIR)/dist/simulate" ACTIONLINT="$(ACTIONLINT)" go test -C dev -tags e2e -count=1 -skip '^TestClientLibraries$$' ./e2e
 
 module-path: ## Change the module path, as in: make module-path MODULE=HOST/OWNER/hotslot
 	.ci/set-module-path "$(MODULE)"
