@@ -303,6 +303,8 @@ func TestErrors(t *testing.T) {
 		{block("figure", "type = 'load'\n[[slider]]\nlabel = 'a'"), "a [[slider]] needs"},
 		{block("figure", "type = 'load'\nslider = [{label = 'a', setting = 'b', min = 1, max = 5, "+
 			"step = 2, initial = 2}]"), "initial must be"},
+		{block("figure", "type = 'load'\nslider = [{label = 'a', setting = 'b', steps = 'c', min = 1, max = 5, "+
+			"step = 1, initial = 2}]"), "steps needs a requests figure"},
 		{block("terminal", "command = 'flushall'"), "unknown command"},
 		{block("quiz", "question = 'a'\nchoice = [{text = 'b', feedback = 'c'}]"), "correct = true"},
 	} {

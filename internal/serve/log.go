@@ -11,6 +11,7 @@ import (
 	"io"
 	"math"
 	"slices"
+	"strconv"
 	"time"
 
 	"hotslot/internal/experiment"
@@ -54,23 +55,18 @@ type record struct {
 	End   string       `json:"end,omitempty"`  // checksum of the run and of all replies
 }
 
-// A byteString is written with one character per byte, because an argument need not be valid UTF-8.
+// A byteString is written with the escapes of a Go string, because an argument need not be valid UTF-8.
 type byteString string
 
-func (s byteString) MarshalText() (text []byte, _ error) {
-	for _, b := range []byte(s) {
-		text = append(text, string(rune(b))...)
-	}
-	return text, nil
+func (s byteString) MarshalText() ([]byte, error) {
+	quoted := strconv.Quote(string(s))
+	return []byte(quoted[1 : len(quoted)-1]), nil
 }
 
 func (s *byteString) UnmarshalText(text []byte) error {
-	var raw []byte
-	for _, r := range string(text) {
-		raw = append(raw, byte(r))
-	}
+	raw, err := strconv.Unquote(`"` + string(text) + `"`)
 	*s = byteString(raw)
-	return nil
+	return err
 }
 
 func convert[To, From ~string](list []From) (converted []To) {

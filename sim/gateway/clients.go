@@ -58,7 +58,7 @@ func clientList(r *request) {
 					"id=%d addr=%v laddr=%s name=%s age=%d idle=%d db=0 cmd=%s user=default tot-cmds=%d\n",
 					c.id, c.address, r.g.Address(c.node), c.name, at.Sub(c.first)/time.Second,
 					at.Sub(c.last)/time.Second,
-					statName(c.command), c.commands)
+					node.StatName(c.command), c.commands)
 			}
 		}
 		return lines.String()

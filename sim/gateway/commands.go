@@ -150,9 +150,6 @@ func (c command) info(name string, subcommands []any) []any {
 	return []any{name, int64(c.arity), none, first, last, step, none, none, none, subcommands}
 }
 
-// statName is the inverse of displayName.
-func statName(name string) string { return strings.ToLower(strings.ReplaceAll(name, " ", "|")) }
-
 func displayName(name string) string { return strings.ToUpper(strings.ReplaceAll(name, "|", " ")) }
 
 const (

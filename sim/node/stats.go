@@ -99,6 +99,9 @@ func (n *Node) rejectedConnections() uint64 {
 	return n.proc.usage.Rejected + n.env.Net.Clients.Refused(n.ID())
 }
 
+// StatName returns the name of a command as in INFO commandstats, such as "cluster|slots" for "CLUSTER SLOTS".
+func StatName(command string) string { return strings.ToLower(strings.ReplaceAll(command, " ", "|")) }
+
 func (s *commandStats) named(name string) *callStats {
 	if s.byName[name] == nil {
 		s.byName[name] = &callStats{latency: clientstats.NewHistogram()}
@@ -108,7 +111,7 @@ func (s *commandStats) named(name string) *callStats {
 
 func (s *commandStats) of(c wire.Command) *callStats {
 	if s.byCommand[c] == nil {
-		s.byCommand[c] = s.named(strings.ToLower(strings.ReplaceAll(s.db.proc.env.Costs.CommandName(c), " ", "|")))
+		s.byCommand[c] = s.named(StatName(s.db.proc.env.Costs.CommandName(c)))
 	}
 	return s.byCommand[c]
 }

@@ -194,8 +194,8 @@ func (b *Builder) view(spec *figureSpec, o optionSpec, changes *Changes, f *figu
 		f.Title, f.Unit = title, r.Thresholds[0].Unit
 	}
 
-	if changes.Send != nil {
-		view.Sent = describeSent(r, changes.Send)
+	if changes.Send != "" {
+		view.Sent = describeSent(r, changes)
 	}
 	if f.IsGoal {
 		view.Works = !slices.ContainsFunc(r.Thresholds[len(metrics):], func(t result.Threshold) bool {

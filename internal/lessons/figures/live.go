@@ -101,7 +101,7 @@ type Changes struct {
 	Added   int            `json:"added"`   // number of primaries added
 	Owners  map[string]int `json:"owners"`  // for each moved key, the primary that owns its slot
 	Steps   []Step         `json:"steps"`   // moves of a slider that has steps, in chronological order
-	Send    *Send          `json:"send"`
+	Send    string         `json:"send"`    // key of a GET request that the reader sends at From
 
 	From time.Duration `json:"from_ns"` // if not 0, the time at which the animation begins
 }
@@ -112,14 +112,8 @@ type Step struct {
 	Position int           `json:"position"`
 }
 
-// A Send is a GET request that the reader sends.
-type Send struct {
-	Key    string  `json:"key"`
-	Micros float64 `json:"at_us"` // since the start of the run
-}
-
-// workload returns the TOML table of a workload that sends the request.
-func (s *Send) workload() string {
+// workload returns the TOML table of a workload that sends the reader's request.
+func (c *Changes) workload() string {
 	return fmt.Sprintf(`
 [workload.%s]
 kind    = "burst"
@@ -127,9 +121,9 @@ command = "get"
 keys    = %q
 count   = 1
 size    = 1
-from    = "%.0fus"
+from    = "%dns"
 every   = "1h"
-`, readerWorkload, s.Key, s.Micros)
+`, readerWorkload, c.Send, c.From)
 }
 
 // A Request asks for a view that was not recorded. The browser engine receives it as JSON.
@@ -156,8 +150,8 @@ func (b *Builder) View(req *Request) (*figure.View, error) {
 		}
 		selected = combine(selected, options[req.Selection[i]:][:1])
 	}
-	if req.Send != nil { // A setting can change a workload, but cannot add one.
-		b = NewBuilder(b.ctx, b.dir, b.file, b.source+req.Send.workload(), b.simulator)
+	if req.Send != "" { // A setting can change a workload, but cannot add one.
+		b = NewBuilder(b.ctx, b.dir, b.file, b.source+req.workload(), b.simulator)
 	}
 	return b.view(spec, selected[0], &req.Changes, new(figure.Figure))
 }
@@ -226,9 +220,10 @@ func formatSlots(table *slots.Table, primaries int) string {
 }
 
 // describeSent says what happened to the reader's request.
-func describeSent(r *Run, send *Send) string {
+func describeSent(r *Run, c *Changes) string {
 	const sent, arrived, started, received = 0, 1, 2, 5 // indexes in Times
-	subject := "Your GET " + send.Key
+	subject := "Your GET " + c.Send
+	clicked := float64(c.From.Microseconds())
 	requests := r.Playback.Trace.Requests
 	i := slices.IndexFunc(requests, func(request result.TracedRequest) bool {
 		return request.Workload == readerWorkload
@@ -245,7 +240,7 @@ func describeSent(r *Run, send *Send) string {
 		if other.Node != own.Node {
 			continue
 		}
-		if other.Times[sent] <= send.Micros {
+		if other.Times[sent] <= clicked {
 			backlog = other.Backlog
 		}
 		if len(other.Times) > started &&
@@ -260,5 +255,5 @@ func describeSent(r *Run, send *Send) string {
 		queue = "waited behind " + text.Plural(float64(ahead), "request")
 	}
 	return fmt.Sprintf("%s went to %s, %s, and took %s.", subject, own.Node, queue,
-		text.UnitOf("us").Short(own.Times[received]-send.Micros))
+		text.UnitOf("us").Short(own.Times[received]-clicked))
 }

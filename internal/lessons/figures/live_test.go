@@ -76,7 +76,7 @@ func TestSend(t *testing.T) {
 		"{acme}:1": "went to primary 1, waited behind ",
 	} {
 		const sentAt = 500
-		view := changedView(t, Changes{Sliders: map[int]int{0: 9}, Send: &Send{Key: key, Micros: sentAt}})
+		view := changedView(t, Changes{Sliders: map[int]int{0: 9}, Send: key, From: sentAt * time.Microsecond})
 		if !strings.Contains(view.Sent, want) {
 			t.Errorf("got %q, want %q", view.Sent, want)
 		}
@@ -98,7 +98,7 @@ func TestBacklog(t *testing.T) {
 	const source = `
 type = "requests"
 from = "10ms"
-for  = "1ms"
+for  = "4ms"
 send = ["{acme}:1"]
 set  = ["client.processes=5", "client.connections=20", "duration=40ms"]
 [[slider]]
@@ -114,9 +114,9 @@ initial = 150
 	const from = 12 * time.Millisecond
 	for name, tt := range map[string]struct {
 		steps  []Step
-		growth int // in the millisecond shown
-	}{"overloaded": {nil, 50}, "draining": {[]Step{{At: from, Position: 0}}, -50}} {
-		changes := Changes{From: from, Steps: tt.steps, Send: &Send{Key: "{acme}:1", Micros: 12_000}}
+		growth int // in the period shown
+	}{"overloaded": {nil, 200}, "draining": {[]Step{{At: from, Position: 0}}, -200}} {
+		changes := Changes{From: from, Steps: tt.steps, Send: "{acme}:1"}
 		view, err := NewBuilder(t.Context(), nil, "a.toml", testScenario, experiment.Run).
 			View(&Request{Source: source, Changes: changes})
 		if err != nil {
@@ -130,10 +130,11 @@ initial = 150
 				backlog = append(backlog, r.Backlog)
 			}
 		}
-		// 12 ms at 50k ops/s too many, less the 100 requests that have a connection.
+		// 12 ms at 50k ops/s too many is 600 requests. Up to 100 of them have a connection, depending on
+		// how far the node is through its round.
 		first, growth := float64(backlog[0]), float64(backlog[len(backlog)-1]-backlog[0])
-		if math.Abs(first-500) > 60 || math.Abs(growth-float64(tt.growth)) > 45 {
-			t.Errorf("%s: the backlog starts at %g and grows by %g, want 500 and %d", name, first, growth, tt.growth)
+		if math.Abs(first-550) > 60 || math.Abs(growth-float64(tt.growth)) > 100 {
+			t.Errorf("%s: the backlog starts at %g and grows by %g, want 550 and %d", name, first, growth, tt.growth)
 		}
 		if !regexp.MustCompile(`joined a queue of \d{3}, and took [5-7]\.\d+ ms`).MatchString(view.Sent) {
 			t.Errorf("%s: %s", name, view.Sent)

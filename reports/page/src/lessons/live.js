@@ -112,7 +112,7 @@ export class LiveControls {
     this.#onChange();
   }
 
-  /** Makes the next animation begin at the moment shown, and returns that in whole microseconds. */
+  /** Makes the next animation begin at the moment shown. */
   #holdMoment() {
     const { from_us: start, us } = this.#recorded;
     const now = this.#now();
@@ -121,7 +121,6 @@ export class LiveControls {
     // After a jump back, the slider's latest position applies from then on.
     const latest = this.#steps.at(-1);
     if (latest?.at_ns > 1000 * at) this.#addStep(latest.position);
-    return at;
   }
 
   #addStep(position) {
@@ -130,8 +129,8 @@ export class LiveControls {
   }
 
   #send(key) {
-    const at = this.#holdMoment();
-    this.#moment.send = { key, at_us: at };
+    this.#holdMoment();
+    this.#moment.send = key;
     this.#sent.textContent = `Sending GET ${key}…`;
     this.#onChange();
   }
