@@ -75,7 +75,7 @@ type Focus struct {
 	At  time.Duration // only commands in flight at this time, plus the next one to start
 
 	// If TraceFor is positive, the playback includes a [result.Trace] of that length. It
-	// begins with the first request that is sent at or after TraceFrom.
+	// begins at TraceFrom or, if no request is in progress, with the next one that is sent.
 	TraceFrom, TraceFor time.Duration
 	TraceWorkload       string // a workload whose requests are traced even if they are sent after that period
 }

@@ -79,7 +79,10 @@ func (t *tracer) onMessage(depart, arrive sim.Time, to sim.ActorID, m *wire.Mess
 	case depart >= t.to && (t.followed == "" || t.workloadOf(m) != t.followed):
 	case m.Command.IsApplication() && m.Process < hosts.ToolProcess():
 		if t.to == sim.Never && depart >= t.from {
-			t.from, t.to = depart, depart.Add(t.length)
+			if len(t.pending)+len(t.answered) == 0 { // Nothing is in progress.
+				t.from = depart
+			}
+			t.to = t.from.Add(t.length)
 		}
 		t.pending[attemptOf(m)] = t.newAttempt(result.TracedRequest{Node: t.cl.NodeName(int(to)),
 			Command: t.cl.Config.Costs.CommandName(m.Command), Write: m.Command.Writes(),

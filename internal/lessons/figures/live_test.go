@@ -122,6 +122,9 @@ initial = 150
 		if err != nil {
 			t.Fatal(err)
 		}
+		if view.Animation.From != 12_000 {
+			t.Errorf("%s: the animation begins at %g µs instead of the moment of the change", name, view.Animation.From)
+		}
 		var backlog []int
 		tick := 0
 		for _, r := range view.Animation.Requests {

@@ -508,7 +508,7 @@ test("the reader can drag the load and send a request", async () => {
   await figure.getByLabel("Simulated time").fill("100");
   assert.match(
     await send("cart:2"),
-    /went to primary 2, joined a queue of [\d,]{4,}, and took [4-6]\d\.\d\sms/,
+    /went to primary 2, joined a queue of [\d,]{4,}, and took [4-6]\d(\.\d)?\sms/,
   );
   await figure.getByLabel("Simulated time").fill("200");
   assert.equal(await figure.locator(".picture > div .marker.own").count(), 1); // It is still waiting.
