@@ -313,7 +313,7 @@ func TestSolve(t *testing.T) {
 	}
 }
 
-// Each of these shortcuts brings latency and errors back within the SLO, at the cost of data.
+// These shortcuts cost data, and all but the takeover bring latency and errors back within the SLO.
 func TestDestructiveShortcuts(t *testing.T) {
 	tier.Slow(t)
 	const lost = `\nSLO met, but NOT SOLVED .*\n`
@@ -348,6 +348,9 @@ func TestDestructiveShortcuts(t *testing.T) {
 				"PORT", p.Port(target), "SLOT", slot)
 			p.run(target, "cluster setslot %s stable", slot)
 		}, lost + `You deleted or overwrote \d{3} keys`},
+		"take over without waiting for replication": {"hot-counter", func(p *player) {
+			p.run(3+p.busiest(), "cluster failover takeover")
+		}, `\nNOT SOLVED .*\nYou lost acknowledged writes to`},
 		"delete the big key": {"big-key", func(p *player) { p.run(0, "-c unlink geo:regions") },
 			lost + "You deleted or overwrote 1 key "},
 	} {
