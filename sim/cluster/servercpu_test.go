@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -102,6 +103,9 @@ type errorSummary struct {
 }
 
 func (s *errorSummary) add(relative float64) {
+	if s.cases == 0 {
+		s.lowest, s.highest = relative, relative
+	}
 	s.cases++
 	if -closeEnough <= relative && relative <= closeEnough {
 		s.close++
@@ -125,7 +129,7 @@ var (
 	fewConnections = cpuGroup{"Held out: the same values, with 10 connections or with one that pipelines", 48,
 		-0.15, 0.30}
 	manyConnections = cpuGroup{"Held out: the same values, with 200 connections", 32, -0.40, 0.15}
-	largeValues     = cpuGroup{"Held out: values of 10 KB", 40, -0.25, 1.30}
+	largeValues     = cpuGroup{"Used to design the model, but not fitted: values of 10 KB", 40, -0.50, 0.75}
 )
 
 func (m benchmarkRow) group() cpuGroup {
@@ -145,7 +149,7 @@ func (m benchmarkRow) group() cpuGroup {
 func TestServerCPU(t *testing.T) {
 	tier.Slow(t)
 	summaries := map[cpuGroup]*errorSummary{fittedRows: {}, fewConnections: {}, manyConnections: {}, largeValues: {}}
-	var notFitted errorSummary
+	var heldOut, all errorSummary
 	for _, m := range readBenchmarkRows(t) {
 		simulated := m.cpuPerCommand(t)
 		relative := relativeError(simulated, m.minCPU, m.maxCPU)
@@ -157,8 +161,9 @@ func TestServerCPU(t *testing.T) {
 			t.Errorf("%s; want %+.0f%% to %+.0f%%", row, 100*group.lowest, 100*group.highest)
 		}
 		summaries[group].add(relative)
-		if group != fittedRows {
-			notFitted.add(relative)
+		all.add(relative)
+		if group == fewConnections || group == manyConnections {
+			heldOut.add(relative)
 		}
 	}
 	for group, s := range summaries {
@@ -170,6 +175,36 @@ func TestServerCPU(t *testing.T) {
 	}
 	published.Check(t, readme,
 		fmt.Sprintf("within 15%% in the %d cases that the loopback cost profile was fitted to", fittedRows.cases),
-		fmt.Sprintf("in %d of %d held-out cases, whose errors range from %+.0f%% to %+.0f%%",
-			notFitted.close, notFitted.cases, 100*notFitted.lowest, 100*notFitted.highest))
+		fmt.Sprintf("in %d of %d held-out cases. The worst errors, with 10 KB values, are %+.0f%% and %+.0f%%.",
+			heldOut.close, heldOut.cases, 100*all.lowest, 100*all.highest))
+}
+
+// TestMultiKeyCPU compares the CPU time of an MGET or MSET of ten large values with that of a
+// pipeline of ten GETs or SETs. No parameter was fitted to these measurements.
+//
+// Each row of multikey.csv summarizes seven pairs of redis-benchmark runs on 1,000 keys, timed
+// by the run time in the server's /proc/PID/schedstat. The machine was busy, so only the ratio
+// within a pair is meaningful.
+func TestMultiKeyCPU(t *testing.T) {
+	var summary errorSummary
+	for _, row := range readMeasurements(t, "multikey.csv") {
+		multi := benchmarkRow{
+			command: row[0], value: int(floatColumn(t, row, 1)), clients: int(floatColumn(t, row, 2)), pipeline: 1,
+		}
+		single := multi
+		single.command = strings.TrimPrefix(multi.command, "M")
+		single.pipeline = 10
+		simulated := multi.cpuPerCommand(t) / (10 * single.cpuPerCommand(t))
+		measured := floatColumn(t, row, 3)
+		relative := simulated/measured - 1
+		t.Logf("%s of %d bytes, %d clients: %.2f, measured %.2f, %+.0f%%",
+			multi.command, multi.value, multi.clients, simulated, measured, 100*relative)
+		summary.add(relative)
+	}
+	if summary.lowest < -0.20 || summary.highest > 0.35 {
+		t.Errorf("errors are %+.0f%% to %+.0f%%, want -20%% to +35%%", 100*summary.lowest, 100*summary.highest)
+	}
+	published.Check(t, trustPage, fmt.Sprintf("In %d of %d cases, the simulated ratio is within 15%% of the "+
+		"measured median, and the errors range from %+.0f%% to %+.0f%%.",
+		summary.close, summary.cases, 100*summary.lowest, 100*summary.highest))
 }

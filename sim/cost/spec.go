@@ -169,6 +169,7 @@ func (s Spec) resolveCommands(c *Model) error {
 			override(&cost.Scan, s.SlotScan)
 		} else if s.PerByte != nil {
 			cost.Byte = picoseconds(*s.PerByte)
+			cost.TailByte = 0
 			c.WriteByte = 0
 			c.LargeByte = 0
 		}

@@ -32,6 +32,9 @@ func TestResolve(t *testing.T) {
 	if got, want := c.Commands[wire.GET], (wire.Cost{Base: *us(20), Key: *us(4), Byte: 500}); got != want {
 		t.Errorf("GET costs %+v, want %+v", got, want)
 	}
+	if got := c.Commands[wire.MGET].Of(&wire.Message{Keys: 1, Size: 10_000}); got != *us(25) {
+		t.Errorf("MGET of 10,000 bytes costs %v, want 20µs and 0.5 ns for each byte", got)
+	}
 	if got := c.Commands[wire.EVAL].Base; got != time.Millisecond {
 		t.Errorf("EVAL costs %v", got)
 	}

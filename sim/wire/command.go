@@ -168,10 +168,16 @@ type Cost struct {
 	Byte int64         // picoseconds per byte of the values or of a topology reply
 	Scan time.Duration // for each pass over all slots in CLUSTER SLOTS, SHARDS and NODES
 
+	// TailByte, if it is not zero, replaces Byte after the first 1,000 bytes of each value.
+	TailByte int64
+
 	// Element is the cost of each element that the command visits, and Level is the cost of
 	// each level by which a skip list is deeper than one of 1,000 members. See [Complexity].
 	Element, Level time.Duration
 }
+
+// headBytes is the size of the largest values that [Cost.Byte] was fitted to for MGET and MSET.
+const headBytes = 1000
 
 // Of returns the mean CPU time of request m, excluding work on collection elements.
 func (c *Cost) Of(m *Message) time.Duration {
@@ -179,10 +185,11 @@ func (c *Cost) Of(m *Message) time.Duration {
 	if m.Keys > 1 {
 		d += time.Duration(m.Keys-1) * c.Key
 	}
-	if c.Byte > 0 {
-		d += time.Duration(c.Byte * int64(m.Keys) * m.Size / 1000)
+	perValue := c.Byte * m.Size
+	if m.Size > headBytes && c.TailByte > 0 {
+		perValue = c.Byte*headBytes + c.TailByte*(m.Size-headBytes)
 	}
-	return d
+	return d + time.Duration(perValue*int64(m.Keys)/1000)
 }
 
 // is reports whether c has any of the flags in mask.

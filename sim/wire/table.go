@@ -18,6 +18,8 @@ var (
 //   - Data commands: server CPU time per command under redis-benchmark
 //     (sim/cost/testdata/redis-7.0.15/bench_single.csv). MGET and MSET were measured
 //     only with ten keys; their cost beyond a GET or SET is split among the other nine.
+//     They copy each value with the same code as GET and SET (addReplyBulk and
+//     processMultibulkBuffer), so beyond the fitted sizes a byte costs the same too.
 //   - MIGRATE and RESTORE: slot migrations by redis-cli
 //     (sim/cluster/testdata/redis-7.0.15/migration_speed.csv).
 //   - PUBLISH: clusters of 1 to 16 nodes (sim/cost/testdata/publish.csv).
@@ -47,9 +49,9 @@ var namedCommands = [numNamed]commandInfo{
 	LPUSH: {"LPUSH", writes | adds, "list", PerElement, Syntax{KeysFirst, ValueRest, CountArguments, 1}, sends(0),
 		Cost{Base: 560, Byte: 810, Element: 140}},
 	MGET: {"MGET", reads | multiKey, "string", Constant, Syntax{KeysAll, ValueStored, CountNone, 0}, returns(0, 7),
-		Cost{Base: 540, Key: 255, Byte: 630}},
+		Cost{Base: 540, Key: 255, Byte: 630, TailByte: 240}},
 	MSET: {"MSET", writes | multiKey | overwrites, "string", Constant, Syntax{KeysPairs, ValuePairs, CountNone, 1},
-		sends(0), Cost{Base: 740, Key: 420, Byte: 790}},
+		sends(0), Cost{Base: 740, Key: 420, Byte: 790, TailByte: 470}},
 	EVAL: {"EVAL", writes | lua, "", Scripted, scriptSyntax, sends(54), scriptCost},
 	HGET: {"HGET", reads, "hash", Constant, Syntax{KeysFirst, ValueStored, CountNone, 1}, returns(17, 7),
 		Cost{Base: 650, Byte: 240}},

@@ -100,6 +100,16 @@ func TestCost(t *testing.T) {
 	}
 }
 
+// TailByte applies to each value separately, and only beyond its first 1,000 bytes.
+func TestCostOfLargeValues(t *testing.T) {
+	c := Cost{Byte: 500, TailByte: 100}
+	for size, want := range map[int64]time.Duration{900: 3 * 450, 1000: 3 * 500, 3000: 3 * (500 + 200)} {
+		if got := c.Of(&Message{Keys: 3, Size: size}); got != want {
+			t.Errorf("3 keys with %d bytes each cost %v, want %v", size, got, want)
+		}
+	}
+}
+
 // Messages dominate the memory traffic of a run, so a third cache line would be costly.
 func TestMessageFitsTwoCacheLines(t *testing.T) {
 	if size := unsafe.Sizeof(Message{}); size > 128 {
