@@ -233,7 +233,8 @@ func (c comparison) costs() [numCosts]int {
 		spending *= 1.25
 	}
 
-	concessions := count(c.takes(result.TakesApplication), s.Cost.StaleRate > max(negligible, noticeable*was.StaleRate),
+	changesApplication := c.takes(result.TakesApplication) || c.takes(result.TakesWorkers)
+	concessions := count(changesApplication, s.Cost.StaleRate > max(negligible, noticeable*was.StaleRate),
 		has(result.CommandsPerOperation, result.CommandsPerRead, result.CommandsPerWrite, result.StoredKeys),
 		c.keepsCause())
 	hides := c.keepsCause() && (s.Latency.Max >= TooLate || isCongested(s))
