@@ -72,10 +72,11 @@ linters:
             - { pkg: hotslot/internal, desc: reports are rendered from a result alone }
             - { pkg: hotslot/sim, desc: reports are rendered from a result alone }
             - { pkg: hotslot/workloads, desc: reports are rendered from a result alone }
-        product:
-          files: ["$all", "!**/dev/**"]
+        evidence:
+          files: ["**/internal/importer/evidence/*.go", "!$test"]
           deny:
-            - { pkg: hotslot/dev, desc: the product does not depend on the developer tools }
+            - { pkg: hotslot/internal/scenario, desc: evidence is what was measured and knows no scenario }
+            - { pkg: hotslot/internal/experiment, desc: evidence is what was measured and knows no run }
     forbidigo:
       forbid:
         - pattern: ^time\.(Now|Since|Until|Sleep|After|AfterFunc|Tick|NewTicker|NewTimer)$
