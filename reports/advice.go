@@ -134,8 +134,8 @@ func mitigationLines(a *result.Advice, m result.Mitigation) []doc.Line {
 		if m.Outcome == result.Helps {
 			name += " (partial fix)"
 		}
-		b.Lines[0], risks = line("TRY", name+": "+instruction(m)),
-			slices.Concat(risks, measuredRisks(s, &a.Result.Strategies[0]))
+		b.Lines[0] = line("TRY", name+": "+instruction(m))
+		risks = slices.Concat(risks, measuredRisks(s, &a.Result.Strategies[0]))
 	}
 	if len(m.TradeOffs) > 0 {
 		b.Add("", "Trade-off: "+strings.Join(m.TradeOffs, "; ")+".")

@@ -223,8 +223,8 @@ var limitKinds = []kind{
 		}},
 	{name: "tls-storm", rules: "tls-handshakes",
 		prepare: all(plainClient, noThreads, func(s *site) {
-			s.speed, s.processes, s.primaries, s.seconds, s.noEvents = s.between(0.3, 0.6),
-				whole(s.between(30, 60)), 3, 3, true
+			s.speed, s.processes = s.between(0.3, 0.6), whole(s.between(30, 60))
+			s.primaries, s.seconds, s.noEvents = 3, 3, true
 			s.set("node.tls", true)
 		}),
 		plant: func(s *site) Fault {

@@ -141,8 +141,9 @@ func (r *Run) Profile(i int, period result.Period) result.Profile {
 		if k < 0 {
 			k, p.Work = len(p.Work), append(p.Work, result.WorkShare{Name: name})
 		}
-		p.Work[k].Share, total, p.Sockets = p.Work[k].Share+spent, total+spent,
-			p.Sockets+float64(spent*indicator(category == serverstats.Reads))
+		p.Work[k].Share += spent
+		total += spent
+		p.Sockets += float64(spent * indicator(category == serverstats.Reads))
 	}
 	for k := range p.Work {
 		p.Work[k].Share = ratio(p.Work[k].Share, total)

@@ -22,8 +22,9 @@ var slowNodeSymptoms = []result.Rule{RetryStorm, QueueBacklog, ClientBacklog, Fa
 
 // threadRule completes a rule about what keeps a main thread busy.
 func threadRule(r Rule) Rule {
-	r.Area, r.Explains, r.Metrics = result.MainThread, slices.Concat(r.Explains, slowNodeSymptoms),
-		slices.Concat(r.Metrics, cpuMetrics)
+	r.Area = result.MainThread
+	r.Explains = slices.Concat(r.Explains, slowNodeSymptoms)
+	r.Metrics = slices.Concat(r.Metrics, cpuMetrics)
 	return r
 }
 

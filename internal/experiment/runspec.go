@@ -243,7 +243,7 @@ func (p *runSpec) counterKeys() (keys []wire.Key) {
 	return keys
 }
 
-// run simulates the runSpec with a seed. Only the first seed's run gets a timeline, dumps
+// run simulates the strategy with a seed. Only the first seed's run gets a timeline, dumps
 // and a playback. After an invariant violation, the returned sample holds only the
 // events, if they were requested.
 func (p *runSpec) run(

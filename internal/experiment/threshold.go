@@ -69,9 +69,9 @@ func limit(t threshold.Threshold, value float64, reference []float64) float64 {
 }
 
 // evaluate returns the measured value, the verdict and an optional explanation.
-func evaluate(mean estimator, t threshold.Threshold, values, reference []float64) (result.Mean, result.Verdict,
-	string) {
-
+func evaluate(
+	mean estimator, t threshold.Threshold, values, reference []float64,
+) (result.Mean, result.Verdict, string) {
 	value, why := mean(values), ""
 	n := len(values)
 	if t.Reference != nil {

@@ -55,8 +55,8 @@ func (f *keyFamily) workloads(total float64, primaries int) (all []Workload) {
 		if size == 1 && f.isBurst(u) && burst/rate <= maxBurstSeconds &&
 			evidence.CommandIs(name, wire.Command.HasKeys) {
 			b := single
-			b.Calls, b.Burst, b.BurstSeconds = map[string]float64{name: rate}, int(burst),
-				u.Active.Seconds()/float64(u.Bursts)
+			b.Calls = map[string]float64{name: rate}
+			b.Burst, b.BurstSeconds = int(burst), u.Active.Seconds()/float64(u.Bursts)
 			if 2*u.PipelinedCalls > u.Calls {
 				b.Clump = burst
 			}

@@ -259,10 +259,10 @@ func (u *usage) gossips() bool      { return u.Cluster.Gossip }
 func (u *usage) anyEvent(f func(fault.Event) bool) bool { return slices.ContainsFunc(u.Events, f) }
 func (u *usage) anyWorkload(f func(Workload) bool) bool { return slices.ContainsFunc(u.Workloads, f) }
 
-// rules returns the behavior of cluster.version.
+// behavior returns the behavior of cluster.version.
 func (u *usage) behavior() versions.Behavior {
-	rules, _, _ := versions.Lookup(u.Cluster.Version)
-	return rules
+	behavior, _, _ := versions.Lookup(u.Cluster.Version)
+	return behavior
 }
 
 // mayReplicate reports whether a node may have a replica at some point in the run. A

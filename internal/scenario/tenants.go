@@ -160,8 +160,8 @@ const maxCount = 100e9
 // bytesPerKey returns the mean memory that a server uses for one key of w, including its
 // name and the server's overhead.
 func (s *Settings) bytesPerKey(w *Workload) float64 {
-	rules, _, _ := versions.Lookup(s.Cluster.Version)
-	overhead := cluster.MemoryOverhead(rules.Memory, s.Cluster.HasSlots())
+	behavior, _, _ := versions.Lookup(s.Cluster.Version)
+	overhead := cluster.MemoryOverhead(behavior.Memory, s.Cluster.HasSlots())
 	kind := keyspace.Type(max(0, slices.Index(keyspace.Types(), w.Type)))
 	sizes, sum := w.TypicalSizes(), int64(0)
 	for _, size := range sizes {

@@ -131,8 +131,9 @@ func (s *Shared) init() {
 	normal := func(c serverstats.Category, pushed bool) outbuf.Class {
 		return outbuf.Class{Category: c, Pushed: pushed, Hard: s.Hard, Soft: s.Soft, SoftTime: s.SoftTime}
 	}
-	s.replyClass, s.monitorClass, s.trackingClass = normal(serverstats.Writes, false),
-		normal(serverstats.Monitors, true), normal(serverstats.Writes, true)
+	s.replyClass = normal(serverstats.Writes, false)
+	s.monitorClass = normal(serverstats.Monitors, true)
+	s.trackingClass = normal(serverstats.Writes, true)
 	s.monitorClass.Uncapped = !s.Behavior.LimitsReplicaWrites // writeToClient treats a monitor as a replica.
 	s.savePoints, _ = ParseSave(s.Save)                       // The scenario loader has validated it.
 	s.lag, s.fsync = s.ReplicationLag.Quantiles(), s.FsyncLatency.Quantiles()

@@ -238,10 +238,10 @@ func loadFromDelta(from, to *Sample, seconds float64) *Load {
 	sinceZero := len(from.Numbers)+len(from.Commands) == 0
 	l := &Load{Calls: map[string]Calls{}, Seconds: seconds, Period: Interval, First: from, Last: to}
 	rateOf := l.RateOf
-	l.Requests, l.SocketWrites, l.BytesIn = rateOf("total_reads_processed"), rateOf("total_writes_processed"),
-		rateOf("total_net_input_bytes")
-	l.Processed, l.Hits, l.Misses = rateOf("total_commands_processed"), rateOf("keyspace_hits"),
-		rateOf("keyspace_misses")
+	l.Requests, l.SocketWrites = rateOf("total_reads_processed"), rateOf("total_writes_processed")
+	l.BytesIn = rateOf("total_net_input_bytes")
+	l.Processed = rateOf("total_commands_processed")
+	l.Hits, l.Misses = rateOf("keyspace_hits"), rateOf("keyspace_misses")
 	replicated := rateOf("total_net_repl_output_bytes")
 	if _, known := to.Numbers["total_net_repl_output_bytes"]; !known {
 		// before Redis 7.0; the offset may predate the process
