@@ -66,7 +66,7 @@ var commands = map[string]command{
 	"client|id":      {2, func(r *request) { r.finish = func() any { return int64(r.clientID) } }, 0},
 	"client|list":    {2, clientList, 0},
 	"hello":          {-1, hello, 0},
-	"command":        {1, func(r *request) { r.reply = commandReply }, 0},
+	"command":        {1, func(r *request) { r.reply = r.g.commandInfo }, 0},
 	"multi":          {1, func(r *request) { r.conn.inMulti = true }, 0},
 	"exec":           {1, withoutMulti, 0},
 	"discard":        {1, withoutMulti, 0},
@@ -119,21 +119,20 @@ func Commands() (names []string) {
 	return names
 }
 
-// commandReply is the reply to COMMAND, from which client libraries learn where a command has its keys.
-var commandReply []any
-
-func init() {
+// commandInfo returns the reply to COMMAND, from which client libraries learn where a command has its keys.
+func commandInfo() (reply []any) {
 	subcommands := map[string][]any{} // by the name of the command
 	for _, name := range slices.Sorted(maps.Keys(commands)) {
 		if container, _, isSubcommand := strings.Cut(name, "|"); isSubcommand {
 			subcommands[container] = append(subcommands[container], commands[name].info(name, nil))
 		} else {
-			commandReply = append(commandReply, commands[name].info(name, nil))
+			reply = append(reply, commands[name].info(name, nil))
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(subcommands)) {
-		commandReply = append(commandReply, command{arity: -2}.info(name, subcommands[name]))
+		reply = append(reply, command{arity: -2}.info(name, subcommands[name]))
 	}
+	return reply
 }
 
 // info returns the entry of c in the reply to COMMAND, without flags, ACL categories, tips and key specifications.

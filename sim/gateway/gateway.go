@@ -108,7 +108,8 @@ type Gateway struct {
 	requests map[uint32]*request   // in flight, by Message.Handle
 	serial   uint32
 
-	lastClient int // the latest ID in CLIENT LIST
+	lastClient  int   // the latest ID in CLIENT LIST
+	commandInfo []any // the reply to COMMAND
 }
 
 // A conn is an outside client's connection to a node.
@@ -151,7 +152,7 @@ type request struct {
 // a cluster bus, and then Attach with the cluster.
 func New(c Config, out Output) *Gateway {
 	return &Gateway{Config: c, out: out, conns: map[int]*conn{}, clients: map[clientKey]*client{},
-		requests: map[uint32]*request{}}
+		requests: map[uint32]*request{}, commandInfo: commandInfo()}
 }
 
 // Configure prepares c for outside commands, and adds keys that they can create.
