@@ -47,7 +47,8 @@ linters:
             - "**/sim/{gossip,migration,replication,keyspace,sentinel}/*.go"
             - "!$test"
           list-mode: strict
-          allow: [$gostd, hotslot/sim$, hotslot/sim/slots, hotslot/sim/wire, hotslot/sim/replication, hotslot/sim/versions]
+          allow:
+            [$gostd, hotslot/sim$, hotslot/sim/slots, hotslot/sim/wire, hotslot/sim/replication, hotslot/sim/resp, hotslot/sim/versions]
         clients:
           files: ["**/sim/{client,cache,proxy}/*.go", "!$test"]
           deny:

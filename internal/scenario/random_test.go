@@ -74,8 +74,8 @@ func TestInvalidRandomDurations(t *testing.T) {
 		"duration=uniform(1s, 2s)":              "all runs must cover the same period",
 		"client.timeout=uniform(2s, 1s)":        "Swap them",
 		"cluster.node_timeout=exponential(15s)": "out of range (from 100ms). The distribution can produce this value",
-		`workload.NAME.steps=[{at="uniform(1s, 3s)", rate="1/s"}, {at="uniform(2s, 4s)", rate="2/s"}]`: "The distribution can " +
-			"produce this value",
+		`workload.NAME.steps=[{at="uniform(1s, 3s)", rate="1/s"}, {at="uniform(2s, 4s)", rate="2/s"}]`: "" +
+			"The distribution can produce this value",
 	} {
 		_, err := Parse("f", []byte(randomScenario), Options{Set: []string{set}})
 		if !strings.Contains(fmt.Sprint(err), want) {

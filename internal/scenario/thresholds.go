@@ -129,14 +129,6 @@ func (c *thresholdChecker) checkQuantity(at *value, q *result.Quantity, st *Stra
 	}
 }
 
-func eventNames(s *Settings) []string {
-	var names []string
-	for i := range s.Events {
-		names = append(names, s.Events[i].Name)
-	}
-	return names
-}
-
 func workloadNames(s *Settings) []string {
 	var names []string
 	for i := range s.Workloads {

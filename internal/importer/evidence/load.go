@@ -12,6 +12,7 @@ import (
 // A Period is the kind of time span over which a [Load] was measured.
 type Period int
 
+// The kinds of period.
 const (
 	Untimed      Period = iota // the counters come without a clock, so only their proportions are known
 	Instant                    // the counters are scaled to instantaneous_ops_per_sec

@@ -16,8 +16,11 @@ type Secrets struct {
 
 // Alphabets for [Secrets.Text].
 const (
-	Lower, Upper, Digits = "abcdefghijklmnopqrstuvwxyz", "ABCDEFGHIJKLMNOPQRSTUVWXYZ", "0123456789"
-	Hex, Base64URL       = Digits + "abcdef", Lower + Upper + Digits + "-_"
+	Lower     = "abcdefghijklmnopqrstuvwxyz"
+	Upper     = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+	Digits    = "0123456789"
+	Hex       = Digits + "abcdef"
+	Base64URL = Lower + Upper + Digits + "-_"
 )
 
 // NewSecrets returns a generator with the given seed.
