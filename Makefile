@@ -11,7 +11,7 @@ dev = go build -C dev -o ../bin/$(1) ./$(1) && bin/$(1)
 
 FUZZTIME ?= 5m
 
-.PHONY: help build test test-slow race fmt lint generate scenarios validate swarm scoreboard realbench advice-check import-check client-check review-time review-accuracy determinism page-test fuzz bench pgo snapshot e2e module-path
+.PHONY: help build test test-slow race fmt lint generate scenarios validate swarm scoreboard realbench advice-check import-check client-check review-time review-check review-accuracy determinism page-test fuzz bench pgo snapshot e2e module-path
 
 help: ## List the targets
 	@sed -nE 's/^([a-z0-9-]+):.*## /\1\t/p' Makefile | expand -t 17
@@ -74,6 +74,9 @@ client-check: ## Connect real client libraries to a served cluster (needs Node, 
 
 review-time: ## Time the reviews of generated questions, as in: make review-time SEEDS=100-199
 	HOTSLOT_SLOW=1 HOTSLOT_SEEDS=$(or $(SEEDS),0-99) go test -v -count=1 -timeout 0 -run '^TestGeneratedQuestions$$' ./internal/review
+
+review-check: ## Repeat the reviews of generated questions with plain runs, as in: make review-check SEEDS=100-299
+	HOTSLOT_SLOW=1 HOTSLOT_SEEDS=$(or $(SEEDS),0-29) go test -v -count=1 -timeout 0 -run '^TestAnswersHoldInPlainRuns$$' ./internal/review
 
 review-accuracy: ## Compare reviews with a brute-force search, as in: make review-accuracy SEEDS=100-129
 	HOTSLOT_SLOW=1 HOTSLOT_SEEDS=$(or $(SEEDS),0-29) go test -v -count=1 -timeout 0 -run '^TestAgainstBruteForce$$' ./internal/review

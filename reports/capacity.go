@@ -36,6 +36,8 @@ func ExplainLimit(c *result.StrategyCapacity) string {
 		return fmt.Sprintf("The fullest primary needs %.1f%% of maxmemory", 100*s.Cost.MemoryNeeded)
 	case c.Limit.Unattainable():
 		return "Even the fastest operation takes " + text.Micros.Short(s.Latency.Curve[0].Micros)
+	case c.Limit.SLO.Quantity.Topic == result.AboutQueues && c.Limit.SLO.Quantity.IsUtilization && s.Cause() == nil:
+		return "The consumers have no time to spare"
 	case len(s.Uncovered) > 0:
 		return "Some slots stay unavailable because no replica is promoted"
 	case s.Cause() != nil && s.Cause().Area == result.Topology && len(s.Cause().Settings) > 0:
@@ -73,6 +75,15 @@ func capacitySections(c *result.Capacity) []doc.Block {
 	if c.Partial {
 		s.Add("PARTIAL", "The search was interrupted, so these results are incomplete.")
 	}
+	if !c.Partial && !c.IsConfirmed() {
+		var names []string
+		for _, strategy := range c.Strategies {
+			if strategy.Certainty != result.Confirmed {
+				names = append(names, strategy.Name)
+			}
+		}
+		s.Add("ESTIMATE", "The answer for "+text.List(names)+" is not confirmed. "+HowToConfirm(&c.SavedScenario))
+	}
 	s.Add("SLO", limitList(c))
 	if c.Vary != "" {
 		s.Lines = append(s.Lines, line("LOAD", fmt.Sprintf("%gx the current load", c.Load)),
@@ -80,15 +91,12 @@ func capacitySections(c *result.Capacity) []doc.Block {
 	} else if answer := unmetAtAnyLoad(c); answer != "" {
 		s.Add("ANSWER", answer)
 	}
-	if c.Sampled {
-		s.Add("KEYS", "Keys are sampled. Memory use and hot-key shares are extrapolated to the full keyspace.")
-	}
 	if c.Killed != "" {
 		s.Add("FAILURE", c.Killed+" (the SLO must be met again after the failover)")
 	}
 	lossless := false
 	for _, strategy := range c.Strategies {
-		if f := strategy.Failure; f != nil && f.Survives {
+		if f := strategy.Failure; f != nil && f.Survives && f.Confirmed {
 			s.Add("RECOVERY", describeRecovery(strategy.Name, f))
 			lossless = lossless || f.Outage > 0 && math.Round(f.LostWrites) == 0
 		}
@@ -100,12 +108,21 @@ func capacitySections(c *result.Capacity) []doc.Block {
 	if c.AdviseCommand != "" {
 		hints.Add("TRY", "To look for mitigations, run: "+c.AdviseCommand)
 	}
-	if c.RunCommand != "" && c.Vary != "" {
-		hints.Add("MORE", "For the full report at this size, run: "+c.RunCommand)
-	} else if c.RunCommand != "" {
-		hints.Add("MORE", "For the full report at a load that leaves headroom, run: "+c.RunCommand)
+	if c.IsConfirmed() && c.Command != "" {
+		hints.Add("REPEAT", "To repeat the runs that confirm this answer, run: "+c.Command)
+	} else if c.IsConfirmed() {
+		hints.Add("REPEAT", "Plain runs confirm this answer. To save them as a scenario, add --out DIR.")
 	}
 	return []doc.Block{s, {Table: capacityTable(c)}, hints}
+}
+
+// HowToConfirm returns the sentences that tell a reader how to confirm an estimate.
+func HowToConfirm(saved *result.SavedScenario) string {
+	const intro = "Raise --max-operations, or "
+	if saved.Command == "" {
+		return intro + "add --out DIR to get the plain runs as a scenario."
+	}
+	return intro + "do the plain runs with this command, which --shard can spread over machines: " + saved.Command
 }
 
 func capacityTable(c *result.Capacity) text.Table {
@@ -121,8 +138,8 @@ func capacityTable(c *result.Capacity) text.Table {
 		if c.Vary != "" && s.CPU > 0 {
 			cpu = text.Percent(s.CPU)
 		}
-		if s.Outage > 0 {
-			outage = text.Seconds(s.Outage)
+		if f := s.Failure; f != nil && f.Survives && f.Outage > 0 {
+			outage = text.Seconds(f.Outage)
 		}
 		if s.Memory > 0 {
 			memory = text.Percent(s.Memory)
@@ -134,6 +151,9 @@ func capacityTable(c *result.Capacity) text.Table {
 			price = text.Cost(c.Currency, s.Cost.PricePerMonth, s.Cost.ExcludesTransfer)
 		}
 		load, rate := capacityCells(c, s)
+		if s.Certainty == result.ShortRuns {
+			load += " (estimate)"
+		}
 		t.Add(s.Name, load, rate, cpu, outage, memory, machines, price, bottleneckCell(s))
 	}
 	return t
@@ -143,7 +163,7 @@ func capacityTable(c *result.Capacity) text.Table {
 func describeRecovery(name string, f *result.Failure) string {
 	failed, lost := "No requests fail", "no acknowledged writes are lost"
 	if f.FailedRequests >= 1 {
-		failed = "About " + text.Count.Short(f.FailedRequests) + " requests fail"
+		failed = text.Count.Short(f.FailedRequests) + " requests fail"
 	}
 	if n := math.Round(f.LostWrites); n == 1 {
 		lost = "1 acknowledged write is lost"
@@ -152,10 +172,29 @@ func describeRecovery(name string, f *result.Failure) string {
 	}
 	outcome := "is not interrupted"
 	if f.Recovery > 0 {
-		outcome = "recovers after " + text.Seconds(f.Recovery)
+		outcome = "recovers in " + text.Seconds(f.Recovery)
 	}
-	return fmt.Sprintf("%s %s. %s, %s, and the busiest node is then at %s CPU.",
-		name, outcome, failed, lost, text.Percent(f.CPU))
+	summary := fmt.Sprintf("After the loss of %s, %s %s. %s, %s, and the busiest node is then at %s CPU.",
+		f.Nodes, name, outcome, failed, lost, text.Percent(f.CPU))
+	return strings.TrimSpace(summary + " " + DescribeBacklogs(f))
+}
+
+// DescribeBacklogs returns a sentence for each job queue that falls behind during a failure.
+func DescribeBacklogs(f *result.Failure) string {
+	var sentences []string
+	for _, b := range f.Backlogs {
+		end := "the backlog has cleared " + text.Span(b.Seconds) + " after the failure"
+		switch {
+		case b.JobsLeft > 0 && b.Seconds == 0:
+			end = "the backlog does not shrink"
+		case b.JobsLeft > 0:
+			end = fmt.Sprintf("%s are left when the run ends. At that rate, the backlog takes an estimated %s to clear",
+				text.Count.Short(b.JobsLeft), text.Span(b.Seconds))
+		}
+		sentences = append(sentences,
+			fmt.Sprintf("In workload %s, up to %s jobs wait, and %s.", b.Workload, text.Count.Short(b.Jobs), end))
+	}
+	return strings.Join(sentences, " ")
 }
 
 // limitList lists the SLOs. One that applies to only some strategies is followed by their names.
@@ -195,7 +234,7 @@ type unmetGroup struct {
 // groupUnmet groups the strategies for which a finished search found nothing that passes.
 func groupUnmet(c *result.Capacity, reasonOf func(*result.StrategyCapacity) string) (groups []unmetGroup) {
 	for _, s := range c.Strategies {
-		if c.Partial || !s.NoLoadPasses() {
+		if s.Certainty == result.Bounded || !s.NoLoadPasses() {
 			continue
 		}
 		reason := reasonOf(&s)
@@ -222,10 +261,12 @@ func sizingAnswer(c *result.Capacity) string {
 	var msg []string
 	for _, s := range c.Strategies {
 		switch {
-		case c.Partial && s.RequiredValue > 0:
+		case s.Certainty == result.Bounded && s.RequiredValue > 0:
 			msg = append(msg, fmt.Sprintf("%s needs at most %s for %s.", s.Name, needs(s.RequiredValue), load))
-		case c.Partial:
+		case s.Certainty == result.Bounded:
 			msg = append(msg, fmt.Sprintf("The search for %s did not finish.", s.Name))
+		case s.Certainty == result.ShortRuns && s.RequiredValue > 0:
+			msg = append(msg, fmt.Sprintf("%s needs an estimated %s for %s.", s.Name, needs(s.RequiredValue), load))
 		case s.RequiredValue > 0:
 			msg = append(msg, fmt.Sprintf("%s needs %s for %s.", s.Name, needs(s.RequiredValue), load))
 		}
@@ -262,11 +303,14 @@ func unmetClause(s *result.StrategyCapacity) string {
 func capacityCells(c *result.Capacity, s *result.StrategyCapacity) (load, rate string) {
 	low, high := float64(s.Factor[0]), float64(s.Factor[1])
 	rate = text.Rate.Number(float64(s.Rate[0]))
+	isOpen := s.Certainty == result.Bounded
 	switch {
-	case c.Partial && low == 0 && !text.Finite(high), c.Partial && c.Vary != "" && s.RequiredValue == 0:
-		return "unknown", ""
-	case c.Partial && low == 0:
+	case isOpen && low == 0 && (c.Vary != "" || !text.Finite(high)):
+		return "cannot tell", ""
+	case isOpen && low == 0:
 		return "below " + text.Ratio(high) + "x", ""
+	case isOpen && c.Vary == "" && text.Finite(high):
+		return text.Ratio(low) + "x to " + text.Ratio(high) + "x", rate
 	case c.Vary != "" && s.RequiredValue == 0:
 		return fmt.Sprintf("none up to %d", c.To), ""
 	case c.Vary != "":

@@ -15,10 +15,12 @@ func TestInterruptedCapacity(t *testing.T) {
 	for _, test := range []struct {
 		high result.Number
 		want string
-	}{{unknown, "unknown"}, {0.5, "below 0.50x"}} {
+	}{{unknown, "cannot tell"}, {0.5, "below 0.50x"}} {
 		c := &result.Capacity{
-			Partial:    true,
-			Strategies: []result.StrategyCapacity{{Name: "a", Factor: [2]result.Number{0, test.high}}},
+			Partial: true,
+			Strategies: []result.StrategyCapacity{
+				{Name: "a", Factor: [2]result.Number{0, test.high}, Certainty: result.Bounded},
+			},
 		}
 		if got, _ := capacityCells(c, &c.Strategies[0]); got != test.want {
 			t.Errorf("got %q, want %q", got, test.want)
@@ -28,7 +30,7 @@ func TestInterruptedCapacity(t *testing.T) {
 		Partial:    true,
 		Vary:       "cluster.primaries",
 		To:         64,
-		Strategies: []result.StrategyCapacity{{Name: "a"}},
+		Strategies: []result.StrategyCapacity{{Name: "a", Certainty: result.Bounded}},
 	}
 	if got := sizingAnswer(c); got != "The search for a did not finish." {
 		t.Errorf("sizingAnswer = %q, want an unfinished search", got)

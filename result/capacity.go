@@ -1,9 +1,13 @@
 package result
 
-import "slices"
+import (
+	"cmp"
+	"math"
+	"slices"
+)
 
 // CapacitySchema identifies the JSON format of a [Capacity].
-const CapacitySchema = "hotslot.capacity/2"
+const CapacitySchema = "hotslot.capacity/3"
 
 // A Capacity is the result of a capacity search: the highest load at which each
 // strategy meets its limits. If Vary is set, it instead holds the smallest value of
@@ -19,39 +23,40 @@ type Capacity struct {
 	From       int                `json:"from,omitzero"`        // smallest allowed value of Vary
 	To         int                `json:"to,omitzero"`          // largest allowed value of Vary
 	// limit on the busiest node's CPU that reserves headroom; 0 for none
-	MaxCPU float64 `json:"max_cpu,omitzero"`
-	Exact  bool    `json:"exact,omitzero"` // the search took no shortcuts
+	MaxCPU     float64 `json:"max_cpu,omitzero"`
+	Operations float64 `json:"max_operations"` // limit on the operations in the plain runs of all strategies
 	// nodes killed before measuring, such as "busiest primary"
 	Killed   string `json:"killed_nodes,omitzero"`
 	Currency string `json:"currency,omitzero"` // empty if the scenario has no prices
-	// some workload simulated only a sample of its keys
-	Sampled bool `json:"sampled,omitzero"`
-	Runs    int  `json:"runs"` // number of runs that the search used
+	Runs     int    `json:"runs"`              // number of runs that the search used
 	// interrupted, so the intervals are wider than usual
 	Partial bool `json:"partial"`
-	// command that runs a strategy at its highest load; may be empty
-	RunCommand string `json:"run_command,omitzero"`
+	// SavedScenario holds the scenario with the Runs of all strategies.
+	SavedScenario
 	// command that looks for mitigations if no value of Vary is enough; may be empty
 	AdviseCommand string `json:"advise_command,omitzero"`
 }
 
 // A StrategyCapacity is the capacity of one strategy.
 type StrategyCapacity struct {
-	Name string `json:"name"`
+	Name      string    `json:"name"`
+	Certainty Certainty `json:"certainty"`
+	// Runs holds the plain runs at the answer, and LimitRuns those beyond it. For an estimate, they
+	// have not been simulated.
+	Runs      []PlainRun `json:"runs"`
+	LimitRuns []PlainRun `json:"limit_runs"`
 	// Factor brackets the capacity, as multiples of the scenario's load. All limits hold
 	// at Factor[0], and one fails at Factor[1]. Factor[0] is 0 if no load passed, and
 	// Factor[1] is unknown if no load failed.
 	Factor [2]Number     `json:"load_factor"`
 	Rate   [2]Number     `json:"ops_per_s"` // throughput at Factor[0] and offered load at Factor[1], in ops/s
 	Limit  CapacityLimit `json:"bottleneck"`
-	// sorted by load or value; points added only for plotting come from one short run
+	// sorted by load or value; as certain as the answer
 	Curve []LoadPoint `json:"curve"`
 	// with Vary, the smallest sufficient value; 0 if there is none
-	RequiredValue int `json:"required_value,omitzero"`
-	// with Killed, the longest time that a slot had no primary, at the highest load
-	Outage float64      `json:"outage_s,omitzero"`
-	Memory float64      `json:"memory_needed,omitzero"` // share of maxmemory that the fullest primary needs
-	Cost   CapacityCost `json:"cost"`                   // zero if nothing passed
+	RequiredValue int          `json:"required_value,omitzero"`
+	Memory        float64      `json:"memory_needed,omitzero"` // share of maxmemory that the fullest primary needs
+	Cost          CapacityCost `json:"cost"`                   // zero if nothing passed
 	// main thread utilization of the busiest node at the answer, before any failure
 	CPU float64 `json:"cpu,omitzero"`
 	// with Killed, the failure at the answer or, if there is none, at Limit
@@ -62,6 +67,11 @@ type StrategyCapacity struct {
 
 	Limits   []Condition `json:"slo,omitempty"`         // the limits that apply to this strategy
 	P99Limit float64     `json:"p99_limit_us,omitzero"` // its strictest limit on the overall P99, or 0 for none
+}
+
+// IsConfirmed reports whether plain runs show the answer for every strategy.
+func (c *Capacity) IsConfirmed() bool {
+	return !slices.ContainsFunc(c.Strategies, func(s StrategyCapacity) bool { return s.Certainty != Confirmed })
 }
 
 // HasLimit reports whether expr, an entry of [Capacity.Limits], applies to this strategy.
@@ -83,6 +93,7 @@ type CapacityLimit struct {
 	Text  string    `json:"text"`           // one-sentence explanation
 
 	DuringSnapshot bool `json:"during_snapshot,omitzero"` // the limit fails only while the nodes write snapshots
+	WithMargin     bool `json:"with_margin,omitzero"`     // the limit fails only somewhat above the load
 
 	Strategy *Strategy  `json:"-"` // outcome at that load; nil if no limit failed or after decoding from JSON
 	Measured *Threshold `json:"-"` // the failing limit with its measured value; may be nil
@@ -107,8 +118,6 @@ type LoadPoint struct {
 	P99            Number  `json:"p99_us"`
 	UtilizationMax float64 `json:"utilization_max"` // utilization of the busiest resource
 	Verdict        Verdict `json:"verdict"`
-	// the diagnosis finds a problem, which may be only a lack of headroom
-	HasProblem bool `json:"has_problem,omitzero"`
 }
 
 // A CapacityCost is the cost of a strategy at its highest load.
@@ -121,24 +130,34 @@ type CapacityCost struct {
 }
 
 // A Failure describes how a cluster under load copes with the permanent loss of some nodes.
-// Counts and rates refer to the real load, even if only part of it was simulated.
 type Failure struct {
-	Nodes string `json:"nodes"` // the nodes that fail, such as "busiest primary" or "zone 0"
-	// Recovers reports whether the cluster serves its whole load again, without errors or a
-	// backlog. Survives reports whether it also meets its limits; if not, Limit says why.
-	Recovers bool          `json:"recovers"`
+	Nodes string `json:"nodes"` // the nodes that fail, such as "primary 4" or "zone 0"
+	// Survives reports whether the cluster meets its limits again; if not, Limit says why.
 	Survives bool          `json:"survives"`
 	Limit    CapacityLimit `json:"bottleneck"`
+	// LacksCapacity reports whether more or faster nodes may help.
+	LacksCapacity bool `json:"-"`
+	// After is the run. It is nil if that was too large, and after decoding from JSON.
+	After *Strategy `json:"-"`
 
-	Outage float64 `json:"outage_s"` // longest time that a slot had no primary
+	// Confirmed reports whether Run has been simulated. If not, Survives is an estimate, and the
+	// remaining fields are zero.
+	Run       PlainRun `json:"run"`
+	Confirmed bool     `json:"confirmed"`
+
+	Recovers bool    `json:"recovers"` // it serves its whole load again, without errors or stalls
+	Outage   float64 `json:"outage_s"` // longest time that a slot had no primary
 	// Recovery is the time from the failure until requests no longer fail or take over a
 	// second, to within one Bucket. It is 0 if the cluster does not recover.
-	Recovery       float64 `json:"recovery_s"`
-	Observed       float64 `json:"observed_s"`      // time from the failure until the limits were checked
-	FailedRequests float64 `json:"failed_requests"` // operations that failed or were never answered in that time
-	LostWrites     float64 `json:"lost_writes"`     // acknowledged writes that were lost
-	CPU            float64 `json:"cpu"`             // main thread utilization of the busiest node afterward
-	P99            Number  `json:"p99_us"`          // latency afterward
+	Recovery float64 `json:"recovery_s"`
+	Observed float64 `json:"observed_s"` // time from the failure until the limits were checked
+	// operations of the run that failed or were never answered
+	FailedRequests float64   `json:"failed_requests"`
+	WorstWorkload  string    `json:"worst_workload,omitzero"` // the workload with the highest error rate
+	LostWrites     float64   `json:"lost_writes"`             // acknowledged writes that were lost
+	CPU            float64   `json:"cpu"`                     // main thread utilization of the busiest node afterward
+	P99            Number    `json:"p99_us"`                  // latency afterward
+	Backlogs       []Backlog `json:"backlogs,omitempty"`
 
 	// Throughput and Errors are in ops/s, for each Bucket since the start of the run. The
 	// failure happens at time At.
@@ -146,10 +165,23 @@ type Failure struct {
 	Errors     []float64 `json:"errors"`
 	Bucket     float64   `json:"bucket_s"`
 	At         float64   `json:"at_s"`
-	// fewer than the cluster has, if it is too large to simulate for so long
-	Shards int `json:"simulated_shards"`
-	// factor by which the simulated load was divided during the failover; 1 for none
-	Thinning int `json:"thinning"`
+}
 
-	After *Strategy `json:"-"` // outcome after the failover; nil if the run was too large or after decoding from JSON
+// BacklogTime returns the longest time that a backlog takes to clear, in seconds. It is 0 if there is none, and
+// +Inf if one does not shrink.
+func (f *Failure) BacklogTime() (longest float64) {
+	for _, b := range f.Backlogs {
+		longest = max(longest, cmp.Or(b.Seconds, math.Inf(1)))
+	}
+	return longest
+}
+
+// A Backlog describes the jobs that pile up in the queues of one workload after a failure.
+type Backlog struct {
+	Workload string  `json:"workload"`
+	Jobs     float64 `json:"jobs"`      // waiting at the worst time
+	JobsLeft float64 `json:"jobs_left"` // still waiting at the end of the run; 0 if the backlog has cleared
+	// Seconds is the time from the failure until the backlog has cleared. If jobs are left, it is
+	// extrapolated, and is 0 if their number does not fall.
+	Seconds float64 `json:"cleared_s"`
 }

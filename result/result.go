@@ -27,6 +27,11 @@
 // that each metric is computed in only one place.
 package result
 
+import (
+	"maps"
+	"slices"
+)
+
 // Schema identifies the JSON format of a [Result].
 const Schema = "hotslot.result/2"
 
@@ -234,6 +239,14 @@ type Breakdown struct {
 type Errors struct {
 	Rate  float64            `json:"rate" metric:"errors.rate"` // share of all operations
 	Kinds map[string]float64 `json:"kinds"`                     // count by kind, such as "CLUSTERDOWN"
+}
+
+// Count returns the number of operations that failed or were never answered.
+func (e *Errors) Count() (n float64) {
+	for _, kind := range slices.Sorted(maps.Keys(e.Kinds)) {
+		n += e.Kinds[kind]
+	}
+	return n
 }
 
 // Unanswered is the error kind for operations that have no reply when the run ends.

@@ -7,7 +7,7 @@ import (
 )
 
 // ReviewSchema identifies the JSON format of a [Review].
-const ReviewSchema = "hotslot.review/1"
+const ReviewSchema = "hotslot.review/2"
 
 // A Review is a capacity review: what a cluster needs in order to serve a multiple of
 // today's load, what that costs, and which failures it survives.
@@ -18,6 +18,10 @@ type Review struct {
 	Strategy string        `json:"strategy"` // the strategy that describes today's cluster
 	Target   ReviewTarget  `json:"target"`
 	Verdict  ReviewVerdict `json:"verdict"`
+	// Confirmed reports whether plain runs show the verdict: today's cluster, the proposed one at the
+	// peak, and its failures. SavedScenario has those runs, or the ones that would confirm it.
+	Confirmed bool `json:"confirmed"`
+	SavedScenario
 
 	Current Configuration `json:"current"`
 	// Proposed is the recommended configuration. It has no changes if the verdict is
@@ -26,6 +30,19 @@ type Review struct {
 	Proposed     *Configuration  `json:"proposed"`
 	Alternatives []Configuration `json:"alternatives"`      // the others that were tried, cheapest first
 	Obstacle     string          `json:"obstacle,omitzero"` // with Infeasible, a sentence that says why
+	// Counterpart shows the price of Target.MaxCPU. It is the cheapest cluster that meets the SLO
+	// without that limit or, if WaivesCPU is set, the cheapest one with it. It is nil if there is none.
+	Counterpart *Configuration `json:"counterpart,omitempty"`
+	// WaivesCPU reports whether Proposed exceeds Target.MaxCPU, because the limit is out of reach
+	// or because a hot spot makes it cost far more than the SLO does.
+	WaivesCPU bool `json:"waives_max_cpu,omitzero"`
+	// HotSpot names the key or slot that sets the size of the cluster, as in "the key likes:42". It is
+	// empty if none does.
+	HotSpot string `json:"hot_spot,omitzero"`
+	// These estimate the cost of having Proposed only for the hours at the peak, and of following
+	// the steps of the load. Each is nil if it does not apply or saves nothing.
+	Temporary *Scaling `json:"temporary_scaling,omitempty"`
+	Scheduled *Scaling `json:"scheduled_scaling,omitempty"`
 
 	// Unfinished names the stages that were cut short or never started because the review was
 	// stopped. Whatever they would have found is missing.
@@ -38,7 +55,6 @@ type Review struct {
 	Assumptions []Assumption `json:"assumptions"`
 	Notes       []string     `json:"notes"`             // sentences on what the review leaves out
 	Currency    string       `json:"currency,omitzero"` // empty if no price is known
-	Command     string       `json:"command,omitzero"`  // command that runs the proposed configuration
 	Runs        int          `json:"runs"`              // number of runs that the review used
 }
 
@@ -48,7 +64,10 @@ type ReviewTarget struct {
 	DataGrowth float64  `json:"data_growth"`           // the amount of data at the peak, as a multiple of today's
 	SLO        []string `json:"slo"`                   // threshold expressions
 	P99Limit   float64  `json:"p99_limit_us,omitzero"` // the strictest limit on the overall P99, or 0 for none
-	MaxCPU     float64  `json:"max_cpu"`               // highest utilization allowed on any node at the peak
+	// highest utilization allowed on any node at the peak; 0 for no limit
+	MaxCPU float64 `json:"max_cpu"`
+	Margin float64 `json:"margin"`                  // the SLO must also hold at this multiple of the peak
+	Growth float64 `json:"monthly_growth,omitzero"` // of the load, such as 0.05; 0 if unknown
 	// highest share of a node's baseline bandwidth; 0 if bandwidth is unlimited
 	MaxNetwork float64 `json:"max_network,omitzero"`
 	// highest share of maxmemory that keys may need; 0 if memory is unlimited
@@ -67,7 +86,7 @@ const (
 	// some cluster serves the peak, but none that was tried survives every failure
 	Fragile    ReviewVerdict = "fragile"
 	Infeasible ReviewVerdict = "infeasible" // nothing that was tried serves the peak
-	Incomplete ReviewVerdict = "incomplete" // the review was stopped before it had an answer
+	Incomplete ReviewVerdict = "incomplete" // the review was stopped, or ran out of operations, before it had an answer
 )
 
 // MeetsTarget reports whether v recommends a cluster.
@@ -81,7 +100,14 @@ type ReshardingEstimate struct {
 	Seconds float64 `json:"duration_s"`
 }
 
-// A Configuration is today's cluster or a candidate to replace it.
+// A Scaling estimates the cost of a cluster that is smaller outside its peak.
+type Scaling struct {
+	Monthly float64 `json:"monthly_cost"`  // including cross-zone transfer, if its price is known
+	Hours   float64 `json:"hours"`         // per month at the full size, including the time to scale
+	Shards  int     `json:"fewest_shards"` // at the lowest load
+}
+
+// A Configuration is today's cluster or an option to replace it.
 type Configuration struct {
 	NodeType  string  `json:"node_type,omitzero"` // empty if unknown
 	Cores     float64 `json:"cpu_limit,omitzero"` // of each pod, if there is no node type; likewise for PodMemory
@@ -106,18 +132,17 @@ type Configuration struct {
 	// at the peak; nil without snapshots, or if Peak already fails
 	Snapshot *OperatingPoint `json:"during_snapshot,omitempty"`
 
-	// MaxLoad and MaxThroughput give the highest load that meets the SLO, without
-	// headroom. Both are 0 if there is none, or if it was not searched for.
+	// MaxLoad and MaxThroughput give the highest load that meets the SLO, without headroom.
+	// Both are 0 if none was found.
+	MaxCertainty  Certainty   `json:"max_load_certainty,omitzero"` // empty if the limit was not searched for
 	MaxLoad       float64     `json:"max_load_factor"`
 	MaxThroughput float64     `json:"max_throughput"`
 	Bottleneck    string      `json:"bottleneck,omitzero"` // a sentence on what fails just above MaxLoad
 	Curve         []LoadPoint `json:"curve,omitempty"`     // sorted by load
 
 	// nil if the scenario has neither prices nor a node type
-	Monthly *MonthlyCost `json:"monthly_cost,omitempty"`
-	// for today's cluster, its cost with the traffic of the peak
-	PeakMonthly *MonthlyCost  `json:"monthly_cost_at_peak,omitempty"`
-	Failures    []FailureTest `json:"failures,omitempty"` // at the peak load; empty if not tested
+	Monthly  *MonthlyCost  `json:"monthly_cost,omitempty"`
+	Failures []FailureTest `json:"failures,omitempty"` // at the peak load; empty if not tested
 }
 
 // A Constraint is what sets the size of a cluster.
@@ -175,17 +200,25 @@ type Change struct {
 
 // An OperatingPoint holds the main metrics of a configuration at one load.
 type OperatingPoint struct {
+	// Run names the strategy of the saved scenario that has these metrics. It is empty for an estimate.
+	Run        string  `json:"run,omitzero"`
 	Offered    float64 `json:"offered_load"`
 	Throughput float64 `json:"throughput"`
 	P99        Number  `json:"p99_us"`
 	ErrorRate  float64 `json:"error_rate"`
-	CPU        float64 `json:"cpu"`                 // highest utilization of a main thread or of a CPU limit
-	Network    float64 `json:"network,omitzero"`    // bandwidth utilization of the busiest node; 0 if unlimited
-	Memory     float64 `json:"memory,omitzero"`     // share of maxmemory that the fullest primary needs; 0 if unlimited
-	Writes     float64 `json:"writes,omitzero"`     // write commands per second on the node that executes the most
-	Overloaded bool    `json:"overloaded,omitzero"` // requests queue up, so P99 depends on the length of the run
-	MeetsSLO   bool    `json:"meets_slo"`
-	Problem    string  `json:"problem,omitzero"` // why it misses the SLO or lacks headroom, in full sentences
+	CPU        float64 `json:"cpu"` // highest utilization of a main thread or of a CPU limit
+	// bandwidth utilization of the busiest node; 0 if unlimited
+	Network float64 `json:"network,omitzero"`
+	// share of maxmemory that the fullest primary needs; 0 if unlimited
+	Memory float64 `json:"memory,omitzero"`
+	// write commands per second on the node that executes the most
+	Writes    float64 `json:"writes,omitzero"`
+	Consumers float64 `json:"consumer_utilization,omitzero"` // of the busiest group of consumers
+	QueueWait float64 `json:"queue_wait_p99_us,omitzero"`    // the longest P99 wait of any workload's jobs
+	// requests queue up, so P99 depends on the length of the run
+	Overloaded bool   `json:"overloaded,omitzero"`
+	MeetsSLO   bool   `json:"meets_slo"`
+	Problem    string `json:"problem,omitzero"` // why it misses the SLO or lacks headroom, in full sentences
 }
 
 // A FailureKind is what fails in a [FailureTest].
@@ -202,6 +235,16 @@ type FailureTest struct {
 	Kind    FailureKind `json:"kind"`
 	Outcome *Failure    `json:"outcome"`         // nil if the cluster lacks the replicas or zones to survive
 	Reason  string      `json:"reason,omitzero"` // why it does not survive, in full sentences
+	// Milder holds the failures of the same kind that were also simulated, such as the other zones.
+	Milder []*Failure `json:"milder,omitempty"`
+}
+
+// Name returns what fails, such as "zone 1" or "a primary".
+func (f *FailureTest) Name() string {
+	if f.Outcome == nil || !f.Outcome.Confirmed {
+		return "a " + string(f.Kind)
+	}
+	return f.Outcome.Nodes
 }
 
 // Survives reports whether the cluster recovers and meets the SLO again.
@@ -215,7 +258,7 @@ type Assumption struct {
 	Source string `json:"source"`         // where the value comes from
 	Range  string `json:"range,omitzero"` // plausible values; empty if only Value was tested
 
-	Effect    string `json:"effect"`    // a sentence on how the recommendation changes across Range
+	Effect    string `json:"effect"`    // a sentence that estimates how the recommendation changes across Range
 	Sensitive bool   `json:"sensitive"` // the proposed configuration misses the target somewhere in Range
 }
 

@@ -138,9 +138,11 @@ func adviseOn(ctx context.Context, e *evidence.Evidence) (*result.Advice, *scena
 		}
 		return scenario.Parse("imported.toml", []byte(draft.String()), o)
 	}
-	searcher := capacity.NewSearcher(func(string, ...string) (*scenario.Scenario, error) {
-		return read(scenario.Options{})
-	}, experiment.Options{})
+	imported, err := read(scenario.Options{})
+	if err != nil {
+		return nil, nil, err
+	}
+	searcher := capacity.NewSearcher(imported, experiment.Options{})
 	most, err := searcher.MaxThroughput(ctx, capacity.Query{
 		Fidelity:  capacity.Estimated,
 		Coarse:    true,

@@ -219,14 +219,15 @@ slo = ["p99 < 20ms"]
 [strategy.today]
 `
 	answers := func(file string) []any {
-		read := func(_ string, set ...string) (*scenario.Scenario, error) {
-			return scenario.Parse("case.toml", []byte(file), scenario.Options{Set: set})
-		}
-		r, err := review.Run(t.Context(), read, review.Options{Load: 2})
+		s, err := scenario.Parse("case.toml", []byte(file), scenario.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		c, err := capacity.NewSearcher(read, experiment.Options{}).MaxThroughput(t.Context(), capacity.Query{})
+		r, err := review.Run(t.Context(), s, review.Options{Load: 2})
+		if err != nil {
+			t.Fatal(err)
+		}
+		c, err := capacity.NewSearcher(s, experiment.Options{}).MaxThroughput(t.Context(), capacity.Query{})
 		if err != nil {
 			t.Fatal(err)
 		}

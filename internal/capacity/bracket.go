@@ -40,6 +40,12 @@ func (b *bracket) add(p *probe) {
 	} else {
 		b.high = p
 	}
+	// A plain run that misses a limit by far has refuted the estimate, so small steps would be wasted.
+	const byFar, largeStep = 2, 0.5
+	if o := p.outcome; o != nil && o.isPlain && p.pressure == 0 && o.measured != nil &&
+		o.measured.Value > byFar*o.measured.Limit {
+		b.step = max(b.step, largeStep)
+	}
 }
 
 // isNarrow reports whether both ends are known and within the precision of each other.

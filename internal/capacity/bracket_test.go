@@ -19,7 +19,7 @@ func TestBracketFindsBoundary(t *testing.T) {
 		{"misleading", func(x float64) float64 { return 1 + (x-1)/1000/max(1, x) }, 30},
 	} {
 		for _, boundary := range []float64{0.03, 0.7, 1, 1.3, 40} {
-			b := newBracket(Query{}, true)
+			b := &bracket{precision: finePrecision, step: 0.2}
 			for at := 1.0; !b.isNarrow() && len(b.probes) <= test.maxProbes; at = b.next() {
 				b.add(&probe{at: at, passed: at <= boundary, pressure: test.pressure(at / boundary)})
 			}

@@ -1,8 +1,10 @@
 // Package capacity searches for the highest load that a cluster handles, and for the smallest cluster that
 // handles a load.
 //
-// Its answers are approximate. To afford many runs, a [Searcher] shortens them, simulates a sample of the keys and
-// shards, and thins the load during a failover; see [Fidelity]. Package experiment takes none of these shortcuts.
+// Short runs propose an answer, and plain runs decide it. To afford many runs, a [Searcher] first shortens them,
+// simulates a sample of the keys and shards, and thins the load during a failover. It then writes what it has
+// found as an ordinary scenario, runs that without shortcuts, and searches on if the two disagree. An answer
+// whose plain runs exceed their [Allowance] is marked as an estimate.
 package capacity
 
 import (
@@ -10,6 +12,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"strconv"
 
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
@@ -21,15 +24,15 @@ import (
 // that setting.
 type Options struct {
 	experiment.Options
-	Load   float64          // with Vary, the load as a multiple of the scenario's
-	Vary   string           // path of an integer setting, such as "cluster.primaries"
-	From   int              // smallest value to try
-	To     int              // largest value to try
-	MaxCPU float64          // see [Query]
-	Kill   string           // see [Query]
-	Exact  bool             // take no shortcuts; see [Exact]
-	Shard  experiment.Shard // selects the strategies to search
-	Read   Reader           // reloads the scenario; required if Vary or Kill is set
+	Load   float64 // with Vary, the load as a multiple of the scenario's
+	Vary   string  // path of an integer setting, such as "cluster.primaries"
+	From   int     // smallest value to try
+	To     int     // largest value to try
+	MaxCPU float64 // see [Query]
+	Kill   string  // see [Query]
+	// Operations limits the plain runs of all strategies together; 0 means [DefaultOperations].
+	Operations float64
+	Shard      experiment.Shard // selects the strategies to search
 }
 
 // Search runs [Searcher.MaxThroughput] or, if o.Vary is set, [Searcher.Size] for each
@@ -47,15 +50,7 @@ func Search(ctx context.Context, s *scenario.Scenario, o Options) (*result.Capac
 		if err != nil {
 			return nil, err
 		}
-		assumed := o
-		assumed.Read = func(strategy string, varied ...string) (*scenario.Scenario, error) {
-			s, err := o.Read(strategy, varied...)
-			if err != nil {
-				return nil, err
-			}
-			return s.Assuming(set)
-		}
-		found, err := searchCapacity(ctx, other, assumed)
+		found, err := searchCapacity(ctx, other, o)
 		if err != nil {
 			return nil, err
 		}
@@ -70,43 +65,33 @@ func Search(ctx context.Context, s *scenario.Scenario, o Options) (*result.Capac
 
 // searchCapacity is [Search] for one case.
 func searchCapacity(ctx context.Context, s *scenario.Scenario, o Options) (*result.Capacity, error) {
-	searcher := NewSearcher(func(strategy string, set ...string) (*scenario.Scenario, error) {
-		if len(set) == 0 {
-			return s, nil
-		}
-		return o.Read(strategy, set...)
-	}, o.Options)
+	searcher := NewSearcher(s, o.Options)
 	out := &result.Capacity{
-		Schema: result.CapacitySchema,
-		Load:   o.Load,
-		Vary:   o.Vary,
-		From:   o.From,
-		To:     o.To,
-		MaxCPU: o.MaxCPU,
-		Killed: o.Kill,
-		Exact:  o.Exact,
+		Schema:     result.CapacitySchema,
+		Load:       o.Load,
+		Vary:       o.Vary,
+		From:       o.From,
+		To:         o.To,
+		MaxCPU:     o.MaxCPU,
+		Killed:     o.Kill,
+		Operations: cmp.Or(o.Operations, DefaultOperations),
 	}
 	out.Scenario, out.Model = experiment.Describe(s, &s.Strategies[s.Baseline()].Settings)
 	out.Currency = s.Currency()
 	var queries []Query
 	for i, strategy := range s.Strategies {
 		q := Query{
-			Strategy: strategy.Name,
-			Load:     o.Load,
-			MaxCPU:   o.MaxCPU,
-			Kill:     o.Kill,
-			Curve:    true,
-			Snapshot: !o.Exact,
-		}
-		if o.Exact {
-			q.Fidelity = Exact
+			Strategy:  strategy.Name,
+			Load:      o.Load,
+			MaxCPU:    o.MaxCPU,
+			Kill:      o.Kill,
+			Curve:     true,
+			Snapshot:  true,
+			Allowance: NewAllowance(out.Operations / float64(len(s.Strategies))),
 		}
 		t, err := searcher.newTrial(q)
 		if err != nil {
 			return nil, err
-		}
-		for _, w := range t.at(q.Fidelity).strategy.Settings.Workloads {
-			out.Sampled = out.Sampled || w.Sample > 0
 		}
 		for _, l := range t.limits {
 			if !slices.Contains(out.Limits, l.Expr) {
@@ -132,6 +117,7 @@ func searchCapacity(ctx context.Context, s *scenario.Scenario, o Options) (*resu
 			stop(err)
 			return err
 		}
+		c.Runs, c.LimitRuns = result.Prefixed(c.Name, c.Runs), result.Prefixed(c.Name, c.LimitRuns)
 		out.Strategies[i] = *c
 		return err
 	})
@@ -160,14 +146,15 @@ func capacityCost(s *result.Strategy) result.CapacityCost {
 	}
 }
 
-// capacityOf summarizes the last stage of a search.
-func capacityOf(t trial, b *bracket) *result.StrategyCapacity {
+// capacityOf summarizes a search that ended with b.
+func capacityOf(t trial, b *bracket, certainty result.Certainty) *result.StrategyCapacity {
 	unknown := [2]result.Number{0, result.Number(math.NaN())}
 	c := &result.StrategyCapacity{
-		Name:   t.strategy.Name,
-		Limit:  result.CapacityLimit{Slot: -1},
-		Factor: unknown,
-		Rate:   unknown,
+		Name:      t.strategy.Name,
+		Certainty: certainty,
+		Limit:     result.CapacityLimit{Slot: -1},
+		Factor:    unknown,
+		Rate:      unknown,
 	}
 	for _, l := range t.limits {
 		c.Limits = append(c.Limits, l.Condition)
@@ -177,7 +164,7 @@ func capacityOf(t trial, b *bracket) *result.StrategyCapacity {
 	}
 	if p := b.high; p != nil {
 		c.Factor[1], c.Limit, c.Failure = result.Number(p.load), p.limit(), p.failure
-		c.Limit.Value = p.value
+		c.Limit.Value, c.LimitRuns = p.value, p.named("above max")
 		if p.strategy != nil {
 			c.Rate[1] = result.Number(cmp.Or(p.healthy, p.outcome).strategy.Offered)
 			c.Memory = p.strategy.Cost.MemoryNeeded
@@ -188,9 +175,7 @@ func capacityOf(t trial, b *bracket) *result.StrategyCapacity {
 		c.Factor[0], c.Rate[0], c.RequiredValue = result.Number(p.load), result.Number(s.Throughput.Mean), p.value
 		c.Cost = capacityCost(s)
 		c.Strategy, c.CPU, c.Memory, c.Failure = s, busiestNode(s).Utilization, s.Cost.MemoryNeeded, p.failure
-		if p.failure != nil {
-			c.Outage = p.failure.Outage
-		}
+		c.Runs = p.named("at max")
 	}
 	for _, p := range b.probes {
 		if p.strategy != nil && !p.memoryOnly {
@@ -201,26 +186,40 @@ func capacityOf(t trial, b *bracket) *result.StrategyCapacity {
 	return c
 }
 
-// extendCurve adds n points to c's latency curve, each from one short run. The function
-// next returns the i'th trial and its value of the varied setting.
-func (s *Searcher) extendCurve(ctx context.Context, q Query, c *result.StrategyCapacity, n int,
-	next func(i int) (trial, int, error)) error {
+// named returns the runs of p under names that give its value or, if it has none, its role.
+func (p *probe) named(role string) []result.PlainRun {
+	if p.value > 0 {
+		role = "with " + strconv.Itoa(p.value)
+	}
+	return result.Prefixed(role, p.runs)
+}
 
-	q.Fidelity = Estimated
+// extendCurve adds up to n points to c's latency curve, from the same kind of runs as its answer. The
+// function next returns the i'th trial and its value of the varied setting.
+func (s *Searcher) extendCurve(
+	ctx context.Context, q Query, c *result.StrategyCapacity, n int, next func(i int) (trial, int, error),
+) error {
+	if c.Certainty == result.ShortRuns {
+		q.Fidelity = Estimated
+	}
 	points := make([][]result.LoadPoint, n)
-	err := inParallel(n, func(i int) error {
-		t, value, err := next(i)
-		if err != nil {
-			return nil // a value that the scenario rejects only leaves a gap in the curve
-		}
-		own := q
-		own.skipsOverview = !t.couplesShards()
-		o, err := s.evaluate(ctx, own, t)
-		if err == nil && o.strategy != nil {
-			points[i] = []result.LoadPoint{o.point(value)}
-		}
-		return err
-	})
+	var tasks []func(*Allowance) error
+	for i := range n {
+		tasks = append(tasks, func(a *Allowance) error {
+			t, value, err := next(i)
+			if err != nil {
+				return nil // a value that the scenario rejects only leaves a gap in the curve
+			}
+			own := q
+			own.Allowance, own.skipsOverview = a, !t.couplesShards()
+			o, err := s.evaluate(ctx, own, t)
+			if err == nil && o.strategy != nil {
+				points[i] = []result.LoadPoint{o.point(value)}
+			}
+			return unlessUnaffordable(err)
+		})
+	}
+	err := q.Allowance.Share(tasks...)
 	c.Curve = append(c.Curve, slices.Concat(points...)...)
 	sortCurve(c.Curve)
 	return err

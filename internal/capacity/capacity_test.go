@@ -116,9 +116,6 @@ func TestCapacityInterruptedBeforeLoss(t *testing.T) {
 			cancel()
 		}
 	}}}
-	q.Read = func(_ string, set ...string) (*scenario.Scenario, error) {
-		return scenario.Parse("f.toml", []byte(text), scenario.Options{Set: set})
-	}
 	c, err := Search(ctx, parseScenario(t, text), q)
 	if !errors.Is(err, context.Canceled) || c == nil {
 		t.Fatalf("got %+v, %v", c, err)
@@ -130,12 +127,7 @@ func TestCapacityInterruptedBeforeLoss(t *testing.T) {
 
 func TestSmallestCluster(t *testing.T) {
 	tier.Slow(t)
-	read := func(_ string, set ...string) (*scenario.Scenario, error) {
-		return scenario.Parse("f.toml", []byte(oneNode), scenario.Options{
-			Set: append(set, "duration=100ms", "warmup=10ms"),
-		})
-	}
-	s, err := read("baseline", "cluster.primaries=2")
+	s, err := parseScenario(t, oneNode).With("", "duration=100ms", "warmup=10ms", "cluster.primaries=2")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -148,7 +140,6 @@ func TestSmallestCluster(t *testing.T) {
 			Vary: "cluster.primaries",
 			From: 1,
 			To:   6,
-			Read: read,
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -167,9 +158,7 @@ func TestCapacityAfterLoss(t *testing.T) {
 		"4s", "400ms",
 		"get = 1.0", "get = 0.9, set = 0.1", `"k:%d"`, `"{hot}:%d"`).Replace(oneNode) + "[client]\nread_from = \"any\""
 	s := parseScenario(t, text)
-	q := Options{Read: func(name string, set ...string) (*scenario.Scenario, error) {
-		return scenario.Parse("f.toml", []byte(text), scenario.Options{Set: set, Strategies: []string{name}})
-	}}
+	var q Options
 	before, err := Search(context.Background(), s, q)
 	if err != nil {
 		t.Fatal(err)
@@ -180,10 +169,10 @@ func TestCapacityAfterLoss(t *testing.T) {
 		t.Fatal(err)
 	}
 	a, b := after.Strategies[0], before.Strategies[0]
-	if !(b.Factor[0] > 5 && a.Factor[0] > 3.9 && a.Factor[1] < 4.1) || !(a.Outage > 0.2) ||
+	if !(b.Factor[0] > 5 && a.Factor[0] > 3.9 && a.Factor[1] < 4.1) || !(a.Failure.Outage > 0.2) ||
 		!strings.HasPrefix(a.Limit.Node, "replica") {
 		t.Errorf("carries %v times the load, and %v after a loss with an outage of %v s: %+v",
-			b.Factor, a.Factor, a.Outage, a.Limit)
+			b.Factor, a.Factor, a.Failure.Outage, a.Limit)
 	}
 }
 
@@ -191,13 +180,8 @@ func TestCapacityAfterLoss(t *testing.T) {
 // no operation fails and only the memory limit can decide the size.
 func TestClusterIsSizedForItsData(t *testing.T) {
 	for _, test := range [][2]string{{"20000", "2MB"}, {"2000000000", "200GB"}} {
-		read := func(_ string, set ...string) (*scenario.Scenario, error) {
-			return scenario.Parse("f.toml", []byte(oneNode), scenario.Options{
-				Set: append(set, "duration=50ms", "warmup=0s",
-					"seeds=1", "workload.w.value_size=1000", "workload.w.count="+test[0], "node.maxmemory="+test[1]),
-			})
-		}
-		s, err := read("")
+		s, err := parseScenario(t, oneNode).With("", "duration=50ms", "warmup=0s", "seeds=1",
+			"workload.w.value_size=1000", "workload.w.count="+test[0], "node.maxmemory="+test[1])
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -206,7 +190,6 @@ func TestClusterIsSizedForItsData(t *testing.T) {
 			Vary: "cluster.primaries",
 			From: 11,
 			To:   13,
-			Read: read,
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -26,58 +26,34 @@ import (
 // enough for throttling, job queues and bursts, and to measure a node precisely. A search
 // locates its answer with close-ups alone.
 
-// measure judges t within the budget of q's fidelity. The caller must not modify the outcome.
-func (s *Searcher) measure(ctx context.Context, q Query, t trial) (*outcome, error) {
-	t = t.at(q.Fidelity)
-	if t.fits(q.Fidelity) {
+// estimate judges t with short runs. The caller must not modify the outcome.
+func (s *Searcher) estimate(ctx context.Context, q Query, t trial) (*outcome, error) {
+	t = t.at(Estimated)
+	if t.fits() {
 		return s.run(ctx, t)
 	}
-	o, err := s.measureInParts(ctx, q, t)
-	if err != nil || o.strategy == nil || o.strategy.Offered == 0 || t.varies() {
-		return o, err
-	}
-	exact := *o
-	exact.strategy = withExactRates(*o.strategy, t.strategy.Settings.Workloads)
-	return &exact, nil
-}
-
-// withExactRates removes the sampling error from the rates in s, given workloads with steady rates.
-func withExactRates(s result.Strategy, all []scenario.Workload) *result.Strategy {
-	s.Workloads = slices.Clone(s.Workloads)
-	offered := 0.0
-	for _, spec := range all {
-		offered += spec.Rate + spec.ReadRate
-		if w := s.Workload(spec.Name); w != nil && w.Offered > 0 {
-			factor := (spec.Rate + spec.ReadRate) / w.Offered
-			w.Offered = w.Offered * factor
-			w.Throughput = w.Throughput * factor
-			w.Work = w.Work * factor
-		}
-	}
-	factor, m := offered/s.Offered, &s.Throughput
-	s.Offered, m.Mean, m.Low, m.High = offered, m.Mean*factor, m.Low*factor, m.High*factor
-	return &s
+	return s.measureInParts(ctx, q, t)
 }
 
 // measureInParts judges t by a close-up and, unless q or the close-up makes that unnecessary, an overview.
 func (s *Searcher) measureInParts(ctx context.Context, q Query, t trial) (*outcome, error) {
-	sample, err := s.sampleShards(ctx, t, q.Fidelity, shardRequest{})
+	sample, err := s.sampleShards(ctx, t, shardRequest{})
 	if err != nil {
 		return nil, err
 	}
 	var overview *outcome
 	if !q.skipsOverview && sample.weights != nil && !(q.SkipCosts && t.hasCostlyOverview()) {
-		if overview, err = s.overview(ctx, t, q.Fidelity); err != nil {
+		if overview, err = s.overview(ctx, t); err != nil {
 			return nil, err
 		} else if failed := t.failureBetweenShards(*overview); failed != nil {
 			return failed, nil
 		}
-		sample, err = s.sampleShards(ctx, t, q.Fidelity, shardRequest{shards: t.outliers(overview, sample.busiest)})
+		sample, err = s.sampleShards(ctx, t, shardRequest{shards: t.outliers(overview, sample.busiest)})
 		if err != nil {
 			return nil, err
 		}
 	}
-	o, err := s.run(ctx, t.closeUp(sample, q.Fidelity, t.horizon()))
+	o, err := s.run(ctx, t.closeUp(sample, t.horizon()))
 	if err != nil || o.strategy == nil || sample.weights == nil {
 		return o, err
 	}
@@ -128,17 +104,13 @@ func (t *trial) withTotals(s result.Strategy, overview *outcome) *result.Strateg
 	return &s
 }
 
-// overview runs the whole cluster for as long as the budget allows. Unless its latency matters,
-// the smallest budget is enough.
-func (s *Searcher) overview(ctx context.Context, t trial, f Fidelity) (*outcome, error) {
-	if !t.couplesShards() {
-		f = Estimated
-	}
-	t = t.at(f).shortened(t.affordable(budgets[f].overview, 1))
+// overview runs the whole cluster for as long as the budget allows.
+func (s *Searcher) overview(ctx context.Context, t trial) (*outcome, error) {
+	t = t.at(Estimated).shortened(t.affordable(overviewWork, 1))
 	if t.anyWorkload(func(w *scenario.Workload) bool { return w.ConsumerProtocol() != nil }) {
 		// All consumers send their first command at once, which takes longer than the warm-up.
 		const startup = 100 * time.Millisecond
-		t = t.delayed(startup, 0.1*budgets[f].overview/startup.Seconds(), 1)
+		t = t.delayed(startup, 0.1*overviewWork/startup.Seconds(), 1)
 	}
 	return s.run(ctx, t)
 }
@@ -146,7 +118,7 @@ func (s *Searcher) overview(ctx context.Context, t trial, f Fidelity) (*outcome,
 // hasCostlyOverview reports whether even the shortest overview of t is far beyond its budget, and
 // the clients have no limits that only an overview would show.
 func (t *trial) hasCostlyOverview() bool {
-	return t.workRate(1)*t.affordable(0, 1).Seconds() > budgets[Confirmed].overview && !t.hasClientLimits()
+	return t.workRate(1)*t.affordable(0, 1).Seconds() > 7*overviewWork && !t.hasClientLimits()
 }
 
 func (t *trial) hasClientLimits() bool {
@@ -193,24 +165,44 @@ func (s shardSample) budgeted() float64 {
 
 // closeUp returns t with the traffic of the given shards only. It lasts as long as the budget
 // allows, which is longer if that helps to reach the horizon.
-func (t trial) closeUp(sample shardSample, f Fidelity, horizon time.Duration) trial {
-	b := budgets[f]
-	const hopeless = 4
-	horizon = scale(horizon, b.horizon)
-	d := t.affordable(b.closeUp*sample.budgeted(), sample.share)
-	if most := t.affordable(b.most*sample.budgeted(), sample.share); hopeless*most >= horizon || f == Confirmed {
+func (t trial) closeUp(sample shardSample, horizon time.Duration) trial {
+	const hopeless, aim = 4, 0.4
+	horizon = scale(horizon, aim)
+	d := t.affordable(closeUpWork*sample.budgeted(), sample.share)
+	if most := t.affordable(slowWork*sample.budgeted(), sample.share); hopeless*most >= horizon {
 		d = max(d, min(horizon, most))
 	}
-	whole := d >= t.strategy.Settings.Duration
+	written := t.strategy.Settings
+	whole := d >= written.Duration
 	t = t.shortened(d)
 	s := &t.strategy.Settings
 	s.Sampling.ShardWeights = sample.weights
-	for i := 0; i < len(s.Workloads) && !whole; i++ {
-		if w := &s.Workloads[i]; !w.Every.IsZero() { // Measure whole periods, each starting with its burst.
-			w.From, s.Duration = new(s.Warmup), cmp.Or(s.Duration.Truncate(w.Every.Mean()), s.Duration)
-		}
+	if !whole {
+		t.skipToFirstBurst(written)
 	}
 	return t
+}
+
+// skipToFirstBurst moves all bursts of t, a shortened run, by the same time, so that it starts with the first
+// one that the scenario as written measures. It then measures whole periods.
+func (t *trial) skipToFirstBurst(written scenario.Settings) {
+	s := &t.strategy.Settings
+	next := map[*scenario.Workload]time.Duration{}
+	first := written.Warmup + written.Duration
+	for i := range s.Workloads {
+		if w := &s.Workloads[i]; w.Every.Mean() > 0 {
+			at := *cmp.Or(w.From, new(w.Every.Mean()))
+			at += max(0, written.Warmup-at+w.Every.Mean()-1).Truncate(w.Every.Mean())
+			next[w], first = at, min(first, at)
+			s.Duration = cmp.Or(s.Duration.Truncate(w.Every.Mean()), s.Duration)
+		}
+	}
+	for w, at := range next {
+		if first < written.Warmup+written.Duration {
+			at -= first
+		}
+		w.From = new(s.Warmup + at)
+	}
 }
 
 // A shardRequest says which shards a close-up must have, apart from those that it always has.
@@ -221,9 +213,9 @@ type shardRequest struct {
 }
 
 // sampleShards chooses the shards for a close-up: the busiest, the home of each concentrated
-// workload, and typical ones for the rest. For an estimate, the busiest is typical too if the load is even.
-func (s *Searcher) sampleShards(ctx context.Context, t trial, f Fidelity, required shardRequest) (shardSample, error) {
-	const maxZones, maxShare = 3, 0.7
+// workload, and typical ones for the rest. The busiest is typical too if the load is even.
+func (s *Searcher) sampleShards(ctx context.Context, t trial, required shardRequest) (shardSample, error) {
+	const maxZones, maxShare, nearlyEven = 3, 0.7, 1.08
 	all, c := shardSample{share: 1}, &t.strategy.Settings.Cluster
 	if !t.canSampleShards() {
 		return all, nil
@@ -239,7 +231,7 @@ func (s *Searcher) sampleShards(ctx context.Context, t trial, f Fidelity, requir
 	topology := c.Topology()
 	work, total := workByShard(slotWork, topology.Table(), c.Primaries)
 	sample := shardSample{weights: make([]int, c.Primaries), busiest: slices.Index(work, slices.Max(work))}
-	if required.busiest || float64(work[sample.busiest])*float64(c.Primaries) > budgets[f].even*float64(total) {
+	if required.busiest || float64(work[sample.busiest])*float64(c.Primaries) > nearlyEven*float64(total) {
 		homes = append(homes, sample.busiest)
 	}
 	for _, shard := range slices.Concat(required.shards, homes) {
@@ -343,47 +335,43 @@ func (s *Searcher) homeShards(t trial) (homes []int, err error) {
 	return homes, nil
 }
 
+const (
+	constantSnapshots = "1 1"                   // a value of node.save
+	untilForked       = 2500 * time.Millisecond // a save rule counts whole seconds
+)
+
 // measureSnapshot judges t, without its headroom, while every node writes a snapshot. The pause
 // for the fork falls before the measurement, because it is rare in reality.
-func (s *Searcher) measureSnapshot(ctx context.Context, t trial, f Fidelity) (*outcome, error) {
+func (s *Searcher) measureSnapshot(ctx context.Context, t trial) (*outcome, error) {
 	const (
-		untilForked = 2500 * time.Millisecond // a save rule counts whole seconds
-		thinWork    = 5000                    // per second; enough for every node to get a write
-		periods     = 10
+		thinWork = 5000 // per second; enough for every node to get a write
+		periods  = 10
 	)
-	t.limits = limitsOf(t.scenario, &t.strategy)
-	t.observed = nil
-	t.seeds = 1
-	t, _, err := s.later(ctx, t, f, untilForked, thinWork, max(t.horizon(), periods*t.strategy.Settings.Node.CPUPeriod),
+	t = t.withoutHeadroom()
+	t, _, err := s.later(ctx, t, untilForked, thinWork, max(t.horizon(), periods*t.strategy.Settings.Node.CPUPeriod),
 		shardRequest{})
 	if err != nil {
 		return nil, err
 	}
-	t.strategy.Settings.Node.Save = "1 1"
-	o, err := s.run(ctx, t)
-	if err != nil {
-		return nil, err
-	}
-	during := *o
-	during.duringSnapshot = true
-	return &during, nil
+	t.strategy.Settings.Node.Save = constantSnapshots
+	return s.run(ctx, t)
 }
 
 // later returns a close-up of t that is measured only after the given delay, along with its
 // shards. Until then, the load is thinned to the given work per second.
 func (s *Searcher) later(
-	ctx context.Context, t trial, f Fidelity, delay time.Duration, thinWork float64, horizon time.Duration,
+	ctx context.Context, t trial, delay time.Duration, thinWork float64, horizon time.Duration,
 	required shardRequest,
 ) (_ trial, sample shardSample, err error) {
 
-	t, sample = t.at(f), shardSample{share: 1}
-	if f == Exact || t.isTimed() {
+	t, sample = t.at(Estimated), shardSample{share: 1}
+	if t.isTimed() {
 		return t.delayed(delay, math.Inf(1), 1), sample, nil
 	}
-	if !t.fits(Estimated) {
-		sample, err = s.sampleShards(ctx, t, f, required)
+	if !t.fits() {
+		sample, err = s.sampleShards(ctx, t, required)
 	}
-	return t.closeUp(sample, f, horizon).delayed(delay, thinWork, sample.share), sample, err
+	return t.closeUp(sample, horizon).delayed(delay, thinWork, sample.share), sample, err
 }
 
 // measureSlots returns the CPU time that each slot's commands take, in arbitrary units, or nil
@@ -397,7 +385,7 @@ func (s *Searcher) measureSlots(ctx context.Context, t trial) ([]int64, error) {
 	own, reference := &t.strategy.Settings, schema.Default[scenario.Settings]()
 	reference.Duration = own.Duration
 	reference.Warmup = own.Warmup
-	reference.Workloads = t.unscaled
+	reference.Workloads = slices.Clone(t.unscaled)
 	reference.Origin = own.Origin
 	reference.Cluster.Version = own.Cluster.Version
 	reference.Cluster.Primaries = primaries
@@ -409,7 +397,7 @@ func (s *Searcher) measureSlots(ctx context.Context, t trial) ([]int64, error) {
 		reference.Cluster.Primaries = own.Cluster.Primaries
 	}
 	t = trial{scenario: t.scenario, strategy: scenario.Strategy{Settings: reference}, load: 1, seeds: 1}
-	t = t.at(Confirmed)
+	t.strategy.Settings.SampleAbove(4 * t.maxKeys())
 	t = t.shortened(t.affordable(min(max(seconds*t.workRate(1), least), most), 1))
 	key := t.key()
 	s.mu.Lock()

@@ -1,8 +1,10 @@
 package capacity
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -10,43 +12,38 @@ import (
 
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
+	"hotslot/internal/threshold"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/fault"
 	"hotslot/sim/slots"
 )
 
-// Common values of [Query.Kill].
-const (
-	BusiestPrimary = "busiest primary"
-	FirstZone      = "zone 0" // no zone has more primaries, unless cluster.placement moves them
-)
+// BusiestPrimary is a common value of [Query.Kill].
+const BusiestPrimary = "busiest primary"
 
 const (
-	// failureAt is the time of the failure since the start of the run.
+	// failureAt is the time of the failure in a short run, since its start.
 	failureAt = 2 * time.Second
 	// maxElectionTime bounds the duration of an election that succeeds on the first attempt,
 	// including the delay before it.
 	maxElectionTime = 2 * time.Second
-	// stallTime is the latency above which a request counts as held up by the failure.
-	stallTime = time.Second
 	// poolFillTime is how long clients get to open their connections and to work off the
 	// backlog that this causes.
 	poolFillTime = 250 * time.Millisecond
 )
 
 // CheckFailure reports what happens at q.Load when the nodes in q.Kill fail for good.
-// Processes are killed, whereas machines and zones go silent.
+// Processes are killed, whereas machines and zones go silent. A load with steps or a ramp is
+// held at its peak.
 //
 // The cluster survives if it serves every slot and meets its limits again after the
 // failover, and no closed-loop worker is left waiting for a reply. It first gets two node
-// timeouts and an election to do so. If it misses a limit then, it gets four more node
-// timeouts, which is how long a replica waits to repeat an election. A single pause after the
-// failover, such as a fork for a full sync, therefore does not count against it.
+// timeouts and an election to do so, or longer if consumers have a backlog to clear. If it is still
+// recovering then, it gets four more node timeouts, which is how long a replica waits to repeat an election.
 //
-// A failover takes tens of seconds, which is too long to simulate at a production rate. Unless
-// q is [Exact], the run is therefore a close-up whose load is thinned until the limits are
-// checked. It understates the backlog that clients build up during the outage.
+// An estimate is a close-up whose load is thinned until the limits are checked. It misses the backlog
+// that builds up during the outage, and gives only a verdict.
 func (s *Searcher) CheckFailure(ctx context.Context, q Query) (*result.Failure, error) {
 	if q.Kill == "" {
 		return nil, errors.New("no nodes to kill")
@@ -58,6 +55,9 @@ func (s *Searcher) CheckFailure(ctx context.Context, q Query) (*result.Failure, 
 	if err != nil {
 		return nil, err
 	}
+	if !q.Allowance.covers(t.plainFailure(q.Kill, t.recoveryTimes()[0])) {
+		q.Fidelity = Estimated
+	}
 	o, err := s.measureFailure(ctx, q, t)
 	if err != nil {
 		return nil, err
@@ -65,7 +65,45 @@ func (s *Searcher) CheckFailure(ctx context.Context, q Query) (*result.Failure, 
 	return o.failure, nil
 }
 
-const failureEvent = "injected-failure"
+// ZonesByRisk returns the values of [Query.Kill] for all zones of the cluster, starting with the one
+// whose loss is likely to be the worst. That is the zone with the most concentrated workloads, such as
+// job queues, or else with the most commands on its primaries. The nodes are those of a [Check] of q.
+func (s *Searcher) ZonesByRisk(q Query, nodes []result.Node) (kills []string, err error) {
+	t, err := s.newTrial(q)
+	if err != nil {
+		return nil, err
+	}
+	homes, err := s.homeShards(t.at(Estimated))
+	c := &t.strategy.Settings.Cluster
+	zones := max(1, c.Zones)
+	workloads, commands := map[string]int{}, map[string]float64{}
+	zoneOf := func(shard int) string { return fmt.Sprint("zone ", shard%zones) }
+	for _, shard := range homes {
+		workloads[zoneOf(shard)]++
+	}
+	for shard := range min(c.Primaries, len(nodes)) {
+		commands[zoneOf(shard)] += nodes[shard].Commands
+	}
+	for zone := range min(zones, c.Primaries+c.Replicas.Max()) { // Further zones are empty.
+		kills = append(kills, zoneOf(zone))
+	}
+	slices.SortStableFunc(kills, func(a, b string) int {
+		return cmp.Or(cmp.Compare(workloads[b], workloads[a]), cmp.Compare(commands[b], commands[a]))
+	})
+	return kills, err
+}
+
+// CanAffordFailures reports whether q's allowance covers the plain runs of n failures.
+func (s *Searcher) CanAffordFailures(q Query, n int) bool {
+	t, err := s.newTrial(q)
+	if err != nil {
+		return false
+	}
+	run := t.plainFailure(BusiestPrimary, t.recoveryTimes()[0])
+	return q.Allowance == nil || float64(n)*run.operations <= q.Allowance.left
+}
+
+const failureEvent = "failure"
 
 // failureAction returns the action that makes the selected nodes fail.
 func failureAction(nodes string) fault.Do {
@@ -75,42 +113,118 @@ func failureAction(nodes string) fault.Do {
 	return fault.DoKill
 }
 
+// failureOverride returns the override that makes the selected nodes fail at the given time.
+func failureOverride(nodes string, at time.Duration) string {
+	return quote.TOMLf(`event.`+failureEvent+`={ at = %q, do = %q, node = %q }`, at,
+		string(failureAction(nodes)), nodes)
+}
+
 // checkKill returns an error if q.Kill selects nodes that the cluster does not have.
 func (s *Searcher) checkKill(q Query, extra ...string) error {
 	if q.Kill == "" {
 		return nil
 	}
-	event := quote.TOMLf(`event.`+failureEvent+`={ at = "0s", do = %q, node = %q }`,
-		string(failureAction(q.Kill)), q.Kill)
-	_, err := s.newTrial(q, append(extra, event)...)
+	_, err := s.newTrial(q, append(extra, failureOverride(q.Kill, 0))...)
 	return err
 }
 
-// unansweredLimit applies to a closed loop after a failure, because a worker whose request
-// hangs never sends another.
-var unansweredLimit = upperBound("unanswered", "==", 0, "0")
+// The implicit limits after a failure.
+var (
+	// In a closed loop, a worker whose request hangs never sends another.
+	unansweredLimit = upperBound("unanswered", "==", 0, "0")
+	// A request that takes longer than this is still held up by the failure.
+	stallLimit = upperBound("p99", "<", 1e6, "1s")
+)
 
-// measureFailure judges t, without its headroom, after the nodes in q.Kill have failed.
-func (s *Searcher) measureFailure(ctx context.Context, q Query, t trial) (o *outcome, err error) {
-	t.limits, t.observed = withDefaults(limitsOf(t.scenario, &t.strategy), errorLimit), nil
+// afterFailure returns t with the limits that it must meet after a failure.
+func (t trial) afterFailure() trial {
+	t.limits = withDefaults(limitsOf(t.scenario, &t.strategy), errorLimit)
+	if !slices.ContainsFunc(t.limits, func(l threshold.Threshold) bool { return l.Caps("p99") }) {
+		t.limits = append(t.limits, stallLimit)
+	}
 	if t.hasWorkers() {
 		t.limits = withDefaults(t.limits, unansweredLimit)
 	}
+	return t
+}
+
+// recoveryTimes returns how long after a failure the limits are checked, at first and for the last time.
+func (t *trial) recoveryTimes() [2]time.Duration {
 	longest := t.strategy.Settings.Longest()
 	timeout, _ := longest.FailureTimeout()
 	first := 2*timeout + maxElectionTime
-	for _, wait := range []time.Duration{first, first + 4*timeout + maxElectionTime} {
-		failing, err := s.withFailure(ctx, q, t, wait)
-		if err == nil {
-			o, err = s.run(ctx, failing)
+	last := first + 4*timeout + maxElectionTime
+	// Consumers clear the backlog of an outage only in their spare time.
+	outage := 3*timeout/2 + maxElectionTime
+	spare := max(1-t.consumerLoad(""), outage.Seconds()/last.Seconds())
+	return [2]time.Duration{max(first, scale(outage, 1/spare).Round(time.Second)), last}
+}
+
+// measureFailure judges t, without its headroom, after the nodes in q.Kill have failed. If q is Confirmed, its
+// allowance must cover the first plain run.
+func (s *Searcher) measureFailure(ctx context.Context, q Query, t trial) (o *outcome, err error) {
+	for _, wait := range t.recoveryTimes() {
+		plain := t.plainFailure(q.Kill, wait)
+		switch {
+		case q.Fidelity == Estimated:
+			o, err = s.estimateFailure(ctx, q, t.afterFailure(), wait)
+		case q.Allowance.covers(plain):
+			o, err = s.runPlainFailure(ctx, q, plain)
+		default: // With more time, the cluster might yet have recovered.
+			o.failure.Confirmed = false
+			return o, nil
 		}
 		if err != nil {
 			return nil, err
 		}
-		o = failing.summarizeFailure(*o, q.Kill)
-		if o.passed() || o.strategy == nil {
+		f := o.failure
+		f.Survives = o.passed()
+		if !f.Survives {
+			f.Limit = o.limit()
+			isTooSlow := o.strategy != nil && !o.failsAtAnyLoad() && !o.requestsFail()
+			f.LacksCapacity = f.LacksCapacity || isTooSlow && o.failedLimit.Quantity.Topic != result.AboutQueues
+		}
+		if f.Confirmed && !f.Survives { // An estimate leaves the question open.
+			plain.PlainRun = o.missed(plain.PlainRun)
+		}
+		o.runs, f.Run = []result.PlainRun{plain.PlainRun}, plain.PlainRun
+		if f.Survives || o.strategy == nil {
 			break
 		}
+		if f.Confirmed && o.overloaded() && f.CPU > busy { // More time would not help.
+			break
+		}
+	}
+	return o, nil
+}
+
+// requestsFail reports whether the trial failed because of errors or of requests without a reply.
+func (o *outcome) requestsFail() bool {
+	return o.failedLimit.Caps(errorLimit.Quantity.Metric) || o.failedLimit.Caps(unansweredLimit.Quantity.Metric)
+}
+
+// busy is the utilization above which the nodes that remain after a failure may be too few.
+const busy = 0.8
+
+// estimateFailure judges t in a short run that starts measuring the given time after the failure.
+func (s *Searcher) estimateFailure(ctx context.Context, q Query, t trial, wait time.Duration) (*outcome, error) {
+	failing, err := s.withFailure(ctx, q, t, wait)
+	if err != nil {
+		return nil, err
+	}
+	shared, err := s.run(ctx, failing)
+	if err != nil {
+		return nil, err
+	}
+	o := new(*shared)
+	o.failure = &result.Failure{Nodes: q.Kill, Limit: result.CapacityLimit{Slot: -1}, After: o.strategy}
+	if o.strategy == nil {
+		return o, nil
+	}
+	use := maxUtilization(o.strategy)
+	o.failure.LacksCapacity = use > busy
+	if len(o.strategy.Uncovered) > 0 && o.passed() || o.overloaded() && use < nearlySaturated {
+		o.blame(errorLimit) // Requests that hang only look like overload.
 	}
 	return o, nil
 }
@@ -123,11 +237,11 @@ func (s *Searcher) withFailure(ctx context.Context, q Query, t trial, wait time.
 	healthy := &t.strategy.Settings
 	thinWork := min(max(float64(perProcess*healthy.Client.Processes), least), most) / wait.Seconds()
 	nodes, _ := scenario.ParseSelector(q.Kill) // validated by checkKill
-	failing, sample, err := s.later(ctx, t, q.Fidelity, failureAt+wait, thinWork, max(t.horizon(), poolFillTime),
+	failing, sample, err := s.later(ctx, t, failureAt+wait, thinWork, max(t.horizon(), poolFillTime),
 		shardsOf(nodes, healthy))
 	c := &failing.strategy.Settings
 	canShrink := nodes.Kind == fault.AtBusiest || nodes.Kind == fault.AtZone
-	if canShrink && sample.weights == nil && q.Fidelity != Exact && !t.isTimed() {
+	if canShrink && sample.weights == nil && !t.isTimed() {
 		failing.shrink()
 	} else if canShrink && sample.weights != nil {
 		renumbered := dropIdleShards(c)
@@ -173,7 +287,7 @@ func (t *trial) shrink() {
 		*s = s.ScaleLoad(float64(n) / float64(full))
 		s.Sampling.Thinning = (s.Sampling.Thinning*n + full - 1) / full
 		s.Node.Maxmemory *= int64(full/n + 2)
-		s.Cluster.Primaries, t.shrunkBy = n, float64(full)/float64(n)
+		s.Cluster.Primaries = n
 	}
 }
 
@@ -241,76 +355,4 @@ func shardsOf(nodes fault.Selector, s *scenario.Settings) (required shardRequest
 		}
 	}
 	return required
-}
-
-// summarizeFailure returns the outcome of t, which withFailure has built, with the course of the
-// failover. The outcome no longer passes if requests were still failing at the end of the wait.
-func (t *trial) summarizeFailure(o outcome, nodes string) *outcome {
-	sampling := &t.strategy.Settings.Sampling
-	f := &result.Failure{
-		Nodes:    nodes,
-		Limit:    result.CapacityLimit{Slot: -1},
-		At:       failureAt.Seconds(),
-		Thinning: sampling.Thinning,
-		Observed: (sampling.ThinUntil - failureAt).Seconds(),
-		After:    o.strategy,
-		Shards:   t.strategy.Settings.Cluster.Primaries,
-	}
-	s := o.strategy
-	o.failure = f
-	if s == nil {
-		return &o
-	}
-	f.CPU, f.P99, f.LostWrites = busiestNode(s).Utilization, result.Number(s.Latency.P99.Mean), s.Cost.LostWrites
-	f.Bucket, f.Outage = s.Series.Bucket, s.Control.LongestOutage()/1e6
-
-	maxErrors := float64(errorLimit.Low)
-	for _, l := range t.limits {
-		if l.Caps(errorLimit.Quantity.Metric) {
-			maxErrors = max(maxErrors, float64(l.Low))
-		}
-	}
-	var lateErrors, lateTotal float64 // in the last second of the wait
-	recovered, n := f.At+f.Outage, float64(f.Thinning)
-	whole, affected := max(1, t.shrunkBy), 1.0
-	if failureAction(nodes) == fault.DoCrashHost { // A zone is the same fraction of the cluster at any size.
-		affected = whole
-	}
-	f.LostWrites *= affected
-	for i, errors := range s.Series.Errors {
-		served, end := s.Series.Throughput[i], float64(float64(i+1)*f.Bucket)
-		if end > f.At+f.Observed {
-			break
-		}
-		failed := float64(errors * n * affected)
-		f.Throughput = append(f.Throughput, max(0, float64((served+errors)*n*whole)-failed))
-		f.Errors = append(f.Errors, failed)
-		if end <= f.At {
-			continue
-		}
-		f.FailedRequests += float64(failed * f.Bucket)
-		if errors > maxErrors*(errors+served) || s.Series.P99[i] > float64(stallTime.Microseconds()) {
-			recovered = max(recovered, end)
-		}
-		if end > f.At+f.Observed-1 {
-			lateErrors, lateTotal = lateErrors+errors, lateTotal+errors+served
-		}
-	}
-	workersHang := t.hasWorkers() && s.Errors.Kinds[result.Unanswered] > 0
-	f.Recovers = len(s.Uncovered) == 0 && s.Errors.Rate < maxErrors && lateErrors <= maxErrors*lateTotal &&
-		!workersHang &&
-		!s.Diagnosis.Has(result.Overloaded) && s.Latency.P99.Mean < float64(stallTime.Microseconds())
-	if f.Recovers {
-		f.Recovery = recovered - f.At
-	} else if o.passed() || o.overloaded() && maxUtilization(s) < nearlySaturated {
-		// Requests that hang only look like overload.
-		o.verdict = result.Fail
-		o.failedLimit = errorLimit.Condition
-		o.measured = nil
-	}
-	f.Survives = o.passed()
-	if !f.Survives {
-		f.Limit = o.limit()
-	}
-	return &o
 }

@@ -17,19 +17,19 @@ client   = { refresh_interval = "200ms" }
 workload.w = { kind = "keys", keys = "k:%d", count = 10_000, rate = "90k/s", mix = { get = 0.8, set = 0.2 } }
 `
 
-// Failed requests refer to the real rate. Requests to a silent host never get
+// Requests to a silent host never get
 // a reply, which must not count against the cluster once it has recovered.
-func TestCheckFailureScalesBack(t *testing.T) {
+func TestCheckFailureCountsRequests(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	f, err := newSearcher(threeZones).CheckFailure(t.Context(), Query{Kill: FirstZone})
+	f, err := newSearcher(threeZones).CheckFailure(t.Context(), Query{Kill: "zone 0"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	near := func(got, want, tolerance float64) bool { return math.Abs(got/want-1) <= tolerance }
-	if !f.Survives || !f.Recovers || f.Thinning < 2 || f.Outage < 5 || f.Recovery < f.Outage || !near(f.CPU, 0.3, 0.1) {
-		t.Errorf("got survives %v after %v s at %.2f CPU, thinned %vx, want a recovery after the node timeout at 0.3",
-			f.Survives, f.Recovery, f.CPU, f.Thinning)
+	if !f.Survives || !f.Recovers || !f.Confirmed || f.Outage < 5 || f.Recovery < f.Outage || !near(f.CPU, 0.3, 0.1) {
+		t.Errorf("got survives %v after %v s at %.2f CPU, confirmed %v, want a recovery after the node timeout at 0.3",
+			f.Survives, f.Recovery, f.CPU, f.Confirmed)
 	}
 	if want := 30_000 * f.Recovery; !near(f.FailedRequests, want, 0.15) {
 		t.Errorf("FailedRequests = %.0f, want about %.0f", f.FailedRequests, want)
@@ -45,7 +45,7 @@ func TestCheckFailureWithoutRecovery(t *testing.T) {
 			Set:  []string{"cluster.replicas=0", "cluster.node_timeout=1s"},
 			Load: 0.1,
 		},
-		"no majority": {Kill: FirstZone, Set: []string{"cluster.primaries=4", "cluster.node_timeout=1s"}, Load: 0.1},
+		"no majority": {Kill: "zone 0", Set: []string{"cluster.primaries=4", "cluster.node_timeout=1s"}, Load: 0.1},
 		"too little capacity": {
 			Kill: BusiestPrimary,
 			Set: []string{"client.read_from=any", "cluster.node_timeout=1s", `workload.w.keys="{a}%d"`,
@@ -86,8 +86,8 @@ workload.w = { kind = "keys", keys = "k:%d", count = 100, workers = 4, think_tim
 	}{
 		{"failover", BusiestPrimary, "cluster.replicas=1", true},
 		{"no replica", BusiestPrimary, "cluster.replicas=0", false},
-		{"workers hang", FirstZone, "client.timeout=0s", false},
-		{"workers time out", FirstZone, "client.timeout=100ms", true},
+		{"workers hang", "zone 0", "client.timeout=0s", false},
+		{"workers time out", "zone 0", "client.timeout=100ms", true},
 	} {
 		c, err := newSearcher(closedLoop).
 			Size(t.Context(), Query{Kill: test.kill, Set: []string{test.set}}, Range{Primaries, 3, 3})
@@ -108,9 +108,9 @@ func TestCheckFailureHonorsErrorSLO(t *testing.T) {
 	q := Query{
 		Kill: BusiestPrimary,
 		Load: 0.1,
-		Set:  []string{"client.split=none", "cluster.node_timeout=1s", "capacity.slo=errors.rate < 5%"},
+		Set:  []string{"client.split=none", "cluster.node_timeout=1s"},
 	}
-	f, err := newSearcher(lossy).CheckFailure(t.Context(), q)
+	f, err := newSearcher(lossy, "capacity.slo=errors.rate < 5%").CheckFailure(t.Context(), q)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -120,23 +120,78 @@ func TestCheckFailureHonorsErrorSLO(t *testing.T) {
 	}
 }
 
-// The cost of a run does not follow the size of the cluster, but its totals do.
+// A failure that is too large for its allowance gets an estimate, which has a verdict but no numbers.
 func TestCheckFailureOfLargeCluster(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
 	q := Query{
-		Kill:     BusiestPrimary,
-		Load:     30,
-		Set:      []string{"cluster.primaries=90", "cluster.node_timeout=2s"},
-		Fidelity: Estimated,
+		Kill:      BusiestPrimary,
+		Load:      30,
+		Set:       []string{"cluster.primaries=90", "cluster.node_timeout=2s"},
+		Allowance: NewAllowance(1e6),
 	}
 	f, err := newSearcher(threeZones).CheckFailure(t.Context(), q)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := 30_000 * f.Recovery; !f.Survives || f.Shards >= 90 || math.Abs(f.FailedRequests/want-1) > 0.25 ||
-		math.Abs(f.After.Throughput.Mean/2.7e6-1) > 0.1 {
-		t.Errorf("got survives %v with %d shards, %.0f failed requests and then %.0f ops/s; want about %.0f and 2.7M",
-			f.Survives, f.Shards, f.FailedRequests, f.After.Throughput.Mean, want)
+	if !f.Survives || f.Confirmed || f.FailedRequests != 0 || f.Recovery != 0 || f.Run.Thresholds == nil {
+		t.Errorf("got %+v, want an estimate that the cluster survives, and the run that would confirm it", f)
+	}
+	if n := len(f.After.Nodes); n > maxGossipingNodes {
+		t.Errorf("the estimate simulates %d nodes, want at most %d", n, maxGossipingNodes)
+	}
+}
+
+// Consumers with little time to spare are still behind long after the failover, but only if their queue
+// was in the zone. Producers retry, so that the jobs of the outage arrive late instead of being lost.
+func TestCheckFailureFindsBacklog(t *testing.T) {
+	t.Parallel()
+	s := newSearcher(`
+cluster  = { primaries = 3, replicas = 1, zones = 3, node_timeout = "2s", require_full_coverage = false }
+client   = { refresh_interval = "200ms", timeout = "1s", retries = 20, retry_on = ["TIMEOUT", "CONNECTION"] }
+capacity = { slo = "queue.wait.p99 < 500ms" }
+workload.w    = { kind = "keys", keys = "k:%d", count = 1000, rate = "500/s", mix = { get = 1 } }
+workload.jobs = { preset = "sidekiq", rate = "380/s", consumers = 40, processing_time = "100ms" }
+`)
+	healthy, err := s.Check(t.Context(), Query{})
+	if err != nil || !healthy.Passed {
+		t.Fatalf("got %+v, %v; want a healthy cluster", healthy, err)
+	}
+	zones, err := s.ZonesByRisk(Query{}, healthy.Nodes)
+	if err != nil || len(zones) != 3 {
+		t.Fatalf("ZonesByRisk = %q, %v; want three zones", zones, err)
+	}
+	for i, zone := range zones {
+		f, err := s.CheckFailure(t.Context(), Query{Kill: zone})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if hasQueue := i == 0; f.Survives == hasQueue || (len(f.Backlogs) > 0) != hasQueue {
+			t.Fatalf("%s: got survives %v (%s) with backlogs %+v", zone, f.Survives, f.Limit.SLO.Expr, f.Backlogs)
+		}
+		for _, b := range f.Backlogs {
+			// The consumers have 20 jobs per second to spare.
+			if want := b.Jobs / 20; b.JobsLeft == 0 || b.Seconds < want/2 || b.Seconds > 2*want {
+				t.Errorf("got %+v, want it to clear in about %.0f s", b, want)
+			}
+		}
+	}
+}
+
+// A consumer that is blocked on a silent host never notices, unless it has a timeout of its own.
+func TestCheckFailureWithStuckConsumers(t *testing.T) {
+	t.Parallel()
+	s := newSearcher(`
+cluster = { primaries = 3, replicas = 1, zones = 3, node_timeout = "1s" }
+client  = { timeout = "2s" }
+workload.w    = { kind = "keys", keys = "k:%d", count = 1000, rate = "600/s", mix = { get = 1 } }
+workload.jobs = { kind = "queue", keys = ["jobs"], rate = "39/s", consumers = 28, processing_time = "500ms" }
+`)
+	f, err := s.CheckFailure(t.Context(), Query{Kill: "zone 1"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if f.Survives || f.Recovers || !math.IsInf(f.BacklogTime(), 1) {
+		t.Errorf("got survives %v with backlogs %+v, want one that keeps growing", f.Survives, f.Backlogs)
 	}
 }

@@ -9,61 +9,58 @@ import (
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
+	"hotslot/result"
 )
 
 // newSearcher returns a Searcher for a scenario's text.
-func newSearcher(text string) *Searcher {
-	return NewSearcher(func(_ string, set ...string) (*scenario.Scenario, error) {
-		return scenario.Parse("f.toml", []byte(text), scenario.Options{Set: set})
-	}, experiment.Options{})
+func newSearcher(text string, set ...string) *Searcher {
+	s, err := scenario.Parse("f.toml", []byte(text), scenario.Options{Set: set})
+	if err != nil {
+		panic(err)
+	}
+	return NewSearcher(s, experiment.Options{})
 }
 
-// The shortcuts change the maximum throughput by at most 5%, and never change whether a
-// cluster survives a failure.
-func TestFastSearchAgreesWithExact(t *testing.T) {
+// With a steady load, an estimate of the maximum throughput is within 5% of what plain runs show, and the
+// two agree on whether a cluster survives a failure.
+func TestEstimateAgreesWithPlainRuns(t *testing.T) {
 	tier.Slow(t)
 	for i := range 4 {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewPCG(uint64(i), 1))
 			s := newSearcher(randomScenario(r))
-			var loads [Exact + 1]float64
-			for _, f := range []Fidelity{Estimated, Confirmed, Exact} {
-				// Starting from the previous answer saves time, and the runs still decide.
-				c, err := s.MaxThroughput(t.Context(), Query{Fidelity: f, Load: loads[Confirmed]})
+			found := map[Fidelity]*result.StrategyCapacity{}
+			for _, f := range []Fidelity{Estimated, Confirmed} {
+				c, err := s.MaxThroughput(t.Context(), Query{Fidelity: f})
 				if err != nil {
 					t.Fatal(err)
 				}
-				loads[f] = float64(c.Factor[0])
+				found[f] = c
 			}
-			off := func(f Fidelity) float64 { return 100 * (loads[f]/loads[Exact] - 1) }
-			t.Logf("maximum load %.4g: confirmed %+.1f%%, estimated %+.1f%%",
-				loads[Exact], off(Confirmed), off(Estimated))
-			if !(math.Abs(off(Confirmed)) <= 5 && math.Abs(off(Estimated)) <= 5) {
-				t.Errorf("maximum load is %v, estimated as %v, want %v within 5%%",
-					loads[Confirmed], loads[Estimated], loads[Exact])
+			plain, estimate := float64(found[Confirmed].Factor[0]), float64(found[Estimated].Factor[0])
+			if found[Confirmed].Certainty != result.Confirmed || !(math.Abs(estimate/plain-1) <= 0.05) {
+				t.Errorf("the maximum load is %v (%s), estimated as %v; want both within 5%%",
+					plain, found[Confirmed].Certainty, estimate)
 			}
 
 			q := Query{
-				Load: roundFactor(loads[Exact] * (0.4 + 0.5*r.Float64())),
-				Kill: []string{BusiestPrimary, FirstZone}[r.IntN(2)],
+				Load:     roundFactor(plain * (0.4 + 0.5*r.Float64())),
+				Kill:     []string{BusiestPrimary, "zone 0"}[r.IntN(2)],
+				Fidelity: Estimated,
 			}
-			fast, err := s.CheckFailure(t.Context(), q)
+			short, err := s.CheckFailure(t.Context(), q)
 			if err != nil {
 				t.Fatal(err)
 			}
-			q.Fidelity = Exact
-			exact, err := s.CheckFailure(t.Context(), q)
+			q.Fidelity = Confirmed
+			full, err := s.CheckFailure(t.Context(), q)
 			if err != nil {
 				t.Fatal(err)
 			}
-			t.Logf("%s, thinned %vx: survives %v/%v, recovery %.1f/%.1f s, failed %.0f/%.0f, lost %.0f/%.0f, "+
-				"CPU %.2f/%.2f (fast/exact)",
-				q.Kill, fast.Thinning, fast.Survives, exact.Survives, fast.Recovery, exact.Recovery,
-				fast.FailedRequests, exact.FailedRequests, fast.LostWrites, exact.LostWrites, fast.CPU, exact.CPU)
-			if fast.Survives != exact.Survives {
+			if short.Survives != full.Survives {
 				t.Errorf("Survives = %v (%s), want %v (%s)",
-					fast.Survives, fast.Limit.SLO.Expr, exact.Survives, exact.Limit.SLO.Expr)
+					short.Survives, short.Limit.SLO.Expr, full.Survives, full.Limit.SLO.Expr)
 			}
 		})
 	}
@@ -133,8 +130,8 @@ workload.jobs = { preset = "sidekiq", rate = "500/s", shards = 16, consumers = 1
 		t.Errorf("got a maximum load of %v, %v; the consumers can take 2 times the jobs", c.Factor, err)
 	}
 	var transfer []float64
-	for _, f := range []Fidelity{Estimated, Exact} {
-		check, err := s.Check(t.Context(), Query{Fidelity: f, Set: []string{"seeds=1"}})
+	for _, f := range []Fidelity{Estimated, Confirmed} {
+		check, err := s.Check(t.Context(), Query{Fidelity: f})
 		if err != nil {
 			t.Fatal(err)
 		}

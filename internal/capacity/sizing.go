@@ -41,15 +41,23 @@ func (s *Searcher) Size(ctx context.Context, q Query, r Range) (*result.Strategy
 	if err != nil {
 		return nil, err
 	}
-	b, err := z.search(ctx, t)
+	b, err := z.estimate(ctx, t)
 	if err != nil {
-		return partial(ctx, capacityOf(t, b), err)
+		return partial(ctx, capacityOf(t, new(bracket), result.Bounded), err)
 	}
-	if b.idle() && len(t.strategy.Settings.Workloads) > 0 {
+	certainty := result.ShortRuns
+	if q.Fidelity == Confirmed {
+		var plain *bracket
+		plain, certainty, err = z.confirm(ctx)
+		if certainty != result.ShortRuns {
+			b = plain
+		}
+	}
+	if err == nil && b.idle() && len(t.strategy.Settings.Workloads) > 0 {
 		return nil, fmt.Errorf("strategy %s: %w", t.strategy.Name, ErrNoOperations)
 	}
-	c := capacityOf(t, b)
-	if q.Curve {
+	c := capacityOf(t, b, certainty)
+	if err == nil && q.Curve {
 		values := z.curveValues(b)
 		err = s.extendCurve(ctx, q, c, len(values), func(i int) (trial, int, error) {
 			t, err := z.trial(values[i])
@@ -102,63 +110,69 @@ func (z *sizing) prepare() (trial, error) {
 	return z.trial(z.start)
 }
 
-// ClearMiss is the ratio of a measurement to its limit above which the error of a short run
+// clearMiss is the ratio of a measurement to its limit above which the error of a short run
 // cannot explain the failure.
-const ClearMiss = 1.06
+const clearMiss = 1.06
 
-// search returns the bracket of the last stage. It is empty if an earlier stage was
-// interrupted.
-func (z *sizing) search(ctx context.Context, t trial) (b *bracket, err error) {
-	stages := z.query.stages(&t)
+// estimate brackets the smallest value that passes in short runs, and leaves z.start there.
+func (z *sizing) estimate(ctx context.Context, t trial) (b *bracket, err error) {
 	keysDependOnSize := slices.ContainsFunc(t.strategy.Settings.Workloads, func(w scenario.Workload) bool {
 		return w.Tags.PerPrimary > 0
 	})
 	if z.variesPrimaries && z.From < z.To && t.strategy.Settings.Cluster.HasSlots() && !keysDependOnSize {
 		if z.slotWork, err = z.measureSlots(ctx, t); err != nil {
-			return new(bracket), err
+			return nil, err
 		}
 	}
 	var miss *probe // a failure that the next stage need not repeat
-	for i, stage := range stages {
-		if i > 0 && b.low == nil && stage.Fidelity == stages[i-1].Fidelity {
-			miss = nil
-			continue // More requirements cannot help, but a longer run may.
-		}
-		b, err = z.searchStage(ctx, stage.after(b), i == 0, miss)
+	for i, stage := range z.query.estimates(&t) {
+		mayBeFar := i == 0 || stage.Snapshot && t.strategy.Settings.Node.Forks()
+		b, err = z.searchStage(ctx, stage.after(b), mayBeFar, miss)
 		if err == nil && i == 0 && b.low == nil && !b.high.isIndivisible() &&
 			(b.high.pressure == 0 || t.anyWorkload((*scenario.Workload).Broadcasts)) {
 			b, err = z.searchSmaller(ctx, stage, b)
 		}
-		if err != nil && i < len(stages)-1 {
-			b = new(bracket)
-		}
 		if err != nil {
-			return b, err
+			return nil, err
 		}
-		isStricter := i+1 < len(stages) && stages[i+1].Fidelity == stage.Fidelity
-		z.start, miss = cmp.Or(b.low, b.high).value, nil
-		if b.high != nil && (b.high.pressure > ClearMiss || isStricter) {
-			miss = b.high
-		}
-		if b.low == nil && (b.high.pressure > ClearMiss || b.isStuck()) {
-			break // no later stage can pass
+		z.start, miss = cmp.Or(b.low, b.high).value, b.high
+		if b.low == nil {
+			break // More requirements cannot help.
 		}
 	}
 	return b, nil
 }
 
+// confirm brackets the smallest value that passes in plain runs, as far as the allowance goes.
+func (z *sizing) confirm(ctx context.Context) (*bracket, result.Certainty, error) {
+	z.tooSmall = nil
+	b, err := z.searchStage(ctx, z.query, false, nil)
+	if err == nil {
+		return b, b.certaintyAtEnd(), nil
+	}
+	return b, b.certaintySoFar(), unlessUnaffordable(err)
+}
+
+func newSizeBracket() *bracket {
+	return &bracket{precision: shortPrecision, step: 0.9 * shortPrecision}
+}
+
 // searchStage finds the smallest value that passes q. If miss is not nil, it only considers
 // larger values than that.
-func (z *sizing) searchStage(ctx context.Context, q Query, first bool, miss *probe) (*bracket, error) {
+func (z *sizing) searchStage(ctx context.Context, q Query, mayBeFar bool, miss *probe) (*bracket, error) {
 	for {
-		b, from := newBracket(q, false), z.From
-		if first || q.onlySnapshot {
+		b, from := newSizeBracket(), z.From
+		if mayBeFar {
 			b.step, b.mayJump = 0.06, true
 		}
 		if z.tooSmall != nil {
 			from = z.tooSmall.value + 1
 		}
 		open := sizes(from, z.To, z.slotWork)
+		if q.Fidelity == Confirmed { // Memory may have ruled out the sizes that spread the load better.
+			open = append(sizes(from, z.start, z.slotWork), sizes(z.start, z.To, z.slotWork)...)
+			open = slices.CompactFunc(open, func(a, b sizeEstimate) bool { return a.value == b.value })
+		}
 		if miss != nil && miss.value >= from {
 			b.add(miss)
 			open = slices.DeleteFunc(open, func(c sizeEstimate) bool { return c.value <= miss.value })
@@ -168,14 +182,14 @@ func (z *sizing) searchStage(ctx context.Context, q Query, first bool, miss *pro
 			b.add(z.tooSmall)
 			return b, err
 		}
-		if err != nil || b.high == nil || !b.high.outOfMemory() {
+		if err != nil || b.high == nil || !b.high.outOfMemory() || q.Fidelity == Confirmed {
 			return b, err
 		}
 		// Memory does not follow the CPU load, so find the values that fit and start over.
 		z.start = b.high.value
-		fit := newBracket(q, false)
+		fit := newSizeBracket()
 		err = z.narrow(fit, sizes(z.start, z.To, nil), func(c sizeEstimate) (*probe, error) {
-			return z.probeMemory(ctx, q, c)
+			return z.probeMemory(ctx, c)
 		})
 		if err != nil {
 			return new(bracket), err
@@ -209,7 +223,6 @@ func sizes(from, to int, slotWork []int64) (all []sizeEstimate) {
 // narrow narrows b around the smallest of the open sizes that passes. It starts at the
 // largest one that does not exceed z.start, and stops early if one runs out of memory.
 func (z *sizing) narrow(b *bracket, open []sizeEstimate, try func(sizeEstimate) (*probe, error)) error {
-	b.precision = max(b.precision, shortPrecision)
 	i := len(open) - 1
 	for i > 0 && open[i].value > z.start {
 		i--
@@ -225,14 +238,14 @@ func (z *sizing) narrow(b *bracket, open []sizeEstimate, try func(sizeEstimate) 
 		} else {
 			open = open[i+1:]
 		}
-		if len(open) == 0 || p.outOfMemory() && !p.memoryOnly || b.isStuck() ||
+		if len(open) == 0 || p.outOfMemory() && !p.memoryOnly && !p.isPlain || b.isStuck() ||
 			b.low != nil && b.high != nil && float64(b.low.value) <= float64(b.high.value)*(1+b.precision) {
 			break
 		}
 		// If even the best size is bound to fail, as it is with a hot slot, one that is
 		// nearly as good shows why, and may be much smaller.
 		next, best := b.next(), open[len(open)-1].share
-		if b.low == nil && p.pressure*best/p.at > ClearMiss {
+		if b.low == nil && p.pressure*best/p.at > clearMiss {
 			next = 1.1 * best
 			if p.at <= next {
 				break
@@ -308,16 +321,15 @@ func (z *sizing) probe(ctx context.Context, q Query, c sizeEstimate) (*probe, er
 // probeMemory is like probe, but a size passes if its keys fit in memory. That is known
 // from the start of a run, so the run can be brief. It has the same seeds and keys as the run
 // of probe, because searchStage would never end if the two disagreed.
-func (z *sizing) probeMemory(ctx context.Context, q Query, c sizeEstimate) (*probe, error) {
+func (z *sizing) probeMemory(ctx context.Context, c sizeEstimate) (*probe, error) {
 	t, err := z.trial(c.value)
 	if err != nil {
 		return nil, err
 	}
-	t = t.at(q.Fidelity)
+	t = t.at(Estimated)
 	t.limits = slices.DeleteFunc(t.limits, func(l threshold.Threshold) bool {
 		return l.Quantity.Metric != memoryLimit.Quantity.Metric
 	})
-	t.observed = nil
 	t.strategy.Settings.Warmup = 0
 	t.strategy.Settings.Duration = time.Millisecond
 	o, err := z.run(ctx, t)

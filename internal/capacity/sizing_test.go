@@ -60,8 +60,8 @@ func TestSizeGivesUpEarly(t *testing.T) {
 		{[]string{"workload.w.count=1", "workload.w.rate=85k/s"}, "node.utilization.max <= 70%", "k:0"},
 		{[]string{"workload.w.count=1000", "workload.w.rate=50k/s", "capacity.slo=p50 < 50us"}, "p50 < 50us", ""},
 	} {
-		s := newSearcher(hotKeys)
-		c, err := s.Size(t.Context(), Query{Set: test.set, MaxCPU: DefaultMaxCPU}, Range{Primaries, 1, 1000})
+		s := newSearcher(hotKeys, test.set...)
+		c, err := s.Size(t.Context(), Query{MaxCPU: DefaultMaxCPU}, Range{Primaries, 1, 1000})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,7 +1,9 @@
 package capacity
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -14,23 +16,34 @@ import (
 // The range of a search for the maximum throughput, as multiples of the scenario's load.
 const minLoad, maxLoad = 1.0 / 1024, 1024
 
-// Relative precision of a search with full runs and with short ones. [Query.Coarse] selects the next coarser precision.
-const fullPrecision, shortPrecision, coarsePrecision = 0.01, 0.025, 0.08
+// Relative precisions of a search.
+const (
+	finePrecision   = 0.01  // with plain runs that are small
+	plainPrecision  = 0.05  // with other plain runs
+	shortPrecision  = 0.025 // with short runs
+	coarsePrecision = 0.08  // with short runs, if the query is Coarse
+)
 
-// newBracket returns the bracket for one stage of a search. The first stage may start far
+// newBracket returns the bracket for one stage of a search on t. The first stage may start far
 // from the answer, so it takes larger steps.
-func newBracket(q Query, first bool) *bracket {
-	b := &bracket{precision: fullPrecision}
-	if q.Coarse && q.Fidelity == Estimated {
+func newBracket(q Query, t *trial, first bool) *bracket {
+	const smallRun = 2e6 // operations
+	largest := t.lengthened().plain("")
+	if q.Kill != "" {
+		largest = t.plainFailure(q.Kill, t.recoveryTimes()[0])
+	}
+	b := &bracket{precision: plainPrecision}
+	switch {
+	case q.Fidelity == Estimated && q.Coarse:
 		b.precision = coarsePrecision
-	} else if q.Coarse || q.Fidelity == Estimated {
+	case q.Fidelity == Estimated:
 		b.precision = shortPrecision
+	case !q.Coarse && largest.operations <= smallRun:
+		b.precision = finePrecision
 	}
 	b.step = 0.9 * b.precision
 	if first {
 		b.step = 0.2
-	} else if q.Coarse && q.Fidelity == Confirmed { // One step of bisection then closes the bracket.
-		b.step = 1.9 * b.precision
 	}
 	return b
 }
@@ -40,10 +53,11 @@ func newBracket(q Query, first bool) *bracket {
 // the scenario's load. Use reports.ExplainLimit to describe the bottleneck.
 //
 // Every load uses the same operations and random numbers, with arrivals closer together or
-// further apart. If ctx is canceled, MaxThroughput returns what it has confirmed so far,
-// along with the context's error. It may also return [ErrUnlimited] or [ErrNoOperations].
+// further apart. The result's Certainty says how far plain runs have confirmed it. If ctx is canceled,
+// MaxThroughput returns what it has found so far, along with the context's error. It may also return
+// [ErrUnlimited] or [ErrNoOperations].
 func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.StrategyCapacity, error) {
-	start := q.Load
+	start := roundFactor(q.Load)
 	q.Load = 1
 	if start == 0 {
 		start = 1
@@ -52,44 +66,108 @@ func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.Strategy
 	if err != nil {
 		return nil, err
 	}
-	if !slices.ContainsFunc(t.limits, func(l threshold.Threshold) bool { return l.Expr != memoryLimit.Expr }) {
+	if !slices.ContainsFunc(t.limits,
+		func(l threshold.Threshold) bool { return l.Expr != memoryLimit.Expr && l.Expr != baselineLimit.Expr }) {
 		return nil, ErrUnlimited
 	}
 	if err := s.checkKill(q); err != nil {
 		return nil, err
 	}
-	var b *bracket
-	stages := q.stages(&t)
-	for i, stage := range stages {
-		stage = stage.after(b)
-		if i > 0 && stage.Fidelity == stages[i-1].Fidelity {
-			b, err = s.tighten(ctx, stage, t, b)
-		} else {
-			b = newBracket(stage, i == 0)
-			err = s.searchLoad(ctx, stage, t, b, start, i == 0)
-		}
-		if err != nil {
-			if i < len(stages)-1 {
-				b = new(bracket) // an earlier stage does not answer the question
-			}
-			return partial(ctx, capacityOf(t, b), err)
-		}
-		start = b.probes[len(b.probes)-1].at
-		if b.low != nil {
-			start = b.low.at
+	b, err := s.estimateLoad(ctx, q, t, start)
+	if err != nil {
+		return partial(ctx, capacityOf(t, new(bracket), result.Bounded), err)
+	}
+	certainty := result.ShortRuns
+	if q.Fidelity == Confirmed {
+		var plain *bracket
+		plain, certainty, err = s.confirmLoad(ctx, q, t, b)
+		if certainty != result.ShortRuns {
+			b = plain
 		}
 	}
-	if b.idle() && len(t.strategy.Settings.Workloads) > 0 {
+	if err == nil && len(b.probes) > 0 && b.idle() && len(t.strategy.Settings.Workloads) > 0 {
 		return nil, fmt.Errorf("strategy %s: %w", t.strategy.Name, ErrNoOperations)
 	}
-	c := capacityOf(t, b)
-	if q.Curve && b.low != nil {
+	c := capacityOf(t, b, certainty)
+	if err == nil && q.Curve && b.low != nil {
 		loads := curveLoads(b)
+		if q.Coarse { // The runs near and beyond the maximum are the longest.
+			loads = slices.DeleteFunc(loads, func(load float64) bool { return load > 0.8*b.low.at })
+		}
 		err = s.extendCurve(ctx, q, c, len(loads), func(i int) (trial, int, error) {
 			return t.scaled(loads[i]), 0, nil
 		})
 	}
 	return partial(ctx, c, err)
+}
+
+// estimateLoad brackets the highest load that passes in short runs, starting at the given one.
+func (s *Searcher) estimateLoad(ctx context.Context, q Query, t trial, start float64) (b *bracket, err error) {
+	for i, stage := range q.estimates(&t) {
+		if i == 0 {
+			b = newBracket(stage, &t, true)
+			err = s.searchLoad(ctx, stage, t, b, start, true)
+		} else {
+			b, err = s.tighten(ctx, stage.after(b), t, b)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return b, nil
+}
+
+// confirmLoad brackets the highest load that passes in plain runs, as far as q's allowance goes.
+func (s *Searcher) confirmLoad(
+	ctx context.Context, q Query, t trial, estimate *bracket,
+) (*bracket, result.Certainty, error) {
+	start := cmp.Or(estimate.low, estimate.high).at
+	if estimate.low == nil && !estimate.high.failsAtAnyLoad() {
+		start = 1 // A plain run at the lowest load says little.
+	}
+	b := newBracket(q, new(t.scaled(start)), false)
+	err := s.searchLoad(ctx, q, t, b, start, false)
+	isNarrow := b.low != nil && b.high != nil && b.high.at <= b.low.at*(1+plainPrecision)
+	if isNarrow && b.high.pressure == 0 && unlessUnaffordable(err) == nil {
+		// A limit on latency can hold or not by chance. The answer stands only if it does farther out.
+		for _, load := range []float64{0.9 * b.low.at, 1.15 * b.low.at} {
+			var o *outcome
+			if o, err = s.evaluate(ctx, q, t.scaled(roundFactor(load))); err != nil {
+				isNarrow = false
+				break
+			} else if o.passed() != (load < b.low.at) {
+				return new(bracket), result.Bounded, nil
+			}
+		}
+	}
+	if err == nil || isNarrow && errors.Is(err, errUnaffordable) {
+		return b, b.certaintyAtEnd(), nil
+	}
+	return b, b.certaintySoFar(), unlessUnaffordable(err)
+}
+
+// certaintyAtEnd returns the certainty of a search with plain runs that has finished at b.
+func (b *bracket) certaintyAtEnd() result.Certainty {
+	if b.high != nil && b.high.strategy == nil { // The next run is too large to simulate.
+		return result.Bounded
+	}
+	return result.Confirmed
+}
+
+// certaintySoFar returns the certainty of a search with plain runs that had to stop at b.
+func (b *bracket) certaintySoFar() result.Certainty {
+	if len(b.probes) == 0 {
+		return result.ShortRuns
+	}
+	return result.Bounded
+}
+
+// unlessUnaffordable returns err, or nil if it only says that an allowance is used up.
+func unlessUnaffordable(err error) error {
+	if errors.Is(err, errUnaffordable) {
+		return nil
+	}
+	return err
 }
 
 // searchLoad narrows b around the highest load that passes, starting at the given one.
@@ -133,7 +211,7 @@ func (s *Searcher) tighten(ctx context.Context, q Query, t trial, b *bracket) (*
 		b.low.outcome = o
 		return b, nil
 	}
-	lower := newBracket(q, true)
+	lower := newBracket(q, &t, true)
 	if err == nil {
 		err = s.searchLoad(ctx, q, t, lower, b.low.at, true)
 	}
@@ -162,7 +240,7 @@ func curveLoads(b *bracket) (loads []float64) {
 	for _, share := range []float64{0.25, 0.5, 0.75, 0.9} {
 		loads = append(loads, roundFactor(most*share))
 	}
-	saturation := most / maxUtilization(b.low.strategy)
+	saturation := most / maxUtilization(cmp.Or(b.low.healthy, b.low.outcome).strategy)
 	if saturation > 1.1*most && saturation <= min(4*most, maxLoad) {
 		for _, share := range []float64{0.5, 0.8, 1} {
 			loads = append(loads, roundFactor(most+float64(share*(saturation-most))))

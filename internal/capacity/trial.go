@@ -22,12 +22,11 @@ import (
 type trial struct {
 	scenario *scenario.Scenario // supplies the first seed and the prices
 	strategy scenario.Strategy
+	set      []string            // the overrides that have been applied to strategy
 	load     float64             // multiple of the scenario's load; already applied to strategy
 	unscaled []scenario.Workload // the workloads at the scenario's load
 	seeds    int
 	limits   []threshold.Threshold
-	observed []threshold.Threshold // evaluated too, but do not affect the verdict
-	shrunkBy float64               // factor by which shrink divided the cluster and its load; 0 if it did not
 }
 
 // upperBound returns the threshold "metric op limit", where shown is the limit as text.
@@ -36,13 +35,25 @@ func upperBound(metric string, op result.Op, limit float64, shown string) thresh
 		Quantity: collect.QuantityOf(metric), Op: op, Low: result.Number(limit)}}
 }
 
+// percent formats a share as a threshold needs it.
+func percent(share float64) string { return fmt.Sprintf("%.4g%%", 100*share) }
+
 // The implicit limits. The first two apply to an open-loop load, and the third to nodes
 // that cannot evict keys.
 var (
 	overloadLimit = upperBound("overloaded", "==", 0, "0")
 	errorLimit    = upperBound("errors.rate", "<", 0.001, "0.1%")
 	memoryLimit   = upperBound("memory.needed", "<=", 1, "100%")
+	// A run is too short to use up the burst credit of a network interface.
+	baselineLimit = upperBound("nic.baseline_load.max", "<=", 1, "1")
 )
+
+const consumersMetric = "consumers.utilization"
+
+// isConsumerLimit reports whether l is the implicit limit on the consumers of a workload.
+func isConsumerLimit(l threshold.Threshold) bool {
+	return l.Quantity.Metric == consumersMetric && l.Low == saturated
+}
 
 // limitsOf returns a strategy's limits: those in the scenario, and the implicit ones
 // that apply.
@@ -55,10 +66,23 @@ func limitsOf(s *scenario.Scenario, strategy *scenario.Strategy) (limits []thres
 			limits = append(limits, l)
 		}
 	}
-	if !slices.ContainsFunc(strategy.Settings.Workloads, func(w scenario.Workload) bool { return w.Workers == 0 }) {
-		return limits
+	settings := &strategy.Settings
+	if slices.ContainsFunc(settings.Workloads, func(w scenario.Workload) bool { return w.Workers == 0 }) {
+		limits = withDefaults(limits, errorLimit, overloadLimit)
 	}
-	return withDefaults(limits, errorLimit, overloadLimit)
+	if settings.Network.NodeBurst.Bandwidth > 0 {
+		limits = withDefaults(limits, baselineLimit)
+	}
+	for i := range settings.Workloads {
+		// A backlog can grow too slowly for a run to show it, but the consumers are then always busy.
+		if w := &settings.Workloads[i]; ConsumerLoad(settings, w) > 0 {
+			l := upperBound(consumersMetric+"{workload: "+w.Name+"}", "<=", saturated, percent(saturated))
+			l.Quantity = collect.QuantityOf(consumersMetric)
+			l.Quantity.Selector = map[string]string{"workload": w.Name}
+			limits = append(limits, l)
+		}
+	}
+	return limits
 }
 
 // withDefaults appends each default limit, unless limits already has one on the same metric.
@@ -78,7 +102,7 @@ func headroomLimits(s *scenario.Settings, maxCPU float64) []threshold.Threshold 
 	if maxCPU == 0 {
 		return nil
 	}
-	shown := fmt.Sprintf("%.4g%%", 100*maxCPU)
+	shown := percent(maxCPU)
 	limits := []threshold.Threshold{upperBound("node.utilization.max", "<=", maxCPU, shown)}
 	if s.Client.ReadFrom != client.FromPrimary && s.Cluster.Replicas.Max() > 0 {
 		limits = append(limits, upperBound("replica.utilization.max", "<=", maxCPU, shown))
@@ -104,18 +128,18 @@ func (t *trial) hasWorkers() bool {
 
 // key identifies everything that t's outcome depends on.
 func (t *trial) key() string {
-	return experiment.Hash(t.strategy.Name, t.strategy.Settings, t.scenario.Seed, t.seeds, t.limits, t.observed, t.load)
+	return experiment.Hash(t.strategy.Name, t.strategy.Settings, t.scenario.Seed, t.seeds, t.limits, t.load)
 }
 
-// run returns the outcome of a trial, simulating it unless an equal one has been run.
-func (s *Searcher) run(ctx context.Context, t trial) (*outcome, error) {
-	key := t.key()
+// once returns the outcome with the given key. It calls simulate, which does the given number of runs,
+// only if no earlier call has.
+func (s *Searcher) once(key string, runs int, simulate func() (*outcome, error)) (*outcome, error) {
 	s.mu.Lock()
 	run, ok := s.trials[key]
 	if !ok {
-		run = sync.OnceValues(func() (*outcome, error) { return s.simulate(ctx, t) })
+		run = sync.OnceValues(simulate)
 		s.trials[key] = run
-		s.started += t.seeds
+		s.started += runs
 	}
 	s.mu.Unlock()
 	o, err := run()
@@ -127,14 +151,48 @@ func (s *Searcher) run(ctx context.Context, t trial) (*outcome, error) {
 	return o, err
 }
 
-func (s *Searcher) simulate(ctx context.Context, t trial) (*outcome, error) {
-	one := *t.scenario
-	one.Seeds, one.Strategies, one.Thresholds = t.seeds, []scenario.Strategy{t.strategy},
-		slices.Concat(t.limits, t.observed)
-	for i := range one.Thresholds {
-		one.Thresholds[i].Strategy = t.strategy.Name
-	}
-	one.Limits = one.Thresholds
+// run returns the outcome of a trial whose settings may take shortcuts.
+func (s *Searcher) run(ctx context.Context, t trial) (*outcome, error) {
+	return s.once(t.key(), t.seeds, func() (*outcome, error) {
+		one := *t.scenario
+		one.Seeds = t.seeds
+		one.Strategies = []scenario.Strategy{t.strategy}
+		one.Thresholds = slices.Clone(t.limits)
+		for i := range one.Thresholds {
+			one.Thresholds[i].Strategy = t.strategy.Name
+		}
+		one.Limits = one.Thresholds
+		o, r, err := s.simulate(ctx, t, &one)
+		if r == nil {
+			return o, err
+		}
+		s.mu.Lock()
+		s.effort += t.effort(r)
+		s.mu.Unlock()
+
+		// A short run lives on the CPU quota of its first period, and on idle consumers.
+		if n := &t.strategy.Settings.Node; n.CPULimit > 0 && t.strategy.Settings.Duration < n.CPUPeriod {
+			o.sustained = busiestNode(o.strategy).Utilization / n.CPULimit
+		}
+		if o.sustained > 1 && !o.failsAtAnyLoad() {
+			o.blame(overloadLimit)
+		}
+		for _, l := range t.limits {
+			if !isConsumerLimit(l) {
+				continue
+			}
+			if load := t.consumerLoad(l.Quantity.Selector["workload"]) / float64(l.Low); load > max(1, o.sustained) {
+				o.sustained = load
+				o.blame(l)
+			}
+		}
+		return o, nil
+	})
+}
+
+// simulate runs one, a scenario whose only strategy and whose thresholds correspond to t. The result is
+// nil if the run exceeds the simulator's limits.
+func (s *Searcher) simulate(ctx context.Context, t trial, one *scenario.Scenario) (*outcome, *result.Result, error) {
 	options := s.options
 	if options.Progress != nil {
 		options.Progress = func(int, int) {
@@ -144,48 +202,43 @@ func (s *Searcher) simulate(ctx context.Context, t trial) (*outcome, error) {
 			s.options.Progress(s.finished, s.started)
 		}
 	}
-	r, err := s.session.Run(ctx, &one, options)
-	o := &outcome{
-		verdict: result.Fail,
-		load:    t.load,
-		seconds: t.strategy.Settings.Duration.Seconds(),
-		short:   t.strategy.Settings.Sampling.IsShortened,
-	}
+	r, err := s.session.Run(ctx, one, options)
+	o := &outcome{verdict: result.Fail, load: t.load, seconds: t.strategy.Settings.Duration.Seconds()}
 	switch {
 	case errors.Is(err, cluster.ErrTooLarge):
-		return o, nil
+		return o, nil, nil
 	case err != nil:
-		return nil, err
+		return nil, nil, err
 	}
-	s.mu.Lock()
-	s.effort += t.effort(r)
-	s.mu.Unlock()
-	o.strategy, o.verdict = &r.Strategies[0], result.Pass
-	o.limits, o.observed = r.Thresholds[:len(t.limits)], r.Thresholds[len(t.limits):]
-	for i, l := range o.limits {
+	o.strategy = &r.Strategies[0]
+	o.limits = r.Thresholds
+	o.verdict = result.Pass
+	for i := range o.limits {
+		l := &o.limits[i]
+		if strict := t.limits[i]; l.Verdict == result.Pass && l.Op == result.AtMost && l.Value > strict.Low {
+			l.Verdict, l.Limit = result.Inconclusive, strict.Low // See Leeway.
+		}
 		if l.Verdict != result.Pass && o.verdict != result.Fail {
 			o.verdict, o.failedLimit, o.measured = l.Verdict, l.Condition, &o.limits[i]
 		}
 	}
-	// Overload fails even if every limit holds, and so does a load that lasts only as long as
-	// the burst credit.
-	if s := &t.strategy.Settings; s.Node.CPULimit > 0 && s.Duration < s.Node.CPUPeriod { // The quota is such a credit.
-		o.sustained = busiestNode(o.strategy).Utilization / s.Node.CPULimit
-	}
-	o.sustained = max(o.sustained, baselineLoad(o.strategy))
-	if o.short && !t.varies() {
-		o.sustained = max(o.sustained, t.consumerLoad())
-	}
-	overloaded := o.strategy.Diagnosis.Has(result.Overloaded) || o.sustained > 1
+	// Under overload, latency and errors are only symptoms.
+	overloaded := slices.ContainsFunc(o.limits, func(l result.Threshold) bool {
+		return l.Verdict == result.Fail && l.Quantity.Equal(overloadLimit.Quantity)
+	})
 	// Requests to a failed node that clients have not noticed only look like overload.
-	unnoticed := t.strategy.Settings.AbandonWarmup && o.verdict == result.Fail &&
-		maxUtilization(o.strategy) < nearlySaturated
+	unnoticed := t.strategy.Settings.AbandonWarmup && maxUtilization(o.strategy) < nearlySaturated
 	if overloaded && !unnoticed && !o.failsAtAnyLoad() {
-		o.verdict = result.Fail
-		o.failedLimit = overloadLimit.Condition
-		o.measured = nil
+		o.blame(overloadLimit)
 	}
-	return o, nil
+	return o, r, nil
+}
+
+// blame makes o fail because of a limit that has no measured value.
+func (o *outcome) blame(limit threshold.Threshold) {
+	o.verdict = result.Fail
+	o.failedLimit = limit.Condition
+	o.measured = nil
 }
 
 // effort returns the events of t's runs, plus the equivalent of setting up their nodes and keys and
@@ -207,23 +260,28 @@ const nearlySaturated = 0.9
 
 // An outcome is the result of a trial.
 type outcome struct {
-	verdict          result.Verdict
-	failedLimit      result.Condition   // the limit that decided the verdict; zero on a pass
-	measured         *result.Threshold  // that limit's measured value; nil on a pass or under overload
-	strategy         *result.Strategy   // nil if the trial exceeded the simulator's limits, which counts as a failure
-	overview         *result.Strategy   // if strategy is from a close-up of some shards, the run with all of them
-	nodeWeights      []float64          // for a close-up, the number of nodes that each one stands for
-	limits, observed []result.Threshold // parallel to those of the trial
-	load             float64            // multiple of the scenario's load
-	seconds          float64            // measured time
-	short            bool               // the run has been shortened, or covers only some shards
-	isOverview       bool               // an overview has decided the verdict
-	// highest load on a burstable resource or on consumers, as a multiple of what they can sustain
+	verdict     result.Verdict
+	failedLimit result.Condition   // the limit that decided the verdict; zero on a pass
+	measured    *result.Threshold  // that limit's measured value; nil on a pass or under overload
+	strategy    *result.Strategy   // nil if the trial exceeded the simulator's limits, which counts as a failure
+	overview    *result.Strategy   // if strategy is from a close-up of some shards, the run with all of them
+	nodeWeights []float64          // for a close-up, the number of nodes that each one stands for
+	limits      []result.Threshold // parallel to those of the trial
+	load        float64            // multiple of the scenario's load
+	seconds     float64            // measured time
+	isPlain     bool               // the outcome is that of a plain run, not an estimate
+	isOverview  bool               // an overview has decided the verdict
+	// in an estimate, the highest load on a CPU quota or on consumers, as a multiple of what they can sustain
 	sustained float64
 
 	failure        *result.Failure // set if the trial measured the cluster after a failure
 	duringSnapshot bool            // the trial measured the cluster while its nodes wrote snapshots
 	healthy        *outcome        // with either of those, the same trial without it; may be nil
+	withMargin     bool            // the trial measured the cluster at a higher load; see [Query.Margin]
+
+	// the runs of earlier tests of the same trial; see [Check]
+	snapshot, written *result.Strategy
+	runs              []result.PlainRun // the runs that show this outcome, or that would confirm it
 }
 
 func (o *outcome) passed() bool { return o.verdict == result.Pass }
@@ -259,6 +317,9 @@ func (o *outcome) pressure() float64 {
 	if o.strategy == nil || o.failsAtAnyLoad() && !o.outOfMemory() {
 		return 0
 	}
+	if o.passed() && o.healthy != nil {
+		return o.healthy.pressure()
+	}
 	p := 0.0
 	for _, l := range o.limits {
 		if l.Limit > 0 && l.Value > 0 &&
@@ -267,21 +328,13 @@ func (o *outcome) pressure() float64 {
 		}
 	}
 	if o.overloaded() {
-		p = max(max(1, p)*o.overloadRatio(), o.sustained)
+		p = max(1, p) * o.overloadRatio()
 	}
+	p = max(p, o.sustained)
 	if o.passed() != (p <= 1) {
 		return 0
 	}
 	return p
-}
-
-// baselineLoad returns the traffic of the busiest node that can burst, as a multiple of its
-// baseline bandwidth.
-func baselineLoad(s *result.Strategy) (load float64) {
-	for _, n := range s.Nodes {
-		load = max(load, n.BaselineLoad)
-	}
-	return load
 }
 
 // saturated is the utilization at which a resource is considered to have no capacity left.
@@ -333,6 +386,7 @@ func (o *outcome) limit() result.CapacityLimit {
 		Strategy:       &s,
 		Measured:       o.measured,
 		DuringSnapshot: o.duringSnapshot,
+		WithMargin:     o.withMargin,
 	}
 	if hot := cause.Refs(result.SlotRef); len(hot) == 1 {
 		l.Slot = hot[0].ID
@@ -340,16 +394,18 @@ func (o *outcome) limit() result.CapacityLimit {
 	return l
 }
 
-// point returns the outcome as a point of the latency curve.
+// point returns the outcome as a point of the latency curve. Its metrics are those of the healthy cluster.
 func (o *outcome) point(value int) result.LoadPoint {
-	s, healthy := o.strategy, cmp.Or(o.healthy, o).strategy
-	rate := s.Throughput.Mean
-	if s.Offered > 0 && s != healthy { // The failure may have been simulated with part of the load.
-		rate *= healthy.Offered / s.Offered
+	s := cmp.Or(o.healthy, o).strategy
+	return result.LoadPoint{
+		Factor:         cmp.Or(o.healthy, o).load,
+		Value:          value,
+		Offered:        s.Offered,
+		Rate:           s.Throughput.Mean,
+		P99:            result.Number(s.Latency.P99.Mean),
+		UtilizationMax: maxUtilization(s),
+		Verdict:        o.verdict,
 	}
-	return result.LoadPoint{Factor: o.load, Value: value, Offered: healthy.Offered, Rate: rate,
-		P99: result.Number(s.Latency.P99.Mean), UtilizationMax: maxUtilization(s), Verdict: o.verdict,
-		HasProblem: len(healthy.Diagnosis.Problems) > 0}
 }
 
 // busiestNode returns the node with the highest main thread utilization.

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"hotslot/internal/outdir"
+	"hotslot/internal/quote"
 	"hotslot/reports"
 	"hotslot/reports/doc"
 	"hotslot/reports/page"
@@ -26,17 +27,20 @@ type answerKind[T any] struct {
 	page       func(io.Writer, *T) error // writes an interactive HTML report; nil to use the document
 	charts     func(*T) []*plots.Chart
 	chartNames []string
+	saved      func(*T) *result.SavedScenario // nil if the answer has no scenario that confirms it
 }
 
 var (
 	capacityAnswer = answerKind[result.Capacity]{"capacity.json", "report", always(reports.Capacity), nil,
-		plots.ForCapacity, plots.CapacityNames}
+		plots.ForCapacity, plots.CapacityNames, func(c *result.Capacity) *result.SavedScenario {
+			return &c.SavedScenario
+		}}
 	adviceAnswer = answerKind[result.Advice]{"advice.json", "report", reports.Advice, page.Advice, plots.ForAdvice,
-		plots.AdviceNames}
+		plots.AdviceNames, nil}
 	changesAnswer = answerKind[result.Changes]{"comparison.json", "report", always(reports.Changes), nil,
-		plots.ForChanges, plots.ChangesNames}
+		plots.ForChanges, plots.ChangesNames, nil}
 	reviewAnswer = answerKind[result.Review]{"review.json", "review", reviewreport.Document, nil, plots.ForReview,
-		plots.ReviewNames}
+		plots.ReviewNames, func(r *result.Review) *result.SavedScenario { return &r.SavedScenario }}
 )
 
 // always adapts a report that has no separate details.
@@ -78,8 +82,19 @@ func (k answerKind[T]) outputs(found *T) []output {
 	as := func(format string) func(io.Writer) error {
 		return func(w io.Writer) error { return k.render(w, found, format, reports.Style{Saved: true}) }
 	}
-	return []output{{k.name + ".txt", as(textFormat)}, {k.jsonFile, as(jsonFormat)},
-		{k.name + ".md", as(markdownFormat)}, {k.name + ".html", as(htmlFormat)}}
+	all := []output{
+		{k.name + ".txt", as(textFormat)},
+		{k.jsonFile, as(jsonFormat)},
+		{k.name + ".md", as(markdownFormat)},
+		{k.name + ".html", as(htmlFormat)},
+	}
+	if k.saved != nil && (found == nil || k.saved(found).Text != "") {
+		all = append(all, output{confirmationFile, func(w io.Writer) error {
+			_, err := io.WriteString(w, k.saved(found).Text)
+			return err
+		}})
+	}
+	return all
 }
 
 // A destination says where a command's result goes.
@@ -90,6 +105,18 @@ type destination struct {
 	quiet   bool     // do not print the elapsed time or the list of files written
 	details bool     // print the details too
 	timing  string   // how long the command took, printed after the answer
+}
+
+// confirmationCommand returns the command that runs the saved scenario. One that replays recorded traffic
+// has to be next to the original, because it refers to the recordings in the same way.
+func (to destination) confirmationCommand() string {
+	saved := filepath.Join(to.out, confirmationFile)
+	if len(to.inputs) <= 1 {
+		return runCommandLine([]string{saved})
+	}
+	copied := filepath.Join(filepath.Dir(to.inputs[0]), confirmationFile)
+	return quote.Command("cp", "-i", quote.FileArg(saved), quote.FileArg(copied)) + " && " +
+		runCommandLine([]string{copied})
 }
 
 // check verifies that the answer can be saved. Call it before simulating anything.
@@ -119,6 +146,9 @@ func (to destination) checkDistinct() error {
 // deliver prints an answer and saves it if --out was given. A partial answer
 // never replaces an earlier one.
 func (k answerKind[T]) deliver(m *Main, to destination, found *T, partial bool) error {
+	if k.saved != nil && to.out != "" && k.saved(found).Text != "" {
+		k.saved(found).Command = to.confirmationCommand()
+	}
 	style := m.style()
 	style.Details = to.details
 	err := m.write(func(w io.Writer) error { return k.render(w, found, to.format, style) })

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"runtime"
 
 	"github.com/spf13/cobra"
@@ -19,6 +20,22 @@ func (f flagSet) addBudget(b *proclimit.Budget) {
 	f.add("max-time", "stop after this much wall-clock `TIME`, such as 10m", parseInto(&b.Time, schema.ParseDuration))
 	f.add("max-memory", "stop if memory use exceeds `SIZE`, such as 4GB (default: 80% of available memory)",
 		parseInto(&b.Memory, schema.ParseSize))
+}
+
+// addOperations defines the flag that limits the plain runs of a capacity answer.
+func (f flagSet) addOperations(n *float64) {
+	f.add("max-operations", "simulate at most `N` operations to confirm the answer, such as 400M "+
+		"(default 60M, which takes about three minutes on two cores)", parseInto(n, parseOperations))
+}
+
+// parseOperations parses a count such as "400M".
+func parseOperations(s string) (float64, error) {
+	n, unit, ok := schema.SplitNumber(s)
+	n *= map[string]float64{"": 1, "k": 1e3, "M": 1e6, "G": 1e9}[unit]
+	if !ok || n < 1 {
+		return 0, fmt.Errorf("%q is not a positive number of operations, such as 400M", s)
+	}
+	return n, nil
 }
 
 // withBudget adds --max-time and --max-memory to cmd and enforces them.

@@ -35,7 +35,7 @@ type capacityFlags struct {
 }
 
 func (m *Main) capacityCommand() *cobra.Command {
-	f := &capacityFlags{question: capacity.Options{Load: 1}}
+	f := &capacityFlags{question: capacity.Options{Load: 1, Operations: capacity.DefaultOperations}}
 	f.cmd = &cobra.Command{
 		Use:   "capacity SCENARIO",
 		Short: "Find the maximum throughput of each strategy",
@@ -51,8 +51,9 @@ headroom: by default, no node may exceed 70% CPU.
 With --kill, nodes fail during each run and the SLOs must be met again after the
 failover.
 
-Short runs locate the answer and longer ones confirm it. Failovers are simulated
-at a reduced rate. Use --exact to turn these shortcuts off.`,
+Short runs locate the answer, and plain runs decide it. With --out, those are
+saved as confirm.toml, which simulate run repeats. If they would exceed
+--max-operations, the answer is marked as an estimate and the exit status is 6.`,
 		Example: `  simulate capacity hot-counter --out out-capacity
   simulate capacity hot-counter --strategy baseline --slo 'p99 < 5ms'
   simulate capacity hot-counter --load 3 --vary cluster.primaries=3..64
@@ -74,7 +75,7 @@ at a reduced rate. Use --exact to turn these shortcuts off.`,
 		f.setKill)
 	f.add("max-cpu", "keep every node at or below `PERCENT` CPU; 100% means no limit (default 70% with "+
 		"--vary cluster.primaries)", f.setMaxCPU)
-	f.addBool("exact", "simulate every run in full, which can take much longer", &f.question.Exact)
+	f.addOperations(&f.question.Operations)
 	f.add("seeds", "run `N` seeds instead of the scenario's number", parseOptional(&f.Seeds, intBetween(1, noLimit)))
 	f.addSet(&f.Set)
 	f.addFormat(&f.format, answerFormats)
@@ -130,6 +131,22 @@ func (f *capacityFlags) setKill(value string) error {
 	return err
 }
 
+// part returns the record of a shard of the search, with the question in place of its answer.
+func (f *capacityFlags) part(file string, s *scenario.Scenario) savedPart {
+	q := &f.question
+	asked := &result.Capacity{
+		Load:       q.Load,
+		Vary:       q.Vary,
+		From:       q.From,
+		To:         q.To,
+		MaxCPU:     q.MaxCPU,
+		Killed:     q.Kill,
+		Operations: q.Operations,
+	}
+	part := &experiment.Part{Hash: s.Hash, Shard: q.Shard, Capacity: asked}
+	return savedPart{sourceVersion(), []string{file}, 0, f.Options, part}
+}
+
 func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) error {
 	if f.has("load") && !f.has("vary") {
 		return errors.New("--load requires --vary, such as --vary cluster.primaries=3..64")
@@ -166,29 +183,13 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 		return m.fail(err)
 	}
 	to := destination{format: f.format, out: f.out, inputs: inputFiles([]string{file}, loaded), quiet: f.quiet}
-	saved := savedPart{sourceVersion(), []string{file}, 0, f.Options,
-		&experiment.Part{
-			Hash:  loaded[0].Hash,
-			Shard: q.Shard,
-			Capacity: &result.Capacity{
-				Load:   q.Load,
-				Vary:   q.Vary,
-				From:   q.From,
-				To:     q.To,
-				MaxCPU: q.MaxCPU,
-				Killed: q.Kill,
-				Exact:  q.Exact,
-			},
-		}}
+	saved := f.part(file, loaded[0])
 	if f.has("shard") {
 		if err := saved.checkOutput(outdir.Dir{Path: f.out}); err != nil {
 			return m.fail(fmt.Errorf("--out: %w", err))
 		}
 	} else if err := capacityAnswer.check(to); err != nil {
 		return m.fail(err)
-	}
-	f.question.Read = func(strategy string, set ...string) (*scenario.Scenario, error) {
-		return f.read(file, strategy, set)
 	}
 	start := time.Now()
 	progress := m.newProgress(file, f.quiet)
@@ -197,6 +198,13 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	progress.clear()
 	if errors.Is(err, capacity.ErrUnlimited) {
 		err = inputError(err.Error())
+	}
+	if all, ok := errors.AsType[scenario.Errors](err); ok {
+		for i := range all { // The overrides of a search step come from these flags.
+			if all[i].File == "--set" {
+				all[i].File = strings.Join(f.given("vary", "kill"), " ")
+			}
+		}
 	}
 	if found == nil {
 		return m.fail(fmt.Errorf("%s: %w", file, err))
@@ -212,7 +220,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	reports.Explain(found)
 	switch {
 	case !f.has("shard"):
-		return m.printCapacity(file, f.Options, found, to)
+		return m.printCapacity(file, loaded[0], f.Options, found, to)
 	case found.Partial:
 		return exitInterrupted
 	}
@@ -224,79 +232,51 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	return nil
 }
 
-// read loads one strategy with the extra settings of a search step. Errors in those
-// settings are attributed to --vary or --kill, which produced them.
-func (f *capacityFlags) read(file, strategy string, set []string) (*scenario.Scenario, error) {
-	changed := f.Options
-	changed.Set, changed.Strategies = slices.Concat(f.Set, set), []string{strategy}
-	s, err := readScenario(file, changed)
-	var all scenario.Errors
-	if errors.As(err, &all) {
-		for i := range all {
-			if all[i].File == "--set" {
-				all[i].File = strings.Join(f.given("vary", "kill"), " ")
-			}
+// printCapacity prints the result of a capacity search on s, which was loaded from file with the given options.
+func (m *Main) printCapacity(
+	file string, s *scenario.Scenario, o scenario.Options, c *result.Capacity, to destination,
+) error {
+	var runs []result.PlainRun
+	for _, strategy := range c.Strategies {
+		runs = slices.Concat(runs, strategy.Runs, strategy.LimitRuns)
+	}
+	if runs != nil {
+		if saved, err := s.Derive(runs...); err != nil {
+			m.warn("the plain runs do not fit in one scenario: %v", err)
+		} else {
+			c.Text = saved.Text
 		}
 	}
-	return s, err
-}
-
-// printCapacity prints the result of a capacity search.
-func (m *Main) printCapacity(file string, o scenario.Options, c *result.Capacity, to destination) error {
-	if c.Killed == "" { // run and advise have no equivalent of --kill
-		addNextSteps(c, file, o)
-	}
+	c.AdviseCommand = adviseCommand(c, file, o)
 	if err := capacityAnswer.deliver(m, to, c, c.Partial); err != nil {
 		return m.fail(err)
 	}
-	if c.Partial {
+	switch {
+	case c.Partial:
 		return exitInterrupted
+	case !c.IsConfirmed():
+		return exitInconclusive
 	}
 	return nil
 }
 
-// addNextSteps suggests two follow-up commands. One runs the first strategy that met
-// its SLOs, at a load or setting where the report finds no problem. The other runs advise
-// on the first strategy for which no value of the varied setting was enough.
-func addNextSteps(c *result.Capacity, file string, o scenario.Options) {
-	for _, s := range slices.Backward(c.Strategies) {
-		flags := func(value int, load float64) (all []string) {
-			for _, set := range o.Set {
-				all = append(all, "--set", set)
-			}
-			if c.Vary != "" {
-				all = append(all, "--set", fmt.Sprintf("%s=%d", c.Vary, value))
-			}
-			return append(all, "--strategy", s.Name, "--load", fmt.Sprint(load))
+// adviseCommand returns the command that runs advise on the first strategy for which no value of the
+// varied setting was enough, or "" if there is none. That command has no equivalent of --kill.
+func adviseCommand(c *result.Capacity, file string, o scenario.Options) string {
+	for _, s := range c.Strategies {
+		if !s.NoLoadPasses() || s.Certainty == result.Bounded || c.Vary == "" || c.Killed != "" {
+			continue
 		}
-		if p, ok := pointToShow(&s); ok {
-			args := flags(p.Value, p.Factor)
-			if o.Seeds != nil {
-				args = append(args, "--seeds", strconv.Itoa(*o.Seeds))
-			}
-			c.RunCommand = runCommandLine([]string{file}, args...)
-		} else if s.NoLoadPasses() && c.Vary != "" && !c.Partial {
-			args := flags(cmp.Or(s.Limit.Value, c.To), c.Load)
-			for _, limit := range o.SLO {
-				args = append(args, "--slo", limit)
-			}
-			c.AdviseCommand = commandLine(append([]string{"advise", quote.FileArg(file)}, args...)...)
+		args := []string{"advise", quote.FileArg(file)}
+		for _, set := range o.Set {
+			args = append(args, "--set", set)
 		}
+		args = append(args, "--set", fmt.Sprintf("%s=%d", c.Vary, cmp.Or(s.Limit.Value, c.To)))
+		args = append(args, "--strategy", s.Name, "--load", fmt.Sprint(c.Load))
+		for _, limit := range o.SLO {
+			args = append(args, "--slo", limit)
+		}
+		return commandLine(args...)
 	}
-}
-
-// pointToShow returns the point that is worth a full report: the required value, or the
-// highest load up to the maximum. It skips points that such a report might call a problem,
-// as it does a node above 90% CPU.
-func pointToShow(s *result.StrategyCapacity) (result.LoadPoint, bool) {
-	const maxUtilization = 0.87 // leaves a margin, because some points come from short runs
-	for _, p := range slices.Backward(s.Curve) {
-		if p.Value == s.RequiredValue && p.Factor <= float64(s.Factor[0]) && p.Verdict == result.Pass &&
-			!p.HasProblem &&
-			(p.UtilizationMax <= maxUtilization || p.Offered == 0) {
-
-			return p, true
-		}
-	}
-	return result.LoadPoint{}, false
+	return ""
 }

@@ -40,15 +40,6 @@ func readScenario(arg string, opts scenario.Options) (*scenario.Scenario, error)
 	return s, nil
 }
 
-// rereadScenario returns s, which was read from arg, with other options. It parses the text held
-// in s, so later changes to the file have no effect.
-func rereadScenario(arg string, s *scenario.Scenario, opts scenario.Options) (*scenario.Scenario, error) {
-	if _, ok := builtinFor(arg); ok {
-		return readScenario(arg, opts)
-	}
-	return scenario.Parse(arg, []byte(s.Text), opts)
-}
-
 // load reads the named scenarios and prints all their errors. The returned slice
 // holds nil for each invalid scenario.
 func (m *Main) load(files []string, opts scenario.Options) (loaded []*scenario.Scenario, status exitStatus) {

@@ -40,7 +40,7 @@ type savedPart struct {
 func (p *savedPart) invocationKey() string {
 	asked := []any{p.Files, p.Options}
 	if c := p.Capacity; c != nil {
-		asked = append(asked, c.Load, c.Vary, c.From, c.To, c.MaxCPU, c.Killed, c.Exact)
+		asked = append(asked, c.Load, c.Vary, c.From, c.To, c.MaxCPU, c.Killed, c.Operations)
 	}
 	text, _ := json.Marshal(asked) // cannot fail, because the values were decoded from JSON
 	return string(text)
@@ -178,7 +178,7 @@ func (m *Main) merge(dirs []string, to destination) error {
 	if err != nil {
 		return m.fail(inputError(err.Error()))
 	}
-	return m.printCapacity(first.Files[0], first.Options, found, to)
+	return m.printCapacity(first.Files[0], loaded[0], first.Options, found, to)
 }
 
 // mergeRuns prints the merged result of each scenario. It prints nothing if any part

@@ -26,9 +26,10 @@ import (
 
 // Names of files in an output directory.
 const (
-	resultFile   = "result.json"
-	markdownFile = "report.md" // embeds the charts
-	htmlFile     = "report.html"
+	resultFile       = "result.json"
+	markdownFile     = "report.md" // embeds the charts
+	htmlFile         = "report.html"
+	confirmationFile = "confirm.toml" // the plain runs of a capacity answer
 )
 
 // An output is a file in an output directory, with the function that renders it.

@@ -1,11 +1,9 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -15,7 +13,9 @@ import (
 	"hotslot/internal/capacity"
 	"hotslot/internal/review"
 	"hotslot/internal/scenario"
+	reviewreport "hotslot/reports/review"
 	"hotslot/reports/text"
+	"hotslot/result"
 )
 
 // reviewFlags holds the flags of the review command.
@@ -34,16 +34,19 @@ func (m *Main) reviewCommand() *cobra.Command {
 		Short: "Write a capacity review: what to buy, what it costs and what it survives",
 		Long: `Find the cheapest cluster that serves a multiple of today's load with headroom
 and survives the loss of a primary and of an availability zone. The review tries
-more and fewer shards, other node types or pod sizes, fewer replicas and, where
-those are not enough, the mitigations that advise knows.
+more and fewer shards, other node types or pod sizes, fewer replicas, the
+scenario's other strategies and, where those are not enough, the mitigations
+that advise knows. Short runs give an estimate, and plain runs then decide.
 
 With --out, write the review as a document: review.md with its charts, and a
 printable review.html. It covers today's headroom, the alternatives, the monthly
-cost, the failures, and the assumptions behind the answer.
+cost, the failures, and the assumptions behind the answer. The plain runs are
+saved as confirm.toml, which simulate run repeats.
 
 The exit status is 3 if nothing meets the target, which includes surviving the
-failures and the budget. After an interrupt or --max-time, the review says what
-it knows so far.`,
+failures and the budget. It is 6 if the answer is not confirmed, because the plain
+runs would exceed --max-operations. After an interrupt or --max-time, the review
+says what it knows so far.`,
 		Example: `  simulate init --from capacity-review my.toml
   simulate review my.toml --load 3 --out review
   simulate review my.toml --load 3 --data-growth 1.5 --budget 9000`,
@@ -53,10 +56,13 @@ it knows so far.`,
 	}
 	f.add("load", "plan for a peak of `FACTOR` times today's load (default 1)", parseInto(&f.Load, parseFactor))
 	f.add("data-growth", "plan for `FACTOR` times today's data (default 1)", parseInto(&f.DataGrowth, parseFactor))
-	f.add("max-cpu", "keep every node below this `PERCENT` of CPU at the peak (default 70%)",
+	f.add("max-cpu", "keep every node below this `PERCENT` of CPU at the peak; 100% means no limit (default 70%)",
 		parseInto(&f.MaxCPU, parseUtilization))
 	f.add("budget", "spend at most `AMOUNT` per month, in the currency of the prices",
 		parseInto(&f.Budget, parseAmount))
+	f.add("growth", "say when the headroom runs out if the load grows by `PERCENT` per month",
+		parseInto(&f.Growth, parseGrowth))
+	f.addOperations(&f.Operations)
 	f.addStrategy("treat the strategy with this `NAME` as today's cluster (default: the baseline)",
 		storeIn(&f.Strategy))
 	f.addSLO(&f.slos)
@@ -74,6 +80,15 @@ func parseUtilization(s string) (float64, error) {
 	percent, err := parsePercent(s)
 	if err != nil || percent < 5 {
 		return 0, fmt.Errorf("%q is not a percentage from 5%% to 100%%, such as 70%%", s)
+	}
+	return percent / 100, nil
+}
+
+// parseGrowth parses a percentage such as "5%" and returns it as a fraction.
+func parseGrowth(s string) (float64, error) {
+	percent, err := parsePercent(s)
+	if err != nil || percent <= 0 {
+		return 0, fmt.Errorf("%q is not a percentage above 0, such as 5%%", s)
 	}
 	return percent / 100, nil
 }
@@ -111,22 +126,18 @@ func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {
 	if err != nil {
 		return m.fail(err)
 	}
-	read := func(strategy string, set ...string) (*scenario.Scenario, error) {
-		o := scenario.Options{Set: slices.Concat(f.set, set), SLO: f.slos}
-		if strategy != "" {
-			o.Strategies = []string{strategy}
-		}
-		return rereadScenario(file, loaded[0], o)
-	}
 	start := time.Now()
 	if !f.quiet { // A bar would need the number of runs, which depends on what they find.
 		f.OnStage = func(name string, number, of int) {
 			fmt.Fprintf(m.Stderr, "%s: stage %d of %d, %s (%.0f s so far)\n",
 				text.Key(file), number, of, name, time.Since(start).Seconds())
 		}
+		f.OnEstimate = func(r *result.Review) {
+			fmt.Fprintf(m.Stderr, "%s: estimate, not yet confirmed: %s\n", text.Key(file), reviewreport.Headline(r))
+		}
 	}
 	ctx = m.interruptible(ctx)
-	r, err := review.Run(ctx, read, f.Options)
+	r, err := review.Run(ctx, loaded[0], f.Options)
 	switch {
 	case r != nil:
 	case errors.Is(err, capacity.ErrUnlimited), errors.As(err, new(review.InputError)):
@@ -134,11 +145,6 @@ func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {
 	case err != nil:
 		return m.fail(fmt.Errorf("%s: %w", file, err))
 	}
-	flags := slices.Concat(f.given("strategy", "set"), []string{"--load", fmt.Sprint(f.Load)})
-	for _, set := range cmp.Or(r.Proposed, &r.Current).Settings {
-		flags = append(flags, "--set", set)
-	}
-	r.Command = runCommandLine([]string{file}, flags...)
 	to.timing = fmt.Sprintf("%s: %d runs in %.1f s\n", text.Key(file), r.Runs, time.Since(start).Seconds())
 	if f.out == "" && f.format == textFormat {
 		to.timing += "To write the full review with its charts, add --out DIR.\n"
@@ -149,6 +155,8 @@ func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {
 	switch {
 	case r.Unfinished != nil:
 		return exitInterrupted
+	case !r.Confirmed:
+		return exitInconclusive
 	case !r.Verdict.MeetsTarget():
 		return exitFailed
 	}

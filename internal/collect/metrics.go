@@ -22,6 +22,7 @@ type Metric struct {
 	RequiredSelector string   // required selector, if any
 	Description      string   // one-line description
 	Group            string   // heading under which lists show the metric
+	MayExceedWhole   bool     // a share that can be above 100%
 	Common           bool     // most users need the metric, so short lists include it
 
 	Topic result.Topic // what the metric is about
@@ -49,6 +50,10 @@ type Metric struct {
 
 // AcceptsWindow reports whether the metric can be restricted to a time window.
 func (m *Metric) AcceptsWindow() bool { return !m.wholeRun }
+
+// IsTimeSeries reports whether the metric is recorded over time. For other metrics, each window takes
+// another run.
+func (m *Metric) IsTimeSeries() bool { return m.windowValue != nil }
 
 // IsCumulative reports whether the metric accumulates from the start of the run. Its value for a
 // window is the increase during that window.
@@ -278,7 +283,8 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 		}},
 	{Name: "stale.age", RisesWithLoad: true, denominator: func(q *query) float64 {
 		return q.clients.staleReads()
-	}, Unit: Micros,
+	},
+		Unit:        Micros,
 		Description: "mean age of the stale values that were read",
 		value:       func(q *query) float64 { return q.clients.meanStaleAge() }},
 	{Name: "stale.age.max", RisesWithLoad: true, Unit: Micros,
@@ -350,7 +356,8 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 }), about(result.AboutClients, []Metric{
 	{Name: "client.pool_waits", RisesWithLoad: true, denominator: func(q *query) float64 {
 		return float64(q.clients.all.Borrows)
-	}, Unit: Share,
+	},
+		Unit:        Share,
 		Description: "share of commands that waited for a free connection",
 		value:       func(q *query) float64 { return q.clients.poolWaitRatio() }},
 	{Name: "client.connects", Unit: PerSecond, Description: "connection attempts per second",
@@ -737,16 +744,18 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 })), inGroup("Memory", about(result.AboutMemory, []Metric{
 	{Name: "memory.max", RisesWithLoad: true, Common: true, denominator: func(q *query) float64 {
 		return sum(q.nodes.eachRunning(q.nodes.isPrimary))
-	}, Unit: Bytes,
+	},
+		Unit:        Bytes,
 		Description: "memory used for keys on the fullest primary at the end of the run; requires maxmemory",
 		value: func(q *query) float64 {
 			return largest(q.nodes.eachRunning(func(i int) float64 { return q.nodes.isPrimary(i) * q.nodes.memory(i) }))
 		}},
 	{
-		Name:          "memory.needed",
-		RisesWithLoad: true,
-		Unit:          Share,
-		wholeRun:      true,
+		Name:           "memory.needed",
+		RisesWithLoad:  true,
+		Unit:           Share,
+		wholeRun:       true,
+		MayExceedWhole: true,
 		Description: "memory needed for the initial keys on the fullest primary, as a share of maxmemory; " +
 			"above 100% they do not fit",
 		value: func(q *query) float64 {

@@ -83,7 +83,7 @@ func (r *reviewer) effectAt(ctx context.Context, best *testedDesign, end rangeEn
 	} else if end.favorable && !resize {
 		return effect{text: end.condition + ", fewer shards may be enough."}, nil
 	}
-	q := r.atPeak(best.set, capacity.Estimated)
+	q := r.atPeak(best)
 	usual, err := r.searcher.Check(ctx, q)
 	if err != nil {
 		return effect{}, err
@@ -112,7 +112,7 @@ func (r *reviewer) effectAt(ctx context.Context, best *testedDesign, end rangeEn
 	}
 	sized := &testedDesign{}
 	if resize {
-		sized, err = r.size(ctx, p, capacity.Estimated, func(sizing *capacity.Query) { *sizing = q })
+		sized, err = r.size(ctx, p, func(sizing *capacity.Query) { *sizing = q })
 	}
 	switch {
 	case err != nil:
@@ -277,8 +277,8 @@ func (r *reviewer) peakLoad(c *testedDesign) result.Assumption {
 		Basis:  result.Guessed,
 		Source: "a forecast",
 	}
-	if c.passes() && c.capacity != nil {
-		a.Effect = "The SLO holds up to " + text.Factor(maxLoad(c.capacity)) + ", with no headroom left."
+	if c.passes() && c.capacity != nil && !c.capacity.NoLoadPasses() {
+		a.Effect = "The SLO holds up to " + text.Factor(float64(c.capacity.Factor[0])) + ", with no headroom left."
 		if c.settings.Node.Forks() {
 			a.Effect += " That does not allow for snapshots."
 		}
@@ -364,7 +364,7 @@ func (r *reviewer) traffic() (all []assumption) {
 		}
 	}
 	rate := r.stated("Today's load", "", rates...)
-	rate.Value = text.Rate.Short(cmp.Or(r.normal.Strategy.Offered, r.normal.Strategy.Throughput.Mean))
+	rate.Value = text.Rate.Short(cmp.Or(peakRate(r.settings), r.normal.Strategy.Throughput.Mean))
 	all = append(all, rate)
 	for i := range r.settings.Workloads {
 		if w := &r.settings.Workloads[i]; w.PartOf != "" {
@@ -399,7 +399,7 @@ func (r *reviewer) traffic() (all []assumption) {
 			break
 		}
 		a := r.stated(setting.name, setting.fallback, paths...)
-		if _, err := r.read(r.Strategy, set...); set != nil && err == nil {
+		if _, err := r.scenario.With(r.Strategy, set...); set != nil && err == nil {
 			// the extreme may not suit the type of the keys
 			a.Range, a.ends = setting.extreme, []rangeEnd{{condition: setting.condition, set: set}}
 		}
@@ -477,10 +477,10 @@ func (r *reviewer) hardware(c *testedDesign) (all []assumption) {
 			all = append(all, a)
 		}
 	}
-	if c.passes() && c.peak.Strategy.Cost.Monthly != nil && c.peak.Strategy.Cost.Monthly.TransferBytes > 0 &&
+	if c.passes() && c.peak.Monthly != nil && c.peak.Monthly.TransferBytes > 0 &&
 		r.Load != 1 {
 		a := r.stated("Hours per month at the peak", fmt.Sprint(scenario.HoursPerMonth), "prices.peak_hours")
-		a.Effect = "Changes only the cost of transfer."
+		a.Effect = "Changes only the costs."
 		all = append(all, a)
 	}
 	return all

@@ -28,12 +28,13 @@ func TestAgainstBruteForce(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			q := generate(seed, true)
-			r, err := Run(t.Context(), q.read, q.Options)
+			q.Operations = 20e6
+			r, err := Run(t.Context(), parse(t, q.text), q.Options)
 			if err != nil {
 				t.Fatalf("%v\n%s", err, q.text)
 			}
 			markdown := recompute(t, r)
-			b := &bruteForce{t, q, r, capacity.NewSearcher(q.read, experiment.Options{})}
+			b := &bruteForce{t, q, r, capacity.NewSearcher(parse(t, q.text), experiment.Options{})}
 			b.checkMaxThroughput()
 			if p := r.Proposed; p != nil {
 				t.Logf("%v: %s %q for %.0f", q, r.Verdict, p.Settings, p.Cost())
@@ -50,7 +51,6 @@ func TestAgainstBruteForce(t *testing.T) {
 }
 
 func (b *bruteForce) check(q capacity.Query) *capacity.Check {
-	q.Fidelity = capacity.Exact
 	c, err := b.searcher.Check(b.Context(), q)
 	if err != nil {
 		b.Fatal(err)
@@ -64,6 +64,7 @@ func (b *bruteForce) servesPeak(set []string) (*capacity.Check, bool) {
 	c := b.check(capacity.Query{
 		Set:        set,
 		Load:       b.Load,
+		Margin:     target.Margin,
 		MaxCPU:     target.MaxCPU,
 		MaxNetwork: target.MaxNetwork,
 		Snapshot:   true,
@@ -71,12 +72,11 @@ func (b *bruteForce) servesPeak(set []string) (*capacity.Check, bool) {
 	return c, c.Passed && c.Strategy.Cost.MemoryNeeded <= target.MaxMemory
 }
 
-func (b *bruteForce) survives(set []string, kind result.FailureKind) bool {
+func (b *bruteForce) survives(set []string, nodes string) bool {
 	f, err := b.searcher.CheckFailure(b.Context(), capacity.Query{
-		Set:      set,
-		Load:     b.Load,
-		Kill:     failedNodes[kind],
-		Fidelity: capacity.Exact,
+		Set:  set,
+		Load: b.Load,
+		Kill: nodes,
 	})
 	if err != nil {
 		b.Fatal(err)
@@ -102,7 +102,7 @@ func (b *bruteForce) checkProposed() {
 		b.Errorf("the cross-zone transfer is %.3g bytes, but %.3g in a full run", got, want)
 	}
 	for _, f := range p.Failures {
-		if got := b.survives(p.Settings, f.Kind); got != f.Survives() {
+		if got := b.survives(p.Settings, f.Outcome.Nodes); got != f.Survives() {
 			b.Errorf("survives the loss of a %s: %v in a full run, but %v in the review", f.Kind, got, f.Survives())
 		}
 	}
@@ -133,7 +133,7 @@ func (b *bruteForce) checkCheaper() {
 					continue
 				}
 				c, ok := b.servesPeak(set)
-				if ok && b.survives(set, result.PrimaryFailure) && b.survives(set, result.ZoneFailure) {
+				if ok && b.survives(set, capacity.BusiestPrimary) && b.survives(set, "zone 0") {
 					b.Errorf("%q meets the target for %.0f", set, cost)
 					return
 				}
@@ -150,19 +150,14 @@ func (b *bruteForce) checkCheaper() {
 // It returns nil overrides if the data does not fit.
 func (b *bruteForce) withMemory(set []string, shards int) ([]string, float64) {
 	target, today := b.review.Target, b.review.Current
-	s, err := b.read("", today.Settings...)
-	if err != nil {
-		b.Fatal(err)
-	}
+	s := parse(b.T, b.text, today.Settings...)
 	needed := today.Peak.Memory * float64(s.Strategies[0].Settings.Node.Maxmemory) * float64(today.Shards) /
 		float64(shards) / target.MaxMemory
 	gib := math.Ceil(needed / 0.75 / (1 << 30))
 	if today.NodeType == "" {
 		set = append(set, fmt.Sprintf("node.memory_limit=%.0fGiB", gib))
 	}
-	if s, err = b.read("", set...); err != nil {
-		b.Fatal(err)
-	}
+	s = parse(b.T, b.text, set...)
 	settings := &s.Strategies[0].Settings
 	if gib > 32 || needed > 1.02*float64(settings.Node.Maxmemory) {
 		set = nil

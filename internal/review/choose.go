@@ -7,76 +7,89 @@ import (
 	"slices"
 
 	"hotslot/internal/capacity"
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 
-// maxTested is the most designs whose failures a review tests, not counting their variants.
-const maxTested = 4
+// maxRounds is the number of steps after which a choice starts on no further design. A step sizes a design
+// with plain runs, or tests its failures.
+const maxRounds = 4
 
-// choose finds the best design. If that one serves the peak, it has been confirmed with a
-// longer run and its failures have been tested. Either step can make a design worse than
-// another, which then goes through them in turn.
+// choose finds the best design at the current fidelity. If that one serves the peak, its failures
+// have been tested. A test can make a design worse than another, which then goes through it in turn.
 func (r *reviewer) choose(ctx context.Context) error {
-	if err := r.startConfirming(ctx); err != nil {
-		return err
-	}
-	for tested := 0; ; tested++ {
+	for round := 0; ; round++ {
 		slices.SortStableFunc(r.tested, r.compare)
-		i := 0
-		first := r.tested[0]
-		if tested == maxTested || tested > 0 && !first.confirmed && r.hasConfirmed() && !r.canAfford(failureBudget) {
-			i = slices.IndexFunc(r.tested, func(c *testedDesign) bool { return c.confirmed || !c.passes() })
+		c := r.tested[0]
+		started := slices.IndexFunc(r.tested, func(c *testedDesign) bool { return c.isDecided || c.isResized })
+		if started > 0 && (round >= maxRounds || !r.canAfford(failureBudget)) {
+			c = r.tested[started]
 		}
-		if best := r.tested[i]; best.confirmed || !best.passes() {
-			r.best = best
+		var err error
+		switch {
+		case r.fidelity == capacity.Confirmed && !c.isResized:
+			err = r.confirmSize(ctx, c)
+		case c.passes() && !c.isDecided:
+			err = r.decide(ctx, c)
+		default:
+			r.best = c
 			return nil
 		}
-		c, err := r.confirm(ctx, r.tested[0])
 		if err != nil {
 			return err
-		}
-		r.tested = addDistinct([]*testedDesign{c}, r.tested[1:]...)
-		if !c.passes() || !c.redundant || !c.fragile() {
-			continue
-		}
-		hardened, err := r.harden(ctx, c)
-		if err != nil {
-			return err
-		}
-		if hardened != nil {
-			r.tested = addDistinct([]*testedDesign{hardened}, r.tested...)
-		}
-		// Unless capacity is the reason, a failure that is fatal on one machine is fatal on the others.
-		for _, other := range r.tested {
-			if !other.confirmed && !lacksCapacity(c.fatalFailure()) && other.replicas == c.replicas {
-				other.presumedFragile = true
-			}
 		}
 	}
 }
 
-// startConfirming confirms the maximum throughput of the current cluster. That search uses one core,
-// so the longer run of the most promising design is done concurrently.
-func (r *reviewer) startConfirming(ctx context.Context) error {
-	var today *result.StrategyCapacity
-	fidelity := r.limitFidelity()
-	if fidelity == capacity.Estimated {
-		r.roughLimits = append(r.roughLimits, "today's cluster")
+// confirmSize sizes a design again, with plain runs. If they show that its estimate was far off, the other
+// estimates are no better. They give way to mitigations for what the plain runs have found.
+func (r *reviewer) confirmSize(ctx context.Context, estimate *testedDesign) error {
+	const farOff = 1.25
+	c, err := r.size(ctx, estimate.design)
+	if err != nil {
+		return err
 	}
-	err := inParallel(
-		func() (err error) { today, err = r.findLimit(ctx, r.noEvents, 1, fidelity, true); return err },
-		func() (err error) {
-			if first := slices.MinFunc(r.tested, r.compare); first.passes() {
-				_, err = r.searcher.Check(ctx, r.atPeak(first.set, capacity.Confirmed))
-			}
-			return err
-		})
-	r.today.capacity = cmp.Or(today, r.today.capacity)
+	if c.shards == estimate.shards {
+		c.failures, c.presumedFragile = estimate.failures, estimate.presumedFragile
+	}
+	c.reach = estimate.reach
+	others := slices.DeleteFunc(r.tested, func(other *testedDesign) bool { return other == estimate })
+	r.tested = addDistinct([]*testedDesign{c}, others...)
+	isFarOff := !c.passes() || float64(c.shards) > farOff*float64(estimate.shards+1)
+	if !estimate.passes() || !c.limitIsPlain || !isFarOff || r.isMisled {
+		return nil
+	}
+	r.isMisled, r.counterpart, r.hotSpot = true, nil, ""
+	r.tested = slices.DeleteFunc(r.tested, func(c *testedDesign) bool { return !c.isResized })
+	reason := "Without this, " + text.Plural(estimate.shards, "shard") + " miss the target. " + r.explain(c.limit)
+	designs, err := r.search(estimate, reason, true, 0, r.Load, r.healthyRun(ctx, r.Load))
+	for i := 0; i < min(len(designs), optionsPerRound) && err == nil; i++ {
+		if c, err = r.size(ctx, designs[i]); err == nil && c.passes() && c.peak.Confirmed {
+			r.tested = addDistinct(r.tested, c)
+			break
+		}
+	}
 	return err
 }
 
-func (r *reviewer) hasConfirmed() bool {
-	return slices.ContainsFunc(r.tested, func(c *testedDesign) bool { return c.confirmed })
+// decide tests the failures of c. If c does not survive them, it adds a variant that does.
+func (r *reviewer) decide(ctx context.Context, c *testedDesign) error {
+	if err := r.testFailures(ctx, c); err != nil || !c.redundant || !c.fragile() {
+		return err
+	}
+	hardened, err := r.harden(ctx, c)
+	if hardened != nil {
+		r.tested = addDistinct([]*testedDesign{hardened}, r.tested...)
+	}
+	// Unless capacity is the reason, a failure that is fatal on one machine is fatal on the others.
+	fatal := c.fatalFailure().Outcome
+	for _, other := range r.tested {
+		if !other.isDecided && (fatal == nil || !fatal.LacksCapacity) && other.replicas == c.replicas &&
+			other.strategy == c.strategy {
+			other.presumedFragile = true
+		}
+	}
+	return err
 }
 
 // fatalFailure returns the first failure that c does not survive, or the zero value.
@@ -85,16 +98,6 @@ func (c *testedDesign) fatalFailure() result.FailureTest {
 		return c.failures[i]
 	}
 	return result.FailureTest{}
-}
-
-// lacksCapacity reports whether a test fails because the remaining nodes are too busy.
-func lacksCapacity(test result.FailureTest) bool {
-	const busy = 0.8
-	if test.Outcome == nil || test.Outcome.After == nil {
-		return false
-	}
-	used := usageOf(test.Outcome.After)
-	return max(used.CPU, used.Network) > busy || used.ErrorRate == 0 && test.Outcome.Recovers
 }
 
 // compare orders designs from best to worst. In order of importance, a design should
@@ -106,8 +109,8 @@ func (r *reviewer) compare(a, b *testedDesign) int {
 	if a.fragile() != b.fragile() {
 		return compareBools(a.fragile(), b.fragile())
 	}
-	if a.fragile() && (a.confirmed != b.confirmed || a.redundant != b.redundant) { // Show how close one can get.
-		return cmp.Or(compareBools(!a.redundant, !b.redundant), compareBools(!a.confirmed, !b.confirmed))
+	if a.fragile() && (a.isDecided != b.isDecided || a.redundant != b.redundant) { // Show how close one can get.
+		return cmp.Or(compareBools(!a.redundant, !b.redundant), compareBools(!a.isDecided, !b.isDecided))
 	}
 	if r.overBudget(a) && r.overBudget(b) {
 		return cmp.Compare(monthlyCost(a), monthlyCost(b))
@@ -125,7 +128,7 @@ func maxLoadOf(c *testedDesign) result.Number {
 
 // monthlyCost returns the cost of a design that passes, or 0 if it is unknown.
 func monthlyCost(c *testedDesign) float64 {
-	total, _ := c.peak.Strategy.Cost.Monthly.Total()
+	total, _ := c.peak.Monthly.Total()
 	return total
 }
 
@@ -145,6 +148,9 @@ func (r *reviewer) effort(c *testedDesign) float64 {
 	for range c.mitigations {
 		effort *= perMitigation
 	}
+	if c.strategy != r.Strategy {
+		effort *= perMitigation
+	}
 	if !slices.Equal(c.set, r.atTarget) {
 		effort *= forAnyChange
 	}
@@ -154,71 +160,72 @@ func (r *reviewer) effort(c *testedDesign) float64 {
 	return effort
 }
 
-// mayBeTooLarge reports whether a noticeably smaller size than that of c missed the target by no
-// more than the error of a short run.
-func (c *testedDesign) mayBeTooLarge() bool {
-	const fewShards = 20
-	l := c.limit.Measured
-	return c.shards <= fewShards && l != nil && l.Quantity.IsUtilization && l.Value < capacity.ClearMiss*l.Limit
-}
-
-// confirm checks a design again with a longer run, and corrects its size if that differs. If
-// the result serves the peak, it tests its failures.
-func (r *reviewer) confirm(ctx context.Context, estimate *testedDesign) (*testedDesign, error) {
-	check, err := r.searcher.Check(ctx, r.atPeak(estimate.set, capacity.Confirmed))
-	if err != nil {
-		return nil, err
-	}
-	c := new(*estimate)
-	c.peak = check
-	if !check.Passed || c.mayBeTooLarge() {
-		p := c.design
-		if !check.Passed {
-			p.minShards, p.minShardsReason = p.shards, "" // Smaller sizes have already failed.
-		}
-		if c, err = r.size(ctx, p, capacity.Confirmed); err != nil || !c.passes() {
-			return c, err
-		}
-	}
-	c.presumedFragile, c.confirmed = false, true
+// testFailures finds out whether c survives the loss of its busiest primary and of its worst zone.
+// Plain runs try every zone if that takes only half of the allowance. Otherwise only the riskiest one fails.
+func (r *reviewer) testFailures(ctx context.Context, c *testedDesign) error {
+	c.presumedFragile, c.isDecided = false, true
 	c.failures = []result.FailureTest{{Kind: result.PrimaryFailure}, {Kind: result.ZoneFailure}}
-	return c, inParallel(
-		func() error { return r.testFailure(ctx, c, &c.failures[0]) },
-		func() error { return r.testFailure(ctx, c, &c.failures[1]) })
-}
-
-// failedNodes maps each kind of failure to the nodes that fail.
-var failedNodes = map[result.FailureKind]string{
-	result.PrimaryFailure: capacity.BusiestPrimary,
-	result.ZoneFailure:    capacity.FirstZone,
-}
-
-// testFailure fills in the outcome of a failure of c.
-func (r *reviewer) testFailure(ctx context.Context, c *testedDesign, test *result.FailureTest) (err error) {
-	switch cluster := &c.settings.Cluster; {
-	case test.Kind == result.ZoneFailure && cluster.Zones <= 1:
-		test.Reason = "All nodes are in one zone."
-	case fewestReplicas(cluster) == 0:
-		test.Reason = "A primary without a replica stays down until it is restarted, and may lose its data."
-	default:
-		q := r.atPeak(c.set, capacity.Estimated)
-		r.addFailure(&q, test.Kind)
-		if test.Outcome, err = r.searcher.CheckFailure(ctx, q); err != nil {
-			return err
-		}
-		if after := test.Outcome.After; after != nil {
-			test.Outcome.CPU = usageOf(after).CPU // which allows for a CPU limit
-		}
-		if !test.Survives() {
-			test.Reason = r.explain(test.Outcome.Limit)
-		}
+	primary, zone := &c.failures[0], &c.failures[1]
+	q := r.atPeak(c)
+	kills, err := r.searcher.ZonesByRisk(q, c.peak.Nodes)
+	if err != nil {
+		return err
 	}
+	if r.fidelity == capacity.Estimated || !r.searcher.CanAffordFailures(q, 2*(1+len(kills))) {
+		kills = kills[:1]
+	}
+	if cluster := &c.settings.Cluster; fewestReplicas(cluster) == 0 {
+		primary.Reason = "A primary without a replica stays down until it is restarted, and may lose its data."
+		zone.Reason = primary.Reason
+		return nil
+	} else if cluster.Zones <= 1 {
+		zone.Reason, kills = "All nodes are in one zone.", nil
+	}
+
+	kills = append(kills, capacity.BusiestPrimary)
+	outcomes := make([]*result.Failure, len(kills))
+	var tasks []func(*capacity.Allowance) error
+	for i, nodes := range kills {
+		tasks = append(tasks, func(a *capacity.Allowance) (err error) {
+			q := q
+			q.Allowance = a
+			r.addFailure(&q, nodes)
+			outcomes[i], err = r.searcher.CheckFailure(ctx, q)
+			return err
+		})
+	}
+	if err := r.allowance.Share(tasks...); err != nil {
+		c.failures = nil
+		return err
+	}
+	r.recordFailure(primary, outcomes[len(kills)-1:])
+	r.recordFailure(zone, outcomes[:len(kills)-1])
 	return nil
 }
 
-// harden returns a confirmed variant of c that survives every failure, or nil if it finds
-// none. If requests keep failing after the failover, it tries mitigations such as client
-// timeouts. Otherwise the remaining nodes are too busy, so it adds shards.
+// recordFailure fills in test with the worst of the outcomes, if there are any.
+func (r *reviewer) recordFailure(test *result.FailureTest, outcomes []*result.Failure) {
+	if len(outcomes) == 0 {
+		return
+	}
+	slices.SortStableFunc(outcomes, func(a, b *result.Failure) int {
+		return cmp.Or(
+			compareBools(a.Survives, b.Survives),
+			cmp.Compare(b.BacklogTime(), a.BacklogTime()),
+			cmp.Compare(b.FailedRequests, a.FailedRequests))
+	})
+	test.Outcome, test.Milder = outcomes[0], outcomes[1:]
+	if !test.Survives() {
+		test.Reason = r.explain(test.Outcome.Limit)
+	}
+	if !test.Survives() && test.Outcome.Confirmed {
+		test.Reason = text.Seconds(test.Outcome.Observed) + " after the failure, " + text.Uncapitalize(test.Reason)
+	}
+}
+
+// harden returns a variant of c that survives every failure, or nil if it finds
+// none. If the remaining nodes are too busy, it adds shards. Otherwise it tries mitigations, such as
+// client timeouts.
 func (r *reviewer) harden(ctx context.Context, c *testedDesign) (*testedDesign, error) {
 	for range c.failures {
 		test := c.fatalFailure()
@@ -229,10 +236,10 @@ func (r *reviewer) harden(ctx context.Context, c *testedDesign) (*testedDesign, 
 		if p == nil || err != nil {
 			return nil, err
 		}
-		if c, err = r.size(ctx, *p, capacity.Estimated); err != nil || !c.passes() {
+		if c, err = r.size(ctx, *p); err != nil || !c.passes() {
 			return nil, err
 		}
-		if c, err = r.confirm(ctx, c); err != nil || !c.passes() {
+		if err := r.testFailures(ctx, c); err != nil {
 			return nil, err
 		}
 		if !c.fragile() {
@@ -242,43 +249,61 @@ func (r *reviewer) harden(ctx context.Context, c *testedDesign) (*testedDesign, 
 	return nil, nil
 }
 
-// remedy returns a variant of c's design that passes the test in short runs, or nil.
+// remedy returns a variant of c's design that may pass the test, or nil.
 func (r *reviewer) remedy(ctx context.Context, c *testedDesign, test result.FailureTest) (*design, error) {
-	kill := func(q *capacity.Query) { r.addFailure(q, test.Kind) }
-	reason := "Without this, the cluster does not survive the loss of a " + string(test.Kind) + ". " + test.Reason
-	if lacksCapacity(test) {
+	nodes := capacity.BusiestPrimary
+	if test.Kind == result.ZoneFailure {
+		nodes = test.Outcome.Nodes
+	}
+	reason := "Without this, the cluster does not survive the loss of " + test.Name() + ". " + test.Reason
+	if !test.Outcome.Confirmed {
+		reason = "In short runs, the cluster does not survive the loss of " + test.Name() +
+			" without this. " + test.Reason
+	}
+	if test.Outcome.LacksCapacity && isSharded(&c.settings.Cluster) {
 		p := c.design
-		p.minShards = c.shards
-		larger, err := r.size(ctx, p, capacity.Estimated, kill)
+		p.minShards = c.shards + 1
+		larger, err := r.size(ctx, p, func(q *capacity.Query) {
+			q.Fidelity = capacity.Estimated
+			r.addFailure(q, nodes)
+		})
 		if err != nil {
 			return nil, err
 		}
-		if larger.passes() && larger.shards > c.shards {
+		if larger.passes() {
 			larger.minShards, larger.minShardsReason = larger.shards, reason
 			return &larger.design, nil
 		}
 	}
-	afterFailure := func(set []string) (*result.Failure, error) {
-		q := r.atPeak(set, capacity.Estimated)
-		kill(&q)
+	afterFailure := func(c *testedDesign, a *capacity.Allowance) (*result.Failure, error) {
+		q := r.atPeak(c)
+		q.Allowance = a
+		if !test.Outcome.Confirmed {
+			q.Fidelity = capacity.Estimated
+		}
+		r.addFailure(&q, nodes)
 		return r.searcher.CheckFailure(ctx, q)
 	}
-	designs, err := r.search(c, reason, true, failureBudget, r.Load, func(set []string) (*result.Strategy, error) {
-		f, err := afterFailure(set)
-		if err != nil {
-			return nil, err
-		}
-		return f.After, nil
-	})
+	designs, err := r.search(c, reason, true, failureBudget, r.Load,
+		func(c *testedDesign, a *capacity.Allowance) (*result.Strategy, error) {
+			f, err := afterFailure(c, a)
+			if err != nil || f.Confirmed != test.Outcome.Confirmed {
+				return nil, err
+			}
+			return f.After, nil
+		})
 	if err != nil {
 		return nil, err
 	}
 	for _, p := range designs {
+		for i := len(c.mitigations); i < len(p.mitigations); i++ {
+			p.mitigations[i].isForFailure = true
+		}
 		applied, err := r.resolve(p)
 		if err != nil {
 			return nil, err
 		}
-		if f, err := afterFailure(applied.set); err != nil || f.Survives {
+		if f, err := afterFailure(&testedDesign{design: p, resolved: applied}, r.allowance); err != nil || f.Survives {
 			return &p, err
 		}
 	}

@@ -3,10 +3,10 @@ package review
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
+	"hotslot/internal/capacity"
 	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
@@ -21,23 +21,10 @@ func (r *reviewer) current() result.Configuration {
 	if r.normal == nil || r.peak == nil || r.normal.Strategy == nil || r.peak.Strategy == nil {
 		return out
 	}
-	cost := r.normal.Strategy.Cost
-	out.Normal, out.Monthly = r.operatingPoint(r.normal.Strategy, r.normal.Limit), cost.Monthly
-	out.Nodes, out.Peak = cost.Machines, r.operatingPoint(r.peak.Strategy, r.peak.Limit)
-	if r.peak.Snapshot != nil {
-		out.Peak, out.Snapshot = r.operatingPoint(r.peak.Strategy, result.CapacityLimit{}),
-			r.operatingPoint(r.peak.Snapshot, r.peak.Limit)
-	}
-	// The run at the peak would understate the traffic if the cluster cannot keep up.
-	cost.ZoneBytes, cost.ClientZoneBytes = cost.ZoneBytes*r.Load, cost.ClientZoneBytes*r.Load
-	out.PeakMonthly = new(r.settings.ScaleLoad(r.Load)).MonthlyCost(&cost)
+	out.Nodes, out.Monthly = r.normal.Strategy.Cost.Machines, r.normal.Monthly
+	out.Normal, _ = r.operatingPoints(r.normal, todayRun)
+	out.Peak, out.Snapshot = r.operatingPoints(r.peak, unchangedRun)
 	r.addCapacity(&out, r.today.capacity)
-	if p := out.Peak; r.Load > out.MaxLoad && r.Load != 1 && out.Curve != nil {
-		// show how far the throughput falls short
-		out.Curve = append(slices.Clone(out.Curve), result.LoadPoint{Factor: r.Load, Offered: p.Offered,
-			Rate: p.Throughput, P99: p.P99, UtilizationMax: p.CPU, Verdict: result.Fail})
-		slices.SortStableFunc(out.Curve, func(a, b result.LoadPoint) int { return cmp.Compare(a.Factor, b.Factor) })
-	}
 	return out
 }
 
@@ -61,23 +48,16 @@ func (r *reviewer) outline(c *testedDesign) result.Configuration {
 	return out
 }
 
-// configuration converts a design for the report.
-func (r *reviewer) configuration(c *testedDesign) result.Configuration {
+// configuration converts a design for the report. If the saved scenario has its plain runs, run is their name.
+func (r *reviewer) configuration(c *testedDesign, run string) result.Configuration {
 	out := r.outline(c)
 	out.Rejected = r.rejection(c)
 	if !c.passes() {
 		return out
 	}
-	s := c.peak.Strategy
-	out.Peak, out.Nodes, out.Monthly, out.SizedBy = usageOf(s), s.Cost.Machines, s.Cost.Monthly, sizedBy(c)
-	out.Peak.MeetsSLO = true
-	if c.peak.Snapshot != nil {
-		out.Snapshot = usageOf(c.peak.Snapshot)
-		out.Snapshot.MeetsSLO = true
-	}
-	if c == r.best {
-		r.addCapacity(&out, c.capacity)
-	}
+	out.Nodes, out.Monthly, out.SizedBy = c.peak.Strategy.Cost.Machines, c.peak.Monthly, sizedBy(c)
+	out.Peak, out.Snapshot = r.operatingPoints(c.peak, run)
+	r.addCapacity(&out, c.capacity)
 	return out
 }
 
@@ -86,26 +66,11 @@ func (r *reviewer) addCapacity(out *result.Configuration, c *result.StrategyCapa
 	if c == nil {
 		return
 	}
-	out.MaxLoad = maxLoad(c)
-	out.MaxThroughput = float64(c.Rate[0])
-	out.Curve = c.Curve
-	// A short run completes a little more or less than it is offered, depending on the backlog
-	// at its start and end. Only the offered load corresponds to MaxLoad.
-	if !r.hasClosedLoop() {
-		out.MaxThroughput = out.MaxLoad * r.normal.Strategy.Offered
-	}
+	out.MaxLoad, out.MaxThroughput = float64(c.Factor[0]), float64(c.Rate[0])
+	out.MaxCertainty, out.Curve = c.Certainty, c.Curve
 	if c.Limit.Strategy != nil {
-		out.Bottleneck = r.bottleneck(c, "At the maximum throughput")
+		out.Bottleneck = r.bottleneck(c, "Beyond the maximum throughput")
 	}
-}
-
-// maxLoad returns the best estimate of the maximum load, which lies between the highest one that
-// passed and the lowest one that did not.
-func maxLoad(c *result.StrategyCapacity) float64 {
-	if low, high := float64(c.Factor[0]), float64(c.Factor[1]); low > 0 && text.Finite(high) {
-		return math.Sqrt(low * high)
-	}
-	return float64(c.Factor[0])
 }
 
 // sizedBy returns what keeps c from having fewer shards.
@@ -129,20 +94,22 @@ func sizedBy(c *testedDesign) result.Constraint {
 	return result.BySLO
 }
 
-// hasClosedLoop reports whether some of the throughput is not part of the offered load.
-func (r *reviewer) hasClosedLoop() bool {
-	return slices.ContainsFunc(r.settings.Workloads, func(w scenario.Workload) bool {
-		return w.Workers > 0 && w.ConsumerProtocol() == nil
-	})
-}
-
 // changes lists every difference between c and today's cluster.
 func (r *reviewer) changes(c *testedDesign) (all []result.Change) {
-	for _, m := range c.mitigations {
-		all = append(all, m.Change)
+	if c == r.today {
+		return nil
 	}
-	if wait := r.longerWait(c); wait != "" && all != nil {
-		all[0].TradeOff = strings.TrimPrefix(all[0].TradeOff+"; "+wait, "; ")
+	steps := slices.Concat(r.required, c.mitigations)
+	slices.SortStableFunc(steps, func(a, b step) int { return compareBools(b.isForFailure, a.isForFailure) })
+	for _, s := range steps {
+		all = append(all, s.Change)
+	}
+	if c.strategy != r.Strategy {
+		all = append(all, result.Change{
+			Action:       "switch to " + c.strategy,
+			Reason:       "This is the strategy of that name in the scenario.",
+			IsMitigation: true,
+		})
 	}
 	if resize := r.resize(c); resize != "" {
 		all = append(all, result.Change{Action: resize, Reason: r.sizingReason(c)})
@@ -163,26 +130,10 @@ func (r *reviewer) changes(c *testedDesign) (all []result.Change) {
 	return all
 }
 
-// longerWait returns a clause about the jobs that wait far longer in c than they do today, or "".
-func (r *reviewer) longerWait(c *testedDesign) string {
-	const times, leastMicros = 5, 20e3
-	for i := 0; c.passes() && i < len(c.peak.Strategy.Workloads); i++ {
-		w := &c.peak.Strategy.Workloads[i]
-		if today := r.normal.Strategy.Workload(w.Name); w.Queue != nil && today != nil && today.Queue != nil &&
-			w.Queue.WaitP99 > max(leastMicros, times*today.Queue.WaitP99) {
-
-			return fmt.Sprintf("unless you add consumers, the P99 wait in workload %s rises from %s "+
-				"today to %s at the peak", w.Name,
-				text.Micros.Short(today.Queue.WaitP99), text.Micros.Short(w.Queue.WaitP99))
-		}
-	}
-	return ""
-}
-
 // resize returns the action that gives c its shards and machines, or "" if they are today's.
 func (r *reviewer) resize(c *testedDesign) string {
 	shards, machine := text.Plural(c.shards, "shard"), ""
-	if r.setMachine(c.machine) != nil {
+	if machineName(c.settings) != machineName(r.settings) {
 		machine = machineName(c.settings)
 	}
 	switch {
@@ -208,7 +159,7 @@ func machineName(s *scenario.Settings) string {
 // sizingReason says why c has as many shards as it does.
 func (r *reviewer) sizingReason(c *testedDesign) string {
 	today := fmt.Sprintf("Today's cluster has %s", text.Plural(r.today.shards, "shard"))
-	if r.setMachine(c.machine) != nil {
+	if machineName(c.settings) != machineName(r.settings) {
 		today += " of " + machineName(r.settings)
 	}
 	switch {
@@ -218,8 +169,8 @@ func (r *reviewer) sizingReason(c *testedDesign) string {
 		return "Today it runs on " + machineName(r.settings) + "."
 	case c.shards == c.minShards && c.minShardsReason != "":
 		return today + ". " + c.minShardsReason
-	case c.limit.Strategy != nil:
-		return fmt.Sprintf("%s. With %s, the cluster would miss the target. %s", today,
+	case c.limit.Strategy != nil && c.limitIsPlain:
+		return fmt.Sprintf("%s. With %s, the cluster misses the target. %s", today,
 			text.Plural(c.limit.Value, "shard"), r.explain(c.limit))
 	case sizedBy(c) == result.ByFailover:
 		return today + ". A failover needs the votes of a majority of the primaries, which takes at least three."
@@ -230,12 +181,12 @@ func (r *reviewer) sizingReason(c *testedDesign) string {
 // mitigationReason says why base is not good enough without another mitigation.
 func (r *reviewer) mitigationReason(base *testedDesign) string {
 	at := fmt.Sprintf("With %s at their maximum throughput", text.Plural(r.inProportion(base.design).shards, "shard"))
-	intro := "Without this, no number of shards meets the target."
+	intro := "In short runs, no number of shards meets the target without this."
 	switch {
 	case !isSharded(&base.settings.Cluster):
-		intro, at = "Without this, a single primary misses the target.", "At the maximum throughput"
+		intro, at = "In short runs, a single primary misses the target without this.", "At the maximum throughput"
 	case base.passes():
-		intro = fmt.Sprintf("Without this, it takes %d shards to meet the target.", base.shards)
+		intro = fmt.Sprintf("In short runs, it takes %d shards to meet the target without this.", base.shards)
 	}
 	return intro + " " + r.bottleneck(base.reach, at)
 }
@@ -251,12 +202,12 @@ func (r *reviewer) rejection(c *testedDesign) string {
 	}
 	switch cluster := &c.settings.Cluster; {
 	case !c.passes() && r.tooSlowWhenIdle():
-		return "The latency objective is missed even at the lowest load, so more capacity cannot help. " +
+		return "In short runs, the latency objective is missed even at the lowest load, so capacity cannot help. " +
 			r.explain(r.today.reach.Limit)
 	case !c.passes() && isSharded(cluster) && c.mitigations == nil && r.hotSpotSaturates(c):
 		return "More shards do not help: at the peak, the hottest slot alone would saturate a node."
 	case !c.passes() && isSharded(cluster):
-		return "More shards do not help. " + r.bestAttempt(c)
+		return "No number of shards that was tried is enough. " + r.bestAttempt(c)
 	case !c.passes():
 		return "A single primary is not enough. " + r.explain(c.limit)
 	case fatal != nil:
@@ -310,6 +261,10 @@ func (r *reviewer) explain(l result.CapacityLimit) string {
 	if l.Strategy == nil {
 		return "The cluster is too large or too overloaded to simulate."
 	}
+	if l.WithMargin {
+		l.WithMargin = false
+		return "At " + text.Percent(loadMargin-1) + " above the peak, " + text.Uncapitalize(r.explain(l))
+	}
 	if l.DuringSnapshot {
 		l.DuringSnapshot = false
 		return "While a snapshot is being written, " + text.Uncapitalize(r.explain(l))
@@ -323,6 +278,8 @@ func (r *reviewer) explain(l result.CapacityLimit) string {
 		return "The busiest node is at " + againstLimit(l.Measured, "CPU", r.MaxCPU)
 	case metric == "memory.needed" && l.Measured != nil:
 		return "The fullest primary needs " + againstLimit(l.Measured, "of its memory", r.memoryLimit)
+	case metric == "queue.throughput":
+		return strings.TrimSuffix("The consumers take fewer jobs than are added. "+cause, ". ") + "."
 	case cause == "" && metric == "overloaded":
 		return "Requests queue up faster than they are served."
 	case cause == "":
@@ -344,7 +301,7 @@ func isBusiestCPU(q result.Quantity) bool {
 // limit less the margin, the sentence names the limit itself.
 func againstLimit(t *result.Threshold, of string, own float64) string {
 	value, limit := float64(t.Value), float64(t.Limit)
-	if limit == margin*own {
+	if limit == capacity.Leeway*own {
 		limit = own
 	}
 	if text.Percent(max(value, limit)) == text.Percent(limit) {
@@ -374,21 +331,41 @@ func usageOf(s *result.Strategy) *result.OperatingPoint {
 		}
 		p.Writes = max(p.Writes, writes)
 	}
+	for _, w := range s.Workloads {
+		if q := w.Queue; q != nil {
+			p.Consumers, p.QueueWait = max(p.Consumers, q.Utilization), max(p.QueueWait, q.WaitP99)
+		}
+	}
 	return p
 }
 
-// operatingPoint returns the metrics of a run that was not subject to MaxCPU. The violated argument is
-// the limit that the run missed, or has a nil Strategy if it met them all.
-func (r *reviewer) operatingPoint(s *result.Strategy, violated result.CapacityLimit) *result.OperatingPoint {
-	p := usageOf(s)
-	switch p.MeetsSLO = violated.Strategy == nil; {
-	case !p.MeetsSLO:
-		p.Problem = r.explain(violated)
-	case p.CPU > r.MaxCPU:
-		p.Problem = fmt.Sprintf("The cluster meets the SLO, but the busiest node is at %s CPU, and the limit is %s.",
-			text.Share.Number(p.CPU), text.Percent(r.MaxCPU))
+// operatingPoints returns the metrics of a check, and those during a snapshot, which may be nil. If the saved
+// scenario has the plain runs of the check, run is their name.
+func (r *reviewer) operatingPoints(c *capacity.Check, run string) (usual, snapshot *result.OperatingPoint) {
+	usual = usageOf(c.Strategy)
+	usual.MeetsSLO = c.Passed || c.Limit.DuringSnapshot
+	if c.Confirmed {
+		usual.Run = run
 	}
-	return p
+	last := usual
+	if c.Snapshot != nil {
+		snapshot = usageOf(c.Snapshot)
+		snapshot.MeetsSLO = !c.Limit.DuringSnapshot
+		if usual.Run != "" {
+			snapshot.Run = run + "-snapshot"
+		}
+		if !snapshot.MeetsSLO {
+			last = snapshot
+		}
+	}
+	if !c.Passed {
+		last.Problem = r.explain(c.Limit)
+	} else if r.MaxCPU > 0 && usual.CPU > r.MaxCPU {
+		usual.Problem = fmt.Sprintf(
+			"The cluster meets the SLO, but the busiest node is at %s CPU, and the limit is %s.",
+			text.Share.Number(usual.CPU), text.Percent(r.MaxCPU))
+	}
+	return usual, snapshot
 }
 
 // notes says how the answer was obtained and what it does not cover.
@@ -397,28 +374,26 @@ func (r *reviewer) notes(best *testedDesign) []string {
 		"All figures come from a simulation. Before you commit to a purchase, load-test one shard, or measure " +
 			"your nodes with simulate import.",
 	}
-	if check := cmp.Or(best.peak, r.normal); check.Shortened {
-		notes = append(notes, "To save time, the limits are measured on the busiest shards and on a typical one, "+
-			"and the costs in a brief run of the whole cluster. Both have the real rate, "+
-			"with a load that varies held at its peak. The command below runs the scenario in full.")
-		if check.Horizon > 1.01*check.Seconds {
-			notes = append(notes, fmt.Sprintf(
-				"The runs measure only %s, although this scenario has effects that take about %s to show, such as "+
-					"bursts, rare commands or long jobs. Confirm the answer with the full run.",
-				text.Seconds(check.Seconds), text.Seconds(check.Horizon)))
-		}
+	if check := cmp.Or(best.peak, r.normal); check.Confirmed && check.Needed > 1.01*check.Seconds {
+		notes = append(notes, fmt.Sprintf(
+			"The runs measure %s, although this scenario has effects that take about %s to show, such as "+
+				"bursts, rare commands or long jobs. To include them, set a longer duration.",
+			text.Seconds(check.Seconds), text.Seconds(check.Needed)))
+	}
+	if slices.ContainsFunc(r.settings.Workloads, func(w scenario.Workload) bool { return w.HasSchedule() }) {
+		notes = append(notes, "The load changes over time. Sizes, limits and failures are for its highest rate, "+
+			"and the cost of transfer is for the load as it is written.")
+	}
+	if r.isMisled {
+		notes = append(notes,
+			"Short runs miss an effect that plain runs show, so there are no estimates for other options.")
 	}
 	if r.isCurtailed {
 		notes = append(notes, "The search reached its limit on simulated work before it had tried every option, "+
 			"so a better one may exist.")
 	}
-	if r.roughLimits != nil {
-		notes = append(notes,
-			"The limit on simulated work left only short runs for the maximum throughput of "+text.List(r.roughLimits)+
-				", which is therefore rough and tends to be too low. To confirm it, use simulate capacity.")
-	}
 	if r.settings.Node.Forks() {
-		notes = append(notes, "Snapshots are tested on their own, without the pause for the fork. The limit on CPU "+
+		notes = append(notes, "Snapshots are tested on their own, one right after another. The limit on CPU "+
 			"does not apply to that test, and the other figures are for the time between snapshots. "+
 			"The memory that copy-on-write takes is not checked.")
 	}
@@ -427,24 +402,12 @@ func (r *reviewer) notes(best *testedDesign) []string {
 			"CPU utilization is that of the main thread or of the CPU limit (%g cores), whichever is higher.", limit))
 	}
 	if slices.ContainsFunc(best.failures, func(f result.FailureTest) bool { return f.Outcome != nil }) {
-		note := "Each failure is simulated with the open-source failover protocol. A managed service may fail over " +
-			"sooner, and also replaces the lost nodes. Clients are assumed to survive the loss of a zone."
-		if slices.ContainsFunc(best.failures,
-			func(f result.FailureTest) bool { return f.Outcome != nil && f.Outcome.Thinning > 1 }) {
-			note += " During the failover, only part of the load is simulated, " +
-				"which understates the backlog that clients build up."
-		}
-		if f := best.failures[0].Outcome; f != nil && f.Shards < best.shards {
-			note += fmt.Sprintf(" The failovers are simulated with %d of the shards. With more, "+
-				"the loss of a zone starts more elections at once, and some may have to be repeated.", f.Shards)
-		}
-		notes = append(notes, note)
+		notes = append(notes, "Each failure is simulated with the open-source failover protocol. A managed service "+
+			"may fail over sooner, and also replaces the lost nodes. "+
+			"Clients are assumed to survive the loss of a zone.")
 	}
 	if r.noEvents != nil {
 		notes = append(notes, "The scenario's own events are turned off, because the review injects its own failures.")
-	}
-	if len(r.scenario.Strategies) > 1 {
-		notes = append(notes, "Only the strategy "+r.Strategy+" was reviewed. To review another one, use --strategy.")
 	}
 	return append(notes, "The review does not cover the cost of backups, clients and support.")
 }

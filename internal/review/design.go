@@ -15,6 +15,7 @@ import (
 
 // A design is a set of changes to today's cluster.
 type design struct {
+	strategy    string // of the scenario, to which the other changes apply
 	mitigations []step
 	machine         // the zero value is today's
 	replicas    int // per shard; 0 for today's
@@ -37,8 +38,9 @@ type machine struct {
 // A step is one change, along with the overrides that apply it.
 type step struct {
 	result.Change
-	name string // of the mitigation, if it is one
-	set  []string
+	name         string // of the mitigation, if it is one
+	isForFailure bool   // the cluster does not survive a failure without it
+	set          []string
 }
 
 // with returns p with one more mitigation.
@@ -70,13 +72,13 @@ type resolved struct {
 func (r *reviewer) resolve(p design) (resolved, error) {
 	out := resolved{set: slices.Clone(r.atTarget)}
 	load := func() error {
-		s, err := r.read(r.Strategy, out.set...)
+		s, err := r.scenario.With(p.strategy, out.set...)
 		if err == nil {
 			out.settings = &s.Strategies[0].Settings
 		}
 		return err
 	}
-	for _, m := range p.mitigations {
+	for _, m := range slices.Concat(r.required, p.mitigations) {
 		out.set = append(out.set, m.set...)
 	}
 	out.set = append(out.set, r.setMachine(p.machine)...)
@@ -189,23 +191,26 @@ func redundancy(c *scenario.Cluster) (steps []step) {
 	return steps
 }
 
-// atPeak returns the question of whether the cluster with the given overrides meets the target.
-func (r *reviewer) atPeak(set []string, f capacity.Fidelity) capacity.Query {
+// atPeak returns the question of whether c meets the target.
+func (r *reviewer) atPeak(c *testedDesign) capacity.Query {
 	return capacity.Query{
-		Strategy:   r.Strategy,
-		Set:        set,
+		Strategy:   c.strategy,
+		Set:        c.set,
 		Load:       r.Load,
-		MaxCPU:     margin * r.MaxCPU,
-		MaxNetwork: margin * networkLimit,
+		Margin:     loadMargin,
+		MaxCPU:     r.maxCPU,
+		MaxNetwork: networkLimit,
 		MaxMemory:  r.memoryLimit,
+		AtPeak:     true,
 		Snapshot:   true,
-		Fidelity:   f,
+		Fidelity:   r.fidelity,
+		Allowance:  r.allowance,
 	}
 }
 
-// addFailure makes q ask whether the cluster also survives a failure.
-func (r *reviewer) addFailure(q *capacity.Query, kind result.FailureKind) {
-	q.Kill, q.Set = failedNodes[kind], slices.Concat(r.idealClient, q.Set)
+// addFailure makes q ask whether the cluster also survives the loss of the given nodes.
+func (r *reviewer) addFailure(q *capacity.Query, nodes string) {
+	q.Kill, q.Set = nodes, slices.Concat(r.idealClient, q.Set)
 }
 
 // A testedDesign is a design that has been simulated at the peak.
@@ -215,10 +220,15 @@ type testedDesign struct {
 
 	peak  *capacity.Check      // nil if the design misses the target
 	limit result.CapacityLimit // why it misses the target or, if it does not, why one shard fewer would
+	// limitIsPlain reports whether plain runs show the limit. They are in limitRuns.
+	limitIsPlain bool
+	limitRuns    []result.PlainRun
+	isOpen       bool // the allowance ran out before the search for its size ended
 
 	capacity  *result.StrategyCapacity // its maximum throughput; nil until it is known
 	reach     *result.StrategyCapacity // coarse estimate of capacity; nil until findReach has finished
-	confirmed bool                     // peak is from a longer run, and the failures have been tested
+	isDecided bool                     // the current stage has sized it and tested its failures
+	isResized bool                     // a search with plain runs has started from its estimate
 	failures  []result.FailureTest
 
 	presumedFragile bool // not tested, because similar designs did not survive
@@ -237,18 +247,17 @@ func (c *testedDesign) fragile() bool {
 // size returns p with the fewest shards that meet the target, starting the search at
 // p.shards. If no number does, it returns p with the most promising one. The adjust
 // functions modify the question.
-func (r *reviewer) size(
-	ctx context.Context, p design, f capacity.Fidelity, adjust ...func(*capacity.Query),
-) (*testedDesign, error) {
+func (r *reviewer) size(ctx context.Context, p design, adjust ...func(*capacity.Query)) (*testedDesign, error) {
 	applied, err := r.resolve(p)
 	if err != nil {
 		return nil, err
 	}
-	q := r.atPeak(applied.set, f)
+	c, cluster := &testedDesign{design: p, resolved: applied}, &applied.settings.Cluster
+	q := r.atPeak(c)
 	for _, f := range adjust {
 		f(&q)
 	}
-	c, cluster := &testedDesign{design: p, resolved: applied}, &applied.settings.Cluster
+	c.isResized = q.Fidelity == capacity.Confirmed
 	passes := true
 	if isSharded(cluster) {
 		sizes, resized := r.shardRange(c), q
@@ -260,7 +269,8 @@ func (r *reviewer) size(
 			return nil, err
 		}
 		c.shards = cmp.Or(found.RequiredValue, found.Limit.Value, p.shards)
-		c.limit = found.Limit
+		c.limit, c.limitRuns = found.Limit, found.LimitRuns
+		c.limitIsPlain, c.isOpen = found.Certainty != result.ShortRuns, found.Certainty == result.Bounded
 		passes = found.RequiredValue > 0
 		q.Set = append(slices.Clone(resized.Set), fmt.Sprint(capacity.Primaries, "=", c.shards))
 	}
@@ -272,6 +282,7 @@ func (r *reviewer) size(
 		c.peak = check
 		if !check.Passed {
 			c.peak, c.limit = nil, check.Limit
+			c.limitIsPlain, c.limitRuns = check.Confirmed, result.Prefixed("too small", check.Runs)
 		}
 	}
 	if c.passes() && p.redundant && zoneHoldsHalf(cluster, c.shards) {
@@ -279,7 +290,7 @@ func (r *reviewer) size(
 		p.minShardsReason = fmt.Sprintf(
 			"With %d shards, one zone holds half of the primaries, so losing it leaves no majority "+
 				"to promote their replicas.", c.shards)
-		return r.size(ctx, p, f, adjust...)
+		return r.size(ctx, p, adjust...)
 	}
 	c.maxShards = 0 // Later searches must be free to add shards.
 	c.resolved, err = r.resolve(c.design)
@@ -308,7 +319,7 @@ func (r *reviewer) shardRange(p *testedDesign) capacity.Range {
 		growth = max(growth, r.Load/most)
 	}
 	// A design with smaller nodes may already have more shards than that, so also allow for its own count.
-	to := int(min(maxShards, math.Ceil(times*max(growth*float64(today)/r.MaxCPU, float64(p.shards)))))
+	to := int(min(maxShards, math.Ceil(times*max(growth*float64(today)/cmp.Or(r.maxCPU, 1), float64(p.shards)))))
 	to = max(to, p.shards, atLeast)
 	to = min(to, cmp.Or(p.maxShards, to))
 	return capacity.Range{Path: capacity.Primaries, From: from, To: max(to, from)}
@@ -318,7 +329,7 @@ func (r *reviewer) shardRange(p *testedDesign) capacity.Range {
 // a node of c that served nothing else.
 func (r *reviewer) hotSpotSaturates(c *testedDesign) bool {
 	limit := r.today.reach.Limit.Strategy
-	if limit == nil || hotSpot(limit) == nil || usageOf(limit).CPU < 0.95 {
+	if limit == nil || hotSpot(limit) == nil || usageOf(limit).CPU < 0.95 || c.strategy != r.Strategy {
 		return false
 	}
 	most := float64(r.today.reach.Factor[1]) * r.speed(c.settings) / r.speed(r.settings)
@@ -337,24 +348,18 @@ func (r *reviewer) tooSlowWhenIdle() bool {
 // isLatency reports whether l is a latency objective that a run missed.
 func isLatency(l result.CapacityLimit) bool { return l.Measured != nil && l.Measured.Unit == "us" }
 
-// findLimit returns the highest load at which the cluster with the given overrides meets the SLO
-// without headroom, or nil with an error. The search starts at the given load.
-func (r *reviewer) findLimit(
-	ctx context.Context, set []string, start float64, f capacity.Fidelity, curve bool,
-) (*result.StrategyCapacity, error) {
-	found, err := r.searcher.MaxThroughput(ctx, capacity.Query{
-		Strategy:  r.Strategy,
+// limitQuery returns the question of the highest load at which c, with the given overrides, meets the SLO
+// without headroom. The search starts at the given load.
+func (r *reviewer) limitQuery(c *testedDesign, set []string, start float64) capacity.Query {
+	return capacity.Query{
+		Strategy:  c.strategy,
 		Set:       set,
 		Load:      start,
-		Fidelity:  f,
-		Curve:     curve,
+		Fidelity:  r.fidelity,
+		AtPeak:    true,
 		SkipCosts: true,
-		Coarse:    f == capacity.Confirmed,
-	})
-	if err != nil {
-		return nil, err
+		Coarse:    r.fidelity == capacity.Confirmed,
 	}
-	return found, nil
 }
 
 // inProportion returns p with no more shards than today's, grown with the load and the data. Whatever makes a
@@ -373,14 +378,9 @@ func (r *reviewer) findReach(ctx context.Context, c *testedDesign) error {
 		c.reach = r.today.reach
 		return err
 	}
-	found, err := r.searcher.MaxThroughput(ctx, capacity.Query{
-		Strategy:  r.Strategy,
-		Set:       applied.set,
-		Load:      r.Load,
-		Fidelity:  capacity.Estimated,
-		Coarse:    true,
-		SkipCosts: true,
-	})
+	q := r.limitQuery(c, applied.set, r.Load)
+	q.Coarse = true
+	found, err := r.searcher.MaxThroughput(ctx, q)
 	if err == nil {
 		c.reach = found
 	}

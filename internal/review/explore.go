@@ -27,13 +27,149 @@ const (
 	maxPodMemory = 32 * gib
 )
 
+// explore sizes the options. If the limit on CPU is out of reach, or a hot spot makes it far dearer than the
+// SLO, the review goes on without it.
+func (r *reviewer) explore(ctx context.Context) error {
+	if err := r.sizeEverything(ctx); err != nil {
+		return err
+	}
+	roomy := slices.MinFunc(r.tested, r.compare)
+	r.hotSpot = hotSpotOf(roomy)
+	if r.MaxCPU == 0 || roomy.passes() && r.hotSpot == "" {
+		return nil
+	}
+	frugal, err := r.withoutCPULimit(ctx)
+	if frugal == nil {
+		return err
+	}
+	// A hot spot stays on one node, so that headroom for it has to be bought for all.
+	const tooDear = 1.5
+	cheap := frugal.tested[0]
+	r.counterpart = cheap
+	r.waivesCPU = !roomy.passes() || r.effort(roomy) > tooDear*r.effort(cheap)
+	if r.waivesCPU {
+		r.maxCPU = 0
+		r.tested = frugal.tested
+		r.isCurtailed = frugal.isCurtailed
+		r.searcher, r.counterpart = frugal.searcher, nil
+		if roomy.passes() {
+			r.counterpart = roomy
+		}
+	}
+	return nil
+}
+
+// withoutCPULimit returns a reviewer that has estimated the options for the SLO alone, with the best one
+// first. It returns nil if none meets the SLO.
+func (r *reviewer) withoutCPULimit(ctx context.Context) (*reviewer, error) {
+	frugal := new(*r)
+	frugal.maxCPU, frugal.searcher = 0, r.searcher.Fork()
+	frugal.fidelity, frugal.allowance = capacity.Estimated, nil
+	if err := frugal.sizeEverything(ctx); err != nil {
+		return nil, err
+	}
+	slices.SortStableFunc(frugal.tested, frugal.compare)
+	if !frugal.tested[0].passes() {
+		return nil, nil
+	}
+	return frugal, nil
+}
+
+// hotSpotOf names the key or slot that keeps c from having fewer shards, or returns "" if none does.
+func hotSpotOf(c *testedDesign) string {
+	const decisive = 0.5 // of the busiest node's time
+	if c.limit.Strategy == nil || c.passes() && sizedBy(c) != result.ByCPU && sizedBy(c) != result.BySLO {
+		return ""
+	}
+	switch hot := hotSpot(c.limit.Strategy); {
+	case hot == nil || hot.Values[result.Share] < decisive:
+		return ""
+	case hot.Name(result.KeyRef) != "":
+		return "the key " + hot.Name(result.KeyRef)
+	default:
+		return "the hash slot of workload " + hot.Name(result.WorkloadRef)
+	}
+}
+
+// confirmCounterpart finds the counterpart unless explore has, checks it with plain runs, and corrects
+// its size if they disagree.
+func (r *reviewer) confirmCounterpart(ctx context.Context, a *capacity.Allowance) error {
+	if r.counterpart == nil && r.maxCPU > 0 && r.best.passes() && !r.isMisled {
+		frugal, err := r.withoutCPULimit(ctx)
+		if frugal == nil {
+			return err
+		}
+		r.counterpart = frugal.tested[0]
+	}
+	if r.counterpart == nil {
+		return nil
+	}
+	other := *r
+	other.allowance, other.maxCPU = a, r.MaxCPU-r.maxCPU
+	p := r.counterpart.design
+	p.minShards = p.shards
+	c, err := other.size(ctx, p)
+	if err != nil {
+		return err
+	}
+	if c.passes() {
+		r.counterpart = c
+	} else if !c.isOpen {
+		r.counterpart = nil
+	}
+	return nil
+}
+
+// sizeEverything fills in r.tested.
+func (r *reviewer) sizeEverything(ctx context.Context) error {
+	if err := r.removeBottlenecks(ctx); err != nil {
+		return err
+	}
+	if err := r.sizeOptions(ctx); err != nil {
+		return err
+	}
+	return r.sizeAll(ctx, r.ownStrategies())
+}
+
+// ownStrategies returns a design for each of the scenario's other strategies that is an option. Those that
+// change the load, the environment or the events describe another situation instead.
+func (r *reviewer) ownStrategies() (designs []design) {
+	const most = 6
+	for _, declared := range r.scenario.Declared {
+		s, err := r.scenario.With(declared.Name)
+		if err != nil || declared.Name == r.Strategy || len(designs) == most {
+			continue
+		}
+		own := &s.Strategies[0]
+		isSituation := slices.ContainsFunc(own.Changes, func(c scenario.Change) bool {
+			takes := scenario.Takes(c.Path)
+			return takes == result.TakesEnvironment || takes == result.TakesEvent || takes == result.TakesMeasurement
+		})
+		if !isSituation && peakRate(&own.Settings) == peakRate(r.settings) {
+			designs = append(designs,
+				design{strategy: own.Name, shards: own.Settings.Cluster.Primaries, redundant: true, mayShrink: true})
+		}
+	}
+	return designs
+}
+
+// peakRate returns the sum of the highest rates of the open-loop workloads, in ops/s.
+func peakRate(s *scenario.Settings) (sum float64) {
+	for i := range s.Workloads {
+		if w := &s.Workloads[i]; !w.IsClosedLoop() {
+			sum += s.PeakRate(w) + w.ReadRate
+		}
+	}
+	return math.Round(sum)
+}
+
 // removeBottlenecks sizes today's cluster for the peak, first alone and then with mitigations.
 func (r *reviewer) removeBottlenecks(ctx context.Context) error {
-	p := design{shards: r.today.shards, redundant: true}
+	p := design{strategy: r.Strategy, shards: r.today.shards, redundant: true}
 	if cores := r.podCores(); cores != nil && r.settings.Node.Forks() && !r.peak.Passed {
 		p.cores = slices.Max(cores) // so that the CPU limit does not hide other bottlenecks
 	}
-	plain, err := r.size(ctx, p, capacity.Estimated)
+	plain, err := r.size(ctx, p)
 	if err != nil {
 		return err
 	}
@@ -121,7 +257,7 @@ func (r *reviewer) variants(base, best *testedDesign) (designs []design) {
 	return designs
 }
 
-// sizeAll sizes the designs and adds them to the designs. It skips those that the scenario
+// sizeAll sizes the designs and adds them to r.tested. It skips those that the scenario
 // rules out, and those that would need more than their maxShards.
 func (r *reviewer) sizeAll(ctx context.Context, designs []design) error {
 	sized := make([]*testedDesign, len(designs))
@@ -146,17 +282,18 @@ func (r *reviewer) sizeAll(ctx context.Context, designs []design) error {
 // memory hardly depends on the number of shards, so the fewest shards are the cheapest.
 func (r *reviewer) sizeWithPod(ctx context.Context, p design) (*testedDesign, error) {
 	if p.cores == 0 || !r.variesPodMemory() {
-		return r.size(ctx, p, capacity.Estimated)
+		return r.size(ctx, p)
 	}
 	p.memory = r.largestPodMemory()
-	c, err := r.size(ctx, p, capacity.Estimated)
+	c, err := r.size(ctx, p)
 	if err != nil || !c.passes() {
 		return c, err
 	}
 	fitted := new(*c)
-	fitted.memory = min(p.memory, podMemory(float64(p.memory)*c.peak.Strategy.Cost.MemoryNeeded/r.memoryLimit/margin))
+	fitted.memory = min(p.memory,
+		podMemory(float64(p.memory)*c.peak.Strategy.Cost.MemoryNeeded/r.memoryLimit/capacity.Leeway))
 	if fitted.resolved, err = r.resolve(fitted.design); err == nil {
-		fitted.peak, err = r.searcher.Check(ctx, r.atPeak(fitted.set, capacity.Estimated))
+		fitted.peak, err = r.searcher.Check(ctx, r.atPeak(fitted))
 	}
 	if err != nil || !fitted.peak.Passed {
 		return c, err
@@ -179,10 +316,12 @@ func podMemory(bytes float64) int64 { return int64(max(1, math.Ceil(bytes/gib)))
 // same but knows what sets its size, it takes the other's place.
 func addDistinct(all []*testedDesign, more ...*testedDesign) []*testedDesign {
 	for _, c := range more {
-		i := slices.IndexFunc(all, func(other *testedDesign) bool { return slices.Equal(other.set, c.set) })
+		i := slices.IndexFunc(all, func(other *testedDesign) bool {
+			return other.strategy == c.strategy && slices.Equal(other.set, c.set)
+		})
 		if i < 0 {
 			all = append(all, c)
-		} else if !all[i].confirmed && all[i].passes() && sizedBy(all[i]) == "" && c.passes() {
+		} else if !all[i].isDecided && !all[i].isResized && all[i].passes() && sizedBy(all[i]) == "" && c.passes() {
 			all[i] = c
 		}
 	}
@@ -249,7 +388,7 @@ func (r *reviewer) machines() (all []machine) {
 // fastest returns the machine that serves the most commands. Of equally fast ones, it returns the smallest.
 func (r *reviewer) fastest(machines []machine) machine {
 	speed := func(m machine) float64 {
-		if applied, err := r.resolve(design{machine: m, shards: r.today.shards}); err == nil {
+		if applied, err := r.resolve(design{strategy: r.Strategy, machine: m, shards: r.today.shards}); err == nil {
 			return r.speed(applied.settings) + m.cores
 		}
 		return 0
@@ -328,7 +467,9 @@ func (r *reviewer) estimate(base *testedDesign, p design) (option, bool) {
 	if to.Client.ReadFrom != client.FromPrimary {
 		serving += float64(to.Cluster.Replicas.Max())
 	}
-	growth := cpu / serving / shards / r.MaxCPU * r.speed(from) / r.speed(to)
+	// Without a limit on CPU, a node serves more than its utilization suggests.
+	const saturation = 2
+	growth := cpu / serving / shards / cmp.Or(r.maxCPU, saturation) * r.speed(from) / r.speed(to)
 	need := float64(shards * growth * math.Sqrt(min(1, growth))) // A busier node spends less time on each command.
 	if bandwidth := to.Network.NodeBandwidth; bandwidth > 0 {
 		need = max(need, bytes/serving/networkLimit/float64(bandwidth))

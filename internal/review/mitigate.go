@@ -44,7 +44,7 @@ func (r *reviewer) mitigate(ctx context.Context, base *testedDesign) (all []*tes
 				break
 			}
 			p.shards = r.today.shards
-			c, err := r.size(ctx, p, capacity.Estimated)
+			c, err := r.size(ctx, p)
 			if err == nil && !c.passes() && r.canAfford(bottleneckBudget) {
 				err = r.findReach(ctx, c)
 			}
@@ -93,27 +93,34 @@ func (r *reviewer) relieve(ctx context.Context, base *testedDesign) ([]design, e
 	}
 	reduced := *base
 	reduced.design = r.inProportion(base.design)
-	return r.search(&reduced, r.mitigationReason(base), false, bottleneckBudget, load,
-		func(set []string) (*result.Strategy, error) {
-			check, err := r.searcher.Check(ctx, capacity.Query{
-				Strategy: r.Strategy,
-				Set:      set,
-				Load:     load,
-				Fidelity: capacity.Estimated,
-			})
-			if err != nil {
-				return nil, err
-			}
-			return check.Strategy, nil
+	return r.search(&reduced, r.mitigationReason(base), false, bottleneckBudget, load, r.healthyRun(ctx, load))
+}
+
+// A trialRun simulates a design for a search for mitigations. It returns nil if that is too large.
+type trialRun func(*testedDesign, *capacity.Allowance) (*result.Strategy, error)
+
+// healthyRun returns the trialRun that simulates a design at the given load, without failures.
+func (r *reviewer) healthyRun(ctx context.Context, load float64) trialRun {
+	return func(c *testedDesign, a *capacity.Allowance) (*result.Strategy, error) {
+		check, err := r.searcher.Check(ctx, capacity.Query{
+			Strategy:  c.strategy,
+			Set:       c.set,
+			Load:      load,
+			Fidelity:  r.fidelity,
+			Allowance: a,
 		})
+		if err != nil || r.fidelity == capacity.Confirmed && !check.Confirmed {
+			return nil, err
+		}
+		return check.Strategy, nil
+	}
 }
 
 // search returns the designs that add the best mitigations to base, as [advice.Explore] ranks them.
-// The simulate function runs the cluster with the given overrides at the given load, and may return
-// nil if that is too large. Unless allowRisk is set, mitigations that can do harm are left out.
+// The simulate function runs a design at the given load.
+// Unless allowRisk is set, mitigations that can do harm are left out.
 func (r *reviewer) search(base *testedDesign, reason string, allowRisk bool, budget uint64, load float64,
-	simulate func(set []string) (*result.Strategy, error)) (designs []design, err error) {
-
+	simulate trialRun) (designs []design, err error) {
 	designOf := func(c *advice.Candidate) design {
 		p := base.design
 		for _, proposal := range c.Proposals {
@@ -125,14 +132,14 @@ func (r *reviewer) search(base *testedDesign, reason string, allowRisk bool, bud
 		return p
 	}
 	original := &advice.Candidate{}
-	run := func(c *advice.Candidate) error {
+	run := func(c *advice.Candidate, a *capacity.Allowance) error {
 		applied, err := r.resolve(designOf(c))
 		if errors.As(err, new(scenario.Errors)) {
 			return nil // it conflicts with another setting
 		} else if err != nil {
 			return err
 		}
-		s, err := simulate(applied.set)
+		s, err := simulate(&testedDesign{design: designOf(c), resolved: applied}, a)
 		if s != nil {
 			c.Settings, c.Result = new(applied.settings.ScaleLoad(load)), new(*s)
 			c.Result.Name = c.Name
@@ -142,19 +149,19 @@ func (r *reviewer) search(base *testedDesign, reason string, allowRisk bool, bud
 		}
 		return err
 	}
-	if err := run(original); err != nil || original.Result == nil {
+	if err := run(original, r.allowance); err != nil || original.Result == nil {
 		return nil, err
 	}
 	budget = max(budget, r.searcher.Effort()+minSearchBudget)
 	all, err := advice.Explore(original, func(all []*advice.Candidate) error {
 		for some := range slices.Chunk(all, optionsPerRound) {
-			var tasks []func() error
+			var tasks []func(*capacity.Allowance) error
 			for _, c := range some {
-				tasks = append(tasks, func() error { return run(c) })
+				tasks = append(tasks, func(a *capacity.Allowance) error { return run(c, a) })
 			}
 			if !r.canAfford(budget) {
 				break
-			} else if err := inParallel(tasks...); err != nil {
+			} else if err := r.allowance.Share(tasks...); err != nil {
 				return err
 			}
 		}

@@ -11,7 +11,7 @@ import (
 	"hotslot/sim/slots"
 )
 
-// This file builds the benchmark commands and the resharding estimate of a review.
+// This file builds the benchmark commands of a review, and its estimates of resharding and of scaling.
 
 // benchmarkCommands returns the commands that replace the estimate of c's CPU speed with a
 // measurement, or nil if it is one already.
@@ -76,4 +76,58 @@ func (r *reviewer) estimateResharding(ctx context.Context, c *testedDesign) (*re
 	out.Keys = math.Round(keys * float64(out.Slots) / slots.Count)
 	out.Seconds = moved[0].Duration.Mean / 1e6 * max(float64(out.Slots), out.Keys/simulated)
 	return out, nil
+}
+
+// temporaryScaling estimates the cost of running c only for the hours at the peak, and today's cluster
+// otherwise. It returns nil if that saves nothing, or if today's cluster would not do.
+func (r *reviewer) temporaryScaling(c *testedDesign) *result.Scaling {
+	today := r.normal.Monthly
+	fitsData := r.normal.Strategy.Cost.MemoryNeeded*r.DataGrowth <= r.memoryLimit
+	if !c.passes() || r.Load <= 1 || !r.normal.Passed || !fitsData || today == nil || today.Nodes == nil {
+		return nil
+	}
+	hours := today.PeakHours
+	if r.resharding != nil {
+		hours += float64(2 * r.resharding.Seconds / 3600) // out and back
+	}
+	share := hours / scenario.HoursPerMonth
+	return scaling(c, hours, r.today.shards, float64(share*nodesOf(c))+float64((1-share)**today.Nodes))
+}
+
+// scheduledScaling estimates the cost of c if its shards followed the steps of the load in proportion, as far as
+// its data and a failover allow. It returns nil if that saves nothing, or if the steps have had no plain run.
+func (r *reviewer) scheduledScaling(c *testedDesign) *result.Scaling {
+	if !c.passes() || c.peak.Written == nil || !isSharded(&c.settings.Cluster) || hotSpotOf(c) != "" {
+		return nil
+	}
+	full := float64(c.shards)
+	least := max(quorum, math.Ceil(full*c.peak.Strategy.Cost.MemoryNeeded/r.memoryLimit))
+	series := &c.peak.Written.Series
+	rates := series.Throughput[series.FirstMeasured:]
+	fewest, sum, atFull := full, 0.0, 0.0
+	for _, rate := range rates {
+		shards := min(full, max(least, math.Ceil(full*rate/c.peak.Strategy.Throughput.Mean)))
+		fewest, sum = min(fewest, shards), sum+shards
+		if shards == full {
+			atFull++
+		}
+	}
+	n := float64(len(rates))
+	return scaling(c, scenario.HoursPerMonth*atFull/n, int(fewest), nodesOf(c)*sum/n/full)
+}
+
+// nodesOf returns the monthly cost of c's nodes, or NaN if it is unknown.
+func nodesOf(c *testedDesign) float64 {
+	if m := c.peak.Monthly; m != nil && m.Nodes != nil {
+		return *m.Nodes
+	}
+	return math.NaN()
+}
+
+// scaling returns the estimate for c if its nodes cost the given amount, or nil if that is no less than usual.
+func scaling(c *testedDesign, hours float64, shards int, nodes float64) *result.Scaling {
+	if !(nodes < nodesOf(c)) || hours >= scenario.HoursPerMonth {
+		return nil
+	}
+	return &result.Scaling{Monthly: math.Round(monthlyCost(c) - nodesOf(c) + nodes), Hours: hours, Shards: shards}
 }

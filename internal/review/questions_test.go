@@ -7,8 +7,6 @@ import (
 	"os"
 	"strings"
 	"testing"
-
-	"hotslot/internal/scenario"
 )
 
 // A question is a generated scenario with the options of its review.
@@ -16,10 +14,6 @@ type question struct {
 	Options
 	text     string
 	features []string
-}
-
-func (q *question) read(_ string, set ...string) (*scenario.Scenario, error) {
-	return scenario.Parse("question.toml", []byte(q.text), scenario.Options{Set: set})
 }
 
 func (q *question) String() string {

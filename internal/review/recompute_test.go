@@ -57,10 +57,10 @@ func recompute(t *testing.T, r *result.Review) string {
 	return plain
 }
 
-// number matches a number with its prefix and unit, and parse returns its value and its rounding error.
+// number matches a number with its prefix and unit, and parseNumber returns its value and its rounding error.
 const number = `([-+]?\$?[\d,]*\.?\d+(?:%|[kM]? ops/s| [µm]?s\b| [kMGT]B|x)?)`
 
-func parse(s string) (value, tolerance float64) {
+func parseNumber(s string) (value, tolerance float64) {
 	parts := regexp.MustCompile(`^([-+]?[\d]*\.?(\d*)) ?(.*)$`).
 		FindStringSubmatch(strings.NewReplacer("$", "", ",", "").Replace(s))
 	value, _ = strconv.ParseFloat(parts[1], 64)
@@ -98,7 +98,7 @@ func (a *audit) claim(phrase string, want ...float64) {
 }
 
 func (a *audit) equal(where, shown string, want float64) {
-	if got, tolerance := parse(shown); !(math.Abs(got-want) <= tolerance) {
+	if got, tolerance := parseNumber(shown); !(math.Abs(got-want) <= tolerance) {
 		a.Errorf("%s: %s should be %g", where, shown, want)
 	}
 }
@@ -138,7 +138,7 @@ func (a *audit) invariants() {
 		if m == nil || m.Nodes == nil {
 			continue
 		}
-		price, _ := parse(strings.Split(m.NodePrice, "/")[0])
+		price, _ := parseNumber(strings.Split(m.NodePrice, "/")[0])
 		if strings.HasSuffix(m.NodePrice, "/h") {
 			price *= 730
 		}
@@ -147,17 +147,18 @@ func (a *audit) invariants() {
 				c.Shards, c.Replicas, m.NodePrice, c.Nodes, *m.Nodes)
 		}
 		if m.TransferPrice != "" {
-			price, _ = parse(strings.Split(m.TransferPrice, "/")[0])
+			price, _ = parseNumber(strings.Split(m.TransferPrice, "/")[0])
 			if math.Abs(*m.Transfer-price*m.TransferBytes/1e9) > 1 {
 				a.Errorf("%g bytes at %s cost %g", m.TransferBytes, m.TransferPrice, *m.Transfer)
 			}
 		}
 	}
 	p, t := a.Proposed, a.Target
-	if a.Verdict.MeetsTarget() && (len(p.Failures) != 2 || !p.Survives() || p.Peak.CPU > t.MaxCPU ||
-		p.Peak.Memory > t.MaxMemory || p.Peak.Network > t.MaxNetwork ||
-		t.P99Limit > 0 && float64(p.Peak.P99) > t.P99Limit ||
-		t.Budget > 0 && p.Cost() > t.Budget || p.MaxLoad > 0 && p.MaxLoad < t.Load/1.03) {
+	if a.Verdict.MeetsTarget() &&
+		(len(p.Failures) != 2 || !p.Survives() || t.MaxCPU > 0 && !a.WaivesCPU && p.Peak.CPU > t.MaxCPU ||
+			p.Peak.Memory > t.MaxMemory || p.Peak.Network > t.MaxNetwork ||
+			t.P99Limit > 0 && float64(p.Peak.P99) > t.P99Limit ||
+			t.Budget > 0 && p.Cost() > t.Budget || p.MaxLoad > 0 && p.MaxLoad < t.Load/1.03) {
 		a.Errorf("the verdict is %s, but %+v with %+v misses %+v", a.Verdict, p, p.Peak, t)
 	}
 }
@@ -165,7 +166,8 @@ func (a *audit) invariants() {
 // dropQuoted removes the sentences that the document takes from the JSON.
 func (a *audit) dropQuoted() {
 	quoted := slices.Concat([]string{a.Obstacle}, a.Notes, a.Target.SLO)
-	for _, c := range append(slices.Clone(a.Alternatives), a.Current, *first(a.Proposed, &a.Current)) {
+	others := []result.Configuration{a.Current, *first(a.Proposed, &a.Current), *first(a.Counterpart, &a.Current)}
+	for _, c := range slices.Concat(a.Alternatives, others) {
 		quoted = append(quoted, c.Bottleneck, c.Rejected, first(c.Peak, new(result.OperatingPoint)).Problem,
 			first(c.Snapshot, new(result.OperatingPoint)).Problem)
 		for _, change := range c.Changes {
@@ -203,9 +205,6 @@ func (a *audit) tables() {
 	if a.Target.Load != 1 || a.Target.DataGrowth != 1 {
 		points = append(points, a.Current.Peak)
 	}
-	if a.Target.Load != 1 {
-		costs = append(costs, a.Current.PeakMonthly)
-	}
 	if changed {
 		points, costs = append(points, a.Proposed.Peak), append(costs, a.Proposed.Monthly)
 	}
@@ -219,6 +218,8 @@ func (a *audit) tables() {
 		"P99 latency":           func(p *result.OperatingPoint) float64 { return float64(p.P99) },
 		"CPU, busiest node":     func(p *result.OperatingPoint) float64 { return p.CPU },
 		"Memory, fullest node":  func(p *result.OperatingPoint) float64 { return p.Memory },
+		"Consumers busy":        func(p *result.OperatingPoint) float64 { return p.Consumers },
+		"P99 wait of a job":     func(p *result.OperatingPoint) float64 { return p.QueueWait },
 		"Network, busiest node": func(p *result.OperatingPoint) float64 { return p.Network },
 	} {
 		for _, line := range rows(name) {
@@ -248,20 +249,29 @@ func (a *audit) tables() {
 	a.options()
 }
 
+func sameActions(a, b *result.Configuration) bool {
+	return slices.EqualFunc(a.Changes, b.Changes, func(x, y result.Change) bool { return x.Action == y.Action })
+}
+
 func (a *audit) options() {
 	table := regexp.MustCompile(`(?m)^\| Option \|.*\n(\|.*\n)+`).FindString(a.rest)
 	if table == "" {
 		return
 	}
 	all, lines := a.Alternatives, strings.Split(strings.TrimSpace(table), "\n")
+	if c := a.Counterpart; c != nil && a.Proposed != nil && !sameActions(c, a.Proposed) {
+		all = slices.DeleteFunc(slices.Clone(all), func(other result.Configuration) bool {
+			return sameActions(&other, c)
+		})
+		all = append([]result.Configuration{*c}, all...)
+	}
 	if a.Proposed != nil {
 		all = append([]result.Configuration{*a.Proposed}, all...)
 	}
+	all = slices.DeleteFunc(slices.Clone(all), func(c result.Configuration) bool { return c.Peak == nil })
 	rest := strings.Replace(a.rest, table, "", 1)
 	for i, c := range all {
-		if a.rest = lines[2+i]; c.Peak == nil {
-			continue
-		}
+		a.rest = lines[2+i]
 		difference := total(c.Monthly) - total(first(a.Proposed, &c).Monthly)
 		a.claim("Costs # more than the recommendation", difference)
 		a.claim("Costs # less than the recommendation", -difference)
@@ -283,6 +293,9 @@ func (a *audit) options() {
 func (a *audit) today() {
 	c, t := a.Current, a.Target
 	a.claim("# of its CPU", t.MaxCPU)
+	a.claim("every node below # CPU", t.MaxCPU)
+	a.claim("with # more load", t.Margin-1)
+	a.claim("grows by # a month", t.Growth)
 	a.claim("needs # of its memory", first(first(a.Proposed, &c).Peak, new(result.OperatingPoint)).Memory)
 	a.claim("# of its memory", t.MaxMemory)
 	a.claim("# of its bandwidth", t.MaxNetwork)
@@ -292,8 +305,10 @@ func (a *audit) today() {
 		return
 	}
 	a.claim("Today the busiest node is at # CPU", c.Normal.CPU)
-	a.claim("meets the SLO up to # today's load, or #", c.MaxThroughput/c.Normal.Offered*(1+1e-9), c.MaxThroughput)
-	a.claim("It can serve #, which is # of today's load", c.MaxThroughput, c.MaxLoad)
+	a.claim("its jobs are # busy", c.Normal.Consumers)
+	for _, words := range []string{"up to", "up to an estimated"} {
+		a.claim(words+" # today's load, or #", c.MaxLoad, c.MaxThroughput)
+	}
 }
 
 func (a *audit) proposed() {
@@ -303,14 +318,31 @@ func (a *audit) proposed() {
 		a.Errorf("the cost goes from %g to %g, but the headline does not agree", now, then)
 	}
 	a.claim("Save # per month (#)", now-then, 1-then/now)
-	a.claim("(#) with a P99 of # and the busiest node at # CPU", p.Peak.Offered, float64(p.Peak.P99), p.Peak.CPU)
+	a.claim("Nodes account for # and cross-zone transfer for #", orZero(m.Nodes), orZero(m.Transfer))
+	for _, words := range []string{"a", "an estimated"} {
+		a.claim("(#) with "+words+" P99 of # and the busiest node at # CPU",
+			p.Peak.Offered, float64(p.Peak.P99), p.Peak.CPU)
+	}
+	if c := a.Counterpart; c != nil {
+		for _, words := range []string{"adds", "adds an estimated", "would add", "would add an estimated"} {
+			a.claim(words+" # per month", math.Abs(total(c.Monthly)-then))
+		}
+		a.claim("with its busiest node at # CPU", c.Peak.CPU)
+		a.rest = strings.ReplaceAll(a.rest, " for $", " in all for $")
+		a.claim("in all for #", total(c.Monthly))
+	}
+	if s := a.Temporary; s != nil {
+		share := s.Hours / 730
+		a.claim("an estimated # in that month", then-(1-share)*(*m.Nodes-*a.Current.Monthly.Nodes))
+	}
+	if s := a.Scheduled; s != nil {
+		a.claim("down to # shards at the lowest load, costs an estimated # per month", float64(s.Shards), s.Monthly)
+	}
 	a.claim("# per month, which is # more than today", then, then-now)
 	a.claim("# per month, which is # less than today", then, now-then)
 	a.claim("# per month, as today", now)
 	a.claim("# + transfer per month", then)
 	a.claim("costs # per month", then)
-	a.claim("Nodes account for # and cross-zone transfer for #", orZero(m.Nodes), orZero(m.Transfer))
-	a.claim("would add # even to today's cluster", total(a.Current.PeakMonthly)-now)
 	a.claim(fmt.Sprintf("has # nodes at %s", m.NodePrice), float64(p.Nodes))
 	a.claim("transfer is # per month at "+m.TransferPrice, m.TransferBytes)
 	a.claim("assumes # hours at the peak and # of today's load", m.PeakHours, m.OffPeakLoad*a.Target.Load)
@@ -318,6 +350,9 @@ func (a *audit) proposed() {
 	for _, f := range p.Failures {
 		if f.Survives() {
 			longest = max(longest, f.Outcome.Recovery)
+			for _, other := range f.Milder {
+				longest = max(longest, other.Recovery)
+			}
 		}
 	}
 	a.claim("disrupted for up to #", 1e6*math.Ceil(longest))

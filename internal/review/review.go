@@ -1,12 +1,13 @@
 // Package review answers the question of a capacity review: which cluster should serve a
 // multiple of today's load, what does it cost, and which failures does it survive?
 //
-// The package simulates nothing itself. It asks an [capacity.Searcher] to size and test
-// design clusters, takes mitigations from package advice and node types from package
-// catalog, and chooses among the answers. Package review writes the document.
+// The package simulates nothing itself. It asks a [capacity.Searcher] to size and test
+// clusters, takes mitigations from package advice and node types from package catalog,
+// and chooses among the answers. Package reports/review writes the document.
 //
-// The time that a review takes is bounded, because the Searcher has a budget for each run, and
-// each stage starts further designs only while it has a budget left.
+// A review first chooses with short runs, and then again with plain runs, which start from the first choice.
+// Its time is bounded: a stage starts further designs with short runs only while it has a budget left, and
+// the plain runs have an allowance.
 package review
 
 import (
@@ -22,6 +23,7 @@ import (
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 
@@ -31,9 +33,13 @@ type Options struct {
 	Strategy   string  // the strategy that describes today's cluster; empty selects the baseline
 	Load       float64 // the peak, as a multiple of today's load; 0 means 1
 	DataGrowth float64 // the amount of data at the peak, as a multiple of today's; 0 means 1
-	MaxCPU     float64 // highest utilization of any node at the peak; 0 means [capacity.DefaultMaxCPU]
+	MaxCPU     float64 // highest utilization of any node at the peak; 0 means [capacity.DefaultMaxCPU], and 1 no limit
 	Budget     float64 // highest monthly cost; 0 means no limit
+	Growth     float64 // by how much the load grows per month, such as 0.05; 0 if unknown
+	Operations float64 // limit on the operations in plain runs; 0 means [capacity.DefaultOperations]
 
+	// OnEstimate, if not nil, is called with the answer from short runs, before it is confirmed.
+	OnEstimate func(*result.Review)
 	// OnStage, if not nil, is called as each stage of the review begins. The first has the number 1.
 	OnStage func(name string, number, of int)
 }
@@ -43,23 +49,25 @@ type InputError string
 
 func (e InputError) Error() string { return string(e) }
 
-// Run reviews the scenario that read loads. It is not an error if nothing meets the target;
+// Run reviews a scenario. It is not an error if nothing meets the target;
 // the review's verdict says so. Run returns an [InputError] for a scenario that it cannot
 // review, and otherwise the errors of [capacity.Searcher]. If ctx is canceled, it returns
 // what it knows so far, along with the context's error.
-func Run(ctx context.Context, read capacity.Reader, o Options) (*result.Review, error) {
-	r, err := newReviewer(read, o)
+func Run(ctx context.Context, s *scenario.Scenario, o Options) (*result.Review, error) {
+	r, err := newReviewer(s, o)
 	if err != nil {
 		return nil, err
 	}
+	const confirming = "confirming the answer with plain runs"
 	stages := []struct {
 		name string
 		run  func(context.Context) error
 	}{
 		{"measuring today's cluster", r.measureToday},
-		{"removing bottlenecks", r.removeBottlenecks},
-		{"sizing the options", r.sizeOptions},
-		{"testing failures", r.choose},
+		{"sizing the options", r.explore},
+		{"testing failures", r.estimateAnswer},
+		{confirming, r.confirmAnswer},
+		{"confirming the maximum loads", r.confirmLimits},
 		{"varying the assumptions", r.examine},
 	}
 	var unfinished []string
@@ -78,6 +86,14 @@ func Run(ctx context.Context, read capacity.Reader, o Options) (*result.Review, 
 	}
 	out := r.report()
 	out.Unfinished = unfinished
+	out.Confirmed = out.Confirmed && !slices.Contains(unfinished, confirming)
+	if runs := r.plainRuns(); runs != nil {
+		saved, err := r.scenario.Derive(runs...)
+		if err != nil {
+			return nil, err
+		}
+		out.Text = saved.Text
+	}
 	return out, err
 }
 
@@ -85,9 +101,9 @@ func Run(ctx context.Context, read capacity.Reader, o Options) (*result.Review, 
 // is for buffers and for growth beyond the forecast.
 const defaultMemoryLimit = 0.8
 
-// margin is the share of a limit on utilization that a run may reach. It allows for the
-// difference between that run and one with another length or seed.
-const margin = 0.985
+// loadMargin is the multiple of the peak at which a design must still meet the SLO. A design that only
+// just meets it at the peak would miss it with some other seed.
+const loadMargin = 1.1
 
 // networkLimit is the share of its baseline bandwidth that a node may use at the peak. The
 // rest is for bursts and for the full sync of a replaced replica.
@@ -98,18 +114,15 @@ const networkLimit = 0.8
 const (
 	bottleneckBudget = 8e6
 	optionBudget     = 12e6
-	assumptionBudget = 15e6 // beyond it, the assumptions are only checked, and the limits only estimated
+	assumptionBudget = 15e6 // beyond it, the assumptions are only checked
 	failureBudget    = 26e6
-
-	// for the first stage, whose search for the maximum throughput takes three times as much to confirm
-	limitBudget     = 5e6
-	minSearchBudget = 2e6 // for a search for mitigations, once it has begun
+	minSearchBudget  = 2e6 // for a search for mitigations, once it has begun
 )
 
 // canAfford reports whether the review is still within a budget. If not, the document says that the
 // search was cut short. To get the same answer every time, call it only while nothing is being simulated.
 func (r *reviewer) canAfford(budget uint64) bool {
-	ok := r.searcher.Effort() < budget
+	ok := r.searcher.Effort() < budget || r.fidelity == capacity.Confirmed // Plain runs have their allowance.
 	r.isCurtailed = r.isCurtailed || !ok
 	return ok
 }
@@ -117,12 +130,16 @@ func (r *reviewer) canAfford(budget uint64) bool {
 // A reviewer holds the state of one review.
 type reviewer struct {
 	Options
-	read     capacity.Reader
-	searcher *capacity.Searcher
-	scenario *scenario.Scenario // as the user wrote it
-	settings *scenario.Settings // of today's cluster
-	noEvents []string           // overrides that turn off the scenario's events
-	atTarget []string           // those, and the ones that grow the data
+	// maxCPU is the limit that designs are sized for. It is Options.MaxCPU, or 0 for none.
+	maxCPU    float64
+	fidelity  capacity.Fidelity   // of the current stage
+	allowance *capacity.Allowance // nil until the plain runs begin
+	searcher  *capacity.Searcher
+	scenario  *scenario.Scenario // as the user wrote it
+	settings  *scenario.Settings // of today's cluster
+	noEvents  []string           // overrides that turn off the scenario's events
+	atTarget  []string           // those, and the ones that grow the data
+	required  []step             // changes that every design needs
 	// idealClient holds overrides for failure tests if the scenario does not say how clients
 	// notice a silent node. Without them, recovery from the loss of a zone would depend on
 	// whether an unrelated error happens to reload the slot map at the right moment.
@@ -135,25 +152,34 @@ type reviewer struct {
 	// The stages fill in the remaining fields.
 	today        *testedDesign
 	normal, peak *capacity.Check // today's cluster at today's load and at the peak
-	firstEffort  uint64          // of the first stage
 	tested       []*testedDesign
 	best         *testedDesign // nil until the failures have been tested
 	assumed      []result.Assumption
 	resharding   *result.ReshardingEstimate
-	isCurtailed  bool     // some designs were left out for lack of budget
-	roughLimits  []string // the clusters whose maximum throughput was not confirmed, for the same reason
+	isCurtailed  bool          // some designs were left out for lack of budget
+	isMisled     bool          // plain runs have shown that the short ones are far off
+	counterpart  *testedDesign // see [result.Review.Counterpart]; may be nil
+	waivesCPU    bool
+	hotSpot      string // what sets the size of the design with headroom; see hotSpotOf
 }
 
-func newReviewer(read capacity.Reader, o Options) (*reviewer, error) {
-	s, err := read(o.Strategy)
+func newReviewer(s *scenario.Scenario, o Options) (*reviewer, error) {
+	// Every seed would repeat the failures, which are long. The margins take the place of seeds.
+	s, err := s.With(o.Strategy, "seeds=1")
 	if err != nil {
 		return nil, err
 	}
 	today := &s.Strategies[s.Baseline()]
-	o.Strategy, o.Load, o.MaxCPU = today.Name, cmp.Or(o.Load, 1), cmp.Or(o.MaxCPU, capacity.DefaultMaxCPU)
+	o.Strategy = today.Name
+	o.Load = cmp.Or(o.Load, 1)
 	o.DataGrowth = cmp.Or(o.DataGrowth, 1)
-	r := &reviewer{Options: o, read: read, scenario: s, settings: &today.Settings}
-	r.searcher = capacity.NewSearcher(read, o.Options)
+	o.MaxCPU = cmp.Or(o.MaxCPU, capacity.DefaultMaxCPU)
+	if o.MaxCPU == 1 {
+		o.MaxCPU = 0
+	}
+	r := &reviewer{Options: o, maxCPU: o.MaxCPU, fidelity: capacity.Estimated, scenario: s, settings: &today.Settings}
+	r.searcher = capacity.NewSearcher(s, o.Options)
+	r.required = r.addConsumers()
 	for _, e := range r.settings.Events {
 		if !e.When.Never() {
 			r.noEvents = append(r.noEvents, quote.TOMLKey("event", e.Name, "at")+"=never")
@@ -161,13 +187,13 @@ func newReviewer(read capacity.Reader, o Options) (*reviewer, error) {
 	}
 	r.atTarget = slices.Concat(r.noEvents, r.growData(o.DataGrowth))
 	r.today = &testedDesign{
-		design:   design{shards: r.settings.Cluster.Primaries},
+		design:   design{strategy: o.Strategy, shards: r.settings.Cluster.Primaries},
 		resolved: resolved{set: r.atTarget, settings: r.settings},
 	}
 	c := &r.settings.Client
 	if c.Library == "" && c.Timeout == 0 && c.RefreshInterval == 0 && r.settings.Cluster.Kind == scenario.KindCluster {
 		set := `client.refresh_interval="1s"`
-		if _, err := read(o.Strategy, set); err == nil { // it may not apply, as behind a proxy
+		if _, err := s.With(o.Strategy, set); err == nil { // it may not apply, as behind a proxy
 			r.idealClient = []string{set}
 		}
 	}
@@ -218,71 +244,221 @@ func (r *reviewer) growData(factor float64) (set []string) {
 	return set
 }
 
-// measureToday runs today's cluster at today's load and at the peak, and finds its limit.
-func (r *reviewer) measureToday(ctx context.Context) error {
-	normal := capacity.Query{Strategy: r.Strategy, Set: r.noEvents, Fidelity: capacity.Estimated}
-	peak := capacity.Query{
-		Strategy: r.Strategy,
-		Set:      r.atTarget,
-		Load:     r.Load,
-		Snapshot: true,
-		Fidelity: capacity.Estimated,
+// addConsumers returns the steps that give the consumers of each job queue as much headroom at the peak
+// as a node has. They need it to clear the backlog of an outage.
+func (r *reviewer) addConsumers() (steps []step) {
+	limit := cmp.Or(r.MaxCPU, 1/loadMargin*capacity.Leeway)
+	for i := range r.settings.Workloads {
+		w := &r.settings.Workloads[i]
+		load := r.Load * capacity.ConsumerLoad(r.settings, w)
+		if load <= limit {
+			continue
+		}
+		n := int(math.Ceil(float64(w.Consumers) * load / limit))
+		steps = append(steps, step{
+			set: []string{fmt.Sprint(quote.TOMLKey("workload", w.Name, "consumers"), "=", n)},
+			Change: result.Change{
+				Action: fmt.Sprintf("run %d consumers for %s instead of %d", n, w.Name, w.Consumers),
+				Reason: fmt.Sprintf("At the peak, the jobs need %s of the time of today's consumers, which leaves "+
+					"too little to clear a backlog.", text.Percent(load)),
+				TradeOff:     "the cost of the consumers is not included",
+				IsMitigation: true,
+			},
+		})
 	}
+	return steps
+}
+
+// measureToday runs today's cluster at today's load and at the peak, and estimates its limit.
+func (r *reviewer) measureToday(ctx context.Context) error {
 	err := inParallel(
-		func() (err error) { r.normal, err = r.searcher.Check(ctx, normal); return err },
-		func() (err error) { r.peak, err = r.searcher.Check(ctx, peak); return err },
+		func() error { return r.checkNormal(ctx) },
+		func() error { return r.checkPeak(ctx) },
 		func() (err error) {
-			r.today.reach, err = r.findLimit(ctx, r.noEvents, 1, capacity.Estimated, false)
+			r.today.reach, err = r.searcher.MaxThroughput(ctx, r.limitQuery(r.today, r.noEvents, 1))
 			r.today.capacity = r.today.reach // until it is confirmed
 			return err
 		})
 	if err != nil {
+		r.today.reach, r.today.capacity = nil, nil
 		return err
 	}
 	if r.normal.Strategy == nil || r.peak.Strategy == nil {
 		return InputError("today's cluster is too large or too overloaded to simulate. " +
 			"Choose a shorter duration or a lower --load")
 	}
-	r.memoryLimit, r.firstEffort = defaultMemoryLimit, r.searcher.Effort()
+	r.memoryLimit = defaultMemoryLimit
 	if r.settings.Node.MaxmemoryPolicy != "noeviction" { // A cache may be as full as today, or evict as much.
 		r.memoryLimit = max(r.memoryLimit, math.Ceil(102*r.normal.Strategy.Cost.MemoryNeeded)/100)
 	}
 	return nil
 }
 
-// limitFidelity returns the fidelity that the review can still afford for a maximum throughput.
-func (r *reviewer) limitFidelity() capacity.Fidelity {
-	if r.searcher.Effort() < assumptionBudget && r.firstEffort < limitBudget {
-		return capacity.Confirmed
-	}
-	return capacity.Estimated
+// checkNormal runs today's cluster at today's load.
+func (r *reviewer) checkNormal(ctx context.Context) error {
+	return r.checkToday(ctx, &r.normal, capacity.Query{Set: r.noEvents})
 }
 
-// examine finds the limits of the best design, and the way to get there.
-func (r *reviewer) examine(ctx context.Context) error {
-	best := r.best
-	fidelity := r.limitFidelity()
-	resize := r.searcher.Effort() < assumptionBudget
-	return inParallel(
-		func() (err error) {
-			switch {
-			case !best.passes():
-			case slices.Equal(best.set, r.noEvents):
-				best.capacity = r.today.capacity
-			default:
-				if fidelity == capacity.Estimated {
-					r.roughLimits = append(r.roughLimits, "the proposed cluster")
-				}
-				used := usageOf(best.peak.Strategy)
-				best.capacity, err = r.findLimit(ctx, best.set, r.Load/max(0.1, used.CPU, used.Network), fidelity, true)
+// checkPeak runs today's cluster at the peak.
+func (r *reviewer) checkPeak(ctx context.Context) error {
+	isRepeat := r.peak != nil // Only the estimate needs the totals.
+	return r.checkToday(ctx, &r.peak, capacity.Query{
+		Set:       r.atTarget,
+		Load:      r.Load,
+		Snapshot:  true,
+		SkipCosts: isRepeat,
+	})
+}
+
+// checkToday stores the answer to q for today's cluster. An earlier estimate stands unless plain runs replace it.
+func (r *reviewer) checkToday(ctx context.Context, into **capacity.Check, q capacity.Query) error {
+	q.Strategy, q.AtPeak = r.Strategy, true
+	q.Fidelity, q.Allowance = r.fidelity, r.allowance
+	c, err := r.searcher.Check(ctx, q)
+	if err == nil && (c.Confirmed || *into == nil) {
+		*into = c
+	}
+	return err
+}
+
+// estimateAnswer chooses the best design with short runs.
+func (r *reviewer) estimateAnswer(ctx context.Context) error {
+	err := r.choose(ctx)
+	if err == nil && r.OnEstimate != nil {
+		r.OnEstimate(r.report())
+	}
+	return err
+}
+
+// confirmAnswer chooses the best design with plain runs.
+func (r *reviewer) confirmAnswer(ctx context.Context) error {
+	r.fidelity = capacity.Confirmed
+	r.allowance = capacity.NewAllowance(cmp.Or(r.Operations, capacity.DefaultOperations))
+	if err := r.checkNormal(ctx); err != nil {
+		return err
+	}
+	for _, c := range r.tested {
+		c.isDecided = false
+	}
+	estimates := slices.Clone(r.tested)
+	err := r.choose(ctx)
+	if err != nil { // The estimate stands, unless it is known to be wrong.
+		r.tested = estimates
+		if r.isMisled {
+			r.best = nil
+		}
+	}
+	return err
+}
+
+// confirmLimits spends the rest of the allowance on today's cluster at the peak and at its limit, on the
+// counterpart, and on the maximum throughput of the best design.
+func (r *reviewer) confirmLimits(ctx context.Context) error {
+	findLimit := func(c *testedDesign, set []string, start float64) func(*capacity.Allowance) error {
+		return func(a *capacity.Allowance) error {
+			q := r.limitQuery(c, set, start)
+			q.Allowance, q.Curve = a, true
+			found, err := r.searcher.MaxThroughput(ctx, q)
+			if err == nil {
+				c.capacity = found
 			}
 			return err
-		},
-		func() (err error) {
-			r.assumed, err = r.assumptions(ctx, best, resize)
-			return err
-		},
-		func() (err error) { r.resharding, err = r.estimateResharding(ctx, best); return err })
+		}
+	}
+	if err := r.checkPeak(ctx); err != nil {
+		return err
+	}
+	err := r.allowance.Share(findLimit(r.today, r.noEvents, 1), func(a *capacity.Allowance) error {
+		return r.confirmCounterpart(ctx, a)
+	})
+	switch best := r.best; {
+	case err != nil || !best.passes():
+		return err
+	case best.strategy == r.Strategy && slices.Equal(best.set, r.noEvents):
+		best.capacity = r.today.capacity
+		return nil
+	default:
+		used := usageOf(best.peak.Strategy)
+		return findLimit(best, best.set, r.Load/max(0.1, used.CPU, used.Network))(r.allowance)
+	}
+}
+
+// examine estimates how the assumptions affect the best design, and how long it takes to get there.
+func (r *reviewer) examine(ctx context.Context) error {
+	r.fidelity, r.allowance = capacity.Estimated, nil
+	resize := r.searcher.Effort() < assumptionBudget
+	return inParallel(
+		func() (err error) { r.assumed, err = r.assumptions(ctx, r.best, resize); return err },
+		func() (err error) { r.resharding, err = r.estimateResharding(ctx, r.best); return err })
+}
+
+// The names of the strategies in the saved scenario start with these.
+const (
+	todayRun     = "today"
+	unchangedRun = "today-at-peak"
+)
+
+// bestRun returns the name of the best design in the saved scenario.
+func (r *reviewer) bestRun() string {
+	if c := r.best; c.passes() && !c.fragile() && !r.overBudget(c) {
+		return "proposed"
+	}
+	return "closest"
+}
+
+// counterpartRun returns the name of the counterpart in the saved scenario.
+func (r *reviewer) counterpartRun() string {
+	if r.waivesCPU {
+		return "with-headroom"
+	}
+	return "cheapest"
+}
+
+// plainRuns returns the strategies of the saved scenario: the plain runs behind every confirmed number,
+// and those that would confirm the verdict if it is an estimate.
+func (r *reviewer) plainRuns() (all []result.PlainRun) {
+	if r.best == nil {
+		return nil
+	}
+	add := func(name string, runs ...result.PlainRun) { all = append(all, result.Prefixed(name, runs)...) }
+	addLimit := func(name string, c *result.StrategyCapacity) {
+		if c != nil && c.Certainty != result.ShortRuns {
+			add(name, slices.Concat(c.Runs, c.LimitRuns)...)
+		}
+	}
+	add(todayRun, r.normal.Runs...)
+	add(unchangedRun, r.peak.Runs...)
+	if r.best.passes() {
+		add(r.bestRun(), r.best.peak.Runs...)
+	}
+	if r.best.limitIsPlain || !r.best.passes() {
+		add(r.bestRun(), r.best.limitRuns...)
+	}
+	for _, test := range r.best.failures {
+		for _, f := range append([]*result.Failure{test.Outcome}, test.Milder...) {
+			if f != nil {
+				add("", f.Run)
+			}
+		}
+	}
+	if c := r.counterpart; c != nil && c.peak.Confirmed {
+		add(r.counterpartRun(), c.peak.Runs...)
+	}
+	addLimit(todayRun, r.today.capacity)
+	if r.best.capacity != r.today.capacity {
+		addLimit(r.bestRun(), r.best.capacity)
+	}
+	return all
+}
+
+// isConfirmed reports whether plain runs show the verdict.
+func (r *reviewer) isConfirmed() bool {
+	best := r.best
+	if !best.passes() {
+		return best.limitIsPlain && !best.isOpen && r.normal.Confirmed
+	}
+	return r.normal.Confirmed && best.peak.Confirmed && !slices.ContainsFunc(best.failures,
+		func(f result.FailureTest) bool { return f.Outcome != nil && !f.Outcome.Confirmed })
 }
 
 // report returns what the stages have found.
@@ -296,7 +472,15 @@ func (r *reviewer) report() *result.Review {
 		Assumptions: r.assumed,
 		Resharding:  r.resharding,
 		Runs:        r.searcher.Runs(),
-		Target:      result.ReviewTarget{Load: r.Load, DataGrowth: r.DataGrowth, MaxCPU: r.MaxCPU, Budget: r.Budget},
+		WaivesCPU:   r.waivesCPU,
+		Target: result.ReviewTarget{
+			Load:       r.Load,
+			DataGrowth: r.DataGrowth,
+			MaxCPU:     r.MaxCPU,
+			Margin:     loadMargin,
+			Growth:     r.Growth,
+			Budget:     r.Budget,
+		},
 	}
 	out.Scenario, out.Model = experiment.Describe(r.scenario, r.settings)
 	if c := r.today.capacity; c != nil {
@@ -310,11 +494,14 @@ func (r *reviewer) report() *result.Review {
 		out.Target.MaxNetwork = networkLimit
 	}
 	for _, c := range r.tested {
-		if config := r.configuration(c); c == best && c.passes() {
-			out.Proposed = &config
+		if c == best && c.passes() {
+			out.Proposed = new(r.configuration(c, r.bestRun()))
 		} else {
-			out.Alternatives = append(out.Alternatives, config)
+			out.Alternatives = append(out.Alternatives, r.configuration(c, ""))
 		}
+	}
+	if r.counterpart != nil {
+		out.Counterpart = new(r.configuration(r.counterpart, r.counterpartRun()))
 	}
 	slices.SortStableFunc(out.Alternatives, func(a, b result.Configuration) int {
 		return cmp.Or(compareBools(a.Peak == nil, b.Peak == nil), cmp.Compare(a.Cost(), b.Cost()))
@@ -322,11 +509,20 @@ func (r *reviewer) report() *result.Review {
 	if best == nil {
 		return out
 	}
+	out.Confirmed = r.isConfirmed()
+	out.HotSpot = r.hotSpot
+	if !r.waivesCPU {
+		out.HotSpot = hotSpotOf(best)
+	}
 	out.Notes, out.Benchmark = r.notes(best), r.benchmarkCommands(best)
+	out.Temporary, out.Scheduled = r.temporaryScaling(best), r.scheduledScaling(best)
 	if r.Load != 1 && out.Assumptions != nil {
 		out.Assumptions = slices.Insert(out.Assumptions, 1, r.peakLoad(best))
 	}
 	switch {
+	case !best.passes() && best.isOpen:
+		out.Obstacle = "Plain runs contradict the estimate, and there were too few operations left to search on. " +
+			r.bestAttempt(best)
 	case !best.passes():
 		out.Verdict, out.Obstacle = result.Infeasible, r.rejection(best)
 		if r.hotSpotSaturates(best) && best.mitigations == nil {
@@ -342,7 +538,7 @@ func (r *reviewer) report() *result.Review {
 		out.Verdict = result.KeepCluster
 	}
 	if c, p := &out.Current, out.Proposed; p != nil && len(p.Changes) == 0 { // Show one set of numbers for one cluster.
-		c.Peak, c.Snapshot, c.PeakMonthly, c.Failures = p.Peak, p.Snapshot, p.Monthly, p.Failures
+		c.Peak, c.Snapshot, c.Failures = p.Peak, p.Snapshot, p.Failures
 		if r.Load == 1 && r.DataGrowth == 1 {
 			c.Normal, c.Monthly = p.Peak, p.Monthly
 		}
@@ -356,6 +552,8 @@ func (r *reviewer) objectives() (all []string) {
 		switch {
 		case limit.Caps("overloaded"):
 			all = append(all, "no overload")
+		case limit.Caps("nic.baseline_load.max") && limit.Low == 1:
+			all = append(all, "no reliance on burst bandwidth")
 		case !limit.Caps("memory.needed") || limit.Low != 1:
 			all = append(all, limit.Expr)
 		}

@@ -4,12 +4,10 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"hotslot/internal/capacity"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 	"hotslot/reports/page"
@@ -31,14 +29,26 @@ workload.app = { kind = "keys", keys = "app:%d", count = 5000, rate = "600/s", p
 	value_size = 100, mix = { get = 1 } }
 `
 
-func readSmall(overrides ...string) capacity.Reader {
-	return func(_ string, set ...string) (*scenario.Scenario, error) {
-		return scenario.Parse("small.toml", []byte(small), scenario.Options{Set: slices.Concat(overrides, set)})
+func parse(t *testing.T, text string, overrides ...string) *scenario.Scenario {
+	t.Helper()
+	s, err := scenario.Parse("small.toml", []byte(text), scenario.Options{Set: overrides})
+	if err != nil {
+		t.Fatalf("%v\n%s", err, text)
 	}
+	return s
 }
 
 func review(t *testing.T, o Options, overrides ...string) (*result.Review, error) {
-	return Run(t.Context(), readSmall(overrides...), o)
+	return Run(t.Context(), parse(t, small, overrides...), o)
+}
+
+// additions holds what some cases of TestRun add to small.
+var additions = map[string]string{
+	"own strategy": "strategy = { today = {}, faster = { node.costs.speed = 0.02 } }",
+	"too few consumers": `client = { timeout = "1s", refresh_interval = "500ms" }
+workload.jobs = { preset = "sidekiq", rate = "39/s", consumers = 20, processing_time = "500ms" }`,
+	"hot key": `workload.hot = { kind = "keys", keys = ["board"], rate = "620/s", mix = { eval = 1 },
+	script = ["get", "set"], script_time = "10us" }`,
 }
 
 func TestRun(t *testing.T) {
@@ -50,12 +60,30 @@ func TestRun(t *testing.T) {
 		want    []string // in both formats
 	}{
 		{"sufficient", Options{}, nil, result.KeepCluster,
-			[]string{"3 shards.", "$600 per month", "survives the loss of a primary or of a zone",
+			[]string{"3 shards.", "$600 per month", "survives the loss of primary ", "Every zone was lost in turn",
 				"the whole cluster rejects commands", "Full slot coverage"}},
-		{"many keys", Options{}, []string{"workload.app.count=20_000_000", "workload.app.mix={ get = 0.9, set = 0.1 }"},
+		{"many keys", Options{}, []string{"workload.app.count=2_000_000", "workload.app.mix={ get = 0.9, set = 0.1 }"},
 			result.KeepCluster, []string{"any not yet replicated"}},
 		{"growth", Options{Load: 4}, nil, result.ChangeCluster,
-			[]string{"Use 5 shards.", "$400 more", "With 4 shards, one zone holds half"}},
+			[]string{"Use 5 shards.", "$400 more", "With 4 shards, one zone holds half",
+				"Keeping every node below 70% CPU adds $400 per month"}},
+		{"no limit on CPU", Options{Load: 4, MaxCPU: 1}, nil, result.KeepCluster,
+			[]string{"the busiest node at 80% CPU"}},
+		{"too few operations", Options{Load: 4, Operations: 1}, nil, result.ChangeCluster,
+			[]string{"Not confirmed. Use 5 shards.", "an estimated P99", "In short runs, which miss the backlog"}},
+		{"sale", Options{Load: 4, Growth: 0.1}, []string{"prices.peak_hours=73"}, result.ChangeCluster,
+			[]string{"an estimated $640 in that month", "at the normal load for an estimated 16 months"}},
+		{"daily curve", Options{}, []string{"duration=8s", `workload.app.steps=[{ at = "6.2s", rate = "5k/s" }]`},
+			result.ChangeCluster, []string{"Scaling on a schedule, down to 3 shards", "for its highest rate"}},
+		{"own strategy", Options{Load: 4},
+			nil, result.ChangeCluster,
+			[]string{"Switch to faster"}},
+		{"client fix", Options{}, []string{"client.library=lettuce"}, result.ChangeCluster,
+			[]string{"the cluster does not survive the loss of a zone without this"}},
+		{"too few consumers", Options{}, nil, result.ChangeCluster,
+			[]string{"Run 28 consumers for jobs instead of 20", "the consumers of jobs", "the backlog has cleared"}},
+		{"hot key", Options{}, nil, result.KeepCluster,
+			[]string{"The key board sets the size", "sized for the SLO alone"}},
 		{"over budget", Options{Load: 4, Budget: 300}, nil, result.OverBudget, []string{"within the budget of $300",
 			"the cheapest option survives"}},
 		{"no redundancy", Options{}, []string{"cluster.replicas=0", "cluster.zones=0"}, result.ChangeCluster,
@@ -88,7 +116,7 @@ func TestRun(t *testing.T) {
 			if i > 0 {
 				tier.Slow(t)
 			}
-			r, err := review(t, test.options, test.set...)
+			r, err := Run(t.Context(), parse(t, small+additions[test.name], test.set...), test.options)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -107,6 +135,11 @@ func TestRun(t *testing.T) {
 				}
 			}
 			recompute(t, r)
+			if r.Confirmed != (test.options.Operations == 0) {
+				t.Errorf("Confirmed = %v", r.Confirmed)
+			} else if r.Confirmed {
+				repeat(t, r)
+			}
 			if !r.Verdict.MeetsTarget() && strings.Contains(strings.ToLower(html.String()), "proposed") {
 				t.Error("the review proposes a cluster that misses the target")
 			}
@@ -121,12 +154,13 @@ func TestRun(t *testing.T) {
 }
 
 func TestOtherNodeTypeHasItsOwnLimits(t *testing.T) {
-	r, err := newReviewer(readSmall("node.type=cache.r7g.large", "node.maxmemory=12GB", "network.node_bandwidth=1GB/s"),
+	r, err := newReviewer(parse(t, small, "node.type=cache.r7g.large", "node.maxmemory=12GB",
+		"network.node_bandwidth=1GB/s"),
 		Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, err := r.resolve(design{machine: machine{nodeType: "cache.m7g.large"}, shards: 3})
+	got, err := r.resolve(design{strategy: r.Strategy, machine: machine{nodeType: "cache.m7g.large"}, shards: 3})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -155,9 +189,7 @@ func TestBasisIsExplicit(t *testing.T) {
 		{"\nbasis.guessed = ['strategy.a']\nstrategy.a.node.costs.speed = 0.02", nil, result.Guessed},
 	} {
 		file := strings.Replace(small, speed, speed+test.after, 1)
-		r, err := newReviewer(func(_ string, set ...string) (*scenario.Scenario, error) {
-			return scenario.Parse("small.toml", []byte(file), scenario.Options{Set: slices.Concat(test.set, set)})
-		}, Options{})
+		r, err := newReviewer(parse(t, file, test.set...), Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -188,13 +220,11 @@ func TestLatencyRangeFollowsScenario(t *testing.T) {
 			"\nbasis.guessed = ['network']": 6 * time.Millisecond,
 	} {
 		file := strings.Replace(small, `network.latency = "100us"`, setting, 1)
-		r, err := newReviewer(func(_ string, set ...string) (*scenario.Scenario, error) {
-			return scenario.Parse("small.toml", []byte(file), scenario.Options{Set: set})
-		}, Options{})
+		r, err := newReviewer(parse(t, file), Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, err := r.read("", r.latency(&testedDesign{resolved: resolved{settings: r.settings}}).ends[0].set...)
+		s, err := r.scenario.With("", r.latency(&testedDesign{resolved: resolved{settings: r.settings}}).ends[0].set...)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -212,9 +242,9 @@ func TestLatencyRangeFollowsScenario(t *testing.T) {
 // Whenever a review is stopped, it has a document, which recommends nothing that is untested.
 func TestStoppedReview(t *testing.T) {
 	tier.Slow(t)
-	for stop := 1; stop <= 5; stop++ {
+	for stop := 1; stop <= 6; stop++ {
 		ctx, cancel := context.WithCancel(t.Context())
-		r, err := Run(ctx, readSmall(), Options{Load: 4, OnStage: func(_ string, number, _ int) {
+		r, err := Run(ctx, parse(t, small), Options{Load: 4, OnStage: func(_ string, number, _ int) {
 			if number == stop {
 				cancel()
 			}
@@ -223,8 +253,8 @@ func TestStoppedReview(t *testing.T) {
 			t.Fatalf("stage %d: got %v, %v; want a review and the context's error", stop, r, err)
 		}
 		markdown := recompute(t, r)
-		tested := stop == 5
-		if r.Verdict.MeetsTarget() != tested || (r.Proposed != nil) != tested ||
+		tested, confirmed := stop >= 4, stop >= 5
+		if r.Verdict.MeetsTarget() != tested || (r.Proposed != nil) != tested || r.Confirmed != confirmed ||
 			!strings.Contains(markdown, "The review did not finish") {
 			t.Errorf("stage %d: the verdict is %s in:\n%s", stop, r.Verdict, markdown)
 		}
@@ -239,7 +269,7 @@ func TestRunRejectsSweptCluster(t *testing.T) {
 
 // A review that has used up its budget says what it has left out.
 func TestExhaustedBudget(t *testing.T) {
-	r, err := newReviewer(readSmall(), Options{})
+	r, err := newReviewer(parse(t, small), Options{})
 	if err == nil {
 		err = r.measureToday(t.Context())
 	}

@@ -25,7 +25,7 @@ func usage(t *testing.T) (cpu time.Duration, memory int64) {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano()), memory
 }
 
-// Every question yields a document whose text follows from its numbers, within the time that two
+// Without plain runs, every question yields a document whose text follows from its numbers, within the time that two
 // cores have in a minute. The test measures CPU time, which a busy machine distorts less.
 func TestGeneratedQuestions(t *testing.T) {
 	tier.Slow(t)
@@ -34,9 +34,10 @@ func TestGeneratedQuestions(t *testing.T) {
 	var times []time.Duration
 	for _, seed := range seeds(t, 2) {
 		q := generate(seed, false)
+		q.Operations = 1
 		before, _ := usage(t)
 		start := time.Now()
-		r, err := Run(t.Context(), q.read, q.Options)
+		r, err := Run(t.Context(), parse(t, q.text), q.Options)
 		if err != nil {
 			t.Errorf("seed %d: %v\n%s", seed, err, q.text)
 			continue

@@ -160,7 +160,8 @@ func (b *binder) checkNode(t *value, s *Settings) {
 	behavior, _, _ := versions.Lookup(s.Cluster.Version)
 	b.failIf(c.IOThreads > 1 && !behavior.IOThreads, t.at("io_threads"),
 		`%s does not support I/O threads. Set cluster.version = "redis-6.0" or later`, s.Cluster.Version)
-	b.failIf(t.has("maxmemory_eviction_tenacity") && behavior.EvictsWithoutTimeLimit, t.at("maxmemory_eviction_tenacity"),
+	b.failIf(t.has("maxmemory_eviction_tenacity") && behavior.EvictsWithoutTimeLimit,
+		t.at("maxmemory_eviction_tenacity"),
 		`%s has no time limit on eviction. Set cluster.version = "redis-6.2" or later`, s.Cluster.Version)
 	b.failIf(c.Maxmemory > 0 && !s.Cluster.Gossip, t.at("maxmemory"), needsGossip)
 	b.failIf(c.Maxmemory > 0 && c.ExtraData >= c.Maxmemory, t.at("extra_data"),

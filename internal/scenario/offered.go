@@ -44,3 +44,18 @@ func (s *Settings) PeakRate(w *Workload) float64 {
 
 // MaxNodes returns the number of nodes that c would start with if every shard had the most replicas that any has.
 func (c *Cluster) MaxNodes() int { return c.Primaries * (1 + c.Replicas.Max()) }
+
+// HasSchedule reports whether the rate of w changes at fixed times.
+func (w *Workload) HasSchedule() bool { return w.Steps != nil || w.Ramp != nil }
+
+// AtPeak returns a copy of s in which each workload with a schedule has its highest rate throughout.
+func (s Settings) AtPeak() Settings {
+	s.Workloads = slices.Clone(s.Workloads)
+	for i := range s.Workloads {
+		if w := &s.Workloads[i]; w.HasSchedule() {
+			w.Rate = s.PeakRate(w)
+			w.Steps, w.Ramp = nil, nil
+		}
+	}
+	return s
+}

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -66,7 +67,7 @@ func Parse(name string, data []byte, opts Options) (*Scenario, error) {
 	}
 	s := schema.Default[Scenario]()
 	s.File, s.Text, s.trees = filepath.Base(name), string(data), map[string]*value{}
-	s.path, s.options = name, opts
+	s.path, s.options, s.patches = name, opts, map[string]*value{}
 	extra, err := parseValue("added strategies", opts.ExtraStrategies)
 	if err != nil {
 		return nil, err
@@ -130,6 +131,7 @@ func (l *loader) applyOverrides(opts Options) {
 		l.applyOverride("basis.inputs.cases.set", set)
 	}
 	l.overrides = nil // Strategies apply on top of a case.
+	l.scenario.shared = l.root.filter(isSetting)
 	for _, set := range opts.Set {
 		l.applyOverride("--set", set)
 	}
@@ -144,21 +146,29 @@ func (l *loader) applyOverrides(opts Options) {
 	}
 }
 
-// applyOverride applies one path=value override. A value that is not valid TOML is
-// treated as a string, which avoids nested quotes in the shell. An empty value is an
+// parseOverride parses a path=value override that the given flag supplied. A value that is not
+// valid TOML is treated as a string, which avoids nested quotes in the shell. An empty value is an
 // error because it usually comes from an unset shell variable.
-func (l *loader) applyOverride(flag, text string) {
+func parseOverride(flag, text string) (*value, error) {
 	path, setting, ok := strings.Cut(text, "=")
 	if !ok || strings.Trim(setting, " \t'\"") == "" || strings.ContainsAny(text, "\r\n") {
-		l.failFlag(flag, "%q has no value. Use path=value, such as cluster.primaries=6", text)
-		return
+		return nil, fmt.Errorf("%q has no value. Use path=value, such as cluster.primaries=6", text)
 	}
 	patch, err := parseValue(flag, path+" = "+setting)
 	if err != nil && utf8.ValidString(setting) {
 		patch, err = parseValue(flag, path+" = "+quote.TOML(setting))
 	}
 	if err != nil {
-		l.failFlag(flag, "%q is not a valid setting path. For example: cluster.primaries", path)
+		return nil, fmt.Errorf("%q is not a valid setting path. For example: cluster.primaries", path)
+	}
+	return patch, nil
+}
+
+// applyOverride applies one path=value override.
+func (l *loader) applyOverride(flag, text string) {
+	patch, err := parseOverride(flag, text)
+	if err != nil {
+		l.failFlag(flag, "%v", err)
 		return
 	}
 	for _, key := range []string{"workload", "strategy"} {
@@ -272,6 +282,10 @@ func (l *loader) strategy(name string, base, patch *value) Errors {
 			l.checkOverrides(name, patch, tree, "")
 		}
 	}
+	l.scenario.patches[name] = patch
+	if l.overrides != nil {
+		l.scenario.patches[name] = merge(patch, l.overrides)
+	}
 	tree = dropResets(tree)
 	l.scenario.trees[name] = tree
 	own := binder{shared: l.shared}
@@ -318,6 +332,12 @@ func (b *binder) settings(tree *value) Settings {
 	}
 	b.check(tree, &s)
 	s.random = b.randomDurations(tree)
+	if s.HoldPeak {
+		s = s.AtPeak()
+	}
+	if s.Load != 1 {
+		s = s.ScaleLoad(s.Load)
+	}
 	return s
 }
 

@@ -21,8 +21,7 @@ var requirements = slices.Concat(clusterRequirements, nodeRequirements, clientRe
 
 // busSettings lists the cluster settings that configure the cluster bus.
 const busSettings = `node_timeout ping_interval require_full_coverage allow_* replica_no_failover
-	replica_validity_factor
-	migration_barrier manual_failover_timeout link_sendbuf_limit`
+	replica_validity_factor migration_barrier manual_failover_timeout link_sendbuf_limit`
 
 // Reasons that several requirements share, so that their settings are listed in one note.
 const (

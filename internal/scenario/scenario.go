@@ -48,6 +48,8 @@ type Scenario struct {
 	// Inputs lists the values that the file and the options set; see [result.Scenario].
 	Inputs     []result.Setting
 	trees      map[string]*value // the settings of each strategy, and under "" the whole file; see Written
+	patches    map[string]*value // what each strategy changes, with the options applied; see Derive
+	shared     *value            // the settings of all strategies, without the overrides
 	source     *value            // the file, without the options
 	path       string            // the name that Parse was given
 	options    Options           // the options that Parse was given

@@ -34,7 +34,7 @@ func (t *Threshold) checkTrivial() error {
 	}
 	metric, _ := collect.FindMetric(t.Quantity.Metric)
 	lowest, highest := result.Number(0), result.Number(math.Inf(1))
-	if metric.Unit == collect.Share {
+	if metric.Unit == collect.Share && !metric.MayExceedWhole {
 		highest = 1
 	}
 	always, never := false, false

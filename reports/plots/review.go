@@ -6,6 +6,7 @@ import (
 	"image/color"
 	"math"
 	"slices"
+	"strings"
 
 	"hotslot/reports/palette"
 	"hotslot/reports/text"
@@ -29,6 +30,9 @@ func ForReview(r *result.Review) []*Chart {
 			role = "Closest"
 		}
 		v.compared = append(v.compared, plottedOption{v.Proposed, role, blue})
+	}
+	if c := v.Counterpart; c != nil && v.Proposed != nil && c.Cost() != v.Proposed.Cost() {
+		v.Alternatives = slices.Insert(slices.Clone(v.Alternatives), 0, *c)
 	}
 	if p := v.Current.Peak; p != nil {
 		v.peak = p.Offered
@@ -78,7 +82,8 @@ func (v review) alternativesChart() *Chart {
 		title += ", and the " + text.Uncapitalize(all[1].role) + " one " + cost(all[1])
 	}
 	chart := newChart("alternatives", title,
-		"Monthly cost of today's cluster at today's load, and of each option that serves the peak.")
+		"Monthly cost of today's cluster at today's load, and of each option that serves the peak. "+
+			"The costs of the other options are estimates.")
 	f, most := chart.figure, 1.0
 	for _, c := range all {
 		most = max(most, c.Cost())
@@ -158,10 +163,13 @@ func drawLimit(f *figure, p panel, value float64, name string) {
 func (v review) loadCurves(metric func(result.LoadPoint) float64) (curves []curve) {
 	for _, c := range v.compared {
 		out := curve{name: c.role, color: c.color}
+		if c.MaxCertainty == result.ShortRuns {
+			out.name += " (estimate)"
+		}
 		for _, p := range c.Curve {
 			if y := metric(p); isPositive(y) {
 				out.points = append(out.points,
-					curvePoint{cmp.Or(p.Offered, p.Rate), result.One(y), p.Factor > c.MaxLoad})
+					curvePoint{cmp.Or(p.Offered, p.Rate), result.One(y), p.Verdict != result.Pass})
 			}
 		}
 		if len(out.points) > 1 {
@@ -199,13 +207,20 @@ func (v review) throughputChart() *Chart {
 	if curves == nil || v.peak == 0 { // in a closed loop, load and throughput are the same
 		return nil
 	}
-	title := "No load meets the SLO today"
-	if v.Current.MaxThroughput > 0 {
-		title = "Maximum throughput is " + text.Rate.Short(v.Current.MaxThroughput) + " today"
+	var limits []string
+	for _, c := range v.compared {
+		if c.MaxCertainty == result.Confirmed && c.MaxThroughput > 0 {
+			limits = append(limits, text.Rate.Short(c.MaxThroughput)+
+				map[string]string{
+					"Today":    " today",
+					"Proposed": " as proposed",
+					"Closest":  " with the closest option",
+				}[c.role])
+		}
 	}
-	if len(v.compared) > 1 && v.Proposed.MaxThroughput > 0 {
-		title += ", and " + text.Rate.Short(v.Proposed.MaxThroughput) +
-			map[string]string{"Proposed": " as proposed", "Closest": " with the closest option"}[v.compared[1].role]
+	title := "Throughput by load"
+	if limits != nil {
+		title = "Maximum throughput is " + strings.Join(limits, ", and ")
 	}
 	chart := newChart("throughput-vs-load", title,
 		"Throughput in ops/s as the load increases. Hollow points miss the SLO.")
@@ -220,7 +235,8 @@ func (v review) latencyChart() *Chart {
 		return nil
 	}
 	title := "P99 latency by load"
-	if last := v.compared[len(v.compared)-1]; last.Peak != nil && isPositive(float64(last.Peak.P99)) {
+	last := v.compared[len(v.compared)-1]
+	if last.Peak != nil && last.Peak.Run != "" && isPositive(float64(last.Peak.P99)) {
 		cluster := map[string]string{
 			"Today":    "today's cluster",
 			"Proposed": "the proposed cluster",
@@ -273,7 +289,7 @@ func (v review) failuresChart() *Chart {
 			x,
 			linearAxis([]float64{1.15 * typical}, 4, text.Compact.Short),
 		}
-		f.text("Loss of a "+string(tests[i].Kind), nameStyle.withBold(true), point{p.left, top - 26}, alignLeft)
+		f.text("Loss of "+tests[i].Name(), nameStyle.withBold(true), point{p.left, top - 26}, alignLeft)
 		p.drawAxes(f, tickStyle)
 		t.drawRates(f, p)
 		o := tests[i].Outcome

@@ -26,7 +26,7 @@ func Document(r *result.Review, withDetails bool) *doc.Document {
 		return d
 	}
 	v.charts = plots.ForReview(v.Review)
-	for _, s := range []section{v.recommendation(), v.today(), v.alternatives(), v.cost(), v.failures(),
+	for _, s := range []section{v.recommendation(), v.reasons(), v.today(), v.alternatives(), v.cost(), v.failures(),
 		v.performance(), v.assumptions(), v.nextSteps(), v.method()} {
 		if len(s) > 1 { // more than the heading
 			d.Add(s...)

@@ -8,19 +8,36 @@ import (
 	"strconv"
 	"strings"
 
+	"hotslot/reports"
 	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
 
+// recommendation is the page for a reader who decides, and who knows no setting by name.
 func (v *review) recommendation() section {
 	s := section{{Heading: "Recommendation"}}
 	answer := doc.Block{Paragraph: doc.Line{Label: v.headline(), Text: v.outcome()}, Tone: doc.Warning}
-	if v.Verdict.MeetsTarget() {
+	if v.Verdict.MeetsTarget() && v.Confirmed {
 		answer.Tone = doc.Good
 	}
 	s.add(answer)
 	s.addLabeled("Unfinished.", v.unfinished())
+	if v.Proposed != nil {
+		s.addLabeled("Cost.", joinSentences(v.costSummary(), v.scalingSummary()))
+		s.addLabeled("Price of headroom.", v.headroomPrice())
+		s.addLabeled("Failures.", v.failureSummary())
+		s.addLabeled("Growth.", v.growth())
+		s.addLabeled("Confidence.", joinSentences(v.confirmation(), v.confidence()))
+	}
+	if v.Current.Normal != nil {
+		s.add(doc.Block{Table: v.comparison()})
+	}
+	return s
+}
+
+func (v *review) reasons() section {
+	s := section{{Heading: "Changes and reasons"}}
 	if v.changed() {
 		changes := doc.Block{Numbered: true}
 		for _, c := range v.Proposed.Changes {
@@ -37,27 +54,30 @@ func (v *review) recommendation() section {
 	}
 	if v.Proposed != nil {
 		s.addLabeled("Size.", v.sizeSummary())
-		s.addLabeled("Cost.", v.costSummary())
-		s.addLabeled("Failures.", v.failureSummary())
-		s.addLabeled("Confidence.", v.confidence())
 	}
 	if v.Current.Normal == nil || len(v.Target.SLO) == 0 {
 		return s
 	}
-	limits := []string{text.Percent(v.Target.MaxCPU) + " of its CPU"}
+	var limits []string
+	if v.Target.MaxCPU > 0 && !v.WaivesCPU {
+		limits = append(limits, text.Percent(v.Target.MaxCPU)+" of its CPU")
+	}
 	if v.Target.MaxMemory > 0 {
 		limits = append(limits, text.Percent(v.Target.MaxMemory)+" of its memory")
 	}
 	if v.Target.MaxNetwork > 0 {
 		limits = append(limits, text.Percent(v.Target.MaxNetwork)+" of its bandwidth")
 	}
-	target := fmt.Sprintf("At %s, each node may use at most %s. The cluster must also meet its service level "+
-		"objective (SLO), even after the loss of a primary or of a zone: %s.",
-		v.targetLoad(), text.List(limits), text.List(v.Target.SLO))
+	target := fmt.Sprintf("At %s, the cluster must meet its service level objective (SLO): %s. It must also do so "+
+		"with %s more load, and after the loss of a primary or of a zone.",
+		v.targetLoad(), text.List(v.Target.SLO), text.Percent(v.Target.Margin-1))
+	if limits != nil {
+		target += " At the peak, each node may use at most " + text.List(limits) + "."
+	}
 	if v.Target.Budget > 0 {
 		target += fmt.Sprintf(" The budget is %s per month.", v.money(v.Target.Budget))
 	}
-	s.add(doc.Paragraph("Target.", target), doc.Block{Table: v.comparison()})
+	s.add(doc.Paragraph("Target.", target))
 	return s
 }
 
@@ -107,13 +127,29 @@ func (v *review) comparison() text.Table {
 	add("CPU, busiest node", func(c column) string { return text.Percent(c.CPU) })
 	add("Memory, fullest node", func(c column) string { return ifPositive(c.Memory, text.Percent) })
 	add("Network, busiest node", func(c column) string { return ifPositive(c.Network, text.Percent) })
+	add("Consumers busy", func(c column) string { return ifPositive(c.Consumers, text.Percent) })
+	add("P99 wait of a job", func(c column) string {
+		if c.Consumers == 0 {
+			return ""
+		}
+		return text.Micros.Short(c.QueueWait)
+	})
 	add("Meets the SLO", func(c column) string {
 		if c.MeetsSLO && c.Snapshot != nil && !c.Snapshot.MeetsSLO && (c.OperatingPoint == c.Peak || !v.grows()) {
 			return "not during a snapshot"
 		}
 		return yesNo(c.MeetsSLO)
 	})
+	add("Source", func(c column) string { return source(c.OperatingPoint) })
 	return t
+}
+
+// source says where the metrics of p come from.
+func source(p *result.OperatingPoint) string {
+	if p.Run == "" {
+		return "estimate"
+	}
+	return "run " + p.Run
 }
 
 func (v *review) today() section {
@@ -139,6 +175,10 @@ func (v *review) today() section {
 
 func (v *review) alternatives() section {
 	s, all := section{{Heading: "Options"}}, slices.Clone(v.Alternatives)
+	if c := v.Counterpart; c != nil && v.Proposed != nil && actions(c) != actions(v.Proposed) {
+		all = slices.DeleteFunc(all, func(other result.Configuration) bool { return actions(&other) == actions(c) })
+		all = slices.Insert(all, 0, *c)
+	}
 	if v.Proposed != nil {
 		all = slices.Insert(all, 0, *v.Proposed)
 	}
@@ -148,8 +188,7 @@ func (v *review) alternatives() section {
 	s.addText("Each option has as many shards as it needs to serve the peak. The cheapest one that survives the "+
 		"failures is recommended,",
 		"but it must save about 5% to justify any change, and 20% for each change to the application.",
-		"The other options are estimates from short runs, and their failures are untested unless the "+
-			"table says otherwise.")
+		"The failures of the other options are untested unless the table says otherwise.")
 	if v.Current.NodeType != "" {
 		s.addText("A larger node has more memory and bandwidth, but it still executes commands on one core.",
 			"Its other cores can take over only network I/O.")
@@ -159,24 +198,29 @@ func (v *review) alternatives() section {
 	}
 	s.addChart(v.charts, "alternatives")
 	t := text.Table{
-		Headers:     []string{"Option", "Nodes", "Monthly cost", "CPU", "Memory", "Size set by", "Assessment"},
+		Headers:     []string{"Option", "Nodes", "Monthly cost", "CPU", "Memory", "Source", "Assessment"},
 		KeepColumns: 1,
 	}
+	var dropped doc.Block
 	for i := range all {
 		c := &all[i]
-		nodes, cpu, memory, cost := "", "", "", ""
-		if c.Peak != nil {
-			nodes, cpu, memory = strconv.Itoa(c.Nodes), text.Percent(c.Peak.CPU),
-				ifPositive(c.Peak.Memory, text.Percent)
-			if text.Finite(c.Cost()) {
-				cost = text.Cost(v.Currency, c.Cost(), c.ExcludesTransfer())
-			}
+		option, cost := text.Capitalize(cmp.Or(actions(c), "keep today's cluster")), ""
+		if c.Peak == nil {
+			dropped.Items = append(dropped.Items, doc.Line{Label: option + ".", Text: c.Rejected})
+			continue
 		}
-		t.Add(text.Capitalize(cmp.Or(actions(c), "keep today's cluster")), nodes, cost, cpu, memory, string(c.SizedBy),
-			v.assessment(c, i == 0 && v.Proposed != nil))
+		if text.Finite(c.Cost()) {
+			cost = text.Cost(v.Currency, c.Cost(), c.ExcludesTransfer())
+		}
+		t.Add(option, strconv.Itoa(c.Nodes), cost, text.Percent(c.Peak.CPU), ifPositive(c.Peak.Memory, text.Percent),
+			source(c.Peak), v.assessment(c, i == 0 && v.Proposed != nil))
 	}
 	t.DropEmpty()
 	s.add(doc.Block{Table: t})
+	if dropped.Items != nil {
+		s.addText("These options missed the target in short runs:")
+		s.add(dropped)
+	}
 	return s
 }
 
@@ -191,6 +235,8 @@ func (v *review) assessment(c *result.Configuration, proposed bool) string {
 		return "Recommended."
 	case !v.Verdict.MeetsTarget() || !text.Finite(c.Cost()-v.Proposed.Cost()):
 		return "Serves the peak."
+	case c.Cost() == v.Proposed.Cost():
+		return "Costs the same as the recommendation."
 	case c.Cost() < v.Proposed.Cost():
 		return fmt.Sprintf("Costs %s less than the recommendation.", v.money(v.Proposed.Cost()-c.Cost()))
 	}
@@ -208,9 +254,6 @@ func (v *review) cost() section {
 		return s
 	}
 	t, columns := text.Table{Headers: []string{"", "Today"}}, []*result.MonthlyCost{v.Current.Monthly}
-	if v.Target.Load != 1 {
-		t.Headers, columns = append(t.Headers, "Unchanged, with the peak"), append(columns, v.Current.PeakMonthly)
-	}
 	if v.changed() {
 		t.Headers = append(t.Headers, v.proposedHeader(), "Change from today")
 		columns = append(columns, v.Proposed.Monthly)
@@ -272,12 +315,18 @@ func (v *review) failures() section {
 	if len(c.Failures) == 0 {
 		return s
 	}
+	if slices.ContainsFunc(c.Failures, isEstimate) {
+		s.addText(v.failureSummary(), "Only plain runs show how long the recovery takes, and how many requests fail.")
+		s.addText(fatalReasons(c))
+		s.add(failureCaveats(c)...)
+		return s
+	}
 	s.addText(fmt.Sprintf("Each failure strikes %s at %s. The failed nodes do not come back.", name, v.targetLoad()),
 		"To survive, the cluster must serve every key again and meet the SLO with the nodes that are left.",
-		"A single pause after it has recovered, as for a replica's full sync, does not count against it.")
+		zoneChoice(c))
 	t := text.Table{Headers: []string{""}}
 	for _, f := range c.Failures {
-		t.Headers = append(t.Headers, "Loss of a "+string(f.Kind))
+		t.Headers = append(t.Headers, "Loss of "+f.Name())
 	}
 	add := func(name, hopeless string, cell func(f *result.Failure) string) {
 		row := []string{name}
@@ -313,6 +362,7 @@ func (v *review) failures() section {
 	add("Requests that fail or hang", text.Unknown, func(f *result.Failure) string {
 		return approximately(f.FailedRequests)
 	})
+	add("Workload hit hardest", text.Unknown, func(f *result.Failure) string { return cmp.Or(f.WorstWorkload, "none") })
 	add("Acknowledged writes lost", text.Unknown, func(f *result.Failure) string {
 		return lostWrites(f, c.Peak.Writes)
 	})
@@ -320,15 +370,34 @@ func (v *review) failures() section {
 	add("P99 latency afterward", text.Unknown, afterRecovery(func(f *result.Failure) string {
 		return orUnknown(f.P99, text.Micros.Short)
 	}))
+	add("Source", text.Unknown, func(f *result.Failure) string { return "run " + f.Run.Name })
 	s.add(doc.Block{Table: t})
 	for _, f := range c.Failures {
-		if f.Reason != "" {
-			s.add(doc.Paragraph("Loss of a "+string(f.Kind)+".", f.Reason))
+		details := f.Reason
+		if f.Outcome != nil {
+			details = joinSentences(details, reports.DescribeBacklogs(f.Outcome))
 		}
+		s.addLabeled("Loss of "+f.Name()+".", details)
 	}
 	s.add(failureCaveats(c)...)
 	s.addChart(v.charts, "failures")
 	return s
+}
+
+func isEstimate(f result.FailureTest) bool { return f.Outcome != nil && !f.Outcome.Confirmed }
+
+// zoneChoice says why the failures of c include the zone that they do.
+func zoneChoice(c *result.Configuration) string {
+	for _, f := range c.Failures {
+		switch {
+		case f.Kind != result.ZoneFailure || f.Outcome == nil:
+		case len(f.Milder) > 0:
+			return "Every zone was lost in turn, and " + f.Name() + " was the worst."
+		default:
+			return "Only " + f.Name() + " was lost, because its primaries have the job queues or the most load."
+		}
+	}
+	return ""
 }
 
 // failureCaveats describes the effects of a failover that the table of failures does not show.
@@ -381,9 +450,9 @@ func (v *review) assumptions() section {
 	s.addText("A value is stated if the scenario sets it, and measured only if the scenario also says so. "+
 		"It is published if it",
 		"comes from a vendor or a public benchmark, and guessed if it is a default or a forecast.",
-		"Each range was tested on its own, with all other values unchanged.")
+		"Each range was tested on its own in short runs, so its effect is an estimate.")
 	t := text.Table{
-		Headers:     []string{"Assumption", "Value", "Basis", "Range", "Effect on the recommendation"},
+		Headers:     []string{"Assumption", "Value", "Basis", "Range", "Estimated effect"},
 		KeepColumns: 3,
 	}
 	for _, a := range v.Assumptions {
@@ -407,8 +476,9 @@ func (v *review) nextSteps() section {
 	if r := v.Resharding; r != nil {
 		s.addLabeled("Resharding.",
 			fmt.Sprintf("Going from %d to %d shards moves at least %s, which hold %s of today's keys. With redis-cli, "+
-				"which moves one slot at a time, that takes about %s on an idle cluster, and longer under load. "+
-				"Atomic slot migration and managed services work differently, and may be faster.", v.Current.Shards,
+				"which moves one slot at a time, that takes an estimated %s on an idle cluster, and longer under "+
+				"load. Atomic slot migration and managed services work differently, and may be faster.",
+				v.Current.Shards,
 				v.Proposed.Shards, text.Plural(r.Slots, "slot"),
 				approximately(r.Keys), text.Span(r.Seconds)))
 	}
@@ -425,8 +495,11 @@ func (v *review) method() section {
 		notes.Items = append(notes.Items, doc.Line{Text: note})
 	}
 	s.add(notes)
-	if _, name := v.subject(); v.Command != "" {
-		s.addText("To see the full report for " + name + " at the peak, run:")
+	if v.Command != "" {
+		s.addText("Each source that starts with \"run\" is a strategy of an ordinary scenario, "+
+			"which has the target as its",
+			"thresholds. To repeat those runs, or to do the ones that were too large, use this command.",
+			"With --shard, it spreads them over machines.")
 		s.add(doc.Block{Code: v.Command})
 	}
 	return s

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/reports"
 	"hotslot/reports/doc"
 	"hotslot/reports/text"
 	"hotslot/result"
@@ -27,15 +28,38 @@ func (v *review) conclusions() (b doc.Block) {
 	if v.Proposed != nil {
 		add("SIZE", v.sizeSummary())
 		add("TRADE-OFF", v.tradeOffs())
-		add("COST", v.costSummary())
-		add("FAILURES", v.failureSummary())
-		add("CONFIDENCE", v.confidence())
+		add("COST", joinSentences(v.costSummary(), v.scalingSummary()))
+		add("HEADROOM", v.headroomPrice())
+		c, _ := v.subject()
+		add("FAILURES", joinSentences(v.failureSummary(), fatalReasons(c)))
+		add("GROWTH", v.growth())
+		add("CONFIDENCE", joinSentences(v.confirmation(), v.confidence()))
+	}
+	if !v.Confirmed && len(v.Unfinished) == 0 {
+		add("TO CONFIRM", reports.HowToConfirm(&v.SavedScenario))
+	} else if v.Command != "" {
+		add("REPEAT", v.Command)
 	}
 	return b
 }
 
-// headline returns the recommendation as one sentence.
+// Headline returns the recommendation of r, without saying whether it is confirmed.
+func Headline(r *result.Review) string { return (&review{Review: result.Rounded(r)}).verdict() }
+
+// headline returns the recommendation, after anything that a reader must know first.
 func (v *review) headline() string {
+	var caveat, hotSpot string
+	if !v.Confirmed && v.Verdict != result.Incomplete {
+		caveat = "Not confirmed."
+	}
+	if v.HotSpot != "" {
+		hotSpot = text.Capitalize(v.HotSpot) + " sets the size, because one node serves all of it."
+	}
+	return joinSentences(caveat, hotSpot, v.verdict())
+}
+
+// verdict returns the recommendation as one sentence.
+func (v *review) verdict() string {
 	switch v.Verdict {
 	case result.KeepCluster:
 		return "Keep today's cluster: " + size(&v.Current) + "."
@@ -53,7 +77,7 @@ func (v *review) headline() string {
 		return fmt.Sprintf("Nothing that was tried meets the target: "+
 			"no option is known to survive the loss of %s at %s.", fatal, v.targetLoad())
 	case result.Incomplete:
-		return "There is no recommendation, because the review was stopped."
+		return "There is no recommendation, because the review did not get far enough."
 	}
 	return "Nothing that was tried meets the target at " + v.targetLoad() + "."
 }
@@ -73,9 +97,12 @@ func (v *review) outcome() string {
 	case v.changed():
 		subject = "The cluster then serves"
 	}
-	p := v.Proposed.Peak
-	return fmt.Sprintf("%s %s (%s) with a P99 of %s and the busiest node at %s CPU.", subject, v.targetLoad(),
-		text.Rate.Short(demand(p)), orUnknown(p.P99, text.Micros.Short), text.Percent(p.CPU))
+	p, estimated := v.Proposed.Peak, "a"
+	if p.Run == "" {
+		estimated = "an estimated"
+	}
+	return fmt.Sprintf("%s %s (%s) with %s P99 of %s and the busiest node at %s CPU.", subject, v.targetLoad(),
+		text.Rate.Short(demand(p)), estimated, orUnknown(p.P99, text.Micros.Short), text.Percent(p.CPU))
 }
 
 // unfinished says what is missing from a review that was stopped.
@@ -99,7 +126,7 @@ func (v *review) sizeSummary() string {
 	switch c.SizedBy {
 	case "":
 	case result.ByFailover:
-		sentences = append(sentences, "With one shard fewer, it would not survive a failure.")
+		sentences = append(sentences, "Surviving a failure sets the number of shards.")
 	case result.BySLO:
 		sentences = append(sentences, "Fewer shards would miss the SLO.")
 	case result.BySnapshots:
@@ -138,21 +165,116 @@ func demand(p *result.OperatingPoint) float64 {
 // currentHeadroom says how much load today's cluster can take.
 func (v *review) currentHeadroom() string {
 	c := &v.Current
-	switch {
-	case c.Normal == nil:
+	if c.Normal == nil {
 		return ""
-	case len(v.Target.SLO) == 0: // The search for the limit was stopped.
-		return fmt.Sprintf("Today the busiest node is at %s CPU.", text.Percent(c.Normal.CPU))
-	case c.MaxLoad == 0:
-		return "Today's cluster misses the SLO at any load."
-	case !c.Normal.MeetsSLO && c.MaxLoad >= 1:
-		return "Today's cluster is at the limit of the SLO."
-	case !c.Normal.MeetsSLO:
-		return fmt.Sprintf("Today's cluster already misses the SLO. It can serve %s, which is %s of today's load.",
-			text.Rate.Short(c.MaxThroughput), text.Percent(c.MaxLoad))
 	}
-	return fmt.Sprintf("Today the busiest node is at %s CPU. The cluster meets the SLO up to %s today's load, or %s.",
-		text.Percent(c.Normal.CPU), text.Factor(c.MaxLoad), text.Rate.Short(c.MaxThroughput))
+	state := "Today the busiest node is at " + text.Percent(c.Normal.CPU) + " CPU"
+	if c.Normal.Consumers > c.Normal.CPU {
+		state += ", and the consumers of its jobs are " + text.Percent(c.Normal.Consumers) + " busy"
+	}
+	if !c.Normal.MeetsSLO {
+		state = "Today's cluster already misses the SLO"
+	}
+	return joinSentences(state+".", limitOf(c))
+}
+
+// limitOf says up to which load c meets the SLO.
+func limitOf(c *result.Configuration) string {
+	most := fmt.Sprintf("%s today's load, or %s.", text.Factor(c.MaxLoad), text.Rate.Short(c.MaxThroughput))
+	switch isOpen := c.MaxCertainty == result.Bounded; {
+	case c.MaxCertainty == "":
+		return ""
+	case isOpen && c.MaxLoad == 0:
+		return "The review cannot tell up to which load the cluster meets the SLO."
+	case isOpen:
+		return "The cluster meets the SLO at least up to " + most
+	case c.MaxCertainty == result.ShortRuns && c.MaxLoad == 0:
+		return "In short runs, the cluster misses the SLO at any load."
+	case c.MaxCertainty == result.ShortRuns:
+		return "The cluster meets the SLO up to an estimated " + most
+	case c.MaxLoad == 0:
+		return "The cluster misses the SLO at any load."
+	}
+	return "The cluster meets the SLO up to " + most
+}
+
+// growth says when the clusters outgrow their maximum load.
+func (v *review) growth() string {
+	if v.Target.Growth == 0 {
+		return ""
+	}
+	var clauses []string
+	add := func(name string, c *result.Configuration, load float64) {
+		if c.MaxLoad >= load {
+			months := math.Floor(math.Log(c.MaxLoad/load) / math.Log1p(v.Target.Growth))
+			clauses = append(clauses, name+" for an estimated "+text.Plural(months, "month"))
+		}
+	}
+	add("today's cluster meets the SLO at the normal load", &v.Current, 1)
+	if _, name := v.subject(); v.changed() || v.grows() {
+		add(name+" meets it at the peak", v.Proposed, v.Target.Load)
+	}
+	if clauses == nil {
+		return ""
+	}
+	return fmt.Sprintf("If the load grows by %s a month and the data does not, %s.",
+		text.Percent(v.Target.Growth), strings.Join(clauses, ", and "))
+}
+
+// headroomPrice compares the cheapest cluster that meets the SLO with the one that also meets the limit on CPU.
+func (v *review) headroomPrice() string {
+	limit := "every node below " + text.Percent(v.Target.MaxCPU) + " CPU"
+	c := v.Counterpart
+	if c == nil && v.WaivesCPU {
+		return "No cluster was found that keeps " + limit + ", so this one is sized for the SLO alone."
+	} else if c == nil {
+		return ""
+	}
+	cheap, roomy := c, v.Proposed
+	if v.WaivesCPU {
+		cheap, roomy = roomy, cheap
+	}
+	extra := text.Plural(roomy.Nodes-cheap.Nodes, "node")
+	if difference := roomy.Cost() - cheap.Cost(); difference > 0 {
+		extra = v.money(difference) + " per month"
+	} else if text.Finite(difference) || roomy.Nodes <= cheap.Nodes {
+		return "Keeping " + limit + " costs nothing extra: no cheaper cluster was found that meets the SLO."
+	}
+	other := size(c)
+	if c.Peak.Run == "" {
+		extra = "an estimated " + extra
+	}
+	if text.Finite(c.Cost()) {
+		other += " for " + v.money(c.Cost())
+	}
+	if slices.ContainsFunc(c.Changes, func(change result.Change) bool {
+		return change.IsMitigation && !slices.Contains(v.Proposed.Changes, change)
+	}) {
+		other += ", with further changes"
+	}
+	if v.WaivesCPU {
+		return fmt.Sprintf("This cluster is sized for the SLO alone. Keeping %s would add %s: %s.",
+			limit, extra, other)
+	}
+	return fmt.Sprintf(
+		"Keeping %s adds %s. The cheapest cluster found that meets the SLO is %s, with its busiest node "+
+			"at %s CPU. Its failures were not tested.", limit, extra, other, text.Percent(c.Peak.CPU))
+}
+
+// scalingSummary says what the proposed cluster would cost if it were smaller outside its peak.
+func (v *review) scalingSummary() (sentences string) {
+	if s := v.Temporary; s != nil {
+		sentences = fmt.Sprintf("Scaling up only for the peak, and back to today's nodes afterward, costs an "+
+			"estimated %s in that month.", v.money(s.Monthly))
+		if r := v.Resharding; r != nil {
+			sentences += " Start at least " + text.Span(r.Seconds) + " ahead."
+		}
+	}
+	if s := v.Scheduled; s != nil {
+		sentences += fmt.Sprintf(" Scaling on a schedule, down to %s at the lowest load, costs an estimated %s per "+
+			"month if resharding keeps up.", text.Plural(s.Shards, "shard"), v.money(s.Monthly))
+	}
+	return sentences
 }
 
 // costSummary compares the monthly cost of the proposed cluster with today's.
@@ -167,9 +289,13 @@ func (v *review) costSummary() string {
 		return "The cost is unknown, because no node price is known."
 	}
 	msg := v.money(then) + " per month"
+	if c.Peak.Run == "" {
+		msg = "about " + msg
+	}
 	if _, name := v.subject(); !v.Verdict.MeetsTarget() {
 		msg = text.Capitalize(name) + " costs " + msg
 	}
+	msg = text.Capitalize(msg)
 	switch {
 	case !text.Finite(now):
 		msg += "; today's cost is unknown."
@@ -187,18 +313,15 @@ func (v *review) costSummary() string {
 		msg += fmt.Sprintf(" Nodes account for %s and cross-zone transfer for %s.",
 			v.money(*m.Nodes), v.money(*m.Transfer))
 	}
-	if unchanged, _ := v.Current.PeakMonthly.Total(); v.changed() && unchanged > now {
-		msg += fmt.Sprintf(" The extra traffic would add %s even to today's cluster.", v.money(unchanged-now))
-	}
 	return msg
 }
 
-// failuresByOutcome names the failures that c survives and those that it does not, as in "a
-// primary or of a zone".
+// failuresByOutcome names the failures that c survives and those that it does not, as in
+// "primary 2 or of zone 1".
 func failuresByOutcome(c *result.Configuration) (survived, fatal string) {
 	kinds := map[bool][]string{}
 	for _, f := range c.Failures {
-		kinds[f.Survives()] = append(kinds[f.Survives()], "a "+string(f.Kind))
+		kinds[f.Survives()] = append(kinds[f.Survives()], f.Name())
 	}
 	return strings.Join(kinds[true], " or of "), strings.Join(kinds[false], " or of ")
 }
@@ -206,42 +329,69 @@ func failuresByOutcome(c *result.Configuration) (survived, fatal string) {
 // failureSummary says which failures the proposed cluster survives.
 func (v *review) failureSummary() string {
 	c, name := v.subject()
-	var reasons, sentences []string
-	recovery := 0.0
+	var recovery, backlog float64
 	for _, f := range c.Failures {
 		if f.Survives() {
-			recovery = max(recovery, f.Outcome.Recovery)
+			for _, outcome := range append(slices.Clone(f.Milder), f.Outcome) {
+				recovery, backlog = max(recovery, outcome.Recovery), max(backlog, outcome.BacklogTime())
+			}
 		}
-		reasons = append(reasons, f.Reason)
 	}
+	intro, disruption := "At the peak, ", ", but service is disrupted for up to "+seconds(recovery)
+	if math.IsInf(backlog, 1) {
+		disruption += ", and jobs stay behind"
+	} else if backlog > 0 {
+		disruption += ", and jobs are behind for about " + text.Span(backlog)
+	}
+	if slices.ContainsFunc(c.Failures, isEstimate) {
+		intro, disruption = "In short runs, which miss the backlog of an outage, ", ""
+	}
+	var sentences []string
 	survived, fatal := failuresByOutcome(c)
 	if survived != "" {
-		sentences = append(sentences,
-			fmt.Sprintf("At the peak, %s survives the loss of %s, but service is disrupted for up to %s.",
-				name, survived, seconds(recovery)))
+		sentences = append(sentences, intro+name+" survives the loss of "+survived+disruption+".")
 	}
 	if fatal != "" {
-		sentences = append(sentences, fmt.Sprintf("%s does not survive the loss of %s.", text.Capitalize(name), fatal))
+		sentences = append(sentences, intro+name+" does not survive the loss of "+fatal+".")
 	}
-	return joinSentences(append(sentences, slices.Compact(reasons)...)...)
+	return joinSentences(sentences...)
+}
+
+// fatalReasons says why c does not survive some failures.
+func fatalReasons(c *result.Configuration) string {
+	var reasons []string
+	for _, f := range c.Failures {
+		reasons = append(reasons, f.Reason)
+	}
+	return joinSentences(slices.Compact(reasons)...)
+}
+
+// confirmation says what the answer rests on.
+func (v *review) confirmation() string {
+	switch {
+	case v.Confirmed:
+		return "Full simulations confirm the answer."
+	case v.Proposed.Peak.Run != "":
+		return "A full simulation confirms that the cluster serves the peak, but its failures are only estimated."
+	}
+	return "The answer is only an estimate from short simulations, which can miss rare slow commands and bursts."
 }
 
 // confidence says which assumptions could change the recommendation.
 func (v *review) confidence() string {
-	var sentences []string
+	var names []string
 	for _, a := range v.Assumptions {
 		if a.Sensitive {
-			sentences = append(sentences,
-				fmt.Sprintf("The answer depends on %s (%s). %s", text.Uncapitalize(a.Name), a.Basis, a.Effect))
+			names = append(names, fmt.Sprintf("%s (%s)", text.Uncapitalize(a.Name), a.Basis))
 		}
 	}
-	if len(v.Assumptions) == 0 {
-		return "Unknown, because the assumptions were not varied."
+	switch {
+	case len(v.Assumptions) == 0:
+		return "The assumptions were not varied."
+	case names == nil:
+		return "In short runs, it holds across the range of every assumption that was varied."
 	}
-	if sentences == nil {
-		return "The answer holds across the range of every assumption that was tested."
-	}
-	return joinSentences(sentences...)
+	return "It depends on these assumptions: " + text.List(names) + "."
 }
 
 // seconds formats a duration, rounded up to a whole second. Failover times vary too much

@@ -13,7 +13,6 @@ import (
 	"hotslot/internal/importer"
 	"hotslot/internal/importer/evidence"
 	"hotslot/internal/quote"
-	"hotslot/internal/scenario"
 	"hotslot/reports"
 	"hotslot/reports/doc"
 	"hotslot/reports/text"
@@ -37,7 +36,7 @@ func (r *Report) FindHeadroom(ctx context.Context, opts experiment.Options) erro
 	if err != nil {
 		return err
 	}
-	searcher := capacity.NewSearcher(func(string, ...string) (*scenario.Scenario, error) { return s, nil }, opts)
+	searcher := capacity.NewSearcher(s, opts)
 	r.capacity, err = searcher.MaxThroughput(ctx, capacity.Query{
 		Fidelity:  capacity.Estimated,
 		Coarse:    true,

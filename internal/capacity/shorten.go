@@ -9,24 +9,17 @@ import (
 	"hotslot/sim/fault"
 )
 
-// This file fits a run into a budget. The length of a run is computed from the settings before
-// it starts, so it depends neither on the speed of the machine nor on the order of the runs.
+// This file fits the runs of an estimate into a budget. The length of a run is computed from the
+// settings before it starts, so it depends neither on the speed of the machine nor on the order of the runs.
 
-// A budget limits the work that goes into judging one trial. Work is counted in commands, with
-// one for each key of an operation.
-type budget struct {
-	overview float64 // for a brief run of the whole cluster
-	closeUp  float64 // for each shard in a run of some of them, up to budgetedShards
-	most     float64 // likewise, if the scenario has slow effects
-	horizon  float64 // the share of [trial.horizon] that such a run aims for
-	even     float64 // the busiest shard may stand for all if its work is at most this multiple of the mean
-	keys     int     // keys to simulate for each workload
-}
-
-var budgets = [...]budget{
-	Estimated: {overview: 12e3, closeUp: 16e3, most: 35e3, horizon: 0.4, even: 1.08, keys: 30_000},
-	Confirmed: {overview: 80e3, closeUp: 55e3, most: 130e3, horizon: 1, even: 1, keys: 120_000},
-}
+// These limit the work that goes into estimating one trial. Work is counted in commands, with one for each
+// key of an operation.
+const (
+	overviewWork = 12e3   // for a brief run of the whole cluster
+	closeUpWork  = 16e3   // for each shard in a run of some of them, up to budgetedShards
+	slowWork     = 35e3   // likewise, if the scenario has slow effects
+	sampledKeys  = 30_000 // keys to simulate for each workload
+)
 
 // budgetedShards is the number of shards in a run above which they have to share their budgets.
 const budgetedShards = 3
@@ -38,11 +31,9 @@ const minOperations = 1000
 // at returns t with the keys that a fidelity allows, and long enough to be judged.
 func (t trial) at(f Fidelity) trial {
 	s := &t.strategy.Settings
-	if f != Exact {
+	if f == Estimated {
 		s.Workloads = slices.Clone(s.Workloads)
-		s.SampleAbove(t.maxKeys(f))
-	}
-	if f == Estimated || f == Confirmed && !t.isTimed() && t.work()*float64(t.seeds) > budgetedShards*budgets[f].most {
+		s.SampleAbove(t.maxKeys())
 		t.seeds = 1
 	}
 	rate := 0.0
@@ -60,7 +51,7 @@ func scale(d time.Duration, factor float64) time.Duration { return time.Duration
 
 // maxKeys returns the number of keys above which a run simulates only a sample. Every run
 // has to store and verify its keys, which can take longer than its operations do.
-func (t *trial) maxKeys(f Fidelity) int {
+func (t *trial) maxKeys() int {
 	s := &t.strategy.Settings
 	// With other distributions, the size of the sample decides which keys are hot.
 	hotKeysAreFirst := !t.anyWorkload(func(w *scenario.Workload) bool {
@@ -68,18 +59,18 @@ func (t *trial) maxKeys(f Fidelity) int {
 			!slices.Contains([]string{"", "uniform", "zipf", "hot-key", "hot-set"}, w.Popularity.Kind)
 	})
 	switch {
-	case s.Origin.Enabled() || !hotKeysAreFirst || t.hasCache() && f == Confirmed:
+	case s.Origin.Enabled() || !hotKeysAreFirst:
 		return 1_000_000
 	case s.Cluster.Primaries > 40 || t.hasCache():
 		// enough for the keys to spread evenly, and to be read only once in a short run
-		return 4 * budgets[f].keys
+		return 4 * sampledKeys
 	}
-	return budgets[f].keys
+	return sampledKeys
 }
 
-// fits reports whether t is run as written at the given fidelity.
-func (t *trial) fits(f Fidelity) bool {
-	return f == Exact || t.isTimed() || t.work() <= budgets[f].overview+float64(budgetedShards*budgets[f].closeUp)
+// fits reports whether t is small enough for an estimate to run it as written, or cannot be shortened.
+func (t *trial) fits() bool {
+	return t.isTimed() || t.work() <= overviewWork+budgetedShards*closeUpWork
 }
 
 // isTimed reports whether t has events or limits at absolute times, which a shorter run would miss.
@@ -91,7 +82,7 @@ func (t *trial) isTimed() bool {
 // varies reports whether the load changes over time.
 func (t *trial) varies() bool {
 	return t.anyWorkload(func(w *scenario.Workload) bool {
-		return w.Steps != nil || w.Ramp != nil || w.OnOff != nil || !w.Every.IsZero() || w.Recording != nil
+		return w.HasSchedule() || w.OnOff != nil || !w.Every.IsZero() || w.Recording != nil
 	})
 }
 
@@ -105,12 +96,21 @@ func (t *trial) anyWorkload(f func(*scenario.Workload) bool) bool {
 	return slices.ContainsFunc(t.strategy.Settings.Workloads, func(w scenario.Workload) bool { return f(&w) })
 }
 
-// consumerLoad returns the work that the busiest group of consumers is offered, as a multiple of what it
-// can do. A short run would not show a backlog that grows slowly.
-func (t *trial) consumerLoad() (most float64) {
-	for _, w := range t.strategy.Settings.Workloads {
-		if w.Kind.Info().HasConsumers && w.Consumers > 0 && !w.FansOut() {
-			most = max(most, w.Rate*w.ProcessingTime.Mean().Seconds()/float64(w.Consumers))
+// ConsumerLoad returns the work that the consumers of w are offered at its highest rate, as a multiple of
+// what they can do. It is 0 unless w has consumers that share its jobs.
+func ConsumerLoad(s *scenario.Settings, w *scenario.Workload) float64 {
+	if !w.Kind.Info().HasConsumers || w.Consumers == 0 || w.FansOut() {
+		return 0
+	}
+	return s.PeakRate(w) * w.ProcessingTime.Mean().Seconds() / float64(w.Consumers)
+}
+
+// consumerLoad returns the [ConsumerLoad] of the named workload, or the highest of any if the name is empty.
+func (t *trial) consumerLoad(workload string) (most float64) {
+	s := &t.strategy.Settings
+	for i := range s.Workloads {
+		if w := &s.Workloads[i]; workload == "" || w.Name == workload {
+			most = max(most, ConsumerLoad(s, w))
 		}
 	}
 	return most
@@ -148,43 +148,88 @@ func (t *trial) workRate(share float64) (sum float64) {
 }
 
 // work returns the work of running t as written, with one seed.
-func (t *trial) work() float64 {
+func (t *trial) work() (sum float64) {
 	s := &t.strategy.Settings
-	return float64(t.workRate(1) * (s.Warmup + s.Duration).Seconds())
+	end := s.Warmup + s.Duration
+	for i := range s.Workloads {
+		w := &s.Workloads[i]
+		atPeak := end // how long the highest rate would take to send as much
+		for j, step := range w.Steps {
+			before := w.Rate
+			if j > 0 {
+				before = w.Steps[j-1].Rate
+			} else {
+				atPeak = scale(end, w.Rate/s.PeakRate(w))
+			}
+			atPeak += scale(max(0, end-step.At), (step.Rate-before)/s.PeakRate(w))
+		}
+		sum += float64(workRate(s, w) * atPeak.Seconds())
+	}
+	return sum
 }
 
-// horizon returns the time that a run must measure in order to show the slowest effects of
-// the scenario. It is at most the scenario's duration.
-func (t *trial) horizon() (d time.Duration) {
+// A slowEffect is something that a run shows only if it measures for long enough.
+type slowEffect struct {
+	duration    time.Duration
+	isScheduled bool // it happens at a fixed time, not at random or all along
+}
+
+// slowEffects returns the slow effects of t. A rare command, which may be a slow one, needs the given
+// number of calls.
+func (t *trial) slowEffects(calls float64) (all []slowEffect) {
 	const (
 		periods = 10          // of a CPU limit, or of the time that a job takes
-		calls   = 30          // of the rarest command, which may be the slow one
 		timers  = time.Second // covers an fsync, and the TTL of a typical local cache
 	)
+	add := func(d time.Duration, isScheduled bool) { all = append(all, slowEffect{d, isScheduled}) }
 	s := &t.strategy.Settings
 	if n := &s.Node; n.CPULimit > 0 && n.CPULimit < float64(n.IOThreads) {
-		d = periods * n.CPUPeriod
+		add(periods*n.CPUPeriod, false)
 	}
 	if t.hasCache() || s.Node.AppendOnly && s.Node.AppendFsync == "everysec" {
-		d = max(d, timers)
+		add(timers, false)
 	}
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
-		if w.Steps != nil || w.Ramp != nil || w.OnOff != nil || w.Recording != nil || w.QueueRate > 0 {
-			return s.Duration
+		for _, step := range w.Steps {
+			add(step.At+timers-s.Warmup, true)
 		}
-		d = max(d, 2*w.Every.Mean(), 2*w.FlushInterval, 2*periods*w.ProcessingTime.Mean(), periods*w.ThinkTime.Mean())
+		if w.Ramp != nil {
+			add(w.Ramp.From+w.Ramp.Over.Mean()+timers-s.Warmup, true)
+		}
+		add(2*max(w.Every.Mean(), w.FlushInterval), true)
+		add(periods*max(2*w.ProcessingTime.Mean(), w.ThinkTime.Mean()), false)
 		rates := []float64{w.Rate, w.ReadRate}
 		for _, command := range w.Mix {
 			rates = append(rates, w.Rate*command.Share)
 		}
 		for _, rate := range rates {
 			if rate > 0 {
-				d = max(d, scale(time.Second, min(calls/rate, s.Duration.Seconds())))
+				add(scale(time.Second, min(calls/rate, time.Hour.Seconds())), false)
 			}
 		}
 	}
-	return min(d, s.Duration)
+	return all
+}
+
+// neededTime returns the time that a run must measure in order to show all slow effects of t at least roughly.
+func (t *trial) neededTime() (d time.Duration) {
+	const calls = 30
+	for _, effect := range t.slowEffects(calls) {
+		d = max(d, effect.duration)
+	}
+	return d
+}
+
+// horizon returns the part of the scenario's duration that an estimate should measure.
+func (t *trial) horizon() time.Duration {
+	needsAll := t.anyWorkload(func(w *scenario.Workload) bool {
+		return w.HasSchedule() || w.OnOff != nil || w.Recording != nil || w.QueueRate > 0
+	})
+	if needsAll {
+		return t.strategy.Settings.Duration
+	}
+	return min(t.neededTime(), t.strategy.Settings.Duration)
 }
 
 // roundTrip returns the mean time that a request and its reply take on the slowest path.
@@ -215,14 +260,9 @@ func (t trial) shortened(d time.Duration) trial {
 	if d >= s.Duration {
 		return t
 	}
-	s.Workloads = slices.Clone(s.Workloads)
+	*s = s.AtPeak()
 	for i := range s.Workloads {
-		if w := &s.Workloads[i]; w.Rate > 0 || w.Steps != nil || w.Ramp != nil {
-			w.Rate = s.PeakRate(w)
-			w.Steps = nil
-			w.Ramp = nil
-			w.OnOff = nil
-		}
+		s.Workloads[i].OnOff = nil
 	}
 	// Filling the connection pools takes as long in a short run as in a long one, so it
 	// would outlast the warm-up. Measure the state in which they are already open.
@@ -233,13 +273,13 @@ func (t trial) shortened(d time.Duration) trial {
 
 // delayed returns t with the given time added before its warm-up. During that time, the load is
 // thinned to about the given work per second, while all timers run as usual. The share is that
-// of the traffic that t simulates.
+// of the traffic that t simulates. Steps and ramps would be over by then, so they are held at their peak.
 func (t trial) delayed(d time.Duration, workRate, share float64) trial {
 	s := &t.strategy.Settings
+	*s = s.AtPeak()
 	thinning := int(math.Ceil(max(1, t.workRate(share)/workRate)))
 	s.Sampling.ThinUntil, s.Sampling.Thinning = d, thinning
 	s.Warmup += d
-	s.Workloads = slices.Clone(s.Workloads)
 	for i := range s.Workloads {
 		if w := &s.Workloads[i]; !w.Every.IsZero() && thinning > 1 {
 			// A burst is not thinned by spreading the bursts out.

@@ -1,0 +1,190 @@
+package capacity
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"hotslot/internal/collect"
+	"hotslot/internal/quote"
+	"hotslot/internal/scenario"
+	"hotslot/result"
+	"hotslot/sim"
+)
+
+// This file confirms an answer with plain runs. Each one is written as a strategy of an ordinary
+// scenario, which is then loaded and run exactly as simulate run would. Nothing here can set
+// what a scenario file cannot.
+
+// DefaultOperations is the default size of an [Allowance]. It takes about three minutes on two cores.
+const DefaultOperations = 60e6
+
+// An Allowance limits the operations in plain runs. Their number is computed from the settings before
+// a run starts, so what fits depends neither on the machine nor on timing. A nil Allowance has no limit.
+//
+// An Allowance must be used by one goroutine at a time; see [Allowance.Share].
+type Allowance struct {
+	left float64
+	paid map[string]bool // by plainTrial.key
+}
+
+// NewAllowance returns an Allowance of the given number of operations.
+func NewAllowance(operations float64) *Allowance {
+	return &Allowance{left: operations, paid: map[string]bool{}}
+}
+
+// errUnaffordable reports that plain runs do not fit in their Allowance.
+var errUnaffordable = errors.New("too many operations")
+
+// covers reports whether a has enough left for all of the runs.
+func (a *Allowance) covers(runs ...plainTrial) bool {
+	if a == nil {
+		return true
+	}
+	total := 0.0
+	for _, run := range runs {
+		if !a.paid[run.key()] {
+			total += run.operations
+		}
+	}
+	return total <= a.left
+}
+
+// pay deducts a run from a, unless that has already been done.
+func (a *Allowance) pay(run plainTrial) {
+	if a != nil && !a.paid[run.key()] {
+		a.paid[run.key()] = true
+		a.left -= run.operations
+	}
+}
+
+// Share runs the tasks concurrently, each with an equal part of a, and takes back what they leave.
+// It returns the first error in their order.
+func (a *Allowance) Share(tasks ...func(*Allowance) error) error {
+	parts := make([]*Allowance, len(tasks))
+	if a == nil || len(tasks) == 0 {
+		return inParallel(len(tasks), func(i int) error { return tasks[i](nil) })
+	}
+	for i := range parts {
+		parts[i] = &Allowance{left: a.left / float64(len(tasks)), paid: maps.Clone(a.paid)}
+	}
+	err := inParallel(len(tasks), func(i int) error { return tasks[i](parts[i]) })
+	a.left = 0
+	for _, part := range parts {
+		a.left += part.left
+		maps.Copy(a.paid, part.paid)
+	}
+	return err
+}
+
+// A plainTrial is a trial in the form of a plain run. Its thresholds are parallel to its limits.
+type plainTrial struct {
+	trial
+	result.PlainRun
+	window     result.Window // with a failure, when the limits must hold again
+	operations float64       // predicted for all seeds, with one for each key of an operation
+}
+
+// key identifies the run within one scenario.
+func (p *plainTrial) key() string { return fmt.Sprintf("%q %q %q", p.Base, p.Set, p.Thresholds) }
+
+// plain returns t as a plain run with the given name and further overrides. Those must leave the
+// duration, the warm-up and the load as they are in t.
+func (t trial) plain(name string, set ...string) plainTrial {
+	s := &t.strategy.Settings
+	p := plainTrial{
+		trial:    t,
+		PlainRun: result.PlainRun{Name: strings.ReplaceAll(name, " ", "-"), Base: t.strategy.Name},
+	}
+	p.Set = slices.Concat(t.set, set)
+	if t.load != 1 {
+		p.Set = append(p.Set, fmt.Sprint("load=", t.load*s.Load))
+	}
+	written := &t.scenario.Strategies[0].Settings
+	if s.Warmup != written.Warmup || s.Duration != written.Duration {
+		p.Set = append(p.Set, "warmup="+s.Warmup.String(), "duration="+s.Duration.String())
+	}
+	for _, e := range s.Events { // A flag may have shortened the run, but a file must not have events after its end.
+		if w := &e.When; w.After == "" && w.Alert == nil && !w.Never() && w.At >= sim.Time(s.Warmup+s.Duration) {
+			p.Set = append(p.Set, quote.TOMLKey("event", e.Name, "at")+"=never")
+		}
+	}
+
+	const keysPerOperation = 20 // that take as long to set up as the operation takes to simulate
+	keys := 0.0
+	for i := range s.Workloads {
+		keys += float64(s.Workloads[i].StoredKeys())
+	}
+	runs := map[result.Window]bool{{}: true}
+	for _, l := range t.limits {
+		p.Thresholds = append(p.Thresholds, l.Expr)
+		if metric, _ := collect.FindMetric(l.Quantity.Metric); !metric.IsTimeSeries() {
+			runs[l.Quantity.Window] = true
+		}
+	}
+	p.operations = (t.work() + float64(keys/keysPerOperation)) * float64(t.seeds*len(runs))
+	return p
+}
+
+// lengthened returns t with a duration that shows its slow effects, as far as those fit in a run of moderate
+// size. The duration is the same at every load, so that the runs of a search are comparable.
+func (t trial) lengthened() trial {
+	const calls, work, longest = 200, 2e6, 30 * time.Second
+	if t.isTimed() {
+		return t
+	}
+	written := t
+	written.strategy.Settings.Workloads = t.unscaled
+	affordable := scale(time.Second, min(work/written.workRate(1), longest.Seconds())).Truncate(time.Second)
+	s := &t.strategy.Settings
+	for _, effect := range written.slowEffects(calls) {
+		// Part of an effect helps if it is random, but a burst or a step either happens or does not.
+		if effect.duration <= affordable || !effect.isScheduled {
+			s.Duration = max(s.Duration, min(effect.duration.Round(100*time.Millisecond), affordable))
+		}
+	}
+	return t.at(Confirmed)
+}
+
+// withoutHeadroom returns t with only the limits that must hold under all conditions.
+func (t trial) withoutHeadroom() trial {
+	t.limits = limitsOf(t.scenario, &t.strategy)
+	return t
+}
+
+// atPeak returns t with every step and ramp replaced by its highest rate.
+func (t trial) atPeak() trial {
+	if t.anyWorkload((*scenario.Workload).HasSchedule) {
+		t.strategy.Settings = t.strategy.Settings.AtPeak()
+		t.unscaled = scenario.Settings{Workloads: t.unscaled}.AtPeak().Workloads
+		t.set = append(slices.Clone(t.set), "hold_peak=true")
+	}
+	return t
+}
+
+// plainSnapshot returns t as a plain run in which every node keeps writing snapshots.
+func (t trial) plainSnapshot() plainTrial {
+	t = t.withoutHeadroom().atPeak()
+	t.strategy.Settings.Warmup += untilForked
+	return t.plain("snapshot", "node.save="+constantSnapshots)
+}
+
+// runPlain simulates p as an ordinary scenario. Its thresholds alone decide the verdict.
+func (s *Searcher) runPlain(ctx context.Context, p plainTrial, a *Allowance) (*outcome, error) {
+	a.pay(p)
+	return s.once(p.key(), p.seeds, func() (*outcome, error) {
+		derived, err := s.scenario.Derive(result.Prefixed(p.Base, []result.PlainRun{p.PlainRun})...)
+		if err != nil {
+			return nil, err
+		}
+		o, _, err := s.simulate(ctx, p.trial, derived)
+		if err == nil {
+			o.isPlain = o.strategy != nil // A run that is too large shows nothing.
+		}
+		return o, err
+	})
+}

@@ -1,0 +1,115 @@
+package capacity
+
+import (
+	"testing"
+
+	"hotslot/internal/experiment"
+	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
+	"hotslot/result"
+)
+
+func search(t *testing.T, file string, o Options) (*scenario.Scenario, []result.StrategyCapacity) {
+	t.Helper()
+	s, err := scenario.Read("testdata/"+file+".toml", scenario.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := Search(t.Context(), s, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s, c.Strategies
+}
+
+func TestRareSlowCommand(t *testing.T) {
+	tier.Slow(t)
+	t.Parallel()
+	_, found := search(t, "rare-slow-command", Options{Operations: 10e6})
+	if c := found[0]; c.Factor[0] >= 1 || c.Certainty == result.ShortRuns {
+		t.Errorf("the SLO holds up to %v (%s), but a plain run misses it at today's load", c.Factor, c.Certainty)
+	}
+}
+
+func TestBurstThatIsNotDue(t *testing.T) {
+	tier.Slow(t)
+	t.Parallel()
+	if _, found := search(t, "hourly-burst", Options{Operations: 4e6}); found[0].Factor[0] < 4 {
+		t.Errorf("the SLO holds up to %v, but a plain run meets it at 4 times the load", found[0].Factor)
+	}
+}
+
+func TestStaggeredBursts(t *testing.T) {
+	tier.Slow(t)
+	t.Parallel()
+	_, found := search(t, "staggered-bursts", Options{Load: 1, Vary: Primaries, From: 3, To: 3})
+	if together, staggered := found[0].RequiredValue, found[1].RequiredValue; together != 0 || staggered != 3 {
+		t.Errorf("got %d primaries together and %d staggered, want none and 3", together, staggered)
+	}
+}
+
+func TestPeakAfterFailure(t *testing.T) {
+	tier.Slow(t)
+	t.Parallel()
+	_, found := search(t, "spike-after-failure", Options{Kill: BusiestPrimary})
+	if steady, spike := found[0].Factor[0], found[1].Factor[0]; steady >= 1 || spike > 1.1*steady {
+		t.Errorf("got %v for the steady load and %v for the spike, want the same load below 1", steady, spike)
+	}
+}
+
+// The runs of an answer are an ordinary scenario, whose text alone reproduces it.
+func TestSavedRunsRepeatTheAnswer(t *testing.T) {
+	t.Parallel()
+	s, err := parseScenario(t, oneNode).With("", "duration=300ms", "load=0.5", "capacity.slo=p99 < 400us")
+	if err != nil {
+		t.Fatal(err)
+	}
+	found, err := Search(t.Context(), s, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := found.Strategies[0]
+	saved, err := s.Derive(append(c.Runs, c.LimitRuns...)...)
+	if err != nil || c.Certainty != result.Confirmed {
+		t.Fatalf("the answer is %s, and Derive returns %v", c.Certainty, err)
+	}
+	r, err := experiment.Run(t.Context(), parseScenario(t, saved.Text), experiment.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	at, above := r.Strategies[0], r.Strategies[1]
+	if at.Throughput.Mean != float64(c.Rate[0]) || above.Offered != float64(c.Rate[1]) {
+		t.Errorf("got %v and %v ops/s, want %v:\n%s", at.Throughput.Mean, above.Offered, c.Rate, saved.Text)
+	}
+	for _, th := range r.Thresholds {
+		if th.Verdict != result.Pass || th.Strategy != at.Name {
+			t.Errorf("%s: %s is %s", th.Strategy, th.Expr, th.Verdict)
+		}
+	}
+	if len(r.Thresholds) != len(c.Limits) {
+		t.Errorf("got %d thresholds, want the %d limits", len(r.Thresholds), len(c.Limits))
+	}
+}
+
+// An answer is only as certain as its plain runs allow.
+func TestAllowanceLimitsCertainty(t *testing.T) {
+	t.Parallel()
+	s, err := parseScenario(t, oneNode).With("", "duration=400ms", "seeds=1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	// A run at the limit has about 52,000 operations.
+	for operations, want := range map[float64]result.Certainty{
+		1e3: result.ShortRuns,
+		6e4: result.Bounded,
+		1e6: result.Confirmed,
+	} {
+		c, err := Search(t.Context(), s, Options{Operations: operations})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := c.Strategies[0].Certainty; got != want || c.IsConfirmed() != (want == result.Confirmed) {
+			t.Errorf("with %g operations, the answer is %s, want %s", operations, got, want)
+		}
+	}
+}

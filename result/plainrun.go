@@ -1,0 +1,47 @@
+package result
+
+import (
+	"regexp"
+	"strings"
+)
+
+// A PlainRun is one strategy of the ordinary scenario that confirms a capacity answer. Readers
+// repeat it with simulate run.
+type PlainRun struct {
+	Name string   `json:"name"`
+	Base string   `json:"base"`          // the strategy of the original scenario that it starts from
+	Set  []string `json:"set,omitempty"` // its changes to that strategy, as path=value
+	// Thresholds holds the conditions that the run must meet. It is empty if Misses is set.
+	Thresholds []string `json:"thresholds,omitempty"`
+	Misses     string   `json:"misses,omitzero"` // a condition that the run is expected to miss
+}
+
+var notInName = regexp.MustCompile(`[^\w-]+`)
+
+// Prefixed returns a copy of runs in which each name starts with the given words.
+func Prefixed(words string, runs []PlainRun) (named []PlainRun) {
+	for _, run := range runs {
+		run.Name = notInName.ReplaceAllString(strings.TrimSpace(words+" "+run.Name), "-")
+		named = append(named, run)
+	}
+	return named
+}
+
+// A Certainty says what the answer to a capacity search rests on.
+type Certainty string
+
+// Values of Certainty.
+const (
+	Confirmed Certainty = "confirmed" // plain runs show the answer
+	// Bounded means that plain runs give only a range, which may be open at either end.
+	Bounded Certainty = "bounded"
+	// ShortRuns means that no plain run was affordable. The answer is an estimate from runs that
+	// simulate only part of the time, keys and traffic.
+	ShortRuns Certainty = "estimate"
+)
+
+// A SavedScenario is the ordinary scenario that holds the plain runs behind a capacity answer.
+type SavedScenario struct {
+	Text    string `json:"confirmation_toml,omitzero"`
+	Command string `json:"confirmation_command,omitzero"` // runs the scenario; empty unless it was saved
+}
