@@ -179,7 +179,7 @@ func (v review) loadCurves(metric func(result.LoadPoint) float64) (curves []curv
 	return curves
 }
 
-// drawLoadCurves draws curves in one panel, each labeled at its end.
+// drawLoadCurves draws curves in one panel, each labeled as near to its end as there is room.
 func (v review) drawLoadCurves(f *figure, curves []curve, y axis) panel {
 	xs, _ := curveValues(curves)
 	p := newPanel(f, 190, linearAxis([]float64{1.1 * max(slices.Max(xs), v.peak)}, 6, text.Compact.Short), y,
@@ -197,7 +197,11 @@ func (v review) drawLoadCurves(f *figure, curves []curve, y axis) panel {
 		}
 	}
 	for _, c := range curves {
-		labelPoint(f, c.name, noteStyle.withBold(true).withColor(c.color), c.positions(p)[len(c.points)-1])
+		for _, at := range slices.Backward(c.positions(p)) {
+			if labelPoint(f, c.name, noteStyle.withBold(true).withColor(c.color), at) {
+				break
+			}
+		}
 	}
 	return p
 }
