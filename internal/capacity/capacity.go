@@ -30,7 +30,8 @@ type Options struct {
 	To     int     // largest value to try
 	MaxCPU float64 // see [Query]
 	Kill   string  // see [Query]
-	// Operations limits the plain runs of all strategies together; 0 means [DefaultOperations].
+	// Operations is the maximum number of operations to simulate in plain runs, summed over
+	// all strategies. If it is zero, [DefaultOperations] is used.
 	Operations float64
 	Shard      experiment.Shard // selects the strategies to search
 }

@@ -34,7 +34,7 @@ func (d *Draft) catchAllWorkload() Workload {
 			w.Count = max(count, minKeys)
 		}
 		if count >= minKeys || float64(count)*float64(bytes) >= significantBytes {
-			// otherwise fixed overhead distorts the memory per key
+			// With less data than this, fixed overhead would distort the memory per key.
 			w.StoredSize = int(int64(bytes) * int64(count) / int64(w.Count))
 		}
 	}

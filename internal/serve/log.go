@@ -79,7 +79,8 @@ func convert[To, From ~string](list []From) (converted []To) {
 // MaxLogBytes is the size of the log at which a session ends.
 const MaxLogBytes = 256 << 20
 
-// ErrLogFull is the error with which a session ends at [MaxLogBytes]. Its log can still be replayed.
+// ErrLogFull indicates that a session ended because its log reached [MaxLogBytes].
+// The log can still be replayed.
 var ErrLogFull = errors.New("the log of outside commands has reached its limit of 256 MiB")
 
 type logWriter struct {

@@ -105,7 +105,7 @@ func (v *review) outcome() string {
 		text.Rate.Short(demand(p)), estimated, orUnknown(p.P99, text.Micros.Short), text.Percent(p.CPU))
 }
 
-// unfinished says what is missing from a review that was stopped.
+// unfinished describes what is missing from an interrupted review.
 func (v *review) unfinished() string {
 	if len(v.Unfinished) == 0 {
 		return ""

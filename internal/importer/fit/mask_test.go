@@ -15,7 +15,7 @@ import (
 	"hotslot/sim/slots"
 )
 
-// importOutput returns everything that an import of the texts shows, and the draft if there is one.
+// importOutput imports texts and returns all user-visible output, along with the draft, if any.
 func importOutput(texts ...string) (string, *importer.Draft) {
 	e := evidence.New()
 	for _, text := range texts {
