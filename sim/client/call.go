@@ -2,6 +2,8 @@ package client
 
 import (
 	"iter"
+	"math/bits"
+	"slices"
 
 	"hotslot/sim"
 	"hotslot/sim/wire"
@@ -64,6 +66,9 @@ type part struct {
 	start     sim.Time // when the command was due
 	firstSent sim.Time // when its first attempt was transmitted
 }
+
+// isOutstanding reports whether p waits for its node, either to reply or to accept a connection again.
+func (p part) isOutstanding() bool { return p.inFlight || p.reconnecting }
 
 // A pipeline is a group of a call's commands that travel together on one connection.
 type pipeline struct {
@@ -131,6 +136,8 @@ type callTable struct {
 	chunks [][]call
 	lastID uint32
 	free   []uint32
+	// sent has a bit for each ID. It is set at least while the call has a part that is outstanding.
+	sent []uint64
 }
 
 func (t *callTable) get(id uint32) *call { return &t.chunks[id/callsPerChunk][id%callsPerChunk] }
@@ -159,6 +166,7 @@ func (t *callTable) grow() {
 	t.lastID++
 	if int(t.lastID/callsPerChunk) == len(t.chunks) {
 		t.chunks = append(t.chunks, make([]call, callsPerChunk))
+		t.sent = append(t.sent, make([]uint64, callsPerChunk/64)...)
 	}
 	k := t.get(t.lastID)
 	k.id = t.lastID
@@ -186,6 +194,27 @@ func (t *callTable) live() iter.Seq[*call] {
 		for id, last := uint32(1), t.lastID; id <= last; id++ {
 			if k := t.get(id); k.live && !yield(k) {
 				return
+			}
+		}
+	}
+}
+
+// markSent records that a part of k is outstanding.
+func (t *callTable) markSent(k *call) { t.sent[k.id/64] |= 1 << (k.id % 64) }
+
+// outstanding is like live, but yields only the calls with a part that is outstanding. It does not even visit
+// those that wait for a pooled connection, of which an outage can leave millions.
+func (t *callTable) outstanding() iter.Seq[*call] {
+	return func(yield func(*call) bool) {
+		for i, word := range t.sent {
+			for ; word != 0; word &= word - 1 {
+				bit := bits.TrailingZeros64(word)
+				k := t.get(uint32(64*i + bit))
+				if !k.live || !slices.ContainsFunc(k.parts, part.isOutstanding) {
+					t.sent[i] &^= 1 << bit
+				} else if !yield(k) {
+					return
+				}
 			}
 		}
 	}

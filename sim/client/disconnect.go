@@ -80,6 +80,7 @@ func (c *Client) noteDisconnect(now sim.Time, process uint16, node sim.ActorID) 
 func (c *Client) awaitReconnect(now sim.Time, k *call, node sim.ActorID, ref sim.Ref, m *wire.Message) {
 	p := k.suspend(m.Part, ref, m)
 	p.node, p.reconnecting = node, true
+	c.calls.markSent(k)
 	if p.firstSent == 0 {
 		p.firstSent = now
 	}
@@ -108,12 +109,12 @@ func (c *Client) slotMapLoaded(now sim.Time, process uint16) {
 
 // closeStaleConnections implements Config.CloseStaleConnections for one process.
 func (c *Client) closeStaleConnections(now sim.Time, process uint16) {
-	isListed := c.router.maps[process].listed()
+	isListed := c.router.maps[process].listed
 	// Until a failover, a process may reload the same map thousands of times while its calls pile up.
 	if !slices.Contains(isListed, false) && len(c.links.byProcess[process]) == 0 {
 		return
 	}
-	for k := range c.calls.live() {
+	for k := range c.calls.outstanding() {
 		if k.op.process == process && !k.op.background {
 			c.failRemovedParts(now, k, isListed)
 		}

@@ -2,6 +2,7 @@ package client
 
 import (
 	"iter"
+	"slices"
 
 	"hotslot/sim"
 	"hotslot/sim/slots"
@@ -56,10 +57,8 @@ func (c *Client) Unanswered(at sim.Time) iter.Seq[Failure] {
 
 // pendingPart returns the index of a part that k is still waiting for.
 func (k *call) pendingPart() int {
-	for i := range k.parts {
-		if p := &k.parts[i]; p.inFlight || p.reconnecting {
-			return i
-		}
+	if i := slices.IndexFunc(k.parts, part.isOutstanding); i >= 0 {
+		return i
 	}
 	for i := range k.parts {
 		if p := &k.parts[i]; p.retries > 0 || p.firstSent == 0 {

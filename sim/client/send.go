@@ -227,6 +227,7 @@ func (c *Client) markInFlight(now sim.Time, m *wire.Message) {
 	k := c.calls.get(m.Handle)
 	p := &k.parts[m.Part]
 	p.inFlight, p.firstSent = true, m.FirstSent
+	c.calls.markSent(k)
 	k.pipelines[p.pipeline].conn = m.Conn
 	if c.cfg.Timeout > 0 && !k.op.background {
 		c.startTimeout(now, k)

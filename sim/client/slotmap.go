@@ -48,13 +48,13 @@ func initialTable(name string, shape *Topology) *slots.Table {
 	return table
 }
 
-// listed reports for each node whether m lists it, either with a role or as the owner of a slot.
-func (m *slotMap) listed() []bool {
-	listed := make([]bool, len(m.primaryOf))
-	for node, primary := range m.primaryOf {
-		listed[node] = primary != slots.None || slices.Contains(m.table[:], slots.Owner(node))
+// newSlotMap returns the slot map in a reply to a topology query.
+func newSlotMap(table *slots.Table, primaryOf []slots.Owner) slotMap {
+	m := slotMap{table: table, roles: newRoles(primaryOf)}
+	for node, primary := range primaryOf {
+		m.listed = append(m.listed, primary != slots.None || slices.Contains(table[:], slots.Owner(node)))
 	}
-	return listed
+	return m
 }
 
 // without returns a slot map like m that omits the given replicas.
@@ -66,7 +66,7 @@ func (m slotMap) without(replicas []sim.ActorID) slotMap {
 	for _, node := range replicas {
 		primaryOf[node] = slots.None
 	}
-	return slotMap{table: m.table, roles: newRoles(primaryOf)}
+	return newSlotMap(m.table, primaryOf)
 }
 
 // roles is an immutable record of which nodes replicate which.
@@ -75,6 +75,7 @@ type roles struct {
 	known        []sim.ActorID // in ascending order
 	replicaList  []sim.ActorID // all replicas, grouped by primary
 	replicaStart []uint32      // the replicas of node n are replicaList[replicaStart[n]:replicaStart[n+1]]
+	listed       []bool        // by node: the reply gave it a role or a slot; nil in the initial map
 }
 
 // newRoles indexes primaryOf. Each primary's replicas are listed in ascending order.
@@ -178,7 +179,7 @@ func (in *mapInterner) load(views ClusterViews, node sim.ActorID, nodes int, que
 	for i := range primaryOf {
 		primaryOf[i] = views.PrimaryOf(node, sim.ActorID(i), query)
 	}
-	m := slotMap{table: new(*table), roles: newRoles(primaryOf)}
+	m := newSlotMap(new(*table), primaryOf)
 	in.recent[in.next] = m
 	in.next = (in.next + 1) % len(in.recent)
 	return m
