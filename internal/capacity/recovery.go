@@ -56,7 +56,6 @@ func within(limit threshold.Threshold, from, to time.Duration, errorRate float64
 	case isConsumerLimit(limit): // Consumers may be busy with a backlog, but must not fall further behind.
 		queue := "{workload: " + limit.Quantity.Selector["workload"] + "} " + window
 		limit.Expr = "queue.throughput" + queue + " >= 0.9 * self.queue.offered" + queue + " in every seed"
-		limit.Quantity.Window = result.Window{From: from, To: to}
 	case metric.AcceptsWindow() && !hasWindow(limit) && limit.Expr != unansweredLimit.Expr:
 		condition := limit.Expr[strings.LastIndex(limit.Expr, string(limit.Op)):]
 		limit.Expr = fmt.Sprint(limit.Quantity, " ", window, " ", condition)

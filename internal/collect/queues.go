@@ -1,6 +1,7 @@
 package collect
 
 import (
+	"math"
 	"slices"
 
 	"hotslot/sim/clientstats"
@@ -136,15 +137,13 @@ func (r *Run) Consumers() (all []Consumers) {
 
 // queueMetrics defines the metrics of job queues.
 var queueMetrics = []Metric{
-	queueMetric("queue.throughput", PerSecond, "jobs per second that consumers take",
-		func(q *query, qs queueStats) float64 {
-			return sum(qs.each(func(b *queue.Backlog) float64 { return float64(b.Taken) })) / MeasuredSeconds(q.cl)
-		}),
-	queueMetric("queue.offered", PerSecond,
+	jobRateMetric("queue.throughput", "jobs per second that consumers take",
+		func(f *queue.Flow) uint64 { return f.Taken },
+		func(b *queue.Backlog) float64 { return float64(b.Taken) }),
+	jobRateMetric("queue.offered",
 		"jobs per second that producers add, counted once for each group or reader that must take them",
-		func(q *query, qs queueStats) float64 {
-			return sum(qs.each(func(b *queue.Backlog) float64 { return float64(b.Added) })) / MeasuredSeconds(q.cl)
-		}),
+		func(f *queue.Flow) uint64 { return f.Added },
+		func(b *queue.Backlog) float64 { return float64(b.Added) }),
 	queueMetric("queue.dropped", Unitless, "jobs that are trimmed or deleted before a consumer takes them",
 		func(_ *query, qs queueStats) float64 {
 			return sum(qs.each(func(b *queue.Backlog) float64 { return float64(b.Dropped) }))
@@ -156,10 +155,9 @@ var queueMetrics = []Metric{
 			return largest(qs.each(func(b *queue.Backlog) float64 { return float64(b.MaxDepth) }))
 		})),
 	waitMetric("mean", "mean time from adding a job until a consumer takes it or the run ends", meanLatency),
-	waitMetric("p50", "median of that wait", func(h *clientstats.Histogram) float64 { return micros(h.Quantile(0.5)) }),
-	common(waitMetric("p99", "99th percentile of the time that a job waits for a consumer",
-		func(h *clientstats.Histogram) float64 { return micros(h.Quantile(0.99)) })),
-	waitMetric("max", "longest such wait", func(h *clientstats.Histogram) float64 { return micros(h.Max()) }),
+	waitQuantileMetric("p50", "median of that wait", 0.5),
+	common(waitQuantileMetric("p99", "99th percentile of the time that a job waits for a consumer", 0.99)),
+	waitQuantileMetric("max", "longest such wait", 1),
 	consumerUtilization(),
 	rising(queueMetric("consumers.errors", Unitless, "failed requests of consumers, each followed by a pause of 1 s",
 		func(_ *query, qs queueStats) float64 { return qs.errors() })),
@@ -180,6 +178,44 @@ func waitMetric(name, description string, of func(*clientstats.Histogram) float6
 	})
 	m.denominator = func(q *query) float64 { return float64(q.run.queues.of(q.Selector["workload"]).waits().Count()) }
 	return rising(m)
+}
+
+// waitQuantileMetric returns the waitMetric for quantile p.
+func waitQuantileMetric(name, description string, p float64) Metric {
+	m := waitMetric(name, description, func(h *clientstats.Histogram) float64 { return micros(h.Quantile(p)) })
+	m.windowValue = func(q *query) float64 {
+		if waits := &q.jobFlow().Waits; waits.Count() > 0 {
+			return micros(waits.Quantile(p))
+		}
+		return math.NaN()
+	}
+	return m
+}
+
+// jobRateMetric returns the rate of the jobs that two functions count, in a window and in the measured interval.
+func jobRateMetric(name, description string, inWindow func(*queue.Flow) uint64,
+	measured func(*queue.Backlog) float64) Metric {
+
+	m := queueMetric(name, PerSecond, description, func(q *query, qs queueStats) float64 {
+		return sum(qs.each(measured)) / MeasuredSeconds(q.cl)
+	})
+	m.windowValue = func(q *query) float64 {
+		if m.denominator(q) == 0 {
+			return math.NaN()
+		}
+		return perSecond(inWindow(q.jobFlow()), q.from, q.to)
+	}
+	return m
+}
+
+// jobFlow returns the jobs of the selected consumers in the window of q.
+func (q *query) jobFlow() *queue.Flow {
+	f := new(queue.Flow)
+	q.run.queues.of(q.Selector["workload"]).each(func(b *queue.Backlog) float64 {
+		b.AddFlow(f, q.from, q.to)
+		return 0
+	})
+	return f
 }
 
 // consumerUtilization returns the metric for the utilization of the consumers.

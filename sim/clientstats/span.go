@@ -77,6 +77,19 @@ func (s *Span) IsBoundary(at sim.Time) bool {
 // Intervals returns the number of intervals.
 func (s *Span) Intervals() int { return len(s.bounds) - 1 }
 
+// IntervalAt returns the index of the interval that contains a time. From the end of the run on, it
+// returns the number of intervals.
+func (s *Span) IntervalAt(at sim.Time) int {
+	if at >= s.To {
+		return s.Intervals()
+	}
+	next, _ := slices.BinarySearch(s.bounds, at+1)
+	return next - 1
+}
+
+// EndOf returns the end of an interval.
+func (s *Span) EndOf(interval int) sim.Time { return min(s.bounds[interval+1], s.To) }
+
 // Between returns the half-open index range of the intervals that start in [from, to).
 func (s *Span) Between(from, to sim.Time) (first, end int) {
 	first, _ = slices.BinarySearch(s.bounds, min(from, s.To))

@@ -27,10 +27,18 @@ type Backlog struct {
 	Samples []int // values of Depth recorded by Sample
 
 	span    clientstats.Span
-	group   *Group  // the first group that uses the backlog
-	queues  []jobs  // by key, or by consumer if the protocol fans out
-	longest []int   // by key, an upper bound on the length of a stream's queues
-	jobTime float64 // seconds of the measurement window spent waiting, summed over the jobs that have left
+	series  []interval // by [clientstats.Span.IntervalAt]
+	group   *Group     // the first group that uses the backlog
+	queues  []jobs     // by key, or by consumer if the protocol fans out
+	longest []int      // by key, an upper bound on the length of a stream's queues
+	jobTime float64    // seconds of the measurement window spent waiting, summed over the jobs that have left
+}
+
+// An interval holds the results for one interval of a run.
+type interval struct {
+	added   uint64
+	taken   clientstats.Window // the waits of the jobs that were taken in it
+	waiting clientstats.Window // the ages of the jobs that were waiting at its end
 }
 
 // jobs is the state of one queue.
@@ -46,7 +54,7 @@ func newBacklog(g *Group, span clientstats.Span) *Backlog {
 		queues = g.Consumers
 	}
 	return &Backlog{Stream: g.Protocol.UsesStream(), Waits: clientstats.NewHistogram(), span: span, group: g,
-		queues: make([]jobs, queues), longest: make([]int, g.Keys)}
+		queues: make([]jobs, queues), longest: make([]int, g.Keys), series: make([]interval, span.Intervals()+1)}
 }
 
 // Has reports whether key is one of the backlog's queues.
@@ -77,6 +85,7 @@ func (b *Backlog) Add(at sim.Time, key wire.Key) {
 		q := &b.queues[i]
 		q.addedAt = append(q.addedAt, at)
 		b.changeDepth(at, 1)
+		b.series[b.span.IntervalAt(at)].added++
 		if b.measuring(at) {
 			b.Added++
 		}
@@ -89,6 +98,7 @@ func (b *Backlog) Take(at sim.Time, id wire.OpID, key wire.Key) {
 	q := b.queueFor(id, key)
 	q.lastTaken, q.addedAt = q.addedAt[0], q.addedAt[1:]
 	b.leave(at, q.lastTaken)
+	b.series[b.span.IntervalAt(at)].taken.Record(max(0, at.Sub(q.lastTaken)))
 	if b.measuring(at) {
 		b.Taken++
 		b.recordWait(at, q.lastTaken)
@@ -152,11 +162,33 @@ func (b *Backlog) changeDepth(at sim.Time, by int) {
 // leave records that a job is no longer waiting.
 func (b *Backlog) leave(at, addedAt sim.Time) {
 	b.changeDepth(at, -1)
-	b.jobTime += b.secondsInWindow(addedAt, at)
+	b.recordStay(addedAt, at)
 }
 
-func (b *Backlog) secondsInWindow(from, to sim.Time) float64 {
-	return max(0, min(to, b.span.To).Sub(max(from, b.span.From))).Seconds()
+// recordStay records that a job was in a queue from one time to another.
+func (b *Backlog) recordStay(from, to sim.Time) {
+	b.jobTime += b.span.Overlap(from, to).Seconds()
+	for i, last := b.span.IntervalAt(from), b.span.IntervalAt(to); i < last; i++ {
+		b.series[i].waiting.Record(b.span.EndOf(i).Sub(from))
+	}
+}
+
+// A Flow holds the results for part of a run. Its fields are like those of a [Backlog].
+type Flow struct {
+	Added, Taken uint64
+	Waits        clientstats.Window
+}
+
+// AddFlow adds the results for [from, to) to f, as if the run ended there. The two times must be different
+// boundaries of intervals. Call it after [Backlog.Finish].
+func (b *Backlog) AddFlow(f *Flow, from, to sim.Time) {
+	first, end := b.span.Between(from, to)
+	for i := first; i < end; i++ {
+		f.Added += b.series[i].added
+		f.Taken += b.series[i].taken.Count()
+		f.Waits.Add(&b.series[i].taken)
+	}
+	f.Waits.Add(&b.series[end-1].waiting)
 }
 
 func (b *Backlog) recordWait(at, addedAt sim.Time) {
@@ -181,7 +213,7 @@ func (b *Backlog) Sample() { b.Samples = append(b.Samples, b.Depth) }
 func (b *Backlog) Finish() {
 	for i := range b.queues {
 		for _, addedAt := range b.queues[i].addedAt {
-			b.jobTime += b.secondsInWindow(addedAt, b.span.To)
+			b.recordStay(addedAt, b.span.To)
 			b.recordWait(b.span.To, addedAt)
 		}
 	}

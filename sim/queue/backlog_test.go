@@ -37,6 +37,34 @@ func TestBacklogMeasuresOnlyItsWindow(t *testing.T) {
 	}
 }
 
+func TestFlowIncludesJobsThatStillWait(t *testing.T) {
+	b := testBacklog("list")
+	b.Add(seconds(1), 5)
+	b.Add(seconds(2), 5)
+	b.Take(seconds(3), 0, 5)
+	b.Add(seconds(11), 5)
+	b.Take(seconds(12), 0, 5)
+	b.Finish()
+	for _, c := range []struct {
+		from, to            int
+		added, taken, waits uint64
+		longest             time.Duration
+	}{
+		{0, 1, 0, 0, 0, 0},
+		{2, 4, 1, 1, 2, 2 * time.Second},
+		{4, 8, 0, 0, 1, 6 * time.Second},
+		{10, 13, 1, 1, 2, 10 * time.Second},
+		{13, 20, 0, 0, 1, 9 * time.Second},
+	} {
+		var f Flow
+		b.AddFlow(&f, seconds(c.from), seconds(c.to))
+		if f.Added != c.added || f.Taken != c.taken || f.Waits.Count() != c.waits || f.Waits.Max() != c.longest {
+			t.Errorf("added %d, taken %d, %d waits of up to %v; want %+v",
+				f.Added, f.Taken, f.Waits.Count(), f.Waits.Max(), c)
+		}
+	}
+}
+
 func TestBacklogSync(t *testing.T) {
 	for _, c := range []struct {
 		protocol     string
