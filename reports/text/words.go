@@ -34,7 +34,7 @@ func Capitalize(s string) string {
 
 // Uncapitalize returns s with a lowercase first letter, unless s starts with an acronym.
 func Uncapitalize(s string) string {
-	if len(s) > 1 && 'A' <= s[0] && s[0] <= 'Z' && 'a' <= s[1] && s[1] <= 'z' {
+	if len(s) > 1 && 'A' <= s[0] && s[0] <= 'Z' && ('a' <= s[1] && s[1] <= 'z' || s[1] == ' ') {
 		return string(s[0]-'A'+'a') + s[1:]
 	}
 	return s
