@@ -213,7 +213,7 @@ func (s *Searcher) Check(ctx context.Context, q Query) (*Check, error) {
 	}
 	if run := cmp.Or(c.Written, c.Strategy); run != nil {
 		cost := run.Cost
-		if !c.Confirmed && !t.fits() {
+		if !c.Confirmed && (isHeld || !t.fits()) {
 			share := t.work() / new(t.atPeak()).work()
 			cost.ZoneBytes, cost.ClientZoneBytes = cost.ZoneBytes*share, cost.ClientZoneBytes*share
 		}
@@ -336,6 +336,10 @@ func (s *Searcher) evaluate(ctx context.Context, q Query, t trial) (o *outcome, 
 // tests returns the tests of t that q asks for, apart from a failure. The first is the healthy cluster.
 func (s *Searcher) tests(ctx context.Context, q Query, t trial) []test {
 	long, isHeld := q.healthy(t)
+	written := t
+	if isHeld && t.fits() { // A larger one is held at its peak when it is shortened.
+		t = t.atPeak()
+	}
 	all := []test{{long.plain(""), func() (*outcome, error) { return s.estimate(ctx, q, t) }, func(*outcome) {}}}
 	if q.Margin > 0 {
 		run := long.withoutHeadroom().scaled(q.Margin).plain("with margin", long.moreRareCommands(q.Margin)...)
@@ -358,7 +362,7 @@ func (s *Searcher) tests(ctx context.Context, q Query, t trial) []test {
 		})
 	}
 	if isHeld && !q.SkipCosts && !q.onlySnapshot {
-		all = append(all, test{t.asWritten(), nil, func(o *outcome) { o.written = o.strategy }})
+		all = append(all, test{written.asWritten(), nil, func(o *outcome) { o.written = o.strategy }})
 	}
 	return all
 }
