@@ -99,14 +99,14 @@ func (s *Searcher) ZonesByRisk(q Query, nodes []result.Node) (kills []string, er
 	return kills, err
 }
 
-// CanAffordFailures reports whether q's allowance covers the plain runs of n failures.
-func (s *Searcher) CanAffordFailures(q Query, n int) bool {
+// FailureShare returns the share of q's allowance that the plain run of one failure takes, which may exceed 1.
+// It returns 0 if q has no allowance or is invalid.
+func (s *Searcher) FailureShare(q Query) float64 {
 	t, err := s.newTrial(q)
-	if err != nil {
-		return false
+	if err != nil || q.Allowance == nil {
+		return 0
 	}
-	run := t.firstFailureRun(q)
-	return q.Allowance == nil || float64(n)*run.operations <= q.Allowance.left
+	return t.firstFailureRun(q).operations / max(1, q.Allowance.left)
 }
 
 const failureEvent = "failure"

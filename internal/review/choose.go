@@ -46,7 +46,7 @@ func (r *reviewer) choose(ctx context.Context) error {
 // estimates are no better. They give way to mitigations for what the plain runs have found.
 func (r *reviewer) confirmSize(ctx context.Context, estimate *testedDesign) error {
 	const farOff = 1.25
-	c, err := r.size(ctx, estimate.design)
+	c, err := r.sizeWithReserve(ctx, estimate)
 	if err != nil {
 		return err
 	}
@@ -63,7 +63,7 @@ func (r *reviewer) confirmSize(ctx context.Context, estimate *testedDesign) erro
 	r.isMisled, r.counterpart, r.hotSpot = true, nil, ""
 	r.tested = slices.DeleteFunc(r.tested, func(c *testedDesign) bool { return !c.isResized })
 	reason := "Without this, " + text.Plural(estimate.shards, "shard") + " miss the target. " + r.explain(c.limit)
-	designs, err := r.search(estimate, reason, true, 0, r.Load, r.healthyRun(ctx, r.Load))
+	designs, err := r.search(estimate, goal{reason: reason, load: r.Load, allowsRisk: true}, r.healthyRun(ctx, r.Load))
 	for i := 0; i < min(len(designs), optionsPerRound) && err == nil; i++ {
 		if c, err = r.size(ctx, designs[i]); err == nil && c.passes() && c.peak.Confirmed {
 			r.tested = addDistinct(r.tested, c)
@@ -71,6 +71,22 @@ func (r *reviewer) confirmSize(ctx context.Context, estimate *testedDesign) erro
 		}
 	}
 	return err
+}
+
+// sizeWithReserve sizes a design with plain runs, and leaves enough of the allowance to confirm its two
+// failures, unless it takes that to find any size that passes.
+func (r *reviewer) sizeWithReserve(ctx context.Context, estimate *testedDesign) (*testedDesign, error) {
+	q := r.atPeak(estimate)
+	r.addFailure(&q, capacity.BusiestPrimary)
+	if share := 2 * r.searcher.FailureShare(q); share < 1 {
+		reserve := r.allowance.Take(share)
+		c, err := r.size(ctx, estimate.design)
+		r.allowance.Return(reserve)
+		if err != nil || c.passes() && c.peak.Confirmed {
+			return c, err
+		}
+	}
+	return r.size(ctx, estimate.design) // The runs so far are not paid for again.
 }
 
 // decide tests the failures of c. If c does not survive them, it adds a variant that does.
@@ -174,7 +190,7 @@ func (r *reviewer) testFailures(ctx context.Context, c *testedDesign) error {
 	if err != nil {
 		return err
 	}
-	if r.fidelity == capacity.Estimated || !r.searcher.CanAffordFailures(q, len(kills)+3) {
+	if r.fidelity == capacity.Estimated || float64(len(kills)+3)*r.searcher.FailureShare(q) > 1 {
 		kills = kills[:1]
 	}
 	if cluster := &c.settings.Cluster; fewestReplicas(cluster) == 0 {
@@ -284,19 +300,25 @@ func (r *reviewer) remedy(ctx context.Context, c *testedDesign, test result.Fail
 			return &larger.design, nil
 		}
 	}
+	fidelity := capacity.Estimated
 	afterFailure := func(c *testedDesign, a *capacity.Allowance) (*result.Failure, error) {
 		q := r.atPeak(c)
-		q.Allowance = a
-		if !test.Outcome.Confirmed {
-			q.Fidelity = capacity.Estimated
-		}
+		q.Allowance, q.Fidelity = a, fidelity
 		r.addFailure(&q, nodes)
 		return r.searcher.CheckFailure(ctx, q)
 	}
-	designs, err := r.search(c, reason, true, failureBudget, r.Load,
+	estimate, err := afterFailure(c, nil)
+	if err != nil {
+		return nil, err
+	}
+	if estimate.Survives { // Only plain runs show the problem, so only they can show what solves it.
+		fidelity = r.fidelity
+	}
+	designs, err := r.search(c,
+		goal{reason: reason, budget: failureBudget, load: r.Load, allowsRisk: true, isRecovery: true},
 		func(c *testedDesign, a *capacity.Allowance) (*result.Strategy, bool, error) {
 			f, err := afterFailure(c, a)
-			if err != nil || f.Confirmed != test.Outcome.Confirmed {
+			if err != nil || f.Confirmed != estimate.Survives {
 				return nil, false, err
 			}
 			return f.After, f.Survives, nil
@@ -305,9 +327,6 @@ func (r *reviewer) remedy(ctx context.Context, c *testedDesign, test result.Fail
 		return nil, err
 	}
 	for _, p := range designs {
-		for i := len(c.mitigations); i < len(p.mitigations); i++ {
-			p.mitigations[i].isForFailure = true
-		}
 		applied, err := r.resolve(p)
 		if err != nil {
 			return nil, err

@@ -94,7 +94,8 @@ func (r *reviewer) relieve(ctx context.Context, base *testedDesign) ([]design, e
 	}
 	reduced := *base
 	reduced.design = r.inProportion(base.design)
-	return r.search(&reduced, r.mitigationReason(base), false, bottleneckBudget, load, r.healthyRun(ctx, load))
+	return r.search(&reduced, goal{reason: r.mitigationReason(base), budget: bottleneckBudget, load: load},
+		r.healthyRun(ctx, load))
 }
 
 // A trialRun simulates a design for a search for mitigations. It returns nil if that is too large, and
@@ -118,15 +119,25 @@ func (r *reviewer) healthyRun(ctx context.Context, load float64) trialRun {
 	}
 }
 
+// A goal says what a search for mitigations is for.
+type goal struct {
+	reason     string  // why the design needs a mitigation
+	budget     uint64  // see [reviewer.canAfford]
+	load       float64 // of its runs, as a multiple of today's
+	allowsRisk bool    // mitigations that can do harm are tried too
+	// isRecovery means that the runs have a failure. They then end at different times, so their scores are only a
+	// rough guide, and the search returns every design that it has tried.
+	isRecovery bool
+}
+
 // search returns the designs that add the best mitigations to base, as [advice.Explore] ranks them.
-// The simulate function runs a design at the given load.
-// Unless allowRisk is set, mitigations that can do harm are left out.
-func (r *reviewer) search(base *testedDesign, reason string, allowRisk bool, budget uint64, load float64,
-	simulate trialRun) (designs []design, err error) {
+func (r *reviewer) search(base *testedDesign, g goal, simulate trialRun) (designs []design, err error) {
 	designOf := func(c *advice.Candidate) design {
 		p := base.design
 		for _, proposal := range c.Proposals {
-			p = p.with(mitigationStep(proposal, reason))
+			s := mitigationStep(proposal, g.reason)
+			s.isForFailure = g.isRecovery
+			p = p.with(s)
 			if proposal.Settings[0].Path == "cluster.kind" {
 				p.shards = max(p.shards, quorum)
 			}
@@ -147,7 +158,7 @@ func (r *reviewer) search(base *testedDesign, reason string, allowRisk bool, bud
 			isSolved.Store(true)
 		}
 		if s != nil {
-			c.Settings, c.Result = new(applied.settings.ScaleLoad(load)), new(*s)
+			c.Settings, c.Result = new(applied.settings.ScaleLoad(g.load)), new(*s)
 			if cluster := &c.Settings.Cluster; len(s.Nodes) < cluster.Primaries*(1+fewestReplicas(cluster)) {
 				// The estimate of a failure has left out shards, and the settings must describe the run.
 				cluster.Primaries, cluster.Slots = len(s.Nodes)/(1+fewestReplicas(cluster)), nil
@@ -162,10 +173,13 @@ func (r *reviewer) search(base *testedDesign, reason string, allowRisk bool, bud
 	if err := run(original, r.allowance); err != nil || original.Result == nil {
 		return nil, err
 	}
-	budget = max(budget, r.searcher.Effort()+minSearchBudget)
+	budget := max(g.budget, r.searcher.Effort()+minSearchBudget)
 	allowance := r.allowance.Take(0.5) // The rest is for confirming what the search finds.
 	defer r.allowance.Return(allowance)
 	all, err := advice.Explore(original, func(all []*advice.Candidate) error {
+		if g.allowsRisk && isSolved.Load() { // Each further mitigation would only add to the risk.
+			return nil
+		}
 		for some := range slices.Chunk(all, optionsPerRound) {
 			var tasks []func(*capacity.Allowance) error
 			for _, c := range some {
@@ -179,8 +193,11 @@ func (r *reviewer) search(base *testedDesign, reason string, allowRisk bool, bud
 			}
 		}
 		return nil
-	}, func(p advice.Proposal) bool { return base.canUse(p) && (p.Risk == "" || allowRisk) })
-	for _, c := range advice.Best(all) {
+	}, func(p advice.Proposal) bool { return base.canUse(p) && (p.Risk == "" || g.allowsRisk) })
+	if !g.isRecovery {
+		all = advice.Best(all)
+	}
+	for _, c := range all {
 		designs = append(designs, designOf(c))
 	}
 	return designs, err

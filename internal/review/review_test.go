@@ -51,6 +51,7 @@ var additions = map[string]string{
 	"hourly job":                   `workload.b = { kind = "burst", keys = "b:%d", count = 9, size = 9, every = "1h" }`,
 	"too few consumers": `client = { timeout = "1s", refresh_interval = "500ms" }
 workload.jobs = { preset = "sidekiq", rate = "39/s", consumers = 20, processing_time = "500ms" }`,
+	"consumers that hang": `workload.jobs = { preset = "sidekiq", rate = "9/s", consumers = 4, processing_time = "0.1s" }`,
 	"hot key": `workload.hot = { kind = "keys", keys = ["board"], rate = "620/s", mix = { eval = 1 },
 	script = ["get", "set"], script_time = "10us" }`,
 }
@@ -93,6 +94,8 @@ func TestRun(t *testing.T) {
 			[]string{"the proposed cluster survives"}},
 		{"client fix", Options{}, []string{"client.library=lettuce"}, result.ChangeCluster,
 			[]string{"the cluster does not survive the loss of a zone without this"}},
+		{"consumers that hang", Options{}, []string{"client.library=lettuce"}, result.ChangeCluster,
+			[]string{"close connections to failed nodes", "the proposed cluster survives"}},
 		{"too few consumers", Options{}, nil, result.ChangeCluster,
 			[]string{"Run 28 consumers for jobs instead of 20", "the consumers of jobs", "the backlog has cleared"}},
 		{"hot key", Options{}, nil, result.KeepCluster,
@@ -311,7 +314,7 @@ func TestSearchOnRunWithFewerShards(t *testing.T) {
 	large := *r.today
 	large.shards = 70
 	runs := new(atomic.Int32)
-	_, err = r.search(&large, "", true, 0, 4.5,
+	_, err = r.search(&large, goal{load: 4.5, allowsRisk: true},
 		func(*testedDesign, *capacity.Allowance) (*result.Strategy, bool, error) {
 			runs.Add(1)
 			return overloaded, false, nil

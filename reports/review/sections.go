@@ -189,7 +189,8 @@ func (v *review) alternatives() section {
 	s.addText("Each option has as many shards as it needs to serve the peak. The cheapest one that survives the "+
 		"failures is recommended,",
 		"but it must save about 5% to justify any change, and 20% for each change to the application.",
-		"The failures of the other options are untested unless the table says otherwise.")
+		"The failures of the other options are untested unless the table says otherwise.",
+		"To compare a change that carries a risk, such as replica reads, add it to the scenario as a strategy.")
 	if v.Current.NodeType != "" {
 		s.addText("A larger node has more memory and bandwidth, but it still executes commands on one core.",
 			"Its other cores can take over only network I/O.")
