@@ -11,6 +11,7 @@ import (
 	"hotslot/internal/collect"
 	"hotslot/internal/threshold"
 	"hotslot/result"
+	"hotslot/sim/client"
 )
 
 // This file confirms a failure with a plain run, and describes the recovery from that run alone.
@@ -35,8 +36,12 @@ func (t trial) plainFailure(nodes string, wait time.Duration) plainTrial {
 
 	healthy := t.limits
 	t.limits = slices.Clone(healthy)
-	for i := range t.limits {
-		t.limits[i] = within(t.limits[i], from, to, errorAllowance(healthy))
+	for i, l := range healthy {
+		// A window on bandwidth takes a second run. It matters only if replicas serve reads, because otherwise
+		// no node has more traffic afterward than its primary had before.
+		if l.Expr != baselineLimit.Expr || s.Client.ReadFrom != client.FromPrimary {
+			t.limits[i] = within(l, from, to, errorAllowance(healthy))
+		}
 	}
 	p := t.plain(nodes+" lost", failureOverride(nodes, s.Warmup+beforeFailure))
 	p.limits, p.window = healthy, result.Window{From: from, To: to}
