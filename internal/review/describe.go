@@ -446,7 +446,7 @@ func (r *reviewer) notes(best *testedDesign) []string {
 	}
 	if limit := best.settings.Node.CPULimit; limit > 0 {
 		notes = append(notes, fmt.Sprintf(
-			"CPU utilization is that of the main thread or of the CPU limit (%g cores), whichever is higher.", limit))
+			"CPU utilization is that of the main thread or of the CPU limit (%g vCPU), whichever is higher.", limit))
 	}
 	if slices.ContainsFunc(best.failures, func(f result.FailureTest) bool { return f.Outcome != nil }) {
 		notes = append(notes, "Each failure is simulated with the open-source failover protocol. A managed service "+

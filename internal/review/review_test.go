@@ -123,7 +123,7 @@ func TestRun(t *testing.T) {
 			result.ChangeCluster,
 			[]string{"Use 5 shards.", "80% of its bandwidth"}},
 		{"CPU limit", Options{}, []string{"node.cpu_limit=0.5", "node.costs.speed=0.008"}, result.KeepCluster,
-			[]string{"the busiest node at 5", "CPU limit (0.5 cores)", "no snapshots and no AOF", "set node.save"}},
+			[]string{"the busiest node at 5", "CPU limit (0.5 vCPU)", "no snapshots and no AOF", "set node.save"}},
 		{"impossible SLO", Options{}, []string{`capacity.slo=["p99 < 50us"]`, "cluster.gossip=false"},
 			result.Infeasible,
 			[]string{"Nothing that was tried meets the target", "Even the fastest operation takes"}},

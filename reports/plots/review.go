@@ -65,7 +65,7 @@ func (c plottedOption) size() string {
 	return shards + ", " + text.Plural(c.Replicas, "replica")
 }
 
-// alternativesChart has a bar for the cost of today's cluster and of each option that serves the peak.
+// alternativesChart has a bar for the cost of today's cluster and of each option that is not ruled out.
 func (v review) alternativesChart() *Chart {
 	all := slices.Clone(v.compared)
 	for i, c := range v.Alternatives {
@@ -82,7 +82,7 @@ func (v review) alternativesChart() *Chart {
 		title += ", and the " + text.Uncapitalize(all[1].role) + " one " + cost(all[1])
 	}
 	chart := newChart("alternatives", title,
-		"Monthly cost of today's cluster at today's load, and of each option that serves the peak. "+
+		"Monthly cost of today's cluster at today's load, and of each option that is not ruled out. "+
 			"The costs of the other options are estimates.")
 	f, most := chart.figure, 1.0
 	for _, c := range all {
@@ -227,7 +227,7 @@ func (v review) throughputChart() *Chart {
 		title = "Maximum throughput is " + strings.Join(limits, ", and ")
 	}
 	chart := newChart("throughput-vs-load", title,
-		"Throughput in ops/s as the load increases. Hollow points miss the SLO.")
+		"Throughput in ops/s as the load increases. Hollow points miss some part of the SLO.")
 	_, ys := curveValues(curves)
 	v.drawLoadCurves(chart.figure, curves, linearAxis(ys, 5, text.Compact.Short))
 	return chart.finish(v.source)
@@ -249,7 +249,7 @@ func (v review) latencyChart() *Chart {
 		title = fmt.Sprintf("At the peak, %s has a P99 of %s", cluster, text.Micros.Short(float64(last.Peak.P99)))
 	}
 	chart := newChart("p99-vs-load", title,
-		"P99 latency on a log scale as the load increases. Hollow points miss the SLO. "+
+		"P99 latency on a log scale as the load increases. Hollow points miss some part of the SLO. "+
 			"Once a node is saturated, latency keeps growing for as long as the overload lasts.")
 	_, ys := curveValues(curves)
 	p := v.drawLoadCurves(chart.figure, curves, latencyAxis(append(ys, v.Target.P99Limit), 6))

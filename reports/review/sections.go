@@ -309,7 +309,8 @@ func (v *review) transferNote(m *result.MonthlyCost) string {
 	}
 	const hoursPerMonth = 730
 	if m.PeakHours >= hoursPerMonth {
-		return volume + ", which assumes that the peak lasts all month. If it does not, set prices.peak_hours."
+		return volume + ", which assumes that this load, with any steps that it has, goes on all month. " +
+			"If it does not, set prices.peak_hours."
 	}
 	return fmt.Sprintf("%s, which assumes %g hours at the peak and %s of today's load for the rest of the month.",
 		volume, m.PeakHours, text.Percent(m.OffPeakLoad*v.Target.Load))
