@@ -144,6 +144,9 @@ func changeWarnings(c *result.Changes) []doc.Line {
 		for _, m := range s.Metrics {
 			if m.Currency != "" && m.Verdict == result.IsUnknown {
 				descriptions = append(descriptions, "the costs cannot be compared without prices in the same currency")
+			} else if m.Selector != nil && m.Before.N == 0 && m.After.Mean > 0 {
+				descriptions = append(descriptions,
+					m.Label+" is "+text.MetricMean(&m, m.After)+", with no earlier value to compare it with")
 			}
 		}
 		for _, t := range s.Loosened {

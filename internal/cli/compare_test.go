@@ -50,6 +50,14 @@ func TestCompareSingleRunsWithOtherSeeds(t *testing.T) {
 	contains(t, "the report", got.out, "Inconclusive: P99 latency went from")
 }
 
+func TestCompareWarnsOfRenamedQueue(t *testing.T) {
+	const queue = ` = { preset = "sidekiq", rate = "100/s", consumers = 8, processing_time = "50ms" }`
+	dir := t.TempDir()
+	got := call("compare",
+		write(t, dir, "a.toml", "workload.jobs"+queue), write(t, dir, "b.toml", "workload.mail"+queue))
+	contains(t, "renamed", got.out, "consumer utilization (mail) is ", "no earlier value")
+}
+
 func TestCompareReportsUnmatchedStrategies(t *testing.T) {
 	dir := t.TempDir()
 	file := write(t, dir, "tiny.toml", tiny)

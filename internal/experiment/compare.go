@@ -118,7 +118,8 @@ func servesAll(s *result.Strategy) bool {
 }
 
 // findingsWithout returns the diagnostics of s that other lacks, apart from plain facts and symptoms. It
-// omits one about a resource that is at least as busy in other, because then only its peers have changed.
+// omits a node or key that merely stands out if the node is at least as busy in other, because then only
+// its peers have changed.
 // If the seeds differ, a diagnostic may be chance unless it is in every one of several runs.
 func (k *comparer) findingsWithout(s, other *result.Strategy) []result.Diagnostic {
 	return slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool {
@@ -127,13 +128,19 @@ func (k *comparer) findingsWithout(s, other *result.Strategy) []result.Diagnosti
 				(len(d.Subjects) == 0 || d.Subjects[0].Kind == result.NodeRef && d.Severity > result.Suspicious ||
 					slices.Contains(o.Subjects, d.Subjects[0]))
 		}
-		asBusy := func(n result.Node) bool {
-			return d.Rule == diagnosis.CPUImbalance && n.ID == d.Name(result.NodeRef) &&
-				n.Utilization >= d.Values[result.Utilization]
-		}
+		isRelative := d.Rule == diagnosis.CPUImbalance || d.Rule == diagnosis.HotKey && d.Severity == result.Suspicious
+		node := d.Name(result.NodeRef)
 		return d.Severity == result.Info || d.CausedBy != "" || slices.ContainsFunc(other.Diagnostics, same) ||
-			slices.ContainsFunc(other.Nodes, asBusy) || !k.paired && d.Seeds < max(2, s.Seeds)
+			isRelative && utilizationOf(other, node) >= utilizationOf(s, node) || !k.paired && d.Seeds < max(2, s.Seeds)
 	})
+}
+
+// utilizationOf returns the utilization of the named node, or NaN if s has no such node.
+func utilizationOf(s *result.Strategy, node string) float64 {
+	if i := slices.IndexFunc(s.Nodes, func(n result.Node) bool { return n.ID == node }); i >= 0 {
+		return s.Nodes[i].Utilization
+	}
+	return math.NaN()
 }
 
 // metric compares one metric, given its value for each seed.

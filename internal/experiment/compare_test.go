@@ -41,6 +41,23 @@ func resultWith(metric string, firstSeed uint64, values ...float64) *result.Resu
 	return r
 }
 
+// A key does not become hot because other traffic leaves its node.
+func TestCompareIgnoresKeyOnQuieterNode(t *testing.T) {
+	const file = "cluster.replicas = 1\nworkload.likes = { kind = 'counter', key = 'likes', rate = '600/s' }\n"
+	text := strings.Replace(file+sessions, "300ms", "2s", 1)
+	before := run(t, parse(t, text), Options{})
+	after := run(t, parse(t, "client.read_from = 'replica'\n"+text), Options{})
+	isHot := func(r *result.Result) bool { return r.Strategies[0].Diagnostic(result.Suspicious, diagnosis.HotKey) != nil }
+	if isHot(before) || !isHot(after) {
+		t.Fatal("the key must stand out only with replica reads")
+	}
+	for _, f := range Compare(before, after, 0.05).Strategies[0].NewFindings {
+		if f.Rule == diagnosis.HotKey {
+			t.Errorf("new finding: %s", f.Message)
+		}
+	}
+}
+
 func TestCompareReportsNewFindings(t *testing.T) {
 	before := run(t, parse(t, sessions), Options{})
 	if c := Compare(before, run(t, parse(t, sessions), Options{}), 0); c.Verdict != result.Pass ||
