@@ -118,7 +118,7 @@ const clearMiss = 1.06
 // estimate brackets the smallest value that passes in short runs, and leaves z.start there.
 func (z *sizing) estimate(ctx context.Context, t trial) (b *bracket, err error) {
 	keysDependOnSize := slices.ContainsFunc(t.strategy.Settings.Workloads, func(w scenario.Workload) bool {
-		return w.Tags.PerPrimary > 0
+		return w.Tags.PerPrimary > 0 || w.Spread
 	})
 	if z.variesPrimaries && z.From < z.To && t.strategy.Settings.Cluster.HasSlots() && !keysDependOnSize {
 		if z.slotWork, err = z.measureSlots(ctx, t); err != nil {

@@ -340,12 +340,10 @@ func (r *reviewer) shardRange(p *testedDesign) capacity.Range {
 		return capacity.Range{Path: capacity.Primaries, From: max(from, today), To: max(from, today)}
 	}
 	// If several times the proportional number of shards is not enough, the load is too
-	// uneven for more shards to be the answer.
+	// uneven for more shards to be the answer, or they would only make a stall rarer for each request.
 	const times, atLeast = 3, 24
-	growth := max(r.Load, r.peak.Strategy.Cost.MemoryNeeded)
-	if most := float64(r.today.reach.Factor[0]); most > 0 {
-		growth = max(growth, r.Load/most)
-	}
+	used := usageOf(r.peak.Strategy)
+	growth := max(r.Load, used.Memory, used.Network, used.Offered/max(1, used.Throughput))
 	// A design with smaller nodes may already have more shards than that, so also allow for its own count.
 	to := int(min(maxShards, math.Ceil(times*max(growth*float64(today)/cmp.Or(r.maxCPU, 1), float64(p.shards)))))
 	to = max(to, p.shards, atLeast)

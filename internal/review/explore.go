@@ -82,7 +82,7 @@ func hotSpotOf(c *testedDesign) string {
 		return ""
 	}
 	switch hot := hotSpot(c.limit.Strategy); {
-	case hot == nil || hot.Values[result.Share] < decisive:
+	case hot == nil || hot.Values[result.Share] < decisive || len(hot.Refs(result.SlotRef)) > 1:
 		return ""
 	case hot.Name(result.KeyRef) != "":
 		return "the key " + hot.Name(result.KeyRef)

@@ -52,6 +52,7 @@ var additions = map[string]string{
 	"too few consumers": `client = { timeout = "1s", refresh_interval = "500ms" }
 workload.jobs = { preset = "sidekiq", rate = "39/s", consumers = 20, processing_time = "500ms" }`,
 	"consumers that hang": `workload.jobs = { preset = "sidekiq", rate = "9/s", consumers = 4, processing_time = "0.1s" }`,
+	"split counter":       `workload.hot = { kind = "counter", key = "views", rate = "1500/s", shards = 16 }`,
 	"hot key": `workload.hot = { kind = "keys", keys = ["board"], rate = "620/s", mix = { eval = 1 },
 	script = ["get", "set"], script_time = "10us" }`,
 }
@@ -100,6 +101,7 @@ func TestRun(t *testing.T) {
 			[]string{"Run 28 consumers for jobs instead of 20", "the consumers of jobs", "the backlog has cleared"}},
 		{"hot key", Options{}, nil, result.KeepCluster,
 			[]string{"The key board keeps one node above 70% CPU", "sized for the SLO alone"}},
+		{"split counter", Options{Load: 2}, nil, result.ChangeCluster, []string{"CPU sets the number of shards"}},
 		{"over budget", Options{Load: 4, Budget: 300}, nil, result.OverBudget, []string{"within the budget of $300",
 			"the cheapest option survives"}},
 		{"no redundancy", Options{}, []string{"cluster.replicas=0", "cluster.zones=0"}, result.ChangeCluster,
@@ -151,6 +153,9 @@ func TestRun(t *testing.T) {
 				}
 			}
 			recompute(t, r)
+			if (r.HotSpot != "") != (test.name == "hot key") {
+				t.Errorf("HotSpot = %q", r.HotSpot)
+			}
 			if r.Confirmed != (test.options.Operations == 0) {
 				t.Errorf("Confirmed = %v", r.Confirmed)
 			} else if r.Confirmed {

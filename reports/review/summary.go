@@ -56,7 +56,7 @@ func (v *review) headline() string {
 	if v.HotSpot != "" && v.WaivesCPU {
 		hotSpot = fmt.Sprintf("%s keeps one node above %s CPU, and more shards barely help.",
 			text.Capitalize(v.HotSpot), text.Percent(v.Target.MaxCPU))
-	} else if v.HotSpot != "" {
+	} else if v.HotSpot != "" && v.Proposed != nil {
 		hotSpot = text.Capitalize(v.HotSpot) + " sets the size, because one node serves all of it."
 	}
 	return joinSentences(caveat, hotSpot, v.verdict())
@@ -94,7 +94,7 @@ func (v *review) outcome() string {
 	changes, subject := cmp.Or(actions(v.Proposed), "keep today's cluster"), "It serves"
 	switch {
 	case v.Verdict == result.OverBudget:
-		return fmt.Sprintf("The cheapest way to meet the target costs %s per month: %s.",
+		return fmt.Sprintf("The cheapest way found to meet the target costs %s per month: %s.",
 			text.Cost(v.Currency, v.Proposed.Cost(), v.Proposed.ExcludesTransfer()), changes)
 	case v.Verdict == result.Fragile:
 		subject = "The closest option is to " + changes + ". While nothing fails, it serves"
