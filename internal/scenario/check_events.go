@@ -54,7 +54,6 @@ func (b *binder) checkEvents(tree *value, s *Settings) {
 // support.
 func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 	c, do := &s.Cluster, t.at("do")
-	behavior, _, _ := versions.Lookup(c.Version)
 	sentinels := slices.ContainsFunc(e.Nodes, isSentinel)
 	failover := e.Do == fault.DoFailover && c.Kind == KindSentinel // SENTINEL FAILOVER
 	cuts := e.Do.Has(fault.AffectsLinks)
@@ -74,7 +73,7 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 		itself = itself || slices.Contains(e.Nodes, p)
 	}
 
-	b.failIf(e.Tool.Atomic && behavior.Atomic == versions.NotAtomic, t.at("tool"),
+	b.failIf(e.Tool.Atomic && c.Behavior().Atomic == versions.NotAtomic, t.at("tool"),
 		`%s does not support atomic slot migration. Set cluster.version = "valkey-9" or "redis-8.4"`, c.Version)
 	b.failIf(!c.Gossip && !e.Do.Has(fault.WithoutGossip), do, needsGossip)
 	b.failIf(!c.Gossip && e.Do.Has(fault.Crashes) && c.Replicas.Max() > 0, do,

@@ -12,7 +12,6 @@ import (
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
 	"hotslot/sim/node"
-	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
 
@@ -115,7 +114,7 @@ func minVersion(command, like string) string {
 // checkVersion rejects commands and settings that are newer than cluster.version.
 func (b *binder) checkVersion(tree *value, s *Settings) {
 	needs := func(version string, v *value) {
-		b.failIf(s.Cluster.olderThan(version), v, "not supported by %s. Set cluster.version = %q or later",
+		b.failIf(s.Cluster.OlderThan(version), v, "not supported by %s. Set cluster.version = %q or later",
 			s.Cluster.Version, version)
 	}
 	since := func(version, path string, values ...any) {
@@ -149,7 +148,7 @@ func (b *binder) checkVersion(tree *value, s *Settings) {
 	}
 	const fixed = 5 * time.Second // CLUSTER_MF_TIMEOUT, made configurable by valkey#1690
 	if v := tree.find("cluster.manual_failover_timeout"); v != nil && s.Cluster.ManualFailoverTimeout != fixed {
-		b.failIf(s.Cluster.olderThan("valkey-8.1"), v,
+		b.failIf(s.Cluster.OlderThan("valkey-8.1"), v,
 			`the timeout is fixed at 5s in %s. Set cluster.version = "valkey-8.1" or later`,
 			s.Cluster.Version)
 	}
@@ -157,7 +156,7 @@ func (b *binder) checkVersion(tree *value, s *Settings) {
 
 func (b *binder) checkNode(t *value, s *Settings) {
 	c := &s.Node
-	behavior, _, _ := versions.Lookup(s.Cluster.Version)
+	behavior := s.Cluster.Behavior()
 	b.failIf(c.IOThreads > 1 && !behavior.IOThreads, t.at("io_threads"),
 		`%s does not support I/O threads. Set cluster.version = "redis-6.0" or later`, s.Cluster.Version)
 	b.failIf(t.has("maxmemory_eviction_tenacity") && behavior.EvictsWithoutTimeLimit,
@@ -188,7 +187,7 @@ func (b *binder) checkClient(t *value, c *client.Config, s *Settings) {
 	zones, kind := max(1, s.Cluster.Zones), s.Cluster.Kind
 	b.failIf(c.ReadFrom.Zonal() && s.Cluster.Zones < 2, t.at("read_from"),
 		"%q requires multiple zones. Set cluster.zones = 2 or more", c.ReadFrom)
-	b.failIf(s.Cluster.HasSlots() && c.RefreshCommand == client.WithShards && s.Cluster.olderThan("redis-7.0"),
+	b.failIf(s.Cluster.HasSlots() && c.RefreshCommand == client.WithShards && s.Cluster.OlderThan("redis-7.0"),
 		t.at("refresh_command"),
 		"%s does not support CLUSTER SHARDS. Use %q", s.Cluster.Version, client.WithSlots)
 	replica := c.ReadFrom == client.FromReplica || c.ReadFrom == client.FromNearestReplica

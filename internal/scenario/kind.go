@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"hotslot/internal/catalog"
 	"hotslot/sim/slots"
 	"hotslot/sim/versions"
 )
@@ -78,7 +79,16 @@ func (c *Cluster) Product() string {
 	if c.gridThreads > 0 {
 		return string(c.Kind)
 	}
+	if c.Engine() != catalog.EngineOf(c.Version) {
+		return c.release
+	}
 	return c.Version
+}
+
+// Behavior returns the behavior of the simulated server version.
+func (c *Cluster) Behavior() versions.Behavior {
+	behavior, _, _ := versions.Lookup(c.Version)
+	return behavior
 }
 
 // GridMembers returns the number of data grid members, or 0 if c is not a data grid.
@@ -89,8 +99,8 @@ func (c *Cluster) GridMembers() int {
 	return c.Primaries / c.gridThreads
 }
 
-// olderThan reports whether c.Version precedes version in [versions.Names].
-func (c *Cluster) olderThan(version string) bool {
+// OlderThan reports whether c.Version precedes version in [versions.Names].
+func (c *Cluster) OlderThan(version string) bool {
 	all := versions.Names()
 	return slices.Index(all, c.Version) < slices.Index(all, version)
 }

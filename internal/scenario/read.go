@@ -317,7 +317,8 @@ func (b *binder) settings(tree *value) Settings {
 	b.applyPrices(tree, &s)
 	b.applyPortions(tree.at("workload"), &s)
 	for i := range s.Workloads {
-		if w := &s.Workloads[i]; grids[s.Cluster.Kind].syncs && !tree.has("workload."+w.Name+".wait_replicas") {
+		w := &s.Workloads[i]
+		if grids[s.Cluster.Kind].syncs && !w.BuffersWrites() && !tree.has("workload."+w.Name+".wait_replicas") {
 			w.WaitReplicas = s.Cluster.Replicas.Max()
 		}
 	}

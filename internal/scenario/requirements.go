@@ -52,9 +52,9 @@ var clusterRequirements = []requirement{
 	{"cluster.", "link_sendbuf_limit",
 		`without cluster.version = "redis-7.2" or later; for older versions, ` +
 			`the kernel is assumed to accept every write`,
-		func(u *usage) bool { return u.behavior().LimitsLinkWrites }},
+		func(u *usage) bool { return u.Cluster.Behavior().LimitsLinkWrites }},
 	{"cluster.", "allow_pubsubshard_when_down", `without cluster.version = "redis-7.0" or later`,
-		func(u *usage) bool { return !u.Cluster.olderThan("redis-7.0") }},
+		func(u *usage) bool { return !u.Cluster.OlderThan("redis-7.0") }},
 }
 
 var nodeRequirements = []requirement{
@@ -66,9 +66,9 @@ var nodeRequirements = []requirement{
 	{"node.", "io_threads_do_reads prefetch_batch_max_size costs.io_thread_*", "without node.io_threads = 2 or more",
 		func(u *usage) bool { return u.Node.IOThreads > 1 }},
 	{"node.", "io_threads_do_reads", "in Redis 8 and Valkey, whose I/O threads always read. Remove it",
-		func(u *usage) bool { return !u.behavior().IOThreadsOwnConnections }},
+		func(u *usage) bool { return !u.Cluster.Behavior().IOThreadsOwnConnections }},
 	{"node.", "prefetch_batch_max_size", `without cluster.version = "redis-8", "valkey-8.0" or later`,
-		func(u *usage) bool { return u.behavior().IOThreadsOwnConnections }},
+		func(u *usage) bool { return u.Cluster.Behavior().IOThreadsOwnConnections }},
 	{"node.", "prefetch_batch_max_size", "without node.costs.memory_access, the memory stall that prefetching avoids",
 		func(u *usage) bool { costs, _ := u.Node.Costs.Resolve(); return costs.MemoryAccess > 0 }},
 
@@ -114,9 +114,9 @@ var nodeRequirements = []requirement{
 	{"node.", "slot_* cluster_slot_*", `without an event with tool = "atomic"`,
 		func(u *usage) bool { return u.anyEvent(func(e fault.Event) bool { return e.Tool.Atomic }) }},
 	{"node.", "slot_migration_*", `without cluster.version = "valkey-9" or later`,
-		func(u *usage) bool { return u.behavior().Atomic == versions.AtomicPush }},
+		func(u *usage) bool { return u.Cluster.Behavior().Atomic == versions.AtomicPush }},
 	{"node.", "cluster_slot_*", `without cluster.version = "redis-8.4"`,
-		func(u *usage) bool { return u.behavior().Atomic == versions.AtomicPull }},
+		func(u *usage) bool { return u.Cluster.Behavior().Atomic == versions.AtomicPull }},
 	{"node.costs.", "dump_element restore_element", "without an event that migrates slots",
 		func(u *usage) bool { return u.anyEvent(func(e fault.Event) bool { return e.Do.Has(fault.Migrates) }) }},
 	{"node.costs.", "bus_message gossip_entry", withoutCluster, (*usage).hasSlots},
@@ -173,7 +173,7 @@ var clientRequirements = []requirement{
 		"without client.cpu_per_command, cpu_per_value, cpu_per_slot_map, a local cache or buffered writes",
 		func(u *usage) bool {
 			c := &u.Client
-			buffers := func(w Workload) bool { return w.FlushInterval > 0 || w.QueueRate > 0 || w.RejectLocally }
+			buffers := func(w Workload) bool { return w.BuffersWrites() || w.RejectLocally }
 			return !c.CPUPerCommand.IsZero() || c.CPUPerValue+c.CPUPerSlotMap > 0 || c.Cache.Entries > 0 ||
 				u.anyWorkload(buffers)
 		}},
@@ -262,12 +262,6 @@ func (u *usage) gossips() bool      { return u.Cluster.Gossip }
 
 func (u *usage) anyEvent(f func(fault.Event) bool) bool { return slices.ContainsFunc(u.Events, f) }
 func (u *usage) anyWorkload(f func(Workload) bool) bool { return slices.ContainsFunc(u.Workloads, f) }
-
-// behavior returns the behavior of cluster.version.
-func (u *usage) behavior() versions.Behavior {
-	behavior, _, _ := versions.Lookup(u.Cluster.Version)
-	return behavior
-}
 
 // mayReplicate reports whether a node may have a replica at some point in the run. A
 // migration counts, because a primary that loses its last slot becomes a replica.

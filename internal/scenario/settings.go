@@ -114,6 +114,9 @@ type Workload struct {
 	Zone *int `toml:"zone" about:"run the workload only in the client processes in this zone; all zones by default"`
 }
 
+// BuffersWrites reports whether the clients acknowledge the writes of w before they send them.
+func (w *Workload) BuffersWrites() bool { return w.FlushInterval > 0 || w.QueueRate > 0 }
+
 // PrefillRatio returns the fraction of keys that exist at the start of the run. As in
 // Redis, an empty collection does not exist.
 func (w *Workload) PrefillRatio() float64 {

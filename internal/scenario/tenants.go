@@ -11,7 +11,6 @@ import (
 	"hotslot/sim/cluster"
 	"hotslot/sim/fault"
 	"hotslot/sim/keyspace"
-	"hotslot/sim/versions"
 	"hotslot/workloads"
 )
 
@@ -160,8 +159,7 @@ const maxCount = 100e9
 // bytesPerKey returns the mean memory that a server uses for one key of w, including its
 // name and the server's overhead.
 func (s *Settings) bytesPerKey(w *Workload) float64 {
-	behavior, _, _ := versions.Lookup(s.Cluster.Version)
-	overhead := cluster.MemoryOverhead(behavior.Memory, s.Cluster.HasSlots())
+	overhead := cluster.MemoryOverhead(s.Cluster.Behavior().Memory, s.Cluster.HasSlots())
 	kind := keyspace.Type(max(0, slices.Index(keyspace.Types(), w.Type)))
 	sizes, sum := w.TypicalSizes(), int64(0)
 	for _, size := range sizes {

@@ -362,7 +362,7 @@ func (w *Workload) NamedCommands() []workloads.Share {
 // checkWrites validates write buffering and WAIT, and checks that the cluster and
 // clients provide what the workload needs.
 func (b *binder) checkWrites(t *value, w *Workload, s *Settings) {
-	c, buffered := &s.Cluster, w.FlushInterval > 0 || w.QueueRate > 0
+	c, buffered := &s.Cluster, w.BuffersWrites()
 	b.failIf(w.FlushCount > 0 && !t.has("flush_interval"), t.at("flush_count"),
 		`requires a flush interval. Set flush_interval = "1s", for example`)
 	b.failIf(w.FlushInterval > 0 && w.QueueRate > 0, t.at("queue_rate"),
