@@ -223,3 +223,13 @@ func (s *Strategy) NoOperations() bool {
 func (d *Diagnosis) Misses(slo Condition) bool {
 	return slices.ContainsFunc(d.MissedSLOs, func(c Condition) bool { return c.Expr == slo.Expr })
 }
+
+// Strategy returns the strategy with the given name, or nil if there is none.
+func (r *Result) Strategy(name string) *Strategy {
+	for i := range r.Strategies {
+		if s := &r.Strategies[i]; s.Name == name {
+			return s
+		}
+	}
+	return nil
+}

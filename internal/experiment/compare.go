@@ -57,21 +57,14 @@ func Compare(before, after *result.Result, tolerance float64) *result.Changes {
 	if before.Auto != nil || after.Auto != nil {
 		with.mean = anytimeMean
 	}
-	named := func(r *result.Result, name string) *result.Strategy {
-		i := slices.IndexFunc(r.Strategies, func(s result.Strategy) bool { return s.Name == name })
-		if i < 0 {
-			return nil
-		}
-		return &r.Strategies[i]
-	}
 	for i := range before.Strategies {
-		if old := &before.Strategies[i]; named(after, old.Name) == nil {
+		if old := &before.Strategies[i]; after.Strategy(old.Name) == nil {
 			c.Removed = append(c.Removed, old.Name)
 		}
 	}
 	for i := range after.Strategies {
 		cur := &after.Strategies[i]
-		old := named(before, cur.Name)
+		old := before.Strategy(cur.Name)
 		if old == nil {
 			c.Added = append(c.Added, cur.Name)
 			continue
