@@ -68,7 +68,7 @@ func (a *advisor) search() (all []*Candidate, err error) {
 			a.reference = first.Result
 		}
 	}
-	if len(s.Diagnosis.Problems) > 0 && symptom(s, s).Name != "" {
+	if len(s.Diagnosis.Problems) > 0 && symptom(s, s) != nil {
 		if a.original.culprit, err = a.findCulprit(); err != nil {
 			return nil, err
 		}
@@ -230,8 +230,8 @@ func (a *advisor) run(t trial, all ...*Candidate) (*result.Result, error) {
 		return nil, cmp.Or(context.Cause(a.ctx), err)
 	}
 	for _, c := range all {
-		if i := slices.IndexFunc(r.Strategies, func(st result.Strategy) bool { return st.Name == c.Name }); i >= 0 {
-			c.Result = &r.Strategies[i]
+		if outcome := r.Strategy(c.Name); outcome != nil {
+			c.Result = outcome
 			c.Result.Comparison = nil // The original strategy is not the baseline of every run.
 			c.Settings = &s.Strategies[slices.IndexFunc(s.Strategies, func(st scenario.Strategy) bool {
 				return st.Name == c.Name

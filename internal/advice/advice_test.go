@@ -236,3 +236,20 @@ func TestNoProblem(t *testing.T) {
 		t.Errorf("got %+v, %v", a, err)
 	}
 }
+
+// A run that has no value for the SLO that the reference misses first is not judged by another one.
+func TestSymptomKeepsItsQuantity(t *testing.T) {
+	p99 := result.Condition{Expr: "p99 < 1ms", Quantity: result.Quantity{Metric: "p99"}}
+	longest := result.Condition{Expr: "max < 1ms", Quantity: result.Quantity{Metric: "max"}}
+	ref := &result.Strategy{Diagnosis: result.Diagnosis{
+		Problems:   []result.Problem{result.MissesLimits},
+		MissedSLOs: []result.Condition{p99, longest},
+		SLOs:       []result.Threshold{{Condition: p99, Value: 2000}, {Condition: longest, Value: 3000}},
+	}}
+	if m := symptom(ref, ref); m == nil || m.Value != 2000 {
+		t.Errorf("got %v, want the P99", m)
+	}
+	if m := symptom(&result.Strategy{Diagnosis: result.Diagnosis{SLOs: ref.Diagnosis.SLOs[1:]}}, ref); m != nil {
+		t.Errorf("got %v without a P99", m)
+	}
+}

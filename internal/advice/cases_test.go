@@ -153,6 +153,10 @@ workload.w = { kind = "queue", protocol = "stream", keys = "s", value_size = "4K
 	"stream with a backlog": {works: "more-consumers", file: standalone + `node.maxmemory = "3MB"
 workload.w = { kind = "queue", protocol = "stream", keys = "s", value_size = "4KB", rate = "100/s",
 	consumers = 1, processing_time = "100ms" }`},
+	"maxmemory far below the node's memory": {first: "more-memory", never: "larger-node", file: second + standalone + `
+node = { type = "cache.r7g.large", maxmemory = "2MB" }
+workload.w = { kind = "keys", purpose = "session-store", keys = "s:%d", count = 9000, value_size = "500B",
+	rate = "500/s", mix.set = 1 }`},
 	"untrimmed list": {noFix: true, works: "trim-collections", file: standalone + `node.maxmemory = "2MB"
 workload.w = { kind = "keys", keys = "log", type = "list", value_size = "4KB", rate = "200/s", mix.lpush = 1 }`},
 	"untrimmed sorted set": {noFix: true, works: "trim-collections", never: "eviction",
@@ -206,10 +210,6 @@ workload.w = { kind = "keys", keys = "doc", value_size = "12MB", rate = "10/s" }
 		file: "duration = '3s'\nwarmup = '200ms'\n" + light + `capacity.slo = ["max < 100ms"]
 node = { extra_data = "20GiB", save = "1 1" }`,
 	},
-	"AOF rewrites": {works: "fewer-aof-rewrites", file: standalone + `duration = "4s"
-capacity.slo = ["max < 100ms"]
-node = { extra_data = "20GiB", appendonly = true, auto_aof_rewrite_min_size = "1MB", auto_aof_rewrite_percentage = 1 }
-workload.w = { kind = "keys", keys = "k:%d", count = 10, value_size = "1MB", rate = "100/s", mix.set = 1 }`},
 	"slow disk": {works: "faster-disk fsync-everysec", file: standalone + second + light + `capacity.slo = ["p99 < 5ms"]
 node = { appendonly = true, appendfsync = "always", fsync_latency = "10ms" }`},
 	"disk that is busy with a snapshot": {works: "no-fsync-during-rewrite", file: standalone + light + `duration = "4s"
@@ -264,7 +264,7 @@ event.e = { at = "2s", do = "crash-client", node = "clients" }`},
 node.costs.slot_scan = "100us"
 client = { processes = 60, refresh_interval = "100ms", refresh_from = "first" }`,
 	},
-	"cold cache": {works: "warm-cache larger-database", generic: true, file: `duration = "2s"
+	"cold cache": {works: "warm-cache", generic: true, file: `duration = "2s"
 warmup = "0s"
 capacity.slo = ["p99 < 50ms"]
 origin = { concurrency = 5, query_time = "5ms", warm = false }

@@ -102,20 +102,20 @@ func (a *advisor) without(parts []result.Ref) (found *result.Culprit, err error)
 		}
 		// One run can lose a thousand times as many writes as the next, so fewer of them prove nothing.
 		losesWrites := was.Cost.LostWrites > 0 && c.Result.Cost.LostWrites > 0
-		isMeasured := after.Name == before.Name && (was.Idle || !c.Result.NoOperations())
+		isMeasured := after != nil && (was.Idle || !c.Result.NoOperations())
 		// Less load only takes longer to fill the memory.
 		isPostponed := parts[len(parts)-1].Kind == result.LoadRef && was.Errors.Kinds["OOM"] > 0 &&
-			c.Result.FirstToFill() != nil
+			score.FillsMemory(c.Result, was)
 		if !isMeasured || losesWrites || isPostponed || after.Value >= mayRemain*before.Value {
 			return nil, nil
 		}
-		found = cmp.Or(found, &result.Culprit{Parts: parts, With: before, Without: after})
+		found = cmp.Or(found, &result.Culprit{Parts: parts, With: *before, Without: *after})
 	}
 	return found, nil
 }
 
-// symptom returns the measurement of s that shows the main problem of ref, or the zero value if there is none.
-func symptom(s, ref *result.Strategy) (m result.Measurement) {
+// symptom returns the measurement of s that shows the main problem of ref, or nil if there is none.
+func symptom(s, ref *result.Strategy) *result.Measurement {
 	const noticeable = 0.05 // share of the operations
 	main := ref.Diagnosis.Problems[0]
 	if main == result.Overloaded && (ref.Diagnosis.Has(result.OperationsFail) || ref.Unanswered() > noticeable) {
@@ -123,27 +123,31 @@ func symptom(s, ref *result.Strategy) (m result.Measurement) {
 	}
 	switch main {
 	case result.LostWrites:
-		m = result.Measurement{Name: "the number of lost writes", Value: s.Cost.LostWrites}
+		return &result.Measurement{Name: "the number of lost writes", Value: s.Cost.LostWrites}
 	case result.NothingSucceeds, result.OperationsFail:
-		m = result.Measurement{Name: "the share of failed or unserved operations", Unit: "%", Value: s.Unanswered()}
+		return &result.Measurement{Name: "the share of failed or unserved operations", Unit: "%", Value: s.Unanswered()}
 	case result.Unavailable:
-		m = result.Measurement{Name: "the longest outage", Unit: "us", Value: score.Outage(s)}
+		return &result.Measurement{Name: "the longest outage", Unit: "us", Value: score.Outage(s)}
 	case result.LostMessages:
-		m = result.Measurement{Name: "the share of lost messages", Unit: "%", Value: s.MessageLossRate()}
+		return &result.Measurement{Name: "the share of lost messages", Unit: "%", Value: s.MessageLossRate()}
 	case result.Overloaded, result.NearLimit, result.Wasteful:
 		if ref.Client.Queued > 0 { // Jobs and buffered writes that wait do not show in the latency.
-			m = result.Measurement{Name: "the backlog", Value: s.Client.Queued}
+			return &result.Measurement{Name: "the backlog", Value: s.Client.Queued}
 		} else if s.Throughput.Mean > 0 {
-			m = result.Measurement{Name: "P99", Unit: "us", Value: s.Latency.P99.Mean}
+			return &result.Measurement{Name: "P99", Unit: "us", Value: s.Latency.P99.Mean}
 		}
 	case result.MissesLimits:
-		for _, t := range slices.Backward(s.Diagnosis.SLOs) {
-			if ref.Diagnosis.Misses(t.Condition) && t.Value >= 0 && !t.Never {
-				m = result.Measurement{Name: t.Quantity.String(), Unit: t.Unit, Value: float64(t.Value)}
+		hasValue := func(t result.Threshold) bool { return t.Value >= 0 && !t.Never }
+		first := slices.IndexFunc(ref.Diagnosis.SLOs, func(t result.Threshold) bool {
+			return ref.Diagnosis.Misses(t.Condition) && hasValue(t)
+		})
+		for _, t := range s.Diagnosis.SLOs {
+			if first >= 0 && t.Quantity.Equal(ref.Diagnosis.SLOs[first].Quantity) && hasValue(t) {
+				return &result.Measurement{Name: t.Quantity.String(), Unit: t.Unit, Value: float64(t.Value)}
 			}
 		}
 	}
-	return m
+	return nil
 }
 
 // leaveOut removes a part of a [result.Culprit] from the only strategy of s, along with its data and SLOs.

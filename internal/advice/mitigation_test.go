@@ -144,3 +144,90 @@ func TestEveryCommandAndKind(t *testing.T) {
 		t.Errorf("tried %d combinations, want at least 2,000: %v", total, tried)
 	}
 }
+
+// proposalFor returns the named mitigation for a scenario, as if it had the first cause that the mitigation
+// fixes. It fails the test if the proposed settings are invalid.
+func proposalFor(t *testing.T, name, text string) (p Proposal, ok bool) {
+	t.Helper()
+	a := &advisor{ctx: t.Context(), read: reading("duration = '50ms'\nwarmup = '0s'\n" + text), simulate: simulator()}
+	today := &Candidate{Name: "baseline"}
+	if _, err := a.run(trial{}, today); err != nil {
+		t.Fatal(err)
+	}
+	for _, topic := range table {
+		for _, m := range topic.rows {
+			if m.name == name {
+				p, ok = m.propose(problem{Settings: today.Settings, outcome: today.Result},
+					[]result.Diagnostic{{Rule: m.fixes[0]}})
+			}
+		}
+	}
+	if _, err := a.load(&Candidate{Name: name, Proposals: []Proposal{p}}); err != nil {
+		t.Errorf("%s is invalid: %v", name, err)
+	}
+	return p, ok
+}
+
+func TestReadsFromReplicas(t *testing.T) {
+	const (
+		reads    = "cluster = { replicas = 1, zones = 3 }\n" + light
+		scans    = "workload.s = { kind = 'keys', keys = 'h', type = 'hash', elements = 9, rate = '1/s', mix.hscan = 1 }\n"
+		tracking = "client.cache = { entries = 9, invalidate = 'tracking' }\n"
+		blocked  = "workload.b = { kind = 'keys', keys = 's', workers = 1, mix.xread = 1 }\n" +
+			"workload.a = { kind = 'keys', keys = 's', rate = '1/s', mix.xadd = 1 }\n"
+	)
+	for _, name := range []string{"replica-reads", "more-read-replicas", "same-zone-reads"} {
+		if p, ok := proposalFor(t, name, reads); !ok || p.Assumption != "" {
+			t.Errorf("%s without cursors: proposed %t, assuming %q", name, ok, p.Assumption)
+		}
+		if p, _ := proposalFor(t, name, reads+scans); !strings.Contains(p.Condition, pinnedCursors) {
+			t.Errorf("%s with cursors: the condition is %q", name, p.Condition)
+		}
+		for _, text := range []string{blocked, tracking, scans + "proxy.pods = 1\n"} {
+			if _, ok := proposalFor(t, name, reads+text); ok {
+				t.Errorf("%s is proposed with %s", name, text)
+			}
+		}
+	}
+}
+
+func TestBackupsWithBufferedWrites(t *testing.T) {
+	if _, ok := proposalFor(t, "more-replicas", `cluster = { kind = "hazelcast", replicas = 0 }
+workload.w = { kind = "keys", keys = "k", rate = "50/s", mix.set = 1, queue_rate = "100/s" }`); !ok {
+		t.Error("more-replicas is not proposed")
+	}
+}
+
+// Valkey 7.2 is simulated as Redis 7.2, but is still Valkey.
+func TestUpgradeKeepsTheProduct(t *testing.T) {
+	p, _ := proposalFor(t, "upgrade", "cluster.version = 'valkey-7.2'\n"+light)
+	if got := p.problem.Cluster.Product(); got != "valkey-7.2" || !strings.Contains(p.Description, "valkey") {
+		t.Errorf("the product is %s, and the advice is to %s", got, p.Description)
+	}
+}
+
+// No memory limit does not mean that nothing fits.
+func TestTrimmingWithoutMaxmemory(t *testing.T) {
+	p, ok := proposalFor(t, "trim-streams", `workload.w = { kind = "keys", keys = "s", rate = "50k/s", mix.xadd = 1 }`)
+	if !ok || p.Settings[0].Value() != "1000" {
+		t.Errorf("got %v, want a length of 1000", p.Settings)
+	}
+}
+
+func TestNoTrackingThroughProxiesOrReplicas(t *testing.T) {
+	const cached = "cluster.replicas = 1\nclient.cache = { entries = 9, ttl = '1s' }\n" + light
+	for extra, want := range map[string]bool{"": true, "proxy.pods = 1": false, "client.read_from = 'any'": false} {
+		if _, ok := proposalFor(t, "cache-invalidation", cached+extra); ok != want {
+			t.Errorf("with %q: proposed %t", extra, ok)
+		}
+	}
+}
+
+// If the cluster may yet be resized, a split has spare parts, and they follow the primaries.
+func TestSplitBeforeSizing(t *testing.T) {
+	p, _ := proposalFor(t, "sharded-counter", `workload.w = { kind = "counter", key = "k", rate = "400/s" }`)
+	want := []string{"workload.w.spread = true", "workload.w.shards = 8"}
+	if got := patch(p.Settings).lines(); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

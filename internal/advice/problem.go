@@ -13,7 +13,6 @@ import (
 	"hotslot/reports/text"
 	"hotslot/result"
 	"hotslot/sim/fault"
-	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
@@ -108,18 +107,6 @@ func (p *problem) failsWith(kind string) bool { return p.outcome.Errors.Kinds[ki
 
 // isCluster reports whether the deployment is a Redis Cluster.
 func (p *problem) isCluster() bool { return p.Cluster.Kind == scenario.KindCluster }
-
-// server returns the behavior of the simulated server version.
-func (p *problem) server() versions.Behavior {
-	behavior, _, _ := versions.Lookup(p.Cluster.Version)
-	return behavior
-}
-
-// olderThan reports whether the simulated version precedes the given one in [versions.Names].
-func (p *problem) olderThan(version string) bool {
-	all := versions.Names()
-	return slices.Index(all, p.Cluster.Version) < slices.Index(all, version)
-}
 
 // supports reports whether e makes sense for the deployment. A data grid has no Redis version, and
 // no node settings other than those for memory. A new slot placement would appear to cure a

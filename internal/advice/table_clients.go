@@ -83,15 +83,8 @@ var topologyMitigations = []mitigation{{
 	change: "ask at most three nodes for the slot map, and at different times in each process",
 	apply: func(p *problem) edit {
 		c := &p.Client
-		fewer := set("client.refresh_sources", 3)
-		switch {
-		case !c.RefreshSynchronized:
-			return fewer.describe("ask at most three nodes for the slot map").onlyIf(c.RefreshSources > 3)
-		case c.RefreshSources <= 3:
-			return set("client.refresh_synchronized", false).
-				describe("reload the slot map at different times in each process")
-		}
-		return fewer.and("client.refresh_synchronized", false)
+		return set("client.refresh_sources", 3).onlyIf(c.RefreshSources > 3).
+			andIf(c.RefreshSynchronized, "client.refresh_synchronized", false)
 	},
 }, {
 	name:     "no-periodic-refresh",
@@ -353,16 +346,6 @@ var cacheMitigations = []mitigation{{
 			onlyIf(p.Origin.Enabled() && p.Origin.LockTTL == 0)
 	},
 }, {
-	name:   "larger-database",
-	eases:  causes{diagnosis.Database},
-	when:   "cache misses saturate the database",
-	change: "let the database run more queries at once",
-	apply: func(p *problem) edit {
-		n := int(p.scaled(4, 4)) * p.Origin.Concurrency
-		return set("origin.concurrency", n).onlyIf(p.Origin.Enabled()).
-			describe("scale the database to %d concurrent queries", n)
-	},
-}, {
 	name:   "no-local-cache",
 	fixes:  causes{diagnosis.StaleReads, diagnosis.Tracking, diagnosis.Load, diagnosis.HotKey},
 	when:   "a local cache serves less than 20% of the reads of keys that change",
@@ -381,7 +364,8 @@ var cacheMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		c := &p.Client.Cache
 		return set("client.cache.invalidate", "tracking").
-			onlyIf(c.Entries > 0 && !c.Tracks() && !p.olderThan("redis-6.0"))
+			onlyIf(c.Entries > 0 && !c.Tracks() && !p.Cluster.OlderThan("redis-6.0") &&
+				p.Proxy.Pods == 0 && p.Client.ReadFrom == client.FromPrimary)
 	},
 }, {
 	name:     "broadcast-invalidation",
@@ -419,9 +403,8 @@ var cacheMitigations = []mitigation{{
 	change:   "read from a node in the client's own zone",
 	tradeOff: "a read can miss a recent write",
 	apply: func(p *problem) edit {
-		return set("client.read_from", string(client.FromWholeZone)).
-			onlyIf(isReadHeavy(p.culprit) && p.Proxy.Pods == 0 && p.Cluster.Zones > 1 && p.Cluster.Replicas.Max() > 0 &&
-				p.Client.ReadFrom != client.FromWholeZone)
+		return p.readFrom(client.FromWholeZone).
+			onlyIf(isReadHeavy(p.culprit) && p.Proxy.Pods == 0 && p.Cluster.Zones > 1 && p.Cluster.Replicas.Max() > 0)
 	},
 }}
 

@@ -99,7 +99,7 @@ var commandMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		return p.eachEvent(func(e *fault.Event) edit {
 			return set("async", true).
-				onlyIf(e.Do == fault.DoFlushAll && e.Flush != wire.FlushAsync && !p.olderThan("redis-4.0"))
+				onlyIf(e.Do == fault.DoFlushAll && e.Flush != wire.FlushAsync && !p.Cluster.OlderThan("redis-4.0"))
 		})
 	},
 }, {
@@ -130,12 +130,12 @@ var commandMitigations = []mitigation{{
 				(p.outcome.Cost.Evicted > 0 || slices.ContainsFunc(w.Executed(), named("del")))
 		})
 		e := set("node.lazyfree_lazy_user_del", true)
-		if p.olderThan("redis-6.0") { // UNLINK is older than the setting
+		if p.Cluster.OlderThan("redis-6.0") { // UNLINK is older than the setting
 			e = p.eachWorkload(func(w *scenario.Workload) edit {
 				return replaceCommands(w, map[string]string{"del": "unlink"})
 			})
 		}
-		if p.olderThan("redis-4.0") {
+		if p.Cluster.OlderThan("redis-4.0") {
 			e = e.and("cluster.version", "redis-7.2").
 				describe("upgrade to Redis 7.2, and delete large values with UNLINK")
 		}
@@ -319,7 +319,7 @@ var commandMitigations = []mitigation{{
 			return e.andIf(e.applies() && w.Patterns > 0, "subscribed_patterns", 0).
 				assumingIf(w.Patterns > 0, knownChannels)
 		})
-		if e.applies() && p.olderThan("redis-7.0") {
+		if e.applies() && p.Cluster.OlderThan("redis-7.0") {
 			e = e.and("cluster.version", "redis-7.2").describe("upgrade to Redis 7.2, and use SPUBLISH and SSUBSCRIBE")
 		}
 		return e.onlyIf(p.isCluster())

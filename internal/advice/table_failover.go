@@ -186,7 +186,7 @@ var failoverMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		e := p.eachWorkload(func(w *scenario.Workload) edit {
 			return set("wait_replicas", 1).
-				onlyIf(w.WaitReplicas == 0 && w.FlushInterval == 0 && w.QueueRate == 0 &&
+				onlyIf(w.WaitReplicas == 0 && !w.BuffersWrites() &&
 					(w.Kind == workloads.KindCounter || sends(w, wire.Command.Writes)))
 		})
 		return e.onlyIf(p.outcome.Cost.LostWrites > 0 && p.Cluster.Replicas.Max() > 0)

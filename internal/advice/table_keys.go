@@ -238,7 +238,7 @@ var keyMitigations = []mitigation{{
 			shareOf(w, wire.Command.Accumulates) >= 0.3
 		return p.onCulprit(set("flush_interval", interval)).
 			onlyIf(increments && w.BatchSize() == 1 && isPaced(w) &&
-				w.FlushInterval == 0 && w.QueueRate == 0 && w.WaitReplicas == 0).
+				!w.BuffersWrites() && w.WaitReplicas == 0).
 			describe("add up increments in each client process, and send the total every %s", inWords(interval))
 	}),
 }}
@@ -291,6 +291,8 @@ func (p *problem) parts() int {
 	switch {
 	case !p.canSpread():
 		return min(maxShards, int(p.scaled(16, 4))*max(1, p.culprit.Shards))
+	case !p.isSized:
+		return min(maxShards, int(p.scaled(float64(max(8, p.Cluster.Primaries, 2*p.culprit.Shards)), 2)))
 	case p.strength == maxStrength || p.culprit.Shards > 1:
 		return p.Cluster.Primaries
 	}
@@ -299,7 +301,7 @@ func (p *problem) parts() int {
 }
 
 // canSpread reports whether the names of a key's parts can be chosen to suit the primaries.
-func (p *problem) canSpread() bool { return p.isSized && p.isCluster() && len(p.Cluster.Slots) == 0 }
+func (p *problem) canSpread() bool { return p.isCluster() && len(p.Cluster.Slots) == 0 }
 
 // spreadOver is like splitInto, but puts the parts on different primaries if it can.
 func (p *problem) spreadOver(w *scenario.Workload, parts int) edit {
@@ -311,6 +313,8 @@ func (p *problem) describeParts(parts int, noun string) string {
 	switch {
 	case !p.canSpread():
 		return fmt.Sprintf("%d %ss in different slots", parts, noun)
+	case !p.isSized:
+		return fmt.Sprintf("%d %ss spread evenly over the primaries", parts, noun)
 	case parts == p.Cluster.Primaries:
 		return "one " + noun + " per primary (simulate tags finds such names)"
 	}
@@ -331,9 +335,23 @@ func isPaced(w *scenario.Workload) bool { return w.Workers == 0 || w.ThinkTime.M
 // the zero edit if they already are.
 func (p *problem) readFromAllNodes() edit {
 	if p.Proxy.Pods > 0 {
-		return set("proxy.read_from", "any")
+		return set("proxy.read_from", "any").onlyIf(!p.anySends(cursorCommands)) // A client cannot choose the node.
 	}
-	return set("client.read_from", "any").onlyIf(p.Client.ReadFrom != client.FromAny && !p.Client.Cache.Tracks())
+	return p.readFrom(client.FromAny)
+}
+
+// A cursor is valid only on the node that returned it. The simulated client keeps the pages of an
+// operation on one node, but a client library routes each of them anew.
+const (
+	cursorCommands = "scan hscan sscan zscan"
+	pinnedCursors  = "the application sends all pages of each SCAN, HSCAN, SSCAN or ZSCAN to the same node"
+)
+
+// readFrom returns the setting for a policy that reads from replicas, or the zero edit if it is in use
+// or needs what is not modeled on replicas: tracking, and readers that block.
+func (p *problem) readFrom(policy client.ReadFrom) edit {
+	return set("client.read_from", string(policy)).assumingIf(p.anySends(cursorCommands), pinnedCursors).
+		onlyIf(p.Client.ReadFrom != policy && !p.Client.Cache.Tracks() && !p.anyWorkload((*scenario.Workload).FansOut))
 }
 
 // hottestKeysName describes the keys that are copied or split.

@@ -22,11 +22,12 @@ import (
 )
 
 var memoryMitigations = []mitigation{{
-	name:   "trim-streams",
-	fixes:  causes{diagnosis.GrowingCollection, diagnosis.OutOfMemory, diagnosis.Eviction},
-	when:   "a stream has no maximum length, and its consumers keep up",
-	change: "trim streams with XADD MAXLEN",
-	risk:   "entries are deleted even if no consumer has read them",
+	name:     "trim-streams",
+	fixes:    causes{diagnosis.GrowingCollection, diagnosis.OutOfMemory, diagnosis.Eviction},
+	when:     "a stream has no maximum length, and its consumers keep up",
+	change:   "trim streams with XADD MAXLEN",
+	tradeOff: "the length shown takes effect within the run; choose the longest that fits in production",
+	risk:     "entries are deleted even if no consumer has read them",
 	apply: func(p *problem) edit {
 		return p.eachWorkload(func(w *scenario.Workload) edit {
 			length := p.lengthThatFits(w)
@@ -128,15 +129,20 @@ var memoryMitigations = []mitigation{{
 }, {
 	name:     "more-memory",
 	fixes:    causes{diagnosis.OutOfMemory, diagnosis.Eviction, diagnosis.EvictedData},
-	when:     "maxmemory is set, and there is no node type",
+	when:     "maxmemory is set, and is below what the node type offers, if there is one",
 	change:   "give each node more memory",
 	tradeOff: "data that grows without bound fills it again",
 	apply: func(p *problem) edit {
+		if p.hasNodeType() {
+			usable := p.Node.Hardware.UsableMemory()
+			return set("node.maxmemory", byteSize(usable)).onlyIf(p.Node.Maxmemory < usable).
+				describe("raise maxmemory to the %s that each node already has", catalog.FormatMemory(usable))
+		}
 		n, factor := &p.Node, p.scaled(max(2, p.outcome.Cost.MemoryNeeded/targetUtilization), 4)
 		size := byteSize(roundUp(factor * float64(n.Maxmemory)))
 		limit := byteSize(roundUp(factor * float64(n.MemoryLimit)))
 		return set("node.maxmemory", size).andIf(limit > 0, "node.memory_limit", limit).
-			onlyIf(size > 0 && !p.hasNodeType()).
+			onlyIf(size > 0).
 			describe("give each node %s of memory", text.Bytes.Short(float64(max(size, limit))))
 	},
 }, {
@@ -172,7 +178,8 @@ const keyOverhead = 100
 // lengthThatFits returns a power of ten at which the lists or streams of w fill less than
 // half of a node's memory.
 func (p *problem) lengthThatFits(w *scenario.Workload) int {
-	fits := p.Node.Maxmemory / 2 / (w.ValueSize + keyOverhead) / int64(max(1, numKeys(w)/p.Cluster.Primaries))
+	memory := cmp.Or(p.Node.Maxmemory, math.MaxInt64)
+	fits := memory / 2 / (w.ValueSize + keyOverhead) / int64(max(1, numKeys(w)/p.Cluster.Primaries))
 	if added := p.resultOf(w).Offered * p.timeToFill().Seconds(); added > 0 { // other keys may use most of the memory
 		fits = min(fits, int64(added)/2/int64(numKeys(w)))
 	}
@@ -239,16 +246,6 @@ var persistenceMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		return set("node.save", "").onlyIf(p.Node.Save != "").
 			caveatIf(p.Cluster.Replicas.Max() == 0, "there is no replica yet, so add one first")
-	},
-}, {
-	name:     "fewer-aof-rewrites",
-	fixes:    causes{diagnosis.Fork},
-	when:     "the append-only file is rewritten automatically",
-	change:   "turn off automatic AOF rewrites, and run BGREWRITEAOF off-peak",
-	tradeOff: "the file grows until it is rewritten, and takes longer to load; the off-peak rewrite is not simulated",
-	risk:     "if the scheduled rewrite stops running, the disk fills up and writes fail",
-	apply: func(p *problem) edit {
-		return set("node.auto_aof_rewrite_percentage", 0).onlyIf(p.Node.AppendOnly && p.Node.RewritePercentage > 0)
 	},
 }, {
 	name:    "fsync-everysec",
@@ -329,7 +326,7 @@ var migrationMitigations = []mitigation{{
 	tradeOff: "it needs Valkey 9 or Redis 8.4, and pauses writes briefly",
 	apply: func(p *problem) edit {
 		e := p.eachEvent(func(e *fault.Event) edit { return set("tool", "atomic").onlyIf(migratesKeys(e)) })
-		if e.applies() && p.server().Atomic == versions.NotAtomic {
+		if e.applies() && p.Cluster.Behavior().Atomic == versions.NotAtomic {
 			e = e.and("cluster.version", "valkey-9").describe("upgrade to Valkey 9, and use atomic slot migration")
 		}
 		return e
@@ -488,7 +485,9 @@ var capacityMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		old := p.Cluster.Replicas.Max()
 		n := min(5, 2*old+1+2*p.strength)
-		return set("cluster.replicas", n).plus(p.readFromAllNodes()).
+		reads := p.readFromAllNodes()
+		return set("cluster.replicas", n).plus(reads).
+			onlyIf(reads.applies() || p.Client.ReadFrom != client.FromPrimary).
 			onlyIf(isReadHeavy(p.culprit) && n > old && p.canHaveReplicas()).
 			describe("give each primary %s, and spread reads over all nodes", text.Plural(float64(n), "replica"))
 	},
@@ -501,7 +500,10 @@ var capacityMitigations = []mitigation{{
 	change:   "use four I/O threads",
 	tradeOff: "each node needs four cores, and commands still run on one thread",
 	apply: func(p *problem) edit {
-		return set("node.io_threads", 4).onlyIf(p.Node.IOThreads <= 1 && p.server().IOThreads && p.coresPerNode() >= 4)
+		return set(
+			"node.io_threads",
+			4,
+		).onlyIf(p.Node.IOThreads <= 1 && p.Cluster.Behavior().IOThreads && p.coresPerNode() >= 4)
 	},
 }, {
 	name:     "less-gossip",
@@ -523,7 +525,7 @@ var capacityMitigations = []mitigation{{
 	change:   "upgrade to the newest version of the same server",
 	tradeOff: "every node has to be restarted",
 	apply: func(p *problem) edit {
-		product, _, _ := strings.Cut(p.Cluster.Version, "-")
+		product, _, _ := strings.Cut(p.Cluster.Product(), "-")
 		names := slices.DeleteFunc(versions.Names(), func(v string) bool { return !strings.HasPrefix(v, product) })
 		if len(names) == 0 {
 			return edit{}
@@ -543,7 +545,7 @@ var capacityMitigations = []mitigation{{
 		names := versions.Names()
 		newest := names[len(names)-1]
 		return set("cluster.version", newest).describe("switch to %s", newest).
-			onlyIf(p.isCluster() && strings.HasPrefix(p.Cluster.Version, "redis") && p.isVersionDependent())
+			onlyIf(p.isCluster() && strings.HasPrefix(p.Cluster.Product(), "redis") && p.isVersionDependent())
 	},
 }}
 
@@ -606,6 +608,9 @@ func (p *problem) largerNode() edit {
 	}
 	current, all := p.Node.Hardware, catalog.Builtin()
 	needed := 0.9 * p.scaleFactor() * amount(current) // the next size has roughly, not exactly, twice as much
+	if p.is(diagnosis.OutOfMemory, diagnosis.Eviction) && p.scaleFactor()*float64(p.Node.Maxmemory) <= amount(current) {
+		return edit{} // Raising maxmemory is enough.
+	}
 	for _, n := range p.outcome.Nodes {
 		if p.is(diagnosis.Bandwidth, diagnosis.BandwidthCredits) {
 			needed = max(needed, n.BytesIn/0.8, n.BytesOut/0.8)

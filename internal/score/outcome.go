@@ -27,7 +27,7 @@ func (c comparison) judge() (result.Outcome, result.Effect) {
 		effect = result.NoEffect
 	case d.Shortfall.Workload != "" && !d.Severe():
 		effect = result.LessWork
-	case effect == result.Better && hasProblem && c.fillsMemory():
+	case effect == result.Better && hasProblem && FillsMemory(c.s, c.ref):
 		effect = result.Postponed
 	}
 	switch {
@@ -281,9 +281,8 @@ func isResyncing(s *result.Strategy) bool {
 	return started > finished
 }
 
-// fillsMemory reports whether the strategy merely runs out of memory later than the reference.
-func (c comparison) fillsMemory() bool {
-	s, ref := c.s, c.ref
+// FillsMemory reports whether s merely runs out of memory later than ref.
+func FillsMemory(s, ref *result.Strategy) bool {
 	buffersGrow := func(s *result.Strategy) bool {
 		return slices.ContainsFunc(s.Nodes, func(n result.Node) bool { return n.BuffersGrow })
 	}
