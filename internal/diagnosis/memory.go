@@ -182,12 +182,7 @@ func (p *pass) describeGrowth(f *finding, i int) {
 }
 
 func detectEviction(p *pass) {
-	onWork(serverstats.Eviction, func(t *thread, f *finding) {
-		if e := &p.usage(t.node).Evictions; e.Longest >= p.delay.long() && p.delay.matters() {
-			f.add(true, "; the slowest to free is %s",
-				p.keyRef(e.Key).Name).Subjects = slices.Insert(f.Subjects, 0, p.keyRef(e.Key))
-		}
-	})(p)
+	onWork(serverstats.Eviction, nil)(p)
 	i, evicted, _ := p.highest(func(i int) float64 { return float64(p.usage(i).Evictions.Count) })
 	if evicted == 0 {
 		return

@@ -73,3 +73,10 @@ func TestRulesAreComplete(t *testing.T) {
 		}
 	}
 }
+
+func TestOtherNodesAreNotAveraged(t *testing.T) {
+	merged := Merge([][]result.Diagnostic{{{Draft: others(1)}}, {{Draft: others(2)}}, {{Draft: others(2)}}})
+	if got := merged[0].Message; got != " (the same goes for 2 other nodes)" {
+		t.Errorf("got %q", got)
+	}
+}

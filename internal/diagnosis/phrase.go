@@ -113,12 +113,13 @@ func during(p result.Period) phrase {
 	}
 }
 
-// others returns a suffix that says that a statement about one node holds for n more.
+// others returns a suffix that says that a statement about one node holds for n more. The number is
+// part of the wording, so that it is not averaged over seeds.
 func others(n int) phrase {
 	if n <= 0 {
 		return nil
 	}
-	return say(" (the same goes for %s)", count("other_nodes", n, "other node"))
+	return say(" (the same goes for %s)", text.Plural(n, "other node"))
 }
 
 // list joins the names of refs, or counts them if there are many.
