@@ -11,12 +11,13 @@ test("a shell reads a command line back as the original arguments", () => {
 
 test("the base request keeps the flags that affect a single run", () => {
   const args =
-    "a.toml --strategy x --seed 18446744073709551615 --seeds 3 --duration 1m30s --load 1.5 --set k=v --allow-external-files";
+    "a.toml --strategy x --seed 18446744073709551615 --seeds 3 --duration 1m30s --load 1.5 --set k=v --slo p99<1ms --allow-external-files";
   assert.deepEqual(baseRequest(args.split(" ")), {
     file: "a.toml",
     seed: "18446744073709551615",
     load: 1.5,
     set: ["duration=1m30s", "k=v"],
+    thresholds: ["p99<1ms"],
     allow_external_files: true,
   });
 });
