@@ -32,8 +32,7 @@ func Advice(a *result.Advice, withDetails bool) *doc.Document {
 
 // strategyOf returns the outcome of m.
 func strategyOf(a *result.Advice, m result.Mitigation) *result.Strategy {
-	all := a.Result.Strategies
-	return &all[slices.IndexFunc(all, func(s result.Strategy) bool { return s.Name == m.Name })]
+	return a.Result.Strategy(m.Name)
 }
 
 // culpritLines says what changes without the culprit.

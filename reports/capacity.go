@@ -218,31 +218,20 @@ func limitList(c *result.Capacity) string {
 // there are none or the search was interrupted.
 func unmetAtAnyLoad(c *result.Capacity) string {
 	var msg []string
-	for _, g := range groupUnmet(c, func(s *result.StrategyCapacity) string { return s.Limit.SLO.Expr }) {
+	unmet := groupUnmet(c, func(s *result.StrategyCapacity) string { return s.Limit.SLO.Expr })
+	for _, reason := range unmet.messages {
 		msg = append(msg, fmt.Sprintf("With %s, even the lowest load violates %s.",
-			text.List(g.names), cmp.Or(g.reason, "the SLO")))
+			text.List(unmet.strategies[reason]), cmp.Or(reason, "the SLO")))
 	}
 	return strings.Join(msg, " ")
 }
 
-// An unmetGroup lists the strategies that have no answer for the same reason.
-type unmetGroup struct {
-	reason string
-	names  []string
-}
-
 // groupUnmet groups the strategies for which a finished search found nothing that passes.
-func groupUnmet(c *result.Capacity, reasonOf func(*result.StrategyCapacity) string) (groups []unmetGroup) {
+func groupUnmet(c *result.Capacity, reasonOf func(*result.StrategyCapacity) string) (groups messageGroups) {
 	for _, s := range c.Strategies {
-		if s.Certainty == result.Bounded || !s.NoLoadPasses() {
-			continue
+		if s.Certainty != result.Bounded && s.NoLoadPasses() {
+			groups.add(s.Name, reasonOf(&s))
 		}
-		reason := reasonOf(&s)
-		i := slices.IndexFunc(groups, func(g unmetGroup) bool { return g.reason == reason })
-		if i < 0 {
-			i, groups = len(groups), append(groups, unmetGroup{reason: reason})
-		}
-		groups[i].names = append(groups[i].names, s.Name)
 	}
 	return groups
 }
@@ -271,9 +260,10 @@ func sizingAnswer(c *result.Capacity) string {
 			msg = append(msg, fmt.Sprintf("%s needs %s for %s.", s.Name, needs(s.RequiredValue), load))
 		}
 	}
-	for _, g := range groupUnmet(c, unmetClause) {
+	unmet := groupUnmet(c, unmetClause)
+	for _, reason := range unmet.messages {
 		msg = append(msg, fmt.Sprintf("With %s, no %s up to %d can handle %s%s.",
-			text.List(g.names), what, c.To, load, g.reason))
+			text.List(unmet.strategies[reason]), what, c.To, load, reason))
 	}
 	return strings.Join(msg, " ")
 }

@@ -12,44 +12,17 @@ import (
 	"hotslot/result"
 )
 
-// ExplainChanges sets Reason for each strategy in c that got worse: the bottleneck if it
-// has changed, and otherwise the command whose CPU use grew most.
+// ExplainChanges sets Reason for each strategy in c that got worse: the bottleneck, if it has changed.
 func ExplainChanges(c *result.Changes) {
 	for i := range c.Strategies {
 		s := &c.Strategies[i]
 		worse := slices.ContainsFunc(s.Metrics, func(m result.MetricChange) bool {
 			return m.Verdict == result.IsWorse && !m.IsNoise()
 		})
-		if !worse || s.After == nil {
-			continue
-		}
-		s.Reason = describeCause(s.After)
-		if s.Reason == "" || s.Reason == describeCause(s.Before) {
-			s.Reason = describeCostlierCommand(s.Before, s.After)
+		if worse && s.After != nil && describeCause(s.After) != describeCause(s.Before) {
+			s.Reason = describeCause(s.After)
 		}
 	}
-}
-
-// describeCostlierCommand names the command whose CPU use on one node grew most. It returns
-// "" if none grew by at least 5 percentage points.
-func describeCostlierCommand(before, after *result.Strategy) (description string) {
-	highest := map[string]float64{}
-	for _, n := range before.Nodes {
-		for _, call := range n.Calls {
-			highest[call.Command] = max(highest[call.Command], call.CPU)
-		}
-	}
-	growth := 0.05
-	for _, n := range after.Nodes {
-		for _, call := range n.Calls {
-			if was := highest[call.Command]; call.CPU-was > growth {
-				growth = call.CPU - was
-				description = fmt.Sprintf("%s uses %s of the CPU of %s, up from %s.",
-					call.Command, text.Percent(call.CPU), after.Label(n.ID), text.Percent(was))
-			}
-		}
-	}
-	return description
 }
 
 // Changes returns the report on a comparison: pass or fail with the reason, the warnings,
@@ -117,18 +90,16 @@ func changeNotes(c *result.Changes) []doc.Line {
 // notes returns a labeled line for each distinct statement that describe makes about the
 // strategies. A statement that does not apply to all of them names those that it applies to.
 func notes(c *result.Changes, label string, describe func(*result.StrategyChanges) []string) (lines []doc.Line) {
-	var statements []string
-	strategies := map[string][]string{}
+	var all messageGroups
 	for i := range c.Strategies {
 		for _, statement := range describe(&c.Strategies[i]) {
-			if statement != "" && strategies[statement] == nil {
-				statements = append(statements, statement)
+			if statement != "" {
+				all.add(c.Strategies[i].Name, statement)
 			}
-			strategies[statement] = append(strategies[statement], c.Strategies[i].Name)
 		}
 	}
-	for _, statement := range statements {
-		if names := strategies[statement]; len(names) < len(c.Strategies) {
+	for _, statement := range all.messages {
+		if names := all.strategies[statement]; len(names) < len(c.Strategies) {
 			statement += ", with " + text.List(names)
 		}
 		lines = append(lines, line(label, statement+"."))

@@ -67,7 +67,7 @@ func NewContent(r *result.Result) *Content {
 		Headline:   headline(r),
 		Mechanism:  explainMechanism(baseline),
 		Verdict:    pageLines(verdict(r)),
-		Comparison: strategies(r, true),
+		Comparison: strategies(r),
 	}
 	goals := Goals(r)
 	for i, color := range cssColors(palette.ForResult(r)) {

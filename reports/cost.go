@@ -3,7 +3,6 @@ package reports
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"hotslot/reports/doc"
@@ -32,33 +31,26 @@ func totalCost(m *result.MonthlyCost) string {
 // monthlyCosts returns a section that splits each strategy's monthly cost into nodes and
 // cross-zone transfer, and states what the amounts assume. Strategies with the same split
 // share a line.
-func monthlyCosts(r *result.Result, all bool) (sec doc.Block) {
-	var splits, notes []string
-	names := map[string][]string{}
-	for _, s := range shownStrategies(r, all) {
+func monthlyCosts(r *result.Result) (sec doc.Block) {
+	var splits, notes messageGroups
+	for _, s := range baselineFirst(r) {
 		m := s.Cost.Monthly
 		if m == nil || s.Seeds == 0 {
 			continue
 		}
-		split := costSplit(m)
-		if names[split] == nil {
-			splits = append(splits, split)
-		}
-		names[split] = append(names[split], s.Name)
+		splits.add(s.Name, costSplit(m))
 		for _, note := range costAssumptions(m) {
-			if !slices.Contains(notes, note) {
-				notes = append(notes, note)
-			}
+			notes.add(s.Name, note)
 		}
 	}
-	for _, split := range splits {
+	for _, split := range splits.messages {
 		if len(r.Strategies) > 1 {
-			split = strings.Join(names[split], ", ") + ": " + split
+			split = strings.Join(splits.strategies[split], ", ") + ": " + split
 		}
 		sec.Add("", split)
 	}
-	if len(notes) > 0 {
-		sec.Add("", strings.Join(notes, " "))
+	if len(notes.messages) > 0 {
+		sec.Add("", strings.Join(notes.messages, " "))
 	}
 	if len(sec.Lines) > 0 {
 		sec.Lines[0].Label = "COST"

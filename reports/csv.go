@@ -18,18 +18,13 @@ import (
 // utilization, whose subject is a node. The time is the start of the bucket, in seconds
 // since the start of the run. Buckets without operations have no p99_us row.
 //
-// A scenario's series may be preceded by two more rows: gets_per_s gives a node's
-// maximum GET throughput under the cost profile named in the subject, and partial marks
-// an interrupted run.
+// A row with the metric partial precedes the series of an interrupted run.
 func CSV(w io.Writer, results ...*result.Result) error {
 	c := &seriesWriter{csv: csv.NewWriter(w)}
 	c.row("scenario", "strategy", "metric", "subject", "time_s", "value")
 	for _, r := range results {
 		r = result.Rounded(r)
 		c.scenario = r.Scenario.File
-		if r.Model.GetsPerSecond > 0 {
-			c.row(c.scenario, "", "gets_per_s", r.Model.Costs, "", formatFloat(r.Model.GetsPerSecond))
-		}
 		if r.Partial {
 			c.row(c.scenario, "", "partial", "", "", "1")
 		}
@@ -71,12 +66,11 @@ func (c *seriesWriter) strategy(s *result.Strategy) {
 // series writes a row for each bucket. It skips values that are not finite and, unless
 // zeros is set, values of 0.
 func (c *seriesWriter) series(strategy, metric, subject string, width float64, values []float64, zeros bool) {
-	row := []string{text.CSVCell(c.scenario), text.CSVCell(strategy), text.CSVCell(metric), text.CSVCell(subject)}
 	for i, v := range values {
 		if !text.Finite(v) || v == 0 && !zeros {
 			continue
 		}
-		c.csv.Write(append(row, formatFloat(float64(i)*width), formatFloat(v)))
+		c.row(c.scenario, strategy, metric, subject, formatFloat(float64(i)*width), formatFloat(v))
 	}
 }
 

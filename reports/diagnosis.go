@@ -1,7 +1,6 @@
 package reports
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -232,27 +231,6 @@ func cpuBreakdown(r *result.Result) doc.Block {
 			if !s.Idle {
 				out.Table.Add(append(head, w.Name, text.Percent(w.Share))...)
 				head = make([]string, len(head))
-			}
-		}
-	}
-	return out
-}
-
-// failureBreakdown shows why each strategy's operations failed.
-func failureBreakdown(r *result.Result) doc.Block {
-	out := newDetail("failure causes", "FAILURES", "CAUSE", "SHARE", "NODE", "PERIOD", "RETRIED")
-	for i := range r.Strategies {
-		s := &r.Strategies[i]
-		name, total := s.Name, 0.0
-		for _, f := range s.Accounting.Failures {
-			total += f.Operations
-		}
-		byOperations := func(a, b result.FailureCount) int { return cmp.Compare(b.Operations, a.Operations) }
-		for _, f := range slices.SortedStableFunc(slices.Values(s.Accounting.Failures), byOperations) {
-			if f.Operations > 0 {
-				out.Table.Add(name, f.Title, text.Percent(f.Operations/total), s.Label(f.Node), formatPeriod(f.Period),
-					text.Percent(f.Retried/f.Operations))
-				name = ""
 			}
 		}
 	}

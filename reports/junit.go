@@ -42,19 +42,13 @@ type junitSuites struct {
 }
 
 type junitSuite struct {
-	Name       string          `xml:"name,attr"`
-	Tests      int             `xml:"tests,attr"`
-	Failures   int             `xml:"failures,attr"`
-	Errors     int             `xml:"errors,attr"`
-	Skipped    int             `xml:"skipped,attr"`
-	Properties []junitProperty `xml:"properties>property"`
-	Cases      []junitCase     `xml:"testcase"`
-	Output     string          `xml:"system-out,omitempty"` // the verdict
-}
-
-type junitProperty struct {
-	Name  string `xml:"name,attr"`
-	Value string `xml:"value,attr"`
+	Name     string      `xml:"name,attr"`
+	Tests    int         `xml:"tests,attr"`
+	Failures int         `xml:"failures,attr"`
+	Errors   int         `xml:"errors,attr"`
+	Skipped  int         `xml:"skipped,attr"`
+	Cases    []junitCase `xml:"testcase"`
+	Output   string      `xml:"system-out,omitempty"` // the verdict
 }
 
 type junitCase struct {
@@ -76,11 +70,8 @@ func newSuite(r *result.Result) junitSuite {
 	s := junitSuite{
 		Name: text.Clean(title(r)), Tests: len(r.Thresholds),
 		Failures: n[result.Fail], Skipped: n[result.Inconclusive],
-		Properties: []junitProperty{{"file", r.Scenario.File}, {"hash", r.Scenario.Hash}, {"from", provenance(r)},
-			{"model", model(r)}},
 	}
 	if r.Partial {
-		s.Properties = append(s.Properties, junitProperty{"partial", partialWarning(r)})
 		s.Tests++
 		s.Errors++
 		s.Cases = append(s.Cases, junitCase{

@@ -13,7 +13,6 @@ import (
 )
 
 const (
-	maxSummaryRows  = 12    // strategies shown without --details
 	maxHeadingWidth = 20    // a longer heading would make the other columns wrap
 	minNotableShare = 0.1   // smaller shares, such as a node's CPU utilization, are not mentioned
 	noChangeBelow   = 0.995 // ratios between these two bounds are shown as "no change"
@@ -22,15 +21,15 @@ const (
 
 // summary returns the sections of the default report: the verdict, the strategy table
 // and the thresholds. A scenario without a workload shows its failovers and timeline
-// instead of a verdict. If all is set, no strategies or thresholds are omitted.
+// instead of a verdict. If all is set, no thresholds are omitted.
 func summary(r *result.Result, all bool) []doc.Block {
 	if slices.ContainsFunc(r.Strategies, func(s result.Strategy) bool { return !s.Idle }) {
-		return []doc.Block{{Lines: verdict(r)}, {Table: strategies(r, all)}, {Table: subscribers(r).Table},
-			queues(r), monthlyCosts(r, all), thresholds(r, all), autoSeeds(r)}
+		return []doc.Block{{Lines: verdict(r)}, {Table: strategies(r)}, {Table: subscribers(r).Table},
+			queues(r), monthlyCosts(r), thresholds(r, all), autoSeeds(r)}
 	}
 	var t text.Table
 	if len(extraMetrics(r)) > 0 {
-		t = strategies(r, all)
+		t = strategies(r)
 	}
 	if all { // the remaining sections are part of the details
 		return []doc.Block{{Lines: caveats(r)}, {Table: t}, thresholds(r, all)}
@@ -40,12 +39,12 @@ func summary(r *result.Result, all bool) []doc.Block {
 
 // strategies returns the strategy comparison table. It adds columns for metrics used in
 // thresholds, as long as the table fits in the default width.
-func strategies(r *result.Result, all bool) text.Table {
+func strategies(r *result.Result) text.Table {
 	metrics := extraMetrics(r)
-	t := strategyTable(r, all, metrics)
+	t := strategyTable(r, metrics)
 	for len(metrics) > 0 && t.Width() > doc.DefaultWidth {
 		metrics = metrics[:len(metrics)-1]
-		t = strategyTable(r, all, metrics)
+		t = strategyTable(r, metrics)
 	}
 	return t
 }
@@ -128,14 +127,13 @@ func columns(r *result.Result, metrics []string) []column {
 }
 
 // strategyTable builds the strategy table, with an extra column for each of metrics.
-func strategyTable(r *result.Result, all bool, metrics []string) text.Table {
+func strategyTable(r *result.Result, metrics []string) text.Table {
 	t := text.Table{KeepColumns: 1, Headers: []string{"STRATEGY"}}
 	columns := columns(r, metrics)
 	for _, c := range columns {
 		t.Headers = append(t.Headers, c.header)
 	}
-	shown := shownStrategies(r, all)
-	for _, s := range shown {
+	for _, s := range baselineFirst(r) {
 		row := make([]string, len(t.Headers))
 		row[0] = s.Name
 		if s.Seeds == 0 {
@@ -149,33 +147,8 @@ func strategyTable(r *result.Result, all bool, metrics []string) text.Table {
 		}
 		t.Add(row...)
 	}
-	if left := len(r.Strategies) - len(shown); left > 0 {
-		t.Add(append([]string{fmt.Sprintf("%d more in --details", left)}, make([]string, len(t.Headers)-1)...)...)
-	}
 	t.DropEmpty()
 	return t
-}
-
-// shownStrategies returns the strategies to display, baseline first. If there are too
-// many and all is false, it prefers the baseline and the strategies that work.
-func shownStrategies(r *result.Result, all bool) []*result.Strategy {
-	shown := baselineFirst(r)
-	if all || len(shown) <= maxSummaryRows {
-		return shown
-	}
-	rank := func(s *result.Strategy) int {
-		switch {
-		case s == shown[0]:
-			return 0
-		case s.Diagnosis.Outcome.Solves():
-			return 1
-		}
-		return 2
-	}
-	order := slices.Clone(shown)
-	slices.SortStableFunc(order, func(a, b *result.Strategy) int { return cmp.Compare(rank(a), rank(b)) })
-	keep := order[:maxSummaryRows-1]
-	return slices.DeleteFunc(shown, func(s *result.Strategy) bool { return !slices.Contains(keep, s) })
 }
 
 // formatRatio formats a throughput ratio, such as "1.07x".

@@ -48,18 +48,13 @@ func autoSeeds(r *result.Result) doc.Block {
 	if r.Auto == nil || r.Partial {
 		return doc.Block{}
 	}
-	n, abbreviate := text.Plural(len(r.Seeds), "seed"), func(all []string) string {
-		if more := len(all) - 2; more > 0 {
-			all = append(slices.Clone(all[:2]), fmt.Sprintf("%d more", more))
-		}
-		return text.List(all)
-	}
+	n := text.Plural(len(r.Seeds), "seed")
 	msg := "All results are conclusive with " + n
 	switch {
 	case len(r.Auto.Undecided) > 0:
-		msg = "Still inconclusive after " + n + ": " + abbreviate(r.Auto.Undecided)
+		msg = "Still inconclusive after " + n + ": " + firstAndCount(r.Auto.Undecided)
 	case len(r.Auto.LastUndecided) > 0:
-		msg += ". Last to converge: " + abbreviate(r.Auto.LastUndecided)
+		msg += ". Last to converge: " + firstAndCount(r.Auto.LastUndecided)
 	}
 	return doc.Block{Lines: []doc.Line{line("SEEDS", msg+".")}}
 }
@@ -121,13 +116,12 @@ func formatValue(t result.Threshold) string {
 }
 
 // failureReason explains why a threshold did not pass. It gives the first diagnostic that
-// explains the miss, if there is one. Otherwise it says how far the value is from the limit.
+// explains the miss, or "" if there is none.
 func failureReason(r *result.Result, t result.Threshold) string {
 	if t.Verdict != result.Fail || t.Reason != "" {
 		return t.Reason
 	}
-	if i := slices.IndexFunc(r.Strategies, func(s result.Strategy) bool { return s.Name == t.Strategy }); i >= 0 {
-		s := &r.Strategies[i]
+	if s := r.Strategy(t.Strategy); s != nil {
 		for j, d := range s.Diagnostics {
 			needsMore := t.Quantity.Metric == "throughput" && t.Quantity.IsOverall() && t.Op.IsGreater()
 			if slices.Contains(d.SLOs, t.Expr) || needsMore && j == 0 && d.Severity >= result.Minor {
@@ -135,14 +129,5 @@ func failureReason(r *result.Result, t result.Threshold) string {
 			}
 		}
 	}
-	off := float64(t.Value/t.Limit) - 1
-	switch {
-	case !text.Finite(off) || off == 0 || t.Value == 0:
-		return ""
-	case off < 0:
-		return text.Percent(-off) + " below the limit"
-	case off >= 9:
-		return fmt.Sprintf("%.0fx the limit", off+1)
-	}
-	return text.Percent(off) + " above the limit"
+	return ""
 }

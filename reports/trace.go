@@ -2,7 +2,6 @@ package reports
 
 import (
 	"encoding/json"
-	"fmt"
 	"io"
 	"reflect"
 	"slices"
@@ -37,40 +36,13 @@ func Stories(r *result.Playback, slowest int) (all []Story) {
 func Trace(stories []Story) *doc.Document {
 	d := new(doc.Document)
 	for _, s := range stories {
-		table := text.Table{Headers: []string{"ELAPSED", "WHERE", "EVENT"}, KeepColumns: 3}
+		table := text.Table{Headers: []string{"ELAPSED", "EVENT"}, KeepColumns: 2}
 		for _, step := range s.Steps {
-			table.Add(step.elapsed(), s.location(step), strings.TrimSpace(step.Title+" "+step.Text))
+			table.Add(step.elapsed(), strings.TrimSpace(step.Title+" "+step.Text))
 		}
 		d.Add(doc.Block{Heading: s.Name, Table: table})
 	}
 	return d
-}
-
-// location names the actors involved in a step: the senders and receivers of its
-// messages, or else the actors at which it happens.
-func (s *Story) location(step StoryStep) string {
-	var names []string
-	for _, a := range step.Arrows {
-		names = append(names, s.Actors[a.To])
-	}
-	if names != nil {
-		if from := step.Arrows[0].From; len(names) == 1 || step.Arrows[1].From == from {
-			return s.Actors[from] + " → " + nodeList(names)
-		}
-		return fmt.Sprintf("%d nodes → %s", len(names), names[0])
-	}
-	for _, at := range step.At {
-		names = append(names, s.Actors[at])
-	}
-	return nodeList(names)
-}
-
-// nodeList lists up to two names, and otherwise returns their count.
-func nodeList(names []string) string {
-	if len(names) > 2 {
-		return fmt.Sprintf("%d nodes", len(names))
-	}
-	return text.List(names)
 }
 
 // TraceJSON writes stories as one line of JSON that is safe to print.

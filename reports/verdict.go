@@ -90,7 +90,7 @@ func highestSeed(runs []result.SeedMetrics, metric string) (highest float64, see
 func worstSeeds(r *result.Result) (lines []doc.Line) {
 	const outlierFactor = 1.5
 	label := "WORST SEED"
-	for _, s := range shownStrategies(r, false) {
+	for _, s := range baselineFirst(r) {
 		outage, outageSeed := highestSeed(s.Runs, "outage.longest")
 		errorRate, errorSeed := highestSeed(s.Runs, "errors.rate")
 		var msg string
@@ -191,7 +191,7 @@ func describeProblem(s *result.Strategy) string {
 	case result.LostMessages:
 		msg = s.Name + ": " + describeLostMessages(s)
 	case result.MissesLimits:
-		msg = describePerformance(s) + ", but violates " + violatedSLOs(s)
+		msg = describePerformance(s) + ", but " + describeViolation(s)
 	default: // the metrics look normal, and only the cause shows the problem
 		msg = describePerformance(s)
 	}
@@ -221,12 +221,27 @@ func describeFailures(s *result.Strategy) string {
 	return msg
 }
 
-// violatedSLOs lists the SLOs that s violates, or counts them if there are more than
-// two.
-func violatedSLOs(s *result.Strategy) string {
+// describeViolation says that s violates its SLOs, or that it may if each of them is inconclusive and
+// met in some run.
+func describeViolation(s *result.Strategy) string {
+	decided := slices.DeleteFunc(slices.Clone(s.Diagnosis.MissedSLOs), func(slo result.Condition) bool {
+		isSame := func(c result.Condition) bool { return c.Expr == slo.Expr }
+		inEveryRun := slices.ContainsFunc(s.Accounting.AlwaysMissed, isSame)
+		return !inEveryRun && slices.ContainsFunc(s.Diagnosis.SLOs, func(t result.Threshold) bool {
+			return isSame(t.Condition) && t.Verdict == result.Inconclusive
+		})
+	})
+	if len(decided) == 0 {
+		return "may violate " + listSLOs(s.Diagnosis.MissedSLOs)
+	}
+	return "violates " + listSLOs(decided)
+}
+
+// listSLOs lists SLOs, or counts them if there are more than two.
+func listSLOs(slos []result.Condition) string {
 	const maxListed = 2
 	var all []string
-	for _, slo := range s.Diagnosis.MissedSLOs {
+	for _, slo := range slos {
 		all = append(all, slo.Expr)
 	}
 	if len(all) > maxListed {
@@ -280,12 +295,30 @@ func describeFix(s, ref *result.Strategy) string {
 	costList := tradeOffs(s)
 	if was := ref.Latency.P99.Mean; was > 0 && s.Latency.P99.Mean >= p99TradeOffFactor*was {
 		costList = strings.TrimPrefix(costList+", P99 up from "+formatLatency(was), ", ")
+	} else {
+		costList = strings.TrimPrefix(costList+slowerWorkloads(s, ref), ", ")
 	}
 	msg += "."
 	if costList != "" { // a simulation cannot show that there are none
 		msg += " Trade-offs: " + costList + "."
 	}
 	return msg
+}
+
+// slowerWorkloads lists the workloads whose P99 is much higher than in ref, each after a comma.
+func slowerWorkloads(s, ref *result.Strategy) (list string) {
+	for _, old := range ref.Workloads {
+		w, was := s.Workload(old.Name), old.Latency.P99.Mean
+		if w != nil && was > 0 && w.Latency.P99.Mean >= p99TradeOffFactor*was {
+			list += fmt.Sprintf(
+				", P99 of %s up from %s to %s",
+				w.Name,
+				formatLatency(was),
+				formatLatency(w.Latency.P99.Mean),
+			)
+		}
+	}
+	return list
 }
 
 // fixLines describes a strategy that solves the problem of ref, and what remains of it.
@@ -376,7 +409,7 @@ func explainOutcome(s, ref *result.Strategy) string {
 	case d.Has(result.LostMessages):
 		return describeLostMessages(s)
 	case d.Has(result.MissesLimits):
-		return "violates " + violatedSLOs(s)
+		return describeViolation(s)
 	case d.Outcome.Solves() && len(d.Problems) > 0 && s.Cause() != nil:
 		return s.Cause().Message
 	case d.Outcome == result.WorksAround && ref.Cause() != nil:
@@ -384,7 +417,7 @@ func explainOutcome(s, ref *result.Strategy) string {
 	case len(d.Problems) > 0, hasNewCause && d.Effect != result.Better:
 		return remainingCause(s, ref)
 	case d.Outcome == result.NotSolved && len(ref.Diagnosis.MissedSLOs) > 0:
-		return "not shown to meet " + violatedSLOs(ref)
+		return "not shown to meet " + listSLOs(ref.Diagnosis.MissedSLOs)
 	case d.Outcome.Solves() && d.Headroom != result.Ample:
 		return "there is little headroom"
 	}

@@ -203,3 +203,36 @@ func TestNeverInJUnit(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+// If some runs meet an SLO, a mean above the limit is called a violation only if the threshold fails.
+func TestDescribeViolation(t *testing.T) {
+	a, b := result.Condition{Expr: "p99 < 1ms"}, result.Condition{Expr: "max < 1s"}
+	for verdict, want := range map[result.Verdict]string{
+		result.Fail:         "violates p99 < 1ms",
+		result.Inconclusive: "may violate p99 < 1ms and max < 1s",
+	} {
+		s := &result.Strategy{Diagnosis: result.Diagnosis{
+			Problems:   []result.Problem{result.MissesLimits},
+			MissedSLOs: []result.Condition{a, b},
+			SLOs: []result.Threshold{
+				{Condition: a, Verdict: verdict},
+				{Condition: b, Verdict: result.Inconclusive},
+			},
+		}}
+		if got := describeProblem(s); !strings.HasSuffix(got, ", but "+want+".") {
+			t.Errorf("got %q, want it to end with %q", got, want)
+		}
+	}
+}
+
+// A small workload can get much slower without showing in the overall P99.
+func TestSlowerWorkloadIsATradeOff(t *testing.T) {
+	with := func(p99 float64) *result.Strategy {
+		return &result.Strategy{
+			Workloads: []result.Workload{{Name: "ban", Latency: result.Latency{P99: result.One(p99)}}},
+		}
+	}
+	if got := describeFix(with(300e3), with(100e3)); !strings.Contains(got, ": P99 of ban up from 100 ms to 300 ms.") {
+		t.Errorf("got %q", got)
+	}
+}

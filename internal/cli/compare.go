@@ -172,6 +172,9 @@ func (m *Main) findFix(
 	if i < 0 {
 		return nil, nil
 	}
+	if !f.quiet {
+		m.warn("%s. Searching for a fix.", reports.Changes(c).Title)
+	}
 	simulate := m.simulateWithProgress(file, f.quiet)
 	return advice.ForRegression(ctx, adviceReader(file, f.Options), &c.Strategies[i],
 		func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {

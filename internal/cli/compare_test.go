@@ -23,6 +23,7 @@ func TestCompareAndReport(t *testing.T) {
 	got = call("compare", saved, slower, "--format", "markdown")
 	contains(t, "a slower network", got.out, "## Failed: P", "| baseline | median latency |",
 		`| network.latency | not set | "130us" |`)
+	contains(t, "the verdict before the search", got.err, "simulate: Failed: P", "Searching for a fix")
 	if got.status != int(exitFailed) {
 		t.Errorf("a slower network: exit status %d", got.status)
 	}

@@ -15,9 +15,6 @@ import (
 	"hotslot/result"
 )
 
-// svgFormat is an output format that only trace supports.
-const svgFormat = "svg"
-
 type traceFlags struct {
 	flagSet
 	scenario.Options
@@ -38,7 +35,7 @@ followed by operations that were redirected or rejected, and by the first
 failover.`,
 		Example: `  simulate trace hot-counter
   simulate trace hot-counter --key page:view:count --slowest 1
-  simulate trace failover --at 25s --format svg >failover.svg`,
+  simulate trace failover --at 25s`,
 		Args:              argsBetween(1, 1),
 		ValidArgsFunction: completeScenarios,
 		RunE:              func(cmd *cobra.Command, args []string) error { return m.trace(cmd.Context(), args[0], f) },
@@ -50,7 +47,7 @@ failover.`,
 		parseInto(&f.trace.At, schema.ParseDuration))
 	f.addStrategy("run the strategy with this `NAME` instead of the baseline", appendTo(&f.Strategies))
 	f.addSingleRunOptions(&f.Options)
-	f.addFormat(&f.format, []string{textFormat, jsonFormat, svgFormat})
+	f.addFormat(&f.format, []string{textFormat, jsonFormat})
 	return f.cmd
 }
 
@@ -76,15 +73,10 @@ func (m *Main) trace(ctx context.Context, file string, f *traceFlags) error {
 	} else if err != nil {
 		return m.fail(err)
 	}
-	return m.write(func(w io.Writer) error { return writeStories(w, stories, f.format, m.style()) })
-}
-
-func writeStories(w io.Writer, stories []reports.Story, format string, style reports.Style) error {
-	switch format {
-	case jsonFormat:
-		return reports.TraceJSON(w, stories)
-	case svgFormat:
-		return reports.SVG(w, stories)
-	}
-	return style.Write(w, reports.Trace(stories))
+	return m.write(func(w io.Writer) error {
+		if f.format == jsonFormat {
+			return reports.TraceJSON(w, stories)
+		}
+		return m.style().Write(w, reports.Trace(stories))
+	})
 }

@@ -1,8 +1,6 @@
 package cli
 
 import (
-	"encoding/xml"
-	"io"
 	"strings"
 	"testing"
 )
@@ -43,13 +41,6 @@ func TestTrace(t *testing.T) {
 		"MOVED: primary 0 owns slot 15997.", "Failover of primary 0", "marks primary 0 as PFAIL",
 		"as FAIL and broadcasts",
 		"Replica 0.0 has a majority and is promoted.", "all slots are available again")
-
-	drawn := xml.NewDecoder(strings.NewReader(call("trace", file, "--format", "svg").out))
-	for _, err := drawn.Token(); err != io.EOF; _, err = drawn.Token() {
-		if err != nil {
-			t.Fatal("the SVG is not valid XML: ", err)
-		}
-	}
 }
 
 // A trace shows how a failover affects operations, and shows the election even in a
@@ -61,7 +52,7 @@ func TestTraceOfFailures(t *testing.T) {
 	contains(t, "an operation that fails", call("trace", file, "--set", "client.retries=0", "--at", "3.5s").out,
 		"never succeeds")
 	contains(t, "a quiet moment", call("trace", file, "--load", "0.01", "--at", "200ms").out, "The reply arrives")
-	contains(t, "a large cluster", call("trace", file, "--set", "cluster.primaries=60", "--format", "svg").out,
+	contains(t, "a large cluster", call("trace", file, "--set", "cluster.primaries=60", "--format", "json").out,
 		"is promoted.", "FAILOVER_AUTH_ACK")
 }
 

@@ -1,12 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="hotslot" tests="13" failures="0" errors="0" skipped="0">
   <testsuite name="Replaying a flash sale at three times the recorded load" tests="13" failures="0" errors="0" skipped="0">
-    <properties>
-      <property name="file" value="flash-sale.toml"></property>
-      <property name="hash" value="7b5d72a3a4e030c2"></property>
-      <property name="from" value="flash-sale.toml · 1 seed · 1 s after 200 ms of warm-up"></property>
-      <property name="model" value="redis-7.2 · 3 primaries, 0 replicas each · cost profile round-100k: GET at 100k ops/s per node"></property>
-    </properties>
     <testcase classname="baseline" name="errors.rate == 0">
       <system-out>measured 0</system-out>
     </testcase>
