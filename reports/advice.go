@@ -30,11 +30,6 @@ func Advice(a *result.Advice, withDetails bool) *doc.Document {
 	return d
 }
 
-// strategyOf returns the outcome of m.
-func strategyOf(a *result.Advice, m result.Mitigation) *result.Strategy {
-	return a.Result.Strategy(m.Name)
-}
-
 // culpritLines says what changes without the culprit.
 func culpritLines(a *result.Advice) []doc.Line {
 	if a.Unconfirmed {
@@ -69,11 +64,11 @@ func adviceLines(a *result.Advice) []doc.Line {
 	}
 	lines = slices.Concat(Caveats(&r.Scenario.Evidence), lines, culpritLines(a))
 	for i, m := range best {
-		s := strategyOf(a, m)
+		s := r.Strategy(m.Name)
 		label := outcomeLabel(s)
 		if s.Diagnosis.Effect == result.LessWork {
 			label = "QUESTION"
-		} else if s == r.Fastest(strategyOf(a, best[0])) {
+		} else if s == r.Fastest(r.Strategy(best[0].Name)) {
 			label = "FASTEST"
 		}
 		more := fixLines(label, s, ref)
@@ -92,7 +87,7 @@ func adviceLines(a *result.Advice) []doc.Line {
 		isLesser := m.Outcome == result.NotSolved ||
 			m.Outcome == result.WorksAround && m.Condition == "" && !r.Scenario.Evidence.IsAmbiguous()
 		if isLesser && len(m.Changes) == 1 && !m.Recommended && !isPartOfBest {
-			others = append(others, strategyOf(a, m))
+			others = append(others, r.Strategy(m.Name))
 		}
 	}
 	lines = append(lines, outcomeLines(others, ref)...)
@@ -140,7 +135,7 @@ func conditional(condition string, changes []string) string {
 
 // mitigationLines describes a recommendation, its trade-offs and its risks.
 func mitigationLines(a *result.Advice, m result.Mitigation) []doc.Line {
-	s, name := strategyOf(a, m), m.Name
+	s, name := a.Result.Strategy(m.Name), m.Name
 	if m.Outcome == result.NotSolved && s.Diagnosis.Effect == result.Better {
 		name += " (partial fix)"
 	}

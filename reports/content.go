@@ -112,7 +112,7 @@ func NewAdviceContent(a *result.Advice) *Content {
 	}
 	c.Verdict = pageLines(adviceLines(result.Rounded(a)))
 	if best != nil && (best[0].Outcome.Solves() || best[0].Condition != "") {
-		c.Headline = instruction(best[0]) + leftover(strategyOf(a, best[0]), &a.Result.Strategies[0])
+		c.Headline = instruction(best[0]) + leftover(a.Result.Strategy(best[0].Name), &a.Result.Strategies[0])
 		if risks := best[0].Risks; len(risks) > 0 {
 			c.Verdict = slices.Insert(c.Verdict, min(2, len(c.Verdict)),
 				line("RISK", sentence(strings.Join(risks, "; "))))

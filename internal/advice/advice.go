@@ -166,9 +166,6 @@ func (a *advisor) try(all []*Candidate) error {
 // valid returns the candidates whose settings the scenario accepts. A combination may be invalid
 // because its parts conflict, but a single mitigation only because of a bug in its preconditions.
 func (a *advisor) valid(all []*Candidate) (ok []*Candidate, err error) {
-	if _, err := a.load(all...); err == nil {
-		return all, nil
-	}
 	for _, c := range all {
 		var invalid scenario.Errors
 		switch _, err := a.load(c); {

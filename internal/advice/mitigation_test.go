@@ -171,7 +171,7 @@ func proposalFor(t *testing.T, name, text string) (p Proposal, ok bool) {
 func TestReadsFromReplicas(t *testing.T) {
 	const (
 		reads    = "cluster = { replicas = 1, zones = 3 }\n" + light
-		scans    = "workload.s = { kind = 'keys', keys = 'h', type = 'hash', elements = 9, rate = '1/s', mix.hscan = 1 }\n"
+		scans    = "workload.s = { kind = 'keys', keys = 'h', elements = 9, rate = '1/s', mix.hscan = 1 }\n"
 		tracking = "client.cache = { entries = 9, invalidate = 'tracking' }\n"
 		blocked  = "workload.b = { kind = 'keys', keys = 's', workers = 1, mix.xread = 1 }\n" +
 			"workload.a = { kind = 'keys', keys = 's', rate = '1/s', mix.xadd = 1 }\n"

@@ -165,7 +165,7 @@ var memoryMitigations = []mitigation{{
 		}
 		e := set("node.maxmemory_policy", policy).onlyIf(p.failsWith("OOM") && policy != p.Node.MaxmemoryPolicy)
 		// Eviction does not trim a growing collection, but deletes all of it.
-		e = e.onlyIf(onlyVolatile || p.outcome.Diagnostic(result.Info, diagnosis.GrowingCollection) == nil)
+		e = e.onlyIf(onlyVolatile || !p.has(diagnosis.GrowingCollection))
 		e.onlyVolatile = onlyVolatile
 		return e.describe("evict keys when memory is full (maxmemory-policy %s)", policy)
 	},
