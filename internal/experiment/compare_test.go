@@ -47,7 +47,9 @@ func TestCompareIgnoresKeyOnQuieterNode(t *testing.T) {
 	text := strings.Replace(file+sessions, "300ms", "2s", 1)
 	before := run(t, parse(t, text), Options{})
 	after := run(t, parse(t, "client.read_from = 'replica'\n"+text), Options{})
-	isHot := func(r *result.Result) bool { return r.Strategies[0].Diagnostic(result.Suspicious, diagnosis.HotKey) != nil }
+	isHot := func(r *result.Result) bool {
+		return r.Strategies[0].Diagnostic(result.Suspicious, diagnosis.HotKey) != nil
+	}
 	if isHot(before) || !isHot(after) {
 		t.Fatal("the key must stand out only with replica reads")
 	}

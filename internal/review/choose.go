@@ -190,7 +190,8 @@ func (r *reviewer) testFailures(ctx context.Context, c *testedDesign) error {
 	if err != nil {
 		return err
 	}
-	if r.fidelity == capacity.Estimated || float64(len(kills)+3)*r.searcher.FailureShare(q) > 1 {
+	share := r.searcher.FailureShare(q)
+	if r.fidelity == capacity.Estimated || float64(len(kills)+3)*share > 1 {
 		kills = kills[:1]
 	}
 	if cluster := &c.settings.Cluster; fewestReplicas(cluster) == 0 {
@@ -201,7 +202,26 @@ func (r *reviewer) testFailures(ctx context.Context, c *testedDesign) error {
 		zone.Reason, kills = "All nodes are in one zone.", nil
 	}
 
-	kills = append(kills, capacity.BusiestPrimary)
+	kills = slices.Insert(kills, 0, capacity.BusiestPrimary)
+	required := min(2, len(kills))
+	outcomes, err := r.checkFailures(ctx, q, kills[:required])
+	// If a slow recovery has taken more than half of the allowance, the other zones would not fit.
+	if err == nil && r.searcher.FailureShare(q) < 2*share {
+		var others []*result.Failure
+		others, err = r.checkFailures(ctx, q, kills[required:])
+		outcomes = append(outcomes, others...)
+	}
+	if err != nil {
+		c.failures = nil
+		return err
+	}
+	r.recordFailure(primary, outcomes[:1])
+	r.recordFailure(zone, outcomes[1:])
+	return nil
+}
+
+// checkFailures returns the outcome of q for each of the given values of [capacity.Query.Kill].
+func (r *reviewer) checkFailures(ctx context.Context, q capacity.Query, kills []string) ([]*result.Failure, error) {
 	outcomes := make([]*result.Failure, len(kills))
 	var tasks []func(*capacity.Allowance) error
 	for i, nodes := range kills {
@@ -213,19 +233,13 @@ func (r *reviewer) testFailures(ctx context.Context, c *testedDesign) error {
 			return err
 		})
 	}
-	err = r.allowance.Share(tasks...)
+	err := r.allowance.Share(tasks...)
 	for i := 0; err == nil && i < len(tasks); i++ {
 		if !outcomes[i].Confirmed { // It may fit in what the others have left.
 			err = tasks[i](r.allowance)
 		}
 	}
-	if err != nil {
-		c.failures = nil
-		return err
-	}
-	r.recordFailure(primary, outcomes[len(kills)-1:])
-	r.recordFailure(zone, outcomes[:len(kills)-1])
-	return nil
+	return outcomes, err
 }
 
 // recordFailure fills in test with the worst of the outcomes, if there are any.

@@ -51,8 +51,9 @@ var additions = map[string]string{
 	"hourly job":                   `workload.b = { kind = "burst", keys = "b:%d", count = 9, size = 9, every = "1h" }`,
 	"too few consumers": `client = { timeout = "1s", refresh_interval = "500ms" }
 workload.jobs = { preset = "sidekiq", rate = "39/s", consumers = 20, processing_time = "500ms" }`,
-	"consumers that hang": `workload.jobs = { preset = "sidekiq", rate = "9/s", consumers = 4, processing_time = "0.1s" }`,
-	"split counter":       `workload.hot = { kind = "counter", key = "views", rate = "1500/s", shards = 16 }`,
+	"consumers that hang": `workload.jobs = { preset = "sidekiq", rate = "9/s", consumers = 4,
+	processing_time = "0.1s" }`,
+	"split counter": `workload.hot = { kind = "counter", key = "views", rate = "1500/s", shards = 16 }`,
 	"hot key": `workload.hot = { kind = "keys", keys = ["board"], rate = "620/s", mix = { eval = 1 },
 	script = ["get", "set"], script_time = "10us" }`,
 }
