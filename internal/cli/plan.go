@@ -37,7 +37,7 @@ func (m *Main) planCommand() *cobra.Command {
 		Short: "Plan slot migrations",
 		Long: `Plan which slots to move, where, and in what order, either exactly as
 "redis-cli --cluster" would or based on the load on each slot. Nothing is moved.
-The plan is printed as a table, as JSON, or as a script of commands.
+The plan is printed as a table or as a script of commands.
 
 The starting layout comes from a real cluster (--nodes), from a scenario, or from
 --primaries or --slot-ranges. The load on each slot is measured by running the
@@ -47,7 +47,7 @@ scenario, or read with --slot-stats from output such as CLUSTER SLOT-STATS.`,
   simulate plan balance --nodes dumps/
   redis-cli -p 7000 cluster nodes | simulate plan rebalance --nodes - --use-empty`,
 	}
-	cmd.AddCommand(m.rebalanceCommand(), m.reshardCommand(), m.drainCommand(),
+	cmd.AddCommand(m.rebalanceCommand(), m.drainCommand(),
 		m.hottestCommand(), m.isolateCommand(), m.balanceCommand())
 	return cmd
 }
@@ -79,7 +79,7 @@ func (m *Main) setUpPlanner(cmd *cobra.Command, compute planFunc) flagSet {
 		"read the load on each slot from `SOURCE`: CLUSTER SLOT-STATS or MONITOR output from all primaries, "+
 			"or lines of 'SLOT NUMBER'; - is standard input", storeIn(&f.slotStats))
 	f.addChoice("by", "`METRIC` that measures the load on a slot", &f.by, quantities)
-	f.addFormat(&f.format, []string{textFormat, jsonFormat, commandsFormat})
+	f.addFormat(&f.format, []string{textFormat, commandsFormat})
 	f.addChoice("tool", "`TOOL` that --format commands targets", &f.tool, plan.Tools())
 	return f.flagSet
 }
@@ -107,10 +107,7 @@ func (m *Main) printPlan(ctx context.Context, f *planFlags, args []string, compu
 	if err != nil {
 		return err
 	}
-	switch f.format {
-	case jsonFormat:
-		return m.printData(p.JSON())
-	case commandsFormat:
+	if f.format == commandsFormat {
 		script, err := p.Script(f.tool)
 		if err != nil {
 			return err

@@ -62,11 +62,7 @@ func TestPlanIsEndless(t *testing.T) {
 	}
 }
 
-func TestPlanReshardAndDrain(t *testing.T) {
-	contains(t, "reshard", call("plan", "reshard", "--nodes", realNodes, "--to", id1[:4], "--slots", "10",
-		"--from", "127.0.0.1:17202,986").out,
-		"1     127.0.0.1:17202  127.0.0.1:17201  6      5461-5466\n",
-		"2     127.0.0.1:17203  127.0.0.1:17201  4      10923-10926\n")
+func TestPlanDrain(t *testing.T) {
 	contains(t, "drain", call("plan", "drain", "--nodes", realNodes, "--node", "127.0.0.1:17203").out,
 		"127.0.0.1:17201  5461   8192\n", "127.0.0.1:17203  5461   0\n")
 	contains(t, "drain to one", call("plan", "drain", "--primaries", "3", "--node", "primary 2", "--to", "0").out,
@@ -144,17 +140,12 @@ func TestPlanStepsByPair(t *testing.T) {
 
 // A hypothetical cluster has no addresses or IDs, so the script has placeholders.
 func TestPlanCommandsForHypotheticalCluster(t *testing.T) {
-	expect(t, `# The plan moves 1365 of 16384 slots in 1 step.
+	expect(t, `# The plan moves 5462 of 16384 slots in 1 step.
 # Fill in the hosts, ports and node IDs of primaries 0 to 2:
 HOST=() PORT=() ID=()
 redis-cli --cluster reshard "${HOST[0]}:${PORT[0]}" --cluster-from "${ID[1]}" --cluster-to "${ID[2]}" `+
-		`--cluster-slots 1365 --cluster-yes
-`, "plan", "reshard", "--primaries", "3", "--from", "1", "--to", "2", "--slots", "1365", "--format", "commands")
-}
-
-func TestPlanJSON(t *testing.T) {
-	contains(t, "JSON", call("plan", "rebalance", "--primaries", "3", "--format", "json").out,
-		`"schema": "hotslot.plan/1"`, `"steps": []`)
+		`--cluster-slots 5462 --cluster-yes
+`, "plan", "drain", "--primaries", "3", "--node", "1", "--to", "2", "--format", "commands")
 }
 
 func TestPlanRejectsShellCodeInDump(t *testing.T) {
@@ -183,7 +174,6 @@ func TestPlanCommands(t *testing.T) {
 		"redis-cli --cluster rebalance 127.0.0.1:17201 --cluster-weight "+id3+"=0\n")
 	contains(t, "drain to one", with("drain", "--node", id3, "--to", id2), "--cluster-from "+id3+" --cluster-to "+id2+
 		" --cluster-slots 5461 --cluster-yes\n")
-	contains(t, "reshard", with("reshard", "--to", id3, "--slots", "7"), "--cluster-from all --cluster-to "+id3)
 	contains(t, "fair", with("drain", "--node", id3, "--planner", "fair"), "--cluster reshard 127.0.0.1:17201 "+
 		"--cluster-from "+id3+" --cluster-to "+id1+" --cluster-slots 2731 --cluster-yes\n", "--cluster-slots 2730 ")
 
@@ -252,18 +242,13 @@ func TestPlanBadUsage(t *testing.T) {
 		{"plan rebalance --threshold 101", three, `--threshold: "101" is not a percentage from 0 to 100`},
 		{"plan rebalance --planner fare", three, `Did you mean "fair"?`},
 		{"plan rebalance --tool setslot", three, "--tool requires --format commands"},
-		{"plan rebalance --format jsn", three, `Did you mean "json"?`},
+		{"plan rebalance --format comands", three, `Did you mean "commands"?`},
 		{"plan rebalance --by keys", three, "--by requires a scenario file or --slot-stats"},
 		{"plan rebalance --seed 3", three, "require a scenario file"},
 		{"plan rebalance --strategy x", []string{file}, `x`},
 		{"plan rebalance --nodes - --slot-stats -", nil, "cannot both read standard input"},
-		{"plan reshard --slots 3", three, `"to" not set`},
-		{"plan reshard --to 1", three, `"slots" not set`},
-		{"plan reshard --to 9 --slots 3", three, "--to: unknown primary"},
-		{"plan reshard --to 1 --slots 3 --from 7", three, "--from: unknown primary"},
-		{"plan reshard --to 1 --slots 3 --from 0,1", three, "--from: primary 1 is also the target"},
-		{"plan reshard --to 1 --slots 99999", three, "from 1 to 16384"},
-		{"plan reshard --nodes " + realNodes + " --to x --slots 1", nil, `"x". Available: 127.0.0.1:17201, `},
+		{"plan drain --node 0 --to 9", three, "--to: unknown primary"},
+		{"plan drain --nodes " + realNodes + " --node x", nil, `"x". Available: 127.0.0.1:17201, `},
 		{"plan drain", three, `"node" not set`},
 		{"plan drain 127.0.0.1:17203 --nodes " + realNodes, nil, `"node" not set`},
 		{"plan isolate 12699", three, "either --slot or --key is required"},

@@ -35,27 +35,6 @@ func addRebalanceFlags(f flagSet, opts *plan.RebalanceOptions) {
 	f.addChoice("planner", "rebalancing `ALGORITHM`", &opts.Planner, migration.AlgorithmNames())
 }
 
-func (m *Main) reshardCommand() *cobra.Command {
-	var (
-		from  []string
-		to    string
-		count int
-	)
-	f := m.setUpPlanner(&cobra.Command{
-		Use:   "reshard",
-		Short: "Move a number of slots to a primary",
-		Long: `Plan the same moves as "redis-cli --cluster reshard": each source gives its
-lowest-numbered slots to the target, in proportion to how many slots it owns.`,
-		Example: `  simulate plan reshard --primaries 3 --empty-primaries 1 --to 3 --slots 4096
-  simulate plan reshard --nodes nodes.txt --from 07c37df,6ec23923 --to 10.0.0.7:6379 --slots 100`,
-	}, func(t *plan.Topology) (*plan.Plan, error) { return t.Reshard(from, to, count) })
-	f.add("from", "take slots from these comma-separated `NODES`, such as 0,2 (default: all)", appendList(&from))
-	f.add("to", "move the slots to this `NODE`", storeIn(&to))
-	f.add("slots", "move `N` slots", parseInto(&count, intBetween(1, slots.Count)))
-	f.require("to", "slots")
-	return f.cmd
-}
-
 func (m *Main) drainCommand() *cobra.Command {
 	var (
 		node, to string

@@ -1,5 +1,5 @@
 // Package plan implements "simulate plan". It computes slot migrations for a
-// real or hypothetical cluster and formats them as a table, as JSON, or as a
+// real or hypothetical cluster and formats them as a table or as a
 // shell script. It never runs any of the commands.
 //
 // The algorithms are in [hotslot/sim/migration]. This package resolves the
@@ -16,7 +16,6 @@ import (
 // A Plan is a list of slot migrations, together with their effect on each primary.
 type Plan struct {
 	topology *Topology
-	planner  string // subcommand that made the plan, such as "rebalance"
 	moves    *migration.Plan
 	steps    []step
 
@@ -45,12 +44,12 @@ type step struct {
 }
 
 // newPlan groups moves into steps and computes their effect on t.
-func newPlan(t *Topology, planner string, moves *migration.Plan, emptyReason string) (*Plan, error) {
+func newPlan(t *Topology, moves *migration.Plan, emptyReason string) (*Plan, error) {
 	after, err := t.layout.Apply(moves)
 	if err != nil {
 		return nil, err
 	}
-	p := &Plan{topology: t, planner: planner, moves: moves, emptyReason: emptyReason,
+	p := &Plan{topology: t, moves: moves, emptyReason: emptyReason,
 		before: t.distribution(t.layout), after: t.distribution(after)}
 	for _, load := range p.before.load {
 		p.totalLoad += load

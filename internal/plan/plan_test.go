@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"encoding/json"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -30,32 +29,13 @@ func threeNodes(t *testing.T) *Topology {
 	return topology
 }
 
-func TestJSON(t *testing.T) {
-	p, err := threeNodes(t).Isolate(0)
+// moveSlots returns a plan that moves the given number of slots to the third primary.
+func moveSlots(t *Topology, count int) (*Plan, error) {
+	moves, err := migration.Reshard(t.layout, nil, 2, count)
 	if err != nil {
-		t.Fatal(err)
+		return nil, err
 	}
-	var got jsonPlan
-	if err := json.Unmarshal([]byte(p.JSON()), &got); err != nil {
-		t.Fatal(err)
-	}
-	if got.Schema != Schema || got.Planner != "isolate" || got.Outcome != "bottleneck" || got.Slots != 5460 ||
-		got.Bottleneck == nil || *got.Bottleneck != 0 || got.Load != "cpu" {
-		t.Errorf("got %+v", got)
-	}
-	id, moved, load := strings.Repeat("a", 40), 0, int64(0)
-	for _, s := range got.Steps {
-		for _, r := range s.Ranges {
-			moved += r[1] - r[0] + 1
-		}
-		if load += *s.Load; s.FromID != id || s.From != "10.0.0.1:6379" {
-			t.Errorf("got step %+v", s)
-		}
-	}
-	if p := got.Primaries[0]; moved != 5460 || load != 3 || p.ID != id || p.SlotsAfter != 1 || *p.LoadBefore != 63 ||
-		*p.LoadAfter != 60 {
-		t.Errorf("%d slots with load %d move from %+v", moved, load, p)
-	}
+	return newPlan(t, moves, "")
 }
 
 // The importer rejects names that are unsafe in a shell. This test bypasses the importer
@@ -73,7 +53,7 @@ func TestScriptsQuoteHostileNames(t *testing.T) {
 	}
 	plans := map[string]func() (*Plan, error){
 		"rebalance": func() (*Plan, error) { return topology.Rebalance(RebalanceOptions{Weights: []string{"a=2"}}) },
-		"reshard":   func() (*Plan, error) { return topology.Reshard([]string{"a", "b"}, "c", 2) },
+		"two slots": func() (*Plan, error) { return moveSlots(topology, 2) },
 		"drain":     func() (*Plan, error) { return topology.Drain("a", "", RebalanceOptions{Planner: "fair"}) },
 		"drain to":  func() (*Plan, error) { return topology.Drain("a", "b", RebalanceOptions{}) },
 	}
@@ -107,7 +87,7 @@ func TestSetSlotScriptLeavesNoKeysBehind(t *testing.T) {
 	if _, err := exec.LookPath("bash"); err != nil {
 		t.Skip("needs bash")
 	}
-	p, err := threeNodes(t).Reshard([]string{"a"}, "c", 1)
+	p, err := moveSlots(threeNodes(t), 1)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -38,43 +38,9 @@ func (t *Topology) Rebalance(opts RebalanceOptions) (*Plan, error) {
 	} else if r.Threshold == 0 {
 		reason = "redis-cli never moves slots when the threshold is 0"
 	}
-	p, err := newPlan(t, "rebalance", moves, reason)
+	p, err := newPlan(t, moves, reason)
 	if err == nil && opts.imitatesRedisCLI() {
 		p.clusterArgs = t.rebalanceArgs(r)
-	}
-	return p, err
-}
-
-// Reshard plans to move count slots to the primary to, as redis-cli --cluster
-// reshard does. The sources are the primaries in from, or all the others if from
-// is empty or "all". Primaries are named as for [evidence.Cluster.Find].
-func (t *Topology) Reshard(from []string, to string, count int) (*Plan, error) {
-	target, err := t.find("--to", to)
-	if err != nil {
-		return nil, err
-	}
-	if slices.Equal(from, []string{"all"}) {
-		from = nil
-	}
-	var sources []slots.Owner
-	var ids []string
-	for _, name := range from {
-		source, err := t.find("--from", name)
-		if err != nil {
-			return nil, err
-		}
-		if source == target {
-			return nil, fmt.Errorf("--from: %s is also the target", t.name(source))
-		}
-		sources, ids = append(sources, source), append(ids, t.shellID(source))
-	}
-	moves, err := migration.Reshard(t.layout, sources, target, count)
-	if err != nil {
-		return nil, err
-	}
-	p, err := newPlan(t, "reshard", moves, "the sources have no slots")
-	if err == nil {
-		p.clusterArgs = t.reshardArgs(cmp.Or(strings.Join(ids, ","), "all"), target, count)
 	}
 	return p, err
 }
@@ -97,7 +63,7 @@ func (t *Topology) Drain(node, to string, opts RebalanceOptions) (*Plan, error) 
 	if err != nil {
 		return nil, err
 	}
-	p, err := newPlan(t, "drain", moves, t.name(source)+" has no slots")
+	p, err := newPlan(t, moves, t.name(source)+" has no slots")
 	if err == nil && opts.imitatesRedisCLI() {
 		r.Weights[source] = 0
 		p.clusterArgs = t.rebalanceArgs(r)
@@ -117,7 +83,7 @@ func (t *Topology) drainTo(source slots.Owner, to string) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p, err := newPlan(t, "drain", moves, t.name(source)+" has no slots")
+	p, err := newPlan(t, moves, t.name(source)+" has no slots")
 	if err == nil {
 		p.clusterArgs = t.reshardArgs(t.shellID(source), target, moves.Len())
 	}
@@ -136,7 +102,7 @@ func (t *Topology) Hottest(count int) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	return newPlan(t, "hottest", moves, "moving slots would lower the busiest primary's load by less than 1%")
+	return newPlan(t, moves, "moving slots would lower the busiest primary's load by less than 1%")
 }
 
 // Isolate plans to give slot a primary of its own.
@@ -145,7 +111,7 @@ func (t *Topology) Isolate(slot slots.Slot) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	return newPlan(t, "isolate", moves, "the slot already has a primary of its own")
+	return newPlan(t, moves, "the slot already has a primary of its own")
 }
 
 // Balance plans to bring the load of every primary to at most percent above the
@@ -158,7 +124,7 @@ func (t *Topology) Balance(percent float64) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	return newPlan(t, "balance", moves, "all primaries are within the limit, or no move would bring them there")
+	return newPlan(t, moves, "all primaries are within the limit, or no move would bring them there")
 }
 
 func (o RebalanceOptions) imitatesRedisCLI() bool {
