@@ -61,11 +61,6 @@ const (
 	InfiniteLoop
 )
 
-var outcomeNames = [...]string{Done: "done", Balanced: "balanced", Bottleneck: "bottleneck", InfiniteLoop: "endless"}
-
-// String returns the outcome's lowercase name.
-func (o Outcome) String() string { return outcomeNames[o] }
-
 // Move appends a move of slot to the plan, extending the last move if possible.
 func (p *Plan) Move(slot slots.Slot, source, target slots.Owner) {
 	if n := len(p.Moves); n > 0 {
