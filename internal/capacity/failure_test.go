@@ -220,19 +220,26 @@ workload.w = { kind = "keys", keys = "k:%d", count = 10_000, rate = "900k/s", mi
 // The implicit limits on consumers and on bandwidth, and an SLO on the wait of jobs, do not double the work.
 func TestFailureTakesOneRun(t *testing.T) {
 	const file = `
-seeds    = 1
-cluster  = { primaries = 3, replicas = 1, zones = 3 }
-node     = { type = "cache.r7g.large" }
-capacity = { slo = "queue.wait.p99 < 500ms" }
-workload.w    = { kind = "keys", keys = "k:%d", count = 1000, rate = "100k/s", mix = { get = 1 } }
+seeds      = 1
+cluster    = { primaries = 3, replicas = 1, zones = 3 }
+node       = { type = "cache.r7g.large" }
+workload.w = { kind = "keys", keys = "k:%d", count = 1000, rate = "100k/s", mix = { get = 1 } }
+`
+	const queue = `
+capacity.slo  = "queue.wait.p99 < 500ms"
 workload.jobs = { preset = "sidekiq", rate = "10/s", consumers = 4, processing_time = "100ms" }
 `
 	const oneRun = 40 * 100e3 // operations: two node timeouts, an election and a window
-	for readFrom, runs := range map[string]float64{"primary": 1, "any": 2} {
-		s := newSearcher(file, "client.read_from="+readFrom)
+	for set, runs := range map[string]float64{
+		queue:                                   1,
+		"client.read_from='any'":                2,
+		"proxy={ pods = 2 }":                    1,
+		"proxy={ pods = 2, read_from = 'any' }": 2,
+	} {
+		s := newSearcher(file + set)
 		got := s.FailureShare(Query{Kill: "zone 0", Allowance: NewAllowance(oneRun), Fidelity: Estimated})
 		if got < 0.8*runs || got > 1.2*runs {
-			t.Errorf("with reads from %s, a failure takes %.2f runs, want %g", readFrom, got, runs)
+			t.Errorf("with %s, a failure takes %.2f runs, want %g", set, got, runs)
 		}
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"hotslot/internal/collect"
 	"hotslot/internal/threshold"
 	"hotslot/result"
-	"hotslot/sim/client"
 )
 
 // This file confirms a failure with a plain run, and describes the recovery from that run alone.
@@ -39,7 +38,7 @@ func (t trial) plainFailure(nodes string, wait time.Duration) plainTrial {
 	for i, l := range healthy {
 		// A window on bandwidth takes a second run. It matters only if replicas serve reads, because otherwise
 		// no node has more traffic afterward than its primary had before.
-		if l.Expr != baselineLimit.Expr || s.Client.ReadFrom != client.FromPrimary {
+		if l.Expr != baselineLimit.Expr || s.ReadsFromReplicas() {
 			t.limits[i] = within(l, from, to, errorAllowance(healthy))
 		}
 	}

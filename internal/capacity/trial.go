@@ -14,7 +14,6 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/internal/threshold"
 	"hotslot/result"
-	"hotslot/sim/client"
 	"hotslot/sim/cluster"
 )
 
@@ -107,7 +106,7 @@ func headroomLimits(s *scenario.Settings, maxCPU float64) []threshold.Threshold 
 	}
 	shown := percent(maxCPU)
 	limits := []threshold.Threshold{upperBound("node.utilization.max", "<=", maxCPU, shown)}
-	if s.Client.ReadFrom != client.FromPrimary && s.Cluster.Replicas.Max() > 0 {
+	if s.ReadsFromReplicas() && s.Cluster.Replicas.Max() > 0 {
 		limits = append(limits, upperBound("replica.utilization.max", "<=", maxCPU, shown))
 	}
 	if s.Node.CPULimit > 0 { // The quota can run out while the main thread is mostly idle.

@@ -10,7 +10,6 @@ import (
 	"hotslot/internal/capacity"
 	"hotslot/internal/scenario"
 	"hotslot/result"
-	"hotslot/sim/client"
 )
 
 // A design is a set of changes to today's cluster.
@@ -359,7 +358,7 @@ func (r *reviewer) hotSpotSaturates(c *testedDesign) bool {
 		return false
 	}
 	most := float64(r.today.reach.Factor[1]) * r.speed(c.settings) / r.speed(r.settings)
-	if c.settings.Client.ReadFrom != client.FromPrimary {
+	if c.settings.ReadsFromReplicas() {
 		most *= float64(1+c.settings.Cluster.Replicas.Max()) / float64(1+r.settings.Cluster.Replicas.Max())
 	}
 	return hotSpot(limit).Values[result.Share]*r.Load > most

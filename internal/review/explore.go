@@ -13,7 +13,6 @@ import (
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
-	"hotslot/sim/client"
 )
 
 const (
@@ -466,12 +465,12 @@ func (r *reviewer) estimate(base *testedDesign, p design) (option, bool) {
 	}
 	var cpu, bytes float64
 	for _, n := range run.Nodes {
-		if n.Role == "primary" || from.Client.ReadFrom != client.FromPrimary {
+		if n.Role == "primary" || from.ReadsFromReplicas() {
 			cpu, bytes = cpu+max(n.Utilization, n.Quota), bytes+max(n.BytesIn, n.BytesOut)
 		}
 	}
 	shards, serving := float64(from.Cluster.Primaries), 1.0
-	if to.Client.ReadFrom != client.FromPrimary {
+	if to.ReadsFromReplicas() {
 		serving += float64(to.Cluster.Replicas.Max())
 	}
 	// Without a limit on CPU, a node serves more than its utilization suggests.

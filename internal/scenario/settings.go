@@ -226,3 +226,11 @@ func (s Settings) ScaleLoad(factor float64) Settings {
 // LoadFactor returns the offered load of s relative to the rates in the file, which is the
 // product of the factors passed to [Settings.ScaleLoad].
 func (s *Settings) LoadFactor() float64 { return cmp.Or(s.loadFactor, 1) }
+
+// ReadsFromReplicas reports whether reads may go to replicas. Behind a proxy, the proxy decides that.
+func (s *Settings) ReadsFromReplicas() bool {
+	if s.Proxy.Pods > 0 {
+		return s.Proxy.ReadFrom != client.FromPrimary
+	}
+	return s.Client.ReadFrom != client.FromPrimary
+}
