@@ -27,16 +27,20 @@ type Changes struct {
 	Partial bool    `json:"partial,omitzero"` // either result is from an interrupted run
 }
 
-// BestFix returns the first suggestion of c.Fix that solves the problem, or nil.
-func (c *Changes) BestFix() *Mitigation {
+// BestFix returns the suggestion of c.Fix to show, or nil if none solves the problem. It prefers one that removes
+// the cause without a condition, even if others leave more headroom, because it only has to undo the regression.
+func (c *Changes) BestFix() (best *Mitigation) {
 	if c.Fix != nil {
 		for _, m := range c.Fix.Recommended() {
-			if m.Outcome.Solves() {
+			if m.Outcome == Fixes && m.Condition == "" && !m.Generic {
 				return &m
+			}
+			if best == nil && m.Outcome.Solves() {
+				best = &m
 			}
 		}
 	}
-	return nil
+	return best
 }
 
 // A SettingChange is a setting whose value differs between two scenarios. The values are in

@@ -51,6 +51,22 @@ func TestCompareSingleRunsWithOtherSeeds(t *testing.T) {
 	contains(t, "the report", got.out, "Inconclusive: P99 latency went from")
 }
 
+// Replica reads would leave more headroom, but the regression can be undone without stale reads.
+func TestComparePrefersFixWithoutCondition(t *testing.T) {
+	const before = `
+cluster    = { primaries = 3, replicas = 1 }
+node.costs = { speed = 0.01 }
+workload.sessions = { kind = "keys", keys = "s:%d", count = 50000, rate = "1500/s", mix = { get = 0.8, set = 0.2 } }
+workload.cart     = { kind = "keys", keys = "cart:%d", count = 5000, rate = "400/s", mix = { get = 0.5, set = 0.5 } }
+`
+	dir := t.TempDir()
+	after := strings.Replace(before, "cart:", "{cart}:", 1)
+	got := call("compare", write(t, dir, "a.toml", before), write(t, dir, "b.toml", after))
+	if !strings.Contains(got.out, "[strategy.") || strings.Contains(got.out, "read_from") {
+		t.Errorf("want a fix without replica reads:\n%s", got.out)
+	}
+}
+
 func TestCompareWarnsOfRenamedQueue(t *testing.T) {
 	const queue = ` = { preset = "sidekiq", rate = "100/s", consumers = 8, processing_time = "50ms" }`
 	dir := t.TempDir()
