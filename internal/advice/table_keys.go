@@ -138,7 +138,7 @@ var keyMitigations = []mitigation{{
 	when:     "the busy workload is read-heavy, and some nodes of its shards serve no reads",
 	change:   "spread reads over the primary and the replicas of each shard",
 	tradeOff: "a read can miss a recent write",
-	risk:     "the overload returns while a node of the shard is down",
+	risk:     "the problem returns while a node of the shard is down",
 	apply: func(p *problem) edit {
 		return p.readFromAllNodes().onlyIf(isReadHeavy(p.culprit) && p.Cluster.Replicas.Max() > 0)
 	},

@@ -481,7 +481,7 @@ var capacityMitigations = []mitigation{{
 	when:     "the busy workload is read-heavy",
 	change:   "add replicas, and spread reads over them",
 	tradeOff: "a read can miss a recent write",
-	risk:     "the overload returns if too many replicas are down",
+	risk:     "the problem returns if too many replicas are down",
 	apply: func(p *problem) edit {
 		old := p.Cluster.Replicas.Max()
 		n := min(5, 2*old+1+2*p.strength)

@@ -224,7 +224,7 @@ func (v review) throughputChart() *Chart {
 	}
 	title := "Throughput by load"
 	if limits != nil {
-		title = "Maximum throughput is " + strings.Join(limits, ", and ")
+		title = "The SLO holds up to " + strings.Join(limits, ", and ")
 	}
 	chart := newChart("throughput-vs-load", title,
 		"Throughput in ops/s as the load increases. Hollow points miss some part of the SLO.")
@@ -276,7 +276,7 @@ func (v review) failuresChart() *Chart {
 	if tests == nil {
 		return nil
 	}
-	title := "From these failures, the cluster recovers within " + text.Seconds(math.Ceil(longest))
+	title := "In the runs shown, the cluster recovers within " + text.Seconds(math.Ceil(longest))
 	if slices.ContainsFunc(tests, func(t result.FailureTest) bool { return !t.Outcome.Recovers }) {
 		title = "The cluster does not recover from every failure"
 	}

@@ -406,7 +406,7 @@ func zoneChoice(c *result.Configuration) string {
 		switch {
 		case f.Kind != result.ZoneFailure || f.Outcome == nil || isEstimate(f):
 		case len(f.Milder) > 0:
-			return "Every zone was tested, and " + f.Name() + " was the worst."
+			return "Every zone was tested, and " + f.Name() + " was the worst by backlog and failed requests."
 		default:
 			return "Only " + f.Name() + " was tested, because it has the job queues or the most load."
 		}
