@@ -54,10 +54,12 @@ func TestCompareSingleRunsWithOtherSeeds(t *testing.T) {
 // Replica reads would leave more headroom, but the regression can be undone without stale reads.
 func TestComparePrefersFixWithoutCondition(t *testing.T) {
 	const before = `
-cluster    = { primaries = 3, replicas = 1 }
-node.costs = { speed = 0.01 }
-workload.sessions = { kind = "keys", keys = "s:%d", count = 50000, rate = "1500/s", mix = { get = 0.8, set = 0.2 } }
-workload.cart     = { kind = "keys", keys = "cart:%d", count = 5000, rate = "400/s", mix = { get = 0.5, set = 0.5 } }
+cluster = { primaries = 3, replicas = 1, zones = 3 }
+node    = { type = "cache.r7g.large", costs = { speed = 0.01 } }
+workload.sessions = { kind = "keys", keys = "session:%d", count = 50000, rate = "1500/s",
+	mix = { get = 0.8, set = 0.2 } }
+workload.cart     = { kind = "keys", keys = "cart:%d", count = 5000, rate = "400/s", mix = { get = 0.5, set = 0.5 },
+	value_size = "500B" }
 `
 	dir := t.TempDir()
 	after := strings.Replace(before, "cart:", "{cart}:", 1)
