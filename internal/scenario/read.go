@@ -318,7 +318,8 @@ func (b *binder) settings(tree *value) Settings {
 	b.applyPortions(tree.at("workload"), &s)
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
-		if grids[s.Cluster.Kind].syncs && !w.BuffersWrites() && !tree.has("workload."+w.Name+".wait_replicas") {
+		// A queue acknowledges every write before it is sent, so none can wait for a backup.
+		if grids[s.Cluster.Kind].syncs && w.QueueRate == 0 && !tree.has("workload."+w.Name+".wait_replicas") {
 			w.WaitReplicas = s.Cluster.Replicas.Max()
 		}
 	}
