@@ -111,8 +111,8 @@ func servesAll(s *result.Strategy) bool {
 }
 
 // findingsWithout returns the diagnostics of s that other lacks, apart from plain facts and symptoms. It
-// omits a node or key that merely stands out if the node is at least as busy in other, because then only
-// its peers have changed.
+// omits a CPU imbalance or a suspected hot key unless the node is busier in s than in other, because a share
+// also rises when other traffic falls.
 // If the seeds differ, a diagnostic may be chance unless it is in every one of several runs.
 func (k *comparer) findingsWithout(s, other *result.Strategy) []result.Diagnostic {
 	return slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool {

@@ -73,8 +73,8 @@ func (r *reviewer) confirmSize(ctx context.Context, estimate *testedDesign) erro
 	return err
 }
 
-// sizeWithReserve sizes a design with plain runs, and leaves enough of the allowance to confirm its two
-// failures, unless it takes that to find any size that passes.
+// sizeWithReserve sizes a design with plain runs, reserving enough of the allowance to confirm its two
+// failures. If it confirms no size that way, it continues with the reserve.
 func (r *reviewer) sizeWithReserve(ctx context.Context, estimate *testedDesign) (*testedDesign, error) {
 	q := r.atPeak(estimate)
 	r.addFailure(&q, capacity.BusiestPrimary)

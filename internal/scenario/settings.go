@@ -227,7 +227,7 @@ func (s Settings) ScaleLoad(factor float64) Settings {
 // product of the factors passed to [Settings.ScaleLoad].
 func (s *Settings) LoadFactor() float64 { return cmp.Or(s.loadFactor, 1) }
 
-// ReadsFromReplicas reports whether reads may go to replicas. Behind a proxy, the proxy decides that.
+// ReadsFromReplicas reports whether reads may go to replicas. If there is a proxy, its read policy applies.
 func (s *Settings) ReadsFromReplicas() bool {
 	if s.Proxy.Pods > 0 {
 		return s.Proxy.ReadFrom != client.FromPrimary

@@ -67,7 +67,7 @@ type part struct {
 	firstSent sim.Time // when its first attempt was transmitted
 }
 
-// isOutstanding reports whether p waits for its node, either to reply or to accept a connection again.
+// isOutstanding reports whether p is waiting for a reply or for a reconnect.
 func (p part) isOutstanding() bool { return p.inFlight || p.reconnecting }
 
 // A pipeline is a group of a call's commands that travel together on one connection.
