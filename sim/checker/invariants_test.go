@@ -138,6 +138,16 @@ func TestCheckAllowsDisagreementBeforeSettling(t *testing.T) {
 	}
 }
 
+func TestCongestedBusDoesNotSettle(t *testing.T) {
+	for bandwidth, want := range map[int64]bool{10e3: false, 10e6: true} {
+		c := newConfig(30 * time.Second)
+		c.Network.NodeBandwidth = bandwidth
+		if got := run(t, c).Settled(); got != want {
+			t.Errorf("at %d B/s, Settled() = %v, want %v", bandwidth, got, want)
+		}
+	}
+}
+
 func TestCheckDetectsStuckOperation(t *testing.T) {
 	c := newConfig(3 * time.Second)
 	c.Gossip, c.Network.Latency, c.Client.Timeout = false, sim.Constant(600*time.Millisecond), time.Second

@@ -1,6 +1,8 @@
 package network
 
 import (
+	"time"
+
 	"hotslot/sim"
 	"hotslot/sim/wire"
 )
@@ -9,6 +11,10 @@ import (
 // has two links, one opened by each node. A link's generation changes each time it is
 // reopened, which lets a node ignore packets from an earlier link.
 type BusLinks struct {
+	// CongestedUntil is the arrival time of the last packet that spent more than 100 ms, the period
+	// of clusterCron, in the queues of NICs. It is 0 if there has been none.
+	CongestedUntil sim.Time
+
 	nodes  int
 	links  []busLink          // indexed by initiator and acceptor; see the index method
 	queues map[int]wire.Queue // packets waiting for their link to open, keyed by link
@@ -143,6 +149,9 @@ func (n *Network) transmitBus(depart sim.Time, ref sim.Ref, m *wire.Message) {
 	from, to := host(m.From), host(m.To)
 	latency := n.Hosts.latency(m, forward, from, to) + n.faults.delay(from, to, true)
 	arrive := n.transmit(depart, from, to, latency, m.Size)
+	if arrive.Sub(depart)-latency > 100*time.Millisecond {
+		n.Bus.CongestedUntil = max(n.Bus.CongestedUntil, arrive)
+	}
 	if n.Bus.lastArrival != nil {
 		last := &n.Bus.lastArrival[n.Bus.indexOf(m)][busDirection(m)]
 		arrive = max(arrive, *last)
