@@ -29,7 +29,7 @@ func (v *Violation) Error() string {
 //
 // Pass true for undisturbed if the scenario only migrated slots or added nodes,
 // and every migration completed. Check then also requires every key to be on the
-// owner of its slot.
+// owner of its slot, unless there was a failover.
 func (c *Checker) Check(undisturbed bool) error {
 	for _, check := range []func() string{c.checkOperations, c.checkBreakdown, c.checkLittlesLaw, c.checkBusyTime,
 		c.checkControl, c.checkSentinels, c.checkHistory, func() string { return c.checkKeys(undisturbed) },
@@ -139,7 +139,8 @@ func (c *Checker) checkKeys(undisturbed bool) string {
 		// A stale UPDATE can take a migrated slot back, and its new owner then deletes the keys.
 		p.Missing -= p.Losses[keyspace.Dropped]
 	}
-	if p.Duplicated+p.Stranded+p.Missing+c.OpenSlots() > 0 && undisturbed && !c.migrations.overlapped {
+	failedOver := c.control != nil && c.control.winners != nil // Overload can cause that without a fault.
+	if p.Duplicated+p.Stranded+p.Missing+c.OpenSlots() > 0 && undisturbed && !failedOver && !c.migrations.overlapped {
 		return fmt.Sprintf("a migration without faults left %d keys duplicated, %d stranded, "+
 			"%d missing and %d slots open", p.Duplicated, p.Stranded, p.Missing, c.OpenSlots())
 	}

@@ -138,6 +138,17 @@ func TestCheckAllowsDisagreementBeforeSettling(t *testing.T) {
 	}
 }
 
+func TestFailoverDisturbsMigration(t *testing.T) {
+	cl := run(t, newConfig(30*time.Second, moveTestSlot()))
+	cl.Nodes[0].DB().Put(0, true)
+	cl.Nodes[3].DB().Put(0, true)
+	wantViolation(t, cl, cl.Check(true), "1 keys duplicated")
+	cl.Happened(wire.Event{Kind: wire.EventElectionWon, Node: 4, A: 9})
+	if err := cl.Check(true); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestCongestedBusDoesNotSettle(t *testing.T) {
 	for bandwidth, want := range map[int64]bool{10e3: false, 10e6: true} {
 		c := newConfig(30 * time.Second)
