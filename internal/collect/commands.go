@@ -1,8 +1,6 @@
 package collect
 
 import (
-	"time"
-
 	"hotslot/result"
 	"hotslot/sim/serverstats"
 	"hotslot/sim/wire"
@@ -11,13 +9,14 @@ import (
 // calls returns per-command statistics for node i, with evictions as an extra entry.
 func (r *Run) calls(i int) (all []result.Call) {
 	// Execution time is recorded in advance, so it includes work that a killed process never did.
-	var recorded time.Duration
-	for _, usage := range r.nodes.usage(i).Calls {
-		recorded += usage.Work
+	usage := r.nodes.usage(i)
+	recorded := usage.Evictions.Work
+	for _, call := range usage.Calls {
+		recorded += call.Work
 	}
 	done := 1.0
-	if busy := r.nodes.usage(i).Busy; recorded > busy {
-		done = ratio(float64(busy), float64(recorded))
+	if recorded > usage.Busy {
+		done = ratio(float64(usage.Busy), float64(recorded))
 	}
 	add := func(name string, usage *serverstats.CallUsage, keyed, internal bool) {
 		if usage.Count == 0 {
@@ -31,7 +30,6 @@ func (r *Run) calls(i int) (all []result.Call) {
 		}
 		all = append(all, call)
 	}
-	usage := r.nodes.usage(i)
 	for c := range usage.Calls {
 		add(r.cl.Config.Costs.CommandName(wire.Command(c)), &usage.Calls[c], wire.Command(c).HasKeys(), false)
 	}
