@@ -65,8 +65,6 @@ func TestPlanIsEndless(t *testing.T) {
 func TestPlanDrain(t *testing.T) {
 	contains(t, "drain", call("plan", "drain", "--nodes", realNodes, "--node", "127.0.0.1:17203").out,
 		"127.0.0.1:17201  5461   8192\n", "127.0.0.1:17203  5461   0\n")
-	contains(t, "drain to one", call("plan", "drain", "--primaries", "3", "--node", "primary 2", "--to", "0").out,
-		"1     primary 2  primary 0  5461   10923-16383\n")
 	contains(t, "drain of nothing", call("plan", "drain", "--primaries", "3", "--empty-primaries", "1",
 		"--node", "3").out,
 		"No slots move: primary 3 has no slots.\n")
@@ -140,12 +138,11 @@ func TestPlanStepsByPair(t *testing.T) {
 
 // A hypothetical cluster has no addresses or IDs, so the script has placeholders.
 func TestPlanCommandsForHypotheticalCluster(t *testing.T) {
-	expect(t, `# The plan moves 5462 of 16384 slots in 1 step.
+	expect(t, `# The plan moves 5462 of 16384 slots in 2 steps.
 # Fill in the hosts, ports and node IDs of primaries 0 to 2:
 HOST=() PORT=() ID=()
-redis-cli --cluster reshard "${HOST[0]}:${PORT[0]}" --cluster-from "${ID[1]}" --cluster-to "${ID[2]}" `+
-		`--cluster-slots 5462 --cluster-yes
-`, "plan", "drain", "--primaries", "3", "--node", "1", "--to", "2", "--format", "commands")
+redis-cli --cluster rebalance "${HOST[0]}:${PORT[0]}" --cluster-weight "${ID[1]}"=0
+`, "plan", "drain", "--primaries", "3", "--node", "1", "--format", "commands")
 }
 
 func TestPlanRejectsShellCodeInDump(t *testing.T) {
@@ -172,10 +169,8 @@ func TestPlanCommands(t *testing.T) {
 			"=2.5 --cluster-use-empty-masters --cluster-threshold 5\n")
 	contains(t, "drain", with("drain", "--node", id3),
 		"redis-cli --cluster rebalance 127.0.0.1:17201 --cluster-weight "+id3+"=0\n")
-	contains(t, "drain to one", with("drain", "--node", id3, "--to", id2), "--cluster-from "+id3+" --cluster-to "+id2+
-		" --cluster-slots 5461 --cluster-yes\n")
-	contains(t, "fair", with("drain", "--node", id3, "--planner", "fair"), "--cluster reshard 127.0.0.1:17201 "+
-		"--cluster-from "+id3+" --cluster-to "+id1+" --cluster-slots 2731 --cluster-yes\n", "--cluster-slots 2730 ")
+	contains(t, "fair", with("drain", "--node", id3, "--planner", "fair"), "do move $slot 1 0; done\n",
+		"do move $slot 1 2; done\n")
 
 	hottest := []string{"hottest", "--slot-stats", load, "--max-moves", "2"}
 	setslot := with(hottest...)
@@ -247,18 +242,15 @@ func TestPlanBadUsage(t *testing.T) {
 		{"plan rebalance --seed 3", three, "require a scenario file"},
 		{"plan rebalance --strategy x", []string{file}, `x`},
 		{"plan rebalance --nodes - --slot-stats -", nil, "cannot both read standard input"},
-		{"plan drain --node 0 --to 9", three, "--to: unknown primary"},
 		{"plan drain --nodes " + realNodes + " --node x", nil, `"x". Available: 127.0.0.1:17201, `},
 		{"plan drain", three, `"node" not set`},
 		{"plan drain 127.0.0.1:17203 --nodes " + realNodes, nil, `"node" not set`},
 		{"plan isolate 12699", three, "either --slot or --key is required"},
 		{"plan drain --node 4", three, "--node: unknown primary"},
-		{"plan drain --node 1 --to 1", three, "--to: primary 1 is the primary being drained"},
 		{"plan drain --node 0 --primaries 1", nil, "no node can receive the slots"},
 		{"plan hottest", three, "the load on each slot is unknown"},
 		{"plan hottest --max-moves 0", []string{file}, `--max-moves: "0" is not`},
 		{"plan hottest --slot-stats " + load, three, load + ":3: slot 0 occurs twice"},
-		{"plan hottest --format commands --tool redis-cli --slot-stats " + few, three, "step 1 moves specific slots"},
 		{"plan balance --tolerance -1 --slot-stats " + few, three, `--tolerance: "-1" is not`},
 		{"plan isolate", three, "either --slot or --key is required"},
 		{"plan isolate --slot 1 --key a", three, "either --slot or --key is required"},

@@ -37,26 +37,18 @@ func addRebalanceFlags(f flagSet, opts *plan.RebalanceOptions) {
 
 func (m *Main) drainCommand() *cobra.Command {
 	var (
-		node, to string
-		opts     plan.RebalanceOptions
+		node string
+		opts plan.RebalanceOptions
 	)
 	f := m.setUpPlanner(&cobra.Command{
 		Use:   "drain",
 		Short: "Move all slots off a primary",
-		Long: `Plan to move all slots off a primary. By default they are spread over the other
-primaries, as with a weight of 0 in "redis-cli --cluster rebalance". With --to,
-one primary takes them all.`,
+		Long: `Plan to move all slots off a primary. They are spread over the other
+primaries, as with a weight of 0 in "redis-cli --cluster rebalance".`,
 		Example: `  simulate plan drain --primaries 4 --node 3
   simulate plan drain --nodes nodes.txt --node 10.0.0.7:6379 --format commands`,
-	}, func(t *plan.Topology) (*plan.Plan, error) { return t.Drain(node, to, opts) })
+	}, func(t *plan.Topology) (*plan.Plan, error) { return t.Drain(node, opts) })
 	f.add("node", "drain this `NODE`", storeIn(&node))
-	f.add("to", "move all slots to this `NODE` (default: spread them over the other primaries)", func(s string) error {
-		to = s
-		if s == "" { // probably an unset shell variable
-			return errors.New("the node name is empty")
-		}
-		return nil
-	})
 	f.require("node")
 	addRebalanceFlags(f, &opts)
 	return f.cmd

@@ -54,8 +54,7 @@ func TestScriptsQuoteHostileNames(t *testing.T) {
 	plans := map[string]func() (*Plan, error){
 		"rebalance": func() (*Plan, error) { return topology.Rebalance(RebalanceOptions{Weights: []string{"a=2"}}) },
 		"two slots": func() (*Plan, error) { return moveSlots(topology, 2) },
-		"drain":     func() (*Plan, error) { return topology.Drain("a", "", RebalanceOptions{Planner: "fair"}) },
-		"drain to":  func() (*Plan, error) { return topology.Drain("a", "b", RebalanceOptions{}) },
+		"drain":     func() (*Plan, error) { return topology.Drain("a", RebalanceOptions{Planner: "fair"}) },
 	}
 	for name, compute := range plans {
 		p, err := compute()
@@ -133,15 +132,15 @@ func TestSetSlotScriptLeavesNoKeysBehind(t *testing.T) {
 	}
 }
 
-func TestRedisCLIScriptStopsAtFailedStep(t *testing.T) {
+func TestScriptStopsAtFailedStep(t *testing.T) {
 	if _, err := exec.LookPath("bash"); err != nil {
 		t.Skip("needs bash")
 	}
-	p, err := threeNodes(t).Drain("a", "", RebalanceOptions{Planner: "fair"})
+	p, err := threeNodes(t).Drain("a", RebalanceOptions{Planner: "fair"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	script, err := p.Script(ToolRedisCLI)
+	script, err := p.Script(ToolAny)
 	if err != nil {
 		t.Fatal(err)
 	}

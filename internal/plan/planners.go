@@ -45,15 +45,11 @@ func (t *Topology) Rebalance(opts RebalanceOptions) (*Plan, error) {
 	return p, err
 }
 
-// Drain plans to move all slots off node. They go to the primary to or, if to
-// is empty, are spread over the other primaries according to opts.
-func (t *Topology) Drain(node, to string, opts RebalanceOptions) (*Plan, error) {
+// Drain plans to spread the slots of node over the other primaries according to opts.
+func (t *Topology) Drain(node string, opts RebalanceOptions) (*Plan, error) {
 	source, err := t.find("--node", node)
 	if err != nil {
 		return nil, err
-	}
-	if to != "" {
-		return t.drainTo(source, to)
 	}
 	r, err := opts.resolve(t)
 	if err != nil {
@@ -67,25 +63,6 @@ func (t *Topology) Drain(node, to string, opts RebalanceOptions) (*Plan, error) 
 	if err == nil && opts.imitatesRedisCLI() {
 		r.Weights[source] = 0
 		p.clusterArgs = t.rebalanceArgs(r)
-	}
-	return p, err
-}
-
-func (t *Topology) drainTo(source slots.Owner, to string) (*Plan, error) {
-	target, err := t.find("--to", to)
-	if err != nil {
-		return nil, err
-	}
-	if target == source {
-		return nil, fmt.Errorf("--to: %s is the primary being drained", t.name(target))
-	}
-	moves, err := migration.DrainTo(t.layout, []slots.Owner{source}, target)
-	if err != nil {
-		return nil, err
-	}
-	p, err := newPlan(t, moves, t.name(source)+" has no slots")
-	if err == nil {
-		p.clusterArgs = t.reshardArgs(t.shellID(source), target, moves.Len())
 	}
 	return p, err
 }

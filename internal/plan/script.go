@@ -15,22 +15,20 @@ import (
 
 // The tools that a script can use to carry out a plan.
 const (
-	ToolAny      = "any"       // ToolRedisCLI if possible, otherwise ToolSetSlot
-	ToolRedisCLI = "redis-cli" // redis-cli --cluster
-	ToolSetSlot  = "setslot"   // CLUSTER SETSLOT and MIGRATE, one slot at a time
-	ToolValkey9  = "valkey-9"  // CLUSTER MIGRATESLOTS on the source
-	ToolRedis84  = "redis-8.4" // CLUSTER MIGRATION IMPORT on the target
+	ToolAny     = "any"       // redis-cli --cluster if one call does it all, otherwise ToolSetSlot
+	ToolSetSlot = "setslot"   // CLUSTER SETSLOT and MIGRATE, one slot at a time
+	ToolValkey9 = "valkey-9"  // CLUSTER MIGRATESLOTS on the source
+	ToolRedis84 = "redis-8.4" // CLUSTER MIGRATION IMPORT on the target
 )
 
 // Tools returns the values that [Plan.Script] accepts.
-func Tools() []string { return []string{ToolAny, ToolRedisCLI, ToolSetSlot, ToolValkey9, ToolRedis84} }
+func Tools() []string { return []string{ToolAny, ToolSetSlot, ToolValkey9, ToolRedis84} }
 
 // Script returns a bash script that carries out the plan with the given tool.
 // For a hypothetical cluster, the script starts with empty arrays of hosts,
 // ports and node IDs for the user to fill in.
 //
-// Script returns an error if tool is unknown, or if it is ToolRedisCLI and the
-// plan moves slots that redis-cli cannot select.
+// Script returns an error if tool is unknown.
 func (p *Plan) Script(tool string) (string, error) {
 	if err := schema.CheckChoice("tool", tool, Tools()); err != nil {
 		return "", fmt.Errorf("--tool: %w", err)
@@ -42,21 +40,15 @@ func (p *Plan) Script(tool string) (string, error) {
 	if len(p.steps) == 0 {
 		return b.String(), nil
 	}
-	unsupported := p.checkRedisCLI()
-	switch {
-	case tool == ToolRedisCLI && unsupported != nil:
-		return "", fmt.Errorf("--tool redis-cli: %w. Use --tool setslot", unsupported)
-	case tool == ToolAny && unsupported == nil:
-		tool = ToolRedisCLI
-	case tool == ToolAny:
+	if tool == ToolAny && p.clusterArgs == nil {
 		tool = ToolSetSlot
 	}
 	if tool == ToolSetSlot || !p.topology.cluster.IsReal() {
 		p.topology.writeNodeArrays(&b)
 	}
 	switch tool {
-	case ToolRedisCLI:
-		p.writeRedisCLI(&b)
+	case ToolAny:
+		b.WriteString("redis-cli --cluster " + strings.Join(p.clusterArgs, " ") + "\n")
 	case ToolSetSlot:
 		p.writeSetSlot(&b)
 	case ToolValkey9:
@@ -74,42 +66,6 @@ func (p *Plan) Script(tool string) (string, error) {
 		}
 	}
 	return b.String(), nil
-}
-
-// checkRedisCLI returns an error if redis-cli --cluster cannot carry out the
-// plan. Its reshard command always moves the source's lowest-numbered slots.
-func (p *Plan) checkRedisCLI() error {
-	if p.clusterArgs != nil {
-		return nil
-	}
-	owners := *p.topology.layout.Owners
-	for i, s := range p.steps {
-		next := slots.Slot(0)
-		for slot := range slots.In(s.ranges...) {
-			for ; next < slot; next++ {
-				if owners[next] == s.source {
-					return fmt.Errorf("step %d moves specific slots, but redis-cli --cluster always moves "+
-						"the lowest-numbered ones", i+1)
-				}
-			}
-			owners[slot] = s.target
-		}
-	}
-	return nil
-}
-
-func (p *Plan) writeRedisCLI(b *strings.Builder) {
-	write := func(args []string) { b.WriteString("redis-cli --cluster " + strings.Join(args, " ") + "\n") }
-	if p.clusterArgs != nil {
-		write(p.clusterArgs)
-		return
-	}
-	if len(p.steps) > 1 {
-		b.WriteString("set -e\n") // each step assumes that the previous ones succeeded
-	}
-	for _, s := range p.steps {
-		write(p.topology.reshardArgs(p.topology.shellID(s.source), s.target, s.slots))
-	}
 }
 
 // moveFunction defines a bash function that moves one slot the way
@@ -138,7 +94,7 @@ move() { # SLOT FROM TO
   done
   if [ "$(node "$2" CLUSTER COUNTKEYSINSLOT "$1")" != 0 ]; then
     echo "Slot $1 may still have keys on its source, so it was left open." \
-      "To finish moving it, run redis-cli --cluster fix." >&2
+      "To close it, run redis-cli --cluster fix." >&2
     exit 1
   fi
   node "$3" CLUSTER SETSLOT "$1" NODE "${ID[$3]}"
@@ -192,13 +148,6 @@ func (t *Topology) rebalanceArgs(r migration.RebalanceOptions) []string {
 		args = append(args, "--cluster-threshold", formatDecimal(r.Threshold))
 	}
 	return args
-}
-
-// reshardArgs returns the shell-quoted arguments of redis-cli --cluster that
-// move count slots to target. sourceIDs must already be quoted.
-func (t *Topology) reshardArgs(sourceIDs string, target slots.Owner, count int) []string {
-	return []string{"reshard", t.shellAddress(0), "--cluster-from", sourceIDs, "--cluster-to", t.shellID(target),
-		"--cluster-slots", strconv.Itoa(count), "--cluster-yes"}
 }
 
 // Hosts and node IDs come from dumps, and the script runs next to production.
