@@ -14,7 +14,6 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/reports/text"
 	"hotslot/result"
-	"hotslot/sim/client"
 	"hotslot/sim/fault"
 	"hotslot/sim/versions"
 	"hotslot/sim/wire"
@@ -135,7 +134,7 @@ var memoryMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		if p.hasNodeType() {
 			usable := p.Node.Hardware.UsableMemory()
-			return set("node.maxmemory", byteSize(usable)).onlyIf(p.Node.Maxmemory < usable).
+			return set("node.maxmemory", byteSize(usable)).onlyIf(p.Node.Maxmemory > 0 && p.Node.Maxmemory < usable).
 				describe("raise maxmemory to the %s that each node already has", catalog.FormatMemory(usable))
 		}
 		n, factor := &p.Node, p.scaled(max(2, p.outcome.Cost.MemoryNeeded/targetUtilization), 4)
@@ -302,7 +301,7 @@ var persistenceMitigations = []mitigation{{
 		needed := p.Node.MinReplicasToWrite > 0 ||
 			p.anyWorkload(func(w *scenario.Workload) bool { return w.WaitReplicas > 0 })
 		return set("cluster.replicas", 1).
-			onlyIf(p.Cluster.Replicas.Max() > 1 && p.Client.ReadFrom == client.FromPrimary && !needed)
+			onlyIf(p.Cluster.Replicas.Max() > 1 && !p.ReadsFromReplicas() && !needed)
 	},
 }}
 
@@ -487,7 +486,7 @@ var capacityMitigations = []mitigation{{
 		n := min(5, 2*old+1+2*p.strength)
 		reads := p.readFromAllNodes()
 		return set("cluster.replicas", n).plus(reads).
-			onlyIf(reads.applies() || p.Client.ReadFrom != client.FromPrimary).
+			onlyIf(reads.applies() || p.ReadsFromReplicas()).
 			onlyIf(isReadHeavy(p.culprit) && n > old && p.canHaveReplicas()).
 			describe("give each primary %s, and spread reads over all nodes", text.Plural(float64(n), "replica"))
 	},
@@ -608,7 +607,8 @@ func (p *problem) largerNode() edit {
 	}
 	current, all := p.Node.Hardware, catalog.Builtin()
 	needed := 0.9 * p.scaleFactor() * amount(current) // the next size has roughly, not exactly, twice as much
-	if p.is(diagnosis.OutOfMemory, diagnosis.Eviction) && p.scaleFactor()*float64(p.Node.Maxmemory) <= amount(current) {
+	maxmemory := p.scaleFactor() * float64(p.Node.Maxmemory)
+	if p.is(diagnosis.OutOfMemory, diagnosis.Eviction) && maxmemory > 0 && maxmemory <= amount(current) {
 		return edit{} // Raising maxmemory is enough.
 	}
 	for _, n := range p.outcome.Nodes {
