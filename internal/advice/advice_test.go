@@ -10,6 +10,7 @@ import (
 
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -252,4 +253,16 @@ func TestSymptomKeepsItsQuantity(t *testing.T) {
 	if m := symptom(&result.Strategy{Diagnosis: result.Diagnosis{SLOs: ref.Diagnosis.SLOs[1:]}}, ref); m != nil {
 		t.Errorf("got %v without a P99", m)
 	}
+}
+
+// A takeover adds nothing to a third zone, so that pair must not keep the search from the client fixes.
+func TestSearchBuildsOnUsefulCombinations(t *testing.T) {
+	tier.Slow(t)
+	adviceCase{works: "spread-placement topology-refresh retries"}.check(t, reading(`
+duration = "60s"
+cluster = { primaries = 3, replicas = 1, zones = 2 }
+client.library = "lettuce"
+workload.s = { kind = "keys", keys = "s:%d", count = 1000, rate = "300/s", mix = { get = 0.7, set = 0.3 } }
+event.z = { at = "3s", do = "crash-host", node = "zone 0" }
+`))
 }

@@ -150,7 +150,12 @@ func (s *search) basesAmong(round []*Candidate) []*Candidate {
 		mayBecomeFix := c.removesCause() && !slices.ContainsFunc(s.tried, func(o *Candidate) bool {
 			return o.isDone() && o.outcome() != result.WorksAround
 		})
-		return s.isDone() && !mayBecomeFix || c.isDone() ||
+		// If the last mitigation removes the cause and does as well alone, the others only take up room.
+		isPadded := slices.ContainsFunc(s.tried, func(o *Candidate) bool {
+			return o != c && o.Name == c.Proposals[len(c.Proposals)-1].Name && o.helps() && o.removesCause() &&
+				!c.improvesOn(o)
+		})
+		return s.isDone() && !mayBecomeFix || isPadded || c.isDone() ||
 			c.isQuestion() || works && c.isGeneric() || len(c.Proposals) == maxParts ||
 			!slices.Contains(s.tried, c) || !c.isPromising() ||
 			c.effect() == result.Postponed && (c.isGeneric() || !c.removesCause())
