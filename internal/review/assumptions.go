@@ -150,11 +150,11 @@ func (r *reviewer) cpuSpeed(c *testedDesign) assumption {
 	if node.Hardware != nil && node.Hardware.Speed.Basis == catalog.Specified {
 		a.Basis, a.Source = basisOf(node.Hardware.Speed.Figure())
 	}
-	origin := "" // of the speed that the catalog scales
+	isOwn := false // whether the scenario gives the speed that the catalog scales
 	for _, cost := range []string{"command", "connection", "event_loop", "speed"} {
 		if _, ok := r.scenario.Written(r.Strategy, "node.costs."+cost); ok {
 			a = r.stated("", "", "node.costs."+cost)
-			origin = "only the ratio to the speed in the scenario, "
+			isOwn = true
 		}
 	}
 	speed := catalog.DefaultSpeed()
@@ -164,7 +164,9 @@ func (r *reviewer) cpuSpeed(c *testedDesign) assumption {
 	if node.Hardware != nil && node.Speed.Basis != catalog.Specified {
 		speed = node.Speed
 		a.Basis, a.Source = basisOf(speed.Figure())
-		a.Source = origin + a.Source
+		if isOwn {
+			a.Basis, a.Source = result.Guessed, "the speed in the scenario, scaled to this node type"
+		}
 	}
 	_, model := experiment.Describe(r.scenario, c.settings)
 	low, high := speed.Low/speed.Typical, speed.High/speed.Typical
@@ -295,6 +297,9 @@ func (r *reviewer) traffic() (all []assumption) {
 	rate := r.stated("Today's load", "", rates...)
 	rate.Value = text.Rate.Short(cmp.Or(peakRate(r.settings), r.normal.Strategy.Throughput.Mean))
 	all = append(all, rate)
+	if r.settings.Cluster.Zones > 1 {
+		all = append(all, r.stated("Zones of the clients", "all in zone 0", "client.zones"))
+	}
 	for i := range r.settings.Workloads {
 		if w := &r.settings.Workloads[i]; w.PartOf != "" {
 			all = append(all, r.stated("Share of "+w.Name, "", "workload."+w.Name+".share"))
@@ -314,7 +319,7 @@ func (r *reviewer) traffic() (all []assumption) {
 			[]string{"popularity", "weights"},
 			func(*scenario.Workload) string { return `"zipf(0.9)"` }},
 	} {
-		var paths, set []string
+		var paths, set, varied []string
 		for _, w := range keyed {
 			path := r.firstWritten("workload."+w.Name+".", setting.keys)
 			_, isSet := r.scenario.Written(r.Strategy, path)
@@ -323,6 +328,7 @@ func (r *reviewer) traffic() (all []assumption) {
 			paths = append(paths, path)
 			if guessed && w.Count > 1 {
 				set = append(set, path+"="+setting.value(w))
+				varied = append(varied, w.Name)
 			}
 		}
 		if paths == nil {
@@ -333,6 +339,9 @@ func (r *reviewer) traffic() (all []assumption) {
 			// the extreme may not suit the type of the keys
 			a.Range = setting.extreme
 			a.condition, a.set = setting.condition, set
+			if len(varied) < len(keyed) {
+				a.Range += " (only in " + text.List(varied) + ")"
+			}
 		}
 		all = append(all, a)
 	}
