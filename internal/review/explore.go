@@ -32,7 +32,7 @@ func (r *reviewer) explore(ctx context.Context) error {
 	if err := r.sizeEverything(ctx); err != nil {
 		return err
 	}
-	roomy := slices.MinFunc(r.tested, r.compare)
+	roomy := r.leader()
 	r.hotSpot = hotSpotOf(roomy)
 	if r.MaxCPU == 0 || roomy.passes() && r.hotSpot == "" {
 		return nil
@@ -57,6 +57,9 @@ func (r *reviewer) explore(ctx context.Context) error {
 	}
 	return nil
 }
+
+// leader returns the best design so far.
+func (r *reviewer) leader() *testedDesign { return slices.MinFunc(r.tested, r.compare) }
 
 // withoutCPULimit returns a reviewer that has estimated the options for the SLO alone, with the best one
 // first. It returns nil if none meets the SLO.
@@ -192,10 +195,10 @@ type option struct {
 // sizeOptions adds the designs with other machines, fewer replicas and fewer shards. It sizes
 // the cheapest-looking ones until no other could be cheaper than the best so far.
 func (r *reviewer) sizeOptions(ctx context.Context) error {
-	base := slices.MinFunc(r.tested, r.compare)
+	base := r.leader()
 	var tried []design
 	for round := range optionRounds {
-		best, limit := slices.MinFunc(r.tested, r.compare), 0.0
+		best, limit := r.leader(), 0.0
 		if round > 0 && (!best.passes() || best.fragile()) {
 			break
 		}
@@ -234,7 +237,11 @@ func (r *reviewer) sizeOptions(ctx context.Context) error {
 	if r.searcher.Effort() >= optionBudget { // They are only for comparison.
 		return nil
 	}
-	return r.sizeAll(ctx, r.variants(base, slices.MinFunc(r.tested, r.compare)))
+	err := r.sizeAll(ctx, r.variants(base, r.leader()))
+	if err == nil && len(r.leader().mitigations) < len(base.mitigations) {
+		return r.sizeOptions(ctx) // The fastest machine does without them, and a cheaper one may too.
+	}
+	return err
 }
 
 // variants returns the designs that a reader will ask about, whatever they cost: the best one with

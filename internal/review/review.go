@@ -304,7 +304,7 @@ func (r *reviewer) checkToday(ctx context.Context, into **capacity.Check, q capa
 
 // estimateAnswer chooses the best design with short runs.
 func (r *reviewer) estimateAnswer(ctx context.Context) error {
-	r.announce(slices.MinFunc(r.tested, r.compare))
+	r.announce(r.leader())
 	err := r.choose(ctx)
 	if err == nil {
 		r.announce(r.best)

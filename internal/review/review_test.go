@@ -53,7 +53,8 @@ var additions = map[string]string{
 workload.jobs = { preset = "sidekiq", rate = "39/s", consumers = 20, processing_time = "500ms" }`,
 	"consumers that hang": `workload.jobs = { preset = "sidekiq", rate = "9/s", consumers = 4,
 	processing_time = "0.1s" }`,
-	"split counter": `workload.hot = { kind = "counter", key = "views", rate = "1500/s", shards = 16 }`,
+	"one default size": `workload.b = { kind = "keys", keys = "b:%d", count = 900, rate = "90/s" }`,
+	"split counter":    `workload.hot = { kind = "counter", key = "views", rate = "1500/s", shards = 16 }`,
 	"hot key": `workload.hot = { kind = "keys", keys = ["board"], rate = "620/s", mix = { eval = 1 },
 	script = ["get", "set"], script_time = "10us" }`,
 }
@@ -103,6 +104,8 @@ func TestRun(t *testing.T) {
 		{"hot key", Options{}, nil, result.KeepCluster,
 			[]string{"The key board keeps one node above 70% CPU", "sized for the SLO alone"}},
 		{"split counter", Options{Load: 2}, nil, result.ChangeCluster, []string{"CPU sets the number of shards"}},
+		{"one default size", Options{}, nil, result.KeepCluster,
+			[]string{"up to 4 times as large (only in b)", "all in zone 0"}},
 		{"over budget", Options{Load: 4, Budget: 300}, nil, result.OverBudget, []string{"within the budget of $300",
 			"the cheapest option survives"}},
 		{"no redundancy", Options{}, []string{"cluster.replicas=0", "cluster.zones=0"}, result.ChangeCluster,
@@ -327,5 +330,29 @@ func TestSearchOnRunWithFewerShards(t *testing.T) {
 		})
 	if err != nil || runs.Load() < 2 {
 		t.Errorf("got %v after %d runs, want some mitigations to be tried", err, runs.Load())
+	}
+}
+
+// Only stale reads or more bandwidth can serve a large hot value. The fastest node type has that
+// bandwidth, but so do cheaper ones.
+func TestCheapestNodeThatAvoidsMitigation(t *testing.T) {
+	tier.Slow(t)
+	r, err := Run(t.Context(), parse(t, `
+duration = "2s"
+cluster = { primaries = 3, replicas = 1, zones = 3, node_timeout = "1s" }
+node.type = "cache.r7g.large"
+capacity.slo = ["p99 < 2ms"]
+workload.flags = { kind = "keys", keys = "flags", purpose = "cache", value_size = "50KB", rate = "4k/s",
+	mix = { get = 0.999, set = 0.001 } }
+`), Options{Operations: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var markdown bytes.Buffer
+	if err := reviewreport.Document(r, true).WriteMarkdown(&markdown); err != nil {
+		t.Fatal(err)
+	}
+	if want := "Use 3 shards of cache.c7gn.large.**"; !strings.Contains(markdown.String(), want) {
+		t.Errorf("the review lacks %q:\n%s", want, &markdown)
 	}
 }
