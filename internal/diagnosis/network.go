@@ -216,6 +216,9 @@ func detectCredits(p *pass) {
 			subjects, source = f.Subjects, say(": %s", phrase(f.Draft))
 		}
 	}
+	if source == nil && n.BaselineLoad <= 1 {
+		return // A few large replies can empty a small bucket, which then refills at once.
+	}
 	p.report(result.Minor, union(subjects, host), "%s runs out of burst credits at %s%s",
 		p.name(i), duration("at", n.CreditRunsOutS*1e6), source)
 }
