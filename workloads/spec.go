@@ -35,7 +35,7 @@ type Spec struct {
 	Sample     int        // how many of the Count keys to simulate; 0 simulates all of them
 	Fields     []string   `toml:"fields" about:"values for %f, such as [\"name\", \"price\"]; every key number is combined with every field"`
 	Tags       Tags       `toml:"tags" about:"values for %t: a number of tags, or a table of the settings below"`
-	Popularity Popularity `toml:"popularity" common:"true" about:"key popularity distribution: \"uniform\" (the default), \"zipf(0.99)\", \"hot-key(0.6)\", or \"meta-kvcache\", which Meta measured"`
+	Popularity Popularity `toml:"popularity" common:"true" also:"distribution" about:"key popularity distribution: \"uniform\" (the default), \"zipf(0.99)\", \"hot-key(0.6)\", or \"meta-kvcache\", which Meta measured"`
 	Weights    []float64  `toml:"weights" about:"relative popularity of each key in a list of keys, such as [5, 2, 1]; replaces popularity"`
 	// Distribution is the method that maps keys to primaries. It comes from the cluster's settings.
 	Distribution    slots.Distribution
