@@ -30,17 +30,23 @@ func ExplainChanges(c *result.Changes) {
 func Changes(c *result.Changes) *doc.Document {
 	c = result.Rounded(c)
 	status, reason := changesStatus(c)
-	others := slices.DeleteFunc(changeNotes(c), func(l doc.Line) bool { return l.Text == reason })
+	others := slices.DeleteFunc(changeNotes(c), func(l doc.Line) bool { return strings.EqualFold(l.Text, reason) })
 	return &doc.Document{Title: status, Subtitle: changesSubtitle(c),
 		Blocks: []doc.Block{{Lines: others}, fixBlock(c), {Table: settingsTable(c.Settings)}, {Table: metricsTable(c)}}}
 }
 
 // fixBlock returns the best fix for a comparison that fails, or an empty block if none works.
 func fixBlock(c *result.Changes) doc.Block {
-	if m := c.BestFix(); m != nil {
-		return doc.Block{Lines: mitigationLines(c.Fix, *m), Code: m.Settings, Language: "toml"}
+	m := c.BestFix()
+	if m == nil {
+		return doc.Block{}
 	}
-	return doc.Block{}
+	b := doc.Block{Lines: mitigationLines(c.Fix, *m), Code: m.Settings, Language: "toml"}
+	with, without := c.Fix.Result.Strategy(m.Name).Cost.PricePerMonth, c.Fix.Result.Strategies[0].Cost.PricePerMonth
+	if without > 0 && with > without*(1+c.Tolerance) {
+		b.Add("COST", "This fix adds "+text.Percent(with/without-1)+" to the monthly cost, which is compared too.")
+	}
+	return b
 }
 
 // changesSubtitle says what was compared and with what tolerance.

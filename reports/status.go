@@ -170,7 +170,7 @@ func changeWarnings(c *result.Changes) []doc.Line {
 	return lines
 }
 
-// describeLostRedundancy describes a drop in the number of replicas or in persistence.
+// describeLostRedundancy describes a drop in the number of replicas or voters, or in persistence.
 func describeLostRedundancy(s *result.StrategyChanges) (descriptions []string) {
 	if s.Before == nil || s.After == nil {
 		return nil
@@ -181,6 +181,9 @@ func describeLostRedundancy(s *result.StrategyChanges) (descriptions []string) {
 	case is < was:
 		descriptions = append(descriptions, fmt.Sprintf("replicas per primary drop from %d to %d", was, is))
 	}
+	if s.Before.Cost.Primaries >= 3 && s.After.Cost.Primaries < 3 {
+		descriptions = append(descriptions, "Redis Cluster cannot fail over with fewer than three primaries")
+	}
 	switch was, is := s.Before.Cost.Durability, s.After.Cost.Durability; {
 	case is < was && is == 0:
 		descriptions = append(descriptions, "persistence is turned off, so a restarted node comes back empty")
@@ -190,7 +193,7 @@ func describeLostRedundancy(s *result.StrategyChanges) (descriptions []string) {
 	return descriptions
 }
 
-// describeWeakenedSetting gives the consequence of a change that reduces redundancy or stops
+// describeWeakenedSetting gives the consequence of a change that reduces redundancy, removes a TTL or stops
 // testing an event. It returns "" for any other change.
 func describeWeakenedSetting(s result.SettingChange) string {
 	was, _ := strconv.Atoi(s.Before) // 0 if not set
@@ -209,6 +212,10 @@ func describeWeakenedSetting(s result.SettingChange) string {
 			text.Plural(is, "machine"))
 	case (key == "wait_replicas" || key == "min_replicas_to_write") && is < was:
 		return fmt.Sprintf("%s drops from %d to %d, so a failover can lose more writes", s.Path, was, is)
+	case key == "replica_no_failover" && s.After == "true":
+		return "replicas no longer fail over automatically"
+	case slices.Contains(path, "workload") && key == "ttl" && (s.After == "" || s.After == `"0s"`):
+		return s.Path + " was removed; a short run cannot show whether keys now accumulate"
 	case slices.Contains(path, "event") && (key == "do" && s.After == "" || key == "at" && s.After == `""`):
 		return "the event " + parent + " is no longer tested"
 	}

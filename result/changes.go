@@ -127,6 +127,7 @@ type Difference string
 // Values of Difference.
 const (
 	IsBetter           Difference = "better"
+	IsLower            Difference = "lower" // of an amount for which less need not be better
 	IsWorse            Difference = "worse"
 	IsSame             Difference = "same"         // equal, or too close to matter
 	IsUnknown          Difference = "unknown"      // one result has no value, or has it in another currency

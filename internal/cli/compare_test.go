@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"hotslot/internal/testutil/tier"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -135,6 +136,8 @@ func TestPullRequestComment(t *testing.T) {
 		{"replicas = 1", "replicas = 0", exitPassed, "Passed with 1 warning: a primary no longer has a replica",
 			[]string{"| cluster.replicas | 1 | 0 |"}},
 		{"zones = 3", "zones = 2", exitPassed, "Passed with 1 warning: availability zones drop from 3 to 2", nil},
+		{"zones = 3", "zones = 3, replica_no_failover = true", exitPassed,
+			"Passed with 1 warning: replicas no longer fail over", nil},
 		{"20ms", "2s", exitPassed,
 			"Passed with 1 warning: the threshold p99 &lt; 20ms was loosened to p99 &lt; 2s", nil},
 		{"p99 < 20ms", "p99 <= 20ms", exitPassed,
@@ -168,5 +171,50 @@ func TestPullRequestComment(t *testing.T) {
 		if got := call(append(args, "--format", "markdown")...); !strings.HasPrefix(got.out, first) {
 			t.Errorf("%v: want the prefix %q:\n%s", args, first, got.out)
 		}
+	}
+}
+
+func TestCompareConsequences(t *testing.T) {
+	const sessions = `
+duration = "300ms"
+warmup = "100ms"
+cluster = { primaries = 3, replicas = 1 }
+node = { type = "cache.r7g.xlarge", extra_data = "6GB" }
+[workload.s]
+kind = "keys"
+keys = "s:%d"
+count = 2000
+rate = "2k/s"
+mix = { get = 0.5, setex = 0.5 }
+ttl = "1h"
+`
+	dir := t.TempDir()
+	base := write(t, dir, "base.toml", sessions)
+	for _, test := range []struct{ old, new, want string }{
+		{"primaries = 3", "primaries = 2", "cannot fail over with fewer than three primaries"},
+		{"count = 2000", "count = 500", "| stored keys | 2000 | 500 | -75% | lower |"},
+		{"setex = 0.5 }\nttl = \"1h\"", "set = 0.5 }", "workload.s.ttl was removed"},
+		{"r7g.xlarge", "r7g.large", "This fix adds"},
+	} {
+		changed := write(t, dir, "changed.toml", strings.Replace(sessions, test.old, test.new, 1))
+		got := call("compare", base, changed, "--format", "markdown")
+		contains(t, test.new, got.out+got.err, test.want)
+	}
+}
+
+func TestCompareDoesNotBlameCreditsBelowBaseline(t *testing.T) {
+	tier.Slow(t)
+	const carts = `
+duration = "2s"
+node.type = "cache.r7g.large"
+workload.s = { kind = "keys", keys = "s:%d", count = 1000, rate = "30k/s", value_size = "1KB" }
+workload.cart = { kind = "keys", keys = "c:%d", type = "hash", count = 1000, elements = 5000, rate = "200/s",
+	mix = { hget = 1 } }
+`
+	dir := t.TempDir()
+	got := call("compare", write(t, dir, "before.toml", carts),
+		write(t, dir, "after.toml", strings.Replace(carts, "hget", "hgetall", 1)))
+	if got.status != int(exitFailed) || strings.Contains(got.out, "burst credits") {
+		t.Errorf("exit status %d:\n%s", got.status, got.out)
 	}
 }

@@ -22,6 +22,7 @@ type Comparison struct {
 // zero Scale, lower is better and the tolerance is relative to the earlier value.
 type Scale struct {
 	HigherIsBetter bool
+	IsInventory    bool    // a decrease may be a saving or a loss
 	InPoints       bool    // the metric is a share, and the tolerance is in percentage points
 	MinTolerance   float64 // replaces a lower tolerance
 }
@@ -43,7 +44,8 @@ var (
 	inUse    = Scale{InPoints: true}
 	hits     = Scale{InPoints: true, HigherIsBetter: true}
 	// coarse is for peaks, which vary widely between seeds, and for amounts that have no known limit.
-	coarse = Scale{MinTolerance: 0.5}
+	coarse    = Scale{MinTolerance: 0.5}
+	inventory = Scale{MinTolerance: coarse.MinTolerance, IsInventory: true}
 )
 
 // compared lists the metrics by which results are compared, with the most serious consequence first.
@@ -81,16 +83,17 @@ var compared = []struct {
 	{"cache.hit_rate", "local cache hit ratio", hits, 0.005},
 	{"origin.utilization", "database utilization", inUse, 0.005},
 	{"p50", "median latency", relative, 0},
+	{"p99.9", "P99.9 latency", coarse, 1000},
 	{"pubsub.p99", "P99 message delivery", coarse, 0},
 	{"migration.duration", "migration time", coarse, 0},
 	{"evicted_keys", "evicted keys", coarse, 100},
-	{"stored_keys", "stored keys", coarse, 1000},
+	{"stored_keys", "stored keys", inventory, 1000},
 	{"bytes_per_op", "traffic per operation", coarse, 100},
 	{"replication.lag.max", "replication lag", coarse, 1e6},
 	{"output_buffers.max", "output buffers", coarse, 1e6},
 	{"memory.cow.max", "copy-on-write memory", coarse, 1e6},
 	{"cache.bytes", "local cache size", coarse, 1e6},
-	{"machines", "machines", coarse, 0},
+	{"machines", "machines", inventory, 0},
 }
 
 // Comparisons returns the quantities by which to compare runs of the given workloads, most serious

@@ -163,6 +163,8 @@ func (k *comparer) metric(how collect.Comparison, before, after []float64) resul
 		c.Verdict, c.Suspected = result.IsUnclear, isRegression
 	case isWorse:
 		c.Verdict = result.IsWorse
+	case how.IsInventory:
+		c.Verdict = result.IsLower
 	default:
 		c.Verdict = result.IsBetter
 	}

@@ -64,6 +64,7 @@ var harms = map[string]struct{ setup, change string }{
 	"cache.hit_rate":     {withCache, `client.cache.entries=5`},
 	"origin.utilization": {`origin.concurrency=200 origin.query_time=5ms origin.ttl=1s`, `origin.concurrency=8`},
 	"p50":                {``, `network.latency=1ms`},
+	"p99.9":              {``, `event.e.at=200ms event.e.do=stall event.e.node=primary~0 event.e.block_time=10ms`},
 	"pubsub.p99": {
 		withChat,
 		`workload.chat.slow_subscribers=1 workload.chat.slow_subscriber_rate=10KB/s`,
