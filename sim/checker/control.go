@@ -18,7 +18,6 @@ type controlPlane struct {
 	votedFor        []slots.Owner       // candidate that each node last voted for
 	winners         []slots.Owner       // winner of each epoch
 	votesGranted    map[candidacy]int64 // votes received by each candidate in each epoch
-	deletedSlots    []bool              // whether each node has unassigned slots in its own map
 	lastDisturbance sim.Time            // when the last fault or slot migration step occurred
 	violation       string              // first violation, or ""
 	violatedAt      sim.Time
@@ -32,7 +31,7 @@ type candidacy struct {
 
 func newControlPlane(nodes int) *controlPlane {
 	return &controlPlane{lastVoteEpoch: make([]int64, nodes), votedFor: make([]slots.Owner, nodes),
-		deletedSlots: make([]bool, nodes), votesGranted: map[candidacy]int64{}}
+		votesGranted: map[candidacy]int64{}}
 }
 
 // observe updates the election state with e and records any violation.
@@ -53,21 +52,21 @@ func (cp *controlPlane) observe(e wire.Event) {
 		for len(cp.winners) <= int(e.A) {
 			cp.winners = append(cp.winners, slots.None)
 		}
-		// There are three legitimate ways to win an epoch that already has a winner. In
+		// Unassigned slots, as after CLUSTER DELSLOTS, can lower the quorum so far that two candidates
+		// reach it (measured on Valkey 9.1).
+		if e.C > 0 {
+			return
+		}
+		// There are two other legitimate ways to win an epoch that already has a winner. In
 		// older versions a node keeps its votes after winning, so it can win again if it
 		// receives CLUSTER FAILOVER FORCE soon after being demoted. Also, the winner did
 		// not vote in that epoch, so as a primary it may still vote for a replica that has
-		// not heard of the election. Finally, CLUSTER DELSLOTS lowers the quorum, but candidates
-		// keep the votes that they have (measured on Valkey 9.1).
-		if w := cp.winners[e.A]; w != slots.None && w != e.Node && !cp.deletedSlots[w] && !cp.deletedSlots[e.Node] &&
+		// not heard of the election.
+		if w := cp.winners[e.A]; w != slots.None && w != e.Node &&
 			(cp.lastVoteEpoch[w] != e.A || cp.votedFor[w] != e.Node) {
 			cp.recordViolation(e, fmt.Sprintf("nodes %d and %d both won epoch %d", w, e.Node, e.A))
 		}
 		cp.winners[e.A] = e.Node
-	case wire.EventSlotOwner:
-		if e.About == slots.None {
-			cp.deletedSlots[e.Node] = true
-		}
 	case wire.EventBlock:
 		cp.lastDisturbance = max(cp.lastDisturbance, e.At.Add(time.Duration(e.A)))
 	case wire.EventKill, wire.EventHostCrash, wire.EventRestart, wire.EventPause, wire.EventResume,

@@ -14,9 +14,7 @@ func TestTwoWinnersOfOneEpoch(t *testing.T) {
 		return wire.Event{Kind: wire.EventVoteGranted, Node: node, About: about, A: 5}
 	}
 	won := func(node slots.Owner) wire.Event { return wire.Event{Kind: wire.EventElectionWon, Node: node, A: 5} }
-	assign := func(node, owner slots.Owner) wire.Event {
-		return wire.Event{Kind: wire.EventSlotOwner, Node: node, About: owner}
-	}
+	wonUncovered := wire.Event{Kind: wire.EventElectionWon, Node: 5, A: 5, C: 100}
 	for _, tt := range []struct {
 		name   string
 		events []wire.Event
@@ -26,10 +24,9 @@ func TestTwoWinnersOfOneEpoch(t *testing.T) {
 		{"two winners", []wire.Event{vote(0, 3), vote(1, 3), won(3), vote(2, 4), won(4)}, true},
 		{"first winner votes for a third node", []wire.Event{won(3), vote(3, 5), won(4)}, true},
 		{"first winner votes for the second", []wire.Event{vote(0, 3), won(3), vote(2, 4), vote(3, 4), won(4)}, false},
-		{"first winner deletes slots", []wire.Event{assign(3, slots.None), won(3), won(4)}, false},
-		{"second winner deletes slots", []wire.Event{won(3), assign(4, slots.None), won(4)}, false},
-		{"a third node deletes slots", []wire.Event{assign(0, slots.None), won(3), won(4)}, true},
-		{"slots change their owner", []wire.Event{assign(3, 0), won(3), won(4)}, true},
+		{"first winner deleted slots", []wire.Event{wonUncovered, won(4)}, false},
+		{"second winner deleted slots", []wire.Event{won(3), wonUncovered}, false},
+		{"only a third winner deleted slots", []wire.Event{won(3), wonUncovered, won(4)}, true},
 		{"double vote", []wire.Event{vote(0, 3), vote(0, 4)}, true},
 	} {
 		control := newControlPlane(6)

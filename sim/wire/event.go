@@ -75,7 +75,7 @@ const (
 	EventVoteGranted       // About: the candidate; A: epoch
 	// About: the candidate; A: epoch; Reason; for StaleSlots, B and C: the candidate's and the slot's configEpoch
 	EventVoteRefused
-	EventElectionWon       // A: epoch; B: votes received
+	EventElectionWon       // A: epoch; B: votes received; C: unassigned slots in the winner's view
 	EventEpochCollision    // About: the other primary; A: the new epoch
 	EventBecamePrimary     // About: the primary it replaces, if any; A: configEpoch
 	EventBecameReplica     // About: its primary
