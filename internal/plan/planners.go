@@ -115,7 +115,7 @@ func (o RebalanceOptions) resolve(t *Topology) (migration.RebalanceOptions, erro
 	if err := schema.CheckChoice("planner", name, migration.AlgorithmNames()); err != nil {
 		return r, fmt.Errorf("--planner: %w", err)
 	}
-	r.Algorithm, _, _ = migration.LookupAlgorithm(name)
+	r.Algorithm, _ = migration.LookupAlgorithm(name)
 	if o.Threshold != nil {
 		r.Threshold = migration.DecimalOf(*o.Threshold)
 	} else if !r.Algorithm.Fair {

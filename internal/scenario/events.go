@@ -236,7 +236,7 @@ func (b *binder) migration(v *value, t *eventTable, e *fault.Event) {
 			`scale-out must target new nodes, such as "added 0" or "added 0 to 2"`)
 	}
 
-	algorithm, _, _ := migration.LookupAlgorithm(t.Planner)
+	algorithm, _ := migration.LookupAlgorithm(t.Planner)
 	e.Selection = operator.Selection{
 		Count:     t.Count,
 		By:        operator.LoadMetric(t.By),

@@ -13,6 +13,8 @@ import (
 	"hotslot/sim/wire"
 )
 
+var redisCLIAlgorithm, _ = migration.LookupAlgorithm("redis-cli")
+
 // This test reproduces the benchmark in the valkey.io article "atomic-slot-migration". On
 // an idle cluster, it moves 4096 slots, each with 160 values of 16 KB, from three
 // primaries to a fourth and back. The article reports 102.1s out and 80.3s back for
@@ -80,7 +82,7 @@ func articleConfig() Config {
 		{Name: "move", When: at(10)},
 		{Name: "add", When: at(1), Do: fault.DoAddNode, Nodes: selectNodes(fault.AtAdded, 0)},
 	}
-	c.Events[0].Selection.Balancing = migration.RebalanceOptions{Algorithm: migration.DefaultAlgorithm(),
+	c.Events[0].Selection.Balancing = migration.RebalanceOptions{Algorithm: redisCLIAlgorithm,
 		Threshold: migration.DefaultThreshold, UseEmpty: true}
 	return c
 }

@@ -43,31 +43,26 @@ const (
 
 var algorithms = []struct {
 	name      string
-	about     string
 	algorithm Algorithm
 }{
-	{"redis-cli",
-		"the exact moves of redis-cli --cluster rebalance in Redis 7 and 8",
-		Algorithm{Rounding: ToNonDonors, MaxEmptyQuota: 1}},
-	{"redis-trib-4", "redis-trib.rb rebalance in Redis 4, which can loop forever",
-		Algorithm{UseFloat64: true, Rounding: ToReceivers}},
-	{"redis-trib-3", "redis-trib.rb rebalance in Redis 3, which can leave slots behind",
-		Algorithm{UseFloat64: true, Rounding: KeepRemainder}},
-	{"fair", "the fewest moves that leave equally weighted nodes within one slot of each other", Algorithm{Fair: true}},
+	// the exact moves of redis-cli --cluster rebalance in Redis 7 and 8
+	{"redis-cli", Algorithm{Rounding: ToNonDonors, MaxEmptyQuota: 1}},
+	// redis-trib.rb rebalance in Redis 4, which can loop forever
+	{"redis-trib-4", Algorithm{UseFloat64: true, Rounding: ToReceivers}},
+	// redis-trib.rb rebalance in Redis 3, which can leave slots behind
+	{"redis-trib-3", Algorithm{UseFloat64: true, Rounding: KeepRemainder}},
+	// the fewest moves that leave equally weighted nodes within one slot of each other
+	{"fair", Algorithm{Fair: true}},
 }
 
-// DefaultAlgorithm returns the algorithm that redis-cli uses in Redis 7.
-func DefaultAlgorithm() Algorithm { return algorithms[0].algorithm }
-
-// LookupAlgorithm returns the named algorithm and a one-line description. It returns false if the name
-// is unknown.
-func LookupAlgorithm(name string) (r Algorithm, description string, ok bool) {
+// LookupAlgorithm returns the named algorithm. It returns false if the name is unknown.
+func LookupAlgorithm(name string) (Algorithm, bool) {
 	for _, known := range algorithms {
 		if known.name == name {
-			return known.algorithm, known.about, true
+			return known.algorithm, true
 		}
 	}
-	return Algorithm{}, "", false
+	return Algorithm{}, false
 }
 
 // AlgorithmNames returns the names accepted by [LookupAlgorithm].

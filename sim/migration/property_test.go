@@ -214,9 +214,9 @@ func TestPlannersRejectInvalidInput(t *testing.T) {
 	unknownOwner.Owners[77] = 5
 	good := allOnFirst(3)
 	duplicate := &Layout{new(slots.Table), []slots.Owner{0, 0}}
-	defaults := RebalanceOptions{Algorithm: DefaultAlgorithm(), Threshold: DefaultThreshold}
+	defaults := RebalanceOptions{Algorithm: redisCLIAlgorithm, Threshold: DefaultThreshold}
 	with := func(weights ...Decimal) RebalanceOptions {
-		return RebalanceOptions{Algorithm: DefaultAlgorithm(), Weights: weights, UseEmpty: true}
+		return RebalanceOptions{Algorithm: redisCLIAlgorithm, Weights: weights, UseEmpty: true}
 	}
 	load := new(SlotUsage)
 	negative := new(SlotUsage)

@@ -35,7 +35,7 @@ func mustRebalance(t rapid.TB, l *Layout, r RebalanceOptions) (*Plan, *Layout) {
 
 func mustAlgorithm(t rapid.TB, name string) Algorithm {
 	t.Helper()
-	r, _, ok := LookupAlgorithm(name)
+	r, ok := LookupAlgorithm(name)
 	if !ok {
 		t.Fatalf("unknown rules %q", name)
 	}

@@ -12,6 +12,8 @@ import (
 	"hotslot/sim/slots"
 )
 
+var redisCLIAlgorithm, _ = LookupAlgorithm("redis-cli")
+
 // parseLayout builds a layout from a redis-cli transcript. The order argument lists the
 // nodes as CLUSTER NODES on N1 does, and ranges holds the slots of N1, N2 and so on. N1 is
 // node 0 and is the node passed to redis-cli.
@@ -103,7 +105,7 @@ func reshard(sources []slots.Owner, target slots.Owner, count int) func(*Layout)
 // rebalance returns a planner that uses the redis-cli rules. Weights are in layout order.
 func rebalance(threshold Decimal, useEmpty bool, weights ...Decimal) func(*Layout) (*Plan, error) {
 	return func(l *Layout) (*Plan, error) {
-		return Rebalance(l, RebalanceOptions{Algorithm: DefaultAlgorithm(), Weights: weights, Threshold: threshold,
+		return Rebalance(l, RebalanceOptions{Algorithm: redisCLIAlgorithm, Weights: weights, Threshold: threshold,
 			UseEmpty: useEmpty})
 	}
 }
@@ -111,7 +113,7 @@ func rebalance(threshold Decimal, useEmpty bool, weights ...Decimal) func(*Layou
 func drain(node slots.Owner) func(*Layout) (*Plan, error) {
 	return func(l *Layout) (*Plan, error) {
 		return Drain(l, []slots.Owner{node}, RebalanceOptions{
-			Algorithm: DefaultAlgorithm(),
+			Algorithm: redisCLIAlgorithm,
 			Threshold: DefaultThreshold,
 		})
 	}

@@ -14,6 +14,8 @@ import (
 	"hotslot/sim/versions"
 )
 
+var redisCLIAlgorithm, _ = migration.LookupAlgorithm("redis-cli")
+
 // addMigrations adds random slot migrations to half of the clusters, with faults on the
 // source and target while they run. It returns a time by which all of these faults have
 // ended and all migrations have started.
@@ -81,7 +83,7 @@ func setMigration(d *rng, c *cluster.Config, e *fault.Event, added *int) {
 		Tolerance: migration.One / 10,
 		By:        pick(d, operator.LoadMetrics()...),
 		Balancing: migration.RebalanceOptions{
-			Algorithm: migration.DefaultAlgorithm(),
+			Algorithm: redisCLIAlgorithm,
 			Threshold: migration.DefaultThreshold,
 		},
 	}
