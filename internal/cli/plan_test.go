@@ -136,15 +136,6 @@ func TestPlanStepsByPair(t *testing.T) {
 		"1     primary 0  primary 1  2      25.0%  0 3\n")
 }
 
-// A hypothetical cluster has no addresses or IDs, so the script has placeholders.
-func TestPlanCommandsForHypotheticalCluster(t *testing.T) {
-	expect(t, `# The plan moves 5462 of 16384 slots in 2 steps.
-# Fill in the hosts, ports and node IDs of primaries 0 to 2:
-HOST=() PORT=() ID=()
-redis-cli --cluster rebalance "${HOST[0]}:${PORT[0]}" --cluster-weight "${ID[1]}"=0
-`, "plan", "drain", "--primaries", "3", "--node", "1", "--format", "commands")
-}
-
 func TestPlanRejectsShellCodeInDump(t *testing.T) {
 	nodes := write(t, t.TempDir(), "nodes.txt", id1+" $(touch${IFS}x):1@2 myself,master - 0 0 1 connected 0-16383\n")
 	got := call("plan", "drain", "--nodes", nodes, "--node", "1", "--format", "commands")
@@ -236,6 +227,7 @@ func TestPlanBadUsage(t *testing.T) {
 		{"plan rebalance --weight 0=0 --weight 1=0 --weight 2=0", three, "all participating nodes have weight 0"},
 		{"plan rebalance --threshold 101", three, `--threshold: "101" is not a percentage from 0 to 100`},
 		{"plan rebalance --planner fare", three, `Did you mean "fair"?`},
+		{"plan drain --node 1 --format commands", three, "needs the addresses of a real cluster"},
 		{"plan rebalance --tool setslot", three, "--tool requires --format commands"},
 		{"plan rebalance --format comands", three, `Did you mean "commands"?`},
 		{"plan rebalance --by keys", three, "--by requires a scenario file or --slot-stats"},

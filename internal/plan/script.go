@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -25,10 +26,8 @@ const (
 func Tools() []string { return []string{ToolAny, ToolSetSlot, ToolValkey9, ToolRedis84} }
 
 // Script returns a bash script that carries out the plan with the given tool.
-// For a hypothetical cluster, the script starts with empty arrays of hosts,
-// ports and node IDs for the user to fill in.
 //
-// Script returns an error if tool is unknown.
+// Script returns an error if tool is unknown or the plan moves slots of a hypothetical cluster.
 func (p *Plan) Script(tool string) (string, error) {
 	if err := schema.CheckChoice("tool", tool, Tools()); err != nil {
 		return "", fmt.Errorf("--tool: %w", err)
@@ -40,11 +39,11 @@ func (p *Plan) Script(tool string) (string, error) {
 	if len(p.steps) == 0 {
 		return b.String(), nil
 	}
+	if !p.topology.cluster.IsReal() {
+		return "", errors.New("--format commands needs the addresses of a real cluster. Pass --nodes")
+	}
 	if tool == ToolAny && p.clusterArgs == nil {
 		tool = ToolSetSlot
-	}
-	if tool == ToolSetSlot || !p.topology.cluster.IsReal() {
-		p.topology.writeNodeArrays(&b)
 	}
 	switch tool {
 	case ToolAny:
@@ -108,6 +107,7 @@ move() { # SLOT FROM TO
 `
 
 func (p *Plan) writeSetSlot(b *strings.Builder) {
+	p.topology.writeNodeArrays(b)
 	b.WriteString("# Run this with bash. It stops at a key whose name is empty or contains a newline or NUL byte." +
 		moveFunction)
 	for _, s := range p.steps {
@@ -132,7 +132,8 @@ func (s step) rangeArgs() string {
 
 // rebalanceArgs returns the shell-quoted arguments of redis-cli --cluster for r.
 func (t *Topology) rebalanceArgs(r migration.RebalanceOptions) []string {
-	args := []string{"rebalance", t.shellAddress(0)}
+	first := t.cluster.Primaries[0]
+	args := []string{"rebalance", text.ShellQuote(fmt.Sprintf("%s:%d", first.Host, first.Port))}
 	if slices.ContainsFunc(r.Weights, func(w migration.Decimal) bool { return w != migration.One }) {
 		args = append(args, "--cluster-weight")
 	}
@@ -156,11 +157,6 @@ func (t *Topology) rebalanceArgs(r migration.RebalanceOptions) []string {
 
 // writeNodeArrays defines the bash arrays HOST, PORT and ID, indexed by primary.
 func (t *Topology) writeNodeArrays(b *strings.Builder) {
-	if !t.cluster.IsReal() {
-		fmt.Fprintf(b, "# Fill in the hosts, ports and node IDs of primaries 0 to %d:\nHOST=() PORT=() ID=()\n",
-			len(t.cluster.Primaries)-1)
-		return
-	}
 	var hosts, ports, ids []string
 	for _, p := range t.cluster.Primaries {
 		hosts, ports, ids = append(hosts, p.Host), append(ports, strconv.Itoa(p.Port)), append(ids, p.ID)
@@ -169,26 +165,11 @@ func (t *Topology) writeNodeArrays(b *strings.Builder) {
 		quote.Command(hosts...), quote.Command(ports...), quote.Command(ids...))
 }
 
-// shellAddress returns a shell word that expands to the host:port of a primary.
-func (t *Topology) shellAddress(n slots.Owner) string {
-	if p := t.cluster.Primaries[n]; t.cluster.IsReal() {
-		return text.ShellQuote(fmt.Sprintf("%s:%d", p.Host, p.Port))
-	}
-	return fmt.Sprintf(`"${HOST[%d]}:${PORT[%d]}"`, n, n)
-}
-
-// shellID returns a shell word that expands to the node ID of a primary.
-func (t *Topology) shellID(n slots.Owner) string {
-	if t.cluster.IsReal() {
-		return text.ShellQuote(t.cluster.Primaries[n].ID)
-	}
-	return fmt.Sprintf(`"${ID[%d]}"`, n)
-}
+// shellID returns the quoted node ID of a primary.
+func (t *Topology) shellID(n slots.Owner) string { return text.ShellQuote(t.cluster.Primaries[n].ID) }
 
 // shellCLI returns a redis-cli invocation that connects to a primary.
 func (t *Topology) shellCLI(n slots.Owner) string {
-	if p := t.cluster.Primaries[n]; t.cluster.IsReal() {
-		return quote.Command("redis-cli", "-h", p.Host, "-p", strconv.Itoa(p.Port))
-	}
-	return fmt.Sprintf(`redis-cli -h "${HOST[%d]}" -p "${PORT[%d]}"`, n, n)
+	p := t.cluster.Primaries[n]
+	return quote.Command("redis-cli", "-h", p.Host, "-p", strconv.Itoa(p.Port))
 }
