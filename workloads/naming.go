@@ -89,7 +89,7 @@ func (t Tags) names(primaries int) ([]string, error) {
 		}
 		return names, nil
 	}
-	found, _, err := slots.Tags(t.Template, slots.Even(primaries), primaries, t.PerPrimary)
+	found, err := slots.Tags(t.Template, slots.Even(primaries), primaries, t.PerPrimary)
 	if err != nil {
 		return nil, err
 	}

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -35,7 +34,7 @@ same tags.`,
 }
 
 func (m *Main) tags(template string, primaries, perPrimary int) error {
-	tags, tried, err := slots.Tags(template, slots.Even(primaries), primaries, perPrimary)
+	tags, err := slots.Tags(template, slots.Even(primaries), primaries, perPrimary)
 	if err != nil {
 		return err
 	}
@@ -44,6 +43,5 @@ func (m *Main) tags(template string, primaries, perPrimary int) error {
 	for _, t := range tags {
 		rows = append(rows, []string{itoa(t.Owner), itoa(t.Slot), text.Key(t.Tag)})
 	}
-	return m.print(fmt.Sprintf("%s\n%s tried, %d discarded\n", text.Columns(rows),
-		text.Plural(tried, "number"), tried-len(tags)))
+	return m.print(text.Columns(rows))
 }

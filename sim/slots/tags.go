@@ -20,25 +20,25 @@ type FoundTag struct {
 
 // Tags finds perPrimary hash tags for each of the primaries numbered 0 to primaries-1. It
 // substitutes 0, 1, 2, ... for the %d in template and keeps a candidate if the owner of its
-// slot still needs tags. It returns the tags in the order found and the number of candidates
-// tried. The search is deterministic, so separate processes find the same tags.
+// slot still needs tags. It returns the tags in the order found.
+// The search is deterministic, so separate processes find the same tags.
 //
 // Tags returns an error if template does not contain exactly one %d or contains '}', if either
 // count is not positive, if a primary owns no slots, or if about four million candidates are
 // not enough.
-func Tags(template string, table *Table, primaries, perPrimary int) (tags []FoundTag, tried int, err error) {
+func Tags(template string, table *Table, primaries, perPrimary int) (tags []FoundTag, err error) {
 	before, after, err := cutTemplate(template)
 	if err != nil {
-		return nil, 0, err
+		return nil, err
 	}
 	total, err := checkTagCounts(table, primaries, perPrimary)
 	if err != nil {
-		return nil, 0, err
+		return nil, err
 	}
 	found := make([]int, primaries)
-	for ; len(tags) < total; tried++ {
+	for tried := 0; len(tags) < total; tried++ {
 		if tried == maxTries {
-			return nil, tried, fmt.Errorf("tag template %q: only %d of %d tags found in %d tries",
+			return nil, fmt.Errorf("tag template %q: only %d of %d tags found in %d tries",
 				template, len(tags), total, tried)
 		}
 		tag := before + strconv.Itoa(tried) + after
@@ -50,7 +50,7 @@ func Tags(template string, table *Table, primaries, perPrimary int) (tags []Foun
 		found[owner]++
 		tags = append(tags, FoundTag{tag, slot, owner})
 	}
-	return tags, tried, nil
+	return tags, nil
 }
 
 // cutTemplate validates template and returns the text before and after its %d.

@@ -10,12 +10,12 @@ import (
 // result.
 func TestTags(t *testing.T) {
 	table := Even(5)
-	tags, tried, err := Tags("routing:v1:%d", table, 5, 4)
+	tags, err := Tags("routing:v1:%d", table, 5, 4)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(tags) != 20 || tried != 28 {
-		t.Errorf("%d tags in %d tries, want 20 in 28", len(tags), tried)
+	if len(tags) != 20 || tags[19].Tag != "routing:v1:27" {
+		t.Errorf("got %v, want 20 of the first 28 tags", tags)
 	}
 	var perOwner [5]int
 	for _, f := range tags {
@@ -35,7 +35,7 @@ func TestTags(t *testing.T) {
 
 // TestTagsTemplate checks that only %d is special in a template.
 func TestTagsTemplate(t *testing.T) {
-	tags, _, err := Tags("100%/{%d/x", Even(2), 2, 1)
+	tags, err := Tags("100%/{%d/x", Even(2), 2, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -52,7 +52,7 @@ func TestTagsTemplate(t *testing.T) {
 // TestTagsSkipsOtherPrimaries checks that no tags are returned for primaries beyond the
 // requested number.
 func TestTagsSkipsOtherPrimaries(t *testing.T) {
-	tags, _, err := Tags("t%d", Even(10), 2, 3)
+	tags, err := Tags("t%d", Even(10), 2, 3)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -82,7 +82,7 @@ func TestTagsErrors(t *testing.T) {
 		{"a single slot", "%d", &Table{7: 1}, 2, maxTries / 2, "tags found in"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			tags, _, err := Tags(tt.template, tt.table, tt.primaries, tt.perPrimary)
+			tags, err := Tags(tt.template, tt.table, tt.primaries, tt.perPrimary)
 			if err == nil || !strings.Contains(err.Error(), tt.want) {
 				t.Errorf("got %d tags, error %v; want an error containing %q", len(tags), err, tt.want)
 			}
@@ -93,8 +93,8 @@ func TestTagsErrors(t *testing.T) {
 // TestTagsWithSingleSlot checks that maxTries is high enough for a primary that owns only one
 // slot.
 func TestTagsWithSingleSlot(t *testing.T) {
-	tags, tried, err := Tags("routing:v1:%d", &Table{12182: 1}, 2, 100)
+	tags, err := Tags("routing:v1:%d", &Table{12182: 1}, 2, 100)
 	if err != nil || len(tags) != 200 {
-		t.Errorf("got %d tags in %d tries, error %v; want 200 tags", len(tags), tried, err)
+		t.Errorf("got %d tags, error %v; want 200 tags", len(tags), err)
 	}
 }
