@@ -333,7 +333,10 @@ func (r *reviewer) confirmAnswer(ctx context.Context) error {
 		c.isDecided = false
 	}
 	estimates := slices.Clone(r.tested)
-	err := r.choose(ctx)
+	err := r.reconsiderToday(ctx)
+	if err == nil {
+		err = r.choose(ctx)
+	}
 	if err != nil { // The estimate stands, unless it is known to be wrong.
 		r.tested = estimates
 		if r.isMisled {
@@ -341,6 +344,17 @@ func (r *reviewer) confirmAnswer(ctx context.Context) error {
 		}
 	}
 	return err
+}
+
+// reconsiderToday tries today's machines and shards in plain runs if they are so close to the limit on CPU
+// that an estimate may have ruled them out wrongly.
+func (r *reviewer) reconsiderToday(ctx context.Context) error {
+	// The run at the peak lacks the required changes, such as more consumers, which add load.
+	if cpu := usageOf(r.peak.Strategy).CPU; cpu <= 0.95*r.maxCPU && r.required == nil || cpu > 1.1*r.maxCPU {
+		return nil
+	}
+	shards := r.today.shards
+	return r.sizeAll(ctx, []design{{strategy: r.Strategy, shards: shards, maxShards: shards, redundant: true}})
 }
 
 // confirmLimits spends the rest of the allowance on today's cluster at the peak and at its limit, on the

@@ -356,3 +356,26 @@ workload.flags = { kind = "keys", keys = "flags", purpose = "cache", value_size 
 		t.Errorf("the review lacks %q:\n%s", want, &markdown)
 	}
 }
+
+// Short runs put this cluster just above the limit on CPU, but a plain run puts it just below.
+func TestKeepsClusterThatEstimateRulesOut(t *testing.T) {
+	tier.Slow(t)
+	r, err := Run(t.Context(), parse(t, `
+duration = "2s"
+cluster = { primaries = 3, replicas = 1, zones = 3, node_timeout = "1s" }
+node.type = "cache.m7g.large"
+thresholds."*" = ["p99 < 5ms", "errors.rate == 0"]
+[workload]
+rl = { kind = "keys", keys = "rl:%d", count = 50000, rate = "6k/s", mix = { evalsha = 1 },
+	script = ["incr", "pexpire"], ttl = "60s" }
+board = { kind = "keys", keys = "board:%d", count = 1, type = "zset", elements = 200000, value_size = "16B",
+	rate = "3k/s", mix = { zincrby = 0.5, zrevrange = 0.3, zrevrank = 0.2 }, counts.zrevrange = 100 }
+jobs = { preset = "bullmq", rate = "500/s", consumers = 58, processing_time = "exponential(20ms)" }
+`), Options{Load: 4, Operations: 2e6})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r.Verdict != result.KeepCluster {
+		t.Errorf("verdict = %s, want %s", r.Verdict, result.KeepCluster)
+	}
+}
