@@ -115,7 +115,7 @@ func (v *review) comparison() text.Table {
 	add("Errors", func(c column) string { return cmp.Or(ifPositive(c.ErrorRate, text.Percent), "none") })
 	add("P99 latency", func(c column) string {
 		if c.Overloaded {
-			return "keeps growing"
+			return "n/a (overload)"
 		}
 		return orUnknown(c.P99, text.Micros.Short)
 	})
@@ -186,7 +186,8 @@ func (v *review) alternatives() section {
 	if len(all) == 0 {
 		return s
 	}
-	s.addText("Each option has as many shards as it needs to serve the peak. The cheapest one that survives the "+
+	s.addText("Each option is sized for the peak, but an estimate near a limit can be off by several shards. "+
+		"The cheapest one that survives the "+
 		"failures is recommended,",
 		"but it must save about 5% to justify any change, and 20% for each change to the application.",
 		"The failures of the other options are untested unless the table says otherwise.",
@@ -406,7 +407,7 @@ func zoneChoice(c *result.Configuration) string {
 		switch {
 		case f.Kind != result.ZoneFailure || f.Outcome == nil || isEstimate(f):
 		case len(f.Milder) > 0:
-			return "Every zone was tested, and " + f.Name() + " was the worst by backlog and failed requests."
+			return "Every zone was tested, and " + f.Name() + " was the worst by backlog, then by failed requests."
 		default:
 			return "Only " + f.Name() + " was tested, because it has the job queues or the most load."
 		}

@@ -245,7 +245,8 @@ func (v *review) headroomPrice() string {
 	if difference := roomy.Cost() - cheap.Cost(); difference > 0 {
 		extra = v.money(difference) + " per month"
 	} else if text.Finite(difference) || roomy.Nodes <= cheap.Nodes {
-		return "Keeping " + limit + " costs nothing extra: the search found no cheaper cluster that meets the SLO."
+		return "Keeping " + limit + " costs little or nothing: without that limit, the search found " +
+			"no saving that would justify a change."
 	}
 	other := size(c)
 	if c.Peak.Run == "" {
