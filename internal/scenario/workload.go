@@ -331,7 +331,7 @@ func (b *binder) checkOperation(t *value, w *Workload) {
 	b.failIf(w.CopiedKeys > 0 && w.Copies > 1 && scattered, t.at("copied_keys"),
 		"the first keys are not the hottest with %s popularity. Remove copied_keys, or use zipf", w.Popularity.Kind)
 	b.failIf(w.TTL != (sim.Distribution{}) && !expires, t.at("ttl"),
-		`no command sets a TTL. Use "setex" instead of "set", or then_expire = true with "mset"`)
+		`no command sets a TTL. Remove ttl, or use "setex", "expire", or then_expire = true with "mset"`)
 	b.failIf(w.BatchSize()*w.Copies > maxKeysPerOp, t.at("copies"),
 		"%d keys per operation exceed the limit of %d. Lower size or copies", w.Size*w.Copies, maxKeysPerOp)
 }
