@@ -134,7 +134,7 @@ func changeWarnings(c *result.Changes) []doc.Line {
 	if c.Partial {
 		lines = append(lines, line(label, "a run was interrupted, so only the seeds that had finished are compared."))
 	}
-	lines = append(lines, notes(c, label, describeLostRedundancy)...)
+	lines = append(lines, notes(c, label, describeLostSafeguards)...)
 	for _, s := range c.Settings {
 		if consequence := describeWeakenedSetting(s); consequence != "" {
 			lines = append(lines, line(label, consequence+"."))
@@ -170,8 +170,8 @@ func changeWarnings(c *result.Changes) []doc.Line {
 	return lines
 }
 
-// describeLostRedundancy describes a drop in the number of replicas or voters, or in persistence.
-func describeLostRedundancy(s *result.StrategyChanges) (descriptions []string) {
+// describeLostSafeguards describes a loss of replicas, voters, TTLs or persistence.
+func describeLostSafeguards(s *result.StrategyChanges) (descriptions []string) {
 	if s.Before == nil || s.After == nil {
 		return nil
 	}
@@ -181,8 +181,13 @@ func describeLostRedundancy(s *result.StrategyChanges) (descriptions []string) {
 	case is < was:
 		descriptions = append(descriptions, fmt.Sprintf("replicas per primary drop from %d to %d", was, is))
 	}
-	if s.Before.Cost.Primaries >= 3 && s.After.Cost.Primaries < 3 {
+	if s.LosesQuorum {
 		descriptions = append(descriptions, "Redis Cluster cannot fail over with fewer than three primaries")
+	}
+	for _, w := range s.After.Workloads {
+		if old := s.Before.Workload(w.Name); old != nil && old.HasTTL && !w.HasTTL {
+			descriptions = append(descriptions, "workload "+w.Name+" no longer sets a TTL, so its keys may accumulate")
+		}
 	}
 	switch was, is := s.Before.Cost.Durability, s.After.Cost.Durability; {
 	case is < was && is == 0:
@@ -193,7 +198,7 @@ func describeLostRedundancy(s *result.StrategyChanges) (descriptions []string) {
 	return descriptions
 }
 
-// describeWeakenedSetting gives the consequence of a change that reduces redundancy, removes a TTL or stops
+// describeWeakenedSetting gives the consequence of a change that reduces redundancy or stops
 // testing an event. It returns "" for any other change.
 func describeWeakenedSetting(s result.SettingChange) string {
 	was, _ := strconv.Atoi(s.Before) // 0 if not set
@@ -214,8 +219,6 @@ func describeWeakenedSetting(s result.SettingChange) string {
 		return fmt.Sprintf("%s drops from %d to %d, so a failover can lose more writes", s.Path, was, is)
 	case key == "replica_no_failover" && s.After == "true":
 		return "replicas no longer fail over automatically"
-	case slices.Contains(path, "workload") && key == "ttl" && (s.After == "" || s.After == `"0s"`):
-		return s.Path + " was removed; a short run cannot show whether keys now accumulate"
 	case slices.Contains(path, "event") && (key == "do" && s.After == "" || key == "at" && s.After == `""`):
 		return "the event " + parent + " is no longer tested"
 	}

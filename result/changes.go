@@ -61,10 +61,11 @@ type ThresholdChange struct {
 // StrategyChanges holds the differences for one strategy.
 type StrategyChanges struct {
 	Name             string         `json:"name"`
-	Offered          [2]float64     `json:"offered_load"`      // ops/s sent by open-loop workloads, before and after
-	Metrics          []MetricChange `json:"metrics"`           // those that either result has, most serious first
-	NewFindings      []Diagnostic   `json:"new_findings"`      // findings only in the second result
-	ResolvedFindings []Diagnostic   `json:"resolved_findings"` // findings only in the first result
+	LosesQuorum      bool           `json:"loses_quorum,omitzero"` // too few primaries remain for a failover
+	Offered          [2]float64     `json:"offered_load"`          // ops/s sent by open-loop workloads, before and after
+	Metrics          []MetricChange `json:"metrics"`               // those that either result has, most serious first
+	NewFindings      []Diagnostic   `json:"new_findings"`          // findings only in the second result
+	ResolvedFindings []Diagnostic   `json:"resolved_findings"`     // findings only in the first result
 	// why a metric got worse; empty if none did or the cause is unknown
 	Reason string `json:"reason"`
 

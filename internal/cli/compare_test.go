@@ -1,10 +1,11 @@
 package cli
 
 import (
-	"hotslot/internal/testutil/tier"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"hotslot/internal/testutil/tier"
 )
 
 func TestCompareAndReport(t *testing.T) {
@@ -193,12 +194,22 @@ ttl = "1h"
 	for _, test := range []struct{ old, new, want string }{
 		{"primaries = 3", "primaries = 2", "cannot fail over with fewer than three primaries"},
 		{"count = 2000", "count = 500", "| stored keys | 2000 | 500 | -75% | lower |"},
-		{"setex = 0.5 }\nttl = \"1h\"", "set = 0.5 }", "workload.s.ttl was removed"},
+		{"setex = 0.5 }\nttl = \"1h\"", "set = 0.5 }", "workload s no longer sets a TTL"},
 		{"r7g.xlarge", "r7g.large", "This fix adds"},
 	} {
 		changed := write(t, dir, "changed.toml", strings.Replace(sessions, test.old, test.new, 1))
 		got := call("compare", base, changed, "--format", "markdown")
 		contains(t, test.new, got.out+got.err, test.want)
+	}
+	for name, pair := range map[string][2]string{
+		"renamed workload": {sessions, strings.Replace(sessions, "workload.s", "workload.t", 1)},
+		"no replicas": {strings.Replace(sessions, "replicas = 1", "replicas = 0", 1),
+			strings.Replace(sessions, "3, replicas = 1", "2, replicas = 0", 1)},
+	} {
+		got := call("compare", write(t, dir, "a.toml", pair[0]), write(t, dir, "b.toml", pair[1]))
+		if got.out == "" || strings.Contains(strings.ToLower(got.out), "warning") {
+			t.Errorf("%s: want no warning, got %s%s", name, got.out, got.err)
+		}
 	}
 }
 

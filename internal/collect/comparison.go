@@ -45,7 +45,7 @@ var (
 	hits     = Scale{InPoints: true, HigherIsBetter: true}
 	// coarse is for peaks, which vary widely between seeds, and for amounts that have no known limit.
 	coarse    = Scale{MinTolerance: 0.5}
-	inventory = Scale{MinTolerance: coarse.MinTolerance, IsInventory: true}
+	inventory = Scale{MinTolerance: 0.5, IsInventory: true}
 )
 
 // compared lists the metrics by which results are compared, with the most serious consequence first.

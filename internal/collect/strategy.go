@@ -58,7 +58,8 @@ func (r *Run) Strategy() *result.Strategy {
 	}
 	for i := range r.clients.groups {
 		g := &r.clients.groups[i]
-		w := result.Workload{Name: r.clients.workloads[i].Spec.Name, Latency: summarizeLatency(g.withUnanswered),
+		spec := r.clients.workloads[i].Spec
+		w := result.Workload{Name: spec.Name, HasTTL: spec.TTL.Mean() > 0, Latency: summarizeLatency(g.withUnanswered),
 			Errors: result.Errors{Kinds: errorKinds(g)}}
 		selector := map[string]string{"workload": w.Name}
 		r.fillMetrics(&w, selector)

@@ -70,6 +70,8 @@ func Compare(before, after *result.Result, tolerance float64) *result.Changes {
 			continue
 		}
 		one := with.strategy(old, cur)
+		holdsElections := after.Model.Kind == "" && after.Model.Members == 0 && cur.Cost.Replicas > 0
+		one.LosesQuorum = holdsElections && old.Cost.Primaries >= 3 && cur.Cost.Primaries < 3
 		compareThresholds(&one, thresholdsOf(before, cur.Name), thresholdsOf(after, cur.Name))
 		if one.Fails() {
 			c.Verdict = result.Fail

@@ -72,7 +72,7 @@ func changeChart(c *result.Changes, m result.MetricChange) *Chart {
 	return chart
 }
 
-// changeFinding completes a sentence that starts with the name of a metric.
+// changeFinding completes a title that starts with the name of a metric.
 func changeFinding(byVerdict map[result.Difference][]string, total int) string {
 	who := func(names []string) string {
 		if len(names) <= 2 {
@@ -88,10 +88,8 @@ func changeFinding(byVerdict map[result.Difference][]string, total int) string {
 		return "got worse for " + who(worse)
 	case better != nil:
 		return "improved for " + who(better)
-	case byVerdict[result.FollowsOfferedLoad] != nil:
-		return "follows the change in offered load"
 	case len(byVerdict[result.IsSame]) < total:
-		return "shows no clear change"
+		return "before and after the change"
 	}
 	return "is unchanged"
 }
