@@ -219,8 +219,14 @@ func detectCredits(p *pass) {
 	if source == nil && n.BaselineLoad <= 1 {
 		return // A few large replies can empty a small bucket, which then refills at once.
 	}
-	p.report(result.Minor, union(subjects, host), "%s runs out of burst credits at %s%s",
-		p.name(i), duration("at", n.CreditRunsOutS*1e6), source)
+	p.report(
+		result.Minor,
+		union(subjects, host),
+		"%s runs out of burst credits at %s (set by network.node_burst.credit)%s",
+		p.name(i),
+		duration("at", n.CreditRunsOutS*1e6),
+		source,
+	)
 }
 
 // roughly formats an extrapolated time in seconds.
