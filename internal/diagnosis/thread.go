@@ -205,8 +205,10 @@ func (t *thread) load() {
 		kinds := groupBy(t.inside, workTime, func(w *work) (serverstats.Category, bool) {
 			return w.Sample.Category, t.isUnusual(w)
 		})
-		isMainKind := func(w *work) bool { return len(kinds) > 0 && w.Sample.Category == kinds[0].id && t.isUnusual(w) }
-		t.episodic = t.setsApart(t.isUnusual) || t.setsApart(isMainKind) ||
+		kindSetsApart := func(kind group[serverstats.Category]) bool {
+			return t.setsApart(func(w *work) bool { return w.Sample.Category == kind.id && t.isUnusual(w) })
+		}
+		t.episodic = t.setsApart(t.isUnusual) || slices.ContainsFunc(kinds, kindSetsApart) ||
 			t.weigh(t.isBursty) >= significant && t.rises(t.isBursty)
 		// Otherwise the periods are chance, unless one of them is too long for that.
 		rest := total(t.outside, anyWork, workTime) / (whole - t.timeIn())

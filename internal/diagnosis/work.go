@@ -312,6 +312,9 @@ func detectRetryStorm(t *thread) {
 		"clients retry up to %s (client.retries), with a timeout of %s and a backoff of %s",
 		count("retries", c.Retries, "time"), cmp.Or(c.Timeout, c.Deadline), c.RetryBackoff)
 	describeStorm(t, f)
+	if f.independent && f.Trigger != "" && !t.episodic {
+		f.delay = t.share // The node kept up with all of its other work before the event.
+	}
 }
 
 // Rules about the host that runs a node.
