@@ -217,8 +217,8 @@ func TestLittlesLaw(t *testing.T) {
 }
 
 // TestNoAllocation checks that a run does not allocate in steady state. The Go runtime
-// occasionally allocates on its own, so the test takes the minimum of three intervals.
-// Per-operation allocations would show up in all three.
+// occasionally allocates on its own, and a buffer may still grow, so the test takes the minimum of six
+// intervals. Per-operation allocations would show up in all of them.
 func TestNoAllocation(t *testing.T) {
 	tier.Slow(t)
 	for name, c := range steadyStateConfigs(t) {
@@ -229,9 +229,9 @@ func TestNoAllocation(t *testing.T) {
 			measure := func() float64 {
 				return testing.AllocsPerRun(1, func() { cl.Sched.Run(cl.Sched.Now().Add(60 * time.Millisecond)) })
 			}
-			allocations := min(measure(), measure(), measure())
-			if n := cl.Recorders[0].Succeeded - before; allocations > 0 || n < 2_000 {
-				t.Errorf("got %v allocations in %d operations, want 0", allocations, n/6)
+			allocations := min(measure(), measure(), measure(), measure(), measure(), measure())
+			if n := cl.Recorders[0].Succeeded - before; allocations > 0 || n < 4_000 {
+				t.Errorf("got %v allocations in %d operations, want 0", allocations, n/12)
 			}
 		})
 	}
