@@ -82,8 +82,6 @@ func changeFinding(byVerdict map[result.Difference][]string, total int) string {
 	}
 	worse, better := byVerdict[result.IsWorse], byVerdict[result.IsBetter]
 	switch {
-	case worse != nil && better != nil:
-		return "got worse for " + who(worse) + " and better for " + who(better)
 	case worse != nil:
 		return "got worse for " + who(worse)
 	case better != nil:
