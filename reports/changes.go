@@ -44,7 +44,7 @@ func fixBlock(c *result.Changes) doc.Block {
 	b := doc.Block{Lines: mitigationLines(c.Fix, *m), Code: m.Settings, Language: "toml"}
 	with, without := c.Fix.Result.Strategy(m.Name).Cost.PricePerMonth, c.Fix.Result.Strategies[0].Cost.PricePerMonth
 	if without > 0 && with > without*(1+c.Tolerance) {
-		b.Add("COST", "This fix adds "+text.Percent(with/without-1)+" to the monthly cost, which is compared too.")
+		b.Add("COST", "This fix adds "+text.Percent(with/without-1)+" to the monthly cost of the changed scenario.")
 	}
 	return b
 }

@@ -170,7 +170,7 @@ func changeWarnings(c *result.Changes) []doc.Line {
 	return lines
 }
 
-// describeLostSafeguards describes a loss of replicas, voters, TTLs or persistence.
+// describeLostSafeguards describes a loss of replicas, voters or persistence, and changes to TTLs.
 func describeLostSafeguards(s *result.StrategyChanges) (descriptions []string) {
 	if s.Before == nil || s.After == nil {
 		return nil
@@ -185,8 +185,9 @@ func describeLostSafeguards(s *result.StrategyChanges) (descriptions []string) {
 		descriptions = append(descriptions, "Redis Cluster cannot fail over with fewer than three primaries")
 	}
 	for _, w := range s.After.Workloads {
-		if old := s.Before.Workload(w.Name); old != nil && old.HasTTL && !w.HasTTL {
-			descriptions = append(descriptions, "workload "+w.Name+" no longer sets a TTL, so its keys may accumulate")
+		if old := s.Before.Workload(w.Name); old != nil && old.TTL != w.TTL {
+			descriptions = append(descriptions,
+				"the TTL of "+w.Name+" changed; only a run that outlasts it shows the effect on hits and memory")
 		}
 	}
 	switch was, is := s.Before.Cost.Durability, s.After.Cost.Durability; {

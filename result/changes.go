@@ -62,7 +62,7 @@ type ThresholdChange struct {
 type StrategyChanges struct {
 	Name             string         `json:"name"`
 	LosesQuorum      bool           `json:"loses_quorum,omitzero"` // too few primaries remain for a failover
-	Offered          [2]float64     `json:"offered_load"`          // ops/s sent by open-loop workloads, before and after
+	Offered          [2]float64     `json:"offered_load"`          // open-loop ops/s, before and after
 	Metrics          []MetricChange `json:"metrics"`               // those that either result has, most serious first
 	NewFindings      []Diagnostic   `json:"new_findings"`          // findings only in the second result
 	ResolvedFindings []Diagnostic   `json:"resolved_findings"`     // findings only in the first result

@@ -268,9 +268,10 @@ type Workload struct {
 	Offered          float64 `json:"offered_load" metric:"offered_load"`
 	CommandsPerRead  float64 `json:"commands_per_read" metric:"commands_per_read"` // 0 if the workload has no reads
 	CommandsPerWrite float64 `json:"commands_per_write" metric:"commands_per_write"`
-	Work             float64 `json:"work_per_s" metric:"work"`       // useful work, in a unit that depends on the workload
-	HasTTL           bool    `json:"has_ttl,omitzero" seeds:"first"` // its commands set a TTL
-	Queue            *Queue  `json:"queue,omitempty"`                // nil unless the workload has consumers
+	Work             float64 `json:"work_per_s" metric:"work"` // useful work, in a unit that depends on the workload
+	// mean TTL that its commands set; 0 if there is none
+	TTL   float64 `json:"ttl_s,omitzero" seeds:"first"`
+	Queue *Queue  `json:"queue,omitempty"` // nil unless the workload has consumers
 }
 
 // A Queue describes the consumers of a workload and the job queues that they serve.

@@ -194,7 +194,8 @@ ttl = "1h"
 	for _, test := range []struct{ old, new, want string }{
 		{"primaries = 3", "primaries = 2", "cannot fail over with fewer than three primaries"},
 		{"count = 2000", "count = 500", "| stored keys | 2000 | 500 | -75% | lower |"},
-		{"setex = 0.5 }\nttl = \"1h\"", "set = 0.5 }", "workload s no longer sets a TTL"},
+		{"setex = 0.5 }\nttl = \"1h\"", "set = 0.5 }", "the TTL of s changed"},
+		{"1h", "5m", "the TTL of s changed"},
 		{"r7g.xlarge", "r7g.large", "This fix adds"},
 	} {
 		changed := write(t, dir, "changed.toml", strings.Replace(sessions, test.old, test.new, 1))

@@ -59,8 +59,12 @@ func (r *Run) Strategy() *result.Strategy {
 	for i := range r.clients.groups {
 		g := &r.clients.groups[i]
 		spec := r.clients.workloads[i].Spec
-		w := result.Workload{Name: spec.Name, HasTTL: spec.TTL.Mean() > 0, Latency: summarizeLatency(g.withUnanswered),
-			Errors: result.Errors{Kinds: errorKinds(g)}}
+		w := result.Workload{
+			Name:    spec.Name,
+			TTL:     spec.TTL.Mean().Seconds(),
+			Latency: summarizeLatency(g.withUnanswered),
+			Errors:  result.Errors{Kinds: errorKinds(g)},
+		}
 		selector := map[string]string{"workload": w.Name}
 		r.fillMetrics(&w, selector)
 		r.fillMetrics(&w.Errors, selector)
