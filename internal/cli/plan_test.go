@@ -92,7 +92,7 @@ STEP  FROM       TO         SLOTS  LOAD  RANGES
 PRIMARY    SLOTS  AFTER  LOAD    AFTER
 primary 0  8192   16383  0.0%    0.0%
 primary 1  8192   1      100.0%  100.0%
-`, "plan", "isolate", file, "--key", "page:view:count", "--by", "keys")
+`, "plan", "isolate", file, "--slot", "12699", "--by", "keys")
 	sharded := call("plan", "balance", file, "--strategy", "sharded", "--by", "commands", "--seed", "9")
 	contains(t, "sharded", sharded.out, "PRIMARY    SLOTS  AFTER  LOAD   AFTER\n")
 	if sharded.status != 0 || strings.Contains(sharded.out, "100.0%") {
@@ -237,15 +237,14 @@ func TestPlanBadUsage(t *testing.T) {
 		{"plan drain --nodes " + realNodes + " --node x", nil, `"x". Available: 127.0.0.1:17201, `},
 		{"plan drain", three, `"node" not set`},
 		{"plan drain 127.0.0.1:17203 --nodes " + realNodes, nil, `"node" not set`},
-		{"plan isolate 12699", three, "either --slot or --key is required"},
+		{"plan isolate 12699", three, `"slot" not set`},
 		{"plan drain --node 4", three, "--node: unknown primary"},
 		{"plan drain --node 0 --primaries 1", nil, "no node can receive the slots"},
 		{"plan hottest", three, "the load on each slot is unknown"},
 		{"plan hottest --max-moves 0", []string{file}, `--max-moves: "0" is not`},
 		{"plan hottest --slot-stats " + load, three, load + ":3: slot 0 occurs twice"},
 		{"plan balance --tolerance -1 --slot-stats " + few, three, `--tolerance: "-1" is not`},
-		{"plan isolate", three, "either --slot or --key is required"},
-		{"plan isolate --slot 1 --key a", three, "either --slot or --key is required"},
+		{"plan isolate", three, `"slot" not set`},
 		{"plan isolate --slot 16384", three, "from 0 to 16383"},
 		{"plan isolate --slot 1 --primaries 1", nil, "only one primary"},
 	} {

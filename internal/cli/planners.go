@@ -1,8 +1,6 @@
 package cli
 
 import (
-	"errors"
-
 	"github.com/spf13/cobra"
 
 	"hotslot/internal/plan"
@@ -77,20 +75,11 @@ func (m *Main) isolateCommand() *cobra.Command {
 		Long: `Plan to give a hot slot a primary of its own. If there is an empty primary, the slot
 moves there. Otherwise every other slot moves off its primary, each to whichever
 primary is least busy at that point.`,
-		Example: `  simulate plan isolate hot-counter --key page:view:count
+		Example: `  simulate plan isolate hot-counter --slot 12699
   simulate plan isolate --primaries 3 --empty-primaries 1 --slot 12699`,
 	}, func(t *plan.Topology) (*plan.Plan, error) { return t.Isolate(slots.Slot(slot)) })
 	f.add("slot", "isolate slot `N`", parseInto(&slot, intBetween(0, slots.Count-1)))
-	f.add("key", "isolate the slot that holds this `KEY`", func(key string) error {
-		slot = int(slots.Of(key))
-		return nil
-	})
-	f.cmd.PreRunE = func(*cobra.Command, []string) error {
-		if f.has("key") == f.has("slot") {
-			return errors.New("either --slot or --key is required")
-		}
-		return nil
-	}
+	f.require("slot")
 	return f.cmd
 }
 
