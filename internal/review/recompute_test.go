@@ -207,6 +207,8 @@ func (a *audit) tables() {
 	}
 	if changed {
 		points, costs = append(points, a.Proposed.Peak), append(costs, a.Proposed.Monthly)
+	} else if a.Proposed != nil && len(points) > 1 {
+		costs = append(costs, a.Proposed.Monthly)
 	}
 	rows := func(name string) []string {
 		return regexp.MustCompile(`(?m)^\| `+name+` \|.*$`).FindAllString(a.rest, -1)

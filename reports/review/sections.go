@@ -261,7 +261,7 @@ func (v *review) cost() section {
 		return s
 	}
 	t, columns := text.Table{Headers: []string{"", "Today"}}, []*result.MonthlyCost{v.Current.Monthly}
-	if v.changed() {
+	if v.changed() || v.grows() {
 		t.Headers = append(t.Headers, v.proposedHeader(), "Change from today")
 		columns = append(columns, v.Proposed.Monthly)
 	}
@@ -271,7 +271,7 @@ func (v *review) cost() section {
 			amounts = append(amounts, *cmp.Or(amount(cmp.Or(m, new(result.MonthlyCost))), new(math.NaN())))
 			row = append(row, v.money(amounts[len(amounts)-1]))
 		}
-		if change := amounts[len(amounts)-1] - amounts[0]; v.changed() {
+		if change := amounts[len(amounts)-1] - amounts[0]; len(columns) > 1 {
 			row = append(row, map[int]string{-1: "-", 1: "+"}[cmp.Compare(change, 0)]+v.money(math.Abs(change)))
 			if !text.Finite(change) {
 				row[len(row)-1] = v.money(change)
