@@ -264,7 +264,7 @@ func (r *reviewer) rejection(c *testedDesign) string {
 		return "Does not survive the loss of " + strings.Join(fatal, " or ") + "."
 	case fewestReplicas(cluster) == 0:
 		return "Does not survive the loss of a primary."
-	case cluster.Zones <= 1 || zoneHoldsHalf(cluster, c.shards):
+	case cluster.Zones < quorum || zoneHoldsHalf(cluster, c.shards):
 		return "Does not survive the loss of a zone."
 	case c.presumedFragile:
 		return "Not tested, because a similar option does not survive every failure."

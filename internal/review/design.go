@@ -259,7 +259,7 @@ func (c *testedDesign) passes() bool { return c.peak != nil }
 // fragile reports whether c is known not to survive some failure.
 func (c *testedDesign) fragile() bool {
 	cluster := &c.settings.Cluster
-	return c.presumedFragile || fewestReplicas(cluster) == 0 || cluster.Zones <= 1 ||
+	return c.presumedFragile || fewestReplicas(cluster) == 0 || cluster.Zones < quorum ||
 		zoneHoldsHalf(cluster, c.shards) ||
 		slices.ContainsFunc(c.failures, func(f result.FailureTest) bool { return !f.Survives() })
 }

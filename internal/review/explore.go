@@ -120,7 +120,8 @@ func (r *reviewer) confirmCounterpart(ctx context.Context, a *capacity.Allowance
 		return err
 	}
 	r.counterpart = c
-	if !c.passes() {
+	// If a cheaper design is within the limit on CPU, something else has ruled it out.
+	if !c.passes() || usageOf(c.peak.Strategy).CPU < capacity.Leeway*r.maxCPU && r.effort(c) < r.effort(r.best) {
 		r.counterpart = nil
 	}
 	return nil

@@ -379,3 +379,15 @@ jobs = { preset = "bullmq", rate = "500/s", consumers = 58, processing_time = "e
 		t.Errorf("verdict = %s, want %s", r.Verdict, result.KeepCluster)
 	}
 }
+
+// The transfer cost of a third zone is the price of a failover, not of headroom.
+func TestCounterpartHasEnoughZones(t *testing.T) {
+	tier.Slow(t)
+	r, err := review(t, Options{}, "cluster.zones=2")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if c := r.Counterpart; c != nil && len(c.Changes) != len(r.Proposed.Changes) {
+		t.Errorf("the counterpart has the changes %v, want %v", c.Changes, r.Proposed.Changes)
+	}
+}
