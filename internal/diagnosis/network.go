@@ -139,8 +139,11 @@ func detectBandwidth(p *pass) {
 		return
 	}
 	subjects, source := p.describeTraffic(link, traffic)
+	isBursting := link.Host.Kind == result.NodeRef && p.cl.Config.Network.NodeBurst.Bandwidth > 0 &&
+		worst.longest == 0
 	f := p.report(severity, append(subjects, link.Host), "%s the network interface of %s, which is %s",
 		source, p.s.Label(link.Host.Name), worst.state()).
+		add(isBursting, " when measured against its burst bandwidth").
 		add(busy > 1, " (the same goes for %s)", count("other_links", busy-1, "other interface")).coldCache(p)
 	f.Weight, f.Period = worst.utilization, worst.period
 	if queues {
