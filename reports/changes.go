@@ -63,12 +63,12 @@ func changesSubtitle(c *result.Changes) string {
 // important first.
 func changeNotes(c *result.Changes) []doc.Line {
 	found := notes(c, "NEW", func(s *result.StrategyChanges) []string { return findingTexts(s.NewFindings) })
-	causes := notes(c, "CAUSE", func(s *result.StrategyChanges) []string {
+	causes := notes(c, "FINDING", func(s *result.StrategyChanges) []string {
 		return []string{strings.TrimSuffix(s.Reason, ".")}
 	})
 	if c.BestFix() != nil && c.Fix.Result.Strategies[0].Cause() != nil {
 		// The fix has proved its cause, which makes rules of thumb a distraction.
-		causes = []doc.Line{line("CAUSE", describeCause(&c.Fix.Result.Strategies[0]))}
+		causes = []doc.Line{line("FINDING", describeCause(&c.Fix.Result.Strategies[0]))}
 		found = notes(c, "NEW", func(s *result.StrategyChanges) []string {
 			return findingTexts(slices.DeleteFunc(slices.Clone(s.NewFindings), func(d result.Diagnostic) bool {
 				return d.Severity < result.Minor || d.Rule == c.Fix.Result.Strategies[0].Cause().Rule

@@ -211,7 +211,7 @@ func describeWeakenedSetting(s result.SettingChange) string {
 	parent, key := path[len(path)-2], path[len(path)-1]
 	switch {
 	case parent == "cluster" && key == "zones" && max(is, 1) < was:
-		return fmt.Sprintf("availability zones drop from %d to %d, so a zone failure affects more nodes",
+		return fmt.Sprintf("availability zones drop from %d to %d, and a failover after the loss of one takes three",
 			was, max(is, 1))
 	case parent == "cluster" && key == "machines" && is > 0 && (was == 0 || is < was):
 		return fmt.Sprintf("the nodes now share %s, so a machine failure affects more of them",

@@ -99,7 +99,7 @@ func TestCompareReportsUnmatchedStrategies(t *testing.T) {
 	got = call("compare", file, write(t, dir, "less.toml", less))
 	contains(t, "a lower load", got.out, "Passed: no regression beyond the tolerance", "the offered load changed",
 		"follows offered load")
-	if got.status != 0 || strings.Contains(got.out, "CAUSE") {
+	if got.status != 0 || strings.Contains(got.out, "FINDING") {
 		t.Errorf("a lower load: exit status %d, printed %s", got.status, got.out)
 	}
 }
