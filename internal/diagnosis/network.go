@@ -225,7 +225,7 @@ func detectCredits(p *pass) {
 	p.report(
 		result.Minor,
 		union(subjects, host),
-		"%s runs out of burst credits at %s (set by network.node_burst.credit)%s",
+		"%s runs out of burst credits at %s (network.node_burst.credit; real ones may last longer)%s",
 		p.name(i),
 		duration("at", n.CreditRunsOutS*1e6),
 		source,
