@@ -552,7 +552,15 @@ var settingClaims = []claim{
 	quotes(`each node may use # cores?`, "node.cpu_limit"),
 	quotes(`min-replicas-to-write # and min-replicas-max-lag #`, "node.min_replicas_to_write",
 		"node.min_replicas_max_lag"),
-	quotes(`\(repl-backlog-size\) is #`, "node.repl_backlog_size"),
+	{`\(repl-backlog-size\) is #`, func(f *facts) []bounds {
+		if size := f.setting("node.repl_backlog_size"); size > 0 {
+			return is(size)
+		}
+		if v := f.settings.Cluster.Version; strings.HasPrefix(v, "valkey") && !strings.HasPrefix(v, "valkey-7") {
+			return is(10 << 20)
+		}
+		return is(1 << 20)
+	}},
 	quotes(`for replicas is #(?: \(soft limit #)?`, "node.client_output_buffer_limit_replica",
 		"node.client_output_buffer_limit_replica_soft"),
 	quotes(`for subscribers is #(?: \(soft limit #)?`, "node.client_output_buffer_limit_pubsub",

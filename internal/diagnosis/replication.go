@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"slices"
 
 	"hotslot/internal/collect"
@@ -178,5 +179,5 @@ func detectResyncLoop(p *pass) {
 		setting(timesOut, "node.repl_timeout", "the replication timeout (repl-timeout) is %s", n.ReplTimeout).
 		setting(p.s.Accounting.Fault == nil, "node.repl_backlog_size",
 			"the backlog (repl-backlog-size) is %s, and a replica that misses more than that needs a full resync",
-			size("bytes", float64(n.ReplBacklogSize)))
+			size("bytes", float64(cmp.Or(n.ReplBacklogSize, p.cl.Behavior.Backlog))))
 }
