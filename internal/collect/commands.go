@@ -16,7 +16,7 @@ func (r *Run) calls(i int) (all []result.Call) {
 	}
 	done := 1.0
 	if recorded > usage.Busy {
-		done = ratio(float64(usage.Busy), float64(recorded))
+		done = float64(usage.Busy) / float64(recorded)
 	}
 	add := func(name string, usage *serverstats.CallUsage, keyed, internal bool) {
 		if usage.Count == 0 {
