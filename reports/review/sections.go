@@ -186,7 +186,7 @@ func (v *review) alternatives() section {
 	if len(all) == 0 {
 		return s
 	}
-	s.addText("Each option is sized for the peak, but an estimate near a limit can be off by several shards. "+
+	s.addText("An estimate can be off by a few percent in transfer cost, and near a limit by several shards. "+
 		"The cheapest one that survives the "+
 		"failures is recommended,",
 		"but it must save about 5% to justify any change, and 20% for each change to the application.",
