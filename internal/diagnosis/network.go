@@ -183,7 +183,7 @@ func (p *pass) describeTraffic(l collect.Link, traffic []work) ([]result.Ref, ph
 		}
 	}
 	commands := groupBy(traffic, bytes, byCommand)
-	if len(commands) == 0 {
+	if total(traffic, anyWork, bytes) == 0 {
 		return nil, say("traffic waits for")
 	}
 	match := func(w *work) bool { return w.Command == commands[0].id }
