@@ -17,7 +17,7 @@ func details(r *result.Result) []doc.Block {
 	return []doc.Block{
 		breakdown(r), diagnostics(r), failovers(r), migrations(r), slotProblems(r), timeline(r), workloads(r),
 		commands(r),
-		cpuBreakdown(r), errorCounts(r),
+		cpuBreakdown(r), errorCounts(r), failureBreakdown(r),
 		changedSettings(r),
 	}
 }
