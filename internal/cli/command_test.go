@@ -49,7 +49,6 @@ func TestStdoutWriteError(t *testing.T) {
 	for _, args := range [][]string{
 		{"run", file, "--seeds", "1"}, {"run", file, "--seeds", "1", "--format", "csv"},
 		{"check", file}, {"list"}, {"list", "versions"}, {"slot", "a"}, {"tags", "--template", "%d"},
-		{"plan", "rebalance", "--primaries", "3"},
 	} {
 		var stderr strings.Builder
 		m := newMain()

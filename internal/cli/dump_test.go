@@ -1,20 +1,20 @@
 package cli
 
 import (
-	"context"
 	"strings"
 	"testing"
+
+	"hotslot/internal/importer/evidence"
 )
 
 // The output of --dump matches that of a real node closely enough for the importer
 // to read it.
 func TestDumpIsReadableByImporter(t *testing.T) {
-	for _, tt := range []struct{ at, nodes, info, slots, plan string }{
-		{"5s", "myself,slave", "cluster_state:ok\r\n", "0\n5460\n10.0.0.1\n", "10.0.0.1:6379  5461   5461\n"},
-		{"25s", "master,fail - ", "cluster_state:ok\r\n", "0\n5460\n10.0.0.4\n", "10.0.0.4:6379  5461   5461\n"},
-		{"55s", "master,fail? - ", "cluster_slots_pfail:10923\r\n", "0\n5460\n10.0.0.4\n",
-			"owns slots and is unreachable"},
-		{"100s", "myself,master", "cluster_slots_pfail:0\r\n", "0\n5460\n10.0.0.4\n", "10.0.0.4:6379  5461   5461\n"},
+	for _, tt := range []struct{ at, nodes, info, slots, owner string }{
+		{"5s", "myself,slave", "cluster_state:ok\r\n", "0\n5460\n10.0.0.1\n", "10.0.0.1:6379"},
+		{"25s", "master,fail - ", "cluster_state:ok\r\n", "0\n5460\n10.0.0.4\n", "10.0.0.4:6379"},
+		{"55s", "master,fail? - ", "cluster_slots_pfail:10923\r\n", "0\n5460\n10.0.0.4\n", "10.0.0.4:6379"},
+		{"100s", "myself,master", "cluster_slots_pfail:0\r\n", "0\n5460\n10.0.0.4\n", "10.0.0.4:6379"},
 	} {
 		ask := func(what string) string {
 			o := call("run", "../../scenarios/claims/cluster-command-output.toml", "--seeds", "1", "--quiet",
@@ -28,9 +28,12 @@ func TestDumpIsReadableByImporter(t *testing.T) {
 		contains(t, "CLUSTER NODES at "+tt.at, nodes, tt.nodes)
 		contains(t, "CLUSTER INFO at "+tt.at, ask("cluster info"), tt.info)
 		contains(t, "CLUSTER SLOTS at "+tt.at, ask("cluster slots"), tt.slots)
-		m := newMain()
-		m.Stdin = strings.NewReader(nodes)
-		o := m.call(context.Background(), "plan", "rebalance", "--nodes", "-")
-		contains(t, "the plan at "+tt.at, o.out+o.err, tt.plan)
+		e, err := evidence.ReadSources(t.Context(), []string{"-"}, strings.NewReader(nodes), evidence.LiveOptions{})
+		if err != nil || e.TopologyErr != nil {
+			t.Fatalf("at %s, the importer cannot read %s: %v", tt.at, nodes, err)
+		}
+		if first := e.Primaries()[0]; first.Address() != tt.owner || first.SlotCount() != 5461 {
+			t.Errorf("at %s, %s owns %v, want %s to own 0-5460", tt.at, first.Address(), first.Slots, tt.owner)
+		}
 	}
 }

@@ -97,15 +97,3 @@ func TestImportIntoExistingFile(t *testing.T) {
 		t.Errorf("status %d, and the file has %q", got.status, text)
 	}
 }
-
-// plan accepts the same sources as import.
-func TestPlanOfDumps(t *testing.T) {
-	const dumps = "../importer/testdata/wide-tag"
-	for _, sources := range [][]string{
-		{dumps},
-		{"--nodes", dumps + "/cluster-nodes.txt", "--slot-stats", dumps, "--by", "commands"},
-	} {
-		got := call(append([]string{"plan", "balance"}, sources...)...)
-		contains(t, "the plan", got.out+got.err, "127.0.0.1:7003", "Slot 10956 alone has 4")
-	}
-}

@@ -85,8 +85,8 @@ func explainFile(file string, err error) error {
 			return inputError(file + " is empty")
 		}
 		if isClusterNodes(file) {
-			return inputError(file + " is CLUSTER NODES output, not a scenario. To plan slot migrations: " +
-				commandLine("plan", "rebalance", "--nodes", file))
+			return inputError(file + " is CLUSTER NODES output, not a scenario. To write one from it: " +
+				commandLine("import", file))
 		}
 	case errors.Is(err, fs.ErrNotExist) && file == "-":
 		return inputError("a scenario cannot be read from standard input. Save it to a file")

@@ -168,7 +168,7 @@ func TestFirstSignalEndsTheRun(t *testing.T) {
 // first signal kills it.
 func TestSignalEndsReading(t *testing.T) {
 	t.Parallel()
-	command := process(t, "main", "plan", "rebalance", "--nodes", "-")
+	command := process(t, "main", "import", "-")
 	input, err := command.StdinPipe()
 	if err != nil {
 		t.Fatal(err)

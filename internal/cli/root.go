@@ -76,7 +76,7 @@ Exit status:
 	addGroup("Write scenarios", m.initCommand(), m.importCommand(), m.checkCommand(), m.listCommand())
 	addGroup("Work with results", m.compareCommand(), m.reportCommand(), m.mergeCommand())
 	addGroup("Practice with real tools", m.drillCommand(), m.serveCommand())
-	addGroup("Work with hash slots", m.slotCommand(), m.tagsCommand(), m.planCommand())
+	addGroup("Work with hash slots", m.slotCommand(), m.tagsCommand())
 	root.AddCommand(m.learnCommand(), m.versionCommand())
 	root.InitDefaultCompletionCmd()
 	root.InitDefaultHelpCmd()

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"hotslot/internal/importer/evidence"
-	"hotslot/sim/migration"
 	"hotslot/sim/wire"
 )
 
@@ -282,29 +281,6 @@ func (d *Draft) meanUsec(name string) float64 {
 		}
 	}
 	return calls.Mean()
-}
-
-// RecordedCPU estimates the microseconds of CPU time per minute that each slot takes, from the
-// recordings in e and the costs of a draft. It is an [evidence.CPUEstimator].
-func RecordedCPU(e *evidence.Evidence) *migration.SlotUsage {
-	usage := new(migration.SlotUsage)
-	d := NewDraft(e, Options{})
-	perCommand := cmp.Or(d.Costs.Request, 10) // the default matches the round-100k cost profile
-	for _, w := range d.Workloads {
-		for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
-			usec := w.Calls[name] * d.modeledUsec(&w, name)
-			for slot, share := range w.slots {
-				usage[slot] += int64(60 * usec * share)
-			}
-			if len(w.slots) == 0 {
-				perCommand += usec / d.rate()
-			}
-		}
-	}
-	for slot, rate := range e.SlotRates() {
-		usage[slot] += int64(60 * rate * perCommand)
-	}
-	return usage
 }
 
 // AdjustCosts changes d.Costs so that they add gaps[i], a fraction of a core, to the CPU utilization

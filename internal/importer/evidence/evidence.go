@@ -26,7 +26,6 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/sim/migration"
 	"hotslot/sim/slots"
 )
 
@@ -67,10 +66,8 @@ type Evidence struct {
 	monitoredServers map[string]*Server // servers in Prometheus query results, by instance label
 	// ID of the node flagged "myself", by file name or prompt address; "" if there are several
 	myself            map[string]string
-	slotTable         *migration.SlotUsage // per-slot load from a table that the user wrote
-	slotTableErr      error                // parse error in that table, reported only if the table is used
-	unrecognizedFiles []string             // files with no recognized content
-	rejections        []string             // reasons why sources could not be used
+	unrecognizedFiles []string // files with no recognized content
+	rejections        []string // reasons why sources could not be used
 }
 
 // New returns empty evidence.

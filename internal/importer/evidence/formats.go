@@ -160,16 +160,13 @@ func unquote(s string) string {
 	return s
 }
 
-// parseBlock parses lines that match no line-oriented format: JSON, a slot table, or
-// array replies.
+// parseBlock parses lines that match no line-oriented format: JSON or array replies.
 func (r *reader) parseBlock(block []string) {
 	switch {
 	case !r.notJSON && isJSON([]byte(strings.TrimSpace(block[0]))):
 		if err := r.parseJSON(strings.Join(block, "\n")); err != nil {
 			r.rereadAsText(block, err)
 		}
-	case !r.recognized && isSlotTable(block):
-		r.evidence.slotTableErr = r.parseSlotTable(block)
 	default:
 		for _, reply := range splitReplies(block) {
 			r.parseArrayReply(replyElements(reply))

@@ -26,9 +26,7 @@ type Node struct {
 	Load    *Load // nil if unknown
 
 	pos         position // where the node was listed
-	order       int      // order in which the node was first seen
 	cluster     int      // equal for nodes that were listed together
-	queried     int      // 1 if CLUSTER NODES was run on this node, otherwise 0
 	Suspected   bool     // whether it is flagged "fail?"
 	unreachable bool     // whether redis-cli would skip it; see clusterManagerLoadInfoFromNode
 }
@@ -96,7 +94,7 @@ func (r *reader) node(id string) *Node {
 	i := slices.IndexFunc(r.evidence.Nodes, func(n *Node) bool { return n.ID == id })
 	if i < 0 {
 		i = len(r.evidence.Nodes)
-		r.evidence.Nodes = append(r.evidence.Nodes, &Node{ID: id, order: i, cluster: i, pos: r.position})
+		r.evidence.Nodes = append(r.evidence.Nodes, &Node{ID: id, cluster: i, pos: r.position})
 	}
 	first := slices.IndexFunc(r.evidence.Nodes, func(n *Node) bool { return n.ID == r.firstNodeID })
 	if first < 0 { // this is the first node, or the first was malformed
@@ -170,7 +168,6 @@ func (r *reader) parseNodesLine(line []byte) error {
 		}
 	}
 	if myself {
-		n.queried = 1
 		r.evidence.setMyself(r.file, n.ID)
 		r.evidence.setMyself(r.address, n.ID)
 	}

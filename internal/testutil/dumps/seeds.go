@@ -36,7 +36,6 @@ func FormatSeeds() map[string]string {
 		"CONFIG GET":          "maxmemory\n1024000\ncluster-node-timeout\n5000\nappendonly\nyes\n",
 		// These are recognized outside of the formats table.
 		"CLUSTER INFO": "cluster_state:ok\ncluster_known_nodes:4\ncluster_size:2\n",
-		"slot table":   "slot,load\n7,45\n",
 		"memtier":      `{"ALL STATS":{"Totals":{"Ops/sec":25000}}}`,
 		"Prometheus query": `{"status":"success","data":{"result":[` +
 			Series("redis_commands_total", "get", "redis", "10.0.0.1:6379", `[1797897600,"1"]`, `[1797899600,"9000"]`,

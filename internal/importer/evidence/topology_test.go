@@ -2,18 +2,16 @@ package evidence_test
 
 import (
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 
 	"hotslot/internal/importer"
 	"hotslot/internal/importer/evidence"
 	"hotslot/internal/testutil/dumps"
-	"hotslot/sim/slots"
 )
 
-// parseCluster returns the cluster that text describes.
-func parseCluster(text string) (*evidence.Cluster, error) {
+// parseCluster returns the evidence in text, and the first error in its topology.
+func parseCluster(text string) (*evidence.Evidence, error) {
 	e := evidence.New()
 	if err := e.ReadFrom("f", strings.NewReader(text)); err != nil {
 		return nil, err
@@ -21,7 +19,7 @@ func parseCluster(text string) (*evidence.Cluster, error) {
 	if err := e.Resolve(); err != nil {
 		return nil, err
 	}
-	return e.Cluster()
+	return e, e.TopologyErr
 }
 
 func TestCluster(t *testing.T) {
@@ -35,54 +33,26 @@ func TestCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got []string
-	for i, p := range c.Primaries {
-		got = append(got, fmt.Sprintf("%s %s %s", p.Name, p.ID[:1], slots.Ranges(c.Owners, slots.Owner(i))))
+	for _, p := range c.Primaries() {
+		got = append(got, fmt.Sprintf("%s %s %s", p.Address(), p.ID[:1], p.Slots))
 	}
-	want := "127.0.0.1:7002 c [300]; 10.0.0.1:7000 a [0-99 200]; 10.0.0.4:7003 d []"
+	want := "10.0.0.1:7000 a [0-99 200]; 127.0.0.1:7002 c [300]; 10.0.0.4:7003 d []"
 	if strings.Join(got, "; ") != want {
 		t.Errorf("got %s, want %s", strings.Join(got, "; "), want)
 	}
 }
 
 func TestClusterErrors(t *testing.T) {
-	text, err := os.ReadFile("../testdata/cluster_nodes_open.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
 	good := dumps.NodesLine("a", "h:1@2", "myself,master", "connected 0-16383")
 	for want, text := range map[string]string{
-		"f:6: slot 100 has an unfinished migration, so redis-cli would refuse to move slots. Run: " +
-			"redis-cli --cluster fix 127.0.0.1:17202": string(text),
-		"f: no primary found":                    dumps.NodesLine("a", "h:1@2", "myself,slave", "connected"),
-		"no cluster found":                       "ERR This instance has cluster support disabled\n",
-		"f:2: h:2 owns slots and is unreachable": good + dumps.NodesLine("b", "h:2@2", "master", "disconnected 5"),
-		"f:2: h:3 owns slots and is unreachable": good + dumps.NodesLine("b", "h:3@2", "master,fail", "connected 5"),
-		"f:2: slot 5 already belongs to h:1":     good + dumps.NodesLine("b", "h:2@2", "master", "connected 5"),
-		`f:2: "5x" is not a slot`:                good + dumps.NodesLine("b", "h:2@2", "master", "connected 5x"),
-		`f:2: "h:70000" is not HOST:PORT`:        good + dumps.NodesLine("b", "h:70000", "master", "connected"),
+		"f: no primary found":                dumps.NodesLine("a", "h:1@2", "myself,slave", "connected"),
+		"no cluster found":                   "ERR This instance has cluster support disabled\n",
+		"f:2: slot 5 already belongs to h:1": good + dumps.NodesLine("b", "h:2@2", "master", "connected 5"),
+		`f:2: "5x" is not a slot`:            good + dumps.NodesLine("b", "h:2@2", "master", "connected 5x"),
+		`f:2: "h:70000" is not HOST:PORT`:    good + dumps.NodesLine("b", "h:70000", "master", "connected"),
 	} {
 		if _, err := parseCluster(text); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("got error %v, want %s", err, want)
-		}
-	}
-}
-
-func TestFind(t *testing.T) {
-	c, err := parseCluster(dumps.NodesLine("a", "h:1@2", "myself,master", "connected") +
-		strings.Replace(dumps.NodesLine("a", "h:2@2", "master", "connected"), "aaa", "aab", 1))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for text, want := range map[string]slots.Owner{"h:1": 0, "aaa": 0, "aab": 1, strings.Repeat("a", 40): 0} {
-		if got, err := c.Find(text); got != want || err != nil {
-			t.Errorf("%s is %d, %v", text, got, err)
-		}
-	}
-	for text, want := range map[string]string{
-		"aa": "matches both h:1 and h:2. Use a longer prefix", "": "unknown primary", "0": "unknown primary",
-	} {
-		if _, err := c.Find(text); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: got error %v", text, err)
 		}
 	}
 }
