@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hotslot/internal/scenario"
+	"hotslot/sim/cache"
 	"hotslot/sim/fault"
 )
 
@@ -89,7 +90,7 @@ func (t *trial) varies() bool {
 // hasCache reports whether reads can be served without the nodes.
 func (t *trial) hasCache() bool {
 	s := &t.strategy.Settings
-	return s.Client.Cache.Enabled() || s.Proxy.Cache.Enabled() || s.Origin.Enabled()
+	return s.AnyCache((*cache.Config).Enabled) || s.Proxy.Cache.Enabled() || s.Origin.Enabled()
 }
 
 func (t *trial) anyWorkload(f func(*scenario.Workload) bool) bool {

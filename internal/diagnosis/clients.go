@@ -6,6 +6,7 @@ import (
 
 	"hotslot/internal/collect"
 	"hotslot/result"
+	"hotslot/sim/cache"
 	"hotslot/sim/checker"
 	"hotslot/sim/client"
 	"hotslot/sim/node"
@@ -276,15 +277,17 @@ func detectCrossSlot(p *pass) {
 }
 
 func detectStaleReads(p *pass) {
-	c, cost := &p.cl.Config.Client, &p.s.Cost
+	cost := &p.s.Cost
+	policy, readFrom := p.findReadFrom(p.cl.Config.Workloads, client.ReadFrom.UsesReplicas)
+	expiring := p.findCache(p.cl.Config.Workloads, func(c *cache.Config) bool { return !c.Tracks() })
 	if cost.StaleRate > maxErrorRate || cost.StaleRate > 0 && p.wanted() {
 		p.report(result.Minor, nil, "%s of reads return stale data, %s old on average",
 			percent(result.Share, cost.StaleRate), duration("age", cost.StaleAge)).
-			setting(c.ReadFrom != client.FromPrimary, "client.read_from",
-				`with client.read_from "%s", reads go to replicas, which lag behind their primaries`, c.ReadFrom).
-			setting(c.Cache.Entries > 0 && !c.Cache.Tracks(), "client.cache.invalidate",
+			setting(readFrom != "", readFrom,
+				`with %s "%s", reads go to replicas, which lag behind their primaries`, readFrom, policy).
+			setting(expiring != "", expiring+".invalidate",
 				"each process keeps cached values until they expire, even if another process changes them "+
-					"(client.cache.invalidate)")
+					"(%s.invalidate)", expiring)
 	}
 }
 

@@ -288,9 +288,9 @@ func detectNodeDown(p *pass) {
 	if !ok {
 		return
 	}
-	c := &p.cl.Config.Client
+	policy, readFrom := p.findReadFrom(p.cl.Config.Workloads, client.ReadFrom.UsesReplicas)
 	replaced := slices.ContainsFunc(p.promotions, func(e promotion) bool { return e.wasDown })
-	onReplica := len(o.nodes) > 0 && o.Unavailable == 0 && c.ReadFrom != client.FromPrimary && !replaced
+	onReplica := len(o.nodes) > 0 && o.Unavailable == 0 && readFrom != "" && !replaced
 	course := "until the failure is detected and a replica takes over"
 	switch isBack := !slices.ContainsFunc(union(o.nodes, o.targets), p.isDown); {
 	case onReplica:
@@ -311,8 +311,8 @@ func detectNodeDown(p *pass) {
 					"replica (handover is false)")
 		}
 	}
-	f.setting(onReplica, "client.read_from",
-		`with client.read_from "%s", a replica gets reads until the clients reload the slot map`, c.ReadFrom).
+	f.setting(onReplica, readFrom,
+		`with %s "%s", a replica gets reads until the clients reload the slot map`, readFrom, policy).
 		setting(!onReplica && (replaced || p.cl.Outage.Uncovered > 0), path,
 			"the failure timeout (%s) is %s, and no failover starts before it has passed", name, timeout).
 		fullCoverage(p).waitsForever(p)

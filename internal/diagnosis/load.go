@@ -6,6 +6,7 @@ import (
 
 	"hotslot/internal/collect"
 	"hotslot/result"
+	"hotslot/sim/cache"
 	"hotslot/sim/client"
 	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
@@ -361,7 +362,8 @@ func detectLoad(p *pass) {
 	c, writes := &p.cl.Config.Client, func(w *work) bool { return w.IsRequest() && w.Command.Writes() }
 	reads := 1 - fraction(total(t.inside, writes, workCount), total(t.inside, (*work).IsRequest, workCount))
 	sockets := t.profile().Sockets
-	f.setting(len(p.s.Nodes) > len(peers) && c.ReadFrom == client.FromPrimary && reads > 1-significant,
+	_, onReplicas := p.findReadFrom(p.cl.Config.Workloads, client.ReadFrom.UsesReplicas)
+	f.setting(len(p.s.Nodes) > len(peers) && onReplicas == "" && reads > 1-significant,
 		"client.read_from",
 		"%s of the commands are reads, but the replicas serve none of them (client.read_from)",
 		percent("reads", reads)).
@@ -396,19 +398,19 @@ func detectImbalance(p *pass) {
 
 // readsOnReplicas names the read policy if it sends the load to a replica.
 func (f *finding) readsOnReplicas(t *thread) *finding {
-	from := t.cl.Config.Client.ReadFrom
-	return f.setting(from != client.FromPrimary && from != client.FromAny && t.s.Nodes[t.node].Role == "replica",
-		"client.read_from",
-		`with client.read_from "%s", reads are not spread over all nodes of a shard`, from)
+	from, path := t.findReadFrom(t.workloadsOf(f), func(r client.ReadFrom) bool {
+		return r.UsesReplicas() && r != client.FromAny
+	})
+	return f.setting(path != "" && t.s.Nodes[t.node].Role == "replica", path,
+		`with %s "%s", reads are not spread over all nodes of a shard`, path, from)
 }
 
 // coldCache names the setting that makes every process fetch a popular key many times at once.
 func (f *finding) coldCache(p *pass) *finding {
-	c := &p.cl.Config.Client
-	return f.setting(c.Cache.Entries > 0 && c.Cache.Coalesce == "off" && len(f.Refs(result.KeyRef)) > 0,
-		"client.cache.coalesce",
+	path := p.findCache(p.workloadsOf(f), func(c *cache.Config) bool { return !c.Coalesces() })
+	return f.setting(path != "" && len(f.Refs(result.KeyRef)) > 0, path+".coalesce",
 		"while a local cache is cold, every concurrent miss in the %s processes fetches the key again "+
-			"(client.cache.coalesce is off)", c.Processes)
+			"(%s.coalesce is off)", p.cl.Config.Client.Processes, path)
 }
 
 // Rules of thumb by which operators spot a hot node.

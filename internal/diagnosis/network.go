@@ -1,13 +1,13 @@
 package diagnosis
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
 	"hotslot/internal/collect"
 	"hotslot/result"
 	"hotslot/sim"
+	"hotslot/sim/client"
 	"hotslot/sim/fault"
 	"hotslot/sim/serverstats"
 )
@@ -292,9 +292,10 @@ func detectCrossZone(p *pass) {
 	if (share < slight || delay < notable || p.delay.explained >= dominant) && !p.wanted() {
 		return
 	}
+	policy, path := p.findReadFrom(p.cl.Config.Workloads, func(r client.ReadFrom) bool { return r != client.FromWholeZone })
 	f := p.report(result.Info, nil, "%s of the requests cross availability zones", percent(result.Share, share)).
-		setting(between > within, "client.read_from",
-			`a message takes %s between zones and %s within one, and client.read_from is "%s"`,
-			between, within, fmt.Sprint(p.cl.Config.Client.ReadFrom))
+		setting(between > within && path != "", path,
+			`a message takes %s between zones and %s within one, and %s is "%s"`,
+			between, within, path, policy)
 	f.Weight, f.delay = share, delay
 }

@@ -38,7 +38,7 @@ func Preview(s *scenario.Scenario, n float64) (slower float64) {
 func canRunInSlowMotion(s *scenario.Settings) bool {
 	return s.Node.Maxmemory == 0 && s.Network.NodeBandwidth == 0 && s.Network.ClientBandwidth == 0 &&
 		s.Node.CPULimit == 0 && (s.Cluster.Cores == 0 || s.Node.IOThreads == 1) &&
-		s.Proxy.Pods == 0 && s.Origin.Concurrency == 0 && s.Client.Cache.Entries == 0 &&
+		s.Proxy.Pods == 0 && s.Origin.Concurrency == 0 && !s.CachesValues() &&
 		s.Client.CPUPerCommand.Mean() == 0 &&
 		!slices.ContainsFunc(s.Workloads, func(w scenario.Workload) bool {
 			return w.Rate == 0 || w.Elements > 0 || w.FlushInterval > 0 || w.Size > 1 || w.ConsumerProtocol() != nil

@@ -411,6 +411,7 @@ func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (
 		for _, l := range w.Loads(seed, i*workloads.MaxLoads, w.First) {
 			d := newDemand(l, s.Workloads[i], splitter)
 			d.KeyLenDelta, d.Pooled = extraKeyBytes(w.Keys()), l.Workers > 0 && p.needsWorkerConnections()
+			d.Cache = cache.Scope{Config: s.Workloads[i].Cache, FirstKey: w.First, Keys: w.Keys().Len()}
 			d.Sampling = samplingOf(s, &s.Workloads[i], l)
 			c.Workloads = append(c.Workloads, d)
 			workloadOf = append(workloadOf, i)
@@ -480,6 +481,7 @@ func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.W
 		ThinkTime: l.ThinkTime,
 		Pipeline:  l.Pipeline,
 		Queue:     l.Queue,
+		ReadFrom:  w.ReadFrom,
 		Batch: client.Batching{Split: c.Split, ChunkSize: c.ChunkSize, ChunkFirst: c.ChunkFirst,
 			ThenExpire: w.ThenExpire},
 	}

@@ -12,6 +12,7 @@ import (
 	"hotslot/internal/catalog"
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
+	"hotslot/sim/cache"
 	"hotslot/sim/client"
 	"hotslot/sim/cost"
 	"hotslot/sim/fault"
@@ -165,6 +166,9 @@ func (b *binder) set(v *value, field reflect.Value, s *schema.Setting) {
 		b.refreshTriggers(v, p)
 	case *client.RetryDelays:
 		b.retryDelays(v, p)
+	case **cache.Config:
+		*p = new(schema.Default[cache.Config]())
+		b.table(v, *p, s.Key)
 	case *[]Workload:
 		b.workloads(v, p)
 	case *[]fault.Event:

@@ -34,8 +34,7 @@ func (b *binder) check(tree *value, s *Settings) {
 		b.failIf(s.Proxy.Pods*s.Proxy.Workers > 10_000, tree.at("proxy.workers"),
 			"%d workers across all pods exceed the limit of 10000", s.Proxy.Pods*s.Proxy.Workers)
 		b.checkClient(tree.at("proxy"), &s.Proxy.Config, s)
-		b.failIf(s.Client.Cache.Tracks(), tree.at("client.cache.invalidate"),
-			`nodes cannot track clients behind a proxy. Set invalidate in [proxy.cache] instead, or use "none"`)
+		b.failIf(s.Client.Cache.Tracks(), tree.at("client.cache.invalidate"), tracksBehindProxy)
 	}
 	b.checkOrigin(tree.find("origin"), s)
 	s.SampleAbove(maxSimulatedKeys)
@@ -124,6 +123,7 @@ func (b *binder) checkVersion(tree *value, s *Settings) {
 	}
 	for _, w := range s.Workloads {
 		t := tree.at("workload").get(w.Name)
+		since("redis-6.0", joinPath("workload", w.Name)+".cache.invalidate", "tracking", "broadcast")
 		for _, share := range w.NamedCommands() {
 			at := cmp.Or(t.find(joinPath("mix", share.Command)), t.at("command"))
 			needs(minVersion(share.Command, s.Cluster.Version), at)
@@ -185,14 +185,10 @@ func (b *binder) checkNode(t *value, s *Settings) {
 // checkClient validates the client settings of applications or proxies.
 func (b *binder) checkClient(t *value, c *client.Config, s *Settings) {
 	zones, kind := max(1, s.Cluster.Zones), s.Cluster.Kind
-	b.failIf(c.ReadFrom.Zonal() && s.Cluster.Zones < 2, t.at("read_from"),
-		"%q requires multiple zones. Set cluster.zones = 2 or more", c.ReadFrom)
+	b.checkReadFrom(t.at("read_from"), c.ReadFrom, &s.Cluster)
 	b.failIf(s.Cluster.HasSlots() && c.RefreshCommand == client.WithShards && s.Cluster.OlderThan("redis-7.0"),
 		t.at("refresh_command"),
 		"%s does not support CLUSTER SHARDS. Use %q", s.Cluster.Version, client.WithSlots)
-	replica := c.ReadFrom == client.FromReplica || c.ReadFrom == client.FromNearestReplica
-	b.failIf(replica && s.Cluster.Replicas.Max() == 0 && s.Cluster.HasSlots(), t.at("read_from"),
-		"%q requires replicas. Set cluster.replicas = 1 or more", c.ReadFrom)
 	b.failIf(!isSlotMap(c.InitialSlotMap), t.at("initial_slot_map"),
 		`unknown value %q. Available: "current", "shifted", "primaries:N" with N from 1 to 1000`, c.InitialSlotMap)
 	for i, zone := range c.Zones {
@@ -211,7 +207,7 @@ func (b *binder) checkClient(t *value, c *client.Config, s *Settings) {
 			"with client-side sharding, a command cannot span servers. Use %q", client.SplitSlot)
 	}
 	b.checkPool(t, c)
-	b.checkCache(t, c)
+	b.checkCache(t.at("cache"), &c.Cache, c.ReadFrom)
 }
 
 // checkPool validates a client's connection pool settings.
@@ -247,8 +243,7 @@ func (b *binder) checkPool(t *value, c *client.Config) {
 
 // checkCache validates the local cache settings. A strategy may disable the cache with
 // entries = 0 and leave the other settings in place.
-func (b *binder) checkCache(t *value, c *client.Config) {
-	local, own := t.at("cache"), &c.Cache
+func (b *binder) checkCache(local *value, own *cache.Config, readFrom client.ReadFrom) {
 	for _, key := range []string{"ttl", "jitter", "policy", "warm", "stale_for", "invalidate"} {
 		b.failIf(local.has(key) && !local.has("entries"), local.at(key),
 			"requires a cache size. Set entries = 10_000, for example")
@@ -257,8 +252,7 @@ func (b *binder) checkCache(t *value, c *client.Config) {
 		`requires a TTL. Set ttl = "30s", for example`)
 	b.failIf(own.Coalesce == cache.CoalesceStale && !(local.has("stale_for") && local.has("ttl")), local.at("coalesce"),
 		`"stale" requires ttl and stale_for, for example ttl = "30s" and stale_for = "1s"`)
-	b.failIf(own.Tracks() && c.ReadFrom != client.FromPrimary, local.at("invalidate"),
-		`invalidation messages from replicas are not simulated. Set read_from = "primary"`)
+	b.failIf(own.Tracks() && readFrom.UsesReplicas(), local.at("invalidate"), tracksReplicas)
 }
 
 // isSlotMap reports whether text is a valid value for initial_slot_map.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/cache"
 	"hotslot/sim/fault"
 	"hotslot/sim/queue"
 	"hotslot/sim/wire"
@@ -93,8 +94,14 @@ func (s *Settings) notes() (notes []string) {
 			fmt.Sprintf("node: appendonly, save and io_threads are Redis settings that %s does not have. Each of "+
 				"its threads is simulated as a Redis server with these settings", s.Cluster.Kind))
 	}
-	if c := &s.Client.Cache; c.Entries > 0 && !c.Tracks() && c.TTL.At(0) >= run {
-		note("client.cache.ttl", "the TTL of %v is longer than the run, so no entry expires", c.TTL)
+	noteCacheTTL := func(table string, c *cache.Config) {
+		if c != nil && c.Entries > 0 && !c.Tracks() && c.TTL.At(0) >= run {
+			note(table+".cache.ttl", "the TTL of %v is longer than the run, so no entry expires", c.TTL)
+		}
+	}
+	noteCacheTTL("client", &s.Client.Cache)
+	for _, w := range s.Workloads {
+		noteCacheTTL("workload."+w.Name, w.Cache)
 	}
 	if ttl := s.Origin.TTL; s.Origin.Enabled() && !s.Origin.Warm && ttl.At(0) >= run {
 		note("origin.ttl", "the TTL of %v is longer than the run, so no value expires", ttl)

@@ -125,6 +125,14 @@ func (u usage) unmetRequirement() string {
 			return r.reason
 		}
 	}
+	if key, ok := strings.CutPrefix(u.setting, "workload.NAME.cache."); ok {
+		// A workload's cache has the requirements of client.cache in a scenario with only that workload.
+		alone := *u.Settings
+		alone.Client.Cache = *u.workload.Cache
+		alone.Workloads = []Workload{*u.workload}
+		u.Settings, u.setting = &alone, "client.cache."+key
+		return strings.NewReplacer("client.", "", "a workload", "this workload").Replace(u.unmetRequirement())
+	}
 	key, ok := strings.CutPrefix(u.setting, "proxy.")
 	if !ok || key == "cores" {
 		return ""

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"hotslot/sim/client"
 	"hotslot/sim/queue"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
@@ -66,8 +65,8 @@ func (b *binder) checkConsumers(t *value, w *Workload, s *Settings) {
 	b.failIf(!s.Cluster.Gossip, t, "blocked consumers need the nodes' timers. Set cluster.gossip = true")
 	b.failIf(s.Proxy.Pods > 0, t,
 		"blocking commands cannot pass through a proxy that shares connections. Set proxy.pods = 0")
-	b.failIf(w.FansOut() && s.Client.ReadFrom != client.FromPrimary, t,
-		`readers that block on a replica are not modeled. Set client.read_from = "primary", or send XREAD at a rate`)
+	b.failIf(w.FansOut() && cmp.Or(w.ReadFrom, s.Client.ReadFrom).UsesReplicas(), t,
+		`readers that block on a replica are not modeled. Set read_from = "primary", or send XREAD at a rate`)
 	b.failIf(s.Origin.Enabled(), t,
 		"with an origin database, every key is a cache entry and not a queue. Remove [origin]")
 	b.failIf(len(s.Workloads) > maxWorkloadsWithConsumers, t,

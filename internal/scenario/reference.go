@@ -124,7 +124,7 @@ func describe(path, name string, t reflect.Type) (all []Setting) {
 				Choices:     settingChoices(&s),
 				Synonyms:    s.Words("also"),
 				Description: s.Tag("about"),
-				Common:      s.Tag("common") == "true" && name != "proxy",
+				Common:      s.Tag("common") == "true" && name != "proxy" && path != "workload.NAME.cache.",
 			})
 			last := &all[len(all)-1]
 			if choices := settingChoices(&s); len(choices) > 10 {

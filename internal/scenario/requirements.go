@@ -140,7 +140,8 @@ var clientRequirements = []requirement{
 	{"client.", "refresh_* cpu_per_slot_map check_replicas close_stale_connections",
 		`without cluster.kind = "cluster" or "sentinel"`,
 		func(u *usage) bool {
-			return u.hasSlots() || u.usesSentinel() || u.Client.ReadFrom != client.FromPrimary && u.mayReplicate()
+			return u.hasSlots() || u.usesSentinel() ||
+				(u.Client.ReadFrom.UsesReplicas() || u.ReadsFromReplicas()) && u.mayReplicate()
 		}},
 	{"client.", "subscribe_to_sentinels", withoutSentinel, (*usage).usesSentinel},
 	{"client.", "read_from check_replicas", withoutReplicas, (*usage).mayReplicate},
@@ -174,7 +175,7 @@ var clientRequirements = []requirement{
 		func(u *usage) bool {
 			c := &u.Client
 			buffers := func(w Workload) bool { return w.BuffersWrites() || w.RejectLocally }
-			return !c.CPUPerCommand.IsZero() || c.CPUPerValue+c.CPUPerSlotMap > 0 || c.Cache.Entries > 0 ||
+			return !c.CPUPerCommand.IsZero() || c.CPUPerValue+c.CPUPerSlotMap > 0 || u.CachesValues() ||
 				u.anyWorkload(buffers)
 		}},
 	{"client.", "wait_timeout",
@@ -232,6 +233,9 @@ var otherRequirements = []requirement{
 		return u.Cluster.Zones > 1
 	}},
 
+	{"workload.NAME.", "read_from", "behind a proxy, which routes the commands. Set proxy.read_from instead",
+		func(u *usage) bool { return u.Proxy.Pods == 0 }},
+	{"workload.NAME.", "read_from", withoutReplicas, (*usage).mayReplicate},
 	{"workload.NAME.", "write_popularity wait_replicas queue_rate flush_*",
 		"on a workload that only reads. Add a write such as set or incr",
 		func(u *usage) bool { return u.workload.hasConsumers() || u.workload.maySend(wire.Command.Writes) }},

@@ -93,6 +93,10 @@ type Workload struct {
 	workloads.Spec
 	SubscriberConfig
 	Portion
+
+	ReadFrom client.ReadFrom `toml:"read_from" takes:"client" choices:"primary, replica, any, nearest, nearest-replica, az-affinity, az-affinity-replicas-and-primary" about:"overrides client.read_from for this workload"`
+	Cache    *cache.Config   `toml:"cache" about:"gives this workload a local cache of its own, such as { entries = 500, ttl = \"100ms\" }; it replaces all of client.cache, so { entries = 0 } turns caching off"`
+
 	Split      client.Split `toml:"split" choices:"none, per-slot, per-slot-sequential, per-node" about:"overrides client.split for this workload"`
 	ChunkSize  *int         `toml:"chunk_size" range:"0 to 4096" about:"overrides client.chunk_size for this workload"`
 	ChunkFirst *bool        `toml:"chunk_first" about:"overrides client.chunk_first for this workload"`
@@ -226,11 +230,3 @@ func (s Settings) ScaleLoad(factor float64) Settings {
 // LoadFactor returns the offered load of s relative to the rates in the file, which is the
 // product of the factors passed to [Settings.ScaleLoad].
 func (s *Settings) LoadFactor() float64 { return cmp.Or(s.loadFactor, 1) }
-
-// ReadsFromReplicas reports whether reads may go to replicas. If there is a proxy, its read policy applies.
-func (s *Settings) ReadsFromReplicas() bool {
-	if s.Proxy.Pods > 0 {
-		return s.Proxy.ReadFrom != client.FromPrimary
-	}
-	return s.Client.ReadFrom != client.FromPrimary
-}

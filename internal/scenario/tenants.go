@@ -228,6 +228,6 @@ func (s *Settings) HasTenants(workload string) bool {
 // countsMisses reports whether the results for w depend on which individual keys exist or
 // are cached, which sampling distorts.
 func (s *Settings) countsMisses(w *Workload) bool {
-	return !w.TTL.IsZero() || w.HasMissingKeys() || s.Client.Cache.Enabled() || s.Proxy.Cache.Enabled() ||
+	return !w.TTL.IsZero() || w.HasMissingKeys() || s.CacheOf(w).Enabled() || s.Proxy.Cache.Enabled() ||
 		s.Origin.Enabled()
 }

@@ -147,6 +147,7 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 			b.checkOperation(t, w)
 		}
 		b.checkConsumers(t, w, s)
+		b.checkReads(t, w, s)
 		b.checkWrites(t, w, s)
 		b.checkSubscribers(t, w, s)
 		inheritsErrors := w.PartOf != "" && b.hasErrors(all.at(w.PartOf))

@@ -32,7 +32,7 @@ type Config struct {
 	TTL     sim.Distribution `toml:"ttl" common:"true" default:"0s" bare:"s" about:"how long a value stays in the local cache; 0 keeps it until it is evicted or invalidated; can be a distribution"`
 	Jitter  float64          `toml:"jitter" unit:"share" range:"0 to 1" about:"random variation of the TTL, as a fraction of the TTL"`
 	Policy  Policy           `toml:"policy" default:"lru" choices:"lru, tinylfu" about:"eviction policy: lru evicts the least recently used value; tinylfu favors frequently used keys"`
-	Warm    bool             `toml:"warm" about:"start with a full cache that holds the first keys of the first workload"`
+	Warm    bool             `toml:"warm" about:"start with a full cache that holds the first keys of the first workload, or of the workload that owns the cache"`
 	Cost    time.Duration    `toml:"cost" default:"200ns" range:"from 10ns" about:"client CPU time for a cache hit"`
 
 	Coalesce Coalesce      `toml:"coalesce" default:"off" choices:"off, wait, stale" about:"what a read does when the same read is already in flight: off sends it anyway, wait shares the reply, stale uses the expired value"`

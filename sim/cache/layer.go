@@ -75,13 +75,12 @@ type Env struct {
 //
 // [Layer.SetEnabled] and the methods that report statistics may be called on a nil Layer.
 type Layer struct {
-	cfg      *Config
 	env      Env
 	disabled [NumFeatures]bool
 
-	stores        []*store          // indexed by process; nil without a local cache
-	invalidations []invalidationLog // indexed by process; nil without tracking
-	flights       []singleFlight    // indexed by process
+	locals        []*local                  // the shared cache, followed by those of single workloads
+	byWorkload    [wire.MaxWorkloads]*local // the cache that each workload reads through
+	invalidations []invalidationLog         // indexed by process; nil without tracking
 	ttlDraws      sim.Stream
 
 	db         *database // nil without an Origin
@@ -97,33 +96,17 @@ type Layer struct {
 // NewLayer returns a Layer. If cfg.Warm is set, every local cache starts out
 // holding the lowest-numbered keys.
 func NewLayer(cfg *Config, origin Origin, env Env) *Layer {
-	l := &Layer{cfg: cfg, env: env, flights: make([]singleFlight, env.Processes),
+	l := &Layer{env: env,
 		ttlDraws: sim.NewStream(env.Seed, "cache/lifetime"), fills: fillTable{pending: pendingCommands[uint32]{}},
 		buffers: newBufferSet(env.Keys), limiter: limiter{}, background: clientstats.NewRecorder(env.Span)}
 	if origin.Enabled() {
 		l.db = newDatabase(origin, env.Seed, env.Span)
 	}
-	if cfg.Tracks() {
-		l.invalidations = make([]invalidationLog, env.Processes)
-	}
-	for process := 0; cfg.Entries > 0 && process < env.Processes; process++ {
-		s := newStore(cfg)
-		l.stores = append(l.stores, s)
-		for key := wire.Key(0); cfg.Warm && int(key) < min(env.Keys, cfg.Entries); key++ {
-			s.put(0, key, l.warmExpiry(process, key), env.Copies.Copy(key))
-		}
+	shared := l.addLocal(Scope{Config: cfg, Keys: env.Keys})
+	for workload := range l.byWorkload {
+		l.byWorkload[workload] = shared
 	}
 	return l
-}
-
-// warmExpiry returns the expiry time of a preloaded entry, which has a random
-// fraction of its TTL left.
-func (l *Layer) warmExpiry(process int, key wire.Key) sim.Time {
-	if l.cfg.TTL.IsZero() {
-		return sim.Never
-	}
-	draw := l.ttlDraws.Sub(process).At(uint64(key))
-	return sim.Time(uniformDuration(draw, jitteredTTL(l.cfg.TTL, 0, draw)))
 }
 
 // cacheable reports whether the Layer can answer req, which takes a single command.
@@ -137,7 +120,7 @@ func (req *Request) cacheable() bool {
 // operation to the cluster and pass the result to Complete.
 func (l *Layer) Intercept(now sim.Time, req Request, buffer *Buffer) bool {
 	if buffer.Limit > 0 && req.Keys == 1 && l.limiter.refuses(now, &req, buffer.Limit) {
-		l.finishLocally(&req, now, l.env.Backend.UseCPU(now, req.Process, l.cfg.Cost), wire.OK, Value{})
+		l.finishLocally(&req, now, l.env.Backend.UseCPU(now, req.Process, l.localOf(&req).cfg.Cost), wire.OK, Value{})
 		return true
 	}
 	if req.Command.Writes() {
@@ -147,19 +130,20 @@ func (l *Layer) Intercept(now sim.Time, req Request, buffer *Buffer) bool {
 	if !req.cacheable() {
 		return false
 	}
+	c := l.localOf(&req)
 	var e *entry
-	if l.caching() {
-		e = l.stores[req.Process].get(req.Key)
+	if l.caching(c) {
+		e = c.stores[req.Process].get(req.Key)
 		if e != nil && e.expires > now {
 			l.hit(now, &req, e.copy)
 			return true
 		}
 	}
-	flights := &l.flights[req.Process]
-	if !l.cfg.Coalesces() || l.disabled[FeatureCoalescing] || flights.begin(req.Key) {
+	flights := &c.flights[req.Process]
+	if !c.cfg.Coalesces() || l.disabled[FeatureCoalescing] || flights.begin(req.Key) {
 		return false
 	}
-	if e != nil && l.cfg.Coalesce == CoalesceStale && e.expires.Add(l.cfg.StaleFor) > now {
+	if e != nil && c.cfg.Coalesce == CoalesceStale && e.expires.Add(c.cfg.StaleFor) > now {
 		l.hit(now, &req, e.copy)
 	} else {
 		flights.join(waiter{req, now})
@@ -167,23 +151,25 @@ func (l *Layer) Intercept(now sim.Time, req Request, buffer *Buffer) bool {
 	return true
 }
 
-// caching reports whether the local caches exist and are switched on.
-func (l *Layer) caching() bool { return l.stores != nil && !l.disabled[FeatureCache] }
+// caching reports whether c stores values and is switched on.
+func (l *Layer) caching(c *local) bool { return c.stores != nil && !l.disabled[FeatureCache] }
 
-// dropWrittenKeys removes the keys that req writes from its process's cache.
+// dropWrittenKeys removes the keys that req writes from all caches of its process.
 func (l *Layer) dropWrittenKeys(req *Request) {
-	if l.stores == nil {
-		return
-	}
-	l.keys = l.env.Backend.AppendKeys(l.keys[:0], *req)
-	for _, k := range l.keys {
-		l.env.Copies.Forget(l.stores[req.Process].remove(k.Key))
+	for _, c := range l.locals {
+		if c.stores == nil {
+			continue
+		}
+		l.keys = l.env.Backend.AppendKeys(l.keys[:0], *req)
+		for _, k := range l.keys {
+			l.env.Copies.Forget(c.stores[req.Process].remove(k.Key))
+		}
 	}
 }
 
 // hit answers a read from the local cache.
 func (l *Layer) hit(now sim.Time, req *Request, copy uint32) {
-	done := l.env.Backend.UseCPU(now, req.Process, l.cfg.Cost)
+	done := l.env.Backend.UseCPU(now, req.Process, l.localOf(req).cfg.Cost)
 	if req.Recorder.Measuring(done) {
 		req.Recorder.Measured.Hits++
 	}
@@ -249,25 +235,26 @@ func (l *Layer) Complete(req Request, end *clientstats.Outcome, reply *wire.Mess
 func (l *Layer) finishRead(req *Request, end *clientstats.Outcome, v Value, sent sim.Time) {
 	now, status := end.At, end.Verdict
 	l.env.Backend.Finish(*req, end, v)
-	l.finishWaiters(now, req.Process, req.Key, status, v)
+	c := l.localOf(req)
+	l.finishWaiters(now, &c.flights[req.Process], req.Key, status, v)
 	if status != wire.OK {
 		return
 	}
-	invalidated := l.invalidations != nil && l.invalidations[req.Process].invalidatedSince(sent, req.Key)
-	if !l.caching() || v.Missing || invalidated {
+	invalidated := c.cfg.Tracks() && l.invalidations[req.Process].invalidatedSince(sent, req.Key)
+	if !l.caching(c) || v.Missing || invalidated {
 		l.env.Copies.Forget(v.Copy)
 		return
 	}
 	expires := sim.Never
-	if !l.cfg.TTL.IsZero() {
-		expires = now.Add(jitteredTTL(l.cfg.TTL, l.cfg.Jitter, l.ttlDraws.At(uint64(req.ID))))
+	if !c.cfg.TTL.IsZero() {
+		expires = now.Add(jitteredTTL(c.cfg.TTL, c.cfg.Jitter, l.ttlDraws.At(uint64(req.ID))))
 	}
-	l.env.Copies.Forget(l.stores[req.Process].put(now, req.Key, expires, v.Copy))
+	l.env.Copies.Forget(c.stores[req.Process].put(now, req.Key, expires, v.Copy))
 }
 
 // finishWaiters finishes the reads that were coalesced with a process's read of key.
-func (l *Layer) finishWaiters(now sim.Time, process uint16, key wire.Key, status wire.Status, v Value) {
-	for _, w := range l.flights[process].finish(key) {
+func (l *Layer) finishWaiters(now sim.Time, flights *singleFlight, key wire.Key, status wire.Status, v Value) {
+	for _, w := range flights.finish(key) {
 		r := w.req.Recorder
 		if r.Measuring(now) {
 			r.Measured.Coalesced++
@@ -297,7 +284,11 @@ func (l *Layer) Handle(now sim.Time, ref sim.Ref) {
 		l.resumeFill(now, m.Handle, m.Arg)
 	default:
 		l.invalidations[m.Process].add(now, m.Key)
-		l.env.Copies.Forget(l.stores[m.Process].remove(m.Key))
+		for _, c := range l.locals {
+			if c.cfg.Tracks() {
+				l.env.Copies.Forget(c.stores[m.Process].remove(m.Key))
+			}
+		}
 	}
 }
 
@@ -312,24 +303,18 @@ func (l *Layer) setTimer(at sim.Time, timer wire.Message) {
 // writes are lost, and its cache fills and coalesced reads fail with a
 // connection error.
 func (l *Layer) Crash(now sim.Time, process uint16) {
-	if l.stores != nil {
-		l.clearStore(l.stores[process])
-	}
+	l.clearStores(int(process))
 	l.buffers.discard(process)
 	for i := range l.fills.slab.All {
 		if f := &l.fills.slab.All[i]; f.active() && f.req.Process == process {
 			l.finishFill(now, l.fills.remove(uint32(i)), wire.ConnectionError, Value{}, 0)
 		}
 	}
-	flights := &l.flights[process]
-	for key, ok := flights.anyKey(); ok; key, ok = flights.anyKey() {
-		l.finishWaiters(now, process, key, wire.ConnectionError, Value{})
-	}
-}
-
-func (l *Layer) clearStore(s *store) {
-	for s.len() > 0 {
-		l.env.Copies.Forget(s.remove(s.oldest().key))
+	for _, c := range l.locals {
+		flights := &c.flights[process]
+		for key, ok := flights.anyKey(); ok; key, ok = flights.anyKey() {
+			l.finishWaiters(now, flights, key, wire.ConnectionError, Value{})
+		}
 	}
 }
 
@@ -351,8 +336,8 @@ func (l *Layer) SetEnabled(p Feature, on bool) {
 	}
 	l.disabled[p] = !on
 	if p == FeatureCache && !on {
-		for _, s := range l.stores {
-			l.clearStore(s)
+		for process := range l.env.Processes {
+			l.clearStores(process)
 		}
 	}
 }

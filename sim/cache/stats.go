@@ -19,8 +19,20 @@ func (l *Layer) EachCached(f func(process int, key wire.Key)) {
 	if l == nil {
 		return
 	}
-	for process, s := range l.stores {
-		s.eachKey(func(key wire.Key) { f(process, key) })
+	for _, c := range l.locals {
+		c.eachKey(f)
+	}
+}
+
+// EachTracked is like EachCached, but only for the caches that receive invalidations.
+func (l *Layer) EachTracked(f func(process int, key wire.Key)) {
+	if l == nil {
+		return
+	}
+	for _, c := range l.locals {
+		if c.cfg.Tracks() {
+			c.eachKey(f)
+		}
 	}
 }
 
@@ -30,10 +42,12 @@ func (l *Layer) EachPending(f func(r *clientstats.Recorder, start sim.Time)) {
 	if l == nil {
 		return
 	}
-	for process := range l.flights {
-		for _, waiters := range l.flights[process].flights.All {
-			for _, w := range waiters {
-				f(w.req.Recorder, w.start)
+	for _, c := range l.locals {
+		for process := range c.flights {
+			for _, waiters := range c.flights[process].flights.All {
+				for _, w := range waiters {
+					f(w.req.Recorder, w.start)
+				}
 			}
 		}
 	}

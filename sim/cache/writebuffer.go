@@ -200,7 +200,7 @@ func (l *Layer) bufferWrite(now sim.Time, req *Request, cfg *Buffer) bool {
 	}
 	l.scheduleFlush(now, workload, req.Process)
 	buffers.numBuffered++
-	l.finishLocally(req, now, l.env.Backend.UseCPU(now, req.Process, l.cfg.Cost), wire.OK, Value{})
+	l.finishLocally(req, now, l.env.Backend.UseCPU(now, req.Process, l.localOf(req).cfg.Cost), wire.OK, Value{})
 	return true
 }
 

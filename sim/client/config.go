@@ -2,6 +2,7 @@ package client
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"hotslot/sim"
@@ -70,6 +71,9 @@ type Config struct {
 	Pool    Pool          `toml:"pool" toml-proxy:"-"`
 	Cache   cache.Config  `toml:"cache" takes:"application" takes-proxy:"deployment"`
 	Sampler cache.Sampler `toml:"sampler"`
+
+	// WorkloadReadFrom lists the policies with which workloads override ReadFrom. It is not a setting.
+	WorkloadReadFrom []ReadFrom
 }
 
 // Pool configures pools of connections that carry one request or pipeline at a time.
@@ -131,6 +135,14 @@ const (
 
 // probesLatency reports whether r prefers the node that replies fastest.
 func (r ReadFrom) probesLatency() bool { return r == FromNearest || r == FromNearestReplica }
+
+// UsesReplicas reports whether r may send a read to a replica.
+func (r ReadFrom) UsesReplicas() bool { return r != "" && r != FromPrimary }
+
+// AnyReadFrom reports whether f is true of the client's read policy or that of a workload.
+func (c *Config) AnyReadFrom(f func(ReadFrom) bool) bool {
+	return f(c.ReadFrom) || slices.ContainsFunc(c.WorkloadReadFrom, f)
+}
 
 // Zonal reports whether r prefers nodes in the process's own zone.
 func (r ReadFrom) Zonal() bool { return r == FromZone || r == FromWholeZone }

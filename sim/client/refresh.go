@@ -1,7 +1,6 @@
 package client
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -119,7 +118,7 @@ func (r *refresher) init(shape *Topology, seed uint64) {
 	r.states, r.sentinels = make([]refreshState, r.cfg.Processes), shape.sentinels()
 	r.command, r.triggers = wire.ClusterSlots, r.cfg.refreshTriggers(shape.Sentinels > 0)
 	every := r.cfg.RefreshInterval
-	readsReplicas := cmp.Or(r.cfg.ReadFrom, FromPrimary) != FromPrimary && shape.Nodes() > shape.Primaries
+	readsReplicas := r.cfg.AnyReadFrom(ReadFrom.UsesReplicas) && shape.Nodes() > shape.Primaries
 	if shape.Distribution != slots.HashSlots && shape.Sentinels == 0 && !readsReplicas {
 		clear(r.triggers) // the primaries never change, so there is nothing to discover
 		every = 0
@@ -137,7 +136,7 @@ func (r *refresher) init(shape *Topology, seed uint64) {
 	r.draws.lookup = sim.NewStream(seed, "client/seed")
 	r.draws.delay = sim.NewStream(seed, "client/refresh")
 
-	for i := 0; r.cfg.ReadFrom.probesLatency() && i < len(r.states); i++ {
+	for i := 0; r.router.probes != nil && i < len(r.states); i++ {
 		r.setTimer(0, wire.Message{Process: uint16(i), Part: probeTag})
 	}
 	for i := range r.states {
@@ -458,7 +457,7 @@ func (r *refresher) endRound(now sim.Time, process uint16) {
 func (r *refresher) install(now sim.Time, process uint16, m slotMap) {
 	r.router.maps[process] = m
 	r.user.slotMapLoaded(now, process)
-	if r.cfg.ReadFrom.probesLatency() {
+	if r.router.probes != nil {
 		r.probe(now, process)
 	}
 }
@@ -467,8 +466,9 @@ func (r *refresher) install(now sim.Time, process uint16, m slotMap) {
 // ones reply first.
 func (r *refresher) probe(now sim.Time, process uint16) {
 	roles, round := r.router.maps[process].roles, r.router.nextProbeRound(process)
+	probesPrimaries := r.cfg.AnyReadFrom(func(policy ReadFrom) bool { return policy == FromNearest })
 	for _, node := range roles.known {
-		if r.cfg.ReadFrom == FromNearest || !roles.isPrimary(node) {
+		if probesPrimaries || !roles.isPrimary(node) {
 			ref, m := r.newQuery(process, r.command)
 			m.Part, m.Hops = probeTag, round
 			r.net.ToNode(now, node, ref, m)

@@ -1,6 +1,8 @@
 package client
 
 import (
+	"cmp"
+
 	"hotslot/sim"
 	"hotslot/sim/network"
 	"hotslot/sim/slots"
@@ -11,19 +13,20 @@ type router struct {
 	maps     []slotMap // by process
 	interner mapInterner
 
-	readFrom    ReadFrom
-	primaryOnly bool // reads never go to replicas
+	readFrom    ReadFrom // for workloads without a policy of their own
+	primaryOnly bool     // reads never go to replicas
 	nodes       int
 	seedNodes   []sim.ActorID // nodes at the start of the run
 	net         *network.Network
-	probes      []probeState // by process; nil unless readFrom probes latency
+	probes      []probeState // by process; nil unless a policy probes latency
 	draws       struct{ replica, fallback sim.Stream }
 }
 
 // A probeState holds the results of one process's latency probes.
 type probeState struct {
-	round   uint16        // number of the latest round of probes, starting at 1
-	nearest []nearestNode // by primary
+	round          uint16        // number of the latest round of probes, starting at 1
+	nearest        []nearestNode // by primary
+	nearestReplica []nearestNode // likewise, but ignoring the primary's answer
 }
 
 // A nearestNode is the first node in a shard to answer a round of probes.
@@ -35,17 +38,23 @@ type nearestNode struct {
 func newRouter(cfg *Config, shape *Topology, net *network.Network, seed uint64) router {
 	initial := slotMap{table: initialTable(cfg.InitialSlotMap, shape), roles: newRoles(shape.PrimaryOf())}
 	r := router{readFrom: cfg.ReadFrom, nodes: shape.Nodes(), seedNodes: initial.known, net: net,
-		primaryOnly: cfg.ReadFrom == FromPrimary || shape.Nodes() == shape.Primaries}
+		primaryOnly: !cfg.AnyReadFrom(ReadFrom.UsesReplicas) || shape.Nodes() == shape.Primaries}
 	for range cfg.Processes {
 		r.maps = append(r.maps, initial)
-		if cfg.ReadFrom.probesLatency() {
-			r.probes = append(r.probes, probeState{nearest: make([]nearestNode, r.nodes)})
+		if cfg.AnyReadFrom(ReadFrom.probesLatency) {
+			r.probes = append(r.probes, probeState{
+				nearest:        make([]nearestNode, r.nodes),
+				nearestReplica: make([]nearestNode, r.nodes),
+			})
 		}
 	}
 	r.draws.replica = sim.NewStream(seed, "client/replica")
 	r.draws.fallback = sim.NewStream(seed, "client/stranger")
 	return r
 }
+
+// policy returns the read policy of op's workload.
+func (r *router) policy(op *operation) ReadFrom { return cmp.Or(op.gen.ReadFrom, r.readFrom) }
 
 // target chooses the node for a command of op, given its slot and retry count. It also
 // reports whether slot map m lists that node as a replica. A command for an unassigned
@@ -55,14 +64,14 @@ func (r *router) target(m *slotMap, op *operation, slot slots.Slot, retries uint
 	switch {
 	case owner == slots.None:
 		return r.seedNodes[sim.Below(r.draws.fallback.At(uint64(op.ID)<<8^uint64(retries)), len(r.seedNodes))], false
-	case r.primaryOnly || op.Command.Writes():
+	case r.primaryOnly || op.Command.Writes() || !r.policy(op).UsesReplicas():
 		return sim.ActorID(owner), false
-	case r.probes != nil || r.readFrom.Zonal():
+	case r.policy(op).probesLatency() || r.policy(op).Zonal():
 		return r.byRank(m, op, owner, retries)
 	}
 	replicas := m.replicas(owner)
 	draw := r.draws.replica.At(uint64(op.ID)<<10 ^ uint64(owner) ^ uint64(retries)<<56)
-	if len(replicas) > 0 && r.readFrom == FromReplica {
+	if len(replicas) > 0 && r.policy(op) == FromReplica {
 		return replicas[sim.Below(draw, len(replicas))], true
 	}
 	if i := sim.Below(draw, len(replicas)+1); i > 0 {
@@ -74,23 +83,28 @@ func (r *router) target(m *slotMap, op *operation, slot slots.Slot, retries uint
 // numRanks is the number of values that rank can return.
 const numRanks = 4
 
-// rank returns a process's preference for reading from a node in the given primary's
+// rank returns op's preference for reading from a node in the given primary's
 // shard. Lower is better.
-func (r *router) rank(process uint16, primary slots.Owner, node sim.ActorID) int {
+func (r *router) rank(op *operation, primary slots.Owner, node sim.ActorID) int {
 	isPrimary := node == sim.ActorID(primary)
-	if r.probes != nil {
-		switch nearest := r.probes[process].nearest[primary]; {
+	policy := r.policy(op)
+	if policy.probesLatency() {
+		nearest := r.probes[op.process].nearest[primary]
+		if policy == FromNearestReplica {
+			nearest = r.probes[op.process].nearestReplica[primary]
+		}
+		switch {
 		case nearest.round > 0 && nearest.node == node:
 			return 0
-		case isPrimary && r.readFrom == FromNearestReplica:
+		case isPrimary && policy == FromNearestReplica:
 			return 2
 		}
 		return 1
 	}
-	switch sameZone := r.net.Hosts.SameZone(node, int(process)); {
+	switch sameZone := r.net.Hosts.SameZone(node, int(op.process)); {
 	case sameZone && !isPrimary:
 		return 0
-	case sameZone && r.readFrom == FromWholeZone:
+	case sameZone && policy == FromWholeZone:
 		return 1
 	case !isPrimary:
 		return 2
@@ -112,7 +126,7 @@ func (r *router) byRank(m *slotMap, op *operation, primary slots.Owner, retries 
 	for rank := range numRanks {
 		tied := 0
 		for i := range len(replicas) + 1 {
-			if r.rank(op.process, primary, candidate(i)) == rank {
+			if r.rank(op, primary, candidate(i)) == rank {
 				tied++
 			}
 		}
@@ -122,7 +136,7 @@ func (r *router) byRank(m *slotMap, op *operation, primary slots.Owner, retries 
 		}
 		skip = (skip + sim.Below(r.draws.replica.At(uint64(op.ID)<<10^uint64(primary)), tied)) % tied
 		for i := range len(replicas) + 1 {
-			if r.rank(op.process, primary, candidate(i)) != rank {
+			if r.rank(op, primary, candidate(i)) != rank {
 				continue
 			}
 			if skip == 0 {
@@ -187,7 +201,13 @@ func (r *router) nextProbeRound(process uint16) uint16 {
 // answer the latest round of probes.
 func (r *router) probeAnswered(process uint16, node sim.ActorID, round uint16) {
 	p, primary := &r.probes[process], r.maps[process].primaryOf[node]
-	if round == p.round && primary != slots.None && p.nearest[primary].round != round {
+	if round != p.round || primary == slots.None {
+		return
+	}
+	if node != sim.ActorID(primary) && p.nearestReplica[primary].round != round {
+		p.nearestReplica[primary] = nearestNode{node, round}
+	}
+	if p.nearest[primary].round != round {
 		p.nearest[primary] = nearestNode{node, round}
 	}
 }

@@ -30,7 +30,6 @@ func (cl *Cluster) addClients() {
 		if cl.Config.hasProxy() {
 			cl.Caller.EnableCache(cl.History, cl.Config.Keys.Count, cl.Span, cache.Origin{})
 		}
-		cl.trackCachedKeys()
 	}
 	splits := map[int]client.Batching{}
 	for _, d := range cl.Config.Workloads {
@@ -44,6 +43,7 @@ func (cl *Cluster) addClients() {
 		}
 		cl.Recorders = append(cl.Recorders, cl.Client.Add(d, cl.Span))
 	}
+	cl.trackCachedKeys()
 	if cl.Config.hasProxy() {
 		cl.Proxy.AttachWorkloads(func(load int) client.Batching { return splits[load] })
 	}
@@ -73,7 +73,7 @@ func (cl *Cluster) keyPreloader() func([]wire.Op) {
 // TRACKING tables.
 func (cl *Cluster) trackCachedKeys() {
 	owners := cl.Shape.Table()
-	cl.Caller.LocalCache.EachCached(func(process int, key wire.Key) {
+	cl.Caller.LocalCache.EachTracked(func(process int, key wire.Key) {
 		cl.Nodes[owners[cl.Keys.Slots[key]]].Tracker().Track(process, key)
 	})
 }

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -105,7 +106,9 @@ func (c *Config) expireAt() []sim.Time {
 // a client or proxy cache, an origin database, or a write buffer.
 func (c *Config) usesLocalCache() bool {
 	return c.Client.Cache.Enabled() || c.Origin.Enabled() || c.Proxy.Pods > 0 && c.Proxy.Cache.Enabled() ||
-		slices.ContainsFunc(c.Workloads, func(d client.Workload) bool { return d.Buffer.Enabled() })
+		slices.ContainsFunc(c.Workloads, func(d client.Workload) bool {
+			return d.Buffer.Enabled() || d.Cache.Config != nil
+		})
 }
 
 // hasEvents reports whether anything other than the workloads can act on the cluster.
@@ -162,7 +165,8 @@ func (c *Config) checkerSettings() checker.Settings {
 // primaryReadsOnly reports whether every read is served by a primary that never changes,
 // with no cache in between.
 func (c *Config) primaryReadsOnly() bool {
-	return len(c.Events) == 0 && !c.Gossip && !c.usesLocalCache() && c.callerConfig().ReadFrom == client.FromPrimary
+	caller := c.callerConfig()
+	return len(c.Events) == 0 && !c.Gossip && !c.usesLocalCache() && !caller.AnyReadFrom(client.ReadFrom.UsesReplicas)
 }
 
 // hasProxy reports whether the applications connect through a proxy.
@@ -174,7 +178,36 @@ func (c *Config) callerConfig() client.Config {
 	if c.hasProxy() {
 		return c.Proxy.ClientConfig(&c.Client)
 	}
-	return c.Client
+	caller := c.Client
+	for _, w := range c.Workloads {
+		if w.ReadFrom != "" {
+			caller.WorkloadReadFrom = append(caller.WorkloadReadFrom, w.ReadFrom)
+		}
+	}
+	return caller
+}
+
+// tracking returns the nodes' settings for CLIENT TRACKING, or nil if no cache uses it. All caches that
+// use it must have the same mode and table size.
+func (c *Config) tracking() *node.Tracking {
+	caller := c.callerConfig()
+	t := &node.Tracking{Processes: caller.Processes, Keys: c.Keys.Count}
+	tracked := &caller.Cache
+	if !c.hasProxy() { // The nodes see only the proxy's cache.
+		for _, w := range c.Workloads {
+			own := cmp.Or(w.Cache.Config, &caller.Cache)
+			t.Untracked[w.Number] = !own.Tracks()
+			if own.Tracks() {
+				tracked = own
+			}
+		}
+	}
+	if !tracked.Tracks() {
+		return nil
+	}
+	t.Broadcast = tracked.Invalidate == cache.InvalidateBroadcast
+	t.KeysMax = tracked.TrackingKeysMax
+	return t
 }
 
 // ScheduledAt returns the time of the named event and reports whether that time is known

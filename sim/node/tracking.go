@@ -24,6 +24,9 @@ type Tracking struct {
 	KeysMax   int  // tracking-table-max-keys; 0 means no limit
 	Processes int  // number of client processes
 	Keys      int  // number of keys in the run
+
+	// Untracked marks the workloads whose reads are not remembered, as with CLIENT CACHING NO.
+	Untracked [wire.MaxWorkloads]bool
 }
 
 // CPU costs, measured on redis-server 7.0.15 with redis-benchmark --enable-tracking.
@@ -111,7 +114,7 @@ func (t *Tracker) Invalidations() uint64 {
 
 // trackRead records that the client will cache the reply to read m.
 func (t *Tracker) trackRead(at sim.Time, m *wire.Message) sim.Time {
-	if t == nil {
+	if t == nil || t.config.Untracked[m.ID.Workload()] {
 		return at
 	}
 	return t.proc.spend(at, serverstats.Commands, t.remember(m.Process, m.Key))

@@ -1,0 +1,72 @@
+package scenario
+
+import (
+	"cmp"
+	"slices"
+
+	"hotslot/sim/cache"
+	"hotslot/sim/client"
+)
+
+// ReadFromOf returns the read policy that applies to w. If there is a proxy, that is the proxy's.
+func (s *Settings) ReadFromOf(w *Workload) client.ReadFrom {
+	if s.Proxy.Pods > 0 {
+		return s.Proxy.ReadFrom
+	}
+	return cmp.Or(w.ReadFrom, s.Client.ReadFrom)
+}
+
+// ReadsFromReplicas reports whether the reads of any workload may go to replicas.
+func (s *Settings) ReadsFromReplicas() bool {
+	return slices.ContainsFunc(s.Workloads, func(w Workload) bool { return s.ReadFromOf(&w).UsesReplicas() })
+}
+
+// CacheOf returns the settings of the local cache that w reads through, which may be disabled.
+func (s *Settings) CacheOf(w *Workload) *cache.Config { return cmp.Or(w.Cache, &s.Client.Cache) }
+
+// AnyCache reports whether f is true of the local cache of some workload.
+func (s *Settings) AnyCache(f func(*cache.Config) bool) bool {
+	return slices.ContainsFunc(s.Workloads, func(w Workload) bool { return f(s.CacheOf(&w)) })
+}
+
+// CachesValues reports whether any workload has a local cache that holds values.
+func (s *Settings) CachesValues() bool {
+	return s.AnyCache(func(c *cache.Config) bool { return c.Entries > 0 })
+}
+
+// Errors about CLIENT TRACKING.
+const (
+	tracksReplicas    = `invalidation messages from replicas are not simulated. Set read_from = "primary"`
+	tracksBehindProxy = `nodes cannot track clients behind a proxy. ` +
+		`Set invalidate in [proxy.cache] instead, or use "none"`
+)
+
+// checkReadFrom rejects a read policy that the cluster cannot provide.
+func (b *binder) checkReadFrom(v *value, policy client.ReadFrom, c *Cluster) {
+	b.failIf(policy.Zonal() && c.Zones < 2, v, "%q requires multiple zones. Set cluster.zones = 2 or more", policy)
+	needsReplica := policy == client.FromReplica || policy == client.FromNearestReplica
+	b.failIf(needsReplica && c.Replicas.Max() == 0 && c.HasSlots(), v,
+		"%q requires replicas. Set cluster.replicas = 1 or more", policy)
+}
+
+// checkReads validates the read policy and the local cache that w sets in its table t.
+func (b *binder) checkReads(t *value, w *Workload, s *Settings) {
+	b.checkReadFrom(t.at("read_from"), w.ReadFrom, &s.Cluster)
+	own := w.Cache
+	if own == nil {
+		b.failIf(s.Client.Cache.Tracks() && w.ReadFrom.UsesReplicas(), t.at("read_from"),
+			tracksReplicas+", or cache.entries = 0 for this workload")
+		return
+	}
+	b.checkCache(t.at("cache"), own, cmp.Or(w.ReadFrom, s.Client.ReadFrom))
+	if !own.Tracks() {
+		return
+	}
+	v := t.at("cache.invalidate")
+	b.failIf(s.Proxy.Pods > 0, v, tracksBehindProxy)
+	differs := func(c *cache.Config) bool {
+		return c.Tracks() && (c.Invalidate != own.Invalidate || c.TrackingKeysMax != own.TrackingKeysMax)
+	}
+	b.failIf(s.AnyCache(differs), v, "a process has one tracking connection to each node. "+
+		"Use the same invalidate and tracking_table_max_keys in all caches that are invalidated")
+}

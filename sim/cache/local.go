@@ -1,0 +1,83 @@
+package cache
+
+import (
+	"slices"
+
+	"hotslot/sim"
+	"hotslot/sim/wire"
+)
+
+// A Scope describes a local cache and the keys that are read through it.
+type Scope struct {
+	Config   *Config
+	FirstKey wire.Key // where [Config.Warm] starts to fill the cache
+	Keys     int      // number of keys from FirstKey on
+}
+
+// A local is one local cache, of which every process has an instance.
+type local struct {
+	cfg     *Config
+	stores  []*store       // indexed by process; nil if cfg.Entries is 0
+	flights []singleFlight // indexed by process
+}
+
+// Dedicate makes a workload read through a cache of its own instead of the shared one. Workloads
+// whose scopes point to the same Config use the same cache. Call it before the run starts.
+func (l *Layer) Dedicate(workload int, scope Scope) {
+	if i := slices.IndexFunc(l.locals, func(c *local) bool { return c.cfg == scope.Config }); i >= 0 {
+		l.byWorkload[workload] = l.locals[i]
+		return
+	}
+	l.byWorkload[workload] = l.addLocal(scope)
+}
+
+// localOf returns the cache of the workload that req belongs to.
+func (l *Layer) localOf(req *Request) *local { return l.byWorkload[req.ID.Workload()] }
+
+// addLocal creates a cache in every process.
+func (l *Layer) addLocal(scope Scope) *local {
+	cfg := scope.Config
+	c := &local{cfg: cfg, flights: make([]singleFlight, l.env.Processes)}
+	l.locals = append(l.locals, c)
+	if cfg.Tracks() {
+		l.invalidations = make([]invalidationLog, l.env.Processes)
+	}
+	for process := 0; cfg.Entries > 0 && process < l.env.Processes; process++ {
+		s := newStore(cfg)
+		c.stores = append(c.stores, s)
+		for i := 0; cfg.Warm && i < min(scope.Keys, cfg.Entries); i++ {
+			key := scope.FirstKey + wire.Key(i)
+			s.put(0, key, l.warmExpiry(cfg.TTL, process, key), l.env.Copies.Copy(key))
+		}
+	}
+	return c
+}
+
+// warmExpiry returns the expiry time of a preloaded entry, which has a random
+// fraction of its TTL left.
+func (l *Layer) warmExpiry(ttl sim.Distribution, process int, key wire.Key) sim.Time {
+	if ttl.IsZero() {
+		return sim.Never
+	}
+	draw := l.ttlDraws.Sub(process).At(uint64(key))
+	return sim.Time(uniformDuration(draw, jitteredTTL(ttl, 0, draw)))
+}
+
+// clearStores empties all caches of a process.
+func (l *Layer) clearStores(process int) {
+	for _, c := range l.locals {
+		if c.stores == nil {
+			continue
+		}
+		for s := c.stores[process]; s.len() > 0; {
+			l.env.Copies.Forget(s.remove(s.oldest().key))
+		}
+	}
+}
+
+// eachKey calls f for every entry of c in every process.
+func (c *local) eachKey(f func(process int, key wire.Key)) {
+	for process, s := range c.stores {
+		s.eachKey(func(key wire.Key) { f(process, key) })
+	}
+}
