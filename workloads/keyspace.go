@@ -7,7 +7,7 @@ import (
 
 // A keyspace is a [Source] that picks one key per operation by popularity, and a command
 // from the mix. If the key has copies, a read picks one and a write goes to all. If it
-// has shards, an operation picks one, unless its command [SpansShards].
+// has shards, an operation picks one, unless its command needs the whole value.
 //
 // Bursts also use a keyspace, with a single command and sequential keys.
 type keyspace struct {
@@ -15,6 +15,7 @@ type keyspace struct {
 	numbers
 	writeNumbers *numbers // key numbers for writes; nil if writes have the same popularity as reads
 	sizes        *sizes   // nil if all values have the same size
+	hotTags      *hotTags // replaces numbers if each burst uses one tag
 	mix          []choice
 	templates    []wire.Op // template operation for each entry of mix
 	usesAll      []bool    // for each entry of mix, whether it uses all copies or shards of its key
@@ -67,7 +68,7 @@ func newKeyspace(o sourceBase, w *Workload) *keyspace {
 		}
 		k.templates = append(k.templates, op)
 		k.usesAll = append(k.usesAll,
-			k.copies.sharded && SpansShards(c.command) || !k.copies.sharded && c.command.Writes())
+			k.copies.sharded && spec.spansShards(c.command) || !k.copies.sharded && c.command.Writes())
 	}
 	if spec.WritePopularity != nil {
 		written := newNumbers(&o, w.writePopularity, count)
@@ -163,6 +164,9 @@ func (s *keyspace) chooseCommand(n uint64) int {
 // before the next number. Otherwise the number is drawn by popularity and the field
 // uniformly.
 func (s *keyspace) key(sequence *numbers, n uint64) int {
+	if s.hotTags != nil {
+		return s.hotTags.key(n)
+	}
 	i := sequence.at(n)
 	if s.fields > 1 && sequence.sampler != nil {
 		i = i*s.fields + sim.Below(s.field.At(n), s.fields)

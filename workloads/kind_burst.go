@@ -16,7 +16,7 @@ var burstInfo = KindInfo{
 	Name:        KindBurst,
 	Description: "periodic spikes of operations, as a batch job produces",
 	Settings: settings(patternSettings, commandSettings, subscriberSettings,
-		"command size every over from pages fields"),
+		"command size every over from pages fields burst_tag independent_shards"),
 	Required: map[string]string{"every": `"1s"`, "size": "1000"},
 	Periodic: true,
 	behavior: burstKind{},
@@ -35,6 +35,10 @@ func (burstKind) validate(s *Spec) error {
 		errs = append(errs, &SettingError{"over",
 			fmt.Sprintf("%v is longer than the burst interval (every). Use at most %v", s.Over, s.Every)})
 	}
+	if s.HasHotTag() && s.Tags == (Tags{}) {
+		errs = append(errs, &SettingError{"burst_tag",
+			`requires tags. Set keys = "{event:%t}:%d" and tags = 20, for example`})
+	}
 	if s.Copies > 1 {
 		errs = append(errs, errors.New("bursts do not support copies"))
 	}
@@ -51,7 +55,54 @@ func (k burstKind) prepare(w *Workload, primaries int, cache *Cache) error {
 }
 
 func (burstKind) loads(w *Workload, o sourceBase) []Load {
-	return []Load{w.scheduledLoad(o, newKeyspace(o, w), newBursts(w.spec, o.seed, o.load))}
+	source := newKeyspace(o, w)
+	if w.spec.HasHotTag() {
+		source.hotTags = newHotTags(w, o.seed)
+	}
+	return []Load{w.scheduledLoad(o, source, newBursts(w.spec, o.seed, o.load))}
+}
+
+// Values of [Spec.BurstTag] that confine each burst to one tag.
+const (
+	nextTag   = "next"
+	randomTag = "random"
+)
+
+// HasHotTag reports whether each burst uses the keys of only one value of %t.
+func (s *Spec) HasHotTag() bool { return s.BurstTag == nextTag || s.BurstTag == randomTag }
+
+// hotTags chooses the keys of bursts that each use one tag.
+type hotTags struct {
+	size     uint64 // operations per burst
+	count    int    // values of %d
+	tags     int    // values of %t that have keys
+	fields   int
+	isRandom bool
+	draws    sim.Stream // the same for all workloads, so that their bursts agree
+}
+
+func newHotTags(w *Workload, seed uint64) *hotTags {
+	names := &w.keys.names
+	return &hotTags{
+		size:     uint64(w.spec.Size),
+		count:    names.count,
+		tags:     max(1, min(len(names.tags), names.count)),
+		fields:   len(names.fields),
+		isRandom: w.spec.BurstTag == randomTag,
+		draws:    sim.NewStream(seed, "workload/burst-tag"),
+	}
+}
+
+// key returns the key of operation n. A burst goes through the keys of its tag in order, from the first.
+func (h *hotTags) key(n uint64) int {
+	burst, position := n/h.size, int(n%h.size)
+	tag := int(burst % uint64(h.tags))
+	if h.isRandom {
+		tag = sim.Below(h.draws.At(burst), h.tags)
+	}
+	numbers := (h.count - tag + h.tags - 1) / h.tags // key number i has tag i % tags
+	number := tag + position/h.fields%numbers*h.tags
+	return number*h.fields + position%h.fields
 }
 
 // bursts is a [Schedule] that starts a fixed number of operations in each period, either all at

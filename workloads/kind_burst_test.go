@@ -2,10 +2,13 @@ package workloads
 
 import (
 	"math"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/wire"
 )
 
 func TestBurstsAtRandomIntervals(t *testing.T) {
@@ -56,5 +59,39 @@ func TestBurstArrivals(t *testing.T) {
 				t.Errorf("from %v over %d: operation %d at %d, want %d", tt.from, tt.over, n, got, want)
 			}
 		}
+	}
+}
+
+func TestBurstTag(t *testing.T) {
+	keysOf := func(order string, load, operations int) (names []string) {
+		spec := Spec{Kind: KindBurst, KeyPattern: "{%t}%d", Count: 7, Tags: Tags{Count: 3}, Command: "get",
+			Size: 3, Every: sim.Constant(time.Second), BurstTag: order}
+		w, err := Build(spec, 3, NewCache())
+		if err != nil {
+			t.Fatal(err)
+		}
+		source := w.Loads(1, load, 0)[0].Source
+		for n := range uint64(operations) {
+			var op wire.Op
+			source.Op(n, &op)
+			names = append(names, w.Keys().Name(int(op.Key)))
+		}
+		return names
+	}
+	const want = "{0}0 {0}3 {0}6 {1}1 {1}4 {1}1 {2}2 {2}5 {2}2 {0}0"
+	if got := strings.Join(keysOf("next", 0, 10), " "); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+
+	random := keysOf("random", 0, 90)
+	if !slices.Equal(random, keysOf("random", MaxLoads, 90)) {
+		t.Error("two workloads pick different tags")
+	}
+	bursts := map[string]bool{}
+	for burst := range slices.Chunk(random, 3) {
+		bursts[strings.Join(burst, " ")] = true
+	}
+	if len(bursts) != 3 || slices.Equal(random, keysOf("next", 0, 90)) {
+		t.Errorf("got %v, want the three bursts in random order", random)
 	}
 }

@@ -17,7 +17,7 @@ var counterInfo = KindInfo{
 	Name:        KindCounter,
 	Description: "INCR on one key, or on a random shard of it, with optional reads of the total",
 	Settings: settings(rateSettings, workerSettings, splitSettings,
-		"key read_rate shards spread same_slot clump limit reject_locally"),
+		"key read_rate shards spread independent_shards same_slot clump limit reject_locally"),
 	Required: map[string]string{"key": `"page:view:count"`},
 	behavior: counterKind{},
 }
@@ -44,30 +44,34 @@ func (counterKind) prepare(w *Workload, primaries int, cache *Cache) error {
 // loads returns the increments and the reads. The reads are always open loop with a fixed rate,
 // regardless of how the increments are generated.
 func (counterKind) loads(w *Workload, o sourceBase) []Load {
-	loads := []Load{w.newLoad(o, newCounterWrites(o))}
+	loads := []Load{w.newLoad(o, newCounterOps(o, wire.INCR))}
 	if w.spec.ReadRate > 0 {
 		o.load++
 		steady := Spec{Rate: w.spec.ReadRate, Arrivals: w.spec.Arrivals}
-		loads = append(loads, w.scheduledLoad(o, &counterReads{o}, NewArrivals(steady, o.seed, o.load)))
+		var reads Source = &counterReads{o}
+		if w.spec.IndependentShards {
+			reads = newCounterOps(o, wire.GET)
+		}
+		loads = append(loads, w.scheduledLoad(o, reads, NewArrivals(steady, o.seed, o.load)))
 	}
 	return loads
 }
 
-// counterWrites is the [Source] of a counter's INCR commands. Each goes to a shard chosen
+// counterOps is the [Source] of a counter's single-key commands. Each goes to a shard chosen
 // uniformly at random.
-type counterWrites struct {
+type counterOps struct {
 	sourceBase
 	shard sim.Stream
 	op    wire.Op // template for all operations
 }
 
-func newCounterWrites(o sourceBase) *counterWrites {
-	s := &counterWrites{sourceBase: o, shard: o.stream("workload/shard")}
-	s.initOp(&s.op, 0, wire.INCR, 1)
+func newCounterOps(o sourceBase, command wire.Command) *counterOps {
+	s := &counterOps{sourceBase: o, shard: o.stream("workload/shard")}
+	s.initOp(&s.op, 0, command, 1)
 	return s
 }
 
-func (s *counterWrites) Op(n uint64, op *wire.Op) {
+func (s *counterOps) Op(n uint64, op *wire.Op) {
 	*op = s.op
 	op.ID |= wire.OpID(n)
 	s.setKey(op, s.shardAt(n))
@@ -76,7 +80,7 @@ func (s *counterWrites) Op(n uint64, op *wire.Op) {
 // Ops fills ops with consecutive operations, starting with operation n.
 //
 //go:noinline
-func (s *counterWrites) Ops(n uint64, ops []wire.Op) {
+func (s *counterOps) Ops(n uint64, ops []wire.Op) {
 	first := s.op
 	first.ID |= wire.OpID(n)
 	s.setKey(&first, 0)
@@ -92,12 +96,12 @@ func (s *counterWrites) Ops(n uint64, ops []wire.Op) {
 	}
 }
 
-func (s *counterWrites) Keys(op wire.Op, buf []wire.KeyRef) []wire.KeyRef {
+func (s *counterOps) Keys(op wire.Op, buf []wire.KeyRef) []wire.KeyRef {
 	return append(buf, s.keyRef(s.shardAt(opNumber(op.ID))))
 }
 
-// shardAt returns the shard that operation n increments.
-func (s *counterWrites) shardAt(n uint64) int {
+// shardAt returns the shard that operation n uses.
+func (s *counterOps) shardAt(n uint64) int {
 	if s.keys.Len() == 1 {
 		return 0
 	}

@@ -10,7 +10,7 @@ var keysInfo = KindInfo{
 	Description: "single-key operations with a configurable popularity and command mix",
 	Settings: settings(patternSettings, rateSettings, workerSettings, commandSettings, blockingSettings,
 		copySettings, tenantSettings, subscriberSettings,
-		"mix pages fields popularity weights write_popularity value_sizes sharded_keys clump",
+		"mix pages fields popularity weights write_popularity value_sizes sharded_keys independent_shards clump",
 		"limit reject_locally hold_time retry_delay"),
 	behavior: keysKind{},
 }

@@ -76,6 +76,8 @@ type Spec struct {
 	Every sim.Distribution `toml:"every" range:"above 0" about:"interval between bursts; can be a distribution"`
 	Over  sim.Distribution `toml:"over" about:"time over which each burst is spread; by default, its operations arrive all at once; can be a distribution"`
 
+	BurstTag string `toml:"burst_tag" default-burst:"all" choices:"all, next, random" about:"which values of %t a burst uses: all of them (the default), or only one, which is the next in turn or a random one; workloads with the same number of tags pick the same"`
+
 	Protocol       string           `toml:"protocol" default-queue:"list" choices:"list, reliable-list, sorted-set, stream, bullmq" about:"commands that add, take and finish a job; the default, list, uses LPUSH and BRPOP"`
 	Consumers      int              `toml:"consumers" default-queue:"10" range:"1 to 100000" about:"number of consumers, 10 by default, divided evenly among the queues; each processes one job at a time"`
 	ProcessingTime sim.Distribution `toml:"processing_time" about:"time that a consumer needs for each job; can be a distribution"`
@@ -99,6 +101,8 @@ type Spec struct {
 	SameSlot    bool `toml:"same_slot" about:"keep an operation's keys in one slot: a counter's shards get the same hash tag, and a batch picks keys with the same %t"`
 	Copies      int  `toml:"copies" default:"1" range:"1 to 4096" about:"number of copies of each key; a read uses one copy and a write updates all of them"`
 	CopiedKeys  int  `toml:"copied_keys" range:"0 to 50000000" about:"copy only this many keys, which are the hottest with zipf, hot-set and hot-key popularity; 0 copies all keys"`
+
+	IndependentShards bool `toml:"independent_shards" about:"every operation uses only one of a key's shards, as in a rate limiter whose shards each enforce a share of the limit"`
 }
 
 // StoredBytes returns the size of a key's stored value in bytes.

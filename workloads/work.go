@@ -16,12 +16,12 @@ var memberReads = strings.Fields(`HGET HMGET HEXISTS HSTRLEN HTTL HPTTL HEXPIRET
 		SISMEMBER SMISMEMBER SRANDMEMBER SSCAN ZSCORE ZMSCORE ZRANDMEMBER ZSCAN GEODIST GEOHASH GEOPOS
 		LINDEX GETBIT GETRANGE BITFIELD_RO XREAD EXISTS TYPE TTL PTTL`)
 
-// SpansShards reports whether c has to be sent to every shard of a split key to have the same
+// spansShards reports whether c has to be sent to every shard of a split key to have the same
 // effect as on the whole key. Examples are the GET of a counter, HGETALL, DEL, and ZREVRANGE,
 // because any shard may hold the top members.
-func SpansShards(c wire.Command) bool {
+func (s *Spec) spansShards(c wire.Command) bool {
 	switch {
-	case !c.HasKeys() || c.Publishes() || c.IsCustom() || c.Complexity() == wire.Scripted:
+	case s.IndependentShards || !c.HasKeys() || c.Publishes() || c.IsCustom() || c.Complexity() == wire.Scripted:
 		return false
 	case c.Writes():
 		return c.Deletes() || c.Complexity() == wire.Linear
@@ -48,7 +48,7 @@ func (s *Spec) KeysPerOp() float64 {
 		return float64(s.BatchSize())
 	}
 	return s.meanOverMix(func(c wire.Command) float64 {
-		if SpansShards(c) && s.ShardedKeys == 0 {
+		if s.spansShards(c) && s.ShardedKeys == 0 {
 			return float64(s.shards())
 		}
 		return 1
