@@ -378,6 +378,9 @@ func (s *Searcher) later(
 // if there are none. The measurement is shared by all trials that have the same workloads,
 // whatever their load and their nodes.
 func (s *Searcher) measureSlots(ctx context.Context, t trial) ([]int64, error) {
+	if t.strategy.Settings.Cluster.HasPlacementRule() {
+		return nil, nil // The callers could not tell which shard has which slots.
+	}
 	// The nodes are fast, because a saturated one would execute only part of its slots' commands.
 	const primaries, speed = 16, 100.0
 	// A higher rate takes more shards, and so more operations to tell them apart.

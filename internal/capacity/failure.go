@@ -335,7 +335,8 @@ func gossipingShards(c *scenario.Cluster, perZone int) int {
 func (t *trial) shrink() {
 	const minFactor = 3
 	s := &t.strategy.Settings
-	if n, full := gossipingShards(&s.Cluster, 1), s.Cluster.Primaries; minFactor*n < full && len(s.Cluster.Slots) == 0 {
+	isEven := len(s.Cluster.Slots) == 0 && !s.Cluster.HasPlacementRule()
+	if n, full := gossipingShards(&s.Cluster, 1), s.Cluster.Primaries; minFactor*n < full && isEven {
 		*s = s.ScaleLoad(float64(n) / float64(full))
 		s.Sampling.Thinning = (s.Sampling.Thinning*n + full - 1) / full
 		s.Node.Maxmemory *= int64(full/n + 2)

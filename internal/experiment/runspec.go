@@ -56,6 +56,9 @@ type runSpec struct {
 
 // newRunSpec builds a strategy's key tables, reusing those in the cache.
 func newRunSpec(s scenario.Strategy, wanted []result.Quantity, cache *workloads.Cache) (*runSpec, error) {
+	if err := PlaceSlots(&s.Settings, cache); err != nil {
+		return nil, err
+	}
 	// Sort by name, so that the order of workloads in the file does not affect the result.
 	byName := func(x, y scenario.Workload) int { return strings.Compare(x.Name, y.Name) }
 	s.Settings.Workloads = slices.Clone(s.Settings.Workloads)

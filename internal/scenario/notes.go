@@ -94,6 +94,10 @@ func (s *Settings) notes() (notes []string) {
 			fmt.Sprintf("node: appendonly, save and io_threads are Redis settings that %s does not have. Each of "+
 				"its threads is simulated as a Redis server with these settings", s.Cluster.Kind))
 	}
+	if n := len(s.Cluster.isolatedSlots()); n >= s.Cluster.Primaries && s.Cluster.Primaries > 1 {
+		notes = append(notes, fmt.Sprintf("cluster.isolate: some of the %d slots share a primary. "+
+			"Set cluster.primaries = %d or more to give each its own", n, n+1))
+	}
 	noteCacheTTL := func(table string, c *cache.Config) {
 		if c != nil && c.Entries > 0 && !c.Tracks() && c.TTL.At(0) >= run {
 			note(table+".cache.ttl", "the TTL of %v is longer than the run, so no entry expires", c.TTL)

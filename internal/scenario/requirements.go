@@ -32,7 +32,7 @@ const (
 )
 
 var clusterRequirements = []requirement{
-	{"cluster.", "slots " + busSettings, withoutCluster, (*usage).hasSlots},
+	{"cluster.", "slots balance isolate " + busSettings, withoutCluster, (*usage).hasSlots},
 	{"cluster.", "sentinels quorum down_after failover_timeout parallel_syncs", withoutSentinel, (*usage).usesSentinel},
 	{"cluster.", "sentinels quorum down_after failover_timeout parallel_syncs repl_ping_replica_period " + busSettings,
 		withoutGossip, (*usage).gossips},
@@ -47,6 +47,8 @@ var clusterRequirements = []requirement{
 		func(u *usage) bool { return u.Cluster.Kind != KindStandalone && !u.usesSentinel() }},
 	{"cluster.", "slots", "unless it has one entry per primary. Add entries, or change cluster.primaries",
 		func(u *usage) bool { return len(u.Cluster.Slots) == u.Cluster.Primaries }},
+	{"cluster.", "balance isolate", "without cluster.primaries = 2 or more",
+		func(u *usage) bool { return u.Cluster.Primaries > 1 }},
 	{"cluster.", "version machines", "without a cluster.kind that runs Redis or Valkey",
 		func(u *usage) bool { return u.Cluster.GridMembers() == 0 }},
 	{"cluster.", "link_sendbuf_limit",

@@ -1,0 +1,87 @@
+package experiment
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/schema"
+	"hotslot/sim"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+	"hotslot/workloads"
+)
+
+// PlaceSlots turns cluster.balance = "load" into explicit slot ranges, and leaves other settings as they are.
+// It measures the load in a pilot run, which depends on neither the seed nor the duration of s, and returns an
+// error if that run fails.
+func PlaceSlots(s *scenario.Settings, cache *workloads.Cache) error {
+	if !s.Cluster.BalancesLoad() {
+		return nil
+	}
+	p, err := newRunSpec(scenario.Strategy{Settings: pilotSettings(s)}, nil, cache)
+	if err != nil {
+		return err
+	}
+	const seed = 0
+	cl, _ := p.assemble(seed, nil, nil)
+	load, onReplicas := make([]int64, slots.Count), make([]int64, slots.Count)
+	cl.Meter.OnExecute = func(node sim.ActorID, _ sim.Time, m *wire.Message) {
+		if !m.Command.HasKeys() {
+			return
+		}
+		work := int64(m.ExecTime + p.costs.Read + p.costs.SocketWrite(m.RequestBytes()+m.ReplyBytes()))
+		if int(node) < s.Cluster.Primaries {
+			load[m.Slot] += work
+		} else {
+			onReplicas[m.Slot] += work / int64(s.Cluster.Replicas.Max())
+		}
+	}
+	if err := cl.Run(context.Background()); err != nil {
+		return fmt.Errorf("cluster.balance: measuring the load of the slots: %w", err)
+	}
+	for slot := range load {
+		load[slot] = max(load[slot], onReplicas[slot])
+	}
+	s.Cluster.PlaceByLoad(load)
+	return nil
+}
+
+// pilotSettings returns a short run of the workloads of s, with bursts at their mean rate and other workloads at
+// their peak. Its nodes are fast and have no limits, because a saturated node would hide part of its load.
+func pilotSettings(s *scenario.Settings) scenario.Settings {
+	const (
+		speedup              = 20
+		minOperations        = 100_000
+		operationsPerPrimary = 5000 // for a sampling error of 1.4%
+		maxDuration          = time.Minute
+	)
+	pilot := schema.Default[scenario.Settings]()
+	pilot.Cluster = s.Cluster
+	pilot.Cluster.Balance = ""
+	pilot.Cluster.Gossip = false
+	pilot.Cluster.Cores = 0
+	pilot.Client, pilot.Proxy = s.Client, s.Proxy
+	pilot.Network.Latency, pilot.Network.ZoneLatency = s.Network.Latency, s.Network.ZoneLatency
+	pilot.Node.Costs = s.Node.Costs
+	pilot.Node.Costs.Speed = new(speedup * *cmp.Or(s.Node.Costs.Speed, new(1.0)))
+	pilot.Warmup, pilot.Duration = 0, maxDuration
+	pilot.Workloads = s.AtPeak().Workloads
+
+	rate := 0.0
+	for i := range pilot.Workloads {
+		w := &pilot.Workloads[i]
+		if w.Kind.Info().Periodic {
+			w.From = new(time.Duration)
+			w.Over = w.Every
+			w.BurstTag = "" // Every tag gets its turn.
+		}
+		rate += float64((pilot.PeakRate(w) + w.ReadRate) * w.KeysPerOp())
+	}
+	operations := float64(max(minOperations, operationsPerPrimary*s.Cluster.Primaries))
+	seconds := min(operations/rate, maxDuration.Seconds())
+	pilot.Duration = max(10*time.Millisecond, time.Duration(seconds*float64(time.Second)))
+	return pilot
+}

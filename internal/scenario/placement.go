@@ -1,0 +1,75 @@
+package scenario
+
+import (
+	"slices"
+	"strings"
+
+	"hotslot/sim/slots"
+)
+
+// BalanceLoad is the value of cluster.balance that gives all primaries the same load.
+const BalanceLoad = "load"
+
+// BalancesLoad reports whether the placement of the slots depends on their load.
+func (c *Cluster) BalancesLoad() bool { return c.Balance == BalanceLoad && c.HasSlots() }
+
+// HasPlacementRule reports whether cluster.balance or cluster.isolate places the slots.
+func (c *Cluster) HasPlacementRule() bool {
+	return c.BalancesLoad() || len(c.Isolate) > 0 && c.HasSlots()
+}
+
+// isolatedSlots returns the distinct slots of the keys in cluster.isolate.
+func (c *Cluster) isolatedSlots() (all []slots.Slot) {
+	for _, key := range c.Isolate {
+		if slot := slots.Of(key); c.HasSlots() && !slices.Contains(all, slot) {
+			all = append(all, slot)
+		}
+	}
+	return all
+}
+
+// IsolatedPrimaries returns the number of primaries that serve only the slots in cluster.isolate. One primary
+// is always left for the other slots, so in a small cluster the isolated ones have to share.
+func (c *Cluster) IsolatedPrimaries() int { return min(len(c.isolatedSlots()), c.Primaries-1) }
+
+// isolate assigns the isolated slots to the last primaries.
+func (c *Cluster) isolate(owners *slots.Table) {
+	n := c.IsolatedPrimaries()
+	if n == 0 {
+		return
+	}
+	for i, slot := range c.isolatedSlots() {
+		owners[slot] = slots.Owner(c.Primaries - n + i%n)
+	}
+}
+
+// PlaceByLoad replaces cluster.balance and cluster.isolate with the slot ranges that they amount to, given the
+// load of each slot in any unit.
+func (c *Cluster) PlaceByLoad(load []int64) {
+	load = slices.Clone(load)
+	for _, slot := range c.isolatedSlots() {
+		load[slot] = 0
+	}
+	owners := slots.Balanced(load, c.Primaries-c.IsolatedPrimaries())
+	c.isolate(owners)
+	c.Balance, c.Isolate = "", nil
+	c.Slots = make(Slots, c.Primaries)
+	for i := range c.Slots {
+		c.Slots[i] = slots.Ranges(owners, slots.Owner(i))
+	}
+}
+
+// checkPlacementRules validates balance and isolate in the cluster table t.
+func (b *binder) checkPlacementRules(t *value, c *Cluster) {
+	const conflict = "cluster.slots already places every slot. Remove it, or set cluster.slots = []"
+	b.failIf(len(c.Slots) > 0 && c.Balance == BalanceLoad, t.at("balance"), conflict)
+	b.failIf(len(c.Slots) > 0 && len(c.Isolate) > 0, t.at("isolate"), conflict)
+	for _, key := range c.Isolate {
+		hashed := key
+		if tag, ok := slots.Tag(key); ok {
+			hashed = tag
+		}
+		b.failIf(strings.Contains(hashed, "%d") || strings.Contains(hashed, "%t"), t.at("isolate"),
+			`%q is a pattern for keys in many slots. Name one key or hash tag, such as "{tenant:0}"`, key)
+	}
+}
