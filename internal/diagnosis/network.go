@@ -292,7 +292,10 @@ func detectCrossZone(p *pass) {
 	if (share < slight || delay < notable || p.delay.explained >= dominant) && !p.wanted() {
 		return
 	}
-	policy, path := p.findReadFrom(p.cl.Config.Workloads, func(r client.ReadFrom) bool { return r != client.FromWholeZone })
+	policy, path := p.findReadFrom(
+		p.cl.Config.Workloads,
+		func(r client.ReadFrom) bool { return r != client.FromWholeZone },
+	)
 	f := p.report(result.Info, nil, "%s of the requests cross availability zones", percent(result.Share, share)).
 		setting(between > within && path != "", path,
 			`a message takes %s between zones and %s within one, and %s is "%s"`,

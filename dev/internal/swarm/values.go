@@ -17,7 +17,7 @@ var examples = map[string][]string{
 	"node_types.NAME.price":      {`"$0.12/h"`},
 	"cluster.cores":              {"0", "1", "3"}, // data grids simulate each core as a node
 	"cluster.slots":              {`["0-99, 5461-16383", "100-5460", "none"]`, `["0", "1-16382", "16383"]`},
-"cluster.isolate": {`["k:0"]`, `["{0}", "{1}", "a"]`},
+	"cluster.isolate":            {`["k:0"]`, `["{0}", "{1}", "a"]`},
 	"cluster.placement":          {`{ "primaries 0 to 1" = "machine 0" }`, `{ "primary 0" = "zone 1" }`},
 	"node.costs.custom_reads":    {`{ "json.get" = "5us" }`},
 	"node.costs.custom_writes":   {`{ "json.set" = "exponential(20us)" }`},
