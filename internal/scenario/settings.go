@@ -97,7 +97,7 @@ type Workload struct {
 	Portion
 
 	ReadFrom client.ReadFrom `toml:"read_from" takes:"client" choices:"primary, replica, any, nearest, nearest-replica, az-affinity, az-affinity-replicas-and-primary" about:"overrides client.read_from for this workload"`
-	Cache    *cache.Config   `toml:"cache" about:"gives this workload a local cache of its own, such as { entries = 500, ttl = \"100ms\" }; it replaces all of client.cache, so { entries = 0 } turns caching off"`
+	Cache    *cache.Config   `toml:"cache" about:"a local cache for this workload only, such as { entries = 500, ttl = \"100ms\" }; replaces all of client.cache, so entries = 0 opts out"`
 
 	Split      client.Split `toml:"split" choices:"none, per-slot, per-slot-sequential, per-node" about:"overrides client.split for this workload"`
 	ChunkSize  *int         `toml:"chunk_size" range:"0 to 4096" about:"overrides client.chunk_size for this workload"`
