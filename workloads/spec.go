@@ -76,7 +76,7 @@ type Spec struct {
 	Every sim.Distribution `toml:"every" range:"above 0" about:"interval between bursts; can be a distribution"`
 	Over  sim.Distribution `toml:"over" about:"time over which each burst is spread; by default, its operations arrive all at once; can be a distribution"`
 
-	BurstTag string `toml:"burst_tag" default-burst:"all" choices:"all, next, random" about:"values of %t that each burst uses: all (the default), the next one in turn, or a random one; workloads with as many tags pick the same"`
+	BurstTag string `toml:"burst_tag" default-burst:"all" choices:"all, next, random" about:"values of %t that each burst uses: all (the default), the next in turn, or a random one, on which workloads agree"`
 
 	Protocol       string           `toml:"protocol" default-queue:"list" choices:"list, reliable-list, sorted-set, stream, bullmq" about:"commands that add, take and finish a job; the default, list, uses LPUSH and BRPOP"`
 	Consumers      int              `toml:"consumers" default-queue:"10" range:"1 to 100000" about:"number of consumers, 10 by default, divided evenly among the queues; each processes one job at a time"`

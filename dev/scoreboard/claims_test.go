@@ -570,7 +570,9 @@ var settingClaims = []claim{
 		processes, each := f.setting("client.processes"), f.setting("client.connections")
 		return is(processes, each, processes*each)
 	}},
-	{`holds at least # of data`, func(f *facts) []bounds { return []bounds{{0, 1.01 * f.setting("node.extra_data")}} }},
+	{`holds at least # of data`, func(f *facts) []bounds {
+		return []bounds{{0, 1.01 * f.setting("cluster.extra_data") / max(1, f.setting("cluster.primaries"))}}
+	}},
 	{`takes # between zones and # within one`, func(f *facts) []bounds {
 		m := regexp.MustCompile(`between = "([\d.]+)(\w+)", within = "([\d.]+)(\w+)"`).
 			FindStringSubmatch(strings.ReplaceAll(f.text, `us"`, `ns"`))

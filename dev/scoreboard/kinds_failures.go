@@ -151,7 +151,8 @@ var failureKinds = []kind{
 			s.primaries = 1
 			s.nodeTimeout = 0
 			s.seconds = 12
-			s.setAll("node", table{"extra_data": byteSize(s.between(2e8, 4e8)), "load_rate": "50MB/s"})
+			s.set("cluster.extra_data", byteSize(s.between(2e8, 4e8)))
+			s.set("node.load_rate", "50MB/s")
 		}),
 		plant: func(s *site) Fault {
 			s.addEvent(table{"do": "kill", "node": s.node(), "for": duration(s.between(0.1, 0.5)), "keep_data": true})
@@ -263,8 +264,8 @@ var failureKinds = []kind{
 				"value_size": byteSize(size),
 				"rate":       "100/s",
 			})
+			s.set("cluster.extra_data", byteSize(1e9*float64(s.primaries)))
 			s.setAll("node", table{
-				"extra_data":                         "1GB",
 				"snapshot_rate":                      "100MB/s",
 				"repl_diskless_sync_delay":           "0s",
 				"repl_backlog_size":                  "1MB",

@@ -244,9 +244,9 @@ var limitKinds = []kind{
 		plant: func(s *site) Fault {
 			const perGiB = 0.01 // seconds
 			size := max(s.blockTime(), s.between(0.08, 0.25)) / perGiB * (1 << 30)
+			s.set("cluster.extra_data", byteSize(size*float64(s.primaries)))
 			s.setAll("node", table{
 				"save":          "1 1",
-				"extra_data":    byteSize(size),
 				"snapshot_rate": byteSize(4*size) + "/s",
 			})
 			return Fault{harms: s.delays(s.node()), cure: settings{{"node.save", ""}}}

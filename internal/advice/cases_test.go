@@ -208,13 +208,15 @@ workload.w = { kind = "keys", keys = "doc", value_size = "12MB", rate = "10/s" }
 	"snapshots": {
 		works: "no-snapshots smaller-nodes",
 		file: "duration = '3s'\nwarmup = '200ms'\n" + light + `capacity.slo = ["max < 100ms"]
-node = { extra_data = "20GiB", save = "1 1" }`,
+cluster.extra_data = "60GiB"
+node = { save = "1 1" }`,
 	},
 	"slow disk": {works: "faster-disk fsync-everysec", file: standalone + second + light + `capacity.slo = ["p99 < 5ms"]
 node = { appendonly = true, appendfsync = "always", fsync_latency = "10ms" }`},
-	"disk that is busy with a snapshot": {works: "no-fsync-during-rewrite", file: standalone + light + `duration = "4s"
+	"disk that is busy with a snapshot": {works: "no-fsync-during-rewrite", file: light + `duration = "4s"
+cluster = { kind = "standalone", extra_data = "100MB" }
 capacity.slo = ["p99 < 10ms"]
-node = { appendonly = true, appendfsync = "always", fsync_latency = "100us", save = "1 1", extra_data = "100MB",
+node = { appendonly = true, appendfsync = "always", fsync_latency = "100us", save = "1 1",
 	snapshot_rate = "10MB/s" }
 event.e = { at = "2s", do = "slow-disk", node = "primary 0", block_time = "50ms", for = "2s" }`},
 	"old client library": {
@@ -226,8 +228,8 @@ event.e = { at = "2s", do = "slow-disk", node = "primary 0", block_time = "50ms"
 network.node_bandwidth = "100Mbit/s"
 workload.w = { kind = "keys", keys = "k:%d", count = 500, value_size = "900B", rate = "9k/s", mix.set = 1 }`},
 	"resync loop": {works: "larger-replica-buffer", never: "upgrade", file: `duration = "100s"
-cluster = { kind = "sentinel", primaries = 1, replicas = 1, version = "redis-6.0" }
-node = { extra_data = "2GiB", client_output_buffer_limit_replica = "128MiB" }
+cluster = { kind = "sentinel", primaries = 1, replicas = 1, version = "redis-6.0", extra_data = "2GiB" }
+node = { client_output_buffer_limit_replica = "128MiB" }
 workload.w = { kind = "keys", keys = "k:%d", count = 50, value_size = "500KB", rate = "20/s", mix.set = 1 }
 event.e = { at = "3s", do = "restart", node = "replica 0.0" }`},
 

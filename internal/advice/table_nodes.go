@@ -282,13 +282,14 @@ var persistenceMitigations = []mitigation{{
 	when:   "each primary holds a large data set",
 	change: "divide the data among four times as many primaries",
 	apply: func(p *problem) edit {
+		isLarge := p.Cluster.ExtraData/int64(p.Cluster.Primaries) >= 1e9
 		if !p.isCluster() {
-			return set("node.extra_data", byteSize(p.Node.ExtraData/8)).onlyIf(p.Node.ExtraData >= 1e9).
+			return set("cluster.extra_data", byteSize(p.Cluster.ExtraData/8)).onlyIf(isLarge).
 				assumingIf(true, "the data can be pruned or divided among several instances").
 				describe("keep an eighth of it on each instance")
 		}
-		return p.withPrimaries(4*p.Cluster.Primaries).and("node.extra_data", byteSize(p.Node.ExtraData/4)).
-			onlyIf(p.Node.ExtraData >= 1e9 && p.Cluster.Primaries <= 250)
+		return p.withPrimaries(4 * p.Cluster.Primaries).
+			onlyIf(isLarge && p.Cluster.Primaries <= 250)
 	},
 }, {
 	name: "fewer-replicas",

@@ -340,6 +340,7 @@ func (t *trial) shrink() {
 		*s = s.ScaleLoad(float64(n) / float64(full))
 		s.Sampling.Thinning = (s.Sampling.Thinning*n + full - 1) / full
 		s.Node.Maxmemory *= int64(full/n + 2)
+		s.Cluster.ExtraData = s.Cluster.ExtraData / int64(full) * int64(n)
 		s.Cluster.Primaries = n
 	}
 }

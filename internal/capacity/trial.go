@@ -60,7 +60,8 @@ func isConsumerLimit(l threshold.Threshold) bool {
 // limitsOf returns a strategy's limits: those in the scenario, and the implicit ones
 // that apply.
 func limitsOf(s *scenario.Scenario, strategy *scenario.Strategy) (limits []threshold.Threshold) {
-	if n := &strategy.Settings.Node; n.Maxmemory > 0 && n.MaxmemoryPolicy == "noeviction" {
+	n := &strategy.Settings.Node
+	if n.Maxmemory > 0 && (n.MaxmemoryPolicy == "noeviction" || !strategy.Settings.ExtraDataFits()) {
 		limits = append(limits, memoryLimit)
 	}
 	for _, l := range s.Limits {

@@ -179,8 +179,8 @@ func TestCompareConsequences(t *testing.T) {
 	const sessions = `
 duration = "300ms"
 warmup = "100ms"
-cluster = { primaries = 3, replicas = 1 }
-node = { type = "cache.r7g.xlarge", extra_data = "6GB" }
+cluster = { primaries = 3, replicas = 1, extra_data = "18GB" }
+node = { type = "cache.r7g.xlarge" }
 [workload.s]
 kind = "keys"
 keys = "s:%d"

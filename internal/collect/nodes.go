@@ -69,8 +69,8 @@ func (ns *nodeStats) memory(i int) float64 { return DataBytes(ns.cl, i) }
 // DataBytes returns the memory that node i uses for data, in bytes.
 func DataBytes(cl *cluster.Cluster, i int) float64 {
 	_, bytes := cl.Nodes[i].DB().UsedMemory()
-	if bytes > 0 {
-		bytes += cl.Config.Node.ExtraData
+	if bytes > 0 || cl.Config.Node.ExtraData > 0 && cl.Config.Node.Maxmemory > 0 {
+		bytes += cl.Nodes[i].UnsimulatedBytes()
 	}
 	return float64(bytes)
 }

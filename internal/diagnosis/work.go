@@ -169,9 +169,12 @@ func describeFanOut(t *thread, f *finding) {
 }
 
 func (f *finding) dataSize(p *pass) *finding {
-	extra := p.cl.Config.Node.ExtraData
-	return f.setting(extra >= 1e9, "node.extra_data",
-		"each primary holds at least %s of data, and the time to fork or load grows with that size",
+	var extra int64
+	for _, n := range p.cl.Nodes {
+		extra = max(extra, n.UnsimulatedBytes())
+	}
+	return f.setting(extra >= 1e9, "cluster.extra_data",
+		"the fullest primary holds at least %s of data, and the time to fork or load grows with that size",
 		size("bytes", float64(extra)))
 }
 

@@ -78,7 +78,7 @@ var harms = map[string]struct{ setup, change string }{
 		`workload.w.mix={get=1} network.node_bandwidth=1Gbit/s load=0.1`,
 		`workload.w.value_size=20MB`,
 	},
-	"memory.cow.max": {`node.extra_data=1GB workload.w.value_size=20KB duration=1500ms`, `node.save=1~1`},
+	"memory.cow.max": {`cluster.extra_data=3GB workload.w.value_size=20KB duration=1500ms`, `node.save=1~1`},
 	"cache.bytes":    {withCache, `workload.w.value_size=10KB`},
 	"machines":       {``, `cluster.primaries=12`},
 }

@@ -13,8 +13,8 @@ func TestGenerousHostLimitsChangeNothing(t *testing.T) {
 		r := run(t, parse(t, fmt.Sprintf(`
 duration = "1500ms"
 warmup   = "0s"
-cluster  = { version = %q, primaries = 1, replicas = 1 }
-node     = { io_threads = 3, save = "1 1", extra_data = "20MB", repl_diskless_sync_delay = "0s" }
+cluster  = { version = %q, primaries = 1, replicas = 1, extra_data = "20MB" }
+node     = { io_threads = 3, save = "1 1", repl_diskless_sync_delay = "0s" }
 workload.steady = { kind = "keys", keys = "k:%%d", count = 100, rate = "2k/s", mix = { get = 0.5, set = 0.5 } }
 workload.bursts = { kind = "burst", keys = "k:%%d", count = 100, command = "get", size = 200, every = "100ms" }
 event.resync    = { at = "100ms", do = "restart", node = "replica 0.0" }

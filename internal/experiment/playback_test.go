@@ -123,7 +123,7 @@ func TestRecordedBlocks(t *testing.T) {
 		name, more, by string
 		took           float64 // µs
 	}{
-		{"a fork", "node = { extra_data = \"20GiB\", save = \"1 1\" }", "forking for a snapshot", 200_000},
+		{"a fork", "cluster.extra_data = '20GiB'\nnode.save = '1 1'", "forking for a snapshot", 200_000},
 		{"a disk", "node = { appendonly = true, appendfsync = \"always\", fsync_latency = \"20ms\" }",
 			"fsync of its append-only file", 40_000}, // the fsync in progress, plus the command's own
 		{"a command",
@@ -135,7 +135,7 @@ func TestRecordedBlocks(t *testing.T) {
 		s := record(t, `
 duration = "2s"
 warmup   = "0s"
-cluster  = { primaries = 1 }
+cluster.primaries = 1
 `+test.more+`
 [workload.users]
 kind = "keys"

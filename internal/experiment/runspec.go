@@ -403,6 +403,7 @@ func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (
 		Keys: p.keys, Scripts: p.scripts(), ShardWeights: s.Sampling.ShardWeights, AbandonWarmup: s.AbandonWarmup,
 		UntypicalWarmup: s.Sampling.IsShortened,
 	}
+	c.Node.ExtraData = s.Cluster.ExtraData
 	c.Keys.Missing, c.Keys.ExpireAt = p.missingKeys(seed), p.expireAt(seed)
 	c.Cuts = append(collect.BucketBoundaries(&c, p.quantities), cuts...)
 	splitter := &s.Client // the client or proxy that splits multi-key operations

@@ -29,9 +29,8 @@ block_time = "3s"
 duration = "12s"
 warmup = "0s"
 [cluster]
-primaries = 1
-replicas = 1
-[node]
+primaries  = 1
+replicas   = 1
 extra_data = "800MiB"
 [event.x]
 at = "4s"

@@ -46,7 +46,7 @@ type Draft struct {
 	busySlots      []busySlot         // busiest first
 	settings       map[string][]entry // server settings, by TOML table
 	declared       map[string]string  // scenario names of the commands that are not built in
-	extraData      int64              // bytes on each primary that the workloads' keys do not account for
+	extraData      int64              // bytes on all primaries that the workloads' keys do not account for
 	// simulated version to use instead of the nodes' own; "" if theirs has all the commands
 	minVersion string
 	topology   Assessment // how well the primaries and their slots are known
@@ -260,12 +260,12 @@ func (d *Draft) writeCluster(p *tomlWriter) {
 		p.set("", "]", "")
 	}
 	p.entries = append(p.entries, d.settings["cluster"]...)
-	p.startTable("node")
-	p.entries = append(p.entries, d.settings["node"]...)
 	if d.extraData > 0 {
 		p.set("extra_data", strconv.FormatInt(d.extraData, 10),
-			"INFO: memory of the fullest node that the workloads' keys do not account for; every node gets as much")
+			"INFO: memory of the fullest node that the workloads' keys do not account for, scaled to all slots")
 	}
+	p.startTable("node")
+	p.entries = append(p.entries, d.settings["node"]...)
 }
 
 // slotRanges returns each primary's slots in scenario syntax. A scenario needs an

@@ -479,7 +479,7 @@ func TestUnevenMemory(t *testing.T) {
 			)+"used_memory:1000000000\n",
 			dumps.InfoPair("2", 10_000)+"used_memory:"+used+"\n",
 		)
-		d.MatchMemory(1e6)
+		d.MatchMemory(1e6, 1)
 		if len(d.Differences) != differences {
 			t.Errorf("with %s bytes on the other node, got %q", used, d.Differences)
 		}

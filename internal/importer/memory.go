@@ -9,6 +9,7 @@ import (
 
 	"hotslot/reports/text"
 	"hotslot/sim/keyspace"
+	"hotslot/sim/slots"
 )
 
 // significantBytes is the smallest data size that clearly exceeds a server's fixed overhead.
@@ -80,7 +81,8 @@ func (d *Draft) storedData() (keys, bytes float64) {
 // fullest real one, but stays below maxmemory. used is the bytes that it uses without extra data. If
 // that is already too much, MatchMemory removes maxmemory. It adds to d.Differences if the memory
 // of a primary or the number of keys is significant, and more than twice the real one.
-func (d *Draft) MatchMemory(used float64) {
+// slotShare is the largest share of the slots that a simulated primary owns.
+func (d *Draft) MatchMemory(used, slotShare float64) {
 	const ceiling, negligible = 0.95, 0.02 // the ceiling leaves room for buffers
 	_, measured := d.worstNode("used_memory")
 	limit := math.Inf(1)
@@ -90,14 +92,17 @@ func (d *Draft) MatchMemory(used float64) {
 	}
 	switch extra := min(measured, ceiling*limit) - used; {
 	case extra > min(negligible*limit, significantBytes):
-		d.extraData = int64(extra)
+		d.extraData = int64(extra / slotShare)
 	case used > ceiling*limit:
 		d.settings["node"] = slices.Delete(d.settings["node"], i, i+1)
 		d.omitsMaxmemory = true
 	}
 	for _, n := range d.Primaries() {
-		// Every node has the extra data, but only the fullest is known to have the used bytes.
-		actual, needed := n.Latest().Numbers["used_memory"], float64(d.extraData)
+		// Every node has its part of the extra data, but only the fullest is known to have the used bytes.
+		actual, needed := n.Latest().Numbers["used_memory"], slotShare*float64(d.extraData)
+		if d.HasTopology() {
+			needed = float64(d.extraData) * min(slotShare, float64(n.SlotCount())/slots.Count)
+		}
 		if actual > 0 && (needed > max(2*actual, significantBytes) || used > max(2*measured, significantBytes)) {
 			d.addDifference("the real %s used %s of memory, but a simulated node needs up to %s",
 				d.Label(n), text.Bytes.Short(actual), text.Bytes.Short(used+needed))

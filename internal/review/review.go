@@ -226,8 +226,8 @@ func (r *reviewer) growData(factor float64) (set []string) {
 			grow(quote.TOMLKey("workload", w.Name, "count"), int64(count))
 		}
 	}
-	if extra := r.settings.Node.ExtraData; extra > 0 {
-		grow("node.extra_data", extra)
+	if extra := r.settings.Cluster.ExtraData; extra > 0 {
+		grow("cluster.extra_data", extra)
 	}
 	return set
 }

@@ -120,6 +120,13 @@ func TestRun(t *testing.T) {
 		{"data growth", Options{DataGrowth: 3}, []string{"node.maxmemory=2.2MB", "workload.app.count=20000"},
 			result.ChangeCluster,
 			[]string{"and 3x the data", "Memory sets the number of shards", "With 20% more data"}},
+		// At most 80% of a node's 13.1 GiB may be used, so 84 GB need 8 shards.
+		{"extra data in a smaller cluster", Options{},
+			[]string{"cluster.primaries=12", "cluster.extra_data=84GB", "node.maxmemory=13.1GiB"},
+			result.ChangeCluster, []string{"use 8 shards"}},
+		// 8.4 GB need 6 shards of 1.6 GB.
+		{"extra data that grows", Options{DataGrowth: 2}, []string{"cluster.extra_data=4200MB", "node.maxmemory=2GB"},
+			result.ChangeCluster, []string{"Use 6 shards."}},
 		{"hot slot", Options{Load: 2}, []string{`workload.app.keys="{acme}:%d"`}, result.ChangeCluster,
 			[]string{"hash tag", "hottest slot alone would saturate a node"}},
 		{"single server", Options{},

@@ -164,8 +164,6 @@ func (b *binder) checkNode(t *value, s *Settings) {
 		t.at("maxmemory_eviction_tenacity"),
 		`%s has no time limit on eviction. Set cluster.version = "redis-6.2" or later`, s.Cluster.Version)
 	b.failIf(c.Maxmemory > 0 && !s.Cluster.Gossip, t.at("maxmemory"), needsGossip)
-	b.failIf(c.Maxmemory > 0 && c.ExtraData >= c.Maxmemory, t.at("extra_data"),
-		"must be less than maxmemory. Lower it or raise maxmemory")
 	b.failIf(c.Soft > 0 && !s.Cluster.Gossip, t.at("client_output_buffer_limit_normal_soft"), needsGossip)
 	b.failIf((c.AppendOnly || c.Save != "") && !s.Cluster.Gossip, t.at("appendonly"), needsGossip)
 	_, err := node.ParseSave(c.Save)

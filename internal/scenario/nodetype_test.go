@@ -148,7 +148,7 @@ func TestNodeTypeErrors(t *testing.T) {
 		"node.type = 'cache.r8g.large'":          "available only for Valkey",
 		r7gLarge + "cluster.machines = 2":        "cluster.machines is set",
 		r7gLarge + "cluster.kind = 'hazelcast'":  "do not apply",
-		r7gLarge + "node.extra_data = '20GB'":    "must be less than maxmemory",
+		r7gLarge + "node.extra_data = '20GB'":    "cluster.extra_data, which is the total",
 		r7gLarge + "node.maxmemory = '100GB'": "100GB is more than the 13.1 GiB that a " +
 			"cache.r7g.large node has",
 		"node_types.pod.price = '12'":                             "is not a price",

@@ -98,6 +98,10 @@ func (s *Settings) notes() (notes []string) {
 		notes = append(notes, fmt.Sprintf("cluster.isolate: some of the %d slots share a primary. "+
 			"Set cluster.primaries = %d or more to give each its own", n, n+1))
 	}
+	if !s.ExtraDataFits() {
+		notes = append(notes, "cluster.extra_data: a primary's part of it exceeds maxmemory, so no key fits there. "+
+			"Add primaries or memory")
+	}
 	noteCacheTTL := func(table string, c *cache.Config) {
 		if c != nil && c.Entries > 0 && !c.Tracks() && c.TTL.At(0) >= run {
 			note(table+".cache.ttl", "the TTL of %v is longer than the run, so no entry expires", c.TTL)

@@ -73,3 +73,20 @@ func (b *binder) checkPlacementRules(t *value, c *Cluster) {
 			`%q is a pattern for keys in many slots. Name one key or hash tag, such as "{tenant:0}"`, key)
 	}
 }
+
+// LargestSlotShare returns the share of all slots, from 0 to 1, of the primary that has the most in
+// [Cluster.Topology].
+func (c *Cluster) LargestSlotShare() float64 {
+	topology := c.Topology()
+	counts := make([]int, c.Primaries)
+	for _, owner := range topology.Table() {
+		counts[owner]++
+	}
+	return float64(slices.Max(counts)) / slots.Count
+}
+
+// ExtraDataFits reports whether cluster.extra_data leaves some of every primary's maxmemory for the workloads.
+func (s *Settings) ExtraDataFits() bool {
+	return s.Node.Maxmemory == 0 || s.Cluster.ExtraData == 0 ||
+		s.Cluster.LargestSlotShare()*float64(s.Cluster.ExtraData) < float64(s.Node.Maxmemory)
+}

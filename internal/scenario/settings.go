@@ -73,6 +73,8 @@ type Cluster struct {
 	Zones     int      `toml:"zones" common:"true" range:"0 to 250" about:"number of availability zones that the machines are spread across; 0 means a single zone"`
 	Cores     int      `toml:"cores" takes:"hardware" fixed:"by service" range:"0 to 1024" also:"cpu, cpus" about:"cores per machine (per node unless machines is set), shared by main threads, I/O threads and fork children; 0 means no limit"`
 
+	ExtraData int64 `toml:"extra_data" takes:"environment" unit:"bytes" about:"data on all primaries together in addition to the workloads' keys; every slot holds an equal part, which is never evicted"`
+
 	Placement []fault.PlacementOverride `toml:"placement" about:"assigns specific nodes to machines or zones, such as { \"primaries 0 to 2\" = \"zone 1\" }"`
 	gossip.Config
 	SentinelConfig
@@ -97,7 +99,7 @@ type Workload struct {
 	Portion
 
 	ReadFrom client.ReadFrom `toml:"read_from" takes:"client" choices:"primary, replica, any, nearest, nearest-replica, az-affinity, az-affinity-replicas-and-primary" about:"overrides client.read_from for this workload"`
-	Cache    *cache.Config   `toml:"cache" about:"a local cache for this workload only, such as { entries = 500, ttl = \"100ms\" }; replaces all of client.cache, so entries = 0 opts out"`
+	Cache    *cache.Config   `toml:"cache" about:"a local cache for this workload only, such as { entries = 500, ttl = \"100ms\" }; replaces all of client.cache"`
 
 	Split      client.Split `toml:"split" choices:"none, per-slot, per-slot-sequential, per-node" about:"overrides client.split for this workload"`
 	ChunkSize  *int         `toml:"chunk_size" range:"0 to 4096" about:"overrides client.chunk_size for this workload"`

@@ -24,10 +24,10 @@ func (d *Dataset) weightOf(key wire.Key) float64 {
 	return 1
 }
 
-// RequiredMemory returns the bytes that the fullest primary needs to hold its initial keys,
+// RequiredMemory returns the bytes that each primary needs to hold its initial keys,
 // regardless of maxmemory. The first result extrapolates sampled keys to the full
 // population; the second counts only simulated keys.
-func (k *Keys) RequiredMemory(owners *slots.Table) (all, simulated int64) {
+func (k *Keys) RequiredMemory(owners *slots.Table) (all, simulated []int64) {
 	primaries := int(slices.Max(owners[:])) + 1
 	total, actual := make([]int64, primaries), make([]int64, primaries)
 	inSlot := make([]int64, slots.Count)
@@ -52,6 +52,5 @@ func (k *Keys) RequiredMemory(owners *slots.Table) (all, simulated int64) {
 			total[owners[slot]] += k.Slot
 		}
 	}
-	all = slices.Max(total)
-	return all, actual[slices.Index(total, all)]
+	return total, actual
 }

@@ -65,7 +65,7 @@ func TestLostSlotIsDeleted(t *testing.T) {
 // A node that is loading rejects CLUSTER commands, so the operator retries them.
 func TestAdminCommandWaitsForLoading(t *testing.T) {
 	s := clustered("redis-7.0", 1)
-	s.ExtraData, s.LoadRate = 20<<20, 20<<20
+	s.ExtraData, s.LoadRate = 3*20<<20, 20<<20
 	h := newHarness(t, s)
 	n := h.nodes[3]
 	n.Restart(0, true)

@@ -38,6 +38,12 @@ type Config struct {
 	PubSubLimit
 	Replication
 	Persistence
+
+	// ExtraData is the number of bytes in the whole cluster that belong to no workload. Every slot holds an
+	// equal part, which is never evicted.
+	ExtraData int64
+	// UnsampledData is the number of bytes on each primary that stand for the keys left out of a sample.
+	UnsampledData int64
 }
 
 // Replication holds the settings for replication and snapshots. Most of them matter only
@@ -46,7 +52,6 @@ type Replication struct {
 	replication.Config
 	ReplicaLazyFlush *bool `toml:"replica_lazy_flush" about:"free a replica's old data in a background thread; the default depends on the version (replica-lazy-flush)"`
 
-	ExtraData    int64            `toml:"extra_data" takes:"environment" unit:"bytes" about:"bytes of data on each primary in addition to the workloads' keys; this data is never evicted"`
 	ForkStall    sim.Distribution `toml:"fork_stall" takes:"environment" about:"how long a fork blocks the node; 0 derives it from fork_per_gib; can be a distribution"`
 	ForkPerGiB   sim.Distribution `toml:"fork_per_gib" takes:"environment" default:"10ms" about:"how long a fork blocks the node per GiB of data; can be a distribution"`
 	SnapshotRate int64            `toml:"snapshot_rate" takes:"environment" default:"200MiB/s" unit:"bytes/s" about:"rate at which a snapshot is written; 0 means no limit"`

@@ -43,6 +43,9 @@ func (n *Node) serverCron(at sim.Time) sim.Time {
 	if at >= n.blocked.pause.until {
 		n.blocked.resumeWrites()
 	}
+	if n.db.keys.SlotsMove {
+		n.db.reserveUnsimulated(n.router.view, n.router.shard)
+	}
 	at = n.db.activeExpireCycle(at, keyspace.SlowCycle, n.router.view, n.router.shard)
 	at = n.proc.spend(at, serverstats.Cron, n.db.keys.Rehash())
 	n.out.buffers.EnforceLimits(at)

@@ -39,7 +39,8 @@ type database struct {
 	dirty int64
 
 	// otherBytes is the snapshot size of the data that is not simulated key by key.
-	otherBytes int64
+	otherBytes       int64
+	unsimulatedBytes int64 // see [Node.UnsimulatedBytes]
 }
 
 // A snapshot is the contents of an RDB file sent in a full resynchronization.
@@ -51,9 +52,8 @@ type snapshot struct {
 	otherBytes int64 // see database.otherBytes
 }
 
-// initOtherBytes sets otherBytes for the start of the run.
+// initOtherBytes adds the initial keys to otherBytes if they have no index.
 func (db *database) initOtherBytes(view *slots.Table, shard slots.Owner) {
-	db.otherBytes = db.proc.env.Replication.ExtraData
 	if db.keys.Index == nil && db.keys.SlotBytes != nil {
 		for slot := range slots.In(slots.Ranges(view, shard)...) {
 			db.otherBytes += db.keys.SlotBytes[slot]

@@ -142,7 +142,7 @@ func (w *infoWriter) clients() {
 func (w *infoWriter) memory() {
 	data := w.keys().Bytes
 	if data > 0 {
-		data += w.env.ExtraData
+		data += w.db.unsimulatedBytes
 	}
 	w.bytes("used_memory", data+w.bufferBytes())
 	w.field("used_memory_dataset", data)

@@ -85,7 +85,7 @@ var features = []feature{
 		workload.traffic.value_size = "20KB"` + traffic},
 	{"CPU limit", "throttled.time > 0%", `node.cpu_limit = "100m" | "10m"
 		node.save = "" | "1 1"
-		node.extra_data = "0B" | "64MB"
+		cluster.extra_data = "0B" | "192MB"
 		node.costs.commands = { get = "1ms" }` + traffic},
 	{"burst bandwidth", "nic.baseline_load.max > 1", `network.node_bandwidth = "100KB/s"
 		network.node_burst.bandwidth = "1GB/s"

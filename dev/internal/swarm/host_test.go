@@ -10,7 +10,8 @@ import (
 func TestThrottledDuringMigrate(t *testing.T) {
 	s, err := scenario.Parse("f.toml", []byte(`
 duration = "2s"
-node = { cpu_limit = "100m", save = "1 1", extra_data = "1GB" }
+node = { cpu_limit = "100m", save = "1 1" }
+cluster.extra_data = "3GB"
 [workload.w]
 kind = "keys"
 keys = "k:%d"

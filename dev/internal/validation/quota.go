@@ -34,7 +34,8 @@ const quotaSeeds = 7
 // the default profile. The latency stands for the time that the load generator and the
 // server need to wake up. It is fitted to the P50 and P90 of GET without a quota.
 const quotaBase = `
-cluster = { kind = "standalone", version = "redis-7.0" }
+cluster.kind = "standalone"
+cluster.version = "redis-7.0"
 network.latency = "lognormal(9us, 45us)"
 node.costs = { profile = "redis-7.0.15", connection = "9us", wake_up = 4 }
 client.processes = 1
@@ -129,7 +130,7 @@ func runQuota(ctx context.Context, text string, seed int, start, end float64) (*
 func runBgsave(ctx context.Context, text string, seed int, childCPU, fork float64) (*result.Result, error) {
 	text += fmt.Sprintf(`node.save = "1 1"
 node.snapshot_rate = "1MB/s"
-node.extra_data = "%.0fKB"
+cluster.extra_data = "%.0fKB"
 node.fork_stall = "%fms"
 workload.write = { kind = "burst", keys = ["w"], command = "set", size = 1, from = "1s", every = "1h" }
 `, childCPU, fork)

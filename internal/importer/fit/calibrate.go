@@ -57,7 +57,7 @@ func Calibrate(ctx context.Context, d *importer.Draft,
 			changed = d.AdjustReplicas() || changed
 		}
 		if !changed {
-			d.MatchMemory(sim.Cost.MemoryNeeded * ampleMemory)
+			d.MatchMemory(sim.Cost.MemoryNeeded*ampleMemory, settings.Cluster.LargestSlotShare())
 			d.CompareTraffic(sim)
 			return &Report{draft: d}, nil
 		}

@@ -1,0 +1,30 @@
+package node
+
+import "hotslot/sim/slots"
+
+// ExtraDataOf returns the bytes of [Config.ExtraData] that are in the slots of a primary.
+func (c *Config) ExtraDataOf(owners *slots.Table, primary slots.Owner) int64 {
+	if c.ExtraData == 0 || primary == slots.None {
+		return 0
+	}
+	share := float64(owners.Owned(primary).Len()) / slots.Count
+	return int64(share * float64(c.ExtraData))
+}
+
+// UnsimulatedBytes returns the memory that the node sets aside for data that is not simulated key by key.
+func (n *Node) UnsimulatedBytes() int64 { return n.db.unsimulatedBytes }
+
+// reserveUnsimulated sets memory aside for the unsampled keys and for the extra data in the slots of shard. The
+// extra data of a slot changes nodes along with the slot, and takes no time to migrate.
+func (db *database) reserveUnsimulated(view *slots.Table, shard slots.Owner) {
+	env := db.proc.env
+	bytes := env.UnsampledData + env.ExtraDataOf(view, shard)
+	wasErased := db.otherBytes == 0 && db.unsimulatedBytes > 0
+	if !wasErased {
+		db.otherBytes = max(0, db.otherBytes+bytes-db.unsimulatedBytes)
+	}
+	if limit := &db.keys.Memory.Maxmemory; *limit > 0 && bytes != db.unsimulatedBytes {
+		*limit = max(1, env.Maxmemory-bytes)
+	}
+	db.unsimulatedBytes = bytes
+}
