@@ -61,6 +61,7 @@ func pilotSettings(s *scenario.Settings) scenario.Settings {
 	pilot := schema.Default[scenario.Settings]()
 	pilot.Cluster = s.Cluster
 	pilot.Cluster.Balance = ""
+	pilot.Cluster.Slots = nil
 	pilot.Cluster.Gossip = false
 	pilot.Cluster.Cores = 0
 	pilot.Client, pilot.Proxy = s.Client, s.Proxy

@@ -52,7 +52,7 @@ func (b *binder) checkCluster(tree *value, s *Settings) {
 		_, err := c.Slots.Table()
 		b.failOnError(t.at("slots"), err)
 	}
-	b.checkPlacementRules(t, c)
+	b.checkIsolate(t, c)
 	b.failIf(c.Quorum < 0 || c.Quorum > c.Sentinels, t.at("quorum"),
 		"%d is out of range (0 to %d, the number of Sentinels)", c.Quorum, c.Sentinels)
 	placed := t.find("placement").table()

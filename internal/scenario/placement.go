@@ -59,11 +59,8 @@ func (c *Cluster) PlaceByLoad(load []int64) {
 	}
 }
 
-// checkPlacementRules validates balance and isolate in the cluster table t.
-func (b *binder) checkPlacementRules(t *value, c *Cluster) {
-	const conflict = "cluster.slots already places every slot. Remove it, or set cluster.slots = []"
-	b.failIf(len(c.Slots) > 0 && c.Balance == BalanceLoad, t.at("balance"), conflict)
-	b.failIf(len(c.Slots) > 0 && len(c.Isolate) > 0, t.at("isolate"), conflict)
+// checkIsolate validates isolate in the cluster table t.
+func (b *binder) checkIsolate(t *value, c *Cluster) {
 	for _, key := range c.Isolate {
 		hashed := key
 		if tag, ok := slots.Tag(key); ok {

@@ -206,7 +206,8 @@ func (c *Cluster) Topology() client.Topology {
 	}
 	if len(c.Slots) == c.Primaries && s.Distribution == slots.HashSlots {
 		s.Owners, _ = c.Slots.Table() // validated at load time
-	} else if c.IsolatedPrimaries() > 0 {
+	}
+	if c.IsolatedPrimaries() > 0 {
 		s.Owners = slots.Even(c.Primaries - c.IsolatedPrimaries())
 		c.isolate(s.Owners)
 	}
