@@ -173,6 +173,8 @@ func describeRecovery(name string, f *result.Failure) string {
 	outcome := "is not interrupted"
 	if f.Recovery > 0 {
 		outcome = "recovers in " + text.Seconds(f.Recovery)
+	} else if !f.Recovers {
+		outcome = "meets its limits again, but some requests still fail or hang when the run ends"
 	}
 	summary := fmt.Sprintf("After the loss of %s, %s %s. %s, %s, and the busiest node is then at %s CPU.",
 		f.Nodes, name, outcome, failed, lost, text.Percent(f.CPU))

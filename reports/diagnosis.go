@@ -163,59 +163,6 @@ func triggerClause(s *result.Strategy, t *result.Trigger, nodes int) string {
 	return msg
 }
 
-// describeFault tells what failed, for how long, whether the cluster recovered, and its state
-// afterward. The failed argument quantifies the failed operations, such as "36% of" or "6,600".
-func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
-	what := triggerClause(s, &f.Trigger, f.Nodes)
-	if f.Others > 0 {
-		what = triggerClause(s, &f.Trigger, 0) + ", followed by " + text.Plural(float64(f.Others), "more fault")
-	}
-	var course string
-	switch took := text.Seconds(f.RecoveryS); {
-	case !f.Recovered && f.UnrecoveredSeeds < s.Seeds:
-		course = fmt.Sprintf("in %d of %d runs, service has not recovered when the run ends %s later",
-			f.UnrecoveredSeeds, s.Seeds, took)
-	case !f.Recovered:
-		course = "service has not recovered when the run ends " + took + " later"
-	case f.RecoveryS == 0:
-		course = "service is not interrupted"
-	default:
-		course = "service recovers after " + took
-	}
-	if f.Failovers >= 0.5 && f.Recovered {
-		course += ", with " + text.Plural(f.Failovers, "failover")
-	} else if f.Failovers >= 0.5 {
-		course += ", despite " + text.Plural(f.Failovers, "failover")
-	}
-	var damage, after []string
-	if f.Failed > 0 && f.RecoveryS > 0 {
-		damage = append(damage, failed+" operations fail")
-	}
-	if f.LostWrites > 0 {
-		damage = append(damage, "the cluster loses "+text.Plural(f.LostWrites, "acknowledged write"))
-	}
-	if damage != nil {
-		course += "; meanwhile, " + text.List(damage)
-	}
-	if f.BusiestAfter != "" && f.CPUAfter >= 0.05 {
-		after = append(after,
-			fmt.Sprintf("the busiest node, %s, is at %s CPU", s.Label(f.BusiestAfter), text.Percent(f.CPUAfter)))
-	}
-	if f.Unprotected == 1 {
-		after = append(after, "1 primary has no replica")
-	} else if f.Unprotected > 1 {
-		after = append(after, fmt.Sprintf("%d primaries have no replica", f.Unprotected))
-	}
-	msg := sentence(what) + " " + sentence(course)
-	if hang := s.Latency.Max; f.Recovered && hang > (2*f.RecoveryS+5)*1e6 {
-		msg += " Some operations hang for much longer, up to " + formatLatency(hang) + "."
-	}
-	if after != nil && f.Recovered {
-		msg += " " + sentence("afterward, "+strings.Join(after, ", and "))
-	}
-	return msg
-}
-
 // cpuBreakdown shows what the node that matters most spent its time on.
 func cpuBreakdown(r *result.Result) doc.Block {
 	const maxRows = 5

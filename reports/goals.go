@@ -121,8 +121,7 @@ func jobWait(r *result.Result) Goal {
 	return g
 }
 
-// Recovery returns the time from the first fault until every slot is served again and
-// operations no longer fail, for each strategy that has a fault and clients.
+// Recovery returns the metric recovery_time for each strategy that has a fault and clients.
 func Recovery(r *result.Result) Goal {
 	g := Goal{
 		ID:       "recovery",

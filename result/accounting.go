@@ -75,6 +75,12 @@ type Trigger struct {
 	Phrase string `json:"phrase,omitempty"`
 }
 
+// An Outage is a period in which a slot is not served, or operations fail or wait over a second.
+type Outage struct {
+	Period
+	Trigger *Trigger `json:"trigger,omitempty"` // the fault that it begins with, if any
+}
+
 // A Fault tells the story of the faults in a run: what failed, for how long, whether the
 // cluster recovered, and the state afterwards.
 type Fault struct {
@@ -84,15 +90,21 @@ type Fault struct {
 	Failovers float64 `json:"failovers"`             // shards that failed over
 
 	// Recovered reports whether every slot is served at the end of the run and operations
-	// no longer fail because of the fault.
+	// no longer fail or wait over a second because of the fault.
 	// If some seeds do not recover, the story is that of those seeds.
 	Recovered        bool `json:"recovered"`
 	UnrecoveredSeeds int  `json:"unrecovered_seeds,omitzero" seeds:"sum"`
-	// RecoveryS is the time from the first fault until the recovery. Without a recovery, it is
-	// the time until the end of the run.
+	// RecoveryS is the time that the longest outage lasts, which is the metric recovery_time. Without a
+	// recovery, it is the time from the start of the last outage until the end of the run.
 	RecoveryS float64 `json:"recovery_s"`
+	// FinalErrorRate is the share of the operations that fail in the last FinalS of the run. It is 0 if
+	// service recovers, or if it is unknown because operations are still unanswered.
+	FinalErrorRate float64 `json:"final_error_rate,omitzero"`
+	FinalS         float64 `json:"final_s,omitzero"` // about a tenth of RecoveryS
+	// Outages lists the separate outages in order. With several seeds, it is from the run that has the most.
+	Outages []Outage `json:"outages,omitempty" seeds:"first"`
 
-	Failed      float64 `json:"failed_operations"` // operations that failed during RecoveryS
+	Failed      float64 `json:"failed_operations"` // operations that failed during the outages
 	FailedShare float64 `json:"failed_share"`      // their share of all operations in that time
 	LostWrites  float64 `json:"lost_writes"`       // acknowledged writes that were lost
 

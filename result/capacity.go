@@ -148,7 +148,7 @@ type Failure struct {
 	Recovers bool    `json:"recovers"` // it serves its whole load again, without errors or stalls
 	Outage   float64 `json:"outage_s"` // longest time that a slot had no primary
 	// Recovery is the time from the failure until requests no longer fail or take over a
-	// second, to within one Bucket. It is 0 if the cluster does not recover.
+	// second; see [Fault.RecoveryS]. It is 0 if the cluster does not recover.
 	Recovery float64 `json:"recovery_s"`
 	Observed float64 `json:"observed_s"` // time from the failure until the limits were checked
 	// operations of the run that failed or were never answered

@@ -106,7 +106,8 @@ func (s *Searcher) runPlainFailure(ctx context.Context, q Query, p plainTrial) (
 		}
 	}
 
-	f.Recovers = len(run.Uncovered) == 0
+	story := cmp.Or(run.Accounting.Fault, &result.Fault{Recovered: true})
+	f.Recovers = story.Recovered
 	for i, l := range o.limits {
 		own := p.limits[i].Condition
 		if o.measured == &o.limits[i] && !isConsumerLimit(p.limits[i]) {
@@ -120,9 +121,8 @@ func (s *Searcher) runPlainFailure(ctx context.Context, q Query, p plainTrial) (
 			f.Recovers = false
 		}
 	}
-	f.Recovers = f.Recovers && f.P99 < stallLimit.Low
 	if f.Recovers {
-		f.Recovery = max(f.Outage, lastDisruption(&run.Series, errorAllowance(p.limits))-f.At)
+		f.Recovery = story.RecoveryS
 	}
 	for _, w := range run.Workloads {
 		if w.Errors.Rate > 0 && w.Errors.Rate == slices.MaxFunc(run.Workloads, byErrorRate).Errors.Rate {
@@ -148,17 +148,6 @@ func cpuSince(run *result.Strategy, from float64) (most float64) {
 		most = max(most, sum/float64(len(buckets)))
 	}
 	return most
-}
-
-// lastDisruption returns the end of the last bucket in which requests stall or more than the given share
-// of them fail, in seconds since the start of the run.
-func lastDisruption(s *result.Series, errorRate float64) (end float64) {
-	for i, errors := range s.Errors {
-		if errors > errorRate*(errors+s.Throughput[i]) || s.P99[i] > float64(stallLimit.Low) {
-			end = float64(i+1) * s.Bucket
-		}
-	}
-	return end
 }
 
 // backlogOf describes the jobs of w that pile up after a failure at the given second, in a run of the given

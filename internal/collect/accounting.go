@@ -11,6 +11,7 @@ import (
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/checker"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/fault"
 	"hotslot/sim/operator"
 	"hotslot/sim/slots"
@@ -47,7 +48,7 @@ func (r *Run) isOngoing(t checker.Tally) bool {
 	const gaps = 5
 	quiet := r.cl.Span.To.Sub(t.Last)
 	// the latest operations may not have timed out yet
-	pending := min(2*r.cl.Config.Client.Timeout, t.Last.Sub(t.First)/10)
+	pending := min(2*r.cl.Config.Client.Timeout, t.Last.Sub(t.First)/10, clientstats.HangTime)
 	return t.Failed > 0 &&
 		quiet <= max(pending, time.Duration(r.cl.Span.To)/100, gaps*t.Last.Sub(t.First)/time.Duration(t.Failed))
 }
@@ -170,30 +171,40 @@ func (r *Run) faults() (events []int, hit map[int]bool) {
 	return events, hit
 }
 
+// faultsAt returns the first of the given scenario events that began at a time, and those that did the
+// same thing at that time.
+func (r *Run) faultsAt(events []int, at sim.Time) (found []int) {
+	all := r.cl.Config.Events
+	for _, i := range events {
+		if r.cl.Timeline.StartTimes[i] == at && (found == nil || all[i].Do == all[found[0]].Do) {
+			found = append(found, i)
+		}
+	}
+	return found
+}
+
 // faultStory summarizes what the faults of the run did. It returns nil if there were none.
 func (r *Run) faultStory(nodes []result.Node) *result.Fault {
 	events, hit := r.faults()
 	if len(events) == 0 {
 		return nil
 	}
-	times, all := r.cl.Timeline.StartTimes, r.cl.Config.Events
-	start, latest := times[events[0]], times[events[len(events)-1]]
-	first := slices.DeleteFunc(slices.Clone(events), func(i int) bool {
-		return times[i] != start || all[i].Do != all[events[0]].Do
-	})
-	f := &result.Fault{Trigger: r.trigger(first...), Others: len(events) - len(first)}
-	end, recovered := r.recovery(start)
-	failed := r.clients.all.failedIn(r.bucketStart(start), r.bucketStart(end).Add(r.cl.Span.Bucket), "")
-	f.Nodes, f.Recovered, f.RecoveryS = len(hit), recovered, end.Sub(start).Seconds()
-	f.UnrecoveredSeeds, f.Failed, f.LostWrites = int(indicator(!recovered)), float64(failed), r.clients.lostWrites()
-	f.FailedShare = min(1, ratio(f.Failed, r.operationsBetween(start, end)))
+	times, outages := r.cl.Timeline.StartTimes, r.outages()
+	start, end := times[events[0]], times[events[len(events)-1]]
+	first := r.faultsAt(events, start)
+	f := &result.Fault{Trigger: r.trigger(first...), Others: len(events) - len(first), Nodes: len(hit),
+		LostWrites: r.clients.lostWrites()}
+	r.describeOutages(f, events, outages)
+	if len(outages) > 0 {
+		end = max(end, outages[len(outages)-1].to)
+	}
 	for _, e := range r.cl.Timeline.Events {
 		f.Failovers += indicator(e.Kind == wire.EventBecamePrimary && e.At >= start && e.About != slots.None &&
 			e.About != e.Node)
 	}
 	f.Unprotected = r.unprotectedPrimaries()
 	const minBuckets = 2
-	after := int(time.Duration(max(end, latest, r.cl.Span.From))/r.cl.Span.Bucket) + 1
+	after := int(time.Duration(max(end, r.cl.Span.From))/r.cl.Span.Bucket) + 1
 	if after+minBuckets <= r.cl.Span.Buckets() {
 		after += (r.cl.Span.Buckets() - after) / 2 // give backlogs time to drain
 		for i := range nodes {
@@ -218,27 +229,6 @@ func (r *Run) operationsBetween(from, to sim.Time) float64 {
 	succeeded := r.clients.all.window(begin, end)
 	decided := succeeded.Count() + r.clients.all.failedIn(begin, end, "") // the others may still succeed
 	return min(float64(decided), started)
-}
-
-// recovery returns when the last outage or failure that followed a fault at the given time was
-// over. If they continue, it returns the end of the run and false. Failures that the fault did
-// not cause directly count only if there were none before it, as with a reconnection storm.
-func (r *Run) recovery(start sim.Time) (end sim.Time, ok bool) {
-	var related [checker.NumCauses]bool
-	for c := range checker.NumCauses {
-		first := r.sumTallies(func(other checker.Cause) bool { return other == c }).First
-		related[c] = c.IsFault() ||
-			first >= start && start > r.cl.Span.From && c != checker.OutOfMemory && c != checker.CrossSlot
-	}
-	failures := r.sumTallies(func(c checker.Cause) bool { return related[c] })
-	end = max(start, failures.Last)
-	for _, o := range r.cl.Outage.Each {
-		end = max(end, o.To)
-	}
-	if end > r.cl.Span.To || r.isOngoing(failures) {
-		return r.cl.Span.To, false
-	}
-	return end, true
 }
 
 // unprotectedPrimaries returns the number of running primaries that own slots, have no running

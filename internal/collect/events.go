@@ -140,16 +140,6 @@ func (tl *timeline) nodeFilter(name string) func(slots.Owner) bool {
 	return func(node slots.Owner) bool { return known && int(node) == one }
 }
 
-// longestOutage returns the longest period in which some slot was unavailable, in
-// microseconds. It returns never if the run ends during an outage.
-func (tl *timeline) longestOutage() float64 {
-	longest := 0.0
-	for _, s := range tl.cl.Outage.Each {
-		longest = max(longest, microsBetween(s.From, s.To, s.To != sim.Never))
-	}
-	return longest
-}
-
 // busUtilization returns the fraction of time that each node spent on the cluster bus. It
 // is capped at 1, since the last packets can run past the end of the run.
 func (q *query) busUtilization() []float64 {

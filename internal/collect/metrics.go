@@ -462,9 +462,14 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 			return micros(q.cl.Outage.Longest)
 		}},
 	{Name: "recovery_time", RisesWithLoad: true, wholeRun: true, Unit: Micros,
-		Description: `longest period in which any slot was unavailable; "never" if the run ends during an outage`,
+		Description: "time from a fault until every slot is served and operations no longer fail or wait over 1 s; " +
+			`the longest of separate outages, or "never" if the run ends during one`,
 		value: func(q *query) float64 {
-			return q.timeline.longestOutage()
+			took, recovered := recoveryTime(q.run.outages())
+			if !recovered {
+				return never
+			}
+			return micros(took)
 		}},
 }), about(result.AboutControl, []Metric{
 	eventCountMetric("elections", "elections started", wire.EventElectionStarted, wire.EventTryFailover),

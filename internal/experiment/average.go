@@ -59,13 +59,18 @@ func combineAccounting(mean estimator, a *result.Accounting, samples []*sample) 
 		})
 	})
 	var faults []reflect.Value
+	var outages []result.Outage
 	for _, s := range samples {
 		if f := s.Accounting.Fault; f != nil && f.Recovered == (a.Fault.UnrecoveredSeeds == 0) {
 			faults = append(faults, reflect.ValueOf(*f))
+			if len(f.Outages) > len(outages) {
+				outages = f.Outages
+			}
 		}
 	}
 	if faults != nil {
 		*a.Fault = combine(mean, faults, len(faults), "").Interface().(result.Fault)
+		a.Fault.Outages = outages
 	}
 }
 

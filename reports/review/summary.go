@@ -359,14 +359,19 @@ func failuresByOutcome(c *result.Configuration) (survived, fatal string) {
 func (v *review) failureSummary() string {
 	c, name := v.subject()
 	var recovery, backlog float64
+	recovers := true
 	for _, f := range c.Failures {
 		if f.Survives() {
 			for _, outcome := range append(slices.Clone(f.Milder), f.Outcome) {
 				recovery, backlog = max(recovery, outcome.Recovery), max(backlog, outcome.BacklogTime())
+				recovers = recovers && outcome.Recovers
 			}
 		}
 	}
 	intro, disruption := "At the peak, ", ", but service is disrupted for up to "+seconds(recovery)
+	if !recovers {
+		disruption = ", but some requests still fail or hang when a run ends"
+	}
 	if math.IsInf(backlog, 1) {
 		disruption += ", and jobs stay behind"
 	} else if backlog > 0 {

@@ -52,6 +52,7 @@ type Tally struct {
 	RetryTime   time.Duration // total time from the start of those operations to their failure
 	First, Last sim.Time      // times of the first and last of them
 	Unavailable int           // calls of [Checker.SampleOutage] that found a slot unavailable
+	Hanging     uint64        // for StaleSlotMap, operations that hang at the end of the run but have not failed
 }
 
 // Add adds the failures of other to t.
@@ -61,6 +62,7 @@ func (t *Tally) Add(other Tally) {
 	}
 	t.Last, t.Unavailable = max(t.Last, other.Last), t.Unavailable+other.Unavailable
 	t.Failed = t.Failed + other.Failed
+	t.Hanging = t.Hanging + other.Hanging
 	t.Retried = t.Retried + other.Retried
 	t.RetryTime = t.RetryTime + other.RetryTime
 }
@@ -86,6 +88,7 @@ type nodeHistory struct {
 type failureTracker struct {
 	*Checker
 	tallies     [][NumCauses]Tally // by node; nil until the first failure
+	streaks     [NumCauses][]Tally
 	history     []nodeHistory
 	partitions  []int64     // scenario events whose partitions are in effect
 	healedAt    sim.Time    // when a partition last ended
@@ -111,17 +114,32 @@ func (c *Checker) RecordFailure(f client.Failure) {
 	if f.Status != wire.Unanswered && !c.Meter.Measuring(f.At) {
 		return
 	}
-	t := c.failures.tally(c.failures.explain(&f))
-	first := f.At
+	one := Tally{Failed: 1, First: f.At, Last: f.At}
 	if f.Status == wire.Unanswered {
-		first = f.Start
+		one.First = f.Start
 	}
-	if t.Failed == 0 || first < t.First {
-		t.First = first
-	}
-	t.Failed, t.Last = t.Failed+1, max(t.Last, f.At)
 	if f.Retried {
-		t.Retried, t.RetryTime = t.Retried+1, t.RetryTime+f.At.Sub(f.Start)
+		one.Retried, one.RetryTime = 1, f.At.Sub(f.Start)
+	}
+	b := c.failures.explain(&f)
+	c.failures.tally(b).Add(one)
+
+	streaks := c.failures.streaks[b.cause]
+	if n := len(streaks); n > 0 && one.First.Sub(streaks[n-1].Last) < time.Second {
+		streaks[n-1].Add(one)
+	} else {
+		c.failures.streaks[b.cause] = append(streaks, one)
+	}
+}
+
+// Streaks returns the failed operations that have a cause. A new tally begins after each second without one.
+func (c *Checker) Streaks(cause Cause) []Tally { return c.failures.streaks[cause] }
+
+// recordHanging notes an operation that hangs at the end of the run, if it was sent to the wrong node.
+// With a long timeout, that is the only sign of a stale slot map.
+func (t *failureTracker) recordHanging(f client.Failure) {
+	if b := t.explain(&f); b.cause == StaleSlotMap {
+		t.tally(b).Hanging++
 	}
 }
 

@@ -1,6 +1,7 @@
 package clientstats
 
 import (
+	"slices"
 	"time"
 
 	"hotslot/sim"
@@ -12,11 +13,35 @@ import (
 // queue, each operation waits slightly longer than the one before.
 const overdueMargin = 100 * time.Millisecond
 
-// hangTime is the latency above which an operation of an abandoned warm-up is also shown as a timeout.
-const hangTime = time.Second
+// HangTime is the wait from which an operation counts as hanging. In an abandoned warm-up, such an
+// operation is also shown as a timeout.
+const HangTime = time.Second
+
+// A Hang is a period in which some operation had been waiting for more than [HangTime].
+type Hang struct{ From, To sim.Time }
+
+// recordHang adds an operation that waited from start to end to r.Hangs, if it hung. It merges periods
+// that are less than HangTime apart, which limits their number.
+func (r *Recorder) recordHang(start, end sim.Time) {
+	h := Hang{From: start.Add(HangTime), To: end}
+	if h.From >= h.To {
+		return
+	}
+	r.Hangs = slices.DeleteFunc(r.Hangs, func(old Hang) bool {
+		isNear := old.From <= h.To.Add(HangTime) && h.From <= old.To.Add(HangTime)
+		if isNear {
+			h = Hang{From: min(h.From, old.From), To: max(h.To, old.To)}
+		}
+		return isNear
+	})
+	r.Hangs = append(r.Hangs, h)
+}
 
 // RecordPending records an operation that is still unfinished at the end of the run.
-func (r *Recorder) RecordPending(start sim.Time) { r.pending[r.intervalOf(start)]++ }
+func (r *Recorder) RecordPending(start sim.Time) {
+	r.pending[r.intervalOf(start)]++
+	r.recordHang(start, r.To)
+}
 
 // Pending returns the number of operations that started in the given interval and were
 // unfinished at the end of the run.

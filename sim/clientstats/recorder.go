@@ -30,6 +30,7 @@ type Recorder struct {
 	Succeeded uint64                   // operations that succeeded
 	Failed    [wire.NumStatuses]uint64 // operations that failed, by status
 	Late      uint64                   // operations that are known to end after the run
+	Hangs     []Hang                   // in no particular order
 
 	starts, ends, redirects sim.Buckets // separate, because each caches its last lookup
 
@@ -129,6 +130,9 @@ func (r *Recorder) EndN(e *Outcome, n uint32) {
 		return
 	}
 	count := uint64(n)
+	if e.At.Sub(e.Start) > HangTime {
+		r.recordHang(e.Start, min(e.At, r.To))
+	}
 	if e.At >= r.To {
 		r.Late += count
 		r.pending[r.intervalOf(e.Start)] += n
@@ -152,7 +156,7 @@ func (r *Recorder) EndN(e *Outcome, n uint32) {
 	}
 	latency := e.At.Sub(e.Start)
 	r.Succeeded += count
-	if r.AbandonWarmup && e.Start < r.From && latency > hangTime {
+	if r.AbandonWarmup && e.Start < r.From && latency > HangTime {
 		r.Failures[r.intervalOf(e.Start)][wire.Timeout] += n
 	}
 	w := &r.Series[r.ends.Index(at)]

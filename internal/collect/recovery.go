@@ -1,0 +1,146 @@
+package collect
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"hotslot/result"
+	"hotslot/sim"
+	"hotslot/sim/checker"
+	"hotslot/sim/clientstats"
+	"hotslot/sim/wire"
+)
+
+// This file defines recovery for the metric recovery_time, the reports and the capacity search.
+
+// An outage is a period in which a slot is not served, or operations fail or hang. Service has recovered
+// when it ends.
+type outage struct {
+	from, to sim.Time
+	unserved bool          // it begins with a slot that is not served
+	failures checker.Tally // the operations that fail in it
+	ongoing  bool          // the run ends first
+}
+
+// recoveryTime returns the length of the longest outage. If the run ends during an outage, it returns the
+// length of that one so far, and false.
+func recoveryTime(outages []outage) (took time.Duration, recovered bool) {
+	for _, o := range outages {
+		if o.ongoing {
+			return o.to.Sub(o.from), false
+		}
+		took = max(took, o.to.Sub(o.from))
+	}
+	return took, true
+}
+
+// outages returns the separate outages of the run, in order. Two outages are separate if there is full
+// service between them, and the second follows another scenario event or begins with an unserved slot.
+// Errors that merely recur, as when idle clients still have an old slot map, prolong the first.
+func (r *Run) outages() (all []outage) {
+	faults, _ := r.faults()
+	times := r.cl.Timeline.StartTimes
+	firstFault := sim.Never
+	if len(faults) > 0 {
+		firstFault = times[faults[0]]
+	}
+	recoveredAt := sim.Time(-1)
+	for _, next := range r.disruptions(firstFault) {
+		isBetween := func(at sim.Time) bool { return at > recoveredAt && at <= next.from }
+		isSeparate := next.from.Sub(recoveredAt) > clientstats.HangTime &&
+			(next.unserved || slices.ContainsFunc(times, isBetween))
+		if all == nil || isSeparate {
+			from := next.from
+			for _, i := range faults { // A fault such as a partition takes a while to have an effect.
+				if isBetween(times[i]) && next.from.Sub(times[i]) <= 2*max(FailureTimeout(r.cl), clientstats.HangTime) {
+					from = times[i]
+				}
+			}
+			all = append(all, outage{from: from, unserved: next.unserved})
+		}
+		last := &all[len(all)-1]
+		last.to = max(last.to, next.to)
+		last.failures.Add(next.failures)
+		recoveredAt = last.to
+	}
+	if all != nil {
+		last := &all[len(all)-1]
+		if last.to >= r.cl.Span.To || r.isOngoing(last.failures) {
+			last.to, last.ongoing = r.cl.Span.To, true
+		}
+	}
+	return all
+}
+
+// disruptions returns the overlapping periods that outages consist of, in order of their start. If there
+// is a fault, they begin no earlier than firstFault, which is otherwise [sim.Never].
+//
+// Hangs, and failures that a fault does not cause directly, count only if there were none before the fault,
+// as with a reconnection storm. Commands that block by design do not hang.
+func (r *Run) disruptions(firstFault sim.Time) (all []outage) {
+	for _, o := range r.cl.Outage.Each {
+		all = append(all, outage{from: o.From, to: o.To, unserved: true})
+	}
+	for cause := range checker.NumCauses {
+		streaks := r.cl.Streaks(cause)
+		isNew := len(streaks) > 0 && streaks[0].First >= firstFault && firstFault > r.cl.Span.From
+		if cause.IsFault() || isNew && cause != checker.OutOfMemory && cause != checker.CrossSlot {
+			for _, t := range streaks {
+				all = append(all, outage{from: t.First, to: t.Last, failures: t})
+			}
+		}
+	}
+	for i, w := range r.clients.workloads {
+		if slices.ContainsFunc(w.Spec.Sent(), wire.Command.Blocks) {
+			continue
+		}
+		for _, recorder := range r.clients.groups[i].recorders {
+			if !slices.ContainsFunc(recorder.Hangs, func(h clientstats.Hang) bool { return h.From < firstFault }) {
+				for _, h := range recorder.Hangs {
+					all = append(all, outage{from: h.From, to: h.To})
+				}
+			}
+		}
+	}
+	if firstFault != sim.Never {
+		all = slices.DeleteFunc(all, func(o outage) bool { return o.to < firstFault })
+		for i := range all {
+			all[i].from = max(all[i].from, firstFault)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b outage) int { return cmp.Compare(a.from, b.from) })
+	return all
+}
+
+// describeOutages sets the fields of f that describe the outages. The faults are indexes of scenario events.
+func (r *Run) describeOutages(f *result.Fault, faults []int, outages []outage) {
+	took, recovered := recoveryTime(outages)
+	f.RecoveryS, f.Recovered = took.Seconds(), recovered
+	f.UnrecoveredSeeds = int(indicator(!recovered))
+	operations := 0.0
+	counted := sim.Time(0) // two outages can share a bucket
+	for _, o := range outages {
+		described := result.Outage{
+			Period: result.Period{FromS: seconds(o.from), ToS: seconds(o.to), Ongoing: o.ongoing},
+		}
+		if events := r.faultsAt(faults, o.from); events != nil {
+			described.Trigger = new(r.trigger(events...))
+		}
+		f.Outages = append(f.Outages, described)
+
+		end := r.bucketStart(o.to).Add(r.cl.Span.Bucket)
+		f.Failed += float64(r.clients.all.failedIn(max(counted, r.bucketStart(o.from)), end, ""))
+		counted = end
+		operations += r.operationsBetween(o.from, o.to)
+	}
+	f.FailedShare = min(1, ratio(f.Failed, operations))
+	// If operations go unanswered, the latest ones have not waited long enough to count as errors.
+	if !recovered && r.FailedWith(wire.Unanswered) == 0 {
+		from := r.bucketStart(r.cl.Span.To.Add(-took / 10))
+		failed := r.clients.all.failedIn(from, r.cl.Span.To, "")
+		succeeded := r.clients.all.window(from, r.cl.Span.To)
+		f.FinalErrorRate = ratio(float64(failed), float64(failed+succeeded.Count()))
+		f.FinalS = r.cl.Span.To.Sub(from).Seconds()
+	}
+}

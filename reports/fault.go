@@ -1,0 +1,122 @@
+package reports
+
+import (
+	"fmt"
+	"strings"
+
+	"hotslot/reports/text"
+	"hotslot/result"
+)
+
+// describeFault tells what failed, how long each outage lasted, and the state of the cluster afterward.
+// The failed argument quantifies the failed operations, such as "36% of" or "6,600".
+func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
+	var damage []string
+	if f.Failed > 0 && f.RecoveryS > 0 {
+		damage = append(damage, failed+" operations fail")
+	}
+	if f.LostWrites > 0 {
+		damage = append(damage, "the cluster loses "+text.Plural(f.LostWrites, "acknowledged write"))
+	}
+	clauses := []string{triggerClause(s, &f.Trigger, f.Nodes)}
+	if f.Others > 0 {
+		clauses[0] = triggerClause(s, &f.Trigger, 0) + ", followed by " + text.Plural(float64(f.Others), "more fault")
+	}
+	course := recoveryClause(s, f)
+	if len(f.Outages) > 1 || len(f.Outages) == 1 && !beginsWith(f.Outages[0], &f.Trigger) {
+		clauses = append(clauses, outagesClause(s, f))
+		if f.Recovered {
+			course = "service recovers within " + text.Seconds(f.RecoveryS) + " of the start of an outage"
+		}
+		if f.Recovered && s.Seeds > 1 {
+			course = "on average, " + course
+		}
+	}
+	if f.Failovers >= 0.5 && f.Recovered {
+		course += ", with " + text.Plural(f.Failovers, "failover")
+	} else if f.Failovers >= 0.5 {
+		course += ", after " + text.Plural(f.Failovers, "failover")
+	}
+	if damage != nil && len(f.Outages) > 1 {
+		course += "; during the outages, " + text.List(damage)
+	} else if damage != nil {
+		course += "; meanwhile, " + text.List(damage)
+	}
+	clauses = append(clauses, course)
+	if after := stateAfter(s, f); after != nil && f.Recovered {
+		clauses = append(clauses, "afterward, "+strings.Join(after, ", and "))
+	}
+	for i, clause := range clauses {
+		clauses[i] = sentence(clause)
+	}
+	return strings.Join(clauses, " ")
+}
+
+// beginsWith reports whether o begins with the fault t.
+func beginsWith(o result.Outage, t *result.Trigger) bool {
+	return o.Trigger != nil && o.Trigger.Event == t.Event
+}
+
+// recoveryClause says when service recovers, or what its state is at the end of the run.
+func recoveryClause(s *result.Strategy, f *result.Fault) string {
+	switch {
+	case f.Recovered && f.RecoveryS == 0:
+		return "service is not interrupted"
+	case f.Recovered:
+		return "service recovers after " + text.Seconds(f.RecoveryS)
+	}
+	clause := "service has not recovered when the run ends"
+	if f.FinalErrorRate > 0 {
+		clause = "there are still " + text.Percent(f.FinalErrorRate) + " errors when the run ends"
+	}
+	if n := len(f.Outages); n > 0 {
+		clause += " at " + text.Seconds(f.Outages[n-1].ToS)
+	}
+	if f.FinalErrorRate > 0 {
+		clause += " (over its last " + text.Seconds(f.FinalS) + ")"
+	}
+	if f.UnrecoveredSeeds < s.Seeds {
+		return fmt.Sprintf("in %d of %d runs, %s", f.UnrecoveredSeeds, s.Seeds, clause)
+	}
+	return clause
+}
+
+// outagesClause lists the first few outages, each with the fault that it begins with.
+func outagesClause(s *result.Strategy, f *result.Fault) string {
+	const maxListed = 3
+	var all []string
+	for _, o := range f.Outages[:min(maxListed, len(f.Outages))] {
+		length, start := "for "+text.Seconds(o.ToS-o.FromS), "from "+text.Seconds(o.FromS)
+		if o.Ongoing {
+			length = "for the rest of the run"
+		}
+		if o.Trigger != nil && !beginsWith(o, &f.Trigger) {
+			trigger := *o.Trigger
+			trigger.Varies = false // The whole clause is about one run.
+			start = "after " + triggerClause(s, &trigger, 0)
+		}
+		all = append(all, length+" "+start)
+	}
+	if rest := len(f.Outages) - maxListed; rest > 0 {
+		all = append(all, text.Plural(rest, "more time"))
+	}
+	clause := "service is interrupted " + text.List(all)
+	if s.Seeds > 1 {
+		return "in one run, " + clause
+	}
+	return clause
+}
+
+// stateAfter returns clauses about the cluster after its recovery.
+func stateAfter(s *result.Strategy, f *result.Fault) (clauses []string) {
+	if f.BusiestAfter != "" && f.CPUAfter >= 0.05 {
+		clauses = append(clauses,
+			fmt.Sprintf("the busiest node, %s, is at %s CPU", s.Label(f.BusiestAfter), text.Percent(f.CPUAfter)))
+	}
+	if f.Unprotected == 1 {
+		clauses = append(clauses, "1 primary has no replica")
+	} else if f.Unprotected > 1 {
+		clauses = append(clauses, fmt.Sprintf("%d primaries have no replica", f.Unprotected))
+	}
+	return clauses
+}
