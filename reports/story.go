@@ -171,7 +171,7 @@ func (s *Story) addHop(o *result.Operation, i int) {
 		s.actorIndex(h.Owner)
 		reply.Arrows[0].Label = fmt.Sprintf("MOVED %d", o.Slot)
 		reply.Title = fmt.Sprintf("MOVED: %s owns slot %d.", h.Owner, o.Slot)
-		reply.Text = "The client updates its slot map and resends the command to that node."
+		reply.Text = "The client resends the command."
 	case "ASK":
 		s.actorIndex(h.Owner)
 		reply.Arrows[0].Label = fmt.Sprintf("ASK %d", o.Slot)

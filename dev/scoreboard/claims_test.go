@@ -293,7 +293,7 @@ var resourceClaims = []claim{
 	}},
 	{`rejects # writes? with OOM`, func(f *facts) []bounds { return f.shareOfFull(f.Errors.Kinds["OOM"]) }},
 	{`evicts # keys?`, func(f *facts) []bounds { return f.shareOfFull(f.metric("evicted_keys")) }},
-	{`evicted keys with no TTL or purpose are lost`, func(f *facts) []bounds {
+	{`evicted keys have no TTL or purpose`, func(f *facts) []bounds {
 		hasSuchKeys := false
 		for _, w := range f.settings.Workloads {
 			hasSuchKeys = hasSuchKeys || w.Purpose == "" && w.TTL.IsZero()
@@ -306,6 +306,7 @@ var resourceClaims = []claim{
 		written := w.Throughput * f.end * size
 		return []bounds{{min(0.5, written/f.node.Memory/f.count(isPrimary)), 1}, {size, 1.25*size + 200}}
 	}},
+	{`# of reads are misses`, func(f *facts) []bounds { return []bounds{about(1-f.metric("hit_rate"), 0.05)} }},
 	{`no other primary holds more than #`, func(f *facts) []bounds {
 		var all []float64
 		for _, n := range f.Nodes {
@@ -442,21 +443,50 @@ var faultClaims = []claim{
 		f.assert(!(after > 0.001*f.Offered), "%v operations per second fail after the recovery", after)
 		return []bounds{{f.Control.Longest.Mean/1e6 - 0.1, f.end - f.faultTime}}
 	}},
-	{`not recovered when the run ends # later`, func(f *facts) []bounds {
+	{`not recovered when the run ends at #`, func(f *facts) []bounds {
 		f.assert(f.Control.Uncovered > 0 || failsAtEnd(f.Strategy) || f.Errors.Kinds[result.Unanswered] > 0,
 			"the service has recovered")
-		return is(f.end - f.faultTime)
+		return is(f.end)
 	}},
 	{`service is not interrupted`, func(f *facts) []bounds {
 		return f.assert(!(orZero(f.Control).Longest.Mean > 0), "there is an outage")
 	}},
-	{`(?:with|despite) # failovers?`, func(f *facts) []bounds { return is(f.Control.Promotions.Mean) }},
+	{`(?:with|after) # failovers?`, func(f *facts) []bounds { return is(f.Control.Promotions.Mean) }},
 	{`meanwhile, # of operations fail`, func(f *facts) []bounds {
 		// Operations that are never answered count when they start, and others when they end.
 		window := min(f.end, f.recovery()) - f.faultTime
 		return []bounds{about(min(1, f.Errors.Rate*(f.end-f.start)/window), 0.2)}
 	}},
-	{`hang for much longer, up to #`, func(f *facts) []bounds { return []bounds{{f.Latency.Max / 1e6, f.end}} }},
+	{`takes? over after (?:up to )?#`, func(f *facts) []bounds {
+		stopped, promoted := f.step(
+			"kill",
+			"host-crash",
+			"pause",
+		), f.step(
+			"election-won",
+			"became-primary",
+			"promoted-slave",
+		)
+		return []bounds{{promoted.low - stopped.high - 0.1, promoted.high - stopped.low + 0.1}}
+	}},
+	{`still # errors when the run ends at # \(over its last #\)`, func(f *facts) []bounds {
+		from := (f.end - f.said[2] - f.Series.Bucket/2) / 1.005
+		errors := f.mean(f.Series.Errors, from, 2*f.end)
+		return []bounds{
+			about(errors/(errors+f.mean(f.Series.Throughput, from, 2*f.end)), 0.1),
+			{f.end, f.end},
+			{0, f.end},
+		}
+	}},
+	{`for # (?:from|after [^.]*? at) #`, func(f *facts) []bounds { // one of several outages
+		end := f.said[1] + f.said[0]
+		f.assert(!(f.mean(f.Series.Errors, end, end+1) > 0.001*f.Offered), "operations fail after the outage")
+		return []bounds{{0, f.end - f.said[1]}, {f.faultTime, f.end}}
+	}},
+	{`recovers within # of the start`, func(f *facts) []bounds {
+		f.assert(!failsAtEnd(f.Strategy), "operations fail at the end")
+		return []bounds{{f.Control.Longest.Mean/1e6 - 0.1, f.end - f.faultTime}}
+	}},
 	{`followed by # more faults?`, func(f *facts) []bounds {
 		return []bounds{{1, float64(len(f.settings.Events) - 1)}}
 	}},

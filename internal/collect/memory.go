@@ -1,10 +1,12 @@
 package collect
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
 	"hotslot/sim/cluster"
+	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -32,7 +34,25 @@ func steadyGrowth(cl *cluster.Cluster, samples []cluster.MemorySample, value fun
 	if average := (sums[len(sums)-1] - sums[0]) / int64(len(sums)-1); 2*step < average {
 		return 0
 	}
-	return float64(step) / float64(size*size) / interval
+	rateOver := func(n int) float64 {
+		return float64(value(samples[len(samples)-1])-value(samples[len(samples)-n])) / float64(n-1) / interval
+	}
+	// A short run has few writes, so use all of it unless the rate has changed.
+	const tolerance = 0.25
+	whole, late := rateOver(parts*size), rateOver(len(sums)*size)
+	if math.Abs(whole-late) <= tolerance*late {
+		return whole
+	}
+	return max(0, late)
+}
+
+// DataGrowth returns the rate, in bytes per second, at which the data on node i grows. It returns 0 if the
+// growth is not steady, or maxmemory is not set.
+func (r *Run) DataGrowth(i int) float64 {
+	if i >= len(r.cl.MemorySamples) {
+		return 0
+	}
+	return steadyGrowth(r.cl, r.cl.MemorySamples[i], func(s cluster.MemorySample) int64 { return s.Data })
 }
 
 // memoryFullAt extrapolates when the data on node i reaches maxmemory, in seconds since the
@@ -40,10 +60,10 @@ func steadyGrowth(cl *cluster.Cluster, samples []cluster.MemorySample, value fun
 // because the workloads run out of new keys or the keys expire.
 func (r *Run) memoryFullAt(i int) float64 {
 	free := float64(r.cl.Config.Node.Maxmemory) - r.nodes.memory(i)
-	if free <= 0 || r.nodes.isPrimary(i) == 0 || i >= len(r.cl.MemorySamples) {
+	if free <= 0 || r.nodes.isPrimary(i) == 0 {
 		return 0
 	}
-	rate := steadyGrowth(r.cl, r.cl.MemorySamples[i], func(s cluster.MemorySample) int64 { return s.Data })
+	rate := r.DataGrowth(i)
 	if rate == 0 {
 		return 0
 	}
@@ -150,16 +170,67 @@ func (r *Run) LargestDataSet() (workload int, share, meanBytes float64) {
 				keys, bytes = keys+1, bytes+float64(r.cl.Nodes[0].DB().SizeOf(key))
 			}
 		}
-		size := float64(bytes * float64(step))
-		for _, sample := range r.cl.Keys.Samples {
-			if sample.First <= w.First && w.First < sample.End {
-				size = float64(size * sample.Weight)
-			}
-		}
+		size := float64(bytes * float64(step) * r.keyWeight(w))
 		total += size
 		if size > most {
 			workload, most, meanBytes = i, size, bytes/keys
 		}
 	}
 	return workload, ratio(most, total), meanBytes
+}
+
+// keyWeight returns the number of real keys that each simulated key of w stands for.
+func (r *Run) keyWeight(w Workload) float64 {
+	for _, sample := range r.cl.Keys.Samples {
+		if sample.First <= w.First && w.First < sample.End {
+			return sample.Weight
+		}
+	}
+	return 1
+}
+
+// A TagUsage describes the keys that share a hash tag at the end of the run.
+type TagUsage struct {
+	Name     string
+	Workload int // the first workload that has such keys
+	Keys     float64
+	Share    float64 // their share of the memory that the keys of their primary use
+}
+
+// LargestTag returns the hash tag whose keys use the most memory on primary i. It returns false if that tag
+// has only one key or there is none, or if there is no other primary.
+func (r *Run) LargestTag(i int) (TagUsage, bool) {
+	if IsSlotless(r.cl) || r.cl.Shape.Primaries == 1 {
+		return TagUsage{}, false
+	}
+	var largest TagUsage
+	var total float64
+	tags, bytes := map[string]TagUsage{}, map[string]float64{}
+	for j, w := range r.clients.workloads {
+		if slices.IndexFunc(r.clients.workloads, func(o Workload) bool { return o.First == w.First }) < j {
+			continue
+		}
+		weight := r.keyWeight(w)
+		for k, slot := range w.Keys().Slots {
+			key := w.First + wire.Key(k)
+			if int(r.owners.final[slot]) != i || !r.keys.exists(key) {
+				continue
+			}
+			size := float64(weight * float64(r.cl.Nodes[0].DB().SizeOf(key)))
+			total += size
+			name, ok := slots.Tag(w.Keys().Name(k))
+			if !ok {
+				continue
+			}
+			tag := cmp.Or(tags[name], TagUsage{Name: name, Workload: j})
+			tag.Keys += weight
+			tags[name] = tag
+			bytes[name] += size
+			if bytes[name] >= bytes[largest.Name] {
+				largest = tag
+			}
+		}
+	}
+	largest.Share = ratio(bytes[largest.Name], total)
+	return largest, largest.Keys > 1
 }

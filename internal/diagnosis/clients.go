@@ -207,7 +207,7 @@ func detectProxy(p *pass) {
 		wait = 0
 	}
 	p.reportBusy(most, wait, "the busiest proxy worker is at %s CPU", percent(result.Utilization, most)).
-		add(mean < (1-notable)*most, ", while the average is %s: connections are spread unevenly",
+		add(mean < (1-notable)*most, ", while the average is %s",
 			percent("mean", mean))
 }
 
@@ -230,8 +230,8 @@ func detectDatabase(p *pass) {
 	})
 	evicts := p.s.Cost.Evicted > significant*p.s.Cost.OriginRate
 	f.Period = s.period
-	f.add(p.s.Accounting.Fault == nil && evicts, ", as cached keys are evicted").
-		add(p.s.Accounting.Fault == nil && !evicts && expires, ", as cached keys expire").
+	f.add(p.s.Accounting.Fault == nil && evicts, ", while cached keys are evicted").
+		add(p.s.Accounting.Fault == nil && !evicts && expires, ", while cached keys expire").
 		add(s.longest > 0 && s.share < dominant, " (a cache stampede)").
 		setting(p.cl.Config.Origin.LockTTL == 0, "origin.lock_ttl",
 			"there is no lock (origin.lock_ttl), so concurrent misses on a key all query the database")

@@ -38,6 +38,14 @@ var (
 		Principle: singleThreaded + ", so requests that arrive in a burst have to queue.",
 	}), eachThread(detectBursts))
 
+	LongPipeline = define(threadRule(Rule{
+		Name:      "long-pipeline",
+		Title:     "a long pipeline",
+		Explains:  []result.Rule{SlowCommand, BigValues, HotKey, HotSlot, ConnectionStorm, TLSHandshakes},
+		Doc:       "a client sends so many commands at once that executing them accounts for the delay",
+		Principle: singleThreaded + ", so the last command of a pipeline waits for all the others.",
+	}), eachThread(detectLongPipelines))
+
 	SplitBatches = define(threadRule(Rule{
 		Name:    "split-batches",
 		Title:   "split batches",
@@ -168,14 +176,83 @@ func detectBursts(t *thread) {
 		match := func(w *work) bool { return w.Workload == g.id && !w.Resent }
 		periodic := t.Workloads()[g.id].Spec.Kind.Info().Periodic
 		// A rate that rises for good is load, not a burst.
-		passes := t.episodic && !(len(t.periods) == 1 && t.period().Ongoing) || periodic
+		subsides := t.episodic && !(len(t.periods) == 1 && t.period().Ongoing)
 		weight := t.weigh(match)
 		if connects := t.weigh(isConnecting); t.episodic && weight >= dominant*(1-connects) && t.rises(match) {
 			weight = min(1, weight+connects) // a burst makes the pools grow
 		}
-		if t.isBursty(g.first) && passes && t.standsOut(weight) {
-			t.blame(weight, match, refs(t.workloadRef(g.id)), say("a burst from workload %s", t.workloadRef(g.id).Name))
+		if !t.isBursty(g.first) || !subsides && !periodic || !t.standsOut(weight) {
+			continue
 		}
+		culprit := say("a burst from workload %s", t.workloadRef(g.id).Name)
+		if !periodic || !subsides {
+			t.blame(weight, match, refs(t.workloadRef(g.id)), culprit)
+			continue
+		}
+		// The node keeps up between the runs of a job. Unless single calls block it, the job's keys and
+		// commands stand out only because they arrive together.
+		subjects, calls := t.describeCalls(g.id)
+		f := t.blame(weight, match, subjects, say("%s%s", culprit, calls)).coldCache(t.pass)
+		if !f.blocks {
+			f.independent, f.reverses = true, true
+		}
+	}
+}
+
+// describeCalls returns the subjects for the work of workload i on t. The phrase names its main command in
+// parentheses, along with the keys or the hash tag if the calls have those in common.
+func (t *thread) describeCalls(i int) ([]result.Ref, phrase) {
+	calls := matching(t.inside, func(w *work) bool { return w.Workload == i })
+	command := groupBy(calls, workTime, byCommand)[0].id
+	name := t.cl.Config.Costs.CommandName(command)
+	_, subjects, where := t.narrow(matching(calls, func(w *work) bool { return w.Command == command }), workTime)
+	if len(subjects) == 1 { // only the workload
+		where = nil
+	}
+	subjects = union(refs(t.workloadRef(i)), append(subjects, result.Ref{Kind: result.CommandRef, Name: name}))
+	return subjects, say(" (%s%s)", name, where)
+}
+
+// longPipeline is the number of commands from which a pipeline can be long.
+const longPipeline = 20
+
+// pipelineLength returns the number of operations that a client of workload i starts at once.
+func (p *pass) pipelineLength(i int) float64 {
+	s := p.Workloads()[i].Spec
+	if s.Workers > 0 {
+		return float64(s.Pipeline)
+	}
+	return s.Clump
+}
+
+// isPipelined reports whether w is from a workload that starts many operations at once.
+func (p *pass) isPipelined(w *work) bool {
+	return w.Workload >= 0 && p.pipelineLength(w.Workload) >= longPipeline
+}
+
+func detectLongPipelines(t *thread) {
+	for _, g := range groupBy(matching(t.inside, t.isPipelined), workTime, byWorkload) {
+		match := func(w *work) bool { return w.Workload == g.id }
+		spec, length := t.Workloads()[g.id].Spec, t.pipelineLength(g.id)
+		everywhere := 0.0
+		for i := range t.cl.Nodes {
+			everywhere += total(t.Work(i), match, workCount)
+		}
+		each := meanOf(matching(t.inside, match), func(w *work) float64 { return micros(w.Each) })
+		onThisNode := length * fraction(total(t.Work(t.node), match, workCount), everywhere)
+		// One pipeline must be a noticeable part of the delay, and one call must not. Several can queue up.
+		noticeable := slight * micros(t.delay.latency)
+		isLong := t.delay.matters() && onThisNode*each >= noticeable && each < noticeable
+		overloaded := spec.Workers == 0 && t.s.Nodes[t.node].Utilization >= saturated
+		weight := t.weigh(match)
+		if !isLong || overloaded || !t.standsOut(weight) {
+			continue
+		}
+		subjects, calls := t.describeCalls(g.id)
+		noun := either(spec.Workers > 0 || t.cl.Config.Client.Pipelined, "pipelines", "bursts")
+		t.blame(weight, match, subjects,
+			say("workload %s, which sends %s of %s%s,", spec.Name, noun, count("pipeline", length, "command"), calls)).
+			add(true, "; each call takes %s", duration("call", each)).timeout(t.pass)
 	}
 }
 

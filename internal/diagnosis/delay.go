@@ -218,8 +218,8 @@ func detectShortTimeout(p *pass) {
 		limit == 0 || !usuallySlow {
 		return
 	}
-	p.report(result.Info, nil, "the timeout of %s (%s) is too short", limit, path).
-		add(latency > 0, " for the usual latency, with a P90 of %s", duration("p90", latency)).
+	p.report(result.Info, nil, "operations on running nodes exceed the timeout of %s (%s)", limit, path).
+		add(latency > 0, ", and those that succeed have a P90 of %s", duration("p90", latency)).
 		add(latency == 0, ": no reply arrives in time").delay = 1 - p.delay.explained
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"hotslot/internal/collect"
+	"hotslot/reports/text"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/checker"
@@ -57,7 +58,8 @@ var (
 
 	StaleSlotMap = define(Rule{Name: "stale-slot-map", Title: "a stale slot map", Area: result.Topology,
 		Failures: []checker.Cause{checker.StaleSlotMap}, Explains: []result.Rule{PoolExhausted, Unknown},
-		Doc: "operations fail because clients send them to the wrong node, although another serves the slot"},
+		Metrics: []string{"recovery_time"},
+		Doc:     "operations fail because clients send them to the wrong node, although another serves the slot"},
 		detectStaleSlotMap)
 
 	SlotUnassigned = define(outageRule(Rule{Name: "slot-unassigned", Title: "unassigned slots",
@@ -120,7 +122,7 @@ func (p *pass) tally(causes ...checker.Cause) tally {
 	for i := range all {
 		for _, c := range causes {
 			t.Add(all[i][c])
-			amounts[i] += float64(all[i][c].Failed) + float64(all[i][c].Unavailable)
+			amounts[i] += float64(all[i][c].Failed+all[i][c].Hanging) + float64(all[i][c].Unavailable)
 		}
 	}
 	for i, amount := range amounts {
@@ -132,13 +134,13 @@ func (p *pass) tally(causes ...checker.Cause) tally {
 	return t
 }
 
-// any reports whether any operation failed or any slot was unavailable.
-func (t tally) any() bool { return t.Failed > 0 || t.Unavailable > 0 }
+// any reports whether any operation failed or hangs, or any slot was unavailable.
+func (t tally) any() bool { return t.Failed > 0 || t.Hanging > 0 || t.Unavailable > 0 }
 
 // harm returns the share of all operations that t affects, and how severe that is.
 func (p *pass) harm(t tally) (float64, result.Severity) {
 	outage := p.OutageSeconds(t.Tally)
-	failed := fraction(float64(t.Failed), p.started())
+	failed := fraction(float64(t.Failed+t.Hanging), p.started())
 	share := max(failed, fraction(outage, p.measured().Seconds())/float64(p.cl.Shape.Primaries))
 	fails := p.s.Errors.Rate > maxErrorRate ||
 		slices.ContainsFunc(p.s.Workloads, func(w result.Workload) bool { return w.Errors.Rate >= dominant })
@@ -157,7 +159,7 @@ func (t tally) report(subjects []result.Ref, format string, args ...any) *findin
 	weight, severity := t.harm(t)
 	f := t.pass.report(severity, subjects, format, args...)
 	f.Weight, f.Period = weight, t.FailurePeriod(t.Tally)
-	if t.Failed > 0 {
+	if t.Failed+t.Hanging > 0 {
 		f.SLOs = t.missedOn(errorMetrics...)
 		for _, c := range t.missed {
 			if t.hasNoLatency(c) {
@@ -171,7 +173,7 @@ func (t tally) report(subjects []result.Ref, format string, args ...any) *findin
 // failureCounts returns the failures of each rule, for the report's details.
 func (p *pass) failureCounts() (all []result.FailureCount) {
 	for _, r := range All() {
-		if t := p.tally(r.Failures...); t.any() {
+		if t := p.tally(r.Failures...); t.Failed > 0 || t.Unavailable > 0 {
 			all = append(all, result.FailureCount{
 				Rule:       r.Name,
 				Title:      r.Title,
@@ -207,6 +209,11 @@ func (p *pass) outage(cause checker.Cause, traits fault.Traits) (outage, bool) {
 		hit := slices.ContainsFunc(o.nodes, func(n result.Ref) bool {
 			return slices.Contains(p.cl.Timeline.Targets[i], n.ID)
 		})
+		// A node that was back long before the first failure has been stopped again by another event.
+		wait := p.cl.Config.Client.Timeout + collect.FailureTimeout(p.cl)
+		if traits == fault.StopsNodes && p.endOf(i).Add(wait) < o.First {
+			hit = false
+		}
 		serves := slices.ContainsFunc(p.cl.Timeline.Targets[i], func(id int) bool {
 			return id < len(p.s.Nodes) && p.s.Nodes[id].Commands > 0
 		})
@@ -241,19 +248,33 @@ func (o outage) report(format string, args ...any) *finding {
 	return f
 }
 
-// down says which nodes are out of service.
+// down says which nodes are out of service, and how.
 func (o outage) down() phrase {
-	state, subject := "down", o.s.Describe(o.targets)
-	verb := either(len(o.targets) == 1, "is", "are")
-	if len(o.events) > 0 {
-		switch o.cl.Config.Events[o.events[0]].Do {
+	var frozen, dead []result.Ref
+	var clauses []string
+	for _, i := range o.events {
+		switch o.cl.Config.Events[i].Do {
 		case fault.DoFreeze:
-			state = "frozen"
+			frozen = union(frozen, o.Targets(i))
 		case fault.DoRollingRestart:
-			subject, verb = "in the rolling restart, one node after another", "is"
+			clauses = []string{"in the rolling restart, one node after another is down"}
+		default:
+			dead = union(dead, o.Targets(i))
 		}
 	}
-	return say("%s %s %s", subject, verb, state)
+	if len(frozen)+len(dead)+len(clauses) == 0 {
+		dead = o.targets
+	}
+	if len(frozen) > 0 {
+		clauses = append(clauses, o.s.Describe(frozen)+either(len(frozen) == 1, " is frozen", " are frozen"))
+	}
+	if len(dead) > 0 {
+		clauses = append(clauses, o.s.Describe(dead)+either(len(dead) == 1, " is down", " are down"))
+	}
+	if len(clauses) > 1 {
+		return say("in separate faults, %s", text.List(clauses))
+	}
+	return say("%s", clauses[0])
 }
 
 func (f *finding) fullCoverage(p *pass) *finding {
@@ -289,21 +310,32 @@ func detectNodeDown(p *pass) {
 		return
 	}
 	policy, readFrom := p.findReadFrom(p.cl.Config.Workloads, client.ReadFrom.UsesReplicas)
-	replaced := slices.ContainsFunc(p.promotions, func(e promotion) bool { return e.wasDown })
+	var failovers []float64 // for each, the microseconds for which the primary had been down
+	for _, e := range p.promotions {
+		if e.wasDown {
+			failovers = append(failovers, micros(e.At.Sub(e.last.At)))
+		}
+	}
+	replaced := len(failovers) > 0
 	onReplica := len(o.nodes) > 0 && o.Unavailable == 0 && readFrom != "" && !replaced
-	course := "until the failure is detected and a replica takes over"
+	var course phrase
 	switch isBack := !slices.ContainsFunc(union(o.nodes, o.targets), p.isDown); {
 	case onReplica:
-		course = "because clients keep sending reads there"
-	case !replaced && isBack:
-		course = "until " + either(len(o.targets) == 1, "it is", "they are") + " back"
-	case !replaced:
-		course = "until the end of the run, by which time " +
-			either(p.happened(wire.EventFAIL) || p.s.Slotless, "no replica has won an election",
-				"a majority of primaries has not reported the failure")
+		course = say("clients keep sending reads there")
+	case len(failovers) == 1:
+		course = say("a replica takes over after %s", duration("failover", failovers[0]))
+	case replaced:
+		course = say("replicas take over after up to %s", duration("failover", slices.Max(failovers)))
+	case isBack:
+		course = say("%s back without a failover", either(len(o.targets) == 1, "comes", "come"))
+	case p.happened(wire.EventFAIL) || p.s.Slotless:
+		course = say("no replica has taken over when the run ends")
+	default:
+		course = say("a majority of primaries has not reported the failure when the run ends")
 	}
 	timeout, path, name := p.failureTimeout()
-	f := o.report("%s, so operations %s %s", o.down(), either(o.Failed > 0, "fail", "wait"), course)
+	f := o.report("%s, and %s", o.down(), course).
+		add(replaced && p.cl.Outage.Uncovered > 0, "; some slots are not served when the run ends")
 	for _, i := range o.events {
 		if e := &p.cl.Config.Events[i]; e.Do == fault.DoRollingRestart && !e.Handover {
 			f.setting(true, "event."+e.Name+".handover",
@@ -373,15 +405,55 @@ func detectNoQuorum(p *pass) {
 		add(sentinels == 0 && 2*up <= primaries, ": only %s of %s", up, primaries).
 		setting(sentinels > 0, "cluster.quorum", "a failover needs the quorum of %s and a majority of the %s Sentinels",
 			p.cl.Config.Sentinel.Quorum, sentinels)
-	p.domains(func(kind string, of func(int) int) {
-		at, n := of(o.nodes[0].ID), 0
-		for id := range primaries {
-			if of(id) == at {
-				n++
+	if sentinels == 0 {
+		o.describeMajority(f)
+	}
+}
+
+// LostAt is the key in [result.Diagnostic.Values] for the time, in microseconds, at which a machine or zone
+// was lost that held half of the primaries only because of earlier failovers. The replicas that those
+// promoted are among the subjects.
+const LostAt = "lost_at"
+
+// describeMajority adds to f the machine or zone that held at least half of the primaries when it was lost,
+// and the failover that put them there, if there was one.
+func (o outage) describeMajority(f *finding) {
+	primaries, lostAt := o.cl.Shape.Primaries, sim.Time(0)
+	for _, i := range o.events {
+		lostAt = o.cl.Timeline.StartTimes[i]
+	}
+	described := false
+	o.domains(func(kind string, of func(int) int) {
+		at := of(o.nodes[0].ID)
+		placed, held := 0, 0
+		for id := range o.cl.Shape.InitialNodes() {
+			if of(id) == at && id < primaries {
+				placed++
+			}
+			if of(id) == at && o.isPrimaryAt(id, lostAt) {
+				held++
 			}
 		}
-		f.setting(sentinels == 0 && 2*n >= primaries, "cluster.placement",
-			"%s %s holds %s of the %s primaries, and a failover needs a majority of them", kind, at, n, primaries)
+		if 2*held < primaries {
+			return
+		}
+		f.setting(2*placed >= primaries, "cluster.placement",
+			"%s %s holds %s of the %s primaries, and a failover needs a majority of them", kind, at, held, primaries)
+		moves := slices.DeleteFunc(slices.Clone(o.promotions), func(e promotion) bool {
+			id := int(e.Node)
+			return e.At > lostAt || id < primaries || of(id) != at || !o.isPrimaryAt(id, lostAt)
+		})
+		if 2*placed >= primaries || len(moves) == 0 || described {
+			return
+		}
+		described = true
+		last := moves[len(moves)-1]
+		f.add(true, "; %s %s holds %s primaries at %s, after an earlier failover in which %s replaces %s at %s",
+			kind, at, held, instant(LostAt, lostAt), o.name(int(last.Node)), o.name(int(last.About)),
+			instant("at", last.At))
+		for _, e := range moves {
+			f.Subjects = union(f.Subjects, refs(o.nodeRef(int(e.Node))))
+		}
 	})
 }
 
@@ -397,8 +469,10 @@ func detectFailoverBlocked(p *pass) {
 		why = "its data is too old"
 	case c.ReplicaNoFailover:
 		why = "cluster-replica-no-failover is set"
-	case p.s.Slotless && len(p.cl.Sentinels) == 0, !p.s.Slotless && !p.happened(wire.EventFAIL):
+	case p.s.Slotless && len(p.cl.Sentinels) == 0:
 		why = "nothing promotes it automatically"
+	case !p.s.Slotless && !p.happened(wire.EventFAIL):
+		why = "the primary is not marked as FAIL"
 	case len(p.cl.Sentinels) > 0:
 		why = "the Sentinels abort the failover"
 	}
@@ -438,10 +512,16 @@ func detectStaleSlotMap(p *pass) {
 			p.s.Describe(former))
 	}
 	periodic := p.s.Slotless || c.RefreshInterval > 0
-	o.report("%s", what).
-		setting(!periodic && c.RefreshOn != nil && c.RefreshOn[wire.Timeout].Nth == 0, "client.refresh_on",
-			"clients reload the slot map neither after timeouts (client.refresh_on) nor periodically "+
-				"(client.refresh_interval)").
+	f := o.report("%s", what)
+	if f.Severity == result.Failing && (o.Hanging > 0 || f.Period.Ongoing) && p.cl.Outage.Uncovered == 0 {
+		// The failover is over and this outage is not, so the length of the run must not decide their order.
+		failover, _ := p.harm(p.tally(checker.NodeDown, checker.Partitioned))
+		f.Weight = min(1, f.Weight+failover)
+		f.add(true, "; operations still fail or hang when the run ends")
+	}
+	f.setting(!periodic && c.RefreshOn != nil && c.RefreshOn[wire.Timeout].Nth == 0, "client.refresh_on",
+		"clients reload the slot map neither after timeouts (client.refresh_on) nor periodically "+
+			"(client.refresh_interval)").
 		setting(!periodic && c.RefreshOn == nil && !c.RefreshOnError, "client.refresh_on_error",
 			"clients reload the slot map neither after errors (client.refresh_on_error) nor periodically "+
 				"(client.refresh_interval)").
@@ -566,6 +646,8 @@ func (p *pass) sentinelFailoverBefore(t sim.Time) bool {
 }
 
 func detectFalseFailover(p *pass) {
+	const election = 2 * time.Second     // the longest delay from FAIL until a promotion at the first attempt
+	const shortTimeout = 5 * time.Second // the value in the Redis Cluster tutorial, a third of the default
 	timeout, path, name := p.failureTimeout()
 	failures := p.failures()
 	all := slices.DeleteFunc(slices.Clone(p.promotions), func(e promotion) bool {
@@ -579,13 +661,15 @@ func detectFalseFailover(p *pass) {
 		old, blocked := int(e.About), time.Duration(e.last.A)
 		f = failures.report(refs(p.nodeRef(old)), "%s replaces %s at %s, although it is still running",
 			p.name(int(e.Node)), p.name(old), instant("at", e.At))
-		if (e.last.Kind == wire.EventBlock || e.last.Kind == wire.EventFork) && e.last.At.Add(blocked+timeout) > e.At {
+		wasBlocked := e.last.Kind == wire.EventBlock || e.last.Kind == wire.EventFork
+		if wasBlocked && blocked >= timeout/2 && e.last.At.Add(blocked+timeout+election) > e.At {
 			f.add(true, ": it is blocked for %s", duration("blocked", micros(blocked)))
 			event := p.eventOn(old, fault.ActionsWith(fault.Blocks)...)
 			if event != nil {
 				f.add(true, " by event %s (%s)",
 					event.Name, event.Do).Subjects = append(f.Subjects, eventRef(event.Name))
 			}
+			f.add(event == nil && (e.last.Kind == wire.EventFork || e.last.B == wire.BlockedByFork), " by a fork")
 		}
 		f.Severity = max(f.Severity, result.Degraded)
 		if p.s.Cost.LostWrites > 0 { // they are lost needlessly
@@ -597,8 +681,15 @@ func detectFalseFailover(p *pass) {
 	default:
 		return
 	}
-	f.setting(true, path, "the failure timeout (%s) is %s, so a primary that is unresponsive for longer "+
-		"than that is replaced", name, timeout)
+	// With a short timeout, a pause that clients could have waited out does its harm through the failover.
+	f.independent = timeout < shortTimeout &&
+		failures.Failed >= p.tally(checker.ServerSlow, checker.PoolExhausted).Failed
+	if f.independent && f.Severity == result.Failing && p.delay.severity == result.Failing {
+		f.Weight = min(1, f.Weight+p.delay.scale)
+	}
+	f.add(f.independent, ", and the failure timeout (%s) is %s", name, timeout).
+		setting(true, path, "the failure timeout (%s) is %s, so a primary that is unresponsive for longer "+
+			"than that can be replaced", name, timeout)
 }
 
 func detectInstantRetries(p *pass) {
@@ -609,8 +700,10 @@ func detectInstantRetries(p *pass) {
 		return
 	}
 	if spent := o.RetryTime / time.Duration(o.Retried); spent < instant*time.Duration(max(1, c.Retries)) {
-		o.report("%s, and clients use up their retries within %s, long before the outage is over",
+		o.report("%s, and clients use up their retries within %s",
 			o.down(), duration("retry_time", micros(spent))).
+			add(p.cl.Outage.Longest > 0, ", while a slot is unavailable for %s",
+				duration("outage", micros(p.cl.Outage.Longest))).
 			setting(true, "client.retry_backoff",
 				"clients retry %s (client.retries), with a backoff of %s (client.retry_backoff)",
 				count("retries", c.Retries, "time"), c.RetryBackoff)

@@ -112,7 +112,12 @@ func ofMaxmemory(name string, share float64) phrase {
 
 // describeData adds what fills the memory of node i to f, and the limit.
 func (f *finding) describeData(p *pass, i int) *finding {
-	if w, share, each := p.LargestDataSet(); share >= dominant {
+	if tag, ok := p.LargestTag(i); ok && tag.Share >= significant {
+		f.Subjects = slices.Insert(f.Subjects, 0, p.workloadRef(tag.Workload),
+			result.Ref{Kind: result.TagRef, Name: tag.Name})
+		f.Draft = say("the hash tag {%s} puts %s on %s, about %s of its data; %s", tag.Name,
+			count("keys", tag.Keys, "key"), p.name(i), percent(result.Share, tag.Share), phrase(f.Draft))
+	} else if w, share, each := p.LargestDataSet(); share >= dominant {
 		f.Subjects = slices.Insert(f.Subjects, 0, p.workloadRef(w))
 		f.add(len(p.Workloads()) > 1, "; workload %s holds about %s of the data, at %s per key",
 			p.workloadRef(w).Name, percent(result.Share, share), size("bytes", each))
@@ -140,9 +145,15 @@ func detectOutOfMemory(p *pass) {
 		f.describeData(p, i).Severity = max(f.Severity, result.Degraded)
 	} else if n := p.s.FirstToFill(); n != nil && p.s.Cost.Evicted == 0 && n.MemoryFullS < horizon.Seconds() {
 		i = slices.IndexFunc(p.s.Nodes, func(o result.Node) bool { return o.ID == n.ID })
-		p.report(result.Minor, refs(p.nodeRef(i)),
-			"the data on %s keeps growing, and at this rate it reaches maxmemory after %s",
-			p.name(i), roughly(n.MemoryFullS)).describeData(p, i)
+		f := p.report(result.Minor, refs(p.nodeRef(i)),
+			"the data on %s grows by %s, and at this rate it reaches maxmemory after %s", p.name(i),
+			result.Span{Name: "growth", Unit: "B/s", Value: p.DataGrowth(i)}, roughly(n.MemoryFullS))
+		if key, elements, grows := p.GrowingCollection(); grows {
+			f.add(true, "; the longest growing collection, %s, ends the run with %s",
+				p.keyRef(key).Name, count("elements", elements, "element"))
+			f.Subjects = append(f.Subjects, p.keyRef(key))
+		}
+		f.describeData(p, i)
 	} else if needed := p.s.Cost.MemoryNeeded; needed > 0 && len(p.missedOn(memoryMetrics...)) > 0 {
 		i, _, _ = p.highest(func(i int) float64 { return p.s.Nodes[i].Memory })
 		p.report(result.Minor, refs(p.nodeRef(i)), "the fullest primary needs %s", ofMaxmemory("needed", needed)).
@@ -171,7 +182,7 @@ func (p *pass) describeGrowth(f *finding, i int) {
 	case slices.ContainsFunc(p.Consumers(), func(c collect.Consumers) bool { return c.Growing > 0 }):
 		f.add(true, ", as jobs pile up in the queues")
 	case float64(elements[len(elements)-1]) > (1+slight)*float64(elements[0]):
-		f.add(true, ", as collections such as %s grow without being trimmed", p.keyRef(key).Name)
+		f.add(true, ", as collections such as %s grow", p.keyRef(key).Name)
 	case p.cl.Nodes[i].Usage().Calls[wire.RESTORE].Count > 0:
 		f.add(true, ", as slots are migrated to it")
 	case p.HasUnwrittenKeys():
@@ -197,10 +208,15 @@ func detectEviction(p *pass) {
 		others(p.countNodes(func(u *serverstats.Usage) bool { return u.Evictions.Count > 0 })-1)).
 		describeData(p, i)
 	f.Weight = fraction(p.s.Cost.Evicted*p.measured().Seconds(), p.started())
+	hasRoom := func(n result.Node) bool { return n.Role == "primary" && n.Memory < loaded*p.s.Nodes[i].Memory }
+	if f.Name(result.TagRef) != "" && slices.ContainsFunc(p.s.Nodes, hasRoom) { // that memory is wasted
+		f.Severity = result.Warning
+	}
+	f.add(p.MissRatio() >= notable, "; %s of reads are misses", percent("misses", p.MissRatio()))
 	mayLoseData := !p.cl.Config.Origin.Enabled() && slices.ContainsFunc(p.Workloads(), func(w collect.Workload) bool {
 		return w.Spec.Purpose == "" && w.Spec.TTL.IsZero() && p.HasEvictedKeys(w)
 	})
-	f.add(mayLoseData, "; evicted keys with no TTL or purpose are lost unless they can be loaded again")
+	f.add(mayLoseData, "; some of the evicted keys have no TTL or purpose")
 }
 
 // detectEvictedData reports evictions of data that is not a cache entry.
@@ -217,12 +233,12 @@ func detectEvictedData(p *pass) {
 		case !p.HasEvictedKeys(w):
 		case elements > 0 && purpose != workloads.PurposeCache && p.cl.Nodes[0].DB().IsList(w.First):
 			p.report(result.DataLoss, nil, "at maxmemory, the %s policy evicts lists along with other keys, "+
-				"so the cluster loses %s, including any queued jobs",
+				"so the cluster loses %s",
 				policy, count("elements", elements, "list element")).describeData(p, node)
 			return
 		case isNeeded:
 			p.report(result.DataLoss, refs(p.workloadRef(i)),
-				"at maxmemory, the %s policy evicts keys of workload %s, which is a %s and cannot load them again",
+				"at maxmemory, the %s policy evicts keys of workload %s, whose purpose is %s",
 				policy, w.Spec.Name, purpose).describeData(p, node)
 			return
 		}
@@ -283,8 +299,9 @@ func (p *pass) reportBuffers(reason phrase) *finding {
 			severity = result.DataLoss
 		}
 		return p.report(severity, refs(p.nodeRef(i)),
-			"%s, so unsent output takes up to %s on %s, and leaves too little for the keys",
-			reason, ofMaxmemory("buffers", share), p.name(i))
+			"%s, so unsent output takes up to %s on %s, which %s",
+			reason, ofMaxmemory("buffers", share), p.name(i),
+			either(p.usage(i).Evictions.Count > 0, "evicts keys", "rejects writes"))
 	}
 	if i, growth, _ := p.highest(p.BufferGrowth); growth > 0 {
 		return p.report(result.Degraded, refs(p.nodeRef(i)), "%s, so unsent output piles up on %s at %s",

@@ -261,7 +261,7 @@ func detectSlowNetwork(p *pass) {
 			what = loss
 		}
 		f := p.report(result.Info, append(refs(eventRef(e.Name)), targets...),
-			"%s on the links of %s (event %s) slows operations down",
+			"%s on the links of %s (event %s) coincides with slow or failed operations",
 			what, p.s.Describe(targets), e.Name).timeout(p)
 		f.delay = p.delay.parts.Network + p.delay.blind
 	}

@@ -116,9 +116,11 @@ func detectEmptyRestart(p *pass) {
 			replicated := slices.ContainsFunc(p.cl.Nodes, func(n *node.Node) bool {
 				return n != p.cl.Nodes[i] && n.PrimaryOf() == e.Node
 			})
+			_, resyncs := p.cl.Timeline.First(wire.EventFullResync, e.At)
 			f := p.report(result.DataLoss, refs(p.nodeRef(i)), "%s restarts empty at %s",
 				p.name(i), instant("at", e.At)).
-				add(replicated, ", before a replica takes over, so its replicas must copy the empty data set").
+				add(replicated, ", before a replica takes over").
+				add(replicated && resyncs, ", and a full resync follows").
 				add(p.MissingKeys() > 0, ": the cluster loses %s", count("keys", p.MissingKeys(), "key")).
 				setting(p.s.Cost.Durability == 0, "node.appendonly",
 					"persistence is off (no save rule, appendonly no), so a node restarts without its data")
@@ -172,8 +174,8 @@ func detectResyncLoop(p *pass) {
 	}
 	p.report(severity, refs(p.nodeRef(i)), "%s needs %s%s",
 		p.name(i), count("resyncs", most, "full resync"), others(similar)).
-		add(overflows, ", because its replication buffer keeps exceeding client-output-buffer-limit").
-		add(timesOut && !overflows, ", because the link keeps exceeding repl-timeout").
+		add(overflows, ", and its replication buffer exceeds client-output-buffer-limit").
+		add(timesOut && !overflows, ", and its link exceeds repl-timeout").
 		setting(overflows, "node.client_output_buffer_limit_replica",
 			"the client-output-buffer-limit for replicas is %s", bufferLimit(n.ReplicaBufferHard, n.ReplicaBufferSoft)).
 		setting(timesOut, "node.repl_timeout", "the replication timeout (repl-timeout) is %s", n.ReplTimeout).

@@ -121,6 +121,10 @@ type finding struct {
 	amount  float64 // that time, or else all the time that the work takes, in seconds
 
 	independent bool // the evidence shows that it is not a symptom, whatever else is found
+
+	// reverses makes symptoms of the rules that usually explain this one. Only an independent finding may
+	// set it, which rules out cycles.
+	reverses bool
 }
 
 // Detect applies all rules to one run, whose summary is s, and stores what they find in
@@ -268,8 +272,9 @@ func (p *pass) linkSymptoms() {
 	for _, symptom := range p.found {
 		for _, c := range p.found {
 			harmful := c.Severity >= result.Minor || len(c.SLOs) > 0
-			if harmful && !symptom.independent && slices.Contains(c.rule.Explains, symptom.Rule) &&
-				related(c, symptom) &&
+			explains := slices.Contains(c.rule.Explains, symptom.Rule) ||
+				c.reverses && slices.Contains(symptom.rule.Explains, c.Rule)
+			if harmful && !symptom.independent && explains && related(c, symptom) &&
 				(causeOf[symptom] == nil || compareDiagnostics(c.Diagnostic, causeOf[symptom].Diagnostic) < 0) {
 				causeOf[symptom] = c
 			}
@@ -287,9 +292,13 @@ func (p *pass) linkSymptoms() {
 }
 
 // related reports whether a and b can be about the same thing. They cannot if both name keys, slots
-// or hosts, and have none of those in common.
+// or hosts, and have none of those in common. Neither can the work of different workloads.
 func related(a, b *finding) bool {
-	for _, kinds := range [][]result.RefKind{{result.KeyRef}, {result.SlotRef}, {result.NodeRef, result.ClientRef}} {
+	compared := [][]result.RefKind{{result.KeyRef}, {result.SlotRef}, {result.NodeRef, result.ClientRef}}
+	if a.Area == result.MainThread && b.Area == result.MainThread {
+		compared = append(compared, []result.RefKind{result.WorkloadRef})
+	}
+	for _, kinds := range compared {
 		other := func(r result.Ref) bool { return !slices.Contains(kinds, r.Kind) }
 		x, y := slices.DeleteFunc(slices.Clone(a.Subjects), other), slices.DeleteFunc(slices.Clone(b.Subjects), other)
 		if len(x) > 0 && len(y) > 0 &&

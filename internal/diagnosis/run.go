@@ -45,7 +45,7 @@ var (
 		if c, n := &p.cl.Config.Client, p.FailedWith(wire.Unanswered); n > 0 {
 			p.report(result.Suspicious, nil, "the run ends with %s, after a wait of up to %s",
 				count("operations", n, "unanswered operation"), longest(p.LongestUnanswered())).
-				add(c.Deadline > 0, "; client.deadline would fail them after %s", c.Deadline).
+				add(c.Deadline > 0, "; client.deadline is %s", c.Deadline).
 				add(c.Deadline == 0 && c.Timeout == 0, "; client.timeout is 0, so they never time out")
 		}
 	})

@@ -58,7 +58,11 @@ var (
 		Principle: "A server forks to write a snapshot. Forking copies the page table, " +
 			"which blocks the server for about 10 ms per GiB of data.",
 	}),
-		onWork(serverstats.Forks, func(t *thread, f *finding) { f.dataSize(t.pass) }, fault.DoFork))
+		onWork(serverstats.Forks, func(t *thread, f *finding) {
+			if t.cl.Config.Node.ForkStall.IsZero() { // or the size of the data makes no difference
+				f.dataSize(t.pass)
+			}
+		}, fault.DoFork))
 
 	Fsync = define(threadRule(Rule{Name: "fsync", Title: "the disk",
 		Doc:       "writing the append-only file and waiting for the disk blocks a node",
@@ -463,7 +467,7 @@ func detectMigration(p *pass) {
 			}
 			f := t.blame(weight, match, slices.Concat(key, event), say("migrating slots (event %s)", m.Event))
 			if key != nil {
-				f.add(true, ", because of the big key %s (slot %s)", key[0].Name, in[0].id)
+				f.add(true, ", mostly for the slot of the big key %s (slot %s)", key[0].Name, in[0].id)
 			}
 		}
 	})(p)

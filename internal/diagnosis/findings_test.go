@@ -1,0 +1,83 @@
+package diagnosis_test
+
+import (
+	"math"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"hotslot/result"
+)
+
+// variant runs a file in testdata after replacing each old string with a new one.
+func variant(t *testing.T, name string, oldNew ...string) *result.Strategy {
+	t.Helper()
+	text, err := os.ReadFile("testdata/" + name + ".toml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for pair := range slices.Chunk(oldNew, 2) {
+		if !strings.Contains(string(text), pair[0]) {
+			t.Fatalf("%s does not contain %s", name, pair[0])
+		}
+	}
+	r, _ := run(t, name+".toml", []byte(strings.NewReplacer(oldNew...).Replace(string(text))))
+	return &r.Strategies[0]
+}
+
+func TestLeadingFindingOfVariants(t *testing.T) {
+	for _, test := range []struct {
+		file   string
+		oldNew []string
+		want   result.Rule
+	}{
+		{"stale-map-long-timeout", []string{`"90s"`, `"35s"`}, "stale-slot-map"},
+		{"stale-map-long-timeout", []string{`"90s"`, `"70s"`}, "stale-slot-map"},
+		{"stale-map-long-timeout", []string{`"90s"`, `"300s"`}, "stale-slot-map"},
+		{"long-pipeline", []string{"3000", "300", "400us", "4ms", "3k/s", "300/s"}, "long-pipeline"},
+		{"long-pipeline", []string{"3k/s", "12k/s", "3000", "500"}, "slow-command"}, // too much work in any case
+		{"burst-on-one-tag", []string{"5000", "2", "15_000", "2", "= 100", "= 200_000"}, "slow-command"},
+		{"short-node-timeout", []string{`"500ms"`, `"15s"`}, "fork"},
+	} {
+		if got := variant(t, test.file, test.oldNew...).Cause(); got == nil || got.Rule != test.want {
+			t.Errorf("%s with %q: got %+v, want %s", test.file, test.oldNew, got, test.want)
+		}
+	}
+}
+
+// With a node timeout of 5 s and a client timeout of 1 s, each outage takes 6 to 11 s.
+func TestSeparateOutages(t *testing.T) {
+	s := variant(t, "two-outages")
+	f := s.Accounting.Fault
+	if len(f.Outages) != 2 || !f.Recovered {
+		t.Fatalf("got %+v, want two outages and a recovery", f)
+	}
+	longest := 0.0
+	for i, start := range []float64{2, 30} {
+		o := f.Outages[i]
+		if o.FromS != start || o.ToS < start+6 || o.ToS > start+11 {
+			t.Errorf("the outage from %v s is %+v", start, o.Period)
+		}
+		longest = max(longest, o.ToS-o.FromS)
+	}
+	if metric := s.Control.Recovery.Mean / 1e6; math.Abs(metric-longest)+math.Abs(f.RecoveryS-longest) > 1e-6 {
+		t.Errorf("recovery_time is %v s and the story says %v s, want %v s", metric, f.RecoveryS, longest)
+	}
+}
+
+func TestRecoveryIncludesTheClients(t *testing.T) {
+	s := variant(t, "stale-map-long-timeout")
+	f := s.Accounting.Fault
+	if s.Control.Uncovered > 0 || f.Recovered || math.Abs(f.FinalErrorRate-1.0/3) > 0.05 {
+		t.Errorf("got %+v, want every slot served and a third of the operations failing", f)
+	}
+}
+
+func TestTimeToFullMatchesALongRun(t *testing.T) {
+	predicted := variant(t, "growing-hash").FirstToFill().MemoryFullS
+	actual := variant(t, "growing-hash", `"5s"`, `"600s"`).Cause().Period.FromS
+	if math.Abs(predicted-actual) > 0.2*actual {
+		t.Errorf("the short run extrapolates %.0f s, but writes fail from %.0f s", predicted, actual)
+	}
+}
