@@ -42,6 +42,10 @@ workload.w = { kind = "keys", purpose = "session-store", keys = "k", rate = "12k
 	"contended lock": {first: "slower-polling", never: "split-key", file: slowNodes + light +
 		`workload.lock = { kind = "keys", purpose = "lock", keys = "l", workers = 100, mix.set = 1,
 	hold_time = "20ms", retry_delay = "1ms" }`},
+	"two primaries on one machine": {works: "fail-back", file: failover + `cluster.machines = 3
+client.timeout = "1s"
+event.pause = { at = "2s", do = "freeze", node = "primary 0", for = "8s" }
+event.crash = { at = "40s", do = "crash-host", node = "machine 1" }`},
 	"planned shutdown": {first: "handover", file: failover +
 		`event.e = { at = "5s", do = "kill", node = "primary 0", planned = true }`},
 	"script that copies a set": {first: "lighter-script", file: standalone + light +

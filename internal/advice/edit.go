@@ -100,6 +100,7 @@ type edit struct {
 	onlyVolatile bool     // it affects only keys that have a TTL
 	description  string   // replaces mitigation.change if it is not empty
 	assumption   string   // replaces mitigation.assumes if it is not empty
+	condition    string   // when the change is safe or possible; follows "if"
 	caveats      []string // trade-offs that apply only to this scenario
 }
 
@@ -122,6 +123,7 @@ func (e edit) plus(other edit) edit {
 	if other.applies() {
 		e.patch, e.caveats = e.patch.merge(other.patch), slices.Concat(e.caveats, other.caveats)
 		e.assumption = cmp.Or(e.assumption, other.assumption)
+		e.condition = cmp.Or(e.condition, other.condition)
 	}
 	return e
 }
@@ -166,6 +168,18 @@ func (e edit) caveatIf(cond bool, caveat string) edit {
 func (e edit) assumingIf(cond bool, assumption string) edit {
 	if cond {
 		e.assumption = assumption
+	}
+	return e
+}
+
+// provided returns e with a condition that the scenario does not settle. Unlike an assumption, it does not
+// change the work that the application gets done.
+func (e edit) provided(condition string) edit { return e.providedIf(true, condition) }
+
+// providedIf is like provided, but returns e unchanged if cond is false.
+func (e edit) providedIf(cond bool, condition string) edit {
+	if cond {
+		e.condition = condition
 	}
 	return e
 }

@@ -191,6 +191,9 @@ func (m *mitigation) adapt(p problem) (Proposal, bool) {
 func (p *Proposal) checkGuarantees(e edit) {
 	var unknown, lost []string
 	p.Condition = p.Assumption
+	if e.condition != "" {
+		p.Condition += ", and " + e.condition
+	}
 	for _, g := range p.mitigation.givesUp {
 		lost, unknown = append(lost, string(g)), nil
 		for i := range p.problem.Workloads {

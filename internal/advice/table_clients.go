@@ -202,7 +202,7 @@ var connectionMitigations = []mitigation{{
 	fixes: causes{diagnosis.ShortTimeout, diagnosis.RetryStorm},
 	eases: causes{diagnosis.ConnectionStorm, diagnosis.TLSHandshakes,
 		diagnosis.Stall, diagnosis.Fork, diagnosis.Fsync, diagnosis.SlowCommand, diagnosis.Burst, diagnosis.Migration,
-		diagnosis.WritePause, diagnosis.CPUThrottling, diagnosis.SlowNetwork},
+		diagnosis.WritePause, diagnosis.CPUThrottling, diagnosis.SlowNetwork, diagnosis.LongPipeline},
 	when:   "commands or connection attempts time out",
 	change: "make the client's timeouts ten times as long",
 	risk:   "slow replies no longer show up as errors, and clients take longer to notice a dead node",
@@ -319,6 +319,8 @@ var cacheMitigations = []mitigation{{
 			plus(p.eachWorkload(func(w *scenario.Workload) edit {
 				ttl := w.TTL.Mean()
 				return set("ttl", fmt.Sprintf("uniform(%v, %v)", ttl*3/4, ttl*5/4)).
+					providedIf(w.Purpose != workloads.PurposeCache,
+						"keys may expire early or late, unlike a lock or a limit").
 					onlyIf(ttl > 0 && w.TTL == sim.Constant(ttl))
 			})).onlyIf(numKeys(p.culprit) > 1)
 	},
@@ -446,5 +448,11 @@ func (p *problem) retryThroughOutage(extra ...string) edit {
 		andIf(c.RetryReadsOnly, "client.retry_reads_only", false).
 		andIf(c.Deadline > 0 && c.Deadline < time.Minute, "client.deadline", "1m")
 	return e.andIf(e.applies() && c.RetryBackoff == 0, "client.retry_backoff", "10ms").
-		andIf(e.applies(), "client.retry_backoff_max", "500ms")
+		andIf(e.applies(), "client.retry_backoff_max", "500ms").
+		providedIf(p.anyWorkload(isUnsafeToRepeat), "the application tolerates a write that is applied twice")
+}
+
+// isUnsafeToRepeat reports whether w may send a write whose effect depends on the old value.
+func isUnsafeToRepeat(w *scenario.Workload) bool {
+	return w.Kind == workloads.KindCounter || slices.ContainsFunc(w.Executed(), updatesInPlace)
 }

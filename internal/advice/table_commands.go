@@ -37,8 +37,8 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "slower-polling",
-	fixes:    causes{diagnosis.Polling, diagnosis.HotKey},
-	when:     "workers poll a lock, an empty list or a missing key",
+	fixes:    causes{diagnosis.Polling, diagnosis.HotKey, diagnosis.SlowCommand},
+	when:     "clients poll a lock, an empty list or a missing key",
 	change:   "pause for longer between polls, with jitter",
 	tradeOff: "a waiter takes longer to notice a change",
 	apply:    eachCulprit((*problem).slowerPolling),
@@ -87,7 +87,8 @@ var commandMitigations = []mitigation{{
 			if every := e.Random.Every.Mean(); every > 0 && e.Random.MaxCount == 0 { // the same work, evenly spread
 				small = set("block_time", step).and("every", every/time.Duration(max(1, steps)))
 			}
-			return small.onlyIf(e.Do == fault.DoSlowCommand && steps > 2)
+			return small.onlyIf(e.Do == fault.DoSlowCommand && steps > 2).
+				provided("the command does not have to be atomic")
 		})
 	},
 }, {
@@ -176,10 +177,11 @@ var commandMitigations = []mitigation{{
 		"and order and atomicity hold only within one key",
 	apply: eachCulprit((*problem).smallerCollections),
 }, {
-	name:     "smaller-batches",
-	fixes:    causes{diagnosis.SlowCommand, diagnosis.Burst, diagnosis.BigValues, diagnosis.SlowReader, diagnosis.Load},
-	when:     "a command such as MGET or DEL has more than 100 keys, or a pipeline more than 200 commands",
-	change:   "send at most 50 keys per command and 100 commands per pipeline, one after another",
+	name: "smaller-batches",
+	fixes: causes{diagnosis.LongPipeline, diagnosis.SlowCommand, diagnosis.Burst, diagnosis.BigValues,
+		diagnosis.SlowReader, diagnosis.Load},
+	when:     "a command such as MGET or DEL has more than 100 keys, or a pipeline is long",
+	change:   "send at most 50 keys per command and 100 commands per pipeline, at the same overall rate",
 	tradeOff: "other commands run between the parts of a batch, which takes more round trips",
 	apply: func(p *problem) edit {
 		return p.eachWorkload(func(w *scenario.Workload) edit {
@@ -187,7 +189,7 @@ var commandMitigations = []mitigation{{
 			return set("chunk_size", 50).and("split", "per-slot-sequential").
 				onlyIf(w.Kind.Info().Batched && sends(w, wire.Command.IsMultiKey) &&
 					!isAtomic(w) && cmp.Or(chunk, w.Size) > 100).
-				andIf(w.Pipeline > 200, "pipeline", 100)
+				plus(p.shorterPipeline(w))
 		})
 	},
 }, {
@@ -213,7 +215,7 @@ var commandMitigations = []mitigation{{
 		diagnosis.SlowSubscriber, diagnosis.ResyncLoop, diagnosis.Replication},
 	when:     "values have at least 1 KB, or clients spend CPU time on decoding them",
 	change:   "shrink the values to a half or a quarter of their size, with compression or a more compact encoding",
-	tradeOff: "not all data compresses this well, and compression costs client CPU, which is not simulated",
+	tradeOff: "compression costs client CPU, which is not simulated",
 	apply: eachCulprit(func(p *problem) edit {
 		factor, decoding := int64(min(4, p.scaled(2, 2))), p.Client.CPUPerValue
 		return p.onCulpritKeys(func(w *scenario.Workload) edit { return shrinkValues(w, factor) }).
@@ -221,6 +223,7 @@ var commandMitigations = []mitigation{{
 			caveatIf(decoding > 0, "decoding is assumed to get faster in proportion").
 			assumingIf(p.is(diagnosis.ClientCPU), "there is a more compact encoding that is also faster to decode").
 			onlyIf(meanValueSize(p.culprit) >= 1000 || decoding > 0 && p.is(diagnosis.ClientCPU)).
+			provided(fmt.Sprintf("the values compress to 1/%d of their size", factor)).
 			describe("compress the values of %s to 1/%d of their size", p.culprit.Name, factor)
 	}),
 }, {
@@ -247,7 +250,7 @@ var commandMitigations = []mitigation{{
 	tradeOff: "each command waits for the rest of its pipeline, and cannot depend on a reply from the same pipeline",
 	apply: func(p *problem) edit {
 		w, quick := p.culprit, 16*p.outcome.Latency.P50 < score.TooLate/10
-		return p.onCulprit(set("pipeline", 16)).
+		return p.onCulprit(set("pipeline", 16)).provided("no command depends on the reply to the one before it").
 			onlyIf(quick && w.Workers > 0 && w.ThinkTime.Mean() == 0 && w.Pipeline < 16 && w.ConsumerProtocol() == nil)
 	},
 }, {
@@ -268,7 +271,9 @@ var commandMitigations = []mitigation{{
 	change:   "send one command for each slot",
 	tradeOff: "the operation is no longer atomic",
 	apply: eachCulprit(func(p *problem) edit {
-		return p.onCulprit(set("split", "per-slot")).onlyIf(p.neverSplits(p.culprit) && !isAtomic(p.culprit))
+		return p.onCulprit(set("split", "per-slot")).
+			providedIf(p.culprit.Purpose != workloads.PurposeCache, "the operation does not have to be atomic").
+			onlyIf(p.neverSplits(p.culprit) && !isAtomic(p.culprit))
 	}),
 }, {
 	name:     "common-hash-tag",
@@ -333,6 +338,7 @@ var commandMitigations = []mitigation{{
 	tradeOff: "messages on different channels can arrive out of order",
 	apply: func(p *problem) edit {
 		return p.onCulpritKeys(func(w *scenario.Workload) edit { return p.spreadOver(w, p.parts()) }).
+			provided("subscribers do not depend on the order of the messages").
 			onlyIf(p.Cluster.Primaries > 1 && numKeys(p.culprit) <= hottestKeys && sends(p.culprit, named("spublish")))
 	},
 }, {
@@ -382,24 +388,51 @@ func (p *problem) keysPerNode() int { return int(p.outcome.Cost.StoredKeys) / p.
 // pageSize returns the number of elements or keys to visit with each command of an iteration.
 func (p *problem) pageSize() int { return int(p.scaled(1000, 0.25)) }
 
+// shorterPipeline returns the settings with which w sends fewer commands at once. Workers pause for less
+// time in proportion, so that they offer the same load.
+func (p *problem) shorterPipeline(w *scenario.Workload) edit {
+	const usual = 100
+	length := w.Pipeline
+	if w.Workers == 0 {
+		length = int(w.Clump)
+	}
+	shorter := usual
+	if p.is(diagnosis.LongPipeline) && w == p.culprit {
+		shorter = max(1, int(p.scaled(float64(min(usual, length/10)), 0.25)))
+	}
+	switch {
+	case length <= 2*shorter:
+		return edit{}
+	case w.Workers == 0:
+		return set("clump", shorter)
+	}
+	pause := w.ThinkTime
+	pause.A = pause.A * time.Duration(shorter) / time.Duration(length)
+	pause.B = pause.B * time.Duration(shorter) / time.Duration(length)
+	return set("pipeline", shorter).andIf(!pause.IsZero(), "think_time", pause)
+}
+
 // slowerPolling lets the culprit poll so rarely that it takes a small part of a node's time.
 func (p *problem) slowerPolling() edit {
 	w := p.culprit
 	rate := p.resultOf(w).Throughput / p.scaled(10, 4)
 	if w.Workers == 0 {
 		return p.onCulprit(set("rate", fmt.Sprintf("%.3f/s", rate/p.LoadFactor()))).
-			onlyIf(p.is(diagnosis.Polling) && w.Rate > 0 && w.Steps == nil && w.PartOf == "").
-			describe("let %s poll about %.0f times per second", w.Name, rate)
+			assumingIf(!p.is(diagnosis.Polling), "nearly all calls of "+w.Name+" find the lock taken").
+			onlyIf(p.is(diagnosis.Polling) || w.Purpose == workloads.PurposeLock).
+			onlyIf(w.Rate > 0 && w.Steps == nil && w.PartOf == "").
+			describe("let %s retry less often, about %.0f times per second", w.Name, rate)
 	}
 	pause := roundDuration(float64(w.Workers) / max(rate, 0.01))
 	setting := "think_time"
 	if w.Polls() && w.Kind.Accepts("retry_delay") {
 		setting = "retry_delay"
 	}
+	mayWait := p.is(diagnosis.HotKey) && w.ThinkTime.Mean() > 0 && w.Workers > numKeys(w) && w.Purpose == ""
 	return p.onCulprit(set(setting, fmt.Sprintf("exponential(%v)", pause))).
 		assumingIf(!p.is(diagnosis.Polling), "the workers of "+w.Name+" only wait for a lock or a change").
 		onlyIf(w.ConsumerProtocol() == nil &&
-			(p.is(diagnosis.Polling) || w.ThinkTime.Mean() > 0 && w.Workers > numKeys(w) && w.Purpose == "")).
+			(p.is(diagnosis.Polling) || mayWait)).
 		describe("let the workers of %s pause for about %s between polls", w.Name, inWords(pause))
 }
 
@@ -501,7 +534,8 @@ func (p *problem) boundedScripts() edit {
 	for _, c := range w.Sent() {
 		e = e.andIf(e.applies() && isScript(c), "pages."+nameOf(c), calls)
 	}
-	return p.onCulprit(e).assumingIf(!divisible, "the script does not have to be atomic as a whole")
+	return p.onCulprit(e).assumingIf(!divisible, "the script does not have to be atomic as a whole").
+		providedIf(divisible && w.Purpose != workloads.PurposeCache, "the script's work can stop at any point")
 }
 
 // lighterScript replaces the steps of the culprit's script that visit many elements.

@@ -38,6 +38,13 @@ var failoverMitigations = []mitigation{{
 	tradeOff: "it does not help when a node crashes",
 	apply:    (*problem).handOver,
 }, {
+	name:     "fail-back",
+	fixes:    causes{diagnosis.NoQuorum},
+	when:     "earlier failovers have put half of the primaries in the zone or on the machine that fails",
+	change:   "once a failed primary is back and in sync, restore its role with CLUSTER FAILOVER",
+	tradeOff: "it has to be done after every failover, and pauses writes briefly",
+	apply:    (*problem).failBack,
+}, {
 	name:   "spread-placement",
 	fixes:  causes{diagnosis.NoQuorum, diagnosis.NoReplica},
 	when:   "a zone or machine fails that holds half of the primaries, or a primary and all its replicas",
@@ -349,6 +356,28 @@ func (p *problem) handOver() (all edit) {
 			onlyIf(replicas != nil))
 	}
 	return all.onlyIf(p.canFailOver())
+}
+
+// failBack returns an event that restores the primaries whose replicas have taken over. It is halfway
+// between the last promotion or return of a node and the fault that costs the quorum.
+func (p *problem) failBack() edit {
+	lostAt := p.cause.Values[diagnosis.LostAt] / 1e6
+	settled := p.cause.Values["at"] / 1e6
+	returns := []string{wire.EventRestart.String(), wire.EventResume.String(), wire.EventHeal.String()}
+	for _, step := range p.outcome.Timeline {
+		if step.Until < lostAt && slices.Contains(returns, step.Kind) {
+			settled = max(settled, step.Until)
+		}
+	}
+	var former []string
+	for _, node := range p.cause.Refs(result.NodeRef) {
+		if s, err := scenario.ParseSelector(node.Name); err == nil && s.Kind == fault.AtReplica {
+			former = append(former, fmt.Sprintf("primary %d", s.I))
+		}
+	}
+	at := time.Duration((settled + lostAt) / 2 * float64(time.Second)).Round(100 * time.Millisecond)
+	return set("do", "failover").and("at", at).and("nodes", former).under("event", "fail-back").
+		onlyIf(lostAt > 0 && former != nil)
 }
 
 // followsPrimary reports whether s selects whichever node is the primary at the time, so

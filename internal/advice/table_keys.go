@@ -73,7 +73,9 @@ var keyMitigations = []mitigation{{
 			return set("keys", strings.Replace(w.KeyPattern, "{"+tag+"}", "{%t}", 1)).
 				and("tags.template", placeholder.ReplaceAllString(tag, "")+"-%d").and("tags.per_primary", perPrimary).
 				andIf(w.Kind.Info().Batched, "same_slot", true).onlyIf(slices.Contains(users, w))
-		}).describe("split the {%s} hash tag into %d tags, and keep each operation within one of them", tag, tags)
+		}).providedIf(p.culprit.Purpose != workloads.PurposeQueue,
+			"the keys can be grouped so that no operation needs two groups").
+			describe("split the {%s} hash tag into %d tags, and keep each operation within one of them", tag, tags)
 	}),
 }, {
 	name: "even-slots",
@@ -98,7 +100,9 @@ var keyMitigations = []mitigation{{
 		"and no slot alone takes more than 70% of one",
 	change:   "move slots between primaries to even out their load",
 	tradeOff: "the placement has to be revisited when other keys become busy; " + notMoved,
-	apply:    (*problem).balanceSlots,
+	apply: func(p *problem) edit {
+		return p.balanceSlots().providedIf(p.cause.CausedBy == diagnosis.Burst, "every burst goes to the same slots")
+	},
 }, {
 	name:    "sharded-counter",
 	givesUp: guarantees{workloads.WholeKeys},
@@ -127,6 +131,7 @@ var keyMitigations = []mitigation{{
 		shards := min(consumers/numKeys(p.culprit), p.parts())
 		return p.onCulpritKeys(func(w *scenario.Workload) edit { return p.spreadOver(w, shards) }).
 			onlyIf(shards > 1 && numKeys(p.culprit) < 4*p.Cluster.Primaries && p.Cluster.Primaries > 1).
+			providedIf(p.culprit.Purpose != workloads.PurposeQueue, "the jobs do not depend on their order").
 			describe("split each queue of %s into %s", p.culprit.Name, p.describeParts(shards, "queue"))
 	},
 }, {
@@ -199,17 +204,12 @@ var keyMitigations = []mitigation{{
 }, {
 	name:     "reject-locally",
 	fixes:    causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.SlowCommand},
-	when:     "the hot key is a rate limiter, or has no purpose and is incremented",
+	when:     "the workload of the hot key declares a `limit`",
 	change:   "once a caller is over its limit, refuse its requests in the client until the window ends",
 	tradeOff: "refused requests are no longer counted in Redis",
 	apply: eachCulprit(func(p *problem) edit {
 		w := p.culprit
-		mayLimit := w.Purpose == "" && p.is(diagnosis.HotKey) &&
-			(w.Kind == workloads.KindCounter || slices.ContainsFunc(w.Executed(), named("incr incrby")))
-		return p.onCulprit(set("reject_locally", true)).
-			assumingIf(true, fmt.Sprintf("%s is a rate limiter that admits about %v requests per second and key",
-				w.Name, w.Limit)).
-			onlyIf((mayLimit || w.Purpose == workloads.PurposeRateLimiter) && w.Kind.Accepts("limit") && isPaced(w))
+		return p.onCulprit(set("reject_locally", true)).onlyIf(w.Limit > 0 && !w.RejectLocally && isPaced(w))
 	}),
 }, {
 	name:     "split-quota",
@@ -269,7 +269,7 @@ func (p *problem) splitKey() edit {
 	parts := p.parts()
 	fixed := p.anyOnCulpritKeys(func(w *scenario.Workload) bool {
 		return w.ConsumerProtocol() != nil || !w.Kind.Accepts("keys") || w.Copies > 1 ||
-			slices.ContainsFunc(w.Executed(), named("setnx keys scan publish spublish"))
+			slices.ContainsFunc(w.Executed(), named("setnx msetnx keys scan publish spublish"))
 	})
 	// A script or a batch sees only one part, and only the application knows whether that will do.
 	partial := p.anyOnCulpritKeys(func(w *scenario.Workload) bool {

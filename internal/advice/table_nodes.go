@@ -149,7 +149,6 @@ var memoryMitigations = []mitigation{{
 	givesUp: guarantees{workloads.Retention},
 	fixes:   causes{diagnosis.OutOfMemory},
 	when:    "writes are rejected; only keys with a TTL are evicted if a workload must keep its data",
-	assumes: "evicted keys can be loaded again",
 	change:  "evict keys when memory is full",
 	risk:    "evicted keys are lost, including sessions and locks",
 	apply: func(p *problem) edit {
@@ -165,6 +164,9 @@ var memoryMitigations = []mitigation{{
 		e := set("node.maxmemory_policy", policy).onlyIf(p.failsWith("OOM") && policy != p.Node.MaxmemoryPolicy)
 		// Eviction does not trim a growing collection, but deletes all of it.
 		e = e.onlyIf(onlyVolatile || !p.has(diagnosis.GrowingCollection))
+		e = e.assumingIf(p.anyWorkload(func(w *scenario.Workload) bool {
+			return w.Purpose != workloads.PurposeCache && (!onlyVolatile || expires(w))
+		}), "evicted keys can be loaded again")
 		e.onlyVolatile = onlyVolatile
 		return e.describe("evict keys when memory is full (maxmemory-policy %s)", policy)
 	},

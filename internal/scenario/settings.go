@@ -113,7 +113,7 @@ type Workload struct {
 	FlushCount    int           `toml:"flush_count" range:"0 to 50000000" about:"flush a key's buffered increments early once there are this many; 0 means no limit"`
 	QueueRate     float64       `toml:"queue_rate" unit:"/s" about:"queue writes in the clients and drain them at this total rate across all processes, such as \"5k/s\""`
 
-	Limit         float64 `toml:"limit" unit:"/s" default:"100/s" range:"above 0" about:"requests that a rate limiter admits for each key, in windows of one second"`
+	Limit         float64 `toml:"limit" unit:"/s" about:"requests that a rate limiter admits for each key, in windows of one second; required for reject_locally"`
 	RejectLocally bool    `toml:"reject_locally" about:"once a key is over its limit, each client process refuses its requests without asking Redis until the window ends"`
 
 	HoldTime   time.Duration    `toml:"hold_time" about:"how long a worker holds a lock before it releases it; 0 means that someone else holds it for the whole run"`

@@ -366,6 +366,8 @@ func (b *binder) checkWrites(t *value, w *Workload, s *Settings) {
 	c, buffered := &s.Cluster, w.BuffersWrites()
 	b.failIf(w.FlushCount > 0 && !t.has("flush_interval"), t.at("flush_count"),
 		`requires a flush interval. Set flush_interval = "1s", for example`)
+	b.failIf(w.RejectLocally && w.Limit == 0, t.at("reject_locally"),
+		`requires the rate limiter's limit. Set limit = "100/s", for example`)
 	b.failIf(w.FlushInterval > 0 && w.QueueRate > 0, t.at("queue_rate"),
 		"flush_interval is also set. Remove one of the two")
 	b.failIf(buffered && w.WaitReplicas > 0, t.at("wait_replicas"),
