@@ -23,7 +23,7 @@ func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
 		clauses[0] = triggerClause(s, &f.Trigger, 0) + ", followed by " + text.Plural(float64(f.Others), "more fault")
 	}
 	course := recoveryClause(s, f)
-	if len(f.Outages) > 1 || len(f.Outages) == 1 && !beginsWith(f.Outages[0], &f.Trigger) {
+	if len(f.Outages) > 1 || len(f.Outages) == 1 && f.Outages[0].Trigger.Event != f.Trigger.Event {
 		clauses = append(clauses, outagesClause(s, f))
 		if f.Recovered {
 			course = "service recovers within " + text.Seconds(f.RecoveryS) + " of the start of an outage"
@@ -50,11 +50,6 @@ func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
 		clauses[i] = sentence(clause)
 	}
 	return strings.Join(clauses, " ")
-}
-
-// beginsWith reports whether o begins with the fault t.
-func beginsWith(o result.Outage, t *result.Trigger) bool {
-	return o.Trigger != nil && o.Trigger.Event == t.Event
 }
 
 // recoveryClause says when service recovers, or what its state is at the end of the run.
@@ -90,10 +85,9 @@ func outagesClause(s *result.Strategy, f *result.Fault) string {
 		if o.Ongoing {
 			length = "for the rest of the run"
 		}
-		if o.Trigger != nil && !beginsWith(o, &f.Trigger) {
-			trigger := *o.Trigger
-			trigger.Varies = false // The whole clause is about one run.
-			start = "after " + triggerClause(s, &trigger, 0)
+		if o.Trigger.Event != "" && o.Trigger.Event != f.Trigger.Event {
+			o.Trigger.Varies = false // The whole clause is about one run.
+			start = "after " + triggerClause(s, &o.Trigger, 0)
 		}
 		all = append(all, length+" "+start)
 	}

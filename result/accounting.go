@@ -78,7 +78,7 @@ type Trigger struct {
 // An Outage is a period in which a slot is not served, or operations fail or wait over a second.
 type Outage struct {
 	Period
-	Trigger *Trigger `json:"trigger,omitempty"` // the fault that it begins with, if any
+	Trigger Trigger `json:"trigger,omitzero"` // the fault that it begins with, or the zero value
 }
 
 // A Fault tells the story of the faults in a run: what failed, for how long, whether the

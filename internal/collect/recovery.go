@@ -125,7 +125,7 @@ func (r *Run) describeOutages(f *result.Fault, faults []int, outages []outage) {
 			Period: result.Period{FromS: seconds(o.from), ToS: seconds(o.to), Ongoing: o.ongoing},
 		}
 		if events := r.faultsAt(faults, o.from); events != nil {
-			described.Trigger = new(r.trigger(events...))
+			described.Trigger = r.trigger(events...)
 		}
 		f.Outages = append(f.Outages, described)
 

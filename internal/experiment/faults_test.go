@@ -49,7 +49,7 @@ func TestFaultFindings(t *testing.T) {
 at = "5s"
 do = "kill"
 node = "primary 0"
-`, []string{"node-down: primary 0 is down, so operations fail until the failure is detected"}},
+`, []string{"node-down: primary 0 is down, and a replica takes over after"}},
 		{"lost host", `
 [event.lose]
 at = "5s"
@@ -135,8 +135,7 @@ at = "18.4s"
 do = "kill"
 node = "primary 0"
 `, []string{
-			"node-down: primary 0 is down, so operations fail until the end of the run, " +
-				"by which time no replica has won an election",
+			"node-down: primary 0 is down, and no replica has taken over when the run ends",
 		}},
 		{"not failed yet", `
 [event.kill]
@@ -144,8 +143,7 @@ at = "19.5s"
 do = "kill"
 node = "primary 0"
 `, []string{
-			"node-down: primary 0 is down, so operations fail until the end of the run, " +
-				"by which time a majority of primaries has not reported",
+			"node-down: primary 0 is down, and a majority of primaries has not reported",
 		}},
 	}
 	for _, test := range tests {

@@ -142,7 +142,7 @@ client.deadline = "1m"
 workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "100/s" }
 event.lose = { at = "500ms", do = "crash-host", node = "primary 0" }`).Strategies[0].Diagnostic(result.Info,
 		diagnosis.Unanswered)
-	if found == nil || !strings.HasSuffix(found.Message, "client.deadline would fail them after 60 s") {
+	if found == nil || !strings.HasSuffix(found.Message, "client.deadline is 60 s") {
 		t.Errorf("got %+v", found)
 	}
 }
