@@ -307,6 +307,11 @@ var resourceClaims = []claim{
 		return []bounds{{min(0.5, written/f.node.Memory/f.count(isPrimary)), 1}, {size, 1.25*size + 200}}
 	}},
 	{`# of reads are misses`, func(f *facts) []bounds { return []bounds{about(1-f.metric("hit_rate"), 0.05)} }},
+	{`puts # keys on @, about # of its data`, func(f *facts) []bounds {
+		w := f.culprit()
+		share := f.said[0] * f.of(w, "value_size") / f.node.Memory // without the overhead of keys and nodes
+		return []bounds{about(f.metric("slot.keys.max"), 0.1), {0.95 * share, min(1, 1.5*share)}}
+	}},
 	{`no other primary holds more than #`, func(f *facts) []bounds {
 		var all []float64
 		for _, n := range f.Nodes {
@@ -452,9 +457,17 @@ var faultClaims = []claim{
 		return f.assert(!(orZero(f.Control).Longest.Mean > 0), "there is an outage")
 	}},
 	{`(?:with|after) # failovers?`, func(f *facts) []bounds { return is(f.Control.Promotions.Mean) }},
-	{`meanwhile, # of operations fail`, func(f *facts) []bounds {
+	{`(?:meanwhile|during the outages), # of operations fail`, func(f *facts) []bounds {
 		// Operations that are never answered count when they start, and others when they end.
 		window := min(f.end, f.recovery()) - f.faultTime
+		if listed := regexp.MustCompile(`for (`+quantityPattern+`) `).
+			FindAllStringSubmatch(f.before, -1); listed != nil {
+			window = 0
+			for _, m := range listed {
+				length, _ := parseQuantity(m[1])
+				window += length
+			}
+		}
 		return []bounds{about(min(1, f.Errors.Rate*(f.end-f.start)/window), 0.2)}
 	}},
 	{`takes? over after (?:up to )?#`, func(f *facts) []bounds {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"hotslot/internal/diagnosis"
+	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
 	"hotslot/sim/fault"
@@ -193,6 +194,10 @@ do = "freeze"
 	for i := range plain.Strategies {
 		got, want := asked.Strategies[i], plain.Strategies[i]
 		got.Cost.BytesPerOp, want.Cost.BytesPerOp = 0, 0 // may be NaN, which is not equal to itself
+		if want.Name == "frozen" {
+			// Without a timeout, the clients never recover, which is also NaN.
+			got.Control.Recovery, want.Control.Recovery = result.Mean{}, result.Mean{}
+		}
 		if !reflect.DeepEqual(got, want) {
 			t.Errorf("taking dumps changed the result of %s", want.Name)
 		}
