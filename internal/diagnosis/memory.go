@@ -238,7 +238,7 @@ func detectEvictedData(p *pass) {
 			return
 		case isNeeded:
 			p.report(result.DataLoss, refs(p.workloadRef(i)),
-				"at maxmemory, the %s policy evicts keys of workload %s, whose purpose is %s",
+				"at maxmemory, the %s policy evicts keys of workload %s, which is a %s",
 				policy, w.Spec.Name, purpose).describeData(p, node)
 			return
 		}
