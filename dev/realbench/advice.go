@@ -188,10 +188,10 @@ func predict(ctx context.Context, file string, cpu float64) ([]*change, error) {
 
 // playable matches the settings that the load generator applies to real servers.
 var playable = regexp.MustCompile(
-	`^(cluster\.(primaries|replicas|slots)|client\.(read_from|split|cache\.(entries|ttl|jitter))|` +
+	`^(cluster\.(primaries|replicas|slots|balance|isolate)|client\.(read_from|split|cache\.(entries|ttl|jitter))|` +
 		`workload\.[^.]+\.(keys?|tags|same_slot|shards|spread|sharded_keys|copies|copied_keys|elements|` +
 		`value_size|mix|counts|` +
-		`pages|split|flush_interval))\b`)
+		`read_from|cache\.(entries|ttl|jitter)|independent_shards|pages|split|flush_interval))\b`)
 
 // checkPlayable returns an error if a strategy has a setting that the load generator would ignore.
 func checkPlayable(s scenario.Strategy) error {

@@ -106,11 +106,13 @@ func (c *clients) dial(server int) (*connection, error) {
 // nothing.
 func (p *process) runOperation(ctx context.Context, w *scenario.Workload, op *wire.Op, cmds []command) error {
 	key, isRead := cmds[0].key(), !op.Command.Writes()
+	local := cmp.Or(w.Cache, &p.Cache)
+	anyNode := isRead && cmp.Or(w.ReadFrom, p.ReadFrom) == client.FromAny
 	switch {
 	case w.FlushInterval > 0 && op.Command == wire.INCR:
 		return p.bufferIncrement(ctx, key, w.FlushInterval)
-	case p.Cache.TTL.IsZero() || len(cmds) > 1 || op.Pages > 1 || isRead && !op.Command.IsCacheable():
-		return p.dispatch(ctx, cmds, isRead, cmp.Or(w.Split, p.Split))
+	case local.TTL.IsZero() || len(cmds) > 1 || op.Pages > 1 || isRead && !op.Command.IsCacheable():
+		return p.dispatch(ctx, cmds, anyNode, cmp.Or(w.Split, p.Split))
 	}
 	p.Lock()
 	if !isRead {
@@ -121,9 +123,9 @@ func (p *process) runOperation(ctx context.Context, w *scenario.Workload, op *wi
 	if fresh {
 		return nil
 	}
-	err := p.dispatch(ctx, cmds, isRead, p.Split)
+	err := p.dispatch(ctx, cmds, anyNode, p.Split)
 	if isRead && err == nil {
-		ttl := float64(p.Cache.TTL.At(rand.Uint64())) * (1 + p.Cache.Jitter*(2*rand.Float64()-1))
+		ttl := float64(local.TTL.At(rand.Uint64())) * (1 + local.Jitter*(2*rand.Float64()-1))
 		p.Lock()
 		p.cacheExpiry[key] = time.Now().Add(time.Duration(ttl))
 		p.Unlock()
@@ -152,12 +154,12 @@ func (p *process) bufferIncrement(ctx context.Context, key string, interval time
 
 // dispatch sends commands as one pipeline per node or as separate requests,
 // depending on the split mode. It returns all errors joined.
-func (p *process) dispatch(ctx context.Context, cmds []command, isRead bool, split client.Split) error {
+func (p *process) dispatch(ctx context.Context, cmds []command, anyNode bool, split client.Split) error {
 	var pipelines [][]command
 	servers := map[int]int{} // index of each server's pipeline
 	var to []int
 	for _, m := range cmds {
-		server := p.target(m.key(), isRead)
+		server := p.target(m.key(), anyNode)
 		i, known := servers[server]
 		if !known || split != client.SplitNode {
 			i = len(pipelines)
@@ -170,7 +172,7 @@ func (p *process) dispatch(ctx context.Context, cmds []command, isRead bool, spl
 	errs := make([]error, len(pipelines))
 	var wg sync.WaitGroup
 	for i := range pipelines {
-		send := func() { errs[i] = p.send(ctx, to[i], pipelines[i], isRead, false, p.MaxRedirects) }
+		send := func() { errs[i] = p.send(ctx, to[i], pipelines[i], anyNode, false, p.MaxRedirects) }
 		if split == client.SplitSlotSequential || i == len(pipelines)-1 {
 			send()
 		} else {
@@ -181,12 +183,13 @@ func (p *process) dispatch(ctx context.Context, cmds []command, isRead bool, spl
 	return errors.Join(errs...)
 }
 
-// target returns the index of the server that should receive a command for key.
-func (p *process) target(key string, isRead bool) int {
+// target returns the index of the server that should receive a command for key. That is the primary,
+// unless anyNode is set.
+func (p *process) target(key string, anyNode bool) int {
 	p.Lock()
 	defer p.Unlock()
 	owner := int(p.table[slots.Of(key)])
-	if isRead && p.ReadFrom == client.FromAny && owner < p.Primaries { // replicas are assigned to primaries round-robin
+	if anyNode && owner < p.Primaries { // replicas are assigned to primaries round-robin
 		return owner + p.Primaries*rand.IntN(1+p.Replicas)
 	}
 	return owner
@@ -194,13 +197,13 @@ func (p *process) target(key string, isRead bool) int {
 
 // send sends commands to a server on a pooled connection and follows redirects and cursors.
 // It sends nothing if the run ends while it is waiting for a connection.
-func (p *process) send(ctx context.Context, server int, cmds []command, isRead, asking bool, redirects int) error {
+func (p *process) send(ctx context.Context, server int, cmds []command, anyNode, asking bool, redirects int) error {
 	conn := <-p.pools[server]
 	if ctx.Err() != nil {
 		p.pools[server] <- conn
 		return ctx.Err()
 	}
-	replies, err := p.exchange(server, &conn, cmds, isRead, asking)
+	replies, err := p.exchange(server, &conn, cmds, anyNode, asking)
 	p.pools[server] <- conn
 	if err != nil {
 		p.refreshSlots()
@@ -210,7 +213,7 @@ func (p *process) send(ctx context.Context, server int, cmds []command, isRead, 
 		var replyErr errorReply
 		if !errors.As(r.err, &replyErr) {
 			if next, more := cmds[i].nextPage(r.text); more {
-				if err := p.send(ctx, server, []command{next}, isRead, asking, redirects); err != nil {
+				if err := p.send(ctx, server, []command{next}, anyNode, asking, redirects); err != nil {
 					return err
 				}
 			}
@@ -276,7 +279,7 @@ func (c *clients) appendRequest(request []byte, m command, asking bool) (_ []byt
 
 // exchange sends commands on *conn, reconnecting first if necessary. It returns the reply to
 // each command.
-func (p *process) exchange(server int, conn **connection, cmds []command, isRead, asking bool) (replies []reply,
+func (p *process) exchange(server int, conn **connection, cmds []command, anyNode, asking bool) (replies []reply,
 	err error) {
 
 	if *conn == nil {
@@ -286,7 +289,7 @@ func (p *process) exchange(server int, conn **connection, cmds []command, isRead
 		}
 	}
 	c := *conn
-	if isRead && !c.readOnly {
+	if anyNode && !c.readOnly {
 		c.readOnly = true
 		if _, err := io.WriteString(c, "READONLY\r\n"); err == nil {
 			_, _ = readReply(c.replies) // a connection error will surface below

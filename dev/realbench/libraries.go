@@ -28,6 +28,7 @@ import (
 	"hotslot/reports"
 	"hotslot/reports/doc"
 	"hotslot/result"
+	"hotslot/workloads"
 )
 
 // loadScript sends the load of the libraries. Its path is relative to the root of the repository.
@@ -181,14 +182,20 @@ func underLoad(
 	shape := scenario.Cluster{Primaries: 3, Replicas: []int{1}}
 	changes := map[string]any{}
 	if changed != nil {
+		if err := experiment.PlaceSlots(&changed.Settings, workloads.NewCache()); err != nil {
+			return err
+		}
 		shape = changed.Settings.Cluster
 		for _, c := range changed.Changes {
 			switch c.Path {
-			case "cluster.primaries", "cluster.replicas", "cluster.slots":
-			case "client.cache.ttl":
-				changes[c.Path] = changed.Settings.Client.Cache.TTL.Mean().Milliseconds()
+			case "cluster.primaries", "cluster.replicas", "cluster.slots", "cluster.balance", "cluster.isolate":
 			default:
 				changes[c.Path] = c.Value
+			}
+		}
+		for _, w := range changed.Settings.Workloads {
+			if w.Cache != nil {
+				changes["workload."+w.Name+".cache.ttl"] = w.Cache.TTL.Mean().Milliseconds()
 			}
 		}
 	}

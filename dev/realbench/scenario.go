@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"hotslot/dev/internal/validation"
+	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/scenarios"
 	"hotslot/sim"
@@ -60,6 +61,9 @@ func newSetup(settings *scenario.Settings, seed uint64) (s *setup, err error) {
 		return nil, err
 	}
 	cache := workloads.NewCache()
+	if err := experiment.PlaceSlots(settings, cache); err != nil {
+		return nil, err
+	}
 	for i := range s.Workloads {
 		w, err := newWorkload(&s.Workloads[i], s.Cluster.Primaries, cache)
 		if err != nil {

@@ -36,6 +36,12 @@ workload.w = { kind = "keys", keys = "lock", rate = "14k/s", mix = { setnx = 0.5
 			`workload.w = { kind = "keys", purpose = "rate-limiter", keys = "k", limit = "10/s", ` +
 			`rate = "12k/s", mix.incr = 1 }`,
 	},
+	"sliding window": {works: "split-quota", file: second + `node.costs.speed = 0.1
+workload.gate = { kind = "keys", purpose = "rate-limiter", keys = "gate:orders:%d", type = "zset", elements = 1000,
+	mix = { zadd = 0.5, zcount = 0.5 }, rate = "20k/s" }`},
+	"tenant that fits on one primary": {works: "own-shard", file: slowNodes +
+		`workload.w = { kind = "keys", keys = "k:%d", count = 9000, rate = "18k/s", mix.set = 1 }
+workload.t = { part_of = "w", share = "30%", keys = "{acme}:%d" }`},
 	"hot session": {noFix: true, never: "local-cache key-copies request-coalescing replica-reads", file: slowNodes +
 		`cluster = { replicas = 1, version = "redis-5.0" }
 workload.w = { kind = "keys", purpose = "session-store", keys = "k", rate = "12k/s" }`},

@@ -221,7 +221,8 @@ func (p *Proposal) checkGuarantees(e edit) {
 func (e edit) affects(w *scenario.Workload) bool {
 	switch {
 	case e.sets("workload"):
-		return e.sets(quote.TOMLKey("workload", w.Name))
+		inherits := w.PartOf != "" && e.sets(quote.TOMLKey("workload", w.PartOf))
+		return inherits || e.sets(quote.TOMLKey("workload", w.Name))
 	case e.sets("client"):
 		return readShare(w) > 0
 	}

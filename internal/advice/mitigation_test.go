@@ -81,7 +81,7 @@ var onlyFor = map[string]string{
 }
 
 // notAboutCommands lists the mitigations in the tested tables that change only the servers or the events.
-const notAboutCommands = `even-slots balance-slots no-monitor shorter-commands async-flush lazy-free
+const notAboutCommands = `even-slots balance-slots own-shard no-monitor shorter-commands async-flush lazy-free
 	limit-output-buffers larger-output-buffers protect-queues more-memory eviction`
 
 // On every command and kind of workload that it accepts, a mitigation of the application's traffic is valid,
@@ -183,7 +183,11 @@ func TestReadsFromReplicas(t *testing.T) {
 		if p, _ := proposalFor(t, name, reads+scans); !strings.Contains(p.Condition, pinnedCursors) {
 			t.Errorf("%s with cursors: the condition is %q", name, p.Condition)
 		}
-		for _, text := range []string{blocked, tracking, scans + "proxy.pods = 1\n"} {
+		p, _ := proposalFor(t, name, reads+blocked)
+		if e := (edit{patch: p.Settings}); !e.sets("workload.w.read_from") || e.sets("workload.b") || e.sets("client") {
+			t.Errorf("%s with a blocked reader: got %v, want it for w only", name, p.Settings)
+		}
+		for _, text := range []string{tracking, scans + "proxy.pods = 1\n"} {
 			if _, ok := proposalFor(t, name, reads+text); ok {
 				t.Errorf("%s is proposed with %s", name, text)
 			}

@@ -116,7 +116,7 @@ func (p *problem) supports(e edit) bool {
 	if p.Cluster.GridMembers() > 0 && scenario.Tag(main, "grid") == "false" {
 		return false
 	}
-	return !e.sets("cluster.slots") || !p.anyEvent((*fault.Event).MovesSlots)
+	return !e.placesSlots() || !p.anyEvent((*fault.Event).MovesSlots)
 }
 
 // targetUtilization is the utilization that added capacity is sized for.

@@ -12,6 +12,7 @@ import (
 	"hotslot/internal/scenario/schema"
 	"hotslot/result"
 	"hotslot/sim"
+	"hotslot/sim/cache"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
 	"hotslot/sim/wire"
@@ -312,10 +313,10 @@ var cacheMitigations = []mitigation{{
 	when:   "many keys have the same TTL",
 	change: "vary each TTL at random by 25%",
 	apply: func(p *problem) edit {
-		cache := &p.Client.Cache
+		lacksJitter := func(c *cache.Config) bool { return c.Entries > 0 && c.TTL.Mean() > 0 && c.Jitter < 0.1 }
 		return set("origin.jitter", 0.25).
 			onlyIf(p.Origin.Enabled() && p.Origin.TTL.Mean() > 0 && p.Origin.Jitter < 0.1).
-			andIf(cache.Entries > 0 && cache.TTL.Mean() > 0 && cache.Jitter < 0.1, "client.cache.jitter", 0.25).
+			plus(p.setInCaches("jitter", 0.25, lacksJitter)).
 			plus(p.eachWorkload(func(w *scenario.Workload) edit {
 				ttl := w.TTL.Mean()
 				return set("ttl", fmt.Sprintf("uniform(%v, %v)", ttl*3/4, ttl*5/4)).
@@ -332,10 +333,10 @@ var cacheMitigations = []mitigation{{
 	change:   "merge concurrent reads of the same key into one request in each process",
 	tradeOff: "a read can share a reply to a request that was sent before it, and so miss a recent write",
 	apply: func(p *problem) edit {
-		if p.is(diagnosis.Bandwidth, diagnosis.BigValues) && p.Client.Cache.Entries == 0 {
+		if p.is(diagnosis.Bandwidth, diagnosis.BigValues) && p.CacheOf(p.culprit).Entries == 0 {
 			return edit{}
 		}
-		return set("client.cache.coalesce", "wait").onlyIf(isCacheable(p.culprit) && p.Client.Cache.Coalesce == "off")
+		return p.coalesceReads().onlyIf(isCacheable(p.culprit) && !p.CacheOf(p.culprit).Coalesces())
 	},
 }, {
 	name:     "stampede-lock",
@@ -354,8 +355,8 @@ var cacheMitigations = []mitigation{{
 	change: "turn off the local cache",
 	apply: func(p *problem) edit {
 		written := p.outcome.Cost.StaleRate > 0 || p.outcome.Cost.Invalidations > 0
-		return set("client.cache.entries", 0).
-			onlyIf(p.Client.Cache.Entries > 0 && written && p.outcome.Client.HitRate < 0.2)
+		return p.setInCaches("entries", 0, func(c *cache.Config) bool { return c.Entries > 0 }).
+			onlyIf(written && p.outcome.Client.HitRate < 0.2)
 	},
 }, {
 	name:     "cache-invalidation",
@@ -364,10 +365,9 @@ var cacheMitigations = []mitigation{{
 	change:   "invalidate cached values with CLIENT TRACKING",
 	tradeOff: "the nodes keep a table of the keys that each client has read",
 	apply: func(p *problem) edit {
-		c := &p.Client.Cache
-		return set("client.cache.invalidate", "tracking").
-			onlyIf(c.Entries > 0 && !c.Tracks() && !p.Cluster.OlderThan("redis-6.0") &&
-				p.Proxy.Pods == 0 && p.Client.ReadFrom == client.FromPrimary)
+		return p.setInCaches("invalidate", "tracking", func(c *cache.Config) bool { return c.Entries > 0 }).
+			onlyIf(!p.AnyCache((*cache.Config).Tracks) && !p.Cluster.OlderThan("redis-6.0") &&
+				p.Proxy.Pods == 0 && !p.readFromPrimaries().applies())
 	},
 }, {
 	name:     "broadcast-invalidation",
@@ -376,7 +376,9 @@ var cacheMitigations = []mitigation{{
 	change:   "use the BCAST mode of CLIENT TRACKING",
 	tradeOff: "every client is notified of every write",
 	apply: func(p *problem) edit {
-		return set("client.cache.invalidate", "broadcast").onlyIf(p.Client.Cache.Invalidate == "tracking")
+		return p.setInCaches("invalidate", "broadcast", func(c *cache.Config) bool {
+			return c.Invalidate == cache.InvalidateTracking
+		})
 	},
 }, {
 	name:   "skip-syncing-replicas",
@@ -385,7 +387,7 @@ var cacheMitigations = []mitigation{{
 	change: "do not read from replicas that are still synchronizing",
 	apply: func(p *problem) edit {
 		return set("client.check_replicas", true).
-			onlyIf(p.Client.ReadFrom != client.FromPrimary && !p.Client.CheckReplicas && p.outcome.Control != nil)
+			onlyIf(p.Proxy.Pods == 0 && p.ReadsFromReplicas() && !p.Client.CheckReplicas && p.outcome.Control != nil)
 	},
 }, {
 	name:     "primary-reads",
@@ -394,8 +396,7 @@ var cacheMitigations = []mitigation{{
 	change:   "read only from primaries",
 	tradeOff: "the primaries serve all reads",
 	apply: func(p *problem) edit {
-		return set("client.read_from", "primary").
-			onlyIf(p.Client.ReadFrom != client.FromPrimary && (!p.is(diagnosis.NodeDown) || p.isOnReplica()))
+		return p.readFromPrimaries().onlyIf(!p.is(diagnosis.NodeDown) || p.isOnReplica())
 	},
 }, {
 	name:     "same-zone-reads",

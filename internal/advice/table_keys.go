@@ -86,7 +86,7 @@ var keyMitigations = []mitigation{{
 	tradeOff: notMoved,
 	apply: func(p *problem) edit {
 		return set("cluster.slots", "").
-			onlyIf(len(p.Cluster.Slots) > 0).
+			onlyIf(len(p.Cluster.Slots) > 0 && !p.Cluster.HasPlacementRule()).
 			plus(p.eachEvent(func(e *fault.Event) edit {
 				plans := slices.Contains(e.Do.Action().Settings, "planner")
 				return set("planner", "fair").onlyIf(plans && p.is(diagnosis.UnevenSlots, diagnosis.Imbalance))
@@ -103,6 +103,13 @@ var keyMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		return p.balanceSlots().providedIf(p.cause.CausedBy == diagnosis.Burst, "every burst goes to the same slots")
 	},
+}, {
+	name:     "own-shard",
+	eases:    causes{diagnosis.HotKey, diagnosis.HotSlot},
+	when:     "one primary can serve the hottest slot, and at least 10% of its primary's load is from other slots",
+	change:   "add a shard that serves only the hot key or hash tag",
+	tradeOff: "the slot still cannot outgrow one primary; " + notMoved,
+	apply:    (*problem).isolateSlot,
 }, {
 	name:    "sharded-counter",
 	givesUp: guarantees{workloads.WholeKeys},
@@ -154,7 +161,7 @@ var keyMitigations = []mitigation{{
 		diagnosis.BandwidthCredits},
 	eases: causes{diagnosis.HotSlot, diagnosis.Load, diagnosis.Imbalance, diagnosis.Burst},
 	when: "the busy workload reads whole values or ranges, some of its keys stand out, " +
-		"and the clients have no cache",
+		"and it has no local cache",
 	change:   "cache values in each client process",
 	tradeOff: "a read can return a value that is as old as the TTL",
 	apply: func(p *problem) edit {
@@ -162,11 +169,12 @@ var keyMitigations = []mitigation{{
 		// With an even load, a cache would work only because scenarios have fewer keys than production.
 		isEven := p.is(diagnosis.Load, diagnosis.Imbalance, diagnosis.Burst) && !isSkewed(p.culprit) &&
 			numKeys(p.culprit) > hottestKeys
-		return set("client.cache.entries", 10_000).and("client.cache.ttl", ttl).
-			andIf(ttl >= time.Second, "client.cache.jitter", 0.5). // or all processes refill at once
-			andIf(p.strength > 0, "client.cache.coalesce", "wait").
-			onlyIf(slices.ContainsFunc(p.culprits(), isCacheable) && !isEven && p.Client.Cache.Entries == 0).
-			describe("cache values in each client process for about %s", inWords(ttl))
+		settings := set("cache.entries", 10_000).and("cache.ttl", ttl).
+			andIf(ttl >= time.Second, "cache.jitter", 0.5) // or all processes refill at once
+		return p.onReaders(func(w *scenario.Workload) edit {
+			return settings.andIf(p.strength > 0 || p.CacheOf(w).Coalesces(), "cache.coalesce", "wait").
+				onlyIf(isCacheable(w) && p.CacheOf(w).Entries == 0)
+		}).onlyIf(!isEven).describe("cache values in each client process for about %s", inWords(ttl))
 	},
 }, {
 	name:     "key-copies",
@@ -220,7 +228,10 @@ var keyMitigations = []mitigation{{
 	tradeOff: "some requests are rejected slightly before the limit is reached",
 	apply: eachCulprit(func(p *problem) edit {
 		e := p.splitKey().plus(p.splitCounter())
-		return e.describe("split %s into %s, each with an equal share of the limit",
+		independent := p.onCulpritKeys(func(w *scenario.Workload) edit {
+			return set("independent_shards", true).onlyIf(e.applies() && w.Kind.Accepts("independent_shards"))
+		})
+		return e.plus(independent).describe("split %s into %s, each with an equal share of the limit",
 			p.hottestKeysName(), p.describeParts(p.parts(), "key")).
 			onlyIf(p.culprit.Purpose == workloads.PurposeRateLimiter)
 	}),
@@ -301,7 +312,9 @@ func (p *problem) parts() int {
 }
 
 // canSpread reports whether the names of a key's parts can be chosen to suit the primaries.
-func (p *problem) canSpread() bool { return p.isCluster() && len(p.Cluster.Slots) == 0 }
+func (p *problem) canSpread() bool {
+	return p.isCluster() && len(p.Cluster.Slots) == 0 && !p.Cluster.HasPlacementRule()
+}
 
 // spreadOver is like splitInto, but puts the parts on different primaries if it can.
 func (p *problem) spreadOver(w *scenario.Workload, parts int) edit {
@@ -347,11 +360,13 @@ const (
 	pinnedCursors  = "the application sends all pages of each SCAN, HSCAN, SSCAN or ZSCAN to the same node"
 )
 
-// readFrom returns the setting for a policy that reads from replicas, or the zero edit if it is in use
-// or needs what is not modeled on replicas: tracking, and readers that block.
+// readFrom returns the settings for a policy that reads from replicas. It leaves out the workloads that already
+// use the policy, or that need what is not modeled on replicas: tracking, and readers that block.
 func (p *problem) readFrom(policy client.ReadFrom) edit {
-	return set("client.read_from", string(policy)).assumingIf(p.anySends(cursorCommands), pinnedCursors).
-		onlyIf(p.Client.ReadFrom != policy && !p.Client.Cache.Tracks() && !p.anyWorkload((*scenario.Workload).FansOut))
+	return p.onReaders(func(w *scenario.Workload) edit {
+		return set("read_from", string(policy)).assumingIf(sends(w, named(cursorCommands)), pinnedCursors).
+			onlyIf(isReadHeavy(w) && p.ReadFromOf(w) != policy && !p.CacheOf(w).Tracks() && !w.FansOut())
+	})
 }
 
 // hottestKeysName describes the keys that are copied or split.

@@ -215,7 +215,8 @@ func (c *testedDesign) canUse(p advice.Proposal) bool {
 	return p.Assumption == "" && !slices.ContainsFunc(c.mitigations, func(m step) bool { return m.name == p.Name }) &&
 		!slices.ContainsFunc(p.Settings, func(s advice.Setting) bool {
 			resizes := s.Path == capacity.Primaries && isSharded(&c.settings.Cluster) || s.Path == "node.type"
-			return resizes || s.Path == "cluster.slots" || scenario.Takes(s.Path) == result.TakesEvent
+			placesSlots := s.Path == "cluster.slots" || s.Path == "cluster.balance" || s.Path == "cluster.isolate"
+			return resizes || placesSlots || scenario.Takes(s.Path) == result.TakesEvent
 		})
 }
 

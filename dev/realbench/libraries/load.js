@@ -28,10 +28,11 @@ function take(pattern) {
   return found;
 }
 
-const readFrom = take(/^client\.read_from$/);
-const cacheMillis = take(/^client\.cache\.ttl$/) ?? 0;
+// These apply to the situation's own traffic, and not to the products in the background.
+const readFrom = take(/^workload\.(?!product)[^.]*\.read_from$/);
+const cacheMillis = take(/^workload\.(?!product)[^.]*\.cache\.ttl$/) ?? 0;
 if (cacheMillis >= 10) {
-  take(/^client\.cache\./); // The cache below is unbounded and coalesces its misses.
+  take(/^workload\.(?!product)[^.]*\.cache\./); // The cache below is unbounded and coalesces its misses.
 }
 
 async function ioredis(options) {
@@ -60,9 +61,10 @@ async function fill(n, write) {
 const streams = [];
 
 // background adds the evenly spread traffic of an ordinary cache.
-async function background(client) {
+async function background(shared) {
+  const client = readFrom ? await ioredis({ scaleReads: "master" }) : shared;
   await fill(3000, (i) => client.set(`product:${i}`, value));
-  streams.push([400, (key = `product:${below(3000)}`) => (below(10) ? cached(key, () => client.get(key)) : client.set(key, value))]);
+  streams.push([400, (key = `product:${below(3000)}`) => (below(10) ? client.get(key) : client.set(key, value))]);
 }
 
 // Each situation adds pairs of a rate per second and a request to streams.
@@ -78,6 +80,7 @@ const situations = {
       if (refusal instanceof Error) throw refusal;
     });
     const parts = take(/^workload\.[^.]*(acme|rlflx)[^.]*\.shards$/);
+    take(/^workload\.[^.]*(acme|rlflx)[^.]*\.independent_shards$/); // A request uses one part anyway.
     streams.push([1500, () => consume(below(10) < 6 ? `acme${parts ? `:${below(parts)}` : ""}` : `tenant-${below(2000)}`)]);
   },
 

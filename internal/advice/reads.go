@@ -1,0 +1,53 @@
+package advice
+
+import (
+	"slices"
+
+	"hotslot/internal/scenario"
+	"hotslot/result"
+	"hotslot/sim/cache"
+	"hotslot/workloads"
+)
+
+// onReaders applies f, which gives up fresh reads, to the workloads that the cause names, or to all if it names
+// none. It spares those whose purpose needs fresh reads. If no other is left, it changes them after all, so that
+// the proposal is reported as a conflict.
+func (p *problem) onReaders(f func(*scenario.Workload) edit) edit {
+	ifConcerned := func(w *scenario.Workload) edit {
+		return f(w).onlyIf(len(p.cause.Refs(result.WorkloadRef)) == 0 || slices.Contains(p.culprits(), w))
+	}
+	allowed := p.eachWorkload(func(w *scenario.Workload) edit {
+		return ifConcerned(w).onlyIf(!slices.Contains(workloads.Needs[w.Purpose], workloads.FreshReads))
+	})
+	if allowed.applies() {
+		return allowed
+	}
+	return p.eachWorkload(ifConcerned)
+}
+
+// setInCaches changes a setting, such as "jitter", in every local cache for which cond is true.
+func (p *problem) setInCaches(key string, value any, cond func(*cache.Config) bool) edit {
+	return set("client.cache."+key, value).onlyIf(cond(&p.Client.Cache)).
+		plus(p.eachWorkload(func(w *scenario.Workload) edit {
+			return set("cache."+key, value).onlyIf(w.Cache != nil && cond(w.Cache))
+		}))
+}
+
+// coalesceReads turns on request coalescing for the culprit. That affects other workloads only if
+// it shares a local cache with them.
+func (p *problem) coalesceReads() edit {
+	if p.culprit.Cache == nil && p.Client.Cache.Entries > 0 {
+		return set("client.cache.coalesce", "wait")
+	}
+	return p.onReaders(func(w *scenario.Workload) edit {
+		return set("cache.coalesce", "wait").onlyIf(isCacheable(w) && (w.Cache != nil || p.Client.Cache.Entries == 0))
+	})
+}
+
+// readFromPrimaries undoes every setting of the application that sends reads to replicas.
+func (p *problem) readFromPrimaries() edit {
+	return set("client.read_from", "primary").onlyIf(p.Client.ReadFrom.UsesReplicas()).
+		plus(p.eachWorkload(func(w *scenario.Workload) edit {
+			return set("read_from", "primary").onlyIf(w.ReadFrom.UsesReplicas())
+		}))
+}
