@@ -381,7 +381,7 @@ func migratesKeys(e *fault.Event) bool {
 // busyThread lists the causes that more main threads can absorb.
 var busyThread = causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.Burst,
 	diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.Expiration, diagnosis.Replication, diagnosis.FanOut,
-	diagnosis.RetryStorm, diagnosis.SplitBatches}
+	diagnosis.RetryStorm, diagnosis.SplitBatches, diagnosis.LongPipeline}
 
 // protocolCauses lists the causes that can lie in a version's gossip or elections.
 var protocolCauses = causes{diagnosis.NodeDown, diagnosis.FailoverBlocked, diagnosis.ClusterBus,
