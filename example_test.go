@@ -37,11 +37,11 @@ func ExampleRun() {
 		log.Fatal(err)
 	}
 	for _, s := range res.Strategies {
-		fmt.Printf("%s serves %.0fk ops/s, %s\n", s.Name, s.Throughput.Mean/1000, s.Diagnosis.Outcome)
+		fmt.Printf("%s serves %.0fk ops/s, SLO: %s\n", s.Name, s.Throughput.Mean/1000, s.SLO.Verdict)
 	}
 	// Output:
-	// baseline serves 101k ops/s, problem
-	// sharded serves 121k ops/s, fixes
+	// baseline serves 101k ops/s, SLO: fail
+	// sharded serves 121k ops/s, SLO: pass
 }
 
 // This example steps through a failover and prints the throughput along the way.

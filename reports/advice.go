@@ -10,22 +10,47 @@ import (
 	"hotslot/result"
 )
 
-// Advice returns the report on a: the cause and the culprit, the best fix with its settings, its
-// alternatives, and the other mitigations that were tried. With details, it is the report on all
-// simulated strategies instead, followed by the settings of every recommendation.
+// maxOptions is the number of options that a report without details shows.
+const maxOptions = 6
+
+const interruptedSearch = "The search was interrupted, so some options may not have been tried."
+
+// Advice returns the report on a: the problem and the culprit, the table of the first options, what each of them
+// changes, and the settings of the first. With details, it has all options with their settings.
 func Advice(a *result.Advice, withDetails bool) *doc.Document {
 	a = result.Rounded(a)
-	r, shown := a.Result, a.Recommended()
-	d := Result(r, withDetails)
-	if withDetails {
-		d.Add(doc.Block{Lines: culpritLines(a)})
-	} else {
-		d.Blocks = []doc.Block{{Lines: adviceLines(a)}}
-		shown = shown[:min(1, len(shown))]
+	r, shown := a.Result, a.Mitigations
+	if !withDetails {
+		shown = shown[:min(len(shown), maxOptions)]
 	}
-	d.Add(doc.Block{Lines: adviceStatus(a)})
-	for _, m := range shown {
-		d.Add(doc.Block{Lines: mitigationLines(a, m), Code: m.Settings, Language: "toml"})
+	rows := r.Ordered()[:1+len(shown)]
+	d := Result(r, false)
+	d.Blocks = []doc.Block{{Lines: adviceLines(a)}, {Table: strategies(r, rows)}, {Lines: missLines(r, rows)}}
+	var others messageGroups
+	for i, m := range shown {
+		if withDetails || i == 0 && r.Lead() != nil {
+			d.Add(doc.Block{Lines: optionLines(a, m), Code: m.Settings, Language: "toml"})
+		} else {
+			others.add(m.Name, strings.TrimSuffix(instruction(a, m)+" "+labeledList("Risk", m.Risks), " "))
+		}
+	}
+	rest := doc.Block{Lines: others.lines("OPTIONS")}
+	for _, why := range a.RuledOut {
+		rest.Add("RULED OUT", why+".")
+	}
+	if !withDetails && len(a.Mitigations) > 1 {
+		more := "Add --details to see the settings of every option"
+		if hidden := r.Order[len(rows):]; len(hidden) > 0 {
+			more += ", and the results of " + text.List(hidden)
+		}
+		rest.Add("MORE", more+".")
+	}
+	d.Add(rest)
+	if withDetails {
+		for _, b := range details(r) {
+			b.Folded = true
+			d.Add(b)
+		}
 	}
 	return d
 }
@@ -34,7 +59,7 @@ func Advice(a *result.Advice, withDetails bool) *doc.Document {
 func culpritLines(a *result.Advice) []doc.Line {
 	if a.Unconfirmed {
 		return []doc.Line{
-			line("CULPRIT", "Not confirmed: less traffic and fewer events do not reliably relieve the problem."),
+			line("CULPRIT", "Not confirmed by runs without each event, without each workload, or with less load."),
 		}
 	}
 	c := a.Culprit
@@ -50,80 +75,41 @@ func culpritLines(a *result.Advice) []doc.Line {
 		names = append(names, name)
 	}
 	unit := text.UnitOf(c.With.Unit)
-	return []doc.Line{line("CULPRIT", fmt.Sprintf("Without %s, %s is %s instead of %s.",
+	return []doc.Line{line("CULPRIT", fmt.Sprintf("Without %s, the %s would be %s instead of %s.",
 		text.List(names), c.With.Name, unit.Short(c.Without.Value), unit.Short(c.With.Value)))}
 }
 
-// adviceLines describes the problem, each recommendation, and then the other single mitigations.
+// adviceLines describes the problem, the culprit, the result and the SLO.
 func adviceLines(a *result.Advice) []doc.Line {
-	r, best := a.Result, a.Recommended()
-	ref := &r.Strategies[0]
-	lines := problemLines(r, ref)
-	if a.Culprit.Refutes(ref.Cause()) {
-		lines = []doc.Line{line("PROBLEM", describeProblem(ref))}
+	r := a.Result
+	original := &r.Strategies[0]
+	b := doc.Block{Lines: Caveats(&r.Scenario.Evidence)}
+	if a.Partial {
+		b.Add("PARTIAL", interruptedSearch)
 	}
-	lines = slices.Concat(Caveats(&r.Scenario.Evidence), lines, culpritLines(a))
-	for i, m := range best {
-		s := r.Strategy(m.Name)
-		label := outcomeLabel(s)
-		if s.Diagnosis.Effect == result.LessWork {
-			label = "QUESTION"
-		} else if s == r.Fastest(r.Strategy(best[0].Name)) {
-			label = "FASTEST"
-		}
-		more := fixLines(label, s, ref)
-		if m.Outcome == result.NotSolved && s.Diagnosis.Effect == result.Better {
-			more = outcomeLines([]*result.Strategy{s}, ref)
-		}
-		if i > 0 {
-			more = append(more, line("", instruction(m)))
-		}
-		lines = append(lines, more...)
+	if !a.Culprit.Refutes(original.Cause()) {
+		b.Lines = append(b.Lines, problemLines(r)...)
 	}
-	var others []*result.Strategy
-	for _, m := range a.Mitigations {
-		isPartOfBest := best != nil && slices.Contains(best[0].Changes, m.Changes[0])
-		// A fix is named only once it is confirmed, and never without its condition.
-		isLesser := m.Outcome == result.NotSolved ||
-			m.Outcome == result.WorksAround && m.Condition == "" && !r.Scenario.Evidence.IsAmbiguous()
-		if isLesser && len(m.Changes) == 1 && !m.Recommended && !isPartOfBest {
-			others = append(others, r.Strategy(m.Name))
-		}
+	b.Lines = slices.Concat(b.Lines, culpritLines(a), resultLines(r, AdviceConclusion(a)))
+	if len(a.Mitigations) == 0 && !a.Partial && (original.SLO.Verdict == result.Fail || original.Problem() != nil) {
+		b.Add("", "No mitigation that advise knows applies to this scenario. See the guides in docs/guides.")
 	}
-	lines = append(lines, outcomeLines(others, ref)...)
-	for _, why := range a.RuledOut {
-		lines = append(lines, line("RULED OUT", why+"."))
+	if run := a.Rerun; run != nil {
+		b.Add("RERUN", fmt.Sprintf("With a new seed (%d) and a run of %s, %s %s.",
+			run.Seed, text.Seconds(run.Duration), a.Mitigations[0].Name, describeVerdict(&run.SLO)))
 	}
-	return append(
-		lines,
-		findingLines(&result.Result{Strategies: r.Strategies[:1]}, result.MissedEvent, "NOT TESTED")...)
-}
-
-// adviceStatus returns a note if the search was interrupted or found no complete fix.
-func adviceStatus(a *result.Advice) []doc.Line {
-	best := a.Recommended()
-	switch {
-	case a.Partial:
-		return []doc.Line{
-			line("PARTIAL", "The search was interrupted before all mitigations were tried and confirmed."),
-		}
-	case a.Result.Strategies[0].Diagnosis.Outcome != result.HasProblem ||
-		slices.ContainsFunc(best, func(m result.Mitigation) bool { return m.Outcome.Solves() }):
-		return nil
-	case a.Result.Scenario.Evidence.IsAmbiguous():
-		return []doc.Line{
-			line("NO FIX", "Nothing that was tried works in every case, so find out which one applies first."),
-		}
-	case len(a.Mitigations) == 0:
-		return []doc.Line{
-			line("NO FIX", "There is no known mitigation for this problem. See the guides in docs/guides."),
-		}
+	b.Lines = append(b.Lines, sloLines(r)...)
+	if len(a.LeftOut) > 0 && len(a.Mitigations) > 0 {
+		b.Add("LEFT OUT", "Not required of the options: "+strings.Join(a.LeftOut, ", "))
 	}
-	return []doc.Line{line("NO FIX", "Nothing that was tried solves the problem while doing the same work.")}
+	missed := findingLines(&result.Result{Strategies: r.Strategies[:1]}, result.MissedEvent, "NOT TESTED")
+	return append(b.Lines, missed...)
 }
 
 // instruction returns a sentence that lists every change that m makes, and its condition.
-func instruction(m result.Mitigation) string { return sentence(conditional(m.Condition, m.Changes)) }
+func instruction(a *result.Advice, m result.Mitigation) string {
+	return sentence(conditional(a.Result.Strategy(m.Name).Condition, m.Changes))
+}
 
 // conditional joins changes into a clause that starts with their condition, unless that is empty.
 func conditional(condition string, changes []string) string {
@@ -133,34 +119,33 @@ func conditional(condition string, changes []string) string {
 	return condition + strings.Join(changes, "; also ")
 }
 
-// mitigationLines describes a recommendation, its trade-offs and its risks.
-func mitigationLines(a *result.Advice, m result.Mitigation) []doc.Line {
-	s, name := a.Result.Strategy(m.Name), m.Name
-	if m.Outcome == result.NotSolved && s.Diagnosis.Effect == result.Better {
-		name += " (partial fix)"
+// optionLines describes an option, its declared trade-offs and its risks.
+func optionLines(a *result.Advice, m result.Mitigation) []doc.Line {
+	lines := []doc.Line{line("OPTION", m.Name+": "+instruction(a, m))}
+	if lead := a.Result.Lead(); lead != nil && lead.Name == m.Name {
+		lines[0].Label = "TRY"
 	}
-	b := doc.Block{Lines: []doc.Line{line("TRY", name+": "+instruction(m))}}
-	if len(m.TradeOffs) > 0 {
-		b.Add("", "Trade-off: "+strings.Join(m.TradeOffs, "; ")+".")
+	for _, more := range []string{labeledList("Trade-off", m.TradeOffs), labeledList("Risk", m.Risks)} {
+		if more != "" {
+			lines = append(lines, line("", more))
+		}
 	}
-	if len(m.Risks) > 0 {
-		b.Add("RISK", sentence(strings.Join(m.Risks, "; ")))
-	}
-	if c := m.Confirmation; c != nil {
-		b.Add("CONFIRMED", fmt.Sprintf("The outcome is the same with %s, in runs of up to %s.",
-			text.Plural(float64(c.Seeds), "new seed"), text.Seconds(c.LongestS)))
-	}
-	return b.Lines
+	return lines
 }
 
-// recommendationSummary returns the text of [mitigationLines] as one paragraph.
-func recommendationSummary(a *result.Advice, m result.Mitigation) string {
+// labeledList returns a sentence that lists the clauses after a label, or "" if there are none.
+func labeledList(label string, clauses []string) string {
+	if len(clauses) == 0 {
+		return ""
+	}
+	return label + ": " + strings.Join(clauses, "; ") + "."
+}
+
+// optionSummary returns the text of [optionLines] and the option's verdict as one paragraph.
+func optionSummary(a *result.Advice, m result.Mitigation) string {
 	var sentences []string
-	for _, l := range mitigationLines(a, m) {
-		if l.Label == "RISK" {
-			sentences = append(sentences, "Risk:")
-		}
+	for _, l := range optionLines(a, m) {
 		sentences = append(sentences, l.Text)
 	}
-	return strings.Join(sentences, " ")
+	return strings.Join(sentences, " ") + " It " + describeVerdict(&a.Result.Strategy(m.Name).SLO) + "."
 }

@@ -29,9 +29,6 @@ func ExplainLimit(c *result.StrategyCapacity) string {
 		return "Higher loads are too large to simulate"
 	case s == nil:
 		return ""
-	case t != nil && t.Verdict == result.Inconclusive && !t.AtLeast:
-		varies := "The result varies by seed, with a mean of " + formatValue(*t)
-		return strings.TrimSuffix(strings.TrimSpace(varies+". "+describeCause(s)), ".")
 	case t != nil && t.Quantity.Metric == "memory.needed":
 		return fmt.Sprintf("The fullest primary needs %.1f%% of maxmemory", 100*s.Cost.MemoryNeeded)
 	case c.Limit.Unattainable():
@@ -44,8 +41,6 @@ func ExplainLimit(c *result.StrategyCapacity) string {
 		return describeCause(s) + " " + text.Capitalize(s.Cause().Settings[0].Message)
 	case describeCause(s) != "":
 		return strings.TrimSuffix(describeCause(s), ".")
-	case t != nil && c.NoLoadPasses():
-		return "The measured value is " + formatValue(*t) + ", although nothing is saturated"
 	}
 	if n := busiestNode(s); n.Utilization >= minNotableShare {
 		return fmt.Sprintf("The busiest node is %s, at %s CPU", s.Label(n.ID), text.Percent(n.Utilization))
@@ -85,6 +80,13 @@ func capacitySections(c *result.Capacity) []doc.Block {
 		s.Add("ESTIMATE", "The answer for "+text.List(names)+" is not confirmed. "+HowToConfirm(&c.SavedScenario))
 	}
 	s.Add("SLO", limitList(c))
+	var leftOut messageGroups
+	for _, strategy := range c.Strategies {
+		if len(strategy.LeftOut) > 0 {
+			leftOut.add(strategy.Name, strings.Join(strategy.LeftOut, ", "))
+		}
+	}
+	s.Lines = append(s.Lines, leftOut.lines("LEFT OUT")...)
 	if c.Vary != "" {
 		s.Lines = append(s.Lines, line("LOAD", fmt.Sprintf("%gx the current load", c.Load)),
 			line("ANSWER", sizingAnswer(c)))
@@ -222,7 +224,7 @@ func unmetAtAnyLoad(c *result.Capacity) string {
 	var msg []string
 	unmet := groupUnmet(c, func(s *result.StrategyCapacity) string { return s.Limit.SLO.Expr })
 	for _, reason := range unmet.messages {
-		msg = append(msg, fmt.Sprintf("With %s, even the lowest load violates %s.",
+		msg = append(msg, fmt.Sprintf("With %s, the lowest load tried does not meet %s.",
 			text.List(unmet.strategies[reason]), cmp.Or(reason, "the SLO")))
 	}
 	return strings.Join(msg, " ")
@@ -301,7 +303,7 @@ func capacityCells(c *result.Capacity, s *result.StrategyCapacity) (load, rate s
 		return "cannot tell", ""
 	case isOpen && low == 0:
 		return "below " + text.Ratio(high) + "x", ""
-	case isOpen && c.Vary == "" && text.Finite(high):
+	case isOpen && c.Vary == "" && text.Finite(high) && text.Ratio(low) != text.Ratio(high):
 		return text.Ratio(low) + "x to " + text.Ratio(high) + "x", rate
 	case c.Vary != "" && s.RequiredValue == 0:
 		return fmt.Sprintf("none up to %d", c.To), ""
@@ -315,18 +317,30 @@ func capacityCells(c *result.Capacity, s *result.StrategyCapacity) (load, rate s
 	return text.Ratio(low) + "x", rate
 }
 
-// bottleneckCell says which SLO is violated just beyond the answer, and why.
+// bottleneckCell says which SLO is not met just beyond the answer, and why.
 func bottleneckCell(s *result.StrategyCapacity) string {
 	l := &s.Limit
-	cell := "Violates " + l.SLO.Expr + ". " + l.Text
+	cell := text.Capitalize(DescribeMiss(l)) + ". " + l.Text
 	switch {
 	case l.SLO.Expr == "", l.Text != "" && l.SLO.Quantity.Metric == "overloaded":
 		cell = l.Text
 	case l.Text == "":
-		cell = "Violates " + l.SLO.Expr
+		cell = text.Capitalize(DescribeMiss(l))
 	}
 	if l.Value > 0 && cell != "" {
 		return fmt.Sprintf("With %d: %s", l.Value, cell)
 	}
 	return cell
+}
+
+// DescribeMiss returns a predicate for the threshold that l names, such as "misses p99 < 5ms (7 ms)".
+func DescribeMiss(l *result.CapacityLimit) string {
+	switch t := l.Measured; {
+	case t == nil || t.Quantity.Metric != l.SLO.Quantity.Metric:
+		return "misses " + l.SLO.Expr
+	case t.Verdict == result.Inconclusive && t.N > 1:
+		return "is inconclusive on " + l.SLO.Expr + describeMeasured(*t)
+	default:
+		return "misses " + l.SLO.Expr + describeMeasured(*t)
+	}
 }

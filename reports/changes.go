@@ -32,21 +32,7 @@ func Changes(c *result.Changes) *doc.Document {
 	status, reason := changesStatus(c)
 	others := slices.DeleteFunc(changeNotes(c), func(l doc.Line) bool { return strings.EqualFold(l.Text, reason) })
 	return &doc.Document{Title: status, Subtitle: changesSubtitle(c),
-		Blocks: []doc.Block{{Lines: others}, fixBlock(c), {Table: settingsTable(c.Settings)}, {Table: metricsTable(c)}}}
-}
-
-// fixBlock returns the best fix for a comparison that fails, or an empty block if none works.
-func fixBlock(c *result.Changes) doc.Block {
-	m := c.BestFix()
-	if m == nil {
-		return doc.Block{}
-	}
-	b := doc.Block{Lines: mitigationLines(c.Fix, *m), Code: m.Settings, Language: "toml"}
-	with, without := c.Fix.Result.Strategy(m.Name).Cost.PricePerMonth, c.Fix.Result.Strategies[0].Cost.PricePerMonth
-	if without > 0 && with > without*(1+c.Tolerance) {
-		b.Add("COST", "This fix adds "+text.Percent(with/without-1)+" to the monthly cost of the changed scenario.")
-	}
-	return b
+		Blocks: []doc.Block{{Lines: others}, {Table: settingsTable(c.Settings)}, {Table: metricsTable(c)}}}
 }
 
 // changesSubtitle says what was compared and with what tolerance.
@@ -66,15 +52,6 @@ func changeNotes(c *result.Changes) []doc.Line {
 	causes := notes(c, "FINDING", func(s *result.StrategyChanges) []string {
 		return []string{strings.TrimSuffix(s.Reason, ".")}
 	})
-	if c.BestFix() != nil && c.Fix.Result.Strategies[0].Cause() != nil {
-		// The fix has proved its cause, which makes rules of thumb a distraction.
-		causes = []doc.Line{line("FINDING", describeCause(&c.Fix.Result.Strategies[0]))}
-		found = notes(c, "NEW", func(s *result.StrategyChanges) []string {
-			return findingTexts(slices.DeleteFunc(slices.Clone(s.NewFindings), func(d result.Diagnostic) bool {
-				return d.Severity < result.Minor || d.Rule == c.Fix.Result.Strategies[0].Cause().Rule
-			}))
-		})
-	}
 	lines := slices.Concat(
 		notes(c, "FAILED", func(s *result.StrategyChanges) []string { return describeThresholds(s.NewlyFailing) }),
 		found, causes,
@@ -85,8 +62,7 @@ func changeNotes(c *result.Changes) []doc.Line {
 			return describeThresholds(s.Inconclusive)
 		}),
 		changeWarnings(c),
-		notes(c, "LOAD", describeLoadChange),
-		notes(c, "RESOLVED", func(s *result.StrategyChanges) []string { return findingTexts(s.ResolvedFindings) }))
+		notes(c, "LOAD", describeLoadChange))
 	if len(c.Added) > 0 {
 		lines = append(lines, line("ADDED", text.List(c.Added)+": only in the second result, so not compared."))
 	}

@@ -26,6 +26,8 @@ type Content struct {
 	Headline         string            `json:"headline"`
 	Mechanism        string            `json:"mechanism"` // explanation of the baseline's bottleneck
 	Verdict          []doc.Line        `json:"verdict"`
+	Notes            []doc.Line        `json:"notes"`      // shown below the comparison
+	Lead             string            `json:"lead"`       // see [result.Result.Lead]
 	Comparison       text.Table        `json:"comparison"` // one row per strategy
 	ThresholdSummary string            `json:"threshold_summary"`
 	Details          []doc.Block       `json:"details"`
@@ -35,11 +37,12 @@ type Content struct {
 
 // StrategyContent is the part of a [Content] that describes one strategy.
 type StrategyContent struct {
-	Color    string     `json:"color"`   // CSS color
-	Changes  string     `json:"changes"` // how the strategy differs from the baseline
-	Requests []Story    `json:"requests"`
-	Failover Story      `json:"failover"`
-	Goals    []doc.Line `json:"goals,omitempty"` // the name and value of each of the [Goals]
+	Color      string     `json:"color"`       // CSS color
+	Changes    string     `json:"changes"`     // how the strategy differs from the baseline
+	HasLatency bool       `json:"has_latency"` // see [result.Strategy.HasLatency]
+	Requests   []Story    `json:"requests"`
+	Failover   Story      `json:"failover"`
+	Goals      []doc.Line `json:"goals,omitempty"` // the name and value of each of the [Goals]
 
 	// the main picture; empty if the strategy has nothing to explain
 	View      result.Area      `json:"view,omitempty"`
@@ -64,16 +67,21 @@ func NewContent(r *result.Result) *Content {
 		Provenance: provenance(r),
 		Model:      model(r),
 		Partial:    partialWarning(r),
-		Headline:   headline(r),
-		Mechanism:  explainMechanism(baseline),
-		Verdict:    pageLines(verdict(r)),
-		Comparison: strategies(r),
+		Headline:   headline(r, Conclusion(r)),
+		Mechanism:  explainMechanism(subjectOf(r)),
+		Verdict:    pageLines(answer(r)),
+		Notes:      pageLines(missLines(r, r.Ordered())),
+		Comparison: strategies(r, r.Ordered()),
+	}
+	if lead := r.Lead(); lead != nil {
+		c.Lead = lead.Name
 	}
 	goals := Goals(r)
 	for i, color := range cssColors(palette.ForResult(r)) {
 		s := &r.Strategies[i]
 		descriptions, settings := describeChanges(s, baseline)
 		content := StrategyContent{Color: color, Changes: strings.Join(append(descriptions, settings...), "; ")}
+		content.HasLatency = s.HasLatency()
 		content.View, content.Thread = chooseView(s), threadBreakdown(s)
 		if f := s.Accounting.Fault; f != nil {
 			// Give a count, because the page already shows the error rate of the whole run.
@@ -105,21 +113,14 @@ func NewContent(r *result.Result) *Content {
 
 // NewAdviceContent returns the content of the HTML report for a.
 func NewAdviceContent(a *result.Advice) *Content {
+	a = result.Rounded(a)
 	c := NewContent(a.Result)
-	best := a.Recommended()
-	for _, m := range best {
-		c.Recommendations = append(c.Recommendations, Recommendation{recommendationSummary(a, m), m.Settings})
-	}
-	c.Verdict = pageLines(adviceLines(result.Rounded(a)))
-	if best != nil && (best[0].Outcome.Solves() || best[0].Condition != "") {
-		c.Headline = instruction(best[0]) + leftover(a.Result.Strategy(best[0].Name), &a.Result.Strategies[0])
-		if risks := best[0].Risks; len(risks) > 0 {
-			c.Verdict = slices.Insert(c.Verdict, min(2, len(c.Verdict)),
-				line("RISK", sentence(strings.Join(risks, "; "))))
-		}
+	c.Headline, c.Verdict = headline(a.Result, AdviceConclusion(a)), pageLines(adviceLines(a))
+	for _, m := range a.Mitigations {
+		c.Recommendations = append(c.Recommendations, Recommendation{optionSummary(a, m), m.Settings})
 	}
 	if a.Partial {
-		c.Partial = adviceStatus(a)[0].Text
+		c.Partial = interruptedSearch
 	}
 	return c
 }

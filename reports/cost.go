@@ -33,7 +33,7 @@ func totalCost(m *result.MonthlyCost) string {
 // share a line.
 func monthlyCosts(r *result.Result) (sec doc.Block) {
 	var splits, notes messageGroups
-	for _, s := range baselineFirst(r) {
+	for _, s := range r.Ordered() {
 		m := s.Cost.Monthly
 		if m == nil || s.Seeds == 0 {
 			continue

@@ -43,7 +43,7 @@ func breakdown(r *result.Result) doc.Block {
 	s := newDetail("latency breakdown", "LATENCY BREAKDOWN", "OPERATIONS", "MEAN", "CLIENT WAIT", "NETWORK",
 		"SERVER QUEUE",
 		"EXECUTION", "REDIRECT", "PROXY")
-	for _, st := range r.Strategies {
+	for _, st := range r.Ordered() {
 		name := st.Name
 		for _, x := range []struct {
 			label     string
@@ -77,7 +77,7 @@ func breakdown(r *result.Result) doc.Block {
 // duplicated or left on the wrong node.
 func slotProblems(r *result.Result) doc.Block {
 	var all messageGroups
-	for _, s := range r.Strategies {
+	for _, s := range r.Ordered() {
 		for _, m := range s.Migrations {
 			if m.FailureReason != "" {
 				all.add(s.Name, fmt.Sprintf("%s did not finish: %s", m.Event, m.FailureReason))
@@ -136,7 +136,7 @@ func failovers(r *result.Result) doc.Block {
 	s := newDetail("failover steps", "FAILOVER", "PFAIL", "FAIL", "ELECTION", "PROMOTED", "CONVERGED", "RECOVERED",
 		"OUTAGE",
 		"SLOT-SECONDS", "LOST WRITES")
-	for _, st := range r.Strategies {
+	for _, st := range r.Ordered() {
 		c := st.Control
 		if c == nil || c.PFAIL.N == 0 && c.Promotions.Mean == 0 {
 			continue
@@ -169,7 +169,7 @@ func migrations(r *result.Result) doc.Block {
 		}
 		return text.Micros.Mean(m)
 	}
-	for _, st := range r.Strategies {
+	for _, st := range r.Ordered() {
 		for _, m := range st.Migrations {
 			slots := text.Exact(m.Slots)
 			if m.Slots.Mean < m.SlotsPlanned.Mean {
@@ -236,7 +236,7 @@ func repeatSuffix(s result.Step) string {
 func workloads(r *result.Result) doc.Block {
 	s := newDetail("workloads", "WORKLOAD", "STRATEGY", "THROUGHPUT", "P50", "P99", "ERRORS")
 	var names []string
-	for _, st := range r.Strategies {
+	for _, st := range r.Ordered() {
 		for _, w := range st.Workloads {
 			if !slices.Contains(names, w.Name) {
 				names = append(names, w.Name)
@@ -248,7 +248,7 @@ func workloads(r *result.Result) doc.Block {
 	}
 	for _, name := range names {
 		head := name
-		for _, st := range r.Strategies {
+		for _, st := range r.Ordered() {
 			for _, w := range st.Workloads {
 				if w.Name == name {
 					s.Table.Add(head, st.Name, text.Rate.Number(w.Throughput), latencyCell(w.Errors, w.Latency.P50),
@@ -287,7 +287,7 @@ func commands(r *result.Result) doc.Block {
 // errorCounts shows each strategy's error counts by type.
 func errorCounts(r *result.Result) doc.Block {
 	s := newDetail("errors", "ERRORS", "COUNT BY TYPE")
-	for _, st := range r.Strategies {
+	for _, st := range r.Ordered() {
 		var items []string
 		for _, kind := range errorKinds(st.Errors) {
 			items = append(items, kind+" "+text.Exact(result.One(st.Errors.Kinds[kind])))
@@ -302,7 +302,7 @@ func errorCounts(r *result.Result) doc.Block {
 // changedSettings lists the settings that each strategy overrides.
 func changedSettings(r *result.Result) doc.Block {
 	s := newDetail("settings", "SETTINGS", "SETTING", "VALUE")
-	for _, st := range r.Strategies {
+	for _, st := range r.Ordered() {
 		name := st.Name
 		for _, path := range slices.Sorted(maps.Keys(st.Changes)) {
 			s.Table.Add(name, path, strings.Trim(formatSetting(st.Changes[path]), `"`))

@@ -44,11 +44,11 @@ func furtherLines(s *result.Strategy) []doc.Line {
 				slices.Contains(d.Subjects, result.Ref{Kind: result.EventRef, Name: f.Event}))
 	}
 	if f := s.Accounting.Fault; f != nil &&
-		(len(s.Diagnosis.Problems) == 0 || slices.ContainsFunc(s.Diagnostics, isDueToFault)) {
+		(s.Problem() == nil || slices.ContainsFunc(s.Diagnostics, isDueToFault)) {
 		story = append(story, line("FAULT", describeFault(s, f, text.Percent(f.FailedShare)+" of")))
 	}
 	cause := s.Cause()
-	if cause == nil || len(s.Diagnosis.Problems) == 0 {
+	if s.Problem() == nil {
 		return story
 	}
 	for i := range s.Diagnostics[1:] {
@@ -85,10 +85,10 @@ func isFurtherCause(d, cause *result.Diagnostic) bool {
 // that contributes to a problem, with the strategies that they apply to.
 func diagnostics(r *result.Result) doc.Block {
 	var all messageGroups
-	for _, s := range baselineFirst(r) {
+	for _, s := range r.Ordered() {
 		for i := range s.Diagnostics {
 			d := &s.Diagnostics[i]
-			isShown := d == s.Cause() && s.Name == s.Diagnosis.Reference || d.Rule == result.MissedEvent ||
+			isShown := d == s.Cause() && s == subjectOf(r) || d.Rule == result.MissedEvent ||
 				d.Rule == result.LongCycle
 				// the table of main thread time shows it
 			isOrdinary := d.Severity == result.Info && d.Area == result.MainThread
@@ -103,43 +103,6 @@ func diagnostics(r *result.Result) doc.Block {
 		}
 	}
 	return all.section("findings", r)
-}
-
-// remainingCause describes the leading cause of s in relation to that of its reference: either it
-// is unchanged, or a new one has taken its place.
-func remainingCause(s, ref *result.Strategy) string {
-	c, was := s.Cause(), ref.Cause()
-	switch {
-	case slices.ContainsFunc(s.Migrations, func(m result.Migration) bool { return m.SeedsCompleted < m.Seeds }):
-		return "the slot migration did not finish"
-	case c == nil:
-		return ""
-	case was == nil:
-		return c.Message
-	}
-	hot := c.Refs(result.SlotRef)
-	if len(hot) == 1 && c.Area == result.MainThread && slices.Contains(was.Subjects, hot[0]) && !isOnReplica(s, c) {
-		culprit, node := hot[0].Name, c.Name(result.NodeRef)
-		if key := c.Name(result.KeyRef); key != "" && key == was.Name(result.KeyRef) {
-			culprit = key
-		}
-		msg := culprit + " is still on one " + s.Term("primary")
-		if len(s.Migrations) > 0 && node != was.Name(result.NodeRef) {
-			msg += ", now " + node
-		}
-		return msg
-	}
-	if c.Rule == was.Rule &&
-		(len(c.Subjects) == 0 || c.Subjects[0].Kind == result.NodeRef || slices.Contains(was.Subjects, c.Subjects[0])) {
-		return "the cause is still " + c.Title
-	}
-	return c.Message
-}
-
-func isOnReplica(s *result.Strategy, d *result.Diagnostic) bool {
-	return slices.ContainsFunc(s.Nodes, func(n result.Node) bool {
-		return n.ID == d.Name(result.NodeRef) && n.Role == "replica"
-	})
 }
 
 // triggerClause says what happened and when. If nodes is positive, it is the number of nodes in
@@ -167,8 +130,7 @@ func triggerClause(s *result.Strategy, t *result.Trigger, nodes int) string {
 func cpuBreakdown(r *result.Result) doc.Block {
 	const maxRows = 5
 	out := newDetail("main thread time", "MAIN THREAD TIME", "NODE", "PERIOD", "BUSY", "SPENT ON", "SHARE")
-	for i := range r.Strategies {
-		s := &r.Strategies[i]
+	for _, s := range r.Ordered() {
 		p := &s.Accounting.Profile
 		head := []string{s.Name, s.Label(p.Node), "whole run", text.Percent(p.Utilization)}
 		if p.Period != (result.Period{}) {

@@ -65,13 +65,12 @@ func unknownLines(in result.Input) []doc.Line {
 		for _, a := range c.Answers {
 			clauses = append(clauses, describeAnswer(a))
 		}
-		clauses = slices.DeleteFunc(clauses, func(s string) bool { return s == "" })
 		lines = append(lines, line("", "If "+c.Name+": "+strings.Join(clauses, "; ")+"."))
 	}
 	return append(lines, line("", strings.TrimSpace(remedy+" The figures below assume that "+names[0]+".")))
 }
 
-// describeAnswer returns a clause for a, or "" if its outcome is not worth mentioning.
+// describeAnswer returns a clause for a.
 func describeAnswer(a result.Answer) string {
 	switch {
 	case a.MaxLoad > 0:
@@ -79,20 +78,14 @@ func describeAnswer(a result.Answer) string {
 			a.Strategy, text.Ratio(a.MaxLoad), cmp.Or(a.Title, "its SLO"))
 	case a.RequiredValue > 0:
 		return fmt.Sprintf("%s needs %d", a.Strategy, a.RequiredValue)
-	case a.Outcome == "":
-		return a.Strategy + " cannot meet the SLO"
-	case a.Outcome == result.HasProblem:
-		return "the problem is " + cmp.Or(a.Title, "unexplained")
-	case a.Outcome == result.NoProblem:
-		return "there is no problem"
+	case a.Verdict == "":
+		return a.Strategy + " misses the SLO in every run tried"
 	case len(a.Changes) > 0:
-		return "to solve it, " + conditional(a.Condition, a.Changes)
-	case a.Outcome.Solves():
-		return a.Strategy + " solves it"
-	case a.Outcome == result.NotSolved:
-		return a.Strategy + " does not solve it"
+		return "to meet the SLO, " + conditional(a.Condition, a.Changes)
+	case a.Title != "":
+		return a.Strategy + " " + verdictWords[a.Verdict] + ", and the problem is " + a.Title
 	}
-	return ""
+	return a.Strategy + " " + verdictWords[a.Verdict]
 }
 
 // DescribeMisfit returns the differences in e, or else a clause about the busiest node that the
@@ -142,22 +135,15 @@ func FitTable(nodes []result.NodeFit) text.Table {
 	return t
 }
 
-// problemLines describes the reference strategy of r. It names no cause if that depends on an
-// unknown input, and says what an imported scenario without a problem does not rule out.
-func problemLines(r *result.Result, ref *result.Strategy) []doc.Line {
-	if len(r.Scenario.Evidence.Nodes) > 0 && ref.Diagnosis.Outcome == result.NoProblem {
-		return append(referenceLines(ref), line("", "That covers the servers at their average load. "+
-			"An import cannot see problems in the clients or the network, or brief stalls and spikes."))
+// causeDependsOnGuess reports whether the problem of s is another one in some case of an unknown input.
+func causeDependsOnGuess(e *result.Evidence, s *result.Strategy) bool {
+	differs := func(a result.Answer) bool {
+		return a.Strategy == s.Name && s.Problem() != nil && a.Cause != s.Problem().Rule
 	}
-	for _, in := range r.Scenario.Evidence.Inputs {
-		for _, c := range in.Cases {
-			differs := func(a result.Answer) bool {
-				return a.Strategy == ref.Name && ref.Cause() != nil && a.Cause != ref.Cause().Rule
-			}
-			if ref.Diagnosis.Outcome == result.HasProblem && slices.ContainsFunc(c.Answers, differs) {
-				return []doc.Line{line("PROBLEM", describeProblem(ref))}
-			}
-		}
-	}
-	return referenceLines(ref)
+	return slices.ContainsFunc(e.Inputs, func(in result.Input) bool {
+		return slices.ContainsFunc(
+			in.Cases,
+			func(c result.Case) bool { return slices.ContainsFunc(c.Answers, differs) },
+		)
+	})
 }

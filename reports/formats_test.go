@@ -82,8 +82,7 @@ func (failingWriter) Write([]byte) (int, error) { return 0, io.ErrClosedPipe }
 // The verdict must be sanitized because it contains key and strategy names, and CI
 // systems print it.
 func TestJUnitIsSanitized(t *testing.T) {
-	r := &result.Result{Strategies: []result.Strategy{{Name: "b\u202ec", Seeds: 1,
-		Diagnosis: result.Diagnosis{Outcome: result.NoProblem, Reference: "b\u202ec"}}}}
+	r := &result.Result{Strategies: []result.Strategy{{Name: "b\u202ec", Seeds: 1}}}
 	if msg := newSuite(r).Output; msg == "" || strings.Contains(msg, "\u202e") {
 		t.Errorf("got %q", msg)
 	}

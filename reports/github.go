@@ -32,9 +32,8 @@ func GitHub(w io.Writer, path string, r *result.Result) error {
 	return err
 }
 
-// GitHubChanges writes a GitHub Actions annotation with the reason and the fix on the lines that made
-// a comparison fail. Those are the changed lines that the fix would change again or, if there are
-// none, all changed lines. The path is that of the second scenario file within the repository.
+// GitHubChanges writes a GitHub Actions annotation on each changed line if a comparison fails. The path
+// is that of the second scenario file within the repository.
 func GitHubChanges(w io.Writer, path string, c *result.Changes) error {
 	const maxAnnotations = 10 // GitHub shows no more for one step
 	if c.Verdict != result.Fail {
@@ -43,15 +42,6 @@ func GitHubChanges(w io.Writer, path string, c *result.Changes) error {
 	c = result.Rounded(c)
 	msg, _ := changesStatus(c)
 	changed := slices.DeleteFunc(slices.Clone(c.Settings), func(s result.SettingChange) bool { return s.Line == 0 })
-	if m := c.BestFix(); m != nil {
-		msg += "\nSuggested fix: " + instruction(*m) + "\n" + m.Settings
-		fixed := slices.DeleteFunc(slices.Clone(changed), func(s result.SettingChange) bool {
-			return !slices.Contains(m.Paths, s.Path)
-		})
-		if len(fixed) > 0 {
-			changed = fixed
-		}
-	}
 	var b strings.Builder
 	for _, s := range changed[:min(maxAnnotations, len(changed))] {
 		fmt.Fprintf(&b, "::error file=%s,line=%d,title=%s::%s\n",

@@ -26,7 +26,6 @@ type Reading struct {
 	Text    string  // the formatted value, or words such as "not recovered"
 	AtLeast bool    // the run ended first, so Value is only a lower bound
 	Limit   float64 // the SLO on the metric, or 0 for none
-	Fails   bool    // a threshold on the metric fails
 }
 
 // maxThresholdGoals limits the number of goals that come from thresholds.
@@ -68,14 +67,31 @@ func (g *Goal) IsZero() bool {
 	})
 }
 
+// statedThresholds returns the objectives of all strategies other than the defaults, followed by the thresholds.
+func statedThresholds(r *result.Result) (all []result.Threshold) {
+	for _, s := range r.Ordered() {
+		all = append(all, s.SLO.Thresholds...)
+	}
+	all = slices.DeleteFunc(all, func(t result.Threshold) bool { return t.IsDefault })
+	return append(all, r.Thresholds...)
+}
+
+// Limit returns the strictest limit that the scenario states for q in the SLO of s, or 0 if there is none.
+func Limit(s *result.Strategy, q result.Quantity) (limit float64) {
+	for _, t := range s.SLO.Thresholds {
+		isStated := !t.IsDefault && t.Quantity.Equal(q) && text.Finite(float64(t.Limit))
+		if isStated && (limit == 0 || t.IsExceededBy(limit)) {
+			limit = float64(t.Limit)
+		}
+	}
+	return limit
+}
+
 // thresholdQuantities returns the quantities that the thresholds name, other than the overall
 // throughput and P99. Those of failed thresholds come first, and then those of SLOs.
 func thresholdQuantities(r *result.Result) (all []result.Quantity) {
-	importance := func(t result.Threshold) int {
-		return slices.Index([]bool{t.Verdict == result.Fail, t.IsLimit, true}, true)
-	}
-	for _, t := range slices.SortedStableFunc(slices.Values(r.Thresholds), func(a, b result.Threshold) int {
-		return importance(a) - importance(b)
+	for _, t := range slices.SortedStableFunc(slices.Values(statedThresholds(r)), func(a, b result.Threshold) int {
+		return cmp.Compare(slices.Index(verdictOrder, a.Verdict), slices.Index(verdictOrder, b.Verdict))
 	}) {
 		q := t.Quantity
 		shown := q.IsOverall() && (q.Metric == "throughput" || q.Metric == "p99")
@@ -89,19 +105,22 @@ func thresholdQuantities(r *result.Result) (all []result.Quantity) {
 // thresholdGoal returns the values of q that the thresholds of r measured.
 func thresholdGoal(r *result.Result, q result.Quantity) Goal {
 	g := Goal{Name: q.String(), IsThreshold: true, Readings: map[string]Reading{}}
-	for _, t := range r.Thresholds {
+	for _, t := range statedThresholds(r) {
 		if !t.Quantity.Equal(q) {
 			continue
 		}
 		g.Unit, g.IsTime = text.MetricUnit(q.Metric, t.Unit), t.Unit == "us"
+		if t.Label != "" {
+			g.Name, g.IsThreshold = t.Label, false
+		}
 		v := g.Readings[t.Strategy]
-		v.Value, v.Text, v.Fails = t.Mean(), formatValue(t), v.Fails || t.Verdict == result.Fail
+		v.Value, v.Text = t.Mean(), formatValue(t)
 		v.AtLeast = v.AtLeast || t.AtLeast
 		if v.AtLeast {
 			v.Text = "over " + v.Text
 		}
-		if limit := float64(t.Limit); t.IsLimit && text.Finite(limit) {
-			v.Limit = min(cmp.Or(v.Limit, limit), limit)
+		if s := r.Strategy(t.Strategy); s != nil {
+			v.Limit = Limit(s, q)
 		}
 		g.Readings[t.Strategy] = v
 	}

@@ -20,7 +20,7 @@ func TestRecoveryIsInTheTableAndOnThePage(t *testing.T) {
 	page := NewContent(r)
 	for i, want := range []string{"not recovered", "7.5 s"} {
 		name := r.Strategies[i].Name
-		if !regexp.MustCompile("(?m)^" + name + " .*  " + want).MatchString(b.String()) {
+		if !regexp.MustCompile("(?m)^.  " + name + " .*  " + want).MatchString(b.String()) {
 			t.Errorf("the row of %s does not say %q:\n%s", name, want, &b)
 		}
 		if got := page.Strategies[i].Goals; len(got) != 1 || got[0].Text != want {

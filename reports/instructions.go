@@ -11,19 +11,6 @@ import (
 	"hotslot/result"
 )
 
-// describeRemedy returns a sentence that lists every change needed to get from one
-// strategy to another.
-func describeRemedy(to, from *result.Strategy) string {
-	phrases, settings := describeChanges(to, from)
-	if settings != nil {
-		settings[0] = "set " + settings[0]
-	}
-	if len(phrases)+len(settings) == 0 {
-		return "The " + to.Name + " strategy fixes the problem."
-	}
-	return text.Capitalize(text.List(append(phrases, settings...))) + "."
-}
-
 // describeChanges lists the changes from one strategy to another, including those of from
 // that to does not have. Changes with a plain-language description are returned as
 // phrases, and the rest as "path = value" settings.

@@ -80,7 +80,7 @@ func newSuite(r *result.Result) junitSuite {
 			Error: &junitMessage{partialWarning(r)},
 		})
 	}
-	for _, l := range verdict(r) {
+	for _, l := range answer(r) {
 		s.Output += strings.TrimSpace(text.Clean(l.Label+" "+l.Text)) + "\n"
 	}
 	for _, t := range r.Thresholds {

@@ -16,7 +16,7 @@ func chooseView(s *result.Strategy) result.Area {
 		return c.Area
 	}
 	// A harmless fault does not displace an overload.
-	hasProblem := len(s.Diagnosis.Problems) > 0
+	hasProblem := s.Problem() != nil
 	if f := s.Accounting.Fault; f != nil && (!hasProblem || f.Failed > 0 || f.Failovers > 0 || f.RecoveryS > 0) {
 		return result.Topology
 	}

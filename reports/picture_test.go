@@ -9,27 +9,26 @@ import (
 )
 
 func TestChooseView(t *testing.T) {
-	overloaded := []result.Problem{result.Overloaded}
+	const overloaded, minor = result.Failing, result.Minor
 	for _, test := range []struct {
 		name     string
-		problems []result.Problem
+		severity result.Severity
 		cause    result.Area
 		fault    *result.Fault
 		want     result.Area
 	}{
-		{"no problem", nil, "", nil, ""},
+		{"no problem", minor, "", nil, ""},
 		{"hot key", overloaded, result.MainThread, nil, result.MainThread},
-		{"throttling within the SLO", nil, result.HostCPU, nil, result.HostCPU},
-		{"survived fault", nil, "", &result.Fault{}, result.Topology},
+		{"throttling within the SLO", minor, result.HostCPU, nil, result.HostCPU},
+		{"survived fault", minor, "", &result.Fault{}, result.Topology},
 		{"overload and a harmless fault", overloaded, result.MainThread, &result.Fault{}, result.MainThread},
 		{"overload after a failover", overloaded, result.MainThread, &result.Fault{Failovers: 4}, result.Topology},
 	} {
 		s := &result.Strategy{
-			Diagnosis:  result.Diagnosis{Problems: test.problems},
 			Accounting: result.Accounting{Fault: test.fault},
 		}
 		if test.cause != "" {
-			s.Diagnostics = []result.Diagnostic{{Area: test.cause, Severity: result.Minor}}
+			s.Diagnostics = []result.Diagnostic{{Area: test.cause, Severity: test.severity}}
 		}
 		if got := chooseView(s); got != test.want {
 			t.Errorf("%s: view = %q, want %q", test.name, got, test.want)

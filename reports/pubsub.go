@@ -16,7 +16,7 @@ func subscribers(r *result.Result) doc.Block {
 		}
 		return text.Micros.Number(micros)
 	}
-	for _, st := range r.Strategies {
+	for _, st := range r.Ordered() {
 		if p := st.PubSub; p != nil {
 			s.Table.Add(st.Name, text.Count.Number(p.Delivered)+" msg/s", latency(p.P50), latency(p.P99),
 				text.Percent(p.LossRate), text.Count.Number(p.Disconnected))

@@ -12,7 +12,7 @@ func queues(r *result.Result) doc.Block {
 	s := newDetail("job queues", "JOB QUEUES", "WORKLOAD", "JOBS TAKEN", "DROPPED", "DEPTH", "MAX DEPTH",
 		"WAIT P50", "WAIT P99",
 		"CONSUMERS BUSY", "CONSUMER ERRORS")
-	for _, st := range baselineFirst(r) {
+	for _, st := range r.Ordered() {
 		name := st.Name
 		for _, w := range st.Workloads {
 			if q := w.Queue; q != nil {

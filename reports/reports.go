@@ -3,7 +3,7 @@
 // on the time or the machine.
 //
 // Each report for people is a [doc.Document], which package doc writes as text or Markdown.
-// The package only presents results. Bottlenecks and outcomes come from the diagnosis
+// The package only presents results. Findings, verdicts and the order of the strategies are
 // stored in the result. Charts are drawn by package plots, and the HTML report is
 // assembled by package page.
 package reports
@@ -12,26 +12,11 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"hotslot/reports/text"
 	"hotslot/result"
 )
-
-// baselineFirst returns the strategies in scenario order, with the baseline moved to the
-// front.
-func baselineFirst(r *result.Result) []*result.Strategy {
-	var all []*result.Strategy
-	for i := range r.Strategies {
-		all = append(all, &r.Strategies[i])
-	}
-	if len(all) > 0 {
-		baseline := all[r.Baseline]
-		all = slices.Insert(slices.Delete(all, r.Baseline, r.Baseline+1), 0, baseline)
-	}
-	return all
-}
 
 // title returns the scenario's title, or its file name if it has none.
 func title(r *result.Result) string { return titleOf(&r.Scenario) }

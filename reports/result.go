@@ -20,7 +20,7 @@ type Style struct {
 // Write writes d as text in this style.
 func (s Style) Write(w io.Writer, d *doc.Document) error { return d.WriteText(w, s.Width, s.Color) }
 
-// Text writes r as a text report: the problem, the strategies that solve it, and their
+// Text writes r as a text report: the problem, the strategies that meet the SLO, and their
 // trade-offs. Unless style.Details is set, the detail sections are only listed by name.
 func Text(w io.Writer, r *result.Result, style Style) error {
 	r = result.Rounded(r)
@@ -76,5 +76,5 @@ func Batch(summary [][]string, results []*result.Result) *doc.Document {
 	return d
 }
 
-// line returns a sentence with a label, such as PROBLEM or FIXES.
+// line returns a sentence with a label, such as PROBLEM or RESULT.
 func line(label, text string) doc.Line { return doc.Line{Label: label, Text: text} }

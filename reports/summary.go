@@ -13,38 +13,40 @@ import (
 )
 
 const (
-	maxHeadingWidth = 20    // a longer heading would make the other columns wrap
-	minNotableShare = 0.1   // smaller shares, such as a node's CPU utilization, are not mentioned
-	noChangeBelow   = 0.995 // ratios between these two bounds are shown as "no change"
-	noChangeAbove   = 1.005
+	minNotableShare  = 0.1 // smaller shares, such as a node's CPU utilization, are not mentioned
+	minNotableOutage = 1e6 // in microseconds
 )
 
-// summary returns the sections of the default report: the verdict, the strategy table
+// summary returns the sections of the default report: the answer, the strategy table
 // and the thresholds. A scenario without a workload shows its failovers and timeline
-// instead of a verdict. If all is set, no thresholds are omitted.
+// instead of an answer. If all is set, no thresholds are omitted.
 func summary(r *result.Result, all bool) []doc.Block {
 	if slices.ContainsFunc(r.Strategies, func(s result.Strategy) bool { return !s.Idle }) {
-		return []doc.Block{{Lines: verdict(r)}, {Table: strategies(r)}, {Table: subscribers(r).Table},
-			queues(r), monthlyCosts(r), thresholds(r, all), autoSeeds(r)}
+		return []doc.Block{
+			{Lines: answer(r)}, {Table: strategies(r, r.Ordered())}, {Lines: missLines(r, r.Ordered())},
+			{Table: subscribers(r).Table}, queues(r), monthlyCosts(r), thresholds(r, all), autoSeeds(r),
+		}
 	}
 	var t text.Table
+	lines := caveats(r)
 	if len(extraMetrics(r)) > 0 {
-		t = strategies(r)
+		t = strategies(r, r.Ordered())
+		lines = slices.Concat(sloLines(r), missLines(r, r.Ordered()), lines)
 	}
 	if all { // the remaining sections are part of the details
-		return []doc.Block{{Lines: caveats(r)}, {Table: t}, thresholds(r, all)}
+		return []doc.Block{{Lines: lines}, {Table: t}, thresholds(r, all)}
 	}
-	return []doc.Block{{Lines: caveats(r)}, {Table: t}, failovers(r), migrations(r), timeline(r), thresholds(r, all)}
+	return []doc.Block{{Lines: lines}, {Table: t}, failovers(r), migrations(r), timeline(r), thresholds(r, all)}
 }
 
 // strategies returns the strategy comparison table. It adds columns for metrics used in
 // thresholds, as long as the table fits in the default width.
-func strategies(r *result.Result) text.Table {
+func strategies(r *result.Result, rows []*result.Strategy) text.Table {
 	metrics := extraMetrics(r)
-	t := strategyTable(r, metrics)
+	t := strategyTable(r, rows, metrics)
 	for len(metrics) > 0 && t.Width() > doc.DefaultWidth {
 		metrics = metrics[:len(metrics)-1]
-		t = strategyTable(r, metrics)
+		t = strategyTable(r, rows, metrics)
 	}
 	return t
 }
@@ -65,16 +67,9 @@ func columns(r *result.Result, metrics []string) []column {
 	}
 	unavailable := anyStrategy(func(s *result.Strategy) bool {
 		// an ongoing outage counts even if it is short so far
-		return s.Diagnosis.Has(result.Unavailable) || len(s.Uncovered) > 0
+		return s.Control.LongestOutage() >= minNotableOutage || len(s.Uncovered) > 0
 	})
 	busy := anyStrategy(func(s *result.Strategy) bool { return busiestNode(s).Utilization >= minNotableShare })
-	versus := ""
-	if len(r.Strategies) > 1 {
-		versus = "VS " + text.Clean(r.Strategies[r.Baseline].Name)
-	}
-	if text.Width(versus) > maxHeadingWidth {
-		versus = "VS baseline"
-	}
 	recovery := Recovery(r)
 	width := 0 // longest node name, used to align the percentages
 	for i := range r.Strategies {
@@ -82,16 +77,8 @@ func columns(r *result.Result, metrics []string) []column {
 	}
 	all := []column{
 		{header: "THROUGHPUT", cell: func(s *result.Strategy) string { return text.Rate.Mean(s.Throughput) }},
-		{header: versus, cell: func(s *result.Strategy) string {
-			if base := &r.Strategies[r.Baseline]; s.Diagnosis.Reference != base.Name {
-				return "" // not comparable, because the offered load differs
-			}
-			return formatRatio(s.Comparison)
-		}},
-		{header: "P50", cell: func(s *result.Strategy) string { return latencyCell(s.Errors, s.Latency.P50) }},
-		{header: "P99", cell: func(s *result.Strategy) string {
-			return latencyCell(s.Errors, s.Latency.P99.Mean)
-		}},
+		{header: "P50", cell: func(s *result.Strategy) string { return overallLatency(s, s.Latency.P50) }},
+		{header: "P99", cell: func(s *result.Strategy) string { return overallLatency(s, s.Latency.P99.Mean) }},
 		{header: "ERRORS", cell: func(s *result.Strategy) string { return text.Percent(s.Errors.Rate) }},
 		{header: "BUSIEST NODE", cell: func(s *result.Strategy) string {
 			if !busy {
@@ -111,6 +98,7 @@ func columns(r *result.Result, metrics []string) []column {
 		{header: "MIGRATION", cell: func(s *result.Strategy) string { took, _ := migrationCells(s); return took }},
 		{header: "P99 DURING", cell: func(s *result.Strategy) string { _, p99 := migrationCells(s); return p99 }},
 	}
+	all = append(all, findingColumns(r)...)
 	for _, m := range metrics {
 		all = append(all, column{strings.ToUpper(m), true,
 			func(s *result.Strategy) string { return thresholdValue(r, s.Name, m) }})
@@ -119,29 +107,72 @@ func columns(r *result.Result, metrics []string) []column {
 		return totalCost(s.Cost.Monthly)
 	}})
 	return append(all, column{"TRADE-OFFS", true, func(s *result.Strategy) string {
-		if s.Idle {
+		switch {
+		case s.Condition != "":
+			return strings.TrimSuffix("has a condition, "+tradeOffs(s), ", ")
+		case s.HasRisk:
+			return strings.TrimSuffix("has a risk, "+tradeOffs(s), ", ")
+		case s.Idle:
 			return tradeOffs(s)
 		}
 		return cmp.Or(tradeOffs(s), text.Unknown)
 	}})
 }
 
+// shownIndicators lists the indicators that have a column of their own.
+var shownIndicators = []string{"", "throughput", "p99", "errors.rate", "outage.longest", "migration.duration",
+	result.BusiestNode}
+
+// findingColumns returns the columns that follow the leading finding: its indicator, and the first stated
+// objective that its strategy does not meet.
+func findingColumns(r *result.Result) (all []column) {
+	in := r.Indicator
+	if !slices.Contains(shownIndicators, in.Metric) {
+		all = append(all, column{header: strings.ToUpper(in.Name), cell: func(s *result.Strategy) string {
+			return text.MetricUnit(in.Metric, in.Unit).Number(float64(s.Indicator))
+		}})
+	}
+	for _, t := range subjectOf(r).SLO.Thresholds {
+		name := t.Quantity.String()
+		isShown := name == in.Metric || slices.Contains(shownIndicators, name) ||
+			t.Quantity.Topic == result.AboutOverload || t.Caps("node.utilization.max", "recovery_time")
+		if t.IsDefault || t.Verdict == result.Pass || isShown {
+			continue
+		}
+		return append(all, column{strings.ToUpper(cmp.Or(t.Label, name)), true, func(s *result.Strategy) string {
+			if own := s.SLO.Find(t.Quantity); own != nil {
+				return formatValue(*own)
+			}
+			return ""
+		}})
+	}
+	return all
+}
+
+// overallLatency formats a latency of all operations of s, unless it is not representative.
+func overallLatency(s *result.Strategy, us float64) string {
+	if !s.HasLatency() {
+		return text.Unknown
+	}
+	return formatLatency(us)
+}
+
 // strategyTable builds the strategy table, with an extra column for each of metrics.
-func strategyTable(r *result.Result, metrics []string) text.Table {
-	t := text.Table{KeepColumns: 1, Headers: []string{"STRATEGY"}}
+func strategyTable(r *result.Result, rows []*result.Strategy, metrics []string) text.Table {
+	t := text.Table{KeepColumns: 2, Headers: []string{"", "STRATEGY"}}
 	columns := columns(r, metrics)
 	for _, c := range columns {
 		t.Headers = append(t.Headers, c.header)
 	}
-	for _, s := range baselineFirst(r) {
+	for _, s := range rows {
 		row := make([]string, len(t.Headers))
-		row[0] = s.Name
+		row[0], row[1] = verdictMark(s.SLO.Verdict), s.Name
 		if s.Seeds == 0 {
-			row[1] = "not run"
+			row[2] = "not run"
 		} else {
 			for i, c := range columns {
 				if c.showIfIdle || !s.Idle {
-					row[i+1] = c.cell(s)
+					row[i+2] = c.cell(s)
 				}
 			}
 		}
@@ -149,19 +180,6 @@ func strategyTable(r *result.Result, metrics []string) text.Table {
 	}
 	t.DropEmpty()
 	return t
-}
-
-// formatRatio formats a throughput ratio, such as "1.07x".
-func formatRatio(c *result.Comparison) string {
-	switch {
-	case c == nil || !text.Finite(c.Throughput.Mean):
-		return ""
-	case c.Throughput.Low >= noChangeBelow && c.Throughput.High <= noChangeAbove:
-		return "no change"
-	case c.Throughput.High > 4*c.Throughput.Low:
-		return "varies by seed"
-	}
-	return text.Ratio(c.Throughput.Mean) + "x"
 }
 
 // formatLatency formats a latency given in microseconds. Zero means that no operation
@@ -176,7 +194,7 @@ func formatLatency(us float64) string {
 // latencyCell is like formatLatency, but hides the value if most operations fail,
 // because the few that succeed are not representative.
 func latencyCell(errors result.Errors, us float64) string {
-	if errors.Rate > 0.5 {
+	if errors.MostlyFails() {
 		return text.Unknown
 	}
 	return formatLatency(us)
@@ -247,7 +265,10 @@ func extraMetrics(r *result.Result) (metrics []string) {
 	for _, t := range r.Thresholds {
 		m := t.Quantity.Metric
 		isCovered := slices.Contains(coveredMetrics, m) || slices.Contains(coveredTopics, t.Quantity.Topic)
-		if isCovered || !t.Quantity.IsOverall() {
+		if objective := subjectOf(r).SLO.Find(t.Quantity); objective != nil && objective.Verdict != result.Pass {
+			continue // see findingColumns
+		}
+		if isCovered || m == r.Indicator.Metric || !t.Quantity.IsOverall() {
 			continue
 		}
 		if values[m] == nil {

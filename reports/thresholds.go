@@ -93,13 +93,14 @@ func countVerdicts(r *result.Result) map[result.Verdict]int {
 	return n
 }
 
+var verdictOrder = []result.Verdict{result.Fail, result.Inconclusive, result.Pass}
+
 // failuresFirst returns a copy of thresholds sorted by verdict: failed, inconclusive,
 // then passed.
 func failuresFirst(thresholds []result.Threshold) []result.Threshold {
-	order := []result.Verdict{result.Fail, result.Inconclusive, result.Pass}
 	thresholds = slices.Clone(thresholds)
 	slices.SortStableFunc(thresholds, func(a, b result.Threshold) int {
-		return cmp.Compare(slices.Index(order, a.Verdict), slices.Index(order, b.Verdict))
+		return cmp.Compare(slices.Index(verdictOrder, a.Verdict), slices.Index(verdictOrder, b.Verdict))
 	})
 	return thresholds
 }

@@ -11,7 +11,7 @@ import (
 // tradeOffs lists the strategy's trade-offs. It returns "" if there are none.
 func tradeOffs(s *result.Strategy) string {
 	var items []string
-	for _, c := range s.Diagnosis.TradeOffs {
+	for _, c := range s.TradeOffs {
 		items = append(items, formatTradeOff(c))
 	}
 	return strings.Join(items, ", ")
@@ -60,6 +60,43 @@ func formatTradeOff(c result.TradeOff) string {
 		return "weaker durability"
 	case result.CrossSlotErrors:
 		return text.Plural(n, "CROSSSLOT error")
+	case result.WritesLost:
+		return text.Plural(n, "lost write")
+	case result.FewerReplicas:
+		return text.Plural(n, "fewer replica") + " per primary"
+	case result.MoreHardware:
+		if n == 0 {
+			return "no " + c.Subject
+		}
+		return number + "x " + c.Subject
 	}
-	return text.Plural(n, "lost write")
+	return formatLimitation(c)
+}
+
+// formatLimitation formats a trade-off that limits what the strategy's measurements show.
+func formatLimitation(c result.TradeOff) string {
+	share := text.Percent(c.Value)
+	switch c.Kind {
+	case result.SameRuns:
+		return "no effect on the run"
+	case result.LessWork:
+		return "does " + share + " less work in " + c.Subject
+	case result.WorkloadOff:
+		return "turns off the workload " + c.Subject
+	case result.RefusedWork:
+		return "refuses " + share + " of " + c.Subject + " in the client"
+	case result.FailingWork:
+		return share + " of " + c.Subject + " fails"
+	case result.DroppedJobs:
+		return "drops " + text.Plural(c.Value, "job") + " of " + c.Subject
+	case result.LostMessages:
+		return share + " of messages lost"
+	case result.MoreLoad:
+		return text.Ratio(c.Value) + "x the offered load"
+	case result.EventOff:
+		return "turns off the event " + c.Subject
+	case result.EventChanged:
+		return "changes the event " + c.Subject
+	}
+	return "changes the duration or warm-up"
 }

@@ -9,8 +9,6 @@ type Accounting struct {
 	Failures []FailureCount `json:"failures" seeds:"by Rule"`
 	Events   []EventRecord  `json:"events" seeds:"by Event"` // in the order of the scenario
 	Fault    *Fault         `json:"fault,omitempty"`         // nil if no node or link failed
-
-	AlwaysMissed []Condition `json:"always_missed_slos,omitempty" seeds:"first"` // the SLOs that every run violates
 }
 
 // A Profile says what the main thread of one node did. It describes the node that delayed
@@ -67,7 +65,7 @@ type Trigger struct {
 	Varies bool `json:"varies,omitzero"`
 
 	// IsFault reports whether the event injects a failure or determines how long one lasts, as opposed
-	// to being an operator's choice. Strategies that differ in such an event are not comparable.
+	// to being an operator's choice. Reports say so if a strategy changes such an event.
 	IsFault     bool `json:"is_fault,omitzero"`
 	Planned     bool `json:"planned,omitzero"`      // the operator knows of it beforehand
 	DeletesKeys bool `json:"deletes_keys,omitzero"` // it deletes keys on purpose, so misses are expected

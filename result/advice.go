@@ -3,13 +3,13 @@ package result
 import "slices"
 
 // AdviceSchema identifies the JSON format of an [Advice].
-const AdviceSchema = "hotslot.advice/5"
+const AdviceSchema = "hotslot.advice/6"
 
 // An Advice lists the mitigations that were tried for a strategy's problem.
 type Advice struct {
 	Schema      string       `json:"schema"`
-	Partial     bool         `json:"partial"`           // interrupted before all mitigations were tried and confirmed
-	Mitigations []Mitigation `json:"mitigations"`       // from best to worst
+	Partial     bool         `json:"partial"`           // interrupted before all mitigations were tried
+	Mitigations []Mitigation `json:"mitigations"`       // in the order of Result.Order
 	Culprit     *Culprit     `json:"culprit,omitempty"` // nil if the experiments found none
 	// Unconfirmed is set if the diagnosis names an event or a workload, but no experiment relieves the problem.
 	Unconfirmed bool `json:"cause_unconfirmed,omitzero"`
@@ -17,44 +17,29 @@ type Advice struct {
 	RuledOut []string `json:"ruled_out,omitempty"`
 	// Invalid describes the mitigations whose settings the scenario rejected, which is a bug.
 	Invalid []string `json:"invalid,omitempty"`
-	Result  *Result  `json:"result"` // outcome of the original strategy, which comes first, and of every mitigation
+	// LeftOut lists the original strategy's thresholds that are not part of the options' SLO.
+	LeftOut []string `json:"left_out,omitempty"`
+	Rerun   *Rerun   `json:"rerun,omitempty"` // nil unless the first option improves and misses no threshold
+	Result  *Result  `json:"result"`          // outcome of the original strategy, which comes first, and of every mitigation
 }
 
-// Recommended returns the best fix and its alternatives. It
-// returns nil if nothing helps.
-func (a *Advice) Recommended() (best []Mitigation) {
-	for _, m := range a.Mitigations {
-		if m.Recommended {
-			best = append(best, m)
-		}
-	}
-	return best
-}
-
-// A Mitigation is a proposed fix that was simulated as a strategy.
+// A Mitigation is an option that was simulated as a strategy.
 type Mitigation struct {
-	Name     string  `json:"name"`     // name of its strategy in Advice.Result
-	Outcome  Outcome `json:"outcome"`  // the worst of all its runs
-	Settings string  `json:"settings"` // the strategy as TOML, ready to paste into the scenario
+	Name     string `json:"name"`     // name of its strategy in Advice.Result
+	Settings string `json:"settings"` // the strategy as TOML, ready to paste into the scenario
 
 	Paths []string `json:"paths"` // the settings that it changes, such as "cluster.primaries"
 	// every change that it makes, as instructions such as "use 6 primaries"
 	Changes   []string `json:"changes"`
 	TradeOffs []string `json:"trade_offs"` // what it costs beyond what the simulation measures
 	Risks     []string `json:"risks"`      // harm that it can do, such as losing writes or hiding an outage
-	// what must be true of the application, such as "the keys may expire"
-	Condition   string `json:"condition,omitempty"`
-	Recommended bool   `json:"recommended"` // see [Advice.Recommended]
-	// it adds capacity or hides the symptom instead of removing a cause
-	Generic bool `json:"generic"`
-
-	Confirmation *Confirmation `json:"confirmation,omitempty"` // nil if it was run only once
 }
 
-// A Confirmation says how a mitigation was run again.
-type Confirmation struct {
-	Seeds    int     `json:"seeds"`     // number of fresh seeds
-	LongestS float64 `json:"longest_s"` // measured time of the longest run
+// A Rerun is a longer run of the first option, with a seed that the search has not used.
+type Rerun struct {
+	Seed     uint64  `json:"seed"`
+	Duration float64 `json:"duration_s"`
+	SLO      SLO     `json:"slo"`
 }
 
 // A Culprit is the events, workloads and load without which a problem is gone or less than a fifth as large.
@@ -66,7 +51,7 @@ type Culprit struct {
 
 // A Measurement is the value of one metric.
 type Measurement struct {
-	Name  string  `json:"name"` // a noun phrase, such as "the error rate"
+	Name  string  `json:"name"` // a noun phrase without an article, such as "error rate"
 	Unit  string  `json:"unit"` // as in [Threshold.Unit]
 	Value float64 `json:"value"`
 }

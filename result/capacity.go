@@ -66,6 +66,7 @@ type StrategyCapacity struct {
 	Strategy *Strategy `json:"-"`
 
 	Limits   []Condition `json:"slo,omitempty"`         // the limits that apply to this strategy
+	LeftOut  []string    `json:"left_out,omitempty"`    // its thresholds that the search cannot apply
 	P99Limit float64     `json:"p99_limit_us,omitzero"` // its strictest limit on the overall P99, or 0 for none
 }
 
@@ -118,6 +119,8 @@ type LoadPoint struct {
 	P99            Number  `json:"p99_us"`
 	UtilizationMax float64 `json:"utilization_max"` // utilization of the busiest resource
 	Verdict        Verdict `json:"verdict"`
+	// the first limit on the P99 of one workload, with its value; nil if there is none
+	WorkloadP99 *Threshold `json:"workload_p99,omitempty"`
 }
 
 // A CapacityCost is the cost of a strategy at its highest load.

@@ -17,30 +17,12 @@ type Changes struct {
 	Tolerance  float64           `json:"tolerance"`  // tolerated regression, such as 0.05 for 5%
 	Duration   [2]float64        `json:"duration_s"` // measured time of each run, before and after
 	Warmup     [2]float64        `json:"warmup_s"`
-	Strategies []StrategyChanges `json:"strategies"` // strategies in both results
-	Added      []string          `json:"added"`      // strategies only in the second result
-	Removed    []string          `json:"removed"`    // strategies only in the first result
-	Verdict    Verdict           `json:"verdict"`    // Fail if StrategyChanges.Fails is true for any strategy
-	Settings   []SettingChange   `json:"settings"`   // empty if either result does not record its settings
-	// advice for the first strategy that fails; nil if the second result was not run from a scenario
-	Fix     *Advice `json:"fix,omitempty"`
-	Partial bool    `json:"partial,omitzero"` // either result is from an interrupted run
-}
-
-// BestFix returns the suggestion of c.Fix to show, or nil if none solves the problem. It prefers one that removes
-// the cause without a condition, even if others leave more headroom, because it only has to undo the regression.
-func (c *Changes) BestFix() (best *Mitigation) {
-	if c.Fix != nil {
-		for _, m := range c.Fix.Recommended() {
-			if m.Outcome == Fixes && m.Condition == "" && !m.Generic {
-				return &m
-			}
-			if best == nil && m.Outcome.Solves() {
-				best = &m
-			}
-		}
-	}
-	return best
+	Strategies []StrategyChanges `json:"strategies"`       // strategies in both results
+	Added      []string          `json:"added"`            // strategies only in the second result
+	Removed    []string          `json:"removed"`          // strategies only in the first result
+	Verdict    Verdict           `json:"verdict"`          // Fail if StrategyChanges.Fails is true for any strategy
+	Settings   []SettingChange   `json:"settings"`         // empty if either result does not record its settings
+	Partial    bool              `json:"partial,omitzero"` // either result is from an interrupted run
 }
 
 // A SettingChange is a setting whose value differs between two scenarios. The values are in

@@ -14,7 +14,8 @@ type Condition struct {
 	// Expr is the condition as the user wrote it. It is for display and for telling the
 	// conditions of one scenario apart. Its meaning is in the other fields.
 	Expr     string   `json:"expr"`
-	Quantity Quantity `json:"quantity"` // the left-hand side
+	Quantity Quantity `json:"quantity"`       // the left-hand side
+	Label    string   `json:"label,omitzero"` // the same in words, such as "P99 latency of carts"; may be empty
 	Op       Op       `json:"op"`
 
 	// If Reference is set, the right-hand side is Factor times Reference. Otherwise it is
@@ -31,6 +32,8 @@ type Condition struct {
 	EachSeed  bool    `json:"each_seed,omitzero"`
 	SeedsLow  float64 `json:"seeds_low,omitzero"`
 	SeedsHigh float64 `json:"seeds_high,omitzero"`
+
+	IsDefault bool `json:"default,omitzero"` // it is part of the default SLO, and not written in the scenario
 }
 
 // An Op is the comparison operator of a [Condition].
@@ -64,6 +67,12 @@ type Reference struct {
 // IsUpperBound reports whether c has the form "< x", "<= x" or "== 0".
 func (c Condition) IsUpperBound() bool {
 	return c.Op.IsLess() || c.Op == Equal && c.Reference == nil && c.Low == 0
+}
+
+// IsExceededBy reports whether value is outside the fixed bounds of c. It returns false for NaN.
+func (c Condition) IsExceededBy(value float64) bool {
+	low, high := c.bounds()
+	return value < low || value > high
 }
 
 // Caps reports whether c is a fixed upper bound on one of the given metrics, for all

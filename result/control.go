@@ -119,10 +119,10 @@ type Threshold struct {
 	N       int       `json:"n"`              // number of seeds in Value
 	Never   bool      `json:"never,omitzero"` // the event never happened, so Value is unknown
 	// inconclusive because the run ended first, so Value is only a lower bound
-	AtLeast bool   `json:"at_least,omitzero"`
-	Line    int    `json:"line,omitzero"`   // line in the scenario file
-	Limit   Number `json:"limit"`           // what Value is compared with, in the same unit; unknown for "never"
-	IsLimit bool   `json:"is_slo,omitzero"` // it is a service-level objective, such as "p99 < 5ms"
+	AtLeast     bool   `json:"at_least,omitzero"`
+	Line        int    `json:"line,omitzero"`         // line in the scenario file
+	Limit       Number `json:"limit"`                 // what Value is compared with, in the same unit; unknown for "never"
+	FailedSeeds int    `json:"failed_seeds,omitzero"` // for a threshold of the SLO, the runs that are beyond the limit
 }
 
 // Mean returns the measured value with its confidence interval.

@@ -66,7 +66,6 @@ type Rule string
 const (
 	MissedEvent Rule = "missed-event" // a caveat
 	LongCycle   Rule = "long-cycle"   // a caveat
-	Burst       Rule = "burst"        // more capacity only works around it
 )
 
 // A Contributor is a setting that turns a trigger into an outage, determines its length, or
@@ -167,12 +166,20 @@ func (d *Diagnostic) Name(kind RefKind) string {
 	return ""
 }
 
-// Cause returns the diagnostic that leads the verdict, or nil if clients notice nothing.
+// Cause returns the diagnostic that leads the report, or nil if clients notice nothing.
 func (s *Strategy) Cause() *Diagnostic {
 	if len(s.Diagnostics) == 0 || s.Diagnostics[0].Severity < Minor {
 		return nil
 	}
 	return &s.Diagnostics[0]
+}
+
+// Problem returns the [Strategy.Cause] if it is at least a [Warning], and nil otherwise.
+func (s *Strategy) Problem() *Diagnostic {
+	if c := s.Cause(); c != nil && c.Severity >= Warning {
+		return c
+	}
+	return nil
 }
 
 // Diagnostic returns the first diagnostic of any of the given rules that has at least the given

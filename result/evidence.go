@@ -66,7 +66,7 @@ type Case struct {
 // An Answer is what a command concludes about one strategy in one [Case].
 type Answer struct {
 	Strategy string  `json:"strategy"`
-	Outcome  Outcome `json:"outcome,omitzero"`
+	Verdict  Verdict `json:"verdict,omitzero"` // of its SLO; empty in a capacity search
 	// of the problem or, in a capacity search, of the first bottleneck
 	Cause     Rule     `json:"cause,omitzero"`
 	Title     string   `json:"title,omitzero"`     // of the cause, as in [Diagnostic]
@@ -83,16 +83,12 @@ type Symptom struct {
 	Message string `json:"message" toml:"message" about:"what was observed"`
 }
 
-// Answers returns the outcome of each strategy, except for those whose reference has no problem to solve.
+// Answers returns the verdict on each strategy, and the baseline's problem if it has one.
 func (r *Result) Answers() (all []Answer) {
 	for i := range r.Strategies {
 		s := &r.Strategies[i]
-		if slices.ContainsFunc(all,
-			func(ref Answer) bool { return ref.Strategy == s.Diagnosis.Reference && ref.Outcome == NoProblem }) {
-			continue
-		}
-		a := Answer{Strategy: s.Name, Outcome: s.Diagnosis.Outcome}
-		if cause := s.Cause(); cause != nil && a.Outcome == HasProblem {
+		a := Answer{Strategy: s.Name, Verdict: s.SLO.Verdict}
+		if cause := s.Problem(); cause != nil && i == r.Baseline {
 			a.Cause, a.Title = cause.Rule, cause.Title
 		}
 		all = append(all, a)
@@ -143,7 +139,7 @@ func (in Input) IsAnswered() bool { return len(in.Cases) > 0 && len(in.Cases[0].
 // other count as the same.
 func (in Input) Matters() bool {
 	same := func(a, b Answer) bool {
-		return a.Strategy == b.Strategy && a.Outcome == b.Outcome && a.Cause == b.Cause &&
+		return a.Strategy == b.Strategy && a.Verdict == b.Verdict && a.Cause == b.Cause &&
 			a.RequiredValue == b.RequiredValue &&
 			math.Abs(a.MaxLoad-b.MaxLoad) <= fitTolerance*a.MaxLoad
 	}

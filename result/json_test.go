@@ -32,7 +32,6 @@ func TestJSONRoundTrip(t *testing.T) {
 	again.Strategies[0].Latency.P99, want.Strategies[0].Latency.P99 = Mean{}, Mean{}
 	again.Strategies[0].Changes, want.Strategies[0].Changes = nil, nil // integers come back as json.Number
 	again.Strategies[0].Replaced, want.Strategies[0].Replaced = nil, nil
-	want.Strategies[0].Diagnosis.SLOs = nil
 	if want.Events = nil; !reflect.DeepEqual(again, want) {
 		t.Errorf("read %+v\nwant %+v", again, want)
 	}

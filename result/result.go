@@ -1,5 +1,5 @@
 // Package result defines the outcome of a scenario as plain data, and its JSON
-// encoding, hotslot.result/2. Every report is rendered from a [Result], so a saved
+// encoding, hotslot.result/3. Every report is rendered from a [Result], so a saved
 // result can be reported again without a new run.
 //
 // [Capacity], [Review], [Advice] and [Changes] are not part of the stable Go API, and no
@@ -33,15 +33,17 @@ import (
 )
 
 // Schema identifies the JSON format of a [Result].
-const Schema = "hotslot.result/2"
+const Schema = "hotslot.result/3"
 
 // A Result is the outcome of running every strategy of a scenario with every seed.
 type Result struct {
 	Schema         string      `json:"schema"`
 	Scenario       Scenario    `json:"scenario"`
-	Seeds          []uint64    `json:"seeds"` // seeds that finished under every strategy
-	Strategies     []Strategy  `json:"strategies"`
-	Thresholds     []Threshold `json:"thresholds"`
+	Seeds          []uint64    `json:"seeds"`      // seeds that finished under every strategy
+	Order          []string    `json:"order"`      // names of the strategies as every report lists them, baseline first
+	Strategies     []Strategy  `json:"strategies"` // as the scenario declares them
+	Indicator      Indicator   `json:"indicator,omitzero"`
+	Thresholds     []Threshold `json:"thresholds"` // those in [thresholds], which decide the exit status
 	Simulated      Simulated   `json:"simulated"`
 	Partial        bool        `json:"partial"`    // interrupted before all seeds finished
 	Duration       float64     `json:"duration_s"` // measured time of each run, excluding the warm-up
@@ -173,7 +175,7 @@ type Strategy struct {
 	Runs        []SeedMetrics `json:"runs" seeds:"first"` // main metrics of each seed
 	// ops/s sent by open-loop workloads; 0 if there are none
 	Offered float64 `json:"offered_load" metric:"offered_load"`
-	// more than half of the seeds were overloaded
+	// some seed did not keep up with the load, so the strategy misses "overloaded == 0"
 	Overloaded bool `json:"overloaded"`
 	// seeds in which latency or a queue grew until the run ended
 	OverloadedSeeds int `json:"overloaded_seeds" seeds:"sum"`
@@ -192,8 +194,19 @@ type Strategy struct {
 	// data grid members; each of their threads counts as a primary
 	Members    int        `json:"members,omitzero"`
 	Accounting Accounting `json:"accounting"`
-	Diagnosis  Diagnosis  `json:"diagnosis" seeds:"first"`
 	Playback   *Playback  `json:"playback,omitempty" seeds:"some"`
+
+	// The remaining fields are set after the seeds have been combined.
+	SLO       SLO        `json:"slo" seeds:"first"`
+	TradeOffs []TradeOff `json:"trade_offs" seeds:"first"`
+	Indicator Number     `json:"indicator" seeds:"first"` // see [Indicator]
+	// Improves reports whether the strategy meets an SLO that the baseline does not, is at least 20% closer
+	// to it or, if both meet it, has an indicator that is at least 20% better.
+	Improves bool `json:"improves,omitzero"`
+	// Condition says what must be true of the application for an option of an [Advice] to be safe, such as
+	// "the keys may expire". It is empty if nothing must.
+	Condition string `json:"condition,omitzero"`
+	HasRisk   bool   `json:"has_risk,omitzero"` // it is an option with [Mitigation.Risks]
 }
 
 // Latency summarizes a latency distribution. Latency is measured from the time an
@@ -269,6 +282,8 @@ type Workload struct {
 	CommandsPerRead  float64 `json:"commands_per_read" metric:"commands_per_read"` // 0 if the workload has no reads
 	CommandsPerWrite float64 `json:"commands_per_write" metric:"commands_per_write"`
 	Work             float64 `json:"work_per_s" metric:"work"` // useful work, in a unit that depends on the workload
+	// share of the operations that clients refuse without asking a node
+	Refused float64 `json:"refused,omitzero" metric:"refused.rate"`
 	// mean TTL that its commands set; 0 if there is none
 	TTL   float64 `json:"ttl_s,omitzero" seeds:"first"`
 	Queue *Queue  `json:"queue,omitempty"` // nil unless the workload has consumers
@@ -312,7 +327,9 @@ type Node struct {
 	Memory float64 `json:"memory_bytes,omitzero"`
 	// longest uninterrupted piece of work; 0 if all were under 50 µs
 	LongestUs float64 `json:"longest_block_us" seeds:"max"`
-	Calls     []Call  `json:"calls" seeds:"by Command"` // sorted by CPU, highest first
+	// longest time for which the main thread was never idle
+	LongestBusyUs float64 `json:"longest_busy_us,omitzero"`
+	Calls         []Call  `json:"calls" seeds:"by Command"` // sorted by CPU, highest first
 
 	// MemoryFullS is when the data will reach maxmemory if it keeps growing as it does at the end
 	// of the run, in seconds since the start of the run. It is 0 if the data fits or is not growing.

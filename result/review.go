@@ -69,6 +69,7 @@ type ReviewTarget struct {
 	Load       float64  `json:"load_factor"`           // the peak, as a multiple of today's load
 	DataGrowth float64  `json:"data_growth"`           // the amount of data at the peak, as a multiple of today's
 	SLO        []string `json:"slo"`                   // threshold expressions
+	LeftOut    []string `json:"left_out,omitempty"`    // thresholds that the review cannot apply
 	P99Limit   float64  `json:"p99_limit_us,omitzero"` // the strictest limit on the overall P99, or 0 for none
 	// highest utilization allowed on any node at the peak; 0 for no limit
 	MaxCPU float64 `json:"max_cpu"`

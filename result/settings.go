@@ -40,13 +40,3 @@ func (s *Strategy) DiffersFrom(other *Strategy, matches func(path string, takes 
 // Hardware holds the size or speed of each resource of the machines, by the path of its setting.
 // More is always better. A resource without a limit has no entry.
 type Hardware map[string]float64
-
-// Exceeds reports whether h has more of any resource than other.
-func (h Hardware) Exceeds(other Hardware) bool {
-	for path, limit := range other {
-		if amount, isLimited := h[path]; !isLimited || amount > limit {
-			return true
-		}
-	}
-	return false
-}

@@ -121,6 +121,9 @@ func (r *Result) validate() error {
 }
 
 func (s *Strategy) validate() error {
+	if slices.ContainsFunc(s.SLO.Thresholds, func(t Threshold) bool { return t.Strategy != s.Name }) {
+		return errors.New("slo has a threshold of another strategy")
+	}
 	for _, n := range s.Nodes {
 		if len(n.CPU) != len(s.Series.Throughput) {
 			return fmt.Errorf("the cpu list of node %q and the series differ in length", n.ID)
@@ -129,7 +132,6 @@ func (s *Strategy) validate() error {
 	return cmp.Or(
 		require(s.Name != "", "name is empty"),
 		require(s.Seeds > 0 || len(s.Timeline) == 0, "there is a timeline but no run"),
-		require(s.Control != nil || !s.Diagnosis.Has(Unavailable), "there is an outage but control_plane is null"),
 		require(s.Playback == nil || len(s.Playback.CPU) == len(s.Nodes), "playback.cpu and nodes differ in length"),
 		inRange("throughput or offered_load", s.Throughput.Mean, s.Offered),
 		inRange("members", s.Members),
@@ -143,7 +145,7 @@ func (m *Mean) validate() error {
 
 func (t *Threshold) validate() error {
 	m := t.Mean()
-	return cmp.Or(m.validate(), require(t.Expr != "", "expr is empty"),
+	return cmp.Or(m.validate(), require(t.Expr != "", "expr is empty"), require(t.Verdict != "", "verdict is empty"),
 		require(t.Quantity.Metric != "", "quantity.metric is empty"))
 }
 
@@ -179,29 +181,18 @@ func (s *Series) validate() error {
 	)
 }
 
-func (d *Diagnosis) validate() error {
-	return require(d.Outcome != HasProblem || len(d.Problems) > 0, `the outcome is "problem" but there are no problems`)
-}
-
 func (o *Operation) validate() error { return require(len(o.Hops) > 0, "there are no hops") }
 
 func (e *Event) validate() error { return inRange("t_us", e.Micros) }
 
-func (v Verdict) validate() error { return oneOf(v, Pass, Fail, Inconclusive) }
+func (v Verdict) validate() error { return oneOf(v, "", Pass, Fail, Inconclusive) }
 
 func (w Misplacement) validate() error { return oneOf(w, Duplicated, Stranded, Missing) }
-
-func (o Outcome) validate() error {
-	return oneOf(o, "", HasProblem, NoProblem, Fixes, WorksAround, NotSolved, NotComparable, NotTested)
-}
-
-func (p Problem) validate() error {
-	return oneOf(p, NothingSucceeds, LostWrites, Overloaded, OperationsFail, Unavailable, LostMessages,
-		SilentFailure, MissesLimits, NearLimit, Wasteful)
-}
 
 func (k TradeOffKind) validate() error {
 	return oneOf(k, Machines, Proxies, IOThreads, ClientProcesses, CommandsPerOperation, CommandsPerRead,
 		CommandsPerWrite, StoredKeys, Memory, LocalCache, Invalidations, DatabaseReads, EvictedKeys, StaleReads,
-		LostDurability, BufferedWrites, CrossSlotErrors, WritesLost)
+		LostDurability, BufferedWrites, CrossSlotErrors, WritesLost, FewerReplicas, MoreHardware, SameRuns,
+		LessWork, WorkloadOff, RefusedWork, FailingWork, DroppedJobs, LostMessages, MoreLoad, EventOff,
+		EventChanged, WindowChanged)
 }

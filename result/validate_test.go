@@ -63,8 +63,6 @@ func TestReadRejectsInconsistentResults(t *testing.T) {
 		"bucket_s":                  func(_ *Result, s *Strategy) { s.Series.Bucket = 0 },
 		"first_measured_bucket":     func(_ *Result, s *Strategy) { s.Series.FirstMeasured = 3 },
 		"cpu list of node":          func(_ *Result, s *Strategy) { s.Nodes[0].CPU = nil },
-		"no problems":               func(_ *Result, s *Strategy) { s.Diagnosis.Outcome = HasProblem },
-		"control_plane is null":     func(_ *Result, s *Strategy) { s.Diagnosis.Problems = []Problem{Unavailable} },
 		"no hops": func(_ *Result, s *Strategy) {
 			s.Playback = &Playback{Operations: []Operation{{}}}
 		},
@@ -98,7 +96,7 @@ func TestEveryEnumeratedConstantIsValid(t *testing.T) {
 				continue
 			}
 			s, _ := strconv.Unquote(literal.Value)
-			for _, v := range []validator{Verdict(s), Outcome(s), Problem(s), TradeOffKind(s), Misplacement(s)} {
+			for _, v := range []validator{Verdict(s), TradeOffKind(s), Misplacement(s)} {
 				if reflect.TypeOf(v).Name() != typ.Name {
 					continue
 				}

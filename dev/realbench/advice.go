@@ -150,15 +150,16 @@ func predict(ctx context.Context, file string, cpu float64) ([]*change, error) {
 		return nil, err
 	}
 	// Some changes, such as merging concurrent reads, have no effect at a load that one machine can generate.
-	i := slices.IndexFunc(a.Recommended(), func(m result.Mitigation) bool {
-		return !slices.ContainsFunc(m.Paths, func(path string) bool { return !playable.MatchString(path) })
+	i := slices.IndexFunc(a.Mitigations, func(m result.Mitigation) bool {
+		return a.Result.Strategy(m.Name).Improves &&
+			!slices.ContainsFunc(m.Paths, func(path string) bool { return !playable.MatchString(path) })
 	})
 	if i < 0 {
 		return nil, errors.New("advise recommends nothing that the load generator can apply")
 	}
-	first := a.Recommended()[i]
+	first := a.Mitigations[i]
 	if i > 0 {
-		fmt.Fprintf(os.Stderr, "the load generator cannot apply %s; checking %s\n", a.Recommended()[0].Name, first.Name)
+		fmt.Fprintf(os.Stderr, "the load generator cannot apply %s; checking %s\n", a.Mitigations[0].Name, first.Name)
 	}
 	s, err := read(scenario.Options{ExtraStrategies: first.Settings})
 	if err != nil {

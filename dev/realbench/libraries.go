@@ -163,10 +163,10 @@ func adviseOn(ctx context.Context, e *evidence.Evidence) (*result.Advice, *scena
 	}
 	load = beyondLimit * float64(most.Factor[1])
 	a, err := advice.Find(ctx, read, "now", simulate)
-	if err != nil || a.Recommended() == nil || !a.Recommended()[0].Outcome.Solves() {
+	if err != nil || a.Result.Lead() == nil || !a.Result.Lead().SLO.IsMet() {
 		return a, nil, err
 	}
-	first := a.Recommended()[0]
+	first := a.Mitigations[0]
 	s, err := read(scenario.Options{ExtraStrategies: first.Settings, Strategies: []string{first.Name}})
 	if err != nil {
 		return nil, nil, err

@@ -48,7 +48,7 @@ func CheckAdvice(ctx context.Context, c *Case) (Grade, error) {
 			return g, err
 		}
 		switch today, fixed := &r.Strategies[0], &r.Strategies[1]; {
-		case !c.MeetsSLO(fixed) && len(s.Limits) > 0:
+		case !c.MeetsSLO(fixed) && !s.SLO[0].IsDefault:
 			g.Miss = "misses the SLO when rerun"
 		case fallsBehind(fixed) || fixed.Errors.Rate > 0.001:
 			g.Miss = "fails operations when rerun"
@@ -80,7 +80,7 @@ func losesWork(fixed, today *result.Strategy) bool {
 	})
 }
 
-// advise returns the advice for a case, and the first suggestion that is said to work.
+// advise returns the advice for a case, and its first option if that is said to meet the SLO with all the work.
 func advise(ctx context.Context, c *Case) (*result.Advice, *result.Mitigation, error) {
 	read := func(o scenario.Options) (*scenario.Scenario, error) {
 		return scenario.Parse("case.toml", []byte(c.Text), o)
@@ -95,19 +95,17 @@ func advise(ctx context.Context, c *Case) (*result.Advice, *result.Mitigation, e
 	case a.Invalid != nil:
 		return nil, nil, fmt.Errorf("invalid mitigations: %s", strings.Join(a.Invalid, "; "))
 	}
-	for _, m := range a.Recommended() {
-		if m.Outcome.Solves() {
-			return a, &m, nil
-		}
+	if lead := a.Result.Lead(); lead != nil && lead.SLO.IsMet() && !lead.SkipsWork() {
+		return a, &a.Mitigations[0], nil
 	}
 	return a, nil, nil
 }
 
-// summarize lists the mitigations with their outcomes, best first.
+// summarize lists the mitigations with their verdicts.
 func summarize(a *result.Advice) string {
 	var all []string
 	for _, m := range a.Mitigations {
-		all = append(all, m.Name+":"+string(m.Outcome))
+		all = append(all, m.Name+":"+string(a.Result.Strategy(m.Name).SLO.Verdict))
 	}
 	return strings.Join(all, " ")
 }

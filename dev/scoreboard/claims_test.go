@@ -15,12 +15,10 @@ import (
 var claims = slices.Concat(effectClaims, threadClaims, resourceClaims, clientClaims, faultClaims, settingClaims)
 
 var effectClaims = []claim{
-	{`(?:serves(?: only)?|accepts) #`, func(f *facts) []bounds { return is(f.Throughput.Mean) }},
+	{`serves #`, func(f *facts) []bounds { return is(f.Throughput.Mean) }},
 	{`of the # offered`, func(f *facts) []bounds { return is(f.Offered) }},
 	{`P99 #`, func(f *facts) []bounds { return is(f.Latency.P99.Mean / 1e6) }},
 	{`P90 of #`, func(f *facts) []bounds { return is(f.Latency.P90 / 1e6) }},
-	{`no errors`, func(f *facts) []bounds { return f.assert(f.Errors.Rate == 0, "there are errors") }},
-	{`, # errors`, func(f *facts) []bounds { return is(f.Errors.Rate) }},
 	{`(?:today:|and) # of operations fail`, func(f *facts) []bounds { return is(f.Errors.Rate) }},
 	{`all operations fail`, func(f *facts) []bounds {
 		return f.assert(f.Throughput.Mean == 0, "some operations succeed")
@@ -29,12 +27,11 @@ var effectClaims = []claim{
 	{`loses # acknowledged writes?`, func(f *facts) []bounds { return []bounds{about(f.Cost.LostWrites, 0.005)} }},
 	{`(?:unavailable for|outage) (?:≥ )?#`, func(f *facts) []bounds { return is(f.Control.Longest.Mean / 1e6) }},
 	{`subscribers miss # of the messages`, func(f *facts) []bounds { return is(f.PubSub.LossRate) }},
-	{`(?:violates|and) ~((?: \w+\})? < \S*[^ .,])`, func(f *facts) []bounds {
-		missed := slices.ContainsFunc(f.objectives, func(o objective) bool {
-			return strings.HasPrefix(o.String(), f.names[0]) && o.value(f.Strategy) >= o.limit
-		})
-		return f.assert(missed, "%s meets the SLO", f.names[0])
-	}},
+	{
+		`(?:misses|inconclusive on|and|,) (?P<name>[a-z][\w.]*(?:\{[^}]*\})? [<>=]=? [\d.]*\d[\w%]*)(?: \((?:at least )?#)?`,
+		(*facts).checkMiss,
+	},
+	{`growing backlog of #`, func(f *facts) []bounds { return []bounds{about(f.Client.Queued, 0.005)} }},
 	{`try --duration \S+`, func(*facts) []bounds { return nil }}, // a suggestion
 	{`no single cause`, func(*facts) []bounds { return nil }},    // not a claim about the cluster
 	{`the slowest 1% of the operations spend # of their time`, func(f *facts) []bounds {

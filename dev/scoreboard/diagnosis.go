@@ -52,14 +52,11 @@ func CheckVerdict(ctx context.Context, c *Case) (Grade, error) {
 
 const blamesDecoy = "blames a decoy"
 
-// victims matches the part of a verdict that lists the workloads that suffer, which is not blame.
-var victims = regexp.MustCompile(`\(including most of those in .*?\)`)
-
 // judge returns what is wrong with a leading diagnostic, which may be nil, and the first line of
 // the verdict. It returns "" if they are right.
 func (c *Case) judge(cause *result.Diagnostic, line string) string {
 	for _, decoy := range c.Decoys {
-		if decoy.isSubjectOf(cause) || decoy.isIn(victims.ReplaceAllString(line, "")) {
+		if decoy.isSubjectOf(cause) || decoy.isIn(line) {
 			return blamesDecoy
 		}
 	}
@@ -99,7 +96,7 @@ func (s Subject) isIn(sentence string) bool {
 	return regexp.MustCompile(`(^|\W)` + first + regexp.QuoteMeta(s.Name[1:]) + `(\W|$)`).MatchString(sentence)
 }
 
-var verdictLabel = regexp.MustCompile(`^(PROBLEM|RESULT) `)
+var verdictLabel = regexp.MustCompile(`^(PROBLEM|FINDING|FAULT|RESULT) `)
 
 // verdict returns the labeled lines at the top of the text report, each unwrapped. There is at
 // least one.
@@ -113,6 +110,9 @@ func verdict(r *result.Result) (lines []string, err error) {
 			continue
 		}
 		for line := range strings.Lines(paragraph) {
+			if strings.HasPrefix(line, "SLO ") {
+				break // It only repeats the scenario.
+			}
 			if words := strings.Join(strings.Fields(line), " "); line[0] == ' ' {
 				lines[len(lines)-1] += " " + words
 			} else {

@@ -254,6 +254,20 @@ func (f *facts) metric(format string, args ...any) float64 {
 	return float64(r.Thresholds[0].Value)
 }
 
+// checkMiss checks that the threshold that the claim names is not met, and returns its value.
+func (f *facts) checkMiss() []bounds {
+	r, err := Run(f.ctx, f.text, scenario.Options{Thresholds: f.names})
+	if err != nil {
+		panic(err)
+	}
+	t := r.Thresholds[len(r.Thresholds)-1]
+	f.assert(t.Verdict != result.Pass, "%s is met", t.Expr)
+	if t.Unit == "us" {
+		t.Value /= 1e6
+	}
+	return []bounds{about(float64(t.Value), 0.005)}
+}
+
 // setting returns the effective value of a numeric setting.
 func (f *facts) setting(path string) float64 {
 	return number(field(reflect.ValueOf(*f.settings), path))

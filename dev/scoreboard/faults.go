@@ -235,7 +235,6 @@ func Run(ctx context.Context, text string, o scenario.Options) (*result.Result, 
 	if err != nil {
 		return nil, fmt.Errorf("%w\n%s", err, text)
 	}
-	s.Thresholds = s.Limits
 	return experiment.Run(ctx, s, experiment.Options{Jobs: 1})
 }
 

@@ -124,8 +124,8 @@ func (c *Case) roundTrip(ctx context.Context, keep func() bool) (before, after *
 		return nil, nil, err
 	}
 	slo := []string{"errors.rate < 0.1%"}
-	for _, l := range original.Limits {
-		if l.Quantity.IsOverall() && l.Quantity.IsLatency() {
+	for _, l := range original.SLO {
+		if !l.IsDefault && l.Quantity.IsOverall() && l.Quantity.IsLatency() {
 			slo = append(slo, l.Expr)
 		}
 	}

@@ -1,14 +1,13 @@
 // Package advice searches for mitigations to a scenario's problem. It finds the culprit by experiment,
 // looks up the scenario's diagnostics in a table of known fixes, simulates those that apply under
-// the same load, and ranks them with package score.
+// the same load, and orders them with package ranking.
 //
-// A mitigation changes how the application's work is carried out, but not how much of it there is.
-// If one only exposes the next bottleneck, the search combines it with others, and then drops the
-// parts that add nothing. Before a fix is recommended, it is run again with fresh seeds and for
-// longer. A change that depends on what the application needs is stated with its condition,
-// and one that gives up a guarantee that a workload's purpose needs is not tried.
+// If a mitigation only exposes the next bottleneck, the search combines it with others, and then drops the
+// parts that add nothing. Every option is a plain run with the scenario's seeds, duration and SLO. A change
+// that depends on what the application needs is stated with its condition, and one that gives up a guarantee
+// that a workload's purpose needs is not tried.
 //
-// Each fix is a strategy that users can paste into their scenario. The search does not try changes
+// Each option is a strategy that users can paste into their scenario. The search does not try changes
 // that settings cannot express, such as redesigning the data model.
 package advice
 
@@ -16,11 +15,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
+	"hotslot/internal/quote"
+	"hotslot/internal/ranking"
 	"hotslot/internal/scenario"
-	"hotslot/internal/score"
 	"hotslot/internal/threshold"
 	"hotslot/result"
 	"hotslot/sim/cluster"
@@ -36,39 +37,25 @@ type Reader func(scenario.Options) (*scenario.Scenario, error)
 // A Simulator runs a scenario, like experiment.Run.
 type Simulator func(context.Context, *scenario.Scenario) (*result.Result, error)
 
-// findOne is [Find] for one case of the unknown inputs.
-func findOne(ctx context.Context, read Reader, strategy string, simulate Simulator) (*result.Advice, error) {
-	a := &advisor{ctx: ctx, read: read, simulate: simulate}
+// find is [Find] for one case of the unknown inputs.
+func (a *advisor) find(strategy string) (*result.Advice, error) {
 	if err := a.findProblem(strategy); err != nil {
 		if errors.Is(err, ErrNoProblem) {
-			return &result.Advice{Schema: result.AdviceSchema, Result: a.result}, err
+			return a.report(false), err
 		}
 		return nil, err
 	}
 	all, err := a.search()
-	if err == nil {
-		err = a.confirmBest(all)
-	}
 	if err != nil && !errors.Is(err, context.Canceled) {
 		return nil, err
 	}
-	return a.report(all, err != nil), err
+	a.options = all
+	return a.report(err != nil), err
 }
 
-// search finds the culprit, and returns the candidates from best to worst.
+// search finds the culprit, and returns the options in their order.
 func (a *advisor) search() (all []*Candidate, err error) {
-	s := a.original.Result
-	a.reference = s
-	if len(a.original.Settings.Events) == 0 && s.Seeds > 1 { // Only events leave much to chance.
-		first := &Candidate{Name: s.Name}
-		if _, err := a.run(trial{seeds: 1}, first); err != nil {
-			return nil, err
-		}
-		if slices.Equal(first.Result.Diagnosis.Problems, s.Diagnosis.Problems) {
-			a.reference = first.Result
-		}
-	}
-	if len(s.Diagnosis.Problems) > 0 && symptom(s, s) != nil {
+	if s := a.original.Result; needsAdvice(s) && a.symptom(s) != nil {
 		if a.original.culprit, err = a.findCulprit(); err != nil {
 			return nil, err
 		}
@@ -78,7 +65,7 @@ func (a *advisor) search() (all []*Candidate, err error) {
 	return Explore(a.original, a.try, func(Proposal) bool { return true })
 }
 
-// An advisor holds the state of [Find].
+// An advisor holds the state of [Find] for one case of the unknown inputs.
 type advisor struct {
 	ctx      context.Context
 	read     Reader
@@ -87,10 +74,16 @@ type advisor struct {
 
 	original    *Candidate            // the strategy that has the problem
 	result      *result.Result        // its runs
-	reference   *result.Strategy      // the same, with only the seeds that the search uses
-	missed      []threshold.Threshold // the SLOs that it misses, which may have been set for it alone
+	missed      []threshold.Threshold // the objectives that it misses and that were set for it alone
+	leftOut     []string              // see [result.Advice.LeftOut]
+	options     []*Candidate          // the outcome of the search
 	invalid     []string              // see [result.Advice.Invalid]
 	unconfirmed bool                  // see [result.Advice.Unconfirmed]
+}
+
+// needsAdvice reports whether s has a problem, or a value beyond a limit of its SLO.
+func needsAdvice(s *result.Strategy) bool {
+	return s.Problem() != nil || s.SLO.Verdict == result.Fail || s.SLO.Distance > 1
 }
 
 // findProblem runs the named strategy, or else all of them one at a time, baseline first, and
@@ -114,7 +107,7 @@ func (a *advisor) findProblem(strategy string) error {
 		if err != nil {
 			return err
 		}
-		if hasProblem := len(c.Result.Diagnosis.Problems) > 0; hasProblem || a.original == nil {
+		if hasProblem := needsAdvice(c.Result); hasProblem || a.original == nil {
 			a.original, a.result = c, r
 			if hasProblem {
 				break
@@ -122,14 +115,24 @@ func (a *advisor) findProblem(strategy string) error {
 		}
 	}
 	s := a.original.Result
-	a.missed = slices.DeleteFunc(slices.Clone(selected.Limits), func(t threshold.Threshold) bool {
-		return t.Strategy != s.Name || !s.Diagnosis.Misses(t.Condition)
-	})
-	if len(s.Diagnosis.Problems) == 0 && (s.Cause() == nil || len(s.Diagnosis.Untested) > 0) {
+	var shared []threshold.Threshold
+	for _, t := range selected.SLOOf(s.Name) {
+		isMet := slices.ContainsFunc(s.SLO.With(result.Pass), func(u result.Threshold) bool { return u.Expr == t.Expr })
+		if t.IsShared {
+			shared = append(shared, t)
+		} else if !isMet {
+			a.missed = append(a.missed, t)
+		}
+	}
+	a.leftOut = selected.LeftOut(s.Name, slices.Concat(shared, a.missed))
+	if !needsAdvice(s) && (s.Cause() == nil || len(s.SLO.Unfinished) > 0) {
 		return ErrNoProblem
 	}
 	return nil
 }
+
+// freshSeeds is the offset from the scenario's first seed to those that the search does not use.
+const freshSeeds = 100_000
 
 // A trial says how a run differs from the scenario as it is written. The zero value changes nothing.
 type trial struct {
@@ -137,7 +140,6 @@ type trial struct {
 	seeds      int
 	duration   time.Duration
 	without    []result.Ref // workloads and events to leave out
-	everySeed  bool         // each seed must meet the SLOs, and not just their mean
 }
 
 // try is the [Runner] of the search.
@@ -151,14 +153,8 @@ func (a *advisor) try(all []*Candidate) error {
 	if err != nil || len(all) == 0 {
 		return err
 	}
-	if _, err := a.run(trial{seeds: a.reference.Seeds}, all...); err != nil && !errors.Is(err, cluster.ErrTooLarge) {
+	if _, err := a.run(trial{}, all...); err != nil && !errors.Is(err, cluster.ErrTooLarge) {
 		return err
-	}
-	for _, c := range all {
-		if c.Result != nil {
-			c.Result.Diagnosis.Untested = nil // The confirmation runs events to their end.
-			c.evaluate(a.reference)
-		}
 	}
 	return nil
 }
@@ -201,27 +197,20 @@ func (a *advisor) run(t trial, all ...*Candidate) (*result.Result, error) {
 	}
 	s.FixSeedCount()
 	s.Seed, s.Seeds = s.Seed+t.seedOffset, cmp.Or(t.seeds, s.Seeds)
-	s.Thresholds = slices.Clone(s.Limits) // The other thresholds are assertions about the file's own strategies.
+	s.Thresholds = nil // Their objectives are in the SLO, and the others are about the file's own strategies.
 	for i := range s.Strategies {
 		st := &s.Strategies[i]
 		st.Settings.Duration = cmp.Or(t.duration, st.Settings.Duration)
-		for _, slo := range a.missed {
-			if !slices.ContainsFunc(s.Thresholds,
-				func(u threshold.Threshold) bool { return u.Strategy == st.Name && u.Expr == slo.Expr }) {
-				slo.Strategy = st.Name
-				s.Thresholds = append(s.Thresholds, slo)
+		for _, objective := range a.missed {
+			if objective.Strategy != st.Name {
+				objective.Strategy = st.Name
+				s.SLO = slices.Insert(s.SLO, 0, objective)
 			}
-		}
-	}
-	for i := range s.Thresholds {
-		if slo := &s.Thresholds[i]; t.everySeed && !slo.EachSeed {
-			slo.EachSeed, slo.SeedsLow, slo.SeedsHigh = true, 1, 1
 		}
 	}
 	for _, part := range t.without {
 		leaveOut(s, part)
 	}
-	s.Limits = s.Thresholds
 	r, err := a.simulate(a.ctx, s)
 	if r == nil || a.ctx.Err() != nil {
 		return nil, cmp.Or(context.Cause(a.ctx), err)
@@ -238,51 +227,77 @@ func (a *advisor) run(t trial, all ...*Candidate) (*result.Result, error) {
 	return r, nil
 }
 
-// evaluate scores the result of c against ref.
-func (c *Candidate) evaluate(ref *result.Strategy) {
-	score.Evaluate(&result.Result{Duration: c.Settings.Duration.Seconds()}, c.Result, ref)
-	if d := &c.Result.Diagnosis; d.Outcome == result.Fixes && c.isGeneric() && c.Proposals[0].Risk != "" {
-		d.Outcome = result.WorksAround // A longer timeout, for example, also hides the cause from the rules.
-		d.Score[0] = score.Tier(c.Result)
+// report returns the advice.
+func (a *advisor) report(partial bool) *result.Advice {
+	advice := &result.Advice{
+		Schema:      result.AdviceSchema,
+		Partial:     partial,
+		Culprit:     a.original.culprit,
+		Unconfirmed: a.unconfirmed,
+		Invalid:     a.invalid,
+		LeftOut:     a.leftOut,
+		Result:      a.result,
 	}
-}
-
-// report returns the advice, given the candidates from best to worst.
-func (a *advisor) report(all []*Candidate, partial bool) *result.Advice {
-	r := a.result
-	advice := &result.Advice{Schema: result.AdviceSchema, Partial: partial, Invalid: a.invalid, Result: r}
-	advice.Culprit, advice.Unconfirmed = a.original.culprit, a.unconfirmed
 	for _, p := range a.original.proposals(true) {
-		if p.conflict != "" {
+		if p.conflict != "" && needsAdvice(a.original.Result) {
 			advice.RuledOut = append(advice.RuledOut, p.Name+": "+p.conflict)
 		}
 	}
-	best := Best(all)
-	for _, c := range all {
-		m := result.Mitigation{
-			Name:         c.Name,
-			Outcome:      c.outcome(),
-			Settings:     c.patch().strategy(c.Name),
-			Changes:      c.each(func(p Proposal) string { return p.Description }),
-			TradeOffs:    c.each(func(p Proposal) string { return p.TradeOff }),
-			Risks:        c.each(func(p Proposal) string { return p.Risk }),
-			Condition:    c.Condition(),
-			Generic:      c.isGeneric(),
-			Recommended:  slices.Contains(best, c) && c.confirmation != nil,
-			Confirmation: c.confirmation,
-		}
-		for _, p := range c.Proposals {
-			for _, s := range p.Settings {
-				m.Paths = append(m.Paths, s.Path)
-			}
-		}
-		advice.Mitigations = append(advice.Mitigations, m)
-		c.Result.Diagnosis.Rank = len(advice.Mitigations) + 1
-		if c.helps() { // It ranks above the original strategy.
-			c.Result.Diagnosis.Rank--
-			r.Strategies[0].Diagnosis.Rank++
-		}
-		r.Strategies, r.Thresholds = append(r.Strategies, *c.Result), append(r.Thresholds, c.Result.Diagnosis.SLOs...)
+	for _, c := range a.options {
+		advice.Mitigations = append(advice.Mitigations, a.describe(c))
+		a.result.Strategies = append(a.result.Strategies, *c.Result)
 	}
+	putInOrder(advice)
 	return advice
+}
+
+// putInOrder sorts the options of a, and their results.
+func putInOrder(a *result.Advice) {
+	r := a.Result
+	ranking.Order(r)
+	compare := func(x, y string) int { return slices.Index(r.Order, x) - slices.Index(r.Order, y) }
+	slices.SortFunc(r.Strategies, func(x, y result.Strategy) int { return compare(x.Name, y.Name) })
+	slices.SortFunc(a.Mitigations, func(x, y result.Mitigation) int { return compare(x.Name, y.Name) })
+}
+
+// describe returns what c changes, and how to add it to the scenario.
+func (a *advisor) describe(c *Candidate) result.Mitigation {
+	m := result.Mitigation{
+		Name:      c.Name,
+		Settings:  c.patch().strategy(c.Name),
+		Changes:   c.each(func(p Proposal) string { return p.Description }),
+		TradeOffs: c.each(func(p Proposal) string { return p.TradeOff }),
+		Risks:     c.each(func(p Proposal) string { return p.Risk }),
+	}
+	for _, p := range c.Proposals {
+		for _, s := range p.Settings {
+			m.Paths = append(m.Paths, s.Path)
+		}
+	}
+	var own []string
+	for _, t := range a.missed {
+		own = append(own, t.Expr)
+	}
+	if own != nil {
+		m.Settings += fmt.Sprintf("# Add to [thresholds]: %s = %s\n", c.Name, quote.TOML(own))
+	}
+	return m
+}
+
+// rerun runs lead for three times as long with a new seed, because the search may have picked an option that
+// was lucky or that only postpones the problem. It returns nil if lead is nil, misses the SLO already, or is
+// too large for that.
+func (a *advisor) rerun(lead *result.Strategy) (*result.Rerun, error) {
+	const longer = 3
+	if lead == nil || lead.SLO.Verdict == result.Fail {
+		return nil, nil
+	}
+	c := *a.options[slices.IndexFunc(a.options, func(c *Candidate) bool { return c.Name == lead.Name })]
+	r, err := a.run(trial{seedOffset: freshSeeds, seeds: 1, duration: longer * c.Settings.Duration}, &c)
+	if errors.Is(err, cluster.ErrTooLarge) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	return &result.Rerun{Seed: r.Seeds[0], Duration: r.Duration, SLO: c.Result.SLO}, nil
 }

@@ -11,35 +11,32 @@ import (
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
+	"hotslot/reports"
 	"hotslot/result"
 )
 
-// An adviceCase is one request for advice. Unless it says otherwise, the first suggestion must work,
-// and must address the cause rather than add capacity.
+// An adviceCase is one request for advice. An option works if it meets the SLO, improves on the original and
+// does all the work. Unless the case says otherwise, some option must work.
 type adviceCase struct {
 	file, strategy, slo, set string
 
-	first   string // mitigations, one of which the first suggestion must include; only for the fix of a real incident
-	works   string // mitigations that must work, alone or in a combination, or be listed as a question
-	never   string // mitigations that must not be said to work
-	partial bool   // nothing solves the problem, so helping counts as working
-	generic bool   // the first suggestion may be a generic one
-	noFix   bool   // only those in works may be said to work, and only with a condition
-	large   bool   // confirming the suggestions would take too long
+	first   string // mitigations, one of which the first three rows must include; for the fix of a real incident
+	works   string // mitigations that must work, alone or in a combination, or skip work on a stated condition
+	never   string // mitigations that must not work
+	partial bool   // nothing meets the SLO, so coming closer counts as working
+	noFix   bool   // only those in works may work, and only with a condition
+	large   bool   // the experiments and the longer run would take too long
 }
 
-// findUnconfirmed is like [Find], but only searches.
-func findUnconfirmed(ctx context.Context, read Reader, strategy string, simulate Simulator) (*result.Advice, error) {
+// findOptions is like [Find], but only searches.
+func findOptions(ctx context.Context, read Reader, strategy string, simulate Simulator) (*result.Advice, error) {
 	a := &advisor{ctx: ctx, read: read, simulate: simulate}
-	if err := a.findProblem(strategy); err != nil {
+	err := a.findProblem(strategy)
+	if err != nil {
 		return nil, err
 	}
-	a.reference = a.original.Result
-	all, err := Explore(a.original, a.try, func(Proposal) bool { return true })
-	for _, c := range Best(all) {
-		c.confirmation = &result.Confirmation{}
-	}
-	return a.report(all, false), err
+	a.options, err = Explore(a.original, a.try, func(Proposal) bool { return true })
+	return a.report(false), err
 }
 
 // check asks for advice on the scenario that read loads, and returns it.
@@ -47,7 +44,7 @@ func (c adviceCase) check(t *testing.T, read Reader) *result.Advice {
 	t.Helper()
 	find := Find
 	if c.large {
-		find = findUnconfirmed
+		find = findOptions
 	}
 	a, err := find(t.Context(), read, c.strategy, simulator())
 	if err != nil {
@@ -60,69 +57,58 @@ func (c adviceCase) check(t *testing.T, read Reader) *result.Advice {
 	if a.Invalid != nil {
 		failf("invalid mitigations: %q", a.Invalid)
 	}
-	succeeds := func(m result.Mitigation) bool {
-		return effectOf(a, m) == result.Better && (m.Outcome != result.NotSolved || c.partial)
+	var working, asked, leading []string
+	for i, m := range a.Mitigations {
+		s, parts := a.Result.Strategy(m.Name), strings.Split(strings.TrimSuffix(m.Name, "-advised"), "-and-")
+		helps := s.Improves && (s.SLO.IsMet() || c.partial)
+		works := helps && !s.SkipsWork()
+		if works {
+			working = append(working, parts...)
+		} else if helps && s.Condition != "" {
+			asked = append(asked, parts...)
+		}
+		if i < 3 && s.Improves {
+			leading = append(leading, parts...)
+		}
+		if c.noFix && works && (s.Condition == "" || !includesAny(parts, c.works)) {
+			failf("%s works", m.Name)
+		}
 	}
-	isAsked := func(m result.Mitigation) bool { return m.Recommended && m.Condition != "" }
-	best := append(a.Recommended(), result.Mitigation{})[0]
-	// A question that does less work may precede the first suggestion that does all of it.
-	complete := append(slices.DeleteFunc(a.Recommended(), func(m result.Mitigation) bool {
-		return isAsked(m) && effectOf(a, m) == result.LessWork
-	}), best)[0]
-	switch {
-	case c.noFix && slices.ContainsFunc(a.Recommended(), func(m result.Mitigation) bool {
-		return succeeds(m) && (m.Condition == "" || !slices.ContainsFunc(strings.Fields(c.works), includedIn(m)))
-	}):
-		failf("a mitigation is said to work")
-	case !c.noFix && (complete.Name == "" || !succeeds(complete)):
-		failf("the first suggestion is %q", complete.Outcome)
-	case best.Generic && !c.generic && !c.noFix:
-		failf("the first suggestion does not address the cause")
-	case c.first != "" && !slices.ContainsFunc(strings.Fields(c.first), includedIn(best)):
-		failf("the first suggestion includes none of %s", c.first)
-	case !c.noFix && a.Result.Best(a.Result.Strategies[0].Name).Name != best.Name:
-		failf("the first suggestion does not have the best rank")
+	if !c.noFix && working == nil {
+		failf("no option works")
 	}
-	for _, name := range strings.Fields(c.works + " " + c.never) {
-		works := slices.ContainsFunc(a.Mitigations, func(m result.Mitigation) bool {
-			return succeeds(m) && includedIn(m)(name)
-		})
-		asked := slices.ContainsFunc(a.Mitigations, func(m result.Mitigation) bool {
-			return isAsked(m) && effectOf(a, m) == result.LessWork && includedIn(m)(name)
-		})
-		if slices.Contains(strings.Fields(c.never), name) && works {
-			failf("%s is said to work", name)
-		} else if slices.Contains(strings.Fields(c.works), name) && !works && !asked {
+	if c.first != "" && !includesAny(leading, c.first) {
+		failf("the first three options include none of %s", c.first)
+	}
+	if includesAny(working, c.never) {
+		failf("one of %s works", c.never)
+	}
+	for _, name := range strings.Fields(c.works) {
+		if !slices.Contains(working, name) && !slices.Contains(asked, name) {
 			failf("%s does not work", name)
 		}
 	}
 	return a
 }
 
-// effectOf returns the effect of the strategy that m describes.
-func effectOf(a *result.Advice, m result.Mitigation) result.Effect {
-	i := slices.IndexFunc(a.Result.Strategies, func(s result.Strategy) bool { return s.Name == m.Name })
-	return a.Result.Strategies[i].Diagnosis.Effect
+// includesAny reports whether all has one of the space-separated names.
+func includesAny(all []string, names string) bool {
+	return slices.ContainsFunc(strings.Fields(names), func(name string) bool { return slices.Contains(all, name) })
 }
 
-// includedIn returns a function that reports whether a mitigation is part of m.
-func includedIn(m result.Mitigation) func(name string) bool {
-	return func(name string) bool {
-		return slices.Contains(strings.Split(strings.TrimSuffix(m.Name, "-advised"), "-and-"), name)
-	}
-}
-
-// summary lists the diagnostics, and the mitigations with their outcomes.
+// summary lists the diagnostics, and the mitigations with their verdicts.
 func summary(a *result.Advice) string {
 	var all []string
 	for _, d := range suspects(&a.Result.Strategies[0]) {
 		all = append(all, "["+string(d.Rule)+"]")
 	}
-	for _, m := range a.Mitigations {
-		s := a.Result.Strategies[slices.IndexFunc(a.Result.Strategies, func(s result.Strategy) bool {
-			return s.Name == m.Name
-		})]
-		all = append(all, fmt.Sprint(m.Name, ":", m.Outcome, ",", s.Diagnosis.Effect, s.Diagnosis.Problems))
+	for _, s := range a.Result.Ordered() {
+		var missed []string
+		for _, t := range s.SLO.With(result.Fail) {
+			missed = append(missed, t.Quantity.Metric)
+		}
+		all = append(all, fmt.Sprintf("\n%s %s %v, distance %.3g, %s %.3g",
+			s.Name, reports.Status(s), missed, s.SLO.Distance, a.Result.Indicator.Metric, s.Indicator))
 	}
 	return strings.Join(all, " ")
 }
@@ -176,11 +162,11 @@ func TestSettingsCanBePasted(t *testing.T) {
 	}
 }
 
-// If the recommendations are pasted into the file, in any order, running it names the same winner.
+// If the options are pasted into the file, in any order, each gets the same runs and verdict.
 func TestRunAgreesWithAdvice(t *testing.T) {
 	a := adviceCase{}.check(t, reading(hotCounter))
-	text, best := hotCounter+"[strategy.baseline]\n", a.Recommended()
-	for _, m := range slices.Backward(best) {
+	text := hotCounter + "[strategy.baseline]\n"
+	for _, m := range slices.Backward(a.Mitigations) {
 		text += m.Settings
 	}
 	s, err := reading(text)(scenario.Options{})
@@ -188,12 +174,17 @@ func TestRunAgreesWithAdvice(t *testing.T) {
 		t.Fatal(err)
 	}
 	r, err := simulator()(t.Context(), s)
-	if err != nil || len(best) < 2 || r.Best("baseline").Name != best[0].Name {
-		t.Errorf("run prefers %s, and the advice is %s (error: %v)", r.Best("baseline").Name, summary(a), err)
+	if err != nil || len(a.Mitigations) < 2 {
+		t.Fatalf("got %s (error: %v)", summary(a), err)
+	}
+	for _, want := range a.Result.Strategies {
+		if got := r.Strategy(want.Name); got.Fingerprint != want.Fingerprint || got.SLO.Verdict != want.SLO.Verdict {
+			t.Errorf("%s: run has %+v, and advise has %+v", want.Name, got.SLO, want.SLO)
+		}
 	}
 }
 
-// A fix that holds only for the seed that the search used is not recommended.
+// The advice says so if its first option holds only for the seed that the search used.
 func TestLuckyFixIsRefuted(t *testing.T) {
 	simulate := simulator()
 	a, err := Find(t.Context(), reading(hotCounter), "",
@@ -208,25 +199,24 @@ func TestLuckyFixIsRefuted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	best := a.Recommended()
-	if best == nil || slices.ContainsFunc(best, func(m result.Mitigation) bool { return m.Name == "sharded-counter" }) {
+	if a.Rerun == nil || a.Rerun.SLO.Verdict != result.Fail {
 		t.Errorf("got %s", summary(a))
 	}
 }
 
-// An interrupted search returns its partial results, and recommends nothing that is unconfirmed.
+// An interrupted search returns its partial results.
 func TestInterruptedSearch(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	simulate := simulator()
 	a, err := Find(ctx, reading(hotCounter), "",
 		func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
-			if s.Seed > freshSeeds && s.Strategies[0].Name != "baseline" { // the confirmation of a fix
+			if s.Seed > freshSeeds && s.Strategies[0].Name != "baseline" { // the longer run
 				cancel()
 			}
 			return simulate(ctx, s)
 		})
-	if !errors.Is(err, context.Canceled) || a == nil || !a.Partial || a.Mitigations == nil || a.Recommended() != nil {
+	if !errors.Is(err, context.Canceled) || a == nil || !a.Partial || a.Mitigations == nil || a.Rerun != nil {
 		t.Errorf("got %+v, %v", a, err)
 	}
 }
@@ -238,27 +228,27 @@ func TestNoProblem(t *testing.T) {
 	}
 }
 
-// A run that has no value for the SLO that the reference misses first is not judged by another one.
+// A run that has no value for the threshold that the original misses the most is not judged by another one.
 func TestSymptomKeepsItsQuantity(t *testing.T) {
-	p99 := result.Condition{Expr: "p99 < 1ms", Quantity: result.Quantity{Metric: "p99"}}
-	longest := result.Condition{Expr: "max < 1ms", Quantity: result.Quantity{Metric: "max"}}
-	ref := &result.Strategy{Diagnosis: result.Diagnosis{
-		Problems:   []result.Problem{result.MissesLimits},
-		MissedSLOs: []result.Condition{p99, longest},
-		SLOs:       []result.Threshold{{Condition: p99, Value: 2000}, {Condition: longest, Value: 3000}},
-	}}
-	if m := symptom(ref, ref); m == nil || m.Value != 2000 {
-		t.Errorf("got %v, want the P99", m)
+	missed := func(metric string, value result.Number) result.Threshold {
+		limit := result.Condition{Quantity: result.Quantity{Metric: metric}, Op: result.Less, Low: 1000}
+		return result.Threshold{Condition: limit, Limit: 1000, Value: value, Verdict: result.Fail}
 	}
-	if m := symptom(&result.Strategy{Diagnosis: result.Diagnosis{SLOs: ref.Diagnosis.SLOs[1:]}}, ref); m != nil {
-		t.Errorf("got %v without a P99", m)
+	slo := []result.Threshold{missed("p99", 2000), missed("max", 3000)}
+	original := &result.Strategy{SLO: result.SLO{Thresholds: slo}}
+	a := &advisor{original: &Candidate{Result: original}, result: new(result.Result)}
+	if m := a.symptom(original); m == nil || m.Value != 3000 {
+		t.Errorf("got %v, want the maximum", m)
+	}
+	if m := a.symptom(&result.Strategy{SLO: result.SLO{Thresholds: slo[:1]}}); m != nil {
+		t.Errorf("got %v without a maximum", m)
 	}
 }
 
 // A takeover adds nothing to a third zone, so that pair must not keep the search from the client fixes.
 func TestSearchBuildsOnUsefulCombinations(t *testing.T) {
 	tier.Slow(t)
-	adviceCase{works: "spread-placement topology-refresh retries"}.check(t, reading(`
+	adviceCase{partial: true, works: "spread-placement topology-refresh retries"}.check(t, reading(`
 duration = "60s"
 cluster = { primaries = 3, replicas = 1, zones = 2 }
 client.library = "lettuce"

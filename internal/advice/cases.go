@@ -13,62 +13,77 @@ import (
 // Find searches for mitigations for the named strategy. If strategy is empty, it uses
 // the first strategy that has a problem, starting with the baseline.
 //
-// If an input of the scenario is unknown, Find searches each of its cases, and recommends only what
-// works in all of them. The best fix for each case is in the result's [result.Evidence].
+// If an input of the scenario is unknown, Find searches each of its cases. An option that does not meet the
+// SLO in all of them gets a condition. The first option for each case is in the result's [result.Evidence].
 //
 // If ctx is canceled after that strategy has been run, Find returns the advice so far,
 // marked as partial, along with the context's error.
 func Find(ctx context.Context, read Reader, strategy string, simulate Simulator) (*result.Advice, error) {
-	a, err := findOne(ctx, read, strategy, simulate)
-	if a == nil || a.Partial {
-		return a, err
+	a := &advisor{ctx: ctx, read: read, simulate: simulate}
+	advice, outcome := a.find(strategy)
+	if advice == nil || advice.Partial {
+		return advice, outcome
 	}
-	e, common := &a.Result.Scenario.Evidence, slices.Clone(a.Mitigations)
-	caseErr := e.AskEachCase(answersOf(a), func(set []string) ([]result.Answer, error) {
-		other, err := findOne(ctx, func(o scenario.Options) (*scenario.Scenario, error) {
+	err := a.searchOtherCases(advice)
+	if err == nil {
+		advice.Rerun, err = a.rerun(advice.Result.Lead())
+	}
+	switch {
+	case errors.Is(err, context.Canceled):
+		advice.Partial = true
+		return advice, err
+	case err != nil:
+		return nil, err
+	}
+	return advice, outcome
+}
+
+// searchOtherCases adds the answers for each case of the unknown inputs to advice.
+func (a *advisor) searchOtherCases(advice *result.Advice) error {
+	e := &advice.Result.Scenario.Evidence
+	depends := map[string]bool{} // by the name of an option
+	err := e.AskEachCase(answersOf(advice), func(set []string) ([]result.Answer, error) {
+		read := func(o scenario.Options) (*scenario.Scenario, error) {
 			o.Assume = set
-			return read(o)
-		}, a.Result.Strategies[0].Name, simulate)
+			return a.read(o)
+		}
+		other, err := (&advisor{ctx: a.ctx, read: read, simulate: a.simulate}).find(a.original.Name)
 		if errors.Is(err, ErrNoProblem) {
 			return answersOf(other), nil
 		} else if err != nil {
 			return nil, err
 		}
-		common = slices.DeleteFunc(common, func(m result.Mitigation) bool {
-			return !worksIn(other, m) || changesGuess(m, set)
-		})
+		for _, m := range advice.Mitigations {
+			depends[m.Name] = depends[m.Name] || !worksIn(other, m) || changesGuess(m, set)
+		}
 		return answersOf(other), nil
 	})
-	switch {
-	case errors.Is(caseErr, context.Canceled):
-		a.Partial = true
-		return a, caseErr
-	case caseErr != nil:
-		return nil, caseErr
-	case e.IsAmbiguous():
-		common = common[:min(len(common), maxShown)]
-		for i, m := range a.Mitigations {
-			a.Mitigations[i].Recommended = m.Outcome.Solves() &&
-				slices.ContainsFunc(common, func(c result.Mitigation) bool { return c.Name == m.Name })
+	for _, in := range e.Inputs {
+		for _, s := range advice.Result.Ordered() {
+			if in.Matters() && depends[s.Name] {
+				s.Condition = strings.TrimSuffix(in.Cases[0].Name+", and "+s.Condition, ", and ")
+			}
 		}
 	}
-	return a, err
+	putInOrder(advice)
+	return err
 }
 
-// answersOf returns the problem that a describes, and its best fix if that works.
+// answersOf returns the problem that a describes, and its first option if that meets the SLO.
 func answersOf(a *result.Advice) []result.Answer {
 	all := a.Result.Answers()[:1]
-	if best := a.Recommended(); best != nil && best[0].Outcome.Solves() {
-		all = append(all, result.Answer{Strategy: best[0].Name, Outcome: best[0].Outcome, Changes: best[0].Changes,
-			Condition: best[0].Condition})
+	if lead := a.Result.Lead(); lead != nil && lead.SLO.IsMet() {
+		all = append(all, result.Answer{
+			Strategy: lead.Name, Verdict: result.Pass, Changes: a.Mitigations[0].Changes, Condition: lead.Condition,
+		})
 	}
 	return all
 }
 
-// worksIn reports whether a strategy with the same settings as m works in a.
+// worksIn reports whether an option with the same settings as m meets the SLO in a.
 func worksIn(a *result.Advice, m result.Mitigation) bool {
 	return slices.ContainsFunc(a.Mitigations, func(o result.Mitigation) bool {
-		return o.Settings == m.Settings && o.Outcome.Solves()
+		return o.Settings == m.Settings && a.Result.Strategy(o.Name).SLO.IsMet()
 	})
 }
 

@@ -149,12 +149,11 @@ workload.w = { kind = "batch", keys = "k:%d", count = 20_000, command = "mget", 
 	"new keys without a TTL": {noFix: true, works: "expire-keys eviction", file: standalone + `node.maxmemory = "2MB"
 workload.w = { kind = "keys", keys = "k:%d", count = 50_000, prefill = 0, value_size = "10KB", rate = "100/s",
 	mix.set = 1 }`},
-	"new keys that fit in more memory": {works: "more-memory", generic: true, file: standalone + `node.maxmemory = "7MB"
+	"new keys that fit in more memory": {works: "more-memory", file: standalone + `node.maxmemory = "7MB"
 workload.w = { kind = "keys", keys = "k:%d", count = 1200, prefill = 0.3, value_size = "10KB", rate = "100/s",
 	mix.set = 1 }`},
 	"keys that fit on a larger node": {
-		works:   "larger-node",
-		generic: true,
+		works: "larger-node",
 		file: second + `node.type = "cache.t4g.micro"
 workload.w = { kind = "keys", keys = "k:%d", count = 3000, value_size = "500KB", rate = "10/s", mix.set = 1 }`,
 	},
@@ -172,7 +171,7 @@ workload.w = { kind = "keys", keys = "log", type = "list", value_size = "4KB", r
 	"untrimmed sorted set": {noFix: true, works: "trim-collections", never: "eviction",
 		file: standalone + `node.maxmemory = "2MB"
 workload.w = { kind = "keys", keys = "done", type = "zset", value_size = "4KB", rate = "100/s", mix.zadd = 1 }`},
-	"many slow subscribers": {works: "limit-output-buffers compress-values", partial: true, generic: true,
+	"many slow subscribers": {works: "limit-output-buffers compress-values", partial: true,
 		file: standalone + light + `node.maxmemory = "100MB"
 workload.c = { kind = "keys", keys = "c", mix.publish = 1, rate = "10/s", value_size = "160KB", subscribers = 20,
 	slow_subscribers = 20, slow_subscriber_rate = "500KB/s" }`},
@@ -234,7 +233,7 @@ event.e = { at = "2s", do = "slow-disk", node = "primary 0", block_time = "50ms"
 		partial: true,
 		file:    failover + killed + `client = { library = "lettuce@6.8", deadline = "500ms" }`,
 	},
-	"many replicas": {works: "fewer-replicas more-bandwidth", generic: true, file: second + `cluster.replicas = 5
+	"many replicas": {works: "fewer-replicas more-bandwidth", file: second + `cluster.replicas = 5
 network.node_bandwidth = "100Mbit/s"
 workload.w = { kind = "keys", keys = "k:%d", count = 500, value_size = "900B", rate = "9k/s", mix.set = 1 }`},
 	"resync loop": {works: "larger-replica-buffer", never: "upgrade", file: `duration = "100s"
@@ -276,7 +275,7 @@ event.e = { at = "2s", do = "crash-client", node = "clients" }`},
 node.costs.slot_scan = "100us"
 client = { processes = 60, refresh_interval = "100ms", refresh_from = "first" }`,
 	},
-	"cold cache": {works: "warm-cache", generic: true, file: `duration = "2s"
+	"cold cache": {works: "warm-cache", file: `duration = "2s"
 warmup = "0s"
 capacity.slo = ["p99 < 50ms"]
 origin = { concurrency = 5, query_time = "5ms", warm = false }
@@ -325,7 +324,6 @@ event.e = { at = "2s", do = "kill", node = "replica 1.0" }`,
 	"workers that must not block": {
 		works:   "fail-fast",
 		partial: true,
-		generic: true,
 		file: `cluster = { replicas = 1, node_timeout = "4s" }
 capacity.slo = ["max < 500ms"]
 client = { timeout = "1s", retries = 2, retry_on = ["TIMEOUT"] }

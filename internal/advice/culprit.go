@@ -3,11 +3,13 @@ package advice
 import (
 	"cmp"
 	"errors"
+	"math"
 	"slices"
 
+	"hotslot/internal/ranking"
 	"hotslot/internal/scenario"
-	"hotslot/internal/score"
 	"hotslot/internal/threshold"
+	"hotslot/reports/text"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
@@ -67,8 +69,8 @@ func (a *advisor) removableParts() [][]result.Ref {
 	}
 	bySize := func(x, y result.Workload) int { return cmp.Compare(x.Throughput, y.Throughput) }
 	for _, w := range slices.SortedStableFunc(slices.Values(s.Workloads), bySize) {
-		hasSLO := slices.ContainsFunc(s.Diagnosis.MissedSLOs, func(slo result.Condition) bool {
-			return slo.Quantity.Selector["workload"] == w.Name
+		hasSLO := slices.ContainsFunc(s.SLO.Thresholds, func(t result.Threshold) bool {
+			return t.Verdict != result.Pass && t.Quantity.Selector["workload"] == w.Name
 		})
 		if len(s.Workloads) > 1 && !hasSLO {
 			workloads = append(workloads, result.Ref{Kind: result.WorkloadRef, Name: w.Name})
@@ -87,7 +89,7 @@ func (a *advisor) removableParts() [][]result.Ref {
 func (a *advisor) without(parts []result.Ref) (found *result.Culprit, err error) {
 	was := a.original.Result
 	fresh := trial{seedOffset: freshSeeds, seeds: min(8, 1+2*len(a.original.Settings.Events))}
-	for _, t := range []trial{{seeds: a.reference.Seeds}, fresh} {
+	for _, t := range []trial{{}, fresh} {
 		t.without = parts
 		c := &Candidate{Name: was.Name}
 		if _, err := a.run(t, c); errors.Is(err, cluster.ErrTooLarge) {
@@ -95,9 +97,9 @@ func (a *advisor) without(parts []result.Ref) (found *result.Culprit, err error)
 		} else if err != nil {
 			return nil, err
 		}
-		before, after := symptom(was, was), symptom(c.Result, was)
+		before, after := a.symptom(was), a.symptom(c.Result)
 		mayRemain := 0.2 // Its size varies between seeds, so only a large change is evidence.
-		if d := &c.Result.Diagnosis; !d.Has(was.Diagnosis.Problems[0]) && !d.Severe() {
+		if !needsAdvice(c.Result) {
 			mayRemain = 0.8
 		}
 		// One run can lose a thousand times as many writes as the next, so fewer of them prove nothing.
@@ -105,7 +107,7 @@ func (a *advisor) without(parts []result.Ref) (found *result.Culprit, err error)
 		isMeasured := after != nil && (was.Idle || !c.Result.NoOperations())
 		// Less load only takes longer to fill the memory.
 		isPostponed := parts[len(parts)-1].Kind == result.LoadRef && was.Errors.Kinds["OOM"] > 0 &&
-			score.FillsMemory(c.Result, was)
+			c.Result.FirstToFill() != nil
 		if !isMeasured || losesWrites || isPostponed || after.Value >= mayRemain*before.Value {
 			return nil, nil
 		}
@@ -114,40 +116,34 @@ func (a *advisor) without(parts []result.Ref) (found *result.Culprit, err error)
 	return found, nil
 }
 
-// symptom returns the measurement of s that shows the main problem of ref, or nil if there is none.
-func symptom(s, ref *result.Strategy) *result.Measurement {
-	const noticeable = 0.05 // share of the operations
-	main := ref.Diagnosis.Problems[0]
-	if main == result.Overloaded && (ref.Diagnosis.Has(result.OperationsFail) || ref.Unanswered() > noticeable) {
-		main = result.OperationsFail // Latency leaves out the operations that fail or still wait.
-	}
-	switch main {
-	case result.LostWrites:
-		return &result.Measurement{Name: "the number of lost writes", Value: s.Cost.LostWrites}
-	case result.NothingSucceeds, result.OperationsFail:
-		return &result.Measurement{Name: "the share of failed or unserved operations", Unit: "%", Value: s.Unanswered()}
-	case result.Unavailable:
-		return &result.Measurement{Name: "the longest outage", Unit: "us", Value: score.Outage(s)}
-	case result.LostMessages:
-		return &result.Measurement{Name: "the share of lost messages", Unit: "%", Value: s.MessageLossRate()}
-	case result.Overloaded, result.NearLimit, result.Wasteful:
-		if ref.Client.Queued > 0 { // Jobs and buffered writes that wait do not show in the latency.
-			return &result.Measurement{Name: "the backlog", Value: s.Client.Queued}
-		} else if s.Throughput.Mean > 0 {
-			return &result.Measurement{Name: "P99", Unit: "us", Value: s.Latency.P99.Mean}
-		}
-	case result.MissesLimits:
-		hasValue := func(t result.Threshold) bool { return t.Value >= 0 && !t.Never }
-		first := slices.IndexFunc(ref.Diagnosis.SLOs, func(t result.Threshold) bool {
-			return ref.Diagnosis.Misses(t.Condition) && hasValue(t)
-		})
-		for _, t := range s.Diagnosis.SLOs {
-			if first >= 0 && t.Quantity.Equal(ref.Diagnosis.SLOs[first].Quantity) && hasValue(t) {
-				return &result.Measurement{Name: t.Quantity.String(), Unit: t.Unit, Value: float64(t.Value)}
-			}
+// symptom returns the measurement of s that shows the original strategy's problem, or nil if there is none.
+// It is that of the upper bound that the original exceeds the most, or else the indicator.
+func (a *advisor) symptom(s *result.Strategy) *result.Measurement {
+	was := a.original.Result
+	var worst *result.Threshold
+	for _, t := range was.SLO.Thresholds {
+		isMissed := t.IsUpperBound() && !t.Never && ranking.Excess(was, &t) > 1
+		if isMissed && (worst == nil || ranking.Excess(was, &t) > ranking.Excess(was, worst)) {
+			worst = &t
 		}
 	}
-	return nil
+	m := result.Measurement{Value: math.NaN()}
+	switch in := a.result.Indicator; {
+	case worst == nil && in.HigherIsBetter:
+	case worst == nil:
+		m = result.Measurement{Name: in.Name, Unit: in.Unit, Value: ranking.Measure(s, in.Metric)}
+	case worst.Caps("overloaded") && was.Client.Queued > 0:
+		m = result.Measurement{Name: "backlog", Value: s.Client.Queued}
+	case worst.Caps("overloaded", "errors.rate"):
+		m = result.Measurement{Name: "failed or unserved operations", Unit: "%", Value: s.Unanswered()}
+	case s.SLO.Find(worst.Quantity) != nil:
+		t := s.SLO.Find(worst.Quantity)
+		m = result.Measurement{Name: cmp.Or(t.Label, t.Quantity.String()), Unit: t.Unit, Value: float64(t.Value)}
+	}
+	if !text.Finite(m.Value) {
+		return nil
+	}
+	return &m
 }
 
 // leaveOut removes a part of a [result.Culprit] from the only strategy of s, along with its data and SLOs.
@@ -165,7 +161,7 @@ func leaveOut(s *scenario.Scenario, part result.Ref) {
 			settings.Events[i].When = fault.When{At: sim.Never}
 		}
 	}
-	s.Thresholds = slices.DeleteFunc(s.Thresholds, func(t threshold.Threshold) bool {
+	s.SLO = slices.DeleteFunc(s.SLO, func(t threshold.Threshold) bool {
 		return t.Quantity.Selector[string(part.Kind)] == part.Name
 	})
 }

@@ -46,7 +46,7 @@ type topic struct {
 	rows  []mitigation
 }
 
-// table lists all mitigations. Of those that score the same, the first is recommended first, so the
+// table lists all mitigations. Of those that rank the same, the first is listed first, so the
 // usual fix for a cause precedes the less common ones.
 var table = []topic{
 	{"Hot keys and hash tags", keyMitigations},
@@ -131,8 +131,9 @@ func suspects(s *result.Strategy) []result.Diagnostic {
 // isAftermath reports whether d is only the brief backlog that follows a fault or a stall. Spreading that load
 // over other nodes can seem to cure the fault, merely by moving the keys out of its way.
 func isAftermath(s *result.Strategy, d *result.Diagnostic) bool {
+	const second = 1e6
 	brief := d.Period != result.Period{} && !d.Period.Ongoing
-	interrupted := s.Accounting.Fault != nil && s.Diagnosis.Has(result.Unavailable) || d.CausedBy == diagnosis.Stall
+	interrupted := s.Accounting.Fault != nil && s.Control.LongestOutage() >= second || d.CausedBy == diagnosis.Stall
 	return interrupted && (brief || d.Severity < result.Warning) &&
 		slices.Contains(causes{diagnosis.Load, diagnosis.Imbalance, diagnosis.HotKey, diagnosis.HotSlot,
 			diagnosis.Burst, diagnosis.RetryStorm}, d.Rule)

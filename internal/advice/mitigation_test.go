@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/ranking"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 	"hotslot/sim/wire"
@@ -126,12 +127,12 @@ func TestEveryCommandAndKind(t *testing.T) {
 				t.Errorf("%s on %s: %v", m.name, name, err)
 				continue
 			}
-			c.evaluate(today.Result)
+			ranking.NewBaseline(today.Result).Assess(c.Result)
 			switch {
 			case c.Result.Errors.Rate > today.Result.Errors.Rate:
 				t.Errorf("%s on %s: errors %v", m.name, name, c.Result.Errors.Kinds)
-			case c.effect() == result.NoEffect, c.effect() == result.LessWork && !c.isQuestion():
-				t.Errorf("%s on %s: %s", m.name, name, c.effect())
+			case c.Result.Fingerprint == today.Result.Fingerprint, c.Result.SkipsWork() && !c.isQuestion():
+				t.Errorf("%s on %s: %v", m.name, name, c.Result.TradeOffs)
 			}
 		}
 	}

@@ -105,6 +105,13 @@ func (p *problem) rateOf(w *scenario.Workload) float64 {
 // failsWith reports whether any operation failed with the given kind of error.
 func (p *problem) failsWith(kind string) bool { return p.outcome.Errors.Kinds[kind] > 0 }
 
+// missesObjective reports whether the scenario states an objective on a matching quantity that is not met.
+func (p *problem) missesObjective(matches func(result.Quantity) bool) bool {
+	return slices.ContainsFunc(p.outcome.SLO.Thresholds, func(t result.Threshold) bool {
+		return !t.IsDefault && t.Verdict != result.Pass && matches(t.Quantity)
+	})
+}
+
 // isCluster reports whether the deployment is a Redis Cluster.
 func (p *problem) isCluster() bool { return p.Cluster.Kind == scenario.KindCluster }
 

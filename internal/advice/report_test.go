@@ -42,7 +42,7 @@ func TestVerdicts(t *testing.T) {
 // checkFiles checks that the report on each file in dir is short, and that it matches the file's "# Want:"
 // patterns and none of its "# Never:" patterns.
 func checkFiles(t *testing.T, dir string, report func(*testing.T, Reader) *doc.Document) {
-	const maxLines = 30
+	const maxLines = 60
 	directive := regexp.MustCompile(`(?m)^# (Want|Never): (.*)`)
 	tier.Files(t, dir, "*.toml", func(t *testing.T, file string) {
 		text, err := os.ReadFile(file)

@@ -5,17 +5,19 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/ranking"
 	"hotslot/internal/scenario"
-	"hotslot/internal/score"
 	"hotslot/result"
 )
 
 const (
-	maxParts     = 3 // most mitigations in a combination
-	maxBases     = 2 // most candidates to build on in each round
-	maxStrength  = 2 // how often the amount of a mitigation may be raised
-	maxQuestions = 2 // most fixes to recommend that make an assumption about the application
-	maxShown     = 2 // most other fixes to recommend
+	maxParts        = 3 // most mitigations in a combination
+	maxBases        = 2 // most candidates to build on in each round
+	maxStrength     = 2 // how often the amount of a mitigation may be raised
+	maxCombinations = 2 // most combinations to list
+
+	// maxUtilization is the utilization of a resource above which the search looks for more headroom.
+	maxUtilization = 0.85
 )
 
 // A Candidate is a strategy to try: the original one with some mitigations applied.
@@ -27,23 +29,21 @@ type Candidate struct {
 	Settings *scenario.Settings
 	Result   *result.Strategy
 
-	inherited    patch           // the original strategy's own settings
-	culprit      *result.Culprit // only for the original strategy
-	isSized      bool            // likewise; the caller will not resize the cluster, so a split can be fitted to it
-	confirmation *result.Confirmation
+	inherited patch           // the original strategy's own settings
+	culprit   *result.Culprit // only for the original strategy
+	isSized   bool            // likewise; the caller will not resize the cluster, so a split can be fitted to it
 }
 
-// A Runner simulates candidates, and scores each against the original strategy with
-// [score.Evaluate]. It leaves the Result nil if a candidate is invalid or too large to simulate.
+// A Runner simulates candidates. It leaves the Result nil if a candidate is invalid or too large to simulate.
 type Runner func([]*Candidate) error
 
 // Explore searches for mitigations for original, which must have been simulated. It tries only
 // the proposals that are usable.
 //
-// It returns the candidates from best to worst, without the combinations that are no better than
+// It returns the candidates in their order, without the combinations that are no better than
 // some of their parts. If run fails, it returns those so far along with the error.
 func Explore(original *Candidate, run Runner, usable func(Proposal) bool) ([]*Candidate, error) {
-	s := &search{original: original, run: run, usable: usable}
+	s := &search{original: original, baseline: ranking.NewBaseline(original.Result), run: run, usable: usable}
 	var err error
 	for bases := []*Candidate{original}; len(bases) > 0 && err == nil; {
 		var round []*Candidate
@@ -59,6 +59,7 @@ func Explore(original *Candidate, run Runner, usable func(Proposal) bool) ([]*Ca
 // A search holds the state of [Explore].
 type search struct {
 	original *Candidate
+	baseline *ranking.Baseline
 	run      Runner
 	usable   func(Proposal) bool
 	tried    []*Candidate
@@ -81,7 +82,7 @@ func (s *search) extend(bases []*Candidate) (round []*Candidate, err error) {
 	for weak := round; len(weak) > 0; {
 		var stronger []*Candidate
 		for _, c := range weak {
-			worthwhile := c.isPromising() && !c.isGeneric() || (c.isPromising() || !c.isGeneric()) && !s.isDone()
+			worthwhile := c.isPromising() || !c.isGeneric() && !s.isDone()
 			if next := c.stronger(); next != nil && !c.isDone() && worthwhile {
 				stronger = append(stronger, next)
 			}
@@ -102,8 +103,7 @@ func (s *search) mayAdd(base *Candidate, p Proposal) bool {
 			patch(old.Settings).overrides(p.Settings[0])
 	}
 	suffices := func(c *Candidate) bool {
-		return len(c.Proposals) == 1 && c.Proposals[0].Name == p.Name && c.isDone() &&
-			(c.isGeneric() || c.outcome() != result.WorksAround)
+		return len(c.Proposals) == 1 && c.Proposals[0].Name == p.Name && c.isDone()
 	}
 	return base == s.original ||
 		p.Assumption == "" && !slices.ContainsFunc(base.Proposals, undoes) && !slices.ContainsFunc(s.tried, suffices)
@@ -127,69 +127,71 @@ func (s *search) try(all []*Candidate) ([]*Candidate, error) {
 	}
 	all = slices.DeleteFunc(all, func(c *Candidate) bool { return c.Result == nil })
 	for _, c := range all {
+		c.Result.Condition = c.condition()
+		c.Result.HasRisk = slices.ContainsFunc(c.Proposals, func(p Proposal) bool { return p.Risk != "" })
+		s.baseline.Assess(c.Result)
 		if i := slices.IndexFunc(s.tried, c.hasSameParts); i < 0 {
 			s.tried = append(s.tried, c)
-		} else if c.improvesOn(s.tried[i]) {
+		} else if s.achievesMore(c, s.tried[i]) {
 			s.tried[i] = c
 		}
 	}
 	return all, nil
 }
 
-// isDone reports whether some candidate that is aimed at the cause solves the problem with headroom.
+// isDone reports whether some candidate that is aimed at the cause meets the SLO with headroom.
 func (s *search) isDone() bool {
 	return slices.ContainsFunc(s.tried, func(c *Candidate) bool {
-		return c.isDone() && !c.isGeneric() && !c.isQuestion()
+		return c.isDone() && !c.isGeneric() && !c.isQuestion() && !c.Result.SkipsWork()
 	})
 }
 
 // basesAmong returns the candidates of a round that the next round should build on.
-func (s *search) basesAmong(round []*Candidate) []*Candidate {
-	works := slices.ContainsFunc(s.tried, func(c *Candidate) bool { return c.isDone() && !c.isQuestion() })
-	bases := slices.DeleteFunc(slices.Clone(round), func(c *Candidate) bool {
-		mayBecomeFix := c.removesCause() && !slices.ContainsFunc(s.tried, func(o *Candidate) bool {
-			return o.isDone() && o.outcome() != result.WorksAround
-		})
-		// If the last mitigation removes the cause and does as well alone, the others only take up room.
-		isPadded := slices.ContainsFunc(s.tried, func(o *Candidate) bool {
-			return o != c && o.Name == c.Proposals[len(c.Proposals)-1].Name && o.helps() && o.removesCause() &&
-				!c.improvesOn(o)
-		})
-		return s.isDone() && !mayBecomeFix || isPadded || c.isDone() ||
-			c.isQuestion() || works && c.isGeneric() || len(c.Proposals) == maxParts ||
-			!slices.Contains(s.tried, c) || !c.isPromising() ||
-			c.effect() == result.Postponed && (c.isGeneric() || !c.removesCause())
-	})
+func (s *search) basesAmong(round []*Candidate) (bases []*Candidate) {
+	if s.isDone() {
+		return nil
+	}
+	for _, c := range round {
+		canGrow := len(c.Proposals) < maxParts && !c.isQuestion() && !c.isDone()
+		if canGrow && c.isPromising() && slices.Contains(s.tried, c) && !s.isPadded(c) {
+			bases = append(bases, c)
+		}
+	}
 	slices.SortStableFunc(bases, func(a, b *Candidate) int {
-		return cmp.Or(falseFirst(a.isGeneric(), b.isGeneric()), falseFirst(!a.removesCause(), !b.removesCause()),
-			score.Compare(a.Result, b.Result))
+		return cmp.Or(
+			ranking.TrueFirst(!a.isGeneric(), !b.isGeneric()),
+			ranking.TrueFirst(a.clearsFinding(), b.clearsFinding()),
+			s.baseline.Compare(a.Result, b.Result),
+		)
 	})
 	return bases[:min(len(bases), maxBases)]
 }
 
-// falseFirst is a comparison function that sorts false before true.
-func falseFirst(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return 1
-	}
-	return -1
+// isPadded reports whether the last mitigation of c does as well alone, so that the others only take up room.
+func (s *search) isPadded(c *Candidate) bool {
+	last := s.combine(c.Proposals[len(c.Proposals)-1:])
+	return slices.ContainsFunc(s.tried, func(alone *Candidate) bool {
+		return alone != c && alone.hasSameParts(last) && alone.Result.Improves && !s.achievesMore(c, alone)
+	})
+}
+
+// achievesMore reports whether c is worth its further or larger changes, compared with lesser.
+func (s *search) achievesMore(c, lesser *Candidate) bool {
+	return !lesser.isDone() && (c.isDone() || s.baseline.Improves(c.Result, lesser.Result))
 }
 
 // isPromising reports whether c is a step forward. Removing one of two causes is, even if the
 // other keeps the metrics as bad as they were.
 func (c *Candidate) isPromising() bool {
-	return c.effect() == result.Similar && c.removesCause() || c.helps() || c.effect() == result.Postponed
+	return c.Result.Improves || c.clearsFinding()
 }
 
-// tryParts tries the leading combinations with one mitigation left out, because a later
+// tryParts tries the listed combinations with one mitigation left out, because a later
 // mitigation can make an earlier one unnecessary.
 func (s *search) tryParts() error {
 	for range maxParts - 1 {
 		var parts []*Candidate
-		for _, c := range Best(s.ranked()) {
+		for _, c := range s.ranked() {
 			for i := range len(c.Proposals) - 1 {
 				part := s.combine(c.Proposals[:i], c.Proposals[i+1:]...)
 				if !slices.ContainsFunc(slices.Concat(s.tried, parts), part.hasSameParts) {
@@ -204,76 +206,30 @@ func (s *search) tryParts() error {
 	return nil
 }
 
-// ranked returns the candidates from best to worst, without the needless combinations.
-func (s *search) ranked() []*Candidate {
-	all := slices.DeleteFunc(slices.Clone(s.tried), func(whole *Candidate) bool {
-		return slices.ContainsFunc(s.tried, func(part *Candidate) bool {
-			return part != whole && part.isPartOf(whole) && !whole.improvesOn(part)
-		})
+// ranked returns every single mitigation and the leading combinations, in their order. Among equals, those
+// that are aimed at the cause come first, then those with fewer changes, and then the table decides.
+func (s *search) ranked() (listed []*Candidate) {
+	all := slices.SortedStableFunc(slices.Values(s.tried), func(a, b *Candidate) int {
+		return cmp.Or(
+			s.baseline.Compare(a.Result, b.Result),
+			ranking.TrueFirst(!a.isGeneric(), !b.isGeneric()),
+			len(a.Proposals)-len(b.Proposals),
+			a.Proposals[0].row-b.Proposals[0].row,
+		)
 	})
-	slices.SortStableFunc(all, compare)
-	return all
-}
-
-// compare sorts candidates from best to worst. A free change precedes machines, even if
-// it is a question. Among equal scores, fewer changes come first, and then the order of the table decides.
-func compare(a, b *Candidate) int {
-	return cmp.Or(a.tier()-b.tier(),
-		score.ComparePrices(a.Result, b.Result),
-		falseFirst(a.isGeneric(), b.isGeneric()),
-		falseFirst(a.isQuestion(), b.isQuestion()),
-		score.Compare(a.Result, b.Result),
-		len(a.Proposals)-len(b.Proposals),
-		a.Proposals[0].row-b.Proposals[0].row)
-}
-
-// tier is like [score.Tier], but puts a question between the fixes and the workarounds if the wrong answer
-// would lose work or data.
-func (c *Candidate) tier() int {
-	isRisky := c.outcome() == result.Fixes && c.isQuestion() && c.Proposals[0].Risk != ""
-	if isRisky || c.dropsNeedlessWork() {
-		return 1
-	}
-	if c.outcome() == result.NoProblem && c.isGeneric() { // It is the counterpart of a workaround.
-		return 2*score.Tier(c.Result) + 1
-	}
-	return 2 * score.Tier(c.Result)
-}
-
-// dropsNeedlessWork reports whether c ends the problem by leaving out work that it assumes is not needed.
-func (c *Candidate) dropsNeedlessWork() bool {
-	return c.isQuestion() && c.effect() == result.LessWork && !c.Result.Diagnosis.Severe() && c.removesCause()
-}
-
-// Best returns the best fix and its alternatives, given the candidates from best to worst. An alternative
-// is not a variation of a better fix. It has as good an outcome, unless one of the two is a question.
-// A much faster fix is always included, and so is the best solution that has no condition.
-func Best(all []*Candidate) (best []*Candidate) {
-	room := map[bool]int{false: maxShown, true: maxQuestions}
-	var runnerUp *Candidate // It makes way for the solution without a condition if the list gets long.
+	combinations := 0
 	for _, c := range all {
-		isQuestion := c.isQuestion()
-		supersedes := func(better *Candidate) bool {
-			return better.includes(c.Proposals[0]) || c.includes(better.Proposals[0]) ||
-				better.tier() < c.tier() && !better.isQuestion() && !isQuestion
-		}
-		isSlower := func(better *Candidate) bool {
-			return 2*c.Result.Latency.P99.Mean >= better.Result.Latency.P99.Mean
-		}
-		isWanted := room[isQuestion] > 0 && !slices.ContainsFunc(best, supersedes)
-		isFastest := c.outcome() == result.Fixes && !slices.ContainsFunc(best, isSlower)
-		isFallback := c.solves() && c.isUnconditional() && !slices.ContainsFunc(best, (*Candidate).isUnconditional)
-		if isFastest || isFallback || isWanted && (c.solves() || c.helps() && !isQuestion) {
-			if isFallback && len(best) > maxShown {
-				best = slices.DeleteFunc(best, func(o *Candidate) bool { return o == runnerUp })
-			} else if best != nil && !isFastest && !isQuestion {
-				runnerUp = c
-			}
-			best = append(best, c)
-			room[isQuestion]--
+		isNeedless := slices.ContainsFunc(all, func(part *Candidate) bool {
+			return part != c && part.isPartOf(c) && !s.achievesMore(c, part)
+		})
+		if len(c.Proposals) == 1 {
+			listed = append(listed, c)
+		} else if c.Result.Improves && !isNeedless && combinations < maxCombinations {
+			listed = append(listed, c)
+			combinations++
 		}
 	}
-	return best
+	return listed
 }
 
 // stronger returns c with a larger amount of its last mitigation, or nil if there is none.
@@ -313,20 +269,12 @@ func (c *Candidate) each(f func(Proposal) string) (all []string) {
 	return all
 }
 
-func (c *Candidate) outcome() result.Outcome { return c.Result.Diagnosis.Outcome }
-
-func (c *Candidate) effect() result.Effect { return c.Result.Diagnosis.Effect }
-
-// solves reports whether c ends the problem or, if there was none, is an improvement.
-func (c *Candidate) solves() bool {
-	return c.effect() == result.Better && c.outcome() != result.NotSolved || c.dropsNeedlessWork()
+// isDone reports whether there is no reason to add to c: it improves on the original, and meets the SLO with
+// headroom. Closed-loop workers use up a resource by design.
+func (c *Candidate) isDone() bool {
+	s := c.Result
+	return s.Improves && s.SLO.IsMet() && (s.IsClosedLoop() || s.Utilization() <= maxUtilization)
 }
-
-// helps reports whether c solves or reduces the problem.
-func (c *Candidate) helps() bool { return c.solves() || c.effect() == result.Better }
-
-// isDone reports whether c solves the problem with headroom.
-func (c *Candidate) isDone() bool { return c.solves() && c.Result.Diagnosis.Headroom == result.Ample }
 
 // isGeneric reports whether c only adds capacity or hides the symptom of the original problem.
 func (c *Candidate) isGeneric() bool { return c.Proposals[0].Generic }
@@ -334,24 +282,17 @@ func (c *Candidate) isGeneric() bool { return c.Proposals[0].Generic }
 // isQuestion reports whether c depends on what the application needs.
 func (c *Candidate) isQuestion() bool { return c.Proposals[0].Assumption != "" }
 
-// Condition returns what must be true of the application for c to be safe, or "" if nothing must.
-func (c *Candidate) Condition() string {
+// condition returns what must be true of the application for c to be safe, or "" if nothing must.
+func (c *Candidate) condition() string {
 	return strings.Join(c.each(func(p Proposal) string { return p.Condition }), ", and ")
 }
 
-func (c *Candidate) isUnconditional() bool { return c.Condition() == "" }
-
-// removesCause reports whether the diagnostic for which c's last mitigation was chosen is no longer
+// clearsFinding reports whether the diagnostic for which c's last mitigation was chosen is no longer
 // a problem, or has another culprit.
-func (c *Candidate) removesCause() bool {
+func (c *Candidate) clearsFinding() bool {
 	cause := c.Proposals[len(c.Proposals)-1].problem.cause
 	now := c.Result.Diagnostic(min(result.Warning, cause.Severity), cause.Rule)
 	return now == nil || len(cause.Subjects) > 0 && !slices.Contains(now.Subjects, cause.Subjects[0])
-}
-
-// improvesOn reports whether c achieves noticeably more than other, whatever that costs.
-func (c *Candidate) improvesOn(other *Candidate) bool {
-	return score.Improves(c.Result, other.Result)
 }
 
 func (c *Candidate) includes(p Proposal) bool {

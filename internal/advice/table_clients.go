@@ -241,10 +241,9 @@ var connectionMitigations = []mitigation{{
 	risk: "a brief stall now fails commands, each timeout closes a connection that has to be reopened, " +
 		"and a retry can apply a write twice",
 	apply: func(p *problem) edit {
-		c, d := &p.Client, &p.outcome.Diagnosis
+		c := &p.Client
 		const limit = 100 * time.Millisecond
-		isLatencySLO := func(slo result.Condition) bool { return slo.Quantity.IsLatency() }
-		matters := p.outcome.IsClosedLoop() || slices.ContainsFunc(d.MissedSLOs, isLatencySLO)
+		matters := p.outcome.IsClosedLoop() || p.missesObjective(result.Quantity.IsLatency)
 		waitsLonger := c.Connections > 0 && !c.Pipelined && (c.Pool.WaitTimeout == 0 || c.Pool.WaitTimeout > limit)
 		return set("client.timeout", limit).
 			andIf(c.Pool.ConnectTimeout > limit && !c.Pipelined, "client.pool.connect_timeout", limit).

@@ -11,7 +11,6 @@ import (
 
 	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario"
-	"hotslot/internal/score"
 	"hotslot/reports/text"
 	"hotslot/result"
 	"hotslot/sim/client"
@@ -249,7 +248,8 @@ var commandMitigations = []mitigation{{
 	change:   "pipeline 16 commands at a time",
 	tradeOff: "each command waits for the rest of its pipeline, and cannot depend on a reply from the same pipeline",
 	apply: func(p *problem) edit {
-		w, quick := p.culprit, 16*p.outcome.Latency.P50 < score.TooLate/10
+		const longestPipeline = 100_000 // in microseconds
+		w, quick := p.culprit, 16*p.outcome.Latency.P50 < longestPipeline
 		return p.onCulprit(set("pipeline", 16)).provided("no command depends on the reply to the one before it").
 			onlyIf(quick && w.Workers > 0 && w.ThinkTime.Mean() == 0 && w.Pipeline < 16 && w.ConsumerProtocol() == nil)
 	},

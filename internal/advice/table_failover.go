@@ -257,11 +257,7 @@ var failoverMitigations = []mitigation{{
 }}
 
 // missesFailoverSLO reports whether a missed SLO limits how long a failover may take.
-func (p *problem) missesFailoverSLO() bool {
-	return slices.ContainsFunc(p.outcome.Diagnosis.MissedSLOs, func(slo result.Condition) bool {
-		return slo.Quantity.IsOutage()
-	})
-}
+func (p *problem) missesFailoverSLO() bool { return p.missesObjective(result.Quantity.IsOutage) }
 
 // canHaveReplicas reports whether the kind of deployment supports replicas.
 func (p *problem) canHaveReplicas() bool {

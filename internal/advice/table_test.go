@@ -69,7 +69,7 @@ This page lists the mitigations that ` + "`simulate advise`" +
 [The guide](../guides/advice.md) explains how they are chosen and ranked.
 
 A mitigation is tried if the diagnosis finds one of its causes and its preconditions hold. It either *fixes* a cause or
-only *eases* it, by adding capacity or hiding the symptom. Where several score the same, the first one listed here is
+only *eases* it, by adding capacity or hiding the symptom. Where several rank the same, the first one listed here is
 recommended first. The numbers are starting points, which the search raises if they fall short. A change that ` +
 	`begins with
 "If" depends on what the application needs, and is always stated with that condition. So is one that gives up a

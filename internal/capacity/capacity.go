@@ -161,6 +161,7 @@ func capacityOf(t trial, b *bracket, certainty result.Certainty) *result.Strateg
 	unknown := [2]result.Number{0, result.Number(math.NaN())}
 	c := &result.StrategyCapacity{
 		Name:      t.strategy.Name,
+		LeftOut:   t.scenario.LeftOut(t.strategy.Name, t.limits),
 		Certainty: certainty,
 		Limit:     result.CapacityLimit{Slot: -1},
 		Factor:    unknown,
@@ -168,7 +169,7 @@ func capacityOf(t trial, b *bracket, certainty result.Certainty) *result.Strateg
 	}
 	for _, l := range t.limits {
 		c.Limits = append(c.Limits, l.Condition)
-		if l.Caps("p99") && (c.P99Limit == 0 || float64(l.Low) < c.P99Limit) {
+		if l.Caps("p99") && !l.IsDefault && (c.P99Limit == 0 || float64(l.Low) < c.P99Limit) {
 			c.P99Limit = float64(l.Low)
 		}
 	}

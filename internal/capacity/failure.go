@@ -144,10 +144,16 @@ var (
 
 // afterFailure returns t with the limits that it must meet after a failure.
 func (t trial) afterFailure() trial {
-	t.limits = withDefaults(limitsOf(t.scenario, &t.strategy), errorLimit)
+	// What is lost during the failure is reported, and the defaults judge only the time after it.
+	afterward := []string{errorsMetric, "overloaded", "memory.needed", "nic.baseline_load.max"}
+	t.limits = slices.DeleteFunc(limitsOf(t.scenario, &t.strategy), func(l threshold.Threshold) bool {
+		return l.IsDefault && !slices.Contains(afterward, l.Quantity.Metric)
+	})
 	// While requests fail, the other limits show only symptoms, so the one on errors goes first.
 	i := slices.IndexFunc(t.limits, func(l threshold.Threshold) bool { return l.Quantity.Metric == errorsMetric })
-	t.limits = slices.Concat(t.limits[i:i+1], t.limits[:i], t.limits[i+1:])
+	if i > 0 {
+		t.limits = slices.Concat(t.limits[i:i+1], t.limits[:i], t.limits[i+1:])
+	}
 	if !slices.ContainsFunc(t.limits, func(l threshold.Threshold) bool { return l.Caps("p99") }) {
 		t.limits = append(t.limits, stallLimit)
 	}

@@ -14,6 +14,7 @@ import (
 	"hotslot/internal/collect"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
+	"hotslot/internal/threshold"
 	"hotslot/result"
 	"hotslot/sim"
 )
@@ -140,8 +141,12 @@ func (t trial) plain(name string, set ...string) plainTrial {
 	for i := range s.Workloads {
 		keys += float64(s.Workloads[i].StoredKeys())
 	}
+	const everySeed = " in every seed"
 	runs := map[result.Window]bool{{}: true}
 	for _, l := range t.limits {
+		if l.IsDefault && !strings.HasSuffix(l.Expr, everySeed) && t.seeds > 1 {
+			l.Expr += everySeed
+		}
 		p.Thresholds = append(p.Thresholds, l.Expr)
 		if metric, _ := collect.FindMetric(l.Quantity.Metric); !metric.IsTimeSeries() {
 			runs[l.Quantity.Window] = true
@@ -257,6 +262,7 @@ func (s *Searcher) runPlain(ctx context.Context, p plainTrial, a *Allowance) (*o
 		if err != nil {
 			return nil, err
 		}
+		derived.SLO = slices.DeleteFunc(derived.SLO, func(t threshold.Threshold) bool { return t.IsDefault })
 		o, _, err := s.simulate(ctx, p.trial, derived)
 		if err == nil {
 			o.isPlain = o.strategy != nil // A run that is too large shows nothing.

@@ -67,7 +67,7 @@ func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.Strategy
 		return nil, err
 	}
 	if !slices.ContainsFunc(t.limits,
-		func(l threshold.Threshold) bool { return l.Expr != memoryLimit.Expr && l.Expr != baselineLimit.Expr }) {
+		func(l threshold.Threshold) bool { return !l.IsDefault || l.Expr == overloadLimit.Expr }) {
 		return nil, ErrUnlimited
 	}
 	if err := s.checkKill(q); err != nil {

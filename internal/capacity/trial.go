@@ -37,8 +37,7 @@ func upperBound(metric string, op result.Op, limit float64, shown string) thresh
 // percent formats a share as a threshold needs it.
 func percent(share float64) string { return fmt.Sprintf("%.4g%%", 100*share) }
 
-// The implicit limits. The first two apply to an open-loop load, and the third to nodes
-// that cannot evict keys.
+// The default thresholds that a search treats specially.
 var (
 	overloadLimit = upperBound("overloaded", "==", 0, "0")
 	errorLimit    = upperBound(errorsMetric, "<", 0.001, "0.1%")
@@ -57,25 +56,15 @@ func isConsumerLimit(l threshold.Threshold) bool {
 	return l.Quantity.Metric == consumersMetric && l.Low == saturated
 }
 
-// limitsOf returns a strategy's limits: those in the scenario, and the implicit ones
-// that apply.
+// limitsOf returns the thresholds of a strategy's SLO that a search can use, and a limit on the utilization of
+// each queue's consumers.
 func limitsOf(s *scenario.Scenario, strategy *scenario.Strategy) (limits []threshold.Threshold) {
-	n := &strategy.Settings.Node
-	if n.Maxmemory > 0 && (n.MaxmemoryPolicy == "noeviction" || !strategy.Settings.ExtraDataFits()) {
-		limits = append(limits, memoryLimit)
-	}
-	for _, l := range s.Limits {
-		if l.Strategy == strategy.Name {
+	for _, l := range s.SLOOf(strategy.Name) {
+		if canSearch(l) {
 			limits = append(limits, l)
 		}
 	}
 	settings := &strategy.Settings
-	if slices.ContainsFunc(settings.Workloads, func(w scenario.Workload) bool { return w.Workers == 0 }) {
-		limits = withDefaults(limits, errorLimit, overloadLimit)
-	}
-	if settings.Network.NodeBurst.Bandwidth > 0 {
-		limits = withDefaults(limits, baselineLimit)
-	}
 	for i := range settings.Workloads {
 		// A backlog can grow too slowly for a run to show it, but the consumers are then always busy.
 		if w := &settings.Workloads[i]; ConsumerLoad(settings, w) > 0 {
@@ -88,11 +77,19 @@ func limitsOf(s *scenario.Scenario, strategy *scenario.Strategy) (limits []thres
 	return limits
 }
 
-// withDefaults appends each default limit, unless limits already has one on the same metric.
+// canSearch reports whether a search can apply l. A lower bound on a rate would fail every light load, and
+// the time until memory is full cannot be extrapolated from the short runs of a search.
+func canSearch(l threshold.Threshold) bool {
+	metric, _ := collect.FindMetric(l.Quantity.Metric)
+	needsLoad := l.Op.IsGreater() && metric.Unit == collect.PerSecond
+	return !needsLoad && metric.Name != "memory.time_to_full"
+}
+
+// withDefaults appends each default limit, unless limits already has one on the same quantity.
 func withDefaults(limits []threshold.Threshold, defaults ...threshold.Threshold) []threshold.Threshold {
 	for _, d := range defaults {
 		if !slices.ContainsFunc(limits,
-			func(l threshold.Threshold) bool { return l.Quantity.Metric == d.Quantity.Metric }) {
+			func(l threshold.Threshold) bool { return l.Quantity.Equal(d.Quantity) }) {
 			limits = append(limits, d)
 		}
 	}
@@ -162,9 +159,11 @@ func (s *Searcher) run(ctx context.Context, t trial) (*outcome, error) {
 		one.Strategies = []scenario.Strategy{t.strategy}
 		one.Thresholds = slices.Clone(t.limits)
 		for i := range one.Thresholds {
-			one.Thresholds[i].Strategy = t.strategy.Name
+			l := &one.Thresholds[i]
+			l.Strategy = t.strategy.Name
+			l.IsDefault = l.IsDefault && l.Quantity.IsLatency() // The diagnosis should explain any other miss.
 		}
-		one.Limits = one.Thresholds
+		one.SLO = one.Thresholds
 		o, r, err := s.simulate(ctx, t, &one)
 		if r == nil {
 			return o, err
@@ -218,6 +217,9 @@ func (s *Searcher) simulate(ctx context.Context, t trial, one *scenario.Scenario
 	o.verdict = result.Pass
 	for i := range o.limits {
 		l := &o.limits[i]
+		if l.Quantity.Equal(t.limits[i].Quantity) {
+			l.Expr = t.limits[i].Expr // A plain run spells out that a default applies to every seed.
+		}
 		if strict := t.limits[i]; l.Verdict == result.Pass && l.Op == result.AtMost && l.Value > strict.Low {
 			l.Verdict, l.Limit = result.Inconclusive, strict.Low // See Leeway.
 		}
@@ -408,9 +410,20 @@ func (o *outcome) point(value int) result.LoadPoint {
 		Offered:        s.Offered,
 		Rate:           s.Throughput.Mean,
 		P99:            result.Number(s.Latency.P99.Mean),
+		WorkloadP99:    workloadP99(s),
 		UtilizationMax: maxUtilization(s),
 		Verdict:        o.verdict,
 	}
+}
+
+// workloadP99 returns the first limit of s on the P99 of one workload, or nil if it has none.
+func workloadP99(s *result.Strategy) *result.Threshold {
+	for _, t := range s.SLO.Thresholds {
+		if q := t.Quantity; q.Metric == "p99" && q.Selector["workload"] != "" && !q.HasWindow() {
+			return &t
+		}
+	}
+	return nil
 }
 
 // busiestNode returns the node with the highest main thread utilization.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -32,15 +31,15 @@ func (m *Main) adviseCommand() *cobra.Command {
 	f := new(adviseFlags)
 	f.cmd = &cobra.Command{
 		Use:   "advise SCENARIO",
-		Short: "Find a fix for a scenario's problem",
+		Short: "List and simulate options for a scenario's problem",
 		Long: `Find the cause of a scenario's problem, simulate the known mitigations for it, and
-recommend the best one that does the same work. A change that removes the cause comes
-before a workaround, and a free fix before one that takes more machines.
+list them in the same table and order as run. Each row is a plain run with the
+scenario's seeds, duration and SLO. If none meets the SLO, the closest come first.
 
-Before a fix is recommended, it is run again with new seeds and for longer. It comes
-with settings that you can paste into the scenario as a new strategy. A change that
-depends on what the application needs is stated with its condition; give each workload
-a purpose to rule out those that would break it.`,
+The first option comes with settings that you can paste into the scenario as a new
+strategy, and is run again for longer with a new seed. A change that is safe only for
+some purposes comes after the others, with its condition. Give each workload a purpose
+to settle such conditions.`,
 		Example: `  simulate advise hot-counter
   simulate advise hot-counter --strategy baseline --load 1.5 --slo 'p99 < 2ms'`,
 		Args:              argsBetween(1, 1),
@@ -55,7 +54,7 @@ a purpose to rule out those that would break it.`,
 	f.addSet(&f.overrides.Set)
 	f.addAllowExternalFiles(&f.overrides.AllowExternalFiles)
 	f.addFormat(&f.format, answerFormats)
-	f.addBool("details", "also print the results of every mitigation, and the settings of the alternatives", &f.details)
+	f.addBool("details", "print the details and the settings of every option", &f.details)
 	f.addOut(&f.out)
 	f.addJobs(&f.jobs)
 	f.addCache(&f.cache)
@@ -104,14 +103,9 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	}
 	to.timing = fmt.Sprintf("%s: tried %s in %.1f s\n", text.Key(file),
 		english.Plural(len(a.Mitigations), "mitigation", ""), time.Since(start).Seconds())
-	open := slices.IndexFunc(a.Result.Thresholds,
-		func(t result.Threshold) bool { return t.AtLeast })
 	switch {
-	case open >= 0 && len(a.Recommended()) == 0:
-		m.warn("%s: the run ends before %s can be evaluated. Increase the duration",
-			file, a.Result.Thresholds[open].Expr)
-	case a.Result.Strategies[0].Diagnosis.Outcome == result.NotTested:
-		m.warn("%s: the run ends before its events do. Increase the duration", file)
+	case a.Result.Strategies[0].SLO.Verdict == result.Inconclusive && a.Result.Lead() == nil:
+		m.warn("%s: the result is inconclusive. Increase the duration or the number of seeds", file)
 	case errors.Is(err, advice.ErrNoProblem):
 		m.warn("%s: %v. To set a stricter target, add one such as --slo 'p99 < 1ms'. To find the headroom, run: %s",
 			file, err,

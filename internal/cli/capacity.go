@@ -40,9 +40,8 @@ func (m *Main) capacityCommand() *cobra.Command {
 		Use:   "capacity SCENARIO",
 		Short: "Find the maximum throughput of each strategy",
 		Long: `Find the highest load at which each strategy still meets its service level
-objectives (SLOs), and report the first bottleneck. The SLOs come from --slo and
-from the scenario's [capacity] table. If neither has any, the scenario's
-upper-bound thresholds (<, <= and == 0) are used.
+objectives (SLOs), and report the first bottleneck. The SLOs are those that run
+prints. The report names any threshold that the search cannot apply.
 
 With --vary, find instead the smallest value of a setting, such as the number of
 primaries, that can handle the load. A search for the number of primaries leaves
@@ -117,7 +116,7 @@ func (f *capacityFlags) setMaxCPU(value string) error {
 
 // limitsCPU reports whether the scenario has its own limit on the CPU of the busiest node.
 func limitsCPU(s *scenario.Scenario) bool {
-	return slices.ContainsFunc(s.Limits, func(l threshold.Threshold) bool {
+	return slices.ContainsFunc(s.SLO, func(l threshold.Threshold) bool {
 		return l.Quantity.Metric == "node.utilization.max"
 	})
 }

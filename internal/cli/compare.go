@@ -13,7 +13,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/advice"
 	"hotslot/internal/capacity"
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
@@ -43,8 +42,7 @@ seeds: those of the saved result, or else those of AFTER. The comparison covers
 latency, errors, data loss, the use of every resource, and the monthly cost.
 
 The first line says whether the change passed, and why. Fewer replicas, weaker
-persistence and loosened thresholds are reported as warnings. If the change fails
-and AFTER is a scenario, the report suggests a fix, as advise does. The github format
+persistence and loosened thresholds are reported as warnings. The github format
 annotates the lines that changed.
 
 The exit status is 3 if a threshold has begun to fail, a metric regressed by more
@@ -134,9 +132,6 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 		for i := range c.Settings {
 			c.Settings[i].Line = after.Line(c.Settings[i].Path)
 		}
-		if c.Fix, err = m.findFix(ctx, files[1], c, options, f); err != nil {
-			m.warn("warning: no fix is suggested, because the search failed: %v", err)
-		}
 	}
 	if f.format == githubFormat {
 		err = m.write(func(w io.Writer) error { return reports.GitHubChanges(w, files[1], c) })
@@ -161,25 +156,6 @@ func (f *compareFlags) checkOverrides(saved []*result.Result) error {
 		return errors.New("the saved result determines the seeds. Omit --seed and --seeds")
 	}
 	return nil
-}
-
-// findFix searches for a fix for the first strategy of the scenario file that fails the comparison.
-// It returns nil if there is no such strategy.
-func (m *Main) findFix(
-	ctx context.Context, file string, c *result.Changes, o experiment.Options, f *compareFlags,
-) (*result.Advice, error) {
-	i := slices.IndexFunc(c.Strategies, func(s result.StrategyChanges) bool { return s.Fails() })
-	if i < 0 {
-		return nil, nil
-	}
-	if !f.quiet {
-		m.warn("%s. Searching for a fix.", reports.Changes(c).Title)
-	}
-	simulate := m.simulateWithProgress(file, f.quiet)
-	return advice.ForRegression(ctx, adviceReader(file, f.Options), &c.Strategies[i],
-		func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
-			return simulate(ctx, s, o)
-		})
 }
 
 // isScenarioArg reports whether arg names a scenario rather than a saved result.

@@ -25,7 +25,6 @@ func TestCompareAndReport(t *testing.T) {
 	got = call("compare", saved, slower, "--format", "markdown")
 	contains(t, "a slower network", got.out, "## Failed: P", "| baseline | median latency |",
 		`| network.latency | not set | "130us" |`)
-	contains(t, "the verdict before the search", got.err, "simulate: Failed: P", "Searching for a fix")
 	if got.status != int(exitFailed) {
 		t.Errorf("a slower network: exit status %d", got.status)
 	}
@@ -51,24 +50,6 @@ func TestCompareSingleRunsWithOtherSeeds(t *testing.T) {
 	after := write(t, dir, "after.json", wantStatus(t, exitPassed, run+" --seed 9 --set network.latency=1ms").out)
 	got := wantStatus(t, exitPassed, "compare "+before+" "+after)
 	contains(t, "the report", got.out, "Inconclusive: P99 latency went from")
-}
-
-// Replica reads would leave more headroom, but the regression can be undone without stale reads.
-func TestComparePrefersFixWithoutCondition(t *testing.T) {
-	const before = `
-cluster = { primaries = 3, replicas = 1, zones = 3 }
-node    = { type = "cache.r7g.large", costs = { speed = 0.01 } }
-workload.sessions = { kind = "keys", keys = "session:%d", count = 50000, rate = "1500/s",
-	mix = { get = 0.8, set = 0.2 } }
-workload.cart     = { kind = "keys", keys = "cart:%d", count = 5000, rate = "400/s", mix = { get = 0.5, set = 0.5 },
-	value_size = "500B" }
-`
-	dir := t.TempDir()
-	after := strings.Replace(before, "cart:", "{cart}:", 1)
-	got := call("compare", write(t, dir, "a.toml", before), write(t, dir, "b.toml", after))
-	if !strings.Contains(got.out, "[strategy.") || strings.Contains(got.out, "read_from") {
-		t.Errorf("want a fix without replica reads:\n%s", got.out)
-	}
 }
 
 func TestCompareWarnsOfRenamedQueue(t *testing.T) {
@@ -196,7 +177,7 @@ ttl = "1h"
 		{"count = 2000", "count = 500", "| stored keys | 2000 | 500 | -75% | lower |"},
 		{"setex = 0.5 }\nttl = \"1h\"", "set = 0.5 }", "the TTL of s changed"},
 		{"1h", "5m", "the TTL of s changed"},
-		{"r7g.xlarge", "r7g.large", "This fix adds"},
+		{"r7g.xlarge", "r7g.large", "memory in use went from"},
 	} {
 		changed := write(t, dir, "changed.toml", strings.Replace(sessions, test.old, test.new, 1))
 		got := call("compare", base, changed, "--format", "markdown")

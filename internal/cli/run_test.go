@@ -226,7 +226,7 @@ func TestFormats(t *testing.T) {
 			}
 			var results []struct{ Schema string }
 			err := json.Unmarshal([]byte(out), &results)
-			if err == nil && (len(results) != n || results[0].Schema != "hotslot.result/2") {
+			if err == nil && (len(results) != n || results[0].Schema != "hotslot.result/3") {
 				err = fmt.Errorf("results %v", results)
 			}
 			return err

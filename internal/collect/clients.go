@@ -221,3 +221,11 @@ func (cs *clientStats) series(buckets int) result.Series {
 	}
 	return s
 }
+
+// failingWorkloads returns the number of workloads in which most operations fail.
+func (cs *clientStats) failingWorkloads() (n float64) {
+	for i := range cs.groups {
+		n += indicator(cs.groups[i].failed("") > cs.groups[i].latency.Count())
+	}
+	return n
+}

@@ -2,6 +2,7 @@ package collect
 
 import (
 	"math"
+	"strings"
 
 	"hotslot/result"
 )
@@ -116,4 +117,25 @@ func Comparisons(workloads []result.Workload) (all []Comparison) {
 		}
 	}
 	return all
+}
+
+// Label names q in words, such as "P99 latency of carts". It returns "" if q needs threshold syntax.
+func Label(q result.Quantity) string {
+	workload, isScoped := q.Selector["workload"]
+	if q.HasWindow() || len(q.Selector) > 1 || len(q.Selector) == 1 && !isScoped {
+		return ""
+	}
+	label := ""
+	if q.IsLatency() {
+		label = strings.Replace(q.Metric, "p", "P", 1) + " latency"
+	}
+	for _, row := range compared {
+		if row.metric == q.Metric {
+			label = row.label
+		}
+	}
+	if label != "" && isScoped {
+		label += " of " + workload
+	}
+	return label
 }

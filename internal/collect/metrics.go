@@ -26,8 +26,8 @@ type Metric struct {
 	Common           bool     // most users need the metric, so short lists include it
 
 	Topic result.Topic // what the metric is about
-	// RisesWithLoad says that the metric worsens as the load increases. An upper bound on it is an SLO.
-	RisesWithLoad bool
+	// HigherIsBetter says that an objective on the metric is a lower bound. For other metrics, it is an upper bound.
+	HigherIsBetter bool
 
 	isUtilization bool // the share of a resource's capacity that is in use
 	countsSlots   bool // needs hash slots although its topic does not
@@ -80,12 +80,13 @@ var (
 // table defines all metrics, in the order in which "simulate list metrics" prints them.
 var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutThroughput, []Metric{
 	{
-		Name:        "throughput",
-		Common:      true,
-		Unit:        PerSecond,
-		Selectors:   byWorkload,
-		Description: "successful operations per second",
-		value:       func(q *query) float64 { return float64(q.ops.latency.Count()) / MeasuredSeconds(q.cl) },
+		Name:           "throughput",
+		HigherIsBetter: true,
+		Common:         true,
+		Unit:           PerSecond,
+		Selectors:      byWorkload,
+		Description:    "successful operations per second",
+		value:          func(q *query) float64 { return float64(q.ops.latency.Count()) / MeasuredSeconds(q.cl) },
 		windowValue: func(q *query) float64 {
 			w := q.ops.window(q.from, q.to)
 			return perSecond(w.Count(), q.from, q.to)
@@ -98,10 +99,11 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 		},
 		windowValue: func(q *query) float64 { return perSecond(q.ops.started(q.from, q.to), q.from, q.to) }},
 	{
-		Name:      "work",
-		Unit:      PerSecond,
-		Selectors: byWorkload,
-		value:     usefulWork,
+		Name:           "work",
+		HigherIsBetter: true,
+		Unit:           PerSecond,
+		Selectors:      byWorkload,
+		value:          usefulWork,
 		Description: "useful work per second: keys and elements read or written, or jobs taken; misses, " +
 			"retries and polls do not count",
 	},
@@ -116,7 +118,7 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 	common(latencyMetric("max", "maximum latency", 1, func(h *clientstats.Histogram) float64 { return micros(h.Max()) },
 		(*clientstats.Window).Max)),
 })), inGroup("Errors and redirections", about(result.AboutErrors, []Metric{
-	{Name: "errors.rate", RisesWithLoad: true, Common: true, Unit: Share, Selectors: []string{"kind", "workload"},
+	{Name: "errors.rate", Common: true, Unit: Share, Selectors: []string{"kind", "workload"},
 		Description: "share of operations that failed or never completed",
 		value: func(q *query) float64 {
 			return float64(q.ops.failed(q.Selector["kind"])) / float64(q.ops.failed("")+q.ops.latency.Count())
@@ -126,12 +128,14 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 			return float64(q.ops.failedIn(q.from, q.to, q.Selector["kind"])) /
 				float64(q.ops.failedIn(q.from, q.to, "")+w.Count())
 		}},
-	{Name: "errors.count", RisesWithLoad: true, Common: true, Selectors: []string{"kind", "workload"},
+	{Name: "errors.count", Common: true, Selectors: []string{"kind", "workload"},
 		Description: "failed operations, optionally filtered by an error kind such as CLUSTERDOWN",
 		value:       func(q *query) float64 { return float64(q.ops.failed(q.Selector["kind"])) },
 		windowValue: func(q *query) float64 { return float64(q.ops.failedIn(q.from, q.to, q.Selector["kind"])) }},
+	{Name: "workloads.failing", wholeRun: true, Description: "workloads in which most operations fail",
+		value: func(q *query) float64 { return q.clients.failingWorkloads() }},
 }), about(result.AboutOverload, []Metric{
-	{Name: "unanswered", RisesWithLoad: true, Selectors: byWorkload, Description: "operations that never completed",
+	{Name: "unanswered", Selectors: byWorkload, Description: "operations that never completed",
 		value: func(q *query) float64 { return float64(q.ops.Failed[wire.Unanswered]) }},
 }), about(result.AboutRedirects, []Metric{
 	{Name: "crossslot.count", Description: "operations rejected with CROSSSLOT",
@@ -148,7 +152,6 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 })), inGroup("Nodes and network", about(result.AboutNodeCPU, []Metric{
 	{
 		Name:             "node.utilization",
-		RisesWithLoad:    true,
 		isUtilization:    true,
 		Unit:             Share,
 		Selectors:        byNode,
@@ -156,20 +159,20 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 		Description:      "a node's main-thread utilization, including time blocked on disk I/O",
 		value:            func(q *query) float64 { return q.nodes.utilization(q.node) },
 	},
-	common(rising(utilizationMetric("node.utilization.max", "main-thread utilization of the busiest primary",
-		func(q *query) float64 { return largest(q.owners.eachPrimary(q.nodes.utilization)) }))),
-	common(rising(utilizationMetric("node.utilization.mean", "mean main-thread utilization across primaries",
-		func(q *query) float64 { return mean(q.owners.eachPrimary(q.nodes.utilization)) }))),
-	rising(utilizationMetric("node.utilization.min", "main-thread utilization of the least busy primary",
-		func(q *query) float64 { return smallest(q.owners.eachPrimary(q.nodes.utilization)) })),
+	common(utilizationMetric("node.utilization.max", "main-thread utilization of the busiest primary",
+		func(q *query) float64 { return largest(q.owners.eachPrimary(q.nodes.utilization)) })),
+	common(utilizationMetric("node.utilization.mean", "mean main-thread utilization across primaries",
+		func(q *query) float64 { return mean(q.owners.eachPrimary(q.nodes.utilization)) })),
+	utilizationMetric("node.utilization.min", "main-thread utilization of the least busy primary",
+		func(q *query) float64 { return smallest(q.owners.eachPrimary(q.nodes.utilization)) }),
 }), about(result.AboutIOThreads, []Metric{
-	rising(utilizationMetric("io_threads.utilization", "I/O thread utilization of the busiest node",
-		func(q *query) float64 { return largest(q.nodes.each(q.nodes.ioThreadUtilization)) })),
+	utilizationMetric("io_threads.utilization", "I/O thread utilization of the busiest node",
+		func(q *query) float64 { return largest(q.nodes.each(q.nodes.ioThreadUtilization)) }),
 }), about(result.AboutReplicas, []Metric{
-	common(rising(utilizationMetric("replica.utilization.max", "main-thread utilization of the busiest replica",
-		func(q *query) float64 { return largest(q.owners.eachReplica(q.nodes.utilization)) }))),
-	rising(utilizationMetric("replica.utilization.mean", "mean main-thread utilization across replicas",
-		func(q *query) float64 { return mean(q.owners.eachReplica(q.nodes.utilization)) })),
+	common(utilizationMetric("replica.utilization.max", "main-thread utilization of the busiest replica",
+		func(q *query) float64 { return largest(q.owners.eachReplica(q.nodes.utilization)) })),
+	utilizationMetric("replica.utilization.mean", "mean main-thread utilization across replicas",
+		func(q *query) float64 { return mean(q.owners.eachReplica(q.nodes.utilization)) }),
 }), about(result.AboutBalance, []Metric{
 	{Name: "node.commands", Unit: PerSecond, Selectors: byNode, RequiredSelector: "node",
 		Description: "commands executed per second by a node",
@@ -186,13 +189,13 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 		value: func(q *query) float64 {
 			return ratio(largest(q.owners.eachPrimary(q.nodes.commands)), mean(q.owners.eachPrimary(q.nodes.commands)))
 		}},
-	{Name: "nodes.used", Description: "primaries that executed at least one command",
+	{Name: "nodes.used", HigherIsBetter: true, Description: "primaries that executed at least one command",
 		value: func(q *query) float64 {
 			return sum(q.owners.eachPrimary(func(i int) float64 { return indicator(q.nodes.commands(i) > 0) }))
 		}},
 }), about(result.AboutBandwidth, []Metric{
-	common(rising(utilizationMetric("nic.utilization.max", "bandwidth utilization of the busiest NIC",
-		func(q *query) float64 { return largest(q.nodes.each(q.nodes.nicUtilization)) }))),
+	common(utilizationMetric("nic.utilization.max", "bandwidth utilization of the busiest NIC",
+		func(q *query) float64 { return largest(q.nodes.each(q.nodes.nicUtilization)) })),
 	{
 		Name:          "nic.baseline_load.max",
 		isUtilization: true,
@@ -246,7 +249,7 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 		},
 	},
 })), inGroup("Hot slots and keys", about(result.AboutSlots, []Metric{
-	{Name: "slots.used", Description: "slots that received at least one command",
+	{Name: "slots.used", HigherIsBetter: true, Description: "slots that received at least one command",
 		value: func(q *query) float64 { return float64(q.hot.usedSlots()) }},
 	{Name: "slot.share.max", Common: true, denominator: allCommands, Unit: Share,
 		Description: "share of all commands that go to the hottest slot",
@@ -273,31 +276,31 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 		value: func(q *query) float64 { return q.hot.maxKeyShare() },
 	},
 })), inGroup("Stale reads and lost writes", about(result.AboutStaleness, []Metric{
-	{Name: "stale.rate", RisesWithLoad: true, Common: true, denominator: allLookups, Unit: Share,
+	{Name: "stale.rate", Common: true, denominator: allLookups, Unit: Share,
 		Description: "share of key reads that returned a stale value",
 		value:       func(q *query) float64 { return q.clients.staleReads() / allLookups(q) }},
-	{Name: "stale.count", RisesWithLoad: true,
+	{Name: "stale.count",
 		Description: "key reads that returned a stale value", value: func(q *query) float64 {
 			return q.clients.staleReads()
 		}},
-	{Name: "stale.age", RisesWithLoad: true, denominator: func(q *query) float64 {
+	{Name: "stale.age", denominator: func(q *query) float64 {
 		return q.clients.staleReads()
 	},
 		Unit:        Micros,
 		Description: "mean age of the stale values that were read",
 		value:       func(q *query) float64 { return q.clients.meanStaleAge() }},
-	{Name: "stale.age.max", RisesWithLoad: true, Unit: Micros,
+	{Name: "stale.age.max", Unit: Micros,
 		Description: "age of the oldest stale value read from a local cache",
 		value: func(q *query) float64 {
 			return micros(q.clients.all.StaleMax)
 		}},
 }), about(result.AboutDataLoss, []Metric{
-	{Name: "lost_writes", RisesWithLoad: true, Common: true, cumulative: true,
+	{Name: "lost_writes", Common: true, cumulative: true,
 		Description: "acknowledged writes that were lost",
 		value:       func(q *query) float64 { return float64(q.cl.History.LostWrites) }},
-	{Name: "lost_keys", RisesWithLoad: true, cumulative: true, Description: "keys with lost writes",
+	{Name: "lost_keys", cumulative: true, Description: "keys with lost writes",
 		value: func(q *query) float64 { return float64(q.cl.History.LostKeys) }},
-	{Name: "counter.lost", RisesWithLoad: true, cumulative: true, Selectors: byWorkload,
+	{Name: "counter.lost", cumulative: true, Selectors: byWorkload,
 		Description: "acknowledged increments missing from the counter",
 		value:       func(q *query) float64 { return q.clients.lostIncrements(q.Selector["workload"]) }},
 })), inGroup("Work and size", about(result.AboutOverhead, []Metric{
@@ -351,17 +354,17 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 	utilizationMetric("topology.utilization.mean", "mean share of node CPU spent on topology requests",
 		func(q *query) float64 { return mean(q.nodes.each(q.nodes.topologyCPU)) }),
 }), about(result.AboutClients, []Metric{
-	rising(utilizationMetric("client.utilization", "CPU utilization of the client processes",
-		func(q *query) float64 { return q.clients.utilization() })),
+	utilizationMetric("client.utilization", "CPU utilization of the client processes",
+		func(q *query) float64 { return q.clients.utilization() }),
 }), about(result.AboutProxy, []Metric{
 	{Name: "proxy.connections", Description: "highest number of connections from the proxy to any one node",
 		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.proxyConnections)) }},
-	rising(utilizationMetric("proxy.utilization.max", "utilization of the busiest proxy worker",
-		func(q *query) float64 { return largest(q.clients.proxyUtilization()) })),
-	rising(utilizationMetric("proxy.utilization.mean", "mean utilization across proxy workers",
-		func(q *query) float64 { return mean(q.clients.proxyUtilization()) })),
+	utilizationMetric("proxy.utilization.max", "utilization of the busiest proxy worker",
+		func(q *query) float64 { return largest(q.clients.proxyUtilization()) }),
+	utilizationMetric("proxy.utilization.mean", "mean utilization across proxy workers",
+		func(q *query) float64 { return mean(q.clients.proxyUtilization()) }),
 }), about(result.AboutClients, []Metric{
-	{Name: "client.pool_waits", RisesWithLoad: true, denominator: func(q *query) float64 {
+	{Name: "client.pool_waits", denominator: func(q *query) float64 {
 		return float64(q.clients.all.Borrows)
 	},
 		Unit:        Share,
@@ -400,15 +403,14 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 	{Name: "sampler.error", wholeRun: true, Unit: Share,
 		Description: "largest error in the estimated traffic share of the samplers' top ten keys",
 		value:       func(q *query) float64 { return q.clients.samplerAccuracy().maxError }},
-	{Name: "sampler.recall", wholeRun: true, Unit: Share,
+	{Name: "sampler.recall", HigherIsBetter: true, wholeRun: true, Unit: Share,
 		Description: "share of the samplers' top ten keys that really are among the ten hottest",
 		value: func(q *query) float64 {
 			return q.clients.samplerAccuracy().recall
 		}},
 })), inGroup("Diagnosis", about(result.AboutOverload, []Metric{
 	{
-		Name:          "overloaded",
-		RisesWithLoad: true,
+		Name: "overloaded",
 		Description: "1 if latency or a write queue keeps growing, clients give up waiting, " +
 			"or the cluster stops serving requests; otherwise 0",
 		value: func(q *query) float64 {
@@ -448,20 +450,20 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 		"time from the fault until all slots are served and every node reports cluster_state:ok; "+
 			"0 if there was no outage",
 		timeUntil((*failover).recovered))),
-	{Name: "outage.slot_seconds", RisesWithLoad: true, countsSlots: true, truncated: endsInOutage, cumulative: true,
+	{Name: "outage.slot_seconds", countsSlots: true, truncated: endsInOutage, cumulative: true,
 		Description: "seconds of unavailability, summed over all slots",
 		value: func(q *query) float64 {
 			return q.cl.Outage.SlotTime.Seconds()
 		}},
-	{Name: "outage.slots", RisesWithLoad: true, countsSlots: true, wholeRun: true,
+	{Name: "outage.slots", countsSlots: true, wholeRun: true,
 		Description: "slots that were unavailable at any point in the run",
 		value:       func(q *query) float64 { return float64(q.cl.Outage.Slots) }},
-	{Name: "outage.longest", RisesWithLoad: true, Common: true, truncated: endsInOutage, wholeRun: true, Unit: Micros,
+	{Name: "outage.longest", Common: true, truncated: endsInOutage, wholeRun: true, Unit: Micros,
 		Description: "longest continuous outage of a single slot",
 		value: func(q *query) float64 {
 			return micros(q.cl.Outage.Longest)
 		}},
-	{Name: "recovery_time", RisesWithLoad: true, wholeRun: true, Unit: Micros,
+	{Name: "recovery_time", wholeRun: true, Unit: Micros,
 		Description: "time from a fault until every slot is served and operations no longer fail or wait over 1 s; " +
 			`the longest of separate outages, or "never" if the run ends during one`,
 		value: func(q *query) float64 {
@@ -656,18 +658,28 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 	},
 })), inGroup("Caching and buffering", about(result.AboutCaching, []Metric{
 	{Name: "misses", Description: "reads of keys that do not exist (keyspace_misses)", value: misses},
-	{Name: "hit_rate", denominator: nodeLookups, Unit: Share,
+	{Name: "hit_rate", HigherIsBetter: true, denominator: nodeLookups, Unit: Share,
 		Description: "hit ratio of the nodes: the share of key reads that find the key",
 		value:       func(q *query) float64 { return max(0, 1-misses(q)/nodeLookups(q)) }},
-	{Name: "cache.hit_rate", Common: true, denominator: completedOps(wire.ReadOp), Unit: Share, Selectors: byWorkload,
-		Description: "hit ratio of the local caches",
-		value:       func(q *query) float64 { return ratio(float64(q.ops.Hits), float64(q.ops.Ops[wire.ReadOp])) }},
-	{Name: "cache.hits", Selectors: byWorkload, Description: "reads served by the local caches",
+	{
+		Name:           "cache.hit_rate",
+		HigherIsBetter: true,
+		Common:         true,
+		denominator:    completedOps(wire.ReadOp),
+		Unit:           Share,
+		Selectors:      byWorkload,
+		Description:    "hit ratio of the local caches",
+		value:          func(q *query) float64 { return ratio(float64(q.ops.Hits), float64(q.ops.Ops[wire.ReadOp])) },
+	},
+	{Name: "cache.hits", HigherIsBetter: true, Selectors: byWorkload, Description: "reads served by the local caches",
 		value: func(q *query) float64 { return float64(q.ops.Hits) }},
 	{Name: "cache.keys", Description: "entries in all local caches at the end of the run",
 		value: func(q *query) float64 { return float64(q.cl.Client.LocalCache.CachedEntries()) }},
 	{Name: "cache.bytes", Unit: Bytes, Description: "size of all local caches at the end of the run",
 		value: func(q *query) float64 { return q.clients.cachedBytes() }},
+	{Name: "refused.rate", Unit: Share, Selectors: byWorkload,
+		Description: "share of operations that clients refuse because of reject_locally",
+		value:       func(q *query) float64 { return ratio(float64(q.ops.Refused), float64(q.ops.Started)) }},
 	{Name: "coalesced.count", Selectors: byWorkload,
 		Description: "reads that shared the result of an identical read in flight (request coalescing)",
 		value: func(q *query) float64 {
@@ -703,74 +715,77 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 		}},
 })), inGroup("Pub/Sub", about(result.AboutPubSub, []Metric{
 	{
-		Name:        "pubsub.delivered",
-		Unit:        PerSecond,
-		Description: "messages per second that subscribers read, summed over all subscribers",
-		value:       func(q *query) float64 { return float64(pubsubStats(q.cl).Delivered) / MeasuredSeconds(q.cl) },
+		Name:           "pubsub.delivered",
+		HigherIsBetter: true,
+		Unit:           PerSecond,
+		Description:    "messages per second that subscribers read, summed over all subscribers",
+		value:          func(q *query) float64 { return float64(pubsubStats(q.cl).Delivered) / MeasuredSeconds(q.cl) },
 	},
 	deliveryLatency("pubsub.p50", 0.5, "median time from publishing a message until a subscriber reads it"),
 	deliveryLatency("pubsub.p99", 0.99, "99th percentile of that delivery latency"),
 	deliveryLatency("pubsub.max", 1, "longest delivery latency"),
 	{
-		Name:          "pubsub.lost",
-		RisesWithLoad: true,
-		cumulative:    true,
-		Description:   "published messages that never reach a subscriber, counted once for each subscriber",
-		value:         func(q *query) float64 { lost, _ := q.cl.Messages(); return float64(lost) },
+		Name:        "pubsub.lost",
+		cumulative:  true,
+		Description: "published messages that never reach a subscriber, counted once for each subscriber",
+		value:       func(q *query) float64 { lost, _ := q.cl.Messages(); return float64(lost) },
 	},
 	{
-		Name:          "pubsub.loss_rate",
-		RisesWithLoad: true,
-		wholeRun:      true,
-		Unit:          Share,
-		Description:   "the same, as a share of all messages, warm-up included",
-		denominator:   func(q *query) float64 { return float64(pubsubStats(q.cl).Expected) },
-		value:         func(q *query) float64 { return lossRate(q.cl) },
+		Name:        "pubsub.loss_rate",
+		wholeRun:    true,
+		Unit:        Share,
+		Description: "the same, as a share of all messages, warm-up included",
+		denominator: func(q *query) float64 { return float64(pubsubStats(q.cl).Expected) },
+		value:       func(q *query) float64 { return lossRate(q.cl) },
 	},
-	{Name: "pubsub.backlog", RisesWithLoad: true,
+	{Name: "pubsub.backlog",
 		Description: "messages still on their way to a subscriber at the end of the run",
 		value:       func(q *query) float64 { _, pending := q.cl.Messages(); return float64(pending) }},
 	{
-		Name:          "pubsub.disconnected",
-		RisesWithLoad: true,
-		cumulative:    true,
-		Description:   "subscriber connections closed by client-output-buffer-limit",
-		value:         func(q *query) float64 { return float64(pubsubStats(q.cl).Overflows) },
+		Name:        "pubsub.disconnected",
+		cumulative:  true,
+		Description: "subscriber connections closed by client-output-buffer-limit",
+		value:       func(q *query) float64 { return float64(pubsubStats(q.cl).Overflows) },
 	},
 })), inGroup("Origin database", about(result.AboutOrigin, []Metric{
-	{Name: "origin.rate", RisesWithLoad: true, Unit: PerSecond,
+	{Name: "origin.rate", Unit: PerSecond,
 		Description: "reads per second on the origin database behind the cache",
 		value: func(q *query) float64 {
 			return float64(q.clients.origin().Measured.Started) / MeasuredSeconds(q.cl)
 		},
 		windowValue: func(q *query) float64 { return q.clients.originRate(q.from, q.to) }},
-	{Name: "origin.peak", RisesWithLoad: true, Unit: PerSecond,
+	{Name: "origin.peak", Unit: PerSecond,
 		Description: "reads per second on the origin database in its busiest time bucket",
 		value:       func(q *query) float64 { return peakRate(q.clients.origin(), 0, q.clients.origin().Bucket) }},
-	rising(utilizationMetric("origin.utilization", "utilization of the origin database",
-		func(q *query) float64 { return sum(q.clients.originBusySeconds()) / MeasuredSeconds(q.cl) })),
-	{Name: "origin.mean", RisesWithLoad: true, denominator: originReads, Unit: Micros,
+	utilizationMetric("origin.utilization", "utilization of the origin database",
+		func(q *query) float64 { return sum(q.clients.originBusySeconds()) / MeasuredSeconds(q.cl) }),
+	{Name: "origin.mean", denominator: originReads, Unit: Micros,
 		Description: "mean latency of the origin database, including queueing",
 		value:       func(q *query) float64 { return meanLatency(q.clients.origin().Latency) }},
-	{Name: "origin.p99", RisesWithLoad: true, denominator: originReads, Unit: Micros,
+	{Name: "origin.p99", denominator: originReads, Unit: Micros,
 		Description: "99th percentile latency of the origin database",
 		value:       func(q *query) float64 { return micros(q.clients.origin().Latency.Quantile(0.99)) }},
-	{Name: "origin.max", RisesWithLoad: true, denominator: originReads, Unit: Micros,
+	{Name: "origin.max", denominator: originReads, Unit: Micros,
 		Description: "maximum latency of the origin database",
 		value:       func(q *query) float64 { return micros(q.clients.origin().Latency.Max()) }},
 })), inGroup("Memory", about(result.AboutMemory, []Metric{
-	{Name: "memory.max", RisesWithLoad: true, Common: true, denominator: func(q *query) float64 {
+	{Name: "memory.max", Common: true, denominator: func(q *query) float64 {
 		return sum(q.nodes.eachRunning(q.nodes.isPrimary))
 	},
 		Unit:        Bytes,
 		Description: "memory used for keys on the fullest primary at the end of the run; requires maxmemory",
 		value:       fullestPrimary},
-	{Name: "memory.utilization.max", RisesWithLoad: true, Unit: Share, MayExceedWhole: true,
+	{Name: "memory.utilization.max", Unit: Share, MayExceedWhole: true,
 		Description: "memory.max as a share of maxmemory",
 		value:       func(q *query) float64 { return ratio(fullestPrimary(q), float64(q.cl.Config.Node.Maxmemory)) }},
+	{Name: "memory.time_to_full", Unit: Micros, HigherIsBetter: true, wholeRun: true,
+		Description: `time until the first node reaches maxmemory, extrapolated from the run; "never" if the data fits`,
+		value: func(q *query) float64 {
+			times := slices.DeleteFunc(q.nodes.each(q.run.memoryFullAt), func(s float64) bool { return s == 0 })
+			return 1e6 * slices.Min(append(times, math.Inf(1)))
+		}},
 	{
 		Name:           "memory.needed",
-		RisesWithLoad:  true,
 		Unit:           Share,
 		wholeRun:       true,
 		MayExceedWhole: true,
@@ -781,7 +796,7 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 		},
 	},
 }), about(result.AboutKeys, []Metric{
-	{Name: "evicted_keys", RisesWithLoad: true, Common: true, Description: "evicted keys",
+	{Name: "evicted_keys", Common: true, Description: "evicted keys",
 		value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Evictions.Count) })},
 	{Name: "lfu.counter.max", Description: "highest LFU access counter at the end of the run",
 		value: func(q *query) float64 {
@@ -800,12 +815,17 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 		value: func(q *query) float64 {
 			return largest(q.nodes.each(func(i int) float64 { return float64(q.nodes.usage(i).CopyOnWriteMax) }))
 		}},
-	{Name: "output_buffers.max", RisesWithLoad: true, wholeRun: true, Unit: Bytes,
+	{Name: "output_buffers.max", wholeRun: true, Unit: Bytes,
 		Description: "peak total size of the client output buffers on any node",
 		value: func(q *query) float64 {
 			return largest(q.nodes.each(func(i int) float64 { return float64(q.nodes.usage(i).OutputBufferMax) }))
 		}},
-	{Name: "output_buffers.disconnected", RisesWithLoad: true,
+	{Name: "output_buffers.growing", wholeRun: true,
+		Description: "nodes whose client output buffers are still growing at the end of the run",
+		value: func(q *query) float64 {
+			return sum(q.nodes.each(func(i int) float64 { return indicator(q.run.BufferGrowth(i) > 0) }))
+		}},
+	{Name: "output_buffers.disconnected",
 		Description: "clients disconnected by client-output-buffer-limit",
 		value:       sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Disconnected) })},
 })), inGroup("Job queues", about(result.AboutQueues, queueMetrics)))
@@ -827,9 +847,9 @@ func about(topic result.Topic, all []Metric) []Metric {
 	return all
 }
 
-// rising returns m marked as a metric that rises with the load.
-func rising(m Metric) Metric {
-	m.RisesWithLoad = true
+// higherIsBetter returns m marked as a metric whose objectives are lower bounds.
+func higherIsBetter(m Metric) Metric {
+	m.HigherIsBetter = true
 	return m
 }
 
@@ -894,7 +914,7 @@ func latencyMetric(name, description string, p float64, value func(*clientstats.
 		}
 		return latency()
 	}
-	return Metric{Name: name, RisesWithLoad: true, Unit: Micros, Selectors: byWorkload, Description: description,
+	return Metric{Name: name, Unit: Micros, Selectors: byWorkload, Description: description,
 		truncated: func(q *query) bool {
 			answered, waiting := q.ops.latency.Count(), q.ops.Failed[wire.Unanswered]
 			if q.HasWindow() {

@@ -46,7 +46,17 @@ func (r *Run) overloaded() bool {
 // FallsBehind reports whether the latency of operations keeps growing until the end of the run, or would
 // if clients did not give up.
 func (r *Run) FallsBehind() bool {
-	return r.clients.all.overloaded() || r.clientsGiveUp() || r.clients.poolsExhausted() || r.clients.stalled()
+	return r.clients.all.overloaded() || r.clientsGiveUp() || r.clients.poolsExhausted() || r.clients.stalled() ||
+		r.clients.leavesUnserved()
+}
+
+// leavesUnserved reports whether more than 5% of the offered operations neither succeed nor fail in the
+// measured interval. A few may always be in flight, however small the run is.
+func (cs *clientStats) leavesUnserved() bool {
+	const tolerance, inFlight = 0.05, 10
+	offered := float64(cs.offeredLoad(&cs.all) * MeasuredSeconds(cs.cl))
+	ended := float64(cs.all.latency.Count() + cs.all.failed(""))
+	return offered-ended > max(tolerance*offered, inFlight)
 }
 
 // stalled detects overload that latencies do not reveal. It reports whether, in the last

@@ -137,9 +137,9 @@ func (r *Run) Consumers() (all []Consumers) {
 
 // queueMetrics defines the metrics of job queues.
 var queueMetrics = []Metric{
-	jobRateMetric("queue.throughput", "jobs per second that consumers take",
+	higherIsBetter(jobRateMetric("queue.throughput", "jobs per second that consumers take",
 		func(f *queue.Flow) uint64 { return f.Taken },
-		func(b *queue.Backlog) float64 { return float64(b.Taken) }),
+		func(b *queue.Backlog) float64 { return float64(b.Taken) })),
 	jobRateMetric("queue.offered",
 		"jobs per second that producers add, counted once for each group or reader that must take them",
 		func(f *queue.Flow) uint64 { return f.Added },
@@ -148,19 +148,19 @@ var queueMetrics = []Metric{
 		func(_ *query, qs queueStats) float64 {
 			return sum(qs.each(func(b *queue.Backlog) float64 { return float64(b.Dropped) }))
 		}),
-	rising(queueMetric("queue.depth.mean", Unitless, "mean number of jobs that wait for a consumer",
-		func(_ *query, qs queueStats) float64 { return sum(qs.each((*queue.Backlog).MeanDepth)) })),
-	rising(queueMetric("queue.depth.max", Unitless, "peak number of waiting jobs in the queues of one workload",
+	queueMetric("queue.depth.mean", Unitless, "mean number of jobs that wait for a consumer",
+		func(_ *query, qs queueStats) float64 { return sum(qs.each((*queue.Backlog).MeanDepth)) }),
+	queueMetric("queue.depth.max", Unitless, "peak number of waiting jobs in the queues of one workload",
 		func(_ *query, qs queueStats) float64 {
 			return largest(qs.each(func(b *queue.Backlog) float64 { return float64(b.MaxDepth) }))
-		})),
+		}),
 	waitMetric("mean", "mean time from adding a job until a consumer takes it or the run ends", meanLatency),
 	waitQuantileMetric("p50", "median of that wait", 0.5),
 	common(waitQuantileMetric("p99", "99th percentile of the time that a job waits for a consumer", 0.99)),
 	waitQuantileMetric("max", "longest such wait", 1),
 	consumerUtilization(),
-	rising(queueMetric("consumers.errors", Unitless, "failed requests of consumers, each followed by a pause of 1 s",
-		func(_ *query, qs queueStats) float64 { return qs.errors() })),
+	queueMetric("consumers.errors", Unitless, "failed requests of consumers, each followed by a pause of 1 s",
+		func(_ *query, qs queueStats) float64 { return qs.errors() }),
 }
 
 // queueMetric returns a metric that is unknown if the selected workload has no consumers.
@@ -177,7 +177,7 @@ func waitMetric(name, description string, of func(*clientstats.Histogram) float6
 		return of(qs.waits())
 	})
 	m.denominator = func(q *query) float64 { return float64(q.run.queues.of(q.Selector["workload"]).waits().Count()) }
-	return rising(m)
+	return m
 }
 
 // waitQuantileMetric returns the waitMetric for quantile p.
@@ -223,5 +223,5 @@ func consumerUtilization() Metric {
 	m := queueMetric("consumers.utilization", Share, "share of time that consumers spend processing jobs",
 		func(_ *query, qs queueStats) float64 { return qs.utilization() })
 	m.isUtilization = true
-	return rising(m)
+	return m
 }

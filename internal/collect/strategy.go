@@ -212,6 +212,9 @@ func (r *Run) nodeResults() []result.Node {
 				n.LongestUs = max(n.LongestUs, micros(a.Longest))
 			}
 		}
+		for _, period := range usage.BusyPeriods() {
+			n.LongestBusyUs = max(n.LongestBusyUs, micros(period.Length()))
+		}
 		if r.cl.Shape.Distribution.IsGrid() {
 			n.Label = r.gridLabel(i)
 		}

@@ -31,7 +31,7 @@ var (
 	}), eachThread(detectBigValues))
 
 	Burst = define(threadRule(Rule{
-		Name:      result.Burst,
+		Name:      "burst",
 		Title:     "a burst",
 		Explains:  []result.Rule{ConnectionStorm, TLSHandshakes, Replication},
 		Doc:       "a workload briefly sends more commands than a node can execute",

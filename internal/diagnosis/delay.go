@@ -97,7 +97,7 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 		d.severity, d.slos = max(d.severity, result.Minor), append(d.slos, p.missedOn(errorMetrics...)...)
 	}
 	unserved := 0.0
-	if p.FallsBehind() || leavesUnserved(s) {
+	if p.FallsBehind() {
 		const least = 0.005 // the smallest backlog that counts as an overload
 		unserved, failing = max(least, fraction(s.Offered-s.Throughput.Mean, s.Offered)-s.Errors.Rate), result.Failing
 		d.slos = append(d.slos, p.missedOn("overloaded")...)

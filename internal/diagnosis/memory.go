@@ -32,7 +32,7 @@ var (
 		Name:     "eviction",
 		Title:    "eviction",
 		Area:     result.NodeMemory,
-		Metrics:  []string{"evicted_keys", "misses"},
+		Metrics:  []string{"evicted_keys", "misses", "hit_rate"},
 		Explains: []result.Rule{MissingKeys, Database},
 		Doc:      "a node evicts keys to stay below maxmemory",
 	}, detectEviction)

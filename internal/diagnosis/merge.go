@@ -106,101 +106,24 @@ func compareDiagnostics(a, b result.Diagnostic) int {
 		cmp.Compare(b.Weight, a.Weight))
 }
 
-// Conclude lists the problems of every strategy in r that was run, and makes the diagnostics that
-// explain a missed SLO at least [result.Degraded]. It drops a diagnostic that occurred in at most half
-// of the runs, unless it explains a problem.
-func Conclude(r *result.Result) {
-	for i := range r.Strategies {
-		if s := &r.Strategies[i]; s.Seeds > 0 {
-			conclude(s, missedSLOs(r, s))
-			s.Diagnosis.SLOs = slices.DeleteFunc(slices.Clone(r.Thresholds), func(t result.Threshold) bool {
-				return t.Strategy != s.Name || !t.IsLimit
-			})
-		}
-	}
-}
-
-// missedSLOs returns the SLOs that s misses. A mean above the limit counts even if the seeds differ too
-// much for the threshold to fail. For an SLO that is not among the thresholds, there is no mean, so
-// every run must miss it.
-func missedSLOs(r *result.Result, s *result.Strategy) []result.Condition {
-	missed := slices.Clone(s.Accounting.AlwaysMissed)
-	for _, t := range r.Thresholds {
-		if t.Strategy == s.Name {
-			missed = slices.DeleteFunc(missed, func(c result.Condition) bool { return c.Expr == t.Expr })
-			if t.IsLimit && (t.Verdict == result.Fail || t.Verdict == result.Inconclusive && t.Value > t.Limit) {
-				missed = append(missed, t.Condition)
-			}
-		}
-	}
-	return missed
-}
-
-func conclude(s *result.Strategy, missed []result.Condition) {
-	d := &s.Diagnosis
-	*d = result.Diagnosis{MissedSLOs: missed}
-	for _, w := range s.Workloads {
-		if w.Errors.Rate >= dominant {
-			d.FailingWorkloads = append(d.FailingWorkloads, w.Name)
-		}
-	}
-	for _, e := range s.Accounting.Events {
-		if e.Unfinished > 0 {
-			d.Untested = append(d.Untested, e.Event)
-		}
+// Conclude makes the diagnostics of s that explain a missed threshold of its SLO at least [result.Degraded].
+// A mean beyond the limit counts even if the seeds differ too much for the threshold to fail. Conclude drops a
+// diagnostic that occurred in at most half of the runs, unless it explains a miss or failed operations.
+func Conclude(s *result.Strategy) {
+	isMet := func(expr string) bool {
+		return !slices.ContainsFunc(s.SLO.Thresholds, func(t result.Threshold) bool {
+			return t.Expr == expr && (t.Verdict == result.Fail || t.IsExceededBy(float64(t.Value)))
+		})
 	}
 	for i := range s.Diagnostics {
-		x := &s.Diagnostics[i]
-		x.SLOs = slices.DeleteFunc(x.SLOs, func(expr string) bool { return !d.Misses(result.Condition{Expr: expr}) })
-		if len(x.SLOs) > 0 {
-			x.Severity = max(x.Severity, result.Degraded)
+		d := &s.Diagnostics[i]
+		d.SLOs = slices.DeleteFunc(d.SLOs, isMet)
+		if len(d.SLOs) > 0 {
+			d.Severity = max(d.Severity, result.Degraded)
 		}
 	}
 	sortDiagnostics(s.Diagnostics)
-	d.Problems = effects(s)
-	s.Diagnostics = slices.DeleteFunc(s.Diagnostics, func(x result.Diagnostic) bool {
-		return 2*x.Seeds <= s.Seeds && len(x.SLOs) == 0 && (x.Severity < result.Failing || len(d.Problems) == 0)
+	s.Diagnostics = slices.DeleteFunc(s.Diagnostics, func(d result.Diagnostic) bool {
+		return 2*d.Seeds <= s.Seeds && len(d.SLOs) == 0 && d.Severity < result.Failing
 	})
-	add := func(p result.Problem, match func(result.Diagnostic) bool) {
-		if slices.ContainsFunc(s.Diagnostics, match) {
-			d.Problems = append(d.Problems, p)
-		}
-	}
-	add(result.SilentFailure, func(x result.Diagnostic) bool {
-		return x.Severity == result.DataLoss && !d.Has(result.LostWrites) ||
-			x.Severity >= result.Degraded && len(x.SLOs) == 0 && len(d.Problems) == 0
-	})
-	if len(missed) > 0 {
-		d.Problems = append(d.Problems, result.MissesLimits)
-	}
-	add(result.NearLimit, func(x result.Diagnostic) bool {
-		use := x.Values[result.Utilization] // For several nodes, it is the lowest.
-		return x.Severity >= result.Warning && use > 0 && max(use, s.Utilization()) >= saturated && !s.IsClosedLoop()
-	})
-	add(result.Wasteful, func(x result.Diagnostic) bool { return x.Severity == result.Warning && len(d.Problems) == 0 })
-}
-
-// effects returns the problems that show in the mean metrics of s, most severe first.
-func effects(s *result.Strategy) (all []result.Problem) {
-	add := func(cond bool, p result.Problem) {
-		if cond {
-			all = append(all, p)
-		}
-	}
-	fails, cause := s.Errors.Rate > maxErrorRate, s.Cause()
-	// Operations also pile up in front of a node that is down, which is not an overload.
-	broken := fails && (cause == nil || cause.Values[result.Utilization] < saturated)
-	add(!(s.Throughput.Mean > 0) && s.Errors.Rate > 0, result.NothingSucceeds)
-	add(s.Cost.LostWrites > 0, result.LostWrites)
-	add(s.Overloaded && !broken || leavesUnserved(s), result.Overloaded)
-	add(fails || len(s.Diagnosis.FailingWorkloads) > 0, result.OperationsFail)
-	add(s.Control != nil && s.Control.Longest.Mean >= minOutage*1e6, result.Unavailable)
-	add(s.MessageLossRate() > maxErrorRate, result.LostMessages)
-	return all
-}
-
-// leavesUnserved reports whether a noticeable part of the offered load neither succeeds nor fails.
-func leavesUnserved(s *result.Strategy) bool {
-	const tolerance = 0.05 // share that may still be in flight
-	return s.Throughput.Mean/(1-s.Errors.Rate) < (1-tolerance)*s.Offered
 }

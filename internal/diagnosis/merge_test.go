@@ -47,21 +47,20 @@ func TestOrderIsSeverityThenCauseThenWeight(t *testing.T) {
 	}
 }
 
-// A cause that few seeds have is kept only if it explains a problem in the means.
+// A cause that few seeds have is kept only if operations fail in those seeds.
 func TestConcludeKeepsRareCausesOfProblems(t *testing.T) {
-	for errors, kept := range map[float64]int{0: 0, 0.05: 1} {
-		s := result.Strategy{Seeds: 5, Throughput: result.One(10), Errors: result.Errors{Rate: errors}}
+	for severity, kept := range map[result.Severity]int{result.Warning: 0, result.Failing: 1} {
+		s := result.Strategy{Seeds: 5}
 		s.Diagnostics = Merge([][]result.Diagnostic{
-			{draft(NodeDown, result.Failing, 0.2, ""), draft(HotKey, result.Suspicious, 0, "")},
+			{draft(NodeDown, severity, 0.2, ""), draft(HotKey, result.Suspicious, 0, "")},
 			nil,
 			nil,
 			nil,
 			nil,
 		})
-		r := &result.Result{Strategies: []result.Strategy{s}}
-		if Conclude(r); len(r.Strategies[0].Diagnostics) != kept {
-			t.Errorf("with an error rate of %v, got %+v, want %d diagnostics",
-				errors, r.Strategies[0].Diagnostics, kept)
+		Conclude(&s)
+		if len(s.Diagnostics) != kept {
+			t.Errorf("%s: got %+v, want %d diagnostics", severity, s.Diagnostics, kept)
 		}
 	}
 }

@@ -129,13 +129,12 @@ type finding struct {
 
 // Detect applies all rules to one run, whose summary is s, and stores what they find in
 // s.Diagnostics and s.Accounting. Pass the diagnostics to [Merge] before using them, even if there is
-// only one run. The slos argument lists the strategy's SLOs, which must be fixed upper limits.
+// only one run. The slos argument lists the strategy's SLOs, which must be fixed limits.
 func Detect(run *collect.Run, s *result.Strategy, slos []result.Condition) {
 	p := &pass{Run: run, cl: run.Cluster(), s: s}
 	for _, c := range slos {
 		if _, _, separate := run.NeedsSeparateRun(c.Quantity); !separate {
-			value, limit := run.Value(c.Quantity), float64(c.Low)
-			if value > limit || value == limit && c.Op == result.Less {
+			if c.IsExceededBy(run.Value(c.Quantity)) {
 				p.missed = append(p.missed, c)
 			}
 		}
@@ -158,7 +157,7 @@ func Detect(run *collect.Run, s *result.Strategy, slos []result.Condition) {
 		s.Diagnostics = append(s.Diagnostics, f.add(f.threads > 1, "%s", others(f.threads-1)).Diagnostic)
 	}
 	sortDiagnostics(s.Diagnostics)
-	run.Diagnostics, s.Accounting.AlwaysMissed = s.Diagnostics, p.missed
+	run.Diagnostics = s.Diagnostics
 	s.Accounting.Profile, s.Accounting.Failures = p.threads[0].profile(), p.failureCounts()
 }
 
@@ -250,6 +249,8 @@ func (p *pass) coverSLOs() {
 		p.rule = lookup(Unknown)
 		if len(owners) == 1 {
 			p.rule = owners[0]
+		} else if c.Quantity.Topic == result.AboutThroughput {
+			continue // The bottleneck is a better explanation than the value.
 		}
 		metric, _ := collect.FindMetric(c.Quantity.Metric)
 		value := "never reached"

@@ -4,12 +4,10 @@ import (
 	"os"
 	"strings"
 	"testing"
-
-	"hotslot/result"
 )
 
 // Omitting a fault does not solve the problem that it causes, whereas omitting an operation is a strategy.
-func TestOmittedFaultIsNotComparable(t *testing.T) {
+func TestOmittedFaultIsATradeOff(t *testing.T) {
 	file, err := os.ReadFile("testdata/fault-removed.toml")
 	if err != nil {
 		t.Fatal(err)
@@ -27,8 +25,8 @@ func TestOmittedFaultIsNotComparable(t *testing.T) {
 		if got := r.Strategies[0].Accounting.Events[0].Trigger.IsFault; got != isFault {
 			t.Errorf("%s: IsFault = %v, want %v", action, got, isFault)
 		}
-		if got := r.Strategies[1].Diagnosis.Outcome; (got == result.NotComparable) != isFault {
-			t.Errorf("%s: omitting the event has the outcome %q", action, got)
+		if got := r.Strategies[1].SkipsWork(); got != isFault {
+			t.Errorf("%s: without the event, SkipsWork() = %t", action, got)
 		}
 	}
 }

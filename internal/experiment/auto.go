@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 
 	"hotslot/internal/scenario"
 	"hotslot/result"
@@ -57,11 +58,12 @@ const negligibleDifference = 0.05
 // within 5% of it.
 func (e *experiment) undecided() (open []string) {
 	paired := e.samplesFor(e.finishedSeeds())
-	for _, t := range e.scenario.Thresholds {
+	for _, t := range slices.Concat(e.scenario.Thresholds, e.scenario.SLO) {
 		measured := e.judge(t, paired)
 		unknown := math.IsNaN(float64(measured.Value)) || math.IsNaN(float64(measured.Limit)) || measured.AtLeast
-		if measured.Verdict == result.Inconclusive && !unknown {
-			open = append(open, fmt.Sprintf("%s for %s", t.Expr, t.Strategy))
+		name := fmt.Sprintf("%s for %s", t.Expr, t.Strategy)
+		if measured.Verdict == result.Inconclusive && !unknown && !slices.Contains(open, name) {
+			open = append(open, name)
 		}
 	}
 	baseline := e.scenario.Baseline()

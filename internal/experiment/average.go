@@ -23,7 +23,7 @@ func average(mean estimator, samples []*sample) (s result.Strategy) {
 		runs[i] = reflect.ValueOf(one.Strategy)
 	}
 	s = combine(mean, runs, len(runs), "").Interface().(result.Strategy)
-	s.Overloaded = 2*s.OverloadedSeeds > s.Seeds
+	s.Overloaded = s.OverloadedSeeds > 0
 	var diagnostics [][]result.Diagnostic
 	s.Runs = nil
 	for _, one := range samples {
@@ -51,13 +51,6 @@ func combineAccounting(mean estimator, a *result.Accounting, samples []*sample) 
 		return cmp.Or(cmp.Compare(x.Errors.Rate, y.Errors.Rate), x.OverloadedSeeds-y.OverloadedSeeds)
 	})
 	a.Profile = worst.Accounting.Profile
-	a.AlwaysMissed = slices.DeleteFunc(slices.Clone(a.AlwaysMissed), func(c result.Condition) bool {
-		return slices.ContainsFunc(samples, func(s *sample) bool {
-			return !slices.ContainsFunc(s.Accounting.AlwaysMissed, func(o result.Condition) bool {
-				return o.Expr == c.Expr
-			})
-		})
-	})
 	var faults []reflect.Value
 	var outages []result.Outage
 	for _, s := range samples {

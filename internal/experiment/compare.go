@@ -106,11 +106,8 @@ func followsLoad(old, cur *result.Strategy) bool {
 	return servesAll(cur) && (less || more && servesAll(old))
 }
 
-// servesAll reports whether throughput matches the open-loop offered load.
-func servesAll(s *result.Strategy) bool {
-	const unserved = 0.01 // 1% tolerance for operations still in flight when the run ends
-	return !s.Overloaded && math.Abs(s.Throughput.Mean-s.Offered) <= unserved*s.Offered
-}
+// servesAll reports whether s keeps up with an open-loop load. Failed operations are compared separately.
+func servesAll(s *result.Strategy) bool { return !s.Overloaded && !s.IsClosedLoop() }
 
 // findingsWithout returns the diagnostics of s that other lacks, apart from plain facts and symptoms. It
 // omits a CPU imbalance or a suspected hot key unless the node is busier in s than in other, because a share

@@ -128,9 +128,19 @@ func TestCompareOtherCurrency(t *testing.T) {
 func TestCompareOtherLoads(t *testing.T) {
 	of := func(offered, served, cpu float64, findings ...result.Diagnostic) *result.Result {
 		return &result.Result{
-			Strategies: []result.Strategy{{Name: "now", Offered: offered, Throughput: result.Mean{Mean: served},
-				Runs:  resultWith("throughput", 1, served, served).Strategies[0].Runs,
-				Nodes: []result.Node{{ID: "primary 0", Role: "primary", Utilization: cpu}}, Diagnostics: findings}},
+			Strategies: []result.Strategy{
+				{
+					Name:       "now",
+					Offered:    offered,
+					Throughput: result.Mean{Mean: served},
+					Overloaded: served < offered,
+					Runs:       resultWith("throughput", 1, served, served).Strategies[0].Runs,
+					Nodes: []result.Node{
+						{ID: "primary 0", Role: "primary", Utilization: cpu},
+					},
+					Diagnostics: findings,
+				},
+			},
 		}
 	}
 	busy := result.Diagnostic{

@@ -25,8 +25,8 @@ import (
 	"hotslot/internal/collect"
 	"hotslot/internal/diagnosis"
 	"hotslot/internal/playback"
+	"hotslot/internal/ranking"
 	"hotslot/internal/scenario"
-	"hotslot/internal/score"
 	"hotslot/internal/threshold"
 	"hotslot/result"
 	"hotslot/sim/cluster"
@@ -114,24 +114,12 @@ type experiment struct {
 	auto     *result.AutoSeeds // nil if the number of seeds is fixed
 }
 
-// slosOf returns the SLOs of the named strategy: its thresholds that are fixed upper limits, and
-// capacity.slo.
-func slosOf(s *scenario.Scenario, strategy string) (all []result.Condition) {
-	for i, t := range slices.Concat(s.Thresholds, s.Limits) {
-		known := slices.ContainsFunc(all, func(c result.Condition) bool { return c.Expr == t.Expr })
-		if t.Strategy == strategy && !known && (t.IsLimit() || i >= len(s.Thresholds)) {
-			all = append(all, t.Condition)
-		}
-	}
-	return all
-}
-
 // prepare creates a runSpec for each strategy and builds its key tables. With a run cache,
 // the tables are built lazily because they may not be needed. The same goes for a run that
 // may have to wait for its turn, to save memory.
 func (e *experiment) prepare(ctx context.Context) error {
 	for _, s := range e.scenario.Strategies {
-		p := &runSpec{strategy: s, quantities: e.requiredQuantities(s.Name), slos: slosOf(e.scenario, s.Name)}
+		p := &runSpec{strategy: s, quantities: e.requiredQuantities(s.Name), slos: statedSLO(e.scenario, s.Name)}
 		p.build = sync.OnceValues(func() (*runSpec, error) { return newRunSpec(s, p.quantities, e.session.Keys) })
 		e.specs = append(e.specs, p)
 		e.samples = append(e.samples, make([]*sample, e.scenario.Seeds))
@@ -161,7 +149,7 @@ func (e *experiment) requiredQuantities(strategy string) []result.Quantity {
 			}
 		}
 	}
-	for _, t := range e.scenario.Thresholds {
+	for _, t := range slices.Concat(e.scenario.Thresholds, e.scenario.SLO) {
 		add(t.Strategy, t.Quantity)
 		if t.Reference != nil {
 			add(t.Reference.Strategy, t.Reference.Quantity)
@@ -305,6 +293,10 @@ func (e *experiment) result(partial bool) *result.Result {
 			changes[c.Path] = c.Value
 		}
 		p.strategy.Settings.RecordChanges(&st, changes)
+		if st.Seeds > 0 {
+			st.SLO = e.judgeSLO(&st, paired)
+			diagnosis.Conclude(&st)
+		}
 		r.Strategies = append(r.Strategies, st)
 	}
 	for i := range r.Strategies {
@@ -314,14 +306,9 @@ func (e *experiment) result(partial bool) *result.Result {
 		}
 	}
 	for _, t := range s.Thresholds {
-		judged := e.judge(t, paired)
-		judged.IsLimit = slices.ContainsFunc(slosOf(s, t.Strategy), func(slo result.Condition) bool {
-			return slo.Expr == t.Expr
-		})
-		r.Thresholds = append(r.Thresholds, judged)
+		r.Thresholds = append(r.Thresholds, e.judge(t, paired))
 	}
-	diagnosis.Conclude(r)
-	score.Add(r)
+	ranking.Order(r)
 	return r
 }
 
@@ -399,17 +386,37 @@ func (e *experiment) samplesFor(seeds []int) [][]*sample {
 // in progress. The verdict is then inconclusive if a larger value could change it.
 func (e *experiment) judge(t threshold.Threshold, paired [][]*sample) result.Threshold {
 	measured := e.judgeAsMeasured(t, paired)
+	if t.IsObjective() {
+		measured.FailedSeeds = count(e.values(t.Strategy, t.Quantity, paired), t.IsExceededBy)
+	}
 	undecided := !t.EachSeed && measured.Value < measured.Limit && !measured.Never &&
 		slices.Contains(e.values(t.Strategy, collect.WorstCase(t.Quantity), paired), never)
 	for _, worst := range worstCases(t) {
 		undecided = undecided ||
 			measured.Verdict == result.Pass && e.judgeAsMeasured(worst, paired).Verdict != result.Pass
 	}
-	if undecided {
+	if undecided || e.endsBeforeRecoveryLimit(t, paired) {
 		measured.Verdict, measured.AtLeast = result.Inconclusive, true
 		measured.Reason = "only a lower bound: still in progress when the run ended"
 	}
 	return measured
+}
+
+// endsBeforeRecoveryLimit reports whether t limits the recovery time, and some run ends without a recovery
+// before any has reached that limit.
+func (e *experiment) endsBeforeRecoveryLimit(t threshold.Threshold, paired [][]*sample) (ends bool) {
+	i := slices.IndexFunc(e.specs, func(p *runSpec) bool { return p.strategy.Name == t.Strategy })
+	if i < 0 || !t.Caps("recovery_time") || !t.IsObjective() || isNever(float64(t.Low)) {
+		return false
+	}
+	for _, run := range paired[i] {
+		f := run.Accounting.Fault
+		if f != nil && t.IsExceededBy(1e6*f.RecoveryS) {
+			return false
+		}
+		ends = ends || f != nil && !f.Recovered
+	}
+	return ends
 }
 
 // judgeAsMeasured evaluates a threshold without regard to lower bounds.

@@ -379,6 +379,7 @@ rate = "1/s"
 // happens.
 func canBeNever(metric string) bool {
 	return strings.HasPrefix(metric, "failover.") || metric == "migration.duration" ||
+		metric == "memory.time_to_full" ||
 		slices.Contains([]string{"timeline.first", "timeline.last", "timeline.gap.max", "recovery_time"}, metric)
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/threshold"
 )
 
 // Preview modifies s to have about 1/n of its operations, for a quick first answer in
@@ -14,7 +15,9 @@ import (
 // If node CPU is the only resource that can saturate, Preview divides both the load and
 // the CPU speed by n and returns n. Otherwise it shortens the run and returns 1.
 func Preview(s *scenario.Scenario, n float64) (slower float64) {
-	s.Thresholds, s.Limits = nil, nil // they apply only to the full run
+	// The scenario's own thresholds apply only to the full run.
+	s.Thresholds = nil
+	s.SLO = slices.DeleteFunc(slices.Clone(s.SLO), func(t threshold.Threshold) bool { return !t.IsDefault })
 	if slices.ContainsFunc(s.Strategies, func(s scenario.Strategy) bool { return !canRunInSlowMotion(&s.Settings) }) {
 		for i := range s.Strategies {
 			to := &s.Strategies[i].Settings

@@ -286,8 +286,8 @@ slow_subscriber_rate = "4MB/s"
 [thresholds]
 "*" = ["pubsub.disconnected in [3, 5]", "pubsub.loss_rate in [10%%, 20%%]", "pubsub.p50 < 1ms", "pubsub.max > 500ms"]
 `)
-	if !s.Diagnosis.Has(result.LostMessages) {
-		t.Errorf("problems are %v, want lost messages", s.Diagnosis.Problems)
+	if loss := s.SLO.Find(result.Quantity{Metric: "pubsub.loss_rate"}); loss.Verdict != result.Fail {
+		t.Errorf("got %+v, want the lost messages to miss the SLO", loss)
 	}
 }
 

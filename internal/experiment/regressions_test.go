@@ -2,6 +2,7 @@ package experiment
 
 import (
 	"math"
+	"slices"
 	"testing"
 
 	"hotslot/internal/diagnosis"
@@ -26,17 +27,15 @@ func TestRegressions(t *testing.T) {
 	})
 }
 
-// Larger nodes count as more expensive, and smaller ones do not.
+// Without prices, the number of machines decides, and then whether they are larger than the baseline's.
 func TestCostOfHardware(t *testing.T) {
 	s, err := scenario.Read("testdata/smaller-nodes.toml", scenario.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := map[string]int{"six-small": 1, "eight-large": 2, "six-larger": 3, "baseline": 4}
-	for _, st := range run(t, s, Options{}).Strategies {
-		if st.Diagnosis.Rank != want[st.Name] {
-			t.Errorf("%s has rank %d, want %d; score %v", st.Name, st.Diagnosis.Rank, want[st.Name], st.Diagnosis.Score)
-		}
+	want := []string{"baseline", "six-small", "six-larger", "eight-large"}
+	if got := run(t, s, Options{}).Order; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

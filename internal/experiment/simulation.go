@@ -29,13 +29,13 @@ type Simulation struct {
 
 // Start prepares a run of the named strategy. An empty name selects the first strategy.
 func Start(s *scenario.Scenario, strategy string, seed uint64) (*Simulation, error) {
-	for _, sizeEstimate := range s.Strategies {
-		if strategy == "" || sizeEstimate.Name == strategy {
-			p, err := newRunSpecForSeed(sizeEstimate, seed, nil, workloads.NewCache())
+	for _, st := range s.Strategies {
+		if strategy == "" || st.Name == strategy {
+			p, err := newRunSpecForSeed(st, seed, nil, workloads.NewCache())
 			if err != nil {
 				return nil, err
 			}
-			run := &Simulation{runSpec: p, strategy: sizeEstimate, slos: slosOf(s, sizeEstimate.Name)}
+			run := &Simulation{runSpec: p, strategy: st, slos: statedSLO(s, st.Name)}
 			run.cluster, run.workloadOf = p.assemble(seed, nil, nil)
 			return run, nil
 		}

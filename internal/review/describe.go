@@ -335,11 +335,11 @@ func (r *reviewer) explain(l result.CapacityLimit) string {
 	case cause == "" && metric == "overloaded":
 		return "Requests queue up faster than they are served."
 	case cause == "":
-		return "The cluster violates " + l.SLO.Expr + "."
+		return "The cluster " + reports.DescribeMiss(&l) + "."
 	case len(l.Strategy.Uncovered) > 0, metric == "overloaded", isBusiestCPU(l.SLO.Quantity):
 		return cause + "."
 	}
-	return "The cluster violates " + l.SLO.Expr + ". " + cause + "."
+	return "The cluster " + reports.DescribeMiss(&l) + ". " + cause + "."
 }
 
 // isBusiestCPU reports whether q is the CPU utilization of the busiest node.
@@ -371,7 +371,7 @@ func usageOf(s *result.Strategy) *result.OperatingPoint {
 		P99:        result.Number(s.Latency.P99.Mean),
 		ErrorRate:  s.Errors.Rate,
 		Memory:     s.Cost.MemoryNeeded,
-		Overloaded: s.Diagnosis.Has(result.Overloaded),
+		Overloaded: s.Overloaded,
 	}
 	for _, n := range s.Nodes {
 		p.CPU, p.Network = max(p.CPU, n.Utilization, n.Quota), max(p.Network, n.NIC, n.BaselineLoad)
@@ -464,5 +464,5 @@ func (r *reviewer) notes(best *testedDesign) []string {
 func hasBottleneck(s *result.Strategy) bool {
 	c := s.Cause()
 	return c != nil && c.Rule != diagnosis.Unknown &&
-		(c.Rule != diagnosis.Load || c.Severity > result.Degraded || s.Diagnosis.Has(result.NearLimit))
+		(c.Rule != diagnosis.Load || c.Severity > result.Degraded || s.Utilization() >= 0.9)
 }

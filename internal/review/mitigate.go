@@ -12,7 +12,6 @@ import (
 	"hotslot/internal/capacity"
 	"hotslot/internal/catalog"
 	"hotslot/internal/scenario"
-	"hotslot/internal/score"
 	"hotslot/result"
 )
 
@@ -165,8 +164,6 @@ func (r *reviewer) search(base *testedDesign, g goal, simulate trialRun) (design
 			}
 			c.Result.Name = c.Name
 			c.Settings.RecordChanges(c.Result, c.Changes())
-			score.Evaluate(&result.Result{Duration: s.Series.Bucket * float64(len(s.Series.Throughput))}, c.Result,
-				original.Result)
 		}
 		return err
 	}
@@ -195,7 +192,12 @@ func (r *reviewer) search(base *testedDesign, g goal, simulate trialRun) (design
 		return nil
 	}, func(p advice.Proposal) bool { return base.canUse(p) && (p.Risk == "" || g.allowsRisk) })
 	if !g.isRecovery {
-		all = advice.Best(all)
+		const maxDesigns = 3
+		all = slices.DeleteFunc(
+			all,
+			func(c *advice.Candidate) bool { return !c.Result.Improves || c.Result.SkipsWork() },
+		)
+		all = all[:min(len(all), maxDesigns)]
 	}
 	for _, c := range all {
 		designs = append(designs, designOf(c))

@@ -498,6 +498,7 @@ func (r *reviewer) report() *result.Review {
 	out.Scenario, out.Model = experiment.Describe(r.scenario, r.settings)
 	if c := r.today.capacity; c != nil {
 		out.Target.P99Limit, out.Target.SLO = c.P99Limit, r.objectives()
+		out.Target.LeftOut = c.LeftOut
 	}
 	if r.settings.Node.Maxmemory > 0 {
 		out.Target.MaxMemory = r.memoryLimit

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/ranking"
 	"hotslot/result"
 )
 
@@ -91,10 +92,17 @@ func TestHardware(t *testing.T) {
 		}
 		for i := range all {
 			for j := range all {
-				if got := all[i].Exceeds(all[j]); got != (i > j) {
+				if got := exceeds(all[i], all[j]); got != (i > j) {
 					t.Errorf("%s: %s exceeds %s is %v", path, values[i], values[j], got)
 				}
 			}
 		}
 	}
+}
+
+// exceeds reports whether a strategy with the hardware h has a trade-off compared with one that has other.
+func exceeds(h, other result.Hardware) bool {
+	s := &result.Strategy{Hardware: h}
+	ranking.NewBaseline(&result.Strategy{Hardware: other}).Assess(s)
+	return len(s.TradeOffs) > 0
 }

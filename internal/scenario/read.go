@@ -90,7 +90,7 @@ func Parse(name string, data []byte, opts Options) (*Scenario, error) {
 		}
 	}
 	l.thresholds(opts.Thresholds)
-	l.limits(opts.SLO)
+	l.slo(opts.SLO)
 	l.declare()
 	l.selectStrategies(l.selected)
 	if err := l.errs.orNil(); err != nil {
@@ -364,5 +364,10 @@ func (l *loader) selectStrategies(names []string) {
 		return !slices.Contains(names, t.Strategy) ||
 			t.Reference != nil && !slices.Contains(names, t.Reference.Strategy)
 	}
-	s.Thresholds, s.Limits = slices.DeleteFunc(s.Thresholds, dropped), slices.DeleteFunc(s.Limits, dropped)
+	for _, t := range s.Thresholds {
+		if dropped(t) {
+			s.unselected = append(s.unselected, t)
+		}
+	}
+	s.Thresholds, s.SLO = slices.DeleteFunc(s.Thresholds, dropped), slices.DeleteFunc(s.SLO, dropped)
 }

@@ -182,7 +182,7 @@ func TestActionsPage(t *testing.T) {
 		"`simulate list actions` prints the same\n" +
 		"list. The [event settings](settings.md#event) control when an action runs and which nodes it targets.\n\n" +
 		"A fault injects a failure or determines how long one lasts. A strategy that changes a fault is\n" +
-		"`NOT COMPARABLE` with one that does not. The other actions are operations, " +
+		"marked as such in its trade-offs. The other actions are operations, " +
 		"which strategies are free to change.\n\n" +
 		"| Action | Fault | Description | Settings |\n|---|---|---|---|\n"
 	for _, a := range fault.Actions() {

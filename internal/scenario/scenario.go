@@ -41,21 +41,22 @@ type Scenario struct {
 	NodeTypes   map[string]CustomNodeType `toml:"node_types"`
 	Catalog     catalog.Catalog           // built-in node types and NodeTypes
 	Thresholds  []threshold.Threshold     // in file order, with "*" expanded for each strategy
-	Limits      []threshold.Threshold     // capacity.slo for each strategy; defaults to the load-sensitive thresholds
+	SLO         []threshold.Threshold     // for each strategy: capacity.slo, the objectives in Thresholds, and the defaults
 
 	// Declared lists every strategy, including those that were not selected to run.
 	Declared []result.Declaration
 	// Inputs lists the values that the file and the options set; see [result.Scenario].
 	Inputs     []result.Setting
-	trees      map[string]*value // the settings of each strategy, and under "" the whole file; see Written
-	patches    map[string]*value // what each strategy changes, with the options applied; see Derive
-	shared     *value            // the settings of all strategies, without the overrides
-	source     *value            // the file, without the options
-	path       string            // the name that Parse was given
-	options    Options           // the options that Parse was given
-	sweeps     []string          // paths of the settings in [vary]
-	overridden []override        // see Overrides
-	scaled     bool              // Options.Load changed the offered load
+	trees      map[string]*value     // the settings of each strategy, and under "" the whole file; see Written
+	patches    map[string]*value     // what each strategy changes, with the options applied; see Derive
+	shared     *value                // the settings of all strategies, without the overrides
+	source     *value                // the file, without the options
+	path       string                // the name that Parse was given
+	options    Options               // the options that Parse was given
+	unselected []threshold.Threshold // the thresholds that involve a strategy that was not selected
+	sweeps     []string              // paths of the settings in [vary]
+	overridden []override            // see Overrides
+	scaled     bool                  // Options.Load changed the offered load
 }
 
 // The minimum and maximum number of seeds with seeds = "auto".
@@ -72,9 +73,9 @@ func (s *Scenario) FixSeedCount() {
 	}
 }
 
-// Capacity configures the capacity search.
+// Capacity holds the objectives that strategies and searches aim for.
 type Capacity struct {
-	SLO []string `toml:"slo" common:"true" about:"objectives that the capacity search must meet, such as [\"p99 < 5ms\"]; defaults to the thresholds that set such limits"`
+	SLO []string `toml:"slo" common:"true" about:"objectives for every strategy, such as [\"p99 < 5ms\"]; unlike [thresholds], they do not affect the exit status of run"`
 }
 
 // Baseline returns the index of the strategy that the others are compared with: the

@@ -83,6 +83,7 @@ func (c *thresholdChecker) add(at *value, expr string, s int, forAll bool) {
 		c.fail(at, "%v", err)
 		return
 	}
+	t.IsShared, t.Label = forAll, collect.Label(t.Quantity)
 	if !strings.HasPrefix(at.file, "--") {
 		t.Line = at.line
 	}
@@ -222,44 +223,4 @@ func (s *Scenario) checkQuantity(t *threshold.Threshold) error {
 	c := (&loader{scenario: s}).checker()
 	c.checkQuantity(&value{file: s.File, data: t.Expr}, &t.Quantity, &s.Strategies[s.Baseline()])
 	return c.errs.orNil()
-}
-
-// limits sets Scenario.Limits by applying capacity.slo and the extra --slo expressions
-// to every strategy. If there are none, it uses the load-sensitive thresholds instead.
-func (l *loader) limits(extra []string) {
-	s := l.scenario
-	var exprs []*value
-	if own := l.root.find("capacity.slo"); own != nil {
-		if list, ok := own.data.([]*value); ok {
-			exprs = append(exprs, list...)
-		} else {
-			exprs = append(exprs, own)
-		}
-	}
-	for _, expr := range extra {
-		exprs = append(exprs, &value{file: "--slo", data: expr})
-	}
-	if len(exprs) == 0 {
-		s.Limits = slices.DeleteFunc(slices.Clone(s.Thresholds), func(t threshold.Threshold) bool {
-			return !t.IsLimit()
-		})
-		return
-	}
-	c := l.checker()
-	for _, one := range exprs {
-		for i := range c.names {
-			if expr, ok := one.data.(string); ok { // l.header has already reported non-string values
-				before := len(c.parsed)
-				c.add(one, expr, i, true)
-				if len(c.parsed) == before {
-					continue
-				}
-				if t := &c.parsed[before]; !t.IsUpperBound() || t.Reference != nil {
-					c.fail(one, `%q is not a fixed upper limit. Use <, <= or == 0, such as "p99 < 5ms"`, expr)
-					break
-				}
-			}
-		}
-	}
-	s.Limits = c.parsed
 }

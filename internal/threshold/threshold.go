@@ -8,6 +8,7 @@ package threshold
 import (
 	"fmt"
 	"math"
+	"strings"
 
 	"hotslot/internal/collect"
 	"hotslot/result"
@@ -17,13 +18,41 @@ import (
 type Threshold struct {
 	Strategy string // strategy that the threshold applies to
 	Line     int    // line in the scenario file, or 0 if from the command line
+	IsShared bool   // it applies to every strategy, including those that a search adds
 	result.Condition
 }
 
-// IsLimit reports whether t is a fixed upper bound on a metric that worsens with load.
-func (t *Threshold) IsLimit() bool {
-	metric, _ := collect.FindMetric(t.Quantity.Metric)
-	return t.IsUpperBound() && t.Reference == nil && metric.RisesWithLoad
+// Default returns a threshold of the default SLO, which every seed must meet. It panics if expr is invalid.
+func Default(expr, strategy string) Threshold {
+	t, err := Parse(expr+" in every seed", strategy, nil)
+	if err != nil {
+		panic(err)
+	}
+	t.Expr, t.Label = expr, collect.Label(t.Quantity)
+	t.IsDefault, t.IsShared = true, true
+	return t
+}
+
+// ForWorkload returns t restricted to one workload. The quantity of t must have no selector.
+func (t Threshold) ForWorkload(name string) Threshold {
+	metric := t.Quantity.Metric
+	t.Expr = metric + "{workload: " + name + "}" + strings.TrimPrefix(t.Expr, metric)
+	t.Quantity.Selector = map[string]string{"workload": name}
+	t.Label = collect.Label(t.Quantity)
+	return t
+}
+
+// IsObjective reports whether t can be part of an SLO: it is a fixed limit on how bad a metric may get, such
+// as "p99 < 5ms" or "hit_rate > 95%". Other thresholds, such as "p99 > 100ms" or "p99 < baseline", are
+// assertions about what a scenario shows.
+func (t *Threshold) IsObjective() bool {
+	if t.Reference != nil || t.EachSeed && t.SeedsHigh < 1 {
+		return false
+	}
+	if metric, _ := collect.FindMetric(t.Quantity.Metric); metric.HigherIsBetter {
+		return t.Op.IsGreater()
+	}
+	return t.IsUpperBound()
 }
 
 // checkTrivial returns an error if t always passes or always fails, given that no

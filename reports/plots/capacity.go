@@ -1,6 +1,7 @@
 package plots
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -52,18 +53,34 @@ func (s search) noAnswerText() string {
 	return "fails at any load"
 }
 
-// limitsNote lists the limits that every strategy had to meet.
+// limitsNote lists the limits that every strategy had to meet, without spelling out the defaults.
 func (s search) limitsNote() string {
-	shared := slices.DeleteFunc(slices.Clone(s.Limits), func(limit string) bool {
-		return slices.ContainsFunc(s.Strategies, func(c result.StrategyCapacity) bool { return !c.HasLimit(limit) })
-	})
-	switch len(shared) {
-	case 0:
-		return ""
-	case len(s.Limits):
-		return " Limits: " + strings.Join(shared, ", ") + "."
+	var shared []string
+	rest := "."
+	for _, c := range s.Strategies {
+		for _, l := range c.Limits {
+			lacks := func(other result.StrategyCapacity) bool { return !other.HasLimit(l.Expr) }
+			switch {
+			case l.IsDefault || slices.ContainsFunc(s.Strategies, lacks):
+				rest = ", and the others in the report."
+			case !slices.Contains(shared, inWords(l)):
+				shared = append(shared, inWords(l))
+			}
+		}
 	}
-	return " Limits: " + strings.Join(shared, ", ") + "; some strategies have additional limits."
+	if shared == nil {
+		return ""
+	}
+	return " Limits: " + strings.Join(shared, ", ") + rest
+}
+
+// inWords returns c with its label in place of its quantity, if it has one.
+func inWords(c result.Condition) string {
+	_, limit, found := strings.Cut(c.Expr, string(c.Op))
+	if c.Label == "" || !found {
+		return c.Expr
+	}
+	return c.Label + " " + string(c.Op) + limit
 }
 
 // maxThroughput formats the highest load that meets a strategy's limits.
@@ -165,6 +182,22 @@ func wholeNumberAxis(values []float64) axis {
 	return a
 }
 
+const overallP99 = "P99 latency"
+
+// curveLabel says what the curves show: the P99 of a workload if every point has a limit on that but none on
+// the overall P99, and otherwise the overall P99.
+func (s search) curveLabel() (label string) {
+	for _, c := range s.Strategies {
+		for _, p := range c.Curve {
+			if c.P99Limit > 0 || p.WorkloadP99 == nil || label != "" && label != p.WorkloadP99.Label {
+				return overallP99
+			}
+			label = p.WorkloadP99.Label
+		}
+	}
+	return cmp.Or(label, overallP99)
+}
+
 // curves returns P99 by load or by setting for each strategy that has measurements.
 func (s search) curves() []curve {
 	var curves []curve
@@ -180,6 +213,10 @@ func (s search) curves() []curve {
 		}
 		out.markerX = out.answer
 		for _, p := range c.Curve {
+			if t := p.WorkloadP99; s.curveLabel() != overallP99 {
+				p.P99, out.thresholdY = t.Value, float64(t.Limit)
+				out.thresholdText = text.Micros.Short(out.thresholdY)
+			}
 			if !isPositive(float64(p.P99)) {
 				continue
 			}
@@ -212,17 +249,18 @@ func (s search) curvesChart(curves []curve) *Chart {
 	name := "p99-vs-load"
 	xTitle := "Offered load (ops/s)"
 	x := linearAxis(xs, 4, text.Compact.Short)
-	about := "P99 latency on a log scale as load increases. The vertical line marks the highest passing load; " +
-		"hollow points are beyond it."
+	about := s.curveLabel() + " on a log scale as load increases. The vertical line marks the highest passing " +
+		"load; hollow points are beyond it."
 	answer, format := "Capacity", text.Rate.Short
 	if s.Vary != "" {
 		name, xTitle, x = "p99-vs-setting", s.Vary, wholeNumberAxis(xs)
-		about = fmt.Sprintf("P99 latency on a log scale at %s the scenario's load. The vertical line marks the "+
-			"smallest sufficient value; hollow points are not sufficient.", text.Factor(s.Load))
+		about = fmt.Sprintf("%s on a log scale at %s the scenario's load. The vertical line marks the "+
+			"smallest sufficient value; hollow points are not sufficient.", s.curveLabel(), text.Factor(s.Load))
 		answer, format = "The smallest sufficient value", text.Compact.Short
 	}
 	lowest, highest := extent(answers)
-	if s.Vary == "" && highest > 4*lowest { // a linear axis would squeeze the lower curves against the left edge
+	_, last := extent(xs)
+	if s.Vary == "" && last > 4*lowest { // a linear axis would squeeze the lower curves against the left edge
 		x, xTitle = logAxis(xs, 5, text.Compact.Short), "Offered load (ops/s, log scale)"
 	}
 	nameOf := func(answer float64) string { return curves[slices.Index(answers, answer)].name }

@@ -26,31 +26,19 @@ func (r *run) throughput() reports.Goal {
 	return r.goal("throughput", "throughput", text.Rate, func(s strategy) result.Mean { return s.Throughput })
 }
 
-// p99 returns the P99 of all operations, for the strategies in which some succeed.
+// p99 returns the P99 of all operations, for the strategies in which it is representative.
 func (r *run) p99() reports.Goal {
 	g := reports.Goal{ID: "p99", Name: "P99", Unit: text.Micros, IsTime: true, Readings: map[string]reports.Reading{}}
 	for _, s := range r.strategies {
-		if v := s.Latency.P99; isPositive(v.Mean) && !s.Diagnosis.Has(result.NothingSucceeds) {
+		if v := s.Latency.P99; isPositive(v.Mean) && s.HasLatency() {
 			g.Readings[s.Name] = reports.Reading{
 				Value: v,
 				Text:  text.Micros.Short(v.Mean),
-				Limit: p99Limit(r.Result, s.Name),
+				Limit: reports.Limit(s.Strategy, result.Quantity{Metric: "p99"}),
 			}
 		}
 	}
 	return g
-}
-
-// p99Limit returns the strictest fixed threshold on a strategy's P99, or 0.
-func p99Limit(r *result.Result, name string) float64 {
-	var limits []float64
-	for _, t := range r.Thresholds {
-		if t.Strategy == name && t.Caps("p99") {
-			limits = append(limits, float64(t.Limit))
-		}
-	}
-	lowest, _ := extent(limits)
-	return lowest
 }
 
 // title states the finding about a metric. The only strategy that it names is the winner of the
@@ -72,16 +60,19 @@ func (r *run) title(g reports.Goal) string {
 	if v, ok := g.Readings[r.winner]; ok && text.Finite(v.Value.Mean) {
 		switch was, ok := g.Readings[r.baseline]; {
 		case !ok || !text.Finite(was.Value.Mean) || tie(v.Value, was.Value) && v.AtLeast == was.AtLeast:
-			return fmt.Sprintf("%s, and %s is %s", r.lead, g.Name, format(v))
+			return fmt.Sprintf("With %s, %s is %s. %s", r.winner, g.Name, format(v), r.lead)
 		case v.Value.Mean < was.Value.Mean:
-			return fmt.Sprintf("%s, and %s falls from %s to %s", r.lead, g.Name, format(was), format(v))
+			return fmt.Sprintf("With %s, %s falls from %s to %s. %s", r.winner, g.Name, format(was), format(v), r.lead)
 		default:
-			return fmt.Sprintf("%s, and %s rises from %s to %s", r.lead, g.Name, format(was), format(v))
+			return fmt.Sprintf("With %s, %s rises from %s to %s. %s", r.winner, g.Name, format(was), format(v), r.lead)
 		}
 	}
 	name := g.Title()
 	if len(known) == 0 {
-		return name + " is unknown, because no operation succeeds"
+		return name + " is unknown, because too few operations succeed"
+	}
+	if len(known) < len(r.strategies) {
+		name += ", where known,"
 	}
 	byValue := func(a, b reports.Reading) int { return cmp.Compare(a.Value.Mean, b.Value.Mean) }
 	lowest, highest := slices.MinFunc(known, byValue), slices.MaxFunc(known, byValue)
@@ -119,12 +110,10 @@ func (r *run) goalPlot(g reports.Goal) (plot *rowChart, scale string) {
 			color:     s.color,
 			winner:    s.Name == r.winner,
 			valueText: "no data",
-			note:      s.failure(),
-			alert:     true,
 		}
+		rows[i].note, rows[i].alert = s.note()
 		if v, ok := g.Readings[s.Name]; ok {
 			rows[i].value, rows[i].valueText, rows[i].reference = v.Value, v.Text, v.Limit
-			rows[i].note, rows[i].alert = s.note(g, v)
 		}
 	}
 	plot, scale = newBarChart(rows, g.Unit), ""
@@ -133,29 +122,6 @@ func (r *run) goalPlot(g reports.Goal) (plot *rowChart, scale string) {
 	}
 	plot.referenceName, plot.referenceColor = "threshold", red
 	return plot, scale
-}
-
-// note says what is wrong with a strategy, or else how its value compares with the threshold.
-// The result isAlert is false only for good news.
-func (s strategy) note(g reports.Goal, v reports.Reading) (note string, isAlert bool) {
-	limit := g.Unit.Short(v.Limit)
-	switch {
-	case g.ID == "recovery" && v.AtLeast:
-		return "run ends after " + g.Unit.Short(v.Value.Mean), true
-	case s.failure() != "":
-		return s.failure(), true
-	case s.Diagnosis.Has(result.Overloaded):
-		return "overloaded", true
-	case v.Limit > 0 && v.Value.Mean > v.Limit:
-		return "over " + limit, true
-	case v.Fails:
-		return "fails its threshold", true
-	case v.Limit == 0:
-		return "", false
-	case v.AtLeast || hasInterval(v.Value) && v.Value.High > v.Limit:
-		return "may exceed " + limit, true
-	}
-	return "under " + limit, false
 }
 
 // recoveryTitle is like title, but says so if clients never recover.
@@ -178,7 +144,7 @@ func (r *run) recoveryTitle(g reports.Goal) string {
 	others := fmt.Sprintf("have not recovered with %d of %d strategies when the run ends",
 		len(stuck), len(r.strategies))
 	if v, ok := g.Readings[r.winner]; ok && !v.AtLeast {
-		return fmt.Sprintf("%s, and clients recover after %s. They %s", r.lead, v.Text, others)
+		return fmt.Sprintf("With %s, clients recover after %s. They %s", r.winner, v.Text, others)
 	}
 	return "Clients " + others
 }

@@ -2,7 +2,6 @@ package plots
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/xml"
 	"fmt"
 	"image/color"
@@ -25,8 +24,9 @@ func newStrategy(name string, throughput, p99 float64) result.Strategy {
 	s := result.Strategy{Name: name, Seeds: 1, Offered: 180e3, Throughput: result.One(throughput),
 		Series: result.Series{Bucket: 0.1}}
 	s.Latency.P99 = result.One(p99)
+	s.SLO.Verdict = result.Pass
 	if throughput < s.Offered {
-		s.Diagnosis.Problems = []result.Problem{result.Overloaded}
+		s.Overloaded, s.SLO.Verdict = true, result.Fail
 	}
 	for range 100 {
 		s.Series.Throughput = append(s.Series.Throughput, throughput)
@@ -35,12 +35,8 @@ func newStrategy(name string, throughput, p99 float64) result.Strategy {
 	return s
 }
 
-// newResult returns a result whose first strategy is the baseline, and by default the reference
-// of the others.
+// newResult returns a result whose first strategy is the baseline.
 func newResult(strategies ...result.Strategy) *result.Result {
-	for i := range strategies {
-		strategies[i].Diagnosis.Reference = cmp.Or(strategies[i].Diagnosis.Reference, strategies[0].Name)
-	}
 	return &result.Result{Seeds: []uint64{1}, Duration: 10, Strategies: strategies}
 }
 
@@ -228,18 +224,17 @@ func TestExtremeInput(t *testing.T) {
 				Condition: below(hostile, nil),
 				Value:     result.Number(v),
 				Limit:     result.Number(w),
-				IsLimit:   true,
 			})
 			s.Migrations = []result.Migration{{Start: result.One(v), Duration: result.One(w)}}
 			for e := range 30 {
 				s.Control.Marks = append(s.Control.Marks, result.Mark{Name: hostile, Seconds: float64(e*e*i) / 100})
 			}
-			r.Strategies = append(r.Strategies, s)
-			r.Thresholds = append(r.Thresholds, result.Threshold{
+			s.SLO.Thresholds = append(s.SLO.Thresholds, r.Thresholds[i], result.Threshold{
 				Strategy:  name,
 				Condition: below("p99", nil),
 				Limit:     result.Number(v),
 			})
+			r.Strategies = append(r.Strategies, s)
 			r.Scenario.Strategies = append(r.Scenario.Strategies, result.Declaration{
 				Name:      name,
 				VariantOf: fmt.Sprint(hostile, i/5),

@@ -1,8 +1,6 @@
 package plots
 
 import (
-	"cmp"
-	"fmt"
 	"image/color"
 	"slices"
 	"strings"
@@ -24,18 +22,14 @@ import (
 func ForResult(r *result.Result) []*Chart { return newRun(r).charts() }
 
 // ForAdvice returns the charts of [ForResult] for the mitigations that were
-// tried, preceded by "mitigations", which ranks them.
+// tried, preceded by "mitigations", which shows the measurement of the leading finding.
 func ForAdvice(a *result.Advice) []*Chart {
 	r := newRun(a.Result)
-	rank := func(s strategy) int {
-		return slices.IndexFunc(a.Mitigations, func(c result.Mitigation) bool { return c.Name == s.Name })
-	}
-	slices.SortStableFunc(r.strategies, func(s, t strategy) int { return cmp.Compare(rank(s), rank(t)) })
 	r.source = source(&a.Result.Scenario, a.Partial || a.Result.Partial, runDetails(a.Result)...)
 	if len(a.Mitigations) == 0 || len(r.strategies) == 0 {
 		return r.charts()
 	}
-	return append([]*Chart{r.mitigationsChart()}, r.charts()...)
+	return append([]*Chart{r.mitigationsChart(a)}, r.charts()...)
 }
 
 // A run is a result prepared for plotting.
@@ -43,8 +37,8 @@ type run struct {
 	*result.Result
 	strategies []strategy // strategies that finished at least one seed
 	baseline   string
-	winner     string // the strategy that the report recommends over the baseline, or "" for none
-	lead       string // the start of a title about the winner
+	winner     string // see [result.Result.Lead]; "" for none
+	lead       string // a sentence about the winner's verdict, without a period
 	goals      []reports.Goal
 	source     string
 }
@@ -65,16 +59,11 @@ func newRun(r *result.Result) *run {
 			}
 		}
 	}
-	best := r.Best(out.baseline)
-	if best != nil && best.Diagnosis.Effect == result.Better && !best.Diagnosis.Has(result.Overloaded) {
-		role := map[result.Outcome]string{
-			result.Fixes: "the cheapest fix", result.WorksAround: "the cheapest workaround",
-			result.NotSolved: "the best partial fix",
-		}[best.Diagnosis.Outcome]
-		out.winner, out.lead = best.Name, best.Name+" is "+cmp.Or(role, "an improvement")
-		if fastest := r.Fastest(best); fastest != nil {
-			out.lead = fastest.Name + " is the fastest; " + out.lead
-		}
+	slices.SortStableFunc(out.strategies, func(a, b strategy) int {
+		return slices.Index(r.Order, a.Name) - slices.Index(r.Order, b.Name)
+	})
+	if lead := r.Lead(); lead != nil {
+		out.winner, out.lead = lead.Name, "It "+reports.Status(lead)
 	}
 	return out
 }
@@ -105,23 +94,40 @@ func (s strategy) offeredLoad() float64 {
 	return s.Offered
 }
 
+// note returns the verdict on the strategy for its row of a chart, and whether that is bad news. Failed
+// operations and overload take its place, because they make other measurements look better than they are.
+func (s strategy) note() (note string, isAlert bool) {
+	missesErrors := slices.ContainsFunc(s.SLO.With(result.Fail), func(t result.Threshold) bool {
+		return t.Quantity.Topic == result.AboutErrors
+	})
+	switch {
+	case s.Idle:
+		return "no workload", false
+	case s.SLO.IsMet() && s.SkipsWork():
+		return "meets SLO, skips work", true
+	case s.SLO.IsMet() && s.Condition != "":
+		return "meets SLO, conditional", false
+	case s.SLO.IsMet():
+		return "meets SLO", false
+	case s.SLO.Verdict == result.Inconclusive:
+		return "inconclusive", true
+	case missesErrors:
+		return s.failure(), true
+	case s.Overloaded:
+		return "overloaded", true
+	}
+	return "misses SLO", true
+}
+
 // failure describes failed operations or lost writes. It returns "" if there are none.
 func (s strategy) failure() string {
 	switch {
-	case s.Diagnosis.Has(result.NothingSucceeds):
-		return "no operation succeeds"
-	case s.Diagnosis.Has(result.OperationsFail):
+	case s.Errors.Rate > 0:
 		return text.Percent(s.Errors.Rate) + " of operations fail"
-	case s.Diagnosis.Has(result.LostWrites):
+	case s.Cost.LostWrites > 0:
 		return "loses writes"
 	}
 	return ""
-}
-
-// servesLoad reports whether the strategy keeps up with an open-loop load.
-func (s strategy) servesLoad() bool {
-	return s.offeredLoad() > 0 && s.Throughput.Mean >= 0.98*s.Offered &&
-		!s.Diagnosis.Has(result.Overloaded) && !s.Diagnosis.Has(result.OperationsFail)
 }
 
 // intervalNote explains the error bars, or their absence.
@@ -142,27 +148,15 @@ func (r *run) throughputRows() []row {
 			value:     s.Throughput,
 			reference: s.offeredLoad(),
 			valueText: text.Rate.Short(s.Throughput.Mean),
-			note:      s.failure(),
-			alert:     true,
 		}
-		switch served := s.Throughput.Mean / s.offeredLoad(); {
-		case s.Idle:
-			rows[i].note, rows[i].alert = "no workload", false
-		case rows[i].note != "" || s.offeredLoad() == 0:
-		case s.servesLoad():
-			rows[i].note, rows[i].alert = "keeps up", false
-		case served < 0.995:
-			rows[i].note = text.Percent(1-served) + " short"
-		default:
-			rows[i].note = "overloaded"
-		}
+		rows[i].note, rows[i].alert = s.note()
 	}
 	return rows
 }
 
 func (r *run) throughputChart() *Chart {
 	rows := r.throughputRows()
-	c := newChart("throughput", r.throughputTitle(rows),
+	c := newChart("throughput", r.title(r.throughput()),
 		"Successful operations per second. Higher is better."+r.intervalNote())
 	bars := newBarChart(rows, text.Rate)
 	bars.referenceName = "offered load"
@@ -170,68 +164,18 @@ func (r *run) throughputChart() *Chart {
 	return c.finish(r.source)
 }
 
-// throughputTitle states the finding. Under an open loop, throughput cannot exceed the
-// offered load, so it says which strategies keep up.
-func (r *run) throughputTitle(rows []row) string {
-	if !slices.ContainsFunc(rows, func(w row) bool { return isPositive(w.value.Mean) }) {
-		return "No operation succeeds"
+// mitigationsChart plots the indicator for each option.
+func (r *run) mitigationsChart(a *result.Advice) *Chart {
+	in := r.Indicator
+	g := r.goal("mitigations", "the "+in.Name, text.MetricUnit(in.Metric, in.Unit), func(s strategy) result.Mean {
+		return result.One(float64(s.Indicator))
+	})
+	if in.Metric == "p99" {
+		g = r.p99()
 	}
-	if slices.ContainsFunc(rows, func(w row) bool { return w.reference == 0 }) {
-		return r.title(r.throughput())
-	}
-	load := "the offered load"
-	if !slices.ContainsFunc(rows, func(w row) bool { return !withinFraction(w.reference, rows[0].reference, 0.005) }) {
-		load = "the offered " + text.Rate.Short(rows[0].reference)
-	}
-	var keepUp []string
-	closest := 0.0
-	for _, s := range r.strategies {
-		closest = max(closest, s.Throughput.Mean/s.Offered)
-		if s.servesLoad() {
-			keepUp = append(keepUp, s.Name)
-		}
-	}
-	switch {
-	case len(keepUp) == len(rows) || len(keepUp) > 2:
-		return subject(keepUp, len(rows), "keeps", "keep") + " up with " + load
-	case len(keepUp) > 0:
-		return "Only " + subject(keepUp, len(rows), "keeps", "keep") + " up with " + load
-	case closest >= 0.98: // nearly all operations are served, but some fail or a queue grows
-		return "No strategy keeps up with " + load
-	case len(rows) == 1:
-		return fmt.Sprintf("%s serves %s of %s", rows[0].name, text.Percent(closest), load)
-	}
-	return fmt.Sprintf("No strategy keeps up with %s; at most %s is served", load, text.Percent(closest))
-}
-
-// mitigationsChart ranks the mitigations. It plots throughput if the problem is unserved load,
-// and otherwise the first goal or P99.
-func (r *run) mitigationsChart() *Chart {
-	g := append(slices.Clone(r.goals), r.p99())[0]
 	plot, scale := r.goalPlot(g)
-	first := r.strategies[0]
-	if first.offeredLoad() > 0 && first.Throughput.Mean < 0.98*first.Offered && g.ID != "recovery" {
-		g, plot, scale = r.throughput(), newBarChart(r.throughputRows(), text.Rate), ""
-		plot.referenceName = "offered load"
-	}
-	var working []string
-	for i, s := range r.strategies {
-		row, d := &plot.rows[i], &s.Diagnosis
-		note := string(d.Outcome)
-		if d.Outcome.Solves() {
-			working = append(working, s.Name)
-		} else if d.Effect != "" {
-			note += ", " + string(d.Effect)
-		}
-		row.note, row.alert = strings.ReplaceAll(note, "-", " "), d.Effect == result.Worse
-	}
-	title := "None of the mitigations tried solves the problem"
-	if len(working) == 1 {
-		title = working[0] + " is the only mitigation that works"
-	} else if len(working) > 1 {
-		title = fmt.Sprintf("%s comes first of %d mitigations that work", working[0], len(working))
-	}
-	c := newChart("mitigations", title, "The effect of each mitigation on "+g.Name+scale+". The best one comes first.")
+	title := strings.TrimSuffix(reports.AdviceConclusion(result.Rounded(a)), ".")
+	c := newChart("mitigations", title, "The effect of each option on "+g.Name+scale+".")
 	plot.draw(c.figure)
 	return c.finish(r.source)
 }

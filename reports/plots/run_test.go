@@ -9,14 +9,13 @@ import (
 )
 
 func failing(s result.Strategy) result.Strategy {
-	s.Errors.Rate, s.Diagnosis.Problems = 0.07, []result.Problem{result.OperationsFail}
+	s.Errors.Rate, s.SLO.Verdict = 0.07, result.Fail
 	return s
 }
 
-// best returns s as the strategy that ranks first.
-func best(s result.Strategy, outcome result.Outcome) result.Strategy {
-	s.Diagnosis.Rank, s.Diagnosis.Outcome = 1, outcome
-	s.Diagnosis.Effect = result.Better
+// best returns s as a strategy that improves on the baseline.
+func best(s result.Strategy) result.Strategy {
+	s.Improves = true
 	return s
 }
 
@@ -24,50 +23,33 @@ func TestTitles(t *testing.T) {
 	slow := newStrategy("slow", 144e3, 450e3)
 	fast := newStrategy("fast", 180e3, 400)
 	faster := newStrategy("faster", 180e3, 300)
-	closed := func(s result.Strategy) result.Strategy { s.Offered = 0; return s }
 	uncertain := func(s result.Strategy) result.Strategy {
 		s.Latency.P99.Low, s.Latency.P99.High, s.Latency.P99.N = 250, 450, 3
 		return s
 	}
-	fastest := best(newStrategy("costly", 180e3, 100), result.Fixes)
-	fastest.Diagnosis.Rank = 2
-	queueGrows := newStrategy("queue-grows", 180e3, 100)
-	queueGrows.Diagnosis.Problems = []result.Problem{result.Overloaded}
-	lighter := best(newStrategy("lighter", 180e3, 100), result.NoProblem)
-	lighter.Diagnosis.Reference = "lighter"
+	broken := newStrategy("broken", 180e3, 0.2)
+	broken.Workloads = []result.Workload{{Errors: result.Errors{Rate: 0.9}}}
 	for _, test := range []struct {
 		name            string
 		strategies      []result.Strategy
 		throughput, p99 string
 	}{
-		{"one winner", []result.Strategy{slow, best(fast, result.Fixes)},
-			"Only fast keeps up with the offered 180k ops/s",
-			"fast is the cheapest fix, and P99 falls from 450 ms to 400 µs"},
-		{"the winner need not be fastest", []result.Strategy{slow, best(fast, result.Fixes), faster},
-			"Only fast and faster keep up with the offered 180k ops/s",
-			"fast is the cheapest fix, and P99 falls from 450 ms to 400 µs"},
-		{"a much faster fix is named too", []result.Strategy{slow, best(fast, result.Fixes), fastest},
-			"Only fast and costly keep up with the offered 180k ops/s",
-			"costly is the fastest; fast is the cheapest fix, and P99 falls from 450 ms to 400 µs"},
-		{"one strategy", []result.Strategy{slow},
-			"slow serves 80% of the offered 180k ops/s", "P99 is 450 ms"},
+		{"the lead need not be fastest", []result.Strategy{slow, best(fast), faster},
+			"With fast, throughput rises from 144k ops/s to 180k ops/s. It meets the SLO",
+			"With fast, P99 falls from 450 ms to 400 µs. It meets the SLO"},
+		{"one strategy", []result.Strategy{slow}, "Throughput is 144k ops/s", "P99 is 450 ms"},
 		{"overlapping intervals tie", []result.Strategy{uncertain(fast), uncertain(faster)},
-			"Both strategies keep up with the offered 180k ops/s", "P99 is about 350 µs"},
-		{"failing fast does not win", []result.Strategy{failing(faster), best(fast, result.Fixes)},
-			"Only fast keeps up with the offered 180k ops/s",
-			"fast is the cheapest fix, and P99 rises from 300 µs to 400 µs"},
-		{"a growing queue does not win", []result.Strategy{slow, best(queueGrows, result.NotSolved)},
-			"No strategy keeps up with the offered 180k ops/s", "P99 ranges from 100 µs to 450 ms"},
-		{"a lighter load does not win", []result.Strategy{fast, faster, lighter},
-			"All 3 strategies keep up with the offered 180k ops/s", "P99 ranges from 100 µs to 400 µs"},
-		{"all fail", []result.Strategy{failing(slow), best(failing(newStrategy("b", 162e3, 300)), result.NotSolved)},
-			"No strategy keeps up with the offered 180k ops/s; at most 90% is served",
-			"b is the best partial fix, and P99 falls from 450 ms to 300 µs"},
-		{"closed loop", []result.Strategy{closed(slow), best(closed(fast), result.NoProblem)},
-			"fast is an improvement, and throughput rises from 144k ops/s to 180k ops/s",
-			"fast is an improvement, and P99 falls from 450 ms to 400 µs"},
+			"Throughput is 180k ops/s", "P99 is about 350 µs"},
+		{"the baseline fails fast", []result.Strategy{failing(faster), best(fast)},
+			"With fast, throughput is 180k ops/s. It meets the SLO",
+			"With fast, P99 rises from 300 µs to 400 µs. It meets the SLO"},
+		{"all fail", []result.Strategy{failing(slow), best(failing(newStrategy("b", 162e3, 300)))},
+			"With b, throughput rises from 144k ops/s to 162k ops/s. It misses the SLO",
+			"With b, P99 falls from 450 ms to 300 µs. It misses the SLO"},
+		{"a workload mostly fails", []result.Strategy{slow, broken},
+			"Throughput ranges from 144k ops/s to 180k ops/s", "P99, where known, is 450 ms"},
 		{"nothing succeeds", []result.Strategy{newStrategy("down", 0, 0)},
-			"No operation succeeds", "P99 is unknown, because no operation succeeds"},
+			"Throughput is 0", "P99 is unknown, because too few operations succeed"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			charts := ForResult(newResult(test.strategies...))
@@ -99,14 +81,14 @@ func below(metric string, selector map[string]string) result.Condition {
 
 func TestThresholdCrossesOnlyItsStrategy(t *testing.T) {
 	r := newResult(newStrategy("a", 180e3, 100e3), newStrategy("b", 180e3, 1e3), newStrategy("c", 180e3, 300))
-	relative := below("p99", nil)
-	relative.Reference = &result.Reference{Strategy: "b"}
-	r.Thresholds = []result.Threshold{
+	byDefault := below("p99", nil)
+	byDefault.IsDefault = true
+	r.Strategies[0].SLO.Thresholds = []result.Threshold{
 		{Strategy: "a", Condition: below("p99", map[string]string{"workload": "reads"}), Limit: 5e3},
 		{Strategy: "a", Condition: below("p99.9", nil), Limit: 5e3},
-		{Strategy: "b", Condition: below("p99", nil), Limit: 10e3},
-		{Strategy: "c", Condition: relative, Limit: 1e3},
 	}
+	r.Strategies[1].SLO.Thresholds = []result.Threshold{{Strategy: "b", Condition: below("p99", nil), Limit: 10e3}}
+	r.Strategies[2].SLO.Thresholds = []result.Threshold{{Strategy: "c", Condition: byDefault, Limit: 1e6}}
 	c := findChart(t, ForResult(r), "p99")
 	lines := findShapes(c, pen{red, 1.25, true})
 	if len(lines) != 1 {
@@ -183,13 +165,13 @@ func TestRecovery(t *testing.T) {
 		s.Control = &result.Control{Longest: result.One(2e6), Marks: []result.Mark{{Name: "kill", Seconds: 1}}}
 		return s
 	}
-	stuck, quick := after("stuck", 9, false), best(after("quick", 3, true), result.Fixes)
+	stuck, quick := after("stuck", 9, false), best(after("quick", 3, true))
 	for want, strategies := range map[string][]result.Strategy{
 		"Clients have not recovered with any " +
 			"strategy when the run ends": {stuck, after("also-stuck", 9, false)},
-		"quick is the cheapest fix, and the time until clients recover " +
-			"falls from 8 s to 3 s": {after("slow", 8, true), quick},
-		"quick is the cheapest fix, and clients recover after 3 s. They have not recovered with 1 of 2 " +
+		"With quick, the time until clients recover " +
+			"falls from 8 s to 3 s. It meets the SLO": {after("slow", 8, true), quick},
+		"With quick, clients recover after 3 s. They have not recovered with 1 of 2 " +
 			"strategies when the run ends": {stuck, quick},
 	} {
 		charts := ForResult(newResult(strategies...))
@@ -200,14 +182,14 @@ func TestRecovery(t *testing.T) {
 }
 
 func TestJobQueue(t *testing.T) {
-	few, many := newStrategy("few", 180e3, 300), best(newStrategy("many", 180e3, 400), result.Fixes)
-	few.Diagnosis.Problems = []result.Problem{result.Overloaded}
+	few, many := newStrategy("few", 180e3, 300), best(newStrategy("many", 180e3, 400))
+	few.Overloaded, few.SLO.Verdict = true, result.Fail
 	few.Workloads = []result.Workload{{Queue: &result.Queue{WaitP99: 3e6, Depths: []float64{1000, 2000, 3000}}}}
 	many.Workloads = []result.Workload{{Queue: &result.Queue{WaitP99: 2e3, Depths: []float64{4, 9, 5}}}}
 	charts := ForResult(newResult(few, many))
-	checkTitle(t, findChart(t, charts, "wait"), "many is the cheapest fix, and P99 job wait falls from 3 s to 2 ms")
+	checkTitle(t, findChart(t, charts, "wait"), "With many, P99 job wait falls from 3 s to 2 ms. It meets the SLO")
 	checkTitle(t, findChart(t, charts, "backlog"),
-		"many is the cheapest fix, and the final backlog falls from 3k to 5")
+		"With many, the final backlog falls from 3k to 5. It meets the SLO")
 	for _, c := range charts {
 		if strings.Contains(c.Title, "few") ||
 			slices.ContainsFunc(c.figure.labels, func(l label) bool { return l.text == "few" && l.style.bold }) {
@@ -217,18 +199,18 @@ func TestJobQueue(t *testing.T) {
 }
 
 func TestThresholdsChooseCharts(t *testing.T) {
-	r := newResult(newStrategy("a", 180e3, 57e3), best(newStrategy("b", 180e3, 300), result.Fixes))
+	r := newResult(newStrategy("a", 180e3, 57e3), best(newStrategy("b", 180e3, 300)))
 	add := func(c result.Condition, unit string, limit float64, values ...float64) {
 		for i, v := range values {
 			verdict := map[bool]result.Verdict{true: result.Pass, false: result.Fail}[v < limit]
-			r.Thresholds = append(r.Thresholds, result.Threshold{
+			slo := &r.Strategies[i].SLO
+			slo.Thresholds = append(slo.Thresholds, result.Threshold{
 				Strategy:  r.Strategies[i].Name,
 				Condition: c,
 				Unit:      unit,
 				Value:     result.Number(v),
 				N:         1,
 				Limit:     result.Number(limit),
-				IsLimit:   true,
 				Verdict:   verdict,
 			})
 		}
@@ -244,9 +226,9 @@ func TestThresholdsChooseCharts(t *testing.T) {
 		t.Fatalf("got charts %q, want %q", got, want)
 	}
 	web := findChart(t, charts, "threshold-1")
-	checkTitle(t, web, "b is the cheapest fix, and p99{workload:web} falls from 39 ms to 200 µs")
+	checkTitle(t, web, "With b, p99{workload:web} falls from 39 ms to 200 µs. It meets the SLO")
 	findLabel(t, web, "threshold 2 ms")
-	checkTitle(t, findChart(t, charts, "threshold-2"), "b is the cheapest fix, and stale.rate rises from 10% to 20%")
+	checkTitle(t, findChart(t, charts, "threshold-2"), "With b, stale.rate rises from 10% to 20%. It meets the SLO")
 }
 
 func TestSweep(t *testing.T) {
@@ -272,15 +254,18 @@ func TestSweep(t *testing.T) {
 func TestAdviceRanksMitigations(t *testing.T) {
 	r := newResult(newStrategy("today", 144e3, 450e3), newStrategy("useless", 144e3, 450e3),
 		newStrategy("costly", 180e3, 300), newStrategy("cheap", 180e3, 400))
-	for i, outcome := range []result.Outcome{result.HasProblem, result.NotSolved, result.WorksAround, result.Fixes} {
-		r.Strategies[i].Diagnosis.Outcome = outcome
-	}
+	r.Order = []string{"today", "cheap", "costly", "useless"}
+	r.Indicator.Metric = "p99"
+	r.Strategies[3].Improves = true
 	a := &result.Advice{
 		Result:      r,
 		Mitigations: []result.Mitigation{{Name: "cheap"}, {Name: "costly"}, {Name: "useless"}},
 	}
 	c := findChart(t, ForAdvice(a), "mitigations")
-	checkTitle(t, c, "cheap comes first of 2 mitigations that work")
-	checkNear(t, "rank of cheap", findLabel(t, c, "fixes").bounds.center().y,
-		findShapes(c, fill(3))[0].center().y)
+	checkTitle(t, c, "2 of 3 options tried meet the SLO. Of those, cheap comes first")
+	for i, name := range r.Order[1:] {
+		if findLabel(t, c, name).bounds.top <= findLabel(t, c, r.Order[i]).bounds.top {
+			t.Errorf("%s is not below %s", name, r.Order[i])
+		}
+	}
 }

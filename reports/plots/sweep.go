@@ -136,7 +136,7 @@ func (r *run) sweepChart(name string, sw sweep, g reports.Goal) *Chart {
 			thresholdText: g.Unit.Short(limit),
 		}
 		for _, v := range variants {
-			c.points = append(c.points, curvePoint{position(v), g.Readings[v.Name].Value, v.Diagnosis.Severe()})
+			c.points = append(c.points, curvePoint{position(v), g.Readings[v.Name].Value, !v.SLO.IsMet()})
 			c.winner = c.winner || v.Name == r.winner
 			if g.Readings[v.Name].Limit != limit {
 				c.thresholdY = 0
@@ -163,7 +163,7 @@ func (r *run) sweepChart(name string, sw sweep, g reports.Goal) *Chart {
 	} else if g.ID == "throughput" {
 		y, about = linearAxis(ys, 5, text.Compact.Short), "Successful operations per second"
 	}
-	about += " for each value of " + sw.path + ". Hollow points are overloaded, have failures or miss a threshold."
+	about += " for each value of " + sw.path + ". Hollow points do not meet the SLO."
 	c := newChart(name, title, about+grayNote(curves)+r.intervalNote())
 	drawCurves(c.figure, curves, x, y, sw.path)
 	return c.finish(r.source)

@@ -71,7 +71,7 @@ func newTimeline(s strategy, first, steps int) timeline {
 		// An overloaded node replies in bursts, one per event loop iteration. An
 		// iteration is shorter than the latency, so steps as long as the latency smooth
 		// out the bursts.
-		if s.Diagnosis.Has(result.Overloaded) && s.outage() == 0 {
+		if s.Overloaded && s.outage() == 0 {
 			perStep = max(perStep, int(min(p99/1e6/series.Bucket, float64(n)/10)))
 		}
 	}
@@ -90,7 +90,7 @@ func (s strategy) forTimeline() strategy {
 		series.Throughput, series.Errors = rec.Throughput, rec.Errors
 		for i, p99 := range rec.P99 {
 			series.P99[i] = float64(p99)
-			if s.Errors.Rate == 0 && !s.Diagnosis.Has(result.Overloaded) && !text.Finite(float64(p99)) {
+			if s.Errors.Rate == 0 && !s.Overloaded && !text.Finite(float64(p99)) {
 				series.P99[i] = 0 // there was no traffic
 			}
 		}
@@ -122,7 +122,7 @@ func (s strategy) events() []result.Mark {
 // fluctuates reports whether throughput shifts or latency spikes after the
 // warm-up. The steady rise in latency under a constant overload does not count.
 func (s strategy) fluctuates() bool {
-	if s.Diagnosis.Has(result.Overloaded) {
+	if s.Overloaded {
 		t := newTimeline(s, 0, 4)
 		return len(t.p99) > 0 && slices.Max(t.p99) > 20*t.p99[0] // the overload starts later
 	}

@@ -75,6 +75,9 @@ func (v *review) reasons() section {
 	if limits != nil {
 		target += " At the peak, each node may use at most " + text.List(limits) + "."
 	}
+	if len(v.Target.LeftOut) > 0 {
+		target += " These thresholds were left out: " + text.List(v.Target.LeftOut) + "."
+	}
 	if v.Target.Budget > 0 {
 		target += fmt.Sprintf(" The budget is %s per month.", v.money(v.Target.Budget))
 	}

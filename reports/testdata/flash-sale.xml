@@ -40,6 +40,6 @@
     <testcase classname="local-cache" name="p99 &lt; 1ms">
       <system-out>measured 245 µs</system-out>
     </testcase>
-    <system-out>LOAD 182k ops/s offered&#xA;PROBLEM The hot key article:4711 (slot 10215) takes 76% of the busy time of primary 1, which is at 100% CPU.&#xA;baseline serves only 161k ops/s of the 182k ops/s offered.&#xA;FIXES coalescing serves 182k ops/s, P99 260 µs, primary 1 at 61% CPU.&#xA;FIXES local-cache (P99 245 µs) and replica-reads (P99 250 µs).&#xA;NOT SOLVED six-primaries (better): article:4711 is still on one primary.&#xA;&#xA;LOAD 60.5k ops/s offered&#xA;RESULT this-year serves 60.5k ops/s, P99 248 µs, no errors.&#xA;</system-out>
+    <system-out>PROBLEM The hot key article:4711 (slot 10215) takes 76% of the busy time of primary 1, which is at 100% CPU.&#xA;RESULT 4 of 6 strategies meet the SLO. Of those, this-year comes first.&#xA;baseline serves 161k ops/s of the 182k ops/s offered, P99 299 ms.&#xA;this-year serves 60.5k ops/s, P99 248 µs, primary 1 at 41% CPU.&#xA;SLO Defaults: errors.rate &lt; 0.1%, overloaded == 0&#xA;</system-out>
   </testsuite>
 </testsuites>

@@ -120,6 +120,9 @@ func (req *Request) cacheable() bool {
 // operation to the cluster and pass the result to Complete.
 func (l *Layer) Intercept(now sim.Time, req Request, buffer *Buffer) bool {
 	if buffer.Limit > 0 && req.Keys == 1 && l.limiter.refuses(now, &req, buffer.Limit) {
+		if req.Recorder.Measuring(now) {
+			req.Recorder.Measured.Refused++
+		}
 		l.finishLocally(&req, now, l.env.Backend.UseCPU(now, req.Process, l.localOf(&req).cfg.Cost), wire.OK, Value{})
 		return true
 	}

@@ -67,6 +67,7 @@ type Measured struct {
 
 	Hits      uint64        // reads answered by the local cache
 	Coalesced uint64        // reads that shared the reply to another read
+	Refused   uint64        // operations that a process refused because it knew that their key was over its limit
 	Stale     uint64        // cache hits and coalesced reads that returned an outdated value
 	StaleAge  time.Duration // total time from the first missed write to the stale read
 	StaleMax  time.Duration // longest time from a missed write to a stale read
@@ -201,6 +202,7 @@ func (r *Recorder) MergeProxy(proxy *Recorder) {
 	m.Replies, m.WaitTimeouts = o.Replies, o.WaitTimeouts
 	m.Hits += o.Hits
 	m.Coalesced += o.Coalesced
+	m.Refused += o.Refused
 	m.Stale += o.Stale
 	m.StaleAge += o.StaleAge
 	m.StaleMax = max(m.StaleMax, o.StaleMax)
@@ -251,6 +253,7 @@ func (m *Measured) Add(o *Measured) {
 	m.WaitTimeouts += o.WaitTimeouts
 	m.Hits += o.Hits
 	m.Coalesced += o.Coalesced
+	m.Refused += o.Refused
 	m.Stale += o.Stale
 	m.StaleAge += o.StaleAge
 	m.StaleMax = max(m.StaleMax, o.StaleMax)

@@ -18,8 +18,8 @@ import (
 )
 
 // This file judges the advice on scenarios in which nobody has planted a fault. The judge edits the text of
-// a scenario, runs it with seeds of its own, and reads only raw metrics. It uses neither the problems that
-// the diagnosis lists nor the score.
+// a scenario, runs it with seeds of its own, and reads only raw metrics. It uses neither the verdicts
+// nor the order to decide whether there is a problem.
 
 // What the judge counts in a [Tally].
 const (
@@ -30,8 +30,8 @@ const (
 	cannotTell    = "advice: the blame is said to be unconfirmed"
 	blamesSeveral = "advice: blames more than one part"
 	blamesLoad    = "advice: blames the load, alone or with other parts"
-	fixHolds      = "advice: fixes that hold with new seeds"
-	fixFails      = "advice: fixes that do not hold with new seeds"
+	rowsRepeat    = "advice: rows that run repeats"
+	claimsHold    = "advice: claims in headlines and titles that follow from the JSON"
 )
 
 // A harm is a raw measure of a problem.
@@ -39,9 +39,6 @@ type harm struct {
 	name         string
 	value, limit float64 // a value above the limit is a problem
 }
-
-// numFailures is the number of leading [harms] that no fix may have.
-const numFailures = 4
 
 // harms measures s, the most serious harm first.
 func harms(s *result.Strategy) []harm {
@@ -77,8 +74,8 @@ type judge struct {
 	misses  []string
 }
 
-// judgeAdvice checks that removing what the advice on d blames halves its problem, and that the recommended
-// fixes hold. The random thresholds are left out, because most of them cannot be met.
+// judgeAdvice checks that removing what the advice on d blames halves its problem, and that run repeats
+// each of its rows. The random thresholds are left out, because most of them cannot be met.
 func (o *Options) judgeAdvice(ctx context.Context, seed uint64, d draft) (Tally, *Failure) {
 	d = d.without(func(s *setting) bool { return s.table == thresholdsTable || strings.HasPrefix(s.table, "strategy") })
 	d, _, ok := d.repair(o.dir)
@@ -119,10 +116,10 @@ func (j *judge) rerun(d draft, o scenario.Options) (*result.Strategy, error) {
 	return &r.Strategies[0], nil
 }
 
-// check judges the blame and, if withFixes is set, the fixes.
+// check judges the blame and, if withFixes is set, the options.
 func (j *judge) check(withFixes bool) error {
 	today, err := j.rerun(j.draft, scenario.Options{})
-	if err != nil || worstHarm(today) < 0 {
+	if err != nil || worstHarm(today) < 0 && !withFixes {
 		return err
 	}
 	a, err := advice.Find(j.ctx, j.reader(j.draft), "",
@@ -139,7 +136,7 @@ func (j *judge) check(withFixes bool) error {
 		j.misses = append(j.misses, "invalid mitigation "+a.Invalid[0])
 	}
 	return errors.Join(reports.Advice(a, false).WriteText(io.Discard, 0, false),
-		j.checkBlame(a, today), j.checkFixes(a))
+		j.checkBlame(a, today), j.checkRows(a))
 }
 
 // checkBlame removes the culprit or, if there is none, the workloads and events that the leading cause
@@ -192,29 +189,5 @@ func (j *judge) checkBlame(a *result.Advice, today *result.Strategy) error {
 	j.tally[blameFails]++
 	j.misses = append(j.misses, fmt.Sprintf("without %v (by experiment: %t), %s: %.3g instead of %.3g",
 		blamed, a.Culprit != nil, before.name, after.value, before.value))
-	return nil
-}
-
-// checkFixes pastes each recommendation that is said to solve the problem into the scenario.
-func (j *judge) checkFixes(a *result.Advice) error {
-	for _, m := range a.Recommended() {
-		if !m.Outcome.Solves() {
-			continue
-		}
-		s, err := j.rerun(j.draft, scenario.Options{ExtraStrategies: m.Settings, Strategies: []string{m.Name}})
-		if err != nil {
-			return err
-		}
-		worst := worstHarm(s)
-		if worst < 0 || worst >= numFailures && worst != worstHarm(&a.Result.Strategies[0]) {
-			j.tally[fixHolds]++
-			continue
-		}
-		j.tally[fixFails]++
-		j.misses = append(
-			j.misses,
-			fmt.Sprintf("with %s, %s: %.3g", m.Name, harms(s)[worst].name, harms(s)[worst].value),
-		)
-	}
 	return nil
 }

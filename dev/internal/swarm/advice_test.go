@@ -9,25 +9,31 @@ import (
 	"hotslot/result"
 )
 
-// On random scenarios, removing what the advice blames relieves the problem.
+// On random scenarios, removing what the advice blames relieves the problem, run repeats its rows, and the
+// headlines are true.
 func TestAdvice(t *testing.T) {
 	tier.Slow(t)
-	got, err := Run(t.Context(), Options{Seed: 1, Seeds: 8, Advice: true}, experiment.Shard{}, func(f *Failure) {
-		t.Error(f)
-	})
-	if err != nil || got.Tally[blameHolds] == 0 {
+	got, err := Run(
+		t.Context(),
+		Options{Seed: 1, Seeds: 8, Advice: true, Fixes: true},
+		experiment.Shard{},
+		func(f *Failure) {
+			t.Error(f)
+		},
+	)
+	if err != nil || got.Tally[blameHolds] == 0 || got.Tally[claimsHold] == 0 {
 		t.Errorf("got %v, %v", got.Tally, err)
 	}
 }
 
-// The judge accepts the advice on a hot counter, and rejects a wrong culprit and a fix that does nothing.
+// The judge accepts the advice on a hot counter, and rejects a wrong culprit and a row from other seeds.
 func TestJudge(t *testing.T) {
 	j := &judge{ctx: t.Context(), session: experiment.NewSession(0), tally: Tally{}, draft: draft{
 		{"", "duration", `"300ms"`}, {"", "warmup", `"50ms"`}, {"node.costs", "speed", "0.05"},
 		{"workload.hot", "kind", `"counter"`}, {"workload.hot", "key", `"a"`}, {"workload.hot", "rate", `"12k/s"`},
 		{"workload.cold", "kind", `"counter"`}, {"workload.cold", "key", `"b"`}, {"workload.cold", "rate", `"99/s"`},
 	}}
-	if err := j.check(true); err != nil || j.misses != nil || j.tally[blameHolds] == 0 || j.tally[fixHolds] == 0 {
+	if err := j.check(true); err != nil || j.misses != nil || j.tally[blameHolds] == 0 || j.tally[rowsRepeat] == 0 {
 		t.Fatalf("got %v, %q, %v", j.tally, j.misses, err)
 	}
 	today, err := j.rerun(j.draft, scenario.Options{})
@@ -35,13 +41,33 @@ func TestJudge(t *testing.T) {
 		t.Fatal(err)
 	}
 	wrong := &result.Advice{
-		Result:  &result.Result{Strategies: []result.Strategy{*today}},
+		Result:  &result.Result{Strategies: []result.Strategy{*today, *today}, Order: []string{"baseline", "x"}},
 		Culprit: &result.Culprit{Parts: []result.Ref{{Kind: result.WorkloadRef, Name: "cold"}}},
 		Mitigations: []result.Mitigation{
-			{Name: "x", Settings: "[strategy.x]", Outcome: result.Fixes, Recommended: true},
+			{Name: "x", Settings: "[strategy.x]"},
 		},
 	}
-	if j.checkBlame(wrong, today) != nil || j.checkFixes(wrong) != nil || len(j.misses) != 2 {
-		t.Errorf("got %q, want two misses", j.misses)
+	wrong.Result.Strategies[1].Name = "x"
+	if j.checkBlame(wrong, today) != nil || j.checkRows(wrong) != nil || len(j.misses) != 3 {
+		t.Errorf("got %q, want a miss for the culprit and for each row", j.misses)
+	}
+}
+
+func TestFalseClaims(t *testing.T) {
+	rows := []row{{Name: "a"}, {Name: "b"}}
+	for i := range rows {
+		n := float64(i + 1)
+		rows[i].SLO.Verdict, rows[i].SLO.Distance = "pass", n
+		rows[i].Cost.Price, rows[i].Cost.Machines = n, n
+	}
+	for _, claim := range []string{
+		"b has the lowest cost", "b needs the fewest machines", "The closest is b", "a comes first",
+		"1 of 2 strategies meets the SLO", "With a, P99 is 1 ms. It misses the SLO", "a is the cheapest fix",
+	} {
+		j := &judge{tally: Tally{}}
+		j.checkClaims(table{[]string{"a", "b"}, rows}, claim, nil)
+		if len(j.misses) != 1 {
+			t.Errorf("%s: got %q, want one miss", claim, j.misses)
+		}
 	}
 }

@@ -114,20 +114,17 @@ func checkPercentiles(s *result.Strategy) string {
 	return ""
 }
 
-// checkDiagnosis checks that the diagnosis agrees with the metrics.
+// checkDiagnosis checks that the verdict and the diagnosis agree with the metrics.
 func checkDiagnosis(s *result.Strategy) string {
-	d := &s.Diagnosis
-	served := s.Throughput.Mean > 0 || s.Offered == 0
+	limit := s.SLO.Find(result.Quantity{Metric: "errors.rate"})
+	isHarmed := s.Errors.Rate > 0.001 || s.Cost.LostWrites > 0 || 2*s.OverloadedSeeds > s.Seeds ||
+		s.Control.LongestOutage() >= 1e6 || s.MessageLossRate() > 0.001
 	switch {
 	case s.Idle || s.Seeds == 0:
-	case !served && s.Errors.Rate > 0 && !d.Has(result.NothingSucceeds):
-		return "no operation succeeded, but the diagnosis does not say so"
-	case d.Has(result.NothingSucceeds) && s.Throughput.Mean > 0:
-		return "some operations succeeded, but the diagnosis says that none did"
-	case s.Errors.Rate > 0.01 && len(d.Problems) == 0:
-		return fmt.Sprintf("%.0f%% of operations failed, but the diagnosis reports no problem", 100*s.Errors.Rate)
-	case len(d.Problems) > 0 && s.Cause() == nil:
-		return fmt.Sprintf("no diagnostic accounts for the problem %s, not even an unknown cause", d.Problems[0])
+	case s.Errors.Rate > 0.001 && limit != nil && limit.IsDefault && s.SLO.Verdict != result.Fail:
+		return fmt.Sprintf("%.1f%% of operations failed, but the verdict is %s", 100*s.Errors.Rate, s.SLO.Verdict)
+	case isHarmed && s.Cause() == nil:
+		return "no diagnostic accounts for the errors, losses, overload or outage, not even an unknown cause"
 	}
 	return ""
 }
@@ -162,6 +159,9 @@ func checkFinite(v reflect.Value, path string) string {
 	return ""
 }
 
+// memoryNeeded matches the one share that can exceed 100%.
+var memoryNeeded = regexp.MustCompile(`memory\.needed\s+<=\s+100%\s+\(\S+`)
+
 var percentage = regexp.MustCompile(`\d+(\.\d+)?%`)
 
 // checkReports checks that every report format can be written, and that the text reports
@@ -187,7 +187,7 @@ func checkReports(r *result.Result) string {
 			return "a report contains " + bad
 		}
 	}
-	for _, share := range percentage.FindAllString(text.String(), -1) {
+	for _, share := range percentage.FindAllString(memoryNeeded.ReplaceAllString(text.String(), ""), -1) {
 		percent := 0.0
 		fmt.Sscanf(share, "%f", &percent)
 		if percent > 100 {

@@ -177,7 +177,7 @@ func TestCheck(t *testing.T) {
 		"workloads add up to 5 of": func(s *result.Strategy) {
 			s.Workloads = []result.Workload{{Throughput: 5}}
 		},
-		"diagnosis reports no problem": func(s *result.Strategy) {
+		"no diagnostic accounts for the errors": func(s *result.Strategy) {
 			s.Errors.Rate = 0.5
 			s.Throughput.Mean = 0
 		},

@@ -161,7 +161,7 @@ func TestHeadroom(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if found, err := run(t.Context(), s); err != nil || found.Strategies[0].Diagnosis.Outcome != result.HasProblem {
+	if found, err := run(t.Context(), s); err != nil || found.Strategies[0].Problem() == nil {
 		t.Errorf("no problem at --load %s: %v", suggestion, err)
 	}
 }

@@ -12,16 +12,8 @@ import { capitalize, clamp, truncate } from "./util.js";
 
 const P99_COLUMN_WIDTH = 150;
 
-// Labels for the values of result.Outcome.
-const OUTCOME_LABELS = {
-  problem: "problem",
-  "no-problem": "no problem",
-  fixes: "fixes it",
-  "works-around": "works around it",
-  "not-solved": "does not solve it",
-  "not-comparable": "not comparable",
-  "not-tested": "not tested",
-};
+// Labels for the verdict on a strategy's SLO.
+const VERDICT_LABELS = { pass: "✓ meets", fail: "✗ misses", inconclusive: "? inconclusive" };
 
 const SWEEP_METRICS = [
   { name: "P99 latency", value: (run) => run.strategy.latency.p99_us, format: formatMicros, isLatency: true },
@@ -112,9 +104,9 @@ export function drawStrategyTable(container, table, runs, selected, onSelect) {
   );
   const x = logScale(low, high, 12, P99_COLUMN_WIDTH - 14);
   const showCPU = runs.some((run) => run.busiestNode().utilization > 0.05);
-  const headings = table.headings.slice(1);
+  const headings = table.headings.slice(2);
 
-  const rows = (table.rows ?? []).map(([name, ...cells], i) => {
+  const rows = (table.rows ?? []).map(([, name, ...cells], i) => {
     const run = runs.find((candidate) => candidate.name === name);
     if (!run)
       return el(
@@ -122,7 +114,7 @@ export function drawStrategyTable(container, table, runs, selected, onSelect) {
         {},
         [name, ...cells].map((cell) => el("td", {}, cell)),
       );
-    const { outcome } = run.strategy.diagnosis;
+    const { verdict } = run.strategy.slo;
     return el(
       "tr",
       { class: run === selected && "selected", onclick: () => onSelect(run) },
@@ -146,14 +138,9 @@ export function drawStrategyTable(container, table, runs, selected, onSelect) {
           truncate(run.changes.replace(/\bworkload\./g, ""), 90),
         ),
       ),
-      el(
-        "td",
-        { class: `outcome ${outcome}` },
-        OUTCOME_LABELS[outcome],
-        run.hasInconclusiveThreshold && el("div", { class: "small" }, "inconclusive threshold"),
-      ),
+      el("td", { class: `outcome ${verdict}` }, VERDICT_LABELS[verdict]),
       showCPU && el("td", {}, cpuSparkline(run)),
-      el("td", { class: "p99-plot" }, p99Plot(run, x, ticks)),
+      el("td", { class: "p99-plot" }, run.hasLatency && p99Plot(run, x, ticks)),
       cells.map((cell, column) => el("td", { class: columnClass(headings[column]) }, cell)),
     );
   });
@@ -163,7 +150,7 @@ export function drawStrategyTable(container, table, runs, selected, onSelect) {
     "tr",
     {},
     heading(null, "Strategy"),
-    heading("outcome", "Outcome"),
+    heading("outcome", "SLO"),
     showCPU && heading(null, "CPU per primary"),
     heading("p99-plot", "P99", p99Axis(x, ticks)),
     headings.map((name) => heading(columnClass(name), sentenceCase(name))),
@@ -173,10 +160,9 @@ export function drawStrategyTable(container, table, runs, selected, onSelect) {
   element.classList.toggle("compact", container.scrollWidth > container.clientWidth);
 }
 
-/** Converts a heading such as "THROUGHPUT" or "VS baseline" from the text report. */
+/** Converts a heading such as "THROUGHPUT" from the text report. */
 function sentenceCase(heading) {
-  if (heading.startsWith("VS ")) return `vs. ${heading.slice(3)}`;
-  return capitalize(heading.toLowerCase());
+  return capitalize(heading.toLowerCase()).replace(/\bcpu\b/i, "CPU");
 }
 
 /** Returns a column's CSS classes. Optional columns are hidden on phones. */

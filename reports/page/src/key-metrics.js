@@ -31,7 +31,7 @@ export function keyMetrics(runs) {
 
   const formatP99 = (run) => {
     if (!run.hasReliableP99()) return "…";
-    return p99(run) ? estimate(run, formatLatency(p99(run))) : "-";
+    return run.hasLatency ? estimate(run, formatLatency(p99(run))) : "-";
   };
   // A preview is too short or too slow to measure these.
   const formatGoal = (name) => (run) =>

@@ -38,7 +38,7 @@ export class ReportPage {
 
   #selected;
   #baseline;
-  #bestFix;
+  #lead;
   #peakQueueLength;
   #player = new Player((bucket) => this.#drawBucket(bucket));
   #chosenView; // The view that the user picked from the menu, if any.
@@ -58,24 +58,20 @@ export class ReportPage {
 
   /** Replaces the whole report with new content and selects its baseline. */
   load(content) {
-    const { strategies, baseline } = content.result;
+    const { strategies, baseline, order } = content.result;
     this.content = content;
     this.#chosenView = undefined;
     this.runs = strategies.flatMap((strategy, i) => (strategy.seeds_finished ? new Run(content, i) : []));
+    this.runs.sort((a, b) => order.indexOf(a.name) - order.indexOf(b.name));
     this.#baseline = this.runs.find((run) => run.strategy === strategies[baseline]) ?? this.runs[0];
-    this.#bestFix = this.runs.find(
-      ({ strategy: { diagnosis } }) =>
-        ["fixes", "works-around"].includes(diagnosis.outcome) &&
-        diagnosis.rank === 1 &&
-        diagnosis.reference === this.#baseline.name,
-    );
+    this.#lead = this.runs.find((run) => run.name === content.lead);
     this.#peakQueueLength = Math.max(1, ...this.runs.map((run) => run.peakQueueLength()));
     setChildren(
       byId("strategy-menu"),
       this.runs.map(({ name }) => el("option", {}, name)),
     );
     byId("strategy-menu").hidden = this.runs.length < 2;
-    renderVerdict(content, this.#baseline, this.#bestFix);
+    renderVerdict(content, this.#baseline, this.#lead);
     renderDetails(content);
     this.#setSelected(this.#baseline);
   }
@@ -142,7 +138,7 @@ export class ReportPage {
   /** Returns the run to compare the displayed run with, or undefined if there is none. */
   #reference() {
     if (this.run !== this.#selected) return this.#selected;
-    return this.run === this.#baseline ? this.#bestFix : this.#baseline;
+    return this.run === this.#baseline ? this.#lead : this.#baseline;
   }
 
   /**

@@ -5,10 +5,9 @@ import { byId, el, setChildren } from "./dom.js";
 import { beforeAfterTable } from "./key-metrics.js";
 import { capitalize } from "./util.js";
 
-/** Renders the title and the verdict. bestFix is the run that best fixes the baseline's problem, if any. */
-export function renderVerdict(content, baseline, bestFix) {
+/** Renders the title and the verdict. lead is the first run that improves on the baseline, if any. */
+export function renderVerdict(content, baseline, lead) {
   const { result, title, headline, mechanism } = content;
-  const { diagnosis } = baseline.strategy;
   document.title = `${title} · hotslot`;
   byId("title").textContent = title;
   byId("model").textContent = content.model;
@@ -23,20 +22,21 @@ export function renderVerdict(content, baseline, bestFix) {
   byId("headline").classList.toggle("long", headline.length > 44);
   byId("mechanism").textContent = mechanism;
   byId("mechanism").hidden = !mechanism;
-  setChildren(byId("key-metrics"), bestFix && beforeAfterTable(baseline, bestFix));
+  setChildren(byId("key-metrics"), lead && beforeAfterTable(baseline, lead));
 
-  // The problem and its best fix go at the top. The verdicts on the other strategies follow the table.
-  // A fault is described next to the picture instead, for whichever strategy is selected.
+  // The problem goes at the top, and the rest follows the table. A fault is described next to the picture
+  // instead, for whichever strategy is selected.
   const lines = (content.verdict ?? []).filter(({ label }) => label !== "FAULT");
-  const topLines = lines.filter(({ label }) => label !== "LOAD").slice(0, 2);
-  const isUnsolved = diagnosis.outcome === "problem" && !bestFix && !content.recommendations;
+  const resultIndex = lines.findIndex(({ label }) => label === "RESULT");
+  const topLines = lines.slice(0, Math.min(2, resultIndex));
+  const isUnsolved = baseline.strategy.slo.verdict === "fail" && !lead && !content.recommendations;
   const nextStep = {
     label: "NEXT",
     text: `To search for a fix, run: ${commandLine(["advise", argumentsOf(result)[0]])}`,
   };
   setChildren(byId("verdict"), topLines.map(verdictRow), isUnsolved && verdictRow(nextStep));
-  const otherLines = lines[0] === topLines[0] ? lines.slice(1) : lines;
-  setChildren(byId("other-verdicts"), lines.length > topLines.length && otherLines.map(verdictRow));
+  const otherLines = [...lines.slice(topLines.length), ...(content.notes ?? [])];
+  setChildren(byId("other-verdicts"), otherLines.map(verdictRow));
 }
 
 /** Renders the recommended settings, the assumptions, the detail tables and the scenario's source. */

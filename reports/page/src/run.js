@@ -57,11 +57,11 @@ export class Run {
       this.bucketCount * this.series.bucket_s,
     );
 
-    const thresholds = result.thresholds.filter((threshold) => threshold.strategy === this.name);
+    const thresholds = this.strategy.slo.thresholds.filter((threshold) => !threshold.default);
     const capsP99 = ({ quantity, op, reference }) =>
       quantity.metric === "p99" && !quantity.selector && !quantity.window && !reference && op.startsWith("<");
     this.p99Threshold = thresholds.find(capsP99)?.limit ?? null;
-    this.hasInconclusiveThreshold = thresholds.some(({ verdict }) => verdict === "inconclusive");
+    this.hasLatency = content.strategies[index].has_latency;
   }
 
   /** Returns the bucket that contains the given time. */

@@ -31,12 +31,10 @@ export class Timeline {
     setChildren(container, this.#slider, this.#plots);
   }
 
-  /** Plots run for a reports.View, together with the reference run if the two are comparable. */
+  /** Plots run for a reports.View, together with the reference run if the two are equally long. */
   show(run, reference, view) {
     const axis = new TimeAxis(run, chartWidth(this.#container), (view === "cpu" ? 6 : 6.8) * em());
-    const isComparable =
-      reference?.hasSameDuration(run) && run.strategy.diagnosis.outcome !== "not-comparable";
-    const runs = isComparable ? [run, reference] : [run];
+    const runs = reference?.hasSameDuration(run) ? [run, reference] : [run];
     const resources = run.resources.filter((r) => r.view === view).map((r) => resourceChart(run, r));
     const hasErrors = runs.some(({ series }) => series.errors.some(Boolean));
     const symptoms = [

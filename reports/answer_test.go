@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -30,19 +31,6 @@ func TestMissedEvents(t *testing.T) {
 	}
 }
 
-// A workload with a rate of zero must not be described as closed loop.
-func TestDescribeLoad(t *testing.T) {
-	for want, s := range map[string]result.Strategy{
-		"none":                {},
-		"closed-loop workers": {Throughput: result.One(10)},
-		"10 ops/s offered":    {Throughput: result.One(10), Offered: 10},
-	} {
-		if got := describeLoad(&s); !strings.HasPrefix(got, want) {
-			t.Errorf("got %q, want %q", got, want)
-		}
-	}
-}
-
 // A primary that was only blocked by a fork is not listed as a failover.
 func TestNoFailover(t *testing.T) {
 	blocked, failed := &result.Control{Longest: result.One(480e3)}, &result.Control{PFAIL: result.One(2e6)}
@@ -54,36 +42,18 @@ func TestNoFailover(t *testing.T) {
 	}
 }
 
-// Latencies are hidden if no operation succeeds, and ratios are hidden if the baseline has a
-// different load. The file name replaces a missing title.
+// Latencies are hidden if no operation succeeds. The file name replaces a missing title.
 func TestEmptyCells(t *testing.T) {
-	against := &result.Comparison{Throughput: result.Mean{Mean: 7.97, Low: 7.97, High: 7.97, N: 1}}
 	r := &result.Result{Scenario: result.Scenario{File: "a.toml"}, Strategies: []result.Strategy{
 		{Name: "dead", Seeds: 1, Latency: result.Latency{P50: 77}, Errors: result.Errors{Rate: 1}},
-		{Name: "other", Seeds: 1, Throughput: result.One(10), Comparison: against}}}
-	for i := range r.Strategies {
-		r.Strategies[i].Diagnosis.Reference = r.Strategies[i].Name
-	}
+		{Name: "other", Seeds: 1, Throughput: result.One(10)}}}
 	var b strings.Builder
 	if err := Text(&b, r, Style{}); err != nil {
 		t.Fatal(err)
 	}
 	if got := b.String(); !strings.HasPrefix(got, "a.toml ") || strings.Count(got, "a.toml") != 1 ||
-		strings.Contains(got, "77") || strings.Contains(got, "7.97") {
-		t.Errorf("want the file name once, no latency and no ratio; got:\n%s", got)
-	}
-}
-
-// A strategy is shown with the metric that makes it better, and not with one that has hardly changed.
-func TestKeyMetric(t *testing.T) {
-	ref := &result.Strategy{Diagnostics: []result.Diagnostic{{Title: "eviction", Severity: result.Minor}}}
-	ref.Latency.P99 = result.One(1070)
-	s := &result.Strategy{Diagnosis: result.Diagnosis{Outcome: result.NoProblem, Effect: result.Better}}
-	for p99, want := range map[float64]string{500: " (P99 500 µs)", 1090: " (avoids eviction)"} {
-		s.Latency.P99 = result.One(p99)
-		if got := keyMetric(s, ref); got != want {
-			t.Errorf("got %q, want %q", got, want)
-		}
+		strings.Contains(got, "77") {
+		t.Errorf("want the file name once and no latency; got:\n%s", got)
 	}
 }
 
@@ -91,42 +61,20 @@ func TestKeyMetric(t *testing.T) {
 func TestExperimentOverridesRules(t *testing.T) {
 	workload := func(name string) []result.Ref { return []result.Ref{{Kind: result.WorkloadRef, Name: name}} }
 	r := &result.Result{Strategies: []result.Strategy{{
-		Diagnosis:   result.Diagnosis{Outcome: result.HasProblem, Problems: []result.Problem{result.Wasteful}},
 		Diagnostics: []result.Diagnostic{{Severity: result.Warning, Subjects: workload("app"), Message: "app is slow"}},
 	}}}
 	for culprit, agrees := range map[string]bool{"app": true, "cleanup": false} {
 		lines := adviceLines(&result.Advice{Result: r, Culprit: &result.Culprit{Parts: workload(culprit)}})
-		if (lines[0].Text == "App is slow.") != agrees || !strings.Contains(lines[len(lines)-1].Text, culprit) {
+		if (lines[0].Text == "App is slow.") != agrees ||
+			!strings.Contains(fmt.Sprint(lines), "Without workload "+culprit) {
 			t.Errorf("%s: got %q", culprit, lines)
-		}
-	}
-}
-
-// The report recognizes a cause that remains, even if another rule now describes it.
-func TestRemainingCause(t *testing.T) {
-	key, slot := result.Ref{Kind: result.KeyRef, Name: "k"}, result.Ref{Kind: result.SlotRef, Name: "slot 7", ID: 7}
-	nightly := result.Ref{Kind: result.WorkloadRef, Name: "nightly"}
-	because := func(rule result.Rule, subjects ...result.Ref) *result.Strategy {
-		return &result.Strategy{
-			Diagnostics: []result.Diagnostic{{Rule: rule, Title: "a " + string(rule), Area: result.MainThread,
-				Severity: result.Failing, Subjects: subjects, Message: "something new"}},
-		}
-	}
-	for want, pair := range map[string][2]*result.Strategy{
-		"k is still on one primary":      {because("hot-key", key, slot), because("hot-key", key, slot)},
-		"slot 7 is still on one primary": {because("hot-key", key, slot), because("hot-slot", slot)},
-		"the cause is still a burst":     {because("burst", nightly), because("burst", nightly)},
-		"something new":                  {because("burst", nightly), because("hot-key", key, slot)},
-	} {
-		if got := remainingCause(pair[1], pair[0]); got != want {
-			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
 
 // However much there is to say, two lines follow the cause and its evidence.
 func TestVerdictIsShort(t *testing.T) {
-	s := &result.Strategy{Diagnosis: result.Diagnosis{Problems: []result.Problem{result.Overloaded}}}
+	s := &result.Strategy{}
 	for _, message := range []string{"first", "second", "third"} {
 		s.Diagnostics = append(s.Diagnostics, result.Diagnostic{
 			Rule:     result.Rule(message),
@@ -164,7 +112,7 @@ func TestRegressionList(t *testing.T) {
 
 func TestOngoingOutage(t *testing.T) {
 	s := &result.Strategy{Control: &result.Control{Longest: result.One(8e6), Uncovered: 5461}}
-	if got := describeOutage(s); got != "slots are unavailable for ≥ 8.00 s" {
+	if got := longestOutage(s.Control); got != "≥ 8.00 s" {
 		t.Error(got)
 	}
 }
@@ -204,27 +152,6 @@ func TestNeverInJUnit(t *testing.T) {
 	}
 }
 
-// If some runs meet an SLO, a mean above the limit is called a violation only if the threshold fails.
-func TestDescribeViolation(t *testing.T) {
-	a, b := result.Condition{Expr: "p99 < 1ms"}, result.Condition{Expr: "max < 1s"}
-	for verdict, want := range map[result.Verdict]string{
-		result.Fail:         "violates p99 < 1ms",
-		result.Inconclusive: "may violate p99 < 1ms and max < 1s",
-	} {
-		s := &result.Strategy{Diagnosis: result.Diagnosis{
-			Problems:   []result.Problem{result.MissesLimits},
-			MissedSLOs: []result.Condition{a, b},
-			SLOs: []result.Threshold{
-				{Condition: a, Verdict: verdict},
-				{Condition: b, Verdict: result.Inconclusive},
-			},
-		}}
-		if got := describeProblem(s); !strings.HasSuffix(got, ", but "+want+".") {
-			t.Errorf("got %q, want it to end with %q", got, want)
-		}
-	}
-}
-
 // A small workload can get much slower without showing in the overall P99.
 func TestSlowerWorkloadIsATradeOff(t *testing.T) {
 	with := func(p99 float64) *result.Strategy {
@@ -232,7 +159,7 @@ func TestSlowerWorkloadIsATradeOff(t *testing.T) {
 			Workloads: []result.Workload{{Name: "ban", Latency: result.Latency{P99: result.One(p99)}}},
 		}
 	}
-	if got := describeFix(with(300e3), with(100e3)); !strings.Contains(got, ": P99 of ban up from 100 ms to 300 ms.") {
+	if got := describeLead(with(300e3), with(100e3)); !strings.Contains(got, ": P99 of ban up from 100 ms to 300 ms.") {
 		t.Errorf("got %q", got)
 	}
 }

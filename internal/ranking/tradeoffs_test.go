@@ -1,4 +1,4 @@
-package score
+package ranking
 
 import (
 	"fmt"
@@ -20,28 +20,28 @@ func TestTradeOffs(t *testing.T) {
 	}{
 		{"nothing", func(*result.Strategy) {}, "[]"},
 		{"noise", func(s *result.Strategy) { s.Workloads[0].CommandsPerRead = 1.01 }, "[]"},
-		{"machines saved", func(s *result.Strategy) { s.Cost.Machines = 2 }, "[{machines -4 0}]"},
+		{"machines saved", func(s *result.Strategy) { s.Cost.Machines = 2 }, "[{machines -4  0}]"},
 		{"commands of one workload", func(s *result.Strategy) {
 			s.Workloads[0].CommandsPerRead, s.Workloads[0].CommandsPerWrite = 16, 4
-		}, "[{commands-per-read 16 0} {commands-per-write 4 0}]"},
+		}, "[{commands-per-read 16  0} {commands-per-write 4  0}]"},
 		{"commands of several workloads", func(s *result.Strategy) {
 			s.Workloads[0].CommandsPerRead, s.Workloads[1].CommandsPerRead = 16, 2.5
-		}, "[{commands-per-read 16 0}]"},
+		}, "[{commands-per-read 16  0}]"},
 		{"as many commands for reads and writes", func(s *result.Strategy) {
 			s.Workloads[0].CommandsPerRead, s.Workloads[0].CommandsPerWrite = 16, 16
-		}, "[{commands-per-operation 16 0}]"},
+		}, "[{commands-per-operation 16  0}]"},
 		{"copies", func(s *result.Strategy) {
 			s.Changes, s.Cost.StoredKeys = map[string]any{"workload.a.copies": 4}, 400
-		}, "[{stored-keys 4 0}]"},
+		}, "[{stored-keys 4  0}]"},
 		{"keys that the reference loses", func(s *result.Strategy) { s.Cost.StoredKeys = 400 }, "[]"},
 		{"a higher maxmemory, however little is used", func(s *result.Strategy) {
 			s.Hardware = result.Hardware{"node.maxmemory": 8000}
-		}, "[{memory 8 0}]"},
+		}, "[{memory 8  0}]"},
 		{"more memory with the same maxmemory", func(s *result.Strategy) {
 			s.Nodes = []result.Node{{Role: "primary", Memory: 300}}
 		}, "[]"},
 		{"stale reads", func(s *result.Strategy) { s.Cost.StaleRate, s.Cost.StaleAge = 0.5, 210 },
-			"[{stale-reads 0.5 210}]"},
+			"[{stale-reads 0.5  210}]"},
 	} {
 		s := reference
 		s.Workloads = append([]result.Workload{}, reference.Workloads...)
@@ -69,3 +69,5 @@ func TestLessDurabilityIsACost(t *testing.T) {
 		t.Errorf("stronger durability: got costs %v, want none", got)
 	}
 }
+
+func tradeOffs(s, base *result.Strategy) []result.TradeOff { return comparison{s, base}.tradeOffs() }

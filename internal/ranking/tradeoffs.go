@@ -1,42 +1,46 @@
-package score
+package ranking
 
 import (
+	"maps"
 	"slices"
 
 	"hotslot/result"
 )
 
-// costTolerance is the factor by which a value must exceed the reference's to count as a
+// costTolerance is the factor by which a value must exceed the baseline's to count as a
 // cost. Smaller differences are noise.
 const costTolerance = 1.05
 
-// tradeOffs returns the trade-offs of s. Resources such as machines are measured relative to
-// ref. Side effects such as stale reads are listed even if ref has them too.
-func tradeOffs(s, ref *result.Strategy) []result.TradeOff {
-	var all []result.TradeOff
+// A comparison is a strategy and the baseline.
+type comparison struct{ s, ref *result.Strategy }
+
+// tradeOffs returns the trade-offs of the strategy. Resources such as machines are measured relative to
+// the baseline. Side effects such as stale reads are listed even if the baseline has them too.
+func (c comparison) tradeOffs() []result.TradeOff {
+	s, ref := c.s, c.ref
+	all := slices.Concat(c.skippedWork(), failedWork(s), c.changedTest())
 	add := func(kind result.TradeOffKind, value float64) {
 		if value > 0 || value < 0 && kind == result.Machines {
 			all = append(all, result.TradeOff{Kind: kind, Value: value})
 		}
 	}
 	add(result.Machines, float64(s.Cost.Machines-ref.Cost.Machines))
+	add(result.FewerReplicas, float64(ref.Cost.Replicas-s.Cost.Replicas))
 	add(result.Proxies, float64(s.Cost.Proxies-ref.Cost.Proxies))
 	add(result.IOThreads, float64(s.Cost.IOThreads-ref.Cost.IOThreads))
 	add(result.ClientProcesses, float64(s.Client.Processes-ref.Client.Processes))
 	all = append(all, extraCommands(s, ref)...)
 	// Only a change to a workload adds keys. Keeping those that ref rejects or evicts is not a cost.
-	addsKeys := comparison{s: s, ref: ref}.changes("workload") && ref.Cost.Evicted+ref.Errors.Kinds["OOM"] == 0
+	addsKeys := c.changes("workload") && ref.Cost.Evicted+ref.Errors.Kinds["OOM"] == 0
 	// Queues exist only while they hold jobs, so their number at the end of a run means little.
 	hasQueues := slices.ContainsFunc(ref.Workloads, func(w result.Workload) bool { return w.Queue != nil })
 	if ref.Cost.StoredKeys > 0 && addsKeys && !hasQueues {
 		add(result.StoredKeys, ifHigher(s.Cost.StoredKeys/ref.Cost.StoredKeys, 1))
 	}
-	if was := ref.Hardware["node.maxmemory"]; was > 0 {
-		add(result.Memory, ifHigher(s.Hardware["node.maxmemory"]/was, 1))
-	}
+	all = append(all, c.moreHardware()...)
 	add(result.LocalCache, s.Cost.CachedBytes)
 	add(result.Invalidations, s.Cost.Invalidations)
-	if noticeable*s.Cost.OriginRate > ref.Cost.OriginRate { // fewer reads are a benefit
+	if s.Cost.OriginRate > noticeable*ref.Cost.OriginRate { // fewer reads are a benefit
 		add(result.DatabaseReads, s.Cost.OriginRate)
 	}
 	add(result.EvictedKeys, s.Cost.Evicted)
@@ -47,6 +51,24 @@ func tradeOffs(s, ref *result.Strategy) []result.TradeOff {
 	add(result.LostDurability, float64(ref.Cost.Durability-s.Cost.Durability))
 	add(result.CrossSlotErrors, s.Cost.CrossSlot)
 	add(result.WritesLost, s.Cost.LostWrites)
+	add(result.LostMessages, s.MessageLossRate())
+	if s != ref && s.Fingerprint != "" && s.Fingerprint == ref.Fingerprint {
+		all = append(all, result.TradeOff{Kind: result.SameRuns})
+	}
+	return all
+}
+
+// moreHardware returns the resources of which the strategy's machines have more than the baseline's.
+func (c comparison) moreHardware() (all []result.TradeOff) {
+	for _, path := range slices.Sorted(maps.Keys(c.ref.Hardware)) {
+		amount, isLimited := c.s.Hardware[path]
+		switch factor := ifHigher(amount/c.ref.Hardware[path], 1); {
+		case factor > 0 && path == "node.maxmemory":
+			all = append(all, result.TradeOff{Kind: result.Memory, Value: factor})
+		case factor > 0 || !isLimited:
+			all = append(all, result.TradeOff{Kind: result.MoreHardware, Value: factor, Subject: path})
+		}
+	}
 	return all
 }
 

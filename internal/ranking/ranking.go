@@ -1,0 +1,166 @@
+// Package ranking puts strategies in the one order that every command and report uses, and lists their
+// trade-offs. It does not judge them: that is up to the thresholds of the SLO.
+//
+// After the baseline come the strategies that meet the SLO, and then the others. In each group, those that
+// improve on the baseline come first, and among those, the ones that do all the work and have no condition
+// or risk. Ties go to the smaller distance from the SLO, the lower cost, a better indicator than the
+// baseline's, and fewer trade-offs, in that order.
+package ranking
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"hotslot/result"
+)
+
+// Ratios of a better value to a worse one. Finer steps would let noise decide.
+const noticeable, tenfold = 0.8, 0.1
+
+// Order sets the order and the indicator of r, and assesses each strategy that was run.
+func Order(r *result.Result) {
+	base := &r.Strategies[r.Baseline]
+	var others []*result.Strategy
+	for i := range r.Strategies {
+		if i != r.Baseline {
+			others = append(others, &r.Strategies[i])
+		}
+	}
+	if base.Seeds > 0 {
+		b := NewBaseline(base, others...)
+		r.Indicator = b.Indicator
+		for _, s := range others {
+			b.Assess(s)
+		}
+		slices.SortStableFunc(others, b.Compare)
+	}
+	r.Order = []string{base.Name}
+	for _, s := range others {
+		r.Order = append(r.Order, s.Name)
+	}
+}
+
+// A Baseline is the strategy that others are compared with.
+type Baseline struct {
+	Indicator result.Indicator
+
+	strategy *result.Strategy
+}
+
+// NewBaseline assesses base and returns it as a Baseline. The indicator follows the leading finding of base
+// or, if that meets the SLO without a problem, of the first other strategy that does not.
+func NewBaseline(base *result.Strategy, others ...*result.Strategy) *Baseline {
+	all := append([]*result.Strategy{base}, others...)
+	first := slices.IndexFunc(all, func(s *result.Strategy) bool { return s.Problem() != nil || !s.SLO.IsMet() })
+	b := &Baseline{Indicator: indicatorFor(all[max(0, first)]), strategy: base}
+	b.Assess(base)
+	return b
+}
+
+// Assess sets the indicator and the trade-offs of s, and whether it improves on the baseline.
+func (b *Baseline) Assess(s *result.Strategy) {
+	s.Indicator = result.Number(Measure(s, b.Indicator.Metric))
+	s.TradeOffs = comparison{s, b.strategy}.tradeOffs()
+	s.Improves = b.Improves(s, b.strategy)
+}
+
+// Improves reports whether s improves on other, as defined by [result.Strategy.Improves]. Both must have
+// been assessed.
+func (b *Baseline) Improves(s, other *result.Strategy) bool {
+	switch {
+	case s.SLO.IsMet() != other.SLO.IsMet():
+		return s.SLO.IsMet()
+	case s.SLO.IsMet():
+		return b.hasBetterIndicator(s, other, noticeable)
+	}
+	return s.SLO.Distance <= noticeable*other.SLO.Distance
+}
+
+// hasBetterIndicator reports whether the indicator of s is better than that of other by the given ratio or more.
+func (b *Baseline) hasBetterIndicator(s, other *result.Strategy, ratio result.Number) bool {
+	low, high := s.Indicator, other.Indicator
+	if b.Indicator.HigherIsBetter {
+		low, high = high, low
+	}
+	return high > 0 && low <= ratio*high
+}
+
+// Compare is a comparison function that sorts assessed strategies in the order of the package comment.
+func (b *Baseline) Compare(x, y *result.Strategy) int {
+	first := func(is func(*result.Strategy) bool) int { return TrueFirst(is(x), is(y)) }
+	return cmp.Or(
+		first(func(s *result.Strategy) bool { return s.SLO.IsMet() }),
+		first(func(s *result.Strategy) bool { return s.Improves }),
+		first(func(s *result.Strategy) bool { return !s.SkipsWork() }),
+		first(func(s *result.Strategy) bool { return s.Condition == "" }),
+		first(func(s *result.Strategy) bool { return !s.HasRisk }),
+		cmp.Compare(x.SLO.Distance, y.SLO.Distance),
+		cmp.Compare(b.cost(x), b.cost(y)),
+		first(func(s *result.Strategy) bool { return !needsLargerMachines(s) }),
+		first(func(s *result.Strategy) bool { return b.hasBetterIndicator(s, b.strategy, tenfold) }),
+		first(func(s *result.Strategy) bool { return b.hasBetterIndicator(s, b.strategy, noticeable) }),
+		cmp.Compare(len(x.TradeOffs), len(y.TradeOffs)),
+	)
+}
+
+// cost returns the cost of s as a multiple of the baseline's. It counts machines unless both have a price.
+// Prices are rounded to steps of 2%, because the cost of traffic between zones varies from run to run.
+func (b *Baseline) cost(s *result.Strategy) float64 {
+	const steps = 50
+	is, was := &s.Cost, &b.strategy.Cost
+	if is.PricePerMonth > 0 && was.PricePerMonth > 0 {
+		return math.Round(steps*is.PricePerMonth/was.PricePerMonth) / steps
+	}
+	return float64(is.Machines+is.Proxies) / float64(max(1, was.Machines+was.Proxies))
+}
+
+// needsLargerMachines reports whether s needs resources that the number of machines does not show.
+func needsLargerMachines(s *result.Strategy) bool {
+	kinds := []result.TradeOffKind{result.Memory, result.MoreHardware, result.IOThreads, result.ClientProcesses}
+	return slices.ContainsFunc(s.TradeOffs, func(t result.TradeOff) bool { return slices.Contains(kinds, t.Kind) })
+}
+
+// TrueFirst is a comparison function that sorts true before false.
+func TrueFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
+}
+
+// Excess returns the factor by which the mean value of t, a threshold of s, is beyond its limit, or 1 if it
+// is not. With a limit of 0, each unit of the value adds 1, and the unit of a share is 0.1%. An overload counts
+// with the share of the load that still waits at the end of the run.
+func Excess(s *result.Strategy, t *result.Threshold) float64 {
+	const never, perShare = 1000, 1000
+	value, limit := float64(t.Value), float64(t.Limit)
+	switch {
+	case t.Verdict == result.Pass:
+		return 1
+	case t.Never:
+		return never
+	case !t.IsExceededBy(value):
+		return 1
+	case t.Quantity.Metric == "overloaded":
+		return 1 + value + float64(perShare*backlog(s))
+	case t.Op.IsGreater() && value == 0:
+		return never
+	case t.Op.IsGreater():
+		return limit / value
+	case limit > 0:
+		return value / limit
+	case t.Unit == "%":
+		return 1 + float64(perShare*value)
+	}
+	return 1 + value
+}
+
+// backlog returns the share of the operations that wait in a node, a client or a job queue when the run ends.
+func backlog(s *result.Strategy) float64 {
+	queued := s.Client.Queued / max(1, s.Offered*s.Series.MeasuredSeconds())
+	return min(1, s.Unanswered()-s.Errors.Rate+queued)
+}

@@ -1,0 +1,93 @@
+package ranking
+
+import (
+	"slices"
+	"testing"
+
+	"hotslot/result"
+)
+
+// healthy returns a strategy that serves all of 100k ops/s, after applying the changes to it.
+func healthy(name string, changes ...func(*result.Strategy)) result.Strategy {
+	s := result.Strategy{Name: name, Seeds: 1, Offered: 100_000, Throughput: result.One(100_000),
+		Hardware: result.Hardware{"node.maxmemory": 8e9},
+		Nodes:    []result.Node{{Utilization: 0.3}}, Cost: result.Cost{Machines: 3},
+		Workloads: []result.Workload{{Name: "w", Offered: 100_000, Throughput: 100_000, Work: 100_000}}}
+	s.SLO = result.SLO{Verdict: result.Pass, Distance: 1}
+	for _, change := range changes {
+		change(&s)
+	}
+	return s
+}
+
+type change = func(*result.Strategy)
+
+func misses(distance float64) change {
+	return func(s *result.Strategy) { s.SLO = result.SLO{Verdict: result.Fail, Distance: distance} }
+}
+
+func hot(s *result.Strategy) {
+	s.Nodes[0].Utilization = 0.95
+	s.Diagnostics = []result.Diagnostic{{Rule: "hot-key", Area: result.MainThread, Severity: result.Warning}}
+}
+
+func costs(machines int, price float64) change {
+	return func(s *result.Strategy) { s.Cost.Machines, s.Cost.PricePerMonth = machines, price }
+}
+
+// checkOrder checks that the strategies, which start with the baseline, are put back in order after being reversed.
+func checkOrder(t *testing.T, all ...result.Strategy) {
+	t.Helper()
+	var want []string
+	for _, s := range all {
+		want = append(want, s.Name)
+	}
+	slices.Reverse(all)
+	r := &result.Result{Strategies: all, Baseline: len(all) - 1}
+	Order(r)
+	if !slices.Equal(r.Order, want) {
+		t.Errorf("got  %q\nwant %q", r.Order, want)
+	}
+}
+
+func TestOrder(t *testing.T) {
+	conditional := func(s *result.Strategy) { s.Condition = "the keys may expire" }
+	checkOrder(t,
+		healthy("baseline", hot, misses(100)),
+		healthy("free"),
+		healthy("stale reads", func(s *result.Strategy) { s.Cost.StaleRate = 0.1 }),
+		healthy("still hot", hot),
+		healthy("larger nodes", func(s *result.Strategy) { s.Hardware = result.Hardware{"node.maxmemory": 16e9} }),
+		healthy("more machines", costs(6, 0)),
+		healthy("risky", func(s *result.Strategy) { s.HasRisk = true }),
+		healthy("conditional", conditional),
+		healthy("does less", func(s *result.Strategy) { s.Workloads[0].Work = 1 }),
+		healthy("nearly enough", misses(2), costs(6, 0)),
+		healthy("helps", misses(50)),
+		healthy("helps on a condition", misses(3), conditional),
+		healthy("hardly helps", misses(95)),
+		healthy("worse", misses(300)),
+	)
+}
+
+// If the baseline meets the SLO, a strategy must improve its indicator to come first.
+func TestOrderWithoutAMiss(t *testing.T) {
+	checkOrder(t, healthy("baseline", hot), healthy("more machines", costs(6, 0)), healthy("useless", hot))
+}
+
+// Cross-zone transfer can cost more than extra machines.
+func TestPriceOutweighsMachines(t *testing.T) {
+	checkOrder(t, healthy("today", misses(9), costs(3, 900)), healthy("machines", costs(4, 1050)),
+		healthy("transfer", costs(3, 2000)))
+}
+
+func TestIndicatorsExist(t *testing.T) {
+	for rule, metric := range metricByRule {
+		s := healthy("s")
+		s.Diagnostics = []result.Diagnostic{{Rule: rule, Severity: result.Failing}}
+		s.Runs = []result.SeedMetrics{{Values: map[string]float64{metric: 1}}}
+		if in := indicatorFor(&s); in.Metric != metric || in.Name == "" {
+			t.Errorf("%s: got %+v, want a name for %s", rule, in, metric)
+		}
+	}
+}

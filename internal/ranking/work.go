@@ -1,0 +1,116 @@
+package ranking
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"hotslot/result"
+)
+
+// skippedWork returns the workloads that do less useful work than in the baseline, by more than the sampling
+// noise.
+func (c comparison) skippedWork() (all []result.TradeOff) {
+	const minYield = 0.02 // below this, operations are polls that find nothing
+	const tolerance, standardErrors, maxNoise = 0.03, 3, 0.25
+	flushes := slices.ContainsFunc(c.ref.Accounting.Events, func(e result.EventRecord) bool {
+		return e.Trigger.DeletesKeys
+	})
+	for i := range c.ref.Workloads {
+		was := &c.ref.Workloads[i]
+		w := cmp.Or(c.s.Workload(was.Name), new(result.Workload))
+		if isActive(was) && !isActive(w) {
+			all = append(all, result.TradeOff{Kind: result.WorkloadOff, Subject: was.Name})
+			continue
+		}
+		isExplained := w.Throughput == 0 || flushes && !c.changes("workload."+w.Name) // by errors or by misses
+		if isExplained || was.Throughput == 0 || was.Work <= minYield*was.Throughput {
+			continue
+		}
+		done := demand(w) / demand(was)
+		if w.Offered > 0 && was.Offered > 0 && c.changes("workload."+w.Name+".over") {
+			done *= was.Offered / w.Offered // The run ends in the middle of a burst that has been spread out.
+		}
+		samples := min(was.Work, was.Throughput) * c.ref.Series.MeasuredSeconds()
+		if noise := min(maxNoise, standardErrors/math.Sqrt(samples)); done < 1-tolerance-noise {
+			all = append(all, result.TradeOff{Kind: result.LessWork, Value: 1 - done, Subject: w.Name})
+		}
+	}
+	return all
+}
+
+// isActive reports whether w has any operations.
+func isActive(w *result.Workload) bool { return w.Offered+w.Throughput+w.Errors.Rate+w.Work > 0 }
+
+// demand returns the useful work per second that w asks for, so that an overloaded baseline does not lower
+// the bar. For closed-loop workers and consumers, that is the work that they do.
+func demand(w *result.Workload) float64 {
+	if w.Offered == 0 || w.Queue != nil {
+		return w.Work
+	}
+	return w.Work * w.Offered / w.Throughput
+}
+
+// failedWork returns the work of s that is refused or dropped, and the workloads whose failure the overall
+// metrics would hide.
+func failedWork(s *result.Strategy) (all []result.TradeOff) {
+	for _, w := range s.Workloads {
+		if w.Refused > 0 {
+			all = append(all, result.TradeOff{Kind: result.RefusedWork, Value: w.Refused, Subject: w.Name})
+		}
+		if w.Errors.MostlyFails() && !s.Errors.MostlyFails() {
+			all = append(all, result.TradeOff{Kind: result.FailingWork, Value: w.Errors.Rate, Subject: w.Name})
+		}
+		if w.Queue != nil && w.Queue.Dropped > 0 {
+			all = append(all, result.TradeOff{Kind: result.DroppedJobs, Value: w.Queue.Dropped, Subject: w.Name})
+		}
+	}
+	return all
+}
+
+// changedTest returns the ways in which the strategy faces more load than the baseline, other faults or
+// another measurement window.
+func (c comparison) changedTest() (all []result.TradeOff) {
+	if offered := ifHigher(c.s.Offered, c.ref.Offered); offered > 0 {
+		all = append(all, result.TradeOff{Kind: result.MoreLoad, Value: offered / c.ref.Offered})
+	}
+	now, before := faults(c.s), faults(c.ref)
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(now, before)))) {
+		switch {
+		case !c.changes("event." + name):
+		case slices.ContainsFunc(c.s.Accounting.Events, func(e result.EventRecord) bool {
+			return e.Event == name && e.Trigger.Action != ""
+		}):
+			all = append(all, result.TradeOff{Kind: result.EventChanged, Subject: name})
+		default:
+			all = append(all, result.TradeOff{Kind: result.EventOff, Subject: name})
+		}
+	}
+	if c.takes(result.TakesMeasurement) {
+		all = append(all, result.TradeOff{Kind: result.WindowChanged})
+	}
+	return all
+}
+
+// faults returns the names of the events that injected a fault in s.
+func faults(s *result.Strategy) (names []string) {
+	for _, e := range s.Accounting.Events {
+		if e.Trigger.IsFault {
+			names = append(names, e.Event)
+		}
+	}
+	return names
+}
+
+// changes reports whether the strategy and the baseline differ in the setting or table at path.
+func (c comparison) changes(path string) bool {
+	return c.s.DiffersFrom(c.ref, func(changed string, _ result.Means) bool {
+		return strings.HasPrefix(changed+".", path+".")
+	})
+}
+
+// takes reports whether the strategy and the baseline differ in a setting that takes the given means.
+func (c comparison) takes(means result.Means) bool {
+	return c.s.DiffersFrom(c.ref, func(_ string, takes result.Means) bool { return takes == means })
+}

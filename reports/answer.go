@@ -1,0 +1,213 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"hotslot/reports/doc"
+	"hotslot/reports/text"
+	"hotslot/result"
+)
+
+// answer returns the lines at the top of a report: the leading finding, the result and the SLO.
+func answer(r *result.Result) []doc.Line {
+	return slices.Concat(Caveats(&r.Scenario.Evidence), problemLines(r), resultLines(r, Conclusion(r)),
+		sloLines(r), caveats(r))
+}
+
+// subjectOf returns the strategy whose finding leads the report.
+func subjectOf(r *result.Result) *result.Strategy {
+	return cmp.Or(r.Strategy(r.Indicator.Strategy), &r.Strategies[r.Baseline])
+}
+
+// problemLines describes the leading finding. It names no cause if that depends on an unknown input.
+func problemLines(r *result.Result) []doc.Line {
+	s := subjectOf(r)
+	if s.Cause() == nil {
+		return furtherLines(s)
+	}
+	if causeDependsOnGuess(&r.Scenario.Evidence, s) {
+		return nil
+	}
+	first := line("FINDING", describeCause(s))
+	if s.Problem() != nil {
+		first.Label = "PROBLEM"
+	}
+	if s != &r.Strategies[r.Baseline] {
+		first.Text = "With " + s.Name + ", " + describeDiagnostic(s, s.Cause()) + "."
+	}
+	return append([]doc.Line{first}, furtherLines(s)...)
+}
+
+// resultLines returns the conclusion, followed by the measurements of the baseline and of the lead.
+func resultLines(r *result.Result, conclusion string) []doc.Line {
+	base := &r.Strategies[r.Baseline]
+	if base.Seeds == 0 {
+		return nil
+	}
+	lines := []doc.Line{line("RESULT", conclusion), line("", describePerformance(base)+".")}
+	if lead := r.Lead(); lead != nil {
+		lines = append(lines, line("", describeLead(lead, base)))
+	}
+	if len(r.Scenario.Evidence.Nodes) > 0 && base.SLO.IsMet() && base.Problem() == nil {
+		lines = append(lines, line("", "That covers the servers at their average load. "+
+			"An import cannot see problems in the clients or the network, or brief stalls and spikes."))
+	}
+	return lines
+}
+
+// caveats returns warnings about things that the averages hide: an outlier seed, an
+// event that never fired, or a run that was too short.
+func caveats(r *result.Result) []doc.Line {
+	return slices.Concat(worstSeeds(r), findingLines(r, result.MissedEvent, "NOT TESTED"),
+		findingLines(r, result.LongCycle, "SHORT RUN"))
+}
+
+// highestSeed returns the highest value of a metric in any run, and the seed of that run.
+func highestSeed(runs []result.SeedMetrics, metric string) (highest float64, seed uint64) {
+	for _, run := range runs {
+		if v := run.Values[metric]; v > highest {
+			highest, seed = v, run.Seed
+		}
+	}
+	return highest, seed
+}
+
+// worstSeeds reports, for each strategy, the seed whose outage is far above the mean. If
+// there is none, it looks for a seed with an unusually high error rate.
+func worstSeeds(r *result.Result) (lines []doc.Line) {
+	const outlierFactor = 1.5
+	label := "WORST SEED"
+	for _, s := range r.Ordered() {
+		outage, outageSeed := highestSeed(s.Runs, "outage.longest")
+		errorRate, errorSeed := highestSeed(s.Runs, "errors.rate")
+		var msg string
+		switch {
+		case s.Control != nil && outage > max(1e6, outlierFactor*s.Control.Longest.Mean):
+			msg = fmt.Sprintf("an outage of %s with seed %d", text.Micros.Number(outage), outageSeed)
+		case errorRate > max(0.01, outlierFactor*s.Errors.Rate):
+			msg = fmt.Sprintf("%s errors with seed %d", text.Percent(errorRate), errorSeed)
+		default:
+			continue
+		}
+		lines, label = append(lines, line(label, s.Name+": "+msg+".")), ""
+	}
+	return lines
+}
+
+// findingLines returns a line for each distinct finding of the given rule. It names the
+// affected strategies unless the finding applies to all of them.
+func findingLines(r *result.Result, rule result.Rule, label string) (lines []doc.Line) {
+	var all messageGroups
+	for _, s := range r.Ordered() {
+		for _, f := range s.Diagnostics {
+			if f.Rule == rule {
+				all.add(s.Name, f.Message)
+			}
+		}
+	}
+	for _, t := range all.messages {
+		msg := text.Capitalize(t)
+		if names := all.strategies[t]; len(names) < len(r.Strategies) {
+			msg += " (in " + text.List(names) + ")"
+		}
+		lines = append(lines, line(label, msg+"."))
+	}
+	return lines
+}
+
+// topErrorClause returns a clause that names the most frequent error, or "" if there
+// were no errors.
+func topErrorClause(s *result.Strategy) string {
+	switch kinds := errorKinds(s.Errors); len(kinds) {
+	case 0:
+		return ""
+	case 1:
+		return " with " + kinds[0]
+	default:
+		return ", mostly with " + kinds[0]
+	}
+}
+
+// longestOutage formats the longest outage. It is marked as a lower bound if some slots
+// were still unavailable at the end of a run.
+func longestOutage(c *result.Control) string {
+	if c.Uncovered > 0 {
+		return "≥ " + text.Micros.Mean(c.Longest)
+	}
+	return text.Micros.Mean(c.Longest)
+}
+
+// describePerformance states the strategy's throughput, P99 and error rate.
+func describePerformance(s *result.Strategy) string {
+	switch {
+	case s.NoOperations():
+		return s.Name + ": no operations were scheduled in the measurement window"
+	case s.Errors.MostlyFails():
+		return s.Name + ": " + text.Percent(s.Errors.Rate) + " of operations fail" + topErrorClause(s)
+	}
+	served, offered := text.Rate.Number(s.Throughput.Mean), text.Rate.Number(s.Offered)
+	msg := s.Name + " serves " + served
+	if s.Overloaded && s.Throughput.Mean < s.Offered && served != offered {
+		msg += " of the " + offered + " offered"
+	}
+	if s.HasLatency() {
+		msg += ", P99 " + formatLatency(s.Latency.P99.Mean)
+	}
+	if s.Client.Queued > 0 {
+		msg += ", with a growing backlog of " + text.Count.Short(s.Client.Queued)
+	}
+	if s.Errors.Rate == 0 {
+		return msg
+	}
+	return msg + ", and " + text.Percent(s.Errors.Rate) + " of operations fail" + topErrorClause(s)
+}
+
+// p99TradeOffFactor is the increase in P99 at which it is listed as a trade-off.
+const p99TradeOffFactor = 2
+
+// describeLead states what s achieves, and what it costs compared with base.
+func describeLead(s, base *result.Strategy) string {
+	msg := describePerformance(s)
+	if n := busiestNode(s); n.Utilization >= minNotableShare && s.Errors.Rate == 0 {
+		msg += fmt.Sprintf(", %s at %s CPU", s.Label(n.ID), text.Percent(n.Utilization))
+	}
+	msg += "."
+	if costs := strings.TrimPrefix(tradeOffs(s)+slowerWorkloads(s, base), ", "); costs != "" {
+		msg += " Trade-offs: " + costs + "." // A simulation cannot show that there are none.
+	}
+	return msg
+}
+
+// slowerWorkloads lists the workloads whose P99 is much higher than in ref, each after a comma.
+func slowerWorkloads(s, ref *result.Strategy) (list string) {
+	const beyondP99 = 0.01 // If more operations than this fail, the P99 leaves out the slowest.
+	for _, old := range ref.Workloads {
+		w, was := s.Workload(old.Name), old.Latency.P99.Mean
+		isComparable := w != nil && was > 0 && max(old.Errors.Rate, w.Errors.Rate) < beyondP99
+		if isComparable && w.Latency.P99.Mean >= p99TradeOffFactor*was {
+			list += fmt.Sprintf(
+				", P99 of %s up from %s to %s",
+				w.Name,
+				formatLatency(was),
+				formatLatency(w.Latency.P99.Mean),
+			)
+		}
+	}
+	return list
+}
+
+// errorKinds returns the types of error that occurred, most frequent first.
+func errorKinds(e result.Errors) (kinds []string) {
+	for kind, n := range e.Kinds {
+		if n > 0 {
+			kinds = append(kinds, kind)
+		}
+	}
+	slices.SortStableFunc(kinds, func(a, b string) int {
+		return cmp.Or(cmp.Compare(e.Kinds[b], e.Kinds[a]), cmp.Compare(a, b))
+	})
+	return kinds
+}

@@ -1,0 +1,71 @@
+package result
+
+import "slices"
+
+// An SLO holds the thresholds by which a strategy is judged, and their results. Nothing else decides
+// whether a strategy is acceptable.
+type SLO struct {
+	// Verdict is Fail if any threshold fails. Otherwise it is Inconclusive if any threshold is, or if an
+	// event is unfinished. It is empty for a strategy that was not run.
+	Verdict    Verdict     `json:"verdict,omitzero"`
+	Thresholds []Threshold `json:"thresholds"` // the scenario's own, followed by the defaults
+	// events, such as a migration, that were still in progress when a run ended
+	Unfinished []string `json:"unfinished_events,omitempty"`
+	// Distance is the product of the factors by which the mean values exceed their limits, or 1 if none does.
+	Distance float64 `json:"distance"`
+}
+
+// IsMet reports whether the strategy meets the SLO.
+func (o *SLO) IsMet() bool { return o.Verdict == Pass }
+
+// With returns the thresholds that have the given verdict.
+func (o *SLO) With(v Verdict) []Threshold {
+	return slices.DeleteFunc(slices.Clone(o.Thresholds), func(t Threshold) bool { return t.Verdict != v })
+}
+
+// Find returns the first threshold on q, or nil.
+func (o *SLO) Find(q Quantity) *Threshold {
+	if i := slices.IndexFunc(o.Thresholds, func(t Threshold) bool { return t.Quantity.Equal(q) }); i >= 0 {
+		return &o.Thresholds[i]
+	}
+	return nil
+}
+
+// An Indicator is the measurement that goes with the leading finding, such as the longest stall for a slow
+// command. Its value under each strategy is in [Strategy.Indicator].
+type Indicator struct {
+	Strategy       string `json:"strategy"` // the strategy whose finding leads the report
+	Metric         string `json:"metric"`   // the name of a metric, or one of the constants below
+	Name           string `json:"name"`     // a noun phrase without an article, such as "longest stall"
+	Unit           string `json:"unit"`     // as in [Threshold.Unit]
+	HigherIsBetter bool   `json:"higher_is_better,omitzero"`
+}
+
+// Values of [Indicator.Metric] that are the highest value of a field of [Node].
+const (
+	BusiestNode  = "busiest-node"  // Utilization
+	LongestStall = "longest-stall" // LongestUs
+	BusiestNIC   = "busiest-nic"   // NIC
+	LongestBusy  = "longest-busy"  // LongestBusyUs
+)
+
+// Ordered returns the strategies in the order of [Result.Order].
+func (r *Result) Ordered() []*Strategy {
+	var all []*Strategy
+	for i := range r.Strategies {
+		all = append(all, &r.Strategies[i])
+	}
+	slices.SortStableFunc(all, func(a, b *Strategy) int {
+		return slices.Index(r.Order, a.Name) - slices.Index(r.Order, b.Name)
+	})
+	return all
+}
+
+// Lead returns the first strategy after the baseline if it improves on the baseline, and nil otherwise.
+// It is the only strategy that headlines and chart titles single out.
+func (r *Result) Lead() *Strategy {
+	if all := r.Ordered(); len(all) > 1 && all[1].Improves {
+		return all[1]
+	}
+	return nil
+}

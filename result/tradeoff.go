@@ -1,0 +1,65 @@
+package result
+
+import "slices"
+
+// A TradeOff is one trade-off of a strategy: a resource that it needs more of than the
+// baseline, a guarantee that it gives up, or a way in which it faces another test.
+type TradeOff struct {
+	Kind    TradeOffKind `json:"kind"`
+	Value   float64      `json:"value"`
+	Subject string       `json:"subject,omitzero"` // the workload, event or setting that it is about, if any
+	AgeUs   float64      `json:"age_us,omitempty"` // for StaleReads, the mean age of the stale data
+}
+
+// A TradeOffKind identifies a trade-off and the unit of its value.
+type TradeOffKind string
+
+// Values of TradeOffKind. Each comment describes [TradeOff.Value].
+const (
+	Machines        TradeOffKind = "machines"         // additional machines; negative for fewer
+	Proxies         TradeOffKind = "proxies"          // additional proxies
+	IOThreads       TradeOffKind = "io-threads"       // additional I/O threads per node
+	ClientProcesses TradeOffKind = "client-processes" // additional client processes
+	// commands per operation, if higher than in the baseline; likewise for the next two kinds
+	CommandsPerOperation TradeOffKind = "commands-per-operation"
+	CommandsPerRead      TradeOffKind = "commands-per-read"
+	CommandsPerWrite     TradeOffKind = "commands-per-write"
+	StoredKeys           TradeOffKind = "stored-keys" // multiple of the baseline's key count
+	// multiple of the baseline's maxmemory
+	Memory         TradeOffKind = "memory"
+	LocalCache     TradeOffKind = "local-cache"     // bytes, summed over client processes
+	Invalidations  TradeOffKind = "invalidations"   // messages per second
+	DatabaseReads  TradeOffKind = "database-reads"  // reads per second
+	EvictedKeys    TradeOffKind = "evicted-keys"    // keys per second
+	StaleReads     TradeOffKind = "stale-reads"     // share of reads
+	LostDurability TradeOffKind = "lost-durability" // decrease in Cost.Durability
+	// longest time that a client holds an acknowledged write, in µs
+	BufferedWrites  TradeOffKind = "buffered-writes"
+	CrossSlotErrors TradeOffKind = "crossslot-errors"
+	WritesLost      TradeOffKind = "lost-writes"
+	FewerReplicas   TradeOffKind = "fewer-replicas" // replicas per primary that are given up
+	MoreHardware    TradeOffKind = "more-hardware"  // multiple of the baseline's amount; 0 if the limit is lifted
+
+	// These kinds are about work that is not done. All but LostMessages name a workload.
+	LessWork     TradeOffKind = "less-work"     // share of the baseline's useful work that is left out
+	WorkloadOff  TradeOffKind = "workload-off"  // it has no operations; no value
+	RefusedWork  TradeOffKind = "refused-work"  // share of the operations that clients refuse without asking a node
+	FailingWork  TradeOffKind = "failing-work"  // share of the operations that fail, if most do
+	DroppedJobs  TradeOffKind = "dropped-jobs"  // jobs that no consumer gets
+	LostMessages TradeOffKind = "lost-messages" // share of the published messages
+
+	// These kinds say how the test differs from the baseline's.
+	MoreLoad      TradeOffKind = "more-load"      // multiple of the baseline's offered load
+	EventOff      TradeOffKind = "event-off"      // a fault does not happen; no value
+	EventChanged  TradeOffKind = "event-changed"  // a fault has other settings; no value
+	WindowChanged TradeOffKind = "window-changed" // the duration or the warm-up differs; no value
+	SameRuns      TradeOffKind = "same-runs"      // its changes make no difference to the simulation; no value
+)
+
+// SkipsWork reports whether t turns off a fault, or leaves out some of a workload's work.
+func (t TradeOff) SkipsWork() bool {
+	return t.Kind == LessWork || t.Kind == WorkloadOff || t.Kind == EventOff
+}
+
+// SkipsWork reports whether one of the trade-offs of s does.
+func (s *Strategy) SkipsWork() bool { return slices.ContainsFunc(s.TradeOffs, TradeOff.SkipsWork) }
