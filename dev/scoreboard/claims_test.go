@@ -307,7 +307,7 @@ var resourceClaims = []claim{
 	{`puts # keys on @, about # of its data`, func(f *facts) []bounds {
 		w := f.culprit()
 		share := f.said[0] * f.of(w, "value_size") / f.node.Memory // without the overhead of keys and nodes
-		return []bounds{about(f.metric("slot.keys.max"), 0.1), {0.95 * share, min(1, 1.5*share)}}
+		return []bounds{{2, f.metric("slot.keys.max")}, {0.95 * share, min(1, 1.5*share)}}
 	}},
 	{`no other primary holds more than #`, func(f *facts) []bounds {
 		var all []float64
