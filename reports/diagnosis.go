@@ -38,10 +38,15 @@ func furtherLines(s *result.Strategy) []doc.Line {
 	var causes, story, settings []doc.Line
 	// Next to a problem, the story of an unrelated fault would read like its cause.
 	isDueToFault := func(d result.Diagnostic) bool {
-		f := &s.Accounting.Fault.Trigger
-		return d.Trigger == f.Event ||
-			d.Area == result.Topology && d.Severity >= result.Minor && (len(d.Refs(result.EventRef)) == 0 ||
-				slices.Contains(d.Subjects, result.Ref{Kind: result.EventRef, Name: f.Event}))
+		isAbout := func(t result.Trigger) bool {
+			named := len(d.Refs(result.EventRef)) == 0 ||
+				slices.Contains(d.Subjects, result.Ref{Kind: result.EventRef, Name: t.Event})
+			return t.Event != "" && d.Trigger == t.Event ||
+				d.Area == result.Topology && d.Severity >= result.Minor && named
+		}
+		f := s.Accounting.Fault
+		return isAbout(f.Trigger) ||
+			slices.ContainsFunc(f.Outages, func(o result.Outage) bool { return isAbout(o.Trigger) })
 	}
 	if f := s.Accounting.Fault; f != nil &&
 		(s.Problem() == nil || slices.ContainsFunc(s.Diagnostics, isDueToFault)) {

@@ -280,7 +280,7 @@ func detectSplitBatches(p *pass) {
 					say("workload %s, in which each operation fans out to %s,", ref.Name, commands))
 			}
 		})(p)
-		f := p.suspect(refs(ref), fanOutMetrics, "each operation in %s fans out to %s and waits for the slowest",
+		f := p.suspect(refs(ref), fanOutMetrics, "each operation in %s fans out to %s and waits for each reply",
 			ref.Name, commands)
 		// The slowest of many replies is far slower than the usual one only if the network latency varies.
 		d, usual := &p.delay, 2*p.cl.Config.Network.Latency.Mean()

@@ -400,7 +400,7 @@ func detectNoQuorum(p *pass) {
 			up++
 		}
 	}
-	f := o.report("%s, and too few %s are left for the quorum that a failover needs",
+	f := o.report("%s, and too few %s are left to authorize a failover",
 		o.down(), either(sentinels > 0, "Sentinels", "primaries")).
 		add(sentinels == 0 && 2*up <= primaries, ": only %s of %s", up, primaries).
 		setting(sentinels > 0, "cluster.quorum", "a failover needs the quorum of %s and a majority of the %s Sentinels",

@@ -115,12 +115,14 @@ func (s saturation) caught(d *delay) float64 {
 func detectBandwidth(p *pass) {
 	var link collect.Link
 	var worst saturation
-	busy, caught := 0, 0.0
+	var busy []saturation
+	caught := 0.0
 	links := p.Links()
 	for _, l := range links {
 		s := p.saturationOf(l.Utilization)
 		if s.caught(&p.delay) > 0 {
-			busy, caught = busy+1, caught+float64(s.caught(&p.delay)*l.Share*p.started())
+			busy = append(busy, s)
+			caught += float64(s.caught(&p.delay) * l.Share * p.started())
 		}
 		if slices.Compare([]float64{s.share, s.utilization}, []float64{worst.share, worst.utilization}) > 0 {
 			link, worst = l, s
@@ -141,10 +143,13 @@ func detectBandwidth(p *pass) {
 	subjects, source := p.describeTraffic(link, traffic)
 	isBursting := link.Host.Kind == result.NodeRef && p.cl.Config.Network.NodeBurst.Bandwidth > 0 &&
 		worst.longest == 0
+	busy = slices.DeleteFunc(busy, func(s saturation) bool {
+		return s.utilization < (1-slight)*worst.utilization || s.share < (1-notable)*worst.share
+	})
 	f := p.report(severity, append(subjects, link.Host), "%s the network interface of %s, which is %s",
 		source, p.s.Label(link.Host.Name), worst.state()).
 		add(isBursting, " when measured against its burst bandwidth").
-		add(busy > 1, " (the same goes for %s)", count("other_links", busy-1, "other interface")).coldCache(p)
+		add(len(busy) > 1, " (the same goes for %s)", count("other_links", len(busy)-1, "other interface")).coldCache(p)
 	f.Weight, f.Period = worst.utilization, worst.period
 	if queues {
 		// A large reply that the link cannot take waits on the node.

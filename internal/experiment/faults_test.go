@@ -100,8 +100,8 @@ at = "5s"
 do = "kill"
 nodes = ["primary 0", "primary 1"]
 `, []string{
-			"no-quorum: primary 0 and primary 1 are down, and too few primaries are left for the quorum that a " +
-				"failover needs: only 1 of 3",
+			"no-quorum: primary 0 and primary 1 are down, and too few primaries are left to authorize a " +
+				"failover: only 1 of 3",
 		}},
 		{"old data", `
 [event.cut]
