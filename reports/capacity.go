@@ -95,6 +95,7 @@ func capacitySections(c *result.Capacity) []doc.Block {
 	}
 	if c.Killed != "" {
 		s.Add("FAILURE", c.Killed+" (the SLO must be met again after the failover)")
+		s.Add("LEFT OUT", "With the failure, the defaults on recovery time, losses, buffers and failing workloads.")
 	}
 	lossless := false
 	for _, strategy := range c.Strategies {

@@ -77,12 +77,11 @@ func limitsOf(s *scenario.Scenario, strategy *scenario.Strategy) (limits []thres
 	return limits
 }
 
-// canSearch reports whether a search can apply l. A lower bound on a rate would fail every light load, and
-// the time until memory is full cannot be extrapolated from the short runs of a search.
+// canSearch reports whether a search can apply l. Of the lower bounds, that is only the nodes' hit ratio. One on
+// a rate, a count or the hits of a local cache would fail every light load, and the time until memory is full
+// cannot be extrapolated from short runs.
 func canSearch(l threshold.Threshold) bool {
-	metric, _ := collect.FindMetric(l.Quantity.Metric)
-	needsLoad := l.Op.IsGreater() && metric.Unit == collect.PerSecond
-	return !needsLoad && metric.Name != "memory.time_to_full"
+	return !l.Op.IsGreater() || l.Quantity.Metric == "hit_rate"
 }
 
 // withDefaults appends each default limit, unless limits already has one on the same quantity.
@@ -219,6 +218,9 @@ func (s *Searcher) simulate(ctx context.Context, t trial, one *scenario.Scenario
 		l := &o.limits[i]
 		if l.Quantity.Equal(t.limits[i].Quantity) {
 			l.Expr = t.limits[i].Expr // A plain run spells out that a default applies to every seed.
+		}
+		if t.limits[i].IsMoot(l.Value) {
+			l.Verdict = result.Pass
 		}
 		if strict := t.limits[i]; l.Verdict == result.Pass && l.Op == result.AtMost && l.Value > strict.Low {
 			l.Verdict, l.Limit = result.Inconclusive, strict.Low // See Leeway.

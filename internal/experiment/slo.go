@@ -24,8 +24,8 @@ func (e *experiment) judgeSLO(s *result.Strategy, paired [][]*sample) result.SLO
 	slo := result.SLO{Verdict: result.Pass, Distance: 1}
 	for _, t := range e.scenario.SLOOf(s.Name) {
 		judged := e.judge(t, paired)
-		if t.IsDefault && !t.Quantity.IsOverall() && math.IsNaN(float64(judged.Value)) {
-			continue // The workload sends nothing.
+		if t.IsMoot(judged.Value) {
+			continue
 		}
 		judged.Line = 0 // The outcome of a strategy must not depend on the layout of the file.
 		slo.Thresholds = append(slo.Thresholds, judged)

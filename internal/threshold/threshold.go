@@ -42,6 +42,11 @@ func (t Threshold) ForWorkload(name string) Threshold {
 	return t
 }
 
+// IsMoot reports whether t, whose measured value is given, is a default for a workload that sends nothing.
+func (t *Threshold) IsMoot(value result.Number) bool {
+	return t.IsDefault && t.Quantity.Selector["workload"] != "" && math.IsNaN(float64(value))
+}
+
 // IsObjective reports whether t can be part of an SLO: it is a fixed limit on how bad a metric may get, such
 // as "p99 < 5ms" or "hit_rate > 95%". Other thresholds, such as "p99 > 100ms" or "p99 < baseline", are
 // assertions about what a scenario shows.
