@@ -28,7 +28,7 @@ func Advice(a *result.Advice, withDetails bool) *doc.Document {
 	d.Blocks = []doc.Block{{Lines: adviceLines(a)}, {Table: strategies(r, rows)}, {Lines: missLines(r, rows)}}
 	var others messageGroups
 	for i, m := range shown {
-		if withDetails || i == 0 && r.Lead() != nil {
+		if withDetails || i == 0 {
 			d.Add(doc.Block{Lines: optionLines(a, m), Code: m.Settings, Language: "toml"})
 		} else {
 			others.add(m.Name, strings.TrimSuffix(instruction(a, m)+" "+labeledList("Risk", m.Risks), " "))

@@ -47,6 +47,13 @@ func resultLines(r *result.Result, conclusion string) []doc.Line {
 	if base.Seeds == 0 {
 		return nil
 	}
+	isFailedAssertion := func(t result.Threshold) bool {
+		s := r.Strategy(t.Strategy)
+		return t.Verdict == result.Fail && s != nil && s.SLO.IsMet()
+	}
+	if i := slices.IndexFunc(r.Thresholds, isFailedAssertion); i >= 0 {
+		conclusion += " Outside the SLO, " + r.Thresholds[i].Strategy + " fails " + r.Thresholds[i].Expr + "."
+	}
 	lines := []doc.Line{line("RESULT", conclusion), line("", describePerformance(base)+".")}
 	if lead := r.Lead(); lead != nil {
 		lines = append(lines, line("", describeLead(lead, base)))
@@ -175,6 +182,11 @@ func describeLead(s, base *result.Strategy) string {
 		msg += fmt.Sprintf(", %s at %s CPU", s.Label(n.ID), text.Percent(n.Utilization))
 	}
 	msg += "."
+	for _, was := range base.SLO.With(result.Fail) {
+		if now := s.SLO.Find(was.Quantity); now != nil && was.Label != "" && !was.Quantity.IsOverall() && !was.Never {
+			msg += fmt.Sprintf(" The %s goes from %s to %s.", was.Label, formatValue(was), formatValue(*now))
+		}
+	}
 	if costs := strings.TrimPrefix(tradeOffs(s)+slowerWorkloads(s, base), ", "); costs != "" {
 		msg += " Trade-offs: " + costs + "." // A simulation cannot show that there are none.
 	}

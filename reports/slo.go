@@ -22,6 +22,9 @@ func AdviceConclusion(a *result.Advice) string {
 		return Conclusion(a.Result)
 	}
 	msg := conclude(a.Result, all[1:], "options tried")
+	if len(all) == 2 {
+		msg = "One option was tried: " + msg
+	}
 	if all[0].SLO.IsMet() {
 		msg = all[0].Name + " already meets the SLO. " + msg
 	}
@@ -95,7 +98,7 @@ func isLowest(s *result.Strategy, all []*result.Strategy, value func(*result.Str
 	)
 }
 
-// provisoOf returns a clause, with a leading comma, that a headline about s must not leave out, or "".
+// provisoOf returns a clause, with its leading punctuation, that a headline about s must not leave out, or "".
 func provisoOf(s *result.Strategy) string {
 	var all []string
 	for _, t := range s.TradeOffs {
@@ -108,8 +111,11 @@ func provisoOf(s *result.Strategy) string {
 	} else if s.HasRisk {
 		all = append(all, "has a risk")
 	}
-	if all == nil {
+	switch {
+	case all == nil:
 		return ""
+	case !s.SLO.IsMet():
+		return "; it " + text.List(all)
 	}
 	return ", but it " + text.List(all)
 }

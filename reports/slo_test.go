@@ -23,25 +23,9 @@ func TestConclusion(t *testing.T) {
 	passes := func(name string, machines int, price float64) result.Strategy {
 		return row(name, result.Pass, 900, machines, price)
 	}
-	now, near, far := row(
-		"now",
-		result.Fail,
-		9000,
-		3,
-		0,
-	), row(
-		"a",
-		result.Fail,
-		2000,
-		3,
-		0,
-	), row(
-		"b",
-		result.Fail,
-		5000,
-		3,
-		0,
-	)
+	now := row("now", result.Fail, 9000, 3, 0)
+	near := row("a", result.Fail, 2000, 3, 0)
+	far := row("b", result.Fail, 5000, 3, 0)
 	idle := passes("a", 3, 0)
 	idle.TradeOffs = []result.TradeOff{{Kind: result.WorkloadOff, Subject: "reports"}}
 	type rows = []result.Strategy

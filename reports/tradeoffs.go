@@ -68,7 +68,7 @@ func formatTradeOff(c result.TradeOff) string {
 		if n == 0 {
 			return "no " + c.Subject
 		}
-		return number + "x " + c.Subject
+		return number + "x better " + c.Subject
 	}
 	return formatLimitation(c)
 }
@@ -77,8 +77,8 @@ func formatTradeOff(c result.TradeOff) string {
 func formatLimitation(c result.TradeOff) string {
 	share := text.Percent(c.Value)
 	switch c.Kind {
-	case result.SameRuns:
-		return "no effect on the run"
+	case result.LimitOff:
+		return "is not held to " + c.Subject
 	case result.LessWork:
 		return "does " + share + " less work in " + c.Subject
 	case result.WorkloadOff:

@@ -189,8 +189,9 @@ type Strategy struct {
 	Migrations    []Migration     `json:"migrations" seeds:"by Event"`   // in order of start time
 	Uncovered     []Uncovered     `json:"uncovered_slots" seeds:"first"` // at the end of the first seed's run
 	MisplacedKeys []MisplacedKeys `json:"misplaced_keys"`                // at the end of the run, summed over seeds
-	Idle          bool            `json:"idle,omitzero"`                 // the strategy has no workload
-	Slotless      bool            `json:"slotless,omitzero"`             // keys are not distributed by hash slot
+	FullResyncs   float64         `json:"full_resyncs,omitzero" metric:"full_resyncs"`
+	Idle          bool            `json:"idle,omitzero"`     // the strategy has no workload
+	Slotless      bool            `json:"slotless,omitzero"` // keys are not distributed by hash slot
 	// data grid members; each of their threads counts as a primary
 	Members    int        `json:"members,omitzero"`
 	Accounting Accounting `json:"accounting"`
@@ -200,13 +201,13 @@ type Strategy struct {
 	SLO       SLO        `json:"slo" seeds:"first"`
 	TradeOffs []TradeOff `json:"trade_offs" seeds:"first"`
 	Indicator Number     `json:"indicator" seeds:"first"` // see [Indicator]
-	// Improves reports whether the strategy meets an SLO that the baseline does not, is at least 20% closer
-	// to it or, if both meet it, has an indicator that is at least 20% better.
+	// Improves reports whether the strategy meets an SLO that the baseline does not, is 1.2 times as close
+	// to it or, if both meet it, has an indicator that is better by that factor.
 	Improves bool `json:"improves,omitzero"`
 	// Condition says what must be true of the application for an option of an [Advice] to be safe, such as
 	// "the keys may expire". It is empty if nothing must.
 	Condition string `json:"condition,omitzero"`
-	HasRisk   bool   `json:"has_risk,omitzero"` // it is an option with [Mitigation.Risks]
+	HasRisk   bool   `json:"has_risk,omitzero"` // it is an option with a risk that no purpose accepts
 }
 
 // Latency summarizes a latency distribution. Latency is measured from the time an

@@ -7,7 +7,7 @@ import "slices"
 type TradeOff struct {
 	Kind    TradeOffKind `json:"kind"`
 	Value   float64      `json:"value"`
-	Subject string       `json:"subject,omitzero"` // the workload, event or setting that it is about, if any
+	Subject string       `json:"subject,omitzero"` // the workload, event, setting or threshold that it is about, if any
 	AgeUs   float64      `json:"age_us,omitempty"` // for StaleReads, the mean age of the stale data
 }
 
@@ -53,12 +53,12 @@ const (
 	EventOff      TradeOffKind = "event-off"      // a fault does not happen; no value
 	EventChanged  TradeOffKind = "event-changed"  // a fault has other settings; no value
 	WindowChanged TradeOffKind = "window-changed" // the duration or the warm-up differs; no value
-	SameRuns      TradeOffKind = "same-runs"      // its changes make no difference to the simulation; no value
+	LimitOff      TradeOffKind = "limit-off"      // it lacks an objective that the baseline does not meet; no value
 )
 
-// SkipsWork reports whether t turns off a fault, or leaves out some of a workload's work.
+// SkipsWork reports whether t turns off a fault or a limit, or leaves out some of a workload's work.
 func (t TradeOff) SkipsWork() bool {
-	return t.Kind == LessWork || t.Kind == WorkloadOff || t.Kind == EventOff
+	return t.Kind == LessWork || t.Kind == WorkloadOff || t.Kind == EventOff || t.Kind == LimitOff
 }
 
 // SkipsWork reports whether one of the trade-offs of s does.

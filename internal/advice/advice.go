@@ -74,7 +74,7 @@ type advisor struct {
 
 	original    *Candidate            // the strategy that has the problem
 	result      *result.Result        // its runs
-	missed      []threshold.Threshold // the objectives that it misses and that were set for it alone
+	own         []threshold.Threshold // the objectives that were set for it alone, and that the options must meet
 	leftOut     []string              // see [result.Advice.LeftOut]
 	options     []*Candidate          // the outcome of the search
 	invalid     []string              // see [result.Advice.Invalid]
@@ -120,11 +120,11 @@ func (a *advisor) findProblem(strategy string) error {
 		isMet := slices.ContainsFunc(s.SLO.With(result.Pass), func(u result.Threshold) bool { return u.Expr == t.Expr })
 		if t.IsShared {
 			shared = append(shared, t)
-		} else if !isMet {
-			a.missed = append(a.missed, t)
+		} else if !isMet || len(a.declared) <= 1 { // Among several strategies, a met one may just describe it.
+			a.own = append(a.own, t)
 		}
 	}
-	a.leftOut = selected.LeftOut(s.Name, slices.Concat(shared, a.missed))
+	a.leftOut = selected.LeftOut(s.Name, slices.Concat(shared, a.own))
 	if !needsAdvice(s) && (s.Cause() == nil || len(s.SLO.Unfinished) > 0) {
 		return ErrNoProblem
 	}
@@ -201,7 +201,7 @@ func (a *advisor) run(t trial, all ...*Candidate) (*result.Result, error) {
 	for i := range s.Strategies {
 		st := &s.Strategies[i]
 		st.Settings.Duration = cmp.Or(t.duration, st.Settings.Duration)
-		for _, objective := range a.missed {
+		for _, objective := range a.own {
 			if objective.Strategy != st.Name {
 				objective.Strategy = st.Name
 				s.SLO = slices.Insert(s.SLO, 0, objective)
@@ -275,7 +275,7 @@ func (a *advisor) describe(c *Candidate) result.Mitigation {
 		}
 	}
 	var own []string
-	for _, t := range a.missed {
+	for _, t := range a.own {
 		own = append(own, t.Expr)
 	}
 	if own != nil {

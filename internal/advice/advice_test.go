@@ -60,14 +60,14 @@ func (c adviceCase) check(t *testing.T, read Reader) *result.Advice {
 	var working, asked, leading []string
 	for i, m := range a.Mitigations {
 		s, parts := a.Result.Strategy(m.Name), strings.Split(strings.TrimSuffix(m.Name, "-advised"), "-and-")
-		helps := s.Improves && (s.SLO.IsMet() || c.partial)
+		helps := s.Improves && (s.SLO.IsMet() || waitsOutFault(s)) || c.partial && comesCloser(s, a.Result.Ordered()[0])
 		works := helps && !s.SkipsWork()
 		if works {
 			working = append(working, parts...)
 		} else if helps && s.Condition != "" {
 			asked = append(asked, parts...)
 		}
-		if i < 3 && s.Improves {
+		if i < 3 && (s.Improves || helps) {
 			leading = append(leading, parts...)
 		}
 		if c.noFix && works && (s.Condition == "" || !includesAny(parts, c.works)) {
@@ -89,6 +89,21 @@ func (c adviceCase) check(t *testing.T, read Reader) *result.Advice {
 		}
 	}
 	return a
+}
+
+// waitsOutFault reports whether s misses only the default on P99, because under 10% of its operations wait
+// for a fault to end.
+func waitsOutFault(s *result.Strategy) bool {
+	missed := s.SLO.With(result.Fail)
+	return len(missed) == 1 && missed[0].Expr == "p99 < 1s" && s.Latency.P90 < 1e6 && s.Accounting.Fault != nil
+}
+
+// comesCloser reports whether s improves on the original, or on one of the thresholds that it misses.
+func comesCloser(s, original *result.Strategy) bool {
+	return s.Improves || slices.ContainsFunc(original.SLO.With(result.Fail), func(was result.Threshold) bool {
+		now := s.SLO.Find(was.Quantity)
+		return now != nil && (now.Verdict == result.Pass || was.IsUpperBound() && 1.2*now.Value < was.Value)
+	})
 }
 
 // includesAny reports whether all has one of the space-separated names.
@@ -248,7 +263,7 @@ func TestSymptomKeepsItsQuantity(t *testing.T) {
 // A takeover adds nothing to a third zone, so that pair must not keep the search from the client fixes.
 func TestSearchBuildsOnUsefulCombinations(t *testing.T) {
 	tier.Slow(t)
-	adviceCase{partial: true, works: "spread-placement topology-refresh retries"}.check(t, reading(`
+	adviceCase{works: "spread-placement topology-refresh retries"}.check(t, reading(`
 duration = "60s"
 cluster = { primaries = 3, replicas = 1, zones = 2 }
 client.library = "lettuce"

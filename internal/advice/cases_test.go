@@ -147,7 +147,7 @@ workload.w = { kind = "batch", keys = "k:%d", count = 20_000, command = "mget", 
 	},
 
 	"new keys without a TTL": {noFix: true, works: "expire-keys eviction", file: standalone + `node.maxmemory = "2MB"
-workload.w = { kind = "keys", keys = "k:%d", count = 50_000, prefill = 0, value_size = "10KB", rate = "100/s",
+workload.w = { kind = "keys", keys = "k:%d", count = 200_000, prefill = 0, value_size = "10KB", rate = "100/s",
 	mix.set = 1 }`},
 	"new keys that fit in more memory": {works: "more-memory", file: standalone + `node.maxmemory = "7MB"
 workload.w = { kind = "keys", keys = "k:%d", count = 1200, prefill = 0.3, value_size = "10KB", rate = "100/s",
@@ -237,6 +237,7 @@ event.e = { at = "2s", do = "slow-disk", node = "primary 0", block_time = "50ms"
 network.node_bandwidth = "100Mbit/s"
 workload.w = { kind = "keys", keys = "k:%d", count = 500, value_size = "900B", rate = "9k/s", mix.set = 1 }`},
 	"resync loop": {works: "larger-replica-buffer", never: "upgrade", file: `duration = "100s"
+capacity.slo = ["full_resyncs <= 1"]
 cluster = { kind = "sentinel", primaries = 1, replicas = 1, version = "redis-6.0", extra_data = "2GiB" }
 node = { client_output_buffer_limit_replica = "128MiB" }
 workload.w = { kind = "keys", keys = "k:%d", count = 50, value_size = "500KB", rate = "20/s", mix.set = 1 }
@@ -298,7 +299,7 @@ event.e = { at = "3s", do = "kill", node = "primary 0", for = "2s" }`},
 	},
 	"slow failover": {
 		works: "shorter-failure-timeout",
-		file:  failover + killed + `capacity.slo = ["outage.longest < 3s"]`,
+		file:  failover + killed + `capacity.slo = ["outage.longest < 3s", "errors.rate < 5%"]`,
 	},
 	"failover forbidden": {
 		works: "allow-failover",

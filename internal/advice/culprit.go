@@ -129,7 +129,7 @@ func (a *advisor) symptom(s *result.Strategy) *result.Measurement {
 	}
 	m := result.Measurement{Value: math.NaN()}
 	switch in := a.result.Indicator; {
-	case worst == nil && in.HigherIsBetter:
+	case worst == nil && (in.HigherIsBetter || was.SLO.Verdict == result.Fail):
 	case worst == nil:
 		m = result.Measurement{Name: in.Name, Unit: in.Unit, Value: ranking.Measure(s, in.Metric)}
 	case worst.Caps("overloaded") && was.Client.Queued > 0:

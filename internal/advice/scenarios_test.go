@@ -130,7 +130,7 @@ var shippedCases = []adviceCase{
 	{file: "rebalance-rounding", first: "even-slots", slo: "node.slots.max < 90"},
 	{file: "pfail-never-becomes-fail", partial: true, first: "upgrade switch-to-valkey"},
 	{file: "replica-data-too-old", partial: true, first: "promote-stale-replicas", strategy: "killed-after-70s"},
-	{file: "premature-election", partial: true, first: "shorter-failure-timeout", works: "upgrade", set: "seeds=5"},
+	{file: "premature-election", partial: true, first: "upgrade", set: "seeds=5"},
 	{file: "election-delay", first: "shorter-failure-timeout", partial: true},
 	{
 		file:     "election-delay",
@@ -168,7 +168,7 @@ var shippedCases = []adviceCase{
 	{file: "connection-storm", first: "reconnect-backoff", strategy: "tls-no-backoff"},
 	{file: "retry-storm", first: "compress-values"},
 	{file: "retry-storm", first: "compress-values", strategy: "three-retries"},
-	{file: "connection-pool-exhaustion", works: "fail-fast", partial: true},
+	{file: "connection-pool-exhaustion", works: "fail-fast", partial: true, slo: "throughput > 3k/s"},
 	{file: "proxy-worker-imbalance", first: "even-proxy-connections", works: "more-proxies"},
 	{file: "proxy-throughput", first: "more-proxies", strategy: "one-pod"},
 	{file: "uneven-replica-reads", first: "replica-reads", strategy: "nearest-flood"},

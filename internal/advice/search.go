@@ -128,7 +128,7 @@ func (s *search) try(all []*Candidate) ([]*Candidate, error) {
 	all = slices.DeleteFunc(all, func(c *Candidate) bool { return c.Result == nil })
 	for _, c := range all {
 		c.Result.Condition = c.condition()
-		c.Result.HasRisk = slices.ContainsFunc(c.Proposals, func(p Proposal) bool { return p.Risk != "" })
+		c.Result.HasRisk = slices.ContainsFunc(c.Proposals, Proposal.hasOpenRisk)
 		s.baseline.Assess(c.Result)
 		if i := slices.IndexFunc(s.tried, c.hasSameParts); i < 0 {
 			s.tried = append(s.tried, c)
@@ -142,7 +142,7 @@ func (s *search) try(all []*Candidate) ([]*Candidate, error) {
 // isDone reports whether some candidate that is aimed at the cause meets the SLO with headroom.
 func (s *search) isDone() bool {
 	return slices.ContainsFunc(s.tried, func(c *Candidate) bool {
-		return c.isDone() && !c.isGeneric() && !c.isQuestion() && !c.Result.SkipsWork()
+		return c.isDone() && !c.isGeneric() && !c.isQuestion()
 	})
 }
 
@@ -151,7 +151,11 @@ func (s *search) basesAmong(round []*Candidate) (bases []*Candidate) {
 	if s.isDone() {
 		return nil
 	}
+	hasSolution := slices.ContainsFunc(s.tried, (*Candidate).isDone)
 	for _, c := range round {
+		if hasSolution && c.isGeneric() {
+			continue
+		}
 		canGrow := len(c.Proposals) < maxParts && !c.isQuestion() && !c.isDone()
 		if canGrow && c.isPromising() && slices.Contains(s.tried, c) && !s.isPadded(c) {
 			bases = append(bases, c)
@@ -220,7 +224,9 @@ func (s *search) ranked() (listed []*Candidate) {
 	combinations := 0
 	for _, c := range all {
 		isNeedless := slices.ContainsFunc(all, func(part *Candidate) bool {
-			return part != c && part.isPartOf(c) && !s.achievesMore(c, part)
+			// Unless a further change meets the SLO, it must at least halve the distance.
+			gainsLittle := !c.Result.SLO.IsMet() && 2*c.Result.SLO.Distance > part.Result.SLO.Distance
+			return part != c && part.isPartOf(c) && (gainsLittle || !s.achievesMore(c, part))
 		})
 		if len(c.Proposals) == 1 {
 			listed = append(listed, c)
@@ -273,7 +279,9 @@ func (c *Candidate) each(f func(Proposal) string) (all []string) {
 // headroom. Closed-loop workers use up a resource by design.
 func (c *Candidate) isDone() bool {
 	s := c.Result
-	return s.Improves && s.SLO.IsMet() && (s.IsClosedLoop() || s.Utilization() <= maxUtilization)
+	hasHeadroom := s.IsClosedLoop() || s.Utilization() <= maxUtilization
+	doesWork := !s.SkipsWork() || c.isQuestion() // A question asks whether the work is needed.
+	return s.Improves && s.SLO.IsMet() && hasHeadroom && doesWork
 }
 
 // isGeneric reports whether c only adds capacity or hides the symptom of the original problem.

@@ -46,7 +46,7 @@ var commandMitigations = []mitigation{{
 	fixes:  causes{diagnosis.SlowCommand},
 	when:   "a workload sends KEYS",
 	change: "replace each KEYS with a full SCAN iteration",
-	tradeOff: "an iteration takes more CPU time in total, and can return a key twice or miss one " +
+	tradeOff: "an iteration takes many round trips, and can return a key twice or miss one " +
 		"that is added meanwhile",
 	apply: func(p *problem) edit {
 		return p.eachWorkload(func(w *scenario.Workload) edit {
@@ -222,7 +222,7 @@ var commandMitigations = []mitigation{{
 			caveatIf(decoding > 0, "decoding is assumed to get faster in proportion").
 			assumingIf(p.is(diagnosis.ClientCPU), "there is a more compact encoding that is also faster to decode").
 			onlyIf(meanValueSize(p.culprit) >= 1000 || decoding > 0 && p.is(diagnosis.ClientCPU)).
-			provided(fmt.Sprintf("the values compress to 1/%d of their size", factor)).
+			provided(fmt.Sprintf("the values compress by a factor of %d", factor)).
 			describe("compress the values of %s to 1/%d of their size", p.culprit.Name, factor)
 	}),
 }, {

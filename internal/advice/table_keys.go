@@ -224,8 +224,7 @@ var keyMitigations = []mitigation{{
 	fixes:    causes{diagnosis.HotKey, diagnosis.HotSlot},
 	when:     "the hot key is a rate limiter",
 	change:   "split the key, and give each part an equal share of the limit",
-	assumes:  "the limit may be approximate",
-	tradeOff: "some requests are rejected slightly before the limit is reached",
+	tradeOff: "the limit becomes approximate: some requests are rejected slightly before the limit is reached",
 	apply: eachCulprit(func(p *problem) edit {
 		e := p.splitKey().plus(p.splitCounter())
 		independent := p.onCulpritKeys(func(w *scenario.Workload) edit {

@@ -25,7 +25,7 @@ var memoryMitigations = []mitigation{{
 	fixes:    causes{diagnosis.GrowingCollection, diagnosis.OutOfMemory, diagnosis.Eviction},
 	when:     "a stream has no maximum length, and its consumers keep up",
 	change:   "trim streams with XADD MAXLEN",
-	tradeOff: "the length shown takes effect within the run; choose the longest that fits in production",
+	tradeOff: "this length is only for the short run; in production, use the longest that fits in memory",
 	risk:     "entries are deleted even if no consumer has read them",
 	apply: func(p *problem) edit {
 		return p.eachWorkload(func(w *scenario.Workload) edit {

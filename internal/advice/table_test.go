@@ -37,7 +37,7 @@ var incidentCases = []adviceCase{
 	{file: "one-queue-tag", first: "split-hash-tag", never: "remove-hash-tag"},
 	{file: "slot-map-per-request", first: "cache-slot-map"},
 	{file: "handshake-storm", first: "smaller-pools"},
-	{file: "majority-in-one-zone", first: "spread-placement"},
+	{file: "majority-in-one-zone", first: "spread-placement", partial: true},
 }
 
 func TestIncidents(t *testing.T) {

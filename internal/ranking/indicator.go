@@ -26,6 +26,7 @@ var metricByRule = map[result.Rule]string{
 	diagnosis.FailoverBlocked: "outage.longest",
 	diagnosis.Partition:       "outage.longest",
 	diagnosis.SlotUnassigned:  "outage.longest",
+	diagnosis.ResyncLoop:      "full_resyncs",
 	diagnosis.SlowMigration:   "migration.duration",
 	diagnosis.PoolExhausted:   "client.pool_waits",
 	diagnosis.ClientCPU:       "client.utilization",
@@ -35,15 +36,31 @@ var metricByRule = map[result.Rule]string{
 	diagnosis.MissingKeys:     "hit_rate",
 }
 
-// nodeIndicators are the indicators that are not metrics.
-var nodeIndicators = map[string]struct {
+// otherIndicators are the indicators that are not among the metrics of each run.
+var otherIndicators = map[string]struct {
 	name, unit string
-	value      func(*result.Node) float64
+	value      func(*result.Strategy) float64
 }{
-	result.BusiestNode:  {"CPU of the busiest node", "%", func(n *result.Node) float64 { return n.Utilization }},
-	result.BusiestNIC:   {"bandwidth in use", "%", func(n *result.Node) float64 { return n.NIC }},
-	result.LongestStall: {"longest stall", "us", func(n *result.Node) float64 { return n.LongestUs }},
-	result.LongestBusy:  {"longest busy period", "us", func(n *result.Node) float64 { return n.LongestBusyUs }},
+	result.BusiestNode: {
+		"CPU of the busiest node",
+		"%",
+		highest(func(n result.Node) float64 { return n.Utilization }),
+	},
+	result.BusiestNIC:   {"bandwidth in use", "%", highest(func(n result.Node) float64 { return n.NIC })},
+	result.LongestStall: {"longest stall", "us", highest(func(n result.Node) float64 { return n.LongestUs })},
+	result.LongestBusy:  {"longest busy period", "us", highest(func(n result.Node) float64 { return n.LongestBusyUs })},
+
+	"full_resyncs": {"full resyncs", "", func(s *result.Strategy) float64 { return s.FullResyncs }},
+}
+
+// highest returns a function that gives the highest value of any node of a strategy.
+func highest(value func(result.Node) float64) func(*result.Strategy) float64 {
+	return func(s *result.Strategy) (most float64) {
+		for _, n := range s.Nodes {
+			most = max(most, value(n))
+		}
+		return most
+	}
 }
 
 // indicatorFor returns the measurement that goes with the leading finding of s.
@@ -52,7 +69,7 @@ func indicatorFor(s *result.Strategy) result.Indicator {
 	if math.IsNaN(Measure(s, in.Metric)) {
 		in.Metric = "errors.rate"
 	}
-	if n, ok := nodeIndicators[in.Metric]; ok {
+	if n, ok := otherIndicators[in.Metric]; ok {
 		in.Name, in.Unit = n.name, n.unit
 	}
 	for _, c := range collect.Comparisons(s.Workloads) {
@@ -97,11 +114,8 @@ func metricFor(s *result.Strategy) string {
 
 // Measure returns the value in s of a [result.Indicator]'s metric, or NaN if some run has none.
 func Measure(s *result.Strategy, metric string) (value float64) {
-	if n, ok := nodeIndicators[metric]; ok {
-		for i := range s.Nodes {
-			value = max(value, n.value(&s.Nodes[i]))
-		}
-		return value
+	if n, ok := otherIndicators[metric]; ok {
+		return n.value(s)
 	}
 	for _, run := range s.Runs {
 		v, ok := run.Values[metric]

@@ -16,7 +16,7 @@ import (
 )
 
 // Ratios of a better value to a worse one. Finer steps would let noise decide.
-const noticeable, tenfold = 0.8, 0.1
+const noticeable, tenfold = 1 / 1.2, 0.1
 
 // Order sets the order and the indicator of r, and assesses each strategy that was run.
 func Order(r *result.Result) {
@@ -74,7 +74,7 @@ func (b *Baseline) Improves(s, other *result.Strategy) bool {
 	case s.SLO.IsMet():
 		return b.hasBetterIndicator(s, other, noticeable)
 	}
-	return s.SLO.Distance <= noticeable*other.SLO.Distance
+	return other.SLO.Distance > 1 && s.SLO.Distance-1 <= noticeable*(other.SLO.Distance-1)
 }
 
 // hasBetterIndicator reports whether the indicator of s is better than that of other by the given ratio or more.
@@ -136,12 +136,12 @@ func TrueFirst(a, b bool) int {
 // is not. With a limit of 0, each unit of the value adds 1, and the unit of a share is 0.1%. An overload counts
 // with the share of the load that still waits at the end of the run.
 func Excess(s *result.Strategy, t *result.Threshold) float64 {
-	const never, perShare = 1000, 1000
+	const never, perShare = 1e6, 1000
 	value, limit := float64(t.Value), float64(t.Limit)
 	switch {
 	case t.Verdict == result.Pass:
 		return 1
-	case t.Never:
+	case t.Never, math.IsNaN(value), t.Quantity.IsLatency() && s.Errors.MostlyFails():
 		return never
 	case !t.IsExceededBy(value):
 		return 1

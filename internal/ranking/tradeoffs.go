@@ -30,8 +30,8 @@ func (c comparison) tradeOffs() []result.TradeOff {
 	add(result.IOThreads, float64(s.Cost.IOThreads-ref.Cost.IOThreads))
 	add(result.ClientProcesses, float64(s.Client.Processes-ref.Client.Processes))
 	all = append(all, extraCommands(s, ref)...)
-	// Only a change to a workload adds keys. Keeping those that ref rejects or evicts is not a cost.
-	addsKeys := c.changes("workload") && ref.Cost.Evicted+ref.Errors.Kinds["OOM"] == 0
+	// Only a change to a workload adds keys. Keeping those that ref rejects, evicts or has yet to load is not a cost.
+	addsKeys := c.changes("workload") && ref.Cost.Evicted+ref.Errors.Kinds["OOM"]+ref.Cost.OriginRate == 0
 	// Queues exist only while they hold jobs, so their number at the end of a run means little.
 	hasQueues := slices.ContainsFunc(ref.Workloads, func(w result.Workload) bool { return w.Queue != nil })
 	if ref.Cost.StoredKeys > 0 && addsKeys && !hasQueues {
@@ -52,9 +52,6 @@ func (c comparison) tradeOffs() []result.TradeOff {
 	add(result.CrossSlotErrors, s.Cost.CrossSlot)
 	add(result.WritesLost, s.Cost.LostWrites)
 	add(result.LostMessages, s.MessageLossRate())
-	if s != ref && s.Fingerprint != "" && s.Fingerprint == ref.Fingerprint {
-		all = append(all, result.TradeOff{Kind: result.SameRuns})
-	}
 	return all
 }
 

@@ -69,8 +69,8 @@ func failedWork(s *result.Strategy) (all []result.TradeOff) {
 	return all
 }
 
-// changedTest returns the ways in which the strategy faces more load than the baseline, other faults or
-// another measurement window.
+// changedTest returns the ways in which the strategy faces more load than the baseline, other faults, fewer
+// limits or another measurement window.
 func (c comparison) changedTest() (all []result.TradeOff) {
 	if offered := ifHigher(c.s.Offered, c.ref.Offered); offered > 0 {
 		all = append(all, result.TradeOff{Kind: result.MoreLoad, Value: offered / c.ref.Offered})
@@ -85,6 +85,12 @@ func (c comparison) changedTest() (all []result.TradeOff) {
 			all = append(all, result.TradeOff{Kind: result.EventChanged, Subject: name})
 		default:
 			all = append(all, result.TradeOff{Kind: result.EventOff, Subject: name})
+		}
+	}
+	for _, t := range c.ref.SLO.Thresholds {
+		isSame := func(own result.Threshold) bool { return own.Implies(t.Condition) }
+		if !t.IsDefault && t.Verdict != result.Pass && !slices.ContainsFunc(c.s.SLO.Thresholds, isSame) {
+			all = append(all, result.TradeOff{Kind: result.LimitOff, Subject: t.Expr})
 		}
 	}
 	if c.takes(result.TakesMeasurement) {

@@ -6,6 +6,7 @@ import (
 	"hotslot/internal/threshold"
 	"hotslot/result"
 	"hotslot/sim/fault"
+	"hotslot/workloads"
 )
 
 // slo sets Scenario.SLO. The extra expressions are added to capacity.slo.
@@ -69,6 +70,10 @@ func defaultSLO(s *Settings) (exprs []string) {
 	hasFault := slices.ContainsFunc(s.Events, func(e fault.Event) bool { return e.Do.Has(fault.Fault) })
 	buffersWrites := slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.BuffersWrites() })
 	cannotEvict := s.Node.Maxmemory > 0 && s.Node.MaxmemoryPolicy == "noeviction"
+	keepsLists := slices.ContainsFunc(s.Workloads, func(w Workload) bool {
+		return w.Purpose != workloads.PurposeCache && (w.Resizes() || w.Consumers > 0)
+	})
+	movesSlots := slices.ContainsFunc(s.Events, func(e fault.Event) bool { return e.MovesSlots() })
 	hasSubscribers := MissingSetting(result.AboutPubSub, s) == ""
 
 	add(cannotEvict || s.Node.Maxmemory > 0 && !s.ExtraDataFits(), "memory.needed <= 100%")
@@ -80,6 +85,8 @@ func defaultSLO(s *Settings) (exprs []string) {
 	add(hasLoad, "lost_writes == 0")
 	add(hasFault && buffersWrites, "buffer.lost == 0")
 	add(hasFault, "recovery_time < 60s")
+	add(movesSlots && s.Cluster.HasSlots(), "migration.failed == 0")
+	add(s.Node.Maxmemory > 0 && !cannotEvict && keepsLists, "list.evicted == 0")
 	add(s.hasConsumers(), "queue.dropped == 0")
 	add(hasSubscribers, "pubsub.loss_rate < 0.1%")
 	add(hasSubscribers, "output_buffers.growing == 0")

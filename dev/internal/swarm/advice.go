@@ -78,6 +78,9 @@ type judge struct {
 // each of its rows. The random thresholds are left out, because most of them cannot be met.
 func (o *Options) judgeAdvice(ctx context.Context, seed uint64, d draft) (Tally, *Failure) {
 	d = d.without(func(s *setting) bool { return s.table == thresholdsTable || strings.HasPrefix(s.table, "strategy") })
+	if o.Fixes && seed%2 == 0 {
+		d = d.set(setting{"capacity", "slo", `["p99 < 10ms", "errors.rate < 2%"]`})
+	}
 	d, _, ok := d.repair(o.dir)
 	j := &judge{ctx: ctx, dir: o.dir, draft: d, session: experiment.NewSession(0), tally: Tally{"scenarios": 1}}
 	if !ok {

@@ -97,7 +97,7 @@ var claims = map[*regexp.Regexp]func(t table, m []string) bool{
 	regexp.MustCompile(`(\S+) needs the fewest machines`): func(t table, m []string) bool {
 		return isLeast(m[1], passing(t.Strategies), func(r row) float64 { return r.Cost.Machines + r.Cost.Proxies })
 	},
-	regexp.MustCompile(`The closest is ([^\s,.]+)`): func(t table, m []string) bool {
+	regexp.MustCompile(`The closest is ([^\s,.;]+)`): func(t table, m []string) bool {
 		return isLeast(m[1], t.Strategies, func(r row) float64 { return r.SLO.Distance })
 	},
 	regexp.MustCompile(`(\S+) comes first`):                                                         func(t table, m []string) bool { return t.Order[1] == m[1] },

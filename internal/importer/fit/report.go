@@ -111,7 +111,7 @@ func (r *Report) nextSteps(file string) [][]string {
 			{"NEXT", quote.Command("simulate", "run", file), "# the results depend on guesses for the unknown inputs"},
 		}
 	}
-	advise, purpose := []string{"simulate", "advise", file}, "find the cheapest mitigation"
+	advise, purpose := []string{"simulate", "advise", file}, "find mitigations"
 	if c := r.capacity; c != nil && c.Factor[0] >= 1 && text.Finite(float64(c.Factor[1])) {
 		const margin = 1.2 // enough for a problem to show in every run
 		factor := strconv.FormatFloat(text.Round(margin*float64(c.Factor[1]), 2), 'f', -1, 64)
