@@ -109,7 +109,7 @@ func (d Data) experiments() (all []experiment) {
 	others := []experiment{{partitionSet, comparePartitions}, {migrationSet, compareMigrations},
 		{rateSet, compareRates}, {mitigationSet, compareMitigations}, {librarySet, compareLibraries},
 		{bullmqSet, compareBullMQ}, {quotaSet, compareQuota}, {stallSet, compareStalls},
-		{staleUpdateSet, compareStaleUpdates}}
+		{staleUpdateSet, compareStaleUpdates}, {lettuceSet, compareLettuce}}
 	for _, w := range sentinelDesigns {
 		others = append(others, experiment{w.name, w.compare})
 	}

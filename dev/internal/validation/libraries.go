@@ -49,26 +49,30 @@ func compareLibraries(ctx context.Context, data Data, _ int, r *Report) error {
 		if !ok {
 			return fmt.Errorf("%s: unknown event %q", t.file, event)
 		}
-		runs, err := parallelMap(d.runs, func(i int) (impact, error) { return d.run(ctx, library, uint64(i+1)) })
+		simulated, err := d.simulate(ctx, library)
 		if err != nil {
 			return fmt.Errorf("%s, %s: %w", library, event, err)
 		}
-		for i, f := range impactMetrics {
+		for i, f := range impactMetrics[:moved] {
 			if x := t.number(row, f.column); x != none {
-				simulated := median(collect(runs, func(e impact) float64 { return e[i] }))
-				c := Check{Set: library, Quantity: event + ": " + f.name, Measured: x, Simulated: simulated,
-					Tolerance: 0.5, Multiplicative: true, AbsTolerance: 1}
-				switch i {
-				case outage:
-					c.Tolerance, c.Multiplicative = 0.15, false
-				case slowest:
-					c.AbsTolerance = 0
-				}
-				r.Checks = append(r.Checks, c)
+				r.Checks = append(r.Checks, impactCheck(library, event, i, x, simulated[i]))
 			}
 		}
 	}
 	return t.err
+}
+
+// impactCheck compares one element of an impact, with the tolerance that applies to all libraries.
+func impactCheck(set, event string, metric int, measured, simulated float64) Check {
+	c := Check{Set: set, Quantity: event + ": " + impactMetrics[metric].name, Measured: measured, Simulated: simulated,
+		Tolerance: 0.5, Multiplicative: true, AbsTolerance: 1}
+	switch metric {
+	case outage:
+		c.Tolerance, c.Multiplicative = 0.15, false
+	case slowest:
+		c.AbsTolerance = 0
+	}
+	return c
 }
 
 // An impact holds the effects of a disruption on a client.
@@ -81,12 +85,23 @@ const (
 	lost            // lost writes
 	requests        // slot map requests
 	slowest         // seconds that the slowest operation took to succeed or fail
+	moved           // MOVED replies, counted for as long as slot map requests; measured only for Lettuce
 )
 
 // impactMetrics gives the CSV column and display name of each element of an impact.
 var impactMetrics = [...]struct{ column, name string }{
 	outage: {"outage_s", "outage, s"}, failed: {"failed", "failed operations"}, lost: {"lost", "lost writes"},
 	requests: {"requests", "slot map requests"}, slowest: {"slowest_s", "slowest operation, s"},
+	moved: {"moved", "MOVED replies"},
+}
+
+// simulate returns the median impact of the disruption over its seeds.
+func (d disruption) simulate(ctx context.Context, library string) (medians impact, err error) {
+	runs, err := parallelMap(d.runs, func(i int) (impact, error) { return d.run(ctx, library, uint64(i+1)) })
+	for i := range medians {
+		medians[i] = median(collect(runs, func(e impact) float64 { return e[i] }))
+	}
+	return medians, err
 }
 
 // run simulates the disruption with one seed and returns its impact.
@@ -94,7 +109,7 @@ func (d disruption) run(ctx context.Context, library string, seed uint64) (e imp
 	if e, err = d.runUntil(ctx, d.to, library, seed); err == nil && d.requestsUntil > 0 {
 		var early impact
 		early, err = d.runUntil(ctx, d.requestsUntil, library, seed)
-		e[requests] = early[requests]
+		e[requests], e[moved] = early[requests], early[moved]
 	}
 	return e, err
 }
@@ -128,11 +143,12 @@ func (d disruption) runUntil(ctx context.Context, end time.Duration, library str
 			e[failed] += n
 		}
 	}
-	e[outage] = (e[failed] + float64(run.CountSlowerThan("shard", slowLatency))) / shard.Offered
+	e[outage] = (e[failed] + float64(run.CountSlowerThan("shard", SlowLatency))) / shard.Offered
 	e[lost], e[slowest] = got.Cost.LostWrites, run.SlowestOperation().Seconds()
+	e[moved] = got.Redirects.Moved
 	for i := range got.Nodes {
 		for _, call := range got.Nodes[i].Calls {
-			if call.Command == "CLUSTER SLOTS" {
+			if call.Command == "CLUSTER SLOTS" || call.Command == "CLUSTER NODES" {
 				e[requests] += call.Rate * length.Seconds()
 			}
 		}
@@ -140,6 +156,6 @@ func (d disruption) runUntil(ctx context.Context, end time.Duration, library str
 	return e, nil
 }
 
-// slowLatency is the latency above which an operation counts as slow. No operation takes
+// SlowLatency is the latency above which an operation counts as slow. No operation takes
 // this long without a disruption.
-const slowLatency = 150 * time.Millisecond
+const SlowLatency = 150 * time.Millisecond
