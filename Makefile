@@ -14,7 +14,7 @@ dev = go build -C dev -o ../bin/$(1) ./$(1) && bin/$(1)
 
 FUZZTIME ?= 5m
 
-.PHONY: help build test test-slow race fmt lint generate scenarios validate swarm scoreboard realbench advice-check import-check client-check review-time review-check review-accuracy determinism page-test fuzz bench pgo snapshot slurm-check e2e module-path
+.PHONY: help build test test-slow race fmt lint generate scenarios validate swarm scoreboard realbench advice-check import-check lettuce-check client-check review-time review-check review-accuracy determinism page-test fuzz bench pgo snapshot slurm-check e2e module-path
 
 help: ## List the targets
 	@sed -nE 's/^([a-z0-9-]+):.*## /\1\t/p' Makefile | expand -t 17
@@ -70,6 +70,10 @@ advice-check: ## Compare advice with real servers (needs redis-server), as in: m
 import-check: ## Compare advice on live imports with real servers and libraries (needs redis-server and Node)
 	cd dev/realbench/libraries && npm ci --no-audit --no-fund --ignore-scripts
 	$(call dev,realbench) -config libraries $(FLAGS)
+
+lettuce-check: ## Measure Lettuce (needs redis-server and Maven), as in: make lettuce-check FLAGS='-config lettuce/7.7/defaults/killed -trials 3'
+	cd dev/realbench/lettuce && mvn -q -P 6.8 && mvn -q -P 7.7 && javac -cp 'target/6.8/*' -d target Load.java
+	$(call dev,realbench) $(FLAGS)
 
 client-check: ## Connect real client libraries to a served cluster (needs Node, and redis-py in PYTHON or python3)
 	cd dev/e2e/clients && npm ci --no-audit --no-fund --ignore-scripts

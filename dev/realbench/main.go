@@ -31,6 +31,11 @@
 //
 //	make import-check
 //
+// With -config lettuce/RELEASE/SETUP/EVENT, it disrupts a cluster under a Spring Boot application.
+// The names are those in the validation data, and each trial takes up to 90 s.
+//
+//	make lettuce-check FLAGS='-config lettuce/7.7/defaults/killed -trials 3'
+//
 // Servers that have to wait for the CPU fire their timers late. Keep the machine idle
 // while measuring and, as root, give the servers real-time priority with
 // -with "chrt -f 10".
@@ -57,6 +62,7 @@ type options struct {
 	commands  bool          // measure the cost of commands instead
 	advice    adviceOptions // used if it has situations
 	libraries []string      // whose load to import instead
+	lettuce   *lettuceCase  // to measure instead, if not nil
 	trials    int
 	out       string   // output directory
 	port      int      // port of the first server
@@ -75,6 +81,8 @@ func main() {
 		err = checkAdvice(ctx, o, os.Stdout)
 	case err == nil && len(o.libraries) > 0:
 		err = checkLibraries(ctx, o, os.Stdout)
+	case err == nil && o.lettuce != nil:
+		err = measureLettuce(ctx, o)
 	case err == nil:
 		err = measure(ctx, o)
 	}
@@ -94,7 +102,8 @@ func parse(args []string) (o options, err error) {
 			"a scenario in scenarios/measured, such as split-4; or mitigations for all of those;\n"+
 			"or commands for the CPU time of each command; or advice to check the advice for\n"+
 			"all situations, or advice/PATTERNS for some, such as advice/hot-*,big-hash; or libraries to\n"+
-			"check the advice on live imports, or libraries/NAME for one library")
+			"check the advice on live imports, or libraries/NAME for one library; or\n"+
+			"lettuce/RELEASE/SETUP/EVENT, such as lettuce/7.7/defaults/killed")
 	flags.IntVar(&o.trials, "trials", 60, "run `N` failovers on one cluster")
 	flags.IntVar(&o.advice.rounds, "rounds", 6,
 		"advice: alternate `N` times between the clusters before and after a change")
@@ -115,6 +124,10 @@ func parse(args []string) (o options, err error) {
 	if o.commands || len(o.setups)+len(o.advice.situations)+len(o.libraries) > 0 {
 		// check the port range against the largest setup
 		design, ok = validation.Design{Primaries: 12, Replicas: 1}, true
+	}
+	o.lettuce = matchLettuce(*config)
+	if o.lettuce != nil {
+		design, ok = lettuceDesign, true
 	}
 	last := o.port + design.Primaries*(1+design.Replicas) - 1
 	switch {

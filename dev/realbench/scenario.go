@@ -191,7 +191,7 @@ func (s *setup) run(ctx context.Context, all *clients) error {
 		if e.Do == fault.DoKill {
 			target.kill()
 		} else {
-			err = errors.Join(err, all.migrateSlot(int(e.Ranges[0].First), target))
+			err = errors.Join(err, all.migrateSlot(int(e.Ranges[0].First), target, 0))
 		}
 	}
 	wg.Wait()
@@ -252,8 +252,9 @@ func (s *setup) runLoad(ctx context.Context, all *clients, w *workload, load *wo
 	}
 }
 
-// migrateSlot moves a slot to another server the way redis-cli does, ten keys at a time.
-func (c *cluster) migrateSlot(slot int, to *server) error {
+// migrateSlot moves a slot to another server the way redis-cli does, ten keys at a time, with a
+// pause after each batch.
+func (c *cluster) migrateSlot(slot int, to *server, pause time.Duration) error {
 	from := c.servers[c.owners[slot]]
 	if _, err := to.do(fmt.Sprintf("CLUSTER SETSLOT %d IMPORTING %s", slot, from.id)); err != nil {
 		return err
@@ -272,6 +273,7 @@ func (c *cluster) migrateSlot(slot int, to *server) error {
 		if _, err := from.do(fmt.Sprintf(`MIGRATE 127.0.0.1 %d "" 0 60000 KEYS %s`, to.port, keys)); err != nil {
 			return err
 		}
+		time.Sleep(pause)
 	}
 	for _, s := range append([]*server{to, from}, c.servers[:c.Primaries]...) {
 		if _, err := s.do(fmt.Sprintf("CLUSTER SETSLOT %d NODE %s", slot, to.id)); err != nil {
