@@ -69,13 +69,14 @@ var table = []version{
 		r.MigrationOption, r.BroadcastsAfterImport = true, true
 		r.ManualFailoverByCron, r.PauseOutlivesFailover, r.ConnectsInReplicationCron = false, true, false
 		r.NodesInOnePass, r.EvictsWithoutTimeLimit, r.PausesReads = true, false, false
+		r.SlotsInOnePass = true // since 6.2.2 (redis#8541)
 	}},
 	{"redis-7.0", "7.0.15", "writes resume after manual failover; diskless full resync by default", func(r *Behavior) {
 		r.TracksUnclaimedSlots, r.NoSubReplicas, r.PauseOutlivesFailover = true, true, false
 		r.PartialKeysTryAgain, r.DemotesWhenEmpty, r.SetSlotRefusesReplicas = true, true, true
 		// limited by the free space in the query buffer
 		r.LoadsHistory, r.DiskBasedSync, r.StreamRead = true, false, 32*kib
-		r.SlotsInOnePass, r.ClusterSlotsOmitsEmpty, r.ReplicatesRelativeTTL = true, true, false
+		r.ClusterSlotsOmitsEmpty, r.ReplicatesRelativeTTL = true, false
 		r.ChildFreesMemory, r.Memory.InCluster, r.FillsQueryBuffer = true, 16, true
 	}},
 	{"redis-7.2", "7.2.6", "shard IDs in pings; CLUSTER FORGET propagates", func(r *Behavior) {
