@@ -109,10 +109,20 @@ var topologyMitigations = []mitigation{{
 }, {
 	name:   "asking-per-command",
 	fixes:  causes{diagnosis.Migration, diagnosis.StaleSlotMap},
-	when:   "clients send one ASKING for a whole pipeline",
+	when:   "clients send no ASKING, or one for a whole pipeline",
 	change: "send ASKING before every redirected command",
 	apply: func(p *problem) edit {
-		return set("client.asking", "each").onlyIf(p.Client.Asking == client.AskingOnce && p.outcome.Redirects.Ask > 0)
+		return set("client.asking", "each").onlyIf(p.Client.Asking != client.AskingEach && p.outcome.Redirects.Ask > 0)
+	},
+}, {
+	name:   "immediate-redirects",
+	fixes:  causes{diagnosis.Migration, diagnosis.StaleSlotMap, diagnosis.Redirects},
+	when:   "clients wait before they follow MOVED or ASK",
+	change: "follow redirections at once",
+	apply: func(p *problem) edit {
+		delays := p.Client.RetryDelays
+		return set("client.retry_delays.MOVED", "0s").onlyIf(delays.Has(wire.Moved)).
+			andIf(delays.Has(wire.Ask), "client.retry_delays.ASK", "0s")
 	},
 }}
 

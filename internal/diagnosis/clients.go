@@ -257,10 +257,17 @@ func detectRedirects(p *pass) {
 			`with client.on_moved "%s", clients never update their slot map`, c.OnMoved).
 		setting(c.OnMoved == client.MovedPatch, "client.on_moved",
 			`with client.on_moved "%s", each MOVED corrects only one slot in one process`, c.OnMoved)
+	p.noteRedirectDelay(f, wire.Moved)
 	f.Weight, f.delay = share, wait
 	if persistent {
 		f.Severity = result.Warning
 	}
+}
+
+// noteRedirectDelay names the setting that makes clients wait before they follow a redirect, if they do.
+func (p *pass) noteRedirectDelay(f *finding, redirect wire.Status) {
+	f.setting(p.cl.Config.Client.RetryDelays.Has(redirect), "client.retry_delays",
+		"clients wait before they follow %s (client.retry_delays)", redirect)
 }
 
 func detectCrossSlot(p *pass) {

@@ -7,6 +7,7 @@ import (
 	"hotslot/internal/collect"
 	"hotslot/result"
 	"hotslot/sim/checker"
+	"hotslot/sim/client"
 	"hotslot/sim/fault"
 	"hotslot/sim/operator"
 	"hotslot/sim/pubsub"
@@ -477,7 +478,10 @@ func detectMigration(p *pass) {
 		if p.FailedWith(wire.TryAgain) > p.FailedWith(wire.Ask) {
 			how = "multi-key commands fail with TRYAGAIN if only some of their keys have moved"
 		}
-		f.report(event, "while event %s migrates slots, %s", m.Event, how)
+		asking := p.cl.Config.Client.Asking
+		f.report(event, "while event %s migrates slots, %s", m.Event, how).
+			setting(asking != client.AskingEach && p.s.Redirects.Ask > 0, "client.asking",
+				`with client.asking "%s", clients leave out ASKING, and the target sends such commands back`, asking)
 	}
 	if p.s.Cost.LostWrites > 0 && p.s.Accounting.Fault == nil && p.promotions == nil {
 		p.reportLoss(event, "keys are lost while event %s migrates slots", m.Event)
@@ -486,6 +490,7 @@ func detectMigration(p *pass) {
 		asks := p.s.Redirects.Ask + p.s.Redirects.TryAgain
 		f := p.report(result.Info, event, "operations wait or are redirected while event %s migrates slots", m.Event)
 		f.delay = float64(d.parts.Redirect * fraction(asks, asks+p.s.Client.Retries))
+		p.noteRedirectDelay(f, wire.Ask)
 		if m.Pause >= d.long() {
 			f.delay += d.parts.Queue + d.blind
 		}

@@ -337,7 +337,7 @@ func (b *binder) retryDelays(v *value, delays *client.RetryDelays) {
 	*delays = delays.With("", sim.Distribution{})
 	for _, name := range v.table().keys {
 		delay := sim.Distribution{}
-		b.failOnError(v.get(name), schema.CheckChoice("error", name, client.RetryableErrorNames()))
+		b.failOnError(v.get(name), schema.CheckChoice("error", name, client.TriggerNames()))
 		parseText(b, v.get(name), &delay, schema.ParseDistribution)
 		*delays = delays.With(name, delay)
 	}

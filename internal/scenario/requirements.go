@@ -156,7 +156,11 @@ var clientRequirements = []requirement{
 		return u.Client.RefreshSources > 1
 	}},
 
-	{"client.", "retry_on retry_delays retry_reads_only batch_retries", "without client.retries = 1 or more",
+	{"client.", "retry_delays", "without client.retries = 1 or more", func(u *usage) bool {
+		delays := u.Client.RetryDelays
+		return u.Client.Retries > 0 || u.hasSlots() && (delays.Has(wire.Moved) || delays.Has(wire.Ask))
+	}},
+	{"client.", "retry_on retry_reads_only batch_retries", "without client.retries = 1 or more",
 		func(u *usage) bool { return u.Client.Retries > 0 }},
 	{"client.", "retry_backoff* retry_jitter", "without client.retries = 1 or more",
 		func(u *usage) bool { return u.Client.Retries > 0 || u.Client.WhenDisconnected != client.Connect }},

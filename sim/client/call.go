@@ -61,6 +61,7 @@ type part struct {
 	crossSlot    bool // the keys are in more than one slot
 	toReplica    bool // node was chosen as a replica, so the command needs READONLY
 	reconnecting bool // the command is waiting for its process to reconnect to node
+	redirecting  bool // the command is waiting before it follows a redirect
 	inFlight     bool // the current attempt has been transmitted and is awaiting a reply
 
 	start     sim.Time // when the command was due

@@ -22,7 +22,7 @@ type Config struct {
 	MaxRedirects   int              `toml:"max_redirects" default:"5" range:"0 to 100" about:"maximum MOVED and ASK redirections that a command follows before it fails"`
 	OnMoved        OnMoved          `toml:"on_moved" default:"update-slot" choices:"update-slot, update-shard, refresh, ignore" about:"what a MOVED reply updates in the slot map: that slot, all slots of a shard that failed over, the whole map, or nothing"`
 	RefreshOnAsk   bool             `toml:"refresh_on_ask" about:"reload the slot map after an ASK redirection"`
-	Asking         Asking           `toml:"asking" default:"each" choices:"each, once" about:"when several commands are redirected by ASK together, send ASKING before each one or only before the first"`
+	Asking         Asking           `toml:"asking" default:"each" choices:"each, once, never" about:"after ASK, send ASKING before each command, only before the first of those redirected together, or never"`
 	InitialSlotMap string           `toml:"initial_slot_map" default:"current" about:"slot map that clients start with: \"current\", \"shifted\" (every slot is wrong) or \"primaries:N\" (the layout for N primaries)"`
 	Split          Split            `toml:"split" default:"per-slot" choices:"none, per-slot, per-slot-sequential, per-node" about:"how a multi-key operation that spans slots is split into commands"`
 	ChunkSize      int              `toml:"chunk_size" range:"0 to 4096" about:"maximum keys per command; 0 means no limit"`
@@ -38,7 +38,7 @@ type Config struct {
 	RetryBackoffMax time.Duration `toml:"retry_backoff_max" default:"1s" bare:"ms" about:"maximum delay before a retry; 0 means no limit"`
 	RetryJitter     Jitter        `toml:"retry_jitter" default:"equal" choices:"equal, full, none" about:"how much of each retry delay is randomized: half with equal, all of it with full"`
 
-	RetryDelays    RetryDelays `toml:"retry_delays" about:"retry delays for specific errors, overriding retry_backoff, such as { CLUSTERDOWN = \"250ms\" }; can be a distribution"`
+	RetryDelays    RetryDelays `toml:"retry_delays" about:"retry delays for specific errors, overriding retry_backoff, such as { CLUSTERDOWN = \"250ms\" }; MOVED and ASK delay redirections; can be a distribution"`
 	BatchRetries   bool        `toml:"batch_retries" about:"commands that fail while a retry delay is in progress are all retried together when it ends"`
 	MaxAttempts    int         `toml:"max_attempts" range:"0 to 1000" about:"maximum attempts per command, counting both redirections and retries; 0 means no combined limit"`
 	RetryReadsOnly bool        `toml:"retry_reads_only" about:"retry reads but never writes"`
@@ -216,8 +216,7 @@ const (
 	JitterNone  Jitter = "none"  // exactly d
 )
 
-// Asking selects how a client sends ASKING when several commands of a pipeline
-// get an ASK redirect to the same node.
+// Asking selects how a client sends ASKING after an ASK redirect.
 type Asking string
 
 // Ways to send ASKING.
@@ -227,6 +226,8 @@ const (
 	// AskingOnce sends ASKING before the first command only. The others bounce
 	// between MOVED and ASK until they reach the redirect limit.
 	AskingOnce Asking = "once"
+	// AskingNever follows ASK without ASKING, so every such command bounces.
+	AskingNever Asking = "never"
 )
 
 // Split selects how an operation with keys in several slots is divided into commands.

@@ -17,7 +17,7 @@ func (c *Client) followRedirect(now sim.Time, k *call, ref sim.Ref, m *wire.Mess
 	switch {
 	case m.Status == wire.Moved:
 		c.router.applyMoved(m.Process, m.Slot, m.To, c.cfg.OnMoved)
-	case c.cfg.Asking == AskingOnce && c.asking.omits(now, m):
+	case c.cfg.Asking == AskingNever, c.cfg.Asking == AskingOnce && c.asking.omits(now, m):
 		m.Flags |= wire.FlagSkipAsking
 	default:
 		m.Flags |= wire.FlagAsking
@@ -28,6 +28,10 @@ func (c *Client) followRedirect(now sim.Time, k *call, ref sim.Ref, m *wire.Mess
 	c.refresher.noteError(now, m.Process, m.Status, m.From, 0)
 	c.leavePipeline(now, k, m)
 
+	if c.cfg.RetryDelays.Has(m.Status) {
+		c.delayRedirect(now, k, ref, m)
+		return
+	}
 	target, p := sim.ActorID(m.To), &k.parts[m.Part]
 	p.hops++
 	p.inFlight = false
@@ -35,6 +39,26 @@ func (c *Client) followRedirect(now sim.Time, k *call, ref sim.Ref, m *wire.Mess
 	k.addPipeline(target)
 	k.joinPipeline(p)
 	c.send(now, k, target, ref, m)
+}
+
+// delayRedirect suspends a redirected command for its entry in Config.RetryDelays. The timer
+// remembers the target and whether to send ASKING.
+func (c *Client) delayRedirect(now sim.Time, k *call, ref sim.Ref, m *wire.Message) {
+	reply := *m
+	p := k.suspend(m.Part, ref, m)
+	p.redirecting = true
+	m.To, m.Flags = reply.To, reply.Flags&(wire.FlagAsking|wire.FlagSkipAsking)
+	c.sched.Post(now.Add(c.retries.delayAfter(reply.Status, p.hops, m.DrawIndex())), c.id, ref)
+}
+
+// resumeRedirect handles a timer created by delayRedirect.
+func (c *Client) resumeRedirect(now sim.Time, k *call, ref sim.Ref, m *wire.Message) {
+	p, asking := &k.parts[m.Part], m.Flags
+	p.node, p.toReplica = sim.ActorID(m.To), false
+	p.redirecting = false
+	c.newAttempt(k, m.Part, ref, m)
+	m.Flags |= asking
+	c.send(now, k, p.node, ref, m)
 }
 
 // An askingLog implements [AskingOnce]. It lists the ASKING commands sent at the current time.

@@ -22,8 +22,11 @@ func RetryableErrorNames() []string {
 }
 
 // RetryDelays holds the delay before a retry, indexed by [wire.Status]. A zero entry
-// or a nil slice selects exponential backoff.
+// or a nil slice selects exponential backoff or, for MOVED and ASK, no delay.
 type RetryDelays []sim.Distribution
+
+// Has reports whether p has a delay for err.
+func (p RetryDelays) Has(err wire.Status) bool { return p != nil && !p[err].IsZero() }
 
 // With returns a copy of p with the given delay for the named error.
 func (p RetryDelays) With(name string, delay sim.Distribution) RetryDelays {
@@ -78,8 +81,8 @@ func (r *retryPolicy) retryTime(now sim.Time, process uint16, err wire.Status, n
 		return r.batchRetryAt[process]
 	}
 	var at sim.Time
-	if pauses := r.cfg.RetryDelays; pauses != nil && !pauses[err].IsZero() {
-		at = now.Add(pauses[err].At(r.draws.Sub(int(n)).At(drawIndex)))
+	if r.cfg.RetryDelays.Has(err) {
+		at = now.Add(r.delayAfter(err, n, drawIndex))
 	} else {
 		at = now.Add(r.backoff(n, drawIndex))
 	}
@@ -87,6 +90,11 @@ func (r *retryPolicy) retryTime(now sim.Time, process uint16, err wire.Status, n
 		r.batchRetryAt[process] = at
 	}
 	return at
+}
+
+// delayAfter draws the nth delay of a command from the entry for err in Config.RetryDelays.
+func (r *retryPolicy) delayAfter(err wire.Status, n uint16, drawIndex uint64) time.Duration {
+	return r.cfg.RetryDelays[err].At(r.draws.Sub(int(n)).At(drawIndex))
 }
 
 // backoff returns the configured delay before the nth retry.
@@ -217,6 +225,8 @@ func (c *Client) retry(now sim.Time, ref sim.Ref, m *wire.Message) {
 	case !k.live:
 		c.sched.Free(ref)
 		c.calls.unref(k)
+	case p.redirecting:
+		c.resumeRedirect(now, k, ref, m)
 	case p.reconnecting && now >= c.reconnectDeadline(p):
 		c.newAttempt(k, m.Part, ref, m)
 		c.failUnsent(now, p.node, ref, wire.PoolExhausted)

@@ -146,7 +146,8 @@ func (c *Client) handleTimeout(now sim.Time, k *call) {
 			c.refresher.noteError(now, k.op.process, wire.Timeout, k.pipelines[p.pipeline].node, p.retries)
 		}
 	}
-	if c.cfg.Retries > 0 && beforeDeadline {
+	mayResend := c.cfg.Retries > 0 || slices.ContainsFunc(k.parts, func(p part) bool { return p.redirecting })
+	if mayResend && beforeDeadline {
 		if !slices.ContainsFunc(k.parts, func(p part) bool { return p.inFlight }) || c.retryInFlight(now, k) {
 			return
 		}

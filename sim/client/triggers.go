@@ -18,7 +18,7 @@ type RefreshTrigger struct {
 // Config.RefreshOn is nil, it is derived from OnMoved, RefreshOnAsk and RefreshOnError.
 type RefreshTriggers []RefreshTrigger
 
-// TriggerNames returns the names of the errors that can trigger a refresh.
+// TriggerNames returns the names of the errors that can trigger a refresh or have a retry delay.
 func TriggerNames() []string {
 	return append([]string{wire.Moved.String(), wire.Ask.String()}, RetryableErrorNames()...)
 }

@@ -29,7 +29,10 @@ var examples = map[string][]string{
 	"network.zone_latency":       {`[["50us", "1ms"], ["30ms", "50us"]]`},
 	"client.refresh_interval":    {`"0s"`, `"50ms"`, `"1s"`}, // every process refreshes this often
 	"client.initial_slot_map":    {`"shifted"`, `"primaries:2"`},
-	"client.retry_delays":        {`{ CLUSTERDOWN = "250ms" }`, `{ TRYAGAIN = "exponential(1ms)", CONNECTION = "1s" }`},
+	"client.retry_delays": {
+		`{ CLUSTERDOWN = "250ms", MOVED = "16ms", ASK = "exponential(5ms)" }`,
+		`{ TRYAGAIN = "exponential(1ms)", CONNECTION = "1s" }`,
+	},
 	"client.refresh_on": {`{}`, `{ MOVED = "every 10th", TIMEOUT = "every 2nd of a command" }`,
 		`{ ASK = "0s", CONNECTION = "1s" }`},
 	"client.zones": {"[0, 1]"},
