@@ -97,7 +97,7 @@ func (s *Spec) HasScript() bool { return len(s.Script) > 0 || s.ScriptTime > 0 }
 // Described returns the [wire.Script] for the workload's scripts or transactions. The spec
 // must be valid.
 func (s *Spec) Described() wire.Script {
-	script := wire.Script{Time: s.ScriptTime}
+	script := wire.Script{Time: s.ScriptTime, AbsentKey: s.ScriptAbsentKey}
 	for _, text := range s.Script {
 		call, _ := s.ParseCall(text)
 		script.Calls = append(script.Calls, call)

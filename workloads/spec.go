@@ -65,11 +65,12 @@ type Spec struct {
 	Size             int              `toml:"size" range-batch:"1 to 65535" range-burst:"1 to 200000000" about:"batch: keys per operation; burst: operations per burst"`
 	Order            string           `toml:"order" default-batch:"random" choices:"random, given, shuffled" about:"how a batch picks its keys: by popularity (random), consecutively (given), or consecutively and then shuffled (shuffled)"`
 
-	Counts     map[string]int `toml:"counts" about:"number of elements that a command reads, adds, removes, or keeps when it trims, such as { zrevrange = 10 }"`
-	Pages      map[string]int `toml:"pages" about:"number of times that an operation sends a command, one after another, such as { hscan = 30 }; its latency covers all of them"`
-	MaxLength  int            `toml:"max_length" range:"0 to 1000000000" also:"maxlen" about:"number of entries to which XADD trims its stream (MAXLEN); 0 means no limit"`
-	Script     []string       `toml:"script" also:"transaction, lua" about:"commands that EVAL, EVALSHA, FCALL or EXEC runs, each with an optional count, such as [\"zadd\", \"zrange 10\"]"`
-	ScriptTime time.Duration  `toml:"script_time" range:"0s to 1h" about:"measured execution time of the script or transaction; by default, the sum of its commands"`
+	Counts          map[string]int `toml:"counts" about:"number of elements that a command reads, adds, removes, or keeps when it trims, such as { zrevrange = 10 }"`
+	Pages           map[string]int `toml:"pages" about:"number of times that an operation sends a command, one after another, such as { hscan = 30 }; its latency covers all of them"`
+	MaxLength       int            `toml:"max_length" range:"0 to 1000000000" also:"maxlen" about:"number of entries to which XADD trims its stream (MAXLEN); 0 means no limit"`
+	Script          []string       `toml:"script" also:"transaction, lua" about:"commands that EVAL, EVALSHA, FCALL or EXEC runs, each with an optional count, such as [\"zadd\", \"zrange 10\"]"`
+	ScriptTime      time.Duration  `toml:"script_time" range:"0s to 1h" about:"measured execution time of the script or transaction; by default, the sum of its commands"`
+	ScriptAbsentKey bool           `toml:"script_absent_key" about:"the script also declares a key in the same slot that never exists, such as a channel, and so gets TRYAGAIN while the slot migrates"`
 	// Custom holds the commands that the scenario declares, by lowercase name.
 	Custom map[string]wire.Command
 

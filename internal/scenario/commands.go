@@ -104,6 +104,8 @@ func (b *binder) checkScript(t *value, w *Workload) {
 	if !w.HasScript() {
 		b.failIf(slices.Contains(sent, wire.EXEC), t,
 			`EXEC needs the commands of the transaction. Write script = ["incr", "expire"], for example`)
+		b.failIf(w.ScriptAbsentKey, t.at("script_absent_key"),
+			`the workload has no script. Write script = ["exists", "del"], for example`)
 		return
 	}
 	at := cmp.Or(t.find("script"), t.at("script_time"))

@@ -179,6 +179,10 @@ func (r *router) checkOpenSlot(m *wire.Message, owner slots.Owner) (status wire.
 		}
 		multipleKeys = multipleKeys || k.Key != keys[0].Key
 	}
+	if script := r.proc.env.scriptOf(m); script != nil && script.AbsentKey {
+		missing++
+		multipleKeys = true
+	}
 	switch {
 	case migrating && missing > 0:
 		if existing > 0 && r.proc.env.Behavior.PartialKeysTryAgain {

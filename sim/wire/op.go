@@ -76,6 +76,8 @@ type Script struct {
 	Calls []Call
 	// Time is the measured execution time. If it is 0, the time is computed from Calls.
 	Time time.Duration
+	// AbsentKey means that the script declares a further key, in the same slot, that never exists.
+	AbsentKey bool
 }
 
 // A Call is one command of a [Script]. Count and ValueBytes are as in an [Op].

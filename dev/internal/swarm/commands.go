@@ -12,7 +12,8 @@ import (
 
 // commandSettings are the workload settings that only randomCommands and randomQueue draw,
 // because they must agree with the mix.
-var commandSettings = []string{"counts", "pages", "max_length", "script", "script_time", "grows", "consumer_group"}
+var commandSettings = []string{"counts", "pages", "max_length", "script", "script_time", "script_absent_key",
+	"grows", "consumer_group"}
 
 // randomCommands returns a mix of commands from the command table that work on one type of
 // value, possibly with counts and a script.
