@@ -549,7 +549,8 @@ func detectWritePause(p *pass) {
 	end := min(sim.Time(e.A), p.cl.Span.To)
 	waits := 0.0
 	for _, resumed := range p.cl.Timeline.Events { // Older versions let the pause expire instead.
-		if resumed.Kind == wire.EventWritesResumed && resumed.Node == e.Node && resumed.At >= e.At {
+		ends := resumed.Kind == wire.EventWritesResumed || resumed.Kind == wire.EventKill
+		if ends && resumed.Node == e.Node && resumed.At >= e.At {
 			end = min(end, resumed.At)
 		}
 	}

@@ -102,6 +102,9 @@ var nodeRequirements = []requirement{
 	{"node.", "repl_backlog_size repl_diskless_* replica_* load_rate flush_rate", withoutGossip, (*usage).gossips},
 	{"node.", "repl_diskless_sync_delay", "without node.repl_diskless_sync = true",
 		func(u *usage) bool { return u.Node.ReplDisklessSync == nil || *u.Node.ReplDisklessSync }},
+	{"node.", "shutdown_on_sigterm", withoutCluster, (*usage).hasSlots},
+	{"node.", "shutdown_on_sigterm", `without an event with do = "restart" or "rolling-restart"`,
+		func(u *usage) bool { return u.anyEvent(func(e fault.Event) bool { return e.Do.Has(fault.ShutsDown) }) }},
 	{"node.", "min_replicas_max_lag", "without node.min_replicas_to_write = 1 or more",
 		func(u *usage) bool { return u.Node.MinReplicasToWrite > 0 }},
 

@@ -141,7 +141,7 @@ var actions = []Action{
 
 	define(DoRestart, Fault|ShutsDown|processTraits, targetKeys+"keep_data planned",
 		"shut down and restart the process; its data is lost unless persistence or `keep_data` is enabled",
-		restart).
+		onNodes(target.shutDownAndRestart)).
 		reportedAs("%s restarts", "%s restart"),
 
 	define(DoRollingRestart, Operation|ShutsDown, targetKeys+"handover downtime pause keep_data",

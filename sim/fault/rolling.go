@@ -72,8 +72,12 @@ func (s *Schedule) continueRollout(now sim.Time, event int) {
 	switch n := s.Nodes[id]; r.phase {
 	case phasePrepare:
 		if !e.Handover || s.handOver(now, r, id) {
-			n.AnnounceKill(now.Add(node.KillNotice))
 			r.phase, wait = phaseStop, node.KillNotice
+			if n.FailsOverOnSigterm() {
+				n.BeginShutdown(func(at sim.Time) { s.add(step{at, event, stepRollout}) })
+				return
+			}
+			n.AnnounceKill(now.Add(node.KillNotice))
 		}
 	case phaseStop:
 		n.Shutdown(now)

@@ -41,17 +41,40 @@ func onNodes(f func(target)) func(target) {
 
 // onProcesses is like onNodes, for an f that kills, crashes, restarts, pauses or resumes a process.
 func onProcesses(f func(target)) func(target) {
-	return onNodes(func(t target) {
-		f(t)
-		if t.node != nil {
-			t.s.Observer.Occupied(t.now, sim.ActorID(t.id))
-		}
+	return onNodes(func(t target) { t.controlProcess(f) })
+}
+
+// controlProcess calls f, and reports that the process has changed its state.
+func (t target) controlProcess(f func(target)) {
+	f(t)
+	if t.node != nil {
+		t.s.Observer.Occupied(t.now, sim.ActorID(t.id))
+	}
+}
+
+func (t target) restart() { t.process.Restart(t.now, t.KeepData) }
+
+// failsOverFirst reports whether the process delays a clean shutdown for a failover.
+func (t target) failsOverFirst() bool {
+	return t.node != nil && t.node.FailsOverOnSigterm()
+}
+
+// shutDownAndRestart restarts a process as soon as it is ready to exit.
+func (t target) shutDownAndRestart() {
+	if !t.failsOverFirst() {
+		t.controlProcess(target.restart)
+		return
+	}
+	t.node.BeginShutdown(func(at sim.Time) {
+		t.now = at
+		t.s.exiting = append(t.s.exiting, t)
+		t.s.add(step{at, t.index, stepRestart})
 	})
 }
 
 // These functions are actions of their own, and also undo other actions.
 var (
-	restart = onProcesses(func(t target) { t.process.Restart(t.now, t.KeepData) })
+	restart = onProcesses(target.restart)
 	resume  = onProcesses(func(t target) { t.process.Resume(t.now) })
 )
 

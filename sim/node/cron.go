@@ -46,6 +46,9 @@ func (n *Node) serverCron(at sim.Time) sim.Time {
 	if n.db.keys.SlotsMove {
 		n.db.reserveUnsimulated(n.router.view, n.router.shard)
 	}
+	if len(n.shutdown.onDone) > 0 {
+		at = n.shutdownCron(at)
+	}
 	at = n.db.activeExpireCycle(at, keyspace.SlowCycle, n.router.view, n.router.shard)
 	at = n.proc.spend(at, serverstats.Cron, n.db.keys.Rehash())
 	n.out.buffers.EnforceLimits(at)

@@ -155,6 +155,7 @@ func (n *Node) clearMemory(now sim.Time) {
 	n.eachMessage(func(ref sim.Ref) { n.proc.discard(now, ref) })
 	n.loop = newEventLoop()
 	n.script = busyScript{}
+	n.shutdown.finish(now)
 	n.blocked = blockedClients{}
 	n.monitors.clients, n.loader = nil, loader{}
 	n.onKeys.reset()

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/gossip"
 	"hotslot/sim/network"
 	"hotslot/sim/replication"
 	"hotslot/sim/serverstats"
@@ -279,6 +280,12 @@ func (n *Node) applyStream(at sim.Time, c *readyConn) sim.Time {
 			now := n.env.Sched.Now()
 			n.bus.applyReplicatedSetSlot(now, e, &n.db.keys)
 			n.applyGossip(now)
+		case replication.FailoverRequested:
+			if e.Node == slots.Owner(n.ID()) {
+				now := n.env.Sched.Now()
+				n.bus.state.Failover(now, gossip.FailoverForce, n.bus.facts(), n.bus.out())
+				n.applyGossip(now)
+			}
 		case replication.Executed:
 			n.stats.recordReplicated(at, e)
 		case replication.Flushed:

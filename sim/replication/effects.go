@@ -17,12 +17,12 @@ type Effect struct {
 	Kind      EffectKind
 	FlushMode wire.FlushMode // for Flushed
 	Slot      slots.Slot
-	Key       wire.Key        // unused for SlotSet, Flushed and Executed
+	Key       wire.Key        // unused for SlotSet, Flushed, Executed and FailoverRequested
 	Expiry    sim.Time        // for KeyExpires and LockExpires: absolute or relative, as in the command
 	Size      [2]uint32       // for ListResized: element count and total bytes
 	Action    wire.SlotAction // for SlotSet
 	Command   wire.Command    // for Executed
-	Node      slots.Owner     // for SlotSet
+	Node      slots.Owner     // for SlotSet and FailoverRequested
 	Event     uint32          // for Flushed: index of the scenario event that sent the command
 	Work      time.Duration   // for Executed: the time that a replica needs for the command
 	offset    uint64          // stream offset just after the command
@@ -33,14 +33,15 @@ type EffectKind uint8
 
 // Effect kinds.
 const (
-	KeyAdded    EffectKind = iota // RESTORE, or a write that creates a key
-	KeyRemoved                    // DEL, from a client or from the node itself
-	KeyExpires                    // SETEX, EXPIRE, or a write that clears a TTL
-	LockExpires                   // SET NX PX or DEL on a lock
-	ListResized                   // LPUSH, LPOP or any other write to a list
-	SlotSet                       // CLUSTER SETSLOT, in versions that replicate it
-	Flushed                       // FLUSHALL
-	Executed                      // any command; recorded only if the nodes keep command statistics
+	KeyAdded          EffectKind = iota // RESTORE, or a write that creates a key
+	KeyRemoved                          // DEL, from a client or from the node itself
+	KeyExpires                          // SETEX, EXPIRE, or a write that clears a TTL
+	LockExpires                         // SET NX PX or DEL on a lock
+	ListResized                         // LPUSH, LPOP or any other write to a list
+	SlotSet                             // CLUSTER SETSLOT, in versions that replicate it
+	Flushed                             // FLUSHALL
+	Executed                            // any command; recorded only if the nodes keep command statistics
+	FailoverRequested                   // CLUSTER FAILOVER FORCE REPLICAID
 )
 
 // An effectLog holds the effects for one replication ID in stream order. Effects up to

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -112,6 +113,19 @@ func (s *State) RequestAcks() {
 	if !s.acksRequested && s.Primary && len(s.Replicas) > 0 {
 		s.acksRequested = true
 		s.Feed(getAckBytes, 0)
+	}
+}
+
+// RequestFailover adds CLUSTER FAILOVER FORCE REPLICAID to the stream, addressed to the first replica
+// that has acknowledged all of it. It does nothing if there is no such replica.
+func (s *State) RequestFailover() {
+	const commandBytes = 104
+	for i := range s.Replicas {
+		if r := &s.Replicas[i]; r.state == online && r.ackedOffset == s.Offset {
+			s.Feed(commandBytes, 0)
+			s.RecordEffect(Effect{Kind: FailoverRequested, Node: slots.Owner(r.ID)})
+			return
+		}
 	}
 }
 

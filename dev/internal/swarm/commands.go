@@ -54,6 +54,7 @@ func randomCommands(d *rng, table string) draft {
 	default:
 		calls := []string{pick(d, names...), adder, pick(d, "incr", "expire", "zrange 5", "lpop 2"), pick(d, names...)}
 		all = append(all, setting{table, "script", `["` + strings.Join(calls[d.below(3):], `", "`) + `"]`})
+		all = append(all, setting{table, "script_absent_key", pick(d, "false", "false", "true")})
 	}
 	return append(all, setting{table, "mix", fmt.Sprintf("{ %s = 0.4, %s = 0.4, %s = 0.2 }", adder, other, third)})
 }
