@@ -9,6 +9,8 @@ const (
 		"mix = { get = 0.8, set = 0.2 } }\n"
 	failover = "duration = '90s'\ncluster.replicas = 1\ncluster.node_timeout = '2s'\n" + light
 	killed   = "event.e = { at = '3s', do = 'kill', node = 'primary 0' }\n"
+	openSlot = "workload.w = { kind = 'keys', keys = '{foo}:%d', count = 500, rate = '500/s' }\n" +
+		"event.e = { at = '300ms', do = 'move-slots', node = 'primary 0', key = 'foo', pause = '10ms' }\n"
 )
 
 // smallCases show the mitigations that the shipped scenarios do not, and the traps in which a
@@ -52,6 +54,12 @@ workload.w = { kind = "keys", purpose = "session-store", keys = "k", rate = "12k
 client.timeout = "1s"
 event.pause = { at = "2s", do = "freeze", node = "primary 0", for = "8s" }
 event.crash = { at = "40s", do = "crash-host", node = "machine 1" }`},
+	"no ASKING": {first: "asking-per-command", file: second + openSlot + `client.asking = "never"`},
+	"delayed redirects": {works: "immediate-redirects", slo: "p99 < 5ms", file: second + openSlot +
+		`client.retry_delays = { MOVED = "16ms", ASK = "16ms" }`},
+	"script with an absent key": {works: "atomic-migration", file: second + openSlot + `cluster.version = "valkey-9"
+workload.unlock = { kind = "keys", keys = "{foo}:lock", rate = "100/s", mix.eval = 1, script = ["incr"],
+	script_absent_key = true }`},
 	"planned shutdown": {first: "handover", file: failover +
 		`event.e = { at = "5s", do = "kill", node = "primary 0", planned = true }`},
 	"script that copies a set": {first: "lighter-script", file: standalone + light +
