@@ -70,7 +70,7 @@ type Spec struct {
 	MaxLength       int            `toml:"max_length" range:"0 to 1000000000" also:"maxlen" about:"number of entries to which XADD trims its stream (MAXLEN); 0 means no limit"`
 	Script          []string       `toml:"script" also:"transaction, lua" about:"commands that EVAL, EVALSHA, FCALL or EXEC runs, each with an optional count, such as [\"zadd\", \"zrange 10\"]"`
 	ScriptTime      time.Duration  `toml:"script_time" range:"0s to 1h" about:"measured execution time of the script or transaction; by default, the sum of its commands"`
-	ScriptAbsentKey bool           `toml:"script_absent_key" about:"the script also declares a key in the same slot that never exists, such as a channel, and so gets TRYAGAIN while the slot migrates"`
+	ScriptAbsentKey bool           `toml:"script_absent_key" about:"the script also declares a key that never exists, such as a channel, so it gets TRYAGAIN during a migration"`
 	// Custom holds the commands that the scenario declares, by lowercase name.
 	Custom map[string]wire.Command
 

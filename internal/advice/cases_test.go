@@ -54,7 +54,7 @@ workload.w = { kind = "keys", purpose = "session-store", keys = "k", rate = "12k
 client.timeout = "1s"
 event.pause = { at = "2s", do = "freeze", node = "primary 0", for = "8s" }
 event.crash = { at = "40s", do = "crash-host", node = "machine 1" }`},
-	"no ASKING": {first: "asking-per-command", file: second + openSlot + `client.asking = "never"`},
+	"no ASKING": {works: "asking-per-command", file: second + openSlot + `client.asking = "never"`},
 	"delayed redirects": {works: "immediate-redirects", slo: "p99 < 5ms", file: second + openSlot +
 		`client.retry_delays = { MOVED = "16ms", ASK = "16ms" }`},
 	"script with an absent key": {works: "atomic-migration", file: second + openSlot + `cluster.version = "valkey-9"

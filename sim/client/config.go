@@ -38,7 +38,7 @@ type Config struct {
 	RetryBackoffMax time.Duration `toml:"retry_backoff_max" default:"1s" bare:"ms" about:"maximum delay before a retry; 0 means no limit"`
 	RetryJitter     Jitter        `toml:"retry_jitter" default:"equal" choices:"equal, full, none" about:"how much of each retry delay is randomized: half with equal, all of it with full"`
 
-	RetryDelays    RetryDelays `toml:"retry_delays" about:"retry delays for specific errors, overriding retry_backoff, such as { CLUSTERDOWN = \"250ms\" }; MOVED and ASK delay redirections; can be a distribution"`
+	RetryDelays    RetryDelays `toml:"retry_delays" about:"delays after specific errors, MOVED or ASK, overriding retry_backoff, such as { CLUSTERDOWN = \"250ms\" }; can be a distribution"`
 	BatchRetries   bool        `toml:"batch_retries" about:"commands that fail while a retry delay is in progress are all retried together when it ends"`
 	MaxAttempts    int         `toml:"max_attempts" range:"0 to 1000" about:"maximum attempts per command, counting both redirections and retries; 0 means no combined limit"`
 	RetryReadsOnly bool        `toml:"retry_reads_only" about:"retry reads but never writes"`

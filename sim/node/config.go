@@ -32,7 +32,7 @@ type Config struct {
 	TLSAuthClients     bool             `toml:"tls_auth_clients" also:"mtls" about:"require clients to present certificates (tls-auth-clients)"`
 	TCPBacklog         int              `toml:"tcp_backlog" default:"511" range:"1 to 65535" about:"maximum connections waiting to be accepted; further connection attempts get no response (tcp-backlog)"`
 	BusyReplyThreshold time.Duration    `toml:"busy_reply_threshold" default:"5s" range:"0 or 10ms to 1h" bare:"ms" about:"how long a script may run before the node starts replying BUSY; 0 means never (busy-reply-threshold)"`
-	ShutdownOnSigterm  string           `toml:"shutdown_on_sigterm" fixed:"by service" default:"default" choices:"default, failover" about:"with failover, a primary that is restarted lets its replicas catch up and asks one to take over; since Valkey 9 (shutdown-on-sigterm)"`
+	ShutdownOnSigterm  string           `toml:"shutdown_on_sigterm" fixed:"by service" default:"default" choices:"default, failover" about:"with failover, a restarting primary lets its replicas catch up and asks one to take over; since Valkey 9 (shutdown-on-sigterm)"`
 	host.Limit
 	keyspace.Memory
 	OutputLimit

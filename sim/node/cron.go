@@ -65,7 +65,8 @@ func (n *Node) serverCron(at sim.Time) sim.Time {
 	}
 	n.cron.loops++
 	if n.cron.loops%10 == 0 {
-		n.repl.state.Cron(at, n.blocked.pause.active)
+		// The pause of a shutdown does not stop the PINGs to replicas.
+		n.repl.state.Cron(at, n.blocked.pause.active && n.shutdown.deadline == 0)
 		at = n.applyReplication(at)
 	}
 	return at

@@ -47,7 +47,7 @@ func (n *Node) shutdownCron(at sim.Time) sim.Time {
 	if repl.CountAcks(repl.Offset) < len(repl.Replicas) {
 		if s.deadline == 0 {
 			s.deadline = at.Add(shutdownTimeout)
-			repl.RequestAcks()
+			repl.RequestFinalAcks()
 			n.proc.emit(at, wire.EventWritesPaused, int64(s.deadline), 0)
 		}
 		n.blocked.pauseWrites(sim.Never)

@@ -116,6 +116,10 @@ func (s *State) RequestAcks() {
 	}
 }
 
+// RequestFinalAcks adds REPLCONF GETACK to the stream before a shutdown. A replica's answer does not
+// cover the GETACK itself, so it is left out: only the next periodic ACK reaches the final offset.
+func (s *State) RequestFinalAcks() { s.Feed(getAckBytes, 0) }
+
 // RequestFailover adds CLUSTER FAILOVER FORCE REPLICAID to the stream, addressed to the first replica
 // that has acknowledged all of it. It does nothing if there is no such replica.
 func (s *State) RequestFailover() {
