@@ -133,7 +133,7 @@ var nodeRequirements = []requirement{
 
 var clientRequirements = []requirement{
 	{"client.", `read_from initial_slot_map on_moved max_redirects asking refresh_* check_replicas when_disconnected
-		close_stale_connections subscribe_to_sentinels`,
+		close_stale_connections subscribe_to_sentinels reconnect_tick`,
 		"behind a proxy, which routes the commands. Use the [proxy] table instead",
 		func(u *usage) bool { return u.Proxy.Pods == 0 }},
 	{"client.", "stateless cpu_per_slot_map pool.connect_* pool.keep_open pool.backoff* pool.strands_waiters",
@@ -141,7 +141,7 @@ var clientRequirements = []requirement{
 		func(u *usage) bool { return u.Proxy.Pods == 0 }},
 
 	{"client.", "max_redirects on_moved asking refresh_on_ask", withoutCluster, (*usage).hasSlots},
-	{"client.", "refresh_on_error refresh_command",
+	{"client.", "refresh_on_error refresh_command refresh_connects_first",
 		"with Sentinel, whose clients always ask a Sentinel after an error. Remove it",
 		func(u *usage) bool { return u.Cluster.NumSentinels() == 0 }},
 	{"client.", "refresh_* cpu_per_slot_map check_replicas close_stale_connections",
@@ -154,6 +154,9 @@ var clientRequirements = []requirement{
 	{"client.", "read_from check_replicas", withoutReplicas, (*usage).mayReplicate},
 	{"client.", "refresh_synchronized", "without client.refresh_interval", func(u *usage) bool {
 		return u.Client.RefreshInterval > 0
+	}},
+	{"client.", "reconnect_tick", `without client.when_disconnected = "wait"`, func(u *usage) bool {
+		return u.Client.WhenDisconnected == client.Wait
 	}},
 	{"client.", "refresh_select", "without client.refresh_sources = 2 or more", func(u *usage) bool {
 		return u.Client.RefreshSources > 1

@@ -56,6 +56,7 @@ type part struct {
 	pipeline         uint16 // index of the pipeline that carries the current attempt
 	hops             uint16 // redirects plus retries so far; a reply with a different Hops is obsolete
 	retries          uint16
+	reconnects       uint16 // hops that were spent waiting for a reconnect, and count toward no limit
 	lookup           lookup // slot map query before a stateless client's retry
 
 	crossSlot    bool // the keys are in more than one slot

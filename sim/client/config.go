@@ -44,19 +44,22 @@ type Config struct {
 	RetryReadsOnly bool        `toml:"retry_reads_only" about:"retry reads but never writes"`
 
 	WhenDisconnected      WhenDisconnected `toml:"when_disconnected" default:"connect" choices:"connect, random-node, wait" about:"what a command does if its node's connection is broken: reconnect, go to a random primary, or wait for retry_backoff"`
+	ReconnectTick         time.Duration    `toml:"reconnect_tick" toml-proxy:"-" about:"if set, waiting clients reconnect in the background on a timer with this resolution, and replica reads avoid the node"`
 	CloseStaleConnections bool             `toml:"close_stale_connections" about:"after a slot map reload, close connections to removed or disconnected nodes; their commands fail with CONNECTION"`
 
 	RefreshOn          RefreshTriggers `toml:"refresh_on" about:"errors that trigger a slot map reload, such as { MOVED = \"every 10th\", TIMEOUT = \"every 2nd of a command\" }"`
 	RefreshOnError     bool            `toml:"refresh_on_error" default:"true" about:"reload the slot map after a broken connection, a timeout or CLUSTERDOWN"`
 	RefreshMinInterval time.Duration   `toml:"refresh_min_interval" default:"100ms" about:"minimum time between error-triggered slot map reloads; a reload requested sooner is delayed"`
+	RefreshDropsEarly  bool            `toml:"refresh_drops_early" toml-proxy:"-" about:"drop reloads requested within refresh_min_interval instead of delaying them; periodic reloads then run independently"`
 	RefreshInterval    time.Duration   `toml:"refresh_interval" about:"reload the slot map whenever it reaches this age; 0 disables periodic reloads"`
 
-	RefreshCommand      RefreshCommand `toml:"refresh_command" default:"cluster slots" choices:"cluster slots, cluster shards, cluster nodes" about:"command used to load the slot map"`
-	RefreshSources      int            `toml:"refresh_sources" default:"1" range:"1 to 11000" about:"number of nodes queried in parallel for the slot map"`
-	RefreshSelect       RefreshSelect  `toml:"refresh_select" default:"largest" choices:"largest, first, all" about:"which of several replies to use: the one with the most nodes, the first, or (all) the largest once even frozen nodes have replied"`
-	RefreshFrom         RefreshFrom    `toml:"refresh_from" default:"random" choices:"random, first, per-process, seed-nodes" about:"node to query first: random, the same for all processes, fixed per process, or (seed-nodes) the redirecting node or node 0"`
-	RefreshConcurrently bool           `toml:"refresh_concurrently" about:"start a new slot map reload for every error, even if one is already in progress"`
-	RefreshSynchronized bool           `toml:"refresh_synchronized" about:"all processes run their periodic slot map reloads at the same time"`
+	RefreshCommand       RefreshCommand `toml:"refresh_command" default:"cluster slots" choices:"cluster slots, cluster shards, cluster nodes" about:"command used to load the slot map"`
+	RefreshSources       int            `toml:"refresh_sources" default:"1" range:"1 to 11000" about:"number of nodes queried in parallel for the slot map"`
+	RefreshSelect        RefreshSelect  `toml:"refresh_select" default:"largest" choices:"largest, first, all" about:"which of several replies to use: the one with the most nodes, the first, or (all) the largest once even frozen nodes have replied"`
+	RefreshFrom          RefreshFrom    `toml:"refresh_from" default:"random" choices:"random, first, per-process, seed-nodes" about:"node to query first: random, the same for all processes, fixed per process, or (seed-nodes) the redirecting node or node 0"`
+	RefreshConnectsFirst bool           `toml:"refresh_connects_first" toml-proxy:"-" about:"connect to all refresh_sources before querying any, so a frozen node delays the reload by timeout or deadline"`
+	RefreshConcurrently  bool           `toml:"refresh_concurrently" about:"start a new slot map reload for every error, even if one is already in progress"`
+	RefreshSynchronized  bool           `toml:"refresh_synchronized" about:"all processes run their periodic slot map reloads at the same time"`
 
 	CheckReplicas bool `toml:"check_replicas" about:"when loading the slot map, skip replicas that INFO replication shows are not in sync"`
 

@@ -18,12 +18,14 @@ type downLink struct {
 // Detour and Wait policies need it.
 type linkTable struct {
 	detours, waits bool                        // Config.WhenDisconnected
+	reconnects     bool                        // in the background; see Config.ReconnectTick
 	byProcess      []map[sim.ActorID]*downLink // never iterated over
 }
 
 func newLinkTable(cfg *Config) linkTable {
 	return linkTable{detours: cfg.WhenDisconnected == Detour, waits: cfg.WhenDisconnected == Wait,
-		byProcess: make([]map[sim.ActorID]*downLink, cfg.Processes)}
+		reconnects: cfg.WhenDisconnected == Wait && cfg.ReconnectTick > 0,
+		byProcess:  make([]map[sim.ActorID]*downLink, cfg.Processes)}
 }
 
 func (t *linkTable) enabled() bool { return t.detours || t.waits }
@@ -68,6 +70,10 @@ func (c *Client) noteDisconnect(now sim.Time, process uint16, node sim.ActorID) 
 	}
 	l.attempts++
 	l.nextAttempt = now.Add(max(minRedialDelay, c.retries.backoff(l.attempts, uint64(process)<<32|uint64(node))))
+	if c.links.reconnects {
+		l.nextAttempt = nextTick(l.nextAttempt, c.cfg.ReconnectTick)
+		c.scheduleReconnect(l.nextAttempt, process, node)
+	}
 	if delay, fired := c.refresher.countError(process, wire.ConnectionError, 0); fired && now >= l.since.Add(delay) {
 		l.since = now
 		c.refresher.request(now, now, process, wire.ConnectionError, node)
@@ -80,6 +86,7 @@ func (c *Client) noteDisconnect(now sim.Time, process uint16, node sim.ActorID) 
 func (c *Client) awaitReconnect(now sim.Time, k *call, node sim.ActorID, ref sim.Ref, m *wire.Message) {
 	p := k.suspend(m.Part, ref, m)
 	p.node, p.reconnecting = node, true
+	p.reconnects++
 	c.calls.markSent(k)
 	if p.firstSent == 0 {
 		p.firstSent = now

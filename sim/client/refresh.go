@@ -13,12 +13,17 @@ import (
 // noNode is an ActorID that matches no node.
 const noNode = ^sim.ActorID(0)
 
-// Values of Message.Part in a MsgRefresh timer. Latency probes also carry probeTag.
+// Values of Message.Part in a MsgRefresh timer. Queries that follow a probeTag or reconnectTag
+// timer also carry its tag.
 const (
-	periodicTag = iota // Config.RefreshInterval has elapsed
-	probeTag           // it is time to find the nearest nodes
-	delayedTag         // the delay after an error has elapsed
+	periodicTag  = iota // Config.RefreshInterval has elapsed
+	probeTag            // it is time to find the nearest nodes
+	delayedTag          // the delay after an error has elapsed
+	reconnectTag        // it is time to reconnect to the node in Message.From
 )
+
+// handshake stands for the first exchange on a new connection.
+const handshake = wire.InfoReplica
 
 // A refreshUser is the part of the client that a refresher depends on.
 type refreshUser interface {
@@ -28,6 +33,8 @@ type refreshUser interface {
 	dropIfAbandoned(head sim.Ref) bool
 	// slotMapLoaded reports that a process has a new slot map.
 	slotMapLoaded(now sim.Time, process uint16)
+	// handleReconnect handles a timer or reply with reconnectTag.
+	handleReconnect(now sim.Time, m *wire.Message)
 }
 
 // A refresher reloads the slot maps of all processes.
@@ -35,7 +42,8 @@ type refreshUser interface {
 // A refresh proceeds in rounds. Each round queries up to Config.RefreshSources
 // nodes in parallel, and rounds continue until one node has answered or all have
 // been tried. With Config.CheckReplicas, a final round asks every replica in the
-// new map whether it is in sync.
+// new map whether it is in sync. With Config.RefreshConnectsFirst, a round of handshakes
+// comes first, and only the nodes that answer it are queried.
 type refresher struct {
 	cfg    *Config
 	sched  *sim.Scheduler[wire.Message]
@@ -60,12 +68,16 @@ type refreshState struct {
 	running   bool
 	scheduled bool     // a delayedTag timer is pending
 	lastQuery sim.Time // when the latest query was sent, not counting probes
+	dropUntil sim.Time // with Config.RefreshDropsEarly, when errors can trigger a refresh again
 	queries   uint64   // number of queries sent so far
 	errors    [wire.NumStatuses]int
 
 	sources sourceList
 	round   queryRound
 	lock    refreshLock
+
+	connecting bool          // the round consists of handshakes
+	connected  []sim.ActorID // nodes that have answered theirs
 
 	best             slotMap // best reply so far; its table is nil if there is none
 	bestOverlap      int     // how many nodes in the best reply were already known
@@ -78,6 +90,7 @@ type queryRound struct {
 	first     uint64 // sequence number of the first query
 	size      int
 	pending   int // queries without a reply
+	startedAt sim.Time
 	timeoutAt sim.Time
 }
 
@@ -167,6 +180,8 @@ func (r *refresher) handle(now sim.Time, ref sim.Ref) {
 	m := *r.sched.At(ref)
 	r.sched.Free(ref)
 	switch {
+	case m.Part == reconnectTag:
+		r.user.handleReconnect(now, &m)
 	case m.Kind == wire.MsgRefresh:
 		r.handleTimer(now, &m)
 	case m.Flags&wire.FlagPushed != 0:
@@ -188,16 +203,16 @@ func (r *refresher) handleTimer(now sim.Time, m *wire.Message) {
 		r.probe(now, m.Process)
 	case delayedTag:
 		s.scheduled = false
-		if !s.running && now >= s.lastQuery.Add(r.cfg.RefreshMinInterval) {
+		if !s.running && (r.cfg.RefreshDropsEarly || now >= s.lastQuery.Add(r.cfg.RefreshMinInterval)) {
 			r.startAfterError(now, m.Process, m.Status, m.From)
 		}
 	case periodicTag:
 		// An error may have caused a refresh since the timer was set.
-		if now >= s.lastQuery.Add(r.cfg.RefreshInterval) {
+		if r.cfg.RefreshDropsEarly || now >= s.lastQuery.Add(r.cfg.RefreshInterval) {
 			r.startIfIdle(now, m.Process)
 		}
 		next := s.lastQuery.Add(r.cfg.RefreshInterval)
-		if next <= now {
+		if r.cfg.RefreshDropsEarly || next <= now {
 			next = now.Add(r.cfg.RefreshInterval)
 		}
 		r.setTimer(next, *m)
@@ -246,7 +261,14 @@ func (r *refresher) countError(process uint16, err wire.Status, retries uint16) 
 // dropped if it would duplicate a refresh that is running or scheduled.
 func (r *refresher) request(now, at sim.Time, process uint16, err wire.Status, node sim.ActorID) {
 	s := &r.states[process]
-	at = max(at, s.lastQuery.Add(r.cfg.RefreshMinInterval))
+	switch {
+	case !r.cfg.RefreshDropsEarly:
+		at = max(at, s.lastQuery.Add(r.cfg.RefreshMinInterval))
+	case at < s.dropUntil:
+		return
+	default: // acquireTimeout in Lettuce's ClusterTopologyRefreshScheduler
+		s.dropUntil = at.Add(r.cfg.RefreshMinInterval)
+	}
 	switch {
 	case s.running && r.cfg.RefreshConcurrently && at == now:
 		r.sendQuery(now, process, r.command, s.sources.untried(r.sourceDraw(process), 0))
@@ -322,15 +344,20 @@ func (r *refresher) queryNextSources(now sim.Time, process uint16) {
 	sources := &r.states[process].sources
 	n := max(1, min(r.cfg.RefreshSources, sources.size-sources.tried))
 	r.startRound(now, process, n)
+	command := r.command
+	if r.cfg.RefreshConnectsFirst && len(r.sentinels) == 0 {
+		r.states[process].connecting = true
+		command = handshake
+	}
 	for i := range n {
-		r.sendQuery(now, process, r.command, sources.untried(sources.startDraw, i))
+		r.sendQuery(now, process, command, sources.untried(sources.startDraw, i))
 	}
 }
 
 // startRound makes the process wait for the replies to its next n queries.
 func (r *refresher) startRound(now sim.Time, process uint16, n int) {
 	s := &r.states[process]
-	s.running, s.round = true, queryRound{first: s.queries, size: n, pending: n, timeoutAt: sim.Never}
+	s.running, s.round = true, queryRound{first: s.queries, size: n, pending: n, startedAt: now, timeoutAt: sim.Never}
 	if !r.cfg.Pool.LockDuringRefresh {
 		r.startTimeout(now, process)
 	}
@@ -351,7 +378,9 @@ func (r *refresher) timesOutAt(process uint16, t sim.Time) bool {
 
 // handleTimeout ends a round that has timed out, unless the process keeps waiting.
 func (r *refresher) handleTimeout(now sim.Time, process uint16) {
-	s, waits := &r.states[process], r.cfg.RefreshSelect == SelectAll
+	s := &r.states[process]
+	awaitsHandshakes := s.connecting && now.Sub(s.round.startedAt) < cmp.Or(r.cfg.Timeout, r.cfg.Deadline)
+	waits := awaitsHandshakes || r.cfg.RefreshSelect == SelectAll
 	for i := 0; waits && i < s.round.size; i++ {
 		waits = r.net.Reachable(s.sources.untried(s.sources.startDraw, i), int(process))
 	}
@@ -396,7 +425,7 @@ func (r *refresher) awaits(m *wire.Message) bool {
 
 // abandoned reports whether the process has closed the connection of query m.
 func (r *refresher) abandoned(m *wire.Message) bool {
-	return m.Flags&wire.FlagPushed == 0 && !r.awaits(m) && !r.cfg.RefreshConcurrently
+	return m.Flags&wire.FlagPushed == 0 && m.Part != reconnectTag && !r.awaits(m) && !r.cfg.RefreshConcurrently
 }
 
 // handleReply processes the reply to a query in the current round, which may be an error.
@@ -404,6 +433,8 @@ func (r *refresher) handleReply(now sim.Time, m *wire.Message) {
 	s := &r.states[m.Process]
 	switch {
 	case m.Status != wire.OK:
+	case s.connecting:
+		s.connected = append(s.connected, m.From)
 	case m.Command != wire.InfoReplica:
 		reply := r.slotMapFrom(m.From)
 		if overlap := reply.overlap(r.router.maps[m.Process].roles); s.best.table == nil || overlap > s.bestOverlap {
@@ -431,7 +462,15 @@ func (r *refresher) slotMapFrom(node sim.ActorID) slotMap {
 func (r *refresher) endRound(now sim.Time, process uint16) {
 	s := &r.states[process]
 	r.closeBorrowed(now, process)
+	connected := s.connected
+	s.connecting, s.connected = false, nil
 	switch {
+	case len(connected) > 0:
+		s.sources.tried += s.round.size - len(connected)
+		r.startRound(now, process, len(connected))
+		for _, node := range connected {
+			r.sendQuery(now, process, r.command, node)
+		}
 	case s.best.table == nil:
 		s.sources.tried += s.round.size
 		if s.sources.tried < max(1, s.sources.size) {

@@ -67,11 +67,11 @@ func (r *retryPolicy) mayRetry(op *operation, p *part, err wire.Status) bool {
 
 // mayRedirect reports whether p may follow another redirect.
 func (r *retryPolicy) mayRedirect(p *part) bool {
-	return int(p.hops)-int(p.retries) < r.cfg.MaxRedirects && r.hasAttemptsLeft(p)
+	return int(p.hops-p.reconnects)-int(p.retries) < r.cfg.MaxRedirects && r.hasAttemptsLeft(p)
 }
 
 func (r *retryPolicy) hasAttemptsLeft(p *part) bool {
-	return r.cfg.MaxAttempts == 0 || int(p.hops)+1 < r.cfg.MaxAttempts
+	return r.cfg.MaxAttempts == 0 || int(p.hops-p.reconnects)+1 < r.cfg.MaxAttempts
 }
 
 // retryTime returns the time of the nth retry of a command that has just failed

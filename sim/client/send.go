@@ -77,6 +77,9 @@ func (c *Client) route(k *call, p *part) {
 		slotMap = &k.batch.slotMap
 	}
 	p.node, p.toReplica = c.router.target(slotMap, op, k.firstKey(p).Slot, p.retries)
+	if c.links.reconnects && !c.router.primaryOnly && !op.Command.Writes() {
+		c.avoidDisconnected(slotMap, op.process, k.firstKey(p).Slot, p)
+	}
 	if c.links.detours && !op.background && (p.retries > 0 || c.links.down(op.process, p.node) != nil) {
 		p.node, p.toReplica = c.router.randomPrimary(op, p.hops, p.node), false
 	}

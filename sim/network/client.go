@@ -188,20 +188,33 @@ func failRequest(m *wire.Message, node sim.ActorID) {
 	m.ExecTime = 0
 }
 
+// OnConnectionReset makes the network call f for each process when a node closes its client
+// connections, with the time at which the process notices.
+func (n *Network) OnConnectionReset(f func(at sim.Time, process int, node sim.ActorID)) {
+	n.endpoints.onReset = f
+}
+
 // closeClients closes the client connections of a node and notifies the Dialer.
 func (n *Network) closeClients(at sim.Time, node sim.ActorID) {
 	c := &n.Clients.nodes[node]
 	c.openConns -= len(c.sharedConns)
 	c.sharedConns = nil
-	if n.endpoints.dialer == nil {
-		return
+	if n.endpoints.dialer != nil {
+		c.openConns = 0
+		n.notifyProcesses(at, node, n.endpoints.dialer.ConnectionsClosed)
 	}
-	c.openConns = 0
+	if n.endpoints.onReset != nil {
+		n.notifyProcesses(at, node, n.endpoints.onReset)
+	}
+}
+
+// notifyProcesses calls f for each process, with the time at which a reset from node reaches it.
+func (n *Network) notifyProcesses(at sim.Time, node sim.ActorID, f func(sim.Time, int, sim.ActorID)) {
 	const clientBit = 1 << (wire.WorkloadShift - 1) // prevents collisions with the IDs that sendReset uses
 	for process := range n.Hosts.processes {
 		id := wire.NewOpID(wire.NodeWorkload, clientBit|uint64(process)<<16|uint64(node))
 		m := wire.Message{ID: id, Process: uint16(process)}
 		latency := n.oneWay(&m, backward, host(node), n.Hosts.requester(&m))
-		n.endpoints.dialer.ConnectionsClosed(at.Add(latency), process, node)
+		f(at.Add(latency), process, node)
 	}
 }

@@ -45,9 +45,10 @@ type endpoints struct {
 	nodeSockets sim.ActorID   // receives the replies to node-to-node requests, such as RESTORE
 
 	completer  Completer
-	timeouts   ClientTimeouts // nil if the client never times out
-	prefetcher Prefetcher     // may be nil
-	dialer     Dialer         // nil if the client does not model opening connections
+	timeouts   ClientTimeouts                                   // nil if the client never times out
+	prefetcher Prefetcher                                       // may be nil
+	dialer     Dialer                                           // nil if the client does not model opening connections
+	onReset    func(at sim.Time, process int, node sim.ActorID) // may be nil
 }
 
 func newEndpoints(nodes int) endpoints {

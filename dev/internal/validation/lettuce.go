@@ -11,7 +11,7 @@ import (
 const lettuceSet = "lettuce"
 
 // adaptiveRefresh turns on all of Lettuce's refresh triggers, which is the default since 7.0.
-const adaptiveRefresh = `client.refresh_on={ MOVED = "0s", ASK = "0s", CONNECTION = "5s" }`
+const adaptiveRefresh = `client.refresh_on={ MOVED = "0s", ASK = "0s", CONNECTION = "400ms" }`
 
 // lettuceSetups holds the scenario settings for each configuration of the application.
 var lettuceSetups = map[string][]string{
