@@ -31,7 +31,7 @@ func nextTick(t sim.Time, period time.Duration) sim.Time {
 }
 
 // handleReconnect handles the timer of a connection attempt, or the reply to its handshake.
-func (c *Client) handleReconnect(now sim.Time, m *wire.Message) {
+func (c *Client) handleReconnect(now sim.Time, m wire.Message) {
 	switch {
 	case m.Kind == wire.MsgRefresh:
 		ref, query := c.refresher.newQuery(m.Process, handshake)

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -34,7 +35,7 @@ type refreshUser interface {
 	// slotMapLoaded reports that a process has a new slot map.
 	slotMapLoaded(now sim.Time, process uint16)
 	// handleReconnect handles a timer or reply with reconnectTag.
-	handleReconnect(now sim.Time, m *wire.Message)
+	handleReconnect(now sim.Time, m wire.Message)
 }
 
 // A refresher reloads the slot maps of all processes.
@@ -181,7 +182,7 @@ func (r *refresher) handle(now sim.Time, ref sim.Ref) {
 	r.sched.Free(ref)
 	switch {
 	case m.Part == reconnectTag:
-		r.user.handleReconnect(now, &m)
+		r.user.handleReconnect(now, m)
 	case m.Kind == wire.MsgRefresh:
 		r.handleTimer(now, &m)
 	case m.Flags&wire.FlagPushed != 0:

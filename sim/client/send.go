@@ -77,7 +77,7 @@ func (c *Client) route(k *call, p *part) {
 		slotMap = &k.batch.slotMap
 	}
 	p.node, p.toReplica = c.router.target(slotMap, op, k.firstKey(p).Slot, p.retries)
-	if c.links.reconnects && !c.router.primaryOnly && !op.Command.Writes() {
+	if c.links.reconnects && c.router.policy(op).UsesReplicas() && !op.Command.Writes() {
 		c.avoidDisconnected(slotMap, op.process, k.firstKey(p).Slot, p)
 	}
 	if c.links.detours && !op.background && (p.retries > 0 || c.links.down(op.process, p.node) != nil) {
