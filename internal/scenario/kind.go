@@ -38,8 +38,11 @@ func Kinds() []KindInfo {
 		{KindClientSharded,
 			"cluster.primaries independent servers without replicas; clients shard the keys across them"},
 		{KindHazelcast, "a Hazelcast data grid with cluster.primaries members, 271 partitions and one thread per core"},
-		{KindIgnite,
-			"an Apache Ignite data grid with cluster.primaries nodes, 1024 partitions and at least 8 threads per node"},
+		{
+			KindIgnite,
+			"an Apache Ignite data grid with cluster.primaries nodes, 1024 partitions and at least 8 threads per node; " +
+				"thick clients with readFromBackup=false",
+		},
 	}
 }
 

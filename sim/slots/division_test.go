@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strconv"
 	"testing"
 )
 
@@ -129,5 +130,36 @@ func TestKetamaAddServer(t *testing.T) {
 	}
 	if moved < 1500 || moved > 2500 {
 		t.Errorf("%d of 10000 keys moved, want about 20%%", moved)
+	}
+}
+
+// TestPlacementMatchesTwemproxy compares the placement of user:0 to user:2999 with that of
+// Twemproxy 0.5.0 with "hash: md5" (dev/realbench/alternatives).
+func TestPlacementMatchesTwemproxy(t *testing.T) {
+	for _, tt := range []struct {
+		by    Distribution
+		first Slot  // server of user:0
+		keys  []int // by server
+	}{
+		{Ketama, 2, []int{1027, 959, 1014}},
+		{Ketama, 2, []int{229, 229, 293, 243, 229, 255, 282, 248, 275, 218, 272, 227}},
+		{Modula, 2, []int{1065, 981, 954}},
+		{Modula, 5, []int{248, 262, 283, 271, 227, 225, 250, 254, 238, 296, 238, 208}},
+	} {
+		finder := Division{Primaries: len(tt.keys), By: tt.by}.Finder()
+		keys := make([]int, len(tt.keys))
+		for i := range 3000 {
+			keys[finder.Of("user:"+strconv.Itoa(i))]++
+		}
+		if first := finder.Of("user:0"); first != tt.first || !slices.Equal(keys, tt.keys) {
+			t.Errorf(
+				"distribution %d: got server %d and keys %v, want %d and %v",
+				tt.by,
+				first,
+				keys,
+				tt.first,
+				tt.keys,
+			)
+		}
 	}
 }

@@ -11,6 +11,7 @@ func TestPartitionsMatchReference(t *testing.T) {
 	}{
 		{"a", 73, 97}, {"page:view:count", 239, 971}, {"product:0", 223, 299}, {"product:1", 169, 296},
 		{"user:1000", 243, 186}, {"naïve", 95, 886},
+		{"user:0", 82, 618}, // from real members
 	} {
 		for by, want := range map[Distribution]Slot{Hazelcast: tt.hazelcast, Ignite: tt.ignite} {
 			if got := (Division{Primaries: 1, By: by, Threads: 1}).Finder().Of(tt.key); got != want {
