@@ -8,6 +8,8 @@ import (
 )
 
 // lettuceSet names the experiment with Lettuce in a Spring Boot application. Its file has one row per trial.
+// lettuce_predicted.csv has the predictions from before any measurement, and lettuce_held_out.csv those of the
+// corrected profiles from before the timeout setup was measured.
 const lettuceSet = "lettuce"
 
 // adaptiveRefresh turns on all of Lettuce's refresh triggers, which is the default since 7.0.
@@ -43,7 +45,6 @@ func (d disruption) with(overrides ...string) disruption {
 type lettuceCase struct{ library, setup, event string }
 
 // lettuceMedians returns the cases in a file of trials, in order, and the median impact of each.
-// An element that no trial has is NaN.
 func lettuceMedians(data Data, file string) ([]lettuceCase, map[lettuceCase]impact, error) {
 	t, err := data.table(file)
 	if err != nil {

@@ -26,6 +26,9 @@ func checkGuide(t *testing.T, r *Report) {
 	}
 	for i := range r.Checks {
 		c := &r.Checks[i]
+		if strings.HasPrefix(c.Set, "lettuce") { // see checkPublishedLettuce
+			continue
+		}
 		event, metric, ok := strings.Cut(c.Quantity, ": ")
 		name, column := "| "+event+" | "+c.Set+" |", 0
 		for impactMetrics[column].name != metric && ok {
