@@ -55,8 +55,9 @@ client.timeout = "1s"
 event.pause = { at = "2s", do = "freeze", node = "primary 0", for = "8s" }
 event.crash = { at = "40s", do = "crash-host", node = "machine 1" }`},
 	"no ASKING": {works: "asking-per-command", file: second + openSlot + `client.asking = "never"`},
-	"delayed redirects": {works: "immediate-redirects", slo: "p99 < 5ms", file: second + openSlot +
-		`client.retry_delays = { MOVED = "16ms", ASK = "16ms" }`},
+	"delayed redirects": {works: "immediate-redirects", file: second + openSlot +
+		`client.retry_delays = { MOVED = "16ms", ASK = "16ms" }
+capacity.slo = ["p99 < 5ms"]`},
 	"script with an absent key": {works: "atomic-migration", file: second + openSlot + `cluster.version = "valkey-9"
 workload.unlock = { kind = "keys", keys = "{foo}:lock", rate = "100/s", mix.eval = 1, script = ["incr"],
 	script_absent_key = true }`},
