@@ -116,7 +116,8 @@ func (c *Checker) RecordFailure(f client.Failure) {
 	}
 	one := Tally{Failed: 1, First: f.At, Last: f.At}
 	if f.Status == wire.Unanswered {
-		one.First = f.Start
+		// It says when the cluster was in trouble, and not that the trouble lasted until the end of the run.
+		one.First, one.Last = f.Start, f.Start
 	}
 	if f.Retried {
 		one.Retried, one.RetryTime = 1, f.At.Sub(f.Start)

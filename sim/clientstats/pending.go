@@ -40,7 +40,13 @@ func (r *Recorder) recordHang(start, end sim.Time) {
 // RecordPending records an operation that is still unfinished at the end of the run.
 func (r *Recorder) RecordPending(start sim.Time) {
 	r.pending[r.intervalOf(start)]++
-	r.recordHang(start, r.To)
+
+	// A closed-loop worker is stuck for good. In an open loop, the operation is lost, as when it was sent to a
+	// host that has crashed, and only a recent one shows that the trouble lasts.
+	const recentPart = 50 // of the run
+	if r.ClosedLoop || r.To.Sub(start) <= HangTime+r.To.Sub(0)/recentPart {
+		r.recordHang(start, r.To)
+	}
 }
 
 // Pending returns the number of operations that started in the given interval and were
