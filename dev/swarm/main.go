@@ -48,7 +48,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	flags.BoolVar(&o.Twice, "twice", false,
 		"run each seed twice, sequentially and in parallel, and compare the results")
 	flags.BoolVar(&o.Advice, "advice", false, "judge the advice on each scenario, instead of checking the simulator")
-	flags.BoolVar(&o.Fixes, "fixes", false, "with -advice, also rerun the recommended fixes with new seeds")
+	flags.BoolVar(&o.Fixes, "fixes", false, "with -advice, also check that run repeats every option")
 	flags.StringVar(&o.Match, "match", "",
 		"run only the scenarios whose text matches this `regexp`, such as subscribers|consumers")
 	var shard experiment.Shard

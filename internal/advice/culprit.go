@@ -122,7 +122,8 @@ func (a *advisor) symptom(s *result.Strategy) *result.Measurement {
 	was := a.original.Result
 	var worst *result.Threshold
 	for _, t := range was.SLO.Thresholds {
-		isMissed := t.IsUpperBound() && !t.Never && ranking.Excess(was, &t) > 1
+		hasValue := text.Finite(float64(t.Value)) && (!t.Quantity.IsLatency() || !was.Errors.MostlyFails())
+		isMissed := t.IsUpperBound() && hasValue && ranking.Excess(was, &t) > 1
 		if isMissed && (worst == nil || ranking.Excess(was, &t) > ranking.Excess(was, worst)) {
 			worst = &t
 		}

@@ -83,7 +83,8 @@ func (s *search) extend(bases []*Candidate) (round []*Candidate, err error) {
 		var stronger []*Candidate
 		for _, c := range weak {
 			worthwhile := c.isPromising() || !c.isGeneric() && !s.isDone()
-			if next := c.stronger(); next != nil && !c.isDone() && worthwhile {
+			isEnough := c.isDone() || c.Result.SLO.IsMet() && c.Result.SkipsWork()
+			if next := c.stronger(); next != nil && !isEnough && worthwhile {
 				stronger = append(stronger, next)
 			}
 		}

@@ -62,13 +62,13 @@ slo = "p99 < 450us"
 		t.Fatal(err)
 	}
 	got := strings.Join(c.Limits, "; ")
-	if got != "p99 < 450us; node.utilization.max < 80%; errors.rate < 0.1%; overloaded == 0" {
+	if got != "p99 < 450us; node.utilization.max < 80%; errors.rate < 0.1%; overloaded == 0; lost_writes == 0" {
 		t.Errorf("keeps %s", got)
 	}
 	// The SLO limits are exceeded well before saturation, but the curve must still reach the
 	// knee.
 	b := c.Strategies[0]
-	if b.P99Limit != 450 || len(b.Limits) != 4 || len(b.Curve) < 10 || b.Curve[len(b.Curve)-1].UtilizationMax < 0.95 {
+	if b.P99Limit != 450 || len(b.Limits) != 5 || len(b.Curve) < 10 || b.Curve[len(b.Curve)-1].UtilizationMax < 0.95 {
 		t.Errorf("got a P99 limit of %v among %+v, and the curve %+v", b.P99Limit, b.Limits, b.Curve)
 	}
 	one := c.Strategies[0]
