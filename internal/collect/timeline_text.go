@@ -21,6 +21,7 @@ import (
 var reasonTexts = [wire.NumReasons]string{
 	wire.DataTooOld:    "Disconnected from master for longer than allowed.",
 	wire.NoFailover:    "cluster-replica-no-failover is set",
+	wire.JustStarted:   "it is not safe to vote right after a start",
 	wire.OldEpoch:      "reqEpoch ({A}) is less than curEpoch",
 	wire.AlreadyVoted:  "already voted for epoch {A}",
 	wire.NotReplica:    "it is a master node",

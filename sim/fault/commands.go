@@ -49,7 +49,7 @@ func (s *Schedule) addNode(now sim.Time, id int, primary slots.Owner) {
 // node to send CLUSTER MEET to. It returns slots.None if there is none.
 func (s *Schedule) anyPrimary(except int) slots.Owner {
 	for id, n := range s.Nodes {
-		if id != except && n.Up() && n.PrimaryOf() == slots.Owner(id) {
+		if id != except && n.Awake() && n.PrimaryOf() == slots.Owner(id) {
 			return slots.Owner(id)
 		}
 	}

@@ -13,6 +13,8 @@ type cluster struct {
 	// TableCopied, if non-nil, is called with this node's private copy of the slot table. The
 	// copy replaces the Layout's shared table when a slot first changes owner.
 	TableCopied func(*slots.Table)
+	// HasKeysIn reports whether the node has keys in a slot. It is nil if keys are not tracked.
+	HasKeysIn func(slots.Slot) bool
 
 	table           *slots.Table
 	tableShared     bool // the node still uses the Layout's slot table, which stays in the CPU cache

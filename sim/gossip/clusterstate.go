@@ -22,7 +22,7 @@ func (cl *cluster) updateClusterState() {
 		cl.firstCall = cl.nowMs
 	}
 	primary := cl.isPrimary(cl.self)
-	if primary && !cl.ok && cl.nowMs-cl.firstCall < writableDelay {
+	if cl.isStarting() {
 		return
 	}
 	up, reason := true, wire.NoReason
@@ -47,6 +47,11 @@ func (cl *cluster) updateClusterState() {
 	} else {
 		cl.logEvent(wire.Event{Kind: wire.EventStateFail, About: slots.None, Reason: reason})
 	}
+}
+
+// isStarting reports whether this node is a primary that has just started, and whose view may be out of date.
+func (cl *cluster) isStarting() bool {
+	return cl.isPrimary(cl.self) && !cl.ok && (cl.firstCall == never || cl.nowMs-cl.firstCall < writableDelay)
 }
 
 // countVoters sets cl.size to the number of primaries with slots and returns how many of them

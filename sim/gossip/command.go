@@ -89,6 +89,9 @@ func (s *State) reassign(now sim.Time, list []slots.Range, to slots.Owner, f *Re
 			return slot
 		}
 	}
+	for slot := range slots.In(list...) {
+		s.openSlots.close(slot, true) // clusterUpdateSlots
+	}
 	todo := s.todo
 	r := slotAssigner{cl: &s.cluster, owner: to}
 	r.assignAll(list)

@@ -23,19 +23,26 @@ func (fo *failover) repointSubReplica() bool {
 		fo.peer[myPrimary].primary == fo.self {
 		return false
 	}
+	if fo.env.OpenSlotsReplicate {
+		fo.closeOpenSlots() // even within the shard
+	}
 	fo.becomeReplicaOf(fo.peer[myPrimary].primary)
 	return true
 }
 
 // becomeReplicaOf makes this node a replica of primary (clusterSetMaster).
 func (fo *failover) becomeReplicaOf(primary slots.Owner) {
+	newShard := !fo.sameShard(primary, fo.self)
+	if fo.env.OpenSlotsReplicate && newShard || !fo.env.OpenSlotsReplicate && fo.isPrimary(fo.self) {
+		fo.closeOpenSlots()
+	}
 	if fo.isPrimary(fo.self) {
-		if !fo.env.OpenSlotsReplicate || fo.peer[primary].shard != fo.peer[fo.self].shard {
-			fo.closeOpenSlots()
-		}
 		fo.demote(fo.self)
 	}
 	fo.setRole(fo.self, primary)
+	if newShard && fo.env.NewShardResetsOffset {
+		fo.queueAction(Action{Kind: DiscardOffset})
+	}
 	fo.queueAction(Action{Kind: Follow, Node: primary})
 	fo.logEvent(wire.Event{Kind: wire.EventBecameReplica, About: primary})
 	fo.endManualFailover(wire.NoReason)
@@ -57,6 +64,9 @@ func (fo *failover) becomePrimary() {
 	fo.queueAction(Action{Kind: Promote})
 	fo.logEvent(wire.Event{Kind: wire.EventBecamePrimary, About: old, A: int64(fo.peer[fo.self].epoch)})
 	fo.moveSlots(old, fo.self)
+	if fo.env.VerifiesKeysOnPromotion {
+		fo.verifyKeys()
+	}
 	fo.updateClusterState()
 	fo.todo |= todoSaveSync
 	if fo.env.LateBroadcast {

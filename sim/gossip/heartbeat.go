@@ -53,6 +53,7 @@ const minGossipEntries = 3
 // (clusterSendPing).
 func (b *bus) newHeartbeat(t Type, to slots.Owner) *Packet {
 	p := b.newPacket(t)
+	p.Shard = b.peer[b.self].shard
 	fresh, want := len(b.roster)-2, b.env.gossipEntries(len(b.roster))
 	p.Entries = slices.Grow(p.Entries, min(want, len(b.roster))+min(b.pfailNodes, len(b.pfail)))
 	clear(b.drawnNodes)

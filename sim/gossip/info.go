@@ -98,7 +98,7 @@ func (s *State) ClusterNodes() string {
 // formatOpenSlots formats this node's migrating and importing slots for CLUSTER NODES.
 func (s *State) formatOpenSlots() string {
 	var b strings.Builder
-	list := slices.Clone(s.openSlots)
+	list := s.openSlots.listed()
 	slices.SortStableFunc(list, func(a, z wire.OpenSlot) int { return int(a.Slot) - int(z.Slot) })
 	for _, o := range list {
 		arrow := "->-"

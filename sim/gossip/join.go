@@ -42,15 +42,19 @@ func (b *bus) meetAgain(node slots.Owner) {
 	}
 }
 
-// blacklistTTL is how long gossip is prevented from re-adding a forgotten node
+// blacklistTTL is how long gossip is prevented from re-adding a forgotten node, in seconds
 // (CLUSTER_BLACKLIST_TTL).
-const blacklistTTL = time.Minute
+const blacklistTTL = 60
 
-// A blacklistEntry holds a forgotten node and the time at which its ban expires.
+// A blacklistEntry holds a forgotten node and the last clock second of its ban.
 type blacklistEntry struct {
 	node  slots.Owner
-	until millis
+	until int32
 }
+
+// clockSecond returns the time in whole seconds (server.unixtime). Because bans are counted in these, passing one on
+// to another node does not shorten it.
+func (b *bus) clockSecond() int32 { return int32(b.now / sim.Time(time.Second)) }
 
 // Forget executes CLUSTER FORGET, deleting node and blacklisting it for one minute. A node
 // refuses to forget itself, its primary, or an unknown node.
@@ -64,19 +68,19 @@ func (b *bus) Forget(now sim.Time, node slots.Owner, out *Out) {
 	case b.peer[b.self].primary == node:
 		b.refuse(wire.ForgetsPrimary, node, 0)
 	default:
-		b.blacklistNode(node, inMillis(blacklistTTL))
+		b.blacklistNode(node, blacklistTTL)
 	}
 }
 
-// blacklistNode deletes node and blacklists it for ttl (clusterBlacklistAddNode).
-func (b *bus) blacklistNode(node slots.Owner, ttl millis) {
+// blacklistNode deletes node and blacklists it for ttl seconds (clusterBlacklistAddNode).
+func (b *bus) blacklistNode(node slots.Owner, ttl int32) {
 	if !b.isMember(node) || node == b.self || b.peer[b.self].primary == node {
 		return
 	}
 	b.blacklist = slices.DeleteFunc(b.blacklist, func(e blacklistEntry) bool {
-		return e.node == node || e.until < b.nowMs
+		return e.node == node || e.until < b.clockSecond()
 	})
-	b.blacklist = append(b.blacklist, blacklistEntry{node, b.nowMs + ttl})
+	b.blacklist = append(b.blacklist, blacklistEntry{node, b.clockSecond() + ttl})
 	b.deleteNode(node)
 	b.todo |= todoUpdateState | todoSave
 }
@@ -84,29 +88,32 @@ func (b *bus) blacklistNode(node slots.Owner, ttl millis) {
 // isBlacklisted reports whether node has an unexpired blacklist entry
 // (clusterBlacklistExists).
 func (b *bus) isBlacklisted(node slots.Owner) bool {
-	return slices.ContainsFunc(b.blacklist, func(e blacklistEntry) bool { return e.node == node && e.until >= b.nowMs })
+	return slices.ContainsFunc(b.blacklist, func(e blacklistEntry) bool {
+		return e.node == node && e.until >= b.clockSecond()
+	})
 }
 
 // addForgotten attaches the unexpired blacklist entries to p (clusterMsgPingExtForgottenNode).
 func (b *bus) addForgotten(p *Packet) {
-	b.blacklist = slices.DeleteFunc(b.blacklist, func(e blacklistEntry) bool { return e.until < b.nowMs })
+	b.blacklist = slices.DeleteFunc(b.blacklist, func(e blacklistEntry) bool { return e.until < b.clockSecond() })
 	for _, e := range b.blacklist {
-		p.Forgotten = append(p.Forgotten, Forgotten{Node: e.node, TTL: (e.until - b.nowMs) / 1000})
+		p.Forgotten = append(p.Forgotten, Forgotten{Node: e.node, TTL: e.until - b.clockSecond()})
 	}
 }
 
 // readForgotten deletes and blacklists the forgotten nodes listed in p.
 func (b *bus) readForgotten(p *Packet) {
 	for _, f := range p.Forgotten {
-		b.blacklistNode(f.Node, f.TTL*1000)
+		b.blacklistNode(f.Node, f.TTL)
 	}
 }
 
-// deleteNode removes node along with its slots, failure reports and links (clusterDelNode).
+// deleteNode removes node along with its slots, migrations, failure reports and links (clusterDelNode).
 // Its replicas are left without a primary.
 func (b *bus) deleteNode(node slots.Owner) {
 	b.freeLink(node)
 	b.queueAction(Action{Kind: CloseInbound, Node: node})
+	b.openSlots = slices.DeleteFunc(b.openSlots, func(o wire.OpenSlot) bool { return o.Peer == node })
 	if b.peer[node].numSlots > 0 {
 		b.moveSlots(node, slots.None)
 	}

@@ -278,6 +278,9 @@ func (ns *nodes) demote(node slots.Owner) {
 	ns.replicaCountsOutdated = true
 }
 
+// sameShard reports whether nodes a and b have the same shard ID (areInSameShard).
+func (ns *nodes) sameShard(a, b slots.Owner) bool { return ns.peer[a].shard == ns.peer[b].shard }
+
 // hasSmallerID reports whether node a's ID sorts before node b's.
 func (ns *nodes) hasSmallerID(a, b slots.Owner) bool {
 	return bytes.Compare(ns.env.Names[a].ID[:], ns.env.Names[b].ID[:]) < 0

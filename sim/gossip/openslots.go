@@ -54,6 +54,15 @@ func (o *openSlots) close(slot slots.Slot, importing bool) bool {
 	return found
 }
 
+// listed returns a copy of the entries that appear in CLUSTER NODES and nodes.conf. A slot that is both migrating and
+// importing appears only as migrating (clusterGenNodeDescription).
+func (o openSlots) listed() openSlots {
+	return slices.DeleteFunc(slices.Clone(o), func(open wire.OpenSlot) bool {
+		_, migrating := o.search(open.Slot, false)
+		return open.Importing && migrating
+	})
+}
+
 // OpenSlots returns this node's migrating and importing slots. The slice aliases internal storage
 // and may be changed by later calls.
 func (cl *cluster) OpenSlots() []wire.OpenSlot { return cl.openSlots }
@@ -69,24 +78,25 @@ func (cl *cluster) ImportingFrom(slot slots.Slot) (slots.Owner, bool) {
 	return cl.openSlots.peer(slot, true)
 }
 
-// VerifyKeys reconciles a primary's slot table with its data after startup
-// (verifyClusterConfigWithData). The holds function reports whether the node has keys in a
-// slot. The node claims such slots if they are unassigned, and marks them as importing if
-// another node owns them.
-func (cl *cluster) VerifyKeys(now sim.Time, holds func(slots.Slot) bool, f *ReplStatus, out *Out) {
-	cl.enter(now, f, out)
-	if !cl.isPrimary(cl.self) {
+// verifyKeys reconciles a primary's slot table with its data (verifyClusterConfigWithData). The node claims the
+// unassigned slots in which it has keys. If another node owns such a slot, it marks the slot as importing or, in
+// versions with DropsForeignKeys, deletes the keys.
+func (cl *cluster) verifyKeys() {
+	if !cl.isPrimary(cl.self) || cl.HasKeysIn == nil {
 		return
 	}
+	var foreign Claim
 	r := slotAssigner{cl: cl, owner: cl.self}
 	for slot := range slots.Slot(slots.Count) {
 		owner := cl.table[slot]
 		_, importing := cl.openSlots.peer(slot, true)
 		switch {
-		case owner == cl.self || importing || !holds(slot):
+		case owner == cl.self || importing || !cl.HasKeysIn(slot):
 		case owner == slots.None:
 			r.assign(slot)
 			cl.todo |= todoSave
+		case cl.env.DropsForeignKeys:
+			foreign.Add(slot)
 		default:
 			cl.openSlots.put(slot, owner, true)
 			cl.logEvent(wire.Event{Kind: wire.EventSlotImporting, About: owner, A: int64(slot), B: int64(slot)})
@@ -94,6 +104,7 @@ func (cl *cluster) VerifyKeys(now sim.Time, holds func(slots.Slot) bool, f *Repl
 		}
 	}
 	r.flush()
+	cl.deleteKeys(&foreign)
 }
 
 // AdoptOpenSlots replaces a replica's open slots with its primary's after a full resync.
@@ -103,38 +114,43 @@ func (cl *cluster) AdoptOpenSlots(now sim.Time, list []wire.OpenSlot) {
 	cl.todo |= todoSave
 }
 
-// updateOpenSlot updates slot's migration state when its owner changes, in versions with
-// OpenSlotsReplicate (clusterUpdateSlotsConfigWith in Valkey 8). After a failover in the
-// source shard, an import continues from the new primary. If the slot has moved to another
-// shard, it is closed.
-func (cl *cluster) updateOpenSlot(slot slots.Slot, from, to slots.Owner) {
-	if !cl.env.OpenSlotsReplicate || len(cl.openSlots) == 0 {
-		return
-	}
-	sameShard := from != slots.None && cl.peer[from].shard == cl.peer[to].shard
-	if peer, found := cl.openSlots.peer(slot, true); found {
-		if peer == from && sameShard {
-			cl.openSlots.put(slot, to, true)
-		} else {
-			cl.openSlots.close(slot, true)
+// updateOpenSlots adjusts the open slots to a primary's claim, of which it has won the slots in won
+// (clusterUpdateSlotsConfigWith in Valkey 8). A migration follows a failover in the shard at its other end, and ends if
+// the slot goes to another shard. If the source has given the slot up, the importing primary takes it.
+func (cl *cluster) updateOpenSlots(sender slots.Owner, epoch uint64, claim, won *Claim) {
+	for _, o := range slices.Clone(cl.openSlots) {
+		inPeerShard := cl.sameShard(sender, o.Peer)
+		switch {
+		case won.Has(o.Slot) && o.Importing && inPeerShard:
+			cl.openSlots.put(o.Slot, sender, true)
+		case won.Has(o.Slot) && (o.Importing || !cl.sameShard(sender, cl.self)):
+			cl.openSlots.close(o.Slot, o.Importing)
+		case claim.Has(o.Slot):
+		case o.Importing && o.Peer == sender && cl.isPrimary(cl.self):
+			cl.finishImport(o.Slot)
+		case !o.Importing && inPeerShard && (cl.peer[o.Peer].epoch < epoch || !cl.isPrimary(o.Peer)):
+			cl.openSlots.put(o.Slot, sender, false)
+			cl.todo |= todoSaveSync
 		}
-	}
-	if _, found := cl.openSlots.peer(slot, false); found && !sameShard {
-		cl.openSlots.close(slot, false)
 	}
 }
 
-// updateOpenPeers repoints each open slot whose source or target has become a replica to that
-// replica's primary.
-func (cl *cluster) updateOpenPeers() {
-	if !cl.env.OpenSlotsReplicate {
-		return
+// finishImport takes an importing slot without waiting for CLUSTER SETSLOT NODE.
+func (cl *cluster) finishImport(slot slots.Slot) {
+	cl.openSlots.close(slot, true)
+	if cl.table[slot] != cl.self {
+		r := slotAssigner{cl: cl, owner: cl.self}
+		r.assign(slot)
+		cl.bumpEpoch()
+		r.flush()
 	}
-	for i := range cl.openSlots {
-		o := &cl.openSlots[i]
-		primaryID := cl.peer[o.Peer].primary
-		if primaryID != slots.None && primaryID != o.Peer && cl.isPrimary(primaryID) && primaryID != cl.self {
-			o.Peer = primaryID
+}
+
+// replacePeer points the slots that are open toward one node at its successor (clusterMoveNodeSlots).
+func (o openSlots) replacePeer(old, successor slots.Owner) {
+	for i := range o {
+		if o[i].Peer == old {
+			o[i].Peer = successor
 		}
 	}
 }

@@ -93,6 +93,9 @@ const (
 	// Promote makes the node a primary. It keeps its replication history and disconnects its
 	// own replicas (replicationUnsetMaster).
 	Promote
+	// DiscardOffset precedes a Follow that leads to another shard, where the node's data is of no use
+	// (full_sync_required).
+	DiscardOffset
 	// Follow makes the node a replica of Action.Node and starts a partial or full resync
 	// (replicationSetMaster).
 	Follow

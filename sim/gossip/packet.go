@@ -33,6 +33,7 @@ type Packet struct {
 	Type         Type
 	Sender       slots.Owner
 	PrimaryOf    slots.Owner // the sender's primary; slots.None if the sender is a primary
+	Shard        slots.Owner // the sender's shard ID, in a Ping, Pong or Meet (clusterMsgPingExtShardId)
 	Flags        NodeFlags   // the sender's flags
 	Paused       bool        // the sender has paused its clients (CLUSTERMSG_FLAG0_PAUSED)
 	ForceAck     bool        // vote even if the primary is up (CLUSTERMSG_FLAG0_FORCEACK)

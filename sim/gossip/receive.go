@@ -108,6 +108,7 @@ func (s *State) readHeartbeat(p *Packet, back, knownSender bool) {
 		s.resolveCollision(from)
 	}
 	s.readGossip(p, true)
+	s.peer[from].shard = p.Shard
 	if len(p.Forgotten) > 0 {
 		s.readForgotten(p)
 	}
@@ -142,7 +143,7 @@ func (s *State) readRole(p *Packet) (stop bool) {
 	primaryKnown := s.isMember(primaryID)
 	if s.isPrimary(from) {
 		switch {
-		case !s.env.SlotsFollowRole || !primaryKnown || s.peer[primaryID].shard != s.peer[from].shard:
+		case !s.env.SlotsFollowRole || !primaryKnown || !s.sameShard(primaryID, from):
 			s.moveSlots(from, slots.None)
 		case s.isStale(p):
 			if s.env.IgnoresStalePrimary {
@@ -178,6 +179,9 @@ func (s *State) replacePrimary(old, successor slots.Owner, epoch uint64) {
 	}
 	if s.env.NewPrimaryGetsSlots {
 		s.moveSlots(old, successor)
+		if s.env.OpenSlotsReplicate {
+			s.openSlots.replacePeer(old, successor)
+		}
 	}
 	s.setRole(successor, successor)
 	s.peer[successor].epoch = epoch

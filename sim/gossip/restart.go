@@ -30,7 +30,14 @@ func (s *State) save() {
 	if len(s.pfail)+len(s.disk.pfail) > 0 {
 		s.disk.pfail = append(s.disk.pfail[:0], s.pfail...)
 	}
-	s.disk.openSlots = append(s.disk.openSlots[:0], s.openSlots...)
+	s.disk.openSlots = s.openSlots.listed()
+}
+
+// Shutdown prepares for a clean exit of the process (clusterHandleServerShutdown).
+func (s *State) Shutdown() {
+	if s.env.SavesConfigOnShutdown {
+		s.save()
+	}
 }
 
 // Restart simulates a process restart from nodes.conf (clusterLoadConfig). It
@@ -60,6 +67,7 @@ func (s *State) Restart(now sim.Time, out *Out) {
 	s.needsConnect = !s.isPrimary(s.self) && s.peer[s.self].primary != slots.None
 	s.chains, s.draws.hash = chains{}, s.draws.hash.Sub(0) // a new process has a new hash seed
 	s.Sent, s.Received = [NumTypes]uint64{}, [NumTypes]uint64{}
+	s.verifyKeys()
 }
 
 // reload resets the state of node to what would be loaded from nodes.conf.

@@ -91,7 +91,9 @@ func (s *State) assign(c SetSlot) {
 		}
 	}
 	if c.Replicated {
-		s.openSlots.close(c.Slot, true)
+		if c.Node == s.peer[s.self].primary {
+			s.openSlots.close(c.Slot, true)
+		}
 		return
 	}
 	if s.env.DemotesWhenEmpty && s.env.AllowReplicaMigration && wasMine && c.Node != s.self &&

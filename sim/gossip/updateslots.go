@@ -29,7 +29,7 @@ func (s *State) updateSlots(sender slots.Owner, epoch uint64, claim *Claim) {
 	if sender == s.self {
 		return
 	}
-	myPrimary, sibling := s.peer[s.self].primary, s.peer[sender].shard == s.peer[s.self].shard
+	myPrimary, sibling := s.peer[s.self].primary, s.sameShard(sender, s.self)
 	lost := 0     // number of slots that this shard loses to the sender
 	var own Claim // lost slots that this node itself owned
 	r := slotAssigner{cl: &s.cluster, owner: sender}
@@ -42,14 +42,13 @@ func (s *State) updateSlots(sender slots.Owner, epoch uint64, claim *Claim) {
 			if owner == myPrimary && owner != slots.None {
 				lost += run.Len()
 			}
-			for slot := run.First; slot <= run.Last && len(s.openSlots) > 0; slot++ {
-				s.updateOpenSlot(slot, owner, sender)
-			}
 			r.assignRun(run)
 		}
 	}
 	r.flush()
-	s.updateOpenPeers()
+	if s.env.OpenSlotsReplicate {
+		s.updateOpenSlots(sender, epoch, claim, &won)
+	}
 	if s.env.FollowsWithinShard {
 		s.afterShardLoss(sender, myPrimary, lost, claim, &own, sibling, epoch)
 	} else {
@@ -122,10 +121,10 @@ func (s *State) afterShardLoss(sender, myPrimary slots.Owner, lost int, claim, o
 
 // deleteKeys queues an action to delete the keys in the given slots, if there are any
 // (delKeysInSlot).
-func (s *State) deleteKeys(lostSlots *Claim) {
+func (cl *cluster) deleteKeys(lostSlots *Claim) {
 	if *lostSlots != (Claim{}) {
 		dropped := *lostSlots
-		s.queueAction(Action{Kind: DropSlots, Slots: &dropped})
+		cl.queueAction(Action{Kind: DropSlots, Slots: &dropped})
 	}
 }
 

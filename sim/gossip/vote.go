@@ -43,6 +43,8 @@ func (fo *failover) checkVoteRequest(p *Packet) (reason wire.Reason, newer slots
 	from := p.Sender
 	primary := fo.peer[from].primary
 	switch {
+	case fo.env.NoVotesAtStartup && fo.isStarting():
+		return wire.JustStarted, slots.None
 	case p.CurrentEpoch < fo.currentEpoch:
 		return wire.OldEpoch, slots.None
 	case fo.lastVoteEpoch == fo.currentEpoch:

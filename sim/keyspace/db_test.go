@@ -66,8 +66,8 @@ func TestDelete(t *testing.T) {
 	if got := first.Write(0, wire.DEL, 0, 4); got != Unchanged {
 		t.Errorf("second DEL returned change %d, want Unchanged", got)
 	}
-	if first.FirstDifferentSlot(replica) != 0 || replica.Put(4, false) != Removed ||
-		first.FirstDifferentSlot(replica) != slots.Count {
+	if !first.DifferentSlots(replica).Has(0) || replica.Put(4, false) != Removed ||
+		first.DifferentSlots(replica).Len() != 0 {
 		t.Error("replica should differ from its primary only until it applies the DEL")
 	}
 	if first.Write(0, wire.EXPIRE, 0, 4) != Unchanged || first.Write(0, wire.SET, 0, 4) != Added || k.Index.Gone(4) {

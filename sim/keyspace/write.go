@@ -162,18 +162,18 @@ func (db *DB) GetKeysInSlot(slot slots.Slot, count int, keys []wire.Key) []wire.
 	return db.keys.split(db.Index, slot).newest(db.Index, count, keys)
 }
 
-// FirstDifferentSlot returns the first slot in which the two databases hold different
-// numbers of keys, or slots.Count if there is none.
-func (db *DB) FirstDifferentSlot(other *DB) int {
+// DifferentSlots returns the slots in which the two databases hold different numbers of keys.
+func (db *DB) DifferentSlots(other *DB) *slots.Set {
+	different := new(slots.Set)
 	if db.keys.whole == other.keys.whole && len(db.keys.slots)+len(other.keys.slots) == 0 {
-		return slots.Count // both hold the same complete slots
+		return different // both hold the same complete slots
 	}
 	for slot := range slots.Slot(slots.Count) {
 		if db.CountKeysInSlot(slot) != other.CountKeysInSlot(slot) {
-			return int(slot)
+			different.Add(slot)
 		}
 	}
-	return slots.Count
+	return different
 }
 
 // CompleteSlots returns the slots in which the node holds every key and needs no per-key

@@ -47,6 +47,9 @@ type Atomic struct {
 	// ConnectTime returns the duration of a blocking connect to another node.
 	ConnectTime func(to sim.ActorID) time.Duration
 
+	// HasOpenSlots reports whether the node has a migrating or importing slot. Such a node takes no part in a new task.
+	HasOpenSlots func() bool
+
 	exports []*Export
 	imports []*Import
 	pulls   []*pullRequest
@@ -92,6 +95,8 @@ func (a *Atomic) Exec(now sim.Time, cmd *AdminCommand, primary bool) sim.Time {
 		}
 	case !primary:
 		cmd.Reply.Refusal = wire.OnlyPrimaries
+	case a.HasOpenSlots():
+		cmd.Reply.Refusal = wire.SlotsOpen
 	case cmd.Command == wire.MIGRATESLOTS:
 		return a.migrateSlots(now, cmd)
 	default:

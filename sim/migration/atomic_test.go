@@ -29,8 +29,12 @@ func newNodePair(t *testing.T) *nodePair {
 	conn := uint32(0)
 	env.NewConn = func() uint32 { conn++; return conn }
 	connect := func(sim.ActorID) time.Duration { return time.Millisecond }
-	return &nodePair{t: t, source: Atomic{AtomicEnv: env, View: new(slots.Table), ConnectTime: connect},
-		target: Atomic{AtomicEnv: env, ID: 1, View: new(slots.Table), ConnectTime: connect}}
+	never := func() bool { return false }
+	return &nodePair{
+		t:      t,
+		source: Atomic{AtomicEnv: env, View: new(slots.Table), ConnectTime: connect, HasOpenSlots: never},
+		target: Atomic{AtomicEnv: env, ID: 1, View: new(slots.Table), ConnectTime: connect, HasOpenSlots: never},
+	}
 }
 
 // runActions performs a's pending actions as a node would, until none remain.

@@ -258,17 +258,24 @@ func (f *Fixer) startStep() {
 	f.mover.Start(t.cmd.Slot, t.cmd.To, t.cmd.Node, f.others(t.cmd.To, t.cmd.Node))
 }
 
-// finishSlot counts the current slot as repaired and advances to the next one.
+// markCovered records that closing an open slot gives it an owner. That is not always so: redis-cli takes the only
+// primary with keys for the owner even if it is just importing the slot, and assigns the slot in the coverage step.
+func (f *Fixer) markCovered(slot slots.Slot) {
+	f.uncovered = slices.DeleteFunc(f.uncovered, func(b uncoveredSlot) bool { return b.slot == slot })
+}
+
+// finishSlot counts the current slot as repaired, unless it still needs an owner, and advances to the next one.
 func (f *Fixer) finishSlot() {
-	f.Fixed++
 	if f.stage == closing {
 		slot := f.openSlots[0]
 		f.openSlots = f.openSlots[1:]
-		f.uncovered = slices.DeleteFunc(f.uncovered,
-			func(b uncoveredSlot) bool { return b.slot == slot }) // closing the slot gave it an owner
+		if !slices.ContainsFunc(f.uncovered, func(b uncoveredSlot) bool { return b.slot == slot }) {
+			f.Fixed++
+		}
 		f.nextOpen()
 		return
 	}
+	f.Fixed++
 	f.current++
 	if f.current == len(f.uncovered) {
 		f.stage = finished
@@ -379,6 +386,7 @@ func (f *Fixer) planClose(slot slots.Slot, s slotClaims) bool {
 			return false
 		}
 		f.setOwner(slot, s.owner)
+		f.markCovered(slot)
 		s.migrating, s.importing = drop(s.migrating, s.owner), drop(s.importing, s.owner)
 	}
 	if len(s.owners) > 1 {
@@ -394,6 +402,7 @@ func (f *Fixer) planClose(slot slots.Slot, s slotClaims) bool {
 	switch {
 	case len(s.migrating) == 1 && len(s.importing) == 1:
 		f.addMove(slot, s.migrating[0], s.importing[0], false)
+		f.markCovered(slot)
 	case len(s.migrating) == 0 && len(s.importing) > 0:
 		f.returnKeysToOwner(slot, s)
 	case len(s.migrating) == 1 && len(s.importing) > 1:
@@ -439,6 +448,7 @@ func (f *Fixer) resolveImporters(slot slots.Slot, s slotClaims) bool {
 	}
 	if target >= 0 {
 		f.addMove(slot, source, target, false)
+		f.markCovered(slot)
 	} else {
 		f.addStep(wire.SETSLOT, source, slot, wire.Stable, -1)
 	}

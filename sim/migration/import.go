@@ -54,13 +54,13 @@ func (a *Atomic) HandleSyncSlots(now sim.Time, m *wire.Message, primary bool) si
 	t, kind := a.Tasks[m.Handle-1], SyncKind(m.Key)
 	switch kind {
 	case RequestSlots:
-		if !primary || len(a.exports) > 0 || !a.canExport(t.Ranges) {
+		if !primary || a.HasOpenSlots() || len(a.exports) > 0 || !a.canExport(t.Ranges) {
 			m.Status = wire.TryAgain
 			return now
 		}
 		return a.startExport(now, t)
 	case Establish:
-		if !primary || sim.ActorID(t.Target) != a.ID {
+		if !primary || a.HasOpenSlots() || sim.ActorID(t.Target) != a.ID {
 			m.Status = wire.ReadOnly
 			return now
 		}

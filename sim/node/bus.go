@@ -5,7 +5,6 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/gossip"
-	"hotslot/sim/keyspace"
 	"hotslot/sim/replication"
 	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
@@ -46,14 +45,6 @@ func (b *clusterBus) join() *gossip.State {
 	return b.state
 }
 
-// restart reloads nodes.conf and checks it against the keys (verifyClusterConfigWithData).
-func (b *clusterBus) restart(now sim.Time, keys *keyspace.DB) {
-	b.state.Restart(now, b.out())
-	if keys.Index != nil {
-		b.state.VerifyKeys(now, keys.HasKeysIn, b.facts(), b.out())
-	}
-}
-
 // out returns the buffer in which the state machine leaves its effects.
 func (b *clusterBus) out() *gossip.Out { return &b.proc.env.Gossip.Out }
 
@@ -61,7 +52,7 @@ func (b *clusterBus) out() *gossip.Out { return &b.proc.env.Gossip.Out }
 // result is valid until the next call.
 func (b *clusterBus) facts() *gossip.ReplStatus {
 	f := &b.factsBuf
-	*f = gossip.ReplStatus{Offset: b.repl.Offset, LinkUp: b.repl.InSync(), LastIO: b.repl.Link.DownSince}
+	*f = gossip.ReplStatus{Offset: b.repl.AnnouncedOffset(), LinkUp: b.repl.InSync(), LastIO: b.repl.Link.DownSince}
 	if f.LinkUp {
 		f.LastIO = b.repl.Link.LastIO
 	}
@@ -205,6 +196,8 @@ func (n *Node) applyGossip(at sim.Time) sim.Time {
 			at = n.bus.applyLinkAction(at, a)
 		case gossip.Promote:
 			n.promote(at)
+		case gossip.DiscardOffset:
+			repl.DiscardOffset()
 		case gossip.Follow:
 			if a.Node != n.router.shard || repl.Primary || repl.Idle() {
 				at = n.follow(at, a.Node)

@@ -54,12 +54,16 @@ func TestManualFailover(t *testing.T) {
 	}
 }
 
+// A primary deletes the keys of a slot that it loses. Its replica does so only since Redis 7.2 (measured on 7.0.15 and
+// 8.8.0).
 func TestLostSlotIsDeleted(t *testing.T) {
-	h := newHarness(t, clustered("redis-7.0", 1))
-	h.nodes[1].Admin().Claim(0, []slots.Range{{First: 0, Last: 0}}, 100)
-	h.advance(2 * time.Second)
-	h.checkOwner(1)
-	h.checkKeys(0, 0, 0, 0, 0, 0)
+	for version, onReplica := range map[string]int{"redis-7.0": 100, "redis-7.2": 0} {
+		h := newHarness(t, clustered(version, 1))
+		h.nodes[1].Admin().Claim(0, []slots.Range{{First: 0, Last: 0}}, 100)
+		h.advance(2 * time.Second)
+		h.checkOwner(1)
+		h.checkKeys(0, 0, 0, onReplica, 0, 0)
+	}
 }
 
 // A node that is loading rejects CLUSTER commands, so the operator retries them.

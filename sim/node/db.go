@@ -339,9 +339,15 @@ func (db *database) importSlots(at sim.Time, t *migration.Task) {
 // deleteMigrated deletes a key that no longer belongs on this node and replicates the DEL.
 func (db *database) deleteMigrated(at sim.Time, key wire.Key) {
 	db.feedDel()
-	db.propagateChange(key, db.keys.RemoveMigrated(key, db.repl.Primary))
+	db.propagateChange(key, db.deleteLocally(at, key))
+}
+
+// deleteLocally is like deleteMigrated, but leaves the key on the replicas.
+func (db *database) deleteLocally(at sim.Time, key wire.Key) keyspace.Change {
+	change := db.keys.RemoveMigrated(key, db.repl.Primary)
 	db.tracker.invalidate(key)
 	db.proc.env.Observer.Removed(at, db.proc.id, key, db.repl.Offset)
+	return change
 }
 
 // dropSlots deletes the keys in slots that the node no longer owns (delKeysInSlot).
@@ -355,7 +361,12 @@ func (db *database) dropSlots(at sim.Time, lost *gossip.Claim) sim.Time {
 		db.keys.EachKeyIn(slot, func(key wire.Key) {
 			dropped++
 			db.keys.Index.RecordLoss(key, keyspace.Dropped)
-			db.deleteMigrated(at, key)
+			if p.env.Behavior.ReplicatesDroppedKeys {
+				db.deleteMigrated(at, key)
+			} else {
+				db.deleteLocally(at, key)
+				p.env.droppedLocally.Add(slot)
+			}
 		})
 	}
 	if dropped > 0 {

@@ -54,6 +54,9 @@ func (n *Node) exit(now sim.Time, cleanShutdown bool) {
 	n.proc.usage.DiscardWork(now)
 	n.db.tracker.disconnectAll(now)
 	n.subs.closeAll(now)
+	if cleanShutdown && n.bus.state != nil {
+		n.bus.state.Shutdown()
+	}
 	n.proc.state, n.proc.cleanExit = exited, cleanShutdown
 	n.clearMemory(now)
 	n.env.Net.ProcessDied(now, n.ID())
@@ -109,7 +112,7 @@ func (n *Node) Restart(now sim.Time, keepData bool) {
 		n.startLoading(bytes, false)
 	}
 	if state := n.bus.state; state != nil {
-		n.bus.restart(now, &n.db.keys)
+		state.Restart(now, n.bus.out())
 		repl.Primary, n.router.shard = state.IsPrimary(), state.PrimaryOf(slots.Owner(n.ID()))
 		n.applyGossip(now)
 	} else if !repl.Primary {

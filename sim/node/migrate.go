@@ -19,10 +19,11 @@ type migrator struct {
 	atomic   migration.Atomic
 }
 
-func newMigrator(p *process) migrator {
+func newMigrator(p *process, r *router) migrator {
 	return migrator{proc: p, atomic: migration.Atomic{
 		AtomicEnv: p.env.atomicEnv, ID: p.id,
-		ConnectTime: func(to sim.ActorID) time.Duration { return connectTime(p, to) },
+		ConnectTime:  func(to sim.ActorID) time.Duration { return connectTime(p, to) },
+		HasOpenSlots: func() bool { return r.has(slotsOpen) },
 	}}
 }
 

@@ -151,9 +151,24 @@ func (r *router) getNodeByQuery(m *wire.Message) wire.Status {
 	return wire.OK
 }
 
+// canAccessKeysIn reports whether the node lists the keys that it has in slot (clusterCanAccessKeysInSlot).
+func (r *router) canAccessKeysIn(slot slots.Slot) bool {
+	if !r.proc.env.Behavior.HidesForeignKeys || r.view[slot] == r.shard {
+		return true
+	}
+	_, importing := r.cluster.ImportingFrom(slot)
+	owner := r.view[slot]
+	isSubReplica := owner != slots.None && r.shard != slots.None && r.cluster.PrimaryOf(r.shard) == owner
+	return importing || isSubReplica
+}
+
 // checkOpenSlot applies the rules for a migrating or importing slot, which depend on
-// the keys that the node has. If decided is false, the normal rules apply.
+// the keys that the node has. If decided is false, the normal rules apply, as they
+// always do on a replica for a client that has not sent READONLY.
 func (r *router) checkOpenSlot(m *wire.Message, owner slots.Owner) (status wire.Status, decided bool) {
+	if !r.repl.Primary && m.Flags&wire.FlagReadonly == 0 {
+		return wire.OK, false
+	}
 	target, migrating := slots.None, false
 	if owner == r.shard {
 		target, migrating = r.cluster.MigratingTo(m.Slot)

@@ -84,6 +84,8 @@ type Shared struct {
 	// primariesMayBeStale is set once any node is promoted or restarts without
 	// its data. Until then, reads on primaries need no staleness check.
 	primariesMayBeStale bool
+
+	droppedLocally slots.Set // slots whose keys a primary has deleted without telling its replicas
 }
 
 // A KeyLister returns the keys of a multi-key command.
@@ -210,3 +212,6 @@ func (s *Shared) releasePacket(m *wire.Message) {
 	}
 	s.Gossip.Release(s.Gossip.At(m.Handle))
 }
+
+// AtomicTask returns the current state of the atomic slot migration with the given [migration.Task.Number].
+func (s *Shared) AtomicTask(number int) migration.Task { return *s.atomicEnv.Tasks[number-1] }

@@ -15,6 +15,7 @@ type Link struct {
 	state         linkState
 	blockedUntil  sim.Time // earliest time at which the replica may reconnect
 	lastKeepalive sim.Time // time of the last keepalive
+	discarded     bool     // see DiscardOffset
 
 	received, expected int64 // snapshot bytes; expected is 0 for a diskless sync
 	snapshot           wire.Message
@@ -66,6 +67,18 @@ func (s *State) Follow(now sim.Time, primary sim.ActorID) {
 	if s.ForgetsHistory {
 		s.changeID()
 	}
+}
+
+// DiscardOffset makes the node announce an offset of 0 until it has synced again. Call it before [State.Follow]. It
+// has no effect on a replica whose link is already down, which has cached its offset (dont_cache_primary).
+func (s *State) DiscardOffset() { s.Link.discarded = s.Link.discarded || s.Primary || s.InSync() }
+
+// AnnouncedOffset returns the offset by which the node is ranked in an election (replicationGetSlaveOffset).
+func (s *State) AnnouncedOffset() uint64 {
+	if s.Link.discarded {
+		return 0
+	}
+	return s.Offset
 }
 
 // Promote makes the node a primary (replicationUnsetMaster). It disconnects the node's
@@ -195,7 +208,11 @@ func (s *State) handlePrimaryMessage(now sim.Time, m *wire.Message) {
 // (slaveTryPartialResynchronization). The primary falls back to a full sync if its
 // backlog no longer has that data.
 func (s *State) sendPsync() {
-	s.sendToPrimary(wire.Message{Kind: wire.MsgPsync, Handle: s.history.id, Offset: s.Offset})
+	m := wire.Message{Kind: wire.MsgPsync}
+	if !s.Link.discarded {
+		m.Handle, m.Offset = s.history.id, s.Offset
+	}
+	s.sendToPrimary(m)
 }
 
 // resume completes a partial resync after the primary replies +CONTINUE
@@ -212,6 +229,7 @@ func (s *State) resume(now sim.Time, m *wire.Message) {
 // markLinkUp marks the link to the primary as up.
 func (s *State) markLinkUp(now sim.Time) {
 	s.Link.state, s.Link.DownSince, s.Link.LastIO = connected, 0, now
+	s.Link.discarded = false
 }
 
 // receiveSnapshot handles a snapshot chunk. After the last one, it disconnects the node's

@@ -117,6 +117,9 @@ type Behavior struct {
 	// RefusedVoteSendsUpdate sends an UPDATE to a replica whose vote request claims stale
 	// slots.
 	RefusedVoteSendsUpdate bool
+	// NoVotesAtStartup makes a primary refuse to vote during the two seconds after its start in which it
+	// also refuses commands (safe_to_join).
+	NoVotesAtStartup bool
 	// Nacks makes primaries reply when they refuse a vote, so that a replica that can no
 	// longer win schedules a new election right away.
 	Nacks bool
@@ -143,6 +146,20 @@ type Behavior struct {
 	// FollowsWithinShard selects Valkey's rules for a node whose shard loses its last slot:
 	// with replica migration disabled, it follows the new owner only within the same shard.
 	FollowsWithinShard bool
+	// NewShardResetsOffset makes a node that moves to another shard announce a replication offset of 0
+	// until it has synced, so that it ranks last in an election (clusterSetPrimary).
+	NewShardResetsOffset bool
+	// ReplicatesDroppedKeys replicates the deletion of the keys in a slot that a primary has lost.
+	// Otherwise its replicas keep them (delKeysInSlot).
+	ReplicatesDroppedKeys bool
+	// DropsForeignKeys makes a primary that starts with keys in another node's slot delete them. Otherwise it
+	// marks the slot as importing (verifyClusterConfigWithData).
+	DropsForeignKeys bool
+	// VerifiesKeysOnPromotion makes a promoted replica check its keys in the same way.
+	VerifiesKeysOnPromotion bool
+	// SavesConfigOnShutdown writes nodes.conf, with its PFAIL flags, in a clean shutdown
+	// (clusterHandleServerShutdown).
+	SavesConfigOnShutdown bool
 	// NoSubReplicas repoints a sub-replica to its primary's primary when slot ownership is
 	// updated.
 	NoSubReplicas bool
@@ -202,12 +219,15 @@ type Behavior struct {
 	// have moved. Otherwise the source replies ASK and the target replies TRYAGAIN.
 	PartialKeysTryAgain bool
 	// OpenSlotsReplicate replicates CLUSTER SETSLOT before executing it, so that a migration
-	// survives a failover.
+	// survives a failover. Open slots then also follow the claims of other nodes.
 	OpenSlotsReplicate bool
 
 	// PerSlotHashTables is true if each slot has its own hash table, so that its keys are listed
 	// in hash order instead of insertion order.
 	PerSlotHashTables bool
+	// HidesForeignKeys makes CLUSTER COUNTKEYSINSLOT and GETKEYSINSLOT find no keys in a slot that the node's
+	// shard does not own, unless the node is importing it (clusterCanAccessKeysInSlot).
+	HidesForeignKeys bool
 	// Atomic says whether the version supports atomic slot migration, and which side drives
 	// it.
 	Atomic Atomic

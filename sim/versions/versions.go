@@ -81,6 +81,7 @@ var table = []version{
 	}},
 	{"redis-7.2", "7.2.6", "shard IDs in pings; CLUSTER FORGET propagates", func(r *Behavior) {
 		r.LimitsLinkWrites, r.ReprocessesBlockedCommands = true, true
+		r.ReplicatesDroppedKeys = true
 		r.Memory.Set = 29 // set entries have no value field (redis#11595); measured on 7.2.11 and 7.4.7
 		r.PropagatesForget, r.SolePrimaryEscalatesPFAIL, r.ExtensionBytes = true, true, shardIDBytes
 	}},
@@ -100,7 +101,7 @@ var table = []version{
 			r.Memory.Key, r.Memory.TTL, r.Memory.InCluster = 37, 24, 6 // redis#13806; measured on 8.6.2 and 8.8.0
 		}},
 	{"redis-8.4", "commit d25e582a of November 2025, near 8.4.0", "atomic slot migration, driven by the target",
-		func(r *Behavior) { r.Atomic = AtomicPull }},
+		func(r *Behavior) { r.Atomic, r.HidesForeignKeys = AtomicPull, true }},
 	{"redis-8.6", "commit 3339b753 of February 2026, near 8.6.0",
 		"a promoted replica saves nodes.conf before announcing itself",
 		func(r *Behavior) {
@@ -118,6 +119,8 @@ var table = []version{
 		r.TiesByID, r.RankBothWays, r.NeedsSlots, r.NewPrimaryResetsElection = true, true, false, true
 		r.EpochFromPrimariesOnly, r.ClaimsFromPrimariesOnly, r.FollowsWithinShard = true, true, true
 		r.NoSubReplicas, r.NoSubReplicasByRole, r.ImportProtected = false, true, false
+		r.NewShardResetsOffset, r.HidesForeignKeys = true, false
+		r.DropsForeignKeys, r.SavesConfigOnShutdown = true, true
 		r.OpenSlotsReplicate, r.Atomic = true, NotAtomic
 		r.Backlog, r.LazyFlush, r.FlushBlocksOnlyCaller, r.SlotStats = 10*mib, true, false, true
 		r.Memory = MemoryOverhead{Key: 64, TTL: 40, InCluster: 8, Hash: 65, Set: 29, ZSet: 117}
@@ -126,6 +129,7 @@ var table = []version{
 		r.MeetRepair, r.AnyNodeWithdrawsReport, r.PrimariesEscalatePFAIL = true, true, true
 		r.ShardRank, r.ConfigEpochResetsElection, r.OneVotePerShard, r.RefusedVoteSendsUpdate = true, true, false, true
 		r.IgnoresStalePrimary, r.LateBroadcast, r.ImmediateManualFailover = true, true, true
+		r.NoVotesAtStartup = true // observed on 9.1.0
 		r.CompactTables = true
 		// Measured on 9.0.3 and 9.1.
 		r.Memory = MemoryOverhead{Key: 33, TTL: 24, InCluster: 5, Hash: 22, Set: 22, ZSet: 68}
@@ -136,7 +140,7 @@ var table = []version{
 		r.Atomic = AtomicPush
 		r.NewPrimaryGetsSlots, r.UpdatesStateFirst, r.SlowClusterNodes = true, true, true
 		r.StreamRead *= 25
-		r.RedirectsBlockedClients = true // observed on 9.1.0
+		r.RedirectsBlockedClients, r.VerifiesKeysOnPromotion = true, true // observed on 9.1.0
 	}},
 	{"valkey-9.1", "9.1.0", "the best replica skips the election delay",
 		func(r *Behavior) { r.BestReplicaWithoutDelay = true }},

@@ -67,6 +67,7 @@ const (
 	FailoverInProgress                // SENTINEL FAILOVER: a failover is already in progress
 	ReadOnlyReplica                   // FLUSHALL: the node is a replica
 	NodeNotRunning                    // the node is not running
+	SlotsOpen                         // MIGRATESLOTS or MIGRATION IMPORT: the node has a migrating or importing slot
 )
 
 // Text returns the Redis error message for r, filling in the slot and node ID where the
@@ -112,6 +113,8 @@ func (r Refusal) Text(slot slots.Slot, id string) string {
 		return "INPROG Failover already in progress"
 	case ReadOnlyReplica:
 		return "READONLY You can't write against a read only replica."
+	case SlotsOpen:
+		return "ERR Slots are being manually migrated"
 	case NodeNotRunning:
 		return "Could not connect to Redis"
 	}

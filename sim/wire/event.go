@@ -75,7 +75,7 @@ const (
 	EventVoteGranted       // About: the candidate; A: epoch
 	// About: the candidate; A: epoch; Reason; for StaleSlots, B and C: the candidate's and the slot's configEpoch
 	EventVoteRefused
-	EventElectionWon       // A: epoch; B: votes received; C: unassigned slots in the winner's view
+	EventElectionWon       // A: epoch; B: votes received
 	EventEpochCollision    // About: the other primary; A: the new epoch
 	EventBecamePrimary     // About: the primary it replaces, if any; A: configEpoch
 	EventBecameReplica     // About: its primary
@@ -296,6 +296,7 @@ const (
 	NoFailover // cluster-replica-no-failover is set
 	// Why a vote is refused.
 	NotVoting     // the voter is a replica or has no slots
+	JustStarted   // the voter has just started
 	OldEpoch      // the request's epoch is older than the voter's
 	AlreadyVoted  // the voter has already voted in this epoch
 	NotReplica    // the voter does not know the candidate as a replica
@@ -316,7 +317,7 @@ const (
 	// Why an atomic migration fails.
 	PauseTimeout    // the write pause ended before the slots changed owner
 	SlotsLost       // the source no longer owns the slots
-	PeerUnavailable // the peer is not a primary or does not know the task
+	PeerUnavailable // the peer is not a primary, has an open slot or does not know the task
 	NoMemory        // the target is out of memory
 	Flushed         // the node executed FLUSHALL
 	// Why a Sentinel aborts a failover.
@@ -335,7 +336,7 @@ var reasonNames = [NumReasons]string{
 	ConnectionReset: "reset", RoleChange: "role-change", BufferLimit: "output-buffer-limit", ReplTimeout: "silence",
 	BacklogTooShort: "backlog-too-short", HistoryDiverged: "other-history", NeverSynced: "empty",
 	PauseTimeout: "pause-timeout", SlotsLost: "slots-lost", PeerUnavailable: "not-there",
-	NoMemory: "out-of-memory", Flushed: "flushed",
+	JustStarted: "just-started", NoMemory: "out-of-memory", Flushed: "flushed",
 	NotElected: "not-elected", NoGoodReplica: "no-good-slave", ReplicaTimeout: "slave-timeout",
 }
 
