@@ -74,10 +74,8 @@ func (t *Task) Fail(reason wire.Reason) {
 }
 
 // Len returns the number of slots that t moves.
-func (t *Task) Len() int { return countSlots(t.Ranges) }
-
-func countSlots(ranges []slots.Range) (n int) {
-	for _, r := range ranges {
+func (t *Task) Len() (n int) {
+	for _, r := range t.Ranges {
 		n += r.Len()
 	}
 	return n
@@ -155,17 +153,11 @@ func (c *AtomicMover) HandleReply(cmd *AdminCommand) {
 		c.number = reply.Task.Number
 	default:
 		c.Status, c.done = reply.Task, reply.Task.State.IsFinal()
-		switch reply.Task.State {
-		case Failed:
+		if reply.Task.State == Failed {
 			c.fail(reply)
-		case Success:
-			c.Keys, c.Bytes = reply.Task.Keys, reply.Task.Bytes
 		}
 	}
 }
-
-// Len returns the number of slots being migrated.
-func (c *AtomicMover) Len() int { return countSlots(c.ranges) }
 
 // BetweenBatches reports whether the task has yet to start, which is the only point at
 // which it can be throttled.

@@ -18,7 +18,7 @@ func (o *Operator) timeOut(now sim.Time, s *session) {
 }
 
 // Interrupt immediately stops the job started by the named scenario event. Slots that are
-// being moved key by key stay open.
+// being moved key by key stay open, whereas the servers complete an atomic task that has started.
 func (o *Operator) Interrupt(now sim.Time, event string) {
 	for _, s := range o.sessions {
 		if s.job != nil && s.job.Event == event {

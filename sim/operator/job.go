@@ -19,6 +19,7 @@ type job struct {
 	moves    []migration.Move // moves not yet started
 	fixer    *migration.Fixer // nil unless the job is a repair
 	sessions int              // sessions working on the job
+	tasks    []int            // numbers of the atomic tasks whose end the tool has not seen
 }
 
 // A Migration records the progress and outcome of an operator task.
@@ -56,6 +57,38 @@ type Migration struct {
 func (m *Migration) recordExecTime(reply *wire.Message) {
 	m.ExecTime[reply.Command] += reply.ExecTime
 	m.MaxExecTime[reply.Command] = max(m.MaxExecTime[reply.Command], reply.ExecTime)
+}
+
+// recordTask adds the statistics of an atomic task and, if it has succeeded, its slots and keys.
+func (m *Migration) recordTask(t *migration.Task) {
+	m.PeakBuffered = max(m.PeakBuffered, t.PeakBuffered)
+	m.Fork = max(m.Fork, t.Fork)
+	m.Pause = max(m.Pause, t.Pause)
+	if t.State == migration.Success {
+		m.Moved += t.Len()
+		m.Keys += int64(t.Keys)
+		m.Bytes += t.Bytes
+		m.Commands[wire.RESTORE] += uint64(t.Keys)
+	}
+}
+
+// trackTask adds to j.tasks if cmd has started an atomic task.
+func (j *job) trackTask(cmd *migration.AdminCommand) {
+	if number := cmd.Reply.Task.Number; number > 0 && cmd.Command != wire.GETSLOTMIGRATIONS {
+		j.tasks = append(j.tasks, number)
+	}
+}
+
+// Finish counts the atomic tasks that succeeded after their tool had stopped polling, because the servers carry on
+// without it. Call it once, at the end of the run.
+func (o *Operator) Finish() {
+	for _, j := range o.jobs {
+		for _, number := range j.tasks {
+			if t := o.Nodes[0].Shared().AtomicTask(number); t.State == migration.Success {
+				j.recordTask(&t)
+			}
+		}
+	}
 }
 
 // RoundTrips returns the number of network round trips: one for each command that the tool

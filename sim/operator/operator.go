@@ -305,6 +305,7 @@ func (o *Operator) handleReply(now sim.Time, m *wire.Message) {
 	s.inFlightSeq = 0
 	if s.canceled != nil {
 		s.canceled.recordExecTime(m)
+		s.canceled.trackTask(&s.cmd)
 		s.canceled, s.conns[s.cmd.To] = nil, 0
 		return
 	}
@@ -315,6 +316,7 @@ func (o *Operator) handleReply(now sim.Time, m *wire.Message) {
 		s.conns[s.cmd.To] = 0
 	}
 	s.job.recordExecTime(m)
+	s.job.trackTask(&s.cmd)
 	keys, bytes := s.Keys, s.Bytes
 	s.worker.HandleReply(&s.cmd)
 	s.job.Keys += int64(s.Keys - keys)
@@ -346,10 +348,13 @@ func (o *Operator) finishMove(now sim.Time, index int) {
 		}
 	case &s.atomic:
 		t := &s.atomic.Status
-		j.PeakBuffered = max(j.PeakBuffered, t.PeakBuffered)
-		j.Fork = max(j.Fork, t.Fork)
-		j.Pause = max(j.Pause, t.Pause)
-		j.Retries, j.Reason, moved = j.Retries+t.Retries, t.Reason, s.atomic.Len()
+		j.recordTask(t)
+		j.Reason = t.Reason
+		j.Retries += t.Retries
+		moved = 0
+		if t.State.IsFinal() {
+			j.tasks = slices.DeleteFunc(j.tasks, func(number int) bool { return number == t.Number })
+		}
 	default:
 		j.Moved = j.fixer.Fixed
 		j.Unfixed = j.fixer.Unfixed
