@@ -26,6 +26,8 @@ type world struct {
 	inbox   [][]event // events waiting for each frozen node
 	side    []int     // each node's side of the partition
 	held    []event
+	holding func(event) bool // selects the packets to keep back until release; may be nil
+	kept    []event
 	delay   time.Duration
 	queue   []event // sorted by time
 	now     sim.Time
@@ -146,6 +148,8 @@ func (w *world) handle(e event) {
 		}
 	case e.kind >= arrive && e.kind != refused && w.side[e.from] != w.side[to]:
 		w.held = append(w.held, e)
+	case e.kind == arrive && w.holding != nil && w.holding(e):
+		w.kept = append(w.kept, e)
 	case w.frozen[to]:
 		if e.kind != tick {
 			w.inbox[to] = append(w.inbox[to], e)
@@ -298,6 +302,14 @@ func (w *world) heal() {
 		e.at = w.now
 		w.after(w.delay, e)
 	}
+}
+
+// release delivers the n oldest packets that were kept back.
+func (w *world) release(n int) {
+	for _, e := range w.kept[:n] {
+		w.deliver(e)
+	}
+	w.kept = w.kept[n:]
 }
 
 func (w *world) first(kind wire.EventKind, node int) (wire.Event, bool) {

@@ -27,6 +27,10 @@ import (
 //		Kill the process, crash the host, or restart, freeze or resume the process.
 //	cut nodes=I,...
 //		Partition the nodes from the rest until the next heal command.
+//	hold type=T to=I
+//		Keep back the packets of a type, named as in CLUSTER INFO, that reach the node from now on.
+//	release count=N
+//		Deliver the oldest N of those packets, and print them.
 //	offset node=I is=N link=down
 //		Set the node's replication offset and link status.
 //	failover node=I mode=FORCE|TAKEOVER
@@ -66,6 +70,17 @@ func (r *scriptRunner) exec(c *golden.Case) string {
 		w.heal()
 	case "cut":
 		w.cut(intList(c, "nodes")...)
+	case "hold":
+		name, to := c.String("type"), slots.Owner(c.Int("to", 0))
+		w.holding = func(e event) bool { return e.to == to && typeName(e.packet.Type) == name }
+	case "release":
+		var b strings.Builder
+		count := c.Int("count", 1)
+		for _, e := range w.kept[:count] {
+			fmt.Fprintf(&b, "%s from=%d epoch=%d\n", typeName(e.packet.Type), e.from, e.packet.CurrentEpoch)
+		}
+		w.release(count)
+		return b.String() + formatEvents(w.events[from:], nil)
 	case "view":
 		return view(w.nodes[c.Int("node", 0)])
 	case "ask":
@@ -94,6 +109,15 @@ func (r *scriptRunner) createCluster(c *golden.Case) {
 		c.Int("replicas", 1), c.Int("spare", 0), conf)
 	r.w.delay = c.Duration("delay", r.w.delay)
 	r.w.run(c.Duration("age", 10*time.Second))
+}
+
+func typeName(t Type) string {
+	for _, m := range messageTypes {
+		if m.typ == t {
+			return m.name
+		}
+	}
+	return ""
 }
 
 func intList(c *golden.Case, name string) (list []int) {
