@@ -12,6 +12,7 @@
 package checker
 
 import (
+	"slices"
 	"time"
 
 	"hotslot/sim"
@@ -31,7 +32,8 @@ type Checker struct {
 	Settings
 	History  *WriteHistory
 	Timeline Timeline
-	Outage   Outages // set by Finish
+	Outage   Outages  // set by Finish
+	Coverage Coverage // set by Check
 
 	observers      []func(wire.Event)
 	queuedMessages int // messages still queued at the end of the run
@@ -51,6 +53,7 @@ type Settings struct {
 	ReplTimeout      time.Duration
 	Sentinel         sentinel.Config
 	MigratesSlots    bool  // the scenario may migrate slots
+	ManualOwnership  bool  // it may also assign slots or forget their owners by hand, which can leave keys anywhere
 	NoFaults         bool  // the scenario has no events, so no slot changes owner
 	PrimaryReadsOnly bool  // the run has no events, failovers, replica reads or caching
 	Backlog          int64 // repl-backlog-size, in bytes
@@ -58,13 +61,16 @@ type Settings struct {
 
 // New returns a checker for s. The keys argument is the number of keys in the data set.
 func New(s *deployment.System, settings Settings, keys int) *Checker {
-	c := &Checker{System: s, Settings: settings, outages: newOutageMeter(s.Shape.Nodes()),
+	c := &Checker{System: s, Settings: settings, Coverage: Coverage{}, outages: newOutageMeter(s.Shape.Nodes()),
 		History: NewWriteHistory(s.Shape.PrimaryOf(), keys, s.Span.From, s.Span.To)}
 	c.History.NoFaults, c.History.CountOnly = settings.NoFaults, settings.PrimaryReadsOnly
 	c.History.SetBacklog(settings.Backlog)
+	c.migrations = newMigrationTracker(s.Shape.Nodes())
 	c.failures = newFailureTracker(c)
 	if settings.Gossip {
-		c.control = newControlPlane(s.Shape.Nodes())
+		c.control = newControlPlane(s.Shape.Nodes(), func(node slots.Owner) bool {
+			return slices.Contains(s.Nodes[node].SlotMap()[:], slots.None)
+		})
 	}
 	return c
 }
@@ -99,24 +105,6 @@ func (o observer) LinkClosed(by sim.ActorID, link replication.ClosedConn) {
 	}
 }
 
-// migrationTracker tracks the slot migration tools that are running.
-type migrationTracker struct {
-	running    int
-	overlapped bool     // two tools ran concurrently, and may have issued conflicting commands
-	lastEnd    sim.Time // when a tool last finished
-}
-
-func (t *migrationTracker) observe(e wire.Event) {
-	switch e.Kind {
-	case wire.EventMigrationStarted:
-		t.running++
-		t.overlapped = t.overlapped || t.running > 1
-	case wire.EventMigrationDone, wire.EventMigrationFailed:
-		t.running--
-		t.lastEnd = e.At
-	}
-}
-
 // Happened adds e to the timeline and notifies the observers. It ignores brief
 // main-thread stalls unless the scenario injected them. Callers must update the
 // node's state first, because the checker inspects it.
@@ -125,7 +113,7 @@ func (c *Checker) Happened(e wire.Event) {
 		return
 	}
 	c.Timeline.add(e)
-	c.migrations.observe(e)
+	c.trackMigrations(e)
 	c.trackOwnership(e)
 	c.failures.observe(e)
 	if c.control != nil {

@@ -21,6 +21,8 @@ type controlPlane struct {
 	lastDisturbance sim.Time            // when the last fault or slot migration step occurred
 	violation       string              // first violation, or ""
 	violatedAt      sim.Time
+
+	hasUnassignedSlots func(slots.Owner) bool // inspects a node's slot map
 }
 
 // A candidacy identifies a replica's bid for election in one epoch.
@@ -29,9 +31,9 @@ type candidacy struct {
 	epoch   int64
 }
 
-func newControlPlane(nodes int) *controlPlane {
+func newControlPlane(nodes int, hasUnassignedSlots func(slots.Owner) bool) *controlPlane {
 	return &controlPlane{lastVoteEpoch: make([]int64, nodes), votedFor: make([]slots.Owner, nodes),
-		votesGranted: map[candidacy]int64{}}
+		votesGranted: map[candidacy]int64{}, hasUnassignedSlots: hasUnassignedSlots}
 }
 
 // observe updates the election state with e and records any violation.
@@ -54,7 +56,7 @@ func (cp *controlPlane) observe(e wire.Event) {
 		}
 		// Unassigned slots, as after CLUSTER DELSLOTS, can lower the quorum so far that two candidates
 		// reach it (measured on Valkey 9.1).
-		if e.C > 0 {
+		if cp.hasUnassignedSlots(e.Node) {
 			return
 		}
 		// There are two other legitimate ways to win an epoch that already has a winner. In
@@ -97,14 +99,15 @@ func (c *Checker) checkControl() string {
 	if c.control.violation != "" {
 		return c.control.violation + fmt.Sprintf(" (at %v)", c.control.violatedAt)
 	}
-	if !c.Settled() {
-		return ""
+	if winners := c.control.winners; winners != nil {
+		c.Coverage[OneWinner] = slices.ContainsFunc(winners, func(w slots.Owner) bool { return w != slots.None })
 	}
 	if violation := c.checkExports(); violation != "" {
 		return violation
 	}
 	stuck := func(n *node.Node) bool { return n.Awake() && n.CycleTime() > c.NodeTimeout } // too busy to gossip
-	if c.hasForgottenNode() || slices.ContainsFunc(c.Nodes, stuck) {
+	c.Coverage[Agreement] = c.Settled() && !c.hasForgottenNode() && !slices.ContainsFunc(c.Nodes, stuck)
+	if !c.Coverage[Agreement] {
 		return ""
 	}
 	return c.checkAgreement()
@@ -128,7 +131,11 @@ func (c *Checker) hasForgottenNode() bool {
 // checkExports checks that no atomic slot migration is still running long after the last
 // fault.
 func (c *Checker) checkExports() string {
-	if c.Sched.Now().Sub(c.lastDisturbance()) < c.settleTime()+c.ReplTimeout {
+	if !c.migrations.atomic {
+		return ""
+	}
+	c.Coverage[ExportsEnd] = c.Settled() && c.Sched.Now().Sub(c.lastDisturbance()) >= c.settleTime()+c.ReplTimeout
+	if !c.Coverage[ExportsEnd] {
 		return ""
 	}
 	for id, n := range c.Nodes {

@@ -14,7 +14,7 @@ func TestTwoWinnersOfOneEpoch(t *testing.T) {
 		return wire.Event{Kind: wire.EventVoteGranted, Node: node, About: about, A: 5}
 	}
 	won := func(node slots.Owner) wire.Event { return wire.Event{Kind: wire.EventElectionWon, Node: node, A: 5} }
-	wonUncovered := wire.Event{Kind: wire.EventElectionWon, Node: 5, A: 5, C: 100}
+	wonUncovered := won(5)
 	for _, tt := range []struct {
 		name   string
 		events []wire.Event
@@ -29,7 +29,7 @@ func TestTwoWinnersOfOneEpoch(t *testing.T) {
 		{"only a third winner deleted slots", []wire.Event{won(3), wonUncovered, won(4)}, true},
 		{"double vote", []wire.Event{vote(0, 3), vote(0, 4)}, true},
 	} {
-		control := newControlPlane(6)
+		control := newControlPlane(6, func(node slots.Owner) bool { return node == wonUncovered.Node })
 		for _, e := range tt.events {
 			control.observe(e)
 		}

@@ -25,15 +25,10 @@ func (v *Violation) Error() string {
 }
 
 // Check verifies all invariants, and returns the first failure as a [*Violation]. Call it
-// after [Checker.Finish].
-//
-// Pass true for undisturbed if the scenario only migrated slots or added nodes,
-// and every migration completed. Check then also requires every key to be on the
-// owner of its slot, unless there was a failover.
-func (c *Checker) Check(undisturbed bool) error {
+// after [Checker.Finish]. It notes in c.Coverage which invariants it had to skip.
+func (c *Checker) Check() error {
 	for _, check := range []func() string{c.checkOperations, c.checkBreakdown, c.checkLittlesLaw, c.checkBusyTime,
-		c.checkControl, c.checkSentinels, c.checkHistory, func() string { return c.checkKeys(undisturbed) },
-		c.checkReplicas,
+		c.checkControl, c.checkSentinels, c.checkHistory, c.checkKeys, c.checkPlacement, c.checkReplicas,
 		c.checkMemory} {
 		if violation := check(); violation != "" {
 			return &Violation{c.Seed, c.Sched.Now(), violation}
@@ -128,21 +123,41 @@ func (c *Checker) checkHistory() string {
 	return ""
 }
 
-// checkKeys checks that every missing key has a known cause other than migration. In an
-// undisturbed run, every key must be on the owner of its slot and no slot may be open.
-func (c *Checker) checkKeys(undisturbed bool) string {
+// checkKeys checks that every missing key has a known cause other than migration.
+func (c *Checker) checkKeys() string {
 	p := c.LocateKeys()
 	if lost := p.Losses[keyspace.NotLost] + p.Losses[keyspace.Migrated]; lost > 0 {
 		return fmt.Sprintf("%d keys are missing although no fault destroyed them", lost)
 	}
-	if !c.Behavior.TracksUnclaimedSlots {
-		// A stale UPDATE can take a migrated slot back, and its new owner then deletes the keys.
-		p.Missing -= p.Losses[keyspace.Dropped]
+	return ""
+}
+
+// checkPlacement checks that migrations have left every key on the owner of its slot, and no slot open. It exempts
+// only the slots whose own migration did not finish or was disturbed.
+func (c *Checker) checkPlacement() string {
+	if !c.MigratesSlots {
+		return ""
 	}
-	failedOver := c.control != nil && c.control.winners != nil // Overload can cause that without a fault.
-	if p.Duplicated+p.Stranded+p.Missing+c.OpenSlots() > 0 && undisturbed && !failedOver && !c.migrations.overlapped {
-		return fmt.Sprintf("a migration without faults left %d keys duplicated, %d stranded, "+
-			"%d missing and %d slots open", p.Duplicated, p.Stranded, p.Missing, c.OpenSlots())
+	t, exempt := &c.migrations, c.exemptSlots()
+	c.Coverage[Placement] = !c.ManualOwnership && t.moved.Without(exempt).Len() > 0
+	if t.failed.Len() > 0 {
+		c.Coverage[PlacementAfterFailure] = c.Coverage[Placement]
+	}
+	if c.ManualOwnership {
+		return ""
+	}
+	p := c.locateKeys(exempt)
+	open := c.openSlots().Without(exempt).Len()
+	// A failed primary can take keys with it, but does not make another node delete them.
+	exempt.AddAll(&t.failed)
+	healthy := c.locateKeys(exempt)
+	missing := healthy.Missing - healthy.Losses[keyspace.Dropped]
+	if c.Behavior.TracksUnclaimedSlots { // Otherwise a stale UPDATE can take a migrated slot back.
+		missing += p.Losses[keyspace.Dropped]
+	}
+	if p.Duplicated+p.Stranded+missing+open > 0 {
+		return fmt.Sprintf("undisturbed migrations left %d keys duplicated, %d stranded, "+
+			"%d missing and %d slots open", p.Duplicated, p.Stranded, missing, open)
 	}
 	return ""
 }

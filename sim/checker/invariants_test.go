@@ -125,7 +125,7 @@ func TestCheckDetectsCorruption(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			cl := run(t, tt.config())
 			tt.corrupt(cl)
-			wantViolation(t, cl, cl.Check(true), tt.want)
+			wantViolation(t, cl, cl.Check(), tt.want)
 		})
 	}
 }
@@ -133,19 +133,52 @@ func TestCheckDetectsCorruption(t *testing.T) {
 func TestCheckAllowsDisagreementBeforeSettling(t *testing.T) {
 	cl := run(t, newConfig(5*time.Second))
 	claimSlot5(cl)
-	if err := cl.Check(true); err != nil || cl.Settled() {
+	if err := cl.Check(); err != nil || cl.Settled() {
 		t.Errorf("Check() = %v, Settled() = %v; want nil, false", err, cl.Settled())
+	}
+	if checked, listed := cl.Coverage[checker.Agreement]; checked || !listed {
+		t.Errorf("Coverage = %v, want agreement to be skipped", cl.Coverage)
 	}
 }
 
-func TestFailoverDisturbsMigration(t *testing.T) {
-	cl := run(t, newConfig(30*time.Second, moveTestSlot()))
-	cl.Nodes[0].DB().Put(0, true)
-	cl.Nodes[3].DB().Put(0, true)
-	wantViolation(t, cl, cl.Check(true), "1 keys duplicated")
-	cl.Happened(wire.Event{Kind: wire.EventElectionWon, Node: 4, A: 9})
-	if err := cl.Check(true); err != nil {
-		t.Error(err)
+// A failure exempts a slot from the placement check only if it disturbs that slot's migration, which here runs from
+// primary 0 to primary 1 during the second after t = 1 s.
+func TestFailureExemptsOnlyDisturbedSlots(t *testing.T) {
+	onReplica := func(at float64, action fault.Do, shard int) fault.Event {
+		e := onPrimary(at, action, shard)
+		e.Nodes[0].Kind = fault.AtReplica
+		return e
+	}
+	lag := onReplica(0.5, fault.DoDisconnectReplica, 0)
+	lag.For = 5 * time.Second
+	for _, tt := range []struct {
+		name    string
+		events  []fault.Event
+		checked bool
+	}{
+		{"another shard fails meanwhile", []fault.Event{onPrimary(1.5, fault.DoKill, 2)}, true},
+		{"another shard fails over meanwhile", []fault.Event{onReplica(1.5, fault.DoFailover, 2)}, true},
+		{"the source fails later", []fault.Event{onPrimary(4, fault.DoKill, 0)}, true},
+		{"the target fails later", []fault.Event{onPrimary(4, fault.DoKill, 1)}, true},
+		{"the source fails over meanwhile", []fault.Event{onReplica(1.5, fault.DoFailover, 0)}, false},
+		{"the target fails meanwhile", []fault.Event{onPrimary(1.5, fault.DoKill, 1)}, false},
+		{"the source fails before its replica catches up", []fault.Event{lag, onPrimary(4, fault.DoKill, 0)}, false},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			move := moveTestSlot()
+			move.Tool.Batch, move.Pace.Pause = 1, sim.Constant(time.Second/numKeys)
+			cl := run(t, newConfig(15*time.Second, append(tt.events, move)...))
+			if got, listed := cl.Coverage[checker.PlacementAfterFailure]; !listed || got != tt.checked {
+				t.Errorf("Coverage = %v, want %v for placement", cl.Coverage, tt.checked)
+			}
+			cl.Nodes[2].DB().Put(0, true)
+			cl.Nodes[5].DB().Put(0, true)
+			if err := cl.Check(); tt.checked {
+				wantViolation(t, cl, err, "1 keys duplicated")
+			} else if err != nil {
+				t.Error(err)
+			}
+		})
 	}
 }
 
@@ -184,7 +217,7 @@ func TestCheckDetectsStuckAtomicMigration(t *testing.T) {
 	// Pretend that the tool finished long ago, although the source is still exporting.
 	cl.Happened(wire.Event{Kind: wire.EventMigrationDone, Node: slots.None})
 	cl.ReplTimeout = 0
-	wantViolation(t, cl, cl.Check(false), "primary 0 is stuck in an atomic slot migration")
+	wantViolation(t, cl, cl.Check(), "primary 0 is stuck in an atomic slot migration")
 }
 
 // A manual failover is not a fault, so the checker does not wait for it to settle. Both

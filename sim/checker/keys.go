@@ -18,7 +18,10 @@ type KeyPlacement struct {
 }
 
 // LocateKeys counts the keys that are duplicated, stranded or missing.
-func (c *Checker) LocateKeys() (p KeyPlacement) {
+func (c *Checker) LocateKeys() KeyPlacement { return c.locateKeys(new(slots.Set)) }
+
+// locateKeys is like LocateKeys, but leaves out some slots.
+func (c *Checker) locateKeys(except *slots.Set) (p KeyPlacement) {
 	down := slices.ContainsFunc(c.Nodes, func(n *node.Node) bool { return !n.Up() })
 	if c.Index == nil || !c.Index.Sparse() && !down {
 		return p // keys are not tracked, or none was ever removed
@@ -34,7 +37,7 @@ func (c *Checker) LocateKeys() (p KeyPlacement) {
 	}
 	var holders []int
 	for slot := range slots.Slot(slots.Count) {
-		if len(c.Index.KeysIn(slot)) == 0 || safe.Has(slot) && !c.Index.Moved(slot) {
+		if except.Has(slot) || len(c.Index.KeysIn(slot)) == 0 || safe.Has(slot) && !c.Index.Moved(slot) {
 			continue
 		}
 		holders = holders[:0]
@@ -94,7 +97,9 @@ func (c *Checker) locate(p *KeyPlacement, holders []int, slot slots.Slot, rank i
 
 // OpenSlots returns the number of slots that are migrating or importing on a running
 // primary.
-func (c *Checker) OpenSlots() int {
+func (c *Checker) OpenSlots() int { return c.openSlots().Len() }
+
+func (c *Checker) openSlots() *slots.Set {
 	var open slots.Set
 	for _, node := range c.Nodes {
 		if !node.Up() || node.GossipState() == nil || !node.GossipState().IsPrimary() {
@@ -104,5 +109,5 @@ func (c *Checker) OpenSlots() int {
 			open.Add(o.Slot)
 		}
 	}
-	return open.Len()
+	return &open
 }

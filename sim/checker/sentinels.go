@@ -11,7 +11,11 @@ import (
 // replicate from it. It applies only if every process is awake and the last fault was long
 // ago.
 func (c *Checker) checkSentinels() string {
-	if len(c.Sentinels) == 0 || !c.Net.Healthy() || c.Sched.Now().Sub(c.lastFault()) < c.sentinelSettleTime() {
+	if len(c.Sentinels) == 0 {
+		return ""
+	}
+	c.Coverage[SentinelAgreement] = false
+	if !c.Net.Healthy() || c.Sched.Now().Sub(c.lastFault()) < c.sentinelSettleTime() {
 		return ""
 	}
 	for _, s := range c.Sentinels {
@@ -24,6 +28,7 @@ func (c *Checker) checkSentinels() string {
 			return ""
 		}
 	}
+	c.Coverage[SentinelAgreement] = true
 	primary := c.SentinelPrimary()
 	for i, s := range c.Sentinels {
 		if p := s.State().Primary(); p != primary {

@@ -81,7 +81,7 @@ func TestViolations(t *testing.T) {
 		run(t, cl)
 		tt.tamper(cl)
 		var v *checker.Violation
-		if err := cl.Check(cl.migratedCleanly()); !errors.As(err, &v) || !strings.Contains(err.Error(), tt.want) ||
+		if err := cl.Check(); !errors.As(err, &v) || !strings.Contains(err.Error(), tt.want) ||
 			v.At != cl.Span.To {
 			t.Errorf("Check() = %v, want an error containing %q", err, tt.want)
 		}

@@ -247,7 +247,7 @@ func (fo *failover) askForVotes() {
 func (fo *failover) winElection() {
 	e := &fo.election
 	fo.logEvent(wire.Event{Kind: wire.EventElectionWon, About: fo.peer[fo.self].primary, A: int64(e.epoch),
-		B: int64(e.votes), C: int64(fo.unassignedSlots)})
+		B: int64(e.votes)})
 	fo.peer[fo.self].epoch = max(fo.peer[fo.self].epoch, e.epoch)
 	fo.becomePrimary()
 }

@@ -188,3 +188,7 @@ func (m *Mover) stepAfterKeys() step {
 
 // BetweenBatches reports whether the next command starts the move or a new batch.
 func (m *Mover) BetweenBatches() bool { return m.step == listingKeys || m.step == importing }
+
+// HandedOver reports whether the source and the target have both accepted the new owner. The move can still fail
+// while it notifies the other primaries.
+func (m *Mover) HandedOver() bool { return m.step >= assignOthers }

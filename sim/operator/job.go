@@ -1,7 +1,6 @@
 package operator
 
 import (
-	"slices"
 	"time"
 
 	"hotslot/sim"
@@ -143,12 +142,4 @@ func (o *Operator) Migrations() (all []*Migration) {
 		all = append(all, &j.Migration)
 	}
 	return all
-}
-
-// Complete reports whether every job has ended without a failed move. A job that was
-// rejected or deliberately stopped counts as complete.
-func (o *Operator) Complete() bool {
-	return !slices.ContainsFunc(o.jobs, func(j *job) bool {
-		return j.Ended == sim.Never || j.Failures > 0 || j.StopReason == "" && j.Stopped
-	})
 }

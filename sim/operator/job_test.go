@@ -95,7 +95,7 @@ func TestTargetFails(t *testing.T) {
 		move := event(500, fault.DoMoveSlots, operator.Pace{SkipFailed: tt.skip})
 		move.Tool.ReplyTimeout = time.Second
 		cl, jobs := run(t, event(100, tt.do, operator.Pace{}), move)
-		if j := jobs[0]; j.Failures != tt.failures || j.FirstFailure.Status != tt.verdict || cl.Operator.Complete() {
+		if j := jobs[0]; j.Failures != tt.failures || j.FirstFailure.Status != tt.verdict || cl.OwnerOf(0) != 0 {
 			t.Errorf("%+v: got %d failures, the first with status %v", tt, j.Failures, j.FirstFailure.Status)
 		}
 	}

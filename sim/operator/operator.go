@@ -28,16 +28,23 @@ import (
 // sends one command at a time over the network, like any other client.
 type Operator struct {
 	*deployment.System
-	Behavior    versions.Behavior
-	Version     string // server version name, for error messages
-	Monitor     *Monitor
-	Pauses      sim.Stream       // random stream for Pace.Pause
-	RecordEvent func(wire.Event) // records a timeline event
+	Behavior versions.Behavior
+	Version  string // server version name, for error messages
+	Monitor  *Monitor
+	Pauses   sim.Stream // random stream for Pace.Pause
+	Observer Observer
 
 	id       sim.ActorID
 	sessions []*session
 	jobs     []*job
 	seq      uint64
+}
+
+// An Observer is notified of what an Operator does.
+type Observer interface {
+	Happened(wire.Event)
+	MoveStarted(migration.Move)
+	MoveDone(migration.Move) // not called for a move that is interrupted, or fails before the handover
 }
 
 // Register adds the operator to the scheduler. Call it after creating the clients, because
@@ -51,6 +58,7 @@ func (o *Operator) Register() {
 type session struct {
 	*migration.Result // result of the current worker
 	job               *job
+	moves             []migration.Move // what the worker is moving; empty for a repair
 	worker            worker
 	mover             migration.Mover
 	atomic            migration.AtomicMover
@@ -112,7 +120,7 @@ func (o *Operator) fix(now sim.Time, t *Task) {
 	index := o.freeSession()
 	s := o.sessions[index]
 	s.job = j
-	s.worker = j.fixer
+	s.worker, s.moves = j.fixer, nil
 	s.Result = &j.fixer.Result
 	j.sessions++
 	o.send(now, index)
@@ -136,7 +144,7 @@ func (o *Operator) newJob(now sim.Time, t *Task) *job {
 
 // recordStart adds the start of j to the timeline.
 func (o *Operator) recordStart(now sim.Time, j *job) {
-	o.RecordEvent(wire.Event{At: now, Kind: wire.EventMigrationStarted, Node: slots.None, About: slots.None,
+	o.Observer.Happened(wire.Event{At: now, Kind: wire.EventMigrationStarted, Node: slots.None, About: slots.None,
 		A: int64(j.Slots), B: int64(j.event)})
 }
 
@@ -160,12 +168,14 @@ func (o *Operator) startMove(now sim.Time, j *job, index int) {
 		s.job = j
 		j.sessions++
 	}
+	s.moves = s.moves[:0]
 	if j.tool.Atomic {
 		var ranges []slots.Range
 		j.moves = slices.DeleteFunc(j.moves, func(m migration.Move) bool {
 			same := m.Source == next.Source && m.Target == next.Target
 			if same {
 				ranges = append(ranges, m.Range)
+				s.moves = append(s.moves, m)
 			}
 			return same
 		})
@@ -181,6 +191,10 @@ func (o *Operator) startMove(now sim.Time, j *job, index int) {
 		s.Result = &s.mover.Result
 		s.mover.Tool = j.tool
 		s.mover.Start(next.First, next.Source, next.Target, o.others(next.Source, next.Target))
+		s.moves = append(s.moves, s.At)
+	}
+	for _, m := range s.moves {
+		o.Observer.MoveStarted(m)
 	}
 	o.proceed(now, index)
 }
@@ -343,7 +357,7 @@ func (o *Operator) finishMove(now sim.Time, index int) {
 	switch s.worker {
 	case &s.mover:
 		if s.Keys > 0 {
-			o.RecordEvent(wire.Event{At: now, Kind: wire.EventKeysMoved, Node: s.At.Source, About: s.At.Target,
+			o.Observer.Happened(wire.Event{At: now, Kind: wire.EventKeysMoved, Node: s.At.Source, About: s.At.Target,
 				A: int64(s.Keys), B: s.Bytes, C: int64(s.At.First)})
 		}
 	case &s.atomic:
@@ -359,6 +373,11 @@ func (o *Operator) finishMove(now sim.Time, index int) {
 		j.Moved = j.fixer.Fixed
 		j.Unfixed = j.fixer.Unfixed
 		moved = 0
+	}
+	if !s.Failed || s.worker == &s.mover && s.mover.HandedOver() {
+		for _, m := range s.moves {
+			o.Observer.MoveDone(m)
+		}
 	}
 	if !s.Failed {
 		j.Moved += moved
@@ -386,6 +405,8 @@ func (o *Operator) finishJob(now sim.Time, j *job) {
 	if j.Stopped {
 		kind = wire.EventMigrationFailed
 	}
-	o.RecordEvent(wire.Event{At: now, Kind: kind, Node: slots.None, About: slots.None, A: int64(j.Moved), B: j.Keys,
-		C: int64(j.event)})
+	o.Observer.Happened(
+		wire.Event{At: now, Kind: kind, Node: slots.None, About: slots.None, A: int64(j.Moved), B: j.Keys,
+			C: int64(j.event)},
+	)
 }

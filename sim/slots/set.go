@@ -15,6 +15,13 @@ func (s *Set) Has(slot Slot) bool { return s[slot/64]>>(slot%64)&1 != 0 }
 // Add adds slot to s.
 func (s *Set) Add(slot Slot) { s[slot/64] |= 1 << (slot % 64) }
 
+// AddAll adds the slots of other to s.
+func (s *Set) AddAll(other *Set) {
+	for i, word := range other {
+		s[i] |= word
+	}
+}
+
 // Remove removes slot from s.
 func (s *Set) Remove(slot Slot) { s[slot/64] &^= 1 << (slot % 64) }
 
