@@ -5,7 +5,8 @@
 //	make swarm FLAGS='-seeds 10000'
 //
 // It prints how often each setting, event and rare state occurred. If any seed fails, it
-// also prints a shrunk scenario for each kind of failure and exits with status 4.
+// also prints a shrunk scenario for each kind of failure and exits with status 4. It does the same
+// if an invariant was skipped so often that too few real checks remain.
 package main
 
 import (
@@ -68,11 +69,11 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	case (shard.Count == 0) != (*out == ""), *parts != "" && flags.NFlag() > 1:
 		return fail(2, "-shard and -out must be used together, and -merge must be used alone")
 	case *parts != "":
-		all, err := merge(*parts)
+		all, o, err := merge(*parts)
 		if err != nil {
 			return fail(2, err)
 		}
-		return report(stdout, all)
+		return report(stdout, all, o)
 	case *out != "":
 		if err := shard.CheckOutput(outdir.Dir{Path: *out}); err != nil {
 			return fail(1, err)
@@ -86,7 +87,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	if err != nil {
 		return fail(1, err)
 	}
-	status := report(stdout, all)
+	status := report(stdout, all, o)
 	if ctx.Err() != nil {
 		return 130
 	}
@@ -99,12 +100,19 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 }
 
 // report prints an outcome and returns its exit status.
-func report(w io.Writer, all swarm.Outcome) int {
+func report(w io.Writer, all swarm.Outcome, o swarm.Options) int {
 	fmt.Fprint(w, all.Tally.Text())
 	for _, f := range all.Failures {
 		fmt.Fprintf(w, "\n%v\n%s\n", f, f.Scenario)
 	}
-	if all.Failures != nil {
+	var shortfalls []string
+	if !o.Advice && o.Match == "" && o.Duration == 0 {
+		shortfalls = all.Tally.Shortfalls()
+	}
+	for _, shortfall := range shortfalls {
+		fmt.Fprintf(w, "\n%s\n", shortfall)
+	}
+	if all.Failures != nil || shortfalls != nil {
 		return 4
 	}
 	return 0
@@ -127,14 +135,14 @@ func version() string {
 	return ""
 }
 
-// merge combines the outcomes of all parts in dir.
-func merge(dir string) (all swarm.Outcome, err error) {
+// merge combines the outcomes of all parts in dir, and returns the options that they share.
+func merge(dir string) (all swarm.Outcome, o swarm.Options, err error) {
 	paths, err := experiment.FindParts(dir)
 	if err != nil {
-		return all, err
+		return all, o, err
 	}
 	if paths == nil {
-		return all, fmt.Errorf("no parts in %s; create them with -shard 1/2 -out %[1]s", dir)
+		return all, o, fmt.Errorf("no parts in %s; create them with -shard 1/2 -out %[1]s", dir)
 	}
 	parts := make([]part, len(paths))
 	shards := []experiment.Shard{}
@@ -142,15 +150,15 @@ func merge(dir string) (all swarm.Outcome, err error) {
 	for i, path := range paths {
 		p := &parts[i]
 		if err := experiment.LoadPart(path, p); err != nil {
-			return all, err
+			return all, o, err
 		}
 		if p.Outcome.Tally == nil {
-			return all, fmt.Errorf("%s was not written by swarm", path)
+			return all, o, fmt.Errorf("%s was not written by swarm", path)
 		}
 		if p.Options != parts[0].Options || p.Version != parts[0].Version {
-			return all, fmt.Errorf("%s and %s differ in flags or version; rerun one of them", paths[0], path)
+			return all, o, fmt.Errorf("%s and %s differ in flags or version; rerun one of them", paths[0], path)
 		}
 		shards, outcomes = append(shards, p.Shard), append(outcomes, p.Outcome)
 	}
-	return swarm.Merge(outcomes), experiment.CheckShards(shards)
+	return swarm.Merge(outcomes), parts[0].Options, experiment.CheckShards(shards)
 }

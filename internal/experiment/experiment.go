@@ -29,6 +29,7 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/internal/threshold"
 	"hotslot/result"
+	"hotslot/sim/checker"
 	"hotslot/sim/cluster"
 	"hotslot/sim/cost"
 )
@@ -46,6 +47,9 @@ type Options struct {
 	Dumps    []cluster.Dump // introspection commands to send in the first seed's run
 	Record   *Focus         // if not nil, record the first seed's run for visualization
 	Cache    *Cache         // if not nil, reuse and store finished runs
+	// Checked, if not nil, is called after each simulation with the invariants that were checked and skipped.
+	// Concurrent runs call it concurrently.
+	Checked func(checker.Coverage)
 }
 
 // A Focus selects the commands whose slowest operations are recorded. The zero value

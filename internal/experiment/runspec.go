@@ -49,6 +49,7 @@ type runSpec struct {
 	keys       keyspace.Dataset  // the keys of all workloads
 	quantities []result.Quantity // quantities that thresholds need
 	slos       []result.Condition
+	checked    func(checker.Coverage)   // see Options.Checked
 	outside    Outside                  // may be nil
 	stopAt     sim.Time                 // if nonzero, stop the run early at this time
 	build      func() (*runSpec, error) // returns this runSpec with its key tables, building them on first use
@@ -256,6 +257,7 @@ func (p *runSpec) run(
 		o.Dumps, o.Record = nil, nil
 	}
 	p = p.with(o.Outside)
+	p.checked = o.Checked
 	m, recorder, err := p.measure(ctx, seed, o.Dumps, o.Record)
 	if err != nil {
 		if m != nil && o.Events {
@@ -375,6 +377,9 @@ func (p *runSpec) measure(
 		}
 		cuts = m.MissingBoundaries(p.quantities)
 		if len(cuts) == 0 {
+			if p.checked != nil {
+				p.checked(cl.Coverage)
+			}
 			return m, recorder, nil
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/sim"
 	"hotslot/sim/fault"
+	"hotslot/sim/versions"
 	"hotslot/workloads"
 )
 
@@ -46,12 +47,15 @@ func pick[T any](d *rng, from ...T) T { return from[d.below(len(from))] }
 // randomDraft returns the scenario for a seed. It can include any setting in the schema.
 func randomDraft(seed uint64) draft {
 	d := &rng{Stream: sim.NewStream(seed, "swarm")}
+	if seed%calmPeriod == 0 {
+		return calmAfterStorm(d, seed)
+	}
 	d.length = pick(d, 500, 2000, 4000, 6000)
 	stormy := d.oneIn(2)
 	if stormy {
 		d.length = 5000
 	}
-	all := draft{{"", "title", quote.TOML(fmt.Sprintf("Seed %d of the swarm", seed))},
+	all := draft{title(seed),
 		{"", "duration", fmt.Sprintf(`"%dms"`, d.length)}, {"", "warmup", pick(d, `"0s"`, `"0s"`, `"300ms"`)},
 		{"cluster", "primaries", fmt.Sprint(pick(d, 1, 2, 3, 3, 3, 4, 6))},
 		{"cluster", "replicas", fmt.Sprint(pick(d, 0, 1, 1, 2, 3))},
@@ -103,6 +107,38 @@ func randomDraft(seed uint64) draft {
 		all = all.set(setting{"", "duration", `"40s"`})
 	}
 	return all
+}
+
+func title(seed uint64) setting {
+	return setting{"", "title", quote.TOML(fmt.Sprintf("Seed %d of the swarm", seed))}
+}
+
+// calmPeriod is the distance between the seeds that [calmAfterStorm] handles.
+const calmPeriod = 8
+
+// calmAfterStorm returns a scenario whose faults are followed by enough quiet time for the checker to require that
+// the nodes agree. Its load is light, to make up for its length.
+func calmAfterStorm(d *rng, seed uint64) draft {
+	all := draft{title(seed), {"", "warmup", `"0s"`}}
+	if d.oneIn(5) {
+		return append(all, draft{{"", "duration", `"130s"`}, {"cluster", "kind", `"sentinel"`},
+			{"cluster", "replicas", pick(d, "1", "2")}, {"cluster", "down_after", `"1s"`},
+			{"cluster", "failover_timeout", `"3s"`},
+			{"event.fault", "at", `"1s"`}, {"event.fault", "do", pick(d, `"kill"`, `"freeze"`, `"partition"`)},
+			{"event.fault", "node", `"primary 0"`}, {"event.fault", "for", fmt.Sprintf(`"%dms"`, 500+d.below(5000))},
+		}...)
+	}
+	version, tool := pick(d, versions.Names()...), `"redis-cli"`
+	if d.oneIn(2) {
+		version, tool = pick(d, "redis-8.8", "valkey-9.1"), `"atomic"`
+	}
+	return all.set(storm(d)...).set(draft{{"", "duration", `"40s"`}, {"cluster", "version", quote.TOML(version)},
+		{"cluster", "repl_ping_replica_period", `"1s"`}, {"node", "repl_timeout", `"3s"`},
+		{"workload.storm", "rate", `"20/s"`}, {"workload.writes", "rate", `"30/s"`},
+		{"event.reshard", "at", fmt.Sprintf(`"%dms"`, d.below(3000))}, {"event.reshard", "do", `"reshard"`},
+		{"event.reshard", "node", fmt.Sprintf(`"primary %d"`, d.below(3))}, {"event.reshard", "count", "60"},
+		{"event.reshard", "tool", tool},
+	}...)
 }
 
 // globalSettings returns random settings for the tables that appear once per scenario.
@@ -280,14 +316,17 @@ func storm(d *rng) draft {
 		primary := fmt.Sprintf("primary %d", d.below(3))
 		all = append(all, setting{table, "at", fmt.Sprintf(`"%dms"`, begin+d.below(spread))})
 		switch do := pick(d, "kill", "kill", "freeze", "partition", "failover", "takeover", "move-slots", "move-slots",
-			"cut-replication", "restart"); do {
+			"disconnect-replica", "restart"); do {
 		case "move-slots":
 			all = append(all, setting{table, "do", quote.TOML(do)}, setting{table, "node", quote.TOML(primary)},
 				setting{table, "key", `"{s}1"`}, setting{table, "batch_size", "1"},
 				setting{table, "pause", pick(d, `"1ms"`, `"20ms"`, `"20ms"`)})
-		case "failover", "takeover", "cut-replication":
+		case "failover", "takeover", "disconnect-replica":
 			all = append(all, setting{table, "do", quote.TOML(do)},
 				setting{table, "node", quote.TOML(strings.Replace(primary, "primary", "replica", 1) + ".0")})
+			if do == "disconnect-replica" {
+				all = append(all, setting{table, "for", `"2s"`})
+			}
 		case "restart":
 			all = append(all, setting{table, "do", quote.TOML(do)}, setting{table, "node", quote.TOML(primary)})
 		case "partition": // isolate a client too, so that it writes to the minority

@@ -147,7 +147,7 @@ func (o *Options) run(ctx context.Context, seed uint64, match *regexp.Regexp) (T
 	if o.Advice {
 		return o.judgeAdvice(ctx, seed, d)
 	}
-	r, sum, err := o.simulate(ctx, s)
+	r, t, err := o.simulate(ctx, s)
 	switch {
 	case errors.Is(err, cluster.ErrTooLarge):
 		return Tally{"scenarios": 1, "scenarios that exceeded the queue limit": 1}, nil
@@ -155,22 +155,27 @@ func (o *Options) run(ctx context.Context, seed uint64, match *regexp.Regexp) (T
 		return Tally{"scenarios": 1, "failures: " + signature(err.Error()): 1},
 			&Failure{Seed: seed, Message: err.Error()}
 	}
-	t := newTally(d, r)
-	t["checksum of all results"] = int(sum)
+	t.merge(newTally(d, r))
 	return t, nil
 }
 
-// simulate runs s and returns the result and its checksum. It reports panics and failed
-// checks as errors.
-func (o *Options) simulate(ctx context.Context, s *scenario.Scenario) (r *result.Result, sum uint32, err error) {
+// simulate runs s and returns the result, and a tally of its checksum and of the invariants that were checked. It
+// reports panics and failed checks as errors.
+func (o *Options) simulate(ctx context.Context, s *scenario.Scenario) (r *result.Result, t Tally, err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			err = fmt.Errorf("panic: %v\n%s", v, debug.Stack())
 		}
 	}()
+	t = Tally{}
+	var sum uint32
 	for jobs := range 2 {
 		before := sum
-		r, err = experiment.Run(ctx, s, experiment.Options{Jobs: 1 + jobs, Events: true})
+		options := experiment.Options{Jobs: 1 + jobs, Events: true}
+		if options.Jobs == 1 {
+			options.Checked = t.addCoverage
+		}
+		r, err = experiment.Run(ctx, s, options)
 		if run := new(experiment.RunError); errors.As(err, &run) {
 			err = run.Err
 		}
@@ -178,24 +183,25 @@ func (o *Options) simulate(ctx context.Context, s *scenario.Scenario) (r *result
 			err = fmt.Errorf("%w\n%s", err, fault.Stack)
 		}
 		if err != nil {
-			return nil, 0, err
+			return nil, nil, err
 		}
 		h := fnv.New32a()
 		if err := result.Write(h, r); err != nil {
-			return nil, 0, err
+			return nil, nil, err
 		}
 		sum = h.Sum32()
 		if jobs == 1 && sum != before {
-			return nil, 0, errors.New("two runs gave different results")
+			return nil, nil, errors.New("two runs gave different results")
 		}
 		if !o.Twice {
 			break
 		}
 	}
 	if msg := check(r); msg != "" {
-		return nil, 0, errors.New(msg)
+		return nil, nil, errors.New(msg)
 	}
-	return r, sum, nil
+	t["checksum of all results"] = int(sum)
+	return r, t, nil
 }
 
 // shrink returns a small scenario file that reproduces f. If ctx is canceled, the file

@@ -14,6 +14,7 @@ import (
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 	"hotslot/sim"
+	"hotslot/sim/checker"
 	"hotslot/workloads"
 )
 
@@ -55,7 +56,7 @@ func TestFeatureAlone(t *testing.T) {
 }
 
 // Every feature takes effect in at least 1% of random scenarios, despite their other settings
-// and faults.
+// and faults, and no invariant is skipped too often.
 func TestFeatureCoverage(t *testing.T) {
 	tier.Slow(t)
 	const seeds = 400
@@ -66,10 +67,25 @@ func TestFeatureCoverage(t *testing.T) {
 	for _, f := range all.Failures {
 		t.Errorf("%v\n%s", f, f.Scenario)
 	}
+	for _, shortfall := range all.Tally.Shortfalls() {
+		t.Error(shortfall)
+	}
 	for _, f := range features {
 		if n := all.Tally["feature: "+f.name]; f.effect != "" && n < seeds/100 {
 			t.Errorf("%s took effect in only %d of %d scenarios", f.name, n, seeds)
 		}
+	}
+}
+
+func TestSkippedChecksDoNotCount(t *testing.T) {
+	tally := Tally{"scenarios": 1000}
+	for range 1000 {
+		for invariant := range minChecks {
+			tally.addCoverage(checker.Coverage{invariant: invariant != checker.Agreement})
+		}
+	}
+	if got := tally.Shortfalls(); len(got) != 1 || !strings.Contains(got[0], `slot owners" was checked in 0 runs`) {
+		t.Errorf("Shortfalls() = %q, want only the agreement on slot owners", got)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"hotslot/result"
+	"hotslot/sim/checker"
 )
 
 // A Tally counts what happened during the runs, keyed by names such as "event:
@@ -26,6 +27,46 @@ func (t Tally) Text() string {
 		fmt.Fprintf(&b, "%-60s%12d\n", name, t[name])
 	}
 	return b.String()
+}
+
+// addCoverage counts the invariants that one run has checked and skipped.
+func (t Tally) addCoverage(c checker.Coverage) {
+	for invariant, checked := range c {
+		t[coverageName(invariant, checked)]++
+	}
+}
+
+func coverageName(invariant checker.Invariant, checked bool) string {
+	if checked {
+		return "invariant: " + string(invariant) + ": checked"
+	}
+	return "invariant: " + string(invariant) + ": skipped"
+}
+
+// minChecks holds the number of runs, per 100 scenarios, in which each invariant must be checked.
+var minChecks = map[checker.Invariant]int{
+	checker.Agreement:             5,
+	checker.SentinelAgreement:     1,
+	checker.ExportsEnd:            1,
+	checker.OneWinner:             10,
+	checker.Placement:             3,
+	checker.PlacementAfterFailure: 2,
+}
+
+// minScenarios is the smallest search to which minChecks applies. Smaller ones can miss it by chance.
+const minScenarios = 300
+
+// Shortfalls describes each invariant that was checked so rarely that passing it means little. The tally must come
+// from scenarios that no option has filtered or shortened.
+func (t Tally) Shortfalls() (all []string) {
+	for _, invariant := range slices.Sorted(maps.Keys(minChecks)) {
+		got, want := t[coverageName(invariant, true)], t["scenarios"]*minChecks[invariant]/100
+		if t["scenarios"] >= minScenarios && got < want {
+			all = append(all, fmt.Sprintf("%q was checked in %d runs, but %d scenarios need at least %d",
+				invariant, got, t["scenarios"], want))
+		}
+	}
+	return all
 }
 
 // rareStates lists the hard-to-reach states that the fuzzer aims to cover. They appear in
