@@ -14,7 +14,7 @@ dev = go build -C dev -o ../bin/$(1) ./$(1) && bin/$(1)
 
 FUZZTIME ?= 5m
 
-.PHONY: help build test test-slow race fmt lint generate scenarios validate swarm scoreboard realbench advice-check import-check lettuce-check client-check review-time review-check review-accuracy determinism page-test fuzz bench pgo snapshot slurm-check e2e module-path
+.PHONY: help build test test-slow race fmt lint generate scenarios validate conform swarm scoreboard realbench advice-check import-check lettuce-check client-check review-time review-check review-accuracy determinism page-test fuzz bench pgo snapshot slurm-check e2e module-path
 
 help: ## List the targets
 	@sed -nE 's/^([a-z0-9-]+):.*## /\1\t/p' Makefile | expand -t 17
@@ -54,6 +54,9 @@ scenarios: build ## Check the thresholds of every shipped scenario
 
 validate: ## Compare the simulator with measurements of real servers, as in: make validate FLAGS='-out out/validation'
 	$(call dev,validate) $(FLAGS)
+
+conform: ## Compare failover and migration with real clusters (needs redis-server and nft), as in: make conform FLAGS='-random 20'
+	$(call dev,conform) $(FLAGS)
 
 swarm: ## Check invariants on random scenarios, as in: make swarm FLAGS='-seeds 5000'
 	$(call dev,swarm) $(FLAGS)

@@ -21,6 +21,7 @@ import (
 	"hotslot/sim/migration"
 	"hotslot/sim/node"
 	"hotslot/sim/resp"
+	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -92,6 +93,10 @@ type Gateway struct {
 	Config
 	Actions []Action
 
+	// KeySlots holds the slots in which outside clients can use key names of their own. New sets it to all slots.
+	// Reducing it before Configure makes short runs several times faster.
+	KeySlots *slots.Set
+
 	// DeletedKeys holds the application's keys that outside clients have deleted or overwritten.
 	DeletedKeys map[wire.Key]bool
 	// DroppedKeys counts the keys that primaries have deleted since the warm-up because they lost the keys' slots.
@@ -152,13 +157,14 @@ type request struct {
 // a cluster bus, and then Attach with the cluster.
 func New(c Config, out Output) *Gateway {
 	return &Gateway{Config: c, out: out, conns: map[int]*conn{}, clients: map[clientKey]*client{},
-		requests: map[uint32]*request{}, commandInfo: commandInfo(), DeletedKeys: map[wire.Key]bool{}}
+		requests: map[uint32]*request{}, commandInfo: commandInfo(), DeletedKeys: map[wire.Key]bool{},
+		KeySlots: slots.SingleOwner(0).Owned(0)}
 }
 
 // Configure prepares c for outside commands, and adds keys that they can create.
 func (g *Gateway) Configure(c *cluster.Config) {
 	c.Outside = true
-	g.keys.addSpareKeys(&c.Keys)
+	g.keys.addSpareKeys(&c.Keys, g.KeySlots)
 }
 
 // Attach connects g to a cluster that has not started.

@@ -26,16 +26,18 @@ const (
 // A keyTable finds keys by name. Each slot has spare keys that take a name when a client first writes
 // them, followed by one that never exists and stands for all unknown names.
 type keyTable struct {
+	slots      []slots.Slot // those that have spare keys, in order
 	firstSpare wire.Key
 	spareNames map[wire.Key]string
 	byName     map[slots.Slot]map[string]wire.Key // filled in on the first use of a slot
 	counters   sim.Bitset[wire.Key]               // keys whose latest write was INCR
 }
 
-func (t *keyTable) addSpareKeys(d *keyspace.Dataset) {
+func (t *keyTable) addSpareKeys(d *keyspace.Dataset, in *slots.Set) {
 	const perSlot = SpareKeysPerSlot + 1
-	const n = perSlot * slots.Count
+	n := perSlot * in.Len()
 	*t = keyTable{
+		slots:      slices.Collect(in.All),
 		firstSpare: wire.Key(d.Count),
 		spareNames: map[wire.Key]string{},
 		byName:     map[slots.Slot]map[string]wire.Key{},
@@ -46,7 +48,7 @@ func (t *keyTable) addSpareKeys(d *keyspace.Dataset) {
 	d.Slots, d.Missing, d.Values = slices.Clip(d.Slots), slices.Clip(d.Missing),
 		slices.Concat(d.Values, make([]uint32, n))
 	for i := range n {
-		d.Slots, d.Missing = append(d.Slots, slots.Slot(i/perSlot)), append(d.Missing, t.firstSpare+wire.Key(i))
+		d.Slots, d.Missing = append(d.Slots, t.slots[i/perSlot]), append(d.Missing, t.firstSpare+wire.Key(i))
 	}
 	d.ExpireAt = slices.Concat(d.ExpireAt, make([]sim.Time, n))
 	d.Elements, d.Types, d.Growing, d.Integers = extend(d.Elements, n), extend(d.Types, n), extend(d.Growing, n),
@@ -84,7 +86,11 @@ func (t *keyTable) find(db *keyspace.DB, name string, create bool) (wire.KeyRef,
 	if key, known := t.byName[slot][name]; known {
 		return wire.KeyRef{Key: key, Slot: slot}, true
 	}
-	key := t.firstSpare + wire.Key(slot)*(SpareKeysPerSlot+1)
+	position, hasSpares := slices.BinarySearch(t.slots, slot)
+	if !hasSpares {
+		return wire.KeyRef{}, false
+	}
+	key := t.firstSpare + wire.Key(position)*(SpareKeysPerSlot+1)
 	for range SpareKeysPerSlot {
 		if _, taken := t.spareNames[key]; create && !taken {
 			t.byName[slot][name], t.spareNames[key] = key, name

@@ -37,18 +37,27 @@ func Each(t *testing.T, test func(*testing.T, Program)) {
 func Programs(t *testing.T) (all []Program) {
 	t.Helper()
 	for _, server := range strings.Fields(os.Getenv("REDIS_SERVERS")) {
-		out, err := exec.Command(server, "--version").Output()
-		m := regexp.MustCompile(`^(\w+) server v=(\d+\.\d+)`).FindStringSubmatch(string(out))
-		if m == nil {
-			t.Fatalf("%s --version: %v: %s", server, err, out)
+		p, err := Identify(server)
+		if err != nil {
+			t.Fatal(err)
 		}
-		cli := filepath.Join(filepath.Dir(server), strings.Replace(filepath.Base(server), "-server", "-cli", 1))
-		all = append(all, Program{server, cli, versions.Profile(strings.ToLower(m[1]) + "-" + m[2])})
+		all = append(all, p)
 	}
 	if len(all) == 0 {
 		t.Skip("needs $REDIS_SERVERS")
 	}
 	return all
+}
+
+// Identify returns the installation that the command server starts, or an error if it does not print a version.
+func Identify(server string) (Program, error) {
+	out, err := exec.Command(server, "--version").Output()
+	m := regexp.MustCompile(`^(\w+) server v=(\d+\.\d+)`).FindStringSubmatch(string(out))
+	if m == nil {
+		return Program{}, fmt.Errorf("%s --version: %v: %s", server, err, out)
+	}
+	cli := filepath.Join(filepath.Dir(server), strings.Replace(filepath.Base(server), "-server", "-cli", 1))
+	return Program{server, cli, versions.Profile(strings.ToLower(m[1]) + "-" + m[2])}, nil
 }
 
 // A Server is a running server. It stops when its test ends.
