@@ -50,6 +50,7 @@ var workNames = map[serverstats.Category]string{
 	serverstats.Loading: "loading data",
 	serverstats.Flushes: "FLUSHALL", serverstats.InjectedStalls: "a stall",
 	serverstats.Throttled: "throttling by the CPU limit", serverstats.CoreWait: "waiting for a core",
+	serverstats.MachinePauses: "a pause of the machine",
 }
 
 // WorkName returns a noun phrase for a [Work.Category].

@@ -467,6 +467,7 @@ func (t *thread) state() phrase {
 func isWaiting(w *work) bool {
 	return slices.Contains([]serverstats.Category{
 		serverstats.Throttled, serverstats.CoreWait, serverstats.AppendOnlyFile, serverstats.InjectedStalls,
+		serverstats.MachinePauses,
 	}, w.Category)
 }
 

@@ -51,6 +51,14 @@ const (
 
 var mechanisms = []mechanism{
 	{
+		name:  "machine pauses",
+		setup: reads,
+		enable: `node.costs.pause_rate = "100/s"
+			node.costs.pause_time = "20ms"`,
+		off: []string{"p90 < 5ms"},
+		on:  []string{"p90 > 10ms"},
+	},
+	{
 		name:   "output buffer hard limit",
 		setup:  slowReader,
 		enable: `node.client_output_buffer_limit_normal = "16MB"`,

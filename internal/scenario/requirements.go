@@ -62,6 +62,10 @@ var clusterRequirements = []requirement{
 }
 
 var nodeRequirements = []requirement{
+	{"node.", "costs.pause_time", "without a rate in node.costs.pause_rate",
+		func(u *usage) bool { costs, _ := u.Node.Costs.Resolve(); return costs.Variability.PauseRate > 0 }},
+	{"node.", "costs.slow_factor costs.slow_time", "without a share in node.costs.slow_share",
+		func(u *usage) bool { costs, _ := u.Node.Costs.Resolve(); return costs.Variability.SlowShare > 0 }},
 	{"node.", "tls_* costs.tls_*", "without node.tls = true", func(u *usage) bool { return u.Node.TLS }},
 	{"node.", "cpu_period cpu_burst", "without a limit in node.cpu_limit", func(u *usage) bool {
 		return u.Node.CPULimit > 0

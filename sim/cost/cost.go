@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/host"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/wire"
 )
@@ -150,6 +151,9 @@ type Model struct {
 	// TimerSlack is how late a poll returns after its timeout: the kernel's
 	// timerslack_ns plus the time to wake the process.
 	TimerSlack time.Duration
+
+	// Variability describes when the core pauses or slows down. All other times apply at full speed.
+	Variability host.Variability
 }
 
 // CommandName returns the name of a command, which for a custom command is the

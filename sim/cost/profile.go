@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/host"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/wire"
 )
@@ -28,6 +29,10 @@ var profiles = map[string]profile{
 	Loopback: {"Redis 7.0.15 on one 2.6 GHz core, loopback; fitted to redis-benchmark", redis7015, true},
 	Round:    {"a node that serves 100k simple ops/s, the usual rule of thumb", round100k, false},
 }
+
+// steady describes a core that neither pauses nor slows down. Its lengths and its factor apply if a
+// scenario sets only a rate of pauses or a share of slow periods.
+var steady = host.Variability{PauseTime: sim.Exponential(time.Millisecond), SlowFactor: 1.5, SlowTime: time.Second}
 
 // Profiles returns the sorted names of the built-in profiles.
 func Profiles() []string { return slices.Sorted(maps.Keys(profiles)) }
@@ -109,7 +114,7 @@ func redis7015() Model {
 		MigrateKey: 3400, DumpElement: 1200, RestoreElement: 740,
 		Queues:  measuredQueueCosts,
 		Connect: 50 * time.Microsecond, Accept: 20 * time.Microsecond,
-		CoolDown: 300 * time.Microsecond, TLS: measuredTLS,
+		CoolDown: 300 * time.Microsecond, TLS: measuredTLS, Variability: steady,
 	}
 	c.Costs = keyspace.Costs{Evict: 1400, EvictSample: 150, Expire: 1900, FreeKey: 800, FreeLong: 500,
 		Rehash: 2500, LazyFree: 35 * time.Microsecond}
@@ -157,7 +162,7 @@ func round100k() Model {
 	c := Model{
 		Refuse: 10 * time.Microsecond, Parse: 2 * time.Microsecond, Reply: 5 * time.Microsecond, LargeByte: 500,
 		ScriptStart: 10 * time.Microsecond, Deliver: time.Microsecond, PatternMatch: 25, Queues: measuredQueueCosts,
-		Costs: loopback.Costs, CoolDown: loopback.CoolDown, TLS: loopback.TLS,
+		Costs: loopback.Costs, CoolDown: loopback.CoolDown, TLS: loopback.TLS, Variability: steady,
 	}
 	c.Evict, c.EvictSample, c.Expire, c.Rehash = 0, 0, 0, 0
 	for i := range c.Commands {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/host"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/wire"
 )
@@ -61,6 +62,12 @@ type Spec struct {
 	RestoreElement   *time.Duration              `toml:"restore_element" about:"CPU time per element for RESTORE to load a large collection"`
 	Distribution     string                      `toml:"distribution" choices:"constant, exponential" about:"distribution of command CPU times; constant by default"`
 
+	PauseRate  *float64          `toml:"pause_rate" unit:"/s" range:"0 or 0.001/s to 10000/s" also:"noise, jitter, variability" about:"how often the machine pauses a node's main thread, such as \"5/s\"; 0 means never"`
+	PauseTime  *sim.Distribution `toml:"pause_time" about:"length of each such pause; can be a distribution"`
+	SlowShare  *float64          `toml:"slow_share" unit:"share" range:"0 or 0.001 to 0.99" about:"fraction of the time in which a node's core is slow, as when another tenant shares it; 0 by default"`
+	SlowFactor *float64          `toml:"slow_factor" range:"1 to 100" about:"how many times as long the main thread's work takes while the core is slow; 1.5 by default"`
+	SlowTime   *time.Duration    `toml:"slow_time" range:"1ms to 1h" about:"mean length of a period in which the core is slow; 1s by default"`
+
 	slowdown float64 // factor by which SlowDown has divided Speed, or 0
 }
 
@@ -110,13 +117,25 @@ func (s Spec) Resolve() (Model, error) {
 		c.Shape = sim.ShapeExponential
 	}
 	err := s.resolveCommands(&c)
+	variability := s.resolveVariability(c.Variability)
 	if s.Speed != nil {
 		save, slack := c.SaveConfig, c.TimerSlack // These do not depend on CPU speed.
 		divide(reflect.ValueOf(&c).Elem(), *s.Speed)
 		c.SaveConfig, c.TimerSlack = save, slack
 		s.restoreFixedCosts(&c)
 	}
+	c.Variability = variability
 	return c, err
+}
+
+// resolveVariability returns v with the overrides applied. They do not depend on the core's speed.
+func (s Spec) resolveVariability(v host.Variability) host.Variability {
+	override(&v.PauseRate, s.PauseRate)
+	override(&v.PauseTime, s.PauseTime)
+	override(&v.SlowShare, s.SlowShare)
+	override(&v.SlowFactor, s.SlowFactor)
+	override(&v.SlowTime, s.SlowTime)
+	return v
 }
 
 // resolveTLS applies the overrides for the costs of TLS.

@@ -37,8 +37,8 @@ func (n *Node) processCommand(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Me
 		n.conns.block(c)
 		return at
 	}
-	m.ExecTime = n.commandCost(m)
-	at = n.proc.spend(at, serverstats.Executing(m.Command), m.ExecTime)
+	m.ExecTime = n.proc.core.Stretch(at, n.commandCost(m))
+	at = n.proc.charge(at, serverstats.Executing(m.Command), m.ExecTime)
 	if at > n.loop.limit {
 		n.loop.haltOn(ref, m)
 		return at.Add(-n.env.scriptOvertime(m)) // A script resumes at busy-reply-threshold.

@@ -10,10 +10,16 @@ import (
 	"hotslot/sim/wire"
 )
 
-// spend charges the main thread for CPU time d that starts at the given time, and returns
+// spend charges the main thread for work that starts at the given time and takes CPU time d at full
+// speed. It returns the time at which the work ends.
+func (p *process) spend(at sim.Time, c serverstats.Category, d time.Duration) sim.Time {
+	return p.charge(at, c, p.core.Stretch(at, d))
+}
+
+// charge charges the main thread for CPU time d that starts at the given time, and returns
 // the time at which the work ends. That is later than at+d if the thread is throttled or
 // shares its core. All main-thread time is spent through this method or through waitOffCore.
-func (p *process) spend(at sim.Time, c serverstats.Category, d time.Duration) sim.Time {
+func (p *process) charge(at sim.Time, c serverstats.Category, d time.Duration) sim.Time {
 	if p.cpu != nil && !p.cpu.TryRun(at, d) {
 		return p.spendOnHost(at, c, d)
 	}
@@ -21,7 +27,7 @@ func (p *process) spend(at sim.Time, c serverstats.Category, d time.Duration) si
 	return at.Add(d)
 }
 
-// spendOnHost is spend for a thread that a CPU limit or other threads can delay.
+// spendOnHost is charge for a thread that a CPU limit or other threads can delay.
 func (p *process) spendOnHost(at sim.Time, c serverstats.Category, d time.Duration) sim.Time {
 	end, throttled := p.cpu.Run(at, d)
 	p.usage.AddWork(c, at, at.Add(d))
@@ -50,9 +56,9 @@ func (p *process) waitOffCore(at sim.Time, c serverstats.Category, d time.Durati
 	return at.Add(d)
 }
 
-// spendUntil is like spend, for work whose end time is already known.
+// spendUntil is like charge, for work whose end time is already known.
 func (p *process) spendUntil(at sim.Time, c serverstats.Category, end sim.Time) sim.Time {
-	return p.spend(at, c, end.Sub(at))
+	return p.charge(at, c, end.Sub(at))
 }
 
 // maxLookahead limits how far ahead of the simulation clock a node computes a
@@ -207,7 +213,7 @@ func (p *process) injectStall(now sim.Time, kind wire.EventKind, onCore, offCore
 // runStall blocks the main thread as requested by injectStall.
 func (p *process) runStall(at sim.Time, m *wire.Message) sim.Time {
 	took := m.ExecTime + m.QueueTime
-	at = p.waitOffCore(p.spend(at, serverstats.InjectedStalls, m.ExecTime), serverstats.InjectedStalls, m.QueueTime)
+	at = p.waitOffCore(p.charge(at, serverstats.InjectedStalls, m.ExecTime), serverstats.InjectedStalls, m.QueueTime)
 	p.reportActivity(at, took, wire.BlockedByScenario, 0)
 	p.cycleWork -= took // injectStall has already put the stall on the timeline.
 	return at

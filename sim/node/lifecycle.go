@@ -142,6 +142,7 @@ func (n *Node) Resume(now sim.Time) {
 	}
 	p.emit(now, wire.EventResume, 0, 0)
 	p.paused, p.busyUntil = false, now.Add(p.pausedWork)
+	p.core.SkipPauses(now)
 	n.io.holdUntil(now)
 	if !n.migrator.waiting() {
 		p.usage.AddBusy(now, p.busyUntil)

@@ -2,6 +2,7 @@ package node
 
 import (
 	"hotslot/sim"
+	"hotslot/sim/host"
 	"hotslot/sim/sentinel"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -23,6 +24,7 @@ type Sentinel struct {
 func NewSentinel(env *Shared) *Sentinel {
 	s := &Sentinel{env: env}
 	s.proc = process{env: env, id: env.Sched.Register(s), killAt: sim.Never}
+	s.proc.core = host.NewCore(host.Variability{}, sim.Stream{})
 	s.state = sentinel.New(env.Sentinels, slots.Owner(s.ID()))
 	s.view = slots.SingleOwner(s.state.Primary())
 	for peer := range slots.Owner(env.Sentinels.Servers + env.Sentinels.Sentinels) {

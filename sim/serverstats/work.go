@@ -34,6 +34,7 @@ const (
 	InjectedStalls                 // faults from the scenario
 	Throttled                      // stopped by the CPU quota
 	CoreWait                       // runnable, but waiting for a core
+	MachinePauses                  // paused by the kernel or the hypervisor
 
 	firstCommand
 
