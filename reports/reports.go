@@ -61,7 +61,9 @@ func modelOf(m *result.Model, primaries string) string {
 		nodes = m.Kind + ": " + nodes
 	}
 	msg := fmt.Sprintf("%s · %s · cost profile %s", m.Version, nodes, m.Costs)
-	if m.CostsChanged {
+	if m.Calibration != "" {
+		msg = fmt.Sprintf("%s · %s · costs measured in %s", m.Version, nodes, m.Calibration)
+	} else if m.CostsChanged {
 		msg += " (modified)"
 	}
 	if m.TLS {

@@ -123,6 +123,8 @@ type Model struct {
 	ReplicasVary bool   `json:"replicas_vary,omitempty"` // some primaries have fewer replicas than others
 	Costs        string `json:"cost_profile"`            // name of the CPU cost profile
 	CostsChanged bool   `json:"costs_changed"`           // the scenario overrides part of the profile
+	// base name of the file with the measured costs and variability; empty if they are assumed
+	Calibration string `json:"calibration,omitempty"`
 	// the profile was measured over loopback, which is faster than a network
 	Loopback bool `json:"costs_over_loopback,omitempty"`
 	TLS      bool `json:"tls,omitempty"` // connections are encrypted

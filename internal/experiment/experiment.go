@@ -265,7 +265,7 @@ func (e *experiment) result(partial bool) *result.Result {
 	r := &result.Result{Schema: result.Schema, Scenario: scenarioOf(s),
 		Duration: settings.Duration.Seconds(), Warmup: settings.Warmup.Seconds(), Partial: partial,
 		SeedsRequested: s.Seeds, Auto: e.auto,
-		Baseline: s.Baseline(), Model: modelOf(&s.Strategies[s.Baseline()].Settings)}
+		Baseline: s.Baseline(), Model: modelOf(s.Calibration, &s.Strategies[s.Baseline()].Settings)}
 	if e.options.Record != nil {
 		r.Scenario.Text = s.Text
 	}
@@ -343,7 +343,7 @@ func Version() string {
 }
 
 // modelOf summarizes the simulated cluster.
-func modelOf(s *scenario.Settings) result.Model {
+func modelOf(calibration scenario.Calibration, s *scenario.Settings) result.Model {
 	profile := cost.Spec{Profile: s.Node.Costs.Profile}
 	costs, _ := s.Node.CostModel() // already checked when the scenario was loaded
 	changed := !reflect.DeepEqual(s.Node.Costs, profile)
@@ -358,7 +358,7 @@ func modelOf(s *scenario.Settings) result.Model {
 	replicas := s.Cluster.Replicas
 	return result.Model{GetsPerSecond: gets, Kind: kind, Version: s.Cluster.Product(), Primaries: s.Cluster.Primaries,
 		Replicas: replicas.Max(), ReplicasVary: len(replicas) > 1 && slices.Min(replicas) < replicas.Max(),
-		Costs: profile.Profile, CostsChanged: changed, TLS: s.Node.TLS,
+		Costs: profile.Profile, CostsChanged: changed, TLS: s.Node.TLS, Calibration: calibration.Name,
 		Members: s.Cluster.GridMembers(), Loopback: !changed && cost.IsLoopback(profile.Profile)}
 }
 

@@ -156,8 +156,12 @@ const maxEmbeddedSize = 1 << 20
 // embeddableRecordings returns the contents of the traffic recordings that an
 // HTML report may include, keyed by path, and the names of the others. Only CSV
 // files qualify, because MONITOR output contains user data and reports get shared.
+// The calibration is always included.
 func embeddableRecordings(s *scenario.Scenario) (files map[string]string, omitted []string) {
 	files = map[string]string{}
+	if c := s.Calibration; c.Path != "" {
+		files[c.Path] = c.Text
+	}
 	for i := range s.Strategies {
 		for _, w := range s.Strategies[i].Settings.Workloads {
 			if w.Recording == nil || files[w.Recording.Path()] != "" || slices.Contains(omitted, w.File) {

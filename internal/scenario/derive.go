@@ -28,7 +28,8 @@ func (s *Scenario) Derive(runs ...result.PlainRun) (*Scenario, error) {
 	fmt.Fprintf(&text, "# Written by hotslot from %s.\n", quote.Comment(s.File))
 	// Overrides of settings go into each strategy, because at the top level they would describe the file's node type.
 	header := s.trees[""].filter(func(key string) bool {
-		return !isSetting(key) && !slices.Contains(nonSettingTables, key) && key != "basis" && key != "description"
+		return !isSetting(key) && !slices.Contains(nonSettingTables, key) &&
+			!slices.Contains([]string{"basis", "description", calibrationKey}, key)
 	})
 	shared := merge(header, s.shared)
 	if s.AutoSeeds {

@@ -114,7 +114,7 @@ func (b *binder) checkPatch(patch, base *value) *value {
 			left.set(key, v)
 		case slices.Contains([]string{
 			"title", "description", "seed", "seeds", "strategy", "thresholds", "capacity", "basis", "prices",
-			"node_types", "vary",
+			"node_types", "vary", calibrationKey,
 		}, key):
 			b.fail(v, "this is shared by all strategies and cannot be set in one. Move it to the top level")
 		default:

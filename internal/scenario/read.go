@@ -40,6 +40,9 @@ type Options struct {
 	// default so that an untrusted scenario cannot copy private files into a report.
 	AllowExternalFiles bool `json:"allow_external_files"`
 
+	// Uncalibrated ignores the calibration setting.
+	Uncalibrated bool `json:"-"`
+
 	// FS, if not nil, holds the recordings in place of the local file system.
 	FS fs.FS `json:"-"`
 }
@@ -80,6 +83,9 @@ func Parse(name string, data []byte, opts Options) (*Scenario, error) {
 	}
 	l.extra = extra.at("strategy")
 	s.scaled = opts.Load > 0 && opts.Load != 1
+	if !opts.Uncalibrated {
+		l.applyCalibration(opts.Set)
+	}
 	l.applyOverrides(opts)
 	s.source, s.trees[""] = root, l.root
 	l.header(opts)
@@ -96,7 +102,7 @@ func Parse(name string, data []byte, opts Options) (*Scenario, error) {
 	if err := l.errs.orNil(); err != nil {
 		return nil, err
 	}
-	s.Hash = l.recordings.hash(data)
+	s.Hash = l.recordings.hash([]byte(s.Text + s.Calibration.Text))
 	s.Inputs = inputs(l.root, opts.Load)
 	return &s, nil
 }

@@ -43,6 +43,9 @@ type Scenario struct {
 	Thresholds  []threshold.Threshold     // in file order, with "*" expanded for each strategy
 	SLO         []threshold.Threshold     // for each strategy: capacity.slo, the objectives in Thresholds, and the defaults
 
+	CalibrationFile string      `toml:"calibration" about:"file written by simulate bench --calibrate; its measurements replace those in node.costs and network.latency"`
+	Calibration     Calibration // zero if there is none
+
 	// Declared lists every strategy, including those that were not selected to run.
 	Declared []result.Declaration
 	// Inputs lists the values that the file and the options set; see [result.Scenario].
