@@ -313,8 +313,8 @@ func (s *setup) playRound(ctx context.Context, all *clients, used []float64) err
 	if err := all.addCPU(ctx, used, -1); err != nil {
 		return err
 	}
-	s.play(ctx, all, time.Now())
-	return errors.Join(s.lastErr, ctx.Err(), all.addCPU(ctx, used, 1))
+	err := s.play(ctx, all, time.Now())
+	return errors.Join(err, s.lastErr, ctx.Err(), all.addCPU(ctx, used, 1))
 }
 
 // addCPU adds the CPU seconds that each server's main thread has used so far to used, multiplied by sign.

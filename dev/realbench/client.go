@@ -18,6 +18,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"hotslot/internal/bench/traffic"
 	"hotslot/internal/scenario"
 	"hotslot/sim/client"
 	"hotslot/sim/slots"
@@ -238,13 +239,10 @@ func (p *process) send(ctx context.Context, server int, cmds []command, anyNode,
 	return nil
 }
 
-// isCursor reports whether the named command iterates over a collection, like HSCAN.
-func isCursor(name string) bool { return len(name) > len("SCAN") && strings.HasSuffix(name, "SCAN") }
-
 // nextPage returns the command that continues an iteration after the given reply to m. It returns
 // false if m has no cursor, or once the server says that it has returned every element.
 func (m command) nextPage(reply string) (next command, more bool) {
-	if !isCursor(m.args[0]) {
+	if !traffic.IsCursor(m.args[0]) {
 		return m, false
 	}
 	m.args = slices.Clone(m.args)

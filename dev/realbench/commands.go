@@ -4,9 +4,7 @@ package main
 
 import (
 	"bufio"
-	"cmp"
 	"context"
-	_ "embed"
 	"errors"
 	"fmt"
 	"io"
@@ -16,12 +14,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
-)
 
-//go:embed commands.txt
-var commandTemplates string
+	"hotslot/internal/bench/traffic"
+)
 
 // Sizes of the measured collections, and of the larger count.
 const smallSize, largeSize, largeCount = 1000, 100_000, 50
@@ -32,25 +28,12 @@ type commandCase struct {
 	words     []string // template from commands.txt
 	size      int      // elements of a collection, or bytes of a string
 	count     int
-
-	key, value string // if set, they replace the keys of the case and sampleValue
 }
-
-// templates returns the lines of commands.txt, each split into the type of value and the words
-// of the command.
-var templates = sync.OnceValue(func() (all [][]string) {
-	for line := range strings.Lines(commandTemplates) {
-		if words := strings.Fields(line); len(words) > 0 && words[0] != "#" {
-			all = append(all, words)
-		}
-	}
-	return all
-})
 
 // commandCases returns the cases to measure: every command on a small value, commands that
 // take a count with a larger one, and commands whose cost can grow on a large value.
 func commandCases() (all []commandCase) {
-	for _, words := range templates() {
+	for _, words := range traffic.Templates() {
 		c := commandCase{valueType: words[0], words: words[1:], size: smallSize, count: 1}
 		if c.valueType == "string" {
 			c.size = 16
@@ -82,75 +65,31 @@ func (c commandCase) keys() int {
 	return 4
 }
 
-// member returns the name of element i.
-func (c commandCase) member(i int) string {
-	if c.valueType == "stream" {
-		return fmt.Sprintf("%d-%d", 1_700_000_000_000+i/10, i%10) // ten entries per millisecond
-	}
-	return fmt.Sprintf("member:%09d", i)
-}
-
 const sampleValue = "0123456789abcdef"
 
+func (c commandCase) data() *traffic.Data {
+	return &traffic.Data{Type: c.valueType, Elements: c.size, Value: sampleValue}
+}
+
 // command returns the arguments of the ith command of a batch.
-func (c commandCase) command(i int) (args []string) {
-	nth := i / c.keys() * c.count // elements of this key that earlier commands have used
-	expand := func(word string, j int) string {
-		if c.key != "" && (word == "KEY" || word == "COUNTER") {
-			return c.key
-		}
-		scattered := (nth + j) * 7919 % c.size
-		switch word {
-		case "KEY", "KEY2":
-			return fmt.Sprintf("key:%d", (i+len(word)-len("KEY"))%c.keys())
-		case "COUNTER":
+func (c commandCase) command(i int) []string {
+	keys := func(placeholder string) string {
+		if placeholder == "COUNTER" {
 			return fmt.Sprintf("counter:%d", i%10)
-		case "NEW", "FRESH":
-			return fmt.Sprintf("%s:%d", word, i*c.count+j)
-		case "VALUE":
-			return cmp.Or(c.value, sampleValue)
-		case "M":
-			if c.valueType == "stream" { // Consumers handle entries in order.
-				return c.member(nth + j)
-			}
-			return c.member(scattered)
-		case "MAX", "[MAX":
-			return strings.TrimSuffix(word, "MAX") + c.member(nth+c.count-1)
 		}
-		numbers := map[string]int{"N": c.count, "LAST": c.count - 1, "SCORE": (scattered*31 + i) % c.size,
-			"UPTO": nth + c.count - 1, "KEEP": c.size - nth - c.count}
-		if n, ok := numbers[word]; ok {
-			return strconv.Itoa(n)
-		}
-		return word
+		return fmt.Sprintf("key:%d", (i+len(placeholder)-len("KEY"))%c.keys())
 	}
-	fixed, repeated, _ := strings.Cut(strings.Join(c.words, " "), "{")
-	for word := range strings.FieldsSeq(fixed) {
-		args = append(args, expand(word, 0))
-	}
-	for j := range c.count {
-		for word := range strings.FieldsSeq(strings.TrimSuffix(repeated, "}")) {
-			args = append(args, expand(word, j))
-		}
-	}
-	return args
+	call := traffic.Call{Keys: keys, Number: i, Count: c.count, Used: i / c.keys() * c.count}
+	return traffic.Template(c.words).Expand(c.data(), call)
 }
 
 // fill returns the commands that create the case's value under the given key.
-func (c commandCase) fill(key string) (all [][]string) {
+func (c commandCase) fill(key string) [][]string {
+	data := c.data()
 	if c.valueType == "string" {
-		return [][]string{{"SET", key, cmp.Or(c.value, strings.Repeat(sampleValue, c.size/len(sampleValue)))}}
+		data.Value = strings.Repeat(sampleValue, c.size/len(sampleValue))
 	}
-	value := cmp.Or(c.value, sampleValue)
-	for i := range c.size {
-		m := c.member(i)
-		all = append(all, map[string][]string{
-			"hash": {"HSET", key, m, value}, "list": {"RPUSH", key, m}, "set": {"SADD", key, m},
-			"zset": {"ZADD", key, strconv.Itoa(i), m}, "hll": {"PFADD", key, m},
-			"geo":    {"GEOADD", key, fmt.Sprint(13 + float64(i)/1e4), "38", m},
-			"stream": {"XADD", key, m, "field", value},
-		}[c.valueType])
-	}
+	all := slices.Collect(data.Fill(key))
 	if c.valueType == "stream" {
 		all = append(all, []string{"XGROUP", "CREATE", key, "unread", "0"},
 			[]string{"XGROUP", "CREATE", key, "pending", "0"},

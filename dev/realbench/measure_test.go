@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/bench/traffic"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -122,7 +123,8 @@ func TestSetups(t *testing.T) {
 			{[]string{"MGET", "row:1", "row:3"}, cost.Base + cost.Key},
 			{[]string{"MGET", "row:2"}, cost.Base},
 		}
-		if got := s.traffic[0].commands(&wire.Op{Command: wire.MGET}, refs, cost, 0); !reflect.DeepEqual(got, want) {
+		op := &traffic.Operation{Op: wire.Op{Command: wire.MGET}, Workload: s.traffic[0], Refs: refs}
+		if got := s.commands(op); !reflect.DeepEqual(got, want) {
 			t.Errorf("%v, want %v", got, want)
 		}
 	}

@@ -13,14 +13,13 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 
 	"hotslot/dev/internal/validation"
+	"hotslot/internal/bench/traffic"
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/scenarios"
-	"hotslot/sim"
 	"hotslot/sim/cost"
 	"hotslot/sim/fault"
 	"hotslot/sim/wire"
@@ -33,7 +32,7 @@ type setup struct {
 	*scenario.Settings
 	costs   cost.Model
 	seed    uint64
-	traffic []*workload // in the order of Settings.Workloads
+	traffic []*traffic.Workload // in the order of Settings.Workloads
 
 	sync.Mutex
 	latencies []time.Duration // successful operations in the measurement window
@@ -64,14 +63,8 @@ func newSetup(settings *scenario.Settings, seed uint64) (s *setup, err error) {
 	if err := experiment.PlaceSlots(settings, cache); err != nil {
 		return nil, err
 	}
-	for i := range s.Workloads {
-		w, err := newWorkload(&s.Workloads[i], s.Cluster.Primaries, cache)
-		if err != nil {
-			return nil, fmt.Errorf("workload %s: %w", s.Workloads[i].Name, err)
-		}
-		s.traffic = append(s.traffic, w)
-	}
-	return s, nil
+	s.traffic, err = traffic.Build(settings, "", cache)
+	return s, err
 }
 
 // isSlowMotion reports whether the settings give their commands a time.
@@ -143,11 +136,9 @@ func (s *setup) fill(all *clients, primary int) error {
 	}
 	defer conn.Close()
 	var commands [][]string
-	for _, w := range s.traffic {
-		for key, slot := range w.Keys().Slots {
-			if int(all.owners[slot]) == primary {
-				commands = append(commands, w.data.fill(w.Keys().Name(key))...)
-			}
+	for c := range traffic.Fill(s.traffic, s.seed) {
+		if int(all.owners[c.Slot]) == primary {
+			commands = append(commands, c.Args)
 		}
 	}
 	p := pipeline{conn: conn, replies: conn.replies}
@@ -183,10 +174,10 @@ func (s *setup) run(ctx context.Context, all *clients) error {
 	start := time.Now().Add(time.Second)
 	ctx, stop := context.WithDeadline(ctx, start.Add(s.Warmup+s.Duration))
 	defer stop()
-	wg.Go(func() { s.play(ctx, all, start) })
-	var err error
+	var err, playErr error
+	wg.Go(func() { playErr = s.play(ctx, all, start) })
 	for _, e := range s.Events {
-		sleepUntil(start.Add(time.Duration(e.When.At)))
+		time.Sleep(time.Until(start.Add(time.Duration(e.When.At))))
 		target := all.servers[e.Nodes[0].I]
 		if e.Do == fault.DoKill {
 			target.kill()
@@ -198,49 +189,19 @@ func (s *setup) run(ctx context.Context, all *clients) error {
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return fmt.Errorf("interrupted")
 	}
-	return err
+	return errors.Join(err, playErr)
 }
 
 // play sends the operations of every workload from the given time on, and waits for all of them
 // to finish.
-func (s *setup) play(ctx context.Context, all *clients, start time.Time) {
-	var wg sync.WaitGroup
-	for i, w := range s.traffic {
-		for _, load := range w.Loads(s.seed, i*workloads.MaxLoads, 0) {
-			wg.Go(func() { s.runLoad(ctx, all, w, &load, start) })
-		}
-	}
-	wg.Wait()
-}
-
-// sleepUntil sleeps until the given time, more precisely than time.Sleep.
-func sleepUntil(until time.Time) {
-	if d := time.Until(until); d > 0 {
-		t := syscall.NsecToTimespec(int64(d))
-		_ = syscall.Nanosleep(&t, nil) // being interrupted by a signal is harmless
-	}
-}
-
-// runLoad starts each operation of a load at its arrival time, and waits for all of them to
-// finish.
-func (s *setup) runLoad(ctx context.Context, all *clients, w *workload, load *workloads.Load, start time.Time) {
+func (s *setup) play(ctx context.Context, all *clients, start time.Time) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	for n := uint64(0); ctx.Err() == nil; n++ {
-		at := load.Arrivals.Next()
-		if at >= sim.Time(s.Warmup+s.Duration) {
-			return
-		}
-		var op wire.Op
-		load.Source.Op(n, &op)
-		refs := []wire.KeyRef{{Key: op.Key, Slot: op.Slot}}
-		if op.Keys > 1 {
-			refs = load.Source.Keys(op, nil)
-		}
-		p, due := all.processes[rand.IntN(len(all.processes))], start.Add(time.Duration(at))
-		sleepUntil(due)
+	ops := traffic.Operations(s.traffic, s.seed, s.Warmup+s.Duration)
+	return traffic.Play(ctx, ops, start, func(op *traffic.Operation) {
+		p, due := all.processes[rand.IntN(len(all.processes))], start.Add(op.Due)
 		wg.Go(func() {
-			err := p.runOperation(ctx, w.settings, &op, w.commands(&op, refs, s.costs.Commands[op.Command], n))
+			err := p.runOperation(ctx, op.Workload.Settings, &op.Op, s.commands(op))
 			s.Lock()
 			defer s.Unlock()
 			if now := time.Now(); err != nil && ctx.Err() == nil {
@@ -249,7 +210,16 @@ func (s *setup) runLoad(ctx context.Context, all *clients, w *workload, load *wo
 				s.latencies = append(s.latencies, now.Sub(due))
 			}
 		})
+	})
+}
+
+// commands returns the commands of op, each with its CPU time in the model.
+func (s *setup) commands(op *traffic.Operation) (all []command) {
+	price := s.costs.Commands[op.Command]
+	for _, c := range op.Commands() {
+		all = append(all, command{args: c.Args, hold: price.Base + time.Duration(c.Keys-1)*price.Key})
 	}
+	return all
 }
 
 // migrateSlot moves a slot to another server the way redis-cli does, ten keys at a time, with a

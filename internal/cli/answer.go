@@ -39,6 +39,8 @@ var (
 		plots.AdviceNames, nil}
 	changesAnswer = answerKind[result.Changes]{"comparison.json", "report", always(reports.Changes), nil,
 		plots.ForChanges, plots.ChangesNames, nil}
+	benchAnswer = answerKind[result.Bench]{"bench.json", "report", always(reports.Bench), nil,
+		plots.ForBench, plots.BenchNames, nil}
 	reviewAnswer = answerKind[result.Review]{"review.json", "review", reviewreport.Document, nil, plots.ForReview,
 		plots.ReviewNames, func(r *result.Review) *result.SavedScenario { return &r.SavedScenario }}
 )

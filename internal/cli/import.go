@@ -80,13 +80,12 @@ For TLS, use rediss://HOST:PORT with --cacert, and --cert and --key for mutual T
 			return nil
 		})
 	f.addBool("anonymize", "also replace the names of nodes, and generic words in keys", &f.draft.Anonymous)
-	f.addConnectionFlags()
+	f.addConnectionFlags(&f.live)
 	return f.cmd
 }
 
 // addConnectionFlags defines the flags for connecting to a live cluster.
-func (f *importFlags) addConnectionFlags() {
-	opts := &f.live
+func (f flagSet) addConnectionFlags(opts *evidence.LiveOptions) {
 	f.add("timeout", "give up on a live node that does not respond within this `TIME` (default 5s)",
 		parseInto(&opts.Timeout, schema.ParseDuration))
 	f.add("cacert", "with rediss://, trust the CA certificates in this `FILE` instead of the system's",

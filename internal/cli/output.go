@@ -73,6 +73,7 @@ func checkSameCommand(dir outdir.Dir, outputs []output) error {
 		{adviceAnswer.jsonFile, "advise"},
 		{changesAnswer.jsonFile, "compare"},
 		{reviewAnswer.jsonFile, "review"},
+		{benchAnswer.jsonFile, "bench"},
 	} {
 		if !slices.Contains(outputNames(outputs, nil), saved.file) && dir.Owns(saved.file) {
 			return inputError(fmt.Sprintf(

@@ -52,6 +52,7 @@ var (
 	AdviceNames   = append([]string{"mitigations"}, ResultNames...)
 	CapacityNames = []string{"max-throughput", "p99-vs-load", "required", "p99-vs-setting"}
 	ReviewNames   = []string{"alternatives", "failures", "throughput-vs-load", "p99-vs-load"}
+	BenchNames    = []string{"throughput-vs-load", "p99-vs-load"}
 	ChangesNames  = []string{"throughput", "p99"} // a comparison adds a chart for each metric that changes
 )
 

@@ -285,7 +285,7 @@ func (p *pool) nodeError(addr, command string, err error) *NodeError {
 		e.Hint = "If the server requires a client certificate, pass --cert and --key"
 	case opErr != nil && opErr.Op == "dial":
 		if p.route(addr) != p.seed {
-			e.Hint = "Run the import from a machine that can reach the addresses in CLUSTER NODES"
+			e.Hint = "Run the command from a machine that can reach the addresses in CLUSTER NODES"
 		}
 	case p.tls != nil && command == "" && (isTimeout(err) || errors.As(err, new(tls.RecordHeaderError))):
 		e.Hint = "If the server does not use TLS, use redis:// instead of rediss://"

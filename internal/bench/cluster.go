@@ -1,0 +1,298 @@
+package bench
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"iter"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+	"github.com/redis/go-redis/v9/logging"
+	"github.com/redis/go-redis/v9/maintnotifications"
+
+	"hotslot/internal/bench/traffic"
+	"hotslot/internal/importer/evidence"
+	"hotslot/reports/text"
+	"hotslot/sim/slots"
+)
+
+// A cluster is the real cluster or standalone server under test.
+//
+// Its topology is read once. A redirection means that the cluster is no longer the one that is
+// simulated, so it ends the benchmark like any other error.
+type cluster struct {
+	endpoint *evidence.Endpoint
+	timeout  time.Duration
+	prefix   string // starts the name of every key that the benchmark uses
+	server   string // product and version
+	memory   int64  // bytes that the primaries can hold together; 0 if unknown
+
+	shards [][]*node // each has its primary first
+	nodes  []*node
+	owners *slots.Table
+}
+
+// A node is one real server.
+type node struct {
+	addr      string
+	isReplica bool
+	admin     *redis.Client // creates and removes keys
+}
+
+// newPrefix returns a random prefix that leaves every key in its hash slot. A CRC16 that starts from 0
+// ignores a prefix whose own checksum is 0. A slot shows only 14 of its 16 bits, and a suffix reveals the others.
+func newPrefix() string {
+	for {
+		prefix := "bench:" + rand.Text()[:8] + ":"
+		if slots.Of(prefix) == 0 && slots.Of(prefix+"x") == slots.Of("x") {
+			return prefix
+		}
+	}
+}
+
+// connect reads the topology of the cluster at url, and refuses the cluster unless it is healthy and empty.
+func connect(ctx context.Context, url, prefix string, opts evidence.LiveOptions) (*cluster, error) {
+	logging.Disable() // The client library would print the errors that it also returns.
+	endpoint, err := evidence.Connect(ctx, url, opts)
+	if err != nil {
+		return nil, err
+	}
+	c := &cluster{endpoint: endpoint, prefix: prefix, timeout: cmp.Or(opts.Timeout, evidence.DefaultTimeout)}
+	err = c.readTopology()
+	if err == nil {
+		err = c.inspect(ctx)
+	}
+	if err != nil {
+		c.close()
+		return nil, err
+	}
+	return c, nil
+}
+
+func (c *cluster) isStandalone() bool { return len(c.endpoint.Nodes) == 0 }
+
+func (c *cluster) readTopology() error {
+	if c.isStandalone() {
+		c.shards, c.owners = [][]*node{{c.addNode(c.endpoint.Seed, false)}}, slots.SingleOwner(0)
+		return nil
+	}
+	var primaries []*evidence.Node
+	for _, n := range c.endpoint.Nodes {
+		if n.Failed || !n.Replica && len(n.Slots) == 0 {
+			return fmt.Errorf("%s has failed or serves no slots. Repair it, or remove it from the cluster", n.Address())
+		}
+		if !n.Replica {
+			primaries = append(primaries, n)
+		}
+	}
+	slices.SortFunc(primaries, func(a, b *evidence.Node) int { return cmp.Compare(a.Slots[0].First, b.Slots[0].First) })
+	c.owners = slots.SingleOwner(slots.None)
+	for i, primary := range primaries {
+		shard := []*node{c.addNode(primary.Address(), false)}
+		for _, n := range c.endpoint.Nodes {
+			if n.Replica && n.PrimaryID == primary.ID {
+				shard = append(shard, c.addNode(n.Address(), true))
+			}
+		}
+		c.shards = append(c.shards, shard)
+		for slot := range slots.In(primary.Slots...) {
+			c.owners[slot] = slots.Owner(i)
+		}
+	}
+	if slot := slices.Index(c.owners[:], slots.None); slot >= 0 {
+		return fmt.Errorf("no primary serves slot %d. Assign all slots first", slot)
+	}
+	return nil
+}
+
+func (c *cluster) addNode(addr string, isReplica bool) *node {
+	n := &node{addr: addr, isReplica: isReplica}
+	n.admin = c.newClient(n, 1)
+	c.nodes = append(c.nodes, n)
+	return n
+}
+
+// newClient returns a client of one node that never repeats a command.
+func (c *cluster) newClient(n *node, connections int) *redis.Client {
+	opts := &redis.Options{
+		Addr: n.addr, Dialer: c.endpoint.Dial, Username: c.endpoint.User, Password: c.endpoint.Password,
+		DialTimeout: c.timeout, ReadTimeout: c.timeout, DialerRetries: 1, MaxRetries: -1,
+		PoolSize: connections, Protocol: 2, DisableIdentity: true,
+		MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
+	}
+	if n.isReplica {
+		opts.OnConnect = func(ctx context.Context, conn *redis.Conn) error { return conn.ReadOnly(ctx).Err() }
+	}
+	return redis.NewClient(opts)
+}
+
+func (c *cluster) close() {
+	for _, n := range c.nodes {
+		n.admin.Close()
+	}
+	c.endpoint.Close()
+}
+
+// An info holds the fields of a reply to INFO.
+type info map[string]string
+
+// number returns the value of a field, or 0 if it is missing.
+func (i info) number(field string) float64 {
+	v, _ := strconv.ParseFloat(i[field], 64)
+	return v
+}
+
+func (c *cluster) info(ctx context.Context, n *node, section string) (info, error) {
+	reply, err := c.endpoint.Info(ctx, n.addr, section)
+	fields := info{}
+	for line := range strings.Lines(reply) {
+		name, value, _ := strings.Cut(strings.TrimSpace(line), ":")
+		fields[name] = value
+	}
+	return fields, err
+}
+
+// inspect records the version and memory of the nodes. It returns an error unless each shows that it has no keys.
+func (c *cluster) inspect(ctx context.Context) error {
+	for _, n := range c.nodes {
+		fields, err := c.info(ctx, n, "default")
+		if err != nil {
+			return err
+		}
+		if _, ok := fields["# Keyspace"]; !ok || fields["loading"] == "1" {
+			return fmt.Errorf("%s does not show whether it holds keys. Use an empty test cluster", n.addr)
+		}
+		for name, value := range fields {
+			var db, keys int
+			if _, err := fmt.Sscanf(name+":"+value, "db%d:keys=%d", &db, &keys); err == nil && keys > 0 {
+				return fmt.Errorf("%s holds %s in database %d, so nothing was written. Use an empty test cluster",
+					n.addr, text.Plural(keys, "key"), db)
+			}
+		}
+		if c.isStandalone() && (fields["role"] != "master" || fields["cluster_enabled"] == "1") {
+			return fmt.Errorf("%s is a replica, or hides its cluster. Use a primary that allows CLUSTER NODES", n.addr)
+		}
+		product := cmp.Or(fields["server_name"], "redis")
+		c.server = text.Key(product + " " + fields[product+"_version"])
+		if !n.isReplica {
+			c.memory += int64(cmp.Or(fields.number("maxmemory"), fields.number("total_system_memory")))
+		}
+	}
+	return nil
+}
+
+// cpuSeconds returns the CPU time that the main thread of each node has used, or that of the whole
+// process before Redis 6.2. It is 0 for a node that reports neither.
+func (c *cluster) cpuSeconds(ctx context.Context, nodes []*node) (used []float64, err error) {
+	for _, n := range nodes {
+		i, err := c.info(ctx, n, "cpu")
+		if err != nil {
+			return nil, err
+		}
+		used = append(used, cmp.Or(i.number("used_cpu_sys_main_thread")+i.number("used_cpu_user_main_thread"),
+			i.number("used_cpu_sys")+i.number("used_cpu_user")))
+	}
+	return used, nil
+}
+
+// sendToPrimaries sends commands to the primaries of their slots, in pipelines.
+func (c *cluster) sendToPrimaries(ctx context.Context, commands iter.Seq[traffic.Command]) error {
+	const maxCommands, maxBytes = 1000, 1 << 20
+	pending, bytes := make([][]traffic.Command, len(c.shards)), make([]int, len(c.shards))
+	flush := func(shard int) error {
+		primary, batch := c.shards[shard][0], pending[shard]
+		pending[shard], bytes[shard] = nil, 0
+		return cmp.Or(primary.send(primary.admin, batch), ctx.Err())
+	}
+	for command := range commands {
+		shard := int(c.owners[command.Slot])
+		pending[shard] = append(pending[shard], command)
+		bytes[shard] += len(command.Args[len(command.Args)-1])
+		if len(pending[shard]) == maxCommands || bytes[shard] >= maxBytes {
+			if err := flush(shard); err != nil {
+				return err
+			}
+		}
+	}
+	for shard := range pending {
+		if err := flush(shard); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// fill replaces the benchmark's keys with those that the workloads start with, and waits for the replicas.
+func (c *cluster) fill(ctx context.Context, all []*traffic.Workload, seed uint64) error {
+	if err := c.removeKeys(); err != nil {
+		return err
+	}
+	if err := c.sendToPrimaries(ctx, traffic.Fill(all, seed)); err != nil {
+		return err
+	}
+	for _, shard := range c.shards {
+		primary := shard[0]
+		for _, w := range all {
+			if w.Script == "" {
+				continue
+			}
+			if err := primary.admin.ScriptLoad(ctx, w.Script).Err(); err != nil {
+				return primary.failed("SCRIPT LOAD", err)
+			}
+		}
+		if err := primary.admin.Wait(ctx, len(shard)-1, c.timeout).Err(); err != nil {
+			return primary.failed("WAIT", err)
+		}
+	}
+	return nil
+}
+
+// removeKeys removes the keys that start with c.prefix from every node that is a primary now, which after a
+// failover may be a former replica. It cannot be interrupted, and continues with the others if a node fails.
+func (c *cluster) removeKeys() error {
+	ctx := context.Background()
+	var errs []error
+	for _, n := range c.nodes {
+		fields, err := c.info(ctx, n, "replication")
+		if err == nil && fields["role"] == "master" {
+			err = n.removeKeys(ctx, c.prefix)
+		}
+		errs = append(errs, err)
+	}
+	return errors.Join(errs...)
+}
+
+func (n *node) removeKeys(ctx context.Context, prefix string) error {
+	for cursor := uint64(0); ; {
+		keys, next, err := n.admin.Scan(ctx, cursor, prefix+"*", 1000).Result()
+		if err != nil {
+			return n.failed("SCAN", err)
+		}
+		var commands []traffic.Command
+		for _, key := range keys {
+			commands = append(commands, traffic.Command{Args: []string{"UNLINK", key}})
+		}
+		if err := n.send(n.admin, commands); err != nil || next == 0 {
+			return err
+		}
+		cursor = next
+	}
+}
+
+// checkCanRemove returns an error if the user may not remove keys. Call it before creating any.
+func (c *cluster) checkCanRemove(ctx context.Context) error {
+	var unlinks []traffic.Command // of one key that does not exist on each primary
+	for i := 0; len(unlinks) < len(c.shards); i++ {
+		key := c.prefix + strconv.Itoa(i)
+		if slot := slots.Of(key); int(c.owners[slot]) == len(unlinks) {
+			unlinks = append(unlinks, traffic.Command{Args: []string{"UNLINK", key}, Slot: slot})
+		}
+	}
+	return cmp.Or(c.removeKeys(), c.sendToPrimaries(ctx, slices.Values(unlinks)))
+}

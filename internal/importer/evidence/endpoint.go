@@ -1,0 +1,54 @@
+package evidence
+
+import (
+	"context"
+	"crypto/tls"
+	"net"
+
+	"github.com/gomodule/redigo/redis"
+)
+
+// An Endpoint gives other commands access to a live cluster, with the URLs, credentials and TLS rules
+// of an import. Only Dial may be called concurrently.
+type Endpoint struct {
+	Seed           string  // address in the URL
+	Nodes          []*Node // as the seed lists them; empty if cluster mode is disabled
+	User, Password string
+
+	pool *pool
+}
+
+// Connect reads the topology from the node at rawURL. See [Evidence.ReadLive] for the URL and the errors.
+func Connect(ctx context.Context, rawURL string, opts LiveOptions) (*Endpoint, error) {
+	p, err := newPool(rawURL, opts)
+	if err != nil {
+		return nil, err
+	}
+	s := &session{ctx: ctx, evidence: New(), pool: p, opts: opts}
+	if _, err := s.discover(); err != nil {
+		p.close()
+		return nil, err
+	}
+	return &Endpoint{Seed: p.seed, Nodes: s.evidence.Nodes, User: p.user, Password: p.password, pool: p}, nil
+}
+
+// Info returns a section of INFO from the node at addr.
+func (e *Endpoint) Info(ctx context.Context, addr, section string) (string, error) {
+	return redis.String(e.pool.do(ctx, addr, "INFO", section))
+}
+
+// Dial opens a new connection to the node at addr. It does not authenticate.
+func (e *Endpoint) Dial(ctx context.Context, network, addr string) (net.Conn, error) {
+	target, dialer := e.pool.route(addr), &net.Dialer{Timeout: e.pool.timeout}
+	dial := dialer.DialContext
+	if e.UsesTLS() {
+		dial = (&tls.Dialer{NetDialer: dialer, Config: e.pool.tlsConfig(target)}).DialContext
+	}
+	return dial(ctx, network, net.JoinHostPort(splitAddress(target)))
+}
+
+// UsesTLS reports whether connections are encrypted.
+func (e *Endpoint) UsesTLS() bool { return e.pool.tls != nil }
+
+// Close closes the connections that Info has opened.
+func (e *Endpoint) Close() { e.pool.close() }
