@@ -72,3 +72,11 @@ func Bench(b *result.Bench) *doc.Document {
 			"values in parentheses. The lag is the P99 of how late operations were sent, and is part of their latency.")},
 	}
 }
+
+// TailCaveat returns the sentences that an answer about capacity needs if m is not calibrated, or else "".
+func TailCaveat(m *result.Model) string {
+	if m.Calibration != "" {
+		return ""
+	}
+	return "Tail latency is an assumption. To measure it, run: simulate bench SCENARIO URL --calibrate FILE"
+}

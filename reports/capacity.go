@@ -108,6 +108,9 @@ func capacitySections(c *result.Capacity) []doc.Block {
 		s.Add("NOTE", "A real failover can still lose the most recent writes, because replication is asynchronous.")
 	}
 	var hints doc.Block
+	if caveat := TailCaveat(&c.Model); caveat != "" {
+		hints.Add("ASSUMED", caveat)
+	}
 	if c.AdviseCommand != "" {
 		hints.Add("TRY", "To look for mitigations, run: "+c.AdviseCommand)
 	}

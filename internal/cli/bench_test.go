@@ -41,6 +41,17 @@ func TestBenchRejectsByName(t *testing.T) {
 	}
 }
 
+func TestCapacityNamesAssumedTail(t *testing.T) {
+	dir := t.TempDir()
+	write(t, dir, "m.toml", "node.costs.speed = 0.01")
+	for setting, want := range map[string]bool{"node.costs.speed = 0.01": true, `calibration = "m.toml"`: false} {
+		got := call("capacity", write(t, dir, "s.toml", setting, benchHeader, benchCounter))
+		if got.out == "" || strings.Contains(got.out, "simulate bench") != want {
+			t.Errorf("with %s, want a note on the tail: %v\n%s%s", setting, want, got.out, got.err)
+		}
+	}
+}
+
 func wantBench(t *testing.T, got outcome, status exitStatus, messages ...string) {
 	t.Helper()
 	if got.status != int(status) {

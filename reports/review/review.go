@@ -22,7 +22,11 @@ func Document(r *result.Review, withDetails bool) *doc.Document {
 	d := &doc.Document{Title: v.title(), Subtitle: v.subtitle()}
 	d.Add(doc.Block{Lines: reports.Caveats(&r.Scenario.Evidence)})
 	if !withDetails {
-		d.Add(v.conclusions())
+		conclusions := v.conclusions()
+		if caveat := reports.TailCaveat(&r.Model); caveat != "" {
+			conclusions.Add("ASSUMED", caveat)
+		}
+		d.Add(conclusions)
 		return d
 	}
 	v.charts = plots.ForReview(v.Review)

@@ -477,6 +477,7 @@ func (v *review) assumptions() section {
 		t.Add(a.Name, a.Value, text.Capitalize(string(a.Basis))+": "+a.Source, a.Range, a.Effect)
 	}
 	s.add(doc.Block{Table: t})
+	s.addLabeled("", reports.TailCaveat(&v.Model))
 	return s
 }
 

@@ -29,6 +29,9 @@ func (r *Report) findings() (b doc.Block) {
 	}
 	b.Add("LOAD", d.DescribeLoad())
 	b.Add("HEADROOM", r.describeHeadroom())
+	if r.capacity != nil {
+		b.Add("ASSUMED", reports.TailCaveat(&result.Model{}))
+	}
 	if memory := d.DescribeMemory(); memory != "" {
 		b.Add("MEMORY", memory)
 	}
