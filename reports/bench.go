@@ -69,7 +69,8 @@ func Bench(b *result.Bench) *doc.Document {
 		Aside:    b.Scenario.File,
 		Subtitle: modelOf(&b.Model, text.Plural(b.Model.Primaries, "primary")),
 		Blocks: []doc.Block{summary, {Table: table}, doc.Paragraph("", "Medians over the seeds, with simulated "+
-			"values in parentheses. The lag is the P99 of how late operations were sent, and is part of their latency.")},
+			"values in parentheses. The lag is the P99 of how late operations were sent, "+
+			"and is part of their latency.")},
 	}
 }
 

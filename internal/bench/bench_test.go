@@ -75,7 +75,9 @@ func TestSlowGeneratorIsLeftOutOfResult(t *testing.T) {
 	if err := reports.Bench(b).WriteText(&out, doc.Unwrapped, false); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"is 2.5 times the simulated one, in 1 of 2 rows", "did not keep up in 1 row", "80 ms !"} {
+	for _, want := range []string{
+		"is 2.5 times the simulated one, in 1 of 2 rows", "did not keep up in 1 row", "80 ms !",
+	} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("missing %q in:\n%s", want, &out)
 		}
@@ -107,7 +109,8 @@ func TestFitFindsPlantedVariability(t *testing.T) {
 	}
 	v := o.variability()
 	for _, ratio := range []float64{
-		v.SlowShare / 0.25, v.SlowFactor / 1.6, v.SlowTime.Seconds() / 2, v.PauseRate / 10, v.PauseTime.Mean().Seconds() / 1e-3,
+		v.SlowShare / 0.25, v.SlowFactor / 1.6, v.SlowTime.Seconds() / 2,
+		v.PauseRate / 10, v.PauseTime.Mean().Seconds() / 1e-3,
 	} {
 		if math.Abs(ratio-1) > 0.2 {
 			t.Errorf("got %+v, in which a value is %.2f times the planted one", v, ratio)

@@ -28,7 +28,8 @@ const benchCounter = `workload.views = { kind = "counter", key = "page:view:coun
 func TestBenchRejectsByName(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{`strategy.a.client.cache = { ttl = "1s", entries = 10 }`, "strategy a: cannot apply client.cache.ttl"},
-		{"[strategy.a]\n[strategy.b]\nnode.io_threads = 2", "node.io_threads to a real cluster\nto run the others, add --strategy a"},
+		{"[strategy.a]\n[strategy.b]\nnode.io_threads = 2",
+			"node.io_threads to a real cluster\nto run the others, add --strategy a"},
 		{`strategy.a.client.read_from = "nearest"`, `read_from = "nearest" in workload views`},
 		{`strategy.a.workload.views.flush_interval = "10ms"`, "workload.views.flush_interval"},
 		{`strategy.a.workload.views.workers = 2`, "workload.views: workers"},

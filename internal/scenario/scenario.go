@@ -41,7 +41,7 @@ type Scenario struct {
 	NodeTypes   map[string]CustomNodeType `toml:"node_types"`
 	Catalog     catalog.Catalog           // built-in node types and NodeTypes
 	Thresholds  []threshold.Threshold     // in file order, with "*" expanded for each strategy
-	SLO         []threshold.Threshold     // for each strategy: capacity.slo, the objectives in Thresholds, and the defaults
+	SLO         []threshold.Threshold     // per strategy: capacity.slo, the objectives in Thresholds, and the defaults
 
 	CalibrationFile string      `toml:"calibration" about:"file written by simulate bench --calibrate; its measurements replace those in node.costs and network.latency"`
 	Calibration     Calibration // zero if there is none

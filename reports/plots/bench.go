@@ -25,8 +25,8 @@ func benchChart(
 ) *Chart {
 	var curves []curve
 	var lows []float64
-	for i, s := range b.Strategies {
-		measured := curve{name: "measured", note: s.Name, color: palette.At(i).Light}
+	for _, s := range b.Strategies {
+		measured := curve{name: "measured", note: s.Name, color: palette.At(1).Light}
 		simulated := curve{name: "simulated", note: s.Name, color: gray}
 		for _, l := range s.Loads {
 			median := l.Measured.Median()
