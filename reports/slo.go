@@ -154,7 +154,8 @@ func listDeciding(slo *result.SLO, value func(result.Threshold) string) string {
 
 // describeMeasured returns the value of t in parentheses, with a leading space, or "" if it goes without saying.
 func describeMeasured(t result.Threshold) string {
-	value := text.MetricUnit(t.Quantity.Metric, t.Unit).Number(float64(t.Value))
+	unit := text.MetricUnit(t.Quantity.Metric, t.Unit)
+	value := unit.Number(float64(t.Value))
 	switch {
 	case t.Never && t.Quantity.IsLatency():
 		value = "most operations fail"
@@ -165,7 +166,7 @@ func describeMeasured(t result.Threshold) string {
 	case t.AtLeast:
 		value = "at least " + value + " when the run ends"
 	case t.Verdict == result.Inconclusive && t.N > 1:
-		value += ", 95% CI " + text.UnitOf(t.Unit).Interval(t.Mean())
+		value += ", 95% CI " + unit.Short(float64(t.CI95[0])) + " to " + unit.Short(float64(t.CI95[1]))
 	case t.FailedSeeds > 0 && t.FailedSeeds < t.N && t.Caps("overloaded"),
 		t.FailedSeeds > 0 && !t.IsExceededBy(float64(t.Value)):
 		value = "in " + text.Plural(t.FailedSeeds, "seed")

@@ -88,11 +88,14 @@ func worksIn(a *result.Advice, m result.Mitigation) bool {
 }
 
 // changesGuess reports whether m changes a table that a case also sets. Such a mitigation is about
-// something that the scenario made up, such as a key, so users could not carry it out.
+// something that the scenario made up, such as a key, so users could not carry it out. A setting of the client
+// library needs no such knowledge.
 func changesGuess(m result.Mitigation, set []string) bool {
 	return slices.ContainsFunc(set, func(setting string) bool {
 		path, _, _ := strings.Cut(setting, "=")
 		table := path[:strings.LastIndexByte(path, '.')+1]
-		return slices.ContainsFunc(m.Paths, func(changed string) bool { return strings.HasPrefix(changed, table) })
+		return slices.ContainsFunc(m.Paths, func(changed string) bool {
+			return strings.HasPrefix(changed, table) && scenario.Takes(changed) != result.TakesClient
+		})
 	})
 }

@@ -340,8 +340,8 @@ func TestSearchOnRunWithFewerShards(t *testing.T) {
 	}
 }
 
-// Only stale reads or more bandwidth can serve a large hot value. The fastest node type has that
-// bandwidth, but so do cheaper ones.
+// Only stale reads or more bandwidth can serve a large hot value that is updated in place. The fastest node
+// type has that bandwidth, but so do cheaper ones.
 func TestCheapestNodeThatAvoidsMitigation(t *testing.T) {
 	tier.Slow(t)
 	r, err := Run(t.Context(), parse(t, `
@@ -350,7 +350,7 @@ cluster = { primaries = 3, replicas = 1, zones = 3, node_timeout = "1s" }
 node.type = "cache.r7g.large"
 capacity.slo = ["p99 < 2ms"]
 workload.flags = { kind = "keys", keys = "flags", purpose = "cache", value_size = "50KB", rate = "4k/s",
-	mix = { get = 0.999, set = 0.001 } }
+	type = "hash", elements = 1, mix = { hget = 0.999, hset = 0.001 } }
 `), Options{Operations: 1})
 	if err != nil {
 		t.Fatal(err)
