@@ -36,7 +36,7 @@ func recoveryTime(outages []outage) (took time.Duration, recovered bool) {
 }
 
 // outages returns the separate outages of the run, in order. Two outages are separate if there is full
-// service between them, and the second follows another scenario event or begins with an unserved slot.
+// service between them, and the second follows another event or kill, or begins with an unserved slot.
 // Errors that merely recur, as when idle clients still have an old slot map, prolong the first.
 func (r *Run) outages() (all []outage) {
 	faults, _ := r.faults()
@@ -45,11 +45,17 @@ func (r *Run) outages() (all []outage) {
 	if len(faults) > 0 {
 		firstFault = times[faults[0]]
 	}
+	causes := slices.Clone(times)
+	for _, e := range r.cl.Timeline.Events { // One event, such as a rolling restart, can stop many nodes.
+		if e.Kind == wire.EventKill {
+			causes = append(causes, e.At)
+		}
+	}
 	recoveredAt := sim.Time(-1)
 	for _, next := range r.disruptions(firstFault) {
 		isBetween := func(at sim.Time) bool { return at > recoveredAt && at <= next.from }
 		isSeparate := next.from.Sub(recoveredAt) > clientstats.HangTime &&
-			(next.unserved || slices.ContainsFunc(times, isBetween))
+			(next.unserved || slices.ContainsFunc(causes, isBetween))
 		if all == nil || isSeparate {
 			from := next.from
 			for _, i := range faults { // A fault such as a partition takes a while to have an effect.
