@@ -121,7 +121,7 @@ func columns(r *result.Result, metrics []string) []column {
 
 // shownIndicators lists the indicators that have a column of their own.
 var shownIndicators = []string{"", "throughput", "p99", "errors.rate", "outage.longest", "migration.duration",
-	result.BusiestNode}
+	"lost_writes", result.BusiestNode}
 
 // findingColumns returns the columns that follow the leading finding: its indicator, and the first stated
 // objective that its strategy does not meet.

@@ -80,6 +80,9 @@ func formatLimitation(c result.TradeOff) string {
 	case result.LimitOff:
 		return "is not held to " + c.Subject
 	case result.LessWork:
+		if c.Value > 0.99 {
+			share = "over 99%"
+		}
 		return "does " + share + " less work in " + c.Subject
 	case result.WorkloadOff:
 		return "turns off the workload " + c.Subject
