@@ -63,10 +63,13 @@ func (c *Checker) locateKeys(except *slots.Set) (p KeyPlacement) {
 // locate classifies the key with the given rank in slot, and adds it to p. The
 // holders argument lists the nodes that have any key in the slot.
 func (c *Checker) locate(p *KeyPlacement, holders []int, slot slots.Slot, rank int, owner slots.Owner) {
+	key := c.Index.KeysIn(slot)[rank]
+	// A replica may keep a key that its primary has dropped, but that copy does not save the key.
+	leftOnReplicas := !c.Behavior.ReplicatesDroppedKeys && c.Index.Loss(key) == keyspace.Dropped
 	primaries, anywhere, atOwner, down := 0, false, false, false
 	for _, id := range holders {
 		n := c.Nodes[id]
-		if !n.DB().HasNth(slot, rank) {
+		if !n.DB().HasNth(slot, rank) || leftOnReplicas && n.PrimaryOf() != slots.Owner(id) {
 			continue
 		}
 		if !n.Up() {
@@ -79,7 +82,7 @@ func (c *Checker) locate(p *KeyPlacement, holders []int, slot slots.Slot, rank i
 			atOwner = atOwner || slots.Owner(id) == owner
 		}
 	}
-	key, expires := c.Index.KeysIn(slot)[rank], c.Nodes[min(int(owner), len(c.Nodes)-1)].DB().Expires
+	expires := c.Nodes[min(int(owner), len(c.Nodes)-1)].DB().Expires
 	switch moved := c.Index.Moved(slot); {
 	case moved && primaries > 1:
 		p.Duplicated++
