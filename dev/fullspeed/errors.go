@@ -102,6 +102,7 @@ func drawPredictions(all []comparison, file string) error {
 	p.Title.Text = "Predicted and measured P99 at 30% to 100% load. The dashed lines mark a factor of 2."
 	p.X.Label.Text, p.Y.Label.Text = "measured P99 (ms)", "predicted P99 (ms)"
 	p.Legend.Top, p.Legend.Left = true, true
+	p.Legend.Padding, p.Title.Padding = 4, 12
 	for i, c := range all[:len(methods)] {
 		shape := []draw.GlyphDrawer{draw.CircleGlyph{}, draw.RingGlyph{}, draw.CrossGlyph{}}[i]
 		dots := &plotter.Scatter{GlyphStyle: draw.GlyphStyle{Color: palette.At(i).Light, Radius: 3, Shape: shape}}
