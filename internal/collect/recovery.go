@@ -45,12 +45,8 @@ func (r *Run) outages() (all []outage) {
 	if len(faults) > 0 {
 		firstFault = times[faults[0]]
 	}
-	causes := slices.Clone(times)
-	for _, e := range r.cl.Timeline.Events { // One event, such as a rolling restart, can stop many nodes.
-		if e.Kind == wire.EventKill {
-			causes = append(causes, e.At)
-		}
-	}
+	onsets := r.onsets(faults)
+	causes := slices.Concat(times, onsets)
 	recoveredAt := sim.Time(-1)
 	for _, next := range r.disruptions(firstFault) {
 		isBetween := func(at sim.Time) bool { return at > recoveredAt && at <= next.from }
@@ -58,9 +54,9 @@ func (r *Run) outages() (all []outage) {
 			(next.unserved || slices.ContainsFunc(causes, isBetween))
 		if all == nil || isSeparate {
 			from := next.from
-			for _, i := range faults { // A fault such as a partition takes a while to have an effect.
-				if isBetween(times[i]) && next.from.Sub(times[i]) <= 2*max(FailureTimeout(r.cl), clientstats.HangTime) {
-					from = times[i]
+			for _, at := range onsets { // A fault such as a partition takes a while to have an effect.
+				if isBetween(at) && next.from.Sub(at) <= 2*max(FailureTimeout(r.cl), clientstats.HangTime) {
+					from = at
 				}
 			}
 			all = append(all, outage{from: from, unserved: next.unserved})
@@ -76,6 +72,21 @@ func (r *Run) outages() (all []outage) {
 			last.to, last.ongoing = r.cl.Span.To, true
 		}
 	}
+	return all
+}
+
+// onsets returns the times of the faults and of all kills, in order. One event, such as a rolling restart, can
+// stop many nodes.
+func (r *Run) onsets(faults []int) (all []sim.Time) {
+	for _, i := range faults {
+		all = append(all, r.cl.Timeline.StartTimes[i])
+	}
+	for _, e := range r.cl.Timeline.Events {
+		if e.Kind == wire.EventKill {
+			all = append(all, e.At)
+		}
+	}
+	slices.Sort(all)
 	return all
 }
 
