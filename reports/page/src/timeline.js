@@ -12,6 +12,9 @@ import {
 } from "./time-chart.js";
 import { drawStateLanes } from "./topology-view.js";
 
+// The trade-offs of a strategy that does not face the baseline's faults.
+const OTHER_FAULT = ["event-off", "event-changed"];
+
 /**
  * Stacks the charts of a view on a shared time axis. A transparent range input covers them, so the
  * user can move through the run with the mouse or the keyboard.
@@ -31,10 +34,11 @@ export class Timeline {
     setChildren(container, this.#slider, this.#plots);
   }
 
-  /** Plots run for a reports.View, together with the reference run if the two are equally long. */
+  /** Plots run for a reports.View, together with the reference run if the two are comparable. */
   show(run, reference, view) {
     const axis = new TimeAxis(run, chartWidth(this.#container), (view === "cpu" ? 6 : 6.8) * em());
-    const runs = reference?.hasSameDuration(run) ? [run, reference] : [run];
+    const hasOtherFault = run.strategy.trade_offs.some(({ kind }) => OTHER_FAULT.includes(kind));
+    const runs = reference?.hasSameDuration(run) && !hasOtherFault ? [run, reference] : [run];
     const resources = run.resources.filter((r) => r.view === view).map((r) => resourceChart(run, r));
     const hasErrors = runs.some(({ series }) => series.errors.some(Boolean));
     const symptoms = [

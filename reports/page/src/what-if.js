@@ -194,12 +194,14 @@ export class WhatIf {
         after.slowdown > 1 ? "a scaled-down run" : `the first ${formatSeconds(after.totalSeconds)}`;
       this.#setStatus(`Preview based on ${source}. Running the full simulation…`, table);
     } else {
-      const verdict = content.verdict?.[0];
-      const explanation = verdict?.text.replace(`${before.name}: `, "").replace(`${before.name} `, "It ");
+      const lines = (content.verdict ?? []).filter(
+        ({ label }, i, all) => i === 0 || label === "RESULT" || all[i - 1].label === "RESULT",
+      );
+      const explain = (text) => text.replace(`${before.name}: `, "").replace(`${before.name} `, "It ");
       this.#setStatus(
         `Simulated ${formatCount(content.result.simulated.operations)} operations in ${formatSeconds(elapsedMs / 1000)}.`,
         table,
-        verdict && el("p", {}, el("b", {}, `${verdict.label} `), explanation),
+        ...lines.map(({ label, text }) => el("p", {}, label && el("b", {}, `${label} `), explain(text))),
         el("pre", {}, commandLine(args)),
       );
     }

@@ -273,7 +273,8 @@ test("draws a throughput bar for each strategy, in its color for the theme", asy
         rects.map((rect) => ({ fill: getComputedStyle(rect).fill, width: rect.width.baseVal.value })),
       );
     assert.equal(bars.length, strategies.length);
-    for (const [i, { fill, width }] of bars.entries()) {
+    for (const [row, { fill, width }] of bars.entries()) {
+      const i = result.strategies.findIndex(({ name }) => name === result.order[row]);
       const channels = strategies[i].color.match(/#\w{6}/g)[theme].match(/\w\w/g);
       assert.equal(fill, `rgb(${channels.map((hex) => Number.parseInt(hex, 16)).join(", ")})`);
       const ratio = result.strategies[i].throughput.mean / result.strategies[0].throughput.mean;
@@ -291,7 +292,7 @@ test("works with only a keyboard", async () => {
   await page.press("#time-slider", "ArrowRight");
   assert.notEqual(await page.innerText("#clock"), clock);
 
-  await page.locator(".strategy-name").nth(1).press("Enter");
+  await page.locator(".strategy-name", { hasText: "six-primaries" }).press("Enter");
   assert.equal(await page.textContent("#run-name"), "six-primaries");
   assert.equal(await page.evaluate(() => document.activeElement.textContent), "six-primaries");
   await page.selectOption("#strategy-menu", "baseline");

@@ -45,6 +45,7 @@ export function sampleContent() {
   };
   const slo = { expr: "p99 < 2ms", quantity: { metric: "p99" }, op: "<", low: 2000 };
   const thresholds = [{ strategy: "baseline", ...slo, limit: 2000, verdict: "pass" }];
+  strategy.slo = { verdict: "pass", thresholds };
   const scenario = { arguments: ["a.toml", "--load", "2"] };
   return {
     result: { scenario, warmup_s: 1, duration_s: 3, thresholds, strategies: [strategy] },
