@@ -430,7 +430,9 @@ var faultClaims = []claim{
 	{`min-replicas-to-write #, a primary accepts writes even if no`, func(f *facts) []bounds {
 		return is(float64(f.settings.Node.MinReplicasToWrite))
 	}},
-	{`the cluster loses # keys`, func(f *facts) []bounds { return []bounds{about(f.metric("keys.missing"), 0.1)} }},
+	{`(?:cluster loses|run ends with) # (?:missing )?keys`, func(f *facts) []bounds {
+		return []bounds{about(f.metric("keys.missing"), 0.1)}
+	}},
 	{`every client`, func(f *facts) []bounds {
 		return f.assert(strings.Contains(f.text, `node = "clients"`), "some clients keep running")
 	}},

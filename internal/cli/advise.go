@@ -34,7 +34,7 @@ func (m *Main) adviseCommand() *cobra.Command {
 		Short: "List and simulate options for a scenario's problem",
 		Long: `Find the cause of a scenario's problem, simulate the known mitigations for it, and
 list them in the same table and order as run. Each row is a plain run with the
-scenario's seeds, duration and SLO. If none meets the SLO, the closest come first.
+scenario's seeds, duration and SLO. If none meets the SLO, the report names the closest.
 
 The first option comes with settings that you can paste into the scenario as a new
 strategy, and is run again for longer with a new seed. A change that is safe only for

@@ -327,7 +327,7 @@ func detectNodeDown(p *pass) {
 	case replaced:
 		course = say("replicas take over after up to %s", duration("failover", slices.Max(failovers)))
 	case isBack:
-		course = say("%s back without a failover", either(len(o.targets) == 1, "comes", "come"))
+		course = say("%s back without a failover", either(len(o.targets) == 1, "comes", "each comes"))
 	case p.happened(wire.EventFAIL) || p.s.Slotless:
 		course = say("no replica has taken over when the run ends")
 	default:

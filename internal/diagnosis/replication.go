@@ -66,7 +66,7 @@ var (
 			p.reportLoss(nil, "a client process stops while it still holds buffered writes")
 		} else if story := p.s.Accounting.Fault; p.cl.History.LostWrites > 0 && story != nil && p.promotions == nil {
 			p.reportLoss(story.Trigger.Subjects,
-				"the last writes to %s have reached neither a disk nor a replica when the fault occurs",
+				"acknowledged writes to %s are lost in the fault, without a failover",
 				p.s.Describe(story.Trigger.Subjects)).fsyncPolicy(p)
 		}
 	})
@@ -121,7 +121,7 @@ func detectEmptyRestart(p *pass) {
 				p.name(i), instant("at", e.At)).
 				add(replicated, ", before a replica takes over").
 				add(replicated && resyncs, ", and a full resync follows").
-				add(p.MissingKeys() > 0, ": the cluster loses %s", count("keys", p.MissingKeys(), "key")).
+				add(p.MissingKeys() > 0, "; the run ends with %s", count("keys", p.MissingKeys(), "missing key")).
 				setting(p.s.Cost.Durability == 0, "node.appendonly",
 					"persistence is off (no save rule, appendonly no), so a node restarts without its data")
 			event := p.eventOn(i, fault.ActionsWith(fault.Terminates)...)

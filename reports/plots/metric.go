@@ -90,7 +90,7 @@ func (r *run) goalChart(g reports.Goal) *Chart {
 	title, about := r.title(g), "The value of "+g.Name+" for each strategy"
 	switch g.ID {
 	case "p99":
-		about = "P99 latency of all operations"
+		about = "P99 latency, without the operations that failed"
 	case "recovery":
 		title = r.recoveryTitle(g)
 		about = "Time from the first fault until every slot is served and operations no longer fail"
