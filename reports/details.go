@@ -311,3 +311,12 @@ func changedSettings(r *result.Result) doc.Block {
 	}
 	return s
 }
+
+// lines returns a line for each message, after the names of its strategies. Only the first has the label.
+func (n *messageGroups) lines(label string) (lines []doc.Line) {
+	for _, msg := range n.messages {
+		lines = append(lines, line(label, text.List(n.strategies[msg])+": "+strings.TrimSuffix(msg, ".")+"."))
+		label = ""
+	}
+	return lines
+}

@@ -24,8 +24,3 @@ func subscribers(r *result.Result) doc.Block {
 	}
 	return s
 }
-
-// describeLostMessages states the share of messages that the subscribers of s never receive.
-func describeLostMessages(s *result.Strategy) string {
-	return "subscribers miss " + text.Percent(s.MessageLossRate()) + " of the messages"
-}

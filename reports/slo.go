@@ -237,12 +237,3 @@ func missLines(r *result.Result, rows []*result.Strategy) (lines []doc.Line) {
 	}
 	return slices.Concat(misses.lines("MISSES"), open.lines("UNDECIDED"), problems.lines("FINDINGS"))
 }
-
-// lines returns a line for each message, after the names of its strategies. Only the first has the label.
-func (g *messageGroups) lines(label string) (lines []doc.Line) {
-	for _, msg := range g.messages {
-		lines = append(lines, line(label, text.List(g.strategies[msg])+": "+strings.TrimSuffix(msg, ".")+"."))
-		label = ""
-	}
-	return lines
-}

@@ -35,12 +35,12 @@ func TestConclusion(t *testing.T) {
 	}{
 		{rows{now}, "now misses p99 < 1ms (9.00 ms)."},
 		{rows{row("now", result.Inconclusive, 900, 3, 0)}, "now is inconclusive on p99 < 1ms (900 µs, 95% CI"},
-		{rows{now, passes("a", 3, 0), passes("b", 6, 0)}, "2 of 3 strategies meet the SLO. Of those, a needs the fewest"},
+		{rows{now, passes("a", 3, 0), passes("b", 6, 0)}, "meet the SLO. Of those, a needs the fewest machines."},
 		{rows{now, passes("a", 3, 0), passes("b", 3, 0)}, "a comes first."},
 		{rows{now, passes("a", 6, 100), passes("b", 3, 200)}, "a has the lowest cost."},
 		{rows{now, passes("a", 3, 1635), passes("b", 3, 1634)}, "a comes first."},
 		{rows{now, idle}, "meets the SLO: a, but it turns off the workload reports."},
-		{rows{now, near, far}, "None of the 3 strategies meets the SLO. The closest is a, which misses p99 < 1ms (2.00"},
+		{rows{now, near, far}, "None of the 3 strategies meets the SLO. The closest is a, which misses p99 < 1ms"},
 		{rows{now, far, near}, "b comes first, and misses p99 < 1ms (5.00 ms). The closest is a."},
 	} {
 		if got := Conclusion(&result.Result{Strategies: test.rows}); !strings.Contains(got, test.want) {

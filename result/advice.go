@@ -20,7 +20,7 @@ type Advice struct {
 	// LeftOut lists the original strategy's thresholds that are not part of the options' SLO.
 	LeftOut []string `json:"left_out,omitempty"`
 	Rerun   *Rerun   `json:"rerun,omitempty"` // nil unless the first option improves and misses no threshold
-	Result  *Result  `json:"result"`          // outcome of the original strategy, which comes first, and of every mitigation
+	Result  *Result  `json:"result"`          // the original strategy, followed by every option
 }
 
 // A Mitigation is an option that was simulated as a strategy.

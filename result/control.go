@@ -121,7 +121,7 @@ type Threshold struct {
 	// inconclusive because the run ended first, so Value is only a lower bound
 	AtLeast     bool   `json:"at_least,omitzero"`
 	Line        int    `json:"line,omitzero"`         // line in the scenario file
-	Limit       Number `json:"limit"`                 // what Value is compared with, in the same unit; unknown for "never"
+	Limit       Number `json:"limit"`                 // what Value is compared with; unknown for "never"
 	FailedSeeds int    `json:"failed_seeds,omitzero"` // for a threshold of the SLO, the runs that are beyond the limit
 }
 

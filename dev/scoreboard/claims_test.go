@@ -28,7 +28,8 @@ var effectClaims = []claim{
 	{`(?:unavailable for|outage) (?:≥ )?#`, func(f *facts) []bounds { return is(f.Control.Longest.Mean / 1e6) }},
 	{`subscribers miss # of the messages`, func(f *facts) []bounds { return is(f.PubSub.LossRate) }},
 	{
-		`(?:misses|inconclusive on|and|,) (?P<name>[a-z][\w.]*(?:\{[^}]*\})? [<>=]=? [\d.]*\d[\w%]*)(?: \((?:at least )?#)?`,
+		`(?:misses|inconclusive on|and|,) (?P<name>[a-z][\w.]*(?:\{[^}]*\})? [<>=]=? [\d.]*\d[\w%]*)` +
+			`(?: \((?:at least )?#)?`,
 		(*facts).checkMiss,
 	},
 	{`growing backlog of #`, func(f *facts) []bounds { return []bounds{about(f.Client.Queued, 0.005)} }},

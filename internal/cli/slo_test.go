@@ -12,7 +12,8 @@ func TestScopedLimitLoosensNothingElse(t *testing.T) {
 duration = "1s"
 capacity.slo = ["errors.rate{workload: web} < 1%"]
 workload.web = { kind = "keys", keys = "web:%d", count = 1000, rate = "2k/s" }
-workload.orders = { kind = "batch", keys = "o:%d", count = 99, size = 5, command = "mget", split = "none", rate = "1k/s" }
+workload.orders = { kind = "batch", keys = "o:%d", count = 99, size = 5, command = "mget", split = "none",
+	rate = "1k/s" }
 `)
 	const missed = "errors.rate{workload: orders} < 0.1%"
 	contains(t, "run", call("run", file).out, "baseline misses "+missed)

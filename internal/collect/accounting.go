@@ -29,19 +29,6 @@ func (r *Run) OutageSeconds(t checker.Tally) float64 {
 	return float64(t.Unavailable) * seconds(r.cl.Span.To) / float64(max(1, len(r.cl.BufferedWrites)))
 }
 
-// sumTallies sums the tallies of all nodes for the causes that match.
-func (r *Run) sumTallies(match func(checker.Cause) bool) (total checker.Tally) {
-	all := r.cl.Failures()
-	for i := range all {
-		for cause, t := range &all[i] {
-			if match(checker.Cause(cause)) {
-				total.Add(t)
-			}
-		}
-	}
-	return total
-}
-
 // isOngoing reports whether the failures in t seem to continue beyond the end of the run,
 // because the time since the last one is short or not unusual for the gaps between them.
 func (r *Run) isOngoing(t checker.Tally) bool {

@@ -40,8 +40,8 @@ func Kinds() []KindInfo {
 		{KindHazelcast, "a Hazelcast data grid with cluster.primaries members, 271 partitions and one thread per core"},
 		{
 			KindIgnite,
-			"an Apache Ignite data grid with cluster.primaries nodes, 1024 partitions and at least 8 threads per node; " +
-				"thick clients with readFromBackup=false",
+			"an Apache Ignite data grid with cluster.primaries nodes, 1024 partitions and at least 8 threads " +
+				"per node; thick clients with readFromBackup=false",
 		},
 	}
 }

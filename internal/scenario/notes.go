@@ -89,19 +89,7 @@ func (s *Settings) notes() (notes []string) {
 		}
 	}
 	notes = append(notes, s.queueNotes()...)
-	if n := &s.Node; s.Cluster.GridMembers() > 0 && (n.AppendOnly || n.Save != "" || n.IOThreads > 1) {
-		notes = append(notes,
-			fmt.Sprintf("node: appendonly, save and io_threads are Redis settings that %s does not have. Each of "+
-				"its threads is simulated as a Redis server with these settings", s.Cluster.Kind))
-	}
-	if n := len(s.Cluster.isolatedSlots()); n >= s.Cluster.Primaries && s.Cluster.Primaries > 1 {
-		notes = append(notes, fmt.Sprintf("cluster.isolate: some of the %d slots share a primary. "+
-			"Set cluster.primaries = %d or more to give each its own", n, n+1))
-	}
-	if !s.ExtraDataFits() {
-		notes = append(notes, "cluster.extra_data: a primary's part of it exceeds maxmemory, so no key fits there. "+
-			"Add primaries or memory")
-	}
+	notes = append(notes, s.clusterNotes()...)
 	noteCacheTTL := func(table string, c *cache.Config) {
 		if c != nil && c.Entries > 0 && !c.Tracks() && c.TTL.At(0) >= run {
 			note(table+".cache.ttl", "the TTL of %v is longer than the run, so no entry expires", c.TTL)
@@ -215,4 +203,22 @@ func (s *Scenario) UnguardedStrategies() (names []string) {
 		}
 	}
 	return names
+}
+
+// clusterNotes returns the notes on settings that do not suit the kind or the size of the cluster.
+func (s *Settings) clusterNotes() (notes []string) {
+	if n := &s.Node; s.Cluster.GridMembers() > 0 && (n.AppendOnly || n.Save != "" || n.IOThreads > 1) {
+		notes = append(notes,
+			fmt.Sprintf("node: appendonly, save and io_threads are Redis settings that %s does not have. Each of "+
+				"its threads is simulated as a Redis server with these settings", s.Cluster.Kind))
+	}
+	if n := len(s.Cluster.isolatedSlots()); n >= s.Cluster.Primaries && s.Cluster.Primaries > 1 {
+		notes = append(notes, fmt.Sprintf("cluster.isolate: some of the %d slots share a primary. "+
+			"Set cluster.primaries = %d or more to give each its own", n, n+1))
+	}
+	if !s.ExtraDataFits() {
+		notes = append(notes, "cluster.extra_data: a primary's part of it exceeds maxmemory, so no key fits there. "+
+			"Add primaries or memory")
+	}
+	return notes
 }

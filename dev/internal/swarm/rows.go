@@ -100,7 +100,9 @@ var claims = map[*regexp.Regexp]func(t table, m []string) bool{
 	regexp.MustCompile(`The closest is ([^\s,.;]+)`): func(t table, m []string) bool {
 		return isLeast(m[1], t.Strategies, func(r row) float64 { return r.SLO.Distance })
 	},
-	regexp.MustCompile(`(\S+) comes first`):                                                         func(t table, m []string) bool { return t.Order[1] == m[1] },
+	regexp.MustCompile(`(\S+) comes first`): func(t table, m []string) bool {
+		return t.Order[1] == m[1]
+	},
 	regexp.MustCompile(`(None|\d+) of (?:the )?(\d+) (strategies|options tried) (?:meet|is shown)`): countHolds,
 	regexp.MustCompile(`^With (\S+), .*\. It (meets|misses|is inconclusive)`): func(t table, m []string) bool {
 		want := map[string]string{"meets": "pass", "misses": "fail", "is inconclusive": "inconclusive"}[m[2]]
