@@ -117,23 +117,19 @@ func (a *advisor) without(parts []result.Ref) (found *result.Culprit, err error)
 }
 
 // symptom returns the measurement of s that shows the original strategy's problem, or nil if there is none.
-// It is that of the upper bound that the original exceeds the most, or else the indicator.
+// It is that of its [worstMiss] or, if it misses nothing, its P99 or its indicator.
 func (a *advisor) symptom(s *result.Strategy) *result.Measurement {
+	const noticeable = 0.05 // share of the operations
 	was := a.original.Result
-	var worst *result.Threshold
-	for _, t := range was.SLO.Thresholds {
-		hasValue := text.Finite(float64(t.Value)) && (!t.Quantity.IsLatency() || !was.Errors.MostlyFails())
-		isMissed := t.IsUpperBound() && hasValue && ranking.Excess(was, &t) > 1
-		if isMissed && (worst == nil || ranking.Excess(was, &t) > ranking.Excess(was, worst)) {
-			worst = &t
-		}
-	}
+	worst := worstMiss(was)
 	m := result.Measurement{Value: math.NaN()}
 	switch in := a.result.Indicator; {
 	case worst == nil && (in.HigherIsBetter || was.SLO.Verdict == result.Fail):
+	case worst == nil && was.Problem() != nil && was.Problem().Severity == result.Warning && s.HasLatency():
+		m = result.Measurement{Name: "P99", Unit: "us", Value: s.Latency.P99.Mean}
 	case worst == nil:
 		m = result.Measurement{Name: in.Name, Unit: in.Unit, Value: ranking.Measure(s, in.Metric)}
-	case worst.Caps("overloaded") && was.Client.Queued > 0:
+	case worst.Caps("overloaded") && was.Client.Queued > 0 && was.Unanswered() < noticeable:
 		m = result.Measurement{Name: "backlog", Value: s.Client.Queued}
 	case worst.Caps("overloaded", "errors.rate"):
 		m = result.Measurement{Name: "failed or unserved operations", Unit: "%", Value: s.Unanswered()}
@@ -145,6 +141,25 @@ func (a *advisor) symptom(s *result.Strategy) *result.Measurement {
 		return nil
 	}
 	return &m
+}
+
+// worstMiss returns the most serious upper bound that s exceeds, or nil. Work that is lost or not done comes
+// first, because the other metrics leave it out, and then the largest excess.
+func worstMiss(s *result.Strategy) *result.Threshold {
+	missed := slices.DeleteFunc(slices.Clone(s.SLO.Thresholds), func(t result.Threshold) bool {
+		return !t.IsUpperBound() || !text.Finite(float64(t.Value)) || ranking.Excess(s, &t) == 1
+	})
+	if len(missed) == 0 {
+		return nil
+	}
+	for _, metric := range []string{"lost_writes", "errors.rate", "overloaded", "pubsub.loss_rate"} {
+		if i := slices.IndexFunc(missed, func(t result.Threshold) bool { return t.Caps(metric) }); i >= 0 {
+			return &missed[i]
+		}
+	}
+	return new(slices.MaxFunc(missed, func(a, b result.Threshold) int {
+		return cmp.Compare(ranking.Excess(s, &a), ranking.Excess(s, &b))
+	}))
 }
 
 // leaveOut removes a part of a [result.Culprit] from the only strategy of s, along with its data and SLOs.
