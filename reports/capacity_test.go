@@ -65,3 +65,15 @@ func TestChangesStatusWarnsOfInterruptedRun(t *testing.T) {
 		t.Errorf("changesStatus = %q, want a warning", got)
 	}
 }
+
+// A mean within the limit is not called a miss.
+func TestInconclusiveLimit(t *testing.T) {
+	slo := result.Condition{Expr: "p99 < 3ms", Op: result.Less, Low: 3000}
+	measured := &result.Threshold{
+		Condition: slo, Verdict: result.Inconclusive, Unit: "us", N: 2, Value: 1800, CI95: [2]result.Number{200, 3400},
+	}
+	const want = "is inconclusive on p99 < 3ms (1.80 ms, 95% CI 200 µs to 3.4 ms)"
+	if got := DescribeMiss(&result.CapacityLimit{SLO: slo, Measured: measured}); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

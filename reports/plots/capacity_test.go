@@ -2,6 +2,8 @@ package plots
 
 import (
 	"math"
+	"slices"
+	"strings"
 	"testing"
 
 	"hotslot/result"
@@ -94,5 +96,23 @@ func TestDistantCapacitiesShareLogAxis(t *testing.T) {
 	c := findChart(t, ForCapacity(search), "p99-vs-load")
 	if small := findShapes(c, pen{fill(0).color, 2, false})[0]; small.right-small.left < 20 {
 		t.Errorf("the curve of the smaller capacity is %.0f points wide, want at least 20", small.right-small.left)
+	}
+}
+
+// The curve shows the latency that the SLO limits, and a distant probe does not squeeze it.
+func TestCurveFollowsWorkloadLimit(t *testing.T) {
+	s := result.StrategyCapacity{Name: "a", Factor: [2]result.Number{1, 1.1}, Rate: [2]result.Number{1e5, 1.1e5}}
+	for _, load := range []float64{0.5, 1, 12} {
+		limit := &result.Threshold{Value: result.Number(1000 * load), Limit: 3000}
+		limit.Label = "P99 latency of bids"
+		s.Curve = append(s.Curve, result.LoadPoint{Factor: load, Offered: 1e5 * load, P99: 200, WorkloadP99: limit})
+	}
+	c := findChart(t, ForCapacity(&result.Capacity{Strategies: []result.StrategyCapacity{s}}), "p99-vs-load")
+	if !strings.HasPrefix(c.About, "P99 latency of bids") {
+		t.Errorf("the chart shows %q", c.About)
+	}
+	findLabel(t, c, "Offered load (ops/s, log scale)")
+	if !slices.ContainsFunc(c.figure.labels, func(l label) bool { return strings.HasSuffix(l.text, " 3 ms") }) {
+		t.Error("the limit is not marked")
 	}
 }
