@@ -158,7 +158,8 @@ func (c *cluster) info(ctx context.Context, n *node, section string) (info, erro
 	return fields, err
 }
 
-// inspect records the version and memory of the nodes. It returns an error unless each shows that it has no keys.
+// inspect records the version and memory of the nodes. It returns an error unless each shows that it has no keys,
+// subscribers or waiting consumers.
 func (c *cluster) inspect(ctx context.Context) error {
 	for _, n := range c.nodes {
 		fields, err := c.info(ctx, n, "default")
@@ -173,6 +174,12 @@ func (c *cluster) inspect(ctx context.Context) error {
 			if _, err := fmt.Sscanf(name+":"+value, "db%d:keys=%d", &db, &keys); err == nil && keys > 0 {
 				return fmt.Errorf("%s holds %s in database %d, so nothing was written. Use an empty test cluster",
 					n.addr, text.Plural(keys, "key"), db)
+			}
+		}
+		for _, name := range []string{"pubsub_channels", "pubsub_patterns", "pubsubshard_channels", "blocked_clients"} {
+			if fields.number(name) > 0 {
+				return fmt.Errorf("%s is in use (%s is %.0f), so nothing was written. Use an idle test cluster",
+					n.addr, name, fields.number(name))
 			}
 		}
 		if c.isStandalone() && (fields["role"] != "master" || fields["cluster_enabled"] == "1") {
