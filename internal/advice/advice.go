@@ -83,7 +83,7 @@ type advisor struct {
 
 // needsAdvice reports whether s has a problem, or a value beyond a limit of its SLO.
 func needsAdvice(s *result.Strategy) bool {
-	return s.Problem() != nil || s.SLO.Verdict == result.Fail || s.SLO.Distance > 1
+	return s.Problem() != nil || s.SLO.Verdict == result.Fail || s.SLO.Distance > 1 && (s.Idle || !s.NoOperations())
 }
 
 // findProblem runs the named strategy, or else all of them one at a time, baseline first, and

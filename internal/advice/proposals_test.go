@@ -91,7 +91,7 @@ func TestProposalsRestOnDeclaredFacts(t *testing.T) {
 	}{
 		{counter, map[string]string{"reject-locally": absent, "buffered-counter": "a limit", "split-key": "a lock"}},
 		{counter + "purpose = 'counter'", map[string]string{"reject-locally": absent, "buffered-counter": ""}},
-		{limiter, map[string]string{"reject-locally": absent, "split-quota": "approximate", "split-key": absent}},
+		{limiter, map[string]string{"reject-locally": absent, "split-quota": "", "split-key": absent}},
 		{limiter + "limit = '50/s'", map[string]string{"reject-locally": ""}},
 		{script, map[string]string{"split-key": absent, "slower-polling": absent}},
 		{script + "purpose = 'lock'", map[string]string{"split-key": absent, "slower-polling": "find the lock taken"}},

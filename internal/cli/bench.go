@@ -54,7 +54,8 @@ password and TLS work as in simulate import.
 
 With --calibrate, it measures the CPU costs, the variability and the network latency
 of the machines instead. Any scenario can use the result, with calibration = "FILE".`,
-		Example: `  simulate bench my.toml redis://10.0.0.7:6379 --dry-run
+		Example: `  simulate init my.toml --from hot-counter
+  simulate bench my.toml redis://10.0.0.7:6379 --dry-run
   simulate bench my.toml redis://10.0.0.7:6379 --loads 0.5,1,2 --seeds 5 --out bench
   simulate bench my.toml redis://10.0.0.7:6379 --calibrate machine.toml`,
 		Args: argsBetween(2, 2),
