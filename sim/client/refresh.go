@@ -181,12 +181,12 @@ func (r *refresher) handle(now sim.Time, ref sim.Ref) {
 	m := *r.sched.At(ref)
 	r.sched.Free(ref)
 	switch {
+	case m.Flags&wire.FlagPushed != 0: // its Part is not a tag
+		r.handlePush(now, &m)
 	case m.Part == reconnectTag:
 		r.user.handleReconnect(now, m)
 	case m.Kind == wire.MsgRefresh:
 		r.handleTimer(now, &m)
-	case m.Flags&wire.FlagPushed != 0:
-		r.handlePush(now, &m)
 	case m.Part == probeTag:
 		if m.Status == wire.OK {
 			r.router.probeAnswered(m.Process, m.From, m.Hops)
