@@ -59,6 +59,8 @@ func (b *binder) checkReads(t *value, w *Workload, s *Settings) {
 		return
 	}
 	b.checkCache(t.at("cache"), own, cmp.Or(w.ReadFrom, s.Client.ReadFrom))
+	b.failIf(s.Client.Cache.Enabled() && !own.Enabled() && !t.at("cache").has("entries"), t.at("cache"),
+		"replaces all of client.cache, so it needs its own size. Set entries = 10_000, for example, or 0 for no cache")
 	if !own.Tracks() {
 		return
 	}
