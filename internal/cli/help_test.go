@@ -77,7 +77,7 @@ func resolveExample(args, written []string) error {
 		opts.Strategies = append(opts.Strategies, strings.Split(names, ",")...)
 	}
 	for _, arg := range cmd.Flags().Args() {
-		if dir, _, _ := strings.Cut(arg, "/"); slices.Contains(written, dir) {
+		if dir, _, _ := strings.Cut(arg, "/"); slices.Contains(written, dir) || strings.Contains(arg, "://") {
 			continue
 		}
 		if _, err := readScenario(arg, opts); err != nil {
