@@ -211,8 +211,10 @@ func TestAdviceOnRealDumps(t *testing.T) {
 		want         []string
 	}{
 		{"valkey-scripts-slot-stats", "node.costs.speed=0.018 capacity.slo=['p99<400ms'] duration=3s", []string{
-			"DEPENDS Unknown key skew: 127.0.0.1:7411", "If one key gets that load: the problem is a hot key",
-			"If keys in many slots get it: the problem is uneven load", "redis-cli monitor", "!TRY [^ ]*primaries",
+			"DEPENDS Unknown key skew: 127.0.0.1:7411",
+			"If one key gets that load: now misses the SLO, and the problem is a hot key",
+			"If keys in many slots get it: now misses the SLO, and the problem is uneven load",
+			"redis-cli monitor", "!TRY [^ ]*primaries",
 			"!PROBLEM [^.]*unknown-key"}},
 		{"leaderboard", "node.costs.speed=0.025 capacity.slo=['p99<200ms'] duration=3s",
 			[]string{"PROBLEM [^.]*leaderboard:global", "!shards = |DEPENDS|evict"}},
@@ -220,11 +222,11 @@ func TestAdviceOnRealDumps(t *testing.T) {
 		{"warm-slots-slot-stats", "node.costs.speed=0.04 capacity.slo=['p99<125ms'] duration=2s",
 			[]string{"TRY balance-slots"}},
 		{"mset-burst", "capacity.slo=['p99.9<5ms'] duration=2.1s",
-			[]string{"PROBLEM MSET", "(FIXES|FASTEST) smaller-batches", "!(FIXES|TRY) more-primaries"}},
+			[]string{"PROBLEM MSET", "✓ smaller-batches", "!(✓|TRY) more-primaries"}},
 		{"bullmq", "node.costs.speed=0.05 capacity.slo=['p99<200ms'] duration=2s", []string{"TRY split-hash-tag"}},
 		{"big-hash", "capacity.slo=['p99.9<2ms']", []string{
 			"ESTIMATED [^.]*collection sizes", "HGETALL on the key config:flags blocks",
-			"FIXES (paged-reads|smaller-collections)",
+			"✓ (paged-reads|smaller-collections)",
 		}},
 	} {
 		t.Run(tt.sources, func(t *testing.T) {
