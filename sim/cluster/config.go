@@ -107,7 +107,7 @@ func (c *Config) expireAt() []sim.Time {
 func (c *Config) usesLocalCache() bool {
 	return c.Client.Cache.Enabled() || c.Origin.Enabled() || c.Proxy.Pods > 0 && c.Proxy.Cache.Enabled() ||
 		slices.ContainsFunc(c.Workloads, func(d client.Workload) bool {
-			return d.Buffer.Enabled() || d.Cache.Config != nil
+			return d.Buffer.Enabled() || d.Cache.Config != nil && d.Cache.Config.Enabled()
 		})
 }
 
