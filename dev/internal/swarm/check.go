@@ -159,7 +159,7 @@ func checkFinite(v reflect.Value, path string) string {
 	return ""
 }
 
-// memoryNeeded matches the one share that can exceed 100%.
+// memoryNeeded matches an objective whose measurement can exceed 100%.
 var memoryNeeded = regexp.MustCompile(`memory\.needed\s+<=\s+100%\s+\(\S+`)
 
 var percentage = regexp.MustCompile(`\d+(\.\d+)?%`)
@@ -169,6 +169,9 @@ var percentage = regexp.MustCompile(`\d+(\.\d+)?%`)
 func checkReports(r *result.Result) string {
 	bare := *r
 	bare.Thresholds = nil // a threshold can be missed by more than 100%
+	if bare.Indicator.Metric == "memory.utilization.max" {
+		bare.Indicator.Metric = "" // a server refuses writes only once it uses more than maxmemory
+	}
 	var text, details strings.Builder
 	for name, err := range map[string]error{
 		"text":     reports.Text(&text, &bare, reports.Style{}),
