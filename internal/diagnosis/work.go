@@ -476,7 +476,7 @@ func detectMigration(p *pass) {
 	if f := p.failures(); f.Failed > 0 {
 		how := "commands for a migrating slot are redirected with ASK until the client gives up"
 		if p.FailedWith(wire.TryAgain) > p.FailedWith(wire.Ask) {
-			how = "multi-key commands fail with TRYAGAIN if neither node has all of their keys"
+			how = "multi-key commands fail with TRYAGAIN"
 		}
 		asking := p.cl.Config.Client.Asking
 		f.report(event, "while event %s migrates slots, %s", m.Event, how).
