@@ -519,7 +519,7 @@ var faultClaims = []claim{
 		primaries := f.setting("cluster.primaries")
 		return is(math.Ceil((primaries-zone)/f.setting("cluster.zones")), primaries) // they are placed in turn
 	}},
-	{`failover needs: only # of #`, func(f *facts) []bounds {
+	{`authorize a failover: only # of #`, func(f *facts) []bounds {
 		return is(f.count(func(n *result.Node) bool { return isPrimary(n) && !f.isDown(n.ID) }), f.count(isPrimary))
 	}},
 	{`no replica has taken over`, func(f *facts) []bounds {
