@@ -127,7 +127,7 @@ func checkImport(ctx context.Context, o options, library string, e *evidence.Evi
 }
 
 // adviseOn does what the report of an import suggests: it asks for advice at a load somewhat above the
-// maximum. It also returns the strategy with the first recommendation, or nil if that is not said to work.
+// maximum. It also returns the first option that meets the SLO and can be measured, or nil if there is none.
 func adviseOn(ctx context.Context, e *evidence.Evidence) (*result.Advice, *scenario.Strategy, error) {
 	const beyondLimit = 1.2
 	run := experiment.NewSession(0).Run
@@ -163,10 +163,17 @@ func adviseOn(ctx context.Context, e *evidence.Evidence) (*result.Advice, *scena
 	}
 	load = beyondLimit * float64(most.Factor[1])
 	a, err := advice.Find(ctx, read, "now", simulate)
-	if err != nil || a.Result.Lead() == nil || !a.Result.Lead().SLO.IsMet() {
+	if err != nil {
 		return a, nil, err
 	}
-	first := a.Mitigations[0]
+	i := slices.IndexFunc(a.Mitigations, func(m result.Mitigation) bool {
+		// Coalescing needs reads that overlap, and the real load is far below the limit.
+		return m.Name != "request-coalescing" && a.Result.Strategy(m.Name).SLO.IsMet()
+	})
+	if i < 0 {
+		return a, nil, nil
+	}
+	first := a.Mitigations[i]
 	s, err := read(scenario.Options{ExtraStrategies: first.Settings, Strategies: []string{first.Name}})
 	if err != nil {
 		return nil, nil, err
