@@ -685,7 +685,8 @@ func detectFalseFailover(p *pass) {
 	// With a short timeout, a pause that clients could have waited out does its harm through the failover.
 	f.independent = timeout < shortTimeout &&
 		failures.Failed >= p.tally(checker.ServerSlow, checker.PoolExhausted).Failed
-	if f.independent && f.Severity == result.Failing && p.delay.severity == result.Failing {
+	// Delays count toward it only if a primary was actually replaced.
+	if f.independent && len(all) > 0 && f.Severity == result.Failing && p.delay.severity == result.Failing {
 		f.Weight = min(1, f.Weight+p.delay.scale)
 	}
 	f.add(f.independent, ", and the failure timeout (%s) is %s", name, timeout).
