@@ -74,7 +74,7 @@ func Bench(b *result.Bench) *doc.Document {
 	}
 }
 
-// TailCaveat returns the sentences that an answer about capacity needs if m is not calibrated, or else "".
+// TailCaveat returns the tail latency warning for capacity reports, or "" if m is calibrated.
 func TailCaveat(m *result.Model) string {
 	if m.Calibration != "" {
 		return ""

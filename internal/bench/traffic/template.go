@@ -75,7 +75,7 @@ func (t Template) Expand(d *Data, c Call) []string {
 	return args
 }
 
-// expand returns the argument for a word in the jth repetition.
+// expand returns the argument that a word stands for in repetition j.
 func (c *Call) expand(d *Data, word string, j int) string {
 	scattered := (c.Used + j) % d.Elements * 7919 % d.Elements
 	ttl := cmp.Or(c.TTL, 24*time.Hour)
