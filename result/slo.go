@@ -47,7 +47,6 @@ type Indicator struct {
 const (
 	BusiestNode  = "busiest-node"  // Utilization
 	LongestStall = "longest-stall" // LongestUs
-	BusiestNIC   = "busiest-nic"   // NIC
 	LongestBusy  = "longest-busy"  // LongestBusyUs
 )
 

@@ -41,9 +41,7 @@ func (t trial) withHeadroom(h Headroom) trial {
 	add(s.Node.Maxmemory > 0, memoryMetric, h.Memory)
 	canBurst := s.Network.NodeBurst.Bandwidth > 0 // The utilization is then relative to the burst bandwidth.
 	add(s.Network.NodeBandwidth > 0 && !canBurst, "nic.utilization.max", h.Network)
-	if canBurst && h.Network > 0 {
-		t.limits = append(t.limits, threshold.Default(fmt.Sprint("nic.baseline_load.max <= ", h.Network), ""))
-	}
+	add(canBurst, "nic.baseline_load.max", h.Network)
 	return t
 }
 

@@ -203,9 +203,11 @@ var table = slices.Concat(inGroup("Throughput and latency", about(result.AboutTh
 	common(utilizationMetric("nic.utilization.max", "bandwidth utilization of the busiest NIC",
 		func(q *query) float64 { return largest(q.nodes.each(q.nodes.nicUtilization)) })),
 	{
-		Name:          "nic.baseline_load.max",
-		isUtilization: true,
-		Description: "traffic of the busiest NIC as a multiple of network.node_bandwidth; above 1, " +
+		Name:           "nic.baseline_load.max",
+		Unit:           Share,
+		MayExceedWhole: true,
+		isUtilization:  true,
+		Description: "traffic of the busiest NIC as a share of network.node_bandwidth; above 100%, " +
 			"it uses up burst credit; with credit, bursts are averaged over their interval",
 		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.baselineLoad)) },
 	},

@@ -46,7 +46,6 @@ var otherIndicators = map[string]struct {
 		"%",
 		highest(func(n result.Node) float64 { return n.Utilization }),
 	},
-	result.BusiestNIC:   {"bandwidth in use", "%", highest(func(n result.Node) float64 { return n.NIC })},
 	result.LongestStall: {"longest stall", "us", highest(func(n result.Node) float64 { return n.LongestUs })},
 	result.LongestBusy:  {"longest busy period", "us", highest(func(n result.Node) float64 { return n.LongestBusyUs })},
 
@@ -103,7 +102,7 @@ func metricFor(s *result.Strategy) string {
 	case cause.Area == result.NodeMemory:
 		return "memory.utilization.max"
 	case cause.Area == result.Network:
-		return result.BusiestNIC
+		return "nic.baseline_load.max"
 	case s.Cost.LostWrites > 0:
 		return "lost_writes"
 	case s.Errors.Rate > 0:

@@ -146,7 +146,7 @@ func defaultSLO(s *Settings) (exprs []string) {
 	add(hasSubscribers && !hasOutage, "pubsub.loss_rate < 0.1%")
 	add(hasSubscribers, "output_buffers.growing == 0")
 	// A run is too short to use up the burst credit of a network interface.
-	add(s.Network.NodeBurst.Bandwidth > 0, "nic.baseline_load.max <= 1")
+	add(s.Network.NodeBurst.Bandwidth > 0, "nic.baseline_load.max <= 100%")
 	return exprs
 }
 

@@ -106,7 +106,7 @@ var features = []feature{
 		node.save = "" | "1 1"
 		cluster.extra_data = "0B" | "192MB"
 		node.costs.commands = { get = "1ms" }` + traffic},
-	{"burst bandwidth", "nic.baseline_load.max > 1", `network.node_bandwidth = "100KB/s"
+	{"burst bandwidth", "nic.baseline_load.max > 100%", `network.node_bandwidth = "100KB/s"
 		network.node_burst.bandwidth = "1GB/s"
 		network.node_burst.credit = "200KB"
 		workload.traffic.value_size = "2KB"` + traffic},
