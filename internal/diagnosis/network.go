@@ -221,20 +221,14 @@ func detectCredits(p *pass) {
 	subjects, source := []result.Ref(nil), phrase(nil)
 	for _, f := range p.found {
 		if f.Rule == Bandwidth {
-			subjects, source = f.Subjects, say(": %s", phrase(f.Draft))
+			subjects, source = f.Subjects, say("%s; ", phrase(f.Draft))
 		}
 	}
 	if source == nil && n.BaselineLoad <= 1 {
 		return // A few large replies can empty a small bucket, which then refills at once.
 	}
-	p.report(
-		result.Minor,
-		union(subjects, host),
-		"%s runs out of burst credits at %s (network.node_burst.credit; real ones may last longer)%s",
-		p.name(i),
-		duration("at", n.CreditRunsOutS*1e6),
-		source,
-	)
+	p.report(result.Minor, union(subjects, host), "%s%s runs out of burst credits at %s (real ones may last longer)",
+		source, p.name(i), duration("at", n.CreditRunsOutS*1e6))
 }
 
 // roughly formats an extrapolated time in seconds.
