@@ -90,6 +90,9 @@ type spot struct {
 // dominate, since a few keys per node can also be an even load.
 func (t *thread) spots() (all []spot) {
 	const least, minSamples = 0.025, 5 // the smallest spot that can be told from the background
+	if !t.isLoaded() && !t.missesBalance() {
+		return nil
+	}
 	place := func(w *work) (int, bool) {
 		ok := w.HasKey() && !(t.episodic && (t.isSlow(w) || isBig(w))) // a few long calls do not make a key hot
 		if t.s.Slotless {
@@ -124,8 +127,7 @@ func (t *thread) spots() (all []spot) {
 		needed = dominant
 	}
 	even := !t.episodic && len(t.equals()) == len(t.peers())
-	matters := t.isLoaded() || t.missesBalance()
-	if !matters || sum < needed || even && largest < dominant {
+	if sum < needed || even && largest < dominant {
 		return nil
 	}
 	return all
