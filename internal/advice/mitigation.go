@@ -251,10 +251,12 @@ func (p *Proposal) checkGuarantees(e edit) {
 // side returns where the change is made.
 func (p Proposal) side() result.Side {
 	inApplication := []result.Means{result.TakesApplication, result.TakesClient, result.TakesWorkers}
+	isOnServers := !p.mitigation.inApplication && !slices.Contains(inApplication, scenario.Takes(p.Settings[0].Path))
+	configuresClient := func(s Setting) bool { return scenario.Takes(s.Path) == result.TakesClient }
 	switch {
-	case !p.mitigation.inApplication && !slices.Contains(inApplication, scenario.Takes(p.Settings[0].Path)):
+	case isOnServers && !slices.ContainsFunc(p.Settings, configuresClient):
 		return result.OnServers
-	case patch(p.Settings).overrides(Setting{Path: "cluster"}):
+	case isOnServers || patch(p.Settings).overrides(Setting{Path: "cluster"}):
 		return result.BothSides
 	}
 	return result.InApplication

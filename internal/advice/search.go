@@ -276,8 +276,11 @@ func (s *search) leaders() []*Candidate {
 		isWorse := ranking.GradeOf(c.Result) > max(ranking.Meets, ranking.GradeOf(first.Result))
 		return isWorse || c.includes(first.Proposals[0]) || c.isPartOf(first) && !c.isSolution()
 	})
-	if i := slices.IndexFunc(others, func(c *Candidate) bool { return c.side() != first.side() }); i >= 0 {
-		return []*Candidate{first, others[i]}
+	for _, side := range []result.Side{result.InApplication, result.OnServers, result.BothSides} {
+		i := slices.IndexFunc(others, func(c *Candidate) bool { return c.side() == side })
+		if i >= 0 && side != first.side() {
+			return []*Candidate{first, others[i]}
+		}
 	}
 	if len(others) > 0 && len(first.Result.Caveats) > 0 {
 		return []*Candidate{first, others[0]}
