@@ -240,6 +240,7 @@ func (p *Proposal) checkGuarantees(e edit) {
 	}
 	if e.staleFor > 0 {
 		conditions = []string{"can tolerate reads about " + inWords(e.staleFor) + " old"}
+		p.TradeOff = strings.Join(e.tradeOffs, "; ") // The row's trade-off would only repeat the caveat.
 	}
 	subject := text.List(unknown)
 	if len(unknown) > 1 {

@@ -9,6 +9,7 @@ import (
 
 	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario"
+	"hotslot/reports/text"
 	"hotslot/result"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
@@ -190,7 +191,8 @@ var keyMitigations = []mitigation{{
 		// With an even load, a cache would work only because scenarios have fewer keys than production.
 		isEven := p.is(diagnosis.Load, diagnosis.Imbalance, diagnosis.Burst) && !isSkewed(p.culprit) &&
 			numKeys(p.culprit) > hottestKeys
-		settings := set("cache.entries", 10_000).and("cache.ttl", ttl).
+		const entries = 10_000
+		settings := set("cache.entries", entries).and("cache.ttl", ttl).
 			alsoIf(ttl >= time.Second, "cache.jitter", 0.5, "vary that time at random") // or all refill at once
 		e := p.onReaders(func(w *scenario.Workload) edit {
 			coalesces := p.strength > 0 || p.CacheOf(w).Coalesces()
@@ -198,7 +200,11 @@ var keyMitigations = []mitigation{{
 				onlyIf(isCacheable(w) && p.CacheOf(w).Entries == 0)
 		})
 		e.staleFor = ttl
-		return e.onlyIf(!isEven).describe("cache up to 10,000 values in each client process for %s", inWords(ttl))
+		values := "the values"
+		if numKeys(p.culprit) > entries {
+			values = "up to " + text.Plural(entries, "value")
+		}
+		return e.onlyIf(!isEven).describe("cache %s in each client process for %s", values, inWords(ttl))
 	},
 	perProcess: true,
 }, {
