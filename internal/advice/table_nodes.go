@@ -11,6 +11,7 @@ import (
 	"hotslot/internal/catalog"
 	"hotslot/internal/diagnosis"
 	"hotslot/internal/quote"
+	"hotslot/internal/ranking"
 	"hotslot/internal/scenario"
 	"hotslot/reports/text"
 	"hotslot/result"
@@ -436,7 +437,7 @@ var capacityMitigations = []mitigation{{
 	fixes: causes{diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.OutOfMemory, diagnosis.Eviction,
 		diagnosis.CoreContention, diagnosis.CPUThrottling},
 	when:         "the scenario names a node type, and a larger one has more of the resource that ran out",
-	change:       "use the smallest node type that has enough of that resource",
+	change:       "use the cheapest node type that has enough of that resource",
 	tradeOff:     "larger nodes cost more, and changing the node type replaces every node",
 	addsCapacity: true,
 	apply:        (*problem).largerNode,
@@ -626,8 +627,8 @@ func (p *problem) coresPerNode() int {
 // hasNodeType reports whether node.type determines the nodes' resources.
 func (p *problem) hasNodeType() bool { return p.Node.Hardware != nil }
 
-// largerNode returns the node type with the least memory among those that have enough of
-// the exhausted resource. It prefers the current family.
+// largerNode returns the cheapest node type that has enough of the exhausted resource, and at least today's memory
+// and speed. Without prices, it prefers the smallest of the current family.
 func (p *problem) largerNode() edit {
 	if !p.hasNodeType() {
 		return edit{}
@@ -655,14 +656,22 @@ func (p *problem) largerNode() edit {
 	if p.is(diagnosis.CPUThrottling) {
 		needed = max(needed, 1)
 	}
-	for _, types := range []catalog.Catalog{all.Sizes(current), all.Alternatives(current, p.Cluster.Engine())} {
-		enough := slices.DeleteFunc(slices.Clone(types), func(t *catalog.NodeType) bool {
-			return amount(t) < needed || t.UsableMemory() < current.UsableMemory()
-		})
-		if len(enough) > 0 && needed > 0 {
-			best := slices.MinFunc(enough, func(a, b *catalog.NodeType) int { return cmp.Compare(a.Memory, b.Memory) })
-			return set("node.type", best.Name).describe("use %s nodes", best.Name)
-		}
+	engine, family := p.Cluster.Engine(), all.Sizes(current)
+	fallsShort := func(t *catalog.NodeType) bool {
+		isDowngrade := t.UsableMemory() < current.UsableMemory() || t.Speed.Typical < current.Speed.Typical
+		return amount(t) < needed || isDowngrade
 	}
-	return edit{}
+	enough := slices.DeleteFunc(slices.Concat(family, all.Alternatives(current, engine)), fallsShort)
+	if len(enough) == 0 || needed == 0 {
+		return edit{}
+	}
+	price := func(t *catalog.NodeType) float64 { return cmp.Or(t.Prices[engine].Amount, math.Inf(1)) }
+	best := slices.MinFunc(enough, func(a, b *catalog.NodeType) int {
+		return cmp.Or(
+			cmp.Compare(price(a), price(b)),
+			ranking.TrueFirst(slices.Contains(family, a), slices.Contains(family, b)),
+			cmp.Compare(a.Memory, b.Memory),
+		)
+	})
+	return set("node.type", best.Name).describe("use %s nodes", best.Name)
 }
