@@ -22,9 +22,13 @@ func Advice(a *result.Advice, withDetails bool) *doc.Document {
 	a = result.Rounded(a)
 	r := a.Result
 	rows := []*result.Strategy{&r.Strategies[0]}
+	var alternatives []*result.Strategy
 	for i, m := range a.Mitigations {
 		if withDetails || m.Recommended || i < maxOptions {
 			rows = append(rows, r.Strategy(m.Name))
+		}
+		if !m.Recommended && i < maxOptions && !r.Strategies[0].SLO.IsMet() {
+			alternatives = append(alternatives, r.Strategy(m.Name))
 		}
 	}
 	d := Result(r, false)
@@ -36,7 +40,7 @@ func Advice(a *result.Advice, withDetails bool) *doc.Document {
 		d.Add(adviceDetails(a)...)
 		return d
 	}
-	d.Add(doc.Block{Lines: noteLines(r, rows[:1])})
+	d.Add(doc.Block{Lines: append(noteLines(r, rows[:1]), headroomLines(alternatives)...)})
 	for _, m := range a.Mitigations {
 		if m.Recommended {
 			d.Add(doc.Block{Code: m.Settings, Language: "toml"})

@@ -170,9 +170,9 @@ func slowerWorkloads(s, base *result.Strategy) (all []string) {
 }
 
 // headroomLines warns of the strategies that meet the SLO only just.
-func headroomLines(r *result.Result) []doc.Line {
+func headroomLines(rows []*result.Strategy) []doc.Line {
 	var all []string
-	for _, s := range r.Ordered() {
+	for _, s := range rows {
 		if s.SLO.IsMet() && s.LacksHeadroom() {
 			resource, utilization := s.BusiestResource()
 			all = append(all, fmt.Sprintf("%s (%s at %s)", s.Name, resource, text.Percent(utilization)))
