@@ -36,9 +36,10 @@ func (m *Main) adviseCommand() *cobra.Command {
 recommend the best change to the application and the best change to the servers.
 Each row is a plain run with the scenario's seeds, duration and SLO.
 
-A recommendation must also pass a longer run and, if it changes client or failover
-settings, a host crash. It comes with settings to paste into the scenario. A change
-that is not always safe has a caveat, which a workload's purpose can often settle.`,
+A recommendation must also pass a longer run. If it changes client or failover
+settings, it must not break the recovery from a host crash. It comes with settings to
+paste into the scenario. A change that is not always safe has a caveat, which a
+workload's purpose can often settle.`,
 		Example: `  simulate advise hot-counter
   simulate advise hot-counter --strategy baseline --load 1.5 --slo 'p99 < 2ms'`,
 		Args:              argsBetween(1, 1),
@@ -49,6 +50,8 @@ that is not always safe has a caveat, which a workload's purpose can often settl
 		"starting with the baseline)",
 		storeIn(&f.strategy))
 	f.addSLO(&f.overrides.SLO)
+	f.addSeeds(&f.overrides.Seeds)
+	f.addDuration(&f.overrides)
 	f.addLoad(&f.overrides.Load)
 	f.addSet(&f.overrides.Set)
 	f.addAllowExternalFiles(&f.overrides.AllowExternalFiles)
@@ -125,11 +128,11 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 }
 
 // adviceReader returns a reader of the scenario file with the overrides of the command line. It leaves the
-// strategies and the seeds to the search.
+// strategies to the search.
 func adviceReader(file string, flags scenario.Options) advice.Reader {
 	return func(o scenario.Options) (*scenario.Scenario, error) {
 		o.Set, o.Load, o.Duration = flags.Set, flags.Load, flags.Duration
-		o.SLO = flags.SLO
+		o.SLO, o.Seeds = flags.SLO, flags.Seeds
 		o.AllowExternalFiles = flags.AllowExternalFiles
 		return readScenario(file, o)
 	}

@@ -76,7 +76,7 @@ the answer is marked as not confirmed and the exit status is 6.`,
 	f.add("max-cpu", "keep every node at or below `PERCENT` CPU; 100% means no limit (default 70% with "+
 		"--vary cluster.primaries)", f.setMaxCPU)
 	f.addOperations(&f.question.Operations)
-	f.add("seeds", "run `N` seeds instead of the scenario's number", parseOptional(&f.Seeds, intBetween(1, noLimit)))
+	f.addSeeds(&f.Seeds)
 	f.addSet(&f.Set)
 	f.addAllowExternalFiles(&f.AllowExternalFiles)
 	f.addFormat(&f.format, answerFormats)

@@ -136,11 +136,19 @@ func (f flagSet) addScenarioOptions(o *scenario.Options) {
 // addSingleRunOptions defines those flags of addScenarioOptions that also apply to a single run.
 func (f flagSet) addSingleRunOptions(o *scenario.Options) {
 	f.add("seed", "start with seed `N` instead of the scenario's first seed", parseOptional(&o.Seed, parseSeed))
-	f.add("duration", "measure for this much simulated `TIME`, such as 10s",
-		parseOptional(&o.Duration, schema.ParseDuration))
+	f.addDuration(o)
 	f.addLoad(&o.Load)
 	f.addSet(&o.Set)
 	f.addAllowExternalFiles(&o.AllowExternalFiles)
+}
+
+func (f flagSet) addSeeds(p **int) {
+	f.add("seeds", "run `N` seeds instead of the scenario's number", parseOptional(p, intBetween(1, noLimit)))
+}
+
+func (f flagSet) addDuration(o *scenario.Options) {
+	f.add("duration", "measure for this much simulated `TIME`, such as 10s",
+		parseOptional(&o.Duration, schema.ParseDuration))
 }
 
 func (f flagSet) addFormat(p *string, choices []string) {
