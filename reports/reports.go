@@ -23,11 +23,16 @@ func title(r *result.Result) string { return titleOf(&r.Scenario) }
 
 func titleOf(s *result.Scenario) string { return cmp.Or(s.Title, s.File) }
 
-// provenance gives the file name, the number of seeds and the duration of a result.
+// provenance gives the file name, the load factor, the number of seeds and the duration of a result.
 func provenance(r *result.Result) string {
 	var parts []string
 	if r.Scenario.File != "" && r.Scenario.Title != "" {
 		parts = append(parts, r.Scenario.File)
+	}
+	for _, s := range r.Scenario.Settings {
+		if s.Path == result.LoadFlag {
+			parts = append(parts, s.Path+" "+s.Value)
+		}
 	}
 	return strings.Join(append(parts, text.Plural(len(r.Seeds), "seed")+" of "+text.Seconds(r.Duration)), " · ")
 }

@@ -116,6 +116,9 @@ type Setting struct {
 	Value string `json:"value"`
 }
 
+// LoadFlag is the path of the [Setting] that holds the factor by which the command line multiplies the load.
+const LoadFlag = "--load"
+
 // A Model summarizes the cluster that the baseline strategy simulates.
 type Model struct {
 	Version   string `json:"version"`

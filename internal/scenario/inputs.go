@@ -14,7 +14,7 @@ func inputs(root *value, load float64) []result.Setting {
 	omitted := []string{"title", "description", "seed", "seeds", "slo", "assertions", "basis", "accept", calibrationKey}
 	all := flatten("", root.filter(func(key string) bool { return !slices.Contains(omitted, key) }))
 	if load > 0 && load != 1 {
-		all = append(all, result.Setting{Path: "--load", Value: quote.TOML(load)})
+		all = append(all, result.Setting{Path: result.LoadFlag, Value: quote.TOML(load)})
 	}
 	return all
 }
