@@ -18,7 +18,7 @@ func Winner(r *result.Result) *result.Strategy {
 	return nil
 }
 
-// Explanation returns the lines that let a chart stand alone: the title, the baseline's problem, and the settings
+// Explanation returns the lines that let a chart stand alone: the title, the baseline's problem, and the action
 // and the price of the [Winner]. Each may be missing.
 func Explanation(r *result.Result) (lines []doc.Line) {
 	base := &r.Strategies[r.Baseline]
@@ -34,6 +34,9 @@ func Explanation(r *result.Result) (lines []doc.Line) {
 	s := Winner(r)
 	if s == nil || len(s.Changes) == 0 {
 		return lines
+	}
+	if s.Description != "" {
+		return append(lines, line("Fix", s.Name+": "+s.Description+"."+describePrice(s, base)))
 	}
 	var settings []string
 	for _, path := range slices.Sorted(maps.Keys(s.Changes)) {

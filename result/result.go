@@ -160,6 +160,8 @@ type Dump struct {
 // A Strategy is the outcome of one strategy, combined over all seeds.
 type Strategy struct {
 	Name string `json:"name"`
+	// what to do, as an imperative phrase such as "add three shards"; may be empty
+	Description string `json:"description,omitzero"`
 	// the verdict on the SLO that the scenario declares
 	Expect Expectation `json:"expect,omitzero"`
 	// settings that the strategy overrides, by path

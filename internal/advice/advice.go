@@ -15,6 +15,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"hotslot/internal/scenario"
 	"hotslot/reports/text"
@@ -224,6 +225,7 @@ func (a *advisor) report() *result.Advice {
 		m.Recommended = slices.Contains(leaders, c)
 		m.RestsOnGuess = a.guessesOf(c) != nil
 		advice.Mitigations = append(advice.Mitigations, m)
+		c.Result.Description = strings.Join(m.Changes, "; ")
 		r.Strategies = append(r.Strategies, *c.Result)
 		r.Order = append(r.Order, c.Name)
 	}

@@ -285,6 +285,7 @@ func (e *experiment) result(partial bool) *result.Result {
 		st := average(e.estimator(), paired[i])
 		sortInFileOrder(st.Workloads, &s.Strategies[i].Settings)
 		st.Name = p.strategy.Name
+		st.Description = p.strategy.Description
 		st.Expect = p.strategy.Expect
 		st.Replaced = p.strategy.Replaced
 		if rec := st.Playback; rec != nil { // remove the knobs for swept settings, which cannot be overridden

@@ -170,7 +170,7 @@ func peakRate(s *scenario.Settings) (sum float64) {
 func (r *reviewer) switchTo(s *scenario.Strategy) change {
 	return change{Change: result.Change{
 		Name:               s.Name,
-		Action:             "apply the strategy " + s.Name,
+		Action:             cmp.Or(s.Description, "apply the strategy "+s.Name),
 		ChangesApplication: r.differs(s, result.TakesApplication) || readsDiffer(&s.Settings, r.settings),
 	}}
 }

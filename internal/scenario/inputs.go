@@ -26,7 +26,9 @@ func flatten(path string, v *value) (all []result.Setting) {
 		return []result.Setting{{Path: path, Value: v.inlineTOML()}}
 	}
 	for _, key := range v.table().keys {
-		all = append(all, flatten(joinPath(path, key), v.get(key))...)
+		if key != descriptionKey || isTable(v.get(key)) { // A strategy's description affects no run.
+			all = append(all, flatten(joinPath(path, key), v.get(key))...)
+		}
 	}
 	return all
 }

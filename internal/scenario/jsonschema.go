@@ -34,6 +34,7 @@ func JSONSchema() string {
 	top := maps.Clone(references)
 	maps.Copy(top, properties(reflect.TypeFor[Scenario](), ""))
 	references[expectKey] = orReset(object{"enum": expectations})
+	references[descriptionKey] = text
 	top["strategy"] = mapSchema(tableSchema(references))
 	top["assertions"] = mapSchema(conditions)
 	top["vary"] = object{"type": "object"}

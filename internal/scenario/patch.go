@@ -113,13 +113,13 @@ func (b *binder) checkPatch(patch, base *value) *value {
 	for _, key := range patch.table().keys {
 		v := patch.get(key)
 		switch {
-		case key == expectKey: // see loader.expectation
+		case key == expectKey, key == descriptionKey: // see loader.strategies
 		case key == "workload":
 			left.set(key, b.keepKnownNames(v, base.get(key), key))
 		case isSetting(key):
 			left.set(key, v)
 		case slices.Contains([]string{
-			"title", "description", "seed", "seeds", "strategy", "assertions", "slo", "basis", "prices",
+			"title", "seed", "seeds", "strategy", "assertions", "slo", "basis", "prices",
 			"node_types", "vary", "accept", calibrationKey,
 		}, key):
 			b.fail(v, "this is shared by all strategies and cannot be set in one. Move it to the top level")

@@ -16,7 +16,6 @@ import (
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/threshold"
-	"hotslot/result"
 	"hotslot/sim/fault"
 )
 
@@ -261,7 +260,8 @@ func (l *loader) strategies() {
 		patch := patches.get(name)
 		l.checkName(patch, name)
 		l.failIf(name == threshold.Self, patch, "this name is reserved for use in thresholds. Rename the strategy")
-		for _, e := range l.strategy(name, l.expectation(patch), base, l.checkPatch(patch, base)) {
+		declared := Strategy{Name: name, Description: l.description(patch), Expect: l.expectation(patch)}
+		for _, e := range l.strategy(declared, base, l.checkPatch(patch, base)) {
 			if strings.HasPrefix(e.Path, "strategy.") {
 				l.errs = append(l.errs, e)
 				continue
@@ -288,9 +288,24 @@ func (l *loader) strategies() {
 	}
 }
 
-// strategy merges base, patch and the command-line overrides, adds the resulting
-// strategy to the scenario, and returns its errors.
-func (l *loader) strategy(name string, expect result.Expectation, base, patch *value) Errors {
+// descriptionKey is the key with which a strategy says what it does.
+const descriptionKey = "description"
+
+// description returns the description of a strategy, on one line and without final punctuation.
+func (l *loader) description(strategy *value) string {
+	v := strategy.get(descriptionKey)
+	if v == nil {
+		return ""
+	}
+	words, ok := v.data.(string)
+	l.failIf(!ok, v, `write an instruction in quotes, such as "add three shards"`)
+	return strings.TrimRight(strings.Join(strings.Fields(words), " "), ".!?")
+}
+
+// strategy merges base, patch and the command-line overrides into the settings of s, adds s to the
+// scenario, and returns its errors.
+func (l *loader) strategy(s Strategy, base, patch *value) Errors {
+	name := s.Name
 	tree := merge(base, patch)
 	if l.overrides != nil {
 		tree = merge(tree, l.overrides)
@@ -320,8 +335,9 @@ func (l *loader) strategy(name string, expect result.Expectation, base, patch *v
 		w.IsAdded = patch.has("workload."+w.Name) && !base.has("workload."+w.Name) &&
 			!mayBeRecorded(w.Name, base.get("workload"))
 	}
-	l.scenario.Strategies = append(l.scenario.Strategies,
-		Strategy{Name: name, Expect: expect, Changes: changes, Replaced: replaced, Settings: settings})
+	s.Changes, s.Replaced = changes, replaced
+	s.Settings = settings
+	l.scenario.Strategies = append(l.scenario.Strategies, s)
 	if l.isSkipped(name) {
 		return nil
 	}

@@ -77,6 +77,8 @@ var allSettings = sync.OnceValue(func() [][]Setting {
 	top = append(top,
 		Setting{Path: "strategy.NAME." + expectKey, Common: true,
 			Description: `"miss" if the strategy is known to miss the SLO, or "any" if either outcome is acceptable`},
+		Setting{Path: "strategy.NAME." + descriptionKey,
+			Description: `what to do, such as "add three shards"; charts and reviews quote it`},
 		Setting{Path: "strategy.NAME.*", Common: true,
 			Description: "overrides duration, warmup or any setting below for one strategy, using the same path"},
 		Setting{

@@ -86,11 +86,12 @@ func (s *Scenario) Baseline() int {
 
 // A Strategy is a named variation of the scenario's settings.
 type Strategy struct {
-	Name     string
-	Expect   result.Expectation
-	Changes  []Change       // in file order
-	Replaced map[string]any // the values that Changes overrides, by path, where the scenario sets them
-	Settings Settings       // the scenario's settings with the changes applied
+	Name        string
+	Description string // see [result.Strategy.Description]
+	Expect      result.Expectation
+	Changes     []Change       // in file order
+	Replaced    map[string]any // the values that Changes overrides, by path, where the scenario sets them
+	Settings    Settings       // the scenario's settings with the changes applied
 }
 
 // A Change is one value that a strategy sets.
