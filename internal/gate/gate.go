@@ -99,6 +99,9 @@ func judgeTraffic(c *result.Changes, s *result.StrategyChanges) {
 		}
 	}
 	s.Metrics = slices.DeleteFunc(s.Metrics, func(m result.MetricChange) bool {
+		if hasCause && m.Verdict == result.IsBetter { // For example, each command of an N+1 loop is fast.
+			return true
+		}
 		return !m.IsResource && !(hasCause && slices.Contains(symptoms, m.Metric))
 	})
 	if hasCause {
