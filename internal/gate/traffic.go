@@ -108,8 +108,13 @@ func (p *pair) hotSlot(patterns []result.KeyPattern) (c result.TrafficChange, is
 	top := slices.MaxFunc(patterns, func(a, b result.KeyPattern) int {
 		return cmp.Or(cmp.Compare(total(a).Calls, total(b).Calls), cmp.Compare(a.Keys, b.Keys))
 	})
+	usesValue := func(name string) bool { // Report the command that uses the value, not the EXPIRE after it.
+		c, _ := wire.ParseCommand(name)
+		return c.Creates() || !c.SetsTTL() || c.ReturnsValues()
+	}
+	command := cmp.Or(mostFrequent(top, usesValue), mostFrequent(top, func(string) bool { return true }))
 	c = result.TrafficChange{Kind: result.HotKey, Pattern: top.Name, Subject: top.Tag,
-		Command: mostFrequent(top, func(string) bool { return true }), After: p.is.perRequest(top.Busiest)}
+		Command: command, After: p.is.perRequest(top.Busiest)}
 	var gathered, held int64 // declared keys that are new to the tag, and those that had one before
 	collapsed := false
 	for _, is := range patterns {
