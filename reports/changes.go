@@ -51,7 +51,7 @@ func changesSubtitle(c *result.Changes) string {
 			c.Before.SimulatorVersion, c.After.SimulatorVersion))
 	}
 	if !slices.ContainsFunc(c.Strategies, func(s result.StrategyChanges) bool { return len(s.Recoveries) > 0 }) {
-		parts = append(parts, "no failures added")
+		parts = append(parts, "no failover tests added")
 	}
 	return strings.Join(append(parts, text.Tolerance(c)), " · ")
 }
@@ -157,9 +157,13 @@ func metricsTable(c *result.Changes) text.Table {
 			s.Name = "" // drops the column
 		}
 		for _, m := range s.Metrics {
+			change := text.MetricChange(&m)
+			if m.IsResource && m.Verdict != result.IsUnknown { // Its tolerance is in percentage points.
+				change = fmt.Sprintf("%+.1f points", 100*(m.After.Mean-m.Before.Mean))
+			}
 			if !m.IsNoise() {
 				t.Add(s.Name, m.Label, text.MetricMean(&m, m.Before), text.MetricMean(&m, m.After),
-					text.MetricChange(&m), text.MetricVerdict(&m))
+					change, text.MetricVerdict(&m))
 			}
 		}
 	}

@@ -9,7 +9,8 @@ import (
 	"hotslot/result"
 )
 
-// describeCoverage says under which conditions all strategies were compared.
+// describeCoverage says under which conditions all strategies were compared, after a space. It returns ""
+// if no failover was tested.
 func describeCoverage(c *result.Changes) string {
 	var tested []string
 	for _, loss := range []result.Loss{result.PrimaryLoss, result.ZoneLoss} {
@@ -21,9 +22,9 @@ func describeCoverage(c *result.Changes) string {
 		}
 	}
 	if tested == nil {
-		return "in the scenario as written; other failures were not tested"
+		return ""
 	}
-	return "at the scenario's load, or in the recovery from the loss of " + strings.Join(tested, " or ")
+	return " at the scenario's load, or in the recovery from the loss of " + strings.Join(tested, " or ")
 }
 
 // recoveryNotes returns a function that describes the selected recoveries of a strategy.

@@ -77,7 +77,7 @@ func changesStatus(c *result.Changes) (status, note string) {
 	case len(unrecovered) > 0:
 		return "Passed, but " + strings.TrimSuffix(unrecovered[0].Text, "."), unrecovered[0].Text
 	}
-	return "Passed: no regression beyond the tolerance " + describeCoverage(c), ""
+	return "Passed: no regression beyond the tolerance" + describeCoverage(c), ""
 }
 
 // describeRegressions describes the metrics that got worse by more than the tolerance.

@@ -91,7 +91,8 @@ func describeTraffic(c result.TrafficChange) string {
 	case result.KeysLeak:
 		return culprit + " leaves keys that never expire: up to " + growth
 	case result.ElementsLeak:
-		return culprit + " adds elements that nothing removes: " + growth
+		return culprit + " adds elements that nothing removes: " + growth +
+			" if each takes " + bytes(c.ByteRate/c.Rate) + ", as in the test"
 	case result.RoundTrips:
 		if c.Command == "" {
 			return "the round trips per request went " + trips
@@ -135,9 +136,13 @@ func linesToCommit(c *result.Changes) (blocks []doc.Block) {
 			lines[instruction] = append(lines[instruction], code)
 		}
 	}
+	todo := "add"
+	if slices.ContainsFunc(c.Strategies, func(s result.StrategyChanges) bool { return len(s.NewlyFailing) > 0 }) {
+		todo = "meet or change the limit that is missed, and add"
+	}
 	for _, a := range c.Approvals {
 		if !a.Listed {
-			add("If this is intended, add to the top of "+c.After.File+":", a.Line)
+			add("If this is intended, "+todo+" to the top of "+c.After.File+":", a.Line)
 		} else if !a.Accepted {
 			add("This exceeds what "+c.After.File+" accepts. If it is intended, change the line to:", a.Line)
 		}
