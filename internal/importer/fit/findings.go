@@ -95,7 +95,7 @@ func (r *Report) describeHeadroom() string {
 	case n.Load.Period == evidence.SinceStartup:
 		limit += ", which is an average, so there is less headroom at the peak"
 	}
-	return line + ". The scenario meets its example SLO up to " + limit
+	return line + ". In short runs, which are optimistic, the scenario meets its example SLO up to " + limit
 }
 
 // describeFit describes whether the simulation agrees with the measurements.
