@@ -97,7 +97,7 @@ func (w *Workload) newKeySet(label string, isOther bool, prefix string) *keySet 
 	if isOther {
 		k.prefix += labelPrefix("other")
 	}
-	k.Type, k.Elements = label, max(1, w.Settings.Elements)
+	k.Type, k.Elements = label, w.initialElements()
 	valueBytes := int(w.Settings.ValueSize)
 	switch rest := valueBytes - len(k.member(0)); label { // A member's name is part of the element's size.
 	case counterLabel:
@@ -109,6 +109,22 @@ func (w *Workload) newKeySet(label string, isOther bool, prefix string) *keySet 
 	}
 	k.Value = strings.Repeat("0", max(1, valueBytes))
 	return k
+}
+
+// initialElements returns the size of each collection. If the scenario describes none, the simulator lets every
+// read return as many elements as it asks for, so the real collections must have that many.
+func (w *Workload) initialElements() int {
+	s := w.Settings
+	n := max(1, s.Elements)
+	if s.Elements > 0 || s.Type != "" {
+		return n
+	}
+	for c := range w.templates {
+		if count := c.Count(s.CountOf(c)); c.TakesCount() && c.ReturnsValues() && count != wire.All {
+			n = max(n, int(count))
+		}
+	}
+	return n
 }
 
 // initialKeys returns the keys that exist at the start of a run, with the index of their workload.
