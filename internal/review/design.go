@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strconv"
 
 	"hotslot/internal/capacity"
 	"hotslot/internal/quote"
@@ -226,7 +227,10 @@ func growData(s *scenario.Scenario, factor float64) (set []string) {
 		_, hasCount := s.Written(strategy.Name, path+".count")
 		isLarge := count > fewKeys || hasCount && count > 1 && bytes > fewBytes
 		if written, ok := s.Written(strategy.Name, path+".total_size"); ok {
-			size, _ := schema.ParseSize(written.Value) // checked when the scenario was loaded
+			size, err := strconv.ParseInt(written.Value, 10, 64)
+			if err != nil {
+				size, _ = schema.ParseSize(written.Value) // checked when the scenario was loaded
+			}
 			grow(quote.TOMLKey("workload", w.Name, "total_size"), size)
 		} else if isLarge && (hasCount || w.PartOf == "") {
 			grow(quote.TOMLKey("workload", w.Name, "count"), int64(count))
