@@ -69,6 +69,7 @@ type Query struct {
 	Strategy string   // empty selects the baseline
 	Set      []string // overrides, such as "cluster.primaries=12"
 	Load     float64  // multiple of the scenario's load; 0 means 1
+	MaxLoad  float64  // if not 0, [Searcher.MaxThroughput] stops once it has confirmed this load
 	AtPeak   bool     // hold steps and ramps at their highest rate, because an average would hide the peak
 	Headroom Headroom
 	Kill     string // if not empty, nodes from whose loss the cluster must recover; see [Searcher.Lose]

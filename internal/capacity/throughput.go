@@ -64,9 +64,9 @@ func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.Strategy
 // bracketLoad searches from q.Load for the highest load that passes. Until it has seen both outcomes, it moves
 // by at least the factor step, which grows with every probe. Then it bisects.
 func (s *Searcher) bracketLoad(ctx context.Context, q Query, step float64) (b Boundary, err error) {
-	load := cmp.Or(q.Load, 1)
+	load, highest := cmp.Or(q.Load, 1), min(cmp.Or(q.MaxLoad*Margin, maxLoad), maxLoad)
 	for {
-		q.Load = min(max(roundFactor(load), minLoad), maxLoad)
+		q.Load = min(max(roundFactor(load), minLoad), highest)
 		checks, err := s.Check(ctx, q)
 		if err != nil {
 			return b, err
@@ -81,7 +81,7 @@ func (s *Searcher) bracketLoad(ctx context.Context, q Query, step float64) (b Bo
 				return b, nil
 			}
 			load = math.Sqrt(b.Pass.load() * b.Fail.load())
-		case b.Pass != nil && q.Load == maxLoad, b.Fail != nil && q.Load == minLoad:
+		case b.Pass != nil && q.Load == highest, b.Fail != nil && q.Load == minLoad:
 			return b, nil
 		case b.Pass != nil && q.Fidelity == Estimated:
 			load = q.Load * min(max(step, 1/busiest), maxStep)

@@ -248,10 +248,15 @@ func (r *reviewer) query(o *option, f capacity.Fidelity) capacity.Query {
 	return q
 }
 
+// ampleHeadroom is the multiple of the peak at which the search for a maximum load stops. The runs beyond it would be
+// the largest of the review, and would change no decision.
+const ampleHeadroom = 10
+
 // sloQuery returns the question of whether o meets the SLO at the given load, with no headroom.
 func (r *reviewer) sloQuery(o *option, load float64) capacity.Query {
 	q := r.query(o, capacity.Confirmed)
 	q.Load, q.Headroom = load, capacity.Headroom{}
+	q.MaxLoad = ampleHeadroom * max(1, r.Load)
 	return q
 }
 

@@ -30,11 +30,16 @@ func (v *review) headroomOf(o *result.Option) string {
 	if o.Checks.Find(result.MarginRun) != nil { // The search for the maximum load can end below that of this run.
 		factor = max(factor, v.Target.Margin)
 	}
-	traffic := "The SLO holds with " + growth(factor, "peak traffic")
+	atLeast := ""
+	if !text.Finite(float64(c.Factor[1])) {
+		atLeast = "at least "
+	}
+	traffic := "The SLO holds with " + atLeast + growth(factor, "peak traffic")
 	if factor <= 1 {
 		traffic = "There is no room for more traffic"
 	} else if n := v.months(factor); v.Target.Growth > 0 {
-		traffic += ", or for " + text.Plural(n, "month") + " at " + text.Share.Short(v.Target.Growth) + " growth"
+		traffic += ", or for " + atLeast + text.Plural(n, "month") +
+			" at " + text.Share.Short(v.Target.Growth) + " growth"
 	}
 	if c.Certainty != result.Confirmed {
 		traffic += " (not confirmed)"
@@ -71,6 +76,9 @@ func (v *review) roomForData(memory float64) string {
 	}
 	if v.Target.Growth > 0 {
 		room += ". At " + text.Share.Short(v.Target.Growth) + " growth per month, that is in " + when
+		if v.Target.DataGrowth != 1 {
+			room += " after the peak"
+		}
 	}
 	return "The nodes " + room + "."
 }

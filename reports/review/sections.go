@@ -132,6 +132,8 @@ func maxLoad(o *result.Option) string {
 		miss := reports.DescribeLimit(&c.Limit)
 		if c.Limit.SLO.Caps("overloaded") {
 			miss = "cannot keep up"
+		} else if t := c.Limit.Measured; t != nil && t.Verdict == result.Fail && t.Label != "" {
+			miss = "misses the limit on " + t.Label
 		}
 		outcomes = append(outcomes, fmt.Sprintf("%s at %gx", miss, c.Factor[1]))
 	}
@@ -140,6 +142,8 @@ func maxLoad(o *result.Option) string {
 		return ""
 	case c.Certainty != result.Confirmed:
 		return "It " + strings.Join(outcomes, ", and ") + " (not confirmed)."
+	case !text.Finite(float64(c.Factor[1])):
+		return "It still " + outcomes[0] + "."
 	}
 	return "It " + strings.Join(outcomes, ", and ") + "."
 }
