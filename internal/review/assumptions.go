@@ -136,7 +136,7 @@ func (o *option) enhancedIO() (a assumption) {
 	case io.Basis != catalog.Specified:
 		a.Name, a.Value = "Enhanced I/O", "socket I/O at "+text.Factor(io.Typical)+" speed"
 		a.Basis, a.Source = basisOf(io.Figure())
-		a.Worse = text.Factor(io.Low) + " speed"
+		a.Worse = "socket I/O at " + text.Factor(io.Low) + " speed"
 		a.set = []string{setIOSpeedup(io.Low)}
 	case node.Hardware.EnhancedIO && io.Typical == 1 && node.IOThreads == 1 && node.Speed.Basis != catalog.Specified:
 		a.Assumption = result.Assumption{Name: "Enhanced I/O", Value: "no gain", Basis: result.Guessed,
@@ -296,7 +296,7 @@ func (o *option) latency(today *scenario.Settings) assumption {
 			set = "network.zone_latency=" + repeat(repeat(quote.TOMLf("%q", high)))
 		}
 		shown := text.Seconds(high.Seconds())
-		a.Worse, a.set = shown, []string{set}
+		a.Worse, a.set = "a latency of "+shown, []string{set}
 	}
 	return a
 }

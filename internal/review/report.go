@@ -45,6 +45,21 @@ func (r *reviewer) smaller() *option {
 	return nil
 }
 
+// onTodaysNodes returns the approach of the first option on today's node type, for readers who cannot change
+// it. It returns nil if the first option has that type, or if today's cluster will do.
+func (r *reviewer) onTodaysNodes() *option {
+	today := r.settings.Node.Type
+	if r.first == nil || r.first.settings.Node.Type == today || r.unchanged.checks().Passed() {
+		return nil
+	}
+	for _, o := range r.simulated() {
+		if o.settings.Node.Type == today && o.isSameApproach(r.first) && !o.hasMissed() {
+			return o
+		}
+	}
+	return nil
+}
+
 // rows returns the options that the table shows: the leader, those that answer a question, each
 // strategy of the scenario, and the best of some other approaches.
 func (r *reviewer) rows() (rows []*option) {

@@ -339,6 +339,9 @@ func (r *reviewer) fillTable(ctx context.Context) error {
 			return err
 		}
 	}
+	if o := r.onTodaysNodes(); o != nil && !slices.ContainsFunc(r.table, o.isSame) {
+		r.table = append(r.table, o)
+	}
 	for _, o := range r.table {
 		if o.healthy[0].Kind == result.ShortRun {
 			if err := r.resize(ctx, o, capacity.Normal); err != nil {

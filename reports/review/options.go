@@ -38,6 +38,9 @@ func (v *review) comparison() text.Table {
 	}
 	row("shards", shards)
 	row("replicas per shard", replicas)
+	if len(v.option(1).Changes) > 0 {
+		row("changes", func(o *result.Option) string { return cmp.Or(strings.Join(changeNames(o), ", "), "none") })
+	}
 	switch m := peak.Monthly; {
 	case !text.Finite(v.option(1).Cost()):
 		row("size", v.price)

@@ -55,8 +55,12 @@ func (v *review) terminal() []doc.Block {
 		reasons = append(reasons, under(label, item))
 		label = ""
 	}
+	opening := []doc.Line{under("Today", v.today()), under("Answer", v.answer())}
+	for _, item := range v.changeList() {
+		opening = append(opening, under("Change", item))
+	}
 	return []doc.Block{
-		forTerminal(under("Today", v.today()), under("Answer", v.answer()), v.gaps()),
+		forTerminal(append(opening, v.gaps())...),
 		table(v.comparison()),
 		forTerminal(reasons...),
 		table(v.otherOptions()),

@@ -21,7 +21,7 @@ func (v *review) firstPage() []doc.Block {
 		answer.Tone = doc.Good
 	}
 	all := slices.Concat(
-		[]doc.Block{{Paragraph: v.today()}, answer},
+		[]doc.Block{{Paragraph: v.today()}, answer, {Items: v.changeList()}},
 		paragraphs(v.gaps()),
 		[]doc.Block{{Table: v.comparison()}},
 		paragraphs(doc.Line{Label: "Why less will not do", Text: v.whyNotLess()}, v.headroom()),
@@ -73,6 +73,11 @@ func (v *review) answer() doc.Line {
 		todo = "keep today's " + size(o)
 	}
 	switch c := o.Checks.Deciding(); {
+	case v.changeList() != nil:
+		return doc.Line{
+			Label: fmt.Sprintf("Use %s, and make the %d changes below.", size(o), len(o.Changes)),
+			Text:  joinSentences(v.cost(), measuredDrawbacks(o)),
+		}
 	case v.Verdict == result.Pass:
 		return doc.Line{Label: sentence(todo), Text: joinSentences(v.cost(), drawbacks(o))}
 	case o.Verdict == result.Pass:
@@ -115,39 +120,75 @@ func steps(o *result.Option) string {
 	return ifSet("%s, and ", strings.Join(actions, ", ")) + "use " + size(o)
 }
 
+// changeList returns an item for each change of the recommended option, or nil if they fit in the answer.
+func (v *review) changeList() (items []doc.Line) {
+	o := v.option(1)
+	if v.Verdict != result.Pass || len(o.Changes) < 2 {
+		return nil
+	}
+	for _, c := range o.Changes {
+		items = append(items, doc.Line{
+			Label: sentence(c.Action),
+			Text:  joinSentences(declaredDrawbacks(c), ifSet("Without this change, %s.", v.missWithout(c))),
+		})
+	}
+	return items
+}
+
+// missWithout says how the first option misses the target without one of its changes, or "" if no row shows that.
+func (v *review) missWithout(c result.Change) string {
+	first := v.option(1)
+	others := slices.DeleteFunc(changeNames(first), func(name string) bool { return name == c.Name })
+	for _, o := range v.Options {
+		if size(&o) == size(first) && slices.Equal(changeNames(&o), others) && o.Verdict == result.Fail {
+			return v.describeMiss(o.Checks.Deciding())
+		}
+	}
+	return ""
+}
+
 // drawbacks says what o costs besides money.
 func drawbacks(o *result.Option) string {
 	var all []string
 	for _, c := range o.Changes {
-		all = append(all, sentence(c.TradeOff), ifSet("Caveat: %s.", c.Caveat))
+		all = append(all, declaredDrawbacks(c))
 	}
-	return joinSentences(append(all, ifSet("Trade-offs: %s.", reports.ListTradeOffs(o.TradeOffs)))...)
+	return joinSentences(append(all, measuredDrawbacks(o))...)
 }
 
-// cost compares the cost of the first option with that of today's cluster at the same load.
+func declaredDrawbacks(c result.Change) string {
+	return joinSentences(sentence(c.TradeOff), ifSet("Caveat: %s.", c.Caveat))
+}
+
+func measuredDrawbacks(o *result.Option) string {
+	return ifSet("Trade-offs: %s.", reports.ListTradeOffs(o.TradeOffs))
+}
+
+// cost compares the cost of the first option with today's bill.
 func (v *review) cost() string {
-	o, today := v.option(1), v.option(v.Unchanged)
+	o := v.option(1)
 	if !text.Finite(o.Cost()) {
 		return "That is " + v.price(o) + ". To see costs, set node.type or prices.machine."
 	}
 	msg := "It costs " + v.price(o) + " per month"
-	if v.Unchanged <= 1 || !(today.Cost() > 0) {
+	bill := math.Round(v.Today.Cost())
+	if !(bill > 0) {
 		return msg + "."
 	}
-	more := math.Round(o.Cost()) - math.Round(today.Cost())
-	difference := fmt.Sprintf("%s (%s)", v.money(math.Abs(more)), text.Percent(math.Abs(more)/today.Cost()))
+	more := math.Round(o.Cost()) - bill
+	difference := fmt.Sprintf("%s (%s)", v.money(math.Abs(more)), text.Percent(math.Abs(more)/bill))
 	switch {
 	case more > 0:
-		msg += ", " + difference + " more than today's cluster"
+		msg += ", " + difference + " more than today's " + v.money(bill) + "."
 	case more < 0:
-		msg += ", and saves " + difference
+		msg += ", and saves " + difference + " of today's " + v.money(bill) + "."
 	default:
-		msg += ", the same as today's cluster"
+		msg += ", the same as today."
 	}
-	if text.Finite(v.Today.Cost()) && v.price(today) != v.price(&v.Today) { // Transfer costs grow with the load.
-		msg += " at that load. Today's bill is " + v.price(&v.Today)
+	if same := v.option(v.Unchanged); v.Unchanged > 1 && math.Round(same.Cost()) > bill {
+		msg += " With no change, more transfer would raise the bill to " + v.price(same) + "."
 	}
-	return msg + "."
+	return msg
 }
 
 // whyNotLess says what goes wrong with a smaller cluster, and what it takes to leave the application as it is.
@@ -179,7 +220,7 @@ func (v *review) withoutApplicationChange() string {
 	changesApplication := func(o *result.Option) bool {
 		return slices.ContainsFunc(o.Changes, func(c result.Change) bool { return c.ChangesApplication })
 	}
-	const without = "Without a change to the application, "
+	const without = "Without a change to the application's logic, "
 	if !changesApplication(v.option(1)) {
 		return ""
 	}
@@ -188,7 +229,9 @@ func (v *review) withoutApplicationChange() string {
 		if text.Finite(v.option(n).Cost()) {
 			price += " per month"
 		}
-		return fmt.Sprintf("%sit takes %s (%s).", without, price, strings.ToLower(reports.OptionName(v.Review, n)))
+		name := strings.ToLower(reports.OptionName(v.Review, n))
+		needs := ifSet(", which needs %s", text.List(changeNames(v.option(n))))
+		return fmt.Sprintf("%sit takes %s (%s%s).", without, price, name, needs)
 	}
 	most := 0
 	for _, o := range v.Options {
@@ -222,8 +265,11 @@ func (v *review) toCheck() (items []doc.Line) {
 	slices.SortStableFunc(varied, func(a, b result.Assumption) int {
 		return cmp.Compare(b.Check.SLO.Distance, a.Check.SLO.Distance)
 	})
+	var held []string
 	for _, a := range varied {
-		if !a.Check.SLO.IsMet() {
+		if a.Check.SLO.IsMet() {
+			held = append(held, a.Worse)
+		} else {
 			items = append(items, doc.Line{
 				Label: a.Name + ".",
 				Text:  fmt.Sprintf("We assumed %s. With %s, %s.", a.Value, a.Worse, v.describeMiss(a.Check)),
@@ -233,9 +279,11 @@ func (v *review) toCheck() (items []doc.Line) {
 	if items == nil && len(varied) > 0 {
 		items = append(items, doc.Line{
 			Label: "Traffic and data.",
-			Text: "Confirm that the scenario's numbers are current. " +
-				"The answer held for each assumption that we varied.",
+			Text:  "Confirm " + v.mainInputs() + ". The answer also holds with " + strings.Join(held, ", or ") + ".",
 		})
+	}
+	if check := v.nodeTypeCheck(); check != "" {
+		items = append(items, doc.Line{Label: "Node type.", Text: check})
 	}
 	if v.IdealClient && v.option(1).Checks.Find(result.LightFailureRun) != nil {
 		items = append(items, doc.Line{
@@ -245,6 +293,34 @@ func (v *review) toCheck() (items []doc.Line) {
 		})
 	}
 	return items
+}
+
+// mainInputs returns a phrase with the peak load and, if it is known, today's amount of data.
+func (v *review) mainInputs() string {
+	peak, data := v.option(1).Checks[0], float64(v.ExtraData)
+	for _, w := range v.Workloads {
+		data += w.DataSize
+	}
+	return "the peak of " + text.Rate.Short(cmp.Or(peak.Offered, peak.Throughput)) +
+		ifSet(" and today's %s of data", ifPositive(data, text.Bytes.Short))
+}
+
+// nodeTypeCheck says what to check before moving to the node type of the first option, or "" if it is today's.
+func (v *review) nodeTypeCheck() string {
+	from, to := v.Today.NodeType, v.option(1).NodeType
+	if from == to || from == "" {
+		return ""
+	}
+	msg := "Check that your region offers " + to + ", and that no reservation ties you to " + from + "."
+	for i, o := range v.Options {
+		if o.NodeType == from && o.Checks.Passed() && i+1 != v.WithoutHeadroom {
+			if i+1 != v.Unchanged {
+				msg += fmt.Sprintf(" Staying on it takes %s (option %d).", v.price(&o), i+1)
+			}
+			break
+		}
+	}
+	return msg
 }
 
 // gaps says what could make the answer differ from that of a complete review.
