@@ -31,49 +31,39 @@ type review struct {
 	source string
 }
 
-// optionsChart plots the headroom of each option against its cost.
+// optionsChart plots the cost of each option, next to its verdict and the use of its scarcest resource.
 func (v review) optionsChart() *Chart {
 	isPriced := !slices.ContainsFunc(v.Options, func(o result.Option) bool { return !text.Finite(o.Cost()) })
-	var costs []float64
-	for _, o := range v.Options {
+	title, format := "Nodes", text.Count.Short
+	if isPriced {
+		title, format = "Cost per month", func(cost float64) string { return text.Money(v.Currency, cost) }
+	}
+	var rows []row
+	for i, o := range v.Options {
 		cost := float64(o.Checks[0].Machines)
 		if isPriced {
 			cost = o.Cost()
 		}
-		costs = append(costs, cost)
-	}
-	farthest := []float64{1.1 * slices.Max(costs)}
-	x, xTitle := wholeNumberAxis(farthest), "Nodes"
-	if isPriced {
-		x = linearAxis(farthest, 6, func(cost float64) string { return text.Money(v.Currency, cost) })
-		xTitle = "Cost per month"
-	}
-	chart := newChart(
-		"options",
-		"Headroom against cost",
-		"Unused share of the scarcest resource at the peak. Blue options pass every "+
-			"test, gray ones are not fully tested, and hollow ones miss.",
-	)
-	f := chart.figure
-	p := newPanel(f, 190, x, linearAxis([]float64{1}, 5, text.Percent), xTitle)
-	points := make([]point, len(v.Options))
-	for i, o := range slices.Backward(v.Options) {
-		at := p.at(costs[i], max(0, 1-o.Checks[0].Use(v.scarcest(&o))))
-		switch o.Verdict {
-		case result.Pass:
-			f.dot(blue, at, 5)
-		case "":
-			f.dot(gray, at, 5)
-		default:
-			f.ring(red, at, 4.5)
+		scarcest := v.scarcest(&o)
+		note := fmt.Sprintf("%s at %s", scarcest, text.Percent(o.Checks[0].Use(scarcest)))
+		if o.Verdict == result.Fail && o.Checks.Deciding().Failure != nil {
+			note += "; misses in a failure"
 		}
-		points[i] = at
-		f.obstacles = append(f.obstacles, box{at.x - 5, at.y - 5, at.x + 5, at.y + 5})
+		rows = append(rows, row{
+			name:      reports.OptionName(v.Review, i+1),
+			color:     verdictColor(o.Verdict),
+			winner:    i == 0,
+			value:     result.One(cost),
+			valueText: format(cost),
+			note:      note,
+		})
 	}
-	for i, at := range points {
-		name := fmt.Sprintf("%s (%s)", reports.OptionName(v.Review, i+1), v.scarcest(&v.Options[i]))
-		labelPoint(f, name, noteStyle.withColor(ink).withBold(i == 0), at)
-	}
+	slices.SortStableFunc(rows, func(a, b row) int { return cmp.Compare(a.value.Mean, b.value.Mean) })
+	chart := newChart("options", title+", and the scarcest resource at the peak",
+		"Blue options pass every test, red ones miss, and gray ones are not fully tested.")
+	bars := newBarChart(rows, text.Count)
+	bars.axis = linearAxis(plottedValues(rows), 4, format)
+	bars.draw(chart.figure)
 	return chart.finish(v.source)
 }
 
