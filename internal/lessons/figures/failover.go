@@ -99,9 +99,20 @@ func failoverView(_ *figureSpec, r *Run, view *figure.View) error {
 		}
 	}
 	end := r.settings.Duration.Microseconds()
-	p.addStep(end, text.Micros.Short(float64(end-p.lastStep().Micros))+" later, the run ends.", "")
+	p.addStep(end, text.Micros.Short(float64(end-p.lastStep().Micros))+" later, the run ends.", outcome(p.describe()))
 	view.Steps = p.steps
 	return nil
+}
+
+// outcome says whether the cluster works at the end of a run.
+func outcome(c figure.Cluster) string {
+	switch {
+	case c.Reachable < c.Majority:
+		return "Without a majority of the primaries, no replica can be elected, however long it waits."
+	case slices.ContainsFunc(c.Shards, func(s figure.Shard) bool { return !s.Served }):
+		return "Some slots are still not served."
+	}
+	return "All slots are served."
 }
 
 // A replay turns events into the steps of a failover figure.

@@ -652,7 +652,8 @@ async function openFailover() {
       }
       return lines.join("\n");
     }, until);
-  return { figure, press, watch, shards: () => figure.locator(".shards").innerText() };
+  const shards = async () => (await figure.locator(".quorum, .shards").allInnerTexts()).join("\n");
+  return { figure, press, watch, shards };
 }
 
 test("the reader can kill, isolate and restore any node", async () => {

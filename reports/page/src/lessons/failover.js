@@ -23,25 +23,17 @@ const describeNode = (node) =>
     .map(({ state }) => state)
     .join(", ")}.`;
 
-/** Returns paragraphs that say whether there is a majority at a step, and how each shard fares. */
-function shardStatus({ shards, reachable, majority }) {
-  return [
-    el(
-      "p",
-      {},
-      reachable < majority && el("b", {}, "No majority. "),
-      `Reachable primaries: ${reachable} of ${shards.length}. A failover needs ${majority}.`,
-    ),
-    shards.map((shard, i) =>
-      el(
-        "p",
-        { class: `feedback ${shard.served ? "good" : "bad"}` },
-        el("b", {}, `Shard ${i}: `),
-        shard.text,
-      ),
-    ),
-  ];
-}
+/** Says whether there is a majority at a step. */
+const majorityStatus = ({ shards, reachable, majority }) => [
+  reachable < majority && el("b", {}, "No majority. "),
+  `Reachable primaries: ${reachable} of ${shards.length}. A failover needs ${majority}.`,
+];
+
+/** Returns a paragraph on how each shard fares at a step. */
+const shardStatus = ({ shards }) =>
+  shards.map((shard, i) =>
+    el("p", { class: `feedback ${shard.served ? "good" : "bad"}` }, el("b", {}, `Shard ${i}: `), shard.text),
+  );
 
 /**
  * Animates failures one step at a time, showing the packets on the bus and each node's state. With live
@@ -52,6 +44,7 @@ export function failoverPicture(container, data, id, live) {
   const targets = el("div", { class: "targets" });
   const stage = el("div");
   const narration = el("p", { class: "narration" });
+  const quorum = el("p", { class: "quorum" });
   const status = el("div", { class: "shards" });
   const hint = el("p", { class: "hint small", role: "status" });
   const playback = new Playback(stage);
@@ -60,7 +53,7 @@ export function failoverPicture(container, data, id, live) {
 
   const simulate = (actions, us) => {
     pending = { actions, us };
-    hint.textContent = actions.length > 0 ? "Click another node, or press Play." : "";
+    hint.textContent = actions.length > 0 ? "Click another node, or play the steps that follow." : "";
     live.setActions(actions);
   };
   const startOver = () => simulate([], data.views[0].steps[0].us);
@@ -84,6 +77,7 @@ export function failoverPicture(container, data, id, live) {
       ),
       hint,
     ],
+    quorum,
     el("div", { class: "ring" }, stage, targets),
     playback.element,
     narration,
@@ -185,6 +179,7 @@ export function failoverPicture(container, data, id, live) {
         const isCurrent = (i) => fraction === 1 || arrows.some(({ from }) => from === i);
         const nodes = names.map((_, i) => steps[isCurrent(i) ? index : index - 1].nodes[i]);
         const description = nodes.map(describeNode).join(" ");
+        setChildren(quorum, majorityStatus(step));
         setChildren(status, shardStatus(step));
         setChildren(
           stage,
