@@ -38,7 +38,8 @@ test-slow: ## Run the quick and the slow tier of the Go tests in one pass
 	HOTSLOT_SLOW=1 go test -C dev -timeout 30m ./...
 
 race: ## Run the tests of concurrent code under the race detector
-	go test -race -vet=off -run '^Test(Run|Interrupted.*|Panic|SharedKeys|ReplayIsTheSameForAllRuns|CapacityInterrupted)$$' \
+	CGO_ENABLED=1 go test -race -vet=off \
+		-run '^Test(Determinism|Interrupted.*|Panic|SharedKeys|ReplayIsTheSameForAllRuns|CapacityInterrupted)$$' \
 		./internal/experiment ./internal/capacity
 
 fmt: ## Format the Go code, and wrap its lines at 120 columns

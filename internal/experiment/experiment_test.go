@@ -121,7 +121,7 @@ func TestLatencyBreakdown(t *testing.T) {
 func TestDeterminism(t *testing.T) {
 	bytes := func(jobs, cores int) string {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(cores))
-		data, err := json.Marshal(run(t, parse(t, small), Options{Jobs: jobs}))
+		data, err := json.Marshal(run(t, parse(t, tier.Pick(t, light, small)), Options{Jobs: jobs}))
 		if err != nil {
 			t.Fatal(err)
 		}
