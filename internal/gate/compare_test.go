@@ -219,3 +219,25 @@ func TestCompareOutages(t *testing.T) {
 		t.Errorf("after no fault: %+v", c)
 	}
 }
+
+// A stated objective fails a comparison as soon as it is missed, and a default only if each of several seeds misses it.
+func TestNewlyMissedObjectives(t *testing.T) {
+	for _, test := range []struct {
+		isDefault     bool
+		failed, seeds int
+		want          int
+	}{
+		{false, 1, 1, 1}, {false, 1, 3, 1}, {true, 1, 1, 0}, {true, 2, 3, 0}, {true, 3, 3, 1},
+	} {
+		var before result.Threshold
+		before.Expr, before.IsDefault = "overloaded == 0", test.isDefault
+		before.Verdict, before.N = result.Pass, test.seeds
+		after := before
+		after.Verdict, after.FailedSeeds = result.Fail, test.failed
+		var c result.StrategyChanges
+		compareThresholds(&c, []result.Threshold{before}, []result.Threshold{after})
+		if len(c.NewlyFailing) != test.want {
+			t.Errorf("%+v: %d objectives fail", test, len(c.NewlyFailing))
+		}
+	}
+}
