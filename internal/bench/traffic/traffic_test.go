@@ -118,3 +118,12 @@ func TestRealServersAcceptEveryCommand(t *testing.T) {
 		}
 	})
 }
+
+func TestCollectionsAreLargeEnoughForTheirReads(t *testing.T) {
+	const board = `kind = "keys", keys = "k", rate = "1/s", mix = { zrevrange = 1 }, counts = { zrevrange = 100 }`
+	for settings, want := range map[string]int{board: 100, board + `, type = "zset", elements = 30`: 30} {
+		if got := build(t, settings)[0].keySets[0].Elements; got != want {
+			t.Errorf("%s: the set has %d members, want %d", settings, got, want)
+		}
+	}
+}
