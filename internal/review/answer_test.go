@@ -1,6 +1,7 @@
 package review
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -66,6 +67,15 @@ func TestHeadroomCountsMemory(t *testing.T) {
 	contains(t, page, "Memory runs out first", "80% memory limit", "in month 1 and month 3")
 }
 
+// These nodes could serve about 40 times the load.
+func TestSearchStopsAtAmpleHeadroom(t *testing.T) {
+	tier.Slow(t)
+	t.Parallel()
+	_, page, rest := reviewed(t, carts, Options{Load: 2}, "node.costs.speed=0.05")
+	contains(t, page, "holds with at least 10x the peak traffic")
+	contains(t, rest, "still meets the SLO at 20x today's load")
+}
+
 // With equal ranges, the tenant's primary holds 30 + 198/3 = 96 MB. Balanced, each holds 76 MB.
 func TestSlotsBalancedByMemory(t *testing.T) {
 	tier.Slow(t)
@@ -100,4 +110,38 @@ short-pages.workload.pages.size = 2
 	if want := []string{"mostly-off", "moved", "short-pages"}; !slices.Equal(r.Situations, want) {
 		t.Errorf("the strategies left out are %q, want %q", r.Situations, want)
 	}
+}
+
+// Lettuce does not follow a failover by default, so the answer needs a client setting besides the strategy.
+func TestFirstPageExplainsEachChange(t *testing.T) {
+	tier.Slow(t)
+	t.Parallel()
+	_, page, _ := reviewed(t, small+`client.library = "lettuce"
+strategy.today = {}
+strategy.faster = { description = "move to faster hosts", node.costs.speed = 0.02 }`, Options{Load: 4})
+	contains(t, page, "**Use 3 shards with 1 replica each, and make the ", "- **Move to faster hosts.**",
+		"Without this change, service ", "| Changes | none | faster, ")
+}
+
+// 300 MB need five of today's shards for $1,000, or three large ones for $720.
+func TestFirstPagePricesTodaysNodeType(t *testing.T) {
+	tier.Slow(t)
+	t.Parallel()
+	_, page, _ := reviewed(t, carts+`node_types.small = { memory = "100MB", price = "$100/month" }
+node_types.large = { memory = "400MB", price = "$120/month" }`, Options{},
+		"node.type=small", `prices={ machine = "" }`, "workload.carts.total_size=300MB")
+	contains(t, page, "Use 3 shards of large", "$720 per month, $120 (20%) more than today's $600",
+		"no reservation ties you to small. Staying on it takes $1,000")
+}
+
+// Twice the load doubles the cost of transfer, so today's bill is lower than today's cluster at the peak.
+func TestCostIsComparedWithTodaysBill(t *testing.T) {
+	tier.Slow(t)
+	t.Parallel()
+	r, page, _ := reviewed(t, carts, Options{Load: 2}, "cluster.primaries=5", `prices.cross_zone_transfer="$0.01/GB"`)
+	if today, peak := r.Today.Cost()-1000, r.Options[r.Unchanged-1].Cost()-1000; !(peak > 1.5*today) {
+		t.Fatalf("transfer costs %.0f today and %.0f at the peak", today, peak)
+	}
+	contains(t, strings.ReplaceAll(page, ",", ""), fmt.Sprintf("of today's $%.0f.", r.Today.Cost()),
+		fmt.Sprintf("raise the bill to $%.0f.", r.Options[r.Unchanged-1].Cost()))
 }

@@ -3,6 +3,7 @@ package review
 import (
 	"errors"
 	"math"
+	"slices"
 	"testing"
 
 	"hotslot/internal/capacity"
@@ -67,5 +68,54 @@ func TestSkippedRunKeepsVerdict(t *testing.T) {
 	}
 	if got.Verdict != result.Fail || !got.IsOutOfOperations {
 		t.Errorf("Verdict = %s and IsOutOfOperations = %t, want fail and true", got.Verdict, got.IsOutOfOperations)
+	}
+}
+
+// The row of a strategy shows the failure that rules it out, not a variant that has had no failure yet.
+func TestRowOfStrategyShowsItsFailure(t *testing.T) {
+	r, err := newReviewer(parse(t, small+`strategy = { today = {}, patient.cluster.node_timeout = "30s" }`), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	runs := func(v result.Verdict) result.Checks { return result.Checks{{SLO: result.SLO{Verdict: v}}} }
+	patient := design{strategy: "patient", shards: 3}
+	failed := &option{design: patient, healthy: runs(result.Pass), failures: runs(result.Fail)}
+	variant := &option{design: patient.with(ioThreads(r.settings)[0]), healthy: runs(result.Pass)}
+	r.first = &option{design: design{strategy: "today", shards: 3}, healthy: runs(result.Pass)}
+	for _, o := range []*option{r.first, variant, failed} {
+		r.add(o)
+	}
+	if rows := r.rows(); !slices.Contains(rows, failed) || slices.Contains(rows, variant) {
+		t.Errorf("the rows are %v, want %p and not %p", rows, failed, variant)
+	}
+}
+
+// A local cache is enough, but only if reads may be stale. Removing the hash tag is safe, but needs more shards.
+func TestRemediesWithoutCaveatComeFirst(t *testing.T) {
+	r := reviewerOf(t, Options{}, "client.processes=1", "workload.app.keys={a}:%d", "workload.app.count=60",
+		"workload.app.rate=2400/s")
+	remedies, err := r.findRemedies(r.unchanged, func(o *option) (*result.Check, error) {
+		return deciding(r.searcher.Check(t.Context(), r.query(o, capacity.Estimated)))
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var caveats []bool
+	for _, changes := range remedies {
+		caveats = append(caveats, new(design{changes: changes}).hasCaveat())
+	}
+	if len(caveats) < 2 || caveats[0] || !caveats[len(caveats)-1] {
+		t.Errorf("the remedies are %+v, want one without a caveat first and one with a caveat last", remedies)
+	}
+}
+
+func TestGrownDataCanGrowFurther(t *testing.T) {
+	r, err := newReviewer(parse(t, carts, "workload.carts.total_size=100MB"), Options{DataGrowth: 2})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := []string{"workload.carts.total_size=240000000"}
+	if got := r.unchanged.dataGrowth(2).set; !slices.Equal(got, want) {
+		t.Errorf("20%% more data is %q, want %q", got, want)
 	}
 }
