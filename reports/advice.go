@@ -207,6 +207,11 @@ func describeOption(r *result.Result, s *result.Strategy) string {
 	priced := *s
 	priced.Caveats = nil
 	priced.TradeOffs = slices.DeleteFunc(slices.Clone(s.TradeOffs), func(t result.TradeOff) bool {
+		isLargerNode := t.Kind == result.MoreHardware || t.Kind == result.Memory
+		if isLargerNode && s.Cost.Monthly != nil && base.Cost.Monthly != nil &&
+			s.Cost.Monthly.NodePrice != base.Cost.Monthly.NodePrice { // The monthly cost includes it.
+			return true
+		}
 		return !slices.Contains(resourceKinds, t.Kind) && !t.SkipsWork()
 	})
 	price := describePrice(&priced, base)

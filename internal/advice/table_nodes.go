@@ -438,7 +438,7 @@ var capacityMitigations = []mitigation{{
 		diagnosis.CoreContention, diagnosis.CPUThrottling},
 	when:         "the scenario names a node type, and a larger one has more of the resource that ran out",
 	change:       "use the cheapest node type that has enough of that resource",
-	tradeOff:     "larger nodes cost more, and changing the node type replaces every node",
+	tradeOff:     "changing the node type replaces every node",
 	addsCapacity: true,
 	apply:        (*problem).largerNode,
 }, {
