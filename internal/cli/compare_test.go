@@ -19,7 +19,7 @@ func TestCompareAndReport(t *testing.T) {
 	saved := filepath.Join(dir, "result.json")
 
 	got := call("compare", dir, file) // reads result.json in the directory
-	contains(t, "equal", got.out, "Passed: no regression", "failures were not tested")
+	contains(t, "equal", got.out, "Passed: no regression", "no failover tests added")
 	if got.status != 0 || strings.Contains(got.out, "METRIC") {
 		t.Errorf("equal inputs: exit status %d, printed %s", got.status, got.out)
 	}

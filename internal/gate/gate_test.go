@@ -78,7 +78,7 @@ func TestHarmfulTraffic(t *testing.T) {
 		{"round-trips p:*", batch, loop},
 		{"no-pipeline p:*", "get,p:#1; get,p:#2,0; get,p:#3,0; get,p:#4,0", loop},
 		{"hot-key INCR s:7:n", "incr,s:@0:n", "incr,s:@0:n; incr,s:7:n"},
-		{"hot-key INCR rl", "get,a:@", "get,a:@; incr,rl; expire,rl,,,60"},
+		{"hot-key INCR rl", "get,a:@", "get,a:@; incr,rl; expire,rl,0,,60"},
 		{"hot-key SET t:*", "get,a:@", "get,a:@; set,t:~,,1,60"},
 		{"hot-tag GET {a}:*", "get,a:@", "get,{a}:@"},
 		{"no-ttl job:*", job + "; del,job:#", job},
