@@ -47,6 +47,9 @@ func (p *pass) findThreads() (all []*thread) {
 	part := float64(d.parts.Queue*(1-p.pauses.part)) + d.parts.Execution
 	long, reach := d.long(), true
 	candidates, caught := p.threadsWithPeriods(long)
+	if d.parts.Client >= notable && slices.ContainsFunc(candidates, (*thread).delaysHandshakes) {
+		part += d.parts.Client
+	}
 	// An operation can also wait many times, each time briefly, if it has many commands or the node is loaded.
 	repeats := slices.ContainsFunc(p.fanOut, func(n float64) bool { return n >= 2 }) ||
 		slices.ContainsFunc(p.s.Nodes, func(n result.Node) bool { return n.Utilization >= loaded })
@@ -89,6 +92,15 @@ func (p *pass) findThreads() (all []*thread) {
 		}
 	}
 	return all
+}
+
+// delaysHandshakes reports whether t sets up connections during a long busy period. A pool opens new connections when
+// its others get no reply, and an operation that waits for one of them does so in the client.
+func (t *thread) delaysHandshakes() bool {
+	return t.periods != nil && slices.ContainsFunc(t.Work(t.node), func(w work) bool {
+		includes := func(b serverstats.BusyPeriod) bool { return b.From <= w.At && w.At <= b.To }
+		return isConnecting(&w) && slices.ContainsFunc(t.periods, includes)
+	})
 }
 
 // threadsWithPeriods returns a thread for each node, and the number of operations that are caught in
