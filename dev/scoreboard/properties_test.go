@@ -89,10 +89,10 @@ func reverse(file string, workloads bool) string {
 // TestEditsChangeNothing applies each edit to a case of each kind, and also runs it with more seeds.
 func TestEditsChangeNothing(t *testing.T) {
 	quick := []string{"warm-keys", "empty-restart-anywhere", "slow-command", Healthy}
-	for i, kind := range tier.Pick(t, quick, Kinds()) {
+	for _, kind := range tier.Pick(t, quick, Kinds()) {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			c := generate(t, uint64(500+i), kind)
+			c := generate(t, uint64(500+slices.Index(Kinds(), kind)), kind)
 			several := runText(t, "seeds = 4\n"+c.Text)
 			sameCause(t, "more seeds", c, several, nil)
 			for _, e := range edits {
