@@ -256,7 +256,7 @@ func (o *option) traffic() (all []assumption) {
 			// the extreme may not suit the type of the keys
 			a.Worse, a.set = setting.extreme, set
 			if len(varied) < len(keyed) {
-				a.Worse += " (only in " + text.List(varied) + ")"
+				a.Worse += " in " + text.List(varied)
 			}
 		}
 		all = append(all, a)

@@ -129,19 +129,23 @@ func (v *review) changeList() (items []doc.Line) {
 	for _, c := range o.Changes {
 		items = append(items, doc.Line{
 			Label: sentence(c.Action),
-			Text:  joinSentences(declaredDrawbacks(c), ifSet("Without this change, %s.", v.missWithout(c))),
+			Text:  joinSentences(v.benefit(c), declaredDrawbacks(c)),
 		})
 	}
 	return items
 }
 
-// missWithout says how the first option misses the target without one of its changes, or "" if no row shows that.
-func (v *review) missWithout(c result.Change) string {
+// benefit says what one change of the first option saves or prevents, or "" if no other option shows that.
+func (v *review) benefit(c result.Change) string {
 	first := v.option(1)
 	others := slices.DeleteFunc(changeNames(first), func(name string) bool { return name == c.Name })
-	for _, o := range v.Options {
-		if size(&o) == size(first) && slices.Equal(changeNames(&o), others) && o.Verdict == result.Fail {
-			return v.describeMiss(o.Checks.Deciding())
+	for i, o := range v.Options {
+		switch {
+		case !slices.Equal(changeNames(&o), others) || i+1 == v.WithoutHeadroom:
+		case o.Verdict == result.Fail && size(&o) == size(first):
+			return "Without this change, " + v.describeMiss(o.Checks.Deciding()) + "."
+		case o.Verdict == result.Pass && o.Cost() > first.Cost():
+			return "This saves " + v.money(math.Round(o.Cost())-math.Round(first.Cost())) + " per month."
 		}
 	}
 	return ""
@@ -186,7 +190,7 @@ func (v *review) cost() string {
 		msg += ", the same as today."
 	}
 	if same := v.option(v.Unchanged); v.Unchanged > 1 && math.Round(same.Cost()) > bill {
-		msg += " With no change, more transfer would raise the bill to " + v.price(same) + "."
+		msg += " On today's cluster, the added traffic between zones would raise the bill to " + v.price(same) + "."
 	}
 	return msg
 }
