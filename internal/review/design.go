@@ -5,12 +5,10 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 
 	"hotslot/internal/capacity"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
-	"hotslot/internal/scenario/schema"
 	"hotslot/result"
 	"hotslot/sim/slots"
 )
@@ -226,12 +224,8 @@ func growData(s *scenario.Scenario, factor float64) (set []string) {
 		_, bytes := stored(w)
 		_, hasCount := s.Written(strategy.Name, path+".count")
 		isLarge := count > fewKeys || hasCount && count > 1 && bytes > fewBytes
-		if written, ok := s.Written(strategy.Name, path+".total_size"); ok {
-			size, err := strconv.ParseInt(written.Value, 10, 64)
-			if err != nil {
-				size, _ = schema.ParseSize(written.Value) // checked when the scenario was loaded
-			}
-			grow(quote.TOMLKey("workload", w.Name, "total_size"), size)
+		if w.ResultingSize > 0 {
+			grow(quote.TOMLKey("workload", w.Name, "total_size"), w.ResultingSize)
 		} else if isLarge && (hasCount || w.PartOf == "") {
 			grow(quote.TOMLKey("workload", w.Name, "count"), int64(count))
 		}

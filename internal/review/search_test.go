@@ -4,6 +4,7 @@ import (
 	"errors"
 	"math"
 	"slices"
+	"strings"
 	"testing"
 
 	"hotslot/internal/capacity"
@@ -109,13 +110,38 @@ func TestRemediesWithoutCaveatComeFirst(t *testing.T) {
 	}
 }
 
-func TestGrownDataCanGrowFurther(t *testing.T) {
-	r, err := newReviewer(parse(t, carts, "workload.carts.total_size=100MB"), Options{DataGrowth: 2})
+// Twice 90 MB fill three shards to 60%. Values of half the size halve that, whether or not the strategy also
+// restates the total. Short and plain runs must agree, and 20% more data must come on top.
+func TestDataGrowthKeepsSavingOfStrategy(t *testing.T) {
+	r, err := newReviewer(parse(t, strings.Replace(carts, "228MB", "90MB", 1)+`[strategy]
+baseline = {}
+smaller.workload.carts.value_size = "8KB"
+restated.workload.carts = { value_size = "8KB", total_size = "45MB" }`), Options{DataGrowth: 2})
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []string{"workload.carts.total_size=240000000"}
-	if got := r.unchanged.dataGrowth(2).set; !slices.Equal(got, want) {
-		t.Errorf("20%% more data is %q, want %q", got, want)
+	for strategy, want := range map[string]float64{"baseline": 0.6, "smaller": 0.3, "restated": 0.3} {
+		s, err := r.scenario.With(strategy)
+		if err != nil {
+			t.Fatal(err)
+		}
+		o, err := r.newOption(r.designOf(s))
+		if err != nil {
+			t.Fatal(err)
+		}
+		check := func(f capacity.Fidelity, want float64, set ...string) {
+			q := r.query(o, f)
+			q.Set = slices.Concat(q.Set, set)
+			c, err := deciding(r.searcher.Check(t.Context(), q))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if math.Abs(c.Memory-want) > 0.02 {
+				t.Errorf("%s with %q: memory is at %.2f in a %s run, want %.2f", strategy, set, c.Memory, c.Kind, want)
+			}
+		}
+		check(capacity.Estimated, want)
+		check(capacity.Normal, want)
+		check(capacity.Normal, 1.2*want, o.dataGrowth(2).set...)
 	}
 }

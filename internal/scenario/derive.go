@@ -14,6 +14,7 @@ import (
 func (s *Scenario) With(strategy string, set ...string) (*Scenario, error) {
 	opts := s.options
 	opts.Set = slices.Concat(opts.Set, set)
+	opts.derivedSets += len(set)
 	if strategy != "" {
 		opts.Strategies = []string{strategy}
 	}

@@ -48,6 +48,9 @@ type Options struct {
 	Recordings map[string][]byte `json:"-"`
 
 	alignment Alignment // see [Scenario.Aligned]
+	// derivedSets is the number of overrides at the end of Set that [Scenario.With] has added. They affect the key
+	// count of a total_size as a strategy's own settings do, because [Scenario.Derive] writes them as such.
+	derivedSets int
 }
 
 // Read reads and validates a scenario file. Problems with the file's contents are
@@ -125,6 +128,8 @@ type loader struct {
 	swept     map[string][]*value // each variant's swept values; nil where the strategy overrides the sweep
 
 	reportedSweeps []string // swept settings already reported as overridden
+
+	stated *value // root without the overrides from [Scenario.With]
 }
 
 // isSkipped reports whether a strategy's errors should be ignored. A strategy that is
@@ -146,8 +151,12 @@ func (l *loader) applyOverrides(opts Options) {
 	}
 	l.overrides = nil // Strategies apply on top of a case.
 	l.scenario.shared = l.root.filter(isSetting)
-	for _, set := range opts.Set {
+	l.stated = l.root
+	for i, set := range opts.Set {
 		l.applyOverride("--set", set)
+		if i < len(opts.Set)-opts.derivedSets {
+			l.stated = l.root
+		}
 	}
 	if opts.Seeds != nil {
 		l.applyOverride("--seeds", "seeds="+strconv.Itoa(*opts.Seeds))
@@ -252,7 +261,7 @@ func (l *loader) strategies() {
 		l.fail(patches, "%d strategies exceed the limit of %d", n, maxStrategies)
 		return
 	}
-	l.countKeysOf(base)
+	l.countKeysOf(l.stated.filter(isSetting))
 	affected := map[Error][]string{} // strategies affected by each error in the shared settings
 	var common Errors                // the keys of affected, in order of discovery
 	running := 0

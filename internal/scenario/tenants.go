@@ -20,6 +20,10 @@ type Portion struct {
 	TotalSize int64   `toml:"total_size" common:"true" unit:"bytes" range:"1KiB to 1024TiB" about:"memory that the keys use on all primaries together, such as \"40GB\"; an alternative to count"`
 	PartOf    string  `toml:"part_of" also:"tenant_of, parent" about:"makes this workload one tenant of the named workload, whose other settings it inherits; needs its own keys and a share"`
 	Fraction  float64 `toml:"share" unit:"share" range:"above 0 to below 1" about:"with part_of, the tenant's share of the traffic, such as \"25%\", and of the data unless it sets total_size or count"`
+
+	// ResultingSize is the bytes that the keys of a written TotalSize use in this strategy, including those of
+	// tenants. It differs from TotalSize if the strategy changes the size of each key.
+	ResultingSize int64 `toml:"-"`
 }
 
 // The settings that a tenant does not inherit, because they identify or count its keys, and
@@ -117,11 +121,12 @@ func (b *binder) countKeys(t *value, w *Workload, s *Settings) {
 	if b.hasErrors(v) {
 		return
 	}
+	each := s.bytesPerKey(w) * float64(max(1, len(w.Fields)))
 	if count, ok := b.counts[v]; ok {
-		w.Count = count
+		w.Count, w.ResultingSize = count, int64(each*float64(count))
 		return
 	}
-	each := s.bytesPerKey(w) * float64(max(1, len(w.Fields)))
+	w.ResultingSize = w.TotalSize
 	count := math.Round(float64(w.TotalSize) / each)
 	b.failIf(count < 1, v, "is less than the %.0f bytes that one key uses. Raise it or lower value_size", each)
 	b.failIf(count > maxCount, v,
