@@ -131,7 +131,7 @@ func TestFirstPagePricesTodaysNodeType(t *testing.T) {
 node_types.large = { memory = "400MB", price = "$120/month" }`, Options{},
 		"node.type=small", `prices={ machine = "" }`, "workload.carts.total_size=300MB")
 	contains(t, page, "Use 3 shards of large", "$720 per month, $120 (20%) more than today's $600",
-		"no reservation ties you to small. Staying on it takes $1,000")
+		"no reservation ties you to small. Option ", "stays on it for $1,000 per month (passes at the peak; not")
 }
 
 // Twice the load doubles the cost of transfer, so today's bill is lower than today's cluster at the peak.
@@ -144,4 +144,15 @@ func TestCostIsComparedWithTodaysBill(t *testing.T) {
 	}
 	contains(t, strings.ReplaceAll(page, ",", ""), fmt.Sprintf("of today's $%.0f.", r.Today.Cost()),
 		fmt.Sprintf("raise the bill to $%.0f.", r.Options[r.Unchanged-1].Cost()))
+}
+
+// Half the value size fits 360 MB in three shards instead of five. Both need three zones.
+func TestFirstPageSaysWhatAChangeSaves(t *testing.T) {
+	tier.Slow(t)
+	t.Parallel()
+	const compress = `strategy = { today = {}, compress.workload.carts.value_size = "8KB" }`
+	_, page, rest := reviewed(t, strings.Replace(carts, "228MB", "180MB", 1)+compress,
+		Options{DataGrowth: 2, Growth: 0.1}, "cluster.zones=0")
+	contains(t, page, "Use 3 shards", "**Apply the strategy compress.** This saves $400 per month.", " after the peak.")
+	contains(t, rest, "| Strategy compress | workload.carts.value_size = 8KB |")
 }

@@ -30,6 +30,9 @@ func (r *reviewer) varyAssumptions(ctx context.Context) error {
 	o := cmp.Or(r.first, r.unchanged)
 	all := slices.Concat([]assumption{o.cpuSpeed(), o.enhancedIO(), o.dataGrowth(r.DataGrowth)}, o.traffic(),
 		[]assumption{o.latency(r.settings), o.persistence()}, o.hardware(r.settings), o.failover())
+	if o.strategy != r.Strategy {
+		all = append(all, r.ownStrategy(o.strategy))
+	}
 	for _, a := range all {
 		if a.set != nil && r.first != nil {
 			q := r.query(o, capacity.Plain)
@@ -46,6 +49,18 @@ func (r *reviewer) varyAssumptions(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// ownStrategy returns what a strategy of the scenario assumes, such as the size of compressed values.
+func (r *reviewer) ownStrategy(name string) assumption {
+	s, _ := r.scenario.With(name) // It was loaded when it became an option.
+	var settings []string
+	for _, c := range s.Strategies[0].Changes {
+		settings = append(settings, fmt.Sprint(c.Path, " = ", c.Value))
+	}
+	return assumption{Assumption: result.Assumption{
+		Name: "Strategy " + name, Value: strings.Join(settings, "; "), Basis: result.Stated, Source: "in the scenario",
+	}}
 }
 
 // stated returns an assumption for the settings at the given paths, with the weakest basis

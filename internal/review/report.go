@@ -45,15 +45,15 @@ func (r *reviewer) smaller() *option {
 	return nil
 }
 
-// onTodaysNodes returns the approach of the first option on today's node type, for readers who cannot change
-// it. It returns nil if the first option has that type, or if today's cluster will do.
+// onTodaysNodes returns the cheapest option on today's node type that has no changes beyond those of the first option.
+// It returns nil if there is none, if the first option has that type, or if today's cluster will do.
 func (r *reviewer) onTodaysNodes() *option {
 	today := r.settings.Node.Type
 	if r.first == nil || r.first.settings.Node.Type == today || r.unchanged.checks().Passed() {
 		return nil
 	}
 	for _, o := range r.simulated() {
-		if o.settings.Node.Type == today && o.isSameApproach(r.first) && !o.hasMissed() {
+		if o.settings.Node.Type == today && o.isPartOf(r.first) && !o.hasMissed() {
 			return o
 		}
 	}

@@ -16,7 +16,8 @@ func (v *review) headroom() doc.Line {
 }
 
 // headroomOf names the resource of o that runs out first if traffic and data grow alike, and says when. The room
-// for traffic is simulated, and that for data is arithmetic. It returns "" if o is not known to handle the peak.
+// for traffic is simulated, and that for data is arithmetic. It names no resource if none runs out within the loads
+// that were simulated, and returns "" if o is not known to handle the peak.
 func (v *review) headroomOf(o *result.Option) string {
 	if !o.Checks.Passed() {
 		return ""

@@ -108,7 +108,7 @@ func Provisional(o *result.Option, currency string) string {
 	if text.Finite(o.Cost()) {
 		cost = " (" + text.Money(currency, o.Cost()) + " per month)"
 	}
-	return "provisional answer: " + steps(o) + cost + ". Now testing a failure at the peak"
+	return "provisional answer: use " + Describe(o) + cost + ". Now testing a failure at the peak"
 }
 
 // steps returns what it takes to get o, as an imperative phrase.
@@ -182,6 +182,10 @@ func (v *review) cost() string {
 	more := math.Round(o.Cost()) - bill
 	difference := fmt.Sprintf("%s (%s)", v.money(math.Abs(more)), text.Percent(math.Abs(more)/bill))
 	switch {
+	case v.Unchanged == 1 && more == 0:
+		msg += "."
+	case v.Unchanged == 1:
+		msg += " instead of today's " + v.money(bill) + ", because the traffic between zones follows the load."
 	case more > 0:
 		msg += ", " + difference + " more than today's " + v.money(bill) + "."
 	case more < 0:
@@ -190,7 +194,11 @@ func (v *review) cost() string {
 		msg += ", the same as today."
 	}
 	if same := v.option(v.Unchanged); v.Unchanged > 1 && math.Round(same.Cost()) > bill {
-		msg += " On today's cluster, the added traffic between zones would raise the bill to " + v.price(same) + "."
+		raised := v.price(same)
+		if misses(same.Checks[0], "overloaded", "errors.rate") { // Requests that are not served transfer less.
+			raised = "at least " + raised
+		}
+		msg += " On today's cluster, the added traffic between zones would raise the bill to " + raised + "."
 	}
 	return msg
 }
@@ -246,6 +254,9 @@ func (v *review) withoutApplicationChange() string {
 		case o.Checks.Deciding().Failure == nil:
 			most = max(most, o.Shards)
 		}
+	}
+	if len(v.Unfinished) > 0 {
+		return ""
 	}
 	if most > v.option(1).Shards {
 		return fmt.Sprintf("%seven %d shards are not enough.", without, most)
@@ -317,11 +328,12 @@ func (v *review) nodeTypeCheck() string {
 	}
 	msg := "Check that your region offers " + to + ", and that no reservation ties you to " + from + "."
 	for i, o := range v.Options {
-		if o.NodeType == from && o.Checks.Passed() && i+1 != v.WithoutHeadroom {
-			if i+1 != v.Unchanged {
-				msg += fmt.Sprintf(" Staying on it takes %s (option %d).", v.price(&o), i+1)
-			}
-			break
+		switch {
+		case o.NodeType != from || !o.Checks.Passed() || i+1 == v.WithoutHeadroom:
+		case i+1 == v.Unchanged:
+			return msg
+		default:
+			return msg + fmt.Sprintf(" Option %d stays on it for %s per month (%s).", i+1, v.price(&o), v.status(&o))
 		}
 	}
 	return msg
