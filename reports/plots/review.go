@@ -47,7 +47,7 @@ func (v review) optionsChart() *Chart {
 		scarcest := v.scarcest(&o)
 		note := fmt.Sprintf("%s at %s", scarcest, text.Percent(o.Checks[0].Use(scarcest)))
 		if o.Verdict == result.Fail && o.Checks.Deciding().Failure != nil {
-			note += "; misses in a failure"
+			note += "; fails a failover test"
 		}
 		rows = append(rows, row{
 			name:      reports.OptionName(v.Review, i+1),
@@ -220,15 +220,18 @@ func (v review) failureChart() *Chart {
 		return nil
 	}
 	t := newTimeline(strategy{Strategy: &result.Strategy{Series: c.Strategy.Series}, color: blue}, 0, maxSteps)
-	chart := newChart(
-		"failure",
-		"With "+c.Failure.Name()+" lost at the peak, service "+reports.DescribeRecovery(c.Failure),
-		"Throughput in ops/s. Failed requests are stacked on top in dark gray; those still waiting leave a gap.",
-	)
+	about := "Throughput in ops/s. Failed requests are stacked on top in dark gray; those still waiting leave a gap."
+	top := quantile(t.attemptRate, 1)
+	if v.peak > 0 && top > 2*v.peak { // A backlog that drains or fails at once would dwarf the outage.
+		about += " Spikes of up to " + text.Rate.Short(top) + " are cut off."
+		top = 1.5 * v.peak
+	}
+	title := "With " + c.Failure.Name() + " lost at the peak, service " + reports.DescribeRecovery(c.Failure)
+	chart := newChart("failure", title, about)
 	f := chart.figure
 	f.height += 14
 	p := newPanel(f, 140, linearAxis([]float64{t.duration}, 8, text.Seconds),
-		linearAxis(t.attemptRate, 4, text.Compact.Short), "Time")
+		linearAxis([]float64{top}, 4, text.Compact.Short), "Time")
 	t.drawRates(f, p)
 	marks := []result.Mark{{Name: "failure", Seconds: c.Failure.At}}
 	if c.Failure.Recovered {

@@ -94,10 +94,10 @@ func (v *review) sale() string {
 
 func (v *review) optionsSection() []doc.Block {
 	t, notes := v.otherOptions(), paragraphs(v.optionNotes()...)
-	if t.Rows == nil && notes == nil {
+	if len(v.Options) == 1 && notes == nil {
 		return nil
 	}
-	return append([]doc.Block{{Heading: "Other options", Table: t}}, notes...)
+	return append([]doc.Block{{Heading: "Options"}, v.chart("options"), {Table: t}}, notes...)
 }
 
 func (v *review) loadSection() []doc.Block {
@@ -111,7 +111,10 @@ func (v *review) loadSection() []doc.Block {
 	case c != nil && float64(c.Factor[0]) >= v.Target.Load && v.Target.Growth > 0:
 		today.Text = joinSentences(today.Text, v.headroomOf(&v.Today))
 	}
-	return slices.Concat([]doc.Block{{Heading: "Headroom"}, v.chart("options")}, paragraphs(today, first),
+	if today.Text+first.Text == "" {
+		return nil
+	}
+	return slices.Concat([]doc.Block{{Heading: "Headroom"}}, paragraphs(today, first),
 		[]doc.Block{v.chart("p99-vs-load")})
 }
 
