@@ -133,7 +133,12 @@ func describePrice(s, base *result.Strategy) string {
 	}
 	if more := s.Cost.PricePerMonth - base.Cost.PricePerMonth; more >= 1 && base.Cost.PricePerMonth > 0 &&
 		s.Cost.Monthly != nil {
-		costs = append(costs, text.Money(s.Cost.Monthly.Currency, more)+" more per month")
+		extra := text.Money(s.Cost.Monthly.Currency, more) + " more per month"
+		is, was := s.Cost.Monthly.Nodes, cmp.Or(base.Cost.Monthly, new(result.MonthlyCost)).Nodes
+		if is != nil && was != nil && *is == *was {
+			extra += " for traffic between zones"
+		}
+		costs = append(costs, extra)
 	}
 	if was, now := migrationTime(base), migrationTime(s); was > 0 && now >= 1.2*was {
 		costs = append(costs, "the migration takes "+text.Micros.Short(now)+" instead of "+text.Micros.Short(was))

@@ -88,6 +88,8 @@ func formatTradeOff(c result.TradeOff) string {
 		return text.Plural(n, "CROSSSLOT error")
 	case result.WritesLost:
 		return text.Plural(n, "lost write")
+	case result.SplitKeys:
+		return "no atomicity across the parts of a key"
 	case result.RenamedKeys:
 		return "renamed keys"
 	case result.OtherVersion:

@@ -39,6 +39,7 @@ const (
 	WritesLost      TradeOffKind = "lost-writes"
 	FewerReplicas   TradeOffKind = "fewer-replicas" // replicas per primary that are given up
 	MoreHardware    TradeOffKind = "more-hardware"  // multiple of the baseline's amount; 0 if the limit is lifted
+	SplitKeys       TradeOffKind = "split-keys"     // no value
 	RenamedKeys     TradeOffKind = "renamed-keys"   // no value
 	OtherVersion    TradeOffKind = "other-version"  // the servers run another version; no value
 

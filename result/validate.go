@@ -193,6 +193,7 @@ func (k TradeOffKind) validate() error {
 	return oneOf(k, Machines, Proxies, IOThreads, ClientProcesses, CommandsPerOperation, CommandsPerRead,
 		CommandsPerWrite, StoredKeys, Memory, LocalCache, Invalidations, DatabaseReads, EvictedKeys, StaleReads,
 		LostDurability, BufferedWrites, CrossSlotErrors, WritesLost, FewerReplicas, MoreHardware, RenamedKeys,
+		SplitKeys,
 		OtherVersion, LessData,
 		LessWork, WorkloadOff, RefusedWork, FailingWork, DroppedJobs, LostMessages, MoreLoad, EventOff,
 		EventChanged, WindowChanged)

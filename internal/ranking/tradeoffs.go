@@ -1,6 +1,7 @@
 package ranking
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -35,7 +36,11 @@ func (c comparison) tradeOffs() []result.TradeOff {
 	if c.changes("cluster.version") {
 		all = append(all, result.TradeOff{Kind: result.OtherVersion})
 	}
-	all = append(all, extraCommands(s, ref)...)
+	extra := extraCommands(s, ref)
+	if extra == nil && slices.ContainsFunc(ref.Workloads, c.splitsKeys) { // Otherwise the split would look free.
+		extra = []result.TradeOff{{Kind: result.SplitKeys}}
+	}
+	all = append(all, extra...)
 	// Only a change to a workload adds keys. Keeping those that ref rejects, evicts or has yet to load is not a cost.
 	addsKeys := c.changes("workload") && ref.Cost.Evicted+ref.Errors.Kinds["OOM"]+ref.Cost.OriginRate == 0
 	// Queues exist only while they hold jobs, so their number at the end of a run means little.
@@ -64,6 +69,13 @@ func (c comparison) tradeOffs() []result.TradeOff {
 // renamesKeys reports whether the strategy gives the keys of w other names.
 func (c comparison) renamesKeys(w result.Workload) bool {
 	return c.changes("workload."+w.Name+".keys") || c.changes("workload."+w.Name+".key")
+}
+
+// splitsKeys reports whether the strategy splits keys of w that are whole in the baseline.
+func (c comparison) splitsKeys(w result.Workload) bool {
+	path := "workload." + w.Name + ".shards"
+	isSplit := func(shards any) bool { return !slices.Contains([]any{nil, "", int64(1)}, shards) }
+	return isSplit(c.s.Changes[path]) && !isSplit(cmp.Or(c.ref.Changes[path], c.s.Replaced[path]))
 }
 
 // moreHardware returns the resources of which the strategy's machines have more than the baseline's.
