@@ -225,7 +225,7 @@ var keyMitigations = []mitigation{{
 				slices.ContainsFunc(w.Executed(), updatesInPlace)
 		})
 		return p.onCulpritKeys(func(*scenario.Workload) edit {
-			return set("copies", copies).andIf(!all, "copied_keys", hottestKeys)
+			return set("copies", copies).andIf(!all, "copied_keys", numHotKeys(w))
 		}).
 			onlyIf(isReadHeavy(w) && !fixed && (all || isSkewed(w)) && p.Cluster.Primaries > 1).
 			describe("keep %d copies of %s, and read from a random one", copies, p.hottestKeysName())
@@ -318,7 +318,7 @@ func (p *problem) splitKey() edit {
 		return sends(w, isScript) || w.Kind.Info().Batched
 	})
 	return p.onCulpritKeys(func(w *scenario.Workload) edit {
-		return p.spreadOver(w, parts).andIf(!all, "sharded_keys", hottestKeys)
+		return p.spreadOver(w, parts).andIf(!all, "sharded_keys", numHotKeys(p.culprit))
 	}).
 		assumingIf(partial && w.Purpose != workloads.PurposeRateLimiter,
 			"each script or batch needs only one part of the data").
@@ -400,6 +400,14 @@ func (p *problem) readFrom(policy client.ReadFrom) edit {
 	})
 }
 
+// numHotKeys returns how many keys to copy or split in a workload that has many.
+func numHotKeys(w *scenario.Workload) int {
+	if w.Popularity.Kind == "hot-key" && w.WritePopularity == nil && len(w.Fields) == 0 {
+		return 1
+	}
+	return hottestKeys
+}
+
 // hottestKeysName describes the keys that are copied or split.
 func (p *problem) hottestKeysName() string {
 	switch w := p.culprit; {
@@ -407,6 +415,8 @@ func (p *problem) hottestKeysName() string {
 		return keyIndex.ReplaceAllString(keyNames(w)[0], "0")
 	case w.Count <= hottestKeys:
 		return "each key of " + w.Name
+	case numHotKeys(w) == 1:
+		return "the hot key of " + w.Name
 	}
 	return "each of the ten hottest keys of " + p.culprit.Name
 }
