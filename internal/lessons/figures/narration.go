@@ -192,7 +192,7 @@ func (c *clusterState) describeCandidacy(n *nodeState) string {
 	case n.flags[owner] != flagFAIL:
 		reports := c.countOwners(func(o *nodeState) bool { return o.isReachable() && o.flags[owner] != "" })
 		if reports >= c.majority() {
-			return "has yet to learn that a majority suspects it."
+			return "has yet to learn that a majority suspects its primary."
 		}
 		return fmt.Sprintf("cannot start an election, because FAIL takes reports from %d primaries (%d so far).",
 			c.majority(), reports)

@@ -684,6 +684,7 @@ test("the reader can lose the majority, see why no election succeeds, and regain
   await press("Restore", "primary 1");
   assert.match(await watch(), /Replica 0.0 wins with 2 votes/);
   assert.equal(await figure.locator(".shards .good").count(), 3);
+  assert.match(await figure.locator(".narration").innerText(), /All slots are served/);
 
   await press("Start over", "Kill", "primary 0");
   await watch("before it asks for votes");
