@@ -34,8 +34,7 @@ func check(r *result.Result) string {
 	for _, t := range r.Assertions {
 		m := t.Quantity.Metric
 		metric, _ := collect.FindMetric(m)
-		// Memory can exceed 100%, because Redis checks maxmemory before a write and not after it.
-		share := metric.Unit == collect.Share && m != "memory.needed" && m != "memory.utilization.max"
+		share := metric.Unit == collect.Share && !slices.Contains(unbounded, m)
 		if x := float64(t.Value); x < 0 || share && !t.Never && x > 1+epsilon {
 			return fmt.Sprintf("%s is %v", m, t.Value)
 		}
@@ -159,6 +158,10 @@ func checkFinite(v reflect.Value, path string) string {
 	return ""
 }
 
+// unbounded lists the shares that can exceed 100%. Redis checks maxmemory before a write and not after it, and
+// bandwidth exceeds the baseline during a burst.
+var unbounded = []string{"memory.needed", "memory.utilization.max", "nic.baseline_load.max"}
+
 var percentage = regexp.MustCompile(`\d+(\.\d+)?%`)
 
 // checkReports checks that every report format can be written, and that the text reports
@@ -167,14 +170,14 @@ func checkReports(r *result.Result) string {
 	bare := *r
 	bare.Assertions = nil // a threshold can be missed by more than 100%
 	bare.Strategies = slices.Clone(r.Strategies)
-	for i := range bare.Strategies { // so can the limit on the memory needed
+	for i := range bare.Strategies { // so can the limits on memory and on the baseline bandwidth
 		slo := &bare.Strategies[i].SLO
 		slo.Thresholds = slices.DeleteFunc(slices.Clone(slo.Thresholds), func(t result.Threshold) bool {
-			return t.Caps("memory.needed")
+			return t.Caps(unbounded...)
 		})
 	}
-	if bare.Indicator.Metric == "memory.utilization.max" {
-		bare.Indicator.Metric = "" // a server refuses writes only once it uses more than maxmemory
+	if slices.Contains(unbounded, bare.Indicator.Metric) {
+		bare.Indicator.Metric = ""
 	}
 	var text, details strings.Builder
 	for name, err := range map[string]error{
