@@ -99,7 +99,7 @@ review-check: ## Repeat the reviews of generated questions with plain runs, as i
 review-accuracy: ## Compare reviews with a grid of plain runs, as in: make review-accuracy SEEDS=100-129
 	HOTSLOT_SLOW=1 HOTSLOT_SEEDS=$(or $(SEEDS),0-29) go test -v -count=1 -timeout 0 -run '^TestAgainstGrid$$' ./internal/review
 
-determinism: build ## Compare results on amd64, arm64 and wasm (needs QEMU and Node)
+determinism: build ## Compare results on amd64, arm64 and wasm (needs QEMU, Node and unzip)
 	.ci/check-determinism ./simulate
 
 page-test: build ## Lint and test the HTML report (needs Node and Chromium)

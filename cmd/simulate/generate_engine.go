@@ -1,7 +1,7 @@
 //go:build ignore
 
-// This program builds the browser engine and saves it where the next build of
-// simulate will embed it. Run it with "go generate ./cmd/simulate".
+// This program builds the browser engine and saves it in the given file. "go generate ./cmd/simulate" saves it
+// where the next build of simulate will embed it.
 package main
 
 import (
@@ -14,11 +14,14 @@ import (
 )
 
 func main() {
+	if len(os.Args) != 2 {
+		log.Fatal("usage: go run generate_engine.go FILE")
+	}
 	archive, err := enginebuild.Build(enginesource.Provider.EngineSource())
 	if err != nil {
 		log.Fatal(err)
 	}
-	if err := os.WriteFile("../../internal/enginebuild/prebuilt/engine.zip", archive, 0o644); err != nil {
+	if err := os.WriteFile(os.Args[1], archive, 0o644); err != nil {
 		log.Fatal(err)
 	}
 }

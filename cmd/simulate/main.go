@@ -17,7 +17,7 @@ import (
 	"hotslot/internal/enginesource"
 )
 
-//go:generate go run generate_engine.go
+//go:generate go run generate_engine.go ../../internal/enginebuild/prebuilt/engine.zip
 
 func main() {
 	os.Exit(cli.Execute(enginesource.Provider.EngineSource()))
