@@ -119,7 +119,7 @@ func TestFirstPageExplainsEachChange(t *testing.T) {
 	_, page, _ := reviewed(t, small+`client.library = "lettuce"
 strategy.today = {}
 strategy.faster = { description = "move to faster hosts", node.costs.speed = 0.02 }`, Options{Load: 4})
-	contains(t, page, "**Use 3 shards with 1 replica each, and make the ", "- **Move to faster hosts.**",
+	contains(t, page, "**Use 3 shards with 1 replica each, and make ", "- **Move to faster hosts.**",
 		"Without this change, service ", "| Changes | none | faster, ")
 }
 
@@ -143,7 +143,7 @@ func TestCostIsComparedWithTodaysBill(t *testing.T) {
 		t.Fatalf("transfer costs %.0f today and %.0f at the peak", today, peak)
 	}
 	contains(t, strings.ReplaceAll(page, ",", ""), fmt.Sprintf("of today's $%.0f.", r.Today.Cost()),
-		fmt.Sprintf("raise the bill to $%.0f.", r.Options[r.Unchanged-1].Cost()))
+		fmt.Sprintf("raise the bill to $%.0f.", r.Options[r.Unchanged-1].Cost()), "We assumed this load all month")
 }
 
 // Half the value size fits 360 MB in three shards instead of five. Both need three zones.

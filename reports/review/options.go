@@ -39,7 +39,7 @@ func (v *review) comparison() text.Table {
 	row("shards", shards)
 	row("replicas per shard", replicas)
 	if len(v.option(1).Changes) > 0 {
-		row("changes", func(o *result.Option) string { return cmp.Or(strings.Join(changeNames(o), ", "), "none") })
+		row("changes", v.changesCell)
 	}
 	switch m := peak.Monthly; {
 	case !text.Finite(v.option(1).Cost()):
@@ -70,6 +70,14 @@ func (v *review) comparison() text.Table {
 		}
 	}
 	return t
+}
+
+// changesCell lists the changes of o. It says "none" if that sets o apart from the first option.
+func (v *review) changesCell(o *result.Option) string {
+	if len(o.Changes) == 0 && len(v.option(1).Changes) > 0 {
+		return "none"
+	}
+	return strings.Join(changeNames(o), ", ")
 }
 
 // objectiveCell returns the value in a run of the objective with the given expression.
@@ -109,7 +117,7 @@ func (v *review) otherOptions() text.Table {
 		if n == v.WithoutHeadroom {
 			outcome = "without the CPU limit, " + outcome
 		}
-		t.Add(fmt.Sprint(n), shards(o), replicas(o), strings.Join(changeNames(o), ", "), v.price(o), latency(run),
+		t.Add(fmt.Sprint(n), shards(o), replicas(o), v.changesCell(o), v.price(o), latency(run),
 			text.Percent(run.CPU), ifPositive(run.Memory, text.Percent), text.Capitalize(outcome))
 	}
 	return t

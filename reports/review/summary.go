@@ -75,7 +75,7 @@ func (v *review) answer() doc.Line {
 	switch c := o.Checks.Deciding(); {
 	case v.changeList() != nil:
 		return doc.Line{
-			Label: fmt.Sprintf("Use %s, and make the %d changes below.", size(o), len(o.Changes)),
+			Label: "Use " + size(o) + ", and make " + text.Plural(len(o.Changes), "change") + ", listed below.",
 			Text:  joinSentences(v.cost(), measuredDrawbacks(o)),
 		}
 	case v.Verdict == result.Pass:
@@ -123,7 +123,12 @@ func steps(o *result.Option) string {
 // changeList returns an item for each change of the recommended option, or nil if they fit in the answer.
 func (v *review) changeList() (items []doc.Line) {
 	o := v.option(1)
-	if v.Verdict != result.Pass || len(o.Changes) < 2 {
+	// A reader would not guess the reason for a change that only a failure needs.
+	isForFailure := len(o.Changes) == 1 && slices.ContainsFunc(v.Options, func(other result.Option) bool {
+		return len(other.Changes) == 0 && size(&other) == size(o) && other.Verdict == result.Fail &&
+			other.Checks.Deciding().Failure != nil
+	})
+	if v.Verdict != result.Pass || len(o.Changes) < 2 && !isForFailure {
 		return nil
 	}
 	for _, c := range o.Changes {
@@ -297,6 +302,9 @@ func (v *review) toCheck() (items []doc.Line) {
 			Text:  "Confirm " + v.mainInputs() + ". The answer also holds with " + strings.Join(held, ", or ") + ".",
 		})
 	}
+	if check := v.peakHoursCheck(); check != "" {
+		items = append(items, doc.Line{Label: "Length of the peak.", Text: check})
+	}
 	if check := v.nodeTypeCheck(); check != "" {
 		items = append(items, doc.Line{Label: "Node type.", Text: check})
 	}
@@ -318,6 +326,18 @@ func (v *review) mainInputs() string {
 	}
 	return "the peak of " + text.Rate.Short(cmp.Or(peak.Offered, peak.Throughput)) +
 		ifSet(" and today's %s of data", ifPositive(data, text.Bytes.Short))
+}
+
+// peakHoursCheck returns a warning if much of the cost rests on a peak that lasts all month, and otherwise "".
+func (v *review) peakHoursCheck() string {
+	const notable = 0.1
+	o := v.option(1)
+	m := o.Checks[0].Monthly
+	if m == nil || m.Transfer == nil || m.PeakHours < hoursPerMonth || !(*m.Transfer > notable*o.Cost()) {
+		return ""
+	}
+	return "We assumed this load all month, which costs " + v.money(*m.Transfer) +
+		" for traffic between zones. If it is shorter, set prices.peak_hours."
 }
 
 // nodeTypeCheck says what to check before moving to the node type of the first option, or "" if it is today's.
