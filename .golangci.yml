@@ -69,15 +69,17 @@ linters:
             - { pkg: hotslot, desc: results and scenario files depend on no other package }
         reports:
           files: ["**/reports/**", "!$test"]
+          list-mode: lax
+          allow: [hotslot/internal/text, hotslot/internal/metric]
           deny:
             - { pkg: hotslot/internal, desc: reports are rendered from a result alone }
             - { pkg: hotslot/sim, desc: reports are rendered from a result alone }
             - { pkg: hotslot/workloads, desc: reports are rendered from a result alone }
         evidence:
-          files: ["**/internal/importer/evidence/*.go", "!$test"]
+          files: ["**/internal/live/evidence/*.go", "!$test"]
           deny:
             - { pkg: hotslot/internal/scenario, desc: evidence is what was measured and knows no scenario }
-            - { pkg: hotslot/internal/experiment, desc: evidence is what was measured and knows no run }
+            - { pkg: hotslot/internal/run/experiment, desc: evidence is what was measured and knows no run }
     forbidigo:
       forbid:
         - pattern: ^time\.(Now|Since|Until|Sleep|After|AfterFunc|Tick|NewTicker|NewTimer)$

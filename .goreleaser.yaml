@@ -16,7 +16,7 @@ builds:
     goarch: [amd64, arm64]
     flags: [-trimpath, '-pgo={{ envOrDefault "PGO" "cmd/simulate/release.pgo" }}']
     ldflags:
-      - -s -w -X {{ .ModulePath }}/internal/experiment.release=v{{ .Version }}
+      - -s -w -X {{ .ModulePath }}/internal/run/experiment.release=v{{ .Version }}
     mod_timestamp: "{{ .CommitTimestamp }}"
     hooks:
       post: .ci/build-image "{{ .Path }}" {{ .Os }} {{ .Arch }} {{ .Version }}

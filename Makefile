@@ -40,7 +40,7 @@ test-slow: ## Run the quick and the slow tier of the Go tests in one pass
 race: ## Run the tests of concurrent code under the race detector
 	CGO_ENABLED=1 go test -race -vet=off \
 		-run '^Test(Determinism|Interrupted.*|Panic|SharedKeys|ReplayIsTheSameForAllRuns|CapacityInterrupted)$$' \
-		./internal/experiment ./internal/capacity
+		./internal/run/experiment ./internal/search/capacity
 
 fmt: ## Format the Go code, and wrap its lines at 120 columns
 	$(GOLANGCI_LINT) fmt
@@ -102,10 +102,10 @@ client-check: ## Connect real client libraries to a served cluster (needs Node, 
 	go test -C dev -tags e2e -count=1 -run '^TestClientLibraries$$' ./e2e
 
 review-check: ## Repeat the reviews of generated questions with plain runs, as in: make review-check SEEDS=100-299
-	HOTSLOT_SLOW=1 HOTSLOT_SEEDS=$(or $(SEEDS),0-29) go test -v -count=1 -timeout 0 -run '^TestAnswersHoldInPlainRuns$$' ./internal/review
+	HOTSLOT_SLOW=1 HOTSLOT_SEEDS=$(or $(SEEDS),0-29) go test -v -count=1 -timeout 0 -run '^TestAnswersHoldInPlainRuns$$' ./internal/search/review
 
 review-accuracy: ## Compare reviews with a grid of plain runs, as in: make review-accuracy SEEDS=100-129
-	HOTSLOT_SLOW=1 HOTSLOT_SEEDS=$(or $(SEEDS),0-29) go test -v -count=1 -timeout 0 -run '^TestAgainstGrid$$' ./internal/review
+	HOTSLOT_SLOW=1 HOTSLOT_SEEDS=$(or $(SEEDS),0-29) go test -v -count=1 -timeout 0 -run '^TestAgainstGrid$$' ./internal/search/review
 
 determinism: build ## Compare results on amd64, arm64 and wasm (needs QEMU, Node and unzip)
 	.ci/check-determinism ./simulate
@@ -118,7 +118,7 @@ fuzz: ## Run each fuzz target for FUZZTIME
 
 bench: ## Run the simulator's benchmarks
 	go test -pgo=$(PGO) -run=- -bench=. -benchtime=3x ./cmd/simulate
-	go test -run=- -bench=. -benchtime=1x ./internal/gate
+	go test -run=- -bench=. -benchtime=1x ./internal/search/gate
 
 pgo: ## Record a new profile for profile-guided optimization
 	.ci/update-pgo

@@ -23,7 +23,7 @@ import (
 	"context"
 	"time"
 
-	"hotslot/internal/experiment"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )

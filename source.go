@@ -4,7 +4,7 @@ import (
 	"embed"
 	"io/fs"
 
-	"hotslot/internal/enginesource"
+	"hotslot/internal/engine/enginesource"
 )
 
 // engineSource holds the source code of the simulator that runs inside HTML
@@ -15,8 +15,8 @@ import (
 //go:embed go.mod go.sum
 //go:embed sim/*.go sim/*.s sim/*/*.go workloads/*.go workloads/*/*.go result/*.go
 //go:embed reports/*.go reports/*/*.go reports/page/figure/*.go
-//go:embed internal/*/*.go internal/catalog/*.toml internal/scenario/*.txt internal/scenario/*/*.go
-//go:embed internal/lessons/figures/*.go internal/cmd/engine/*.go
+//go:embed internal/*/*.go internal/run/*/*.go internal/system/*/*.go internal/teach/lessons/figuresim/*.go
+//go:embed internal/scenario/*.txt internal/scenario/*/*.go internal/scenario/catalog/*.toml
 var engineSource embed.FS
 
 type sourceProvider struct{}

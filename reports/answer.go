@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"hotslot/internal/text"
 	"hotslot/reports/doc"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 

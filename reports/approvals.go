@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/text"
 	"hotslot/reports/doc"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 

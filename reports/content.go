@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/text"
 	"hotslot/reports/doc"
 	"hotslot/reports/palette"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 

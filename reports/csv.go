@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 

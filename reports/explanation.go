@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
+	"hotslot/internal/text"
 	"hotslot/reports/doc"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 

@@ -3,7 +3,7 @@ package reports
 import (
 	"fmt"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 

@@ -1,8 +1,8 @@
 package reports
 
 import (
+	"hotslot/internal/text"
 	"hotslot/reports/doc"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 

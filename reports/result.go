@@ -4,8 +4,8 @@ import (
 	"io"
 	"strings"
 
+	"hotslot/internal/text"
 	"hotslot/reports/doc"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 

@@ -1,7 +1,7 @@
 package reports
 
 import (
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 

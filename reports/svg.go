@@ -6,7 +6,7 @@ import (
 	"io"
 	"strings"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 )
 
 // Layout of a sequence diagram, in pixels.

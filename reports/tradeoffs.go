@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 

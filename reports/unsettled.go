@@ -3,8 +3,8 @@ package reports
 import (
 	"fmt"
 
+	"hotslot/internal/text"
 	"hotslot/reports/doc"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 

@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/cli/proclimit"
-	"hotslot/internal/experiment"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/system/proclimit"
 )
 
 // These benchmarks produce the profile for optimized builds,

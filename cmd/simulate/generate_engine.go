@@ -10,8 +10,8 @@ import (
 	"os"
 
 	_ "hotslot" // provides the engine's source code
-	"hotslot/internal/enginebuild"
-	"hotslot/internal/enginesource"
+	"hotslot/internal/engine/enginebuild"
+	"hotslot/internal/engine/enginesource"
 )
 
 func main() {

@@ -14,10 +14,10 @@ import (
 
 	_ "hotslot" // provides the engine's source code
 	"hotslot/internal/cli"
-	"hotslot/internal/enginesource"
+	"hotslot/internal/engine/enginesource"
 )
 
-//go:generate go run generate_engine.go ../../internal/enginebuild/prebuilt/engine.zip
+//go:generate go run generate_engine.go ../../internal/engine/enginebuild/prebuilt/engine.zip
 
 func main() {
 	os.Exit(cli.Execute(enginesource.Provider.EngineSource()))

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/experiment"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/published"
 	"hotslot/internal/testutil/tier"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/experiment"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/sim"
 	"hotslot/sim/cluster"

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/serve"
+	"hotslot/internal/teach/serve"
 	"hotslot/internal/testutil/servetest"
 )
 

@@ -16,7 +16,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"hotslot/internal/experiment"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )

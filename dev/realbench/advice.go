@@ -19,9 +19,9 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"hotslot/internal/advice"
-	"hotslot/internal/experiment"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/search/advice"
 	"hotslot/result"
 	"hotslot/sim"
 )

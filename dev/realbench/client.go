@@ -18,7 +18,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hotslot/internal/bench/traffic"
+	"hotslot/internal/live/bench/loadgen"
 	"hotslot/internal/scenario"
 	"hotslot/sim/client"
 	"hotslot/sim/slots"
@@ -242,7 +242,7 @@ func (p *process) send(ctx context.Context, server int, cmds []command, anyNode,
 // nextPage returns the command that continues an iteration after the given reply to m. It returns
 // false if m has no cursor, or once the server says that it has returned every element.
 func (m command) nextPage(reply string) (next command, more bool) {
-	if !traffic.IsCursor(m.args[0]) {
+	if !loadgen.IsCursor(m.args[0]) {
 		return m, false
 	}
 	m.args = slices.Clone(m.args)

@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/bench/traffic"
+	"hotslot/internal/live/bench/loadgen"
 )
 
 // Sizes of the measured collections, and of the larger count.
@@ -33,7 +33,7 @@ type commandCase struct {
 // commandCases returns the cases to measure: every command on a small value, commands that
 // take a count with a larger one, and commands whose cost can grow on a large value.
 func commandCases() (all []commandCase) {
-	for _, words := range traffic.Templates() {
+	for _, words := range loadgen.Templates() {
 		c := commandCase{valueType: words[0], words: words[1:], size: smallSize, count: 1}
 		if c.valueType == "string" {
 			c.size = 16
@@ -67,8 +67,8 @@ func (c commandCase) keys() int {
 
 const sampleValue = "0123456789abcdef"
 
-func (c commandCase) data() *traffic.Data {
-	return &traffic.Data{Type: c.valueType, Elements: c.size, Value: sampleValue}
+func (c commandCase) data() *loadgen.Data {
+	return &loadgen.Data{Type: c.valueType, Elements: c.size, Value: sampleValue}
 }
 
 // command returns the arguments of the ith command of a batch.
@@ -79,8 +79,8 @@ func (c commandCase) command(i int) []string {
 		}
 		return fmt.Sprintf("key:%d", (i+len(placeholder)-len("KEY"))%c.keys())
 	}
-	call := traffic.Call{Keys: keys, Number: i, Count: c.count, Used: i / c.keys() * c.count}
-	return traffic.Template(c.words).Expand(c.data(), call)
+	call := loadgen.Call{Keys: keys, Number: i, Count: c.count, Used: i / c.keys() * c.count}
+	return loadgen.Template(c.words).Expand(c.data(), call)
 }
 
 // fill returns the commands that create the case's value under the given key.

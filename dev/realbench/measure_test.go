@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/bench/traffic"
+	"hotslot/internal/live/bench/loadgen"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -123,7 +123,7 @@ func TestSetups(t *testing.T) {
 			{[]string{"MGET", "row:1", "row:3"}, cost.Base + cost.Key},
 			{[]string{"MGET", "row:2"}, cost.Base},
 		}
-		op := &traffic.Operation{Op: wire.Op{Command: wire.MGET}, Workload: s.traffic[0], Refs: refs}
+		op := &loadgen.Operation{Op: wire.Op{Command: wire.MGET}, Workload: s.traffic[0], Refs: refs}
 		if got := s.commands(op); !reflect.DeepEqual(got, want) {
 			t.Errorf("%v, want %v", got, want)
 		}

@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"hotslot/dev/internal/validation"
-	"hotslot/internal/bench/traffic"
-	"hotslot/internal/experiment"
+	"hotslot/internal/live/bench/loadgen"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/sim/cost"
 	"hotslot/sim/fault"
@@ -32,7 +32,7 @@ type setup struct {
 	*scenario.Settings
 	costs   cost.Model
 	seed    uint64
-	traffic []*traffic.Workload // in the order of Settings.Workloads
+	traffic []*loadgen.Workload // in the order of Settings.Workloads
 
 	sync.Mutex
 	latencies []time.Duration // successful operations in the measurement window
@@ -63,7 +63,7 @@ func newSetup(settings *scenario.Settings, seed uint64) (s *setup, err error) {
 	if err := experiment.PlaceSlots(settings, cache); err != nil {
 		return nil, err
 	}
-	s.traffic, err = traffic.Build(settings, "", cache)
+	s.traffic, err = loadgen.Build(settings, "", cache)
 	return s, err
 }
 
@@ -136,7 +136,7 @@ func (s *setup) fill(all *clients, primary int) error {
 	}
 	defer conn.Close()
 	var commands [][]string
-	for c := range traffic.Fill(s.traffic, s.seed) {
+	for c := range loadgen.Fill(s.traffic, s.seed) {
 		if int(all.owners[c.Slot]) == primary {
 			commands = append(commands, c.Args)
 		}
@@ -197,8 +197,8 @@ func (s *setup) run(ctx context.Context, all *clients) error {
 func (s *setup) play(ctx context.Context, all *clients, start time.Time) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	ops := traffic.Operations(s.traffic, s.seed, s.Warmup+s.Duration)
-	return traffic.Play(ctx, ops, start, func(op *traffic.Operation) {
+	ops := loadgen.Operations(s.traffic, s.seed, s.Warmup+s.Duration)
+	return loadgen.Play(ctx, ops, start, func(op *loadgen.Operation) {
 		p, due := all.processes[rand.IntN(len(all.processes))], start.Add(op.Due)
 		wg.Go(func() {
 			err := p.runOperation(ctx, op.Workload.Settings, &op.Op, s.commands(op))
@@ -214,7 +214,7 @@ func (s *setup) play(ctx context.Context, all *clients, start time.Time) error {
 }
 
 // commands returns the commands of op, each with its CPU time in the model.
-func (s *setup) commands(op *traffic.Operation) (all []command) {
+func (s *setup) commands(op *loadgen.Operation) (all []command) {
 	price := s.costs.Commands[op.Command]
 	for _, c := range op.Commands() {
 		all = append(all, command{args: c.Args, hold: price.Base + time.Duration(c.Keys-1)*price.Key})

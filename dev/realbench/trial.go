@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"hotslot/dev/internal/validation"
-	"hotslot/internal/outdir"
+	"hotslot/internal/system/outdir"
 	"hotslot/sim/slots"
 )
 

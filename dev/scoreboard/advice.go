@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/advice"
-	"hotslot/internal/experiment"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/search/advice"
 	"hotslot/result"
 )
 

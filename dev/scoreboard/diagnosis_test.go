@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/diagnosis"
+	"hotslot/internal/run/diagnosis"
 	"hotslot/internal/testutil/published"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"

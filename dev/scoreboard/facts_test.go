@@ -12,11 +12,11 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/experiment"
 	"hotslot/internal/quote"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/threshold"
 	"hotslot/internal/testutil/tier"
-	"hotslot/internal/threshold"
 	"hotslot/result"
 	"hotslot/sim"
 )

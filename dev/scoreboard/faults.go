@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/experiment"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim"

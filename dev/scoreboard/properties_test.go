@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/capacity"
-	"hotslot/internal/experiment"
-	"hotslot/internal/review"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/search/capacity"
+	"hotslot/internal/search/review"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )

@@ -23,8 +23,8 @@ import (
 	"time"
 
 	"hotslot/dev/internal/swarm"
-	"hotslot/internal/experiment"
-	"hotslot/internal/outdir"
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/system/outdir"
 )
 
 func main() {

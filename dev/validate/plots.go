@@ -15,7 +15,7 @@ import (
 	"gonum.org/v1/plot/vg/vgsvg"
 
 	"hotslot/dev/internal/validation"
-	"hotslot/internal/outdir"
+	"hotslot/internal/system/outdir"
 	"hotslot/reports/palette"
 )
 

@@ -10,12 +10,12 @@ import (
 	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/advice"
-	"hotslot/internal/capacity"
-	"hotslot/internal/experiment"
 	"hotslot/internal/quote"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
-	"hotslot/reports/text"
+	"hotslot/internal/search/advice"
+	"hotslot/internal/search/capacity"
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 

@@ -9,13 +9,13 @@ import (
 	"path/filepath"
 	"slices"
 
-	"hotslot/internal/outdir"
 	"hotslot/internal/quote"
+	"hotslot/internal/system/outdir"
 	"hotslot/reports"
 	"hotslot/reports/doc"
 	"hotslot/reports/page"
 	"hotslot/reports/plots"
-	reviewreport "hotslot/reports/review"
+	"hotslot/reports/reviewdoc"
 	"hotslot/result"
 )
 
@@ -45,7 +45,7 @@ var (
 		func(*result.Branch) []*plots.Chart { return nil }, nil, nil, (*result.Branch).IsPartial}
 	benchAnswer = answerKind[result.Bench]{"bench.json", "report", always(reports.Bench), nil,
 		plots.ForBench, plots.BenchNames, nil, (*result.Bench).IsPartial}
-	reviewAnswer = answerKind[result.Review]{"review.json", "review", reviewreport.Document, nil, plots.ForReview,
+	reviewAnswer = answerKind[result.Review]{"review.json", "review", reviewdoc.Document, nil, plots.ForReview,
 		plots.ReviewNames, func(r *result.Review) *result.SavedScenario { return &r.SavedScenario },
 		(*result.Review).IsPartial}
 )

@@ -9,12 +9,12 @@ import (
 	"sync"
 	"time"
 
-	"hotslot/internal/experiment"
-	"hotslot/internal/outdir"
-	"hotslot/internal/runner"
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/runner"
 	"hotslot/internal/scenario"
+	"hotslot/internal/system/outdir"
+	"hotslot/internal/text"
 	"hotslot/reports/page"
-	"hotslot/reports/text"
 	"hotslot/result"
 	"hotslot/sim/cluster"
 )

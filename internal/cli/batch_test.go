@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/experiment"
-	"hotslot/internal/runner"
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/runner"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/checker"
@@ -252,7 +252,7 @@ func TestInterruptedCommands(t *testing.T) {
 		{"compare", file, file},
 		{"trace", file},
 		{"capacity", file, "--slo", "p99 < 5ms"},
-		{"import", "../importer/testdata"},
+		{"import", "../live/importer/testdata"},
 	} {
 		got := newMain().call(ctx, args...)
 		if got.status != int(exitInterrupted) || strings.Contains(got.err, "context") {

@@ -12,13 +12,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/bench"
-	"hotslot/internal/importer/evidence"
-	"hotslot/internal/outdir"
+	"hotslot/internal/live/bench"
+	"hotslot/internal/live/evidence"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/system/outdir"
+	"hotslot/internal/text"
 	"hotslot/reports"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 

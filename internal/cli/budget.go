@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/cli/proclimit"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/system/proclimit"
 )
 
 // addBudget defines the flags that limit time and memory.

@@ -6,7 +6,7 @@ import (
 	"os"
 	"testing"
 
-	"hotslot/internal/experiment"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )

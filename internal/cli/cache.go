@@ -8,8 +8,8 @@ import (
 	"io"
 	"os"
 
-	"hotslot/internal/experiment"
-	"hotslot/internal/outdir"
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/system/outdir"
 )
 
 // cacheEnv is the environment variable that provides the default for --cache.

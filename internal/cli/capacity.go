@@ -12,14 +12,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/capacity"
-	"hotslot/internal/experiment"
-	"hotslot/internal/outdir"
 	"hotslot/internal/quote"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
-	"hotslot/internal/threshold"
+	"hotslot/internal/scenario/threshold"
+	"hotslot/internal/search/capacity"
+	"hotslot/internal/system/outdir"
+	"hotslot/internal/text"
 	"hotslot/reports"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"hotslot/internal/scenario"
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 )
 
 func (m *Main) checkCommand() *cobra.Command {

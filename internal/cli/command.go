@@ -9,11 +9,11 @@ import (
 	"path/filepath"
 	"strings"
 
-	"hotslot/internal/cli/proclimit"
-	"hotslot/internal/runner"
+	"hotslot/internal/run/runner"
+	"hotslot/internal/system/proclimit"
+	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/reports/page"
-	"hotslot/reports/text"
 )
 
 // Main is the simulate command. Its fields hold the command's external

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/collect"
-	"hotslot/internal/experiment"
+	"hotslot/internal/run/collect"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )

@@ -13,15 +13,15 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/availability"
-	"hotslot/internal/capacity"
-	"hotslot/internal/checkout"
-	"hotslot/internal/experiment"
-	"hotslot/internal/gate"
-	"hotslot/internal/importer/evidence"
+	"hotslot/internal/live/evidence"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/search/availability"
+	"hotslot/internal/search/capacity"
+	"hotslot/internal/search/checkout"
+	"hotslot/internal/search/gate"
+	"hotslot/internal/text"
 	"hotslot/reports"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 

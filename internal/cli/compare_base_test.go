@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/experiment"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/realserver"
 	"hotslot/result"

@@ -10,11 +10,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/confine"
-	"hotslot/internal/drill"
 	"hotslot/internal/scenario/schema"
-	"hotslot/internal/serve"
-	"hotslot/reports/text"
+	"hotslot/internal/system/confine"
+	"hotslot/internal/teach/drill"
+	"hotslot/internal/teach/serve"
+	"hotslot/internal/text"
 )
 
 func (m *Main) drillCommand() *cobra.Command {

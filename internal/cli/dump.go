@@ -9,7 +9,7 @@ import (
 
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
 	"hotslot/sim/fault"

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/importer/evidence"
+	"hotslot/internal/live/evidence"
 )
 
 // The output of --dump matches that of a real node closely enough for the importer

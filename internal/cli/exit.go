@@ -5,9 +5,9 @@ import (
 	"errors"
 	"slices"
 
-	"hotslot/internal/capacity"
-	"hotslot/internal/outdir"
 	"hotslot/internal/scenario"
+	"hotslot/internal/search/capacity"
+	"hotslot/internal/system/outdir"
 	"hotslot/result"
 	"hotslot/sim/checker"
 )

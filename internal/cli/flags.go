@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"hotslot/internal/importer/evidence"
+	"hotslot/internal/live/evidence"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 )

@@ -11,9 +11,9 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/golden"
 	"hotslot/internal/testutil/tier"
+	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/reports/plots"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/importer/evidence"
+	"hotslot/internal/live/evidence"
 )
 
 // withGlobs makes cmd expand patterns such as capacity/*.toml in its arguments, which the shells of Windows leave to

@@ -12,15 +12,15 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/experiment"
-	"hotslot/internal/importer"
-	"hotslot/internal/importer/evidence"
-	"hotslot/internal/importer/fit"
-	"hotslot/internal/outdir"
+	"hotslot/internal/live/evidence"
+	"hotslot/internal/live/importer"
+	"hotslot/internal/live/importer/fit"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/system/outdir"
+	"hotslot/internal/text"
 	"hotslot/reports/doc"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 

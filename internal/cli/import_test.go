@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/experiment"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
@@ -29,7 +29,7 @@ func TestImport(t *testing.T) {
 		{"batches-lua", "HOT SLOT     none", "client.chunk_size=10", []float64{0.0761, 0.0759, 0.0759}, 387.1},
 	} {
 		file := filepath.Join(t.TempDir(), "cluster.toml")
-		got := newMain().call(t.Context(), "import", "../importer/testdata/"+tt.folder, "--out", file)
+		got := newMain().call(t.Context(), "import", "../live/importer/testdata/"+tt.folder, "--out", file)
 		contains(t, tt.folder, got.out, tt.found, "is within 20% of measured CPU")
 		if got.status != 0 {
 			t.Errorf("%s: status %d\n%s%s", tt.folder, got.status, got.out, got.err)
@@ -58,7 +58,7 @@ func TestImport(t *testing.T) {
 func nodeOf(r *result.Result, primary int) *result.Node { return &r.Strategies[0].Nodes[primary] }
 
 func TestImportToStandardOutput(t *testing.T) {
-	got := newMain().call(t.Context(), "import", "../importer/testdata/odd/cluster-nodes.txt", "--anonymize")
+	got := newMain().call(t.Context(), "import", "../live/importer/testdata/odd/cluster-nodes.txt", "--anonymize")
 	contains(t, "the report", got.err, "HEADROOM     unknown: no source", "FIT")
 	contains(t, "the scenario", got.out, "node-1")
 	if strings.Contains(got.out, "cache-0") {
@@ -116,7 +116,7 @@ func TestImportIntoExistingFile(t *testing.T) {
 	if err := os.WriteFile(file, []byte("mine"), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	got := newMain().call(t.Context(), "import", "../importer/testdata/odd/cluster-nodes.txt", "--out", file)
+	got := newMain().call(t.Context(), "import", "../live/importer/testdata/odd/cluster-nodes.txt", "--out", file)
 	contains(t, "the error", got.err, file+" already exists. Choose another name")
 	if text, _ := os.ReadFile(file); string(text) != "mine" || got.status == 0 {
 		t.Errorf("status %d, and the file has %q", got.status, text)

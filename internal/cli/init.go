@@ -12,10 +12,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/outdir"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
-	"hotslot/reports/text"
+	"hotslot/internal/system/outdir"
+	"hotslot/internal/text"
 	"hotslot/scenarios"
 )
 

@@ -13,9 +13,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/confine"
-	"hotslot/internal/lessons"
-	"hotslot/internal/outdir"
+	"hotslot/internal/system/confine"
+	"hotslot/internal/system/outdir"
+	"hotslot/internal/teach/lessons"
 	"hotslot/reports/page"
 )
 

@@ -14,10 +14,10 @@ import (
 
 	"github.com/dustin/go-humanize/english"
 
-	"hotslot/internal/capacity"
-	"hotslot/internal/importer/evidence"
+	"hotslot/internal/live/evidence"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/search/capacity"
 	"hotslot/result"
 )
 

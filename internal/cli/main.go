@@ -14,10 +14,10 @@ import (
 
 	"golang.org/x/term"
 
-	"hotslot/internal/cli/proclimit"
-	"hotslot/internal/enginebuild"
-	"hotslot/internal/experiment"
-	"hotslot/internal/outdir"
+	"hotslot/internal/engine/enginebuild"
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/system/outdir"
+	"hotslot/internal/system/proclimit"
 	"hotslot/reports/page"
 )
 

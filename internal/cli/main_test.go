@@ -15,8 +15,8 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	_ "hotslot" // provides the engine's source code
-	"hotslot/internal/enginesource"
-	"hotslot/internal/experiment"
+	"hotslot/internal/engine/enginesource"
+	"hotslot/internal/run/experiment"
 )
 
 // tiny is a scenario with a few thousand operations and a threshold that passes.

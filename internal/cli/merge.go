@@ -13,10 +13,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/experiment"
-	"hotslot/internal/outdir"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
-	"hotslot/reports/text"
+	"hotslot/internal/system/outdir"
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 

@@ -14,13 +14,13 @@ import (
 	"strconv"
 	"strings"
 
-	"hotslot/internal/experiment"
-	"hotslot/internal/outdir"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/system/outdir"
+	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/reports/page"
 	"hotslot/reports/plots"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 

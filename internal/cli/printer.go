@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/reports/doc"
 	"hotslot/reports/page"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 

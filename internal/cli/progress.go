@@ -9,10 +9,10 @@ import (
 
 	"github.com/schollz/progressbar/v3"
 
-	"hotslot/internal/experiment"
-	"hotslot/internal/runner"
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/runner"
 	"hotslot/internal/scenario"
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 

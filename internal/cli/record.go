@@ -12,11 +12,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/importer/evidence"
-	"hotslot/internal/outdir"
-	"hotslot/internal/recorder"
-	"hotslot/internal/subprocess"
-	"hotslot/reports/text"
+	"hotslot/internal/live/capture"
+	"hotslot/internal/live/evidence"
+	"hotslot/internal/system/outdir"
+	"hotslot/internal/system/subprocess"
+	"hotslot/internal/text"
 	"hotslot/workloads/recording"
 )
 
@@ -74,7 +74,7 @@ func (m *Main) record(ctx context.Context, file, url string, command testCommand
 		return err
 	}
 	m.outliveReader()
-	calls, err := recorder.Record(ctx, m.reveal(url), live, func() error {
+	calls, err := capture.Record(ctx, m.reveal(url), live, func() error {
 		test := exec.CommandContext(ctx, command.args[0], m.revealAll(command.args[1:])...)
 		test.Dir = command.dir
 		test.Stdin, test.Stdout, test.Stderr = m.Stdin, command.stdout, m.Stderr

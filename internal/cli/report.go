@@ -11,9 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/confine"
-	"hotslot/internal/experiment"
-	"hotslot/internal/outdir"
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/system/confine"
+	"hotslot/internal/system/outdir"
 	"hotslot/result"
 )
 

@@ -11,11 +11,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/capacity"
-	"hotslot/internal/review"
 	"hotslot/internal/scenario"
-	reviewreport "hotslot/reports/review"
-	"hotslot/reports/text"
+	"hotslot/internal/search/capacity"
+	"hotslot/internal/search/review"
+	"hotslot/internal/text"
+	"hotslot/reports/reviewdoc"
 	"hotslot/result"
 )
 
@@ -108,8 +108,8 @@ func (f *reviewFlags) logProgress(to *log.Logger, start time.Time) {
 	f.OnStage = func(name string, number, of int) {
 		to.Printf("stage %d of %d, %s (%.0f s so far)", number, of, name, time.Since(start).Seconds())
 	}
-	f.OnTest = func(o *result.Option) { to.Print("  testing ", reviewreport.Describe(o)) }
-	f.OnProvisional = func(o *result.Option, currency string) { to.Print(reviewreport.Provisional(o, currency)) }
+	f.OnTest = func(o *result.Option) { to.Print("  testing ", reviewdoc.Describe(o)) }
+	f.OnProvisional = func(o *result.Option, currency string) { to.Print(reviewdoc.Provisional(o, currency)) }
 }
 
 func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {

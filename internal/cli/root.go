@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"hotslot/internal/scenario/schema"
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 )
 
 // helpWidth is the column at which flag descriptions wrap.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/experiment"
 	"hotslot/internal/quote"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
 	"hotslot/sim/cluster"

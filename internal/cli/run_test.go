@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/experiment"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/reports/page"
 	"hotslot/result"

@@ -14,13 +14,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/outdir"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
-	"hotslot/internal/serve"
+	"hotslot/internal/system/outdir"
+	"hotslot/internal/teach/serve"
+	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/reports/plots"
-	"hotslot/reports/text"
 	"hotslot/sim/gateway"
 )
 

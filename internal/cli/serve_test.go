@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/serve"
+	"hotslot/internal/teach/serve"
 	"hotslot/internal/testutil/realserver"
 	"hotslot/internal/testutil/servetest"
 	"hotslot/internal/testutil/tier"
@@ -66,7 +66,7 @@ func TestDrill(t *testing.T) {
 		"Nothing was deployed", "SLO met",
 		"\nSOLVED after", "with 1 hint and 1 wrong deployment.",
 		"Repeat this drill: simulate drill big-key --seed 1")
-	got = onFreePorts(t, "quit\n", "drill", "../drill/builtin/hash-tag.md")
+	got = onFreePorts(t, "quit\n", "drill", "../teach/drill/builtin/hash-tag.md")
 	contains(t, "giving up", got.out, "NOT SOLVED", "Nothing.")
 }
 

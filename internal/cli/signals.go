@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"hotslot/internal/outdir"
+	"hotslot/internal/system/outdir"
 )
 
 // A signalHandler handles SIGINT, SIGTERM and SIGHUP for the whole process.

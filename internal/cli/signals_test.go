@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/outdir"
+	"hotslot/internal/system/outdir"
 	"hotslot/result"
 )
 

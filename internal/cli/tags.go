@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/sim/slots"
 )
 

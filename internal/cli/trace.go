@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/experiment"
-	"hotslot/internal/runner"
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/runner"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/reports"

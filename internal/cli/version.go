@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/experiment"
+	"hotslot/internal/run/experiment"
 )
 
 func (m *Main) versionCommand() *cobra.Command {

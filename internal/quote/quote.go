@@ -11,7 +11,7 @@ import (
 
 	"github.com/BurntSushi/toml"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 )
 
 // TOML returns the TOML literal for v, which must be a string, bool, number or

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"hotslot/internal/quote"
+	"hotslot/internal/scenario/application"
 	"hotslot/internal/scenario/schema"
-	"hotslot/internal/traffic"
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/result"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
@@ -29,7 +29,7 @@ type Application struct {
 
 	keys      map[string]string // by workload, before any strategy changes them
 	patterns  map[string]string // by workload, the pattern that it stands for
-	keyspaces []traffic.Keyspace
+	keyspaces []application.Keyspace
 }
 
 func isApplication(t *value) bool { return workloads.Kind(t.table().text("kind")).Accepts("patterns") }
@@ -103,14 +103,14 @@ func (b *binder) application(name string, t *value, s *Settings, limit int, into
 	if own.errs != nil {
 		return nil
 	}
-	declared := traffic.Declarations{Patterns: t.get("patterns").table().keys, Requests: a.Requests}
+	declared := application.Declarations{Patterns: t.get("patterns").table().keys, Requests: a.Requests}
 	declared.Startup = slices.Compact(slices.Sorted(slices.Values(slices.Concat(a.Startup, b.alignment.Startup[name]))))
 	summary, err := b.recordings.summarize(a.Recording, declared)
 	if err != nil {
 		own.fail(t.at("file"), "%v", err)
 		return nil
 	}
-	m := &traffic.Model{
+	m := &application.Model{
 		Summary:     summary,
 		Requests:    float64(a.Requests) * cmp.Or(b.alignment.TestLengths[name], 1),
 		RequestRate: a.RequestRate,
@@ -151,13 +151,13 @@ func (b *binder) application(name string, t *value, s *Settings, limit int, into
 }
 
 // server says which commands the nodes of c accept.
-func (c *Cluster) server() traffic.Server {
+func (c *Cluster) server() application.Server {
 	lacks := map[string]bool{}
 	for _, name := range wire.Names() {
 		command, _ := wire.ParseCommand(name)
 		lacks[name] = command.RoutedBySlot() && !c.Has(command)
 	}
-	return traffic.Server{HasSlots: c.HasSlots(), SortsInSlot: !c.OlderThan("redis-7.4"), Lacks: lacks}
+	return application.Server{HasSlots: c.HasSlots(), SortsInSlot: !c.OlderThan("redis-7.4"), Lacks: lacks}
 }
 
 // checkStartup validates one entry of a workload's startup setting.
@@ -182,10 +182,10 @@ func (b *binder) checkPattern(t *value, name string, p workloads.Pattern) {
 		`applies only to a pattern with a variable hash tag, such as "{*}:cart:*". Remove it`)
 }
 
-// valueOf converts the value of a [traffic.Setting], and gives it the position of at.
+// valueOf converts the value of a [application.Setting], and gives it the position of at.
 func valueOf(data any, at *value) *value {
 	switch data := data.(type) {
-	case traffic.Table:
+	case application.Table:
 		t := newTable()
 		for _, s := range data {
 			t.set(s.Key, valueOf(s.Value, at))
@@ -214,7 +214,7 @@ func inherit(t, from *value, settings string) {
 
 // describe stores a summary of m in a.Traffic. The declarations include those that a renamed pattern inherits
 // from its old name.
-func (a *Application) describe(m *traffic.Model, declarations map[string]*value) {
+func (a *Application) describe(m *application.Model, declarations map[string]*value) {
 	t := m.Describe()
 	t.Workload, t.Requests, t.RequestRate = a.Name, a.Requests, a.RequestRate
 	for i, d := range t.Startup {
@@ -260,7 +260,7 @@ func (s *Settings) sampleApplications() {
 	}
 	for i := range s.Workloads {
 		if w := &s.Workloads[i]; s.ApplicationOf(w.Name) != nil {
-			w.SampleAbove(traffic.SampleKeys)
+			w.SampleAbove(application.SampleKeys)
 		}
 	}
 }

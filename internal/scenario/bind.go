@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/catalog"
+	"hotslot/internal/scenario/catalog"
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
 	"hotslot/sim/cache"

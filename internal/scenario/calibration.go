@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"hotslot/internal/confine"
+	"hotslot/internal/system/confine"
 )
 
 // A Calibration is the file that the calibration setting names.

@@ -8,7 +8,7 @@ import (
 	"testing/fstest"
 	"time"
 
-	"hotslot/internal/confine"
+	"hotslot/internal/system/confine"
 	"hotslot/result"
 )
 

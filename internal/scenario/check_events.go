@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"hotslot/internal/scenario/schema"
-	"hotslot/internal/threshold"
+	"hotslot/internal/scenario/threshold"
 	"hotslot/sim"
 	"hotslot/sim/fault"
 	"hotslot/sim/versions"

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"hotslot/internal/scenario/schema"
-	"hotslot/internal/threshold"
+	"hotslot/internal/scenario/threshold"
 	"hotslot/result"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"hotslot/internal/scenario/schema"
-	"hotslot/internal/threshold"
+	"hotslot/internal/scenario/threshold"
 	"hotslot/sim"
 	"hotslot/sim/cache"
 	"hotslot/sim/fault"

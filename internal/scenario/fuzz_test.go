@@ -9,7 +9,7 @@ import (
 	"github.com/BurntSushi/toml"
 
 	"hotslot/internal/quote"
-	"hotslot/internal/threshold"
+	"hotslot/internal/scenario/threshold"
 	"hotslot/scenarios"
 )
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"hotslot/internal/catalog"
+	"hotslot/internal/scenario/catalog"
 	"hotslot/sim/slots"
 	"hotslot/sim/versions"
 	"hotslot/sim/wire"

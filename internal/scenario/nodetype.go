@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"time"
 
-	"hotslot/internal/catalog"
-	"hotslot/reports/text"
+	"hotslot/internal/scenario/catalog"
+	"hotslot/internal/text"
 	"hotslot/sim/cost"
 	"hotslot/sim/node"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/catalog"
+	"hotslot/internal/scenario/catalog"
 )
 
 // lastSettings loads text and returns the settings of its last strategy.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"hotslot/internal/quote"
-	"hotslot/internal/threshold"
+	"hotslot/internal/scenario/threshold"
 )
 
 // oldTables lists the tables that held the SLO up to version 0.2.

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strconv"
 
-	"hotslot/internal/catalog"
+	"hotslot/internal/scenario/catalog"
 	"hotslot/result"
 )
 

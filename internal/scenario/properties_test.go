@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/ranking"
+	"hotslot/internal/run/ranking"
 	"hotslot/result"
 )
 

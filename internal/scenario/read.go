@@ -12,10 +12,10 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"hotslot/internal/confine"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario/schema"
-	"hotslot/internal/threshold"
+	"hotslot/internal/scenario/threshold"
+	"hotslot/internal/system/confine"
 	"hotslot/sim/fault"
 )
 

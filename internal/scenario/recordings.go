@@ -11,8 +11,8 @@ import (
 	"slices"
 	"testing/fstest"
 
-	"hotslot/internal/confine"
-	"hotslot/internal/traffic"
+	"hotslot/internal/scenario/application"
+	"hotslot/internal/system/confine"
 	"hotslot/workloads/recording"
 )
 
@@ -25,7 +25,7 @@ type recordings struct {
 	supplied  map[string][]byte // see [Options.Recordings]
 	cache     map[recordingKey]*recordingFile
 	files     []*recordingFile // in the order they were read
-	summaries map[summaryKey]*traffic.Summary
+	summaries map[summaryKey]*application.Summary
 	readings  map[string]int // by path
 }
 
@@ -47,7 +47,7 @@ func newRecordings(scenario string, opts Options) *recordings {
 		flagFS:    confine.Anywhere{},
 		supplied:  opts.Recordings,
 		cache:     map[recordingKey]*recordingFile{},
-		summaries: map[summaryKey]*traffic.Summary{},
+		summaries: map[summaryKey]*application.Summary{},
 		readings:  map[string]int{},
 	}
 	switch {
@@ -111,7 +111,7 @@ type summaryKey struct {
 }
 
 // summarize returns the summary of a recording with the given declarations, computing it on first use.
-func (r *recordings) summarize(file *recording.Recording, declared traffic.Declarations) (*traffic.Summary, error) {
+func (r *recordings) summarize(file *recording.Recording, declared application.Declarations) (*application.Summary, error) {
 	key := summaryKey{file, fmt.Sprintf("%#v", declared)}
 	if r.summaries[key] == nil {
 		if err := r.countReading(file.Path()); err != nil {
@@ -121,7 +121,7 @@ func (r *recordings) summarize(file *recording.Recording, declared traffic.Decla
 		if err != nil {
 			return nil, err
 		}
-		r.summaries[key] = traffic.Summarize(calls, declared)
+		r.summaries[key] = application.Summarize(calls, declared)
 	}
 	return r.summaries[key], nil
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/traffic"
+	"hotslot/internal/scenario/application"
 	"hotslot/sim/fault"
 	"hotslot/sim/slots"
 	"hotslot/workloads/keypattern"
@@ -28,7 +28,7 @@ func (r Rename) isCosmetic() bool {
 
 // apply gives a new pattern that is not declared the size of the one that it replaces. The old pattern
 // takes the new key names if the change is cosmetic, so that popular keys are on the same nodes in both versions.
-func (r Rename) apply(m *traffic.Model, declarations map[string]*value) {
+func (r Rename) apply(m *application.Model, declarations map[string]*value) {
 	if r.isCosmetic() {
 		m.Aliases[r.From] = r.To
 	}

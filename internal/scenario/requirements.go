@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/threshold"
+	"hotslot/internal/scenario/threshold"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
 	"hotslot/sim/wire"

@@ -18,8 +18,8 @@ package scenario
 import (
 	"slices"
 
-	"hotslot/internal/catalog"
-	"hotslot/internal/threshold"
+	"hotslot/internal/scenario/catalog"
+	"hotslot/internal/scenario/threshold"
 	"hotslot/result"
 )
 

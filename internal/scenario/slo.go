@@ -3,8 +3,8 @@ package scenario
 import (
 	"slices"
 
-	"hotslot/internal/collect"
-	"hotslot/internal/threshold"
+	"hotslot/internal/run/collect"
+	"hotslot/internal/scenario/threshold"
 	"hotslot/result"
 	"hotslot/sim/fault"
 	"hotslot/workloads"

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"hotslot/internal/scenario/schema"
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/sim/cluster"
 	"hotslot/sim/fault"
 	"hotslot/sim/keyspace"

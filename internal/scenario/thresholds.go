@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/collect"
+	"hotslot/internal/run/collect"
 	"hotslot/internal/scenario/schema"
-	"hotslot/internal/threshold"
+	"hotslot/internal/scenario/threshold"
 	"hotslot/result"
 	"hotslot/sim/fault"
 )

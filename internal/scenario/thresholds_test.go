@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"testing"
 
-	"hotslot/internal/collect"
+	"hotslot/internal/run/collect"
 )
 
 // A "*" threshold is not applied to the strategy that it compares with.

@@ -9,7 +9,7 @@ package doc
 import (
 	"slices"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 )
 
 // A Document is a report in no particular format. Every field is optional.

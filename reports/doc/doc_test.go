@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 )
 
 func example() *Document {

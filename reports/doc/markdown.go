@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 )
 
 // WriteMarkdown writes d as GitHub Flavored Markdown. It refers to each image as a file in

@@ -7,7 +7,7 @@ import (
 	"math"
 	"strings"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 )
 
 // Widths of a text report, in terminal columns.

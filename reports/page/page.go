@@ -20,9 +20,9 @@ import (
 	"io"
 	"strings"
 
+	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/reports/doc"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"gonum.org/v1/plot"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 )
 
 // An axis maps values to positions and lists the ticks to label.

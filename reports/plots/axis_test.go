@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 )
 
 func TestTicks(t *testing.T) {

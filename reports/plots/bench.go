@@ -1,7 +1,7 @@
 package plots
 
 import (
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 

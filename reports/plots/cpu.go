@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/text"
 	"hotslot/reports"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 

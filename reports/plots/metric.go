@@ -6,8 +6,8 @@ import (
 	"math"
 	"slices"
 
+	"hotslot/internal/text"
 	"hotslot/reports"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 

@@ -22,8 +22,8 @@ import (
 	"gonum.org/v1/plot/vg/vgimg"
 	"gonum.org/v1/plot/vg/vgsvg"
 
+	"hotslot/internal/text"
 	"hotslot/reports/doc"
-	"hotslot/reports/text"
 )
 
 // A Chart is a chart that has been laid out and is ready to be rendered.

@@ -5,8 +5,8 @@ import (
 	"image/color"
 	"slices"
 
+	"hotslot/internal/text"
 	"hotslot/reports"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/experiment"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"gonum.org/v1/plot"
 
+	"hotslot/internal/text"
 	"hotslot/reports"
-	"hotslot/reports/text"
 	"hotslot/result"
 )
 

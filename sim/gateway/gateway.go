@@ -5,7 +5,7 @@
 // node executes it. Values are not stored: reads return filler of the simulated size.
 //
 // The gateway has no sockets and no clock. A run is determined by its configuration and its list of
-// [Input] values, so it can be replayed exactly. Package internal/serve connects it to real clients.
+// [Input] values, so it can be replayed exactly. Package internal/teach/serve connects it to real clients.
 package gateway
 
 import (

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/advice"
-	"hotslot/internal/experiment"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/search/advice"
 	"hotslot/reports"
 	"hotslot/result"
 	"hotslot/sim/cluster"

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/collect"
+	"hotslot/internal/run/collect"
 	"hotslot/reports"
 	"hotslot/reports/page"
 	"hotslot/result"

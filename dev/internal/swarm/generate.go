@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/collect"
 	"hotslot/internal/quote"
+	"hotslot/internal/run/collect"
 	"hotslot/internal/scenario"
 	"hotslot/sim"
 	"hotslot/sim/fault"

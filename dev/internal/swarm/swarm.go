@@ -24,8 +24,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hotslot/internal/experiment"
 	"hotslot/internal/quote"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/cluster"

@@ -5,7 +5,7 @@ import (
 	"math"
 	"testing"
 
-	hotslot "hotslot/internal/experiment"
+	hotslot "hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/published"
 	"hotslot/internal/testutil/tier"

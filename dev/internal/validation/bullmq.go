@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	hotslot "hotslot/internal/experiment"
+	hotslot "hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/sim/cost"
 	"hotslot/testdata/scenarios"

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	hotslot "hotslot/internal/experiment"
+	hotslot "hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/testdata/scenarios"

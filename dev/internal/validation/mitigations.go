@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	hotslot "hotslot/internal/experiment"
+	hotslot "hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/testdata/scenarios"
 )

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	hotslot "hotslot/internal/experiment"
+	hotslot "hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )

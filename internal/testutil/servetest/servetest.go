@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"hotslot/internal/scenario"
-	"hotslot/internal/serve"
+	"hotslot/internal/teach/serve"
 	"hotslot/internal/testutil/realserver"
 )
 

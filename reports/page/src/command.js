@@ -1,4 +1,4 @@
-// Conversions between command lines and engine requests (see the Go package internal/runner).
+// Conversions between command lines and engine requests (see the Go package internal/run/runner).
 
 /** Returns the arguments that produced a result: the scenario file, followed by any flags. */
 export const argumentsOf = ({ scenario }) => scenario.arguments ?? [scenario.file];

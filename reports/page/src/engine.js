@@ -1,4 +1,4 @@
-// The engine is the simulator compiled to WebAssembly (internal/cmd/engine). It runs in web workers
+// The engine is the simulator compiled to WebAssembly (internal/engine). It runs in web workers
 // so that the page stays responsive.
 
 import { byId } from "./dom.js";

@@ -1,5 +1,5 @@
-// Number formatting. The rules match the Go package reports/text, and both are tested against
-// reports/text/testdata/numbers.json.
+// Number formatting. The rules match the Go package internal/text, and both are tested against
+// internal/text/testdata/numbers.json.
 
 import { clamp } from "./util.js";
 

@@ -1,0 +1,245 @@
+// Package enginebuild provides the WebAssembly build of the simulator that HTML
+// reports include (see internal/engine).
+//
+// An engine must match the program that writes the report, or the report and
+// its what-if controls would disagree. It is therefore built only from the
+// source code embedded in that program, and is labeled with a hash of that
+// source. Release binaries embed a prebuilt engine. Other binaries build one
+// with the Go toolchain on first use and cache it.
+package enginebuild
+
+import (
+	"archive/zip"
+	"bytes"
+	"compress/gzip"
+	"context"
+	"crypto/sha256"
+	"embed"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"hotslot/internal/system/outdir"
+	"hotslot/internal/system/subprocess"
+	"hotslot/reports/page"
+)
+
+// prebuilt contains prebuiltArchive if "go generate ./cmd/simulate" ran before
+// the build.
+//
+//go:embed prebuilt
+var prebuilt embed.FS
+
+const prebuiltArchive = "prebuilt/engine.zip"
+
+// An engine is stored as a zip archive of these two files. The archive's comment
+// is the source hash, and its checksums detect corruption.
+const (
+	moduleFile = "engine.wasm.gz"
+	loaderFile = "wasm_exec.js"
+)
+
+// cacheLifetime is how long an engine built from other source stays in the cache.
+const cacheLifetime = 7 * 24 * time.Hour
+
+// buildFlags disable inlining outside the simulation's hot path, which makes the
+// module about 10% smaller and faster for browsers to compile.
+var buildFlags = []string{
+	"-trimpath", "-buildvcs=false", "-pgo=off", "-ldflags=-s -w", "-gcflags=all=-l",
+	"-gcflags=./sim/...=", "-gcflags=./workloads/...=", "-gcflags=math/...=", "-gcflags=slices=", "-gcflags=cmp=",
+}
+
+// ErrNoToolchain is returned if the engine must be built but Go is not installed.
+var ErrNoToolchain = errors.New("building it requires Go, which is not in PATH. Install Go, or use a release binary")
+
+// IsPrebuilt reports whether the program includes the engine for source, as a release does.
+func IsPrebuilt(source fs.FS) bool {
+	archive, err := prebuilt.ReadFile(prebuiltArchive)
+	if err != nil {
+		return false
+	}
+	hash, err := hashSource(source)
+	if err == nil {
+		_, err = unpack(archive, hash)
+	}
+	return err == nil
+}
+
+// Load returns the engine for source. It uses the prebuilt engine or one from
+// the user's cache directory if either matches. Otherwise it builds the engine,
+// after writing a note about the delay to notes.
+func Load(ctx context.Context, source fs.FS, notes io.Writer) (*page.Engine, error) {
+	archive, _ := prebuilt.ReadFile(prebuiltArchive) // present only in releases
+	var cacheDir string
+	if dir, err := os.UserCacheDir(); err == nil {
+		cacheDir = filepath.Join(dir, "hotslot", "engines")
+	}
+	return load(ctx, source, archive, cacheDir, notes)
+}
+
+// load implements Load. If cacheDir is empty, nothing is cached.
+func load(ctx context.Context, source fs.FS, prebuilt []byte, cacheDir string, notes io.Writer) (*page.Engine, error) {
+	hash, err := hashSource(source)
+	if err != nil {
+		return nil, err
+	}
+	if engine, err := unpack(prebuilt, hash); err == nil {
+		return engine, nil
+	}
+	cacheFile := filepath.Join(cacheDir, hash+".zip")
+	if cacheDir != "" {
+		cached, _ := os.ReadFile(cacheFile) // a missing entry fails to unpack, like a corrupt one
+		if engine, err := unpack(cached, hash); err == nil {
+			return engine, nil
+		}
+	}
+
+	if _, err := exec.LookPath("go"); err != nil {
+		return nil, ErrNoToolchain
+	}
+	fmt.Fprintln(notes, "Building the interactive simulator for HTML reports. This happens once and can take a minute.")
+	archive, err := Build(ctx, source)
+	if err != nil {
+		return nil, err
+	}
+	if cacheDir != "" {
+		pruneCache(cacheDir)
+		if err := errors.Join(os.MkdirAll(cacheDir, 0o755), outdir.WriteFile(cacheFile, archive)); err != nil {
+			fmt.Fprintln(notes, "The interactive simulator could not be cached:", err)
+		}
+	}
+	return unpack(archive, hash)
+}
+
+// pruneCache deletes expired engines. Errors are ignored, since a leftover file
+// only wastes space.
+func pruneCache(dir string) {
+	entries, _ := os.ReadDir(dir)
+	for _, entry := range entries {
+		hash, err := hex.DecodeString(strings.TrimSuffix(entry.Name(), ".zip"))
+		if err != nil || len(hash) != sha256.Size {
+			continue
+		}
+		if info, err := entry.Info(); err == nil && time.Since(info.ModTime()) > cacheLifetime {
+			os.Remove(filepath.Join(dir, entry.Name()))
+		}
+	}
+}
+
+// Build compiles the engine from source, which must be laid out like the root of
+// this module, and returns it as an archive. It stops when ctx is done.
+func Build(ctx context.Context, source fs.FS) ([]byte, error) {
+	hash, err := hashSource(source)
+	if err != nil {
+		return nil, err
+	}
+	dir, remove, err := outdir.TempDir()
+	if err != nil {
+		return nil, err
+	}
+	defer remove()
+	if err := os.CopyFS(dir, source); err != nil {
+		return nil, err
+	}
+	// The -gcflags patterns are matched against real paths.
+	if dir, err = filepath.EvalSymlinks(dir); err != nil {
+		return nil, err
+	}
+
+	args := append(append([]string{"build"}, buildFlags...), "-o", "engine.wasm", "./internal/engine")
+	if _, err := runGo(ctx, dir, args...); err != nil {
+		return nil, err
+	}
+	module, err := os.ReadFile(filepath.Join(dir, "engine.wasm"))
+	if err != nil {
+		return nil, err
+	}
+	goroot, err := runGo(ctx, dir, "env", "GOROOT")
+	if err != nil {
+		return nil, err
+	}
+	loader, err := os.ReadFile(filepath.Join(goroot, "lib", "wasm", loaderFile))
+	if err != nil {
+		return nil, err
+	}
+	return pack(module, loader, hash)
+}
+
+// runGo runs the go command for WebAssembly in dir and returns its output. It
+// overrides the user's workspace and build flags, which could substitute other code.
+func runGo(ctx context.Context, dir string, args ...string) (string, error) {
+	var stdout, stderr strings.Builder
+	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &stdout, &stderr
+	cmd.Env = append(cmd.Environ(), "GOOS=js", "GOARCH=wasm", "GOWORK=off", "GOFLAGS=-mod=readonly",
+		"GOTMPDIR="+dir) // An interrupted go command does not remove its own temporary files.
+	switch err := subprocess.Run(cmd); {
+	case ctx.Err() != nil:
+		return "", ctx.Err()
+	case err != nil:
+		return "", fmt.Errorf("go %s: %w: %s", args[0], err, strings.TrimSpace(stderr.String()))
+	}
+	return strings.TrimSpace(stdout.String()), nil
+}
+
+// hashSource returns a hash of the names and contents of the files in source,
+// excluding tests.
+func hashSource(source fs.FS) (string, error) {
+	h := sha256.New()
+	err := fs.WalkDir(source, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() || strings.HasSuffix(name, "_test.go") {
+			return err
+		}
+		data, err := fs.ReadFile(source, name)
+		fmt.Fprintf(h, "%q %d\n", name, len(data))
+		h.Write(data)
+		return err
+	})
+	return hex.EncodeToString(h.Sum(nil)), err
+}
+
+// pack returns an archive of an uncompressed module and its loader.
+func pack(module, loader []byte, hash string) ([]byte, error) {
+	var archive bytes.Buffer
+	zw := zip.NewWriter(&archive)
+	w, err := zw.CreateHeader(&zip.FileHeader{Name: moduleFile, Method: zip.Store})
+	if err != nil {
+		return nil, err
+	}
+	gz, _ := gzip.NewWriterLevel(w, gzip.BestCompression) // fails only for an invalid level
+	_, err = gz.Write(module)
+	if err := errors.Join(err, gz.Close()); err != nil {
+		return nil, err
+	}
+	if w, err = zw.Create(loaderFile); err != nil {
+		return nil, err
+	}
+	_, err = w.Write(loader)
+	err = errors.Join(err, zw.SetComment(hash), zw.Close())
+	return archive.Bytes(), err
+}
+
+// unpack returns the engine in an archive. It returns an error if the archive is
+// corrupt or was not built from the source with the given hash.
+func unpack(archive []byte, hash string) (*page.Engine, error) {
+	zr, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
+	if err != nil {
+		return nil, err
+	}
+	if zr.Comment != hash {
+		return nil, errors.New("the engine was built from different source code")
+	}
+	module, moduleErr := fs.ReadFile(zr, moduleFile)
+	loader, loaderErr := fs.ReadFile(zr, loaderFile)
+	if err := errors.Join(moduleErr, loaderErr); err != nil {
+		return nil, err
+	}
+	return &page.Engine{Module: module, Loader: string(loader)}, nil
+}

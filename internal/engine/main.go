@@ -1,0 +1,132 @@
+// Engine is the simulator that runs inside an HTML report. It is a separate
+// program from simulate so that the command's dependencies do not add to the
+// size of every report. Package enginebuild compiles it to WebAssembly.
+//
+// Outside a browser, it reads one JSON [runner.Request] from standard input and
+// writes the same output as "simulate run --format json". This makes it possible
+// to check that WebAssembly and native builds produce identical results:
+//
+//	echo '{"file": "scenarios/hot-counter.toml", "seeds": 1}' | go run ./internal/engine
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/runner"
+	"hotslot/internal/scenario"
+	"hotslot/internal/system/confine"
+	"hotslot/internal/teach/lessons/figuresim"
+	"hotslot/reports"
+	"hotslot/reports/page/figure"
+	"hotslot/result"
+)
+
+func main() {
+	serveBrowser()
+	if err := writeResult(os.Stdout, os.Stdin); err != nil {
+		fmt.Fprintln(os.Stderr, "engine:", err)
+		os.Exit(1)
+	}
+}
+
+// writeResult runs the request read from in and writes its result to out.
+func writeResult(out io.Writer, in io.Reader) error {
+	req, err := decodeRequest[runner.Request](in)
+	if err != nil {
+		return err
+	}
+	s, err := readScenario(req)
+	if err != nil {
+		return err
+	}
+	res, err := req.Run(context.Background(), s, experiment.Run, experiment.Options{})
+	if err != nil {
+		return err
+	}
+	return result.Write(out, res)
+}
+
+// pageFiles holds the files that the page has embedded. The engine has no others, so it needs no confinement.
+var pageFiles confine.Anywhere
+
+func readScenario(req *runner.Request) (*scenario.Scenario, error) {
+	opts := req.Options
+	opts.FS = pageFiles
+	return scenario.Read(req.File, opts)
+}
+
+func decodeRequest[T any](in io.Reader) (*T, error) {
+	dec := json.NewDecoder(in)
+	dec.DisallowUnknownFields()
+	req := new(T)
+	if err := dec.Decode(req); err != nil {
+		return nil, fmt.Errorf("invalid request: %w", err)
+	}
+	return req, nil
+}
+
+// A pageRequest is a request from the page. If Figure is set, it asks for a view of a
+// lesson's figure, and File is the lesson's scenario.
+type pageRequest struct {
+	runner.Request
+	Figure *figuresim.Request `json:"figure"`
+}
+
+// A response is the engine's reply to the page. Exactly one of Content, Stories, View
+// and Error is set.
+type response struct {
+	Args    []string         `json:"args,omitempty"` // equivalent simulate command
+	Content *reports.Content `json:"content,omitempty"`
+	Stories []reports.Story  `json:"stories,omitempty"`
+	View    *figure.View     `json:"view,omitempty"`
+	Error   string           `json:"error,omitempty"`
+}
+
+// respond runs the request read from in and returns a response as JSON.
+func respond(in io.Reader, simulate runner.Simulator) []byte {
+	var resp response
+	if err := resp.fill(in, simulate); err != nil {
+		resp.Error = err.Error()
+	}
+	data, err := json.Marshal(resp)
+	if err != nil {
+		data, _ = json.Marshal(response{Error: err.Error()}) // encoding a string cannot fail
+	}
+	return data
+}
+
+func (resp *response) fill(in io.Reader, simulate runner.Simulator) error {
+	req, err := decodeRequest[pageRequest](in)
+	if err != nil {
+		return err
+	}
+	if req.Figure != nil {
+		source, err := os.ReadFile(req.File)
+		if err != nil {
+			return err
+		}
+		resp.View, err = figuresim.NewBuilder(context.Background(), pageFiles, req.File, string(source), simulate).
+			View(req.Figure)
+		return err
+	}
+	resp.Args = req.Command()
+	s, err := readScenario(&req.Request)
+	if err != nil {
+		return err
+	}
+	if req.Trace != nil {
+		resp.Stories, err = req.Stories(context.Background(), s, simulate)
+		return err
+	}
+	res, err := req.Run(context.Background(), s, simulate, experiment.Options{})
+	if err != nil {
+		return err
+	}
+	resp.Content = reports.NewContent(res)
+	return nil
+}

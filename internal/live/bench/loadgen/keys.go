@@ -1,0 +1,209 @@
+package loadgen
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"hotslot/sim"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+	"hotslot/workloads"
+)
+
+// KeepsSlots reports whether a prefix leaves every key in its hash slot. A CRC16 that starts from 0
+// ignores a prefix whose own checksum is 0. A slot shows only 14 of its 16 bits, and a suffix reveals the others.
+func KeepsSlots(prefix string) bool {
+	return slots.Of(prefix) == 0 && slots.Of(prefix+"x") == slots.Of("x")
+}
+
+// A keySet is the real keys of a workload that have one type.
+//
+// A scenario may send GET and HGET to the same keys, as an import without MONITOR does. A real server would
+// reject one of them, so each type has its own keys, in the same slots.
+type keySet struct {
+	Data
+	label   string // the type, or counterLabel
+	isOther bool   // see [wire.Call.OtherKey]; these keys do not exist at the start
+	prefix  string
+}
+
+// counterLabel is the label of strings that must hold an integer.
+const counterLabel = "counter"
+
+// labelPrefixes caches the results of labelPrefix, each of which takes about 65,000 attempts.
+var labelPrefixes sync.Map
+
+// labelPrefix returns a prefix that starts with label, and that keeps keys in their slots. Strings need none.
+func labelPrefix(label string) string {
+	if label == "string" {
+		return ""
+	}
+	if prefix, ok := labelPrefixes.Load(label); ok {
+		return prefix.(string)
+	}
+	for i := int64(0); ; i++ {
+		if prefix := label + "-" + strconv.FormatInt(i, 36) + ":"; KeepsSlots(prefix) {
+			labelPrefixes.Store(label, prefix)
+			return prefix
+		}
+	}
+}
+
+// labelOf returns the label of the keys that c needs, or "" if it accepts any.
+func (w *Workload) labelOf(c wire.Command) string {
+	switch line := lineOf(c); {
+	case w.Settings.Key != "" || slices.Contains(w.templates[c], "COUNTER"):
+		return counterLabel
+	case c == wire.HGETALL:
+		return "hash"
+	case line != nil && line[0] != "string":
+		return line[0]
+	case c.ValueType() == "any":
+		return ""
+	}
+	return c.ValueType()
+}
+
+// chooseKeys chooses the keys of each call.
+func (w *Workload) chooseKeys(calls []wire.Call, prefix string) {
+	main := w.Settings.Type
+	for _, call := range calls {
+		if !call.OtherKey {
+			main = cmp.Or(main, w.labelOf(call.Command))
+		}
+	}
+	if w.Settings.Elements > 0 {
+		main = cmp.Or(main, "hash")
+	}
+	for _, call := range calls {
+		label := cmp.Or(w.labelOf(call.Command), main, "string")
+		i := slices.IndexFunc(w.keySets, func(k *keySet) bool { return k.label == label && k.isOther == call.OtherKey })
+		if i < 0 {
+			i = len(w.keySets)
+			w.keySets = append(w.keySets, w.newKeySet(label, call.OtherKey, prefix))
+		}
+		w.keysOf[target{call.Command, call.OtherKey}] = w.keySets[i]
+	}
+}
+
+// newKeySet returns keys whose contents have the scenario's size.
+func (w *Workload) newKeySet(label string, isOther bool, prefix string) *keySet {
+	k := &keySet{label: label, isOther: isOther, prefix: prefix + labelPrefix(label)}
+	if isOther {
+		k.prefix += labelPrefix("other")
+	}
+	k.Type, k.Elements = label, w.initialElements()
+	valueBytes := int(w.Settings.ValueSize)
+	switch rest := valueBytes - len(k.member(0)); label { // A member's name is part of the element's size.
+	case counterLabel:
+		k.Type, valueBytes = "string", 1
+	case "hash", "stream":
+		valueBytes = rest
+	case "list", "set", "zset":
+		k.Padding = strings.Repeat("0", max(0, rest))
+	}
+	k.Value = strings.Repeat("0", max(1, valueBytes))
+	return k
+}
+
+// initialElements returns the size of each collection. If the scenario describes none, the simulator lets every
+// read return as many elements as it asks for, so the real collections must have that many.
+func (w *Workload) initialElements() int {
+	s := w.Settings
+	n := max(1, s.Elements)
+	if s.Elements > 0 || s.Type != "" {
+		return n
+	}
+	for c := range w.templates {
+		if count := c.Count(s.CountOf(c)); c.TakesCount() && c.ReturnsValues() && count != wire.All {
+			n = max(n, int(count))
+		}
+	}
+	return n
+}
+
+// initialKeys returns the keys that exist at the start of a run, with the index of their workload.
+// Keys that workloads share belong to the first.
+func initialKeys(all []*Workload) iter.Seq2[int, *keySet] {
+	type identity struct {
+		names *workloads.Keys
+		label string
+	}
+	return func(yield func(int, *keySet) bool) {
+		seen := map[identity]bool{}
+		for i, w := range all {
+			for _, k := range w.keySets {
+				id := identity{w.generator.Keys(), k.label}
+				if k.isOther || seen[id] {
+					continue
+				}
+				seen[id] = true
+				if !yield(i, k) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// Size returns the number of keys of the workloads, and the bytes of their names and values.
+func Size(all []*Workload) (keys int, bytes int64) {
+	for i, k := range initialKeys(all) {
+		table := all[i].generator.Keys()
+		keys += table.Len()
+		for key := range table.Len() {
+			bytes += int64(len(k.prefix)+table.NameBytes) + all[i].generator.StoredBytes(key)
+		}
+	}
+	return keys, bytes
+}
+
+// ChangesKeys reports whether running w can remove keys or change their size.
+func (w *Workload) ChangesKeys() bool {
+	s := w.Settings
+	return w.generator.HasTTL() || s.Resizes() || s.HasMissingKeys() ||
+		slices.ContainsFunc(s.Executed(), func(c wire.Command) bool {
+			appends := c.Adds() && (c.ValueType() == "list" || c.ValueType() == "stream")
+			return c.Deletes() || c.Shrinks() || appends
+		})
+}
+
+// Fill returns the commands that create the keys that exist at the start of a run, with their remaining TTLs.
+func Fill(all []*Workload, seed uint64) iter.Seq[Command] {
+	return func(yield func(Command) bool) {
+		for i, k := range initialKeys(all) {
+			if all[i].Settings.PrefillRatio() > 0 && !all[i].fill(k, seed, i*workloads.MaxLoads, yield) {
+				return
+			}
+		}
+	}
+}
+
+func (w *Workload) fill(k *keySet, seed uint64, load int, yield func(Command) bool) bool {
+	table := w.generator.Keys()
+	expiries := make([]sim.Time, table.Len())
+	w.generator.InitialExpiries(seed, load, expiries)
+	for i, slot := range table.Slots {
+		key, data := k.prefix+table.Name(i), k.Data
+		if k.label == "string" || k.label != counterLabel && !w.generator.HasUniformSize() {
+			data.Value = strings.Repeat("0", int(w.generator.StoredBytes(i)))
+		}
+		for args := range data.Fill(key) {
+			if !yield(Command{Args: args, Slot: slot, Keys: 1}) {
+				return false
+			}
+		}
+		if ttl := expiries[i].Sub(0); ttl > 0 {
+			args := []string{"PEXPIRE", key, fmt.Sprint(1 + ttl.Milliseconds())}
+			if !yield(Command{Args: args, Slot: slot, Keys: 1}) {
+				return false
+			}
+		}
+	}
+	return true
+}

@@ -1,0 +1,284 @@
+package bench
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"hotslot/internal/live/bench/loadgen"
+	"hotslot/internal/quote"
+	"hotslot/internal/scenario"
+	"hotslot/result"
+	"hotslot/sim/client"
+	"hotslot/sim/slots"
+)
+
+// The settings that the generator implements. It implements no others, including those that are added later.
+var (
+	runSettings    = strings.Fields("duration warmup load hold_peak")
+	clientSettings = strings.Fields("processes connections read_from split chunk_size")
+	cacheSettings  = strings.Fields("entries ttl jitter coalesce")
+
+	workloadSettings = strings.Fields(`kind purpose preset key keys count fields tags popularity weights
+		write_popularity rate arrivals steps ramp clump on_off mix read_rate value_size value_sizes stored_size
+		elements type grows ttl command size order counts script script_time every over from shards sharded_keys
+		spread same_slot copies copied_keys split total_size read_from independent_shards burst_tag
+		slots tag_weights basis_name workers pipeline think_time keys_per_command rate_limit chunk_size pages
+		max_length flush_interval flush_count part_of share limit file format commands requests request_rate patterns`)
+)
+
+var (
+	// serverTables describe the servers, and affect only the simulation.
+	serverTables = strings.Fields("cluster node network")
+	// shapeSettings of the cluster table are read from the real cluster.
+	shapeSettings = strings.Fields("kind primaries replicas slots")
+	// layoutSettings of the cluster table hold only for the nodes that the scenario describes.
+	layoutSettings = strings.Fields(
+		"distribution machines cores placement sentinels quorum down_after failover_timeout parallel_syncs")
+	// dataSettings of the cluster table would change its slots or its keys.
+	dataSettings = strings.Fields("balance isolate extra_data")
+)
+
+// A shape is the kind of a deployment, and its number of nodes.
+type shape struct {
+	kind     scenario.Kind
+	replicas []int // of each primary
+}
+
+func shapeOf(c *scenario.Cluster) shape {
+	s := shape{kind: c.Kind}
+	for i := range c.Primaries {
+		s.replicas = append(s.replicas, c.Replicas.Of(i))
+	}
+	return s
+}
+
+func (c *cluster) shape() shape {
+	s := shape{kind: scenario.KindCluster}
+	if c.isStandalone() {
+		s.kind = scenario.KindStandalone
+	}
+	for _, shard := range c.shards {
+		s.replicas = append(s.replicas, len(shard)-1)
+	}
+	return s
+}
+
+func (s shape) equal(other shape) bool {
+	return s.kind == other.kind && slices.Equal(s.replicas, other.replicas)
+}
+
+// overrides returns the settings that describe s.
+func (s shape) overrides() []string {
+	return []string{
+		fmt.Sprint("cluster.kind=", s.kind),
+		fmt.Sprint("cluster.primaries=", len(s.replicas)),
+		"cluster.replicas=" + quote.TOML(s.replicas),
+	}
+}
+
+// has reports whether s and want have the same value for the setting at path.
+func (s shape) has(path string, want shape) bool {
+	switch path {
+	case "cluster.kind":
+		return s.kind == want.kind
+	case "cluster.primaries":
+		return len(s.replicas) == len(want.replicas)
+	case "cluster.replicas":
+		return slices.Equal(slices.Compact(slices.Clone(s.replicas)), slices.Compact(slices.Clone(want.replicas)))
+	}
+	return false
+}
+
+// planStrategies adapts each strategy to the real nodes, and adds it to the plan or to the list of
+// skipped strategies. It returns an error if none can run.
+func (b *Bench) planStrategies(nodes shape) error {
+	errs := []error{fmt.Errorf("%s: no strategy can run on real servers", b.scenario.File)}
+	for _, strategy := range b.scenario.Strategies {
+		if err := b.planStrategy(strategy, nodes); err != nil {
+			b.Plan.Skipped = append(b.Plan.Skipped, result.BenchOmission{Name: strategy.Name, Reason: err.Error()})
+			errs = append(errs, fmt.Errorf("%s: %w", strategy.Name, err))
+		}
+	}
+	if len(b.strategies) == 0 {
+		return errors.Join(errs...)
+	}
+	return nil
+}
+
+// planStrategy adds a strategy to the plan, without the shared settings, workloads and commands that cannot run.
+// It returns an error if the strategy's own changes cannot, because the result would then carry a false name.
+func (b *Bench) planStrategy(strategy scenario.Strategy, nodes shape) error {
+	if err := b.checkChanges(&strategy, nodes); err != nil {
+		return err
+	}
+	var leftOut []result.BenchOmission
+	settings, err := b.scenario.Without(strategy.Name, func(path string) bool {
+		if key, ok := strings.CutPrefix(path, "cluster."); ok && slices.Contains(shapeSettings, key) {
+			return true
+		}
+		supported := isSupported(path, &strategy.Settings, nodes)
+		if !supported {
+			leftOut = append(leftOut, result.BenchOmission{Name: path})
+		}
+		return !supported
+	}, nodes.overrides()...)
+	if err != nil {
+		return fmt.Errorf("it is invalid on these nodes, without the settings that bench cannot apply: %w", err)
+	}
+	dropped, err := b.dropUnsupportedTraffic(&settings, strategy.Changes)
+	if err != nil {
+		return err
+	}
+	for _, o := range dropped {
+		if len(b.strategies) > 0 && !slices.Contains(b.Plan.LeftOut, o) { // It would have less to do than the others.
+			return fmt.Errorf("%s: %s", o.Name, cmp.Or(o.Reason, "bench cannot send this command. Use another"))
+		}
+	}
+	peak := settings.ScaleLoad(slices.Max(b.options.Loads))
+	if n := pipelineConnections(&peak); n > maxConnections {
+		return fmt.Errorf("%d workers need a connection each. Use at most %d", n, maxConnections)
+	}
+	all, err := loadgen.Build(&peak, b.Plan.Prefix, b.cache)
+	if err != nil {
+		return err
+	}
+	for _, omission := range append(leftOut, dropped...) {
+		if !slices.Contains(b.Plan.LeftOut, omission) {
+			b.Plan.LeftOut = append(b.Plan.LeftOut, omission)
+		}
+	}
+	b.Plan.OtherNodes = b.Plan.OtherNodes || !nodes.equal(shapeOf(&strategy.Settings.Cluster))
+	b.Plan.add(&peak, all, len(b.options.Loads)*b.scenario.Seeds)
+	strategy.Settings = settings
+	b.strategies = append(b.strategies, strategy)
+	return nil
+}
+
+// checkChanges returns an error if a strategy has events, or changes a setting that cannot be applied.
+func (b *Bench) checkChanges(strategy *scenario.Strategy, nodes shape) error {
+	s := &strategy.Settings
+	if len(s.Events) > 0 {
+		return fmt.Errorf("bench never changes the servers. Remove event.%s to measure the traffic alone",
+			s.Events[0].Name)
+	}
+	want := shapeOf(&s.Cluster)
+	for _, c := range strategy.Changes {
+		table, key, _ := strings.Cut(c.Path, ".")
+		setting := c.Path + " = " + quote.TOML(c.Value)
+		switch {
+		case nodes.has(c.Path, want):
+		case table == "cluster" && slices.Contains(shapeSettings, key):
+			return fmt.Errorf("it needs a test cluster with %s", setting)
+		case strings.HasSuffix(key, "read_from") && s.ReadsFromReplicas() && slices.Max(nodes.replicas) == 0:
+			return errors.New("it needs a test cluster with replicas")
+		case !isSupported(c.Path, s, nodes):
+			return fmt.Errorf(
+				"bench cannot apply %s. Remove that, or simulate the strategy with a calibration",
+				setting,
+			)
+		case slices.Contains(serverTables, table) && len(b.scenario.Strategies) > 1:
+			return fmt.Errorf("set up servers with %s, and add --strategy %s", setting, strategy.Name)
+		}
+	}
+	// If another strategy already matches the test cluster, adapting this one to it would measure the same thing twice.
+	for _, path := range []string{"cluster.kind", "cluster.primaries", "cluster.replicas"} {
+		i := slices.IndexFunc(b.scenario.Strategies, func(other scenario.Strategy) bool {
+			return nodes.has(path, shapeOf(&other.Settings.Cluster))
+		})
+		if i >= 0 && !nodes.has(path, want) {
+			return fmt.Errorf("the test cluster has the %s of %s. To use it anyway, add --strategy %s",
+				path, b.scenario.Strategies[i].Name, strategy.Name)
+		}
+	}
+	return nil
+}
+
+// isSupported reports whether the setting at path, with its value in s, can be applied to the real nodes.
+func isSupported(path string, s *scenario.Settings, nodes shape) bool {
+	parts := strings.Split(path, ".")
+	names, readFrom := clientSettings, s.Client.ReadFrom
+	switch {
+	case parts[0] == "cluster" && len(parts) > 1:
+		return !slices.Contains(dataSettings, parts[1]) &&
+			(!slices.Contains(layoutSettings, parts[1]) || nodes.equal(shapeOf(&s.Cluster)))
+	case path == "client.connections": // A few connections are enough only for a client that pipelines.
+		return !s.Client.Pipelined && connections(s) <= maxConnections
+	case parts[0] == "client" && len(parts) > 1:
+		parts = parts[1:]
+	case parts[0] == "workload" && len(parts) > 2:
+		names = workloadSettings
+		if i := slices.IndexFunc(s.Workloads, func(w scenario.Workload) bool { return w.Name == parts[1] }); i >= 0 {
+			readFrom = s.ReadFromOf(&s.Workloads[i])
+		}
+		parts = parts[2:]
+	default:
+		return slices.Contains(runSettings, path) || slices.Contains(serverTables, parts[0]) || parts[0] == "workload"
+	}
+	switch parts[0] {
+	case "read_from":
+		return readFrom == client.FromPrimary ||
+			(readFrom == client.FromReplica || readFrom == client.FromAny) && slices.Max(nodes.replicas) > 0
+	case "cache":
+		return len(parts) == 1 || slices.Contains(cacheSettings, parts[1])
+	}
+	return slices.Contains(names, parts[0])
+}
+
+// dropUnsupportedTraffic removes the commands and workloads that cannot be sent from s, and returns them.
+// It returns an error if no workload remains, if one would get CROSSSLOT, or if a change is about a removed one.
+func (b *Bench) dropUnsupportedTraffic(
+	s *scenario.Settings, changes []scenario.Change,
+) (dropped []result.BenchOmission, err error) {
+	var kept []scenario.Workload
+	last := errors.New("there is no workload to send")
+	for _, w := range s.Workloads {
+		path, commands := "workload."+w.Name, loadgen.DropUnsupportedCommands(&w)
+		if _, err := loadgen.NewWorkload(s, &w, b.Plan.Prefix, b.cache); err != nil {
+			last = fmt.Errorf("%s: %w", path, err)
+			isAboutIt := func(c scenario.Change) bool { return strings.HasPrefix(c.Path, path+".") }
+			if errors.Is(err, loadgen.ErrCrossSlot) || slices.ContainsFunc(changes, isAboutIt) {
+				return nil, last
+			}
+			dropped = append(dropped, result.BenchOmission{Name: path, Reason: err.Error()})
+			continue
+		}
+		for _, command := range commands {
+			dropped = append(dropped, result.BenchOmission{Name: path + "." + command})
+		}
+		kept = append(kept, w)
+	}
+	if kept == nil {
+		return nil, last
+	}
+	s.Workloads = kept
+	return dropped, nil
+}
+
+// The number of connections to each node if the scenario does not limit them, and its maximum.
+const defaultConnections, maxConnections = 200, 5000
+
+// connections returns the number of connections to each node that the workloads share.
+func connections(s *scenario.Settings) int {
+	return cmp.Or(s.Client.Processes*s.Client.Connections, defaultConnections)
+}
+
+// pipelineConnections returns the number of further connections to each node: one for each worker that pipelines.
+func pipelineConnections(s *scenario.Settings) (n int) {
+	for _, w := range s.Workloads {
+		if w.Pipeline > 1 {
+			n += w.Workers
+		}
+	}
+	return n
+}
+
+// slotRanges returns the slots of each primary.
+func (c *cluster) slotRanges() (all scenario.Slots) {
+	for i := range c.shards {
+		all = append(all, slots.Ranges(c.owners, slots.Owner(i)))
+	}
+	return all
+}

@@ -1,0 +1,53 @@
+package importer
+
+import (
+	"cmp"
+	"strings"
+
+	"hotslot/internal/live/evidence"
+	"hotslot/sim/wire"
+)
+
+// isRange reports whether the named command reads as many elements as its arguments ask for.
+func isRange(name string) bool {
+	return evidence.CommandIs(name, func(c wire.Command) bool { return c.Complexity() == wire.Ranged })
+}
+
+// isTrim reports whether the named command can limit the length of a collection.
+func isTrim(name string) bool {
+	return evidence.CommandIs(name, func(c wire.Command) bool { return c.Complexity() == wire.Trimming })
+}
+
+// declareCommands returns the name in the scenario for each command of the workloads
+// that is not built in. The commands that take the most time keep their own names.
+func (d *Draft) declareCommands(work []Workload) map[string]string {
+	usec := map[string]float64{}
+	for _, w := range work {
+		for name, rate := range w.Calls {
+			if !evidence.IsBuiltIn(name) {
+				usec[name] += rate * max(1, d.meanUsec(name))
+			}
+		}
+	}
+	declared, count := map[string]string{}, map[string]int{}
+	for _, name := range evidence.SortedByValue(usec) {
+		fallback := evidence.UnknownRead
+		if evidence.Writes(name) {
+			fallback = evidence.UnknownWrite
+		}
+		declared[name] = fallback
+		if name != fallback && count[fallback] < wire.MaxCustom-1 && !strings.Contains(name, ":") {
+			declared[name] = name
+			count[fallback]++
+		}
+	}
+	return declared
+}
+
+// nameInScenario returns the name under which w runs the named command.
+func (d *Draft) nameInScenario(w *Workload, name string) string {
+	if name == "set" && w.TTL > 0 {
+		return "setex" // the simulator's name for SET with EX
+	}
+	return cmp.Or(d.declared[name], name)
+}

@@ -1,0 +1,182 @@
+// Package fit simulates an imported scenario and compares it with the real cluster.
+//
+// [Calibrate] adjusts the pipelining, costs and memory of an [importer.Draft] to match the
+// measured socket reads, CPU time and memory. It returns a [Report], which says what the
+// sources show, how well the scenario fits, and how much headroom the cluster has.
+package fit
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+
+	"hotslot/internal/live/evidence"
+	"hotslot/internal/live/importer"
+	"hotslot/internal/scenario"
+	"hotslot/result"
+)
+
+// calibrationKeys limits the simulated keys of a workload during calibration. More keys do not
+// change the CPU time, but take seconds to set up.
+const calibrationKeys = 100_000
+
+// Calibrate simulates the draft and adjusts it until the nodes have their measured commands per
+// socket read, CPU time and memory. It returns a report on the last simulation, or the first error
+// from simulate.
+//
+// Pipelining is fitted first, because most of a request's cost is per read and not per command.
+func Calibrate(ctx context.Context, d *importer.Draft,
+	simulate func(context.Context, *scenario.Scenario) (*result.Result, error)) (*Report, error) {
+
+	const clumpRounds, maxRounds = 2, 5
+	for round := 0; ; round++ {
+		s, err := d.Scenario()
+		if err != nil {
+			return nil, err
+		}
+		s.Seeds = 1
+		settings := &s.Strategies[0].Settings
+		settings.Node.Save = "" // a snapshot would distort the CPU usage of so short a run
+		settings.Node.Maxmemory = ampleMemory
+		for i := range settings.Workloads {
+			settings.Workloads[i].SampleAbove(calibrationKeys)
+		}
+		r, err := simulate(ctx, s)
+		if err != nil {
+			return nil, err
+		}
+		sim := &r.Strategies[0]
+		d.Fit = compareNodes(d, sim)
+		changed := false
+		if round < clumpRounds {
+			changed = correctClumps(d)
+		}
+		if !changed && round < maxRounds {
+			changed = correctCosts(d)
+			changed = d.AdjustReplicas() || changed
+		}
+		if !changed {
+			d.MatchMemory(sim.Cost.MemoryNeeded*ampleMemory, settings.Cluster.LargestSlotShare())
+			d.CompareTraffic(sim)
+			return &Report{draft: d}, nil
+		}
+	}
+}
+
+// ampleMemory is a maxmemory that no data reaches. The simulator measures memory only if it is limited.
+const ampleMemory = 1 << 50
+
+// compareNodes returns the measured and simulated load of each node, in the order of
+// d.Nodes. It returns nil if the load is a placeholder.
+func compareNodes(d *importer.Draft, sim *result.Strategy) (all []result.NodeFit) {
+	if d.IsLoadGuessed() {
+		return nil
+	}
+	for i, n := range d.Nodes {
+		fit := result.NodeFit{Node: d.SimulatorName(i), Address: d.Label(n)}
+		if l := n.Load; d.IsCurrent(l) {
+			fit.CPU, fit.Ops = l.CPU, l.Rate()
+			if l.CountsReads && l.Requests > 0 && !n.Replica {
+				fit.PerRead = l.Rate() / l.Requests
+			}
+		}
+		if at := slices.IndexFunc(sim.Nodes, func(s result.Node) bool { return s.ID == fit.Node }); at >= 0 {
+			s := &sim.Nodes[at]
+			for _, call := range s.Calls {
+				if !call.Internal {
+					fit.SimulatedOps += call.Rate
+				}
+			}
+			// Utilization includes the time for which a CPU limit stops the node, but INFO does not.
+			fit.SimulatedCPU = cmp.Or(s.Quota*d.Cgroup.Limit()*(1-s.OtherThreads), s.Utilization)
+			fit.SimulatedPerRead = fit.SimulatedOps / max(s.SocketReads, evidence.MinRate)
+		}
+		all = append(all, fit)
+	}
+	return all
+}
+
+// correctCosts adjusts the costs to close the gap between the last simulation and the CPU time of
+// the calls that it includes. It returns false if there is no gap, or nothing to match.
+func correctCosts(d *importer.Draft) bool {
+	var loads []*evidence.Load
+	var gaps []float64
+	isOff := false
+	for i, fit := range d.Fit {
+		n := d.Nodes[i]
+		if !d.CostsFitted || fit.CPU <= 0 || !n.ShowsCosts() {
+			continue
+		}
+		cpu := fit.SimulatedCPU
+		if fit.OpsFit() || cpu > 0.9 {
+			// Leave out sampling noise, and count the demand that a saturated node drops.
+			cpu *= fit.Ops / max(fit.SimulatedOps, evidence.MinRate)
+		}
+		gap := n.Load.SimulatedCPU() - cpu
+		if fit.SimulatedCPU > 0.99 {
+			gap = min(gap, 0) // Higher costs would not show on a saturated node.
+		}
+		loads = append(loads, n.Load)
+		gaps = append(gaps, gap)
+		isOff = isOff || math.Abs(gap) > n.Load.Noise()/2
+	}
+	if isOff {
+		d.AdjustCosts(loads, gaps)
+	}
+	return isOff
+}
+
+// correctClumps adjusts how many commands of each workload arrive together, so that the nodes get
+// their measured commands per read. It returns false if they already do.
+func correctClumps(d *importer.Draft) bool {
+	targets := map[*evidence.Node]float64{}
+	isOff := false
+	for i, fit := range d.Fit {
+		if n := d.Nodes[i]; fit.PerRead > 0 && fit.SimulatedPerRead > 0 && n.ShowsCosts() {
+			ratio := fit.SimulatedPerRead / max(1, fit.PerRead)
+			targets[n] = expectedReads(d, n) * ratio
+			isOff = isOff || math.Abs(ratio-1) > 0.1
+		}
+	}
+	if !isOff || !d.IsPipelined() {
+		return false
+	}
+	const sweeps, maxSeconds, maxSkew = 50, 0.1, 4 // A longer clump would be a burst, which only a recording can show.
+	limit := maxSkew * float64(len(d.Primaries())) * d.CommandsPerRead()
+	for range sweeps {
+		excess := map[*evidence.Node]float64{}
+		for n, target := range targets {
+			excess[n] = math.Log(expectedReads(d, n) / target)
+		}
+		for i := range d.Workloads {
+			w := &d.Workloads[i]
+			if w.Burst != 0 || w.Periodic {
+				continue
+			}
+			change, all := 0.0, 1e-9
+			for _, n := range d.Primaries() {
+				reads := workloadReads(w, n)
+				change += reads * excess[n]
+				all += reads
+			}
+			ceiling := min(max(w.Clump, limit), maxSeconds*w.Rate(), importer.MaxClump)
+			w.Clump = max(1, min(max(1, w.Clump)*math.Exp(change/all), ceiling))
+		}
+	}
+	return true
+}
+
+// expectedReads returns the socket reads per second that all workloads cause on primary n.
+func expectedReads(d *importer.Draft, n *evidence.Node) (reads float64) {
+	for i := range d.Workloads {
+		reads += workloadReads(&d.Workloads[i], n)
+	}
+	return max(reads, evidence.MinRate)
+}
+
+// workloadReads returns how many clumps of w per second have a command for primary n.
+func workloadReads(w *importer.Workload, n *evidence.Node) float64 {
+	share, clump := w.ShareOf(n), max(1, w.Clump)
+	return w.Rate() / clump * (1 - math.Pow(1-share, clump))
+}

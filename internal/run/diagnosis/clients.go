@@ -1,0 +1,424 @@
+package diagnosis
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"hotslot/internal/run/collect"
+	"hotslot/result"
+	"hotslot/sim/cache"
+	"hotslot/sim/checker"
+	"hotslot/sim/client"
+	"hotslot/sim/node"
+	"hotslot/sim/serverstats"
+	"hotslot/sim/wire"
+)
+
+// Rules about the clients and what stands between them and the nodes.
+var (
+	PoolExhausted = define(Rule{
+		Name:     "pool-exhausted",
+		Title:    "an exhausted connection pool",
+		Area:     result.Clients,
+		Fallback: true,
+		Failures: []checker.Cause{checker.PoolExhausted},
+		Metrics:  []string{"client.pool_waits"},
+		Doc:      "operations wait for a pooled connection, although the nodes keep up",
+		Principle: "A pooled connection carries one request at a time, so a pool serves at most one request per " +
+			"connection and round trip.",
+	},
+		detectPoolExhausted)
+
+	MaxClients = define(Rule{
+		Name:     "maxclients",
+		Title:    "maxclients",
+		Area:     result.Clients,
+		Failures: []checker.Cause{checker.MaxClients},
+		Explains: []result.Rule{PoolExhausted, ShortTimeout, Unknown, ConnectionStorm, TLSHandshakes},
+		Doc:      "a node rejects connections because it has reached maxclients",
+	}, detectMaxClients)
+
+	ClientCrash = define(Rule{
+		Name:     "client-crash",
+		Title:    "a client that crashes",
+		Area:     result.Clients,
+		Failures: []checker.Cause{checker.ClientCrash},
+		Doc:      "a client process stops while it has operations under way",
+	}, func(p *pass) {
+		if f := p.failures(); f.any() {
+			f.report(nil, "client processes crash in the middle of %s", count("failed", f.Failed, "operation"))
+		}
+	})
+
+	ClientCPU = define(Rule{
+		Name:    "client-cpu",
+		Title:   "client CPU",
+		Area:    result.Clients,
+		Metrics: []string{"client.utilization"},
+		Doc:     "the client processes are saturated, or operations wait for a busy one",
+	}, detectClientCPU)
+
+	Proxy = define(Rule{
+		Name:    "proxy",
+		Title:   "the proxy",
+		Area:    result.Clients,
+		Metrics: []string{"proxy.utilization.max", "proxy.utilization.mean"},
+		Doc:     "the proxy's workers are saturated",
+	}, detectProxy)
+
+	Database = define(Rule{
+		Name:    "database",
+		Title:   "the database",
+		Area:    result.Clients,
+		Metrics: collect.NamesAbout(result.AboutOrigin),
+		Doc:     "cache misses saturate the database behind the cache, as in a cache stampede",
+	}, detectDatabase)
+
+	Redirects = define(Rule{
+		Name:     "redirects",
+		Title:    "redirects",
+		Area:     result.Clients,
+		Metrics:  []string{"moved.count"},
+		Explains: []result.Rule{Load, Imbalance, TopologyQueries},
+		Doc:      "clients keep sending commands to the wrong node, and follow MOVED each time",
+		Principle: "A node answers a command for another node's slot with MOVED. A client that does not remember the " +
+			"answer needs two round trips.",
+	},
+		detectRedirects)
+
+	CrossSlot = define(Rule{
+		Name:     "crossslot",
+		Title:    "keys in different slots",
+		Area:     result.Clients,
+		Failures: []checker.Cause{checker.CrossSlot},
+		Metrics:  []string{"crossslot.count"},
+		Doc:      "the keys of one command are in different slots",
+	}, detectCrossSlot)
+
+	StaleReads = define(Rule{
+		Name:    "stale-reads",
+		Title:   "stale reads",
+		Area:    result.Clients,
+		Metrics: collect.NamesAbout(result.AboutStaleness),
+		Doc:     "replicas or local caches return outdated values",
+	}, detectStaleReads)
+
+	Tracking = define(Rule{
+		Name:    "tracking",
+		Title:   "client tracking",
+		Area:    result.Clients,
+		Metrics: []string{"tracking.keys", "tracking.items", "invalidations"},
+		Doc:     "CLIENT TRACKING takes more memory or sends more invalidations than an SLO allows",
+	}, func(*pass) {})
+)
+
+// clientWait returns the share of the delay that is spent in the client, for a rule that has evidence
+// that operations wait for its resource. The pool's queue counts too, as a saturated resource fills it.
+func (p *pass) clientWait(isSaturated bool) float64 {
+	if isSaturated {
+		return p.delay.parts.Client + p.delay.blind
+	}
+	return p.delay.parts.Client
+}
+
+func detectPoolExhausted(p *pass) {
+	c, waits := &p.cl.Config.Client, p.s.Client.PoolWaits
+	if waits == 0 && p.failures().Failed == 0 || !p.delay.matters() && !p.wanted() {
+		return
+	}
+	f := p.report(result.Info, nil, "the connection pool is exhausted")
+	if waits >= 0.01 {
+		f.add(true, ": %s of the operations wait for a connection", percent(result.Utilization, waits))
+	} else {
+		f.add(true, ", so operations wait for a connection")
+	}
+	f.setting(c.Connections > 0, "client.connections", "each process has a pool of %s per node (client.connections)",
+		count("connections", c.Connections, "connection")).waitsForever(p)
+	// A slow node or link holds on to the connections, and then has claimed the delay.
+	b, _ := p.Slowest(p.delay.workload, 0.99)
+	inPool := b.Client >= b.Network+b.Queue || p.failures().Failed > 0
+	if inPool && max(p.delay.explained, p.delay.located) < dominant {
+		f.delay = min(p.delay.blind, 1-p.delay.explained)
+	}
+	f.Weight = waits
+	if f.delay < slight && !p.wanted() {
+		p.found = p.found[:len(p.found)-1]
+	}
+}
+
+func (f *finding) waitsForever(p *pass) *finding {
+	c := &p.cl.Config.Client
+	return f.setting(c.Timeout == 0 && c.Deadline == 0 && p.FailedWith(wire.Unanswered) > 0, "client.timeout",
+		"with client.timeout 0, commands wait forever for a node that does not answer")
+}
+
+func detectMaxClients(p *pass) {
+	i, rejected, similar := p.highest(p.RejectedConnections)
+	if rejected == 0 {
+		return
+	}
+	c, limit := &p.cl.Config.Client, p.cl.Net.Clients.Limit()
+	f := p.failures().report(refs(p.nodeRef(i)), "%s rejects %s: max number of clients reached (maxclients is %s)%s",
+		p.name(i), count("rejected", rejected, "connection"), limit, others(similar)).
+		setting(c.Connections > 0, "client.connections",
+			"%s processes with %s each can open %s connections to a node, and maxclients is %s",
+			c.Processes, count("connections", c.Connections, "connection"), c.Processes*c.Connections, limit)
+	f.Severity = max(f.Severity, result.Degraded)
+}
+
+// reportBusy reports a resource outside the nodes if it is saturated, violates an SLO, or has a share
+// of the delay.
+func (p *pass) reportBusy(utilization, delay float64, format string, args ...any) *finding {
+	severity := result.Info
+	if utilization >= saturated {
+		severity = p.nearLimit()
+	} else if utilization == 0 || (delay < slight || !p.delay.matters()) && !p.wanted() {
+		return new(finding)
+	}
+	f := p.report(severity, nil, format, args...)
+	f.Weight, f.delay = utilization, delay
+	return f
+}
+
+func detectClientCPU(p *pass) {
+	c, use := &p.cl.Config.Client, p.s.Client.Utilization
+	format, wait := "the client processes are at %s CPU", p.clientWait(use >= saturated)
+	if use < loaded {
+		format = "the slowest operations wait for a busy client process, " +
+			"although the clients are at only %s CPU on average"
+		// Only long pieces of work form a queue at a low utilization.
+		if c.CPUPerSlotMap < p.delay.long() && c.CPUPerValue == 0 &&
+			!slices.ContainsFunc(p.fanOut, func(n float64) bool { return n >= highFanOut }) {
+			wait = 0
+		}
+	}
+	p.reportBusy(use, wait, format, percent(result.Utilization, use)).
+		setting(c.CPUPerSlotMap >= time.Millisecond && c.RefreshInterval > 0, "client.refresh_interval",
+			"each process reloads the slot map every %s (client.refresh_interval), and takes %s to parse it",
+			c.RefreshInterval, c.CPUPerSlotMap)
+}
+
+func detectProxy(p *pass) {
+	most, mean := p.s.Proxy.UtilizationMax, p.s.Proxy.UtilizationMean
+	wait := p.delay.parts.Proxy
+	if most >= saturated {
+		wait += p.delay.blind
+	} else if most < loaded {
+		wait = 0
+	}
+	p.reportBusy(most, wait, "the busiest proxy worker is at %s CPU", percent(result.Utilization, most)).
+		add(mean < (1-notable)*most, ", while the average is %s",
+			percent("mean", mean))
+}
+
+func detectDatabase(p *pass) {
+	series := p.OriginUtilization()
+	if len(series) == 0 {
+		return
+	}
+	s := p.saturationOf(series)
+	wait, whole := p.clientWait(s.caught(&p.delay) > 0), s.utilization
+	if s.period != (result.Period{}) {
+		whole = min(whole, s.share)
+	}
+	if s.longest == 0 && p.cl.Config.Origin.QueryTime.Mean() < p.delay.long()/2 && s.utilization < loaded {
+		wait = 0
+	}
+	f := p.reportBusy(whole, wait, "cache misses wait for the backing database, which is %s", s.state())
+	expires := slices.ContainsFunc(p.cl.Nodes, func(n *node.Node) bool {
+		return n.Usage().Work(serverstats.Expiration) > 0
+	})
+	evicts := p.s.Cost.Evicted > significant*p.s.Cost.OriginRate
+	f.Period = s.period
+	f.add(p.s.Accounting.Fault == nil && evicts, ", while cached keys are evicted").
+		add(p.s.Accounting.Fault == nil && !evicts && expires, ", while cached keys expire").
+		add(s.longest > 0 && s.share < dominant, " (a cache stampede)").
+		setting(p.cl.Config.Origin.LockTTL == 0, "origin.lock_ttl",
+			"there is no lock (origin.lock_ttl), so concurrent misses on a key all query the database")
+}
+
+func detectRedirects(p *pass) {
+	s, c := p.s, &p.cl.Config.Client
+	commands := float64(p.started() * max(1, s.Cost.CommandsPerOp)) // includes the redirected attempts
+	share := fraction(s.Redirects.Moved, max(p.started(), commands-s.Redirects.Moved))
+	// Clients that learn from MOVED stop getting it, unless it sends them back after an ASK.
+	late := s.Series.Moved[len(s.Series.Moved)*3/4:]
+	persistent := share >= notable && slices.Min(late) > 0 && s.Redirects.Moved > s.Redirects.Ask
+	wait := 0.0
+	if s.Redirects.Moved > s.Client.Retries && s.Accounting.Fault == nil && share >= maxErrorRate {
+		wait = p.delay.parts.Redirect
+	}
+	if !persistent && !(p.delay.matters() && wait >= notable) && !p.wanted() {
+		return
+	}
+	reloadsOnMoved := c.RefreshOn != nil && c.RefreshOn[wire.Moved].Nth > 0
+	onlyPeriodic := c.OnMoved == client.MovedIgnore && c.RefreshInterval > 0 && !reloadsOnMoved
+	f := p.report(result.Info, nil, "clients have a stale slot map, so %s of their commands are redirected with MOVED",
+		percent(result.Share, share)).
+		setting(onlyPeriodic, "client.refresh_interval",
+			"MOVED does not correct the slot map before its next periodic reload (client.refresh_interval)").
+		setting(c.OnMoved == client.MovedIgnore && !onlyPeriodic, "client.on_moved",
+			`with client.on_moved "%s", clients never update their slot map`, c.OnMoved).
+		setting(c.OnMoved == client.MovedPatch, "client.on_moved",
+			`with client.on_moved "%s", each MOVED corrects only one slot in one process`, c.OnMoved)
+	p.noteRedirectDelay(f, wire.Moved)
+	f.Weight, f.delay = share, wait
+	if persistent {
+		f.Severity = result.Warning
+	}
+}
+
+// noteRedirectDelay names the settings that make clients wait before they follow a redirect, if they do.
+func (p *pass) noteRedirectDelay(f *finding, redirect wire.Status) {
+	f.setting(p.cl.Config.Client.RetryDelays.Has(redirect), "client.retry_delays",
+		"clients wait before they follow %s (client.retry_delays)", redirect)
+	p.noteUnknownNodes(f)
+}
+
+// noteUnknownNodes names the setting that makes clients wait before they use a new primary, if they do.
+func (p *pass) noteUnknownNodes(f *finding) {
+	f.setting(p.cl.Config.Client.KnownNodesOnly, "client.known_nodes_only",
+		"commands that are redirected to a new primary wait for a slot map reload (client.known_nodes_only)")
+}
+
+func detectCrossSlot(p *pass) {
+	var workloads []result.Ref
+	for i, w := range p.s.Workloads {
+		if w.Errors.Kinds[wire.CrossSlot.String()] > 0 {
+			workloads = append(workloads, p.workloadRef(i))
+		}
+	}
+	if f := p.failures(); f.Failed > 0 {
+		f.report(workloads, "multi-key commands in %s use keys in different slots, "+
+			"which a cluster rejects with CROSSSLOT", list(workloads, "workload"))
+	}
+}
+
+func detectStaleReads(p *pass) {
+	cost := &p.s.Cost
+	policy, readFrom := p.findReadFrom(p.cl.Config.Workloads, client.ReadFrom.UsesReplicas)
+	expiring := p.findCache(p.cl.Config.Workloads, func(c *cache.Config) bool { return !c.Tracks() })
+	readsDuringSync := readFrom != "" && p.s.FullResyncs > 0 && !p.cl.Config.Client.CheckReplicas
+	if missed := p.missedOn("misses", "hit_rate"); missed != nil && readsDuringSync && cost.Evicted == 0 {
+		p.report(result.Minor, nil, "clients may read from a replica that is still synchronizing, and miss keys "+
+			"that exist").SLOs = missed
+	}
+	if cost.StaleRate > maxErrorRate || cost.StaleRate > 0 && p.wanted() {
+		p.report(result.Minor, nil, "%s of reads return stale data, %s old on average",
+			percent(result.Share, cost.StaleRate), duration("age", cost.StaleAge)).
+			setting(readFrom != "", readFrom,
+				`with %s "%s", reads go to replicas, which lag behind their primaries`, readFrom, policy).
+			setting(expiring != "", expiring+".invalidate",
+				"each process keeps cached values until they expire, even if another process changes them "+
+					"(%s.invalidate)", expiring)
+	}
+}
+
+// Rules about work that waits to be done.
+var (
+	QueueBacklog = define(Rule{
+		Name:     "queue-backlog",
+		Title:    "a queue backlog",
+		Area:     result.Clients,
+		Metrics:  collect.NamesAbout(result.AboutQueues),
+		Explains: []result.Rule{OutOfMemory},
+		Doc:      "consumers take fewer jobs than are added, or are so busy that jobs wait longer than an SLO allows",
+	}, detectQueueBacklog)
+
+	SlowJob = define(Rule{
+		Name:    "slow-job",
+		Title:   "a slow batch job",
+		Area:    result.Clients,
+		Metrics: collect.NamesAbout(result.AboutJobs),
+		Doc:     "a batch job takes longer than its interval, or than an SLO allows",
+	}, detectSlowJobs)
+
+	DroppedJobs = define(Rule{
+		Name:    "dropped-jobs",
+		Title:   "dropped jobs",
+		Area:    result.Clients,
+		Metrics: []string{"queue.dropped"},
+		Doc:     "jobs or stream entries are trimmed or deleted before a consumer reads them",
+	}, func(p *pass) {
+		for _, c := range p.Consumers() {
+			if c.Dropped > 0 {
+				p.report(result.DataLoss, consumerRefs(c),
+					"trimming or deletion removes %s that no consumer has read: %s",
+					count("dropped", c.Dropped, "job"), pace(c))
+			}
+		}
+	})
+
+	ClientBacklog = define(Rule{Name: "client-backlog", Title: "a write backlog in the clients", Area: result.Clients,
+		Doc: "the clients' write buffers keep growing until the end of the run"}, func(p *pass) {
+		if n := p.GrowingWriteQueue(); n > 0 {
+			oldest := p.cl.BufferAge()
+			p.report(result.Failing, nil,
+				"writes pile up in the clients' buffers: the run ends with %s, and they wait for up to %s",
+				count("writes", n, "unsent write"), longest(oldest)).Weight = fraction(float64(n), p.started())
+		}
+	})
+)
+
+func consumerRefs(c collect.Consumers) []result.Ref {
+	return refs(result.Ref{Kind: result.WorkloadRef, Name: c.Workload})
+}
+
+// pace compares the rates at which jobs are taken and added. It says how busy the consumers are only if
+// that can explain a difference.
+func pace(c collect.Consumers) phrase {
+	p := say("the consumers of %s take %s of %s per second",
+		c.Workload, count("taken", c.Taken, ""), count("added", c.Added, "job"))
+	if c.Busy >= loaded {
+		p = say("%s, and are %s busy", p, percent("busy", c.Busy))
+	}
+	return p
+}
+
+func detectQueueBacklog(p *pass) {
+	for _, c := range p.Consumers() {
+		var f *finding
+		switch {
+		case c.Growing > 0:
+			f = p.report(result.Failing, consumerRefs(c), "%s, so the run ends with %s",
+				pace(c), count("jobs", c.Growing, "waiting job"))
+			f.Weight, f.SLOs = fraction(c.Growing, p.started()), p.missedOn("overloaded")
+		case c.Busy >= loaded && p.wanted():
+			f = p.report(result.Minor, consumerRefs(c), "the consumers of %s are %s busy, so jobs wait for a free one",
+				c.Workload, percent("busy", c.Busy))
+			f.Weight = c.Busy
+		default:
+			continue
+		}
+		f.independent = c.Busy >= 1-notable // the consumers spend their time on jobs, not on waiting for a node
+	}
+}
+
+func detectSlowJobs(p *pass) {
+	for i, w := range p.Workloads() {
+		job := p.s.Workload(w.Spec.Name).Job
+		if job == nil {
+			continue
+		}
+		overruns := slices.Contains(p.OverrunningJobs(), i)
+		missesLimit := slices.ContainsFunc(p.missed, func(c result.Condition) bool {
+			applies := cmp.Or(c.Quantity.Selector["workload"], w.Spec.Name) == w.Spec.Name
+			return c.Quantity.Topic == result.AboutJobs && applies && job.Duration >= float64(c.Low)
+		})
+		if !overruns && !missesLimit {
+			continue
+		}
+		f := p.report(result.Minor, refs(p.workloadRef(i)), "the job %s takes %s%s", w.Spec.Name,
+			either(job.Unfinished > 0, "more than ", ""), duration("duration", job.Duration)).
+			add(w.Spec.Workers > 0, " with %s and %s per round trip", count("workers", w.Spec.Workers, "worker"),
+				count("keys", w.Spec.Pipeline*w.Spec.BatchSize(), "key")).
+			add(!w.Spec.Pace().IsZero(), " (paced to last %s)", w.Spec.Pace().Mean()).
+			add(overruns, ", and falls behind because it starts every %s", w.Spec.Every.Mean())
+		// If the job's commands fail, the cause is whatever makes them fail.
+		f.Weight = 1 - p.s.Workload(w.Spec.Name).Errors.Rate
+		if overruns {
+			f.Severity, f.SLOs = result.Failing, p.missedOn("overloaded", "job.duration")
+		}
+	}
+}

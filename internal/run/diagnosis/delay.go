@@ -1,0 +1,247 @@
+package diagnosis
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"hotslot/internal/text"
+	"hotslot/result"
+	"hotslot/sim"
+	"hotslot/sim/checker"
+	"hotslot/sim/wire"
+)
+
+// A delay describes the operations that are too slow: those that time out, pile up, violate a latency
+// SLO or form a long tail. Each rule that can slow operations down claims a share of it, and the
+// shares add up to about 1.
+type delay struct {
+	severity result.Severity // the harm that it does, apart from missing SLOs; Info if there is none
+	scale    float64         // the weight of a finding that explains all of it
+	slos     []string        // the missed SLOs that it accounts for
+
+	latencySLOs []string      // those of them that are about latency
+	limit       time.Duration // the latency SLO that is missed by the most, or 0
+	tolerated   float64       // number of operations that may exceed that limit
+
+	workload   string  // the workload that it is about, or "" for all
+	operations float64 // number of slow operations
+	latency    time.Duration
+
+	// parts holds the share of the latency that is spent at each stage. The remainder, blind, cannot
+	// be located. Operations that time out leave no record of where they waited. A wait for a
+	// pooled connection only passes on the delay of the operations that hold the connections, and a
+	// retry that of the attempt before it, and in an overload, so does a redirect. The blind share goes
+	// to the resources that were saturated for long enough; see [delay.share].
+	parts result.Breakdown
+	blind float64
+
+	located   float64 // the largest part of the blind share that a resource has accounted for
+	explained float64 // sum of the shares that rules have claimed so far
+}
+
+// matters reports whether any operations are too slow.
+func (d *delay) matters() bool { return d.severity > result.Info }
+
+// share returns the share of the delay that a resource explains, given the share of the latency
+// that is spent at it, and the number of operations that were caught in its long saturations. It
+// updates d.located.
+func (d *delay) share(part, caught float64) float64 {
+	d.located = max(d.located, fraction(caught, d.operations))
+	return part + float64(d.blind*fraction(caught, d.operations))
+}
+
+// long returns the length from which a saturation or blockage can account for the delay.
+func (d *delay) long() time.Duration { return d.latency / 4 }
+
+// A tail is at least tailFactor times as slow as the median, and takes at least minTail µs.
+const tailFactor, minTail = 20, 10_000
+
+// measureDelay decides which operations are too slow, and finds out where they wait.
+func (p *pass) measureDelay(slos []result.Condition) delay {
+	s := p.s
+	d := delay{scale: 1}
+	quantile := 0.99
+	usual := s.Latency.P50
+	for _, w := range s.Workloads { // A large burst can make up most of the operations.
+		if w.Throughput >= slight*s.Throughput.Mean {
+			usual = min(usual, w.Latency.P50)
+		}
+	}
+	tail := max(tailFactor*usual, minTail)
+	switch {
+	case slices.ContainsFunc(slos, func(c result.Condition) bool { return c.Quantity.IsLatency() }):
+		// the SLOs say what is too slow
+	case s.Latency.P99.Mean >= tail:
+		d.severity = result.Warning
+	case s.Latency.P999 >= tail:
+		d.severity, quantile = result.Minor, 0.999
+	}
+	worst := 0.0
+	for _, c := range p.missed {
+		if !c.Quantity.IsLatency() || p.hasNoLatency(c) {
+			continue
+		}
+		d.severity, d.slos = result.Minor, append(d.slos, c.Expr)
+		if excess := p.Value(c.Quantity) / float64(c.Low); excess > worst {
+			worst = excess
+			d.workload = c.Quantity.Selector["workload"]
+			quantile = slowestFrom[c.Quantity.Metric]
+			d.limit, d.tolerated = time.Duration(c.Low*1e3), float64(min(dominant, 1-quantile)*p.started())
+		}
+	}
+	d.latencySLOs = slices.Clone(d.slos)
+	timeouts := p.tally(checker.ServerSlow, checker.PoolExhausted)
+	lost, failing := p.harm(timeouts)
+	if timeouts.Failed > 0 && len(p.missedOn(errorMetrics...)) > 0 {
+		d.severity, d.slos = max(d.severity, result.Minor), append(d.slos, p.missedOn(errorMetrics...)...)
+	}
+	unserved := 0.0
+	if p.FallsBehind() {
+		const least = 0.005 // the smallest backlog that counts as an overload
+		unserved, failing = max(least, fraction(s.Offered-s.Throughput.Mean, s.Offered)-s.Errors.Rate), result.Failing
+		d.slos = append(d.slos, p.missedOn("overloaded")...)
+	}
+	if failing == result.Failing {
+		d.severity = failing
+		d.scale = min(1, lost+unserved)
+		d.workload = ""
+		quantile = 0.99
+	}
+	d.parts, d.operations = p.Slowest(d.workload, quantile)
+	d.operations = max(d.operations, cmp.Or(float64(timeouts.Failed), float64(unserved*p.started())))
+	p.locate(&d, timeouts.Failed > 0 && (failing == result.Failing || worst == 0 && len(d.slos) > 0))
+	return d
+}
+
+// hasNoLatency reports whether c limits the latency of operations that all fail.
+func (p *pass) hasNoLatency(c result.Condition) bool {
+	return c.Quantity.IsLatency() && !text.Finite(p.Value(c.Quantity))
+}
+
+// slowestFrom gives, for each latency metric, the quantile from which operations determine its value.
+var slowestFrom = map[string]float64{
+	"mean":   0,
+	"p50":    0,
+	"p90":    0.9,
+	"p95":    0.95,
+	"p99":    0.99,
+	"p99.9":  0.999,
+	"p99.99": 0.9999,
+	"max":    1,
+}
+
+// locate turns d.parts from microseconds into shares, and sets the latency and the blind share.
+func (p *pass) locate(d *delay, timeouts bool) {
+	b := &d.parts
+	parts := []*float64{&b.Client, &b.Network, &b.Queue, &b.Execution, &b.Redirect, &b.Proxy}
+	total := 0.0
+	for _, part := range parts {
+		total += *part
+	}
+	d.latency = time.Duration(total * 1e3)
+	if d.severity == result.Failing || timeouts {
+		// The slowest operations that succeed stand for those that fail only if they are nearly as slow.
+		c := &p.cl.Config.Client
+		limit := p.measured() / 200
+		limits := slices.DeleteFunc([]time.Duration{c.Timeout, c.Deadline, c.Pool.WaitTimeout}, isZero)
+		if timeouts && len(limits) > 0 {
+			limit, d.blind = slices.Min(limits), 0.5
+		}
+		if timeouts && p.FailedWith(wire.Unanswered) > p.FailedWith(wire.Timeout)+p.FailedWith(wire.PoolExhausted) {
+			limit, d.blind = p.LongestUnanswered()/2, 0.5
+		}
+		if d.latency < limit/4 {
+			d.blind = 1
+		}
+		d.latency = max(d.latency, limit)
+	}
+	for _, part := range parts {
+		*part = float64(fraction(*part, total) * (1 - d.blind))
+	}
+	if p.s.Client.PoolWaits > 0 {
+		d.blind, b.Client = d.blind+b.Client, 0
+	}
+	// Redirects after a failover pass on its delay, unless it was planned and the clients wait before they follow them.
+	failedOver := p.promotions != nil && (p.s.Accounting.Fault != nil || !p.cl.Config.Client.KnownNodesOnly)
+	if r := &p.s.Redirects; p.s.Client.Retries > r.Moved+r.Ask+r.TryAgain || failedOver || p.s.Overloaded {
+		d.blind, b.Redirect = d.blind+b.Redirect, 0
+	}
+}
+
+func isZero(d time.Duration) bool { return d == 0 }
+
+// coincides reports whether latency peaks during [from, to], or while the operations that began then
+// complete.
+func (p *pass) coincides(from, to sim.Time) bool {
+	series, width := p.s.Series.P99, p.cl.Span.Bucket
+	first, last := int(from.Sub(0)/width), int((min(to, p.cl.Span.To).Sub(0)+2*p.delay.latency)/width)+1
+	if first >= len(series) {
+		return false
+	}
+	last = min(last, len(series)-1)
+	peak := slices.Max(series[first : last+1])
+	failed := slices.Max(p.s.Series.Errors[first:last+1]) > 0
+	rest := slices.Sorted(slices.Values(slices.Concat(series[:first], series[last+1:])))
+	const noticeable = 1.5
+	return (failed || peak >= micros(p.delay.long())) &&
+		(len(rest) == 0 || failed || peak >= noticeable*rest[len(rest)/2])
+}
+
+// measured returns the length of the measurement window.
+func (p *pass) measured() time.Duration { return p.cl.Span.To.Sub(p.cl.Span.From) }
+
+// started returns the number of operations that started in the measurement window.
+func (p *pass) started() float64 {
+	return float64(max(p.s.Offered, p.s.Throughput.Mean/max(1-p.s.Errors.Rate, maxErrorRate)) * p.measured().Seconds())
+}
+
+// Rules that describe a delay without a cause.
+var (
+	ShortTimeout = define(Rule{
+		Name:     "short-timeout",
+		Title:    "timeouts on a running node",
+		Area:     result.Clients,
+		Fallback: true,
+		Doc:      "replies miss the timeout although no resource is saturated",
+		Failures: []checker.Cause{checker.ServerSlow},
+	}, detectShortTimeout)
+
+	Unknown = define(Rule{Name: "unknown", Title: "an unknown cause", Fallback: true,
+		Doc:      "operations fail or are slow, and the measurements do not say why",
+		Failures: []checker.Cause{checker.Unexplained}}, detectUnknown)
+)
+
+func detectShortTimeout(p *pass) {
+	c, latency := &p.cl.Config.Client, p.s.Latency.P90
+	limit, path := cmp.Or(c.Timeout, c.Deadline), either(c.Timeout > 0, "client.timeout", "client.deadline")
+	usuallySlow := latency >= micros(limit)/4 || p.s.Throughput.Mean == 0 && p.s.Accounting.Fault == nil
+	if max(p.delay.explained, p.delay.located) >= significant || p.tally(checker.ServerSlow).Failed == 0 ||
+		limit == 0 || !usuallySlow {
+		return
+	}
+	p.report(result.Info, nil, "operations on running nodes exceed the timeout of %s (%s)", limit, path).
+		add(latency > 0, ", and those that succeed have a P90 of %s", duration("p90", latency)).
+		add(latency == 0, ": no reply arrives in time").delay = 1 - p.delay.explained
+}
+
+func detectUnknown(p *pass) {
+	if f := p.failures(); f.Failed > 0 {
+		f.report(nil, "%s fail for a reason that the simulator cannot name", count("failed", f.Failed, "operation"))
+	}
+	d := &p.delay
+	if d.explained > 0 || d.severity < result.Warning && len(d.slos) == 0 {
+		return
+	}
+	f := p.report(result.Info, nil, "no single cause stands out")
+	f.delay = 1
+	b, _ := p.Slowest(d.workload, 0.99)
+	parts := []float64{b.Client, b.Network, b.Queue, b.Execution, b.Redirect, b.Proxy}
+	places := []string{
+		"waiting in the client", "in the network", "waiting for a main thread", "executing", "on redirects and retries",
+		"in the proxy",
+	}
+	i := slices.Index(parts, slices.Max(parts))
+	f.add(parts[i] > 0, "; the slowest 1% of the operations spend %s of their time %s",
+		percent(result.Share, parts[i]/(b.Client+b.Network+b.Queue+b.Execution+b.Redirect+b.Proxy)), places[i])
+}

@@ -1,0 +1,303 @@
+package diagnosis
+
+import (
+	"slices"
+	"time"
+
+	"hotslot/internal/run/collect"
+	"hotslot/result"
+	"hotslot/sim"
+	"hotslot/sim/client"
+	"hotslot/sim/fault"
+	"hotslot/sim/serverstats"
+)
+
+// Rules about the network.
+var (
+	Bandwidth = define(Rule{
+		Name:      "bandwidth",
+		Title:     "bandwidth",
+		Area:      result.Network,
+		Metrics:   append(collect.NamesAbout(result.AboutBandwidth), "bytes.out"),
+		Explains:  append([]result.Rule{SlowReader, SlowSubscriber}, slowNodeSymptoms...),
+		Doc:       "the network interface of a node or client is saturated, or large replies wait for it",
+		Principle: "All replies of a node share one network interface, so small ones wait behind large ones.",
+	}, detectBandwidth)
+
+	BandwidthCredits = define(Rule{
+		Name:     "bandwidth-credits",
+		Title:    "exhausted bandwidth credits",
+		Area:     result.Network,
+		Explains: []result.Rule{Bandwidth},
+		Metrics:  []string{"nic.baseline_load.max"},
+		Doc:      "a node's traffic exceeds its baseline bandwidth, so its burst credits run out",
+	}, detectCredits)
+
+	SlowNetwork = define(Rule{
+		Name:     "slow-network",
+		Title:    "a slow network",
+		Area:     result.Topology,
+		Explains: slowNodeSymptoms,
+		Doc:      "a link has added latency or packet loss",
+	}, detectSlowNetwork)
+
+	CrossZone = define(Rule{
+		Name:     "cross-zone-traffic",
+		Title:    "traffic between zones",
+		Area:     result.Clients,
+		Fallback: true,
+		Metrics:  []string{"bytes.cross_zone", "bytes.cross_zone.clients"},
+		Doc:      "requests and replies travel between availability zones",
+	}, detectCrossZone)
+)
+
+// A saturation says how busy a resource is while that matters.
+type saturation struct {
+	utilization float64
+	period      result.Period // zero for the whole run
+	longest     time.Duration // longest time for which it stays saturated
+	share       float64       // share of the time for which it is saturated
+}
+
+// saturationOf summarizes the utilization of a resource, given as a series that covers the whole run.
+// A resource that is saturated in some steps, but not nearly so on average, is described by those steps.
+func (p *pass) saturationOf(series []float64) (s saturation) {
+	width := p.cl.Span.To.Sub(0) / time.Duration(len(series))
+	first := min(int((p.cl.Span.From.Sub(0)+width-1)/width), len(series)-1)
+	var all, peaks, steps float64
+	var streak time.Duration
+	for i := first; i < len(series); i++ {
+		all += series[i]
+		if series[i] < saturated {
+			streak = 0
+			continue
+		}
+		if steps == 0 {
+			s.period.FromS = (time.Duration(i) * width).Seconds()
+		}
+		s.period.ToS, s.period.Ongoing = (time.Duration(i+1) * width).Seconds(), i == len(series)-1
+		peaks += series[i]
+		steps++
+		streak += width
+		s.longest = max(s.longest, streak)
+	}
+	n := float64(len(series) - first)
+	s.share, s.utilization = steps/n, min(1, all/n)
+	// A peak stands for the resource only if it is continuous.
+	span := s.period.ToS - s.period.FromS
+	if s.utilization >= saturated-slight/2 || s.longest.Seconds() < dominant*span || s.longest < 3*width {
+		s.period = result.Period{}
+	} else {
+		s.utilization = min(1, peaks/steps)
+	}
+	return s
+}
+
+// state says how busy the resource is.
+func (s saturation) state() phrase {
+	if s.longest > 0 && s.utilization < saturated-slight/2 {
+		return say("saturated for up to %s at a time", longest(s.longest))
+	}
+	return say("%s utilized%s", percent(result.Utilization, s.utilization), during(s.period))
+}
+
+// caught returns the share of the time in which the resource can cause the delay.
+func (s saturation) caught(d *delay) float64 {
+	switch {
+	case s.period == result.Period{} && s.utilization >= saturated:
+		return 1
+	case s.longest >= d.long():
+		return s.share
+	}
+	return 0
+}
+
+func detectBandwidth(p *pass) {
+	var link collect.Link
+	var worst saturation
+	var busy []saturation
+	caught := 0.0
+	links := p.Links()
+	for _, l := range links {
+		s := p.saturationOf(l.Utilization)
+		if s.caught(&p.delay) > 0 {
+			busy = append(busy, s)
+			caught += float64(s.caught(&p.delay) * l.Share * p.started())
+		}
+		if slices.Compare([]float64{s.share, s.utilization}, []float64{worst.share, worst.utilization}) > 0 {
+			link, worst = l, s
+		}
+	}
+	if worst.utilization == 0 {
+		return
+	}
+	traffic, largest := p.traffic(link, worst.period)
+	// A single large reply holds up the others even on an interface that is mostly idle.
+	queues := caught > 0 || worst.utilization >= 1-significant || largest/link.Bandwidth >= p.delay.long().Seconds()
+	severity := result.Info
+	if worst.period == (result.Period{}) && worst.utilization >= saturated {
+		severity = p.nearLimit()
+	} else if !(queues && p.delay.matters()) && !p.wanted() {
+		return
+	}
+	subjects, source := p.describeTraffic(link, traffic)
+	isBursting := link.Host.Kind == result.NodeRef && p.cl.Config.Network.NodeBurst.Bandwidth > 0 &&
+		worst.longest == 0
+	busy = slices.DeleteFunc(busy, func(s saturation) bool {
+		return s.utilization < (1-slight)*worst.utilization || s.share < (1-notable)*worst.share
+	})
+	f := p.report(severity, append(subjects, link.Host), "%s the network interface of %s, which is %s",
+		source, p.s.Label(link.Host.Name), worst.state()).
+		add(isBursting, " when measured against its burst bandwidth").
+		add(len(busy) > 1, " (the same goes for %s)", count("other_links", len(busy)-1, "other interface")).coldCache(p)
+	f.Weight, f.Period = worst.utilization, worst.period
+	if queues {
+		// A large reply that the link cannot take waits on the node.
+		f.delay = p.delay.share(p.delay.parts.Network+max(0, p.delay.parts.Queue-p.everyThread()), caught)
+	}
+}
+
+// traffic returns the commands that use a link in the given period, and the size of the largest in bytes.
+func (p *pass) traffic(l collect.Link, period result.Period) (all []work, largest float64) {
+	for i := range p.cl.Nodes {
+		if l.Host.Kind == result.ClientRef || l.Host.ID == i {
+			all = append(all, matching(p.Work(i), func(w *work) bool {
+				at := w.At.Sub(0).Seconds() // the backlog of a period may have been executed before it
+				return w.IsCommand && (l.Host.Kind != result.ClientRef || int(w.Process) == l.Host.ID) &&
+					(period.ToS == 0 || at <= period.ToS) &&
+					at >= period.FromS-p.cl.Span.Bucket.Seconds()
+			})...)
+		}
+	}
+	for i := range all {
+		largest = max(largest, l.Bytes(&all[i]))
+	}
+	return all, largest
+}
+
+// describeTraffic says what fills a link, as the beginning of a sentence that continues with the link.
+func (p *pass) describeTraffic(l collect.Link, traffic []work) ([]result.Ref, phrase) {
+	bytes := func(w *work) float64 { return float64(w.Count * l.Bytes(w)) }
+	if l.Host.Kind == result.NodeRef {
+		if other, share := p.OtherTraffic(l); share > dominant {
+			what := say("%s", collect.WorkName(other))
+			if other == serverstats.ClusterBus && p.broadcasts() {
+				what = say("the cluster bus, which copies every PUBLISH to every node,")
+			}
+			return nil, say("%s causes most of the traffic on", what)
+		}
+	}
+	commands := groupBy(traffic, bytes, byCommand)
+	if total(traffic, anyWork, bytes) == 0 {
+		return nil, say("traffic waits for")
+	}
+	match := func(w *work) bool { return w.Command == commands[0].id }
+	some, subjects, where := p.narrow(matching(traffic, match), bytes)
+	calls, name := matching(traffic, both(match, some)), p.cl.Config.Costs.CommandName(commands[0].id)
+	return append(subjects, result.Ref{Kind: result.CommandRef, Name: name}),
+		say("%s%s, at %s per call, makes up %s of the %s bytes on", name, where, size("bytes", meanOf(calls, l.Bytes)),
+			percent(result.Share, total(calls, anyWork, bytes)/total(traffic, anyWork, bytes)),
+			either(l.Replies, "reply", "request"))
+}
+
+func detectCredits(p *pass) {
+	i, soonest, similar := p.highest(func(i int) float64 {
+		n := &p.s.Nodes[i]
+		if n.CreditRunsOutS > 0 && (n.BaselineLoad > 1 || n.CreditRunsOutS <= p.cl.Span.To.Sub(0).Seconds()) {
+			return 1 / n.CreditRunsOutS
+		}
+		return 0
+	})
+	if soonest == 0 {
+		return
+	}
+	n, host := &p.s.Nodes[i], refs(p.nodeRef(i))
+	if at := sim.Time(n.CreditRunsOutS * 1e9); at > p.cl.Span.To {
+		p.report(result.Degraded, host,
+			"%s uses %s its baseline bandwidth, so at this rate its burst credits run out after %s%s",
+			p.name(i), times("baseline_load", n.BaselineLoad), roughly(n.CreditRunsOutS), others(similar))
+		return
+	}
+	subjects, source := []result.Ref(nil), phrase(nil)
+	for _, f := range p.found {
+		if f.Rule == Bandwidth {
+			subjects, source = f.Subjects, say("%s; ", phrase(f.Draft))
+		}
+	}
+	if source == nil && n.BaselineLoad <= 1 {
+		return // A few large replies can empty a small bucket, which then refills at once.
+	}
+	p.report(result.Minor, union(subjects, host), "%s%s runs out of burst credits at %s (real ones may last longer)",
+		source, p.name(i), duration("at", n.CreditRunsOutS*1e6))
+}
+
+// roughly formats an extrapolated time in seconds.
+func roughly(seconds float64) phrase {
+	switch minutes := seconds / 60; {
+	case minutes >= 120:
+		return say("%s", count("hours", minutes/60, "hour"))
+	case minutes >= 2:
+		return say("%s", count("minutes", minutes, "minute"))
+	}
+	return say("%s", duration("at", seconds*1e6))
+}
+
+func detectSlowNetwork(p *pass) {
+	for i, at := range p.cl.Timeline.StartTimes {
+		e := &p.cl.Config.Events[i]
+		if e.Do != fault.DoDegradeLink || at == sim.Never || e.IsRepeat || e.BusOnly || !p.coincides(at, p.endOf(i)) {
+			continue
+		}
+		// Each lost packet costs a retransmission timeout, which is longer than most SLOs.
+		if e.Loss == 0 && 2*e.Duration < p.delay.long()/2 {
+			continue
+		}
+		targets := p.Targets(i)
+		what := say("a delay of %s", e.Duration)
+		if loss := say("packet loss of %s", percent("loss", e.Loss)); e.Loss > 0 && e.Duration > 0 {
+			what = say("%s with %s", what, loss)
+		} else if e.Loss > 0 {
+			what = loss
+		}
+		f := p.report(result.Info, append(refs(eventRef(e.Name)), targets...),
+			"%s on the links of %s (event %s) coincides with slow or failed operations",
+			what, p.s.Describe(targets), e.Name).timeout(p)
+		f.delay = p.delay.parts.Network + p.delay.blind
+	}
+}
+
+// endOf returns when scenario event i, which has begun, is undone, or the end of the run.
+func (p *pass) endOf(i int) sim.Time {
+	if e := &p.cl.Config.Events[i]; e.For > 0 {
+		return p.cl.Timeline.StartTimes[i].Add(e.For)
+	}
+	return p.cl.Span.To
+}
+
+func detectCrossZone(p *pass) {
+	zones := p.cl.Config.Network.ZoneLatency
+	if len(zones) < 2 || p.cl.Proxy != nil || !p.delay.matters() && !p.wanted() {
+		return
+	}
+	var crossing, all float64
+	for i, n := range p.cl.Nodes {
+		all += total(p.Work(i), (*work).IsRequest, workCount)
+		crossing += total(p.Work(i),
+			func(w *work) bool { return w.IsRequest() && !p.cl.Net.Hosts.SameZone(n.ID(), int(w.Process)) }, workCount)
+	}
+	share := fraction(crossing, all)
+	within, between := zones[0][0].Mean(), zones[0][1].Mean()
+	delay := min(p.delay.parts.Network, fraction(2*micros(between-within), micros(p.delay.latency)))
+	if (share < slight || delay < notable || p.delay.explained >= dominant) && !p.wanted() {
+		return
+	}
+	policy, path := p.findReadFrom(
+		p.cl.Config.Workloads,
+		func(r client.ReadFrom) bool { return r != client.FromWholeZone },
+	)
+	f := p.report(result.Info, nil, "%s of the requests cross availability zones", percent(result.Share, share)).
+		setting(between > within && path != "", path,
+			`a message takes %s between zones and %s within one, and %s is "%s"`,
+			between, within, path, policy)
+	f.Weight, f.delay = share, delay
+}

@@ -1,0 +1,216 @@
+package diagnosis
+
+import (
+	"cmp"
+	"slices"
+
+	"hotslot/internal/run/collect"
+	"hotslot/result"
+	"hotslot/sim/client"
+	"hotslot/sim/fault"
+	"hotslot/sim/node"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+var lossMetrics = append(collect.NamesAbout(result.AboutDataLoss), "keys.missing")
+
+var bufferLossMetrics = slices.Concat(lossMetrics, []string{"buffer.lost"})
+
+// Rules about lost writes and replicas that fall out of sync.
+var (
+	EmptyRestart = define(Rule{
+		Name:     "empty-restart",
+		Title:    "an empty restart",
+		Area:     result.Topology,
+		Metrics:  lossMetrics,
+		Explains: []result.Rule{NotPersisted, ReplicationLag, MissingKeys},
+		Doc:      "a primary restarts without its data before a replica can replace it",
+	}, detectEmptyRestart)
+
+	ReplicationLag = define(Rule{
+		Name:    "replication-lag",
+		Title:   "replication lag",
+		Area:    result.Topology,
+		Metrics: lossMetrics,
+		Doc:     "a promoted replica lacks writes that had been acknowledged",
+	}, func(p *pass) {
+		if all := p.promotions; p.cl.History.LostWrites > 0 && len(all) > 0 && !slices.ContainsFunc(all, isSplitBrain) {
+			p.reportLoss(refs(p.nodeRef(int(all[0].About))),
+				"replication is asynchronous, so %s lacks the last writes of %s when it takes over",
+				p.name(int(all[0].Node)), p.name(int(all[0].About)))
+		}
+	})
+
+	SplitBrain = define(Rule{Name: "split-brain", Title: "a split brain", Area: result.Topology, Metrics: lossMetrics,
+		Doc: "a primary that is cut off keeps accepting writes, which are discarded after the failover"},
+		func(p *pass) {
+			all := p.promotions
+			if i := slices.IndexFunc(all, isSplitBrain); i >= 0 && p.cl.History.LostWrites > 0 {
+				old := int(all[i].About)
+				p.reportLoss(refs(p.nodeRef(old)),
+					"%s keeps accepting writes %s, and they are discarded after the failover (a split brain)",
+					p.name(old), either(all[i].unannounced, "until the Sentinels reconfigure it",
+						"while a partition cuts it off")).
+					setting(p.cl.Config.Node.MinReplicasToWrite == 0, "node.min_replicas_to_write",
+						"with min-replicas-to-write 0, a primary accepts writes even if no replica receives them")
+			}
+		})
+
+	NotPersisted = define(Rule{
+		Name:    "not-persisted",
+		Title:   "writes that were not persisted",
+		Area:    result.Topology,
+		Metrics: bufferLossMetrics,
+		Doc:     "a node or client stops before acknowledged writes have reached a disk, a replica or the cluster",
+	}, func(p *pass) {
+		if lost := p.cl.Buffered.InCrashes; lost > 0 {
+			p.reportLoss(nil, "a client process stops while it still holds buffered writes").Weight =
+				fraction(float64(lost), p.started())
+		}
+		if story := p.s.Accounting.Fault; p.cl.History.LostWrites > 0 && story != nil && p.promotions == nil {
+			p.reportLoss(story.Trigger.Subjects,
+				"acknowledged writes to %s are lost in the fault, without a failover",
+				p.s.Describe(story.Trigger.Subjects)).fsyncPolicy(p)
+		}
+	})
+
+	FailedFlush = define(Rule{
+		Name:    "failed-flush",
+		Title:   "failed flushes",
+		Area:    result.Clients,
+		Metrics: bufferLossMetrics,
+		Doc:     "buffered writes are lost because their flush fails or is never answered",
+	}, detectFailedFlush)
+
+	ReplicaWait = define(Rule{
+		Name:     "replica-wait",
+		Title:    "waiting for replicas",
+		Area:     result.Topology,
+		Fallback: true,
+		Doc:      "writes are followed by WAIT, and the replicas take long to acknowledge them",
+	}, detectReplicaWait)
+
+	ResyncLoop = define(Rule{
+		Name:     "resync-loop",
+		Title:    "a resync loop",
+		Area:     result.Topology,
+		Metrics:  []string{"full_resyncs"},
+		Explains: []result.Rule{Fork, Loading, Replication, TooFewReplicas, StaleReads},
+		Doc:      "a replica needs three or more full resyncs",
+	}, detectResyncLoop)
+)
+
+func isSplitBrain(e promotion) bool {
+	return !e.wasDown && (e.unannounced || e.partitioned && !e.manual)
+}
+
+// reportLoss reports the run's lost writes. Each counts as a failed operation.
+func (p *pass) reportLoss(subjects []result.Ref, format string, args ...any) *finding {
+	f := p.report(result.Failing, subjects, format, args...)
+	f.Weight = fraction(p.s.Cost.LostWrites, p.started())
+	return f
+}
+
+// detectFailedFlush reports the buffered writes that running processes did not deliver.
+func detectFailedFlush(p *pass) {
+	b, c := p.cl.Buffered, &p.cl.Config.Client
+	if failed := b.Lost() - b.InCrashes - b.Unanswered; failed > 0 {
+		status := wire.Status(slices.Index(b.Failed[:], slices.Max(b.Failed[:])))
+		p.reportLoss(nil, "flushes fail with errors such as %s, and the clients drop %s",
+			status.String(), count("writes", failed, "buffered write")).
+			setting(c.Retries == 0, "client.retries", "with client.retries 0, a failed flush is not sent again").
+			Weight = fraction(float64(failed), p.started())
+	}
+	if b.Unanswered > 0 {
+		p.reportLoss(nil, "the run ends with %s in flushes that the cluster has not accepted",
+			count("writes", b.Unanswered, "buffered write")).
+			setting(c.Timeout == 0 && c.Deadline == 0, "client.timeout",
+				"without client.timeout, a flush that gets no reply waits forever").
+			Weight = fraction(float64(b.Unanswered), p.started())
+	}
+}
+
+// detectEmptyRestart reports the first primary that restarts without its data while it still owns its
+// slots. Its replicas then resynchronize and lose their copies too.
+func detectEmptyRestart(p *pass) {
+	primary := make([]bool, p.cl.Shape.Hosts())
+	for i := range p.cl.Shape.Primaries {
+		primary[i] = true
+	}
+	for _, e := range p.cl.Timeline.Events {
+		switch i := int(e.Node); {
+		case e.Kind == wire.EventBecamePrimary && e.About != slots.None:
+			primary[e.About], primary[i] = false, true
+		case e.Kind == wire.EventRestart && e.A == 0 && e.B == 0 && primary[i] &&
+			(p.MissingKeys() > 0 || p.cl.History.LostWrites > 0):
+			replicated := slices.ContainsFunc(p.cl.Nodes, func(n *node.Node) bool {
+				return n != p.cl.Nodes[i] && n.PrimaryOf() == e.Node
+			})
+			_, resyncs := p.cl.Timeline.First(wire.EventFullResync, e.At)
+			f := p.report(result.DataLoss, refs(p.nodeRef(i)), "%s restarts empty at %s",
+				p.name(i), instant("at", e.At)).
+				add(replicated, ", before a replica takes over").
+				add(replicated && resyncs, ", and a full resync follows").
+				add(p.MissingKeys() > 0, "; the run ends with %s", count("keys", p.MissingKeys(), "missing key")).
+				setting(p.s.Cost.Durability == 0, "node.appendonly",
+					"persistence is off (no save rule, appendonly no), so a node restarts without its data")
+			event := p.eventOn(i, fault.ActionsWith(fault.Terminates)...)
+			if event != nil {
+				f.Subjects = append(f.Subjects, eventRef(event.Name))
+			}
+			f.Weight = 1 / float64(p.cl.Shape.Primaries)
+			return
+		}
+	}
+}
+
+func detectReplicaWait(p *pass) {
+	d, lag := &p.delay, p.cl.Config.Node.ReplicationLag.Mean()
+	var writers []result.Ref
+	for i, w := range p.Workloads() {
+		if slices.ContainsFunc(p.cl.Config.Workloads,
+			func(c client.Workload) bool { return c.Name == w.Spec.Name && c.Acks > 0 }) {
+			writers = append(writers, p.workloadRef(i))
+		}
+	}
+	if writers != nil && d.matters() && lag >= d.long() && d.explained < dominant {
+		p.report(result.Info, writers, "the writes of %s wait for replicas (WAIT) that lag by %s",
+			list(writers, "workload"), lag).
+			delay = min(d.parts.Queue, 1-d.explained)
+	}
+}
+
+func detectResyncLoop(p *pass) {
+	const minResyncs = 3
+	resyncs, breaks := make([]float64, p.cl.Shape.Hosts()), make([][]wire.Reason, p.cl.Shape.Hosts())
+	for _, e := range p.cl.Timeline.Events {
+		switch e.Kind {
+		case wire.EventFullResync:
+			resyncs[e.Node]++
+		case wire.EventReplicationLost:
+			breaks[e.Node] = append(breaks[e.Node], e.Reason)
+		}
+	}
+	i, most, similar := p.highest(func(i int) float64 { return resyncs[i] })
+	if most < minResyncs {
+		return
+	}
+	n := &p.cl.Config.Node
+	overflows := slices.Contains(breaks[i], wire.BufferLimit)
+	timesOut := slices.Contains(breaks[i], wire.ReplTimeout)
+	severity := result.Minor // repeated faults can require as many
+	if overflows || timesOut {
+		severity = result.Degraded
+	}
+	p.report(severity, refs(p.nodeRef(i)), "%s needs %s%s",
+		p.name(i), count("resyncs", most, "full resync"), others(similar)).
+		add(overflows, ", and its replication buffer exceeds client-output-buffer-limit").
+		add(timesOut && !overflows, ", and its link exceeds repl-timeout").
+		setting(overflows, "node.client_output_buffer_limit_replica",
+			"the client-output-buffer-limit for replicas is %s", bufferLimit(n.ReplicaBufferHard, n.ReplicaBufferSoft)).
+		setting(timesOut, "node.repl_timeout", "the replication timeout (repl-timeout) is %s", n.ReplTimeout).
+		setting(p.s.Accounting.Fault == nil, "node.repl_backlog_size",
+			"the backlog (repl-backlog-size) is %s, and a replica that misses more than that needs a full resync",
+			size("bytes", float64(cmp.Or(n.ReplBacklogSize, p.cl.Behavior.Backlog))))
+}

@@ -1,0 +1,458 @@
+// Package experiment runs scenarios and draws statistical conclusions from them.
+//
+// [Run] simulates every strategy with every seed, in parallel, combines the runs into
+// means with confidence intervals, and evaluates the thresholds. [Compare] finds the
+// differences between two results. A [Cache] avoids repeating runs, and [RunPart] and
+// [Merge] split the work across machines. Every run simulates the settings that it is given;
+// searches and their shortcuts are in package capacity.
+//
+// All strategies use the same seeds, so comparisons are paired by seed. Results do not
+// depend on the number of cores. The cluster model itself is in package sim and its
+// subpackages.
+package experiment
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"reflect"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"sync"
+
+	"hotslot/internal/run/collect"
+	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/run/playback"
+	"hotslot/internal/run/ranking"
+	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/threshold"
+	"hotslot/result"
+	"hotslot/sim/checker"
+	"hotslot/sim/cluster"
+	"hotslot/sim/cost"
+)
+
+// Options control how a scenario is run and what is recorded. They do not change the
+// simulated behavior.
+type Options struct {
+	Jobs int // number of concurrent runs; 0 means one per core
+	// Progress, if not nil, is called with the number of finished runs and their
+	// total after each run.
+	// It is called by one goroutine at a time.
+	Progress func(done, of int)
+	Events   bool           // keep every run's events in Result.Events
+	Outside  Outside        // may be nil; needs one strategy, one seed, no thresholds and no cache
+	Dumps    []cluster.Dump // introspection commands to send in the first seed's run
+	Record   *Focus         // if not nil, record the first seed's run for visualization
+	Cache    *Cache         // if not nil, reuse and store finished runs
+	// Checked, if not nil, is called after each simulation with the invariants that were checked and skipped.
+	// Concurrent runs call it concurrently.
+	Checked func(checker.Coverage)
+}
+
+// A Focus selects the commands whose slowest operations are recorded. The zero value
+// selects all commands.
+type Focus = playback.Focus
+
+// Run simulates every strategy of a scenario with every seed.
+//
+// If ctx is canceled, Run returns the finished seeds as a partial result, along with
+// the context's error. If some strategies exceed the simulator's limits, it returns the
+// result of the others, along with an error that wraps [cluster.ErrTooLarge]. For any
+// other error, the result is nil.
+func Run(ctx context.Context, s *scenario.Scenario, opts Options) (*result.Result, error) {
+	return NewSession(0).Run(ctx, s, opts)
+}
+
+// RunCases runs the other cases of the unknown inputs of s, and adds the outcomes to the evidence in
+// r, the result of s as it is written.
+func RunCases(ctx context.Context, s *scenario.Scenario, r *result.Result, opts Options) error {
+	return r.Scenario.Evidence.AskEachCase(r.Answers(), func(set []string) ([]result.Answer, error) {
+		other, err := s.Assuming(set)
+		if err != nil {
+			return nil, err
+		}
+		r, err := Run(ctx, other, opts)
+		if err != nil {
+			return nil, err
+		}
+		return r.Answers(), nil
+	})
+}
+
+// A RunError identifies the run that failed. Err is typically a [*checker.Violation], a
+// [*Panic] or [cluster.ErrTooLarge].
+type RunError struct {
+	Strategy string
+	Seed     uint64
+	Err      error
+	Events   []result.RunEvent // events up to an invariant violation, if Options.Events is set
+}
+
+func (e *RunError) Error() string {
+	return fmt.Sprintf("strategy %s, seed %d: %v", e.Strategy, e.Seed, e.Err)
+}
+
+// Unwrap returns e.Err.
+func (e *RunError) Unwrap() error { return e.Err }
+
+// A Panic is a recovered panic from a run. It indicates a bug in the simulator.
+type Panic struct {
+	Value any
+	Stack []byte // stack trace of the goroutine that panicked
+}
+
+func (p *Panic) Error() string { return fmt.Sprintf("internal error: %v", p.Value) }
+
+// An experiment holds the state of one call to [Run], [RunPart] or [Merge].
+type experiment struct {
+	scenario *scenario.Scenario
+	options  Options
+	session  *Session
+	specs    []*runSpec  // one per strategy
+	samples  [][]*sample // indexed by strategy and seed; nil for an unfinished run
+	shard    Shard       // selects the runs to simulate
+	overruns overruns
+	auto     *result.AutoSeeds // nil if the number of seeds is fixed
+}
+
+// prepare creates a runSpec for each strategy and builds its key tables. With a run cache,
+// the tables are built lazily because they may not be needed. The same goes for a run that
+// may have to wait for its turn, to save memory.
+func (e *experiment) prepare(ctx context.Context) error {
+	for _, s := range e.scenario.Strategies {
+		p := &runSpec{strategy: s, quantities: e.requiredQuantities(s.Name), slos: statedSLO(e.scenario, s.Name)}
+		p.build = sync.OnceValues(func() (*runSpec, error) { return newRunSpec(s, p.quantities, e.session.Keys) })
+		e.specs = append(e.specs, p)
+		e.samples = append(e.samples, make([]*sample, e.scenario.Seeds))
+		if e.options.Cache != nil || e.session.running != nil {
+			continue
+		}
+		_, err := interruptibly(ctx, p.build)
+		switch fault := (*Panic)(nil); {
+		case ctx.Err() != nil: // no run will start, so the tables are not needed
+		case errors.As(err, &fault):
+			return &RunError{Strategy: s.Name, Seed: e.seed(0), Err: err}
+		case err != nil:
+			return err
+		}
+	}
+	return nil
+}
+
+// requiredQuantities returns the quantities that thresholds need from a strategy, including their
+// upper bounds.
+func (e *experiment) requiredQuantities(strategy string) []result.Quantity {
+	var wanted []result.Quantity
+	add := func(name string, q result.Quantity) {
+		for _, q := range []result.Quantity{q, collect.WorstCase(q)} {
+			if name == strategy && indexOf(wanted, q) < 0 {
+				wanted = append(wanted, q)
+			}
+		}
+	}
+	for _, t := range slices.Concat(e.scenario.Assertions, e.scenario.SLO) {
+		add(t.Strategy, t.Quantity)
+		if t.Reference != nil {
+			add(t.Reference.Strategy, t.Reference.Quantity)
+		}
+	}
+	for _, t := range e.scenario.SLOOf(strategy) {
+		if q := settled(t.Quantity); indexOf(wanted, q) < 0 {
+			wanted = append(wanted, q)
+		}
+	}
+	return wanted
+}
+
+func indexOf(all []result.Quantity, q result.Quantity) int {
+	return slices.IndexFunc(all, q.Equal)
+}
+
+// seed returns the i-th seed.
+func (e *experiment) seed(i int) uint64 { return e.scenario.Seed + uint64(i) }
+
+// runAll simulates every strategy on a pool of workers, starting at the seed with
+// index from. Runs are ordered by seed, so that an interrupted experiment still has
+// complete seeds to compare.
+func (e *experiment) runAll(ctx context.Context, from int) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	total := len(e.specs) * e.scenario.Seeds
+	workers := e.options.Jobs
+	if workers <= 0 {
+		workers = runtime.GOMAXPROCS(0)
+	}
+	var mu sync.Mutex
+	next, done := from*len(e.specs), from*len(e.specs)
+	take := func() (int, bool) {
+		mu.Lock()
+		defer mu.Unlock()
+		next++
+		return next - 1, next <= total && ctx.Err() == nil
+	}
+	finish := func() {
+		mu.Lock()
+		defer mu.Unlock()
+		done++
+		if e.options.Progress != nil {
+			e.options.Progress(done, total)
+		}
+	}
+	var wg sync.WaitGroup
+	for range min(workers, total-done) {
+		wg.Go(func() {
+			for i, ok := take(); ok; i, ok = take() {
+				seed, strategy := i/len(e.specs), i%len(e.specs)
+				if e.shard.Has(i) && e.samples[strategy][seed] == nil && !e.overruns.has(strategy) {
+					s, err := e.runOne(ctx, e.specs[strategy], e.seed(seed))
+					if err != nil && !e.overruns.record(strategy, err) {
+						cancel(err)
+						return
+					}
+					e.samples[strategy][seed] = s
+				}
+				finish()
+			}
+		})
+	}
+	wg.Wait()
+	if done == total {
+		return nil
+	}
+	return context.Cause(ctx)
+}
+
+// runOne simulates one run or loads it from the cache. A panic is returned as an error.
+func (e *experiment) runOne(ctx context.Context, p *runSpec, seed uint64) (*sample, error) {
+	options, first := e.options, seed == e.seed(0)
+	cache, key := options.Cache, ""
+	if options.Events || first && options.Dumps != nil { // the cache stores neither events nor dumps
+		cache = nil
+	}
+	if cache != nil {
+		key = cache.key(p, seed, first, options.Record)
+		if s := cache.load(key, p); s != nil {
+			return s, nil
+		}
+	}
+	defer e.session.running.acquire()()
+	s, err := interruptibly(ctx, func() (*sample, error) {
+		full, err := p.build()
+		if p.strategy.Settings.IsRandom() {
+			full, err = newRunSpecForSeed(p.strategy, seed, p.quantities, e.session.Keys)
+		}
+		if err != nil {
+			return nil, err
+		}
+		return full.run(ctx, seed, p.slos, options, first)
+	})
+	if cache != nil && err == nil {
+		cache.save(key, s)
+	}
+	if err != nil && ctx.Err() == nil {
+		run := &RunError{Strategy: p.strategy.Name, Seed: seed, Err: err}
+		if s != nil {
+			run.Events = s.lines
+		}
+		return nil, run
+	}
+	return s, err
+}
+
+// result combines the finished runs. A seed counts only if it finished under every
+// strategy.
+func (e *experiment) result(partial bool) *result.Result {
+	s := e.scenario
+	settings := &s.Strategies[0].Settings
+	r := &result.Result{Schema: result.Schema, Scenario: scenarioOf(s),
+		Duration: settings.Duration.Seconds(), Warmup: settings.Warmup.Seconds(), Partial: partial,
+		SeedsRequested: s.Seeds, Auto: e.auto,
+		Baseline: s.Baseline(), Model: modelOf(s.Calibration, &s.Strategies[s.Baseline()].Settings)}
+	if e.options.Record != nil {
+		r.Scenario.Text = s.Text
+	}
+	finished := e.finishedSeeds()
+	for _, i := range finished {
+		r.Seeds = append(r.Seeds, e.seed(i))
+	}
+	paired := e.samplesFor(finished)
+	for i, p := range e.specs {
+		for _, sample := range paired[i] {
+			r.Simulated.Operations += sample.operations
+			r.Simulated.Events += sample.events
+			r.Simulated.Seconds += (p.strategy.Settings.Warmup + p.strategy.Settings.Duration).Seconds()
+			r.Events = append(r.Events, sample.lines...)
+			r.Dumps = append(r.Dumps, sample.dumps...)
+		}
+		st := average(e.estimator(), paired[i])
+		sortInFileOrder(st.Workloads, &s.Strategies[i].Settings)
+		st.Name = p.strategy.Name
+		st.Description = p.strategy.Description
+		st.Expect = p.strategy.Expect
+		st.Replaced = p.strategy.Replaced
+		if rec := st.Playback; rec != nil { // remove the knobs for swept settings, which cannot be overridden
+			rec.Knobs = slices.DeleteFunc(rec.Knobs, func(l result.Knob) bool { return s.Sweeps(l.Path) })
+		}
+		st.Cost.Monthly = p.strategy.Settings.MonthlyCost(&st.Cost)
+		st.Cost.PricePerMonth, _ = st.Cost.Monthly.Total()
+		r.Currency = s.Currency()
+		changes := map[string]any{}
+		for _, c := range p.strategy.Changes {
+			changes[c.Path] = c.Value
+		}
+		p.strategy.Settings.RecordChanges(&st, changes)
+		st.Traffic, st.Data = p.strategy.Settings.Traffic(), p.strategy.Settings.Data()
+		if st.Seeds > 0 {
+			st.SLO = e.judgeSLO(&st, paired)
+			diagnosis.Conclude(&st)
+		}
+		r.Strategies = append(r.Strategies, st)
+	}
+	for i := range r.Strategies {
+		if i != r.Baseline && len(finished) > 0 {
+			r.Strategies[i].Comparison = baselineRatios(e.estimator(), r.Strategies[r.Baseline].Name, paired[i],
+				paired[r.Baseline])
+		}
+	}
+	for _, t := range s.Assertions {
+		r.Assertions = append(r.Assertions, e.judge(t, paired))
+	}
+	ranking.Order(r)
+	return r
+}
+
+// scenarioOf identifies the scenario and the simulator version for a result.
+func scenarioOf(s *scenario.Scenario) result.Scenario {
+	return result.Scenario{
+		Title:            s.Title,
+		File:             s.File,
+		Hash:             s.Hash,
+		Description:      s.Description,
+		SimulatorVersion: Version(),
+		SLOLine:          s.SLOLine(),
+		Strategies:       s.Declared,
+		Settings:         s.Inputs,
+		Accept:           s.Accept,
+		Evidence:         s.Basis.Evidence,
+	}
+}
+
+// release is the version of a release build. It is set with the linker's -X flag.
+var release string
+
+// Version returns the release version, or else the module version that Go recorded in
+// the binary.
+func Version() string {
+	if build, ok := debug.ReadBuildInfo(); ok && release == "" {
+		return build.Main.Version
+	}
+	return release
+}
+
+// modelOf summarizes the simulated cluster.
+func modelOf(calibration scenario.Calibration, s *scenario.Settings) result.Model {
+	profile := cost.Spec{Profile: s.Node.Costs.Profile}
+	costs, _ := s.Node.CostModel() // already checked when the scenario was loaded
+	changed := !reflect.DeepEqual(s.Node.Costs, profile)
+	gets := costs.GetsPerSecond()
+	if math.IsInf(gets, 0) {
+		gets = 0
+	}
+	kind := ""
+	if !s.Cluster.HasSlots() && s.Cluster.GridMembers() == 0 {
+		kind = string(s.Cluster.Kind)
+	}
+	replicas := s.Cluster.Replicas
+	return result.Model{GetsPerSecond: gets, Kind: kind, Version: s.Cluster.Product(), Primaries: s.Cluster.Primaries,
+		Replicas: replicas.Max(), ReplicasVary: len(replicas) > 1 && slices.Min(replicas) < replicas.Max(),
+		Costs: profile.Profile, CostsChanged: changed, TLS: s.Node.TLS, Calibration: calibration.Name,
+		Members: s.Cluster.GridMembers(), Loopback: !changed && cost.IsLoopback(profile.Profile)}
+}
+
+// finishedSeeds returns the indexes of the seeds that finished under every strategy.
+func (e *experiment) finishedSeeds() []int {
+	var finished []int
+	for i := range e.scenario.Seeds {
+		if !slices.ContainsFunc(e.samples, func(of []*sample) bool { return of[i] == nil }) {
+			finished = append(finished, i)
+		}
+	}
+	return finished
+}
+
+// samplesFor returns each strategy's samples for the given seed indexes.
+func (e *experiment) samplesFor(seeds []int) [][]*sample {
+	paired := make([][]*sample, len(e.specs))
+	for i := range e.specs {
+		for _, j := range seeds {
+			paired[i] = append(paired[i], e.samples[i][j])
+		}
+	}
+	return paired
+}
+
+// judge evaluates a threshold over the finished seeds.
+//
+// A value is only a lower bound if the run ended first, as with an outage that is still
+// in progress. The verdict is then inconclusive if a larger value could change it.
+func (e *experiment) judge(t threshold.Threshold, paired [][]*sample) result.Threshold {
+	measured := e.judgeAsMeasured(t, paired)
+	if t.IsObjective() {
+		measured.FailedSeeds = count(e.values(t.Strategy, t.Quantity, paired), t.IsExceededBy)
+	}
+	isCutShort := !measured.Never && slices.Contains(e.values(t.Strategy, collect.WorstCase(t.Quantity), paired), never)
+	measured.AtLeast = isCutShort && measured.Verdict == result.Fail && !t.Quantity.IsLatency()
+	undecided := !t.EachSeed && measured.Value < measured.Limit && isCutShort
+	for _, worst := range worstCases(t) {
+		undecided = undecided ||
+			measured.Verdict == result.Pass && e.judgeAsMeasured(worst, paired).Verdict != result.Pass
+	}
+	if undecided || e.endsBeforeRecoveryLimit(t, paired) {
+		measured.Verdict, measured.AtLeast = result.Inconclusive, true
+		measured.Reason = "only a lower bound: still in progress when the run ended"
+	}
+	return measured
+}
+
+// endsBeforeRecoveryLimit reports whether t limits the recovery time, and some run ends without a recovery
+// before any has reached that limit.
+func (e *experiment) endsBeforeRecoveryLimit(t threshold.Threshold, paired [][]*sample) (ends bool) {
+	i := slices.IndexFunc(e.specs, func(p *runSpec) bool { return p.strategy.Name == t.Strategy })
+	if i < 0 || !t.Caps("recovery_time") || !t.IsObjective() || isNever(float64(t.Low)) {
+		return false
+	}
+	for _, run := range paired[i] {
+		f := run.Accounting.Fault
+		if f != nil && t.IsExceededBy(1e6*f.RecoveryS) {
+			return false
+		}
+		ends = ends || f != nil && !f.Recovered
+	}
+	return ends
+}
+
+// judgeAsMeasured evaluates a threshold without regard to lower bounds.
+func (e *experiment) judgeAsMeasured(t threshold.Threshold, paired [][]*sample) result.Threshold {
+	values := e.values(t.Strategy, t.Quantity, paired)
+	if t.Reference == nil {
+		return judge(e.estimator(), t, values, nil)
+	}
+	return judge(e.estimator(), t, values, e.values(t.Reference.Strategy, t.Reference.Quantity, paired))
+}
+
+// values returns a strategy's value of q for each seed.
+func (e *experiment) values(strategy string, q result.Quantity, paired [][]*sample) []float64 {
+	i := slices.IndexFunc(e.specs, func(p *runSpec) bool { return p.strategy.Name == strategy })
+	if i < 0 {
+		return nil // the strategy exceeded the simulator's limits
+	}
+	j := indexOf(e.specs[i].quantities, q)
+	var values []float64
+	for _, s := range paired[i] {
+		values = append(values, s.values[j])
+	}
+	return values
+}

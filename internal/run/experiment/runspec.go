@@ -1,0 +1,575 @@
+package experiment
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"hotslot/internal/run/collect"
+	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/run/playback"
+	"hotslot/internal/scenario"
+	"hotslot/internal/text"
+	"hotslot/result"
+	"hotslot/sim"
+	"hotslot/sim/cache"
+	"hotslot/sim/checker"
+	"hotslot/sim/client"
+	"hotslot/sim/cluster"
+	"hotslot/sim/cost"
+	"hotslot/sim/fault"
+	"hotslot/sim/keyspace"
+	"hotslot/sim/network"
+	"hotslot/sim/pubsub"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+	"hotslot/workloads"
+)
+
+// A sample is the outcome of one run: one strategy with one seed.
+type sample struct {
+	result.Strategy
+	values      []float64 // threshold metrics, in the order of runSpec.quantities
+	fingerprint uint64
+	operations  uint64
+	events      uint64
+	lines       []result.RunEvent // nil unless Options.Events is set
+	dumps       []result.Dump
+}
+
+// A runSpec is a strategy that is ready to run with any seed. Concurrent runs share it and
+// must not modify it.
+type runSpec struct {
+	strategy   scenario.Strategy
+	costs      cost.Model
+	workloads  []collect.Workload
+	keys       keyspace.Dataset  // the keys of all workloads
+	poolSizes  []int32           // see usualPoolSizes
+	isDrained  bool              // start without the keys that would have expired in the long run
+	quantities []result.Quantity // quantities that thresholds need
+	slos       []result.Condition
+	checked    func(checker.Coverage)   // see Options.Checked
+	outside    Outside                  // may be nil
+	stopAt     sim.Time                 // if nonzero, stop the run early at this time
+	build      func() (*runSpec, error) // returns this runSpec with its key tables, building them on first use
+}
+
+// newRunSpec builds a strategy's key tables, reusing those in the cache.
+func newRunSpec(s scenario.Strategy, wanted []result.Quantity, cache *workloads.Cache) (*runSpec, error) {
+	if err := PlaceSlots(&s.Settings, cache); err != nil {
+		return nil, err
+	}
+	// Sort by name, so that the order of workloads in the file does not affect the result. Those that a strategy
+	// or one side of a comparison adds come last, so that the others keep their random streams.
+	tier := func(w *scenario.Workload) int {
+		switch {
+		case w.IsUnpaired:
+			return 2
+		case w.IsAdded:
+			return 1
+		}
+		return 0
+	}
+	byName := func(x, y scenario.Workload) int {
+		return cmp.Or(cmp.Compare(tier(&x), tier(&y)), strings.Compare(s.Settings.SortKey(&x), s.Settings.SortKey(&y)))
+	}
+	s.Settings.Workloads = slices.Clone(s.Settings.Workloads)
+	slices.SortStableFunc(s.Settings.Workloads, byName)
+	p := &runSpec{strategy: s, quantities: wanted,
+		keys: keyspace.Dataset{SlotKeys: make([]int, slots.Count), SlotBytes: make([]int64, slots.Count)}}
+	p.keys.Names = p.keyName
+	var err error
+	if p.costs, err = s.Settings.Node.CostModel(); err != nil {
+		return nil, err
+	}
+	known := map[*workloads.Keys]wire.Key{}
+	collections := slices.ContainsFunc(s.Settings.Workloads,
+		func(w scenario.Workload) bool { return w.Elements > 0 || w.Resizes() })
+	for i := range s.Settings.Workloads {
+		spec := s.Settings.Workloads[i].Spec
+		spec.Distribution = s.Settings.Cluster.KeyDistribution()
+		w, err := workloads.Build(spec, s.Settings.Cluster.Primaries, cache)
+		if err != nil {
+			return nil, err
+		}
+		base, shared := known[w.Keys()]
+		if !shared {
+			base = wire.Key(p.keys.Count)
+			known[w.Keys()] = base
+			p.addKeys(w, &spec)
+			if collections {
+				p.addCollections(&s.Settings.Workloads[i], w.Keys().Len())
+			}
+		}
+		p.workloads = append(p.workloads, collect.Workload{Workload: w, Spec: &s.Settings.Workloads[i].Spec,
+			First: base})
+	}
+	if !slices.ContainsFunc(p.keys.Elements, func(n uint32) bool { return n > 0 }) &&
+		!slices.ContainsFunc(s.Settings.Workloads, func(w scenario.Workload) bool { return w.Resizes() }) {
+
+		p.keys.Elements, p.keys.Types = nil, nil
+	}
+	if !slices.Contains(p.keys.Growing, true) {
+		p.keys.Growing = nil
+	}
+	p.keys.Integers, p.keys.Permanent = p.smallIntegers(), p.counterKeys()
+	p.poolSizes, err = usualPoolSizes(&s.Settings, cache)
+	return p, err
+}
+
+// addCollections adds the types and lengths of a workload's n keys to the tables.
+func (p *runSpec) addCollections(w *scenario.Workload, n int) {
+	d, kind := &p.keys, keyspace.Type(max(0, slices.Index(keyspace.Types(), w.Type)))
+	if w.Grows != nil && !*w.Grows {
+		d.Steady = slices.Concat(d.Steady, make([]bool, len(d.Types)-len(d.Steady)), slices.Repeat([]bool{true}, n))
+	}
+	d.Elements = append(d.Elements, slices.Repeat([]uint32{uint32(w.Elements)}, n)...)
+	d.Types = append(d.Types, slices.Repeat([]keyspace.Type{kind}, n)...)
+	d.Growing = append(d.Growing, slices.Repeat([]bool{w.Resizes()}, n)...)
+}
+
+// scripts returns the script of each workload. Like all CPU times, a
+// measured time is scaled by the speed of the cores.
+func (p *runSpec) scripts() (all []wire.Script) {
+	speed := *cmp.Or(p.strategy.Settings.Node.Costs.Speed, new(1.0))
+	for _, w := range p.workloads {
+		script := w.Spec.Described()
+		script.Time = time.Duration(math.Ceil(float64(script.Time) / speed))
+		all = append(all, script)
+	}
+	return all
+}
+
+// addKeys adds the slots and sizes of a workload's keys to the tables.
+func (p *runSpec) addKeys(w *workloads.Workload, spec *workloads.Spec) {
+	keys, d := w.Keys(), &p.keys
+	first := wire.Key(d.Count)
+	d.NameLengths = append(d.NameLengths, keyspace.NameLength{First: first, Bytes: keys.NameBytes})
+	d.Count += keys.Len()
+	if spec.Sample > 0 {
+		d.Samples = append(d.Samples,
+			keyspace.Sample{First: first, End: wire.Key(d.Count), Weight: float64(spec.Count) / float64(spec.Sample)})
+	}
+	name := wire.KeyNameBytes(keys.NameBytes)
+	d.Slots = append(d.Slots, keys.Slots...)
+	for slot, in := range keys.InSlot {
+		d.SlotKeys[slot] += int(in.Count)
+	}
+	if w.HasUniformSize() {
+		stored := w.StoredBytes(0)
+		d.Values = append(d.Values, make([]uint32, keys.Len())...)
+		for key := d.Count - keys.Len(); key < d.Count; key++ {
+			d.Values[key] = uint32(stored)
+		}
+		for slot, in := range keys.InSlot {
+			d.SlotBytes[slot] += int64(in.Count) * (stored + name)
+		}
+		return
+	}
+	d.Values = slices.Grow(d.Values, keys.Len())
+	for key, slot := range keys.Slots {
+		stored := w.StoredBytes(key)
+		d.SlotBytes[slot] += stored + name
+		d.Values = append(d.Values, uint32(stored))
+	}
+}
+
+// newRunSpecForSeed is like newRunSpec, but first draws the strategy's random settings from the
+// seed.
+func newRunSpecForSeed(s scenario.Strategy, seed uint64, wanted []result.Quantity, cache *workloads.Cache) (
+	p *runSpec, err error) {
+
+	if s.Settings, err = s.Settings.Draw(seed); err != nil {
+		return nil, err
+	}
+	return newRunSpec(s, wanted, cache)
+}
+
+// sortInFileOrder sorts workload results into the order of the scenario file.
+func sortInFileOrder(all []result.Workload, s *scenario.Settings) {
+	place := func(w result.Workload) int {
+		return slices.IndexFunc(s.Workloads, func(o scenario.Workload) bool { return o.Name == w.Name })
+	}
+	slices.SortStableFunc(all, func(a, b result.Workload) int { return cmp.Compare(place(a), place(b)) })
+}
+
+// smallIntegers returns, for each key, its value plus 1 if the value is a small
+// integer, and 0 otherwise. It returns nil if no workload has such values.
+func (p *runSpec) smallIntegers() (all []wire.Key) {
+	for _, w := range p.workloads {
+		n := w.Spec.DistinctIntegers
+		if n > 0 && all == nil {
+			all = make([]wire.Key, p.keys.Count)
+		}
+		for k := 0; n > 0 && k < w.Keys().Len(); k++ {
+			all[int(w.First)+k] = 1 + wire.Key(sim.Below(sim.Mix(uint64(k)), n))
+		}
+	}
+	return all
+}
+
+// missingKeys returns the keys that do not exist at the start of a run.
+func (p *runSpec) missingKeys(seed uint64) (keys []wire.Key) {
+	for i, w := range p.workloads {
+		spec := &p.strategy.Settings.Workloads[i]
+		if !spec.HasMissingKeys() || slices.IndexFunc(p.workloads, func(o collect.Workload) bool {
+			return o.First == w.First
+		}) < i {
+			continue // all keys exist, or an earlier workload owns them
+		}
+		existsPerMillion := int(math.Round(spec.PrefillRatio() * 1_000_000))
+		draws := sim.NewStream(seed, "workload/exists/"+spec.Name)
+		for k := range w.Keys().Len() {
+			if sim.Below(draws.At(uint64(k)), 1_000_000) >= existsPerMillion {
+				keys = append(keys, w.First+wire.Key(k))
+			}
+		}
+	}
+	return keys
+}
+
+// expireAt returns the initial expiration time of each key, or nil if no workload sets
+// a TTL.
+func (p *runSpec) expireAt(seed uint64) (ends []sim.Time) {
+	for i, w := range p.workloads {
+		if !w.HasTTL() {
+			continue
+		}
+		if ends == nil {
+			ends = slices.Repeat([]sim.Time{sim.Never}, p.keys.Count)
+		}
+		w.InitialExpiries(seed, i*workloads.MaxLoads, ends[w.First:])
+	}
+	return ends
+}
+
+// keyName returns a key's name.
+func (p *runSpec) keyName(k wire.Key) string {
+	for _, w := range p.workloads {
+		if k >= w.First && int(k-w.First) < w.Keys().Len() {
+			return w.Keys().Name(int(k - w.First))
+		}
+	}
+	return ""
+}
+
+// counterKeys returns the keys of all counter workloads.
+func (p *runSpec) counterKeys() (keys []wire.Key) {
+	for _, w := range p.workloads {
+		for k := 0; w.Spec.Kind == workloads.KindCounter && k < w.Keys().Len(); k++ {
+			keys = append(keys, w.First+wire.Key(k))
+		}
+	}
+	return keys
+}
+
+// run simulates the strategy with a seed. Only the first seed's run gets a timeline, dumps
+// and a playback. After an invariant violation, the returned sample holds only the
+// events, if they were requested.
+func (p *runSpec) run(
+	ctx context.Context, seed uint64, slos []result.Condition, o Options, first bool,
+) (*sample, error) {
+	if !first {
+		o.Dumps, o.Record = nil, nil
+	}
+	p = p.with(o.Outside)
+	p.checked = o.Checked
+	m, recorder, err := p.measure(ctx, seed, o.Dumps, o.Record)
+	if err != nil {
+		if m != nil && o.Events {
+			return &sample{lines: m.Lines()}, err
+		}
+		return nil, err
+	}
+	out := &sample{Strategy: *m.Strategy(), fingerprint: m.Fingerprint(), operations: m.Operations(),
+		events: m.Events(), dumps: m.Dumps()}
+	if window, ok := p.strategy.Settings.PeakWindow(); ok {
+		out.Peak = m.Peak(window)
+	}
+	m.AddWorkloadSeries(&out.Strategy, slos)
+	diagnosis.Detect(m, &out.Strategy, slos)
+	out.Runs = []result.SeedMetrics{{Seed: seed, Values: p.comparedValues(m, out.Workloads)}}
+	if out.values, err = p.values(ctx, seed, m); err != nil {
+		return nil, err
+	}
+	if out.Unsettled, err = p.checkStart(ctx, seed, m, out.values); err != nil {
+		return nil, err
+	}
+	if o.Events {
+		out.lines = m.Lines()
+	}
+	if first {
+		out.Timeline = m.Timeline()
+	}
+	if recorder != nil {
+		r := recorder.Finish(m.Lines())
+		r.Throughput, r.Errors = slices.Clone(out.Series.Throughput), slices.Clone(out.Series.Errors)
+		for i := range out.Nodes {
+			r.CPU = append(r.CPU, slices.Clone(out.Nodes[i].CPU))
+		}
+		r.Knobs, out.Playback = knobs(&p.strategy.Settings, out.Workloads), r
+	}
+	return out, nil
+}
+
+// values returns the quantities that thresholds need. Most come directly from m. Some
+// metrics are not tracked per time window; for those, the run is repeated with
+// measurement limited to the window.
+func (p *runSpec) values(ctx context.Context, seed uint64, m *collect.Run) ([]float64, error) {
+	values := make([]float64, len(p.quantities))
+	type window struct{ from, to sim.Time }
+	byWindow := map[window][]int{} // indexes into p.quantities
+	var windows []window
+	for i, q := range p.quantities {
+		from, to, ok := m.NeedsSeparateRun(q)
+		if !ok {
+			values[i] = m.Value(q)
+			continue
+		}
+		w := window{from, to}
+		if byWindow[w] == nil {
+			windows = append(windows, w)
+		}
+		byWindow[w] = append(byWindow[w], i)
+	}
+	for _, w := range windows {
+		if err := p.storeWindowValues(ctx, seed, w.from, w.to, byWindow[w], values); err != nil {
+			return nil, err
+		}
+	}
+	return values, nil
+}
+
+// storeWindowValues measures the quantities with the given indexes over one window and stores
+// them in values. For a cumulative metric, it stores the increase during the window.
+func (p *runSpec) storeWindowValues(
+	ctx context.Context, seed uint64, from, to sim.Time, wanted []int, values []float64,
+) error {
+	part, err := p.measureWindow(ctx, seed, from, to)
+	if err != nil {
+		return err
+	}
+	var before *collect.Run
+	for _, i := range wanted {
+		q := p.quantities[i]
+		q.Window = result.Window{}
+		values[i] = part.Value(q)
+		if metric, _ := collect.FindMetric(q.Metric); !metric.IsCumulative() || from == 0 {
+			continue
+		}
+		if before == nil {
+			if before, err = p.measureWindow(ctx, seed, 0, from); err != nil {
+				return err
+			}
+		}
+		values[i] -= before.Value(q)
+	}
+	return nil
+}
+
+// measureWindow simulates a run until to, and measures only the part after from.
+func (p *runSpec) measureWindow(ctx context.Context, seed uint64, from, to sim.Time) (*collect.Run, error) {
+	part := *p
+	s := &part.strategy.Settings
+	s.Warmup, s.Duration = time.Duration(from), s.Warmup+s.Duration-time.Duration(from)
+	part.quantities, part.stopAt = nil, to
+	m, _, err := part.measure(ctx, seed, nil, nil)
+	return m, err
+}
+
+// measure simulates a run. Threshold windows must fall on bucket boundaries. If a
+// window depends on an event whose time is not known in advance, such as an election,
+// measure repeats the run with boundaries added at that time. The recorder is nil if record is.
+func (p *runSpec) measure(
+	ctx context.Context, seed uint64, dumps []cluster.Dump, record *Focus,
+) (*collect.Run, *playback.Recorder, error) {
+	var cuts []sim.Time
+	for {
+		cl, workloadOf := p.assemble(seed, dumps, cuts)
+		var recorder *playback.Recorder
+		if record != nil {
+			recorder = playback.Record(cl, *record)
+		}
+		err := p.drive(ctx, cl)
+		if err != nil && !errors.As(err, new(*checker.Violation)) {
+			return nil, nil, err
+		}
+		m := p.collect(cl, workloadOf)
+		if err != nil { // the events so far help to explain the violation
+			return m, nil, err
+		}
+		cuts = m.MissingBoundaries(p.quantities)
+		if len(cuts) == 0 {
+			if p.checked != nil {
+				p.checked(cl.Coverage)
+			}
+			return m, recorder, nil
+		}
+	}
+}
+
+// collect returns the measurements of a cluster from [runSpec.assemble].
+func (p *runSpec) collect(cl *cluster.Cluster, workloadOf []int) *collect.Run {
+	return collect.New(p.strategy.Name, cl, p.workloads, workloadOf, p.strategy.Settings.MonthlyCost)
+}
+
+// assemble builds the cluster for a run, with extra bucket boundaries at cuts. It also
+// returns the workload index of each client demand.
+func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl *cluster.Cluster, workloadOf []int) {
+	s := &p.strategy.Settings
+	c := cluster.Config{
+		Seed: seed, Topology: s.Cluster.Topology(), Node: s.Node.Config, Costs: p.costs, Network: s.Network,
+		Client: s.Client,
+		Proxy:  s.Proxy, Origin: s.Origin,
+		Events: fault.Occurrences(s.Events, seed, sim.Time(s.Warmup+s.Duration)), Warmup: s.Warmup,
+		Duration: s.Duration, StopAt: p.stopAt,
+		Dumps:  dumps,
+		Gossip: s.Cluster.Gossip, Version: s.Cluster.Version, Control: s.Cluster.Config,
+		Sentinel: s.Cluster.SentinelConfig,
+		Placement: fault.Placement{Machines: s.Cluster.Machines, Zones: s.Cluster.Zones, Cores: s.Cluster.Cores,
+			Overrides: s.Cluster.Placement},
+		Keys: p.keys, Scripts: p.scripts(), KeyRates: p.keyRates, LoadRisesAt: new(s.LoadRisesAt()),
+		PoolSizes: p.poolSizes, Drained: p.isDrained,
+	}
+	c.Node.ExtraData = s.Cluster.ExtraData
+	c.Keys.Missing, c.Keys.ExpireAt = p.missingKeys(seed), p.expireAt(seed)
+	c.Cuts = append(collect.BucketBoundaries(&c, p.quantities), cuts...)
+	if peak, ok := s.PeakWindow(); ok {
+		c.Cuts = append(c.Cuts, sim.Time(peak.From), sim.Time(peak.To))
+	}
+	splitter := &s.Client // the client or proxy that splits multi-key operations
+	if s.Proxy.Pods > 0 {
+		splitter = &s.Proxy.Config
+	}
+	c.Topics = p.topics()
+	for i, w := range p.workloads {
+		c.WriteTTLs[i*workloads.MaxLoads] = w.Spec.TTL.Mean()
+		if s.Workloads[i].Prefill != nil {
+			c.Prefilled = append(c.Prefilled, [2]wire.Key{w.First, w.First + wire.Key(w.Keys().Len())})
+		}
+		for _, l := range w.Loads(seed, i*workloads.MaxLoads, w.First) {
+			d := newDemand(l, s.Workloads[i], splitter)
+			d.KeyLenDelta, d.Pooled = extraKeyBytes(w.Keys()), l.Workers > 0 && p.needsWorkerConnections()
+			d.Cache = cache.Scope{Config: s.Workloads[i].Cache, FirstKey: w.First, Keys: w.Keys().Len()}
+			c.Workloads = append(c.Workloads, d)
+			workloadOf = append(workloadOf, i)
+		}
+	}
+	if p.outside != nil {
+		p.outside.Configure(&c)
+	}
+	return cluster.New(c), workloadOf
+}
+
+// topics returns the channels that have subscribers or are tested against patterns.
+func (p *runSpec) topics() (topics []pubsub.Topic) {
+	for i, w := range p.workloads {
+		settings := &p.strategy.Settings.Workloads[i]
+		if settings.Subscribers == 0 && settings.Patterns == 0 {
+			continue
+		}
+		for _, command := range settings.PublishCommands() {
+			topics = append(topics, pubsub.Topic{Config: settings.SubscriberConfig, Command: command,
+				First: w.First, Slots: w.Keys().Slots})
+		}
+	}
+	return topics
+}
+
+// needsWorkerConnections reports whether nodes must model the connections of closed-loop workers
+// individually, which makes a run about a third slower. That is necessary if maxclients
+// can be reached, or if epoll can return requests out of arrival order. The latter
+// happens when a worker's next request arrives while the node is still writing replies
+// to the others.
+func (p *runSpec) needsWorkerConnections() bool {
+	s := &p.strategy.Settings
+	const maxPairs = 250_000 // limits the memory used by node-pool pairs
+	if s.Cluster.Primaries*s.Cluster.Primaries > maxPairs/max(1, s.Client.Processes) {
+		return false
+	}
+	workers, writing := 0, 0.0
+	for _, w := range p.workloads {
+		if w.Spec.Workers > 0 && w.Spec.ConsumerProtocol() == nil {
+			bytes := int64(slices.Max(p.keys.Values[w.First:][:w.Keys().Len()])) * int64(w.Spec.BatchSize())
+			workers += w.Spec.Workers
+			reply := p.costs.Write + time.Duration(bytes*p.costs.WriteByte/1000)
+			writing += float64(float64(w.Spec.Workers) * float64(reply))
+		}
+	}
+	return workers > network.DefaultMaxclients || workers > 1 && writing > float64(2*s.Network.MinLatency())
+}
+
+// extraKeyBytes returns the number of bytes by which these key names exceed the default length
+// on the wire.
+func extraKeyBytes(keys *workloads.Keys) int16 {
+	return int16(min(wire.KeyNameBytes(keys.NameBytes)-wire.KeyBytes, math.MaxInt16))
+}
+
+// newDemand converts a workload's load to a client demand. The workload's batch settings
+// override those in c.
+func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.Workload {
+	d := client.Workload{
+		Name:      l.Name,
+		Number:    l.Number,
+		Source:    l.Source,
+		Arrivals:  l.Arrivals,
+		Clump:     w.Clump,
+		Err:       l.Err,
+		Workers:   l.Workers,
+		ThinkTime: l.ThinkTime,
+		Pipeline:  l.Pipeline,
+		Queue:     l.Queue,
+		BusyShare: l.BusyShare,
+		ReadFrom:  w.ReadFrom,
+		Batch: client.Batching{Split: c.Split, ChunkSize: c.ChunkSize, ChunkFirst: c.ChunkFirst,
+			ThenExpire: w.ThenExpire},
+	}
+	if l.Job != nil {
+		d.Job = l.Job
+	}
+	if w.Split != "" {
+		d.Batch.Split = w.Split
+	}
+	if w.ChunkSize != nil {
+		d.Batch.ChunkSize = *w.ChunkSize
+	}
+	if w.ChunkFirst != nil {
+		d.Batch.ChunkFirst = *w.ChunkFirst
+	}
+	if l.Queue != nil { // One blocking command waits for all of a consumer's queues.
+		d.Batch = client.Batching{Split: client.SplitNone}
+	}
+	d.Acks = uint8(w.WaitReplicas)
+	d.Buffer = cache.Buffer{FlushCount: w.FlushCount, Rate: w.QueueRate, Members: w.Elements}
+	if w.MayAccumulate() {
+		d.Buffer.FlushInterval = w.FlushInterval
+	}
+	if w.RejectLocally {
+		d.Buffer.Limit = w.Limit
+	}
+	if w.Polls() {
+		d.Lock = &client.Lock{HoldTime: w.HoldTime, RetryDelay: cmp.Or(w.RetryDelay, w.ThinkTime).Quantiles()}
+	}
+	if w.Zone != nil {
+		d.Zoned, d.Zone = true, *w.Zone
+	}
+	return d
+}
+
+// comparedValues returns [result.SeedMetrics.Values] for a run.
+func (p *runSpec) comparedValues(m *collect.Run, workloads []result.Workload) map[string]float64 {
+	values := map[string]float64{}
+	for _, c := range collect.Comparisons(workloads) {
+		if c.Topic == result.AboutOrigin && !p.strategy.Settings.MaySendGET() {
+			continue
+		}
+		if v := m.Value(c.Quantity); text.Finite(v) && scenario.MissingSetting(c.Topic, &p.strategy.Settings) == "" {
+			values[c.String()] = v
+		}
+	}
+	return values
+}

@@ -1,0 +1,155 @@
+package experiment
+
+import (
+	"context"
+	"math"
+	"slices"
+	"time"
+
+	"hotslot/internal/run/collect"
+	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/threshold"
+	"hotslot/internal/text"
+	"hotslot/result"
+	"hotslot/sim"
+)
+
+// This file finds out whether a verdict depends on the start of a run.
+
+// settled returns a quantity for the value that q has if the warm-up lasts until the run has settled.
+func settled(q result.Quantity) result.Quantity {
+	q.Settled = true
+	return q
+}
+
+// checkStart returns how the start of run m affects its measured interval, or nil if it does not. It then repeats
+// the run without that effect, and stores the quantities that ask for it in values. A quantity with a window keeps
+// its value, because the scenario has chosen that part of the run.
+func (p *runSpec) checkStart(ctx context.Context, seed uint64, m *collect.Run, values []float64) (
+	*result.Unsettled, error) {
+
+	if p.outside != nil { // Commands from outside change the load, and a live session cannot be repeated.
+		return nil, nil
+	}
+	u, rerun, err := p.checkExpiry(ctx, seed, m)
+	if u == nil && err == nil {
+		u, rerun, err = p.checkBacklogs(ctx, seed)
+	}
+	if u == nil && err == nil {
+		u, rerun, err = p.checkSeries(ctx, seed, m)
+	}
+	for i, q := range p.quantities {
+		if rerun != nil && q.Settled && !q.HasWindow() {
+			values[i] = rerun.Value(q)
+		}
+	}
+	return u, err
+}
+
+// checkSeries looks for a transient in the time series of m, and measures only what follows it.
+func (p *runSpec) checkSeries(ctx context.Context, seed uint64, m *collect.Run) (
+	*result.Unsettled, *collect.Run, error) {
+
+	s, u := &p.strategy.Settings, m.Unsettled()
+	if u == nil || !u.EndsWithWarmup() {
+		return u, nil, nil
+	}
+	// A few slow commands can leave a gap by chance, but the start shows with any seed.
+	other, _, err := p.measure(ctx, ^seed, nil, nil)
+	if err != nil {
+		return nil, nil, err
+	}
+	if other.Unsettled() == nil {
+		return nil, nil, nil
+	}
+	if u.Intended = s.StatesStart(); u.Intended {
+		return u, nil, nil
+	}
+	from := sim.Time(math.Round(u.UntilS * float64(time.Second)))
+	rerun, err := p.measureWindow(ctx, seed, from, sim.Time(s.Warmup+s.Duration))
+	return u, rerun, err
+}
+
+// checkBacklogs notices write buffers and job queues that are still filling after the warm-up, and measures again once
+// they are full. It does not if that would take much longer or move the measured interval past an event.
+func (p *runSpec) checkBacklogs(ctx context.Context, seed uint64) (*result.Unsettled, *collect.Run, error) {
+	const affordable, fewOperations = 5, 200e3 // times the length of the run, and operations
+	later := *p
+	s := &later.strategy.Settings
+	length := s.Warmup + s.Duration
+	var u *result.Unsettled
+	var rate float64
+	for i := range s.Workloads {
+		w := &s.Workloads[i]
+		rate += s.PeakRate(w)
+		if d := s.BufferFillTime(w); d > s.Warmup {
+			s.Warmup, u = d, &result.Unsettled{Effect: result.BuffersFill, UntilS: d.Seconds()}
+		}
+		// A backlog of quick jobs comes and goes many times in a run.
+		if d := w.QueueFillTime(); d > max(s.Warmup, length) && 10*w.ProcessingTime.Mean() > length {
+			s.Warmup, u = d, &result.Unsettled{Effect: result.QueuesFill, UntilS: d.Seconds()}
+			s.Duration = d
+		}
+	}
+	if u == nil || s.Client.ColdStart {
+		return nil, nil, nil
+	}
+	isAffordable := s.Warmup <= affordable*length || rate*(s.Warmup+s.Duration).Seconds() <= fewOperations
+	if len(s.Events) > 0 || s.LoadRisesAt() != sim.Never || !isAffordable {
+		return u, nil, nil
+	}
+	later.quantities = nil
+	rerun, _, err := later.measure(ctx, seed, nil, nil)
+	return u, rerun, err
+}
+
+// checkExpiry measures the nodes' hit ratio in the long term, if an objective limits it or the evictions. A run
+// starts with all keys of a workload, although its writes may be too rare to keep them all from expiring.
+func (p *runSpec) checkExpiry(ctx context.Context, seed uint64, m *collect.Run) (
+	*result.Unsettled, *collect.Run, error) {
+
+	const negligible = 0.02
+	hits := result.Quantity{Metric: "hit_rate"}
+	s := &p.strategy.Settings
+	isLimited := slices.ContainsFunc(p.quantities, func(q result.Quantity) bool {
+		return q.Settled && slices.Contains([]string{hits.Metric, "misses", "evicted_keys"}, q.Metric)
+	})
+	if !isLimited || s.Origin.Enabled() || !slices.ContainsFunc(s.Workloads, mayDrain) {
+		return nil, nil, nil
+	}
+	later := *p
+	later.isDrained, later.quantities = true, nil
+	rerun, _, err := later.measure(ctx, seed, nil, nil)
+	if err != nil || !(m.Value(hits)-rerun.Value(hits) > negligible) {
+		return nil, nil, err
+	}
+	return &result.Unsettled{Effect: result.KeysExpire, UntilS: (s.Warmup + s.Duration).Seconds(),
+		Early: m.Value(hits), Late: rerun.Value(hits)}, rerun, nil
+}
+
+// mayDrain reports whether the keys of w expire, and the scenario does not say how many of them exist.
+func mayDrain(w scenario.Workload) bool { return !w.TTL.IsZero() && w.Prefill == nil }
+
+// dependsOnStart reports whether the verdict on objective t would differ if the runs had settled.
+func (e *experiment) dependsOnStart(t threshold.Threshold, verdict result.Verdict, s *result.Strategy,
+	paired [][]*sample) bool {
+
+	u := s.Unsettled
+	if u == nil || u.Intended || verdict == result.Inconclusive {
+		return false
+	}
+	if u.Effect == result.CachesTooLarge {
+		// Fuller caches would hit more often. That excuses a miss only if it relieves the nodes noticeably.
+		const noticeable = 0.8
+		relieves := u.Late < noticeable*u.Early && s.Accounting.Fault == nil
+		return verdict == result.Fail && (relieves || t.Quantity.Topic == result.AboutCaching)
+	}
+	later := t
+	later.Quantity = settled(t.Quantity)
+	// The second measurement may have a wider confidence interval, which alone is no reason for doubt.
+	other := e.judgeAsMeasured(later, paired)
+	if other.Verdict == result.Inconclusive {
+		return text.Finite(float64(other.Value)) && t.IsExceededBy(float64(other.Value)) != (verdict == result.Fail)
+	}
+	return other.Verdict != verdict
+}

@@ -1,0 +1,148 @@
+package experiment
+
+import (
+	"strings"
+	"testing"
+
+	"hotslot/internal/run/diagnosis"
+	"hotslot/result"
+)
+
+// checkThresholds runs a scenario and checks that all of its thresholds pass.
+func checkThresholds(t *testing.T, text string) *result.Result {
+	t.Helper()
+	r := run(t, parse(t, text), Options{})
+	for _, th := range r.Assertions {
+		if th.Verdict != result.Pass {
+			t.Errorf("%s: %s: %+v", th.Strategy, th.Expr, th.Value)
+		}
+	}
+	return r
+}
+
+// Without a client timeout, operations wait until the run ends for a reply, a
+// connection or a coalesced read. They count as errors and toward tail latency. With a
+// timeout, they fail with TIMEOUT instead.
+func TestUnanswered(t *testing.T) {
+	checkThresholds(t, `
+duration = "2s"
+warmup   = "0s"
+[workload.w]
+kind  = "keys"
+keys  = "k:%d"
+count = 10
+rate  = "1k/s"
+[event.lose]
+at   = "500ms"
+do   = "crash-host"
+node = "all"
+[strategy.waits]
+[strategy.pool.client]
+connections = 1
+processes   = 1
+[strategy.coalesces.client.cache]
+coalesce = "wait"
+[strategy.times-out.client]
+timeout = "50ms"
+[assertions]
+"*"       = ["errors.rate in [70%, 80%]", "errors.rate from 0s to 400ms == 0", "errors.rate from 600ms to 2s == 100%",
+             "overloaded == 1"]
+waits     = ["unanswered in [1300, 1500]", "p50 > 300ms", "p99 > 1300ms",
+             "p99 from 0s to 400ms < 1ms", "findings{rule: unanswered} == 1"]
+pool      = ["unanswered in [1300, 1500]", "p99 > 1300ms"]
+coalesces = ["unanswered in [1300, 1500]", "p99 > 1300ms"]
+times-out = ["unanswered == 0", "p50 == never", "p99 from 0s to 400ms < 1ms", "findings{rule: unanswered} == 0"]
+`)
+}
+
+// A third of the slots are still down when the run ends, so the outage and the latency
+// of the waiting operations are only lower bounds.
+func TestLowerBounds(t *testing.T) {
+	for expr, want := range map[string]result.Verdict{
+		"outage.longest < 10s":                        result.Inconclusive,
+		"outage.longest in [100ms, 1s] in every seed": result.Inconclusive,
+		"outage.longest < 100ms":                      result.Fail,
+		"outage.longest > 100ms":                      result.Pass,
+		"outage.longest > 2s":                         result.Inconclusive,
+		"outage.longest in [2s, 30s]":                 result.Inconclusive,
+		"outage.longest != 5s":                        result.Inconclusive,
+		"outage.slot_seconds < 1M":                    result.Inconclusive,
+		"outage.slot_seconds from 0s to 900ms < 1M":   result.Pass,
+		"mean < 10s":                                  result.Inconclusive,
+		"p99 < 10s":                                   result.Inconclusive,
+		"p99 from 400ms to 1s < 10s":                  result.Inconclusive,
+		"max from 0s to 400ms < 1ms":                  result.Pass,
+		"p50 < self.max":                              result.Pass,
+		"p50 > 0.00001 * self.max":                    result.Inconclusive,
+	} {
+		got := run(t, parse(t, `
+duration   = "1s"
+warmup     = "0s"
+workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "1k/s" }
+event.lose = { at = "500ms", do = "crash-host", node = "primary 0" }
+assertions."*" = ["`+expr+`"]`), Options{}).Assertions[0]
+		if got.Verdict != want {
+			t.Errorf("%s: %s (%s), want %s", expr, got.Verdict, got.Reason, want)
+		}
+	}
+}
+
+// An overloaded node would answer eventually, so queued operations are not errors.
+func TestOverloadIsNotAnError(t *testing.T) {
+	checkThresholds(t, `
+duration = "1s"
+[node]
+costs = "round-100k"
+[workload.w]
+kind = "counter"
+key  = "k"
+rate = "200k/s"
+[assertions]
+"*" = ["overloaded == 1", "unanswered == 0", "errors.rate == 0"]
+`)
+}
+
+// A write queue that grows throughout the run is reported as an overload. A queue that
+// drains as fast as it fills is not.
+func TestGrowingQueue(t *testing.T) {
+	r := checkThresholds(t, `
+duration = "2s"
+[workload.w]
+kind = "counter"
+key  = "k"
+rate = "10k/s"
+queue_rate = "5k/s"
+[strategy.grows]
+[strategy.keeps-up.workload.w]
+queue_rate = "12k/s"
+[assertions]
+grows    = ["overloaded == 1", "findings{rule: client-backlog} == 1"]
+keeps-up = ["overloaded == 0", "findings{rule: client-backlog} == 0"]
+`)
+	if n := r.Strategies[0].Client.Queued; n < 14000 || n > 16000 {
+		t.Errorf("%g writes are queued, want about 15,000 (5,000/s for 3 s)", n)
+	}
+}
+
+// Operations that are waiting for a long event loop iteration are not errors, wherever
+// in the iteration the run ends.
+func TestLongCycles(t *testing.T) {
+	checkThresholds(t, `
+node.costs = { profile = "round-100k", speed = 0.05 }
+workload.w = { kind = "counter", key = "k", rate = "7k/s" }
+vary.duration = ["2s", "2250ms", "2500ms", "2750ms", "3s"]
+assertions."*" = ["overloaded == 1", "errors.rate == 0"]
+assertions.baseline-duration-3s = ["findings{rule: long-cycle} == 1"]`)
+}
+
+func TestUnansweredBeforeTheirDeadline(t *testing.T) {
+	found := checkThresholds(t, `
+duration   = "1s"
+client.deadline = "1m"
+workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "100/s" }
+event.lose = { at = "500ms", do = "crash-host", node = "primary 0" }`).Strategies[0].Diagnostic(result.Info,
+		diagnosis.Unanswered)
+	if found == nil || !strings.HasSuffix(found.Message, "client.deadline is 60 s") {
+		t.Errorf("got %+v", found)
+	}
+}

@@ -1,0 +1,245 @@
+package playback
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"hotslot/internal/run/collect"
+	"hotslot/result"
+	"hotslot/sim"
+	"hotslot/sim/cluster"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// A callRecorder picks example commands from a run: the slowest in each interval, a
+// typical one, the first to succeed after each kind of redirect, error or resend, and one
+// that never succeeded.
+type callRecorder struct {
+	cl             *cluster.Cluster
+	key            wire.Key // key to focus on, or everyKey or noKey
+	at             sim.Time // time to focus on, or 0 for the whole run
+	next           sim.Time // start of the first command at or after the focus time; that command is included too
+	intervalLength sim.Time // length of an interval
+	interval       sim.Time // index of the current interval
+	slowest        [numIntervals]call
+	typical        call
+	retried        []call
+	seen           statusSet // reply statuses that already have an example
+	refused        map[commandID]refusals
+	// previous contents of the refused map; discarded when that map fills up again
+	older   map[commandID]refusals
+	threads []threadLog // one per node
+}
+
+// A commandID identifies one command of an operation.
+type commandID struct {
+	id   wire.OpID
+	part uint16
+}
+
+// refusals holds the error and redirect replies that a command has received so far.
+type refusals struct {
+	calls []call
+	kinds statusSet
+}
+
+// statusSet is a bit set of reply statuses.
+type statusSet uint64
+
+// A call is a reply together with its timing: when the command reached the node, when the
+// reply left, and when it reached the client.
+type call struct {
+	m                          wire.Message
+	arrived, replied, received sim.Time
+	number                     int // commands that the node had executed by then
+	before                     *result.OtherWork
+	explained                  bool // whether the before field has been computed
+	earlier                    []call
+}
+
+func (c *call) latency() time.Duration { return c.received.Sub(c.m.Start) }
+
+const (
+	numIntervals = 20   // intervals per run
+	maxRefused   = 4096 // size of one generation of refused commands
+	anyFailure   = wire.ConnectionError
+)
+
+// A Focus restricts the example commands in a playback. The zero value allows all
+// commands.
+type Focus struct {
+	Key string        // only commands for this key
+	At  time.Duration // only commands in flight at this time, plus the next one to start
+
+	// If TraceFor is positive, the playback includes a [result.Trace] of that length. It
+	// begins at TraceFrom or, if no request is in progress, with the next one that is sent.
+	TraceFrom, TraceFor time.Duration
+	TraceWorkload       string // a workload whose requests are traced even if they are sent after that period
+}
+
+// Special values of callRecorder.key: no key filter, and a filter for a key that does not
+// exist.
+const (
+	everyKey = wire.Key(math.MaxUint32)
+	noKey    = everyKey - 1
+)
+
+func newCallRecorder(cl *cluster.Cluster, f Focus) callRecorder {
+	w := callRecorder{cl: cl, intervalLength: cl.Span.To/numIntervals + 1, refused: map[commandID]refusals{},
+		key: everyKey, at: sim.Time(f.At),
+		next: sim.Never, threads: make([]threadLog, len(cl.Nodes))}
+	if f.Key != "" {
+		w.key = noKey
+		for key := range wire.Key(cl.Config.Keys.Count) {
+			if cl.Config.Keys.Name(key) == f.Key {
+				w.key = key
+				break
+			}
+		}
+	}
+	return w
+}
+
+// reply considers reply m as an example. The arguments are the times at which the command
+// reached the node, the reply left, and the reply reached the client.
+func (w *callRecorder) reply(arrived, replied, received sim.Time, m *wire.Message) {
+	if !m.Command.IsApplication() || m.MayBlock() { // Waiting for a job is not latency.
+		return
+	}
+	number := w.threads[m.From].executed()
+	if w.key != everyKey && w.key != m.Key || w.at != 0 && m.Start > w.next {
+		return
+	}
+	if w.at != 0 && m.Start >= w.at {
+		w.next = m.Start
+	}
+	if replied >= (w.interval+1)*w.intervalLength && w.interval < numIntervals-1 {
+		w.explainWait(&w.slowest[w.interval])
+		w.interval = min(replied/w.intervalLength, numIntervals-1)
+	}
+	s := &w.slowest[w.interval]
+	switch {
+	case m.Status != wire.OK || m.Hops > 0 || m.Sent > m.FirstSent:
+		w.recordRetry(call{m: *m, arrived: arrived, replied: replied, received: received, number: number})
+	case received < w.at:
+	case received.Sub(m.Start) > s.latency():
+		*s = call{m: *m, arrived: arrived, replied: replied, received: received, number: number}
+	case w.typical.received == 0 && w.interval >= numIntervals/2:
+		w.typical = call{m: *m, arrived: arrived, replied: replied, received: received, number: number}
+		w.explainWait(&w.typical)
+	}
+	if !s.explained && w.threads[s.m.From].executed()-s.number > samplesKept/4 {
+		w.explainWait(s) // do this now, before the thread log discards the details
+	}
+}
+
+// recordRetry handles a reply to a command that was redirected, rejected or resent. It collects
+// the replies until the command succeeds.
+func (w *callRecorder) recordRetry(c call) {
+	id := commandID{c.m.ID, c.m.Part}
+	r, ok := w.refused[id]
+	if !ok {
+		r = w.older[id]
+		delete(w.older, id)
+	}
+	if c.m.Status != wire.OK {
+		if !ok && len(w.refused) >= maxRefused {
+			w.older, w.refused = w.refused, map[commandID]refusals{}
+		}
+		w.refused[id] = refusals{append(r.calls, c), r.kinds | 1<<c.m.Status}
+		return
+	}
+	delete(w.refused, id)
+	if c.received < w.at {
+		return
+	}
+	c.earlier = r.calls
+	if r.calls == nil {
+		r.kinds = 1 << anyFailure
+	}
+	if r.kinds&^w.seen != 0 {
+		w.seen |= r.kinds
+		w.explainWait(&c)
+		w.retried = append(w.retried, c)
+	}
+	if s := &w.slowest[w.interval]; c.latency() > s.latency() {
+		*s = c
+	}
+}
+
+// failed returns the earliest retained command that never succeeded, or the zero call.
+func (w *callRecorder) failed() (first call) {
+	for _, kept := range []map[commandID]refusals{w.older, w.refused} {
+		for _, r := range kept {
+			c := r.calls[len(r.calls)-1]
+			c.earlier = r.calls[:len(r.calls)-1]
+			if c.received >= w.at && (first.received == 0 ||
+				cmp.Or(cmp.Compare(c.received, first.received), cmp.Compare(c.m.ID, first.m.ID),
+					cmp.Compare(c.m.Part, first.m.Part)) < 0) {
+				first = c
+			}
+		}
+	}
+	return first
+}
+
+// explainWait determines what c was queued behind.
+func (w *callRecorder) explainWait(c *call) {
+	if c.received > 0 && !c.explained {
+		c.before = w.threads[c.m.From].workAhead(w.cl, c)
+	}
+	c.explained = true
+}
+
+// operations returns the chosen commands: the slowest in descending order, then the
+// retried and failed ones, then the typical one.
+func (w *callRecorder) operations() (all []result.Operation) {
+	w.explainWait(&w.slowest[w.interval])
+	picked := slices.Clone(w.slowest[:])
+	slices.SortStableFunc(picked, func(a, b call) int { return cmp.Compare(b.latency(), a.latency()) })
+	slowest := len(picked)
+	picked = slices.Concat(picked, w.retried, []call{w.failed(), w.typical})
+	for i := range picked {
+		if c := &picked[i]; c.received > 0 {
+			o := w.operation(c)
+			o.Example = i >= slowest
+			all = append(all, o)
+		}
+	}
+	return all
+}
+
+func (w *callRecorder) operation(c *call) result.Operation {
+	m := &c.m
+	o := result.Operation{
+		Command:   w.cl.Config.Costs.CommandName(m.Command),
+		Key:       w.cl.Config.Keys.Name(m.Key),
+		Slot:      int(m.Slot),
+		Process:   int(m.Process),
+		Issued:    timeMicros(m.Start),
+		FirstSent: timeMicros(m.FirstSent),
+	}
+	for _, h := range append(slices.Clone(c.earlier), *c) {
+		hop := result.Hop{
+			Node:      w.cl.NodeName(int(h.m.From)),
+			Sent:      timeMicros(h.m.Sent),
+			Arrived:   timeMicros(h.arrived),
+			Execution: toMicros(h.m.ExecTime),
+			Replied:   timeMicros(h.replied),
+			Received:  timeMicros(h.received),
+			Reply:     h.m.Status.String(),
+			Asking:    h.m.Flags&wire.FlagAsking != 0,
+			OtherWork: h.before,
+		}
+		if h.m.Status == wire.Moved || h.m.Status == wire.Ask {
+			hop.Owner = collect.NodeName(w.cl, slots.Owner(h.m.To))
+		}
+		o.Hops = append(o.Hops, hop)
+	}
+	return o
+}
+
+func timeMicros(at sim.Time) float64 { return toMicros(time.Duration(at)) }

@@ -1,0 +1,253 @@
+// Package playback captures the details of one run that the HTML report and the lessons animate: queue
+// lengths, example requests, cluster bus packets, slot ownership and resource use.
+//
+// [Record] attaches a [Recorder] to a cluster before it starts. Recording never changes the run.
+package playback
+
+import (
+	"math"
+	"strings"
+	"time"
+
+	"hotslot/internal/run/collect"
+	"hotslot/result"
+	"hotslot/sim"
+	"hotslot/sim/clientstats"
+	"hotslot/sim/cluster"
+	"hotslot/sim/serverstats"
+	"hotslot/sim/wire"
+)
+
+// A Recorder captures details of a run while it executes. See [result.Playback].
+type Recorder struct {
+	cl     *cluster.Cluster
+	queues [][]queueDelta // indexed by node and bucket
+	calls  callRecorder
+	bus    busRecorder
+	slots  slotRecorder
+
+	resources *resourceRecorder // nil if no resource has a limit
+	tracer    *tracer           // nil unless Focus.TraceFor is set
+}
+
+// A queueDelta summarizes the arrivals and departures at one node during one bucket.
+type queueDelta struct {
+	netArrivals int64         // arrivals minus departures
+	netTime     time.Duration // time from each arrival to the end of the bucket, minus the same for departures
+
+	longest    time.Duration // longest time that any of the arrivals spent on the node
+	unanswered bool          // some of the arrivals were never answered
+}
+
+// Record attaches a Recorder to cl, which must not have started. After the run, call
+// [Recorder.Finish].
+func Record(cl *cluster.Cluster, focus Focus) *Recorder {
+	r := &Recorder{cl: cl, queues: make([][]queueDelta, len(cl.Nodes)), bus: newBusRecorder(cl),
+		slots: newSlotRecorder(cl.Span.To, len(cl.Nodes)), resources: newResourceRecorder(cl)}
+	for i := range r.queues {
+		// the extra bucket collects times after the end of the run
+		r.queues[i] = make([]queueDelta, cl.Span.Buckets()+1)
+	}
+	r.calls = newCallRecorder(cl, focus)
+	for _, recorder := range cl.Recorders {
+		recorder.ByStart = make([]clientstats.Window, recorder.Intervals())
+	}
+	cl.Net.Watch = r.onMessage
+	cl.Meter.OnActivity = r.onActivity
+	if focus.TraceFor > 0 {
+		r.tracer = newTracer(cl, focus)
+	}
+	return r
+}
+
+// onActivity records a task that a node's main thread has finished.
+func (r *Recorder) onActivity(id sim.ActorID, d serverstats.Activity) {
+	command, ok := wire.BlockedBy(int64(d.Cause))
+	if !ok {
+		r.calls.threads[id].blocks.add(d)
+		return
+	}
+	r.calls.threads[id].add(d)
+	if slotOf := r.cl.Config.Keys.Slots; command.HasKeys() && int(d.Key) < len(slotOf) {
+		r.slots.executed(id, slotOf[d.Key], &d)
+	}
+}
+
+// onMessage records a message that is sent over the network.
+func (r *Recorder) onMessage(depart, arrive sim.Time, to sim.ActorID, m *wire.Message) {
+	if r.tracer != nil {
+		r.tracer.onMessage(depart, arrive, to, m)
+	}
+	switch {
+	case m.Kind == wire.MsgReply && int(m.From) < len(r.queues):
+		arrived := depart.Add(-m.QueueTime - m.ExecTime)
+		queuedAt := arrived
+		if m.Status == wire.ConnectionError && m.Sent >= 0 { // the node died, possibly before reading the request
+			queuedAt = m.Sent
+		}
+		p := r.count(int(m.From), queuedAt, 1)
+		p.longest = max(p.longest, depart.Sub(queuedAt))
+		r.count(int(m.From), depart, -1)
+		r.calls.reply(arrived, depart, arrive, m)
+	case m.Kind == wire.MsgBus:
+		r.bus.sent(depart, arrive, to, m)
+	}
+}
+
+// count records an arrival (n = 1) or a departure (n = -1) at node.
+func (r *Recorder) count(node int, at sim.Time, n int64) *queueDelta {
+	width := sim.Time(r.cl.Span.Bucket)
+	bucket := min(at/width, sim.Time(len(r.queues[node])-1))
+	p := &r.queues[node][bucket]
+	p.netArrivals += n
+	p.netTime += time.Duration(n) * ((bucket + 1) * width).Sub(at)
+	return p
+}
+
+// Finish returns the data that r captured, given the events of the finished run. Call it only once.
+func (r *Recorder) Finish(events []result.RunEvent) *result.Playback {
+	r.countPending()
+	out := &result.Playback{P99: p99ByStart(r.cl), SlotCPU: slotLevels(r.cl), HotSlots: r.slots.intervals(),
+		Owners: ownershipHistory(r.cl), Events: firstEvents(events),
+		Operations: r.calls.operations(), Packets: r.bus.packets, KeyNotFound: r.calls.key == noKey}
+	if r.tracer != nil {
+		out.Trace = r.tracer.finish()
+	}
+	out.States, out.Resources = stateHistories(r.cl), r.resources.histories()
+	for _, n := range r.cl.Nodes {
+		out.Zones = append(out.Zones, r.cl.Net.Hosts.Zone(n.ID()))
+	}
+	buckets := r.cl.Span.Buckets()
+	for _, node := range r.queues {
+		queue := make([]float64, buckets)
+		waits := make([]int64, buckets)
+		before := int64(0)
+		for i := range queue {
+			mean := float64(before) + float64(node[i].netTime)/float64(r.cl.Span.Bucket)
+			queue[i] = max(0, math.Round(mean*10)/10)
+			before += node[i].netArrivals
+			waits[i] = node[i].longest.Milliseconds()
+			if node[i].unanswered {
+				waits[i] = -1
+			}
+		}
+		out.Queues, out.Waits = append(out.Queues, queue), append(out.Waits, waits)
+	}
+	return out
+}
+
+// countPending records the requests that are still unanswered at the end of the run. It
+// uses their send time as an approximation of their arrival time.
+func (r *Recorder) countPending() {
+	pending := func(node int, m *wire.Message) {
+		if m.Kind == wire.MsgRequest && r.cl.Nodes[node].Up() {
+			r.count(node, m.Sent, 1).unanswered = true
+		}
+	}
+	r.cl.Sched.Pending(func(to sim.ActorID, due sim.Time, m *wire.Message) {
+		if int(to) < len(r.cl.Nodes) && due <= r.cl.Span.To {
+			pending(int(to), m)
+		}
+	})
+	for i, n := range r.cl.Nodes {
+		n.EachHeldMessage(func(m *wire.Message) { pending(i, m) })
+	}
+}
+
+// maxPendingShare is the fraction of pending operations at which a bucket's P99 becomes
+// unknown.
+const maxPendingShare = 0.01
+
+// maxFailedShare is the corresponding limit for failed operations. Above it, P99 would be
+// misleadingly low, because it would cover only the operations that the fault did not
+// affect.
+const maxFailedShare = 0.1
+
+// p99ByStart returns the P99 latency of the operations that started in each bucket, in
+// microseconds.
+func p99ByStart(cl *cluster.Cluster) []result.Number {
+	span := &cl.Span
+	all := make([]result.Number, span.Buckets())
+	for i := range all {
+		from := sim.Time(i) * sim.Time(span.Bucket)
+		var ended clientstats.Window
+		var pending, started uint64
+		for _, r := range cl.Recorders {
+			first, end := r.Between(from, from.Add(span.Bucket))
+			for part := first; part < end; part++ {
+				ended.Add(&r.ByStart[part])
+				pending += r.Pending(part)
+				started += r.Starts[part]
+			}
+		}
+		all[i] = result.Number(math.NaN())
+		failed := float64(started) - float64(ended.Count()+pending)
+		if float64(pending) < maxPendingShare*float64(pending+ended.Count()) &&
+			failed <= maxFailedShare*float64(started) {
+			all[i] = result.Number(toMicros(ended.Quantile(0.99)))
+		}
+	}
+	return all
+}
+
+// ownershipHistory returns the initial slot assignment followed by each change of owner. A
+// change counts from when the new owner claims the slots.
+func ownershipHistory(cl *cluster.Cluster) (all []result.Ownership) {
+	if collect.IsSlotless(cl) {
+		return nil
+	}
+	for r, owner := range cl.Shape.Table().All {
+		all = append(all, result.Ownership{First: int(r.First), Last: int(r.Last), Node: collect.NodeName(cl, owner)})
+	}
+	for _, e := range cl.Timeline.Events {
+		if e.Kind != wire.EventSlotOwner || e.About != e.Node {
+			continue
+		}
+		next := result.Ownership{
+			Seconds: e.At.Sub(0).Seconds(),
+			First:   int(e.A),
+			Last:    int(e.B),
+			Node:    collect.NodeName(cl, e.Node),
+		}
+		last := &all[len(all)-1]
+		if last.Node == next.Node && last.Last+1 == next.First && last.Seconds > 0 &&
+			next.Seconds-last.Seconds < cl.Span.Bucket.Seconds() {
+			last.Last = next.Last // merge consecutive slots that moved within one bucket length
+			continue
+		}
+		all = append(all, next)
+	}
+	return all
+}
+
+// maxEventsPerKind limits the recorded events per kind, so that a flood of PFAIL events cannot
+// crowd out an election.
+const maxEventsPerKind = 300
+
+// firstEvents returns the first events of each kind. It omits per-slot events, which
+// ownershipHistory covers.
+func firstEvents(lines []result.RunEvent) (all []result.Event) {
+	seen := map[string]int{}
+	for _, line := range lines {
+		if strings.HasPrefix(line.Kind, "slot-") || line.Kind == wire.EventKeysMoved.String() {
+			continue
+		}
+		seen[line.Kind]++
+		if seen[line.Kind] > maxEventsPerKind {
+			continue
+		}
+		e := result.Event{Micros: line.Micros, Node: line.Node, Kind: line.Kind, Peer: line.Peer,
+			Reason: line.Reason}
+		for _, n := range line.Numbers {
+			if e.Numbers == nil {
+				e.Numbers = map[string]int64{}
+			}
+			e.Numbers[n.Name] = n.Value
+		}
+		all = append(all, e)
+	}
+	return all
+}
+
+// toMicros converts d to microseconds.
+func toMicros(d time.Duration) float64 { return float64(d) / 1e3 }

@@ -1,0 +1,179 @@
+// Package runner runs a scenario on behalf of a user. The simulate command and
+// the browser engine both use it, so a command line shown in an HTML report
+// produces the same result as the report itself.
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/scenario"
+	"hotslot/reports"
+	"hotslot/result"
+	"hotslot/workloads/recording"
+)
+
+// A Request names a scenario file and says how to run it. The browser engine
+// receives it as JSON.
+type Request struct {
+	File string `json:"file"`
+	scenario.Options
+
+	// Record keeps the details of the first seed's run that an HTML report needs.
+	Record bool `json:"record"`
+
+	// Preview, if greater than 1, shrinks the run by that factor to produce a
+	// quick estimate. See [experiment.Preview].
+	Preview float64 `json:"preview"`
+
+	// Trace selects the operations that [Request.Stories] describes.
+	Trace *Trace `json:"trace"`
+}
+
+// A Trace selects the operations to trace.
+type Trace struct {
+	Key     string        `json:"key"`     // only operations on this key, if not empty
+	At      time.Duration `json:"at_ns"`   // only operations in flight at this time, if not zero
+	Slowest int           `json:"slowest"` // maximum number of slow operations
+}
+
+// A Simulator runs a scenario, with the same contract as [experiment.Run].
+type Simulator func(context.Context, *scenario.Scenario, experiment.Options) (*result.Result, error)
+
+// A UsageError reports a request that does not fit its scenario.
+type UsageError struct{ error }
+
+// Run simulates s, which must have been loaded from r.File with r.Options, and
+// which a preview modifies. Like [experiment.Run], it can return both a partial
+// result and an error.
+func (r *Request) Run(
+	ctx context.Context, s *scenario.Scenario, simulate Simulator, opts experiment.Options,
+) (*result.Result, error) {
+	if r.Record {
+		opts.Record = new(experiment.Focus)
+	}
+	var slowdown float64
+	if r.Preview > 1 {
+		slowdown = experiment.Preview(s, r.Preview)
+	}
+	res, err := simulate(ctx, s, opts)
+	if res == nil {
+		return nil, err
+	}
+	res.SlowMotion = slowdown
+	if r.Record {
+		res.Scenario.Arguments = r.arguments()
+		res.Scenario.Files, res.Scenario.OmittedFiles = embeddableRecordings(s)
+	}
+	return res, err
+}
+
+// Stories simulates the baseline strategy of s and describes the operations
+// selected by r.Trace, followed by the first failover. It modifies s. It returns
+// a [UsageError] if the scenario has no such key or ends before the given time.
+func (r *Request) Stories(ctx context.Context, s *scenario.Scenario, simulate Simulator) ([]reports.Story, error) {
+	s.Strategies, s.Assertions = s.Strategies[s.Baseline():][:1], nil
+	settings := &s.Strategies[0].Settings
+	if end := settings.Warmup + settings.Duration; r.Trace.At > end {
+		return nil, UsageError{fmt.Errorf(
+			"--at: the run ends at %v, including the warm-up. Use a time before that instead of %v", end, r.Trace.At)}
+	}
+	res, err := simulate(ctx, s, experiment.Options{Record: &experiment.Focus{Key: r.Trace.Key, At: r.Trace.At}})
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", r.File, err)
+	}
+	rec := res.Strategies[0].Playback
+	if rec.KeyNotFound {
+		return nil, UsageError{fmt.Errorf("--key: no workload in %s uses the key %q", r.File, r.Trace.Key)}
+	}
+	stories := reports.Stories(rec, r.Trace.Slowest)
+	if len(stories) == 0 {
+		return nil, errors.New("no matching operation received a reply")
+	}
+	return stories, nil
+}
+
+// Command returns the arguments of the simulate command that is equivalent to r,
+// starting with the subcommand. Record and Preview have no equivalent.
+func (r *Request) Command() []string {
+	if r.Trace == nil {
+		return append([]string{"run"}, r.arguments()...)
+	}
+	single := *r
+	single.Seeds = nil // trace always runs one seed
+	args := append([]string{"trace"}, single.arguments()...)
+	if r.Trace.Key != "" {
+		args = append(args, "--key", r.Trace.Key)
+	}
+	if r.Trace.At != 0 {
+		args = append(args, "--at", r.Trace.At.String())
+	}
+	return append(args, "--slowest", strconv.Itoa(r.Trace.Slowest))
+}
+
+// arguments returns the file name followed by the flags for r.Options. The
+// function baseRequest in reports/page/src/command.js parses this format.
+func (r *Request) arguments() []string {
+	args := []string{r.File}
+	for _, name := range r.Strategies {
+		args = append(args, "--strategy", name)
+	}
+	if r.Seed != nil {
+		args = append(args, "--seed", strconv.FormatUint(*r.Seed, 10))
+	}
+	if r.AutoSeeds {
+		args = append(args, "--seeds", "auto")
+	} else if r.Seeds != nil {
+		args = append(args, "--seeds", strconv.Itoa(*r.Seeds))
+	}
+	if r.Duration != nil {
+		args = append(args, "--duration", r.Duration.String())
+	}
+	if r.Load != 0 {
+		args = append(args, "--load", strconv.FormatFloat(r.Load, 'f', -1, 64))
+	}
+	for _, setting := range r.Set {
+		args = append(args, "--set", setting)
+	}
+	for _, expr := range r.SLO {
+		args = append(args, "--slo", expr)
+	}
+	if r.AllowExternalFiles {
+		args = append(args, "--allow-external-files")
+	}
+	return args
+}
+
+// maxEmbeddedSize is the size in bytes of the largest traffic recording that an
+// HTML report includes.
+const maxEmbeddedSize = 1 << 20
+
+// embeddableRecordings returns the contents of the traffic recordings that an
+// HTML report may include, keyed by path, and the names of the others. Only CSV
+// files qualify, because MONITOR output contains user data and reports get shared.
+// The calibration is always included.
+func embeddableRecordings(s *scenario.Scenario) (files map[string]string, omitted []string) {
+	files = map[string]string{}
+	if c := s.Calibration; c.Path != "" {
+		files[c.Path] = c.Text
+	}
+	for i := range s.Strategies {
+		for _, w := range s.Strategies[i].Settings.Recorded() {
+			r := w.Recording
+			if files[r.Path()] != "" || slices.Contains(omitted, w.File) {
+				continue
+			}
+			if data, err := r.ReadAll(maxEmbeddedSize); err == nil && r.Format == recording.CSV {
+				files[r.Path()] = string(data)
+			} else {
+				omitted = append(omitted, w.File)
+			}
+		}
+	}
+	return files, omitted
+}

@@ -1,0 +1,222 @@
+package catalog
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"hotslot/internal/testutil/golden"
+	"hotslot/internal/text"
+	"hotslot/sim/cost"
+)
+
+// Every figure that is not unknown has a source, and every source has an address and a date.
+func TestFiguresHaveSources(t *testing.T) {
+	for key, s := range data().Sources {
+		_, err := time.Parse(time.DateOnly, s.Date+s.Read)
+		if err != nil || s.Title == "" || !strings.HasPrefix(s.URL, "https://") {
+			t.Errorf("source %s needs a title, a URL, and either date or read: %+v", key, s)
+		}
+	}
+	for _, n := range Builtin() {
+		for _, e := range n.Engines {
+			for _, f := range n.Figures(e) {
+				if f.Basis == Specified || (f.Basis == Published || f.Basis == Derived) && f.Source.URL == "" {
+					t.Errorf("%s: %s has no source", n.Name, f.Name)
+				}
+			}
+		}
+		if n.Sources.ReservedMemory.URL == "" || n.EnhancedIO && n.Sources.EnhancedIO.URL == "" {
+			t.Errorf("%s: reserved memory or enhanced I/O has no source", n.Name)
+		}
+		if s := n.Speed; !(0 < s.Low && s.Low < s.Typical && s.Typical < s.High) || s.Derivation == "" {
+			t.Errorf("%s: invalid speed %+v", n.Name, s)
+		}
+	}
+}
+
+// Typing errors in the data show up as sizes that are out of order or out of proportion.
+func TestSizesAreConsistent(t *testing.T) {
+	all := Builtin()
+	for _, n := range all {
+		sizes := all.Sizes(n)
+		i := slices.Index(sizes, n)
+		if all.Find(n.Name) != n || n.BurstBandwidth != 0 && n.BurstBandwidth <= n.Bandwidth {
+			t.Errorf("%s is listed twice, or bursts below its baseline", n.Name)
+		}
+		if i == 0 {
+			continue
+		}
+		smaller := sizes[i-1]
+		if n.Cores < smaller.Cores || n.Memory < smaller.Memory || n.Bandwidth < smaller.Bandwidth {
+			t.Errorf("%s is smaller than %s", n.Name, smaller.Name)
+		}
+		for e, p := range n.Prices {
+			perCore := p.Amount / float64(n.Cores) / (smaller.Prices[e].Amount / float64(smaller.Cores))
+			if !n.Supports(e) || n.CPUBaseline == 0 && (perCore < 0.99 || perCore > 1.01) {
+				t.Errorf("%s costs %.3f times as much per core as %s for %s", n.Name, perCore, smaller.Name, e)
+			}
+		}
+	}
+}
+
+func TestLookup(t *testing.T) {
+	for name, want := range map[string]string{
+		"cache.r7g.large":      "cache.r7g.large",
+		"HIGHMEM_MEDIUM":       "highmem-medium",
+		"redis-highmem-medium": "highmem-medium",
+		"p1":                   "P1",
+		"r7g.large":            `Did you mean "cache.r7g.large"?`,
+		"db.r6g.xlarge":        `Did you mean "cache.r6g.xlarge"?`,
+		"cache.r7g.lrage":      "The r7g types are cache.r7g.large, ",
+		"cache.t4g.large":      "The t4g types are cache.t4g.micro, cache.t4g.small, cache.t4g.medium.",
+		"highmem-meduim":       `Did you mean "highmem-medium"?`,
+		"mainframe":            `unknown node type "mainframe". Run 'simulate list node-types'`,
+	} {
+		n, err := Builtin().Lookup(name)
+		if err == nil && n.Name != want || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("Lookup(%q) = %v, %v; want %s", name, n, err, want)
+		}
+	}
+}
+
+func TestAlternatives(t *testing.T) {
+	all := Builtin()
+	current := all.Find("cache.r7g.large")
+	for _, tt := range []struct {
+		name   string
+		engine Engine
+		want   bool
+	}{
+		{"cache.r7g.large", Redis, true}, {"cache.m6g.xlarge", Redis, true}, {"cache.r8g.large", Valkey, true},
+		{"cache.r8g.large", Redis, false}, {"cache.t4g.medium", Valkey, false}, {"highmem-medium", Valkey, false},
+	} {
+		if got := all.Alternatives(current, tt.engine).Find(tt.name) != nil; got != tt.want {
+			t.Errorf("%s is an alternative for %s: %v, want %v", tt.name, tt.engine, got, tt.want)
+		}
+	}
+}
+
+const pageIntroduction = `# Node types
+
+This page lists the values of 'node.type' and the source of each figure. 'simulate list node-types' prints a shorter
+list. To use a type, override its figures or add your own, see [Describe a managed ` +
+	`cluster](../guides/managed-cluster.md).
+
+A figure for which we found no source is unknown. An unknown limit is not simulated, and an unknown price is reported
+as such. Prices are on-demand list prices per node, and change over time, so check them before you buy.
+
+Usable memory excludes the memory that the provider reserves by default. Enhanced I/O means that the provider moves
+network I/O to other cores, which is simulated as [faster socket I/O](#enhanced-io). Types with data tiering or a shared
+core are not listed, and neither are serverless caches, because the simulator does not model them.
+`
+
+const enhancedIOIntroduction = `
+## Enhanced I/O
+
+Types with enhanced I/O set 'node.costs.io_speedup' from the last row below that fits their size and 'cluster.version'.
+This makes socket reads and writes and their encryption cheaper, but not commands or scripts. A Graviton vCPU is a
+physical core, and an Intel vCPU is half of one. Smaller types get no speedup, because we found no figure for them.
+
+The high end of each range is the provider's own best case, and simulations use the typical value. 'simulate review' and
+'simulate capacity' repeat their answer at the low end, and say so if it does not hold there.
+
+Memorystore and Azure types get no speedup. We found no throughput per node for Memorystore, and Azure's figures of
+180k to 400k GETs per second are for pipelines, which need no enhanced I/O to reach that rate.
+
+| Minimum size | Minimum version | Speedup | Small GETs per second | Derivation | Source |
+|---|---|---|---|---|---|
+`
+
+// The reference page lists every node type, figure and source.
+func TestReferencePage(t *testing.T) {
+	var b strings.Builder
+	b.WriteString(strings.ReplaceAll(pageIntroduction, "'", "`"))
+	for _, p := range data().Providers {
+		writeProvider(&b, &p)
+	}
+	b.WriteString("\n## CPU speed\n\nSpeeds are relative to the [`network` cost profile](../design/costs.md). " +
+		"They are estimates: a simulation\n" +
+		"uses the typical value, and a speed or CPU times in the scenario replace it.\n\n" +
+		"| Processor | Low | Typical | High | Derivation | Source |\n|---|--:|--:|--:|---|---|\n")
+	d := data()
+	for _, key := range slices.Sorted(maps.Keys(d.Processors)) {
+		s := d.speed(d.Processors[key].estimate)
+		fmt.Fprintf(&b, "| %s | %g | %g | %g | %s | %s |\n",
+			s.Processor, s.Low, s.Typical, s.High, s.Derivation, link(s.Source))
+	}
+	b.WriteString(strings.ReplaceAll(enhancedIOIntroduction, "'", "`"))
+	for _, tier := range d.EnhancedIO {
+		size := fmt.Sprint(tier.MinVCPUs, " vCPUs")
+		if tier.MinPhysicalCores > 0 {
+			size = fmt.Sprint(tier.MinPhysicalCores, " physical cores")
+		}
+		io := d.speed(tier.estimate)
+		gets := io.Gets(cost.Spec{Profile: cost.Network})
+		fmt.Fprintf(&b, "| %s | %s | %s | %s (%s) | %s | %s |\n", size, cmp.Or(tier.MinVersion, "any"), io,
+			text.Compact.Number(gets.Typical), gets.Range(), io.Derivation, link(io.Source))
+	}
+	golden.File(t, "../../../docs/reference/node-types.md", b.String())
+}
+
+func writeProvider(b *strings.Builder, p *provider) {
+	types := slices.DeleteFunc(Builtin(), func(n *NodeType) bool { return n.Provider != p.Name })
+	first := types[0]
+	fmt.Fprintf(b, "\n## %s\n\n%.0f%% of the memory is reserved.", first.Provider, 100*first.ReservedMemory)
+	if p := first.TransferPrice; p.Known() {
+		fmt.Fprintf(b, " Prices are for %s. Cross-zone transfer costs %s. %s",
+			p.Region, p.Format("GB"), p.TransferFigure(first.FreeReplication).Note)
+	}
+	if r := first.Retirement; r != nil {
+		fmt.Fprintf(b, "\n\n**%s.** The simulator has no types for the successor. Source: %s.",
+			r, link(data().Sources[p.Sources["retirement"]]))
+	}
+	b.WriteString("\n\n| Type | vCPUs | Usable memory | Baseline bandwidth | Valkey | Redis OSS | Burst bandwidth | " +
+		"Connections | Processor | Enhanced I/O |\n" +
+		"|---|--:|--:|--:|--:|--:|--:|--:|---|---|\n")
+	var sources []string
+	for i, row := range types.Table()[1:] {
+		n, burst, enhanced := types[i], "-", "-"
+		if n.CPUBaseline > 0 {
+			row[1] += fmt.Sprintf(" (%g sustained)", n.CPUBaseline)
+		}
+		if n.BurstBandwidth > 0 {
+			burst = FormatBandwidth(n.BurstBandwidth)
+		}
+		if n.EnhancedIO {
+			enhanced = "yes"
+		}
+		fmt.Fprintf(b, "| `%s` | %s | %s | %d | %s | %s |\n",
+			n.Name, strings.Join(row[1:6], " | "), burst, n.MaxClients, n.Speed.Processor, enhanced)
+		for figure, s := range map[string]Source{
+			"vCPUs":           n.Sources.Cores,
+			"Memory":          n.Sources.Memory,
+			"Reserved memory": n.Sources.ReservedMemory,
+			"Bandwidth":       n.Sources.Bandwidth,
+			"Connections":     n.Sources.MaxClients,
+			"Enhanced I/O":    n.Sources.EnhancedIO,
+			"Node prices":     n.Prices[Valkey].Source,
+			"Transfer price":  n.TransferPrice.Source,
+		} {
+			if figure == "vCPUs" && s != data().Sources[p.Sources["cores"]] {
+				figure += " of " + n.Family
+			}
+			if s.URL != "" {
+				sources = append(sources, fmt.Sprintf("| %s | %s |\n", figure, link(s)))
+			}
+		}
+	}
+	slices.Sort(sources)
+	b.WriteString("\n| Figure | Source |\n|---|---|\n" + strings.Join(slices.Compact(sources), ""))
+}
+
+func link(s Source) string {
+	if s.URL == "" {
+		return "none"
+	}
+	return fmt.Sprintf("[%s](%s), %s", s.Title, s.URL, s.When())
+}

@@ -1,0 +1,55 @@
+package threshold
+
+import (
+	"fmt"
+	"strings"
+
+	"hotslot/internal/run/collect"
+	"hotslot/internal/scenario/schema"
+	"hotslot/sim/fault"
+)
+
+// ParseAlert parses the condition in an event's when setting:
+//
+//	alert = term { "and" term } [ "for" duration ] .
+//	term = metric ( "<" | ">" ) number .
+//
+// Metrics and numbers use the same syntax as in thresholds.
+func ParseAlert(text string) (*fault.Alert, error) {
+	const example = `"node.utilization.max > 80% and node.utilization.mean < 40% for 2s"`
+	p, r := parser{words: splitWords(text)}, new(fault.Alert)
+	for {
+		name := p.next()
+		metric, _ := collect.FindMetric(name)
+		if err := schema.CheckChoice("trigger metric", name, fault.AlertMetrics()); err != nil {
+			return nil, err
+		}
+		op := p.next()
+		if op != ">" && op != "<" {
+			return nil, fmt.Errorf("%q is not a comparison operator. Write a condition such as %s", op, example)
+		}
+		limit, err := valueUnit(metric.Unit).parse(p.next())
+		if err != nil {
+			return nil, err
+		}
+		r.Terms = append(r.Terms, fault.Term{Metric: name, Above: op == ">", Limit: float64(limit)})
+		switch word := p.next(); word {
+		case "and":
+			continue
+		case "for":
+			if r.For, err = schema.ParseDuration(p.next()); strings.Contains(text, "(") {
+				return nil, fmt.Errorf(`%q: the duration after "for" must be fixed, such as "for 2s". `+
+					`Put the distribution in delay instead`, text)
+			} else if err != nil {
+				return nil, err
+			}
+		case "":
+		default:
+			return nil, fmt.Errorf("unexpected %q in the condition. For example: %s", word, example)
+		}
+		if rest := p.words; len(rest) > 0 {
+			return nil, fmt.Errorf("unexpected %q after the condition. Remove it", strings.Join(rest, " "))
+		}
+		return r, nil
+	}
+}

@@ -1,0 +1,106 @@
+// Package threshold is the language of conditions on metrics, such as "p99{workload: carts} < 5ms".
+//
+// [Parse] reads a threshold, and [Scope.Check] verifies the names in it against one strategy.
+// [ParseAlert] reads the simpler conditions that trigger events. Package scenario finds the
+// expressions in a file, and package experiment evaluates them.
+package threshold
+
+import (
+	"fmt"
+	"math"
+	"strings"
+
+	"hotslot/internal/run/collect"
+	"hotslot/result"
+)
+
+// A Threshold is a condition that a strategy passes or fails.
+type Threshold struct {
+	Strategy string // strategy that the threshold applies to
+	Line     int    // line in the scenario file, or 0 if from the command line
+	result.Condition
+}
+
+// Default returns a threshold of the default SLO, which every seed must meet. It panics if expr is invalid.
+func Default(expr, strategy string) Threshold {
+	t, err := Parse(expr+" in every seed", strategy, nil)
+	if err != nil {
+		panic(err)
+	}
+	t.Expr, t.Label = expr, collect.Label(t.Quantity)
+	t.IsDefault = true
+	return t
+}
+
+// ForWorkload returns t restricted to one workload. The quantity of t must have no selector.
+func (t Threshold) ForWorkload(name string) Threshold {
+	metric := t.Quantity.Metric
+	t.Expr = metric + "{workload: " + name + "}" + strings.TrimPrefix(t.Expr, metric)
+	t.Quantity.Selector = map[string]string{"workload": name}
+	t.Label = collect.Label(t.Quantity)
+	return t
+}
+
+// During returns t restricted to a window between two fixed times. It must be an objective without a window.
+func (t Threshold) During(w result.Window) Threshold {
+	comparison := t.Expr[strings.LastIndex(t.Expr, string(t.Op)):] // in the user's units
+	t.Quantity.OutsideOutages = false
+	t.Expr = fmt.Sprintf("%v from %gs to %gs %s", t.Quantity, w.From.Seconds(), w.To.Seconds(), comparison)
+	t.Quantity.Window = w
+	return t
+}
+
+// IsMoot reports whether t, whose measured value is given, is an implicit limit on a workload or a part of the
+// run that has no operations.
+func (t *Threshold) IsMoot(value result.Number) bool {
+	isPartial := t.Quantity.Selector["workload"] != "" || t.Quantity.OutsideOutages
+	return (t.AtPeak || t.IsDefault && isPartial) && math.IsNaN(float64(value))
+}
+
+// IsObjective reports whether t can be part of an SLO: it is a fixed limit on how bad a metric may get, such
+// as "p99 < 5ms" or "hit_rate > 95%". Other thresholds, such as "p99 > 100ms" or "p99 < baseline", are
+// assertions about what a scenario shows.
+func (t *Threshold) IsObjective() bool {
+	if t.Reference != nil || t.EachSeed && t.SeedsHigh < 1 {
+		return false
+	}
+	if metric, _ := collect.FindMetric(t.Quantity.Metric); metric.HigherIsBetter {
+		return t.Op.IsGreater()
+	}
+	return t.IsUpperBound()
+}
+
+// checkTrivial returns an error if t always passes or always fails, given that no
+// metric is negative and no percentage exceeds 100%.
+func (t *Threshold) checkTrivial() error {
+	if t.Reference != nil || math.IsInf(float64(t.Low), 1) || t.EachSeed && t.SeedsHigh < 1 {
+		return nil // skip comparisons with a reference or "never", and those that must fail in some seeds
+	}
+	metric, _ := collect.FindMetric(t.Quantity.Metric)
+	lowest, highest := result.Number(0), result.Number(math.Inf(1))
+	if metric.Unit == collect.Share && !metric.MayExceedWhole {
+		highest = 1
+	}
+	always, never := false, false
+	switch t.Op {
+	case result.Less:
+		always, never = t.Low > highest, t.Low <= lowest
+	case result.AtMost:
+		always, never = t.Low >= highest, t.Low < lowest
+	case result.Greater:
+		always, never = t.Low < lowest, t.Low >= highest
+	case result.AtLeast:
+		always, never = t.Low <= lowest, t.Low > highest
+	case result.In:
+		always, never = t.Low <= lowest && t.High >= highest, t.High < lowest || t.Low > highest
+	default: // ==, != and within
+		never = t.Low < lowest || t.Low > highest
+	}
+	switch {
+	case always:
+		return fmt.Errorf("always true for any value of %s. Use a different limit", metric.Name)
+	case never:
+		return fmt.Errorf("never true for any value of %s. Use a different limit", metric.Name)
+	}
+	return nil
+}

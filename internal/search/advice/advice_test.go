@@ -1,0 +1,281 @@
+package advice
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
+	"hotslot/result"
+)
+
+// An adviceCase is one request for advice. An option works if it meets the SLO, improves on the original and
+// does all the work. Unless the case says otherwise, some option must work.
+type adviceCase struct {
+	file, strategy, slo, set string
+
+	first   string // mitigations, one of which the first three rows must include; for the fix of a real incident
+	works   string // mitigations that must work, alone or in a combination, or skip work on a stated condition
+	never   string // mitigations that must not work
+	partial bool   // nothing meets the SLO, so coming closer counts as working
+	noFix   bool   // only those in works may work, and only with a condition
+	large   bool   // the experiments and the longer run would take too long
+}
+
+// findOptions is like [Find], but only searches.
+func findOptions(ctx context.Context, read Reader, strategy string, simulate Simulator) (*result.Advice, error) {
+	a := &advisor{ctx: ctx, read: read, simulate: simulate}
+	err := a.findProblem(strategy)
+	if err != nil {
+		return nil, err
+	}
+	err = a.search.explore()
+	return a.report(), err
+}
+
+// check asks for advice on the scenario that read loads, and returns it.
+func (c adviceCase) check(t *testing.T, read Reader) *result.Advice {
+	t.Helper()
+	find := Find
+	if c.large {
+		find = findOptions
+	}
+	a, err := find(t.Context(), read, c.strategy, simulator())
+	if err != nil {
+		t.Fatal(err)
+	}
+	failf := func(format string, args ...any) {
+		t.Helper()
+		t.Errorf(format+"\ngot: %s", append(args, summary(a))...)
+	}
+	if a.Invalid != nil {
+		failf("invalid mitigations: %q", a.Invalid)
+	}
+	var working, asked, leading []string
+	for i, m := range a.Mitigations {
+		s, parts := a.Result.Strategy(m.Name), strings.Split(strings.TrimSuffix(m.Name, "-advised"), "-and-")
+		helps := s.Improves && (s.SLO.IsMet() || waitsOutFault(s)) || c.partial && comesCloser(s, a.Result.Ordered()[0])
+		works := helps && !s.SkipsWork()
+		if works {
+			working = append(working, parts...)
+		} else if helps && s.Caveats != nil {
+			asked = append(asked, parts...)
+		}
+		if i < 3 && (s.Improves || helps) {
+			leading = append(leading, parts...)
+		}
+		if c.noFix && works && (s.Caveats == nil || !includesAny(parts, c.works)) {
+			failf("%s works", m.Name)
+		}
+	}
+	if !c.noFix && working == nil {
+		failf("no option works")
+	}
+	if c.first != "" && !includesAny(leading, c.first) {
+		failf("the first three options include none of %s", c.first)
+	}
+	if includesAny(working, c.never) {
+		failf("one of %s works", c.never)
+	}
+	for _, name := range strings.Fields(c.works) {
+		if !slices.Contains(working, name) && !slices.Contains(asked, name) {
+			failf("%s does not work", name)
+		}
+	}
+	return a
+}
+
+// waitsOutFault reports whether s misses only the default on P99, because under 10% of its operations wait
+// for a fault to end.
+func waitsOutFault(s *result.Strategy) bool {
+	missed := s.SLO.With(result.Fail)
+	return len(missed) == 1 && missed[0].Expr == "p99 < 1s" && s.Latency.P90 < 1e6 && s.Accounting.Fault != nil
+}
+
+// comesCloser reports whether s improves on the original, or on one of the thresholds that it misses.
+func comesCloser(s, original *result.Strategy) bool {
+	return s.Improves || slices.ContainsFunc(original.SLO.With(result.Fail), func(was result.Threshold) bool {
+		now := s.SLO.Find(was.Quantity)
+		return now != nil && (now.Verdict == result.Pass || was.IsUpperBound() && 1.2*now.Value < was.Value)
+	})
+}
+
+// includesAny reports whether all has one of the space-separated names.
+func includesAny(all []string, names string) bool {
+	return slices.ContainsFunc(strings.Fields(names), func(name string) bool { return slices.Contains(all, name) })
+}
+
+// summary lists the diagnostics, and the mitigations with their verdicts.
+func summary(a *result.Advice) string {
+	var all []string
+	for _, d := range suspects(&a.Result.Strategies[0]) {
+		all = append(all, "["+string(d.Rule)+"]")
+	}
+	for _, s := range a.Result.Ordered() {
+		var missed []string
+		for _, t := range s.SLO.With(result.Fail) {
+			missed = append(missed, t.Quantity.Metric)
+		}
+		all = append(all, fmt.Sprintf(
+			"\n%s %s %v, distance %.3g, %s %.3g",
+			s.Name,
+			fmt.Sprint(s.SLO.Verdict, s.Caveats),
+			missed,
+			s.SLO.Distance,
+			a.Result.Indicator.Metric,
+			s.Indicator,
+		))
+	}
+	return strings.Join(all, " ")
+}
+
+func simulator() Simulator {
+	run := experiment.NewSession(0).Run
+	return func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
+		return run(ctx, s, experiment.Options{})
+	}
+}
+
+// reading returns a Reader for the given text.
+func reading(text string) Reader {
+	return func(o scenario.Options) (*scenario.Scenario, error) { return scenario.Parse("f.toml", []byte(text), o) }
+}
+
+const hotCounter = `duration = "300ms"
+warmup = "50ms"
+node.costs.speed = 0.05
+workload.views = { kind = "counter", purpose = "counter", key = "views", rate = "12k/s" }
+`
+
+// The settings of a fix build on those of its strategy, whether they come from the file, from [vary]
+// or from the command line, and can be pasted into the file.
+func TestSettingsCanBePasted(t *testing.T) {
+	for name, test := range map[string]struct {
+		text     string
+		set      []string
+		fix, own string
+	}{
+		"a strategy with the mitigation's name": {hotCounter + "[strategy.today]\n[strategy.sharded-counter]\n", nil,
+			"sharded-counter-advised", ""},
+		"a strategy with settings": {hotCounter +
+			"[strategy.today]\nworkload.views.steps = [{ at = \"1ms\", rate = \"13k/s\" }]\n", nil,
+			"sharded-counter", `steps = [{ at = "1ms", rate = "13k/s" }]`},
+		"a variant": {hotCounter + "[vary]\nclient.connections = [4, 8]\n", nil, "sharded-counter",
+			"client.connections = 4"},
+		"an override": {hotCounter, []string{"workload.views.shards=1"}, "sharded-counter", "workload.views.shards"},
+	} {
+		a := adviceCase{works: "sharded-counter"}.check(t, func(o scenario.Options) (*scenario.Scenario, error) {
+			o.Set = test.set
+			return reading(test.text)(o)
+		})
+		i := slices.IndexFunc(a.Mitigations, func(m result.Mitigation) bool { return m.Name == test.fix })
+		if i < 0 || !strings.Contains(a.Mitigations[i].Settings, test.own) {
+			t.Fatalf("%s: got %+v, want %s with %q", name, a.Mitigations, test.fix, test.own)
+		}
+		if _, err := reading(test.text + a.Mitigations[i].Settings)(scenario.Options{}); err != nil {
+			t.Errorf("%s: the settings cannot be pasted: %v", name, err)
+		}
+	}
+}
+
+// If the options are pasted into the file, in any order, each gets the same runs and verdict.
+func TestRunAgreesWithAdvice(t *testing.T) {
+	a := adviceCase{}.check(t, reading(hotCounter))
+	text := hotCounter + "[strategy.baseline]\n"
+	for _, m := range slices.Backward(a.Mitigations) {
+		text += m.Settings
+	}
+	s, err := reading(text)(scenario.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := simulator()(t.Context(), s)
+	if err != nil || len(a.Mitigations) < 2 {
+		t.Fatalf("got %s (error: %v)", summary(a), err)
+	}
+	for _, want := range a.Result.Strategies {
+		if got := r.Strategy(want.Name); got.Fingerprint != want.Fingerprint || got.SLO.Verdict != want.SLO.Verdict {
+			t.Errorf("%s: run has %+v, and advise has %+v", want.Name, got.SLO, want.SLO)
+		}
+	}
+}
+
+// An option that holds only for the seed that the search used is not recommended.
+func TestLuckyFixIsRefuted(t *testing.T) {
+	simulate := simulator()
+	a, err := Find(t.Context(), reading(hotCounter), "",
+		func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
+			for i := range s.Strategies {
+				if st := &s.Strategies[i]; st.Name == "sharded-counter" && s.Seed > freshSeeds {
+					st.Settings.Workloads[0].Shards = 1
+				}
+			}
+			return simulate(ctx, s)
+		})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if lead := a.Result.Lead(); !a.Result.Strategy("sharded-counter").Refuted || lead.Name != "buffered-counter" {
+		t.Errorf("got %s", summary(a))
+	}
+}
+
+// An interrupted search returns its partial results.
+func TestInterruptedSearch(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	simulate := simulator()
+	a, err := Find(ctx, reading(hotCounter), "",
+		func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
+			if s.Seed > freshSeeds && s.Strategies[0].Name != "baseline" { // the longer run
+				cancel()
+			}
+			return simulate(ctx, s)
+		})
+	if !errors.Is(err, context.Canceled) || a == nil || !a.Partial || a.Mitigations == nil ||
+		a.Mitigations[0].Retest.Rerun != nil {
+		t.Errorf("got %+v, %v", a, err)
+	}
+}
+
+func TestNoProblem(t *testing.T) {
+	a, err := Find(t.Context(), reading(strings.Replace(hotCounter, "12k/s", "1k/s", 1)), "", simulator())
+	if !errors.Is(err, ErrNoProblem) || a == nil || a.Result == nil || a.Mitigations != nil {
+		t.Errorf("got %+v, %v", a, err)
+	}
+}
+
+// A run that has no value for the threshold that the original misses the most is not judged by another one.
+func TestSymptomKeepsItsQuantity(t *testing.T) {
+	missed := func(metric string, value result.Number) result.Threshold {
+		limit := result.Condition{Quantity: result.Quantity{Metric: metric}, Op: result.Less, Low: 1000}
+		return result.Threshold{Condition: limit, Limit: 1000, Value: value, Verdict: result.Fail}
+	}
+	slo := []result.Threshold{missed("p99", 2000), missed("max", 3000)}
+	original := &result.Strategy{SLO: result.SLO{Thresholds: slo}}
+	a := &advisor{original: &Candidate{Result: original}, result: new(result.Result)}
+	if m := a.symptom(original); m == nil || m.Value != 3000 {
+		t.Errorf("got %v, want the maximum", m)
+	}
+	if m := a.symptom(&result.Strategy{SLO: result.SLO{Thresholds: slo[:1]}}); m != nil {
+		t.Errorf("got %v without a maximum", m)
+	}
+}
+
+// A takeover adds nothing to a third zone, so that pair must not keep the search from the client fixes.
+func TestSearchBuildsOnUsefulCombinations(t *testing.T) {
+	tier.Slow(t)
+	adviceCase{works: "spread-placement topology-refresh retries"}.check(t, reading(`
+duration = "60s"
+slo = ["errors.rate < 0.1%"]
+cluster = { primaries = 3, replicas = 1, zones = 2 }
+client.library = "lettuce"
+workload.s = { kind = "keys", keys = "s:%d", count = 1000, rate = "300/s", mix = { get = 0.7, set = 0.3 } }
+event.z = { at = "3s", do = "crash-host", node = "zone 0" }
+`))
+}

@@ -1,0 +1,308 @@
+package advice
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"hotslot/internal/quote"
+	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/scenario"
+	"hotslot/internal/text"
+	"hotslot/result"
+	"hotslot/workloads"
+)
+
+// A mitigation is one row of the table of known fixes. The prose fields appear in reports
+// and in docs/reference/mitigations.md.
+type mitigation struct {
+	name string
+
+	fixes causes // causes that it removes
+	eases causes // causes that it only works around, by adding capacity or hiding the symptom
+
+	givesUp       guarantees // what the workloads that it affects can no longer rely on
+	perProcess    bool       // it saves less when the same load comes from more client processes
+	addsCapacity  bool       // it takes more or larger machines
+	inApplication bool       // it changes the application, although the scenario describes that part as an event
+	isQuestion    bool       // it changes what the application does, so a capacity review cannot count on it
+	asksForLess   bool       // it leaves out only the work that its caveat calls unnecessary
+
+	when     string // preconditions, which apply checks
+	change   string // what to do, as an instruction
+	tradeOff string // what it always costs, beyond what a simulation measures
+	caveat   string // when it is unsafe or does not work, in a few words
+
+	// apply returns the settings that make the change, or the zero edit if p does not meet the
+	// preconditions. Where the amount is a guess, it grows with p.strength.
+	apply func(p *problem) edit
+}
+
+type causes []result.Rule
+
+type guarantees = []workloads.Guarantee
+
+// A topic is a section of the table.
+type topic struct {
+	title string
+	rows  []mitigation
+}
+
+// table lists all mitigations. Of those that rank the same, the first is listed first, so the
+// usual fix for a cause precedes the less common ones.
+var table = []topic{
+	{"Hot keys and hash tags", keyMitigations},
+	{"Commands and values", commandMitigations},
+	{"Topology refresh", topologyMitigations},
+	{"Connections and timeouts", connectionMitigations},
+	{"Caching", cacheMitigations},
+	{"Memory", memoryMitigations},
+	{"Persistence and replication", persistenceMitigations},
+	{"Slot migration", migrationMitigations},
+	{"Failover", failoverMitigations},
+	{"Capacity", capacityMitigations},
+}
+
+// A Proposal is a mitigation that has been adapted to one scenario.
+type Proposal struct {
+	Name        string    // such as "remove-hash-tag"
+	Description string    // an instruction, such as "remove the {acme} hash tag"
+	Settings    []Setting // main setting first
+	TradeOff    string    // what it costs beyond what a simulation measures; may be empty
+	Caveats     []string  // see [result.Strategy.Caveats]
+	IsQuestion  bool      // it changes what the application does, as reading fewer fields does
+	Generic     bool      // it adds capacity or hides the symptom instead of removing a cause
+
+	mitigation *mitigation
+	problem    problem
+	row        int    // position in the table
+	conflict   string // why the purpose of a workload rules it out, if it does
+}
+
+// proposals returns the mitigations that apply to c, which has been simulated, in the order of the table.
+func (c *Candidate) proposals(isSized bool) (all []Proposal) {
+	suspects, row := suspects(c.Result), 0
+	if c.culprit != nil && c.culprit.Parts[0].Kind == result.WorkloadRef {
+		if cause := c.Result.Cause(); cause == nil || cause.Rule == diagnosis.Unknown || c.culprit.Refutes(cause) {
+			// The rules have missed how the culprit does its harm, so try the usual ways.
+			for _, rule := range (causes{diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.SplitBatches}) {
+				suspects = slices.Insert(suspects, 0, result.Diagnostic{Rule: rule, Severity: result.Warning})
+			}
+		}
+		for i, d := range suspects {
+			if d.Name(result.WorkloadRef) == "" {
+				suspects[i].Subjects = slices.Concat(d.Subjects, c.culprit.Parts)
+				suspects = append(suspects, d) // in case a mitigation suits only the busiest workload
+			}
+		}
+	}
+	for _, t := range table {
+		for i := range t.rows {
+			if p, ok := t.rows[i].propose(
+				problem{Settings: c.Settings, outcome: c.Result, isSized: isSized},
+				suspects,
+			); ok {
+				p.row = row
+				all = append(all, p)
+			}
+			row++
+		}
+	}
+	return all
+}
+
+// suspects returns the diagnostics of s that are worth addressing, most important first. If none
+// explains its problem, even harmless ones are suspects, and so is a considerable load unless an
+// event may be to blame. A wrong suspect costs only time, because every mitigation is simulated.
+func suspects(s *result.Strategy) []result.Diagnostic {
+	least := result.Suspicious
+	if cause := s.Cause(); cause != nil && cause.Rule != diagnosis.Unknown {
+		least = min(result.Warning, cause.Severity)
+	}
+	all := slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool {
+		return d.Severity < least && d.Rule != diagnosis.Unknown || isAftermath(s, &d) ||
+			d.CausedBy == diagnosis.Polling // Spreading wasted work over more nodes only makes room for more of it.
+	})
+	if least == result.Suspicious && s.Utilization() > targetUtilization/2 && len(s.Accounting.Events) == 0 {
+		all = append(all, result.Diagnostic{Rule: diagnosis.Load})
+	}
+	return all
+}
+
+// isAftermath reports whether d is only the brief backlog that follows a fault or a stall. Spreading that load
+// over other nodes can seem to cure the fault, merely by moving the keys out of its way.
+func isAftermath(s *result.Strategy, d *result.Diagnostic) bool {
+	const second = 1e6
+	brief := d.Period != result.Period{} && !d.Period.Ongoing
+	interrupted := s.Accounting.Fault != nil && s.Control.LongestOutage() >= second || d.CausedBy == diagnosis.Stall
+	return interrupted && (brief || d.Severity < result.Warning) &&
+		slices.Contains(causes{diagnosis.Load, diagnosis.Imbalance, diagnosis.HotKey, diagnosis.HotSlot,
+			diagnosis.Burst, diagnosis.RetryStorm}, d.Rule)
+}
+
+// propose adapts m to the most important suspect for which its preconditions hold. Fixing a mere
+// symptom counts as generic.
+func (m *mitigation) propose(base problem, suspects []result.Diagnostic) (Proposal, bool) {
+	for _, addressed := range []causes{m.fixes, m.eases} {
+		for i := range suspects {
+			if cause := &suspects[i]; slices.Contains(addressed, cause.Rule) {
+				if p, ok := m.adapt(base.withCause(cause)); ok {
+					p.Generic = isMereSymptom(base.outcome, cause) || !slices.Contains(m.fixes, cause.Rule)
+					return p, true
+				}
+			}
+		}
+	}
+	return m.proposeForBusyNode(base)
+}
+
+// proposeForBusyNode adapts m to the first workload on the busy node that it can lighten, even if no diagnostic
+// names that workload.
+func (m *mitigation) proposeForBusyNode(base problem) (Proposal, bool) {
+	busy := &base.outcome.Accounting.Profile
+	isLoaded := busy.Utilization > targetUtilization && busy.Period == result.Period{}
+	if !isLoaded || m.addsCapacity || !slices.Contains(slices.Concat(m.fixes, m.eases), diagnosis.Load) {
+		return Proposal{}, false
+	}
+	for _, w := range busy.Workloads {
+		load := &result.Diagnostic{Rule: diagnosis.Load, Subjects: []result.Ref{{Kind: result.WorkloadRef, Name: w}}}
+		if p, ok := m.adapt(base.withCause(load)); ok && p.conflict == "" {
+			p.Generic = true
+			return p, true
+		}
+	}
+	return Proposal{}, false
+}
+
+// isMereSymptom reports whether d is a symptom of a cause that a mitigation could remove. It returns
+// false if the cause is a failed node or link, or if the cause names the same key as d.
+func isMereSymptom(s *result.Strategy, d *result.Diagnostic) bool {
+	root, key := s.Diagnostic(result.Info, d.CausedBy), d.Name(result.KeyRef)
+	return root != nil && root.Area != result.Topology && (key == "" || key != root.Name(result.KeyRef))
+}
+
+// adapt applies m to p, and reports whether its preconditions hold.
+func (m *mitigation) adapt(p problem) (Proposal, bool) {
+	e := m.apply(&p)
+	if !e.applies() || !p.supports(e) {
+		return Proposal{}, false
+	}
+	proposal := Proposal{
+		Name:        m.name,
+		Description: strings.Join(union([]string{cmp.Or(e.description, m.change)}, e.steps...), "; "),
+		Settings:    e.patch,
+		TradeOff:    strings.Join(union(union(nil, m.tradeOff), e.tradeOffs...), "; "),
+		Caveats:     union(nil, cmp.Or(e.caveat, m.caveat)),
+		IsQuestion:  m.isQuestion || e.isQuestion,
+		mitigation:  m,
+		problem:     p,
+	}
+	proposal.checkGuarantees(e)
+	return proposal, true
+}
+
+// dispensable says when data can do without a guarantee. Each phrase follows the name of a workload.
+var dispensable = map[workloads.Guarantee]string{
+	workloads.FreshReads:       "can tolerate stale reads",
+	workloads.WholeKeys:        "is not a lock, a limit or an ID",
+	workloads.WholeCollections: "needs no atomicity across a collection",
+	workloads.Retention:        "can lose old data",
+	workloads.Durability:       "can lose writes in a crash",
+}
+
+// checkGuarantees compares what the mitigation gives up with what the workloads are for. It sets the
+// conflict if e affects a workload that needs one of those guarantees, and adds a caveat
+// if it affects one whose purpose is unknown.
+//
+// A client setting applies to all simulated workloads, but an application can limit it to the culprit. That
+// too is a caveat.
+func (p *Proposal) checkGuarantees(e edit) {
+	var unknown, conditions []string
+	for _, g := range p.mitigation.givesUp {
+		conditions = append(conditions, dispensable[g])
+		for i := range p.problem.Workloads {
+			switch w := &p.problem.Workloads[i]; {
+			case !e.affects(w):
+			case w.Purpose == "":
+				unknown = union(unknown, w.Name)
+			case !slices.Contains(workloads.Needs[w.Purpose], g):
+			case e.sets("client") && !slices.Contains(p.problem.culprits(), w):
+				p.Caveats = union(p.Caveats, w.Name+" needs a separate client without this change")
+			default:
+				p.conflict = fmt.Sprintf("%s is a %s, which needs %s", w.Name, w.Purpose, g)
+			}
+		}
+	}
+	if unknown == nil || p.mitigation.caveat != "" { // The row's own caveat is more specific.
+		return
+	}
+	if e.staleFor > 0 {
+		conditions = []string{"can tolerate reads about " + inWords(e.staleFor) + " old"}
+		p.TradeOff = strings.Join(e.tradeOffs, "; ") // The row's trade-off would only repeat the caveat.
+	}
+	subject := text.List(unknown)
+	if len(unknown) > 1 {
+		subject = "each of " + subject
+	}
+	p.Caveats = union(p.Caveats, "only if "+subject+" "+strings.Join(conditions, ", and "))
+}
+
+// side returns where the change is made.
+func (p Proposal) side() result.Side {
+	inApplication := []result.Means{result.TakesApplication, result.TakesClient, result.TakesWorkers}
+	isOnServers := !p.mitigation.inApplication && !slices.Contains(inApplication, scenario.Takes(p.Settings[0].Path))
+	configuresClient := func(s Setting) bool { return scenario.Takes(s.Path) == result.TakesClient }
+	switch {
+	case isOnServers && !slices.ContainsFunc(p.Settings, configuresClient):
+		return result.OnServers
+	case isOnServers || patch(p.Settings).overrides(Setting{Path: "cluster"}):
+		return result.BothSides
+	}
+	return result.InApplication
+}
+
+// instruction returns the description of p. If p changes only some of the workloads, it starts with their names.
+func (p Proposal) instruction() string {
+	names := p.workloads()
+	isNamed := len(names) == 1 && slices.Contains(strings.Fields(p.Description), names[0])
+	if len(names) == 0 || len(names) == len(p.problem.Workloads) || isNamed || p.side() != result.InApplication {
+		return p.Description
+	}
+	return "for " + text.List(names) + ", " + p.Description
+}
+
+// workloads returns the names of the workloads whose settings p changes.
+func (p Proposal) workloads() (names []string) {
+	for _, w := range p.problem.Workloads {
+		if patch(p.Settings).overrides(Setting{Path: quote.TOMLKey("workload", w.Name)}) {
+			names = append(names, w.Name)
+		}
+	}
+	return names
+}
+
+// affects reports whether e changes what w can rely on.
+func (e edit) affects(w *scenario.Workload) bool {
+	switch {
+	case e.sets("workload"):
+		inherits := w.PartOf != "" && e.sets(quote.TOMLKey("workload", w.PartOf))
+		return inherits || e.sets(quote.TOMLKey("workload", w.Name))
+	case e.sets("client"):
+		return readShare(w) > 0
+	}
+	return !e.onlyVolatile || !w.TTL.IsZero()
+}
+
+// stronger returns p with a larger amount, and reports whether there is one.
+func (p Proposal) stronger() (Proposal, bool) {
+	for next := p.problem; next.strength < maxStrength; {
+		next.strength++
+		if q, ok := p.mitigation.adapt(next); ok && q.conflict == "" && !reflect.DeepEqual(q.Settings, p.Settings) {
+			q.Name, q.Generic, q.row = p.Name, p.Generic, p.row
+			return q, true
+		}
+	}
+	return Proposal{}, false
+}

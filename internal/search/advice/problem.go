@@ -1,0 +1,339 @@
+package advice
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"hotslot/internal/quote"
+	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/scenario"
+	"hotslot/internal/text"
+	"hotslot/result"
+	"hotslot/sim/fault"
+	"hotslot/sim/wire"
+	"hotslot/workloads"
+)
+
+// A problem is one cause of a strategy's trouble, with everything that a mitigation needs
+// to check its preconditions.
+type problem struct {
+	*scenario.Settings
+	outcome  *result.Strategy
+	cause    *result.Diagnostic
+	culprit  *scenario.Workload // workload most responsible for the cause; the zero value if there are no workloads
+	strength int                // how many smaller amounts of the mitigation have fallen short
+	isSized  bool               // see [Candidate]
+}
+
+// withCause returns p with the given cause and its culprit.
+func (p problem) withCause(cause *result.Diagnostic) problem {
+	p.cause, p.culprit = cause, &scenario.Workload{}
+	if all := p.culprits(); len(all) > 0 {
+		p.culprit = all[0]
+	}
+	return p
+}
+
+// culprits returns the workloads that the cause names, or else the one with the highest rate.
+func (p *problem) culprits() (all []*scenario.Workload) {
+	for _, ref := range p.cause.Refs(result.WorkloadRef) {
+		if i := slices.IndexFunc(p.Workloads, func(w scenario.Workload) bool { return w.Name == ref.Name }); i >= 0 {
+			all = append(all, &p.Workloads[i])
+		}
+	}
+	if all != nil {
+		return all
+	}
+	for i := range p.Workloads {
+		if w := &p.Workloads[i]; all == nil || p.rateOf(w) > p.rateOf(all[0]) {
+			all = []*scenario.Workload{w}
+		}
+	}
+	return all
+}
+
+// eachCulprit returns a function like apply that treats every culprit and not just the first, as
+// when several warm keys add up to an overload.
+func eachCulprit(apply func(*problem) edit) func(*problem) edit {
+	return func(p *problem) (all edit) {
+		var descriptions []string
+		for _, w := range p.culprits() {
+			one := *p
+			one.culprit = w
+			e := apply(&one)
+			if e.applies() && !all.patch.overrides(e.patch[0]) && (!all.applies() || e.isQuestion == all.isQuestion) {
+				all, descriptions = all.plus(e), append(descriptions, e.description)
+			}
+		}
+		descriptions = slices.Compact(descriptions)
+		if len(descriptions) > 2 {
+			return all.describe("%s, and do the same for %d more workloads", descriptions[0], len(descriptions)-1)
+		}
+		return all.describe("%s", strings.Join(descriptions, ", and "))
+	}
+}
+
+// scaled returns amount, multiplied by factor for each time that the mitigation has fallen short.
+func (p *problem) scaled(amount, factor float64) float64 {
+	for range p.strength {
+		amount *= factor
+	}
+	return amount
+}
+
+// is reports whether the cause has one of the given rules.
+func (p *problem) is(any ...result.Rule) bool { return slices.Contains(any, p.cause.Rule) }
+
+// has reports whether the strategy has a diagnostic with one of the given rules, however harmless.
+func (p *problem) has(any ...result.Rule) bool {
+	return p.outcome.Diagnostic(result.Info, any...) != nil
+}
+
+// resultOf returns the outcome of w, or the zero value if there is none.
+func (p *problem) resultOf(w *scenario.Workload) *result.Workload {
+	return cmp.Or(p.outcome.Workload(w.Name), &result.Workload{})
+}
+
+// rateOf returns the operations per second that w starts.
+func (p *problem) rateOf(w *scenario.Workload) float64 {
+	return max(p.resultOf(w).Offered, p.resultOf(w).Throughput)
+}
+
+// failsWith reports whether any operation failed with the given kind of error.
+func (p *problem) failsWith(kind string) bool { return p.outcome.Errors.Kinds[kind] > 0 }
+
+// missesObjective reports whether the scenario states an objective on a matching quantity that is not met.
+func (p *problem) missesObjective(matches func(result.Quantity) bool) bool {
+	return slices.ContainsFunc(p.outcome.SLO.Thresholds, func(t result.Threshold) bool {
+		return !t.IsDefault && t.Verdict != result.Pass && matches(t.Quantity)
+	})
+}
+
+// isCluster reports whether the deployment is a Redis Cluster.
+func (p *problem) isCluster() bool { return p.Cluster.Kind == scenario.KindCluster }
+
+// supports reports whether e makes sense for the deployment. A data grid has no Redis version, and
+// no node settings other than those for memory. A new slot placement would appear to cure a
+// migration only because nothing is left to migrate. Another version must have the workloads' commands.
+func (p *problem) supports(e edit) bool {
+	main := e.patch[0].Path
+	if p.Cluster.GridMembers() > 0 && scenario.Tag(main, "grid") == "false" {
+		return false
+	}
+	for _, s := range e.patch {
+		if version, ok := s.value.(string); ok && s.Path == "cluster.version" && !p.CanRunOn(version) {
+			return false
+		}
+	}
+	return !e.placesSlots() || !p.anyEvent((*fault.Event).MovesSlots)
+}
+
+// targetUtilization is the utilization that added capacity is sized for.
+const targetUtilization = 0.7
+
+// scaleFactor returns the factor by which capacity must grow for the busiest node to have enough
+// headroom in CPU and memory. It is at least 2.
+func (p *problem) scaleFactor() float64 {
+	needed := p.outcome.Cost.MemoryNeeded
+	if !p.is(diagnosis.HotKey, diagnosis.HotSlot) || len(p.outcome.Nodes) == 1 {
+		needed = max(needed, p.outcome.Offered*(1-p.outcome.Errors.Rate)/max(1, p.outcome.Throughput.Mean))
+	}
+	return p.scaled(max(2, needed/targetUtilization), 2)
+}
+
+// withPrimaries returns the settings for a cluster of n primaries. It replaces lists that
+// have an entry for each primary, and keys that are split into one for each primary stay so.
+func (p *problem) withPrimaries(n int) edit {
+	c := &p.Cluster
+	return set("cluster.primaries", n).
+		alsoIf(len(c.Replicas) > 1, "cluster.replicas", c.Replicas.Max(), "give all the same number of replicas").
+		alsoIf(len(c.Slots) > 0, "cluster.slots", "", "divide the slots evenly").
+		plus(p.eachWorkload(func(w *scenario.Workload) edit {
+			return splitInto(w, n).also("keep one part of " + w.Name + " on each primary").
+				onlyIf(w.Spread && w.Shards == c.Primaries)
+		}))
+}
+
+// notMoved is the trade-off of all mitigations that change the placement of the slots.
+const notMoved = "moving the slots is not simulated"
+
+// meanValueSize returns the average size of w's values or elements, in bytes.
+func meanValueSize(w *scenario.Workload) int64 {
+	if w.ValueSizes == nil {
+		return w.ValueSize
+	}
+	var bytes, weights float64
+	for _, s := range w.ValueSizes {
+		weight := cmp.Or(s.Weight, 1)
+		bytes, weights = bytes+float64(weight*float64(s.Bytes+max(s.Bytes, s.BytesMax))/2), weights+weight
+	}
+	return int64(bytes / weights)
+}
+
+// eachWorkload collects the edits that f returns for the workloads. Their settings are
+// relative to the workload's table.
+func (p *problem) eachWorkload(f func(*scenario.Workload) edit) (all edit) {
+	for i := range p.Workloads {
+		all = all.plus(f(&p.Workloads[i]).under("workload", p.Workloads[i].Name))
+	}
+	return all
+}
+
+// anyWorkload reports whether f is true for some workload.
+func (p *problem) anyWorkload(f func(*scenario.Workload) bool) bool {
+	return slices.ContainsFunc(p.Workloads, func(w scenario.Workload) bool { return f(&w) })
+}
+
+// onCulprit applies e to the culprit.
+func (p *problem) onCulprit(e edit) edit { return e.under("workload", p.culprit.Name) }
+
+// onCulpritKeys applies f to every workload that shares keys with the culprit, so that
+// readers and writers still agree on them.
+func (p *problem) onCulpritKeys(f func(*scenario.Workload) edit) edit {
+	return p.eachWorkload(func(w *scenario.Workload) edit { return f(w).onlyIf(sharesKeys(w, p.culprit)) })
+}
+
+// anyOnCulpritKeys reports whether f is true for some workload that shares keys with the culprit.
+func (p *problem) anyOnCulpritKeys(f func(*scenario.Workload) bool) bool {
+	return p.anyWorkload(func(w *scenario.Workload) bool { return sharesKeys(w, p.culprit) && f(w) })
+}
+
+// eachEvent collects the edits that f returns for the events that are enabled. Their
+// settings are relative to the event's table.
+func (p *problem) eachEvent(f func(*fault.Event) edit) (all edit) {
+	for i := range p.Events {
+		if e := &p.Events[i]; !e.When.Never() {
+			all = all.plus(f(e).under("event", e.Name))
+		}
+	}
+	return all
+}
+
+// anyEvent reports whether f is true for some event that is enabled.
+func (p *problem) anyEvent(f func(*fault.Event) bool) bool {
+	return slices.ContainsFunc(p.Events, func(e fault.Event) bool { return !e.When.Never() && f(&e) })
+}
+
+// targets reports whether some event selects its targets by the given kind.
+func (p *problem) targets(kind fault.SelectorKind) bool {
+	return slices.ContainsFunc(p.Events, func(e fault.Event) bool {
+		return slices.ContainsFunc(
+			slices.Concat(e.Nodes, e.Others),
+			func(s fault.Selector) bool { return s.Kind == kind },
+		)
+	})
+}
+
+// readShare returns the share of w's operations that a replica could serve.
+func readShare(w *scenario.Workload) float64 {
+	switch w.Kind {
+	case workloads.KindCounter:
+		if w.Workers > 0 || w.ReadRate == 0 {
+			return 0
+		}
+		return w.ReadRate / (w.ReadRate + w.Rate)
+	case workloads.KindRecorded:
+		return 1 // unknown, so let the simulation decide
+	}
+	return shareOf(w, func(c wire.Command) bool { return !c.Writes() && !c.Publishes() && !c.Blocks() })
+}
+
+// isReadHeavy reports whether enough of w's operations are reads for offloading them to matter.
+func isReadHeavy(w *scenario.Workload) bool { return readShare(w) >= 0.3 }
+
+// isCacheable reports whether w is read-heavy and its reads can use a local cache.
+func isCacheable(w *scenario.Workload) bool {
+	return isReadHeavy(w) && w.BatchSize() == 1 && (w.Sent() == nil || sends(w, wire.Command.IsCacheable))
+}
+
+// shareOf returns the share of w's operations whose command satisfies f.
+func shareOf(w *scenario.Workload, f func(wire.Command) bool) (share float64) {
+	for _, s := range w.NamedCommands() {
+		if c, ok := w.Lookup(s.Command); ok && f(c) {
+			share += s.Share
+		}
+	}
+	return share
+}
+
+// sends reports whether w sends a command that satisfies f.
+func sends(w *scenario.Workload, f func(wire.Command) bool) bool {
+	return slices.ContainsFunc(w.Sent(), f)
+}
+
+// nameOf returns the name by which a scenario refers to c.
+func nameOf(c wire.Command) string { return strings.ToLower(c.String()) }
+
+// named returns a predicate that matches commands by their space-separated names.
+func named(names string) func(wire.Command) bool {
+	return func(c wire.Command) bool { return slices.Contains(strings.Fields(names), nameOf(c)) }
+}
+
+func isScript(c wire.Command) bool { return c.Complexity() == wire.Scripted }
+
+// isAtomic reports whether an operation of w uses several keys and would mean something
+// else if it were split into several commands.
+func isAtomic(w *scenario.Workload) bool {
+	return w.BatchSize() > 1 && (sends(w, wire.Command.IsMultiKey) || sends(w, isScript)) &&
+		!sends(w, named("mget mset del unlink exists touch"))
+}
+
+// replaceCommands returns the settings that make w send other commands. The keys of
+// replacements are lowercase command names.
+func replaceCommands(w *scenario.Workload, replacements map[string]string) edit {
+	var mix patch
+	changed := false
+	for _, s := range w.NamedCommands() {
+		name, ok := replacements[strings.ToLower(s.Command)]
+		name, changed = quote.TOMLKey(cmp.Or(name, s.Command)), changed || ok
+		if i := slices.IndexFunc(mix, func(entry Setting) bool { return entry.Path == name }); i >= 0 {
+			mix[i].value = mix[i].value.(float64) + s.Share
+		} else {
+			mix = append(mix, Setting{name, s.Share})
+		}
+	}
+	switch {
+	case !changed:
+		return edit{}
+	case w.Kind.Accepts("mix"):
+		return set("mix", mix)
+	}
+	return set("command", mix[0].Path)
+}
+
+// inPages returns the settings with which w visits the given number of elements in pages, by
+// sending the named command repeatedly. A page has 1,000 elements, or 100 if w already sends no more than that.
+func (p *problem) inPages(w *scenario.Workload, command string, elements int) edit {
+	c, _ := w.Lookup(command)
+	size := int(p.scaled(1000, 0.25))
+	if elements/w.PagesOf(c) <= 1000 {
+		size /= 10
+	}
+	size = max(size, ceilDiv(elements, workloads.MaxCommandsPerOp/max(1, w.Shards, w.Copies)))
+	isSmaller := w.PagesOf(c) < ceilDiv(elements, size)
+	return set("counts."+command, size).and("pages."+command, ceilDiv(elements, size)).
+		also(fmt.Sprintf("limit each %s to %s", c, text.Plural(size, "element"))).
+		onlyIf(isSmaller && w.Kind.Accepts("pages") && w.ConsumerProtocol() == nil)
+}
+
+func ceilDiv(a, b int) int { return (a + b - 1) / b }
+
+// roundUp returns the smallest number with two significant digits that is not below x.
+func roundUp(x float64) int64 {
+	x = min(x, 1e17) // x is infinite if it was divided by the rate of an idle workload
+	unit := int64(1)
+	for x > float64(100*unit) {
+		unit *= 10
+	}
+	return unit * int64(math.Ceil(x/float64(unit)))
+}
+
+// roundDuration is like roundUp for a duration in seconds.
+func roundDuration(seconds float64) time.Duration { return time.Duration(roundUp(seconds * 1e9)) }
+
+// inWords formats a duration for a description.
+func inWords(d time.Duration) string { return text.Seconds(d.Seconds()) }

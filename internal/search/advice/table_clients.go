@@ -1,0 +1,495 @@
+package advice
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/schema"
+	"hotslot/result"
+	"hotslot/sim"
+	"hotslot/sim/cache"
+	"hotslot/sim/client"
+	"hotslot/sim/fault"
+	"hotslot/sim/wire"
+	"hotslot/workloads"
+)
+
+var topologyMitigations = []mitigation{{
+	name: "cache-slot-map",
+	fixes: causes{diagnosis.TopologyQueries, diagnosis.StaleSlotMap, diagnosis.ConnectionStorm,
+		diagnosis.TLSHandshakes, diagnosis.ClientCPU, diagnosis.RoundTrips, diagnosis.Partition},
+	when:   "clients load the slot map for every operation",
+	change: "keep the slot map between requests, for example with persistent connections",
+	apply:  func(p *problem) edit { return set("client.stateless", false).onlyIf(p.Client.Stateless) },
+}, {
+	name:     "topology-refresh",
+	fixes:    causes{diagnosis.StaleSlotMap, diagnosis.Redirects, diagnosis.NodeDown},
+	when:     "a cluster client does not reload its slot map promptly after MOVED, a lost connection or a timeout",
+	change:   "reload the slot map after redirections and errors, and periodically",
+	tradeOff: "the nodes answer more topology queries",
+	apply: func(p *problem) (e edit) {
+		c := &p.Client
+		if c.RefreshOn == nil {
+			e = e.andIf(c.OnMoved == client.MovedIgnore, "client.on_moved", "refresh").
+				andIf(!c.RefreshOnError, "client.refresh_on_error", true)
+		}
+		for _, status := range []wire.Status{wire.Moved, wire.ConnectionError, wire.Timeout, wire.ClusterDown} {
+			prompt := c.RefreshOn == nil ||
+				c.RefreshOn[status].Nth == 1 && c.RefreshOn[status].Delay.Mean() <= time.Second
+			e = e.andIf(!prompt, "client.refresh_on."+status.String(), "0s")
+		}
+		interval := p.affordableRefreshInterval()
+		mayHang := !c.CloseStaleConnections && c.Timeout == 0 && (p.hangs() || c.WhenDisconnected == client.Wait)
+		e = e.alsoIf(c.RefreshMinInterval > time.Second, "client.refresh_min_interval", "1s",
+			"allow one reload per second").
+			andIf(c.RefreshInterval == 0 || c.RefreshInterval > interval, "client.refresh_interval", interval).
+			alsoIf(mayHang, "client.close_stale_connections", true, "close connections to failed nodes")
+		return e.onlyIf(p.usesSlotMap() && !c.Stateless && (!p.is(diagnosis.NodeDown) || p.isOnReplica())).
+			describe("reload the slot map after redirections and errors, and every %s", inWords(interval))
+	},
+}, {
+	name:   "subscribe-to-sentinels",
+	fixes:  causes{diagnosis.StaleSlotMap, diagnosis.SplitBrain, diagnosis.ReplicationLag},
+	when:   "clients of a Sentinel deployment do not listen for failovers",
+	change: "subscribe to the Sentinels' failover notifications",
+	apply: func(p *problem) edit {
+		return set("client.subscribe_to_sentinels", true).
+			onlyIf(p.Cluster.NumSentinels() > 0 && !p.Client.SubscribeToSentinels)
+	},
+}, {
+	name:     "update-one-slot",
+	fixes:    causes{diagnosis.TopologyQueries, diagnosis.ClientCPU},
+	when:     "clients are redirected, and reload the whole slot map after MOVED",
+	change:   "after MOVED, update only that slot instead of reloading the whole slot map",
+	tradeOff: "each process is redirected once for every slot that moves",
+	apply: func(p *problem) edit {
+		return set("client.on_moved", "update-slot").
+			onlyIf(p.Client.OnMoved == client.MovedRefresh && p.outcome.Redirects.Moved > 0)
+	},
+}, {
+	name:     "throttled-refresh",
+	fixes:    causes{diagnosis.TopologyQueries, diagnosis.ClientCPU},
+	when:     "errors or redirections trigger more than one slot map reload per second",
+	change:   "reload the slot map at most once per second, and never concurrently",
+	tradeOff: "clients notice a failover up to one second later",
+	apply: func(p *problem) edit {
+		c := &p.Client
+		return set("client.refresh_min_interval", "1s").
+			andIf(c.RefreshConcurrently, "client.refresh_concurrently", false).
+			onlyIf(p.usesSlotMap() && !c.Stateless && c.RefreshMinInterval < time.Second &&
+				(len(p.Events) > 0 || p.outcome.Errors.Rate > 0))
+	},
+}, {
+	name:   "staggered-refresh",
+	fixes:  causes{diagnosis.TopologyQueries},
+	when:   "clients ask many nodes for the slot map, or all ask at the same time",
+	change: "ask at most three nodes for the slot map, and at different times in each process",
+	apply: func(p *problem) edit {
+		c := &p.Client
+		return set("client.refresh_sources", 3).onlyIf(c.RefreshSources > 3).
+			andIf(c.RefreshSynchronized, "client.refresh_synchronized", false)
+	},
+}, {
+	name:     "no-periodic-refresh",
+	fixes:    causes{diagnosis.TopologyQueries, diagnosis.ClientCPU},
+	when:     "clients reload the slot map on a timer",
+	change:   "reload the slot map after errors instead of periodically",
+	tradeOff: "clients do not notice new replicas until an error occurs",
+	apply: func(p *problem) edit {
+		return set("client.refresh_interval", "0s").and("client.refresh_on_error", true).
+			caveatIf(p.Client.Timeout == 0, "without a timeout, clients miss a host crash").
+			onlyIf(p.Client.RefreshInterval > 0 && (!p.is(diagnosis.ClientCPU) || p.Client.CPUPerSlotMap > 0))
+	},
+}, {
+	name:   "random-refresh-node",
+	fixes:  causes{diagnosis.TopologyQueries, diagnosis.StaleSlotMap},
+	when:   "clients always ask the same node for the slot map",
+	change: "ask a random node for the slot map",
+	apply: func(p *problem) edit {
+		return set("client.refresh_from", "random").
+			onlyIf(p.usesSlotMap() && p.Client.RefreshFrom != client.RefreshFromAny)
+	},
+}, {
+	name:   "slower-refresh",
+	fixes:  causes{diagnosis.TopologyQueries, diagnosis.ClientCPU},
+	when:   "clients reload the slot map more than once per minute",
+	change: "reload the slot map at a tenth of the rate, but at least once per minute",
+	caveat: "clients may notice a failover that much later",
+	apply: func(p *problem) edit {
+		old := p.Client.RefreshInterval
+		interval := min(time.Minute, time.Duration(p.scaled(10, 3))*old)
+		return set("client.refresh_interval", interval).describe("reload the slot map every %s", inWords(interval)).
+			onlyIf(interval > old && (!p.is(diagnosis.ClientCPU) || p.Client.CPUPerSlotMap > 0))
+	},
+}, {
+	name:   "asking-per-command",
+	fixes:  causes{diagnosis.Migration, diagnosis.StaleSlotMap},
+	when:   "clients send no ASKING, or one for a whole pipeline",
+	change: "send ASKING before every redirected command",
+	apply: func(p *problem) edit {
+		return set("client.asking", "each").onlyIf(p.Client.Asking != client.AskingEach && p.outcome.Redirects.Ask > 0)
+	},
+}, {
+	name:   "immediate-redirects",
+	fixes:  causes{diagnosis.Migration, diagnosis.StaleSlotMap, diagnosis.Redirects},
+	when:   "clients wait before they follow MOVED or ASK",
+	change: "follow redirections at once",
+	apply: func(p *problem) edit {
+		delays := p.Client.RetryDelays
+		return set("client.retry_delays.MOVED", "0s").onlyIf(delays.Has(wire.Moved)).
+			andIf(delays.Has(wire.Ask), "client.retry_delays.ASK", "0s")
+	},
+}}
+
+// connectionCosts lists the causes that come from opening too many connections.
+var connectionCosts = causes{diagnosis.ConnectionStorm, diagnosis.TLSHandshakes, diagnosis.MaxClients}
+
+var connectionMitigations = []mitigation{{
+	name:     "reconnect-backoff",
+	fixes:    causes{diagnosis.ConnectionStorm, diagnosis.TLSHandshakes},
+	when:     "clients reopen lost connections with little or no delay",
+	change:   "reconnect with exponential backoff and jitter",
+	tradeOff: "clients take longer to reconnect after a long outage",
+	apply: func(p *problem) edit {
+		pool := &p.Client.Pool
+		if !pool.KeepOpen { // each command that finds no connection opens one at once
+			return set("client.pool.keep_open", true).and("client.pool.backoff", "500ms").
+				and("client.pool.backoff_max", "10s").
+				onlyIf(pool.ConnectTimeout > 0 && p.Client.Connections > 0 && !p.Client.Pipelined).
+				describe("open connections in the background instead of on demand, with exponential backoff and jitter")
+		}
+		return set("client.pool.backoff_max", "1m").
+			andIf(pool.Backoff < 50*time.Millisecond, "client.pool.backoff", "50ms").
+			onlyIf(pool.Backoff == 0 || pool.BackoffMax > 0 && pool.BackoffMax < 10*time.Second)
+	},
+}, {
+	name:     "smaller-pools",
+	fixes:    connectionCosts,
+	when:     "each process may open more than two connections to a node",
+	change:   "shrink the connection pools to a tenth of their size",
+	tradeOff: "commands wait for a connection when a node is slow",
+	apply: func(p *problem) edit {
+		n := max(2, cmp.Or(p.Client.Connections, 40)/10)
+		return set("client.connections", n).onlyIf(p.Client.Connections == 0 || p.Client.Connections > 2).
+			describe("limit each process to %d connections per node", n)
+	},
+}, {
+	name:   "larger-pools",
+	fixes:  causes{diagnosis.PoolExhausted},
+	when:   "the connection pools have a limit",
+	change: "make the connection pools four times as large",
+	caveat: "more connections open at once after a failover",
+	apply: func(p *problem) edit {
+		n := int(p.scaled(4, 4)) * p.Client.Connections
+		return set("client.connections", n).onlyIf(n > 0 && n <= 4000 && !p.Client.Pipelined).
+			describe("allow each process %d connections per node", n)
+	},
+}, {
+	name:   "shared-connections",
+	fixes:  append(causes{diagnosis.PoolExhausted}, connectionCosts...),
+	when:   "each connection carries one command at a time",
+	change: "multiplex all commands over one connection per node",
+	tradeOff: "the client library must support it, a slow reply delays those behind it, " +
+		"and blocking commands and WATCH need their own connections",
+	caveat: "the cost of reconnecting is not simulated",
+	apply: func(p *problem) edit {
+		// Reopening a shared connection is free in the model, so it would hide a reconnection storm.
+		reconnects := len(p.Events) > 0 && p.has(diagnosis.ConnectionStorm, diagnosis.TLSHandshakes)
+		defaultPool := schema.Default[client.Config]().Pool
+		return set("client.pipelined", true).and("client.connections", 1).
+			andIf(p.Client.Pool != defaultPool, "client.pool", "").
+			onlyIf(!p.Client.Pipelined && !reconnects)
+	},
+}, {
+	name:   "higher-maxclients",
+	fixes:  causes{diagnosis.MaxClients},
+	when:   "a node refuses connections",
+	change: "raise maxclients to four times its value",
+	caveat: "only postpones a connection leak",
+	apply: func(p *problem) edit {
+		n := min(1_000_000, int(p.scaled(4, 4))*cmp.Or(p.Node.Maxclients, 10_000))
+		return set("node.maxclients", n).describe("raise maxclients to %d", n)
+	},
+}, {
+	name:     "retry-backoff",
+	fixes:    causes{diagnosis.RetryStorm},
+	when:     "clients retry within 100 ms or without jitter",
+	change:   "retry at most twice, with exponential backoff and full jitter",
+	tradeOff: "a retried command takes longer, and fails after the second retry",
+	apply: func(p *problem) edit {
+		c := &p.Client
+		return set("client.retry_backoff", "500ms").and("client.retry_backoff_max", "5s").
+			and("client.retry_jitter", "full").
+			andIf(c.Retries > 2, "client.retries", 2).
+			onlyIf(c.Retries > 0 && (c.RetryBackoff < 100*time.Millisecond || c.RetryJitter == client.JitterNone))
+	},
+}, {
+	name:  "longer-timeouts",
+	fixes: causes{diagnosis.ShortTimeout, diagnosis.RetryStorm},
+	eases: causes{diagnosis.ConnectionStorm, diagnosis.TLSHandshakes, diagnosis.PoolExhausted,
+		diagnosis.Stall, diagnosis.Fork, diagnosis.Fsync, diagnosis.SlowCommand, diagnosis.Burst, diagnosis.Migration,
+		diagnosis.WritePause, diagnosis.CPUThrottling, diagnosis.SlowNetwork, diagnosis.LongPipeline},
+	when:   "commands, connection attempts or waits for a connection time out",
+	change: "make the client's timeouts ten times as long",
+	caveat: "hides slow replies and dead nodes for longer",
+	apply: func(p *problem) (e edit) {
+		c, factor := &p.Client, time.Duration(p.scaled(10, 10))
+		longer := func(setting string, d time.Duration) {
+			e = e.andIf(d > 0 && d < 10*time.Second, "client."+setting, min(factor*d, 30*time.Second))
+		}
+		longer("timeout", c.Timeout)
+		if !c.Pipelined {
+			longer("pool.connect_timeout", c.Pool.ConnectTimeout)
+			longer("pool.wait_timeout", c.Pool.WaitTimeout)
+		}
+		longer("deadline", c.Deadline)
+		return e.onlyIf(p.failsWith("TIMEOUT") || p.failsWith("POOL") || p.is(connectionCosts...)).
+			describe("make the client's timeouts %d times as long, up to 30 s", factor)
+	},
+}, {
+	name:   "client-timeout",
+	fixes:  causes{diagnosis.StaleSlotMap, diagnosis.NodeDown, diagnosis.Partition, diagnosis.FailedFlush},
+	when:   "commands hang because the client has no timeout",
+	change: "time out commands after 1 s, and retry them with backoff for about 40 s",
+	caveat: "a retry can apply a write twice",
+	apply: func(p *problem) edit {
+		return set("client.timeout", "1s").plus(p.retryThroughOutage("TIMEOUT")).
+			onlyIf(p.Client.Timeout == 0 && (p.hangs() || p.has(diagnosis.FailedFlush)))
+	},
+}, {
+	name:  "fail-fast",
+	fixes: causes{diagnosis.PoolExhausted},
+	eases: causes{diagnosis.NodeDown, diagnosis.Partition, diagnosis.StaleSlotMap, diagnosis.Stall},
+	when: "commands wait at least 500 ms for a timeout, which blocks the application's workers " +
+		"or misses a latency SLO",
+	change:   "time out commands, connection attempts and waits for a connection after 100 ms, and retry at most once",
+	tradeOff: "the application must be able to respond without Redis, and a retry can apply a write twice",
+	caveat:   "a brief stall now fails commands",
+	apply: func(p *problem) edit {
+		c := &p.Client
+		const limit = 100 * time.Millisecond
+		matters := p.outcome.IsClosedLoop() || p.missesObjective(result.Quantity.IsLatency)
+		waitsLonger := c.Connections > 0 && !c.Pipelined && (c.Pool.WaitTimeout == 0 || c.Pool.WaitTimeout > limit)
+		return set("client.timeout", limit).
+			andIf(c.Pool.ConnectTimeout > limit && !c.Pipelined, "client.pool.connect_timeout", limit).
+			andIf(waitsLonger, "client.pool.wait_timeout", limit).
+			andIf(c.Retries > 1, "client.retries", 1).andIf(c.MaxAttempts > 2, "client.max_attempts", 2).
+			onlyIf(matters && c.Timeout >= 5*limit && p.failsWith("TIMEOUT") && p.outcome.Accounting.Fault != nil)
+	},
+}, {
+	name:   "ecdsa-certificates",
+	fixes:  causes{diagnosis.TLSHandshakes},
+	when:   "the nodes have RSA certificates",
+	change: "use ECDSA certificates, which make handshakes cheaper",
+	apply: func(p *problem) edit {
+		return set("node.tls_certificate", "ecdsa-p256").onlyIf(p.Node.TLS && p.Node.TLSCertificate != "ecdsa-p256")
+	},
+}, {
+	name:     "no-proxy",
+	fixes:    causes{diagnosis.Stall, diagnosis.NodeDown, diagnosis.NoReplica, diagnosis.Partition},
+	eases:    causes{diagnosis.Proxy},
+	when:     "clients reach a cluster through a proxy",
+	change:   "connect to the nodes directly instead of through the proxy",
+	tradeOff: "the application needs a cluster client",
+	apply: func(p *problem) edit {
+		return set("proxy.pods", 0).assumingIf(p.is(diagnosis.Proxy), "the application can do without the proxy").
+			onlyIf(p.Proxy.Pods > 0 && p.isCluster() && !p.targets(fault.AtProxy))
+	},
+}, {
+	name:   "even-proxy-connections",
+	fixes:  causes{diagnosis.Proxy},
+	when:   "a proxy assigns connections to its workers at random",
+	change: "balance connections evenly across the proxy's workers",
+	apply:  func(p *problem) edit { return set("proxy.assign", "even").onlyIf(p.Proxy.Assign != "even") },
+}, {
+	name:         "more-proxies",
+	fixes:        causes{diagnosis.Proxy},
+	when:         "the proxy is saturated",
+	change:       "add proxy instances",
+	addsCapacity: true,
+	apply: func(p *problem) edit {
+		n := int(math.Ceil(p.scaleFactor() * float64(p.Proxy.Pods)))
+		return set("proxy.pods", n).describe("run %d proxy instances", n)
+	},
+}, {
+	name:         "more-processes",
+	fixes:        causes{diagnosis.ClientCPU, diagnosis.Bandwidth},
+	when:         "the CPU or the network interface of the client processes is saturated",
+	change:       "run at least twice as many client processes",
+	tradeOff:     "the nodes get more connections",
+	addsCapacity: true,
+	apply: func(p *problem) edit {
+		n := int(math.Ceil(p.scaleFactor() * float64(p.Client.Processes)))
+		return set("client.processes", n).
+			onlyIf(n <= 10_000 && (p.is(diagnosis.ClientCPU) || p.cause.Name(result.ClientRef) != "")).
+			describe("spread the load over %d client processes", n)
+	},
+}}
+
+var cacheMitigations = []mitigation{{
+	name:     "warm-cache",
+	fixes:    causes{diagnosis.Database},
+	when:     "the cache starts empty",
+	change:   "load the cache before it receives traffic",
+	tradeOff: "loading takes time and database capacity, which is not simulated",
+	apply: func(p *problem) edit {
+		return set("origin.warm", true).onlyIf(p.Origin.Enabled() && p.Origin.StartsEmpty())
+	},
+}, {
+	name:   "ttl-jitter",
+	fixes:  causes{diagnosis.Database, diagnosis.Expiration},
+	when:   "many keys have the same TTL",
+	change: "vary each TTL at random by 25%",
+	apply: func(p *problem) edit {
+		lacksJitter := func(c *cache.Config) bool { return c.Entries > 0 && c.TTL.Mean() > 0 && c.Jitter < 0.1 }
+		return set("origin.jitter", 0.25).
+			onlyIf(p.Origin.Enabled() && p.Origin.TTL.Mean() > 0 && p.Origin.Jitter < 0.1).
+			plus(p.setInCaches("jitter", 0.25, lacksJitter)).
+			plus(p.eachWorkload(func(w *scenario.Workload) edit {
+				ttl := w.TTL.Mean()
+				return set("ttl", fmt.Sprintf("uniform(%v, %v)", ttl*3/4, ttl*5/4)).
+					providedIf(w.Purpose != workloads.PurposeCache,
+						"keys may expire early or late, unlike a lock or a limit").
+					onlyIf(ttl > 0 && w.TTL == sim.Constant(ttl))
+			})).onlyIf(numKeys(p.culprit) > 1)
+	},
+}, {
+	name:     "request-coalescing",
+	givesUp:  guarantees{workloads.FreshReads},
+	fixes:    causes{diagnosis.Database, diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Bandwidth, diagnosis.BigValues},
+	when:     "the busy workload reads with GET; for big values, they must miss a local cache",
+	change:   "merge concurrent reads of the same key into one request in each process",
+	tradeOff: "a read can share a reply to a request that was sent before it, and so miss a recent write",
+	apply: func(p *problem) edit {
+		if p.is(diagnosis.Bandwidth, diagnosis.BigValues) && p.CacheOf(p.culprit).Entries == 0 {
+			return edit{}
+		}
+		return p.coalesceReads().onlyIf(isCacheable(p.culprit) && !p.CacheOf(p.culprit).Coalesces())
+	},
+	perProcess: true,
+}, {
+	name:     "stampede-lock",
+	fixes:    causes{diagnosis.Database},
+	when:     "any process that misses queries the database",
+	change:   "take a lock with SET NX before querying the database",
+	tradeOff: "if the holder of a lock dies, readers wait until the lock expires",
+	apply: func(p *problem) edit {
+		return set("origin.lock_ttl", max(time.Millisecond, (5*p.Origin.QueryTime.Mean()).Round(time.Millisecond))).
+			onlyIf(p.Origin.Enabled() && p.Origin.LockTTL == 0)
+	},
+}, {
+	name:   "no-local-cache",
+	fixes:  causes{diagnosis.StaleReads, diagnosis.Tracking, diagnosis.Load, diagnosis.HotKey},
+	when:   "a local cache serves less than 20% of the reads of keys that change",
+	change: "turn off the local cache",
+	apply: func(p *problem) edit {
+		written := p.outcome.Cost.StaleRate > 0 || p.outcome.Cost.Invalidations > 0
+		return p.setInCaches("entries", 0, func(c *cache.Config) bool { return c.Entries > 0 }).
+			onlyIf(written && p.outcome.Client.HitRate < 0.2)
+	},
+}, {
+	name:     "cache-invalidation",
+	fixes:    causes{diagnosis.StaleReads},
+	when:     "a local cache relies on expiry",
+	change:   "invalidate cached values with CLIENT TRACKING",
+	tradeOff: "the nodes keep a table of the keys that each client has read",
+	apply: func(p *problem) edit {
+		return p.setInCaches("invalidate", "tracking", func(c *cache.Config) bool { return c.Entries > 0 }).
+			onlyIf(!p.AnyCache((*cache.Config).Tracks) && !p.Cluster.OlderThan("redis-6.0") &&
+				p.Proxy.Pods == 0 && !p.readFromPrimaries().applies())
+	},
+}, {
+	name:     "broadcast-invalidation",
+	fixes:    causes{diagnosis.Tracking},
+	when:     "a local cache uses CLIENT TRACKING",
+	change:   "use the BCAST mode of CLIENT TRACKING",
+	tradeOff: "every client is notified of every write",
+	apply: func(p *problem) edit {
+		return p.setInCaches("invalidate", "broadcast", func(c *cache.Config) bool {
+			return c.Invalidate == cache.InvalidateTracking
+		})
+	},
+}, {
+	name:   "skip-syncing-replicas",
+	fixes:  causes{diagnosis.StaleReads, diagnosis.Loading, diagnosis.ResyncLoop},
+	when:   "clients read from replicas without checking that they are in sync",
+	change: "do not read from replicas that are still synchronizing",
+	apply: func(p *problem) edit {
+		return set("client.check_replicas", true).
+			onlyIf(p.Proxy.Pods == 0 && p.ReadsFromReplicas() && !p.Client.CheckReplicas && p.outcome.Control != nil)
+	},
+}, {
+	name:     "primary-reads",
+	fixes:    causes{diagnosis.StaleReads, diagnosis.Loading, diagnosis.NodeDown},
+	when:     "clients read from replicas",
+	change:   "read only from primaries",
+	tradeOff: "the primaries serve all reads",
+	apply: func(p *problem) edit {
+		return p.readFromPrimaries().onlyIf(!p.is(diagnosis.NodeDown) || p.isOnReplica())
+	},
+}, {
+	name:     "same-zone-reads",
+	givesUp:  guarantees{workloads.FreshReads},
+	fixes:    causes{diagnosis.CrossZone, diagnosis.SlowNetwork},
+	when:     "reads cross availability zones, and there are replicas",
+	change:   "read from a node in the client's own zone",
+	tradeOff: "a read can miss a recent write",
+	apply: func(p *problem) edit {
+		return p.readFrom(client.FromWholeZone).
+			onlyIf(isReadHeavy(p.culprit) && p.Proxy.Pods == 0 && p.Cluster.Zones > 1 && p.Cluster.Replicas.Max() > 0)
+	},
+}}
+
+// usesSlotMap reports whether the application's own clients route commands by slot.
+func (p *problem) usesSlotMap() bool { return p.isCluster() && p.Proxy.Pods == 0 }
+
+// affordableRefreshInterval returns the shortest whole number of seconds between slot map
+// reloads at which each node answers at most ten queries per second.
+func (p *problem) affordableRefreshInterval() time.Duration {
+	nodes := max(1, len(p.outcome.Nodes))
+	queries := p.Client.Processes * min(nodes, p.Client.RefreshSources)
+	return time.Duration(ceilDiv(queries, 10*nodes)) * time.Second
+}
+
+// hangs reports whether operations go unanswered or take a minute or more.
+func (p *problem) hangs() bool {
+	return p.failsWith(result.Unanswered) || p.outcome.Latency.Max >= float64(time.Minute.Microseconds())
+}
+
+// retryThroughOutage returns the settings with which clients keep retrying for about 40 s,
+// after the errors that they have seen and those in extra. It lifts every limit of the
+// client library that would end the retries sooner.
+func (p *problem) retryThroughOutage(extra ...string) edit {
+	c := &p.Client
+	current := c.RetryOn
+	if len(current) == 0 {
+		current = slices.DeleteFunc(client.RetryableErrorNames(), func(kind string) bool {
+			return kind == "TIMEOUT" || kind == "POOL"
+		})
+	}
+	wanted := slices.DeleteFunc(client.RetryableErrorNames(), func(kind string) bool {
+		duringFailover := kind == "CONNECTION" || kind == "CLUSTERDOWN" && p.isCluster()
+		return !duringFailover && !p.failsWith(kind) && !slices.Contains(current, kind) && !slices.Contains(extra, kind)
+	})
+	e := set("client.retries", 100).onlyIf(c.Retries < 100).
+		alsoIf(len(wanted) > len(current), "client.retry_on", wanted, "retry on "+strings.Join(wanted, ", ")).
+		alsoIf(c.MaxAttempts > 0, "client.max_attempts", 0, "lift the limit on attempts").
+		alsoIf(c.WhenDisconnected == client.Detour && c.MaxRedirects < 100, "client.max_redirects", 100,
+			"allow 100 redirections").
+		alsoIf(c.RetryReadsOnly, "client.retry_reads_only", false, "retry writes too").
+		alsoIf(c.Deadline > 0 && c.Deadline < time.Minute, "client.deadline", "1m", "raise the deadline to 1 min")
+	return e.andIf(e.applies() && c.RetryBackoff == 0, "client.retry_backoff", "10ms").
+		andIf(e.applies(), "client.retry_backoff_max", "500ms").
+		providedIf(p.anyWorkload(isUnsafeToRepeat), "a write may be applied twice")
+}
+
+// isUnsafeToRepeat reports whether w may send a write whose effect depends on the old value.
+func isUnsafeToRepeat(w *scenario.Workload) bool {
+	return w.Kind == workloads.KindCounter || slices.ContainsFunc(w.Executed(), updatesInPlace)
+}

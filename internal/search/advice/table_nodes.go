@@ -1,0 +1,685 @@
+package advice
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"hotslot/internal/quote"
+	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/run/ranking"
+	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/catalog"
+	"hotslot/internal/text"
+	"hotslot/result"
+	"hotslot/sim/fault"
+	"hotslot/sim/versions"
+	"hotslot/sim/wire"
+	"hotslot/workloads"
+)
+
+var memoryMitigations = []mitigation{{
+	name:     "trim-streams",
+	fixes:    causes{diagnosis.GrowingCollection, diagnosis.OutOfMemory, diagnosis.Eviction},
+	when:     "a stream has no maximum length, and its consumers keep up",
+	change:   "trim streams with XADD MAXLEN",
+	tradeOff: "this length is only for the short run; in production, use the longest that fits in memory",
+	caveat:   "deletes entries even if they are unread",
+	apply: func(p *problem) edit {
+		return p.eachWorkload(func(w *scenario.Workload) edit {
+			length := p.lengthThatFits(w)
+			consumed := p.anyWorkload(func(other *scenario.Workload) bool {
+				return sharesKeys(w, other) && other.ConsumerProtocol() != nil
+			})
+			return set("max_length", length).assumingIf(!consumed, "only the newest entries of the stream are needed").
+				onlyIf(p.deepestBacklog(w) < float64(length)).
+				onlyIf(slices.ContainsFunc(w.Executed(), named("xadd")) && (w.MaxLength == 0 || w.MaxLength > 2*length))
+		})
+	},
+}, {
+	name:    "trim-collections",
+	givesUp: guarantees{workloads.Retention},
+	fixes:   causes{diagnosis.GrowingCollection, diagnosis.OutOfMemory, diagnosis.Eviction},
+	when:    "a list or sorted set is added to, but nothing is ever removed",
+	change:  "cap the collection with LTRIM or ZREMRANGEBYRANK",
+	tradeOff: "the oldest elements are deleted; choose a length that fits in production, because a sorted " +
+		"set is simulated as nearly empty",
+	caveat:     "only if just the newest elements are needed",
+	isQuestion: true,
+	apply: func(p *problem) edit {
+		const trims = 0.05 // share of the operations
+		w := p.culprit
+		command, count := "ltrim", p.lengthThatFits(w)
+		if w.Type == "zset" { // The count is what it removes, which must keep up with what is added.
+			command, count = "zremrangebyrank", 2/trims
+		}
+		mix := set(command, trims)
+		for _, s := range w.Mix {
+			mix = mix.and(quote.TOMLKey(s.Command), s.Share*(1-trims))
+		}
+		shrinks := p.anyOnCulpritKeys(func(w *scenario.Workload) bool {
+			return slices.ContainsFunc(w.Executed(), wire.Command.Shrinks)
+		})
+		return p.onCulprit(set("mix", mix.patch).and("counts."+command, count)).
+			onlyIf(w.Kind.Accepts("mix") && sends(w, named("lpush rpush zadd")) && w.Resizes() && !shrinks)
+	},
+}, {
+	name:   "limit-output-buffers",
+	fixes:  causes{diagnosis.SlowReader, diagnosis.SlowSubscriber, diagnosis.OutOfMemory, diagnosis.Eviction},
+	when:   "replies or messages for a slow client can fill the node's memory",
+	change: "disconnect clients whose output buffer grows large (client-output-buffer-limit)",
+	caveat: "disconnected clients lose unread replies",
+	apply: func(p *problem) edit {
+		n := &p.Node
+		subscribers := int64(0)
+		for _, w := range p.Workloads {
+			subscribers += int64(w.SlowSubscribers * numKeys(&w))
+		}
+		// The limit applies to each client, and together they must leave room for the data.
+		limit := max(n.MaxWritePerCycle, min(32<<20, cmp.Or(n.Maxmemory, math.MaxInt64)/max(20, 4*subscribers)))
+		readers := p.is(diagnosis.SlowReader) || p.Network.ClientBandwidth > 0
+		return set("node.client_output_buffer_limit_pubsub", byteSize(limit)).
+			onlyIf(subscribers > 0 && (n.HardBytes == 0 || n.HardBytes > limit)).
+			andIf(readers && n.Hard == 0, "node.client_output_buffer_limit_normal", byteSize(limit))
+	},
+}, {
+	name:   "larger-output-buffers",
+	fixes:  causes{diagnosis.SlowReader, diagnosis.SlowSubscriber},
+	when:   "clients are disconnected for exceeding their output buffer limit, and a larger buffer fits in maxmemory",
+	change: "raise client-output-buffer-limit to at least eight times its value",
+	caveat: "a stuck client holds that much memory",
+	apply: func(p *problem) edit {
+		n, factor := &p.Node, int64(p.scaled(8, 4))
+		path := "node.client_output_buffer_limit_normal"
+		hard := factor * n.Hard
+		soft := factor * n.Soft
+		if p.is(diagnosis.SlowSubscriber) {
+			path = "node.client_output_buffer_limit_pubsub"
+			hard = factor * n.HardBytes
+			soft = factor * n.SoftBytes
+		}
+		return set(path, byteSize(hard)).andIf(soft > 0, path+"_soft", byteSize(soft)).
+			onlyIf(hard > 0 && (n.Maxmemory == 0 || max(hard, soft) < n.Maxmemory) && hard <= 4<<30)
+	},
+}, {
+	name:       "expire-keys",
+	fixes:      causes{diagnosis.OutOfMemory, diagnosis.Eviction},
+	when:       "new keys are written with no TTL, or fill the memory before they expire",
+	change:     "write each new key with SET EX, and a TTL short enough for the keys to fit in memory",
+	tradeOff:   "the TTL shown takes effect within the run; choose the longest that fits in production",
+	caveat:     "only if new keys may expire that soon",
+	isQuestion: true,
+	apply: eachCulprit(func(p *problem) edit {
+		w, ttl := p.culprit, roundDuration(p.scaled(p.timeToFill().Seconds()/2, 0.5))
+		// A shorter TTL causes more misses than eviction does, so it is only for writes that fail.
+		isTooLong := w.TTL.IsZero() || w.TTL.Mean() > ttl && p.failsWith("OOM")
+		return p.onCulprit(set("ttl", ttl).
+			plus(replaceCommands(w, map[string]string{"set": "setex", "mset": "setex"}))).
+			onlyIf(shareOf(w, named("set setex psetex mset")) > 0 && w.HasMissingKeys() && isTooLong && ttl > 0)
+	}),
+}, {
+	name:     "protect-queues",
+	fixes:    causes{diagnosis.EvictedData},
+	when:     "the eviction policy may delete queues, streams or counters",
+	change:   "evict only keys that have a TTL (maxmemory-policy volatile-lru)",
+	tradeOff: "writes fail when no such key is left",
+	apply: func(p *problem) edit {
+		return set("node.maxmemory_policy", "volatile-lru").onlyIf(strings.HasPrefix(p.Node.MaxmemoryPolicy, "allkeys"))
+	},
+}, {
+	name:         "more-memory",
+	fixes:        causes{diagnosis.OutOfMemory, diagnosis.Eviction, diagnosis.EvictedData},
+	when:         "maxmemory is set, and is below what the node type offers, if there is one",
+	change:       "give each node more memory",
+	tradeOff:     "data that grows without bound fills it again",
+	addsCapacity: true,
+	apply: func(p *problem) edit {
+		if p.hasNodeType() {
+			usable := p.Node.Hardware.UsableMemory()
+			return set("node.maxmemory", byteSize(usable)).onlyIf(p.Node.Maxmemory > 0 && p.Node.Maxmemory < usable).
+				describe("raise maxmemory to the %s that each node already has", catalog.FormatMemory(usable))
+		}
+		n, factor := &p.Node, p.scaled(max(2, p.outcome.Cost.MemoryNeeded/targetUtilization), 4)
+		size := byteSize(roundUp(factor * float64(n.Maxmemory)))
+		limit := byteSize(roundUp(factor * float64(n.MemoryLimit)))
+		return set("node.maxmemory", size).
+			alsoIf(limit > 0, "node.memory_limit", limit, "raise maxmemory to "+text.Bytes.Short(float64(size))).
+			onlyIf(size > 0).
+			describe("give each node %s of memory", text.Bytes.Short(float64(max(size, limit))))
+	},
+}, {
+	name:     "eviction",
+	givesUp:  guarantees{workloads.Retention},
+	fixes:    causes{diagnosis.OutOfMemory},
+	when:     "writes are rejected; only keys with a TTL are evicted if a workload must keep its data",
+	change:   "evict keys when memory is full",
+	tradeOff: "evicted keys are lost, including sessions and locks",
+	apply: func(p *problem) edit {
+		mustKeep := func(w *scenario.Workload) bool {
+			return slices.Contains(workloads.Needs[w.Purpose], workloads.Retention)
+		}
+		expires := func(w *scenario.Workload) bool { return !w.TTL.IsZero() }
+		onlyVolatile := (p.strength > 0 || p.anyWorkload(mustKeep)) && p.anyWorkload(expires)
+		policy := "allkeys-lru"
+		if onlyVolatile {
+			policy = "volatile-lru"
+		}
+		e := set("node.maxmemory_policy", policy).onlyIf(p.failsWith("OOM") && policy != p.Node.MaxmemoryPolicy)
+		// Eviction does not trim a growing collection, but deletes all of it.
+		e = e.onlyIf(onlyVolatile || !p.has(diagnosis.GrowingCollection))
+		e = e.assumingIf(p.anyWorkload(func(w *scenario.Workload) bool {
+			return w.Purpose != workloads.PurposeCache && (!onlyVolatile || expires(w))
+		}), "evicted keys can be loaded again")
+		e.onlyVolatile = onlyVolatile
+		return e.describe("evict keys when memory is full (maxmemory-policy %s)", policy)
+	},
+}}
+
+// keyOverhead is the approximate memory used by a key or an element besides its value, in
+// bytes.
+const keyOverhead = 100
+
+// lengthThatFits returns a power of ten at which the lists or streams of w fill less than
+// half of a node's memory.
+func (p *problem) lengthThatFits(w *scenario.Workload) int {
+	memory := cmp.Or(p.Node.Maxmemory, math.MaxInt64)
+	fits := memory / 2 / (w.ValueSize + keyOverhead) / int64(max(1, numKeys(w)/p.Cluster.Primaries))
+	if added := p.resultOf(w).Offered * p.timeToFill().Seconds(); added > 0 { // other keys may use most of the memory
+		fits = min(fits, int64(added)/2/int64(numKeys(w)))
+	}
+	length := 10
+	for int64(10*length) <= fits && length < 1e6 {
+		length *= 10
+	}
+	return length
+}
+
+// timeToFill returns how long the run lasts before writes fail for lack of memory.
+func (p *problem) timeToFill() time.Duration {
+	i := slices.IndexFunc(p.outcome.Series.Errors, func(rate float64) bool { return rate > 0 })
+	if i > 0 && p.failsWith("OOM") {
+		return time.Duration(float64(i) * p.outcome.Series.Bucket * float64(time.Second))
+	}
+	return p.Warmup + p.Duration
+}
+
+// deepestBacklog returns the largest number of jobs that waited for the consumers of w's keys.
+func (p *problem) deepestBacklog(w *scenario.Workload) (jobs float64) {
+	for i := range p.Workloads {
+		if q := p.resultOf(&p.Workloads[i]).Queue; q != nil && sharesKeys(w, &p.Workloads[i]) {
+			jobs = max(jobs, q.DepthMax)
+		}
+	}
+	return jobs
+}
+
+var persistenceMitigations = []mitigation{{
+	name:   "larger-replica-buffer",
+	fixes:  causes{diagnosis.ResyncLoop},
+	when:   "replicas have an output buffer limit",
+	change: "raise the replicas' client-output-buffer-limit to eight times its value",
+	caveat: "needs that much spare memory",
+	apply: func(p *problem) edit {
+		n, factor := &p.Node, int64(p.scaled(8, 4))
+		return set("node.client_output_buffer_limit_replica", byteSize(factor*n.ReplicaBufferHard)).
+			and("node.client_output_buffer_limit_replica_soft", byteSize(factor*n.ReplicaBufferSoft)).
+			onlyIf(n.ReplicaBufferHard+n.ReplicaBufferSoft > 0).
+			describe("raise the replicas' client-output-buffer-limit to %d times its value", factor)
+	},
+}, {
+	name:     "larger-backlog",
+	fixes:    causes{diagnosis.ResyncLoop, diagnosis.Fork, diagnosis.Loading, diagnosis.FalseFailover},
+	when:     "a replica needed a full resynchronization",
+	change:   "enlarge the replication backlog, so that replicas can resume after a disconnection",
+	tradeOff: "every node uses that much more memory",
+	apply: func(p *problem) edit {
+		megabytes := max(256, 4*p.Node.ReplBacklogSize/1e6)
+		return set("node.repl_backlog_size", byteSize(1e6*megabytes)).
+			onlyIf(p.outcome.Control != nil && p.outcome.Control.FullResyncs.Mean > 0).
+			describe("enlarge the replication backlog to %d MB", megabytes)
+	},
+}, {
+	name:    "no-snapshots",
+	givesUp: guarantees{workloads.Durability},
+	fixes: causes{diagnosis.Fork, diagnosis.Fsync, diagnosis.CPUThrottling, diagnosis.CoreContention,
+		diagnosis.FalseFailover},
+	when:   "primaries take periodic snapshots",
+	change: "turn off periodic snapshots on the primaries",
+	tradeOff: "backups must come from a replica; without an append-only file, a primary that restarts " +
+		"before a failover loses its data and empties its replicas",
+	apply: func(p *problem) edit {
+		return set("node.save", "").onlyIf(p.Node.Save != "").
+			tradeOffIf(p.Cluster.Replicas.Max() == 0, "there is no replica yet, so add one first")
+	},
+}, {
+	name:     "fsync-everysec",
+	givesUp:  guarantees{workloads.Durability},
+	fixes:    causes{diagnosis.Fsync},
+	when:     "appendfsync is always",
+	change:   "sync the append-only file once per second",
+	tradeOff: "a host crash can lose about one second of acknowledged writes",
+	apply: func(p *problem) edit {
+		return set("node.appendfsync", "everysec").onlyIf(p.Node.AppendFsync == "always")
+	},
+}, {
+	name:     "no-fsync-during-rewrite",
+	givesUp:  guarantees{workloads.Durability},
+	fixes:    causes{diagnosis.Fsync},
+	when:     "the append-only file is synced while a snapshot is being written",
+	change:   "do not sync the append-only file during a rewrite or snapshot",
+	tradeOff: "a host crash during a rewrite can lose up to 30 s of acknowledged writes",
+	apply: func(p *problem) edit {
+		saves := slices.ContainsFunc(p.outcome.Timeline, func(s result.Step) bool { return s.Kind == "bgsave" })
+		return set("node.no_appendfsync_on_rewrite", true).
+			onlyIf(saves && !p.Node.NoFsyncOnRewrite && p.Node.AppendFsync != "no")
+	},
+}, {
+	name:         "faster-disk",
+	fixes:        causes{diagnosis.Fsync},
+	when:         "an fsync takes more than 2 ms",
+	change:       "use a disk that syncs in 1 ms, such as a local SSD",
+	addsCapacity: true,
+	apply: func(p *problem) edit {
+		return set("node.fsync_latency", "1ms").onlyIf(p.Node.FsyncLatency.Mean() > 2*time.Millisecond)
+	},
+}, {
+	name:         "smaller-nodes",
+	fixes:        causes{diagnosis.Fork, diagnosis.Loading, diagnosis.ResyncLoop},
+	when:         "each primary holds a large data set",
+	change:       "divide the data among four times as many primaries",
+	addsCapacity: true,
+	apply: func(p *problem) edit {
+		isLarge := p.Cluster.ExtraData/int64(p.Cluster.Primaries) >= 1e9
+		if !p.isCluster() {
+			return set("cluster.extra_data", byteSize(p.Cluster.ExtraData/8)).onlyIf(isLarge).
+				assumingIf(true, "the data can be pruned or divided among several instances").
+				describe("keep an eighth of the data on each instance")
+		}
+		return p.withPrimaries(4 * p.Cluster.Primaries).
+			onlyIf(isLarge && p.Cluster.Primaries <= 250)
+	},
+}, {
+	name: "fewer-replicas",
+	fixes: causes{diagnosis.Replication, diagnosis.FanOut, diagnosis.ClusterBus, diagnosis.Bandwidth,
+		diagnosis.BandwidthCredits},
+	when:     "primaries have several replicas, and clients do not read from them",
+	change:   "keep one replica per primary",
+	tradeOff: "after a failover, the shard has no replica until the old primary returns",
+	apply: func(p *problem) edit {
+		needed := p.Node.MinReplicasToWrite > 0 ||
+			p.anyWorkload(func(w *scenario.Workload) bool { return w.WaitReplicas > 0 })
+		return set("cluster.replicas", 1).
+			onlyIf(p.Cluster.Replicas.Max() > 1 && !p.ReadsFromReplicas() && !needed)
+	},
+}}
+
+var migrationMitigations = []mitigation{{
+	name:     "gentler-migration",
+	fixes:    causes{diagnosis.Migration, diagnosis.Redirects, diagnosis.Bandwidth, diagnosis.FalseFailover},
+	when:     "slots are migrated key by key, in large batches or several at a time",
+	change:   "migrate one slot at a time, in batches of 10 keys",
+	tradeOff: "the migration takes longer",
+	apply: func(p *problem) edit {
+		return p.eachEvent(func(e *fault.Event) edit {
+			return set("batch_size", 10).onlyIf(e.Tool.Batch > 10).andIf(e.Pace.Parallel > 1, "parallel", 1).
+				onlyIf(migratesKeys(e))
+		})
+	},
+}, {
+	name:     "parallel-migration",
+	fixes:    causes{diagnosis.SlowMigration},
+	when:     "several slots are migrated key by key, and the version has no atomic migration",
+	change:   "migrate several slots at a time",
+	tradeOff: "it needs a tool other than redis-cli, and more commands are redirected meanwhile",
+	apply: func(p *problem) edit {
+		n := int(p.scaled(8, 2))
+		return p.eachEvent(func(e *fault.Event) edit {
+			movesSeveral := slices.ContainsFunc(p.outcome.Migrations, func(m result.Migration) bool {
+				return m.Event == e.Name && m.SlotsPlanned.Mean > 1
+			})
+			return set("parallel", n).onlyIf(migratesKeys(e) && movesSeveral && e.Pace.Parallel < n)
+		}).onlyIf(p.Cluster.Behavior().Atomic == versions.NotAtomic).describe("migrate %d slots at a time", n)
+	},
+}, {
+	name:     "atomic-migration",
+	fixes:    causes{diagnosis.Migration, diagnosis.SlowMigration, diagnosis.Redirects, diagnosis.FalseFailover},
+	when:     "slots are migrated key by key",
+	change:   "use atomic slot migration",
+	tradeOff: "it needs Valkey 9 or Redis 8.4, and pauses writes briefly",
+	apply: func(p *problem) edit {
+		e := p.eachEvent(func(e *fault.Event) edit { return set("tool", "atomic").onlyIf(migratesKeys(e)) })
+		if e.applies() && p.Cluster.Behavior().Atomic == versions.NotAtomic {
+			version, name := "valkey-9", "Valkey 9"
+			if !p.CanRunOn(version) {
+				version, name = "redis-8.4", "Redis 8.4"
+			}
+			e = e.and("cluster.version", version).describe("upgrade to %s, and use atomic slot migration", name)
+		}
+		return e
+	},
+}, {
+	name:     "larger-migration-batches",
+	fixes:    causes{diagnosis.SlowMigration, diagnosis.Migration},
+	when:     "slots are migrated key by key, in small batches",
+	change:   "migrate more keys per MIGRATE command",
+	tradeOff: "each command blocks both nodes for longer",
+	apply: func(p *problem) edit {
+		size := int(p.scaled(100, 10))
+		return p.eachEvent(func(e *fault.Event) edit {
+			return set("batch_size", size).onlyIf(migratesKeys(e) && e.Tool.Batch < size)
+		}).
+			describe("migrate %d keys per MIGRATE command (--cluster-pipeline)", size)
+	},
+}, {
+	name:   "drain-evenly",
+	fixes:  causes{diagnosis.OutOfMemory, diagnosis.Eviction, diagnosis.UnevenSlots, diagnosis.Imbalance},
+	when:   "a drain moves all of its slots to one primary",
+	change: "spread the drained slots over all remaining primaries",
+	apply: func(p *problem) edit {
+		return p.eachEvent(
+			func(e *fault.Event) edit { return set("to", "").onlyIf(e.Do == fault.DoDrain && e.Others != nil) },
+		)
+	},
+}, {
+	name:   "fix-slots",
+	fixes:  causes{diagnosis.SlotUnassigned, diagnosis.Migration},
+	when:   "a migration was interrupted, or slots were unassigned",
+	change: "run redis-cli --cluster fix",
+	caveat: "a slot whose owner is gone loses its keys",
+	apply: func(p *problem) edit {
+		i := slices.IndexFunc(p.Events, func(e fault.Event) bool {
+			return (e.Do == fault.DoDelSlots || e.Do == fault.DoInterruptMigration) && !e.When.Never()
+		})
+		if i < 0 {
+			return edit{}
+		}
+		return set("do", "cluster-fix").and("after", p.Events[i].Name).and("delay", "1s").under("event", "fix-slots")
+	},
+}}
+
+// migratesKeys reports whether e moves slots with MIGRATE.
+func migratesKeys(e *fault.Event) bool {
+	return e.MovesSlots() && !e.Tool.Atomic && e.Do != fault.DoClusterFix
+}
+
+// busyThread lists the causes that more main threads can absorb.
+var busyThread = causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.Burst,
+	diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.Expiration, diagnosis.Replication, diagnosis.FanOut,
+	diagnosis.RetryStorm, diagnosis.SplitBatches, diagnosis.LongPipeline}
+
+// protocolCauses lists the causes that can lie in a version's gossip or elections.
+var protocolCauses = causes{diagnosis.NodeDown, diagnosis.FailoverBlocked, diagnosis.ClusterBus,
+	diagnosis.SlotUnassigned}
+
+var capacityMitigations = []mitigation{{
+	name:   "fewer-io-threads",
+	fixes:  causes{diagnosis.CoreContention, diagnosis.CPUThrottling},
+	when:   "a node has more I/O threads than cores",
+	change: "run no more I/O threads than there are cores",
+	apply: func(p *problem) edit {
+		n := max(1, p.coresPerNode()-1)
+		return set("node.io_threads", n).onlyIf(p.Node.IOThreads > n).describe("reduce io-threads to %d", n)
+	},
+}, {
+	name:         "higher-cpu-limit",
+	fixes:        causes{diagnosis.CPUThrottling},
+	when:         "the node's container has a CPU limit",
+	change:       "raise the CPU limit to one core per thread, plus one for background work",
+	addsCapacity: true,
+	apply: func(p *problem) edit {
+		cores := p.Node.IOThreads + 1
+		burstable := p.hasNodeType() && p.Node.Hardware.CPUBaseline > 0
+		return set("node.cpu_limit", cores).
+			onlyIf(!burstable && p.Node.CPULimit > 0 && p.Node.CPULimit < float64(cores)).
+			describe("raise the CPU limit to %d cores", cores)
+	},
+}, {
+	name: "larger-node",
+	fixes: causes{diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.OutOfMemory, diagnosis.Eviction,
+		diagnosis.CoreContention, diagnosis.CPUThrottling},
+	when:         "the scenario names a node type, and a larger one has more of the resource that ran out",
+	change:       "use the cheapest node type that has enough of that resource",
+	tradeOff:     "changing the node type replaces every node",
+	addsCapacity: true,
+	apply:        (*problem).largerNode,
+}, {
+	name:         "more-cores",
+	fixes:        causes{diagnosis.CoreContention},
+	when:         "nodes and their threads share the cores of a machine, and there is no node type",
+	change:       "use machines with a core for every thread",
+	addsCapacity: true,
+	apply: func(p *problem) edit {
+		const maxCores = 1024
+		cores := max(2*p.Cluster.Cores, p.nodesPerMachine()*p.Node.IOThreads+1)
+		return set("cluster.cores", cores).onlyIf(p.Cluster.Cores > 0 && cores <= maxCores && !p.hasNodeType()).
+			describe("use machines with %d cores", cores)
+	},
+}, {
+	name:         "more-bandwidth",
+	fixes:        causes{diagnosis.Bandwidth, diagnosis.BandwidthCredits},
+	when:         "the nodes' bandwidth is limited, and there is no node type",
+	change:       "use nodes with a higher baseline bandwidth",
+	addsCapacity: true,
+	apply: func(p *problem) edit {
+		peak := float64(p.Network.NodeBandwidth)
+		for _, n := range p.outcome.Nodes {
+			peak = max(peak, n.BytesIn, n.BytesOut)
+		}
+		megabits := roundUp(8 * peak * p.scaleFactor() / 1e6)
+		return set("network.node_bandwidth", fmt.Sprint(megabits, "Mbit/s")).
+			andIf(p.Network.NodeBurst.Bandwidth > 0 && 8*p.Network.NodeBurst.Bandwidth <= megabits*1e6,
+				"network.node_burst", "").
+			onlyIf(p.Network.NodeBandwidth > 0 && !p.hasNodeType()).
+			describe("use nodes with a baseline bandwidth of %d Mbit/s", megabits)
+	},
+}, {
+	name:  "more-primaries",
+	fixes: causes{diagnosis.Load},
+	eases: append(causes{diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.OutOfMemory, diagnosis.Eviction},
+		busyThread...),
+	when:         "the deployment is a cluster",
+	change:       "add primaries, at least doubling their number",
+	tradeOff:     notMoved,
+	addsCapacity: true,
+	apply: func(p *problem) edit {
+		n := p.scaledPrimaries()
+		return p.withPrimaries(n).onlyIf(p.isCluster() && n > p.Cluster.Primaries).describe("use %d primaries", n)
+	},
+}, {
+	name:  "cluster",
+	fixes: causes{diagnosis.Load, diagnosis.Imbalance},
+	eases: append(causes{diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.OutOfMemory, diagnosis.Eviction,
+		diagnosis.NodeDown, diagnosis.Loading}, busyThread...),
+	when:   "there is a single primary, and no operation needs several keys in different slots",
+	change: "move to a cluster",
+	tradeOff: "the application needs a cluster client, and the keys of a script, transaction or multi-key command " +
+		"must share a hash tag",
+	addsCapacity: true,
+	apply: func(p *problem) edit {
+		n := max(3, p.scaledPrimaries())
+		return set("cluster.kind", "cluster").and("cluster.primaries", n).
+			andIf(!p.Cluster.Gossip && p.anySends("publish spublish"), "cluster.gossip", true).
+			onlyIf(!p.isCluster() && p.Cluster.Primaries == 1 && !p.anyWorkload(isAtomic) &&
+				!p.targets(fault.AtSentinel) && !p.targets(fault.AtSentinels)).
+			tradeOffIf(p.anySends("publish"), "PUBLISH is copied to every node, unless it is replaced with SPUBLISH").
+			tradeOffIf(p.anySends("mget mset"), "MGET and MSET are split by slot, and are no longer atomic").
+			describe("move to a cluster of %d primaries", n)
+	},
+}, {
+	name:    "more-read-replicas",
+	givesUp: guarantees{workloads.FreshReads},
+	fixes:   causes{diagnosis.Load},
+	eases: causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.BigValues, diagnosis.Bandwidth,
+		diagnosis.BandwidthCredits, diagnosis.SlowCommand},
+	when:         "the busy workload is read-heavy",
+	change:       "add replicas, and spread reads over them",
+	tradeOff:     "a read can miss a recent write, and the problem returns if too many replicas are down",
+	addsCapacity: true,
+	apply: func(p *problem) edit {
+		old := p.Cluster.Replicas.Max()
+		n := min(5, 2*old+1+2*p.strength)
+		reads := p.readFromAllNodes()
+		return set("cluster.replicas", n).plus(reads).
+			onlyIf(reads.applies() || p.ReadsFromReplicas()).
+			onlyIf(isReadHeavy(p.culprit) && n > old && p.canHaveReplicas()).
+			describe("give each primary %s, and spread reads over all nodes", text.Plural(float64(n), "replica"))
+	},
+}, {
+	name:  "io-threads",
+	fixes: causes{diagnosis.Load},
+	eases: causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.Burst, diagnosis.BigValues,
+		diagnosis.FanOut},
+	when:         "the version has I/O threads, they are off, and each node has at least four cores",
+	change:       "use four I/O threads",
+	tradeOff:     "each node needs four cores, and commands still run on one thread",
+	addsCapacity: true,
+	apply: func(p *problem) edit {
+		return set(
+			"node.io_threads",
+			4,
+		).onlyIf(p.Node.IOThreads <= 1 && p.Cluster.Behavior().IOThreads && p.coresPerNode() >= 4)
+	},
+}, {
+	name:     "less-gossip",
+	fixes:    causes{diagnosis.ClusterBus},
+	when:     "the node timeout is below one minute",
+	change:   "triple the node timeout, which reduces gossip",
+	tradeOff: "failovers take longer",
+	apply: func(p *problem) edit {
+		longer := min(3*p.Cluster.NodeTimeout, time.Minute)
+		return set("cluster.node_timeout", longer).onlyIf(p.isCluster() && longer > p.Cluster.NodeTimeout).
+			describe("raise the node timeout to %s, which reduces gossip", inWords(longer))
+	},
+}, {
+	name:  "upgrade",
+	fixes: append(causes{diagnosis.WritePause, diagnosis.Eviction}, protocolCauses...),
+	eases: causes{diagnosis.FanOut, diagnosis.TopologyQueries, diagnosis.Replication, diagnosis.ResyncLoop,
+		diagnosis.Expiration, diagnosis.Rehashing, diagnosis.Loading, diagnosis.Unknown},
+	when:     "a newer version is modeled",
+	change:   "upgrade to the newest version of the same server",
+	tradeOff: "every node has to be restarted",
+	apply: func(p *problem) edit {
+		product, _, _ := strings.Cut(p.Cluster.Product(), "-")
+		names := slices.DeleteFunc(versions.Names(), func(v string) bool { return !strings.HasPrefix(v, product) })
+		if len(names) == 0 {
+			return edit{}
+		}
+		newest := names[len(names)-1]
+		return set("cluster.version", newest).onlyIf(p.Cluster.Version != newest && p.isVersionDependent()).
+			describe("upgrade to %s", newest)
+	},
+}, {
+	name:     "switch-to-valkey",
+	fixes:    protocolCauses,
+	eases:    causes{diagnosis.Replication},
+	when:     "a cluster runs Redis, whose elections, gossip and replication differ from Valkey's",
+	change:   "switch to the newest version of Valkey",
+	tradeOff: "every node has to be replaced, and Valkey cannot load data written by Redis 7.4 or later",
+	apply: func(p *problem) edit {
+		names := versions.Names()
+		newest := names[len(names)-1]
+		return set("cluster.version", newest).describe("switch to %s", newest).
+			onlyIf(p.isCluster() && strings.HasPrefix(p.Cluster.Product(), "redis") && p.isVersionDependent())
+	},
+}}
+
+// scaledPrimaries returns the number of primaries after scaling out. It is at most 48 or four times today's,
+// whichever is more, and never above 1,000.
+func (p *problem) scaledPrimaries() int {
+	// The cost of simulating the cluster bus grows with the square of the nodes, and can exhaust memory.
+	most := min(1000, max(48, 4*p.Cluster.Primaries))
+	return int(min(float64(most), math.Ceil(p.scaleFactor()*float64(p.Cluster.Primaries))))
+}
+
+// anySends reports whether some workload sends one of the space-separated commands.
+func (p *problem) anySends(names string) bool {
+	return p.anyWorkload(func(w *scenario.Workload) bool { return sends(w, named(names)) })
+}
+
+// isVersionDependent reports whether another version could make a difference. It cannot for an
+// ordinary failover, unless an SLO makes small gains matter.
+func (p *problem) isVersionDependent() bool {
+	timeout, _ := p.FailureTimeout()
+	ordinary := p.is(diagnosis.NodeDown) &&
+		(p.outcome.Control == nil || p.outcome.Control.Longest.Mean < 1e6*maxFailoverTime(timeout).Seconds())
+	return !ordinary || p.missesFailoverSLO()
+}
+
+// nodesPerMachine returns the number of nodes on the fullest machine.
+func (p *problem) nodesPerMachine() int {
+	if p.Cluster.Machines == 0 {
+		return 1
+	}
+	return ceilDiv(max(1, len(p.outcome.Nodes)), p.Cluster.Machines)
+}
+
+// coresPerNode returns the number of whole cores that a node can use.
+func (p *problem) coresPerNode() int {
+	cores := math.MaxInt32
+	if p.Cluster.Cores > 0 {
+		cores = p.Cluster.Cores / p.nodesPerMachine()
+	}
+	if p.Node.CPULimit > 0 {
+		cores = min(cores, int(p.Node.CPULimit))
+	}
+	return cores
+}
+
+// hasNodeType reports whether node.type determines the nodes' resources.
+func (p *problem) hasNodeType() bool { return p.Node.Hardware != nil }
+
+// largerNode returns the cheapest node type that has enough of the exhausted resource, and at least today's memory
+// and speed. Without prices, it prefers the smallest of the current family.
+func (p *problem) largerNode() edit {
+	if !p.hasNodeType() {
+		return edit{}
+	}
+	amount := func(t *catalog.NodeType) float64 {
+		switch {
+		case p.is(diagnosis.Bandwidth, diagnosis.BandwidthCredits):
+			return float64(t.Bandwidth)
+		case p.is(diagnosis.OutOfMemory, diagnosis.Eviction):
+			return float64(t.UsableMemory())
+		}
+		return cmp.Or(t.CPUBaseline, float64(t.Cores))
+	}
+	current, all := p.Node.Hardware, catalog.Builtin()
+	needed := 0.9 * p.scaleFactor() * amount(current) // the next size has roughly, not exactly, twice as much
+	maxmemory := p.scaleFactor() * float64(p.Node.Maxmemory)
+	if p.is(diagnosis.OutOfMemory, diagnosis.Eviction) && maxmemory > 0 && maxmemory <= amount(current) {
+		return edit{} // Raising maxmemory is enough.
+	}
+	for _, n := range p.outcome.Nodes {
+		if p.is(diagnosis.Bandwidth, diagnosis.BandwidthCredits) {
+			needed = max(needed, n.BytesIn/0.8, n.BytesOut/0.8)
+		}
+	}
+	if p.is(diagnosis.CPUThrottling) {
+		needed = max(needed, 1)
+	}
+	engine, family := p.Cluster.Engine(), all.Sizes(current)
+	fallsShort := func(t *catalog.NodeType) bool {
+		isDowngrade := t.UsableMemory() < current.UsableMemory() || t.Speed.Typical < current.Speed.Typical
+		return amount(t) < needed || isDowngrade
+	}
+	enough := slices.DeleteFunc(slices.Concat(family, all.Alternatives(current, engine)), fallsShort)
+	if len(enough) == 0 || needed == 0 {
+		return edit{}
+	}
+	price := func(t *catalog.NodeType) float64 { return cmp.Or(t.Prices[engine].Amount, math.Inf(1)) }
+	best := slices.MinFunc(enough, func(a, b *catalog.NodeType) int {
+		return cmp.Or(
+			cmp.Compare(price(a), price(b)),
+			ranking.TrueFirst(slices.Contains(family, a), slices.Contains(family, b)),
+			cmp.Compare(a.Memory, b.Memory),
+		)
+	})
+	e := set("node.type", best.Name).describe("use %s nodes", best.Name)
+	if r := best.Retirement; r != nil {
+		e = e.tradeOffIf(true, r.String())
+	}
+	return e
+}

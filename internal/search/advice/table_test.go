@@ -1,0 +1,121 @@
+package advice
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/golden"
+	"hotslot/internal/testutil/tier"
+	"hotslot/internal/text"
+)
+
+// Every row of the table is one that some test requires to work.
+func TestEveryMitigationIsShownToWork(t *testing.T) {
+	cases := slices.Concat(shippedCases, incidentCases, slices.Collect(maps.Values(smallCases)))
+	files, _ := filepath.Glob("testdata/reports/*.toml")
+	slow, _ := filepath.Glob("testdata/reports/slow/*.toml")
+	passes := regexp.MustCompile(`(?m)^# Want: \^✓ \+([\w-]+)`)
+	for _, file := range append(files, slow...) {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range passes.FindAllStringSubmatch(string(text), -1) {
+			cases = append(cases, adviceCase{works: m[1]})
+		}
+	}
+	for _, topic := range table {
+		for _, m := range topic.rows {
+			if !slices.ContainsFunc(cases, func(c adviceCase) bool {
+				return c.first == m.name ||
+					slices.Contains(strings.Fields(c.works), m.name)
+			}) {
+				t.Errorf("no test shows that %s works. Add a case to smallCases, or delete it", m.name)
+			}
+		}
+	}
+}
+
+// incidentCases are public incidents in testdata/incidents, with the fix that really helped.
+var incidentCases = []adviceCase{
+	{file: "one-list", first: "split-key", never: "local-cache"},
+	{file: "removed-shard", first: "topology-refresh"},
+	{file: "planned-restart", works: "handover"}, // a question, because the file does not say that the kill is planned
+	{file: "capped-retries", first: "retries"},
+	{file: "one-queue-tag", first: "split-hash-tag", never: "remove-hash-tag"},
+	{file: "slot-map-per-request", first: "cache-slot-map"},
+	{file: "handshake-storm", first: "smaller-pools"},
+	{file: "majority-in-one-zone", first: "spread-placement", partial: true},
+}
+
+func TestIncidents(t *testing.T) {
+	tier.Slow(t)
+	for _, c := range incidentCases {
+		t.Run(c.file, func(t *testing.T) {
+			t.Parallel()
+			c.check(t, func(o scenario.Options) (*scenario.Scenario, error) {
+				return scenario.Read("testdata/incidents/"+c.file+".toml", o)
+			})
+		})
+	}
+}
+
+func TestSmallCases(t *testing.T) {
+	tier.Slow(t)
+	for name, c := range smallCases {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c.check(t, reading(c.file))
+		})
+	}
+}
+
+const referenceIntro = `# Mitigations
+
+This page lists the mitigations that ` + "`simulate advise`" +
+	` knows. It is generated from the table in internal/search/advice.
+[The guide](../guides/advice.md) explains how they are chosen and ranked.
+
+A mitigation is tried if the diagnosis finds one of its causes and its preconditions hold. It either *fixes* a cause or
+only *eases* it, by adding capacity or hiding the symptom. Where several rank the same, the first one listed here is
+recommended first. The numbers are starting points, which the search raises if they fall short. A change has a
+caveat if it is not always safe. So does one that gives up a
+guarantee, unless the workloads have a [purpose](../guides/advice.md#say-what-each-workload-is-for).
+`
+
+func TestReferencePage(t *testing.T) {
+	list := func(c causes) string { return strings.ReplaceAll(strings.Trim(fmt.Sprint(c), "[]"), " ", ", ") }
+	sentence := func(prefix, s string) string {
+		if s == "" {
+			return ""
+		}
+		return text.Capitalize(prefix+s) + ". "
+	}
+	page, seen := referenceIntro, map[string]bool{}
+	for _, topic := range table {
+		page += "\n## " + topic.title +
+			"\n\n| Mitigation | Change | Causes | Tried if | Trade-offs |\n|---|---|---|---|---|\n"
+		for _, m := range topic.rows {
+			if seen[m.name] || strings.Contains(m.name, "-and-") || m.when == "" || m.change == "" ||
+				len(m.fixes)+len(m.eases) == 0 {
+				t.Errorf("%s is a duplicate, is named like a combination, or is incomplete", m.name)
+			}
+			seen[m.name] = true
+			givesUp := ""
+			for _, g := range m.givesUp {
+				givesUp += sentence("gives up ", string(g))
+			}
+			page += fmt.Sprintf("| `%s` | %s| %s| %s| %s|\n", m.name, sentence("", m.change),
+				sentence("fixes ", list(m.fixes))+sentence("eases ", list(m.eases)), sentence("", m.when),
+				givesUp+sentence("", m.tradeOff)+sentence("**Caveat:** ", m.caveat))
+		}
+	}
+	golden.File(t, "../../../docs/reference/mitigations.md", page)
+}

@@ -1,0 +1,209 @@
+package capacity
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"hotslot/internal/run/collect"
+	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/schema"
+	"hotslot/result"
+	"hotslot/sim/cache"
+)
+
+// This file computes how long a run must be, and how many operations it has.
+
+func fromSeconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
+
+// workRate returns the work that w causes per simulated second.
+func workRate(s *scenario.Settings, w *scenario.Workload) float64 {
+	const perJob, perMessage = 3, 0.3
+	each := float64(w.BatchSize())
+	for _, pages := range w.Pages {
+		each = max(each, float64(pages))
+	}
+	if w.ConsumerProtocol() != nil {
+		each *= perJob
+	}
+	each += float64(perMessage * float64(w.Subscribers+w.Copies-1))
+	if w.Broadcasts() {
+		each += float64(perMessage * float64(s.Cluster.MaxNodes()))
+	}
+	return float64(s.PeakRate(w)*each) + float64(w.ReadRate*float64(w.Shards))
+}
+
+// workRate returns the operations per simulated second at the highest rates of t.
+func (t *trial) workRate() (sum float64) {
+	for i := range t.settings.Workloads {
+		sum += workRate(&t.settings, &t.settings.Workloads[i])
+	}
+	return sum
+}
+
+// operations returns what t takes from the budget. Setting up keys and running the cluster bus count as the
+// operations that take as long to simulate.
+func (t *trial) operations() float64 {
+	const keysPerOperation, linksPerOperation = 20, 4
+	s := &t.settings
+	nodes := float64(s.Cluster.MaxNodes())
+	rate, keys := float64(nodes*nodes/linksPerOperation), 0.0
+	for i := range s.Workloads {
+		w := &s.Workloads[i]
+		rate += float64(workRate(s, w) * s.MeanShareOfPeak(w))
+		if length := s.Warmup + s.Duration; w.Every.Mean() > length {
+			rate += float64(w.Size) / length.Seconds()
+		}
+		keys += float64(w.StoredKeys())
+	}
+	passes := map[result.Window]bool{{}: true} // A window on a metric without a time series repeats the run.
+	for _, l := range t.limits {
+		if metric, _ := collect.FindMetric(l.Quantity.Metric); !metric.IsTimeSeries() {
+			passes[l.Quantity.Window] = true
+		}
+	}
+	each := float64(rate*(s.Warmup+s.Duration).Seconds()) + keys/keysPerOperation
+	return float64(each * float64(t.seeds*len(passes)))
+}
+
+// varies reports whether the load changes over time.
+func (t *trial) varies() bool {
+	return t.anyWorkload(func(w *scenario.Workload) bool {
+		return w.HasSchedule() || w.OnOff != nil || !w.Every.IsZero() || w.Recording != nil
+	})
+}
+
+// hasCache reports whether reads can be served without the nodes.
+func (t *trial) hasCache() bool {
+	s := &t.settings
+	return s.AnyCache((*cache.Config).Enabled) || s.Proxy.Cache.Enabled() || s.Origin.Enabled()
+}
+
+// lifetimes is how many TTLs or flush intervals a run needs in order to show their average effect.
+const lifetimes = 5
+
+// bufferTime returns the time in which the write buffers of t show their average load, or 0 if it has none.
+func (t *trial) bufferTime() (d time.Duration) {
+	for _, w := range t.settings.Workloads {
+		if w.BuffersWrites() {
+			d = max(d, cmp.Or(lifetimes*w.FlushInterval, t.settings.Duration))
+		}
+	}
+	return d
+}
+
+// expiryTime returns the time in which the caches of t show what happens when hot keys expire, or 0 if none do.
+func (t *trial) expiryTime() (d time.Duration) {
+	s := &t.settings
+	d = max(s.Origin.TTL.Mean(), s.Proxy.Cache.TTL.Mean())
+	for _, w := range s.Workloads {
+		d = max(d, s.CacheOf(&w).TTL.Mean())
+	}
+	return lifetimes * d
+}
+
+// A slowEffect is something that a run shows only if it measures for long enough.
+type slowEffect struct {
+	duration    time.Duration
+	isScheduled bool // it happens at a fixed time, not at random or all along
+}
+
+// slowEffects returns the slow effects of t. A rare command, which may be a slow one, needs the given
+// number of calls.
+func (t *trial) slowEffects(calls float64) (all []slowEffect) {
+	const (
+		periods = 10          // of a CPU limit, or of the time that a job takes
+		timers  = time.Second // covers an fsync, and the TTL of a typical local cache
+	)
+	add := func(d time.Duration, isScheduled bool) { all = append(all, slowEffect{d, isScheduled}) }
+	s := &t.settings
+	if n := &s.Node; n.CPULimit > 0 {
+		add(periods*n.CPUPeriod, false)
+	}
+	if t.hasCache() || s.Node.AppendOnly && s.Node.AppendFsync == "everysec" {
+		add(timers, false)
+	}
+	for i := range s.Workloads {
+		w := &s.Workloads[i]
+		for _, step := range w.Steps {
+			add(step.At+timers-s.Warmup, true)
+		}
+		if w.Ramp != nil {
+			add(w.Ramp.From+w.Ramp.Over.Mean()+timers-s.Warmup, true)
+		}
+		if c := w.OnOff; c != nil {
+			add(2*(c.On.Mean()+c.Off.Mean()), false)
+		}
+		add(2*w.FlushInterval, true)
+		if every := w.Every.Mean(); every <= time.Minute { // A rarer job needs to run only once.
+			add(2*every, true)
+		} else if w.From != nil && *w.From >= s.Warmup+s.Duration {
+			add(*w.From+timers-s.Warmup, true)
+		}
+		add(periods*max(2*w.ProcessingTime.Mean(), w.ThinkTime.Mean()), false)
+		rates := []float64{w.Rate, w.ReadRate}
+		for _, command := range w.Mix {
+			rates = append(rates, w.Rate*command.Share)
+		}
+		for _, rate := range rates {
+			if rate > 0 {
+				add(fromSeconds(min(calls/rate, time.Hour.Seconds())), false)
+			}
+		}
+	}
+	return all
+}
+
+// neededTime returns the time that a run must measure in order to show all slow effects of t at least roughly.
+func (t *trial) neededTime() (d time.Duration) {
+	const calls = 30
+	for _, effect := range t.slowEffects(calls) {
+		d = max(d, effect.duration)
+	}
+	return d
+}
+
+// timeFor returns the time in which t has the given number of operations, up to an hour.
+func (t *trial) timeFor(operations float64) time.Duration {
+	return fromSeconds(min(operations/t.workRate(), time.Hour.Seconds()))
+}
+
+// withPlainDuration returns t with a duration that shows its slow effects, as far as those fit in a run of
+// moderate size. It never cuts a duration that the scenario states, unless that was the length of a schedule that
+// is now held at its peak.
+func (t trial) withPlainDuration() trial {
+	const (
+		fewest, enough, moderate = 4000, 400e3, 1e6 // operations
+		calls                    = 100              // of a rare command
+		shortest, longest        = 500 * time.Millisecond, 30 * time.Second
+		longestSchedule          = 2 * time.Minute // covers two runs of a job that starts every minute
+		step                     = 100 * time.Millisecond
+	)
+	if t.isTimed() {
+		return t
+	}
+	s := &t.settings
+	wasSchedule := s.HoldPeak && !t.written().Settings.HoldPeak
+	if wasSchedule {
+		s.Duration = min(s.Duration, schema.Default[scenario.Settings]().Duration)
+	}
+	affordable := max(s.Duration, min(t.timeFor(moderate), longest).Round(step))
+	if (wasSchedule || !t.states("duration")) && !t.varies() {
+		s.Duration = min(s.Duration, max(shortest, t.bufferTime(), t.expiryTime(), t.timeFor(enough).Round(step)))
+		if !t.states("warmup") {
+			s.Warmup = min(s.Warmup, s.Duration/2)
+		}
+	}
+	for _, effect := range slices.Concat(t.slowEffects(calls), []slowEffect{{duration: t.timeFor(fewest)}}) {
+		// Part of an effect helps if it is random, but a burst or a step either happens or does not.
+		d := effect.duration.Round(step)
+		if !effect.isScheduled {
+			s.Duration = max(s.Duration, min(d, affordable))
+		} else if d <= max(affordable, min(t.timeFor(2*moderate), longestSchedule)) {
+			s.Duration = max(s.Duration, d)
+		}
+	}
+	t = t.without(isAtPeak) // A longer run may reach a higher peak.
+	t.limits = append(t.limits, t.settings.PeakObjectives(t.limits)...)
+	return t
+}

@@ -1,0 +1,163 @@
+package capacity
+
+import (
+	"slices"
+
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/scenario"
+	"hotslot/result"
+	"hotslot/sim/slots"
+)
+
+// A Pressure holds the demand on each resource of the busiest node, as a multiple of what its limit allows.
+// It only chooses what to simulate next, and never decides whether a cluster passes.
+type Pressure struct {
+	CPU, Memory, Network float64
+}
+
+// Max returns the highest pressure on any resource.
+func (p Pressure) Max() float64 { return max(p.CPU, p.Memory, p.Network) }
+
+// PressureOf returns the pressure in a run. Memory counts only if the run has a limit on it.
+func PressureOf(c *result.Check) Pressure {
+	p := Pressure{CPU: c.CPU, Network: c.Network}
+	for _, l := range c.SLO.Thresholds {
+		q := l.Quantity
+		if !(l.Limit > 0 && l.Value > 0) {
+			continue
+		}
+		switch ratio := float64(l.Value / l.Limit); {
+		case q.Metric == memoryMetric:
+			p.Memory = max(p.Memory, ratio)
+		case q.IsUtilization && q.Topic == result.AboutBandwidth:
+			p.Network = max(p.Network, ratio)
+		case l.Caps(result.CPUResource.Metrics()...):
+			p.CPU = max(p.CPU, ratio)
+		}
+	}
+	if c.Strategy.Overloaded && c.Failure == nil {
+		p.CPU *= overloadRatio(c.Strategy)
+		p.Network *= overloadRatio(c.Strategy)
+	}
+	return p
+}
+
+// overloadRatio returns the offered load of the saturated nodes as a multiple of their throughput, or 1 if
+// there are none. The other nodes keep up, so the whole shortfall belongs to these.
+func overloadRatio(s *result.Strategy) float64 {
+	var all, limited float64
+	for _, n := range s.Nodes {
+		all += n.Commands
+		if max(n.Utilization, n.NIC, n.Cores, n.Quota, n.BaselineLoad) >= saturated {
+			limited += n.Commands
+		}
+	}
+	if limited == 0 {
+		return 1
+	}
+	// An operation that waits for a saturated node may have kept the others busy too.
+	if s.Cost.CommandsPerOp > 1.5 || s.Client.PoolWaits > 0 {
+		limited = all
+	}
+	return 1 + max(0, s.Offered-s.Throughput.Mean)/max(1, s.Throughput.Mean*limited/all)
+}
+
+// A Spread returns the share of the total CPU load, from 0 to 1, that the busiest of n shards gets. More shards
+// are not always better, because hot slots that are apart in one cluster may share a primary in a larger one.
+type Spread func(n int) float64
+
+// Even is the Spread of a load that divides evenly.
+func Even(n int) float64 { return 1 / float64(n) }
+
+// Resized returns the pressure that is expected with n shards, if it is p with the number in from.
+func (s Spread) Resized(p Pressure, from, n int) Pressure {
+	ratio := float64(from) / float64(n)
+	return Pressure{CPU: p.CPU * s(n) / s(from), Memory: p.Memory * ratio, Network: p.Network * ratio}
+}
+
+// Spread measures the load of each hash slot, and returns how the placement of q divides it.
+func (s *Searcher) Spread(q Query) (Spread, error) {
+	t, err := newTrial(s.scenario, q)
+	if err != nil {
+		return nil, err
+	}
+	c := t.settings.Cluster
+	keysFollowShards := t.anyWorkload(func(w *scenario.Workload) bool { return w.Tags.PerPrimary > 0 || w.Spread })
+	if !c.HasSlots() || keysFollowShards {
+		return Even, nil
+	}
+	loads, err := s.loadOfSlots(t)
+	if err != nil {
+		return nil, err
+	}
+	var total int64
+	for _, load := range loads {
+		total += load
+	}
+	if total == 0 {
+		return Even, nil
+	}
+	hottest := float64(slices.Max(loads)) / float64(total)
+	if c.BalancesLoad() {
+		return func(n int) float64 { return max(hottest, Even(n)) }, nil
+	}
+	owners := func(n int) *slots.Table {
+		c.Primaries = n
+		return new(c.Topology()).Table()
+	}
+	if c.BalancesMemory() {
+		sizes, err := s.sizeOfSlots(t)
+		if err != nil {
+			return nil, err
+		}
+		owners = func(n int) *slots.Table { return slots.Balanced(sizes, n) }
+	}
+	known := map[int]float64{}
+	return func(n int) float64 {
+		if known[n] == 0 {
+			known[n] = largestShare(loads, owners(n))
+		}
+		return known[n]
+	}, nil
+}
+
+// LargestDataShare returns the share of all data, from 0 to 1, on the fullest primary of q. The cluster must have
+// hash slots that are not balanced by load or memory.
+func (s *Searcher) LargestDataShare(q Query) (float64, error) {
+	t, err := newTrial(s.scenario, q)
+	if err != nil {
+		return 0, err
+	}
+	sizes, err := s.sizeOfSlots(t)
+	if err != nil {
+		return 0, err
+	}
+	return largestShare(sizes, new(t.settings.Cluster.Topology()).Table()), nil
+}
+
+// largestShare returns the largest share that any primary has of an amount that is given for each slot.
+func largestShare(amounts []int64, owners *slots.Table) float64 {
+	var total int64
+	shards := make([]int64, slices.Max(owners[:])+1)
+	for slot, owner := range owners {
+		shards[owner] += amounts[slot]
+		total += amounts[slot]
+	}
+	return float64(slices.Max(shards)) / float64(max(1, total))
+}
+
+// sizeOfSlots returns [experiment.SlotSizes] for the keys that a short run of t has.
+func (s *Searcher) sizeOfSlots(t trial) ([]int64, error) {
+	return experiment.SlotSizes(new(t.withSampledKeys().settings), s.session.Keys)
+}
+
+// loadOfSlots returns [experiment.SlotLoads] for t. Trials with the same traffic share the measurement, whatever
+// their load and their nodes.
+func (s *Searcher) loadOfSlots(t trial) (loads []int64, err error) {
+	written := &t.written().Settings
+	key := experiment.Hash(written.Workloads, written.Client, written.Proxy, written.Cluster.Replicas)
+	if s.slotLoads[key] == nil {
+		s.slotLoads[key], err = experiment.SlotLoads(new(t.withSampledKeys().settings), s.session.Keys)
+	}
+	return s.slotLoads[key], err
+}

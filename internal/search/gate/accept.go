@@ -1,0 +1,283 @@
+package gate
+
+import (
+	"cmp"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"hotslot/internal/quote"
+	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/text"
+	"hotslot/result"
+	"hotslot/workloads/keypattern"
+)
+
+// A change is a failure or a warning that a line in the later scenario can accept.
+type change struct {
+	name      string
+	size      size
+	strategy  string
+	isWarning bool
+	isListed  bool   // see [result.Approval.IsListed]
+	accept    func() // marks the change as accepted
+}
+
+// FailOnWarnings makes the warnings of c count as failures, and updates the verdict.
+func FailOnWarnings(c *result.Changes) {
+	c.WarningsFail = true
+	decide(c)
+}
+
+// decide applies the approvals in the later scenario to the failures and warnings in c, and sets the verdict. It may be
+// called again after more have been added. Thresholds that are missed cannot be approved.
+func decide(c *result.Changes) {
+	c.Approvals = slices.DeleteFunc(c.Approvals, func(a result.Approval) bool {
+		return a.State != result.ApprovalGiven
+	})
+	for _, group := range byName(openChanges(c)) {
+		a := approval(c, group[0])
+		a.IsWarning = !slices.ContainsFunc(group, func(ch change) bool { return !ch.isWarning })
+		c.Approvals = append(c.Approvals, a)
+		if a.State == result.ApprovalGiven {
+			for _, ch := range group {
+				ch.accept()
+			}
+		}
+	}
+	c.UnusedApprovals, c.OldApprovals = nil, nil
+	for _, name := range slices.Sorted(maps.Keys(c.After.Accept)) {
+		switch {
+		case slices.ContainsFunc(c.Approvals, func(a result.Approval) bool { return a.Name == name }):
+		case isStale(c, name):
+			c.OldApprovals = append(c.OldApprovals, name)
+		default:
+			c.UnusedApprovals = append(c.UnusedApprovals, name)
+		}
+	}
+	c.Verdict = result.Pass
+	if c.Status() == result.StatusFailed {
+		c.Verdict = result.Fail
+	}
+}
+
+// isStale reports whether both scenarios have the same line, so that it is not in the diff that a reviewer reads.
+func isStale(c *result.Changes, name string) bool {
+	earlier, ok := c.Before.Accept[name]
+	return ok && earlier == c.After.Accept[name]
+}
+
+// approval returns the line that accepts ch, and says whether the later scenario has one that does.
+func approval(c *result.Changes, ch change) result.Approval {
+	a := result.Approval{Name: ch.name, Size: ch.size.String(), IsListed: ch.isListed}
+	value := a.Size
+	if c.Before.Accept[ch.name] == value {
+		value += remark + "again"
+	}
+	a.Line = quote.TOMLKey("accept", ch.name) + " = " + quote.TOML(value)
+	switch written, isListed := c.After.Accept[ch.name]; {
+	case !isListed:
+		a.State = result.ApprovalMissing
+	case isStale(c, ch.name):
+		a.State = result.ApprovalStale
+	default:
+		a.State = ch.size.judge(written)
+	}
+	return a
+}
+
+// byName groups the changes that share a line, and puts the one that goes furthest first in its group.
+// A change that no single size can describe along with the others of its name gets a longer name.
+func byName(changes []change) (groups [][]change) {
+	index := map[string]int{}
+	for _, ch := range changes {
+		for {
+			ch.name = text.Clean(ch.name) // A line must be the same after a report has printed it.
+			i, isTaken := index[ch.name]
+			coversGroup := isTaken &&
+				!slices.ContainsFunc(groups[i], func(other change) bool { return !ch.size.covers(other.size) })
+			switch {
+			case !isTaken:
+				index[ch.name] = len(groups)
+				groups = append(groups, []change{ch})
+			case coversGroup && !ch.size.isBehind(groups[i][0].size):
+				groups[i] = slices.Insert(groups[i], 0, ch)
+			case groups[i][0].size.covers(ch.size):
+				groups[i] = append(groups[i], ch)
+			default:
+				ch.name += " with " + ch.strategy
+				continue
+			}
+			break
+		}
+	}
+	return groups
+}
+
+// openChanges returns the failures and warnings in c that are not yet accepted.
+func openChanges(c *result.Changes) (all []change) {
+	for i := range c.Strategies {
+		s := &c.Strategies[i]
+		simulated := slices.Concat(recoveryChanges(s), findingChanges(s), metricChanges(s))
+		if len(c.Strategies) > 1 {
+			for j := range simulated {
+				simulated[j].name += " with " + s.Name
+			}
+		}
+		for _, ch := range slices.Concat(trafficChanges(s), simulated, warningChanges(s.Warnings, s.Metrics)) {
+			ch.strategy = s.Name
+			all = append(all, ch)
+		}
+	}
+	return append(all, warningChanges(c.Warnings, nil)...)
+}
+
+func trafficChanges(s *result.StrategyChanges) (all []change) {
+	for i := range s.Traffic {
+		if t := &s.Traffic[i]; t.Level == result.ChangeFails || t.Level == result.ChangeWarns {
+			all = append(all, change{name: nameOf(t), size: trafficSizes[t.Kind].of(t.Before, t.After),
+				isWarning: t.Level == result.ChangeWarns, isListed: true,
+				accept: func() { t.Level = result.ChangeAccepted }})
+		}
+	}
+	return all
+}
+
+// transient matches a part of a key that may differ in the next recording, such as a date or a random ID.
+var transient = regexp.MustCompile(`\d{4}|[[:xdigit:]]{12}`)
+
+// withoutTransient replaces the transient parts of a key or a pattern with a wildcard.
+func withoutTransient(key string) string {
+	tokens := keypattern.Tokens(key)
+	for i, token := range tokens {
+		if transient.MatchString(token) {
+			tokens[i] = keypattern.Variable
+		}
+	}
+	return strings.Join(tokens, "")
+}
+
+// nameOf returns the name under which a change in traffic is accepted.
+func nameOf(t *result.TrafficChange) string {
+	subject := t.Pattern
+	if t.Keyspace != nil && !t.Keyspace.IsRecorded {
+		subject = verbs.ReplaceAllString(subject, keypattern.Variable)
+	}
+	subject = withoutTransient(subject)
+	if trafficSizes[t.Kind].byCommand {
+		subject = strings.TrimSpace(t.Command + " " + subject)
+	}
+	return string(t.Kind) + " " + cmp.Or(subject, t.Command, t.Workload)
+}
+
+func metricChanges(s *result.StrategyChanges) (all []change) {
+	for i := range s.Metrics {
+		if m := &s.Metrics[i]; m.Fails() {
+			all = append(all, change{name: m.Quantity, size: metricSize(m), accept: func() { m.Excused = true }})
+		}
+	}
+	return all
+}
+
+func metricSize(m *result.MetricChange) size {
+	return size{value: m.After.Mean, unit: metricUnit(m), slack: metricSlack, falls: m.After.Mean < m.Before.Mean}
+}
+
+func findingChanges(s *result.StrategyChanges) (all []change) {
+	for _, d := range s.NewFindings {
+		if !s.IsHarmful(d) {
+			continue
+		}
+		ch := change{name: findingName(&d), size: findingSize(&d)}
+		ch.accept = func() {
+			s.NewFindings = slices.DeleteFunc(s.NewFindings, func(other result.Diagnostic) bool {
+				return other.Rule == d.Rule && slices.Equal(other.Subjects, d.Subjects)
+			})
+		}
+		all = append(all, ch)
+	}
+	return all
+}
+
+// culpritKinds lists the subjects by which a finding can be named, most specific first. Nodes and slots are left out,
+// because their numbers mean nothing to a reviewer.
+var culpritKinds = []result.RefKind{
+	result.KeyRef,
+	result.TagRef,
+	result.CommandRef,
+	result.WorkloadRef,
+	result.EventRef,
+}
+
+// findingName returns the name under which a finding is accepted.
+func findingName(d *result.Diagnostic) string {
+	if d.Rule == diagnosis.OversizedSlot && d.Keys != "" { // It has the same name as in a recording.
+		return string(result.WideTag) + " " + withoutTransient(verbs.ReplaceAllString(d.Keys, keypattern.Variable))
+	}
+	for _, kind := range culpritKinds {
+		switch name := d.Name(kind); {
+		case name == "":
+		case kind == result.KeyRef:
+			return string(d.Rule) + " " + withoutTransient(name)
+		case kind == result.TagRef:
+			return string(d.Rule) + " " + withoutTransient("{"+name+"}")
+		default:
+			return string(d.Rule) + " " + name
+		}
+	}
+	return string(d.Rule)
+}
+
+// verbs matches the variable parts of a workload's keys setting.
+var verbs = regexp.MustCompile(`%\d*[a-z]`)
+
+func recoveryChanges(s *result.StrategyChanges) (all []change) {
+	for i := range s.Recoveries {
+		r := &s.Recoveries[i]
+		if !r.Fails && !r.Warns() {
+			continue
+		}
+		outcome := size{value: r.After.Seconds, unit: seconds, slack: slack}
+		switch {
+		case r.After.Recovered:
+		case r.After.OnlyZone:
+			outcome.words = "never, no node is left"
+		case r.After.Unserved:
+			outcome.words = "never, slots stay unserved"
+		default:
+			outcome.words = "never, requests still fail or wait"
+		}
+		all = append(all, change{name: "recovery from " + string(r.Loss) + " loss", size: outcome, isWarning: !r.Fails,
+			isListed: true, accept: func() { r.Fails, r.Accepted = false, true }})
+	}
+	return all
+}
+
+// durabilities describes the values of [result.Cost.Durability].
+var durabilities = []string{"off", "snapshots only", "appendfsync no", "appendfsync everysec", "appendfsync always"}
+
+// warningChanges returns the warnings that are not yet accepted. An interrupted run cannot be: it has to be repeated.
+func warningChanges(warnings []result.ChangeWarning, metrics []result.MetricChange) (all []change) {
+	for i := range warnings {
+		w := &warnings[i]
+		if w.Accepted || w.Kind == result.RunInterrupted {
+			continue
+		}
+		ch := change{name: strings.TrimSpace(string(w.Kind) + " " + w.Subject), isWarning: true,
+			size: warningSizes[w.Kind].of(w.Before, w.After), accept: func() { w.Accepted = true }}
+		switch w.Kind {
+		case result.ZonesDropped, result.MachinesShared, result.FewerAcks, result.GossipOff, result.FailoverOff:
+			ch.name = w.Subject
+		case result.PersistenceWeaker:
+			ch.size = size{words: durabilities[min(max(0, int(w.After)), len(durabilities)-1)]}
+		case result.ThresholdLoosened:
+			ch.size = size{words: text.Clean(cmp.Or(w.Replacement, "removed"))}
+		case result.MetricAdded:
+			isSubject := func(m result.MetricChange) bool { return m.Quantity == w.Subject }
+			ch.size = metricSize(&metrics[slices.IndexFunc(metrics, isSubject)])
+		}
+		all = append(all, ch)
+	}
+	return all
+}

@@ -1,0 +1,152 @@
+// Package gate decides whether a change to an application or to its cluster may be merged.
+//
+// [Align] prepares two versions of a scenario for a fair comparison, [Compare] judges their results, and
+// [AddRecoveries] also tests how they recover from failures.
+//
+// A change to the settings is judged by every simulated metric. A change to an application is judged by what its
+// recordings show, by the resources that it uses, and by the SLO. Metrics per operation cannot judge it, because
+// the operations are no longer the same: one MGET is slower than each of the ten GETs that it replaces.
+package gate
+
+import (
+	"slices"
+	"strings"
+
+	"hotslot/internal/scenario"
+	"hotslot/internal/search/availability"
+	"hotslot/result"
+)
+
+// Align returns the earlier and the later scenario without the differences that other names, another order or
+// spelling, or a longer test would make, so that equal traffic gives equal results. The later names are used, unless
+// the earlier side is saved. A side that is nil in scenarios must have a saved result, and stays nil.
+// Errors are [scenario.Errors].
+func Align(scenarios [2]*scenario.Scenario, saved [2]*result.Result) (_ [2]*scenario.Scenario, err error) {
+	inputs := func(i int) []result.Setting {
+		if scenarios[i] == nil {
+			return saved[i].Scenario.Settings
+		}
+		return scenarios[i].Inputs
+	}
+	if i := slices.IndexFunc(scenarios[:], func(s *scenario.Scenario) bool { return s != nil }); i >= 0 {
+		scenarios[i] = scenarios[i].NamedLike(inputs(1 - i))
+	}
+	unpaired := [2][]string{scenario.OwnWorkloads(inputs(0), inputs(1)), scenario.OwnWorkloads(inputs(1), inputs(0))}
+	var traffic [2][]result.Traffic
+	for i, s := range scenarios {
+		if s == nil {
+			traffic[i] = saved[i].Strategies[saved[i].Baseline].Traffic
+		} else {
+			traffic[i] = s.Strategies[s.Baseline()].Settings.Traffic()
+		}
+	}
+	later := scenario.Alignment{TestLengths: map[string]float64{}}
+	startup := map[string][]string{}
+	if !slices.Contains(scenarios[:], nil) {
+		later.Renames = scenario.RenamesUnderFaults(scenarios[0], scenarios[1])
+	}
+	for _, p := range pairsOf(traffic[0], traffic[1]) {
+		later.Renames = append(later.Renames, p.renames()...)
+		later.TestLengths[p.is.Workload] = p.length
+		for _, d := range p.is.Startup { // Otherwise a new declaration would offset a regression.
+			startup[p.was.Workload] = append(startup[p.was.Workload], d.Entry)
+		}
+	}
+	for i, a := range []scenario.Alignment{{Renames: later.Renames, Startup: startup}, later} {
+		if scenarios[i] != nil && err == nil {
+			a.Unpaired = unpaired[i]
+			scenarios[i], err = scenarios[i].Aligned(a)
+		}
+	}
+	if !slices.Contains(scenarios[:], nil) {
+		scenarios[0].Inputs = scenarios[0].InputsLike(scenarios[1])
+	}
+	return scenarios, err
+}
+
+// AddRecoveries compares how each strategy in c recovers from failures, and updates the verdict. It skips a strategy
+// in which only the traffic changed, and one whose traffic fails in a way that a run shows, because a command such as
+// KEYS overloads even these light runs. Errors are those of the comparer.
+func AddRecoveries(c *result.Changes, comparer availability.Comparer) (err error) {
+	for i := range c.Strategies {
+		s := &c.Strategies[i]
+		if s.OnlyTraffic || slices.ContainsFunc(s.Traffic, failsInRun) || s.After.NoOperations() {
+			continue
+		}
+		if s.Recoveries, err = comparer.Compare([2]string{s.Before.Name, s.Name}); err != nil {
+			return err
+		}
+	}
+	decide(c)
+	return nil
+}
+
+func fails(c result.TrafficChange) bool { return c.Level == result.ChangeFails }
+
+// failsInRun reports whether c is a failure that may explain a simulated regression.
+func failsInRun(c result.TrafficChange) bool { return fails(c) && c.IsSimulated() }
+
+// symptoms lists the metrics besides resources that are shown as evidence of a harmful change in traffic.
+var symptoms = []string{"errors.rate", "p99"}
+
+// judgeTraffic adds the changes in the recordings and in the data to s, whose metrics and thresholds
+// have been compared.
+func judgeTraffic(c *result.Changes, s *result.StrategyChanges) {
+	pairs := pairsOf(s.Before.Traffic, s.After.Traffic)
+	for _, p := range pairs {
+		s.Traffic = append(s.Traffic, p.changes()...)
+	}
+	s.Traffic = append(s.Traffic, dataChanges(&s.Before.Data, &s.After.Data, pairs, s.Traffic)...)
+	batches := slices.ContainsFunc(s.Traffic, func(t result.TrafficChange) bool {
+		return t.Kind == result.RoundTrips && t.After < t.Before
+	})
+	isOtherSetting := func(setting result.SettingChange) bool {
+		if batches && strings.HasSuffix(setting.Path, ".split") { // An MGET that replaces a loop needs it.
+			return false
+		}
+		return !slices.ContainsFunc(pairs, func(p *pair) bool { return p.describesTest(setting.Path) })
+	}
+	s.OnlyTraffic = pairs != nil && !slices.ContainsFunc(c.Settings, isOtherSetting)
+	if s.OnlyTraffic {
+		attributeEffects(s, pairs)
+	}
+	for _, p := range pairs {
+		p.offerStartup(s.Traffic)
+	}
+}
+
+// attributeEffects replaces the simulated regressions of s with the changes in traffic that cause them.
+func attributeEffects(s *result.StrategyChanges, pairs []*pair) {
+	s.NewFindings = slices.DeleteFunc(s.NewFindings, func(d result.Diagnostic) bool {
+		return d.Severity < result.Warning
+	})
+	regresses := func(m result.MetricChange) bool { return m.IsResource && !m.WithinTolerance }
+	isHarmed := slices.ContainsFunc(s.Metrics, regresses) || slices.ContainsFunc(s.NewFindings, s.IsHarmful)
+	hasCause := slices.ContainsFunc(s.Traffic, failsInRun)
+	if isHarmed || s.NewlyFailing != nil {
+		for _, p := range pairs {
+			causes := p.blame(s.Traffic)
+			s.Traffic = append(s.Traffic, causes...)
+			hasCause = hasCause || causes != nil
+		}
+	}
+	isWorse := hasCause || slices.ContainsFunc(s.Traffic, fails)
+	s.Metrics = slices.DeleteFunc(s.Metrics, func(m result.MetricChange) bool {
+		if isWorse && m.Verdict == result.IsBetter { // For example, each command of an N+1 loop is fast.
+			return true
+		}
+		return !m.IsResource && !(hasCause && slices.Contains(symptoms, m.Metric))
+	})
+	if hasCause {
+		s.NewFindings = nil
+		for i := range s.Metrics {
+			s.Metrics[i].Excused = true
+		}
+	}
+}
+
+// describesTest reports whether the setting at path has to follow the test of p when that changes.
+func (p *pair) describesTest(path string) bool {
+	key, ok := strings.CutPrefix(path, "workload."+p.is.Workload+".")
+	return ok && (key == "requests" || key == "file" || key == "startup" || strings.HasPrefix(key, "patterns."))
+}

@@ -1,0 +1,427 @@
+package review
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"hotslot/internal/quote"
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/scenario"
+	"hotslot/internal/search/capacity"
+	"hotslot/internal/text"
+	"hotslot/result"
+	"hotslot/sim/client"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+	"hotslot/workloads"
+)
+
+// This file lists what an operator would try.
+
+// addApproaches adds today's cluster, its variants, and the scenario's other strategies.
+func (r *reviewer) addApproaches() {
+	today := r.designOf(r.scenario)
+	r.addReplicaCounts(today, r.settings.ReadsFromReplicas())
+	r.addVariants(today, r.settings)
+	if r.settings.Cluster.Kind == scenario.KindClientSharded { // It cannot fail over.
+		today.replicas, today.shards = 1, max(today.shards, quorum)
+		r.addApproach(today.with(change{
+			result.Change{Name: "cluster", Action: "move to cluster mode", ChangesApplication: true},
+			[]string{"cluster.kind=" + string(scenario.KindCluster)},
+		}))
+	}
+	for _, declared := range r.scenario.Declared {
+		if declared.Name == r.Strategy {
+			continue
+		}
+		before := len(r.options)
+		if s, err := r.scenario.With(declared.Name); err == nil && !r.isSituation(&s.Strategies[0]) {
+			own := &s.Strategies[0]
+			r.addReplicaCounts(r.designOf(s).with(r.switchTo(own)), own.Settings.ReadsFromReplicas())
+		}
+		if len(r.options) == before {
+			r.situations = append(r.situations, declared.Name)
+		}
+	}
+}
+
+// addVariants adds d, which has the settings s, with reads from replicas and with I/O threads. It reports whether
+// any of those approaches is new.
+func (r *reviewer) addVariants(d design, s *scenario.Settings) bool {
+	before := len(r.options)
+	if !d.has(anyReads) && !d.has(sameZoneReads) {
+		for _, c := range replicaReads(s) {
+			r.addReplicaCounts(d.with(c), true)
+		}
+	}
+	for _, c := range ioThreads(s) {
+		r.addReplicaCounts(d.with(c), s.ReadsFromReplicas())
+	}
+	return len(r.options) > before
+}
+
+// differs reports whether a strategy and today's differ in a setting whose change takes one of the given means.
+func (r *reviewer) differs(strategy *scenario.Strategy, means ...result.Means) bool {
+	var described [2]result.Strategy
+	for i, s := range []*scenario.Strategy{strategy, &r.scenario.Strategies[0]} {
+		changes := map[string]any{}
+		for _, c := range s.Changes {
+			changes[c.Path] = c.Value
+		}
+		s.Settings.RecordChanges(&described[i], changes)
+	}
+	return described[0].DiffersFrom(
+		&described[1],
+		func(_ string, takes result.Means) bool { return slices.Contains(means, takes) },
+	)
+}
+
+// isSituation reports whether a strategy describes another load, data set, environment or event.
+func (r *reviewer) isSituation(s *scenario.Strategy) bool {
+	return r.differs(s, result.TakesEnvironment, result.TakesEvent, result.TakesWorkers) ||
+		peakRate(&s.Settings) != peakRate(r.settings) ||
+		dropsRequests(&s.Settings, r.settings) || dropsKeys(&s.Settings, r.settings)
+}
+
+// dropsRequests reports whether some open-loop workload sends less in s than today.
+func dropsRequests(s, today *scenario.Settings) bool {
+	const rounding = 0.999
+	rate := func(s *scenario.Settings, name string) float64 {
+		w := workloadNamed(s, name)
+		rate := s.PeakRate(w) + w.ReadRate
+		if c := w.OnOff; c != nil {
+			rate *= c.On.Mean().Seconds() / (c.On.Mean() + c.Off.Mean()).Seconds()
+		}
+		return rate
+	}
+	return slices.ContainsFunc(today.Workloads, func(w scenario.Workload) bool {
+		return !w.IsClosedLoop() && rate(s, w.Name) < rounding*rate(today, w.Name)
+	})
+}
+
+// workloadNamed returns the workload of s with the given name, or an empty one.
+func workloadNamed(s *scenario.Settings, name string) *scenario.Workload {
+	for i := range s.Workloads {
+		if w := &s.Workloads[i]; w.Name == name {
+			return w
+		}
+	}
+	return new(scenario.Workload)
+}
+
+// excludeIfDropsWork rules out the approach of o if its plain run passes with less work in some workload, as with
+// smaller batches. It overlooks what follows from the size of the cluster alone, such as a lower hit ratio, because
+// that is for the SLO to judge.
+func (r *reviewer) excludeIfDropsWork(o *option) {
+	isDropped := func(t result.TradeOff) bool {
+		spec := func(o *option) string { return experiment.Hash(workloadNamed(o.settings, t.Subject).Spec) }
+		isLess := t.SkipsWork() || t.Kind == result.DroppedJobs
+		return isLess && (o.strategy != r.Strategy || spec(o) != spec(r.unchanged))
+	}
+	if o.hasMissed() || !slices.ContainsFunc(r.tradeOffs(o), isDropped) {
+		return
+	}
+	o.dropsWork = true
+	if o.isPinned || o.ignoresMaxCPU { // A larger cluster with the same approach may do all of the work.
+		return
+	}
+	for _, other := range r.options {
+		other.dropsWork = other.dropsWork || other.stage <= sized && o.isPartOf(other)
+	}
+	var names []string
+	for _, c := range o.changes {
+		names = append(names, c.Name)
+	}
+	r.situations = append(r.situations, strings.Join(names, " with "))
+}
+
+// dropsKeys reports whether s has fewer keys than today, and not because it packs the same data into larger ones.
+func dropsKeys(s, today *scenario.Settings) bool {
+	const tolerance = 0.95
+	keys, bytes := stored(s.Workloads...)
+	keysToday, bytesToday := stored(today.Workloads...)
+	return keys < tolerance*keysToday && bytes < tolerance*bytesToday
+}
+
+// stored returns the number of keys of some workloads, and the size of their values in bytes.
+func stored(all ...scenario.Workload) (keys, bytes float64) {
+	for _, w := range all {
+		n := float64(w.Count * max(1, len(w.Fields)))
+		keys += n
+		bytes += float64(n * float64(w.StoredBytes()))
+	}
+	return keys, bytes
+}
+
+// peakRate returns the sum of the highest rates of the open-loop workloads, in ops/s.
+func peakRate(s *scenario.Settings) (sum float64) {
+	for i := range s.Workloads {
+		if w := &s.Workloads[i]; !w.IsClosedLoop() {
+			sum += s.PeakRate(w) + w.ReadRate
+		}
+	}
+	return math.Round(sum)
+}
+
+// switchTo describes the change to another strategy of the scenario.
+func (r *reviewer) switchTo(s *scenario.Strategy) change {
+	return change{Change: result.Change{
+		Name:               s.Name,
+		Action:             cmp.Or(s.Description, "apply the strategy "+s.Name),
+		ChangesApplication: r.differs(s, result.TakesApplication) || readsDiffer(&s.Settings, r.settings),
+	}}
+}
+
+// designOf returns the only strategy of s at the peak. The consumers of each job queue get as much headroom as
+// a node usually has, because they need it to clear the backlog of an outage.
+func (r *reviewer) designOf(s *scenario.Scenario) design {
+	settings := &s.Strategies[0].Settings
+	d := design{
+		strategy: s.Strategies[0].Name,
+		set:      slices.Concat(capacity.EventsOff(settings), growData(s, r.DataGrowth)),
+		shards:   settings.Cluster.Primaries,
+	}
+	limit := cmp.Or(r.headroom.CPU, capacity.DefaultMaxCPU)
+	for _, w := range settings.Workloads {
+		if load := r.Load * capacity.ConsumerLoad(settings, &w); load > limit {
+			n := math.Ceil(float64(w.Consumers) * load / limit)
+			d = d.with(change{
+				result.Change{
+					Name:     fmt.Sprintf("%.0f-consumers", n),
+					Action:   fmt.Sprintf("run %.0f consumers for %s instead of %d", n, w.Name, w.Consumers),
+					TradeOff: "the cost of the consumers is not included",
+				},
+				[]string{fmt.Sprintf("%s=%.0f", quote.TOMLKey("workload", w.Name, "consumers"), n)},
+			})
+		}
+	}
+	return d
+}
+
+// addReplicaCounts adds d with the fewest replicas that allow a failover. If replicas serve reads, it also adds d
+// with today's, and with a node of each shard in every zone.
+func (r *reviewer) addReplicaCounts(d design, serveReads bool) {
+	written, err := r.scenario.With(d.strategy)
+	if err != nil {
+		return
+	}
+	s := &written.Strategies[0].Settings
+	c := &s.Cluster
+	fewest := 1 + s.Node.MinReplicasToWrite
+	for _, w := range s.Workloads {
+		fewest = max(fewest, 1+w.WaitReplicas)
+	}
+	own := max(fewest, c.Replicas.Max())
+	counts := []int{fewest}
+	if !slices.Equal(c.Replicas, r.settings.Cluster.Replicas) { // They are the point of the strategy.
+		counts = []int{own}
+	} else if serveReads {
+		counts = append(counts, own, max(fewest, max(c.Zones, quorum)-1))
+	}
+	if c.Kind == scenario.KindClientSharded { // It cannot have replicas.
+		counts = []int{0}
+	}
+	for _, n := range slices.Compact(counts) {
+		d.replicas = n
+		if slices.Equal(c.Replicas, []int{n}) {
+			d.replicas = 0
+		}
+		r.addApproach(d)
+	}
+}
+
+// addApproach adds d on its first machine, unless it is there already or conflicts with the scenario.
+func (r *reviewer) addApproach(d design) {
+	isKnown := func(o *option) bool {
+		return o.isApproach && o.replicas == d.replicas && o.isSameApproach(&option{design: d})
+	}
+	if slices.ContainsFunc(r.options, isKnown) {
+		return
+	}
+	d.machine = machine{}
+	o, err := r.newOption(d)
+	if err != nil {
+		return
+	}
+	if machines := r.machines(o.settings); len(machines) > 0 {
+		o.machine = machines[0]
+		o.isApproach = true
+		r.add(o)
+	}
+}
+
+// add adds o to the options, unless its design is invalid.
+func (r *reviewer) add(o *option) {
+	if r.apply(o) == nil {
+		r.options = append(r.options, o)
+	}
+}
+
+// The names of the changes that send reads to replicas.
+const anyReads, sameZoneReads = "replica-reads", "same-zone-reads"
+
+// replicaReads returns the ways to send reads to replicas, for the workloads whose declared purpose allows it.
+func replicaReads(s *scenario.Settings) (all []change) {
+	for _, policy := range []struct {
+		from         client.ReadFrom
+		name, target string
+	}{
+		{client.FromAny, anyReads, "primaries and replicas"},
+		{client.FromWholeZone, sameZoneReads, "a node in the client's zone"},
+	} {
+		var names, set []string
+		for _, w := range s.Workloads {
+			reads := slices.ContainsFunc(w.Sent(), func(c wire.Command) bool { return !c.Writes() })
+			mayBeStale := w.Purpose != "" && !slices.Contains(workloads.Needs[w.Purpose], workloads.FreshReads)
+			path := quote.TOMLKey("workload", w.Name, "read_from")
+			if reads && mayBeStale && s.ReadFromOf(&w) != policy.from {
+				names = append(names, w.Name)
+				set = append(set, fmt.Sprint(path, "=", policy.from))
+			} else if w.PartOf != "" && !mayBeStale { // It must not inherit the change.
+				set = append(set, fmt.Sprint(path, "=", s.ReadFromOf(&w)))
+			}
+		}
+		if names != nil && s.Proxy.Pods == 0 {
+			all = append(all, change{
+				result.Change{
+					Name:               policy.name,
+					Action:             "read " + text.List(names) + " from " + policy.target,
+					TradeOff:           "reads can be stale",
+					ChangesApplication: true,
+				},
+				set,
+			})
+		}
+	}
+	return all
+}
+
+// ioThreads returns the ways to turn on I/O threads.
+func ioThreads(s *scenario.Settings) (all []change) {
+	if s.IsManaged() || s.Node.IOThreads > 1 || !s.Cluster.Behavior().IOThreads {
+		return nil
+	}
+	for _, n := range []int{2, 4} {
+		c := result.Change{Name: fmt.Sprint(n, "-io-threads"), Action: fmt.Sprintf("use %d I/O threads", n)}
+		if s.Cluster.Cores == 0 && s.Node.CPULimit == 0 {
+			c.Caveat = fmt.Sprintf("only if each node has %d cores (cluster.cores is not set)", n)
+		}
+		all = append(all, change{c, []string{fmt.Sprint("node.io_threads=", n)}})
+	}
+	return all
+}
+
+// uneven is the multiple of the mean load or data of a shard from which balancing the slots is worth trying.
+const uneven = 1.08
+
+// addMemoryPlacement adds the approach of o with its slots placed by memory, if that is its scarcest resource and
+// equal ranges divide the data unevenly.
+func (r *reviewer) addMemoryPlacement(o *option) error {
+	c, p := &o.settings.Cluster, capacity.PressureOf(o.healthy[0])
+	if !c.HasSlots() || c.HasPlacementRule() || o.ignoresMaxCPU || p.Memory < p.Max() {
+		return nil
+	}
+	share, err := r.searcher.LargestDataShare(r.query(o, capacity.Estimated))
+	if share >= uneven*capacity.Even(o.shards) {
+		r.addApproach(o.with(change{
+			result.Change{Name: "balance-memory", Action: "balance the hash slots by memory"},
+			[]string{"cluster.balance=" + scenario.BalanceMemory},
+		}))
+	}
+	return err
+}
+
+// addPlacements adds the approach of o with its slots placed by load, if equal ranges divide it unevenly.
+func (r *reviewer) addPlacements(o *option, spread capacity.Spread) {
+	const ownShard = 0.5 // of the mean load of a shard
+	c := &o.settings.Cluster
+	if !c.HasSlots() || c.HasPlacementRule() || spread(o.shards) < uneven*capacity.Even(o.shards) {
+		return
+	}
+	balance := "cluster.balance=" + scenario.BalanceLoad
+	hottest := slices.Clone(o.healthy[0].Strategy.Slots.Hottest)
+	slices.SortStableFunc(hottest, func(a, b result.Slot) int { return cmp.Compare(b.CPUShare, a.CPUShare) })
+	if len(hottest) > 0 && max(hottest[0].Share, hottest[0].CPUShare) > ownShard*capacity.Even(o.shards) {
+		name := hottest[0].Key
+		if tag, ok := slots.Tag(name); ok {
+			name = "{" + tag + "}"
+		}
+		r.addApproach(o.with(change{
+			result.Change{
+				Name:   "own-shard",
+				Action: "give " + name + " a shard of its own and balance the others by load",
+			},
+			[]string{"cluster.isolate=" + quote.TOML([]string{name}), balance},
+		}))
+	}
+	r.addApproach(o.with(change{
+		result.Change{Name: "balance-slots", Action: "balance the hash slots by load"},
+		[]string{balance},
+	}))
+}
+
+// addMachines adds d on each of the machines, with the fewest shards that could be enough according to the run of
+// the same approach in from. That gives each a lower bound on its cost.
+func (r *reviewer) addMachines(from *option, d design, machines []machine) error {
+	spread, err := r.searcher.Spread(r.query(from, capacity.Estimated))
+	if err != nil {
+		return err
+	}
+	pressure := capacity.PressureOf(from.healthy[0])
+	if d.ignoresMaxCPU {
+		pressure.CPU *= r.headroom.CPU
+	}
+	for _, d.machine = range machines {
+		o, err := r.newOption(d)
+		if err != nil {
+			continue // The scenario rules the machine out.
+		}
+		onMachine := moved(pressure, from.settings, o.settings)
+		for _, n := range o.shardCounts(1, mostShards) {
+			if expected := spread.Resized(onMachine, from.shards, n); expected.Max() <= 1 {
+				o.shards, o.transfer = n, from.transfer
+				r.fitPod(o, expected.Memory)
+				r.add(o)
+				break
+			}
+		}
+	}
+	return nil
+}
+
+// addWithoutHeadroom adds the approaches on every machine without the limit on CPU, except those that ask more of
+// the application than the first option does.
+func (r *reviewer) addWithoutHeadroom() error {
+	for _, o := range r.options {
+		takesMore := r.first != nil && (o.changesApplication() || o.hasCaveat()) && !o.isPartOf(r.first)
+		if !o.isApproach || o.healthy == nil || o.dropsWork || takesMore {
+			continue
+		}
+		d := o.design
+		d.ignoresMaxCPU = true
+		if err := r.addMachines(o, d, r.machinesOf(o)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// machinesOf returns the machines for the approach of o, starting with its own.
+func (r *reviewer) machinesOf(o *option) []machine {
+	all := r.machines(o.settings)
+	if len(all) == 0 { // One of its changes uses more threads than there are cores.
+		return []machine{o.machine}
+	}
+	all[0].nodeType = o.machine.nodeType
+	return all
+}
+
+// readsDiffer reports whether clients send their reads to other places in a than in b.
+func readsDiffer(a, b *scenario.Settings) bool {
+	return !slices.EqualFunc(a.Workloads, b.Workloads, func(x, y scenario.Workload) bool {
+		return a.ReadFromOf(&x) == b.ReadFromOf(&y) && a.CacheOf(&x).Enabled() == b.CacheOf(&y).Enabled()
+	})
+}

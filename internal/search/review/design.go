@@ -1,0 +1,248 @@
+package review
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"hotslot/internal/quote"
+	"hotslot/internal/scenario"
+	"hotslot/internal/search/capacity"
+	"hotslot/result"
+	"hotslot/sim/slots"
+)
+
+// A design describes a cluster. Its strategy and its changes are its approach, which is tried on each machine.
+type design struct {
+	strategy string
+	set      []string // overrides that describe the peak, such as more data
+	changes  []change
+	replicas int // per shard; 0 for those of the strategy
+	machine  machine
+	shards   int
+
+	isFixed       bool // keep the layout of the strategy, even if it cannot fail over
+	ignoresMaxCPU bool
+}
+
+// A change is one step away from today's cluster, along with the overrides that apply it.
+type change struct {
+	result.Change
+	set []string
+}
+
+// with returns d with further changes.
+func (d design) with(changes ...change) design {
+	d.changes = slices.Concat(d.changes, changes)
+	return d
+}
+
+// has reports whether d has the change with the given name.
+func (d *design) has(name string) bool {
+	return slices.ContainsFunc(d.changes, func(c change) bool { return c.Name == name })
+}
+
+func (d *design) changesApplication() bool {
+	return slices.ContainsFunc(d.changes, func(c change) bool { return c.ChangesApplication })
+}
+
+func (d *design) hasCaveat() bool {
+	return slices.ContainsFunc(d.changes, func(c change) bool { return c.Caveat != "" })
+}
+
+// An option is a design that has been applied to the scenario, with its results so far.
+type option struct {
+	design
+	layout           []change           // what any design needs in order to be resized and to fail over
+	overrides        []string           // every override of the strategy
+	machinesPerShard float64            // 0 unless nodes share machines
+	scenario         *scenario.Scenario // has only the strategy, with the overrides
+	settings         *scenario.Settings
+
+	stage     stage
+	transfer  float64 // monthly cost of cross-zone traffic, from its own run or from that of its approach
+	maxShards int
+	parent    *option // the option whose miss it is meant to avoid; may be nil
+	// isApproach marks the first machine of an approach, from whose run the sizes of the others are predicted.
+	isApproach bool
+	isAdmitted bool // it has been counted against maxAttempts
+	isTooLarge bool // its next run does not fit in the budget
+	dropsWork  bool // its approach leaves out some of today's work, so it is no option
+	isPinned   bool // it is the next smaller of another option, and is neither resized nor remedied
+
+	smaller *option // the next smaller cluster; nil if there is none or it has not been tried
+
+	healthy  result.Checks // at the peak, at the highest fidelity so far
+	failures result.Checks // the one at the peak, if any, and then those at a light load, worst first
+	capacity *result.StrategyCapacity
+}
+
+// checks returns all runs of o.
+func (o *option) checks() result.Checks { return slices.Concat(o.healthy, o.failures) }
+
+// hasMissed reports whether some run of o does not meet its thresholds.
+func (o *option) hasMissed() bool { return len(o.checks()) > 0 && !o.checks().Passed() }
+
+// isSame reports whether o and other are the same cluster.
+func (o *option) isSame(other *option) bool {
+	return o.strategy == other.strategy && slices.Equal(o.overrides, other.overrides)
+}
+
+// newOption applies d to the scenario. It returns [scenario.Errors] if the changes conflict with other settings.
+func (r *reviewer) newOption(d design) (*option, error) {
+	o := &option{design: d}
+	return o, r.apply(o)
+}
+
+// apply sets the overrides and the settings of o from its design.
+func (r *reviewer) apply(o *option) error {
+	o.overrides = slices.Clone(o.set)
+	s, err := r.scenario.With(o.strategy, o.overrides...)
+	if err != nil {
+		return err
+	}
+	written := &s.Strategies[0].Settings.Cluster
+	if o.replicas > 0 {
+		o.overrides = append(o.overrides, fmt.Sprint("cluster.replicas=", o.replicas))
+	}
+	if !o.isFixed {
+		nodesPerShard := 1 + cmp.Or(o.replicas, written.Replicas.Max())
+		machines := min(written.Machines, written.MaxNodes())
+		o.machinesPerShard = float64(nodesPerShard*machines) / float64(written.MaxNodes())
+		o.layout = layoutChanges(written)
+	}
+	if len(written.Slots) > 0 && !o.isFixed {
+		o.overrides = append(o.overrides, "cluster.slots=[]")
+	}
+	for _, c := range slices.Concat(o.layout, o.changes) {
+		o.overrides = append(o.overrides, c.set...)
+	}
+	o.overrides = append(o.overrides, o.machine.overrides(s)...)
+	o.overrides = append(o.overrides, fmt.Sprint(capacity.Primaries, "=", o.shards))
+	o.overrides = append(o.overrides, o.sharedMachines(o.shards)...)
+	if s, err = r.scenario.With(o.strategy, o.overrides...); err == nil {
+		o.scenario, o.settings = s, &s.Strategies[0].Settings
+	}
+	return err
+}
+
+// sharedMachines returns the override that gives the shards as many nodes per machine as the strategy has, or nil if
+// each node has its own machine.
+func (o *option) sharedMachines(shards int) []string {
+	if o.machinesPerShard == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("cluster.machines=%.0f", max(quorum, math.Ceil(o.machinesPerShard*float64(shards))))}
+}
+
+// quorum is the smallest number of primaries, or of zones, among which a majority remains
+// when one fails. Only a majority can promote a replica.
+const quorum = 3
+
+const addSentinel = "sentinel"
+
+// layoutChanges returns the changes that let c have any number of shards, and fail over when it loses a zone.
+func layoutChanges(c *scenario.Cluster) (all []change) {
+	add := func(applies bool, name, action string, set ...string) {
+		if applies {
+			all = append(all, change{result.Change{Name: name, Action: action}, set})
+		}
+	}
+	isUneven := len(c.Slots) > 0 && *new(c.Topology()).Table() != *slots.Even(c.Primaries)
+	add(isUneven, "new-slots", "reassign the hash slots")
+	add(c.Kind == scenario.KindStandalone, addSentinel, "add automatic failover with three Sentinels",
+		"cluster.kind="+string(scenario.KindSentinel))
+	add(
+		c.Zones < quorum,
+		"three-zones",
+		"spread the nodes across 3 availability zones",
+		fmt.Sprint("cluster.zones=", quorum),
+	)
+	return all
+}
+
+// isSharded reports whether a cluster can have more than one primary.
+func isSharded(c *scenario.Cluster) bool {
+	return c.Kind != scenario.KindStandalone && c.Kind != scenario.KindSentinel
+}
+
+// mostShards is the size of the largest cluster to consider. It is ElastiCache's limit.
+const mostShards = 500
+
+// shardCounts returns the numbers of shards in a range that o may have. It leaves out those with which one zone
+// would hold half of the primaries, as four do in three zones, because the others could not elect new ones.
+func (o *option) shardCounts(from, to int) []int {
+	c := &o.settings.Cluster
+	if o.isFixed || !isSharded(c) {
+		from, to = max(from, c.Primaries), min(to, c.Primaries)
+	}
+	if from > to {
+		return nil
+	}
+	return slices.DeleteFunc(capacity.Between(from, to), func(n int) bool {
+		return !o.isFixed && c.Kind == scenario.KindCluster && 2*((n+c.Zones-1)/c.Zones) >= n
+	})
+}
+
+// cost returns the monthly cost of o or, without prices, its number of nodes.
+func (o *option) cost() float64 {
+	c := &o.settings.Cluster
+	nodes := float64(min(cmp.Or(c.Machines, c.MaxNodes()), c.MaxNodes()))
+	if price := o.settings.Billing.Node; price.Known() {
+		return float64(nodes*price.Amount*scenario.HoursPerMonth) + o.transfer
+	}
+	return nodes
+}
+
+// transferCost returns the monthly cost of the cross-zone traffic in a run, or 0 if it is unknown.
+func transferCost(c *result.Check) float64 {
+	if c.Monthly == nil || c.Monthly.Transfer == nil {
+		return 0
+	}
+	return *c.Monthly.Transfer
+}
+
+// growData returns the overrides that multiply the data of s by factor. They leave out small sets
+// of keys, such as queues and counters, which hold little data but decide where the load goes.
+func growData(s *scenario.Scenario, factor float64) (set []string) {
+	const fewKeys, fewBytes = 1000, 10e6
+	if factor == 1 {
+		return nil
+	}
+	strategy := &s.Strategies[0]
+	grow := func(path string, amount int64) {
+		set = append(set, fmt.Sprintf("%s=%.0f", path, float64(amount)*factor))
+	}
+	for _, w := range strategy.Settings.Workloads {
+		path, count := "workload."+w.Name, w.Count
+		for _, tenant := range strategy.Settings.Workloads { // The written amount includes them.
+			if tenant.PartOf == w.Name {
+				count += tenant.Count
+			}
+		}
+		_, bytes := stored(w)
+		_, hasCount := s.Written(strategy.Name, path+".count")
+		isLarge := count > fewKeys || hasCount && count > 1 && bytes > fewBytes
+		if w.ResultingSize > 0 {
+			grow(quote.TOMLKey("workload", w.Name, "total_size"), w.ResultingSize)
+		} else if isLarge && (hasCount || w.PartOf == "") {
+			grow(quote.TOMLKey("workload", w.Name, "count"), int64(count))
+		}
+	}
+	if extra := strategy.Settings.Cluster.ExtraData; extra > 0 {
+		grow("cluster.extra_data", extra)
+	}
+	return set
+}
+
+// isSameApproach reports whether o and other differ only in their machines, shards and replicas.
+func (o *option) isSameApproach(other *option) bool {
+	return o.strategy == other.strategy && o.ignoresMaxCPU == other.ignoresMaxCPU &&
+		len(o.changes) == len(other.changes) && o.isPartOf(other)
+}
+
+// isPartOf reports whether whole has all of the changes of o.
+func (o *option) isPartOf(whole *option) bool {
+	return !slices.ContainsFunc(o.changes, func(c change) bool { return !whole.has(c.Name) })
+}

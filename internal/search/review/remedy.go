@@ -1,0 +1,194 @@
+package review
+
+import (
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"strings"
+
+	"hotslot/internal/run/ranking"
+	"hotslot/internal/scenario"
+	"hotslot/internal/search/advice"
+	"hotslot/internal/search/capacity"
+	"hotslot/result"
+)
+
+// This file asks package advice what to change when a run misses its thresholds.
+
+// maxRemedies is the number of remedies for one problem that become options.
+const maxRemedies = 3
+
+// A problem identifies why a run misses. Options with the same problem share one search for its remedies.
+type problem struct {
+	strategy string
+	kind     result.CheckKind
+	cause    result.Rule
+	metric   string
+}
+
+// A test simulates an option under the conditions in which another has missed.
+type test func(*option) (*result.Check, error)
+
+// addMitigations adds further approaches if o, which is today's, misses the target with as many shards as an even
+// load would need.
+func (r *reviewer) addMitigations(ctx context.Context, o *option, spread capacity.Spread) error {
+	const slack = 1.25
+	if o != r.options[slices.IndexFunc(r.options, func(o *option) bool { return o.isApproach })] {
+		return nil
+	}
+	p := capacity.PressureOf(o.healthy[0])
+	needed := max(slack*p.CPU/spread(o.shards), max(p.Memory, min(1, p.Network))*float64(o.shards))
+	d := o.design
+	d.shards = o.shardCounts(min(o.shards, int(math.Ceil(needed))), o.shards)[0]
+	even, err := r.newOption(d)
+	if err != nil {
+		return err
+	}
+	remedies, err := r.findRemedies(even, func(other *option) (*result.Check, error) {
+		return deciding(r.searcher.Check(ctx, r.query(other, capacity.Estimated)))
+	})
+	for _, changes := range remedies {
+		r.addApproach(d.with(changes...))
+	}
+	return err
+}
+
+// addRemedies adds o with each of the best remedies for its miss in a test.
+func (r *reviewer) addRemedies(o *option, run test) error {
+	if o.isPinned {
+		return nil
+	}
+	remedies, err := r.findRemedies(o, run)
+	for _, changes := range remedies {
+		r.addSuccessor(o, o.with(changes...))
+	}
+	return err
+}
+
+// findRemedies returns the best combinations of changes that bring o closer to passing a test, in the order of
+// [advice.Explore]. It returns none if o passes.
+func (r *reviewer) findRemedies(o *option, run test) ([][]change, error) {
+	missed, err := run(o)
+	if err != nil || missed.SLO.IsMet() {
+		return nil, capacity.UnlessTooLarge(err)
+	}
+	key := problem{strategy: o.strategy, kind: missed.Kind}
+	if cause := missed.Strategy.Cause(); cause != nil {
+		key.cause = cause.Rule
+	}
+	if miss := missed.Miss(); miss != nil {
+		key.metric = miss.Quantity.Metric
+	}
+	if known, ok := r.remedies[key]; ok && !slices.ContainsFunc(known, o.hasAny) {
+		return known, nil
+	}
+	isCheap := missed.Kind == result.ShortRun || missed.Kind == result.LightFailureRun
+	reserve := r.searcher.Budget / 2 // for testing what the search finds
+	isSolved := false
+	simulate := func(candidates []*advice.Candidate) error {
+		for _, c := range candidates {
+			if isSolved && !isCheap || r.searcher.Budget < reserve {
+				break
+			}
+			if err := r.simulateCandidate(o, c, run); err != nil {
+				return err
+			}
+			hasCaveat := slices.ContainsFunc(c.Proposals, func(p advice.Proposal) bool { return p.Caveats != nil })
+			isSolved = isSolved || c.Result != nil && c.Result.SLO.IsMet() && !hasCaveat
+		}
+		return nil
+	}
+	original := new(advice.Candidate)
+	if err := r.simulateCandidate(o, original, run); err != nil {
+		return nil, err
+	}
+	ranked, err := advice.Explore(original, simulate, o.canUse)
+	isSure := func(c *advice.Candidate) bool { return len(c.Result.Caveats) == 0 }
+	slices.SortStableFunc(ranked, func(a, b *advice.Candidate) int {
+		return ranking.TrueFirst(isSure(a), isSure(b))
+	})
+	var remedies [][]change
+	for _, c := range ranked {
+		// After short runs, more shards or another machine may do the rest.
+		helps := c.Result.SLO.IsMet() || c.Result.Improves && missed.Kind == result.ShortRun
+		if helps && !c.Result.SkipsWork() && len(remedies) < maxRemedies {
+			changes := changesOf(c)
+			changes[0].ChangesApplication = changes[0].ChangesApplication || readsDiffer(c.Settings, o.settings)
+			remedies = append(remedies, changes)
+		}
+	}
+	r.remedies[key] = remedies
+	return remedies, err
+}
+
+// simulateCandidate sets the result of c to that of o with its mitigations, unless they are invalid or too large.
+func (r *reviewer) simulateCandidate(o *option, c *advice.Candidate, run test) error {
+	changed, err := r.newOption(o.with(changesOf(c)...))
+	if err == nil && !isSharded(&o.settings.Cluster) && isSharded(&changed.settings.Cluster) {
+		changed.shards = quorum
+		err = r.apply(changed)
+	}
+	var check *result.Check
+	if err == nil {
+		check, err = run(changed)
+	}
+	if errors.As(err, new(scenario.Errors)) {
+		return nil
+	} else if err != nil {
+		return capacity.UnlessTooLarge(err)
+	}
+	c.Settings = new(changed.settings.AtPeak().ScaleLoad(check.Load))
+	c.Result = new(*check.Strategy)
+	c.Result.Name = c.Name
+	c.Settings.RecordChanges(c.Result, c.Changes())
+	return nil
+}
+
+// canUse reports whether p can be added to o. It must not depend on an assumption about the application, need an
+// operator's action during the run, or change a setting that the review chooses itself.
+func (o *option) canUse(p advice.Proposal) bool {
+	fixed := scenario.Tag(p.Settings[0].Path, "fixed")
+	if o.settings.IsManaged() && fixed != "" || o.settings.Billing.Node.Known() && fixed == "by price" {
+		return false
+	}
+	chosen := []string{
+		"node.type",
+		"node.io_threads",
+		"cluster.slots",
+		"cluster.balance",
+		"cluster.isolate",
+		"cluster.zones",
+	}
+	if isSharded(&o.settings.Cluster) || o.stage > predicted {
+		chosen = append(chosen, capacity.Primaries)
+	}
+	isCovered := slices.ContainsFunc(p.Settings, func(s advice.Setting) bool {
+		return slices.Contains(chosen, s.Path) || scenario.Takes(s.Path) == result.TakesEvent
+	})
+	undoes := p.Name == anyReads && o.has(sameZoneReads)
+	return !isCovered && !undoes && !p.IsQuestion && !o.has(p.Name)
+}
+
+// changesOf converts the mitigations of c. The review chooses the number of shards itself.
+func changesOf(c *advice.Candidate) (all []change) {
+	for _, p := range c.Proposals {
+		next := change{Change: result.Change{Name: p.Name, Action: p.Description, TradeOff: p.TradeOff}}
+		next.Caveat = strings.Join(p.Caveats, "; ")
+		for _, setting := range p.Settings {
+			next.ChangesApplication = next.ChangesApplication || scenario.Takes(setting.Path) == result.TakesApplication
+			if setting.Path == capacity.Primaries {
+				next.Action = "move to a sharded cluster"
+			} else {
+				next.set = append(next.set, setting.Path+"="+setting.Value())
+			}
+		}
+		all = append(all, next)
+	}
+	return all
+}
+
+// hasAny reports whether o has one of the changes.
+func (o *option) hasAny(changes []change) bool {
+	return slices.ContainsFunc(changes, func(c change) bool { return o.has(c.Name) })
+}

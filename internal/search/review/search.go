@@ -1,0 +1,347 @@
+package review
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"slices"
+
+	"hotslot/internal/run/ranking"
+	"hotslot/internal/scenario"
+	"hotslot/internal/search/capacity"
+	"hotslot/result"
+)
+
+// A stage is the last step that an option has gone through.
+type stage int
+
+const (
+	predicted  stage = iota // its size is a lower bound
+	sized                   // short runs have found its size
+	measured                // plain runs in normal operation have corrected its size
+	failedOver              // it has lost its busiest primary and each zone at a light load
+	confirmed               // plain runs have confirmed its size
+	tested                  // it has had its worst failure at the peak
+)
+
+// maxAttempts limits how many options a search tests with plain runs, not counting their remedies. If so many
+// miss, the reason is rarely one that the next machine would remove.
+const maxAttempts = 10
+
+// findCheapest advances the cheapest of the wanted options until one has passed every step, or every step but
+// a failure at the peak that exceeds the budget or the given operations. It returns nil if none does.
+func (r *reviewer) findCheapest(ctx context.Context, largestRun float64, isWanted func(*option) bool) (*option, error) {
+	attempts := map[bool]int{} // by whether the options have a condition
+	for {
+		open := slices.DeleteFunc(slices.Clone(r.options), func(o *option) bool {
+			isGivenUp := o.isTooLarge && (o.stage < confirmed || o.failures == nil) ||
+				!o.isAdmitted && attempts[o.hasCaveat()] >= maxAttempts
+			return !isWanted(o) || o.hasMissed() || o.dropsWork || isGivenUp
+		})
+		// Keep half of the budget for finishing an option, if there is one to finish.
+		isUnconfirmed := func(o *option) bool { return o.stage < confirmed }
+		ready := slices.DeleteFunc(slices.Clone(open), isUnconfirmed)
+		if len(ready) > 0 && r.searcher.Budget < r.Operations/2 {
+			open = ready
+		}
+		if len(open) == 0 {
+			return nil, nil
+		}
+		o := slices.MinFunc(open, func(a, b *option) int {
+			return cmp.Or(ranking.TrueFirst(a.hasUnknownSize(), b.hasUnknownSize()), r.compare(a, b))
+		})
+		if o.stage == tested || o.isTooLarge {
+			return o, nil
+		}
+		if o.stage == sized && !o.isAdmitted {
+			if !o.isFixed && !o.ignoresMaxCPU && r.addVariants(o.design, o.settings) {
+				continue // One of them may be cheaper still.
+			}
+			o.isAdmitted = true
+			attempts[o.hasCaveat()]++
+		}
+		if isAnswer := math.IsInf(largestRun, 1); isAnswer && o.stage == confirmed {
+			if smaller := r.addSmaller(o); smaller != nil {
+				o = smaller // It either shows why less will not do, or is the better answer.
+			} else if r.OnProvisional != nil {
+				r.OnProvisional(new(r.describe(o, "")), r.settings.Billing.Currency())
+			}
+		}
+		if err := r.advance(ctx, o, largestRun); err != nil {
+			return nil, err
+		}
+	}
+}
+
+func (o *option) hasUnknownSize() bool { return o.isApproach && o.stage == predicted }
+
+// perChange is the share of the cost that a change must save. A smaller saving may be noise in the cost of transfer.
+const perChange = 0.01
+
+// compare orders options by cost, except that those with a caveat come after the others
+// that are within the budget.
+func (r *reviewer) compare(a, b *option) int {
+	weighted := func(o *option) float64 {
+		changes := len(o.changes)
+		for _, costsExtra := range []bool{!o.isFixed, o.machine != machine{}, o.changesApplication()} {
+			if costsExtra {
+				changes++
+			}
+		}
+		return o.cost() * (1 + float64(perChange*float64(changes)))
+	}
+	return cmp.Or(
+		ranking.TrueFirst(a.cost() <= r.Budget, b.cost() <= r.Budget),
+		ranking.TrueFirst(!a.hasCaveat(), !b.hasCaveat()),
+		cmp.Compare(weighted(a), weighted(b)),
+	)
+}
+
+// isClearlyCheaper reports whether a costs less than b by more than noise.
+func isClearlyCheaper(a, b *option) bool { return a.cost()*(1+2*perChange) < b.cost() }
+
+// advance takes the next step with o, and adds the options that its outcome suggests.
+func (r *reviewer) advance(ctx context.Context, o *option, largestRun float64) (err error) {
+	switch o.stage {
+	case predicted:
+		err = r.estimate(ctx, o)
+	case sized:
+		if r.OnTest != nil {
+			r.OnTest(new(r.describe(o, "")))
+		}
+		err = r.measure(ctx, o, capacity.Normal)
+		r.excludeIfDropsWork(o)
+	case measured:
+		err = r.failAtLightLoad(ctx, o)
+	case failedOver:
+		err = r.measure(ctx, o, capacity.Confirmed)
+	default:
+		err = r.failAtPeak(ctx, o, largestRun)
+	}
+	// The scenario can rule out a size, as when it would exceed the simulator's limits.
+	o.isTooLarge = errors.Is(err, capacity.ErrTooLarge) || errors.As(err, new(scenario.Errors))
+	if o.isTooLarge {
+		return nil
+	} else if err == nil {
+		o.stage++
+	}
+	return err
+}
+
+// size gives o the fewest shards in a range that meet the target at the given fidelity, or else the last number
+// that was tried.
+func (r *reviewer) size(ctx context.Context, o *option, f capacity.Fidelity, from, to int) error {
+	if err := r.apply(o); err != nil {
+		return err
+	}
+	counts := capacity.Range{
+		Path:   capacity.Primaries,
+		Values: o.shardCounts(from, to),
+		Start:  o.shards,
+		Along:  o.sharedMachines,
+	}
+	b, err := r.searcher.Size(ctx, r.query(o, f), counts)
+	if p := cmp.Or(b.Pass, b.Fail); p != nil {
+		if p.Value != o.shards {
+			o.failures = nil
+		}
+		o.shards, o.healthy = p.Value, p.Checks
+		o.transfer = transferCost(p.Checks[0])
+		err = cmp.Or(err, r.apply(o))
+	}
+	return err
+}
+
+// resize sizes o again with plain runs. It adds at most 50%, because other options may then be cheaper.
+func (r *reviewer) resize(ctx context.Context, o *option, f capacity.Fidelity) error {
+	if o.hasMissed() || o.isPinned {
+		return r.size(ctx, o, f, o.shards, o.shards)
+	}
+	return r.size(ctx, o, f, o.shards, max(o.shards, min(mostShards, o.shards*3/2+1)))
+}
+
+// estimate sizes o with short runs. For the first machine of an approach, it adds the other machines, the
+// placements of the slots, and mitigations.
+func (r *reviewer) estimate(ctx context.Context, o *option) error {
+	// If several times the proportional number is not enough, the load is too uneven for more shards to be the answer.
+	const times, atLeast = 3, 24
+	growth := max(r.Load, r.DataGrowth)
+	if r.unchanged.healthy != nil {
+		growth = max(growth, capacity.PressureOf(r.unchanged.healthy[0]).Max())
+	}
+	o.maxShards = min(mostShards, max(atLeast, times*o.shards, int(times*growth*float64(r.today.shards))))
+	if o.machine.memory > 0 {
+		o.machine.memory = pods(r.settings)[0].memory
+	}
+	from := o.shards * 4 / 5 // in case the prediction is too high after all
+	if o.isApproach {
+		from = 1
+	}
+	if err := r.size(ctx, o, capacity.Estimated, max(1, from), o.maxShards); err != nil {
+		return err
+	}
+	if o.machine.memory > 0 {
+		r.fitPod(o, capacity.PressureOf(o.healthy[0]).Memory)
+		if err := r.resize(ctx, o, capacity.Estimated); err != nil {
+			return err
+		}
+	}
+	if err := r.addMemoryPlacement(o); err != nil || !o.isApproach {
+		return err
+	}
+	spread, err := r.searcher.Spread(r.query(o, capacity.Estimated))
+	if err != nil {
+		return err
+	}
+	r.addPlacements(o, spread)
+	if err := r.addMachines(o, o.design, r.machinesOf(o)[1:]); err != nil {
+		return err
+	}
+	return r.addMitigations(ctx, o, spread)
+}
+
+// measure sizes o with plain runs. If it misses, measure adds a larger option and the remedies.
+func (r *reviewer) measure(ctx context.Context, o *option, f capacity.Fidelity) error {
+	before := *o
+	if err := r.resize(ctx, o, f); err != nil || !o.hasMissed() {
+		return err
+	}
+	r.addLarger(o)
+	return r.addRemedies(&before, func(other *option) (*result.Check, error) {
+		return deciding(r.searcher.Check(ctx, r.query(other, f)))
+	})
+}
+
+// deciding returns the run that decides some checks.
+func deciding(all result.Checks, err error) (*result.Check, error) {
+	if err != nil {
+		return nil, err
+	}
+	return all.Deciding(), nil
+}
+
+// addLarger adds o with 20% more shards, unless that is too many.
+func (r *reviewer) addLarger(o *option) {
+	if counts := o.shardCounts(o.shards+max(1, o.shards/5), o.maxShards); len(counts) > 0 {
+		d := o.design
+		d.shards = counts[0]
+		r.addSuccessor(o, d)
+	}
+}
+
+// addSmaller adds and returns the next cheaper cluster like o: one with fewer shards or, if o has the fewest,
+// on another machine. It returns nil if there is none, or if it has been added before.
+func (r *reviewer) addSmaller(o *option) *option {
+	if o.smaller != nil {
+		return nil
+	}
+	like := option{
+		design:     o.design,
+		settings:   o.settings,
+		transfer:   o.transfer,
+		stage:      sized,
+		isAdmitted: true,
+		isPinned:   true,
+	}
+	like.isFixed = false
+	consider := func(shards int, m machine) {
+		other := new(like)
+		other.shards, other.machine = shards, m
+		isCheaper := r.apply(other) == nil && other.cost() < o.cost() && r.compare(other, o) < 0
+		if isCheaper && (o.smaller == nil || other.cost() > o.smaller.cost()) {
+			o.smaller = other
+		}
+	}
+	for _, shards := range slices.Backward(like.shardCounts(1, o.shards-1)) {
+		if o.smaller == nil {
+			consider(shards, o.machine)
+		}
+	}
+	if o.smaller == nil {
+		for _, m := range r.machinesOf(o) {
+			m.memory = o.machine.memory
+			consider(o.shards, m)
+		}
+		if m := o.machine; m.memory > gib {
+			m.memory -= gib
+			consider(o.shards, m)
+		}
+	}
+	if o.smaller != nil {
+		r.options = append(r.options, o.smaller)
+	}
+	return o.smaller
+}
+
+// addSuccessor adds d, which is meant to pass where o has missed, as an option that needs no short runs.
+func (r *reviewer) addSuccessor(o *option, d design) {
+	r.add(&option{design: d, parent: o, stage: sized, transfer: o.transfer, maxShards: o.maxShards, isAdmitted: true})
+}
+
+// failAtLightLoad finds the worst failure of o, and adds remedies if o does not recover from it.
+func (r *reviewer) failAtLightLoad(ctx context.Context, o *option) error {
+	if err := r.loseEach(ctx, o); err != nil || o.failures.Passed() || o.settings.Cluster.Zones < quorum {
+		return err
+	}
+	return r.addRemedies(o, func(other *option) (*result.Check, error) {
+		return deciding(r.searcher.LoseAtLightLoad(ctx, r.failureQuery(other), o.failures[0].Failure.Nodes))
+	})
+}
+
+// loseEach simulates the loss of the busiest primary and of each zone of o at a light load.
+func (r *reviewer) loseEach(ctx context.Context, o *option) (err error) {
+	q, each := r.failureQuery(o), capacity.Failures(&o.settings.Cluster)
+	if o.settings.Cluster.Zones <= 1 { // The target includes the loss of a zone, even of the only one.
+		q.Set = append(slices.Clone(q.Set), "cluster.zones=1")
+		each = append(each, "zone 0")
+	}
+	o.failures, err = r.searcher.LoseAtLightLoad(ctx, q, each...)
+	return err
+}
+
+// failAtPeak repeats the worst failure of o at the peak, unless that takes more than the given operations.
+func (r *reviewer) failAtPeak(ctx context.Context, o *option, largestRun float64) error {
+	const busy = 0.8 // utilization above which the remaining nodes may be too few
+
+	if err := r.failAtLightLoad(ctx, o); err != nil || o.hasMissed() { // The confirmation may have changed its size.
+		return err
+	}
+	nodes := o.failures[0].Failure.Nodes
+	lose := func(o *option) (*result.Check, error) {
+		return r.searcher.Lose(ctx, r.failureQuery(o), nodes, largestRun)
+	}
+	c, err := lose(o)
+	if err != nil {
+		return err
+	}
+	o.failures = slices.Insert(o.failures, 0, c)
+	switch miss := c.Miss(); {
+	case miss == nil:
+	case c.Failure.CPU > busy || c.Network > busy || miss.Quantity.IsLatency() || miss.Quantity.IsUtilization:
+		r.addLarger(o)
+	default:
+		return r.addRemedies(o, lose)
+	}
+	return nil
+}
+
+// failureQuery returns the query for the failures of o.
+func (r *reviewer) failureQuery(o *option) capacity.Query {
+	q := r.query(o, capacity.Plain)
+	if needsIdealClient(o.settings) {
+		q.Set = append(slices.Clone(q.Set), `client.timeout="2s"`)
+		if o.settings.Cluster.Kind == scenario.KindCluster {
+			q.Set = append(q.Set, `client.refresh_interval="1s"`)
+		}
+	}
+	return q
+}
+
+// needsIdealClient reports whether s does not say how clients notice a silent node. Their commands to it would
+// then hang forever, so the failures assume clients that time out and reload the slot map.
+func needsIdealClient(s *scenario.Settings) bool {
+	c := &s.Client
+	isDescribed := c.Library != "" || c.Timeout > 0 || c.RefreshInterval > 0
+	return !isDescribed && s.Proxy.Pods == 0
+}

@@ -1,0 +1,147 @@
+package review
+
+import (
+	"errors"
+	"math"
+	"slices"
+	"strings"
+	"testing"
+
+	"hotslot/internal/search/capacity"
+	"hotslot/result"
+)
+
+func reviewerOf(t *testing.T, o Options, set ...string) *reviewer {
+	t.Helper()
+	r, err := newReviewer(parse(t, small, set...), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+// If short runs have overestimated the size, the smaller cluster becomes the answer.
+func TestSmallerClusterThatPassesWins(t *testing.T) {
+	r := reviewerOf(t, Options{})
+	r.add(&option{design: design{strategy: r.Strategy, shards: 5}, stage: sized, isAdmitted: true})
+	o, err := r.findCheapest(t.Context(), math.Inf(1), func(*option) bool { return true })
+	if err != nil || o == nil || o.shards != 3 || o.stage != tested {
+		t.Errorf("got %+v, %v; want 3 tested shards", o, err)
+	}
+}
+
+func TestApproachWithMoreThreadsThanCores(t *testing.T) {
+	for _, set := range [][]string{
+		{"cluster.cores=2"},
+		{"node.cpu_limit=2", "node.type=cache.r7g.large", `prices={ machine = "" }`}, // limits every type
+	} {
+		r := reviewerOf(t, Options{}, set...)
+		o, err := r.newOption(design{strategy: r.Strategy, shards: 3, set: []string{"node.io_threads=4"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := r.machinesOf(o); len(got) != 1 || got[0] != o.machine {
+			t.Errorf("with %q, the machines are %v, want only its own", set, got)
+		}
+	}
+}
+
+func TestResizeAboveLargestCluster(t *testing.T) {
+	r := reviewerOf(t, Options{Operations: 1}, "cluster.primaries=501", "cluster.replicas=0")
+	if err := r.resize(t.Context(), r.unchanged, capacity.Normal); !errors.Is(err, capacity.ErrTooLarge) {
+		t.Errorf("error = %v, want an attempt that exceeds the budget", err)
+	}
+}
+
+// A run that was skipped is reported, but leaves the verdict alone if no option depends on it.
+func TestSkippedRunKeepsVerdict(t *testing.T) {
+	r := reviewerOf(t, Options{}, "slo=p99 < 1us")
+	if err := r.measureToday(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	r.searcher.Budget = 0
+	if err := capacity.UnlessTooLarge(r.findMaxLoads(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+	got, err := r.report(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got.Verdict != result.Fail || !got.IsOutOfOperations {
+		t.Errorf("Verdict = %s and IsOutOfOperations = %t, want fail and true", got.Verdict, got.IsOutOfOperations)
+	}
+}
+
+// The row of a strategy shows the failure that rules it out, not a variant that has had no failure yet.
+func TestRowOfStrategyShowsItsFailure(t *testing.T) {
+	r, err := newReviewer(parse(t, small+`strategy = { today = {}, patient.cluster.node_timeout = "30s" }`), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	runs := func(v result.Verdict) result.Checks { return result.Checks{{SLO: result.SLO{Verdict: v}}} }
+	patient := design{strategy: "patient", shards: 3}
+	failed := &option{design: patient, healthy: runs(result.Pass), failures: runs(result.Fail)}
+	variant := &option{design: patient.with(ioThreads(r.settings)[0]), healthy: runs(result.Pass)}
+	r.first = &option{design: design{strategy: "today", shards: 3}, healthy: runs(result.Pass)}
+	for _, o := range []*option{r.first, variant, failed} {
+		r.add(o)
+	}
+	if rows := r.rows(); !slices.Contains(rows, failed) || slices.Contains(rows, variant) {
+		t.Errorf("the rows are %v, want %p and not %p", rows, failed, variant)
+	}
+}
+
+// A local cache is enough, but only if reads may be stale. Removing the hash tag is safe, but needs more shards.
+func TestRemediesWithoutCaveatComeFirst(t *testing.T) {
+	r := reviewerOf(t, Options{}, "client.processes=1", "workload.app.keys={a}:%d", "workload.app.count=60",
+		"workload.app.rate=2400/s")
+	remedies, err := r.findRemedies(r.unchanged, func(o *option) (*result.Check, error) {
+		return deciding(r.searcher.Check(t.Context(), r.query(o, capacity.Estimated)))
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var caveats []bool
+	for _, changes := range remedies {
+		caveats = append(caveats, new(design{changes: changes}).hasCaveat())
+	}
+	if len(caveats) < 2 || caveats[0] || !caveats[len(caveats)-1] {
+		t.Errorf("the remedies are %+v, want one without a caveat first and one with a caveat last", remedies)
+	}
+}
+
+// Twice 90 MB fill three shards to 60%. Values of half the size halve that, whether or not the strategy also
+// restates the total. Short and plain runs must agree, and 20% more data must come on top.
+func TestDataGrowthKeepsSavingOfStrategy(t *testing.T) {
+	r, err := newReviewer(parse(t, strings.Replace(carts, "228MB", "90MB", 1)+`[strategy]
+baseline = {}
+smaller.workload.carts.value_size = "8KB"
+restated.workload.carts = { value_size = "8KB", total_size = "45MB" }`), Options{DataGrowth: 2})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for strategy, want := range map[string]float64{"baseline": 0.6, "smaller": 0.3, "restated": 0.3} {
+		s, err := r.scenario.With(strategy)
+		if err != nil {
+			t.Fatal(err)
+		}
+		o, err := r.newOption(r.designOf(s))
+		if err != nil {
+			t.Fatal(err)
+		}
+		check := func(f capacity.Fidelity, want float64, set ...string) {
+			q := r.query(o, f)
+			q.Set = slices.Concat(q.Set, set)
+			c, err := deciding(r.searcher.Check(t.Context(), q))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if math.Abs(c.Memory-want) > 0.02 {
+				t.Errorf("%s with %q: memory is at %.2f in a %s run, want %.2f", strategy, set, c.Memory, c.Kind, want)
+			}
+		}
+		check(capacity.Estimated, want)
+		check(capacity.Normal, want)
+		check(capacity.Normal, 1.2*want, o.dataGrowth(2).set...)
+	}
+}

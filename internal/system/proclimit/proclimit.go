@@ -1,0 +1,83 @@
+// Package proclimit bounds the wall-clock time and memory of the simulator's own
+// process, and tunes the Go runtime for large simulations. Nothing here affects
+// simulated results.
+package proclimit
+
+import (
+	"context"
+	"fmt"
+	"runtime/debug"
+	"time"
+
+	"hotslot/internal/text"
+)
+
+// pollInterval is how often memory use is compared with the budget.
+const pollInterval = 50 * time.Millisecond
+
+// A Budget is the time and memory that a command may use. Zero means no limit.
+type Budget struct {
+	Time   time.Duration // wall-clock time
+	Memory int64         // bytes
+}
+
+// An ExceededError reports that a command used up its budget.
+//
+// It matches [context.Canceled], so that a simulation treats it like an
+// interrupt and still reports the runs that finished.
+type ExceededError struct {
+	Budget      Budget
+	OutOfMemory bool // the memory limit was exceeded, rather than the time limit
+}
+
+// Error names the limit and the flag that sets it.
+func (e *ExceededError) Error() string {
+	if e.OutOfMemory {
+		return fmt.Sprintf("stopped after exceeding %s of memory (--max-memory). "+
+			"Use fewer --jobs or a shorter duration, or raise the limit", text.Bytes.Short(float64(e.Budget.Memory)))
+	}
+	return fmt.Sprintf("stopped after %v (--max-time)", e.Budget.Time)
+}
+
+// Is reports whether target is [context.Canceled].
+func (e *ExceededError) Is(target error) bool { return target == context.Canceled }
+
+// Enforce returns a context that is canceled when the budget is used up, with an
+// [*ExceededError] as its cause. It also sets the runtime's soft memory limit.
+// The caller must call stop, which restores that limit.
+func (b Budget) Enforce(parent context.Context) (ctx context.Context, stop func()) {
+	stopTimer := func() {}
+	if b.Time > 0 {
+		parent, stopTimer = context.WithTimeoutCause(parent, b.Time, &ExceededError{Budget: b})
+	}
+	ctx, cancel := context.WithCancelCause(parent)
+	previous := debug.SetMemoryLimit(-1)
+	if b.Memory > 0 {
+		debug.SetMemoryLimit(b.Memory - b.Memory/10) // collect harder before giving up
+		go func() {
+			for tick := time.Tick(pollInterval); ctx.Err() == nil; <-tick {
+				if memoryInUse() > b.Memory {
+					cancel(&ExceededError{Budget: b, OutOfMemory: true})
+				}
+			}
+		}()
+	}
+	return ctx, func() {
+		cancel(nil)
+		stopTimer()
+		debug.SetMemoryLimit(previous)
+	}
+}
+
+// Jobs returns how many runs of bytesPerRun each fit in the budget at once, up to
+// wanted. It returns an error if not even one run fits.
+func (b Budget) Jobs(wanted int, bytesPerRun int64) (int, error) {
+	if b.Memory == 0 || bytesPerRun == 0 {
+		return wanted, nil
+	}
+	if bytesPerRun > b.Memory {
+		return 0, fmt.Errorf("one run needs about %s of memory, but the limit is %s (--max-memory)",
+			text.Bytes.Short(float64(bytesPerRun)), text.Bytes.Short(float64(b.Memory)))
+	}
+	return int(min(int64(wanted), b.Memory/bytesPerRun)), nil
+}

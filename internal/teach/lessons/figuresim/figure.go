@@ -1,0 +1,304 @@
+package figuresim
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/scenario/schema"
+	"hotslot/reports"
+	"hotslot/reports/page/figure"
+	"hotslot/result"
+)
+
+// maxViews limits the number of runs behind one figure.
+const maxViews = 36
+
+// maxKeys is the number of keys that the page can label in a hash figure.
+const maxKeys = 8
+
+type figureSpec struct {
+	Variant
+	liveSpec
+	Type    string
+	Caption string
+	Stats   []string // each is "NAME: VALUE"
+	Control []controlSpec
+	Goal    []string // conditions that a fix must meet; without live controls, the lesson is then an exercise
+
+	Keys       []string      // hash
+	Nodes      []string      // requests: the nodes to show; all by default
+	Hide       []string      // requests: the parts of the picture to leave out
+	From, For  time.Duration // requests: the period to animate
+	PlayFor    time.Duration `toml:"play_for"` // requests: the time that the animation takes
+	Series     []string      // timeline
+	HideEvents bool          `toml:"hide_events"` // timeline: do not mark events, which would give away an exercise
+	Metric     string        // curve: "NAME: METRIC"
+	Reply      string        // sequence: show a request that got this reply
+}
+
+// A controlSpec lists either the values of one setting, or options.
+type controlSpec struct {
+	Label   string
+	Setting string
+	Values  []any
+	Option  []optionSpec
+	Default int // position of the initial option, starting at 1
+}
+
+type optionSpec struct {
+	Variant
+	Label   string
+	Caption string // appended to the figure's caption
+	Works   bool   // whether the author expects the option to meet the goal
+}
+
+// figureTypes maps each type of figure to the function that fills in a view from a run.
+var figureTypes = map[string]func(*figureSpec, *Run, *figure.View) error{
+	"hash":     hashView,
+	"requests": requestsView,
+	"load":     loadView,
+	"curve":    curveView,
+	"timeline": timelineView,
+	"sequence": sequenceView,
+	"failover": failoverView,
+}
+
+// check reports the keys that are missing or do not fit the type of the figure.
+func (spec *figureSpec) check() error {
+	if err := schema.CheckChoice("figure type", spec.Type, slices.Sorted(maps.Keys(figureTypes))); err != nil {
+		return err
+	}
+	switch {
+	case spec.Type == "hash" && (len(spec.Keys) == 0 || len(spec.Keys) > maxKeys):
+		return fmt.Errorf(`a hash figure needs 1 to %d keys, such as keys = ["cart:1"]`, maxKeys)
+	case spec.Type == "requests" && (spec.For <= 0 || spec.From < 0 || spec.PlayFor < 0):
+		return errors.New(`a requests figure needs the period to animate, such as from = "0s" and for = "1ms"`)
+	case spec.Type == "curve" && (len(spec.Control) == 0 || !strings.Contains(spec.Metric, ": ")):
+		return errors.New(`a curve needs a [[control]] for its x axis and a metric, ` +
+			`such as metric = "P99 latency: p99"`)
+	case spec.Type != "curve" && spec.Metric != "":
+		return errors.New("only a curve has a metric. Use stats to show numbers in other figures")
+	case spec.Type == "failover" && len(spec.Actions) == 0:
+		return errors.New(`a failover figure needs actions, such as [{ at = "1s", do = "kill", node = "primary 0" }]`)
+	case spec.Type == "timeline" && len(spec.Series) == 0:
+		return errors.New(`a timeline needs series, such as series = ["throughput", "p99"]`)
+	}
+	for _, part := range spec.Hide {
+		if err := schema.CheckChoice("part to hide", part, []string{"cpu", "replies"}); err != nil {
+			return err
+		}
+	}
+	return spec.checkLive()
+}
+
+// parseFigure decodes and checks the TOML block of a figure.
+func parseFigure(source string) (*figureSpec, error) {
+	spec, err := Decode[figureSpec](source)
+	if err != nil {
+		return nil, err
+	}
+	return spec, spec.check()
+}
+
+// Figure builds the figure that a TOML block describes, with a view for each combination
+// of its options. The format is described in docs/guides/teach.md.
+func (b *Builder) Figure(source string) (*figure.Figure, error) {
+	spec, err := parseFigure(source)
+	if err != nil {
+		return nil, err
+	}
+	f := &figure.Figure{Type: spec.Type, Controls: []figure.Control{}, Keys: spec.Keys, Hide: spec.Hide,
+		IsGoal: len(spec.Goal) > 0 && !spec.isLive(), Live: spec.live(source)}
+	combinations := []optionSpec{{Variant: spec.Variant, Caption: spec.Caption}}
+	for _, c := range spec.Control {
+		options, err := c.options()
+		if err != nil {
+			return nil, err
+		}
+		control := figure.Control{Label: c.Label, Default: max(0, c.Default-1)}
+		for _, o := range options {
+			label, err := b.Fill(o.Label, spec.with(o.Variant), nil)
+			if err != nil {
+				return nil, err
+			}
+			control.Options = append(control.Options, label)
+		}
+		f.Controls = append(f.Controls, control)
+		combinations = combine(combinations, options)
+		if len(combinations) > maxViews {
+			return nil, fmt.Errorf("the controls have more than %d combinations. Remove some of their options",
+				maxViews)
+		}
+	}
+	for _, o := range combinations {
+		view, err := b.view(spec, o, &Changes{}, f)
+		if err != nil {
+			return nil, err
+		}
+		f.Views = append(f.Views, view)
+	}
+	return f, nil
+}
+
+// options returns the options of c, converting a list of values if necessary.
+func (c *controlSpec) options() ([]optionSpec, error) {
+	options := slices.Clone(c.Option)
+	for _, value := range c.Values {
+		set := []string{fmt.Sprintf("%s=%v", c.Setting, value)}
+		options = append(options, optionSpec{Variant: Variant{Set: set}, Label: formatSetting(value)})
+	}
+	switch {
+	case c.Label == "" || len(options) < 2 || (c.Setting == "") != (len(c.Values) == 0):
+		return nil, errors.New("a [[control]] needs a label, and either a setting with two or more values or two or " +
+			"more [[control.option]] tables")
+	case slices.ContainsFunc(options, func(o optionSpec) bool { return o.Label == "" }):
+		return nil, fmt.Errorf("control %q: each option needs a label", c.Label)
+	case c.Default < 0 || c.Default > len(options):
+		return nil, fmt.Errorf("control %q: default must be between 1 and %d", c.Label, len(options))
+	}
+	return options, nil
+}
+
+// combine returns every combination of an option from first with one from second.
+func combine(first, second []optionSpec) (all []optionSpec) {
+	for _, a := range first {
+		for _, b := range second {
+			all = append(all, optionSpec{Variant: a.with(b.Variant), Label: strings.TrimSpace(a.Label + " " + b.Label),
+				Caption: a.Caption + " " + b.Caption, Works: a.Works || b.Works})
+		}
+	}
+	return all
+}
+
+// view simulates one combination of options, with the reader's changes applied on top.
+func (b *Builder) view(spec *figureSpec, o optionSpec, changes *Changes, f *figure.Figure) (*figure.View, error) {
+	view := new(figure.View)
+	var err error
+	if o.Variant, err = b.apply(spec, o.Variant, changes, view); err != nil {
+		return nil, err
+	}
+	metrics := metricsIn(o.Caption+strings.Join(spec.Stats, " "), o.Variant, o.Variant)
+	title, plotted, isCurve := strings.Cut(spec.Metric, ": ")
+	if isCurve {
+		metrics = slices.Insert(metrics, 0, plotted)
+	}
+	opts := experiment.Options{Events: spec.Type == "requests" || spec.Type == "failover"}
+	if !slices.Contains([]string{"load", "curve", "timeline"}, spec.Type) {
+		opts.Record = &experiment.Focus{TraceFrom: cmp.Or(changes.From, spec.From), TraceFor: spec.For,
+			TraceWorkload: readerWorkload}
+	}
+	r, err := b.Simulate(o.Variant, opts, metrics, spec.Goal)
+	if err != nil {
+		return nil, err
+	}
+	if isCurve {
+		f.Title, f.Unit = title, r.Assertions[0].Unit
+	}
+
+	if changes.Send != "" {
+		view.Sent = describeSent(r, changes)
+	}
+	if view.Placement != nil {
+		measureLoads(r, view.Placement)
+	}
+	if len(spec.Goal) > 0 {
+		view.Works = !slices.ContainsFunc(r.Assertions[len(metrics):], func(t result.Threshold) bool {
+			return t.Verdict != result.Pass
+		})
+		if f.IsGoal && view.Works != o.Works {
+			return nil, fmt.Errorf("option %q has works = %t, but the simulation shows the opposite. "+
+				"Change the option or the goal", o.Label, o.Works)
+		}
+	}
+	if view.Caption, err = b.Fill(strings.TrimSpace(o.Caption), o.Variant, nil); err != nil {
+		return nil, err
+	}
+	for _, stat := range spec.Stats {
+		name, value, ok := strings.Cut(stat, ": ")
+		if !ok {
+			return nil, fmt.Errorf(`stats: %q must look like "P99 latency: {{p99}}"`, stat)
+		}
+		if value, err = b.Fill(value, o.Variant, nil); err != nil {
+			return nil, err
+		}
+		view.Stats = append(view.Stats, [2]string{name, value})
+	}
+	return view, figureTypes[spec.Type](spec, r, view)
+}
+
+// round rounds x to three significant digits, to keep the page small.
+func round(x float64) float64 {
+	x, _ = strconv.ParseFloat(strconv.FormatFloat(x, 'g', 3, 64), 64) // cannot fail
+	return x
+}
+
+func hashView(_ *figureSpec, r *Run, view *figure.View) error {
+	view.Owners = slices.DeleteFunc(r.Playback.Owners, func(o result.Ownership) bool { return o.Seconds > 0 })
+	if len(view.Owners) == 0 {
+		return errors.New("a hash figure needs a cluster that uses hash slots")
+	}
+	return nil
+}
+
+func loadView(_ *figureSpec, r *Run, view *figure.View) error {
+	for _, n := range r.Nodes {
+		if n.Role == "primary" {
+			view.Nodes = append(view.Nodes, figure.NodeView{Name: n.ID, CPU: n.Utilization})
+		}
+	}
+	return nil
+}
+
+func curveView(_ *figureSpec, r *Run, view *figure.View) error {
+	view.Value = result.Number(round(float64(r.Assertions[0].Value)))
+	return nil
+}
+
+// maxPoints limits the resolution of a timeline, so that noise does not hide the trend.
+const maxPoints = 60
+
+func timelineView(spec *figureSpec, r *Run, view *figure.View) error {
+	all := map[string][]float64{"throughput": r.Series.Throughput, "errors": r.Series.Errors, "p99": r.Series.P99}
+	merged := (len(r.Series.Throughput) + maxPoints - 1) / maxPoints
+	view.Timeline = &figure.Timeline{Bucket: r.Series.Bucket * float64(merged)}
+	if r.Control != nil && !spec.HideEvents {
+		view.Timeline.Marks = r.Control.Marks
+	}
+	for _, name := range spec.Series {
+		if err := schema.CheckChoice("series", name, slices.Sorted(maps.Keys(all))); err != nil {
+			return err
+		}
+		series := figure.Series{Name: name}
+		for values := range slices.Chunk(all[name], merged) {
+			value := 0.0
+			for _, v := range values {
+				value += v / float64(len(values))
+			}
+			if name == "p99" { // Percentiles cannot be averaged, so show the worst.
+				value = slices.Max(values)
+			}
+			series.Values = append(series.Values, round(value))
+		}
+		view.Timeline.Series = append(view.Timeline.Series, series)
+	}
+	return nil
+}
+
+func sequenceView(spec *figureSpec, r *Run, view *figure.View) error {
+	reply := cmp.Or(spec.Reply, "OK")
+	// The examples come last, and are easier to follow than the slowest operations.
+	for _, o := range slices.Backward(r.Playback.Operations) {
+		if o.Hops[0].Reply == reply && len(o.Hops) <= 2 {
+			view.Story = new(reports.OperationStory(&o))
+			return nil
+		}
+	}
+	return fmt.Errorf("reply: no request in the run got the reply %s", reply)
+}

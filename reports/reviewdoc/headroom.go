@@ -1,0 +1,101 @@
+package reviewdoc
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+
+	"hotslot/internal/text"
+	"hotslot/reports/doc"
+	"hotslot/result"
+)
+
+// headroom says how far the first option can grow beyond the peak.
+func (v *review) headroom() doc.Line {
+	return doc.Line{Label: "Headroom", Text: v.headroomOf(v.option(1))}
+}
+
+// headroomOf names the resource of o that runs out first if traffic and data grow alike, and says when. The room
+// for traffic is simulated, and that for data is arithmetic. It names no resource if none runs out within the loads
+// that were simulated, and returns "" if o is not known to handle the peak.
+func (v *review) headroomOf(o *result.Option) string {
+	if !o.Checks.Passed() {
+		return ""
+	}
+	memory := o.Checks[0].Memory
+	c := o.Capacity
+	if c == nil || c.NoLoadPasses() {
+		return v.roomForData(memory)
+	}
+	factor := float64(c.Factor[0]) / v.Target.Load
+	if o.Checks.Find(result.MarginRun) != nil { // The search for the maximum load can end below that of this run.
+		factor = max(factor, v.Target.Margin)
+	}
+	atLeast := ""
+	if !text.Finite(float64(c.Factor[1])) {
+		atLeast = "at least "
+	}
+	traffic := "The SLO holds with " + atLeast + growth(factor, "peak traffic")
+	if factor <= 1 {
+		traffic = "There is no room for more traffic"
+	} else if n := v.months(factor); v.Target.Growth > 0 {
+		traffic += ", or for " + atLeast + text.Plural(n, "month") +
+			" at " + text.Share.Short(v.Target.Growth) + " growth"
+	}
+	if c.Certainty != result.Confirmed {
+		traffic += " (not confirmed)"
+	}
+	first := ifSet("%s runs out first", string(o.Bottleneck))
+	first = cmp.Or(first, ifSet("the first limit is %s", cmp.Or(c.Limit.SLO.Label, c.Limit.SLO.Expr)))
+	full := 1.0 // the share of memory at which the SLO is missed
+	for _, l := range v.Target.Limits {
+		if !l.IsDefault && l.Caps("memory.needed") {
+			full = min(full, float64(l.Low))
+		}
+	}
+	if memory < full && memory*factor > full {
+		return joinSentences("Memory runs out first.", v.roomForData(memory),
+			"If the data does not grow, "+text.Uncapitalize(traffic)+".")
+	}
+	return joinSentences(sentence(first), traffic+".", v.roomForData(memory))
+}
+
+// roomForData says how far the data can grow if it needs the given share of memory, or "" if that is 0.
+func (v *review) roomForData(memory float64) string {
+	switch {
+	case memory == 0:
+		return ""
+	case memory >= 1:
+		return "Memory is already full, so more data means more evictions."
+	}
+	room := "are full with " + growth(1/memory, "data")
+	when := fmt.Sprintf("month %d", v.months(1/memory)+1)
+	if limit := v.Target.Limit(result.MemoryResource); memory < limit && limit < 1 {
+		more := growth(limit/memory, "data")
+		room = fmt.Sprintf("reach their %s memory limit with %s, and %s", text.Percent(limit), more, room)
+		when = fmt.Sprintf("month %d and %s", v.months(limit/memory)+1, when)
+	}
+	if v.Target.Growth > 0 {
+		room += ". At " + text.Share.Short(v.Target.Growth) + " growth per month, that is in " + when
+		if v.Target.DataGrowth != 1 {
+			room += " after the peak"
+		}
+	}
+	return "The nodes " + room + "."
+}
+
+// growth returns a phrase such as "30% more data" or "4x the data".
+func growth(factor float64, noun string) string {
+	if factor < 2 {
+		return text.Percent(factor-1) + " more " + noun
+	}
+	return text.Digits(factor, 2) + "x the " + noun
+}
+
+// months returns for how many whole months the growth stays within a factor, or 0 if the growth is unknown.
+func (v *review) months(factor float64) int {
+	if v.Target.Growth == 0 {
+		return 0
+	}
+	return int(math.Log(factor) / math.Log1p(v.Target.Growth))
+}

@@ -1,0 +1,386 @@
+package reviewdoc
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"hotslot/internal/text"
+	"hotslot/reports"
+	"hotslot/reports/doc"
+	"hotslot/result"
+)
+
+// This file has the sentences of the first page. They need a review with at least one option.
+
+func (v *review) firstPage() []doc.Block {
+	answer := doc.Block{Paragraph: v.answer(), Tone: doc.Warning}
+	if v.Verdict == result.Pass {
+		answer.Tone = doc.Good
+	}
+	all := slices.Concat(
+		[]doc.Block{{Paragraph: v.today()}, answer, {Items: v.changeList()}},
+		paragraphs(v.gaps()),
+		[]doc.Block{{Table: v.comparison()}},
+		paragraphs(doc.Line{Label: "Why less will not do", Text: v.whyNotLess()}, v.headroom()),
+		[]doc.Block{{Paragraph: v.worstFailure()}},
+	)
+	if items := v.toCheck(); items != nil {
+		all = append(all, doc.Block{Paragraph: doc.Line{Label: "Check before you decide:"}, Items: items})
+	}
+	return all
+}
+
+// today returns the verdict on today's cluster at the peak load. It returns an empty line if that cluster is
+// the first option or is not among the options.
+func (v *review) today() doc.Line {
+	if v.Unchanged <= 1 {
+		return doc.Line{}
+	}
+	o := v.option(v.Unchanged)
+	c := o.Checks.Deciding()
+	verdict := func(format string, reasons ...string) doc.Line {
+		return doc.Line{
+			Label: "Today's cluster " + fmt.Sprintf(format, v.targetLoad()),
+			Text:  joinSentences(reasons...),
+		}
+	}
+	if c.SLO.IsMet() {
+		return verdict("handles %s.")
+	}
+	why := sentence(v.describeMiss(c))
+	switch most := v.Today.Capacity; {
+	case c.SLO.Verdict != result.Fail:
+		return verdict("may not handle %s.", why)
+	case c.Failure != nil:
+		return verdict("handles %s, but not a failure.", why, sentence(explain(c)))
+	case c.Kind == result.MarginRun || lacksOnlyHeadroom(c):
+		return verdict("has too little headroom for %s.", why)
+	case most != nil && !most.NoLoadPasses() && float64(most.Rate[1]) <= c.Offered && !misses(c, "memory.needed"):
+		why = fmt.Sprintf("It meets the SLO up to %s, and the peak is %s.",
+			text.Rate.Short(float64(most.Rate[0])), text.Rate.Short(c.Offered))
+	}
+	return verdict("will not handle %s.", why, sentence(explain(c)))
+}
+
+// answer says what to do and what that costs, or else how the best option falls short.
+func (v *review) answer() doc.Line {
+	o := v.option(1)
+	todo := steps(o)
+	if v.Unchanged == 1 {
+		todo = "keep today's " + size(o)
+	}
+	switch c := o.Checks.Deciding(); {
+	case v.changeList() != nil:
+		return doc.Line{
+			Label: "Use " + size(o) + ", and make " + text.Plural(len(o.Changes), "change") + ", listed below.",
+			Text:  joinSentences(v.cost(), measuredDrawbacks(o)),
+		}
+	case v.Verdict == result.Pass:
+		return doc.Line{Label: sentence(todo), Text: joinSentences(v.cost(), drawbacks(o))}
+	case o.Verdict == result.Pass:
+		return doc.Line{
+			Label: "Nothing that passes fits the budget of " + v.money(v.Target.Budget) + " per month.",
+			Text:  joinSentences("The closest is to "+todo+".", v.cost(), drawbacks(o)),
+		}
+	case o.Verdict == "":
+		return doc.Line{
+			Label: "No option has passed every test yet.",
+			Text:  joinSentences("The best so far is to "+todo+".", v.cost(), drawbacks(o)),
+		}
+	default:
+		subject := "No option"
+		if v.Verdict == result.Inconclusive {
+			subject += " tested so far"
+		}
+		return doc.Line{
+			Label: subject + " meets the target at " + v.targetLoad() + ".",
+			Text:  joinSentences("The closest is to "+todo+", but "+v.describeMiss(c)+".", sentence(explain(c))),
+		}
+	}
+}
+
+// Provisional announces an option whose failure at the peak is still being simulated.
+func Provisional(o *result.Option, currency string) string {
+	cost := ""
+	if text.Finite(o.Cost()) {
+		cost = " (" + text.Money(currency, o.Cost()) + " per month)"
+	}
+	return "provisional answer: use " + Describe(o) + cost + ". Now testing a failure at the peak"
+}
+
+// steps returns what it takes to get o, as an imperative phrase.
+func steps(o *result.Option) string {
+	var actions []string
+	for _, c := range o.Changes {
+		actions = append(actions, c.Action)
+	}
+	return ifSet("%s, and ", strings.Join(actions, ", ")) + "use " + size(o)
+}
+
+// changeList returns an item for each change of the recommended option, or nil if they fit in the answer.
+func (v *review) changeList() (items []doc.Line) {
+	o := v.option(1)
+	// A reader would not guess the reason for a change that only a failure needs.
+	isForFailure := len(o.Changes) == 1 && slices.ContainsFunc(v.Options, func(other result.Option) bool {
+		return len(other.Changes) == 0 && size(&other) == size(o) && other.Verdict == result.Fail &&
+			other.Checks.Deciding().Failure != nil
+	})
+	if v.Verdict != result.Pass || len(o.Changes) < 2 && !isForFailure {
+		return nil
+	}
+	for _, c := range o.Changes {
+		items = append(items, doc.Line{
+			Label: sentence(c.Action),
+			Text:  joinSentences(v.benefit(c), declaredDrawbacks(c)),
+		})
+	}
+	return items
+}
+
+// benefit says what one change of the first option saves or prevents, or "" if no other option shows that.
+func (v *review) benefit(c result.Change) string {
+	first := v.option(1)
+	others := slices.DeleteFunc(changeNames(first), func(name string) bool { return name == c.Name })
+	for i, o := range v.Options {
+		switch {
+		case !slices.Equal(changeNames(&o), others) || i+1 == v.WithoutHeadroom:
+		case o.Verdict == result.Fail && size(&o) == size(first):
+			return "Without this change, " + v.describeMiss(o.Checks.Deciding()) + "."
+		case o.Verdict == result.Pass && o.Cost() > first.Cost():
+			return "This saves " + v.money(math.Round(o.Cost())-math.Round(first.Cost())) + " per month."
+		}
+	}
+	return ""
+}
+
+// drawbacks says what o costs besides money.
+func drawbacks(o *result.Option) string {
+	var all []string
+	for _, c := range o.Changes {
+		all = append(all, declaredDrawbacks(c))
+	}
+	return joinSentences(append(all, measuredDrawbacks(o))...)
+}
+
+func declaredDrawbacks(c result.Change) string {
+	return joinSentences(sentence(c.TradeOff), ifSet("Caveat: %s.", c.Caveat))
+}
+
+func measuredDrawbacks(o *result.Option) string {
+	return ifSet("Trade-offs: %s.", reports.ListTradeOffs(o.TradeOffs))
+}
+
+// cost compares the cost of the first option with today's bill.
+func (v *review) cost() string {
+	o := v.option(1)
+	if !text.Finite(o.Cost()) {
+		return "That is " + v.price(o) + ". To see costs, set node.type or prices.machine."
+	}
+	msg := "It costs " + v.price(o) + " per month"
+	bill := math.Round(v.Today.Cost())
+	if !(bill > 0) {
+		return msg + "."
+	}
+	more := math.Round(o.Cost()) - bill
+	difference := fmt.Sprintf("%s (%s)", v.money(math.Abs(more)), text.Percent(math.Abs(more)/bill))
+	switch {
+	case v.Unchanged == 1 && more == 0:
+		msg += "."
+	case v.Unchanged == 1:
+		msg += " instead of today's " + v.money(bill) + ", because the traffic between zones follows the load."
+	case more > 0:
+		msg += ", " + difference + " more than today's " + v.money(bill) + "."
+	case more < 0:
+		msg += ", and saves " + difference + " of today's " + v.money(bill) + "."
+	default:
+		msg += ", the same as today."
+	}
+	if same := v.option(v.Unchanged); v.Unchanged > 1 && math.Round(same.Cost()) > bill {
+		raised := v.price(same)
+		if misses(same.Checks[0], "overloaded", "errors.rate") { // Requests that are not served transfer less.
+			raised = "at least " + raised
+		}
+		msg += " On today's cluster, the added traffic between zones would raise the bill to " + raised + "."
+	}
+	return msg
+}
+
+// whyNotLess says what goes wrong with a smaller cluster, and what it takes to leave the application as it is.
+func (v *review) whyNotLess() string {
+	const quorum = 3
+	first := v.option(1)
+	if first.Verdict != result.Pass {
+		return ""
+	}
+	var all []string
+	if first.Shards == quorum && first.NeedsQuorum {
+		all = append(all, "A cluster needs 3 shards to fail over.")
+	}
+	if o := v.option(v.Smaller); o != nil && !o.Checks.Passed() {
+		less := text.Plural(o.Shards, "shard")
+		if o.Shards == first.Shards {
+			less = cmp.Or(o.Machine(), "cheaper nodes")
+		}
+		all = append(all, "With "+less+", "+v.describeMiss(o.Checks.Deciding())+".")
+		if first.Shards == quorum+2 && o.Shards == quorum && first.NeedsQuorum {
+			all = append(all, "With 4, one zone would hold half of the primaries, and losing it would stop failovers.")
+		}
+	}
+	return joinSentences(append(all, v.withoutApplicationChange())...)
+}
+
+// withoutApplicationChange describes the best option that leaves the application as it is, if the first does not.
+func (v *review) withoutApplicationChange() string {
+	changesApplication := func(o *result.Option) bool {
+		return slices.ContainsFunc(o.Changes, func(c result.Change) bool { return c.ChangesApplication })
+	}
+	const without = "Without a change to the application's logic, "
+	if !changesApplication(v.option(1)) {
+		return ""
+	}
+	if n := v.WithoutApplicationChange; n > 0 {
+		price := v.price(v.option(n))
+		if text.Finite(v.option(n).Cost()) {
+			price += " per month"
+		}
+		name := strings.ToLower(reports.OptionName(v.Review, n))
+		needs := ifSet(", which needs %s", text.List(changeNames(v.option(n))))
+		return fmt.Sprintf("%sit takes %s (%s%s).", without, price, name, needs)
+	}
+	most := 0
+	for _, o := range v.Options {
+		switch {
+		case changesApplication(&o) || len(o.Checks) == 0:
+		case o.Checks.Passed():
+			return "" // It has not had all of its runs.
+		case o.Checks.Deciding().Failure == nil:
+			most = max(most, o.Shards)
+		}
+	}
+	if len(v.Unfinished) > 0 {
+		return ""
+	}
+	if most > v.option(1).Shards {
+		return fmt.Sprintf("%seven %d shards are not enough.", without, most)
+	}
+	return without + "nothing that we tried passes."
+}
+
+// worstFailure describes the failure of the first option at the peak, or else its worst at a light load.
+func (v *review) worstFailure() doc.Line {
+	checks := v.option(1).Checks
+	c := cmp.Or(checks.Find(result.FailureRun), checks.Find(result.LightFailureRun))
+	if c == nil {
+		return doc.Line{}
+	}
+	return doc.Line{Label: "If " + describeLoss(c) + ",", Text: "service " + reports.DescribeFailure(c.Failure) + "."}
+}
+
+// toCheck lists the assumptions on which the first option depends, starting with the one that can do the most harm.
+func (v *review) toCheck() (items []doc.Line) {
+	varied := slices.DeleteFunc(slices.Clone(v.Assumptions), func(a result.Assumption) bool { return a.Check == nil })
+	slices.SortStableFunc(varied, func(a, b result.Assumption) int {
+		return cmp.Compare(b.Check.SLO.Distance, a.Check.SLO.Distance)
+	})
+	var held []string
+	for _, a := range varied {
+		if a.Check.SLO.IsMet() {
+			held = append(held, a.Worse)
+		} else {
+			items = append(items, doc.Line{
+				Label: a.Name + ".",
+				Text:  fmt.Sprintf("We assumed %s. With %s, %s.", a.Value, a.Worse, v.describeMiss(a.Check)),
+			})
+		}
+	}
+	if items == nil && len(varied) > 0 {
+		items = append(items, doc.Line{
+			Label: "Traffic and data.",
+			Text:  "Confirm " + v.mainInputs() + ". The answer also holds with " + strings.Join(held, ", or ") + ".",
+		})
+	}
+	if v.TodayAtBest != nil {
+		items = append(items, doc.Line{
+			Label: "Today's nodes.",
+			Text: "If enhanced I/O gains as much as the provider reports, today's cluster meets the target in normal " +
+				"operation. Measure a node with simulate import before you replace it.",
+		})
+	}
+	if r := v.Retirement; r != nil {
+		items = append(items, doc.Line{Label: "Retirement.", Text: r.String() + "."})
+	}
+	if check := v.peakHoursCheck(); check != "" {
+		items = append(items, doc.Line{Label: "Length of the peak.", Text: check})
+	}
+	if check := v.nodeTypeCheck(); check != "" {
+		items = append(items, doc.Line{Label: "Node type.", Text: check})
+	}
+	if v.IdealClient && v.option(1).Checks.Find(result.LightFailureRun) != nil {
+		items = append(items, doc.Line{
+			Label: "Client library.",
+			Text: "We assumed clients that time out after 2 s and follow a failover. " +
+				"Set client.library to test yours.",
+		})
+	}
+	return items
+}
+
+// mainInputs returns a phrase with the peak load and, if it is known, today's amount of data.
+func (v *review) mainInputs() string {
+	peak, data := v.option(1).Checks[0], float64(v.ExtraData)
+	for _, w := range v.Workloads {
+		data += w.DataSize
+	}
+	return "the peak of " + text.Rate.Short(cmp.Or(peak.Offered, peak.Throughput)) +
+		ifSet(" and today's %s of data", ifPositive(data, text.Bytes.Short))
+}
+
+// peakHoursCheck returns a warning if much of the cost rests on a peak that lasts all month, and otherwise "".
+func (v *review) peakHoursCheck() string {
+	const notable = 0.1
+	o := v.option(1)
+	m := o.Checks[0].Monthly
+	if m == nil || m.Transfer == nil || m.PeakHours < hoursPerMonth || !(*m.Transfer > notable*o.Cost()) {
+		return ""
+	}
+	return "We assumed this load all month, which costs " + v.money(*m.Transfer) +
+		" for traffic between zones. If it is shorter, set prices.peak_hours."
+}
+
+// nodeTypeCheck says what to check before moving to the node type of the first option, or "" if it is today's.
+func (v *review) nodeTypeCheck() string {
+	from, to := v.Today.NodeType, v.option(1).NodeType
+	if from == to || from == "" {
+		return ""
+	}
+	msg := "Check that your region offers " + to + ", and that no reservation ties you to " + from + "."
+	for i, o := range v.Options {
+		switch {
+		case o.NodeType != from || !o.Checks.Passed() || i+1 == v.WithoutHeadroom:
+		case i+1 == v.Unchanged:
+			return msg
+		default:
+			return msg + fmt.Sprintf(" Option %d stays on it for %s per month (%s).", i+1, v.price(&o), v.status(&o))
+		}
+	}
+	return msg
+}
+
+// gaps says what could make the answer differ from that of a complete review.
+func (v *review) gaps() doc.Line {
+	msg := ""
+	if len(v.Unfinished) > 0 {
+		msg = "The review was stopped before it finished " + text.List(v.Unfinished) + "."
+	}
+	if v.IsOutOfOperations {
+		msg += " Some runs were too large for the simulator or for --max-operations."
+	}
+	if len(v.Options) > 0 && v.Options[0].Checks[0].NeededSeconds > 0 {
+		msg += fmt.Sprintf(" The runs are short for this scenario's bursts, rare commands or long jobs. "+
+			"To include more of them, set a duration of %.0f s.", math.Ceil(v.Options[0].Checks[0].NeededSeconds))
+	}
+	return doc.Line{Label: "Incomplete", Text: joinSentences(msg)}
+}
