@@ -134,7 +134,6 @@ func Parse(name string, data []byte, opts Options) (*Scenario, error) {
 	}
 	l.checkSuppliedRecordings()
 	l.assertions()
-	l.rejectOldTables()
 	l.slo(opts.SLO)
 	l.declare()
 	l.selectStrategies(l.selected)
@@ -252,7 +251,7 @@ func (l *loader) header(opts Options) {
 		l.failIf(!isTable(v), v, "%s is not a table", schema.Describe(v.data))
 	}
 	isHeader := func(key string) bool {
-		return !isSetting(key) && !slices.Contains(nonSettingTables, key) && !slices.Contains(oldTables, key)
+		return !isSetting(key) && !slices.Contains(nonSettingTables, key)
 	}
 	l.table(l.root.filter(isHeader), l.scenario, "")
 	l.catalog = l.nodeTypes()
