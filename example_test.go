@@ -76,7 +76,7 @@ func ExampleRecordings() {
 
 // This example steps through a failover and prints the throughput along the way.
 func ExampleStart() {
-	scenario, err := hotslot.Load("testdata/scenarios/failover.toml", "event.kill.at=10s")
+	scenario, err := hotslot.Load("testdata/scenarios/failover-retry-policies.toml", "event.kill.at=10s")
 	if err != nil {
 		log.Fatal(err)
 	}

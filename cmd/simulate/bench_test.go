@@ -36,15 +36,15 @@ import (
 // BenchmarkThreePrimaries runs the same model as the C++ floor.
 func BenchmarkThreePrimaries(b *testing.B) { benchmark(b, "bench/three-primaries", 0) }
 
-// BenchmarkHotCounter runs the README's scenario, in which one node is saturated.
-func BenchmarkHotCounter(b *testing.B) { benchmark(b, "hot-counter", 0) }
+// BenchmarkHotCounter runs a scenario in which one node is saturated.
+func BenchmarkHotCounter(b *testing.B) { benchmark(b, "page-view-counter", 0) }
 
 // BenchmarkKinds runs common kinds of traffic for long enough that setup time is negligible.
 func BenchmarkKinds(b *testing.B) { benchmark(b, "bench/kinds", 10*time.Second) }
 
 // BenchmarkFailover runs a lightly loaded cluster, in which timers and the cluster bus
 // take much of the time.
-func BenchmarkFailover(b *testing.B) { benchmark(b, "failover", 0) }
+func BenchmarkFailover(b *testing.B) { benchmark(b, "failover-retry-policies", 0) }
 
 // BenchmarkReview runs the two kinds of run that a capacity review consists of: a short one with
 // millions of keys, and a long one through a failover.

@@ -14,6 +14,7 @@ import (
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/testutil/golden"
 	"hotslot/internal/testutil/tier"
+	"hotslot/scenarios"
 	"hotslot/sim"
 	"hotslot/sim/cost"
 	"hotslot/sim/versions"
@@ -325,5 +326,18 @@ func TestShippedScenariosLoad(t *testing.T) {
 				t.Error(err)
 			}
 		})
+	}
+}
+
+// Reports show only a file's base name, so a test scenario with an example's name would be mistaken for it.
+func TestExamplesHaveTheirOwnNames(t *testing.T) {
+	examples := map[string]bool{}
+	for _, f := range globFiles(t, scenarios.FS, "*.toml", "*/*.toml") {
+		examples[filepath.Base(f.name)] = true
+	}
+	for _, f := range globFiles(t, os.DirFS("../../testdata/scenarios"), "*.toml", "*/*.toml") {
+		if examples[filepath.Base(f.name)] {
+			t.Errorf("testdata/scenarios/%s has the name of a file in scenarios", f.name)
+		}
 	}
 }

@@ -99,7 +99,7 @@ func TestPruneCache(t *testing.T) {
 
 func TestBuild(t *testing.T) {
 	tier.Slow(t)
-	s, err := scenario.Read("../../../testdata/scenarios/hot-counter.toml", scenario.Options{Seeds: new(1)})
+	s, err := scenario.Read("../../../testdata/scenarios/page-view-counter.toml", scenario.Options{Seeds: new(1)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -23,6 +23,10 @@ func checkAssertions(t *testing.T, file string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	wantAssertionsPass(t, s)
+}
+
+func wantAssertionsPass(t *testing.T, s *scenario.Scenario) {
 	for _, threshold := range run(t, s, Options{}).Assertions {
 		if threshold.Verdict != result.Pass {
 			t.Errorf("%s: %s: %v %s", threshold.Strategy, threshold.Expr, threshold.Value, threshold.Reason)

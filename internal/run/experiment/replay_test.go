@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim/cluster"
 )
 
@@ -58,6 +59,20 @@ func TestReplayIsTheSameForAllRuns(t *testing.T) {
 			t.Errorf("%s is offered %v/s, baseline %v/s", all.Name, all.Offered, one.Strategies[0].Offered)
 		}
 	}
+}
+
+func TestReplayAtTripleSpeed(t *testing.T) {
+	tier.Slow(t)
+	text, err := os.ReadFile("testdata/replay-at-triple-speed.toml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	// A scenario reads only its own directory, so load this one as if it were next to the recording.
+	s, err := scenario.Parse("../../../scenarios/replay-at-triple-speed.toml", text, scenario.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantAssertionsPass(t, s)
 }
 
 // If the traffic file changes after the scenario was loaded, the experiment fails with

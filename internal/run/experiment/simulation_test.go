@@ -13,7 +13,7 @@ import (
 // once.
 func TestSimulation(t *testing.T) {
 	seeds := 1
-	s, err := scenario.Read("../../../testdata/scenarios/failover.toml",
+	s, err := scenario.Read("../../../testdata/scenarios/failover-retry-policies.toml",
 		scenario.Options{Seeds: &seeds, Strategies: []string{"no-retry-2s"}})
 	if err != nil {
 		t.Fatal(err)

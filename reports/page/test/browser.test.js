@@ -19,8 +19,8 @@ const simulate = process.env.SIMULATE ? path.resolve(process.env.SIMULATE) : pat
 const COUNTER = "scenarios/lessons/counter.toml";
 const PAGES = {
   counter: ["run", COUNTER, "--interactive"],
-  busy: ["run", "testdata/scenarios/hot-counter.toml", "--seeds=2", "--interactive"],
-  recorded: ["run", "testdata/scenarios/flash-sale.toml", "--seeds=1", "--interactive"],
+  busy: ["run", "testdata/scenarios/page-view-counter.toml", "--seeds=2", "--interactive"],
+  recorded: ["run", "scenarios/flash-sale.toml", "--seeds=1", "--interactive"],
   monitor: ["run", "reports/testdata/monitor.toml", "--allow-external-files", "--interactive"],
   hostile: ["run", "reports/testdata/hostile.toml", "--static"],
   sweep: ["run", COUNTER, "--set=vary.cluster.primaries=[3, 4, 5]", "--static"],
