@@ -90,7 +90,7 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 		return m.fail(err)
 	}
 	if f.format == htmlFormat || f.out != "" {
-		options.Record = new(experiment.Focus)
+		options.Playback = new(experiment.Focus)
 	}
 	a, err := advice.Find(m.interruptible(ctx), adviceReader(file, f.overrides), f.strategy,
 		func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {

@@ -30,8 +30,8 @@ type Cache struct {
 }
 
 // key returns the cache key of a run.
-func (c *Cache) key(p *runSpec, seed uint64, first bool, record *Focus) string {
-	return Hash(c.Program, seed, first, record, p.strategy.Settings, p.quantities, p.slos)
+func (c *Cache) key(p *runSpec, seed uint64, first bool, focus *Focus) string {
+	return Hash(c.Program, seed, first, focus, p.strategy.Settings, p.quantities, p.slos)
 }
 
 // Hash returns 32 hexadecimal digits that identify the values and everything that they refer to.

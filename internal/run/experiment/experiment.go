@@ -45,7 +45,7 @@ type Options struct {
 	Events   bool           // keep every run's events in Result.Events
 	Outside  Outside        // may be nil; needs one strategy, one seed, no thresholds and no cache
 	Dumps    []cluster.Dump // introspection commands to send in the first seed's run
-	Record   *Focus         // if not nil, record the first seed's run for visualization
+	Playback *Focus         // if not nil, the result includes a playback of the first seed's run
 	Cache    *Cache         // if not nil, reuse and store finished runs
 	// Checked, if not nil, is called after each simulation with the invariants that were checked and skipped.
 	// Concurrent runs call it concurrently.
@@ -233,7 +233,7 @@ func (e *experiment) runOne(ctx context.Context, p *runSpec, seed uint64) (*samp
 		cache = nil
 	}
 	if cache != nil {
-		key = cache.key(p, seed, first, options.Record)
+		key = cache.key(p, seed, first, options.Playback)
 		if s := cache.load(key, p); s != nil {
 			return s, nil
 		}
@@ -271,7 +271,7 @@ func (e *experiment) result(partial bool) *result.Result {
 		Duration: settings.Duration.Seconds(), Warmup: settings.Warmup.Seconds(), Partial: partial,
 		SeedsRequested: s.Seeds, Auto: e.auto,
 		Baseline: s.Baseline(), Model: modelOf(s.Calibration, &s.Strategies[s.Baseline()].Settings)}
-	if e.options.Record != nil {
+	if e.options.Playback != nil {
 		r.Scenario.Text = s.Text
 	}
 	finished := e.finishedSeeds()

@@ -21,7 +21,7 @@ func TestKnobsOfBusiestWorkloadsComeFirst(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := Run(t.Context(), s, Options{Record: &Focus{}})
+	r, err := Run(t.Context(), s, Options{Playback: &Focus{}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,15 +12,15 @@ import (
 	"hotslot/result"
 )
 
-// record runs a scenario with and without a playback, checks that the runs are
+// withPlayback runs a scenario with and without a playback, checks that the runs are
 // identical, and returns the first strategy of the recorded one.
-func record(t *testing.T, text string) *result.Strategy {
+func withPlayback(t *testing.T, text string) *result.Strategy {
 	t.Helper()
 	s, err := scenario.Parse("recorded.toml", []byte(text), scenario.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	with, err := Run(context.Background(), s, Options{Record: new(Focus)})
+	with, err := Run(context.Background(), s, Options{Playback: new(Focus)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,7 +40,7 @@ func record(t *testing.T, text string) *result.Strategy {
 // At 10% overload, the queue and the latency grow steadily, even though replies leave
 // in bursts, one per event loop iteration.
 func TestRecordedQueues(t *testing.T) {
-	s := record(t, `
+	s := withPlayback(t, `
 duration = "2s"
 warmup   = "0s"
 [cluster]
@@ -81,7 +81,7 @@ rate = "110k/s"`)
 // Requests that are lost when a node dies count as queued from the time they arrived. The
 // recorded P99 must not look healthy just because other requests are served.
 func TestRecordedKill(t *testing.T) {
-	s := record(t, `
+	s := withPlayback(t, `
 duration = "2s"
 warmup   = "0s"
 [cluster]
@@ -132,7 +132,7 @@ func TestRecordedBlocks(t *testing.T) {
 		{"a large hash", "workload.big = { kind = \"keys\", keys = \"big\", type = \"hash\", elements = 500_000, " +
 			"mix = { hgetall = 1 }, rate = \"2/s\" }", "HGETALL on big", 184_000},
 	} {
-		s := record(t, `
+		s := withPlayback(t, `
 duration = "2s"
 warmup   = "0s"
 cluster.primaries = 1
@@ -156,7 +156,7 @@ mix  = { set = 1 }`)
 // The playback has the replies, packets and ownership changes needed to explain a
 // failover and a migration.
 func TestRecordedEvents(t *testing.T) {
-	s := record(t, `
+	s := withPlayback(t, `
 duration = "8s"
 warmup   = "0s"
 [cluster]
@@ -210,7 +210,7 @@ node = "primary 0"`)
 // An overloaded node's event loop iteration can span many buckets. Those buckets must
 // not look healthy just because other nodes keep answering.
 func TestSeriesDuringLongCycle(t *testing.T) {
-	s := record(t, `
+	s := withPlayback(t, `
 duration   = "1.5s"
 warmup     = "0s"
 node       = { costs = "round-100k" }
@@ -224,7 +224,7 @@ workload.a = { kind = "keys", keys = ["{a}1", "{a}2", "{a}3", "b"], rate = "180k
 
 // A slot is recorded as hot only while it is under load.
 func TestRecordedHotSlots(t *testing.T) {
-	hot := record(t, `
+	hot := withPlayback(t, `
 duration   = "1s"
 warmup     = "0s"
 node       = { costs = "round-100k" }
@@ -236,7 +236,7 @@ workload.a = { kind = "counter", key = "a", rate = "100/s", steps = [{ at = "500
 }
 
 func TestRecordedStates(t *testing.T) {
-	r := record(t, `
+	r := withPlayback(t, `
 duration = "12s"
 warmup   = "0s"
 [cluster]
@@ -275,7 +275,7 @@ stall = { at = "7s", do = "stall", node = "primary 2", block_time = "300ms" }`).
 // The node sends 2 MB/s against a baseline of 1 MB/s, so its credit lasts for one second. Each
 // GET takes 100 µs, which is 20% of a core.
 func TestRecordedResources(t *testing.T) {
-	r := record(t, `
+	r := withPlayback(t, `
 duration = "2s"
 warmup   = "0s"
 [cluster]

@@ -73,7 +73,7 @@ node       = { maxmemory = "10MB" }
 workload.a = { kind = "keys", keys = "a:%d", rate = "1k/s" }
 event.late = { do = "kill", node = "primary 0", at = "5s" }`)
 	slower := Preview(s, 10)
-	r := run(t, s, Options{Record: new(Focus)})
+	r := run(t, s, Options{Playback: new(Focus)})
 	if slower != 1 || r.Duration != 1 || r.Strategies[0].Throughput.Mean < 900 {
 		t.Errorf("%v times slower, %v s at %v/s", slower, r.Duration, r.Strategies[0].Throughput.Mean)
 	}

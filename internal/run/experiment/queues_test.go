@@ -310,7 +310,7 @@ func TestCPUPerJob(t *testing.T) {
 // TestRecordingOmitsBlockedCommands checks that the example commands of a run include those
 // that add jobs, but not those that wait for them.
 func TestRecordingOmitsBlockedCommands(t *testing.T) {
-	operations := record(t, jobQueue("1s", "sorted-set", `rate = "100/s"`)).Playback.Operations
+	operations := withPlayback(t, jobQueue("1s", "sorted-set", `rate = "100/s"`)).Playback.Operations
 	if len(operations) == 0 {
 		t.Fatal("no example commands")
 	}

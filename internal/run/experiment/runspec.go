@@ -274,11 +274,11 @@ func (p *runSpec) run(
 	ctx context.Context, seed uint64, slos []result.Condition, o Options, first bool,
 ) (*sample, error) {
 	if !first {
-		o.Dumps, o.Record = nil, nil
+		o.Dumps, o.Playback = nil, nil
 	}
 	p = p.with(o.Outside)
 	p.checked = o.Checked
-	m, recorder, err := p.measure(ctx, seed, o.Dumps, o.Record)
+	m, builder, err := p.measure(ctx, seed, o.Dumps, o.Playback)
 	if err != nil {
 		if m != nil && o.Events {
 			return &sample{lines: m.Lines()}, err
@@ -305,8 +305,8 @@ func (p *runSpec) run(
 	if first {
 		out.Timeline = m.Timeline()
 	}
-	if recorder != nil {
-		r := recorder.Finish(m.Lines())
+	if builder != nil {
+		r := builder.Finish(m.Lines())
 		r.Throughput, r.Errors = slices.Clone(out.Series.Throughput), slices.Clone(out.Series.Errors)
 		for i := range out.Nodes {
 			r.CPU = append(r.CPU, slices.Clone(out.Nodes[i].CPU))
@@ -383,16 +383,16 @@ func (p *runSpec) measureWindow(ctx context.Context, seed uint64, from, to sim.T
 
 // measure simulates a run. Threshold windows must fall on bucket boundaries. If a
 // window depends on an event whose time is not known in advance, such as an election,
-// measure repeats the run with boundaries added at that time. The recorder is nil if record is.
+// measure repeats the run with boundaries added at that time. The builder is nil if focus is.
 func (p *runSpec) measure(
-	ctx context.Context, seed uint64, dumps []cluster.Dump, record *Focus,
-) (*collect.Run, *playback.Recorder, error) {
+	ctx context.Context, seed uint64, dumps []cluster.Dump, focus *Focus,
+) (*collect.Run, *playback.Builder, error) {
 	var cuts []sim.Time
 	for {
 		cl, workloadOf := p.assemble(seed, dumps, cuts)
-		var recorder *playback.Recorder
-		if record != nil {
-			recorder = playback.Record(cl, *record)
+		var builder *playback.Builder
+		if focus != nil {
+			builder = playback.Attach(cl, *focus)
 		}
 		err := p.drive(ctx, cl)
 		if err != nil && !errors.As(err, new(*checker.Violation)) {
@@ -407,7 +407,7 @@ func (p *runSpec) measure(
 			if p.checked != nil {
 				p.checked(cl.Coverage)
 			}
-			return m, recorder, nil
+			return m, builder, nil
 		}
 	}
 }

@@ -9,10 +9,10 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A busRecorder keeps the cluster bus packets that matter for a failover. It omits pub/sub
+// A packetLog keeps the cluster bus packets that matter for a failover. It omits pub/sub
 // traffic, and keeps a heartbeat only if it is the first to report a PFAIL or FAIL flag
 // from its sender to its receiver.
-type busRecorder struct {
+type packetLog struct {
 	cl      *cluster.Cluster
 	env     *gossip.Env // nil without a cluster bus
 	packets []result.Packet
@@ -32,12 +32,12 @@ const (
 	maxHeartbeatNodes = 32  // largest cluster whose heartbeats are inspected
 )
 
-func newBusRecorder(cl *cluster.Cluster) busRecorder {
-	w := busRecorder{cl: cl, seen: map[suspicion]bool{}}
+func newPacketLog(cl *cluster.Cluster) packetLog {
+	l := packetLog{cl: cl, seen: map[suspicion]bool{}}
 	if len(cl.Sentinels) == 0 {
-		w.env = cl.Nodes[0].Shared().Gossip
+		l.env = cl.Nodes[0].Shared().Gossip
 	}
-	return w
+	return l
 }
 
 // packetTypes holds the CLUSTERMSG_TYPE_ names from cluster.h, without the prefix.
@@ -47,45 +47,45 @@ var packetTypes = [gossip.NumTypes]string{
 }
 
 // sent records an outgoing packet if it is of interest.
-func (w *busRecorder) sent(depart, arrive sim.Time, to sim.ActorID, m *wire.Message) {
-	if w.env == nil {
+func (l *packetLog) sent(depart, arrive sim.Time, to sim.ActorID, m *wire.Message) {
+	if l.env == nil {
 		return
 	}
-	p := w.env.At(m.Handle)
-	if w.kept[p.Type] >= maxPackets {
+	p := l.env.At(m.Handle)
+	if l.kept[p.Type] >= maxPackets {
 		return
 	}
 	switch p.Type {
 	case gossip.Publish, gossip.PublishShard:
 		return
 	case gossip.Ping, gossip.Pong, gossip.Meet:
-		if len(w.cl.Nodes) > maxHeartbeatNodes {
+		if len(l.cl.Nodes) > maxHeartbeatNodes {
 			return
 		}
 		for _, e := range p.Entries {
 			e.Pong, e.Flags = 0, e.Flags&(gossip.PFAIL|gossip.FAIL)
 			s := suspicion{m.From, to, e}
-			if e.Flags != 0 && !w.seen[s] {
-				w.seen[s] = true
-				w.add(depart, arrive, to, m, p.Type, collect.NodeName(w.cl, e.Node), e.Flags)
+			if e.Flags != 0 && !l.seen[s] {
+				l.seen[s] = true
+				l.add(depart, arrive, to, m, p.Type, collect.NodeName(l.cl, e.Node), e.Flags)
 			}
 		}
 	default:
-		w.add(depart, arrive, to, m, p.Type, collect.NodeName(w.cl, p.About), 0)
+		l.add(depart, arrive, to, m, p.Type, collect.NodeName(l.cl, p.About), 0)
 	}
 }
 
-func (w *busRecorder) add(depart, arrive sim.Time, to sim.ActorID, m *wire.Message, kind gossip.Type, about string,
+func (l *packetLog) add(depart, arrive sim.Time, to sim.ActorID, m *wire.Message, kind gossip.Type, about string,
 	flag gossip.NodeFlags) {
 
-	p := result.Packet{Sent: timeMicros(depart), Arrived: timeMicros(arrive), From: w.cl.NodeName(int(m.From)),
-		To: w.cl.NodeName(int(to)), Type: packetTypes[kind], Subject: about}
+	p := result.Packet{Sent: timeMicros(depart), Arrived: timeMicros(arrive), From: l.cl.NodeName(int(m.From)),
+		To: l.cl.NodeName(int(to)), Type: packetTypes[kind], Subject: about}
 	switch {
 	case flag&gossip.FAIL != 0:
 		p.Flag = "FAIL"
 	case flag&gossip.PFAIL != 0:
 		p.Flag = "PFAIL"
 	}
-	w.kept[kind]++
-	w.packets = append(w.packets, p)
+	l.kept[kind]++
+	l.packets = append(l.packets, p)
 }

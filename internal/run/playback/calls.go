@@ -14,10 +14,10 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A callRecorder picks example commands from a run: the slowest in each interval, a
+// A callPicker picks example commands from a run: the slowest in each interval, a
 // typical one, the first to succeed after each kind of redirect, error or resend, and one
 // that never succeeded.
-type callRecorder struct {
+type callPicker struct {
 	cl             *cluster.Cluster
 	key            wire.Key // key to focus on, or everyKey or noKey
 	at             sim.Time // time to focus on, or 0 for the whole run
@@ -80,103 +80,103 @@ type Focus struct {
 	TraceWorkload       string // a workload whose requests are traced even if they are sent after that period
 }
 
-// Special values of callRecorder.key: no key filter, and a filter for a key that does not
+// Special values of callPicker.key: no key filter, and a filter for a key that does not
 // exist.
 const (
 	everyKey = wire.Key(math.MaxUint32)
 	noKey    = everyKey - 1
 )
 
-func newCallRecorder(cl *cluster.Cluster, f Focus) callRecorder {
-	w := callRecorder{cl: cl, intervalLength: cl.Span.To/numIntervals + 1, refused: map[commandID]refusals{},
+func newCallPicker(cl *cluster.Cluster, f Focus) callPicker {
+	p := callPicker{cl: cl, intervalLength: cl.Span.To/numIntervals + 1, refused: map[commandID]refusals{},
 		key: everyKey, at: sim.Time(f.At),
 		next: sim.Never, threads: make([]threadLog, len(cl.Nodes))}
 	if f.Key != "" {
-		w.key = noKey
+		p.key = noKey
 		for key := range wire.Key(cl.Config.Keys.Count) {
 			if cl.Config.Keys.Name(key) == f.Key {
-				w.key = key
+				p.key = key
 				break
 			}
 		}
 	}
-	return w
+	return p
 }
 
 // reply considers reply m as an example. The arguments are the times at which the command
 // reached the node, the reply left, and the reply reached the client.
-func (w *callRecorder) reply(arrived, replied, received sim.Time, m *wire.Message) {
+func (p *callPicker) reply(arrived, replied, received sim.Time, m *wire.Message) {
 	if !m.Command.IsApplication() || m.MayBlock() { // Waiting for a job is not latency.
 		return
 	}
-	number := w.threads[m.From].executed()
-	if w.key != everyKey && w.key != m.Key || w.at != 0 && m.Start > w.next {
+	number := p.threads[m.From].executed()
+	if p.key != everyKey && p.key != m.Key || p.at != 0 && m.Start > p.next {
 		return
 	}
-	if w.at != 0 && m.Start >= w.at {
-		w.next = m.Start
+	if p.at != 0 && m.Start >= p.at {
+		p.next = m.Start
 	}
-	if replied >= (w.interval+1)*w.intervalLength && w.interval < numIntervals-1 {
-		w.explainWait(&w.slowest[w.interval])
-		w.interval = min(replied/w.intervalLength, numIntervals-1)
+	if replied >= (p.interval+1)*p.intervalLength && p.interval < numIntervals-1 {
+		p.explainWait(&p.slowest[p.interval])
+		p.interval = min(replied/p.intervalLength, numIntervals-1)
 	}
-	s := &w.slowest[w.interval]
+	s := &p.slowest[p.interval]
 	switch {
 	case m.Status != wire.OK || m.Hops > 0 || m.Sent > m.FirstSent:
-		w.recordRetry(call{m: *m, arrived: arrived, replied: replied, received: received, number: number})
-	case received < w.at:
+		p.recordRetry(call{m: *m, arrived: arrived, replied: replied, received: received, number: number})
+	case received < p.at:
 	case received.Sub(m.Start) > s.latency():
 		*s = call{m: *m, arrived: arrived, replied: replied, received: received, number: number}
-	case w.typical.received == 0 && w.interval >= numIntervals/2:
-		w.typical = call{m: *m, arrived: arrived, replied: replied, received: received, number: number}
-		w.explainWait(&w.typical)
+	case p.typical.received == 0 && p.interval >= numIntervals/2:
+		p.typical = call{m: *m, arrived: arrived, replied: replied, received: received, number: number}
+		p.explainWait(&p.typical)
 	}
-	if !s.explained && w.threads[s.m.From].executed()-s.number > samplesKept/4 {
-		w.explainWait(s) // do this now, before the thread log discards the details
+	if !s.explained && p.threads[s.m.From].executed()-s.number > samplesKept/4 {
+		p.explainWait(s) // do this now, before the thread log discards the details
 	}
 }
 
 // recordRetry handles a reply to a command that was redirected, rejected or resent. It collects
 // the replies until the command succeeds.
-func (w *callRecorder) recordRetry(c call) {
+func (p *callPicker) recordRetry(c call) {
 	id := commandID{c.m.ID, c.m.Part}
-	r, ok := w.refused[id]
+	r, ok := p.refused[id]
 	if !ok {
-		r = w.older[id]
-		delete(w.older, id)
+		r = p.older[id]
+		delete(p.older, id)
 	}
 	if c.m.Status != wire.OK {
-		if !ok && len(w.refused) >= maxRefused {
-			w.older, w.refused = w.refused, map[commandID]refusals{}
+		if !ok && len(p.refused) >= maxRefused {
+			p.older, p.refused = p.refused, map[commandID]refusals{}
 		}
-		w.refused[id] = refusals{append(r.calls, c), r.kinds | 1<<c.m.Status}
+		p.refused[id] = refusals{append(r.calls, c), r.kinds | 1<<c.m.Status}
 		return
 	}
-	delete(w.refused, id)
-	if c.received < w.at {
+	delete(p.refused, id)
+	if c.received < p.at {
 		return
 	}
 	c.earlier = r.calls
 	if r.calls == nil {
 		r.kinds = 1 << anyFailure
 	}
-	if r.kinds&^w.seen != 0 {
-		w.seen |= r.kinds
-		w.explainWait(&c)
-		w.retried = append(w.retried, c)
+	if r.kinds&^p.seen != 0 {
+		p.seen |= r.kinds
+		p.explainWait(&c)
+		p.retried = append(p.retried, c)
 	}
-	if s := &w.slowest[w.interval]; c.latency() > s.latency() {
+	if s := &p.slowest[p.interval]; c.latency() > s.latency() {
 		*s = c
 	}
 }
 
 // failed returns the earliest retained command that never succeeded, or the zero call.
-func (w *callRecorder) failed() (first call) {
-	for _, kept := range []map[commandID]refusals{w.older, w.refused} {
+func (p *callPicker) failed() (first call) {
+	for _, kept := range []map[commandID]refusals{p.older, p.refused} {
 		for _, r := range kept {
 			c := r.calls[len(r.calls)-1]
 			c.earlier = r.calls[:len(r.calls)-1]
-			if c.received >= w.at && (first.received == 0 ||
+			if c.received >= p.at && (first.received == 0 ||
 				cmp.Or(cmp.Compare(c.received, first.received), cmp.Compare(c.m.ID, first.m.ID),
 					cmp.Compare(c.m.Part, first.m.Part)) < 0) {
 				first = c
@@ -187,24 +187,24 @@ func (w *callRecorder) failed() (first call) {
 }
 
 // explainWait determines what c was queued behind.
-func (w *callRecorder) explainWait(c *call) {
+func (p *callPicker) explainWait(c *call) {
 	if c.received > 0 && !c.explained {
-		c.before = w.threads[c.m.From].workAhead(w.cl, c)
+		c.before = p.threads[c.m.From].workAhead(p.cl, c)
 	}
 	c.explained = true
 }
 
 // operations returns the chosen commands: the slowest in descending order, then the
 // retried and failed ones, then the typical one.
-func (w *callRecorder) operations() (all []result.Operation) {
-	w.explainWait(&w.slowest[w.interval])
-	picked := slices.Clone(w.slowest[:])
+func (p *callPicker) operations() (all []result.Operation) {
+	p.explainWait(&p.slowest[p.interval])
+	picked := slices.Clone(p.slowest[:])
 	slices.SortStableFunc(picked, func(a, b call) int { return cmp.Compare(b.latency(), a.latency()) })
 	slowest := len(picked)
-	picked = slices.Concat(picked, w.retried, []call{w.failed(), w.typical})
+	picked = slices.Concat(picked, p.retried, []call{p.failed(), p.typical})
 	for i := range picked {
 		if c := &picked[i]; c.received > 0 {
-			o := w.operation(c)
+			o := p.operation(c)
 			o.Example = i >= slowest
 			all = append(all, o)
 		}
@@ -212,11 +212,11 @@ func (w *callRecorder) operations() (all []result.Operation) {
 	return all
 }
 
-func (w *callRecorder) operation(c *call) result.Operation {
+func (p *callPicker) operation(c *call) result.Operation {
 	m := &c.m
 	o := result.Operation{
-		Command:   w.cl.Config.Costs.CommandName(m.Command),
-		Key:       w.cl.Config.Keys.Name(m.Key),
+		Command:   p.cl.Config.Costs.CommandName(m.Command),
+		Key:       p.cl.Config.Keys.Name(m.Key),
 		Slot:      int(m.Slot),
 		Process:   int(m.Process),
 		Issued:    timeMicros(m.Start),
@@ -224,7 +224,7 @@ func (w *callRecorder) operation(c *call) result.Operation {
 	}
 	for _, h := range append(slices.Clone(c.earlier), *c) {
 		hop := result.Hop{
-			Node:      w.cl.NodeName(int(h.m.From)),
+			Node:      p.cl.NodeName(int(h.m.From)),
 			Sent:      timeMicros(h.m.Sent),
 			Arrived:   timeMicros(h.arrived),
 			Execution: toMicros(h.m.ExecTime),
@@ -235,7 +235,7 @@ func (w *callRecorder) operation(c *call) result.Operation {
 			OtherWork: h.before,
 		}
 		if h.m.Status == wire.Moved || h.m.Status == wire.Ask {
-			hop.Owner = collect.NodeName(w.cl, slots.Owner(h.m.To))
+			hop.Owner = collect.NodeName(p.cl, slots.Owner(h.m.To))
 		}
 		o.Hops = append(o.Hops, hop)
 	}

@@ -26,24 +26,24 @@ type resourceSample struct {
 	machineCPU time.Duration
 }
 
-// A resourceRecorder samples the resources that have a limit.
-type resourceRecorder struct {
+// A resourceSampler samples the resources that have a limit.
+type resourceSampler struct {
 	cl      *cluster.Cluster
 	samples [][]resourceSample // by sample and node
 }
 
-// newResourceRecorder returns a recorder that samples cl as it runs, or nil if no resource
+// newResourceSampler returns a sampler that is attached to cl, or nil if no resource
 // has a limit.
-func newResourceRecorder(cl *cluster.Cluster) *resourceRecorder {
+func newResourceSampler(cl *cluster.Cluster) *resourceSampler {
 	if cl.Config.Node.Maxmemory == 0 && cl.Config.Network.NodeBandwidth == 0 && cl.Nodes[0].CPU() == nil {
 		return nil
 	}
-	r := &resourceRecorder{cl: cl}
+	r := &resourceSampler{cl: cl}
 	cl.OnSample = r.sample
 	return r
 }
 
-func (r *resourceRecorder) sample() {
+func (r *resourceSampler) sample() {
 	hosts, window := &r.cl.Net.Hosts, collect.MeasuredSeconds(r.cl)
 	samples := make([]resourceSample, len(r.cl.Nodes))
 	for i, n := range r.cl.Nodes {
@@ -65,7 +65,7 @@ func (r *resourceRecorder) sample() {
 }
 
 // histories returns the history of each limited resource. r must have sampled the whole run, or be nil.
-func (r *resourceRecorder) histories() (all []result.Resource) {
+func (r *resourceSampler) histories() (all []result.Resource) {
 	if r == nil || len(r.samples) == 0 {
 		return nil
 	}
@@ -103,18 +103,18 @@ func (r *resourceRecorder) histories() (all []result.Resource) {
 }
 
 // interval returns the time between samples.
-func (r *resourceRecorder) interval() time.Duration {
+func (r *resourceSampler) interval() time.Duration {
 	return time.Duration(r.cl.Span.To) / time.Duration(len(r.samples))
 }
 
 // isMeasured reports whether the time after the given sample is past the warm-up, during which
 // the counters stand still. The position may be fractional, and is -1 at the start of the run.
-func (r *resourceRecorder) isMeasured(position float64) bool {
+func (r *resourceSampler) isMeasured(position float64) bool {
 	return (position+1)*float64(r.interval()) >= float64(r.cl.Span.From)
 }
 
 // gauge returns a function that lists one value from each of a node's samples.
-func (r *resourceRecorder) gauge(value func(*resourceSample) float64) func(int) []float64 {
+func (r *resourceSampler) gauge(value func(*resourceSample) float64) func(int) []float64 {
 	return func(node int) []float64 {
 		series := make([]float64, len(r.samples))
 		for k := range series {
@@ -127,7 +127,7 @@ func (r *resourceRecorder) gauge(value func(*resourceSample) float64) func(int) 
 // rate returns a function that lists the growth of a node's counter per second, capped at most.
 // Each value is a trailing mean over whole CFS periods, because a throttled node alternates
 // between running and standing still within each period.
-func (r *resourceRecorder) rate(most float64, counter func(*resourceSample) time.Duration) func(int) []float64 {
+func (r *resourceSampler) rate(most float64, counter func(*resourceSample) time.Duration) func(int) []float64 {
 	window := r.interval()
 	if period := r.cl.Config.Node.CPUPeriod; r.cl.Config.Node.CPULimit > 0 {
 		window = (8*window/period + 1) * period // several samples, to limit the error of interpolating
@@ -149,7 +149,7 @@ func (r *resourceRecorder) rate(most float64, counter func(*resourceSample) time
 }
 
 // traffic returns the bytes per second that node i sent or received between samples.
-func (r *resourceRecorder) traffic(i, direction int) []float64 {
+func (r *resourceSampler) traffic(i, direction int) []float64 {
 	series, before := collect.NICSeries(r.cl, i, direction == outbound), 0.0
 	for k, utilization := range series {
 		saved := r.samples[k][i].saved[direction]

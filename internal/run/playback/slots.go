@@ -12,8 +12,8 @@ import (
 	"hotslot/sim/slots"
 )
 
-// A slotRecorder finds the hot slots in each interval of a run.
-type slotRecorder struct {
+// A hotSlotFinder finds the hot slots in each interval of a run.
+type hotSlotFinder struct {
 	length time.Duration   // length of an interval
 	until  sim.Time        // end of the current interval
 	slots  []slotWork      // work per slot in the current interval
@@ -36,46 +36,46 @@ const (
 	idleShare = 0.002
 )
 
-func newSlotRecorder(end sim.Time, nodes int) slotRecorder {
+func newHotSlotFinder(end sim.Time, nodes int) hotSlotFinder {
 	length := end/numIntervals + 1
-	return slotRecorder{length: time.Duration(length), until: length, slots: make([]slotWork, slots.Count),
+	return hotSlotFinder{length: time.Duration(length), until: length, slots: make([]slotWork, slots.Count),
 		nodes: make([]time.Duration, nodes)}
 }
 
 // executed adds a command's execution time to its slot.
-func (w *slotRecorder) executed(by sim.ActorID, slot slots.Slot, d *serverstats.Activity) {
-	for d.End >= w.until && len(w.hot) < numIntervals {
-		w.endInterval()
+func (f *hotSlotFinder) executed(by sim.ActorID, slot slots.Slot, d *serverstats.Activity) {
+	for d.End >= f.until && len(f.hot) < numIntervals {
+		f.endInterval()
 	}
-	s := &w.slots[slot]
+	s := &f.slots[slot]
 	if s.took == 0 || by < s.node {
 		s.node = by
 	}
 	s.took += d.Took
 }
 
-func (w *slotRecorder) endInterval() {
-	for _, s := range w.slots {
-		w.nodes[s.node] += s.took
+func (f *hotSlotFinder) endInterval() {
+	for _, s := range f.slots {
+		f.nodes[s.node] += s.took
 	}
 	var hot []result.HotSlot
-	for slot, s := range w.slots {
-		all := w.nodes[s.node]
-		if float64(s.took) > idleShare*float64(w.length) && float64(s.took) > hotShare*float64(all) {
+	for slot, s := range f.slots {
+		all := f.nodes[s.node]
+		if float64(s.took) > idleShare*float64(f.length) && float64(s.took) > hotShare*float64(all) {
 			hot = append(hot, result.HotSlot{Slot: slot, Share: float64(1000*s.took/all) / 1000})
 		}
 	}
-	clear(w.slots)
-	clear(w.nodes)
-	w.hot, w.until = append(w.hot, hot), w.until.Add(w.length)
+	clear(f.slots)
+	clear(f.nodes)
+	f.hot, f.until = append(f.hot, hot), f.until.Add(f.length)
 }
 
 // intervals returns the hot slots of each interval. Call it after the run has ended.
-func (w *slotRecorder) intervals() [][]result.HotSlot {
-	for len(w.hot) < numIntervals {
-		w.endInterval()
+func (f *hotSlotFinder) intervals() [][]result.HotSlot {
+	for len(f.hot) < numIntervals {
+		f.endInterval()
 	}
-	return w.hot
+	return f.hot
 }
 
 // slotLevels returns each slot's CPU usage on a logarithmic scale. See

@@ -58,18 +58,18 @@ func (r *ring[T]) latest(yield func(*T) bool) {
 }
 
 // overwritten reports whether the given level has overwritten any sample newer than since.
-func (usage *threadLog) overwritten(level int, since sim.Time) bool {
-	r := &usage.levels[level]
+func (l *threadLog) overwritten(level int, since sim.Time) bool {
+	r := &l.levels[level]
 	return r.next > len(r.all) && r.all[r.next%samplesKept].until > since
 }
 
 // executed returns the number of commands that the thread has executed.
-func (usage *threadLog) executed() int { return usage.levels[0].next }
+func (l *threadLog) executed() int { return l.levels[0].next }
 
-func (usage *threadLog) add(d serverstats.Activity) {
+func (l *threadLog) add(d serverstats.Activity) {
 	s := sample{d.End, d.Key, d}
-	for i := range usage.levels {
-		r, longest := &usage.levels[i], &usage.longest[i]
+	for i := range l.levels {
+		r, longest := &l.levels[i], &l.longest[i]
 		if s.longest.Took >= longest.Took {
 			*longest = s.longest
 		}
@@ -91,7 +91,7 @@ const (
 // workAhead describes what the thread did between the arrival of c and its reply: the other
 // commands that it completed, and the dominant task if there was one. It returns nil if
 // the thread did nothing else.
-func (usage *threadLog) workAhead(cl *cluster.Cluster, c *call) *result.OtherWork {
+func (l *threadLog) workAhead(cl *cluster.Cluster, c *call) *result.OtherWork {
 	type task struct {
 		by  int32
 		key wire.Key
@@ -109,13 +109,13 @@ func (usage *threadLog) workAhead(cl *cluster.Cluster, c *call) *result.OtherWor
 		took[t] += max(0, min(d.End, c.replied).Sub(max(d.End.Add(-d.Took), c.arrived)))
 	}
 	level, weight := 0, 1
-	for ; level < len(usage.levels)-1 && usage.overwritten(level, c.arrived); level++ {
+	for ; level < len(l.levels)-1 && l.overwritten(level, c.arrived); level++ {
 		weight *= perSample
 	}
 	own := serverstats.Activity{Took: c.m.ExecTime, Key: c.m.Key, Cause: int32(wire.BlockedByCommand(c.m.Command))}
 	sawOwn := c.m.Status != wire.OK // a rejected command is not in the log
 	n, top := 0, wire.Key(0)
-	for s := range usage.levels[level].latest {
+	for s := range l.levels[level].latest {
 		if s.until <= c.arrived {
 			break
 		}
@@ -137,7 +137,7 @@ func (usage *threadLog) workAhead(cl *cluster.Cluster, c *call) *result.OtherWor
 			top = s.key
 		}
 	}
-	for d := range usage.blocks.latest {
+	for d := range l.blocks.latest {
 		spent(d)
 	}
 	b := &result.OtherWork{Commands: n * weight}

@@ -55,7 +55,7 @@ func (r *Request) Run(
 	ctx context.Context, s *scenario.Scenario, simulate Simulator, opts experiment.Options,
 ) (*result.Result, error) {
 	if r.Record {
-		opts.Record = new(experiment.Focus)
+		opts.Playback = new(experiment.Focus)
 	}
 	var slowdown float64
 	if r.Preview > 1 {
@@ -83,7 +83,7 @@ func (r *Request) Stories(ctx context.Context, s *scenario.Scenario, simulate Si
 		return nil, UsageError{fmt.Errorf(
 			"--at: the run ends at %v, including the warm-up. Use a time before that instead of %v", end, r.Trace.At)}
 	}
-	res, err := simulate(ctx, s, experiment.Options{Record: &experiment.Focus{Key: r.Trace.Key, At: r.Trace.At}})
+	res, err := simulate(ctx, s, experiment.Options{Playback: &experiment.Focus{Key: r.Trace.Key, At: r.Trace.At}})
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", r.File, err)
 	}

@@ -191,7 +191,7 @@ func (b *Builder) view(spec *figureSpec, o optionSpec, changes *Changes, f *figu
 	}
 	opts := experiment.Options{Events: spec.Type == "requests" || spec.Type == "failover"}
 	if !slices.Contains([]string{"load", "curve", "timeline"}, spec.Type) {
-		opts.Record = &experiment.Focus{TraceFrom: cmp.Or(changes.From, spec.From), TraceFor: spec.For,
+		opts.Playback = &experiment.Focus{TraceFrom: cmp.Or(changes.From, spec.From), TraceFor: spec.For,
 			TraceWorkload: readerWorkload}
 	}
 	r, err := b.Simulate(o.Variant, opts, metrics, spec.Goal)

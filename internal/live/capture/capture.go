@@ -151,7 +151,8 @@ func (m *monitor) read(conn redis.Conn, marker string) error {
 	return nil
 }
 
-// wait returns the result of read.
+// wait blocks until [monitor.read] has seen the closing marker, and returns its error if it has failed instead.
+// It gives up after drainTimeout.
 func (m *monitor) wait(ctx context.Context) error {
 	select {
 	case err := <-m.done:

@@ -1,7 +1,7 @@
 // Package playback captures the details of one run that the HTML report and the lessons animate: queue
 // lengths, example requests, cluster bus packets, slot ownership and resource use.
 //
-// [Record] attaches a [Recorder] to a cluster before it starts. Recording never changes the run.
+// [Attach] adds a [Builder] to a cluster before it starts. A Builder never changes the run.
 package playback
 
 import (
@@ -18,16 +18,16 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Recorder captures details of a run while it executes. See [result.Playback].
-type Recorder struct {
+// A Builder observes a run while it executes, and builds its [result.Playback].
+type Builder struct {
 	cl     *cluster.Cluster
 	queues [][]queueDelta // indexed by node and bucket
-	calls  callRecorder
-	bus    busRecorder
-	slots  slotRecorder
+	calls  callPicker
+	bus    packetLog
+	slots  hotSlotFinder
 
-	resources *resourceRecorder // nil if no resource has a limit
-	tracer    *tracer           // nil unless Focus.TraceFor is set
+	resources *resourceSampler // nil if no resource has a limit
+	tracer    *tracer          // nil unless Focus.TraceFor is set
 }
 
 // A queueDelta summarizes the arrivals and departures at one node during one bucket.
@@ -39,91 +39,91 @@ type queueDelta struct {
 	unanswered bool          // some of the arrivals were never answered
 }
 
-// Record attaches a Recorder to cl, which must not have started. After the run, call
-// [Recorder.Finish].
-func Record(cl *cluster.Cluster, focus Focus) *Recorder {
-	r := &Recorder{cl: cl, queues: make([][]queueDelta, len(cl.Nodes)), bus: newBusRecorder(cl),
-		slots: newSlotRecorder(cl.Span.To, len(cl.Nodes)), resources: newResourceRecorder(cl)}
-	for i := range r.queues {
+// Attach returns a Builder that observes cl, which must not have started. After the run, call
+// [Builder.Finish].
+func Attach(cl *cluster.Cluster, focus Focus) *Builder {
+	b := &Builder{cl: cl, queues: make([][]queueDelta, len(cl.Nodes)), bus: newPacketLog(cl),
+		slots: newHotSlotFinder(cl.Span.To, len(cl.Nodes)), resources: newResourceSampler(cl)}
+	for i := range b.queues {
 		// the extra bucket collects times after the end of the run
-		r.queues[i] = make([]queueDelta, cl.Span.Buckets()+1)
+		b.queues[i] = make([]queueDelta, cl.Span.Buckets()+1)
 	}
-	r.calls = newCallRecorder(cl, focus)
+	b.calls = newCallPicker(cl, focus)
 	for _, recorder := range cl.Recorders {
 		recorder.ByStart = make([]clientstats.Window, recorder.Intervals())
 	}
-	cl.Net.Watch = r.onMessage
-	cl.Meter.OnActivity = r.onActivity
+	cl.Net.Watch = b.onMessage
+	cl.Meter.OnActivity = b.onActivity
 	if focus.TraceFor > 0 {
-		r.tracer = newTracer(cl, focus)
+		b.tracer = newTracer(cl, focus)
 	}
-	return r
+	return b
 }
 
 // onActivity records a task that a node's main thread has finished.
-func (r *Recorder) onActivity(id sim.ActorID, d serverstats.Activity) {
+func (b *Builder) onActivity(id sim.ActorID, d serverstats.Activity) {
 	command, ok := wire.BlockedBy(int64(d.Cause))
 	if !ok {
-		r.calls.threads[id].blocks.add(d)
+		b.calls.threads[id].blocks.add(d)
 		return
 	}
-	r.calls.threads[id].add(d)
-	if slotOf := r.cl.Config.Keys.Slots; command.HasKeys() && int(d.Key) < len(slotOf) {
-		r.slots.executed(id, slotOf[d.Key], &d)
+	b.calls.threads[id].add(d)
+	if slotOf := b.cl.Config.Keys.Slots; command.HasKeys() && int(d.Key) < len(slotOf) {
+		b.slots.executed(id, slotOf[d.Key], &d)
 	}
 }
 
 // onMessage records a message that is sent over the network.
-func (r *Recorder) onMessage(depart, arrive sim.Time, to sim.ActorID, m *wire.Message) {
-	if r.tracer != nil {
-		r.tracer.onMessage(depart, arrive, to, m)
+func (b *Builder) onMessage(depart, arrive sim.Time, to sim.ActorID, m *wire.Message) {
+	if b.tracer != nil {
+		b.tracer.onMessage(depart, arrive, to, m)
 	}
 	switch {
-	case m.Kind == wire.MsgReply && int(m.From) < len(r.queues):
+	case m.Kind == wire.MsgReply && int(m.From) < len(b.queues):
 		arrived := depart.Add(-m.QueueTime - m.ExecTime)
 		queuedAt := arrived
 		if m.Status == wire.ConnectionError && m.Sent >= 0 { // the node died, possibly before reading the request
 			queuedAt = m.Sent
 		}
-		p := r.count(int(m.From), queuedAt, 1)
+		p := b.count(int(m.From), queuedAt, 1)
 		p.longest = max(p.longest, depart.Sub(queuedAt))
-		r.count(int(m.From), depart, -1)
-		r.calls.reply(arrived, depart, arrive, m)
+		b.count(int(m.From), depart, -1)
+		b.calls.reply(arrived, depart, arrive, m)
 	case m.Kind == wire.MsgBus:
-		r.bus.sent(depart, arrive, to, m)
+		b.bus.sent(depart, arrive, to, m)
 	}
 }
 
 // count records an arrival (n = 1) or a departure (n = -1) at node.
-func (r *Recorder) count(node int, at sim.Time, n int64) *queueDelta {
-	width := sim.Time(r.cl.Span.Bucket)
-	bucket := min(at/width, sim.Time(len(r.queues[node])-1))
-	p := &r.queues[node][bucket]
+func (b *Builder) count(node int, at sim.Time, n int64) *queueDelta {
+	width := sim.Time(b.cl.Span.Bucket)
+	bucket := min(at/width, sim.Time(len(b.queues[node])-1))
+	p := &b.queues[node][bucket]
 	p.netArrivals += n
 	p.netTime += time.Duration(n) * ((bucket + 1) * width).Sub(at)
 	return p
 }
 
-// Finish returns the data that r captured, given the events of the finished run. Call it only once.
-func (r *Recorder) Finish(events []result.RunEvent) *result.Playback {
-	r.countPending()
-	out := &result.Playback{P99: p99ByStart(r.cl), SlotCPU: slotLevels(r.cl), HotSlots: r.slots.intervals(),
-		Owners: ownershipHistory(r.cl), Events: firstEvents(events),
-		Operations: r.calls.operations(), Packets: r.bus.packets, KeyNotFound: r.calls.key == noKey}
-	if r.tracer != nil {
-		out.Trace = r.tracer.finish()
+// Finish returns the data that b captured, given the events of the finished run. Call it only once.
+func (b *Builder) Finish(events []result.RunEvent) *result.Playback {
+	b.countPending()
+	out := &result.Playback{P99: p99ByStart(b.cl), SlotCPU: slotLevels(b.cl), HotSlots: b.slots.intervals(),
+		Owners: ownershipHistory(b.cl), Events: firstEvents(events),
+		Operations: b.calls.operations(), Packets: b.bus.packets, KeyNotFound: b.calls.key == noKey}
+	if b.tracer != nil {
+		out.Trace = b.tracer.finish()
 	}
-	out.States, out.Resources = stateHistories(r.cl), r.resources.histories()
-	for _, n := range r.cl.Nodes {
-		out.Zones = append(out.Zones, r.cl.Net.Hosts.Zone(n.ID()))
+	out.States, out.Resources = stateHistories(b.cl), b.resources.histories()
+	for _, n := range b.cl.Nodes {
+		out.Zones = append(out.Zones, b.cl.Net.Hosts.Zone(n.ID()))
 	}
-	buckets := r.cl.Span.Buckets()
-	for _, node := range r.queues {
+	buckets := b.cl.Span.Buckets()
+	for _, node := range b.queues {
 		queue := make([]float64, buckets)
 		waits := make([]int64, buckets)
 		before := int64(0)
 		for i := range queue {
-			mean := float64(before) + float64(node[i].netTime)/float64(r.cl.Span.Bucket)
+			mean := float64(before) + float64(node[i].netTime)/float64(b.cl.Span.Bucket)
 			queue[i] = max(0, math.Round(mean*10)/10)
 			before += node[i].netArrivals
 			waits[i] = node[i].longest.Milliseconds()
@@ -138,18 +138,18 @@ func (r *Recorder) Finish(events []result.RunEvent) *result.Playback {
 
 // countPending records the requests that are still unanswered at the end of the run. It
 // uses their send time as an approximation of their arrival time.
-func (r *Recorder) countPending() {
+func (b *Builder) countPending() {
 	pending := func(node int, m *wire.Message) {
-		if m.Kind == wire.MsgRequest && r.cl.Nodes[node].Up() {
-			r.count(node, m.Sent, 1).unanswered = true
+		if m.Kind == wire.MsgRequest && b.cl.Nodes[node].Up() {
+			b.count(node, m.Sent, 1).unanswered = true
 		}
 	}
-	r.cl.Sched.Pending(func(to sim.ActorID, due sim.Time, m *wire.Message) {
-		if int(to) < len(r.cl.Nodes) && due <= r.cl.Span.To {
+	b.cl.Sched.Pending(func(to sim.ActorID, due sim.Time, m *wire.Message) {
+		if int(to) < len(b.cl.Nodes) && due <= b.cl.Span.To {
 			pending(int(to), m)
 		}
 	})
-	for i, n := range r.cl.Nodes {
+	for i, n := range b.cl.Nodes {
 		n.EachHeldMessage(func(m *wire.Message) { pending(i, m) })
 	}
 }

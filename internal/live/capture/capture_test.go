@@ -11,7 +11,7 @@ import (
 	"hotslot/workloads/recording"
 )
 
-// The connection of a health check is recorded, but neither that of a topology refresh nor those of the recorder.
+// The connection of a health check is recorded, but neither that of a topology refresh nor those of Record.
 func TestConnectionsWithoutCommands(t *testing.T) {
 	realserver.Each(t, func(t *testing.T, p realserver.Program) {
 		addr := "127.0.0.1:" + p.Start(t).Port
