@@ -2,6 +2,7 @@ package patch
 
 import (
 	"fmt"
+	"math"
 	"strings"
 	"unicode/utf8"
 
@@ -18,7 +19,7 @@ func Literal(value any) string {
 		return v.text
 	case Patch:
 		for _, c := range v {
-			entries = append(entries, c.line())
+			entries = append(entries, string(c.Path)+" = "+Literal(c.Value))
 		}
 		return "{ " + strings.Join(entries, ", ") + " }"
 	case []any:
@@ -31,14 +32,32 @@ func Literal(value any) string {
 	}
 }
 
-func (c Change) line() string { return string(c.Path) + " = " + Literal(c.Value) }
+// Number returns x as a [Change.Value] that is written without a decimal point if x is whole.
+func Number(x float64) any {
+	if x == math.Trunc(x) && math.Abs(x) < 1<<53 {
+		return int64(x)
+	}
+	return x
+}
 
 // A Table is a section of a TOML file.
 type Table struct {
 	Path     Path     // empty for the top level, which must be the first section
 	Comments []string // lines to write below the header
 	Settings Patch    // with paths that are relative to Path
+
+	IsElement bool // it is one element of an array of tables, such as [[basis.inputs]]
+	IsAligned bool // it is for people to edit, so its values are in one column and its long lists are wrapped
+
+	Notes        map[Path]string   // by relative path, a comment on the setting
+	ElementNotes map[Path][]string // by relative path, a comment on each element of a list, which then gets a line
 }
+
+// Limits of the layout, in columns.
+const (
+	maxListWidth  = 100 // of a list in an aligned table; a longer one is wrapped
+	maxNotedWidth = 60  // of a line with a comment at its end; a longer one has its comment on the line above
+)
 
 // TOML returns the text of a file with the given sections. Untrusted names, values and comments cannot escape
 // from their place in it.
@@ -48,17 +67,83 @@ func TOML(tables ...Table) string {
 		if i > 0 {
 			b.WriteString("\n")
 		}
-		if t.Path != "" {
+		switch {
+		case t.IsElement:
+			fmt.Fprintf(&b, "[[%s]]\n", t.Path)
+		case t.Path != "":
 			fmt.Fprintf(&b, "[%s]\n", t.Path)
 		}
 		for _, comment := range t.Comments {
 			fmt.Fprintf(&b, "# %s\n", quote.Comment(comment))
 		}
-		for _, c := range t.Settings {
-			fmt.Fprintln(&b, c.line())
+		if t.IsAligned && t.Path == "" && len(t.Comments) > 0 && len(t.Settings) > 0 {
+			b.WriteString("\n") // The comments are about the file, and not about its first setting.
 		}
+		writeLines(&b, t.lines())
 	}
 	return b.String()
+}
+
+// A line is a line of a table, and its comment.
+type line struct{ text, note string }
+
+// lines returns the lines of the settings of t.
+func (t *Table) lines() (all []line) {
+	width := 0
+	if t.IsAligned {
+		for _, c := range t.Settings {
+			width = max(width, utf8.RuneCountInString(string(c.Path)))
+		}
+	}
+	for _, c := range t.Settings {
+		start, literal := fmt.Sprintf("%-*s = ", width, c.Path), Literal(c.Value)
+		list, isList := Plain(c.Value).([]any)
+		notes := t.ElementNotes[c.Path]
+		if isList && (len(notes) > 0 || t.IsAligned && len(literal) > maxListWidth) {
+			all = append(all, line{start + "[", t.Notes[c.Path]})
+			all = append(all, wrap(list, notes)...)
+			all = append(all, line{text: "]"})
+		} else {
+			all = append(all, line{start + literal, t.Notes[c.Path]})
+		}
+	}
+	return all
+}
+
+// wrap returns the elements of a list on as few lines as possible. An element with a note has a line to itself.
+func wrap(list []any, notes []string) (all []line) {
+	for i, element := range list {
+		text := " " + Literal(element) + ","
+		switch last := len(all) - 1; {
+		case i < len(notes):
+			all = append(all, line{" " + text, notes[i]})
+		case i == len(notes) || len(all[last].text+text) > maxListWidth:
+			all = append(all, line{text: " " + text})
+		default:
+			all[last].text += text
+		}
+	}
+	return all
+}
+
+// writeLines writes lines with their comments in one column.
+func writeLines(b *strings.Builder, lines []line) {
+	width := 0
+	for _, l := range lines {
+		if n := utf8.RuneCountInString(l.text); l.note != "" && n <= maxNotedWidth {
+			width = max(width, n)
+		}
+	}
+	for _, l := range lines {
+		switch {
+		case l.note == "":
+			fmt.Fprintln(b, l.text)
+		case utf8.RuneCountInString(l.text) > width:
+			fmt.Fprintf(b, "# %s\n%s\n", quote.Comment(l.note), l.text)
+		default:
+			fmt.Fprintf(b, "%-*s  # %s\n", width, l.text, quote.Comment(l.note))
+		}
+	}
 }
 
 // Parse reads a change in the syntax of the --set flag, such as cluster.primaries=6. A value that is not valid TOML is
