@@ -1,20 +1,9 @@
 package workloads
 
-import (
-	"slices"
-	"strings"
-
-	"hotslot/sim/wire"
-)
+import "hotslot/sim/wire"
 
 // MaxCommandsPerOp is the maximum number of commands in one paged operation.
 const MaxCommandsPerOp = 30_000
-
-// memberReads address the members of a collection by name, at random or by cursor, so they
-// need only one part of a split collection.
-var memberReads = strings.Fields(`HGET HMGET HEXISTS HSTRLEN HTTL HPTTL HEXPIRETIME HPEXPIRETIME HRANDFIELD HSCAN
-		SISMEMBER SMISMEMBER SRANDMEMBER SSCAN ZSCORE ZMSCORE ZRANDMEMBER ZSCAN GEODIST GEOHASH GEOPOS
-		LINDEX GETBIT GETRANGE BITFIELD_RO XREAD EXISTS TYPE TTL PTTL`)
 
 // spansShards reports whether c has to be sent to every shard of a split key to have the same
 // effect as on the whole key. Examples are the GET of a counter, HGETALL, DEL, and ZREVRANGE,
@@ -26,7 +15,7 @@ func (s *Spec) spansShards(c wire.Command) bool {
 	case c.Writes():
 		return c.Deletes() || c.Complexity() == wire.Linear
 	}
-	return !slices.Contains(memberReads, c.String())
+	return !c.ReadsOnePart()
 }
 
 // PagesOf returns how many times in a row an operation sends c. It is at least 1.

@@ -18,7 +18,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hotslot/internal/live/bench/loadgen"
 	"hotslot/internal/scenario"
 	"hotslot/sim/client"
 	"hotslot/sim/slots"
@@ -242,7 +241,7 @@ func (p *process) send(ctx context.Context, server int, cmds []command, anyNode,
 // nextPage returns the command that continues an iteration after the given reply to m. It returns
 // false if m has no cursor, or once the server says that it has returned every element.
 func (m command) nextPage(reply string) (next command, more bool) {
-	if !loadgen.IsCursor(m.args[0]) {
+	if c, _ := wire.ParseCommand(m.args[0]); !c.HasCursor() || !c.HasKeys() {
 		return m, false
 	}
 	m.args = slices.Clone(m.args)

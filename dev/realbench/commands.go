@@ -4,19 +4,21 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"hotslot/internal/live/bench/loadgen"
+	"hotslot/sim/wire"
 )
 
 // Sizes of the measured collections, and of the larger count.
@@ -24,34 +26,74 @@ const smallSize, largeSize, largeCount = 1000, 100_000, 50
 
 // A commandCase is one command with a given collection size and count.
 type commandCase struct {
+	name      string // in the output
 	valueType string
-	words     []string // template from commands.txt
-	size      int      // elements of a collection, or bytes of a string
+	words     loadgen.Template
+	size      int // elements of a collection, or bytes of a string
 	count     int
 }
 
-// commandCases returns the cases to measure: every command on a small value, commands that
-// take a count with a larger one, and commands whose cost can grow on a large value.
-func commandCases() (all []commandCase) {
-	for _, words := range loadgen.Templates() {
-		c := commandCase{valueType: words[0], words: words[1:], size: smallSize, count: 1}
-		if c.valueType == "string" {
-			c.size = 16
-		}
-		all = append(all, c)
-		counted := slices.ContainsFunc(c.words, func(w string) bool {
-			return w[0] == '{' || slices.Contains([]string{"N", "LAST", "UPTO", "KEEP", "[MAX"}, w)
-		})
-		if counted {
-			all = append(all, commandCase{valueType: c.valueType, words: c.words, size: c.size, count: largeCount})
-		}
-		scansString := slices.Contains([]string{"BITCOUNT", "BITOP", "DIGEST"}, c.words[0])
-		if scansString ||
-			c.valueType == "zset" && !slices.Contains(c.words, "KEY2") && !strings.HasPrefix(c.words[0], "ZDIFF") {
-			all = append(all, commandCase{valueType: c.valueType, words: c.words, size: largeSize, count: 1})
-		}
+// scriptCases holds the type of value and the template of the scripts and transactions to measure. A semicolon
+// separates commands.
+var scriptCases = [][2]string{
+	{"string", "EVAL return(1) 1 COUNTER"},
+	{"string", "EVAL redis.call('INCR',KEYS[1]) 1 COUNTER"},
+	{"string", "EVAL redis.call('PEXPIRE',KEYS[1],ARGV[1]*1000) 1 KEY 1000"},
+	{"zset", "EVAL redis.call('ZADD',KEYS[1],ARGV[1]+1,ARGV[2]) 1 KEY SCORE M"},
+	{"zset", "EVAL redis.call('ZCOUNT',KEYS[1],0,ARGV[1]+1) 1 KEY SCORE"},
+	{"hash", "EVAL redis.call('HSET',KEYS[1],ARGV[1],ARGV[2]) 1 KEY M VALUE"},
+	{"string", "MULTI ; EXEC"},
+	{"string", "MULTI ; GET KEY ; GET KEY ; GET KEY ; GET KEY ; EXEC"},
+}
+
+// allCases returns the cases of every command that has an example, and those of the scriptCases.
+func allCases() (all []commandCase) {
+	for c := range wire.NumCommands {
+		all = append(all, casesOf(c)...)
+	}
+	for _, script := range scriptCases {
+		valueType, words := script[0], script[1]
+		all = append(all, newCases(strconv.Quote(words), valueType, strings.Fields(words), valueType == "zset")...)
 	}
 	return all
+}
+
+// casesOf returns the cases of c, or nil if it has no example.
+func casesOf(c wire.Command) []commandCase {
+	example, ok := c.Example()
+	if !ok {
+		return nil
+	}
+	valueType := cmp.Or(example.Data, c.ValueType())
+	if valueType == "" || valueType == "any" {
+		valueType = "string"
+	}
+	scansString := valueType == "string" && c.Cost().Byte > 0 && !c.CarriesValues()
+	searchesSkipList := valueType == "zset" && c.Complexity() != wire.Linear
+	return newCases(c.String(), valueType, loadgen.NewTemplate(c, example.Args), scansString || searchesSkipList)
+}
+
+// newCases returns the cases of a template: on a small value, with a larger count if it takes one, and on a large
+// value if its cost grows with the size.
+func newCases(name, valueType string, words loadgen.Template, grows bool) []commandCase {
+	small := commandCase{name: name, valueType: valueType, words: words, size: smallSize, count: 1}
+	if valueType == "string" {
+		small.size = len(sampleValue)
+	}
+	counted, large := small, small
+	counted.count, large.size = largeCount, largeSize
+	all := []commandCase{small}
+	if slices.ContainsFunc(words, dependsOnCount) {
+		all = append(all, counted)
+	}
+	if grows {
+		all = append(all, large)
+	}
+	return all
+}
+
+func dependsOnCount(word string) bool {
+	return word[0] == '{' || slices.Contains([]string{"N", "LAST", "UPTO", "KEEP", "[MAX"}, word)
 }
 
 // keys returns the number of keys that the case spreads its commands over.
@@ -80,7 +122,7 @@ func (c commandCase) command(i int) []string {
 		return fmt.Sprintf("key:%d", (i+len(placeholder)-len("KEY"))%c.keys())
 	}
 	call := loadgen.Call{Keys: keys, Number: i, Count: c.count, Used: i / c.keys() * c.count}
-	return loadgen.Template(c.words).Expand(c.data(), call)
+	return c.words.Expand(c.data(), call)
 }
 
 // fill returns the commands that create the case's value under the given key.
@@ -204,9 +246,17 @@ func (p *pipeline) measure(c commandCase) (gets, replyBytes float64, err error) 
 	return ratios[1+rounds/2], replyBytes, nil
 }
 
-// measureCommands starts a server and writes the cost of each command to commands.csv.
-// Commands that the server does not know are left out.
-func measureCommands(ctx context.Context, o options) error {
+// measureCommands starts a server and writes the measurements of the named command to out, or those of all commands
+// if the name is empty. They have the format of sim/wire/testdata/costs.csv. For one command, it also logs
+// the cost that fits them.
+func measureCommands(ctx context.Context, o options, name string, out io.Writer) error {
+	cases := allCases()
+	command, isKnown := wire.ParseCommand(name)
+	if name != "" {
+		if cases = casesOf(command); !isKnown || cases == nil {
+			return fmt.Errorf("%s needs a row with an example in sim/wire/table.go", name)
+		}
+	}
 	dir, err := os.MkdirTemp("", "measure")
 	if err != nil {
 		return err
@@ -230,33 +280,81 @@ func measureCommands(ctx context.Context, o options) error {
 	}
 	defer p.conn.Close()
 	p.replies = bufio.NewReaderSize(p, 1<<16)
-	var out strings.Builder
-	if err := p.measureAll(ctx, &out); err != nil {
+	gets, err := p.measureAll(ctx, cases, out)
+	switch {
+	case err != nil || name == "":
 		return err
+	case len(gets) == 0:
+		return fmt.Errorf("the server does not know %v. Choose another with -server", command)
 	}
-	if err := os.MkdirAll(o.out, 0o755); err != nil {
-		return err
-	}
-	return os.WriteFile(filepath.Join(o.out, "commands.csv"), []byte(out.String()), 0o644)
+	cost := fitCost(command, cases, gets)
+	fmt.Fprintf(os.Stderr, "Cost{Base: %d, Element: %d, Level: %d}\n", cost.Base, cost.Element, cost.Level)
+	return nil
 }
 
-// measureAll writes one CSV line for each case.
-func (p *pipeline) measureAll(ctx context.Context, out io.Writer) error {
-	fmt.Fprintln(out, "command,type,size,count,gets,reply_bytes")
-	for _, c := range commandCases() {
+// measureAll writes one CSV line for each case, and returns the CPU times as multiples of that of a GET.
+// Commands that the server does not know are left out.
+func (p *pipeline) measureAll(ctx context.Context, cases []commandCase, out io.Writer) (all []float64, err error) {
+	info, err := p.do([]string{"INFO", "server"})
+	if err != nil {
+		return nil, err
+	}
+	server := releaseOf(info)
+	for _, c := range cases {
 		gets, replyBytes, err := p.measure(c)
 		switch {
 		case ctx.Err() != nil:
-			return ctx.Err()
+			return nil, ctx.Err()
 		case err == nil:
-			name := c.words[0]
-			if name == "EVAL" || name == "MULTI" {
-				name = strconv.Quote(strings.Join(c.words, " "))
-			}
-			fmt.Fprintf(out, "%s,%s,%d,%d,%.2f,%.0f\n", name, c.valueType, c.size, c.count, gets, replyBytes)
+			fmt.Fprintf(
+				out,
+				"%s,%s,%s,%d,%d,%.2f,%.0f\n",
+				server,
+				c.name,
+				c.valueType,
+				c.size,
+				c.count,
+				gets,
+				replyBytes,
+			)
+			all = append(all, gets)
 		case !strings.Contains(err.Error(), "unknown command"):
-			return fmt.Errorf("%s: %w", c.words[0], err)
+			return nil, fmt.Errorf("%s: %w", c.name, err)
 		}
 	}
-	return nil
+	return all, nil
+}
+
+// releaseOf returns the product and version in a reply to INFO, such as "valkey-9.1.0".
+func releaseOf(info string) string {
+	product := "redis"
+	if strings.Contains(info, "valkey_version:") { // Valkey also reports a redis_version.
+		product = "valkey"
+	}
+	_, rest, _ := strings.Cut(info, product+"_version:")
+	version, _, _ := strings.Cut(rest, "\r")
+	return product + "-" + version
+}
+
+// fitCost returns the Base, Element and Level that reproduce the CPU times of the cases of c, in GETs.
+func fitCost(c wire.Command, cases []commandCase, gets []float64) (cost wire.Cost) {
+	duration := func(gets float64) time.Duration {
+		return time.Duration(math.Round(max(0, gets) * float64(wire.ReferenceGET)))
+	}
+	cost.Base = duration(gets[0])
+	if c.Complexity() == wire.Linear || c.Complexity() == wire.PerKey {
+		// The elements hide the base cost, so it is taken from a similar command.
+		cost.Base = wire.HGETALL.Cost().Base
+		cost.Element = max(0, duration(gets[0])-cost.Base) / smallSize
+	}
+	for i, measured := range cases {
+		switch extra := gets[i] - gets[0]; {
+		case measured.count == largeCount:
+			cost.Element = duration(extra / (largeCount - 1))
+		case measured.size == largeSize && measured.valueType == "zset":
+			const levels = 7 // log2(largeSize / smallSize), rounded up
+			cost.Level = duration(extra / levels)
+		}
+	}
+	return cost
 }

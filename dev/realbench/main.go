@@ -15,8 +15,8 @@
 //	make realbench FLAGS='-config mitigations -with "chrt -f 10"'
 //
 // With -config commands, it measures the CPU time of each command relative to GET on one
-// server, which takes about half a minute. The command table in sim/wire is fitted to the
-// result.
+// server, which takes about half a minute, and prints lines for sim/wire/testdata/costs.csv.
+// With -config commands/NAME, it measures one command and also prints the cost for its row.
 //
 //	make realbench FLAGS='-config commands -with "chrt -f 10"'
 //
@@ -60,6 +60,7 @@ type options struct {
 	design    validation.Design
 	setups    []string      // mitigation scenarios to run instead of a design
 	commands  bool          // measure the cost of commands instead
+	command   string        // the only one to measure; "" for all
 	advice    adviceOptions // used if it has situations
 	libraries []string      // whose load to import instead
 	java      *javaCase     // to measure instead, if not nil
@@ -76,7 +77,7 @@ func main() {
 	case errors.Is(err, flag.ErrHelp):
 		return
 	case err == nil && o.commands:
-		err = measureCommands(ctx, o)
+		err = measureCommands(ctx, o, o.command, os.Stdout)
 	case err == nil && len(o.advice.situations) > 0:
 		err = checkAdvice(ctx, o, os.Stdout)
 	case err == nil && len(o.libraries) > 0:
@@ -100,8 +101,8 @@ func parse(args []string) (o options, err error) {
 		"`NAME` of the experiment: PRIMARIESxREPLICAS_TIMEOUT, with the node\n"+
 			"timeout in ms and an optional _stop suffix to pause instead of kill; or\n"+
 			"a scenario in testdata/scenarios/measured, such as split-4; or mitigations for all of those;\n"+
-			"or commands for the CPU time of each command; or advice to check the advice for\n"+
-			"all situations, or advice/PATTERNS for some, such as advice/hot-*,big-hash; or libraries to\n"+
+			"or commands for the CPU time of each command, or commands/NAME for one; or advice to check the advice\n"+
+			"for all situations, or advice/PATTERNS for some, such as advice/hot-*,big-hash; or libraries to\n"+
 			"check the advice on live imports, or libraries/NAME for one library; or\n"+
 			"LIBRARY/RELEASE/SETUP/EVENT, such as lettuce/7.7/defaults/killed or redisson/4.7/write/frozen")
 	flags.IntVar(&o.trials, "trials", 60, "run `N` failovers on one cluster")
@@ -120,7 +121,8 @@ func parse(args []string) (o options, err error) {
 	}
 	o.setups, o.advice.situations, o.libraries = matchSetups(*config), matchSituations(*config), matchLibraries(*config)
 	design, ok := validation.ParseDesign(*config)
-	o.commands = *config == "commands"
+	kind, command, _ := strings.Cut(*config, "/")
+	o.commands, o.command = kind == "commands", command
 	if o.commands || len(o.setups)+len(o.advice.situations)+len(o.libraries) > 0 {
 		// check the port range against the largest setup
 		design, ok = validation.Design{Primaries: 12, Replicas: 1}, true

@@ -12,6 +12,8 @@ import (
 )
 
 // A Command is one of the Redis commands that the simulator models.
+//
+// It is one byte because [Message] has none to spare. [NumCommands] fails to compile once the table is too long.
 type Command uint8
 
 // The commands that the simulator refers to by name; [ParseCommand] finds the others. The
@@ -106,6 +108,10 @@ const (
 	blocks           // can wait for an element to arrive
 	interpreted      // runs Lua code
 	accumulates      // several calls on one key or member can be merged into one
+	partial          // reads members by name, at random or by cursor, or metadata, so one part of a split key can answer
+	splits           // has the same effect if a client sends its keys in several commands
+	cursor           // returns one page of an iteration
+	storeOption      // can name a further key in a STORE option
 )
 
 // Common combinations of flags.
@@ -143,13 +149,39 @@ func (c Complexity) String() string { return complexityNames[c] }
 // A commandInfo is one row of the command table.
 type commandInfo struct {
 	name       string
-	since      versions.Since
+	example    Example
+	releases   releases
 	flags      flag
-	valueType  string
+	valueType  string // see [Command.ValueType]
 	complexity Complexity
 	syntax     Syntax
 	sizes      sizes
 	cost       Cost
+}
+
+// releases says which servers have a command.
+type releases struct {
+	versions.Since
+	substitute string // see [Command.Substitute]
+}
+
+// always marks a command that every modeled version has.
+var always = since("3.0")
+
+// since marks a command that Redis added in the given release, before Valkey was forked from 7.2.
+func since(redis string) releases { return sinceEach(redis, "7.2") }
+
+// sinceEach marks a command that was added after the fork. Either release may be never.
+func sinceEach(redis, valkey string) releases {
+	return releases{Since: versions.Since{Redis: redis, Valkey: valkey}}
+}
+
+const never = ""
+
+// orElse names the closest command on the server that never added this one.
+func (r releases) orElse(substitute string) releases {
+	r.substitute = substitute
+	return r
 }
 
 // commands is the whole table, indexed by Command.
@@ -157,10 +189,10 @@ var commands = func() (all [NumCommands]commandInfo) {
 	copy(all[:], namedCommands[:])
 	copy(all[numNamed:], otherCommands[:])
 	for i := range MaxCustom {
-		all[Custom(ReadOp, i)] = commandInfo{"CUSTOM_READ" + strconv.Itoa(i), always, reads, "any", Constant,
-			Syntax{KeysFirst, ValueStored, CountNone, 1}, returns(0, valueHeaderBytes), Cost{}}
-		all[Custom(WriteOp, i)] = commandInfo{"CUSTOM_WRITE" + strconv.Itoa(i), always, writes, "any", Constant,
-			Syntax{KeysFirst, ValueRest, CountNone, 1}, sends(0), Cost{}}
+		all[Custom(ReadOp, i)] = commandInfo{"CUSTOM_READ" + strconv.Itoa(i), noExample, always, reads, "any",
+			Constant, syntax(KeysFirst, ValueStored, CountNone, 1), returns(0, valueHeaderBytes), Cost{}}
+		all[Custom(WriteOp, i)] = commandInfo{"CUSTOM_WRITE" + strconv.Itoa(i), noExample, always, writes, "any",
+			Constant, syntax(KeysFirst, ValueRest, CountNone, 1), sends(0), Cost{}}
 	}
 	return all
 }()
@@ -179,6 +211,10 @@ type Cost struct {
 	// each level by which a skip list is deeper than one of 1,000 members. See [Complexity].
 	Element, Level time.Duration
 }
+
+// ReferenceGET is the unit of the measurements in testdata/costs.csv. It is chosen so that those of GET, SET, HGET,
+// HSET, LPUSH and ZINCRBY on Redis 7.0.15 match their costs on average.
+const ReferenceGET = 382 * time.Nanosecond
 
 // headBytes is the size of the largest values that [Cost.Byte] was fitted to for MGET and MSET.
 const headBytes = 1000
@@ -204,10 +240,10 @@ func (c Command) String() string { return commands[c].name }
 
 // Since returns the first releases of Redis and Valkey that have c, according to COMMAND DOCS. Commands
 // older than Redis 3.0 count as added in 3.0.
-func (c Command) Since() versions.Since { return commands[c].since }
+func (c Command) Since() versions.Since { return commands[c].releases.Since }
 
 // Substitute returns the command that is closest to c on the other server, if only one of Redis and Valkey has c.
-func (c Command) Substitute() (Command, bool) { return ParseCommand(substitutes[c.String()]) }
+func (c Command) Substitute() (Command, bool) { return ParseCommand(commands[c].releases.substitute) }
 
 // Writes reports whether c may modify data, and so must run on a primary.
 func (c Command) Writes() bool { return c.is(write) }
@@ -285,6 +321,19 @@ func (c Command) Shrinks() bool {
 // Blocks reports whether c can wait for an element to arrive.
 func (c Command) Blocks() bool { return c.is(blocks) }
 
+// ReadsOnePart reports whether c needs only one part of a key that is split into several, as HGET does. It is false
+// for ZREVRANGE, because any part may hold the top members.
+func (c Command) ReadsOnePart() bool { return c.is(partial) }
+
+// IsSplittable reports whether a client library can divide the keys of c among several commands, as for MGET.
+func (c Command) IsSplittable() bool { return c.is(splits) }
+
+// HasCursor reports whether c returns one page of an iteration, as SCAN and HSCAN do.
+func (c Command) HasCursor() bool { return c.is(cursor) }
+
+// HasStoreOption reports whether c can name a further key in a STORE option, as SORT can.
+func (c Command) HasStoreOption() bool { return c.is(storeOption) }
+
 // IsLua reports whether c runs a Lua script or function.
 func (c Command) IsLua() bool { return c.is(interpreted) }
 
@@ -296,6 +345,10 @@ func (c Command) Complexity() Complexity { return commands[c].complexity }
 
 // Syntax returns the positions of the arguments of c.
 func (c Command) Syntax() Syntax { return commands[c].syntax }
+
+// Example returns a call of c that a real server accepts. It returns false if c needs more than the data of an
+// [Example], as scripts and administrative commands do.
+func (c Command) Example() (Example, bool) { return commands[c].example, commands[c].example.exists }
 
 // ValueType returns the type of value that c works on: a name from the TYPE command,
 // "any", or "" if c does not work on a value.

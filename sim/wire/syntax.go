@@ -7,6 +7,21 @@ type Syntax struct {
 	Value     ValuePosition
 	Count     CountPosition
 	Arguments uint8 // typical number of arguments other than keys, with a count of 1
+	TTL       TTLPosition
+}
+
+// noSyntax is the syntax of a command that is never recorded.
+var noSyntax Syntax
+
+// syntax returns the syntax of a command whose arguments include no TTL for its keys.
+func syntax(keys KeyPosition, value ValuePosition, count CountPosition, arguments uint8) Syntax {
+	return Syntax{Keys: keys, Value: value, Count: count, Arguments: arguments}
+}
+
+// withTTL returns s with the given position of the TTL.
+func (s Syntax) withTTL(ttl TTLPosition) Syntax {
+	s.TTL = ttl
+	return s
 }
 
 // A KeyPosition describes which arguments of a command are keys.
@@ -57,4 +72,18 @@ const (
 	CountRange                           // a start and a stop index after the key, or a LIMIT
 	CountOption                          // the value of COUNT, LIMIT, FIELDS or IDS
 	CountMaxLen                          // the value of MAXLEN
+)
+
+// A TTLPosition describes where a command's arguments give the TTL of its keys.
+type TTLPosition uint8
+
+// The TTL positions.
+const (
+	TTLNone             TTLPosition = iota // the arguments do not include a TTL
+	TTLOption                              // the option EX, PX, EXAT, PXAT or PERSIST, after the keys and their values
+	TTLSeconds                             // the argument after the key, in seconds
+	TTLMilliseconds                        // the argument after the key, in milliseconds
+	TTLUnixSeconds                         // the argument after the key is the Unix time of the expiry, in seconds
+	TTLUnixMilliseconds                    // the argument after the key is the Unix time of the expiry, in milliseconds
+	TTLRemoved                             // the command always removes the TTL
 )

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"cmp"
 	"encoding/csv"
 	"fmt"
 	"math"
@@ -22,6 +23,32 @@ import (
 func isAccountedFor(name string) bool {
 	_, ok := ParseCommand(name)
 	return ok || slices.Contains(strings.Fields(ServerCommands+" "+UnmodeledCommands), strings.ToLower(name))
+}
+
+// A recording would skip a command that workloads can send if it were still listed as not modeled.
+func TestModeledCommandsAreNotListed(t *testing.T) {
+	for name := range strings.FieldsSeq(ServerCommands + " " + UnmodeledCommands) {
+		if c, ok := ParseCommand(name); ok && c.RoutedBySlot() && !c.IsAdmin() {
+			t.Errorf("%v has a row, so remove it from ServerCommands and UnmodeledCommands", c)
+		}
+	}
+}
+
+// The columns of a row must agree with each other.
+func TestRowsAreConsistent(t *testing.T) {
+	for c := range firstCustom {
+		since := c.Since()
+		if substitute, ok := c.Substitute(); c.IsApplication() &&
+			ok != (since.Redis == never || since.Valkey == never) {
+			t.Errorf("%v has the substitute %v (%v), but needs one just if a server lacks it", c, substitute, ok)
+		}
+		if c.Syntax().TTL != TTLNone && !c.SetsTTL() && c != SET {
+			t.Errorf("%v has a TTL argument, but lacks the flag setsTTL", c)
+		}
+		if c.ReadsOnePart() && c.Writes() || c.IsSplittable() && !c.IsMultiKey() {
+			t.Errorf("%v is a partial write, or splits its only key", c)
+		}
+	}
 }
 
 // The table must agree with the flags and key positions that real servers report.
@@ -65,8 +92,12 @@ func TestSinceMatchesSavedReleases(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	all, err := os.ReadFile("testdata/commands.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
 	missing := map[string][]string{}
-	for line := range strings.Lines(string(data)) {
+	for line := range strings.Lines(strings.ToLower(string(data))) {
 		if fields := strings.Fields(line); fields[0] != "#" {
 			missing[fields[0]] = append(missing[fields[0]], fields[1:]...)
 		}
@@ -75,7 +106,8 @@ func TestSinceMatchesSavedReleases(t *testing.T) {
 		for c := range firstCustom {
 			name := strings.ToLower(c.String())
 			isSubcommand := strings.Contains(name, " ")
-			if got := c.Since().Includes(release); !isSubcommand && got == slices.Contains(names, name) {
+			isNewer := c != INVALIDATE && !strings.Contains(string(all), "\n"+name+" ") // than all saved releases
+			if got := c.Since().Includes(release); !isSubcommand && got == (isNewer || slices.Contains(names, name)) {
 				t.Errorf("%s has %v: the table says %v", release, c, got)
 			}
 		}
@@ -143,14 +175,18 @@ func TestCostsMatchMeasurements(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const unit = 382 // nanoseconds per reference GET; see otherCommands
+	const unit = float64(ReferenceGET)
 	checked := map[Command]bool{}
+	firstServer := map[string]string{} // by command; the cost is fitted to its measurements
 	for _, row := range rows {
 		c, ok := ParseCommand(row[1])
+		firstServer[row[1]] = cmp.Or(firstServer[row[1]], row[0])
+		// Valkey's times are not in the same unit: relative to its GET, its other commands are cheaper.
+		isFitted := row[0] == firstServer[row[1]] && strings.HasPrefix(row[0], "redis")
 		var size, count uint32
 		var gets float64
 		_, err := fmt.Sscan(strings.Join(row[3:6], " "), &size, &count, &gets)
-		if !ok || err != nil || row[0] != "redis-7.0.15" || c < numNamed || c.Complexity() > Ranged ||
+		if !ok || err != nil || !isFitted || c < numNamed || c.Complexity() > Ranged ||
 			!c.TakesCount() && count > 1 || row[2] == "string" && row[3] == strconv.Itoa(100_000) {
 
 			continue
@@ -162,6 +198,11 @@ func TestCostsMatchMeasurements(t *testing.T) {
 			t.Errorf("%v with size %d and count %d costs %v, measured %.0f ns", c, size, count, got, gets*unit)
 		}
 		checked[c] = true
+	}
+	for c := numNamed; c < firstCustom; c++ {
+		if _, hasExample := c.Example(); hasExample && firstServer[c.String()] == "" {
+			t.Errorf("%v has no measurements. Run: make realbench FLAGS='-config commands/%[1]v'", c)
+		}
 	}
 	if len(checked) < 100 {
 		t.Errorf("only %d commands were checked", len(checked))

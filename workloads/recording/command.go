@@ -36,17 +36,22 @@ func (c *command) isRoutine(f Facts) bool { return f == 0 && (c.name == "select"
 // A command maps a command name in a recording to the command that is simulated.
 type command struct {
 	wire.Syntax
-	As      wire.Command
-	name    string // lowercase
-	skipped bool   // not replayed
-	scans   bool   // reads the keyspace instead of a key, as KEYS does
-	noted   bool   // is EXEC, [State], [Connect] or one of the notedCommands
-	count   int    // occurrences in the file
+	As       wire.Command
+	recorded wire.Command // differs from As if that is a substitute; a custom command if the name is unknown
+	name     string       // lowercase
+	skipped  bool         // not replayed
+	scans    bool         // reads the keyspace instead of a key, as KEYS does
+	noted    bool         // is EXEC, [State], [Connect] or one of the notedCommands
+	count    int          // occurrences in the file
 }
 
 // newCommand returns the command with the given name that is simulated as c.
 func newCommand(name string, c wire.Command) *command {
-	return &command{Syntax: c.Syntax(), As: c, name: name}
+	recorded, isKnown := wire.ParseCommand(name)
+	if !isKnown {
+		recorded = wire.Custom(c.Kind(), 0)
+	}
+	return &command{Syntax: c.Syntax(), As: c, recorded: recorded, name: name}
 }
 
 // commands maps lowercase names to known commands.
@@ -103,12 +108,9 @@ func (c *command) isMultiKey() bool {
 	return c.Keys != wire.KeysFirst && c.Keys != wire.KeysSecond && c.Keys != wire.KeysStreams
 }
 
-// storingCommands lists the commands that name a second key in a STORE option.
-var storingCommands = []string{"sort", "georadius", "georadiusbymember"}
-
 // hasOtherKeys reports whether the command can have keys that a replay leaves out.
 func (c *command) hasOtherKeys() bool {
-	return c.Keys == wire.KeysStreams || slices.Contains(storingCommands, c.name)
+	return c.Keys == wire.KeysStreams || c.recorded.HasStoreOption()
 }
 
 // otherKeys returns those keys, given the arguments after the first key.

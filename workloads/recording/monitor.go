@@ -117,7 +117,7 @@ func (p *monitor) parseArgs(e *entry) error {
 	}
 	p.hasScript = p.hasScript || c.As.IsLua()
 	e.keepsTTL = c.As == wire.SET && len(args) > 2 && optionIndex(args[2:], "keepttl") >= 0
-	e.ttl = commandTTL(name, args, e.at)
+	e.ttl = commandTTL(c.recorded.Syntax(), args, e.at)
 	if e.ttl > 0 && c.As == wire.SET {
 		e.as = wire.SETEX
 	}

@@ -4,60 +4,76 @@ import (
 	"math"
 	"strconv"
 	"time"
+
+	"hotslot/sim/wire"
 )
 
 // noExpiry is the TTL of a command that removes one, such as PERSIST.
 const noExpiry time.Duration = math.MaxInt64
 
-// commandTTL returns the TTL that a command sets, or 0 if it sets none. The now argument is
+// commandTTL returns the TTL that a command with syntax s sets, or 0 if it sets none. The now argument is
 // the server's Unix time.
-func commandTTL(name []byte, args [][]byte, now time.Duration) time.Duration {
-	switch string(name) {
-	case "set":
-		return optionTTL(args, 2, now)
-	case "getex":
-		return optionTTL(args, 1, now)
-	case "msetex":
-		return optionTTL(args, 1+2*max(0, intArg(args, 0)), now)
-	case "setex", "psetex", "expire", "pexpire", "expireat", "pexpireat":
-		if len(args) > 1 {
-			return parseExpiry(name, args[1], now)
-		}
-	case "persist":
+func commandTTL(s wire.Syntax, args [][]byte, now time.Duration) time.Duration {
+	switch s.TTL {
+	case wire.TTLNone:
+		return 0
+	case wire.TTLRemoved:
 		return noExpiry
+	case wire.TTLOption:
+		return optionTTL(args[min(firstOption(s, args), len(args)):], now)
 	}
-	return 0
+	if len(args) < 2 {
+		return 0
+	}
+	return parseExpiry(s.TTL, args[1], now)
 }
 
-// optionTTL returns the TTL in a command's options, which start at args[first], or 0 if there is none.
-func optionTTL(args [][]byte, first int, now time.Duration) time.Duration {
-	for i := first; i < len(args); i++ {
-		switch string(lower(args[i])) {
+// firstOption returns the index of the first argument after the keys and their values.
+func firstOption(s wire.Syntax, args [][]byte) int {
+	switch {
+	case s.Keys == wire.KeysNumkeysPairs:
+		return 1 + 2*max(0, intArg(args, 0))
+	case s.Value == wire.ValueAfterKey:
+		return 2
+	}
+	return 1
+}
+
+// optionTTL returns the TTL in a command's options, or 0 if there is none.
+func optionTTL(options [][]byte, now time.Duration) time.Duration {
+	for i, option := range options {
+		var format wire.TTLPosition
+		switch string(lower(option)) {
 		case "persist":
 			return noExpiry
-		case "ex", "px", "exat", "pxat":
-			if i+1 < len(args) {
-				return parseExpiry(args[i], args[i+1], now)
-			}
+		case "ex":
+			format = wire.TTLSeconds
+		case "px":
+			format = wire.TTLMilliseconds
+		case "exat":
+			format = wire.TTLUnixSeconds
+		case "pxat":
+			format = wire.TTLUnixMilliseconds
+		}
+		if format != wire.TTLNone && i+1 < len(options) {
+			return parseExpiry(format, options[i+1], now)
 		}
 	}
 	return 0
 }
 
-// parseExpiry converts the numeric argument of a lowercase command or option, such as "ex"
-// or "pexpireat", to a TTL. A "p" prefix means milliseconds instead of seconds, and an "at"
-// suffix means a Unix timestamp. A key that expires immediately gets a TTL of 1 ns.
-func parseExpiry(word, number []byte, now time.Duration) time.Duration {
+// parseExpiry converts a number in the given format to a TTL. A key that expires immediately gets a TTL of 1 ns.
+func parseExpiry(format wire.TTLPosition, number []byte, now time.Duration) time.Duration {
 	n, err := strconv.ParseInt(string(number), 10, 64)
 	if err != nil {
 		return 0 // the server would have rejected the command
 	}
 	unit := time.Second
-	if word[0] == 'p' {
+	if format == wire.TTLMilliseconds || format == wire.TTLUnixMilliseconds {
 		unit = time.Millisecond
 	}
 	n = min(n, int64(math.MaxInt64/unit))
-	if at := len(word) - 2; at > 0 && string(word[at:]) == "at" {
+	if format == wire.TTLUnixSeconds || format == wire.TTLUnixMilliseconds {
 		return max(1, time.Duration(n)*unit-now)
 	}
 	return max(1, time.Duration(n)*unit)

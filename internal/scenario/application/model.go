@@ -65,10 +65,13 @@ func (p *Pattern) hasConstantTag() bool {
 	return tagged && keypattern.IsConstant(tag)
 }
 
-// splittable lists the commands that a client library can split by slot.
-var splittable = []string{"del", "exists", "mget", "mset", "touch", "unlink"}
+// isSplittable reports whether a client library can split the named command by slot.
+func isSplittable(name string) bool {
+	c, isKnown := wire.ParseCommand(name)
+	return isKnown && c.IsSplittable()
+}
 
-func (m *Model) splits(c command) bool { return m.Splits && slices.Contains(splittable, c.Name) }
+func (m *Model) splits(c command) bool { return m.Splits && isSplittable(c.Name) }
 
 // elementsOf returns the number of elements that c visits in one key of the given size.
 func elementsOf(c recording.Call, size workloads.Pattern) int {

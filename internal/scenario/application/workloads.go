@@ -102,7 +102,7 @@ func (m *Model) families() (all []*family, rejected, keyless []command) {
 			rejected = append(rejected, c)
 		default:
 			f, flow := byPattern[m.anchorOf(c)], ""
-			if c.Command.IsLua() || len(c.Keys) > 1 && f.size.Count > 1 && slices.Contains(splittable, c.Name) {
+			if c.Command.IsLua() || len(c.Keys) > 1 && f.size.Count > 1 && isSplittable(c.Name) {
 				flow = simulatedName(c.Call)
 			}
 			if c.Command.IsLua() && c.Command.Writes() {
@@ -178,7 +178,7 @@ func (m *Model) otherWorkload(families []*family, commands []command) Workload {
 
 // batchSize returns the mean number of keys in the commands of a flow, or 1 if they are not simulated as a batch.
 func (f *family) batchSize(flow string) int {
-	if !slices.Contains(splittable, flow) {
+	if !isSplittable(flow) {
 		return 1
 	}
 	var keys mean

@@ -279,7 +279,7 @@ func isScript(c wire.Command) bool { return c.Complexity() == wire.Scripted }
 // else if it were split into several commands.
 func isAtomic(w *scenario.Workload) bool {
 	return w.BatchSize() > 1 && (sends(w, wire.Command.IsMultiKey) || sends(w, isScript)) &&
-		!sends(w, named("mget mset del unlink exists touch"))
+		!sends(w, wire.Command.IsSplittable)
 }
 
 // replaceCommands returns the settings that make w send other commands. The keys of

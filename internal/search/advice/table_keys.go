@@ -379,23 +379,22 @@ func isPaced(w *scenario.Workload) bool { return w.Workers == 0 || w.ThinkTime.M
 // the zero edit if they already are.
 func (p *problem) readFromAllNodes() edit {
 	if p.Proxy.Pods > 0 {
-		return set("proxy.read_from", "any").onlyIf(!p.anySends(cursorCommands)) // A client cannot choose the node.
+		return set("proxy.read_from", "any").onlyIf(!p.anyWorkload(scans)) // A client cannot choose the node.
 	}
 	return p.readFrom(client.FromAny)
 }
 
 // A cursor is valid only on the node that returned it. The simulated client keeps the pages of an
 // operation on one node, but a client library routes each of them anew.
-const (
-	cursorCommands = "scan hscan sscan zscan"
-	pinnedCursors  = "all pages of a scan go to the same node"
-)
+const pinnedCursors = "all pages of a scan go to the same node"
+
+func scans(w *scenario.Workload) bool { return sends(w, wire.Command.HasCursor) }
 
 // readFrom returns the settings for a policy that reads from replicas. It leaves out the workloads that already
 // use the policy, or that need what is not modeled on replicas: tracking, and readers that block.
 func (p *problem) readFrom(policy client.ReadFrom) edit {
 	return p.onReaders(func(w *scenario.Workload) edit {
-		return set("read_from", string(policy)).assumingIf(sends(w, named(cursorCommands)), pinnedCursors).
+		return set("read_from", string(policy)).assumingIf(scans(w), pinnedCursors).
 			onlyIf(isReadHeavy(w) && p.ReadFromOf(w) != policy && !p.CacheOf(w).Tracks() && !w.FansOut())
 	})
 }

@@ -56,13 +56,12 @@ func labelPrefix(label string) string {
 
 // labelOf returns the label of the keys that c needs, or "" if it accepts any.
 func (w *Workload) labelOf(c wire.Command) string {
-	switch line := lineOf(c); {
+	example, _ := c.Example()
+	switch {
 	case w.Settings.Key != "" || slices.Contains(w.templates[c], "COUNTER"):
 		return counterLabel
-	case c == wire.HGETALL:
-		return "hash"
-	case line != nil && line[0] != "string":
-		return line[0]
+	case example.Data != "":
+		return example.Data
 	case c.ValueType() == "any":
 		return ""
 	}

@@ -5,36 +5,27 @@ package loadgen
 
 import (
 	"cmp"
-	_ "embed"
 	"fmt"
 	"iter"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
+
+	"hotslot/sim/wire"
 )
 
-//go:embed commands.txt
-var templateText string
-
-// A Template is a command with placeholders, in the syntax that commands.txt describes.
+// A Template is the name of a command and its arguments, with the placeholders of a [wire.Example].
 type Template []string
 
-// Templates returns the lines of commands.txt, each split into the type of value and the words
-// of the command.
-var Templates = sync.OnceValue(func() (all [][]string) {
-	for line := range strings.Lines(templateText) {
-		if words := strings.Fields(line); len(words) > 0 && words[0] != "#" {
-			all = append(all, words)
-		}
-	}
-	return all
-})
+// NewTemplate returns the template of c with the given arguments, which are separated by spaces.
+func NewTemplate(c wire.Command, args string) Template {
+	return append(Template{c.String()}, strings.Fields(args)...)
+}
 
 // Data describes the contents of a key.
 type Data struct {
-	Type     string // "string", or the type of a collection as in commands.txt
+	Type     string // as in [wire.Example.Data]
 	Elements int    // size of a collection; at least 1
 	Value    string // a string's value, or that of a field
 	Padding  string // appended to the name of each member

@@ -194,9 +194,6 @@ func runsScript(c wire.Command) bool { return isEval(c) || c == wire.EXEC }
 
 func isEval(c wire.Command) bool { return c == wire.EVAL || c.String() == "EVALSHA" }
 
-// IsCursor reports whether the named command iterates over a collection, like HSCAN.
-func IsCursor(name string) bool { return len(name) > len("SCAN") && strings.HasSuffix(name, "SCAN") }
-
 // writeScript writes a script that calls the scenario's commands. For each of the operation's keys, KEYS has one
 // key from each of w.keySets, and ARGV has all other arguments of its calls.
 func (w *Workload) writeScript() {
@@ -230,42 +227,15 @@ func (w *Workload) writeScript() {
 	w.digest = fmt.Sprintf("%x", sha1.Sum([]byte(w.Script)))
 }
 
-// scenarioTemplates holds the commands that commands.txt lacks, or that a scenario describes differently.
-var scenarioTemplates = []string{
-	"DECR COUNTER", "MSET KEY VALUE", "SETNX KEY VALUE", "SETEX KEY SECONDS VALUE", "PSETEX KEY MILLISECONDS VALUE",
-	"GETEX KEY PX MILLISECONDS", "EXPIRE KEY SECONDS", "PEXPIRE KEY MILLISECONDS", "LTRIM KEY 0 LAST",
-	"XTRIM KEY MAXLEN N", "SADD KEY {M}", "LSET KEY 0 VALUE",
-	"HINCRBYFLOAT KEY float 1.5", "ZREMRANGEBYSCORE KEY SCORE SCORE",
-}
-
-// lineOf returns the first line of commands.txt for c, or nil.
-func lineOf(c wire.Command) []string {
-	for _, line := range Templates() {
-		if line[1] == c.String() {
-			return line
-		}
-	}
-	return nil
-}
-
 // templateOf returns the words of c for one key, or nil if it needs other keys or a particular state. If grows
 // is set, a command that can add members adds new ones.
 func templateOf(c wire.Command, grows bool) Template {
 	positions := []wire.KeyPosition{wire.KeysFirst, wire.KeysAll, wire.KeysPairs}
-	if !c.HasKeys() || c.IsCustom() || c.Blocks() || c.Publishes() || c.Complexity() == wire.Scripted ||
-		!slices.Contains(positions, c.Syntax().Keys) {
+	example, hasExample := c.Example()
+	if !hasExample || c.Blocks() || !slices.Contains(positions, c.Syntax().Keys) {
 		return nil
 	}
-	var t Template
-	own := slices.IndexFunc(scenarioTemplates, func(s string) bool { return strings.HasPrefix(s, c.String()+" ") })
-	switch line := lineOf(c); {
-	case own >= 0:
-		t = strings.Fields(scenarioTemplates[own])
-	case line != nil:
-		t = slices.Clone(line[1:])
-	case c.Syntax().Arguments == 0 && !c.SendsValues():
-		t = Template{c.String(), "KEY"}
-	}
+	t := NewTemplate(c, cmp.Or(example.WorkloadArgs, example.Args))
 	for i, word := range t {
 		if slices.Contains([]string{"KEY2", "NEW", "UPTO", "KEEP", "MAX", "[MAX", "pending"}, word) {
 			return nil
