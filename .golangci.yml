@@ -65,12 +65,14 @@ linters:
           deny: *nondeterministic
         leaves:
           files: ["**/result/*.go", "**/scenarios/*.go", "!$test"]
+          list-mode: lax
+          allow: [hotslot/internal/metric]
           deny:
-            - { pkg: hotslot, desc: results and scenario files depend on no other package }
+            - { pkg: hotslot, desc: results and scenario files depend only on the table of metrics }
         reports:
           files: ["**/reports/**", "!$test"]
           list-mode: lax
-          allow: [hotslot/internal/text, hotslot/internal/metric]
+          allow: [hotslot/internal/text, hotslot/internal/metric, hotslot/internal/rule]
           deny:
             - { pkg: hotslot/internal, desc: reports are rendered from a result alone }
             - { pkg: hotslot/sim, desc: reports are rendered from a result alone }

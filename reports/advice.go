@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/rule"
 	"hotslot/internal/text"
 	"hotslot/reports/doc"
 	"hotslot/result"
@@ -125,7 +126,7 @@ func adviceProblemLines(a *result.Advice, withDetails bool) []doc.Line {
 // adviceSLOLines returns the SLO, and the events that the runs did not reach.
 func adviceSLOLines(a *result.Advice) []doc.Line {
 	original := &result.Result{Strategies: a.Result.Strategies[:1]}
-	return append(sloLines(a.Result), findingLines(original, result.MissedEvent, "NOT TESTED")...)
+	return append(sloLines(a.Result), findingLines(original, rule.MissedEvent, "NOT TESTED")...)
 }
 
 var sideWords = map[result.Side]string{

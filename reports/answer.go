@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/text"
 	"hotslot/reports/doc"
 	"hotslot/result"
@@ -68,14 +70,14 @@ func resultLines(r *result.Result, conclusion string) []doc.Line {
 // caveats returns warnings about things that the averages hide: an outlier seed, an
 // event that never fired, or a run that was too short or has not settled.
 func caveats(r *result.Result) []doc.Line {
-	return slices.Concat(worstSeeds(r), findingLines(r, result.MissedEvent, "NOT TESTED"),
-		findingLines(r, result.LongCycle, "SHORT RUN"), unsettledLines(r))
+	return slices.Concat(worstSeeds(r), findingLines(r, rule.MissedEvent, "NOT TESTED"),
+		findingLines(r, rule.LongCycle, "SHORT RUN"), unsettledLines(r))
 }
 
 // highestSeed returns the highest value of a metric in any run, and the seed of that run.
-func highestSeed(runs []result.SeedMetrics, metric string) (highest float64, seed uint64) {
+func highestSeed(runs []result.SeedMetrics, id metric.ID) (highest float64, seed uint64) {
 	for _, run := range runs {
-		if v := run.Values[metric]; v > highest {
+		if v := run.Values[id.String()]; v > highest {
 			highest, seed = v, run.Seed
 		}
 	}
@@ -88,8 +90,8 @@ func worstSeeds(r *result.Result) (lines []doc.Line) {
 	const outlierFactor = 1.5
 	label := "WORST SEED"
 	for _, s := range r.Ordered() {
-		outage, outageSeed := highestSeed(s.Runs, "outage.longest")
-		errorRate, errorSeed := highestSeed(s.Runs, "errors.rate")
+		outage, outageSeed := highestSeed(s.Runs, metric.OutageLongest)
+		errorRate, errorSeed := highestSeed(s.Runs, metric.ErrorsRate)
 		var msg string
 		switch {
 		case s.Control != nil && outage > max(1e6, outlierFactor*s.Control.Longest.Mean):

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/reports/doc"
 	"hotslot/result"
 )
@@ -17,7 +19,7 @@ func TestMissedEvents(t *testing.T) {
 		r := &result.Result{
 			Strategies: []result.Strategy{
 				{Name: "a", Idle: idle, Seeds: 1, Diagnostics: []result.Diagnostic{
-					{Rule: result.MissedEvent, Seeds: 1, Message: "event kill never happened"}}},
+					{Rule: rule.MissedEvent, Seeds: 1, Message: "event kill never happened"}}},
 				{Name: "b", Idle: idle, Seeds: 1},
 			},
 		}
@@ -109,10 +111,10 @@ func TestRegressionList(t *testing.T) {
 		{
 			Name: "quicker",
 			Metrics: []result.MetricChange{
-				{Metric: "p99", Unit: "us", Verdict: result.IsBetter, WithinTolerance: true},
+				{Metric: metric.P99, Unit: "us", Verdict: result.IsBetter, WithinTolerance: true},
 			},
 		},
-		{Name: "slower", Metrics: []result.MetricChange{{Metric: "p99", Unit: "us", Verdict: result.IsWorse}}},
+		{Name: "slower", Metrics: []result.MetricChange{{Metric: metric.P99, Unit: "us", Verdict: result.IsWorse}}},
 		{Name: "wider", NewFindings: []result.Diagnostic{{Message: "a slot holds all keys"}}},
 	}}
 	var b strings.Builder

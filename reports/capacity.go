@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/reports/doc"
 	"hotslot/result"
@@ -27,11 +28,11 @@ func ExplainLimit(c *result.StrategyCapacity) string {
 	switch {
 	case s == nil:
 		return ""
-	case t != nil && t.Quantity.Metric == "memory.needed":
+	case t != nil && t.Quantity.Metric == metric.MemoryNeeded:
 		return fmt.Sprintf("The fullest primary needs %.1f%% of maxmemory", 100*s.Cost.MemoryNeeded)
 	case c.Limit.Unattainable():
 		return "Even the fastest operation takes " + text.Micros.Short(s.Latency.Curve[0].Micros)
-	case c.Limit.SLO.Quantity.Topic == result.AboutQueues && c.Limit.SLO.Quantity.IsUtilization && s.Cause() == nil:
+	case c.Limit.SLO.Quantity.Topic == metric.AboutQueues && c.Limit.SLO.Quantity.IsUtilization && s.Cause() == nil:
 		return "The consumers have no time to spare"
 	case len(s.Uncovered) > 0:
 		return "Some slots stay unavailable because no replica is promoted"
@@ -301,7 +302,7 @@ func sizingAnswer(c *result.Capacity) string {
 // unmetClause returns a clause that names the threshold that no value met, or "" if that goes without saying.
 func unmetClause(s *result.StrategyCapacity) string {
 	switch l := &s.Limit; {
-	case l.SLO.Expr == "" || l.SLO.Caps("overloaded"):
+	case l.SLO.Expr == "" || l.SLO.Caps(metric.Overloaded):
 		return ""
 	case s.Failure != nil:
 		return " and meets " + l.SLO.Expr + " after the failure"
@@ -337,7 +338,7 @@ func bottleneckCell(s *result.StrategyCapacity) string {
 	l := &s.Limit
 	cell := text.Capitalize(describeMiss(l)) + ". " + l.Text
 	switch {
-	case l.SLO.Expr == "", l.Text != "" && l.SLO.Quantity.Metric == "overloaded":
+	case l.SLO.Expr == "", l.Text != "" && l.SLO.Quantity.Metric == metric.Overloaded:
 		cell = l.Text
 	case l.Text == "":
 		cell = text.Capitalize(describeMiss(l))

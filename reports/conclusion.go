@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/reports/doc"
 	"hotslot/result"
@@ -46,11 +47,11 @@ func describeOutcome(s *result.Strategy) string {
 		return verdict + ": no operations were scheduled in the measurement window"
 	case s.SLO.Verdict != result.Fail || t == nil:
 		return verdict
-	case t.Caps("recovery_time") && (t.Never || t.AtLeast):
+	case t.Caps(metric.RecoveryTime) && (t.Never || t.AtLeast):
 		return verdict + ": it does not recover within the run"
 	case s.Errors.MostlyFails():
 		return verdict + ": " + text.Percent(s.Errors.Rate) + " of operations fail" + topErrorClause(s)
-	case t.Caps("overloaded"):
+	case t.Caps(metric.Overloaded):
 		return verdict + ": it cannot keep up with the load"
 	default:
 		return verdict + " on " + objectiveName(t) + ": " + formatObjective(s, t)
@@ -63,7 +64,7 @@ func mainMiss(s *result.Strategy) *result.Threshold {
 	if len(all) == 0 {
 		return nil
 	}
-	if i := slices.IndexFunc(all, func(t result.Threshold) bool { return t.Caps("overloaded") }); i >= 0 {
+	if i := slices.IndexFunc(all, func(t result.Threshold) bool { return t.Caps(metric.Overloaded) }); i >= 0 {
 		return &all[i]
 	}
 	return &all[max(0, slices.IndexFunc(all, func(t result.Threshold) bool { return t.AtPeak }))]
@@ -74,13 +75,13 @@ func describeGain(r *result.Result, s, base *result.Strategy) string {
 	was := mainMiss(base)
 	if base.SLO.IsMet() { // The table shows an objective in place of an indicator with the same metric.
 		for _, t := range base.SLO.Thresholds {
-			if !t.IsDefault && t.Quantity.Metric == r.Indicator.Metric {
+			if !t.IsDefault && t.Quantity.Metric.String() == r.Indicator.Metric {
 				was = &t
 			}
 		}
 	}
 	if in := r.Indicator; base.SLO.IsMet() && was == nil && in.Name != "" {
-		unit := text.MetricUnit(in.Metric, in.Unit)
+		unit := text.IndicatorUnit(in)
 		return fmt.Sprintf("takes the %s from %s to %s",
 			in.Name, unit.Short(float64(base.Indicator)), unit.Short(float64(s.Indicator)))
 	}
@@ -90,9 +91,9 @@ func describeGain(r *result.Result, s, base *result.Strategy) string {
 	}
 	switch {
 	case now == nil || now.Never || now.AtLeast || s.Overloaded:
-	case was.Caps("overloaded"):
+	case was.Caps(metric.Overloaded):
 		return describeKeepingUp(s)
-	case was.Caps("recovery_time") && (was.Never || was.AtLeast):
+	case was.Caps(metric.RecoveryTime) && (was.Never || was.AtLeast):
 		return "recovers in " + formatValue(*now)
 	case was.Never || !text.Finite(float64(was.Value)):
 		return "brings the " + objectiveName(was) + " to " + formatValue(*now)
@@ -115,7 +116,7 @@ func describeKeepingUp(s *result.Strategy) string {
 	i := slices.IndexFunc(s.SLO.Thresholds, func(t result.Threshold) bool { return t.AtPeak })
 	if i < 0 {
 		i = slices.IndexFunc(s.SLO.Thresholds, func(t result.Threshold) bool {
-			return !t.Never && !t.Caps("overloaded") && (!t.IsDefault || t.Quantity.IsLatency())
+			return !t.Never && !t.Caps(metric.Overloaded) && (!t.IsDefault || t.Quantity.IsLatency())
 		})
 	}
 	if i >= 0 {

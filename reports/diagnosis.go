@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/rule"
 	"hotslot/internal/text"
 	"hotslot/reports/doc"
 	"hotslot/result"
@@ -92,7 +93,7 @@ func faultStory(s *result.Strategy) string {
 // isPlainFailover reports whether d says only that one node fails and is replaced, as the story of the fault does.
 func isPlainFailover(s *result.Strategy, d *result.Diagnostic) bool {
 	f := s.Accounting.Fault
-	return d.Rule == result.NodeDown && f != nil && f.Failovers >= 1 && f.Nodes == 1
+	return d.Rule == rule.NodeDown && f != nil && f.Failovers >= 1 && f.Nodes == 1
 }
 
 // isFurtherCause reports whether d is a problem that adds something to the leading cause.
@@ -100,7 +101,7 @@ func isFurtherCause(d, cause *result.Diagnostic) bool {
 	const negligible, saturated = 0.2, 0.9 // share of the leading cause's weight, and utilization
 	repeats := d.Rule == cause.Rule &&
 		(len(d.Subjects) == 0 || d.Subjects[0].Kind == result.NodeRef || slices.Contains(cause.Subjects, d.Subjects[0]))
-	isComparable := d.Area == cause.Area && (d.Severity == cause.Severity || cause.Rule == result.NodeDown)
+	isComparable := d.Area == cause.Area && (d.Severity == cause.Severity || cause.Rule == rule.NodeDown)
 	matters := !isComparable || d.Weight >= negligible*cause.Weight ||
 		d.Values[result.Utilization] >= saturated && d.Period == result.Period{}
 	return d.Severity >= result.Warning && d.CausedBy == "" && d.Area != "" && !repeats && matters
@@ -113,8 +114,8 @@ func diagnostics(r *result.Result) doc.Block {
 	for _, s := range r.Ordered() {
 		for i := range s.Diagnostics {
 			d := &s.Diagnostics[i]
-			isShown := d == s.Cause() && s == subjectOf(r) || d.Rule == result.MissedEvent ||
-				d.Rule == result.LongCycle
+			isShown := d == s.Cause() && s == subjectOf(r) || d.Rule == rule.MissedEvent ||
+				d.Rule == rule.LongCycle
 				// the table of main thread time shows it
 			isOrdinary := d.Severity == result.Info && d.Area == result.MainThread
 			if !isShown && !isOrdinary {

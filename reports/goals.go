@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/result"
 )
@@ -30,11 +31,11 @@ type Reading struct {
 // its [Objectives], the wait of its jobs, and the time until clients recover from its faults.
 // The overall throughput, P99 and overload are left out, because every report shows them.
 func Goals(r *result.Result) (goals []Goal) {
-	named := map[string]bool{}
+	named := map[metric.ID]bool{}
 	for _, g := range Objectives(r) {
 		q := g.Quantity
 		named[q.Metric] = true
-		if !q.IsOverall() || !slices.Contains([]string{"throughput", "p99", "overloaded"}, q.Metric) {
+		if !q.IsOverall() || !slices.Contains([]metric.ID{metric.Throughput, metric.P99, metric.Overloaded}, q.Metric) {
 			goals = append(goals, g)
 		}
 	}
@@ -150,7 +151,7 @@ func strictestLimit(s *result.Strategy, q result.Quantity) (limit float64) {
 // jobWait returns the P99 wait in the slowest job queue of each strategy that has queues.
 func jobWait(r *result.Result) Goal {
 	g := Goal{
-		Quantity: result.Quantity{Metric: "queue.wait.p99", Topic: result.AboutQueues},
+		Quantity: result.Quantity{Metric: metric.QueueWaitP99, Topic: metric.AboutQueues},
 		Name:     "P99 job wait",
 		Unit:     text.Micros,
 		IsTime:   true,
@@ -173,7 +174,7 @@ func jobWait(r *result.Result) Goal {
 // Recovery returns the metric recovery_time for each strategy that has a fault and clients.
 func Recovery(r *result.Result) Goal {
 	g := Goal{
-		Quantity: result.Quantity{Metric: "recovery_time", Topic: result.AboutOutage},
+		Quantity: result.Quantity{Metric: metric.RecoveryTime, Topic: metric.AboutOutage},
 		Name:     "recovery time",
 		Unit:     text.Micros,
 		IsTime:   true,

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/reports/doc"
 	"hotslot/result"
@@ -29,11 +30,11 @@ var comparisonWords = map[result.Op]string{
 // describeObjective states t in words, such as "P99 latency of carts under 2 ms".
 func describeObjective(t *result.Threshold) string {
 	switch {
-	case t.Caps("overloaded"):
+	case t.Caps(metric.Overloaded):
 		return "keeping up with the load"
 	case t.Label == "" || !text.Finite(float64(t.Low)):
 		return t.Expr
-	case t.Low == 0 && t.Caps("errors.rate"):
+	case t.Low == 0 && t.Caps(metric.ErrorsRate):
 		return "no errors" + t.Quantity.When()
 	case t.Low == 0 && t.IsUpperBound() && t.Unit == "":
 		return "no " + t.Label
@@ -64,9 +65,9 @@ func decidingObjectives(s *result.Strategy) []result.Threshold {
 	}
 	all := s.SLO.With(s.SLO.Verdict)
 	f := s.Accounting.Fault
-	if t := s.SLO.Find(result.Quantity{Metric: "recovery_time"}); t != nil && f != nil && !f.Recovered {
+	if t := s.SLO.Find(result.Quantity{Metric: metric.RecoveryTime}); t != nil && f != nil && !f.Recovered {
 		all = slices.DeleteFunc(all, func(u result.Threshold) bool {
-			return u.Expr == t.Expr || u.IsDefault && (u.Quantity.OutsideOutages || u.Caps("overloaded"))
+			return u.Expr == t.Expr || u.IsDefault && (u.Quantity.OutsideOutages || u.Caps(metric.Overloaded))
 		})
 		return slices.Insert(all, 0, *t)
 	}
@@ -108,7 +109,7 @@ func isRising(s *result.Strategy, q result.Quantity) bool {
 func objectiveRises(s *result.Strategy, t *result.Threshold) bool {
 	q := t.Quantity
 	risesAtPeak := t.AtPeak && q.IsLatency() && s.Latency.Rising
-	queueGrows := q.Topic == result.AboutQueues && t.Unit == "us" && !q.HasWindow() && s.Client.Queued > 0
+	queueGrows := q.Topic == metric.AboutQueues && t.Unit == "us" && !q.HasWindow() && s.Client.Queued > 0
 	return isRising(s, q) || t.Verdict == result.Fail && (risesAtPeak || queueGrows)
 }
 
@@ -119,7 +120,7 @@ const risingMark = " and rising"
 func formatObjective(s *result.Strategy, t *result.Threshold) string {
 	f := s.Accounting.Fault
 	switch value := formatValue(*t); {
-	case t.Caps("recovery_time") && f != nil && !f.Recovered:
+	case t.Caps(metric.RecoveryTime) && f != nil && !f.Recovered:
 		return "not recovered"
 	case t.Never && t.Quantity.IsLatency():
 		return text.Unknown
@@ -129,7 +130,7 @@ func formatObjective(s *result.Strategy, t *result.Threshold) string {
 		return "over " + value
 	case t.Verdict == result.Fail && t.FailedSeeds > 0 && !t.IsExceededBy(float64(t.Value)):
 		return value + " (misses in " + text.Plural(t.FailedSeeds, "seed") + ")"
-	case t.Quantity.String() == "errors.rate":
+	case t.Quantity.Equal(result.QuantityOf(metric.ErrorsRate)):
 		return value + topErrorKind(s.Errors)
 	default:
 		return value

@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/result"
 )
@@ -54,10 +55,10 @@ func describeMeasured(t result.Threshold) string {
 		value += ", but the run has not settled"
 	case t.Verdict == result.Inconclusive && t.N > 1:
 		value += ", 95% CI " + unit.Short(float64(t.CI95[0])) + " to " + unit.Short(float64(t.CI95[1]))
-	case t.FailedSeeds > 0 && t.FailedSeeds < t.N && t.Caps("overloaded"),
+	case t.FailedSeeds > 0 && t.FailedSeeds < t.N && t.Caps(metric.Overloaded),
 		t.FailedSeeds > 0 && !t.IsExceededBy(float64(t.Value)):
 		value = "in " + text.Plural(t.FailedSeeds, "seed")
-	case t.Caps("overloaded"):
+	case t.Caps(metric.Overloaded):
 		return ""
 	}
 	return " (" + value + ")"

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/reports/doc"
 	"hotslot/result"
@@ -45,7 +46,7 @@ func failures(c *result.Changes) (all []doc.Line) {
 			}))
 		}
 	}
-	isOther := func(t result.Topic) bool { return !isAvailability(t) && !isCost(t) }
+	isOther := func(t metric.Topic) bool { return !isAvailability(t) && !isCost(t) }
 	for _, describe := range []func(*result.StrategyChanges) []string{
 		trafficNotes(result.ChangeFails),
 		recoveryNotes(c, func(r result.RecoveryChange) bool { return r.Fails && !r.After.Recovered }),
@@ -66,14 +67,14 @@ func failures(c *result.Changes) (all []doc.Line) {
 }
 
 // isAvailability reports whether the metrics of a topic count outages, failed operations or lost writes.
-func isAvailability(t result.Topic) bool {
-	return t == result.AboutOutage || t == result.AboutErrors || t == result.AboutDataLoss
+func isAvailability(t metric.Topic) bool {
+	return t == metric.AboutOutage || t == metric.AboutErrors || t == metric.AboutDataLoss
 }
 
-func isCost(t result.Topic) bool { return t == result.AboutCost }
+func isCost(t metric.Topic) bool { return t == metric.AboutCost }
 
 // missedThresholds returns a function that describes the thresholds on some topics that have begun to fail.
-func missedThresholds(selected func(result.Topic) bool) func(*result.StrategyChanges) []string {
+func missedThresholds(selected func(metric.Topic) bool) func(*result.StrategyChanges) []string {
 	return func(s *result.StrategyChanges) []string {
 		return describeThresholds(slices.DeleteFunc(slices.Clone(s.NewlyFailing), func(t result.Threshold) bool {
 			return !selected(t.Quantity.Topic)
@@ -83,7 +84,7 @@ func missedThresholds(selected func(result.Topic) bool) func(*result.StrategyCha
 
 // regressions returns a function that describes the metrics on some topics that got worse by more than the tolerance.
 // A loss of availability comes with its cause.
-func regressions(selected func(result.Topic) bool) func(*result.StrategyChanges) []string {
+func regressions(selected func(metric.Topic) bool) func(*result.StrategyChanges) []string {
 	return func(s *result.StrategyChanges) (descriptions []string) {
 		for _, m := range s.Metrics {
 			switch {

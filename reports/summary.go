@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/reports/doc"
 	"hotslot/result"
@@ -41,15 +42,15 @@ func summary(r *result.Result, withDetails bool) []doc.Block {
 // are "" or "0".
 type column struct {
 	header     string
-	metric     string // the metric that it shows, if any
-	showIfIdle bool   // whether to fill the cell for strategies without a workload
+	metric     metric.ID // the metric that it shows, if any
+	showIfIdle bool      // whether to fill the cell for strategies without a workload
 	cell       func(*result.Strategy) string
 }
 
 // columns returns the columns that follow the strategy name: throughput, the metrics of the SLO, and what explains
 // or pays for the difference.
 func columns(r *result.Result) []column {
-	throughput := column{header: "THROUGHPUT", metric: "throughput", cell: formatThroughput}
+	throughput := column{header: "THROUGHPUT", metric: metric.Throughput, cell: formatThroughput}
 	if hasPeak(r) {
 		throughput.header = "PEAK THROUGHPUT"
 	}
@@ -83,7 +84,7 @@ func objectiveColumns(r *result.Result) (all []column) {
 			whole, peak := s.SLO.Find(t.Quantity), findAtPeak(s, t.Quantity)
 			return whole != nil && (peak == nil || whole.Verdict != result.Pass && peak.Verdict == result.Pass)
 		})
-		isThroughput := t.Caps("overloaded") || t.Quantity.String() == "throughput" && !hasPeak(r)
+		isThroughput := t.Caps(metric.Overloaded) || t.Quantity.Equal(result.QuantityOf(metric.Throughput)) && !hasPeak(r)
 		if !isNeeded || isThroughput || slices.ContainsFunc(all, func(c column) bool { return c.header == header }) {
 			continue
 		}
@@ -113,9 +114,9 @@ func findAtPeak(s *result.Strategy, q result.Quantity) *result.Threshold {
 
 // explainingColumns returns the columns for what happens in the scenario and for its leading finding.
 func explainingColumns(r *result.Result) (all []column) {
-	add := func(applies bool, header, metric string, cell func(*result.Strategy) string) {
+	add := func(applies bool, header string, id metric.ID, cell func(*result.Strategy) string) {
 		if applies {
-			all = append(all, column{header: header, metric: metric, cell: cell})
+			all = append(all, column{header: header, metric: id, cell: cell})
 		}
 	}
 	p99, cpu := "P99 LATENCY", "BUSIEST CPU"
@@ -135,29 +136,31 @@ func explainingColumns(r *result.Result) (all []column) {
 		return s.Control.LongestOutage() >= minNotableOutage || len(s.Uncovered) > 0
 	})
 
-	add(!limitsLatency, p99, "p99", formatP99)
-	add(true, "ERRORS", "errors.rate", func(s *result.Strategy) string {
+	add(!limitsLatency, p99, metric.P99, formatP99)
+	add(true, "ERRORS", metric.ErrorsRate, func(s *result.Strategy) string {
 		return text.Percent(s.Errors.Rate) + topErrorKind(s.Errors)
 	})
-	add(hasFault, "RECOVERY TIME", "recovery_time", formatRecovery)
-	add(hasOutage && !hasFault, "OUTAGE", "outage.longest", func(s *result.Strategy) string {
+	add(hasFault, "RECOVERY TIME", metric.RecoveryTime, formatRecovery)
+	add(hasOutage && !hasFault, "OUTAGE", metric.OutageLongest, func(s *result.Strategy) string {
 		return longestOutage(cmp.Or(s.Control, new(result.Control)))
 	})
-	add(true, "JOB TIME", "job.duration", func(s *result.Strategy) string { return jobTimes(r, s) })
-	add(true, "MIGRATION TIME", "migration.duration", longestMigration)
-	add(true, "P99 QUEUE WAIT", "queue.wait.p99", longestWait)
-	add(true, "P99 DELIVERY", "pubsub.p99", func(s *result.Strategy) string {
+	add(true, "JOB TIME", metric.JobDuration, func(s *result.Strategy) string { return jobTimes(r, s) })
+	add(true, "MIGRATION TIME", metric.MigrationDuration, longestMigration)
+	add(true, "P99 QUEUE WAIT", metric.QueueWaitP99, longestWait)
+	add(true, "P99 DELIVERY", metric.PubSubP99, func(s *result.Strategy) string {
 		if s.PubSub == nil {
 			return ""
 		}
 		return formatLatency(s.PubSub.P99)
 	})
-	add(isBusy, cpu, "node.utilization.max", func(s *result.Strategy) string { return text.Percent(busiestCPU(s)) })
+	add(isBusy, cpu, metric.NodeUtilizationMax, func(s *result.Strategy) string { return text.Percent(busiestCPU(s)) })
 
 	in := r.Indicator
-	covered := []string{"", "outage.longest", "lost_writes", result.BusiestNode, result.LongestBusy}
-	add(!slices.Contains(covered, in.Metric), strings.ToUpper(in.Name), in.Metric, func(s *result.Strategy) string {
-		return text.MetricUnit(in.Metric, in.Unit).Number(float64(s.Indicator))
+	id, _ := metric.Lookup(in.Metric)
+	isCovered := id == metric.OutageLongest || id == metric.LostWrites ||
+		in.Metric == result.BusiestNode || in.Metric == result.LongestBusy
+	add(in.Metric != "" && !isCovered, strings.ToUpper(in.Name), id, func(s *result.Strategy) string {
+		return text.IndicatorUnit(in).Number(float64(s.Indicator))
 	})
 	return all
 }

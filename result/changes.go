@@ -3,6 +3,8 @@ package result
 import (
 	"math"
 	"slices"
+
+	"hotslot/internal/metric"
 )
 
 // ChangesSchema identifies the JSON format of [Changes].
@@ -145,7 +147,7 @@ type Recovery struct {
 // A MetricChange is the change in one metric.
 type MetricChange struct {
 	Quantity string            `json:"quantity"` // the metric and its selector, as a threshold names them
-	Metric   string            `json:"metric"`
+	Metric   metric.ID         `json:"metric"`
 	Selector map[string]string `json:"selector,omitempty"` // see Quantity.Selector
 	Label    string            `json:"label"`              // name in reports, such as "error rate"
 	Currency string            `json:"currency,omitzero"`  // empty unless the metric is a cost
@@ -154,7 +156,7 @@ type MetricChange struct {
 	After    Mean              `json:"after"`
 	Change   Number            `json:"change"` // After/Before - 1; unknown if Before is 0
 	Verdict  Difference        `json:"verdict"`
-	Topic    Topic             `json:"topic"`
+	Topic    metric.Topic      `json:"topic"`
 	Limit    Number            `json:"limit"` // the worst value that is within the tolerance
 	// the mean regressed by more than the tolerance, but the verdict is IsUnclear
 	Suspected       bool `json:"suspected,omitzero"`

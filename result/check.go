@@ -1,6 +1,10 @@
 package result
 
-import "slices"
+import (
+	"slices"
+
+	"hotslot/internal/metric"
+)
 
 // A Check is the outcome of one run of a capacity search or a review.
 type Check struct {
@@ -46,8 +50,8 @@ func (c *Check) Miss() *Threshold {
 	if c.SLO.IsMet() || len(missed) == 0 {
 		return nil
 	}
-	for _, metric := range []string{"recovery_time", "memory.needed", "overloaded"} {
-		if i := slices.IndexFunc(missed, func(t Threshold) bool { return t.Caps(metric) }); i >= 0 {
+	for _, id := range []metric.ID{metric.RecoveryTime, metric.MemoryNeeded, metric.Overloaded} {
+		if i := slices.IndexFunc(missed, func(t Threshold) bool { return t.Caps(id) }); i >= 0 {
 			return &missed[i]
 		}
 	}

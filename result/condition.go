@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"hotslot/internal/metric"
 )
 
 // A Condition is a threshold or SLO in parsed form, such as "p99{workload: api} < 5ms".
@@ -78,7 +80,7 @@ func (c Condition) IsExceededBy(value float64) bool {
 
 // Caps reports whether c is a fixed upper bound on one of the given metrics, for all
 // operations and the whole measured interval.
-func (c Condition) Caps(metrics ...string) bool {
+func (c Condition) Caps(metrics ...metric.ID) bool {
 	return c.IsUpperBound() && c.Reference == nil && c.Quantity.IsOverall() &&
 		slices.Contains(metrics, c.Quantity.Metric)
 }
@@ -137,8 +139,8 @@ func (c Condition) bounds() (low, high float64) {
 // A Quantity is a metric, optionally restricted to part of the cluster or workload and to
 // a time window. Topic and IsUtilization follow from the metric.
 type Quantity struct {
-	Metric string `json:"metric"` // as listed by "simulate list metrics"
-	Topic  Topic  `json:"topic,omitzero"`
+	Metric metric.ID    `json:"metric"` // as listed by "simulate list metrics"
+	Topic  metric.Topic `json:"topic,omitzero"`
 	// the metric is the share of a resource's capacity that is in use
 	IsUtilization bool `json:"is_utilization,omitzero"`
 	// for example {"workload": "page-views"} or {"node": "primary 0"}
@@ -154,6 +156,28 @@ type Quantity struct {
 	Settled bool `json:"settled,omitzero"`
 }
 
+// QuantityOf returns a metric as a quantity without a selector or a window.
+func QuantityOf(id metric.ID) Quantity {
+	return Quantity{Metric: id, Topic: id.Info().Topic, IsUtilization: id.Info().IsUtilization}
+}
+
+// ComparedQuantities returns the quantities by which to compare runs of the given workloads, most serious
+// first. Job queues are compared by workload, because idle consumers of one do not help another.
+func ComparedQuantities(workloads []Workload) (all []Quantity) {
+	for _, id := range metric.Compared() {
+		q := QuantityOf(id)
+		if q.Topic != metric.AboutQueues {
+			all = append(all, q)
+			continue
+		}
+		for _, w := range workloads {
+			q.Selector = map[string]string{"workload": w.Name}
+			all = append(all, q)
+		}
+	}
+	return all
+}
+
 // Equal reports whether q and other are the same quantity.
 func (q Quantity) Equal(other Quantity) bool {
 	return q.Metric == other.Metric && maps.Equal(q.Selector, other.Selector) && q.Window == other.Window &&
@@ -167,16 +191,18 @@ func (q Quantity) HasWindow() bool { return q.Window != Window{} }
 func (q Quantity) IsOverall() bool { return len(q.Selector) == 0 && !q.HasWindow() }
 
 // IsOutage reports whether q measures how long an outage or a step of a failover takes.
-func (q Quantity) IsOutage() bool { return q.Topic == AboutOutage || q.Topic == AboutFailover }
+func (q Quantity) IsOutage() bool {
+	return q.Topic == metric.AboutOutage || q.Topic == metric.AboutFailover
+}
 
 // IsLatency reports whether the metric is a quantile, the mean or the maximum of the
 // operations' latency.
-func (q Quantity) IsLatency() bool { return q.Topic == AboutLatency }
+func (q Quantity) IsLatency() bool { return q.Topic == metric.AboutLatency }
 
 // String formats q in threshold syntax.
 func (q Quantity) String() string {
 	var b strings.Builder
-	b.WriteString(q.Metric)
+	b.WriteString(q.Metric.String())
 	separator := "{"
 	for _, key := range slices.Sorted(maps.Keys(q.Selector)) {
 		b.WriteString(separator + key + ":" + q.Selector[key])
@@ -186,6 +212,27 @@ func (q Quantity) String() string {
 		b.WriteString("}")
 	}
 	return b.String() + q.When()
+}
+
+// Label names q in words, such as "P99 latency of carts".
+func (q Quantity) Label() string {
+	label := q.Metric.Info().Label
+	for _, key := range slices.Sorted(maps.Keys(q.Selector)) {
+		if key == "workload" || key == "node" {
+			label += " of " + q.Selector[key]
+		} else {
+			label += " (" + q.Selector[key] + ")"
+		}
+	}
+	return label + q.When()
+}
+
+// ComparedLabel names one of the [ComparedQuantities] in words, such as "P99 queue wait (emails)".
+func (q Quantity) ComparedLabel() string {
+	if workload := q.Selector["workload"]; workload != "" {
+		return q.Metric.Info().Label + " (" + workload + ")"
+	}
+	return q.Metric.Info().Label
 }
 
 // When formats the part of the run that q covers, with a leading space. It returns "" for the whole run.

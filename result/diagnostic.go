@@ -63,15 +63,8 @@ const (
 	Longest     = "longest"     // the longest time for which the culprits hold up a resource
 )
 
-// A Rule is the name of a diagnostic rule, such as "hot-key".
+// A Rule is the name of a diagnostic rule, such as "hot-key". "simulate list rules" prints them all.
 type Rule string
-
-// The rules that reports treat specially. Package diagnosis defines all of them.
-const (
-	MissedEvent Rule = "missed-event" // a caveat
-	LongCycle   Rule = "long-cycle"   // a caveat
-	NodeDown    Rule = "node-down"    // the story of the fault covers it
-)
 
 // A Contributor is a setting that turns a trigger into an outage, determines its length, or
 // multiplies the load.

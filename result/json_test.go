@@ -9,6 +9,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"hotslot/internal/metric"
 )
 
 var everyKeyFile = flag.String("every-key", "", "save a result that has every key in this `file`")
@@ -67,6 +69,10 @@ func TestFrozenKeys(t *testing.T) {
 
 // fill recursively sets every field of v to a nonzero value.
 func fill(v reflect.Value) {
+	if id, ok := v.Addr().Interface().(*metric.ID); ok {
+		*id = metric.P99
+		return
+	}
 	switch v.Kind() {
 	case reflect.Struct:
 		for i := range v.NumField() {

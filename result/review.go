@@ -3,6 +3,8 @@ package result
 import (
 	"fmt"
 	"math"
+
+	"hotslot/internal/metric"
 )
 
 // ReviewSchema identifies the JSON format of a [Review].
@@ -86,14 +88,14 @@ const (
 )
 
 // Metrics returns the metrics that measure the share of r that the busiest node uses.
-func (r NodeResource) Metrics() []string {
+func (r NodeResource) Metrics() []metric.ID {
 	switch r {
 	case MemoryResource:
-		return []string{"memory.needed"}
+		return []metric.ID{metric.MemoryNeeded}
 	case BandwidthResource:
-		return []string{"nic.utilization.max", "nic.baseline_load.max"}
+		return []metric.ID{metric.NICUtilizationMax, metric.NICBaselineLoadMax}
 	}
-	return []string{"node.utilization.max", "replica.utilization.max", "cpu_limit.utilization.max"}
+	return []metric.ID{metric.NodeUtilizationMax, metric.ReplicaUtilizationMax, metric.CPULimitUtilizationMax}
 }
 
 // NodeResources lists all values of [NodeResource].
@@ -119,7 +121,7 @@ type ReviewTarget struct {
 // Limit returns the share of r that a node may use at the peak, or 0 if there is no limit.
 func (t *ReviewTarget) Limit(r NodeResource) (share float64) {
 	for _, l := range t.Limits {
-		coversAllNodes := l.Caps(r.Metrics()...) && l.Quantity.Topic != AboutReplicas
+		coversAllNodes := l.Caps(r.Metrics()...) && l.Quantity.Topic != metric.AboutReplicas
 		if coversAllNodes && (share == 0 || float64(l.Low) < share) {
 			share = float64(l.Low)
 		}

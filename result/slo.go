@@ -37,7 +37,7 @@ func (o *SLO) Find(q Quantity) *Threshold {
 // command. Its value under each strategy is in [Strategy.Indicator].
 type Indicator struct {
 	Strategy       string `json:"strategy"` // the strategy whose finding leads the report
-	Metric         string `json:"metric"`   // the name of a metric, or one of the constants below
+	Metric         string `json:"metric"`   // a [Quantity] in threshold syntax, or one of the constants below
 	Name           string `json:"name"`     // a noun phrase without an article, such as "longest stall"
 	Unit           string `json:"unit"`     // as in [Threshold.Unit]
 	HigherIsBetter bool   `json:"higher_is_better,omitzero"`

@@ -51,6 +51,9 @@ func validateTree(v reflect.Value) error {
 		}
 	case reflect.Struct:
 		for i := range v.NumField() {
+			if !v.Field(i).CanInterface() { // unexported
+				continue
+			}
 			if err := validateTree(v.Field(i)); err != nil {
 				key, _, _ := strings.Cut(v.Type().Field(i).Tag.Get("json"), ",")
 				return within("."+key, err)
@@ -146,7 +149,7 @@ func (m *Mean) validate() error {
 func (t *Threshold) validate() error {
 	m := t.Mean()
 	return cmp.Or(m.validate(), require(t.Expr != "", "expr is empty"), require(t.Verdict != "", "verdict is empty"),
-		require(t.Quantity.Metric != "", "quantity.metric is empty"))
+		require(t.Quantity.Metric.String() != "", "quantity.metric is empty"))
 }
 
 func (l *Latency) validate() error {

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"hotslot/internal/metric"
 )
 
 // validResult returns a small result that passes validation.
@@ -20,7 +22,7 @@ func validResult() *Result {
 		Assertions: []Threshold{
 			{
 				Strategy:  "a",
-				Condition: Condition{Expr: "p99 < 1ms", Quantity: Quantity{Metric: "p99"}, Op: Less},
+				Condition: Condition{Expr: "p99 < 1ms", Quantity: Quantity{Metric: metric.P99}, Op: Less},
 				Verdict:   Fail,
 			},
 		},

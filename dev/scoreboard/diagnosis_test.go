@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/internal/testutil/published"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
@@ -38,7 +38,7 @@ func TestPublishedCoverage(t *testing.T) {
 	for _, k := range kinds {
 		expected = append(expected, strings.Fields(k.rules)...)
 	}
-	rules := diagnosis.Names()
+	rules := rule.Names()
 	for _, rule := range rules {
 		if !slices.Contains(expected, rule) {
 			uncovered = append(uncovered, "`"+rule+"`")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/quote"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
@@ -118,7 +119,7 @@ func (f *capacityFlags) setMaxCPU(value string) error {
 // limitsCPU reports whether the scenario has its own limit on the CPU of the busiest node.
 func limitsCPU(s *scenario.Scenario) bool {
 	return slices.ContainsFunc(s.SLO, func(l threshold.Threshold) bool {
-		return l.Quantity.Metric == "node.utilization.max"
+		return l.Quantity.Metric == metric.NodeUtilizationMax
 	})
 }
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/run/collect"
+	"hotslot/internal/metric"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
@@ -132,7 +132,8 @@ func TestSlotQuotesControlCharacters(t *testing.T) {
 
 func TestListHasEverything(t *testing.T) {
 	listed := call("list", "metrics", "--all").out
-	for _, m := range collect.Metrics() {
+	for _, id := range metric.All() {
+		m := id.Info()
 		contains(t, "metrics", listed, " "+m.Name+" ", m.Description)
 	}
 	listed = call("list", "settings", "--all").out

@@ -9,7 +9,7 @@ import (
 	"github.com/BurntSushi/toml"
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/run/collect"
+	"hotslot/internal/metric"
 	"hotslot/internal/run/diagnosis"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/catalog"
@@ -294,13 +294,14 @@ func listNodeTypes(sel selection) ([]section, error) {
 
 // listMetrics lists the metrics that thresholds can use, by group.
 func listMetrics(sel selection) (sections []section, _ error) {
-	all := collect.Metrics()
-	for i, m := range all {
-		if i == 0 || m.Group != all[i-1].Group {
+	all := metric.All()
+	for i, id := range all {
+		m := id.Info()
+		if i == 0 || m.Group != all[i-1].Info().Group {
 			sections = append(sections, section{title: m.Group})
 		}
 		if s := &sections[len(sections)-1]; sel.includes(m.Common, m.Name, m.Group, m.Description) {
-			s.rows = append(s.rows, []string{m.Name, describeMetric(&m)})
+			s.rows = append(s.rows, []string{m.Name, describeMetric(m)})
 		}
 	}
 	if sel.isShort() {
@@ -310,9 +311,9 @@ func listMetrics(sel selection) (sections []section, _ error) {
 }
 
 // describeMetric returns the description of m with its unit and selectors.
-func describeMetric(m *collect.Metric) string {
+func describeMetric(m *metric.Info) string {
 	about := m.Description
-	if m.Unit != collect.Unitless {
+	if m.Unit != metric.Unitless {
 		about += ", in " + string(m.Unit)
 	}
 	var restrictions []string

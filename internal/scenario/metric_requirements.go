@@ -3,35 +3,35 @@ package scenario
 import (
 	"slices"
 
-	"hotslot/result"
+	"hotslot/internal/metric"
 )
 
 // MissingSetting returns the setting that s needs for the metrics about a topic to be measurable,
 // or "" if nothing is missing. Metrics that are legitimately zero without a feature, such
 // as most counts, have no requirement.
-func MissingSetting(topic result.Topic, s *Settings) string {
+func MissingSetting(topic metric.Topic, s *Settings) string {
 	for _, req := range []struct {
-		topic     result.Topic
+		topic     metric.Topic
 		available bool
 		setting   string
 	}{
-		{result.AboutMemory, s.Node.Maxmemory > 0, `node.maxmemory = "1GB"`},
-		{result.AboutCost, s.Billing.Node.Known(), `prices.machine = "$0.20/h"`},
-		{result.AboutBandwidth, s.Network.NodeBandwidth > 0, `network.node_bandwidth = "10Gbit/s"`},
-		{result.AboutCores, s.Cluster.Cores > 0, "cluster.cores = 1 or more"},
-		{result.AboutCPULimit, hasCPULimit(s), `node.cpu_limit = "500m"`},
-		{result.AboutPubSub, slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.Subscribers > 0 }),
+		{metric.AboutMemory, s.Node.Maxmemory > 0, `node.maxmemory = "1GB"`},
+		{metric.AboutCost, s.Billing.Node.Known(), `prices.machine = "$0.20/h"`},
+		{metric.AboutBandwidth, s.Network.NodeBandwidth > 0, `network.node_bandwidth = "10Gbit/s"`},
+		{metric.AboutCores, s.Cluster.Cores > 0, "cluster.cores = 1 or more"},
+		{metric.AboutCPULimit, hasCPULimit(s), `node.cpu_limit = "500m"`},
+		{metric.AboutPubSub, slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.Subscribers > 0 }),
 			"subscribers = 1 or more in a workload"},
-		{result.AboutProxy, s.Proxy.Pods > 0, "proxy.pods = 1 or more"},
-		{result.AboutOrigin, s.Origin.Enabled(), "origin.concurrency = 1 or more"},
-		{result.AboutSampler, s.Client.Sampler.Counters > 0, "client.sampler.counters = 100"},
-		{result.AboutJobs, s.longestBurstInterval() > 0, `a workload with kind = "burst"`},
-		{result.AboutQueues, s.hasConsumers(), `a workload with kind = "queue"`},
-		{result.AboutReplicas, s.Cluster.Replicas.Max() > 0, "cluster.replicas = 1 or more"},
-		{result.AboutBus, s.Cluster.HasSlots(), `cluster.kind = "cluster"`},
-		{result.AboutBus, s.Cluster.Gossip, "cluster.gossip = true"},
-		{result.AboutFailover, s.Cluster.HasSlots() || s.Cluster.Kind == KindSentinel, `cluster.kind = "cluster"`},
-		{result.AboutFailover, s.Cluster.Gossip, "cluster.gossip = true"},
+		{metric.AboutProxy, s.Proxy.Pods > 0, "proxy.pods = 1 or more"},
+		{metric.AboutOrigin, s.Origin.Enabled(), "origin.concurrency = 1 or more"},
+		{metric.AboutSampler, s.Client.Sampler.Counters > 0, "client.sampler.counters = 100"},
+		{metric.AboutJobs, s.longestBurstInterval() > 0, `a workload with kind = "burst"`},
+		{metric.AboutQueues, s.hasConsumers(), `a workload with kind = "queue"`},
+		{metric.AboutReplicas, s.Cluster.Replicas.Max() > 0, "cluster.replicas = 1 or more"},
+		{metric.AboutBus, s.Cluster.HasSlots(), `cluster.kind = "cluster"`},
+		{metric.AboutBus, s.Cluster.Gossip, "cluster.gossip = true"},
+		{metric.AboutFailover, s.Cluster.HasSlots() || s.Cluster.Kind == KindSentinel, `cluster.kind = "cluster"`},
+		{metric.AboutFailover, s.Cluster.Gossip, "cluster.gossip = true"},
 	} {
 		if topic == req.topic && !req.available {
 			return req.setting

@@ -3,7 +3,7 @@ package scenario
 import (
 	"slices"
 
-	"hotslot/internal/run/collect"
+	"hotslot/internal/metric"
 	"hotslot/internal/scenario/threshold"
 	"hotslot/result"
 	"hotslot/sim/fault"
@@ -53,9 +53,8 @@ func (s *Settings) PeakObjectives(limits []threshold.Threshold) (all []threshold
 	}
 	for _, t := range limits {
 		q := t.Quantity
-		metric, _ := collect.FindMetric(q.Metric)
-		coversRun := metric.AcceptsWindow() && !q.HasWindow() && !q.OutsideOutages
-		isDiluted := q.IsLatency() && q.Metric != "max" || q.IsUtilization && hasSchedule
+		coversRun := q.Metric.Info().AcceptsWindow() && !q.HasWindow() && !q.OutsideOutages
+		isDiluted := q.IsLatency() && q.Metric != metric.MaxLatency || q.IsUtilization && hasSchedule
 		if peak.To > 0 && !t.IsDefault && coversRun && isDiluted {
 			t.AtPeak = true
 			all = append(all, t.During(peak))
@@ -99,10 +98,10 @@ func (l *loader) objectives(extra []string) []threshold.Threshold {
 }
 
 // defaultSLO returns the default thresholds that apply to s.
-func defaultSLO(s *Settings) (exprs []string) {
-	add := func(applies bool, expr string) {
+func defaultSLO(s *Settings, strategy string) (all []threshold.Threshold) {
+	add := func(applies bool, id metric.ID, limit string) {
 		if applies {
-			exprs = append(exprs, expr)
+			all = append(all, threshold.Default(id, limit, strategy))
 		}
 	}
 	hasLoad := len(s.Workloads) > 0
@@ -114,7 +113,7 @@ func defaultSLO(s *Settings) (exprs []string) {
 		return w.Purpose != workloads.PurposeCache && (w.Resizes() || w.Consumers > 0)
 	})
 	movesSlots := slices.ContainsFunc(s.Events, func(e fault.Event) bool { return e.MovesSlots() })
-	hasSubscribers := MissingSetting(result.AboutPubSub, s) == ""
+	hasSubscribers := MissingSetting(metric.AboutPubSub, s) == ""
 
 	// Every failover loses some requests and writes, so an outage is judged by recovery_time alone.
 	hasOutage := slices.ContainsFunc(s.Events, func(e fault.Event) bool {
@@ -132,26 +131,26 @@ func defaultSLO(s *Settings) (exprs []string) {
 	})
 	when := ""
 	if hasOutage {
-		when = " outside outages"
+		when = "outside outages "
 	}
 
-	add(cannotEvict || s.Node.Maxmemory > 0 && !s.ExtraDataFits(), "memory.needed <= 100%")
-	add(cannotEvict, "memory.time_to_full > 24h")
-	add(hasLoad, "errors.rate"+when+" < 0.1%")
-	add(isOpenLoop, "overloaded == 0")
-	add(hasLoad, "p99"+when+" < 1s")
-	add(len(s.Workloads) > 1, "workloads.failing"+when+" == 0")
-	add(hasLoad && mustKeepWrites, "lost_writes == 0")
-	add(buffersWrites && crashesClient && !mustKeepWrites, "buffer.lost == 0") // lost_writes includes it
-	add(hasFault, "recovery_time < 60s")
-	add(movesSlots && s.Cluster.HasSlots(), "migration.failed == 0")
-	add(s.Node.Maxmemory > 0 && !cannotEvict && keepsLists, "list.evicted == 0")
-	add(s.hasConsumers(), "queue.dropped == 0")
-	add(hasSubscribers && !hasOutage, "pubsub.loss_rate < 0.1%")
-	add(hasSubscribers, "output_buffers.growing == 0")
+	add(cannotEvict || s.Node.Maxmemory > 0 && !s.ExtraDataFits(), metric.MemoryNeeded, "<= 100%")
+	add(cannotEvict, metric.MemoryTimeToFull, "> 24h")
+	add(hasLoad, metric.ErrorsRate, when+"< 0.1%")
+	add(isOpenLoop, metric.Overloaded, "== 0")
+	add(hasLoad, metric.P99, when+"< 1s")
+	add(len(s.Workloads) > 1, metric.WorkloadsFailing, when+"== 0")
+	add(hasLoad && mustKeepWrites, metric.LostWrites, "== 0")
+	add(buffersWrites && crashesClient && !mustKeepWrites, metric.BufferLost, "== 0") // lost_writes includes it
+	add(hasFault, metric.RecoveryTime, "< 60s")
+	add(movesSlots && s.Cluster.HasSlots(), metric.MigrationFailed, "== 0")
+	add(s.Node.Maxmemory > 0 && !cannotEvict && keepsLists, metric.ListEvicted, "== 0")
+	add(s.hasConsumers(), metric.QueueDropped, "== 0")
+	add(hasSubscribers && !hasOutage, metric.PubSubLossRate, "< 0.1%")
+	add(hasSubscribers, metric.OutputBuffersGrowing, "== 0")
 	// A run is too short to use up the burst credit of a network interface.
-	add(s.Network.NodeBurst.Bandwidth > 0, "nic.baseline_load.max <= 100%")
-	return exprs
+	add(s.Network.NodeBurst.Bandwidth > 0, metric.NICBaselineLoadMax, "<= 100%")
+	return all
 }
 
 // defaultObjectives returns the defaults for whatever the stated objectives of a strategy do not cover. If an
@@ -164,8 +163,7 @@ func defaultObjectives(stated []threshold.Threshold, st *Strategy) (all []thresh
 	isCovered := func(d threshold.Threshold) bool {
 		return slices.ContainsFunc(stated, func(t threshold.Threshold) bool { return covers(t, d) })
 	}
-	for _, expr := range defaultSLO(&st.Settings) {
-		overall := threshold.Default(expr, st.Name)
+	for _, overall := range defaultSLO(&st.Settings, st.Name) {
 		var each []threshold.Threshold
 		for i := range st.Settings.Workloads {
 			each = append(each, overall.ForWorkload(st.Settings.Workloads[i].Name))

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/run/collect"
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/scenario/threshold"
 	"hotslot/result"
@@ -80,7 +79,7 @@ func (c *thresholdChecker) add(at *value, expr string, s int, forAll bool) {
 		c.fail(at, "%v", err)
 		return
 	}
-	t.Label = collect.Label(t.Quantity)
+	t.Label = t.Quantity.Label()
 	if !strings.HasPrefix(at.file, "--") {
 		t.Line = at.line
 	}
@@ -109,8 +108,7 @@ func (c *thresholdChecker) checkQuantity(at *value, q *result.Quantity, st *Stra
 	if c.isSkipped(st.Name) {
 		return
 	}
-	metric, _ := collect.FindMetric(q.Metric)
-	if cl := &st.Settings.Cluster; metric.NeedsSlots() && !cl.HasSlots() {
+	if cl := &st.Settings.Cluster; q.Metric.Info().NeedsSlots() && !cl.HasSlots() {
 		c.fail(at, "strategy %s has no hash slots (cluster.kind = %q). Use another metric",
 			st.Name, cl.Kind)
 	}

@@ -4,7 +4,8 @@ import (
 	"reflect"
 	"testing"
 
-	"hotslot/internal/run/collect"
+	"hotslot/internal/metric"
+	"hotslot/result"
 )
 
 // A "*" threshold is not applied to the strategy that it compares with.
@@ -24,7 +25,7 @@ func TestWildcardThresholds(t *testing.T) {
 // NIC utilization is undefined without a bandwidth. Reporting 0 would make any limit
 // pass.
 func TestNICMetricRequiresBandwidth(t *testing.T) {
-	topic := collect.QuantityOf("nic.utilization.max").Topic
+	topic := result.QuantityOf(metric.NICUtilizationMax).Topic
 	var s Settings
 	if MissingSetting(topic, &s) == "" {
 		t.Error("the NIC threshold was accepted without a bandwidth")

@@ -1,6 +1,9 @@
 package text
 
-import "hotslot/result"
+import (
+	"hotslot/internal/metric"
+	"hotslot/result"
+)
 
 // MetricMean formats a mean of m's metric in its unit.
 func MetricMean(m *result.MetricChange, mean result.Mean) string {
@@ -13,13 +16,18 @@ func MetricMean(m *result.MetricChange, mean result.Mean) string {
 	return MetricUnit(m.Metric, m.Unit).Mean(mean)
 }
 
-// MetricUnit returns the display unit for a metric. Throughput and offered load are shown
-// in ops/s, and other rates as plain events per second.
-func MetricUnit(metric, unit string) Unit {
-	if metric == "throughput" || metric == "offered_load" {
+// MetricUnit returns the display unit for a metric, given the unit that a result states for it.
+func MetricUnit(id metric.ID, unit string) Unit {
+	if id.Info().CountsOperations {
 		return Rate
 	}
 	return UnitOf(unit)
+}
+
+// IndicatorUnit returns the display unit for an indicator.
+func IndicatorUnit(in result.Indicator) Unit {
+	id, _ := metric.Lookup(in.Metric)
+	return MetricUnit(id, in.Unit)
 }
 
 // MetricChange formats the size of m, as in "+12%".

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
-	"strings"
 
 	"hotslot/internal/text"
 	"hotslot/result"
@@ -19,7 +18,7 @@ func ForChanges(c *result.Changes) []*Chart {
 	for _, s := range c.Strategies {
 		for _, m := range s.Metrics {
 			if !plotted[m.Label] &&
-				(!m.IsNoise() && m.Verdict != result.IsUnknown || slices.Contains(ChangesNames, m.Metric)) {
+				(!m.IsNoise() && m.Verdict != result.IsUnknown || slices.Contains(ChangesNames, m.Metric.String())) {
 				plotted[m.Label] = true
 				charts = append(charts,
 					changeChart(c, m).finish(source(&c.After, false, text.Tolerance(c))))
@@ -63,7 +62,10 @@ func changeChart(c *result.Changes, m result.MetricChange) *Chart {
 	if m.After.N > 1 {
 		about += " Error bars are 95% confidence intervals."
 	}
-	name := strings.TrimSuffix(m.Metric+"-"+url.QueryEscape(m.Selector["workload"]), "-")
+	name := m.Metric.String()
+	if workload := m.Selector["workload"]; workload != "" {
+		name += "-" + url.QueryEscape(workload)
+	}
 	chart := newChart(name, text.Capitalize(m.Label)+" "+changeFinding(byVerdict, len(rows)), about)
 	plot.draw(chart.figure)
 	return chart

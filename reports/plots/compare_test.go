@@ -4,13 +4,15 @@ import (
 	"slices"
 	"testing"
 
+	"hotslot/internal/metric"
 	"hotslot/result"
 )
 
 func TestChanges(t *testing.T) {
-	change := func(metric, label string, before, after float64, verdict result.Difference) result.MetricChange {
+	change := func(id metric.ID, label string, before, after float64,
+		verdict result.Difference) result.MetricChange {
 		return result.MetricChange{
-			Metric:          metric,
+			Metric:          id,
 			Label:           label,
 			Unit:            "/s",
 			Before:          result.One(before),
@@ -22,10 +24,10 @@ func TestChanges(t *testing.T) {
 	}
 	charts := ForChanges(&result.Changes{
 		Strategies: []result.StrategyChanges{{Name: "a", Metrics: []result.MetricChange{
-			change("throughput", "throughput", 200e3, 100e3, result.IsWorse),
-			change("p99", "P99 latency", 500, 500, result.IsSame),
-			change("p50", "median latency", 200, 200, result.IsSame),
-			change("errors.rate", "error rate", 0.02, 0, result.IsBetter),
+			change(metric.Throughput, "throughput", 200e3, 100e3, result.IsWorse),
+			change(metric.P99, "P99 latency", 500, 500, result.IsSame),
+			change(metric.P50, "median latency", 200, 200, result.IsSame),
+			change(metric.ErrorsRate, "error rate", 0.02, 0, result.IsBetter),
 		}}},
 	})
 	if got, want := chartNames(charts), []string{"throughput", "p99", "errors.rate"}; !slices.Equal(got, want) {

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/result"
@@ -37,7 +38,7 @@ func (r *run) hasPeak() bool {
 
 // throughput returns the throughput that the SLO names, or else that of all workloads.
 func (r *run) throughput() reports.Goal {
-	g := reports.Goal{Quantity: result.Quantity{Metric: "throughput"}, Name: "throughput", Unit: text.Rate}
+	g := reports.Goal{Quantity: result.Quantity{Metric: metric.Throughput}, Name: "throughput", Unit: text.Rate}
 	if named, ok := r.objective(func(q result.Quantity) bool { return q.Metric == g.Quantity.Metric }); ok {
 		return named
 	}
@@ -52,7 +53,7 @@ func (r *run) throughput() reports.Goal {
 // or else that of all workloads. It is unknown where most operations fail.
 func (r *run) p99() reports.Goal {
 	g := reports.Goal{
-		Quantity: result.Quantity{Metric: "p99", Topic: result.AboutLatency},
+		Quantity: result.Quantity{Metric: metric.P99, Topic: metric.AboutLatency},
 		Name:     "P99 latency",
 		Unit:     text.Micros,
 		IsTime:   true,
@@ -88,7 +89,7 @@ func (r *run) p99() reports.Goal {
 // availability returns the goal that sums up throughput over time: an objective on errors or outages, or
 // else the recovery from a fault, or else the throughput itself.
 func (r *run) availability() reports.Goal {
-	g, _ := r.objective(func(q result.Quantity) bool { return q.IsOutage() || q.Topic == result.AboutErrors })
+	g, _ := r.objective(func(q result.Quantity) bool { return q.IsOutage() || q.Topic == metric.AboutErrors })
 	if g.IsZero() {
 		g = reports.Recovery(r.Result)
 	}

@@ -22,6 +22,7 @@ import (
 	"gonum.org/v1/plot/vg/vgimg"
 	"gonum.org/v1/plot/vg/vgsvg"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/reports/doc"
 )
@@ -52,7 +53,8 @@ var (
 	CapacityNames = []string{"max-throughput", "p99-vs-load", "required", "p99-vs-setting"}
 	ReviewNames   = []string{"options", "p99-vs-load", "failure"}
 	BenchNames    = []string{"throughput-vs-load", "p99-vs-load"}
-	ChangesNames  = []string{"throughput", "p99"} // a comparison adds a chart for each metric that changes
+	// A comparison adds a chart for each metric that changes.
+	ChangesNames = metric.Names([]metric.ID{metric.Throughput, metric.P99})
 )
 
 // A File is an encoded chart.

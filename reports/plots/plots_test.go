@@ -14,6 +14,7 @@ import (
 
 	"gonum.org/v1/plot/vg"
 
+	"hotslot/internal/metric"
 	"hotslot/result"
 )
 
@@ -198,6 +199,7 @@ func TestRender(t *testing.T) {
 // 20 strategies and 250 nodes in every kind of chart.
 func TestExtremeInput(t *testing.T) {
 	hostile := "</text><script>&\x00\x1b[2J\u202e\xff\uffff$x^2$\n" + strings.Repeat("W", 80)
+	hostileMetric, _ := metric.Lookup(hostile)
 	for _, values := range [][]float64{
 		{0},
 		{math.NaN()},
@@ -220,7 +222,7 @@ func TestExtremeInput(t *testing.T) {
 			s.Workloads = []result.Workload{{Queue: &result.Queue{WaitP99: w, Depths: []float64{v, w}}}}
 			r.Assertions = append(r.Assertions, result.Threshold{
 				Strategy:  name,
-				Condition: below(hostile, nil),
+				Condition: below(hostileMetric, nil),
 				Value:     result.Number(v),
 				Limit:     result.Number(w),
 			})
@@ -230,7 +232,7 @@ func TestExtremeInput(t *testing.T) {
 			}
 			s.SLO.Thresholds = append(s.SLO.Thresholds, r.Assertions[i], result.Threshold{
 				Strategy:  name,
-				Condition: below("p99", nil),
+				Condition: below(metric.P99, nil),
 				Limit:     result.Number(v),
 			})
 			r.Strategies = append(r.Strategies, s)
@@ -250,7 +252,8 @@ func TestExtremeInput(t *testing.T) {
 			})
 			change := result.StrategyChanges{Name: name}
 			for j, unit := range []string{"/s", "us", "", "%"} {
-				change.Metrics = append(change.Metrics, result.MetricChange{Metric: ChangesNames[min(j, 1)],
+				id, _ := metric.Lookup(ChangesNames[min(j, 1)])
+				change.Metrics = append(change.Metrics, result.MetricChange{Metric: id,
 					Label: "metric in " + unit, Unit: unit, Before: result.One(v),
 					After: result.One(w), Change: result.Number(w/v - 1), Verdict: result.IsWorse})
 			}

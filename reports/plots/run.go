@@ -5,6 +5,7 @@ import (
 	"image/color"
 	"slices"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/result"
@@ -126,7 +127,7 @@ func (s strategy) verdict(q result.Quantity) string {
 	missed := s.SLO.With(result.Fail)
 	isShown := slices.ContainsFunc(missed, func(t result.Threshold) bool { return t.Quantity.Equal(q) })
 	missesErrors := slices.ContainsFunc(missed, func(t result.Threshold) bool {
-		return t.Quantity.Topic == result.AboutErrors
+		return t.Quantity.Topic == metric.AboutErrors
 	})
 	switch {
 	case s.SLO.IsMet() && s.SkipsWork():

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/metric"
 	"hotslot/result"
 )
 
@@ -75,20 +76,20 @@ func TestThroughputIsDrawnToScale(t *testing.T) {
 }
 
 // below returns an upper bound on a metric.
-func below(metric string, selector map[string]string) result.Condition {
-	return result.Condition{Quantity: result.Quantity{Metric: metric, Selector: selector}, Op: result.Less}
+func below(id metric.ID, selector map[string]string) result.Condition {
+	return result.Condition{Quantity: result.Quantity{Metric: id, Selector: selector}, Op: result.Less}
 }
 
 func TestThresholdCrossesOnlyItsStrategy(t *testing.T) {
 	r := newResult(newStrategy("a", 180e3, 100e3), newStrategy("b", 180e3, 1e3), newStrategy("c", 180e3, 300))
-	byDefault := below("p99", nil)
+	byDefault := below(metric.P99, nil)
 	byDefault.IsDefault = true
 	r.Strategies[0].SLO.Thresholds = []result.Threshold{
 		{Strategy: "a", Condition: byDefault, Limit: 1e6, Value: 100e3},
-		{Strategy: "a", Condition: below("p99.9", nil), Limit: 5e3},
+		{Strategy: "a", Condition: below(metric.P999, nil), Limit: 5e3},
 	}
 	r.Strategies[1].SLO.Thresholds = []result.Threshold{
-		{Strategy: "b", Condition: below("p99", nil), Limit: 10e3, Value: 1e3, Unit: "us", Verdict: result.Pass},
+		{Strategy: "b", Condition: below(metric.P99, nil), Limit: 10e3, Value: 1e3, Unit: "us", Verdict: result.Pass},
 	}
 	r.Strategies[2].SLO.Thresholds = []result.Threshold{{Strategy: "c", Condition: byDefault, Limit: 1e6}}
 	c := findChart(t, ForResult(r), "p99")
@@ -170,9 +171,9 @@ func TestRecovery(t *testing.T) {
 
 	quick.Accounting.Fault.Trigger.AtS = 1
 	quick.SLO.Thresholds = []result.Threshold{
-		{Condition: below("recovery_time", nil), Value: 3e6, Limit: 5e6, Verdict: result.Pass},
+		{Condition: below(metric.RecoveryTime, nil), Value: 3e6, Limit: 5e6, Verdict: result.Pass},
 	}
-	quick.SLO.Thresholds[0].Quantity.Topic = result.AboutOutage
+	quick.SLO.Thresholds[0].Quantity.Topic = metric.AboutOutage
 	c := findChart(t, ForResult(newResult(quick)), "throughput")
 	checkNear(t, "limit", findShapes(c, limitPen)[0].left, findLabel(t, c, "6 s").bounds.center().x)
 }
@@ -212,9 +213,9 @@ func TestThresholdsChooseCharts(t *testing.T) {
 			})
 		}
 	}
-	add(below("errors.rate", nil), "error rate", "%", 0.01, 0, 0)    // nothing to compare
-	add(below("stale.rate", nil), "stale reads", "%", 0.5, 0.1, 0.2) // passes, so it comes last
-	add(below("p99", map[string]string{"workload": "web"}), "P99 of web", "us", 2e3, 39e3, 200)
+	add(below(metric.ErrorsRate, nil), "error rate", "%", 0.01, 0, 0)    // nothing to compare
+	add(below(metric.StaleRate, nil), "stale reads", "%", 0.5, 0.1, 0.2) // passes, so it comes last
+	add(below(metric.P99, map[string]string{"workload": "web"}), "P99 of web", "us", 2e3, 39e3, 200)
 	charts := ForResult(r)
 	got, want := chartNames(charts), []string{"p99", "throughput", "goal-1"}
 	if !slices.Equal(got, want) {

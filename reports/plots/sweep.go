@@ -9,6 +9,7 @@ import (
 
 	"gonum.org/v1/plot"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/result"
@@ -160,7 +161,7 @@ func (r *run) sweepChart(name string, sw sweep, g reports.Goal) *Chart {
 	y, about := linearAxis(ys, 5, g.Unit.Short), g.Title()
 	if g.IsTime {
 		y, about = latencyAxis(ys, 6), about+", on a log scale,"
-	} else if g.Quantity.Metric == "throughput" {
+	} else if g.Quantity.Metric == metric.Throughput {
 		y, about = linearAxis(ys, 5, text.Compact.Short), "Successful operations per second"
 	}
 	about += " for each value of " + sw.path + ". Hollow points do not meet the SLO."

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/result"
@@ -357,7 +358,7 @@ func (t timeline) drawLimit(f *figure, p panel, g reports.Goal) {
 // drawDeadline marks the time by which service must have recovered, if g limits that and there is a single fault.
 func (t timeline) drawDeadline(f *figure, p panel, g reports.Goal) {
 	fault, limit := t.Accounting.Fault, g.Readings[t.Name].Limit
-	if g.Quantity.Metric != "recovery_time" || limit == 0 || fault == nil || fault.Others > 0 {
+	if g.Quantity.Metric != metric.RecoveryTime || limit == 0 || fault == nil || fault.Others > 0 {
 		return
 	}
 	if at := fault.Trigger.AtS + limit/1e6; at <= t.duration {

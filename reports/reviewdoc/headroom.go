@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/reports/doc"
 	"hotslot/result"
@@ -49,7 +50,7 @@ func (v *review) headroomOf(o *result.Option) string {
 	first = cmp.Or(first, ifSet("the first limit is %s", cmp.Or(c.Limit.SLO.Label, c.Limit.SLO.Expr)))
 	full := 1.0 // the share of memory at which the SLO is missed
 	for _, l := range v.Target.Limits {
-		if !l.IsDefault && l.Caps("memory.needed") {
+		if !l.IsDefault && l.Caps(metric.MemoryNeeded) {
 			full = min(full, float64(l.Low))
 		}
 	}

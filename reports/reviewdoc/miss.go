@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/result"
@@ -16,9 +17,9 @@ func (v *review) describeMiss(c *result.Check) string {
 	switch {
 	case t == nil || t.Verdict != result.Fail:
 		return "it " + reports.DescribeCheck(c)
-	case t.Caps("overloaded"):
+	case t.Caps(metric.Overloaded):
 		clause = "it cannot keep up"
-	case t.Caps("recovery_time") && c.Failure != nil:
+	case t.Caps(metric.RecoveryTime) && c.Failure != nil:
 		clause = "service " + reports.DescribeRecovery(c.Failure) + describeLimit(t)
 	case t.Never || t.AtLeast || t.Label == "" || !t.IsExceededBy(float64(t.Value)):
 		return "it " + reports.DescribeCheck(c)
@@ -98,7 +99,7 @@ func resourceOf(t *result.Threshold) result.NodeResource {
 }
 
 // misses reports whether a run exceeds a limit on one of the metrics.
-func misses(c *result.Check, metrics ...string) bool {
+func misses(c *result.Check, metrics ...metric.ID) bool {
 	return slices.ContainsFunc(c.SLO.With(result.Fail), func(t result.Threshold) bool { return t.Caps(metrics...) })
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/reports/doc"
@@ -182,7 +183,7 @@ func changeNames(o *result.Option) (names []string) {
 
 // latency formats the P99 of a run, which may be unknown.
 func latency(c *result.Check) string {
-	if c.Failure == nil && misses(c, "overloaded") {
+	if c.Failure == nil && misses(c, metric.Overloaded) {
 		return "overloaded"
 	}
 	if !text.Finite(float64(c.P99)) {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/reports/doc"
@@ -138,7 +139,7 @@ func maxLoad(o *result.Option) string {
 	}
 	if text.Finite(float64(c.Factor[1])) {
 		miss := reports.DescribeLimit(&c.Limit)
-		if c.Limit.SLO.Caps("overloaded") {
+		if c.Limit.SLO.Caps(metric.Overloaded) {
 			miss = "cannot keep up"
 		} else if t := c.Limit.Measured; t != nil && t.Verdict == result.Fail && t.Label != "" {
 			miss = "misses the limit on " + t.Label

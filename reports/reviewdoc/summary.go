@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/reports/doc"
@@ -58,7 +59,7 @@ func (v *review) today() doc.Line {
 		return verdict("handles %s, but not a failure.", why, sentence(explain(c)))
 	case c.Kind == result.MarginRun || lacksOnlyHeadroom(c):
 		return verdict("has too little headroom for %s.", why)
-	case most != nil && !most.NoLoadPasses() && float64(most.Rate[1]) <= c.Offered && !misses(c, "memory.needed"):
+	case most != nil && !most.NoLoadPasses() && float64(most.Rate[1]) <= c.Offered && !misses(c, metric.MemoryNeeded):
 		why = fmt.Sprintf("It meets the SLO up to %s, and the peak is %s.",
 			text.Rate.Short(float64(most.Rate[0])), text.Rate.Short(c.Offered))
 	}
@@ -200,7 +201,7 @@ func (v *review) cost() string {
 	}
 	if same := v.option(v.Unchanged); v.Unchanged > 1 && math.Round(same.Cost()) > bill {
 		raised := v.price(same)
-		if misses(same.Checks[0], "overloaded", "errors.rate") { // Requests that are not served transfer less.
+		if misses(same.Checks[0], metric.Overloaded, metric.ErrorsRate) { // Requests that are not served transfer less.
 			raised = "at least " + raised
 		}
 		msg += " On today's cluster, the added traffic between zones would raise the bill to " + raised + "."

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/run/collect"
+	"hotslot/internal/metric"
 	"hotslot/reports"
 	"hotslot/reports/page"
 	"hotslot/result"
@@ -33,8 +33,7 @@ func check(r *result.Result) string {
 	}
 	for _, t := range r.Assertions {
 		m := t.Quantity.Metric
-		metric, _ := collect.FindMetric(m)
-		share := metric.Unit == collect.Share && !slices.Contains(unbounded, m)
+		share := m.Info().Unit == metric.Share && !slices.Contains(unbounded, m)
 		if x := float64(t.Value); x < 0 || share && !t.Never && x > 1+epsilon {
 			return fmt.Sprintf("%s is %v", m, t.Value)
 		}
@@ -115,7 +114,7 @@ func checkPercentiles(s *result.Strategy) string {
 
 // checkDiagnosis checks that the verdict and the diagnosis agree with the metrics.
 func checkDiagnosis(s *result.Strategy) string {
-	limit := s.SLO.Find(result.Quantity{Metric: "errors.rate"})
+	limit := s.SLO.Find(result.Quantity{Metric: metric.ErrorsRate})
 	isHarmed := s.Errors.Rate > 0.001 || s.Cost.LostWrites > 0 || 2*s.OverloadedSeeds > s.Seeds ||
 		s.Control.LongestOutage() >= 1e6 || s.MessageLossRate() > 0.001
 	switch {
@@ -160,7 +159,7 @@ func checkFinite(v reflect.Value, path string) string {
 
 // unbounded lists the shares that can exceed 100%. Redis checks maxmemory before a write and not after it, and
 // bandwidth exceeds the baseline during a burst.
-var unbounded = []string{"memory.needed", "memory.utilization.max", "nic.baseline_load.max"}
+var unbounded = []metric.ID{metric.MemoryNeeded, metric.MemoryUtilizationMax, metric.NICBaselineLoadMax}
 
 var percentage = regexp.MustCompile(`\d+(\.\d+)?%`)
 
@@ -176,7 +175,7 @@ func checkReports(r *result.Result) string {
 			return t.Caps(unbounded...)
 		})
 	}
-	if slices.Contains(unbounded, bare.Indicator.Metric) {
+	if slices.Contains(metric.Names(unbounded), bare.Indicator.Metric) {
 		bare.Indicator.Metric = ""
 	}
 	var text, details strings.Builder

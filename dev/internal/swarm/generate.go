@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/quote"
-	"hotslot/internal/run/collect"
 	"hotslot/internal/scenario"
 	"hotslot/sim"
 	"hotslot/sim/fault"
@@ -481,12 +481,13 @@ func randomTrigger(d *rng, table string) draft {
 // metrics' values in the result, where check can test their ranges.
 func randomThresholds(d *rng) draft {
 	var all draft
-	for _, m := range collect.Metrics() {
+	for _, id := range metric.All() {
+		m := id.Info()
 		if m.RequiredSelector != "" || !d.oneIn(10) {
 			continue
 		}
-		limit := map[collect.Unit]string{collect.Micros: "12.345ms", collect.Share: "12.345%",
-			collect.PerSecond: "12.345/s", collect.Bytes: "12345B", collect.BytesPerSecond: "12345B/s"}[m.Unit]
+		limit := map[metric.Unit]string{metric.Micros: "12.345ms", metric.Share: "12.345%",
+			metric.PerSecond: "12.345/s", metric.Bytes: "12345B", metric.BytesPerSecond: "12345B/s"}[m.Unit]
 		if limit == "" {
 			limit = "12.345"
 		}

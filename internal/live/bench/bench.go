@@ -17,6 +17,7 @@ import (
 
 	"hotslot/internal/live/bench/loadgen"
 	"hotslot/internal/live/evidence"
+	"hotslot/internal/metric"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/run/runner"
 	"hotslot/internal/scenario"
@@ -130,7 +131,7 @@ func (p *Plan) add(s *scenario.Settings, all []*loadgen.Workload, runs int) {
 // sends it. Otherwise it returns "", which stands for all operations.
 func (b *Bench) timedWorkload() string {
 	for _, limit := range b.scenario.SLO {
-		if limit.Quantity.Topic != result.AboutLatency {
+		if limit.Quantity.Topic != metric.AboutLatency {
 			continue
 		}
 		name := limit.Quantity.Selector["workload"]

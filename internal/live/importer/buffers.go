@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"hotslot/internal/live/evidence"
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/internal/text"
 	"hotslot/result"
 )
@@ -21,19 +21,19 @@ type bufferKind struct {
 }
 
 var bufferKinds = []bufferKind{
-	{evidence.BusBuffers, "the buffers of the cluster bus", diagnosis.ClusterBus,
+	{evidence.BusBuffers, "the buffers of the cluster bus", rule.ClusterBus,
 		"other nodes take its messages, such as those of PUBLISH, more slowly than it sends them", true, true},
-	{evidence.ReplicaBuffers, "the output buffers of its replicas", diagnosis.ReplicationLag,
+	{evidence.ReplicaBuffers, "the output buffers of its replicas", rule.ReplicationLag,
 		"a replica is behind or is in a full sync", true, true},
-	{evidence.FullSyncBuffer, "the buffer for a full sync", diagnosis.ReplicationLag,
+	{evidence.FullSyncBuffer, "the buffer for a full sync", rule.ReplicationLag,
 		"it has not yet applied the writes that arrived during the sync", true, false},
-	{evidence.MigrationBuffers, "the buffers of a slot migration", diagnosis.Migration,
+	{evidence.MigrationBuffers, "the buffers of a slot migration", rule.Migration,
 		"the target has not yet applied the writes to the moving slots", true, false},
-	{evidence.AOFBuffer, "the AOF buffer", diagnosis.Fsync,
+	{evidence.AOFBuffer, "the AOF buffer", rule.Fsync,
 		"the disk or a rewrite is behind the writes", true, false},
-	{evidence.ClientBuffers, "client buffers", diagnosis.SlowReader,
+	{evidence.ClientBuffers, "client buffers", rule.SlowReader,
 		"clients read replies too slowly, or send very long pipelines", true, false},
-	{evidence.SharedReplies, "unsent replies", diagnosis.SlowReader,
+	{evidence.SharedReplies, "unsent replies", rule.SlowReader,
 		"clients read large values too slowly", true, false},
 	{evidence.ScriptCache, "cached scripts and functions", "script-cache", // The simulator has no such rule.
 		"the application may put values in the text of its scripts instead of passing arguments", false, false},

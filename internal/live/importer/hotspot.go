@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/internal/text"
 	"hotslot/result"
 	"hotslot/sim/slots"
@@ -114,13 +114,13 @@ func (d *Draft) hotSlots() []busySlot {
 
 // hotSpot describes the hottest key or slot.
 func (d *Draft) hotSpot() result.Diagnostic {
-	rule, line := diagnosis.HotSlot, "none: no slot gets 6% or more of all commands"
+	cause, line := rule.HotSlot, "none: no slot gets 6% or more of all commands"
 	switch hot, keys := d.hotSlots(), d.AssessKeys(); {
 	case len(hot) > 0:
 		s := hot[0]
 		line = fmt.Sprintf("%d, on %s", s.slot, d.ownerLabel(s.slot))
 		if s.isOneKey && s.key != "" {
-			rule, line = diagnosis.HotKey, d.realName(s.key)+" (slot "+line+")"
+			cause, line = rule.HotKey, d.realName(s.key)+" (slot "+line+")"
 		}
 		line += ": " + text.Percent(s.share) + " of all commands"
 		if len(d.Recordings) == 0 || d.lacksReplicaKeys { // Only a recording counts the calls of each key.
@@ -143,7 +143,7 @@ func (d *Draft) hotSpot() result.Diagnostic {
 	case d.lacksReplicaKeys:
 		line = "none found, but replicas also serve reads. To check those, " + collectReplicas
 	}
-	return result.Diagnostic{Rule: rule, Message: line}
+	return result.Diagnostic{Rule: cause, Message: line}
 }
 
 // SlotRows returns a table of the ten busiest slots that get at least 1% of the commands, or nil if

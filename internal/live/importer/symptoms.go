@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"hotslot/internal/live/evidence"
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/internal/text"
 	"hotslot/result"
 	"hotslot/sim/wire"
@@ -52,17 +52,17 @@ func (d *Draft) outages(o *observations) {
 	rejects := func(l *evidence.Load) bool { return l.RateOf("errorstat_CLUSTERDOWN") > 0 }
 	switch {
 	case len(down) > 0 && 2*len(down) >= len(owners):
-		o.add(diagnosis.NoQuorum, notReproduced,
+		o.add(rule.NoQuorum, notReproduced,
 			"%d of %d primaries are unreachable, which leaves no majority for a failover", len(down), len(owners))
 	case len(down) > 0 && slices.Contains(d.Config["cluster-replica-no-failover"], "yes"):
-		o.add(diagnosis.FailoverBlocked, notReproduced, "%s is down, and cluster-replica-no-failover is set",
+		o.add(rule.FailoverBlocked, notReproduced, "%s is down, and cluster-replica-no-failover is set",
 			d.Label(down[0]))
 	case len(down) == 0 && d.HasTopology() && d.TopologyErr == nil && d.UnownedSlots() > 0 && d.AnyLoad(rejects):
-		o.add(diagnosis.SlotUnassigned, notReproduced, "no node claims %s", text.Plural(d.UnownedSlots(), "slot"))
+		o.add(rule.SlotUnassigned, notReproduced, "no node claims %s", text.Plural(d.UnownedSlots(), "slot"))
 	}
 	for _, n := range d.MeasuredNodes() {
 		if n.LostData {
-			o.add(diagnosis.EmptyRestart, notReproduced, "%s restarted as a primary with far fewer keys", d.Label(n))
+			o.add(rule.EmptyRestart, notReproduced, "%s restarted as a primary with far fewer keys", d.Label(n))
 		}
 	}
 }
@@ -81,7 +81,7 @@ func (d *Draft) failures(o *observations) {
 		}
 		if n.Failed && len(n.Slots) > 0 &&
 			!slices.ContainsFunc(d.Nodes, func(r *evidence.Node) bool { return r.PrimaryID == n.ID }) {
-			o.add(diagnosis.NoReplica, notReproduced, "%s, and it has no replica", problem)
+			o.add(rule.NoReplica, notReproduced, "%s, and it has no replica", problem)
 		} else {
 			problems = append(problems, problem)
 		}
@@ -102,7 +102,7 @@ func (d *Draft) failures(o *observations) {
 		problems = append(problems, "Sentinel considers the primary down")
 	}
 	if problems != nil {
-		o.add(diagnosis.NodeDown, notReproduced, "%s", evidence.AbbreviateList(problems))
+		o.add(rule.NodeDown, notReproduced, "%s", evidence.AbbreviateList(problems))
 	}
 	for _, s := range []struct{ field, failure string }{
 		{"rdb_last_bgsave_status", "the last snapshot of %s failed, so it rejects writes if it has save rules and " +
@@ -113,11 +113,11 @@ func (d *Draft) failures(o *observations) {
 			return n.Server != nil && n.Fields[s.field] == "err"
 		})
 		if i >= 0 {
-			o.add(diagnosis.NotPersisted, notReproduced, s.failure, d.Label(d.Nodes[i]))
+			o.add(rule.NotPersisted, notReproduced, s.failure, d.Label(d.Nodes[i]))
 		}
 	}
 	for _, open := range d.OpenSlots {
-		o.add(diagnosis.Migration, notReproduced, "slot %d has an unfinished migration", open.Slot)
+		o.add(rule.Migration, notReproduced, "slot %d has an unfinished migration", open.Slot)
 	}
 }
 
@@ -133,16 +133,16 @@ func (d *Draft) throttling(o *observations) {
 	}
 	switch share, pause := c.Throttling(); {
 	case share > 0:
-		o.add(diagnosis.CPUThrottling, severity,
+		o.add(rule.CPUThrottling, severity,
 			"a node was throttled in %s of the periods in which it ran, for %s on average; %s",
 			text.Percent(share), FormatDuration(pause), limit)
 	case len(c.Stats) > 0:
-		o.add(diagnosis.CPUThrottling, fact, "never throttled; %s", limit)
+		o.add(rule.CPUThrottling, fact, "never throttled; %s", limit)
 	case c.QuotaUsec != 0:
-		o.add(diagnosis.CPUThrottling, fact, "%s. To see whether it is reached, add the contents of cpu.stat", limit)
+		o.add(rule.CPUThrottling, fact, "%s. To see whether it is reached, add the contents of cpu.stat", limit)
 	}
 	if n, ratio := d.WorstLoad(func(l *evidence.Load) float64 { return l.WallTimeRatio }); ratio > MaxWallTimeRatio {
-		o.add(diagnosis.CoreContention, notReproduced,
+		o.add(rule.CoreContention, notReproduced,
 			"commands on %s took %s times as long as its thread ran",
 			d.Label(n), text.Ratio(ratio))
 	}
@@ -150,23 +150,23 @@ func (d *Draft) throttling(o *observations) {
 
 // serverCommandRules holds the rules for commands that are not the application's own work.
 var serverCommandRules = map[string]result.Rule{
-	"cluster":                 diagnosis.TopologyQueries, // all subcommands, before Redis 7.0
-	"cluster|slots":           diagnosis.TopologyQueries,
-	"cluster|shards":          diagnosis.TopologyQueries,
-	"cluster|nodes":           diagnosis.TopologyQueries,
-	"cluster|replicas":        diagnosis.TopologyQueries,
-	"cluster|slaves":          diagnosis.TopologyQueries,
-	"cluster|setslot":         diagnosis.Migration,
-	"cluster|getkeysinslot":   diagnosis.Migration,
-	"cluster|countkeysinslot": diagnosis.Migration,
-	"cluster|migration":       diagnosis.Migration,
-	"cluster|migrateslots":    diagnosis.Migration,
-	"cluster|syncslots":       diagnosis.Migration,
-	"migrate":                 diagnosis.Migration,
-	"restore-asking":          diagnosis.Migration,
-	"flushall":                diagnosis.Flush,
-	"flushdb":                 diagnosis.Flush,
-	"debug":                   diagnosis.Stall,
+	"cluster":                 rule.TopologyQueries, // all subcommands, before Redis 7.0
+	"cluster|slots":           rule.TopologyQueries,
+	"cluster|shards":          rule.TopologyQueries,
+	"cluster|nodes":           rule.TopologyQueries,
+	"cluster|replicas":        rule.TopologyQueries,
+	"cluster|slaves":          rule.TopologyQueries,
+	"cluster|setslot":         rule.Migration,
+	"cluster|getkeysinslot":   rule.Migration,
+	"cluster|countkeysinslot": rule.Migration,
+	"cluster|migration":       rule.Migration,
+	"cluster|migrateslots":    rule.Migration,
+	"cluster|syncslots":       rule.Migration,
+	"migrate":                 rule.Migration,
+	"restore-asking":          rule.Migration,
+	"flushall":                rule.Flush,
+	"flushdb":                 rule.Flush,
+	"debug":                   rule.Stall,
 }
 
 // blockingCommands describes the commands that stall a node for long, whether or not the
@@ -212,7 +212,7 @@ func (d *Draft) blockingCommands(o *observations) {
 		if i >= 0 {
 			what += " " + o.keyName(d.Workloads[i].realKey)
 		}
-		o.add(cmp.Or(serverCommandRules[entry.Name], diagnosis.SlowCommand), severity, "%s blocks %s for %s per call%s",
+		o.add(cmp.Or(serverCommandRules[entry.Name], rule.SlowCommand), severity, "%s blocks %s for %s per call%s",
 			what, d.Label(n), FormatDuration(worst.Mean()), often)
 		listed++
 	}
@@ -238,7 +238,7 @@ func (d *Draft) slowLogEntries(o *observations) {
 			what, FormatDuration(calls.LongestUsec), text.Plural(calls.Count, "entry")))
 	}
 	if parts != nil {
-		o.add(diagnosis.SlowCommand, notReproduced, "%s", evidence.AbbreviateList(parts))
+		o.add(rule.SlowCommand, notReproduced, "%s", evidence.AbbreviateList(parts))
 	}
 }
 
@@ -260,11 +260,11 @@ func (d *Draft) bigKeys(o *observations) {
 		if k.Bytes > 0 || parts == nil {
 			parts = append(parts, text.Bytes.Short(k.Bytes))
 		}
-		o.add(diagnosis.BigKey, fact, "%s is a %s of %s", o.keyName(key), k.Type, text.List(parts))
+		o.add(rule.BigKey, fact, "%s is a %s of %s", o.keyName(key), k.Type, text.List(parts))
 	}
 	for _, w := range d.Workloads {
 		if w.realKey != "" && w.ValueSize >= bigValueBytes {
-			o.add(diagnosis.BigKey, fact, "%s transfers about %s per call, %s",
+			o.add(rule.BigKey, fact, "%s transfers about %s per call, %s",
 				o.keyName(w.realKey), text.Bytes.Short(w.ValueSize), formatFrequency(w.Rate()))
 		}
 	}
@@ -285,29 +285,29 @@ func (d *Draft) gauges(o *observations) {
 		format  func(float64) string
 		message string // formats the node and the value
 	}{
-		{diagnosis.ClientBacklog, "client_recent_max_input_buffer", evidence.LargeBuffer, text.Bytes.Short,
+		{rule.ClientBacklog, "client_recent_max_input_buffer", evidence.LargeBuffer, text.Bytes.Short,
 			"a client of %s had a query buffer of %s"},
-		{diagnosis.SlowReader, "client_recent_max_output_buffer", evidence.LargeBuffer, text.Bytes.Short,
+		{rule.SlowReader, "client_recent_max_output_buffer", evidence.LargeBuffer, text.Bytes.Short,
 			"a client of %s had an output buffer of %s"},
-		{diagnosis.SlowReader, "client_output_buffer_limit_disconnections", 1, count("client"),
+		{rule.SlowReader, "client_output_buffer_limit_disconnections", 1, count("client"),
 			"%s has disconnected %s since startup for exceeding the output buffer limit"},
-		{diagnosis.ClientBacklog, "client_query_buffer_limit_disconnections", 1, count("client"),
+		{rule.ClientBacklog, "client_query_buffer_limit_disconnections", 1, count("client"),
 			"%s has disconnected %s since startup for exceeding the query buffer limit"},
-		{diagnosis.SlowReader, "evicted_clients", 1, count("client"),
+		{rule.SlowReader, "evicted_clients", 1, count("client"),
 			"%s has disconnected %s since startup to stay below maxmemory-clients"},
-		{diagnosis.ClusterBus, "total_cluster_links_buffer_limit_exceeded", 1, count("link"),
+		{rule.ClusterBus, "total_cluster_links_buffer_limit_exceeded", 1, count("link"),
 			"%s has closed %s of the cluster bus since startup for exceeding cluster-link-sendbuf-limit"},
-		{diagnosis.Fsync, "aof_delayed_fsync", 1, count("time"),
+		{rule.Fsync, "aof_delayed_fsync", 1, count("time"),
 			"an AOF fsync on %s has taken more than 2 seconds, which can block the node, %s since startup"},
-		{diagnosis.Fork, "latest_fork_usec", longForkUsec, FormatDuration, "the last fork blocked %s for %s"},
-		{diagnosis.ResyncLoop, evidence.SyncingReplicas, 1, count("replica"), "%s has %s in the middle of a full sync"},
-		{diagnosis.ResyncLoop, "sync_full", 10*max(1, replicas) + 1, text.Integer[float64], // allows for restarts
+		{rule.Fork, "latest_fork_usec", longForkUsec, FormatDuration, "the last fork blocked %s for %s"},
+		{rule.ResyncLoop, evidence.SyncingReplicas, 1, count("replica"), "%s has %s in the middle of a full sync"},
+		{rule.ResyncLoop, "sync_full", 10*max(1, replicas) + 1, text.Integer[float64], // allows for restarts
 			"%s has served %s full syncs since startup. Check repl-backlog-size and client-output-buffer-limit"},
-		{diagnosis.ReplicationLag, evidence.ReplicaLag, 3, text.Span,
+		{rule.ReplicationLag, evidence.ReplicaLag, 3, text.Span,
 			"a replica of %s has not acknowledged its stream for %s"},
-		{diagnosis.ReplicationLag, evidence.ReplicaBacklog, significantBytes, text.Bytes.Short,
+		{rule.ReplicationLag, evidence.ReplicaBacklog, significantBytes, text.Bytes.Short,
 			"a replica of %s is %s behind"},
-		{diagnosis.MaxClients, "rejected_connections", 1, count("connection"), "%s has rejected %s since startup"},
+		{rule.MaxClients, "rejected_connections", 1, count("connection"), "%s has rejected %s since startup"},
 	} {
 		n, value := d.worstNode(g.field)
 		isReplica := g.field == "client_recent_max_output_buffer" && // which has a finding of its own
@@ -322,8 +322,8 @@ func (d *Draft) gauges(o *observations) {
 				text.Plural(len(sizes), "client"), name, text.Bytes.Short(slices.Min(sizes)))
 		}
 	}
-	buffers(diagnosis.ClientBacklog, "qbuf", "a query")
-	buffers(diagnosis.SlowReader, "omem", "an output")
+	buffers(rule.ClientBacklog, "qbuf", "a query")
+	buffers(rule.SlowReader, "omem", "an output")
 }
 
 // errorRules maps the error replies that INFO counts to the rules that describe them.
@@ -331,14 +331,14 @@ var errorRules = []struct {
 	code string
 	rule result.Rule
 }{
-	{"OOM", diagnosis.OutOfMemory},
-	{"CLUSTERDOWN", diagnosis.NodeDown},
-	{"NOREPLICAS", diagnosis.TooFewReplicas},
-	{"LOADING", diagnosis.Loading},
-	{"BUSY", diagnosis.SlowCommand},
-	{"CROSSSLOT", diagnosis.CrossSlot},
-	{"MOVED", diagnosis.Redirects},
-	{"TRYAGAIN", diagnosis.Migration},
+	{"OOM", rule.OutOfMemory},
+	{"CLUSTERDOWN", rule.NodeDown},
+	{"NOREPLICAS", rule.TooFewReplicas},
+	{"LOADING", rule.Loading},
+	{"BUSY", rule.SlowCommand},
+	{"CROSSSLOT", rule.CrossSlot},
+	{"MOVED", rule.Redirects},
+	{"TRYAGAIN", rule.Migration},
 	{"WRONGTYPE", "errors"}, // The simulator has no rule for mistakes of the application.
 	{"NOSCRIPT", "errors"},
 	{"ERR", "errors"},
@@ -365,18 +365,18 @@ func (d *Draft) rates(o *observations) {
 		report(r.rule, 0.01, r.code+" error", "%s returns %s", counter("errorstat_"+r.code))
 	}
 	if d.HasTLSPort && d.LacksPlainPort {
-		report(diagnosis.TLSHandshakes, 0.01, "TLS connection", "%s accepts %s", counter("total_connections_received"))
+		report(rule.TLSHandshakes, 0.01, "TLS connection", "%s accepts %s", counter("total_connections_received"))
 	} else {
-		report(diagnosis.ConnectionStorm, evidence.MaterialShare, "connection", "%s accepts %s",
+		report(rule.ConnectionStorm, evidence.MaterialShare, "connection", "%s accepts %s",
 			counter("total_connections_received"))
 	}
-	report(diagnosis.Expiration, 0.5, "key", "%s expires %s", counter("expired_keys"))
-	report(diagnosis.Eviction, evidence.MaterialShare, "key", "%s evicts %s", counter("evicted_keys"))
+	report(rule.Expiration, 0.5, "key", "%s expires %s", counter("expired_keys"))
+	report(rule.Eviction, evidence.MaterialShare, "key", "%s evicts %s", counter("evicted_keys"))
 }
 
 // serverWork describes topology queries and slot migrations that take much of a node's time.
 func (d *Draft) serverWork(o *observations) {
-	for _, rule := range []result.Rule{diagnosis.TopologyQueries, diagnosis.Migration} {
+	for _, rule := range []result.Rule{rule.TopologyQueries, rule.Migration} {
 		work := func(l *evidence.Load) (sum evidence.Calls, rates map[string]float64) {
 			rates = map[string]float64{}
 			for _, entry := range l.Others {
@@ -415,12 +415,12 @@ func (d *Draft) extraWork(o *observations) {
 		switch {
 		case fit.CPU < busy:
 		case l.WasMonitored():
-			o.add(diagnosis.Monitor, notReproduced,
+			o.add(rule.Monitor, notReproduced,
 				"a client ran MONITOR on %s between the samples, which inflates its CPU time of %s",
 				fit.Address, text.Percent(fit.CPU))
 			return
 		case publishRate(l) > 0 && l.SocketWrites > minWritesPerRead*l.Requests:
-			o.add(diagnosis.FanOut, notReproduced,
+			o.add(rule.FanOut, notReproduced,
 				"%s writes to a socket %s times for each published message",
 				fit.Address, text.Digits(l.SocketWrites/publishRate(l), 2))
 			return
@@ -449,7 +449,7 @@ func (d *Draft) backlogs(o *observations) {
 		}
 		if w.source == sourceMonitor && blocks && taken < behind*added &&
 			square(added-taken)*d.Recordings[0].Span() > 9*added { // more than chance explains
-			o.add(diagnosis.QueueBacklog, notReproduced, "workload %s adds %s jobs per second, and asks for only %s",
+			o.add(rule.QueueBacklog, notReproduced, "workload %s adds %s jobs per second, and asks for only %s",
 				w.Name, text.Digits(added, 3), text.Digits(taken, 3))
 		}
 	}
@@ -468,7 +468,7 @@ func (d *Draft) hotKeys(o *observations) {
 		}
 	}
 	if names != nil {
-		o.add(diagnosis.HotKey, fact, "%s shows high counts for %s: %s",
+		o.add(rule.HotKey, fact, "%s shows high counts for %s: %s",
 			d.HotKeys[0].Tool, text.Plural(len(names), "key"), evidence.AbbreviateList(names))
 	}
 }
@@ -484,7 +484,7 @@ func (d *Draft) peaks(o *observations) {
 		}
 	}
 	if worst != nil && !slices.ContainsFunc(d.Workloads, func(w Workload) bool { return w.Burst > 0 }) {
-		o.add(diagnosis.Burst, notReproduced,
+		o.add(rule.Burst, notReproduced,
 			"%s briefly executes at least %s times its average number of commands, which alone takes %s of its CPU",
 			d.Label(worst.Node), text.Digits(worst.PeakRatio(), 2), text.Percent(worst.Node.CPU()))
 	}

@@ -7,7 +7,7 @@ import (
 
 	"hotslot/internal/live/evidence"
 	"hotslot/internal/quote"
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/internal/text"
 	"hotslot/result"
 	"hotslot/sim/wire"
@@ -237,7 +237,7 @@ func (d *Draft) summarize() result.Evidence {
 	for _, o := range d.observe(d.names.standIn) {
 		if o.Severity >= notReproduced {
 			summary.Symptoms = append(summary.Symptoms, result.Symptom{Rule: o.Rule, Message: o.Message})
-		} else if o.Rule == diagnosis.SlowCommand {
+		} else if o.Rule == rule.SlowCommand {
 			summary.Stalls = append(summary.Stalls, o.Message)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/metric"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/fault"
@@ -125,15 +126,15 @@ func (q *query) eachEvent(f func(wire.Event)) {
 }
 
 // nodeFilter returns a predicate for the node selector name, which is empty, a node name,
-// AllPrimaries or AllReplicas.
+// metric.AllPrimaries or metric.AllReplicas.
 func (tl *timeline) nodeFilter(name string) func(slots.Owner) bool {
 	primaries, original := slots.Owner(tl.cl.Shape.Primaries), slots.Owner(tl.cl.Shape.InitialNodes())
 	switch name {
 	case "":
 		return func(slots.Owner) bool { return true }
-	case AllPrimaries:
+	case metric.AllPrimaries:
 		return func(node slots.Owner) bool { return node < primaries }
-	case AllReplicas:
+	case metric.AllReplicas:
 		return func(node slots.Owner) bool { return node >= primaries && node < original }
 	}
 	one, known := nodeByName(tl.cl, name)

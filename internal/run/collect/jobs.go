@@ -9,21 +9,6 @@ import (
 	"hotslot/workloads"
 )
 
-// jobMetrics defines the metrics of batch jobs.
-var jobMetrics = []Metric{{
-	Name:        "job.duration",
-	Unit:        Micros,
-	Selectors:   byWorkload,
-	Description: "time that the longest burst of a batch job takes, until its last reply",
-	wholeRun:    true,
-	value:       jobDuration,
-	denominator: jobDuration,
-	truncated: func(q *query) bool {
-		finished, inProgress := q.ops.longestBursts()
-		return inProgress > finished
-	},
-}}
-
 func jobDuration(q *query) float64 {
 	finished, inProgress := q.ops.longestBursts()
 	return micros(max(finished, inProgress))

@@ -4,6 +4,7 @@ import (
 	"math"
 	"time"
 
+	"hotslot/internal/scenario/threshold"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
@@ -52,7 +53,7 @@ func roundTrips(g *operator.Migration, command string) float64 {
 		return float64(g.RoundTrips())
 	}
 	for c, sent := range g.Commands {
-		if ToolCommand(wire.Command(c)) == command {
+		if threshold.ToolCommand(wire.Command(c)) == command {
 			return float64(sent)
 		}
 	}

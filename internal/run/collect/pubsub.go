@@ -15,8 +15,8 @@ func pubsubStats(cl *cluster.Cluster) *pubsub.Stats {
 }
 
 // deliveryLatency returns the metric for the p-quantile of the delivery latency.
-func deliveryLatency(name string, p float64, meaning string) Metric {
-	return Metric{Name: name, Unit: Micros, Description: meaning,
+func deliveryLatency(p float64) evaluation {
+	return evaluation{
 		denominator: func(q *query) float64 { return float64(pubsubStats(q.cl).Latency.Count()) },
 		value:       func(q *query) float64 { return micros(pubsubStats(q.cl).Latency.Quantile(p)) }}
 }

@@ -1,35 +1,19 @@
 package collect
 
 import (
-	"strings"
 	"time"
 
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
-	"hotslot/sim/wire"
 )
 
 // WorstCase returns a quantity for the upper bound of q. Its value is the same as that of q,
 // unless the end of the run cuts the measurement short, in which case it is +Inf.
 func WorstCase(q result.Quantity) result.Quantity {
-	metric, _ := FindMetric(q.Metric)
-	q.WorstCase = metric.truncated != nil && (!q.HasWindow() || metric.windowValue != nil)
+	e := evaluations[q.Metric]
+	q.WorstCase = e.truncated != nil && (!q.HasWindow() || e.windowValue != nil)
 	return q
-}
-
-// Values of the node selector that match all initial primaries or all initial replicas.
-// They apply only to timeline metrics.
-const (
-	AllPrimaries = "primaries"
-	AllReplicas  = "replicas"
-)
-
-// ToolCommand returns the name that thresholds use for a migration tool's command, such as
-// "setslot".
-func ToolCommand(c wire.Command) string {
-	name := strings.ToLower(c.String())
-	return name[strings.LastIndexByte(name, ' ')+1:]
 }
 
 // resolveWindow resolves the ends of w, using eventTime to look up events. ok is false if an
@@ -53,7 +37,7 @@ func resolveWindow(w result.Window, eventTime func(event string) (sim.Time, bool
 // Timeline metrics are omitted, because events have exact times.
 func seriesWindows(quantities []result.Quantity) (all []result.Window) {
 	for _, q := range quantities {
-		if metric, _ := FindMetric(q.Metric); q.HasWindow() && metric.windowValue != nil && !metric.timeline {
+		if e := evaluations[q.Metric]; q.HasWindow() && e.windowValue != nil && !e.timeline {
 			all = append(all, q.Window)
 		}
 	}

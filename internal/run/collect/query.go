@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"hotslot/internal/metric"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
@@ -38,11 +39,11 @@ type query struct {
 // Value panics if the metric is unknown, or if [Run.NeedsSeparateRun] reports that the quantity needs
 // a separate run.
 func (r *Run) Value(quantity result.Quantity) float64 {
-	metric, known := FindMetric(quantity.Metric)
+	e, known := evaluations[quantity.Metric]
 	if !known {
-		panic(fmt.Sprintf("measurement: unknown metric %q", quantity.Metric))
+		panic(fmt.Sprintf("collect: metric %q has no evaluation", quantity.Metric))
 	}
-	if IsSlotless(r.cl) && metric.NeedsSlots() {
+	if IsSlotless(r.cl) && quantity.Metric.Info().NeedsSlots() {
 		return never
 	}
 	q := &query{Quantity: quantity, run: r, ops: r.clients.of(quantity.Selector["workload"]), node: -1, cl: r.cl,
@@ -55,13 +56,13 @@ func (r *Run) Value(quantity result.Quantity) float64 {
 	if quantity.OutsideOutages {
 		q.ops = q.ops.without(r.outages())
 		q.from, q.to = r.cl.Span.From, r.cl.Span.To
-		return q.bound(&metric, metric.windowValue(q))
+		return q.bound(&e, e.windowValue(q))
 	}
 	if !quantity.HasWindow() {
-		if metric.denominator != nil && metric.denominator(q) == 0 {
+		if e.denominator != nil && e.denominator(q) == 0 {
 			return math.NaN()
 		}
-		return q.bound(&metric, metric.value(q))
+		return q.bound(&e, e.value(q))
 	}
 	var happened bool
 	switch q.from, q.to, happened = r.timeline.windowBounds(quantity.Window); {
@@ -70,13 +71,13 @@ func (r *Run) Value(quantity result.Quantity) float64 {
 	case q.from >= q.to:
 		return math.NaN() // the window lies outside the run
 	}
-	return q.bound(&metric, metric.windowValue(q))
+	return q.bound(&e, e.windowValue(q))
 }
 
 // bound returns value, or never if q asks for an upper bound and the measurement was cut
 // short.
-func (q *query) bound(metric *Metric, value float64) float64 {
-	if q.WorstCase && metric.truncated(q) {
+func (q *query) bound(e *evaluation, value float64) float64 {
+	if q.WorstCase && e.truncated(q) {
 		return never
 	}
 	return value
@@ -85,7 +86,7 @@ func (q *query) bound(metric *Metric, value float64) float64 {
 // NeedsSeparateRun reports whether a quantity needs a separate run that measures only its window, and
 // returns that window. This is the case for metrics that are not recorded as time series.
 func (r *Run) NeedsSeparateRun(quantity result.Quantity) (from, to sim.Time, ok bool) {
-	if metric, _ := FindMetric(quantity.Metric); !quantity.HasWindow() || metric.windowValue != nil {
+	if !quantity.HasWindow() || quantity.Metric.Info().Span == metric.Series {
 		return 0, 0, false
 	}
 	from, to, ok = r.timeline.windowBounds(quantity.Window)

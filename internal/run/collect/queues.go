@@ -159,45 +159,17 @@ func (r *Run) Consumers() (all []Consumers) {
 	return all
 }
 
-// queueMetrics defines the metrics of job queues.
-var queueMetrics = []Metric{
-	higherIsBetter(jobRateMetric("queue.throughput", "jobs per second that consumers take",
-		func(f *queue.Flow) uint64 { return f.Taken },
-		func(b *queue.Backlog) float64 { return float64(b.Taken) })),
-	jobRateMetric("queue.offered",
-		"jobs per second that producers add, counted once for each group or reader that must take them",
-		func(f *queue.Flow) uint64 { return f.Added },
-		func(b *queue.Backlog) float64 { return float64(b.Added) }),
-	queueMetric("queue.dropped", Unitless, "jobs that are trimmed or deleted before a consumer takes them",
-		func(_ *query, qs queueStats) float64 {
-			return sum(qs.each(func(b *queue.Backlog) float64 { return float64(b.Dropped) }))
-		}),
-	queueMetric("queue.depth.mean", Unitless, "mean number of jobs that wait for a consumer",
-		func(_ *query, qs queueStats) float64 { return sum(qs.each((*queue.Backlog).MeanDepth)) }),
-	queueMetric("queue.depth.max", Unitless, "peak number of waiting jobs in the queues of one workload",
-		func(_ *query, qs queueStats) float64 {
-			return largest(qs.each(func(b *queue.Backlog) float64 { return float64(b.MaxDepth) }))
-		}),
-	waitMetric("mean", "mean time from adding a job until a consumer takes it or the run ends", meanLatency),
-	waitQuantileMetric("p50", "median of that wait", 0.5),
-	common(waitQuantileMetric("p99", "99th percentile of the time that a job waits for a consumer", 0.99)),
-	waitQuantileMetric("max", "longest such wait", 1),
-	consumerUtilization(),
-	queueMetric("consumers.errors", Unitless, "failed requests of consumers, each followed by a pause of 1 s",
-		func(_ *query, qs queueStats) float64 { return qs.errors() }),
-}
-
 // queueMetric returns a metric that is unknown if the selected workload has no consumers.
-func queueMetric(name string, unit Unit, description string, of func(*query, queueStats) float64) Metric {
+func queueMetric(of func(*query, queueStats) float64) evaluation {
 	selected := func(q *query) queueStats { return q.run.queues.of(q.Selector["workload"]) }
-	return Metric{Name: name, Unit: unit, Selectors: []string{"workload"}, Description: description,
+	return evaluation{
 		value:       func(q *query) float64 { return of(q, selected(q)) },
 		denominator: func(q *query) float64 { return float64(len(selected(q))) }}
 }
 
 // waitMetric returns a statistic of the jobs' wait times, which is unknown if there are no jobs.
-func waitMetric(name, description string, of func(*clientstats.Histogram) float64) Metric {
-	m := queueMetric("queue.wait."+name, Micros, description, func(_ *query, qs queueStats) float64 {
+func waitMetric(of func(*clientstats.Histogram) float64) evaluation {
+	m := queueMetric(func(_ *query, qs queueStats) float64 {
 		return of(qs.waits())
 	})
 	m.denominator = func(q *query) float64 { return float64(q.run.queues.of(q.Selector["workload"]).waits().Count()) }
@@ -205,8 +177,8 @@ func waitMetric(name, description string, of func(*clientstats.Histogram) float6
 }
 
 // waitQuantileMetric returns the waitMetric for quantile p.
-func waitQuantileMetric(name, description string, p float64) Metric {
-	m := waitMetric(name, description, func(h *clientstats.Histogram) float64 { return micros(h.Quantile(p)) })
+func waitQuantileMetric(p float64) evaluation {
+	m := waitMetric(func(h *clientstats.Histogram) float64 { return micros(h.Quantile(p)) })
 	m.windowValue = func(q *query) float64 {
 		if waits := &q.jobFlow().Waits; waits.Count() > 0 {
 			return micros(waits.Quantile(p))
@@ -217,10 +189,10 @@ func waitQuantileMetric(name, description string, p float64) Metric {
 }
 
 // jobRateMetric returns the rate of the jobs that two functions count, in a window and in the measured interval.
-func jobRateMetric(name, description string, inWindow func(*queue.Flow) uint64,
-	measured func(*queue.Backlog) float64) Metric {
+func jobRateMetric(inWindow func(*queue.Flow) uint64,
+	measured func(*queue.Backlog) float64) evaluation {
 
-	m := queueMetric(name, PerSecond, description, func(q *query, qs queueStats) float64 {
+	m := queueMetric(func(q *query, qs queueStats) float64 {
 		return sum(qs.each(measured)) / MeasuredSeconds(q.cl)
 	})
 	m.windowValue = func(q *query) float64 {
@@ -240,12 +212,4 @@ func (q *query) jobFlow() *queue.Flow {
 		return 0
 	})
 	return f
-}
-
-// consumerUtilization returns the metric for the utilization of the consumers.
-func consumerUtilization() Metric {
-	m := queueMetric("consumers.utilization", Share, "share of time that consumers spend processing jobs",
-		func(_ *query, qs queueStats) float64 { return qs.utilization() })
-	m.isUtilization = true
-	return m
 }

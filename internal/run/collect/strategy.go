@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/metric"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/clientstats"
@@ -82,13 +83,13 @@ func (r *Run) Strategy() *result.Strategy {
 
 // Peak returns the measurements of the run in a window between two fixed times.
 func (r *Run) Peak(w result.Window) *result.Peak {
-	measure := func(metric string) result.Mean {
-		return result.One(r.Value(result.Quantity{Metric: metric, Window: w}))
+	measure := func(id metric.ID) result.Mean {
+		return result.One(r.Value(result.Quantity{Metric: id, Window: w}))
 	}
 	peak := &result.Peak{
 		Period:     result.Period{FromS: w.From.Seconds(), ToS: w.To.Seconds()},
-		Throughput: measure("throughput"),
-		P99:        measure("p99"),
+		Throughput: measure(metric.Throughput),
+		P99:        measure(metric.P99),
 	}
 	bucket := r.cl.Span.Bucket
 	first, end := int((w.From+bucket-1)/bucket), int(w.To/bucket)
@@ -119,11 +120,11 @@ func (r *Run) AddWorkloadSeries(s *result.Strategy, conditions []result.Conditio
 func (r *Run) fillMetrics(part any, selector map[string]string) {
 	fields := reflect.ValueOf(part).Elem()
 	for i := range fields.NumField() {
-		metric := fields.Type().Field(i).Tag.Get("metric")
-		if metric == "" {
+		id, ok := metric.Lookup(fields.Type().Field(i).Tag.Get("metric"))
+		if !ok {
 			continue
 		}
-		value := result.One(r.Value(result.Quantity{Metric: metric, Selector: selector}))
+		value := result.One(r.Value(result.Quantity{Metric: id, Selector: selector}))
 		switch field := fields.Field(i).Addr().Interface().(type) {
 		case *result.Mean:
 			*field = value

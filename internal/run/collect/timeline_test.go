@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/metric"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/checker"
@@ -185,9 +186,9 @@ func TestEventTextSpecialCases(t *testing.T) {
 // Failover times are measured from the selected event or, by default, from the fault.
 func TestFailoverTimes(t *testing.T) {
 	m := runWithEvents(failoverEvents()...)
-	for name, want := range map[string]float64{"failover.pfail": 2.1, "failover.quorum": 2.4, "failover.fail": 2.5,
-		"failover.scheduled": 2.6, "failover.election": 3.3, "failover.promoted": 3.302, "failover.converged": 3.305,
-		"failover.recovered": 3.305} {
+	for name, want := range map[metric.ID]float64{metric.FailoverPFail: 2.1, metric.FailoverQuorum: 2.4, metric.FailoverFail: 2.5,
+		metric.FailoverScheduled: 2.6, metric.FailoverElection: 3.3, metric.FailoverPromoted: 3.302, metric.FailoverConverged: 3.305,
+		metric.FailoverRecovered: 3.305} {
 		for _, selector := range []map[string]string{nil, {"event": "kill-a"}} {
 			got := m.Value(result.Quantity{Metric: name, Selector: selector})
 			if math.Abs(got-want*1e6) > 0.5 {
@@ -217,16 +218,16 @@ func TestFailoverTimesIgnoreUnrelatedEvents(t *testing.T) {
 		slices.SortStableFunc(events, func(a, b wire.Event) int { return int(a.At - b.At) })
 		m := runWithEvents(events...)
 		m.cl.Timeline.StartTimes = []sim.Time{at(1), at(5)}
-		for metric, want := range map[string]float64{
-			"failover.pfail":     2.1,
-			"failover.quorum":    2.4,
-			"failover.fail":      2.5,
-			"failover.election":  3.3,
-			"failover.promoted":  3.302,
-			"failover.recovered": 3.305,
+		for id, want := range map[metric.ID]float64{
+			metric.FailoverPFail:     2.1,
+			metric.FailoverQuorum:    2.4,
+			metric.FailoverFail:      2.5,
+			metric.FailoverElection:  3.3,
+			metric.FailoverPromoted:  3.302,
+			metric.FailoverRecovered: 3.305,
 		} {
-			if got := m.Value(result.Quantity{Metric: metric}); math.Abs(got-want*1e6) > 0.5 {
-				t.Errorf("%s: %s = %v µs, want %v s", name, metric, got, want)
+			if got := m.Value(result.Quantity{Metric: id}); math.Abs(got-want*1e6) > 0.5 {
+				t.Errorf("%s: %s = %v µs, want %v s", name, id, got, want)
 			}
 		}
 	}
@@ -238,7 +239,7 @@ func TestFailoverTimesWithoutFault(t *testing.T) {
 	m := runWithEvents(failoverEvents()[1:]...)
 	for scripted, want := range map[sim.Time]float64{at(4): 3.1, at(8): 7.1, sim.Never: 7.1} {
 		m.cl.Timeline.StartTimes = []sim.Time{scripted}
-		if got := m.Value(result.Quantity{Metric: "failover.pfail"}); math.Abs(got-want*1e6) > 0.5 {
+		if got := m.Value(result.Quantity{Metric: metric.FailoverPFail}); math.Abs(got-want*1e6) > 0.5 {
 			t.Errorf("scenario event at %v: PFAIL after %v µs, want %v s", scripted, got, want)
 		}
 	}
@@ -251,7 +252,7 @@ func TestConvergenceWaitsForRunningNodes(t *testing.T) {
 		return e.Kind == wire.EventSlotOwner && e.Node == 5
 	})
 	owner := func(events []wire.Event) float64 {
-		got := runWithEvents(events...).Value(result.Quantity{Metric: "failover.converged"})
+		got := runWithEvents(events...).Value(result.Quantity{Metric: metric.FailoverConverged})
 		return got / 1e6
 	}
 	if got := owner(uninformed); !math.IsInf(got, 1) {
@@ -281,44 +282,44 @@ func TestTimelineMetrics(t *testing.T) {
 		of   result.Quantity
 		want float64
 	}{
-		{result.Quantity{Metric: "timeline.count"}, 22},
-		{result.Quantity{Metric: "timeline.count", Selector: kind("pfail")}, 3},
+		{result.Quantity{Metric: metric.TimelineCount}, 22},
+		{result.Quantity{Metric: metric.TimelineCount, Selector: kind("pfail")}, 3},
 		{
 			result.Quantity{
-				Metric:   "timeline.count",
+				Metric:   metric.TimelineCount,
 				Selector: map[string]string{"kind": "pfail", "node": "primary 2"},
 			},
 			1,
 		},
 		{
 			result.Quantity{
-				Metric:   "timeline.count",
+				Metric:   metric.TimelineCount,
 				Selector: map[string]string{"kind": "pfail", "node": "replica 2.0"},
 			},
 			0,
 		},
-		{result.Quantity{Metric: "timeline.count", Selector: kind("pfail"), Window: around("", 7.15, 7.3)}, 1},
-		{result.Quantity{Metric: "timeline.count", Selector: kind("pfail"), Window: around("kill-a", 0, 2.15)}, 1},
-		{result.Quantity{Metric: "timeline.count", Window: around("kill-a", -5, 0)}, 0},
+		{result.Quantity{Metric: metric.TimelineCount, Selector: kind("pfail"), Window: around("", 7.15, 7.3)}, 1},
+		{result.Quantity{Metric: metric.TimelineCount, Selector: kind("pfail"), Window: around("kill-a", 0, 2.15)}, 1},
+		{result.Quantity{Metric: metric.TimelineCount, Window: around("kill-a", -5, 0)}, 0},
 		{
 			result.Quantity{
-				Metric: "timeline.count",
+				Metric: metric.TimelineCount,
 				Window: result.Window{FromEvent: "kill-a", ToEvent: "election-won"},
 			},
 			12,
 		},
 		{
-			result.Quantity{Metric: "timeline.count", Selector: kind("pfail"), Window: around("late", 0, 1)},
+			result.Quantity{Metric: metric.TimelineCount, Selector: kind("pfail"), Window: around("late", 0, 1)},
 			unknownWindow,
 		},
-		{result.Quantity{Metric: "timeline.first", Selector: kind("vote-granted")}, 3.301e6},
-		{result.Quantity{Metric: "timeline.last", Selector: kind("state-ok")}, 3.305e6},
-		{result.Quantity{Metric: "timeline.first", Selector: kind("epoch-collision")}, never},
-		{result.Quantity{Metric: "timeline.gap.max", Selector: kind("slot-owner")}, 0}, // two at the same time
-		{result.Quantity{Metric: "timeline.gap.max", Selector: kind("election-won")}, never},
-		{result.Quantity{Metric: "elections"}, 1}, {result.Quantity{Metric: "elections.won"}, 1},
-		{result.Quantity{Metric: "promotions"}, 1},
-		{result.Quantity{Metric: "votes.denied"}, 0},
+		{result.Quantity{Metric: metric.TimelineFirst, Selector: kind("vote-granted")}, 3.301e6},
+		{result.Quantity{Metric: metric.TimelineLast, Selector: kind("state-ok")}, 3.305e6},
+		{result.Quantity{Metric: metric.TimelineFirst, Selector: kind("epoch-collision")}, never},
+		{result.Quantity{Metric: metric.TimelineGapMax, Selector: kind("slot-owner")}, 0}, // two at the same time
+		{result.Quantity{Metric: metric.TimelineGapMax, Selector: kind("election-won")}, never},
+		{result.Quantity{Metric: metric.Elections}, 1}, {result.Quantity{Metric: metric.ElectionsWon}, 1},
+		{result.Quantity{Metric: metric.Promotions}, 1},
+		{result.Quantity{Metric: metric.VotesDenied}, 0},
 	} {
 		if got := m.Value(test.of); got != test.want && math.Abs(got-test.want) > 0.5 {
 			t.Errorf("%s = %v, want %v", test.of, got, test.want)

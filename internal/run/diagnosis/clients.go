@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/run/collect"
 	"hotslot/result"
 	"hotslot/sim/cache"
@@ -17,30 +19,31 @@ import (
 
 // Rules about the clients and what stands between them and the nodes.
 var (
-	PoolExhausted = define(Rule{
-		Name:     "pool-exhausted",
-		Title:    "an exhausted connection pool",
-		Area:     result.Clients,
-		Fallback: true,
-		Failures: []checker.Cause{checker.PoolExhausted},
-		Metrics:  []string{"client.pool_waits"},
-		Doc:      "operations wait for a pooled connection, although the nodes keep up",
+	_ = define(Rule{
+		Name:      rule.PoolExhausted,
+		Title:     "an exhausted connection pool",
+		Area:      result.Clients,
+		Fallback:  true,
+		Failures:  []checker.Cause{checker.PoolExhausted},
+		Metrics:   []metric.ID{metric.ClientPoolWaits},
+		Indicator: metric.ClientPoolWaits,
+		Doc:       "operations wait for a pooled connection, although the nodes keep up",
 		Principle: "A pooled connection carries one request at a time, so a pool serves at most one request per " +
 			"connection and round trip.",
 	},
 		detectPoolExhausted)
 
-	MaxClients = define(Rule{
-		Name:     "maxclients",
+	_ = define(Rule{
+		Name:     rule.MaxClients,
 		Title:    "maxclients",
 		Area:     result.Clients,
 		Failures: []checker.Cause{checker.MaxClients},
-		Explains: []result.Rule{PoolExhausted, ShortTimeout, Unknown, ConnectionStorm, TLSHandshakes},
+		Explains: []result.Rule{rule.PoolExhausted, rule.ShortTimeout, rule.Unknown, rule.ConnectionStorm, rule.TLSHandshakes},
 		Doc:      "a node rejects connections because it has reached maxclients",
 	}, detectMaxClients)
 
-	ClientCrash = define(Rule{
-		Name:     "client-crash",
+	_ = define(Rule{
+		Name:     rule.ClientCrash,
 		Title:    "a client that crashes",
 		Area:     result.Clients,
 		Failures: []checker.Cause{checker.ClientCrash},
@@ -51,64 +54,68 @@ var (
 		}
 	})
 
-	ClientCPU = define(Rule{
-		Name:    "client-cpu",
-		Title:   "client CPU",
-		Area:    result.Clients,
-		Metrics: []string{"client.utilization"},
-		Doc:     "the client processes are saturated, or operations wait for a busy one",
+	_ = define(Rule{
+		Name:      rule.ClientCPU,
+		Title:     "client CPU",
+		Area:      result.Clients,
+		Metrics:   []metric.ID{metric.ClientUtilization},
+		Indicator: metric.ClientUtilization,
+		Doc:       "the client processes are saturated, or operations wait for a busy one",
 	}, detectClientCPU)
 
-	Proxy = define(Rule{
-		Name:    "proxy",
-		Title:   "the proxy",
-		Area:    result.Clients,
-		Metrics: []string{"proxy.utilization.max", "proxy.utilization.mean"},
-		Doc:     "the proxy's workers are saturated",
+	_ = define(Rule{
+		Name:      rule.Proxy,
+		Title:     "the proxy",
+		Area:      result.Clients,
+		Metrics:   []metric.ID{metric.ProxyUtilizationMax, metric.ProxyUtilizationMean},
+		Indicator: metric.ProxyUtilizationMax,
+		Doc:       "the proxy's workers are saturated",
 	}, detectProxy)
 
-	Database = define(Rule{
-		Name:    "database",
-		Title:   "the database",
-		Area:    result.Clients,
-		Metrics: collect.NamesAbout(result.AboutOrigin),
-		Doc:     "cache misses saturate the database behind the cache, as in a cache stampede",
+	_ = define(Rule{
+		Name:      rule.Database,
+		Title:     "the database",
+		Area:      result.Clients,
+		Metrics:   metric.About(metric.AboutOrigin),
+		Indicator: metric.OriginUtilization,
+		Doc:       "cache misses saturate the database behind the cache, as in a cache stampede",
 	}, detectDatabase)
 
-	Redirects = define(Rule{
-		Name:     "redirects",
+	_ = define(Rule{
+		Name:     rule.Redirects,
 		Title:    "redirects",
 		Area:     result.Clients,
-		Metrics:  []string{"moved.count"},
-		Explains: []result.Rule{Load, Imbalance, TopologyQueries},
+		Metrics:  []metric.ID{metric.MovedCount},
+		Explains: []result.Rule{rule.Load, rule.Imbalance, rule.TopologyQueries},
 		Doc:      "clients keep sending commands to the wrong node, and follow MOVED each time",
 		Principle: "A node answers a command for another node's slot with MOVED. A client that does not remember the " +
 			"answer needs two round trips.",
 	},
 		detectRedirects)
 
-	CrossSlot = define(Rule{
-		Name:     "crossslot",
+	_ = define(Rule{
+		Name:     rule.CrossSlot,
 		Title:    "keys in different slots",
 		Area:     result.Clients,
 		Failures: []checker.Cause{checker.CrossSlot},
-		Metrics:  []string{"crossslot.count"},
+		Metrics:  []metric.ID{metric.CrossSlotCount},
 		Doc:      "the keys of one command are in different slots",
 	}, detectCrossSlot)
 
-	StaleReads = define(Rule{
-		Name:    "stale-reads",
-		Title:   "stale reads",
-		Area:    result.Clients,
-		Metrics: collect.NamesAbout(result.AboutStaleness),
-		Doc:     "replicas or local caches return outdated values",
+	_ = define(Rule{
+		Name:      rule.StaleReads,
+		Title:     "stale reads",
+		Area:      result.Clients,
+		Metrics:   metric.About(metric.AboutStaleness),
+		Indicator: metric.StaleRate,
+		Doc:       "replicas or local caches return outdated values",
 	}, detectStaleReads)
 
-	Tracking = define(Rule{
-		Name:    "tracking",
+	_ = define(Rule{
+		Name:    rule.Tracking,
 		Title:   "client tracking",
 		Area:    result.Clients,
-		Metrics: []string{"tracking.keys", "tracking.items", "invalidations"},
+		Metrics: []metric.ID{metric.TrackingKeys, metric.TrackingItems, metric.Invalidations},
 		Doc:     "CLIENT TRACKING takes more memory or sends more invalidations than an SLO allows",
 	}, func(*pass) {})
 )
@@ -300,7 +307,7 @@ func detectStaleReads(p *pass) {
 	policy, readFrom := p.findReadFrom(p.cl.Config.Workloads, client.ReadFrom.UsesReplicas)
 	expiring := p.findCache(p.cl.Config.Workloads, func(c *cache.Config) bool { return !c.Tracks() })
 	readsDuringSync := readFrom != "" && p.s.FullResyncs > 0 && !p.cl.Config.Client.CheckReplicas
-	if missed := p.missedOn("misses", "hit_rate"); missed != nil && readsDuringSync && cost.Evicted == 0 {
+	if missed := p.missedOn(metric.Misses, metric.HitRate); missed != nil && readsDuringSync && cost.Evicted == 0 {
 		p.report(result.Minor, nil, "clients may read from a replica that is still synchronizing, and miss keys "+
 			"that exist").SLOs = missed
 	}
@@ -317,28 +324,28 @@ func detectStaleReads(p *pass) {
 
 // Rules about work that waits to be done.
 var (
-	QueueBacklog = define(Rule{
-		Name:     "queue-backlog",
+	_ = define(Rule{
+		Name:     rule.QueueBacklog,
 		Title:    "a queue backlog",
 		Area:     result.Clients,
-		Metrics:  collect.NamesAbout(result.AboutQueues),
-		Explains: []result.Rule{OutOfMemory},
+		Metrics:  metric.About(metric.AboutQueues),
+		Explains: []result.Rule{rule.OutOfMemory},
 		Doc:      "consumers take fewer jobs than are added, or are so busy that jobs wait longer than an SLO allows",
 	}, detectQueueBacklog)
 
-	SlowJob = define(Rule{
-		Name:    "slow-job",
+	_ = define(Rule{
+		Name:    rule.SlowJob,
 		Title:   "a slow batch job",
 		Area:    result.Clients,
-		Metrics: collect.NamesAbout(result.AboutJobs),
+		Metrics: metric.About(metric.AboutJobs),
 		Doc:     "a batch job takes longer than its interval, or than an SLO allows",
 	}, detectSlowJobs)
 
-	DroppedJobs = define(Rule{
-		Name:    "dropped-jobs",
+	_ = define(Rule{
+		Name:    rule.DroppedJobs,
 		Title:   "dropped jobs",
 		Area:    result.Clients,
-		Metrics: []string{"queue.dropped"},
+		Metrics: []metric.ID{metric.QueueDropped},
 		Doc:     "jobs or stream entries are trimmed or deleted before a consumer reads them",
 	}, func(p *pass) {
 		for _, c := range p.Consumers() {
@@ -350,7 +357,7 @@ var (
 		}
 	})
 
-	ClientBacklog = define(Rule{Name: "client-backlog", Title: "a write backlog in the clients", Area: result.Clients,
+	_ = define(Rule{Name: rule.ClientBacklog, Title: "a write backlog in the clients", Area: result.Clients,
 		Doc: "the clients' write buffers keep growing until the end of the run"}, func(p *pass) {
 		if n := p.GrowingWriteQueue(); n > 0 {
 			oldest := p.cl.BufferAge()
@@ -383,7 +390,7 @@ func detectQueueBacklog(p *pass) {
 		case c.Growing > 0:
 			f = p.report(result.Failing, consumerRefs(c), "%s, so the run ends with %s",
 				pace(c), count("jobs", c.Growing, "waiting job"))
-			f.Weight, f.SLOs = fraction(c.Growing, p.started()), p.missedOn("overloaded")
+			f.Weight, f.SLOs = fraction(c.Growing, p.started()), p.missedOn(metric.Overloaded)
 		case c.Busy >= loaded && p.wanted():
 			f = p.report(result.Minor, consumerRefs(c), "the consumers of %s are %s busy, so jobs wait for a free one",
 				c.Workload, percent("busy", c.Busy))
@@ -404,7 +411,7 @@ func detectSlowJobs(p *pass) {
 		overruns := slices.Contains(p.OverrunningJobs(), i)
 		missesLimit := slices.ContainsFunc(p.missed, func(c result.Condition) bool {
 			applies := cmp.Or(c.Quantity.Selector["workload"], w.Spec.Name) == w.Spec.Name
-			return c.Quantity.Topic == result.AboutJobs && applies && job.Duration >= float64(c.Low)
+			return c.Quantity.Topic == metric.AboutJobs && applies && job.Duration >= float64(c.Low)
 		})
 		if !overruns && !missesLimit {
 			continue
@@ -418,7 +425,7 @@ func detectSlowJobs(p *pass) {
 		// If the job's commands fail, the cause is whatever makes them fail.
 		f.Weight = 1 - p.s.Workload(w.Spec.Name).Errors.Rate
 		if overruns {
-			f.Severity, f.SLOs = result.Failing, p.missedOn("overloaded", "job.duration")
+			f.Severity, f.SLOs = result.Failing, p.missedOn(metric.Overloaded, metric.JobDuration)
 		}
 	}
 }

@@ -4,50 +4,52 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/result"
 	"hotslot/sim/client"
 	"hotslot/sim/serverstats"
 	"hotslot/sim/wire"
 )
 
-var fanOutMetrics = []string{"commands_per_op", "commands_per_read", "commands_per_write"}
+var fanOutMetrics = []metric.ID{metric.CommandsPerOp, metric.CommandsPerRead, metric.CommandsPerWrite}
 
 // Rules about what the application's commands do.
 var (
-	SlowCommand = define(threadRule(Rule{
-		Name:      "slow-command",
+	_ = define(threadRule(Rule{
+		Name:      rule.SlowCommand,
 		Title:     "a slow command",
-		Explains:  []result.Rule{HotKey, HotSlot, Burst},
+		Explains:  []result.Rule{rule.HotKey, rule.HotSlot, rule.Burst},
 		Doc:       "long calls, such as KEYS, a script or a command on a big collection, occupy a node",
 		Principle: singleThreaded + ", so a slow command delays all the others.",
 	}), eachThread(detectSlowCommands))
 
-	BigValues = define(threadRule(Rule{
-		Name:      "big-values",
+	_ = define(threadRule(Rule{
+		Name:      rule.BigValues,
 		Title:     "big values",
-		Explains:  []result.Rule{HotKey, HotSlot, Burst},
+		Explains:  []result.Rule{rule.HotKey, rule.HotSlot, rule.Burst},
 		Doc:       "reading and writing large strings occupies a node",
 		Principle: singleThreaded + ", and copying a large value takes far longer than finding it.",
 	}), eachThread(detectBigValues))
 
-	Burst = define(threadRule(Rule{
-		Name:      "burst",
+	_ = define(threadRule(Rule{
+		Name:      rule.Burst,
 		Title:     "a burst",
-		Explains:  []result.Rule{ConnectionStorm, TLSHandshakes, Replication},
+		Explains:  []result.Rule{rule.ConnectionStorm, rule.TLSHandshakes, rule.Replication},
 		Doc:       "a workload briefly sends more commands than a node can execute",
 		Principle: singleThreaded + ", so requests that arrive in a burst have to queue.",
 	}), eachThread(detectBursts))
 
-	LongPipeline = define(threadRule(Rule{
-		Name:      "long-pipeline",
+	_ = define(threadRule(Rule{
+		Name:      rule.LongPipeline,
 		Title:     "a long pipeline",
-		Explains:  []result.Rule{SlowCommand, BigValues, HotKey, HotSlot, ConnectionStorm, TLSHandshakes},
+		Explains:  []result.Rule{rule.SlowCommand, rule.BigValues, rule.HotKey, rule.HotSlot, rule.ConnectionStorm, rule.TLSHandshakes},
 		Doc:       "a client sends so many commands at once that executing them accounts for the delay",
 		Principle: singleThreaded + ", so the last command of a pipeline waits for all the others.",
 	}), eachThread(detectLongPipelines))
 
-	SplitBatches = define(threadRule(Rule{
-		Name:    "split-batches",
+	_ = define(threadRule(Rule{
+		Name:    rule.SplitBatches,
 		Title:   "split batches",
 		Metrics: fanOutMetrics,
 		Doc:     "each operation fans out to ten or more commands",
@@ -55,10 +57,10 @@ var (
 			"so the client splits a batch into many commands.",
 	}), detectSplitBatches)
 
-	Polling = define(threadRule(Rule{
-		Name:     "polling",
+	_ = define(threadRule(Rule{
+		Name:     rule.Polling,
 		Title:    "polling",
-		Explains: []result.Rule{HotKey, HotSlot, SlowCommand},
+		Explains: []result.Rule{rule.HotKey, rule.HotSlot, rule.SlowCommand},
 		Doc: "much of a node's time goes to clients that keep asking for a lock, " +
 			"or for a job from an empty queue",
 		Principle: "A client that polls uses the node's CPU even when it gets nothing.",
@@ -328,9 +330,9 @@ func detectPolling(p *pass) {
 	}
 }
 
-// RoundTrips is the rule for operations that wait for many replies in turn.
-var RoundTrips = define(Rule{Name: "round-trips", Title: "sequential round trips", Area: result.Clients,
-	Explains: []result.Rule{SplitBatches}, Metrics: []string{"round_trips_per_op"},
+// The rule for operations that wait for many replies in turn.
+var _ = define(Rule{Name: rule.RoundTrips, Title: "sequential round trips", Area: result.Clients,
+	Explains: []result.Rule{rule.SplitBatches}, Metrics: []metric.ID{metric.RoundTripsPerOp},
 	Doc:       "an operation sends its commands one after another, and spends most of its time in the network",
 	Principle: "Each command that waits for the previous reply adds a round trip, however idle the nodes are."},
 	detectRoundTrips)
@@ -340,7 +342,7 @@ func detectRoundTrips(p *pass) {
 	for i, w := range p.Workloads() {
 		ref := p.workloadRef(i)
 		trips := p.Value(result.Quantity{
-			Metric:   "round_trips_per_op",
+			Metric:   metric.RoundTripsPerOp,
 			Selector: map[string]string{"workload": ref.Name},
 		})
 		b, _ := p.Slowest(ref.Name, 0)

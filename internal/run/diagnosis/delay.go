@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/text"
 	"hotslot/result"
 	"hotslot/sim"
@@ -86,7 +88,7 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 		if excess := p.Value(c.Quantity) / float64(c.Low); excess > worst {
 			worst = excess
 			d.workload = c.Quantity.Selector["workload"]
-			quantile = slowestFrom[c.Quantity.Metric]
+			quantile = slowestFrom(c.Quantity.Metric)
 			d.limit, d.tolerated = time.Duration(c.Low*1e3), float64(min(dominant, 1-quantile)*p.started())
 		}
 	}
@@ -100,7 +102,7 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 	if p.FallsBehind() {
 		const least = 0.005 // the smallest backlog that counts as an overload
 		unserved, failing = max(least, fraction(s.Offered-s.Throughput.Mean, s.Offered)-s.Errors.Rate), result.Failing
-		d.slos = append(d.slos, p.missedOn("overloaded")...)
+		d.slos = append(d.slos, p.missedOn(metric.Overloaded)...)
 	}
 	if failing == result.Failing {
 		d.severity = failing
@@ -119,16 +121,13 @@ func (p *pass) hasNoLatency(c result.Condition) bool {
 	return c.Quantity.IsLatency() && !text.Finite(p.Value(c.Quantity))
 }
 
-// slowestFrom gives, for each latency metric, the quantile from which operations determine its value.
-var slowestFrom = map[string]float64{
-	"mean":   0,
-	"p50":    0,
-	"p90":    0.9,
-	"p95":    0.95,
-	"p99":    0.99,
-	"p99.9":  0.999,
-	"p99.99": 0.9999,
-	"max":    1,
+// slowestFrom returns the quantile from which operations determine the value of a latency metric. All of them
+// determine the mean and the median.
+func slowestFrom(id metric.ID) float64 {
+	if quantile := id.Info().Quantile; quantile > 0.5 {
+		return quantile
+	}
+	return 0
 }
 
 // locate turns d.parts from microseconds into shares, and sets the latency and the blind share.
@@ -198,8 +197,8 @@ func (p *pass) started() float64 {
 
 // Rules that describe a delay without a cause.
 var (
-	ShortTimeout = define(Rule{
-		Name:     "short-timeout",
+	_ = define(Rule{
+		Name:     rule.ShortTimeout,
 		Title:    "timeouts on a running node",
 		Area:     result.Clients,
 		Fallback: true,
@@ -207,7 +206,7 @@ var (
 		Failures: []checker.Cause{checker.ServerSlow},
 	}, detectShortTimeout)
 
-	Unknown = define(Rule{Name: "unknown", Title: "an unknown cause", Fallback: true,
+	_ = define(Rule{Name: rule.Unknown, Title: "an unknown cause", Fallback: true,
 		Doc:      "operations fail or are slow, and the measurements do not say why",
 		Failures: []checker.Cause{checker.Unexplained}}, detectUnknown)
 )

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/run/collect"
 	"hotslot/internal/text"
 	"hotslot/result"
@@ -19,9 +21,9 @@ import (
 // outageRule completes a rule about slots that are not served.
 func outageRule(r Rule, cause checker.Cause) Rule {
 	r.Area, r.Failures = result.Topology, []checker.Cause{cause}
-	r.Metrics = collect.NamesAbout(result.AboutOutage, result.AboutFailover)
-	r.Explains = append(r.Explains, ReplicationLag, NotPersisted, PoolExhausted, ShortTimeout, Unknown, LostMessages,
-		QueueBacklog, ClientBacklog, FailedFlush)
+	r.Metrics = metric.About(metric.AboutOutage, metric.AboutFailover)
+	r.Explains = append(r.Explains, rule.ReplicationLag, rule.NotPersisted, rule.PoolExhausted, rule.ShortTimeout, rule.Unknown, rule.LostMessages,
+		rule.QueueBacklog, rule.ClientBacklog, rule.FailedFlush)
 	return r
 }
 
@@ -31,71 +33,77 @@ const failoverPrinciple = "Each key is served by one primary. If that primary fa
 // Rules about outages. The checker has already told their causes apart, by the true state of the cluster
 // at the moment of each failure.
 var (
-	NodeDown = define(outageRule(Rule{Name: result.NodeDown, Title: "a node that is down",
+	_ = define(outageRule(Rule{Name: rule.NodeDown, Title: "a node that is down",
 		Principle: failoverPrinciple,
-		Explains:  []result.Rule{Loading},
+		Explains:  []result.Rule{rule.Loading},
+		Indicator: metric.OutageLongest,
 		Doc:       "a node is dead or frozen, and no replica has taken over yet"}, checker.NodeDown), detectNodeDown)
 
-	NoReplica = define(outageRule(Rule{Name: "no-replica", Title: "a missing replica", Principle: failoverPrinciple,
-		Explains: []result.Rule{Loading},
-		Doc:      "a primary is down and has no running replica"}, checker.NoReplica), detectNoReplica)
+	_ = define(outageRule(Rule{Name: rule.NoReplica, Title: "a missing replica", Principle: failoverPrinciple,
+		Explains:  []result.Rule{rule.Loading},
+		Indicator: metric.OutageLongest,
+		Doc:       "a primary is down and has no running replica"}, checker.NoReplica), detectNoReplica)
 
-	NoQuorum = define(outageRule(Rule{Name: "no-quorum", Title: "a missing quorum", Principle: failoverPrinciple,
-		Doc: "too few primaries or Sentinels are left to authorize a failover"}, checker.NoQuorum), detectNoQuorum)
+	_ = define(outageRule(Rule{Name: rule.NoQuorum, Title: "a missing quorum", Principle: failoverPrinciple,
+		Indicator: metric.OutageLongest,
+		Doc:       "too few primaries or Sentinels are left to authorize a failover"}, checker.NoQuorum), detectNoQuorum)
 
-	FailoverBlocked = define(
-		outageRule(Rule{Name: "failover-blocked", Title: "a blocked failover", Principle: failoverPrinciple,
-			Explains: []result.Rule{NodeDown},
-			Doc:      "a replica is running but does not take over, as when its data is too old"},
+	_ = define(
+		outageRule(Rule{Name: rule.FailoverBlocked, Title: "a blocked failover", Principle: failoverPrinciple,
+			Explains:  []result.Rule{rule.NodeDown},
+			Indicator: metric.OutageLongest,
+			Doc:       "a replica is running but does not take over, as when its data is too old"},
 			checker.FailoverBlocked),
 		detectFailoverBlocked)
 
-	Partition = define(outageRule(Rule{
-		Name:     "partition",
-		Title:    "a network partition",
-		Explains: []result.Rule{SplitBrain, TooFewReplicas},
-		Doc:      "a node is running, but the network cuts it off",
+	_ = define(outageRule(Rule{
+		Name:      rule.Partition,
+		Title:     "a network partition",
+		Explains:  []result.Rule{rule.SplitBrain, rule.TooFewReplicas},
+		Indicator: metric.OutageLongest,
+		Doc:       "a node is running, but the network cuts it off",
 	}, checker.Partitioned), detectPartition)
 
-	StaleSlotMap = define(Rule{Name: "stale-slot-map", Title: "a stale slot map", Area: result.Topology,
-		Failures: []checker.Cause{checker.StaleSlotMap}, Explains: []result.Rule{PoolExhausted, Unknown},
-		Metrics: []string{"recovery_time"},
+	_ = define(Rule{Name: rule.StaleSlotMap, Title: "a stale slot map", Area: result.Topology,
+		Failures: []checker.Cause{checker.StaleSlotMap}, Explains: []result.Rule{rule.PoolExhausted, rule.Unknown},
+		Metrics: []metric.ID{metric.RecoveryTime},
 		Doc:     "operations fail because clients send them to the wrong node, although another serves the slot"},
 		detectStaleSlotMap)
 
-	SlotUnassigned = define(outageRule(Rule{Name: "slot-unassigned", Title: "unassigned slots",
-		Doc: "no node claims some of the slots"}, checker.SlotUnassigned), func(p *pass) {
+	_ = define(outageRule(Rule{Name: rule.SlotUnassigned, Title: "unassigned slots",
+		Indicator: metric.OutageLongest,
+		Doc:       "no node claims some of the slots"}, checker.SlotUnassigned), func(p *pass) {
 		if f := p.failures(); f.any() {
 			f.report(nil, "some slots have no owner").fullCoverage(p)
 		}
 	})
 
-	Loading = define(Rule{
-		Name:     "loading",
+	_ = define(Rule{
+		Name:     rule.Loading,
 		Title:    "a node loading its data",
 		Area:     result.Topology,
 		Failures: []checker.Cause{checker.Loading},
 		Doc:      "a node cannot serve clients while it loads a snapshot",
 	}, detectLoading)
 
-	WritePause = define(outageRule(Rule{Name: "write-pause", Title: "a failover pause",
+	_ = define(outageRule(Rule{Name: rule.WritePause, Title: "a failover pause",
 		Doc: "a primary pauses its clients for a manual failover"}, checker.WritePause), detectWritePause)
 
-	TooFewReplicas = define(Rule{Name: "too-few-replicas", Title: "too few replicas", Area: result.Topology,
-		Failures: []checker.Cause{checker.TooFewReplicas}, Metrics: []string{"wait_timeouts"},
-		Explains: []result.Rule{PoolExhausted, ShortTimeout, Unknown},
+	_ = define(Rule{Name: rule.TooFewReplicas, Title: "too few replicas", Area: result.Topology,
+		Failures: []checker.Cause{checker.TooFewReplicas}, Metrics: []metric.ID{metric.WaitTimeouts},
+		Explains: []result.Rule{rule.PoolExhausted, rule.ShortTimeout, rule.Unknown},
 		Doc:      "a primary has fewer replicas than min-replicas-to-write or WAIT requires"}, detectTooFewReplicas)
 
-	FalseFailover = define(Rule{Name: "false-failover", Title: "a false failover", Area: result.Topology,
-		Failures: []checker.Cause{checker.FalseFailover}, Metrics: []string{"promotions", "elections", "elections.won"},
-		Explains: []result.Rule{ReplicationLag, Loading, Unknown, PoolExhausted},
+	_ = define(Rule{Name: rule.FalseFailover, Title: "a false failover", Area: result.Topology,
+		Failures: []checker.Cause{checker.FalseFailover}, Metrics: []metric.ID{metric.Promotions, metric.Elections, metric.ElectionsWon},
+		Explains: []result.Rule{rule.ReplicationLag, rule.Loading, rule.Unknown, rule.PoolExhausted},
 		Doc:      "a running primary answers so slowly that it is declared dead"}, detectFalseFailover)
 
-	InstantRetries = define(Rule{
-		Name:     "instant-retries",
+	_ = define(Rule{
+		Name:     rule.InstantRetries,
 		Title:    "retries without a backoff",
 		Area:     result.Clients,
-		Explains: []result.Rule{NodeDown},
+		Explains: []result.Rule{rule.NodeDown},
 		Doc: "clients use up their retries within milliseconds, although a failover would have let a " +
 			"later attempt succeed",
 		Principle: "A failover takes seconds, so retries help only if they are spread over that time.",
@@ -104,7 +112,7 @@ var (
 )
 
 // errorMetrics are the metrics that failed operations make worse.
-var errorMetrics = append(collect.NamesAbout(result.AboutErrors), "unanswered")
+var errorMetrics = append(metric.About(metric.AboutErrors), metric.Unanswered)
 
 // A tally sums the failed operations and outages that have some causes.
 type tally struct {

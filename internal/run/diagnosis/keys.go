@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/result"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -11,25 +13,26 @@ import (
 
 // Rules of thumb about the keys. They are worth knowing even if they do no harm at this load.
 var (
-	OversizedSlot = define(Rule{
-		Name:  "oversized-slot",
+	_ = define(Rule{
+		Name:  rule.OversizedSlot,
 		Title: "an oversized slot",
 		Area:  result.NodeMemory,
 		Doc:   "a slot holds over 100 times as many keys as the median slot, or at most three slots hold all keys",
 	},
 		detectOversizedSlots)
 
-	BigKey = define(Rule{Name: "big-key", Title: "a big key", Area: result.NodeMemory,
+	_ = define(Rule{Name: rule.BigKey, Title: "a big key", Area: result.NodeMemory,
 		Doc: "a value is at least 1 MiB or has at least 10,000 elements"}, detectBigKeys)
 
-	MissingKeys = define(Rule{Name: "missing-keys", Title: "missing keys", Area: result.Clients,
-		Doc: "at least 20% of reads are for keys that do not exist"}, func(p *pass) {
+	_ = define(Rule{Name: rule.MissingKeys, Title: "missing keys", Area: result.Clients,
+		Indicator: metric.HitRate,
+		Doc:       "at least 20% of reads are for keys that do not exist"}, func(p *pass) {
 		if share := p.MissRatio(); share >= notable {
 			p.report(result.Suspicious, nil, "%s of reads are misses", percent(result.Share, share))
 		}
 	})
 
-	ClientSampler = define(Rule{Name: "client-sampler", Title: "the sampled hot key", Area: result.Clients,
+	_ = define(Rule{Name: rule.ClientSampler, Title: "the sampled hot key", Area: result.Clients,
 		Doc: "the client samplers identify this key as the hottest"}, func(p *pass) {
 		hottest, _ := p.cl.Client.Samplers.Hottest(1)
 		for _, k := range hottest {

@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/run/collect"
 	"hotslot/result"
 	"hotslot/sim/cache"
@@ -12,16 +14,16 @@ import (
 	"hotslot/sim/slots"
 )
 
-var hotKeyMetrics = []string{"key.share.max"}
+var hotKeyMetrics = []metric.ID{metric.KeyShareMax}
 
-var hotSlotMetrics = []string{"slot.share.max", "slot.cpu_share.max", "slot.keys.max", "slot.keys.median"}
+var hotSlotMetrics = []metric.ID{metric.SlotShareMax, metric.SlotCPUShareMax, metric.SlotKeysMax, metric.SlotKeysMedian}
 
-var balanceMetrics = []string{"node.share.max", "node.max_over_mean"}
+var balanceMetrics = []metric.ID{metric.NodeShareMax, metric.NodeMaxOverMean}
 
 const singleThreaded = "A primary executes one command at a time"
 
 // slowNodeSymptoms are the effects of a node that answers too slowly.
-var slowNodeSymptoms = []result.Rule{RetryStorm, QueueBacklog, ClientBacklog, FalseFailover, LostMessages}
+var slowNodeSymptoms = []result.Rule{rule.RetryStorm, rule.QueueBacklog, rule.ClientBacklog, rule.FalseFailover, rule.LostMessages}
 
 // threadRule completes a rule about what keeps a main thread busy.
 func threadRule(r Rule) Rule {
@@ -33,10 +35,10 @@ func threadRule(r Rule) Rule {
 
 // Rules about where the application's commands go.
 var (
-	HotKey = define(threadRule(Rule{
-		Name:     "hot-key",
+	_ = define(threadRule(Rule{
+		Name:     rule.HotKey,
 		Title:    "a hot key",
-		Explains: []result.Rule{Burst, CPUThrottling},
+		Explains: []result.Rule{rule.Burst, rule.CPUThrottling},
 		Metrics:  slices.Concat(hotKeyMetrics, balanceMetrics),
 		Doc: "a few keys take much of a busy node's time or, on any node, " +
 			"one key receives more than 20% of the commands",
@@ -44,10 +46,10 @@ var (
 			singleThreaded + ", so adding servers does not help a single hot key.",
 	}), detectHotKeys)
 
-	HotSlot = define(threadRule(Rule{
-		Name:     "hot-slot",
+	_ = define(threadRule(Rule{
+		Name:     rule.HotSlot,
 		Title:    "a hot slot",
-		Explains: []result.Rule{Burst, CPUThrottling},
+		Explains: []result.Rule{rule.Burst, rule.CPUThrottling},
 		Metrics:  slices.Concat(hotSlotMetrics, balanceMetrics),
 		Doc: "the keys of a few slots take much of a busy node's time, or one slot receives more than 20% of " +
 			"the commands on an unusually busy primary",
@@ -55,22 +57,22 @@ var (
 			singleThreaded + ", so adding servers does not help a single hot slot.",
 	}), detectHotSlots)
 
-	UnevenSlots = define(threadRule(Rule{
-		Name:    "uneven-slots",
+	_ = define(threadRule(Rule{
+		Name:    rule.UnevenSlots,
 		Title:   "unevenly divided slots",
-		Metrics: append([]string{"node.slots", "node.slots.max", "node.slots.min"}, balanceMetrics...),
+		Metrics: append([]metric.ID{metric.NodeSlots, metric.NodeSlotsMax, metric.NodeSlotsMin}, balanceMetrics...),
 		Doc:     "a busy primary owns more than its share of the slots",
 		Principle: "A primary serves the keys of the slots that it owns. " +
 			"A new primary owns none until slots are moved to it.",
 	}),
 		detectUnevenSlots)
 
-	Load = define(threadRule(Rule{Name: "load", Title: "too much load", Fallback: true,
+	_ = define(threadRule(Rule{Name: rule.Load, Title: "too much load", Fallback: true,
 		Doc:       "ordinary commands keep the primaries about equally busy",
 		Principle: singleThreaded + ", which limits how many commands it can serve."}), detectLoad)
 
-	Imbalance = define(threadRule(Rule{
-		Name:     "imbalance",
+	_ = define(threadRule(Rule{
+		Name:     rule.Imbalance,
 		Title:    "uneven load",
 		Fallback: true,
 		Metrics:  balanceMetrics,
@@ -208,7 +210,7 @@ func detectHotSlots(p *pass) {
 
 // suspect reports that the run matches a rule of thumb, unless the running rule already names the
 // first subject. The finding explains missed SLOs only if one of them is on the given metrics.
-func (p *pass) suspect(subjects []result.Ref, metrics []string, format string, args ...any) *finding {
+func (p *pass) suspect(subjects []result.Ref, metrics []metric.ID, format string, args ...any) *finding {
 	for _, f := range p.found {
 		if f.rule == p.rule && slices.Contains(f.Subjects, subjects[0]) {
 			f.Severity = max(f.Severity, result.Suspicious)
@@ -415,7 +417,7 @@ func (f *finding) coldCache(p *pass) *finding {
 
 // Rules of thumb by which operators spot a hot node.
 var (
-	HotNode = define(Rule{Name: "hot-node", Title: "a hot node", Area: result.MainThread,
+	_ = define(Rule{Name: rule.HotNode, Title: "a hot node", Area: result.MainThread,
 		Doc: "a primary executes more than three times as many commands as the average primary"}, func(p *pass) {
 		for _, b := range p.ComparePrimaries() {
 			if isHotNode(b) {
@@ -426,7 +428,7 @@ var (
 		}
 	})
 
-	CPUImbalance = define(Rule{Name: "cpu-imbalance", Title: "uneven CPU use", Area: result.MainThread,
+	_ = define(Rule{Name: rule.CPUImbalance, Title: "uneven CPU use", Area: result.MainThread,
 		Doc: "a primary is above 80% CPU while the others average less than half of its utilization"}, func(p *pass) {
 		for _, b := range p.ComparePrimaries() {
 			if hasCPUImbalance(b) {

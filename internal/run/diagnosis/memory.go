@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/run/collect"
 	"hotslot/result"
 	"hotslot/sim/checker"
@@ -12,81 +14,86 @@ import (
 	"hotslot/workloads"
 )
 
-var memoryMetrics = collect.NamesAbout(result.AboutMemory)
+var memoryMetrics = metric.About(metric.AboutMemory)
 
-var outputBufferMetrics = []string{"output_buffers.max", "output_buffers.disconnected"}
+var outputBufferMetrics = []metric.ID{metric.OutputBuffersMax, metric.OutputBuffersDisconnected}
 
 // Rules about memory.
 var (
-	OutOfMemory = define(Rule{
-		Name:     "out-of-memory",
+	_ = define(Rule{
+		Name:     rule.OutOfMemory,
 		Title:    "maxmemory",
 		Area:     result.NodeMemory,
 		Failures: []checker.Cause{checker.OutOfMemory},
 		Metrics:  memoryMetrics,
-		Explains: []result.Rule{GrowingCollection},
+		Explains: []result.Rule{rule.GrowingCollection},
 		Doc:      "a node is at maxmemory and rejects writes, or its data will reach that limit",
 	}, detectOutOfMemory)
 
-	Eviction = define(Rule{
-		Name:     "eviction",
-		Title:    "eviction",
-		Area:     result.NodeMemory,
-		Metrics:  []string{"evicted_keys", "misses", "hit_rate"},
-		Explains: []result.Rule{MissingKeys, Database},
-		Doc:      "a node evicts keys to stay below maxmemory",
+	_ = define(Rule{
+		Name:      rule.Eviction,
+		Title:     "eviction",
+		Area:      result.NodeMemory,
+		Metrics:   []metric.ID{metric.EvictedKeys, metric.Misses, metric.HitRate},
+		Explains:  []result.Rule{rule.MissingKeys, rule.Database},
+		Indicator: metric.EvictedKeys,
+		Doc:       "a node evicts keys to stay below maxmemory",
 	}, detectEviction)
 
-	EvictedData = define(Rule{
-		Name:     "evicted-data",
-		Title:    "evicted data",
-		Area:     result.NodeMemory,
-		Metrics:  []string{"list.evicted"},
-		Explains: []result.Rule{Eviction},
-		Doc:      "a node evicts lists, or keys whose purpose requires that they are kept",
+	_ = define(Rule{
+		Name:      rule.EvictedData,
+		Title:     "evicted data",
+		Area:      result.NodeMemory,
+		Metrics:   []metric.ID{metric.ListEvicted},
+		Explains:  []result.Rule{rule.Eviction},
+		Indicator: metric.EvictedKeys,
+		Doc:       "a node evicts lists, or keys whose purpose requires that they are kept",
 	}, detectEvictedData)
 
-	GrowingCollection = define(Rule{
-		Name:    "growing-collection",
+	_ = define(Rule{
+		Name:    rule.GrowingCollection,
 		Title:   "a growing collection",
 		Area:    result.NodeMemory,
-		Metrics: []string{"list.length.max"},
+		Metrics: []metric.ID{metric.ListLengthMax},
 		Doc:     "lists or other collections keep growing until the end of the run",
 	}, detectGrowingCollection)
 
-	MissingTTL = define(Rule{
-		Name:    "missing-ttl",
+	_ = define(Rule{
+		Name:    rule.MissingTTL,
 		Title:   "keys without a TTL",
 		Area:    result.NodeMemory,
-		Metrics: []string{"keys.without_expiry"},
+		Metrics: []metric.ID{metric.KeysWithoutExpiry},
 		Doc:     "more keys are left without a TTL than an SLO allows",
 	}, func(*pass) {})
 
-	SlowReader = define(Rule{
-		Name:     "slow-reader",
-		Title:    "full output buffers",
-		Area:     result.NodeMemory,
-		Failures: []checker.Cause{checker.OutputLimit},
-		Metrics:  outputBufferMetrics,
-		Explains: []result.Rule{Eviction, EvictedData, OutOfMemory},
-		Doc:      "replies accumulate in a node's output buffers, or exceed their limit",
+	_ = define(Rule{
+		Name:      rule.SlowReader,
+		Title:     "full output buffers",
+		Area:      result.NodeMemory,
+		Failures:  []checker.Cause{checker.OutputLimit},
+		Metrics:   outputBufferMetrics,
+		Explains:  []result.Rule{rule.Eviction, rule.EvictedData, rule.OutOfMemory},
+		Indicator: metric.OutputBuffersMax,
+		Doc:       "replies accumulate in a node's output buffers, or exceed their limit",
 	}, detectSlowReader)
 
-	SlowSubscriber = define(Rule{
-		Name:     "slow-subscriber",
-		Title:    "slow subscribers",
-		Area:     result.NodeMemory,
-		Metrics:  slices.Concat(collect.NamesAbout(result.AboutPubSub), outputBufferMetrics),
-		Explains: []result.Rule{Eviction, EvictedData, OutOfMemory, LostMessages},
-		Doc:      "published messages accumulate in a node's output buffers, or exceed their limit",
+	_ = define(Rule{
+		Name:      rule.SlowSubscriber,
+		Title:     "slow subscribers",
+		Area:      result.NodeMemory,
+		Metrics:   slices.Concat(metric.About(metric.AboutPubSub), outputBufferMetrics),
+		Explains:  []result.Rule{rule.Eviction, rule.EvictedData, rule.OutOfMemory, rule.LostMessages},
+		Indicator: metric.OutputBuffersMax,
+		Doc:       "published messages accumulate in a node's output buffers, or exceed their limit",
 	}, detectSlowSubscriber)
 
-	LostMessages = define(Rule{
-		Name:    "lost-messages",
-		Title:   "lost messages",
-		Area:    result.Clients,
-		Metrics: []string{"pubsub.lost", "pubsub.loss_rate"},
-		Doc:     "published messages never reach some of their subscribers",
+	_ = define(Rule{
+		Name:      rule.LostMessages,
+		Title:     "lost messages",
+		Area:      result.Clients,
+		Metrics:   []metric.ID{metric.PubSubLost, metric.PubSubLossRate},
+		Indicator: metric.PubSubLossRate,
+		Doc:       "published messages never reach some of their subscribers",
 	}, func(p *pass) {
 		if share := p.s.MessageLossRate(); share > 0 {
 			f := p.report(result.Minor, nil,

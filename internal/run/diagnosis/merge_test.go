@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"hotslot/internal/rule"
 	"hotslot/result"
 )
 
@@ -14,7 +15,7 @@ func draft(rule result.Rule, severity result.Severity, weight float64, format st
 func TestMergeMatchesByRuleAndAverages(t *testing.T) {
 	restart := func(node string, keys int, at float64) []result.Diagnostic {
 		return []result.Diagnostic{
-			draft(EmptyRestart, result.DataLoss, 0.2, "%s loses %s at %s",
+			draft(rule.EmptyRestart, result.DataLoss, 0.2, "%s loses %s at %s",
 				node, count("keys", keys, "key"), duration("at", at)),
 		}
 	}
@@ -32,17 +33,17 @@ func TestMergeMatchesByRuleAndAverages(t *testing.T) {
 }
 
 func TestOrderIsSeverityThenCauseThenWeight(t *testing.T) {
-	symptom := draft(PoolExhausted, result.Failing, 0.9, "")
-	symptom.CausedBy = NodeDown
+	symptom := draft(rule.PoolExhausted, result.Failing, 0.9, "")
+	symptom.CausedBy = rule.NodeDown
 	all := Merge([][]result.Diagnostic{
-		{draft(Load, result.Warning, 1, ""), symptom, draft(Fork, result.Failing, 0.1, ""),
-			draft(NodeDown, result.Failing, 0.3, "")},
+		{draft(rule.Load, result.Warning, 1, ""), symptom, draft(rule.Fork, result.Failing, 0.1, ""),
+			draft(rule.NodeDown, result.Failing, 0.3, "")},
 	})
 	var got []result.Rule
 	for _, d := range all {
 		got = append(got, d.Rule)
 	}
-	if want := []result.Rule{NodeDown, Fork, PoolExhausted, Load}; !slices.Equal(got, want) {
+	if want := []result.Rule{rule.NodeDown, rule.Fork, rule.PoolExhausted, rule.Load}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
@@ -52,7 +53,7 @@ func TestConcludeKeepsRareCausesOfProblems(t *testing.T) {
 	for severity, kept := range map[result.Severity]int{result.Warning: 0, result.Failing: 1} {
 		s := result.Strategy{Seeds: 5}
 		s.Diagnostics = Merge([][]result.Diagnostic{
-			{draft(NodeDown, severity, 0.2, ""), draft(HotKey, result.Suspicious, 0, "")},
+			{draft(rule.NodeDown, severity, 0.2, ""), draft(rule.HotKey, result.Suspicious, 0, "")},
 			nil,
 			nil,
 			nil,

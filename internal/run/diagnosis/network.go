@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/run/collect"
 	"hotslot/result"
 	"hotslot/sim"
@@ -14,39 +16,39 @@ import (
 
 // Rules about the network.
 var (
-	Bandwidth = define(Rule{
-		Name:      "bandwidth",
+	_ = define(Rule{
+		Name:      rule.Bandwidth,
 		Title:     "bandwidth",
 		Area:      result.Network,
-		Metrics:   append(collect.NamesAbout(result.AboutBandwidth), "bytes.out"),
-		Explains:  append([]result.Rule{SlowReader, SlowSubscriber}, slowNodeSymptoms...),
+		Metrics:   append(metric.About(metric.AboutBandwidth), metric.BytesOut),
+		Explains:  append([]result.Rule{rule.SlowReader, rule.SlowSubscriber}, slowNodeSymptoms...),
 		Doc:       "the network interface of a node or client is saturated, or large replies wait for it",
 		Principle: "All replies of a node share one network interface, so small ones wait behind large ones.",
 	}, detectBandwidth)
 
-	BandwidthCredits = define(Rule{
-		Name:     "bandwidth-credits",
+	_ = define(Rule{
+		Name:     rule.BandwidthCredits,
 		Title:    "exhausted bandwidth credits",
 		Area:     result.Network,
-		Explains: []result.Rule{Bandwidth},
-		Metrics:  []string{"nic.baseline_load.max"},
+		Explains: []result.Rule{rule.Bandwidth},
+		Metrics:  []metric.ID{metric.NICBaselineLoadMax},
 		Doc:      "a node's traffic exceeds its baseline bandwidth, so its burst credits run out",
 	}, detectCredits)
 
-	SlowNetwork = define(Rule{
-		Name:     "slow-network",
+	_ = define(Rule{
+		Name:     rule.SlowNetwork,
 		Title:    "a slow network",
 		Area:     result.Topology,
 		Explains: slowNodeSymptoms,
 		Doc:      "a link has added latency or packet loss",
 	}, detectSlowNetwork)
 
-	CrossZone = define(Rule{
-		Name:     "cross-zone-traffic",
+	_ = define(Rule{
+		Name:     rule.CrossZone,
 		Title:    "traffic between zones",
 		Area:     result.Clients,
 		Fallback: true,
-		Metrics:  []string{"bytes.cross_zone", "bytes.cross_zone.clients"},
+		Metrics:  []metric.ID{metric.BytesCrossZone, metric.BytesCrossZoneClients},
 		Doc:      "requests and replies travel between availability zones",
 	}, detectCrossZone)
 )
@@ -220,7 +222,7 @@ func detectCredits(p *pass) {
 	}
 	subjects, source := []result.Ref(nil), phrase(nil)
 	for _, f := range p.found {
-		if f.Rule == Bandwidth {
+		if f.Rule == rule.Bandwidth {
 			subjects, source = f.Subjects, say("%s; ", phrase(f.Draft))
 		}
 	}

@@ -3,13 +3,14 @@ package diagnosis
 import (
 	"time"
 
+	"hotslot/internal/rule"
 	"hotslot/result"
 	"hotslot/sim/serverstats"
 )
 
-// MachinePauses is the rule about delays that come from the machine, and not from any work of the server.
-var MachinePauses = define(Rule{
-	Name:     "machine-pauses",
+// The rule about delays that come from the machine, and not from any work of the server.
+var _ = define(Rule{
+	Name:     rule.MachinePauses,
 	Title:    "pauses of the machine",
 	Area:     result.MainThread,
 	Explains: slowNodeSymptoms,

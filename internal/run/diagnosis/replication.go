@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"hotslot/internal/run/collect"
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/result"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
@@ -13,23 +14,23 @@ import (
 	"hotslot/sim/wire"
 )
 
-var lossMetrics = append(collect.NamesAbout(result.AboutDataLoss), "keys.missing")
+var lossMetrics = append(metric.About(metric.AboutDataLoss), metric.KeysMissing)
 
-var bufferLossMetrics = slices.Concat(lossMetrics, []string{"buffer.lost"})
+var bufferLossMetrics = slices.Concat(lossMetrics, []metric.ID{metric.BufferLost})
 
 // Rules about lost writes and replicas that fall out of sync.
 var (
-	EmptyRestart = define(Rule{
-		Name:     "empty-restart",
+	_ = define(Rule{
+		Name:     rule.EmptyRestart,
 		Title:    "an empty restart",
 		Area:     result.Topology,
 		Metrics:  lossMetrics,
-		Explains: []result.Rule{NotPersisted, ReplicationLag, MissingKeys},
+		Explains: []result.Rule{rule.NotPersisted, rule.ReplicationLag, rule.MissingKeys},
 		Doc:      "a primary restarts without its data before a replica can replace it",
 	}, detectEmptyRestart)
 
-	ReplicationLag = define(Rule{
-		Name:    "replication-lag",
+	_ = define(Rule{
+		Name:    rule.ReplicationLag,
 		Title:   "replication lag",
 		Area:    result.Topology,
 		Metrics: lossMetrics,
@@ -42,7 +43,7 @@ var (
 		}
 	})
 
-	SplitBrain = define(Rule{Name: "split-brain", Title: "a split brain", Area: result.Topology, Metrics: lossMetrics,
+	_ = define(Rule{Name: rule.SplitBrain, Title: "a split brain", Area: result.Topology, Metrics: lossMetrics,
 		Doc: "a primary that is cut off keeps accepting writes, which are discarded after the failover"},
 		func(p *pass) {
 			all := p.promotions
@@ -57,8 +58,8 @@ var (
 			}
 		})
 
-	NotPersisted = define(Rule{
-		Name:    "not-persisted",
+	_ = define(Rule{
+		Name:    rule.NotPersisted,
 		Title:   "writes that were not persisted",
 		Area:    result.Topology,
 		Metrics: bufferLossMetrics,
@@ -75,29 +76,30 @@ var (
 		}
 	})
 
-	FailedFlush = define(Rule{
-		Name:    "failed-flush",
+	_ = define(Rule{
+		Name:    rule.FailedFlush,
 		Title:   "failed flushes",
 		Area:    result.Clients,
 		Metrics: bufferLossMetrics,
 		Doc:     "buffered writes are lost because their flush fails or is never answered",
 	}, detectFailedFlush)
 
-	ReplicaWait = define(Rule{
-		Name:     "replica-wait",
+	_ = define(Rule{
+		Name:     rule.ReplicaWait,
 		Title:    "waiting for replicas",
 		Area:     result.Topology,
 		Fallback: true,
 		Doc:      "writes are followed by WAIT, and the replicas take long to acknowledge them",
 	}, detectReplicaWait)
 
-	ResyncLoop = define(Rule{
-		Name:     "resync-loop",
-		Title:    "a resync loop",
-		Area:     result.Topology,
-		Metrics:  []string{"full_resyncs"},
-		Explains: []result.Rule{Fork, Loading, Replication, TooFewReplicas, StaleReads},
-		Doc:      "a replica needs three or more full resyncs",
+	_ = define(Rule{
+		Name:      rule.ResyncLoop,
+		Title:     "a resync loop",
+		Area:      result.Topology,
+		Metrics:   []metric.ID{metric.FullResyncs},
+		Explains:  []result.Rule{rule.Fork, rule.Loading, rule.Replication, rule.TooFewReplicas, rule.StaleReads},
+		Indicator: metric.FullResyncs,
+		Doc:       "a replica needs three or more full resyncs",
 	}, detectResyncLoop)
 )
 

@@ -15,6 +15,8 @@ import (
 	"cmp"
 	"slices"
 
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/run/collect"
 	"hotslot/internal/text"
 	"hotslot/result"
@@ -36,9 +38,13 @@ type Rule struct {
 	// about different things. A cause takes on the severity, weight and SLOs of its symptoms.
 	Explains []result.Rule
 
-	// Metrics holds the names of the metrics that the problem makes worse. A diagnostic explains
+	// Metrics holds the metrics that the problem makes worse. A diagnostic explains
 	// the missed SLOs on them. SLOs on latency and errors are attributed by [delay] and [tally] instead.
-	Metrics []string
+	Metrics []metric.ID
+
+	// Indicator is the metric by which to rank the strategies if the problem leads the report. It is optional,
+	// and replaces the usual one of the Area. It must be a compared metric, or one that package ranking measures.
+	Indicator metric.ID
 
 	// Failures lists the causes of failed operations that the rule reports; see [pass.failures].
 	Failures []checker.Cause
@@ -67,12 +73,12 @@ func All() []*Rule {
 	return slices.SortedFunc(slices.Values(registry), func(a, b *Rule) int { return cmp.Compare(a.Name, b.Name) })
 }
 
-// Names returns the names of all rules, sorted.
-func Names() (names []string) {
-	for _, r := range All() {
-		names = append(names, string(r.Name))
+// Indicator returns the [Rule.Indicator] of the named rule, and reports whether it has one.
+func Indicator(name result.Rule) (id metric.ID, ok bool) {
+	if i := slices.IndexFunc(registry, func(r *Rule) bool { return r.Name == name }); i >= 0 {
+		id = registry[i].Indicator
 	}
-	return names
+	return id, id != metric.ID{}
 }
 
 // Thresholds that several rules share.
@@ -215,8 +221,8 @@ func (p *pass) attribute(found []*finding) {
 	}
 }
 
-// missedOn returns the missed SLOs on the named metrics.
-func (p *pass) missedOn(metrics ...string) (exprs []string) {
+// missedOn returns the missed SLOs on the given metrics.
+func (p *pass) missedOn(metrics ...metric.ID) (exprs []string) {
 	for _, c := range p.missed {
 		if slices.Contains(metrics, c.Quantity.Metric) {
 			exprs = append(exprs, c.Expr)
@@ -233,7 +239,7 @@ func (p *pass) wanted() bool { return len(p.missedOn(p.rule.Metrics...)) > 0 }
 func (p *pass) coverLoss() {
 	if p.s.Cost.LostWrites > 0 &&
 		!slices.ContainsFunc(p.found, func(f *finding) bool { return f.Severity >= result.Failing }) {
-		p.rule = lookup(Unknown)
+		p.rule = lookup(rule.Unknown)
 		p.reportLoss(nil, "the cause of the lost writes is unknown")
 	}
 }
@@ -248,18 +254,18 @@ func (p *pass) coverSLOs() {
 		owners := slices.DeleteFunc(slices.Clone(registry), func(r *Rule) bool {
 			return !slices.Contains(p.missedOn(r.Metrics...), c.Expr)
 		})
-		p.rule = lookup(Unknown)
+		p.rule = lookup(rule.Unknown)
 		if len(owners) == 1 {
 			p.rule = owners[0]
-		} else if c.Quantity.Topic == result.AboutThroughput {
+		} else if c.Quantity.Topic == metric.AboutThroughput {
 			continue // The bottleneck is a better explanation than the value.
 		}
-		metric, _ := collect.FindMetric(c.Quantity.Metric)
+		info := c.Quantity.Metric.Info()
 		value := "never reached"
 		if v := p.Value(c.Quantity); text.Finite(v) {
-			value = text.UnitOf(string(metric.Unit)).Short(v)
+			value = text.UnitOf(string(info.Unit)).Short(v)
 		}
-		p.report(result.Info, nil, "%s (%s) is %s", c.Quantity, metric.Description, value).SLOs = []string{c.Expr}
+		p.report(result.Info, nil, "%s (%s) is %s", c.Quantity, info.Description, value).SLOs = []string{c.Expr}
 	}
 }
 

@@ -1,17 +1,23 @@
 package diagnosis
 
 import (
+	"slices"
 	"testing"
 
-	"hotslot/internal/run/collect"
+	"hotslot/internal/rule"
 )
 
-func TestRulesNameMetrics(t *testing.T) {
-	for _, r := range registry {
-		for _, name := range r.Metrics {
-			if _, ok := collect.FindMetric(name); !ok {
-				t.Errorf("rule %s explains the unknown metric %q", r.Name, name)
-			}
+func TestEveryRuleIsDefinedOnce(t *testing.T) {
+	definitions := map[string]int{}
+	for _, r := range All() {
+		definitions[string(r.Name)]++
+		if !slices.Contains(rule.Names(), string(r.Name)) {
+			t.Errorf("rule %s is not declared in package rule", r.Name)
+		}
+	}
+	for _, name := range rule.Names() {
+		if definitions[name] != 1 {
+			t.Errorf("rule %s has %d definitions in package diagnosis, want 1", name, definitions[name])
 		}
 	}
 }

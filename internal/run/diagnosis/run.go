@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"time"
 
+	"hotslot/internal/rule"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/wire"
@@ -10,7 +11,7 @@ import (
 
 // Rules about the run itself, which say how far its result can be trusted.
 var (
-	MissedEvent = define(Rule{Name: result.MissedEvent, Title: "a missed event",
+	_ = define(Rule{Name: rule.MissedEvent, Title: "a missed event",
 		Doc: "a scenario event never occurred, or had not finished when the run ended"}, func(p *pass) {
 		for i, at := range p.cl.Timeline.StartTimes {
 			if e, why := &p.cl.Config.Events[i], p.WhyIncomplete(i); why != "" && !e.IsRepeat {
@@ -21,8 +22,8 @@ var (
 	})
 
 	// Replies count only when they are sent, at the end of a cycle.
-	LongCycle = define(Rule{
-		Name:  result.LongCycle,
+	_ = define(Rule{
+		Name:  rule.LongCycle,
 		Title: "a long event loop cycle",
 		Doc: "one event loop cycle on an overloaded node spans at least a sixth of the run, " +
 			"so measured throughput is unreliable",
@@ -40,7 +41,7 @@ var (
 		}
 	})
 
-	Unanswered = define(Rule{Name: "unanswered", Title: "unanswered operations", Area: result.Clients,
+	_ = define(Rule{Name: rule.Unanswered, Title: "unanswered operations", Area: result.Clients,
 		Doc: "operations are still waiting for a reply at the end of the run"}, func(p *pass) {
 		if c, n := &p.cl.Config.Client, p.FailedWith(wire.Unanswered); n > 0 {
 			p.report(result.Suspicious, nil, "the run ends with %s, after a wait of up to %s",

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/run/collect"
 	"hotslot/result"
 	"hotslot/sim"
@@ -510,7 +511,7 @@ func (t *thread) isLoaded() bool {
 }
 
 // cpuMetrics are the metrics that any work on a main thread makes worse.
-var cpuMetrics = append(collect.NamesAbout(result.AboutNodeCPU), "replica.utilization.max", "replica.utilization.mean")
+var cpuMetrics = append(metric.About(metric.AboutNodeCPU), metric.ReplicaUtilizationMax, metric.ReplicaUtilizationMean)
 
 // narrow finds what the given work has in common: a few keys, a hash tag, or just its workloads. It
 // returns a filter for that part of the work, its subjects, and a phrase such as " on the key a".

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/run/collect"
 	"hotslot/result"
 	"hotslot/sim"
@@ -18,45 +20,45 @@ import (
 	"hotslot/sim/wire"
 )
 
-var connectionMetrics = []string{"client.connects", "client.connections"}
+var connectionMetrics = []metric.ID{metric.ClientConnects, metric.ClientConnections}
 
 // Rules about a main thread's work other than the application's commands.
 var (
-	Expiration = define(threadRule(Rule{Name: "expiration", Title: "expiration",
+	_ = define(threadRule(Rule{Name: rule.Expiration, Title: "expiration",
 		Doc: "deleting expired keys occupies a node"}), onWork(serverstats.Expiration, nil))
 
-	Rehashing = define(threadRule(Rule{Name: "rehashing", Title: "rehashing",
+	_ = define(threadRule(Rule{Name: rule.Rehashing, Title: "rehashing",
 		Doc: "resizing hash tables and other periodic tasks occupy a node"}), onWork(serverstats.Cron, nil))
 
-	Replication = define(threadRule(Rule{
-		Name:    "replication",
+	_ = define(threadRule(Rule{
+		Name:    rule.Replication,
 		Title:   "replication",
-		Metrics: []string{"replication.lag.max"},
+		Metrics: []metric.ID{metric.ReplicationLagMax},
 		Doc:     "feeding replicas, or applying a primary's stream, occupies a node",
 	}), onWork(serverstats.Replication, nil))
 
-	Monitor = define(threadRule(Rule{Name: "monitor", Title: "MONITOR",
+	_ = define(threadRule(Rule{Name: rule.Monitor, Title: "MONITOR",
 		Doc: "copying every command to MONITOR clients occupies a node"}),
 		onWork(serverstats.Monitors, nil, fault.DoMonitor))
 
-	ClusterBus = define(threadRule(Rule{
-		Name:    "cluster-bus",
+	_ = define(threadRule(Rule{
+		Name:    rule.ClusterBus,
 		Title:   "the cluster bus",
-		Metrics: collect.NamesAbout(result.AboutBus),
+		Metrics: metric.About(metric.AboutBus),
 		Doc:     "gossip, and messages that PUBLISH copies to every node, occupy a node",
 	}),
 		onWork(serverstats.ClusterBus, func(t *thread, f *finding) {
 			f.add(t.broadcasts(), "; the bus copies every PUBLISH to every node")
 		}))
 
-	FanOut = define(threadRule(Rule{Name: "fan-out", Title: "pub/sub fan-out",
+	_ = define(threadRule(Rule{Name: rule.FanOut, Title: "pub/sub fan-out",
 		Doc: "delivering published messages to subscribers occupies a node"}),
 		onWork(serverstats.FanOut, describeFanOut))
 
-	Fork = define(threadRule(Rule{
-		Name:    "fork",
+	_ = define(threadRule(Rule{
+		Name:    rule.Fork,
 		Title:   "forking",
-		Metrics: []string{"memory.cow.max"},
+		Metrics: []metric.ID{metric.MemoryCOWMax},
 		Doc:     "forking for a snapshot blocks a node",
 		Principle: "A server forks to write a snapshot. Forking copies the page table, " +
 			"which blocks the server for about 10 ms per GiB of data.",
@@ -67,20 +69,20 @@ var (
 			}
 		}, fault.DoFork))
 
-	Fsync = define(threadRule(Rule{Name: "fsync", Title: "the disk",
+	_ = define(threadRule(Rule{Name: rule.Fsync, Title: "the disk",
 		Doc:       "writing the append-only file and waiting for the disk blocks a node",
 		Principle: singleThreaded + ", so every command is delayed while it waits for the disk."}),
 		onWork(serverstats.AppendOnlyFile, func(t *thread, f *finding) { f.fsyncPolicy(t.pass) }, fault.DoSlowDisk))
 
-	Flush = define(threadRule(Rule{Name: "flush", Title: "FLUSHALL",
+	_ = define(threadRule(Rule{Name: rule.Flush, Title: "FLUSHALL",
 		Doc:       "a synchronous FLUSHALL blocks a node while it frees every key",
 		Principle: singleThreaded + ", and a synchronous flush frees every key before it replies."}),
 		onWork(serverstats.Flushes, describeFlush, fault.DoFlushAll))
 
 	// A failover that a stall sets off is also a matter of the failure timeout, so it is not listed
 	// as a symptom.
-	Stall = define(Rule{Name: "stall", Title: "a stall", Area: result.MainThread, Metrics: cpuMetrics,
-		Explains:  []result.Rule{RetryStorm, QueueBacklog, ClientBacklog, LostMessages},
+	_ = define(Rule{Name: rule.Stall, Title: "a stall", Area: result.MainThread, Metrics: cpuMetrics,
+		Explains:  []result.Rule{rule.RetryStorm, rule.QueueBacklog, rule.ClientBacklog, rule.LostMessages},
 		Doc:       "a scenario event, such as a stall or a slow command, blocks a node",
 		Principle: singleThreaded + ", so all other commands wait while it is blocked."},
 		onWork(serverstats.InjectedStalls, func(t *thread, f *finding) { f.timeout(t.pass) }, fault.DoStall,
@@ -213,29 +215,29 @@ func (f *finding) timeout(p *pass) *finding {
 
 // Rules about the clients' reaction to trouble, which can outlast it.
 var (
-	ConnectionStorm = define(threadRule(Rule{
-		Name:    "connection-storm",
+	_ = define(threadRule(Rule{
+		Name:    rule.ConnectionStorm,
 		Title:   "a connection storm",
 		Metrics: connectionMetrics,
 		Doc: "accepting connections occupies a node, or clients open them at a rate that would use " +
 			"10% of one node's CPU",
 	}), detectConnectionStorm)
 
-	TLSHandshakes = define(threadRule(Rule{Name: "tls-handshakes", Title: "TLS handshakes",
+	_ = define(threadRule(Rule{Name: rule.TLSHandshakes, Title: "TLS handshakes",
 		Doc: "accepting TLS connections occupies a node"}), onWork(serverstats.Handshakes, describeStorm))
 
-	TopologyQueries = define(threadRule(Rule{
-		Name:    "topology-queries",
+	_ = define(threadRule(Rule{
+		Name:    rule.TopologyQueries,
 		Title:   "topology queries",
-		Metrics: collect.NamesAbout(result.AboutRefresh),
+		Metrics: metric.About(metric.AboutRefresh),
 		Doc:     "answering CLUSTER SLOTS, SHARDS or NODES occupies a node, or operations wait for the answer",
 	}), detectTopologyQueries)
 
-	RetryStorm = define(Rule{
-		Name:    "retry-storm",
+	_ = define(Rule{
+		Name:    rule.RetryStorm,
 		Title:   "a retry storm",
 		Area:    result.MainThread,
-		Metrics: []string{"retries"},
+		Metrics: []metric.ID{metric.Retries},
 		Doc:     "a node spends its time on retries of commands that timed out",
 	}, eachThread(detectRetryStorm))
 )
@@ -346,24 +348,26 @@ func detectRetryStorm(t *thread) {
 
 // Rules about the host that runs a node.
 var (
-	CPUThrottling = define(Rule{
-		Name:     "cpu-throttling",
-		Title:    "CPU throttling",
-		Area:     result.HostCPU,
-		Explains: slowNodeSymptoms,
-		Metrics:  slices.Concat(cpuMetrics, collect.NamesAbout(result.AboutCPULimit, result.AboutThrottling)),
-		Doc:      "a node uses up its container's CPU quota",
+	_ = define(Rule{
+		Name:      rule.CPUThrottling,
+		Title:     "CPU throttling",
+		Area:      result.HostCPU,
+		Explains:  slowNodeSymptoms,
+		Metrics:   slices.Concat(cpuMetrics, metric.About(metric.AboutCPULimit, metric.AboutThrottling)),
+		Indicator: metric.CPULimitUtilizationMax,
+		Doc:       "a node uses up its container's CPU quota",
 		Principle: "A container that has used its CPU quota is stopped until the next period begins, " +
 			"even if the machine has idle cores.",
 	}, detectThrottling)
 
-	CoreContention = define(Rule{
-		Name:     "core-contention",
-		Title:    "too few cores",
-		Area:     result.HostCPU,
-		Explains: slowNodeSymptoms,
-		Metrics:  slices.Concat(cpuMetrics, collect.NamesAbout(result.AboutCores)),
-		Doc:      "threads or nodes compete for too few cores",
+	_ = define(Rule{
+		Name:      rule.CoreContention,
+		Title:     "too few cores",
+		Area:      result.HostCPU,
+		Explains:  slowNodeSymptoms,
+		Metrics:   slices.Concat(cpuMetrics, metric.About(metric.AboutCores)),
+		Indicator: metric.CoresUtilizationMax,
+		Doc:       "threads or nodes compete for too few cores",
 	}, detectCoreContention)
 )
 
@@ -446,23 +450,24 @@ func detectCoreContention(p *pass) {
 
 // Rules about moving slots.
 var (
-	Migration = define(threadRule(Rule{
-		Name:     "migration",
+	_ = define(threadRule(Rule{
+		Name:     rule.Migration,
 		Title:    "slot migration",
 		Failures: []checker.Cause{checker.Migrating},
-		Metrics: []string{
-			"migration.block.source", "migration.block.target", "migration.failed", "ask.count", "tryagain.count",
-			"slots.open",
+		Metrics: []metric.ID{
+			metric.MigrationBlockSource, metric.MigrationBlockTarget, metric.MigrationFailed, metric.AskCount, metric.TryAgainCount,
+			metric.SlotsOpen,
 		},
 		Doc: "moving slots blocks a node, slows operations down, makes them fail or loses keys",
 	}), detectMigration)
 
-	SlowMigration = define(Rule{
-		Name:    "slow-migration",
-		Title:   "a slow migration",
-		Area:    result.Topology,
-		Metrics: []string{"migration.duration"},
-		Doc:     "moving slots takes longer than an SLO allows",
+	_ = define(Rule{
+		Name:      rule.SlowMigration,
+		Title:     "a slow migration",
+		Area:      result.Topology,
+		Metrics:   []metric.ID{metric.MigrationDuration},
+		Indicator: metric.MigrationDuration,
+		Doc:       "moving slots takes longer than an SLO allows",
 	}, detectSlowMigration)
 )
 

@@ -22,6 +22,7 @@ import (
 	"slices"
 	"sync"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/run/collect"
 	"hotslot/internal/run/diagnosis"
 	"hotslot/internal/run/playback"
@@ -421,7 +422,7 @@ func (e *experiment) judge(t threshold.Threshold, paired [][]*sample) result.Thr
 // before any has reached that limit.
 func (e *experiment) endsBeforeRecoveryLimit(t threshold.Threshold, paired [][]*sample) (ends bool) {
 	i := slices.IndexFunc(e.specs, func(p *runSpec) bool { return p.strategy.Name == t.Strategy })
-	if i < 0 || !t.Caps("recovery_time") || !t.IsObjective() || isNever(float64(t.Low)) {
+	if i < 0 || !t.Caps(metric.RecoveryTime) || !t.IsObjective() || isNever(float64(t.Low)) {
 		return false
 	}
 	for _, run := range paired[i] {

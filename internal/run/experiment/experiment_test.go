@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/run/collect"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/threshold"
@@ -187,7 +188,7 @@ func TestStudentMean(t *testing.T) {
 }
 
 func TestJudge(t *testing.T) {
-	quantity := result.Quantity{Metric: "throughput"}
+	quantity := result.Quantity{Metric: metric.Throughput}
 	reference := &result.Reference{Strategy: "other", Quantity: quantity}
 	for _, tt := range []struct {
 		name      string
@@ -235,8 +236,8 @@ func TestJudge(t *testing.T) {
 // that.
 func TestNever(t *testing.T) {
 	window := result.Window{FromEvent: "kill-a", ToEvent: "kill-a", To: time.Second}
-	at := result.Quantity{Metric: "failover.fail"}
-	around := result.Quantity{Metric: "p99", Window: window}
+	at := result.Quantity{Metric: metric.FailoverFail}
+	around := result.Quantity{Metric: metric.P99, Window: window}
 	const inSome, inAll = "never in 1 of 3 seeds", "never: the window depends on event kill-a"
 	reference := &result.Reference{Strategy: "other", Quantity: at}
 	for _, tt := range []struct {
@@ -343,8 +344,9 @@ rate = "1/s"
 `} {
 		s := parse(t, text)
 		var wanted []result.Quantity
-		for _, m := range collect.Metrics() {
-			q := result.Quantity{Metric: m.Name, Selector: map[string]string{}}
+		for _, id := range metric.All() {
+			m := id.Info()
+			q := result.Quantity{Metric: id, Selector: map[string]string{}}
 			if m.RequiredSelector == "node" {
 				q.Selector["node"] = "primary 0"
 			}
@@ -368,10 +370,10 @@ rate = "1/s"
 			t.Fatal(err)
 		}
 		for i, v := range sample.values {
-			m, _ := collect.FindMetric(wanted[i].Metric)
-			ofOperations := m.AcceptsWindow() && m.Unit == collect.Micros || m.Name == "errors.rate"
-			if math.IsInf(v, 0) && !canBeNever(wanted[i].Metric) || v < 0 ||
-				math.IsNaN(v) && !ofOperations && !m.IsRatio() {
+			m := wanted[i].Metric.Info()
+			ofOperations := m.AcceptsWindow() && m.Unit == metric.Micros || wanted[i].Metric == metric.ErrorsRate
+			if math.IsInf(v, 0) && !canBeNever(m.Name) || v < 0 ||
+				math.IsNaN(v) && !ofOperations && !collect.IsRatio(wanted[i].Metric) {
 				t.Errorf("%v is %g", wanted[i], v)
 			}
 		}
@@ -396,7 +398,7 @@ func TestPanic(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	broken.quantities = []result.Quantity{{Metric: "no such metric"}}
+	broken.quantities = []result.Quantity{{}} // no metric
 	var run *RunError
 	var fault *Panic
 	err = e.runAll(context.Background(), 0)

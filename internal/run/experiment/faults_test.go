@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
@@ -151,7 +151,7 @@ node = "primary 0"
 		t.Run(test.name, func(t *testing.T) {
 			var got []string
 			for _, f := range run(t, parse(t, threeShards+test.events), Options{}).Strategies[0].Diagnostics {
-				if f.Rule != diagnosis.StaleSlotMap && f.Rule != diagnosis.StaleReads {
+				if f.Rule != rule.StaleSlotMap && f.Rule != rule.StaleReads {
 					// they follow any change of primary
 					got = append(got, string(f.Rule)+": "+numeral.ReplaceAllString(f.Message, "#"))
 				}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 )
 
 // Limits that are never reached change nothing, whichever threads are running.
@@ -62,7 +62,7 @@ func TestShortRunReportsCreditExhaustion(t *testing.T) {
 		t.Errorf("the credit runs out after %v s at %v times the baseline and %v B/s, want about 60 s, 3.1 and 50 MB/s",
 			n.CreditRunsOutS, n.BaselineLoad, n.BytesOut)
 	}
-	if d := s.SLO; d.IsMet() || s.Cause().Rule != diagnosis.BandwidthCredits {
+	if d := s.SLO; d.IsMet() || s.Cause().Rule != rule.BandwidthCredits {
 		t.Errorf("the problems are %v and the causes are %+v, want unsustainable bandwidth", d.Verdict, s.Diagnostics)
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/result"
 )
 
@@ -69,7 +69,7 @@ func TestUnfinishedJobDoesNotPass(t *testing.T) {
 
 func TestJobLongerThanItsInterval(t *testing.T) {
 	s := runJob(t, `workers = 2; pipeline = 10; every = "400ms"`)
-	if s.SLO.Verdict != result.Fail || s.Cause() == nil || s.Cause().Rule != diagnosis.SlowJob {
+	if s.SLO.Verdict != result.Fail || s.Cause() == nil || s.Cause().Rule != rule.SlowJob {
 		t.Errorf("got %s because of %+v, want a miss because of a slow job", s.SLO.Verdict, s.Cause())
 	}
 	if s := runJob(t, `workers = 4; pipeline = 20; every = "400ms"; over = "400ms"`); !s.SLO.IsMet() {
@@ -112,7 +112,7 @@ node.type = "cache.r7g.large"
 workload.warm = { kind = "burst", keys = "item:%d", count = 3500, value_size = "100KB", size = 3500, from = "1s",
 	over = "500ms", every = "`+every+`" }`), Options{}).Strategies[0]
 		blamesCredit := slices.ContainsFunc(s.Diagnostics, func(d result.Diagnostic) bool {
-			return d.Rule == diagnosis.BandwidthCredits
+			return d.Rule == rule.BandwidthCredits
 		})
 		if s.SLO.IsMet() != isSustainable || blamesCredit == isSustainable ||
 			isSustainable && s.Latency.P99.Mean > 2000 {

@@ -10,7 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
@@ -161,7 +162,7 @@ slow_subscribers = %[6]s
 		var got, want float64
 		for seed := range seeds {
 			s := runPubSub(t, "seed = %d\n%s", seed+1, scenario)
-			if d := s.Diagnostic(result.Info, diagnosis.SlowSubscriber); d != nil {
+			if d := s.Diagnostic(result.Info, rule.SlowSubscriber); d != nil {
 				got += d.Values["messages"] / float64(seeds)
 			}
 		}
@@ -250,7 +251,7 @@ subscriber_timeout = "1s"
 [assertions]
 "*" = ["pubsub.lost %s", "pubsub.delivered from 5s to 6s in [5900/s, 6100/s]", "pubsub.lost from 5s to 6s == 0"]
 `, c.settings, c.command, c.lost)
-			found := s.Diagnostic(result.Info, diagnosis.LostMessages) != nil
+			found := s.Diagnostic(result.Info, rule.LostMessages) != nil
 			if found != (s.PubSub.Lost > 0) {
 				t.Errorf("%v messages lost, but findings are %v", s.PubSub.Lost, s.Diagnostics)
 			}
@@ -286,7 +287,7 @@ slow_subscriber_rate = "4MB/s"
 [assertions]
 "*" = ["pubsub.disconnected in [3, 5]", "pubsub.loss_rate in [10%%, 20%%]", "pubsub.p50 < 1ms", "pubsub.max > 500ms"]
 `)
-	if loss := s.SLO.Find(result.Quantity{Metric: "pubsub.loss_rate"}); loss.Verdict != result.Fail {
+	if loss := s.SLO.Find(result.Quantity{Metric: metric.PubSubLossRate}); loss.Verdict != result.Fail {
 		t.Errorf("got %+v, want the lost messages to miss the SLO", loss)
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 )
@@ -105,7 +105,7 @@ func TestTooFewConsumers(t *testing.T) {
 		[assertions]
 		"*" = ["queue.throughput within 5% of 500/s", "overloaded == 1", "findings{rule: queue-backlog} == 1",
 			"queue.depth.max within 10% of 3000", "queue.wait.max within 10% of 3s", "p99 < 1ms"]`))
-	if got := r.Strategies[0].Cause(); got == nil || got.Rule != diagnosis.QueueBacklog {
+	if got := r.Strategies[0].Cause(); got == nil || got.Rule != rule.QueueBacklog {
 		t.Errorf("the cause is %+v, want a queue backlog", got)
 	}
 }

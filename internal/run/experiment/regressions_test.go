@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
@@ -100,7 +100,7 @@ keys  = "k:%d"
 count = 10_000
 rate  = "900k/s"
 `), Options{}).Strategies[0]
-	if b := s.Cause(); b == nil || b.Rule != diagnosis.CoreContention || b.Values[result.Utilization] < 0.95 {
+	if b := s.Cause(); b == nil || b.Rule != rule.CoreContention || b.Values[result.Utilization] < 0.95 {
 		t.Errorf("got %+v", b)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/run/collect"
 	"hotslot/internal/run/diagnosis"
 	"hotslot/internal/run/playback"
@@ -358,7 +359,7 @@ func (p *runSpec) storeWindowValues(
 		q := p.quantities[i]
 		q.Window = result.Window{}
 		values[i] = part.Value(q)
-		if metric, _ := collect.FindMetric(q.Metric); !metric.IsCumulative() || from == 0 {
+		if q.Metric.Info().Span != metric.Cumulative || from == 0 {
 			continue
 		}
 		if before == nil {
@@ -563,11 +564,11 @@ func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.W
 // comparedValues returns [result.SeedMetrics.Values] for a run.
 func (p *runSpec) comparedValues(m *collect.Run, workloads []result.Workload) map[string]float64 {
 	values := map[string]float64{}
-	for _, c := range collect.Comparisons(workloads) {
-		if c.Topic == result.AboutOrigin && !p.strategy.Settings.MaySendGET() {
+	for _, c := range result.ComparedQuantities(workloads) {
+		if c.Topic == metric.AboutOrigin && !p.strategy.Settings.MaySendGET() {
 			continue
 		}
-		if v := m.Value(c.Quantity); text.Finite(v) && scenario.MissingSetting(c.Topic, &p.strategy.Settings) == "" {
+		if v := m.Value(c); text.Finite(v) && scenario.MissingSetting(c.Topic, &p.strategy.Settings) == "" {
 			values[c.String()] = v
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"testing"
 
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/testutil/tier"
@@ -173,7 +173,7 @@ func simulatedOutcome(t *testing.T, s *scenario.Scenario) (string, error) {
 		c.Primaries, c.Machines, c.IOThreads, c.Durability, c.Proxies, c.Monthly = 0, 0, 0, 0, 0, nil
 		// Diagnostics may quote a setting, but they are all that client sampling produces.
 		st.Diagnostics = slices.DeleteFunc(st.Diagnostics, func(d result.Diagnostic) bool {
-			return d.Rule != diagnosis.ClientSampler
+			return d.Rule != rule.ClientSampler
 		})
 		for j := range st.Workloads {
 			st.Workloads[j].Offered = 0

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/run/collect"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/threshold"
@@ -109,10 +110,10 @@ func (p *runSpec) checkExpiry(ctx context.Context, seed uint64, m *collect.Run) 
 	*result.Unsettled, *collect.Run, error) {
 
 	const negligible = 0.02
-	hits := result.Quantity{Metric: "hit_rate"}
+	hits := result.Quantity{Metric: metric.HitRate}
 	s := &p.strategy.Settings
 	isLimited := slices.ContainsFunc(p.quantities, func(q result.Quantity) bool {
-		return q.Settled && slices.Contains([]string{hits.Metric, "misses", "evicted_keys"}, q.Metric)
+		return q.Settled && q.Metric.Info().DependsOnExpiry
 	})
 	if !isLimited || s.Origin.Enabled() || !slices.ContainsFunc(s.Workloads, mayDrain) {
 		return nil, nil, nil
@@ -142,7 +143,7 @@ func (e *experiment) dependsOnStart(t threshold.Threshold, verdict result.Verdic
 		// Fuller caches would hit more often. That excuses a miss only if it relieves the nodes noticeably.
 		const noticeable = 0.8
 		relieves := u.Late < noticeable*u.Early && s.Accounting.Fault == nil
-		return verdict == result.Fail && (relieves || t.Quantity.Topic == result.AboutCaching)
+		return verdict == result.Fail && (relieves || t.Quantity.Topic == metric.AboutCaching)
 	}
 	later := t
 	later.Quantity = settled(t.Quantity)

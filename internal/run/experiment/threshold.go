@@ -25,14 +25,13 @@ var never, unknowable = math.Inf(1), math.Inf(-1)
 // every seed must then pass on its own, and the reported value is the mean of the other
 // seeds.
 func judge(mean estimator, t threshold.Threshold, values, reference []float64) result.Threshold {
-	metric, _ := collect.FindMetric(t.Quantity.Metric)
 	value, verdict, why := evaluate(mean, t, values, reference)
 	value.Low = max(0, value.Low) // Metrics are never negative.
 	return result.Threshold{
 		Strategy:  t.Strategy,
 		Condition: t.Condition,
 		Line:      t.Line,
-		Unit:      string(metric.Unit),
+		Unit:      string(t.Quantity.Metric.Info().Unit),
 		Verdict:   verdict,
 		Reason:    why,
 		Value:     result.Number(value.Mean),

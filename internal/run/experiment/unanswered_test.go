@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/result"
 )
 
@@ -141,7 +141,7 @@ duration   = "1s"
 client.deadline = "1m"
 workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "100/s" }
 event.lose = { at = "500ms", do = "crash-host", node = "primary 0" }`).Strategies[0].Diagnostic(result.Info,
-		diagnosis.Unanswered)
+		rule.Unanswered)
 	if found == nil || !strings.HasSuffix(found.Message, "client.deadline is 60 s") {
 		t.Errorf("got %+v", found)
 	}

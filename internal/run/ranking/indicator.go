@@ -4,37 +4,11 @@ import (
 	"cmp"
 	"math"
 
-	"hotslot/internal/run/collect"
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/run/diagnosis"
 	"hotslot/result"
 )
-
-// metricByRule gives the indicator for the rules for which that of their area would not do.
-var metricByRule = map[result.Rule]string{
-	diagnosis.Burst:           result.LongestBusy,
-	diagnosis.LongPipeline:    result.LongestBusy,
-	diagnosis.CPUThrottling:   "cpu_limit.utilization.max",
-	diagnosis.CoreContention:  "cores.utilization.max",
-	diagnosis.Eviction:        "evicted_keys",
-	diagnosis.EvictedData:     "evicted_keys",
-	diagnosis.SlowReader:      "output_buffers.max",
-	diagnosis.SlowSubscriber:  "output_buffers.max",
-	diagnosis.LostMessages:    "pubsub.loss_rate",
-	diagnosis.NodeDown:        "outage.longest",
-	diagnosis.NoReplica:       "outage.longest",
-	diagnosis.NoQuorum:        "outage.longest",
-	diagnosis.FailoverBlocked: "outage.longest",
-	diagnosis.Partition:       "outage.longest",
-	diagnosis.SlotUnassigned:  "outage.longest",
-	diagnosis.ResyncLoop:      "full_resyncs",
-	diagnosis.SlowMigration:   "migration.duration",
-	diagnosis.PoolExhausted:   "client.pool_waits",
-	diagnosis.ClientCPU:       "client.utilization",
-	diagnosis.Proxy:           "proxy.utilization.max",
-	diagnosis.Database:        "origin.utilization",
-	diagnosis.StaleReads:      "stale.rate",
-	diagnosis.MissingKeys:     "hit_rate",
-}
 
 // otherIndicators are the indicators that are not among the metrics of each run.
 var otherIndicators = map[string]struct {
@@ -49,7 +23,9 @@ var otherIndicators = map[string]struct {
 	result.LongestStall: {"longest stall", "us", highest(func(n result.Node) float64 { return n.LongestUs })},
 	result.LongestBusy:  {"longest busy period", "us", highest(func(n result.Node) float64 { return n.LongestBusyUs })},
 
-	"full_resyncs": {"full resyncs", "", func(s *result.Strategy) float64 { return s.FullResyncs }},
+	metric.FullResyncs.String(): {
+		metric.FullResyncs.Info().Label, "", func(s *result.Strategy) float64 { return s.FullResyncs },
+	},
 }
 
 // highest returns a function that gives the highest value of any node of a strategy.
@@ -66,14 +42,14 @@ func highest(value func(result.Node) float64) func(*result.Strategy) float64 {
 func indicatorFor(s *result.Strategy) result.Indicator {
 	in := result.Indicator{Strategy: s.Name, Metric: metricFor(s)}
 	if math.IsNaN(Measure(s, in.Metric)) {
-		in.Metric = "errors.rate"
+		in.Metric = metric.ErrorsRate.String()
 	}
 	if n, ok := otherIndicators[in.Metric]; ok {
 		in.Name, in.Unit = n.name, n.unit
 	}
-	for _, c := range collect.Comparisons(s.Workloads) {
-		if c.String() == in.Metric {
-			in.Name, in.Unit, in.HigherIsBetter = c.Label, string(c.Unit), c.HigherIsBetter
+	for _, q := range result.ComparedQuantities(s.Workloads) {
+		if info := q.Metric.Info(); q.String() == in.Metric {
+			in.Name, in.Unit, in.HigherIsBetter = q.ComparedLabel(), string(info.Unit), info.HigherIsBetter
 		}
 	}
 	return in
@@ -85,14 +61,17 @@ func metricFor(s *result.Strategy) string {
 	wait := cause.Values[result.Longest]
 	isBlocked := wait > 0 && Measure(s, result.LongestStall) >= wait/2 // by one piece of work, rather than many
 	isBrief := wait > 0 || cause.Period != result.Period{} && !cause.Period.Ongoing
+	own, hasOwn := diagnosis.Indicator(cause.Rule)
 	switch {
 	case s.Problem() == nil && s.IsClosedLoop(): // It saturates some resource by design.
-		return "throughput"
-	case metricByRule[cause.Rule] != "":
-		return metricByRule[cause.Rule]
-	case cause.Rule == diagnosis.QueueBacklog:
+		return metric.Throughput.String()
+	case hasOwn:
+		return own.String()
+	case cause.Rule == rule.Burst, cause.Rule == rule.LongPipeline:
+		return result.LongestBusy
+	case cause.Rule == rule.QueueBacklog:
 		selector := map[string]string{"workload": cause.Name(result.WorkloadRef)}
-		return result.Quantity{Metric: "queue.wait.p99", Selector: selector}.String()
+		return result.Quantity{Metric: metric.QueueWaitP99, Selector: selector}.String()
 	case cause.Area == result.MainThread && isBlocked:
 		return result.LongestStall
 	case cause.Area == result.MainThread && isBrief:
@@ -100,24 +79,24 @@ func metricFor(s *result.Strategy) string {
 	case cause.Area == result.MainThread:
 		return result.BusiestNode
 	case cause.Area == result.NodeMemory:
-		return "memory.utilization.max"
+		return metric.MemoryUtilizationMax.String()
 	case cause.Area == result.Network:
-		return "nic.baseline_load.max"
+		return metric.NICBaselineLoadMax.String()
 	case s.Cost.LostWrites > 0:
-		return "lost_writes"
+		return metric.LostWrites.String()
 	case s.Errors.Rate > 0:
-		return "errors.rate"
+		return metric.ErrorsRate.String()
 	}
-	return "p99"
+	return metric.P99.String()
 }
 
 // Measure returns the value in s of a [result.Indicator]'s metric, or NaN if some run has none.
-func Measure(s *result.Strategy, metric string) (value float64) {
-	if n, ok := otherIndicators[metric]; ok {
+func Measure(s *result.Strategy, name string) (value float64) {
+	if n, ok := otherIndicators[name]; ok {
 		return n.value(s)
 	}
 	for _, run := range s.Runs {
-		v, ok := run.Values[metric]
+		v, ok := run.Values[name]
 		if !ok {
 			return math.NaN()
 		}

@@ -10,6 +10,7 @@ import (
 	"math"
 	"slices"
 
+	"hotslot/internal/metric"
 	"hotslot/result"
 )
 
@@ -182,7 +183,7 @@ func Excess(s *result.Strategy, t *result.Threshold) float64 {
 		return never
 	case !t.IsExceededBy(value):
 		return 1
-	case t.Quantity.Metric == "overloaded":
+	case t.Quantity.Metric == metric.Overloaded:
 		return 1 + value + float64(perShare*backlog(s))
 	case t.Op.IsGreater() && value == 0:
 		return never

@@ -4,6 +4,9 @@ import (
 	"slices"
 	"testing"
 
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
+	"hotslot/internal/run/diagnosis"
 	"hotslot/result"
 )
 
@@ -88,12 +91,18 @@ func TestPriceOutweighsMachines(t *testing.T) {
 }
 
 func TestIndicatorsExist(t *testing.T) {
-	for rule, metric := range metricByRule {
+	indicators := map[result.Rule]string{rule.Burst: result.LongestBusy, rule.LongPipeline: result.LongestBusy}
+	for _, r := range diagnosis.All() {
+		if r.Indicator != (metric.ID{}) {
+			indicators[r.Name] = r.Indicator.String()
+		}
+	}
+	for cause, want := range indicators {
 		s := healthy("s")
-		s.Diagnostics = []result.Diagnostic{{Rule: rule, Severity: result.Failing}}
-		s.Runs = []result.SeedMetrics{{Values: map[string]float64{metric: 1}}}
-		if in := indicatorFor(&s); in.Metric != metric || in.Name == "" {
-			t.Errorf("%s: got %+v, want a name for %s", rule, in, metric)
+		s.Diagnostics = []result.Diagnostic{{Rule: cause, Severity: result.Failing}}
+		s.Runs = []result.SeedMetrics{{Values: map[string]float64{want: 1}}}
+		if in := indicatorFor(&s); in.Metric != want || in.Name == "" {
+			t.Errorf("%s: got %+v, want a name for %s", cause, in, want)
 		}
 	}
 }

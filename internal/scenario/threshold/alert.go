@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"hotslot/internal/run/collect"
+	"hotslot/internal/metric"
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim/fault"
 )
@@ -20,7 +20,7 @@ func ParseAlert(text string) (*fault.Alert, error) {
 	p, r := parser{words: splitWords(text)}, new(fault.Alert)
 	for {
 		name := p.next()
-		metric, _ := collect.FindMetric(name)
+		id, _ := metric.Lookup(name)
 		if err := schema.CheckChoice("trigger metric", name, fault.AlertMetrics()); err != nil {
 			return nil, err
 		}
@@ -28,7 +28,7 @@ func ParseAlert(text string) (*fault.Alert, error) {
 		if op != ">" && op != "<" {
 			return nil, fmt.Errorf("%q is not a comparison operator. Write a condition such as %s", op, example)
 		}
-		limit, err := valueUnit(metric.Unit).parse(p.next())
+		limit, err := valueUnit(id.Info().Unit).parse(p.next())
 		if err != nil {
 			return nil, err
 		}

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/quote"
-	"hotslot/internal/run/collect"
 	"hotslot/internal/scenario/schema"
 	"hotslot/result"
 )
@@ -164,34 +164,34 @@ func (p *parser) expect(word, example string) error {
 
 // quantity parses the optional selector and window that follow the metric name.
 func (p *parser) quantity(name string) (result.Quantity, error) {
-	metric, known := collect.FindMetric(name)
+	id, known := metric.Lookup(name)
 	switch {
 	case name == "":
 		return result.Quantity{}, fmt.Errorf(`the threshold is empty. For example: "p99 < 10ms"`)
 	case !known:
-		hint := cmp.Or(metricHint(name), schema.Suggest(name, collect.Names()),
+		hint := cmp.Or(metricHint(name), schema.Suggest(name, metric.Names(metric.All())),
 			". Run 'simulate list metrics --all' to see them all")
 		return result.Quantity{}, fmt.Errorf("unknown metric %q%s", name, hint)
 	}
-	q := collect.QuantityOf(name)
+	q, info := result.QuantityOf(id), id.Info()
 	if strings.HasPrefix(p.peek(), "{") {
 		var err error
-		if q.Selector, err = parseMetricSelector(p.next(), metric); err != nil {
+		if q.Selector, err = parseMetricSelector(p.next(), info); err != nil {
 			return q, err
 		}
 	}
-	if metric.RequiredSelector != "" && q.Selector[metric.RequiredSelector] == "" {
-		example := map[string]string{"node": "primary 0", "kind": "pfail"}[metric.RequiredSelector]
+	if info.RequiredSelector != "" && q.Selector[info.RequiredSelector] == "" {
+		example := map[string]string{"node": "primary 0", "kind": "pfail"}[info.RequiredSelector]
 		return q, fmt.Errorf("%s requires a %s selector. For example: \"%s{%s:%s}\"",
-			name, metric.RequiredSelector, name, metric.RequiredSelector, example)
+			name, info.RequiredSelector, name, info.RequiredSelector, example)
 	}
-	return q, p.window(&q, metric)
+	return q, p.window(&q, info)
 }
 
 // parseMetricSelector parses "{key:text, key:text}".
-func parseMetricSelector(text string, metric collect.Metric) (map[string]string, error) {
-	if len(metric.Selectors) == 0 {
-		return nil, fmt.Errorf("%s does not take selectors. Remove %s", metric.Name, text)
+func parseMetricSelector(text string, info *metric.Info) (map[string]string, error) {
+	if len(info.Selectors) == 0 {
+		return nil, fmt.Errorf("%s does not take selectors. Remove %s", info.Name, text)
 	}
 	inside, closed := strings.CutSuffix(text[1:], "}")
 	if !closed {
@@ -203,9 +203,9 @@ func parseMetricSelector(text string, metric collect.Metric) (map[string]string,
 		key, value = strings.TrimSpace(key), strings.TrimSpace(value)
 		switch {
 		case !ok || value == "":
-			return nil, fmt.Errorf(`%q is not a selector. For example: "{%s:NAME}"`, text, metric.Selectors[0])
-		case !slices.Contains(metric.Selectors, key):
-			return nil, fmt.Errorf("%s has no selector %q%s", metric.Name, key, schema.Suggest(key, metric.Selectors))
+			return nil, fmt.Errorf(`%q is not a selector. For example: "{%s:NAME}"`, text, info.Selectors[0])
+		case !slices.Contains(info.Selectors, key):
+			return nil, fmt.Errorf("%s has no selector %q%s", info.Name, key, schema.Suggest(key, info.Selectors))
 		case selector[key] != "":
 			return nil, fmt.Errorf("%q appears twice in %q. Remove one", key, text)
 		}
@@ -216,16 +216,16 @@ func parseMetricSelector(text string, metric collect.Metric) (map[string]string,
 
 // comparison parses the operator and the right-hand side.
 func (p *parser) comparison(t *Threshold) (err error) {
-	metric, _ := collect.FindMetric(t.Quantity.Metric)
+	in := valueUnit(t.Quantity.Metric.Info().Unit)
 	switch t.Op = result.Op(p.next()); t.Op {
 	case result.Less, result.AtMost, result.Greater, result.AtLeast, result.Equal, result.NotEqual:
 		if more := p.peek(); more != "" && strings.IndexByte("<>=!", more[0]) >= 0 {
 			t.Op += result.Op(more)
 			break
 		}
-		return p.value(t, valueUnit(metric.Unit))
+		return p.value(t, in)
 	case result.In:
-		return p.interval(t, valueUnit(metric.Unit))
+		return p.interval(t, in)
 	case result.Within:
 		percent := p.next()
 		share, unit, ok := schema.SplitNumber(percent)
@@ -236,7 +236,7 @@ func (p *parser) comparison(t *Threshold) (err error) {
 		if err := p.expect("of", "within 5% of"); err != nil {
 			return err
 		}
-		return p.value(t, valueUnit(metric.Unit))
+		return p.value(t, in)
 	}
 	return fmt.Errorf(`%q is not a comparison operator. Available: "<", "<=", ">", ">=", "==", "!=", `+
 		`"in [low, high]" or "within 5%% of"`, t.Op)
@@ -300,24 +300,24 @@ func (p *parser) isReference(word string) bool {
 
 // reference parses a reference to a quantity of a strategy.
 func (p *parser) reference(t *Threshold, word string, in valueUnit) (err error) {
-	name, metric, named := strings.Cut(word, ".")
+	name, metricName, named := strings.Cut(word, ".")
 	ref := result.Reference{Strategy: name, Quantity: t.Quantity}
 	if name == Self {
 		ref.Strategy = t.Strategy
 	}
 	if !slices.Contains(p.strategies, ref.Strategy) {
-		if _, ok := collect.FindMetric(word); ok {
+		if _, ok := metric.Lookup(word); ok {
 			return fmt.Errorf("%s needs a strategy prefix. Write \"self.%s\" to refer to the same strategy", word, word)
 		}
 		return fmt.Errorf("unknown strategy %q%s", name, schema.Suggest(name, append([]string{Self},
 			p.strategies...)))
 	}
 	if named {
-		if ref.Quantity, err = p.quantity(metric); err != nil {
+		if ref.Quantity, err = p.quantity(metricName); err != nil {
 			return err
 		}
 	}
-	if other, _ := collect.FindMetric(ref.Quantity.Metric); valueUnit(other.Unit) != in {
+	if valueUnit(ref.Quantity.Metric.Info().Unit) != in {
 		return fmt.Errorf("%s and %s have different units. Compare metrics of the same unit", t.Quantity.Metric,
 			ref.Quantity.Metric)
 	}
@@ -363,11 +363,11 @@ func parsePercent(word, example string) (float64, error) {
 }
 
 // window parses the optional time window of a quantity.
-func (p *parser) window(q *result.Quantity, metric collect.Metric) (err error) {
+func (p *parser) window(q *result.Quantity, info *metric.Info) (err error) {
 	word := p.peek()
 	if word == "outside" {
-		if !metric.AcceptsOutsideOutages() {
-			return fmt.Errorf(`%s cannot leave out outages. Use a window such as "from 30s to 60s"`, metric.Name)
+		if !info.AcceptsOutsideOutages() {
+			return fmt.Errorf(`%s cannot leave out outages. Use a window such as "from 30s to 60s"`, info.Name)
 		}
 		p.next()
 		q.OutsideOutages = true
@@ -376,9 +376,9 @@ func (p *parser) window(q *result.Quantity, metric collect.Metric) (err error) {
 	if word != "after" && word != "before" && word != "from" && word != "during" {
 		return nil
 	}
-	if !metric.AcceptsWindow() {
+	if !info.AcceptsWindow() {
 		return fmt.Errorf("%s describes an event or the whole run and does not take a time window. Remove the window",
-			metric.Name)
+			info.Name)
 	}
 	p.next()
 	w := &q.Window
@@ -429,21 +429,21 @@ func parseEdge(word string) (event string, d time.Duration, err error) {
 }
 
 // A valueUnit parses numbers in a metric's unit.
-type valueUnit collect.Unit
+type valueUnit metric.Unit
 
 // units returns the accepted suffixes and their conversion factors to the metric's
 // unit.
 func (u valueUnit) units() map[string]float64 {
-	switch collect.Unit(u) {
-	case collect.Micros:
+	switch metric.Unit(u) {
+	case metric.Micros:
 		return map[string]float64{"ns": 1e-3, "us": 1, "µs": 1, "μs": 1, "ms": 1e3, "s": 1e6, "m": 60e6, "h": 3600e6}
-	case collect.PerSecond:
+	case metric.PerSecond:
 		return map[string]float64{"": 1, "/s": 1, "k": 1e3, "k/s": 1e3, "M": 1e6, "M/s": 1e6}
-	case collect.Share:
+	case metric.Share:
 		return map[string]float64{"%": 0.01}
-	case collect.Bytes:
+	case metric.Bytes:
 		return withEmptySuffix(schema.SizeUnits)
-	case collect.BytesPerSecond:
+	case metric.BytesPerSecond:
 		return withEmptySuffix(schema.BandwidthUnits)
 	}
 	return map[string]float64{"": 1, "k": 1e3, "M": 1e6}
@@ -461,13 +461,13 @@ func (u valueUnit) parse(text string) (result.Number, error) {
 	number, unit, ok := schema.SplitNumber(text)
 	factor, known := u.units()[unit]
 	switch {
-	case text == "never" && u == valueUnit(collect.Micros):
+	case text == "never" && u == valueUnit(metric.Micros):
 		return result.Number(math.Inf(1)), nil
 	case text == "":
 		return 0, fmt.Errorf("a value is missing. For example: %q", u.example(10))
 	case ok && number == 0 && unit == "":
 		return 0, nil
-	case ok && unit == "" && u == valueUnit(collect.Share):
+	case ok && unit == "" && u == valueUnit(metric.Share):
 		return 0, fmt.Errorf("%s has no unit. Write %s", text, suggestPercent(number))
 	case ok && unit == "" && !known:
 		return 0, fmt.Errorf("%s has no unit. Write %q", text, u.example(number))
@@ -481,23 +481,23 @@ func (u valueUnit) parse(text string) (result.Number, error) {
 // is ambiguous: 0.2 could mean 0.2% or 20%.
 func suggestPercent(number float64) string {
 	if number > 1 {
-		return quote.TOML(valueUnit(collect.Share).example(number))
+		return quote.TOML(valueUnit(metric.Share).example(number))
 	}
-	return fmt.Sprintf("%q or %q", valueUnit(collect.Share).example(number),
-		valueUnit(collect.Share).example(math.Round(number*1e8)/1e6))
+	return fmt.Sprintf("%q or %q", valueUnit(metric.Share).example(number),
+		valueUnit(metric.Share).example(math.Round(number*1e8)/1e6))
 }
 
 // example formats a number in this unit.
 func (u valueUnit) example(number float64) string {
 	digits := strconv.FormatFloat(number, 'g', -1, 64)
-	switch collect.Unit(u) {
-	case collect.Micros:
+	switch metric.Unit(u) {
+	case metric.Micros:
 		return digits + "ms"
-	case collect.PerSecond:
+	case metric.PerSecond:
 		return digits + "k/s"
-	case collect.Bytes:
+	case metric.Bytes:
 		return digits + "KiB"
-	case collect.BytesPerSecond:
+	case metric.BytesPerSecond:
 		return digits + "MB/s"
 	}
 	return digits + string(u)

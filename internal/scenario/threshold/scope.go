@@ -3,10 +3,11 @@ package threshold
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
-	"hotslot/internal/run/collect"
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/scenario/schema"
 	"hotslot/result"
 	"hotslot/sim/fault"
@@ -38,7 +39,7 @@ func (s *Scope) Check(q *result.Quantity) (errs []error) {
 		{"node", q.Selector["node"], s.selectableNodes(q.Metric)},
 		{"kind", q.Selector["kind"], selectableKinds(q.Metric)},
 		{"reason", q.Selector["reason"], selectableReasons(q.Metric)},
-		{"rule", q.Selector["rule"], diagnosis.Names()},
+		{"rule", q.Selector["rule"], rule.Names()},
 		{"event", q.Selector["event"], eventsOrKinds},
 		{"event", q.Window.FromEvent, eventsOrKinds},
 		{"event", q.Window.ToEvent, eventsOrKinds},
@@ -62,10 +63,10 @@ func (s *Scope) Check(q *result.Quantity) (errs []error) {
 	return errs
 }
 
-// selectableNodes returns the values of the node selector for metric.
-func (s *Scope) selectableNodes(metric string) []string {
-	if m, _ := collect.FindMetric(metric); slices.Contains(m.Selectors, "kind") {
-		return append(slices.Clip(s.Nodes), collect.AllPrimaries, collect.AllReplicas)
+// selectableNodes returns the values of the node selector for a metric.
+func (s *Scope) selectableNodes(id metric.ID) []string {
+	if slices.Contains(id.Info().Selectors, "kind") {
+		return append(slices.Clip(s.Nodes), metric.AllPrimaries, metric.AllReplicas)
 	}
 	return s.Nodes
 }
@@ -83,20 +84,26 @@ func earliestEnd(w *result.Window, events []fault.Event) time.Duration {
 	return time.Duration(events[i].When.At) + w.To
 }
 
+// ToolCommand returns the value of the command selector for a migration tool's command, such as "setslot".
+func ToolCommand(c wire.Command) string {
+	name := strings.ToLower(c.String())
+	return name[strings.LastIndexByte(name, ' ')+1:]
+}
+
 // toolCommands returns the admin commands that the command selector accepts.
 func toolCommands() (names []string) {
 	for c := range wire.NumCommands {
 		if c.IsAdmin() {
-			names = append(names, collect.ToolCommand(c))
+			names = append(names, ToolCommand(c))
 		}
 	}
 	return names
 }
 
-// selectableReasons returns the values of the reason selector for metric: causes of
+// selectableReasons returns the values of the reason selector for a metric: causes of
 // key loss for keys.missing, and timeline reasons otherwise.
-func selectableReasons(metric string) []string {
-	if metric != "keys.missing" {
+func selectableReasons(id metric.ID) []string {
+	if id != metric.KeysMissing {
 		return Reasons()
 	}
 	var reasons []string
@@ -106,10 +113,10 @@ func selectableReasons(metric string) []string {
 	return reasons
 }
 
-// selectableKinds returns the values of the kind selector for metric: error kinds for
+// selectableKinds returns the values of the kind selector for a metric: error kinds for
 // the error metrics, and timeline kinds otherwise.
-func selectableKinds(metric string) []string {
-	if metric == "errors.count" || metric == "errors.rate" {
+func selectableKinds(id metric.ID) []string {
+	if id.Info().Topic == metric.AboutErrors {
 		return errorKinds()
 	}
 	return EventKinds()

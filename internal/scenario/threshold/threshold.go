@@ -10,7 +10,7 @@ import (
 	"math"
 	"strings"
 
-	"hotslot/internal/run/collect"
+	"hotslot/internal/metric"
 	"hotslot/result"
 )
 
@@ -21,23 +21,25 @@ type Threshold struct {
 	result.Condition
 }
 
-// Default returns a threshold of the default SLO, which every seed must meet. It panics if expr is invalid.
-func Default(expr, strategy string) Threshold {
+// Default returns a threshold of the default SLO, which every seed must meet. The limit is what follows the
+// metric's name in a threshold, such as "< 0.1%" or "outside outages < 1s". Default panics if it is invalid.
+func Default(id metric.ID, limit, strategy string) Threshold {
+	expr := id.String() + " " + limit
 	t, err := Parse(expr+" in every seed", strategy, nil)
 	if err != nil {
 		panic(err)
 	}
-	t.Expr, t.Label = expr, collect.Label(t.Quantity)
+	t.Expr, t.Label = expr, t.Quantity.Label()
 	t.IsDefault = true
 	return t
 }
 
 // ForWorkload returns t restricted to one workload. The quantity of t must have no selector.
 func (t Threshold) ForWorkload(name string) Threshold {
-	metric := t.Quantity.Metric
-	t.Expr = metric + "{workload: " + name + "}" + strings.TrimPrefix(t.Expr, metric)
+	metricName := t.Quantity.Metric.String()
+	t.Expr = metricName + "{workload: " + name + "}" + strings.TrimPrefix(t.Expr, metricName)
 	t.Quantity.Selector = map[string]string{"workload": name}
-	t.Label = collect.Label(t.Quantity)
+	t.Label = t.Quantity.Label()
 	return t
 }
 
@@ -64,7 +66,7 @@ func (t *Threshold) IsObjective() bool {
 	if t.Reference != nil || t.EachSeed && t.SeedsHigh < 1 {
 		return false
 	}
-	if metric, _ := collect.FindMetric(t.Quantity.Metric); metric.HigherIsBetter {
+	if t.Quantity.Metric.Info().HigherIsBetter {
 		return t.Op.IsGreater()
 	}
 	return t.IsUpperBound()
@@ -76,9 +78,9 @@ func (t *Threshold) checkTrivial() error {
 	if t.Reference != nil || math.IsInf(float64(t.Low), 1) || t.EachSeed && t.SeedsHigh < 1 {
 		return nil // skip comparisons with a reference or "never", and those that must fail in some seeds
 	}
-	metric, _ := collect.FindMetric(t.Quantity.Metric)
+	info := t.Quantity.Metric.Info()
 	lowest, highest := result.Number(0), result.Number(math.Inf(1))
-	if metric.Unit == collect.Share && !metric.MayExceedWhole {
+	if info.Unit == metric.Share && !info.MayExceedWhole {
 		highest = 1
 	}
 	always, never := false, false
@@ -98,9 +100,9 @@ func (t *Threshold) checkTrivial() error {
 	}
 	switch {
 	case always:
-		return fmt.Errorf("always true for any value of %s. Use a different limit", metric.Name)
+		return fmt.Errorf("always true for any value of %s. Use a different limit", info.Name)
 	case never:
-		return fmt.Errorf("never true for any value of %s. Use a different limit", metric.Name)
+		return fmt.Errorf("never true for any value of %s. Use a different limit", info.Name)
 	}
 	return nil
 }

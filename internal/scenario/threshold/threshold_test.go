@@ -7,13 +7,14 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/metric"
 	"hotslot/result"
 )
 
 func TestParseThreshold(t *testing.T) {
 	strategies := []string{"a", "b", "6-primaries", "10ms"}
-	p99 := result.Quantity{Metric: "p99", Topic: result.AboutLatency}
-	maximum := result.Quantity{Metric: "max", Topic: result.AboutLatency}
+	p99 := result.Quantity{Metric: metric.P99, Topic: metric.AboutLatency}
+	maximum := result.Quantity{Metric: metric.MaxLatency, Topic: metric.AboutLatency}
 	window := result.Window{From: 5 * time.Second, To: 10 * time.Second}
 	tests := []struct {
 		expr string
@@ -24,45 +25,45 @@ func TestParseThreshold(t *testing.T) {
 		{"p99 != 0", result.Condition{Quantity: p99, Op: "!=", Factor: 1}},
 		{"p99.9 from 5s to 10s > 250us",
 			result.Condition{
-				Quantity: result.Quantity{Metric: "p99.9", Topic: result.AboutLatency, Window: window},
+				Quantity: result.Quantity{Metric: metric.P999, Topic: metric.AboutLatency, Window: window},
 				Op:       ">",
 				Low:      250,
 				Factor:   1,
 			}},
 		{"throughput >= 120k/s",
 			result.Condition{
-				Quantity: result.Quantity{Metric: "throughput", Topic: result.AboutThroughput},
+				Quantity: result.Quantity{Metric: metric.Throughput, Topic: metric.AboutThroughput},
 				Op:       ">=",
 				Low:      120_000,
 				Factor:   1,
 			}},
 		{"moved.count == 2k", result.Condition{
-			Quantity: result.Quantity{Metric: "moved.count", Topic: result.AboutRedirects},
+			Quantity: result.Quantity{Metric: metric.MovedCount, Topic: metric.AboutRedirects},
 			Op:       "==",
 			Low:      2000,
 			Factor:   1,
 		}},
 		{"errors.rate < 90%", result.Condition{
-			Quantity: result.Quantity{Metric: "errors.rate", Topic: result.AboutErrors},
+			Quantity: result.Quantity{Metric: metric.ErrorsRate, Topic: metric.AboutErrors},
 			Op:       "<",
 			Low:      0.9,
 			Factor:   1,
 		}},
 		{"bytes_per_op < 2KiB", result.Condition{
-			Quantity: result.Quantity{Metric: "bytes_per_op", Topic: result.AboutOverhead},
+			Quantity: result.Quantity{Metric: metric.BytesPerOp, Topic: metric.AboutOverhead},
 			Op:       "<",
 			Low:      2048,
 			Factor:   1,
 		}},
 		{"bytes.out < 8Mbit/s", result.Condition{
-			Quantity: result.Quantity{Metric: "bytes.out", Topic: result.AboutTraffic},
+			Quantity: result.Quantity{Metric: metric.BytesOut, Topic: metric.AboutTraffic},
 			Op:       "<",
 			Low:      1e6,
 			Factor:   1,
 		}},
 		{"p99 < 370 µs", result.Condition{Quantity: p99, Op: "<", Low: 370, Factor: 1}}, // as printed in reports
 		{"moved.count < 1,230,000",
-			result.Condition{Quantity: result.Quantity{Metric: "moved.count", Topic: result.AboutRedirects}, Op: "<",
+			result.Condition{Quantity: result.Quantity{Metric: metric.MovedCount, Topic: metric.AboutRedirects}, Op: "<",
 				Low:    1_230_000,
 				Factor: 1}},
 		{"p99 in [1 ms,100 ms]", result.Condition{Quantity: p99, Op: "in", Low: 1000, High: 100_000}},
@@ -98,21 +99,21 @@ func TestParseThreshold(t *testing.T) {
 			}},
 		{"p99{workload: w} < 2 * self.p99.9 from 5s to 10s", result.Condition{
 			Quantity: result.Quantity{
-				Metric:   "p99",
-				Topic:    result.AboutLatency,
+				Metric:   metric.P99,
+				Topic:    metric.AboutLatency,
 				Selector: map[string]string{"workload": "w"},
 			},
 			Op:     "<",
 			Factor: 2,
 			Reference: &result.Reference{
 				Strategy: "a",
-				Quantity: result.Quantity{Metric: "p99.9", Topic: result.AboutLatency, Window: window},
+				Quantity: result.Quantity{Metric: metric.P999, Topic: metric.AboutLatency, Window: window},
 			},
 		}},
 		{"errors.count{kind:MOVED, workload:w} == 0", result.Condition{
 			Quantity: result.Quantity{
-				Metric: "errors.count",
-				Topic:  result.AboutErrors,
+				Metric: metric.ErrorsCount,
+				Topic:  metric.AboutErrors,
 				Selector: map[string]string{"kind": "MOVED",
 					"workload": "w"},
 			},

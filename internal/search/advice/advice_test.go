@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
@@ -119,7 +120,7 @@ func summary(a *result.Advice) string {
 	for _, s := range a.Result.Ordered() {
 		var missed []string
 		for _, t := range s.SLO.With(result.Fail) {
-			missed = append(missed, t.Quantity.Metric)
+			missed = append(missed, t.Quantity.Metric.String())
 		}
 		all = append(all, fmt.Sprintf(
 			"\n%s %s %v, distance %.3g, %s %.3g",
@@ -252,11 +253,11 @@ func TestNoProblem(t *testing.T) {
 
 // A run that has no value for the threshold that the original misses the most is not judged by another one.
 func TestSymptomKeepsItsQuantity(t *testing.T) {
-	missed := func(metric string, value result.Number) result.Threshold {
-		limit := result.Condition{Quantity: result.Quantity{Metric: metric}, Op: result.Less, Low: 1000}
+	missed := func(id metric.ID, value result.Number) result.Threshold {
+		limit := result.Condition{Quantity: result.Quantity{Metric: id}, Op: result.Less, Low: 1000}
 		return result.Threshold{Condition: limit, Limit: 1000, Value: value, Verdict: result.Fail}
 	}
-	slo := []result.Threshold{missed("p99", 2000), missed("max", 3000)}
+	slo := []result.Threshold{missed(metric.P99, 2000), missed(metric.MaxLatency, 3000)}
 	original := &result.Strategy{SLO: result.SLO{Thresholds: slo}}
 	a := &advisor{original: &Candidate{Result: original}, result: new(result.Result)}
 	if m := a.symptom(original); m == nil || m.Value != 3000 {

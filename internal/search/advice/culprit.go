@@ -6,7 +6,8 @@ import (
 	"math"
 	"slices"
 
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/threshold"
@@ -48,7 +49,7 @@ func (a *advisor) findCulprit() (*result.Culprit, error) {
 // measured without it.
 func isOwnCulprit(s *result.Strategy) bool {
 	cause := s.Cause()
-	return cause != nil && (cause.Rule == diagnosis.SlowMigration || cause.Rule == diagnosis.SlowJob)
+	return cause != nil && (cause.Rule == rule.SlowMigration || cause.Rule == rule.SlowJob)
 }
 
 // withoutFewest leaves out all parts, none of which is enough on its own. If that relieves the problem, it
@@ -142,9 +143,9 @@ func (a *advisor) symptom(s *result.Strategy) *result.Measurement {
 		m = result.Measurement{Name: "P99", Unit: "us", Value: s.Latency.P99.Mean}
 	case worst == nil:
 		m = result.Measurement{Name: in.Name, Unit: in.Unit, Value: ranking.Measure(s, in.Metric)}
-	case worst.Caps("overloaded") && was.Client.Queued > 0 && was.Unanswered() < noticeable:
+	case worst.Caps(metric.Overloaded) && was.Client.Queued > 0 && was.Unanswered() < noticeable:
 		m = result.Measurement{Name: "backlog", Value: s.Client.Queued}
-	case worst.Caps("overloaded", "errors.rate"):
+	case worst.Caps(metric.Overloaded, metric.ErrorsRate):
 		m = result.Measurement{Name: "failed or unserved operations", Unit: "%", Value: s.Unanswered()}
 	case s.SLO.Find(worst.Quantity) != nil:
 		t := s.SLO.Find(worst.Quantity)
@@ -165,8 +166,8 @@ func worstMiss(s *result.Strategy) *result.Threshold {
 	if len(missed) == 0 {
 		return nil
 	}
-	for _, metric := range []string{"lost_writes", "errors.rate", "overloaded", "pubsub.loss_rate"} {
-		if i := slices.IndexFunc(missed, func(t result.Threshold) bool { return t.Caps(metric) }); i >= 0 {
+	for _, id := range []metric.ID{metric.LostWrites, metric.ErrorsRate, metric.Overloaded, metric.PubSubLossRate} {
+		if i := slices.IndexFunc(missed, func(t result.Threshold) bool { return t.Caps(id) }); i >= 0 {
 			return &missed[i]
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"hotslot/internal/quote"
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
 	"hotslot/result"
@@ -85,9 +85,9 @@ type Proposal struct {
 func (c *Candidate) proposals(isSized bool) (all []Proposal) {
 	suspects, row := suspects(c.Result), 0
 	if c.culprit != nil && c.culprit.Parts[0].Kind == result.WorkloadRef {
-		if cause := c.Result.Cause(); cause == nil || cause.Rule == diagnosis.Unknown || c.culprit.Refutes(cause) {
+		if cause := c.Result.Cause(); cause == nil || cause.Rule == rule.Unknown || c.culprit.Refutes(cause) {
 			// The rules have missed how the culprit does its harm, so try the usual ways.
-			for _, rule := range (causes{diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.SplitBatches}) {
+			for _, rule := range (causes{rule.SlowCommand, rule.BigValues, rule.SplitBatches}) {
 				suspects = slices.Insert(suspects, 0, result.Diagnostic{Rule: rule, Severity: result.Warning})
 			}
 		}
@@ -118,15 +118,15 @@ func (c *Candidate) proposals(isSized bool) (all []Proposal) {
 // event may be to blame. A wrong suspect costs only time, because every mitigation is simulated.
 func suspects(s *result.Strategy) []result.Diagnostic {
 	least := result.Suspicious
-	if cause := s.Cause(); cause != nil && cause.Rule != diagnosis.Unknown {
+	if cause := s.Cause(); cause != nil && cause.Rule != rule.Unknown {
 		least = min(result.Warning, cause.Severity)
 	}
 	all := slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool {
-		return d.Severity < least && d.Rule != diagnosis.Unknown || isAftermath(s, &d) ||
-			d.CausedBy == diagnosis.Polling // Spreading wasted work over more nodes only makes room for more of it.
+		return d.Severity < least && d.Rule != rule.Unknown || isAftermath(s, &d) ||
+			d.CausedBy == rule.Polling // Spreading wasted work over more nodes only makes room for more of it.
 	})
 	if least == result.Suspicious && s.Utilization() > targetUtilization/2 && len(s.Accounting.Events) == 0 {
-		all = append(all, result.Diagnostic{Rule: diagnosis.Load})
+		all = append(all, result.Diagnostic{Rule: rule.Load})
 	}
 	return all
 }
@@ -136,10 +136,10 @@ func suspects(s *result.Strategy) []result.Diagnostic {
 func isAftermath(s *result.Strategy, d *result.Diagnostic) bool {
 	const second = 1e6
 	brief := d.Period != result.Period{} && !d.Period.Ongoing
-	interrupted := s.Accounting.Fault != nil && s.Control.LongestOutage() >= second || d.CausedBy == diagnosis.Stall
+	interrupted := s.Accounting.Fault != nil && s.Control.LongestOutage() >= second || d.CausedBy == rule.Stall
 	return interrupted && (brief || d.Severity < result.Warning) &&
-		slices.Contains(causes{diagnosis.Load, diagnosis.Imbalance, diagnosis.HotKey, diagnosis.HotSlot,
-			diagnosis.Burst, diagnosis.RetryStorm}, d.Rule)
+		slices.Contains(causes{rule.Load, rule.Imbalance, rule.HotKey, rule.HotSlot,
+			rule.Burst, rule.RetryStorm}, d.Rule)
 }
 
 // propose adapts m to the most important suspect for which its preconditions hold. Fixing a mere
@@ -163,11 +163,11 @@ func (m *mitigation) propose(base problem, suspects []result.Diagnostic) (Propos
 func (m *mitigation) proposeForBusyNode(base problem) (Proposal, bool) {
 	busy := &base.outcome.Accounting.Profile
 	isLoaded := busy.Utilization > targetUtilization && busy.Period == result.Period{}
-	if !isLoaded || m.addsCapacity || !slices.Contains(slices.Concat(m.fixes, m.eases), diagnosis.Load) {
+	if !isLoaded || m.addsCapacity || !slices.Contains(slices.Concat(m.fixes, m.eases), rule.Load) {
 		return Proposal{}, false
 	}
 	for _, w := range busy.Workloads {
-		load := &result.Diagnostic{Rule: diagnosis.Load, Subjects: []result.Ref{{Kind: result.WorkloadRef, Name: w}}}
+		load := &result.Diagnostic{Rule: rule.Load, Subjects: []result.Ref{{Kind: result.WorkloadRef, Name: w}}}
 		if p, ok := m.adapt(base.withCause(load)); ok && p.conflict == "" {
 			p.Generic = true
 			return p, true

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
 	"hotslot/result"
@@ -75,7 +75,7 @@ func (p *problem) balanceSlots() edit {
 		return edit{}
 	}
 	l := p.slotLoad()
-	if p.is(diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.FanOut) && l.peak < targetUtilization {
+	if p.is(rule.SlowCommand, rule.BigValues, rule.FanOut) && l.peak < targetUtilization {
 		return edit{} // The calls block the node rather than load it, and would do so anywhere.
 	}
 	e := set("cluster.balance", scenario.BalanceLoad)
@@ -100,7 +100,7 @@ func (p *problem) isolateSlot() edit {
 	return set("cluster.isolate", append(slices.Clone(p.Cluster.Isolate), name)).
 		plus(p.withPrimaries(p.Cluster.Primaries+1)).
 		onlyIf(name != "" && l.ofHottest < 1 && l.ofHottest <= worthMoving*l.ofOwner).
-		providedIf(p.cause.CausedBy == diagnosis.Burst, "every burst goes to the same slot").
+		providedIf(p.cause.CausedBy == rule.Burst, "every burst goes to the same slot").
 		describe("add a shard that serves only %s (slot %d)", name, l.hottest.Slot)
 }
 

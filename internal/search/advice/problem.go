@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"hotslot/internal/quote"
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
 	"hotslot/result"
@@ -139,7 +139,7 @@ const targetUtilization = 0.7
 // headroom in CPU and memory. It is at least 2.
 func (p *problem) scaleFactor() float64 {
 	needed := p.outcome.Cost.MemoryNeeded
-	if !p.is(diagnosis.HotKey, diagnosis.HotSlot) || len(p.outcome.Nodes) == 1 {
+	if !p.is(rule.HotKey, rule.HotSlot) || len(p.outcome.Nodes) == 1 {
 		needed = max(needed, p.outcome.Offered*(1-p.outcome.Errors.Rate)/max(1, p.outcome.Throughput.Mean))
 	}
 	return p.scaled(max(2, needed/targetUtilization), 2)

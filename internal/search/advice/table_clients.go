@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/result"
@@ -22,14 +22,14 @@ import (
 
 var topologyMitigations = []mitigation{{
 	name: "cache-slot-map",
-	fixes: causes{diagnosis.TopologyQueries, diagnosis.StaleSlotMap, diagnosis.ConnectionStorm,
-		diagnosis.TLSHandshakes, diagnosis.ClientCPU, diagnosis.RoundTrips, diagnosis.Partition},
+	fixes: causes{rule.TopologyQueries, rule.StaleSlotMap, rule.ConnectionStorm,
+		rule.TLSHandshakes, rule.ClientCPU, rule.RoundTrips, rule.Partition},
 	when:   "clients load the slot map for every operation",
 	change: "keep the slot map between requests, for example with persistent connections",
 	apply:  func(p *problem) edit { return set("client.stateless", false).onlyIf(p.Client.Stateless) },
 }, {
 	name:     "topology-refresh",
-	fixes:    causes{diagnosis.StaleSlotMap, diagnosis.Redirects, diagnosis.NodeDown},
+	fixes:    causes{rule.StaleSlotMap, rule.Redirects, rule.NodeDown},
 	when:     "a cluster client does not reload its slot map promptly after MOVED, a lost connection or a timeout",
 	change:   "reload the slot map after redirections and errors, and periodically",
 	tradeOff: "the nodes answer more topology queries",
@@ -50,12 +50,12 @@ var topologyMitigations = []mitigation{{
 			"allow one reload per second").
 			andIf(c.RefreshInterval == 0 || c.RefreshInterval > interval, "client.refresh_interval", interval).
 			alsoIf(mayHang, "client.close_stale_connections", true, "close connections to failed nodes")
-		return e.onlyIf(p.usesSlotMap() && !c.Stateless && (!p.is(diagnosis.NodeDown) || p.isOnReplica())).
+		return e.onlyIf(p.usesSlotMap() && !c.Stateless && (!p.is(rule.NodeDown) || p.isOnReplica())).
 			describe("reload the slot map after redirections and errors, and every %s", inWords(interval))
 	},
 }, {
 	name:   "subscribe-to-sentinels",
-	fixes:  causes{diagnosis.StaleSlotMap, diagnosis.SplitBrain, diagnosis.ReplicationLag},
+	fixes:  causes{rule.StaleSlotMap, rule.SplitBrain, rule.ReplicationLag},
 	when:   "clients of a Sentinel deployment do not listen for failovers",
 	change: "subscribe to the Sentinels' failover notifications",
 	apply: func(p *problem) edit {
@@ -64,7 +64,7 @@ var topologyMitigations = []mitigation{{
 	},
 }, {
 	name:     "update-one-slot",
-	fixes:    causes{diagnosis.TopologyQueries, diagnosis.ClientCPU},
+	fixes:    causes{rule.TopologyQueries, rule.ClientCPU},
 	when:     "clients are redirected, and reload the whole slot map after MOVED",
 	change:   "after MOVED, update only that slot instead of reloading the whole slot map",
 	tradeOff: "each process is redirected once for every slot that moves",
@@ -74,7 +74,7 @@ var topologyMitigations = []mitigation{{
 	},
 }, {
 	name:     "throttled-refresh",
-	fixes:    causes{diagnosis.TopologyQueries, diagnosis.ClientCPU},
+	fixes:    causes{rule.TopologyQueries, rule.ClientCPU},
 	when:     "errors or redirections trigger more than one slot map reload per second",
 	change:   "reload the slot map at most once per second, and never concurrently",
 	tradeOff: "clients notice a failover up to one second later",
@@ -87,7 +87,7 @@ var topologyMitigations = []mitigation{{
 	},
 }, {
 	name:   "staggered-refresh",
-	fixes:  causes{diagnosis.TopologyQueries},
+	fixes:  causes{rule.TopologyQueries},
 	when:   "clients ask many nodes for the slot map, or all ask at the same time",
 	change: "ask at most three nodes for the slot map, and at different times in each process",
 	apply: func(p *problem) edit {
@@ -97,18 +97,18 @@ var topologyMitigations = []mitigation{{
 	},
 }, {
 	name:     "no-periodic-refresh",
-	fixes:    causes{diagnosis.TopologyQueries, diagnosis.ClientCPU},
+	fixes:    causes{rule.TopologyQueries, rule.ClientCPU},
 	when:     "clients reload the slot map on a timer",
 	change:   "reload the slot map after errors instead of periodically",
 	tradeOff: "clients do not notice new replicas until an error occurs",
 	apply: func(p *problem) edit {
 		return set("client.refresh_interval", "0s").and("client.refresh_on_error", true).
 			caveatIf(p.Client.Timeout == 0, "without a timeout, clients miss a host crash").
-			onlyIf(p.Client.RefreshInterval > 0 && (!p.is(diagnosis.ClientCPU) || p.Client.CPUPerSlotMap > 0))
+			onlyIf(p.Client.RefreshInterval > 0 && (!p.is(rule.ClientCPU) || p.Client.CPUPerSlotMap > 0))
 	},
 }, {
 	name:   "random-refresh-node",
-	fixes:  causes{diagnosis.TopologyQueries, diagnosis.StaleSlotMap},
+	fixes:  causes{rule.TopologyQueries, rule.StaleSlotMap},
 	when:   "clients always ask the same node for the slot map",
 	change: "ask a random node for the slot map",
 	apply: func(p *problem) edit {
@@ -117,7 +117,7 @@ var topologyMitigations = []mitigation{{
 	},
 }, {
 	name:   "slower-refresh",
-	fixes:  causes{diagnosis.TopologyQueries, diagnosis.ClientCPU},
+	fixes:  causes{rule.TopologyQueries, rule.ClientCPU},
 	when:   "clients reload the slot map more than once per minute",
 	change: "reload the slot map at a tenth of the rate, but at least once per minute",
 	caveat: "clients may notice a failover that much later",
@@ -125,11 +125,11 @@ var topologyMitigations = []mitigation{{
 		old := p.Client.RefreshInterval
 		interval := min(time.Minute, time.Duration(p.scaled(10, 3))*old)
 		return set("client.refresh_interval", interval).describe("reload the slot map every %s", inWords(interval)).
-			onlyIf(interval > old && (!p.is(diagnosis.ClientCPU) || p.Client.CPUPerSlotMap > 0))
+			onlyIf(interval > old && (!p.is(rule.ClientCPU) || p.Client.CPUPerSlotMap > 0))
 	},
 }, {
 	name:   "asking-per-command",
-	fixes:  causes{diagnosis.Migration, diagnosis.StaleSlotMap},
+	fixes:  causes{rule.Migration, rule.StaleSlotMap},
 	when:   "clients send no ASKING, or one for a whole pipeline",
 	change: "send ASKING before every redirected command",
 	apply: func(p *problem) edit {
@@ -137,7 +137,7 @@ var topologyMitigations = []mitigation{{
 	},
 }, {
 	name:   "immediate-redirects",
-	fixes:  causes{diagnosis.Migration, diagnosis.StaleSlotMap, diagnosis.Redirects},
+	fixes:  causes{rule.Migration, rule.StaleSlotMap, rule.Redirects},
 	when:   "clients wait before they follow MOVED or ASK",
 	change: "follow redirections at once",
 	apply: func(p *problem) edit {
@@ -148,11 +148,11 @@ var topologyMitigations = []mitigation{{
 }}
 
 // connectionCosts lists the causes that come from opening too many connections.
-var connectionCosts = causes{diagnosis.ConnectionStorm, diagnosis.TLSHandshakes, diagnosis.MaxClients}
+var connectionCosts = causes{rule.ConnectionStorm, rule.TLSHandshakes, rule.MaxClients}
 
 var connectionMitigations = []mitigation{{
 	name:     "reconnect-backoff",
-	fixes:    causes{diagnosis.ConnectionStorm, diagnosis.TLSHandshakes},
+	fixes:    causes{rule.ConnectionStorm, rule.TLSHandshakes},
 	when:     "clients reopen lost connections with little or no delay",
 	change:   "reconnect with exponential backoff and jitter",
 	tradeOff: "clients take longer to reconnect after a long outage",
@@ -181,7 +181,7 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:   "larger-pools",
-	fixes:  causes{diagnosis.PoolExhausted},
+	fixes:  causes{rule.PoolExhausted},
 	when:   "the connection pools have a limit",
 	change: "make the connection pools four times as large",
 	caveat: "more connections open at once after a failover",
@@ -192,7 +192,7 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:   "shared-connections",
-	fixes:  append(causes{diagnosis.PoolExhausted}, connectionCosts...),
+	fixes:  append(causes{rule.PoolExhausted}, connectionCosts...),
 	when:   "each connection carries one command at a time",
 	change: "multiplex all commands over one connection per node",
 	tradeOff: "the client library must support it, a slow reply delays those behind it, " +
@@ -200,7 +200,7 @@ var connectionMitigations = []mitigation{{
 	caveat: "the cost of reconnecting is not simulated",
 	apply: func(p *problem) edit {
 		// Reopening a shared connection is free in the model, so it would hide a reconnection storm.
-		reconnects := len(p.Events) > 0 && p.has(diagnosis.ConnectionStorm, diagnosis.TLSHandshakes)
+		reconnects := len(p.Events) > 0 && p.has(rule.ConnectionStorm, rule.TLSHandshakes)
 		defaultPool := schema.Default[client.Config]().Pool
 		return set("client.pipelined", true).and("client.connections", 1).
 			andIf(p.Client.Pool != defaultPool, "client.pool", "").
@@ -208,7 +208,7 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:   "higher-maxclients",
-	fixes:  causes{diagnosis.MaxClients},
+	fixes:  causes{rule.MaxClients},
 	when:   "a node refuses connections",
 	change: "raise maxclients to four times its value",
 	caveat: "only postpones a connection leak",
@@ -218,7 +218,7 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:     "retry-backoff",
-	fixes:    causes{diagnosis.RetryStorm},
+	fixes:    causes{rule.RetryStorm},
 	when:     "clients retry within 100 ms or without jitter",
 	change:   "retry at most twice, with exponential backoff and full jitter",
 	tradeOff: "a retried command takes longer, and fails after the second retry",
@@ -231,10 +231,10 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:  "longer-timeouts",
-	fixes: causes{diagnosis.ShortTimeout, diagnosis.RetryStorm},
-	eases: causes{diagnosis.ConnectionStorm, diagnosis.TLSHandshakes, diagnosis.PoolExhausted,
-		diagnosis.Stall, diagnosis.Fork, diagnosis.Fsync, diagnosis.SlowCommand, diagnosis.Burst, diagnosis.Migration,
-		diagnosis.WritePause, diagnosis.CPUThrottling, diagnosis.SlowNetwork, diagnosis.LongPipeline},
+	fixes: causes{rule.ShortTimeout, rule.RetryStorm},
+	eases: causes{rule.ConnectionStorm, rule.TLSHandshakes, rule.PoolExhausted,
+		rule.Stall, rule.Fork, rule.Fsync, rule.SlowCommand, rule.Burst, rule.Migration,
+		rule.WritePause, rule.CPUThrottling, rule.SlowNetwork, rule.LongPipeline},
 	when:   "commands, connection attempts or waits for a connection time out",
 	change: "make the client's timeouts ten times as long",
 	caveat: "hides slow replies and dead nodes for longer",
@@ -254,18 +254,18 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:   "client-timeout",
-	fixes:  causes{diagnosis.StaleSlotMap, diagnosis.NodeDown, diagnosis.Partition, diagnosis.FailedFlush},
+	fixes:  causes{rule.StaleSlotMap, rule.NodeDown, rule.Partition, rule.FailedFlush},
 	when:   "commands hang because the client has no timeout",
 	change: "time out commands after 1 s, and retry them with backoff for about 40 s",
 	caveat: "a retry can apply a write twice",
 	apply: func(p *problem) edit {
 		return set("client.timeout", "1s").plus(p.retryThroughOutage("TIMEOUT")).
-			onlyIf(p.Client.Timeout == 0 && (p.hangs() || p.has(diagnosis.FailedFlush)))
+			onlyIf(p.Client.Timeout == 0 && (p.hangs() || p.has(rule.FailedFlush)))
 	},
 }, {
 	name:  "fail-fast",
-	fixes: causes{diagnosis.PoolExhausted},
-	eases: causes{diagnosis.NodeDown, diagnosis.Partition, diagnosis.StaleSlotMap, diagnosis.Stall},
+	fixes: causes{rule.PoolExhausted},
+	eases: causes{rule.NodeDown, rule.Partition, rule.StaleSlotMap, rule.Stall},
 	when: "commands wait at least 500 ms for a timeout, which blocks the application's workers " +
 		"or misses a latency SLO",
 	change:   "time out commands, connection attempts and waits for a connection after 100 ms, and retry at most once",
@@ -284,7 +284,7 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:   "ecdsa-certificates",
-	fixes:  causes{diagnosis.TLSHandshakes},
+	fixes:  causes{rule.TLSHandshakes},
 	when:   "the nodes have RSA certificates",
 	change: "use ECDSA certificates, which make handshakes cheaper",
 	apply: func(p *problem) edit {
@@ -292,24 +292,24 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:     "no-proxy",
-	fixes:    causes{diagnosis.Stall, diagnosis.NodeDown, diagnosis.NoReplica, diagnosis.Partition},
-	eases:    causes{diagnosis.Proxy},
+	fixes:    causes{rule.Stall, rule.NodeDown, rule.NoReplica, rule.Partition},
+	eases:    causes{rule.Proxy},
 	when:     "clients reach a cluster through a proxy",
 	change:   "connect to the nodes directly instead of through the proxy",
 	tradeOff: "the application needs a cluster client",
 	apply: func(p *problem) edit {
-		return set("proxy.pods", 0).assumingIf(p.is(diagnosis.Proxy), "the application can do without the proxy").
+		return set("proxy.pods", 0).assumingIf(p.is(rule.Proxy), "the application can do without the proxy").
 			onlyIf(p.Proxy.Pods > 0 && p.isCluster() && !p.targets(fault.AtProxy))
 	},
 }, {
 	name:   "even-proxy-connections",
-	fixes:  causes{diagnosis.Proxy},
+	fixes:  causes{rule.Proxy},
 	when:   "a proxy assigns connections to its workers at random",
 	change: "balance connections evenly across the proxy's workers",
 	apply:  func(p *problem) edit { return set("proxy.assign", "even").onlyIf(p.Proxy.Assign != "even") },
 }, {
 	name:         "more-proxies",
-	fixes:        causes{diagnosis.Proxy},
+	fixes:        causes{rule.Proxy},
 	when:         "the proxy is saturated",
 	change:       "add proxy instances",
 	addsCapacity: true,
@@ -319,7 +319,7 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:         "more-processes",
-	fixes:        causes{diagnosis.ClientCPU, diagnosis.Bandwidth},
+	fixes:        causes{rule.ClientCPU, rule.Bandwidth},
 	when:         "the CPU or the network interface of the client processes is saturated",
 	change:       "run at least twice as many client processes",
 	tradeOff:     "the nodes get more connections",
@@ -327,14 +327,14 @@ var connectionMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		n := int(math.Ceil(p.scaleFactor() * float64(p.Client.Processes)))
 		return set("client.processes", n).
-			onlyIf(n <= 10_000 && (p.is(diagnosis.ClientCPU) || p.cause.Name(result.ClientRef) != "")).
+			onlyIf(n <= 10_000 && (p.is(rule.ClientCPU) || p.cause.Name(result.ClientRef) != "")).
 			describe("spread the load over %d client processes", n)
 	},
 }}
 
 var cacheMitigations = []mitigation{{
 	name:     "warm-cache",
-	fixes:    causes{diagnosis.Database},
+	fixes:    causes{rule.Database},
 	when:     "the cache starts empty",
 	change:   "load the cache before it receives traffic",
 	tradeOff: "loading takes time and database capacity, which is not simulated",
@@ -343,7 +343,7 @@ var cacheMitigations = []mitigation{{
 	},
 }, {
 	name:   "ttl-jitter",
-	fixes:  causes{diagnosis.Database, diagnosis.Expiration},
+	fixes:  causes{rule.Database, rule.Expiration},
 	when:   "many keys have the same TTL",
 	change: "vary each TTL at random by 25%",
 	apply: func(p *problem) edit {
@@ -362,12 +362,12 @@ var cacheMitigations = []mitigation{{
 }, {
 	name:     "request-coalescing",
 	givesUp:  guarantees{workloads.FreshReads},
-	fixes:    causes{diagnosis.Database, diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Bandwidth, diagnosis.BigValues},
+	fixes:    causes{rule.Database, rule.HotKey, rule.HotSlot, rule.Bandwidth, rule.BigValues},
 	when:     "the busy workload reads with GET; for big values, they must miss a local cache",
 	change:   "merge concurrent reads of the same key into one request in each process",
 	tradeOff: "a read can share a reply to a request that was sent before it, and so miss a recent write",
 	apply: func(p *problem) edit {
-		if p.is(diagnosis.Bandwidth, diagnosis.BigValues) && p.CacheOf(p.culprit).Entries == 0 {
+		if p.is(rule.Bandwidth, rule.BigValues) && p.CacheOf(p.culprit).Entries == 0 {
 			return edit{}
 		}
 		return p.coalesceReads().onlyIf(isCacheable(p.culprit) && !p.CacheOf(p.culprit).Coalesces())
@@ -375,7 +375,7 @@ var cacheMitigations = []mitigation{{
 	perProcess: true,
 }, {
 	name:     "stampede-lock",
-	fixes:    causes{diagnosis.Database},
+	fixes:    causes{rule.Database},
 	when:     "any process that misses queries the database",
 	change:   "take a lock with SET NX before querying the database",
 	tradeOff: "if the holder of a lock dies, readers wait until the lock expires",
@@ -385,7 +385,7 @@ var cacheMitigations = []mitigation{{
 	},
 }, {
 	name:   "no-local-cache",
-	fixes:  causes{diagnosis.StaleReads, diagnosis.Tracking, diagnosis.Load, diagnosis.HotKey},
+	fixes:  causes{rule.StaleReads, rule.Tracking, rule.Load, rule.HotKey},
 	when:   "a local cache serves less than 20% of the reads of keys that change",
 	change: "turn off the local cache",
 	apply: func(p *problem) edit {
@@ -395,7 +395,7 @@ var cacheMitigations = []mitigation{{
 	},
 }, {
 	name:     "cache-invalidation",
-	fixes:    causes{diagnosis.StaleReads},
+	fixes:    causes{rule.StaleReads},
 	when:     "a local cache relies on expiry",
 	change:   "invalidate cached values with CLIENT TRACKING",
 	tradeOff: "the nodes keep a table of the keys that each client has read",
@@ -406,7 +406,7 @@ var cacheMitigations = []mitigation{{
 	},
 }, {
 	name:     "broadcast-invalidation",
-	fixes:    causes{diagnosis.Tracking},
+	fixes:    causes{rule.Tracking},
 	when:     "a local cache uses CLIENT TRACKING",
 	change:   "use the BCAST mode of CLIENT TRACKING",
 	tradeOff: "every client is notified of every write",
@@ -417,7 +417,7 @@ var cacheMitigations = []mitigation{{
 	},
 }, {
 	name:   "skip-syncing-replicas",
-	fixes:  causes{diagnosis.StaleReads, diagnosis.Loading, diagnosis.ResyncLoop},
+	fixes:  causes{rule.StaleReads, rule.Loading, rule.ResyncLoop},
 	when:   "clients read from replicas without checking that they are in sync",
 	change: "do not read from replicas that are still synchronizing",
 	apply: func(p *problem) edit {
@@ -426,17 +426,17 @@ var cacheMitigations = []mitigation{{
 	},
 }, {
 	name:     "primary-reads",
-	fixes:    causes{diagnosis.StaleReads, diagnosis.Loading, diagnosis.NodeDown},
+	fixes:    causes{rule.StaleReads, rule.Loading, rule.NodeDown},
 	when:     "clients read from replicas",
 	change:   "read only from primaries",
 	tradeOff: "the primaries serve all reads",
 	apply: func(p *problem) edit {
-		return p.readFromPrimaries().onlyIf(!p.is(diagnosis.NodeDown) || p.isOnReplica())
+		return p.readFromPrimaries().onlyIf(!p.is(rule.NodeDown) || p.isOnReplica())
 	},
 }, {
 	name:     "same-zone-reads",
 	givesUp:  guarantees{workloads.FreshReads},
-	fixes:    causes{diagnosis.CrossZone, diagnosis.SlowNetwork},
+	fixes:    causes{rule.CrossZone, rule.SlowNetwork},
 	when:     "reads cross availability zones, and there are replicas",
 	change:   "read from a node in the client's own zone",
 	tradeOff: "a read can miss a recent write",

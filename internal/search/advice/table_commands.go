@@ -9,7 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
 	"hotslot/result"
@@ -23,12 +24,12 @@ import (
 const bigCollection = 1000
 
 // bigReads lists the causes that large replies can be behind.
-var bigReads = causes{diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.HotKey, diagnosis.Bandwidth,
-	diagnosis.BandwidthCredits, diagnosis.SlowReader, diagnosis.ClientCPU}
+var bigReads = causes{rule.SlowCommand, rule.BigValues, rule.HotKey, rule.Bandwidth,
+	rule.BandwidthCredits, rule.SlowReader, rule.ClientCPU}
 
 var commandMitigations = []mitigation{{
 	name:   "no-monitor",
-	fixes:  causes{diagnosis.Monitor, diagnosis.Load, diagnosis.SlowReader, diagnosis.OutOfMemory},
+	fixes:  causes{rule.Monitor, rule.Load, rule.SlowReader, rule.OutOfMemory},
 	when:   "a client runs MONITOR",
 	change: "stop running MONITOR",
 	apply: func(p *problem) edit {
@@ -36,14 +37,14 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "slower-polling",
-	fixes:    causes{diagnosis.Polling, diagnosis.HotKey, diagnosis.SlowCommand},
+	fixes:    causes{rule.Polling, rule.HotKey, rule.SlowCommand},
 	when:     "clients poll a lock, an empty list or a missing key",
 	change:   "pause for longer between polls, with jitter",
 	tradeOff: "a waiter takes longer to notice a change",
 	apply:    eachCulprit((*problem).slowerPolling),
 }, {
 	name:   "scan-instead-of-keys",
-	fixes:  causes{diagnosis.SlowCommand},
+	fixes:  causes{rule.SlowCommand},
 	when:   "a workload sends KEYS",
 	change: "replace each KEYS with a full SCAN iteration",
 	tradeOff: "an iteration takes many round trips, and can return a key twice or miss one " +
@@ -57,7 +58,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:   "index-instead-of-keys",
-	fixes:  causes{diagnosis.SlowCommand},
+	fixes:  causes{rule.SlowCommand},
 	when:   "a workload sends KEYS, or does nothing but SCAN the keyspace",
 	change: "keep the names of related keys in a set, and read that instead of searching all keys",
 	tradeOff: "writers must keep the set up to date, which is not simulated; one short " +
@@ -81,7 +82,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:          "shorter-commands",
-	fixes:         causes{diagnosis.Stall, diagnosis.FalseFailover},
+	fixes:         causes{rule.Stall, rule.FalseFailover},
 	when:          "an event runs one slow command",
 	change:        "break the slow command into short steps, for example by using SCAN instead of KEYS",
 	tradeOff:      "other commands run between the steps",
@@ -106,7 +107,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:          "async-flush",
-	fixes:         causes{diagnosis.Flush, diagnosis.FalseFailover},
+	fixes:         causes{rule.Flush, rule.FalseFailover},
 	when:          "an event runs FLUSHALL without ASYNC",
 	change:        "use FLUSHALL ASYNC, which frees the keys in a background thread",
 	tradeOff:      "the memory is released a little later",
@@ -119,7 +120,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "bounded-scripts",
-	fixes:    causes{diagnosis.SlowCommand},
+	fixes:    causes{rule.SlowCommand},
 	when:     "one call of a script takes several milliseconds",
 	change:   "limit the work that each call of the script does, and call it until the work is done",
 	tradeOff: "the job takes longer to finish",
@@ -127,8 +128,8 @@ var commandMitigations = []mitigation{{
 	apply:    eachCulprit((*problem).boundedScripts),
 }, {
 	name:  "lighter-script",
-	fixes: causes{diagnosis.SlowCommand, diagnosis.HotKey},
-	eases: causes{diagnosis.Load},
+	fixes: causes{rule.SlowCommand, rule.HotKey},
+	eases: causes{rule.Load},
 	when:  "a script reads or copies hundreds of elements",
 	change: "count with ZCARD or SCARD and add with ZADD or SADD, instead of reading or " +
 		"copying the whole collection",
@@ -137,7 +138,7 @@ var commandMitigations = []mitigation{{
 	apply:      eachCulprit((*problem).lighterScript),
 }, {
 	name:     "lazy-free",
-	fixes:    causes{diagnosis.SlowCommand, diagnosis.Eviction},
+	fixes:    causes{rule.SlowCommand, rule.Eviction},
 	when:     "large collections are deleted or evicted",
 	change:   "free large values in a background thread (UNLINK, or the lazyfree settings)",
 	tradeOff: "the memory is released a little later",
@@ -161,7 +162,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "paged-reads",
-	fixes:    causes{diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.SlowReader},
+	fixes:    causes{rule.SlowCommand, rule.BigValues, rule.SlowReader},
 	when:     "a command such as HGETALL, LRANGE or SCAN reads hundreds of elements or more",
 	change:   "read in small pages, all from the same node",
 	tradeOff: "the whole read takes longer and more CPU time, and is no longer a snapshot",
@@ -172,7 +173,7 @@ var commandMitigations = []mitigation{{
 	}),
 }, {
 	name:     "paged-writes",
-	fixes:    causes{diagnosis.SlowCommand, diagnosis.BigValues},
+	fixes:    causes{rule.SlowCommand, rule.BigValues},
 	when:     "a command such as SADD, HSET or ZREMRANGEBYSCORE adds or removes hundreds of elements or more",
 	change:   "split each large write into several commands",
 	tradeOff: "the whole write takes longer, and readers can see a part of it",
@@ -189,7 +190,7 @@ var commandMitigations = []mitigation{{
 }, {
 	name:        "smaller-reads",
 	fixes:       bigReads,
-	eases:       causes{diagnosis.Load},
+	eases:       causes{rule.Load},
 	when:        "a command reads hundreds of elements or a whole collection",
 	change:      "read only the elements that you need, with HMGET, SMISMEMBER or a short range",
 	caveat:      "only if callers need just a few elements",
@@ -208,8 +209,8 @@ var commandMitigations = []mitigation{{
 }, {
 	name:    "smaller-collections",
 	givesUp: guarantees{workloads.WholeCollections},
-	fixes: causes{diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.Migration, diagnosis.FalseFailover,
-		diagnosis.Bandwidth, diagnosis.Rehashing},
+	fixes: causes{rule.SlowCommand, rule.BigValues, rule.Migration, rule.FalseFailover,
+		rule.Bandwidth, rule.Rehashing},
 	when:   "a collection has at least 1,000 elements, and no script, atomic command or consumer depends on it",
 	change: "split each big collection across at least 16 keys",
 	tradeOff: "reading or deleting a whole collection takes one command per key, " +
@@ -217,8 +218,8 @@ var commandMitigations = []mitigation{{
 	apply: eachCulprit((*problem).smallerCollections),
 }, {
 	name: "smaller-batches",
-	fixes: causes{diagnosis.LongPipeline, diagnosis.SlowCommand, diagnosis.Burst, diagnosis.BigValues,
-		diagnosis.SlowReader, diagnosis.Load, diagnosis.HotSlot},
+	fixes: causes{rule.LongPipeline, rule.SlowCommand, rule.Burst, rule.BigValues,
+		rule.SlowReader, rule.Load, rule.HotSlot},
 	when:     "a command such as MGET or DEL has more than 100 keys, or a pipeline is long",
 	change:   "send at most 50 keys per command and 100 commands per pipeline, at the same overall rate",
 	tradeOff: "other commands run between the parts of a batch, which takes more round trips",
@@ -234,10 +235,10 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name: "spread-burst",
-	fixes: causes{diagnosis.Burst, diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.Load,
-		diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.Bandwidth, diagnosis.Expiration,
-		diagnosis.Eviction, diagnosis.PoolExhausted, diagnosis.CPUThrottling, diagnosis.FanOut,
-		diagnosis.SlowSubscriber},
+	fixes: causes{rule.Burst, rule.HotKey, rule.HotSlot, rule.Imbalance, rule.Load,
+		rule.SlowCommand, rule.BigValues, rule.Bandwidth, rule.Expiration,
+		rule.Eviction, rule.PoolExhausted, rule.CPUThrottling, rule.FanOut,
+		rule.SlowSubscriber},
 	when:   "a periodic job sends its operations all at once",
 	change: "spread the job over its interval, or give it a rate limit",
 	apply: func(p *problem) edit {
@@ -249,7 +250,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:   "higher-rate-limit",
-	fixes:  causes{diagnosis.SlowJob},
+	fixes:  causes{rule.SlowJob},
 	when:   "a job is paced so slowly that it cannot finish in time",
 	change: "let the job run faster",
 	apply: func(p *problem) edit {
@@ -258,23 +259,23 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name: "fewer-workers",
-	fixes: causes{diagnosis.Burst, diagnosis.HotSlot, diagnosis.Load, diagnosis.SlowCommand, diagnosis.BigValues,
-		diagnosis.Bandwidth, diagnosis.PoolExhausted, diagnosis.CPUThrottling},
+	fixes: causes{rule.Burst, rule.HotSlot, rule.Load, rule.SlowCommand, rule.BigValues,
+		rule.Bandwidth, rule.PoolExhausted, rule.CPUThrottling},
 	when:   "a batch job has several workers",
 	change: "run the job with a quarter of the workers",
 	apply:  func(p *problem) edit { return p.scaleWorkers(p.scaled(0.25, 0.25)) },
 }, {
 	name:   "more-workers",
-	fixes:  causes{diagnosis.SlowJob},
+	fixes:  causes{rule.SlowJob},
 	when:   "a batch job has workers",
 	change: "run the job with four times the workers",
 	apply:  func(p *problem) edit { return p.scaleWorkers(p.scaled(4, 2)) },
 }, {
 	name: "compress-values",
-	fixes: causes{diagnosis.BigValues, diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.ClientCPU,
-		diagnosis.Eviction},
-	eases: causes{diagnosis.OutOfMemory, diagnosis.EvictedData, diagnosis.SlowReader,
-		diagnosis.SlowSubscriber, diagnosis.ResyncLoop, diagnosis.Replication},
+	fixes: causes{rule.BigValues, rule.Bandwidth, rule.BandwidthCredits, rule.ClientCPU,
+		rule.Eviction},
+	eases: causes{rule.OutOfMemory, rule.EvictedData, rule.SlowReader,
+		rule.SlowSubscriber, rule.ResyncLoop, rule.Replication},
 	when:     "values have at least 1 KB, or clients spend CPU time on decoding them",
 	change:   "shrink the values to a half or a quarter of their size, with compression or a more compact encoding",
 	tradeOff: "compression costs client CPU, which is not simulated",
@@ -283,15 +284,15 @@ var commandMitigations = []mitigation{{
 		return p.onCulpritKeys(func(w *scenario.Workload) edit { return shrinkValues(w, factor) }).
 			andIf(decoding > 0, "client.cpu_per_value", decoding/time.Duration(factor)).
 			tradeOffIf(decoding > 0, "decoding is assumed to get faster in proportion").
-			assumingIf(p.is(diagnosis.ClientCPU), "there is a more compact encoding that is also faster to decode").
-			onlyIf(meanValueSize(p.culprit) >= 1000 || decoding > 0 && p.is(diagnosis.ClientCPU)).
+			assumingIf(p.is(rule.ClientCPU), "there is a more compact encoding that is also faster to decode").
+			onlyIf(meanValueSize(p.culprit) >= 1000 || decoding > 0 && p.is(rule.ClientCPU)).
 			provided(fmt.Sprintf("the values compress by a factor of %d", factor)).
 			describe("compress the values of %s to 1/%d of their size", p.culprit.Name, factor)
 	}),
 }, {
 	name: "pipeline-per-node",
-	fixes: causes{diagnosis.RoundTrips, diagnosis.SplitBatches, diagnosis.Load, diagnosis.Imbalance,
-		diagnosis.ClientCPU, diagnosis.PoolExhausted, diagnosis.ShortTimeout},
+	fixes: causes{rule.RoundTrips, rule.SplitBatches, rule.Load, rule.Imbalance,
+		rule.ClientCPU, rule.PoolExhausted, rule.ShortTimeout},
 	when:   "a multi-key operation is sent as one request per slot",
 	change: "group the keys of a batch by node, and send one pipeline to each",
 	apply: func(p *problem) edit {
@@ -306,7 +307,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "deeper-pipelines",
-	fixes:    causes{diagnosis.Load, diagnosis.Imbalance, diagnosis.SlowJob},
+	fixes:    causes{rule.Load, rule.Imbalance, rule.SlowJob},
 	when:     "closed-loop workers send fewer than 16 commands at a time",
 	change:   "pipeline 16 commands at a time",
 	tradeOff: "each command waits for the rest of its pipeline, and cannot depend on a reply from the same pipeline",
@@ -318,7 +319,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "set-with-ttl",
-	fixes:    causes{diagnosis.MissingTTL, diagnosis.RoundTrips, diagnosis.SplitBatches, diagnosis.Load},
+	fixes:    causes{rule.MissingTTL, rule.RoundTrips, rule.SplitBatches, rule.Load},
 	when:     "MSET is followed by an EXPIRE for each key",
 	change:   "write each key and its TTL with one SET EX",
 	tradeOff: "a reader can see some keys of a batch before the others are written",
@@ -329,7 +330,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "split-by-slot",
-	fixes:    causes{diagnosis.CrossSlot},
+	fixes:    causes{rule.CrossSlot},
 	when:     "a command such as MGET or DEL, but not a script, fails with CROSSSLOT",
 	change:   "send one command for each slot",
 	tradeOff: "the operation is no longer atomic",
@@ -340,7 +341,7 @@ var commandMitigations = []mitigation{{
 	}),
 }, {
 	name:     "common-hash-tag",
-	fixes:    causes{diagnosis.CrossSlot, diagnosis.RoundTrips, diagnosis.SplitBatches},
+	fixes:    causes{rule.CrossSlot, rule.RoundTrips, rule.SplitBatches},
 	when:     "an operation uses a fixed set of keys, or the keys of one entity, in different slots",
 	change:   "give the keys that are used together the same hash tag",
 	tradeOff: "the keys have to be renamed, and those with the same tag are served by one node",
@@ -356,7 +357,7 @@ var commandMitigations = []mitigation{{
 	}),
 }, {
 	name:  "grouped-hash-tags",
-	fixes: causes{diagnosis.RoundTrips, diagnosis.SplitBatches, diagnosis.CrossSlot},
+	fixes: causes{rule.RoundTrips, rule.SplitBatches, rule.CrossSlot},
 	when:  "a batch reads or writes keys in many slots",
 	change: "give each group of keys that are used together a hash tag, so that a batch needs only one " +
 		"command",
@@ -378,8 +379,8 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name: "sharded-pubsub",
-	fixes: causes{diagnosis.FanOut, diagnosis.ClusterBus, diagnosis.Bandwidth, diagnosis.Load, diagnosis.Imbalance,
-		diagnosis.FalseFailover},
+	fixes: causes{rule.FanOut, rule.ClusterBus, rule.Bandwidth, rule.Load, rule.Imbalance,
+		rule.FalseFailover},
 	when:     "a cluster's clients send PUBLISH, which is forwarded to every node",
 	change:   "use SPUBLISH and SSUBSCRIBE, which keep a message within one shard",
 	tradeOff: "it needs Redis 7.0 or later, and does not support pattern subscriptions",
@@ -397,7 +398,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:  "split-channel",
-	fixes: causes{diagnosis.FanOut},
+	fixes: causes{rule.FanOut},
 	when:  "one sharded channel gets most of a node's messages",
 	change: "split the hot channel into several on different primaries, " +
 		"publish each message to one of them, and subscribe to all",
@@ -409,7 +410,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:       "no-pattern-subscriptions",
-	fixes:      causes{diagnosis.FanOut, diagnosis.SlowCommand, diagnosis.Load, diagnosis.Imbalance, diagnosis.HotKey},
+	fixes:      causes{rule.FanOut, rule.SlowCommand, rule.Load, rule.Imbalance, rule.HotKey},
 	when:       "every published message is tested against PSUBSCRIBE patterns",
 	caveat:     "only if " + knownChannels,
 	isQuestion: true,
@@ -421,8 +422,8 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name: "more-consumers",
-	fixes: causes{diagnosis.QueueBacklog, diagnosis.DroppedJobs, diagnosis.OutOfMemory, diagnosis.Eviction,
-		diagnosis.EvictedData},
+	fixes: causes{rule.QueueBacklog, rule.DroppedJobs, rule.OutOfMemory, rule.Eviction,
+		rule.EvictedData},
 	when:     "the consumers of a queue are busy more than half of the time",
 	change:   "run enough consumers to keep up with the jobs",
 	tradeOff: "more jobs run at once, so they finish out of order and put more load on the services that they call",
@@ -466,7 +467,7 @@ func (p *problem) shorterPipeline(w *scenario.Workload) edit {
 		length = int(w.Clump)
 	}
 	shorter := usual
-	if (p.is(diagnosis.LongPipeline) || isJob(w)) && w == p.culprit {
+	if (p.is(rule.LongPipeline) || isJob(w)) && w == p.culprit {
 		shorter = max(1, int(p.scaled(float64(min(usual, length/10)), 0.25)))
 	}
 	instruction := "send " + text.Plural(shorter, "command") + " at a time"
@@ -489,8 +490,8 @@ func (p *problem) slowerPolling() edit {
 	rate := p.resultOf(w).Throughput / p.scaled(10, 4)
 	if w.Workers == 0 {
 		return p.onCulprit(set("rate", fmt.Sprintf("%.3f/s", rate/p.LoadFactor()))).
-			assumingIf(!p.is(diagnosis.Polling), "nearly all calls of "+w.Name+" find the lock taken").
-			onlyIf(p.is(diagnosis.Polling) || w.Purpose == workloads.PurposeLock).
+			assumingIf(!p.is(rule.Polling), "nearly all calls of "+w.Name+" find the lock taken").
+			onlyIf(p.is(rule.Polling) || w.Purpose == workloads.PurposeLock).
 			onlyIf(w.Rate > 0 && w.Steps == nil && w.PartOf == "").
 			describe("let %s retry less often, about %.0f times per second", w.Name, rate)
 	}
@@ -499,11 +500,11 @@ func (p *problem) slowerPolling() edit {
 	if w.Polls() && w.Kind.Accepts("retry_delay") {
 		setting = "retry_delay"
 	}
-	mayWait := p.is(diagnosis.HotKey) && w.ThinkTime.Mean() > 0 && w.Workers > numKeys(w) && w.Purpose == ""
+	mayWait := p.is(rule.HotKey) && w.ThinkTime.Mean() > 0 && w.Workers > numKeys(w) && w.Purpose == ""
 	return p.onCulprit(set(setting, fmt.Sprintf("exponential(%v)", pause))).
-		assumingIf(!p.is(diagnosis.Polling), "the workers of "+w.Name+" only wait for a lock or a change").
+		assumingIf(!p.is(rule.Polling), "the workers of "+w.Name+" only wait for a lock or a change").
 		onlyIf(w.ConsumerProtocol() == nil &&
-			(p.is(diagnosis.Polling) || mayWait)).
+			(p.is(rule.Polling) || mayWait)).
 		describe("let the workers of %s pause for about %s between polls", w.Name, inWords(pause))
 }
 
@@ -545,7 +546,7 @@ func (p *problem) timeForBurst(w *scenario.Workload) time.Duration {
 	every, end := w.Every.Mean(), p.Warmup+p.Duration
 	available := min(every, end-min(*cmp.Or(w.From, &every), end))
 	for _, t := range p.outcome.SLO.Thresholds {
-		isAboutJob := t.Quantity.Topic == result.AboutJobs && cmp.Or(t.Quantity.Selector["workload"], w.Name) == w.Name
+		isAboutJob := t.Quantity.Topic == metric.AboutJobs && cmp.Or(t.Quantity.Selector["workload"], w.Name) == w.Name
 		if isAboutJob && t.IsUpperBound() {
 			available = min(available, time.Duration(t.Limit)*time.Microsecond)
 		}

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/run/diagnosis"
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
@@ -21,8 +23,8 @@ import (
 
 var failoverMitigations = []mitigation{{
 	name: "rolling-handover",
-	fixes: causes{diagnosis.NodeDown, diagnosis.EmptyRestart, diagnosis.ReplicationLag, diagnosis.Loading,
-		diagnosis.StaleSlotMap},
+	fixes: causes{rule.NodeDown, rule.EmptyRestart, rule.ReplicationLag, rule.Loading,
+		rule.StaleSlotMap},
 	when:   "a rolling restart stops primaries while they serve traffic",
 	change: "fail over each primary to its replica before restarting it",
 	apply: func(p *problem) edit {
@@ -33,14 +35,14 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:     "handover",
-	fixes:    causes{diagnosis.NodeDown, diagnosis.EmptyRestart, diagnosis.ReplicationLag, diagnosis.Loading},
+	fixes:    causes{rule.NodeDown, rule.EmptyRestart, rule.ReplicationLag, rule.Loading},
 	when:     "a primary with a replica is stopped at a fixed time, and is restarted or the event is planned",
 	change:   "before stopping the primary, fail over to a replica that stays up, and wait for that to finish",
 	tradeOff: "it does not help when a node crashes",
 	apply:    (*problem).handOver,
 }, {
 	name:     "failover-on-sigterm",
-	fixes:    causes{diagnosis.NodeDown, diagnosis.EmptyRestart, diagnosis.ReplicationLag, diagnosis.Loading},
+	fixes:    causes{rule.NodeDown, rule.EmptyRestart, rule.ReplicationLag, rule.Loading},
 	when:     "a cluster with replicas runs Valkey 9 or later, and nodes are shut down cleanly without a handover",
 	change:   "let a primary hand over to a replica when it is stopped (shutdown-on-sigterm failover)",
 	tradeOff: "writes pause for up to 10 s while the replicas catch up, and it does not help when a node crashes",
@@ -54,20 +56,20 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:     "fail-back",
-	fixes:    causes{diagnosis.NoQuorum},
+	fixes:    causes{rule.NoQuorum},
 	when:     "earlier failovers have put half of the primaries in the zone or on the machine that fails",
 	change:   "once a failed primary is back and in sync, restore its role with CLUSTER FAILOVER",
 	tradeOff: "it has to be done after every failover, and pauses writes briefly",
 	apply:    (*problem).failBack,
 }, {
 	name:   "spread-placement",
-	fixes:  causes{diagnosis.NoQuorum, diagnosis.NoReplica},
+	fixes:  causes{rule.NoQuorum, rule.NoReplica},
 	when:   "a zone or machine fails that holds half of the primaries, or a primary and all its replicas",
 	change: "spread the primaries evenly over at least three zones or machines, each replica apart from its primary",
 	apply:  (*problem).spreadPlacement,
 }, {
 	name:         "three-primaries",
-	fixes:        causes{diagnosis.NoQuorum},
+	fixes:        causes{rule.NoQuorum},
 	when:         "a cluster has fewer than three primaries, so one failure leaves no majority",
 	change:       "run three primaries, each with a replica",
 	addsCapacity: true,
@@ -77,7 +79,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:   "sentinel-majority",
-	fixes:  causes{diagnosis.NoQuorum},
+	fixes:  causes{rule.NoQuorum},
 	when:   "there are fewer than three Sentinels, or the quorum is more than a majority",
 	change: "run at least three Sentinels, with a majority as the quorum",
 	apply: func(p *problem) edit {
@@ -87,7 +89,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:   "allow-failover",
-	fixes:  causes{diagnosis.FailoverBlocked},
+	fixes:  causes{rule.FailoverBlocked},
 	when:   "replicas are not allowed to start a failover",
 	change: "turn off cluster-replica-no-failover",
 	caveat: "may promote a replica excluded on purpose",
@@ -97,7 +99,7 @@ var failoverMitigations = []mitigation{{
 }, {
 	name:     "promote-stale-replicas",
 	givesUp:  guarantees{workloads.Durability},
-	fixes:    causes{diagnosis.FailoverBlocked},
+	fixes:    causes{rule.FailoverBlocked},
 	when:     "a replica's data is too old for it to be promoted",
 	change:   "let a replica fail over however old its data is (cluster-replica-validity-factor 0)",
 	tradeOff: "the writes that the replica has missed are lost",
@@ -107,7 +109,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:   "replica-migration",
-	fixes:  causes{diagnosis.NoReplica},
+	fixes:  causes{rule.NoReplica},
 	when:   "a spare replica is not allowed to move to a primary that has none",
 	change: "let spare replicas migrate to primaries that have none",
 	apply: func(p *problem) edit {
@@ -118,7 +120,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:         "more-replicas",
-	fixes:        causes{diagnosis.NoReplica, diagnosis.TooFewReplicas, diagnosis.FailoverBlocked},
+	fixes:        causes{rule.NoReplica, rule.TooFewReplicas, rule.FailoverBlocked},
 	when:         "a shard runs out of replicas, and the fault would not hit a new one as well",
 	change:       "add a replica to each primary",
 	addsCapacity: true,
@@ -139,8 +141,8 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:     "partial-coverage",
-	fixes:    causes{diagnosis.NoReplica, diagnosis.SlotUnassigned, diagnosis.FailoverBlocked},
-	eases:    causes{diagnosis.NodeDown, diagnosis.Partition},
+	fixes:    causes{rule.NoReplica, rule.SlotUnassigned, rule.FailoverBlocked},
+	eases:    causes{rule.NodeDown, rule.Partition},
 	when:     "healthy shards reply CLUSTERDOWN because some slots are not served",
 	change:   "keep serving the other slots when a shard is down (cluster-require-full-coverage no)",
 	tradeOff: "the application must tolerate some keys being unavailable",
@@ -150,7 +152,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:     "persistence",
-	fixes:    causes{diagnosis.EmptyRestart, diagnosis.NotPersisted},
+	fixes:    causes{rule.EmptyRestart, rule.NotPersisted},
 	when:     "a primary restarts without its data, or without its latest writes",
 	change:   "keep an append-only file on a persistent disk",
 	tradeOff: "the node has to load the file before it serves commands again",
@@ -164,7 +166,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:     "delayed-restart",
-	fixes:    causes{diagnosis.EmptyRestart},
+	fixes:    causes{rule.EmptyRestart},
 	when:     "a primary restarts empty before its replica has been promoted",
 	change:   "restart a primary only after its replica has been promoted",
 	tradeOff: "its keys are unavailable until the failover",
@@ -181,7 +183,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:     "longer-failure-timeout",
-	fixes:    causes{diagnosis.FalseFailover},
+	fixes:    causes{rule.FalseFailover},
 	when:     "a running primary is declared dead",
 	change:   "raise cluster-node-timeout, or Sentinel's down-after-milliseconds, to at least 15 s",
 	tradeOff: "a real failure takes longer to detect",
@@ -193,7 +195,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:   "min-replicas",
-	fixes:  causes{diagnosis.SplitBrain, diagnosis.ReplicationLag},
+	fixes:  causes{rule.SplitBrain, rule.ReplicationLag},
 	when:   "acknowledged writes are lost, and primaries accept writes without a replica",
 	change: "reject writes unless a replica is in sync (min-replicas-to-write 1, min-replicas-max-lag 1)",
 	caveat: "writes fail while no replica is in sync",
@@ -205,7 +207,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:     "wait-for-replica",
-	fixes:    causes{diagnosis.SplitBrain, diagnosis.ReplicationLag, diagnosis.NotPersisted},
+	fixes:    causes{rule.SplitBrain, rule.ReplicationLag, rule.NotPersisted},
 	when:     "acknowledged writes are lost, and clients do not wait for replicas",
 	change:   "follow each write with WAIT 1",
 	tradeOff: "every write takes one more round trip",
@@ -221,7 +223,7 @@ var failoverMitigations = []mitigation{{
 }, {
 	name:       "no-min-replicas",
 	givesUp:    guarantees{workloads.Durability},
-	fixes:      causes{diagnosis.TooFewReplicas},
+	fixes:      causes{rule.TooFewReplicas},
 	when:       "writes are rejected for lack of replicas",
 	change:     "accept writes without a replica (min-replicas-to-write 0)",
 	tradeOff:   "a primary that is cut off accepts writes that are then lost",
@@ -232,8 +234,8 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:   "shorter-failure-timeout",
-	fixes:  causes{diagnosis.NodeDown, diagnosis.Partition},
-	eases:  causes{diagnosis.SplitBrain},
+	fixes:  causes{rule.NodeDown, rule.Partition},
+	eases:  causes{rule.SplitBrain},
 	when:   "failures take more than 5 s to detect, or an SLO needs a faster failover",
 	change: "lower cluster-node-timeout, or Sentinel's down-after-milliseconds, to 5 s or less, but not below 1 s",
 	caveat: "a longer stall causes a false failover",
@@ -241,17 +243,17 @@ var failoverMitigations = []mitigation{{
 		timeout, setting := p.FailureTimeout()
 		to := 5 * time.Second
 		delayed := slices.ContainsFunc(p.outcome.Runs, func(r result.SeedMetrics) bool {
-			return r.Values["outage.longest"] > 1e6*maxFailoverTime(timeout).Seconds()
+			return r.Values[metric.OutageLongest.String()] > 1e6*maxFailoverTime(timeout).Seconds()
 		})
 		if timeout <= to && !delayed && p.missesFailoverSLO() {
 			to = max(time.Second, timeout/2)
 		}
-		return set(setting, to).onlyIf(to < timeout && p.Cluster.Replicas.Max() > 0 && !p.has(diagnosis.FalseFailover)).
+		return set(setting, to).onlyIf(to < timeout && p.Cluster.Replicas.Max() > 0 && !p.has(rule.FalseFailover)).
 			describe("lower %s to %s", setting, inWords(to))
 	},
 }, {
 	name:   "takeover",
-	fixes:  causes{diagnosis.NoQuorum, diagnosis.FailoverBlocked},
+	fixes:  causes{rule.NoQuorum, rule.FailoverBlocked},
 	when:   "dead primaries have running replicas that cannot win an election",
 	change: "promote the replicas by hand with CLUSTER FAILOVER TAKEOVER",
 	caveat: "loses writes if the primary is only cut off",
@@ -263,16 +265,16 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:  "retries",
-	fixes: causes{diagnosis.InstantRetries, diagnosis.NodeDown, diagnosis.FailedFlush},
-	eases: causes{diagnosis.Partition, diagnosis.NoQuorum, diagnosis.FalseFailover, diagnosis.Migration,
-		diagnosis.Loading, diagnosis.StaleSlotMap, diagnosis.WritePause, diagnosis.Stall, diagnosis.TooFewReplicas,
-		diagnosis.SlotUnassigned},
+	fixes: causes{rule.InstantRetries, rule.NodeDown, rule.FailedFlush},
+	eases: causes{rule.Partition, rule.NoQuorum, rule.FalseFailover, rule.Migration,
+		rule.Loading, rule.StaleSlotMap, rule.WritePause, rule.Stall, rule.TooFewReplicas,
+		rule.SlotUnassigned},
 	when:     "operations fail with errors that can be retried, and clients give up before a failover ends",
 	change:   "retry failed commands with backoff for about 40 s",
 	tradeOff: "the outage is no shorter, and a retry can apply a write twice",
 	caveat:   "requests wait out the outage",
 	apply: func(p *problem) edit {
-		if p.has(diagnosis.FailedFlush) { // The application sees none of these errors.
+		if p.has(rule.FailedFlush) { // The application sees none of these errors.
 			return p.retryThroughOutage(client.RetryableErrorNames()...)
 		}
 		return p.retryThroughOutage().onlyIf(slices.ContainsFunc(client.RetryableErrorNames(), p.failsWith))

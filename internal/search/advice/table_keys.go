@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
 	"hotslot/result"
@@ -18,15 +18,15 @@ import (
 )
 
 // unevenUse lists the causes that a wide hash tag can be behind.
-var unevenUse = causes{diagnosis.HotSlot, diagnosis.HotKey, diagnosis.Imbalance, diagnosis.SlowCommand, diagnosis.Burst,
-	diagnosis.BigValues, diagnosis.Bandwidth,
-	diagnosis.BandwidthCredits, diagnosis.OutOfMemory, diagnosis.Eviction}
+var unevenUse = causes{rule.HotSlot, rule.HotKey, rule.Imbalance, rule.SlowCommand, rule.Burst,
+	rule.BigValues, rule.Bandwidth,
+	rule.BandwidthCredits, rule.OutOfMemory, rule.Eviction}
 
 // The causes that reading from replicas fixes, and those that it eases.
 var (
-	readLoad    = causes{diagnosis.HotKey, diagnosis.Load, diagnosis.Imbalance, diagnosis.Replication}
-	costlyReads = causes{diagnosis.HotSlot, diagnosis.Burst, diagnosis.SlowCommand, diagnosis.BigValues,
-		diagnosis.Bandwidth, diagnosis.BandwidthCredits}
+	readLoad    = causes{rule.HotKey, rule.Load, rule.Imbalance, rule.Replication}
+	costlyReads = causes{rule.HotSlot, rule.Burst, rule.SlowCommand, rule.BigValues,
+		rule.Bandwidth, rule.BandwidthCredits}
 )
 
 var keyMitigations = []mitigation{{
@@ -89,8 +89,8 @@ var keyMitigations = []mitigation{{
 	}),
 }, {
 	name: "even-slots",
-	fixes: causes{diagnosis.UnevenSlots, diagnosis.Imbalance, diagnosis.OutOfMemory, diagnosis.Eviction,
-		diagnosis.Bandwidth},
+	fixes: causes{rule.UnevenSlots, rule.Imbalance, rule.OutOfMemory, rule.Eviction,
+		rule.Bandwidth},
 	when:     "the primaries own different numbers of slots",
 	change:   "give every primary the same number of slots",
 	tradeOff: notMoved,
@@ -99,23 +99,23 @@ var keyMitigations = []mitigation{{
 			onlyIf(len(p.Cluster.Slots) > 0 && !p.Cluster.HasPlacementRule()).
 			plus(p.eachEvent(func(e *fault.Event) edit {
 				plans := slices.Contains(e.Do.Action().Settings, "planner")
-				return set("planner", "fair").onlyIf(plans && p.is(diagnosis.UnevenSlots, diagnosis.Imbalance))
+				return set("planner", "fair").onlyIf(plans && p.is(rule.UnevenSlots, rule.Imbalance))
 			}))
 	},
 }, {
 	name:  "balance-slots",
-	fixes: causes{diagnosis.Imbalance, diagnosis.HotKey, diagnosis.HotSlot},
-	eases: causes{diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.FanOut},
+	fixes: causes{rule.Imbalance, rule.HotKey, rule.HotSlot},
+	eases: causes{rule.SlowCommand, rule.BigValues, rule.FanOut},
 	when: "another placement of the slots would relieve the busiest primary, " +
 		"and no slot alone takes more than 70% of one",
 	change:   "move slots between primaries to even out their load",
 	tradeOff: "the placement has to be revisited when other keys become busy; " + notMoved,
 	apply: func(p *problem) edit {
-		return p.balanceSlots().providedIf(p.cause.CausedBy == diagnosis.Burst, "every burst goes to the same slots")
+		return p.balanceSlots().providedIf(p.cause.CausedBy == rule.Burst, "every burst goes to the same slots")
 	},
 }, {
 	name:         "own-shard",
-	eases:        causes{diagnosis.HotKey, diagnosis.HotSlot},
+	eases:        causes{rule.HotKey, rule.HotSlot},
 	when:         "one primary can serve the hottest slot, and at least 10% of its primary's load is from other slots",
 	change:       "add a shard that serves only the hot key or hash tag",
 	tradeOff:     "the slot still cannot outgrow one primary; " + notMoved,
@@ -124,7 +124,7 @@ var keyMitigations = []mitigation{{
 }, {
 	name:    "sharded-counter",
 	givesUp: guarantees{workloads.WholeKeys},
-	fixes:   causes{diagnosis.HotKey, diagnosis.HotSlot},
+	fixes:   causes{rule.HotKey, rule.HotSlot},
 	when:    "the hot key is a counter that is mostly written",
 	change:  "split the counter across as few keys as will do, on different primaries",
 	tradeOff: "a read has to sum all the keys, and INCR no longer returns the total, " +
@@ -132,7 +132,7 @@ var keyMitigations = []mitigation{{
 	apply: eachCulprit((*problem).splitCounter),
 }, {
 	name:     "more-queues",
-	fixes:    causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.SlowCommand, diagnosis.Imbalance},
+	fixes:    causes{rule.HotKey, rule.HotSlot, rule.SlowCommand, rule.Imbalance},
 	when:     "the busy keys are job queues, and there are fewer than four per primary",
 	change:   "split each queue into several, each with its own hash tag",
 	tradeOff: "jobs are no longer taken in one order",
@@ -179,9 +179,9 @@ var keyMitigations = []mitigation{{
 }, {
 	name:    "local-cache",
 	givesUp: guarantees{workloads.FreshReads},
-	fixes: causes{diagnosis.HotKey, diagnosis.BigValues, diagnosis.SlowCommand, diagnosis.Bandwidth,
-		diagnosis.BandwidthCredits},
-	eases: causes{diagnosis.HotSlot, diagnosis.Load, diagnosis.Imbalance, diagnosis.Burst},
+	fixes: causes{rule.HotKey, rule.BigValues, rule.SlowCommand, rule.Bandwidth,
+		rule.BandwidthCredits},
+	eases: causes{rule.HotSlot, rule.Load, rule.Imbalance, rule.Burst},
 	when: "the busy workload reads whole values or ranges, some of its keys stand out, " +
 		"and it has no local cache",
 	change:   "cache values in each client process",
@@ -189,7 +189,7 @@ var keyMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		ttl := p.cacheTTL()
 		// With an even load, a cache would work only because scenarios have fewer keys than production.
-		isEven := p.is(diagnosis.Load, diagnosis.Imbalance, diagnosis.Burst) && !isSkewed(p.culprit) &&
+		isEven := p.is(rule.Load, rule.Imbalance, rule.Burst) && !isSkewed(p.culprit) &&
 			numKeys(p.culprit) > hottestKeys
 		const entries = 10_000
 		settings := set("cache.entries", entries).and("cache.ttl", ttl).
@@ -210,8 +210,8 @@ var keyMitigations = []mitigation{{
 }, {
 	name:     "key-copies",
 	givesUp:  guarantees{workloads.FreshReads},
-	fixes:    causes{diagnosis.HotKey},
-	eases:    causes{diagnosis.BigValues, diagnosis.Bandwidth},
+	fixes:    causes{rule.HotKey},
+	eases:    causes{rule.BigValues, rule.Bandwidth},
 	when:     "a few keys are read-heavy, and every write replaces the whole value",
 	change:   "keep several copies of the hottest keys in different slots",
 	tradeOff: "a write has to update every copy, and the copies can briefly differ",
@@ -233,8 +233,8 @@ var keyMitigations = []mitigation{{
 }, {
 	name:    "split-key",
 	givesUp: guarantees{workloads.WholeKeys},
-	fixes: causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.OutOfMemory,
-		diagnosis.Eviction},
+	fixes: causes{rule.HotKey, rule.HotSlot, rule.Imbalance, rule.OutOfMemory,
+		rule.Eviction},
 	when:   "a few keys are written often or hold collections, and no command such as SETNX needs the whole key",
 	change: "split the hottest keys into as few keys as will do, on different primaries",
 	tradeOff: "order, atomicity and any limit hold only within one key, " +
@@ -242,7 +242,7 @@ var keyMitigations = []mitigation{{
 	apply: eachCulprit((*problem).splitKey),
 }, {
 	name:     "reject-locally",
-	fixes:    causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.SlowCommand},
+	fixes:    causes{rule.HotKey, rule.HotSlot, rule.SlowCommand},
 	when:     "the workload of the hot key declares a `limit`",
 	change:   "once a caller is over its limit, refuse its requests in the client until the window ends",
 	tradeOff: "refused requests are no longer counted in Redis",
@@ -253,7 +253,7 @@ var keyMitigations = []mitigation{{
 	perProcess: true,
 }, {
 	name:     "split-quota",
-	fixes:    causes{diagnosis.HotKey, diagnosis.HotSlot},
+	fixes:    causes{rule.HotKey, rule.HotSlot},
 	when:     "the hot key is a rate limiter",
 	change:   "split the key, and give each part an equal share of the limit",
 	tradeOff: "the limit becomes approximate: some requests are rejected slightly before the limit is reached",
@@ -269,7 +269,7 @@ var keyMitigations = []mitigation{{
 }, {
 	name:     "buffered-counter",
 	givesUp:  guarantees{workloads.WholeKeys, workloads.Durability},
-	fixes:    causes{diagnosis.HotKey, diagnosis.HotSlot},
+	fixes:    causes{rule.HotKey, rule.HotSlot},
 	when:     "the hot key often gets INCR, INCRBY, HINCRBY, ZINCRBY or PFADD",
 	change:   "add up increments in each client process, and send the total every 10 ms",
 	tradeOff: "an increment no longer returns the total, and a client that crashes loses its buffer",
@@ -305,7 +305,7 @@ func (p *problem) splitCounter() edit {
 func (p *problem) splitKey() edit {
 	w := p.culprit
 	all := w.Count <= hottestKeys
-	if p.is(diagnosis.OutOfMemory, diagnosis.Eviction) && (!all || w.Elements < bigCollection) {
+	if p.is(rule.OutOfMemory, rule.Eviction) && (!all || w.Elements < bigCollection) {
 		return edit{} // Only a few big collections can fill one node and not the others.
 	}
 	parts := p.parts()
@@ -323,7 +323,7 @@ func (p *problem) splitKey() edit {
 		assumingIf(partial && w.Purpose != workloads.PurposeRateLimiter,
 			"each script or batch needs only one part of the data").
 		onlyIf(!fixed && (readShare(w) < 0.8 || w.Elements > 0) && p.Cluster.Primaries > 1 &&
-			(all || isSkewed(w) && w.Kind.Accepts("sharded_keys") && w.Elements == 0 && p.is(diagnosis.HotKey))).
+			(all || isSkewed(w) && w.Kind.Accepts("sharded_keys") && w.Elements == 0 && p.is(rule.HotKey))).
 		describe("split %s into %s", p.hottestKeysName(), p.describeParts(parts, "key"))
 }
 

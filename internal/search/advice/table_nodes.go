@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"hotslot/internal/quote"
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/catalog"
@@ -23,7 +23,7 @@ import (
 
 var memoryMitigations = []mitigation{{
 	name:     "trim-streams",
-	fixes:    causes{diagnosis.GrowingCollection, diagnosis.OutOfMemory, diagnosis.Eviction},
+	fixes:    causes{rule.GrowingCollection, rule.OutOfMemory, rule.Eviction},
 	when:     "a stream has no maximum length, and its consumers keep up",
 	change:   "trim streams with XADD MAXLEN",
 	tradeOff: "this length is only for the short run; in production, use the longest that fits in memory",
@@ -42,7 +42,7 @@ var memoryMitigations = []mitigation{{
 }, {
 	name:    "trim-collections",
 	givesUp: guarantees{workloads.Retention},
-	fixes:   causes{diagnosis.GrowingCollection, diagnosis.OutOfMemory, diagnosis.Eviction},
+	fixes:   causes{rule.GrowingCollection, rule.OutOfMemory, rule.Eviction},
 	when:    "a list or sorted set is added to, but nothing is ever removed",
 	change:  "cap the collection with LTRIM or ZREMRANGEBYRANK",
 	tradeOff: "the oldest elements are deleted; choose a length that fits in production, because a sorted " +
@@ -68,7 +68,7 @@ var memoryMitigations = []mitigation{{
 	},
 }, {
 	name:   "limit-output-buffers",
-	fixes:  causes{diagnosis.SlowReader, diagnosis.SlowSubscriber, diagnosis.OutOfMemory, diagnosis.Eviction},
+	fixes:  causes{rule.SlowReader, rule.SlowSubscriber, rule.OutOfMemory, rule.Eviction},
 	when:   "replies or messages for a slow client can fill the node's memory",
 	change: "disconnect clients whose output buffer grows large (client-output-buffer-limit)",
 	caveat: "disconnected clients lose unread replies",
@@ -80,14 +80,14 @@ var memoryMitigations = []mitigation{{
 		}
 		// The limit applies to each client, and together they must leave room for the data.
 		limit := max(n.MaxWritePerCycle, min(32<<20, cmp.Or(n.Maxmemory, math.MaxInt64)/max(20, 4*subscribers)))
-		readers := p.is(diagnosis.SlowReader) || p.Network.ClientBandwidth > 0
+		readers := p.is(rule.SlowReader) || p.Network.ClientBandwidth > 0
 		return set("node.client_output_buffer_limit_pubsub", byteSize(limit)).
 			onlyIf(subscribers > 0 && (n.HardBytes == 0 || n.HardBytes > limit)).
 			andIf(readers && n.Hard == 0, "node.client_output_buffer_limit_normal", byteSize(limit))
 	},
 }, {
 	name:   "larger-output-buffers",
-	fixes:  causes{diagnosis.SlowReader, diagnosis.SlowSubscriber},
+	fixes:  causes{rule.SlowReader, rule.SlowSubscriber},
 	when:   "clients are disconnected for exceeding their output buffer limit, and a larger buffer fits in maxmemory",
 	change: "raise client-output-buffer-limit to at least eight times its value",
 	caveat: "a stuck client holds that much memory",
@@ -96,7 +96,7 @@ var memoryMitigations = []mitigation{{
 		path := "node.client_output_buffer_limit_normal"
 		hard := factor * n.Hard
 		soft := factor * n.Soft
-		if p.is(diagnosis.SlowSubscriber) {
+		if p.is(rule.SlowSubscriber) {
 			path = "node.client_output_buffer_limit_pubsub"
 			hard = factor * n.HardBytes
 			soft = factor * n.SoftBytes
@@ -106,7 +106,7 @@ var memoryMitigations = []mitigation{{
 	},
 }, {
 	name:       "expire-keys",
-	fixes:      causes{diagnosis.OutOfMemory, diagnosis.Eviction},
+	fixes:      causes{rule.OutOfMemory, rule.Eviction},
 	when:       "new keys are written with no TTL, or fill the memory before they expire",
 	change:     "write each new key with SET EX, and a TTL short enough for the keys to fit in memory",
 	tradeOff:   "the TTL shown takes effect within the run; choose the longest that fits in production",
@@ -122,7 +122,7 @@ var memoryMitigations = []mitigation{{
 	}),
 }, {
 	name:     "protect-queues",
-	fixes:    causes{diagnosis.EvictedData},
+	fixes:    causes{rule.EvictedData},
 	when:     "the eviction policy may delete queues, streams or counters",
 	change:   "evict only keys that have a TTL (maxmemory-policy volatile-lru)",
 	tradeOff: "writes fail when no such key is left",
@@ -131,7 +131,7 @@ var memoryMitigations = []mitigation{{
 	},
 }, {
 	name:         "more-memory",
-	fixes:        causes{diagnosis.OutOfMemory, diagnosis.Eviction, diagnosis.EvictedData},
+	fixes:        causes{rule.OutOfMemory, rule.Eviction, rule.EvictedData},
 	when:         "maxmemory is set, and is below what the node type offers, if there is one",
 	change:       "give each node more memory",
 	tradeOff:     "data that grows without bound fills it again",
@@ -153,7 +153,7 @@ var memoryMitigations = []mitigation{{
 }, {
 	name:     "eviction",
 	givesUp:  guarantees{workloads.Retention},
-	fixes:    causes{diagnosis.OutOfMemory},
+	fixes:    causes{rule.OutOfMemory},
 	when:     "writes are rejected; only keys with a TTL are evicted if a workload must keep its data",
 	change:   "evict keys when memory is full",
 	tradeOff: "evicted keys are lost, including sessions and locks",
@@ -169,7 +169,7 @@ var memoryMitigations = []mitigation{{
 		}
 		e := set("node.maxmemory_policy", policy).onlyIf(p.failsWith("OOM") && policy != p.Node.MaxmemoryPolicy)
 		// Eviction does not trim a growing collection, but deletes all of it.
-		e = e.onlyIf(onlyVolatile || !p.has(diagnosis.GrowingCollection))
+		e = e.onlyIf(onlyVolatile || !p.has(rule.GrowingCollection))
 		e = e.assumingIf(p.anyWorkload(func(w *scenario.Workload) bool {
 			return w.Purpose != workloads.PurposeCache && (!onlyVolatile || expires(w))
 		}), "evicted keys can be loaded again")
@@ -218,7 +218,7 @@ func (p *problem) deepestBacklog(w *scenario.Workload) (jobs float64) {
 
 var persistenceMitigations = []mitigation{{
 	name:   "larger-replica-buffer",
-	fixes:  causes{diagnosis.ResyncLoop},
+	fixes:  causes{rule.ResyncLoop},
 	when:   "replicas have an output buffer limit",
 	change: "raise the replicas' client-output-buffer-limit to eight times its value",
 	caveat: "needs that much spare memory",
@@ -231,7 +231,7 @@ var persistenceMitigations = []mitigation{{
 	},
 }, {
 	name:     "larger-backlog",
-	fixes:    causes{diagnosis.ResyncLoop, diagnosis.Fork, diagnosis.Loading, diagnosis.FalseFailover},
+	fixes:    causes{rule.ResyncLoop, rule.Fork, rule.Loading, rule.FalseFailover},
 	when:     "a replica needed a full resynchronization",
 	change:   "enlarge the replication backlog, so that replicas can resume after a disconnection",
 	tradeOff: "every node uses that much more memory",
@@ -244,8 +244,8 @@ var persistenceMitigations = []mitigation{{
 }, {
 	name:    "no-snapshots",
 	givesUp: guarantees{workloads.Durability},
-	fixes: causes{diagnosis.Fork, diagnosis.Fsync, diagnosis.CPUThrottling, diagnosis.CoreContention,
-		diagnosis.FalseFailover},
+	fixes: causes{rule.Fork, rule.Fsync, rule.CPUThrottling, rule.CoreContention,
+		rule.FalseFailover},
 	when:   "primaries take periodic snapshots",
 	change: "turn off periodic snapshots on the primaries",
 	tradeOff: "backups must come from a replica; without an append-only file, a primary that restarts " +
@@ -257,7 +257,7 @@ var persistenceMitigations = []mitigation{{
 }, {
 	name:     "fsync-everysec",
 	givesUp:  guarantees{workloads.Durability},
-	fixes:    causes{diagnosis.Fsync},
+	fixes:    causes{rule.Fsync},
 	when:     "appendfsync is always",
 	change:   "sync the append-only file once per second",
 	tradeOff: "a host crash can lose about one second of acknowledged writes",
@@ -267,7 +267,7 @@ var persistenceMitigations = []mitigation{{
 }, {
 	name:     "no-fsync-during-rewrite",
 	givesUp:  guarantees{workloads.Durability},
-	fixes:    causes{diagnosis.Fsync},
+	fixes:    causes{rule.Fsync},
 	when:     "the append-only file is synced while a snapshot is being written",
 	change:   "do not sync the append-only file during a rewrite or snapshot",
 	tradeOff: "a host crash during a rewrite can lose up to 30 s of acknowledged writes",
@@ -278,7 +278,7 @@ var persistenceMitigations = []mitigation{{
 	},
 }, {
 	name:         "faster-disk",
-	fixes:        causes{diagnosis.Fsync},
+	fixes:        causes{rule.Fsync},
 	when:         "an fsync takes more than 2 ms",
 	change:       "use a disk that syncs in 1 ms, such as a local SSD",
 	addsCapacity: true,
@@ -287,7 +287,7 @@ var persistenceMitigations = []mitigation{{
 	},
 }, {
 	name:         "smaller-nodes",
-	fixes:        causes{diagnosis.Fork, diagnosis.Loading, diagnosis.ResyncLoop},
+	fixes:        causes{rule.Fork, rule.Loading, rule.ResyncLoop},
 	when:         "each primary holds a large data set",
 	change:       "divide the data among four times as many primaries",
 	addsCapacity: true,
@@ -303,8 +303,8 @@ var persistenceMitigations = []mitigation{{
 	},
 }, {
 	name: "fewer-replicas",
-	fixes: causes{diagnosis.Replication, diagnosis.FanOut, diagnosis.ClusterBus, diagnosis.Bandwidth,
-		diagnosis.BandwidthCredits},
+	fixes: causes{rule.Replication, rule.FanOut, rule.ClusterBus, rule.Bandwidth,
+		rule.BandwidthCredits},
 	when:     "primaries have several replicas, and clients do not read from them",
 	change:   "keep one replica per primary",
 	tradeOff: "after a failover, the shard has no replica until the old primary returns",
@@ -318,7 +318,7 @@ var persistenceMitigations = []mitigation{{
 
 var migrationMitigations = []mitigation{{
 	name:     "gentler-migration",
-	fixes:    causes{diagnosis.Migration, diagnosis.Redirects, diagnosis.Bandwidth, diagnosis.FalseFailover},
+	fixes:    causes{rule.Migration, rule.Redirects, rule.Bandwidth, rule.FalseFailover},
 	when:     "slots are migrated key by key, in large batches or several at a time",
 	change:   "migrate one slot at a time, in batches of 10 keys",
 	tradeOff: "the migration takes longer",
@@ -330,7 +330,7 @@ var migrationMitigations = []mitigation{{
 	},
 }, {
 	name:     "parallel-migration",
-	fixes:    causes{diagnosis.SlowMigration},
+	fixes:    causes{rule.SlowMigration},
 	when:     "several slots are migrated key by key, and the version has no atomic migration",
 	change:   "migrate several slots at a time",
 	tradeOff: "it needs a tool other than redis-cli, and more commands are redirected meanwhile",
@@ -345,7 +345,7 @@ var migrationMitigations = []mitigation{{
 	},
 }, {
 	name:     "atomic-migration",
-	fixes:    causes{diagnosis.Migration, diagnosis.SlowMigration, diagnosis.Redirects, diagnosis.FalseFailover},
+	fixes:    causes{rule.Migration, rule.SlowMigration, rule.Redirects, rule.FalseFailover},
 	when:     "slots are migrated key by key",
 	change:   "use atomic slot migration",
 	tradeOff: "it needs Valkey 9 or Redis 8.4, and pauses writes briefly",
@@ -362,7 +362,7 @@ var migrationMitigations = []mitigation{{
 	},
 }, {
 	name:     "larger-migration-batches",
-	fixes:    causes{diagnosis.SlowMigration, diagnosis.Migration},
+	fixes:    causes{rule.SlowMigration, rule.Migration},
 	when:     "slots are migrated key by key, in small batches",
 	change:   "migrate more keys per MIGRATE command",
 	tradeOff: "each command blocks both nodes for longer",
@@ -375,7 +375,7 @@ var migrationMitigations = []mitigation{{
 	},
 }, {
 	name:   "drain-evenly",
-	fixes:  causes{diagnosis.OutOfMemory, diagnosis.Eviction, diagnosis.UnevenSlots, diagnosis.Imbalance},
+	fixes:  causes{rule.OutOfMemory, rule.Eviction, rule.UnevenSlots, rule.Imbalance},
 	when:   "a drain moves all of its slots to one primary",
 	change: "spread the drained slots over all remaining primaries",
 	apply: func(p *problem) edit {
@@ -385,7 +385,7 @@ var migrationMitigations = []mitigation{{
 	},
 }, {
 	name:   "fix-slots",
-	fixes:  causes{diagnosis.SlotUnassigned, diagnosis.Migration},
+	fixes:  causes{rule.SlotUnassigned, rule.Migration},
 	when:   "a migration was interrupted, or slots were unassigned",
 	change: "run redis-cli --cluster fix",
 	caveat: "a slot whose owner is gone loses its keys",
@@ -406,17 +406,17 @@ func migratesKeys(e *fault.Event) bool {
 }
 
 // busyThread lists the causes that more main threads can absorb.
-var busyThread = causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.Burst,
-	diagnosis.SlowCommand, diagnosis.BigValues, diagnosis.Expiration, diagnosis.Replication, diagnosis.FanOut,
-	diagnosis.RetryStorm, diagnosis.SplitBatches, diagnosis.LongPipeline}
+var busyThread = causes{rule.HotKey, rule.HotSlot, rule.Imbalance, rule.Burst,
+	rule.SlowCommand, rule.BigValues, rule.Expiration, rule.Replication, rule.FanOut,
+	rule.RetryStorm, rule.SplitBatches, rule.LongPipeline}
 
 // protocolCauses lists the causes that can lie in a version's gossip or elections.
-var protocolCauses = causes{diagnosis.NodeDown, diagnosis.FailoverBlocked, diagnosis.ClusterBus,
-	diagnosis.SlotUnassigned}
+var protocolCauses = causes{rule.NodeDown, rule.FailoverBlocked, rule.ClusterBus,
+	rule.SlotUnassigned}
 
 var capacityMitigations = []mitigation{{
 	name:   "fewer-io-threads",
-	fixes:  causes{diagnosis.CoreContention, diagnosis.CPUThrottling},
+	fixes:  causes{rule.CoreContention, rule.CPUThrottling},
 	when:   "a node has more I/O threads than cores",
 	change: "run no more I/O threads than there are cores",
 	apply: func(p *problem) edit {
@@ -425,7 +425,7 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name:         "higher-cpu-limit",
-	fixes:        causes{diagnosis.CPUThrottling},
+	fixes:        causes{rule.CPUThrottling},
 	when:         "the node's container has a CPU limit",
 	change:       "raise the CPU limit to one core per thread, plus one for background work",
 	addsCapacity: true,
@@ -438,8 +438,8 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name: "larger-node",
-	fixes: causes{diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.OutOfMemory, diagnosis.Eviction,
-		diagnosis.CoreContention, diagnosis.CPUThrottling},
+	fixes: causes{rule.Bandwidth, rule.BandwidthCredits, rule.OutOfMemory, rule.Eviction,
+		rule.CoreContention, rule.CPUThrottling},
 	when:         "the scenario names a node type, and a larger one has more of the resource that ran out",
 	change:       "use the cheapest node type that has enough of that resource",
 	tradeOff:     "changing the node type replaces every node",
@@ -447,7 +447,7 @@ var capacityMitigations = []mitigation{{
 	apply:        (*problem).largerNode,
 }, {
 	name:         "more-cores",
-	fixes:        causes{diagnosis.CoreContention},
+	fixes:        causes{rule.CoreContention},
 	when:         "nodes and their threads share the cores of a machine, and there is no node type",
 	change:       "use machines with a core for every thread",
 	addsCapacity: true,
@@ -459,7 +459,7 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name:         "more-bandwidth",
-	fixes:        causes{diagnosis.Bandwidth, diagnosis.BandwidthCredits},
+	fixes:        causes{rule.Bandwidth, rule.BandwidthCredits},
 	when:         "the nodes' bandwidth is limited, and there is no node type",
 	change:       "use nodes with a higher baseline bandwidth",
 	addsCapacity: true,
@@ -477,8 +477,8 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name:  "more-primaries",
-	fixes: causes{diagnosis.Load},
-	eases: append(causes{diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.OutOfMemory, diagnosis.Eviction},
+	fixes: causes{rule.Load},
+	eases: append(causes{rule.Bandwidth, rule.BandwidthCredits, rule.OutOfMemory, rule.Eviction},
 		busyThread...),
 	when:         "the deployment is a cluster",
 	change:       "add primaries, at least doubling their number",
@@ -490,9 +490,9 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name:  "cluster",
-	fixes: causes{diagnosis.Load, diagnosis.Imbalance},
-	eases: append(causes{diagnosis.Bandwidth, diagnosis.BandwidthCredits, diagnosis.OutOfMemory, diagnosis.Eviction,
-		diagnosis.NodeDown, diagnosis.Loading}, busyThread...),
+	fixes: causes{rule.Load, rule.Imbalance},
+	eases: append(causes{rule.Bandwidth, rule.BandwidthCredits, rule.OutOfMemory, rule.Eviction,
+		rule.NodeDown, rule.Loading}, busyThread...),
 	when:   "there is a single primary, and no operation needs several keys in different slots",
 	change: "move to a cluster",
 	tradeOff: "the application needs a cluster client, and the keys of a script, transaction or multi-key command " +
@@ -511,9 +511,9 @@ var capacityMitigations = []mitigation{{
 }, {
 	name:    "more-read-replicas",
 	givesUp: guarantees{workloads.FreshReads},
-	fixes:   causes{diagnosis.Load},
-	eases: causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.BigValues, diagnosis.Bandwidth,
-		diagnosis.BandwidthCredits, diagnosis.SlowCommand},
+	fixes:   causes{rule.Load},
+	eases: causes{rule.HotKey, rule.HotSlot, rule.Imbalance, rule.BigValues, rule.Bandwidth,
+		rule.BandwidthCredits, rule.SlowCommand},
 	when:         "the busy workload is read-heavy",
 	change:       "add replicas, and spread reads over them",
 	tradeOff:     "a read can miss a recent write, and the problem returns if too many replicas are down",
@@ -529,9 +529,9 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name:  "io-threads",
-	fixes: causes{diagnosis.Load},
-	eases: causes{diagnosis.HotKey, diagnosis.HotSlot, diagnosis.Imbalance, diagnosis.Burst, diagnosis.BigValues,
-		diagnosis.FanOut},
+	fixes: causes{rule.Load},
+	eases: causes{rule.HotKey, rule.HotSlot, rule.Imbalance, rule.Burst, rule.BigValues,
+		rule.FanOut},
 	when:         "the version has I/O threads, they are off, and each node has at least four cores",
 	change:       "use four I/O threads",
 	tradeOff:     "each node needs four cores, and commands still run on one thread",
@@ -544,7 +544,7 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name:     "less-gossip",
-	fixes:    causes{diagnosis.ClusterBus},
+	fixes:    causes{rule.ClusterBus},
 	when:     "the node timeout is below one minute",
 	change:   "triple the node timeout, which reduces gossip",
 	tradeOff: "failovers take longer",
@@ -555,9 +555,9 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name:  "upgrade",
-	fixes: append(causes{diagnosis.WritePause, diagnosis.Eviction}, protocolCauses...),
-	eases: causes{diagnosis.FanOut, diagnosis.TopologyQueries, diagnosis.Replication, diagnosis.ResyncLoop,
-		diagnosis.Expiration, diagnosis.Rehashing, diagnosis.Loading, diagnosis.Unknown},
+	fixes: append(causes{rule.WritePause, rule.Eviction}, protocolCauses...),
+	eases: causes{rule.FanOut, rule.TopologyQueries, rule.Replication, rule.ResyncLoop,
+		rule.Expiration, rule.Rehashing, rule.Loading, rule.Unknown},
 	when:     "a newer version is modeled",
 	change:   "upgrade to the newest version of the same server",
 	tradeOff: "every node has to be restarted",
@@ -574,7 +574,7 @@ var capacityMitigations = []mitigation{{
 }, {
 	name:     "switch-to-valkey",
 	fixes:    protocolCauses,
-	eases:    causes{diagnosis.Replication},
+	eases:    causes{rule.Replication},
 	when:     "a cluster runs Redis, whose elections, gossip and replication differ from Valkey's",
 	change:   "switch to the newest version of Valkey",
 	tradeOff: "every node has to be replaced, and Valkey cannot load data written by Redis 7.4 or later",
@@ -603,7 +603,7 @@ func (p *problem) anySends(names string) bool {
 // ordinary failover, unless an SLO makes small gains matter.
 func (p *problem) isVersionDependent() bool {
 	timeout, _ := p.FailureTimeout()
-	ordinary := p.is(diagnosis.NodeDown) &&
+	ordinary := p.is(rule.NodeDown) &&
 		(p.outcome.Control == nil || p.outcome.Control.Longest.Mean < 1e6*maxFailoverTime(timeout).Seconds())
 	return !ordinary || p.missesFailoverSLO()
 }
@@ -639,9 +639,9 @@ func (p *problem) largerNode() edit {
 	}
 	amount := func(t *catalog.NodeType) float64 {
 		switch {
-		case p.is(diagnosis.Bandwidth, diagnosis.BandwidthCredits):
+		case p.is(rule.Bandwidth, rule.BandwidthCredits):
 			return float64(t.Bandwidth)
-		case p.is(diagnosis.OutOfMemory, diagnosis.Eviction):
+		case p.is(rule.OutOfMemory, rule.Eviction):
 			return float64(t.UsableMemory())
 		}
 		return cmp.Or(t.CPUBaseline, float64(t.Cores))
@@ -649,15 +649,15 @@ func (p *problem) largerNode() edit {
 	current, all := p.Node.Hardware, catalog.Builtin()
 	needed := 0.9 * p.scaleFactor() * amount(current) // the next size has roughly, not exactly, twice as much
 	maxmemory := p.scaleFactor() * float64(p.Node.Maxmemory)
-	if p.is(diagnosis.OutOfMemory, diagnosis.Eviction) && maxmemory > 0 && maxmemory <= amount(current) {
+	if p.is(rule.OutOfMemory, rule.Eviction) && maxmemory > 0 && maxmemory <= amount(current) {
 		return edit{} // Raising maxmemory is enough.
 	}
 	for _, n := range p.outcome.Nodes {
-		if p.is(diagnosis.Bandwidth, diagnosis.BandwidthCredits) {
+		if p.is(rule.Bandwidth, rule.BandwidthCredits) {
 			needed = max(needed, n.BytesIn/0.8, n.BytesOut/0.8)
 		}
 	}
-	if p.is(diagnosis.CPUThrottling) {
+	if p.is(rule.CPUThrottling) {
 		needed = max(needed, 1)
 	}
 	engine, family := p.Cluster.Engine(), all.Sizes(current)

@@ -5,7 +5,7 @@ import (
 	"cmp"
 	"slices"
 
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/capacity"
 	"hotslot/result"
@@ -140,10 +140,10 @@ func (c *Comparer) worstOf(s *scenario.Scenario, runs []result.PlainRun, seed ui
 func causeOf(o outcome, run *result.Strategy) *result.Diagnostic {
 	switch o {
 	case slotsUnserved:
-		return cmp.Or(run.Diagnostic(result.Minor, diagnosis.NoQuorum, diagnosis.NoReplica, diagnosis.FailoverBlocked),
+		return cmp.Or(run.Diagnostic(result.Minor, rule.NoQuorum, rule.NoReplica, rule.FailoverBlocked),
 			run.Cause())
 	case clientsStuck:
-		return cmp.Or(run.Diagnostic(result.Minor, diagnosis.StaleSlotMap, diagnosis.TooFewReplicas), run.Cause())
+		return cmp.Or(run.Diagnostic(result.Minor, rule.StaleSlotMap, rule.TooFewReplicas), run.Cause())
 	}
 	return run.Cause()
 }

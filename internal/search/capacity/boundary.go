@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 
+	"hotslot/internal/metric"
 	"hotslot/result"
 )
 
@@ -166,7 +167,7 @@ func addPoint(c *result.StrategyCapacity, p *Probe) {
 // workloadP99 returns the first limit of s on the P99 of one workload, or nil if it has none.
 func workloadP99(s *result.Strategy) *result.Threshold {
 	for _, t := range s.SLO.Thresholds {
-		if q := t.Quantity; q.Metric == "p99" && q.Selector["workload"] != "" && !q.HasWindow() {
+		if q := t.Quantity; q.Metric == metric.P99 && q.Selector["workload"] != "" && !q.HasWindow() {
 			return &t
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"hotslot/internal/run/collect"
+	"hotslot/internal/metric"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/result"
@@ -58,7 +58,7 @@ func (t *trial) operations() float64 {
 	}
 	passes := map[result.Window]bool{{}: true} // A window on a metric without a time series repeats the run.
 	for _, l := range t.limits {
-		if metric, _ := collect.FindMetric(l.Quantity.Metric); !metric.IsTimeSeries() {
+		if l.Quantity.Metric.Info().Span != metric.Series {
 			passes[l.Quantity.Window] = true
 		}
 	}

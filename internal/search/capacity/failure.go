@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/quote"
-	"hotslot/internal/run/collect"
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/threshold"
@@ -169,7 +169,7 @@ func newFailure(s *scenario.Scenario, q Query, nodes string) (trial, error) {
 func (t *trial) recoveryLimit() time.Duration {
 	seconds := time.Hour.Seconds()
 	for _, l := range t.limits {
-		if l.Caps(recoveryMetric) {
+		if l.Caps(metric.RecoveryTime) {
 			seconds = min(seconds, float64(l.Low)/1e6)
 		}
 	}
@@ -195,7 +195,7 @@ func (t trial) atLightLoad() trial {
 		s.Duration = max(s.Duration, written.Duration)
 	}
 	return t.scaled(load / t.load).without(func(l threshold.Threshold) bool {
-		return !coversOutage(l) && l.Quantity.Metric != overloadMetric
+		return !coversOutage(l) && l.Quantity.Metric != metric.Overloaded
 	})
 }
 
@@ -208,10 +208,10 @@ func (t trial) judgedAfter(wait time.Duration) trial {
 	t.limits = slices.Clone(t.limits)
 	for i := range t.limits {
 		l := &t.limits[i]
-		metric, _ := collect.FindMetric(l.Quantity.Metric)
+		info := l.Quantity.Metric.Info()
 		// A window on any other metric takes a second run. The defaults among those describe the end of the run.
-		needsWindow := metric.IsTimeSeries() || !l.IsDefault && !l.Caps(overloadMetric, memoryMetric)
-		if needsWindow && metric.AcceptsWindow() && !l.Quantity.HasWindow() && !coversOutage(*l) {
+		needsWindow := info.Span == metric.Series || !l.IsDefault && !l.Caps(metric.Overloaded, metric.MemoryNeeded)
+		if needsWindow && info.AcceptsWindow() && !l.Quantity.HasWindow() && !coversOutage(*l) {
 			*l = l.During(window)
 		}
 	}
@@ -220,7 +220,7 @@ func (t trial) judgedAfter(wait time.Duration) trial {
 
 // coversOutage reports whether l applies during a failure, and not only after the recovery.
 func coversOutage(l threshold.Threshold) bool {
-	return isAboutFailure(l) || l.Quantity.Topic == result.AboutDataLoss || l.Quantity.Metric == "buffer.lost"
+	return isAboutFailure(l) || l.Quantity.Topic == metric.AboutDataLoss || l.Quantity.Metric == metric.BufferLost
 }
 
 // describeFailure returns the course of a run in which the given nodes fail.

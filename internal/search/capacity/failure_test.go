@@ -90,7 +90,7 @@ workload.jobs = { kind = "queue", keys = ["jobs"], rate = "39/s", consumers = 28
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
 			c := lose(t, newSearcher(test.file, test.set...), Query{Load: test.load}, test.nodes)
-			if got := cmp.Or(c.Miss(), new(result.Threshold)); got.Quantity.Metric != test.misses {
+			if got := cmp.Or(c.Miss(), new(result.Threshold)); got.Quantity.Metric.String() != test.misses {
 				t.Errorf("misses %q after %+v, want %q", got.Expr, c.Failure, test.misses)
 			}
 		})

@@ -5,43 +5,36 @@ import (
 	"fmt"
 	"slices"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/threshold"
 	"hotslot/result"
 )
 
-// The metrics that the searches refer to.
-const (
-	overloadMetric = "overloaded"
-	memoryMetric   = "memory.needed"
-	recoveryMetric = "recovery_time"
-	hitRateMetric  = "hit_rate"
-)
-
 // saturated is the utilization at which a resource has no capacity left.
 const saturated = 0.98
 
-// atMost returns the default threshold that limits a quantity to a share.
-func atMost(quantity string, share float64) threshold.Threshold {
-	return threshold.Default(fmt.Sprintf("%s <= %.4g%%", quantity, 100*share), "")
+// atMost returns the default threshold that limits a metric to a share.
+func atMost(id metric.ID, share float64) threshold.Threshold {
+	return threshold.Default(id, fmt.Sprintf("<= %.4g%%", 100*share), "")
 }
 
 // withHeadroom returns t with the thresholds that h stands for.
 func (t trial) withHeadroom(h Headroom) trial {
 	s := &t.settings
 	t.limits = slices.Clone(t.limits)
-	add := func(applies bool, metric string, share float64) {
+	add := func(applies bool, id metric.ID, share float64) {
 		if applies && share > 0 {
-			t.limits = append(t.limits, atMost(metric, share))
+			t.limits = append(t.limits, atMost(id, share))
 		}
 	}
-	add(true, "node.utilization.max", h.CPU)
-	add(s.ReadsFromReplicas() && s.Cluster.Replicas.Max() > 0, "replica.utilization.max", h.CPU)
-	add(s.Node.CPULimit > 0, "cpu_limit.utilization.max", h.CPU)
-	add(s.Node.Maxmemory > 0, memoryMetric, h.Memory)
+	add(true, metric.NodeUtilizationMax, h.CPU)
+	add(s.ReadsFromReplicas() && s.Cluster.Replicas.Max() > 0, metric.ReplicaUtilizationMax, h.CPU)
+	add(s.Node.CPULimit > 0, metric.CPULimitUtilizationMax, h.CPU)
+	add(s.Node.Maxmemory > 0, metric.MemoryNeeded, h.Memory)
 	canBurst := s.Network.NodeBurst.Bandwidth > 0 // The utilization is then relative to the burst bandwidth.
-	add(s.Network.NodeBandwidth > 0 && !canBurst, "nic.utilization.max", h.Network)
-	add(canBurst, "nic.baseline_load.max", h.Network)
+	add(s.Network.NodeBandwidth > 0 && !canBurst, metric.NICUtilizationMax, h.Network)
+	add(canBurst, metric.NICBaselineLoadMax, h.Network)
 	return t
 }
 
@@ -50,7 +43,7 @@ func (t trial) withHeadroom(h Headroom) trial {
 func consumerLimits(s *scenario.Settings) (limits []threshold.Threshold) {
 	for i := range s.Workloads {
 		if w := &s.Workloads[i]; ConsumerLoad(s, w) > 0 {
-			limits = append(limits, atMost("consumers.utilization", saturated).ForWorkload(w.Name))
+			limits = append(limits, atMost(metric.ConsumersUtilization, saturated).ForWorkload(w.Name))
 		}
 	}
 	return limits
@@ -68,7 +61,7 @@ func ConsumerLoad(s *scenario.Settings, w *scenario.Workload) float64 {
 // needsLoad reports whether l is a lower bound that a cluster misses merely because its load is light, such as
 // one on throughput.
 func needsLoad(l threshold.Threshold) bool {
-	return l.Op.IsGreater() && l.Quantity.Metric != hitRateMetric && l.Quantity.Topic != result.AboutMemory
+	return l.Op.IsGreater() && l.Quantity.Metric != metric.HitRate && l.Quantity.Topic != metric.AboutMemory
 }
 
 // includes reports whether l is among the limits, with or without the outages.
@@ -92,7 +85,7 @@ func refersToEvent(l threshold.Threshold) bool {
 
 // isAboutFailure reports whether l limits the duration of an outage or of a step of a failover.
 func isAboutFailure(l threshold.Threshold) bool {
-	return l.Quantity.IsOutage() || l.Quantity.Metric == recoveryMetric
+	return l.Quantity.IsOutage() || l.Quantity.Metric == metric.RecoveryTime
 }
 
 // Target returns the thresholds that q applies, and those of its strategy that it leaves out.
@@ -124,7 +117,7 @@ func (s *Searcher) Target(q Query) (result.Target, error) {
 	}
 	for _, l := range used {
 		target.Limits = append(target.Limits, l.Condition)
-		if l.Caps("p99") && !l.IsDefault {
+		if l.Caps(metric.P99) && !l.IsDefault {
 			target.P99Limit = min(float64(l.Low), cmp.Or(target.P99Limit, float64(l.Low)))
 		}
 	}

@@ -3,6 +3,7 @@ package capacity
 import (
 	"slices"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
@@ -27,9 +28,9 @@ func PressureOf(c *result.Check) Pressure {
 			continue
 		}
 		switch ratio := float64(l.Value / l.Limit); {
-		case q.Metric == memoryMetric:
+		case q.Metric == metric.MemoryNeeded:
 			p.Memory = max(p.Memory, ratio)
-		case q.IsUtilization && q.Topic == result.AboutBandwidth:
+		case q.IsUtilization && q.Topic == metric.AboutBandwidth:
 			p.Network = max(p.Network, ratio)
 		case l.Caps(result.CPUResource.Metrics()...):
 			p.CPU = max(p.CPU, ratio)

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
@@ -141,7 +142,7 @@ workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "3500/s" }`
 		return checks.Find(result.MarginRun), s
 	}
 	ample, s := confirm(1e5, DefaultOperations)
-	p99 := ample.SLO.Find(result.Quantity{Metric: "p99"})
+	p99 := ample.SLO.Find(result.Quantity{Metric: metric.P99})
 	limit := (p99.Value + 9*p99.CI95[1]) / 10
 	if c, _ := confirm(limit, DefaultOperations); c.Run.Seeds != 10 {
 		t.Errorf("the confirmation has %d seeds, want 10", c.Run.Seeds)

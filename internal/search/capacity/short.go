@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/threshold"
 	"hotslot/result"
@@ -27,7 +28,7 @@ func (s *Searcher) shortened(t trial) (trial, error) {
 		return t, nil
 	}
 	t = t.atPeak().without(isAtPeak).without(func(l threshold.Threshold) bool {
-		return l.Op.IsGreater() && l.Quantity.Metric != hitRateMetric
+		return l.Op.IsGreater() && l.Quantity.Metric != metric.HitRate
 	})
 	for i := range t.limits {
 		if l := &t.limits[i]; l.Quantity.IsUtilization && l.Low*samplingError < saturated {
@@ -107,7 +108,7 @@ func (t trial) withSampledKeys() trial {
 			!slices.Contains([]string{"", "uniform", "zipf", "hot-key", "hot-set"}, w.Popularity.Kind)
 	})
 	countsHits := t.hasCache() ||
-		slices.ContainsFunc(t.limits, func(l threshold.Threshold) bool { return l.Quantity.Metric == hitRateMetric })
+		slices.ContainsFunc(t.limits, func(l threshold.Threshold) bool { return l.Quantity.Metric == metric.HitRate })
 	keys := fewest
 	for keys < perPrimary*s.Cluster.Primaries { // Runs with the same number share their key tables.
 		keys *= 4

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/result"
 )
@@ -33,7 +34,7 @@ func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.Strategy
 	if err != nil {
 		return nil, err
 	}
-	limitsLoad := func(l result.Condition) bool { return !l.IsDefault || l.Caps(overloadMetric) }
+	limitsLoad := func(l result.Condition) bool { return !l.IsDefault || l.Caps(metric.Overloaded) }
 	if q.Headroom.CPU == 0 && !slices.ContainsFunc(target.Limits, limitsLoad) {
 		return nil, ErrUnlimited
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"hotslot/internal/quote"
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/internal/text"
 	"hotslot/result"
 	"hotslot/workloads/keypattern"
@@ -212,7 +212,7 @@ var culpritKinds = []result.RefKind{
 
 // findingName returns the name under which a finding is accepted.
 func findingName(d *result.Diagnostic) string {
-	if d.Rule == diagnosis.OversizedSlot && d.Keys != "" { // It has the same name as in a recording.
+	if d.Rule == rule.OversizedSlot && d.Keys != "" { // It has the same name as in a recording.
 		return string(result.WideTag) + " " + withoutTransient(verbs.ReplaceAllString(d.Keys, keypattern.Variable))
 	}
 	for _, kind := range culpritKinds {

@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
-	"hotslot/internal/run/collect"
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
@@ -78,9 +78,9 @@ func Compare(before, after *result.Result, tolerance float64) *result.Changes {
 func (k *comparer) strategy(old, cur *result.Strategy) result.StrategyChanges {
 	c := result.StrategyChanges{Name: cur.Name, Before: old, After: cur, Offered: [2]float64{old.Offered, cur.Offered},
 		NewFindings: k.findingsWithout(cur, old), ResolvedFindings: k.findingsWithout(old, cur)}
-	for _, how := range collect.Comparisons(cur.Workloads) {
-		m := k.metric(how, seedValues(old, how.String()), seedValues(cur, how.String()))
-		if how.Topic == result.AboutThroughput && m.Verdict != result.IsUnclear && followsLoad(old, cur) {
+	for _, q := range result.ComparedQuantities(cur.Workloads) {
+		m := k.metric(q, seedValues(old, q.String()), seedValues(cur, q.String()))
+		if q.Topic == metric.AboutThroughput && m.Verdict != result.IsUnclear && followsLoad(old, cur) {
 			m.Verdict, m.WithinTolerance = result.FollowsOfferedLoad, true
 		}
 		if m.Before.N+m.After.N > 0 {
@@ -113,9 +113,9 @@ func (k *comparer) findingsWithout(s, other *result.Strategy) []result.Diagnosti
 				(len(d.Subjects) == 0 || d.Subjects[0].Kind == result.NodeRef && d.Severity > result.Suspicious ||
 					slices.Contains(o.Subjects, d.Subjects[0]))
 		}
-		isRelative := d.Rule == diagnosis.CPUImbalance || d.Rule == diagnosis.HotKey && d.Severity == result.Suspicious
+		isRelative := d.Rule == rule.CPUImbalance || d.Rule == rule.HotKey && d.Severity == result.Suspicious
 		node := d.Name(result.NodeRef)
-		willEvict := d.Rule == diagnosis.OutOfMemory && d.Severity == result.Minor && onlyCachesGrow(&s.Data)
+		willEvict := d.Rule == rule.OutOfMemory && d.Severity == result.Minor && onlyCachesGrow(&s.Data)
 		return d.Severity == result.Info || d.CausedBy != "" || slices.ContainsFunc(other.Diagnostics, same) ||
 			isRelative && utilizationOf(other, node) >= utilizationOf(s, node) ||
 			!k.paired && d.Seeds < max(2, s.Seeds) || willEvict
@@ -131,11 +131,13 @@ func utilizationOf(s *result.Strategy, node string) float64 {
 }
 
 // metric compares one metric, given its value for each seed.
-func (k *comparer) metric(how collect.Comparison, before, after []float64) result.MetricChange {
-	c := result.MetricChange{Quantity: how.String(), Metric: how.Metric, Selector: how.Selector, Label: how.Label,
-		Unit: string(how.Unit), Before: k.mean(before), After: k.mean(after),
-		IsResource: how.InPoints && !how.HigherIsBetter}
-	if how.Topic == result.AboutCost {
+func (k *comparer) metric(q result.Quantity, before, after []float64) result.MetricChange {
+	info := q.Metric.Info()
+	how := info.Compare
+	c := result.MetricChange{Quantity: q.String(), Metric: q.Metric, Selector: q.Selector, Label: q.ComparedLabel(),
+		Unit: string(info.Unit), Before: k.mean(before), After: k.mean(after),
+		IsResource: how.InPoints && !info.HigherIsBetter}
+	if q.Topic == metric.AboutCost {
 		c.Currency = cmp.Or(k.currencies[1], k.currencies[0])
 		if c.Currency != k.currencies[0] {
 			c.Before = k.mean(nil)
@@ -144,11 +146,11 @@ func (k *comparer) metric(how collect.Comparison, before, after []float64) resul
 	c.Change = result.Number(c.After.Mean/c.Before.Mean - 1)
 	difference := c.After.Mean - c.Before.Mean
 	allowance := how.Allowance(c.Before.Mean, k.tolerance)
-	c.Topic, c.Limit = how.Topic, result.Number(c.Before.Mean+allowance)
-	if how.HigherIsBetter {
+	c.Topic, c.Limit = q.Topic, result.Number(c.Before.Mean+allowance)
+	if info.HigherIsBetter {
 		c.Limit = result.Number(c.Before.Mean - allowance)
 	}
-	isWorse := (difference < 0) == how.HigherIsBetter
+	isWorse := (difference < 0) == info.HigherIsBetter
 	isRegression := isWorse && math.Abs(difference) > allowance
 	// With different seeds, each of the many metrics is a chance for a false alarm. The intervals
 	// must then be further apart than the tolerance, and a single seed proves nothing.
@@ -174,7 +176,7 @@ func (k *comparer) metric(how collect.Comparison, before, after []float64) resul
 // pairsDiffer reports whether runs with the same seeds show a real difference: the interval of the
 // differences excludes 0 or, because few seeds make it wide, every seed moves in the same direction
 // by more than the tolerance.
-func (k *comparer) pairsDiffer(scale collect.Scale, before, after []float64) bool {
+func (k *comparer) pairsDiffer(scale metric.Scale, before, after []float64) bool {
 	if !k.paired {
 		return false
 	}

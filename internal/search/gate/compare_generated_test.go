@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/run/collect"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
@@ -119,9 +118,9 @@ mix        = { get = 0.7, set = 0.3 }
 }
 
 func TestCompareSeesEveryHarm(t *testing.T) {
-	for _, c := range collect.Comparisons(make([]result.Workload, 1)) {
-		t.Run(c.Metric, func(t *testing.T) {
-			harm, ok := harms[c.Metric]
+	for _, c := range result.ComparedQuantities(make([]result.Workload, 1)) {
+		t.Run(c.Metric.String(), func(t *testing.T) {
+			harm, ok := harms[c.Metric.String()]
 			if !ok {
 				t.Fatal("add a change that makes this metric worse to harms")
 			}
@@ -129,10 +128,10 @@ func TestCompareSeesEveryHarm(t *testing.T) {
 				good := run(t, generatedScenario(t, variant, harm.setup))
 				bad := run(t, generatedScenario(t, variant, harm.setup+" "+harm.change))
 				changes := Compare(good, bad, 0.05)
-				if got := changeIn(changes, c.Metric); got.WithinTolerance || changes.Verdict != result.Fail {
+				if got := changeIn(changes, c.Metric.String()); got.WithinTolerance || changes.Verdict != result.Fail {
 					t.Errorf("variant %d: the harm is not reported: %+v", variant, got)
 				}
-				if got := changeIn(Compare(bad, good, 0.05), c.Metric); !got.WithinTolerance {
+				if got := changeIn(Compare(bad, good, 0.05), c.Metric.String()); !got.WithinTolerance {
 					t.Errorf("variant %d: undoing the harm is a regression: %+v", variant, got)
 				}
 			}
@@ -146,8 +145,8 @@ func TestCompareFalseAlarms(t *testing.T) {
 	tier.Slow(t)
 	const resultsPerScenario = 4
 	alarms, comparisons := 0, 0
-	for i, c := range collect.Comparisons(make([]result.Workload, 1)) {
-		harm := harms[c.Metric]
+	for i, c := range result.ComparedQuantities(make([]result.Workload, 1)) {
+		harm := harms[c.Metric.String()]
 		for j, settings := range []string{harm.setup, harm.setup + " " + harm.change} {
 			s := generatedScenario(t, uint64(2*i+j), settings)
 			var results []*result.Result

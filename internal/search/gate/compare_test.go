@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
@@ -44,7 +44,7 @@ func run(t testing.TB, s *scenario.Scenario) *result.Result {
 // changeIn returns the change of a metric in the first strategy, or a change without a verdict.
 func changeIn(c *result.Changes, metric string) result.MetricChange {
 	all := c.Strategies[0].Metrics
-	if i := slices.IndexFunc(all, func(m result.MetricChange) bool { return m.Metric == metric }); i >= 0 {
+	if i := slices.IndexFunc(all, func(m result.MetricChange) bool { return m.Metric.String() == metric }); i >= 0 {
 		return all[i]
 	}
 	return result.MetricChange{WithinTolerance: true}
@@ -68,13 +68,13 @@ func TestCompareIgnoresKeyOnQuieterNode(t *testing.T) {
 	before := run(t, parse(t, text))
 	after := run(t, parse(t, "client.read_from = 'replica'\n"+text))
 	isHot := func(r *result.Result) bool {
-		return r.Strategies[0].Diagnostic(result.Suspicious, diagnosis.HotKey) != nil
+		return r.Strategies[0].Diagnostic(result.Suspicious, rule.HotKey) != nil
 	}
 	if isHot(before) || !isHot(after) {
 		t.Fatal("the key must stand out only with replica reads")
 	}
 	for _, f := range Compare(before, after, 0.05).Strategies[0].NewFindings {
-		if f.Rule == diagnosis.HotKey {
+		if f.Rule == rule.HotKey {
 			t.Errorf("new finding: %s", f.Message)
 		}
 	}
@@ -166,7 +166,7 @@ func TestCompareOtherLoads(t *testing.T) {
 		}
 	}
 	busy := result.Diagnostic{
-		Rule:     diagnosis.CPUImbalance,
+		Rule:     rule.CPUImbalance,
 		Severity: result.Suspicious,
 		Subjects: []result.Ref{{Kind: result.NodeRef, Name: "primary 0"}},
 		Values:   map[string]float64{result.Utilization: 0.92},
@@ -200,18 +200,18 @@ func TestCompareOutages(t *testing.T) {
 		return r
 	}
 	down := of(28e6, result.Diagnostic{
-		Rule:     diagnosis.NoReplica,
+		Rule:     rule.NoReplica,
 		Area:     result.Topology,
 		Severity: result.Failing,
 		Weight:   0.3,
 	})
 	replaced := of(5e6, result.Diagnostic{
-		Rule:     diagnosis.NodeDown,
+		Rule:     rule.NodeDown,
 		Area:     result.Topology,
 		Severity: result.Failing,
 		Weight:   0.05,
 	},
-		result.Diagnostic{Rule: diagnosis.Unanswered})
+		result.Diagnostic{Rule: rule.Unanswered})
 	if c := Compare(down, replaced, 0.05); c.Verdict != result.Pass {
 		t.Errorf("after a shard that stays down: %+v", c)
 	}

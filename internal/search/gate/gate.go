@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/availability"
 	"hotslot/result"
@@ -87,7 +88,7 @@ func fails(c result.TrafficChange) bool { return c.Level == result.ChangeFails }
 func failsInRun(c result.TrafficChange) bool { return fails(c) && c.IsSimulated() }
 
 // symptoms lists the metrics besides resources that are shown as evidence of a harmful change in traffic.
-var symptoms = []string{"errors.rate", "p99"}
+var symptoms = []metric.ID{metric.ErrorsRate, metric.P99}
 
 // judgeTraffic adds the changes in the recordings and in the data to s, whose metrics and thresholds
 // have been compared.

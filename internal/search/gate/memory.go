@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/result"
 )
 
@@ -130,7 +130,7 @@ func outgrownMemory(was, is *result.Data, pairs []keyspacePair) (all []result.Tr
 // One that names a growing collection stays, because the data has only the declared size of a collection.
 func dropRepeatedForecasts(s *result.StrategyChanges) {
 	s.NewFindings = slices.DeleteFunc(s.NewFindings, func(d result.Diagnostic) bool {
-		isForecast := d.Rule == diagnosis.OutOfMemory && d.Severity == result.Minor && d.Name(result.KeyRef) == ""
+		isForecast := d.Rule == rule.OutOfMemory && d.Severity == result.Minor && d.Name(result.KeyRef) == ""
 		return isForecast && slices.ContainsFunc(s.Traffic, func(c result.TrafficChange) bool {
 			if c.Kind != result.OutOfMemory || !fails(c) {
 				return false

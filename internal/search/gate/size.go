@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"hotslot/internal/run/collect"
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/text"
 	"hotslot/result"
@@ -54,18 +54,18 @@ func (u unit) followedBy(words string) unit {
 	return u
 }
 
-// unitOf returns the unit that package collect calls name. A plain number counts noun.
+// unitOf returns the unit that package metric calls name. A plain number counts noun.
 func unitOf(name, noun string) unit {
-	switch collect.Unit(name) {
-	case collect.Micros:
+	switch metric.Unit(name) {
+	case metric.Micros:
 		return microseconds
-	case collect.PerSecond:
+	case metric.PerSecond:
 		return perSecond
-	case collect.Share:
+	case metric.Share:
 		return percent
-	case collect.Bytes:
+	case metric.Bytes:
 		return byteSize
-	case collect.BytesPerSecond:
+	case metric.BytesPerSecond:
 		return bytesPerSecond
 	}
 	return count(noun)
@@ -76,7 +76,7 @@ func metricUnit(m *result.MetricChange) unit {
 	if m.Currency != "" {
 		return unit{prefix: m.Currency, symbols: []string{"/month"}, factors: map[string]float64{"/month": 1}}
 	}
-	return unitOf(m.Unit, collect.ComparisonLabel(m.Metric))
+	return unitOf(m.Unit, m.Metric.Info().Label)
 }
 
 // singular returns the noun of u for an amount of 1.
@@ -283,7 +283,7 @@ var findingSizes = []struct {
 // findingSize returns the size of a finding. One without a measurement, such as a missing quorum, has none.
 func findingSize(d *result.Diagnostic) size {
 	for _, row := range findingSizes {
-		isOtherKeys := d.Rule == diagnosis.BigKey && row.value == "keys" // It also says how many others are as big.
+		isOtherKeys := d.Rule == rule.BigKey && row.value == "keys" // It also says how many others are as big.
 		if v, ok := d.Values[row.value]; ok && text.Finite(v) && !isOtherKeys {
 			return size{value: v, unit: row.unit, slack: slack}
 		}

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"hotslot/internal/metric"
 	"hotslot/result"
 )
 
@@ -18,7 +19,7 @@ func TestSizeFormats(t *testing.T) {
 		"5kB per key":           {value: 5000, unit: byteSize.per("key")},
 		"7.39%":                 {value: 0.0739, unit: percent},
 		"$1208/month":           {value: 1208.4, unit: metricUnit(&result.MetricChange{Currency: "$"})},
-		"12 lost writes":        {value: 12, unit: metricUnit(&result.MetricChange{Metric: "lost_writes"})},
+		"12 lost writes":        {value: 12, unit: metricUnit(&result.MetricChange{Metric: metric.LostWrites})},
 	} {
 		if got := s.String(); got != want {
 			t.Errorf("got %q, want %q", got, want)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/advice"
@@ -24,7 +25,7 @@ type problem struct {
 	strategy string
 	kind     result.CheckKind
 	cause    result.Rule
-	metric   string
+	metric   metric.ID
 }
 
 // A test simulates an option under the conditions in which another has missed.

@@ -17,6 +17,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/threshold"
@@ -178,7 +179,7 @@ func newReviewer(s *scenario.Scenario, o Options) (*reviewer, error) {
 
 // defaultHeadroom returns the limits on the resources for which the scenario states none.
 func (r *reviewer) defaultHeadroom() capacity.Headroom {
-	unlessStated := func(share float64, metrics ...string) float64 {
+	unlessStated := func(share float64, metrics ...metric.ID) float64 {
 		for _, l := range r.required {
 			if l.Quantity.IsOverall() && slices.Contains(metrics, l.Quantity.Metric) {
 				return 0
@@ -188,7 +189,7 @@ func (r *reviewer) defaultHeadroom() capacity.Headroom {
 	}
 	maxCPU := capacity.DefaultMaxCPU
 	for _, l := range r.required {
-		if l.Caps("node.utilization.max") { // It extends to replicas and CPU limits.
+		if l.Caps(metric.NodeUtilizationMax) { // It extends to replicas and CPU limits.
 			maxCPU = float64(l.Low)
 		}
 	}
@@ -202,7 +203,7 @@ func (r *reviewer) defaultHeadroom() capacity.Headroom {
 	}
 	needsKeys := func(w scenario.Workload) bool { return w.Purpose != workloads.PurposeCache }
 	if r.evicts() && !slices.ContainsFunc(r.settings.Workloads, needsKeys) { // A cache can be sized for its hit ratio.
-		h.Memory = unlessStated(h.Memory, "hit_rate")
+		h.Memory = unlessStated(h.Memory, metric.HitRate)
 	}
 	return h
 }

@@ -82,23 +82,21 @@ func (b *Builder) Simulate(v Variant, opts experiment.Options, metrics, conditio
 		if !t.Never && math.IsNaN(float64(t.Value)) {
 			return nil, fmt.Errorf("%q: the run produced no data for this metric", expr)
 		}
-		b.values[valueKey(v, expr)] = formatMetric(s.Assertions[i].Quantity.Metric, t)
+		b.values[valueKey(v, expr)] = formatMetric(t)
 	}
 	return &Run{r, &r.Strategies[0], &s.Strategies[0].Settings}, nil
 }
 
 func valueKey(v Variant, expr string) string { return fmt.Sprintf("%q %q %q", v.Strategy, v.Set, expr) }
 
-func formatMetric(metric string, t *result.Threshold) string {
+func formatMetric(t *result.Threshold) string {
 	switch {
 	case t.Never:
 		return "never"
 	case t.Unit == "%":
 		return strings.TrimSuffix(text.Percent(float64(t.Value)), "%") + "%" // Percent formats zero as "0"
-	case metric == "throughput" || metric == "offered_load":
-		return text.Rate.Short(float64(t.Value))
 	}
-	return text.UnitOf(t.Unit).Short(float64(t.Value))
+	return text.MetricUnit(t.Quantity.Metric, t.Unit).Short(float64(t.Value))
 }
 
 // PlaceholderSyntax matches {{EXPR}} and {{STRATEGY: EXPR}}. EXPR may end in a brace.

@@ -1,4 +1,4 @@
-package result
+package metric
 
 // A Topic says what a metric is about. Every metric has exactly one.
 type Topic string

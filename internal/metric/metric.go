@@ -1,0 +1,148 @@
+// Package metric describes the measurements that thresholds, comparisons and reports refer to.
+//
+// Each metric is one row of the table in table.go, and has an [ID] such as [P99]. Package collect
+// computes the values.
+package metric
+
+import (
+	"cmp"
+	"slices"
+)
+
+// An ID identifies a metric. It is encoded as the metric's name. The zero ID is no metric.
+//
+// It is a struct so that code cannot spell a metric as a string: use the variables of this package, or
+// [Lookup] for a name that a user wrote.
+type ID struct{ name string }
+
+// An Info is the row of one metric.
+type Info struct {
+	Name        string // in thresholds and results, such as "errors.rate"
+	Label       string // in reports, such as "error rate"
+	Description string // in lists; a row omits it if Label says it all
+	Group       string // heading under which lists show the metric
+	Common      bool   // most users need the metric, so short lists include it
+	Topic       Topic
+
+	Unit             Unit
+	CountsOperations bool    // a rate that is shown in ops/s
+	IsUtilization    bool    // the share of a resource's capacity that is in use
+	MayExceedWhole   bool    // a share that can be above 100%
+	Quantile         float64 // of the operations' latency, up to 1 for the maximum; 0 for other metrics
+
+	Span             Span
+	Selectors        []string // selectors that the metric accepts
+	RequiredSelector string   // the one among them that it needs, if any
+
+	// HigherIsBetter says that an objective on the metric is a lower bound, and a decrease is a regression.
+	HigherIsBetter bool
+	// DependsOnExpiry says that the value changes once the initial keys have expired. An objective on the metric
+	// is then also measured in that state.
+	DependsOnExpiry bool
+	Compare         Comparison
+
+	countsSlots bool // needs hash slots although its topic does not
+}
+
+// A Span says how a metric relates to time, and thus how it is measured in a window.
+type Span uint8
+
+// Values of Span.
+const (
+	Interval   Span = iota // covers the measured interval; each window takes another run
+	Series                 // is recorded over time, so one run serves all windows
+	Cumulative             // accumulates from the start of the run; a window gives its increase, and takes two runs
+	WholeRun               // covers the whole run or the time since an event, and accepts no window
+)
+
+// A Unit is a metric's unit of measurement, written as the suffix of its values.
+type Unit string
+
+// Units of metrics.
+const (
+	Unitless       Unit = ""   // a count or a ratio
+	Micros         Unit = "us" // microseconds
+	PerSecond      Unit = "/s"
+	Share          Unit = "%" // a fraction from 0 to 1, displayed as a percentage
+	Bytes          Unit = "B"
+	BytesPerSecond Unit = "B/s"
+)
+
+// Values of the node selector that match all initial primaries or all initial replicas.
+// They apply only to timeline metrics.
+const (
+	AllPrimaries = "primaries"
+	AllReplicas  = "replicas"
+)
+
+var (
+	all  []ID // in the order of the table
+	rows = map[ID]*Info{}
+)
+
+// define adds a row to the table.
+func define(group string, row Info) ID {
+	id := ID{row.Name}
+	row.Group = group
+	row.Description = cmp.Or(row.Description, row.Label)
+	all = append(all, id)
+	rows[id] = &row
+	return id
+}
+
+// All returns the metrics in the order of the table.
+func All() []ID { return slices.Clone(all) }
+
+// About returns the metrics that have one of the given topics.
+func About(topics ...Topic) []ID {
+	return slices.DeleteFunc(All(), func(id ID) bool { return !slices.Contains(topics, id.Info().Topic) })
+}
+
+// Names returns the names of the given metrics.
+func Names(ids []ID) (names []string) {
+	for _, id := range ids {
+		names = append(names, id.name)
+	}
+	return names
+}
+
+// Lookup returns the metric with the given name, and reports whether it is in the table.
+func Lookup(name string) (ID, bool) {
+	id := ID{name}
+	return id, rows[id] != nil
+}
+
+// Info returns the row of the metric, which the caller must not modify. A result from a later version may
+// have a metric that is not in the table. Its row has nothing but its name, which is also its label.
+func (id ID) Info() *Info {
+	if row := rows[id]; row != nil {
+		return row
+	}
+	return &Info{Name: id.name, Label: id.name}
+}
+
+// String returns the name of the metric.
+func (id ID) String() string { return id.name }
+
+// MarshalText returns the name of the metric.
+func (id ID) MarshalText() ([]byte, error) { return []byte(id.name), nil }
+
+// UnmarshalText accepts any name, so that the results of later versions can be read.
+func (id *ID) UnmarshalText(name []byte) error {
+	id.name = string(name)
+	return nil
+}
+
+// AcceptsWindow reports whether the metric can be restricted to a time window.
+func (m *Info) AcceptsWindow() bool { return m.Span != WholeRun }
+
+// AcceptsOutsideOutages reports whether the metric can leave out the outages of a run.
+func (m *Info) AcceptsOutsideOutages() bool {
+	return m.Span == Series && (m.Topic == AboutLatency || m.Topic == AboutErrors)
+}
+
+// NeedsSlots reports whether the metric concerns hash slots or their migration, and
+// therefore applies only in cluster mode.
+func (m *Info) NeedsSlots() bool {
+	return m.Topic == AboutSlots || m.Topic == AboutMigration || m.countsSlots
+}
