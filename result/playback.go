@@ -196,7 +196,7 @@ type OtherWork struct {
 	Commands int     `json:"commands"`  // commands completed; approximate above 4096
 	Key      string  `json:"key"`       // most frequent key among those commands
 	KeyShare float64 `json:"key_share"` // share of those commands that use Key
-	// the activity that took most of the time, such as "HGETALL of catalog"; may be empty
+	// the activity that took most of the time, such as "HGETALL on catalog"; may be empty
 	Cause       string  `json:"cause,omitempty"`
 	CauseMicros float64 `json:"cause_us,omitzero"` // time taken by Cause
 }

@@ -155,7 +155,7 @@ func (b *Builder) countPending() {
 }
 
 // maxPendingShare is the fraction of pending operations at which a bucket's P99 becomes
-// unknown.
+// unknown, because the slowest 1% could then all be among them.
 const maxPendingShare = 0.01
 
 // maxFailedShare is the corresponding limit for failed operations. Above it, P99 would be
@@ -182,8 +182,9 @@ func p99ByStart(cl *cluster.Cluster) []result.Number {
 		}
 		all[i] = result.Number(math.NaN())
 		failed := float64(started) - float64(ended.Count()+pending)
-		if float64(pending) < maxPendingShare*float64(pending+ended.Count()) &&
-			failed <= maxFailedShare*float64(started) {
+		fewPending := float64(pending) < maxPendingShare*float64(pending+ended.Count())
+		fewFailed := failed <= maxFailedShare*float64(started)
+		if fewPending && fewFailed {
 			all[i] = result.Number(toMicros(ended.Quantile(0.99)))
 		}
 	}

@@ -110,7 +110,9 @@ func (p *callPicker) reply(arrived, replied, received sim.Time, m *wire.Message)
 		return
 	}
 	number := p.threads[m.From].executed()
-	if p.key != everyKey && p.key != m.Key || p.at != 0 && m.Start > p.next {
+	isOtherKey := p.key != everyKey && p.key != m.Key
+	startsAfterFocus := p.at != 0 && m.Start > p.next
+	if isOtherKey || startsAfterFocus {
 		return
 	}
 	if p.at != 0 && m.Start >= p.at {
@@ -121,13 +123,15 @@ func (p *callPicker) reply(arrived, replied, received sim.Time, m *wire.Message)
 		p.interval = min(replied/p.intervalLength, numIntervals-1)
 	}
 	s := &p.slowest[p.interval]
+	wasRetried := m.Hops > 0 || m.Sent > m.FirstSent
 	switch {
-	case m.Status != wire.OK || m.Hops > 0 || m.Sent > m.FirstSent:
+	case m.Status != wire.OK || wasRetried:
 		p.recordRetry(call{m: *m, arrived: arrived, replied: replied, received: received, number: number})
-	case received < p.at:
+	case received < p.at: // It was no longer in flight at the focus time.
 	case received.Sub(m.Start) > s.latency():
 		*s = call{m: *m, arrived: arrived, replied: replied, received: received, number: number}
 	case p.typical.received == 0 && p.interval >= numIntervals/2:
+		// The first command of the second half that sets no record for its interval stands for the others.
 		p.typical = call{m: *m, arrived: arrived, replied: replied, received: received, number: number}
 		p.explainWait(&p.typical)
 	}
@@ -146,6 +150,8 @@ func (p *callPicker) recordRetry(c call) {
 		delete(p.older, id)
 	}
 	if c.m.Status != wire.OK {
+		// Nothing tells us when a client gives up on a command, so an outage would fill the map without bound.
+		// Dropping the older of two generations keeps the commands that are still being retried.
 		if !ok && len(p.refused) >= maxRefused {
 			p.older, p.refused = p.refused, map[commandID]refusals{}
 		}
@@ -157,7 +163,7 @@ func (p *callPicker) recordRetry(c call) {
 		return
 	}
 	c.earlier = r.calls
-	if r.calls == nil {
+	if r.calls == nil { // It was resent without a reply, as after a timeout.
 		r.kinds = 1 << anyFailure
 	}
 	if r.kinds&^p.seen != 0 {
@@ -176,9 +182,10 @@ func (p *callPicker) failed() (first call) {
 		for _, r := range kept {
 			c := r.calls[len(r.calls)-1]
 			c.earlier = r.calls[:len(r.calls)-1]
-			if c.received >= p.at && (first.received == 0 ||
-				cmp.Or(cmp.Compare(c.received, first.received), cmp.Compare(c.m.ID, first.m.ID),
-					cmp.Compare(c.m.Part, first.m.Part)) < 0) {
+			// The IDs break ties, so that the order of the map does not decide.
+			isEarlier := cmp.Or(cmp.Compare(c.received, first.received), cmp.Compare(c.m.ID, first.m.ID),
+				cmp.Compare(c.m.Part, first.m.Part)) < 0
+			if c.received >= p.at && (first.received == 0 || isEarlier) {
 				first = c
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hotslot/result"
+	"hotslot/sim"
 	"hotslot/sim/cluster"
 	"hotslot/sim/fault"
 	"hotslot/sim/wire"
@@ -21,6 +22,7 @@ type nodeCondition struct {
 	blocks, partitions                     int // numbers currently in effect
 }
 
+// state returns the most severe of the conditions, because the picture shows one per node.
 func (c *nodeCondition) state() result.NodeState {
 	switch {
 	case c.absent:
@@ -39,25 +41,36 @@ func (c *nodeCondition) state() result.NodeState {
 	return result.StatePrimary
 }
 
-// apply updates c for event e. An EventBlock with a negative duration marks the end of a block.
-func (c *nodeCondition) apply(e *wire.Event) {
-	switch e.Kind {
+// A nodeEvent is something that happens to one node.
+type nodeEvent struct {
+	at        sim.Time
+	kind      wire.EventKind
+	endsBlock bool // with wire.EventBlock: the main thread is free again, which the timeline has no event for
+}
+
+// apply updates c for event e.
+func (c *nodeCondition) apply(e nodeEvent) {
+	switch e.kind {
 	case wire.EventKill, wire.EventHostCrash:
 		c.down, c.paused, c.syncing = true, false, false
 	case wire.EventRestart:
 		c.absent, c.down = false, false
 	case wire.EventPause, wire.EventResume:
-		c.paused = e.Kind == wire.EventPause
+		c.paused = e.kind == wire.EventPause
 	case wire.EventBlock:
-		c.blocks += cmp.Compare(e.A, 0)
+		if e.endsBlock {
+			c.blocks--
+		} else {
+			c.blocks++
+		}
 	case wire.EventPartition:
 		c.partitions++
 	case wire.EventHeal:
 		c.partitions--
 	case wire.EventFullResync, wire.EventPartialResync, wire.EventSynced:
-		c.syncing = e.Kind == wire.EventFullResync
+		c.syncing = e.kind == wire.EventFullResync
 	case wire.EventBecamePrimary, wire.EventBecameReplica:
-		c.replica, c.syncing = e.Kind == wire.EventBecameReplica, false
+		c.replica, c.syncing = e.kind == wire.EventBecameReplica, false
 	}
 }
 
@@ -68,14 +81,13 @@ func stateHistories(cl *cluster.Cluster) [][]result.StateChange {
 		_, replica := cl.Shape.ShardOf(id)
 		c := nodeCondition{absent: id >= cl.Shape.InitialNodes(), replica: replica >= 0}
 		history := []result.StateChange{{State: c.state()}}
-		for i := range events {
-			e := &events[i]
+		for i, e := range events {
 			c.apply(e)
-			if i+1 < len(events) && events[i+1].At == e.At {
+			if i+1 < len(events) && events[i+1].at == e.at {
 				continue // skip states that last no time
 			}
-			if state := c.state(); state != history[len(history)-1].State && e.At < cl.Span.To {
-				history = append(history, result.StateChange{Seconds: e.At.Sub(0).Seconds(), State: state})
+			if state := c.state(); state != history[len(history)-1].State && e.at < cl.Span.To {
+				history = append(history, result.StateChange{Seconds: e.at.Sub(0).Seconds(), State: state})
 			}
 		}
 		histories[id] = history
@@ -84,31 +96,33 @@ func stateHistories(cl *cluster.Cluster) [][]result.StateChange {
 }
 
 // eventsByNode returns the events that concern each node, in order of time.
-func eventsByNode(cl *cluster.Cluster) [][]wire.Event {
-	all := make([][]wire.Event, len(cl.Nodes))
-	add := func(node int, events ...wire.Event) {
+func eventsByNode(cl *cluster.Cluster) [][]nodeEvent {
+	all := make([][]nodeEvent, len(cl.Nodes))
+	add := func(node int, events ...nodeEvent) {
 		if node >= 0 && node < len(all) { // not a Sentinel
 			all[node] = append(all[node], events...)
 		}
 	}
 	for _, e := range cl.Timeline.Events {
+		event := nodeEvent{at: e.At, kind: e.Kind}
 		switch e.Kind {
 		case wire.EventPartition, wire.EventHeal:
-			if cl.Config.Events[e.A].Do == fault.DoPartition {
-				for _, node := range cl.Timeline.Targets[e.A] {
-					add(node, e)
+			// EventHeal also ends a degraded link, which never cut the node off.
+			if index := e.A; cl.Config.Events[index].Do == fault.DoPartition {
+				for _, node := range cl.Timeline.Targets[index] {
+					add(node, event)
 				}
 			}
 		case wire.EventBlock:
-			if float64(e.A) >= minVisibleBlock*float64(cl.Span.To) {
-				add(int(e.Node), e, wire.Event{At: e.At.Add(time.Duration(e.A)), Kind: e.Kind, A: -e.A})
+			if length := time.Duration(e.A); float64(length) >= minVisibleBlock*float64(cl.Span.To) {
+				add(int(e.Node), event, nodeEvent{at: e.At.Add(length), kind: e.Kind, endsBlock: true})
 			}
 		default:
-			add(int(e.Node), e)
+			add(int(e.Node), event)
 		}
 	}
 	for _, events := range all {
-		slices.SortStableFunc(events, func(a, b wire.Event) int { return cmp.Compare(a.At, b.At) })
+		slices.SortStableFunc(events, func(a, b nodeEvent) int { return cmp.Compare(a.at, b.at) })
 	}
 	return all
 }

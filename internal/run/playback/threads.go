@@ -108,6 +108,7 @@ func (l *threadLog) workAhead(cl *cluster.Cluster, c *call) *result.OtherWork {
 		}
 		took[t] += max(0, min(d.End, c.replied).Sub(max(d.End.Add(-d.Took), c.arrived)))
 	}
+	// Use the finest level that still covers the whole wait. Each of its samples stands for weight commands.
 	level, weight := 0, 1
 	for ; level < len(l.levels)-1 && l.overwritten(level, c.arrived); level++ {
 		weight *= perSample
@@ -122,10 +123,11 @@ func (l *threadLog) workAhead(cl *cluster.Cluster, c *call) *result.OtherWork {
 		if s.until > c.replied {
 			continue
 		}
+		// A command did not wait for itself. The log has no IDs, so it is recognized by its key, name and duration.
 		own.End = s.longest.End
 		if !sawOwn && s.longest == own {
 			sawOwn = true
-			if level == 0 {
+			if level == 0 { // A coarser sample also stands for other commands, so it still counts.
 				continue
 			}
 		} else {

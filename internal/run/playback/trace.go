@@ -70,11 +70,11 @@ func (t *tracer) onMessage(depart, arrive sim.Time, to sim.ActorID, m *wire.Mess
 	switch {
 	case m.Kind == wire.MsgReply:
 		t.onReply(depart, arrive, m)
-	case int(to) >= len(t.cl.Nodes):
+	case int(to) >= len(t.cl.Nodes): // A trace shows only the traffic of the nodes.
 	case m.Kind == wire.MsgReplicate && arrive >= t.from && depart < t.to:
 		t.addTransfer(depart, arrive, m.From, to, false)
 	case m.Kind != wire.MsgRequest:
-	case m.Command == wire.RESTORE && m.Process > hosts.ToolProcess():
+	case m.Command == wire.RESTORE && m.Process > hosts.ToolProcess(): // A node sends it on behalf of MIGRATE.
 		t.addTransfer(depart, arrive, hosts.NodeOf(m), to, true)
 	case depart >= t.to && (t.followed == "" || t.workloadOf(m) != t.followed):
 	case m.Command.IsApplication() && m.Process < hosts.ToolProcess():
