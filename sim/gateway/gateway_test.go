@@ -157,6 +157,11 @@ func TestDeletedKeys(t *testing.T) {
 	}
 }
 
+// Redis deletes a repeated key once, but EXISTS counts it each time.
+func TestRepeatedKey(t *testing.T) {
+	newSession(t).want(0, "EXISTS bar bar; DEL bar bar", int64(2), int64(1))
+}
+
 // These are the steps of redis-cli --cluster reshard for one slot, and what a client sees between them.
 func TestMoveSlot(t *testing.T) {
 	s := newSession(t)

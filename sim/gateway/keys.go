@@ -258,10 +258,11 @@ func incr(r *request) {
 func countKeys(r *request) {
 	if r.withKeys(r.name, r.args[1:]...) {
 		r.execute = func(at sim.Time) any {
-			n := int64(0)
+			n, deleted := int64(0), map[wire.Key]bool{}
 			for _, k := range r.keys {
-				if typeOf(r.node.DB(), at, k.Key) != "none" {
+				if !deleted[k.Key] && typeOf(r.node.DB(), at, k.Key) != "none" {
 					n++
+					deleted[k.Key] = r.Command.Deletes() // EXISTS counts a repeated key each time.
 				}
 			}
 			return n
