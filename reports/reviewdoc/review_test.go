@@ -1,0 +1,162 @@
+package reviewdoc
+
+import (
+	"regexp"
+	"slices"
+	"testing"
+
+	"hotslot/reports/doc"
+	"hotslot/result"
+)
+
+// These tests check the tables and the numbers of a document, and leave its wording to package review's tests.
+
+var (
+	p99Limit = result.Condition{Expr: "p99 < 5ms", Label: "P99", Op: result.Less, Low: 5000,
+		Quantity: result.Quantity{Metric: "p99"}}
+	cpuLimit = result.Condition{Op: result.Less, Low: 0.8, Label: "CPU", IsDefault: true,
+		Quantity: result.Quantity{Metric: "node.utilization.max"}}
+	memoryLimit = result.Condition{Op: result.Less, Low: 0.75, IsDefault: true,
+		Quantity: result.Quantity{Metric: "memory.needed"}}
+)
+
+// option returns a cluster whose shards cost $200 each and share 1.5 times the memory of one, after one run.
+func option(shards int, cpu, p99 float64) result.Option {
+	c := &result.Check{Kind: result.NormalRun, Offered: 300_000, CPU: cpu, P99: result.Number(p99),
+		Memory: 1.5 / float64(shards), Monthly: &result.MonthlyCost{Nodes: new(200 * float64(shards))},
+		SLO: result.SLO{Verdict: result.Pass, Thresholds: []result.Threshold{
+			{Condition: p99Limit, Value: result.Number(p99), Unit: "us"},
+			{Condition: cpuLimit, Value: result.Number(cpu), Unit: "%"},
+		}}}
+	for i := range c.SLO.Thresholds {
+		t := &c.SLO.Thresholds[i]
+		t.Limit, t.Verdict = t.Low, result.Pass
+		if t.Value >= t.Low {
+			t.Verdict, c.SLO.Verdict = result.Fail, result.Fail
+		}
+	}
+	return result.Option{Shards: shards, Verdict: c.SLO.Verdict, Checks: result.Checks{c}}
+}
+
+// example returns a review that recommends 6 shards instead of today's 3.
+func example() *review {
+	return &review{Review: &result.Review{
+		Verdict: result.Pass, Currency: "$", Today: option(3, 0.4, 800), Unchanged: 2, Smaller: 3,
+		Target: result.ReviewTarget{Load: 3, DataGrowth: 1, Margin: 1.1,
+			Target: result.Target{Limits: []result.Condition{p99Limit, cpuLimit, memoryLimit}, P99Limit: 5000}},
+		Options: []result.Option{option(6, 0.67, 1000), option(3, 0.99, 9000), option(5, 0.804, 2000),
+			option(10, 0.4, 500)},
+	}}
+}
+
+func wantNumbers(t *testing.T, text string, want ...string) {
+	t.Helper()
+	if got := regexp.MustCompile(`\d+([.,]\d+)?`).FindAllString(text, -1); !slices.Equal(got, want) {
+		t.Errorf("%q has the numbers %q, want %q", text, got, want)
+	}
+}
+
+// The first table has today's cluster, the answer and the next smaller cluster as its columns. The second has a row
+// for each other option.
+func TestTables(t *testing.T) {
+	var got [][]string
+	for _, b := range Document(example().Review, false).Blocks {
+		for _, row := range b.Table.Rows {
+			got = append(got, row[1:])
+		}
+	}
+	want := [][]string{
+		{"3", "6", "5"},
+		{"0", "0", "0"},
+		{"$600", "$1,200", "$1,000"},
+		{"9 ms ✗", "1 ms", "2 ms"},
+		{"99% ✗", "67%", "80.4% ✗"}, // not 80%, which would look like the limit
+		{"50%", "25%", "30%"},
+		{"10", "0", "", "$2,000", "500 µs", "40%", "15%", "Passes"},
+	}
+	if !slices.EqualFunc(got, want, slices.Equal) {
+		t.Errorf("got  %q\nwant %q", got, want)
+	}
+}
+
+func TestOnlyAPassLooksGood(t *testing.T) {
+	for verdict, want := range map[result.Verdict]doc.Tone{
+		result.Pass: doc.Good, result.Fail: doc.Warning, result.Inconclusive: doc.Warning,
+	} {
+		v := example()
+		v.Verdict = verdict
+		if got := v.firstPage()[1].Tone; got != want {
+			t.Errorf("%s: the answer has the tone %q, want %q", verdict, got, want)
+		}
+	}
+}
+
+func TestCost(t *testing.T) {
+	v := example()
+	wantNumbers(t, v.cost(), "1,200", "600", "100", "600") // the cost, the increase in dollars and percent, and today's
+	v.Today = option(8, 0.2, 500)
+	wantNumbers(t, v.cost(), "1,200", "400", "25", "1,600")
+}
+
+// The three extra shards cost $600 a month, and a sale of 73 hours needs them for a tenth of it.
+func TestScalingUpForASale(t *testing.T) {
+	v := example()
+	m := v.Options[0].Checks[0].Monthly
+	m.PeakHours, m.OffPeakLoad = 73, 0.33
+	wantNumbers(t, v.sale(), "73", "660")
+	v.Target.DataGrowth = 2 // The data would not fit in today's cluster after the sale.
+	wantNumbers(t, v.sale())
+}
+
+// The data takes a quarter of the memory, so it reaches the limit at 3 times its size and fills the nodes at 4.
+// At 10% a month, those are in the months 12 and 15: 1.1^11 = 2.85, 1.1^12 = 3.14, 1.1^14 = 3.80 and 1.1^15 = 4.18.
+func TestHeadroom(t *testing.T) {
+	v := example()
+	o := &v.Options[0]
+	wantNumbers(t, v.headroomOf(o), "75", "3", "4")
+	v.Target.Growth = 0.1
+	wantNumbers(t, v.headroomOf(o), "75", "3", "4", "10", "12", "15")
+
+	// 4.5 times today's load is 50% above the peak. That lasts for four months: 1.1^4 = 1.46 and 1.1^5 = 1.61.
+	o.Checks[0].Memory = 0
+	o.Capacity = &result.StrategyCapacity{Factor: [2]result.Number{4.5, 5}, Certainty: result.Confirmed}
+	wantNumbers(t, v.headroomOf(o), "50", "4", "10")
+
+	// A run with 10% more load has passed, although the search stopped at 5% more.
+	o.Capacity.Factor[0], v.Target.Growth = 3.15, 0
+	o.Checks = append(o.Checks, &result.Check{Kind: result.MarginRun, SLO: result.SLO{Verdict: result.Pass}})
+	wantNumbers(t, v.headroomOf(o), "10")
+
+	wantNumbers(t, v.headroomOf(&v.Options[1])) // It misses the SLO at the peak.
+}
+
+func TestLacksOnlyHeadroom(t *testing.T) {
+	for _, tt := range []struct {
+		cpu, p99 float64
+		want     bool
+	}{{0.9, 1000, true}, {1, 1000, false}, {0.9, 6000, false}} {
+		if got := lacksOnlyHeadroom(option(3, tt.cpu, tt.p99).Checks[0]); got != tt.want {
+			t.Errorf("%+v: got %v", tt, got)
+		}
+	}
+}
+
+// The assumption under which the answer misses by the most comes first, and one under which it holds is left out.
+func TestAssumptionsToCheck(t *testing.T) {
+	v := example()
+	assume := func(name string, p99, distance float64) {
+		c := option(6, 0.5, p99).Checks[0]
+		c.SLO.Distance = distance
+		v.Assumptions = append(v.Assumptions, result.Assumption{Name: name, Check: c})
+	}
+	assume("Holds", 1000, 1)
+	assume("Misses", 6000, 1.2)
+	assume("Misses by far", 50_000, 10)
+	var got []string
+	for _, item := range v.toCheck() {
+		got = append(got, item.Label)
+	}
+	if want := []string{"Misses by far.", "Misses."}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
