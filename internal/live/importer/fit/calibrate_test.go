@@ -3,7 +3,6 @@ package fit
 import (
 	"context"
 	"math"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -19,24 +18,31 @@ func run(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
 	return experiment.Run(ctx, s, experiment.Options{})
 }
 
-// output imports text and returns all that a user sees: the notes, the report and the
-// scenario, or else the error. Calibration is optional because it is slow. With it, the simulated
-// P99 comes last. Without it, the fit is assumed to be perfect.
-func output(t *testing.T, text string, calibrate bool) string {
+// An imported is the outcome of an import.
+type imported struct {
+	*importer.Draft
+	t        *testing.T
+	report   *Report
+	scenario *scenario.Scenario // that the draft writes
+	settings *scenario.Settings // of its only strategy
+	p99      float64            // in microseconds, from the last simulation; 0 without calibration
+}
+
+// importText imports text. Calibration is optional because it is slow. Without it, the fit is assumed to be perfect.
+func importText(t *testing.T, text string, calibrate bool) (*imported, error) {
 	t.Helper()
 	e, err := evidence.ReadSources(t.Context(), []string{"-"}, strings.NewReader(text), evidence.LiveOptions{})
 	if err != nil {
-		return "error: " + err.Error()
+		return nil, err
 	}
 	d := importer.NewDraft(e, importer.Options{})
-	report := &Report{draft: d}
-	latency := ""
+	im := &imported{Draft: d, t: t, report: &Report{draft: d}}
 	if calibrate {
-		report, err = Calibrate(t.Context(), d,
+		im.report, err = Calibrate(t.Context(), d,
 			func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
 				r, err := run(ctx, s)
 				if err == nil {
-					latency = "P99 " + importer.FormatDuration(r.Strategies[0].Latency.P99.Mean)
+					im.p99 = r.Strategies[0].Latency.P99.Mean
 				}
 				return r, err
 			})
@@ -46,14 +52,35 @@ func output(t *testing.T, text string, calibrate bool) string {
 			d.Fit[i].SimulatedCPU, d.Fit[i].SimulatedOps = n.CPU, n.Ops
 		}
 	}
+	var s *scenario.Scenario
 	if err == nil {
-		_, err = scenario.Parse("imported.toml", []byte(d.String()), scenario.Options{})
+		s, err = scenario.Parse("imported.toml", []byte(d.String()), scenario.Options{})
 	}
 	if err != nil {
 		t.Fatalf("invalid scenario: %v\n%s", err, d)
 	}
 	checkCases(t, d)
-	return strings.Join(e.Notes, "\n") + "\n" + reportText(report, "") + d.String() + latency
+	im.scenario, im.settings = s, &s.Strategies[0].Settings
+	return im, nil
+}
+
+// text returns all that a user sees: the notes, the report and the scenario.
+func (im *imported) text() string {
+	return strings.Join(im.Notes, "\n") + "\n" + reportText(im.report, "") + im.String()
+}
+
+// output imports text and returns all that a user sees, or else the error. With calibration, the simulated P99 comes
+// last.
+func output(t *testing.T, text string, calibrate bool) string {
+	t.Helper()
+	im, err := importText(t, text, calibrate)
+	switch {
+	case err != nil:
+		return "error: " + err.Error()
+	case calibrate:
+		return im.text() + "P99 " + importer.FormatDuration(im.p99)
+	}
+	return im.text()
 }
 
 // checkCases checks that the scenario is valid in every case of its unknown inputs.
@@ -67,64 +94,6 @@ func checkCases(t *testing.T, d *importer.Draft) {
 }
 
 const fits = "FIT simulated CPU is within"
-
-// Each file in testdata/single is all that an operator has to offer.
-func TestSingleFiles(t *testing.T) {
-	tests := map[string][]string{
-		"active-time": {"HEADROOM node-1 is the busiest node, at 32% CPU", "active time", "io_threads = 4 ",
-			"!number of I/O threads", "primary 0 32% 3[0-4]%", fits},
-		"bus-buffers": {"CLUSTER BUS node-1 has 3.09 GB", "HEADROOM none", "3.1 GB is not data", `rule = "cluster-bus"`,
-			"!extra_data|MEMORY OVERHEAD", fits},
-		"cluster-setslot": {
-			"MIGRATION node-1 has answered 64,000 CLUSTER SETSLOT commands at 11 µs",
-			"!TOPOLOGY QUERIES",
-		},
-		"manifest": {"read only 3 lines, as redis.conf.* manifest.* cluster.primaries, cluster.replicas.* " +
-			"cluster.version.* node.cpu_limit", `maxmemory_policy = "allkeys-lfu"`},
-		"memkeys": {"BIG KEY scores:season is a zset of 240 MB BIG KEY stock:levels is a hash of 88 MB " +
-			"BIG KEY banner:spring is a string of 1.31 MB", "!incomplete|read only"},
-		"memtier-table":      {`^error: .*memtier_benchmark.* --json-out-file.* preset = "memtier"`, "!cluster nodes"},
-		"bare-prompt":        {"primaries = 2 "},
-		"bigkeys-alone":      {"BIG KEY ladder:all is a zset of 2,100,000", "count = 800000 "},
-		"commandstats-alone": {"LOAD unknown", `hgetall = "900us"`, `hgetall = 0\.1 `},
-		"dragonfly":          {"^error: .*Dragonfly with 8 threads, which is not simulated"},
-		"failed-primary": {`NO REPLICA primary 192.0.2.12:6379 has failed, so slots 5461-10922 are not served, ` +
-			`and it has no replica`, `NODE DOWN replica 192.0.2.15:6379`},
-		"host-colon":   {`LOAD 3\.00k`, "!HOST:.* simulated", "!skipped"},
-		"hotkeys-cold": {"HOT SLOT unknown", "!banner", "!is hot"},
-		"idle-node": {"idle, with 7 client commands", "HEADROOM unknown", "!times this load",
-			"!simulate capacity"},
-		"keys-blocks": {"SLOW COMMAND KEYS .* 30 ms .* 30% of the time",
-			`P99 (29|30)(\.\d)? ms`, `get = "2us"`, fits},
-		"log-prefix": {`LOAD 2\.40k`, "at 4.0% CPU", "primaries = 1 "},
-		"many-keys":  {"40,000,000 keys", "94% of maxmemory", "count = 40000000 ", fits},
-		"module-as-get": {`custom_writes = \{ "json.set" = "40us"`, `"json.set" = 0\.6`,
-			"SLOW COMMAND FT.SEARCH .* 45 ms",
-			"not built in", fits},
-		"monitor-few-lines": {"LOAD unknown: 3 commands is too small", "HOT SLOT unknown", "!HOT KEY"},
-		"plain-info": {`LOAD 12\.0k`, "14,500", "at 45% CPU",
-			"peak load unknown", "commands unknown", `!mix = \{ get`},
-		"publish-left-out": {`LOAD 10\.0k`, `publish = 0\.9`, fits},
-		"replicas-in-info": {"replicas = 2 "},
-		"scan-drops-llen":  {`LOAD 20\.5k`, "LLEN 98%", fits},
-		"script-counted-twice": {`LOAD 2\.10k`, "could be pipelined instead", `script = \[.*"xadd"`,
-			`script_time = "60us"`,
-			"!pipelined = true", fits},
-		"slow-write-averaged": {"SLOW COMMAND ZUNIONSTORE .* 10% of the time", `P99 [345]\d\d ms`, `get = "3us"`, fits},
-		"stray-line":          {"primaries = 1 "},
-	}
-	files, _ := filepath.Glob("../testdata/single/*.txt")
-	if len(files) != len(tests) {
-		t.Errorf("%d files for %d tests", len(files), len(tests))
-	}
-	for name, patterns := range tests {
-		t.Run(name, func(t *testing.T) {
-			calibrate := patterns[len(patterns)-1] == fits
-			dumps.WantMatches(t, output(t, dumps.ReadFile(t, "../testdata/single/"+name+".txt"), calibrate),
-				patterns...)
-		})
-	}
-}
 
 // utilization imports text and returns each simulated node's CPU utilization at the given
 // multiple of the load.
