@@ -62,41 +62,62 @@ func (c *Checker) transferSlots(first, last int, node slots.Owner) {
 	if t.owner == nil {
 		t.owner = new(*c.Shape.Table())
 	}
-	added := false
+	isFirstChange := true
 	for slot := first; slot <= last; slot++ {
 		if t.owner[slot] == node {
 			continue
 		}
-		if t.keys == nil {
-			// Build a separate index, because the nodes' index must stay unsorted.
-			t.keys = keyspace.NewIndex(c.Keys.Slots, c.Keys.Values, nil)
-			t.keyBase, t.slotBase = make([]uint32, len(c.Keys.Slots)), make([]uint64, slots.Count)
-			t.nodeBase, t.replicaBase = make([]uint64, slots.Count), make([]uint64, slots.Count)
-			t.replicaReads, t.creditedReads = make([]uint64, len(c.Nodes)), make([]uint64, len(c.Nodes))
-		}
-		if !added {
+		if isFirstChange {
+			c.allocateBaselines()
 			c.addReplicaReads(t.owner[slot])
-			added = true
+			isFirstChange = false
 		}
-		period := c.currentPeriod(slots.Slot(slot))
-		for _, key := range t.keys.KeysIn(period.Slot) {
-			if n := c.Meter.KeyCommands.Of(key); n > 0 {
-				t.updateHotKey(&period, key, n)
-				t.keyBase[key] = uint32(n)
-			}
-			if t.keyReadBase != nil {
-				n := c.Meter.ReplicaReads.Of(key)
-				t.updateHotReplicaKey(&period, key, n)
-				t.keyReadBase[key] = uint32(n)
-			}
-		}
-		if period.Commands > 0 {
-			t.ended = append(t.ended, period)
-		}
-		t.slotBase[slot] = c.Meter.Slots()[slot].Commands
-		t.owner[slot], t.nodeBase[slot] = node, c.Nodes[node].Usage().Commands
-		t.replicaBase[slot] = t.replicaReads[node]
+		c.endPeriod(slots.Slot(slot))
+		c.beginPeriod(slots.Slot(slot), node)
 	}
+}
+
+// allocateBaselines prepares for the first change of owner, and does nothing after that. All baselines start at
+// zero, because the first period of every slot began with the run.
+func (c *Checker) allocateBaselines() {
+	t := &c.ownership
+	if t.keys != nil {
+		return
+	}
+	// Build a separate index, because the nodes' index must stay unsorted.
+	t.keys = keyspace.NewIndex(c.Keys.Slots, c.Keys.Values, nil)
+	t.keyBase, t.slotBase = make([]uint32, len(c.Keys.Slots)), make([]uint64, slots.Count)
+	t.nodeBase, t.replicaBase = make([]uint64, slots.Count), make([]uint64, slots.Count)
+	t.replicaReads, t.creditedReads = make([]uint64, len(c.Nodes)), make([]uint64, len(c.Nodes))
+}
+
+// endPeriod stores the current ownership period of slot, and makes the counts of its keys their new baselines.
+func (c *Checker) endPeriod(slot slots.Slot) {
+	t := &c.ownership
+	period := c.currentPeriod(slot)
+	for _, key := range t.keys.KeysIn(slot) {
+		if n := c.Meter.KeyCommands.Of(key); n > 0 {
+			t.updateHotKey(&period, key, n)
+			t.keyBase[key] = uint32(n)
+		}
+		if t.keyReadBase != nil {
+			n := c.Meter.ReplicaReads.Of(key)
+			t.updateHotReplicaKey(&period, key, n)
+			t.keyReadBase[key] = uint32(n)
+		}
+	}
+	if period.Commands > 0 {
+		t.ended = append(t.ended, period)
+	}
+}
+
+// beginPeriod assigns slot to node. The meter has only totals, so the period is measured from their values now.
+func (c *Checker) beginPeriod(slot slots.Slot, node slots.Owner) {
+	t := &c.ownership
+	t.owner[slot] = node
+	t.slotBase[slot] = c.Meter.Slots()[slot].Commands
+	t.nodeBase[slot] = c.Nodes[node].Usage().Commands
+	t.replicaBase[slot] = t.replicaReads[node]
 }
 
 // addReplicaReads credits each primary with the reads that its replicas have served since the

@@ -115,7 +115,9 @@ func (p *consumerPool) finish(id wire.OpID, end *clientstats.Outcome, reply *wir
 	gotJob := group.Protocol.TakesJob(step) && reply.Flags&wire.FlagNil == 0
 	if gotJob {
 		for job := range uint64(max(1, reply.Arg)) { // The node leaves the number of jobs in Arg.
-			done = done.Add(p.processingTime.Draw(p.gen.draws.think, uint64(id)^job<<wire.IDBits))
+			// Each job of a batch needs a draw of its own, so its number goes above the bits of the operation's ID.
+			index := uint64(id) ^ (job << wire.IDBits)
+			done = done.Add(p.processingTime.Draw(p.gen.draws.think, index))
 		}
 		p.processingSeconds += max(0, min(done, recorder.To).Sub(max(end.At, recorder.From))).Seconds()
 	}

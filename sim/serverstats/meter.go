@@ -1,6 +1,6 @@
 // Package serverstats records what the nodes of a run do: CPU time, traffic, and
 // commands per node, slot and key. It is the server-side counterpart of package
-// metrics, which records what clients observe.
+// clientstats, which records what clients observe.
 //
 // Most counters correspond to fields of the Redis INFO command, but they cover
 // only the measurement window. The meter keeps no record of individual

@@ -12,7 +12,7 @@
 // Every source of load becomes a list of calls (traffic.go, counters.go). The calls of each slot that
 // matters stay in that slot (hotspot.go), and a distribution is fitted only to the rest (workloads.go).
 // Data does not grow or fill a node (memory.go). Names of keys reach the scenario only through a namer
-// (namer.go, patterns.go). Every input is marked as measured, estimated or unknown, in a [Basis] table that
+// (namer.go, redactor.go). Every input is marked as measured, estimated or unknown, in a [Basis] table that
 // every later verdict quotes.
 //
 // The importer does not model subscribers, blocked consumers, migrations or changes in the load.

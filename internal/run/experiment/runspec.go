@@ -561,7 +561,9 @@ func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.W
 	return d
 }
 
-// comparedValues returns [result.SeedMetrics.Values] for a run.
+// comparedValues returns the metrics of one run by which strategies and versions are compared, keyed by their names in
+// a threshold. It leaves out those that the run did not measure or that its settings make meaningless, such as the
+// load on a database that no read can reach. See [result.SeedMetrics.Values].
 func (p *runSpec) comparedValues(m *collect.Run, workloads []result.Workload) map[string]float64 {
 	values := map[string]float64{}
 	for _, c := range result.ComparedQuantities(workloads) {

@@ -183,13 +183,18 @@ func Fill(all []*Workload, seed uint64) iter.Seq[Command] {
 	}
 }
 
+// fill yields the commands that create the keys of k as they are at the start of a run, with their TTLs. It returns
+// false if yield does.
 func (w *Workload) fill(k *keySet, seed uint64, load int, yield func(Command) bool) bool {
 	table := w.generator.Keys()
 	expiries := make([]sim.Time, table.Len())
 	w.generator.InitialExpiries(seed, load, expiries)
+	// A counter must stay an integer. The value of a collection is that of one element, and already has the right
+	// size unless the sizes differ by key.
+	usesStoredSize := k.label == "string" || k.label != counterLabel && !w.generator.HasUniformSize()
 	for i, slot := range table.Slots {
 		key, data := k.prefix+table.Name(i), k.Data
-		if k.label == "string" || k.label != counterLabel && !w.generator.HasUniformSize() {
+		if usesStoredSize {
 			data.Value = strings.Repeat("0", int(w.generator.StoredBytes(i)))
 		}
 		for args := range data.Fill(key) {
