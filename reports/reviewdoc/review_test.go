@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"hotslot/internal/metric"
 	"hotslot/reports/doc"
 	"hotslot/result"
 )
@@ -13,11 +14,11 @@ import (
 
 var (
 	p99Limit = result.Condition{Expr: "p99 < 5ms", Label: "P99", Op: result.Less, Low: 5000,
-		Quantity: result.Quantity{Metric: "p99"}}
+		Quantity: result.Quantity{Metric: metric.P99}}
 	cpuLimit = result.Condition{Op: result.Less, Low: 0.8, Label: "CPU", IsDefault: true,
-		Quantity: result.Quantity{Metric: "node.utilization.max"}}
+		Quantity: result.Quantity{Metric: metric.NodeUtilizationMax}}
 	memoryLimit = result.Condition{Op: result.Less, Low: 0.75, IsDefault: true,
-		Quantity: result.Quantity{Metric: "memory.needed"}}
+		Quantity: result.Quantity{Metric: metric.MemoryNeeded}}
 )
 
 // option returns a cluster whose shards cost $200 each and share 1.5 times the memory of one, after one run.

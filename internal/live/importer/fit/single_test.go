@@ -10,7 +10,7 @@ import (
 
 	"hotslot/internal/live/evidence"
 	"hotslot/internal/live/importer"
-	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/rule"
 	"hotslot/internal/testutil/dumps"
 	"hotslot/result"
 	"hotslot/sim/wire"
@@ -34,21 +34,21 @@ var singleFiles = map[string]struct {
 	"bare-prompt": {false, func(im *imported) { im.want("primaries", im.settings.Cluster.Primaries, 2) }},
 	"bigkeys-alone": {false, func(im *imported) {
 		im.want("big key", im.BigKeys["ladder:all"], evidence.BigKey{Type: "zset", Elements: 2_100_000})
-		im.wantDiagnostics(diagnosis.BigKey, "ladder:all is a zset of 2,100,000")
+		im.wantDiagnostics(rule.BigKey, "ladder:all is a zset of 2,100,000")
 		im.want("keys", im.settings.Workloads[0].Count, 800_000)
 	}},
 	"bus-buffers": {true, func(im *imported) {
-		im.wantDiagnostics(diagnosis.ClusterBus, "node-1 has 3.09 GB")
+		im.wantDiagnostics(rule.ClusterBus, "node-1 has 3.09 GB")
 		im.wantDiagnostics("memory-overhead")
 		im.want("extra data", im.settings.Cluster.ExtraData, int64(0))
 		_, isOverloaded := im.DescribeBacklog()
 		im.want("overloaded", isOverloaded, true)
-		im.want("symptom", im.scenario.Basis.Evidence.Symptoms[0].Rule, diagnosis.ClusterBus)
+		im.want("symptom", im.scenario.Basis.Evidence.Symptoms[0].Rule, rule.ClusterBus)
 		im.wantText("HEADROOM none", "3.1 GB is not data")
 	}},
 	"cluster-setslot": {false, func(im *imported) {
-		im.wantDiagnostics(diagnosis.Migration, "node-1 has answered 64,000 CLUSTER SETSLOT commands at 11 µs")
-		im.wantDiagnostics(diagnosis.TopologyQueries)
+		im.wantDiagnostics(rule.Migration, "node-1 has answered 64,000 CLUSTER SETSLOT commands at 11 µs")
+		im.wantDiagnostics(rule.TopologyQueries)
 	}},
 	"commandstats-alone": {false, func(im *imported) {
 		im.wantBasis("load", importer.Unknown)
@@ -57,10 +57,10 @@ var singleFiles = map[string]struct {
 	}},
 	"failed-primary": {false, func(im *imported) {
 		im.wantDiagnostics(
-			diagnosis.NoReplica,
+			rule.NoReplica,
 			"primary 192.0.2.12:6379 has failed, so slots 5461-10922 are not served",
 		)
-		im.wantDiagnostics(diagnosis.NodeDown, "replica 192.0.2.15:6379")
+		im.wantDiagnostics(rule.NodeDown, "replica 192.0.2.15:6379")
 	}},
 	"host-colon": {false, func(im *imported) {
 		im.want("rates", im.OfferedRates(), map[string]float64{"get": 2500, "set": 500})
@@ -68,8 +68,8 @@ var singleFiles = map[string]struct {
 	}},
 	"hotkeys-cold": {false, func(im *imported) {
 		im.want("keys", im.AssessKeys().Basis, importer.Unknown)
-		im.wantDiagnostics(diagnosis.HotKey)
-		im.wantDiagnostics(diagnosis.HotSlot, "^unknown")
+		im.wantDiagnostics(rule.HotKey)
+		im.wantDiagnostics(rule.HotSlot, "^unknown")
 		im.wantText("!banner")
 	}},
 	"idle-node": {false, func(im *imported) {
@@ -79,7 +79,7 @@ var singleFiles = map[string]struct {
 	"keys-blocks": {true, func(im *imported) {
 		im.wantTime("keys", 30_000)
 		im.wantTime("get", 2)
-		im.wantDiagnostics(diagnosis.SlowCommand, "KEYS .* 30 ms .* 30% of the time")
+		im.wantDiagnostics(rule.SlowCommand, "KEYS .* 30 ms .* 30% of the time")
 		im.wantBetween("P99", im.p99, 29_000, 31_000)
 	}},
 	"log-prefix": {false, func(im *imported) {
@@ -103,7 +103,7 @@ var singleFiles = map[string]struct {
 			"banner:spring": {Type: "string", Bytes: 1_310_720},
 		})
 		im.wantDiagnostics(
-			diagnosis.BigKey,
+			rule.BigKey,
 			"scores:season .* 240 MB",
 			"stock:levels .* 88 MB",
 			"banner:spring .* 1.31 MB",
@@ -113,13 +113,13 @@ var singleFiles = map[string]struct {
 	"module-as-get": {true, func(im *imported) {
 		im.want("time of JSON.SET", im.settings.Node.Costs.CustomWrites["json.set"].Mean(), 40*time.Microsecond)
 		im.wantNear("share of JSON.SET", im.share("json.set"), 0.6)
-		im.wantDiagnostics(diagnosis.SlowCommand, "FT.SEARCH .* 45 ms")
+		im.wantDiagnostics(rule.SlowCommand, "FT.SEARCH .* 45 ms")
 		im.wantBasis("commands", importer.Estimated) // Whether they write is a guess.
 	}},
 	"monitor-few-lines": {false, func(im *imported) {
 		im.wantBasis("load", importer.Unknown)
-		im.wantDiagnostics(diagnosis.HotKey)
-		im.wantDiagnostics(diagnosis.HotSlot, "^unknown")
+		im.wantDiagnostics(rule.HotKey)
+		im.wantDiagnostics(rule.HotSlot, "^unknown")
 		im.wantText("3 commands is too small")
 	}},
 	"plain-info": {false, func(im *imported) {
@@ -150,7 +150,7 @@ var singleFiles = map[string]struct {
 	}},
 	"slow-write-averaged": {true, func(im *imported) {
 		im.wantTime("get", 3)
-		im.wantDiagnostics(diagnosis.SlowCommand, "ZUNIONSTORE .* 10% of the time")
+		im.wantDiagnostics(rule.SlowCommand, "ZUNIONSTORE .* 10% of the time")
 		im.wantBetween("P99", im.p99, 300_000, 600_000)
 	}},
 	"stray-line": {false, func(im *imported) { im.want("primaries", im.settings.Cluster.Primaries, 1) }},
@@ -265,11 +265,11 @@ func (im *imported) wantFit() {
 }
 
 // wantDiagnostics checks that a rule has one diagnostic for each pattern, in that order.
-func (im *imported) wantDiagnostics(rule result.Rule, patterns ...string) {
+func (im *imported) wantDiagnostics(name result.Rule, patterns ...string) {
 	im.t.Helper()
-	all := slices.DeleteFunc(im.Diagnostics(), func(d result.Diagnostic) bool { return d.Rule != rule })
+	all := slices.DeleteFunc(im.Diagnostics(), func(d result.Diagnostic) bool { return d.Rule != name })
 	if len(all) != len(patterns) {
-		im.t.Fatalf("%s has the diagnostics %+v, want %d", rule, all, len(patterns))
+		im.t.Fatalf("%s has the diagnostics %+v, want %d", name, all, len(patterns))
 	}
 	for i, d := range all {
 		dumps.WantMatches(im.t, d.Message, patterns[i])
