@@ -38,8 +38,14 @@ var (
 		Title:    "maxclients",
 		Area:     result.Clients,
 		Failures: []checker.Cause{checker.MaxClients},
-		Explains: []result.Rule{rule.PoolExhausted, rule.ShortTimeout, rule.Unknown, rule.ConnectionStorm, rule.TLSHandshakes},
-		Doc:      "a node rejects connections because it has reached maxclients",
+		Explains: []result.Rule{
+			rule.PoolExhausted,
+			rule.ShortTimeout,
+			rule.Unknown,
+			rule.ConnectionStorm,
+			rule.TLSHandshakes,
+		},
+		Doc: "a node rejects connections because it has reached maxclients",
 	}, detectMaxClients)
 
 	_ = define(Rule{
@@ -149,6 +155,7 @@ func detectPoolExhausted(p *pass) {
 		f.delay = min(p.delay.blind, 1-p.delay.explained)
 	}
 	f.Weight = waits
+	// A slow node also fills the pools, so the finding is withdrawn unless the pool has a share of the delay itself.
 	if f.delay < slight && !p.wanted() {
 		p.found = p.found[:len(p.found)-1]
 	}
@@ -229,6 +236,7 @@ func detectDatabase(p *pass) {
 	if s.period != (result.Period{}) {
 		whole = min(whole, s.share)
 	}
+	// A database with idle capacity and quick queries cannot be what operations wait for in the client.
 	if s.longest == 0 && p.cl.Config.Origin.QueryTime.Mean() < p.delay.long()/2 && s.utilization < loaded {
 		wait = 0
 	}
@@ -253,6 +261,7 @@ func detectRedirects(p *pass) {
 	late := s.Series.Moved[len(s.Series.Moved)*3/4:]
 	persistent := share >= notable && slices.Min(late) > 0 && s.Redirects.Moved > s.Redirects.Ask
 	wait := 0.0
+	// The time on redirects includes that on retries, and after a fault it only passes on the delay of the outage.
 	if s.Redirects.Moved > s.Client.Retries && s.Accounting.Fault == nil && share >= maxErrorRate {
 		wait = p.delay.parts.Redirect
 	}

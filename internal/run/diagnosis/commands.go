@@ -41,9 +41,16 @@ var (
 	}), eachThread(detectBursts))
 
 	_ = define(threadRule(Rule{
-		Name:      rule.LongPipeline,
-		Title:     "a long pipeline",
-		Explains:  []result.Rule{rule.SlowCommand, rule.BigValues, rule.HotKey, rule.HotSlot, rule.ConnectionStorm, rule.TLSHandshakes},
+		Name:  rule.LongPipeline,
+		Title: "a long pipeline",
+		Explains: []result.Rule{
+			rule.SlowCommand,
+			rule.BigValues,
+			rule.HotKey,
+			rule.HotSlot,
+			rule.ConnectionStorm,
+			rule.TLSHandshakes,
+		},
 		Doc:       "a client sends so many commands at once that executing them accounts for the delay",
 		Principle: singleThreaded + ", so the last command of a pipeline waits for all the others.",
 	}), eachThread(detectLongPipelines))
@@ -141,6 +148,8 @@ func callBytes(w *work) float64 { return float64(max(w.In, w.Out)) }
 
 func detectSlowCommands(t *thread) {
 	match := t.isSlow
+	// Commands that are merely expensive are blamed last, because this rule would turn a hot key or slot into their
+	// symptom.
 	if !t.standsOut(t.weigh(match)) && t.spots() == nil {
 		match = func(w *work) bool { return t.costs(w, expensive) }
 	}
@@ -257,6 +266,7 @@ func detectLongPipelines(t *thread) {
 		// One pipeline must be a noticeable part of the delay, and one call must not. Several can queue up.
 		noticeable := slight * micros(t.delay.latency)
 		isLong := t.delay.matters() && onThisNode*each >= noticeable && each < noticeable
+		// An open-loop load that saturates the node would do so in any grouping. Workers saturate it by design.
 		overloaded := spec.Workers == 0 && t.s.Nodes[t.node].Utilization >= saturated
 		weight := t.weigh(match)
 		if !isLong || overloaded || !t.standsOut(weight) {

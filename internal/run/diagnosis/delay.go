@@ -85,6 +85,8 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 			continue
 		}
 		d.severity, d.slos = result.Minor, append(d.slos, c.Expr)
+		// There is only one delay, so the limit that is missed by the largest factor decides which operations it is
+		// about.
 		if excess := p.Value(c.Quantity) / float64(c.Low); excess > worst {
 			worst = excess
 			d.workload = c.Quantity.Selector["workload"]
@@ -105,6 +107,7 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 		d.slos = append(d.slos, p.missedOn(metric.Overloaded)...)
 	}
 	if failing == result.Failing {
+		// Operations that fail or pile up matter more than any latency limit, and are counted over all workloads.
 		d.severity = failing
 		d.scale = min(1, lost+unserved)
 		d.workload = ""
@@ -112,7 +115,10 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 	}
 	d.parts, d.operations = p.Slowest(d.workload, quantile)
 	d.operations = max(d.operations, cmp.Or(float64(timeouts.Failed), float64(unserved*p.started())))
-	p.locate(&d, timeouts.Failed > 0 && (failing == result.Failing || worst == 0 && len(d.slos) > 0))
+	// A few timeouts next to a missed latency limit are a side effect, and must not hide where the others wait.
+	missesNoLatencySLO := worst == 0
+	isAboutTimeouts := timeouts.Failed > 0 && (failing == result.Failing || missesNoLatencySLO && len(d.slos) > 0)
+	p.locate(&d, isAboutTimeouts)
 	return d
 }
 
@@ -147,6 +153,7 @@ func (p *pass) locate(d *delay, timeouts bool) {
 		if timeouts && len(limits) > 0 {
 			limit, d.blind = slices.Min(limits), 0.5
 		}
+		// Operations that hang have reached no timeout, so only their age says how long the wait is.
 		if timeouts && p.FailedWith(wire.Unanswered) > p.FailedWith(wire.Timeout)+p.FailedWith(wire.PoolExhausted) {
 			limit, d.blind = p.LongestUnanswered()/2, 0.5
 		}
@@ -163,7 +170,9 @@ func (p *pass) locate(d *delay, timeouts bool) {
 	}
 	// Redirects after a failover pass on its delay, unless it was planned and the clients wait before they follow them.
 	failedOver := p.promotions != nil && (p.s.Accounting.Fault != nil || !p.cl.Config.Client.KnownNodesOnly)
-	if r := &p.s.Redirects; p.s.Client.Retries > r.Moved+r.Ask+r.TryAgain || failedOver || p.s.Overloaded {
+	r := &p.s.Redirects
+	mostlyRetries := p.s.Client.Retries > r.Moved+r.Ask+r.TryAgain // Both count toward b.Redirect.
+	if mostlyRetries || failedOver || p.s.Overloaded {
 		d.blind, b.Redirect = d.blind+b.Redirect, 0
 	}
 }
@@ -183,8 +192,9 @@ func (p *pass) coincides(from, to sim.Time) bool {
 	failed := slices.Max(p.s.Series.Errors[first:last+1]) > 0
 	rest := slices.Sorted(slices.Values(slices.Concat(series[:first], series[last+1:])))
 	const noticeable = 1.5
-	return (failed || peak >= micros(p.delay.long())) &&
-		(len(rest) == 0 || failed || peak >= noticeable*rest[len(rest)/2])
+	// If the rest of the run is just as slow, something else is to blame.
+	standsOut := len(rest) == 0 || peak >= noticeable*rest[len(rest)/2]
+	return failed || peak >= micros(p.delay.long()) && standsOut
 }
 
 // measured returns the length of the measurement window.
@@ -215,8 +225,9 @@ func detectShortTimeout(p *pass) {
 	c, latency := &p.cl.Config.Client, p.s.Latency.P90
 	limit, path := cmp.Or(c.Timeout, c.Deadline), either(c.Timeout > 0, "client.timeout", "client.deadline")
 	usuallySlow := latency >= micros(limit)/4 || p.s.Throughput.Mean == 0 && p.s.Accounting.Fault == nil
-	if max(p.delay.explained, p.delay.located) >= significant || p.tally(checker.ServerSlow).Failed == 0 ||
-		limit == 0 || !usuallySlow {
+	// The timeout is to blame only if ordinary replies come near it. Otherwise it just ends a wait for something else.
+	hasOtherCause := max(p.delay.explained, p.delay.located) >= significant
+	if hasOtherCause || p.tally(checker.ServerSlow).Failed == 0 || limit == 0 || !usuallySlow {
 		return
 	}
 	p.report(result.Info, nil, "operations on running nodes exceed the timeout of %s (%s)", limit, path).

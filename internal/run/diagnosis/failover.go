@@ -22,8 +22,18 @@ import (
 func outageRule(r Rule, cause checker.Cause) Rule {
 	r.Area, r.Failures = result.Topology, []checker.Cause{cause}
 	r.Metrics = metric.About(metric.AboutOutage, metric.AboutFailover)
-	r.Explains = append(r.Explains, rule.ReplicationLag, rule.NotPersisted, rule.PoolExhausted, rule.ShortTimeout, rule.Unknown, rule.LostMessages,
-		rule.QueueBacklog, rule.ClientBacklog, rule.FailedFlush)
+	r.Explains = append(
+		r.Explains,
+		rule.ReplicationLag,
+		rule.NotPersisted,
+		rule.PoolExhausted,
+		rule.ShortTimeout,
+		rule.Unknown,
+		rule.LostMessages,
+		rule.QueueBacklog,
+		rule.ClientBacklog,
+		rule.FailedFlush,
+	)
 	return r
 }
 
@@ -44,9 +54,13 @@ var (
 		Indicator: metric.OutageLongest,
 		Doc:       "a primary is down and has no running replica"}, checker.NoReplica), detectNoReplica)
 
-	_ = define(outageRule(Rule{Name: rule.NoQuorum, Title: "a missing quorum", Principle: failoverPrinciple,
+	_ = define(outageRule(Rule{
+		Name:      rule.NoQuorum,
+		Title:     "a missing quorum",
+		Principle: failoverPrinciple,
 		Indicator: metric.OutageLongest,
-		Doc:       "too few primaries or Sentinels are left to authorize a failover"}, checker.NoQuorum), detectNoQuorum)
+		Doc:       "too few primaries or Sentinels are left to authorize a failover",
+	}, checker.NoQuorum), detectNoQuorum)
 
 	_ = define(
 		outageRule(Rule{Name: rule.FailoverBlocked, Title: "a blocked failover", Principle: failoverPrinciple,
@@ -94,10 +108,17 @@ var (
 		Explains: []result.Rule{rule.PoolExhausted, rule.ShortTimeout, rule.Unknown},
 		Doc:      "a primary has fewer replicas than min-replicas-to-write or WAIT requires"}, detectTooFewReplicas)
 
-	_ = define(Rule{Name: rule.FalseFailover, Title: "a false failover", Area: result.Topology,
-		Failures: []checker.Cause{checker.FalseFailover}, Metrics: []metric.ID{metric.Promotions, metric.Elections, metric.ElectionsWon},
+	_ = define(Rule{
+		Name:  rule.FalseFailover,
+		Title: "a false failover",
+		Area:  result.Topology,
+		Failures: []checker.Cause{
+			checker.FalseFailover,
+		},
+		Metrics:  []metric.ID{metric.Promotions, metric.Elections, metric.ElectionsWon},
 		Explains: []result.Rule{rule.ReplicationLag, rule.Loading, rule.Unknown, rule.PoolExhausted},
-		Doc:      "a running primary answers so slowly that it is declared dead"}, detectFalseFailover)
+		Doc:      "a running primary answers so slowly that it is declared dead",
+	}, detectFalseFailover)
 
 	_ = define(Rule{
 		Name:     rule.InstantRetries,
@@ -153,9 +174,11 @@ func (p *pass) harm(t tally) (float64, result.Severity) {
 	share := max(failed, fraction(outage, p.measured().Seconds())/float64(p.cl.Shape.Primaries))
 	fails := p.s.Errors.Rate > maxErrorRate ||
 		slices.ContainsFunc(p.s.Workloads, func(w result.Workload) bool { return w.Errors.Rate >= dominant })
+	// Several causes can share the errors or an outage, so a part of either is enough if the whole is a problem.
+	isPartOfErrors := fails && failed >= slight*p.s.Errors.Rate && failed > 0
+	isPartOfOutage := outage >= minOutage/2 && p.cl.Outage.Longest.Seconds() >= minOutage
 	switch {
-	case failed > maxErrorRate, fails && failed >= slight*p.s.Errors.Rate && failed > 0,
-		outage >= minOutage/2 && p.cl.Outage.Longest.Seconds() >= minOutage:
+	case failed > maxErrorRate, isPartOfErrors, isPartOfOutage:
 		return share, result.Failing
 	case t.any():
 		return share, result.Minor
@@ -230,10 +253,11 @@ func (p *pass) outage(cause checker.Cause, traits fault.Traits) (outage, bool) {
 			return id < len(p.s.Nodes) && p.s.Nodes[id].Commands > 0
 		})
 		slows := serves && p.delay.matters() && p.endOf(i).Sub(at) >= p.delay.long() && p.coincides(at, p.endOf(i))
+		// A partition also makes operations fail on nodes that are not its targets, as when it cuts off the clients.
 		if hit || e.Do.Has(fault.Partitions) && o.any() || slows && p.cl.Failures() == nil {
 			o.events = append(o.events, i)
 			if slows {
-				o.delay = max(0, 1-p.everyThread())
+				o.delay = max(0, 1-p.everyThread()) // A node that is down has no busy periods to claim the wait.
 			}
 		}
 	}
@@ -329,6 +353,7 @@ func detectNodeDown(p *pass) {
 		}
 	}
 	replaced := len(failovers) > 0
+	// If operations fail although every slot stays served, the node that is down is a replica that gets reads.
 	onReplica := len(o.nodes) > 0 && o.Unavailable == 0 && readFrom != "" && !replaced
 	var course phrase
 	switch isBack := !slices.ContainsFunc(union(o.nodes, o.targets), p.isDown); {
@@ -666,8 +691,9 @@ func detectFalseFailover(p *pass) {
 	timeout, path, name := p.failureTimeout()
 	failures := p.failures()
 	all := slices.DeleteFunc(slices.Clone(p.promotions), func(e promotion) bool {
-		return e.manual || e.wasDown || e.partitioned || e.last.Kind == wire.EventRestart ||
-			e.last.Kind == wire.EventResume
+		// If its return is the last that happened to the primary, the failover is put down to its absence.
+		cameBack := e.last.Kind == wire.EventRestart || e.last.Kind == wire.EventResume
+		return e.manual || e.wasDown || e.partitioned || cameBack
 	})
 	var f *finding
 	switch {
@@ -677,7 +703,8 @@ func detectFalseFailover(p *pass) {
 		f = failures.report(refs(p.nodeRef(old)), "%s replaces %s at %s, although it is still running",
 			p.name(int(e.Node)), p.name(old), instant("at", e.At))
 		wasBlocked := e.last.Kind == wire.EventBlock || e.last.Kind == wire.EventFork
-		if wasBlocked && blocked >= timeout/2 && e.last.At.Add(blocked+timeout+election) > e.At {
+		isRecent := e.last.At.Add(blocked+timeout+election) > e.At // The last block may be long past.
+		if wasBlocked && blocked >= timeout/2 && isRecent {
 			f.add(true, ": it is blocked for %s", duration("blocked", micros(blocked)))
 			event := p.eventOn(old, fault.ActionsWith(fault.Blocks)...)
 			if event != nil {
@@ -712,6 +739,7 @@ func detectInstantRetries(p *pass) {
 	const instant = 5 * time.Millisecond // per retry, less than the smallest backoff that libraries have by default
 	c := &p.cl.Config.Client
 	o, _ := p.outage(checker.NodeDown, fault.StopsNodes)
+	// Slower retries are no help if some slots never come back.
 	if o.Retried == 0 || 2*o.Retried < o.Operations() || p.cl.Outage.Uncovered > 0 || c.RetryBackoff >= instant {
 		return
 	}

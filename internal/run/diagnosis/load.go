@@ -23,7 +23,13 @@ var balanceMetrics = []metric.ID{metric.NodeShareMax, metric.NodeMaxOverMean}
 const singleThreaded = "A primary executes one command at a time"
 
 // slowNodeSymptoms are the effects of a node that answers too slowly.
-var slowNodeSymptoms = []result.Rule{rule.RetryStorm, rule.QueueBacklog, rule.ClientBacklog, rule.FalseFailover, rule.LostMessages}
+var slowNodeSymptoms = []result.Rule{
+	rule.RetryStorm,
+	rule.QueueBacklog,
+	rule.ClientBacklog,
+	rule.FalseFailover,
+	rule.LostMessages,
+}
 
 // threadRule completes a rule about what keeps a main thread busy.
 func threadRule(r Rule) Rule {
@@ -113,7 +119,8 @@ func (t *thread) spots() (all []spot) {
 		if t.periods != nil && len(samples) < minSamples {
 			continue
 		}
-		if keys := groupBy(samples, workTime, byKey); len(keys) > 0 && keys[0].amount > (dominant+slight)*g.amount {
+		const oneKey = dominant + slight // share of a slot from which its busiest key is named instead
+		if keys := groupBy(samples, workTime, byKey); len(keys) > 0 && keys[0].amount > oneKey*g.amount {
 			s = spot{first: keys[0].first, isKey: true, match: func(w *work) bool {
 				k, ok := byKey(w)
 				return ok && k == keys[0].id
@@ -261,8 +268,9 @@ func (t *thread) equals() []int {
 		use := t.utilizationOf(i)
 		own := t.utilizationOf(t.node)
 		commands := t.s.Nodes[i].Commands / t.s.Nodes[t.node].Commands
-		return use < saturated && commands < 1-slight && (use < (1-tolerance)*own || commands < 1-notable) ||
-			use < loaded*own
+		hasLessLoad := commands < 1-slight && (use < (1-tolerance)*own || commands < 1-notable)
+		// A saturated peer is as busy as it can be, however few commands it gets through.
+		return use < saturated && hasLessLoad || use < loaded*own
 	})
 }
 
@@ -313,13 +321,14 @@ func detectUnevenSlots(p *pass) {
 	if excess < slight || t.busy < saturated && t.overMean() < 1+float64(excess/2) {
 		return
 	}
+	// A hot spot stays on one node however the slots are divided, so only the rest of the work counts.
 	spots := t.spots()
 	spread := 1 -
 		t.part(func(w *work) bool { return slices.ContainsFunc(spots, func(s spot) bool { return s.match(w) }) })
 	if spread < significant {
 		return
 	}
-	weight := float64(spread * excess / (1 + excess))
+	weight := float64(spread * excess / (1 + excess)) // the share of the work that even slots would take away
 	f := t.conclude(weight, nil, "")
 	f.add(len(empty) > 0, "%s of the %s primaries %s no slots (%s), so ",
 		len(empty), primaries, either(len(empty) == 1, "owns", "own"), list(empty, "primary")).
@@ -327,7 +336,7 @@ func detectUnevenSlots(p *pass) {
 			p.name(primary), percent("slot_share", share), percent("even_share", 1/float64(primaries))).
 		add(primary != t.node, "%s ", p.name(t.node)).add(true, "is %s", t.state())
 	f.Subjects, f.delay = append(f.Subjects, empty...), float64(max(weight, notable)*p.everyThread())
-	t.claimed = max(t.claimed, significant)
+	t.claimed = max(t.claimed, significant) // The fallback rules would report the same load again.
 }
 
 // unexplained returns the thread that matters most if commands load it and no rule has said why.
@@ -349,7 +358,7 @@ func detectLoad(p *pass) {
 		least = min(least, t.utilizationOf(i))
 	}
 	f := t.conclude(1, nil, "ordinary traffic keeps ")
-	least = min(0.99, math.Floor(100*least)/100)
+	least = min(0.99, math.Floor(100*least)/100) // The message says "or more", so it must not be rounded up.
 	switch busy := say("at %s CPU or more%s", percent(result.Utilization, least), t.whenLongest()); {
 	case len(peers) == 1, t.ioBound:
 		f.add(true, "%s %s", p.name(t.node), t.state())

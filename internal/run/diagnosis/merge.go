@@ -48,6 +48,7 @@ func mergeOne(all []result.Diagnostic, runs int) result.Diagnostic {
 		return d.Severity
 	}
 	slices.SortStableFunc(all, func(a, b result.Diagnostic) int { return cmp.Compare(harm(b), harm(a)) })
+	// The merged severity is the median, which would hide a harm that only a minority of the runs have.
 	if median := harm(all[(len(all)-1)/2]); median < result.Degraded && harm(all[0]) >= result.Degraded {
 		all = slices.DeleteFunc(all, func(d result.Diagnostic) bool { return harm(d) < result.Degraded })
 	}
@@ -67,7 +68,7 @@ func mergeOne(all []result.Diagnostic, runs int) result.Diagnostic {
 	d.Values = map[string]float64{}
 	for _, o := range all {
 		d.SLOs = union(d.SLOs, o.SLOs)
-		d.Weight += o.Weight / float64(runs)
+		d.Weight += o.Weight / float64(runs) // A run without the diagnostic counts as 0.
 	}
 	var message phrase
 	for i, span := range d.Draft {

@@ -61,6 +61,9 @@ type saturation struct {
 	share       float64       // share of the time for which it is saturated
 }
 
+// nearlySaturated is the mean utilization from which a resource is described by its mean instead of its peaks.
+const nearlySaturated = saturated - slight/2
+
 // saturationOf summarizes the utilization of a resource, given as a series that covers the whole run.
 // A resource that is saturated in some steps, but not nearly so on average, is described by those steps.
 func (p *pass) saturationOf(series []float64) (s saturation) {
@@ -87,7 +90,8 @@ func (p *pass) saturationOf(series []float64) (s saturation) {
 	s.share, s.utilization = steps/n, min(1, all/n)
 	// A peak stands for the resource only if it is continuous.
 	span := s.period.ToS - s.period.FromS
-	if s.utilization >= saturated-slight/2 || s.longest.Seconds() < dominant*span || s.longest < 3*width {
+	isContinuous := s.longest.Seconds() >= dominant*span && s.longest >= 3*width
+	if s.utilization >= nearlySaturated || !isContinuous {
 		s.period = result.Period{}
 	} else {
 		s.utilization = min(1, peaks/steps)
@@ -97,7 +101,7 @@ func (p *pass) saturationOf(series []float64) (s saturation) {
 
 // state says how busy the resource is.
 func (s saturation) state() phrase {
-	if s.longest > 0 && s.utilization < saturated-slight/2 {
+	if s.longest > 0 && s.utilization < nearlySaturated {
 		return say("saturated for up to %s at a time", longest(s.longest))
 	}
 	return say("%s utilized%s", percent(result.Utilization, s.utilization), during(s.period))
@@ -205,8 +209,9 @@ func (p *pass) describeTraffic(l collect.Link, traffic []work) ([]result.Ref, ph
 func detectCredits(p *pass) {
 	i, soonest, similar := p.highest(func(i int) float64 {
 		n := &p.s.Nodes[i]
+		// Below the baseline, credit is earned faster than it is spent, so only a shortage during the run counts.
 		if n.CreditRunsOutS > 0 && (n.BaselineLoad > 1 || n.CreditRunsOutS <= p.cl.Span.To.Sub(0).Seconds()) {
-			return 1 / n.CreditRunsOutS
+			return 1 / n.CreditRunsOutS // highest for the earliest
 		}
 		return 0
 	})
@@ -289,6 +294,7 @@ func detectCrossZone(p *pass) {
 	}
 	share := fraction(crossing, all)
 	within, between := zones[0][0].Mean(), zones[0][1].Mean()
+	// Zones explain only what the round trip between them adds to one within a zone.
 	delay := min(p.delay.parts.Network, fraction(2*micros(between-within), micros(p.delay.latency)))
 	if (share < slight || delay < notable || p.delay.explained >= dominant) && !p.wanted() {
 		return

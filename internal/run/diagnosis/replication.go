@@ -103,6 +103,7 @@ var (
 	}, detectResyncLoop)
 )
 
+// isSplitBrain reports whether the old primary kept running without knowing that e had replaced it.
 func isSplitBrain(e promotion) bool {
 	return !e.wasDown && (e.unannounced || e.partitioned && !e.manual)
 }
@@ -141,10 +142,11 @@ func detectEmptyRestart(p *pass) {
 		primary[i] = true
 	}
 	for _, e := range p.cl.Timeline.Events {
+		keptData, isFirstStart := e.A != 0, e.B != 0 // for a restart
 		switch i := int(e.Node); {
 		case e.Kind == wire.EventBecamePrimary && e.About != slots.None:
 			primary[e.About], primary[i] = false, true
-		case e.Kind == wire.EventRestart && e.A == 0 && e.B == 0 && primary[i] &&
+		case e.Kind == wire.EventRestart && !keptData && !isFirstStart && primary[i] &&
 			(p.MissingKeys() > 0 || p.cl.History.LostWrites > 0):
 			replicated := slices.ContainsFunc(p.cl.Nodes, func(n *node.Node) bool {
 				return n != p.cl.Nodes[i] && n.PrimaryOf() == e.Node

@@ -208,11 +208,14 @@ func (p *pass) attribute(found []*finding) {
 		if f.Weight > 0 || f.Severity >= result.Minor {
 			f.SLOs = union(f.SLOs, p.missedOn(p.rule.Metrics...))
 		}
+		// The test is on the sum, because a rule that finds the same fault on many nodes divides its share among them.
 		if d := &p.delay; d.matters() && total >= slight && f.delay > 0 {
 			switch weight := float64(min(1, f.delay) * d.scale); {
 			case f.Severity == result.Failing && d.severity == result.Failing:
+				// Both weights are shares of the operations that fail, so they add up.
 				f.Weight = min(1, f.Weight+weight)
 			case f.Severity < result.Failing && (d.severity >= f.Severity || len(d.slos) > 0):
+				// The finding is now ranked by the delay. Its own weight, such as a utilization, is on another scale.
 				f.Weight = weight
 			}
 			f.Severity, f.SLOs = max(f.Severity, d.severity), union(f.SLOs, d.slos)
@@ -283,16 +286,16 @@ func (p *pass) linkSymptoms() {
 			harmful := c.Severity >= result.Minor || len(c.SLOs) > 0
 			explains := slices.Contains(c.rule.Explains, symptom.Rule) ||
 				c.reverses && slices.Contains(symptom.rule.Explains, c.Rule)
-			if harmful && !symptom.independent && explains && related(c, symptom) &&
-				(causeOf[symptom] == nil || compareDiagnostics(c.Diagnostic, causeOf[symptom].Diagnostic) < 0) {
+			ranksFirst := causeOf[symptom] == nil || compareDiagnostics(c.Diagnostic, causeOf[symptom].Diagnostic) < 0
+			if harmful && !symptom.independent && explains && related(c, symptom) && ranksFirst {
 				causeOf[symptom] = c
 			}
 		}
 	}
 	for _, symptom := range p.found {
-		for c := causeOf[symptom]; c != nil; c = causeOf[c] {
-			// Explains has no cycles, since it refers to earlier definitions
+		for c := causeOf[symptom]; c != nil; c = causeOf[c] { // A test checks that Explains has no cycles.
 			symptom.CausedBy, c.SLOs = causeOf[symptom].Rule, union(c.SLOs, symptom.SLOs)
+			// Diagnostics are sorted by their harm, so a cause must have at least that of its symptom to precede it.
 			if symptom.Severity > c.Severity || symptom.Severity == c.Severity && symptom.Weight > c.Weight {
 				c.Severity, c.Weight = symptom.Severity, symptom.Weight
 			}

@@ -21,3 +21,16 @@ func TestEveryRuleIsDefinedOnce(t *testing.T) {
 		}
 	}
 }
+
+// Detect follows each chain of causes to its end.
+func TestNoRuleExplainsItself(t *testing.T) {
+	for _, r := range All() {
+		symptoms := slices.Clone(r.Explains)
+		for i := 0; i < len(symptoms); i++ {
+			symptoms = union(symptoms, lookup(symptoms[i]).Explains)
+		}
+		if slices.Contains(symptoms, r.Name) {
+			t.Errorf("rule %s is among its own symptoms %q", r.Name, symptoms)
+		}
+	}
+}

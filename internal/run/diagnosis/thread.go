@@ -45,8 +45,9 @@ type thread struct {
 // findThreads returns the threads that delay clients or are saturated, or else the busiest one.
 func (p *pass) findThreads() (all []*thread) {
 	d := &p.delay
+	// The threads divide the time that the slow operations spend on a node, less the part that pauses explain.
 	part := float64(d.parts.Queue*(1-p.pauses.part)) + d.parts.Execution
-	long, reach := d.long(), true
+	long, isOneLongWait := d.long(), true
 	candidates, caught := p.threadsWithPeriods(long)
 	if d.parts.Client >= notable && slices.ContainsFunc(candidates, (*thread).delaysHandshakes) {
 		part += d.parts.Client
@@ -55,7 +56,8 @@ func (p *pass) findThreads() (all []*thread) {
 	repeats := slices.ContainsFunc(p.fanOut, func(n float64) bool { return n >= 2 }) ||
 		slices.ContainsFunc(p.s.Nodes, func(n result.Node) bool { return n.Utilization >= loaded })
 	if caught == 0 && part >= notable && repeats {
-		long, reach = 0, false
+		// No period is long enough by itself, so use those that are at least half as long as the longest.
+		long, isOneLongWait = 0, false
 		for i := range p.cl.Nodes {
 			for _, period := range p.longPeriods(i, 0) {
 				long = max(long, period.Length()/2)
@@ -66,7 +68,9 @@ func (p *pass) findThreads() (all []*thread) {
 	slices.SortStableFunc(candidates, func(a, b *thread) int {
 		return cmp.Or(cmp.Compare(b.waiting, a.waiting), cmp.Compare(b.busy, a.busy))
 	})
-	if reach { // Operations also wait on a node for other reasons, as with WAIT.
+	if isOneLongWait {
+		// Operations also wait on a node for other reasons, as with WAIT. The threads therefore get all of that
+		// time only if their busy periods have caught a notable share of the slow operations.
 		part = d.share(float64(part*fraction(caught, notable*d.operations)), caught)
 	}
 	waiting := 0.0
@@ -74,7 +78,8 @@ func (p *pass) findThreads() (all []*thread) {
 		waiting += t.waiting
 	}
 	for i, t := range candidates {
-		if i == 0 || t.busy >= saturated || t.waiting > 0 && t.waiting >= slight*candidates[0].waiting {
+		delaysMany := t.waiting > 0 && t.waiting >= slight*candidates[0].waiting
+		if i == 0 || t.busy >= saturated || delaysMany { // Even a healthy run reports the profile of one thread.
 			t.share = float64(part * fraction(t.waiting, waiting))
 			t.load()
 			all = append(all, t)
@@ -114,6 +119,8 @@ func (p *pass) threadsWithPeriods(long time.Duration) (all []*thread, caught flo
 			io := slices.DeleteFunc(p.cl.Nodes[i].Usage().IOThreadBusyPeriods(), func(b serverstats.BusyPeriod) bool {
 				return b.Length() < long
 			})
+			// Saturated I/O threads hold up clients while the main thread has time to spare, so its own periods miss
+			// the delay.
 			t.ioBound = n.Utilization < saturated && lengthOf(io) > 2*t.timeIn() &&
 				lengthOf(io) >= slight*p.measured().Seconds()
 			if t.ioBound {
@@ -133,13 +140,16 @@ func (p *pass) threadsWithPeriods(long time.Duration) (all []*thread, caught flo
 			squares = 0
 		}
 		if failures := p.cl.Failures(); failures != nil && t.caught+float64(len(t.periods)) > 0 {
-			// they were never executed
+			// Operations that time out may never be executed, so the node's commands miss them. They count only up
+			// to the number that started during the periods.
 			t.caught = max(t.caught,
 				min(float64(failures[i][checker.ServerSlow].Failed+failures[i][checker.PoolExhausted].Failed),
 					float64(t.timeIn()/p.measured().Seconds()*p.started())))
 		}
 		t.waiting = t.caught
 		if squares > 0 {
+			// A period delays an operation by at most its own length, so those shorter than the slow operations'
+			// latency count for less.
 			t.waiting *= squares / t.timeIn() / p.delay.latency.Seconds()
 		}
 		all, caught = append(all, t), caught+t.caught
@@ -198,6 +208,7 @@ func lengthOf(periods []serverstats.BusyPeriod) (seconds float64) {
 // load reads the node's samples, and decides which part of the run to profile.
 func (t *thread) load() {
 	all, whole := t.Work(t.node), t.measured().Seconds()
+	// Periods that fill nearly the whole run leave no usual level to compare them with.
 	if len(t.periods) > 0 && t.timeIn() < (1-slight)*whole {
 		if most := t.longestPeriod(); most.Length().Seconds() >= (1-notable)*t.timeIn() {
 			t.periods = []serverstats.BusyPeriod{most}
@@ -213,7 +224,7 @@ func (t *thread) load() {
 			}
 		}
 		t.discountSockets()
-		t.episodic = true
+		t.episodic = true // for now, so that the tests below weigh each kind of work against its usual level
 		// On a node whose usual work is also unusual, only the kind of work sets the periods apart.
 		kinds := groupBy(t.inside, workTime, func(w *work) (serverstats.Category, bool) {
 			return w.Sample.Category, t.isUnusual(w)
@@ -416,8 +427,12 @@ func (t *thread) blame(weight float64, match func(*work) bool, subjects []result
 		}
 	}
 	// Work blocks a thread if single pieces of it account for the wait.
-	blocks := piece >= t.measured()/10 || t.episodic && piece >= min(t.delay.long(), t.longestPeriod().Length())/2 &&
-		(piece >= t.longestPeriod().Length()/10 || !isCommand)
+	blocks := piece >= t.measured()/10
+	if !blocks && t.episodic {
+		period := t.longestPeriod().Length()
+		isOneOfMany := isCommand && piece < period/10 // The period is then a matter of how many commands there are.
+		blocks = piece >= min(t.delay.long(), period)/2 && !isOneOfMany
+	}
 	amount := total(t.inside, match, workTime)
 	if blocks {
 		amount = piece.Seconds()
@@ -452,6 +467,7 @@ func (t *thread) blame(weight float64, match func(*work) bool, subjects []result
 // thread's utilization, until [pass.attribute] adds its share of the delay.
 func (t *thread) conclude(weight float64, subjects []result.Ref, format string, args ...any) *finding {
 	severity := result.Info
+	// A busy period is saturated by definition, so only a node that is busy throughout lacks headroom.
 	if t.periods == nil && t.busy >= saturated {
 		severity = t.nearLimit()
 	}
@@ -459,6 +475,8 @@ func (t *thread) conclude(weight float64, subjects []result.Ref, format string, 
 	f := t.report(severity, append(slices.Clip(subjects), t.nodeRef(t.node)), format, args...)
 	f.Weight, f.delay, f.Period = float64(weight*t.busy), float64(t.share*weight), t.period()
 	if t.missesSLO {
+		// The thread is a further reason for the miss. Its lower weight keeps it behind the threads that have the
+		// delay.
 		f.SLOs, f.Weight = t.delay.latencySLOs, float64(slight*f.Weight)
 	}
 	return f

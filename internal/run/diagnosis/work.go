@@ -138,9 +138,9 @@ func onWork(c serverstats.Category, describe func(*thread, *finding), actions ..
 func (p *pass) eventOn(node int, actions ...fault.Do) (found *fault.Event) {
 	for i, targets := range p.cl.Timeline.Targets {
 		e, direct := p.cl.Config.Events[i], slices.Contains(targets, node)
-		if slices.Contains(actions, e.Do) &&
-			(found == nil && slices.Contains(targets, p.primaryOf(node)) ||
-				direct && (found == nil || e.Duration > found.Duration)) {
+		isFirstOnPrimary := found == nil && slices.Contains(targets, p.primaryOf(node))
+		isLongestOnNode := direct && (found == nil || e.Duration > found.Duration)
+		if slices.Contains(actions, e.Do) && (isFirstOnPrimary || isLongestOnNode) {
 			e.Name, found = cmp.Or(e.Original, e.Name), &e
 		}
 	}
@@ -257,7 +257,8 @@ func describeStorm(t *thread, f *finding) {
 			lasts += 2 * collect.FailureTimeout(t.cl)
 		}
 		start := periods[0].From
-		if at <= start.Add(t.cl.Span.Bucket) && start <= at.Add(lasts) && lasts >= t.delay.long() {
+		wasInEffect := at <= start.Add(t.cl.Span.Bucket) && start <= at.Add(lasts)
+		if wasInEffect && lasts >= t.delay.long() {
 			f.Trigger = e.Name
 		}
 	}
@@ -313,9 +314,9 @@ func detectTopologyQueries(p *pass) {
 
 // keptUp reports whether the node had spare time for a while before it was first saturated.
 func (t *thread) keptUp() bool {
-	const minBuckets = 3
+	const minBuckets, full = 3, 1 - slight/10
 	series := t.s.Nodes[t.node].CPU
-	first := slices.IndexFunc(series, func(use float64) bool { return use >= 1-slight/10 })
+	first := slices.IndexFunc(series, func(use float64) bool { return use >= full })
 	return t.episodic || first > minBuckets && slices.Sorted(slices.Values(series[:first]))[first/2] < saturated
 }
 
@@ -335,7 +336,7 @@ func detectRetryStorm(t *thread) {
 	f.independent = t.keptUp() && outlasts &&
 		!slices.ContainsFunc(t.inside, func(w work) bool { return t.isBursty(&w) })
 	if !f.independent {
-		t.claimed = claimed
+		t.claimed = claimed // A symptom must not keep the fallback rules from naming the load behind it.
 	}
 	f.setting(true, "client.retries",
 		"clients retry up to %s (client.retries), with a timeout of %s and a backoff of %s",
@@ -401,9 +402,11 @@ func (p *pass) highest(value func(int) float64) (node int, most float64, similar
 // reportHost reports a limit of the host if it delays clients or is nearly reached.
 func (p *pass) reportHost(node int, c serverstats.Category, nearLimit bool, format string, args ...any) *finding {
 	share, severity := p.withheld(c), result.Info
+	// Any work can miss an SLO on cpuMetrics, so only the metrics that follow them point to the host.
+	hostMetrics := p.rule.Metrics[len(cpuMetrics):]
 	if nearLimit {
 		severity = p.nearLimit()
-	} else if share == 0 && len(p.missedOn(p.rule.Metrics[len(cpuMetrics):]...)) == 0 {
+	} else if share == 0 && len(p.missedOn(hostMetrics...)) == 0 {
 		return new(finding)
 	}
 	n := &p.s.Nodes[node]
@@ -416,6 +419,7 @@ func (p *pass) reportHost(node int, c serverstats.Category, nearLimit bool, form
 
 func detectThrottling(p *pass) {
 	i, _, similar := p.highest(func(i int) float64 {
+		// The second term finds the node that is closest to its limit if none is throttled yet.
 		return p.s.Nodes[i].ThrottledTime + float64(slight*p.s.Nodes[i].Quota)
 	})
 	n, limit := &p.s.Nodes[i], p.cl.Config.Node.CPULimit
@@ -427,6 +431,8 @@ func detectThrottling(p *pass) {
 		state = say("is throttled in %s of CFS periods, and %s on average",
 			percent("periods", n.ThrottledPeriods), state)
 	}
+	// The limit is a symptom of a hot key or slot only if it stops one node and not its peers; see
+	// [thread.unthrottled].
 	p.reportHost(i, serverstats.Throttled, n.Quota >= saturated || n.ThrottledPeriods >= slight, "%s %s%s",
 		p.name(i), state, others(similar)).
 		independent = !p.threads[0].unthrottled().atQuota
@@ -455,7 +461,11 @@ var (
 		Title:    "slot migration",
 		Failures: []checker.Cause{checker.Migrating},
 		Metrics: []metric.ID{
-			metric.MigrationBlockSource, metric.MigrationBlockTarget, metric.MigrationFailed, metric.AskCount, metric.TryAgainCount,
+			metric.MigrationBlockSource,
+			metric.MigrationBlockTarget,
+			metric.MigrationFailed,
+			metric.AskCount,
+			metric.TryAgainCount,
 			metric.SlotsOpen,
 		},
 		Doc: "moving slots blocks a node, slows operations down, makes them fail or loses keys",
@@ -545,6 +555,8 @@ func detectMigration(p *pass) {
 	if p.cl.History.LostWrites > 0 && p.s.Accounting.Fault == nil && p.promotions == nil {
 		p.reportLoss(event, "keys are lost while event %s migrates slots", m.Event)
 	}
+	// A migration can slow operations down without occupying a thread: through its redirects, and by pausing the
+	// clients.
 	if d := &p.delay; !blocks && d.matters() && p.coincides(m.Started, m.Ended) {
 		asks := p.s.Redirects.Ask + p.s.Redirects.TryAgain
 		f := p.report(result.Info, event, "operations wait or are redirected while event %s migrates slots", m.Event)
