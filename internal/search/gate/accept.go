@@ -73,6 +73,7 @@ func approval(c *result.Changes, ch change) result.Approval {
 	a := result.Approval{Name: ch.name, Size: ch.size.String(), IsListed: ch.isListed}
 	value := a.Size
 	if c.Before.Accept[ch.name] == value {
+		// A line that the earlier scenario already has would be stale, so offer one that differs from it.
 		value += remark + "again"
 	}
 	a.Line = quote.TOMLKey("accept", ch.name) + " = " + quote.TOML(value)

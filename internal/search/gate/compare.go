@@ -108,17 +108,20 @@ func servesAll(s *result.Strategy) bool { return !s.Overloaded && !s.IsClosedLoo
 // be chance unless it is in every one of several runs.
 func (k *comparer) findingsWithout(s, other *result.Strategy) []result.Diagnostic {
 	return slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool {
+		// A problem that has only moved to another node is not new, but one with another key or workload is.
+		matchesAnySubject := len(d.Subjects) == 0 ||
+			d.Subjects[0].Kind == result.NodeRef && d.Severity > result.Suspicious
 		same := func(o result.Diagnostic) bool {
 			return o.Rule == d.Rule && o.Severity > result.Info &&
-				(len(d.Subjects) == 0 || d.Subjects[0].Kind == result.NodeRef && d.Severity > result.Suspicious ||
-					slices.Contains(o.Subjects, d.Subjects[0]))
+				(matchesAnySubject || slices.Contains(o.Subjects, d.Subjects[0]))
 		}
 		isRelative := d.Rule == rule.CPUImbalance || d.Rule == rule.HotKey && d.Severity == result.Suspicious
 		node := d.Name(result.NodeRef)
 		willEvict := d.Rule == rule.OutOfMemory && d.Severity == result.Minor && onlyCachesGrow(&s.Data)
+		isNoBusier := isRelative && utilizationOf(other, node) >= utilizationOf(s, node)
+		mayBeChance := !k.paired && d.Seeds < max(2, s.Seeds)
 		return d.Severity == result.Info || d.CausedBy != "" || slices.ContainsFunc(other.Diagnostics, same) ||
-			isRelative && utilizationOf(other, node) >= utilizationOf(s, node) ||
-			!k.paired && d.Seeds < max(2, s.Seeds) || willEvict
+			isNoBusier || mayBeChance || willEvict
 	})
 }
 
@@ -140,7 +143,7 @@ func (k *comparer) metric(q result.Quantity, before, after []float64) result.Met
 	if q.Topic == metric.AboutCost {
 		c.Currency = cmp.Or(k.currencies[1], k.currencies[0])
 		if c.Currency != k.currencies[0] {
-			c.Before = k.mean(nil)
+			c.Before = k.mean(nil) // Amounts in different currencies cannot be compared.
 		}
 	}
 	c.Change = result.Number(c.After.Mean/c.Before.Mean - 1)

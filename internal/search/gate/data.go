@@ -73,6 +73,7 @@ func matchKeyspaces(before, after []result.Keyspace, applications []*pair) []key
 	}
 	free := slices.DeleteFunc(slices.Clone(before), func(k result.Keyspace) bool { return k.IsRecorded })
 	for _, isSame := range []func(a, b result.Keyspace) bool{
+		// Each test takes its matches before the next, so that a weak likeness cannot take the partner of a close one.
 		func(a, b result.Keyspace) bool {
 			a.Workload, a.Pattern, a.Bytes, a.TTLs = b.Workload, b.Pattern, b.Bytes, b.TTLs
 			return reflect.DeepEqual(a, b)
@@ -151,7 +152,13 @@ func (k keyspacePair) hasMoreUsers(pairs []keyspacePair, applications []*pair) b
 // lostHits reports a declared cache that hits much less often. It fails if the cache has all but stopped, because its
 // keys are not filled or expire too soon. A larger declared size, or a first TTL, only warns.
 func (k keyspacePair) lostHits(hasMoreUsers bool) []result.TrafficChange {
-	const notable, notableLoss, stopped, moreMisses, instant = 0.25, 0.1, 0.25, 1.3, 1
+	const (
+		notable     = 0.25 // fall of the hit ratio
+		notableLoss = 0.1  // rise of the share of reads that miss after the first use of their key
+		stopped     = 0.25 // share of its earlier hit ratio at which a cache has all but stopped
+		moreMisses  = 1.3  // factor by which the misses must grow
+		instant     = 1    // lifetime in seconds of keys that expire at once
+	)
 	before, after := k.was.HitRatio, k.is.HitRatio
 	if k.is.IsRecorded && before-after < notable { // A low estimate for production must not hide what the tests show.
 		before, after = k.was.FillRatio, k.is.FillRatio
@@ -247,6 +254,7 @@ func ttlsWithout(k, other result.Keyspace) []float64 {
 func addedScans(was, is map[string]float64) (all []result.TrafficChange) {
 	for _, name := range slices.Sorted(maps.Keys(is)) {
 		if is[name] > maxGrowth*was[name] {
+			// A SCAN that replaces KEYS is the usual fix, so it only warns.
 			all = append(all, result.TrafficChange{Kind: result.MoreScans, Command: name, Before: was[name],
 				After: is[name], Level: failsIf(name == "KEYS" || is["KEYS"] >= was["KEYS"])})
 		}

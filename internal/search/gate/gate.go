@@ -132,6 +132,8 @@ func attributeEffects(s *result.StrategyChanges, pairs []*pair) {
 		}
 	}
 	isWorse := hasCause || slices.ContainsFunc(s.Traffic, fails)
+	// Metrics per operation cannot judge other operations, so only those of resources remain, and the symptoms of a
+	// cause.
 	s.Metrics = slices.DeleteFunc(s.Metrics, func(m result.MetricChange) bool {
 		if isWorse && m.Verdict == result.IsBetter { // For example, each command of an N+1 loop is fast.
 			return true
@@ -139,6 +141,7 @@ func attributeEffects(s *result.StrategyChanges, pairs []*pair) {
 		return !m.IsResource && !(hasCause && slices.Contains(symptoms, m.Metric))
 	})
 	if hasCause {
+		// The cause stands for its effects, so that one line accepts them all.
 		s.NewFindings = nil
 		for i := range s.Metrics {
 			s.Metrics[i].Excused = true

@@ -37,9 +37,9 @@ func (k keyspacePair) withSameSizeClass() keyspacePair {
 // noise returns the share by which the size of the keys may differ although nothing has changed.
 func (k keyspacePair) noise() float64 {
 	switch {
-	case !k.is.IsRecorded || k.is.NewKeys == 0 && k.is.Keys != k.was.Keys:
+	case !k.is.IsRecorded || k.is.NewKeys == 0 && k.is.Keys != k.was.Keys: // The difference is declared, not measured.
 		return 0
-	case k.is.OneOffShare != k.was.OneOffShare:
+	case k.is.OneOffShare != k.was.OneOffShare: // The number of keys is measured too, and not only their size.
 		return slack
 	}
 	return slack / 2
@@ -49,9 +49,14 @@ func (k keyspacePair) noise() float64 {
 // the test suggests, that is a warning, because the keys may be sessions. It fails if the test does not read them
 // and they would take several times the memory. A test in which few requests create a key suggests nothing.
 func memoryChanges(was, is *result.Data, pairs []keyspacePair) []result.TrafficChange {
-	const manyRequests, farOver, fewKeys = 0.15, 3, 0.1
+	const (
+		manyRequests = 0.15 // share of the requests that create a key, from which the test suggests a count
+		farOver      = 3    // multiple of the memory from which unread keys fail
+		fewKeys      = 0.1  // hits per created key up to which the keys count as unread
+	)
 	all := outgrownMemory(was, is, pairs)
 	fits := all == nil
+	// Judge the data again, with the counts that the test suggests in place of the declared ones.
 	pairs = slices.Clone(pairs)
 	for i, k := range pairs {
 		if k.is.OneOffShare >= manyRequests {
@@ -103,12 +108,19 @@ func outgrownMemory(was, is *result.Data, pairs []keyspacePair) (all []result.Tr
 			grown = append(grown, k)
 		}
 	}
-	if wasOver && certain-max(before+is.Limit-was.Limit, before*is.Limit/was.Limit) <= slack*is.Limit {
-		return nil
+	if wasOver {
+		// The earlier excess is not this change's doing. If the limit has changed, the excess carries over in bytes
+		// or as a ratio, whichever allows more.
+		inherited := max(before+is.Limit-was.Limit, before*is.Limit/was.Limit)
+		if certain-inherited <= slack*is.Limit {
+			return nil
+		}
 	}
 	byGrowth := func(a, b keyspacePair) int { return cmp.Compare(b.growth(), a.growth()) }
 	slices.SortStableFunc(grown, byGrowth)
 	if grown == nil {
+		// A change is named and accepted by a keyspace, so it needs one even if none stands out: the one that has grown
+		// most or, if growth is not the reason, the largest.
 		top := slices.MinFunc(pairs, byGrowth)
 		if top.growth() <= 0 || is.Limit != was.Limit {
 			top = slices.MaxFunc(

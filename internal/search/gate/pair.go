@@ -64,6 +64,7 @@ func (p *pair) origin(is result.KeyPattern) result.KeyPattern {
 func (p *pair) renames() (all []scenario.Rename) {
 	for _, is := range p.is.Patterns {
 		was, ok := p.earlier[is.Name]
+		// One key that becomes many, or the reverse, moves the load between slots, so it is more than a new name.
 		if ok && was.Name != is.Name && keypattern.IsConstant(was.Name) == keypattern.IsConstant(is.Name) {
 			all = append(all, scenario.Rename{Workload: p.is.Workload, From: was.Name, To: is.Name})
 		}
@@ -75,7 +76,12 @@ func (p *pair) renames() (all []scenario.Rename) {
 // A change to the application affects some commands, and a change to the length of its test affects them all.
 // If only the declared length has changed, so that the median command keeps its count, the factor undoes that.
 func (p *pair) testLength() float64 {
-	const frequent, minChange, moreRepeats, loop = 0.2, 1.2, 0.25, 5.5
+	const (
+		frequent    = 0.2  // calls per request from which a command takes part
+		minChange   = 1.2  // factor from which the length counts as changed
+		moreRepeats = 0.25 // change in the share of commands that repeat the previous one
+		loop        = 5.5  // factor from which a loop is as likely as a longer test
+	)
 	repeats := func(v version) float64 { return float64(v.Repeats) / float64(v.Commands) }
 	var ratios []float64
 	hasNew := false
@@ -104,11 +110,15 @@ func (p *pair) testLength() float64 {
 	hasOtherRequests := hasNew && same < 1 || slices.ContainsFunc(ratios, func(r float64) bool { return isNear(r, 1) })
 	switch {
 	case max(same, 1/same) >= minChange && isNear(ratios[(len(ratios)-1)/2], same) && !hasOtherRequests:
+		// The test sends what it did before, and only the requests setting has changed. Dividing by the new number
+		// would hide a regression or make one up.
 		return same
 	case slices.Contains(ratios, 0) || math.Abs(repeats(p.is)-repeats(p.was)) > moreRepeats:
+		// The length of a test neither removes a command nor changes how often one repeats, so it is not the cause.
 		return 1
 	case len(ratios) < keypattern.Many && ratios[0] > loop: // A loop around so few commands is as likely.
 		return 1
+	// With an even number of ratios, both cases take the median that is nearer to 1.
 	case ratios[0] >= minChange:
 		return ratios[(len(ratios)-1)/2]
 	case slices.Max(ratios) <= 1/minChange && !hasNew: // A new command may do the work of the missing ones.
@@ -160,7 +170,9 @@ func similarity(a, b result.KeyPattern) float64 {
 	}
 	closeness := func(x, y float64) float64 { return (1 + min(x, y)) / (1 + max(x, y)) }
 	isAlike := shared >= 0.5 && closeness(total(a).Calls, total(b).Calls) >= 0.25 && (a.Keys == 1) == (b.Keys == 1)
-	if shared == 0 || !isAlike && !keypattern.Matches(a.Name, b.Name) && !keypattern.Matches(b.Name, a.Name) {
+	// A pattern that covers the keys of the other needs no further likeness than a command in common.
+	overlaps := keypattern.Matches(a.Name, b.Name) || keypattern.Matches(b.Name, a.Name)
+	if shared == 0 || !isAlike && !overlaps {
 		return 0
 	}
 	tokens, others := keypattern.Tokens(a.Name), keypattern.Tokens(b.Name)

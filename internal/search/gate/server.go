@@ -24,7 +24,7 @@ func (p *pair) flushes() (all []result.TrafficChange) {
 	earlier, later, dropped := 0, 0, 0
 	for name, n := range was {
 		earlier += n
-		dropped += max(0, n-is[name])
+		dropped += max(0, n-is[name]) // The other command may have taken their place.
 	}
 	for _, n := range is {
 		later += n
@@ -89,6 +89,7 @@ func (p *pair) setsUpMoreTests(name string, n int) bool {
 func (p *pair) rejected() (all []result.TrafficChange) {
 	for _, name := range p.is.Rejected {
 		if !slices.Contains(p.was.Rejected, name) {
+			// If the earlier recording could not show the command, the application may always have sent it.
 			all = append(all, result.TrafficChange{Kind: result.NewRejection, Command: name, Subject: p.is.Server,
 				Level: failsIf(p.isComparable() || p.was.Server != p.is.Server), After: 1})
 		}

@@ -59,6 +59,7 @@ func (p *pair) keyless() (all []result.TrafficChange) {
 	add := func(kind result.TrafficChangeKind, was, is map[string]int) {
 		for _, name := range slices.Sorted(maps.Keys(is)) {
 			before, after := p.was.perRequest(was[name]), p.is.perRequest(is[name])
+			// The total must rise too. A fixed number of calls is more per request in a shorter test.
 			if after > maxGrowth*before && is[name] > was[name] {
 				all = append(all, result.TrafficChange{Kind: kind, Command: name, Before: before, After: after,
 					Level: failsIf(name == "KEYS" || name == "SCAN" && !replacesKEYS)})
@@ -92,7 +93,7 @@ func (p *pair) hotSlots() (all []result.TrafficChange) {
 	}
 	for _, place := range slices.Sorted(maps.Keys(places)) {
 		if c, ok := p.hotSlot(places[place]); ok {
-			c.Level = failsIf(p.is.Sharded)
+			c.Level = failsIf(p.is.Sharded) // A single primary gets all the commands anyway.
 			all = append(all, c)
 		}
 	}
@@ -128,6 +129,8 @@ func (p *pair) hotSlot(patterns []result.KeyPattern) (c result.TrafficChange, is
 			gathered += is.Keys
 		}
 	}
+	// A tag that many keys join fills one node however few commands the test sends to it. If most of its keys had a
+	// constant tag before, they were already in one slot.
 	switch {
 	case top.Tag != "" && gathered > max(maxKeysPerTag, held):
 		c.Kind, c.Before, c.After = result.WideTag, 0, float64(gathered)
@@ -162,12 +165,14 @@ func (p *pair) expiry(was, is result.KeyPattern) []result.TrafficChange {
 	const minShare, everyRequest = 0.25, 0.9
 	share := func(k result.KeyPattern) float64 { return float64(k.Persistent) / float64(k.Written) }
 	switch accumulates := is.Persistent > 0 && !keypattern.IsConstant(is.Name); {
-	case accumulates && was.Written == 0:
+	case accumulates && was.Written == 0: // The keys are new.
 		return p.leak(result.KeysLeak, is, 0, is.Persistent, p.is.perRequest(is.Persistent) >= mostRequests)
 	case accumulates && (was.Persistent == 0 || share(is)-share(was) > minShare):
+		// The keys used to expire or be deleted, so even a low rate is a regression.
 		isStraggler := is.Persistent < keypattern.Many && share(is) < minShare // such as a job that was still running
 		return p.leak(result.KeysLeak, is, was.Persistent, is.Persistent, !isStraggler)
 	case accumulates && p.is.perRequest(is.Persistent) > max(everyRequest, 2*p.was.perRequest(was.Persistent)):
+		// The keys always stayed, but now nearly every request adds one, which is too many to be one for each user.
 		return p.leak(result.KeysLeak, is, was.Persistent, is.Persistent, true)
 	case was.TTL > 0 && is.Written > 0 && is.TTL == 0:
 		return []result.TrafficChange{{Kind: result.TTLChanged, Before: was.TTL,
@@ -183,8 +188,10 @@ func (p *pair) trimming(was, is result.KeyPattern) []result.TrafficChange {
 	keysLeak := was.Written > 0 && was.Persistent == 0 && !keypattern.IsConstant(is.Name) // expiry reports it
 	switch {
 	case is.Appended > 0 && (was.Trimmed || staysLonger && !keysLeak):
-		fails := was.Trimmed || is.Keys == 1 || is.Type == "list" || is.Type == "stream" ||
-			was.Written > 0 && is.Type != "hash"
+		// Every push grows a list or a stream, and a single key collects the elements of all users.
+		hasNoNaturalLimit := is.Keys == 1 || is.Type == "list" || is.Type == "stream"
+		usedToStaySmall := was.Written > 0 && is.Type != "hash"
+		fails := was.Trimmed || hasNoNaturalLimit || usedToStaySmall
 		return p.leak(result.ElementsLeak, is, 0, is.Appended, fails)
 	case was.MaxLength > 0 && is.Written > 0 && (!is.Trimmed || is.MaxLength >= 2*was.MaxLength):
 		return []result.TrafficChange{{Kind: result.LongerTrim, Level: failsIf(!is.Trimmed),
@@ -195,7 +202,8 @@ func (p *pair) trimming(was, is result.KeyPattern) []result.TrafficChange {
 
 // roundTrips reports a change in the round trips per request. A new command may add one, however few there were.
 func (p *pair) roundTrips() []result.TrafficChange {
-	const notable, oneMore = 1.1, 1.5
+	const notable = 1.1 // factor from which a difference is reported
+	const oneMore = 1.5 // added round trips per request that still count as one, as for an EXPIRE after an INCR
 	before, after := p.was.perRequest(p.was.RoundTrips), p.is.perRequest(p.is.RoundTrips)
 	if max(before, after) <= notable*min(before, after) {
 		return nil
@@ -208,6 +216,7 @@ func (p *pair) roundTrips() []result.TrafficChange {
 	c.Kind, c.Level = result.RoundTrips, result.ChangeNoted
 	addsCalls := c.After-c.Before >= increase/2
 	hadPipelines := p.was.RoundTrips < p.was.Commands && after <= notable*p.is.perRequest(p.is.Commands)
+	// If an existing command takes more round trips without being called more often, it has left its pipeline.
 	if hadPipelines && c.Before > 0 && !addsCalls {
 		c.Kind = result.LostPipeline
 	}
@@ -222,7 +231,8 @@ func (p *pair) roundTrips() []result.TrafficChange {
 
 // payload reports values that have doubled in size, or else a pattern whose bytes per request have.
 func (p *pair) payload(was, is result.KeyPattern) (all []result.TrafficChange) {
-	const minAddedBytes, newPatternBytes = 64, 10 * maxAddedBytes
+	const minAddedBytes = 64                   // per value, from which doubling warns
+	const newPatternBytes = 10 * maxAddedBytes // per request; a new pattern has no earlier amount to double
 	factor := 2.0
 	if is.Appended > 0 { // A longer test leaves longer collections.
 		factor *= max(1, p.is.requests/p.was.requests)
@@ -239,6 +249,7 @@ func (p *pair) payload(was, is result.KeyPattern) (all []result.TrafficChange) {
 	c, _ := p.largestIncrease(wireBytes, is)
 	c.Before, c.After = wireBytes(total(was))/p.was.requests, wireBytes(total(is))/p.is.requests
 	isLarge := c.After-c.Before > maxAddedBytes && (was.Name != "" || c.After > newPatternBytes)
+	// Larger values that already fail explain the bytes, and are the more specific finding.
 	if most <= maxAddedBytes && c.After > factor*c.Before && isLarge {
 		c.Kind, c.Level = result.MoreBytes, result.ChangeFails
 		return []result.TrafficChange{c}
@@ -292,6 +303,8 @@ func (p *pair) blame(known []result.TrafficChange) (causes []result.TrafficChang
 			return failsInRun(k) && k.Pattern == c.Pattern && k.Command == c.Command
 		})
 		if !isKnown && (c.by > furtherShare*work || isFirst && c.by > firstShare*work) {
+			// The load on a new pattern rests on a guess of its number of keys until that is declared, so it only
+			// warns.
 			c.Kind, c.Level, c.Workload = result.AddedLoad, failsIf(!isGuess[c.Pattern]), p.is.Workload
 			causes = append(causes, c.TrafficChange)
 		}
