@@ -62,6 +62,7 @@ func (e *experiment) undecided() (open []string) {
 		measured := e.judge(t, paired)
 		unknown := math.IsNaN(float64(measured.Value)) || math.IsNaN(float64(measured.Limit)) || measured.AtLeast
 		name := fmt.Sprintf("%s for %s", t.Expr, t.Strategy)
+		// More seeds narrow an interval, but they supply no missing value and do not make a run last longer.
 		if measured.Verdict == result.Inconclusive && !unknown && !slices.Contains(open, name) {
 			open = append(open, name)
 		}

@@ -406,6 +406,7 @@ func (e *experiment) judge(t threshold.Threshold, paired [][]*sample) result.Thr
 	}
 	isCutShort := !measured.Never && slices.Contains(e.values(t.Strategy, collect.WorstCase(t.Quantity), paired), never)
 	measured.AtLeast = isCutShort && measured.Verdict == result.Fail && !t.Quantity.IsLatency()
+	// A lower bound that is below the limit may still cross it, so it can neither pass nor fail.
 	undecided := !t.EachSeed && measured.Value < measured.Limit && isCutShort
 	for _, worst := range worstCases(t) {
 		undecided = undecided ||

@@ -56,14 +56,15 @@ func (p *runSpec) checkSeries(ctx context.Context, seed uint64, m *collect.Run) 
 		return u, nil, nil
 	}
 	// A few slow commands can leave a gap by chance, but the start shows with any seed.
-	other, _, err := p.measure(ctx, ^seed, nil, nil)
+	other, _, err := p.measure(ctx, ^seed, nil, nil) // far from the consecutive seeds of the other runs
 	if err != nil {
 		return nil, nil, err
 	}
 	if other.Unsettled() == nil {
 		return nil, nil, nil
 	}
-	if u.Intended = s.StatesStart(); u.Intended {
+	u.Intended = s.StatesStart()
+	if u.Intended { // The transient is what the scenario is about, so it stays in the measurements.
 		return u, nil, nil
 	}
 	from := sim.Time(math.Round(u.UntilS * float64(time.Second)))
@@ -74,7 +75,8 @@ func (p *runSpec) checkSeries(ctx context.Context, seed uint64, m *collect.Run) 
 // checkBacklogs notices write buffers and job queues that are still filling after the warm-up, and measures again once
 // they are full. It does not if that would take much longer or move the measured interval past an event.
 func (p *runSpec) checkBacklogs(ctx context.Context, seed uint64) (*result.Unsettled, *collect.Run, error) {
-	const affordable, fewOperations = 5, 200e3 // times the length of the run, and operations
+	const affordable = 5        // longest warm-up of the second run, as a multiple of the first run's length
+	const fewOperations = 200e3 // a second run with no more than these is cheap however long it is
 	later := *p
 	s := &later.strategy.Settings
 	length := s.Warmup + s.Duration
@@ -92,7 +94,7 @@ func (p *runSpec) checkBacklogs(ctx context.Context, seed uint64) (*result.Unset
 			s.Duration = d
 		}
 	}
-	if u == nil || s.Client.ColdStart {
+	if u == nil || s.Client.ColdStart { // A cold start asks for empty buffers and queues.
 		return nil, nil, nil
 	}
 	isAffordable := s.Warmup <= affordable*length || rate*(s.Warmup+s.Duration).Seconds() <= fewOperations

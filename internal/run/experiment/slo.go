@@ -33,7 +33,7 @@ func (e *experiment) judgeSLO(s *result.Strategy, paired [][]*sample) result.SLO
 		}
 		judged.Line = 0 // The outcome of a strategy must not depend on the layout of the file.
 		slo.Thresholds = append(slo.Thresholds, judged)
-		slo.Distance = min(slo.Distance*ranking.Excess(s, &judged), math.MaxFloat32)
+		slo.Distance = min(slo.Distance*ranking.Excess(s, &judged), math.MaxFloat32) // JSON has no infinity.
 	}
 	for _, event := range s.Accounting.Events {
 		// An event that never began does not count, because the strategy may have removed its trigger.

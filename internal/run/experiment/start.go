@@ -26,10 +26,14 @@ func (p *runSpec) keyRates(match func(workload int, c wire.Command) bool) []floa
 // usualPoolSizes simulates a moment of the usual load, and returns the size of the largest pool to each node. It
 // returns nil if the run shows that by itself before anything disturbs it.
 func usualPoolSizes(s *scenario.Settings, cache *workloads.Cache) ([]int32, error) {
-	if c := &s.Client; c.Pool.ConnectTimeout == 0 || c.Pool.KeepOpen || c.ColdStart || s.Proxy.Pods > 0 {
+	c := &s.Client
+	growsOnDemand := c.Pool.ConnectTimeout > 0 && !c.Pool.KeepOpen
+	if !growsOnDemand || c.ColdStart || s.Proxy.Pods > 0 {
 		return nil, nil
 	}
-	length, shownAt := 200*time.Millisecond, 200*time.Millisecond
+	// A periodic job can make a pool grow, so the usual size does not show until one has run.
+	const moment = 200 * time.Millisecond
+	length, shownAt := moment, moment
 	for i := range s.Workloads {
 		if w := &s.Workloads[i]; w.IsUsualJob() {
 			length = max(length, min(w.Every.Mean(), time.Second))

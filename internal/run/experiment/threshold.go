@@ -15,6 +15,9 @@ import (
 // such an event.
 var never, unknowable = math.Inf(1), math.Inf(-1)
 
+// rounding is the relative error up to which two floating-point values are equal.
+const rounding = 1e-9
+
 // judge evaluates a threshold from its per-seed values and those of its reference, if
 // it has one.
 //
@@ -91,7 +94,7 @@ func evaluate(
 	}
 	if t.Reference != nil {
 		nevers += count(reference, isNever)
-		values = differences(t, values, reference[:n])
+		values = differences(t, values, reference[:n]) // Both sides have the same seeds, so shared noise cancels.
 		low, high = 0, 0
 	}
 	verdict := compareInterval(mean, t, values, low, high)
@@ -166,7 +169,7 @@ func difference(a, b float64) float64 {
 	case a == never && b == never:
 		return 0
 	case b == never:
-		return -math.MaxFloat64
+		return -math.MaxFloat64 // Negative infinity would be the sentinel unknowable.
 	}
 	return a - b
 }
@@ -195,7 +198,7 @@ func compareInterval(mean estimator, t threshold.Threshold, values []float64, lo
 			m.High < low-tolerance || m.Low > low+tolerance)
 	}
 	equal := count(values, func(v float64) bool {
-		return v == low || !isNever(low) && math.Abs(v-low) <= 1e-9*max(1, math.Abs(low))
+		return v == low || !isNever(low) && math.Abs(v-low) <= rounding*max(1, math.Abs(low))
 	}) == len(values)
 	// Metrics are never negative, so one nonzero value proves that the mean is not 0.
 	different := !equal && (low < m.Low || low > m.High || low == 0 && t.Reference == nil)
@@ -225,7 +228,7 @@ func compareEachSeed(t threshold.Threshold, values []float64, low, high float64)
 		from, to = t.SeedsLow, t.SeedsHigh
 	}
 	share := float64(holds) / float64(len(values))
-	return verdictOf(share >= from-1e-9 && share <= to+1e-9, share < from-1e-9 || share > to+1e-9)
+	return verdictOf(share >= from-rounding && share <= to+rounding, share < from-rounding || share > to+rounding)
 }
 
 func verdictOf(passes, fails bool) result.Verdict {

@@ -72,6 +72,7 @@ func metricFor(s *result.Strategy) string {
 	case cause.Rule == rule.QueueBacklog:
 		selector := map[string]string{"workload": cause.Name(result.WorkloadRef)}
 		return result.Quantity{Metric: metric.QueueWaitP99, Selector: selector}.String()
+	// A stall or a burst hardly shows in the mean utilization, so it is measured by its length.
 	case cause.Area == result.MainThread && isBlocked:
 		return result.LongestStall
 	case cause.Area == result.MainThread && isBrief:

@@ -74,9 +74,11 @@ func (b *Baseline) Improves(s, other *result.Strategy) bool {
 	case s.SLO.IsMet() != other.SLO.IsMet():
 		return s.SLO.IsMet()
 	case s.SLO.IsMet():
+		// The SLO cannot tell them apart, so s must be further from its limits.
 		gainsHeadroom := other.LacksHeadroom() && !s.LacksHeadroom() && s.Utilization() <= relieved*other.Utilization()
 		return gainsHeadroom || b.hasBetterIndicator(s, other, noticeable)
 	}
+	// A distance of 1 is the limit itself, so compare the parts beyond it.
 	return other.SLO.Distance > 1 && s.SLO.Distance-1 <= noticeable*(other.SLO.Distance-1)
 }
 
@@ -142,10 +144,12 @@ func drawbacks(s *result.Strategy) int {
 // varies from run to run. Without prices, each machine is a step. Larger machines add half a step.
 func (b *Baseline) cost(s *result.Strategy) float64 {
 	is, was := &s.Cost, &b.strategy.Cost
+	const stepsPerBaseline = 50
 	steps := float64(is.Machines + is.Proxies)
 	if was.PricePerMonth > 0 {
+		// If only s has no price, assume that its machines cost as much as the baseline's.
 		unpriced := steps / float64(max(1, was.Machines+was.Proxies))
-		steps = math.Round(50 * cmp.Or(is.PricePerMonth/was.PricePerMonth, unpriced))
+		steps = math.Round(stepsPerBaseline * cmp.Or(is.PricePerMonth/was.PricePerMonth, unpriced))
 	}
 	if needsLargerMachines(s) {
 		steps += 0.5
@@ -179,9 +183,11 @@ func Excess(s *result.Strategy, t *result.Threshold) float64 {
 	switch {
 	case t.Verdict == result.Pass:
 		return 1
+	// There is no value to measure the miss by: the latency of the few operations that succeed says nothing about the
+	// rest.
 	case t.Never, math.IsNaN(value), t.Quantity.IsLatency() && s.Errors.MostlyFails():
 		return never
-	case !t.IsExceededBy(value):
+	case !t.IsExceededBy(value): // It is inconclusive, or fails in only some seeds.
 		return 1
 	case t.Quantity.Metric == metric.Overloaded:
 		return 1 + value + float64(perShare*backlog(s))
