@@ -648,8 +648,10 @@ func (p *pass) findPromotions() (all []promotion) {
 		switch e.Kind {
 		case wire.EventPartition:
 			partitions++
-		case wire.EventHeal:
-			partitions--
+		case wire.EventHeal: // It also ends a degraded link.
+			if p.cl.Config.Events[e.A].Do == fault.DoPartition {
+				partitions--
+			}
 		case wire.EventKill, wire.EventHostCrash, wire.EventPause:
 			state[e.Node].last, state[e.Node].wasDown = e, true
 		case wire.EventRestart, wire.EventResume:
