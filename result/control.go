@@ -4,35 +4,35 @@ package result
 // PFAIL to Recovered are measured from the fault. If a step happened in only some runs, its
 // time is the mean over those N runs, and is unknown if N is 0.
 type Control struct {
-	PFAIL Mean `json:"pfail_us" metric:"failover.pfail"` // the first node flags PFAIL
+	PFAIL Mean `json:"pfail_us"` // the first node flags PFAIL
 	// a majority of primaries flags PFAIL
-	Quorum Mean `json:"quorum_us" metric:"failover.quorum"`
-	FAIL   Mean `json:"fail_us" metric:"failover.fail"` // the first node flags FAIL
+	Quorum Mean `json:"quorum_us"`
+	FAIL   Mean `json:"fail_us"` // the first node flags FAIL
 	// a replica schedules an election
-	Scheduled Mean `json:"scheduled_us" metric:"failover.scheduled"`
+	Scheduled Mean `json:"scheduled_us"`
 	// a replica starts an election
-	Election Mean `json:"election_us" metric:"failover.election"`
-	Promoted Mean `json:"promoted_us" metric:"failover.promoted"` // a replica wins the election
+	Election Mean `json:"election_us"`
+	Promoted Mean `json:"promoted_us"` // a replica wins the election
 	// every node knows the new owner
-	Converged Mean `json:"converged_us" metric:"failover.converged"`
+	Converged Mean `json:"converged_us"`
 	// all slots are served and every node reports ok
-	Recovered Mean `json:"recovered_us" metric:"failover.recovered"`
+	Recovered Mean `json:"recovered_us"`
 	// unavailable time, summed over slots
-	SlotSeconds Mean `json:"outage_slot_seconds" metric:"outage.slot_seconds"`
+	SlotSeconds Mean `json:"outage_slot_seconds"`
 	// slots that were unavailable at some time
-	Slots   Mean `json:"outage_slots" metric:"outage.slots"`
-	Longest Mean `json:"outage_longest_us" metric:"outage.longest"` // longest outage of one slot
+	Slots   Mean `json:"outage_slots"`
+	Longest Mean `json:"outage_longest_us"` // longest outage of one slot
 	// slots still unavailable at the end; if any, Longest is a lower bound
-	Uncovered      float64 `json:"outage_slots_at_end,omitzero" metric:"slots.uncovered"`
-	Recovery       Mean    `json:"recovery_us" metric:"recovery_time"`
-	Elections      Mean    `json:"elections" metric:"elections"`
-	ElectionsWon   Mean    `json:"elections_won" metric:"elections.won"`
-	Promotions     Mean    `json:"promotions" metric:"promotions"`
-	FullResyncs    Mean    `json:"full_resyncs" metric:"full_resyncs"`
-	PartialResyncs Mean    `json:"partial_resyncs" metric:"partial_resyncs"`
-	LostWrites     Mean    `json:"lost_writes" metric:"lost_writes"`
-	LostKeys       Mean    `json:"lost_keys" metric:"lost_keys"`
-	PrimariesDown  Mean    `json:"primaries_down" metric:"primaries.down"`
+	Uncovered      float64 `json:"outage_slots_at_end,omitzero"`
+	Recovery       Mean    `json:"recovery_us"`
+	Elections      Mean    `json:"elections"`
+	ElectionsWon   Mean    `json:"elections_won"`
+	Promotions     Mean    `json:"promotions"`
+	FullResyncs    Mean    `json:"full_resyncs"`
+	PartialResyncs Mean    `json:"partial_resyncs"`
+	LostWrites     Mean    `json:"lost_writes"`
+	LostKeys       Mean    `json:"lost_keys"`
+	PrimariesDown  Mean    `json:"primaries_down"`
 	Marks          []Mark  `json:"markers" seeds:"first"` // from the first seed's run
 }
 

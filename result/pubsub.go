@@ -3,15 +3,15 @@ package result
 // PubSub describes the delivery of published messages. A message counts once for each
 // subscriber of its channel.
 type PubSub struct {
-	Delivered float64 `json:"delivered_per_s" metric:"pubsub.delivered"`
-	P50       float64 `json:"p50_us" metric:"pubsub.p50"` // from publishing to reading; 0 if no message was read
-	P99       float64 `json:"p99_us" metric:"pubsub.p99"`
-	Lost      float64 `json:"lost" metric:"pubsub.lost"`
-	LossRate  float64 `json:"loss_rate" metric:"pubsub.loss_rate"` // share of all messages
+	Delivered float64 `json:"delivered_per_s"`
+	P50       float64 `json:"p50_us"` // from publishing to reading; 0 if no message was read
+	P99       float64 `json:"p99_us"`
+	Lost      float64 `json:"lost"`
+	LossRate  float64 `json:"loss_rate"` // share of all messages
 	// messages still on their way at the end of the run
-	Backlog float64 `json:"backlog" metric:"pubsub.backlog"`
+	Backlog float64 `json:"backlog"`
 	// connections closed by client-output-buffer-limit
-	Disconnected float64 `json:"disconnected" metric:"pubsub.disconnected"`
+	Disconnected float64 `json:"disconnected"`
 }
 
 // MessageLossRate returns the share of published messages that subscribers never receive.

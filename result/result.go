@@ -172,7 +172,7 @@ type Strategy struct {
 	Takes map[string]Means `json:"takes,omitempty"`
 	// the resources of the machines, with the Changes applied
 	Hardware   Hardware   `json:"hardware,omitempty"`
-	Throughput Mean       `json:"throughput" metric:"throughput"` // successful operations per second
+	Throughput Mean       `json:"throughput"` // successful operations per second
 	Latency    Latency    `json:"latency"`
 	Breakdown  Breakdowns `json:"latency_breakdown"`
 	Errors     Errors     `json:"errors"`
@@ -188,7 +188,7 @@ type Strategy struct {
 	Seeds       int           `json:"seeds_finished" seeds:"sum"`
 	Runs        []SeedMetrics `json:"runs" seeds:"first"` // main metrics of each seed
 	// ops/s sent by open-loop workloads; 0 if there are none
-	Offered float64 `json:"offered_load" metric:"offered_load"`
+	Offered float64 `json:"offered_load"`
 	// some seed did not keep up with the load, so the strategy misses "overloaded == 0"
 	Overloaded bool `json:"overloaded"`
 	// seeds in which latency or a queue grew until the run ended
@@ -205,7 +205,7 @@ type Strategy struct {
 	Migrations    []Migration     `json:"migrations" seeds:"by Event"`   // in order of start time
 	Uncovered     []Uncovered     `json:"uncovered_slots" seeds:"first"` // at the end of the first seed's run
 	MisplacedKeys []MisplacedKeys `json:"misplaced_keys"`                // at the end of the run, summed over seeds
-	FullResyncs   float64         `json:"full_resyncs,omitzero" metric:"full_resyncs"`
+	FullResyncs   float64         `json:"full_resyncs,omitzero"`
 	Idle          bool            `json:"idle,omitzero"`     // the strategy has no workload
 	Slotless      bool            `json:"slotless,omitzero"` // keys are not distributed by hash slot
 	// data grid members; each of their threads counts as a primary
@@ -274,19 +274,19 @@ type Breakdowns struct {
 // A Breakdown divides mean latency into parts that add up to it.
 type Breakdown struct {
 	// waiting for a connection or for the client's CPU
-	Client  float64 `json:"client_us" metric:"latency.client"`
-	Network float64 `json:"network_us" metric:"latency.network"` // in transit
+	Client  float64 `json:"client_us"`
+	Network float64 `json:"network_us"` // in transit
 	// waiting for the main thread and for the end of its event loop iteration
-	Queue     float64 `json:"queue_us" metric:"latency.queue"`
-	Execution float64 `json:"execution_us" metric:"latency.execution"`  // executing the command
-	Redirect  float64 `json:"redirect_us" metric:"latency.redirect"`    // spent on redirects and retries
-	Proxy     float64 `json:"proxy_us,omitzero" metric:"latency.proxy"` // waiting for or being handled by the proxy
+	Queue     float64 `json:"queue_us"`
+	Execution float64 `json:"execution_us"`      // executing the command
+	Redirect  float64 `json:"redirect_us"`       // spent on redirects and retries
+	Proxy     float64 `json:"proxy_us,omitzero"` // waiting for or being handled by the proxy
 }
 
 // Errors counts operations that failed or were never answered.
 type Errors struct {
-	Rate  float64            `json:"rate" metric:"errors.rate"` // share of all operations
-	Kinds map[string]float64 `json:"kinds"`                     // count by kind, such as "CLUSTERDOWN"
+	Rate  float64            `json:"rate"`  // share of all operations
+	Kinds map[string]float64 `json:"kinds"` // count by kind, such as "CLUSTERDOWN"
 }
 
 // Count returns the number of operations that failed or were never answered.
@@ -302,23 +302,23 @@ const Unanswered = "UNANSWERED"
 
 // Redirects counts MOVED, ASK and TRYAGAIN replies.
 type Redirects struct {
-	Moved    float64 `json:"moved" metric:"moved.count"`
-	Ask      float64 `json:"ask" metric:"ask.count"`
-	TryAgain float64 `json:"tryagain" metric:"tryagain.count"`
+	Moved    float64 `json:"moved"`
+	Ask      float64 `json:"ask"`
+	TryAgain float64 `json:"tryagain"`
 }
 
 // A Workload is the outcome of one workload.
 type Workload struct {
 	Name             string  `json:"name"`
-	Throughput       float64 `json:"throughput" metric:"throughput"`
+	Throughput       float64 `json:"throughput"`
 	Latency          Latency `json:"latency"`
 	Errors           Errors  `json:"errors"`
-	Offered          float64 `json:"offered_load" metric:"offered_load"`
-	CommandsPerRead  float64 `json:"commands_per_read" metric:"commands_per_read"` // 0 if the workload has no reads
-	CommandsPerWrite float64 `json:"commands_per_write" metric:"commands_per_write"`
-	Work             float64 `json:"work_per_s" metric:"work"` // useful work, in a unit that depends on the workload
+	Offered          float64 `json:"offered_load"`
+	CommandsPerRead  float64 `json:"commands_per_read"` // 0 if the workload has no reads
+	CommandsPerWrite float64 `json:"commands_per_write"`
+	Work             float64 `json:"work_per_s"` // useful work, in a unit that depends on the workload
 	// share of the operations that clients refuse without asking a node
-	Refused float64 `json:"refused,omitzero" metric:"refused.rate"`
+	Refused float64 `json:"refused,omitzero"`
 	// mean TTL that its commands set; 0 if there is none
 	TTL   float64 `json:"ttl_s,omitzero" seeds:"first"`
 	Queue *Queue  `json:"queue,omitempty"` // nil unless the workload has consumers
@@ -331,7 +331,7 @@ type Workload struct {
 type Job struct {
 	// Duration is the time that the longest burst took, or had taken when the run ended. It is 0 if no burst
 	// fell in the measured time.
-	Duration float64 `json:"duration_us" metric:"job.duration"`
+	Duration float64 `json:"duration_us"`
 	// Unfinished is the share of the runs that ended in the middle of their first measured burst.
 	Unfinished float64 `json:"unfinished,omitzero"`
 	MeanRate   float64 `json:"mean_rate"` // operations per second, averaged over the interval between bursts
@@ -339,18 +339,18 @@ type Job struct {
 
 // A Queue describes the consumers of a workload and the job queues that they serve.
 type Queue struct {
-	Throughput float64 `json:"jobs_per_s" metric:"queue.throughput"`      // jobs that consumers take
-	Offered    float64 `json:"offered_jobs_per_s" metric:"queue.offered"` // jobs that producers add
-	Dropped    float64 `json:"dropped_jobs" metric:"queue.dropped"`       // jobs that are trimmed or deleted unread
-	DepthMean  float64 `json:"depth_mean" metric:"queue.depth.mean"`      // jobs waiting in all of the queues
-	DepthMax   float64 `json:"depth_max" metric:"queue.depth.max"`
+	Throughput float64 `json:"jobs_per_s"`         // jobs that consumers take
+	Offered    float64 `json:"offered_jobs_per_s"` // jobs that producers add
+	Dropped    float64 `json:"dropped_jobs"`       // jobs that are trimmed or deleted unread
+	DepthMean  float64 `json:"depth_mean"`         // jobs waiting in all of the queues
+	DepthMax   float64 `json:"depth_max"`
 	// at the end of equal periods of the run, including the warm-up
 	Depths []float64 `json:"depths,omitempty"`
 	// time from adding a job until a consumer takes it
-	WaitP50     float64 `json:"wait_p50_us" metric:"queue.wait.p50"`
-	WaitP99     float64 `json:"wait_p99_us" metric:"queue.wait.p99"`
-	Utilization float64 `json:"consumer_utilization" metric:"consumers.utilization"`
-	Errors      float64 `json:"consumer_errors" metric:"consumers.errors"`
+	WaitP50     float64 `json:"wait_p50_us"`
+	WaitP99     float64 `json:"wait_p99_us"`
+	Utilization float64 `json:"consumer_utilization"`
+	Errors      float64 `json:"consumer_errors"`
 }
 
 // A Node holds the resource usage of one node.
@@ -434,36 +434,36 @@ type Slot struct {
 
 // Cost holds the resources that a strategy uses and the guarantees that it gives up.
 type Cost struct {
-	CommandsPerOp   float64 `json:"commands_per_op" metric:"commands_per_op"`
-	RoundTripsPerOp float64 `json:"round_trips_per_op" metric:"round_trips_per_op"`
-	StaleRate       float64 `json:"stale_rate" metric:"stale.rate"` // share of reads that returned stale data
+	CommandsPerOp   float64 `json:"commands_per_op"`
+	RoundTripsPerOp float64 `json:"round_trips_per_op"`
+	StaleRate       float64 `json:"stale_rate"` // share of reads that returned stale data
 	LostWrites      float64 `json:"lost_writes"`
-	BytesPerOp      Number  `json:"bytes_per_op" metric:"bytes_per_op"` // requests and replies
-	StaleAge        float64 `json:"stale_age_us" metric:"stale.age"`    // mean age of stale reads
+	BytesPerOp      Number  `json:"bytes_per_op"` // requests and replies
+	StaleAge        float64 `json:"stale_age_us"` // mean age of stale reads
 	Primaries       int     `json:"primaries"`
 	Replicas        int     `json:"replicas,omitzero"` // lowest number of replicas that any primary starts with
 	Machines        int     `json:"machines"`
 	// includes key copies and split counters, but not replicas
-	StoredKeys    float64 `json:"stored_keys" metric:"stored_keys"`
-	CrossSlot     float64 `json:"crossslot" metric:"crossslot.count"` // operations rejected with CROSSSLOT
-	CachedKeys    float64 `json:"cached_keys,omitzero" metric:"cache.keys"`
-	CachedBytes   float64 `json:"cached_bytes,omitzero" metric:"cache.bytes"`
-	Invalidations float64 `json:"invalidations_per_s,omitzero" metric:"invalidations"`
+	StoredKeys    float64 `json:"stored_keys"`
+	CrossSlot     float64 `json:"crossslot"` // operations rejected with CROSSSLOT
+	CachedKeys    float64 `json:"cached_keys,omitzero"`
+	CachedBytes   float64 `json:"cached_bytes,omitzero"`
+	Invalidations float64 `json:"invalidations_per_s,omitzero"`
 	OriginRate    float64 `json:"origin_reads_per_s,omitzero"` // reads that reach the database behind the cache
 	Evicted       float64 `json:"evicted_keys_per_s,omitzero"`
 	// share of maxmemory that the fullest primary needs; above 1, the keys do not fit
-	MemoryNeeded float64 `json:"memory_needed,omitzero" metric:"memory.needed"`
+	MemoryNeeded float64 `json:"memory_needed,omitzero"`
 	// per node, not counting the main thread
 	IOThreads int `json:"io_threads,omitzero"`
 	// 0: no persistence; 1: snapshots; 2, 3, 4: AOF with appendfsync no, everysec, always
 	Durability int `json:"durability,omitzero"`
 	// longest time that a client buffered an acknowledged write
-	Buffered float64 `json:"buffer_age_max_us,omitzero" metric:"buffer.age.max"`
+	Buffered float64 `json:"buffer_age_max_us,omitzero"`
 	Proxies  int     `json:"proxies,omitzero"`
 	// traffic between availability zones
-	ZoneBytes float64 `json:"cross_zone_bytes_per_s,omitzero" metric:"bytes.cross_zone"`
+	ZoneBytes float64 `json:"cross_zone_bytes_per_s,omitzero"`
 	// the part of ZoneBytes that is not between two nodes
-	ClientZoneBytes float64 `json:"cross_zone_client_bytes_per_s,omitzero" metric:"bytes.cross_zone.clients"`
+	ClientZoneBytes float64 `json:"cross_zone_client_bytes_per_s,omitzero"`
 	// Monthly.Total; 0 if the price of the nodes is unknown
 	PricePerMonth float64 `json:"price_per_month,omitzero"`
 
@@ -498,9 +498,9 @@ type Comparison struct {
 type Client struct {
 	Processes int `json:"processes"`
 	// CPU utilization; 0 if commands cost the client no CPU
-	Utilization float64 `json:"utilization" metric:"client.utilization"`
+	Utilization float64 `json:"utilization"`
 	// share of commands that waited for a free connection
-	PoolWaits float64 `json:"pool_waits" metric:"client.pool_waits"`
+	PoolWaits float64 `json:"pool_waits"`
 	// commands that were retried after an error or timeout
 	Retries float64 `json:"retries,omitzero"`
 	// peak utilization of the database behind the cache
@@ -508,15 +508,15 @@ type Client struct {
 	// acknowledged writes left in growing queues at the end of the run
 	Queued float64 `json:"queued_writes,omitzero"`
 	// share of reads served by a local cache
-	HitRate float64 `json:"cache_hit_rate,omitzero" metric:"cache.hit_rate"`
+	HitRate float64 `json:"cache_hit_rate,omitzero"`
 }
 
 // A Proxy holds the resource usage of the proxy between the clients and the cluster.
 type Proxy struct {
 	Pods        int     `json:"pods"`
-	Workers     int     `json:"workers"`                                         // worker threads per pod
-	Connections float64 `json:"connections_per_node" metric:"proxy.connections"` // most connections to any one node
+	Workers     int     `json:"workers"`              // worker threads per pod
+	Connections float64 `json:"connections_per_node"` // most connections to any one node
 	// utilization of the busiest worker
-	UtilizationMax  float64 `json:"utilization_max" metric:"proxy.utilization.max"`
-	UtilizationMean float64 `json:"utilization_mean" metric:"proxy.utilization.mean"`
+	UtilizationMax  float64 `json:"utilization_max"`
+	UtilizationMean float64 `json:"utilization_mean"`
 }

@@ -3,6 +3,7 @@ package collect
 import (
 	"time"
 
+	"hotslot/internal/metric"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/network"
@@ -31,12 +32,11 @@ func (r *Run) job(i int) *result.Job {
 	if bursts == nil {
 		return nil
 	}
-	job := &result.Job{
+	return &result.Job{
+		Duration:   r.meter(spec.Name).orZero(metric.JobDuration),
 		Unfinished: indicator(bursts.Finished == 0 && bursts.InProgress() > 0),
 		MeanRate:   spec.MeanBurstRate(),
 	}
-	r.fillMetrics(job, map[string]string{"workload": spec.Name})
-	return job
 }
 
 // OverrunningJobs returns the indexes of the workloads whose workers never finish a burst before the next one is due,

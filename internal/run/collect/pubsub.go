@@ -30,9 +30,7 @@ func lossRate(cl *cluster.Cluster) float64 {
 func (r *Run) subscribers() *result.PubSub {
 	for _, topic := range r.cl.Config.Topics {
 		if topic.Subscribers > 0 {
-			part := new(result.PubSub)
-			r.fillMetrics(part, nil)
-			return part
+			return r.meter("").pubSub()
 		}
 	}
 	return nil

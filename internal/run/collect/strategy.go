@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"hash/fnv"
 	"math"
-	"reflect"
 	"slices"
 	"time"
 
@@ -52,12 +51,9 @@ func (r *Run) Strategy() *result.Strategy {
 	s.Accounting = result.Accounting{Events: r.eventRecords(), Fault: r.faultStory(s.Nodes)}
 	s.Breakdown.Slowest = breakdown(r.clients.all.latency.Slowest(0.99))
 	if len(r.cl.Timeline.Events) > 0 {
-		s.Control = &result.Control{Marks: r.timeline.marks()}
-		r.fillMetrics(s.Control, nil)
+		s.Control = r.meter("").control()
 	}
-	for _, part := range []any{s, &s.Breakdown.All, &s.Errors, &s.Redirects, &s.Client, &s.Proxy, &s.Cost} {
-		r.fillMetrics(part, nil)
-	}
+	r.meter("").fillStrategy(s)
 	for i := range r.clients.groups {
 		g := &r.clients.groups[i]
 		spec := r.clients.workloads[i].Spec
@@ -69,12 +65,9 @@ func (r *Run) Strategy() *result.Strategy {
 			Job:     r.job(i),
 		}
 		w.Latency.Rising = s.OverloadedSeeds > 0 && g.overloaded()
-		selector := map[string]string{"workload": w.Name}
-		r.fillMetrics(&w, selector)
-		r.fillMetrics(&w.Errors, selector)
+		r.meter(w.Name).fillWorkload(&w)
 		if len(r.queues.of(w.Name)) > 0 {
-			w.Queue = &result.Queue{Depths: r.queues.depths(w.Name)}
-			r.fillMetrics(w.Queue, selector)
+			w.Queue = r.meter(w.Name).queue()
 		}
 		s.Workloads = append(s.Workloads, w)
 	}
@@ -111,32 +104,6 @@ func (r *Run) AddWorkloadSeries(s *result.Strategy, conditions []result.Conditio
 		namesIt := func(c result.Condition) bool { return c.Quantity.Selector["workload"] == w.Name }
 		if slices.ContainsFunc(conditions, namesIt) {
 			w.Series = new(r.clients.series(&r.clients.groups[i], r.cl.Span.Buckets()))
-		}
-	}
-}
-
-// fillMetrics sets each field of the struct that part points to from the metric named in the
-// field's "metric" tag. A float64 field is left unchanged if its metric has no value.
-func (r *Run) fillMetrics(part any, selector map[string]string) {
-	fields := reflect.ValueOf(part).Elem()
-	for i := range fields.NumField() {
-		id, ok := metric.Lookup(fields.Type().Field(i).Tag.Get("metric"))
-		if !ok {
-			continue
-		}
-		value := result.One(r.Value(result.Quantity{Metric: id, Selector: selector}))
-		switch field := fields.Field(i).Addr().Interface().(type) {
-		case *result.Mean:
-			*field = value
-		case *result.Number:
-			*field = result.Number(math.NaN())
-			if value.N > 0 {
-				*field = result.Number(value.Mean)
-			}
-		case *float64:
-			if value.N > 0 {
-				*field = value.Mean
-			}
 		}
 	}
 }
