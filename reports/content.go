@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/reports/doc"
 	"hotslot/reports/palette"
@@ -37,9 +38,10 @@ type Content struct {
 
 // StrategyContent is the part of a [Content] that describes one strategy.
 type StrategyContent struct {
-	Color      string     `json:"color"`       // CSS color
-	Changes    string     `json:"changes"`     // how the strategy differs from the baseline
-	HasLatency bool       `json:"has_latency"` // see [result.Strategy.HasLatency]
+	Color      string     `json:"color"`              // CSS color
+	Changes    string     `json:"changes"`            // how the strategy differs from the baseline
+	HasLatency bool       `json:"has_latency"`        // see [result.Strategy.HasLatency]
+	P99Limit   float64    `json:"p99_limit,omitzero"` // the first stated limit on the overall P99, in microseconds
 	Requests   []Story    `json:"requests"`
 	Failover   Story      `json:"failover"`
 	Goals      []doc.Line `json:"goals,omitempty"` // the name and value of each of the [Goals]
@@ -68,6 +70,16 @@ func outcomeOf(r *result.Result, s *result.Strategy) Outcome {
 		o.Finding = text.Clean(describeCause(s))
 	}
 	return o
+}
+
+// p99Limit returns the first limit that the SLO of s states for the overall P99, or 0 if there is none.
+func p99Limit(s *result.Strategy) float64 {
+	for _, t := range s.SLO.Thresholds {
+		if !t.IsDefault && t.Caps(metric.P99) && text.Finite(float64(t.Limit)) {
+			return float64(t.Limit)
+		}
+	}
+	return 0
 }
 
 // A Recommendation is a mitigation suggested by the advise command.
@@ -102,6 +114,7 @@ func NewContent(r *result.Result) *Content {
 		descriptions, settings := describeChanges(s, baseline)
 		content := StrategyContent{Color: color, Changes: strings.Join(append(descriptions, settings...), "; ")}
 		content.HasLatency = s.HasLatency()
+		content.P99Limit = p99Limit(s)
 		content.Outcome = outcomeOf(r, s)
 		content.View, content.Thread = chooseView(s), threadBreakdown(s)
 		if f := s.Accounting.Fault; f != nil {

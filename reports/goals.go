@@ -151,7 +151,7 @@ func strictestLimit(s *result.Strategy, q result.Quantity) (limit float64) {
 // jobWait returns the P99 wait in the slowest job queue of each strategy that has queues.
 func jobWait(r *result.Result) Goal {
 	g := Goal{
-		Quantity: result.Quantity{Metric: metric.QueueWaitP99, Topic: metric.AboutQueues},
+		Quantity: result.QuantityOf(metric.QueueWaitP99),
 		Name:     "P99 job wait",
 		Unit:     text.Micros,
 		IsTime:   true,
@@ -174,8 +174,8 @@ func jobWait(r *result.Result) Goal {
 // Recovery returns the metric recovery_time for each strategy that has a fault and clients.
 func Recovery(r *result.Result) Goal {
 	g := Goal{
-		Quantity: result.Quantity{Metric: metric.RecoveryTime, Topic: metric.AboutOutage},
-		Name:     "recovery time",
+		Quantity: result.QuantityOf(metric.RecoveryTime),
+		Name:     metric.RecoveryTime.Info().Label,
 		Unit:     text.Micros,
 		IsTime:   true,
 		Readings: map[string]Reading{},

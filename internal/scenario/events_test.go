@@ -179,7 +179,7 @@ tolerance = 0.05
 		t.Errorf("move-slots is %+v", *move)
 	}
 	rule := &fault.Alert{For: 2 * time.Second, Terms: []fault.Term{
-		{Metric: "node.utilization.max", Above: true, Limit: 0.8}, {Metric: "p99", Above: true, Limit: 5000}}}
+		{Signal: fault.UtilizationMax, Above: true, Limit: 0.8}, {Signal: fault.P99, Above: true, Limit: 5000}}}
 	weight := []fault.Weight{{Nodes: place(fault.AtPrimary, 0, 0), Weight: migration.One / 2}}
 	if !reflect.DeepEqual(grow.When, fault.When{At: at(time.Second), Alert: rule}) || !grow.Tool.Atomic ||
 		!reflect.DeepEqual(grow.Nodes, []fault.Selector{place(fault.AtAllAdded, 0, 1)}) ||

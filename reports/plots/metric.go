@@ -38,7 +38,7 @@ func (r *run) hasPeak() bool {
 
 // throughput returns the throughput that the SLO names, or else that of all workloads.
 func (r *run) throughput() reports.Goal {
-	g := reports.Goal{Quantity: result.Quantity{Metric: metric.Throughput}, Name: "throughput", Unit: text.Rate}
+	g := reports.Goal{Quantity: result.QuantityOf(metric.Throughput), Name: metric.Throughput.Info().Label, Unit: text.Rate}
 	if named, ok := r.objective(func(q result.Quantity) bool { return q.Metric == g.Quantity.Metric }); ok {
 		return named
 	}
@@ -53,8 +53,8 @@ func (r *run) throughput() reports.Goal {
 // or else that of all workloads. It is unknown where most operations fail.
 func (r *run) p99() reports.Goal {
 	g := reports.Goal{
-		Quantity: result.Quantity{Metric: metric.P99, Topic: metric.AboutLatency},
-		Name:     "P99 latency",
+		Quantity: result.QuantityOf(metric.P99),
+		Name:     metric.P99.Info().Label,
 		Unit:     text.Micros,
 		IsTime:   true,
 	}
@@ -123,7 +123,7 @@ func (r *run) title(g reports.Goal) string {
 
 // goalChart plots one value per strategy.
 func (r *run) goalChart(name string, g reports.Goal) *Chart {
-	showsLoad := name == "throughput" && r.strategies[0].SLO.Find(g.Quantity) == nil
+	showsLoad := g.Quantity.Equal(result.QuantityOf(metric.Throughput)) && r.strategies[0].SLO.Find(g.Quantity) == nil
 	rows := make([]row, len(r.strategies))
 	for i, s := range r.strategies {
 		v := g.Readings[s.Name]

@@ -14,42 +14,40 @@ type Alert struct {
 	For   time.Duration // how long the conditions must stay true
 }
 
-// A Term compares a metric with a limit. The comparison is strict.
+// A Term compares a signal with a limit. The comparison is strict.
 type Term struct {
-	Metric string // a name from AlertMetrics
-	Above  bool   // true for Metric > Limit, false for Metric < Limit
+	Signal Signal
+	Above  bool // true for Signal > Limit, false for Signal < Limit
 	Limit  float64
 }
 
-// alertMetrics lists the metrics that alerts can use. Units are the same as in thresholds:
-// microseconds, fractions from 0 to 1, and ops/s.
-var alertMetrics = []struct {
-	name  string
-	value func(*operator.Sample) float64
-}{
-	{"throughput", func(s *operator.Sample) float64 { return s.Throughput }},
-	{"errors.rate", func(s *operator.Sample) float64 { return s.ErrorRate }},
-	{"p99", func(s *operator.Sample) float64 { return float64(s.P99) / float64(time.Microsecond) }},
-	{"node.utilization.max", func(s *operator.Sample) float64 { return s.UtilizationMax }},
-	{"node.utilization.mean", func(s *operator.Sample) float64 { return s.UtilizationMean }},
-	{"slot.share.max", func(s *operator.Sample) float64 { return s.SlotShareMax }},
-}
+// A Signal is a measurement that an alert can watch.
+type Signal uint8
 
-// AlertMetrics returns the names of the metrics that a Term can use.
-func AlertMetrics() (names []string) {
-	for _, m := range alertMetrics {
-		names = append(names, m.name)
-	}
-	return names
-}
+// Values of Signal. Their units are the same as in thresholds.
+const (
+	Throughput      Signal = iota // in ops/s
+	ErrorRate                     // from 0 to 1, as are the utilizations and the share
+	P99                           // in microseconds
+	UtilizationMax                // of the busiest primary
+	UtilizationMean               // across primaries
+	SlotShareMax                  // of the hottest slot
+	NumSignals
+)
 
 // matches reports whether s satisfies every term.
 func (r *Alert) matches(s *operator.Sample) bool {
+	values := [NumSignals]float64{
+		Throughput:      s.Throughput,
+		ErrorRate:       s.ErrorRate,
+		P99:             float64(s.P99) / float64(time.Microsecond),
+		UtilizationMax:  s.UtilizationMax,
+		UtilizationMean: s.UtilizationMean,
+		SlotShareMax:    s.SlotShareMax,
+	}
 	for _, t := range r.Terms {
-		for _, m := range alertMetrics {
-			if x := m.value(s); m.name == t.Metric && (t.Above && x <= t.Limit || !t.Above && x >= t.Limit) {
-				return false
-			}
+		if x := values[t.Signal]; t.Above && x <= t.Limit || !t.Above && x >= t.Limit {
+			return false
 		}
 	}
 	return true

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
@@ -75,13 +76,13 @@ func (e *experiment) undecided() (open []string) {
 		with := e.specs[baseline].strategy.Name
 		c := baselineRatios(e.estimator(), with, paired[i], paired[baseline])
 		for _, of := range []struct {
-			name  string
+			id    metric.ID
 			ratio result.Mean
-		}{{"throughput", c.Throughput}, {"p99", c.P99}} {
+		}{{metric.Throughput, c.Throughput}, {metric.P99, c.P99}} {
 			differs := of.ratio.Low > 1 || of.ratio.High < 1
 			alike := of.ratio.Low > 1/(1+negligibleDifference) && of.ratio.High < 1+negligibleDifference
 			if !differs && !alike && of.ratio.N > 0 {
-				open = append(open, fmt.Sprintf("%s of %s vs. %s", of.name, p.strategy.Name, with))
+				open = append(open, fmt.Sprintf("%s of %s vs. %s", of.id, p.strategy.Name, with))
 			}
 		}
 	}

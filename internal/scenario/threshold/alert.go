@@ -2,12 +2,23 @@ package threshold
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim/fault"
 )
+
+// alertMetrics lists the metrics that can trigger an event, by their signal.
+var alertMetrics = []metric.ID{
+	fault.Throughput:      metric.Throughput,
+	fault.ErrorRate:       metric.ErrorsRate,
+	fault.P99:             metric.P99,
+	fault.UtilizationMax:  metric.NodeUtilizationMax,
+	fault.UtilizationMean: metric.NodeUtilizationMean,
+	fault.SlotShareMax:    metric.SlotShareMax,
+}
 
 // ParseAlert parses the condition in an event's when setting:
 //
@@ -21,7 +32,7 @@ func ParseAlert(text string) (*fault.Alert, error) {
 	for {
 		name := p.next()
 		id, _ := metric.Lookup(name)
-		if err := schema.CheckChoice("trigger metric", name, fault.AlertMetrics()); err != nil {
+		if err := schema.CheckChoice("trigger metric", name, metric.Names(alertMetrics)); err != nil {
 			return nil, err
 		}
 		op := p.next()
@@ -32,7 +43,8 @@ func ParseAlert(text string) (*fault.Alert, error) {
 		if err != nil {
 			return nil, err
 		}
-		r.Terms = append(r.Terms, fault.Term{Metric: name, Above: op == ">", Limit: float64(limit)})
+		signal := fault.Signal(slices.Index(alertMetrics, id))
+		r.Terms = append(r.Terms, fault.Term{Signal: signal, Above: op == ">", Limit: float64(limit)})
 		switch word := p.next(); word {
 		case "and":
 			continue

@@ -57,10 +57,7 @@ export class Run {
       this.bucketCount * this.series.bucket_s,
     );
 
-    const thresholds = this.strategy.slo.thresholds.filter((threshold) => !threshold.default);
-    const capsP99 = ({ quantity, op, reference }) =>
-      quantity.metric === "p99" && !quantity.selector && !quantity.window && !reference && op.startsWith("<");
-    this.p99Threshold = thresholds.find(capsP99)?.limit ?? null;
+    this.p99Threshold = content.strategies[index].p99_limit ?? null;
     this.hasLatency = content.strategies[index].has_latency;
   }
 
