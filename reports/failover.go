@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"hotslot/internal/text"
 	"hotslot/result"
@@ -190,7 +189,7 @@ func (f *failoverBuilder) addDetection() {
 	for i := len(f.Packets) - 1; i >= 0; i-- { // find the report that completed the quorum
 		p := &f.Packets[i]
 		if p.Subject == f.failedNode && p.Flag == "PFAIL" && p.To == e.Node && p.Arrived <= float64(e.Micros)+1 &&
-			!strings.HasPrefix(p.From, "replica ") {
+			f.ownsSlots(p.From, p.Sent/1e6) { // Only the reports of primaries count.
 
 			from, to := slices.Index(f.Actors, p.From), slices.Index(f.Actors, p.To)
 			if from >= 0 && to >= 0 {
@@ -209,6 +208,18 @@ func (f *failoverBuilder) addDetection() {
 	if slices.ContainsFunc(f.eventsOfKind("state-fail"), func(e *result.Event) bool { return e.Node != f.failedNode }) {
 		step.Text += " Nodes report cluster_state:fail, because some slots have no primary."
 	}
+}
+
+// ownsSlots reports whether a node serves any slot at a time in seconds. Its name does not tell, because
+// it keeps the name through a failover.
+func (f *failoverBuilder) ownsSlots(node string, at float64) bool {
+	var owned [16384]bool // by slot
+	for _, o := range f.Owners {
+		for slot := max(0, o.First); slot <= min(o.Last, len(owned)-1) && o.Seconds <= at; slot++ {
+			owned[slot] = o.Node == node
+		}
+	}
+	return slices.Contains(owned[:], true)
 }
 
 // addElection adds the steps for the election delay, the vote and the promotion.

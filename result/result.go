@@ -355,10 +355,11 @@ type Queue struct {
 
 // A Node holds the resource usage of one node.
 type Node struct {
-	ID          string  `json:"id"`             // such as "primary 0" or "replica 0.1"
-	Label       string  `json:"label,omitzero"` // its name in the terms of a data grid; see [Strategy.Label]
-	Role        string  `json:"role"`           // "primary" or "replica", at the end of the run
-	Utilization float64 `json:"utilization"`    // main thread utilization
+	ID          string  `json:"id"`                  // such as "primary 0" or "replica 0.1"
+	Label       string  `json:"label,omitzero"`      // its name in the terms of a data grid; see [Strategy.Label]
+	ReplicaOf   string  `json:"replica_of,omitzero"` // ID of its primary at the start of the run, if it had one
+	Role        string  `json:"role"`                // "primary" or "replica", at the end of the run
+	Utilization float64 `json:"utilization"`         // main thread utilization
 	Commands    float64 `json:"commands_per_s"`
 	SocketReads float64 `json:"socket_reads_per_s,omitzero"` // reads from clients; a pipeline needs only one
 	QueueMean   float64 `json:"queue_mean"`                  // mean number of requests waiting or executing

@@ -220,6 +220,9 @@ func (r *Run) nodeResults() []result.Node {
 		for _, period := range usage.BusyPeriods() {
 			n.LongestBusyUs = max(n.LongestBusyUs, micros(period.Length()))
 		}
+		if primary, replica := r.cl.Shape.ShardOf(i); primary >= 0 && replica >= 0 {
+			n.ReplicaOf = r.cl.NodeName(primary)
+		}
 		if r.cl.Shape.Distribution.IsGrid() {
 			n.Label = r.gridLabel(i)
 		}

@@ -219,9 +219,8 @@ export class Run {
   shards() {
     if (!this.#shards) {
       const byPrimaryId = new Map();
-      for (const [node, { id }] of this.nodes.entries()) {
-        const replica = /^replica (\d+)\./.exec(id);
-        const shard = replica && byPrimaryId.get(`primary ${replica[1]}`);
+      for (const [node, { id, replica_of: primaryId }] of this.nodes.entries()) {
+        const shard = byPrimaryId.get(primaryId);
         if (shard) shard.replicas.push(node);
         else byPrimaryId.set(id, { primary: node, replicas: [] });
       }

@@ -1,9 +1,7 @@
 package figuresim
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"hotslot/result"
 	"hotslot/sim/wire"
@@ -63,14 +61,14 @@ func newClusterState(r *Run) *clusterState {
 	for i := range r.Nodes {
 		c.nodes = append(c.nodes, &nodeState{name: r.Nodes[i].ID, flags: map[*nodeState]string{}})
 	}
-	for i, primary := range c.nodes[:r.settings.Cluster.Primaries] {
+	for _, primary := range c.nodes[:r.settings.Cluster.Primaries] {
 		primary.primary = true
 		primary.shard = &shardState{owner: primary}
 		c.shards = append(c.shards, primary.shard)
-		for _, n := range c.nodes {
-			if strings.HasPrefix(n.name, fmt.Sprintf("replica %d.", i)) {
-				n.shard = primary.shard
-			}
+	}
+	for i, n := range c.nodes {
+		if primary := c.node(r.Nodes[i].ReplicaOf); primary != nil {
+			n.shard = primary.shard
 		}
 	}
 	return c

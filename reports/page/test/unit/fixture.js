@@ -16,7 +16,7 @@ export function sampleContent() {
     nodes: [
       node("primary 0", [1, 1, 0, 0]),
       node("primary 1", [0.2, 0.2, 0.2, 1]),
-      node("replica 0.0", [0, 0, 0, 0.5]),
+      { ...node("replica 0.0", [0, 0, 0, 0.5]), replica_of: "primary 0" },
     ],
     playback: {
       p99_us: [200, 200, null, 900],
