@@ -19,6 +19,7 @@ import (
 // the JSON encoding is not a stable format.
 type Content struct {
 	Result          *result.Result    `json:"result"`
+	WhatIf          result.WhatIf     `json:"what_if"` // the request that what-if runs start from
 	Title           string            `json:"title"`
 	Provenance      string            `json:"provenance"` // file name, seeds and duration
 	Model           string            `json:"model"`      // server version, topology and cost profile
@@ -94,6 +95,7 @@ func NewContent(r *result.Result) *Content {
 	baseline := &r.Strategies[r.Baseline]
 	c := &Content{
 		Result:     chartData(r),
+		WhatIf:     r.Scenario.WhatIf,
 		Title:      text.Clean(title(r)),
 		Provenance: provenance(r),
 		Model:      model(r),

@@ -20,6 +20,7 @@ func TestJSONRoundTrip(t *testing.T) {
 	var r Result
 	fill(reflect.ValueOf(&r).Elem())
 	r.Schema, r.Events, r.Strategies[0].Playback.Trace = Schema, nil, nil
+	r.Scenario.WhatIf = WhatIf{} // not saved
 	r.Strategies[0].Latency.P99 = Mean{Mean: math.NaN(), Low: math.Inf(-1), High: math.Inf(1), N: 2}
 	var first, second bytes.Buffer
 	if err := Write(&first, &r); err != nil {

@@ -97,10 +97,22 @@ type Scenario struct {
 	// the result has a [Playback].
 	Text      string   `json:"text,omitempty"`      // content of the scenario file
 	Arguments []string `json:"arguments,omitempty"` // arguments to "simulate run"
+	WhatIf    WhatIf   `json:"-"`                   // not saved, because the report of a saved result has no simulator
 
 	Files map[string]string `json:"files,omitempty"` // content of the replayed traffic files, by path
 	// traffic files left out because they are too large or may contain user data
 	OmittedFiles []string `json:"omitted_files,omitempty"`
+}
+
+// A WhatIf holds the options that the what-if runs of an HTML report start from, in the encoding that the
+// browser engine reads. The report chooses the strategy and the number of seeds.
+type WhatIf struct {
+	File               string   `json:"file"`
+	Set                []string `json:"set,omitempty"`         // path=value pairs
+	SLO                []string `json:"slo,omitempty"`         // objectives to add
+	Seed               *uint64  `json:"seed,string,omitempty"` // a string, because a JavaScript number is too small
+	Load               float64  `json:"load,omitzero"`         // factor of the offered load; 0 means 1
+	AllowExternalFiles bool     `json:"allow_external_files,omitzero"`
 }
 
 // A Declaration identifies a strategy within its scenario.

@@ -67,7 +67,7 @@ func (r *Request) Run(
 	}
 	res.SlowMotion = slowdown
 	if r.Record {
-		res.Scenario.Arguments = r.arguments()
+		res.Scenario.Arguments, res.Scenario.WhatIf = r.arguments(), r.whatIf()
 		res.Scenario.Files, res.Scenario.OmittedFiles = embeddableRecordings(s)
 	}
 	return res, err
@@ -116,8 +116,17 @@ func (r *Request) Command() []string {
 	return append(args, "--slowest", strconv.Itoa(r.Trace.Slowest))
 }
 
-// arguments returns the file name followed by the flags for r.Options. The
-// function baseRequest in reports/page/src/command.js parses this format.
+// whatIf returns the part of r that the what-if runs of an HTML report start from.
+func (r *Request) whatIf() result.WhatIf {
+	set := slices.Clip(r.Set)
+	if r.Duration != nil { // As a setting, it gives way to the longer duration that a what-if run may add.
+		set = append(set, "duration="+r.Duration.String())
+	}
+	return result.WhatIf{File: r.File, Set: set, SLO: r.SLO, Seed: r.Seed, Load: r.Load,
+		AllowExternalFiles: r.AllowExternalFiles}
+}
+
+// arguments returns the file name followed by the flags for r.Options.
 func (r *Request) arguments() []string {
 	args := []string{r.File}
 	for _, name := range r.Strategies {

@@ -1,7 +1,10 @@
 package runner
 
 import (
+	"encoding/json"
+	"math"
 	"os"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -66,5 +69,25 @@ file = "sale.csv"
 	}
 	if diff := cmp.Diff([]string{"monitor.txt"}, omitted); diff != "" {
 		t.Errorf("omitted files (-want +got):\n%s", diff)
+	}
+}
+
+// The browser engine reads the what-if options as a request. They are those that affect a single run.
+func TestWhatIfIsRequest(t *testing.T) {
+	r := Request{File: "a.toml", Options: scenario.Options{
+		Strategies: []string{"x"}, Seed: new(uint64(math.MaxUint64)), Seeds: new(3), Duration: new(90 * time.Second),
+		Load: 1.5, Set: []string{"k=v"}, SLO: []string{"p99<1ms"}, AllowExternalFiles: true,
+	}}
+	want := Request{File: "a.toml", Options: scenario.Options{
+		Seed: new(uint64(math.MaxUint64)),
+		Load: 1.5, Set: []string{"k=v", "duration=1m30s"}, SLO: []string{"p99<1ms"}, AllowExternalFiles: true,
+	}}
+	encoded, err := json.Marshal(r.whatIf())
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got Request
+	if err := json.Unmarshal(encoded, &got); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("read %s as %+v, %v; want %+v", encoded, got, err, want)
 	}
 }

@@ -1,4 +1,3 @@
-import { argumentsOf, baseRequest } from "./command.js";
 import { controlsFor } from "./controls.js";
 import { clamp, sum } from "./util.js";
 
@@ -13,10 +12,12 @@ export class Experiment {
   /** Maps the path of each control that the user has changed to its new value. */
   changes = new Map();
   #result;
+  #baseRequest;
 
-  /** Starts an experiment from run, which is one of allRuns in result. */
-  constructor(result, run, allRuns) {
+  /** Starts an experiment from run, which is one of allRuns in the content of a report. */
+  constructor({ result, what_if: baseRequest }, run, allRuns) {
     this.#result = result;
+    this.#baseRequest = baseRequest;
     this.run = run;
     this.controls = controlsFor(run, allRuns);
   }
@@ -50,7 +51,14 @@ export class Experiment {
 
   /** Returns the engine request for one run of the experiment. */
   request() {
-    const request = { ...baseRequest(argumentsOf(this.#result)), strategies: [this.run.name], seeds: 1 };
+    const request = {
+      set: [],
+      slo: [],
+      load: 1,
+      ...structuredClone(this.#baseRequest),
+      strategies: [this.run.name],
+      seeds: 1,
+    };
     for (const [path, value] of this.changes) {
       const { toTOML } = this.#control(path);
       if (toTOML) request.set.push(`${path}=${toTOML(value)}`);

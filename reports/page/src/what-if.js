@@ -1,4 +1,4 @@
-import { argumentsOf, commandLine } from "./command.js";
+import { commandLine } from "./command.js";
 import { parseControlValue, renderControl } from "./controls.js";
 import { byId, el, setChildren } from "./dom.js";
 import { compressText, decompressText } from "./encoding.js";
@@ -50,7 +50,7 @@ export class WhatIf {
   reset(run) {
     this.#fullEngine.cancel();
     this.#latestSimulation = null;
-    this.#experiment = new Experiment(this.#result, run, this.#page.runs);
+    this.#experiment = new Experiment(this.#page.content, run, this.#page.runs);
     this.#renderControls();
     this.#showInstructions();
   }
@@ -100,7 +100,7 @@ export class WhatIf {
 
   /** Returns the files that the engine needs: the scenario and its traffic recordings. */
   #files(scenarioText = this.#result.scenario.text) {
-    return { ...this.#result.scenario.files, [argumentsOf(this.#result)[0]]: scenarioText };
+    return { ...this.#result.scenario.files, [this.#page.content.what_if.file]: scenarioText };
   }
 
   #renderControls() {
@@ -235,7 +235,7 @@ export class WhatIf {
   async #runEditor() {
     const status = byId("editor-status");
     const text = byId("editor").value;
-    const [file] = argumentsOf(this.#result);
+    const { file } = this.#page.content.what_if;
     if (this.#missingRecordings.some((name) => text.includes(name))) {
       status.textContent = `${this.#missingRecordingsNotice()} Save the scenario and run: ${commandLine(["run", file])}`;
       return;

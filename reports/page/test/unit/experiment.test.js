@@ -8,7 +8,7 @@ import { sampleContent } from "./fixture.js";
 function newExperiment() {
   const content = sampleContent();
   const run = new Run(content, 0);
-  return new Experiment(content.result, run, [run]);
+  return new Experiment(content, run, [run]);
 }
 
 test("the load slider multiplies the report's --load", () => {

@@ -49,6 +49,7 @@ export function sampleContent() {
   const scenario = { arguments: ["a.toml", "--load", "2"] };
   return {
     result: { scenario, warmup_s: 1, duration_s: 3, strategies: [strategy] },
+    what_if: { file: "a.toml", load: 2 },
     strategies: [{ p99_limit: 2000 }],
   };
 }

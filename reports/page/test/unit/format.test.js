@@ -12,7 +12,9 @@ import {
 } from "../../src/format.js";
 
 test("formats numbers like the Go package internal/text", () => {
-  const cases = JSON.parse(readFileSync(new URL("../../../../internal/text/testdata/numbers.json", import.meta.url)));
+  const cases = JSON.parse(
+    readFileSync(new URL("../../../../internal/text/testdata/numbers.json", import.meta.url)),
+  );
   const formats = { micros: formatMicros, rate: formatRate, count: formatCount, percent: formatPercent };
   for (const [unit, format] of Object.entries(formats)) {
     for (const { value, text } of cases[unit]) {
