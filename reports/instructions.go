@@ -60,8 +60,10 @@ func knobPhrase(to, from *result.Strategy, path string) string {
 	if k.Value == 0 || k.Value == knobFor(from, path).Value {
 		return ""
 	}
-	phrase := strings.ReplaceAll(k.Instruction, "%s", text.Count.Short(k.Value))
-	return strings.Replace(phrase, " 1 replicas", " a replica", 1)
+	if k.Value == 1 && k.Singular != "" {
+		return k.Singular
+	}
+	return strings.ReplaceAll(k.Instruction, "%s", text.Count.Short(k.Value))
 }
 
 // knobFor returns the knob for a setting, or the zero Knob if there is none.

@@ -27,3 +27,15 @@ func TestEveryChangeIsListed(t *testing.T) {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
+
+func TestInstructionInSingular(t *testing.T) {
+	with := func(n float64) *result.Strategy {
+		knob := result.Knob{Path: "n", Instruction: "use %s primaries", Singular: "use one primary", Value: n}
+		return &result.Strategy{Playback: &result.Playback{Knobs: []result.Knob{knob}}}
+	}
+	for n, want := range map[float64]string{1: "use one primary", 11: "use 11 primaries"} {
+		if got := knobPhrase(with(n), with(3), "n"); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -185,7 +185,7 @@ func formatThroughput(s *result.Strategy) string {
 	case s.Client.Queued > 0:
 		return served + ", growing backlog"
 	case s.Peak == nil && s.Throughput.Mean < s.Offered && served != text.Rate.Number(s.Offered):
-		return strings.TrimSuffix(served, " ops/s") + " of " + text.Rate.Number(s.Offered)
+		return text.Compact.Mean(s.Throughput) + " of " + text.Rate.Number(s.Offered)
 	}
 	return served + ", overloaded"
 }

@@ -124,6 +124,7 @@ type Knob struct {
 	Path        string  `json:"path"`                  // such as "cluster.primaries"
 	Name        string  `json:"name"`                  // display label
 	Instruction string  `json:"instruction,omitempty"` // the change as an instruction, with %s for the new value
+	Singular    string  `json:"singular,omitempty"`    // replaces Instruction if the new value is 1
 	Value       float64 `json:"value"`                 // current value
 	Low         float64 `json:"low"`                   // Low and High bound the range worth trying
 	High        float64 `json:"high"`

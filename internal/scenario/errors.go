@@ -21,10 +21,7 @@ func (e Error) Error() string {
 	if e.Line > 0 && !strings.HasPrefix(e.File, "--") {
 		text = fmt.Sprintf("%s:%d", text, e.Line)
 	}
-	if e.Path != "" {
-		text += ": " + e.Path
-	}
-	return text + ": " + e.Msg
+	return strings.Join(slices.DeleteFunc([]string{text, e.Path, e.Msg}, func(s string) bool { return s == "" }), ": ")
 }
 
 // Errors lists the problems in a scenario, ordered by file and line.

@@ -81,13 +81,13 @@ func (s search) limitsNote() string {
 	return " Limits: " + strings.Join(shared, ", ") + rest
 }
 
-// inWords returns c with its label in place of its quantity, if it has one.
+// inWords returns an objective with its label in place of its quantity, if it has one and is a plain limit.
 func inWords(c result.Condition) string {
-	_, limit, found := strings.Cut(c.Expr, string(c.Op))
-	if c.Label == "" || !found {
+	if c.Label == "" || c.EachSeed || !text.Finite(float64(c.Low)) {
 		return c.Expr
 	}
-	return c.Label + " " + string(c.Op) + limit
+	id := c.Quantity.Metric
+	return c.Label + " " + string(c.Op) + " " + text.MetricUnit(id, string(id.Info().Unit)).Short(float64(c.Low))
 }
 
 // maxThroughput formats the highest load that meets a strategy's limits.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/metric"
 	"hotslot/result"
 )
 
@@ -114,5 +115,13 @@ func TestCurveFollowsWorkloadLimit(t *testing.T) {
 	findLabel(t, c, "Offered load (ops/s, log scale)")
 	if !slices.ContainsFunc(c.figure.labels, func(l label) bool { return strings.HasSuffix(l.text, " 3 ms") }) {
 		t.Error("the limit is not marked")
+	}
+}
+
+func TestLimitInWords(t *testing.T) {
+	c := result.Condition{Expr: "p99{workload: a<b}<2500us", Label: "P99 latency of a<b",
+		Quantity: result.QuantityOf(metric.P99), Op: result.Less, Low: 2500}
+	if got, want := inWords(c), "P99 latency of a<b < 2.5 ms"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

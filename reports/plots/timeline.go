@@ -1,10 +1,10 @@
 package plots
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/text"
@@ -448,6 +448,9 @@ func (t timeline) drawMigrations(f *figure, p panel) {
 	}
 }
 
+// markLabels has the words for marks that the simulator names, rather than the scenario.
+var markLabels = map[string]string{"election-won": "election won"}
+
 // drawEvents marks each event with a vertical line, and names it above the
 // panel where there is room.
 func drawEvents(f *figure, p panel, events []result.Mark) {
@@ -458,7 +461,7 @@ func drawEvents(f *figure, p panel, events []result.Mark) {
 		}
 		x := p.at(e.Seconds, 0).x
 		f.line(pen{gray, 0.6, true}, point{x, p.top - 2}, point{x, p.bottom})
-		name := smallStyle.fit(strings.ReplaceAll(e.Name, "election-won", "election won"), 90)
+		name := smallStyle.fit(cmp.Or(markLabels[e.Name], e.Name), 90)
 		alignments := []alignment{alignCenter, alignLeft}
 		if i+1 < len(events) && p.at(events[i+1].Seconds, 0).x-x < smallStyle.width(name) {
 			alignments = []alignment{alignRight, alignLeft} // leave room for the next name

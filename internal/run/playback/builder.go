@@ -6,7 +6,7 @@ package playback
 
 import (
 	"math"
-	"strings"
+	"slices"
 	"time"
 
 	"hotslot/internal/run/collect"
@@ -225,12 +225,18 @@ func ownershipHistory(cl *cluster.Cluster) (all []result.Ownership) {
 // crowd out an election.
 const maxEventsPerKind = 300
 
+// perSlotKinds lists the kinds of event that a migration records for every slot.
+var perSlotKinds = []string{
+	wire.EventSlotOwner.String(), wire.EventSlotMigrating.String(), wire.EventSlotImporting.String(),
+	wire.EventSlotStable.String(), wire.EventKeysMoved.String(),
+}
+
 // firstEvents returns the first events of each kind. It omits per-slot events, which
 // ownershipHistory covers.
 func firstEvents(lines []result.RunEvent) (all []result.Event) {
 	seen := map[string]int{}
 	for _, line := range lines {
-		if strings.HasPrefix(line.Kind, "slot-") || line.Kind == wire.EventKeysMoved.String() {
+		if slices.Contains(perSlotKinds, line.Kind) {
 			continue
 		}
 		seen[line.Kind]++

@@ -12,6 +12,7 @@ import (
 
 	"github.com/BurntSushi/toml"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
@@ -39,8 +40,11 @@ func (b *Builder) Load(v Variant) (*scenario.Scenario, error) {
 	s, err := scenario.Parse(b.file, []byte(b.source), opts)
 	if err != nil {
 		// The loader attributes overrides to the --set flag, which a lesson's author did not use.
-		if message := err.Error(); strings.Contains(message, "--set: ") {
-			err = errors.New(strings.ReplaceAll(message, "--set: ", ""))
+		problems, _ := errors.AsType[scenario.Errors](err)
+		for i := range problems {
+			if problems[i].File == "--set" {
+				problems[i].File, problems[i].Line = "", 0
+			}
 		}
 		return nil, err
 	}
@@ -93,8 +97,10 @@ func formatMetric(t *result.Threshold) string {
 	switch {
 	case t.Never:
 		return "never"
-	case t.Unit == "%":
-		return strings.TrimSuffix(text.Percent(float64(t.Value)), "%") + "%" // Percent formats zero as "0"
+	case t.Unit == string(metric.Share) && t.Value == 0:
+		return "0%" // Tables show it as "0".
+	case t.Unit == string(metric.Share):
+		return text.Percent(float64(t.Value))
 	}
 	return text.MetricUnit(t.Quantity.Metric, t.Unit).Short(float64(t.Value))
 }
