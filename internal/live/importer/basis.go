@@ -112,6 +112,7 @@ func (d *Draft) assessLoad() Assessment {
 			"so its counters cannot be converted to rates"
 	case d.hasNoCalls:
 		a.Detail, a.Remedy = "no client commands to simulate in "+text.Span(seconds), collectBusy
+	// An instantaneous rate covers no period, so there is no count of calls to judge it by.
 	case weakest != evidence.Instant && (calls < evidence.MinCalls || d.rate() < evidence.MinRate):
 		a.Detail = fmt.Sprintf("idle, with %s client commands in %s", text.Digits(calls, 3), text.Span(seconds))
 		a.Remedy = collectBusy

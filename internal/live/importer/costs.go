@@ -61,12 +61,14 @@ const (
 // sleeps longer. If values are large, it also returns the cost per byte.
 func (c *Costs) overheadTerms(loads []*evidence.Load) []term {
 	const byteNanos = 0.25 // measured on Redis 7.0.15
-	request := term{value: &c.Request, sigma: math.MaxInt32, floor: evidence.MinOverheadUsec}
+	const noPrior = math.MaxInt32 // a sigma so large that the measurements alone decide
+	request := term{value: &c.Request, sigma: noPrior, floor: evidence.MinOverheadUsec}
 	perByte := term{value: &c.Byte, prior: byteNanos, floor: byteNanos / 2}
 	for _, l := range loads {
 		request.effect = append(request.effect,
 			l.Requests/1e6*(1+c.WakeUp*evidence.Coldness(l.CPU, l.Requests))/(1+c.WakeUp*c.coldness))
 		perByte.effect = append(perByte.effect, l.Bytes()/1e9)
+		// With small values, bytes rise in step with requests, and the fit could not tell their costs apart.
 		if l.Bytes() > largeBytes*l.Rate() {
 			perByte.sigma = max(perByte.sigma, 2*byteNanos*l.Slowness())
 		}
@@ -140,6 +142,8 @@ func (d *Draft) estimateCosts() (c Costs, ok bool) {
 	}
 	best := 0.0
 	least := math.Inf(1)
+	// The wake-up cost multiplies the cost of a request, and solve handles only linear terms, so try each value in
+	// turn.
 	for tenths := range int(10*limit) + 1 {
 		wakeUp := float64(tenths) / 10
 		if e := fit(wakeUp) + square((prior-wakeUp)/wakeUpSigma); e < least {
@@ -158,6 +162,8 @@ func (d *Draft) setExecutionTimes(c *Costs) {
 	for _, w := range d.Workloads {
 		for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
 			rate, usec := w.Calls[name], d.meanUsec(name)
+			// The scenario charges a read of a big collection by its elements, so that time must not be in the
+			// command's too.
 			if slowRate := fullReadRate(d.Workloads, name); usec > 0 && slowRate > 0 {
 				usec = 1
 				if d.Calls[name].Calls > 2*slowRate { // assume that the other calls take the median time

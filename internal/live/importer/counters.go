@@ -58,7 +58,7 @@ func isScript(c *call) bool { return evidence.IsScript(c.Name) }
 // countedTraffic returns the calls that nodes counted and no recording shows, with their keys as far as
 // other sources show them.
 func (d *Draft) countedTraffic() (all traffic) {
-	const minSpread = 2
+	const minSpread = 2 // ratio of the highest to the lowest rate from which a command is uneven
 	// Each command has a baseline, its lowest rate per slot on any primary.
 	baseline, isUneven := map[string]float64{}, map[string]bool{}
 	for name := range d.Calls {
@@ -72,6 +72,7 @@ func (d *Draft) countedTraffic() (all traffic) {
 		baseline[name], isUneven[name] = lowest, highest > minSpread*lowest
 	}
 	for _, n := range d.Nodes {
+		// A recording of the same command has these calls already, along with their keys.
 		own := d.countedCalls(n).where(func(c *call) bool {
 			return !slices.ContainsFunc(d.Recordings, func(t *evidence.Recording) bool {
 				return t.Counts[c.Name] > 0 && (t.Node == n || t.Node == nil || n.ChangedRole())
@@ -127,7 +128,8 @@ func (d *Draft) assignKeys(
 	share := func(k evidence.HotKey) float64 {
 		return k.Rate/max(from.rate(), 1e-9) + k.Share*n.Load.Usec()/max(from.perSecond(usecOf), 1e-9)
 	}
-	if sumOf(reports, share) > 1.5 {
+	const tooMuch = 1.5 // The reported load is then well above all that the uneven commands have.
+	if sumOf(reports, share) > tooMuch {
 		from = rest
 	}
 	for i, k := range reports {
@@ -144,6 +146,7 @@ func (d *Draft) assignKeys(
 		if len(keys) == 0 {
 			keys = []evidence.HotKey{{Name: keysOn(n, 1)[0], Tool: sourceExcess, Counter: 1}}
 		}
+		// An LFU counter is incremented ever more rarely, and grows with the square root of the accesses (LFULogIncr).
 		divide(rest, excess, keys, func(k evidence.HotKey) float64 { return square(k.Counter) })
 	}
 	return all
@@ -182,6 +185,8 @@ func (d *Draft) reportedKeys(n *evidence.Node) (all []evidence.HotKey) {
 	}
 	for _, slot := range slices.Sorted(maps.Keys(d.SlotStats)) {
 		share := d.slotStat(slot, "cpu-usec")/usec - named[slot]
+		// The two tools measure different periods, so a small remainder next to named keys is no evidence of a further
+		// key.
 		if n.Owns(slot) && share >= max(minSlotShare, named[slot]/2) {
 			all = append(all,
 				evidence.HotKey{Name: inSlot("unknown-*", slots.Slot(slot)), Share: share, Tool: sourceSlotStats})

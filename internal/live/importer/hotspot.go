@@ -44,6 +44,7 @@ func (d *Draft) place(all traffic) {
 	rate, usec := all.rate(), max(all.perSecond(usecOf), 1)
 	bytes := max(all.perSecond(transferred), defaultValueBytes*rate)
 	for _, c := range all {
+		// A slot can be the bottleneck by any of the three, so a rare command that is slow or large counts too.
 		c.weight = c.Rate * max(1/rate, c.usec/usec, transferred(c)/bytes)
 	}
 	for rank, ofSlot := range heaviestFirst(groupBy(all.where(hasKeys), (*call).Slot)) {
@@ -65,7 +66,7 @@ func (d *Draft) place(all traffic) {
 				switch {
 				case standsOut && !c.isBatch():
 					c.placement = listed
-				case !matters || !tagged:
+				case !matters || !tagged: // Without a hash tag, no pattern keeps keys in one slot, so they are spread.
 				case needsOwnWorkload || !keypattern.HasVariableTag(c.pattern):
 					c.placement = inTag
 				default:

@@ -58,8 +58,10 @@ func (d *Draft) fitData(rest *Workload) bool {
 	// With less data than this, fixed overhead would distort the memory per key.
 	if bytes := keys*bytesPerKey - usedBytes; bytes > 0 && keys >= minSpreadKeys || bytes >= significantBytes {
 		rest.StoredSize = float64(largestValue(int64(min(bytes/float64(rest.Count)-keyBytes, maxValueBytes))))
-		if rest.ValueSize > rest.StoredSize && rest.ValueSize*float64(rest.Count) > significantBytes ||
-			rest.ValueSize == 0 && rest.StoredSize < defaultValueBytes {
+		// A key takes the larger of the two sizes, so a larger value, even the default one, would overfill the node.
+		isTooLarge := rest.ValueSize > rest.StoredSize && rest.ValueSize*float64(rest.Count) > significantBytes
+		isDefaultTooLarge := rest.ValueSize == 0 && rest.StoredSize < defaultValueBytes
+		if isTooLarge || isDefaultTooLarge {
 			rest.ValueSize, rest.sizeBasis = rest.StoredSize, Estimated
 		}
 	}
@@ -93,7 +95,7 @@ func (d *Draft) MatchMemory(used, slotShare float64) {
 	}
 	switch extra := min(measured, ceiling*limit) - used; {
 	case extra > min(negligible*limit, significantBytes):
-		d.extraData = int64(extra / slotShare)
+		d.extraData = int64(extra / slotShare) // The setting is a total for the cluster, which follows the slots.
 	case used > ceiling*limit:
 		d.settings["node"] = slices.Delete(d.settings["node"], i, i+1)
 		d.omitsMaxmemory = true

@@ -75,6 +75,7 @@ func (d *Draft) applyKnownSizes(all traffic) {
 		}
 		if sizes != nil {
 			slices.Sort(sizes)
+			// The mean would pass the size of one big key on to all the others.
 			usual = sizes[(len(sizes)-1)/2]
 		}
 		for _, ofKey := range groupBy(similar, byKey) {
@@ -151,6 +152,7 @@ func (d *Draft) estimateSizes(
 				grow(ofSlot, left*slotBytes(ofSlot)/counted/ofSlot.perSecond(values))
 			}
 		case len(inSlots) > 1 && size > max(largeBytes, 2*t.mean(bytesOf)):
+			// Dividing the bytes evenly would make big keys of all of them, although one may have all the bytes.
 			d.addDifference("the scenario leaves out %s/s on %s, since no source shows which keys are big. "+
 				"Add the output of redis-cli --bigkeys", text.Bytes.Short(left), d.Label(t[0].node))
 		default:

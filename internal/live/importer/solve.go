@@ -26,6 +26,7 @@ func solve(loads []*evidence.Load, gaps []float64, terms []term) (squaredError f
 				slope += t.effect[i] * gaps[i] / square(l.Noise())
 				curvature += square(t.effect[i] / l.Noise())
 			}
+			// The error is a parabola in one term, so this step goes straight to its minimum, or else to the floor.
 			step := max(t.floor-*t.value, slope/curvature)
 			*t.value += step
 			for i := range gaps {

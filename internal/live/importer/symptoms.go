@@ -436,6 +436,7 @@ func publishRate(l *evidence.Load) float64 {
 // backlogs describes the recorded queues that get more jobs than their consumers ask for.
 func (d *Draft) backlogs(o *observations) {
 	const behind = 0.8
+	const sigmas = 3 // standard deviations from which a difference is more than chance
 	for _, w := range d.Workloads {
 		added, taken, blocks := 0.0, 0.0, false
 		for _, name := range evidence.SortedByValue(w.Calls) {
@@ -447,8 +448,9 @@ func (d *Draft) backlogs(o *observations) {
 				added += w.Calls[name]
 			}
 		}
+		// The number of jobs in a recording is a Poisson count, whose variance equals its mean.
 		if w.source == sourceMonitor && blocks && taken < behind*added &&
-			square(added-taken)*d.Recordings[0].Span() > 9*added { // more than chance explains
+			square(added-taken)*d.Recordings[0].Span() > sigmas*sigmas*added {
 			o.add(rule.QueueBacklog, notReproduced, "workload %s adds %s jobs per second, and asks for only %s",
 				w.Name, text.Digits(added, 3), text.Digits(taken, 3))
 		}

@@ -52,7 +52,7 @@ func Calibrate(ctx context.Context, d *importer.Draft,
 		if round < clumpRounds {
 			changed = correctClumps(d)
 		}
-		if !changed && round < maxRounds {
+		if !changed && round < maxRounds { // The CPU time of a run with the wrong pipelining would mislead.
 			changed = correctCosts(d)
 			changed = d.AdjustReplicas() || changed
 		}
@@ -100,6 +100,7 @@ func compareNodes(d *importer.Draft, sim *result.Strategy) (all []result.NodeFit
 // correctCosts adjusts the costs to close the gap between the last simulation and the CPU time of
 // the calls that it includes. It returns false if there is no gap, or nothing to match.
 func correctCosts(d *importer.Draft) bool {
+	const saturated, full = 0.9, 0.99
 	var loads []*evidence.Load
 	var gaps []float64
 	isOff := false
@@ -109,12 +110,12 @@ func correctCosts(d *importer.Draft) bool {
 			continue
 		}
 		cpu := fit.SimulatedCPU
-		if fit.OpsFit() || cpu > 0.9 {
+		if fit.OpsFit() || cpu > saturated {
 			// Leave out sampling noise, and count the demand that a saturated node drops.
 			cpu *= fit.Ops / max(fit.SimulatedOps, evidence.MinRate)
 		}
 		gap := n.Load.SimulatedCPU() - cpu
-		if fit.SimulatedCPU > 0.99 {
+		if fit.SimulatedCPU > full {
 			gap = min(gap, 0) // Higher costs would not show on a saturated node.
 		}
 		loads = append(loads, n.Load)
@@ -130,19 +131,24 @@ func correctCosts(d *importer.Draft) bool {
 // correctClumps adjusts how many commands of each workload arrive together, so that the nodes get
 // their measured commands per read. It returns false if they already do.
 func correctClumps(d *importer.Draft) bool {
+	const tolerance = 0.1
 	targets := map[*evidence.Node]float64{}
 	isOff := false
 	for i, fit := range d.Fit {
 		if n := d.Nodes[i]; fit.PerRead > 0 && fit.SimulatedPerRead > 0 && n.ShowsCosts() {
 			ratio := fit.SimulatedPerRead / max(1, fit.PerRead)
+			// The formula ignores that a busy node also reads separate clumps together, so aim at a relative change in
+			// its value and not at the measured number.
 			targets[n] = expectedReads(d, n) * ratio
-			isOff = isOff || math.Abs(ratio-1) > 0.1
+			isOff = isOff || math.Abs(ratio-1) > tolerance
 		}
 	}
 	if !isOff || !d.IsPipelined() {
 		return false
 	}
-	const sweeps, maxSeconds, maxSkew = 50, 0.1, 4 // A longer clump would be a burst, which only a recording can show.
+	const sweeps, maxSkew = 50, 4
+	const maxSeconds = 0.1 // A longer clump would be a burst, which only a recording can show.
+	// A clump is divided among the primaries, so it must be that many times larger than what one of them reads.
 	limit := maxSkew * float64(len(d.Primaries())) * d.CommandsPerRead()
 	for range sweeps {
 		excess := map[*evidence.Node]float64{}
@@ -154,6 +160,8 @@ func correctClumps(d *importer.Draft) bool {
 			if w.Burst != 0 || w.Periodic {
 				continue
 			}
+			// A workload has one clump size for all nodes, so it follows the errors of the nodes that get most of its
+			// reads.
 			change, all := 0.0, 1e-9
 			for _, n := range d.Primaries() {
 				reads := workloadReads(w, n)

@@ -51,7 +51,8 @@ func (r *Report) findings() (b doc.Block) {
 func headroomGap(d *importer.Draft) string {
 	n := d.BusiestNode()
 	l, usage := n.Load, fmt.Sprintf("%s is at %s CPU", d.Label(n), text.Percent(n.CPU()))
-	saturated := 0.9 * min(1, cmp.Or(d.Cgroup.Limit(), 1))
+	const saturated = 0.9
+	available := min(1, cmp.Or(d.Cgroup.Limit(), 1)) // cores that the main thread can use
 	throttled, _ := d.Cgroup.Throttling()
 	backlog, isOverloaded := d.DescribeBacklog()
 	threaded, ioThread := d.WorstLoad(func(l *evidence.Load) float64 { return l.IOThreads.Busiest })
@@ -66,10 +67,10 @@ func headroomGap(d *importer.Draft) string {
 		return "unknown: no source shows how much CPU the load uses"
 	case l.Period == evidence.SinceStartup && l.Seconds < evidence.MinUptimeSeconds:
 		return fmt.Sprintf("unknown: %s had been running for only %s", d.Label(n), text.Span(l.Seconds))
-	case ioThread >= 0.9:
+	case ioThread >= saturated:
 		return fmt.Sprintf("none: an I/O thread of %s is %s busy. The offered load may be higher than the measured "+
 			"throughput", d.Label(threaded), text.Percent(ioThread))
-	case l.CPU >= saturated:
+	case l.CPU >= saturated*available:
 		return "none: " + usage + ". The offered load may be higher than the measured throughput"
 	case l.CPU < evidence.MinCPU:
 		return "unknown: " + usage + ", which is too close to idle to extrapolate from"
@@ -77,6 +78,7 @@ func headroomGap(d *importer.Draft) string {
 		return "unknown: " + usage + ", but the load is unknown"
 	case !d.CostsFitted:
 		return "unknown: " + usage + ", but it mostly applies replicated writes or serves no clients"
+	// The scenario reproduces throttling only if it knows the limit.
 	case l.WallTimeRatio > importer.MaxWallTimeRatio || throttled > evidence.MaterialShare && d.Cgroup.Limit() == 0:
 		return "unknown: " + usage + ", but it may not get a whole core"
 	case describeMisfit(d) != "":
