@@ -52,7 +52,7 @@ import (
 	"syscall"
 
 	"hotslot/dev/internal/validation"
-	"hotslot/testdata/scenarios"
+	"hotslot/testdata/scenarios/measured"
 )
 
 // options holds the parsed flags.
@@ -159,7 +159,7 @@ const maxPort = 65535 - 10000
 // those that give their commands a time can run in slow motion; the others were measured
 // with real client libraries.
 func matchSetups(name string) (all []string) {
-	files, _ := scenarios.FS.ReadDir("measured")
+	files, _ := measured.FS.ReadDir(".")
 	for _, file := range files {
 		setup := strings.TrimSuffix(file.Name(), ".toml")
 		if setup != name && name != "mitigations" {

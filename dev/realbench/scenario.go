@@ -22,7 +22,7 @@ import (
 	"hotslot/sim/cost"
 	"hotslot/sim/fault"
 	"hotslot/sim/wire"
-	"hotslot/testdata/scenarios"
+	"hotslot/testdata/scenarios/measured"
 	"hotslot/workloads"
 )
 
@@ -42,7 +42,7 @@ type setup struct {
 
 // measuredSettings loads the named scenario from testdata/scenarios/measured.
 func measuredSettings(name string) (*scenario.Settings, error) {
-	text, err := scenarios.FS.ReadFile("measured/" + name + ".toml")
+	text, err := measured.FS.ReadFile(name + ".toml")
 	if err != nil {
 		return nil, err
 	}

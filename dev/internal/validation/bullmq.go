@@ -8,7 +8,7 @@ import (
 	hotslot "hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/sim/cost"
-	"hotslot/testdata/scenarios"
+	"hotslot/testdata/scenarios/measured"
 )
 
 // bullmqSet names the experiment in which BullMQ ran on three primaries. The script
@@ -82,7 +82,7 @@ func compareBullMQ(ctx context.Context, data Data, _ int, r *Report) error {
 	if err != nil {
 		return err
 	}
-	text, err := scenarios.FS.ReadFile("measured/bullmq.toml")
+	text, err := measured.FS.ReadFile("bullmq.toml")
 	if err != nil {
 		return err
 	}

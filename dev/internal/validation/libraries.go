@@ -10,7 +10,7 @@ import (
 	hotslot "hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
-	"hotslot/testdata/scenarios"
+	"hotslot/testdata/scenarios/measured"
 )
 
 // librarySet names the client library experiment.
@@ -119,7 +119,7 @@ func (d disruption) runUntil(ctx context.Context, end time.Duration, library str
 	err error) {
 
 	length := end - d.from
-	text, err := scenarios.FS.ReadFile("measured/" + d.scenario + ".toml")
+	text, err := measured.FS.ReadFile(d.scenario + ".toml")
 	if err != nil {
 		return e, err
 	}

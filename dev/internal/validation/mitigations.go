@@ -6,7 +6,7 @@ import (
 
 	hotslot "hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
-	"hotslot/testdata/scenarios"
+	"hotslot/testdata/scenarios/measured"
 )
 
 // mitigationSet names the hot key and hot slot mitigation experiment.
@@ -28,7 +28,7 @@ func compareMitigations(ctx context.Context, data Data, _ int, r *Report) error 
 	}
 	for row := range t.rows {
 		name := t.text(row, "setup")
-		text, err := scenarios.FS.ReadFile("measured/" + name + ".toml")
+		text, err := measured.FS.ReadFile(name + ".toml")
 		if err != nil {
 			return err
 		}
