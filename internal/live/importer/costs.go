@@ -60,7 +60,7 @@ const (
 // overheadTerms returns the cost per socket read and the idle cost. A read costs more on a node that
 // sleeps longer. If values are large, it also returns the cost per byte.
 func (c *Costs) overheadTerms(loads []*evidence.Load) []term {
-	const byteNanos = 0.25 // measured on Redis 7.0.15
+	const byteNanos = 0.25        // measured on Redis 7.0.15
 	const noPrior = math.MaxInt32 // a sigma so large that the measurements alone decide
 	request := term{value: &c.Request, sigma: noPrior, floor: evidence.MinOverheadUsec}
 	perByte := term{value: &c.Byte, prior: byteNanos, floor: byteNanos / 2}

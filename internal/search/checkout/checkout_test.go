@@ -97,7 +97,8 @@ func TestPairs(t *testing.T) {
 		want         files // the earlier name of each scenario, or "" if it is new
 		deleted      []string
 	}{
-		{"added", files{"a.toml": carts}, files{"b.toml": carts}, "*.toml", files{"a.toml": "a.toml", "b.toml": ""}, nil},
+		{"added", files{"a.toml": carts}, files{"b.toml": carts}, "*.toml",
+			files{"a.toml": "a.toml", "b.toml": ""}, nil},
 		{"replaced by an unrelated one", files{"a.toml": carts}, files{"a.toml": "", "b.toml": views}, "*.toml",
 			files{"b.toml": ""}, []string{"a.toml"}},
 		{"renamed with its workload", files{"a.toml": carts, "b.toml": views},
