@@ -253,7 +253,7 @@ func (c benchCluster) testCommands(t *testing.T) {
 		`workload.job = { kind = "burst", keys = "{b}job:%d", count = 25, size = 25, command = "setex", ` +
 		`ttl = "100h", from = "0s", every = "1h" }
 		strategy.replicas.client.read_from = "replica"`
-	const setup = "hello readonly scan unlink wait script|load set zadd pexpire "
+	const setup = "readonly scan unlink wait script|load set zadd pexpire "
 	out := t.TempDir()
 	got := c.bench(t.Context(), t, text, func() {
 		first := c.calls(t, 0, setup+"evalsha zincrby setex")
@@ -296,7 +296,7 @@ func (c benchCluster) testWorkers(t *testing.T) {
 		think_time = "1h"`
 	got := c.bench(t.Context(), t, text, nil, "--loads", "1", "--duration", "1s", "--format", "json")
 	wantBench(t, got, exitPassed, "from 5 workers")
-	const setup = "hello scan unlink wait set "
+	const setup = "scan unlink wait set "
 	if mset, incr := c.calls(t, 0, setup+"mset")["mset"], c.calls(t, 1, setup+"incr")["incr"]; mset != 20 || incr != 3 {
 		t.Errorf("got %d MSET and %d INCR, want 20 and 3", mset, incr)
 	}

@@ -10,7 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/redis/go-redis/v9"
 	"gonum.org/v1/gonum/floats"
 
 	"hotslot/internal/live/bench/loadgen"
@@ -66,7 +65,8 @@ type calibrator struct {
 	observations
 	cluster   *cluster
 	generator *generator
-	node      *node                             // the primary that has the probe keys
+	primaries []*conn                           // by shard
+	probed    *conn                             // to the primary that has the probe keys
 	gets      []*loadgen.Workload               // the sparse GETs
 	next      func() (*loadgen.Operation, bool) // returns the scenario's operations
 	largeKey  string                            // name of the sorted set that timeWork reads
@@ -176,10 +176,15 @@ func (b *Bench) observe(ctx context.Context, s *scenario.Settings, length time.D
 		return nil, err
 	}
 	defer g.close()
+	primaries, err := b.cluster.openAll(ctx, b.cluster.primaries())
+	if err != nil {
+		return nil, err
+	}
+	defer closeAll(primaries)
 	next, stop := iter.Pull(repeat(loadgen.Operations(own, b.scenario.Seed, s.Warmup+s.Duration)))
 	defer stop()
 	c := &calibrator{cluster: b.cluster, generator: g, gets: probes[:1], next: next, depth: 1,
-		node: b.cluster.shards[b.cluster.owners[slots.Of("probe")]][0]}
+		primaries: primaries, probed: primaries[b.cluster.owners[slots.Of("probe")]]}
 	for command := range loadgen.Fill(probes[1:], 0) {
 		c.largeKey = command.Args[1]
 	}
@@ -213,26 +218,26 @@ func repeat[T any](seq iter.Seq[T]) iter.Seq[T] {
 }
 
 // timeWork times a fixed command with the server's own clock, which neither the network nor the client affects.
-func (c *calibrator) timeWork(ctx context.Context) error {
+func (c *calibrator) timeWork(context.Context) error {
 	const depth = 16
-	var reply replySink
-	work := reply.command([]string{"ZRANGE", c.largeKey, "0", "-1"})
+	clock := loadgen.Command{Args: []string{"TIME"}}
+	work := loadgen.Command{Args: []string{"ZRANGE", c.largeKey, "0", "-1"}}
+	commands := append(slices.Repeat([]loadgen.Command{clock, work}, depth), clock)
+	var readings [depth + 1]time.Time
+	read := func(i int) (err error) {
+		if i%2 == 1 {
+			return skipReply(c.probed.replies)
+		}
+		readings[i/2], err = readTime(c.probed.replies)
+		return err
+	}
 	var times []float64
 	for start := time.Now(); len(times) == 0 || time.Since(start) < 2*probeTime; {
-		pipeline := c.node.admin.Pipeline()
-		clock := []*redis.TimeCmd{pipeline.Time(ctx)}
-		for range depth {
-			_ = pipeline.Process(ctx, work) // only queues the command
-			clock = append(clock, pipeline.Time(ctx))
-		}
-		if _, err := pipeline.Exec(ctx); err != nil {
-			return c.node.failed("TIME", err)
-		}
-		if reply.failure != "" {
-			return c.node.rejected("ZRANGE", reply.failure)
+		if err := c.probed.exchange(commands, read); err != nil {
+			return err
 		}
 		for i := range depth {
-			times = append(times, max(time.Microsecond, clock[i+1].Val().Sub(clock[i].Val())).Seconds())
+			times = append(times, max(time.Microsecond, readings[i+1].Sub(readings[i])).Seconds())
 		}
 	}
 	c.work = append(c.work, times)
@@ -261,19 +266,15 @@ func (c *calibrator) account(ctx context.Context, u *usage, nodes []*node, send 
 
 // sendPipelines sends the scenario's operations in pipelines that are deep enough to hide the cost of a request.
 func (c *calibrator) sendPipelines(ctx context.Context) error {
-	var primaries []*node
-	for _, shard := range c.cluster.shards {
-		primaries = append(primaries, shard[0])
-	}
-	return c.account(ctx, &c.pipelined, primaries, func() (int, error) {
+	return c.account(ctx, &c.pipelined, c.cluster.primaries(), func() (int, error) {
 		var commands []loadgen.Command
 		ops, start := c.depth, time.Now()
 		for range ops {
 			op, _ := c.next()
 			commands = append(commands, op.Commands()...)
 		}
-		err := c.cluster.sendToPrimaries(ctx, slices.Values(commands))
-		roundTrips := time.Duration(len(primaries)) * c.latency.Quantile(0.5)
+		err := c.cluster.sendToPrimaries(ctx, c.primaries, slices.Values(commands))
+		roundTrips := time.Duration(len(c.primaries)) * c.latency.Quantile(0.5)
 		if time.Since(start) < probeTime/20+2*roundTrips {
 			c.depth *= 2
 		}
@@ -296,14 +297,14 @@ func (c *calibrator) sendSparse(ctx context.Context) error {
 func (c *calibrator) sendDense(ctx context.Context) error {
 	const each = 4 // GETs per connection and call
 	get := []loadgen.Command{{Args: []string{"GET", c.cluster.prefix + "{probe}:small"}}}
-	on := func(conns []*redis.Conn) func() (int, error) {
+	on := func(conns []*conn) func() (int, error) {
 		return func() (int, error) {
 			var wg sync.WaitGroup
 			errs := make([]error, len(conns))
 			for i, conn := range conns {
 				wg.Go(func() {
 					for n := 0; n < each && errs[i] == nil; n++ {
-						errs[i] = c.node.send(conn, get)
+						errs[i] = conn.send(get)
 					}
 				})
 			}
@@ -311,7 +312,7 @@ func (c *calibrator) sendDense(ctx context.Context) error {
 			return each * len(conns), cmp.Or(errs...)
 		}
 	}
-	conns, nodes := c.generator.pools[poolID{node: c.node}].conns, []*node{c.node}
+	conns, nodes := c.generator.pools[poolID{node: c.probed.node}].conns, []*node{c.probed.node}
 	if err := c.account(ctx, &c.serial, nodes, on(conns[:1])); err != nil {
 		return err
 	}

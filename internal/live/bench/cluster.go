@@ -7,16 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"net"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/redis/go-redis/v9"
-	"github.com/redis/go-redis/v9/logging"
-	"github.com/redis/go-redis/v9/maintnotifications"
 
 	"hotslot/internal/live/bench/loadgen"
 	"hotslot/internal/live/evidence"
@@ -46,9 +41,8 @@ type cluster struct {
 type node struct {
 	addr      string
 	isReplica bool
-	admin     *redis.Client // creates and removes keys
-	cursor    uint64        // where [node.checkPrefix] continues
-	removed   int           // keys that [node.removeKeys] has found
+	cursor    uint64 // where [cluster.checkPrefix] continues
+	removed   int    // keys that [cluster.removeKeysFrom] has found
 }
 
 // anyPrefix starts every result of [newPrefix]. The tilde sets it apart from the names that people give to keys.
@@ -75,7 +69,6 @@ func newPrefix() string {
 
 // connect reads the topology of the cluster at url, and refuses the cluster unless it is healthy.
 func connect(ctx context.Context, url, prefix string, opts evidence.LiveOptions) (*cluster, error) {
-	logging.Disable() // The client library would print the errors that it also returns.
 	endpoint, err := evidence.Connect(ctx, url, opts)
 	if err != nil {
 		return nil, err
@@ -153,39 +146,19 @@ func (c *cluster) addReplicasOf(ctx context.Context, n *node) error {
 
 func (c *cluster) addNode(addr string, isReplica bool) *node {
 	n := &node{addr: addr, isReplica: isReplica}
-	n.admin = c.newClient(n, 1)
 	c.nodes = append(c.nodes, n)
 	return n
 }
 
-// newClient returns a client of one node that never repeats a command.
-func (c *cluster) newClient(n *node, connections int) *redis.Client {
-	opts := &redis.Options{
-		Addr: n.addr, Dialer: c.dial, Username: c.endpoint.User, Password: c.endpoint.Password,
-		DialTimeout: c.timeout, ReadTimeout: c.timeout, DialerRetries: 1, MaxRetries: -1,
-		PoolSize: connections, Protocol: 2, DisableIdentity: true,
-		MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
+// primaries returns the primary of each shard.
+func (c *cluster) primaries() (all []*node) {
+	for _, shard := range c.shards {
+		all = append(all, shard[0])
 	}
-	if n.isReplica && !c.isStandalone() {
-		opts.OnConnect = func(ctx context.Context, conn *redis.Conn) error { return conn.ReadOnly(ctx).Err() }
-	}
-	return redis.NewClient(opts)
+	return all
 }
 
-func (c *cluster) dial(ctx context.Context, network, addr string) (net.Conn, error) {
-	conn, err := c.endpoint.Dial(ctx, network, addr)
-	if err != nil {
-		return nil, err
-	}
-	return c.drainer.wrap(conn), nil
-}
-
-func (c *cluster) close() {
-	for _, n := range c.nodes {
-		n.admin.Close()
-	}
-	c.endpoint.Close()
-}
+func (c *cluster) close() { c.endpoint.Close() }
 
 // An info holds the fields of a reply to INFO.
 type info map[string]string
@@ -246,14 +219,15 @@ func (c *cluster) cpuSeconds(ctx context.Context, nodes []*node) (used []float64
 	return used, nil
 }
 
-// sendToPrimaries sends commands to the primaries of their slots, in pipelines.
-func (c *cluster) sendToPrimaries(ctx context.Context, commands iter.Seq[loadgen.Command]) error {
+// sendToPrimaries sends commands to the primaries of their slots, in pipelines. It takes a connection to each
+// of [cluster.primaries].
+func (c *cluster) sendToPrimaries(ctx context.Context, primaries []*conn, commands iter.Seq[loadgen.Command]) error {
 	const maxCommands, maxBytes = 1000, 1 << 20
 	pending, bytes := make([][]loadgen.Command, len(c.shards)), make([]int, len(c.shards))
 	flush := func(shard int) error {
-		primary, batch := c.shards[shard][0], pending[shard]
+		batch := pending[shard]
 		pending[shard], bytes[shard] = nil, 0
-		return cmp.Or(primary.send(primary.admin, batch), ctx.Err())
+		return cmp.Or(primaries[shard].send(batch), ctx.Err())
 	}
 	for command := range commands {
 		shard := int(c.owners[command.Slot])
@@ -278,21 +252,26 @@ func (c *cluster) fill(ctx context.Context, all []*loadgen.Workload, seed uint64
 	if err := c.removeKeys(); err != nil {
 		return err
 	}
-	if err := c.sendToPrimaries(ctx, loadgen.Fill(all, seed)); err != nil {
+	primaries, err := c.openAll(ctx, c.primaries())
+	if err != nil {
 		return err
 	}
-	for _, shard := range c.shards {
-		primary := shard[0]
+	defer closeAll(primaries)
+	if err := c.sendToPrimaries(ctx, primaries, loadgen.Fill(all, seed)); err != nil {
+		return err
+	}
+	for i, primary := range primaries {
 		for _, w := range all {
 			if w.Script == "" {
 				continue
 			}
-			if err := primary.admin.ScriptLoad(ctx, w.Script).Err(); err != nil {
-				return primary.failed("SCRIPT LOAD", err)
+			if _, err := primary.do("SCRIPT", "LOAD", w.Script); err != nil {
+				return err
 			}
 		}
-		if err := primary.admin.Wait(ctx, len(shard)-1, c.timeout).Err(); err != nil {
-			return primary.failed("WAIT", err)
+		primary.timeout = 2 * c.timeout // A replica that lags is not a lost connection.
+		if _, err := primary.do("WAIT", len(c.shards[i])-1, c.timeout.Milliseconds()); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -306,18 +285,23 @@ func (c *cluster) removeKeys() error {
 	for _, n := range c.nodes {
 		fields, err := c.info(ctx, n, "replication")
 		if err == nil && fields["role"] == "master" {
-			err = n.removeKeys(ctx, c.prefix)
+			err = c.removeKeysFrom(ctx, n)
 		}
 		errs = append(errs, err)
 	}
 	return errors.Join(errs...)
 }
 
-func (n *node) removeKeys(ctx context.Context, prefix string) error {
+func (c *cluster) removeKeysFrom(ctx context.Context, n *node) error {
+	conn, err := c.open(ctx, n)
+	if err != nil {
+		return err
+	}
+	defer conn.close()
 	for cursor := uint64(0); ; {
-		keys, next, err := n.admin.Scan(ctx, cursor, prefix+"*", 1000).Result()
+		keys, next, err := conn.scan(cursor, "MATCH", c.prefix+"*", "COUNT", 1000)
 		if err != nil {
-			return n.failed("SCAN", err)
+			return err
 		}
 		var commands []loadgen.Command
 		for _, key := range keys {
@@ -326,7 +310,7 @@ func (n *node) removeKeys(ctx context.Context, prefix string) error {
 			}
 		}
 		n.removed += len(commands)
-		if err := n.send(n.admin, commands); err != nil || next == 0 {
+		if err := conn.send(commands); err != nil || next == 0 {
 			return err
 		}
 		cursor = next
@@ -342,5 +326,10 @@ func (c *cluster) checkCanRemove(ctx context.Context) error {
 			unlinks = append(unlinks, loadgen.Command{Args: []string{"UNLINK", key}, Slot: slot})
 		}
 	}
-	return cmp.Or(c.removeKeys(), c.sendToPrimaries(ctx, slices.Values(unlinks)))
+	primaries, err := c.openAll(ctx, c.primaries())
+	if err != nil {
+		return err
+	}
+	defer closeAll(primaries)
+	return cmp.Or(c.removeKeys(), c.sendToPrimaries(ctx, primaries, slices.Values(unlinks)))
 }

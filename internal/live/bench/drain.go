@@ -7,7 +7,6 @@ import (
 	"net"
 	"os"
 	"sync"
-	"syscall"
 	"time"
 )
 
@@ -20,22 +19,13 @@ type drainer struct {
 	results []chan error // one for each connection that is closed or closing
 }
 
-// wrap returns a connection whose Close hands conn to d.
-func (d *drainer) wrap(conn net.Conn) net.Conn {
-	wrapped := &drainedConn{conn, sync.OnceFunc(func() {
-		result := make(chan error, 1)
-		go func() { result <- d.drain(conn) }()
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		d.results = append(d.results, result)
-	})}
-	if raw, ok := conn.(syscall.Conn); ok { // The client library uses this to check idle connections.
-		return struct {
-			*drainedConn
-			syscall.Conn
-		}{wrapped, raw}
-	}
-	return wrapped
+// add starts to close conn. It does not block.
+func (d *drainer) add(conn net.Conn) {
+	result := make(chan error, 1)
+	go func() { result <- d.drain(conn) }()
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.results = append(d.results, result)
 }
 
 // drain closes conn. It returns an error if the server has not closed or reset it in time.
@@ -64,16 +54,4 @@ func (d *drainer) wait() (last error) {
 	}
 	d.results = nil
 	return last
-}
-
-// A drainedConn is a connection that a [drainer] closes.
-type drainedConn struct {
-	net.Conn
-	startDrain func()
-}
-
-// Close implements net.Conn. It does not block.
-func (c *drainedConn) Close() error {
-	c.startDrain()
-	return nil
 }

@@ -10,8 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/redis/go-redis/v9"
-
 	"hotslot/internal/live/bench/loadgen"
 	"hotslot/internal/scenario"
 	"hotslot/result"
@@ -38,9 +36,7 @@ type poolID struct {
 // A pool holds the connections to one node, and the requests that wait for them. Each node has its
 // own queue, so that a saturated node does not delay the requests for the others.
 type pool struct {
-	node   *node
-	client *redis.Client
-	conns  []*redis.Conn
+	conns []*conn
 
 	// These belong to the current run, and are guarded by its mutex.
 	idle        []chan *request // the inbox of each idle connection, most recently used last
@@ -64,7 +60,7 @@ func newGenerator(ctx context.Context, c *cluster, s *scenario.Settings) (*gener
 		}
 		if err != nil {
 			g.close()
-			return nil, n.failed("PING", err)
+			return nil, err
 		}
 	}
 	touchHeap()
@@ -73,12 +69,14 @@ func newGenerator(ctx context.Context, c *cluster, s *scenario.Settings) (*gener
 
 // open adds a pool with the given number of connections.
 func (g *generator) open(ctx context.Context, id poolID, size int) error {
-	p := &pool{node: id.node, client: g.cluster.newClient(id.node, size)}
-	g.pools[id] = p
-	for range size {
-		conn := p.client.Conn()
-		p.conns = append(p.conns, conn)
-		if err := conn.Ping(ctx).Err(); err != nil {
+	conns, err := g.cluster.openAll(ctx, slices.Repeat([]*node{id.node}, size))
+	if err != nil {
+		return err
+	}
+	g.pools[id] = &pool{conns: conns}
+	for _, conn := range conns {
+		// A server at maxclients accepts a connection, and rejects its first command.
+		if err := conn.send([]loadgen.Command{{Args: []string{"PING"}}}); err != nil {
 			return err
 		}
 	}
@@ -96,7 +94,7 @@ func touchHeap() {
 
 func (g *generator) close() {
 	for _, p := range g.pools {
-		p.client.Close()
+		closeAll(p.conns)
 	}
 }
 
@@ -240,10 +238,10 @@ func (r *run) begin(requests []*request) {
 }
 
 // serve sends the requests that arrive in inbox on one connection.
-func (r *run) serve(conn *redis.Conn, inbox chan *request) {
+func (r *run) serve(conn *conn, inbox chan *request) {
 	for req := range inbox {
 		sent := time.Since(r.start)
-		if err := req.pool.node.send(conn, req.commands); err != nil {
+		if err := conn.send(req.commands); err != nil {
 			r.fail(err)
 			return
 		}

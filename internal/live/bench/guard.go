@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/redis/go-redis/v9"
+	"github.com/gomodule/redigo/redis"
 
 	"hotslot/internal/text"
 )
@@ -52,7 +52,7 @@ func (c *cluster) checkStillIdle(ctx context.Context) error {
 			err = c.checkIdle(n, fields)
 		}
 		if err == nil && c.hasWritten && !n.isReplica {
-			err = n.checkPrefix(ctx, c.prefix)
+			err = c.checkPrefix(ctx, n)
 		}
 		if err != nil {
 			return err
@@ -61,15 +61,20 @@ func (c *cluster) checkStillIdle(ctx context.Context) error {
 	return nil
 }
 
-// checkPrefix returns an error if it finds a key without the prefix. To bound its time, it reads about
+// checkPrefix returns an error if it finds a key on n without c.prefix. To bound its time, it reads about
 // 10,000 keys, and the next call continues after them.
-func (n *node) checkPrefix(ctx context.Context, prefix string) error {
-	keys, next, err := n.admin.Scan(ctx, n.cursor, "", 10_000).Result()
+func (c *cluster) checkPrefix(ctx context.Context, n *node) error {
+	conn, err := c.open(ctx, n)
 	if err != nil {
-		return n.failed("SCAN", err)
+		return err
+	}
+	defer conn.close()
+	keys, next, err := conn.scan(n.cursor, "COUNT", 10_000)
+	if err != nil {
+		return err
 	}
 	n.cursor = next
-	if slices.ContainsFunc(keys, func(key string) bool { return !strings.HasPrefix(key, prefix) }) {
+	if slices.ContainsFunc(keys, func(key string) bool { return !strings.HasPrefix(key, c.prefix) }) {
 		return fmt.Errorf("another client has written to %s, so the benchmark stopped. Use an idle test cluster",
 			n.addr)
 	}
@@ -141,20 +146,17 @@ func (c *cluster) watchMemory(parent context.Context) (ctx context.Context, stop
 // pollMemory checks the memory until that fails or ctx ends. It has its own connections, so that it
 // does not wait for a long pipeline.
 func (c *cluster) pollMemory(ctx context.Context) error {
-	clients, infos := make([]*redis.Client, len(c.nodes)), make([]info, len(c.nodes))
-	for i, n := range c.nodes {
-		clients[i] = c.newClient(n, 1)
+	conns, err := c.openAll(ctx, c.nodes)
+	if err != nil {
+		return err
 	}
-	defer func() {
-		for _, client := range clients {
-			client.Close()
-		}
-	}()
+	defer closeAll(conns)
+	infos := make([]info, len(conns))
 	for {
-		for i, n := range c.nodes {
-			reply, err := clients[i].Info(ctx, "memory").Result()
+		for i, conn := range conns {
+			reply, err := redis.String(conn.do("INFO", "memory"))
 			if err != nil {
-				return n.failed("INFO", err)
+				return err
 			}
 			infos[i] = parseInfo(reply)
 		}

@@ -11,9 +11,8 @@ import (
 // An Endpoint gives other commands access to a live cluster, with the URLs, credentials and TLS rules
 // of an import. Only Dial may be called concurrently.
 type Endpoint struct {
-	Seed           string  // address in the URL
-	Nodes          []*Node // as the seed lists them; empty if cluster mode is disabled
-	User, Password string
+	Seed  string  // address in the URL
+	Nodes []*Node // as the seed lists them; empty if cluster mode is disabled
 
 	pool *pool
 }
@@ -29,7 +28,7 @@ func Connect(ctx context.Context, rawURL string, opts LiveOptions) (*Endpoint, e
 		p.close()
 		return nil, err
 	}
-	return &Endpoint{Seed: p.seed, Nodes: s.evidence.Nodes, User: p.user, Password: p.password, pool: p}, nil
+	return &Endpoint{Seed: p.seed, Nodes: s.evidence.Nodes, pool: p}, nil
 }
 
 // Info returns a section of INFO from the node at addr.
@@ -52,14 +51,23 @@ func (e *Endpoint) Monitor(ctx context.Context, addr string) (redis.Conn, error)
 	return conn, nil
 }
 
-// Dial opens a new connection to the node at addr. It does not authenticate.
-func (e *Endpoint) Dial(ctx context.Context, network, addr string) (net.Conn, error) {
-	target, dialer := e.pool.route(addr), &net.Dialer{Timeout: e.pool.timeout}
+// Dial opens a new connection to the node at addr, and authenticates. The caller must close it. Any error is
+// a *NodeError.
+func (e *Endpoint) Dial(ctx context.Context, addr string) (net.Conn, error) {
+	p := e.pool
+	target, dialer := p.route(addr), &net.Dialer{Timeout: p.timeout}
 	dial := dialer.DialContext
 	if e.UsesTLS() {
-		dial = (&tls.Dialer{NetDialer: dialer, Config: e.pool.tlsConfig(target)}).DialContext
+		dial = (&tls.Dialer{NetDialer: dialer, Config: p.tlsConfig(target)}).DialContext
 	}
-	return dial(ctx, network, net.JoinHostPort(splitAddress(target)))
+	conn, err := dial(ctx, "tcp", net.JoinHostPort(splitAddress(target)))
+	if err == nil && p.hasCredentials() {
+		err = p.authenticate(ctx, redis.NewConn(conn, p.timeout, p.timeout))
+	}
+	if err != nil {
+		return nil, p.nodeError(addr, "", err)
+	}
+	return conn, nil
 }
 
 // UsesTLS reports whether connections are encrypted.

@@ -245,20 +245,30 @@ func (p *pool) connect(ctx context.Context, addr string) error {
 	if err != nil {
 		return err
 	}
-	if p.user != "" || p.password != "" {
-		credentials := []any{p.user, p.password}
-		if p.user == "" {
-			credentials = credentials[1:]
-		}
+	if p.hasCredentials() {
 		p.logCommand(addr, "AUTH (credentials hidden)")
-		// An ERR reply may echo the password, so it is never shown. It usually
-		// means that the server needs none; otherwise the next command fails.
-		if _, err := redis.DoContext(conn, ctx, "AUTH", credentials...); err != nil && errorCode(err) != "ERR" {
-			conn.Close()
+		if err := p.authenticate(ctx, conn); err != nil {
 			return err
 		}
 	}
 	p.conns[target] = conn
+	return nil
+}
+
+func (p *pool) hasCredentials() bool { return p.user != "" || p.password != "" }
+
+// authenticate sends the credentials. On error, it closes conn.
+func (p *pool) authenticate(ctx context.Context, conn redis.Conn) error {
+	credentials := []any{p.user, p.password}
+	if p.user == "" {
+		credentials = credentials[1:]
+	}
+	// An ERR reply may echo the password, so it is never shown. It usually
+	// means that the server needs none; otherwise the next command fails.
+	if _, err := redis.DoContext(conn, ctx, "AUTH", credentials...); err != nil && errorCode(err) != "ERR" {
+		conn.Close()
+		return err
+	}
 	return nil
 }
 
