@@ -31,6 +31,29 @@ func Libraries() (names []string) {
 	return names
 }
 
+// reportedAs is the key in a profile that lists the beginnings of the library's other names.
+const reportedAs = "reported_as"
+
+// LibraryReleases returns the profiles, newest first, of the library that reports libName in CLIENT LIST, such as
+// "go-redis(,go1.24)" or "GlidePy". They have the form NAME@RELEASE. It returns nil if the library has no profile.
+func LibraryReleases(libName string) (releases []string) {
+	libName, _, _ = strings.Cut(strings.ToLower(libName), "(") // A framework or runtime may follow in parentheses.
+	for _, release := range libraries().table().keys {
+		library, _, _ := strings.Cut(release, "@")
+		if prefixes := libraries().get(release).get(reportedAs); prefixes != nil {
+			for _, prefix := range prefixes.data.([]*value) {
+				if strings.HasPrefix(libName, strings.ToLower(prefix.data.(string))) {
+					libName = library
+				}
+			}
+		}
+		if strings.EqualFold(library, libName) {
+			releases = append(releases, release)
+		}
+	}
+	return releases
+}
+
 // libraryProfile returns the settings of the named library, or nil if it is unknown.
 // The version in name may have more or fewer components than the profile's. If several
 // releases match, the newest wins because it is listed first.
@@ -38,7 +61,7 @@ func libraryProfile(name string) *value {
 	for _, release := range libraries().table().keys {
 		library, _, _ := strings.Cut(release, "@")
 		if library == name || strings.HasPrefix(name+".", release+".") || strings.HasPrefix(release, name+".") {
-			return libraries().get(release)
+			return libraries().get(release).filter(func(key string) bool { return key != reportedAs })
 		}
 	}
 	return nil

@@ -81,16 +81,10 @@ func (d *Draft) clientLibrary() (match string) {
 		return ""
 	}
 	name, version, _ := strings.Cut(evidence.SortedByValue(d.Libraries)[0], " ")
-	name, _, _ = strings.Cut(strings.ToLower(name), "(") // drop a suffix, as in "go-redis(,go1.24)"
-	if strings.HasPrefix(name, "glide") {                // GlideJava, GlidePy
-		name = "valkey-glide"
-	}
-	for _, profile := range scenario.Libraries() {
-		if library, release, ok := strings.Cut(profile, "@"); ok && library == name {
-			match = profile
-			if !evidence.IsNewer(release, version) {
-				break
-			}
+	for _, profile := range scenario.LibraryReleases(name) {
+		match = profile
+		if _, release, _ := strings.Cut(profile, "@"); !evidence.IsNewer(release, version) {
+			break
 		}
 	}
 	return match
