@@ -108,7 +108,7 @@ const (
 	blocks           // can wait for an element to arrive
 	interpreted      // runs Lua code
 	accumulates      // several calls on one key or member can be merged into one
-	partial          // reads members by name, at random or by cursor, or metadata, so one part of a split key can answer
+	partial          // reads metadata, or members by name, at random or by cursor; see [Command.ReadsOnePart]
 	splits           // has the same effect if a client sends its keys in several commands
 	cursor           // returns one page of an iteration
 	storeOption      // can name a further key in a STORE option
