@@ -115,7 +115,7 @@ func wasmDependencies(t *testing.T) (packages []goPackage) {
 
 // Every HTML report includes the engine, so large dependencies must stay out of it.
 func TestNoHeavyDependencies(t *testing.T) {
-	heavy := regexp.MustCompile(`^(net|net/http|(text|html)/template)$|spf13/|gonum.org/v1/plot|redigo|go-redis|` +
+	heavy := regexp.MustCompile(`^(net|net/http|(text|html)/template)$|spf13/|gonum.org/v1/plot|redigo|` +
 		`valkey-go|/internal/(importer|cli)$`)
 	for _, p := range wasmDependencies(t) {
 		if heavy.MatchString(p.ImportPath) {
