@@ -66,6 +66,12 @@ func (p Path) Table() Path {
 	return Key(keys[:max(0, len(keys)-1)]...)
 }
 
+// Base returns p relative to the table that it is in.
+func (p Path) Base() Path {
+	keys := p.Keys()
+	return Key(keys[max(0, len(keys)-1):]...)
+}
+
 // A Change gives one setting a value.
 type Change struct {
 	Path Path

@@ -30,6 +30,12 @@ type Rate float64
 // String formats r exactly.
 func (r Rate) String() string { return strconv.FormatFloat(float64(r), 'f', -1, 64) + "/s" }
 
+// Micros is a duration in microseconds as the value of a setting. Unlike a [time.Duration], it is written in ASCII.
+type Micros float64
+
+// String formats m exactly.
+func (m Micros) String() string { return strconv.FormatFloat(float64(m), 'f', -1, 64) + "us" }
+
 // A Raw is a value that is still in the TOML syntax in which a user wrote it. Only [Parse] makes one.
 type Raw struct{ text string }
 

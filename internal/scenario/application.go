@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario/application"
 	"hotslot/internal/scenario/schema"
@@ -126,7 +127,7 @@ func (b *binder) application(name string, t *value, s *Settings, limit int, into
 		}
 	}
 	for _, w := range m.Workloads(limit) {
-		generated := valueOf(w.Table, t)
+		generated := valueOf(t, w.Table)
 		inherit(generated, t, workloads.InheritedSettings)
 		inherit(generated, declarations[w.Pattern], "popularity purpose")
 		if count := generated.get("count"); count != nil {
@@ -134,7 +135,7 @@ func (b *binder) application(name string, t *value, s *Settings, limit int, into
 		}
 		w.Name = name + "-" + w.Name
 		into.set(w.Name, generated)
-		a.keys[w.Name], a.patterns[w.Name] = generated.table().text("keys"), w.Pattern
+		a.keys[w.Name], a.patterns[w.Name] = w.Keys, w.Pattern
 		a.TOML += "\n[workload." + w.Name + "]\n"
 		for _, key := range generated.table().keys {
 			a.TOML += fmt.Sprintf("%-10s = %s\n", key, generated.get(key).inline())
@@ -182,23 +183,25 @@ func (b *binder) checkPattern(t *value, name string, p workloads.Pattern) {
 		`applies only to a pattern with a variable hash tag, such as "{*}:cart:*". Remove it`)
 }
 
-// valueOf converts the value of a [application.Setting], and gives it the position of at.
-func valueOf(data any, at *value) *value {
-	switch data := data.(type) {
-	case application.Table:
+// valueOf converts a [patch.Change.Value] whose tables have no dotted keys, and gives it the position of at.
+func valueOf(at *value, data any) *value {
+	switch data := patch.Plain(data).(type) {
+	case patch.Patch:
 		t := newTable()
-		for _, s := range data {
-			t.set(s.Key, valueOf(s.Value, at))
+		for _, c := range data {
+			key := c.Path.Keys()[0]
+			t.set(key, expandShorthand(key, valueOf(at, c.Value)))
 		}
 		return at.with(t)
-	case []string:
-		var list []*value
-		for _, element := range data {
-			list = append(list, at.with(element))
+	case []any:
+		list := make([]*value, len(data))
+		for i, element := range data {
+			list[i] = valueOf(at, element)
 		}
 		return at.with(list)
+	default:
+		return at.with(data)
 	}
-	return at.with(data)
 }
 
 // inherit copies to the workload t those of the space-separated settings that it accepts. From may be nil.

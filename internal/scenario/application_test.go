@@ -42,17 +42,15 @@ func TestApplicationBecomesWorkloads(t *testing.T) {
 		t.Fatal(err)
 	}
 	const want = `
-		[workload.app-b-mget] kind = "batch"
-		keys = "b:{%t}:x:%d" tags = { count = 300 } count = 600 value_size = 100
-		command = "mget" size = 2 same_slot = true rate = "1000/s" purpose = "cache"
-		[workload.app-feed] kind = "keys" keys = "feed:%d" count = 500 type = "list" elements = 40 grows = false
-		value_size = 20 mix = { lpush = 0.5, lrange = 0.5 } counts = { lrange = 40 } rate = "2000/s" clump = 2
+		[workload.app-b-mget] kind = "batch" command = "mget" size = 2
+		keys = "b:{%t}:%d" count = 600 tags = { count = 300 } same_slot = true
+		rate = "1000/s" value_size = 100 purpose = "cache"
+		[workload.app-feed] kind = "keys" mix = { lpush = 0.5, lrange = 0.5 } keys = "feed:%d" count = 500
+		rate = "2000/s" clump = 2 counts = { lrange = 40 } value_size = 20 elements = 40 type = "list" grows = false
 		purpose = "cache" popularity = "zipf(1)"
-		[workload.app-views] kind = "keys" keys = "views" value_size = 100 mix = { incr = 1.0 } rate = "1000/s"
-		purpose = "counter"
-		[workload.app-q-evalsha] kind = "keys"
-		keys = "{q}:%d" count = 10 value_size = 3000 mix = { evalsha = 1.0 }
-		script = ["incr other", "setex"] ttl = "1m0s" rate = "1000/s" purpose = "cache"`
+		[workload.app-views] kind = "counter" key = "views" rate = "1000/s" purpose = "counter"
+		[workload.app-q-evalsha] kind = "keys" mix = { evalsha = 1 } keys = "{q}:%d" count = 10 rate = "1000/s"
+		script = ["incr other", "setex"] ttl = "1m0s" value_size = 3000 purpose = "cache"`
 	got := s.Strategies[0].Settings.Applications[0].TOML
 	if strings.Join(strings.Fields(got), " ") != strings.Join(strings.Fields(want), " ") {
 		t.Errorf("got%s\nwant%s", got, want)

@@ -111,7 +111,10 @@ type summaryKey struct {
 }
 
 // summarize returns the summary of a recording with the given declarations, computing it on first use.
-func (r *recordings) summarize(file *recording.Recording, declared application.Declarations) (*application.Summary, error) {
+func (r *recordings) summarize(
+	file *recording.Recording,
+	declared application.Declarations,
+) (*application.Summary, error) {
 	key := summaryKey{file, fmt.Sprintf("%#v", declared)}
 	if r.summaries[key] == nil {
 		if err := r.countReading(file.Path()); err != nil {

@@ -223,13 +223,7 @@ func (r *tomlReader) table(path string, offset int, raw map[string]any) *table {
 	})
 	t := newTable()
 	for _, key := range keys {
-		v := r.value(joinPath(path, key), offset, raw[key])
-		if long := longForm(key, v); long != "" {
-			inner := newTable()
-			inner.set(long, v)
-			v = v.with(inner)
-		}
-		t.set(key, v)
+		t.set(key, expandShorthand(key, r.value(joinPath(path, key), offset, raw[key])))
 	}
 	return t
 }
@@ -240,6 +234,17 @@ func readList[T any](r *tomlReader, path string, offset int, raw []T) []*value {
 		list[i] = r.value(elementPath(path, i), offset, element)
 	}
 	return list
+}
+
+// expandShorthand returns v, the value of key, as a table if it stands for one.
+func expandShorthand(key string, v *value) *value {
+	long := longForm(key, v)
+	if long == "" {
+		return v
+	}
+	t := newTable()
+	t.set(long, v)
+	return v.with(t)
 }
 
 // longForm returns the setting that v stands for when it is given in place of a table,

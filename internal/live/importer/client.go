@@ -9,32 +9,32 @@ import (
 	"hotslot/internal/live/evidence"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/text"
 	"hotslot/sim/client"
 )
 
-func (d *Draft) writeClient(p *tomlWriter) {
-	p.startTable("network")
+func (d *Draft) writeClient(p *document) {
 	socketUsec := 0.0 // client CPU time per command
 	if d.usesLoopbackLatency() {
 		oneWay := d.Costs.Request / max(1, d.CommandsPerRead()) * clientSocketShare
 		if d.socketsUseClientCPU() {
 			socketUsec, oneWay = 2*oneWay, 0
 		}
-		p.setString("latency",
-			fmt.Sprintf("lognormal(%s, %s)", formatMicros(wakeupUsec+oneWay), formatMicros(wakeupP99Usec+oneWay)),
+		p.set("network.latency",
+			fmt.Sprintf("lognormal(%s, %s)", micros(wakeupUsec+oneWay), micros(wakeupP99Usec+oneWay)),
 			"clients connect over loopback; these are typical values, not measured on this cluster")
 	} else if trip := d.Pings.Mean(); trip > 0 {
 		oneWay := max(1, (trip-d.Costs.Request)/2)
-		p.setString("latency", fmt.Sprintf("lognormal(%s, %s)", formatMicros(oneWay*0.9), formatMicros(oneWay*2.5)),
-			"redis-cli --latency: a round trip of "+formatMicros(trip)+"; the P99 is a guess")
+		p.set("network.latency", fmt.Sprintf("lognormal(%s, %s)", micros(oneWay*0.9), micros(oneWay*2.5)),
+			"redis-cli --latency: a round trip of "+micros(trip).String()+"; the P99 is a guess")
 	} else {
-		p.setString("latency", "100us", "a guess, typical of a single data center")
+		p.set("network.latency", "100us", "a guess, typical of a single data center")
 	}
 	p.mark(Estimated)
 	if d.LinkSpeed > 0 {
-		p.setString("node_bandwidth", formatNumber(d.LinkSpeed/8, 6)+"MB/s", "ethtool; a cloud provider may allow less")
+		speed := strconv.FormatFloat(text.Round(d.LinkSpeed/8, 6), 'f', -1, 64) + "MB/s"
+		p.set("network.node_bandwidth", speed, "ethtool; a cloud provider may allow less")
 	}
-	p.startTable("client")
 	if share := d.replicaReadShare(); share > minReplicaShare {
 		from := "any"
 		if share > 0.9 {
@@ -44,25 +44,25 @@ func (d *Draft) writeClient(p *tomlWriter) {
 		if _, measured := d.countNodes(false); measured == 0 {
 			comment = "a guess: replicas serve reads, and no source shows whether primaries do too"
 		}
-		p.setString("read_from", from, comment)
+		p.set("client.read_from", from, comment)
 	}
 	if profile := d.clientLibrary(); profile != "" {
-		p.setString("library", profile, "CLIENT LIST")
+		p.set("client.library", profile, "CLIENT LIST")
 	}
 	if socketUsec > 0 {
-		p.setString("cpu_per_command", formatMicros(socketUsec),
+		p.set("client.cpu_per_command", micros(socketUsec),
 			"a guess: socket I/O time, estimated from the nodes on the same machine")
 	}
 	if d.IsPipelined() {
-		p.set("pipelined", "true", "nodes get several commands per socket read")
-		p.set("connections", "1", "a guess: pipelining clients usually open one connection per node")
+		p.set("client.pipelined", true, "nodes get several commands per socket read")
+		p.set("client.connections", 1, "a guess: pipelining clients usually open one connection per node")
 	}
 	// The pool size is left unset: pools grow on demand, so open connections do not show their limit.
 	if len(d.Clients) > 0 {
-		p.set("processes", strconv.Itoa(min(len(d.Clients), maxProcesses)),
+		p.set("client.processes", min(len(d.Clients), maxProcesses),
 			"CLIENT LIST: distinct client addresses and names, up to 10,000")
 	} else {
-		p.set("processes", strconv.Itoa(schema.Default[client.Config]().Processes), "a guess")
+		p.set("client.processes", schema.Default[client.Config]().Processes, "a guess")
 	}
 	p.mark(Estimated) // Processes on one host look alike, and a higher load usually comes from more of them.
 }

@@ -1,7 +1,6 @@
 package importer
 
 import (
-	"cmp"
 	"strings"
 
 	"hotslot/internal/live/evidence"
@@ -18,15 +17,13 @@ func isTrim(name string) bool {
 	return evidence.CommandIs(name, func(c wire.Command) bool { return c.Complexity() == wire.Trimming })
 }
 
-// declareCommands returns the name in the scenario for each command of the workloads
+// declareCommands returns the name in the scenario for each command in all
 // that is not built in. The commands that take the most time keep their own names.
-func (d *Draft) declareCommands(work []Workload) map[string]string {
+func (d *Draft) declareCommands(all traffic) map[string]string {
 	usec := map[string]float64{}
-	for _, w := range work {
-		for name, rate := range w.Calls {
-			if !evidence.IsBuiltIn(name) {
-				usec[name] += rate * max(1, d.meanUsec(name))
-			}
+	for _, same := range groupBy(all, byName) {
+		if name := same[0].Name; !evidence.IsBuiltIn(name) {
+			usec[name] = same.rate() * max(1, d.meanUsec(name))
 		}
 	}
 	declared, count := map[string]string{}, map[string]int{}
@@ -42,12 +39,4 @@ func (d *Draft) declareCommands(work []Workload) map[string]string {
 		}
 	}
 	return declared
-}
-
-// nameInScenario returns the name under which w runs the named command.
-func (d *Draft) nameInScenario(w *Workload, name string) string {
-	if name == "set" && w.TTL > 0 {
-		return "setex" // the simulator's name for SET with EX
-	}
-	return cmp.Or(d.declared[name], name)
 }

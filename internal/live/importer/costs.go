@@ -136,7 +136,7 @@ func (d *Draft) estimateCosts() (c Costs, ok bool) {
 	}
 	prior := limit
 	if slices.ContainsFunc(d.Workloads, func(w Workload) bool {
-		return w.Size > 1 && w.scriptUsec == 0 && w.isSpread()
+		return w.Size > 1 && w.ScriptUsec == 0 && w.isSpread()
 	}) {
 		prior = 0 // Every node gets batches, so the overhead may be the parsing of keys, which does not get cheaper.
 	}
@@ -184,14 +184,15 @@ func (d *Draft) setExecutionTimes(c *Costs) {
 				c.copyNanos = max(c.copyNanos, 1000*(usec-small)*d.Calls[name].Calls/bytes)
 				usec = small
 			}
-			as := d.nameInScenario(&w, name)
-			all[as] = all[as].Plus(evidence.Calls{Calls: rate, Usec: rate * usec * c.scale(name)})
+			for as, share := range w.SimulatedAs(name) {
+				all[as] = all[as].Plus(evidence.Calls{Calls: rate * share, Usec: rate * share * usec * c.scale(name)})
+			}
 		}
 	}
 	c.Commands = map[string]float64{}
 	for _, w := range d.Workloads {
-		for _, name := range w.script { // Replicas execute these one by one.
-			c.Commands[name] = d.meanUsec(name) * (1 + c.onReplicas)
+		for _, step := range w.Script { // Replicas execute these one by one.
+			c.Commands[step.Name] = d.meanUsec(step.Name) * (1 + c.onReplicas)
 		}
 	}
 	for name, calls := range all {
@@ -229,7 +230,7 @@ func extractPerKeyTime(usec map[string]float64, work []Workload) (key float64) {
 // modeledUsec returns the execution time in microseconds that the scenario gives to
 // the named command of w.
 func (d *Draft) modeledUsec(w *Workload, name string) float64 {
-	usec := d.Costs.Commands[d.nameInScenario(w, name)] + d.Costs.Key*float64(w.Size-1)
+	usec := d.Costs.Commands[evidence.SortedByValue(w.SimulatedAs(name))[0]] + d.Costs.Key*float64(w.Size-1)
 	if slices.Contains(w.FullReads, name) {
 		usec += d.Costs.Element * float64(w.Elements)
 	}

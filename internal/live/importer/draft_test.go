@@ -101,7 +101,10 @@ func TestNamesWithPercent(t *testing.T) {
 // Keys of a batch that share a slot still do so in the scenario, even if their names
 // differ in a word rather than a number.
 func TestBatchOfNames(t *testing.T) {
-	for users, pattern := range map[int]string{1: `"user:\{key\d+\}:name:%d"`, 1000: `"user:\{%d\}:name:%f"`} {
+	for users, pattern := range map[int]string{
+		1:    `"user:\{key\d+\}:name:%d"`,
+		1000: `"user:\{%t\}:name:%d" [^[]* same_slot = true`,
+	} {
 		var commands []string
 		for i := range 1000 {
 			commands = append(commands, fmt.Sprintf(`"MGET" "user:{%d}:name" "user:{%[1]d}:city"`, i%users))
@@ -181,7 +184,7 @@ func TestManyTenants(t *testing.T) {
 		commands = append(commands, fmt.Sprintf(`"MGET" "{%s}:doc:%d" "{%[1]s}:doc:0"`, tenant, i+1))
 	}
 	dumps.WantMatches(t, validScenario(t, dumps.MonitorOutput("1", commands...)), `!(\[workload\..*){2}`,
-		`"\{%t\}:doc:%d:%f"`, `slots = \[3300\]`, `tag_weights = \[40.0, 96\d`)
+		`"\{%t\}:doc:%d"`, "same_slot = true", `slots = \[3300\]`, `tag_weights = \[40.0, 96\d`)
 }
 
 // A read of a large collection is modeled as slow even if most calls of the same

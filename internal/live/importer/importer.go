@@ -11,6 +11,7 @@
 //
 // Every source of load becomes a list of calls (traffic.go, counters.go). The calls of each slot that
 // matters stay in that slot (hotspot.go), and a distribution is fitted only to the rest (workloads.go).
+// Package compiler turns the calls into workloads, as it does for the recording of a test.
 // Data does not grow or fill a node (memory.go). Names of keys reach the scenario only through a namer
 // (namer.go, redactor.go). Every input is marked as measured, estimated or unknown, in a [Basis] table that
 // every later verdict quotes.

@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 	"sort"
-	"strconv"
 
 	"hotslot/internal/live/evidence"
 	"hotslot/internal/text"
@@ -72,7 +71,7 @@ func (d *Draft) fitData(rest *Workload) bool {
 func (d *Draft) storedData() (keys, bytes float64) {
 	for i, w := range d.Workloads {
 		if i == 0 || w.Keys[0] != d.Workloads[i-1].Keys[0] { // Workloads that share keys are adjacent.
-			count := float64(w.Count * max(1, w.Fields))
+			count := float64(w.Count)
 			keys += count
 			bytes += count * max(w.StoredSize, w.ValueSize*float64(max(1, w.Elements)))
 		}
@@ -89,15 +88,16 @@ func (d *Draft) MatchMemory(used, slotShare float64) {
 	const ceiling, negligible = 0.95, 0.02 // the ceiling leaves room for buffers
 	_, measured := d.worstSample((*evidence.Sample).DataMemory)
 	limit := math.Inf(1)
-	i := slices.IndexFunc(d.settings["node"], func(l entry) bool { return l.name == "maxmemory" })
+	i := slices.IndexFunc(d.settings, func(s setting) bool { return s.path == "node.maxmemory" })
 	if i >= 0 {
-		limit, _ = strconv.ParseFloat(d.settings["node"][i].value, 64)
+		bytes, _ := d.settings[i].value.(int64)
+		limit = float64(bytes)
 	}
 	switch extra := min(measured, ceiling*limit) - used; {
 	case extra > min(negligible*limit, significantBytes):
 		d.extraData = int64(extra / slotShare) // The setting is a total for the cluster, which follows the slots.
 	case used > ceiling*limit:
-		d.settings["node"] = slices.Delete(d.settings["node"], i, i+1)
+		d.settings = slices.Delete(d.settings, i, i+1)
 		d.omitsMaxmemory = true
 	}
 	for _, n := range d.Primaries() {

@@ -31,7 +31,7 @@ func TestWorkloads(t *testing.T) {
 		},
 			"42% in slot 10956"},
 		{"batches-lua", []string{"flag:%d GET 1989/s", "limit:%d EVALSHA 892.9/s",
-			"rec:{%d}:%f MGET 406.4/s, MSET 100.5/s"}, ""},
+			"rec:{%t}:%d MGET 406.4/s, MSET 100.5/s"}, ""},
 	} {
 		e, err := importPath("testdata/" + tt.folder)
 		if err != nil {
@@ -51,13 +51,7 @@ func TestWorkloads(t *testing.T) {
 		for _, want := range tt.want {
 			// INFO rates are split among workloads using a four-second recording, so they
 			// may be off by a few percent.
-			if pattern, calls, _ := strings.Cut(
-				want,
-				" ",
-			); !similar(
-				formatCalls(&Workload{Calls: got[pattern]}),
-				calls,
-			) {
+			if pattern, calls, _ := strings.Cut(want, " "); !similar(formatCalls(got[pattern]), calls) {
 				t.Errorf("%s: got %v, want %s", tt.folder, got, want)
 			}
 		}
@@ -92,7 +86,7 @@ func TestWithoutMonitor(t *testing.T) {
 	load := e.Nodes[1].Load
 	e.HotKeys = []evidence.HotKey{{Name: "views:home", Share: load.Calls["incr"].Usec / load.Usec(), Tool: "HOTKEYS"}}
 	all := workloadsOf(e)
-	if len(all) != 2 || all[0].Keys[0] != "views:home" || !similar(formatCalls(&all[0]), "INCR 3405/s") {
+	if len(all) != 2 || all[0].Keys[0] != "views:home" || !similar(formatCalls(all[0].Calls), "INCR 3405/s") {
 		t.Errorf("got %+v", all)
 	}
 	e.HotKeys, e.SlotStats = nil, map[int]map[string]float64{

@@ -169,13 +169,15 @@ func replyBytes(l *evidence.Load) float64 {
 	return l.BytesOut
 }
 
-// setSizes sets the sizes of w from its calls, including those of its scripts. Reads and writes share one
-// value size, which is their mean.
-func (d *Draft) setSizes(w *Workload, all traffic) {
+// setSizes sets the sizes of w from the calls that it sends and those of their scripts, and whether they are so slow
+// that they are periodic. Reads and writes share one value size, which is their mean.
+func (d *Draft) setSizes(w *Workload, sent traffic) {
 	const elementUsec, maxElements = 0.13, 10_000_000 // HGETALL on Redis 7.0.15
 	bytes, values, measured := 0.0, 0.0, 0.0
-	for _, same := range groupBy(all, byName) {
+	w.StoredSize, w.requested = 0, map[string]float64{}
+	for _, same := range groupBy(append(sent.scripted(), sent...), byName) {
 		name, usec := same[0].Name, same.mean(usecOf)
+		w.requested[name] = same.mean(elements)
 		command, _ := wire.ParseCommand(name)
 		if d.isBig(w.realKey) && d.medianUsec(name) > 0 {
 			usec = d.outlierUsec(name, same.rate())
@@ -210,6 +212,7 @@ func (d *Draft) setSizes(w *Workload, all traffic) {
 	} else if measured > dominantShare*values {
 		w.sizeBasis = Measured
 	}
+	w.IsPeriodic = sent.mean(usecOf) >= evidence.BlockingUsec || len(w.FullReads) == len(w.Calls)
 }
 
 // Typical bytes of a request and of a reply, apart from their values.

@@ -442,8 +442,8 @@ func (d *Draft) backlogs(o *observations) {
 		for _, name := range evidence.SortedByValue(w.Calls) {
 			c, _ := wire.ParseCommand(name)
 			blocks = blocks || c.Blocks()
-			if c.Blocks() || c.Shrinks() || name == "xack" && w.Counts["xreadgroup"] == 0 {
-				taken += w.Calls[name] * max(1, w.Counts[name])
+			if c.Blocks() || c.Shrinks() || name == "xack" && w.requested["xreadgroup"] == 0 {
+				taken += w.Calls[name] * max(1, w.requested[name])
 			} else if c.Adds() {
 				added += w.Calls[name]
 			}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"hotslot/internal/live/evidence"
+	"hotslot/internal/scenario/compiler"
 	"hotslot/sim/wire"
 )
 
@@ -17,8 +18,10 @@ type call struct {
 	source string         // where the keys come from, for a comment in the scenario
 	usec   float64        // mean execution time of the command on the node; 0 if unknown
 	weight float64        // the largest of its shares of all commands, of their time and of their bytes
+	trip   int            // see [compiler.Call.Trip]
 
-	pattern   string // of the first key
+	keys      *keyEvidence // of its family; nil if that has no keys of its own
+	pattern   string       // of the first key
 	placement placement
 	isBig     bool  // whether a source shows that its key is big
 	isHot     bool  // whether its slot has at least hotShare of the load
@@ -118,15 +121,14 @@ func (c *call) isBatch() bool {
 	tagged := strings.Contains(c.pattern, "{")
 	return c.placement == inTag && isScript(c) ||
 		len(c.Keys) > 1 && evidence.CommandIs(c.Name, func(c wire.Command) bool {
-			keys := c.Syntax().Keys
-			return c.IsLua() && tagged ||
-				(keys == wire.KeysAll || keys == wire.KeysPairs) && c.Complexity() == wire.Constant
+			return c.IsLua() && tagged || compiler.IsBatchable(c)
 		})
 }
 
 // recordedTraffic returns the calls in the recordings.
 func (d *Draft) recordedTraffic() (all traffic) {
 	const saturated = 0.9
+	trip := 0
 	for _, t := range d.Recordings {
 		span, counted := t.Span(), d.Calls
 		if t.Node != nil && t.Node.Load != nil {
@@ -136,8 +138,11 @@ func (d *Draft) recordedTraffic() (all traffic) {
 			span = 0 // A saturated node executes even steady traffic in batches.
 		}
 		for _, c := range t.Calls {
-			all = append(all,
-				&call{Call: c, node: t.Node, source: sourceMonitor, usec: counted[c.Name].Mean(), span: span})
+			if !c.Pipelined {
+				trip++
+			}
+			usec := counted[c.Name].Mean()
+			all = append(all, &call{Call: c, node: t.Node, source: sourceMonitor, usec: usec, trip: trip, span: span})
 		}
 	}
 	return all

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"hotslot/internal/live/evidence"
-	"hotslot/internal/quote"
+	"hotslot/internal/patch"
 	"hotslot/internal/rule"
 	"hotslot/internal/text"
 	"hotslot/result"
@@ -59,13 +59,10 @@ func (d *Draft) AssessKeys() Assessment {
 		if rest := d.Workloads[len(d.Workloads)-1]; len(d.Primaries()) == 1 && rest.Count > 1 {
 			// There is no other node to compare with.
 			a.Detail = "no source shows which keys get the load"
-			a.Cases = []result.Case{{Name: "all keys are equally popular"},
-				{
-					Name: "one key gets the load",
-					Set: []string{
-						quote.TOMLKey("workload", rest.Name, "keys") + "=" + quote.TOML([]string{unknownKey}),
-					},
-				}}
+			oneKey := patch.Set("keys", []string{unknownKey}).Under(patch.Workload(rest.Name))
+			a.Cases = []result.Case{
+				{Name: "all keys are equally popular"}, {Name: "one key gets the load", Set: oneKey.Strings()},
+			}
 		}
 	}
 	return a.limitedBy(d.nodeGap())
@@ -79,8 +76,8 @@ func (d *Draft) assessExcess(work []Workload) Assessment {
 	manySlots := result.Case{Name: "keys in many slots get it"}
 	owner := func(w Workload) *evidence.Node { return d.Primaries()[d.Owners()[w.firstSlot()]] }
 	for _, w := range work {
-		set := func(c *result.Case, name string, value any) {
-			c.Set = append(c.Set, quote.TOMLKey("workload", w.Name, name)+"="+quote.TOML(value))
+		set := func(c *result.Case, path patch.Path, value any) {
+			c.Set = append(c.Set, patch.Set(path, value).Under(patch.Workload(w.Name)).Strings()...)
 		}
 		set(&oneSlot, "keys", "{"+w.Keys[0]+"}:%d")
 		set(&oneSlot, "count", int(max(spreadKeys, min(maxKeys, maxBytes/max(1, w.ValueSize)))))

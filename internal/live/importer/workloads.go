@@ -1,17 +1,14 @@
 package importer
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
-	"strings"
-	"time"
 
 	"hotslot/internal/live/evidence"
+	"hotslot/internal/scenario/compiler"
 	"hotslot/internal/text"
 	"hotslot/sim/slots"
 	"hotslot/workloads"
@@ -20,44 +17,26 @@ import (
 
 // A Workload is one workload of the imported scenario.
 type Workload struct {
-	Name         string
-	Keys         []string           // one pattern, or a list of stand-ins with the busiest first
-	Weights      []float64          // ops/s of each key in a list
-	Slots        []int              // slot of each key in a list, of the hash tag, or of the first values of %t
-	Tags         int                // number of values of %t; 0 if the pattern has none
-	TagWeights   []float64          // ops/s of each tag in Slots, and then of all other tags together
-	Count        int                // number of keys, or of values of %d
-	Fields       int                // number of values of %f; 0 if the pattern has none
-	Popularity   string             // distribution over a pattern in scenario syntax; "" means uniform
-	Calls        map[string]float64 // ops/s, by command name
-	Size         int                // keys per command; more than 1 means a batch
-	Clump        float64            // mean number of commands that are sent together; 0 or 1 if they are not
-	Burst        int                // commands per burst; 0 if the load is steady
-	BurstSeconds float64            // length of a burst
-	ValueSize    float64            // in bytes; 0 if unknown
-	StoredSize   float64            // bytes per key in memory; 0 if unknown
-	Counts       map[string]float64 // mean number of elements requested or kept, by command name
-	Periodic     bool               // whether its calls are so slow that they arrive at fixed intervals
-	FullReads    []string           // commands that read a big collection in full
-	Elements     int                // size of that collection; 0 if there is none
-	Type         string             // Redis type of that collection
-	TTL          time.Duration
+	compiler.Workload
+	keyEvidence
 
-	source     string          // where the keys come from
-	realKey    string          // real name of its only key, which must not be written; "" if there is none
-	slots      map[int]float64 // share of the calls by slot; the rest is spread over all slots
-	isHot      bool            // whether it is for hot slots
-	minCount   int             // the part of Count that is not an estimate
-	sizeBasis  Basis           // of ValueSize
-	script     []string        // commands that an average script calls
-	scriptUsec float64         // mean execution time of the scripts; 0 if unknown
+	FullReads []string // commands that read a big collection in full
+
+	sizeBasis Basis              // of ValueSize
+	requested map[string]float64 // mean number of elements that each command asks for, adds or keeps; 0 if unknown
 }
 
-// MaxClump is the largest clump that a scenario allows.
-const MaxClump = 4096
+// keyEvidence holds what the sources show about the keys of a family, beyond what a scenario says.
+type keyEvidence struct {
+	source   string          // where the keys come from
+	realKey  string          // real name of the only key, which must not be written; "" if there is none
+	slots    map[int]float64 // share of the calls by slot; the rest is spread over all slots
+	minCount int             // the part of the number of keys that is not an estimate
+	minTags  int             // the part of the number of hash tags that is not an estimate
+}
 
-// Rate returns the workload's commands per second.
-func (w *Workload) Rate() float64 { return evidence.Sum(w.Calls) }
+// SampleKeys is the number of keys to which a workload can be sampled.
+const SampleKeys = 100_000
 
 // ShareOf returns the share of the commands of w that go to primary n.
 func (w *Workload) ShareOf(n *evidence.Node) (share float64) {
@@ -76,9 +55,6 @@ func (w *Workload) ShareOf(n *evidence.Node) (share float64) {
 func (w *Workload) isSpread() bool { return len(w.Slots) == 0 || w.Tags > 0 }
 
 func (w *Workload) firstSlot() int { return int(slots.Of(w.Keys[0])) }
-
-// period returns the interval between the calls or bursts of w, in seconds.
-func (w *Workload) period() float64 { return text.Round(float64(max(1, w.Burst))/w.Rate(), 3) }
 
 // measureTraffic returns all calls that the sources show, with their patterns, placements and sizes. It
 // returns a placeholder if there are none.
@@ -110,51 +86,96 @@ func (d *Draft) measureTraffic() traffic {
 
 // buildWorkloads sets d.Workloads. The last one may stand for all rare, unknown and idle keys.
 func (d *Draft) buildWorkloads() {
-	const maxWorkloads, minWeight = 28, 0.001 // A scenario can have 32 workloads.
-	const hugeBatch = 500                     // keys; averaging such a batch with small ones would hide its stall
-	var others traffic
-	for _, family := range d.families(d.measureTraffic()) {
+	const limit, minWeight = 29, 0.001 // A scenario can have 32 workloads, and users may add some.
+	all := d.measureTraffic()
+	d.declared = d.declareCommands(all)
+	origins := map[*compiler.Call]*call{}
+	var families []compiler.Family
+	var unplaced []*compiler.Call
+	for _, family := range d.families(all) {
 		markBursts(family)
-		// A batch or a burst has only one command, and a read-only script cannot share the calls of others.
-		parts := groupBy(family, func(c *call) string {
-			if c.isBatch() || isScript(c) && !evidence.Writes(c.Name) {
-				return fmt.Sprint(c.Name, len(c.Keys) > hugeBatch)
-			} else if c.bursts > 0 {
-				return c.Name + " burst"
-			}
-			return ""
-		})
-		isSpread := !slices.ContainsFunc(family, func(c *call) bool { return c.placement != spread })
-		isMinor := isSpread && (family[0].source != sourceMonitor || family.weight() < minWeight)
-		if isMinor || len(d.Workloads)+len(parts) > maxWorkloads {
-			others = append(others, family...)
+		calls := d.weigh(family)
+		for i, c := range calls {
+			origins[c] = family[i]
+		}
+		isPinned := slices.ContainsFunc(family, isPlaced)
+		if !isPinned && family[0].source != sourceMonitor { // Only a recording shows how many keys a pattern has.
+			unplaced = append(unplaced, calls...)
 			continue
 		}
-		keys := d.describeKeys(family)
-		for _, part := range parts {
-			if len(parts) > 1 && part.weight() < minWeight {
-				others = append(others, part...)
-				continue
-			}
-			w := keys
-			d.setCommands(&w, part)
-			w.setShape(part)
-			w.weighTags(part)
-			d.addWorkload(w)
+		f, keys := d.describeKeys(family)
+		f.Calls, f.IsPinned = calls, isPinned
+		families = append(families, f)
+		for _, c := range family {
+			c.keys = keys
 		}
 	}
-	if others.where(func(c *call) bool { return c.placement != spread }).weight() > hotShare {
+	sentBy := func(w *compiler.Workload) (sent traffic) {
+		for _, c := range w.Recorded {
+			sent = append(sent, origins[c])
+		}
+		w.Recorded = nil // They have the real names of keys.
+		return sent
+	}
+	opts := compiler.Options{Limit: limit, MinWeight: minWeight, Sample: SampleKeys}
+	for _, word := range d.names.aliased {
+		opts.Words = append(opts.Words, d.names.alias(word))
+	}
+	compiled, other := compiler.Compile(families, unplaced, opts)
+	for _, c := range compiled {
+		sent := sentBy(&c)
+		w := Workload{Workload: c, keyEvidence: *sent[0].keys}
+		d.setSizes(&w, sent)
+		w.fitTags(sent)
+		w.BurstUsec = 1e6 * sent[0].burstSeconds
+		d.Workloads = append(d.Workloads, w)
+	}
+	others := sentBy(&other)
+	if others.where(isPlaced).weight() > hotShare {
 		d.addDifference("there are more busy slots and commands than a scenario can hold, so some load is spread out")
 	}
-	rest := Workload{Keys: []string{"other:%d"}, source: "all rare, unknown or idle keys"}
-	d.setCommands(&rest, others)
+	rest := Workload{Workload: other, keyEvidence: keyEvidence{source: "all rare, unknown or idle keys"}}
+	d.setSizes(&rest, others)
 	hasData := d.fitData(&rest)
-	if others == nil {
-		rest.Calls["get"] = 0
-	}
 	if hasData || others != nil {
-		d.addWorkload(rest)
+		d.Workloads = append(d.Workloads, rest)
 	}
+}
+
+func isPlaced(c *call) bool { return c.placement != spread }
+
+// weigh describes each of the calls in t for the compiler.
+func (d *Draft) weigh(t traffic) (all []*compiler.Call) {
+	nodes := map[*evidence.Node]int{}
+	for _, c := range t {
+		if nodes[c.node] == 0 {
+			nodes[c.node] = len(nodes) + 1
+		}
+		weighed := d.describeCall(c)
+		weighed.Weight, weighed.Usec, weighed.Trip, weighed.Node = c.weight, c.usec, c.trip, nodes[c.node]
+		if !c.isBatch() {
+			weighed.Bursts = c.bursts
+		}
+		for _, inner := range c.Script {
+			// The scenario does not declare the unknown commands that only scripts call. The measured time of the
+			// script includes them. All keys of a script count toward its family, so no step is elsewhere.
+			if evidence.IsBuiltIn(inner.Name) {
+				weighed.Script = append(weighed.Script, d.describeCall(&call{Call: inner}))
+			}
+		}
+		all = append(all, &weighed)
+	}
+	return all
+}
+
+// describeCall returns what the calls of clients and of scripts have in common.
+func (d *Draft) describeCall(c *call) compiler.Call {
+	described := compiler.Call{Name: c.Name, Alias: d.declared[c.Name], Rate: c.Rate, Keys: c.Keys, TTL: c.TTL}
+	// For a command such as HSET or LPOP, the measured time and bytes already cover all elements.
+	if isRange(c.Name) || isTrim(c.Name) {
+		described.Count = int(min(elements(c), workloads.MaxCount))
+	}
+	return described
 }
 
 // families divides calls into sets that can share their keys in a scenario, heaviest first. Listed keys
@@ -217,75 +238,86 @@ func separatePatterns(all traffic) map[*call]bool {
 	return separate
 }
 
-// describeKeys returns a workload that has only the keys of a family.
-func (d *Draft) describeKeys(family traffic) Workload {
+// describeKeys returns a family that has only the keys of the given calls, under names that are safe to write.
+func (d *Draft) describeKeys(family traffic) (compiler.Family, *keyEvidence) {
 	first := heaviestFirst(groupBy(family, byPattern))[0][0]
-	w := Workload{source: first.source, isHot: first.isHot && first.placement != spread, slots: map[int]float64{}}
-	if first.placement == listed {
-		rate := family.rate()
-		for _, ofKey := range heaviestFirst(groupBy(family, byKey)) {
-			key := ofKey[0].Keys[0]
-			if first.realKey() != "" || key == "" {
-				key = d.names.standIn(key)
-			}
-			w.Keys = append(w.Keys, key)
-			w.Slots = append(w.Slots, ofKey[0].Slot())
-			w.Weights = append(w.Weights, text.Round(ofKey.rate(), 3))
-			w.slots[ofKey[0].Slot()] += ofKey.rate() / rate
+	f := compiler.Family{Keyspace: compiler.Keyspace{Pattern: first.pattern, IsMadeUp: first.realKey() == ""}}
+	e := &keyEvidence{source: first.source, slots: map[int]float64{}}
+	switch first.placement {
+	case listed:
+		d.listKeys(&f.Keyspace, e, family)
+		if f.IsMadeUp {
+			f.Pattern = f.List[0] // It has nothing to hide, and tells the reader that the key is unknown.
+		} else if f.Count == 1 {
+			e.realKey = first.realKey()
 		}
-		w.Count, w.minCount = len(w.Keys), len(w.Keys)
-		if w.Count == 1 {
-			w.realKey = first.realKey()
+	case inTag:
+		f.Template = d.names.patternInSlot(first.Keys[0])
+		f.Slots, e.slots[first.Slot()] = []int{first.Slot()}, 1
+		f.Count, e.minCount, f.Popularity = fitDistribution(family, allKeys)
+		if slices.ContainsFunc(family, isScript) {
+			// The keys that every script names, such as a queue's lists, exist once per tag. As popular keys,
+			// they would keep the load in one slot even if the tag were split.
+			f.Popularity = ""
 		}
-		return w
+	default:
+		f.Count, e.minCount, f.Popularity = fitDistribution(family, allKeys)
+		if keypattern.HasVariableTag(f.Pattern) {
+			d.describeTags(&f.Keyspace, e, family)
+		}
+		return f, e
 	}
-	pattern := first.pattern
-	if first.placement == inTag {
-		pattern = d.names.patternInSlot(first.Keys[0])
-		w.Slots = []int{first.Slot()}
-		w.slots[first.Slot()] = 1
+	switch {
+	case f.Count == 1 && f.List != nil && f.List[0] == e.realKey: // It is all of its pattern.
+	case first.isHot:
+		f.Suffix = "hot"
+	default:
+		f.Suffix = "top"
 	}
-	w.Keys = []string{keypattern.Numbered(pattern)}
-	w.fitDistribution(family, keypattern.HasVariableTag(pattern))
-	if slices.ContainsFunc(family, isAmongTags) {
-		d.describeTags(&w, family)
+	return f, e
+}
+
+// listKeys gives k a stand-in for each key of a family, with the busiest first.
+func (d *Draft) listKeys(k *compiler.Keyspace, e *keyEvidence, family traffic) {
+	rate := family.rate()
+	for _, ofKey := range heaviestFirst(groupBy(family, byKey)) {
+		key := ofKey[0].Keys[0]
+		if !k.IsMadeUp || key == "" {
+			key = d.names.standIn(key)
+		}
+		k.List = append(k.List, key)
+		k.Slots = append(k.Slots, ofKey[0].Slot())
+		k.Weights = append(k.Weights, text.Round(ofKey.rate(), 3))
+		e.slots[ofKey[0].Slot()] += ofKey.rate() / rate
 	}
-	if first.placement == inTag && slices.ContainsFunc(family, isScript) {
-		// The keys that every script names, such as a queue's lists, exist once per tag. As popular keys,
-		// they would keep the load in one slot even if the tag were split.
-		w.Popularity = ""
-	}
-	return w
+	k.Count, e.minCount = len(k.List), len(k.List)
 }
 
 func isAmongTags(c *call) bool { return c.placement == amongTags }
 
-// describeTags changes w, which has a key for each hash tag of a family, to have several keys for each, and to keep
-// the measured tags in their slots.
-func (d *Draft) describeTags(w *Workload, family traffic) {
-	const maxTags = 100_000
+// describeTags sets the number of hash tags of a family, and keeps the measured ones in their slots.
+func (d *Draft) describeTags(k *compiler.Keyspace, e *keyEvidence, family traffic) {
+	k.Tags, e.minTags, _ = fitDistribution(family, func(c *call) []string { return []string{tagOf(c.Keys[0])} })
 	measured := family.where(isAmongTags)
 	for _, ofSlot := range heaviestFirst(groupBy(measured, (*call).Slot)) {
 		d.names.patternInSlot(ofSlot[0].Keys[0]) // The loader gives the tag the same stand-in.
-		w.Slots = append(w.Slots, ofSlot[0].Slot())
+		k.Slots = append(k.Slots, ofSlot[0].Slot())
 	}
-	w.Tags = len(w.Slots)
-	if len(measured) < len(family) {
-		w.Tags = min(max(w.Count, w.Tags+1), maxTags)
+	if len(measured) == len(family) { // Further tags would get no load.
+		k.Tags, e.minTags = len(k.Slots), len(k.Slots)
 	}
-	tag := tagOf(family[0].pattern)
-	w.Keys[0] = keypattern.Numbered(
-		strings.Replace(family[0].pattern, "{"+tag, "{"+strings.Replace(keypattern.Numbered(tag), "%d", "%t", 1), 1),
-	)
-	w.fitDistribution(family, false)
-	fields := max(1, int(family.where((*call).isBatch).mean(numKeys)))
-	w.Count, w.minCount = max(w.Tags, w.Count/fields), max(w.Tags, w.minCount/fields)
-	w.Popularity = ""
+	k.Count = max(k.Count, k.Tags) // The two estimates are independent, but every tag has a key.
 }
 
-// weighTags sets the load of each value of %t, if w has any.
-func (w *Workload) weighTags(sent traffic) {
+// fitTags gives w enough keys for a batch in each of its hash tags, and sets the load of the measured tags.
+func (w *Workload) fitTags(sent traffic) {
 	if w.Tags == 0 {
+		return
+	}
+	// The compiler would rather lower the number of tags. But here the keys are an estimate too, and fewer tags would
+	// concentrate the load.
+	w.Count, w.minCount = max(w.Count, w.Tags*w.KeysPerTag), max(w.minCount, min(w.Tags, w.minTags)*w.KeysPerTag)
+	if w.Slots == nil {
 		return
 	}
 	rate := sent.rate()
@@ -306,19 +338,19 @@ func (w *Workload) weighTags(sent traffic) {
 	}
 }
 
-// fitDistribution sets the number of keys, or of hash tags, and their popularity from how often each was used.
-func (w *Workload) fitDistribution(family traffic, ofTags bool) {
+func allKeys(c *call) []string { return c.Keys }
+
+// fitDistribution estimates the number of keys or hash tags in a family, and their popularity, from how often each was
+// used. It also returns how many were seen. A popularity of "" means uniform.
+func fitDistribution(family traffic, keysOf func(*call) []string) (count, seen int, popularity string) {
 	const maxKeys, minHotShare = 10_000_000, 0.05
 	uses := map[string]int{}
 	for _, c := range family {
-		keys := c.Keys
-		if ofTags {
-			keys = []string{tagOf(keys[0])}
-		}
+		keys := keysOf(c)
 		for _, key := range keys {
 			uses[key]++
 		}
-		w.minCount = max(w.minCount, len(keys), len(uses))
+		seen = max(seen, len(keys), len(uses)) // A batch may repeat a key, but a simulated one does not.
 	}
 	keysByUses, all := map[int]float64{}, 0.0 // whole numbers, so map order cannot affect the sums
 	for _, n := range uses {
@@ -326,8 +358,8 @@ func (w *Workload) fitDistribution(family traffic, ofTags bool) {
 		all += float64(n)
 	}
 	unseen := keysByUses[1] * (keysByUses[1] - 1) / 2 / (keysByUses[2] + 1) // the Chao1 estimator
-	w.Count = w.minCount + int(min(unseen, maxKeys))
-	mean := all / float64(w.Count)
+	count = seen + int(min(unseen, maxKeys))
+	mean := all / float64(count)
 	hotKeys, hotUses := 0.0, 0.0
 	for n, keys := range keysByUses {
 		if float64(n) > 1+mean+4*math.Sqrt(mean) {
@@ -336,93 +368,8 @@ func (w *Workload) fitDistribution(family traffic, ofTags bool) {
 		}
 	}
 	if hotUses > minHotShare*all {
-		w.Popularity = fmt.Sprintf(
-			"hot-set(%s, %.2f)",
-			formatNumber(hotKeys/float64(w.Count), 2),
-			min(hotUses/all, 0.99),
-		)
+		share := strconv.FormatFloat(text.Round(hotKeys/float64(count), 2), 'f', -1, 64)
+		popularity = fmt.Sprintf("hot-set(%s, %.2f)", share, min(hotUses/all, 0.99))
 	}
-}
-
-// setCommands sets the commands of w, their arguments and their sizes.
-func (d *Draft) setCommands(w *Workload, sent traffic) {
-	const maxRepeats = 10
-	w.Calls, w.Counts, w.Size = map[string]float64{}, map[string]float64{}, 1
-	for _, c := range sent {
-		w.Calls[c.Name] += c.Rate
-	}
-	scripts := sent.where(isScript)
-	w.scriptUsec = scripts.mean(usecOf)
-	readOnly := slices.ContainsFunc(scripts, func(c *call) bool { return !evidence.Writes(c.Name) })
-	called, remainder := scripts.scripted(), 0.0
-	for _, same := range groupBy(called, byName) {
-		name := same[0].Name
-		remainder += same.rate() / scripts.rate() // carried over, so that the total is right
-		times := max(0, math.Round(remainder))
-		remainder -= times
-		if isTrim(name) || same.mean(ttlOf) > 0 {
-			times = max(times, 1) // A limit holds even if few scripts set it.
-		}
-		if c, err := new(workloads.Spec).ParseCall(name); err == nil && !(readOnly && c.Command.Writes()) {
-			w.script = append(w.script, slices.Repeat([]string{name}, int(min(times, maxRepeats)))...)
-		}
-	}
-	all := append(called, sent...)
-	for _, same := range groupBy(all, byName) {
-		w.Counts[same[0].Name] = same.mean(elements)
-	}
-	w.TTL = time.Duration(text.Round(all.mean(ttlOf), 3))
-	d.setSizes(w, all)
-	w.Periodic = sent.mean(usecOf) >= evidence.BlockingUsec || len(w.FullReads) == max(1, len(w.Calls))
-}
-
-func numKeys(c *call) float64 { return float64(len(c.Keys)) }
-func ttlOf(c *call) float64   { return float64(c.TTL) }
-
-// setShape sets how the calls of w are combined into batches, bursts and pipelines.
-func (w *Workload) setShape(sent traffic) {
-	if alone := len(sent.where(func(c *call) bool { return !c.Pipelined })); 3*alone < 2*len(sent) {
-		// Each node sees only its part of a pipeline. Calibration refines this if INFO counts the socket reads.
-		w.Clump = min(float64(len(sent)*len(groupBy(sent, byNode)))/float64(max(1, alone)), MaxClump)
-	}
-	switch c := sent[0]; {
-	case c.isBatch():
-		w.Size = min(int(math.Round(sent.mean(numKeys))), math.MaxUint16)
-		if c.placement != inTag && keypattern.HasVariableTag(c.pattern) {
-			w.Keys, w.Fields = []string{strings.TrimSuffix(w.Keys[0], ":x") + ":%f"}, w.Size
-		}
-	case c.bursts > 0:
-		w.Burst = max(2, int(math.Round(sumOf(sent, func(c *call) float64 { return 1 / c.bursts }))))
-		w.BurstSeconds = c.burstSeconds
-	}
-}
-
-// nameWord matches the words in a key, and the placeholders that are not part of a workload's name.
-var nameWord = regexp.MustCompile(`%.|key\d+|\bx\b|([A-Za-z0-9]+)`)
-
-// addWorkload adds w to the draft, under a unique name that is based on the words in its keys.
-func (d *Draft) addWorkload(w Workload) {
-	const maxWords = 3
-	var words []string
-	for _, m := range nameWord.FindAllStringSubmatch(w.Keys[0], -1) {
-		if m[1] != "" && len(words) < maxWords {
-			words = append(words, m[1])
-		}
-	}
-	if w.Size > 1 || w.Burst > 0 || words == nil {
-		words = append(words, nameWord.FindString(evidence.SortedByValue(w.Calls)[0]))
-	}
-	switch {
-	case w.isSpread(), w.Keys[0] == w.realKey: // It is all of a pattern.
-	case w.isHot:
-		words = append(words, "hot")
-	default:
-		words = append(words, "top")
-	}
-	base := cmp.Or(strings.Join(strings.Fields(strings.Join(words, " ")), "-"), "keys")
-	w.Name = base
-	for n := 2; slices.ContainsFunc(d.Workloads, func(o Workload) bool { return o.Name == w.Name }); n++ {
-		w.Name = fmt.Sprint(base, "-", n)
-	}
-	d.Workloads = append(d.Workloads, w)
+	return count, seen, popularity
 }

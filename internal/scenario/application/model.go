@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/scenario/compiler"
 	"hotslot/result"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -65,13 +66,12 @@ func (p *Pattern) hasConstantTag() bool {
 	return tagged && keypattern.IsConstant(tag)
 }
 
-// isSplittable reports whether a client library can split the named command by slot.
-func isSplittable(name string) bool {
-	c, isKnown := wire.ParseCommand(name)
-	return isKnown && c.IsSplittable()
+// rejectsKeys reports whether c fails in production, because the given keys of it are in several slots.
+func (m *Model) rejectsKeys(c command, keys []string) bool {
+	command, isKnown := wire.ParseCommand(c.Name) // A client library does not split the substitute of a command.
+	isSplit := m.Splits && isKnown && command.IsSplittable()
+	return m.HasSlots && !isSplit && compiler.CrossesSlots(keys)
 }
-
-func (m *Model) splits(c command) bool { return m.Splits && isSplittable(c.Name) }
 
 // elementsOf returns the number of elements that c visits in one key of the given size.
 func elementsOf(c recording.Call, size workloads.Pattern) int {
@@ -184,7 +184,7 @@ func (m *Model) describeRejections(t *result.Traffic, described map[*Pattern]*re
 	}
 	for _, c := range m.all {
 		keys := slices.Concat(c.Keys, c.usedKeys())
-		if patterns := m.patternsOf(keys); m.HasSlots && patterns != nil && crossesSlots(keys) && !m.splits(c) {
+		if patterns := m.patternsOf(keys); patterns != nil && m.rejectsKeys(c, keys) {
 			add(&described[patterns[0]].CrossSlot, reportedName(c.Name))
 		}
 		add(&t.Rejected, m.rejection(c.Call))

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"hotslot/result"
-	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 	"hotslot/workloads/keypattern"
 	"hotslot/workloads/recording"
@@ -172,10 +171,6 @@ func (s *Summary) patternsOf(keys []string) (patterns []*Pattern) {
 		}
 	}
 	return patterns
-}
-
-func crossesSlots(keys []string) bool {
-	return slices.ContainsFunc(keys, func(key string) bool { return slots.Of(key) != slots.Of(keys[0]) })
 }
 
 // measureValues sets the type, the size and the TTL of the values of p.

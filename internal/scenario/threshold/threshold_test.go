@@ -62,10 +62,15 @@ func TestParseThreshold(t *testing.T) {
 			Factor:   1,
 		}},
 		{"p99 < 370 µs", result.Condition{Quantity: p99, Op: "<", Low: 370, Factor: 1}}, // as printed in reports
-		{"moved.count < 1,230,000",
-			result.Condition{Quantity: result.Quantity{Metric: metric.MovedCount, Topic: metric.AboutRedirects}, Op: "<",
-				Low:    1_230_000,
-				Factor: 1}},
+		{
+			"moved.count < 1,230,000",
+			result.Condition{
+				Quantity: result.Quantity{Metric: metric.MovedCount, Topic: metric.AboutRedirects},
+				Op:       "<",
+				Low:      1_230_000,
+				Factor:   1,
+			},
+		},
 		{"p99 in [1 ms,100 ms]", result.Condition{Quantity: p99, Op: "in", Low: 1000, High: 100_000}},
 		{"p99 in [1ms, 2ms]", result.Condition{Quantity: p99, Op: "in", Low: 1000, High: 2000}},
 		{"p99 within 5% of 2ms", result.Condition{Quantity: p99, Op: "within", Low: 2000, Factor: 1, Tolerance: 0.05}},

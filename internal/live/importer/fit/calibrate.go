@@ -14,12 +14,9 @@ import (
 	"hotslot/internal/live/evidence"
 	"hotslot/internal/live/importer"
 	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/compiler"
 	"hotslot/result"
 )
-
-// calibrationKeys limits the simulated keys of a workload during calibration. More keys do not
-// change the CPU time, but take seconds to set up.
-const calibrationKeys = 100_000
 
 // Calibrate simulates the draft and adjusts it until the nodes have their measured commands per
 // socket read, CPU time and memory. It returns a report on the last simulation, or the first error
@@ -40,7 +37,8 @@ func Calibrate(ctx context.Context, d *importer.Draft,
 		settings.Node.Save = "" // a snapshot would distort the CPU usage of so short a run
 		settings.Node.Maxmemory = ampleMemory
 		for i := range settings.Workloads {
-			settings.Workloads[i].SampleAbove(calibrationKeys)
+			// More keys do not change the CPU time, but take seconds to set up.
+			settings.Workloads[i].SampleAbove(importer.SampleKeys)
 		}
 		r, err := simulate(ctx, s)
 		if err != nil {
@@ -157,7 +155,7 @@ func correctClumps(d *importer.Draft) bool {
 		}
 		for i := range d.Workloads {
 			w := &d.Workloads[i]
-			if w.Burst != 0 || w.Periodic {
+			if w.Burst != 0 || w.IsPeriodic {
 				continue
 			}
 			// A workload has one clump size for all nodes, so it follows the errors of the nodes that get most of its
@@ -168,7 +166,7 @@ func correctClumps(d *importer.Draft) bool {
 				change += reads * excess[n]
 				all += reads
 			}
-			ceiling := min(max(w.Clump, limit), maxSeconds*w.Rate(), importer.MaxClump)
+			ceiling := min(max(w.Clump, limit), maxSeconds*w.Rate(), compiler.MaxClump)
 			w.Clump = max(1, min(max(1, w.Clump)*math.Exp(change/all), ceiling))
 		}
 	}
