@@ -84,7 +84,8 @@ func objectiveColumns(r *result.Result) (all []column) {
 			whole, peak := s.SLO.Find(t.Quantity), findAtPeak(s, t.Quantity)
 			return whole != nil && (peak == nil || whole.Verdict != result.Pass && peak.Verdict == result.Pass)
 		})
-		isThroughput := t.Caps(metric.Overloaded) || t.Quantity.Equal(result.QuantityOf(metric.Throughput)) && !hasPeak(r)
+		isThroughput := t.Caps(metric.Overloaded) ||
+			t.Quantity.Equal(result.QuantityOf(metric.Throughput)) && !hasPeak(r)
 		if !isNeeded || isThroughput || slices.ContainsFunc(all, func(c column) bool { return c.header == header }) {
 			continue
 		}

@@ -35,21 +35,21 @@ var (
 var (
 	Throughput = define(throughputGroup, Info{
 		Name: "throughput", Label: "throughput",
-		Description: "successful operations per second",
-		Topic:       AboutThroughput, Unit: PerSecond, CountsOperations: true, Span: Series, Selectors: byWorkload,
+		Topic: AboutThroughput, Unit: PerSecond, CountsOperations: true, Span: Series, Selectors: byWorkload,
 		HigherIsBetter: true, Common: true, Compare: Comparison{Rank: 8},
+		Description: "successful operations per second",
 	})
 	OfferedLoad = define(throughputGroup, Info{
 		Name: "offered_load", Label: "offered load",
+		Topic: AboutThroughput, Unit: PerSecond, CountsOperations: true, Span: Series, Selectors: byWorkload,
+		Compare:     neutral,
 		Description: "offered load: operations per second started by open-loop workloads and batch jobs",
-		Topic:       AboutThroughput, Unit: PerSecond, CountsOperations: true, Span: Series, Selectors: byWorkload,
-		Compare: neutral,
 	})
 	Work = define(throughputGroup, Info{
 		Name: "work", Label: "useful work per second",
+		Topic: AboutThroughput, Unit: PerSecond, Selectors: byWorkload, HigherIsBetter: true, Compare: otherStatistic,
 		Description: "useful work per second: keys and elements read or written, or jobs taken; misses, retries " +
 			"and polls do not count",
-		Topic: AboutThroughput, Unit: PerSecond, Selectors: byWorkload, HigherIsBetter: true, Compare: otherStatistic,
 	})
 	MeanLatency = define(throughputGroup, Info{
 		Name: "mean", Label: "mean latency",
@@ -57,37 +57,37 @@ var (
 	})
 	P50 = define(throughputGroup, Info{
 		Name: "p50", Label: "median latency",
+		Topic: AboutLatency, Unit: Micros, Quantile: 0.5, Span: Series, Selectors: byWorkload, Common: true,
+		Compare:     Comparison{Rank: 28},
 		Description: "50th percentile (median) latency",
-		Topic:       AboutLatency, Unit: Micros, Quantile: 0.5, Span: Series, Selectors: byWorkload, Common: true,
-		Compare: Comparison{Rank: 28},
 	})
 	P90 = define(throughputGroup, Info{
 		Name: "p90", Label: "P90 latency",
+		Topic: AboutLatency, Unit: Micros, Quantile: 0.9, Span: Series, Selectors: byWorkload, Compare: otherStatistic,
 		Description: "90th percentile latency",
-		Topic:       AboutLatency, Unit: Micros, Quantile: 0.9, Span: Series, Selectors: byWorkload, Compare: otherStatistic,
 	})
 	P95 = define(throughputGroup, Info{
 		Name: "p95", Label: "P95 latency",
+		Topic: AboutLatency, Unit: Micros, Quantile: 0.95, Span: Series, Selectors: byWorkload, Compare: otherStatistic,
 		Description: "95th percentile latency",
-		Topic:       AboutLatency, Unit: Micros, Quantile: 0.95, Span: Series, Selectors: byWorkload, Compare: otherStatistic,
 	})
 	P99 = define(throughputGroup, Info{
 		Name: "p99", Label: "P99 latency",
+		Topic: AboutLatency, Unit: Micros, Quantile: 0.99, Span: Series, Selectors: byWorkload, Common: true,
+		Compare:     Comparison{Rank: 10, Scale: tail},
 		Description: "99th percentile latency",
-		Topic:       AboutLatency, Unit: Micros, Quantile: 0.99, Span: Series, Selectors: byWorkload, Common: true,
-		Compare: Comparison{Rank: 10, Scale: tail},
 	})
 	P999 = define(throughputGroup, Info{
 		Name: "p99.9", Label: "P99.9 latency",
+		Topic: AboutLatency, Unit: Micros, Quantile: 0.999, Span: Series, Selectors: byWorkload, Common: true,
+		Compare:     Comparison{Rank: 29, Scale: coarse, Resolution: 1000},
 		Description: "99.9th percentile latency",
-		Topic:       AboutLatency, Unit: Micros, Quantile: 0.999, Span: Series, Selectors: byWorkload, Common: true,
-		Compare: Comparison{Rank: 29, Scale: coarse, Resolution: 1000},
 	})
 	P9999 = define(throughputGroup, Info{
 		Name: "p99.99", Label: "P99.99 latency",
+		Topic: AboutLatency, Unit: Micros, Quantile: 0.9999, Span: Series, Selectors: byWorkload,
+		Compare:     otherStatistic,
 		Description: "99.99th percentile latency",
-		Topic:       AboutLatency, Unit: Micros, Quantile: 0.9999, Span: Series, Selectors: byWorkload,
-		Compare: otherStatistic,
 	})
 	MaxLatency = define(throughputGroup, Info{
 		Name: "max", Label: "maximum latency",
@@ -100,20 +100,20 @@ var (
 var (
 	ErrorsRate = define(errorGroup, Info{
 		Name: "errors.rate", Label: "error rate",
+		Topic: AboutErrors, Unit: Share, Span: Series, Selectors: []string{"kind", "workload"}, Common: true,
+		Compare:     Comparison{Rank: 7},
 		Description: "share of operations that failed or never completed",
-		Topic:       AboutErrors, Unit: Share, Span: Series, Selectors: []string{"kind", "workload"}, Common: true,
-		Compare: Comparison{Rank: 7},
 	})
 	ErrorsCount = define(errorGroup, Info{
 		Name: "errors.count", Label: "failed operations",
+		Topic: AboutErrors, Span: Series, Selectors: []string{"kind", "workload"}, Common: true,
+		Compare:     otherStatistic,
 		Description: "failed operations, optionally filtered by an error kind such as CLUSTERDOWN",
-		Topic:       AboutErrors, Span: Series, Selectors: []string{"kind", "workload"}, Common: true,
-		Compare: otherStatistic,
 	})
 	WorkloadsFailing = define(errorGroup, Info{
 		Name: "workloads.failing", Label: "failing workloads",
+		Topic: AboutErrors, Span: Series, Compare: otherStatistic,
 		Description: "workloads in which most operations fail",
-		Topic:       AboutErrors, Span: Series, Compare: otherStatistic,
 	})
 	Unanswered = define(errorGroup, Info{
 		Name: "unanswered", Label: "operations that never completed",
@@ -141,19 +141,19 @@ var (
 var (
 	NodeUtilization = define(nodeGroup, Info{
 		Name: "node.utilization", Label: "CPU",
+		Topic: AboutNodeCPU, Unit: Share, Selectors: byNode, RequiredSelector: "node", IsUtilization: true,
+		Compare:     otherStatistic,
 		Description: "a node's main-thread utilization, including time blocked on disk I/O",
-		Topic:       AboutNodeCPU, Unit: Share, Selectors: byNode, RequiredSelector: "node", IsUtilization: true,
-		Compare: otherStatistic,
 	})
 	NodeUtilizationMax = define(nodeGroup, Info{
 		Name: "node.utilization.max", Label: "CPU of the busiest primary",
+		Topic: AboutNodeCPU, Unit: Share, IsUtilization: true, Common: true, Compare: inPoints(15),
 		Description: "main-thread utilization of the busiest primary",
-		Topic:       AboutNodeCPU, Unit: Share, IsUtilization: true, Common: true, Compare: inPoints(15),
 	})
 	NodeUtilizationMean = define(nodeGroup, Info{
 		Name: "node.utilization.mean", Label: "mean CPU of the primaries",
+		Topic: AboutNodeCPU, Unit: Share, IsUtilization: true, Common: true, Compare: otherStatistic,
 		Description: "mean main-thread utilization across primaries",
-		Topic:       AboutNodeCPU, Unit: Share, IsUtilization: true, Common: true, Compare: otherStatistic,
 	})
 	NodeUtilizationMin = define(nodeGroup, Info{
 		Name: "node.utilization.min", Label: "main-thread utilization of the least busy primary",
@@ -161,13 +161,13 @@ var (
 	})
 	IOThreadsUtilization = define(nodeGroup, Info{
 		Name: "io_threads.utilization", Label: "CPU of the I/O threads",
+		Topic: AboutIOThreads, Unit: Share, IsUtilization: true, Compare: inPoints(17),
 		Description: "I/O thread utilization of the busiest node",
-		Topic:       AboutIOThreads, Unit: Share, IsUtilization: true, Compare: inPoints(17),
 	})
 	ReplicaUtilizationMax = define(nodeGroup, Info{
 		Name: "replica.utilization.max", Label: "CPU of the busiest replica",
+		Topic: AboutReplicas, Unit: Share, IsUtilization: true, Common: true, Compare: inPoints(16),
 		Description: "main-thread utilization of the busiest replica",
-		Topic:       AboutReplicas, Unit: Share, IsUtilization: true, Common: true, Compare: inPoints(16),
 	})
 	ReplicaUtilizationMean = define(nodeGroup, Info{
 		Name: "replica.utilization.mean", Label: "mean main-thread utilization across replicas",
@@ -191,19 +191,19 @@ var (
 	})
 	NICUtilizationMax = define(nodeGroup, Info{
 		Name: "nic.utilization.max", Label: "use of the busiest link",
+		Topic: AboutBandwidth, Unit: Share, IsUtilization: true, Common: true, Compare: otherStatistic,
 		Description: "bandwidth utilization of the busiest NIC",
-		Topic:       AboutBandwidth, Unit: Share, IsUtilization: true, Common: true, Compare: otherStatistic,
 	})
 	NICBaselineLoadMax = define(nodeGroup, Info{
 		Name: "nic.baseline_load.max", Label: "bandwidth in use",
+		Topic: AboutBandwidth, Unit: Share, IsUtilization: true, MayExceedWhole: true, Compare: inPoints(22),
 		Description: "traffic of the busiest NIC as a share of network.node_bandwidth; above 100%, it uses up " +
 			"burst credit; with credit, bursts are averaged over their interval",
-		Topic: AboutBandwidth, Unit: Share, IsUtilization: true, MayExceedWhole: true, Compare: inPoints(22),
 	})
 	CoresUtilizationMax = define(nodeGroup, Info{
 		Name: "cores.utilization.max", Label: "CPU of the busiest machine",
+		Topic: AboutCores, Unit: Share, IsUtilization: true, Compare: inPoints(18),
 		Description: "utilization of the cores of the busiest machine, by all threads",
-		Topic:       AboutCores, Unit: Share, IsUtilization: true, Compare: inPoints(18),
 	})
 	CoresWaitMax = define(nodeGroup, Info{
 		Name: "cores.wait.max", Label: "largest share of time that a main thread lost to other threads on its machine",
@@ -211,19 +211,19 @@ var (
 	})
 	CPULimitUtilizationMax = define(nodeGroup, Info{
 		Name: "cpu_limit.utilization.max", Label: "CPU limit in use",
+		Topic: AboutCPULimit, Unit: Share, IsUtilization: true, Compare: inPoints(19),
 		Description: "largest share of node.cpu_limit that a node used",
-		Topic:       AboutCPULimit, Unit: Share, IsUtilization: true, Compare: inPoints(19),
 	})
 	ThrottledPeriods = define(nodeGroup, Info{
 		Name: "throttled.periods", Label: "throttled periods",
+		Topic: AboutThrottling, Unit: Share, Common: true, Compare: partOfLatency,
 		Description: "share of CFS periods in which the most throttled node ran out of quota (nr_throttled / " +
 			"nr_periods)",
-		Topic: AboutThrottling, Unit: Share, Common: true, Compare: partOfLatency,
 	})
 	ThrottledTime = define(nodeGroup, Info{
 		Name: "throttled.time", Label: "time throttled",
+		Topic: AboutThrottling, Unit: Share, Compare: partOfLatency,
 		Description: "share of time for which the CPU limit stopped the most throttled node",
-		Topic:       AboutThrottling, Unit: Share, Compare: partOfLatency,
 	})
 	BytesOut = define(nodeGroup, Info{
 		Name: "bytes.out", Label: "total bytes per second sent by all nodes",
@@ -231,15 +231,15 @@ var (
 	})
 	BytesCrossZone = define(nodeGroup, Info{
 		Name: "bytes.cross_zone", Label: "bytes per second sent between availability zones",
+		Topic: AboutTraffic, Unit: BytesPerSecond, Span: WholeRun, Compare: partOfCost,
 		Description: "bytes per second sent between availability zones, including the warm-up; bursts are averaged " +
 			"over their interval",
-		Topic: AboutTraffic, Unit: BytesPerSecond, Span: WholeRun, Compare: partOfCost,
 	})
 	BytesCrossZoneClients = define(nodeGroup, Info{
 		Name: "bytes.cross_zone.clients", Label: "cross-zone traffic of clients",
+		Topic: AboutTraffic, Unit: BytesPerSecond, Span: WholeRun, Compare: partOfCost,
 		Description: "the part of bytes.cross_zone that clients and proxies send or receive, which excludes " +
 			"replication",
-		Topic: AboutTraffic, Unit: BytesPerSecond, Span: WholeRun, Compare: partOfCost,
 	})
 )
 
@@ -251,8 +251,8 @@ var (
 	})
 	SlotShareMax = define(hotSpotGroup, Info{
 		Name: "slot.share.max", Label: "share of the hottest slot",
+		Topic: AboutSlots, Unit: Share, Common: true, Compare: leftToDiagnosis,
 		Description: "share of all commands that go to the hottest slot",
-		Topic:       AboutSlots, Unit: Share, Common: true, Compare: leftToDiagnosis,
 	})
 	SlotCPUShareMax = define(hotSpotGroup, Info{
 		Name: "slot.cpu_share.max", Label: "share of total execution time spent on the most expensive slot",
@@ -268,9 +268,9 @@ var (
 	})
 	KeyShareMax = define(hotSpotGroup, Info{
 		Name: "key.share.max", Label: "share of the hottest key",
+		Topic: AboutKeys, Unit: Share, Common: true, Compare: leftToDiagnosis,
 		Description: "largest share of any node's commands that go to a single key, measured while the node owns " +
 			"the key's slot",
-		Topic: AboutKeys, Unit: Share, Common: true, Compare: leftToDiagnosis,
 	})
 )
 
@@ -278,8 +278,8 @@ var (
 var (
 	StaleRate = define(consistencyGroup, Info{
 		Name: "stale.rate", Label: "stale reads",
+		Topic: AboutStaleness, Unit: Share, Common: true, Compare: Comparison{Rank: 9},
 		Description: "share of key reads that returned a stale value",
-		Topic:       AboutStaleness, Unit: Share, Common: true, Compare: Comparison{Rank: 9},
 	})
 	StaleCount = define(consistencyGroup, Info{
 		Name: "stale.count", Label: "key reads that returned a stale value",
@@ -291,13 +291,13 @@ var (
 	})
 	StaleAgeMax = define(consistencyGroup, Info{
 		Name: "stale.age.max", Label: "age of the stalest read",
+		Topic: AboutStaleness, Unit: Micros, Compare: otherStatistic,
 		Description: "age of the oldest stale value read from a local cache",
-		Topic:       AboutStaleness, Unit: Micros, Compare: otherStatistic,
 	})
 	LostWrites = define(consistencyGroup, Info{
 		Name: "lost_writes", Label: "lost writes",
+		Topic: AboutDataLoss, Span: Cumulative, Common: true, Compare: Comparison{Rank: 1},
 		Description: "acknowledged writes that were lost, in the cluster or in a client's buffer",
-		Topic:       AboutDataLoss, Span: Cumulative, Common: true, Compare: Comparison{Rank: 1},
 	})
 	LostKeys = define(consistencyGroup, Info{
 		Name: "lost_keys", Label: "keys with lost writes",
@@ -305,8 +305,8 @@ var (
 	})
 	CounterLost = define(consistencyGroup, Info{
 		Name: "counter.lost", Label: "lost increments",
+		Topic: AboutDataLoss, Span: Cumulative, Selectors: byWorkload, Compare: otherStatistic,
 		Description: "acknowledged increments missing from the counter",
-		Topic:       AboutDataLoss, Span: Cumulative, Selectors: byWorkload, Compare: otherStatistic,
 	})
 )
 
@@ -334,23 +334,23 @@ var (
 	})
 	BytesPerOp = define(workGroup, Info{
 		Name: "bytes_per_op", Label: "traffic per operation",
+		Topic: AboutOverhead, Unit: Bytes, Compare: Comparison{Rank: 35, Scale: coarse, Resolution: 100},
 		Description: "request and reply bytes per operation; unknown if many operations fail",
-		Topic:       AboutOverhead, Unit: Bytes, Compare: Comparison{Rank: 35, Scale: coarse, Resolution: 100},
 	})
 	StoredKeys = define(workGroup, Info{
 		Name: "stored_keys", Label: "stored keys",
+		Topic: AboutOverhead, Compare: Comparison{Rank: 34, Scale: inventory, Resolution: 1000},
 		Description: "keys stored on primaries at the end of the run, including hot-key copies and counter shards",
-		Topic:       AboutOverhead, Compare: Comparison{Rank: 34, Scale: inventory, Resolution: 1000},
 	})
 	Machines = define(workGroup, Info{
 		Name: "machines", Label: "machines",
+		Topic: AboutOverhead, Span: WholeRun, Compare: Comparison{Rank: 40, Scale: inventory},
 		Description: "number of machines that host nodes",
-		Topic:       AboutOverhead, Span: WholeRun, Compare: Comparison{Rank: 40, Scale: inventory},
 	})
 	Cost = define(workGroup, Info{
 		Name: "cost", Label: "monthly cost",
+		Topic: AboutCost, Span: WholeRun, Compare: Comparison{Rank: 11},
 		Description: "monthly cost in the currency of the prices: nodes, plus cross-zone transfer if it has a price",
-		Topic:       AboutCost, Span: WholeRun, Compare: Comparison{Rank: 11},
 	})
 )
 
@@ -358,8 +358,8 @@ var (
 var (
 	TopologyRequests = define(clientGroup, Info{
 		Name: "topology.requests", Label: "topology requests",
+		Topic: AboutRefresh, Unit: PerSecond, Selectors: byNode, Compare: partOfCPU,
 		Description: "topology requests (such as CLUSTER SLOTS) per second, summed over all nodes",
-		Topic:       AboutRefresh, Unit: PerSecond, Selectors: byNode, Compare: partOfCPU,
 	})
 	TopologyRequestsMax = define(clientGroup, Info{
 		Name: "topology.requests.max", Label: "highest rate of topology requests on any node",
@@ -379,8 +379,8 @@ var (
 	})
 	ClientUtilization = define(clientGroup, Info{
 		Name: "client.utilization", Label: "CPU of the clients",
+		Topic: AboutClients, Unit: Share, IsUtilization: true, Compare: inPoints(20),
 		Description: "CPU utilization of the client processes",
-		Topic:       AboutClients, Unit: Share, IsUtilization: true, Compare: inPoints(20),
 	})
 	ProxyConnections = define(clientGroup, Info{
 		Name: "proxy.connections", Label: "highest number of connections from the proxy to any one node",
@@ -388,8 +388,8 @@ var (
 	})
 	ProxyUtilizationMax = define(clientGroup, Info{
 		Name: "proxy.utilization.max", Label: "CPU of the busiest proxy",
+		Topic: AboutProxy, Unit: Share, IsUtilization: true, Compare: inPoints(21),
 		Description: "utilization of the busiest proxy worker",
-		Topic:       AboutProxy, Unit: Share, IsUtilization: true, Compare: inPoints(21),
 	})
 	ProxyUtilizationMean = define(clientGroup, Info{
 		Name: "proxy.utilization.mean", Label: "mean utilization across proxy workers",
@@ -397,8 +397,8 @@ var (
 	})
 	ClientPoolWaits = define(clientGroup, Info{
 		Name: "client.pool_waits", Label: "waits for a connection",
+		Topic: AboutClients, Unit: Share, Compare: inPoints(24),
 		Description: "share of commands that waited for a free connection",
-		Topic:       AboutClients, Unit: Share, Compare: inPoints(24),
 	})
 	ClientConnects = define(clientGroup, Info{
 		Name: "client.connects", Label: "connection attempts per second",
@@ -406,9 +406,9 @@ var (
 	})
 	ConnectionsMax = define(clientGroup, Info{
 		Name: "connections.max", Label: "connections per node",
+		Topic: AboutClients, Compare: Comparison{Rank: 23, Scale: coarse, Resolution: 50},
 		Description: "most client connections on any node at the end of the run; requires client.connections or " +
 			"node.maxclients",
-		Topic: AboutClients, Compare: Comparison{Rank: 23, Scale: coarse, Resolution: 50},
 	})
 	ClientConnections = define(clientGroup, Info{
 		Name: "client.connections", Label: "peak number of connections in the client pools",
@@ -416,8 +416,8 @@ var (
 	})
 	LatencyClient = define(clientGroup, Info{
 		Name: "latency.client", Label: "mean time per operation spent in the client",
+		Topic: AboutClients, Unit: Micros, Compare: partOfLatency,
 		Description: "mean time per operation spent in the client, on CPU or waiting for a connection",
-		Topic:       AboutClients, Unit: Micros, Compare: partOfLatency,
 	})
 	LatencyNetwork = define(clientGroup, Info{
 		Name: "latency.network", Label: "mean time per operation spent on the network",
@@ -445,8 +445,8 @@ var (
 	})
 	CounterRepeated = define(clientGroup, Info{
 		Name: "counter.repeated", Label: "repeated increments",
+		Topic: AboutClients, Span: Cumulative, Selectors: byWorkload, Compare: partOfLatency,
 		Description: "increments that were executed again because a client resent them",
-		Topic:       AboutClients, Span: Cumulative, Selectors: byWorkload, Compare: partOfLatency,
 	})
 	WaitTimeouts = define(clientGroup, Info{
 		Name: "wait_timeouts", Label: "writes whose WAIT timed out before enough replicas acknowledged them",
@@ -454,8 +454,8 @@ var (
 	})
 	SamplerShare = define(clientGroup, Info{
 		Name: "sampler.share", Label: "the hottest key's share of traffic",
+		Topic: AboutSampler, Unit: Share, Span: WholeRun, Compare: neutral,
 		Description: "the hottest key's share of traffic, as estimated by the client samplers",
-		Topic:       AboutSampler, Unit: Share, Span: WholeRun, Compare: neutral,
 	})
 	SamplerError = define(clientGroup, Info{
 		Name: "sampler.error", Label: "largest error in the estimated traffic share of the samplers' top ten keys",
@@ -471,14 +471,14 @@ var (
 var (
 	Overloaded = define(diagnosisGroup, Info{
 		Name: "overloaded", Label: "overload",
+		Topic: AboutOverload, Compare: partOfLatency,
 		Description: "1 if latency or a write queue keeps growing, clients give up waiting, or the cluster stops " +
 			"serving requests; otherwise 0",
-		Topic: AboutOverload, Compare: partOfLatency,
 	})
 	Findings = define(diagnosisGroup, Info{
 		Name: "findings", Label: "findings",
+		Topic: AboutDiagnosis, Span: WholeRun, Selectors: []string{"rule", "subject"}, Compare: leftToDiagnosis,
 		Description: "number of diagnostics other than plain facts, or of those with a rule or subject",
-		Topic:       AboutDiagnosis, Span: WholeRun, Selectors: []string{"rule", "subject"}, Compare: leftToDiagnosis,
 	})
 )
 
@@ -507,8 +507,8 @@ var (
 	})
 	FailoverPromoted = define(failoverGroup, Info{
 		Name: "failover.promoted", Label: "time until promotion",
+		Topic: AboutFailover, Unit: Micros, Span: WholeRun, Selectors: byEvent, Compare: partOfDuration,
 		Description: "time from the fault until a replica wins the election",
-		Topic:       AboutFailover, Unit: Micros, Span: WholeRun, Selectors: byEvent, Compare: partOfDuration,
 	})
 	FailoverConverged = define(failoverGroup, Info{
 		Name: "failover.converged", Label: "time from the fault until every node knows the new primary",
@@ -516,14 +516,14 @@ var (
 	})
 	FailoverRecovered = define(failoverGroup, Info{
 		Name: "failover.recovered", Label: "failover time",
+		Topic: AboutOutage, Unit: Micros, Span: WholeRun, Selectors: byEvent, Common: true, Compare: otherStatistic,
 		Description: "time from the fault until all slots are served and every node reports cluster_state:ok; 0 if " +
 			"there was no outage",
-		Topic: AboutOutage, Unit: Micros, Span: WholeRun, Selectors: byEvent, Common: true, Compare: otherStatistic,
 	})
 	OutageSlotSeconds = define(failoverGroup, Info{
 		Name: "outage.slot_seconds", Label: "seconds of unavailability",
+		Topic: AboutOutage, Span: Cumulative, countsSlots: true, Compare: otherStatistic,
 		Description: "seconds of unavailability, summed over all slots",
-		Topic:       AboutOutage, Span: Cumulative, countsSlots: true, Compare: otherStatistic,
 	})
 	OutageSlots = define(failoverGroup, Info{
 		Name: "outage.slots", Label: "slots that were unavailable at any point in the run",
@@ -531,14 +531,14 @@ var (
 	})
 	OutageLongest = define(failoverGroup, Info{
 		Name: "outage.longest", Label: "longest outage",
+		Topic: AboutOutage, Unit: Micros, Span: WholeRun, Common: true, Compare: Comparison{Rank: 5},
 		Description: "longest continuous outage of a single slot",
-		Topic:       AboutOutage, Unit: Micros, Span: WholeRun, Common: true, Compare: Comparison{Rank: 5},
 	})
 	RecoveryTime = define(failoverGroup, Info{
 		Name: "recovery_time", Label: "recovery time",
+		Topic: AboutOutage, Unit: Micros, Span: WholeRun, Compare: otherStatistic,
 		Description: "time from a fault until every slot is served, and operations and flushes no longer fail or " +
 			`wait over 1 s; the longest of separate outages, or "never" if the run ends during one`,
-		Topic: AboutOutage, Unit: Micros, Span: WholeRun, Compare: otherStatistic,
 	})
 	Elections = define(failoverGroup, Info{
 		Name: "elections", Label: "elections started",
@@ -550,8 +550,8 @@ var (
 	})
 	Promotions = define(failoverGroup, Info{
 		Name: "promotions", Label: "replicas promoted to primary",
+		Topic: AboutControl, Span: Series, Common: true, Compare: partOfDuration,
 		Description: "replicas promoted to primary, by election or manually",
-		Topic:       AboutControl, Span: Series, Common: true, Compare: partOfDuration,
 	})
 	VotesDenied = define(failoverGroup, Info{
 		Name: "votes.denied", Label: "failover votes that were denied",
@@ -559,22 +559,22 @@ var (
 	})
 	TimelineCount = define(failoverGroup, Info{
 		Name: "timeline.count", Label: "number of timeline events",
+		Topic: AboutControl, Span: Series, Selectors: byTimeline, Compare: neutral,
 		Description: "number of timeline events, optionally filtered by a kind such as pfail",
-		Topic:       AboutControl, Span: Series, Selectors: byTimeline, Compare: neutral,
 	})
 	TimelineFirst = define(failoverGroup, Info{
 		Name: "timeline.first", Label: "time until the event",
-		Description: "time from a scenario event (by default the earliest) to the first timeline event of the " +
-			"given kind",
 		Topic: AboutControl, Unit: Micros, Span: WholeRun, Selectors: byTimeline, RequiredSelector: "kind",
 		Compare: neutral,
+		Description: "time from a scenario event (by default the earliest) to the first timeline event of the " +
+			"given kind",
 	})
 	TimelineLast = define(failoverGroup, Info{
 		Name: "timeline.last", Label: "time until the final event",
-		Description: "time from a scenario event (by default the earliest) to the last timeline event of the given " +
-			"kind",
 		Topic: AboutControl, Unit: Micros, Span: WholeRun, Selectors: byTimeline, RequiredSelector: "kind",
 		Compare: neutral,
+		Description: "time from a scenario event (by default the earliest) to the last timeline event of the given " +
+			"kind",
 	})
 	TimelineGapMax = define(failoverGroup, Info{
 		Name:  "timeline.gap.max",
@@ -588,8 +588,8 @@ var (
 	})
 	NodesClusterDown = define(failoverGroup, Info{
 		Name: "nodes.cluster_down", Label: "nodes that see the cluster down",
+		Topic: AboutControl, Compare: partOfDuration,
 		Description: "nodes that report cluster_state:fail at the end of the run",
-		Topic:       AboutControl, Compare: partOfDuration,
 	})
 )
 
@@ -597,8 +597,8 @@ var (
 var (
 	FullResyncs = define(replicationGroup, Info{
 		Name: "full_resyncs", Label: "full resyncs",
+		Topic: AboutControl, Span: Series, Common: true, Compare: partOfDuration,
 		Description: "full resynchronizations",
-		Topic:       AboutControl, Span: Series, Common: true, Compare: partOfDuration,
 	})
 	PartialResyncs = define(replicationGroup, Info{
 		Name: "partial_resyncs", Label: "partial resynchronizations",
@@ -606,8 +606,8 @@ var (
 	})
 	ReplicationLagMax = define(replicationGroup, Info{
 		Name: "replication.lag.max", Label: "replication lag",
+		Topic: AboutReplicas, Unit: Bytes, Common: true, Compare: Comparison{Rank: 36, Scale: coarse, Resolution: 1e6},
 		Description: "maximum replication lag in bytes, sampled 256 times per run",
-		Topic:       AboutReplicas, Unit: Bytes, Common: true, Compare: Comparison{Rank: 36, Scale: coarse, Resolution: 1e6},
 	})
 )
 
@@ -615,13 +615,13 @@ var (
 var (
 	BusBytes = define(busGroup, Info{
 		Name: "bus.bytes", Label: "cluster bus bytes per second sent by a node",
+		Topic: AboutBus, Unit: BytesPerSecond, Selectors: byNode, Compare: partOfCPU,
 		Description: "cluster bus bytes per second sent by a node; the mean across nodes if none is selected",
-		Topic:       AboutBus, Unit: BytesPerSecond, Selectors: byNode, Compare: partOfCPU,
 	})
 	BusMessages = define(busGroup, Info{
 		Name: "bus.messages", Label: "cluster bus messages per second sent by a node",
+		Topic: AboutBus, Unit: PerSecond, Selectors: byNode, Compare: partOfCPU,
 		Description: "cluster bus messages per second sent by a node; the mean across nodes if none is selected",
-		Topic:       AboutBus, Unit: PerSecond, Selectors: byNode, Compare: partOfCPU,
 	})
 	BusMessageBytes = define(busGroup, Info{
 		Name: "bus.message_bytes", Label: "mean size of a cluster bus message",
@@ -633,8 +633,8 @@ var (
 	})
 	BusConnects = define(busGroup, Info{
 		Name: "bus.connects", Label: "cluster bus connection attempts per second",
+		Topic: AboutBus, Unit: PerSecond, Selectors: byNode, Compare: partOfCPU,
 		Description: "cluster bus connection attempts per second, summed over all nodes",
-		Topic:       AboutBus, Unit: PerSecond, Selectors: byNode, Compare: partOfCPU,
 	})
 	BusUtilizationMax = define(busGroup, Info{
 		Name: "bus.utilization.max", Label: "highest share of any node's CPU spent on the cluster bus",
@@ -650,9 +650,9 @@ var (
 var (
 	MigrationDuration = define(migrationGroup, Info{
 		Name: "migration.duration", Label: "migration time",
+		Topic: AboutMigration, Unit: Micros, Span: WholeRun, Selectors: byEvent, Common: true,
+		Compare:     Comparison{Rank: 32, Scale: coarse},
 		Description: `duration of a slot migration; "never" if it does not finish`,
-		Topic:       AboutMigration, Unit: Micros, Span: WholeRun, Selectors: byEvent, Common: true,
-		Compare: Comparison{Rank: 32, Scale: coarse},
 	})
 	MigrationSlots = define(migrationGroup, Info{
 		Name: "migration.slots", Label: "migrated slots",
@@ -672,8 +672,8 @@ var (
 	})
 	MigrationFailed = define(migrationGroup, Info{
 		Name: "migration.failed", Label: "failed migrations",
+		Topic: AboutMigration, Span: Cumulative, Selectors: byEvent, Compare: Comparison{Rank: 6},
 		Description: "slot migrations that failed or never started",
-		Topic:       AboutMigration, Span: Cumulative, Selectors: byEvent, Compare: Comparison{Rank: 6},
 	})
 	MigrationBlockSource = define(migrationGroup, Info{
 		Name: "migration.block.source", Label: "longest time that a migration blocked the source",
@@ -697,8 +697,8 @@ var (
 	})
 	SlotsOpen = define(migrationGroup, Info{
 		Name: "slots.open", Label: "open slots",
+		Topic: AboutSlots, Compare: leftToDiagnosis,
 		Description: "open slots (migrating or importing) at the end of the run",
-		Topic:       AboutSlots, Compare: leftToDiagnosis,
 	})
 	NodeSlots = define(migrationGroup, Info{
 		Name: "node.slots", Label: "slots that a node owns at the end of the run",
@@ -728,9 +728,9 @@ var (
 	})
 	KeysMissing = define(migrationGroup, Info{
 		Name: "keys.missing", Label: "missing keys",
+		Topic: AboutKeys, Selectors: []string{"reason"}, Compare: leftToDiagnosis,
 		Description: "keys that are not on any running node at the end of the run, excluding deleted, evicted and " +
 			"expired keys",
-		Topic: AboutKeys, Selectors: []string{"reason"}, Compare: leftToDiagnosis,
 	})
 	KeysWithoutExpiry = define(migrationGroup, Info{
 		Name: "keys.without_expiry", Label: "keys that should have a TTL but were left without one",
@@ -742,19 +742,19 @@ var (
 var (
 	Misses = define(cachingGroup, Info{
 		Name: "misses", Label: "reads of keys that do not exist",
+		Topic: AboutCaching, DependsOnExpiry: true, Compare: otherStatistic,
 		Description: "reads of keys that do not exist (keyspace_misses)",
-		Topic:       AboutCaching, DependsOnExpiry: true, Compare: otherStatistic,
 	})
 	HitRate = define(cachingGroup, Info{
 		Name: "hit_rate", Label: "hit ratio",
+		Topic: AboutCaching, Unit: Share, HigherIsBetter: true, DependsOnExpiry: true, Compare: inPoints(25),
 		Description: "hit ratio of the nodes: the share of key reads that find the key",
-		Topic:       AboutCaching, Unit: Share, HigherIsBetter: true, DependsOnExpiry: true, Compare: inPoints(25),
 	})
 	CacheHitRate = define(cachingGroup, Info{
 		Name: "cache.hit_rate", Label: "local cache hit ratio",
+		Topic: AboutCaching, Unit: Share, Selectors: byWorkload, HigherIsBetter: true, Common: true,
+		Compare:     inPoints(26),
 		Description: "hit ratio of the local caches",
-		Topic:       AboutCaching, Unit: Share, Selectors: byWorkload, HigherIsBetter: true, Common: true,
-		Compare: inPoints(26),
 	})
 	CacheHits = define(cachingGroup, Info{
 		Name: "cache.hits", Label: "reads served by the local caches",
@@ -766,18 +766,18 @@ var (
 	})
 	CacheBytes = define(cachingGroup, Info{
 		Name: "cache.bytes", Label: "local cache size",
+		Topic: AboutCaching, Unit: Bytes, Compare: Comparison{Rank: 39, Scale: coarse, Resolution: 1e6},
 		Description: "size of all local caches at the end of the run",
-		Topic:       AboutCaching, Unit: Bytes, Compare: Comparison{Rank: 39, Scale: coarse, Resolution: 1e6},
 	})
 	RefusedRate = define(cachingGroup, Info{
 		Name: "refused.rate", Label: "refused operations",
+		Topic: AboutCaching, Unit: Share, Selectors: byWorkload, Compare: neutral,
 		Description: "share of operations that clients refuse because of reject_locally",
-		Topic:       AboutCaching, Unit: Share, Selectors: byWorkload, Compare: neutral,
 	})
 	CoalescedCount = define(cachingGroup, Info{
 		Name: "coalesced.count", Label: "reads that shared the result of an identical read in flight",
+		Topic: AboutCaching, Selectors: byWorkload, Compare: neutral,
 		Description: "reads that shared the result of an identical read in flight (request coalescing)",
-		Topic:       AboutCaching, Selectors: byWorkload, Compare: neutral,
 	})
 	BufferAgeMax = define(cachingGroup, Info{
 		Name: "buffer.age.max", Label: "longest time that a client buffered an acknowledged write",
@@ -785,8 +785,8 @@ var (
 	})
 	BufferLost = define(cachingGroup, Info{
 		Name: "buffer.lost", Label: "lost buffered writes",
+		Topic: AboutCaching, Span: Cumulative, Compare: Comparison{Rank: 2},
 		Description: "buffered writes lost in a client crash, or in a flush that failed or was never answered",
-		Topic:       AboutCaching, Span: Cumulative, Compare: Comparison{Rank: 2},
 	})
 	BufferPending = define(cachingGroup, Info{
 		Name: "buffer.pending", Label: "buffered writes that are still in the clients when the run ends",
@@ -798,13 +798,13 @@ var (
 	})
 	TrackingItems = define(cachingGroup, Info{
 		Name: "tracking.items", Label: "tracked pairs of key and client",
+		Topic: AboutCaching, Compare: leftToDiagnosis,
 		Description: "(key, client) pairs in the tracking tables at the end of the run (tracking_total_items)",
-		Topic:       AboutCaching, Compare: leftToDiagnosis,
 	})
 	Invalidations = define(cachingGroup, Info{
 		Name: "invalidations", Label: "invalidation messages per second",
+		Topic: AboutCaching, Unit: PerSecond, Span: WholeRun, Compare: partOfCPU,
 		Description: "invalidation messages per second, including the warm-up",
-		Topic:       AboutCaching, Unit: PerSecond, Span: WholeRun, Compare: partOfCPU,
 	})
 )
 
@@ -812,8 +812,8 @@ var (
 var (
 	PubSubDelivered = define(pubSubGroup, Info{
 		Name: "pubsub.delivered", Label: "messages per second that subscribers read",
+		Topic: AboutPubSub, Unit: PerSecond, HigherIsBetter: true, Compare: otherStatistic,
 		Description: "messages per second that subscribers read, summed over all subscribers",
-		Topic:       AboutPubSub, Unit: PerSecond, HigherIsBetter: true, Compare: otherStatistic,
 	})
 	PubSubP50 = define(pubSubGroup, Info{
 		Name: "pubsub.p50", Label: "median time from publishing a message until a subscriber reads it",
@@ -821,8 +821,8 @@ var (
 	})
 	PubSubP99 = define(pubSubGroup, Info{
 		Name: "pubsub.p99", Label: "P99 message delivery",
+		Topic: AboutPubSub, Unit: Micros, Compare: Comparison{Rank: 30, Scale: coarse},
 		Description: "99th percentile of that delivery latency",
-		Topic:       AboutPubSub, Unit: Micros, Compare: Comparison{Rank: 30, Scale: coarse},
 	})
 	PubSubMax = define(pubSubGroup, Info{
 		Name: "pubsub.max", Label: "longest delivery latency",
@@ -830,13 +830,13 @@ var (
 	})
 	PubSubLost = define(pubSubGroup, Info{
 		Name: "pubsub.lost", Label: "undelivered messages",
+		Topic: AboutPubSub, Span: Cumulative, Compare: otherStatistic,
 		Description: "published messages that never reach a subscriber, counted once for each subscriber",
-		Topic:       AboutPubSub, Span: Cumulative, Compare: otherStatistic,
 	})
 	PubSubLossRate = define(pubSubGroup, Info{
 		Name: "pubsub.loss_rate", Label: "lost messages",
+		Topic: AboutPubSub, Unit: Share, Span: WholeRun, Compare: Comparison{Rank: 4},
 		Description: "the same, as a share of all messages, warm-up included",
-		Topic:       AboutPubSub, Unit: Share, Span: WholeRun, Compare: Comparison{Rank: 4},
 	})
 	PubSubBacklog = define(pubSubGroup, Info{
 		Name: "pubsub.backlog", Label: "messages still on their way to a subscriber at the end of the run",
@@ -852,23 +852,23 @@ var (
 var (
 	OriginRate = define(originGroup, Info{
 		Name: "origin.rate", Label: "database reads",
+		Topic: AboutOrigin, Unit: PerSecond, Span: Series, Compare: otherStatistic,
 		Description: "reads per second on the origin database behind the cache",
-		Topic:       AboutOrigin, Unit: PerSecond, Span: Series, Compare: otherStatistic,
 	})
 	OriginPeak = define(originGroup, Info{
 		Name: "origin.peak", Label: "peak database reads",
+		Topic: AboutOrigin, Unit: PerSecond, Compare: otherStatistic,
 		Description: "reads per second on the origin database in its busiest time bucket",
-		Topic:       AboutOrigin, Unit: PerSecond, Compare: otherStatistic,
 	})
 	OriginUtilization = define(originGroup, Info{
 		Name: "origin.utilization", Label: "database utilization",
+		Topic: AboutOrigin, Unit: Share, IsUtilization: true, Compare: inPoints(27),
 		Description: "utilization of the origin database",
-		Topic:       AboutOrigin, Unit: Share, IsUtilization: true, Compare: inPoints(27),
 	})
 	OriginMean = define(originGroup, Info{
 		Name: "origin.mean", Label: "mean latency of the origin database",
+		Topic: AboutOrigin, Unit: Micros, Compare: partOfLatency,
 		Description: "mean latency of the origin database, including queueing",
-		Topic:       AboutOrigin, Unit: Micros, Compare: partOfLatency,
 	})
 	OriginP99 = define(originGroup, Info{
 		Name: "origin.p99", Label: "99th percentile latency of the origin database",
@@ -884,24 +884,24 @@ var (
 var (
 	MemoryMax = define(memoryGroup, Info{
 		Name: "memory.max", Label: "memory of the fullest primary",
+		Topic: AboutMemory, Unit: Bytes, Common: true, Compare: otherStatistic,
 		Description: "memory used for keys on the fullest primary at the end of the run; requires maxmemory",
-		Topic:       AboutMemory, Unit: Bytes, Common: true, Compare: otherStatistic,
 	})
 	MemoryUtilizationMax = define(memoryGroup, Info{
 		Name: "memory.utilization.max", Label: "memory in use",
+		Topic: AboutMemory, Unit: Share, MayExceedWhole: true, Compare: inPoints(12),
 		Description: "memory.max as a share of maxmemory",
-		Topic:       AboutMemory, Unit: Share, MayExceedWhole: true, Compare: inPoints(12),
 	})
 	MemoryTimeToFull = define(memoryGroup, Info{
 		Name: "memory.time_to_full", Label: "time until memory is full",
+		Topic: AboutMemory, Unit: Micros, Span: WholeRun, HigherIsBetter: true, Compare: otherStatistic,
 		Description: `time until the first node reaches maxmemory, extrapolated from the run; "never" if the data fits`,
-		Topic:       AboutMemory, Unit: Micros, Span: WholeRun, HigherIsBetter: true, Compare: otherStatistic,
 	})
 	MemoryNeeded = define(memoryGroup, Info{
 		Name: "memory.needed", Label: "memory needed",
+		Topic: AboutMemory, Unit: Share, Span: WholeRun, MayExceedWhole: true, Compare: otherStatistic,
 		Description: "memory needed for the initial keys on the fullest primary, as a share of maxmemory; above " +
 			"100% they do not fit",
-		Topic: AboutMemory, Unit: Share, Span: WholeRun, MayExceedWhole: true, Compare: otherStatistic,
 	})
 	EvictedKeys = define(memoryGroup, Info{
 		Name: "evicted_keys", Label: "evicted keys",
@@ -918,23 +918,23 @@ var (
 	})
 	ListEvicted = define(memoryGroup, Info{
 		Name: "list.evicted", Label: "evicted elements",
+		Topic: AboutKeys, Compare: otherStatistic,
 		Description: "list elements lost to eviction; not included in lost_writes",
-		Topic:       AboutKeys, Compare: otherStatistic,
 	})
 	MemoryCOWMax = define(memoryGroup, Info{
 		Name: "memory.cow.max", Label: "copy-on-write memory",
+		Topic: AboutBuffers, Unit: Bytes, Span: WholeRun, Compare: Comparison{Rank: 38, Scale: coarse, Resolution: 1e6},
 		Description: "peak copy-on-write memory on any node while a forked child was running",
-		Topic:       AboutBuffers, Unit: Bytes, Span: WholeRun, Compare: Comparison{Rank: 38, Scale: coarse, Resolution: 1e6},
 	})
 	OutputBuffersMax = define(memoryGroup, Info{
 		Name: "output_buffers.max", Label: "output buffers",
+		Topic: AboutBuffers, Unit: Bytes, Span: WholeRun, Compare: Comparison{Rank: 37, Scale: coarse, Resolution: 1e6},
 		Description: "peak total size of the client output buffers on any node",
-		Topic:       AboutBuffers, Unit: Bytes, Span: WholeRun, Compare: Comparison{Rank: 37, Scale: coarse, Resolution: 1e6},
 	})
 	OutputBuffersGrowing = define(memoryGroup, Info{
 		Name: "output_buffers.growing", Label: "growing output buffers",
+		Topic: AboutBuffers, Span: WholeRun, Compare: otherStatistic,
 		Description: "nodes whose client output buffers are still growing at the end of the run",
-		Topic:       AboutBuffers, Span: WholeRun, Compare: otherStatistic,
 	})
 	OutputBuffersDisconnected = define(memoryGroup, Info{
 		Name: "output_buffers.disconnected", Label: "clients disconnected by client-output-buffer-limit",
@@ -946,9 +946,9 @@ var (
 var (
 	JobDuration = define(jobGroup, Info{
 		Name: "job.duration", Label: "job time",
+		Topic: AboutJobs, Unit: Micros, Span: WholeRun, Selectors: byWorkload,
+		Compare:     Comparison{Rank: 31, Scale: coarse, Resolution: 10_000},
 		Description: "time that the longest burst of a batch job takes, until its last reply",
-		Topic:       AboutJobs, Unit: Micros, Span: WholeRun, Selectors: byWorkload,
-		Compare: Comparison{Rank: 31, Scale: coarse, Resolution: 10_000},
 	})
 	QueueThroughput = define(jobGroup, Info{
 		Name: "queue.throughput", Label: "jobs per second that consumers take",
@@ -957,13 +957,13 @@ var (
 	})
 	QueueOffered = define(jobGroup, Info{
 		Name: "queue.offered", Label: "jobs per second that producers add",
+		Topic: AboutQueues, Unit: PerSecond, Span: Series, Selectors: byWorkload, Compare: neutral,
 		Description: "jobs per second that producers add, counted once for each group or reader that must take them",
-		Topic:       AboutQueues, Unit: PerSecond, Span: Series, Selectors: byWorkload, Compare: neutral,
 	})
 	QueueDropped = define(jobGroup, Info{
 		Name: "queue.dropped", Label: "dropped jobs",
+		Topic: AboutQueues, Selectors: byWorkload, Compare: Comparison{Rank: 3},
 		Description: "jobs that are trimmed or deleted before a consumer takes them",
-		Topic:       AboutQueues, Selectors: byWorkload, Compare: Comparison{Rank: 3},
 	})
 	QueueDepthMean = define(jobGroup, Info{
 		Name: "queue.depth.mean", Label: "mean number of jobs that wait for a consumer",
@@ -971,38 +971,38 @@ var (
 	})
 	QueueDepthMax = define(jobGroup, Info{
 		Name: "queue.depth.max", Label: "peak backlog",
+		Topic: AboutQueues, Selectors: byWorkload, Compare: otherStatistic,
 		Description: "peak number of waiting jobs in the queues of one workload",
-		Topic:       AboutQueues, Selectors: byWorkload, Compare: otherStatistic,
 	})
 	QueueWaitMean = define(jobGroup, Info{
 		Name: "queue.wait.mean", Label: "mean queue wait",
+		Topic: AboutQueues, Unit: Micros, Selectors: byWorkload, Compare: otherStatistic,
 		Description: "mean time from adding a job until a consumer takes it or the run ends",
-		Topic:       AboutQueues, Unit: Micros, Selectors: byWorkload, Compare: otherStatistic,
 	})
 	QueueWaitP50 = define(jobGroup, Info{
 		Name: "queue.wait.p50", Label: "median queue wait",
+		Topic: AboutQueues, Unit: Micros, Span: Series, Selectors: byWorkload, Compare: otherStatistic,
 		Description: "median of that wait",
-		Topic:       AboutQueues, Unit: Micros, Span: Series, Selectors: byWorkload, Compare: otherStatistic,
 	})
 	QueueWaitP99 = define(jobGroup, Info{
 		Name: "queue.wait.p99", Label: "P99 queue wait",
+		Topic: AboutQueues, Unit: Micros, Span: Series, Selectors: byWorkload, Common: true,
+		Compare:     Comparison{Rank: 14, Scale: coarse, Resolution: 10_000},
 		Description: "99th percentile of the time that a job waits for a consumer",
-		Topic:       AboutQueues, Unit: Micros, Span: Series, Selectors: byWorkload, Common: true,
-		Compare: Comparison{Rank: 14, Scale: coarse, Resolution: 10_000},
 	})
 	QueueWaitMax = define(jobGroup, Info{
 		Name: "queue.wait.max", Label: "longest queue wait",
+		Topic: AboutQueues, Unit: Micros, Span: Series, Selectors: byWorkload, Compare: otherStatistic,
 		Description: "longest such wait",
-		Topic:       AboutQueues, Unit: Micros, Span: Series, Selectors: byWorkload, Compare: otherStatistic,
 	})
 	ConsumersUtilization = define(jobGroup, Info{
 		Name: "consumers.utilization", Label: "consumer utilization",
+		Topic: AboutQueues, Unit: Share, Selectors: byWorkload, IsUtilization: true, Compare: inPoints(13),
 		Description: "share of time that consumers spend processing jobs",
-		Topic:       AboutQueues, Unit: Share, Selectors: byWorkload, IsUtilization: true, Compare: inPoints(13),
 	})
 	ConsumersErrors = define(jobGroup, Info{
 		Name: "consumers.errors", Label: "failed requests of consumers",
+		Topic: AboutQueues, Selectors: byWorkload, Compare: partOfLatency,
 		Description: "failed requests of consumers, each followed by a pause of 1 s",
-		Topic:       AboutQueues, Selectors: byWorkload, Compare: partOfLatency,
 	})
 )

@@ -38,7 +38,11 @@ func (r *run) hasPeak() bool {
 
 // throughput returns the throughput that the SLO names, or else that of all workloads.
 func (r *run) throughput() reports.Goal {
-	g := reports.Goal{Quantity: result.QuantityOf(metric.Throughput), Name: metric.Throughput.Info().Label, Unit: text.Rate}
+	g := reports.Goal{
+		Quantity: result.QuantityOf(metric.Throughput),
+		Name:     metric.Throughput.Info().Label,
+		Unit:     text.Rate,
+	}
 	if named, ok := r.objective(func(q result.Quantity) bool { return q.Metric == g.Quantity.Metric }); ok {
 		return named
 	}

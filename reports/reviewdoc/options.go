@@ -89,7 +89,8 @@ func objectiveCell(c *result.Check, expr string) string {
 	}
 	t := &c.SLO.Thresholds[i]
 	isMissed := t.Verdict == result.Fail
-	if isMissed && t.Quantity.IsLatency() && misses(c, metric.Overloaded) { // The value only reflects the length of the run.
+	if isMissed && t.Quantity.IsLatency() &&
+		misses(c, metric.Overloaded) { // The value only reflects the length of the run.
 		return markIf(isMissed, "overloaded")
 	}
 	return markIf(isMissed, formatValue(t, t.Value))

@@ -65,7 +65,10 @@ func TestEventsWait(t *testing.T) {
 		return fault.Event{Name: "stall", Do: fault.DoStall, Duration: time.Millisecond, Nodes: owner, When: when}
 	}
 	traffic := func(above bool) *fault.Alert {
-		return &fault.Alert{Terms: []fault.Term{{Signal: fault.Throughput, Above: above, Limit: 1}}, For: 2 * time.Second}
+		return &fault.Alert{
+			Terms: []fault.Term{{Signal: fault.Throughput, Above: above, Limit: 1}},
+			For:   2 * time.Second,
+		}
 	}
 	cl := run(t,
 		fault.Event{Name: "first", Do: fault.DoKill, Nodes: owner, When: fault.When{At: second}},

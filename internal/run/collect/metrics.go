@@ -58,7 +58,11 @@ var evaluations = map[metric.ID]evaluation{
 	metric.P99:         quantileMetric(metric.P99.Info().Quantile),
 	metric.P999:        quantileMetric(metric.P999.Info().Quantile),
 	metric.P9999:       quantileMetric(metric.P9999.Info().Quantile),
-	metric.MaxLatency:  latencyMetric(1, func(h *clientstats.Histogram) float64 { return micros(h.Max()) }, (*clientstats.Window).Max),
+	metric.MaxLatency: latencyMetric(
+		1,
+		func(h *clientstats.Histogram) float64 { return micros(h.Max()) },
+		(*clientstats.Window).Max,
+	),
 
 	// Errors and redirections.
 	metric.ErrorsRate: {
@@ -389,9 +393,13 @@ var evaluations = map[metric.ID]evaluation{
 		}
 		return never
 	}},
-	metric.MigrationSlots: {value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Moved) })},
-	metric.MigrationKeys:  {value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Keys) })},
-	metric.MigrationBytes: {value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Bytes) })},
+	metric.MigrationSlots: {
+		value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Moved) }),
+	},
+	metric.MigrationKeys: {value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Keys) })},
+	metric.MigrationBytes: {
+		value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Bytes) }),
+	},
 	metric.MigrationRoundTrips: {value: func(q *query) float64 {
 		return sum(q.eachMigration(func(g *operator.Migration) float64 {
 			return roundTrips(g, q.Selector["command"])
@@ -404,10 +412,14 @@ var evaluations = map[metric.ID]evaluation{
 		value:     overMigrations(largest, func(g *operator.Migration) float64 { return micros(g.Pause) }),
 		truncated: endsMidMigration,
 	},
-	metric.MigrationBufferMax: {value: overMigrations(largest, func(g *operator.Migration) float64 { return float64(g.PeakBuffered) })},
-	metric.MigrationRetries:   {value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Retries) })},
-	metric.SlotsOpen:          {value: func(q *query) float64 { return float64(q.cl.OpenSlots()) }},
-	metric.NodeSlots:          {value: func(q *query) float64 { return q.owners.slotsOwned(q.node) }},
+	metric.MigrationBufferMax: {
+		value: overMigrations(largest, func(g *operator.Migration) float64 { return float64(g.PeakBuffered) }),
+	},
+	metric.MigrationRetries: {
+		value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Retries) }),
+	},
+	metric.SlotsOpen: {value: func(q *query) float64 { return float64(q.cl.OpenSlots()) }},
+	metric.NodeSlots: {value: func(q *query) float64 { return q.owners.slotsOwned(q.node) }},
 	metric.NodeSlotsMax: {value: func(q *query) float64 {
 		return largest(q.owners.eachFinalPrimary(q.owners.slotsOwned))
 	}},
@@ -523,15 +535,21 @@ var evaluations = map[metric.ID]evaluation{
 	metric.MemoryNeeded: {value: func(q *query) float64 {
 		return ratio(float64(q.cl.MemoryNeeded), float64(q.cl.Config.Node.Maxmemory))
 	}},
-	metric.EvictedKeys: {value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Evictions.Count) })},
+	metric.EvictedKeys: {
+		value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Evictions.Count) }),
+	},
 	metric.LFUCounterMax: {value: func(q *query) float64 {
 		return largest(q.nodes.eachRunning(func(i int) float64 {
 			n := q.cl.Nodes[i]
 			return float64(n.DB().MaxLFUCounter(q.cl.Span.To, n.SlotMap(), slots.Owner(i)))
 		}))
 	}},
-	metric.ListLengthMax: {value: func(q *query) float64 { _, longest := q.cl.Nodes[0].DB().ListStats(); return float64(longest) }},
-	metric.ListEvicted:   {value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.EvictedElements) })},
+	metric.ListLengthMax: {
+		value: func(q *query) float64 { _, longest := q.cl.Nodes[0].DB().ListStats(); return float64(longest) },
+	},
+	metric.ListEvicted: {
+		value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.EvictedElements) }),
+	},
 	metric.MemoryCOWMax: {value: func(q *query) float64 {
 		return largest(q.nodes.each(func(i int) float64 { return float64(q.nodes.usage(i).CopyOnWriteMax) }))
 	}},
@@ -541,7 +559,9 @@ var evaluations = map[metric.ID]evaluation{
 	metric.OutputBuffersGrowing: {value: func(q *query) float64 {
 		return sum(q.nodes.each(func(i int) float64 { return indicator(q.run.BufferGrowth(i) > 0) }))
 	}},
-	metric.OutputBuffersDisconnected: {value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Disconnected) })},
+	metric.OutputBuffersDisconnected: {
+		value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Disconnected) }),
+	},
 
 	// Batch jobs and job queues.
 	metric.JobDuration: {
@@ -559,7 +579,9 @@ var evaluations = map[metric.ID]evaluation{
 	metric.QueueDropped: queueMetric(func(_ *query, qs queueStats) float64 {
 		return sum(qs.each(func(b *queue.Backlog) float64 { return float64(b.Dropped) }))
 	}),
-	metric.QueueDepthMean: queueMetric(func(_ *query, qs queueStats) float64 { return sum(qs.each((*queue.Backlog).MeanDepth)) }),
+	metric.QueueDepthMean: queueMetric(
+		func(_ *query, qs queueStats) float64 { return sum(qs.each((*queue.Backlog).MeanDepth)) },
+	),
 	metric.QueueDepthMax: queueMetric(func(_ *query, qs queueStats) float64 {
 		return largest(qs.each(func(b *queue.Backlog) float64 { return float64(b.MaxDepth) }))
 	}),

@@ -186,9 +186,11 @@ func TestEventTextSpecialCases(t *testing.T) {
 // Failover times are measured from the selected event or, by default, from the fault.
 func TestFailoverTimes(t *testing.T) {
 	m := runWithEvents(failoverEvents()...)
-	for name, want := range map[metric.ID]float64{metric.FailoverPFail: 2.1, metric.FailoverQuorum: 2.4, metric.FailoverFail: 2.5,
-		metric.FailoverScheduled: 2.6, metric.FailoverElection: 3.3, metric.FailoverPromoted: 3.302, metric.FailoverConverged: 3.305,
-		metric.FailoverRecovered: 3.305} {
+	for name, want := range map[metric.ID]float64{
+		metric.FailoverPFail: 2.1, metric.FailoverQuorum: 2.4, metric.FailoverFail: 2.5,
+		metric.FailoverScheduled: 2.6, metric.FailoverElection: 3.3, metric.FailoverPromoted: 3.302,
+		metric.FailoverConverged: 3.305, metric.FailoverRecovered: 3.305,
+	} {
 		for _, selector := range []map[string]string{nil, {"event": "kill-a"}} {
 			got := m.Value(result.Quantity{Metric: name, Selector: selector})
 			if math.Abs(got-want*1e6) > 0.5 {
