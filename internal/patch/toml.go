@@ -19,7 +19,7 @@ func Literal(value any) string {
 		return v.text
 	case Patch:
 		for _, c := range v {
-			entries = append(entries, string(c.Path)+" = "+Literal(c.Value))
+			entries = append(entries, c.Line())
 		}
 		return "{ " + strings.Join(entries, ", ") + " }"
 	case []any:
@@ -31,6 +31,9 @@ func Literal(value any) string {
 		return quote.TOML(v)
 	}
 }
+
+// Line returns c as a line of TOML, without a line break.
+func (c Change) Line() string { return string(c.Path) + " = " + Literal(c.Value) }
 
 // Number returns x as a [Change.Value] that is written without a decimal point if x is whole.
 func Number(x float64) any {
@@ -51,6 +54,15 @@ type Table struct {
 
 	Notes        map[Path]string   // by relative path, a comment on the setting
 	ElementNotes map[Path][]string // by relative path, a comment on each element of a list, which then gets a line
+}
+
+// Add appends a setting to t, with a note that may be empty. The path is the full one, and must be directly in t.
+func (t *Table) Add(path Path, value any, note string) {
+	t.Settings = append(t.Settings, Change{Path: path.Base(), Value: value})
+	if t.Notes == nil {
+		t.Notes = map[Path]string{}
+	}
+	t.Notes[path.Base()] = note
 }
 
 // Limits of the layout, in columns.

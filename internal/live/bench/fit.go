@@ -1,15 +1,13 @@
 package bench
 
 import (
-	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"gonum.org/v1/gonum/stat"
 
-	"hotslot/internal/quote"
+	"hotslot/internal/patch"
 	"hotslot/internal/text"
 	"hotslot/sim"
 	"hotslot/sim/cost"
@@ -168,34 +166,29 @@ func slowPeriods(levels []float64, interval time.Duration) host.Variability {
 
 // format returns m as a calibration file.
 func (m *machine) format(header []string, usesTLS bool) string {
-	var b strings.Builder
-	set := func(key string, value any) { fmt.Fprintf(&b, "%-11s = %s\n", key, quote.TOML(value)) }
-	for _, line := range header {
-		fmt.Fprintf(&b, "# %s\n", quote.Comment(line))
-	}
-	b.WriteString("\n[node.costs]\n")
-	b.WriteString("# CPU times outside slow periods. The speed divides all of them, including the two below.\n")
-	set("profile", baseProfile)
-	set("speed", text.Round(m.speed, 3))
-	set("event_loop", duration(m.eventLoop*m.speed).String())
-	set("connection", duration(m.connection*m.speed).String())
-	set("wake_up", text.Round(m.wakeUp, 3))
+	costs := patch.Table{Path: "node.costs", IsAligned: true}
+	costs.Comments = []string{"CPU times outside slow periods. The speed divides all of them, including the two below."}
+	costs.Add("node.costs.profile", baseProfile, "")
+	costs.Add("node.costs.speed", text.Round(m.speed, 3), "")
+	costs.Add("node.costs.event_loop", duration(m.eventLoop*m.speed), "")
+	costs.Add("node.costs.connection", duration(m.connection*m.speed), "")
+	costs.Add("node.costs.wake_up", text.Round(m.wakeUp, 3), "")
 	if usesTLS {
-		b.WriteString("# These times already include TLS.\n")
-		set("tls_connection", "0s")
-		set("tls_byte_ns", 0.0)
+		costs.Add("node.costs.tls_connection", time.Duration(0), "the times above already include TLS")
+		costs.Add("node.costs.tls_byte_ns", 0.0, "")
 	}
-	b.WriteString("\n# How the core pauses and slows down.\n")
-	set("pause_rate", fmt.Sprintf("%g/s", text.Round(min(m.PauseRate, 10_000), 3)))
+	pauses := patch.Rate(text.Round(min(m.PauseRate, 10_000), 3))
+	costs.Add("node.costs.pause_rate", pauses, "how often the core pauses")
 	if m.PauseRate > 0 {
-		set("pause_time", m.PauseTime.String())
+		costs.Add("node.costs.pause_time", m.PauseTime.String(), "")
 	}
-	set("slow_share", text.Round(m.SlowShare, 3))
+	costs.Add("node.costs.slow_share", text.Round(m.SlowShare, 3), "how much of the time it is slow")
 	if m.SlowShare > 0 {
-		set("slow_factor", text.Round(m.SlowFactor, 3))
-		set("slow_time", m.SlowTime.String())
+		costs.Add("node.costs.slow_factor", text.Round(m.SlowFactor, 3), "")
+		costs.Add("node.costs.slow_time", m.SlowTime, "")
 	}
-	b.WriteString("\n[network]\n# One way, including the time in the client and in both kernels.\n")
-	set("latency", m.latency.String())
-	return b.String()
+	network := patch.Table{Path: "network"}
+	network.Comments = []string{"One way, including the time in the client and in both kernels."}
+	network.Add("network.latency", m.latency.String(), "")
+	return patch.TOML(patch.Table{Comments: header}, costs, network)
 }

@@ -14,7 +14,7 @@ type document struct {
 
 // startTable adds an empty table, and returns it.
 func (p *document) startTable(path patch.Path) *patch.Table {
-	p.tables = append(p.tables, patch.Table{Path: path, IsAligned: true, Notes: map[patch.Path]string{}})
+	p.tables = append(p.tables, patch.Table{Path: path, IsAligned: true})
 	return p.current()
 }
 
@@ -26,9 +26,7 @@ func (p *document) set(path patch.Path, value any, note string) {
 	if table := path.Table(); p.tables == nil || p.current().Path != table {
 		p.startTable(table)
 	}
-	t := p.current()
-	t.Settings = append(t.Settings, patch.Change{Path: path.Base(), Value: value})
-	t.Notes[path.Base()] = note
+	p.current().Add(path, value, note)
 }
 
 // setList is like [document.set], but omits an empty list.
@@ -55,16 +53,16 @@ func (p *document) writeBasis(e result.Evidence) {
 	setList(p, "basis.stalls", e.Stalls, "")
 	var nodes []patch.Patch
 	for _, n := range e.Nodes {
-		var row document
-		row.set("basis.nodes.node", n.Node, "")
-		row.set("basis.nodes.address", n.Address, "")
-		row.set("basis.nodes.cpu", number(n.CPU, 4), "")
-		row.set("basis.nodes.simulated_cpu", number(min(n.SimulatedCPU, 1), 4), "")
-		row.set("basis.nodes.ops", number(n.Ops, 4), "")
-		row.set("basis.nodes.simulated_ops", number(n.SimulatedOps, 4), "")
-		row.set("basis.nodes.per_read", number(n.PerRead, 4), "")
-		row.set("basis.nodes.simulated_per_read", number(n.SimulatedPerRead, 4), "")
-		nodes = append(nodes, row.current().Settings)
+		var row patch.Table
+		row.Add("basis.nodes.node", n.Node, "")
+		row.Add("basis.nodes.address", n.Address, "")
+		row.Add("basis.nodes.cpu", number(n.CPU, 4), "")
+		row.Add("basis.nodes.simulated_cpu", number(min(n.SimulatedCPU, 1), 4), "")
+		row.Add("basis.nodes.ops", number(n.Ops, 4), "")
+		row.Add("basis.nodes.simulated_ops", number(n.SimulatedOps, 4), "")
+		row.Add("basis.nodes.per_read", number(n.PerRead, 4), "")
+		row.Add("basis.nodes.simulated_per_read", number(n.SimulatedPerRead, 4), "")
+		nodes = append(nodes, row.Settings)
 	}
 	p.set("basis.nodes", nodes, "the fit at the time of the import")
 	for _, in := range e.Inputs {

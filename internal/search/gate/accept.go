@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/quote"
+	"hotslot/internal/patch"
 	"hotslot/internal/rule"
 	"hotslot/internal/text"
 	"hotslot/result"
@@ -76,7 +76,7 @@ func approval(c *result.Changes, ch change) result.Approval {
 		// A line that the earlier scenario already has would be stale, so offer one that differs from it.
 		value += remark + "again"
 	}
-	a.Line = quote.TOMLKey("accept", ch.name) + " = " + quote.TOML(value)
+	a.Line = patch.Change{Path: patch.Key("accept", ch.name), Value: value}.Line()
 	switch written, isListed := c.After.Accept[ch.name]; {
 	case !isListed:
 		a.State = result.ApprovalMissing

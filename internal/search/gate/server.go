@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/quote"
+	"hotslot/internal/patch"
 	"hotslot/result"
 )
 
@@ -155,10 +155,7 @@ func (p *pair) offerStartup(changes []result.TrafficChange) {
 		}
 	}
 	entries = slices.Compact(slices.Sorted(slices.Values(append(entries, declared...))))
-	for i, entry := range entries {
-		entries[i] = quote.TOML(entry)
-	}
 	for _, c := range offers {
-		c.Startup = "startup = [" + strings.Join(entries, ", ") + "]"
+		c.Startup = patch.Change{Path: "startup", Value: entries}.Line()
 	}
 }
