@@ -1,5 +1,5 @@
-// Package quote makes untrusted text safe to embed in generated TOML files and
-// shell commands. Host names, keys and file names come from other people's
+// Package quote makes untrusted text safe to embed in generated TOML
+// files. Host names, keys and file names come from other people's
 // dumps and scenarios, so every generator goes through this package.
 package quote
 
@@ -10,8 +10,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/BurntSushi/toml"
-
-	"hotslot/internal/text"
 )
 
 // TOML returns the TOML literal for v, which must be a string, bool, number or
@@ -61,22 +59,4 @@ func Comment(s string) string {
 		}
 		return r
 	}, s)
-}
-
-// Command returns a shell command line with every word quoted as needed. Pass
-// positional file names through [FileArg] first.
-func Command(words ...string) string {
-	quoted := make([]string, len(words))
-	for i, word := range words {
-		quoted[i] = text.ShellQuote(word)
-	}
-	return strings.Join(quoted, " ")
-}
-
-// FileArg returns a path to the same file that cannot be mistaken for an option.
-func FileArg(path string) string {
-	if strings.HasPrefix(path, "-") {
-		return "./" + path
-	}
-	return path
 }

@@ -1,7 +1,6 @@
 package quote
 
 import (
-	"os/exec"
 	"strings"
 	"testing"
 	"time"
@@ -33,23 +32,5 @@ func TestTOMLLiterals(t *testing.T) {
 	got := TOMLf("%s %s %s %q %.1f", TOML([]string{"a", "\a"}), TOML([]int(nil)), TOML(true), time.Second, 0.25)
 	if want := `["a", "\u0007"] [] true "1s" 0.2`; got != want {
 		t.Errorf("got %s, want %s", got, want)
-	}
-}
-
-func TestCommandSurvivesShell(t *testing.T) {
-	if _, err := exec.LookPath("bash"); err != nil {
-		t.Skip("needs bash")
-	}
-	cmd := exec.Command("bash", "-c", Command(append([]string{"printf", "%s|"}, hostile...)...))
-	cmd.Dir = t.TempDir()
-	out, err := cmd.Output()
-	if want := strings.Join(hostile, "|") + "|"; err != nil || string(out) != want {
-		t.Errorf("got %q, %v, want %q", out, err, want)
-	}
-}
-
-func TestFileArg(t *testing.T) {
-	if got := Command(FileArg("--out=x"), FileArg("a-b")); got != "./--out=x a-b" {
-		t.Errorf("got %s", got)
 	}
 }

@@ -122,3 +122,21 @@ func ShellQuote(word string) string {
 	}
 	return "$'" + b.String() + "'"
 }
+
+// ShellCommand returns a shell command line with every word quoted as needed. Pass
+// positional file names through [FileArg] first.
+func ShellCommand(words ...string) string {
+	quoted := make([]string, len(words))
+	for i, word := range words {
+		quoted[i] = ShellQuote(word)
+	}
+	return strings.Join(quoted, " ")
+}
+
+// FileArg returns a path to the same file that cannot be mistaken for an option.
+func FileArg(path string) string {
+	if strings.HasPrefix(path, "-") {
+		return "./" + path
+	}
+	return path
+}

@@ -2,6 +2,7 @@ package text
 
 import (
 	"os/exec"
+	"strings"
 	"testing"
 )
 
@@ -43,5 +44,24 @@ func TestShellQuote(t *testing.T) {
 		if got, err := exec.Command(bash, "-c", "printf %s "+quoted).Output(); err != nil || string(got) != word {
 			t.Errorf("bash reads %s as %q (%v), want %q", quoted, got, err, word)
 		}
+	}
+}
+
+func TestShellCommandSurvivesShell(t *testing.T) {
+	if _, err := exec.LookPath("bash"); err != nil {
+		t.Skip("needs bash")
+	}
+	hostile := []string{"", "a b", "it's", `"\`, "$(touch x)", "`x`", "a\nb", "\a\v\x7f\u0085", "\xff", "=ls", "~"}
+	cmd := exec.Command("bash", "-c", ShellCommand(append([]string{"printf", "%s|"}, hostile...)...))
+	cmd.Dir = t.TempDir()
+	out, err := cmd.Output()
+	if want := strings.Join(hostile, "|") + "|"; err != nil || string(out) != want {
+		t.Errorf("got %q, %v, want %q", out, err, want)
+	}
+}
+
+func TestFileArg(t *testing.T) {
+	if got := ShellCommand(FileArg("--out=x"), FileArg("a-b")); got != "./--out=x a-b" {
+		t.Errorf("got %s", got)
 	}
 }
