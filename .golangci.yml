@@ -66,9 +66,9 @@ linters:
         leaves:
           files: ["**/result/*.go", "**/scenarios/*.go", "!$test"]
           list-mode: lax
-          allow: [hotslot/internal/metric]
+          allow: [hotslot/internal/metric, hotslot/internal/patch]
           deny:
-            - { pkg: hotslot, desc: results and scenario files depend only on the table of metrics }
+            - { pkg: hotslot, desc: results and scenario files depend only on metrics and patches }
         reports:
           files: ["**/reports/**", "!$test"]
           list-mode: lax

@@ -22,6 +22,7 @@ require (
 	github.com/tidwall/redcon v1.6.4
 	github.com/yuin/goldmark v1.8.8
 	golang.org/x/image v0.30.0
+	golang.org/x/sync v0.24.0
 	golang.org/x/sys v0.51.0
 	golang.org/x/term v0.49.0
 	golang.org/x/text v0.43.0

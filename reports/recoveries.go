@@ -109,8 +109,11 @@ func describeRecoveryChange(c result.RecoveryChange) string {
 		return "recovery in " + text.Seconds(r.Seconds)
 	}
 	lost := "the busiest primary"
-	if c.Loss == result.ZoneLoss {
+	switch c.Loss {
+	case result.ZoneLoss:
 		lost = "the worst zone"
+	case result.HostLoss:
+		lost = "the busiest primary's host"
 	}
 	switch {
 	case c.WorseSeeds > 0 && c.WorseSeeds < c.Seeds:

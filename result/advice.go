@@ -47,7 +47,7 @@ const (
 
 // A Retest holds the further runs that an option must pass to be recommended.
 type Retest struct {
-	Crash *Crash `json:"host_crash,omitempty"` // nil unless the option changes client or failover settings
+	Crash *Crash `json:"host_crash,omitempty"` // nil unless the option configures the client library or the servers
 	Rerun *Rerun `json:"rerun,omitempty"`      // nil if it has already missed the SLO or failed the other test
 }
 

@@ -128,6 +128,7 @@ type Loss string
 // Values of Loss.
 const (
 	PrimaryLoss Loss = "primary" // the busiest primary is killed
+	HostLoss    Loss = "host"    // the machine of the busiest primary goes silent
 	ZoneLoss    Loss = "zone"    // the machines of one availability zone crash
 )
 

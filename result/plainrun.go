@@ -3,14 +3,16 @@ package result
 import (
 	"regexp"
 	"strings"
+
+	"hotslot/internal/patch"
 )
 
 // A PlainRun is one strategy of the ordinary scenario that confirms a capacity answer. Readers
 // repeat it with simulate run.
 type PlainRun struct {
-	Name string   `json:"name"`
-	Base string   `json:"base"`          // the strategy of the original scenario that it starts from
-	Set  []string `json:"set,omitempty"` // its changes to that strategy, as path=value
+	Name string      `json:"name"`
+	Base string      `json:"base"`          // the strategy of the original scenario that it starts from
+	Set  patch.Patch `json:"set,omitempty"` // its changes to that strategy; path=value in JSON
 	// Thresholds holds the conditions that the run must meet. It is empty if Misses is set.
 	Thresholds []string `json:"thresholds,omitempty"`
 	Misses     string   `json:"misses,omitzero"` // a condition that the run is expected to miss

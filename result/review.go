@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/patch"
 )
 
 // ReviewSchema identifies the JSON format of a [Review].
@@ -133,15 +134,15 @@ func (t *ReviewTarget) Limit(r NodeResource) (share float64) {
 type Option struct {
 	Strategy string `json:"strategy"` // of the scenario
 	// the overrides of that strategy that give the cluster, as path=value
-	Settings       []string `json:"settings"`
-	NodeType       string   `json:"node_type,omitzero"` // empty if unknown
-	Cores          float64  `json:"cpu_limit,omitzero"` // of each pod, if there is no node type; likewise for PodMemory
-	PodMemory      int64    `json:"memory_limit_bytes,omitzero"`
-	Shards         int      `json:"shards"`
-	Replicas       int      `json:"replicas"`              // of the shard that has the most
-	FewestReplicas int      `json:"fewest_replicas"`       // of any shard
-	NeedsQuorum    bool     `json:"needs_quorum,omitzero"` // a failover takes a majority of the primaries
-	Changes        []Change `json:"changes"`               // the other differences from today's cluster
+	Settings       patch.Patch `json:"settings"`
+	NodeType       string      `json:"node_type,omitzero"` // empty if unknown
+	Cores          float64     `json:"cpu_limit,omitzero"` // of each pod, if there is no node type; likewise for PodMemory
+	PodMemory      int64       `json:"memory_limit_bytes,omitzero"`
+	Shards         int         `json:"shards"`
+	Replicas       int         `json:"replicas"`              // of the shard that has the most
+	FewestReplicas int         `json:"fewest_replicas"`       // of any shard
+	NeedsQuorum    bool        `json:"needs_quorum,omitzero"` // a failover takes a majority of the primaries
+	Changes        []Change    `json:"changes"`               // the other differences from today's cluster
 
 	Verdict   Verdict           `json:"verdict,omitzero"` // empty if it has missed nothing, but has not had every run
 	Checks    Checks            `json:"runs"`             // the first is in normal operation

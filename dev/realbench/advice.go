@@ -3,6 +3,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"embed"
 	"errors"
@@ -20,6 +21,7 @@ import (
 	"time"
 
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/advice"
 	"hotslot/result"
@@ -134,21 +136,24 @@ func checkAdvice(ctx context.Context, o options, out io.Writer) error {
 	return fmt.Errorf("%d of %d predictions failed", failed, len(all))
 }
 
+// A reader loads a situation with the given options.
+type reader func(scenario.Options) (*scenario.Scenario, error)
+
 // predict returns the changes to check for a situation, starting with the first suggestion that can be applied.
 func predict(ctx context.Context, file string, cpu float64) ([]*change, error) {
 	text, err := situations.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}
-	run := experiment.NewSession(0).Run
 	read := func(o scenario.Options) (*scenario.Scenario, error) {
 		o.Set = append(o.Set, "node.costs.pause_rate=0/s") // The measured CPU time does not include pauses.
 		return scenario.Parse(file, text, o)
 	}
-	simulate := func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
-		return run(ctx, s, experiment.Options{})
+	s, err := read(scenario.Options{})
+	if err != nil {
+		return nil, err
 	}
-	a, err := advice.Find(ctx, read, "", simulate)
+	a, err := advice.Find(ctx, lab.New(lab.Options{}), s)
 	if err != nil {
 		return nil, err
 	}
@@ -164,8 +169,11 @@ func predict(ctx context.Context, file string, cpu float64) ([]*change, error) {
 	if i > 0 {
 		fmt.Fprintf(os.Stderr, "the load generator cannot apply %s; checking %s\n", a.Mitigations[0].Name, first.Name)
 	}
-	s, err := read(scenario.Options{ExtraStrategies: first.Settings})
-	if err != nil {
+	if !bytes.Contains(text, []byte("[strategy.")) { // The first strategy in a file replaces the default one.
+		text = fmt.Append(text, "\n[strategy.baseline]")
+	}
+	text = fmt.Append(text, "\n", first.Settings)
+	if s, err = read(scenario.Options{}); err != nil {
 		return nil, err
 	}
 	var all []*change
@@ -178,11 +186,8 @@ func predict(ctx context.Context, file string, cpu float64) ([]*change, error) {
 			strategy:  after.Name,
 			suggested: after.Name == first.Name,
 		}
-		pair := scenario.Options{
-			ExtraStrategies: first.Settings,
-			Strategies:      []string{s.Strategies[0].Name, after.Name},
-		}
-		if err := c.simulate(ctx, read, simulate, pair, cpu); err != nil {
+		pair := scenario.Options{Strategies: []string{s.Strategies[0].Name, after.Name}}
+		if err := c.simulate(ctx, read, pair, cpu); err != nil {
 			return nil, err
 		}
 		all = append(all, c)
@@ -200,7 +205,7 @@ var playable = regexp.MustCompile(
 // checkPlayable returns an error if a strategy has a setting that the load generator would ignore.
 func checkPlayable(s scenario.Strategy) error {
 	for _, c := range s.Changes {
-		if !playable.MatchString(c.Path) {
+		if !playable.MatchString(string(c.Path)) {
 			return fmt.Errorf("strategy %s: the load generator cannot apply %s", s.Name, c.Path)
 		}
 	}
@@ -213,17 +218,17 @@ func checkPlayable(s scenario.Strategy) error {
 // the nodes use at most cpu cores in total. A request costs more on a node that is often idle, so
 // the prediction must be made at the same load as the measurement.
 func (c *change) simulate(
-	ctx context.Context, read advice.Reader, simulate advice.Simulator, pair scenario.Options, cpu float64,
+	ctx context.Context, read reader, pair scenario.Options, cpu float64,
 ) error {
 	const minLoad = 1.0 / 1024
 	for pair.Load = 1; pair.Load >= minLoad; pair.Load /= 2 {
-		total, err := c.simulateAt(ctx, read, simulate, pair)
+		total, err := c.simulateAt(ctx, read, pair)
 		if err != nil {
 			return err
 		}
 		if total <= cpu {
 			c.repredict = func() error {
-				_, err := c.simulateAt(ctx, read, simulate, pair)
+				_, err := c.simulateAt(ctx, read, pair)
 				return err
 			}
 			return nil
@@ -234,7 +239,7 @@ func (c *change) simulate(
 
 // simulateAt is like simulate for one load. It returns the cores that the nodes of the busier strategy use.
 func (c *change) simulateAt(
-	ctx context.Context, read advice.Reader, simulate advice.Simulator, pair scenario.Options,
+	ctx context.Context, read reader, pair scenario.Options,
 ) (float64, error) {
 	s, err := read(pair)
 	if err != nil {
@@ -243,7 +248,7 @@ func (c *change) simulateAt(
 	for i, d := range c.sendTime {
 		s.Strategies[i].Settings.Client.CPUPerCommand = sim.Constant(d)
 	}
-	r, err := simulate(ctx, s)
+	r, err := experiment.Run(ctx, s, experiment.Options{})
 	if err != nil {
 		return 0, err
 	}

@@ -22,6 +22,7 @@ import (
 	"hotslot/internal/live/importer"
 	"hotslot/internal/live/importer/fit"
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/advice"
 	"hotslot/internal/search/capacity"
@@ -149,16 +150,14 @@ func measureChange(ctx context.Context, o options, library string, changed *scen
 // out those that rest on an assumption, because a real cluster cannot split or move a made-up key.
 func adviseOn(ctx context.Context, e *evidence.Evidence) (*result.Advice, []*scenario.Strategy, error) {
 	const beyondLimit = 1.2
-	run := experiment.NewSession(0).Run
-	simulate := func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
-		return run(ctx, s, experiment.Options{})
-	}
+	l := lab.New(lab.Options{})
 	// Keep the busiest tenant's name, because the load generators use it to find that tenant's workloads.
 	draft, load := importer.NewDraft(e, importer.Options{Keep: []string{"acme"}}), 1.0
-	if _, err := fit.Calibrate(ctx, draft, simulate); err != nil {
+	if _, err := fit.Calibrate(ctx, l, draft); err != nil {
 		return nil, nil, err
 	}
-	read := func(o scenario.Options) (*scenario.Scenario, error) {
+	read := func(strategy, pasted string) (*scenario.Scenario, error) {
+		o := scenario.Options{Strategies: []string{strategy}}
 		o.Load, o.Set = load, append(o.Set, "seeds=1", "duration=500ms", "warmup=100ms")
 		// Cores that are five times slower saturate at a load that takes less time to simulate.
 		o.Set = append(o.Set, "node.costs.speed=0.2", `slo=["p99 < 25ms", "errors.rate == 0"]`)
@@ -167,22 +166,22 @@ func adviseOn(ctx context.Context, e *evidence.Evidence) (*result.Advice, []*sce
 				o.Set = append(o.Set, fmt.Sprintf("workload.%s.purpose=%s", w.Name, purposes[prefix]))
 			}
 		}
-		if o.Strategies == nil {
-			o.Strategies = []string{"now"}
-		}
-		return scenario.Parse("imported.toml", []byte(draft.String()), o)
+		return scenario.Parse("imported.toml", []byte(draft.String()+"\n"+pasted), o)
 	}
-	imported, err := read(scenario.Options{})
+	imported, err := read("now", "")
 	if err != nil {
 		return nil, nil, err
 	}
-	searcher := capacity.NewSearcher(imported, experiment.Options{})
+	searcher := capacity.NewSearcher(l, imported)
 	most, err := searcher.MaxThroughput(ctx, capacity.Query{Fidelity: capacity.Estimated})
 	if err != nil {
 		return nil, nil, err
 	}
 	load = beyondLimit * float64(most.Factor[1])
-	a, err := advice.Find(ctx, read, "now", simulate)
+	if imported, err = read("now", ""); err != nil {
+		return nil, nil, err
+	}
+	a, err := advice.Find(ctx, l, imported)
 	if err != nil {
 		return a, nil, err
 	}
@@ -192,7 +191,7 @@ func adviseOn(ctx context.Context, e *evidence.Evidence) (*result.Advice, []*sce
 		if !option.SLO.IsMet() || m.RestsOnGuess {
 			continue
 		}
-		s, err := read(scenario.Options{ExtraStrategies: m.Settings, Strategies: []string{m.Name}})
+		s, err := read(m.Name, m.Settings)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -217,7 +216,7 @@ func underLoad(
 			switch c.Path {
 			case "cluster.primaries", "cluster.replicas", "cluster.slots", "cluster.balance", "cluster.isolate":
 			default:
-				changes[c.Path] = c.Value
+				changes[string(c.Path)] = c.Value
 			}
 		}
 		for _, w := range changed.Settings.Workloads {

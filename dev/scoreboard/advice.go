@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/advice"
 	"hotslot/result"
@@ -82,13 +83,11 @@ func losesWork(fixed, today *result.Strategy) bool {
 
 // advise returns the advice for a case, and its first recommendation that meets the SLO with all the work.
 func advise(ctx context.Context, c *Case) (*result.Advice, *result.Mitigation, error) {
-	read := func(o scenario.Options) (*scenario.Scenario, error) {
-		return scenario.Parse("case.toml", []byte(c.Text), o)
+	s, err := scenario.Parse("case.toml", []byte(c.Text), scenario.Options{})
+	if err != nil {
+		return nil, nil, err
 	}
-	run := experiment.NewSession(0).Run
-	a, err := advice.Find(ctx, read, "", func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
-		return run(ctx, s, experiment.Options{Jobs: 1})
-	})
+	a, err := advice.Find(ctx, lab.New(lab.Options{Options: experiment.Options{Jobs: 1}}), s)
 	switch {
 	case err != nil && !errors.Is(err, advice.ErrNoProblem):
 		return nil, nil, err

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/capacity"
 	"hotslot/internal/search/review"
@@ -231,7 +231,7 @@ rate = "1000/s"
 		if err != nil {
 			t.Fatal(err)
 		}
-		c, err := capacity.NewSearcher(s, experiment.Options{}).MaxThroughput(t.Context(), capacity.Query{})
+		c, err := capacity.NewSearcher(lab.New(lab.Options{Operations: lab.DefaultOperations}), s).MaxThroughput(t.Context(), capacity.Query{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -12,6 +12,7 @@ import (
 	"hotslot/internal/live/importer/fit"
 	"hotslot/internal/quote"
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
 	"hotslot/result"
@@ -116,11 +117,9 @@ func (c *Case) roundTrip(ctx context.Context, keep func() bool) (before, after *
 	if err != nil {
 		return nil, nil, err
 	}
-	options := experiment.Options{Jobs: 1}
+	l := lab.New(lab.Options{Options: experiment.Options{Jobs: 1}})
 	draft := importer.NewDraft(e, importer.Options{})
-	if _, err := fit.Calibrate(ctx, draft, func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
-		return experiment.Run(ctx, s, options)
-	}); err != nil {
+	if _, err := fit.Calibrate(ctx, l, draft); err != nil {
 		return nil, nil, err
 	}
 	slo := []string{"errors.rate < 0.1%"}
@@ -143,7 +142,7 @@ func (c *Case) roundTrip(ctx context.Context, keep func() bool) (before, after *
 	if err != nil {
 		return nil, nil, err
 	}
-	return before, after, experiment.RunCases(ctx, s, after, options)
+	return before, after, l.RunCases(ctx, s, after)
 }
 
 // collect runs s and reads what its nodes report, one file for each node. It always reads the last

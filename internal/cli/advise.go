@@ -10,8 +10,8 @@ import (
 	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/quote"
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/advice"
 	"hotslot/internal/search/capacity"
@@ -36,10 +36,10 @@ func (m *Main) adviseCommand() *cobra.Command {
 recommend the best change to the application and the best change to the servers.
 Each row is a plain run with the scenario's seeds, duration and SLO.
 
-A recommendation must also pass a longer run. If it changes client or failover
-settings, it must not break the recovery from a host crash. It comes with settings to
-paste into the scenario. A change that is not always safe has a caveat, which a
-workload's purpose can often settle.`,
+A recommendation must also pass a longer run. If it configures the clients or the
+servers, it must also pass the test of failures that compare applies. It comes with
+settings to paste into the scenario. A change that is not always safe has a caveat,
+which a workload's purpose can often settle.`,
 		Example: `  simulate advise hot-counter
   simulate advise hot-counter --strategy baseline --load 1.5 --slo 'p99 < 2ms'`,
 		Args:              argsBetween(1, 1),
@@ -68,7 +68,6 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	if strings.Contains(f.strategy, ",") {
 		return fmt.Errorf("--strategy %s: advise works on one strategy at a time", f.strategy)
 	}
-	simulate := m.simulateWithProgress(file, f.quiet)
 	start, options := time.Now(), experiment.Options{Jobs: f.jobs}
 	asked := f.overrides
 	if f.strategy != "" {
@@ -92,10 +91,7 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	if f.format == htmlFormat || f.out != "" {
 		options.Playback = new(experiment.Focus)
 	}
-	a, err := advice.Find(m.interruptible(ctx), adviceReader(file, f.overrides), f.strategy,
-		func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
-			return simulate(ctx, s, options)
-		})
+	a, err := advice.Find(m.interruptible(ctx), lab.New(m.labOptions(file, f.quiet, options)), loaded[0])
 	if a == nil {
 		m.printScenarioErrors(err, file, false)
 		return statusForError(err)
@@ -116,7 +112,7 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	case errors.Is(err, advice.ErrNoProblem):
 		m.warn("%s: %v. To set a stricter target, add one such as --slo 'p99 < 1ms'. To find the headroom, run: %s",
 			file, err,
-			commandLine(append([]string{"capacity", quote.FileArg(file)}, f.given("strategy", "slo", "set")...)...))
+			commandLine(append([]string{"capacity", text.FileArg(file)}, f.given("strategy", "slo", "set")...)...))
 	}
 	if err := adviceAnswer.deliver(m, to, a); err != nil {
 		return m.fail(err)
@@ -125,15 +121,4 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 		return exitInterrupted
 	}
 	return nil
-}
-
-// adviceReader returns a reader of the scenario file with the overrides of the command line. It leaves the
-// strategies to the search.
-func adviceReader(file string, flags scenario.Options) advice.Reader {
-	return func(o scenario.Options) (*scenario.Scenario, error) {
-		o.Set, o.Load, o.Duration = flags.Set, flags.Load, flags.Duration
-		o.SLO, o.Seeds = flags.SLO, flags.Seeds
-		o.AllowExternalFiles = flags.AllowExternalFiles
-		return readScenario(file, o)
-	}
 }

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"hotslot/internal/quote"
 	"hotslot/internal/system/outdir"
+	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/reports/doc"
 	"hotslot/reports/page"
@@ -122,7 +122,7 @@ func (to destination) confirmationCommand() string {
 		return runCommandLine([]string{saved})
 	}
 	copied := filepath.Join(filepath.Dir(to.inputs[0]), confirmationFile)
-	return quote.Command("cp", "-i", quote.FileArg(saved), quote.FileArg(copied)) + " && " +
+	return text.ShellCommand("cp", "-i", text.FileArg(saved), text.FileArg(copied)) + " && " +
 		runCommandLine([]string{copied})
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/run/runner"
 	"hotslot/internal/scenario"
 	"hotslot/internal/system/outdir"
@@ -128,16 +129,16 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exitStatus
 	start := time.Now()
 	var r *result.Result
 	err := b.recoverPanic(b.commandForSeeds(file, s.Seed, s.Seeds, b.flags.given("strategy")...), func() (err error) {
-		r, err = req.Run(ctx, s, b.simulateWithProgress(file, b.flags.quiet), experiment.Options{
+		r, err = req.Run(ctx, s, b.labOptions(file, b.flags.quiet, experiment.Options{
 			Jobs:   jobs,
 			Events: b.flags.events != "",
 			Dumps:  b.flags.dumps,
 			Cache:  b.flags.cache,
-		})
+		}))
 		if err != nil {
 			return err
 		}
-		err = experiment.RunCases(ctx, s, r, experiment.Options{Jobs: jobs, Cache: b.flags.cache})
+		err = lab.New(lab.Options{Options: experiment.Options{Jobs: jobs, Cache: b.flags.cache}}).RunCases(ctx, s, r)
 		if err != nil && ctx.Err() == nil {
 			r = nil
 		} else if err != nil {

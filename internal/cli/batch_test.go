@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"hotslot/internal/run/experiment"
-	"hotslot/internal/run/runner"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/checker"
@@ -262,7 +262,7 @@ func TestInterruptedCommands(t *testing.T) {
 }
 
 // failOn returns a simulator that fails with err for one file and runs the others.
-func failOn(file string, err error) runner.Simulator {
+func failOn(file string, err error) lab.Simulator {
 	return func(ctx context.Context, s *scenario.Scenario, opts experiment.Options) (*result.Result, error) {
 		if s.File == file {
 			return nil, err

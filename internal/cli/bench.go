@@ -14,6 +14,8 @@ import (
 
 	"hotslot/internal/live/bench"
 	"hotslot/internal/live/evidence"
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/system/outdir"
@@ -133,7 +135,7 @@ func (m *Main) bench(ctx context.Context, file string, f *benchFlags) error {
 	if err := benchAnswer.check(f.to); err != nil {
 		return m.fail(err)
 	}
-	f.options.Simulate = m.simulateWithProgress("simulating", false)
+	f.options.Lab = lab.New(m.labOptions("simulating", false, experiment.Options{}))
 	f.options.OnRun = func(strategy string, r result.BenchRun) {
 		fmt.Fprintf(m.Stderr, "measured %s at %s\n", strategy, text.Rate.Number(r.Offered))
 	}

@@ -13,8 +13,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"hotslot/internal/metric"
-	"hotslot/internal/quote"
+	"hotslot/internal/patch"
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/threshold"
 	"hotslot/internal/search/capacity"
@@ -36,7 +37,7 @@ type capacityFlags struct {
 }
 
 func (m *Main) capacityCommand() *cobra.Command {
-	f := &capacityFlags{question: capacity.Options{Load: 1, Operations: capacity.DefaultOperations}}
+	f := &capacityFlags{question: capacity.Options{Load: 1, Options: lab.Options{Operations: lab.DefaultOperations}}}
 	f.cmd = &cobra.Command{
 		Use:   "capacity SCENARIO",
 		Short: "Find the maximum throughput of each strategy",
@@ -95,11 +96,11 @@ func (f *capacityFlags) setVary(value string) error {
 	from, to, ok := strings.Cut(values, "..")
 	lo, err1 := strconv.Atoi(from)
 	hi, err2 := strconv.Atoi(to)
-	if !ok || err1 != nil || err2 != nil || lo < 1 || lo > hi {
+	if !ok || patch.Path(path).Keys() == nil || err1 != nil || err2 != nil || lo < 1 || lo > hi {
 		return fmt.Errorf("invalid range %q: expected PATH=MIN..MAX with positive integers, "+
 			"such as cluster.primaries=3..64", value)
 	}
-	f.question.Vary, f.question.From, f.question.To = path, lo, hi
+	f.question.Vary, f.question.From, f.question.To = patch.Path(path), lo, hi
 	return nil
 }
 
@@ -138,7 +139,7 @@ func (f *capacityFlags) part(file string, s *scenario.Scenario) savedPart {
 	q := &f.question
 	asked := &result.Capacity{
 		Load:       q.Load,
-		Vary:       q.Vary,
+		Vary:       string(q.Vary),
 		From:       q.From,
 		To:         q.To,
 		MaxCPU:     q.MaxCPU,
@@ -166,7 +167,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 		s, err := readScenario(file, scenario.Options{
 			Strategies:         f.Strategies,
 			AllowExternalFiles: f.AllowExternalFiles,
-			Set:                []string{fmt.Sprintf("%s=%d", q.Vary, q.To)},
+			Set:                patch.Set(q.Vary, q.To).Strings(),
 		})
 		if err == nil {
 			m.warnOfOverrides(file, s)
@@ -204,7 +205,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	}
 	if all, ok := errors.AsType[scenario.Errors](err); ok {
 		for i := range all { // The overrides of a search step come from these flags.
-			if all[i].File == "--set" {
+			if all[i].File == scenario.PatchSource {
 				all[i].File = strings.Join(f.given("vary", "kill"), " ")
 			}
 		}
@@ -244,10 +245,10 @@ func (m *Main) printCapacity(
 		runs = slices.Concat(runs, strategy.Runs, strategy.LimitRuns)
 	}
 	if runs != nil {
-		if saved, err := s.Derive(runs...); err != nil {
+		if text, err := s.Export(runs...); err != nil {
 			m.warn("the plain runs do not fit in one scenario: %v", err)
 		} else {
-			c.Text = saved.Text
+			c.Text = text
 		}
 	}
 	c.AdviseCommand = adviseCommand(c, file, o)
@@ -270,7 +271,7 @@ func adviseCommand(c *result.Capacity, file string, o scenario.Options) string {
 		if !s.NoLoadPasses() || s.Certainty == result.Bounded || c.Vary == "" || c.Killed != "" {
 			continue
 		}
-		args := []string{"advise", quote.FileArg(file)}
+		args := []string{"advise", text.FileArg(file)}
 		for _, set := range o.Set {
 			args = append(args, "--set", set)
 		}

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"hotslot/internal/run/runner"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/system/proclimit"
 	"hotslot/internal/text"
 	"hotslot/reports"
@@ -24,7 +24,7 @@ type Main struct {
 	Env              func(name string) string // looks up an environment variable
 	Width            int                      // width of Stdout in columns, or 0 if it is not a terminal
 	StderrIsTerminal bool                     // whether Stderr is a terminal
-	Simulate         runner.Simulator
+	Simulate         lab.Simulator
 	// CatchInterrupt returns a context that the first interrupt cancels, so that a partial
 	// result can be reported. If CatchInterrupt is nil, an interrupt kills the process.
 	CatchInterrupt func(context.Context) context.Context

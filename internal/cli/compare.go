@@ -15,8 +15,8 @@ import (
 
 	"hotslot/internal/live/evidence"
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
-	"hotslot/internal/search/availability"
 	"hotslot/internal/search/capacity"
 	"hotslot/internal/search/checkout"
 	"hotslot/internal/search/gate"
@@ -51,8 +51,8 @@ seeds: those of the saved result, or else those of AFTER. The comparison covers
 latency, errors, data loss, the use of every resource, and the monthly cost.
 For an application that "simulate record" has recorded, it names the command that
 adds a hot key, round trips, growth or load. If both arguments are scenarios and more
-than their traffic may differ, each also loses its busiest primary and each zone at
-a light load, and the worst recoveries are compared.
+than their traffic may differ, each also loses its busiest primary, that primary's
+host and each zone at a light load, and the worst recoveries are compared.
 
 The first line says whether the change passed, and why. Fewer replicas, weaker
 persistence and loosened thresholds are reported as warnings. The github format
@@ -199,10 +199,11 @@ func (m *Main) compareSides(
 		if s == nil {
 			continue
 		}
+		t := lab.AsWritten(s)
 		if other := both[1-i]; other != nil {
-			s.Seed, s.Seeds, s.AutoSeeds = other.Seeds[0], len(other.Seeds), false
+			t.Seed, t.Seeds = other.Seeds[0], len(other.Seeds)
 		}
-		r, err := m.simulateWithProgress(files[i], f.quiet)(ctx, s, options)
+		r, err := lab.New(m.labOptions(files[i], f.quiet, options)).RunOne(ctx, t)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", files[i], err)
 		}
@@ -213,15 +214,8 @@ func (m *Main) compareSides(
 		return nil, err
 	}
 	if !f.noFailures && !slices.Contains(scenarios[:], nil) {
-		simulate := func(s *scenario.Scenario) (*result.Result, error) {
-			return m.simulateWithProgress("failures", f.quiet)(ctx, s, options)
-		}
-		comparer := availability.Comparer{
-			Scenarios: scenarios,
-			Tolerance: c.Tolerance,
-			Simulate:  simulate,
-		}
-		if err := gate.AddRecoveries(c, comparer); err != nil {
+		failures := lab.New(m.labOptions("failures", f.quiet, options))
+		if err := gate.AddRecoveries(ctx, failures, c, scenarios); err != nil {
 			return nil, fmt.Errorf("testing failures, which --no-failures skips: %w", err)
 		}
 	}

@@ -1,10 +1,8 @@
 package cli
 
-import (
-	"hotslot/internal/quote"
-)
+import "hotslot/internal/text"
 
 // commandLine returns the shell command that runs simulate with args.
 func commandLine(args ...string) string {
-	return quote.Command(append([]string{"simulate"}, args...)...)
+	return text.ShellCommand(append([]string{"simulate"}, args...)...)
 }

@@ -16,12 +16,11 @@ import (
 	"hotslot/internal/live/importer"
 	"hotslot/internal/live/importer/fit"
 	"hotslot/internal/run/experiment"
-	"hotslot/internal/scenario"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/system/outdir"
 	"hotslot/internal/text"
 	"hotslot/reports/doc"
-	"hotslot/result"
 )
 
 // importFlags are the flags of the import command.
@@ -128,12 +127,10 @@ func (m *Main) importCluster(ctx context.Context, sources []string, f *importFla
 		return err
 	}
 	draft := importer.NewDraft(e, f.draft)
-	simulate := m.simulateWithProgress("calibrating", false)
-	report, err := fit.Calibrate(ctx, draft, func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
-		return simulate(ctx, s, experiment.Options{})
-	})
+	l := lab.New(m.labOptions("calibrating", false, experiment.Options{}))
+	report, err := fit.Calibrate(ctx, l, draft)
 	if err == nil {
-		err = report.FindHeadroom(ctx, experiment.Options{})
+		err = report.FindHeadroom(ctx, l)
 	}
 	for _, note := range e.Notes { // calibration may add to them
 		m.warn("%s", text.Clean(note))

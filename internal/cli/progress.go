@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"sync"
@@ -10,10 +9,9 @@ import (
 	"github.com/schollz/progressbar/v3"
 
 	"hotslot/internal/run/experiment"
-	"hotslot/internal/run/runner"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
-	"hotslot/result"
 )
 
 // A progress draws a progress bar with the elapsed and remaining time.
@@ -38,19 +36,14 @@ func (m *Main) newProgress(title string, quiet bool) *progress {
 	return p
 }
 
-// simulateWithProgress returns m.Simulate with a progress bar during each call.
-// Repeated calls are numbered as rounds.
-func (m *Main) simulateWithProgress(title string, quiet bool) runner.Simulator {
-	p := m.newProgress(title, quiet)
-	return func(ctx context.Context, s *scenario.Scenario, opts experiment.Options) (*result.Result, error) {
-		var err error
-		if opts.Jobs, err = fitJobs(m.budget, opts.Jobs, s); err != nil {
-			return nil, err
-		}
-		defer p.clear()
-		p.update(0, len(s.Strategies)*s.Seeds)
-		opts.Progress = p.update
-		return m.Simulate(ctx, s, opts)
+// labOptions returns the options of a lab whose runs fit in memory, with a progress bar for each batch.
+// Repeated batches are numbered as rounds.
+func (m *Main) labOptions(title string, quiet bool, o experiment.Options) lab.Options {
+	o.Progress = m.newProgress(title, quiet).update
+	return lab.Options{
+		Options:  o,
+		Simulate: m.Simulate,
+		MaxJobs:  func(s *scenario.Scenario) (int, error) { return fitJobs(m.budget, o.Jobs, s) },
 	}
 }
 
@@ -80,8 +73,11 @@ func (m *Main) showWait(title string, d time.Duration) (done func()) {
 }
 
 // update shows that done of total steps have finished. If done is not greater
-// than in the previous call, a new round has started.
+// than in the previous call, a new round has started. A total of 0 erases the bar.
 func (p *progress) update(done, total int) {
+	if total == 0 {
+		p.clear()
+	}
 	if p.terminal == nil || total == 0 {
 		return
 	}

@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/quote"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/sim/cluster"
 )
@@ -93,7 +93,7 @@ func (m *Main) annotateErrors(file string, err error) {
 func runCommandLine(files []string, flags ...string) string {
 	words := []string{"run"}
 	for _, file := range files {
-		words = append(words, quote.FileArg(file))
+		words = append(words, text.FileArg(file))
 	}
 	return commandLine(append(words, flags...)...)
 }

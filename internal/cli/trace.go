@@ -62,15 +62,16 @@ func (m *Main) trace(ctx context.Context, file string, f *traceFlags) error {
 	if err := checkOneStrategy(loaded[0], f.Strategies); err != nil {
 		return err
 	}
-	simulate := func(ctx context.Context, s *scenario.Scenario, opts experiment.Options) (*result.Result, error) {
-		r, err := m.simulateWithProgress(file, false)(ctx, s, opts)
+	options := m.labOptions(file, false, experiment.Options{})
+	options.Simulate = func(ctx context.Context, s *scenario.Scenario, o experiment.Options) (*result.Result, error) {
+		r, err := m.Simulate(ctx, s, o)
 		if err == nil {
 			m.warnIfIdle(file, s, r)
 		}
 		return r, err
 	}
 	req := &runner.Request{File: file, Options: f.Options, Trace: &f.trace}
-	stories, err := req.Stories(m.interruptible(ctx), loaded[0], simulate)
+	stories, err := req.Stories(m.interruptible(ctx), loaded[0], options)
 	if errors.As(err, new(runner.UsageError)) {
 		return err
 	} else if err != nil {

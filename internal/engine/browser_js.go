@@ -4,7 +4,8 @@ import (
 	"strings"
 	"syscall/js"
 
-	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
+	"hotslot/workloads"
 )
 
 // serveBrowser handles requests from an HTML report and never returns. It
@@ -18,12 +19,13 @@ func serveBrowser() {
 	if onReady.Type() != js.TypeFunction {
 		return
 	}
-	simulate := experiment.NewSession(0).Run
+	var opts lab.Options
+	opts.Keys = workloads.NewCache() // Most requests differ only in a setting that leaves the keys as they are.
 	onReady.Invoke(js.FuncOf(func(_ js.Value, args []js.Value) any {
 		request, callback := args[0].String(), args[1]
 		// File access needs the JavaScript event loop, which is blocked until
 		// this function returns.
-		go func() { callback.Invoke(string(respond(strings.NewReader(request), simulate))) }()
+		go func() { callback.Invoke(string(respond(strings.NewReader(request), opts))) }()
 		return nil
 	}))
 	select {}

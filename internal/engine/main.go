@@ -16,7 +16,7 @@ import (
 	"io"
 	"os"
 
-	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/run/runner"
 	"hotslot/internal/scenario"
 	"hotslot/internal/system/confine"
@@ -44,7 +44,7 @@ func writeResult(out io.Writer, in io.Reader) error {
 	if err != nil {
 		return err
 	}
-	res, err := req.Run(context.Background(), s, experiment.Run, experiment.Options{})
+	res, err := req.Run(context.Background(), s, lab.Options{})
 	if err != nil {
 		return err
 	}
@@ -88,9 +88,9 @@ type response struct {
 }
 
 // respond runs the request read from in and returns a response as JSON.
-func respond(in io.Reader, simulate runner.Simulator) []byte {
+func respond(in io.Reader, opts lab.Options) []byte {
 	var resp response
-	if err := resp.fill(in, simulate); err != nil {
+	if err := resp.fill(in, opts); err != nil {
 		resp.Error = err.Error()
 	}
 	data, err := json.Marshal(resp)
@@ -100,7 +100,7 @@ func respond(in io.Reader, simulate runner.Simulator) []byte {
 	return data
 }
 
-func (resp *response) fill(in io.Reader, simulate runner.Simulator) error {
+func (resp *response) fill(in io.Reader, opts lab.Options) error {
 	req, err := decodeRequest[pageRequest](in)
 	if err != nil {
 		return err
@@ -110,7 +110,7 @@ func (resp *response) fill(in io.Reader, simulate runner.Simulator) error {
 		if err != nil {
 			return err
 		}
-		resp.View, err = figuresim.NewBuilder(context.Background(), pageFiles, req.File, string(source), simulate).
+		resp.View, err = figuresim.NewBuilder(context.Background(), pageFiles, req.File, string(source), opts).
 			View(req.Figure)
 		return err
 	}
@@ -120,10 +120,10 @@ func (resp *response) fill(in io.Reader, simulate runner.Simulator) error {
 		return err
 	}
 	if req.Trace != nil {
-		resp.Stories, err = req.Stories(context.Background(), s, simulate)
+		resp.Stories, err = req.Stories(context.Background(), s, opts)
 		return err
 	}
-	res, err := req.Run(context.Background(), s, simulate, experiment.Options{})
+	res, err := req.Run(context.Background(), s, opts)
 	if err != nil {
 		return err
 	}

@@ -16,7 +16,7 @@ import (
 
 	_ "hotslot" // provides the engine's source code
 	"hotslot/internal/engine/enginesource"
-	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 )
 
 const tinyScenario = `duration = "100ms"
@@ -70,7 +70,7 @@ func TestRespond(t *testing.T) {
 			`"primary 3"`},
 		{`{"fiel": "tiny.toml"}`, "", "error", "fiel"},
 	} {
-		data := respond(strings.NewReader(test.request), experiment.Run)
+		data := respond(strings.NewReader(test.request), lab.Options{})
 		var fields map[string]json.RawMessage
 		var resp struct{ Args []string }
 		if json.Unmarshal(data, &fields) != nil || json.Unmarshal(data, &resp) != nil {

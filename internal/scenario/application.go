@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/patch"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario/application"
 	"hotslot/internal/scenario/schema"
@@ -181,27 +180,6 @@ func (b *binder) checkPattern(t *value, name string, p workloads.Pattern) {
 	}
 	b.failIf(p.Tags > 0 && !keypattern.HasVariableTag(name), t.at("tag_count"),
 		`applies only to a pattern with a variable hash tag, such as "{*}:cart:*". Remove it`)
-}
-
-// valueOf converts a [patch.Change.Value] whose tables have no dotted keys, and gives it the position of at.
-func valueOf(at *value, data any) *value {
-	switch data := patch.Plain(data).(type) {
-	case patch.Patch:
-		t := newTable()
-		for _, c := range data {
-			key := c.Path.Keys()[0]
-			t.set(key, expandShorthand(key, valueOf(at, c.Value)))
-		}
-		return at.with(t)
-	case []any:
-		list := make([]*value, len(data))
-		for i, element := range data {
-			list[i] = valueOf(at, element)
-		}
-		return at.with(list)
-	default:
-		return at.with(data)
-	}
 }
 
 // inherit copies to the workload t those of the space-separated settings that it accepts. From may be nil.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/patch"
 	"hotslot/result"
 	"hotslot/sim/wire"
 )
@@ -56,7 +57,7 @@ func TestApplicationBecomesWorkloads(t *testing.T) {
 		t.Errorf("got%s\nwant%s", got, want)
 	}
 	for name, want := range map[string]result.Basis{"app-q-evalsha": result.Guessed, "app-feed": result.Stated} {
-		if count, _ := s.Written("baseline", "workload."+name+".count"); count.Basis != want {
+		if count, _ := s.Written("baseline", patch.Workload(name).Join("count")); count.Basis != want {
 			t.Errorf("the count of %s is %v, want %v", name, count.Basis, want)
 		}
 	}

@@ -34,7 +34,6 @@ type binder struct {
 	drawn  map[*value]time.Duration // durations to substitute for those distributions; if nil, means are used
 
 	applications []*Application // see expandApplications
-	needsAllKeys bool           // the keys of applications must not be sampled to save time
 }
 
 // shared holds what the binders of all strategies have in common.
@@ -48,6 +47,8 @@ type shared struct {
 	currency   string         // of the scenario's own prices, or "" if it has none
 	counts     map[*value]int // key count for each top-level total_size
 	standIns   standInCache
+
+	needsAllKeys bool // see [Abridgment.AllKeys]
 }
 
 // fail records an error at v. A table can have several errors, but any other value

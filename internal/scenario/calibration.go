@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/system/confine"
 )
 
@@ -23,10 +24,10 @@ const calibrationKey = "calibration"
 // values replace the scenario's shared settings, and strategies and overrides apply on top of them.
 func (l *loader) applyCalibration(opts Options) {
 	setting, isFlag := l.root.get(calibrationKey), false
-	for i, text := range opts.Set {
-		if patch, err := parseOverride("--set", text); err == nil && patch.has(calibrationKey) {
-			// A derived override may come from the scenario's own text.
-			setting, isFlag = patch.get(calibrationKey), i < len(opts.Set)-opts.derivedSets
+	for _, text := range opts.Set {
+		if c, err := patch.Parse(text); err == nil && c.Path == calibrationKey {
+			flag, _ := treeOf("--set", patch.Patch{c}) // Errors are reported when it is applied.
+			setting, isFlag = flag.get(calibrationKey), true
 		}
 	}
 	if setting == nil {

@@ -2,12 +2,14 @@ package scenario
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"strings"
 	"testing"
 	"testing/fstest"
 	"time"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/system/confine"
 	"hotslot/result"
 )
@@ -32,7 +34,11 @@ func TestCalibrationPrecedence(t *testing.T) {
 			t.Errorf("%s: speed = %v, want %v", strategy, got, want)
 		}
 	}
-	derived, err := s.Derive(result.PlainRun{Name: "a", Base: "now"})
+	text, err := s.Export(result.PlainRun{Name: "a", Base: "now"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	derived, err := Parse("elsewhere/b.toml", []byte(text), Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,10 +74,6 @@ func TestFilesThatAreNotTheScenarios(t *testing.T) {
 		"recording": func(file string) (*Scenario, error) {
 			return Parse("in/a.toml", []byte("workload.w = { kind = 'recorded', file = '"+file+"' }"), Options{})
 		},
-		"derived override": func(file string) (*Scenario, error) {
-			s, _ := Parse("in/a.toml", []byte(counter), Options{})
-			return s.With("", "calibration="+file)
-		},
 		"override in a lesson": func(file string) (*Scenario, error) {
 			opts := Options{FS: confine.Dir("in"), Set: []string{"calibration=" + file}}
 			return Parse("a.toml", []byte(counter), opts)
@@ -87,6 +89,17 @@ func TestFilesThatAreNotTheScenarios(t *testing.T) {
 			if _, err := load(file); err == nil || strings.Contains(err.Error(), "correcthorse") {
 				t.Errorf("%s %s: got %v, want an error that does not quote the file", name, file, err)
 			}
+		}
+	}
+	s, _ := Parse("in/a.toml", []byte(counter), Options{})
+	outside := patch.Set("calibration", "../outside.env")
+	for _, v := range []Variant{{Shared: outside}, {Base: "baseline", Patch: outside}} {
+		// A patch may come from the scenario's own text, so it never has the rights of a flag.
+		if got, err := s.Apply(
+			v,
+		); err == nil && got.Calibration.Text != "" ||
+			strings.Contains(fmt.Sprint(err), "TOML") {
+			t.Errorf("%+v has read the file: %v", v, err)
 		}
 	}
 	if _, err := Read("in/linked.toml", Options{}); err == nil || strings.Contains(err.Error(), "correcthorse") {

@@ -28,13 +28,9 @@ func newNaming(inputs, other []result.Setting) *naming {
 // order of workloads, events and commands in a mix. The other version is given by its [Scenario.Inputs].
 // It returns s itself if s refers to a name in a way that cannot be followed.
 func (s *Scenario) NamedLike(other []result.Setting) *Scenario {
-	n := newNaming(s.Inputs, other)
-	if slices.Equal(inputs(n.apply(s.source), 0), inputs(s.source, 0)) { // Loading again can be slow.
-		return s
-	}
-	opts := s.options
-	opts.naming = n
-	renamed, err := Parse(s.path, []byte(s.Text), opts)
+	in := s.input
+	in.root = renamer{newNaming(s.Inputs, other), in.root.get("workload")}.rewrite(nil, in.root)
+	renamed, err := in.load(s.binding)
 	if err != nil {
 		return s
 	}
@@ -166,15 +162,6 @@ func pairTables(own, theirs map[string]flatTable, contentFirst bool) map[string]
 		}
 	}
 	return names
-}
-
-// apply returns the file root with the new names and order. It accepts a nil receiver.
-func (n *naming) apply(root *value) *value {
-	if n == nil {
-		return root
-	}
-	r := renamer{n, root.get("workload")}
-	return r.rewrite(nil, root)
 }
 
 // A renamer applies a naming to one file.

@@ -149,7 +149,7 @@ func TestGuidesAreComplete(t *testing.T) {
 	}
 	for _, strategy := range s.Strategies {
 		for _, change := range strategy.Changes {
-			key := change.Path[strings.LastIndex(change.Path, ".")+1:]
+			key := change.Path.Keys()[len(change.Path.Keys())-1]
 			if !regexp.MustCompile(`(?m)^` + key + ` +=`).MatchString(strings.Join(blocks, "\n")) {
 				t.Errorf("%s sets %s, which no guide explains", strategy.Name, change.Path)
 			}

@@ -23,7 +23,7 @@ func inputs(root *value, load float64) []result.Setting {
 // single value, because its shares change together.
 func flatten(path string, v *value) (all []result.Setting) {
 	if !isTable(v) || strings.HasSuffix(path, ".mix") {
-		return []result.Setting{{Path: path, Value: v.inlineTOML()}}
+		return []result.Setting{{Path: path, Value: v.inline()}}
 	}
 	for _, key := range v.table().keys {
 		if key != descriptionKey || isTable(v.get(key)) { // A strategy's description affects no run.
@@ -31,22 +31,4 @@ func flatten(path string, v *value) (all []result.Setting) {
 		}
 	}
 	return all
-}
-
-// inlineTOML returns v as a TOML literal on one line.
-func (v *value) inlineTOML() string {
-	var parts []string
-	switch data := v.data.(type) {
-	case *table:
-		for _, key := range data.keys {
-			parts = append(parts, quote.TOMLKey(key)+" = "+data.values[key].inlineTOML())
-		}
-		return "{ " + strings.Join(parts, ", ") + " }"
-	case []*value:
-		for _, element := range data {
-			parts = append(parts, element.inlineTOML())
-		}
-		return "[" + strings.Join(parts, ", ") + "]"
-	}
-	return quote.TOML(v.data)
 }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/scenario/catalog"
 	"hotslot/internal/text"
 	"hotslot/sim/cost"
@@ -324,7 +325,7 @@ func (s *Scenario) fixedSettingNotes(strategy *Strategy) (notes []string) {
 	limits := strategy.Settings.typeLimits()
 	for _, u := range s.usages(strategy) {
 		agrees := func(l typeLimit) bool { return l.setting == u.path && (l.used == l.listed || l.listed == 0) }
-		if Tag(u.path, "fixed") == "by service" && !slices.ContainsFunc(limits, agrees) {
+		if Tag(patch.Path(u.path), "fixed") == "by service" && !slices.ContainsFunc(limits, agrees) {
 			notes = append(notes, u.path+": a managed service does not let you set this. It is simulated as written, "+
 				"but real nodes of this node.type keep the service's value. Remove it, or choose another node.type")
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/internal/patch"
 	"hotslot/sim"
 	"hotslot/sim/cache"
 	"hotslot/sim/fault"
@@ -223,7 +224,7 @@ func outlastsTimeout(e *fault.Event, timeout time.Duration) bool {
 // FailureTimeout returns how long a node may be unresponsive before it is suspected to
 // have failed, and the path of the setting that controls it. It returns 0 if there is
 // no failure detection.
-func (s *Settings) FailureTimeout() (time.Duration, string) {
+func (s *Settings) FailureTimeout() (time.Duration, patch.Path) {
 	switch c := &s.Cluster; {
 	case c.NumSentinels() > 0:
 		return c.DownAfter, "cluster.down_after"

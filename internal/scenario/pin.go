@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"maps"
 	"math/bits"
 	"strconv"
 	"strings"
@@ -62,6 +63,13 @@ type standInCache struct {
 	mu          sync.Mutex
 	names       map[string][]string
 	hashedBytes int64
+}
+
+// known returns a copy of the results so far.
+func (c *standInCache) known() map[string][]string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return maps.Clone(c.names)
 }
 
 // find returns the result of StandIns, or empty names and false once the limit is exceeded.

@@ -1,9 +1,11 @@
 package scenario
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
+	"hotslot/internal/patch"
 	"hotslot/sim/slots"
 )
 
@@ -63,6 +65,19 @@ func (c *Cluster) PlaceByLoad(load []int64) {
 	for i := range c.Slots {
 		c.Slots[i] = slots.Ranges(owners, slots.Owner(i))
 	}
+}
+
+// SetSlots returns the patch that gives each of the primaries the slots that it owns in a table.
+func SetSlots(owners *slots.Table, primaries int) patch.Patch {
+	var lists []string
+	for primary := range primaries {
+		var ranges []string
+		for _, r := range slots.Ranges(owners, slots.Owner(primary)) {
+			ranges = append(ranges, r.String())
+		}
+		lists = append(lists, cmp.Or(strings.Join(ranges, ", "), "none"))
+	}
+	return patch.Set("cluster.slots", lists)
 }
 
 // checkIsolate validates isolate in the cluster table t.

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"reflect"
 	"slices"
-	"strings"
 	"time"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/scenario/schema"
 	"hotslot/result"
 	"hotslot/sim"
@@ -15,9 +15,9 @@ import (
 // Tag returns the named struct tag of the setting at path, such as "workload.cart.steps".
 // A setting without the tag inherits it from the closest table around it. Tag returns "" if none
 // has it. Package schema lists the tags.
-func Tag(path, tag string) (value string) {
+func Tag(path patch.Path, tag string) (value string) {
 	table, name := reflect.TypeFor[Settings](), ""
-	for keys := strings.Split(path, "."); len(keys) > 0 && table.Kind() == reflect.Struct; keys = keys[1:] {
+	for keys := path.Keys(); len(keys) > 0 && table.Kind() == reflect.Struct; keys = keys[1:] {
 		key := keys[0]
 		settings := schema.Settings(table, name)
 		i := slices.IndexFunc(settings, func(s schema.Setting) bool { return s.Key == key })
@@ -37,15 +37,14 @@ func Tag(path, tag string) (value string) {
 }
 
 // Takes returns what it takes to change the setting at path.
-func Takes(path string) result.Means { return result.Means(Tag(path, "takes")) }
+func Takes(path patch.Path) result.Means { return result.Means(Tag(path, "takes")) }
 
 // RecordChanges stores a strategy's changes in its result, along with what each of them takes and
 // the hardware that they lead to. The changes must already have been applied to s.
-func (s *Settings) RecordChanges(in *result.Strategy, changes map[string]any) {
-	in.Changes = changes
-	in.Takes = map[string]result.Means{}
-	for path := range changes {
-		in.Takes[path] = Takes(path)
+func (s *Settings) RecordChanges(in *result.Strategy, changes patch.Patch) {
+	in.Changes, in.Takes = map[string]any{}, map[string]result.Means{}
+	for _, c := range changes {
+		in.Changes[string(c.Path)], in.Takes[string(c.Path)] = c.Value, Takes(c.Path)
 	}
 	in.Hardware = result.Hardware{}
 	addHardware(in.Hardware, reflect.ValueOf(*s), "", "")

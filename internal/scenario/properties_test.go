@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/run/ranking"
 	"hotslot/result"
 )
@@ -26,7 +27,7 @@ func TestEverySettingHasProperties(t *testing.T) {
 			continue
 		}
 		for tag, values := range valid {
-			if got := Tag(s.Path, tag); !slices.Contains(values, got) {
+			if got := Tag(patch.Path(s.Path), tag); !slices.Contains(values, got) {
 				t.Errorf("the %s tag of %s is %q, want one of %q", tag, s.Path, got, values)
 			}
 		}
@@ -50,7 +51,7 @@ func TestTakes(t *testing.T) {
 		"event.kill.at":              result.TakesEvent,
 		"unknown":                    "",
 	} {
-		if got := Takes(path); got != want {
+		if got := Takes(patch.Path(path)); got != want {
 			t.Errorf("%s takes %q, want %q", path, got, want)
 		}
 	}
@@ -74,7 +75,7 @@ func TestHardware(t *testing.T) {
 		"origin.concurrency":       {"10", "20"},
 	}
 	for _, s := range slices.Concat(AllSettings()...) {
-		if Takes(s.Path) == result.TakesHardware && steps[s.Path] == nil {
+		if Takes(patch.Path(s.Path)) == result.TakesHardware && steps[s.Path] == nil {
 			t.Errorf("%s has no test case", s.Path)
 		}
 	}

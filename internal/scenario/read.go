@@ -1,18 +1,16 @@
 package scenario
 
 import (
-	"fmt"
+	"cmp"
 	"io"
 	"io/fs"
 	"path/filepath"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
-	"unicode/utf8"
 
-	"hotslot/internal/quote"
+	"hotslot/internal/patch"
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/scenario/threshold"
 	"hotslot/internal/system/confine"
@@ -30,10 +28,6 @@ type Options struct {
 	AutoSeeds  bool           `json:"auto_seeds"`  // add seeds until every threshold is decided
 	Load       float64        `json:"load"`        // factor by which to multiply the offered load
 	SLO        []string       `json:"slo"`         // objectives to add to the SLO
-	// like Set, but replaces only the file's shared settings; see [result.Case]
-	Assume []string `json:"-"`
-	// TOML with additional strategies, to which [vary] and Set do not apply
-	ExtraStrategies string `json:"-"`
 
 	// AllowExternalFiles allows traffic recordings outside the scenario's directory. They are rejected by
 	// default so that an untrusted scenario cannot copy private files into a report.
@@ -46,12 +40,6 @@ type Options struct {
 	FS fs.FS `json:"-"`
 	// Recordings holds the contents of recordings that are not files, by the value of a workload's file setting.
 	Recordings map[string][]byte `json:"-"`
-
-	alignment Alignment // see [Scenario.Aligned]
-	naming    *naming   // see [Scenario.NamedLike]
-	// derivedSets is the number of overrides at the end of Set that [Scenario.With] has added. They affect the key
-	// count of a total_size as a strategy's own settings do, because [Scenario.Derive] writes them as such.
-	derivedSets int
 }
 
 // Read reads and validates a scenario file. Problems with the file's contents are
@@ -97,28 +85,33 @@ func Parse(name string, data []byte, opts Options) (*Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
-	root = opts.naming.apply(root)
+	return input{path: name, text: withUnixLineEndings(string(data)), root: root, options: opts}.load(nil)
+}
+
+// An input is everything that a scenario is loaded from.
+type input struct {
+	path    string // the name that Parse was given
+	text    string
+	root    *value // the parsed text
+	options Options
+	variant Variant
+}
+
+// load builds the scenario. If earlier is not nil, it is from another load of the same file, and saves reading
+// the recordings again.
+func (in input) load(earlier *shared) (*Scenario, error) {
+	opts := in.options
 	s := schema.Default[Scenario]()
-	s.File, s.Text, s.trees = filepath.Base(name), withUnixLineEndings(string(data)), map[string]*value{}
-	s.path, s.options, s.patches = name, opts, map[string]*value{}
-	extra, err := parseValue("added strategies", opts.ExtraStrategies)
-	if err != nil {
-		return nil, err
-	}
-	l := loader{
-		binder:   binder{shared: &shared{recordings: newRecordings(name, opts), file: root, root: root}},
-		scenario: &s,
-		selected: opts.Strategies,
-	}
+	s.File, s.Text, s.input = filepath.Base(in.path), in.text, in
+	s.trees, s.patches = map[string]*value{}, map[string]*value{}
+	l := loader{binder: binder{shared: in.newShared(earlier)}, scenario: &s, selected: opts.Strategies}
 	s.binding = l.shared
-	l.alignment = opts.alignment
-	l.extra = extra.at("strategy")
 	s.scaled = opts.Load > 0 && opts.Load != 1
 	if !opts.Uncalibrated {
 		l.applyCalibration(opts)
 	}
 	l.applyOverrides(opts)
-	s.source, s.trees[""] = root, l.root
+	s.trees[""] = l.root
 	l.header(opts)
 	l.strategies()
 	for i := range s.Strategies {
@@ -132,32 +125,50 @@ func Parse(name string, data []byte, opts Options) (*Scenario, error) {
 	if l.hasTooManyErrors() || len(s.Strategies) == 0 && len(l.errs) > 0 {
 		return nil, l.errs.orNil()
 	}
-	l.checkSuppliedRecordings()
-	l.assertions()
-	l.slo(opts.SLO)
-	l.declare()
+	if in.variant.Name == "" { // These are about the file's own strategies.
+		l.checkSuppliedRecordings()
+		l.assertions()
+	}
+	if !in.variant.SLO {
+		l.slo(opts.SLO)
+	}
 	l.selectStrategies(l.selected)
 	if err := l.errs.orNil(); err != nil {
 		return nil, err
+	}
+	for i := range s.Strategies {
+		in.variant.Abridgment.apply(&s.Strategies[i].Settings)
 	}
 	s.Hash = l.recordings.hash([]byte(s.Text + withUnixLineEndings(s.Calibration.Text)))
 	s.Inputs = inputs(l.root, opts.Load)
 	return &s, nil
 }
 
+// newShared returns the state of a load. It copies the caches of an earlier one, which others may be reading.
+func (in *input) newShared(earlier *shared) *shared {
+	s := &shared{file: in.root, root: in.root, needsAllKeys: in.variant.AllKeys}
+	if a := in.variant.Alignment; a != nil {
+		s.alignment = *a
+	}
+	if earlier == nil {
+		s.recordings = newRecordings(in.path, in.options)
+		return s
+	}
+	s.recordings = earlier.recordings.clone()
+	s.standIns.names = earlier.standIns.known()
+	return s
+}
+
 // A loader builds a Scenario from a file and command-line options.
 type loader struct {
 	binder
 	scenario  *Scenario
-	extra     *value // strategies from Options.ExtraStrategies
 	overrides *value // settings from the command line, or nil
 	selected  []string
 	variants  map[string][]string // names of the variants that [vary] generates from each strategy
 	swept     map[string][]*value // each variant's swept values; nil where the strategy overrides the sweep
 
 	reportedSweeps []string // swept settings already reported as overridden
-
-	stated *value // root without the overrides from [Scenario.With]
 }
 
 // isSkipped reports whether a strategy's errors should be ignored. A strategy that is
@@ -174,61 +185,44 @@ func isSetting(key string) bool {
 
 // applyOverrides applies the command-line options on top of the file.
 func (l *loader) applyOverrides(opts Options) {
-	for _, set := range opts.Assume {
-		l.applyOverride("basis.inputs.cases.set", set)
-	}
-	l.overrides = nil // Strategies apply on top of a case.
+	l.applyPatch("basis.inputs.cases.set", l.scenario.input.variant.Shared)
+	l.overrides = nil // Strategies apply on top of the shared settings.
 	l.scenario.shared = l.root.filter(isSetting)
-	l.stated = l.root
-	for i, set := range opts.Set {
-		l.applyOverride("--set", set)
-		if i < len(opts.Set)-opts.derivedSets {
-			l.stated = l.root
+	for _, set := range opts.Set {
+		if c, err := patch.Parse(set); err != nil {
+			l.failFlag("--set", "%v", err)
+		} else {
+			l.applyPatch("--set", patch.Patch{c})
 		}
 	}
 	if opts.Seeds != nil {
-		l.applyOverride("--seeds", "seeds="+strconv.Itoa(*opts.Seeds))
+		l.applyPatch("--seeds", patch.Set("seeds", *opts.Seeds))
 	}
 	if opts.AutoSeeds {
-		l.applyOverride("--seeds", "seeds=auto")
+		l.applyPatch("--seeds", patch.Set("seeds", "auto"))
 	}
 	if opts.Duration != nil {
-		l.applyOverride("--duration", "duration="+opts.Duration.String())
+		l.applyPatch("--duration", patch.Set("duration", *opts.Duration))
 	}
 }
 
-// parseOverride parses a path=value override that the given flag supplied. A value that is not
-// valid TOML is treated as a string, which avoids nested quotes in the shell. An empty value is an
-// error because it usually comes from an unset shell variable.
-func parseOverride(flag, text string) (*value, error) {
-	path, setting, ok := strings.Cut(text, "=")
-	if !ok || strings.Trim(setting, " \t'\"") == "" || strings.ContainsAny(text, "\r\n") {
-		return nil, fmt.Errorf("%q has no value. Use path=value, such as cluster.primaries=6", text)
+// applyPatch applies p, which the given flag supplied, to the file and to every strategy.
+func (l *loader) applyPatch(flag string, p patch.Patch) {
+	if len(p) == 0 {
+		return
 	}
-	patch, err := parseValue(flag, path+" = "+setting)
-	if err != nil && utf8.ValidString(setting) {
-		patch, err = parseValue(flag, path+" = "+quote.TOML(setting))
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%q is not a valid setting path. For example: cluster.primaries", path)
-	}
-	return patch, nil
-}
-
-// applyOverride applies one path=value override.
-func (l *loader) applyOverride(flag, text string) {
-	patch, err := parseOverride(flag, text)
+	changes, err := treeOf(flag, p)
 	if err != nil {
 		l.failFlag(flag, "%v", err)
 		return
 	}
 	for _, key := range []string{"workload", "strategy"} {
-		if patch.has(key) {
-			patch.table().set(key, l.keepKnownNames(patch.get(key), l.root.get(key), key))
+		if changes.has(key) {
+			changes.table().set(key, l.keepKnownNames(changes.get(key), l.root.get(key), key))
 		}
 	}
-	l.root = merge(l.root, patch)
-	settings := patch.filter(isSetting)
+	l.root = merge(l.root, changes)
+	settings := changes.filter(isSetting)
 	if l.overrides != nil {
 		settings = merge(l.overrides, settings)
 	}
@@ -277,8 +271,7 @@ const maxStrategyValues = 200_000
 // baselineName is the name of the default strategy in a file that defines none.
 const baselineName = "baseline"
 
-// strategies builds the settings of every strategy. An error in the shared settings is
-// reported once, naming the affected strategies unless it affects all of them.
+// strategies builds the settings of every strategy, unless they would be too large.
 func (l *loader) strategies() {
 	base, patches := l.root.filter(isSetting), l.root.get("strategy")
 	if len(patches.table().keys) == 0 {
@@ -286,7 +279,7 @@ func (l *loader) strategies() {
 		patches.table().set(baselineName, l.root.with(newTable()))
 	}
 	if len(patches.table().keys) <= maxStrategies {
-		patches = merge(l.vary(patches), l.extra)
+		patches = l.vary(patches)
 	}
 	if n := len(patches.table().keys); n > maxStrategies {
 		l.fail(patches, "%d strategies exceed the limit of %d", n, maxStrategies)
@@ -303,16 +296,69 @@ func (l *loader) strategies() {
 		return
 	}
 	l.checkEmptyValues(base)
-	l.countKeysOf(l.stated.filter(isSetting))
+	l.countKeysOf(base)
+	l.declare(patches.table().keys)
+	if l.scenario.input.variant.Name != "" {
+		l.variant(base, patches)
+	} else {
+		l.eachStrategy(base, patches)
+	}
+}
+
+// variant builds the only strategy of a [Variant], given the shared settings and the tables of the file's strategies.
+func (l *loader) variant(base, patches *value) {
+	v := &l.scenario.input.variant
+	l.selected = nil
+	for _, name := range patches.table().keys { // Export may start from any of them.
+		l.scenario.patches[name] = l.withOverrides(patches.get(name).filter(isSetting))
+	}
+	own := base.with(newTable())
+	if v.Base != "" {
+		l.failOnError(&value{file: "--strategy"}, schema.CheckChoice("strategy", v.Base, patches.table().keys))
+		own = cmp.Or(patches.get(v.Base), own)
+	}
+	changes, err := treeOf(PatchSource, v.Patch)
+	l.failOnError(&value{file: PatchSource}, err)
+	if len(l.errs) > 0 {
+		return
+	}
+	declared := Strategy{Name: v.Name}
+	if v.Name == v.Base {
+		declared.Description, declared.Expect = l.description(own), l.expectation(own)
+	}
+	own = l.checkPatch(own, base)
+	changes = l.checkPatch(changes, merge(base, own))
+	// As in the file that Export writes, the strategy's table has the overrides, and then the patch.
+	tree := merge(base, merge(l.withOverrides(own), changes))
+	l.errs = append(l.errs, l.strategy(declared, base, merge(own, changes), tree)...)
+}
+
+// withOverrides returns v with the settings from the command line.
+func (l *loader) withOverrides(v *value) *value {
+	if l.overrides == nil {
+		return v
+	}
+	return merge(v, l.overrides)
+}
+
+// eachStrategy builds the strategies of the file. An error in the shared settings is
+// reported once, naming the affected strategies unless it affects all of them.
+func (l *loader) eachStrategy(base, patches *value) {
 	affected := map[Error][]string{} // strategies affected by each error in the shared settings
 	var common Errors                // the keys of affected, in order of discovery
 	running := 0
 	for _, name := range patches.table().keys {
-		patch := patches.get(name)
-		l.checkName(patch, name)
-		l.failIf(name == threshold.Self, patch, "this name is reserved for use in thresholds. Rename the strategy")
-		declared := Strategy{Name: name, Description: l.description(patch), Expect: l.expectation(patch)}
-		for _, e := range l.strategy(declared, base, l.checkPatch(patch, base)) {
+		own := patches.get(name)
+		l.checkName(own, name)
+		l.failIf(name == threshold.Self, own, "this name is reserved for use in thresholds. Rename the strategy")
+		declared := Strategy{Name: name, Description: l.description(own), Expect: l.expectation(own)}
+		own = l.checkPatch(own, base)
+		tree := l.withOverrides(merge(base, own))
+		if l.overrides != nil && !l.isSkipped(name) {
+			l.checkOverrides(name, own, tree, "")
+		}
+		l.scenario.patches[name] = l.withOverrides(own)
+		for _, e := range l.strategy(declared, base, own, tree) {
 			if strings.HasPrefix(e.Path, "strategy.") {
 				l.errs = append(l.errs, e)
 				continue
@@ -353,23 +399,10 @@ func (l *loader) description(strategy *value) string {
 	return strings.TrimRight(strings.Join(strings.Fields(words), " "), ".!?")
 }
 
-// strategy merges base, patch and the command-line overrides into the settings of s, adds s to the
-// scenario, and returns its errors.
-func (l *loader) strategy(s Strategy, base, patch *value) Errors {
+// strategy decodes tree into the settings of s, adds s to the scenario, and returns its errors. The tree is the
+// result of applying the strategy's table and the command line to base.
+func (l *loader) strategy(s Strategy, base, table, tree *value) Errors {
 	name := s.Name
-	tree := merge(base, patch)
-	if l.overrides != nil {
-		tree = merge(tree, l.overrides)
-		if added := l.extra.get(name); added != nil {
-			tree = merge(tree, added)
-		} else if !l.isSkipped(name) {
-			l.checkOverrides(name, patch, tree, "")
-		}
-	}
-	l.scenario.patches[name] = patch
-	if l.overrides != nil {
-		l.scenario.patches[name] = merge(patch, l.overrides)
-	}
 	own := binder{shared: l.shared}
 	if !own.checkTableCounts(tree) {
 		return own.errs
@@ -377,22 +410,22 @@ func (l *loader) strategy(s Strategy, base, patch *value) Errors {
 	expanded := dropResets(own.expandApplications(tree))
 	tree = dropResets(tree)
 	l.scenario.trees[name] = expanded
-	changes, replaced := appliedChanges(patch, tree, ""), map[string]any{}
+	changes, replaced := appliedChanges(table, tree, ""), map[string]any{}
 	for _, old := range appliedChanges(base, base, "") {
-		if slices.ContainsFunc(changes, func(c Change) bool { return c.Path == old.Path }) {
-			replaced[old.Path] = old.Value
+		if changes.Get(old.Path) != nil {
+			replaced[string(old.Path)] = old.Value
 		}
 	}
 	settings := own.settings(expanded)
 	for i := range settings.Workloads {
 		w := &settings.Workloads[i]
-		w.IsAdded = patch.has("workload."+w.Name) && !base.has("workload."+w.Name) &&
+		w.IsAdded = table.has("workload."+w.Name) && !base.has("workload."+w.Name) &&
 			!mayBeRecorded(w.Name, base.get("workload"))
-		table := w.Name
+		written := w.Name
 		if a := settings.ApplicationOf(w.Name); a != nil {
-			table = a.Name
+			written = a.Name
 		}
-		w.IsUnpaired = slices.Contains(l.alignment.Unpaired, table)
+		w.IsUnpaired = slices.Contains(l.alignment.Unpaired, written)
 	}
 	s.Changes, s.Replaced = changes, replaced
 	s.Settings = settings

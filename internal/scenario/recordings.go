@@ -59,6 +59,14 @@ func newRecordings(scenario string, opts Options) *recordings {
 	return r
 }
 
+// clone returns a copy of r that shares the recordings, but can read others without affecting r.
+func (r *recordings) clone() *recordings {
+	c := *r
+	c.cache, c.summaries, c.readings = maps.Clone(r.cache), maps.Clone(r.summaries), maps.Clone(r.readings)
+	c.files = slices.Clip(r.files)
+	return &c
+}
+
 // locate returns the path of a file that the scenario names.
 func (r *recordings) locate(file string) string {
 	if !filepath.IsAbs(file) {

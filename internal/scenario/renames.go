@@ -53,13 +53,6 @@ type Alignment struct {
 	Startup map[string][]string
 }
 
-// Aligned returns the scenario as it is compared with another version of itself.
-func (s *Scenario) Aligned(a Alignment) (*Scenario, error) {
-	opts := s.options
-	opts.alignment = a
-	return Parse(s.path, []byte(s.Text), opts)
-}
-
 // RenamesUnderFaults returns the cosmetic changes to keys settings if the scenario has a fault. The harm that
 // the fault does would otherwise depend on whether the popular key numbers happen to hash to the nodes that it hits.
 // Constant keys and tags are left out, because their slots are real.

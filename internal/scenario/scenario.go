@@ -3,7 +3,7 @@
 // A scenario is a TOML file that describes a cluster, its workloads and a schedule of
 // events. Each strategy is a patch applied to those settings, and the SLO holds the
 // limits that each must meet. [Read] and [Parse] return a [Scenario] with the
-// patches applied, defaults filled in and all values validated.
+// patches applied, defaults filled in and all values validated. [Scenario.Apply] is the only way to vary one.
 //
 // Each setting is a struct field whose tags define its name, default and valid range;
 // see package schema. The tags drive decoding, error messages, the settings reference
@@ -18,6 +18,7 @@ package scenario
 import (
 	"slices"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/scenario/catalog"
 	"hotslot/internal/scenario/threshold"
 	"hotslot/result"
@@ -53,12 +54,10 @@ type Scenario struct {
 	// Inputs lists the values that the file and the options set; see [result.Scenario].
 	Inputs     []result.Setting
 	trees      map[string]*value // the settings of each strategy, and under "" the whole file; see Written
-	patches    map[string]*value // what each strategy changes, with the options applied; see Derive
-	binding    *shared           // for decoding further settings
+	patches    map[string]*value // what each strategy changes, with the options applied; see Export
+	binding    *shared           // its caches speed up Apply
 	shared     *value            // the settings of all strategies, without the overrides
-	source     *value            // the file, without the options
-	path       string            // the name that Parse was given
-	options    Options           // the options that Parse was given
+	input      input             // what it was loaded from; see Apply
 	sweeps     []string          // paths of the settings in [vary]
 	overridden []override        // see Overrides
 	scaled     bool              // Options.Load changed the offered load
@@ -89,13 +88,7 @@ type Strategy struct {
 	Name        string
 	Description string // see [result.Strategy.Description]
 	Expect      result.Expectation
-	Changes     []Change       // in file order
+	Changes     patch.Patch    // in file order
 	Replaced    map[string]any // the values that Changes overrides, by path, where the scenario sets them
 	Settings    Settings       // the scenario's settings with the changes applied
-}
-
-// A Change is one value that a strategy sets.
-type Change struct {
-	Path  string // such as "workload.page-views.shards"
-	Value any    // bool, int64, float64, string, or a list as []any, in which a table is a map[string]any
 }

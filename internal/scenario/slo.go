@@ -191,7 +191,7 @@ func (s *Scenario) SLOOf(strategy string) []threshold.Threshold {
 
 // SLOLine returns the line of the file that states the SLO, or 0 if it states none.
 func (s *Scenario) SLOLine() int {
-	if v := s.source.get("slo"); v != nil {
+	if v := s.input.root.get("slo"); v != nil {
 		return v.line
 	}
 	return 0

@@ -3,6 +3,8 @@ package scenario
 import (
 	"reflect"
 	"testing"
+
+	"hotslot/internal/patch"
 )
 
 const patched = `
@@ -21,45 +23,45 @@ mix   = { get = 0.9, set = 0.1 }
 // with its own.
 func TestPatches(t *testing.T) {
 	tests := []struct {
-		patch   string
-		changes []Change
+		table   string
+		changes patch.Patch
 		check   func(*Settings) any
 		want    any
 	}{
 		{"", nil,
 			func(s *Settings) any { return s.Node.Costs.Profile }, "round-100k"},
-		{`node.costs.extra_key = "5us"`, []Change{{"node.costs.extra_key", "5us"}},
+		{`node.costs.extra_key = "5us"`, patch.Set("node.costs.extra_key", "5us"),
 			func(s *Settings) any { return s.Node.Costs.Profile }, "round-100k"},
-		{`node.costs = "redis-7.0.15"`, []Change{{"node.costs.profile", "redis-7.0.15"}},
+		{`node.costs = "redis-7.0.15"`, patch.Set("node.costs.profile", "redis-7.0.15"),
 			func(s *Settings) any { return s.Node.Costs.Profile }, "redis-7.0.15"},
-		{`workload.w.workers = 5`, []Change{{"workload.w.workers", int64(5)}},
+		{`workload.w.workers = 5`, patch.Set("workload.w.workers", int64(5)),
 			func(s *Settings) any { return s.Workloads[0].Rate }, 0.0},
-		{`workload.w.mix = { get = 1 }`, []Change{{"workload.w.mix.get", int64(1)}},
+		{`workload.w.mix = { get = 1 }`, patch.Set("workload.w.mix.get", int64(1)),
 			func(s *Settings) any { return len(s.Workloads[0].Mix) }, 1},
-		{`workload.w.keys = ["a", "b"]`, []Change{{"workload.w.keys", []any{"a", "b"}}},
+		{`workload.w.keys = ["a", "b"]`, patch.Set("workload.w.keys", []any{"a", "b"}),
 			func(s *Settings) any { return s.Workloads[0].Count }, 2},
 		{`workload.w.tags = { template = "s%d", per_primary = 2 }`,
-			[]Change{{"workload.w.tags.template", "s%d"}, {"workload.w.tags.per_primary", int64(2)}},
+			patch.Set("workload.w.tags.template", "s%d").Set("workload.w.tags.per_primary", int64(2)),
 			func(s *Settings) any { return s.Workloads[0].Tags.Count }, 0},
 		{`workload.w.steps = [{ at = "2s", rate = "5/s" }]`,
-			[]Change{{"workload.w.steps", []any{map[string]any{"at": "2s", "rate": "5/s"}}}},
+			patch.Set("workload.w.steps", []any{map[string]any{"at": "2s", "rate": "5/s"}}),
 			func(s *Settings) any { return s.Workloads[0].Steps[0].Rate }, 5.0},
 		{`client.pipelined = true
-		  client.connections = 1`, []Change{{"client.pipelined", true}, {"client.connections", int64(1)}},
+		  client.connections = 1`, patch.Set("client.pipelined", true).Set("client.connections", int64(1)),
 			func(s *Settings) any { return s.Client.Pipelined }, true},
 	}
 	for _, test := range tests {
-		s, err := Parse("p.toml", []byte(patched+"[strategy.x]\n"+test.patch), Options{})
+		s, err := Parse("p.toml", []byte(patched+"[strategy.x]\n"+test.table), Options{})
 		if err != nil {
-			t.Errorf("%s: %v", test.patch, err)
+			t.Errorf("%s: %v", test.table, err)
 			continue
 		}
 		x := s.Strategies[0]
 		if !reflect.DeepEqual(x.Changes, test.changes) {
-			t.Errorf("%s: got changes %v, want %v", test.patch, x.Changes, test.changes)
+			t.Errorf("%s: got changes %v, want %v", test.table, x.Changes, test.changes)
 		}
 		if got := test.check(&x.Settings); got != test.want {
-			t.Errorf("%s: got %v, want %v", test.patch, got, test.want)
+			t.Errorf("%s: got %v, want %v", test.table, got, test.want)
 		}
 	}
 }

@@ -90,6 +90,14 @@ func (v *value) find(path string) *value {
 	return v
 }
 
+// descend returns the value that is reached by the given keys, or nil.
+func (v *value) descend(keys []string) *value {
+	for _, key := range keys {
+		v = v.get(key)
+	}
+	return v
+}
+
 // has reports whether there is a value at a path.
 func (v *value) has(path string) bool { return v.find(path) != nil }
 

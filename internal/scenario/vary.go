@@ -69,16 +69,16 @@ func (l *loader) vary(patches *value) *value {
 }
 
 // declare records each strategy's name and the values that [vary] gave it.
-func (l *loader) declare() {
+func (l *loader) declare(names []string) {
 	origins := map[string]string{}
 	for name, variants := range l.variants {
 		for _, variant := range variants {
 			origins[variant] = name
 		}
 	}
-	for _, s := range l.scenario.Strategies {
-		d := result.Declaration{Name: s.Name, VariantOf: origins[s.Name]}
-		for i, v := range l.swept[s.Name] {
+	for _, name := range names {
+		d := result.Declaration{Name: name, VariantOf: origins[name]}
+		for i, v := range l.swept[name] {
 			if v == nil || i >= len(l.scenario.sweeps) {
 				// the strategy sets this value itself, or its name is a duplicate
 				continue

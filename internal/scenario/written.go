@@ -1,10 +1,12 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
+	"hotslot/internal/patch"
 	"hotslot/result"
 )
 
@@ -62,13 +64,6 @@ func (l *loader) checkBasis() {
 	}
 }
 
-// Assuming returns the scenario with the settings of a [result.Case], loaded with the same options.
-func (s *Scenario) Assuming(set []string) (*Scenario, error) {
-	opts := s.options
-	opts.Assume = set
-	return Parse(s.path, []byte(s.Text), opts)
-}
-
 // of returns the basis of the setting at path, or else that of the closest table around it.
 func (b *Basis) of(path string) result.Basis {
 	for ; path != ""; path = path[:max(0, strings.LastIndexByte(path, '.'))] {
@@ -90,9 +85,10 @@ type Written struct {
 
 // Written returns the setting at path in the named strategy. It reports false if the
 // setting is left at its default.
-func (s *Scenario) Written(strategy, path string) (Written, bool) {
+func (s *Scenario) Written(strategy string, setting patch.Path) (Written, bool) {
+	path := string(setting)
 	tree := s.trees[strategy]
-	if strings.HasPrefix(path, "prices.") { // shared by all strategies
+	if patch.Path("prices").Contains(setting) { // shared by all strategies
 		tree = s.trees[""]
 	}
 	if tree == nil || !tree.has(path) {
@@ -101,8 +97,8 @@ func (s *Scenario) Written(strategy, path string) (Written, bool) {
 	v := tree.find(path)
 	w := Written{Value: v.display(), Basis: result.Stated}
 	// A basis describes the value at its own path, not one that replaces it.
-	for _, from := range []string{path, "strategy." + strategy + "." + path} {
-		if own := s.source.find(from); own != nil && own.file == v.file && own.line == v.line {
+	for _, from := range []string{path, "strategy." + cmp.Or(s.input.variant.Base, strategy) + "." + path} {
+		if own := s.input.root.find(from); own != nil && own.file == v.file && own.line == v.line {
 			w.Basis = s.Basis.of(from)
 		}
 	}
@@ -114,6 +110,10 @@ func (s *Scenario) Written(strategy, path string) (Written, bool) {
 	}
 	return w, true
 }
+
+// Stated returns every setting of the named strategy that is not left at its default. The settings of an application
+// appear as those of its workloads.
+func (s *Scenario) Stated(strategy string) patch.Patch { return s.trees[strategy].leaves() }
 
 // display formats v for [Written.Value].
 func (v *value) display() string {

@@ -10,11 +10,13 @@ import (
 	"strings"
 
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/advice"
 	"hotslot/reports"
 	"hotslot/result"
 	"hotslot/sim/cluster"
+	"hotslot/workloads"
 )
 
 // This file judges the advice on scenarios in which nobody has planted a fault. The judge edits the text of
@@ -72,12 +74,12 @@ func worstHarm(s *result.Strategy) int {
 
 // A judge checks the advice on one scenario.
 type judge struct {
-	ctx     context.Context
-	dir     string
-	draft   draft
-	session *experiment.Session
-	tally   Tally
-	misses  []string
+	ctx    context.Context
+	dir    string
+	draft  draft
+	keys   *workloads.Cache
+	tally  Tally
+	misses []string
 }
 
 // judgeAdvice checks that removing what the advice on d blames halves its problem, and that run repeats
@@ -88,7 +90,7 @@ func (o *Options) judgeAdvice(ctx context.Context, seed uint64, d draft) (Tally,
 		d = d.set(setting{"", "slo", `["p99 < 10ms", "errors.rate < 2%"]`})
 	}
 	d, _, ok := d.repair(o.dir)
-	j := &judge{ctx: ctx, dir: o.dir, draft: d, session: experiment.NewSession(0), tally: Tally{"scenarios": 1}}
+	j := &judge{ctx: ctx, dir: o.dir, draft: d, keys: workloads.NewCache(), tally: Tally{"scenarios": 1}}
 	if !ok {
 		return j.tally, nil
 	}
@@ -101,20 +103,18 @@ func (o *Options) judgeAdvice(ctx context.Context, seed uint64, d draft) (Tally,
 	return j.tally, &Failure{Seed: seed, Message: strings.Join(j.misses, "; "), Scenario: d.String()}
 }
 
-func (j *judge) reader(d draft) advice.Reader {
-	return func(o scenario.Options) (*scenario.Scenario, error) {
-		return scenario.Parse(filepath.Join(j.dir, "swarm.toml"), []byte(d.String()), o)
-	}
+func (j *judge) read(d draft, o scenario.Options) (*scenario.Scenario, error) {
+	return scenario.Parse(filepath.Join(j.dir, "swarm.toml"), []byte(d.String()), o)
 }
 
 func (j *judge) simulate(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
-	return j.session.Run(ctx, s, experiment.Options{Jobs: 1})
+	return experiment.Run(ctx, s, experiment.Options{Jobs: 1, Keys: j.keys})
 }
 
 // rerun simulates d with two seeds that the advice has not seen.
 func (j *judge) rerun(d draft, o scenario.Options) (*result.Strategy, error) {
 	o.Set = []string{"seed=7777", "seeds=2"}
-	s, err := j.reader(d)(o)
+	s, err := j.read(d, o)
 	if err != nil {
 		return nil, err
 	}
@@ -131,13 +131,17 @@ func (j *judge) check(withFixes bool) error {
 	if err != nil || worstHarm(today) < 0 && !withFixes {
 		return err
 	}
-	a, err := advice.Find(j.ctx, j.reader(j.draft), "",
-		func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
-			if !withFixes && s.Strategies[0].Name != today.Name {
-				return nil, context.Canceled // The advice so far has the culprit.
-			}
-			return j.simulate(ctx, s)
-		})
+	s, err := j.read(j.draft, scenario.Options{})
+	if err != nil {
+		return err
+	}
+	simulate := func(ctx context.Context, s *scenario.Scenario, _ experiment.Options) (*result.Result, error) {
+		if !withFixes && s.Strategies[0].Name != today.Name {
+			return nil, context.Canceled // The advice so far has the culprit.
+		}
+		return j.simulate(ctx, s)
+	}
+	a, err := advice.Find(j.ctx, lab.New(lab.Options{Options: experiment.Options{Jobs: 1}, Simulate: simulate}), s)
 	if a == nil || err != nil && !a.Partial && !errors.Is(err, advice.ErrNoProblem) {
 		return err
 	}

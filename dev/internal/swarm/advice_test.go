@@ -7,6 +7,7 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
+	"hotslot/workloads"
 )
 
 // On random scenarios, removing what the advice blames relieves the problem, run repeats its rows, and the
@@ -28,7 +29,7 @@ func TestAdvice(t *testing.T) {
 
 // The judge accepts the advice on a hot counter, and rejects a wrong culprit and a row from other seeds.
 func TestJudge(t *testing.T) {
-	j := &judge{ctx: t.Context(), session: experiment.NewSession(0), tally: Tally{}, draft: draft{
+	j := &judge{ctx: t.Context(), keys: workloads.NewCache(), tally: Tally{}, draft: draft{
 		{"", "duration", `"300ms"`}, {"", "warmup", `"50ms"`}, {"node.costs", "speed", "0.05"},
 		{"workload.hot", "kind", `"counter"`}, {"workload.hot", "key", `"a"`}, {"workload.hot", "rate", `"12k/s"`},
 		{"workload.cold", "kind", `"counter"`}, {"workload.cold", "key", `"b"`}, {"workload.cold", "rate", `"99/s"`},

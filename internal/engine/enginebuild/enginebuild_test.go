@@ -14,7 +14,7 @@ import (
 
 	_ "hotslot" // provides the engine's source code
 	"hotslot/internal/engine/enginesource"
-	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/run/runner"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
@@ -122,7 +122,7 @@ func TestBuild(t *testing.T) {
 	}
 
 	req := &runner.Request{File: s.File, Record: true}
-	r, err := req.Run(t.Context(), s, experiment.Run, experiment.Options{})
+	r, err := req.Run(t.Context(), s, lab.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,8 +18,9 @@ import (
 	"hotslot/internal/live/bench/loadgen"
 	"hotslot/internal/live/evidence"
 	"hotslot/internal/metric"
+	"hotslot/internal/patch"
 	"hotslot/internal/run/experiment"
-	"hotslot/internal/run/runner"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/workloads"
@@ -27,11 +28,11 @@ import (
 
 // Options configure a [Bench].
 type Options struct {
-	URL      string               // any one node; see [evidence.Evidence.ReadLive]
-	Live     evidence.LiveOptions // only Timeout and TLS apply
-	Loads    []float64            // multiples of the scenario's load, in rising order; at least one
-	Simulate runner.Simulator
-	OnRun    func(strategy string, run result.BenchRun) // called after each real run; may be nil
+	URL   string                                     // any one node; see [evidence.Evidence.ReadLive]
+	Live  evidence.LiveOptions                       // only Timeout and TLS apply
+	Loads []float64                                  // multiples of the scenario's load, in rising order; at least one
+	Lab   *lab.Lab                                   // simulates the same runs
+	OnRun func(strategy string, run result.BenchRun) // called after each real run; may be nil
 }
 
 // A Bench is a scenario that is ready to run on a real cluster.
@@ -40,9 +41,15 @@ type Bench struct {
 
 	options    Options
 	scenario   *scenario.Scenario
-	strategies []scenario.Strategy // those that can run, adapted to the cluster
+	strategies []adapted // those that can run, adapted to the cluster
 	cluster    *cluster
 	cache      *workloads.Cache
+}
+
+// An adapted is a strategy without what the generator cannot do, and with the shape of the real cluster.
+type adapted struct {
+	scenario.Strategy
+	variant scenario.Variant // of the scenario; it gives the Strategy
 }
 
 // A Plan says what a [Bench] will send. Sizes and rates are the highest of any strategy.
@@ -181,7 +188,7 @@ func (b *Bench) Measure(ctx context.Context) (*result.Bench, error) {
 	r := &result.Bench{Server: b.cluster.server, Workload: b.timedWorkload(), BenchScope: b.Plan.BenchScope}
 	r.Scenario, r.Model = experiment.Describe(b.scenario, &b.strategies[0].Settings)
 	for _, strategy := range b.strategies {
-		loads, err := b.measureStrategy(ctx, &strategy)
+		loads, err := b.measureStrategy(ctx, &strategy.Strategy)
 		if len(loads) > 0 {
 			r.Strategies = append(r.Strategies, result.BenchStrategy{Name: strategy.Name, Loads: loads})
 		}
@@ -239,9 +246,8 @@ func (b *Bench) Simulate(ctx context.Context, r *result.Bench) error {
 	for i, strategy := range r.Strategies {
 		for j := range strategy.Loads {
 			load := &strategy.Loads[j]
-			settings := b.strategies[i].Settings.ScaleLoad(load.Factor)
 			for round := range uint64(len(load.Measured)) {
-				s, err := b.simulate(ctx, settings, b.scenario.Seed+round)
+				s, err := b.simulate(ctx, b.strategies[i].variant, load.Factor, b.scenario.Seed+round)
 				if err != nil {
 					r.Partial = true
 					return err
@@ -271,20 +277,27 @@ func simulatedRun(s *result.Strategy, workload string) result.BenchRun {
 	return run
 }
 
-// simulate runs settings once, with the slots of the real cluster and the connections of the generator.
-func (b *Bench) simulate(ctx context.Context, settings scenario.Settings, seed uint64) (*result.Strategy, error) {
-	// The generator has one pool for all processes, which matter only for their caches and buffers.
-	total := connections(&settings)
-	buffers := slices.ContainsFunc(settings.Workloads, func(w scenario.Workload) bool { return w.FlushInterval > 0 })
-	if !buffers && !settings.CachesValues() {
-		settings.Client.Processes = 1
+// simulate runs a variant once at a multiple of its load, with the slots of the real cluster and the connections of
+// the generator.
+func (b *Bench) simulate(ctx context.Context, v scenario.Variant, load float64, seed uint64) (*result.Strategy, error) {
+	t, err := lab.NewTrial(b.scenario, v)
+	if err != nil {
+		return nil, err
 	}
-	settings.Client.Connections = max(1, total/settings.Client.Processes)
-	settings.Client.ColdStart = true // The generator starts with the run.
-	settings.Cluster.Slots = b.cluster.slotRanges()
-	one := &scenario.Scenario{File: b.scenario.File, Seed: seed, Seeds: 1,
-		Strategies: []scenario.Strategy{{Name: "bench", Settings: settings}}}
-	r, err := b.options.Simulate(ctx, one, experiment.Options{})
+	// The generator has one pool for all processes, which matter only for their caches and buffers.
+	s, processes := t.Settings(), 1
+	if s.CachesValues() ||
+		slices.ContainsFunc(s.Workloads, func(w scenario.Workload) bool { return w.FlushInterval > 0 }) {
+		processes = s.Client.Processes
+	}
+	p := patch.Set("client.processes", processes).Set("client.connections", max(1, connections(s)/processes)).
+		Set("client.cold_start", true) // The generator starts with the run.
+	if s.Cluster.HasSlots() {
+		p = p.Merge(scenario.SetSlots(b.cluster.owners, len(b.cluster.shards)))
+	}
+	t = t.With(p).Scaled(load)
+	t.Seed, t.Seeds = seed, 1
+	r, err := b.options.Lab.RunOne(ctx, t)
 	if err != nil {
 		return nil, err
 	}

@@ -13,9 +13,8 @@ import (
 	"gonum.org/v1/gonum/floats"
 
 	"hotslot/internal/live/bench/loadgen"
+	"hotslot/internal/patch"
 	"hotslot/internal/scenario"
-	"hotslot/sim"
-	"hotslot/sim/cache"
 	"hotslot/sim/client"
 	"hotslot/sim/clientstats"
 	"hotslot/sim/slots"
@@ -82,8 +81,15 @@ type Calibration struct {
 // Calibrate measures the cluster's machines for the given time, with the workloads of the first
 // strategy that can run, and with probes of its own.
 func (b *Bench) Calibrate(ctx context.Context, length time.Duration) (*Calibration, error) {
-	settings := withPlainClients(b.strategies[0].Settings)
-	modeled, err := b.modeledCost(ctx, settings)
+	// With plain clients, the simulated and the real servers get the same mix of commands.
+	plain := b.strategies[0].variant
+	plain.ClientLogic = true
+	loaded, err := b.scenario.Apply(plain)
+	if err != nil {
+		return nil, err
+	}
+	settings := loaded.Strategies[0].Settings
+	modeled, err := b.modeledCost(ctx, plain, settings.Cluster.Primaries)
 	if err != nil {
 		return nil, err
 	}
@@ -106,38 +112,21 @@ func (b *Bench) Calibrate(ctx context.Context, length time.Duration) (*Calibrati
 	return c, nil
 }
 
-// withPlainClients returns s with clients that send every operation to a primary, once and on a fixed schedule.
-// The simulated and the real servers then get the same mix of commands.
-func withPlainClients(s scenario.Settings) scenario.Settings {
-	const ratePerWorker = 100
-	s.Client.Cache.Entries, s.Client.Cache.Coalesce = 0, cache.CoalesceOff
-	s.Workloads = slices.Clone(s.Workloads)
-	for i := range s.Workloads {
-		w := &s.Workloads[i]
-		if w.IsClosedLoop() {
-			w.Rate = float64(ratePerWorker * w.Workers)
-		}
-		w.Workers, w.Pipeline, w.ThinkTime = 0, 0, sim.Distribution{}
-		w.FlushInterval, w.FlushCount = 0, 0
-		w.Cache = nil
-		w.Pages = nil
-		w.ReadFrom = client.FromPrimary
-	}
-	return s
-}
-
-// modeledCost returns the CPU seconds that the primaries take for an average operation of s in the
+// modeledCost returns the CPU seconds that the primaries take for an average operation of v in the
 // simulator, at speed 1 and without the costs that a pipeline shares.
-func (b *Bench) modeledCost(ctx context.Context, s scenario.Settings) (float64, error) {
+func (b *Bench) modeledCost(ctx context.Context, v scenario.Variant, primaries int) (float64, error) {
 	// A fast core keeps a scenario that overloads a node from distorting the mix of finished operations.
 	const speed = 10.0
-	costs, free := &s.Node.Costs, new(time.Duration(0))
-	costs.Profile, costs.Speed = baseProfile, new(speed)
-	costs.EventLoop, costs.Connection = free, free
-	costs.Cron, costs.CronPerNode, costs.BusMessage, costs.GossipEntry = free, free, free, free
-	costs.PauseRate, costs.SlowShare = new(0.0), new(0.0)
-	s.Node.TLS = false
-	run, err := b.simulate(ctx, s, b.scenario.Seed)
+	p := patch.Set("node.costs.profile", baseProfile).Set("node.costs.speed", speed).Set("node.tls", patch.Default).
+		Set("node.costs.pause_rate", patch.Rate(0)).Set("node.costs.slow_share", 0)
+	for _, shared := range []patch.Path{
+		"node.costs.event_loop", "node.costs.connection", "node.costs.cron", "node.costs.cron_per_node",
+		"node.costs.bus_message", "node.costs.gossip_entry",
+	} {
+		p = p.Set(shared, time.Duration(0))
+	}
+	v.Patch = slices.Concat(v.Patch, p)
+	run, err := b.simulate(ctx, v, 1, b.scenario.Seed)
 	if err != nil {
 		return 0, err
 	}
@@ -145,7 +134,7 @@ func (b *Bench) modeledCost(ctx context.Context, s scenario.Settings) (float64, 
 		return 0, errors.New("no operation finishes within the scenario's duration. Raise the duration or the rate")
 	}
 	busy := 0.0
-	for _, n := range run.Nodes[:s.Cluster.Primaries] {
+	for _, n := range run.Nodes[:primaries] {
 		busy += n.Utilization
 	}
 	return speed * busy / run.Throughput.Mean, nil

@@ -8,11 +8,11 @@ import (
 	"strings"
 
 	"hotslot/internal/live/bench/loadgen"
-	"hotslot/internal/quote"
+	"hotslot/internal/patch"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/client"
-	"hotslot/sim/slots"
+	"hotslot/sim/wire"
 )
 
 // The settings that the generator implements. It implements no others, including those that are added later.
@@ -32,8 +32,8 @@ var (
 var (
 	// serverTables describe the servers, and affect only the simulation.
 	serverTables = strings.Fields("cluster node network")
-	// shapeSettings of the cluster table are read from the real cluster.
-	shapeSettings = strings.Fields("kind primaries replicas slots")
+	// shapeSettings are read from the real cluster.
+	shapeSettings = []patch.Path{"cluster.kind", "cluster.primaries", "cluster.replicas", "cluster.slots"}
 	// layoutSettings of the cluster table hold only for the nodes that the scenario describes.
 	layoutSettings = strings.Fields(
 		"distribution machines cores placement sentinels quorum down_after failover_timeout parallel_syncs")
@@ -70,17 +70,14 @@ func (s shape) equal(other shape) bool {
 	return s.kind == other.kind && slices.Equal(s.replicas, other.replicas)
 }
 
-// overrides returns the settings that describe s.
-func (s shape) overrides() []string {
-	return []string{
-		fmt.Sprint("cluster.kind=", s.kind),
-		fmt.Sprint("cluster.primaries=", len(s.replicas)),
-		"cluster.replicas=" + quote.TOML(s.replicas),
-	}
+// patch returns the settings that describe s.
+func (s shape) patch() patch.Patch {
+	return patch.Set("cluster.kind", s.kind).Set("cluster.primaries", len(s.replicas)).
+		Set("cluster.replicas", s.replicas)
 }
 
 // has reports whether s and want have the same value for the setting at path.
-func (s shape) has(path string, want shape) bool {
+func (s shape) has(path patch.Path, want shape) bool {
 	switch path {
 	case "cluster.kind":
 		return s.kind == want.kind
@@ -114,21 +111,13 @@ func (b *Bench) planStrategy(strategy scenario.Strategy, nodes shape) error {
 	if err := b.checkChanges(&strategy, nodes); err != nil {
 		return err
 	}
-	var leftOut []result.BenchOmission
-	settings, err := b.scenario.Without(strategy.Name, func(path string) bool {
-		if key, ok := strings.CutPrefix(path, "cluster."); ok && slices.Contains(shapeSettings, key) {
-			return true
-		}
-		supported := isSupported(path, &strategy.Settings, nodes)
-		if !supported {
-			leftOut = append(leftOut, result.BenchOmission{Name: path})
-		}
-		return !supported
-	}, nodes.overrides()...)
-	if err != nil {
-		return fmt.Errorf("it is invalid on these nodes, without the settings that bench cannot apply: %w", err)
-	}
-	dropped, err := b.dropUnsupportedTraffic(&settings, strategy.Changes)
+	resets, leftOut := b.unsupportedSettings(&strategy, nodes)
+	a := adapted{variant: scenario.Variant{
+		Base:       strategy.Name,
+		Patch:      resets.Merge(nodes.patch()),
+		Abridgment: scenario.Abridgment{AllKeys: true, SLO: true},
+	}}
+	dropped, err := b.dropUnsupportedTraffic(&a, strategy.Changes)
 	if err != nil {
 		return err
 	}
@@ -137,7 +126,7 @@ func (b *Bench) planStrategy(strategy scenario.Strategy, nodes shape) error {
 			return fmt.Errorf("%s: %s", o.Name, cmp.Or(o.Reason, "bench cannot send this command. Use another"))
 		}
 	}
-	peak := settings.ScaleLoad(slices.Max(b.options.Loads))
+	peak := a.Settings.ScaleLoad(slices.Max(b.options.Loads))
 	if n := pipelineConnections(&peak); n > maxConnections {
 		return fmt.Errorf("%d workers need a connection each. Use at most %d", n, maxConnections)
 	}
@@ -152,9 +141,47 @@ func (b *Bench) planStrategy(strategy scenario.Strategy, nodes shape) error {
 	}
 	b.Plan.OtherNodes = b.Plan.OtherNodes || !nodes.equal(shapeOf(&strategy.Settings.Cluster))
 	b.Plan.add(&peak, all, len(b.options.Loads)*b.scenario.Seeds)
-	strategy.Settings = settings
-	b.strategies = append(b.strategies, strategy)
+	b.strategies = append(b.strategies, a)
 	return nil
+}
+
+// load sets the strategy of a from its variant.
+func (b *Bench) load(a *adapted) error {
+	s, err := b.scenario.Apply(a.variant)
+	if err != nil {
+		return fmt.Errorf("it is invalid on these nodes, without the settings that bench cannot apply: %w", err)
+	}
+	a.Strategy = s.Strategies[0]
+	return nil
+}
+
+// unsupportedSettings returns the patch that resets the settings that cannot be applied to the nodes, and lists those
+// that the nodes do not replace.
+func (b *Bench) unsupportedSettings(strategy *scenario.Strategy, nodes shape) (patch.Patch, []result.BenchOmission) {
+	var kept, resets patch.Patch
+	var leftOut []result.BenchOmission
+	for _, c := range b.scenario.Stated(strategy.Name) {
+		switch {
+		case slices.Contains(shapeSettings, c.Path):
+			resets = append(resets, c)
+		case isSupported(c.Path, &strategy.Settings, nodes):
+			kept = append(kept, c)
+		default:
+			resets = append(resets, c)
+			leftOut = append(leftOut, result.BenchOmission{Name: string(c.Path)})
+		}
+	}
+	kept = append(kept, nodes.patch()...)
+	var p patch.Patch
+	for _, c := range resets {
+		// A table such as [origin] has an effect even if it is empty, so it must go with its last setting.
+		path := c.Path
+		for path.Table() != "" && !kept.Touches(path.Table()) {
+			path = path.Table()
+		}
+		p = p.Set(path, patch.Default)
+	}
+	return p, leftOut
 }
 
 // checkChanges returns an error if a strategy has events, or changes a setting that cannot be applied.
@@ -166,25 +193,25 @@ func (b *Bench) checkChanges(strategy *scenario.Strategy, nodes shape) error {
 	}
 	want := shapeOf(&s.Cluster)
 	for _, c := range strategy.Changes {
-		table, key, _ := strings.Cut(c.Path, ".")
-		setting := c.Path + " = " + quote.TOML(c.Value)
+		keys := c.Path.Keys()
+		setting := string(c.Path) + " = " + patch.Literal(c.Value)
 		switch {
 		case nodes.has(c.Path, want):
-		case table == "cluster" && slices.Contains(shapeSettings, key):
+		case slices.Contains(shapeSettings, c.Path):
 			return fmt.Errorf("it needs a test cluster with %s", setting)
-		case strings.HasSuffix(key, "read_from") && s.ReadsFromReplicas() && slices.Max(nodes.replicas) == 0:
+		case keys[len(keys)-1] == "read_from" && s.ReadsFromReplicas() && slices.Max(nodes.replicas) == 0:
 			return errors.New("it needs a test cluster with replicas")
 		case !isSupported(c.Path, s, nodes):
 			return fmt.Errorf(
 				"bench cannot apply %s. Remove that, or simulate the strategy with a calibration",
 				setting,
 			)
-		case slices.Contains(serverTables, table) && len(b.scenario.Strategies) > 1:
+		case slices.Contains(serverTables, keys[0]) && len(b.scenario.Strategies) > 1:
 			return fmt.Errorf("set up servers with %s, and add --strategy %s", setting, strategy.Name)
 		}
 	}
 	// If another strategy already matches the test cluster, adapting this one to it would measure the same thing twice.
-	for _, path := range []string{"cluster.kind", "cluster.primaries", "cluster.replicas"} {
+	for _, path := range []patch.Path{"cluster.kind", "cluster.primaries", "cluster.replicas"} {
 		i := slices.IndexFunc(b.scenario.Strategies, func(other scenario.Strategy) bool {
 			return nodes.has(path, shapeOf(&other.Settings.Cluster))
 		})
@@ -197,8 +224,8 @@ func (b *Bench) checkChanges(strategy *scenario.Strategy, nodes shape) error {
 }
 
 // isSupported reports whether the setting at path, with its value in s, can be applied to the real nodes.
-func isSupported(path string, s *scenario.Settings, nodes shape) bool {
-	parts := strings.Split(path, ".")
+func isSupported(path patch.Path, s *scenario.Settings, nodes shape) bool {
+	parts := path.Keys()
 	names, readFrom := clientSettings, s.Client.ReadFrom
 	switch {
 	case parts[0] == "cluster" && len(parts) > 1:
@@ -215,7 +242,8 @@ func isSupported(path string, s *scenario.Settings, nodes shape) bool {
 		}
 		parts = parts[2:]
 	default:
-		return slices.Contains(runSettings, path) || slices.Contains(serverTables, parts[0]) || parts[0] == "workload"
+		return slices.Contains(runSettings, string(path)) || slices.Contains(serverTables, parts[0]) ||
+			parts[0] == "workload"
 	}
 	switch parts[0] {
 	case "read_from":
@@ -227,34 +255,40 @@ func isSupported(path string, s *scenario.Settings, nodes shape) bool {
 	return slices.Contains(names, parts[0])
 }
 
-// dropUnsupportedTraffic removes the commands and workloads that cannot be sent from s, and returns them.
+// dropUnsupportedTraffic loads a without the commands and workloads that cannot be sent, and returns those.
 // It returns an error if no workload remains, if one would get CROSSSLOT, or if a change is about a removed one.
-func (b *Bench) dropUnsupportedTraffic(
-	s *scenario.Settings, changes []scenario.Change,
-) (dropped []result.BenchOmission, err error) {
-	var kept []scenario.Workload
+func (b *Bench) dropUnsupportedTraffic(a *adapted, changes patch.Patch) (dropped []result.BenchOmission, err error) {
+	if err := b.load(a); err != nil {
+		return nil, err
+	}
+	paths := map[string][]string{} // of the commands, by workload
+	a.variant.Commands = map[string][]wire.Command{}
+	for _, w := range a.Settings.Workloads {
+		a.variant.Commands[w.Name], paths[w.Name] = loadgen.Unsupported(&w)
+	}
+	if err := b.load(a); err != nil { // Only the rest of a workload can show whether it is possible at all.
+		return nil, err
+	}
 	last := errors.New("there is no workload to send")
-	for _, w := range s.Workloads {
-		path, commands := "workload."+w.Name, loadgen.DropUnsupportedCommands(&w)
-		if _, err := loadgen.NewWorkload(s, &w, b.Plan.Prefix, b.cache); err != nil {
-			last = fmt.Errorf("%s: %w", path, err)
-			isAboutIt := func(c scenario.Change) bool { return strings.HasPrefix(c.Path, path+".") }
-			if errors.Is(err, loadgen.ErrCrossSlot) || slices.ContainsFunc(changes, isAboutIt) {
+	for _, w := range a.Settings.Workloads {
+		table := patch.Workload(w.Name)
+		if _, err := loadgen.NewWorkload(&a.Settings, &w, b.Plan.Prefix, b.cache); err != nil {
+			last = fmt.Errorf("%s: %w", table, err)
+			if errors.Is(err, loadgen.ErrCrossSlot) || changes.Touches(table) {
 				return nil, last
 			}
-			dropped = append(dropped, result.BenchOmission{Name: path, Reason: err.Error()})
+			a.variant.Workloads = append(a.variant.Workloads, w.Name)
+			dropped = append(dropped, result.BenchOmission{Name: string(table), Reason: err.Error()})
 			continue
 		}
-		for _, command := range commands {
-			dropped = append(dropped, result.BenchOmission{Name: path + "." + command})
+		for _, path := range paths[w.Name] {
+			dropped = append(dropped, result.BenchOmission{Name: string(table) + "." + path})
 		}
-		kept = append(kept, w)
 	}
-	if kept == nil {
+	if len(a.variant.Workloads) == len(a.Settings.Workloads) {
 		return nil, last
 	}
-	s.Workloads = kept
-	return dropped, nil
+	return dropped, b.load(a)
 }
 
 // The number of connections to each node if the scenario does not limit them, and its maximum.
@@ -273,12 +307,4 @@ func pipelineConnections(s *scenario.Settings) (n int) {
 		}
 	}
 	return n
-}
-
-// slotRanges returns the slots of each primary.
-func (c *cluster) slotRanges() (all scenario.Slots) {
-	for i := range c.shards {
-		all = append(all, slots.Ranges(c.owners, slots.Owner(i)))
-	}
-	return all
 }

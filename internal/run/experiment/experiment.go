@@ -4,7 +4,7 @@
 // means with confidence intervals, and evaluates the thresholds. [Compare] finds the
 // differences between two results. A [Cache] avoids repeating runs, and [RunPart] and
 // [Merge] split the work across machines. Every run simulates the settings that it is given;
-// searches and their shortcuts are in package capacity.
+// searches and their shortcuts are in package lab.
 //
 // All strategies use the same seeds, so comparisons are paired by seed. Results do not
 // depend on the number of cores. The cluster model itself is in package sim and its
@@ -33,6 +33,7 @@ import (
 	"hotslot/sim/checker"
 	"hotslot/sim/cluster"
 	"hotslot/sim/cost"
+	"hotslot/workloads"
 )
 
 // Options control how a scenario is run and what is recorded. They do not change the
@@ -48,6 +49,9 @@ type Options struct {
 	Dumps    []cluster.Dump // introspection commands to send in the first seed's run
 	Playback *Focus         // if not nil, the result includes a playback of the first seed's run
 	Cache    *Cache         // if not nil, reuse and store finished runs
+	// Keys, if not nil, holds the key tables of earlier runs, which can take longer to build than a short run does.
+	Keys  *workloads.Cache
+	Turns Turns
 	// Checked, if not nil, is called after each simulation with the invariants that were checked and skipped.
 	// Concurrent runs call it concurrently.
 	Checked func(checker.Coverage)
@@ -64,23 +68,33 @@ type Focus = playback.Focus
 // result of the others, along with an error that wraps [cluster.ErrTooLarge]. For any
 // other error, the result is nil.
 func Run(ctx context.Context, s *scenario.Scenario, opts Options) (*result.Result, error) {
-	return NewSession(0).Run(ctx, s, opts)
+	e := &experiment{scenario: s, options: opts, overruns: overruns{byStrategy: map[int]*RunError{}}}
+	if err := e.prepare(ctx); err != nil {
+		return nil, err
+	}
+	overrun, err := e.runSeeds(ctx)
+	if err != nil && !errors.Is(err, context.Canceled) && !errors.Is(err, context.DeadlineExceeded) {
+		return nil, err
+	}
+	if len(e.specs) == 0 {
+		return nil, overrun
+	}
+	return e.result(err != nil), errors.Join(err, overrun)
 }
 
-// RunCases runs the other cases of the unknown inputs of s, and adds the outcomes to the evidence in
-// r, the result of s as it is written.
-func RunCases(ctx context.Context, s *scenario.Scenario, r *result.Result, opts Options) error {
-	return r.Scenario.Evidence.AskEachCase(r.Answers(), func(set []string) ([]result.Answer, error) {
-		other, err := s.Assuming(set)
-		if err != nil {
-			return nil, err
-		}
-		r, err := Run(ctx, other, opts)
-		if err != nil {
-			return nil, err
-		}
-		return r.Answers(), nil
-	})
+// Turns limits the runs that concurrent calls to [Run] simulate at a time. Nil means no limit.
+type Turns chan struct{}
+
+// NewTurns returns a limit of n runs.
+func NewTurns(n int) Turns { return make(Turns, n) }
+
+// take waits for a turn and returns the function that ends it.
+func (t Turns) take() (end func()) {
+	if t == nil {
+		return func() {}
+	}
+	t <- struct{}{}
+	return func() { <-t }
 }
 
 // A RunError identifies the run that failed. Err is typically a [*checker.Violation], a
@@ -111,7 +125,6 @@ func (p *Panic) Error() string { return fmt.Sprintf("internal error: %v", p.Valu
 type experiment struct {
 	scenario *scenario.Scenario
 	options  Options
-	session  *Session
 	specs    []*runSpec  // one per strategy
 	samples  [][]*sample // indexed by strategy and seed; nil for an unfinished run
 	shard    Shard       // selects the runs to simulate
@@ -123,12 +136,15 @@ type experiment struct {
 // the tables are built lazily because they may not be needed. The same goes for a run that
 // may have to wait for its turn, to save memory.
 func (e *experiment) prepare(ctx context.Context) error {
+	if e.options.Keys == nil {
+		e.options.Keys = workloads.NewCache()
+	}
 	for _, s := range e.scenario.Strategies {
 		p := &runSpec{strategy: s, quantities: e.requiredQuantities(s.Name), slos: statedSLO(e.scenario, s.Name)}
-		p.build = sync.OnceValues(func() (*runSpec, error) { return newRunSpec(s, p.quantities, e.session.Keys) })
+		p.build = sync.OnceValues(func() (*runSpec, error) { return newRunSpec(s, p.quantities, e.options.Keys) })
 		e.specs = append(e.specs, p)
 		e.samples = append(e.samples, make([]*sample, e.scenario.Seeds))
-		if e.options.Cache != nil || e.session.running != nil {
+		if e.options.Cache != nil || e.options.Turns != nil {
 			continue
 		}
 		_, err := interruptibly(ctx, p.build)
@@ -239,11 +255,11 @@ func (e *experiment) runOne(ctx context.Context, p *runSpec, seed uint64) (*samp
 			return s, nil
 		}
 	}
-	defer e.session.running.acquire()()
+	defer e.options.Turns.take()()
 	s, err := interruptibly(ctx, func() (*sample, error) {
 		full, err := p.build()
 		if p.strategy.Settings.IsRandom() {
-			full, err = newRunSpecForSeed(p.strategy, seed, p.quantities, e.session.Keys)
+			full, err = newRunSpecForSeed(p.strategy, seed, p.quantities, e.options.Keys)
 		}
 		if err != nil {
 			return nil, err
@@ -300,11 +316,7 @@ func (e *experiment) result(partial bool) *result.Result {
 		st.Cost.Monthly = p.strategy.Settings.MonthlyCost(&st.Cost)
 		st.Cost.PricePerMonth, _ = st.Cost.Monthly.Total()
 		r.Currency = s.Currency()
-		changes := map[string]any{}
-		for _, c := range p.strategy.Changes {
-			changes[c.Path] = c.Value
-		}
-		p.strategy.Settings.RecordChanges(&st, changes)
+		p.strategy.Settings.RecordChanges(&st, p.strategy.Changes)
 		st.Traffic, st.Data = p.strategy.Settings.Traffic(), p.strategy.Settings.Data()
 		if st.Seeds > 0 {
 			st.SLO = e.judgeSLO(&st, paired)

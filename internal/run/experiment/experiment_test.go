@@ -356,7 +356,7 @@ rate = "1/s"
 				wanted = append(wanted, q)
 			}
 		}
-		e := &experiment{scenario: s, session: NewSession(0)}
+		e := &experiment{scenario: s}
 		if err := e.prepare(t.Context()); err != nil {
 			t.Fatal(err)
 		}
@@ -390,7 +390,7 @@ func canBeNever(metric string) bool {
 
 // A panic ends the experiment with an error that identifies the run.
 func TestPanic(t *testing.T) {
-	e := &experiment{scenario: parse(t, light), session: NewSession(0)}
+	e := &experiment{scenario: parse(t, light)}
 	if err := e.prepare(t.Context()); err != nil {
 		t.Fatal(err)
 	}

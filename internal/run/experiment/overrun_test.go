@@ -16,7 +16,6 @@ func TestOverrunOfOneStrategy(t *testing.T) {
 	tier.Slow(t)
 	e := &experiment{
 		scenario: parse(t, small),
-		session:  NewSession(0),
 		overruns: overruns{byStrategy: map[int]*RunError{}},
 	}
 	if err := e.prepare(t.Context()); err != nil {

@@ -55,7 +55,6 @@ func RunPart(ctx context.Context, s *scenario.Scenario, shard Shard, o Options) 
 	e := &experiment{
 		scenario: s,
 		options:  o,
-		session:  NewSession(0),
 		overruns: overruns{byStrategy: map[int]*RunError{}},
 		shard:    shard,
 	}

@@ -40,8 +40,9 @@ at   = "1s"
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := Preview(s, slower); got != slower {
-			t.Fatalf("%v times slower, want %v", got, slower)
+		s, got, err := s.Preview(slower)
+		if err != nil || got != slower {
+			t.Fatalf("%v times slower (%v), want %v", got, err, slower)
 		}
 		r, err := Run(context.Background(), s, Options{})
 		if err != nil {
@@ -72,7 +73,10 @@ duration   = "10s"
 node       = { maxmemory = "10MB" }
 workload.a = { kind = "keys", keys = "a:%d", rate = "1k/s" }
 event.late = { do = "kill", node = "primary 0", at = "5s" }`)
-	slower := Preview(s, 10)
+	s, slower, err := s.Preview(10)
+	if err != nil {
+		t.Fatal(err)
+	}
 	r := run(t, s, Options{Playback: new(Focus)})
 	if slower != 1 || r.Duration != 1 || r.Strategies[0].Throughput.Mean < 900 {
 		t.Errorf("%v times slower, %v s at %v/s", slower, r.Duration, r.Strategies[0].Throughput.Mean)

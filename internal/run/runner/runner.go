@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
 	"hotslot/result"
@@ -28,7 +29,7 @@ type Request struct {
 	Record bool `json:"record"`
 
 	// Preview, if greater than 1, shrinks the run by that factor to produce a
-	// quick estimate. See [experiment.Preview].
+	// quick estimate. See [scenario.Scenario.Preview].
 	Preview float64 `json:"preview"`
 
 	// Trace selects the operations that [Request.Stories] describes.
@@ -42,26 +43,22 @@ type Trace struct {
 	Slowest int           `json:"slowest"` // maximum number of slow operations
 }
 
-// A Simulator runs a scenario, with the same contract as [experiment.Run].
-type Simulator func(context.Context, *scenario.Scenario, experiment.Options) (*result.Result, error)
-
 // A UsageError reports a request that does not fit its scenario.
 type UsageError struct{ error }
 
-// Run simulates s, which must have been loaded from r.File with r.Options, and
-// which a preview modifies. Like [experiment.Run], it can return both a partial
-// result and an error.
-func (r *Request) Run(
-	ctx context.Context, s *scenario.Scenario, simulate Simulator, opts experiment.Options,
-) (*result.Result, error) {
+// Run simulates s, which must have been loaded from r.File with r.Options, in a lab with the given options.
+// Like [experiment.Run], it can return both a partial result and an error.
+func (r *Request) Run(ctx context.Context, s *scenario.Scenario, opts lab.Options) (res *result.Result, err error) {
 	if r.Record {
 		opts.Playback = new(experiment.Focus)
 	}
 	var slowdown float64
 	if r.Preview > 1 {
-		slowdown = experiment.Preview(s, r.Preview)
+		if s, slowdown, err = s.Preview(r.Preview); err != nil {
+			return nil, err
+		}
 	}
-	res, err := simulate(ctx, s, opts)
+	res, err = lab.New(opts).RunOne(ctx, lab.AsWritten(s))
 	if res == nil {
 		return nil, err
 	}
@@ -74,16 +71,20 @@ func (r *Request) Run(
 }
 
 // Stories simulates the baseline strategy of s and describes the operations
-// selected by r.Trace, followed by the first failover. It modifies s. It returns
+// selected by r.Trace, followed by the first failover. It returns
 // a [UsageError] if the scenario has no such key or ends before the given time.
-func (r *Request) Stories(ctx context.Context, s *scenario.Scenario, simulate Simulator) ([]reports.Story, error) {
-	s.Strategies, s.Assertions = s.Strategies[s.Baseline():][:1], nil
-	settings := &s.Strategies[0].Settings
+func (r *Request) Stories(ctx context.Context, s *scenario.Scenario, opts lab.Options) ([]reports.Story, error) {
+	t, err := lab.NewTrial(s, scenario.Variant{})
+	if err != nil {
+		return nil, err
+	}
+	settings := t.Settings()
 	if end := settings.Warmup + settings.Duration; r.Trace.At > end {
 		return nil, UsageError{fmt.Errorf(
 			"--at: the run ends at %v, including the warm-up. Use a time before that instead of %v", end, r.Trace.At)}
 	}
-	res, err := simulate(ctx, s, experiment.Options{Playback: &experiment.Focus{Key: r.Trace.Key, At: r.Trace.At}})
+	opts.Playback = &experiment.Focus{Key: r.Trace.Key, At: r.Trace.At}
+	res, err := lab.New(opts).RunOne(ctx, t)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", r.File, err)
 	}

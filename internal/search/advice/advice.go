@@ -17,21 +17,16 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/patch"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
 	"hotslot/result"
-	"hotslot/sim/cluster"
 )
 
 // ErrNoProblem is returned by [Find], along with the baseline's result, if there is
 // nothing to mitigate.
 var ErrNoProblem = errors.New("no problem found")
-
-// A Reader loads the scenario with the given options, which can add and select strategies.
-type Reader func(scenario.Options) (*scenario.Scenario, error)
-
-// A Simulator runs a scenario, like experiment.Run.
-type Simulator func(context.Context, *scenario.Scenario) (*result.Result, error)
 
 // findOptions finds the culprit, and searches for mitigations.
 func (a *advisor) findOptions() (err error) {
@@ -48,9 +43,8 @@ func (a *advisor) findOptions() (err error) {
 // An advisor holds the state of [Find] for one case of the unknown inputs.
 type advisor struct {
 	ctx      context.Context
-	read     Reader
-	simulate Simulator
-	declared []result.Declaration // strategies of the file, whose names candidates must avoid
+	lab      *lab.Lab
+	scenario *scenario.Scenario
 
 	original    *Candidate     // the strategy that has the problem
 	result      *result.Result // its runs
@@ -65,27 +59,20 @@ func needsAdvice(s *result.Strategy) bool {
 	return s.Problem() != nil || s.SLO.Verdict == result.Fail || s.SLO.Distance > 1 && (s.Idle || !s.NoOperations())
 }
 
-// findProblem runs the named strategy, or else all of them one at a time, baseline first, and
-// selects the first that has a problem. If there is none, it selects the baseline, and returns
-// ErrNoProblem unless its clients notice something that could be improved.
-func (a *advisor) findProblem(strategy string) error {
-	var chosen []string
-	if strategy != "" {
-		chosen = []string{strategy}
-	}
-	selected, err := a.read(scenario.Options{Strategies: chosen})
-	if err != nil {
-		return err
-	}
-	a.declared = selected.Declared
-	first := selected.Baseline()
-	for _, st := range slices.Concat(selected.Strategies[first:first+1], selected.Strategies[:first],
-		selected.Strategies[first+1:]) {
-		c := &Candidate{Name: st.Name, inherited: patchOf(st.Changes), isSized: true}
-		r, err := a.run(trial{}, c)
+// findProblem runs the given strategies one at a time, and selects the first that has a problem. If there is none, it
+// selects the first, and returns ErrNoProblem unless its clients notice something that could be improved.
+func (a *advisor) findProblem(strategies ...string) error {
+	for _, name := range strategies {
+		t, err := lab.NewTrial(a.scenario, scenario.Variant{Base: name})
 		if err != nil {
 			return err
 		}
+		r, err := a.run(t)
+		if err != nil {
+			return err
+		}
+		c := &Candidate{Name: name, inherited: t.Written().Strategies[0].Changes, trial: t, isSized: true}
+		c.setResult(r)
 		if hasProblem := needsAdvice(c.Result); hasProblem || a.original == nil {
 			a.original, a.result = c, r
 			if hasProblem {
@@ -104,92 +91,58 @@ func (a *advisor) findProblem(strategy string) error {
 // freshSeeds is the offset from the scenario's first seed to those that the search does not use.
 const freshSeeds = 100_000
 
-// A trial says how a run differs from the scenario as it is written. The zero value changes nothing.
-type trial struct {
-	seedOffset uint64
-	seeds      int
-	change     func(*scenario.Scenario)
-}
-
 // try is the [Runner] of the search.
 func (a *advisor) try(all []*Candidate) error {
+	var valid []*Candidate
+	var trials []lab.Trial
 	for _, c := range all {
-		for slices.ContainsFunc(a.declared, func(d result.Declaration) bool { return d.Name == c.Name }) {
-			c.Name += "-advised"
+		if a.load(c) {
+			valid, trials = append(valid, c), append(trials, c.trial)
 		}
 	}
-	all, err := a.valid(all)
-	if err != nil || len(all) == 0 {
+	results, err := a.lab.Run(a.ctx, trials...)
+	if err := cmp.Or(context.Cause(a.ctx), lab.UnlessTooLarge(err)); err != nil {
 		return err
 	}
-	if _, err := a.run(trial{}, all...); err != nil && !errors.Is(err, cluster.ErrTooLarge) {
-		return err
-	}
-	for _, c := range all {
-		if c.Result != nil {
+	for i, c := range valid {
+		if results[i] != nil {
+			c.setResult(results[i])
 			c.Result.Caveats = union(a.guessesOf(c), c.Result.Caveats...)
 		}
 	}
 	return nil
 }
 
-// valid returns the candidates whose settings the scenario accepts. A combination may be invalid
-// because its parts conflict, but a single mitigation only because of a bug in its preconditions.
-func (a *advisor) valid(all []*Candidate) (ok []*Candidate, err error) {
-	for _, c := range all {
-		var invalid scenario.Errors
-		switch _, err := a.load(c); {
-		case err == nil:
-			ok = append(ok, c)
-		case !errors.As(err, &invalid):
-			return nil, err
-		case len(c.Proposals) == 1:
-			a.invalid = append(a.invalid, c.Name+": "+invalid[0].Path+": "+invalid[0].Msg)
-		}
+// load makes c a new strategy of the scenario, as pasting it would, and reports whether it is valid. A combination may
+// be invalid because its parts conflict, but a single mitigation only because of a bug in its preconditions.
+func (a *advisor) load(c *Candidate) bool {
+	for slices.ContainsFunc(a.scenario.Declared, func(d result.Declaration) bool { return d.Name == c.Name }) {
+		c.Name += "-advised"
 	}
-	return ok, nil
+	var err error
+	c.trial, err = lab.NewTrial(a.scenario, scenario.Variant{Name: c.Name, Patch: c.Patch()})
+	if invalid, ok := errors.AsType[scenario.Errors](err); ok && len(c.Proposals) == 1 {
+		a.invalid = append(a.invalid, c.Name+": "+invalid[0].Path+": "+invalid[0].Msg)
+	}
+	return err == nil
 }
 
-// load reads the scenario with the candidates as its only strategies.
-func (a *advisor) load(all ...*Candidate) (*scenario.Scenario, error) {
-	var o scenario.Options
-	for _, c := range all {
-		var added patch // The file already defines the original strategy.
-		if c.Proposals != nil {
-			added = c.patch()
-		}
-		o.Strategies, o.ExtraStrategies = append(o.Strategies, c.Name), o.ExtraStrategies+added.strategy(c.Name)
-	}
-	return a.read(o)
+// setResult gives c its own copy of the outcome of its trial.
+func (c *Candidate) setResult(r *result.Result) {
+	c.Result, c.Settings = new(r.Strategies[0]), c.trial.Settings()
+	c.Result.Caveats = c.guessedProcesses(c.trial.Written())
 }
 
-// run simulates the candidates, and sets the results of those that are not too large for that.
-func (a *advisor) run(t trial, all ...*Candidate) (*result.Result, error) {
-	s, err := a.load(all...)
-	if err != nil {
-		return nil, err
-	}
-	s.FixSeedCount()
-	s.Seed, s.Seeds = s.Seed+t.seedOffset, cmp.Or(t.seeds, s.Seeds)
-	s.Assertions = nil // They are about the file's own strategies.
-	if t.change != nil {
-		t.change(s)
-	}
-	r, err := a.simulate(a.ctx, s)
-	if r == nil || a.ctx.Err() != nil {
-		return nil, cmp.Or(context.Cause(a.ctx), err)
-	}
-	for _, c := range all {
-		if outcome := r.Strategy(c.Name); outcome != nil {
-			c.Result = outcome
-			c.Result.Comparison = nil // The original strategy is not the baseline of every run.
-			c.Settings = &s.Strategies[slices.IndexFunc(s.Strategies, func(st scenario.Strategy) bool {
-				return st.Name == c.Name
-			})].Settings
-			c.Result.Caveats = c.guessedProcesses(s)
-		}
-	}
-	return r, nil
+// run simulates a variation of a candidate's trial. It returns the cause if the search has been canceled.
+func (a *advisor) run(t lab.Trial) (*result.Result, error) {
+	r, err := a.lab.RunOne(a.ctx, t)
+	return r, cmp.Or(context.Cause(a.ctx), err)
+}
+
+// withFreshSeeds returns t with n seeds that the search does not use.
+func withFreshSeeds(t lab.Trial, n int) lab.Trial {
+	t.Seed, t.Seeds = t.Seed+freshSeeds, n
+	return t
 }
 
 // guessedProcesses returns a caveat if the effect of c depends on a number of client processes that s guesses.
@@ -237,13 +190,13 @@ func (c *Candidate) describe() result.Mitigation {
 	m := result.Mitigation{
 		Name:     c.Name,
 		Side:     c.side(),
-		Settings: c.patch().strategy(c.Name),
+		Settings: patch.TOML(patch.Table{Path: patch.Key("strategy", c.Name), Settings: c.Patch()}),
 		Changes:  c.each(Proposal.instruction),
 		Retest:   c.retest,
 	}
 	for _, p := range c.Proposals {
 		for _, s := range p.Settings {
-			m.Paths = append(m.Paths, s.Path)
+			m.Paths = append(m.Paths, string(s.Path))
 		}
 	}
 	return m

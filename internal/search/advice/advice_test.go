@@ -10,6 +10,7 @@ import (
 
 	"hotslot/internal/metric"
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
@@ -29,9 +30,9 @@ type adviceCase struct {
 }
 
 // findOptions is like [Find], but only searches.
-func findOptions(ctx context.Context, read Reader, strategy string, simulate Simulator) (*result.Advice, error) {
-	a := &advisor{ctx: ctx, read: read, simulate: simulate}
-	err := a.findProblem(strategy)
+func findOptions(ctx context.Context, l *lab.Lab, s *scenario.Scenario) (*result.Advice, error) {
+	a := &advisor{ctx: ctx, lab: l, scenario: s}
+	err := a.findProblem(baselineFirst(s)...)
 	if err != nil {
 		return nil, err
 	}
@@ -40,13 +41,21 @@ func findOptions(ctx context.Context, read Reader, strategy string, simulate Sim
 }
 
 // check asks for advice on the scenario that read loads, and returns it.
-func (c adviceCase) check(t *testing.T, read Reader) *result.Advice {
+func (c adviceCase) check(t *testing.T, read reader) *result.Advice {
 	t.Helper()
 	find := Find
 	if c.large {
 		find = findOptions
 	}
-	a, err := find(t.Context(), read, c.strategy, simulator())
+	var o scenario.Options
+	if c.strategy != "" {
+		o.Strategies = []string{c.strategy}
+	}
+	s, err := read(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	a, err := find(t.Context(), lab.New(lab.Options{}), s)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -135,15 +144,21 @@ func summary(a *result.Advice) string {
 	return strings.Join(all, " ")
 }
 
-func simulator() Simulator {
-	run := experiment.NewSession(0).Run
-	return func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
-		return run(ctx, s, experiment.Options{})
+// A reader loads a scenario with the given options.
+type reader func(scenario.Options) (*scenario.Scenario, error)
+
+// load returns the scenario without options.
+func (read reader) load(t *testing.T) *scenario.Scenario {
+	t.Helper()
+	s, err := read(scenario.Options{})
+	if err != nil {
+		t.Fatal(err)
 	}
+	return s
 }
 
-// reading returns a Reader for the given text.
-func reading(text string) Reader {
+// reading returns a reader for the given text.
+func reading(text string) reader {
 	return func(o scenario.Options) (*scenario.Scenario, error) { return scenario.Parse("f.toml", []byte(text), o) }
 }
 
@@ -195,7 +210,7 @@ func TestRunAgreesWithAdvice(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := simulator()(t.Context(), s)
+	r, err := experiment.Run(t.Context(), s, experiment.Options{})
 	if err != nil || len(a.Mitigations) < 2 {
 		t.Fatalf("got %s (error: %v)", summary(a), err)
 	}
@@ -208,16 +223,15 @@ func TestRunAgreesWithAdvice(t *testing.T) {
 
 // An option that holds only for the seed that the search used is not recommended.
 func TestLuckyFixIsRefuted(t *testing.T) {
-	simulate := simulator()
-	a, err := Find(t.Context(), reading(hotCounter), "",
-		func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
-			for i := range s.Strategies {
-				if st := &s.Strategies[i]; st.Name == "sharded-counter" && s.Seed > freshSeeds {
-					st.Settings.Workloads[0].Shards = 1
-				}
+	simulate := func(ctx context.Context, s *scenario.Scenario, o experiment.Options) (*result.Result, error) {
+		for i := range s.Strategies {
+			if st := &s.Strategies[i]; st.Name == "sharded-counter" && s.Seed > freshSeeds {
+				st.Settings.Workloads[0].Shards = 1
 			}
-			return simulate(ctx, s)
-		})
+		}
+		return experiment.Run(ctx, s, o)
+	}
+	a, err := Find(t.Context(), lab.New(lab.Options{Simulate: simulate}), reading(hotCounter).load(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -230,14 +244,13 @@ func TestLuckyFixIsRefuted(t *testing.T) {
 func TestInterruptedSearch(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	simulate := simulator()
-	a, err := Find(ctx, reading(hotCounter), "",
-		func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
-			if s.Seed > freshSeeds && s.Strategies[0].Name != "baseline" { // the longer run
-				cancel()
-			}
-			return simulate(ctx, s)
-		})
+	simulate := func(ctx context.Context, s *scenario.Scenario, o experiment.Options) (*result.Result, error) {
+		if s.Seed > freshSeeds && s.Strategies[0].Name != "baseline" { // the longer run
+			cancel()
+		}
+		return experiment.Run(ctx, s, o)
+	}
+	a, err := Find(ctx, lab.New(lab.Options{Simulate: simulate}), reading(hotCounter).load(t))
 	if !errors.Is(err, context.Canceled) || a == nil || !a.Partial || a.Mitigations == nil ||
 		a.Mitigations[0].Retest.Rerun != nil {
 		t.Errorf("got %+v, %v", a, err)
@@ -245,7 +258,11 @@ func TestInterruptedSearch(t *testing.T) {
 }
 
 func TestNoProblem(t *testing.T) {
-	a, err := Find(t.Context(), reading(strings.Replace(hotCounter, "12k/s", "1k/s", 1)), "", simulator())
+	a, err := Find(
+		t.Context(),
+		lab.New(lab.Options{}),
+		reading(strings.Replace(hotCounter, "12k/s", "1k/s", 1)).load(t),
+	)
 	if !errors.Is(err, ErrNoProblem) || a == nil || a.Result == nil || a.Mitigations != nil {
 		t.Errorf("got %+v, %v", a, err)
 	}

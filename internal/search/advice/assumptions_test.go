@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"hotslot/internal/run/lab"
 )
 
 const slowReads = `duration = "1s"
@@ -21,7 +23,7 @@ func TestOrderWithUnknownInput(t *testing.T) {
 name = "key skew"
 basis = "unknown"
 cases = [{ name = "one tag gets the load" }, { name = "one key gets it", set = ["workload.w.count=1"] }]`
-	a, err := Find(t.Context(), reading(slowReads+unknown), "", simulator())
+	a, err := Find(t.Context(), lab.New(lab.Options{}), reading(slowReads+unknown).load(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -37,7 +39,7 @@ cases = [{ name = "one tag gets the load" }, { name = "one key gets it", set = [
 
 func TestGuessedProcesses(t *testing.T) {
 	for basis, want := range map[string]bool{"": false, `basis.guessed = ["client.processes"]`: true} {
-		a, err := Find(t.Context(), reading(slowReads+basis), "", simulator())
+		a, err := Find(t.Context(), lab.New(lab.Options{}), reading(slowReads+basis).load(t))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -5,23 +5,23 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 
+	"hotslot/internal/patch"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
 
-// Find searches for mitigations for the named strategy. If strategy is empty, it uses
-// the first strategy that has a problem, starting with the baseline.
+// Find searches for mitigations for the first strategy of s that has a problem, starting with the baseline.
 //
 // If an input of the scenario is unknown, Find searches each of its cases. An option that does not meet the
 // SLO in all of them gets a caveat. The first option for each case is in the result's [result.Evidence].
 //
 // If ctx is canceled after that strategy has been run, Find returns the advice so far,
 // marked as partial, along with the context's error.
-func Find(ctx context.Context, read Reader, strategy string, simulate Simulator) (*result.Advice, error) {
-	a := &advisor{ctx: ctx, read: read, simulate: simulate}
-	outcome := a.findProblem(strategy)
+func Find(ctx context.Context, l *lab.Lab, s *scenario.Scenario) (*result.Advice, error) {
+	a := &advisor{ctx: ctx, lab: l, scenario: s}
+	outcome := a.findProblem(baselineFirst(s)...)
 	if outcome != nil && !errors.Is(outcome, ErrNoProblem) {
 		return nil, outcome
 	}
@@ -42,21 +42,26 @@ func Find(ctx context.Context, read Reader, strategy string, simulate Simulator)
 	return advice, cmp.Or(err, outcome)
 }
 
+// baselineFirst returns the names of the strategies of s, starting with the baseline.
+func baselineFirst(s *scenario.Scenario) []string {
+	names := []string{s.Strategies[s.Baseline()].Name}
+	for _, strategy := range s.Strategies {
+		names = union(names, strategy.Name)
+	}
+	return names
+}
+
 // An otherCase is another value of an unknown input, and the advice for it.
 type otherCase struct {
-	set    []string // see [result.Case.Set]
+	set    patch.Patch // see [result.Case.Set]
 	advice *result.Advice
 }
 
 // searchOtherCases finds the answer for each case of the unknown inputs. The caveats that it adds can change
 // the order of the options.
 func (a *advisor) searchOtherCases() error {
-	err := a.result.Scenario.Evidence.AskEachCase(answersOf(a.report()), func(set []string) ([]result.Answer, error) {
-		read := func(o scenario.Options) (*scenario.Scenario, error) {
-			o.Assume = set
-			return a.read(o)
-		}
-		other := &advisor{ctx: a.ctx, read: read, simulate: a.simulate}
+	ask := func(s *scenario.Scenario, set patch.Patch) ([]result.Answer, error) {
+		other := &advisor{ctx: a.ctx, lab: a.lab, scenario: s}
 		if err := other.findProblem(a.original.Name); errors.Is(err, ErrNoProblem) {
 			return answersOf(other.report()), nil
 		} else if err != nil {
@@ -68,7 +73,8 @@ func (a *advisor) searchOtherCases() error {
 		advice := other.report()
 		a.otherCases = append(a.otherCases, otherCase{set, advice})
 		return answersOf(advice), nil
-	})
+	}
+	err := lab.AskEachCase(a.scenario, &a.result.Scenario.Evidence, answersOf(a.report()), ask)
 	for _, c := range a.search.tried {
 		c.Result.Caveats = union(a.guessesOf(c), c.Result.Caveats...)
 	}
@@ -78,8 +84,7 @@ func (a *advisor) searchOtherCases() error {
 // guessesOf returns a caveat for each unknown input, unless c works in all of their cases.
 func (a *advisor) guessesOf(c *Candidate) (caveats []string) {
 	depends := slices.ContainsFunc(a.otherCases, func(o otherCase) bool {
-		m := c.describe()
-		return !worksIn(o.advice, m) || changesGuess(m, o.set)
+		return !worksIn(o.advice, c.describe()) || c.changesGuess(o.set)
 	})
 	for _, in := range a.result.Scenario.Evidence.Inputs {
 		if depends && in.Matters() {
@@ -107,15 +112,17 @@ func worksIn(a *result.Advice, m result.Mitigation) bool {
 	})
 }
 
-// changesGuess reports whether m changes a table that a case also sets. Such a mitigation is about
+// changesGuess reports whether c changes a table that a case also sets. Such a mitigation is about
 // something that the scenario made up, such as a key, so users could not carry it out. A setting of the client
 // library needs no such knowledge.
-func changesGuess(m result.Mitigation, set []string) bool {
-	return slices.ContainsFunc(set, func(setting string) bool {
-		path, _, _ := strings.Cut(setting, "=")
-		table := path[:strings.LastIndexByte(path, '.')+1]
-		return slices.ContainsFunc(m.Paths, func(changed string) bool {
-			return strings.HasPrefix(changed, table) && scenario.Takes(changed) != result.TakesClient
-		})
-	})
+func (c *Candidate) changesGuess(set patch.Patch) bool {
+	for _, p := range c.Proposals {
+		for _, own := range p.Settings {
+			isBeside := func(guess patch.Change) bool { return guess.Path.Table().Contains(own.Path) }
+			if slices.ContainsFunc(set, isBeside) && scenario.Takes(own.Path) != result.TakesClient {
+				return true
+			}
+		}
+	}
+	return false
 }

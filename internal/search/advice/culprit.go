@@ -2,20 +2,16 @@ package advice
 
 import (
 	"cmp"
-	"errors"
 	"math"
 	"slices"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/rule"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/run/ranking"
-	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/threshold"
 	"hotslot/internal/text"
 	"hotslot/result"
-	"hotslot/sim"
-	"hotslot/sim/cluster"
-	"hotslot/sim/fault"
 )
 
 // findCulprit looks for the source of the problem by experiment, as a causal profiler does. It reruns the
@@ -97,31 +93,28 @@ func (a *advisor) removableParts() [][]result.Ref {
 // main problem, with fresh seeds too. The more events there are, the more is left to chance.
 func (a *advisor) without(parts []result.Ref) (found *result.Culprit, err error) {
 	was := a.original.Result
-	fresh := trial{seedOffset: freshSeeds, seeds: min(8, 1+2*len(a.original.Settings.Events))}
-	for _, t := range []trial{{}, fresh} {
-		t.change = func(s *scenario.Scenario) {
-			for _, part := range parts {
-				leaveOut(s, part)
-			}
+	reduced := a.original.trial
+	for _, part := range parts {
+		reduced = leaveOut(reduced, part)
+	}
+	for _, t := range []lab.Trial{reduced, withFreshSeeds(reduced, min(8, 1+2*len(a.original.Settings.Events)))} {
+		r, err := a.run(t)
+		if err != nil {
+			return nil, lab.UnlessTooLarge(err)
 		}
-		c := &Candidate{Name: was.Name}
-		if _, err := a.run(t, c); errors.Is(err, cluster.ErrTooLarge) {
-			return nil, nil
-		} else if err != nil {
-			return nil, err
-		}
-		before, after := a.symptom(was), a.symptom(c.Result)
+		now := &r.Strategies[0]
+		before, after := a.symptom(was), a.symptom(now)
 		mayRemain := 0.2 // Its size varies between seeds, so only a large change is evidence.
-		if !needsAdvice(c.Result) {
+		if !needsAdvice(now) {
 			mayRemain = 0.8
 		}
 		// One run can lose a thousand times as many writes as the next, so fewer of them prove nothing.
-		losesWrites := was.Cost.LostWrites > 0 && c.Result.Cost.LostWrites > 0
-		isMeasured := after != nil && (was.Idle || !c.Result.NoOperations())
+		losesWrites := was.Cost.LostWrites > 0 && now.Cost.LostWrites > 0
+		isMeasured := after != nil && (was.Idle || !now.NoOperations())
 		// Less load only takes longer to fill the memory.
 		isPostponed := parts[len(parts)-1].Kind == result.LoadRef && was.Errors.Kinds["OOM"] > 0 &&
-			c.Result.FirstToFill() != nil
-		isStillDown := len(was.Uncovered) > 0 && len(c.Result.Uncovered) > 0
+			now.FirstToFill() != nil
+		isStillDown := len(was.Uncovered) > 0 && len(now.Uncovered) > 0
 		if !isMeasured || losesWrites || isPostponed || isStillDown || after.Value >= mayRemain*before.Value {
 			return nil, nil
 		}
@@ -176,22 +169,17 @@ func worstMiss(s *result.Strategy) *result.Threshold {
 	}))
 }
 
-// leaveOut removes a part of a [result.Culprit] from the only strategy of s, along with its data and SLOs.
-func leaveOut(s *scenario.Scenario, part result.Ref) {
-	settings := &s.Strategies[0].Settings
-	if part.Kind == result.LoadRef {
-		*settings = settings.ScaleLoad(0.1)
-		return
+// leaveOut returns t without a part of a [result.Culprit], and without its data and its limits.
+func leaveOut(t lab.Trial, part result.Ref) lab.Trial {
+	switch part.Kind {
+	case result.LoadRef:
+		return t.Scaled(0.1)
+	case result.WorkloadRef:
+		t = t.WithoutWorkload(part.Name)
+	default:
+		t = t.With(lab.EventOff(part.Name))
 	}
-	settings.Workloads = slices.DeleteFunc(settings.Workloads, func(w scenario.Workload) bool {
-		return part.Kind == result.WorkloadRef && w.Name == part.Name
-	})
-	for i, e := range settings.Events {
-		if part.Kind == result.EventRef && e.Name == part.Name {
-			settings.Events[i].When = fault.When{At: sim.Never}
-		}
-	}
-	s.SLO = slices.DeleteFunc(s.SLO, func(t threshold.Threshold) bool {
-		return t.Quantity.Selector[string(part.Kind)] == part.Name
+	return t.WithoutLimits(func(l threshold.Threshold) bool {
+		return l.Quantity.Selector[string(part.Kind)] == part.Name
 	})
 }

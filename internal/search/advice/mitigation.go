@@ -3,11 +3,10 @@ package advice
 import (
 	"cmp"
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 
-	"hotslot/internal/quote"
+	"hotslot/internal/patch"
 	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
@@ -67,13 +66,13 @@ var table = []topic{
 
 // A Proposal is a mitigation that has been adapted to one scenario.
 type Proposal struct {
-	Name        string    // such as "remove-hash-tag"
-	Description string    // an instruction, such as "remove the {acme} hash tag"
-	Settings    []Setting // main setting first
-	TradeOff    string    // what it costs beyond what a simulation measures; may be empty
-	Caveats     []string  // see [result.Strategy.Caveats]
-	IsQuestion  bool      // it changes what the application does, as reading fewer fields does
-	Generic     bool      // it adds capacity or hides the symptom instead of removing a cause
+	Name        string      // such as "remove-hash-tag"
+	Description string      // an instruction, such as "remove the {acme} hash tag"
+	Settings    patch.Patch // main setting first
+	TradeOff    string      // what it costs beyond what a simulation measures; may be empty
+	Caveats     []string    // see [result.Strategy.Caveats]
+	IsQuestion  bool        // it changes what the application does, as reading fewer fields does
+	Generic     bool        // it adds capacity or hides the symptom instead of removing a cause
 
 	mitigation *mitigation
 	problem    problem
@@ -87,8 +86,8 @@ func (c *Candidate) proposals(isSized bool) (all []Proposal) {
 	if c.culprit != nil && c.culprit.Parts[0].Kind == result.WorkloadRef {
 		if cause := c.Result.Cause(); cause == nil || cause.Rule == rule.Unknown || c.culprit.Refutes(cause) {
 			// The rules have missed how the culprit does its harm, so try the usual ways.
-			for _, rule := range (causes{rule.SlowCommand, rule.BigValues, rule.SplitBatches}) {
-				suspects = slices.Insert(suspects, 0, result.Diagnostic{Rule: rule, Severity: result.Warning})
+			for _, usual := range (causes{rule.SlowCommand, rule.BigValues, rule.SplitBatches}) {
+				suspects = slices.Insert(suspects, 0, result.Diagnostic{Rule: usual, Severity: result.Warning})
 			}
 		}
 		for i, d := range suspects {
@@ -253,11 +252,11 @@ func (p *Proposal) checkGuarantees(e edit) {
 func (p Proposal) side() result.Side {
 	inApplication := []result.Means{result.TakesApplication, result.TakesClient, result.TakesWorkers}
 	isOnServers := !p.mitigation.inApplication && !slices.Contains(inApplication, scenario.Takes(p.Settings[0].Path))
-	configuresClient := func(s Setting) bool { return scenario.Takes(s.Path) == result.TakesClient }
+	configuresClient := func(s patch.Change) bool { return scenario.Takes(s.Path) == result.TakesClient }
 	switch {
 	case isOnServers && !slices.ContainsFunc(p.Settings, configuresClient):
 		return result.OnServers
-	case isOnServers || patch(p.Settings).overrides(Setting{Path: "cluster"}):
+	case isOnServers || p.Settings.Touches("cluster"):
 		return result.BothSides
 	}
 	return result.InApplication
@@ -276,7 +275,7 @@ func (p Proposal) instruction() string {
 // workloads returns the names of the workloads whose settings p changes.
 func (p Proposal) workloads() (names []string) {
 	for _, w := range p.problem.Workloads {
-		if patch(p.Settings).overrides(Setting{Path: quote.TOMLKey("workload", w.Name)}) {
+		if p.Settings.Touches(patch.Workload(w.Name)) {
 			names = append(names, w.Name)
 		}
 	}
@@ -287,8 +286,8 @@ func (p Proposal) workloads() (names []string) {
 func (e edit) affects(w *scenario.Workload) bool {
 	switch {
 	case e.sets("workload"):
-		inherits := w.PartOf != "" && e.sets(quote.TOMLKey("workload", w.PartOf))
-		return inherits || e.sets(quote.TOMLKey("workload", w.Name))
+		inherits := w.PartOf != "" && e.sets(patch.Workload(w.PartOf))
+		return inherits || e.sets(patch.Workload(w.Name))
 	case e.sets("client"):
 		return readShare(w) > 0
 	}
@@ -299,7 +298,7 @@ func (e edit) affects(w *scenario.Workload) bool {
 func (p Proposal) stronger() (Proposal, bool) {
 	for next := p.problem; next.strength < maxStrength; {
 		next.strength++
-		if q, ok := p.mitigation.adapt(next); ok && q.conflict == "" && !reflect.DeepEqual(q.Settings, p.Settings) {
+		if q, ok := p.mitigation.adapt(next); ok && q.conflict == "" && !q.Settings.Equal(p.Settings) {
 			q.Name, q.Generic, q.row = p.Name, p.Generic, p.row
 			return q, true
 		}

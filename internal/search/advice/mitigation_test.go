@@ -1,15 +1,21 @@
 package advice
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
+	"hotslot/internal/patch"
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/run/ranking"
+	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 	"hotslot/sim/wire"
+	"hotslot/workloads"
 )
 
 // workloadsOfEveryKind returns the settings of a small workload for each kind and command, by name.
@@ -97,23 +103,20 @@ const notAboutCommands = `even-slots balance-slots own-shard no-monitor shorter-
 func TestEveryCommandAndKind(t *testing.T) {
 	tier.Slow(t)
 	const cluster = "duration = '90ms'\nwarmup = '0s'\ncluster.replicas = 1\nclient.processes = 1\n"
-	simulate, tried := simulator(), map[string]int{}
+	keys, tried := workloads.NewCache(), map[string]int{}
 	rows := slices.DeleteFunc(slices.Concat(keyMitigations, commandMitigations, memoryMitigations),
 		func(m mitigation) bool { return slices.Contains(strings.Fields(notAboutCommands), m.name) })
 	total := 0
 	for name, settings := range workloadsOfEveryKind() {
-		a := &advisor{
-			ctx:      t.Context(),
-			read:     reading(cluster + "workload.w = { " + settings + " }\n"),
-			simulate: simulate,
-		}
-		today := &Candidate{Name: "baseline"}
-		if _, err := a.run(trial{}, today); err != nil {
+		l := lab.New(lab.Options{Options: experiment.Options{Keys: keys}})
+		a, err := advisorFor(t, l, cluster+"workload.w = { "+settings+" }\n")
+		if err != nil {
 			if !strings.Contains(name, " ") {
 				t.Errorf("%s: %v", name, err)
 			}
 			continue // The kind does not accept the command.
 		}
+		today := a.original
 		for _, m := range rows {
 			if only, ok := onlyFor[strings.Fields(name)[0]]; ok && !strings.Contains(only, m.name) {
 				continue
@@ -130,8 +133,8 @@ func TestEveryCommandAndKind(t *testing.T) {
 			total++
 			tried[m.name]++
 			c := &Candidate{Name: m.name, Proposals: []Proposal{p}}
-			if _, err := a.run(trial{}, c); err != nil {
-				t.Errorf("%s on %s: %v", m.name, name, err)
+			if err := a.try([]*Candidate{c}); err != nil || c.Result == nil {
+				t.Errorf("%s on %s: %v %v", m.name, name, err, a.invalid)
 				continue
 			}
 			ranking.NewBaseline(today.Result).Assess(c.Result)
@@ -153,15 +156,28 @@ func TestEveryCommandAndKind(t *testing.T) {
 	}
 }
 
+// advisorFor returns an advisor that has run the baseline of a scenario.
+func advisorFor(t *testing.T, l *lab.Lab, text string) (*advisor, error) {
+	s, err := reading(text)(scenario.Options{})
+	if err != nil {
+		return nil, err
+	}
+	a := &advisor{ctx: t.Context(), lab: l, scenario: s}
+	if err := a.findProblem("baseline"); !errors.Is(err, ErrNoProblem) {
+		return a, err
+	}
+	return a, nil
+}
+
 // proposalFor returns the named mitigation for a scenario, as if it had the first cause that the mitigation
 // fixes. It fails the test if the proposed settings are invalid.
 func proposalFor(t *testing.T, name, text string) (p Proposal, ok bool) {
 	t.Helper()
-	a := &advisor{ctx: t.Context(), read: reading("duration = '50ms'\nwarmup = '0s'\n" + text), simulate: simulator()}
-	today := &Candidate{Name: "baseline"}
-	if _, err := a.run(trial{}, today); err != nil {
+	a, err := advisorFor(t, lab.New(lab.Options{}), "duration = '50ms'\nwarmup = '0s'\n"+text)
+	if err != nil {
 		t.Fatal(err)
 	}
+	today := a.original
 	for _, topic := range table {
 		for _, m := range topic.rows {
 			if m.name == name {
@@ -170,8 +186,8 @@ func proposalFor(t *testing.T, name, text string) (p Proposal, ok bool) {
 			}
 		}
 	}
-	if _, err := a.load(&Candidate{Name: name, Proposals: []Proposal{p}}); err != nil {
-		t.Errorf("%s is invalid: %v", name, err)
+	if !a.load(&Candidate{Name: name, Proposals: []Proposal{p}}) {
+		t.Errorf("%s is invalid: %v", name, a.invalid)
 	}
 	return p, ok
 }
@@ -247,7 +263,7 @@ cluster.version = `
 // No memory limit does not mean that nothing fits.
 func TestTrimmingWithoutMaxmemory(t *testing.T) {
 	p, ok := proposalFor(t, "trim-streams", `workload.w = { kind = "keys", keys = "s", rate = "50k/s", mix.xadd = 1 }`)
-	if !ok || p.Settings[0].Value() != "1000" {
+	if !ok || patch.Literal(p.Settings[0].Value) != "1000" {
 		t.Errorf("got %v, want a length of 1000", p.Settings)
 	}
 }
@@ -264,8 +280,8 @@ func TestNoTrackingThroughProxiesOrReplicas(t *testing.T) {
 // If the cluster may yet be resized, a split has spare parts, and they follow the primaries.
 func TestSplitBeforeSizing(t *testing.T) {
 	p, _ := proposalFor(t, "sharded-counter", `workload.w = { kind = "counter", key = "k", rate = "400/s" }`)
-	want := []string{"workload.w.spread = true", "workload.w.shards = 8"}
-	if got := patch(p.Settings).lines(); !slices.Equal(got, want) {
+	want := []string{"workload.w.spread=true", "workload.w.shards=8"}
+	if got := p.Settings.Strings(); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

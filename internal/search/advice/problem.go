@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/quote"
+	"hotslot/internal/patch"
 	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
@@ -65,7 +65,8 @@ func eachCulprit(apply func(*problem) edit) func(*problem) edit {
 			one := *p
 			one.culprit = w
 			e := apply(&one)
-			if e.applies() && !all.patch.overrides(e.patch[0]) && (!all.applies() || e.isQuestion == all.isQuestion) {
+			if e.applies() && !all.patch.Touches(e.patch[0].Path) &&
+				(!all.applies() || e.isQuestion == all.isQuestion) {
 				all, descriptions = all.plus(e), append(descriptions, e.description)
 			}
 		}
@@ -125,7 +126,7 @@ func (p *problem) supports(e edit) bool {
 		return false
 	}
 	for _, s := range e.patch {
-		if version, ok := s.value.(string); ok && s.Path == "cluster.version" && !p.CanRunOn(version) {
+		if version, ok := s.Value.(string); ok && s.Path == "cluster.version" && !p.CanRunOn(version) {
 			return false
 		}
 	}
@@ -178,7 +179,7 @@ func meanValueSize(w *scenario.Workload) int64 {
 // relative to the workload's table.
 func (p *problem) eachWorkload(f func(*scenario.Workload) edit) (all edit) {
 	for i := range p.Workloads {
-		all = all.plus(f(&p.Workloads[i]).under("workload", p.Workloads[i].Name))
+		all = all.plus(f(&p.Workloads[i]).under(patch.Workload(p.Workloads[i].Name)))
 	}
 	return all
 }
@@ -189,7 +190,7 @@ func (p *problem) anyWorkload(f func(*scenario.Workload) bool) bool {
 }
 
 // onCulprit applies e to the culprit.
-func (p *problem) onCulprit(e edit) edit { return e.under("workload", p.culprit.Name) }
+func (p *problem) onCulprit(e edit) edit { return e.under(patch.Workload(p.culprit.Name)) }
 
 // onCulpritKeys applies f to every workload that shares keys with the culprit, so that
 // readers and writers still agree on them.
@@ -207,7 +208,7 @@ func (p *problem) anyOnCulpritKeys(f func(*scenario.Workload) bool) bool {
 func (p *problem) eachEvent(f func(*fault.Event) edit) (all edit) {
 	for i := range p.Events {
 		if e := &p.Events[i]; !e.When.Never() {
-			all = all.plus(f(e).under("event", e.Name))
+			all = all.plus(f(e).under(patch.Event(e.Name)))
 		}
 	}
 	return all
@@ -285,15 +286,16 @@ func isAtomic(w *scenario.Workload) bool {
 // replaceCommands returns the settings that make w send other commands. The keys of
 // replacements are lowercase command names.
 func replaceCommands(w *scenario.Workload, replacements map[string]string) edit {
-	var mix patch
+	var mix patch.Patch
 	changed := false
 	for _, s := range w.NamedCommands() {
 		name, ok := replacements[strings.ToLower(s.Command)]
-		name, changed = quote.TOMLKey(cmp.Or(name, s.Command)), changed || ok
-		if i := slices.IndexFunc(mix, func(entry Setting) bool { return entry.Path == name }); i >= 0 {
-			mix[i].value = mix[i].value.(float64) + s.Share
+		changed = changed || ok
+		key := patch.Key(cmp.Or(name, s.Command))
+		if i := slices.IndexFunc(mix, func(entry patch.Change) bool { return entry.Path == key }); i >= 0 {
+			mix[i].Value = mix[i].Value.(float64) + s.Share
 		} else {
-			mix = append(mix, Setting{name, s.Share})
+			mix = mix.Set(key, s.Share)
 		}
 	}
 	switch {
@@ -302,7 +304,7 @@ func replaceCommands(w *scenario.Workload, replacements map[string]string) edit 
 	case w.Kind.Accepts("mix"):
 		return set("mix", mix)
 	}
-	return set("command", mix[0].Path)
+	return set("command", mix[0].Path.Keys()[0])
 }
 
 // inPages returns the settings with which w visits the given number of elements in pages, by
@@ -315,7 +317,7 @@ func (p *problem) inPages(w *scenario.Workload, command string, elements int) ed
 	}
 	size = max(size, ceilDiv(elements, workloads.MaxCommandsPerOp/max(1, w.Shards, w.Copies)))
 	isSmaller := w.PagesOf(c) < ceilDiv(elements, size)
-	return set("counts."+command, size).and("pages."+command, ceilDiv(elements, size)).
+	return set(entry("counts", command), size).and(entry("pages", command), ceilDiv(elements, size)).
 		also(fmt.Sprintf("limit each %s to %s", c, text.Plural(size, "element"))).
 		onlyIf(isSmaller && w.Kind.Accepts("pages") && w.ConsumerProtocol() == nil)
 }

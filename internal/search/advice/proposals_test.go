@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
@@ -70,7 +71,7 @@ func TestProposalsInPlainRuns(t *testing.T) {
 			if balance, ok := all["balance-slots"]; ok && p.Name == "spread-burst" && balance.Caveats == nil {
 				t.Error("balance-slots takes it for granted that the next burst has the same tag")
 			}
-			strategy := patch(p.Settings).strategy("changed")
+			strategy := patch.TOML(patch.Table{Path: "strategy.changed", Settings: p.Settings})
 			if after, _ := runAndPropose(t, string(text)+strategy); !test.works(before, after) {
 				t.Errorf("got %v ops/s and %+v with\n%s", after.Throughput.Mean, after.Cause(), strategy)
 			}

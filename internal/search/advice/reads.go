@@ -3,6 +3,7 @@ package advice
 import (
 	"slices"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/cache"
@@ -25,11 +26,11 @@ func (p *problem) onReaders(f func(*scenario.Workload) edit) edit {
 	return p.eachWorkload(ifConcerned)
 }
 
-// setInCaches changes a setting, such as "jitter", in every local cache for which cond is true.
-func (p *problem) setInCaches(key string, value any, cond func(*cache.Config) bool) edit {
-	return set("client.cache."+key, value).onlyIf(cond(&p.Client.Cache)).
+// setInCaches changes a setting, such as "cache.jitter", in every local cache for which cond is true.
+func (p *problem) setInCaches(key patch.Path, value any, cond func(*cache.Config) bool) edit {
+	return set(key, value).under("client").onlyIf(cond(&p.Client.Cache)).
 		plus(p.eachWorkload(func(w *scenario.Workload) edit {
-			return set("cache."+key, value).onlyIf(w.Cache != nil && cond(w.Cache))
+			return set(key, value).onlyIf(w.Cache != nil && cond(w.Cache))
 		}))
 }
 

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 	"hotslot/reports"
@@ -15,8 +17,8 @@ import (
 
 // The advice on each file is short, and follows the file's directives.
 func TestReports(t *testing.T) {
-	checkFiles(t, "testdata/reports", func(t *testing.T, read Reader) (short, detailed *doc.Document) {
-		a, err := Find(t.Context(), read, "", simulator())
+	checkFiles(t, "testdata/reports", func(t *testing.T, read reader) (short, detailed *doc.Document) {
+		a, err := Find(t.Context(), lab.New(lab.Options{}), read.load(t))
 		if err != nil && !errors.Is(err, ErrNoProblem) || a.Invalid != nil {
 			t.Fatalf("got %+v, %v", a, err)
 		}
@@ -26,12 +28,12 @@ func TestReports(t *testing.T) {
 
 // The same goes for the verdict on mitigations that are written as strategies.
 func TestVerdicts(t *testing.T) {
-	checkFiles(t, "testdata/verdicts", func(t *testing.T, read Reader) (short, detailed *doc.Document) {
+	checkFiles(t, "testdata/verdicts", func(t *testing.T, read reader) (short, detailed *doc.Document) {
 		s, err := read(scenario.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		r, err := simulator()(t.Context(), s)
+		r, err := experiment.Run(t.Context(), s, experiment.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -42,7 +44,7 @@ func TestVerdicts(t *testing.T) {
 // checkFiles checks that the report on each file in dir is short, and that it matches the file's "# Want:"
 // patterns and none of its "# Never:" patterns. With details, it must match the "# Details:" patterns. Lines are not
 // wrapped.
-func checkFiles(t *testing.T, dir string, report func(*testing.T, Reader) (short, detailed *doc.Document)) {
+func checkFiles(t *testing.T, dir string, report func(*testing.T, reader) (short, detailed *doc.Document)) {
 	const maxLines = 50
 	directive := regexp.MustCompile(`(?m)^# (Want|Never|Details): (.*)`)
 	tier.Files(t, dir, "*.toml", func(t *testing.T, file string) {

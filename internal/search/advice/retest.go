@@ -2,19 +2,20 @@ package advice
 
 import (
 	"cmp"
-	"errors"
+	"context"
 	"fmt"
 	"slices"
-	"time"
 
+	"hotslot/internal/patch"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
 	"hotslot/result"
-	"hotslot/sim/cluster"
 	"hotslot/sim/fault"
 )
 
-// retestLeaders retests the options to recommend. The next best takes the place of one that fails.
+// retestLeaders puts the candidates that would be recommended through the tests that are too slow for all of them.
+// The next best takes the place of one that fails.
 func (a *advisor) retestLeaders() error {
 	for {
 		leaders := a.search.leaders()
@@ -28,13 +29,13 @@ func (a *advisor) retestLeaders() error {
 	}
 }
 
-// retest refutes c if it does not hold up in a host crash or in a longer run. A test that is too
+// retest refutes c if it does not hold up in a failure or in a longer run. A test that is too
 // large to simulate becomes a caveat.
 func (a *advisor) retest(c *Candidate) error {
 	c.retest = new(result.Retest)
-	for _, test := range []func(*Candidate) (string, error){a.crashHost, a.rerun} {
+	for _, test := range []func(*Candidate) (string, error){a.compareRecoveries, a.rerun} {
 		failure, err := test(c)
-		if errors.Is(err, cluster.ErrTooLarge) {
+		if lab.IsTooLarge(err) {
 			c.Result.Caveats = union(c.Result.Caveats, "too large to retest")
 		} else if err != nil {
 			return err
@@ -54,107 +55,80 @@ func (a *advisor) rerun(c *Candidate) (failure string, err error) {
 	if c.Result.SLO.Verdict == result.Fail {
 		return "", nil
 	}
-	again := *c
+	fresh := withFreshSeeds(c.trial, 1)
 	hasEvent := slices.ContainsFunc(c.Settings.Events, func(e fault.Event) bool { return !e.When.Never() })
 	hasBurst := slices.ContainsFunc(
 		c.Settings.Workloads,
 		func(w scenario.Workload) bool { return w.Kind.Info().Periodic },
 	)
 	if hasEvent || hasBurst {
-		if _, err := a.run(trial{seedOffset: freshSeeds, seeds: 1}, &again); err != nil {
+		r, err := a.run(fresh)
+		if err != nil {
 			return "", err
 		}
-		if again.Result.SLO.Verdict == result.Fail {
+		if r.Strategies[0].SLO.Verdict == result.Fail {
 			return "misses the SLO with another seed", nil
 		}
 	}
-	lengthen := func(s *scenario.Scenario) { s.Strategies[0].Settings.Duration *= longer }
-	r, err := a.run(trial{seedOffset: freshSeeds, seeds: 1, change: lengthen}, &again)
+	r, err := a.run(fresh.Lasting(longer * c.Settings.Duration))
 	if err != nil {
 		return "", err
 	}
-	c.retest.Rerun = &result.Rerun{Seed: r.Seeds[0], Duration: r.Duration, SLO: again.Result.SLO}
-	if again.Result.SLO.Verdict == result.Fail {
+	c.retest.Rerun = &result.Rerun{Seed: r.Seeds[0], Duration: r.Duration, SLO: r.Strategies[0].SLO}
+	if c.retest.Rerun.SLO.Verdict == result.Fail {
 		return "misses the SLO in a longer run", nil
 	}
 	return "", nil
 }
 
-// crashHost compares how c and the original strategy recover when the host of a primary goes silent. It describes
-// the failure if only the original recovers, and adds a caveat to c if c takes much longer.
-func (a *advisor) crashHost(c *Candidate) (failure string, err error) {
-	const muchLonger, noticeableS = 2, 5
+// lossNames completes "recovers from".
+var lossNames = map[result.Loss]string{
+	result.PrimaryLoss: "a primary's crash",
+	result.ZoneLoss:    "the loss of a zone",
+	result.HostLoss:    "a host crash",
+}
+
+// compareRecoveries tests c as the check of a pull request would. It describes the failure if c ends in a worse state
+// than the original strategy. If c only takes longer, that becomes a caveat, because it can be the price of the
+// right fix: a longer node timeout stops false failovers, but delays real ones.
+func (a *advisor) compareRecoveries(c *Candidate) (failure string, err error) {
 	was := a.original.Settings
 	timeout, _ := was.FailureTimeout()
-	if timeout == 0 || was.Cluster.Replicas.Max() == 0 || !slices.ContainsFunc(c.Proposals, Proposal.affectsRecovery) {
+	canFailOver := timeout > 0 && was.Cluster.Replicas.Max() > 0
+	if !canFailOver || !slices.ContainsFunc(c.Proposals, Proposal.affectsRecovery) {
 		return "", nil
 	}
-	before, err := a.recovery(*a.original)
-	if err != nil {
+	changes, err := a.lab.CompareRecoveries(a.ctx, [2]lab.Version{
+		{Scenario: a.scenario, Variant: scenario.Variant{Base: a.original.Name}},
+		{Scenario: a.scenario, Variant: scenario.Variant{Name: c.Name, Patch: c.Patch()}},
+	}, 0)
+	if err := cmp.Or(context.Cause(a.ctx), err); err != nil {
 		return "", err
 	}
-	after, err := a.recovery(*c)
-	if err != nil {
-		return "", err
+	var slower string
+	// The last loss is that of a host, which is the one that most engineers think of.
+	for _, change := range slices.Backward(changes) {
+		if change.Loss == result.HostLoss {
+			c.retest.Crash = &result.Crash{Recovered: change.After.Recovered, RecoveryS: change.After.Seconds}
+		}
+		switch {
+		case !change.Fails:
+		case !change.After.Recovered:
+			return "does not recover from " + lossNames[change.Loss], nil
+		case slower == "":
+			slower = fmt.Sprintf("recovers from %s in %s instead of %s", lossNames[change.Loss],
+				text.Seconds(change.After.Seconds), text.Seconds(change.Before.Seconds))
+		}
 	}
-	c.retest.Crash = &result.Crash{Recovered: after.Recovered, RecoveryS: after.RecoveryS}
-	switch {
-	case !before.Recovered:
-	case !after.Recovered:
-		return "does not recover from a host crash", nil
-	case after.RecoveryS > max(muchLonger*before.RecoveryS, before.RecoveryS+noticeableS):
-		c.Result.Caveats = union(c.Result.Caveats, fmt.Sprintf("recovers from a host crash in %s instead of %s",
-			text.Seconds(after.RecoveryS), text.Seconds(before.RecoveryS)))
-	}
+	c.Result.Caveats = union(c.Result.Caveats, slower)
 	return "", nil
 }
 
-// affectsRecovery reports whether p changes a setting of the client library or of failover.
+// affectsRecovery reports whether p configures the client library or the servers. A change to keys, commands or the
+// size of the machines alters the load, which a probe at a light load does not show.
 func (p Proposal) affectsRecovery() bool {
-	isFailover := slices.ContainsFunc(
-		failoverMitigations,
-		func(m mitigation) bool { return m.name == p.mitigation.name },
-	)
-	_, timeout := p.problem.FailureTimeout()
-	return slices.ContainsFunc(p.Settings, func(s Setting) bool {
+	return slices.ContainsFunc(p.Settings, func(s patch.Change) bool {
 		takes := scenario.Takes(s.Path)
-		return takes == result.TakesClient || s.Path == timeout || isFailover && takes == result.TakesDeployment
+		return takes == result.TakesClient || takes == result.TakesDeployment
 	})
-}
-
-// crashProbe has the light load and the event that replace a scenario's own in [advisor.recovery].
-const crashProbe = `
-workload.probe = { kind = "keys", keys = "probe:%d", count = 1000, rate = "200/s", mix = { get = 0.5, set = 0.5 } }
-event.crash = { at = "2s", do = "crash-host", node = "primary 0" }
-`
-
-// recovery simulates a host crash with the servers and the client library of c, and returns its outcome.
-func (a *advisor) recovery(c Candidate) (*result.Fault, error) {
-	const processes, slack = 4, 10 * time.Second
-	parsed, err := scenario.Parse("crash.toml", []byte(crashProbe), scenario.Options{})
-	if err != nil {
-		return nil, err
-	}
-	probe := &parsed.Strategies[0].Settings
-	for _, w := range c.Settings.Workloads {
-		probe.Workloads[0].ReadFrom = cmp.Or(probe.Workloads[0].ReadFrom, w.ReadFrom)
-	}
-	probe.Events[0].Nodes[0].I = c.Settings.Cluster.Primaries - 1 // Clients may depend on the first one.
-	crash := func(s *scenario.Scenario) {
-		s.SLO = nil
-		settings := &s.Strategies[0].Settings
-		settings.Workloads, settings.Events = probe.Workloads, probe.Events
-		// A client that reloads its map only because it happens to see the brief CLUSTERDOWN recovers by luck.
-		settings.Cluster.RequireFullCoverage = false
-		client := &settings.Client
-		client.Processes = min(client.Processes, processes)
-		timeout, _ := settings.FailureTimeout()
-		toNotice := client.Timeout + client.RefreshMinInterval + client.RefreshInterval
-		settings.Warmup = time.Second
-		settings.Duration = maxFailoverTime(timeout) + min(2*toNotice, 5*time.Minute) + slack
-	}
-	if _, err := a.run(trial{seeds: 1, change: crash}, &c); err != nil {
-		return nil, err
-	}
-	return cmp.Or(c.Result.Accounting.Fault, &result.Fault{Recovered: true}), nil
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/patch"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
 	"hotslot/result"
@@ -26,7 +28,8 @@ type Candidate struct {
 	Settings *scenario.Settings
 	Result   *result.Strategy
 
-	inherited  patch           // the original strategy's own settings
+	inherited  patch.Patch     // the original strategy's own settings
+	trial      lab.Trial       // its plain run; only for [Find]
 	culprit    *result.Culprit // only for the original strategy
 	isSized    bool            // likewise; the caller will not resize the cluster, so a split can be fitted to it
 	isExtended bool            // the search has tried adding to it
@@ -99,7 +102,7 @@ func (s *search) nextBase() *Candidate {
 func (s *search) additionsTo(base *Candidate) (all []*Candidate) {
 	for _, p := range base.proposals(s.original.isSized) {
 		undoes := slices.ContainsFunc(base.Proposals, func(old Proposal) bool {
-			return patch(p.Settings).overrides(old.Settings[0]) || patch(old.Settings).overrides(p.Settings[0])
+			return p.Settings.Touches(old.Settings[0].Path) || old.Settings.Touches(p.Settings[0].Path)
 		})
 		if undoes || p.conflict != "" || !s.usable(p) {
 			continue
@@ -306,22 +309,13 @@ func (c *Candidate) stronger() *Candidate {
 	return nil
 }
 
-// patch returns all settings of c's strategy.
-func (c *Candidate) patch() patch {
+// Patch returns all settings of c's strategy.
+func (c *Candidate) Patch() patch.Patch {
 	all := c.inherited
 	for _, p := range c.Proposals {
-		all = all.merge(p.Settings)
+		all = all.Merge(p.Settings)
 	}
-	return all
-}
-
-// Changes returns the settings of c's strategy in TOML syntax, by path.
-func (c *Candidate) Changes() map[string]any {
-	all := map[string]any{}
-	for _, s := range c.patch() {
-		all[s.Path] = s.Value()
-	}
-	return all
+	return scenario.WithoutSuperseded(all)
 }
 
 // each returns the distinct, non-empty values of f for the mitigations of c.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
@@ -42,7 +43,7 @@ var topologyMitigations = []mitigation{{
 		for _, status := range []wire.Status{wire.Moved, wire.ConnectionError, wire.Timeout, wire.ClusterDown} {
 			prompt := c.RefreshOn == nil ||
 				c.RefreshOn[status].Nth == 1 && c.RefreshOn[status].Delay.Mean() <= time.Second
-			e = e.andIf(!prompt, "client.refresh_on."+status.String(), "0s")
+			e = e.andIf(!prompt, entry("client.refresh_on", status.String()), "0s")
 		}
 		interval := p.affordableRefreshInterval()
 		mayHang := !c.CloseStaleConnections && c.Timeout == 0 && (p.hangs() || c.WhenDisconnected == client.Wait)
@@ -240,15 +241,15 @@ var connectionMitigations = []mitigation{{
 	caveat: "hides slow replies and dead nodes for longer",
 	apply: func(p *problem) (e edit) {
 		c, factor := &p.Client, time.Duration(p.scaled(10, 10))
-		longer := func(setting string, d time.Duration) {
-			e = e.andIf(d > 0 && d < 10*time.Second, "client."+setting, min(factor*d, 30*time.Second))
+		longer := func(setting patch.Path, d time.Duration) {
+			e = e.andIf(d > 0 && d < 10*time.Second, setting, min(factor*d, 30*time.Second))
 		}
-		longer("timeout", c.Timeout)
+		longer("client.timeout", c.Timeout)
 		if !c.Pipelined {
-			longer("pool.connect_timeout", c.Pool.ConnectTimeout)
-			longer("pool.wait_timeout", c.Pool.WaitTimeout)
+			longer("client.pool.connect_timeout", c.Pool.ConnectTimeout)
+			longer("client.pool.wait_timeout", c.Pool.WaitTimeout)
 		}
-		longer("deadline", c.Deadline)
+		longer("client.deadline", c.Deadline)
 		return e.onlyIf(p.failsWith("TIMEOUT") || p.failsWith("POOL") || p.is(connectionCosts...)).
 			describe("make the client's timeouts %d times as long, up to 30 s", factor)
 	},
@@ -350,7 +351,7 @@ var cacheMitigations = []mitigation{{
 		lacksJitter := func(c *cache.Config) bool { return c.Entries > 0 && c.TTL.Mean() > 0 && c.Jitter < 0.1 }
 		return set("origin.jitter", 0.25).
 			onlyIf(p.Origin.Enabled() && p.Origin.TTL.Mean() > 0 && p.Origin.Jitter < 0.1).
-			plus(p.setInCaches("jitter", 0.25, lacksJitter)).
+			plus(p.setInCaches("cache.jitter", 0.25, lacksJitter)).
 			plus(p.eachWorkload(func(w *scenario.Workload) edit {
 				ttl := w.TTL.Mean()
 				return set("ttl", fmt.Sprintf("uniform(%v, %v)", ttl*3/4, ttl*5/4)).
@@ -390,7 +391,7 @@ var cacheMitigations = []mitigation{{
 	change: "turn off the local cache",
 	apply: func(p *problem) edit {
 		written := p.outcome.Cost.StaleRate > 0 || p.outcome.Cost.Invalidations > 0
-		return p.setInCaches("entries", 0, func(c *cache.Config) bool { return c.Entries > 0 }).
+		return p.setInCaches("cache.entries", 0, func(c *cache.Config) bool { return c.Entries > 0 }).
 			onlyIf(written && p.outcome.Client.HitRate < 0.2)
 	},
 }, {
@@ -400,7 +401,7 @@ var cacheMitigations = []mitigation{{
 	change:   "invalidate cached values with CLIENT TRACKING",
 	tradeOff: "the nodes keep a table of the keys that each client has read",
 	apply: func(p *problem) edit {
-		return p.setInCaches("invalidate", "tracking", func(c *cache.Config) bool { return c.Entries > 0 }).
+		return p.setInCaches("cache.invalidate", "tracking", func(c *cache.Config) bool { return c.Entries > 0 }).
 			onlyIf(!p.AnyCache((*cache.Config).Tracks) && !p.Cluster.OlderThan("redis-6.0") &&
 				p.Proxy.Pods == 0 && !p.readFromPrimaries().applies())
 	},
@@ -411,7 +412,7 @@ var cacheMitigations = []mitigation{{
 	change:   "use the BCAST mode of CLIENT TRACKING",
 	tradeOff: "every client is notified of every write",
 	apply: func(p *problem) edit {
-		return p.setInCaches("invalidate", "broadcast", func(c *cache.Config) bool {
+		return p.setInCaches("cache.invalidate", "broadcast", func(c *cache.Config) bool {
 			return c.Invalidate == cache.InvalidateTracking
 		})
 	},

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/patch"
 	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
@@ -201,7 +202,7 @@ var commandMitigations = []mitigation{{
 		return p.onCulprit(limitReads(p.culprit, "hmget", "smismember", func(command string, elements int) edit {
 			c, _ := p.culprit.Lookup(command)
 			isSelective := c.Complexity() == wire.PerElement && sends(p.culprit, named(command))
-			return set("counts."+command, few).also(fmt.Sprintf("use %s (we assumed %d elements)", c, few)).
+			return set(entry("counts", command), few).also(fmt.Sprintf("use %s (we assumed %d elements)", c, few)).
 				onlyIf(elements > 10*few && c.HasKeys() && p.culprit.PagesOf(c) == 1 && !isSelective).
 				onlyIf(p.Cluster.Has(c))
 		})).describe("read only the elements that you need")
@@ -496,7 +497,7 @@ func (p *problem) slowerPolling() edit {
 			describe("let %s retry less often, about %.0f times per second", w.Name, rate)
 	}
 	pause := roundDuration(float64(w.Workers) / max(rate, 0.01))
-	setting := "think_time"
+	setting := patch.Path("think_time")
 	if w.Polls() && w.Kind.Accepts("retry_delay") {
 		setting = "retry_delay"
 	}
@@ -614,7 +615,7 @@ func (p *problem) smallerCollections() edit {
 
 // shrinkValues returns the settings that divide the size of w's values by factor.
 func shrinkValues(w *scenario.Workload, factor int64) edit {
-	e := set("value_size", byteSize(w.ValueSize/factor))
+	e := set("value_size", patch.Bytes(w.ValueSize/factor))
 	if w.ValueSizes != nil {
 		var sizes []any
 		for _, s := range w.ValueSizes {
@@ -651,7 +652,7 @@ func (p *problem) boundedScripts() edit {
 	e := set("script", script).onlyIf(divisible).
 		andIf(w.ScriptTime > 0, "script_time", w.ScriptTime/time.Duration(calls))
 	for _, c := range w.Sent() {
-		e = e.andIf(e.applies() && isScript(c), "pages."+nameOf(c), calls)
+		e = e.andIf(e.applies() && isScript(c), entry("pages", nameOf(c)), calls)
 	}
 	return p.onCulprit(e).assumingIf(!divisible, "the script does not have to be atomic as a whole").
 		providedIf(divisible && w.Purpose != workloads.PurposeCache, "the script's work can stop at any point")

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/patch"
 	"hotslot/internal/rule"
 	"hotslot/internal/run/diagnosis"
 	"hotslot/internal/scenario"
@@ -260,7 +261,7 @@ var failoverMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		replicas, last := p.orphanedReplicas()
 		at := last + maxFailoverTime(p.Cluster.NodeTimeout)
-		return set("do", "takeover").and("at", at).and("nodes", replicas).under("event", "manual-takeover").
+		return set("do", "takeover").and("at", at).and("nodes", replicas).under(patch.Event("manual-takeover")).
 			onlyIf(p.isCluster() && replicas != nil && at < p.Warmup+p.Duration)
 	},
 }, {
@@ -372,7 +373,7 @@ func (p *problem) handOver() (all edit) {
 			replicas = []string{"sentinel 0"}
 		}
 		all = all.plus(set("do", "failover").and("at", max(at/2, at-lead)).and("nodes", replicas).
-			under("event", "handover-before-"+e.Name).
+			under(patch.Event("handover-before-"+e.Name)).
 			assumingIf(!e.Planned && !e.Do.Has(fault.ShutsDown), "the restart is planned").
 			onlyIf(replicas != nil))
 	}
@@ -397,7 +398,7 @@ func (p *problem) failBack() edit {
 		}
 	}
 	at := time.Duration((settled + lostAt) / 2 * float64(time.Second)).Round(100 * time.Millisecond)
-	return set("do", "failover").and("at", at).and("nodes", former).under("event", "fail-back").
+	return set("do", "failover").and("at", at).and("nodes", former).under(patch.Event("fail-back")).
 		onlyIf(lostAt > 0 && former != nil)
 }
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/quote"
+	"hotslot/internal/patch"
 	"hotslot/internal/rule"
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
@@ -56,14 +56,14 @@ var memoryMitigations = []mitigation{{
 		if w.Type == "zset" { // The count is what it removes, which must keep up with what is added.
 			command, count = "zremrangebyrank", 2/trims
 		}
-		mix := set(command, trims)
+		mix := set(patch.Key(command), trims)
 		for _, s := range w.Mix {
-			mix = mix.and(quote.TOMLKey(s.Command), s.Share*(1-trims))
+			mix = mix.and(patch.Key(s.Command), s.Share*(1-trims))
 		}
 		shrinks := p.anyOnCulpritKeys(func(w *scenario.Workload) bool {
 			return slices.ContainsFunc(w.Executed(), wire.Command.Shrinks)
 		})
-		return p.onCulprit(set("mix", mix.patch).and("counts."+command, count)).
+		return p.onCulprit(set("mix", mix.patch).and(entry("counts", command), count)).
 			onlyIf(w.Kind.Accepts("mix") && sends(w, named("lpush rpush zadd")) && w.Resizes() && !shrinks)
 	},
 }, {
@@ -81,9 +81,9 @@ var memoryMitigations = []mitigation{{
 		// The limit applies to each client, and together they must leave room for the data.
 		limit := max(n.MaxWritePerCycle, min(32<<20, cmp.Or(n.Maxmemory, math.MaxInt64)/max(20, 4*subscribers)))
 		readers := p.is(rule.SlowReader) || p.Network.ClientBandwidth > 0
-		return set("node.client_output_buffer_limit_pubsub", byteSize(limit)).
+		return set("node.client_output_buffer_limit_pubsub", patch.Bytes(limit)).
 			onlyIf(subscribers > 0 && (n.HardBytes == 0 || n.HardBytes > limit)).
-			andIf(readers && n.Hard == 0, "node.client_output_buffer_limit_normal", byteSize(limit))
+			andIf(readers && n.Hard == 0, "node.client_output_buffer_limit_normal", patch.Bytes(limit))
 	},
 }, {
 	name:   "larger-output-buffers",
@@ -93,15 +93,15 @@ var memoryMitigations = []mitigation{{
 	caveat: "a stuck client holds that much memory",
 	apply: func(p *problem) edit {
 		n, factor := &p.Node, int64(p.scaled(8, 4))
-		path := "node.client_output_buffer_limit_normal"
+		var path, softPath patch.Path = "node.client_output_buffer_limit_normal", "node.client_output_buffer_limit_normal_soft"
 		hard := factor * n.Hard
 		soft := factor * n.Soft
 		if p.is(rule.SlowSubscriber) {
-			path = "node.client_output_buffer_limit_pubsub"
+			path, softPath = "node.client_output_buffer_limit_pubsub", "node.client_output_buffer_limit_pubsub_soft"
 			hard = factor * n.HardBytes
 			soft = factor * n.SoftBytes
 		}
-		return set(path, byteSize(hard)).andIf(soft > 0, path+"_soft", byteSize(soft)).
+		return set(path, patch.Bytes(hard)).andIf(soft > 0, softPath, patch.Bytes(soft)).
 			onlyIf(hard > 0 && (n.Maxmemory == 0 || max(hard, soft) < n.Maxmemory) && hard <= 4<<30)
 	},
 }, {
@@ -139,12 +139,12 @@ var memoryMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		if p.hasNodeType() {
 			usable := p.Node.Hardware.UsableMemory()
-			return set("node.maxmemory", byteSize(usable)).onlyIf(p.Node.Maxmemory > 0 && p.Node.Maxmemory < usable).
+			return set("node.maxmemory", patch.Bytes(usable)).onlyIf(p.Node.Maxmemory > 0 && p.Node.Maxmemory < usable).
 				describe("raise maxmemory to the %s that each node already has", catalog.FormatMemory(usable))
 		}
 		n, factor := &p.Node, p.scaled(max(2, p.outcome.Cost.MemoryNeeded/targetUtilization), 4)
-		size := byteSize(roundUp(factor * float64(n.Maxmemory)))
-		limit := byteSize(roundUp(factor * float64(n.MemoryLimit)))
+		size := patch.Bytes(roundUp(factor * float64(n.Maxmemory)))
+		limit := patch.Bytes(roundUp(factor * float64(n.MemoryLimit)))
 		return set("node.maxmemory", size).
 			alsoIf(limit > 0, "node.memory_limit", limit, "raise maxmemory to "+text.Bytes.Short(float64(size))).
 			onlyIf(size > 0).
@@ -224,8 +224,8 @@ var persistenceMitigations = []mitigation{{
 	caveat: "needs that much spare memory",
 	apply: func(p *problem) edit {
 		n, factor := &p.Node, int64(p.scaled(8, 4))
-		return set("node.client_output_buffer_limit_replica", byteSize(factor*n.ReplicaBufferHard)).
-			and("node.client_output_buffer_limit_replica_soft", byteSize(factor*n.ReplicaBufferSoft)).
+		return set("node.client_output_buffer_limit_replica", patch.Bytes(factor*n.ReplicaBufferHard)).
+			and("node.client_output_buffer_limit_replica_soft", patch.Bytes(factor*n.ReplicaBufferSoft)).
 			onlyIf(n.ReplicaBufferHard+n.ReplicaBufferSoft > 0).
 			describe("raise the replicas' client-output-buffer-limit to %d times its value", factor)
 	},
@@ -237,7 +237,7 @@ var persistenceMitigations = []mitigation{{
 	tradeOff: "every node uses that much more memory",
 	apply: func(p *problem) edit {
 		megabytes := max(256, 4*p.Node.ReplBacklogSize/1e6)
-		return set("node.repl_backlog_size", byteSize(1e6*megabytes)).
+		return set("node.repl_backlog_size", patch.Bytes(1e6*megabytes)).
 			onlyIf(p.outcome.Control != nil && p.outcome.Control.FullResyncs.Mean > 0).
 			describe("enlarge the replication backlog to %d MB", megabytes)
 	},
@@ -294,7 +294,7 @@ var persistenceMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		isLarge := p.Cluster.ExtraData/int64(p.Cluster.Primaries) >= 1e9
 		if !p.isCluster() {
-			return set("cluster.extra_data", byteSize(p.Cluster.ExtraData/8)).onlyIf(isLarge).
+			return set("cluster.extra_data", patch.Bytes(p.Cluster.ExtraData/8)).onlyIf(isLarge).
 				assumingIf(true, "the data can be pruned or divided among several instances").
 				describe("keep an eighth of the data on each instance")
 		}
@@ -396,7 +396,12 @@ var migrationMitigations = []mitigation{{
 		if i < 0 {
 			return edit{}
 		}
-		return set("do", "cluster-fix").and("after", p.Events[i].Name).and("delay", "1s").under("event", "fix-slots")
+		return set(
+			"do",
+			"cluster-fix",
+		).and("after", p.Events[i].Name).
+			and("delay", "1s").
+			under(patch.Event("fix-slots"))
 	},
 }}
 

@@ -3,12 +3,12 @@ package capacity
 import (
 	"cmp"
 	"context"
-	"errors"
 	"math"
 	"slices"
 	"strconv"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/run/lab"
 	"hotslot/result"
 )
 
@@ -64,7 +64,7 @@ func conclude(target result.Target, estimate, b Boundary, err error) *result.Str
 		Factor:    unknown,
 		Rate:      unknown,
 	}
-	hasEstimate := err == nil || estimate.Pass != nil && errors.Is(err, ErrTooLarge)
+	hasEstimate := err == nil || estimate.Pass != nil && lab.IsTooLarge(err)
 	if b.Probes == nil && hasEstimate {
 		c.Certainty, b = result.ShortRuns, estimate
 	} else if err != nil {

@@ -12,7 +12,9 @@ import (
 	"slices"
 	"sync"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
@@ -21,17 +23,15 @@ import (
 // Vary is set, it keeps the load fixed and looks for the smallest sufficient value of
 // that setting.
 type Options struct {
-	experiment.Options
-	Load   float64 // with Vary, the load as a multiple of the scenario's
-	Vary   string  // path of an integer setting, such as "cluster.primaries"
-	From   int     // smallest value to try
-	To     int     // largest value to try
-	MaxCPU float64 // see [Headroom]
-	Kill   string  // see [Query]
-	// Operations is the maximum number of operations to simulate, summed over
-	// all strategies. If it is zero, [DefaultOperations] is used.
-	Operations float64
-	Shard      experiment.Shard // selects the strategies to search
+	// Options configure the lab. The strategies divide its budget, which is [lab.DefaultOperations] if it is zero.
+	lab.Options
+	Load   float64          // with Vary, the load as a multiple of the scenario's
+	Vary   patch.Path       // path of an integer setting, such as "cluster.primaries"
+	From   int              // smallest value to try
+	To     int              // largest value to try
+	MaxCPU float64          // see [Headroom]
+	Kill   string           // see [Query]
+	Shard  experiment.Shard // selects the strategies to search
 }
 
 // Search runs [Searcher.MaxThroughput] or, if o.Vary is set, [Searcher.Required] for each
@@ -44,18 +44,15 @@ func Search(ctx context.Context, s *scenario.Scenario, o Options) (*result.Capac
 	if err != nil || o.Shard != (experiment.Shard{}) {
 		return c, err
 	}
-	err = c.Scenario.Evidence.AskEachCase(c.Answers(), func(set []string) ([]result.Answer, error) {
-		other, err := s.Assuming(set)
-		if err != nil {
-			return nil, err
-		}
-		found, err := searchCapacity(ctx, other, o)
-		if err != nil {
-			return nil, err
-		}
-		c.Runs += found.Runs
-		return found.Answers(), nil
-	})
+	err = lab.AskEachCase(s, &c.Scenario.Evidence, c.Answers(),
+		func(other *scenario.Scenario, _ patch.Patch) ([]result.Answer, error) {
+			found, err := searchCapacity(ctx, other, o)
+			if err != nil {
+				return nil, err
+			}
+			c.Runs += found.Runs
+			return found.Answers(), nil
+		})
 	if c.Partial = err != nil; err != nil && ctx.Err() == nil {
 		return nil, err
 	}
@@ -64,28 +61,23 @@ func Search(ctx context.Context, s *scenario.Scenario, o Options) (*result.Capac
 
 // searchCapacity is [Search] for one case.
 func searchCapacity(ctx context.Context, s *scenario.Scenario, o Options) (*result.Capacity, error) {
+	o.Operations = cmp.Or(o.Operations, lab.DefaultOperations)
+	o.Progress = countRuns(o.Progress)
 	out := &result.Capacity{
 		Schema:     result.CapacitySchema,
 		Load:       o.Load,
-		Vary:       o.Vary,
+		Vary:       string(o.Vary),
 		From:       o.From,
 		To:         o.To,
 		MaxCPU:     o.MaxCPU,
 		Killed:     o.Kill,
-		Operations: cmp.Or(o.Operations, DefaultOperations),
+		Operations: o.Operations,
 	}
 	out.Scenario, out.Model = experiment.Describe(s, &s.Strategies[s.Baseline()].Settings)
 	out.Currency = s.Currency()
-	o.Progress = countRuns(o.Progress)
-	shared := NewSearcher(s, o.Options)
-	// An error in one search makes the others pointless.
-	searching, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
-	var searchers []*Searcher
-	var tasks []func() error
+	whole := lab.New(o.Options)
 	for i := range s.Strategies {
-		strategy := &s.Strategies[i]
-		target, err := shared.Target(o.query(strategy))
+		target, err := NewSearcher(whole, s).Target(o.query(&s.Strategies[i]))
 		if err != nil {
 			return nil, err
 		}
@@ -94,38 +86,35 @@ func searchCapacity(ctx context.Context, s *scenario.Scenario, o Options) (*resu
 				out.Limits = append(out.Limits, l.Expr)
 			}
 		}
+	}
+	found := make([]result.StrategyCapacity, len(s.Strategies))
+	// The strategies of other shards keep their part of the budget, so that sharding does not change the answers.
+	err := whole.Split(ctx, len(found), func(ctx context.Context, i int, part *lab.Lab) error {
 		if !o.Shard.Has(i) {
-			continue
+			return nil
 		}
-		searcher, row := NewSearcher(s, o.Options), len(tasks)
-		searcher.session = shared.session
-		searcher.Budget = out.Operations / float64(len(s.Strategies))
-		searchers = append(searchers, searcher)
-		tasks = append(tasks, func() error {
-			c, err := o.answer(searching, searcher, strategy)
-			if err == nil {
-				err = o.checkEnhancedIO(searching, searcher, strategy, c)
-			}
-			if err != nil {
-				stop(err)
-			}
-			if c != nil {
-				c.Name = strategy.Name
-				c.Runs, c.LimitRuns = result.Prefixed(c.Name, c.Runs), result.Prefixed(c.Name, c.LimitRuns)
-				out.Strategies[row] = *c
-			}
-			return err
-		})
-	}
-	out.Strategies = make([]result.StrategyCapacity, len(tasks))
-	err := inParallel(tasks)
+		searcher, strategy := NewSearcher(part, s), &s.Strategies[i]
+		c, err := o.answer(ctx, searcher, strategy)
+		if err == nil {
+			err = o.checkEnhancedIO(ctx, searcher, strategy, c)
+		}
+		if c != nil {
+			c.Name = strategy.Name
+			c.Runs, c.LimitRuns = result.Prefixed(c.Name, c.Runs), result.Prefixed(c.Name, c.LimitRuns)
+			found[i] = *c
+		}
+		return err
+	})
 	if err != nil && ctx.Err() == nil {
-		return nil, context.Cause(searching)
+		return nil, err
 	}
-	for _, searcher := range searchers {
-		out.Runs += searcher.Runs
+	out.Strategies = []result.StrategyCapacity{}
+	for i := range found {
+		if o.Shard.Has(i) {
+			out.Strategies = append(out.Strategies, found[i])
+		}
 	}
-	out.Partial = err != nil
+	out.Runs, out.Partial = whole.Runs, err != nil
 	return out, err
 }
 
@@ -165,7 +154,10 @@ func countRuns(report func(done, of int)) func(done, of int) {
 	}
 	var mu sync.Mutex
 	finished := 0
-	return func(int, int) {
+	return func(done, _ int) {
+		if done == 0 { // A batch has begun or ended.
+			return
+		}
 		mu.Lock()
 		defer mu.Unlock()
 		finished++

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
@@ -94,11 +95,15 @@ func TestCapacityWithoutAnswer(t *testing.T) {
 func TestCapacityInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	runs := 0
-	c, err := Search(ctx, parseScenario(t, oneNode), Options{Options: experiment.Options{Progress: func(int, int) {
-		if runs++; runs == 3 {
-			cancel()
-		}
-	}}})
+	c, err := Search(
+		ctx,
+		parseScenario(t, oneNode),
+		Options{Options: lab.Options{Options: experiment.Options{Progress: func(int, int) {
+			if runs++; runs == 3 {
+				cancel()
+			}
+		}}}},
+	)
 	if !errors.Is(err, context.Canceled) || c == nil || !c.Partial {
 		t.Errorf("got %+v, %v", c, err)
 	}
@@ -109,11 +114,14 @@ func TestCapacityInterrupted(t *testing.T) {
 func TestCapacityInterruptedBeforeLoss(t *testing.T) {
 	text := strings.Replace(oneNode, "4s", "100ms", 1)
 	ctx, cancel := context.WithCancel(context.Background())
-	q := Options{Kill: result.BusiestPrimary, Options: experiment.Options{Progress: func(done, _ int) {
-		if done == 4 { // by now some loads have passed on the healthy cluster
-			cancel()
-		}
-	}}}
+	q := Options{
+		Kill: result.BusiestPrimary,
+		Options: lab.Options{Options: experiment.Options{Progress: func(done, _ int) {
+			if done == 4 { // by now some loads have passed on the healthy cluster
+				cancel()
+			}
+		}}},
+	}
 	c, err := Search(ctx, parseScenario(t, text), q)
 	if !errors.Is(err, context.Canceled) || c == nil {
 		t.Fatalf("got %+v, %v", c, err)
@@ -125,7 +133,7 @@ func TestCapacityInterruptedBeforeLoss(t *testing.T) {
 
 func TestSmallestCluster(t *testing.T) {
 	tier.Slow(t)
-	s, err := parseScenario(t, oneNode).With("", "duration=100ms", "warmup=10ms", "cluster.primaries=2")
+	s, err := with(parseScenario(t, oneNode), "duration=100ms", "warmup=10ms", "cluster.primaries=2")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -178,7 +186,7 @@ func TestCapacityAfterLoss(t *testing.T) {
 // no operation fails and only the memory limit can decide the size.
 func TestClusterIsSizedForItsData(t *testing.T) {
 	for _, test := range [][2]string{{"20000", "2MB"}, {"2000000000", "200GB"}} {
-		s, err := parseScenario(t, oneNode).With("", "duration=50ms", "warmup=0s", "seeds=1",
+		s, err := with(parseScenario(t, oneNode), "duration=50ms", "warmup=0s", "seeds=1",
 			"workload.w.value_size=1000", "workload.w.count="+test[0], "node.maxmemory="+test[1])
 		if err != nil {
 			t.Fatal(err)
@@ -257,4 +265,9 @@ func TestLowerBounds(t *testing.T) {
 	if err != nil || !slices.Equal(most.LeftOut, []string{"throughput > 30k/s"}) {
 		t.Errorf("got %+v, %v; want the threshold to be left out by name", most, err)
 	}
+}
+
+// with loads the text of s again with overrides.
+func with(s *scenario.Scenario, set ...string) (*scenario.Scenario, error) {
+	return scenario.Parse("testdata/"+s.File, []byte(s.Text), scenario.Options{Set: set})
 }

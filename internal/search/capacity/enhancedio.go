@@ -4,14 +4,18 @@ import (
 	"context"
 	"fmt"
 
+	"hotslot/internal/patch"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/catalog"
 	"hotslot/internal/text"
 	"hotslot/result"
 )
 
-// SetIOSpeedup returns the override that sets node.costs.io_speedup.
-func SetIOSpeedup(speedup float64) string { return fmt.Sprintf("node.costs.io_speedup=%.4g", speedup) }
+// SetIOSpeedup returns the patch that sets node.costs.io_speedup.
+func SetIOSpeedup(speedup float64) patch.Patch {
+	return patch.Set("node.costs.io_speedup", text.Round(speedup, 4))
+}
 
 // EnhancedIO returns what the catalog assumes about the enhanced I/O of a node. Its Worse describes
 // node.IOSpeedup.Low. It returns nil if the gain is not an estimate.
@@ -50,8 +54,8 @@ func (o *Options) checkEnhancedIO(
 		return nil
 	}
 	if c.EnhancedIO = EnhancedIO(node); c.EnhancedIO != nil {
-		q.Set = append(q.Set, SetIOSpeedup(node.IOSpeedup.Low))
+		q.Patch = q.Patch.Merge(SetIOSpeedup(node.IOSpeedup.Low))
 		c.EnhancedIO.Check, err = s.CheckNormal(ctx, q)
 	}
-	return UnlessTooLarge(err)
+	return lab.UnlessTooLarge(err)
 }

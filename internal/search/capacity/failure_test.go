@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
@@ -135,8 +136,8 @@ cluster    = { primaries = 11, replicas = 1, zones = 3 }
 client     = { library = "jedis", processes = 1 }
 workload.w = { kind = "keys", keys = "k:%d", count = 10_000, rate = "18k/s", mix = { get = 1 } }
 `)
-	for _, set := range [][]string{nil, {"client.refresh_interval=1s"}} {
-		if c := lose(t, s, Query{Set: set}, "zone 0"); c.SLO.IsMet() != (set != nil) {
+	for _, set := range []patch.Patch{nil, patch.Set("client.refresh_interval", time.Second)} {
+		if c := lose(t, s, Query{Patch: set}, "zone 0"); c.SLO.IsMet() != (set != nil) {
 			t.Errorf("with %q: got %+v, which misses %+v", set, c.Failure, c.Miss())
 		}
 	}
@@ -144,17 +145,17 @@ workload.w = { kind = "keys", keys = "k:%d", count = 10_000, rate = "18k/s", mix
 
 // The defaults on consumers and on bandwidth, and an SLO on the wait of jobs, do not double the work.
 func TestFailureTakesOneRun(t *testing.T) {
-	failing, err := newFailure(parseScenario(t, `
+	failing, err := newSearcher(`
 cluster       = { primaries = 3, replicas = 1, zones = 3 }
 node.type     = "cache.r7g.large"
 slo  = "queue.wait.p99 < 500ms"
 workload.w    = { kind = "keys", keys = "k:%d", count = 1000, rate = "100k/s", mix = { get = 1 } }
 workload.jobs = { preset = "sidekiq", rate = "10/s", consumers = 4, processing_time = "100ms" }
-`), Query{}, "zone 0")
+`).failure(Query{}, "zone 0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := new(failing.judgedAfter(35 * time.Second)).operations(); got < 3.5e6 || got > 4.5e6 {
+	if got := new(failing.JudgedAfter(35 * time.Second)).Operations(); got < 3.5e6 || got > 4.5e6 {
 		t.Errorf("40 s at 100k ops/s take %g operations", got)
 	}
 }
@@ -164,16 +165,16 @@ func TestFailureKeepsEventsOfScenario(t *testing.T) {
 	s := newSearcher(threeZones + `
 event.failure         = { at = "50ms", do = "kill", node = "primary 0", for = "10ms" }
 event.another-failure = { at = "90ms", do = "kill", node = "primary 1", for = "10ms" }`)
-	failure, err := newFailure(s.scenario, Query{}, "zone 2")
+	failure, err := s.failure(Query{}, "zone 2")
 	if err != nil {
 		t.Fatal(err)
 	}
-	saved, err := s.scenario.Derive(new(failure.atLightLoad()).plainRun())
+	saved, err := s.scenario.Export(new(failure.AtLightLoad()).PlainRun())
 	if err != nil {
 		t.Fatal(err)
 	}
 	lasting := map[time.Duration]int{}
-	for _, e := range saved.Strategies[0].Settings.Events {
+	for _, e := range parseScenario(t, saved).Strategies[0].Settings.Events {
 		lasting[e.For]++
 	}
 	if lasting[10*time.Millisecond] != 2 || lasting[0] != 1 {

@@ -2,12 +2,10 @@ package capacity
 
 import (
 	"fmt"
-	"math"
-	"slices"
 	"testing"
-	"time"
 
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
@@ -29,7 +27,7 @@ func search(t *testing.T, file string, o Options) (*scenario.Scenario, []result.
 func TestRareSlowCommand(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	_, found := search(t, "rare-slow-command", Options{Operations: 10e6})
+	_, found := search(t, "rare-slow-command", Options{Options: lab.Options{Operations: 10e6}})
 	if c := found[0]; c.Factor[0] >= 1 || c.Certainty == result.ShortRuns {
 		t.Errorf("the SLO holds up to %v (%s), but a plain run misses it at today's load", c.Factor, c.Certainty)
 	}
@@ -38,7 +36,7 @@ func TestRareSlowCommand(t *testing.T) {
 func TestBurstThatIsNotDue(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	if _, found := search(t, "hourly-burst", Options{Operations: 8e6}); found[0].Factor[0] < 4 {
+	if _, found := search(t, "hourly-burst", Options{Options: lab.Options{Operations: 8e6}}); found[0].Factor[0] < 4 {
 		t.Errorf("the SLO holds up to %v, but a plain run meets it at 4 times the load", found[0].Factor)
 	}
 }
@@ -64,7 +62,7 @@ func TestPeakAfterFailure(t *testing.T) {
 // The runs of an answer are an ordinary scenario, whose text alone reproduces it.
 func TestSavedRunsRepeatTheAnswer(t *testing.T) {
 	t.Parallel()
-	s, err := parseScenario(t, oneNode).With("", "duration=300ms", "load=0.5", "slo=p99 < 400us")
+	s, err := with(parseScenario(t, oneNode), "duration=300ms", "load=0.5", "slo=p99 < 400us")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,17 +71,17 @@ func TestSavedRunsRepeatTheAnswer(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := found.Strategies[0]
-	saved, err := s.Derive(append(c.Runs, c.LimitRuns...)...)
+	saved, err := s.Export(append(c.Runs, c.LimitRuns...)...)
 	if err != nil || c.Certainty != result.Confirmed {
-		t.Fatalf("the answer is %s, and Derive returns %v", c.Certainty, err)
+		t.Fatalf("the answer is %s, and Export returns %v", c.Certainty, err)
 	}
-	r, err := experiment.Run(t.Context(), parseScenario(t, saved.Text), experiment.Options{})
+	r, err := experiment.Run(t.Context(), parseScenario(t, saved), experiment.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	at, above := r.Strategy("baseline-at-max"), r.Strategy("baseline-above-max")
 	if at.Throughput.Mean != float64(c.Rate[0]) || above.Offered != float64(c.Rate[1]) {
-		t.Errorf("got %v and %v ops/s, want %v:\n%s", at.Throughput.Mean, above.Offered, c.Rate, saved.Text)
+		t.Errorf("got %v and %v ops/s, want %v:\n%s", at.Throughput.Mean, above.Offered, c.Rate, saved)
 	}
 	for _, th := range r.Assertions {
 		if th.Verdict != result.Pass || th.Strategy != at.Name {
@@ -98,7 +96,7 @@ func TestSavedRunsRepeatTheAnswer(t *testing.T) {
 // An answer is only as certain as its plain runs allow.
 func TestBudgetLimitsCertainty(t *testing.T) {
 	t.Parallel()
-	s, err := parseScenario(t, oneNode).With("", "duration=400ms", "seeds=1")
+	s, err := with(parseScenario(t, oneNode), "duration=400ms", "seeds=1")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -108,7 +106,7 @@ func TestBudgetLimitsCertainty(t *testing.T) {
 		3e5: result.Bounded,
 		2e6: result.Confirmed,
 	} {
-		c, err := Search(t.Context(), s, Options{Operations: operations})
+		c, err := Search(t.Context(), s, Options{Options: lab.Options{Operations: operations}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -118,70 +116,13 @@ func TestBudgetLimitsCertainty(t *testing.T) {
 	}
 }
 
-// The margin raises a rare command by two standard deviations, and leaves the others as they are.
-func TestMoreRareCommands(t *testing.T) {
-	s := newSearcher(`
-duration = "10s"
-load     = 2
-workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "1000/s", mix = { get = 0.99, set = 0.01 } }
-`)
-	usual, err := newTrial(s.scenario, Query{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	unlucky, err := newTrial(s.scenario, Query{Set: usual.moreRareCommands()})
-	if err != nil {
-		t.Fatal(err)
-	}
-	w := unlucky.settings.Workloads[0]
-	want := map[string]float64{"get": 1980, "set": 20 * 1.1414 / 1.05} // 200 calls vary by 7.07%.
-	for _, c := range w.Mix {
-		if got := c.Share * w.Rate; math.Abs(got-want[c.Command]) > 0.01 {
-			t.Errorf("%s has %.2f calls per second, want %.2f", c.Command, got, want[c.Command])
-		}
-	}
-}
-
-func TestOnlyTheDefaultDurationIsCut(t *testing.T) {
-	const large = `workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "500k/s", mix = { get = 1 } }
-`
-	for more, want := range map[string]time.Duration{
-		"":                 800 * time.Millisecond,
-		`duration = "10s"`: 10 * time.Second,
-		`workload.rare = { kind = "counter", key = "c", rate = "5/s" }`: 10 * time.Second,
-		`workload.b = { kind = "burst", keys = "b:%d", count = 9, size = 9, ` +
-			`every = "1s", from = "8s" }`: 10 * time.Second,
-	} {
-		trial, err := newTrial(parseScenario(t, large+more), Query{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := trial.normal().settings.Duration; got != want {
-			t.Errorf("with %q, a plain run measures %v, want %v", more, got, want)
-		}
-	}
-}
-
-func TestRunIncludesBurstEveryMinute(t *testing.T) {
-	trial, err := newTrial(
-		parseScenario(t, `workload.b = { kind = "burst", keys = "b:%d", count = 9, size = 9, every = "60s" }`),
-		Query{},
-	)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := trial.normal().settings.Duration; got < time.Minute {
-		t.Errorf("a plain run measures %v, and so misses the burst", got)
-	}
-}
-
 // The lower end of the range holds in longer runs with other seeds.
 func TestLuckySeed(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
 	s, found := search(t, "rare-script", Options{})
 	low := float64(found[0].Factor[0])
-	longer, err := s.With("", fmt.Sprint("load=", low), "seed=100", "seeds=5", "duration=10s")
+	longer, err := with(s, fmt.Sprint("load=", low), "seed=100", "seeds=5", "duration=10s")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -191,21 +132,6 @@ func TestLuckySeed(t *testing.T) {
 	}
 	if got := r.Strategies[0]; !got.SLO.IsMet() {
 		t.Errorf("at the lower end of %v, P99 is %+v", found[0].Factor, got.Latency.P99)
-	}
-}
-
-// A run that is extended to cover a ramp is judged at the end of that ramp.
-func TestPeakMovesWithTheDuration(t *testing.T) {
-	run, err := newTrial(parseScenario(t, `
-duration = "3s"
-slo = "p99 < 5ms"
-workload.w = { kind = "counter", key = "k", rate = "1k/s", ramp = { to = "5k/s", over = "10s" } }`), Query{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	limits := run.withPlainDuration().limits
-	if i := slices.IndexFunc(limits, isAtPeak); i < 0 || limits[i].Quantity.Window.From.Seconds() < 9 {
-		t.Errorf("got the limits %v, want one from about 9.4 s on", limits)
 	}
 }
 
@@ -220,7 +146,7 @@ cluster.primaries = 1
 node.tls = true
 client = { library = "go-redis", processes = 100 }
 workload.app = { kind = "keys", keys = "k:%d", count = 10_000, rate = "30k/s", mix = { get = 1 } }`)
-	c, err := NewSearcher(s, experiment.Options{}).MaxThroughput(t.Context(), Query{})
+	c, err := searcherOf(s).MaxThroughput(t.Context(), Query{})
 	if err != nil || c.Rate[0] < 50e3 || c.Certainty != result.Confirmed {
 		t.Errorf("got %v ops/s (%s) and %v, want over 50,000", c.Rate, c.Certainty, err)
 	}
@@ -240,11 +166,11 @@ workload.app = { kind = "keys", keys = "k:%d", count = 1e5, rate = "3k/s", mix =
 		"seeds=1":   result.Confirmed,
 		"warmup=1s": result.StartDependent,
 	} {
-		s, err := s.With("", set)
+		s, err := with(s, set)
 		if err != nil {
 			t.Fatal(err)
 		}
-		c, err := NewSearcher(s, experiment.Options{}).MaxThroughput(t.Context(), Query{})
+		c, err := searcherOf(s).MaxThroughput(t.Context(), Query{})
 		if err != nil || c.Certainty != want || c.Rate[0] > 5000 || c.Rate[0] < 4000 {
 			t.Errorf("%s: got %v ops/s (%s) and %v, want about 4,500 (%s)", set, c.Rate, c.Certainty, err, want)
 		}

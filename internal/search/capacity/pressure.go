@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"hotslot/internal/metric"
-	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/slots"
@@ -49,7 +49,7 @@ func overloadRatio(s *result.Strategy) float64 {
 	var all, limited float64
 	for _, n := range s.Nodes {
 		all += n.Commands
-		if max(n.Utilization, n.NIC, n.Cores, n.Quota, n.BaselineLoad) >= saturated {
+		if max(n.Utilization, n.NIC, n.Cores, n.Quota, n.BaselineLoad) >= lab.Saturated {
 			limited += n.Commands
 		}
 	}
@@ -78,16 +78,18 @@ func (s Spread) Resized(p Pressure, from, n int) Pressure {
 
 // Spread measures the load of each hash slot, and returns how the placement of q divides it.
 func (s *Searcher) Spread(q Query) (Spread, error) {
-	t, err := newTrial(s.scenario, q)
+	t, err := s.trial(q)
 	if err != nil {
 		return nil, err
 	}
-	c := t.settings.Cluster
-	keysFollowShards := t.anyWorkload(func(w *scenario.Workload) bool { return w.Tags.PerPrimary > 0 || w.Spread })
+	c := t.Settings().Cluster
+	keysFollowShards := slices.ContainsFunc(t.Settings().Workloads, func(w scenario.Workload) bool {
+		return w.Tags.PerPrimary > 0 || w.Spread
+	})
 	if !c.HasSlots() || keysFollowShards {
 		return Even, nil
 	}
-	loads, err := s.loadOfSlots(t)
+	loads, err := s.Lab.SlotLoads(t)
 	if err != nil {
 		return nil, err
 	}
@@ -107,7 +109,7 @@ func (s *Searcher) Spread(q Query) (Spread, error) {
 		return new(c.Topology()).Table()
 	}
 	if c.BalancesMemory() {
-		sizes, err := s.sizeOfSlots(t)
+		sizes, err := s.Lab.SlotSizes(t)
 		if err != nil {
 			return nil, err
 		}
@@ -125,15 +127,15 @@ func (s *Searcher) Spread(q Query) (Spread, error) {
 // LargestDataShare returns the share of all data, from 0 to 1, on the fullest primary of q. The cluster must have
 // hash slots that are not balanced by load or memory.
 func (s *Searcher) LargestDataShare(q Query) (float64, error) {
-	t, err := newTrial(s.scenario, q)
+	t, err := s.trial(q)
 	if err != nil {
 		return 0, err
 	}
-	sizes, err := s.sizeOfSlots(t)
+	sizes, err := s.Lab.SlotSizes(t)
 	if err != nil {
 		return 0, err
 	}
-	return largestShare(sizes, new(t.settings.Cluster.Topology()).Table()), nil
+	return largestShare(sizes, new(t.Settings().Cluster.Topology()).Table()), nil
 }
 
 // largestShare returns the largest share that any primary has of an amount that is given for each slot.
@@ -145,20 +147,4 @@ func largestShare(amounts []int64, owners *slots.Table) float64 {
 		total += amounts[slot]
 	}
 	return float64(slices.Max(shards)) / float64(max(1, total))
-}
-
-// sizeOfSlots returns [experiment.SlotSizes] for the keys that a short run of t has.
-func (s *Searcher) sizeOfSlots(t trial) ([]int64, error) {
-	return experiment.SlotSizes(new(t.withSampledKeys().settings), s.session.Keys)
-}
-
-// loadOfSlots returns [experiment.SlotLoads] for t. Trials with the same traffic share the measurement, whatever
-// their load and their nodes.
-func (s *Searcher) loadOfSlots(t trial) (loads []int64, err error) {
-	written := &t.written().Settings
-	key := experiment.Hash(written.Workloads, written.Client, written.Proxy, written.Cluster.Replicas)
-	if s.slotLoads[key] == nil {
-		s.slotLoads[key], err = experiment.SlotLoads(new(t.withSampledKeys().settings), s.session.Keys)
-	}
-	return s.slotLoads[key], err
 }

@@ -6,25 +6,19 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"runtime"
 	"slices"
-	"sync"
 
-	"hotslot/internal/run/experiment"
+	"hotslot/internal/patch"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/threshold"
 	"hotslot/result"
-	"hotslot/sim/cluster"
 )
-
-// DefaultOperations is the default budget of a [Searcher]. All of it takes about ten CPU-minutes.
-const DefaultOperations = 200e6
 
 // DefaultMaxCPU is the customary limit on CPU utilization when sizing a cluster.
 const DefaultMaxCPU = 0.7
 
 var (
-	// ErrTooLarge reports that a run exceeds what is left of the budget, or the limits of the simulator.
-	ErrTooLarge = errors.New("the run is too large")
 	// ErrUnlimited is returned for a closed-loop scenario that has no limits, because such
 	// a scenario passes at any load.
 	ErrUnlimited = errors.New("the workload is closed loop, so it never overloads the cluster. " +
@@ -33,49 +27,50 @@ var (
 	ErrNoOperations = errors.New("no operations fall within the measurement window. Increase the duration or the rate")
 )
 
-// A Searcher answers capacity questions about a scenario. It must be used by one goroutine at a time.
-//
-// All of its runs share one budget of operations. Their number is computed from the settings before a run
-// starts, so answers depend neither on the machine nor on timing. A run is never simulated or paid for twice.
+// A Searcher answers capacity questions about a scenario, with the runs and within the budget of its lab. It must be
+// used by one goroutine at a time.
 type Searcher struct {
-	Budget  float64 // operations that are left, with one for each key of a multi-key operation
-	Runs    int     // runs started so far, counting each seed
-	Skipped int     // runs that did not fit in the budget
+	Lab *lab.Lab
 	// Curve holds the shares of the maximum throughput at which [Searcher.MaxThroughput] also measures latency.
 	Curve []float64
 
-	scenario  *scenario.Scenario
-	options   experiment.Options
-	session   *experiment.Session
-	finished  map[string]*result.Check // by trial.key
-	slotLoads map[string][]int64       // by a hash of the traffic
+	scenario *scenario.Scenario
 }
 
-// NewSearcher returns a Searcher for s with a budget of [DefaultOperations].
-func NewSearcher(s *scenario.Scenario, o experiment.Options) *Searcher {
-	return &Searcher{
-		Budget:    DefaultOperations,
-		Curve:     []float64{0.25, 0.5, 0.75},
-		scenario:  s,
-		options:   o,
-		session:   experiment.NewSession(cmp.Or(o.Jobs, runtime.GOMAXPROCS(0))),
-		finished:  map[string]*result.Check{},
-		slotLoads: map[string][]int64{},
-	}
+// NewSearcher returns a Searcher for s.
+func NewSearcher(l *lab.Lab, s *scenario.Scenario) *Searcher {
+	return &Searcher{Lab: l, Curve: []float64{0.25, 0.5, 0.75}, scenario: s}
 }
 
 // A Query describes a cluster, its load, and what it must meet besides the SLO of its strategy.
 type Query struct {
-	Strategy string   // empty selects the baseline
-	Set      []string // overrides, such as "cluster.primaries=12"
-	Load     float64  // multiple of the scenario's load; 0 means 1
-	MaxLoad  float64  // if not 0, [Searcher.MaxThroughput] stops once it has confirmed this load
-	AtPeak   bool     // hold steps and ramps at their highest rate, because an average would hide the peak
+	Strategy string      // empty selects the baseline
+	Patch    patch.Patch // changes to that strategy
+	Load     float64     // multiple of the scenario's load; 0 means 1
+	MaxLoad  float64     // if not 0, [Searcher.MaxThroughput] stops once it has confirmed this load
+	AtPeak   bool        // hold steps and ramps at their highest rate, because an average would hide the peak
 	Headroom Headroom
 	Kill     string // if not empty, nodes from whose loss the cluster must recover; see [Searcher.Lose]
 	Fidelity Fidelity
 
 	variesLoad bool // the query is a step of a search for the maximum load
+}
+
+// trial loads the strategy that q describes, at its load.
+func (s *Searcher) trial(q Query) (lab.Trial, error) {
+	t, err := lab.NewTrial(s.scenario, scenario.Variant{Base: q.Strategy, Patch: q.Patch})
+	if err != nil {
+		return t, err
+	}
+	t = t.WithoutLimits(q.ignores)
+	if t.HasEvents() { // They are timed against the steps and ramps, so those have to stay.
+		return t.Scaled(cmp.Or(q.Load, 1)), nil
+	}
+	t = t.WithoutLimits(lab.RefersToEvent)
+	if q.AtPeak {
+		t = t.AtPeak()
+	}
+	return t.Scaled(cmp.Or(q.Load, 1)), nil
 }
 
 // A Headroom limits the share of each resource that the busiest node may use in normal operation. It does not
@@ -90,7 +85,7 @@ type Headroom struct {
 type Fidelity int
 
 const (
-	// Confirmed is like Plain, but the SLO must also hold with [Margin] times the load and with more rare
+	// Confirmed is like Plain, but the SLO must also hold with [lab.Margin] times the load and with more rare
 	// commands, in seeds that no search uses.
 	Confirmed Fidelity = iota
 	// Plain uses ordinary runs with the scenario's seeds.
@@ -103,36 +98,38 @@ const (
 )
 
 // Check simulates the runs that q asks for until one of them does not meet its thresholds. The first is the
-// cluster in normal operation. If there is an error, such as [ErrTooLarge], Check also returns the runs so far.
+// cluster in normal operation. If there is an error, such as [lab.ErrOverBudget], Check also returns the runs so far.
 func (s *Searcher) Check(ctx context.Context, q Query) (result.Checks, error) {
-	t, err := newTrial(s.scenario, q)
+	t, err := s.trial(q)
 	if err != nil {
 		return nil, err
 	}
-	normal := t.normal()
+	normal := t.Normal()
 	if q.Fidelity == Estimated {
-		short, err := s.shortened(normal.withHeadroom(q.Headroom))
+		short, err := s.Lab.Shortened(withHeadroom(normal, q.Headroom))
 		if err != nil {
 			return nil, err
 		}
 		return s.runAll(ctx, short)
 	}
-	trials := []trial{normal.withHeadroom(q.Headroom)}
+	trials := []lab.Trial{withHeadroom(normal, q.Headroom)}
 	if q.Fidelity == Normal {
 		return s.runSettled(ctx, trials[0])
 	}
-	if t.settings.Node.Forks() && !t.hasEvents() {
-		trials = append(trials, normal.duringSnapshots())
+	if t.Settings().Node.Forks() && !t.HasEvents() { // A run is too short to reach a save rule by itself.
+		trials = append(trials, normal.DuringSnapshots())
 	}
 	if q.Fidelity == Confirmed {
-		trials = append(trials, normal.withMargin())
+		trials = append(trials, normal.WithMargin())
 	}
 	var all result.Checks
 	for _, next := range trials {
 		checks, err := s.runSettled(ctx, next)
-		more := next.withMoreSeeds() // The interval of a few seeds is very wide.
-		if err == nil && next.kind == result.MarginRun && isLikelyMet(&checks[0].SLO) && more.operations() <= s.Budget {
-			checks, err = s.runSettled(ctx, more)
+		if err == nil && next.Kind() == result.MarginRun && isLikelyMet(&checks[0].SLO) {
+			// The interval of a few seeds is very wide, and would cost the answer a step for no reason.
+			if more := next.WithMoreSeeds(); more.Operations() <= s.Lab.Budget {
+				checks, err = s.runSettled(ctx, more)
+			}
 		}
 		all = append(all, checks...)
 		if err != nil || !all.Passed() {
@@ -149,20 +146,16 @@ func (s *Searcher) Check(ctx context.Context, q Query) (result.Checks, error) {
 	return all, err
 }
 
-// runSettled simulates t. If its verdict depends on its start, it repeats t with longer warm-ups, unless the
-// scenario states the warm-up or has something at a fixed time.
-func (s *Searcher) runSettled(ctx context.Context, t trial) (result.Checks, error) {
-	const repeats = 2
+// runSettled simulates t. If its verdict depends on its start, it repeats t with longer warm-ups.
+func (s *Searcher) runSettled(ctx context.Context, t lab.Trial) (result.Checks, error) {
+	const repeats = 2 // A run can only show a start that ends within it, so the first estimate may be too short.
 	checks, err := s.runAll(ctx, t)
-	for range repeats {
-		if err != nil || !checks[0].SLO.DependsOnStart() || t.states("warmup") || t.isTimed() || t.varies() {
+	for i := 0; i < repeats && err == nil; i++ {
+		longer, helps := t.WithLongerWarmup(checks[0])
+		if !helps || longer.Operations() > s.Lab.Budget {
 			break
 		}
-		u := checks[0].Strategy.Unsettled
-		t.settings.Warmup = u.Warmup()
-		if !u.EndsWithWarmup() || t.operations() > s.Budget {
-			break
-		}
+		t = longer
 		checks, err = s.runAll(ctx, t)
 	}
 	return checks, err
@@ -183,84 +176,34 @@ func (s *Searcher) CheckNormal(ctx context.Context, q Query) (*result.Check, err
 	return checks[0], nil
 }
 
-// runAll simulates the trials concurrently if the budget covers all of them. It returns the results of those
-// that have finished, in order. Callers share them and must not modify them.
-func (s *Searcher) runAll(ctx context.Context, trials ...trial) (result.Checks, error) {
-	checks := make(result.Checks, len(trials))
-	var tasks []func() error
-	operations, runs := 0.0, 0
-	for i, t := range trials {
-		if checks[i] = s.finished[t.key()]; checks[i] != nil {
+// runAll simulates the trials, and returns the outcomes of those that have finished, in order.
+func (s *Searcher) runAll(ctx context.Context, trials ...lab.Trial) (checks result.Checks, err error) {
+	explained := slices.Clone(trials)
+	for i := range explained {
+		explained[i].Limits = withStatedHeadroom(trials[i].Limits)
+	}
+	results, err := s.Lab.Run(ctx, explained...)
+	for i, r := range results {
+		if r == nil || r.Partial {
 			continue
 		}
-		operations += t.operations()
-		runs += t.seeds
-		tasks = append(tasks, func() (err error) {
-			checks[i], err = s.simulate(ctx, t)
-			return err
-		})
-	}
-	if operations > s.Budget {
-		s.Skipped += runs
-		return nil, ErrTooLarge
-	}
-	s.Budget -= operations
-	s.Runs += runs
-	err := inParallel(tasks)
-	for i, t := range trials {
-		s.finished[t.key()] = checks[i]
-	}
-	return slices.DeleteFunc(checks, func(c *result.Check) bool { return c == nil }), err
-}
-
-// simulate runs t with its limits as the SLO. A plain run is first written as an ordinary scenario and loaded
-// again, so that it cannot have a setting that a file could not.
-func (s *Searcher) simulate(ctx context.Context, t trial) (*result.Check, error) {
-	one := *t.scenario
-	one.Strategies = []scenario.Strategy{{Name: t.name(), Settings: t.settings}}
-	if t.kind != result.ShortRun {
-		derived, err := s.scenario.Derive(t.plainRun())
-		if err != nil {
-			return nil, err
+		t := &trials[i]
+		c := t.Check(&r.Strategies[0])
+		// A light or a short run may well be empty, but one at the scenario's load would pass without proving anything.
+		if c.Load >= 1 && c.Kind != result.ShortRun && len(t.Settings().Workloads) > 0 && c.Strategy.NoOperations() {
+			return nil, fmt.Errorf("strategy %s: %w", c.Run.Base, ErrNoOperations)
 		}
-		one = *derived
+		checks = append(checks, c)
 	}
-	one.Seed, one.Seeds = t.seed, t.seeds
-	one.Assertions, one.SLO = nil, slices.Clone(t.limits)
-	for i := range one.SLO {
-		l := &one.SLO[i]
-		l.Strategy = t.name()
-		if l.Quantity.IsUtilization { // The diagnosis explains a lack of headroom only if its limit counts as stated.
-			l.IsDefault = false
-		}
-	}
-	r, err := s.session.Run(ctx, &one, s.options)
-	if errors.Is(err, cluster.ErrTooLarge) {
-		return nil, ErrTooLarge
-	} else if err != nil {
-		return nil, err
-	}
-	if t.load >= 1 && len(t.settings.Workloads) > 0 && r.Strategies[0].NoOperations() && t.kind != result.ShortRun {
-		return nil, fmt.Errorf("strategy %s: %w", t.written().Name, ErrNoOperations)
-	}
-	return t.summarize(&r.Strategies[0]), nil
+	return checks, err
 }
 
-// inParallel runs the tasks concurrently and returns the first error in their order.
-func inParallel(tasks []func() error) error {
-	errs := make([]error, len(tasks))
-	var wg sync.WaitGroup
-	for i, task := range tasks {
-		wg.Go(func() { errs[i] = task() })
+// withStatedHeadroom returns the limits with those on utilization marked as stated. The diagnosis explains a lack of
+// headroom only then.
+func withStatedHeadroom(limits []threshold.Threshold) []threshold.Threshold {
+	limits = slices.Clone(limits)
+	for i := range limits {
+		limits[i].IsDefault = limits[i].IsDefault && !limits[i].Quantity.IsUtilization
 	}
-	wg.Wait()
-	return cmp.Or(errs...)
-}
-
-// UnlessTooLarge returns err, or nil if it is [ErrTooLarge].
-func UnlessTooLarge(err error) error {
-	if errors.Is(err, ErrTooLarge) {
-		return nil
-	}
-	return err
+	return limits
 }

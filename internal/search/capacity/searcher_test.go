@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"hotslot/internal/metric"
-	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
@@ -19,7 +19,11 @@ func newSearcher(text string, set ...string) *Searcher {
 	if err != nil {
 		panic(err)
 	}
-	return NewSearcher(s, experiment.Options{})
+	return searcherOf(s)
+}
+
+func searcherOf(s *scenario.Scenario) *Searcher {
+	return NewSearcher(lab.New(lab.Options{Operations: lab.DefaultOperations}), s)
 }
 
 // With a steady load, an estimate of the maximum throughput is within 5% of what plain runs show.
@@ -134,22 +138,22 @@ cluster.primaries = 1
 workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "3500/s" }`
 	confirm := func(limit result.Number, budget float64) (*result.Check, *Searcher) {
 		s := newSearcher(file, fmt.Sprintf("slo=p99 < %.0fus", limit))
-		s.Budget = budget
+		s.Lab.Budget = budget
 		checks, err := s.Check(t.Context(), Query{})
 		if err != nil || checks.Find(result.MarginRun) == nil {
 			t.Fatalf("with a limit of %.0f µs: got %d runs and the error %v", limit, len(checks), err)
 		}
 		return checks.Find(result.MarginRun), s
 	}
-	ample, s := confirm(1e5, DefaultOperations)
+	ample, s := confirm(1e5, lab.DefaultOperations)
 	p99 := ample.SLO.Find(result.Quantity{Metric: metric.P99})
 	limit := (p99.Value + 9*p99.CI95[1]) / 10
-	if c, _ := confirm(limit, DefaultOperations); c.Run.Seeds != 10 {
+	if c, _ := confirm(limit, lab.DefaultOperations); c.Run.Seeds != 10 {
 		t.Errorf("the confirmation has %d seeds, want 10", c.Run.Seeds)
 	}
 	if c, _ := confirm(
 		limit,
-		1.1*(DefaultOperations-s.Budget),
+		1.1*(lab.DefaultOperations-s.Lab.Budget),
 	); c.Run.Seeds != 3 ||
 		c.SLO.Verdict != result.Inconclusive {
 		t.Errorf("with a small budget, it is %s in %d seeds, want inconclusive in 3", c.SLO.Verdict, c.Run.Seeds)

@@ -3,25 +3,25 @@ package capacity
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"math"
 	"slices"
-	"strings"
 
+	"hotslot/internal/patch"
+	"hotslot/internal/run/lab"
 	"hotslot/result"
 )
 
 // A Range is the set of values that [Searcher.Size] may give an integer setting.
 type Range struct {
-	Path   string // such as [Primaries]
-	Values []int  // positive and increasing; not empty
-	Start  int    // the search starts at the first value that is at least this
-	// Along, if not nil, returns the overrides of other settings that follow from a value.
-	Along func(value int) []string
+	Path   patch.Path // such as [Primaries]
+	Values []int      // positive and increasing; not empty
+	Start  int        // the search starts at the first value that is at least this
+	// Along, if not nil, returns the changes to other settings that follow from a value.
+	Along func(value int) patch.Patch
 }
 
 // Primaries is the path of the setting for the number of shards.
-const Primaries = "cluster.primaries"
+const Primaries patch.Path = "cluster.primaries"
 
 // Between returns the integers from one to another, inclusive. Above 100, it takes steps of 1%.
 func Between(from, to int) (values []int) {
@@ -31,18 +31,12 @@ func Between(from, to int) (values []int) {
 	return append(values, to)
 }
 
-// at returns q with the given value of the setting. It replaces earlier overrides, so that equal runs are recognized.
+// at returns q with the given value of the setting. It replaces earlier values, so that equal runs are recognized.
 func (r Range) at(q Query, value int) Query {
-	all := []string{fmt.Sprintf("%s=%d", r.Path, value)}
+	q.Patch = q.Patch.Set(r.Path, value)
 	if r.Along != nil {
-		all = append(all, r.Along(value)...)
+		q.Patch = q.Patch.Merge(r.Along(value))
 	}
-	q.Set = slices.Clone(q.Set)
-	for _, set := range all {
-		path, _, _ := strings.Cut(set, "=")
-		q.Set = slices.DeleteFunc(q.Set, func(old string) bool { return strings.HasPrefix(old, path+"=") })
-	}
-	q.Set = append(q.Set, all...)
 	return q
 }
 
@@ -50,7 +44,7 @@ func (r Range) at(q Query, value int) Query {
 // value passes, the Fail of the result is the last one that was tried.
 //
 // If q is Confirmed, Size searches with plain runs, and then raises the value until it is confirmed. If there
-// is an error, such as [ErrTooLarge], it also returns what it has found so far.
+// is an error, such as [lab.ErrOverBudget], it also returns what it has found so far.
 func (s *Searcher) Size(ctx context.Context, q Query, r Range) (b Boundary, err error) {
 	spread := Spread(Even)
 	if r.Path == Primaries && len(r.Values) > 1 {
@@ -182,5 +176,5 @@ func (s *Searcher) Required(ctx context.Context, q Query, r Range) (*result.Stra
 			err = s.addToCurve(ctx, c, r.at(q, value), value)
 		}
 	}
-	return c, UnlessTooLarge(err)
+	return c, lab.UnlessTooLarge(err)
 }

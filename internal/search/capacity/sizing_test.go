@@ -70,8 +70,15 @@ func TestSizeGivesUpEarly(t *testing.T) {
 		}
 		got := fmt.Sprint(c.RequiredValue, c.Cost, c.Limit.SLO.Expr, c.Limit.Key)
 		want := fmt.Sprint(0, result.CapacityCost{}, test.limit, test.key)
-		if got != want || c.Limit.Value > 20 || s.Runs > 10 {
-			t.Errorf("%v: got %s at %d primaries after %d runs, want %s", test.set, got, c.Limit.Value, s.Runs, want)
+		if got != want || c.Limit.Value > 20 || s.Lab.Runs > 10 {
+			t.Errorf(
+				"%v: got %s at %d primaries after %d runs, want %s",
+				test.set,
+				got,
+				c.Limit.Value,
+				s.Lab.Runs,
+				want,
+			)
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"hotslot/internal/metric"
-	"hotslot/internal/text"
+	"hotslot/internal/run/lab"
 	"hotslot/result"
 )
 
@@ -55,19 +55,19 @@ func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.Strategy
 	c := conclude(target, estimate, b, err)
 	for _, share := range s.Curve {
 		if err == nil && b.Pass != nil {
-			q.Load = roundFactor(share * b.Pass.load())
+			q.Load = lab.RoundLoad(share * b.Pass.load())
 			err = s.addToCurve(ctx, c, q, 0)
 		}
 	}
-	return c, UnlessTooLarge(err)
+	return c, lab.UnlessTooLarge(err)
 }
 
 // bracketLoad searches from q.Load for the highest load that passes. Until it has seen both outcomes, it moves
 // by at least the factor step, which grows with every probe. Then it bisects.
 func (s *Searcher) bracketLoad(ctx context.Context, q Query, step float64) (b Boundary, err error) {
-	load, highest := cmp.Or(q.Load, 1), min(cmp.Or(q.MaxLoad*Margin, maxLoad), maxLoad)
+	load, highest := cmp.Or(q.Load, 1), min(cmp.Or(q.MaxLoad*lab.Margin, maxLoad), maxLoad)
 	for {
-		q.Load = min(max(roundFactor(load), minLoad), highest)
+		q.Load = min(max(lab.RoundLoad(load), minLoad), highest)
 		checks, err := s.Check(ctx, q)
 		if err != nil {
 			return b, err
@@ -100,9 +100,9 @@ func (s *Searcher) bracketLoad(ctx context.Context, q Query, step float64) (b Bo
 // confirmLoad replaces b.Pass with a lower load that is confirmed, or with nil if there is none.
 func (s *Searcher) confirmLoad(ctx context.Context, q Query, b *Boundary) error {
 	const largestStep = 1.5
-	q.Load = b.Pass.load() / Margin
-	for step := Margin; q.Load >= minLoad/Margin; step = min(step*step, largestStep) {
-		q.Load = roundFactor(q.Load)
+	q.Load = b.Pass.load() / lab.Margin
+	for step := lab.Margin; q.Load >= minLoad/lab.Margin; step = min(step*step, largestStep) {
+		q.Load = lab.RoundLoad(q.Load)
 		checks, err := s.Check(ctx, q)
 		if err != nil {
 			return err
@@ -110,7 +110,7 @@ func (s *Searcher) confirmLoad(ctx context.Context, q Query, b *Boundary) error 
 		b.Pass = nil
 		// A margin run has more load than q.Load, so its miss does not show that q.Load fails. Record it
 		// only on the last attempt, so that the report can name the threshold.
-		if checks.Deciding().Kind != result.MarginRun || q.Load/step < minLoad/Margin {
+		if checks.Deciding().Kind != result.MarginRun || q.Load/step < minLoad/lab.Margin {
 			b.add(&Probe{Checks: checks})
 		}
 		if checks.Passed() {
@@ -120,6 +120,3 @@ func (s *Searcher) confirmLoad(ctx context.Context, q Query, b *Boundary) error 
 	}
 	return nil
 }
-
-// roundFactor rounds a load factor to three significant digits, so that a report can show it exactly.
-func roundFactor(x float64) float64 { return text.Round(x, 3) }

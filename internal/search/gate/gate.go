@@ -9,12 +9,13 @@
 package gate
 
 import (
+	"context"
 	"slices"
 	"strings"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
-	"hotslot/internal/search/availability"
 	"hotslot/result"
 )
 
@@ -56,7 +57,7 @@ func Align(scenarios [2]*scenario.Scenario, saved [2]*result.Result) (_ [2]*scen
 	for i, a := range []scenario.Alignment{{Renames: later.Renames, Startup: startup}, later} {
 		if scenarios[i] != nil && err == nil {
 			a.Unpaired = unpaired[i]
-			scenarios[i], err = scenarios[i].Aligned(a)
+			scenarios[i], err = scenarios[i].Apply(scenario.Variant{Alignment: &a})
 		}
 	}
 	if !slices.Contains(scenarios[:], nil) {
@@ -67,19 +68,37 @@ func Align(scenarios [2]*scenario.Scenario, saved [2]*result.Result) (_ [2]*scen
 
 // AddRecoveries compares how each strategy in c recovers from failures, and updates the verdict. It skips a strategy
 // in which only the traffic changed, and one whose traffic fails in a way that a run shows, because a command such as
-// KEYS overloads even these light runs. Errors are those of the comparer.
-func AddRecoveries(c *result.Changes, comparer availability.Comparer) (err error) {
+// KEYS overloads even these light runs. The scenarios are the results of [Align]. Errors are those of
+// [lab.Lab.CompareRecoveries].
+func AddRecoveries(ctx context.Context, l *lab.Lab, c *result.Changes, scenarios [2]*scenario.Scenario) error {
 	for i := range c.Strategies {
 		s := &c.Strategies[i]
 		if s.OnlyTraffic || slices.ContainsFunc(s.Traffic, failsInRun) || s.After.NoOperations() {
 			continue
 		}
-		if s.Recoveries, err = comparer.Compare([2]string{s.Before.Name, s.Name}); err != nil {
+		changes, err := l.CompareRecoveries(ctx, [2]lab.Version{
+			{Scenario: scenarios[0], Variant: scenario.Variant{Base: s.Before.Name}},
+			{Scenario: scenarios[1], Variant: scenario.Variant{Base: s.Name}},
+		}, c.Tolerance)
+		if err != nil {
 			return err
 		}
+		s.Recoveries = slices.DeleteFunc(slices.Clone(changes), func(r result.RecoveryChange) bool {
+			return r.Loss == result.HostLoss && !isNews(r, changes)
+		})
 	}
 	decide(c)
 	return nil
+}
+
+// isNews reports whether r shows a regression that none of the other changes shows as well. A silent host is the loss of
+// a primary too, and a small loss of a zone, so most of what slows its recovery would otherwise be reported twice.
+func isNews(r result.RecoveryChange, all []result.RecoveryChange) bool {
+	showsItToo := func(other result.RecoveryChange) bool {
+		isAsCertain := other.Fails || !r.Fails && other.Warns()
+		return other.Loss != r.Loss && isAsCertain && (other.WorseSeeds > 0 || r.WorseSeeds == 0)
+	}
+	return (r.Fails || r.Warns()) && !slices.ContainsFunc(all, showsItToo)
 }
 
 func fails(c result.TrafficChange) bool { return c.Level == result.ChangeFails }

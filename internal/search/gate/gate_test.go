@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
-	"hotslot/internal/search/availability"
 	"hotslot/result"
 )
 
@@ -204,10 +204,8 @@ func BenchmarkComparison(b *testing.B) {
 			for b.Loop() {
 				before := recorded(b, string(shop), rows, 150)
 				after := recorded(b, setting+string(shop), strings.Replace(rows, "1800", "2000", 1), 150)
-				err := AddRecoveries(judge(b, before, after), availability.Comparer{
-					Scenarios: [2]*scenario.Scenario{before, after},
-					Simulate:  func(s *scenario.Scenario) (*result.Result, error) { return run(b, s), nil },
-				})
+				err := AddRecoveries(b.Context(), lab.New(lab.Options{}), judge(b, before, after),
+					[2]*scenario.Scenario{before, after})
 				if err != nil {
 					b.Fatal(err)
 				}

@@ -7,8 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/quote"
+	"hotslot/internal/patch"
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/capacity"
 	"hotslot/internal/text"
@@ -30,7 +31,7 @@ func (r *reviewer) addApproaches() {
 		today.replicas, today.shards = 1, max(today.shards, quorum)
 		r.addApproach(today.with(change{
 			result.Change{Name: "cluster", Action: "move to cluster mode", ChangesApplication: true},
-			[]string{"cluster.kind=" + string(scenario.KindCluster)},
+			patch.Set("cluster.kind", scenario.KindCluster),
 		}))
 	}
 	for _, declared := range r.scenario.Declared {
@@ -38,7 +39,7 @@ func (r *reviewer) addApproaches() {
 			continue
 		}
 		before := len(r.options)
-		if s, err := r.scenario.With(declared.Name); err == nil && !r.isSituation(&s.Strategies[0]) {
+		if s, err := r.load(declared.Name, nil); err == nil && !r.isSituation(&s.Strategies[0]) {
 			own := &s.Strategies[0]
 			r.addReplicaCounts(r.designOf(s).with(r.switchTo(own)), own.Settings.ReadsFromReplicas())
 		}
@@ -67,11 +68,7 @@ func (r *reviewer) addVariants(d design, s *scenario.Settings) bool {
 func (r *reviewer) differs(strategy *scenario.Strategy, means ...result.Means) bool {
 	var described [2]result.Strategy
 	for i, s := range []*scenario.Strategy{strategy, &r.scenario.Strategies[0]} {
-		changes := map[string]any{}
-		for _, c := range s.Changes {
-			changes[c.Path] = c.Value
-		}
-		s.Settings.RecordChanges(&described[i], changes)
+		s.Settings.RecordChanges(&described[i], s.Changes)
 	}
 	return described[0].DiffersFrom(
 		&described[1],
@@ -181,12 +178,12 @@ func (r *reviewer) designOf(s *scenario.Scenario) design {
 	settings := &s.Strategies[0].Settings
 	d := design{
 		strategy: s.Strategies[0].Name,
-		set:      slices.Concat(capacity.EventsOff(settings), growData(s, r.DataGrowth)),
+		set:      slices.Concat(forFailures(s), growData(s, r.DataGrowth)),
 		shards:   settings.Cluster.Primaries,
 	}
 	limit := cmp.Or(r.headroom.CPU, capacity.DefaultMaxCPU)
 	for _, w := range settings.Workloads {
-		if load := r.Load * capacity.ConsumerLoad(settings, &w); load > limit {
+		if load := r.Load * lab.ConsumerLoad(settings, &w); load > limit {
 			n := math.Ceil(float64(w.Consumers) * load / limit)
 			d = d.with(change{
 				result.Change{
@@ -194,7 +191,7 @@ func (r *reviewer) designOf(s *scenario.Scenario) design {
 					Action:   fmt.Sprintf("run %.0f consumers for %s instead of %d", n, w.Name, w.Consumers),
 					TradeOff: "the cost of the consumers is not included",
 				},
-				[]string{fmt.Sprintf("%s=%.0f", quote.TOMLKey("workload", w.Name, "consumers"), n)},
+				patch.Set(patch.Workload(w.Name).Join("consumers"), whole(n)),
 			})
 		}
 	}
@@ -204,7 +201,7 @@ func (r *reviewer) designOf(s *scenario.Scenario) design {
 // addReplicaCounts adds d with the fewest replicas that allow a failover. If replicas serve reads, it also adds d
 // with today's, and with a node of each shard in every zone.
 func (r *reviewer) addReplicaCounts(d design, serveReads bool) {
-	written, err := r.scenario.With(d.strategy)
+	written, err := r.load(d.strategy, nil)
 	if err != nil {
 		return
 	}
@@ -272,16 +269,17 @@ func replicaReads(s *scenario.Settings) (all []change) {
 		{client.FromAny, anyReads, "primaries and replicas"},
 		{client.FromWholeZone, sameZoneReads, "a node in the client's zone"},
 	} {
-		var names, set []string
+		var names []string
+		var set patch.Patch
 		for _, w := range s.Workloads {
 			reads := slices.ContainsFunc(w.Sent(), func(c wire.Command) bool { return !c.Writes() })
 			mayBeStale := w.Purpose != "" && !slices.Contains(workloads.Needs[w.Purpose], workloads.FreshReads)
-			path := quote.TOMLKey("workload", w.Name, "read_from")
+			path := patch.Workload(w.Name).Join("read_from")
 			if reads && mayBeStale && s.ReadFromOf(&w) != policy.from {
 				names = append(names, w.Name)
-				set = append(set, fmt.Sprint(path, "=", policy.from))
+				set = set.Set(path, policy.from)
 			} else if w.PartOf != "" && !mayBeStale { // It must not inherit the change.
-				set = append(set, fmt.Sprint(path, "=", s.ReadFromOf(&w)))
+				set = set.Set(path, s.ReadFromOf(&w))
 			}
 		}
 		if names != nil && s.Proxy.Pods == 0 {
@@ -309,7 +307,7 @@ func ioThreads(s *scenario.Settings) (all []change) {
 		if s.Cluster.Cores == 0 && s.Node.CPULimit == 0 {
 			c.Caveat = fmt.Sprintf("only if each node has %d cores (cluster.cores is not set)", n)
 		}
-		all = append(all, change{c, []string{fmt.Sprint("node.io_threads=", n)}})
+		all = append(all, change{c, patch.Set("node.io_threads", n)})
 	}
 	return all
 }
@@ -328,7 +326,7 @@ func (r *reviewer) addMemoryPlacement(o *option) error {
 	if share >= uneven*capacity.Even(o.shards) {
 		r.addApproach(o.with(change{
 			result.Change{Name: "balance-memory", Action: "balance the hash slots by memory"},
-			[]string{"cluster.balance=" + scenario.BalanceMemory},
+			patch.Set("cluster.balance", scenario.BalanceMemory),
 		}))
 	}
 	return err
@@ -341,7 +339,7 @@ func (r *reviewer) addPlacements(o *option, spread capacity.Spread) {
 	if !c.HasSlots() || c.HasPlacementRule() || spread(o.shards) < uneven*capacity.Even(o.shards) {
 		return
 	}
-	balance := "cluster.balance=" + scenario.BalanceLoad
+	balance := patch.Set("cluster.balance", scenario.BalanceLoad)
 	hottest := slices.Clone(o.healthy[0].Strategy.Slots.Hottest)
 	slices.SortStableFunc(hottest, func(a, b result.Slot) int { return cmp.Compare(b.CPUShare, a.CPUShare) })
 	if len(hottest) > 0 && max(hottest[0].Share, hottest[0].CPUShare) > ownShard*capacity.Even(o.shards) {
@@ -354,12 +352,12 @@ func (r *reviewer) addPlacements(o *option, spread capacity.Spread) {
 				Name:   "own-shard",
 				Action: "give " + name + " a shard of its own and balance the others by load",
 			},
-			[]string{"cluster.isolate=" + quote.TOML([]string{name}), balance},
+			patch.Set("cluster.isolate", []string{name}).Merge(balance),
 		}))
 	}
 	r.addApproach(o.with(change{
 		result.Change{Name: "balance-slots", Action: "balance the hash slots by load"},
-		[]string{balance},
+		balance,
 	}))
 }
 

@@ -9,8 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/quote"
+	"hotslot/internal/patch"
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/catalog"
 	"hotslot/internal/search/capacity"
@@ -19,10 +20,10 @@ import (
 	"hotslot/workloads"
 )
 
-// An assumption is a row of the report, with the overrides for the unfavorable end of its range.
+// An assumption is a row of the report, with the patch for the unfavorable end of its range.
 type assumption struct {
 	result.Assumption
-	set []string // nil if it is not varied
+	set patch.Patch // nil if it is not varied
 }
 
 // varyAssumptions lists the inputs of the review, and runs the first option at the unfavorable end of each range.
@@ -36,11 +37,11 @@ func (r *reviewer) varyAssumptions(ctx context.Context) error {
 	for _, a := range all {
 		if a.set != nil && r.first != nil {
 			q := r.query(o, capacity.Plain)
-			q.Set = slices.Concat(q.Set, a.set)
+			q.Patch = slices.Concat(q.Patch, a.set)
 			check, err := r.searcher.CheckNormal(ctx, q)
 			if err == nil {
 				a.Check = result.Checks{check}.Named("worse " + strings.ToLower(a.Name))[0]
-			} else if !errors.Is(err, capacity.ErrTooLarge) && !errors.As(err, new(scenario.Errors)) {
+			} else if !lab.IsTooLarge(err) && !errors.As(err, new(scenario.Errors)) {
 				return err
 			}
 		}
@@ -60,17 +61,17 @@ func (r *reviewer) tryTodayAtBest(ctx context.Context) error {
 		return nil
 	}
 	q := r.query(o, capacity.Plain)
-	q.Set = slices.Concat(q.Set, []string{capacity.SetIOSpeedup(node.IOSpeedup.High)})
+	q.Patch = q.Patch.Merge(capacity.SetIOSpeedup(node.IOSpeedup.High))
 	check, err := r.searcher.CheckNormal(ctx, q)
 	if err == nil && check.SLO.IsMet() {
 		r.todayAtBest = result.Checks{check}.Named("today at best")[0]
 	}
-	return capacity.UnlessTooLarge(err)
+	return lab.UnlessTooLarge(err)
 }
 
 // ownStrategy returns what a strategy of the scenario assumes, such as the size of compressed values.
 func (r *reviewer) ownStrategy(name string) assumption {
-	s, _ := r.scenario.With(name) // It was loaded when it became an option.
+	s, _ := r.load(name, nil) // It was loaded when it became an option.
 	var settings []string
 	for _, c := range s.Strategies[0].Changes {
 		settings = append(settings, fmt.Sprint(c.Path, " = ", c.Value))
@@ -82,7 +83,7 @@ func (r *reviewer) ownStrategy(name string) assumption {
 
 // stated returns an assumption for the settings at the given paths, with the weakest basis
 // among them. A setting that the scenario leaves out has the value fallback.
-func (o *option) stated(name, fallback string, paths ...string) assumption {
+func (o *option) stated(name, fallback string, paths ...patch.Path) assumption {
 	a := assumption{Assumption: result.Assumption{Name: name, Basis: result.Stated, Source: "in the scenario"}}
 	measured, written := len(paths) > 0, 0
 	var values []string
@@ -129,9 +130,11 @@ func (o *option) cpuSpeed() assumption {
 		a.Basis, a.Source = basisOf(node.Hardware.Speed.Figure())
 	}
 	isOwn := false // whether the scenario gives the speed that the catalog scales
-	for _, cost := range []string{"command", "connection", "event_loop", "speed"} {
-		if _, ok := o.scenario.Written(o.strategy, "node.costs."+cost); ok {
-			a = o.stated("", "", "node.costs."+cost)
+	for _, cost := range []patch.Path{
+		"node.costs.command", "node.costs.connection", "node.costs.event_loop", "node.costs.speed",
+	} {
+		if _, ok := o.scenario.Written(o.strategy, cost); ok {
+			a = o.stated("", "", cost)
 			isOwn = true
 		}
 	}
@@ -150,9 +153,9 @@ func (o *option) cpuSpeed() assumption {
 	low := speed.Low / speed.Typical
 	a.Name, a.Value = "CPU speed", text.Rate.Short(model.GetsPerSecond)+" per node for small GETs"
 	a.Worse = text.Percent(1-low) + " slower CPUs"
-	a.set = []string{fmt.Sprintf("node.costs.speed=%.4g", max(typical*low, 0.001))}
+	a.set = patch.Set("node.costs.speed", text.Round(max(typical*low, 0.001), 4))
 	if io := node.Costs.IOSpeedup; io != nil { // A speed alone would replace the node type's speedup.
-		a.set = append(a.set, capacity.SetIOSpeedup(*io))
+		a.set = a.set.Merge(capacity.SetIOSpeedup(*io))
 	}
 	return a
 }
@@ -164,7 +167,7 @@ func (o *option) enhancedIO() (a assumption) {
 	switch io, estimate := node.IOSpeedup, capacity.EnhancedIO(node); {
 	case node.Hardware == nil:
 	case estimate != nil:
-		a = assumption{Assumption: *estimate, set: []string{capacity.SetIOSpeedup(io.Low)}}
+		a = assumption{Assumption: *estimate, set: capacity.SetIOSpeedup(io.Low)}
 	case node.Hardware.EnhancedIO && io.Typical == 1 && node.IOThreads == 1 && node.Speed.Basis != catalog.Specified:
 		a.Assumption = result.Assumption{Name: "Enhanced I/O", Value: "no gain", Basis: result.Guessed,
 			Source: "no figure was found for this size"}
@@ -211,7 +214,7 @@ func (o *option) dataGrowth(factor float64) assumption {
 // persistence returns the assumption about snapshots and the AOF.
 func (o *option) persistence() assumption {
 	node := &o.settings.Node
-	a := o.stated("Persistence", "", o.firstWritten("node.", []string{"save", "appendonly"}))
+	a := o.stated("Persistence", "", o.firstWritten("", "node.save", "node.appendonly"))
 	var kinds []string
 	if node.Save != "" {
 		kinds = append(kinds, fmt.Sprintf("snapshots (save %s)", node.Save))
@@ -226,14 +229,14 @@ func (o *option) persistence() assumption {
 // traffic returns the assumptions about the workloads.
 func (o *option) traffic() (all []assumption) {
 	var keyed []*scenario.Workload // those that choose their own keys and values
-	var rates []string
+	var rates []patch.Path
 	for i := range o.settings.Workloads {
 		w := &o.settings.Workloads[i]
 		if w.Kind == workloads.KindKeys && w.PartOf == "" {
 			keyed = append(keyed, w)
 		}
 		if w.Rate > 0 && w.PartOf == "" {
-			rates = append(rates, "workload."+w.Name+".rate")
+			rates = append(rates, patch.Workload(w.Name).Join("rate"))
 		}
 	}
 	rate := o.stated("Today's load", "", rates...)
@@ -246,32 +249,34 @@ func (o *option) traffic() (all []assumption) {
 	}
 	for i := range o.settings.Workloads {
 		if w := &o.settings.Workloads[i]; w.PartOf != "" {
-			all = append(all, o.stated("Share of "+w.Name, "", "workload."+w.Name+".share"))
+			all = append(all, o.stated("Share of "+w.Name, "", patch.Workload(w.Name).Join("share")))
 		}
 	}
 	for _, setting := range []struct {
 		name, fallback, extreme string
-		keys                    []string // the setting and its alternatives
-		value                   func(*scenario.Workload) string
+		keys                    []patch.Path // the setting and its alternatives
+		value                   func(*scenario.Workload) any
 	}{
 		{"Value size", "100B", "values 4 times as large",
-			[]string{"value_size", "value_sizes"},
-			func(w *scenario.Workload) string { return fmt.Sprint(4 * w.ValueSize) }},
-		{"Command mix", "only reads", "50% writes", []string{"mix"},
-			func(*scenario.Workload) string { return "{ get = 0.5, set = 0.5 }" }},
+			[]patch.Path{"value_size", "value_sizes"},
+			func(w *scenario.Workload) any { return 4 * w.ValueSize }},
+		{"Command mix", "only reads", "50% writes", []patch.Path{"mix"},
+			func(*scenario.Workload) any { return patch.Set(patch.Key("get"), 0.5).Set(patch.Key("set"), 0.5) }},
 		{"Key popularity", "equally popular keys", "typical skew (Zipf 0.9)",
-			[]string{"popularity", "weights", "tag_weights"},
-			func(*scenario.Workload) string { return `"zipf(0.9)"` }},
+			[]patch.Path{"popularity", "weights", "tag_weights"},
+			func(*scenario.Workload) any { return "zipf(0.9)" }},
 	} {
-		var paths, set, varied []string
+		var paths []patch.Path
+		var set patch.Patch
+		var varied []string
 		for _, w := range keyed {
-			path := o.firstWritten("workload."+w.Name+".", setting.keys)
+			path := o.firstWritten(patch.Workload(w.Name), setting.keys...)
 			_, isSet := o.scenario.Written(o.strategy, path)
 			guessed := !isSet ||
 				setting.keys[0] == "value_size" && w.ValueSize > 0 && o.stated("", "", path).Basis == result.Guessed
 			paths = append(paths, path)
 			if guessed && w.Count > 1 {
-				set = append(set, path+"="+setting.value(w))
+				set = set.Set(path, setting.value(w))
 				varied = append(varied, w.Name)
 			}
 		}
@@ -279,7 +284,10 @@ func (o *option) traffic() (all []assumption) {
 			break
 		}
 		a := o.stated(setting.name, setting.fallback, paths...)
-		if _, err := o.scenario.With(o.strategy, set...); set != nil && err == nil {
+		if _, err := o.scenario.Apply(
+			scenario.Variant{Base: o.strategy, Patch: slices.Concat(o.overrides, set)},
+		); set != nil &&
+			err == nil {
 			// the extreme may not suit the type of the keys
 			a.Worse, a.set = setting.extreme, set
 			if len(varied) < len(keyed) {
@@ -291,19 +299,19 @@ func (o *option) traffic() (all []assumption) {
 	return all
 }
 
-// firstWritten returns the path of the first key below prefix that the scenario sets, or
+// firstWritten returns the path of the first key in a table that the scenario sets, or
 // else that of the first key.
-func (o *option) firstWritten(prefix string, keys []string) string {
+func (o *option) firstWritten(table patch.Path, keys ...patch.Path) patch.Path {
 	for _, key := range keys {
-		if _, ok := o.scenario.Written(o.strategy, prefix+key); ok {
-			return prefix + key
+		if _, ok := o.scenario.Written(o.strategy, table.Join(key)); ok {
+			return table.Join(key)
 		}
 	}
-	return prefix + keys[0]
+	return table.Join(keys[0])
 }
 
 func (o *option) latency(today *scenario.Settings) assumption {
-	a := o.stated("One-way latency", "100us", o.firstWritten("network.", []string{"latency", "zone_latency"}))
+	a := o.stated("One-way latency", "100us", o.firstWritten("", "network.latency", "network.zone_latency"))
 	if o.settings.Cluster.Zones > 1 && today.Cluster.Zones <= 1 {
 		a.Basis, a.Source = result.Guessed, "the new zones are assumed to add no latency"
 	}
@@ -317,13 +325,14 @@ func (o *option) latency(today *scenario.Settings) assumption {
 			high = max(high, 2*assumed.Mean())
 		}
 		high = high.Round(50 * time.Microsecond)
-		set := quote.TOMLf("network.latency=%q", high)
+		set := patch.Set("network.latency", high)
 		if _, ok := o.scenario.Written(o.strategy, "network.zone_latency"); ok { // it takes precedence
-			repeat := func(s string) string { return "[" + strings.Repeat(s+",", len(network.ZoneLatency)) + "]" }
-			set = "network.zone_latency=" + repeat(repeat(quote.TOMLf("%q", high)))
+			zones := len(network.ZoneLatency)
+			row := slices.Repeat([]time.Duration{high}, zones)
+			set = patch.Set("network.zone_latency", slices.Repeat([][]time.Duration{row}, zones))
 		}
 		shown := text.Seconds(high.Seconds())
-		a.Worse, a.set = "a latency of "+shown, []string{set}
+		a.Worse, a.set = "a latency of "+shown, set
 	}
 	return a
 }
@@ -332,11 +341,9 @@ func (o *option) latency(today *scenario.Settings) assumption {
 func (o *option) hardware(today *scenario.Settings) (all []assumption) {
 	figures := o.settings.NodeFigures()
 	if figures == nil {
-		for _, setting := range [][2]string{
-			{"Usable memory", "node.maxmemory"},
-			{"Bandwidth", "network.node_bandwidth"},
-		} {
-			all = append(all, o.stated(setting[0], "unlimited", setting[1]))
+		all = []assumption{
+			o.stated("Usable memory", "unlimited", "node.maxmemory"),
+			o.stated("Bandwidth", "unlimited", "network.node_bandwidth"),
 		}
 		if memory := o.settings.Node.Maxmemory; memory > 0 {
 			all[0].Value = catalog.FormatMemory(memory)

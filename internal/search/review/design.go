@@ -2,11 +2,10 @@ package review
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 
-	"hotslot/internal/quote"
+	"hotslot/internal/patch"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/capacity"
 	"hotslot/result"
@@ -16,7 +15,7 @@ import (
 // A design describes a cluster. Its strategy and its changes are its approach, which is tried on each machine.
 type design struct {
 	strategy string
-	set      []string // overrides that describe the peak, such as more data
+	set      patch.Patch // describes the peak, such as more data
 	changes  []change
 	replicas int // per shard; 0 for those of the strategy
 	machine  machine
@@ -26,10 +25,10 @@ type design struct {
 	ignoresMaxCPU bool
 }
 
-// A change is one step away from today's cluster, along with the overrides that apply it.
+// A change is one step away from today's cluster, along with the patch that applies it.
 type change struct {
 	result.Change
-	set []string
+	set patch.Patch
 }
 
 // with returns d with further changes.
@@ -55,7 +54,7 @@ func (d *design) hasCaveat() bool {
 type option struct {
 	design
 	layout           []change           // what any design needs in order to be resized and to fail over
-	overrides        []string           // every override of the strategy
+	overrides        patch.Patch        // every change to the strategy
 	machinesPerShard float64            // 0 unless nodes share machines
 	scenario         *scenario.Scenario // has only the strategy, with the overrides
 	settings         *scenario.Settings
@@ -86,7 +85,7 @@ func (o *option) hasMissed() bool { return len(o.checks()) > 0 && !o.checks().Pa
 
 // isSame reports whether o and other are the same cluster.
 func (o *option) isSame(other *option) bool {
-	return o.strategy == other.strategy && slices.Equal(o.overrides, other.overrides)
+	return o.strategy == other.strategy && o.overrides.Equal(other.overrides)
 }
 
 // newOption applies d to the scenario. It returns [scenario.Errors] if the changes conflict with other settings.
@@ -98,13 +97,13 @@ func (r *reviewer) newOption(d design) (*option, error) {
 // apply sets the overrides and the settings of o from its design.
 func (r *reviewer) apply(o *option) error {
 	o.overrides = slices.Clone(o.set)
-	s, err := r.scenario.With(o.strategy, o.overrides...)
+	s, err := r.load(o.strategy, o.overrides)
 	if err != nil {
 		return err
 	}
 	written := &s.Strategies[0].Settings.Cluster
 	if o.replicas > 0 {
-		o.overrides = append(o.overrides, fmt.Sprint("cluster.replicas=", o.replicas))
+		o.overrides = o.overrides.Set("cluster.replicas", o.replicas)
 	}
 	if !o.isFixed {
 		nodesPerShard := 1 + cmp.Or(o.replicas, written.Replicas.Max())
@@ -113,27 +112,27 @@ func (r *reviewer) apply(o *option) error {
 		o.layout = layoutChanges(written)
 	}
 	if len(written.Slots) > 0 && !o.isFixed {
-		o.overrides = append(o.overrides, "cluster.slots=[]")
+		o.overrides = o.overrides.Set("cluster.slots", []string{})
 	}
 	for _, c := range slices.Concat(o.layout, o.changes) {
 		o.overrides = append(o.overrides, c.set...)
 	}
 	o.overrides = append(o.overrides, o.machine.overrides(s)...)
-	o.overrides = append(o.overrides, fmt.Sprint(capacity.Primaries, "=", o.shards))
-	o.overrides = append(o.overrides, o.sharedMachines(o.shards)...)
-	if s, err = r.scenario.With(o.strategy, o.overrides...); err == nil {
+	o.overrides = o.overrides.Set(capacity.Primaries, o.shards)
+	o.overrides = o.overrides.Merge(o.sharedMachines(o.shards))
+	if s, err = r.load(o.strategy, o.overrides); err == nil {
 		o.scenario, o.settings = s, &s.Strategies[0].Settings
 	}
 	return err
 }
 
-// sharedMachines returns the override that gives the shards as many nodes per machine as the strategy has, or nil if
+// sharedMachines returns the patch that gives the shards as many nodes per machine as the strategy has, or nil if
 // each node has its own machine.
-func (o *option) sharedMachines(shards int) []string {
+func (o *option) sharedMachines(shards int) patch.Patch {
 	if o.machinesPerShard == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("cluster.machines=%.0f", max(quorum, math.Ceil(o.machinesPerShard*float64(shards))))}
+	return patch.Set("cluster.machines", max(quorum, int(math.Ceil(o.machinesPerShard*float64(shards)))))
 }
 
 // quorum is the smallest number of primaries, or of zones, among which a majority remains
@@ -144,21 +143,17 @@ const addSentinel = "sentinel"
 
 // layoutChanges returns the changes that let c have any number of shards, and fail over when it loses a zone.
 func layoutChanges(c *scenario.Cluster) (all []change) {
-	add := func(applies bool, name, action string, set ...string) {
+	add := func(applies bool, name, action string, set patch.Patch) {
 		if applies {
 			all = append(all, change{result.Change{Name: name, Action: action}, set})
 		}
 	}
 	isUneven := len(c.Slots) > 0 && *new(c.Topology()).Table() != *slots.Even(c.Primaries)
-	add(isUneven, "new-slots", "reassign the hash slots")
+	add(isUneven, "new-slots", "reassign the hash slots", nil)
 	add(c.Kind == scenario.KindStandalone, addSentinel, "add automatic failover with three Sentinels",
-		"cluster.kind="+string(scenario.KindSentinel))
-	add(
-		c.Zones < quorum,
-		"three-zones",
-		"spread the nodes across 3 availability zones",
-		fmt.Sprint("cluster.zones=", quorum),
-	)
+		patch.Set("cluster.kind", scenario.KindSentinel))
+	add(c.Zones < quorum, "three-zones", "spread the nodes across 3 availability zones",
+		patch.Set("cluster.zones", quorum))
 	return all
 }
 
@@ -203,31 +198,29 @@ func transferCost(c *result.Check) float64 {
 	return *c.Monthly.Transfer
 }
 
-// growData returns the overrides that multiply the data of s by factor. They leave out small sets
+// growData returns the patch that multiplies the data of s by factor. It leaves out small sets
 // of keys, such as queues and counters, which hold little data but decide where the load goes.
-func growData(s *scenario.Scenario, factor float64) (set []string) {
+func growData(s *scenario.Scenario, factor float64) (set patch.Patch) {
 	const fewKeys, fewBytes = 1000, 10e6
 	if factor == 1 {
 		return nil
 	}
 	strategy := &s.Strategies[0]
-	grow := func(path string, amount int64) {
-		set = append(set, fmt.Sprintf("%s=%.0f", path, float64(amount)*factor))
-	}
+	grow := func(path patch.Path, amount int64) { set = set.Set(path, whole(float64(amount)*factor)) }
 	for _, w := range strategy.Settings.Workloads {
-		path, count := "workload."+w.Name, w.Count
+		path, count := patch.Workload(w.Name), w.Count
 		for _, tenant := range strategy.Settings.Workloads { // The written amount includes them.
 			if tenant.PartOf == w.Name {
 				count += tenant.Count
 			}
 		}
 		_, bytes := stored(w)
-		_, hasCount := s.Written(strategy.Name, path+".count")
+		_, hasCount := s.Written(strategy.Name, path.Join("count"))
 		isLarge := count > fewKeys || hasCount && count > 1 && bytes > fewBytes
 		if w.ResultingSize > 0 {
-			grow(quote.TOMLKey("workload", w.Name, "total_size"), w.ResultingSize)
+			grow(path.Join("total_size"), w.ResultingSize)
 		} else if isLarge && (hasCount || w.PartOf == "") {
-			grow(quote.TOMLKey("workload", w.Name, "count"), int64(count))
+			grow(path.Join("count"), int64(count))
 		}
 	}
 	if extra := strategy.Settings.Cluster.ExtraData; extra > 0 {
@@ -235,6 +228,9 @@ func growData(s *scenario.Scenario, factor float64) (set []string) {
 	}
 	return set
 }
+
+// whole rounds x for a setting that takes an integer.
+func whole(x float64) int64 { return int64(math.RoundToEven(x)) }
 
 // isSameApproach reports whether o and other differ only in their machines, shards and replicas.
 func (o *option) isSameApproach(other *option) bool {

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/capacity"
 )
@@ -24,27 +25,27 @@ const (
 	maxPodMemory = 32 * gib
 )
 
-// overrides returns the overrides that move the only strategy of s to m.
-func (m machine) overrides(s *scenario.Scenario) (set []string) {
+// overrides returns the patch that moves the only strategy of s to m.
+func (m machine) overrides(s *scenario.Scenario) (set patch.Patch) {
 	strategy := &s.Strategies[0]
 	node := &strategy.Settings.Node
 	_, statesMemory := s.Written(strategy.Name, "node.maxmemory")
 	_, statesBandwidth := s.Written(strategy.Name, "network.node_bandwidth")
-	add := func(applies bool, format string, value any) {
+	add := func(applies bool, path patch.Path, value any) {
 		if applies {
-			set = append(set, fmt.Sprintf(format, value))
+			set = set.Set(path, value)
 		}
 	}
 	if m.nodeType != "" && m.nodeType != node.Type { // What the scenario states describes its own nodes.
 		t := s.Catalog.Find(m.nodeType)
-		add(true, "node.type=%s", t.Name)
-		add(statesMemory, "node.maxmemory=%d", t.UsableMemory())
-		add(statesBandwidth, "network.node_bandwidth=%dB/s", t.Bandwidth)
+		add(true, "node.type", t.Name)
+		add(statesMemory, "node.maxmemory", t.UsableMemory())
+		add(statesBandwidth, "network.node_bandwidth", fmt.Sprint(t.Bandwidth, "B/s"))
 	}
-	add(m.cores > 0 && m.cores != node.CPULimit, "node.cpu_limit=%g", m.cores)
+	add(m.cores > 0 && m.cores != node.CPULimit, "node.cpu_limit", m.cores)
 	if m.memory > 0 && m.memory != node.MemoryLimit { // Keep the same share for forks and buffers.
-		add(true, "node.memory_limit=%dGiB", m.memory/gib)
-		add(statesMemory, "node.maxmemory=%.0f", float64(node.Maxmemory)/float64(node.MemoryLimit)*float64(m.memory))
+		add(true, "node.memory_limit", patch.Bytes(m.memory/gib*gib))
+		add(statesMemory, "node.maxmemory", whole(float64(node.Maxmemory)/float64(node.MemoryLimit)*float64(m.memory)))
 	}
 	return set
 }

@@ -123,14 +123,16 @@ func TestAnswersHoldInPlainRuns(t *testing.T) {
 			if o.Capacity == nil || o.Capacity.NoLoadPasses() {
 				continue
 			}
-			s := runLonger(t, q, o.Strategy, o.Settings, float64(o.Capacity.Factor[0]))
+			s := runLonger(t, q, o.Strategy, o.Settings.Strings(), float64(o.Capacity.Factor[0]))
 			t.Logf("the maximum load of %s is %v", name, o.Capacity.Factor)
 			if missed := missed(s.SLO.Thresholds); missed != nil {
 				t.Errorf("at the lower end of its maximum load, %s misses %q", name, missed)
 			}
 		}
 		if r.Verdict == result.Pass {
-			if missed := missed(runLonger(t, q, first.Strategy, first.Settings, q.Load).SLO.Thresholds); missed != nil {
+			if missed := missed(
+				runLonger(t, q, first.Strategy, first.Settings.Strings(), q.Load).SLO.Thresholds,
+			); missed != nil {
 				t.Errorf("the first option misses %q", missed)
 			}
 		}
@@ -144,7 +146,7 @@ func checkDataAndLoad(t *testing.T, q *question, r *result.Review) {
 	measure := func(o *result.Option) (bytes, offered float64) {
 		s := run(t, q.text, scenario.Options{
 			Strategies: []string{o.Strategy},
-			Set: append(slices.Clone(o.Settings),
+			Set: append(o.Settings.Strings(),
 				"node_types.huge.memory=1TB", "node.type=huge", "node.maxmemory=1TB"),
 			Load: q.Load,
 		}).Strategies[0]
@@ -248,7 +250,7 @@ workload.bad = { kind = "batch", keys = "b:%d", count = 1000, size = 2, rate = "
 		}
 		for i, o := range r.Options {
 			if o.Checks.Passed() &&
-				runLonger(t, q, o.Strategy, o.Settings, q.Load).Workload("bad").Errors.Rate > 0.001 {
+				runLonger(t, q, o.Strategy, o.Settings.Strings(), q.Load).Workload("bad").Errors.Rate > 0.001 {
 				t.Errorf("option %d passes although a workload fails", i+1)
 			}
 		}

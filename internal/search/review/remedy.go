@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/patch"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/advice"
@@ -72,7 +74,7 @@ func (r *reviewer) addRemedies(o *option, run test) error {
 func (r *reviewer) findRemedies(o *option, run test) ([][]change, error) {
 	missed, err := run(o)
 	if err != nil || missed.SLO.IsMet() {
-		return nil, capacity.UnlessTooLarge(err)
+		return nil, lab.UnlessTooLarge(err)
 	}
 	key := problem{strategy: o.strategy, kind: missed.Kind}
 	if cause := missed.Strategy.Cause(); cause != nil {
@@ -85,11 +87,11 @@ func (r *reviewer) findRemedies(o *option, run test) ([][]change, error) {
 		return known, nil
 	}
 	isCheap := missed.Kind == result.ShortRun || missed.Kind == result.LightFailureRun
-	reserve := r.searcher.Budget / 2 // for testing what the search finds
+	reserve := r.lab.Budget / 2 // for testing what the search finds
 	isSolved := false
 	simulate := func(candidates []*advice.Candidate) error {
 		for _, c := range candidates {
-			if isSolved && !isCheap || r.searcher.Budget < reserve {
+			if isSolved && !isCheap || r.lab.Budget < reserve {
 				break
 			}
 			if err := r.simulateCandidate(o, c, run); err != nil {
@@ -137,12 +139,12 @@ func (r *reviewer) simulateCandidate(o *option, c *advice.Candidate, run test) e
 	if errors.As(err, new(scenario.Errors)) {
 		return nil
 	} else if err != nil {
-		return capacity.UnlessTooLarge(err)
+		return lab.UnlessTooLarge(err)
 	}
 	c.Settings = new(changed.settings.AtPeak().ScaleLoad(check.Load))
 	c.Result = new(*check.Strategy)
 	c.Result.Name = c.Name
-	c.Settings.RecordChanges(c.Result, c.Changes())
+	c.Settings.RecordChanges(c.Result, c.Patch())
 	return nil
 }
 
@@ -153,18 +155,13 @@ func (o *option) canUse(p advice.Proposal) bool {
 	if o.settings.IsManaged() && fixed != "" || o.settings.Billing.Node.Known() && fixed == "by price" {
 		return false
 	}
-	chosen := []string{
-		"node.type",
-		"node.io_threads",
-		"cluster.slots",
-		"cluster.balance",
-		"cluster.isolate",
-		"cluster.zones",
+	chosen := []patch.Path{
+		"node.type", "node.io_threads", "cluster.slots", "cluster.balance", "cluster.isolate", "cluster.zones",
 	}
 	if isSharded(&o.settings.Cluster) || o.stage > predicted {
 		chosen = append(chosen, capacity.Primaries)
 	}
-	isCovered := slices.ContainsFunc(p.Settings, func(s advice.Setting) bool {
+	isCovered := slices.ContainsFunc(p.Settings, func(s patch.Change) bool {
 		return slices.Contains(chosen, s.Path) || scenario.Takes(s.Path) == result.TakesEvent
 	})
 	undoes := p.Name == anyReads && o.has(sameZoneReads)
@@ -181,7 +178,7 @@ func changesOf(c *advice.Candidate) (all []change) {
 			if setting.Path == capacity.Primaries {
 				next.Action = "move to a sharded cluster"
 			} else {
-				next.set = append(next.set, setting.Path+"="+setting.Value())
+				next.set = append(next.set, setting)
 			}
 		}
 		all = append(all, next)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/capacity"
@@ -125,15 +126,15 @@ func (r *reviewer) report(unfinished []string) (*result.Review, error) {
 		Assumptions: r.assumed,
 		TodayAtBest: r.todayAtBest,
 		IdealClient: needsIdealClient(leader.settings),
-		EventsOff:   capacity.EventsOff(r.settings) != nil,
+		EventsOff:   lab.EventsOff(r.settings) != nil,
 		Unfinished:  unfinished,
-		Runs:        r.searcher.Runs,
+		Runs:        r.lab.Runs,
 		Target: result.ReviewTarget{
 			Target:     target,
 			Load:       r.Load,
 			DataGrowth: r.DataGrowth,
 			MaxCPU:     r.headroom.CPU,
-			Margin:     capacity.Margin,
+			Margin:     lab.Margin,
 			Growth:     r.Growth,
 			Budget:     r.Budget,
 		},
@@ -144,15 +145,13 @@ func (r *reviewer) report(unfinished []string) (*result.Review, error) {
 	}
 	r.addOptions(out)
 	out.Verdict = verdictOf(out)
-	if r.searcher.Skipped > 0 { // Runs that could not have changed the verdict are reported too.
+	if r.lab.Skipped > 0 { // Runs that could not have changed the verdict are reported too.
 		out.IsOutOfOperations = true
 	}
 	if runs := plainRuns(out); runs != nil {
-		saved, err := r.scenario.Derive(runs...)
-		if err != nil {
+		if out.Text, err = r.scenario.Export(runs...); err != nil {
 			return nil, err
 		}
-		out.Text = saved.Text
 	}
 	return out, nil
 }

@@ -18,7 +18,8 @@ import (
 	"strings"
 
 	"hotslot/internal/metric"
-	"hotslot/internal/run/experiment"
+	"hotslot/internal/patch"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/threshold"
 	"hotslot/internal/search/capacity"
@@ -28,16 +29,16 @@ import (
 
 // Options describe the target of a review.
 type Options struct {
-	experiment.Options
+	// Options configure the lab. Its budget is [lab.DefaultOperations] if it is zero.
+	lab.Options
 	Strategy   string  // the strategy that describes today's cluster; empty selects the baseline
 	Load       float64 // the peak, as a multiple of today's load; 0 means 1
 	DataGrowth float64 // the amount of data at the peak, as a multiple of today's; 0 means 1
 	// MaxCPU is the highest utilization of any node at the peak, and 1 means no limit. If it is 0, the limit is
 	// the scenario's, or else [capacity.DefaultMaxCPU].
-	MaxCPU     float64
-	Budget     float64 // highest monthly cost; 0 means no limit
-	Growth     float64 // by how much the load grows per month, such as 0.05; 0 if unknown
-	Operations float64 // limit on the operations in all runs; 0 means [capacity.DefaultOperations]
+	MaxCPU float64
+	Budget float64 // highest monthly cost; 0 means no limit
+	Growth float64 // by how much the load grows per month, such as 0.05; 0 if unknown
 
 	// OnStage, if not nil, is called as each stage of the review begins. The first has the number 1.
 	OnStage func(name string, number, of int)
@@ -77,7 +78,7 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (*result.Review, 
 			o.OnStage(stage.name, i+1, len(stages))
 		}
 		if err == nil {
-			err = capacity.UnlessTooLarge(stage.run(ctx))
+			err = lab.UnlessTooLarge(stage.run(ctx))
 		}
 		if err != nil && ctx.Err() == nil {
 			return nil, err
@@ -96,12 +97,13 @@ const defaultMaxMemory, defaultMaxNetwork = 0.8, 0.8
 // A reviewer holds the state of one review.
 type reviewer struct {
 	Options
-	scenario    *scenario.Scenario
-	settings    *scenario.Settings // of today's cluster
+	scenario    *scenario.Scenario // has only today's strategy
+	settings    *scenario.Settings // of that strategy
 	todayAtBest *result.Check      // see [result.Review.TodayAtBest]
 
 	required []threshold.Threshold // the objectives that the scenario states for today's cluster
 	headroom capacity.Headroom
+	lab      *lab.Lab
 	searcher *capacity.Searcher
 
 	options    []*option
@@ -118,28 +120,26 @@ type reviewer struct {
 
 func newReviewer(s *scenario.Scenario, o Options) (*reviewer, error) {
 	o.Strategy = cmp.Or(o.Strategy, s.Strategies[s.Baseline()].Name)
-	s, err := s.With(o.Strategy)
+	if i := slices.IndexFunc(s.Declared, func(d result.Declaration) bool { return d.VariantOf == o.Strategy }); i >= 0 {
+		o.Strategy = s.Declared[i].Name
+	}
+	s, err := s.Apply(scenario.Variant{Base: o.Strategy})
 	if err != nil {
 		return nil, err
 	}
 	// Every seed would repeat the failures, which are long. The run that confirms an option has several.
-	set := append(billSteps(s), "seeds=1")
-	if _, isStated := s.Written(o.Strategy, "cluster.gossip"); isStated { // A failover needs it.
-		set = append(set, "cluster.gossip=true")
-	}
-	if s, err = s.With(o.Strategy, set...); err != nil {
+	if s, err = s.Apply(scenario.Variant{Base: o.Strategy, Shared: billSteps(s).Set("seeds", 1)}); err != nil {
 		return nil, err
 	}
-	o.Strategy = s.Strategies[0].Name
 	o.Load = cmp.Or(o.Load, 1)
 	o.DataGrowth = cmp.Or(o.DataGrowth, 1)
-	o.Operations = cmp.Or(o.Operations, capacity.DefaultOperations)
+	o.Operations = cmp.Or(o.Operations, lab.DefaultOperations)
 	r := &reviewer{
 		Options:  o,
 		scenario: s,
 		settings: &s.Strategies[0].Settings,
 		required: slices.DeleteFunc(s.SLOOf(o.Strategy), func(l threshold.Threshold) bool { return l.IsDefault }),
-		searcher: capacity.NewSearcher(s, o.Options),
+		lab:      lab.New(o.Options),
 		remedies: map[problem][][]change{},
 	}
 	switch {
@@ -160,12 +160,12 @@ func newReviewer(s *scenario.Scenario, o Options) (*reviewer, error) {
 		return nil,
 			InputError(`a budget needs a node price. Set node.type, or a price such as prices.machine = "$0.20/h"`)
 	}
-	r.searcher.Budget = o.Operations
+	r.searcher = capacity.NewSearcher(r.lab, s)
 	r.searcher.Curve = []float64{0.3, 0.7} // These runs are among the largest, and only a chart needs them.
 	r.headroom = r.defaultHeadroom()
 	d := design{
 		strategy: o.Strategy,
-		set:      capacity.EventsOff(r.settings),
+		set:      forFailures(s),
 		shards:   r.settings.Cluster.Primaries,
 		isFixed:  true,
 	}
@@ -175,6 +175,22 @@ func newReviewer(s *scenario.Scenario, o Options) (*reviewer, error) {
 	d.set = slices.Concat(d.set, growData(s, o.DataGrowth))
 	r.unchanged, err = r.newOption(d)
 	return r, err
+}
+
+// forFailures returns the patch that prepares the only strategy of s for the failures of a review, which take the
+// place of its own events and need the cluster bus.
+func forFailures(s *scenario.Scenario) patch.Patch {
+	strategy := &s.Strategies[0]
+	p := lab.EventsOff(&strategy.Settings)
+	if _, isStated := s.Written(strategy.Name, "cluster.gossip"); isStated && !strategy.Settings.Cluster.Gossip {
+		p = p.Set("cluster.gossip", true)
+	}
+	return p
+}
+
+// load returns the named strategy of the scenario with a patch. The error is [scenario.Errors] if they conflict.
+func (r *reviewer) load(strategy string, p patch.Patch) (*scenario.Scenario, error) {
+	return r.scenario.Apply(scenario.Variant{Base: strategy, Patch: p})
 }
 
 // defaultHeadroom returns the limits on the resources for which the scenario states none.
@@ -217,10 +233,10 @@ func (r *reviewer) evicts() bool {
 	return policy != "noeviction"
 }
 
-// billSteps returns the overrides that bill the transfer of a load with steps, which runs hold at its peak, as that
+// billSteps returns the patch that bills the transfer of a load with steps, which runs hold at its peak, as that
 // of its mean. It returns nil if the scenario has its own prices.peak_hours, without which it can have no
 // prices.off_peak_load.
-func billSteps(s *scenario.Scenario) []string {
+func billSteps(s *scenario.Scenario) patch.Patch {
 	settings := &s.Strategies[0].Settings
 	var mean, peak float64
 	for i := range settings.Workloads {
@@ -232,14 +248,14 @@ func billSteps(s *scenario.Scenario) []string {
 	if statesHours || mean >= peak {
 		return nil
 	}
-	return []string{fmt.Sprintf("prices.peak_hours=%.0f", scenario.HoursPerMonth*mean/peak), "prices.off_peak_load=0"}
+	return patch.Set("prices.peak_hours", whole(scenario.HoursPerMonth*mean/peak)).Set("prices.off_peak_load", 0)
 }
 
 // query returns the question of whether o meets the target at the peak.
 func (r *reviewer) query(o *option, f capacity.Fidelity) capacity.Query {
 	q := capacity.Query{
 		Strategy: o.strategy,
-		Set:      o.overrides,
+		Patch:    o.overrides,
 		Load:     r.Load,
 		AtPeak:   true,
 		Headroom: r.headroom,

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 	"hotslot/reports/page"
@@ -83,7 +84,7 @@ func TestRun(t *testing.T) {
 				"Without the CPU limit, passes", "CPU runs out first"}},
 		{"no limit on CPU", Options{Load: 4, MaxCPU: 1}, nil, pass,
 			[]string{"Keep today's", "| CPU, busiest node | 80% |"}},
-		{"too few operations", Options{Load: 4, Operations: 30e3}, nil, result.Inconclusive,
+		{"too few operations", Options{Load: 4, Options: lab.Options{Operations: 30e3}}, nil, result.Inconclusive,
 			[]string{"No option has passed every test", "--max-operations"}},
 		// Three shards handle almost 5 times the load, which is one month of growth from the peak.
 		{"sale", Options{Load: 4, Growth: 0.1}, []string{"prices.peak_hours=73"}, pass,
@@ -239,7 +240,7 @@ strategy.packed = { workload.app.count = 2000, cluster.node_timeout = "2s", node
 	if got := o.failover()[1].Value; got != "2s" {
 		t.Errorf("the failure timeout is %s, want 2s", got)
 	}
-	if got, want := strings.Join(o.dataGrowth(1).set, " "), "workload.app.count=2400"; got != want {
+	if got, want := strings.Join(o.dataGrowth(1).set.Strings(), " "), "workload.app.count=2400"; got != want {
 		t.Errorf("20%% more data is %s, want %s", got, want)
 	}
 }
@@ -297,7 +298,7 @@ func TestLatencyRangeFollowsScenario(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, err := r.scenario.With("", r.today.latency(r.settings).set...)
+		s, err := r.load(r.Strategy, r.today.latency(r.settings).set)
 		if err != nil {
 			t.Fatal(err)
 		}

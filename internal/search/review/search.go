@@ -6,7 +6,9 @@ import (
 	"errors"
 	"math"
 	"slices"
+	"time"
 
+	"hotslot/internal/run/lab"
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/capacity"
@@ -42,7 +44,7 @@ func (r *reviewer) findCheapest(ctx context.Context, largestRun float64, isWante
 		// Keep half of the budget for finishing an option, if there is one to finish.
 		isUnconfirmed := func(o *option) bool { return o.stage < confirmed }
 		ready := slices.DeleteFunc(slices.Clone(open), isUnconfirmed)
-		if len(ready) > 0 && r.searcher.Budget < r.Operations/2 {
+		if len(ready) > 0 && r.lab.Budget < r.Operations/2 {
 			open = ready
 		}
 		if len(open) == 0 {
@@ -120,7 +122,7 @@ func (r *reviewer) advance(ctx context.Context, o *option, largestRun float64) (
 		err = r.failAtPeak(ctx, o, largestRun)
 	}
 	// The scenario can rule out a size, as when it would exceed the simulator's limits.
-	o.isTooLarge = errors.Is(err, capacity.ErrTooLarge) || errors.As(err, new(scenario.Errors))
+	o.isTooLarge = lab.IsTooLarge(err) || errors.As(err, new(scenario.Errors))
 	if o.isTooLarge {
 		return nil
 	} else if err == nil {
@@ -291,9 +293,9 @@ func (r *reviewer) failAtLightLoad(ctx context.Context, o *option) error {
 
 // loseEach simulates the loss of the busiest primary and of each zone of o at a light load.
 func (r *reviewer) loseEach(ctx context.Context, o *option) (err error) {
-	q, each := r.failureQuery(o), capacity.Failures(&o.settings.Cluster)
+	q, each := r.failureQuery(o), append([]string{result.BusiestPrimary}, lab.Zones(&o.settings.Cluster)...)
 	if o.settings.Cluster.Zones <= 1 { // The target includes the loss of a zone, even of the only one.
-		q.Set = append(slices.Clone(q.Set), "cluster.zones=1")
+		q.Patch = q.Patch.Set("cluster.zones", 1)
 		each = append(each, "zone 0")
 	}
 	o.failures, err = r.searcher.LoseAtLightLoad(ctx, q, each...)
@@ -330,9 +332,9 @@ func (r *reviewer) failAtPeak(ctx context.Context, o *option, largestRun float64
 func (r *reviewer) failureQuery(o *option) capacity.Query {
 	q := r.query(o, capacity.Plain)
 	if needsIdealClient(o.settings) {
-		q.Set = append(slices.Clone(q.Set), `client.timeout="2s"`)
+		q.Patch = q.Patch.Set("client.timeout", 2*time.Second)
 		if o.settings.Cluster.Kind == scenario.KindCluster {
-			q.Set = append(q.Set, `client.refresh_interval="1s"`)
+			q.Patch = q.Patch.Set("client.refresh_interval", time.Second)
 		}
 	}
 	return q

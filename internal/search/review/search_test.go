@@ -1,12 +1,13 @@
 package review
 
 import (
-	"errors"
 	"math"
 	"slices"
 	"strings"
 	"testing"
 
+	"hotslot/internal/patch"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/search/capacity"
 	"hotslot/result"
 )
@@ -36,7 +37,7 @@ func TestApproachWithMoreThreadsThanCores(t *testing.T) {
 		{"node.cpu_limit=2", "node.type=cache.r7g.large", `prices={ machine = "" }`}, // limits every type
 	} {
 		r := reviewerOf(t, Options{}, set...)
-		o, err := r.newOption(design{strategy: r.Strategy, shards: 3, set: []string{"node.io_threads=4"}})
+		o, err := r.newOption(design{strategy: r.Strategy, shards: 3, set: patch.Set("node.io_threads", 4)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -47,8 +48,8 @@ func TestApproachWithMoreThreadsThanCores(t *testing.T) {
 }
 
 func TestResizeAboveLargestCluster(t *testing.T) {
-	r := reviewerOf(t, Options{Operations: 1}, "cluster.primaries=501", "cluster.replicas=0")
-	if err := r.resize(t.Context(), r.unchanged, capacity.Normal); !errors.Is(err, capacity.ErrTooLarge) {
+	r := reviewerOf(t, Options{Options: lab.Options{Operations: 1}}, "cluster.primaries=501", "cluster.replicas=0")
+	if err := r.resize(t.Context(), r.unchanged, capacity.Normal); !lab.IsTooLarge(err) {
 		t.Errorf("error = %v, want an attempt that exceeds the budget", err)
 	}
 }
@@ -59,8 +60,8 @@ func TestSkippedRunKeepsVerdict(t *testing.T) {
 	if err := r.measureToday(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	r.searcher.Budget = 0
-	if err := capacity.UnlessTooLarge(r.findMaxLoads(t.Context())); err != nil {
+	r.lab.Budget = 0
+	if err := lab.UnlessTooLarge(r.findMaxLoads(t.Context())); err != nil {
 		t.Fatal(err)
 	}
 	got, err := r.report(nil)
@@ -121,7 +122,7 @@ restated.workload.carts = { value_size = "8KB", total_size = "45MB" }`), Options
 		t.Fatal(err)
 	}
 	for strategy, want := range map[string]float64{"baseline": 0.6, "smaller": 0.3, "restated": 0.3} {
-		s, err := r.scenario.With(strategy)
+		s, err := r.load(strategy, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -129,9 +130,9 @@ restated.workload.carts = { value_size = "8KB", total_size = "45MB" }`), Options
 		if err != nil {
 			t.Fatal(err)
 		}
-		check := func(f capacity.Fidelity, want float64, set ...string) {
+		check := func(f capacity.Fidelity, want float64, set ...patch.Change) {
 			q := r.query(o, f)
-			q.Set = slices.Concat(q.Set, set)
+			q.Patch = slices.Concat(q.Patch, set)
 			c, err := deciding(r.searcher.Check(t.Context(), q))
 			if err != nil {
 				t.Fatal(err)

@@ -29,7 +29,7 @@ import (
 	"github.com/yuin/goldmark/extension"
 	mdtext "github.com/yuin/goldmark/text"
 
-	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/teach/lessons/figuresim"
 	"hotslot/reports/page"
 	"hotslot/scenarios"
@@ -156,7 +156,7 @@ func (b *builder) build(ctx context.Context) (err error) {
 		return &Error{b.name, 1, fmt.Errorf("cannot read the lesson's scenario: %w", err)}
 	}
 	b.Scenario = strings.ReplaceAll(string(scenario), "\r\n", "\n")
-	b.runs = figuresim.NewBuilder(ctx, b.dir, b.File, b.Scenario, experiment.NewSession(0).Run)
+	b.runs = figuresim.NewBuilder(ctx, b.dir, b.File, b.Scenario, lab.Options{})
 	if _, err := b.runs.Load(figuresim.Variant{}); err != nil {
 		return err
 	}

@@ -137,42 +137,22 @@ func canSend(s *scenario.Workload, c wire.Command) bool {
 	return len(calls) > 0 && !slices.ContainsFunc(calls, func(call wire.Call) bool { return !canSend(s, call.Command) })
 }
 
-// DropUnsupportedCommands removes the commands that cannot be sent from the script and the mix of s, unless none would
-// remain. It returns their paths in s, such as "mix.publish". The other commands keep their rates.
-func DropUnsupportedCommands(s *scenario.Workload) (dropped []string) {
-	var script []string
-	for i, call := range s.Described().Calls {
-		if canSend(s, call.Command) {
-			script = append(script, s.Script[i])
-		} else {
-			dropped = append(dropped, "script."+strings.ToLower(call.Command.String()))
+// Unsupported returns the commands in the script and the mix of s that cannot be sent, and their paths in s, such as
+// "mix.publish".
+func Unsupported(s *scenario.Workload) (commands []wire.Command, paths []string) {
+	for _, call := range s.Described().Calls {
+		if !canSend(s, call.Command) {
+			commands = append(commands, call.Command)
+			paths = append(paths, "script."+strings.ToLower(call.Command.String()))
 		}
 	}
-	if script != nil {
-		s.Script = script
-	}
-	var kept []workloads.Share
-	total := 0.0
 	for _, share := range s.Mix {
-		if c, ok := s.Lookup(share.Command); ok && canSend(s, c) {
-			kept = append(kept, share)
-			total += share.Share
-		} else {
-			dropped = append(dropped, "mix."+share.Command)
+		if c, _ := s.Lookup(share.Command); !canSend(s, c) {
+			commands = append(commands, c)
+			paths = append(paths, "mix."+share.Command)
 		}
 	}
-	if len(kept) == len(s.Mix) || total == 0 {
-		return dropped
-	}
-	for i := range kept {
-		kept[i].Share /= total
-	}
-	s.Spec = s.Scale(total)
-	s.Mix = kept
-	if !slices.ContainsFunc(s.Sent(), runsScript) {
-		s.Script, s.ScriptTime = nil, 0
-	}
-	return dropped
+	return commands, paths
 }
 
 // crossesSlots reports whether any of the first operations of w is a command whose keys are in several slots.

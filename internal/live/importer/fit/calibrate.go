@@ -13,6 +13,8 @@ import (
 
 	"hotslot/internal/live/evidence"
 	"hotslot/internal/live/importer"
+	"hotslot/internal/patch"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/compiler"
 	"hotslot/result"
@@ -20,27 +22,28 @@ import (
 
 // Calibrate simulates the draft and adjusts it until the nodes have their measured commands per
 // socket read, CPU time and memory. It returns a report on the last simulation, or the first error
-// from simulate.
+// from the lab.
 //
 // Pipelining is fitted first, because most of a request's cost is per read and not per command.
-func Calibrate(ctx context.Context, d *importer.Draft,
-	simulate func(context.Context, *scenario.Scenario) (*result.Result, error)) (*Report, error) {
-
+func Calibrate(ctx context.Context, l *lab.Lab, d *importer.Draft) (*Report, error) {
 	const clumpRounds, maxRounds = 2, 5
 	for round := 0; ; round++ {
 		s, err := d.Scenario()
 		if err != nil {
 			return nil, err
 		}
-		s.Seeds = 1
-		settings := &s.Strategies[0].Settings
-		settings.Node.Save = "" // a snapshot would distort the CPU usage of so short a run
-		settings.Node.Maxmemory = ampleMemory
-		for i := range settings.Workloads {
+		t, err := lab.NewTrial(s, scenario.Variant{
+			// A snapshot would distort the CPU usage of so short a run.
+			Patch: patch.Set("node.save", patch.Default).
+				Set("node.maxmemory", ampleMemory).Set("node.memory_limit", patch.Default),
 			// More keys do not change the CPU time, but take seconds to set up.
-			settings.Workloads[i].SampleAbove(importer.SampleKeys)
+			Abridgment: scenario.Abridgment{KeysAbove: importer.SampleKeys},
+		})
+		if err != nil {
+			return nil, err
 		}
-		r, err := simulate(ctx, s)
+		t.Seeds = 1
+		r, err := l.RunOne(ctx, t)
 		if err != nil {
 			return nil, err
 		}
@@ -55,7 +58,7 @@ func Calibrate(ctx context.Context, d *importer.Draft,
 			changed = d.AdjustReplicas() || changed
 		}
 		if !changed {
-			d.MatchMemory(sim.Cost.MemoryNeeded*ampleMemory, settings.Cluster.LargestSlotShare())
+			d.MatchMemory(sim.Cost.MemoryNeeded*ampleMemory, t.Settings().Cluster.LargestSlotShare())
 			d.CompareTraffic(sim)
 			return &Report{draft: d}, nil
 		}

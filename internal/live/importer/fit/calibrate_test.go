@@ -8,7 +8,9 @@ import (
 
 	"hotslot/internal/live/evidence"
 	"hotslot/internal/live/importer"
+	"hotslot/internal/patch"
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/dumps"
 	"hotslot/result"
@@ -38,14 +40,14 @@ func importText(t *testing.T, text string, calibrate bool) (*imported, error) {
 	d := importer.NewDraft(e, importer.Options{})
 	im := &imported{Draft: d, t: t, report: &Report{draft: d}}
 	if calibrate {
-		im.report, err = Calibrate(t.Context(), d,
-			func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
-				r, err := run(ctx, s)
-				if err == nil {
-					im.p99 = r.Strategies[0].Latency.P99.Mean
-				}
-				return r, err
-			})
+		simulate := func(ctx context.Context, s *scenario.Scenario, o experiment.Options) (*result.Result, error) {
+			r, err := experiment.Run(ctx, s, o)
+			if err == nil {
+				im.p99 = r.Strategies[0].Latency.P99.Mean
+			}
+			return r, err
+		}
+		im.report, err = Calibrate(t.Context(), lab.New(lab.Options{Simulate: simulate}), d)
 	} else {
 		d.Fit = compareNodes(d, new(result.Strategy))
 		for i, n := range d.Fit {
@@ -86,10 +88,14 @@ func output(t *testing.T, text string, calibrate bool) string {
 // checkCases checks that the scenario is valid in every case of its unknown inputs.
 func checkCases(t *testing.T, d *importer.Draft) {
 	t.Helper()
-	for _, c := range d.AssessKeys().Cases {
-		if _, err := scenario.Parse("imported.toml", []byte(d.String()), scenario.Options{Assume: c.Set}); err != nil {
-			t.Fatalf("if %s: %v\n%s", c.Name, err, d)
-		}
+	s, err := scenario.Parse("imported.toml", []byte(d.String()), scenario.Options{})
+	if err == nil {
+		unknown := result.Evidence{Inputs: []result.Input{{Cases: d.AssessKeys().Cases}}}
+		err = lab.AskEachCase(s, &unknown, nil,
+			func(*scenario.Scenario, patch.Patch) ([]result.Answer, error) { return nil, nil })
+	}
+	if err != nil {
+		t.Fatalf("%v\n%s", err, d)
 	}
 }
 
@@ -100,7 +106,7 @@ const fits = "FIT simulated CPU is within"
 func utilization(t *testing.T, text string, load float64) (all []float64) {
 	t.Helper()
 	d := draftOf(t, text)
-	if _, err := Calibrate(t.Context(), d, run); err != nil {
+	if _, err := Calibrate(t.Context(), lab.New(lab.Options{}), d); err != nil {
 		t.Fatal(err)
 	}
 	for _, w := range d.Workloads {

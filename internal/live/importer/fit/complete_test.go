@@ -10,6 +10,7 @@ import (
 
 	"hotslot/internal/live/evidence"
 	"hotslot/internal/live/importer"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/testutil/dumps"
 	"hotslot/internal/testutil/tier"
 )
@@ -53,7 +54,7 @@ func TestCompleteDumps(t *testing.T) {
 				t.Fatal(err)
 			}
 			d := importer.NewDraft(e, importer.Options{})
-			r, err := Calibrate(t.Context(), d, run)
+			r, err := Calibrate(t.Context(), lab.New(lab.Options{}), d)
 			if err != nil {
 				t.Fatal(err)
 			}

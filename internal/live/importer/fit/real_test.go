@@ -1,7 +1,6 @@
 package fit
 
 import (
-	"context"
 	"fmt"
 	"math"
 	"regexp"
@@ -11,7 +10,7 @@ import (
 
 	"hotslot/internal/live/evidence"
 	"hotslot/internal/live/importer"
-	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/advice"
 	"hotslot/internal/testutil/dumps"
@@ -36,7 +35,7 @@ func importReal(t *testing.T, names ...string) *Report {
 		t.Fatal(err)
 	}
 	keep := []string{"acme"}
-	r, err := Calibrate(t.Context(), importer.NewDraft(e, importer.Options{Keep: keep}), run)
+	r, err := Calibrate(t.Context(), lab.New(lab.Options{}), importer.NewDraft(e, importer.Options{Keep: keep}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,26 +46,24 @@ func importReal(t *testing.T, names ...string) *Report {
 // realDrafts caches the results of importReal.
 var realDrafts = map[string]*importer.Draft{}
 
-// reader returns a function that loads the imported scenario with one seed and the given settings.
-func (r *Report) reader(set ...string) advice.Reader {
-	return func(o scenario.Options) (*scenario.Scenario, error) {
-		if o.Set = append(set, "seeds=1"); o.Strategies == nil {
-			o.Strategies = []string{"now"}
-		}
-		return scenario.Parse("imported.toml", []byte(r.draft.String()), o)
+// load returns the imported strategy with one seed and the given settings.
+func (r *Report) load(t *testing.T, set ...string) *scenario.Scenario {
+	t.Helper()
+	s, err := scenario.Parse("imported.toml", []byte(r.draft.String()),
+		scenario.Options{Set: append(set, "seeds=1"), Strategies: []string{"now"}})
+	if err != nil {
+		t.Fatal(err)
 	}
+	return s
 }
 
 // runWith runs the imported scenario with the given settings, in all of its cases.
 func (r *Report) runWith(t *testing.T, set ...string) *result.Result {
 	t.Helper()
-	s, err := r.reader(set...)(scenario.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := r.load(t, set...)
 	found, err := run(t.Context(), s)
 	if err == nil {
-		err = experiment.RunCases(t.Context(), s, found, experiment.Options{})
+		err = lab.New(lab.Options{}).RunCases(t.Context(), s, found)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -154,21 +151,20 @@ func TestTellingFacts(t *testing.T) {
 func TestHeadroom(t *testing.T) {
 	tier.Slow(t)
 	limited := importReal(t, "bullmq", "bullmq-cgroup")
-	if err := limited.FindHeadroom(t.Context(), experiment.Options{}); err != nil || limited.capacity.Factor[0] > 1.3 {
+	if err := limited.FindHeadroom(
+		t.Context(),
+		lab.New(lab.Options{}),
+	); err != nil ||
+		limited.capacity.Factor[0] > 1.3 {
 		t.Errorf("under a CPU limit, got %+v, %v", limited.capacity.Factor, err)
 	}
 	r := importReal(t, "session-ids")
-	if err := r.FindHeadroom(t.Context(), experiment.Options{}); err != nil {
+	if err := r.FindHeadroom(t.Context(), lab.New(lab.Options{})); err != nil {
 		t.Fatal(err)
 	}
 	_, suggestion, _ := strings.Cut(reportText(r, ""), "--load ")
 	suggested, _ := strconv.ParseFloat(strings.Fields(suggestion)[0], 64)
-	s, err := r.reader("duration=200ms", "warmup=50ms")(scenario.Options{
-		Load: suggested,
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := r.load(t, "duration=200ms", "warmup=50ms", fmt.Sprint("load=", suggested))
 	if found, err := run(t.Context(), s); err != nil || found.Strategies[0].Problem() == nil {
 		t.Errorf("no problem at --load %s: %v", suggestion, err)
 	}
@@ -241,8 +237,7 @@ func TestAdviceOnRealDumps(t *testing.T) {
 	} {
 		t.Run(tt.sources, func(t *testing.T) {
 			r := importReal(t, strings.Fields(tt.sources)...)
-			a, err := advice.Find(t.Context(), r.reader(strings.Fields(tt.set)...), "now",
-				func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) { return run(ctx, s) })
+			a, err := advice.Find(t.Context(), lab.New(lab.Options{}), r.load(t, strings.Fields(tt.set)...))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -263,7 +258,7 @@ func TestVerdictsCarryEvidence(t *testing.T) {
 	d := draftOf(t, dumps.Member("1", "", "0-8191")+dumps.Member("2", "", "8192-16383"),
 		"10.0.0.1:6379> info all\n"+dumps.BusyCache.Samples(6379),
 		"10.0.0.2:6379> info all\n"+strings.ReplaceAll(costly.Samples(6379), "run_id:", "run_id:b"))
-	r, err := Calibrate(t.Context(), d, run)
+	r, err := Calibrate(t.Context(), lab.New(lab.Options{}), d)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -294,7 +289,7 @@ func TestRenaming(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := experiment.RunCases(t.Context(), s, r, experiment.Options{}); err != nil {
+			if err := lab.New(lab.Options{}).RunCases(t.Context(), s, r); err != nil {
 				t.Fatal(err)
 			}
 			hottest[i] = r.Strategies[0].Slots.Hottest

@@ -8,8 +8,7 @@ import (
 
 	"hotslot/internal/live/evidence"
 	"hotslot/internal/live/importer"
-	"hotslot/internal/quote"
-	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/search/capacity"
 	"hotslot/internal/text"
 	"hotslot/reports"
@@ -26,7 +25,7 @@ type Report struct {
 
 // FindHeadroom runs a short capacity search, unless the evidence is too weak to extrapolate from. The
 // report then states the headroom, and suggests a load at which to look for mitigations.
-func (r *Report) FindHeadroom(ctx context.Context, opts experiment.Options) error {
+func (r *Report) FindHeadroom(ctx context.Context, l *lab.Lab) error {
 	if headroomGap(r.draft) != "" {
 		return nil
 	}
@@ -34,7 +33,7 @@ func (r *Report) FindHeadroom(ctx context.Context, opts experiment.Options) erro
 	if err != nil {
 		return err
 	}
-	searcher := capacity.NewSearcher(s, opts)
+	searcher := capacity.NewSearcher(l, s)
 	r.capacity, err = searcher.MaxThroughput(ctx, capacity.Query{Fidelity: capacity.Estimated})
 	return err
 }
@@ -100,11 +99,15 @@ func (r *Report) ledgerRows() [][]string {
 // nextSteps suggests commands that work on the scenario without editing it. It does not
 // suggest extrapolating from a load or costs that are unknown.
 func (r *Report) nextSteps(file string) [][]string {
-	file = quote.FileArg(cmp.Or(file, "FILE.toml"))
+	file = text.FileArg(cmp.Or(file, "FILE.toml"))
 	if r.draft.IsLoadGuessed() || r.draft.AssessCosts().Basis == importer.Unknown {
 		return [][]string{
 			{"NEXT", "simulate import redis://HOST:PORT", "# or add the output that the table of inputs asks for"},
-			{"NEXT", quote.Command("simulate", "run", file), "# the results depend on guesses for the unknown inputs"},
+			{
+				"NEXT",
+				text.ShellCommand("simulate", "run", file),
+				"# the results depend on guesses for the unknown inputs",
+			},
 		}
 	}
 	search := []string{"simulate", "capacity", file}
@@ -119,7 +122,7 @@ func (r *Report) nextSteps(file string) [][]string {
 		purpose += " for " + factor + " times the load"
 	}
 	return [][]string{
-		{"NEXT", quote.Command(search...) + "  # find the maximum throughput and the first bottleneck"},
-		{"NEXT", quote.Command(advise...) + "  # " + purpose},
+		{"NEXT", text.ShellCommand(search...) + "  # find the maximum throughput and the first bottleneck"},
+		{"NEXT", text.ShellCommand(advise...) + "  # " + purpose},
 	}
 }

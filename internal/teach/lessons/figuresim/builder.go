@@ -9,7 +9,8 @@ import (
 
 	"github.com/BurntSushi/toml"
 
-	"hotslot/internal/run/runner"
+	"hotslot/internal/run/lab"
+	"hotslot/workloads"
 )
 
 // A Builder simulates variants of one lesson's scenario. It is not safe for concurrent use.
@@ -17,14 +18,17 @@ type Builder struct {
 	ctx          context.Context
 	dir          fs.FS
 	file, source string
-	simulator    runner.Simulator
+	options      lab.Options
 	values       map[string]string // formatted metrics, by variant and expression
 }
 
 // NewBuilder returns a Builder for the scenario with the given file name and contents. The
 // files that the scenario refers to are read from dir, or from disk if dir is nil.
-func NewBuilder(ctx context.Context, dir fs.FS, file, source string, simulator runner.Simulator) *Builder {
-	return &Builder{ctx, dir, file, source, simulator, map[string]string{}}
+func NewBuilder(ctx context.Context, dir fs.FS, file, source string, o lab.Options) *Builder {
+	if o.Keys == nil {
+		o.Keys = workloads.NewCache()
+	}
+	return &Builder{ctx, dir, file, source, o, map[string]string{}}
 }
 
 // Decode parses source, a TOML block of a lesson, into a new Spec. It returns an error if the

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/reports/page/figure"
 )
 
@@ -29,7 +29,7 @@ func play(t *testing.T, moves ...string) []figure.Step {
 	t.Helper()
 	var actions []figure.Action
 	simulate := func() []figure.Step {
-		view, err := NewBuilder(t.Context(), nil, "a.toml", failoverScenario, experiment.Run).
+		view, err := NewBuilder(t.Context(), nil, "a.toml", failoverScenario, lab.Options{}).
 			View(&Request{Source: failoverFigure, Changes: Changes{Actions: actions}})
 		if err != nil {
 			t.Fatal(err)

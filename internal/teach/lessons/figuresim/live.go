@@ -162,7 +162,7 @@ func (b *Builder) View(req *Request) (*figure.View, error) {
 		selected = combine(selected, options[req.Selection[i]:][:1])
 	}
 	if req.Send != "" { // A setting can change a workload, but cannot add one.
-		b = NewBuilder(b.ctx, b.dir, b.file, b.source+req.workload(), b.simulator)
+		b = NewBuilder(b.ctx, b.dir, b.file, b.source+req.workload(), b.options)
 	}
 	return b.view(spec, selected[0], &req.Changes, new(figure.Figure))
 }

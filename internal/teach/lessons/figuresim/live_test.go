@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/reports/page/figure"
 )
 
@@ -40,7 +40,7 @@ slider = [{ label = "Load", setting = "workload.a.rate", unit = "k/s", min = 20,
 
 func changedView(t *testing.T, changes Changes) *figure.View {
 	t.Helper()
-	view, err := NewBuilder(t.Context(), nil, "a.toml", testScenario, experiment.Run).
+	view, err := NewBuilder(t.Context(), nil, "a.toml", testScenario, lab.Options{}).
 		View(&Request{Source: testFigure, Changes: changes})
 	if err != nil {
 		t.Fatal(err)
@@ -125,7 +125,7 @@ initial = 150
 		growth int // in the period shown
 	}{"overloaded": {nil, 200}, "draining": {[]Step{{At: from, Position: 0}}, -200}} {
 		changes := Changes{From: from, Steps: tt.steps, Send: "{acme}:1"}
-		view, err := NewBuilder(t.Context(), nil, "a.toml", testScenario, experiment.Run).
+		view, err := NewBuilder(t.Context(), nil, "a.toml", testScenario, lab.Options{}).
 			View(&Request{Source: source, Changes: changes})
 		if err != nil {
 			t.Fatal(err)

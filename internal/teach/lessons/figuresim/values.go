@@ -14,6 +14,7 @@ import (
 
 	"hotslot/internal/metric"
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
 	"hotslot/result"
@@ -77,7 +78,9 @@ func (b *Builder) Simulate(v Variant, opts experiment.Options, metrics, conditio
 		}
 		s.Assertions = append(s.Assertions, t)
 	}
-	r, err := b.simulator(b.ctx, s, opts)
+	own := b.options
+	own.Options, own.Keys = opts, b.options.Keys
+	r, err := lab.New(own).RunOne(b.ctx, lab.AsWritten(s))
 	if err != nil {
 		return nil, err
 	}

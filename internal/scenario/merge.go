@@ -4,18 +4,19 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim/fault"
 	"hotslot/workloads"
 )
 
-// merge returns base with patch applied. Tables are merged key by key, and other
+// merge returns base with the changes applied. Tables are merged key by key, and other
 // values are replaced. Neither argument is modified.
-func merge(base, patch *value) *value {
+func merge(base, changes *value) *value {
 	below, isTable := base.data.(*table)
-	above, patchIsTable := patch.data.(*table)
+	above, patchIsTable := changes.data.(*table)
 	if !isTable || !patchIsTable {
-		return patch
+		return changes
 	}
 	merged, named := newTable(), slices.Contains([]string{"workload", "event", "strategy"}, base.path)
 	for _, key := range below.keys {
@@ -77,24 +78,24 @@ var exclusiveSettings = [][][]string{
 	{{"zone_latency"}, {"latency"}},
 }
 
-// superseded reports whether patch makes the base setting key obsolete. For example,
+// superseded reports whether changes make the base setting key obsolete. For example,
 // rate supersedes workers, a key list supersedes count, and a new kind or action
 // supersedes the settings that it does not accept.
-func superseded(key string, patch *table) bool {
+func superseded(key string, changes *table) bool {
 	for _, all := range exclusiveSettings {
 		if !slices.ContainsFunc(all, func(r []string) bool { return slices.Contains(r, key) }) {
 			continue
 		}
 		for _, group := range all {
-			if patch.values[group[0]] != nil && !slices.Contains(group, key) {
+			if changes.values[group[0]] != nil && !slices.Contains(group, key) {
 				return true
 			}
 		}
 	}
-	kind := workloads.Kind(patch.text("kind"))
-	action := fault.Do(patch.text("do")).Action()
+	kind := workloads.Kind(changes.text("kind"))
+	action := fault.Do(changes.text("do")).Action()
 	dependsOnTags := key == "slots" || key == "tag_weights"
-	return supersededByKeys(key, patch.values["keys"]) || dependsOnTags && patch.values["tags"] != nil ||
+	return supersededByKeys(key, changes.values["keys"]) || dependsOnTags && changes.values["tags"] != nil ||
 		kind.IsValid() && !kind.Accepts(key) ||
 		action.Do != "" && !acceptsSetting(action, key)
 }
@@ -119,13 +120,13 @@ func supersededByKeys(key string, keys *value) bool {
 }
 
 // checkPatch rejects the top-level keys that a strategy may not set and returns the
-// rest of patch. Unknown settings inside tables are reported later, when the merged
+// rest of changes. Unknown settings inside tables are reported later, when the merged
 // tables are decoded.
-func (b *binder) checkPatch(patch, base *value) *value {
-	b.failIf(!isTable(patch), patch, "%s is not a table of settings", schema.Describe(patch.data))
+func (b *binder) checkPatch(changes, base *value) *value {
+	b.failIf(!isTable(changes), changes, "%s is not a table of settings", schema.Describe(changes.data))
 	left := newTable()
-	for _, key := range patch.table().keys {
-		v := patch.get(key)
+	for _, key := range changes.table().keys {
+		v := changes.get(key)
 		switch {
 		case b.hasTooManyErrors():
 		case key == expectKey, key == descriptionKey: // see loader.strategies
@@ -142,53 +143,47 @@ func (b *binder) checkPatch(patch, base *value) *value {
 			b.fail(v, "unknown setting%s", nearestSetting("", key, nil))
 		}
 	}
-	return patch.with(left)
+	return changes.with(left)
 }
 
-// keepKnownNames rejects the workloads or strategies in patch that base does not
-// define and returns the rest of patch. A workload that has a kind, a preset or a parent is new, not misspelled.
-func (b *binder) keepKnownNames(patch, base *value, what string) *value {
-	return patch.filter(func(name string) bool {
+// keepKnownNames rejects the workloads or strategies in changes that base does not
+// define and returns the rest of changes. A workload that has a kind, a preset or a parent is new, not misspelled.
+func (b *binder) keepKnownNames(changes, base *value, what string) *value {
+	return changes.filter(func(name string) bool {
 		if b.hasTooManyErrors() {
 			return false
 		}
 		known := base.get(name) != nil || mayBeRecorded(name, base) ||
-			what == "workload" && slices.ContainsFunc([]string{"kind", "preset", "part_of"}, patch.get(name).has)
+			what == "workload" && slices.ContainsFunc([]string{"kind", "preset", "part_of"}, changes.get(name).has)
 		hint := ""
 		if what == "workload" {
 			hint = " (to add one, give it a kind)"
 		}
 		if !known {
-			b.fail(patch.get(name), "unknown %s%s%s", what, hint, schema.Suggest(name, base.table().keys))
+			b.fail(changes.get(name), "unknown %s%s%s", what, hint, schema.Suggest(name, base.table().keys))
 		}
 		return known
 	})
 }
 
-// appliedChanges returns the values in patch that are still in effect in the final
-// settings.
-func appliedChanges(patch, settings *value, path string) []Change {
-	var changes []Change
-	switch data := patch.data.(type) {
-	case *table:
-		for _, key := range data.keys {
-			value, final := data.values[key], settings.get(key)
-			switch {
-			case final != nil:
-				changes = append(changes, appliedChanges(value, final, joinPath(path, key))...)
-			case value.data == "": // reset to the default
-				changes = append(changes, Change{Path: joinPath(path, key), Value: ""})
-			}
-		}
-	default:
-		if patch == settings {
-			changes = append(changes, Change{Path: path, Value: patch.plain()})
+// appliedChanges returns the values in own that are still in effect in the final settings. Both are at path.
+func appliedChanges(own, settings *value, path patch.Path) (changes patch.Patch) {
+	if !isTable(own) && own == settings {
+		return patch.Set(path, own.plain())
+	}
+	for _, key := range own.table().keys {
+		value, final := own.get(key), settings.get(key)
+		switch {
+		case final != nil:
+			changes = append(changes, appliedChanges(value, final, path.Join(patch.Key(key)))...)
+		case value.data == patch.Default:
+			changes = append(changes, patch.Change{Path: path.Join(patch.Key(key)), Value: patch.Default})
 		}
 	}
 	return changes
 }
 
-// plain returns v without its positions in the file, in the form of [Change.Value].
+// plain returns v without its positions in the file, and with a map[string]any for each table, as results have it.
 func (v *value) plain() any {
 	switch data := v.data.(type) {
 	case *table:

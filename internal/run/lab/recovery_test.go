@@ -1,8 +1,10 @@
-package availability
+package lab
 
 import (
+	"context"
 	"testing"
 
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
@@ -40,7 +42,7 @@ func TestJudge(t *testing.T) {
 		{"shorter run", "ffccc", "eeeee", 0, false, false},
 		{"better", "uuuuu", "ccccc", 0, false, false},
 	} {
-		got, _ := new(Comparer).judge(recoveries(tt.before), recoveries(tt.after))
+		got, _ := judge(recoveries(tt.before), recoveries(tt.after), 0)
 		if got.WorseSeeds != tt.worse || got.Slower != tt.slower || got.Fails != tt.fails {
 			t.Errorf("%s: got %+v", tt.name, got)
 		}
@@ -48,23 +50,24 @@ func TestJudge(t *testing.T) {
 }
 
 func TestFirstSeedDoesNotDecide(t *testing.T) {
-	s, err := scenario.Parse("a.toml", []byte(`workload.w = { kind = "counter", key = "k", rate = "1k/s" }`),
-		scenario.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	const text = `workload.w = { kind = "counter", key = "k", rate = "1k/s" }`
+	versions := [2]Version{{Scenario: parse(t, text)}, {Scenario: parse(t, "title = 'later'\n"+text)}}
 	for runs, wantFailure := range map[string]bool{"ssfsfsfsfs": true, "fffsfsfsfs": true, "fssf": false} {
-		left := recoveries(runs) // before and after, for each seed in turn
-		c := Comparer{Scenarios: [2]*scenario.Scenario{s, s}}
-		c.Simulate = func(*scenario.Scenario) (*result.Result, error) {
-			var run result.Strategy
-			run.Accounting.Fault = &result.Fault{Recovered: true, RecoveryS: left[0].Seconds}
-			left = left[1:]
-			return &result.Result{Strategies: []result.Strategy{run}}, nil
-		}
-		got, err := c.Compare([2]string{"baseline", "baseline"})
-		if err != nil || got[0].Fails != wantFailure || len(left) > 0 {
-			t.Errorf("%s: got %+v and error %v, with %d runs left", runs, got, err, len(left))
+		planned := recoveries(runs) // before and after, for each seed in turn
+		l := New(
+			Options{
+				Simulate: func(_ context.Context, s *scenario.Scenario, _ experiment.Options) (*result.Result, error) {
+					i := 2*int(s.Seed-1) + min(1, len(s.Title))
+					var run result.Strategy
+					run.Accounting.Fault = &result.Fault{Recovered: true, RecoveryS: planned[i].Seconds}
+					return &result.Result{Strategies: []result.Strategy{run}}, nil
+				},
+			},
+		)
+		got, err := l.CompareRecoveries(t.Context(), versions, 0)
+		const losses = 2 // of a primary and of its host
+		if err != nil || got[0].Fails != wantFailure || l.Runs != losses*len(runs) {
+			t.Errorf("%s: got %+v and error %v after %d runs", runs, got, err, l.Runs)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package capacity
+package lab
 
 import (
 	"cmp"
@@ -34,18 +34,42 @@ func workRate(s *scenario.Settings, w *scenario.Workload) float64 {
 }
 
 // workRate returns the operations per simulated second at the highest rates of t.
-func (t *trial) workRate() (sum float64) {
-	for i := range t.settings.Workloads {
-		sum += workRate(&t.settings, &t.settings.Workloads[i])
+func (t *Trial) workRate() (sum float64) {
+	for i := range t.forecast.Workloads {
+		sum += workRate(&t.forecast, &t.forecast.Workloads[i])
 	}
 	return sum
 }
 
-// operations returns what t takes from the budget. Setting up keys and running the cluster bus count as the
+// Operations returns what t takes from the budget of a [Lab], or 0 if t is invalid.
+func (t *Trial) Operations() float64 {
+	s, err := t.load()
+	if err != nil {
+		return 0
+	}
+	return operationsOf(s)
+}
+
+// operationsOf returns the work of simulating every strategy of s with every seed. A multi-key operation counts once
+// for each key.
+func operationsOf(s *scenario.Scenario) (sum float64) {
+	for i := range s.Strategies {
+		strategy := &s.Strategies[i]
+		passes := map[result.Window]bool{{}: true} // A window on a metric without a time series repeats the run.
+		for _, l := range s.SLOOf(strategy.Name) {
+			if l.Quantity.Metric.Info().Span != metric.Series {
+				passes[l.Quantity.Window] = true
+			}
+		}
+		sum += float64(operationsPerRun(&strategy.Settings) * float64(s.Seeds*len(passes)))
+	}
+	return sum
+}
+
+// operationsPerRun returns the work of one run. Setting up keys and running the cluster bus count as the
 // operations that take as long to simulate.
-func (t *trial) operations() float64 {
+func operationsPerRun(s *scenario.Settings) float64 {
 	const keysPerOperation, linksPerOperation = 20, 4
-	s := &t.settings
 	nodes := float64(s.Cluster.MaxNodes())
 	rate, keys := float64(nodes*nodes/linksPerOperation), 0.0
 	for i := range s.Workloads {
@@ -56,26 +80,19 @@ func (t *trial) operations() float64 {
 		}
 		keys += float64(w.StoredKeys())
 	}
-	passes := map[result.Window]bool{{}: true} // A window on a metric without a time series repeats the run.
-	for _, l := range t.limits {
-		if l.Quantity.Metric.Info().Span != metric.Series {
-			passes[l.Quantity.Window] = true
-		}
-	}
-	each := float64(rate*(s.Warmup+s.Duration).Seconds()) + keys/keysPerOperation
-	return float64(each * float64(t.seeds*len(passes)))
+	return float64(rate*(s.Warmup+s.Duration).Seconds()) + keys/keysPerOperation
 }
 
 // varies reports whether the load changes over time.
-func (t *trial) varies() bool {
+func (t *Trial) varies() bool {
 	return t.anyWorkload(func(w *scenario.Workload) bool {
 		return w.HasSchedule() || w.OnOff != nil || !w.Every.IsZero() || w.Recording != nil
 	})
 }
 
 // hasCache reports whether reads can be served without the nodes.
-func (t *trial) hasCache() bool {
-	s := &t.settings
+func (t *Trial) hasCache() bool {
+	s := &t.forecast
 	return s.AnyCache((*cache.Config).Enabled) || s.Proxy.Cache.Enabled() || s.Origin.Enabled()
 }
 
@@ -83,18 +100,18 @@ func (t *trial) hasCache() bool {
 const lifetimes = 5
 
 // bufferTime returns the time in which the write buffers of t show their average load, or 0 if it has none.
-func (t *trial) bufferTime() (d time.Duration) {
-	for _, w := range t.settings.Workloads {
+func (t *Trial) bufferTime() (d time.Duration) {
+	for _, w := range t.forecast.Workloads {
 		if w.BuffersWrites() {
-			d = max(d, cmp.Or(lifetimes*w.FlushInterval, t.settings.Duration))
+			d = max(d, cmp.Or(lifetimes*w.FlushInterval, t.forecast.Duration))
 		}
 	}
 	return d
 }
 
 // expiryTime returns the time in which the caches of t show what happens when hot keys expire, or 0 if none do.
-func (t *trial) expiryTime() (d time.Duration) {
-	s := &t.settings
+func (t *Trial) expiryTime() (d time.Duration) {
+	s := &t.forecast
 	d = max(s.Origin.TTL.Mean(), s.Proxy.Cache.TTL.Mean())
 	for _, w := range s.Workloads {
 		d = max(d, s.CacheOf(&w).TTL.Mean())
@@ -110,13 +127,13 @@ type slowEffect struct {
 
 // slowEffects returns the slow effects of t. A rare command, which may be a slow one, needs the given
 // number of calls.
-func (t *trial) slowEffects(calls float64) (all []slowEffect) {
+func (t *Trial) slowEffects(calls float64) (all []slowEffect) {
 	const (
 		periods = 10          // of a CPU limit, or of the time that a job takes
 		timers  = time.Second // covers an fsync, and the TTL of a typical local cache
 	)
 	add := func(d time.Duration, isScheduled bool) { all = append(all, slowEffect{d, isScheduled}) }
-	s := &t.settings
+	s := &t.forecast
 	if n := &s.Node; n.CPULimit > 0 {
 		add(periods*n.CPUPeriod, false)
 	}
@@ -155,7 +172,7 @@ func (t *trial) slowEffects(calls float64) (all []slowEffect) {
 }
 
 // neededTime returns the time that a run must measure in order to show all slow effects of t at least roughly.
-func (t *trial) neededTime() (d time.Duration) {
+func (t *Trial) neededTime() (d time.Duration) {
 	const calls = 30
 	for _, effect := range t.slowEffects(calls) {
 		d = max(d, effect.duration)
@@ -164,14 +181,14 @@ func (t *trial) neededTime() (d time.Duration) {
 }
 
 // timeFor returns the time in which t has the given number of operations, up to an hour.
-func (t *trial) timeFor(operations float64) time.Duration {
+func (t *Trial) timeFor(operations float64) time.Duration {
 	return fromSeconds(min(operations/t.workRate(), time.Hour.Seconds()))
 }
 
 // withPlainDuration returns t with a duration that shows its slow effects, as far as those fit in a run of
 // moderate size. It never cuts a duration that the scenario states, unless that was the length of a schedule that
 // is now held at its peak.
-func (t trial) withPlainDuration() trial {
+func (t Trial) withPlainDuration() Trial {
 	const (
 		fewest, enough, moderate = 4000, 400e3, 1e6 // operations
 		calls                    = 100              // of a rare command
@@ -182,8 +199,8 @@ func (t trial) withPlainDuration() trial {
 	if t.isTimed() {
 		return t
 	}
-	s := &t.settings
-	wasSchedule := s.HoldPeak && !t.written().Settings.HoldPeak
+	s := &t.forecast
+	wasSchedule := s.HoldPeak && !t.Settings().HoldPeak
 	if wasSchedule {
 		s.Duration = min(s.Duration, schema.Default[scenario.Settings]().Duration)
 	}
@@ -203,7 +220,7 @@ func (t trial) withPlainDuration() trial {
 			s.Duration = max(s.Duration, d)
 		}
 	}
-	t = t.without(isAtPeak) // A longer run may reach a higher peak.
-	t.limits = append(t.limits, t.settings.PeakObjectives(t.limits)...)
+	t = t.WithoutLimits(isAtPeak) // A longer run may reach a higher peak.
+	t.Limits = append(t.Limits, t.forecast.PeakObjectives(t.Limits)...)
 	return t
 }

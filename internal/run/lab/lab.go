@@ -1,0 +1,299 @@
+// Package lab runs experiments: it changes a scenario, simulates it, and returns the outcome. Every command that asks
+// "what if?" does so through it.
+//
+// A [Trial] is a variant of a scenario, a kind of run and its seeds. The kinds are a plain run, which readers can repeat
+// ([Trial.Normal]), a short run that only shows where to look ([Lab.Shortened]), and a run through a failure
+// ([Trial.Losing]). A [Lab] simulates batches of trials on all cores, within one budget, and never the same one twice.
+// [Lab.CompareRecoveries] is the one test of whether a change makes the recovery from failures worse.
+//
+// Which trials run, and what they return, depends neither on the number of cores nor on timing.
+package lab
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"runtime"
+	"slices"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+
+	"hotslot/internal/patch"
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/scenario"
+	"hotslot/result"
+	"hotslot/sim/cluster"
+	"hotslot/workloads"
+)
+
+// DefaultOperations is the budget of a search for a capacity. All of it takes about ten CPU-minutes.
+const DefaultOperations = 200e6
+
+// ErrOverBudget reports that a batch has more operations than are left.
+var ErrOverBudget = errors.New("the runs exceed the budget of operations")
+
+// IsTooLarge reports whether err says that a run exceeds the budget or the limits of the simulator.
+func IsTooLarge(err error) bool {
+	return errors.Is(err, ErrOverBudget) || errors.Is(err, cluster.ErrTooLarge)
+}
+
+// UnlessTooLarge returns err, or nil if [IsTooLarge] holds for it.
+func UnlessTooLarge(err error) error {
+	if IsTooLarge(err) {
+		return nil
+	}
+	return err
+}
+
+// A Simulator runs a scenario, with the same contract as [experiment.Run].
+type Simulator func(context.Context, *scenario.Scenario, experiment.Options) (*result.Result, error)
+
+// Options configure a [Lab]. The zero value uses all cores and has no budget.
+type Options struct {
+	// Options apply to every run. Jobs limits the runs of all trials together. Progress is called with the finished
+	// and the total runs of a batch, starting with 0 finished, and with a total of 0 when the batch has ended.
+	experiment.Options
+	Operations float64   // the budget, as [Trial.Operations] counts it; 0 means no limit
+	Simulate   Simulator // nil means [experiment.Run]
+	// MaxJobs, if not nil, returns how many runs of a scenario fit in memory at once, or an error if none does.
+	MaxJobs func(*scenario.Scenario) (int, error)
+}
+
+// A Lab simulates trials. It must be used by one goroutine at a time; see [Lab.Split].
+type Lab struct {
+	Budget  float64 // operations that are left
+	Runs    int     // runs started so far, counting each seed
+	Skipped int     // runs that did not fit in the budget
+
+	options   Options
+	finished  map[trialKey]*result.Result
+	slotLoads map[string][]int64 // by a hash of the traffic
+}
+
+// New returns a lab that has not run anything.
+func New(o Options) *Lab {
+	if o.Jobs <= 0 {
+		o.Jobs = runtime.GOMAXPROCS(0)
+	}
+	if o.Keys == nil {
+		o.Keys = workloads.NewCache()
+	}
+	if o.Simulate == nil {
+		o.Simulate = experiment.Run
+	}
+	return &Lab{
+		Budget:    cmp.Or(o.Operations, math.Inf(1)),
+		options:   o,
+		finished:  map[trialKey]*result.Result{},
+		slotLoads: map[string][]int64{},
+	}
+}
+
+// Split calls n independent searches concurrently, each with a lab that has the same cores and an equal part of the
+// budget. With one budget for all, timing would decide which search runs out of it.
+//
+// If a search fails, Split cancels the others and returns its error.
+func (l *Lab) Split(ctx context.Context, n int, search func(ctx context.Context, i int, part *Lab) error) error {
+	o := l.options
+	if o.Turns == nil {
+		o.Turns = experiment.NewTurns(o.Jobs)
+	}
+	share, parts := l.Budget/float64(n), make([]*Lab, n)
+	for i := range parts {
+		parts[i] = New(o)
+		parts[i].Budget = share
+	}
+	err := inParallel(ctx, n, n, func(ctx context.Context, i int) error { return search(ctx, i, parts[i]) })
+	l.Budget = 0
+	for _, part := range parts {
+		l.Budget += part.Budget
+		l.Runs += part.Runs
+		l.Skipped += part.Skipped
+	}
+	return err
+}
+
+// A job is a trial of a batch that has to be simulated.
+type job struct {
+	key        trialKey
+	scenario   *scenario.Scenario
+	operations float64
+
+	done, total int // runs
+	result      *result.Result
+	err         error
+}
+
+// Run simulates the trials and returns a result for each, in their order. Callers share the results, and must copy
+// what they modify.
+//
+// The operations are counted from the settings before anything starts. If they exceed the budget, Run simulates
+// nothing and returns [ErrOverBudget]. An invalid trial gives [scenario.Errors]. Other errors are those of
+// [experiment.Run], with nil or partial results for the trials that have not finished. A trial that exceeds the limits
+// of the simulator does not stop the others.
+func (l *Lab) Run(ctx context.Context, trials ...Trial) ([]*result.Result, error) {
+	results := make([]*result.Result, len(trials))
+	jobs, err := l.plan(trials)
+	if err != nil {
+		return results, err
+	}
+	err = l.simulate(ctx, jobs)
+	unfinished := map[trialKey]*result.Result{}
+	for _, j := range jobs {
+		if j.err == nil && j.result != nil {
+			l.finished[j.key] = j.result
+		} else {
+			unfinished[j.key] = j.result
+		}
+		err = cmp.Or(err, j.err)
+	}
+	for i := range trials {
+		key := trials[i].key()
+		results[i] = cmp.Or(l.finished[key], unfinished[key])
+	}
+	return results, err
+}
+
+// RunOne is [Lab.Run] for a single trial.
+func (l *Lab) RunOne(ctx context.Context, t Trial) (*result.Result, error) {
+	results, err := l.Run(ctx, t)
+	return results[0], err
+}
+
+// plan loads the trials that have not been simulated yet, and pays for them.
+func (l *Lab) plan(trials []Trial) (jobs []*job, err error) {
+	operations, runs := 0.0, 0
+	for _, t := range trials {
+		j := &job{key: t.key()}
+		if l.finished[j.key] != nil || slices.ContainsFunc(jobs, func(other *job) bool { return other.key == j.key }) {
+			continue
+		}
+		if j.scenario, err = t.load(); err != nil {
+			return nil, err
+		}
+		j.operations, j.total = operationsOf(j.scenario), len(j.scenario.Strategies)*j.scenario.Seeds
+		operations += j.operations
+		runs += j.total
+		jobs = append(jobs, j)
+	}
+	if operations > l.Budget {
+		l.Skipped += runs
+		return nil, ErrOverBudget
+	}
+	l.Budget -= operations
+	l.Runs += runs
+	return jobs, nil
+}
+
+// simulate sets the result and the error of each job that it gets to. It stops at the first error that is not about
+// the size of a run, and returns that.
+func (l *Lab) simulate(ctx context.Context, jobs []*job) error {
+	if len(jobs) == 0 {
+		return nil
+	}
+	options, atOnce, err := l.fit(jobs)
+	if err != nil {
+		return err
+	}
+	var mu sync.Mutex
+	report := func(j *job, done, total int) {
+		mu.Lock()
+		defer mu.Unlock()
+		j.done, j.total = done, total
+		done, total = 0, 0
+		for _, j := range jobs {
+			done += j.done
+			total += j.total
+		}
+		l.progress(done, total)
+	}
+	report(jobs[0], 0, jobs[0].total)
+	defer l.progress(0, 0)
+	// A long trial that started last would leave the other cores idle.
+	longestFirst := slices.SortedStableFunc(slices.Values(jobs), func(a, b *job) int {
+		return cmp.Compare(b.operations, a.operations)
+	})
+	return inParallel(ctx, len(jobs), atOnce, func(ctx context.Context, i int) error {
+		j, own := longestFirst[i], options
+		own.Progress = func(done, total int) { report(j, done, total) }
+		j.result, j.err = l.options.Simulate(ctx, j.scenario, own)
+		return UnlessTooLarge(j.err)
+	})
+}
+
+func (l *Lab) progress(done, total int) {
+	if l.options.Progress != nil {
+		l.options.Progress(done, total)
+	}
+}
+
+// fit returns the options for the runs of a batch, and how many of its jobs may be in progress at once.
+func (l *Lab) fit(jobs []*job) (o experiment.Options, atOnce int, err error) {
+	o = l.options.Options
+	for _, j := range jobs {
+		if l.options.MaxJobs != nil {
+			most, err := l.options.MaxJobs(j.scenario)
+			if err != nil {
+				return o, 0, err
+			}
+			o.Jobs = min(o.Jobs, most)
+		}
+	}
+	// Each job also runs its own seeds in parallel, so several jobs must take turns.
+	if o.Turns == nil && len(jobs) > 1 {
+		o.Turns = experiment.NewTurns(o.Jobs)
+	}
+	return o, o.Jobs, nil
+}
+
+// inParallel calls task for 0 to n-1 in that order, with the given number of calls at once. The first error cancels
+// the other calls and is returned.
+func inParallel(ctx context.Context, n, atOnce int, task func(ctx context.Context, i int) error) error {
+	if n == 1 {
+		return task(ctx, 0)
+	}
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(atOnce)
+	for i := range n {
+		group.Go(func() error { return task(ctx, i) })
+	}
+	return group.Wait()
+}
+
+// AskEachCase answers a question for the other cases of the unknown inputs of s, and stores the answers in e, which is
+// the evidence of its result. The answers to s as it is written are given. Errors are those of ask, or
+// [scenario.Errors] for an invalid case.
+func AskEachCase(s *scenario.Scenario, e *result.Evidence, asWritten []result.Answer,
+	ask func(other *scenario.Scenario, changes patch.Patch) ([]result.Answer, error),
+) error {
+	return e.AskEachCase(asWritten, func(set []string) ([]result.Answer, error) {
+		var changes patch.Patch
+		for _, text := range set {
+			c, err := patch.Parse(text)
+			if err != nil {
+				return nil, scenario.Errors{{File: "basis.inputs.cases.set", Msg: err.Error()}}
+			}
+			changes = append(changes, c)
+		}
+		other, err := s.Apply(scenario.Variant{Shared: changes})
+		if err != nil {
+			return nil, err
+		}
+		return ask(other, changes)
+	})
+}
+
+// RunCases runs the other cases of the unknown inputs of s, and adds the outcomes to the evidence in
+// r, the result of s as it is written.
+func (l *Lab) RunCases(ctx context.Context, s *scenario.Scenario, r *result.Result) error {
+	return AskEachCase(s, &r.Scenario.Evidence, r.Answers(),
+		func(other *scenario.Scenario, _ patch.Patch) ([]result.Answer, error) {
+			r, err := l.RunOne(ctx, AsWritten(other))
+			if err != nil {
+				return nil, err
+			}
+			return r.Answers(), nil
+		})
+}

@@ -1,0 +1,54 @@
+package lab
+
+import (
+	"cmp"
+	"fmt"
+
+	"hotslot/internal/metric"
+	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/threshold"
+)
+
+// Saturated is the utilization at which a resource has no capacity left.
+const Saturated = 0.98
+
+// AtMost returns the default threshold that limits a metric to a share.
+func AtMost(id metric.ID, share float64) threshold.Threshold {
+	return threshold.Default(id, fmt.Sprintf("<= %.4g%%", 100*share), "")
+}
+
+// consumerLimits returns a limit on the utilization of each queue's consumers. A backlog can grow too slowly
+// for a run to show it, but the consumers are then always busy.
+func consumerLimits(s *scenario.Settings) (limits []threshold.Threshold) {
+	for i := range s.Workloads {
+		if w := &s.Workloads[i]; ConsumerLoad(s, w) > 0 {
+			limits = append(limits, AtMost(metric.ConsumersUtilization, Saturated).ForWorkload(w.Name))
+		}
+	}
+	return limits
+}
+
+// ConsumerLoad returns the work that the consumers of w are offered at its highest rate, as a multiple of
+// what they can do. It is 0 unless w has consumers that share its jobs.
+func ConsumerLoad(s *scenario.Settings, w *scenario.Workload) float64 {
+	if !w.Kind.Info().HasConsumers || w.Consumers == 0 || w.FansOut() {
+		return 0
+	}
+	return s.PeakRate(w) * w.ProcessingTime.Mean().Seconds() / float64(w.Consumers)
+}
+
+func isAtPeak(l threshold.Threshold) bool { return l.AtPeak }
+
+// hasWindow reports whether the scenario restricts l to a window.
+func hasWindow(l threshold.Threshold) bool { return l.Quantity.HasWindow() && !l.AtPeak }
+
+// RefersToEvent reports whether l is measured relative to an event.
+func RefersToEvent(l threshold.Threshold) bool {
+	q := l.Quantity
+	return cmp.Or(q.Window.FromEvent, q.Window.ToEvent, q.Selector["event"]) != ""
+}
+
+// isAboutFailure reports whether l limits the duration of an outage or of a step of a failover.
+func isAboutFailure(l threshold.Threshold) bool {
+	return l.Quantity.IsOutage() || l.Quantity.Metric == metric.RecoveryTime
+}

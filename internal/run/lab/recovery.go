@@ -1,0 +1,249 @@
+package lab
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"hotslot/internal/rule"
+	"hotslot/internal/scenario"
+	"hotslot/result"
+	"hotslot/sim/fault"
+)
+
+// Recovery times depend on random timers, so a slowdown must be large. Whether clients recover at all
+// can be luck too, so a regression of either kind must show in a clear majority of the seeds.
+const (
+	minTolerance  = 0.25
+	minSeconds    = 1
+	seeds         = 5
+	clearMajority = 4
+	minSeeds      = 2 // if these show no regression, a clear majority of all seeds is unlikely to
+)
+
+// A Version is one side of a comparison: a strategy of a scenario, possibly changed.
+type Version struct {
+	Scenario *scenario.Scenario
+	scenario.Variant
+}
+
+// CompareRecoveries probes how the earlier and the later version recover at a light load, without their own events,
+// and compares them with the seeds of the later one. It returns a change for the loss of the busiest primary's
+// process, one for the worst zone unless neither version has several, and one for the loss of that primary's host.
+// It returns nil if either version turns off failure detection.
+//
+// The tolerance is the allowed slowdown, such as 0.3 for 30%; at least 25% is always allowed. Errors are those of
+// [Lab.Run], or [scenario.Errors] if a failure cannot be added to a scenario.
+func (l *Lab) CompareRecoveries(ctx context.Context, versions [2]Version, tolerance float64) (
+	[]result.RecoveryChange, error,
+) {
+	comparisons := []*comparison{{loss: result.PrimaryLoss}, {loss: result.ZoneLoss}, {loss: result.HostLoss}}
+	var firstSeed uint64
+	for i, v := range versions {
+		healthy, err := v.healthy()
+		if err != nil {
+			return nil, err
+		}
+		if healthy.states("cluster.gossip") && !healthy.Settings().Cluster.Gossip {
+			return nil, nil
+		}
+		for _, c := range comparisons {
+			if c.probes[i], err = probes(healthy, c.loss); err != nil {
+				return nil, err
+			}
+		}
+		firstSeed = v.Scenario.Seed
+	}
+	comparisons = slices.DeleteFunc(comparisons, func(c *comparison) bool { return c.all() == nil })
+	if err := l.runSeeds(ctx, comparisons, firstSeed, minSeeds); err != nil {
+		return nil, err
+	}
+	suspects := slices.DeleteFunc(slices.Clone(comparisons), func(c *comparison) bool {
+		_, regressions := judge(c.worst[0], c.worst[1], tolerance)
+		return regressions == 0
+	})
+	if err := l.runSeeds(ctx, suspects, firstSeed+minSeeds, seeds-minSeeds); err != nil {
+		return nil, err
+	}
+	var changes []result.RecoveryChange
+	for _, c := range comparisons {
+		change, _ := judge(c.worst[0], c.worst[1], tolerance)
+		change.Loss = c.loss
+		changes = append(changes, change)
+	}
+	return changes, nil
+}
+
+// healthy returns v without its own events, which would hide the outcome of a probe.
+func (v Version) healthy() (Trial, error) {
+	t, err := NewTrial(v.Scenario, v.Variant)
+	if err != nil || !t.HasEvents() {
+		return t, err
+	}
+	return NewTrial(v.Scenario, t.With(EventsOff(t.Settings())).variant)
+}
+
+// probes returns the runs at a light load whose worst outcome stands for a loss.
+func probes(healthy Trial, loss result.Loss) (all []Trial, err error) {
+	nodes, action := []string{result.BusiestPrimary}, fault.DoCrashHost
+	switch loss {
+	case result.PrimaryLoss:
+		action = fault.DoKill
+	case result.ZoneLoss:
+		nodes = Zones(&healthy.Settings().Cluster)
+	}
+	for _, lost := range nodes {
+		t, err := healthy.failing(lost, action)
+		if err != nil {
+			return nil, err
+		}
+		t = t.AtLightLoad()
+		t.Limits = nil // They are not compared, and some need additional runs.
+		all = append(all, t)
+	}
+	return all, nil
+}
+
+// A comparison holds the probes of both versions for one kind of loss, and their outcomes so far.
+type comparison struct {
+	loss   result.Loss
+	probes [2][]Trial
+	worst  [2][]result.Recovery // by seed
+}
+
+func (c *comparison) all() []Trial { return slices.Concat(c.probes[0], c.probes[1]) }
+
+// runSeeds adds the outcomes of n seeds to each comparison. Every seed is a trial of its own, because a result with
+// several has only their mean.
+func (l *Lab) runSeeds(ctx context.Context, comparisons []*comparison, first uint64, n int) error {
+	var batch []Trial
+	for _, c := range comparisons {
+		for seed := range uint64(n) {
+			for _, t := range c.all() {
+				t.Seed, t.Seeds = first+seed, 1
+				batch = append(batch, t)
+			}
+		}
+	}
+	results, err := l.Run(ctx, batch...)
+	if err != nil {
+		return err
+	}
+	for _, c := range comparisons {
+		for range n {
+			for i, probes := range c.probes {
+				c.worst[i] = append(c.worst[i], worstOf(results[:len(probes)]))
+				results = results[len(probes):]
+			}
+		}
+	}
+	return nil
+}
+
+// judge compares equally many seeds of each version. It pairs them by rank, so good and bad luck cancel out.
+// It also returns the number of pairs that end worse or recover more slowly.
+func judge(before, after []result.Recovery, tolerance float64) (change result.RecoveryChange, regressions int) {
+	before = slices.SortedFunc(slices.Values(before), bySeverity)
+	after = slices.SortedFunc(slices.Values(after), bySeverity)
+	var worse, slower []int
+	for i := range after {
+		if hasWorseOutcome(after[i], before[i]) {
+			worse = append(worse, i)
+		} else if isSlower(after[i], before[i], tolerance) {
+			slower = append(slower, i)
+		}
+	}
+	regressions = len(worse) + len(slower)
+	shown := len(after) / 2 // Show the median seed, unless it would contradict the verdict.
+	if worse != nil {
+		shown = worse[len(worse)/2]
+	} else if regressions >= clearMajority && !slices.Contains(slower, shown) {
+		shown = slower[len(slower)/2]
+	}
+	return result.RecoveryChange{
+		Before:     before[shown],
+		After:      after[shown],
+		Seeds:      len(after),
+		WorseSeeds: len(worse),
+		Slower:     worse == nil && isSlower(after[shown], before[shown], tolerance),
+		Fails:      regressions >= clearMajority,
+	}, regressions
+}
+
+// worstOf returns the worst recovery in the results of one seed. A cluster in one zone has none for a zone's loss.
+func worstOf(results []*result.Result) result.Recovery {
+	if len(results) == 0 {
+		return result.Recovery{OnlyZone: true}
+	}
+	all := []result.Recovery{{Recovered: true}} // A zone without nodes has no fault.
+	for _, r := range results {
+		run := &r.Strategies[0]
+		if f := run.Accounting.Fault; f != nil {
+			recovery := result.Recovery{
+				Recovered:     f.Recovered,
+				Seconds:       f.RecoveryS,
+				Unserved:      run.Control != nil && run.Control.Uncovered > 0,
+				OutageSeconds: run.Control.LongestOutage() / 1e6,
+			}
+			recovery.Cause = causeOf(outcomeOf(recovery), run)
+			all = append(all, recovery)
+		}
+	}
+	return slices.MaxFunc(all, bySeverity)
+}
+
+// causeOf returns the diagnostic of run that explains its outcome, or nil. The run's leading diagnostic may be about
+// the outage before a failover, so those are preferred that say why it has not ended.
+func causeOf(o outcome, run *result.Strategy) *result.Diagnostic {
+	switch o {
+	case slotsUnserved:
+		return cmp.Or(run.Diagnostic(result.Minor, rule.NoQuorum, rule.NoReplica, rule.FailoverBlocked),
+			run.Cause())
+	case clientsStuck:
+		return cmp.Or(run.Diagnostic(result.Minor, rule.StaleSlotMap, rule.TooFewReplicas), run.Cause())
+	}
+	return run.Cause()
+}
+
+// An outcome is the state at the end of a run.
+type outcome int
+
+// Outcomes, from best to worst.
+const (
+	recovered outcome = iota
+	clientsStuck
+	slotsUnserved
+	noNodeLeft
+)
+
+func outcomeOf(r result.Recovery) outcome {
+	switch {
+	case r.Recovered:
+		return recovered
+	case r.OnlyZone:
+		return noNodeLeft
+	case r.Unserved:
+		return slotsUnserved
+	}
+	return clientsStuck
+}
+
+// bySeverity orders recoveries from best to worst.
+func bySeverity(a, b result.Recovery) int {
+	return cmp.Or(cmp.Compare(outcomeOf(a), outcomeOf(b)), cmp.Compare(a.Seconds, b.Seconds))
+}
+
+// hasWorseOutcome reports whether after ends in a worse state, and not merely because its run is shorter.
+func hasWorseOutcome(after, before result.Recovery) bool {
+	needed := before.Seconds
+	if !before.Recovered {
+		needed = before.OutageSeconds
+	}
+	return outcomeOf(after) > outcomeOf(before) && (after.OnlyZone || after.Seconds > needed)
+}
+
+// isSlower reports whether after takes longer to recover by more than the tolerance.
+func isSlower(after, before result.Recovery, tolerance float64) bool {
+	allowed := max(minSeconds, before.Seconds*max(minTolerance, tolerance))
+	return before.Recovered && after.Seconds-before.Seconds > allowed
+}

@@ -1,0 +1,183 @@
+package scenario
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"hotslot/internal/scenario/threshold"
+	"hotslot/sim"
+	"hotslot/sim/cache"
+	"hotslot/sim/client"
+	"hotslot/sim/wire"
+	"hotslot/workloads"
+)
+
+// An Abridgment leaves part of a valid strategy out of its runs, in ways that a file cannot state. Readers therefore
+// cannot repeat such a run, and it must not confirm a recommendation. The zero value leaves out nothing.
+type Abridgment struct {
+	// Workloads holds the names of workloads to leave out, along with their keys. The others do not change.
+	Workloads []string
+	// Commands holds, by workload, the commands to leave out of its script and its mix, unless none would remain.
+	// The other commands keep their rates.
+	Commands map[string][]wire.Command
+	// ClientLogic leaves out the caches, buffers, workers, paging and replica reads of the clients. They then send
+	// every operation to a primary, once and on a fixed schedule.
+	ClientLogic bool
+	// SLO leaves out the SLO, which may not be measurable without the rest.
+	SLO bool
+	// KeysAbove, if not 0, samples the keys of every workload that has more.
+	KeysAbove int
+	// AllKeys turns off the sampling that the keys of applications get by default. Real servers need them all.
+	AllKeys bool
+	// Rare leaves out what is too rare for the duration: pauses, snapshots, bursts and commands.
+	Rare bool
+	// SlotLoads, if not nil, takes the place of the pilot run for cluster.balance = "load". See [Cluster.PlaceByLoad].
+	SlotLoads []int64
+
+	slowMotion, shorter float64 // see [Scenario.Preview]
+}
+
+// apply abridges s, whose load has been scaled.
+func (a *Abridgment) apply(s *Settings) {
+	s.Workloads = slices.DeleteFunc(s.Workloads, func(w Workload) bool { return slices.Contains(a.Workloads, w.Name) })
+	for i := range s.Workloads {
+		s.Workloads[i].leaveOutCommands(a.Commands[s.Workloads[i].Name])
+	}
+	if a.ClientLogic {
+		s.leaveOutClientLogic()
+	}
+	if a.SlotLoads != nil {
+		s.Cluster.PlaceByLoad(a.SlotLoads)
+	}
+	if a.KeysAbove > 0 {
+		s.SampleAbove(a.KeysAbove)
+	}
+	if a.Rare {
+		s.Node.Costs.PauseRate, s.Node.Costs.SlowShare = new(0.0), new(0.0) // One pause could fill the run.
+		s.Node.Save, s.Node.RewritePercentage = "", 0
+		for i := range s.Workloads {
+			s.Workloads[i].leaveOutRare(s.Duration)
+		}
+	}
+	if n := a.slowMotion; n > 0 {
+		*s = s.ScaleLoad(1 / n)
+		s.Node.SlowDown(n)
+	}
+	if n := a.shorter; n > 0 {
+		s.Warmup = time.Duration(float64(s.Warmup) / n)
+		s.Duration = time.Duration(math.Ceil(float64(s.Duration) / n))
+	}
+}
+
+func (w *Workload) leaveOutCommands(commands []wire.Command) {
+	if commands == nil {
+		return
+	}
+	var script []string
+	for i, call := range w.Described().Calls {
+		if !slices.Contains(commands, call.Command) {
+			script = append(script, w.Script[i])
+		}
+	}
+	if script != nil {
+		w.Script = script
+	}
+	kept := slices.DeleteFunc(slices.Clone(w.Mix), func(share workloads.Share) bool {
+		c, _ := w.Lookup(share.Command)
+		return slices.Contains(commands, c)
+	})
+	total := 0.0
+	for _, share := range kept {
+		total += share.Share
+	}
+	if len(kept) == len(w.Mix) || total == 0 {
+		return
+	}
+	for i := range kept {
+		kept[i].Share /= total
+	}
+	w.Spec = w.Scale(total)
+	w.Mix = kept
+	if !slices.ContainsFunc(w.Sent(), func(c wire.Command) bool { return c.Complexity() == wire.Scripted }) {
+		w.Script, w.ScriptTime = nil, 0
+	}
+}
+
+func (s *Settings) leaveOutClientLogic() {
+	const ratePerWorker = 100
+	s.Client.Cache.Entries, s.Client.Cache.Coalesce = 0, cache.CoalesceOff
+	for i := range s.Workloads {
+		w := &s.Workloads[i]
+		if w.IsClosedLoop() {
+			w.Rate = float64(ratePerWorker * w.Workers)
+		}
+		w.Workers, w.Pipeline, w.ThinkTime = 0, 0, sim.Distribution{}
+		w.FlushInterval, w.FlushCount = 0, 0
+		w.Cache = nil
+		w.Pages = nil
+		w.ReadFrom = client.FromPrimary
+	}
+}
+
+// leaveOutRare removes the bursts and commands of w that are too rare for a run of length d. A single slow one
+// could fill such a run, and make a good cluster look overloaded. The keys stay.
+func (w *Workload) leaveOutRare(d time.Duration) {
+	const calls, never = 20, 1e-6
+	w.OnOff = nil
+	if 2*w.Every.Mean() > d {
+		w.From = new(2 * d)
+	}
+	if w.Rate == 0 {
+		return
+	}
+	isRare := func(share float64) bool { return share*w.Rate*d.Seconds() < calls }
+	mix, kept := slices.Clone(w.Mix), 1.0
+	for i := range mix {
+		if isRare(mix[i].Share) {
+			kept -= mix[i].Share
+			mix[i].Share = 0
+		}
+	}
+	if isRare(kept) {
+		w.Rate = never
+		return
+	}
+	for i := range mix {
+		mix[i].Share = min(1, mix[i].Share/kept) // Rounding can leave kept just below the only remaining share.
+	}
+	w.Mix = mix
+	w.Rate *= kept
+}
+
+// Preview returns s with about 1/n of its operations and only the default thresholds, for a quick first answer in
+// interactive use. Errors are those of [Scenario.Apply].
+//
+// If node CPU is the only resource that can saturate, Preview divides both the load and
+// the CPU speed by n, and slower is n. Otherwise it shortens the run, and slower is 1.
+func (s *Scenario) Preview(n float64) (preview *Scenario, slower float64, err error) {
+	a := Abridgment{slowMotion: n}
+	if slices.ContainsFunc(s.Strategies, func(s Strategy) bool { return !canRunInSlowMotion(&s.Settings) }) {
+		a = Abridgment{shorter: n}
+	}
+	if preview, err = s.Apply(Variant{Abridgment: a}); err != nil {
+		return nil, 0, err
+	}
+	preview.Assertions = nil
+	preview.SLO = slices.DeleteFunc(preview.SLO, func(t threshold.Threshold) bool { return !t.IsDefault })
+	return preview, max(1, a.slowMotion), nil
+}
+
+// canRunInSlowMotion reports whether fewer but slower commands give the same result. They do not if
+// memory, bandwidth or caches matter, because those would fill more slowly, or if slow
+// commands would block for longer. A CPU limit would throttle more often, because the work
+// in each period would vary more, and time slices would not slow down with the commands.
+func canRunInSlowMotion(s *Settings) bool {
+	return s.Node.Maxmemory == 0 && s.Network.NodeBandwidth == 0 && s.Network.ClientBandwidth == 0 &&
+		s.Node.CPULimit == 0 && (s.Cluster.Cores == 0 || s.Node.IOThreads == 1) &&
+		s.Proxy.Pods == 0 && s.Origin.Concurrency == 0 && !s.CachesValues() &&
+		s.Client.CPUPerCommand.Mean() == 0 &&
+		!slices.ContainsFunc(s.Workloads, func(w Workload) bool {
+			return w.Rate == 0 || w.Elements > 0 || w.FlushInterval > 0 || w.Size > 1 || w.ConsumerProtocol() != nil
+		})
+}

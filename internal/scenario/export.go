@@ -1,0 +1,78 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+
+	"hotslot/internal/patch"
+	"hotslot/result"
+)
+
+// Export returns the text of an ordinary scenario that has the shared settings of s, and one strategy for each run.
+// Each strategy has the same settings as [Scenario.Apply] gives it. The text needs no options except [Options.Load],
+// but it refers to recordings as the text of s does. Export returns [Errors] if the text is invalid, as it is with
+// too many runs.
+func (s *Scenario) Export(runs ...result.PlainRun) (string, error) {
+	tables := s.sharedTables()
+	assertions := patch.Table{Path: "assertions"}
+	for _, run := range runs {
+		changes, err := treeOf(PatchSource, run.Set)
+		if err != nil {
+			return "", err
+		}
+		own := patch.Table{Path: patch.Key("strategy", run.Name)}
+		if run.Misses != "" {
+			own.Comments = append(own.Comments, fmt.Sprintf("Not expected to meet %s.", run.Misses))
+		}
+		if run.Seeds > 0 {
+			own.Comments = append(own.Comments,
+				fmt.Sprintf("To repeat it, add --seed %d --seeds %d.", run.Seed, run.Seeds))
+		}
+		if run.Expect != result.ExpectPass {
+			own.Settings = patch.Set(expectKey, run.Expect)
+		}
+		own.Settings = append(own.Settings, merge(s.patches[run.Base], changes).leaves()...)
+		tables = append(tables, own)
+		if run.Thresholds != nil && run.Seeds == 0 { // They are known to hold only for the seeds of the run.
+			assertions.Settings = assertions.Settings.Set(patch.Key(run.Name), run.Thresholds)
+		}
+	}
+	text := patch.TOML(append(tables, assertions)...)
+	o := s.input.options
+	_, err := Parse(s.input.path, []byte(text),
+		Options{AllowExternalFiles: o.AllowExternalFiles, FS: o.FS, Recordings: o.Recordings})
+	return text, err
+}
+
+// sharedTables returns the sections of a file with the top-level settings of s, including those from its options.
+func (s *Scenario) sharedTables() []patch.Table {
+	root := s.trees[""]
+	shared := root.filter(func(key string) bool {
+		return !isSetting(key) && !slices.Contains(nonSettingTables, key) &&
+			!slices.Contains([]string{"basis", "description", calibrationKey}, key)
+	})
+	shared = merge(shared, root.filter(isSetting))
+	// An override of the node type must be only in the strategies. At the top level, the file's memory and speed
+	// would seem to describe the new type.
+	if node := s.shared.get("node"); node != nil {
+		shared.table().set("node", node)
+	} else {
+		shared = shared.filter(func(key string) bool { return key != "node" })
+	}
+	if s.AutoSeeds {
+		shared.table().set("seeds", valueOf(root, MinAutoSeeds))
+	}
+	if extra := s.input.options.SLO; extra != nil {
+		shared.table().set("slo", valueOf(root, slices.Concat(s.Objectives, extra)))
+	}
+	tables := []patch.Table{{
+		Comments: []string{fmt.Sprintf("Written by hotslot from %s.", s.File)},
+		Settings: shared.filter(func(key string) bool { return !isTable(shared.get(key)) }).leaves(),
+	}}
+	for _, key := range shared.table().keys {
+		if t := shared.get(key); isTable(t) {
+			tables = append(tables, patch.Table{Path: patch.Key(key), Settings: t.leaves()})
+		}
+	}
+	return tables
+}
