@@ -140,6 +140,7 @@ const targetUtilization = 0.7
 // headroom in CPU and memory. It is at least 2.
 func (p *problem) scaleFactor() float64 {
 	needed := p.outcome.Cost.MemoryNeeded
+	// The unserved load shows how much capacity is missing, unless it is for a hot spot that stays on one node.
 	if !p.is(rule.HotKey, rule.HotSlot) || len(p.outcome.Nodes) == 1 {
 		needed = max(needed, p.outcome.Offered*(1-p.outcome.Errors.Rate)/max(1, p.outcome.Throughput.Mean))
 	}
@@ -243,8 +244,11 @@ func readShare(w *scenario.Workload) float64 {
 	return shareOf(w, func(c wire.Command) bool { return !c.Writes() && !c.Publishes() && !c.Blocks() })
 }
 
+// notableShare is the share of a workload's operations from which it is worth offloading them.
+const notableShare = 0.3
+
 // isReadHeavy reports whether enough of w's operations are reads for offloading them to matter.
-func isReadHeavy(w *scenario.Workload) bool { return readShare(w) >= 0.3 }
+func isReadHeavy(w *scenario.Workload) bool { return readShare(w) >= notableShare }
 
 // isCacheable reports whether w is read-heavy and its reads can use a local cache.
 func isCacheable(w *scenario.Workload) bool {
@@ -315,6 +319,7 @@ func (p *problem) inPages(w *scenario.Workload, command string, elements int) ed
 	if elements/w.PagesOf(c) <= 1000 {
 		size /= 10
 	}
+	// Every page goes to every shard or copy, and the commands of one operation are limited.
 	size = max(size, ceilDiv(elements, workloads.MaxCommandsPerOp/max(1, w.Shards, w.Copies)))
 	isSmaller := w.PagesOf(c) < ceilDiv(elements, size)
 	return set(entry("counts", command), size).and(entry("pages", command), ceilDiv(elements, size)).

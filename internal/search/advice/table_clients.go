@@ -51,6 +51,7 @@ var topologyMitigations = []mitigation{{
 			"allow one reload per second").
 			andIf(c.RefreshInterval == 0 || c.RefreshInterval > interval, "client.refresh_interval", interval).
 			alsoIf(mayHang, "client.close_stale_connections", true, "close connections to failed nodes")
+		// While a primary is down, no slot map has a node that serves its slots. A dead replica can be avoided at once.
 		return e.onlyIf(p.usesSlotMap() && !c.Stateless && (!p.is(rule.NodeDown) || p.isOnReplica())).
 			describe("reload the slot map after redirections and errors, and every %s", inWords(interval))
 	},
@@ -275,6 +276,7 @@ var connectionMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		c := &p.Client
 		const limit = 100 * time.Millisecond
+		// Failing sooner does not save the commands that time out, so it helps only if their wait does harm.
 		matters := p.outcome.IsClosedLoop() || p.missesObjective(result.Quantity.IsLatency)
 		waitsLonger := c.Connections > 0 && !c.Pipelined && (c.Pool.WaitTimeout == 0 || c.Pool.WaitTimeout > limit)
 		return set("client.timeout", limit).
@@ -328,6 +330,7 @@ var connectionMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		n := int(math.Ceil(p.scaleFactor() * float64(p.Client.Processes)))
 		return set("client.processes", n).
+			// More processes add bandwidth only if the saturated interface is a client's.
 			onlyIf(n <= 10_000 && (p.is(rule.ClientCPU) || p.cause.Name(result.ClientRef) != "")).
 			describe("spread the load over %d client processes", n)
 	},
@@ -432,6 +435,7 @@ var cacheMitigations = []mitigation{{
 	change:   "read only from primaries",
 	tradeOff: "the primaries serve all reads",
 	apply: func(p *problem) edit {
+		// Reads can avoid a replica that is down, but this would only send more of them to a primary that is.
 		return p.readFromPrimaries().onlyIf(!p.is(rule.NodeDown) || p.isOnReplica())
 	},
 }, {

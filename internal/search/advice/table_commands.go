@@ -91,6 +91,8 @@ var commandMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		return p.eachEvent(func(e *fault.Event) edit {
 			times := max(1, e.Random.MaxCount)
+			// Each step is an occurrence of the event, and their number is limited, so a long command needs longer
+			// steps.
 			step := max(roundDuration(p.scaled(0.01, 0.25)),
 				roundDuration(e.Duration.Seconds()*float64(times)/fault.MaxOccurrences))
 			steps := ceilDiv(int(e.Duration), int(step))
@@ -353,7 +355,7 @@ var commandMitigations = []mitigation{{
 			rename = func(name string) string { return keyIndex.ReplaceAllString(withoutTags(name), "{$0}") }
 		}
 		return p.onCulpritKeys(func(w *scenario.Workload) edit { return renameKeys(w, rename) }).
-			// or one slot would get all keys
+			// If batches draw from many keys, one tag for all of them would put the whole workload in one slot.
 			onlyIf(batch.BatchSize() > 1 && (groupsByNumber(batch) || numKeys(batch) <= batch.Size))
 	}),
 }, {
@@ -368,7 +370,7 @@ var commandMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		const perPrimary = 4
 		batch := p.culprit
-		// and so cannot take a tag from a template
+		// Keys that are listed by name cannot take a tag from a template.
 		listed := p.anyOnCulpritKeys(func(w *scenario.Workload) bool { return w.KeyPattern == "" })
 		return p.onCulpritKeys(func(w *scenario.Workload) edit {
 			return set("keys", "{%t}:"+withoutTags(w.KeyPattern)).and("tags.template", "group-%d").
@@ -434,13 +436,9 @@ var commandMitigations = []mitigation{{
 			if q == nil || q.Utilization < 0.5 || w.FansOut() {
 				return edit{}
 			}
-			factor := int(p.scaled(min(
-				100,
-				max(
-					2,
-					math.Ceil(max(q.Offered, p.resultOf(w).Offered)/max(1, q.Throughput)/targetUtilization),
-				),
-			), 2))
+			const minFactor, maxFactor = 2, 100
+			overload := max(q.Offered, p.resultOf(w).Offered) / max(1, q.Throughput)
+			factor := int(p.scaled(min(maxFactor, max(minFactor, math.Ceil(overload/targetUtilization))), 2))
 			if w.Kind.Info().HasConsumers {
 				return set("consumers", min(100_000, factor*w.Consumers))
 			}
@@ -501,6 +499,8 @@ func (p *problem) slowerPolling() edit {
 	if w.Polls() && w.Kind.Accepts("retry_delay") {
 		setting = "retry_delay"
 	}
+	// Workers that outnumber their keys and pause between calls may be waiting for a lock. Without a purpose, that is
+	// only a question.
 	mayWait := p.is(rule.HotKey) && w.ThinkTime.Mean() > 0 && w.Workers > numKeys(w) && w.Purpose == ""
 	return p.onCulprit(set(setting, fmt.Sprintf("exponential(%v)", pause))).
 		assumingIf(!p.is(rule.Polling), "the workers of "+w.Name+" only wait for a lock or a change").
@@ -601,6 +601,7 @@ func (p *problem) smallerCollections() edit {
 	}
 	big := p.culprit
 	parts := min(maxShards/max(1, big.Shards), int(p.scaled(float64(max(16, big.Elements/10_000)), 4)))
+	// Readers and writers must agree on the keys, so one workload that cannot use the parts rules out the split.
 	fixed := p.anyOnCulpritKeys(func(w *scenario.Workload) bool {
 		return w.ConsumerProtocol() != nil || w.Kind.Info().Batched || !w.Kind.Accepts("shards") || w.Copies > 1 ||
 			w.Pages != nil || sends(w, isScript)
@@ -630,25 +631,15 @@ func shrinkValues(w *scenario.Workload, factor int64) edit {
 // boundedScripts divides the work of the culprit's script among calls of a few milliseconds. Unless
 // the script visibly works through many elements, only its author knows whether that is possible.
 func (p *problem) boundedScripts() edit {
-	w, longest := p.culprit, 0.0
-	for _, n := range p.outcome.Nodes {
-		for _, call := range n.Calls {
-			if c, ok := wire.ParseCommand(call.Command); ok && isScript(c) {
-				longest = max(longest, call.Longest)
-			}
-		}
-	}
-	calls := min(workloads.MaxCommandsPerOp/max(1, w.Shards), int(longest/p.scaled(5000, 0.25)))
+	const targetMicros = 5000 // of one call; a quarter of that after each time that the mitigation falls short
+	w := p.culprit
+	needed := int(p.longestScriptMicros() / p.scaled(targetMicros, 0.25))
+	calls := min(needed, workloads.MaxCommandsPerOp/max(1, w.Shards))
 	if calls < 2 || w.Kind.Info().Batched || w.Pages != nil {
 		return edit{}
 	}
-	script, divisible := slices.Clone(w.Script), false
-	for i, step := range script {
-		name, count, _ := strings.Cut(step, " ")
-		if n, _ := strconv.Atoi(strings.TrimSpace(count)); n >= bigCollection {
-			script[i], divisible = fmt.Sprint(name, " ", ceilDiv(n, calls)), true
-		}
-	}
+	script, divisible := divideScript(w.Script, calls)
+	// The simulator repeats a command for each of its pages, so the whole job does as much work as before.
 	e := set("script", script).onlyIf(divisible).
 		andIf(w.ScriptTime > 0, "script_time", w.ScriptTime/time.Duration(calls))
 	for _, c := range w.Sent() {
@@ -656,6 +647,31 @@ func (p *problem) boundedScripts() edit {
 	}
 	return p.onCulprit(e).assumingIf(!divisible, "the script does not have to be atomic as a whole").
 		providedIf(divisible && w.Purpose != workloads.PurposeCache, "the script's work can stop at any point")
+}
+
+// longestScriptMicros returns the longest execution time of any script on any node.
+func (p *problem) longestScriptMicros() (longest float64) {
+	for _, n := range p.outcome.Nodes {
+		for _, call := range n.Calls {
+			if c, ok := wire.ParseCommand(call.Command); ok && isScript(c) {
+				longest = max(longest, call.Longest)
+			}
+		}
+	}
+	return longest
+}
+
+// divideScript returns the steps of one of the given number of calls that together do the work of script, and reports
+// whether any step is smaller than before. Only a step with a count of many elements, such as "zrange 5000", can be.
+func divideScript(script []string, calls int) (part []string, isSmaller bool) {
+	part = slices.Clone(script)
+	for i, step := range part {
+		name, count, _ := strings.Cut(step, " ")
+		if n, _ := strconv.Atoi(strings.TrimSpace(count)); n >= bigCollection {
+			part[i], isSmaller = fmt.Sprint(name, " ", ceilDiv(n, calls)), true
+		}
+	}
+	return part, isSmaller
 }
 
 // lighterScript replaces the steps of the culprit's script that visit many elements.
@@ -677,6 +693,7 @@ func (p *problem) lighterScript() edit {
 			changes = append(changes, c.String()+" with "+strings.ToUpper(name))
 		}
 	}
+	// If the scenario states the script's time, other steps would not change it.
 	return p.onCulprit(set("script", script)).onlyIf(changes != nil && w.ScriptTime == 0).
 		describe("replace %s in the script of %s", text.List(slices.Compact(changes)), w.Name)
 }

@@ -129,7 +129,7 @@ var failoverMitigations = []mitigation{{
 		c := &p.Cluster
 		n := c.Replicas.Max() + 1
 		if len(c.Replicas) > 1 && slices.Min(c.Replicas) == 0 {
-			n = max(1, n-1)
+			n = max(1, n-1) // It is enough to bring the shards without replicas up to the others.
 		}
 		// A new replica could survive merely because the event does not name it.
 		escapes := p.anyEvent(func(e *fault.Event) bool { return e.Do == fault.DoPartition || targetsWholeShard(e) })
@@ -158,7 +158,7 @@ var failoverMitigations = []mitigation{{
 	change:   "keep an append-only file on a persistent disk",
 	tradeOff: "the node has to load the file before it serves commands again",
 	apply: func(p *problem) edit {
-		// which loses the page cache
+		// A host crash loses the page cache, and with it all that has not been synced.
 		crashes := p.anyEvent(func(e *fault.Event) bool { return e.Do == fault.DoCrashHost })
 		return set("node.appendonly", true).onlyIf(!p.Node.AppendOnly).
 			alsoIf(crashes && p.Node.AppendFsync != "always", "node.appendfsync", "always",
@@ -246,6 +246,8 @@ var failoverMitigations = []mitigation{{
 		delayed := slices.ContainsFunc(p.outcome.Runs, func(r result.SeedMetrics) bool {
 			return r.Values[metric.OutageLongest.String()] > 1e6*maxFailoverTime(timeout).Seconds()
 		})
+		// A timeout below 5 s risks false failovers, so it takes an SLO that asks for one. If the outage outlasted a
+		// normal failover, the timeout is not what prolonged it.
 		if timeout <= to && !delayed && p.missesFailoverSLO() {
 			to = max(time.Second, timeout/2)
 		}
@@ -356,8 +358,9 @@ func (p *problem) handOver() (all edit) {
 	for _, e := range p.Events {
 		at := time.Duration(e.When.At)
 		mayBePlanned := e.Planned || e.Restarts() && e.Do != fault.DoCrashHost
-		if !mayBePlanned || e.Do == fault.DoRollingRestart || e.When.Never() ||
-			e.When.After != "" || e.When.Alert != nil {
+		// The handover must come first, so the time has to be known. A rolling restart has its own mitigation.
+		hasFixedTime := !e.When.Never() && e.When.After == "" && e.When.Alert == nil
+		if !mayBePlanned || !hasFixedTime || e.Do == fault.DoRollingRestart {
 			continue
 		}
 		var replicas []string
@@ -370,7 +373,7 @@ func (p *problem) handOver() (all edit) {
 			}
 		}
 		if replicas != nil && p.Cluster.NumSentinels() > 0 {
-			replicas = []string{"sentinel 0"}
+			replicas = []string{"sentinel 0"} // SENTINEL FAILOVER goes to a Sentinel, which chooses the replica.
 		}
 		all = all.plus(set("do", "failover").and("at", max(at/2, at-lead)).and("nodes", replicas).
 			under(patch.Event("handover-before-"+e.Name)).
@@ -426,7 +429,7 @@ func (p *problem) spreadPlacement() edit {
 		e, domains = e.tradeOffIf(true, "traffic between zones adds latency and cost"), fmt.Sprintf("%d zones", zones)
 	case p.targets(fault.AtMachine) && c.Machines > 0:
 		machines := max(3, c.Machines)
-		if primaries == 4 {
+		if primaries == 4 { // One of three machines would hold half of them.
 			machines = max(4, machines)
 		}
 		e, domains = e.andIf(machines > c.Machines, "cluster.machines", machines), fmt.Sprintf("%d machines", machines)

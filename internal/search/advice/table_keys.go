@@ -53,6 +53,7 @@ var keyMitigations = []mitigation{{
 	tradeOff: "the keys have to be renamed, and a script or transaction can then use the keys of only one entity",
 	apply: eachCulprit(func(p *problem) edit {
 		tag, users := p.wideTag()
+		// A tag that nobody needs is left to remove-hash-tag, and one that spans entities to split-hash-tag.
 		if !slices.ContainsFunc(users, needsTag) || slices.ContainsFunc(users, mixesEntities) {
 			return edit{}
 		}
@@ -146,6 +147,7 @@ var keyMitigations = []mitigation{{
 				consumers = max(w.Consumers, w.Workers)
 			}
 		}
+		// Each queue needs a consumer of its own.
 		shards := min(consumers/numKeys(p.culprit), p.parts())
 		return p.onCulpritKeys(func(w *scenario.Workload) edit { return p.spreadOver(w, shards) }).
 			onlyIf(shards > 1 && numKeys(p.culprit) < 4*p.Cluster.Primaries && p.Cluster.Primaries > 1).
@@ -172,6 +174,7 @@ var keyMitigations = []mitigation{{
 	change:   "read only from replicas",
 	tradeOff: "a read can miss a recent write, and the problem returns while a replica is down",
 	apply: func(p *problem) edit {
+		// Otherwise the primaries would sit idle, while replica-reads uses them too.
 		hasOtherWork := len(p.Workloads) > 1 || readShare(p.culprit) < 1
 		return p.readFrom(client.FromReplica).
 			onlyIf(isReadHeavy(p.culprit) && hasOtherWork && p.Cluster.Replicas.Max() > 0 && p.Proxy.Pods == 0)
@@ -276,8 +279,9 @@ var keyMitigations = []mitigation{{
 	apply: eachCulprit(func(p *problem) edit {
 		w, interval := p.culprit, roundDuration(p.scaled(0.01, 10))
 		increments := w.Kind == workloads.KindCounter && readShare(w) < 0.5 ||
-			shareOf(w, wire.Command.Accumulates) >= 0.3
+			shareOf(w, wire.Command.Accumulates) >= notableShare
 		return p.onCulprit(set("flush_interval", interval)).
+			// A buffered write takes no time, so workers that never pause would loop without end.
 			onlyIf(increments && w.BatchSize() == 1 && isPaced(w) &&
 				!w.BuffersWrites() && w.WaitReplicas == 0).
 			describe("add up increments in each client process, and send the total every %s", inWords(interval))
@@ -317,13 +321,16 @@ func (p *problem) splitKey() edit {
 	partial := p.anyOnCulpritKeys(func(w *scenario.Workload) bool {
 		return sends(w, isScript) || w.Kind.Info().Batched
 	})
+	// A read of a split string has to visit every part, so splitting one that is mostly read adds load.
+	const mostlyRead = 0.8
+	gainsFromSplit := readShare(w) < mostlyRead || w.Elements > 0
+	canSplitHottest := isSkewed(w) && w.Kind.Accepts("sharded_keys") && w.Elements == 0 && p.is(rule.HotKey)
 	return p.onCulpritKeys(func(w *scenario.Workload) edit {
 		return p.spreadOver(w, parts).andIf(!all, "sharded_keys", numHotKeys(p.culprit))
 	}).
 		assumingIf(partial && w.Purpose != workloads.PurposeRateLimiter,
 			"each script or batch needs only one part of the data").
-		onlyIf(!fixed && (readShare(w) < 0.8 || w.Elements > 0) && p.Cluster.Primaries > 1 &&
-			(all || isSkewed(w) && w.Kind.Accepts("sharded_keys") && w.Elements == 0 && p.is(rule.HotKey))).
+		onlyIf(!fixed && gainsFromSplit && p.Cluster.Primaries > 1 && (all || canSplitHottest)).
 		describe("split %s into %s", p.hottestKeysName(), p.describeParts(parts, "key"))
 }
 
@@ -331,7 +338,7 @@ func (p *problem) splitKey() edit {
 // load, and ends with one for each primary. If the number of primaries may yet change, it is generous.
 func (p *problem) parts() int {
 	switch {
-	case !p.canSpread():
+	case !p.canSpread(): // The parts land on primaries at random, so it takes many to even out the load.
 		return min(maxShards, int(p.scaled(16, 4))*max(1, p.culprit.Shards))
 	case !p.isSized:
 		return min(maxShards, int(p.scaled(float64(max(8, p.Cluster.Primaries, 2*p.culprit.Shards)), 2)))

@@ -34,6 +34,7 @@ var memoryMitigations = []mitigation{{
 			consumed := p.anyWorkload(func(other *scenario.Workload) bool {
 				return sharesKeys(w, other) && other.ConsumerProtocol() != nil
 			})
+			// Trimming below the backlog would delete jobs that still wait.
 			return set("max_length", length).assumingIf(!consumed, "only the newest entries of the stream are needed").
 				onlyIf(p.deepestBacklog(w) < float64(length)).
 				onlyIf(slices.ContainsFunc(w.Executed(), named("xadd")) && (w.MaxLength == 0 || w.MaxLength > 2*length))
@@ -425,6 +426,7 @@ var capacityMitigations = []mitigation{{
 	when:   "a node has more I/O threads than cores",
 	change: "run no more I/O threads than there are cores",
 	apply: func(p *problem) edit {
+		// One core stays free for background work, as in higher-cpu-limit.
 		n := max(1, p.coresPerNode()-1)
 		return set("node.io_threads", n).onlyIf(p.Node.IOThreads > n).describe("reduce io-threads to %d", n)
 	},
@@ -436,6 +438,7 @@ var capacityMitigations = []mitigation{{
 	addsCapacity: true,
 	apply: func(p *problem) edit {
 		cores := p.Node.IOThreads + 1
+		// The limit of a burstable node type is its baseline, which only another type can raise.
 		burstable := p.hasNodeType() && p.Node.Hardware.CPUBaseline > 0
 		return set("node.cpu_limit", cores).
 			onlyIf(!burstable && p.Node.CPULimit > 0 && p.Node.CPULimit < float64(cores)).
@@ -504,7 +507,7 @@ var capacityMitigations = []mitigation{{
 		"must share a hash tag",
 	addsCapacity: true,
 	apply: func(p *problem) edit {
-		n := max(3, p.scaledPrimaries())
+		n := max(3, p.scaledPrimaries()) // With fewer, one failure leaves no majority.
 		return set("cluster.kind", "cluster").and("cluster.primaries", n).
 			andIf(!p.Cluster.Gossip && p.anySends("publish spublish"), "cluster.gossip", true).
 			onlyIf(!p.isCluster() && p.Cluster.Primaries == 1 && !p.anyWorkload(isAtomic) &&
@@ -659,11 +662,13 @@ func (p *problem) largerNode() edit {
 	}
 	for _, n := range p.outcome.Nodes {
 		if p.is(rule.Bandwidth, rule.BandwidthCredits) {
-			needed = max(needed, n.BytesIn/0.8, n.BytesOut/0.8)
+			// A node that bursts transfers more than its baseline, so a multiple of that may still be too little.
+			const maxUtilization = 0.8
+			needed = max(needed, n.BytesIn/maxUtilization, n.BytesOut/maxUtilization)
 		}
 	}
 	if p.is(rule.CPUThrottling) {
-		needed = max(needed, 1)
+		needed = max(needed, 1) // a whole core for the main thread
 	}
 	engine, family := p.Cluster.Engine(), all.Sizes(current)
 	fallsShort := func(t *catalog.NodeType) bool {
