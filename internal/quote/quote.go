@@ -4,7 +4,6 @@
 package quote
 
 import (
-	"fmt"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -28,26 +27,6 @@ func TOML(v any) string {
 // that is not a valid bare key.
 func TOMLKey(parts ...string) string {
 	return strings.ToValidUTF8(toml.Key(parts).String(), "\uFFFD")
-}
-
-// TOMLf is like [fmt.Sprintf], except that %q writes a TOML string instead of a
-// Go string. The two differ: Go has escapes such as \a and \v that TOML lacks.
-func TOMLf(format string, args ...any) string {
-	wrapped := make([]any, len(args))
-	for i, arg := range args {
-		wrapped[i] = tomlArg{arg}
-	}
-	return fmt.Sprintf(format, wrapped...)
-}
-
-type tomlArg struct{ value any }
-
-func (a tomlArg) Format(f fmt.State, verb rune) {
-	if verb == 'q' {
-		fmt.Fprint(f, TOML(fmt.Sprint(a.value)))
-		return
-	}
-	fmt.Fprintf(f, fmt.FormatString(f, verb), a.value)
 }
 
 // Comment returns s with line breaks, other control characters and invalid

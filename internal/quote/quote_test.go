@@ -3,7 +3,6 @@ package quote
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/BurntSushi/toml"
 )
@@ -19,7 +18,7 @@ func FuzzTOML(f *testing.F) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		doc := TOMLf("%s = %q # %s\n", TOMLKey(text), text, Comment(text))
+		doc := TOMLKey(text) + " = " + TOML(text) + " # " + Comment(text) + "\n"
 		var got map[string]string
 		_, err := toml.Decode(doc, &got)
 		if want := strings.ToValidUTF8(text, "\uFFFD"); err != nil || len(got) != 1 || got[want] != want {
@@ -29,8 +28,8 @@ func FuzzTOML(f *testing.F) {
 }
 
 func TestTOMLLiterals(t *testing.T) {
-	got := TOMLf("%s %s %s %q %.1f", TOML([]string{"a", "\a"}), TOML([]int(nil)), TOML(true), time.Second, 0.25)
-	if want := `["a", "\u0007"] [] true "1s" 0.2`; got != want {
+	got := TOML([]string{"a", "\a"}) + " " + TOML([]int(nil)) + " " + TOML(true)
+	if want := `["a", "\u0007"] [] true`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

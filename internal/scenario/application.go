@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/quote"
+	"hotslot/internal/patch"
 	"hotslot/internal/scenario/application"
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/text"
@@ -135,10 +135,8 @@ func (b *binder) application(name string, t *value, s *Settings, limit int, into
 		w.Name = name + "-" + w.Name
 		into.set(w.Name, generated)
 		a.keys[w.Name], a.patterns[w.Name] = w.Keys, w.Pattern
-		a.TOML += "\n[workload." + w.Name + "]\n"
-		for _, key := range generated.table().keys {
-			a.TOML += fmt.Sprintf("%-10s = %s\n", key, generated.get(key).inline())
-		}
+		settings, _ := generated.ordered().(patch.Patch)
+		a.TOML += "\n" + patch.TOML(patch.Table{Path: patch.Workload(w.Name), Settings: settings, IsAligned: true})
 	}
 	a.describe(m, declarations)
 	a.keyspaces = m.Keyspaces()
@@ -204,10 +202,11 @@ func (a *Application) describe(m *application.Model, declarations map[string]*va
 	for i := range t.Patterns {
 		p := &t.Patterns[i]
 		_, isDeclared := a.KeyPatterns[p.Name]
+		path := patch.Key("patterns", p.Name)
 		if inherited := declarations[p.Name]; inherited != nil && !isDeclared {
-			p.Declaration = quote.TOMLKey("patterns", p.Name) + " = " + inherited.inline()
+			p.Declaration = patch.Change{Path: path, Value: inherited.ordered()}.Line()
 		} else if p.Guessed {
-			p.Declaration = fmt.Sprintf("%s = { count = %d }", quote.TOMLKey("patterns", p.Name), p.Keys)
+			p.Declaration = patch.Change{Path: path, Value: patch.Set("count", p.Keys)}.Line()
 		}
 	}
 	a.Traffic = t
