@@ -1,0 +1,54 @@
+package lab
+
+import (
+	"testing"
+
+	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
+	"hotslot/result"
+)
+
+// Whatever a scenario states, each kind of run must be a valid variant of it.
+func TestEveryKindOfRunIsValid(t *testing.T) {
+	for _, dir := range []string{"../../../scenarios", "../../../testdata/scenarios"} {
+		tier.Files(t, dir, "*.toml", func(t *testing.T, file string) {
+			s, err := scenario.Read(file, scenario.Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, strategy := range s.Strategies {
+				checkKinds(t, Version{s, scenario.Variant{Base: strategy.Name}})
+			}
+		})
+	}
+}
+
+func checkKinds(t *testing.T, v Version) {
+	plain, err := NewTrial(v.Scenario, v.Variant)
+	if err != nil {
+		t.Fatal(err)
+	}
+	healthy, err := v.healthy()
+	if err != nil {
+		t.Fatalf("%s without its events: %v", v.Base, err)
+	}
+	all := []Trial{plain.Normal(), plain.Normal().WithMargin(), plain.Lasting(3 * plain.Settings().Duration)}
+	if !plain.Settings().Cluster.BalancesLoad() { // That takes a pilot run.
+		short, _ := New(Options{}).Shortened(healthy.Normal())
+		all = append(all, short)
+	}
+	if !healthy.states("cluster.gossip") {
+		for _, loss := range []result.Loss{result.PrimaryLoss, result.ZoneLoss, result.HostLoss} {
+			runs, err := probes(healthy, loss)
+			if err != nil {
+				t.Errorf("%s, loss of a %s: %v", v.Base, loss, err)
+			}
+			all = append(all, runs...)
+		}
+	}
+	for _, trial := range all {
+		if _, err := trial.load(); err != nil {
+			t.Errorf("%s, %s run: %v", v.Base, trial.kind, err)
+		}
+	}
+}
