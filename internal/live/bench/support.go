@@ -171,7 +171,8 @@ func (b *Bench) unsupportedSettings(strategy *scenario.Strategy, nodes shape) (p
 			leftOut = append(leftOut, result.BenchOmission{Name: string(c.Path)})
 		}
 	}
-	kept = append(kept, nodes.patch()...)
+	// A table cannot be reset if something in it is set afterward, as the simulation does with the connections.
+	kept = append(kept, nodes.patch().Set("client.connections", 1).Set("node.costs.speed", 1)...)
 	var p patch.Patch
 	for _, c := range resets {
 		// A table such as [origin] has an effect even if it is empty, so it must go with its last setting.

@@ -1,11 +1,17 @@
 package bench
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
+	"hotslot/result"
+	"hotslot/sim/slots"
 	"hotslot/workloads"
 )
 
@@ -74,5 +80,37 @@ func TestSimulationLeavesOutWhatIsNotSent(t *testing.T) {
 	got := fmt.Sprint(s.Cluster.MaxNodes(), s.Client.Timeout, len(s.Workloads), s.Workloads[1].Rate, s.Workloads[1].Mix)
 	if want := "2 0s 2 75 [{get 1}]"; got != want {
 		t.Errorf("nodes, timeout, workloads, rate and mix are %s, want %s", got, want)
+	}
+}
+
+func TestScriptKeepsWhatCanBeSent(t *testing.T) {
+	b, err := planOnTwoPrimaries(t, `workload.w = { kind = "keys", keys = "k:%d", rate = "100/s", `+
+		`mix = { get = 0.5, eval = 0.5 }, script = ["incr", "keys"] }`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w := b.strategies[0].Settings.Workloads[0]
+	if got := fmt.Sprint(b.Plan.LeftOut, w.Script, w.Rate); got != "[{workload.w.script.keys }] [incr] 100" {
+		t.Errorf("the omissions, the script and the rate are %s", got)
+	}
+}
+
+// The only client setting is left out, and must not return when the simulation sets others.
+func TestSimulationKeepsSettingsOut(t *testing.T) {
+	b, err := planOnTwoPrimaries(t, `client.timeout = "1s"
+		workload.w = { kind = "counter", key = "k", rate = "100/s" }`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	b.cluster = &cluster{owners: slots.Even(2), shards: make([][]*node, 2)}
+	var timeout time.Duration
+	b.options.Lab = lab.New(lab.Options{
+		Simulate: func(ctx context.Context, s *scenario.Scenario, o experiment.Options) (*result.Result, error) {
+			timeout = s.Strategies[0].Settings.Client.Timeout
+			return experiment.Run(ctx, s, o)
+		},
+	})
+	if _, err := b.simulate(t.Context(), b.strategies[0].variant, 1, 1); err != nil || timeout != 0 {
+		t.Errorf("got a timeout of %v and the error %v", timeout, err)
 	}
 }

@@ -140,14 +140,18 @@ func canSend(s *scenario.Workload, c wire.Command) bool {
 // Unsupported returns the commands in the script and the mix of s that cannot be sent, and their paths in s, such as
 // "mix.publish".
 func Unsupported(s *scenario.Workload) (commands []wire.Command, paths []string) {
-	for _, call := range s.Described().Calls {
-		if !canSend(s, call.Command) {
+	rest := *s // A script can be sent as long as some of its commands can.
+	rest.Script = nil
+	for i, call := range s.Described().Calls {
+		if canSend(s, call.Command) {
+			rest.Script = append(rest.Script, s.Script[i])
+		} else {
 			commands = append(commands, call.Command)
 			paths = append(paths, "script."+strings.ToLower(call.Command.String()))
 		}
 	}
 	for _, share := range s.Mix {
-		if c, _ := s.Lookup(share.Command); !canSend(s, c) {
+		if c, _ := s.Lookup(share.Command); !canSend(&rest, c) {
 			commands = append(commands, c)
 			paths = append(paths, "mix."+share.Command)
 		}
