@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/text"
@@ -32,7 +33,7 @@ var faultActions = map[string]fault.Do{figure.Kill: fault.DoKill, figure.Isolate
 func eventName(action int) string { return fmt.Sprint("action-", action+1) }
 
 // scheduleActions returns the settings that add actions to s, and make the run long enough for their effects.
-func scheduleActions(s *scenario.Settings, actions []figure.Action) (set []string, err error) {
+func scheduleActions(s *scenario.Settings, actions []figure.Action) (set patch.Patch, err error) {
 	if len(actions) > maxActions {
 		return nil, fmt.Errorf("a run can have at most %d actions. Step back, or start over", maxActions)
 	}
@@ -61,19 +62,19 @@ func scheduleActions(s *scenario.Settings, actions []figure.Action) (set []strin
 			}
 			continue
 		}
-		event := fmt.Sprintf("at = '%dns', do = %q, node = %q", a.At, faultActions[a.Do], a.Node)
+		event := patch.Set("at", a.At).Set("do", faultActions[a.Do]).Set("node", a.Node)
 		restores := func(b figure.Action) bool { return b.Do == figure.Restore && b.Node == a.Node }
 		if j := slices.IndexFunc(actions[i:], restores); j >= 0 {
-			event += fmt.Sprintf(", for = '%dns'", actions[i+j].At-a.At)
+			event = event.Set("for", actions[i+j].At-a.At)
 			if a.Do == figure.Kill {
-				event += ", keep_data = true"
+				event = event.Set("keep_data", true)
 			}
 		}
-		set = append(set, fmt.Sprintf("event.%s={%s}", eventName(i), event))
+		set = set.Set(patch.Event(eventName(i)), event)
 	}
 	// Below a node timeout of one second, elections are not retried any sooner.
 	end := last + settleTimeouts*max(s.Cluster.NodeTimeout, time.Second)
-	return append(set, "warmup=0s", fmt.Sprintf("duration=%dms", end.Milliseconds())), nil
+	return set.Set("warmup", time.Duration(0)).Set("duration", end.Truncate(time.Millisecond)), nil
 }
 
 // failoverView replays the timeline of a run as steps. It expects view.Actions to be set.

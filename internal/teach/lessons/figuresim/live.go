@@ -4,12 +4,14 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
+	"hotslot/internal/patch"
+	"hotslot/internal/scenario"
 	"hotslot/internal/text"
 	"hotslot/reports/page/figure"
 	"hotslot/result"
+	"hotslot/workloads"
 )
 
 // maxSliderSteps limits the number of positions of a slider.
@@ -31,16 +33,23 @@ type liveSpec struct {
 
 // A sliderSpec gives a setting the values from Min to Max, each followed by Unit.
 type sliderSpec struct {
-	Label, Setting, Unit    string
+	Label, Unit             string
+	Setting                 patch.Path
 	Min, Max, Step, Initial int
 
 	// Steps, if set, is the setting that schedules changes to the rate in Setting. The slider then
 	// changes the rate at the moment shown, so the reader sees what happens to an existing queue.
-	Steps string
+	Steps patch.Path
 }
 
 // value returns the value of the setting at a position of the slider, starting at 0.
-func (s *sliderSpec) value(position int) string { return fmt.Sprint(s.Min+position*s.Step, s.Unit) }
+func (s *sliderSpec) value(position int) any {
+	n := s.Min + position*s.Step
+	if s.Unit == "" {
+		return n
+	}
+	return fmt.Sprint(n, s.Unit)
+}
 
 func (s *sliderSpec) initialPosition() int { return (s.Initial - s.Min) / s.Step }
 
@@ -123,18 +132,10 @@ type Step struct {
 	Position int           `json:"position"`
 }
 
-// workload returns the TOML table of a workload that sends the reader's request.
-func (c *Changes) workload() string {
-	return fmt.Sprintf(`
-[workload.%s]
-kind    = "burst"
-command = "get"
-keys    = %q
-count   = 1
-size    = 1
-from    = "%dns"
-every   = "1h"
-`, readerWorkload, c.Send, c.From)
+// workload returns the patch that adds a workload for the reader's request.
+func (c *Changes) workload() patch.Patch {
+	once := patch.Set("kind", workloads.KindBurst).Set("size", 1).Set("from", c.From).Set("every", time.Hour)
+	return patch.Set(patch.Workload(readerWorkload), once.Set("command", "get").Set("keys", c.Send).Set("count", 1))
 }
 
 // A Request asks for a view that was not recorded. The browser engine receives it as JSON.
@@ -161,13 +162,10 @@ func (b *Builder) View(req *Request) (*figure.View, error) {
 		}
 		selected = combine(selected, options[req.Selection[i]:][:1])
 	}
-	if req.Send != "" { // A setting can change a workload, but cannot add one.
-		b = NewBuilder(b.ctx, b.dir, b.file, b.source+req.workload(), b.options)
-	}
 	return b.view(spec, selected[0], &req.Changes, new(figure.Figure))
 }
 
-// apply returns v with the settings that express the changes other than c.Send, and
+// apply returns v with the settings that express the changes, and
 // records the resulting primaries, slots and actions in view.
 func (b *Builder) apply(spec *figureSpec, v Variant, c *Changes, view *figure.View) (Variant, error) {
 	if !spec.isLive() {
@@ -178,19 +176,22 @@ func (b *Builder) apply(spec *figureSpec, v Variant, c *Changes, view *figure.Vi
 		return v, err
 	}
 	settings := &s.Strategies[0].Settings
-	var set []string
+	var set patch.Patch
+	if c.Send != "" {
+		set = c.workload()
+	}
 	for i, slider := range spec.Slider {
 		position, isMoved := c.Sliders[i]
 		if !isMoved {
 			position = slider.initialPosition()
 		}
-		set = append(set, slider.Setting+"="+slider.value(position))
-		var steps []string
+		set = set.Set(slider.Setting, slider.value(position))
+		var steps []patch.Patch
 		for _, step := range c.Steps {
-			steps = append(steps, fmt.Sprintf("{ at = '%dns', rate = %q }", step.At, slider.value(step.Position)))
+			steps = append(steps, patch.Set("at", step.At).Set("rate", slider.value(step.Position)))
 		}
 		if steps != nil {
-			set = append(set, slider.Steps+"=["+strings.Join(steps, ", ")+"]")
+			set = set.Set(slider.Steps, steps)
 		}
 	}
 	if len(spec.Actions) > 0 {
@@ -206,16 +207,16 @@ func (b *Builder) apply(spec *figureSpec, v Variant, c *Changes, view *figure.Vi
 	}
 	view.Primaries = settings.Cluster.Primaries + max(0, c.Added)
 	if c.Added > 0 {
-		set = append(set, fmt.Sprint("cluster.primaries=", view.Primaries))
+		set = set.Set("cluster.primaries", view.Primaries)
 	}
 	if len(spec.Move) > 0 {
 		view.Placement, err = place(settings, spec.Move, c.Owners, view.Primaries)
 		if err != nil {
 			return v, err
 		}
-		set = append(set, "cluster.slots="+formatSlots(view.Placement, view.Primaries))
+		set = set.Merge(scenario.SetSlots(ownersOf(view.Placement), view.Primaries))
 	}
-	return v.with(Variant{Set: set}), nil
+	return v.with(Variant{Set: set.Strings()}), nil
 }
 
 // describeSent says what happened to the reader's request.

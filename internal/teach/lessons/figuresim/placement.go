@@ -66,24 +66,13 @@ func measureLoads(r *Run, p *figure.Placement) {
 	}
 }
 
-// formatSlots returns p as a value of the setting cluster.slots.
-func formatSlots(p *figure.Placement, primaries int) string {
+// ownersOf returns the owner of each slot in p.
+func ownersOf(p *figure.Placement) *slots.Table {
 	table := *slots.Even(p.Sharing)
 	for _, t := range p.Tenants {
 		if t.Slot != nil {
 			table[t.Slot.Number] = slots.Owner(t.Slot.Owner)
 		}
 	}
-	var lists []string
-	for primary := range primaries {
-		var ranges []string
-		for _, r := range slots.Ranges(&table, slots.Owner(primary)) {
-			ranges = append(ranges, r.String())
-		}
-		if len(ranges) == 0 {
-			ranges = []string{"none"}
-		}
-		lists = append(lists, fmt.Sprintf("%q", strings.Join(ranges, ", ")))
-	}
-	return "[" + strings.Join(lists, ", ") + "]"
+	return &table
 }
