@@ -258,6 +258,21 @@ func TestCompareFailures(t *testing.T) {
 	}
 }
 
+// A killed process refuses connections, but only a timeout reveals a silent host.
+func TestCompareSilentHost(t *testing.T) {
+	const text = `
+duration = "200ms"
+cluster = { primaries = 3, replicas = 1, node_timeout = "1s" }
+client = { processes = 2, timeout = "200ms", refresh_on_error = true }
+slo = ["recovery_time < 8s"]
+workload.w = { kind = "keys", keys = "product:%d", count = 1000, rate = "200/s" }`
+	dir := t.TempDir()
+	a, b := write(t, dir, "a.toml", text), write(t, dir, "b.toml", strings.Replace(text, `timeout = "200ms", `, "", 1))
+	got := wantStatus(t, exitFailed, "compare --format markdown "+a+" "+b)
+	contains(t, "the report", got.out, "Failed: no recovery", "the busiest primary's host", "recovery from host loss")
+	wantStatus(t, exitPassed, "compare "+b+" "+a)
+}
+
 // A rename moves popular keys into or out of the zone that the scenario's own event hits.
 func TestCompareRenameUnderFault(t *testing.T) {
 	const failing = zoned + `event.az = { at = "100ms", do = "crash-host", node = "zone 0" }`

@@ -37,7 +37,7 @@ func checkKinds(t *testing.T, v Version) {
 		short, _ := New(Options{}).Shortened(healthy.Normal())
 		all = append(all, short)
 	}
-	if !healthy.states("cluster.gossip") {
+	if !healthy.states("cluster.gossip") && healthy.Settings().Cluster.GridMembers() == 0 {
 		for _, loss := range []result.Loss{result.PrimaryLoss, result.ZoneLoss, result.HostLoss} {
 			runs, err := probes(healthy, loss)
 			if err != nil {

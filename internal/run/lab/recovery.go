@@ -30,7 +30,7 @@ type Version struct {
 // CompareRecoveries probes how the earlier and the later version recover at a light load, without their own events,
 // and compares them with the seeds of the later one. It returns a change for the loss of the busiest primary's
 // process, one for the worst zone unless neither version has several, and one for the loss of that primary's host.
-// It returns nil if either version turns off failure detection.
+// It returns nil if either version turns off failure detection, or is a data grid, whose failover is not simulated.
 //
 // The tolerance is the allowed slowdown, such as 0.3 for 30%; at least 25% is always allowed. Errors are those of
 // [Lab.Run], or [scenario.Errors] if a failure cannot be added to a scenario.
@@ -44,7 +44,7 @@ func (l *Lab) CompareRecoveries(ctx context.Context, versions [2]Version, tolera
 		if err != nil {
 			return nil, err
 		}
-		if healthy.states("cluster.gossip") && !healthy.Settings().Cluster.Gossip {
+		if c := &healthy.Settings().Cluster; healthy.states("cluster.gossip") && !c.Gossip || c.GridMembers() > 0 {
 			return nil, nil
 		}
 		for _, c := range comparisons {

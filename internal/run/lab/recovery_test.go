@@ -71,3 +71,11 @@ func TestFirstSeedDoesNotDecide(t *testing.T) {
 		}
 	}
 }
+
+func TestGridHasNoRecoveries(t *testing.T) {
+	grid := Version{Scenario: parse(t, `cluster.kind = "hazelcast"
+workload.w = { kind = "counter", key = "k", rate = "1k/s" }`)}
+	if got, err := New(Options{}).CompareRecoveries(t.Context(), [2]Version{grid, grid}, 0); got != nil || err != nil {
+		t.Errorf("got %v, %v", got, err)
+	}
+}
