@@ -71,7 +71,7 @@ func knobPhrase(to, from *result.Strategy, path string) string {
 func knobFor(s *result.Strategy, path string) result.Knob {
 	if s.Playback != nil {
 		for _, l := range s.Playback.Knobs {
-			if l.Path == strings.TrimSuffix(path, ".entries") {
+			if string(l.Path) == strings.TrimSuffix(path, ".entries") {
 				return l
 			}
 		}

@@ -56,7 +56,7 @@ func explainRecovery(r result.Recovery, changed []result.SettingChange) string {
 	}
 	for _, s := range r.Cause.Settings {
 		isChanged := slices.ContainsFunc(changed, func(c result.SettingChange) bool {
-			return strings.HasSuffix(c.Path, s.Path) // It may belong to a strategy.
+			return strings.HasSuffix(c.Path, string(s.Path)) // It may belong to a strategy.
 		})
 		if isChanged || s.Path == "cluster.placement" || !r.Recovered && !r.Unserved {
 			return ": " + s.Message

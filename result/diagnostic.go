@@ -3,6 +3,8 @@ package result
 import (
 	"fmt"
 	"slices"
+
+	"hotslot/internal/patch"
 )
 
 // A Diagnostic is one thing that a diagnostic rule found in a strategy's runs: the cause of a
@@ -69,8 +71,8 @@ type Rule string
 // A Contributor is a setting that turns a trigger into an outage, determines its length, or
 // multiplies the load.
 type Contributor struct {
-	Path    string `json:"path"`    // such as "cluster.node_timeout"
-	Message string `json:"message"` // one clause that gives its value and its effect
+	Path    patch.Path `json:"path"`    // such as "cluster.node_timeout"
+	Message string     `json:"message"` // one clause that gives its value and its effect
 }
 
 // An Area is a part of the simulated system.

@@ -3,6 +3,8 @@ package result
 import (
 	"math"
 	"slices"
+
+	"hotslot/internal/patch"
 )
 
 // Evidence says how well a scenario is backed by measurements of a real cluster. The importer
@@ -59,9 +61,9 @@ type Input struct {
 
 // A Case is one possible value of an unknown [Input].
 type Case struct {
-	Name    string   `json:"name" toml:"name" about:"clause that describes the case, such as \"one key gets that load\""`
-	Set     []string `json:"set,omitempty" toml:"set" about:"settings that make the scenario this case, as path=value; strategies apply on top of them"`
-	Answers []Answer `json:"answers,omitempty"` // empty if the case was not simulated
+	Name    string      `json:"name" toml:"name" about:"clause that describes the case, such as \"one key gets that load\""`
+	Set     patch.Patch `json:"set,omitempty" toml:"set" about:"settings that make the scenario this case, as path=value; strategies apply on top of them"`
+	Answers []Answer    `json:"answers,omitempty"` // empty if the case was not simulated
 }
 
 // An Answer is what a command concludes about one strategy in one [Case].
@@ -115,7 +117,7 @@ func (c *Capacity) Answers() (all []Answer) {
 // AskEachCase stores the answers to one question in every case. The scenario as written has the
 // given answers, and ask is called with the settings of each other case. It returns the first
 // error from ask, and then leaves that input's cases unanswered.
-func (e *Evidence) AskEachCase(asWritten []Answer, ask func(set []string) ([]Answer, error)) (err error) {
+func (e *Evidence) AskEachCase(asWritten []Answer, ask func(set patch.Patch) ([]Answer, error)) (err error) {
 	e.Inputs = slices.Clone(e.Inputs) // They are shared with the scenario.
 	for i := range e.Inputs {
 		cases := slices.Clone(e.Inputs[i].Cases)

@@ -1,5 +1,7 @@
 package result
 
+import "hotslot/internal/patch"
+
 // A Playback holds details of the first seed's run for visualization: queues, slot
 // ownership, and the paths of individual operations and packets. A result has one only
 // if it was requested.
@@ -121,17 +123,17 @@ const (
 
 // A Knob is a setting that the HTML report offers as a slider or switch.
 type Knob struct {
-	Path        string  `json:"path"`                  // such as "cluster.primaries"
-	Name        string  `json:"name"`                  // display label
-	Instruction string  `json:"instruction,omitempty"` // the change as an instruction, with %s for the new value
-	Singular    string  `json:"singular,omitempty"`    // replaces Instruction if the new value is 1
-	Value       float64 `json:"value"`                 // current value
-	Low         float64 `json:"low"`                   // Low and High bound the range worth trying
-	High        float64 `json:"high"`
-	Unit        string  `json:"unit,omitempty"`     // "/s", "s", or empty for a plain number
-	On          string  `json:"on,omitempty"`       // for a switch, the setting's value when Value is 1
-	Off         string  `json:"off,omitempty"`      // for a switch, the setting's value when Value is 0
-	Advanced    bool    `json:"advanced,omitempty"` // it is hidden until the user asks for more settings
+	Path        patch.Path `json:"path"`                  // such as "cluster.primaries"
+	Name        string     `json:"name"`                  // display label
+	Instruction string     `json:"instruction,omitempty"` // the change as an instruction, with %s for the new value
+	Singular    string     `json:"singular,omitempty"`    // replaces Instruction if the new value is 1
+	Value       float64    `json:"value"`                 // current value
+	Low         float64    `json:"low"`                   // Low and High bound the range worth trying
+	High        float64    `json:"high"`
+	Unit        string     `json:"unit,omitempty"`     // "/s", "s", or empty for a plain number
+	On          string     `json:"on,omitempty"`       // for a switch, the setting's value when Value is 1
+	Off         string     `json:"off,omitempty"`      // for a switch, the setting's value when Value is 0
+	Advanced    bool       `json:"advanced,omitempty"` // it is hidden until the user asks for more settings
 }
 
 // SlotLevels is the highest level in [Playback.SlotCPU]. Level n means that the slot

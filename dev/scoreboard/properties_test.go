@@ -231,7 +231,8 @@ rate = "1000/s"
 		if err != nil {
 			t.Fatal(err)
 		}
-		c, err := capacity.NewSearcher(lab.New(lab.Options{Operations: lab.DefaultOperations}), s).MaxThroughput(t.Context(), capacity.Query{})
+		c, err := capacity.NewSearcher(lab.New(lab.Options{Operations: lab.DefaultOperations}), s).
+			MaxThroughput(t.Context(), capacity.Query{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/scenario/catalog"
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
@@ -163,6 +164,8 @@ func (b *binder) set(v *value, field reflect.Value, s *schema.Setting) {
 		}
 	case *workloads.Popularity:
 		parseText(b, v, p, parsePopularity)
+	case *patch.Change:
+		parseText(b, v, p, patch.Parse)
 	case *fault.Selector:
 		parseText(b, v, p, ParseSelector)
 	case *[]slots.Range:

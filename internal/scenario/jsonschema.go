@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
 	"hotslot/sim/client"
@@ -92,7 +93,7 @@ func property(s *schema.Setting, t reflect.Type) object {
 			return short("string", "object")
 		}
 		return object{"type": []string{"string", "integer"}, "maximum": 0} // only 0 may be written without a unit
-	case reflect.TypeFor[[]slots.Range]():
+	case reflect.TypeFor[[]slots.Range](), reflect.TypeFor[patch.Change]():
 		return text
 	case reflect.TypeFor[[]workloads.Share](), reflect.TypeFor[[]fault.PlacementOverride](),
 		reflect.TypeFor[client.RefreshTriggers]():

@@ -5,26 +5,28 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"hotslot/internal/patch"
 )
 
-// checkOverrides compares what a strategy sets itself (patch) with its final
+// checkOverrides compares what a strategy sets itself (own) with its final
 // settings, after command-line overrides.
 //
 // Overriding a value from [vary] is an error, because the strategy's name would
 // state a value that it no longer has. Overriding one of the strategy's own
 // settings is allowed, but is recorded for [Scenario.Overrides].
-func (l *loader) checkOverrides(strategy string, patch, final *value, path string) {
-	if isTable(patch) {
-		for _, key := range patch.table().keys {
-			l.checkOverrides(strategy, patch.get(key), final, joinPath(path, key))
+func (l *loader) checkOverrides(strategy string, own, final *value, path string) {
+	if isTable(own) {
+		for _, key := range own.table().keys {
+			l.checkOverrides(strategy, own.get(key), final, joinPath(path, key))
 		}
 		return
 	}
 	now := final.find(path)
-	if now == patch || now != nil && reflect.DeepEqual(now.data, patch.data) {
+	if now == own || now != nil && reflect.DeepEqual(now.data, own.data) {
 		return
 	}
-	if !strings.HasPrefix(patch.path, "vary.") {
+	if !strings.HasPrefix(own.path, "vary.") {
 		l.scenario.overridden = append(l.scenario.overridden, override{path, strategy})
 		return
 	}
@@ -71,6 +73,6 @@ func (s *Scenario) Overrides() (warnings []string) {
 
 // Sweeps reports whether [vary] sweeps the setting at path, or a setting in the
 // table at path.
-func (s *Scenario) Sweeps(path string) bool {
-	return slices.ContainsFunc(s.sweeps, func(swept string) bool { return strings.HasPrefix(swept+".", path+".") })
+func (s *Scenario) Sweeps(path patch.Path) bool {
+	return slices.ContainsFunc(s.sweeps, func(swept string) bool { return path.Contains(patch.Path(swept)) })
 }

@@ -28,21 +28,24 @@ func (l *loader) resolveBasisNames() {
 			names[alias] = name
 		}
 	}
-	resolve := func(paths []string) {
-		for i, path := range paths {
-			parts := strings.SplitN(path, ".", 3)
-			if len(parts) > 1 && parts[0] == "workload" && names[parts[1]] != "" {
-				parts[1] = names[parts[1]]
-				paths[i] = strings.Join(parts, ".")
-			}
+	resolve := func(path string) string {
+		parts := strings.SplitN(path, ".", 3)
+		if len(parts) > 1 && parts[0] == "workload" && names[parts[1]] != "" {
+			parts[1] = names[parts[1]]
 		}
+		return strings.Join(parts, ".")
 	}
 	b := &l.scenario.Basis
-	resolve(b.Measured)
-	resolve(b.Guessed)
+	for _, paths := range [][]string{b.Measured, b.Guessed} {
+		for i := range paths {
+			paths[i] = resolve(paths[i])
+		}
+	}
 	for _, in := range b.Inputs {
 		for _, c := range in.Cases {
-			resolve(c.Set)
+			for i := range c.Set {
+				c.Set[i].Path = patch.Path(resolve(string(c.Set[i].Path)))
+			}
 		}
 	}
 }

@@ -74,7 +74,7 @@ func (p *document) writeBasis(e result.Evidence) {
 		for _, c := range in.Cases {
 			p.startTable("basis.inputs.cases").IsElement = true
 			p.set("basis.inputs.cases.name", c.Name, "")
-			setList(p, "basis.inputs.cases.set", c.Set, "")
+			setList(p, "basis.inputs.cases.set", c.Set.Strings(), "")
 		}
 	}
 	for _, s := range e.Symptoms {

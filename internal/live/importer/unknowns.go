@@ -61,7 +61,7 @@ func (d *Draft) AssessKeys() Assessment {
 			a.Detail = "no source shows which keys get the load"
 			oneKey := patch.Set("keys", []string{unknownKey}).Under(patch.Workload(rest.Name))
 			a.Cases = []result.Case{
-				{Name: "all keys are equally popular"}, {Name: "one key gets the load", Set: oneKey.Strings()},
+				{Name: "all keys are equally popular"}, {Name: "one key gets the load", Set: oneKey},
 			}
 		}
 	}
@@ -77,7 +77,7 @@ func (d *Draft) assessExcess(work []Workload) Assessment {
 	owner := func(w Workload) *evidence.Node { return d.Primaries()[d.Owners()[w.firstSlot()]] }
 	for _, w := range work {
 		set := func(c *result.Case, path patch.Path, value any) {
-			c.Set = append(c.Set, patch.Set(path, value).Under(patch.Workload(w.Name)).Strings()...)
+			c.Set = append(c.Set, patch.Set(path, value).Under(patch.Workload(w.Name))...)
 		}
 		set(&oneSlot, "keys", "{"+w.Keys[0]+"}:%d")
 		set(&oneSlot, "count", int(max(spreadKeys, min(maxKeys, maxBytes/max(1, w.ValueSize)))))

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/patch"
 	"hotslot/internal/rule"
 	"hotslot/internal/run/collect"
 	"hotslot/internal/text"
@@ -321,7 +322,7 @@ func (f *finding) fullCoverage(p *pass) *finding {
 
 // failureTimeout returns how long a node must be unreachable to be considered down, with the setting
 // and its name in the server's configuration.
-func (p *pass) failureTimeout() (d time.Duration, path, name string) {
+func (p *pass) failureTimeout() (d time.Duration, path patch.Path, name string) {
 	d = collect.FailureTimeout(p.cl)
 	if len(p.cl.Sentinels) > 0 {
 		return d, "cluster.down_after", "down-after-milliseconds"
@@ -375,7 +376,7 @@ func detectNodeDown(p *pass) {
 		add(replaced && p.cl.Outage.Uncovered > 0, "; some slots are not served when the run ends")
 	for _, i := range o.events {
 		if e := &p.cl.Config.Events[i]; e.Do == fault.DoRollingRestart && !e.Handover {
-			f.setting(true, "event."+e.Name+".handover",
+			f.setting(true, patch.Event(e.Name).Join("handover"),
 				"the rolling restart stops each primary in turn without first failing over to its "+
 					"replica (handover is false)")
 		}

@@ -419,7 +419,7 @@ func (f *finding) readsOnReplicas(t *thread) *finding {
 // coldCache names the setting that makes every process fetch a popular key many times at once.
 func (f *finding) coldCache(p *pass) *finding {
 	path := p.findCache(p.workloadsOf(f), func(c *cache.Config) bool { return !c.Coalesces() })
-	return f.setting(path != "" && len(f.Refs(result.KeyRef)) > 0, path+".coalesce",
+	return f.setting(path != "" && len(f.Refs(result.KeyRef)) > 0, path.Join("coalesce"),
 		"while a local cache is cold, every concurrent miss in the %s processes fetches the key again "+
 			"(%s.coalesce is off)", p.cl.Config.Client.Processes, path)
 }

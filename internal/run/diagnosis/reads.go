@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"slices"
 
+	"hotslot/internal/patch"
 	"hotslot/result"
 	"hotslot/sim/cache"
 	"hotslot/sim/client"
@@ -18,13 +19,13 @@ func (p *pass) workloadsOf(f *finding) []client.Workload {
 
 // findReadFrom returns the first read policy of the given workloads that satisfies matches, and the path of
 // the setting that it comes from. The path is "" if there is none.
-func (p *pass) findReadFrom(all []client.Workload, matches func(client.ReadFrom) bool) (client.ReadFrom, string) {
+func (p *pass) findReadFrom(all []client.Workload, matches func(client.ReadFrom) bool) (client.ReadFrom, patch.Path) {
 	for _, w := range all {
-		policy, path := p.cl.Config.Client.ReadFrom, "client.read_from"
+		policy, path := p.cl.Config.Client.ReadFrom, patch.Path("client.read_from")
 		if p.cl.Config.Proxy.Pods > 0 {
 			policy, path = p.cl.Config.Proxy.ReadFrom, "proxy.read_from"
 		} else if w.ReadFrom != "" {
-			policy, path = w.ReadFrom, "workload."+w.Name+".read_from"
+			policy, path = w.ReadFrom, patch.Workload(w.Name).Join("read_from")
 		}
 		if matches(policy) {
 			return policy, path
@@ -35,11 +36,11 @@ func (p *pass) findReadFrom(all []client.Workload, matches func(client.ReadFrom)
 
 // findCache returns the path of the first local cache of the given workloads that holds values and satisfies
 // matches, or "" if there is none.
-func (p *pass) findCache(all []client.Workload, matches func(*cache.Config) bool) string {
+func (p *pass) findCache(all []client.Workload, matches func(*cache.Config) bool) patch.Path {
 	for _, w := range all {
-		c, path := &p.cl.Config.Client.Cache, "client.cache"
+		c, path := &p.cl.Config.Client.Cache, patch.Path("client.cache")
 		if w.Cache.Config != nil {
-			c, path = w.Cache.Config, "workload."+w.Name+".cache"
+			c, path = w.Cache.Config, patch.Workload(w.Name).Join("cache")
 		}
 		if c.Entries > 0 && matches(c) {
 			return path

@@ -16,6 +16,7 @@ import (
 	"slices"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/patch"
 	"hotslot/internal/rule"
 	"hotslot/internal/run/collect"
 	"hotslot/internal/text"
@@ -190,7 +191,7 @@ func (f *finding) add(cond bool, format string, args ...any) *finding {
 }
 
 // setting names a setting that contributes to f, if cond is true.
-func (f *finding) setting(cond bool, path, format string, args ...any) *finding {
+func (f *finding) setting(cond bool, path patch.Path, format string, args ...any) *finding {
 	if cond {
 		f.Settings = append(f.Settings, result.Contributor{Path: path, Message: say(format, args...).String()})
 	}

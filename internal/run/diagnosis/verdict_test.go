@@ -104,7 +104,7 @@ func checkSettings(t *testing.T, s *result.Strategy) {
 	named := regexp.MustCompile(`^(workload|event)\.[^.]+`)
 	for _, d := range s.Diagnostics {
 		for _, c := range d.Settings {
-			path := named.ReplaceAllString(c.Path, "$1.NAME")
+			path := named.ReplaceAllString(string(c.Path), "$1.NAME")
 			if !slices.ContainsFunc(slices.Concat(scenario.AllSettings()...),
 				func(s scenario.Setting) bool { return s.Path == path }) {
 				t.Errorf("%s names the unknown setting %s", d.Rule, c.Path)

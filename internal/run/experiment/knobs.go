@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/client"
@@ -63,10 +64,9 @@ func knobs(s *scenario.Settings, measured []result.Workload) (all []result.Knob)
 
 // workloadKnobs returns the knobs for one workload of s.
 func workloadKnobs(s *scenario.Settings, w *scenario.Workload) (all []result.Knob) {
-	path := "workload." + w.Name + "."
-	number := func(key, name, do string, value, low, high float64) {
+	number := func(key patch.Path, name, do string, value, low, high float64) {
 		all = append(all, result.Knob{
-			Path:        path + key,
+			Path:        patch.Workload(w.Name).Join(key),
 			Name:        name,
 			Instruction: do,
 			Value:       value,
@@ -108,7 +108,7 @@ func workloadKnobs(s *scenario.Settings, w *scenario.Workload) (all []result.Kno
 
 // toggle returns an on/off knob. The do argument describes the effect of
 // turning it on.
-func toggle(path, name, do string, enabled bool, on, off string) result.Knob {
+func toggle(path patch.Path, name, do string, enabled bool, on, off string) result.Knob {
 	l := result.Knob{Path: path, Name: name, Instruction: do, High: 1, On: on, Off: off}
 	if enabled {
 		l.Value = 1

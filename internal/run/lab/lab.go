@@ -268,15 +268,7 @@ func inParallel(ctx context.Context, n, atOnce int, task func(ctx context.Contex
 func AskEachCase(s *scenario.Scenario, e *result.Evidence, asWritten []result.Answer,
 	ask func(other *scenario.Scenario, changes patch.Patch) ([]result.Answer, error),
 ) error {
-	return e.AskEachCase(asWritten, func(set []string) ([]result.Answer, error) {
-		var changes patch.Patch
-		for _, text := range set {
-			c, err := patch.Parse(text)
-			if err != nil {
-				return nil, scenario.Errors{{File: "basis.inputs.cases.set", Msg: err.Error()}}
-			}
-			changes = append(changes, c)
-		}
+	return e.AskEachCase(asWritten, func(changes patch.Patch) ([]result.Answer, error) {
 		other, err := s.Apply(scenario.Variant{Shared: changes})
 		if err != nil {
 			return nil, err

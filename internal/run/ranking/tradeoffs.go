@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"hotslot/internal/patch"
 	"hotslot/result"
 )
 
@@ -68,12 +69,12 @@ func (c comparison) tradeOffs() []result.TradeOff {
 
 // renamesKeys reports whether the strategy gives the keys of w other names.
 func (c comparison) renamesKeys(w result.Workload) bool {
-	return c.changes("workload."+w.Name+".keys") || c.changes("workload."+w.Name+".key")
+	return c.changes(patch.Workload(w.Name).Join("keys")) || c.changes(patch.Workload(w.Name).Join("key"))
 }
 
 // splitsKeys reports whether the strategy splits keys of w that are whole in the baseline.
 func (c comparison) splitsKeys(w result.Workload) bool {
-	path := "workload." + w.Name + ".shards"
+	path := string(patch.Workload(w.Name).Join("shards"))
 	isSplit := func(shards any) bool { return !slices.Contains([]any{nil, "", int64(1)}, shards) }
 	return isSplit(c.s.Changes[path]) && !isSplit(cmp.Or(c.ref.Changes[path], c.s.Replaced[path]))
 }

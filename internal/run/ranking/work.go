@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
+	"hotslot/internal/patch"
 	"hotslot/result"
 )
 
@@ -24,7 +24,7 @@ func (c comparison) skippedWork() (all []result.TradeOff) {
 			all = append(all, result.TradeOff{Kind: result.WorkloadOff, Subject: was.Name})
 			continue
 		}
-		isExplained := w.Throughput == 0 || flushes && !c.changes("workload."+w.Name) // by errors or by misses
+		isExplained := w.Throughput == 0 || flushes && !c.changes(patch.Workload(w.Name)) // by errors or by misses
 		isExplained = isExplained || slices.Contains(c.s.AsksForLess, w.Name)
 		if isExplained || was.Throughput == 0 || was.Work <= minYield*was.Throughput {
 			continue
@@ -48,8 +48,10 @@ func (c comparison) skippedWork() (all []result.TradeOff) {
 // onlyRegroups reports whether the named workload has other arrival times than in the baseline, but the same
 // mean rate.
 func (c comparison) onlyRegroups(workload string) bool {
-	changesAny := func(settings ...string) bool {
-		return slices.ContainsFunc(settings, func(s string) bool { return c.changes("workload." + workload + "." + s) })
+	changesAny := func(settings ...patch.Path) bool {
+		return slices.ContainsFunc(settings, func(s patch.Path) bool {
+			return c.changes(patch.Workload(workload).Join(s))
+		})
 	}
 	return changesAny("clump", "arrivals") && !c.changes("load") &&
 		!changesAny("rate", "read_rate", "steps", "ramp", "on_off", "share")
@@ -93,7 +95,7 @@ func (c comparison) changedTest() (all []result.TradeOff) {
 	offered := c.s.Offered
 	for _, was := range c.ref.Workloads {
 		isSameJob := was.Job != nil && !c.changes("load") &&
-			!c.changes("workload."+was.Name+".size") && !c.changes("workload."+was.Name+".every")
+			!c.changes(patch.Workload(was.Name).Join("size")) && !c.changes(patch.Workload(was.Name).Join("every"))
 		if w := c.s.Workload(was.Name); w != nil && (isSameJob || c.onlyRegroups(w.Name)) {
 			offered += was.Offered - w.Offered
 		}
@@ -104,7 +106,7 @@ func (c comparison) changedTest() (all []result.TradeOff) {
 	now, before := faults(c.s), faults(c.ref)
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(now, before)))) {
 		switch {
-		case !c.changes("event." + name):
+		case !c.changes(patch.Event(name)):
 		case slices.ContainsFunc(c.s.Accounting.Events, func(e result.EventRecord) bool {
 			return e.Event == name && e.Trigger.Action != ""
 		}):
@@ -130,9 +132,9 @@ func faults(s *result.Strategy) (names []string) {
 }
 
 // changes reports whether the strategy and the baseline differ in the setting or table at path.
-func (c comparison) changes(path string) bool {
+func (c comparison) changes(path patch.Path) bool {
 	return c.s.DiffersFrom(c.ref, func(changed string, _ result.Means) bool {
-		return strings.HasPrefix(changed+".", path+".")
+		return path.Contains(patch.Path(changed))
 	})
 }
 

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/patch"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/result"
@@ -170,6 +171,7 @@ func attributeEffects(s *result.StrategyChanges, pairs []*pair) {
 
 // describesTest reports whether the setting at path has to follow the test of p when that changes.
 func (p *pair) describesTest(path string) bool {
-	key, ok := strings.CutPrefix(path, "workload."+p.is.Workload+".")
-	return ok && (key == "requests" || key == "file" || key == "startup" || strings.HasPrefix(key, "patterns."))
+	return slices.ContainsFunc([]patch.Path{"requests", "file", "startup", "patterns"}, func(key patch.Path) bool {
+		return patch.Workload(p.is.Workload).Join(key).Contains(patch.Path(path))
+	})
 }
